@@ -4,10 +4,27 @@
 #include "plugin/problems/jobs.h"
 
 #define ARCHIVE_LATE_S 30
+#define REFUSAL_LAPSES_S 900 /* three rounds of the timer */
 
 static int64_t number(const json_t *job, const char *field)
 {
     return json_integer_value(json_object_get(job, field));
+}
+
+static int64_t ahead_s(const json_t *job, const char *field)
+{
+    int64_t ahead = number(job, field) - number(job, "now");
+
+    return ahead > LS_BACKUP_SKEW_S ? ahead : 0;
+}
+
+/* Such a date would look recent for as long. */
+static void add_wrong_clock(struct ls_problems *p, enum ls_problem_code code, const char *what,
+                            int64_t seconds)
+{
+    ls_problems_add(p, LS_LEVEL_WARNING, code, NULL, "The last %s is dated %s in the future", what,
+                    ls_job_span(seconds).text);
+    ls_problems_detail(p, "its age is unknown. Correct the clocks of the nodes");
 }
 
 void ls_problems_of_archive(struct ls_problems *p, const json_t *job)
@@ -22,7 +39,11 @@ void ls_problems_of_archive(struct ls_problems *p, const json_t *job)
     } else if (lag_s > ARCHIVE_LATE_S) {
         ls_problems_add(p, LS_LEVEL_WARNING, LS_PROBLEM_ARCHIVE, NULL, "The archive is %s behind",
                         ls_job_span(lag_s).text);
-        ls_problems_detail(p, "check that lockstep-archive.service runs, and see its journal");
+        ls_problems_detail(p,
+                           "check that lockstep-archive.service runs, and see its journal. After "
+                           "a takeover, stop it in the former site, and take a backup");
+    } else if (ahead_s(job, "caught_up") > 0) {
+        add_wrong_clock(p, LS_PROBLEM_ARCHIVE, "report of the archiver", ahead_s(job, "caught_up"));
     }
 }
 
@@ -42,6 +63,8 @@ static void check_job(struct ls_problems *p, const json_t *job, enum ls_problem_
                         ls_job_span(ls_job_age(job, "failed")).text);
         ls_problems_detail(p, "%s: %s", ls_problems_field(job, "by"),
                            ls_problems_field(job, "problem"));
+    } else if (ahead_s(job, "succeeded") > 0) {
+        add_wrong_clock(p, code, what, ahead_s(job, "succeeded"));
     } else if (is_overdue(job)) {
         ls_problems_add(p, LS_LEVEL_WARNING, code, NULL, "A %s is overdue: one is planned every %s",
                         what, ls_job_span(number(job, "every")).text);
@@ -53,6 +76,15 @@ static void check_job(struct ls_problems *p, const json_t *job, enum ls_problem_
 void ls_problems_of_backup(struct ls_problems *p, const json_t *job)
 {
     check_job(p, job, LS_PROBLEM_BACKUP, "backup");
+    if (number(job, "refused") > 0 && ls_job_age(job, "refused") < REFUSAL_LAPSES_S) {
+        ls_problems_add(p, LS_LEVEL_WARNING, LS_PROBLEM_BACKUP, NULL, "%s takes no backups",
+                        ls_problems_field(job, "refused_by"));
+        ls_problems_detail(p, "%s", ls_problems_field(job, "refusal"));
+    }
+    if (ls_problems_field(job, "flaw")[0] != '\0') {
+        ls_problems_add(p, LS_LEVEL_WARNING, LS_PROBLEM_ARCHIVE, NULL, "%s",
+                        ls_problems_field(job, "flaw"));
+    }
     if (json_is_true(json_object_get(job, "prune_failed"))) {
         ls_problems_add(p, LS_LEVEL_WARNING, LS_PROBLEM_BACKUP, NULL,
                         "Old backups were not pruned");
@@ -67,12 +99,18 @@ void ls_problems_of_backup_test(struct ls_problems *p, const json_t *job)
 
 json_t *ls_summary_of_archive(const json_t *job)
 {
+    if (ahead_s(job, "caught_up") > 0) {
+        return json_string("The archive's lag is unknown");
+    }
     return json_sprintf("The archive is at most %s behind",
                         ls_job_span(ls_job_age(job, "caught_up")).text);
 }
 
 json_t *ls_summary_of_backup(const json_t *job)
 {
+    if (ahead_s(job, "succeeded") > 0) {
+        return json_string("The age of the last backup is unknown");
+    }
     return number(job, "succeeded") > 0
                ? json_sprintf("The last backup ended %s ago",
                               ls_job_span(ls_job_age(job, "succeeded")).text)

@@ -4,6 +4,9 @@
 
 #include "plugin/problems/list.h"
 
+/* A job's time that is further in the future is by a wrong clock. */
+#define LS_BACKUP_SKEW_S 120
+
 void ls_problems_of_archive(struct ls_problems *p, const json_t *job);
 void ls_problems_of_backup(struct ls_problems *p, const json_t *job);
 void ls_problems_of_backup_test(struct ls_problems *p, const json_t *job);

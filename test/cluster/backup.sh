@@ -47,3 +47,24 @@ archiver_kill() {
 }
 # is_archived NODE SEQNO: the newest backup of that archive reaches so far.
 is_archived() { exits_with 0 on "$1" backup list --json && ctl_json "j['backups'][-1]['reaches'][-1]['seqno'] >= $2"; }
+
+# off_by DAYS COMMAND...: `on` and `connected` have a clock that is so many days ahead.
+off_by() {
+    [ -e "$LS_WORK/wrong_clock.so" ] || gcc -shared -fPIC -o "$LS_WORK/wrong_clock.so" "$LS_ROOT/test/cluster/wrong_clock.c" || return 1
+    printf '#!/bin/sh\nCLOCK_OFFSET=%s LD_PRELOAD=%s exec %s "$@"\n' $(($1 * 86400)) "$(tool_preload "$LS_WORK/wrong_clock.so")" \
+        "${CTL:-$(ctl_program)}" >"$LS_WORK/off_by"
+    chmod +x "$LS_WORK/off_by" && CTL=$LS_WORK/off_by "${@:2}"
+}
+# answers CODE REGEX NODE ARG...
+answers() { exits_with "$1" connected "${@:3}" && ctl_said "$2"; }
+# includes_options NODE: its option file reads what sets_up writes.
+includes_options() { mkdir -p "$(node_dir "$1")/conf.d" && echo "!includedir $(node_dir "$1")/conf.d" >>"$(node_dir "$1")/my.cnf"; }
+# sets_up CODE NODE ARG...
+sets_up() { exits_with "$1" connected "$2" backup setup --option-file "$(node_dir "$2")/conf.d/backup.cnf" --yes "${@:3}"; }
+# backups_are_healthy NODE: status has no warning about them.
+backups_are_healthy() {
+    connected "$1" status --json >"$LS_WORK/ctl.out" 2>"$LS_WORK/ctl.err"
+    ctl_json "not [p for p in j['problems'] if p['level'] != 'note' and p['code'] in ('archive', 'backup', 'backup-test')]"
+}
+# status_warns NODE REGEX
+status_warns() { answers 1 "$2" "$1" status; }

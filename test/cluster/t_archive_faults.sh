@@ -94,7 +94,8 @@ must row "after the backup"
 must exits_with 0 on archive --once
 point=$(status 1 wsrep_last_committed)
 expect "backup list shows both" says 0 "Timeline 1 is damaged" backup list
-expect "restore says how to pass it" says 4 "add --timeline 2" restore --before "$point" --datadir "$LS_WORK/never" --dry-run
+expect "the node's log proves which one a restore needs" exits_with 0 on restore --before "$point" --datadir "$LS_WORK/never" --dry-run
+expect "elsewhere, restore says how to pass it" says 4 "add --timeline 2" restore --before "$point" --timeline 0 --datadir "$LS_WORK/never" --dry-run
 expect "prune works" exits_with 0 on backup prune --keep 1 --yes
 expect "and removes it" test ! -e "$store/log/1"
 expect "the rest can be restored" exits_with 0 on restore --before "$point" --datadir "$LS_WORK/never" --dry-run
@@ -110,6 +111,7 @@ must node_start 1 --wsrep-new-cluster
 must exits_with 1 on archive --once
 must exits_with 0 on archive --once --from "$LS_WORK/stopped"
 expect "the archiver of a stopped node does not hide another's problem" status_says "has stopped at seqno"
-expect "a restore to the end names it" says 0 "has stopped" restore --to latest --datadir "$LS_WORK/never" --dry-run
+expect "a restore to the end is refused, since no log leads to this node's" says 4 "add --timeline 2" restore --to latest --datadir "$LS_WORK/never" --dry-run
+expect "that timeline names the problem" says 0 "has stopped" restore --to latest --timeline 2 --datadir "$LS_WORK/never" --dry-run
 rm -r "$store"/log/*
 expect "an archive does not begin with a log that continues no backup" says 1 "there is a gap" archive --once

@@ -8,15 +8,12 @@ must with_plugin
 must cluster_start 2
 dir=$LS_WORK/archive
 for i in 1 2; do
-    mkdir "$(node_dir "$i")/conf.d"
-    echo "!includedir $(node_dir "$i")/conf.d" >>"$(node_dir "$i")/my.cnf"
+    includes_options $i
     must health_start $i
 done
 has_writer() { health_is 1 /writer 200 || health_is 2 /writer 200; }
 must eventually has_writer
 if health_is 1 /writer 200; then writer=1 other=2; else writer=2 other=1; fi
-# sets_up CODE NODE ARG...
-sets_up() { exits_with "$1" connected "$2" backup setup --option-file "$(node_dir "$2")/conf.d/backup.cnf" --yes "${@:3}"; }
 runs() { exits_with "$1" connected "$2" backup run --json; }
 metric() { health_get $writer /metrics | awk -v name="$1" '$1 == name { print $2 }'; }
 metric_is() { [ "$(metric "$1")" = "$2" ]; }

@@ -94,7 +94,7 @@ for i in 1 2 3; do expect "node$i of the new cluster has the last state" eval "s
 bucket_group $url >>"$(node_dir 1)/my.cnf"
 must sql 1 "INSERT INTO t.t0 (id, n) VALUES (-1, 0)"
 expect "the new cluster's log does not continue the archive" exits_with 1 on 1 archive --once
-back_up 1
+back_up 1 --take-over
 expect "after a backup it begins a timeline" eval "exits_with 0 on 1 archive --once --json && ctl_json \"j['timeline'] == 2\""
 expect "prune removes all of the old cluster" exits_with 0 on 1 backup prune --keep 1 --yes
 expect_same "with its log and its objects" "0 1" \

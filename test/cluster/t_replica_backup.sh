@@ -6,14 +6,7 @@ test_begin
 must with_plugin
 must replicas_prepare 2 1
 must replicas_launch
-for i in 1 2 3; do
-    mkdir "$(node_dir "$i")/conf.d"
-    echo "!includedir $(node_dir "$i")/conf.d" >>"$(node_dir "$i")/my.cnf"
-done
-sets_up() {
-    exits_with 0 connected "$1" backup setup --option-file "$(node_dir "$1")/conf.d/backup.cnf" --yes "file://$LS_WORK/archive" \
-        --archive-key-file "$LS_WORK/secrets/key" "${@:2}"
-}
+for i in 1 2 3; do includes_options $i; done
 runs() { exits_with 0 connected "$1" backup run "${@:2}"; }
 must busy_tables
 repeat_start hot 1 "UPDATE busy.hot SET n = n + 1 WHERE id = 1; DO SLEEP(0.002);"
@@ -24,7 +17,7 @@ find_writer() {
     return 1
 }
 must eventually find_writer
-must sets_up "$writer"
+must sets_up 0 "$writer" "file://$LS_WORK/archive" --archive-key-file "$LS_WORK/secrets/key"
 for i in $((3 - writer)) 3; do must cp "$(node_dir "$writer")/conf.d/backup.cnf" "$(node_dir $i)/conf.d/"; done
 archiver_start 1
 expect "a voter that is not the writer leaves the backup" eval "runs $((3 - writer)) && ctl_said 'left to a replica'"

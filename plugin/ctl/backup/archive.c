@@ -6,6 +6,8 @@
 #include "plugin/ctl/backup/archive.h"
 
 #include "gcomm/log/copy.h"
+#include "plugin/ctl/backup/ancestry.h"
+#include "plugin/ctl/backup/policy.h"
 #include "plugin/ctl/backup/posts.h"
 #include "plugin/ctl/backup/shipper.h"
 #include "plugin/ctl/backup/store.h"
@@ -28,6 +30,7 @@
 #define ROUND_US 1000000
 #define IDLE_ROUNDS 2
 #define RETRY_US 500000
+#define OWNER_US 10000000
 #define BATCH_BYTES ((uint64_t)16 << 20)
 
 static bool once;
@@ -39,6 +42,7 @@ struct archiver {
     struct ls_error reported;
     struct ls_archive_poster poster;
     struct ls_archive_progress progress;
+    int64_t admitted_us;
 
     /* While it has the lock. */
     struct ls_log_files files; /* the node's */
@@ -223,6 +227,20 @@ static enum ls_rc copy_batch(struct archiver *a, struct ls_log_reader *r, struct
     return write_state(a, err);
 }
 
+/* LS_E_EXISTS: the archive is another cluster's. */
+static enum ls_rc check_owner(struct archiver *a, struct ls_error *err)
+{
+    char cluster[LS_UUID_STR_SIZE];
+    struct ls_policy policy;
+    enum ls_rc rc = ls_policy_read(a->store, NULL, &a->backups, &policy, err);
+
+    ls_ancestry_cluster(a->source.dir, a->source.key_file, cluster);
+    rc = rc != LS_OK ? rc : ls_policy_admit(&policy, a->store, cluster, err);
+    ls_policy_free(&policy);
+    a->admitted_us = ls_clock_us();
+    return rc;
+}
+
 static void note_recovery(struct archiver *a)
 {
     if (a->reported.code != LS_OK) {
@@ -251,7 +269,8 @@ static enum ls_rc copy_while_growing(struct archiver *a, struct ls_log_reader *r
         if (!ls_ctl_sleep(more ? 0 : ROUND_US) || ls_ctl_interrupted()) {
             return LS_OK;
         }
-        if ((rc = copy_batch(a, r, copy, &more, err)) == LS_OK) {
+        rc = ls_clock_us() - a->admitted_us > OWNER_US ? check_owner(a, err) : LS_OK;
+        if (rc == LS_OK && (rc = copy_batch(a, r, copy, &more, err)) == LS_OK) {
             note_recovery(a);
             post_as_self(a);
         }
@@ -290,7 +309,7 @@ static enum ls_rc archive_locked(struct archiver *a, struct ls_error *err)
     enum ls_rc rc = ls_log_files_list(a->source.dir, a->source.key_file, &a->files, err);
     rc = rc != LS_OK ? rc : choose_timeline(a, err);
     rc = rc != LS_OK ? rc : continue_timeline(a, err);
-    if (rc != LS_OK && rc != LS_E_BUSY) {
+    if (rc != LS_OK && rc != LS_E_BUSY && rc != LS_E_EXISTS) {
         set_problem(a, err->text);
         (void)write_state(a, NULL);
     }
@@ -309,6 +328,8 @@ static enum ls_rc take_turn(struct archiver *a, struct ls_error *err)
     if (rc == LS_OK && a->backups.count == 0) {
         rc = ls_error_set(err, LS_E_IO, "%s has no finished backup yet", a->store);
     }
+    ls_archive_poster_locate(&a->poster, &a->source);
+    rc = rc != LS_OK ? rc : check_owner(a, err);
     rc = rc != LS_OK ? rc : ls_service_act_as_owner(a->logs, err);
     rc = rc != LS_OK ? rc : ls_store_lock(a->store, "log", &lock, err);
     rc = rc != LS_OK ? rc : archive_locked(a, err);
@@ -338,7 +359,9 @@ static enum ls_ctl_exit archive(struct archiver *a)
         }
     }
     if (rc != LS_OK || ls_ctl_interrupted()) {
-        return ls_ctl_fail(rc == LS_E_CLOSED || rc == LS_E_BUSY ? LS_CTL_PROBLEM : LS_CTL_FAILED,
+        return ls_ctl_fail(rc == LS_E_CLOSED || rc == LS_E_BUSY || rc == LS_E_EXISTS
+                               ? LS_CTL_PROBLEM
+                               : LS_CTL_FAILED,
                            "Not archiving: %s", rc != LS_OK ? err.text : "interrupted");
     }
     ls_ctl_say(LS_CTL_PLAIN, "The archive is at seqno %" PRId64 ".", a->end.seqno);
@@ -398,10 +421,12 @@ const struct ls_ctl_command ls_ctl_archive_command = {
         "Run it on every node, if DIR is a bucket, or is shared and supports `flock`. One archiver "
         "writes, and "
         "another continues at the same entry when that node's log stops growing.\n\n"
-        "It waits, and reports why, while DIR has no backup or is missing, or while its disk has "
+        "It waits, and reports why, while DIR has no backup, is missing or is another cluster's, "
+        "or while its disk has "
         "less than 1 GiB and less than a quarter free. After a gap or a fork it waits for a new "
         "backup, and then begins a new timeline. It does so at once if the archive's end is "
-        "damaged and the node's log has the newest backup's position. With `--once` a gap or fork "
+        "damaged and the node's log has the newest backup's position. With `--once` a gap, a fork "
+        "or another owner "
         "gives the exit code "
         "1, and the JSON has `seqno` and `timeline`.",
     .options = options,

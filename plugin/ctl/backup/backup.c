@@ -1,10 +1,12 @@
 /* lockstepctl backup: runs mariabackup, and records where in the log the copy is. */
 #include "plugin/ctl/backup/backup.h"
 
+#include "plugin/ctl/backup/ancestry.h"
 #include "plugin/ctl/backup/catalog.h"
 #include "plugin/ctl/backup/digest.h"
 #include "plugin/ctl/backup/mariabackup.h"
 #include "plugin/ctl/backup/omissions.h"
+#include "plugin/ctl/backup/policy.h"
 #include "plugin/ctl/backup/posts.h"
 #include "plugin/ctl/backup/scheduled.h"
 #include "plugin/ctl/backup/settings.h"
@@ -28,16 +30,16 @@
 #define POLL_US 250000
 #define DESCRIBE_US 60000000
 #define POLLS_FOR_LOG 40
-#define SECOND_US 1000000
 #define ALTERING "an online or fenced 'lockstepctl alter' is in flight. Take the backup after it"
 
-static bool incremental;
+static struct ls_backup_choice opt;
 
 struct job {
     struct ls_ctl_node *node;
     const char *store, *datadir;
     struct ls_backup backup;
-    bool incremental;
+    struct ls_archive archive;
+    struct ls_backup_choice choice;
     json_t *result;
     int64_t expected_bytes;
     int64_t before, after; /* the node's positions around the copying */
@@ -193,7 +195,7 @@ static enum ls_rc finish(struct job *j, struct ls_error *err)
 
 static enum ls_rc begin(struct job *j, struct ls_error *err)
 {
-    j->backup.name = ls_backup_name(ls_moment_now());
+    ls_backups_name_next(&j->archive.backups, &j->backup);
     j->before = ls_ctl_status_number(j->node, "wsrep_last_committed", 0);
     j->expected_bytes = (int64_t)ls_data_size_to_send(j->datadir, "mariabackup");
     enum ls_rc rc = find_log_start(j, err);
@@ -246,7 +248,7 @@ static const struct ls_backup *choose_base(const struct job *j, const struct ls_
 {
     const struct ls_backup *newest = ls_catalog_newest(backups);
 
-    if (j->incremental && newest != NULL &&
+    if (j->choice.incremental && newest != NULL &&
         (!json_equal(json_object_get(newest->record, "node"),
                      json_object_get(j->backup.record, "node")) ||
          !json_equal(json_object_get(newest->record, "cluster_uuid"),
@@ -254,7 +256,7 @@ static const struct ls_backup *choose_base(const struct job *j, const struct ls_
         ls_ctl_warn("This is a full backup, since the newest one is of another node");
         return NULL;
     }
-    return j->incremental ? newest : NULL;
+    return j->choice.incremental ? newest : NULL;
 }
 
 /* A streamed copy is prepared only by its restore, so its position is the one that the server has
@@ -318,7 +320,6 @@ static enum ls_rc stream(struct job *j, const char *dir, const struct ls_backup 
 static enum ls_rc take_into_bucket(struct job *j, struct ls_error *err)
 {
     struct ls_source source = ls_source_find(j->node);
-    struct ls_backups backups = {0};
     char *dir = NULL;
     enum ls_rc rc = ls_catalog_check_secrecy(j->backup.bucket, source.key_file, err);
 
@@ -326,21 +327,13 @@ static enum ls_rc take_into_bucket(struct job *j, struct ls_error *err)
     if (rc == LS_OK && ls_store_path(j->store) != NULL) {
         rc = ls_store_make_folder(ls_store_path(j->store), j->datadir, err);
     }
-    rc = rc != LS_OK ? rc : ls_catalog_list(j->backup.bucket, &backups, err);
-    if (rc == LS_OK && backups.count == 0) {
-        ls_ctl_warn("This begins a new archive in %s", j->store);
-    } else if (rc == LS_OK &&
-               ls_backup_name_time(backups.items[backups.count - 1].name) == ls_moment_now()) {
-        ls_ctl_sleep(SECOND_US); /* for a name of its own */
-    }
     rc = rc != LS_OK ? rc : begin(j, err);
     rc = rc != LS_OK ? rc : ls_service_temp_dir(&dir, err);
-    rc = rc != LS_OK ? rc : stream(j, dir, choose_base(j, &backups), err);
+    rc = rc != LS_OK ? rc : stream(j, dir, choose_base(j, &j->archive.backups), err);
     if (dir != NULL) {
         (void)ls_folder_remove(dir, false, NULL);
     }
     free(dir);
-    ls_backups_free(&backups);
     return rc;
 }
 
@@ -360,14 +353,8 @@ static enum ls_rc make_folder(struct job *j, const char *name, struct ls_error *
 
 static enum ls_rc lock_store(struct job *j, int *lock, struct ls_error *err)
 {
-    char *backups = ls_ctl_format("%s/backups", j->store);
-    bool begins = !ls_file_exists(backups);
     enum ls_rc rc = make_folder(j, "", err);
 
-    free(backups);
-    if (rc == LS_OK && begins) {
-        ls_ctl_warn("This begins a new archive in %s", j->store);
-    }
     rc = rc != LS_OK ? rc : make_folder(j, "/log", err);
     rc = rc != LS_OK ? rc : make_folder(j, "/backups", err);
     return rc != LS_OK ? rc : ls_store_lock(j->store, "backups", lock, err);
@@ -389,8 +376,43 @@ static void report(struct job *j)
     j->result =
         json_pack("{s:s, s:I, s:I, s:I, s:O?}", "name", b->name, "seqno", (json_int_t)b->exact_from,
                   "bytes", (json_int_t)bytes, "stored", (json_int_t)stored, "base", base);
-    ls_posts_outcome(j->store, LS_JOB_BACKUP, NULL, json_incref(j->result));
+    json_t *fields = json_pack("{s:n}", "flaw"); /* the timer looks again */
+    json_object_update(fields, j->result);
+    ls_posts_outcome(j->store, LS_JOB_BACKUP, NULL, fields);
     free(details);
+}
+
+/* A place that the option files do not name may be new at any time, as for a single copy. */
+static enum ls_rc admit(const struct job *j, struct ls_error *err)
+{
+    bool may_begin = j->choice.new_archive ||
+                     (!j->choice.take_over && !(ls_store_is_configured(j->store) &&
+                                                ls_posts_expect_archive(j->node, j->store)));
+    enum ls_rc rc = ls_archive_admit(&j->archive, j->node, may_begin, err);
+
+    if (rc == LS_E_EXISTS && j->choice.take_over) {
+        ls_ctl_warn("This takes %s over from the cluster %s. Its backups stay until they expire",
+                    j->store, j->archive.policy.owner);
+        return LS_OK;
+    }
+    if (rc == LS_OK && j->archive.backups.count == 0) {
+        ls_ctl_warn("This begins a new archive in %s", j->store);
+    }
+    return rc != LS_OK || j->choice.take_over ? rc
+                                              : ls_ancestry_check_rival(&j->archive, j->node, err);
+}
+
+/* Only a backup that has succeeded changes the owner. The policy may have changed meanwhile. */
+static enum ls_rc claim(struct job *j, struct ls_error *err)
+{
+    struct ls_archive *a = &j->archive;
+
+    ls_policy_free(&a->policy);
+    enum ls_rc rc = ls_policy_read(j->store, a->bucket, &a->backups, &a->policy, err);
+    if (rc == LS_OK && (a->policy.stored == NULL || j->choice.take_over)) {
+        rc = ls_archive_claim(a, j->node, err);
+    }
+    return rc;
 }
 
 static enum ls_ctl_exit back_up(struct job *j)
@@ -419,8 +441,16 @@ static enum ls_ctl_exit back_up(struct job *j)
         ls_ctl_warn("This node is the writer, which the backup may move. A backup on another node "
                     "leaves the clients' sessions alone");
     }
-    enum ls_rc rc =
-        j->backup.bucket != NULL ? take_into_bucket(j, &err) : lock_store(j, &lock, &err);
+    enum ls_rc rc = ls_archive_open(&j->archive, j->store, -1, &err);
+    if ((j->backup.bucket = j->archive.bucket) == NULL && ls_bucket_is_url(j->store)) {
+        return ls_ctl_fail(LS_CTL_USAGE, "The archive cannot be used: %s", err.text);
+    }
+    if (rc == LS_OK && admit(j, &err) != LS_OK) {
+        return ls_ctl_fail(LS_CTL_REFUSED, "No backup was taken: %s", err.text);
+    }
+    if (rc == LS_OK) {
+        rc = j->backup.bucket != NULL ? take_into_bucket(j, &err) : lock_store(j, &lock, &err);
+    }
     rc = rc != LS_OK || j->backup.bucket != NULL ? rc : take(j, &err);
     ls_file_close(lock);
     if (rc != LS_OK) {
@@ -429,27 +459,30 @@ static enum ls_ctl_exit back_up(struct job *j)
         }
         return ls_ctl_fail(LS_CTL_FAILED, "No backup was taken: %s", err.text);
     }
+    if (claim(j, &err) != LS_OK) {
+        return ls_ctl_fail(LS_CTL_FAILED,
+                           "Backup %s was taken, but the archive's owner is not "
+                           "stored: %s",
+                           j->backup.name, err.text);
+    }
     report(j);
     return LS_CTL_OK;
 }
 
-enum ls_ctl_exit ls_backup_take(const char *store, bool is_incremental, json_t **result)
+enum ls_ctl_exit ls_backup_take(const char *store, struct ls_backup_choice choice, json_t **result)
 {
-    struct job j = {.store = store, .incremental = is_incremental};
+    struct job j = {.store = store, .choice = choice};
 
     *result = NULL;
-    if (!ls_bucket_is_url(store) && is_incremental) {
+    if (!ls_bucket_is_url(store) && choice.incremental) {
         return ls_ctl_fail(LS_CTL_USAGE,
                            "A directory of prepared copies takes no incremental backup. Use an "
                            "s3:// or file:// archive");
     }
-    if (ls_bucket_is_url(store) && (j.backup.bucket = ls_catalog_open(store)) == NULL) {
-        return LS_CTL_USAGE;
-    }
     j.node = ls_ctl_node_new(NULL);
     enum ls_ctl_exit code = back_up(&j);
     *result = j.result;
-    ls_bucket_close(j.backup.bucket);
+    ls_archive_close(&j.archive);
     json_decref(j.backup.record);
     free(j.backup.name);
     free(j.backup.dir);
@@ -461,8 +494,7 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
     char *store = ls_store_choose(arguments);
     json_t *result = NULL;
-    enum ls_ctl_exit code =
-        store != NULL ? ls_backup_take(store, incremental, &result) : LS_CTL_USAGE;
+    enum ls_ctl_exit code = store != NULL ? ls_backup_take(store, opt, &result) : LS_CTL_USAGE;
 
     if (result != NULL) {
         ls_ctl_print_json(result);
@@ -474,7 +506,12 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 static const struct ls_ctl_option options[] = {
     {"incremental", NULL,
      "Store only the blocks that differ from the newest backup, if this node has taken that one.",
-     .flag = &incremental},
+     .flag = &opt.incremental},
+    {"take-over", NULL,
+     "Make this cluster the owner of another cluster's archive, as after a restore.",
+     .flag = &opt.take_over},
+    {"new-archive", NULL, "Begin the option files' archive again, although the cluster had one.",
+     .flag = &opt.new_archive},
     LS_BUCKET_OPTIONS,
     {0},
 };
@@ -489,7 +526,8 @@ const struct ls_ctl_command ls_ctl_backup_command = {
         "`file://` get a compressed stream. It records the position in the log, checksums, and the "
         "server's settings and time zone. Run it as root on a `Synced` "
         "node. A backup that fails is "
-        "removed. " LS_STORE_HELP "\n\n"
+        "removed. Another cluster's archive, or a missing one, gives the exit code "
+        "4. " LS_STORE_HELP "\n\n"
         "`mariabackup` logs in with this command's account. Of the `[mariabackup]` group it gets "
         "the options that only tune it, such as `parallel` and `use-memory`; one that would change "
         "the copy is ignored with a warning.\n\n"

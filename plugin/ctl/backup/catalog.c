@@ -52,13 +52,44 @@ uint64_t ls_catalog_parts(const struct ls_backup *b, size_t layer, const char *s
     return (uint64_t)ls_ctl_json_number(layer_of(b, layer), stream, 0);
 }
 
+struct records {
+    struct ls_listing names;
+    bool has_copies; /* the prepared backups of a plain directory */
+};
+
 static bool note_record(void *ctx, const char *name, uint64_t size)
 {
-    if (ls_backup_name_time(name + strlen(RECORDS)) >= 0 &&
-        strlen(name) == strlen(RECORDS) + LS_BACKUP_NAME_BYTES) {
-        ls_listing_add(ctx, ls_ctl_format("%s", name), size);
+    struct records *r = ctx;
+    const char *own = name + strlen(RECORDS);
+
+    if (ls_backup_name_time(own) >= 0 && own[LS_BACKUP_NAME_BYTES] == '\0') {
+        ls_listing_add(&r->names, ls_ctl_format("%s", name), size);
+    } else if (ls_backup_name_time(own) >= 0) {
+        r->has_copies |= strcmp(own + LS_BACKUP_NAME_BYTES, "/backup.json") == 0;
     }
     return true;
+}
+
+/* An archive that has both kinds of backups goes on. */
+static enum ls_rc list_records(struct ls_bucket *b, struct ls_listing *out, struct ls_error *err)
+{
+    static bool warned;
+    struct records r = {0};
+    enum ls_rc rc = ls_bucket_list(b, RECORDS, NULL, note_record, &r, err);
+
+    *out = r.names;
+    if (rc == LS_OK && r.has_copies && out->count == 0) {
+        return ls_error_set(err, LS_E_INVAL,
+                            "%s has the backups of a plain directory. Name that by its path alone, "
+                            "or use an empty place for an archive of objects",
+                            ls_bucket_url(b));
+    }
+    if (r.has_copies && !warned) {
+        ls_ctl_warn("%s also has backups of a plain directory, which only its path shows",
+                    ls_bucket_url(b));
+        warned = true;
+    }
+    return rc;
 }
 
 static bool has_valid_layers(const struct ls_backup *b)
@@ -110,9 +141,13 @@ static enum ls_rc read_mark(struct ls_bucket *b, struct ls_error *err)
 enum ls_rc ls_catalog_is_used(struct ls_bucket *b, bool *used, struct ls_error *err)
 {
     struct ls_listing names = {0};
-    enum ls_rc rc = ls_bucket_list(b, RECORDS, NULL, note_record, &names, err);
+    enum ls_rc rc = list_records(b, &names, err);
 
-    rc = rc != LS_OK ? rc : read_mark(b, err);
+    if (rc != LS_OK) {
+        ls_listing_free(&names);
+        return rc;
+    }
+    rc = read_mark(b, err);
     *used = names.count > 0 || rc == LS_OK || rc == LS_E_INVAL || rc == LS_E_CORRUPT;
     ls_listing_free(&names);
     return *used || rc == LS_E_NOTFOUND ? LS_OK : rc;
@@ -131,7 +166,7 @@ enum ls_rc ls_catalog_begin(struct ls_bucket *b, struct ls_error *err)
 enum ls_rc ls_catalog_list(struct ls_bucket *bucket, struct ls_backups *out, struct ls_error *err)
 {
     struct ls_listing names = {0};
-    enum ls_rc rc = ls_bucket_list(bucket, RECORDS, NULL, note_record, &names, err);
+    enum ls_rc rc = list_records(bucket, &names, err);
 
     *out = (struct ls_backups){.items = ls_ctl_alloc((names.count + 1) * sizeof(*out->items))};
     for (size_t i = 0; rc == LS_OK && i < names.count; i++) {
@@ -149,6 +184,7 @@ enum ls_rc ls_catalog_list(struct ls_bucket *bucket, struct ls_backups *out, str
         rc = LS_OK;
     }
     ls_listing_free(&names);
+    ls_backups_sort(out);
     return rc == LS_OK && out->count > 0 && ls_catalog_newest(out) == NULL
                ? ls_error_set(err, LS_E_INVAL, "%s", out->items[out->count - 1].damage)
                : rc;

@@ -5,6 +5,7 @@
  *     data/TIME-ID/files            the InnoDB files, with sizes and checksums
  *     data/TIME-ID/blocks.NUMBER    the hashes of their blocks, for the next incremental backup
  *     setup                         shows the keys to the next node, until there is a backup
+ *     policy                        its owner and retention (policy.h)
  *     timelines/NUMBER              empty; says that the timeline exists
  *     log/NUMBER/...                its pieces (pieces.h)
  *     index/NUMBER/...              their names (chapters.h)

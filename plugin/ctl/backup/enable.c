@@ -6,11 +6,13 @@
 #include "plugin/ctl/backup/catalog.h"
 #include "plugin/ctl/backup/plan.h"
 #include "plugin/ctl/backup/posts.h"
+#include "plugin/ctl/backup/retention.h"
 #include "plugin/ctl/backup/routine.h"
 #include "plugin/ctl/backup/turn.h"
 #include "plugin/ctl/frame/arguments.h"
 #include "plugin/ctl/frame/jobs.h"
 #include "plugin/ctl/frame/output.h"
+#include "plugin/ctl/history/moment.h"
 #include "plugin/ctl/history/source.h"
 #include "plugin/ctl/setup/service.h"
 #include "plugin/ctl/setup/settings.h"
@@ -32,10 +34,11 @@
 #define TIMER "lockstep-backup.timer"
 #define FILE_BYTES_MAX (1 << 20)
 #define TRY_US 5000000
+#define SECOND_US 1000000
 
 static struct {
     const char *option_file;
-    bool off, take_over;
+    bool off, take_over, new_archive, accept_gaps;
 } opt;
 
 static const struct ls_ctl_option bucket_options[] = {LS_BUCKET_OPTIONS, {0}};
@@ -45,8 +48,10 @@ struct setup {
     char *store, *path, *owner;
     struct ls_ctl_node *node;
     const char *datadir;
-    struct ls_backups backups;
-    bool makes_key;
+    struct ls_archive archive;
+    int64_t chosen_s; /* --backup-keep-for; -1: not given */
+    int64_t kept_s;   /* the archive's retention until now; -1: none */
+    bool makes_key, takes_over;
 };
 
 static char *dir_of(const char *path)
@@ -67,9 +72,10 @@ static void make_absolute(const char **path)
 static enum ls_rc read_options(struct setup *s, struct ls_error *err)
 {
     struct ls_bucket_choice *c = &ls_bucket_choice;
+    bool is_dir = false, is_chosen = ls_plan.keep_us >= 0;
     enum ls_rc rc = ls_plan_read(err);
-    bool is_dir = false;
 
+    s->chosen_s = is_chosen ? ls_plan.keep_us / SECOND_US : -1;
     if (!ls_bucket_is_url(s->store) && c->key_file != NULL) {
         return ls_error_set(err, LS_E_INVAL,
                             "a plain directory has no key. For an encrypted one, name file://%s",
@@ -78,7 +84,6 @@ static enum ls_rc read_options(struct setup *s, struct ls_error *err)
     rc = rc != LS_OK || !ls_bucket_is_url(s->store)
              ? rc
              : ls_ctl_options_from_files(bucket_options, err);
-    ls_plan.keep_us = ls_plan.keep_us >= 0 ? ls_plan.keep_us : LS_PLAN_KEEP_US;
     make_absolute(&c->credentials_file);
     make_absolute(&c->ca_file);
     make_absolute(&c->key_file);
@@ -90,7 +95,7 @@ static enum ls_rc read_options(struct setup *s, struct ls_error *err)
                             ls_plan.scratch);
     }
     /* A number without a unit is seconds, and would let the next prune take all history. */
-    return rc == LS_OK && ls_plan.keep_us < ls_plan.every_us
+    return rc == LS_OK && is_chosen && ls_plan.keep_us < ls_plan.every_us
                ? ls_error_set(
                      err, LS_E_INVAL,
                      "backup-keep-for is shorter than backup-every. Give a unit, as in 14d")
@@ -111,26 +116,22 @@ static enum ls_rc check_own_file(const struct setup *s, struct ls_error *err)
 }
 
 /* A key is made only for an archive that no node has used. */
-static enum ls_rc survey_bucket(struct setup *s, struct ls_error *err)
+static enum ls_rc survey_for_key(struct setup *s, struct ls_error *err)
 {
-    const char *key_file = ls_bucket_choice.key_file;
-    struct ls_source source = ls_source_find(s->node);
+    const char *key_file = ls_bucket_choice.key_file, *path = ls_store_path(s->store);
     struct ls_bucket *b = NULL;
     bool used = false;
 
-    bool is_new = ls_store_path(s->store) != NULL && !ls_file_exists(ls_store_path(s->store));
-    ls_bucket_choice.key_file = s->makes_key ? "" : key_file;
+    ls_bucket_choice.key_file = "";
     enum ls_rc rc = ls_bucket_open(s->store, &b, err);
-    if (rc == LS_OK) {
+    if (rc == LS_OK && (path == NULL || ls_file_exists(path))) {
         ls_bucket_limit_retries(b, TRY_US);
-        rc = !s->makes_key ? ls_catalog_check_secrecy(b, source.key_file, err)
-             : is_new      ? LS_OK
-                           : ls_catalog_is_used(b, &used, err);
+        rc = ls_catalog_is_used(b, &used, err);
     }
-    rc = rc != LS_OK || s->makes_key || is_new ? rc : ls_catalog_list(b, &s->backups, err);
     ls_bucket_choice.key_file = key_file;
     ls_bucket_close(b);
-    ls_source_free(&source);
+    s->archive = (struct ls_archive){.store = s->store, .blank = true};
+    s->archive.policy = ls_policy_derive(&s->archive.backups, 0);
     return used ? ls_error_set(err, LS_E_EXISTS,
                                "%s is in use, and %s is missing. Copy that file from the node that "
                                "was set up first",
@@ -138,21 +139,54 @@ static enum ls_rc survey_bucket(struct setup *s, struct ls_error *err)
                 : rc;
 }
 
+static enum ls_rc open_archive(struct setup *s, struct ls_error *err)
+{
+    struct ls_source source = ls_source_find(s->node);
+
+    ls_archive_close(&s->archive);
+    enum ls_rc rc = ls_archive_open(&s->archive, s->store, TRY_US, err);
+    if (rc == LS_OK && s->archive.bucket != NULL) {
+        rc = ls_catalog_check_secrecy(s->archive.bucket, source.key_file, err);
+    }
+    ls_source_free(&source);
+    return rc;
+}
+
+/* Makes the policy that the archive gets. The option file repeats a retention that is settled. */
+static enum ls_rc decide(struct setup *s, struct ls_error *err)
+{
+    struct ls_archive *a = &s->archive;
+    struct ls_policy *p = &a->policy;
+    enum ls_rc rc = ls_archive_admit(
+        a, s->node, opt.new_archive || !ls_posts_expect_archive(s->node, s->store), err);
+
+    s->takes_over = rc == LS_E_EXISTS;
+    if (s->takes_over && !opt.take_over) {
+        return ls_error_set(
+            err, rc,
+            "%s belongs to another cluster, %s. If this one replaces it, as after a "
+            "restore, add --take-over: its backups are then pruned as they expire",
+            s->store, p->owner);
+    }
+    s->kept_s = ls_policy_retention(p);
+    ls_routine_hear(p, s->node, ls_plan_wish_s());
+    ls_policy_set_up(p, s->chosen_s, &a->backups, ls_moment_now());
+    if (p->held_s == 0) {
+        ls_plan.keep_us = p->keep_s * SECOND_US;
+        ls_policy_hear(p, s->node->name, ls_plan_wish_s());
+    }
+    if (opt.accept_gaps && a->backups.count > 0) {
+        p->accepted = a->backups.items[a->backups.count - 1].order;
+    }
+    return s->takes_over ? LS_OK : rc;
+}
+
 static enum ls_rc survey(struct setup *s, struct ls_error *err)
 {
     enum ls_rc rc = check_own_file(s, err);
 
-    if (rc == LS_OK && ls_bucket_is_url(s->store)) {
-        rc = survey_bucket(s, err);
-    } else if (rc == LS_OK && (rc = ls_routine_list(s->store, &s->backups, err)) == LS_E_NOTFOUND) {
-        rc = LS_OK;
-    }
-    if (rc == LS_OK && !opt.take_over && ls_routine_is_foreign(&s->backups, s->node)) {
-        return ls_error_set(err, LS_E_EXISTS,
-                            "%s has the backups of another cluster. If this one replaces it, as "
-                            "after a restore, add --take-over: they are then pruned as they expire",
-                            s->store);
-    }
+    rc = rc != LS_OK ? rc : s->makes_key ? survey_for_key(s, err) : open_archive(s, err);
+    rc = rc != LS_OK ? rc : decide(s, err);
     char *program = ls_host_find_program("mariabackup");
     if (rc == LS_OK && program == NULL) {
         rc = ls_error_set(err, LS_E_NOTFOUND, "mariabackup is missing. Install mariadb-backup");
@@ -178,6 +212,25 @@ static struct ls_ctl_short span(int64_t us)
     return out;
 }
 
+static void print_retention(const struct setup *s)
+{
+    const struct ls_archive *a = &s->archive;
+    struct ls_retention rule = {-1, ls_policy_retention(&a->policy), ls_plan.every_us / SECOND_US,
+                                ls_moment_now()};
+    size_t first_kept = ls_prune_plan(&a->backups, &rule).first_kept;
+
+    if (s->kept_s > rule.keep_s) {
+        ls_ctl_say(LS_CTL_WARN, "Shorten the archive's retention from %s, for all nodes.",
+                   span(s->kept_s * SECOND_US).text);
+    } else if (a->policy.held_s > a->policy.keep_s) {
+        ls_ctl_say(LS_CTL_PLAIN, "That keeps all that the archive has, until every node has "
+                                 "reported its backup-keep-for. Then the longest counts.");
+    }
+    for (size_t i = 0; i < first_kept; i++) {
+        ls_ctl_say(LS_CTL_WARN, "The next prune removes the backup %s.", a->backups.items[i].name);
+    }
+}
+
 static void print_plan(const struct setup *s)
 {
     const char *key_file = ls_bucket_choice.key_file;
@@ -187,7 +240,15 @@ static void print_plan(const struct setup *s)
                : key_file != NULL          ? ", encrypted"
                                            : ", not encrypted");
     ls_ctl_say(LS_CTL_PLAIN, "Take a backup every %s, at %s, and keep what restores the last %s.",
-               span(ls_plan.every_us).text, ls_plan.at, span(ls_plan.keep_us).text);
+               span(ls_plan.every_us).text, ls_plan.at,
+               span(ls_policy_retention(&s->archive.policy) * SECOND_US).text);
+    print_retention(s);
+    if (s->takes_over) {
+        ls_ctl_say(LS_CTL_WARN, "Take the archive over from the cluster %s.",
+                   s->archive.policy.owner);
+    } else if (s->archive.blank) {
+        ls_ctl_say(LS_CTL_PLAIN, "This begins a new archive.");
+    }
     if (ls_plan.test_every_us > 0) {
         ls_ctl_say(LS_CTL_PLAIN, "Test a restore every %s, with a copy of the database in %s.",
                    span(ls_plan.test_every_us).text,
@@ -303,6 +364,16 @@ static enum ls_rc prepare_archive(const struct setup *s, struct ls_error *err)
     return rc;
 }
 
+/* Another node may have changed the policy during the question. */
+static enum ls_rc store_policy(struct setup *s, int64_t wish_us, struct ls_error *err)
+{
+    enum ls_rc rc = open_archive(s, err);
+
+    ls_plan.keep_us = wish_us;
+    rc = rc != LS_OK ? rc : decide(s, err);
+    return rc != LS_OK ? rc : ls_archive_claim(&s->archive, s->node, err);
+}
+
 static void add_text(struct ls_ctl_buf *file, const char *name, const char *value)
 {
     ls_ctl_buf_add(file, "%s = \"", name);
@@ -358,12 +429,10 @@ static enum ls_rc start_units(struct ls_error *err)
 
 static enum ls_ctl_exit take_first(struct setup *s, json_t **result)
 {
-    bool foreign = ls_routine_is_foreign(&s->backups, s->node);
-
-    if (ls_catalog_newest(&s->backups) != NULL && !foreign) {
+    if (ls_routine_latest(&s->archive.backups, s->node) != NULL && !s->takes_over) {
         return LS_CTL_OK;
     }
-    if (!foreign && ls_routine_spares(s->node)) {
+    if (!s->takes_over && ls_routine_spares(s->node)) {
         ls_ctl_say(LS_CTL_WARN,
                    "There is no backup yet. This node is the writer, so the next one that "
                    "is set up takes it, or else this one in 15 minutes.");
@@ -373,7 +442,8 @@ static enum ls_ctl_exit take_first(struct setup *s, json_t **result)
     if (turn == NULL) {
         return LS_CTL_OK;
     }
-    enum ls_ctl_exit code = ls_backup_take(s->store, false, result);
+    enum ls_ctl_exit code =
+        ls_backup_take(s->store, (struct ls_backup_choice){.take_over = opt.take_over}, result);
     ls_turn_end(turn);
     return code;
 }
@@ -387,6 +457,7 @@ static enum ls_ctl_exit turn_on(struct setup *s)
     if (read_options(s, &err) != LS_OK) {
         return ls_ctl_fail(LS_CTL_USAGE, "%s", err.text);
     }
+    int64_t wish_us = ls_plan.keep_us;
     if (survey(s, &err) != LS_OK) {
         return ls_ctl_fail(LS_CTL_REFUSED, "Nothing was set up: %s", err.text);
     }
@@ -394,11 +465,12 @@ static enum ls_ctl_exit turn_on(struct setup *s)
     if (!ls_ctl_confirm(&code, "Set it up?")) {
         return code;
     }
-    if (prepare_archive(s, &err) != LS_OK || write_options(s, &err) != LS_OK ||
-        start_units(&err) != LS_OK) {
+    if (prepare_archive(s, &err) != LS_OK || store_policy(s, wish_us, &err) != LS_OK ||
+        write_options(s, &err) != LS_OK || start_units(&err) != LS_OK) {
         return ls_ctl_fail(LS_CTL_FAILED, "The backups are not set up: %s", err.text);
     }
-    if (!ls_ctl_connect(s->node) || !ls_routine_announce(s->node, &s->backups)) {
+    if (!ls_ctl_connect(s->node) || !ls_routine_announce(s->node, &s->archive.backups) ||
+        (opt.accept_gaps && !ls_posts_update(s->node, LS_JOB_BACKUP, json_pack("{s:n}", "flaw")))) {
         ls_ctl_warn("The cluster's status does not show the backups: %s", s->node->error);
     }
     if ((code = take_first(s, &backup)) == LS_CTL_OK) {
@@ -471,7 +543,7 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
         s.path != NULL ? set_up(&s, arguments)
                        : ls_ctl_fail(LS_CTL_USAGE, "Give --option-file as an absolute path");
 
-    ls_backups_free(&s.backups);
+    ls_archive_close(&s.archive);
     ls_ctl_node_free(s.node);
     free(s.store);
     free(s.path);
@@ -484,8 +556,12 @@ static const struct ls_ctl_option options[] = {
     LS_PLAN_OPTIONS,
     LS_BUCKET_OPTIONS,
     {"take-over", NULL,
-     "Continue in an archive that has another cluster's backups, as after a restore.",
+     "Make this cluster the owner of another cluster's archive, as after a restore.",
      .flag = &opt.take_over},
+    {"new-archive", NULL, "Begin an archive although the cluster has one, as to move to another.",
+     .flag = &opt.new_archive},
+    {"accept-gaps", NULL, "End the warning about moments that the archive can no longer restore.",
+     .flag = &opt.accept_gaps},
     {"option-file", "FILE", "The file to write. Default: `" FILE_NAME "` beside the server's.",
      .text = &opt.option_file},
     {"off", NULL, "Stop the units, and remove that file.", .flag = &opt.off},

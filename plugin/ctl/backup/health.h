@@ -4,8 +4,8 @@
 
 #include "plugin/ctl/frame/node.h"
 
-/* An array of {"warning": boolean, "text"} for json_decref(); empty without an archive. n is a node
- * of the primary component. */
+/* It reads the archive back. An array of {"warning": boolean, "text"} for json_decref(); empty
+ * without an archive. n is a node of the primary component. */
 json_t *ls_archive_findings(const struct ls_ctl_node *n);
 
 #endif

@@ -1,45 +1,59 @@
 /* lockstepctl backup list and backup prune: what an archive can restore, and what it can spare. */
 #include "plugin/ctl/backup/inventory.h"
 
+#include "plugin/ctl/backup/ancestry.h"
 #include "plugin/ctl/backup/catalog.h"
 #include "plugin/ctl/backup/omissions.h"
 #include "plugin/ctl/backup/plan.h"
+#include "plugin/ctl/backup/retention.h"
 #include "plugin/ctl/backup/stock.h"
 #include "plugin/ctl/backup/store.h"
 #include "plugin/ctl/backup/timelines.h"
+#include "plugin/ctl/frame/arguments.h"
 #include "plugin/ctl/frame/output.h"
 #include "plugin/ctl/history/moment.h"
 #include "plugin/ctl/history/source.h"
+#include "plugin/problems/jobs.h"
 #include "wsrep/os/file.h"
 #include "wsrep/service/folder.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
+#include <string.h>
 
-#define DEFAULT_KEEP 2
+#define SECOND_US 1000000
+#define DAY_S 86400
 
 static struct {
-    int64_t keep, keep_us;
+    int64_t keep;
+    const char *keep_for;
     bool thorough;
-} opt = {.keep = -1, .keep_us = -1};
+} opt = {.keep = -1};
 
 struct timeline {
     int number;
     int64_t reported;
     struct ls_history history;
     size_t first_needed; /* of its parts */
+    struct {             /* the last that was read; most backups lead to the same */
+        size_t parts;
+        int64_t seqno, time_s;
+        bool damaged;
+    } end;
 };
 
 struct inventory {
-    char *store;
+    const char *store;
     struct ls_backups backups;
     struct timeline *timelines;
     size_t count;
     bool newest_is_damaged;
     struct ls_bucket *bucket; /* not NULL: the stock stands for the timelines */
     struct ls_stock stock;
-    bool brief;                   /* the stock is not thorough */
-    int64_t keep, keep_us, now_s; /* for a prune; -1: not given */
+    bool brief; /* the stock is not thorough */
+    bool quiet;
+    struct ls_retention rule; /* these two: for a prune */
+    struct ls_prune_plan plan;
     json_t *result;
 };
 
@@ -52,27 +66,15 @@ static enum ls_rc pass_damage(const struct timeline *t, enum ls_rc rc, const str
     return rc == LS_E_CORRUPT ? LS_OK : rc;
 }
 
-static enum ls_rc open_bucket(struct inventory *v, struct ls_error *err)
-{
-    enum ls_rc rc = ls_catalog_list(v->bucket, &v->backups, err);
-
-    if (rc == LS_OK && v->backups.count == 0) {
-        return ls_error_set(err, LS_E_IO, "%s has no backups", v->store);
-    }
-    v->newest_is_damaged = rc == LS_OK && ls_backups_warn(&v->backups);
-    return rc != LS_OK ? rc : ls_stock_open(&v->stock, v->bucket, &v->backups, !v->brief, err);
-}
-
-static enum ls_rc open_inventory(struct inventory *v, struct ls_error *err)
+static enum ls_rc open_timelines(struct inventory *v, struct ls_error *err)
 {
     if (v->bucket != NULL) {
-        return open_bucket(v, err);
+        return ls_stock_open(&v->stock, v->bucket, &v->backups, !v->brief, err);
     }
     struct ls_source source = ls_source_find(NULL);
-    enum ls_rc rc = ls_backups_list(v->store, true, &v->backups, err);
     int newest = ls_timeline_newest(v->store);
+    enum ls_rc rc = LS_OK;
 
-    v->newest_is_damaged = ls_backups_warn(&v->backups);
     v->timelines = ls_ctl_alloc((size_t)(newest + 1) * sizeof(*v->timelines));
     for (int number = 1; rc == LS_OK && number <= newest; number++) {
         struct timeline *t = &v->timelines[v->count];
@@ -93,52 +95,71 @@ static enum ls_rc open_inventory(struct inventory *v, struct ls_error *err)
     return rc;
 }
 
-static void close_inventory(struct inventory *v)
+static enum ls_rc open_inventory(struct inventory *v, struct ls_error *err)
+{
+    enum ls_rc rc = v->bucket != NULL ? ls_catalog_list(v->bucket, &v->backups, err)
+                                      : ls_backups_list(v->store, true, &v->backups, err);
+
+    if (rc == LS_OK && v->bucket != NULL && v->backups.count == 0) {
+        return ls_error_set(err, LS_E_IO, "%s has no backups", v->store);
+    }
+    v->newest_is_damaged = rc == LS_OK && ls_backups_warn(&v->backups);
+    return rc != LS_OK ? rc : open_timelines(v, err);
+}
+
+static void close_timelines(struct inventory *v)
 {
     for (size_t i = 0; i < v->count; i++) {
         ls_history_close(&v->timelines[i].history);
     }
     free(v->timelines);
     ls_stock_close(&v->stock);
-    ls_bucket_close(v->bucket);
-    ls_backups_free(&v->backups);
-    free(v->store);
 }
 
 /* ---- list ---- */
 
-/* Reads from the last part before a missing one, and further back until it meets a transaction. */
-static json_t *find_reach(struct timeline *t, const struct ls_backup *b, struct ls_error *err)
+/* Reads from the last of these parts, and further back until it meets a transaction. */
+static enum ls_rc read_end(struct timeline *t, size_t first, size_t parts, struct ls_error *err)
 {
     struct ls_history *h = &t->history;
-    size_t first = ls_log_files_find_index(&h->files, b->pos.index), part = first;
-    int64_t time_s = 0;
+    size_t count = h->files.count, part = parts - 1;
     enum ls_rc rc;
 
-    while (part + 1 < h->files.count &&
-           h->files.parts[part + 1].number == h->files.parts[part].number + 1) {
-        part++;
-    }
-    size_t count = h->files.count; /* hides the parts behind a missing one */
-    h->files.count = part + 1;
+    h->files.count = parts; /* hides those behind a missing one */
+    t->end.time_s = 0;
     do {
         rc = ls_history_seek(h, h->files.parts[part].seqno, err);
         while (rc == LS_OK && (rc = ls_history_next(h, err)) == LS_OK) {
-            time_s = h->transaction.time_s;
+            t->end.time_s = h->transaction.time_s;
         }
-    } while (rc == LS_E_NOTFOUND && time_s == 0 && part-- > first);
-    bool broken = h->files.count < count;
+    } while (rc == LS_E_NOTFOUND && t->end.time_s == 0 && part-- > first);
     h->files.count = count;
-    if (rc == LS_E_NOTFOUND && !broken && ls_timeline_check_end(h, t->reported, err) != LS_OK) {
+    if (rc == LS_E_NOTFOUND && parts == count &&
+        ls_timeline_check_end(h, t->reported, err) != LS_OK) {
         rc = err->code;
     }
-    bool damaged = rc == LS_E_CORRUPT;
-    return rc != LS_E_NOTFOUND && pass_damage(t, rc, err) != LS_OK
-               ? NULL
-               : json_pack("{s:i, s:I, s:s, s:b, s:b}", "timeline", t->number, "seqno",
-                           (json_int_t)h->seqno, "time",
-                           ls_moment_text(time_s > b->finished_s ? time_s : b->finished_s).text,
-                           "segment_missing", broken, "damaged", damaged);
+    t->end.parts = parts;
+    t->end.seqno = h->seqno;
+    t->end.damaged = rc == LS_E_CORRUPT;
+    return rc == LS_E_NOTFOUND ? LS_OK : pass_damage(t, rc, err);
+}
+
+static json_t *find_reach(struct timeline *t, const struct ls_backup *b, struct ls_error *err)
+{
+    const struct ls_log_files *files = &t->history.files;
+    size_t first = ls_log_files_find_index(files, b->pos.index), parts = first + 1;
+
+    while (parts < files->count &&
+           files->parts[parts].number == files->parts[parts - 1].number + 1) {
+        parts++;
+    }
+    if ((t->end.parts != parts || t->end.damaged) && read_end(t, first, parts, err) != LS_OK) {
+        return NULL;
+    }
+    return json_pack(
+        "{s:i, s:I, s:s, s:b, s:b}", "timeline", t->number, "seqno", (json_int_t)t->end.seqno,
+        "time", ls_moment_text(t->end.time_s > b->finished_s ? t->end.time_s : b->finished_s).text,
+        "segment_missing", parts < files->count, "damaged", t->end.damaged);
 }
 
 static json_t *describe(struct inventory *v, const struct ls_backup *b, struct ls_error *err)
@@ -148,9 +169,9 @@ static json_t *describe(struct inventory *v, const struct ls_backup *b, struct l
         reaches != NULL && v->bucket != NULL ? ls_stock_check(&v->stock, b, err) : LS_OK;
     enum ls_relation relation;
 
-    if (objects == LS_E_CORRUPT) {
+    if (objects == LS_E_CORRUPT && !v->quiet) {
         ls_ctl_warn("Backup %s cannot be used: %s", b->name, err->text);
-    } else if (reaches == NULL || objects != LS_OK) {
+    } else if (reaches == NULL || (objects != LS_OK && objects != LS_E_CORRUPT)) {
         json_decref(reaches);
         return NULL;
     }
@@ -169,10 +190,35 @@ static json_t *describe(struct inventory *v, const struct ls_backup *b, struct l
                      ls_ctl_json_text(b->name), "node", json_object_get(b->record, "node"), "bytes",
                      json_object_get(b->record, "bytes"), "seqno", (json_int_t)b->exact_from,
                      "time", ls_moment_text(b->finished_s).text, "reaches", reaches, "suspect",
-                     ls_omissions_warn(b), "objects_missing", objects != LS_OK, "objects_checked",
-                     v->bucket != NULL && ls_stock_is_checked(&v->stock, b), "stored",
-                     json_object_get(b->record, "stored"), "base",
+                     !v->quiet && ls_omissions_warn(b), "objects_missing", objects != LS_OK,
+                     "objects_checked", v->bucket != NULL && ls_stock_is_checked(&v->stock, b),
+                     "stored", json_object_get(b->record, "stored"), "base",
                      json_object_get(b->record, "base"));
+}
+
+json_t *ls_inventory_describe(const struct ls_archive *a, struct ls_error *err)
+{
+    struct inventory v = {.store = a->store,
+                          .backups = a->backups,
+                          .bucket = a->bucket,
+                          .brief = true,
+                          .quiet = true};
+    enum ls_rc rc = a->backups.count > 0 ? open_timelines(&v, err) : LS_OK;
+    json_t *all = json_object();
+
+    for (size_t i = 0; rc == LS_OK && i < v.backups.count; i++) {
+        const struct ls_backup *b = &v.backups.items[i];
+
+        if (b->record != NULL && json_object_set_new(all, b->name, describe(&v, b, err)) != 0) {
+            rc = err->code;
+        }
+    }
+    close_timelines(&v);
+    if (rc != LS_OK) {
+        json_decref(all);
+        return NULL;
+    }
+    return all;
 }
 
 /* Returns whether the backup is whole, and an unbroken log continues it. */
@@ -240,35 +286,20 @@ static enum ls_ctl_exit list(struct inventory *v)
         ls_ctl_say(LS_CTL_PLAIN, "Only --thorough checks the objects of the backups before %s.",
                    v->backups.items[v->stock.first_surveyed].name);
     }
-    ls_ctl_print_json(json_pack("{s:o}", "backups", all));
+    struct ls_policy policy;
+    (void)ls_policy_read(v->store, v->bucket, &v->backups, &policy, &err);
+    int64_t keep_s = ls_policy_retention(&policy);
+    if (keep_s >= 0) {
+        ls_ctl_say(LS_CTL_PLAIN, "The archive belongs to the cluster %s, and keeps %s.",
+                   policy.owner, ls_job_span(keep_s).text);
+    }
+    ls_ctl_print_json(json_pack("{s:o, s:s, s:o}", "backups", all, "owner", policy.owner,
+                                "keep_for", keep_s >= 0 ? json_integer(keep_s) : json_null()));
+    ls_policy_free(&policy);
     return sound && !v->newest_is_damaged ? LS_CTL_OK : LS_CTL_PROBLEM;
 }
 
 /* ---- prune ---- */
-
-/* The index of the oldest backup that stays. A restore to the oldest time that is kept starts from
- * the backup before that time, and an incremental backup needs those below it. */
-static size_t first_kept(const struct inventory *v)
-{
-    const struct ls_backups *backups = &v->backups;
-    int64_t keep = v->keep >= 0 ? v->keep : v->keep_us >= 0 ? 1 : DEFAULT_KEEP;
-    int64_t oldest_s = v->keep_us >= 0 ? v->now_s - v->keep_us / 1000000 : INT64_MAX;
-    const char *base = "";
-    size_t first = backups->count;
-    bool reaches = false;
-
-    for (int64_t kept = 0;
-         first > 0 && (kept < keep || !reaches ||
-                       (base[0] != '\0' && strcmp(backups->items[first - 1].name, base) >= 0));) {
-        const struct ls_backup *b = &backups->items[--first];
-        const char *own = ls_ctl_json_get(b->record, "base");
-
-        kept += b->record != NULL;
-        reaches = reaches || (b->record != NULL && b->finished_s < oldest_s);
-        base = own[0] != '\0' && (base[0] == '\0' || strcmp(own, base) < 0) ? own : base;
-    }
-    return first;
-}
 
 static bool is_continued_later(const struct inventory *v, const struct timeline *t,
                                const struct ls_backup *b)
@@ -292,7 +323,7 @@ static enum ls_rc find_needed(const struct inventory *v, struct timeline *t, str
     enum ls_rc rc = LS_OK;
 
     t->first_needed = files->count - (t == &v->timelines[v->count - 1]);
-    for (size_t i = first_kept(v); rc == LS_OK && i < v->backups.count; i++) {
+    for (size_t i = v->plan.first_kept; rc == LS_OK && i < v->backups.count; i++) {
         const struct ls_backup *b = &v->backups.items[i];
         enum ls_relation relation = LS_RELATION_DIFFERS;
 
@@ -342,16 +373,17 @@ static bool goes(const struct inventory *v, size_t i)
 {
     const struct ls_backup *b = &v->backups.items[i];
 
-    return i < first_kept(v) || (b->record == NULL && b->damage == NULL);
+    return i < v->plan.first_kept || (b->record == NULL && b->damage == NULL);
 }
 
 /* What would be removed, as the command's JSON; NULL on an error. */
 static json_t *plan_prune(struct inventory *v, struct ls_error *err)
 {
     json_t *names = json_array();
-    uint64_t bytes = v->bucket != NULL ? ls_stock_spare_log(&v->stock, first_kept(v)) : 0;
+    uint64_t bytes = v->bucket != NULL ? ls_stock_spare_log(&v->stock, v->plan.first_kept) : 0;
 
-    if (v->bucket != NULL && ls_stock_unfinished(&v->stock, first_kept(v), names, err) != LS_OK) {
+    if (v->bucket != NULL &&
+        ls_stock_unfinished(&v->stock, v->plan.first_kept, names, err) != LS_OK) {
         json_decref(names);
         return NULL;
     }
@@ -380,6 +412,12 @@ static json_t *plan_prune(struct inventory *v, struct ls_error *err)
             json_array_append_new(names, ls_ctl_json_text(b->name));
         }
     }
+    if (v->plan.doubted > 0) {
+        ls_ctl_say(LS_CTL_PLAIN,
+                   "Keep %zu more, since an unusual pause between backups may be a wrong clock. "
+                   "--keep N removes backups whatever their age.",
+                   v->plan.doubted);
+    }
     ls_ctl_say(LS_CTL_PLAIN, "Remove %s of log that no remaining backup needs.",
                ls_ctl_bytes((int64_t)bytes).text);
     return json_pack("{s:o, s:I}", "backups", names, "log_bytes", (json_int_t)bytes);
@@ -390,7 +428,7 @@ static enum ls_rc remove_spare(const struct inventory *v, struct ls_error *err)
     enum ls_rc rc = LS_OK;
 
     if (v->bucket != NULL) {
-        return ls_stock_prune(&v->stock, first_kept(v), err);
+        return ls_stock_prune(&v->stock, v->plan.first_kept, err);
     }
     for (size_t i = 0; rc == LS_OK && i < v->backups.count; i++) {
         rc = goes(v, i) ? remove_backup(&v->backups.items[i], err) : LS_OK;
@@ -410,6 +448,7 @@ static enum ls_ctl_exit prune(struct inventory *v)
     enum ls_rc rc = v->bucket == NULL ? ls_store_lock(v->store, "backups", &lock, &err) : LS_OK;
 
     rc = rc != LS_OK ? rc : open_inventory(v, &err);
+    v->plan = ls_prune_plan(&v->backups, &v->rule);
     if (rc == LS_OK && (plan = plan_prune(v, &err)) == NULL) {
         rc = err.code;
     }
@@ -424,50 +463,120 @@ static enum ls_ctl_exit prune(struct inventory *v)
     return rc == LS_OK ? code : ls_ctl_fail(LS_CTL_FAILED, "Cannot prune: %s", err.text);
 }
 
-/* Takes the store, which may be NULL. */
-static enum ls_ctl_exit run(struct inventory *v, char *store,
+/* store may be NULL. */
+static enum ls_ctl_exit run(struct inventory *v, const char *store,
                             enum ls_ctl_exit (*command)(struct inventory *v))
 {
     bool opened = (v->store = store) != NULL &&
                   (!ls_bucket_is_url(store) || (v->bucket = ls_catalog_open(store)) != NULL);
     enum ls_ctl_exit code = opened ? command(v) : LS_CTL_USAGE;
 
-    close_inventory(v);
+    close_timelines(v);
+    ls_bucket_close(v->bucket);
+    ls_backups_free(&v->backups);
     return code;
 }
 
 static enum ls_ctl_exit run_list(const struct ls_ctl_list *arguments)
 {
-    return run(&(struct inventory){.brief = !opt.thorough}, ls_store_choose(arguments), list);
+    char *store = ls_store_choose(arguments);
+    enum ls_ctl_exit code = run(&(struct inventory){.brief = !opt.thorough}, store, list);
+
+    free(store);
+    return code;
 }
 
-enum ls_ctl_exit ls_inventory_prune(const char *store, int64_t keep, int64_t keep_us,
+enum ls_ctl_exit ls_inventory_prune(const char *store, int64_t keep, int64_t keep_s,
                                     json_t **result)
 {
-    struct inventory v = {.keep = keep, .keep_us = keep_us, .now_s = ls_moment_now()};
-    enum ls_ctl_exit code = keep != 0 ? run(&v, ls_ctl_format("%s", store), prune)
-                                      : ls_ctl_fail(LS_CTL_USAGE, "--keep must be at least 1");
+    struct inventory v = {.rule = {keep, keep_s,
+                                   ls_plan.every_us > 0 ? ls_plan.every_us / SECOND_US : DAY_S,
+                                   ls_moment_now()}};
+    enum ls_ctl_exit code = run(&v, store, prune);
 
     *result = v.result;
+    return code;
+}
+
+/* `30` is seconds and `6m` minutes, but both are more often meant as days and months. */
+static enum ls_ctl_exit read_period(int64_t *keep_s)
+{
+    const char *text = opt.keep_for;
+    int64_t us = 0;
+
+    if (!ls_ctl_parse_duration(text, &us)) {
+        return ls_ctl_fail(LS_CTL_USAGE, "--keep-for needs a time such as 14d, not '%s'", text);
+    }
+    *keep_s = us / SECOND_US;
+    return *keep_s < DAY_S && strchr("shdn", text[strlen(text) - 1]) == NULL
+               ? ls_ctl_fail(LS_CTL_USAGE,
+                             "--keep-for %s is only %s. Give days, as in 30d, or if so short a "
+                             "time is meant, the unit s, min or h",
+                             text, ls_job_span(*keep_s).text)
+               : LS_CTL_OK;
+}
+
+/* What the schedule keeps must not go by a prune without options. */
+static enum ls_ctl_exit prune_by_policy(struct ls_archive *a, int64_t keep_s, json_t **result)
+{
+    struct ls_source source = ls_source_find(NULL);
+    struct ls_policy *p = &a->policy;
+    char cluster[LS_UUID_STR_SIZE];
+    struct ls_error err = {0};
+    bool is_plain = opt.keep < 0 && keep_s < 0;
+
+    ls_ancestry_cluster(source.dir, source.key_file, cluster);
+    ls_source_free(&source);
+    if (ls_policy_admit(p, a->store, cluster, &err) != LS_OK) {
+        return ls_ctl_fail(LS_CTL_REFUSED, "Nothing was pruned: %s", err.text);
+    }
+    if (ls_store_is_configured(a->store) && ls_plan_read(&err) != LS_OK && is_plain) {
+        return ls_ctl_fail(LS_CTL_USAGE, "%s", err.text);
+    }
+    if (is_plain && ls_plan.keep_us >= 0 && ls_plan_wish_s() == 0 && p->keep_s == 0) {
+        return ls_ctl_fail(LS_CTL_USAGE,
+                           "backup-keep-for is shorter than backup-every. Give a unit, as in 14d");
+    }
+    if (is_plain && !p->chosen && ls_plan_wish_s() > p->keep_s) {
+        p->keep_s = ls_plan_wish_s();
+    }
+    if (!is_plain && ls_policy_retention(p) > keep_s) {
+        ls_ctl_say(LS_CTL_WARN, "This overrides the archive's retention of %s.",
+                   ls_job_span(ls_policy_retention(p)).text);
+    }
+    enum ls_ctl_exit code =
+        ls_inventory_prune(a->store, opt.keep, is_plain ? ls_policy_retention(p) : keep_s, result);
+    /* Or the hold would grow with the archive. */
+    if (code == LS_CTL_OK && is_plain && !ls_ctl_common.dry_run && p->stored == NULL &&
+        p->keep_s > 0 && ls_policy_write(a->store, a->bucket, p, &err) != LS_OK) {
+        ls_ctl_warn("The archive's policy is not stored: %s", err.text);
+    }
     return code;
 }
 
 static enum ls_ctl_exit run_prune(const struct ls_ctl_list *arguments)
 {
     char *store = ls_store_choose(arguments);
+    enum ls_ctl_exit code = store != NULL ? LS_CTL_OK : LS_CTL_USAGE;
+    struct ls_archive a = {0};
     struct ls_error err = {0};
     json_t *result = NULL;
-    enum ls_ctl_exit code = store != NULL ? LS_CTL_OK : LS_CTL_USAGE;
+    int64_t keep_s = -1;
 
-    /* What the schedule keeps must not go by a prune without options. */
-    if (code == LS_CTL_OK && opt.keep < 0 && opt.keep_us < 0 && ls_store_is_configured(store)) {
-        code = ls_plan_read(&err) == LS_OK ? LS_CTL_OK : ls_ctl_fail(LS_CTL_USAGE, "%s", err.text);
-        opt.keep_us = ls_plan.keep_us;
+    if (code == LS_CTL_OK && opt.keep == 0) {
+        code = ls_ctl_fail(LS_CTL_USAGE, "--keep must be at least 1");
     }
-    code = code != LS_CTL_OK ? code : ls_inventory_prune(store, opt.keep, opt.keep_us, &result);
+    code = code != LS_CTL_OK || opt.keep_for == NULL ? code : read_period(&keep_s);
+    if (code == LS_CTL_OK && ls_archive_open(&a, store, -1, &err) != LS_OK) {
+        code =
+            ls_ctl_fail(a.bucket == NULL && ls_bucket_is_url(store) ? LS_CTL_USAGE : LS_CTL_FAILED,
+                        "Cannot prune: %s", err.text);
+    }
+    code = code != LS_CTL_OK ? code : prune_by_policy(&a, keep_s, &result);
     if (result != NULL) {
         ls_ctl_print_json(result);
     }
+    ls_archive_close(&a);
     free(store);
     return code;
 }
@@ -489,7 +598,7 @@ const struct ls_ctl_command ls_ctl_backup_list_command = {
         "Lists each backup with the end of the archived log that continues it. It reads little; "
         "`restore --dry-run` checks every byte. " LS_STORE_HELP "\n\n"
         "The exit code is 1 unless the newest backup is whole and an unbroken log continues it. "
-        "The JSON has "
+        "The JSON has `owner` (a cluster state UUID), `keep_for` (seconds, or null) and "
         "`backups`, each with `name`, `node`, `bytes`, `stored`, `base`, `objects_missing`, "
         "`objects_checked`, "
         "`seqno`, `time`, `suspect` (it may have "
@@ -503,9 +612,9 @@ static const struct ls_ctl_option prune_options[] = {
     {"keep", "N", "The number of newest backups that stay. Default: 2, or 1 with `--keep-for`.",
      .number = &opt.keep},
     {"keep-for", "TIME",
-     "Also keep what a restore to any moment of this last period needs, such as `14d`. Default "
-     "without `--keep`: the option files' `backup-keep-for`.",
-     .duration_us = &opt.keep_us},
+     "Also keep what a restore to any moment of this last period needs, such as `14d`. Below a day "
+     "it needs the unit `h`, `min` or `s`. Default without `--keep`: the archive's retention.",
+     .text = &opt.keep_for},
     LS_SOURCE_KEY_OPTION,
     LS_BUCKET_OPTIONS,
     {0},
@@ -521,7 +630,8 @@ const struct ls_ctl_command ls_ctl_backup_prune_command = {
         "bucket, once they began before all that stay, or a day before the newest. One whose "
         "`backup.json` is damaged does not count, "
         "and stays with the whole log until it is older than those that are kept. The archiver can "
-        "keep running. " LS_STORE_HELP "\n\nThe JSON has the removed `backups` and `log_bytes`.",
+        "keep running. A node of another cluster than the archive's gets the exit code "
+        "4. " LS_STORE_HELP "\n\nThe JSON has the removed `backups` and `log_bytes`.",
     .options = prune_options,
     .flags = LS_CTL_CHANGES,
     .run = run_prune,

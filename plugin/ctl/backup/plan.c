@@ -48,6 +48,11 @@ enum ls_rc ls_plan_read(struct ls_error *err)
                : rc;
 }
 
+int64_t ls_plan_wish_s(void)
+{
+    return ls_plan.keep_us >= ls_plan.every_us ? ls_plan.keep_us / SECOND_US : 0;
+}
+
 int64_t ls_plan_last_due(int64_t now_s)
 {
     int64_t first_s = parse_time_of_day(ls_plan.at) - ls_date_local(now_s).offset_s;

@@ -1,15 +1,17 @@
 /* See posts.h. */
 #include "plugin/ctl/backup/posts.h"
 
+#include "gcomm/log/identity.h"
 #include "plugin/ctl/backup/store.h"
 #include "plugin/ctl/frame/jobs.h"
 #include "plugin/ctl/frame/login.h"
 #include "plugin/ctl/frame/output.h"
 #include "plugin/ctl/history/moment.h"
-#include "plugin/ctl/history/source.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
+#include "wsrep/os/file.h"
 
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -20,13 +22,12 @@
 #define TIMEOUT_US 1000000
 #define OTHERS_COPE_S 20
 
-/* Even with every character escaped, it leaves room for the other fields. */
-static json_t *problem_text(const char *problem)
+json_t *ls_posts_text(const char *text)
 {
-    char text[PROBLEM_BYTES];
+    char part[PROBLEM_BYTES];
 
-    ls_text_copy(text, sizeof(text), problem != NULL ? problem : "");
-    return ls_ctl_json_text(problem != NULL ? text : NULL);
+    ls_text_copy(part, sizeof(part), text != NULL ? text : "");
+    return ls_ctl_json_text(part[0] != '\0' ? part : NULL);
 }
 
 static bool is_current(struct ls_ctl_node *n)
@@ -66,7 +67,7 @@ void ls_posts_outcome(const char *store, const char *job, const char *problem, j
 
     if (ls_store_is_configured(store) && ls_ctl_connect(n) && ls_ctl_has_jobs(n)) {
         json_t *all = json_pack("{s:I, s:o}", problem != NULL ? "failed" : "succeeded",
-                                (json_int_t)ls_moment_now(), "problem", problem_text(problem));
+                                (json_int_t)ls_moment_now(), "problem", ls_posts_text(problem));
 
         json_object_set_new(all, "failing", json_integer(problem != NULL));
         json_object_set_new(all, "by", ls_ctl_json_text(n->name));
@@ -79,6 +80,16 @@ void ls_posts_outcome(const char *store, const char *job, const char *problem, j
     ls_ctl_node_free(n);
 }
 
+bool ls_posts_expect_archive(const struct ls_ctl_node *n, const char *store)
+{
+    json_t *job = ls_ctl_job(n, LS_JOB_BACKUP);
+    bool expects = ls_ctl_json_number(job, "every", 0) > 0 ||
+                   (ls_ctl_json_number(job, "succeeded", 0) > 0 && ls_store_is_configured(store));
+
+    json_decref(job);
+    return expects;
+}
+
 struct ls_archive_poster ls_archive_poster_open(const char *store)
 {
     if (ls_source_choice.from != NULL || !ls_store_is_configured(store)) {
@@ -89,15 +100,57 @@ struct ls_archive_poster ls_archive_poster_open(const char *store)
     return (struct ls_archive_poster){.node = ls_ctl_node_new(NULL)};
 }
 
+void ls_archive_poster_locate(const struct ls_archive_poster *p, struct ls_source *source)
+{
+    const struct ls_ctl_node *n = p->node;
+
+    if (ls_source_choice.from != NULL) {
+        return;
+    }
+    struct ls_source found =
+        ls_source_find(n != NULL && n->mysql != NULL && ls_ctl_is_configured(n) ? n : NULL);
+    if (ls_identity_is_in(found.dir) && !ls_file_is_same(found.dir, source->dir)) {
+        ls_ctl_warn("The node's log is now in %s", found.dir);
+        ls_source_free(source);
+        *source = found;
+    } else {
+        ls_source_free(&found);
+    }
+}
+
+/* The end of a log that the server no longer writes looks like a quiet time. For free(), or NULL.
+ */
+static char *compare_with_server(struct ls_archive_poster *p, struct ls_archive_progress *progress)
+{
+    int64_t committed = ls_ctl_status_number(p->node, "wsrep_last_committed", 0);
+    bool keeps_up =
+        progress->seqno >= committed || (p->awaited != 0 && progress->seqno >= p->awaited);
+    bool is_stuck = !keeps_up && p->awaited != 0 && progress->problem == NULL &&
+                    ls_clock_us() - p->awaited_us > OTHERS_COPE_S * INT64_C(1000000) &&
+                    ls_moment_now() - progress->caught_up_s < OTHERS_COPE_S;
+
+    if (keeps_up || p->awaited == 0) {
+        p->awaited = committed;
+        p->awaited_us = ls_clock_us();
+    }
+    progress->caught_up_s = keeps_up ? progress->caught_up_s : 0;
+    return is_stuck ? ls_ctl_format("the log that the archiver reads ends at seqno %" PRId64
+                                    ", but the server is at %" PRId64
+                                    ". Check datadir and gcache.dir in the option files",
+                                    progress->seqno, committed)
+                    : NULL;
+}
+
 /* One archiver's trouble is no problem while another keeps the archive current. */
 static json_t *news(const json_t *job, const struct ls_archive_progress *progress)
 {
     int64_t known_s = ls_ctl_json_number(job, "caught_up", 0), now_s = ls_moment_now();
 
-    if (progress->problem != NULL && now_s - known_s > OTHERS_COPE_S) {
-        return json_pack("{s:I, s:o, s:b}", "caught_up",
-                         (json_int_t)(known_s > 0 ? known_s : now_s), "problem",
-                         problem_text(progress->problem), "needs_backup", progress->needs_backup);
+    if (progress->problem != NULL && llabs(now_s - known_s) > OTHERS_COPE_S) {
+        return json_pack(
+            "{s:I, s:o, s:b}", "caught_up",
+            (json_int_t)(known_s > 0 && known_s < now_s ? known_s : now_s - OTHERS_COPE_S - 1),
+            "problem", ls_posts_text(progress->problem), "needs_backup", progress->needs_backup);
     }
     if (progress->caught_up_s > known_s || (progress->caught_up_s > 0 && known_s > now_s)) {
         return json_pack("{s:I, s:I, s:n, s:n}", "caught_up", (json_int_t)progress->caught_up_s,
@@ -116,8 +169,12 @@ void ls_archive_post(struct ls_archive_poster *p, const struct ls_archive_progre
     }
     bool connected = is_current(n), refused = !connected && ls_ctl_login_refused(n);
     if (connected && ls_ctl_has_jobs(n) && ls_ctl_has_quorum(n)) {
-        json_t *job = ls_ctl_job(n, LS_JOB_ARCHIVE), *fields = news(job, progress);
+        struct ls_archive_progress checked = *progress;
+        char *stuck = compare_with_server(p, &checked);
 
+        checked.problem = stuck != NULL ? stuck : checked.problem;
+        json_t *job = ls_ctl_job(n, LS_JOB_ARCHIVE), *fields = news(job, &checked);
+        free(stuck);
         refused = fields != NULL && !merge(n, LS_JOB_ARCHIVE, fields) && n->mysql != NULL;
         json_decref(job);
     }

@@ -5,6 +5,7 @@
 #define LS_CTL_BACKUP_POSTS_H
 
 #include "plugin/ctl/frame/node.h"
+#include "plugin/ctl/history/source.h"
 
 #define LS_JOB_ARCHIVE "archive"
 #define LS_JOB_BACKUP "backup"
@@ -17,11 +18,17 @@ bool ls_posts_update(struct ls_ctl_node *n, const char *job, json_t *fields);
  * fields, which may be NULL. */
 void ls_posts_outcome(const char *store, const char *job, const char *problem, json_t *fields);
 
+/* The text of a field, cut so that it fits; null for NULL or "". */
+json_t *ls_posts_text(const char *text);
+/* The cluster has a schedule, or has taken a backup into this archive of the option files. */
+bool ls_posts_expect_archive(const struct ls_ctl_node *n, const char *store);
+
 /* An archiver's connection for its posts. */
 struct ls_archive_poster {
     struct ls_ctl_node *node; /* NULL: it posts nothing */
     int64_t next_us;
     bool warned;
+    int64_t awaited, awaited_us; /* a seqno of the server, and when it was there; 0: none */
 };
 
 struct ls_archive_progress {
@@ -32,7 +39,10 @@ struct ls_archive_progress {
 };
 
 struct ls_archive_poster ls_archive_poster_open(const char *store);
-/* Call it as often as convenient. */
+/* Finds the node's log again, since its directory may have moved. */
+void ls_archive_poster_locate(const struct ls_archive_poster *p, struct ls_source *source);
+/* Call it as often as convenient. The progress counts only while the archive keeps up with the
+ * server's seqno. */
 void ls_archive_post(struct ls_archive_poster *p, const struct ls_archive_progress *progress);
 void ls_archive_poster_close(struct ls_archive_poster *p);
 

@@ -10,9 +10,11 @@
 #include "plugin/ctl/backup/replay.h"
 #include "plugin/ctl/backup/timelines.h"
 #include "plugin/ctl/backup/unpack.h"
+#include "plugin/ctl/frame/interrupt.h"
 #include "plugin/ctl/frame/output.h"
 #include "plugin/ctl/history/describe.h"
 #include "plugin/ctl/history/moment.h"
+#include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
 #include "wsrep/os/tree.h"
@@ -21,6 +23,11 @@
 
 #include <inttypes.h>
 #include <stdlib.h>
+
+#define POLL_US 2000000
+#define WAIT_US 20000000 /* another archiver steps in well within this */
+#define OUTCOME_WAIT_US 4000000
+#define RECENT_S 30
 
 struct ls_rebuild_choice ls_rebuild_choice;
 
@@ -106,6 +113,7 @@ void ls_rebuild_close(struct ls_rebuild *r)
         ls_ctl_warn("The temporary copy stays: %s", why.text);
     }
     ls_route_free(&r->route);
+    ls_ancestry_close(&r->ancestry);
     ls_backups_free(&r->backups);
     ls_mirror_destroy(r->goal.mirror);
     ls_source_free(&r->source);
@@ -115,6 +123,39 @@ void ls_rebuild_close(struct ls_rebuild *r)
 }
 
 /* ---- the plan ---- */
+
+static bool is_latest(const struct ls_restore_goal *goal)
+{
+    return goal->seqno == INT64_MAX && goal->time_s == INT64_MAX;
+}
+
+/* A new data directory at the latest point is still made if the log cannot be read, and extend()
+ * says what it may lack. */
+enum ls_rc ls_rebuild_bind(struct ls_rebuild *r, const struct ls_ctl_node *n, struct ls_error *err)
+{
+    const char *cluster = n != NULL ? ls_ctl_status(n, "wsrep_cluster_state_uuid") : "";
+    bool is_local = n != NULL && ls_ctl_is_local(n);
+
+    if (is_local) {
+        ls_source_free(&r->source);
+        r->source = ls_source_find(n);
+        r->goal.key_file = r->goal.mirror != NULL ? r->goal.key_file : r->source.key_file;
+    }
+    enum ls_rc rc = ls_ancestry_open(&r->ancestry, r->source.dir, r->source.key_file, err);
+    r->goal.ancestry = &r->ancestry;
+    r->waits = true;
+    if (n != NULL) {
+        r->ancestry.has_log &= is_local || strcmp(r->ancestry.cluster, cluster) == 0;
+        ls_text_copy(r->ancestry.cluster, sizeof(r->ancestry.cluster), cluster);
+        r->committed = ls_ctl_status_number(n, "wsrep_last_committed", 0);
+    }
+    if (rc == LS_OK || (n != NULL ? !is_local : rc == LS_E_NOTFOUND || is_latest(&r->goal))) {
+        return LS_OK;
+    }
+    return ls_error_wrap(err, rc,
+                         "name the history with --timeline, which 'lockstepctl backup list' shows. "
+                         "This node's own is unknown");
+}
 
 static enum ls_rc check_backup(const struct ls_backup *b, struct ls_error *err)
 {
@@ -130,6 +171,7 @@ static bool fall_back(struct ls_rebuild *r)
     struct ls_error why = {0};
 
     goal.timeline = r->route.timeline;
+    goal.ancestry = NULL; /* that timeline is proven */
     for (size_t i = (size_t)(r->route.backup - r->backups.items);
          r->goal.backup == NULL && goal.timeline != 0 && why.code != LS_E_INTERRUPTED && i-- > 0;) {
         const struct ls_backup *b = &r->backups.items[i];
@@ -149,20 +191,59 @@ static bool fall_back(struct ls_rebuild *r)
     return false;
 }
 
+/* What shows, without a node's log, that the cluster went on after the route; for free(), or NULL.
+ */
+static char *find_later_commits(const struct ls_rebuild *r)
+{
+    const struct ls_route *route = &r->route;
+    const json_t *cluster = json_object_get(route->backup->record, "cluster_uuid");
+
+    if (route->seqno < r->committed) {
+        return ls_ctl_format("the cluster is at seqno %" PRId64, r->committed);
+    }
+    for (const struct ls_backup *b = r->backups.items + r->backups.count; --b > route->backup;) {
+        if (b->record != NULL && b->pos.seqno > route->seqno && !r->ancestry.has_log &&
+            json_equal(json_object_get(b->record, "cluster_uuid"), cluster)) {
+            return ls_ctl_format("backup %s is at seqno %" PRId64, b->name, b->pos.seqno);
+        }
+    }
+    json_t *state = ls_store_read_json(r->goal.store, "log/state.json", NULL);
+    bool has_stopped = ls_ctl_json_get(state, "problem")[0] != '\0' && route->timeline != 0 &&
+                       !(r->ancestry.has_log && r->ancestry.last.index >= route->mark.index);
+    char *why = has_stopped ? ls_ctl_format("the archiver on %s has stopped: %s",
+                                            ls_ctl_json_get(state, "host"),
+                                            ls_ctl_json_get(state, "problem"))
+                            : NULL;
+    json_decref(state);
+    return why;
+}
+
 /* The latest point is not the end of the archive if the local node's log goes on. */
 static void extend(struct ls_rebuild *r)
 {
     const struct ls_restore_goal *g = &r->goal;
+    int64_t deadline_us = ls_clock_us() + (r->waits ? OUTCOME_WAIT_US : 0);
     struct ls_error why;
+    enum ls_rc rc;
 
-    if (g->seqno == INT64_MAX && g->time_s == INT64_MAX && g->timeline == 0) {
-        enum ls_rc rc = ls_route_extend(g, r->source.dir, r->source.key_file, &r->route, &why);
-
-        if ((r->incomplete = rc != LS_OK && rc != LS_E_NOTFOUND)) {
-            ls_ctl_warn("The restore lacks whatever the log in %s has after seqno %" PRId64 ": %s",
-                        r->source.dir, r->route.seqno, why.text);
-        }
+    if (!is_latest(g) || g->timeline != 0) {
+        return;
     }
+    do {
+        rc = ls_route_extend(g, r->source.dir, r->source.key_file, &r->route, &why);
+    } while (r->ancestry.has_log && (r->route.open != 0 || r->route.seqno < r->committed) &&
+             ls_clock_us() < deadline_us && ls_ctl_sleep(POLL_US / 4));
+    bool failed = rc != LS_OK && rc != LS_E_NOTFOUND;
+    char *later = failed || r->route.open != 0 ? NULL : find_later_commits(r);
+    if (failed) {
+        ls_ctl_warn("The restore lacks whatever the log in %s has after seqno %" PRId64 ": %s",
+                    r->source.dir, r->route.seqno, why.text);
+    } else if (later != NULL) {
+        ls_ctl_warn("The restore lacks the commits after seqno %" PRId64 ": %s", r->route.seqno,
+                    later);
+    }
+    r->incomplete = failed || later != NULL || r->route.open != 0;
+    free(later);
 }
 
 enum ls_rc ls_rebuild_refresh(struct ls_rebuild *r, struct ls_error *err)
@@ -212,10 +293,46 @@ static enum ls_rc plan_from_archive(struct ls_rebuild *r, struct ls_error *err)
     return LS_OK;
 }
 
+/* After a plan that has not found the point: the newest timeline ends before it, and may yet grow
+ * that far. */
+static bool is_on_its_way(const struct ls_rebuild *r)
+{
+    const struct ls_ancestry *own = &r->ancestry;
+    int64_t now_s = ls_moment_now();
+
+    if (!r->waits || r->route.seqno == 0 || is_latest(&r->goal)) {
+        return false;
+    }
+    return own->has_log ? own->last.seqno > r->route.seqno &&
+                              (r->goal.seqno == INT64_MAX || r->goal.seqno <= own->last.seqno)
+                        : r->goal.time_s <= now_s && r->goal.time_s > now_s - RECENT_S;
+}
+
 enum ls_rc ls_rebuild_plan(struct ls_rebuild *r, struct ls_error *err)
 {
+    int64_t deadline_us = ls_clock_us() + WAIT_US;
     enum ls_rc rc = plan_from_archive(r, err);
 
+    for (int round = 0; (rc == LS_E_NOTFOUND || rc == LS_E_EXISTS) && is_on_its_way(r); round++) {
+        if (round == 0) {
+            ls_ctl_warn("The archive ends at seqno %" PRId64 ". Waiting for the archiver",
+                        r->route.seqno);
+        } else if (ls_clock_us() > deadline_us && r->ancestry.has_log) {
+            return ls_error_set(err, rc,
+                                "the archive stays at seqno %" PRId64
+                                ", and this node is at %" PRId64
+                                ". Check that lockstep-archive.service runs, or run 'lockstepctl "
+                                "archive --once'",
+                                r->route.seqno, r->ancestry.last.seqno);
+        } else if (ls_clock_us() > deadline_us) {
+            break;
+        }
+        if (!ls_ctl_sleep(POLL_US)) {
+            return ls_error_set(err, LS_E_INTERRUPTED, "interrupted");
+        }
+        r->refreshed = false;
+        rc = plan_from_archive(r, err);
+    }
     if (rc == LS_OK) {
         extend(r);
     }
@@ -261,7 +378,7 @@ void ls_rebuild_print_plan(const struct ls_rebuild *r, const char *target)
     if (route->next != NULL) {
         ls_ctl_say(LS_CTL_PLAIN, "The first that it lacks:");
         ls_describe_print(route->next);
-    } else if (r->goal.seqno == INT64_MAX) {
+    } else if (r->goal.seqno == INT64_MAX && !r->incomplete) {
         warn_if_stopped(r->goal.store);
     }
 }

@@ -43,7 +43,7 @@ struct ls_rebuild {
     struct ls_route route;
     bool suspect;       /* the route's backup may have lost commits */
     bool fell_back;     /* a newer backup was passed over */
-    bool incomplete;    /* this node's log has later commits, which cannot be used */
+    bool incomplete;    /* the latest point lacks commits, or may */
     json_t *unreadable; /* names of tables */
     struct ls_scratch server;
 
@@ -51,6 +51,9 @@ struct ls_rebuild {
     struct ls_source source;
     char *store, *temporary; /* the first as the user names it; goal.store is its directory */
     bool refreshed;
+    struct ls_ancestry ancestry;
+    int64_t committed; /* the cluster is known to have had this seqno */
+    bool waits;        /* for the archiver, if the point is recent */
 };
 
 /* Takes the options and the command's DIR. False: it has printed what is wrong with them. Close it
@@ -59,6 +62,9 @@ bool ls_rebuild_open(struct ls_rebuild *r, const struct ls_ctl_list *arguments);
 /* Kills the server, and removes a temporary directory. */
 void ls_rebuild_close(struct ls_rebuild *r);
 
+/* Makes the plans keep to the history of the local node, or of n, which may be NULL, or else to the
+ * last one of the archive. Set the goal first. */
+enum ls_rc ls_rebuild_bind(struct ls_rebuild *r, const struct ls_ctl_node *n, struct ls_error *err);
 /* Learns what a bucket has now. The first plan does so by itself. */
 enum ls_rc ls_rebuild_refresh(struct ls_rebuild *r, struct ls_error *err);
 /* Finds the route, and reads all that it needs; a backup in a bucket only with --dry-run.

@@ -4,6 +4,7 @@
 #include "plugin/ctl/backup/homes.h"
 #include "plugin/ctl/backup/rebuild.h"
 #include "plugin/ctl/backup/tables.h"
+#include "plugin/ctl/frame/cluster.h"
 #include "plugin/ctl/frame/output.h"
 #include "plugin/ctl/history/moment.h"
 #include "sst/state/recovery_marks.h"
@@ -20,7 +21,7 @@ static struct {
     const char *datadir, *to, *before;
     int64_t timeline;
     struct ls_tables_choice tables;
-} opt;
+} opt = {.timeline = -1};
 
 struct restore {
     struct ls_rebuild *rebuild;
@@ -34,7 +35,9 @@ static enum ls_ctl_exit read_goal(struct ls_restore_goal *goal)
     struct ls_error err = {0};
     int64_t first, last;
 
-    goal->timeline = opt.timeline < INT32_MAX ? (int)opt.timeline : INT32_MAX;
+    goal->timeline = opt.timeline < 0           ? 0
+                     : opt.timeline < INT32_MAX ? (int)opt.timeline
+                                                : INT32_MAX;
     if ((opt.to == NULL) == (opt.before == NULL) ||
         (opt.datadir != NULL && opt.datadir[0] != '\0') == (opt.tables.names.count > 0)) {
         return ls_ctl_fail(LS_CTL_USAGE,
@@ -133,7 +136,7 @@ static enum ls_ctl_exit print_result(const struct restore *r, bool done)
     ls_ctl_print_json(result);
     const char *flaw =
         r->rebuild->suspect      ? ", but from a backup that may have lost commits"
-        : r->rebuild->incomplete ? ", but this node's log may have later commits"
+        : r->rebuild->incomplete ? ", but it may lack later commits"
         : json_array_size(r->rebuild->unreadable) > 0
             ? ", but some tables cannot be read. Install the plugins and keys that they need"
             : "";
@@ -141,6 +144,10 @@ static enum ls_ctl_exit print_result(const struct restore *r, bool done)
         ls_ctl_say(flaw[0] == '\0' ? LS_CTL_GOOD : LS_CTL_BAD,
                    "Restored %s to seqno %" PRId64 ", as the new cluster %s%s.", r->datadir,
                    r->rebuild->route.seqno, LS_UUID_STR(&r->uuid), flaw);
+    }
+    if (done && ls_store_is_configured(r->rebuild->store)) {
+        ls_ctl_say(LS_CTL_PLAIN, "If it replaces the old cluster, run 'lockstepctl backup "
+                                 "--take-over' once it is started.");
     }
     return flaw[0] == '\0' ? LS_CTL_OK : LS_CTL_PROBLEM;
 }
@@ -165,12 +172,31 @@ static enum ls_ctl_exit restore(struct restore *r)
     return code == LS_CTL_OK ? print_result(r, confirmed) : code;
 }
 
+/* A data directory is made without a login. */
+static enum ls_ctl_exit choose_history(struct ls_rebuild *rebuild)
+{
+    struct ls_ctl_node *n = NULL;
+    struct ls_error err = {0};
+
+    if (opt.tables.names.count > 0 && (n = ls_ctl_open_first()) == NULL) {
+        return LS_CTL_FAILED;
+    }
+    enum ls_ctl_exit code = ls_rebuild_bind(rebuild, n, &err) == LS_OK
+                                ? LS_CTL_OK
+                                : ls_ctl_fail(LS_CTL_REFUSED, "Nothing was restored: %s", err.text);
+    if (n != NULL) {
+        ls_ctl_node_free(n);
+    }
+    return code;
+}
+
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
     struct ls_rebuild rebuild;
     enum ls_ctl_exit code =
         ls_rebuild_open(&rebuild, arguments) ? read_goal(&rebuild.goal) : LS_CTL_USAGE;
 
+    code = code != LS_CTL_OK || opt.timeline >= 0 ? code : choose_history(&rebuild);
     if (code == LS_CTL_OK && opt.tables.names.count > 0) {
         code = ls_tables_restore(&rebuild, &opt.tables);
     } else if (code == LS_CTL_OK) {
@@ -200,7 +226,9 @@ static const struct ls_ctl_option options[] = {
      "Stop before the first transaction of this time or later. `latest` is all that the archive "
      "has, and then the local node's log.",
      .text = &opt.to},
-    {"timeline", "N", "Follow this timeline, where a fork has left several.",
+    {"timeline", "N",
+     "Follow this timeline, whosever history it is; with 0, any. Default: the history of the local "
+     "node, or without one the archive's last.",
      .number = &opt.timeline},
     LS_REBUILD_OPTIONS,
     {0},
@@ -219,11 +247,12 @@ const struct ls_ctl_command ls_ctl_restore_command = {
         "user. " LS_STORE_HELP "\n\n" LS_MOMENT_HELP "\n\n"
         "It first reads the backup and every entry that it needs; `--dry-run` stops there. Without "
         "that option, a backup in a bucket is checked as it is fetched. A gap, "
-        "a fork, corruption, a missing key, a point beyond the archive or DDL of unknown outcome "
+        "a point that is not proven to be of the local node's history, corruption, a missing key, "
+        "a point beyond the archive or DDL of unknown outcome "
         "gives the exit code 4. A "
         "statement that ends otherwise in the replay than the log says ends the restore with "
-        "3, and the files are removed. If the backup may have lost commits, `latest` lacks commits "
-        "of the local node's log, or the server cannot "
+        "3, and the files are removed. If the backup may have lost commits, `latest` may lack "
+        "commits, or the server cannot "
         "read a table, the files stay and the exit code is 1.\n\n"
         "The JSON has `restored`, `backup`, `timeline`, `seqno`, `transactions`, `cluster_uuid`, "
         "`suspect`, `incomplete`, `unreadable` (tables), "

@@ -166,6 +166,8 @@ static enum ls_rc walk(const struct ls_restore_goal *goal, struct ls_history *h,
     }
     ls_ctl_progress_end();
     route->seqno = rc == LS_OK ? t->seqno - 1 : h->seqno;
+    route->end = ls_log_reader_pos(h->reader).seqno == goal->seqno ? ls_log_reader_pos(h->reader)
+                                                                   : route->mark;
     if (rc == LS_E_NOTFOUND) {
         route->open = is_latest(goal) ? h->open : 0;
         rc = h->seqno >= goal->seqno ? LS_OK : check_end(goal, route, h, reported, err);
@@ -195,6 +197,33 @@ enum ls_rc ls_route_open(const struct ls_restore_goal *goal, int timeline,
     return rc;
 }
 
+/* The backup's own time is by one clock. If that was behind, the commits around the backup's
+ * position are later. */
+static bool has_later_commits(const struct ls_restore_goal *goal, const struct ls_backup *b,
+                              struct ls_history *h)
+{
+    const struct ls_transaction *t = &h->transaction;
+    struct ls_error ignored;
+    bool later = false;
+
+    if (goal->time_s == INT64_MAX || ls_history_seek(h, b->pos.seqno, &ignored) != LS_OK ||
+        (ls_history_next(h, &ignored) == LS_OK && t->time_s < goal->time_s)) {
+        return false;
+    }
+    size_t part = ls_log_files_find_seqno(&h->files, b->pos.seqno - 1) + 1;
+    h->upto = b->pos.seqno;
+    for (bool found = false; !found && part-- > 0;) {
+        enum ls_rc rc = ls_history_seek(h, h->files.parts[part].seqno, &ignored);
+
+        while (rc == LS_OK && (rc = ls_history_next(h, &ignored)) == LS_OK) {
+            found = true;
+            later = t->time_s >= goal->time_s;
+        }
+    }
+    h->upto = INT64_MAX;
+    return later;
+}
+
 /* Sets route->backup to the newest backup before the goal that the timeline continues. */
 static enum ls_rc choose_backup(const struct ls_restore_goal *goal,
                                 const struct ls_backups *backups, struct ls_route *route,
@@ -215,7 +244,8 @@ static enum ls_rc choose_backup(const struct ls_restore_goal *goal,
             rc = ls_timeline_relate(&h->files, &b->pos, &relation, err);
         }
         rc = rc == LS_E_NOTFOUND ? LS_OK : rc;
-        route->backup = relation == LS_RELATION_CONTAINS ? b : NULL;
+        route->backup =
+            relation == LS_RELATION_CONTAINS && !has_later_commits(goal, b, h) ? b : NULL;
     }
     if (rc == LS_OK && route->backup == NULL) {
         rc = ls_error_set(err, LS_E_NOTFOUND,
@@ -247,7 +277,92 @@ static enum ls_rc try_timeline(const struct ls_restore_goal *goal, const struct 
     return rc;
 }
 
-/* A seqno can be in several timelines, and so can a time if clocks differ. */
+/* ---- whose history ---- */
+
+static bool is_on_node(const struct ls_restore_goal *goal)
+{
+    return goal->ancestry != NULL && goal->ancestry->has_log;
+}
+
+static bool is_of_cluster(const struct ls_backup *b, const char *cluster)
+{
+    return cluster[0] == '\0' || strcmp(ls_ctl_json_get(b->record, "cluster_uuid"), cluster) == 0;
+}
+
+/* Without a node's log, only the archive can show that a seqno was used again: by a later backup
+ * that the route has passed over or that is of another cluster, or by its archiver's report. */
+static bool is_reused(const struct ls_restore_goal *goal, const struct ls_backups *backups,
+                      const struct ls_route *route)
+{
+    const char *cluster = ls_ctl_json_get(route->backup->record, "cluster_uuid");
+    json_t *state = ls_store_read_json(goal->store, "log/state.json", NULL);
+    bool reused = strstr(ls_ctl_json_get(state, "problem"), "there is a fork") != NULL &&
+                  goal->seqno > route->backup->pos.seqno;
+
+    json_decref(state);
+    for (const struct ls_backup *b = route->backup + 1; b < backups->items + backups->count; b++) {
+        reused |= b->record != NULL && (!is_of_cluster(b, cluster) ||
+                                        (goal->backup == NULL && b->exact_from <= goal->seqno));
+    }
+    return reused;
+}
+
+static enum ls_rc find_kinship(const struct ls_restore_goal *goal, const struct ls_route *route,
+                               enum ls_kinship *out, struct ls_error *err)
+{
+    struct ls_timelines archive = {goal->store, goal->key_file,
+                                   goal->mirror != NULL ? goal->mirror->bucket : NULL,
+                                   ls_timeline_newest(goal->store), goal->mirror};
+
+    *out = goal->ancestry == NULL || is_of_cluster(route->backup, goal->ancestry->cluster)
+               ? LS_KIN_OWN
+               : LS_KIN_OTHER;
+    return *out == LS_KIN_OWN && is_on_node(goal)
+               ? ls_ancestry_relate(goal->ancestry, &archive, route->timeline, &route->end, out,
+                                    err)
+               : LS_OK;
+}
+
+/* LS_E_EXISTS: the route is not known to be part of the history that the goal asks for. */
+static enum ls_rc check_history(const struct ls_restore_goal *goal,
+                                const struct ls_backups *backups, const struct ls_route *route,
+                                struct ls_error *err)
+{
+    enum ls_kinship kinship;
+    enum ls_rc rc = find_kinship(goal, route, &kinship, err);
+
+    if (rc != LS_OK || goal->ancestry == NULL ||
+        (kinship == LS_KIN_OWN &&
+         (is_on_node(goal) || goal->seqno == INT64_MAX || !is_reused(goal, backups, route)))) {
+        return rc;
+    }
+    const char *why =
+        kinship == LS_KIN_OWN ? "a later history may have used its seqnos again"
+        : !is_of_cluster(route->backup, goal->ancestry->cluster)
+            ? "it is of another cluster than this node"
+        : kinship == LS_KIN_OTHER
+            ? "it has commits that this node's history lacks, as after a forced bootstrap"
+            : "no log leads from there to this node's, so it may be of a discarded history";
+    return ls_error_set(err, LS_E_EXISTS,
+                        "backup %s leads to that point, but %s. To restore it all the same, add "
+                        "--timeline %d%s",
+                        route->backup->name, why, route->timeline,
+                        is_on_node(goal) ? ". This node's own history is archived from its next "
+                                           "backup on"
+                                         : "");
+}
+
+/* ---- the choice ---- */
+
+static bool is_same_point(const struct ls_route *a, const struct ls_route *b)
+{
+    return a->seqno == b->seqno &&
+           (a->count > 0 && b->count > 0 ? ls_hash128_equal(a->mark.chain, b->mark.chain)
+                                         : a->backup == b->backup);
+}
+
+/* A seqno can be in several timelines, and so can a time if clocks differ. LS_E_EXISTS: only
+ * another history has the point. */
 static enum ls_rc try_timelines(const struct ls_restore_goal *goal,
                                 const struct ls_backups *backups, struct ls_route *out,
                                 struct ls_error *err)
@@ -255,27 +370,30 @@ static enum ls_rc try_timelines(const struct ls_restore_goal *goal,
     int newest = goal->timeline != 0 ? goal->timeline : ls_timeline_newest(goal->store);
     int oldest = goal->timeline != 0 ? newest : 1;
     struct ls_ctl_buf reasons = {0};
+    struct ls_error other = {0};
     enum ls_rc rc = LS_OK;
 
     for (int timeline = newest; rc == LS_OK && timeline >= oldest && timeline > 0; timeline--) {
         struct ls_route route = {.timeline = timeline};
 
         rc = try_timeline(goal, backups, &route, err);
-        if (rc == LS_OK && out->backup == NULL) {
+        if (rc == LS_OK && out->backup == NULL &&
+            (rc = check_history(goal, backups, &route, err)) == LS_OK) {
             *out = route;
-            oldest = is_latest(goal) ? timeline : oldest;
+            oldest = is_latest(goal) || is_on_node(goal) ? timeline : oldest;
             continue;
         }
-        if (rc == LS_OK && (route.seqno != out->seqno ||
-                            (route.count > 0 && out->count > 0
-                                 ? !ls_hash128_equal(route.mark.chain, out->mark.chain)
-                                 : route.backup != out->backup))) {
+        if (rc == LS_OK && !is_same_point(&route, out)) {
             rc = ls_error_set(err, LS_E_INVAL,
                               "the cluster's history has forked, and timelines %d and %d both have "
                               "that point. Choose one with --timeline",
                               timeline, out->timeline);
+        } else if (rc == LS_E_EXISTS) {
+            other = other.code != LS_OK ? other : *err;
+            rc = LS_OK;
         } else if (rc == LS_E_NOTFOUND) {
             ls_ctl_buf_add(&reasons, "%s%s", reasons.size > 0 ? "; " : "", err->text);
+            out->seqno = timeline == newest ? route.seqno : out->seqno;
             rc = LS_OK;
         } else if (rc != LS_OK && rc != LS_E_INTERRUPTED && out->backup != NULL) {
             rc =
@@ -287,22 +405,70 @@ static enum ls_rc try_timelines(const struct ls_restore_goal *goal,
         ls_route_free(&route);
     }
     if (rc == LS_OK && out->backup == NULL) {
-        rc = ls_error_set(err, LS_E_NOTFOUND, "%s",
-                          reasons.size > 0 ? reasons.text : "no log has been archived");
+        rc = other.code != LS_OK
+                 ? ls_error_set(err, other.code, "%s", other.text)
+                 : ls_error_set(err, LS_E_NOTFOUND, "%s",
+                                reasons.size > 0 ? reasons.text : "no log has been archived");
     }
     ls_ctl_buf_free(&reasons);
     return rc;
 }
 
+static struct ls_route without_log(const struct ls_backup *b)
+{
+    return (struct ls_route){.backup = b, .seqno = b->pos.seqno, .mark = b->pos, .end = b->pos};
+}
+
+/* The newest before the goal that may be of the history; else the newest of any. */
+static const struct ls_backup *find_newest(const struct ls_restore_goal *goal,
+                                           const struct ls_backups *backups)
+{
+    const struct ls_backup *any = NULL;
+    struct ls_error ignored;
+
+    for (size_t i = backups->count; i-- > 0;) {
+        const struct ls_backup *b = &backups->items[i];
+        enum ls_relation relation = LS_RELATION_CONTAINS;
+
+        if (!is_before_goal(goal, b)) {
+            continue;
+        }
+        if (is_on_node(goal)) {
+            (void)ls_timeline_relate(&goal->ancestry->files, &b->pos, &relation, &ignored);
+        }
+        if (goal->ancestry == NULL ||
+            (is_of_cluster(b, goal->ancestry->cluster) && relation != LS_RELATION_DIFFERS)) {
+            return b;
+        }
+        any = any != NULL ? any : b;
+    }
+    return any;
+}
+
+/* Whether the newest backup is a better route than the result of the timelines. It can be ahead of
+ * the archived log, or the first of a history. */
+static bool needs_no_log(const struct ls_restore_goal *goal, const struct ls_backup *newest,
+                         enum ls_rc rc, const struct ls_route *found)
+{
+    if (rc != LS_OK && rc != LS_E_NOTFOUND && rc != LS_E_EXISTS) {
+        return false;
+    }
+    if (!is_latest(goal) || goal->timeline != 0) {
+        return rc != LS_OK && newest->pos.seqno == goal->seqno;
+    }
+    return rc == LS_OK
+               ? found->backup < newest
+               : rc == LS_E_EXISTS ||
+                     ls_timeline_reported_end(goal->store, ls_timeline_newest(goal->store)) <=
+                         newest->pos.seqno;
+}
+
 enum ls_rc ls_route_find(const struct ls_restore_goal *goal, const struct ls_backups *backups,
                          struct ls_route *out, struct ls_error *err)
 {
-    const struct ls_backup *newest = NULL;
+    const struct ls_backup *newest = find_newest(goal, backups);
 
     *out = (struct ls_route){0};
-    for (size_t i = 0; i < backups->count; i++) {
-        newest = is_before_goal(goal, &backups->items[i]) ? &backups->items[i] : newest;
-    }
     if (newest == NULL) {
         return ls_error_set(err, LS_E_NOTFOUND, "there is no %sbackup from before that point",
                             goal->backup != NULL ? "such " : "");
@@ -313,17 +479,17 @@ enum ls_rc ls_route_find(const struct ls_restore_goal *goal, const struct ls_bac
                              newest->pos.seqno + 1);
     }
     enum ls_rc rc = try_timelines(goal, backups, out, err);
-    /* A backup can be ahead of the archived log. */
-    bool is_ahead =
-        rc == LS_OK ? out->backup != newest
-                    : rc == LS_E_NOTFOUND &&
-                          ls_timeline_reported_end(goal->store, ls_timeline_newest(goal->store)) <=
-                              newest->pos.seqno;
-    if ((rc == LS_E_NOTFOUND && newest->pos.seqno == goal->seqno) ||
-        (is_ahead && is_latest(goal) && goal->timeline == 0)) {
-        ls_route_free(out);
-        *out = (struct ls_route){.backup = newest, .seqno = newest->pos.seqno, .mark = newest->pos};
-        rc = LS_OK;
+    if (needs_no_log(goal, newest, rc, out)) {
+        struct ls_route bare = without_log(newest);
+        struct ls_error why;
+
+        if (check_history(goal, backups, &bare, &why) == LS_OK) {
+            ls_route_free(out);
+            *out = bare;
+            rc = LS_OK;
+        } else if (rc == LS_E_NOTFOUND) {
+            rc = ls_error_set(err, why.code, "%s", why.text);
+        }
     }
     out->archived = out->seqno;
     return rc != LS_OK ? rc : check_exact(out, err);
@@ -369,12 +535,13 @@ enum ls_rc ls_route_extend(const struct ls_restore_goal *goal, const char *log_d
                                                     : LS_E_NOTFOUND;
     }
     ls_history_close(&h);
-    if (rc != LS_OK || rest.seqno <= route->seqno) {
+    if (rc != LS_OK || (rest.seqno <= route->seqno && rest.count == 0)) {
         ls_route_free(&rest);
         return rc != LS_OK ? rc : LS_E_NOTFOUND;
     }
     rest.timeline = route->timeline;
-    rest.archived = route->archived;
+    /* The views at the archive's end may be of a fork, whose seqnos this log has used again. */
+    rest.archived = rest.seqno > route->seqno ? route->archived : route->mark.seqno;
     rest.log_from = route->mark.seqno;
     rest.count += route->count;
     rest.last = rest.last != NULL ? rest.last : json_incref(route->last);

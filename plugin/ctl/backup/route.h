@@ -2,6 +2,7 @@
 #ifndef LS_CTL_BACKUP_ROUTE_H
 #define LS_CTL_BACKUP_ROUTE_H
 
+#include "plugin/ctl/backup/ancestry.h"
 #include "plugin/ctl/backup/endings.h"
 #include "plugin/ctl/backup/mirror.h"
 
@@ -14,6 +15,9 @@ struct ls_restore_goal {
     const char *backup; /* NULL: any */
     int timeline;       /* 0: any */
     const struct ls_rulings *rulings;
+    /* The history that the route must be part of; NULL: any. Without a log it is the one that the
+     * archive has last. */
+    const struct ls_ancestry *ancestry;
 };
 
 struct ls_route {
@@ -21,6 +25,7 @@ struct ls_route {
     int timeline;           /* 0: the backup is at the goal, and needs no log */
     int64_t seqno;          /* where it ends */
     struct ls_log_pos mark; /* of its last transaction, which identifies the history up to there */
+    struct ls_log_pos end;  /* the same, or with a seqno as the goal the position of that */
     /* Where it ends without a node's log. If that is less than `seqno`, such a log goes on after
      * log_from. */
     int64_t archived, log_from;
@@ -29,7 +34,9 @@ struct ls_route {
     json_t *last, *next; /* described: the last of them, and the first that stays out; or NULL */
 };
 
-/* Free the route in any case. */
+/* LS_E_EXISTS: only another history has the point. After that or LS_E_NOTFOUND, out->seqno is where
+ * the newest timeline ends if that is before the goal, and otherwise 0. Free the route in any case.
+ */
 enum ls_rc ls_route_find(const struct ls_restore_goal *goal, const struct ls_backups *backups,
                          struct ls_route *out, struct ls_error *err);
 /* Continues a route to the latest point with what a node's log has beyond it. LS_E_NOTFOUND: that

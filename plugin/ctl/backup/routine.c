@@ -2,6 +2,7 @@
  * node is appointed: a less suitable one waits longer, and does the work if it is still due. */
 #include "plugin/ctl/backup/routine.h"
 
+#include "plugin/ctl/backup/audit.h"
 #include "plugin/ctl/backup/backup.h"
 #include "plugin/ctl/backup/catalog.h"
 #include "plugin/ctl/backup/inventory.h"
@@ -10,11 +11,13 @@
 #include "plugin/ctl/backup/rebuild.h"
 #include "plugin/ctl/backup/trial.h"
 #include "plugin/ctl/backup/turn.h"
+#include "plugin/ctl/frame/facts.h"
 #include "plugin/ctl/frame/jobs.h"
 #include "plugin/ctl/frame/members.h"
 #include "plugin/ctl/frame/output.h"
 #include "plugin/ctl/history/moment.h"
-#include "wsrep/os/file.h"
+#include "plugin/problems/backup.h"
+#include "plugin/problems/missing.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -29,38 +32,60 @@
 struct routine {
     char *store;
     struct ls_ctl_node *node;
-    struct ls_backups backups;
-    const struct ls_backup *newest; /* may be NULL */
+    struct ls_archive archive;
+    const struct ls_backup *newest; /* see ls_routine_latest() */
     json_t *backup_job, *test_job, *archive_job;
     int64_t now_s, every_s;
     json_t *result;
 };
 
-enum ls_rc ls_routine_list(const char *store, struct ls_backups *out, struct ls_error *err)
+/* A time in the future is by a wrong clock, and would put work off until then. */
+static int64_t past(const json_t *job, const char *field)
 {
-    struct ls_bucket *bucket = NULL;
-    enum ls_rc rc;
+    int64_t time_s = ls_ctl_json_number(job, field, 0);
 
-    *out = (struct ls_backups){0};
-    if (ls_bucket_is_url(store)) {
-        rc = ls_bucket_open(store, &bucket, err);
-        rc = rc != LS_OK ? rc : ls_catalog_list(bucket, out, err);
-        ls_bucket_close(bucket);
-        return rc;
-    }
-    char *dir = ls_ctl_format("%s/backups", store);
-    rc = ls_backups_list(store, false, out, err);
-    rc = rc != LS_OK && !ls_file_exists(dir) ? LS_E_NOTFOUND : rc;
-    free(dir);
-    return rc;
+    return time_s <= ls_moment_now() + LS_BACKUP_SKEW_S ? time_s : 0;
 }
 
-bool ls_routine_is_foreign(const struct ls_backups *backups, const struct ls_ctl_node *n)
+/* By time, not by order: nodes whose clocks disagree then each keep to their own schedule, and do
+ * not answer every backup of the other with one more. */
+const struct ls_backup *ls_routine_latest(const struct ls_backups *backups,
+                                          const struct ls_ctl_node *n)
 {
-    const struct ls_backup *newest = ls_catalog_newest(backups);
+    const struct ls_backup *latest = NULL;
 
-    return newest != NULL && !ls_ctl_status_is(n, "wsrep_cluster_state_uuid",
-                                               ls_ctl_json_get(newest->record, "cluster_uuid"));
+    for (size_t i = 0; i < backups->count; i++) {
+        const struct ls_backup *b = &backups->items[i];
+
+        if (past(b->record, "finished") > 0 &&
+            ls_ctl_status_is(n, "wsrep_cluster_state_uuid",
+                             ls_ctl_json_get(b->record, "cluster_uuid")) &&
+            (latest == NULL || b->finished_s >= latest->finished_s)) {
+            latest = b;
+        }
+    }
+    return latest;
+}
+
+void ls_routine_hear(struct ls_policy *policy, const struct ls_ctl_node *n, int64_t wish_s)
+{
+    struct ls_facts facts = ls_ctl_facts(n);
+    json_t *members = ls_ctl_members(n), *missing = ls_missing_nodes(&facts, members), *m;
+    json_t *names = json_array();
+    size_t i;
+
+    json_array_extend(missing, members);
+    json_array_foreach(missing, i, m)
+    {
+        if (!ls_ctl_member_is_arbitrator(m)) {
+            json_array_append_new(names, ls_ctl_json_text(ls_ctl_json_get(m, "name")));
+        }
+    }
+    ls_policy_hear(policy, n->name, wish_s);
+    ls_policy_settle(policy, names);
+    json_decref(names);
+    json_decref(missing);
+    json_decref(members);
 }
 
 /* Whether another Synced node has this name; with NULL, any name. */
@@ -115,11 +140,13 @@ static bool announce(struct ls_ctl_node *n, const char *name, int64_t every_us, 
 {
     json_t *job = ls_ctl_job(n, name), *fields = json_object();
 
-    if (ls_ctl_json_number(job, "every", 0) != every_us / SECOND_US) {
+    if (ls_ctl_json_number(job, "every", 0) != every_us / SECOND_US ||
+        past(job, "since") != ls_ctl_json_number(job, "since", 0)) {
         json_object_set_new(fields, "every", json_integer(every_us / SECOND_US));
         json_object_set_new(fields, "since", json_integer(ls_moment_now()));
     }
-    if (ls_ctl_json_number(job, "succeeded", 0) < succeeded_s) {
+    if (past(job, "succeeded") < succeeded_s ||
+        past(job, "succeeded") != ls_ctl_json_number(job, "succeeded", 0)) {
         json_object_set_new(fields, "succeeded", json_integer(succeeded_s));
     }
     bool posted = json_object_size(fields) == 0 || ls_posts_update(n, name, json_incref(fields));
@@ -130,8 +157,7 @@ static bool announce(struct ls_ctl_node *n, const char *name, int64_t every_us, 
 
 bool ls_routine_announce(struct ls_ctl_node *n, const struct ls_backups *backups)
 {
-    const struct ls_backup *newest =
-        ls_routine_is_foreign(backups, n) ? NULL : ls_catalog_newest(backups);
+    const struct ls_backup *newest = ls_routine_latest(backups, n);
     json_t *archive = ls_ctl_job(n, LS_JOB_ARCHIVE);
     bool has_archive = archive != NULL;
 
@@ -147,38 +173,91 @@ bool ls_routine_announce(struct ls_ctl_node *n, const struct ls_backups *backups
 
 static void forget(struct routine *r)
 {
-    ls_backups_free(&r->backups);
+    ls_archive_close(&r->archive);
     json_decref(r->backup_job);
     json_decref(r->test_job);
     json_decref(r->archive_job);
 }
 
+/* A refusal holds for this node, as a missing mount does, so no other node withdraws it. It lapses
+ * unless it is repeated. */
+static void post_refusal(const struct routine *r, const char *why)
+{
+    if (why != NULL) {
+        (void)ls_posts_update(r->node, LS_JOB_BACKUP,
+                              json_pack("{s:o, s:o, s:I}", "refusal", ls_posts_text(why),
+                                        "refused_by", ls_ctl_json_text(r->node->name), "refused",
+                                        (json_int_t)ls_moment_now()));
+    } else if (strcmp(ls_ctl_json_get(r->backup_job, "refused_by"), r->node->name) == 0) {
+        (void)ls_posts_update(r->node, LS_JOB_BACKUP,
+                              json_pack("{s:n, s:n, s:n}", "refusal", "refused_by", "refused"));
+    }
+}
+
+/* A full disk must not keep the archive from being pruned. */
+static void follow_policy(struct routine *r)
+{
+    struct ls_policy *p = &r->archive.policy;
+    int64_t wish_s = ls_plan_wish_s();
+    bool is_news = ls_ctl_json_number(p->wishes, r->node->name, -1) != wish_s;
+    struct ls_error why;
+
+    ls_routine_hear(p, r->node, wish_s);
+    if (ls_plan.keep_us >= 0 && (wish_s == 0 || (is_news && wish_s != p->keep_s))) {
+        ls_ctl_warn("backup-keep-for in the option files is not the archive's retention%s. "
+                    "'lockstepctl backup setup --backup-keep-for TIME' changes that",
+                    wish_s == 0 ? ", since it is shorter than backup-every" : "");
+    }
+    if (ls_archive_claim(&r->archive, r->node, &why) != LS_OK) {
+        ls_ctl_warn("The archive's policy is not stored: %s", why.text);
+    }
+}
+
+/* It never begins an archive: the empty mount point of a missing disk looks like a new one. */
 static enum ls_rc survey(struct routine *r, struct ls_error *err)
 {
     forget(r);
-    enum ls_rc rc = ls_routine_list(r->store, &r->backups, err);
-    bool connected = ls_ctl_connect(r->node);
+    enum ls_rc rc = ls_archive_open(&r->archive, r->store, -1, err);
+    bool connected = ls_ctl_connect(r->node), is_open = rc == LS_OK;
 
-    if (connected && !ls_routine_announce(r->node, &r->backups)) {
+    if (connected && !ls_routine_announce(r->node, &r->archive.backups)) {
         ls_ctl_warn("The cluster's status does not show the backups: %s", r->node->error);
     }
     connected = connected && ls_ctl_refresh(r->node);
-    r->newest = ls_catalog_newest(&r->backups);
+    r->newest = ls_routine_latest(&r->archive.backups, r->node);
     r->backup_job = ls_ctl_job(r->node, LS_JOB_BACKUP);
     r->test_job = ls_ctl_job(r->node, LS_JOB_TEST);
     r->archive_job = ls_ctl_job(r->node, LS_JOB_ARCHIVE);
     r->now_s = ls_moment_now();
-    if (rc == LS_OK && !connected) {
-        return ls_error_set(err, LS_E_CLOSED, "%.400s", r->node->error);
+    if (!connected) {
+        return is_open ? ls_error_set(err, LS_E_CLOSED, "%.400s", r->node->error) : rc;
     }
-    /* A restored copy with the old option files must not push the real backups out. */
-    return rc == LS_OK && ls_routine_is_foreign(&r->backups, r->node)
-               ? ls_error_set(err, LS_E_INVAL,
-                              "the newest backup in %s is of another cluster. If this one replaces "
-                              "it, run 'lockstepctl backup' once; otherwise give it an archive of "
-                              "its own",
-                              r->store)
-               : rc;
+    if (is_open && (rc = ls_archive_admit(&r->archive, r->node, false, err)) == LS_OK) {
+        follow_policy(r);
+    }
+    if (is_open) {
+        post_refusal(r, rc != LS_OK ? err->text : NULL);
+    }
+    return rc;
+}
+
+/* Shows on all nodes what the archive lacks. */
+static void post_audit(const struct routine *r)
+{
+    struct ls_audit audit;
+    struct ls_error why;
+
+    if (ls_audit_read(&r->archive, &audit, &why) != LS_OK) {
+        snprintf(audit.flaw, sizeof(audit.flaw), "The archive cannot be read back: %.300s",
+                 why.text);
+    }
+    if (audit.flaw[0] != '\0') {
+        ls_ctl_warn("%s", audit.flaw);
+    }
+    if (strcmp(audit.flaw, ls_ctl_json_get(r->backup_job, "flaw")) != 0) {
+        (void)ls_posts_update(r->node, LS_JOB_BACKUP,
+                              json_pack("{s:o}", "flaw", ls_posts_text(audit.flaw)));
+    }
 }
 
 static int64_t at_most(int64_t seconds, int64_t limit)
@@ -199,10 +278,11 @@ static bool is_failing(const json_t *job)
 /* A damaged object would stay below every incremental backup, so a failed test ends the series. */
 static bool may_be_incremental(const struct routine *r)
 {
-    const json_t *layers = r->newest != NULL ? json_object_get(r->newest->record, "layers") : NULL;
+    const struct ls_backup *base = ls_catalog_newest(&r->archive.backups);
+    const json_t *layers = base != NULL ? json_object_get(base->record, "layers") : NULL;
     int64_t full_s = ls_backup_name_time(ls_ctl_json_get(json_array_get(layers, 0), "folder"));
 
-    return full_s >= 0 && !is_failing(r->test_job) &&
+    return full_s >= 0 && full_s <= r->now_s + LS_BACKUP_SKEW_S && !is_failing(r->test_job) &&
            r->now_s - full_s + r->every_s / 2 < ls_plan.full_every_us / SECOND_US;
 }
 
@@ -210,13 +290,13 @@ static bool may_be_incremental(const struct routine *r)
 static int64_t backup_due_s(const struct routine *r)
 {
     if (r->newest == NULL) {
-        return ls_ctl_json_number(r->backup_job, "since", 0);
+        return past(r->backup_job, "since");
     }
-    int64_t began_s = ls_backup_name_time(r->newest->name);
+    int64_t began_s = at_most(ls_backup_name_time(r->newest->name), r->newest->finished_s);
     int64_t due_s = ls_plan_last_due(began_s) + r->every_s;
     if (json_is_true(json_object_get(r->archive_job, "needs_backup"))) {
-        due_s = at_most(due_s, later(r->newest->finished_s + RETRY_S,
-                                     ls_ctl_json_number(r->archive_job, "caught_up", 0)));
+        due_s = at_most(due_s,
+                        later(r->newest->finished_s + RETRY_S, past(r->archive_job, "caught_up")));
     }
     return due_s <= r->now_s ? due_s : INT64_MAX;
 }
@@ -224,14 +304,13 @@ static int64_t backup_due_s(const struct routine *r)
 static int64_t test_due_s(const struct routine *r)
 {
     int64_t every_s = ls_plan.test_every_us / SECOND_US;
-    int64_t failed_s = ls_ctl_json_number(r->test_job, "failed", 0);
-    int64_t passed_s = ls_ctl_json_number(r->test_job, "succeeded", 0);
+    int64_t failed_s = past(r->test_job, "failed");
+    int64_t passed_s = past(r->test_job, "succeeded");
 
     if (r->newest == NULL || every_s == 0) {
         return INT64_MAX;
     }
-    int64_t due_s = !is_failing(r->test_job)
-                        ? later(passed_s + every_s, ls_ctl_json_number(r->test_job, "since", 0))
+    int64_t due_s = !is_failing(r->test_job) ? later(passed_s + every_s, past(r->test_job, "since"))
                     : r->newest->finished_s > failed_s ? r->newest->finished_s
                                                        : failed_s + at_most(every_s, RETEST_S);
     return due_s <= r->now_s ? due_s : INT64_MAX;
@@ -252,7 +331,7 @@ static bool waits_for_replica(const struct routine *r, int64_t due_s)
 /* Says why not, if it is due. */
 static bool is_our_backup(const struct routine *r)
 {
-    int64_t due_s = backup_due_s(r), failed_s = ls_ctl_json_number(r->backup_job, "failed", 0);
+    int64_t due_s = backup_due_s(r), failed_s = past(r->backup_job, "failed");
     const char *last = r->newest != NULL ? ls_ctl_json_get(r->newest->record, "node") : "";
 
     if (due_s == INT64_MAX) {
@@ -299,8 +378,8 @@ static bool is_our_test(const struct routine *r)
 
 static enum ls_ctl_exit fail(const struct routine *r, const struct ls_error *err)
 {
-    if (err->code != LS_E_INTERRUPTED && err->code != LS_E_CLOSED && backup_due_s(r) != INT64_MAX &&
-        r->now_s - ls_ctl_json_number(r->backup_job, "succeeded", 0) >= r->every_s) {
+    if (err->code != LS_E_INTERRUPTED && err->code != LS_E_CLOSED && err->code != LS_E_EXISTS &&
+        backup_due_s(r) != INT64_MAX && r->now_s - past(r->backup_job, "succeeded") >= r->every_s) {
         ls_posts_outcome(r->store, LS_JOB_BACKUP, err->text, NULL);
     }
     return ls_ctl_fail(LS_CTL_FAILED, "Cannot look after the backups: %s", err->text);
@@ -316,7 +395,8 @@ static enum ls_ctl_exit prune(struct routine *r)
         return LS_CTL_OK;
     }
     ls_ctl_common.yes = true;
-    enum ls_ctl_exit code = ls_inventory_prune(r->store, -1, ls_plan.keep_us, &result);
+    enum ls_ctl_exit code =
+        ls_inventory_prune(r->store, -1, ls_policy_retention(&r->archive.policy), &result);
     json_object_set_new(r->result, "prune", result);
     (void)ls_posts_update(
         r->node, LS_JOB_BACKUP,
@@ -336,7 +416,8 @@ static enum ls_ctl_exit work(struct routine *r)
         return fail(r, &err);
     }
     if (is_our_backup(r)) {
-        code = ls_backup_take(r->store, may_be_incremental(r), &result);
+        code = ls_backup_take(
+            r->store, (struct ls_backup_choice){.incremental = may_be_incremental(r)}, &result);
         json_object_set_new(r->result, "backup", result);
         if ((taken = code == LS_CTL_OK) && survey(r, &err) != LS_OK) {
             return fail(r, &err);
@@ -351,7 +432,7 @@ static enum ls_ctl_exit work(struct routine *r)
         }
     }
     /* A test that could not run has shown nothing against the backups. */
-    if (taken && code != LS_CTL_PROBLEM && ls_plan.keep_us >= 0) {
+    if (taken && code != LS_CTL_PROBLEM && ls_policy_retention(&r->archive.policy) >= 0) {
         enum ls_ctl_exit pruned = prune(r);
 
         code = code != LS_CTL_OK ? code : pruned;
@@ -377,6 +458,7 @@ static enum ls_ctl_exit attend(struct routine *r)
     if (survey(r, &err) != LS_OK) {
         return fail(r, &err);
     }
+    post_audit(r);
     struct ls_turn *turn = is_our_backup(r) || is_our_test(r) ? ls_turn_take(r->node) : NULL;
     if (turn == NULL) {
         return LS_CTL_OK;
@@ -415,7 +497,8 @@ const struct ls_ctl_command ls_ctl_backup_run_command = {
     .description =
         "`lockstep-backup.timer` runs it every five minutes on each node. It follows the options "
         "that `backup setup` has written, and does nothing while nothing is due or another node is "
-        "at work.\n\n"
+        "at work. Each run reads back what the archive could restore, for `status`. It refuses an "
+        "archive that is missing or another cluster's.\n\n"
         "Voters leave the work to a replica for 10 minutes, and the writer to any other node for "
         "15. A backup that has failed is "
         "repeated after an hour, and sooner by another node. Old backups are pruned after a new "

@@ -2,16 +2,16 @@
 #ifndef LS_CTL_BACKUP_ROUTINE_H
 #define LS_CTL_BACKUP_ROUTINE_H
 
-#include "plugin/ctl/backup/store.h"
+#include "plugin/ctl/backup/policy.h"
 #include "plugin/ctl/frame/node.h"
 
 extern const struct ls_ctl_command ls_ctl_backup_run_command;
 
-/* Of any kind of archive; none if it is new. Free the list in any case. Its `bucket` is not valid.
- */
-enum ls_rc ls_routine_list(const char *store, struct ls_backups *out, struct ls_error *err);
-/* The newest backup is of another cluster than n's. */
-bool ls_routine_is_foreign(const struct ls_backups *backups, const struct ls_ctl_node *n);
+/* The newest backup of n's cluster that is not dated in the future; may be NULL. */
+const struct ls_backup *ls_routine_latest(const struct ls_backups *backups,
+                                          const struct ls_ctl_node *n);
+/* Passes this node's backup-keep-for to the policy. */
+void ls_routine_hear(struct ls_policy *policy, const struct ls_ctl_node *n, int64_t wish_s);
 /* n is the writer, and another node could do the work. */
 bool ls_routine_spares(const struct ls_ctl_node *n);
 /* Posts what is expected of the backups, so that the cluster notices when it does not happen. */

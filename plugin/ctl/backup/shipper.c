@@ -3,8 +3,10 @@
  * piece has come. That time only saves requests: any number of archivers may write at once. */
 #include "plugin/ctl/backup/shipper.h"
 
+#include "plugin/ctl/backup/ancestry.h"
 #include "plugin/ctl/backup/catalog.h"
 #include "plugin/ctl/backup/chapters.h"
+#include "plugin/ctl/backup/policy.h"
 #include "plugin/ctl/backup/posts.h"
 #include "plugin/ctl/backup/timelines.h"
 #include "plugin/ctl/frame/interrupt.h"
@@ -28,7 +30,7 @@
 
 struct shipper {
     struct ls_bucket *bucket;
-    const struct ls_source *source;
+    struct ls_source *source;
     const char *host;
     uint32_t id;
     bool once;
@@ -37,6 +39,7 @@ struct shipper {
     int timeline;            /* 0: there is none */
     struct ls_piece_id last; /* end_index 0: the timeline is empty */
     bool has_seen_backup;
+    int64_t admitted_us; /* when it was last seen to be this cluster's; 0: it was not */
     int64_t moved_us, surveyed_us, reported_us, reported_seqno, index_due_us;
 
     /* The node's log. */
@@ -186,6 +189,28 @@ static enum ls_rc check_keys(struct shipper *s, struct ls_error *err)
                ? ls_error_set(err, LS_E_IO, "%s has no finished backup yet",
                               ls_bucket_url(s->bucket))
                : rc;
+}
+
+/* LS_E_EXISTS: the archive is another cluster's. Without a stored policy the backups tell, and
+ * those are not read again once they have admitted this cluster. */
+static enum ls_rc check_owner(struct shipper *s, struct ls_error *err)
+{
+    const char *url = ls_bucket_url(s->bucket);
+    char cluster[LS_UUID_STR_SIZE];
+    struct ls_backups backups = {0};
+    struct ls_policy policy;
+    enum ls_rc rc = ls_policy_read(url, s->bucket, NULL, &policy, err);
+
+    if (rc == LS_E_NOTFOUND) {
+        rc = s->admitted_us != 0 ? LS_OK : ls_catalog_list(s->bucket, &backups, err);
+        policy = ls_policy_derive(&backups, 0);
+    }
+    ls_ancestry_cluster(s->source->dir, s->source->key_file, cluster);
+    rc = rc != LS_OK ? rc : ls_policy_admit(&policy, url, cluster, err);
+    s->admitted_us = rc == LS_OK ? ls_clock_us() : 0;
+    ls_policy_free(&policy);
+    ls_backups_free(&backups);
+    return rc;
 }
 
 /* LS_E_BUSY: this node's log is only behind the archive. */
@@ -376,6 +401,9 @@ static enum ls_rc run_round(struct shipper *s, bool *more, struct ls_error *err)
     int64_t began_s = ls_moment_now();
     enum ls_rc rc = s->reader != NULL ? peek(s, err) : check_keys(s, err);
 
+    if (rc == LS_OK && (s->reader == NULL || ls_clock_us() - s->admitted_us > SURVEY_US)) {
+        rc = check_owner(s, err);
+    }
     if (rc == LS_OK &&
         (s->reader == NULL || (s->next.index != 0 && (is_writer(s) || has_waited(s))))) {
         rc = look(s, err);
@@ -434,7 +462,9 @@ static enum ls_ctl_exit ship_once(struct shipper *s, struct ls_archive_poster *p
                                   : run_round(s, &more, &err);
     }
     if (rc != LS_OK) {
-        return ls_ctl_fail(rc == LS_E_CLOSED || rc == LS_E_BUSY ? LS_CTL_PROBLEM : LS_CTL_FAILED,
+        return ls_ctl_fail(rc == LS_E_CLOSED || rc == LS_E_BUSY || rc == LS_E_EXISTS
+                               ? LS_CTL_PROBLEM
+                               : LS_CTL_FAILED,
                            "Not archiving: %s", err.text);
     }
     extend_index(s, INT64_MAX);
@@ -464,6 +494,10 @@ static void ship(struct shipper *s, struct ls_archive_poster *poster)
     while (ls_ctl_sleep(pause_us) && !ls_ctl_interrupted()) {
         int64_t began_us = ls_clock_us();
         bool more = false;
+
+        if (s->reader == NULL) {
+            ls_archive_poster_locate(poster, s->source);
+        }
         enum ls_rc rc = run_round(s, &more, &err);
         bool failed = rc != LS_OK && rc != LS_E_BUSY && !ls_ctl_interrupted();
 
@@ -484,7 +518,8 @@ static void ship(struct shipper *s, struct ls_archive_poster *poster)
         ls_archive_post(poster,
                         &(struct ls_archive_progress){s->caught_up_s, s->last.end_seqno,
                                                       failed ? err.text : NULL, rc == LS_E_CLOSED});
-        pause_us = (rc == LS_E_CLOSED ? PROBLEM_PAUSE_US : ROUND_US) - (ls_clock_us() - began_us);
+        pause_us = (rc == LS_E_CLOSED || rc == LS_E_EXISTS ? PROBLEM_PAUSE_US : ROUND_US) -
+                   (ls_clock_us() - began_us);
         pause_us = (more && rc == LS_OK) || pause_us < 0 ? 0 : pause_us;
     }
 }
@@ -511,7 +546,7 @@ static void await_files(const char *url)
     ls_archive_poster_close(&poster);
 }
 
-enum ls_ctl_exit ls_shipper_run(const char *url, const struct ls_source *source, const char *host,
+enum ls_ctl_exit ls_shipper_run(const char *url, struct ls_source *source, const char *host,
                                 const char *name, bool once)
 {
     if (!once) {

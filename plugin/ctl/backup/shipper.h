@@ -5,7 +5,7 @@
 #include "plugin/ctl/history/source.h"
 
 /* name tells the archivers apart. */
-enum ls_ctl_exit ls_shipper_run(const char *url, const struct ls_source *source, const char *host,
+enum ls_ctl_exit ls_shipper_run(const char *url, struct ls_source *source, const char *host,
                                 const char *name, bool once);
 
 #endif

@@ -2,8 +2,10 @@
 #include "plugin/ctl/backup/store.h"
 
 #include "plugin/ctl/bucket/bucket.h"
+#include "plugin/ctl/frame/interrupt.h"
 #include "plugin/ctl/frame/option_file.h"
 #include "plugin/ctl/frame/output.h"
+#include "plugin/ctl/history/moment.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/file.h"
 #include "wsrep/os/tree.h"
@@ -20,6 +22,7 @@
 #define JSON_BYTES_MAX (1 << 28)
 #define RESERVE_BYTES ((uint64_t)1 << 30)
 #define OUTPUT_BYTES_SHOWN 1500
+#define SECOND_US 1000000
 
 static void note_setting(const struct ls_ctl_setting *s, void *ctx)
 {
@@ -173,10 +176,11 @@ void ls_backup_write_position(const struct ls_backup *b)
                              "seqno", (json_int_t)b->pos.seqno, "index", (json_int_t)b->pos.index,
                              "chain", chain, "log_after", (json_int_t)b->log_after, "exact_from",
                              (json_int_t)b->exact_from, "finished", (json_int_t)b->finished_s));
+    json_object_set_new(b->record, "order", json_integer(b->order));
     free(chain);
 }
 
-char *ls_backup_name(int64_t began_s)
+static char *name_of(int64_t began_s)
 {
     struct ls_date d = ls_date_utc(began_s);
 
@@ -240,12 +244,54 @@ static void free_backup(struct ls_backup *b)
     json_decref(b->record);
 }
 
+static int compare_backups(const void *one, const void *other)
+{
+    const struct ls_backup *a = one, *b = other;
+
+    return a->order != b->order ? (a->order > b->order) - (a->order < b->order)
+                                : strcmp(a->name, b->name);
+}
+
+void ls_backups_sort(struct ls_backups *list)
+{
+    for (size_t i = 0; i < list->count; i++) {
+        struct ls_backup *b = &list->items[i];
+
+        b->order = ls_ctl_json_number(b->record, "order", ls_backup_name_time(b->name));
+    }
+    qsort(list->items, list->count, sizeof(*list->items), compare_backups);
+}
+
+static bool has_name_of(const struct ls_backups *list, int64_t began_s)
+{
+    bool has = false;
+
+    for (size_t i = 0; i < list->count; i++) {
+        has |= ls_backup_name_time(list->items[i].name) == began_s;
+    }
+    return has;
+}
+
+void ls_backups_name_next(const struct ls_backups *list, struct ls_backup *b)
+{
+    int64_t last = list->count > 0 ? list->items[list->count - 1].order : 0;
+    int64_t began_s = ls_moment_now();
+
+    while (has_name_of(list, began_s)) {
+        ls_ctl_sleep(SECOND_US);
+        began_s++;
+    }
+    b->name = name_of(began_s);
+    b->order = began_s > last ? began_s : last + 1;
+}
+
 enum ls_rc ls_backups_list(const char *store, bool unusable_too, struct ls_backups *out,
                            struct ls_error *err)
 {
     char *dir = ls_ctl_format("%s/backups", store);
     struct ls_file_list list = {0};
-    enum ls_rc rc = ls_file_list_dir(dir, "2", "Z", &list, err);
+    enum ls_rc rc = ls_file_list_dir(dir, "", "Z", &list, err);
+    bool has_objects = false;
 
     *out = (struct ls_backups){.items = ls_ctl_alloc((list.count + 1) * sizeof(*out->items))};
     if (rc == LS_E_NOTFOUND) {
@@ -255,9 +301,16 @@ enum ls_rc ls_backups_list(const char *store, bool unusable_too, struct ls_backu
     for (size_t i = 0; rc == LS_OK && i < list.count; i++) {
         struct ls_backup *b = &out->items[out->count];
         struct ls_error why;
+        bool is_dir = true;
 
         *b = (struct ls_backup){.name = ls_ctl_format("%s", list.names[i]),
                                 .dir = ls_ctl_format("%s/%s", dir, list.names[i])};
+        (void)ls_file_is_dir(b->dir, &is_dir, NULL);
+        if (!is_dir || (b->name[0] != '2' && ls_backup_name_time(b->name) < 0)) {
+            has_objects |= ls_backup_name_time(b->name) >= 0;
+            free_backup(b);
+            continue;
+        }
         if (read_record(b, &why) != LS_OK) {
             json_decref(b->record);
             b->record = NULL;
@@ -269,6 +322,11 @@ enum ls_rc ls_backups_list(const char *store, bool unusable_too, struct ls_backu
             free_backup(b);
         }
     }
+    if (has_objects && out->count == 0) {
+        rc = ls_error_set(err, LS_E_INVAL, "%s is an archive of objects. Name it as file://%s",
+                          store, store);
+    }
+    ls_backups_sort(out);
     ls_file_list_free(&list);
     free(dir);
     return rc;

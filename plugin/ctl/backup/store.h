@@ -4,6 +4,7 @@
  *     backups/TIME/files.json   its checksums (digest.h)
  *     backups/TIME/backup.json  written last; without it, the backup is unfinished
  *     backups/lock              held while a backup is taken or pruned
+ *     policy.json               its owner and retention (policy.h)
  *     log/NUMBER/               the timelines (timelines.h)
  *     log/state.json            what the last archiver reported
  *     log/lock                  held by the one archiver that writes */
@@ -45,7 +46,9 @@ struct ls_backup {
     /* Not below pos.seqno. The database may have a CREATE TABLE ... SELECT up to this seqno, so it
      * is exact only once the log is replayed that far. */
     int64_t exact_from;
-    int64_t finished_s;
+    int64_t finished_s; /* by its node's clock */
+    /* The time of its name, or above that of all backups before it if a clock was wrong. */
+    int64_t order;
 };
 
 struct ls_backups {
@@ -56,6 +59,10 @@ struct ls_backups {
 /* unusable_too: also those without a record. Free the list in any case. */
 enum ls_rc ls_backups_list(const char *store, bool unusable_too, struct ls_backups *out,
                            struct ls_error *err);
+/* Into the order in which they were taken. */
+void ls_backups_sort(struct ls_backups *list);
+/* Gives a new backup its name and its order. It waits while one of these has that name. */
+void ls_backups_name_next(const struct ls_backups *list, struct ls_backup *b);
 /* Warns of each damaged record. True: that of the newest finished backup is one. */
 bool ls_backups_warn(const struct ls_backups *list);
 void ls_backups_free(struct ls_backups *list);
@@ -65,8 +72,6 @@ enum ls_rc ls_backup_finish(const struct ls_backup *b, struct ls_error *err);
 /* False: the record is not valid. */
 bool ls_backup_read_position(struct ls_backup *b);
 void ls_backup_write_position(const struct ls_backup *b);
-/* For free(). */
-char *ls_backup_name(int64_t began_s);
 /* When the backup began whose name this text begins with; -1 if it is none. */
 int64_t ls_backup_name_time(const char *name);
 /* It needs the log after this seqno, and from this part on. */

@@ -81,6 +81,12 @@ static enum ls_rc find_position(const struct ls_log_files *log, uint64_t index,
     return rc == LS_E_NOTFOUND ? LS_OK : rc;
 }
 
+enum ls_rc ls_timeline_begin(const struct ls_log_files *log, struct ls_log_pos *out,
+                             struct ls_error *err)
+{
+    return find_position(log, log->parts[0].index, out, err);
+}
+
 enum ls_rc ls_timeline_end(const struct ls_log_files *log, struct ls_log_pos *out,
                            struct ls_error *err)
 {

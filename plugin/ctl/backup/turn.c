@@ -4,7 +4,6 @@
 #include "plugin/ctl/frame/interrupt.h"
 #include "plugin/ctl/frame/jobs.h"
 #include "plugin/ctl/frame/output.h"
-#include "plugin/problems/jobs.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/thread.h"
 
@@ -14,9 +13,9 @@
 
 #define JOB "backup_turn"
 #define SETTLE_US 2000000
-#define RENEW_US 15000000
+#define RENEW_US 10000000
 #define NAP_US 100000
-#define LAPSES_S 90
+#define LAPSES_S 45
 
 struct ls_turn {
     struct ls_ctl_node *node; /* a connection of its own */
@@ -48,7 +47,10 @@ static void *renew(void *ctx)
 static bool is_anothers(const struct ls_turn *t)
 {
     json_t *job = ls_ctl_job(t->node, JOB);
-    bool taken = job != NULL && ls_job_age(job, "posted") < LAPSES_S &&
+    /* A post from the future, by a wrong clock, must not hold until then. */
+    bool taken = job != NULL &&
+                 llabs(ls_ctl_json_number(job, "now", 0) - ls_ctl_json_number(job, "posted", 0)) <
+                     LAPSES_S &&
                  !json_equal(json_object_get(job, "holder"), json_object_get(t->claim, "holder"));
 
     if (taken) {

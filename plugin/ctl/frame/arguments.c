@@ -79,7 +79,7 @@ static void append(struct ls_ctl_list *list, const char *item)
     list->items[list->count++] = item;
 }
 
-static bool parse_duration(const char *text, int64_t *us)
+bool ls_ctl_parse_duration(const char *text, int64_t *us)
 {
     static const struct {
         const char *name;
@@ -124,7 +124,8 @@ static const char *store(const struct ls_ctl_option *o, const char *value)
         return ls_option_parse_size(value, o->number) ? NULL : "a number that is not negative";
     }
     if (o->duration_us != NULL) {
-        return parse_duration(value, o->duration_us) ? NULL : "a time such as 30, 500ms or 10m";
+        return ls_ctl_parse_duration(value, o->duration_us) ? NULL
+                                                            : "a time such as 30, 500ms or 10m";
     }
     if (o->list != NULL) {
         append(o->list, value);

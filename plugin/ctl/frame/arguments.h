@@ -21,6 +21,9 @@ enum ls_ctl_exit ls_ctl_parse(int argc, char **argv, struct ls_ctl_invocation *o
 /* Gives each of these options that is still NULL or -1 its value from the [lockstepctl] group. */
 enum ls_rc ls_ctl_options_from_files(const struct ls_ctl_option *options, struct ls_error *err);
 
+/* As an option with duration_us does. */
+bool ls_ctl_parse_duration(const char *text, int64_t *us);
+
 /* The tables of options that a command takes, ended by NULL. Without a command: the frame's. */
 #define LS_CTL_MAX_TABLES 5
 void ls_ctl_option_tables(const struct ls_ctl_command *command,
