@@ -1,5 +1,6 @@
 # shellcheck shell=bash
-# A random history on three nodes, whose state is noted at points, and restores to those. The option files name the archive.
+# A random history on three nodes, or with forks on two, whose state is noted at points, and restores to those. The option files name
+# the archive.
 # Source it after backup.sh.
 
 # Everything that the load can change.
@@ -62,4 +63,52 @@ restored_equals() {
     new_machine 4
     exits_with 0 on 1 restore --datadir "$(node_dir 4)/data" --yes "${@:2}" && node_start 4 --wsrep-new-cluster &&
         state 4 | diff "$LS_WORK/state.$1" -
+}
+
+# ---- a history with forks, on nodes 1 and 2. Node 3 is a second cluster, and node 4 a machine that restores ----
+
+# The points of the cluster's own history, oldest first, by number; and those that it has discarded, or that another cluster had.
+own=() foreign=() seqno_of=() time_of=()
+restorable_from=0 # earlier points precede the first backup, or were pruned on purpose
+# mark NODE LIST: some load, and a point. Its last statement has its number, which shows in the plan of a restore.
+mark() {
+    local -n list=$2
+    local number=${#seqno_of[@]}
+    for _ in $(seq 12); do statement; done >"$LS_WORK/load"
+    client "$1" --force <"$LS_WORK/load" >/dev/null 2>&1
+    must sql "$1" "CREATE OR REPLACE VIEW t.mark AS SELECT 'point $number;'"
+    seqno_of+=("$(status "$1" wsrep_last_committed)")
+    state "$1" >"$LS_WORK/state.$number"
+    sleep 1
+    time_of+=("$(date +%s)")
+    list+=("$number")
+}
+# forget_after NUMBER: the cluster's later points are discarded.
+forget_after() {
+    while [ "${own[-1]}" -gt "$1" ]; do
+        foreign+=("${own[-1]}")
+        unset 'own[-1]'
+    done
+}
+plan() { on "$1" restore --datadir "$LS_WORK/never" --dry-run --json "${@:2}" >"$LS_WORK/ctl.out" 2>"$LS_WORK/ctl.err"; }
+ends_at() { ctl_json "j['last'] is None and j['seqno'] >= ${seqno_of[$1]} or 'point $1;' in str(j['last'])"; }
+# restores_are_right NODE: a restore that exits with 0 is of this cluster's history. If status is healthy, none is refused.
+restores_are_right() {
+    local healthy=true number goal goals
+    backups_are_healthy "$1" >/dev/null || healthy=false
+    for number in "${own[@]}"; do
+        goals=("--before=$((seqno_of[number] + 1))")
+        [ "$number" = "${own[-1]}" ] || goals+=("--to=@${time_of[number]}")
+        for goal in "${goals[@]}"; do
+            if plan "$1" "$goal"; then
+                ends_at "$number" || { say "    $goal is not point $number" && return 1; }
+            elif $healthy && [ "$number" -ge "$restorable_from" ]; then
+                say "    status is healthy, but $goal, point $number, is refused" && ctl_show && return 1
+            fi
+        done
+    done
+    ! plan "$1" --to latest || ends_at "${own[-1]}" || return 1
+    for number in "${foreign[@]}"; do
+        ! plan "$1" --before $((seqno_of[number] + 1)) || ctl_json "'point $number;' not in str(j['last'])" || return 1
+    done
 }

@@ -1,0 +1,3 @@
+# The same as archive_policy, in a plain directory.
+ARCHIVE_SCHEME=
+. "$(dirname "$0")/t_archive_policy.sh"
