@@ -16,3 +16,16 @@ is_refused() {
     cat "$LS_WORK/answer"
     return 1
 }
+
+# crossed TABLE DEFINITION ROWS ROWS: a table of which node1 has stored the first rows before the second, and node2 after.
+# It needs the session `first` on node1.
+crossed() {
+    run 1 "CREATE TABLE $1 $2" && is_silent session first "SET NAMES utf8mb4; BEGIN; INSERT INTO t.$1 VALUES $3" &&
+        run 1 "INSERT INTO $1 VALUES $4" && run 2 "SET wsrep_sync_wait = 1; DO (SELECT COUNT(*) FROM $1)" &&
+        is_silent session first COMMIT
+}
+# counted TABLE: ten rows with AUTO_INCREMENT ids, whose counter is far ahead on node1 only.
+counted() {
+    run 1 "CREATE TABLE $1 (id INT AUTO_INCREMENT PRIMARY KEY, n INT); INSERT INTO $1 (n) SELECT seq % 3 FROM seq_1_to_10;
+        BEGIN; INSERT INTO $1 VALUES (500, 0); ROLLBACK"
+}

@@ -52,7 +52,7 @@ for default in "(1 / 3)" "UTC_TIMESTAMP(3)"; do
 done
 
 must rows_table a 3
-expect "a plain ALTER TABLE, which would give each node its own values, is refused" refused 1180 1 "ALTER TABLE t.a ADD r DOUBLE DEFAULT RAND()"
+expect "a plain ALTER TABLE, which would give each node its own values, is refused" refused 1180 1 "ALTER TABLE t.a ADD u UUID DEFAULT UUID()"
 
 must rows_table a 3
 must sql 1 "ALTER TABLE t.a ADD UNIQUE (n), ADD INDEX (s)"

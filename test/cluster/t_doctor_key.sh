@@ -20,13 +20,7 @@ crossed() {
 add_key() { ctl_exits 0 2 doctor --key-sql "$1" && client 1 <"$LS_WORK/ctl.out"; }
 keyed_alike() { add_key "$1" && tables_equal "1 2" "$1"; }
 
-must sql 1 "CREATE TABLE d.plain (name TEXT); CREATE TABLE d.people (name TEXT)"
-crossed d.plain "('alice')" "('bob')"
-plain="ALTER TABLE d.plain ADD id INT AUTO_INCREMENT PRIMARY KEY"
-expect "a plain ALTER is refused" refused 1180 1 "$plain"
-must sql 1 "SET GLOBAL wsrep_provider_options = 'ddl.unsafe=report'; $plain; SET GLOBAL wsrep_provider_options = 'ddl.unsafe=refuse'"
-expect_different "because it gives each node other numbers" "$(table_sum 1 d.plain)" "$(table_sum 2 d.plain)"
-must sql 1 "DROP TABLE d.plain"
+must sql 1 "CREATE TABLE d.people (name TEXT)"
 crossed d.people "('alice')" "('bob')"
 follow primary-key "" 'run the statements that `lockstepctl doctor --key-sql DB.TABLE` prints' add_key d.people
 must sql 1 "DELETE FROM d.people WHERE name = 'alice'"

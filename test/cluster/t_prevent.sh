@@ -36,17 +36,20 @@ expect_same "  also with OR REPLACE" 3 "$(run 2 "SET wsrep_sync_wait = 1; SELECT
 say "  refused"
 must filled keyed
 must filled keyless "n INT"
+must filled history "n INT"
+must run 1 "ALTER TABLE history ADD SYSTEM VERSIONING"
 sent=$(status 1 wsrep_replicated)
 expect "a default from UUID()" is_refused 1 "ALTER TABLE keyed ADD u CHAR(36) DEFAULT (UUID())" "column u of t.keyed .* UUID"
-expect "from RAND(), in a list" is_refused 1 "ALTER TABLE keyed RENAME moved, ADD (a INT, r DOUBLE DEFAULT (1 + rand()))" RAND
+expect "from SYSDATE(), in a list" is_refused 1 "ALTER TABLE keyed RENAME moved, ADD (a INT, r DOUBLE DEFAULT (rand() + sysdate()))" SYSDATE
 expect "set in the statement that adds it" is_refused 1 "ALTER TABLE keyed ADD u UUID, ALTER u SET DEFAULT UUID()" UUID
-expect "numbers without a key" is_refused 1 "ALTER TABLE keyless ADD id INT AUTO_INCREMENT PRIMARY KEY" "no primary key"
+expect "numbers for a history without a key" is_refused 1 \
+    "SET system_versioning_alter_history = KEEP; ALTER TABLE history ADD id INT AUTO_INCREMENT PRIMARY KEY" "no primary key"
 # With a binary log, the server writes the value into the text.
 [ "$(sql 1 "SELECT @@log_bin")" = 1 ] ||
     expect "a parameter" is_refused 1 "EXECUTE IMMEDIATE 'ALTER TABLE keyed ADD p INT DEFAULT ?' USING 3" "Write the values"
 expect "the accounts' table" is_refused 1 "DROP TABLE IF EXISTS mysql.global_priv" --ignore-database=mysql
-expect "a table that is locked" is_refused 1 "LOCK TABLES keyed WRITE; ALTER TABLE keyed ADD u UUID DEFAULT UUID()" "UNLOCK TABLES"
-expect_same "only the last was replicated" $((sent + 1)) "$(status 1 wsrep_replicated)"
+expect "a table that is locked" is_refused 1 "LOCK TABLES keyed WRITE; ALTER TABLE keyed ADD u UUID DEFAULT UUID()" "from UUID"
+expect_same "none was replicated" "$sent" "$(status 1 wsrep_replicated)"
 expect "the advice for a default works" run 1 "ALTER TABLE keyed ADD u CHAR(36); UPDATE keyed SET u = UUID();
     ALTER TABLE keyed ALTER u SET DEFAULT (UUID())"
 

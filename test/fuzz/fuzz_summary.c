@@ -33,6 +33,10 @@ static void read_clauses(const uint8_t *data, size_t size)
 
     ls_clauses_each_fill(&text, check_fill, &text);
     (void)ls_clauses_name_charset(&text);
+    (void)ls_clauses_read_alter(&text, &(struct ls_alter){0});
+    (void)ls_clauses_drop(&text, "a");
+    (void)ls_clauses_order_by(&text, "a");
+    free(ls_clauses_add_first(&text, "FORCE", &len));
     free(ls_clauses_add_collations(&text, collations, 1, &len));
     free(ls_clauses_add_settings(&text, "a=1", &len));
     free(ls_portable_text(&text, &(struct ls_portable_session){"`u`@`h`", "`r`", true}, &len));

@@ -8,6 +8,7 @@
 #include "plugin/provider/ddl/dropped_tables.h"
 #include "plugin/provider/ddl/mark.h"
 #include "plugin/provider/ddl/report.h"
+#include "plugin/provider/ddl/sorted.h"
 #include "plugin/provider/mariadb/refusals.h"
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/mariadb/statement.h"
@@ -290,6 +291,7 @@ void ls_ddl_run_prepare(struct ls_provider *p, struct ls_ddl_run *r, bool compar
 
 void ls_ddl_run_begin(struct ls_provider *p, const struct ls_ddl_run *r)
 {
+    ls_sorted_begin_statement(&r->events, &r->note);
     if (r->uses_table) {
         ls_replacements_meet(p, r->seqno, r->note.ptr, r->note.len, false);
     }
@@ -301,6 +303,7 @@ enum ls_ddl_next ls_ddl_run_end(struct ls_provider *p, struct ls_ddl_run *r,
                                 const struct ls_ddl_ending *e)
 {
     ls_table_cache_end_statement();
+    ls_sorted_end_statement();
     if (!r->marked && r->before.first_exists && read_definitions(p, r).first != r->before.first) {
         r->marked = true; /* the table was dropped meanwhile, without replication */
         ls_ddl_mark_begin(p, r->seqno, LS_FINGERPRINT_NONE);

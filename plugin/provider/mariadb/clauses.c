@@ -8,9 +8,7 @@
 #include <string.h>
 #include <strings.h>
 
-#define MODE_ANSI_QUOTES (1ULL << 2)
-#define MODE_NO_BACKSLASH_ESCAPES (1ULL << 20)
-#define DIGEST_COLUMN "lockstep_row_order"
+#define NAME_SIZE 256
 #define COLLATE " COLLATE "
 
 struct scan {
@@ -51,7 +49,7 @@ static const char *one_of(const struct scan *s, const char *const *keywords)
 static bool next(struct scan *s)
 {
     const char *end = s->text->at + s->text->len;
-    const bool plain = (s->text->sql_mode & MODE_NO_BACKSLASH_ESCAPES) != 0;
+    const bool plain = (s->text->sql_mode & LS_MODE_NO_BACKSLASH_ESCAPES) != 0;
 
     s->qualified = is_mark(s, '.');
     s->depth -= is_mark(s, ')') && s->depth > 0;
@@ -59,7 +57,8 @@ static bool next(struct scan *s)
     struct ls_sql_token t =
         ls_sql_next(&s->at, end, plain ? LS_SQL_BACKSLASH_PLAIN : LS_SQL_BACKSLASH_ESCAPES,
                     LS_SQL_EXECUTABLE_IS_CODE);
-    if (t.kind == LS_SQL_QUOTED && *s->at == '"' && (s->text->sql_mode & MODE_ANSI_QUOTES) != 0) {
+    if (t.kind == LS_SQL_QUOTED && *s->at == '"' &&
+        (s->text->sql_mode & LS_MODE_ANSI_QUOTES) != 0) {
         t = ls_sql_token_at(s->at, end, LS_SQL_BACKSLASH_PLAIN);
     }
     s->size = t.size;
@@ -105,7 +104,6 @@ static const char *unrepeatable_source(const struct scan *s)
                                         "UUID_V4",
                                         "UUID_V7",
                                         "SYS_GUID",
-                                        "RAND",
                                         "RANDOM_BYTES",
                                         "ENCRYPT",
                                         "DES_ENCRYPT",
@@ -152,7 +150,7 @@ static const char *time_source(const struct scan *s)
 }
 
 struct column {
-    bool numbered;
+    bool numbered, random;
     const char *unrepeatable, *time;
 };
 
@@ -176,6 +174,8 @@ static struct column read_column(struct scan *s)
             c.numbered = true;
         } else if (in_default) {
             c.unrepeatable = c.unrepeatable != NULL ? c.unrepeatable : unrepeatable_source(s);
+            const struct scan ahead = peek(s);
+            c.random = c.random || (is(s, "RAND") && is_mark(&ahead, '('));
             c.time = c.time != NULL ? c.time : time_source(s);
         }
     }
@@ -185,7 +185,7 @@ static struct column read_column(struct scan *s)
 struct walk {
     bool (*fn)(void *ctx, const struct ls_fill *fill);
     void *ctx;
-    bool ordered, adds, ended;
+    bool adds, ended;
 };
 
 static void found(struct walk *w, struct ls_fill fill, enum ls_fill_kind kind, const char *source)
@@ -193,6 +193,19 @@ static void found(struct walk *w, struct ls_fill fill, enum ls_fill_kind kind, c
     fill.kind = kind;
     fill.source = source;
     w->ended = w->ended || !w->fn(w->ctx, &fill);
+}
+
+static void found_default(struct walk *w, struct ls_fill fill, const struct column *c)
+{
+    if (c->unrepeatable != NULL) {
+        found(w, fill, LS_FILL_UNREPEATABLE, c->unrepeatable);
+    }
+    if (c->time != NULL) {
+        found(w, fill, LS_FILL_TIME, c->time);
+    }
+    if (c->random) {
+        found(w, fill, LS_FILL_RANDOM, "RAND");
+    }
 }
 
 static bool skip_condition(struct scan *s)
@@ -210,12 +223,10 @@ static void read_new_column(struct scan *s, struct walk *w, bool if_missing)
     const bool is_column = one_of(s, others) == NULL;
     const struct column c = read_column(s);
 
-    if (is_column && c.unrepeatable != NULL) {
-        found(w, fill, LS_FILL_UNREPEATABLE, c.unrepeatable);
-    } else if (is_column && c.time != NULL) {
-        found(w, fill, LS_FILL_TIME, c.time);
-    } else if (is_column && c.numbered && !w->ordered) {
+    if (is_column && c.numbered) {
         found(w, fill, LS_FILL_NUMBERS, "AUTO_INCREMENT");
+    } else if (is_column) {
+        found_default(w, fill, &c);
     }
 }
 
@@ -244,40 +255,137 @@ static void read_change(struct scan *s, struct walk *w, bool renames)
         next(s);
     }
     const struct column c = read_column(s);
-    if (c.numbered && !w->ordered) {
+    if (c.numbered) {
         found(w, fill, LS_FILL_GAPS, "AUTO_INCREMENT");
-    } else if (c.unrepeatable != NULL && w->adds) {
+    } else if (w->adds) {
         fill.if_missing = true;
-        found(w, fill, LS_FILL_UNREPEATABLE, c.unrepeatable);
+        found_default(w, fill, &c);
     }
 }
 
-static bool is_ordered_by_digest(const struct ls_sql_text *text)
+static bool is_number(const struct scan *s)
 {
-    for (struct scan s = begin(text); s.kind != LS_SQL_END; next(&s)) {
-        if (s.depth == 0 && skip(&s, "ORDER") && skip(&s, "BY") && is(&s, DIGEST_COLUMN)) {
+    size_t digits = 0;
+
+    while (digits < s->size && s->at[digits] >= '0' && s->at[digits] <= '9') {
+        digits++;
+    }
+    return digits > 0 && digits == s->size;
+}
+
+/* At the name of a variable in SET STATEMENT. */
+static bool gets_number(struct scan s, uint64_t *number)
+{
+    if (!next(&s) || !is_mark(&s, '=') || !next(&s) || !is_number(&s)) {
+        return false;
+    }
+    *number = 0;
+    for (size_t i = 0; i < s.size; i++) {
+        *number = *number * 10 + (uint64_t)(s.at[i] - '0');
+    }
+    return next(&s) && (is_mark(&s, ',') || is(&s, "FOR"));
+}
+
+/* Moves past the table's name, which may be MODIFY. */
+static bool read_head(struct scan *s, struct ls_alter *out)
+{
+    bool seed1 = false, seed2 = false;
+
+    *out = (struct ls_alter){0};
+    for (; s->kind != LS_SQL_END && !skip(s, "TABLE"); next(s)) {
+        out->ignores = out->ignores || is(s, "IGNORE");
+        seed1 = is(s, "rand_seed1") ? gets_number(*s, &out->seeds[0]) : seed1;
+        seed2 = is(s, "rand_seed2") ? gets_number(*s, &out->seeds[1]) : seed2;
+    }
+    out->sets_seeds = seed1 && seed2;
+    skip_condition(s);
+    const struct scan ahead = peek(s);
+    if (is_mark(&ahead, '.')) {
+        out->db = s->at;
+        out->db_len = s->size;
+        next(s);
+    }
+    if (is_mark(s, '.')) {
+        next(s);
+    }
+    out->table = s->at;
+    out->table_len = s->size;
+    next(s);
+    return out->table_len > 0;
+}
+
+/* At the first clause. */
+static struct scan begin_clauses(const struct ls_sql_text *text)
+{
+    struct scan s = begin(text);
+    struct ls_alter head;
+
+    read_head(&s, &head);
+    return s;
+}
+
+static bool names(const struct scan *s, const char *column)
+{
+    char name[NAME_SIZE];
+
+    return ls_sql_unquote(s->at, s->size, LS_SQL_BACKSLASH_PLAIN, name, sizeof(name)) <
+               sizeof(name) &&
+           strcasecmp(name, column) == 0;
+}
+
+bool ls_clauses_read_alter(const struct ls_sql_text *text, struct ls_alter *out)
+{
+    struct scan s = begin(text);
+    const bool has_table = read_head(&s, out);
+
+    while (s.kind != LS_SQL_END) {
+        const bool option = s.depth == 0 && is(&s, "AUTO_INCREMENT");
+        const bool algorithm = s.depth == 0 && is(&s, "ALGORITHM");
+        next(&s);
+        out->sets_counter = out->sets_counter || (option && (is_mark(&s, '=') || is_number(&s)));
+        if (algorithm) {
+            const struct scan value = is_mark(&s, '=') ? peek(&s) : s;
+            out->copies = names(&value, "COPY");
+        }
+    }
+    return has_table;
+}
+
+bool ls_clauses_drop(const struct ls_sql_text *text, const char *column)
+{
+    static const char *const others[] = {"PRIMARY", "KEY",     "INDEX",     "FOREIGN", "CONSTRAINT",
+                                         "CHECK",   "DEFAULT", "PARTITION", NULL};
+
+    for (struct scan s = begin_clauses(text); s.kind != LS_SQL_END; next(&s)) {
+        if (s.depth == 0 && skip(&s, "DROP") && one_of(&s, others) == NULL) {
+            skip_condition(&s);
+            if (names(&s, column)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+bool ls_clauses_order_by(const struct ls_sql_text *text, const char *column)
+{
+    bool in_list = false;
+
+    for (struct scan s = begin_clauses(text); s.kind != LS_SQL_END; next(&s)) {
+        in_list = in_list || (s.depth == 0 && skip(&s, "ORDER") && skip(&s, "BY"));
+        if (in_list && names(&s, column)) {
             return true;
         }
     }
     return false;
 }
 
-/* Past the table's name, which may be MODIFY. */
-static void skip_head(struct scan *s)
-{
-    while (!skip(s, "TABLE") && next(s)) {
-    }
-    skip_condition(s);
-    next(s);
-}
-
 void ls_clauses_each_fill(const struct ls_sql_text *text,
                           bool (*fn)(void *ctx, const struct ls_fill *fill), void *ctx)
 {
-    struct walk w = {.fn = fn, .ctx = ctx, .ordered = is_ordered_by_digest(text)};
-    struct scan s = begin(text);
+    struct walk w = {.fn = fn, .ctx = ctx};
 
-    for (skip_head(&s); !w.ended && s.kind != LS_SQL_END; next(&s)) {
+    for (struct scan s = begin_clauses(text); !w.ended && s.kind != LS_SQL_END; next(&s)) {
         if (s.depth > 0) {
             continue;
         }
@@ -411,7 +519,7 @@ char *ls_clauses_add_collations(const struct ls_sql_text *text, const char *cons
     return copy != NULL ? grow(copy, len, copied, (size_t)(text->at + text->len - copied)) : NULL;
 }
 
-/* ---- settings ---- */
+/* ---- settings and clauses that are added ---- */
 
 /* Of nested SET STATEMENT only the inner one has an effect, so its list is extended. */
 char *ls_clauses_add_settings(const struct ls_sql_text *text, const char *settings, size_t *len)
@@ -427,4 +535,24 @@ char *ls_clauses_add_settings(const struct ls_sql_text *text, const char *settin
     copy = grow(copy, len, settings, strlen(settings));
     copy = grow(copy, len, after, strlen(after));
     return grow(copy, len, text->at + head, text->len - head);
+}
+
+char *ls_clauses_add_first(const struct ls_sql_text *text, const char *clause, size_t *len)
+{
+    struct scan s = begin(text);
+    struct ls_alter head;
+
+    if (!read_head(&s, &head)) {
+        return NULL;
+    }
+    const char *end = head.table + head.table_len;
+    if (is(&s, "NOWAIT") || skip(&s, "WAIT")) {
+        end = s.at + s.size;
+    }
+    *len = 0;
+    char *copy = grow(NULL, len, text->at, (size_t)(end - text->at));
+    copy = grow(copy, len, " ", 1);
+    copy = grow(copy, len, clause, strlen(clause));
+    copy = grow(copy, len, ",", 1);
+    return grow(copy, len, end, (size_t)(text->at + text->len - end));
 }

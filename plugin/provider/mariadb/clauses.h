@@ -6,6 +6,9 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#define LS_MODE_ANSI_QUOTES (1ULL << 2)
+#define LS_MODE_NO_BACKSLASH_ESCAPES (1ULL << 20)
+
 struct ls_sql_text {
     const char *at;
     size_t len;
@@ -16,6 +19,7 @@ struct ls_sql_text {
 enum ls_fill_kind {
     LS_FILL_UNREPEATABLE, /* by a default that has another value in each session */
     LS_FILL_TIME,         /* by a default that reads the statement's time */
+    LS_FILL_RANDOM,       /* by a default that calls RAND() */
     LS_FILL_NUMBERS,      /* a new AUTO_INCREMENT column */
     LS_FILL_GAPS,         /* a column becomes AUTO_INCREMENT, which replaces its zeros and NULLs */
 };
@@ -28,10 +32,30 @@ struct ls_fill {
     bool if_missing;    /* only if the table does not have the column yet */
 };
 
-/* Calls fn for each such column of an ALTER TABLE, until it returns false. Numbers that follow the
- * digests of `lockstepctl doctor --key-sql` are left out: that order is the same on all nodes. */
+/* Calls fn for each such column of an ALTER TABLE and each kind, until it returns false. */
 void ls_clauses_each_fill(const struct ls_sql_text *text,
                           bool (*fn)(void *ctx, const struct ls_fill *fill), void *ctx);
+
+/* What else decides the rows that ALTER TABLE leaves. The names are in the text, with their quotes.
+ */
+struct ls_alter {
+    const char *db, *table; /* db: NULL if it names none */
+    size_t db_len, table_len;
+    bool ignores;      /* ALTER IGNORE, which keeps the first of the rows with one key */
+    bool sets_counter; /* it has the table option AUTO_INCREMENT */
+    bool copies;       /* its last ALGORITHM is COPY */
+    bool sets_seeds;   /* SET STATEMENT gives rand_seed1 and rand_seed2 a number */
+    uint64_t seeds[2];
+};
+
+/* False: the text has no such table. */
+bool ls_clauses_read_alter(const struct ls_sql_text *text, struct ls_alter *out);
+/* Whether ALTER TABLE drops this column; whether its ORDER BY has it. */
+bool ls_clauses_drop(const struct ls_sql_text *text, const char *column);
+bool ls_clauses_order_by(const struct ls_sql_text *text, const char *column);
+/* A copy for free() of an ALTER TABLE that has clauses, with this one before them. NULL: it has no
+ * table. */
+char *ls_clauses_add_first(const struct ls_sql_text *text, const char *clause, size_t *len);
 
 /* Whether it has the placeholder of a prepared statement. */
 bool ls_clauses_have_parameter(const struct ls_sql_text *text);

@@ -4,6 +4,7 @@
 #include "plugin/provider/mariadb/binlog.h"
 #include "plugin/provider/mariadb/innodb.h"
 #include "plugin/provider/mariadb/lock_waits.h"
+#include "plugin/provider/mariadb/nested.h"
 #include "plugin/provider/mariadb/replayers.h"
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/mariadb/symbols.h"
@@ -23,8 +24,7 @@ static const struct guarantee {
      "without log_bin, rows of a failed statement or savepoint stay on the other nodes"},
     {LS_FOR_REFUSED_DDL, "refused-ddl", "DDL that this server refuses may run on the other nodes"},
     {LS_FOR_REPLACE, "replace", "a failed CREATE OR REPLACE TABLE may drop a table on one node"},
-    {LS_FOR_EQUAL_DDL, "equal-ddl",
-     "some DDL is refused on empty tables, or differs between nodes"},
+    {LS_FOR_EQUAL_DDL, "equal-ddl", "some harmless DDL is refused, or differs between nodes"},
     {LS_FOR_KILL, "kill", "killed DDL may hang, or run on the other nodes only"},
     {LS_FOR_BACKUP, "backup", "DDL during a mariabackup SST from this node may corrupt the joiner"},
     {LS_FOR_DURABILITY, "durability",
@@ -79,6 +79,9 @@ static void add_layouts(struct list *l, const struct ls_innodb *innodb)
     }
     if (!ls_binlog_layout_is_known()) {
         add(l, "layout of MYSQL_BIN_LOG", LS_FOR_BINLOG);
+    }
+    if (!ls_nested_layout_is_known()) {
+        add(l, "layout of Sql_cmd_alter_table", LS_FOR_EQUAL_DDL);
     }
     if (innodb->strict_mode == NULL) {
         add(l, "innodb_strict_mode", LS_FOR_REFUSED_DDL);

@@ -3,14 +3,22 @@
 #ifndef LS_PROVIDER_MARIADB_LOCAL_SQL_H
 #define LS_PROVIDER_MARIADB_LOCAL_SQL_H
 
-enum ls_local_answer {
-    LS_LOCAL_NO, /* also if the table does not exist */
-    LS_LOCAL_YES,
-    LS_LOCAL_UNKNOWN,
+#include "plugin/provider/mariadb/own_session.h"
+
+#define LS_ER_LOCK_WAIT_TIMEOUT 1205
+#define LS_ER_NOT_SUPPORTED_YET 1235 /* this server has no such service */
+#define LS_ER_STATEMENT_TIMEOUT 1969
+
+enum ls_patience {
+    LS_PATIENT, /* until this thread's connection is killed */
+    LS_HURRIED, /* for no lock, and for half a second */
 };
 
-/* Whether the SELECT, in UTF-8, returns a row. It waits for no lock, not even for one of the
- * caller's session, and is given half a second. */
-enum ls_local_answer ls_local_sql_has_row(const char *query);
+/* The query is UTF-8. Calls fn for each row, and returns the server's error number; 0: none. A
+ * table that does not exist has no rows. The caller's session must not hold a lock that the query
+ * needs.
+ */
+unsigned ls_local_sql_ask(const char *query, enum ls_patience patience, ls_own_row_fn *fn,
+                          void *ctx);
 
 #endif

@@ -297,8 +297,11 @@ bool ls_summary_is(const void *events, size_t size, bool (*matches)(const char *
     bool found = false;
 
     while (!found && ls_events_next(&r, &e)) {
-        found = ls_events_query(&e, &q) && matches(q.text, q.len);
-        free(q.inflated);
+        if (ls_events_query(&e, &q)) {
+            drop_checksum(&e, &q);
+            found = matches(q.text, q.len);
+            free(q.inflated);
+        }
     }
     return found;
 }

@@ -51,6 +51,7 @@ void ls_symbols_load(void)
         ls_symbols.replicas_lock_size = size_of("LOCK_active_mi");
         ls_symbols.replayers_lock_size = size_of("LOCK_wsrep_replaying");
         ls_symbols.binlog_table_size = size_of("_ZTV13MYSQL_BIN_LOG");
+        ls_symbols.alter_table_size = size_of("_ZTV19Sql_cmd_alter_table");
         loaded = true;
     }
     ls_mutex_unlock(&lock);

@@ -79,6 +79,8 @@ struct ls_server_gtid {
 /* MYSQL_BIN_LOG::log_and_order() */
 typedef int ls_server_log_commit(void *log, void *thd, unsigned long long xid, bool all,
                                  bool prepare_ordered, bool commit_ordered);
+/* A method that executes a statement. True: it has failed. */
+typedef bool ls_server_execute(void *object, void *thd);
 typedef void ls_server_error_handler(unsigned code, const char *text, unsigned long flags);
 
 /* FN(guarantees, field, symbol, result, parameters...) and VAR(guarantees, field, symbol, type).
@@ -179,6 +181,17 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     FN(LS_FOR_EQUAL_DDL, on_timeout, "thd_kill_timeout", void, void *thd)                          \
     FN(LS_FOR_EQUAL_DDL, find_temporary, "_ZN3THD31find_tmp_table_share_w_base_keyEPKcj", void *,  \
        void *thd, const char *key, unsigned len)                                                   \
+    VAR(LS_FOR_EQUAL_DDL, alter_table, "_ZTV19Sql_cmd_alter_table", ls_server_execute *)           \
+    VAR(LS_FOR_EQUAL_DDL, execute_alter, "_ZN19Sql_cmd_alter_table7executeEP3THD",                 \
+        ls_server_execute)                                                                         \
+    VAR(LS_FOR_EQUAL_DDL, execute_text, "_ZN21Execute_sql_statement19execute_server_codeEP3THD",   \
+        ls_server_execute)                                                                         \
+    FN(LS_FOR_EQUAL_DDL, begin_statement, "_ZN18Prepared_statementC1EP3THD", void,                 \
+       void *statement, void *thd)                                                                 \
+    FN(LS_FOR_EQUAL_DDL, run_statement,                                                            \
+       "_ZN18Prepared_statement23execute_server_runnableEP15Server_runnable", bool,                \
+       void *statement, void *runnable)                                                            \
+    FN(LS_FOR_EQUAL_DDL, end_statement, "_ZN18Prepared_statementD1Ev", void, void *statement)      \
     /* KILL and shutdown */                                                                        \
     FN(LS_FOR_KILL, kill_level, "thd_kill_level", int, const void *thd)                            \
     FN(LS_FOR_KILL, error_number, "thd_get_error_number", unsigned, const void *thd)               \
@@ -332,7 +345,7 @@ struct ls_symbols {
     LS_SYMBOLS(LS_SYMBOL_FN, LS_SYMBOL_VAR)
     size_t read_only_size; /* a bool up to MariaDB 11, an enum of a long's size since 12 */
     size_t replicas_lock_size, replayers_lock_size;
-    size_t binlog_table_size;
+    size_t binlog_table_size, alter_table_size;
 };
 
 /* Constant after ls_symbols_load() and ls_compat_check(). */

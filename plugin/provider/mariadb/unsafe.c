@@ -1,24 +1,21 @@
-/* The text says what a statement would do (clauses.h), and a query whether its table has rows that
- * it would do that to (local_sql.h). */
+/* The text says what a statement needs (fills.h), and a query whether its table has rows for which
+ * that matters (table_facts.h). */
 #include "plugin/provider/mariadb/unsafe.h"
 
-#include "plugin/provider/mariadb/clauses.h"
-#include "plugin/provider/mariadb/local_sql.h"
+#include "plugin/provider/mariadb/equalize.h"
+#include "plugin/provider/mariadb/nested.h"
 #include "plugin/provider/mariadb/refuse.h"
 #include "plugin/provider/mariadb/rewrite.h"
+#include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/mariadb/session.h"
-#include "wsrep/base/sql.h"
+#include "plugin/provider/mariadb/table_facts.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#define QUOTED_SIZE (2 * LS_TABLE_NAME_SIZE + 2)
-#define QUERY_SIZE (12 * QUOTED_SIZE)
-#define OF_TABLE " WHERE TABLE_SCHEMA = %s AND TABLE_NAME = %s"
-#define UNREAD                                                                                     \
-    " The table is locked or slow to read, so it counts as having such rows. If it has none,"      \
-    " UNLOCK TABLES or retry."
+#define TABLE "%.64s.%.64s"
+#define NO_KEY "Table " TABLE " has no primary key, so each node reads its rows in another order"
 
 /* ---- the server's own tables ---- */
 
@@ -61,105 +58,108 @@ static bool drops_system_tables(const struct ls_sql_text *text, const wsrep_key_
 
 /* ---- columns that are filled ---- */
 
-/* For sql_mode=''. */
-static void quote(char out[QUOTED_SIZE], const char *name, char mark)
+static void explain_values(const struct ls_table_name *n, const struct ls_needs *needs,
+                           char reason[LS_UNSAFE_REASON_SIZE])
 {
-    *out++ = mark;
-    for (; *name != '\0'; name++) {
-        if (*name == mark || (*name == '\\' && mark != '`')) {
-            *out++ = *name;
-        }
-        *out++ = *name;
+    if (needs->source == NULL && !needs->seeds) {
+        snprintf(reason, LS_UNSAFE_REASON_SIZE,
+                 "Each node would number the rows of " TABLE " from its own counter. Add "
+                 "AUTO_INCREMENT=N to the statement",
+                 n->db, n->table);
+        return;
     }
-    *out++ = mark;
-    *out = '\0';
+    snprintf(reason, LS_UNSAFE_REASON_SIZE,
+             "Each node would fill column %.40s of " TABLE " with other values from %s%s. Make the "
+             "change with `lockstepctl alter`; or add the column without a default, UPDATE the "
+             "rows, and then set the default",
+             needs->column, n->db, n->table, needs->source != NULL ? needs->source : "RAND",
+             needs->source_is_time ? " under secure_timestamp" : "");
 }
 
-/* A name as an identifier, and as a string. */
-struct name {
-    char id[QUOTED_SIZE], text[QUOTED_SIZE];
-};
-
-static struct name name_of(const char *plain)
+static enum ls_unsafety explain_order(const struct ls_table_facts *t,
+                                      char reason[LS_UNSAFE_REASON_SIZE])
 {
-    struct name n;
+    const char *rest =
+        t->is_versioned
+            ? ", and Lockstep sorts no system-versioned table. Make existing columns its key first"
+        : ls_equalize_follows_primary()
+            ? " than the asynchronous primary. Skip the statement here, and copy the table from "
+              "that server"
+            : ", and it is not freshly sorted: it may have been written meanwhile. Repeat the "
+              "statement, or make the change with `lockstepctl alter`";
 
-    quote(n.id, plain, '`');
-    quote(n.text, plain, '\'');
-    return n;
+    snprintf(reason, LS_UNSAFE_REASON_SIZE, NO_KEY "%s", t->name.db, t->name.table, rest);
+    /* A sort that has run has dropped its column. */
+    return t->is_versioned || ls_fills_column(t, LS_FILLS_SORT_COLUMN) != NULL ? LS_UNSAFE
+                                                                               : LS_SAFE_IF_SORTED;
 }
 
-/* InnoDB reads a table in the order of its primary key, or of a unique key that serves as one. The
- * rows of other storage engines are not replicated. */
-static enum ls_local_answer fills_rows(const struct ls_table_name *t, const struct ls_fill *fill,
-                                       const char *column_name)
+static enum ls_unsafety explain_unread(const struct ls_table_name *n, unsigned error,
+                                       char reason[LS_UNSAFE_REASON_SIZE])
 {
-    const struct name db = name_of(t->db), table = name_of(t->table), column = name_of(column_name);
-    char query[QUERY_SIZE];
+    const bool stuck = error == LS_ER_LOCK_WAIT_TIMEOUT || error == LS_ER_STATEMENT_TIMEOUT;
 
-    snprintf(
-        query, sizeof(query),
-        "SELECT 1 FROM information_schema.TABLES" OF_TABLE " AND ENGINE = 'InnoDB'"
-        " AND NOT EXISTS (SELECT 1 FROM information_schema.COLUMNS" OF_TABLE
-        " AND (%d AND COLUMN_KEY = 'PRI' OR %d AND COLUMN_NAME = %s))"
-        " AND EXISTS (SELECT 1 FROM %s.%s%s%s%s) LIMIT 1",
-        db.text, table.text, db.text, table.text, fill->kind >= LS_FILL_NUMBERS, fill->if_missing,
-        column.text, db.id, table.id, fill->kind == LS_FILL_GAPS ? " WHERE IFNULL(" : "",
-        fill->kind == LS_FILL_GAPS ? column.id : "", fill->kind == LS_FILL_GAPS ? ", 0) = 0" : "");
-    return ls_local_sql_has_row(query);
-}
-
-struct inquiry {
-    struct ls_table_name table;
-    enum ls_unsafety result;
-    char *reason;
-};
-
-static void explain(struct inquiry *q, const struct ls_fill *fill, const char *column)
-{
-    const char *unread = q->result == LS_MAYBE_UNSAFE ? UNREAD : "";
-
-    if (fill->kind >= LS_FILL_NUMBERS) {
-        snprintf(q->reason, LS_UNSAFE_REASON_SIZE,
-                 "Table %.64s.%.64s has no primary key, so each node would number its rows in "
-                 "another order.%s Make the change with `lockstepctl alter`, or add a primary key "
-                 "first: see `lockstepctl doctor --key-sql`",
-                 q->table.db, q->table.table, unread);
+    if (stuck && ls_server_is_killed()) {
+        snprintf(reason, LS_UNSAFE_REASON_SIZE, "Killed while it waited for table " TABLE, n->db,
+                 n->table);
     } else {
-        snprintf(q->reason, LS_UNSAFE_REASON_SIZE,
-                 "Each node would fill column %.40s of %.40s.%.40s with other values from %s%s.%s "
-                 "Make the change with `lockstepctl alter`; or add the column without a default, "
-                 "UPDATE the rows, and then set the default",
-                 column, q->table.db, q->table.table, fill->source,
-                 fill->kind == LS_FILL_TIME ? " under secure_timestamp" : "", unread);
+        snprintf(reason, LS_UNSAFE_REASON_SIZE,
+                 "Whether all nodes would get the same rows depends on table " TABLE ", which %s "
+                 "(error %u). Make the change with `lockstepctl alter`",
+                 n->db, n->table, stuck ? "is in use whenever it is to be read" : "cannot be read",
+                 error);
     }
+    return stuck ? LS_UNSAFE_IF_STUCK : LS_UNSAFE;
 }
 
-static bool examine_fill(void *ctx, const struct ls_fill *fill)
+static enum ls_unsafety examine_table(const struct ls_sql_text *text,
+                                      const struct ls_table_facts *t, enum ls_patience patience,
+                                      char reason[LS_UNSAFE_REASON_SIZE])
 {
-    struct inquiry *q = ctx;
-    char column[LS_TABLE_NAME_SIZE];
+    const struct ls_needs needs = ls_fills_needs(text, t, ls_session_shares_time());
+    const bool own_values = needs.source != NULL || needs.seeds || needs.counter;
+    bool has_rows = false;
 
-    if (fill->kind == LS_FILL_TIME && ls_session_shares_time()) {
-        return true;
+    if (!own_values && !needs.order) {
+        return LS_SAFE_NOW;
     }
-    (void)ls_sql_unquote(fill->column, fill->column_len, LS_SQL_BACKSLASH_PLAIN, column,
-                         sizeof(column));
-    enum ls_local_answer answer = fills_rows(&q->table, fill, column);
-    if (answer == LS_LOCAL_NO) {
-        q->result = LS_SAFE_NOW;
-        return true;
+    const unsigned error =
+        ls_table_facts_has_rows(t, needs.source != NULL ? "" : needs.gaps, patience, &has_rows);
+    if (error != 0) {
+        return explain_unread(&t->name, error, reason);
     }
-    q->result = answer == LS_LOCAL_YES ? LS_UNSAFE : LS_MAYBE_UNSAFE;
-    explain(q, fill, column);
-    return false;
+    if (has_rows && own_values) {
+        explain_values(&t->name, &needs, reason);
+        return LS_UNSAFE;
+    }
+    return has_rows ? explain_order(t, reason) : LS_SAFE_NOW;
+}
+
+static enum ls_unsafety examine_alter(const struct ls_sql_text *text, const struct ls_table_name *n,
+                                      enum ls_patience patience, char reason[LS_UNSAFE_REASON_SIZE])
+{
+    struct ls_sql_text utf8 = *text;
+    char *copy = ls_nested_to_utf8(text->at, text->len, &utf8.len);
+    struct ls_table_facts t = {0};
+    enum ls_unsafety result = LS_SAFE;
+
+    utf8.at = copy;
+    if (ls_fills_may_need(&utf8, ls_session_shares_time())) {
+        const unsigned error = ls_table_facts_read(n, patience, &t);
+        result = error != 0 ? explain_unread(n, error, reason)
+                            : examine_table(&utf8, &t, patience, reason);
+    }
+    free(t.columns);
+    free(copy);
+    return result;
 }
 
 static enum ls_unsafety examine(const struct ls_sql_text *text, const wsrep_key_t *keys,
-                                size_t count, char reason[LS_UNSAFE_REASON_SIZE])
+                                size_t count, enum ls_patience patience,
+                                char reason[LS_UNSAFE_REASON_SIZE])
 {
     const enum ls_command command = ls_session_command();
-    struct inquiry q = {.result = LS_SAFE, .reason = reason};
+    struct ls_table_name table;
 
     if (command == LS_COMMAND_PLAIN && drops_system_tables(text, keys, count)) {
         snprintf(reason, LS_UNSAFE_REASON_SIZE,
@@ -178,23 +178,22 @@ static enum ls_unsafety examine(const struct ls_sql_text *text, const wsrep_key_
                  "would fail on the other nodes. Write the values into its text");
         return LS_UNSAFE;
     }
-    /* The first key is the table's new name, in case the statement renames it. */
     if (command == LS_COMMAND_ALTER_TABLE && count > 0 &&
-        ls_refuse_name_of(&keys[count > 1 ? 1 : 0], &q.table)) {
-        ls_clauses_each_fill(text, examine_fill, &q);
+        ls_refuse_name_of(ls_unsafe_table_key(keys, count), &table)) {
+        return examine_alter(text, &table, patience, reason);
     }
-    return q.result;
+    return LS_SAFE;
 }
 
 enum ls_unsafety ls_unsafe_examine(const wsrep_key_t *keys, size_t count, const wsrep_buf_t *events,
-                                   char reason[LS_UNSAFE_REASON_SIZE])
+                                   enum ls_patience patience, char reason[LS_UNSAFE_REASON_SIZE])
 {
     struct ls_rewrite_query query;
 
     if (!ls_rewrite_read(events->ptr, events->len, &query)) {
         return LS_SAFE;
     }
-    enum ls_unsafety result = examine(&query.text, keys, count, reason);
+    enum ls_unsafety result = examine(&query.text, keys, count, patience, reason);
     free(query.memory);
     return result;
 }

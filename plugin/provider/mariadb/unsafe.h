@@ -3,6 +3,7 @@
 #ifndef LS_PROVIDER_MARIADB_UNSAFE_H
 #define LS_PROVIDER_MARIADB_UNSAFE_H
 
+#include "plugin/provider/mariadb/local_sql.h"
 #include "wsrep/api/wsrep_api.h"
 
 #include <stddef.h>
@@ -11,14 +12,21 @@
 
 enum ls_unsafety {
     LS_SAFE,
-    LS_SAFE_NOW,     /* by what its table holds at the moment */
-    LS_MAYBE_UNSAFE, /* that table could not be read */
+    LS_SAFE_NOW,        /* by its table as it is at the moment */
+    LS_SAFE_IF_SORTED,  /* if the last write-set on its table has sorted that (fills.h) */
+    LS_UNSAFE_IF_STUCK, /* its table was locked or slow to read */
     LS_UNSAFE,
 };
 
-/* keys, events: as the server has passed them. For the last two results, `reason` says what would
+/* The key of the table that ALTER TABLE reads. The first is its new name, in case it renames it. */
+static inline const wsrep_key_t *ls_unsafe_table_key(const wsrep_key_t *keys, size_t count)
+{
+    return &keys[count > 1 ? 1 : 0];
+}
+
+/* keys, events: as the server has passed them. For the last three results, `reason` says what would
  * differ and names a way that works. */
 enum ls_unsafety ls_unsafe_examine(const wsrep_key_t *keys, size_t count, const wsrep_buf_t *events,
-                                   char reason[LS_UNSAFE_REASON_SIZE]);
+                                   enum ls_patience patience, char reason[LS_UNSAFE_REASON_SIZE]);
 
 #endif

@@ -20,7 +20,7 @@ static struct ls_sql_text text_of(const char *text)
 
 static bool note(void *ctx, const struct ls_fill *f)
 {
-    static const char *const kinds[] = {"other", "time", "numbers", "gaps"};
+    static const char *const kinds[] = {"other", "time", "random", "numbers", "gaps"};
     size_t used = strlen(ctx);
 
     snprintf((char *)ctx + used, FOUND_SIZE - used, "%s%.*s%s:%s", used > 0 ? " " : "",
@@ -42,7 +42,7 @@ static void test_fills(void **state)
     (void)state;
     assert_fills("alter table t add c char(36) default (uuid ())", "c:other");
     assert_fills("ALTER TABLE d.t ADD COLUMN IF NOT EXISTS `a b` INT DEFAULT (1 + RAND())",
-                 "`a b`?:other");
+                 "`a b`?:random");
     assert_fills("ALTER TABLE t ADD (a DECIMAL(9, 2), b TEXT DEFAULT @v, c SERIAL), ADD d INT "
                  "AUTO_INCREMENT",
                  "b:other c:numbers d:numbers");
@@ -59,7 +59,8 @@ static void test_fills(void **state)
     assert_fills("ALTER TABLE modify ADD a INT AUTO_INCREMENT", "a:numbers");
     assert_fills("SET STATEMENT a = 1 FOR ALTER TABLE IF EXISTS t NOWAIT ADD a SERIAL, ORDER BY b",
                  "a:numbers");
-    assert_fills("ALTER TABLE t ADD INDEX (a, b), ADD c INT DEFAULT RAND()", "c:other");
+    assert_fills("ALTER TABLE t ADD INDEX (a, b), ADD c INT DEFAULT (RAND() + @v)",
+                 "c:other c:random");
 }
 
 static void test_harmless(void **state)
@@ -79,7 +80,6 @@ static void test_harmless(void **state)
     assert_fills("ALTER TABLE t ADD CONSTRAINT serial FOREIGN KEY (a) REFERENCES user (id) ON "
                  "DELETE SET DEFAULT",
                  "");
-    assert_fills("ALTER TABLE t ADD a INT AUTO_INCREMENT, ORDER BY lockstep_row_order", "");
 }
 
 static void test_sql_mode(void **state)

@@ -249,11 +249,12 @@ static wsrep_status_t enter(struct ls_provider *p, struct ls_trx *toi, const str
     if (!await_earlier(p, toi->seqno - 1, toi)) {
         return WSREP_NOT_ALLOWED;
     }
-    if (local.facts.may_become_unsafe &&
-        ls_unsafe_refuses(p, r->keys, r->key_count, r->action, NULL)) {
+    const enum ls_unsafe_turn safety =
+        local.facts.may_become_unsafe ? ls_unsafe_at_turn(p, toi->seqno) : LS_UNSAFE_EXECUTE;
+    if (safety != LS_UNSAFE_EXECUTE) {
         drive(p, toi->seqno, (struct ls_ddl_event){.type = LS_DDL_YIELD});
-        leave_to_applier(p, toi);
-        return WSREP_NOT_ALLOWED;
+        return leave_to_applier(p, toi) && safety == LS_UNSAFE_REORDER ? WSREP_WARNING
+                                                                       : WSREP_NOT_ALLOWED;
     }
     local.run.seqno = toi->seqno;
     ls_ddl_run_prepare(p, &local.run, is_held());
@@ -291,6 +292,9 @@ static wsrep_status_t order(struct ls_provider *p, const struct request *r, wsre
 {
     /* The other nodes would wait for that too. */
     if (is_held() && !await_earlier(p, atomic_load(&p->delivered_seqno), NULL)) {
+        return WSREP_NOT_ALLOWED;
+    }
+    if (local.facts.may_become_unsafe && ls_unsafe_refuses_now(p)) {
         return WSREP_NOT_ALLOWED;
     }
     struct ls_trx *toi = ls_trx_create(&p->client->tois, r->conn);

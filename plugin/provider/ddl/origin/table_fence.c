@@ -2,6 +2,7 @@
 #include "plugin/provider/ddl/origin/table_fence.h"
 
 #include "plugin/provider/ddl/change.h"
+#include "plugin/provider/ddl/sorted.h"
 #include "plugin/provider/mariadb/refuse.h"
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/mariadb/statement.h"
@@ -58,8 +59,9 @@ bool ls_table_fence_refuses_commit(struct ls_provider *p, struct ls_trx *trx, bo
     struct ls_open_change *c = &p->change;
 
     trx->fence_seen = atomic_load(&c->begun_at);
-    if (!atomic_load(&c->open)) {
-        return false;
+    trx->fenced = ls_sorted_refuses_commit(trx->builder);
+    if (trx->fenced || !atomic_load(&c->open)) {
+        return trx->fenced;
     }
     struct ls_piece data = ls_ws_ordered_data(trx->builder);
     ls_mutex_lock(&c->lock);

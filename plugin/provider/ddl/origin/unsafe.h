@@ -1,8 +1,9 @@
 /* Refuses a TOI statement that would leave the nodes with different data (mariadb/unsafe.h), or
- * reports it, as the option ddl.unsafe says.
+ * reports it, as the option ddl.unsafe says. For the statement of this thread's connection.
  *
- * Some are harmless on an empty table. But rows can arrive until the statement is ordered, so such
- * a one is held, and examined again when its turn has come. */
+ * The answer can depend on the statement's table, which can change until the statement is ordered.
+ * So such a one is held. Its table is read before, however long that takes, and at its turn the log
+ * shows whether that still holds. */
 #ifndef LS_PROVIDER_DDL_ORIGIN_UNSAFE_H
 #define LS_PROVIDER_DDL_ORIGIN_UNSAFE_H
 
@@ -13,10 +14,23 @@
 
 struct ls_provider;
 
-/* For the statement of this thread's connection. True: it is refused, and the client's error is
- * set. *again: it must be held for a second call, which passes NULL. So does the first if it cannot
- * be held. */
+/* Has the server's ALTER TABLE statements made equal where they can be (mariadb/equalize.h). NULL:
+ * the provider ends. */
+void ls_unsafe_serve(struct ls_provider *p);
+
+/* True: it is refused, and the client's error is set. *hold: it must be held, for the two calls
+ * below. NULL: it cannot be held. The arguments must stay valid for those. */
 bool ls_unsafe_refuses(struct ls_provider *p, const wsrep_key_t *keys, size_t count,
-                       const wsrep_buf_t *events, bool *again);
+                       const wsrep_buf_t *events, bool *hold);
+/* Each time before it is ordered. */
+bool ls_unsafe_refuses_now(struct ls_provider *p);
+
+enum ls_unsafe_turn {
+    LS_UNSAFE_EXECUTE,
+    LS_UNSAFE_REFUSE,  /* the client's error is set */
+    LS_UNSAFE_REORDER, /* its table has changed, and cannot be read while all nodes wait */
+};
+
+enum ls_unsafe_turn ls_unsafe_at_turn(struct ls_provider *p, int64_t seqno);
 
 #endif

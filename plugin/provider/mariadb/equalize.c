@@ -1,0 +1,231 @@
+/* See equalize.h. */
+#include "plugin/provider/mariadb/equalize.h"
+
+#include "plugin/provider/mariadb/nested.h"
+#include "plugin/provider/mariadb/server.h"
+#include "plugin/provider/mariadb/session.h"
+#include "plugin/provider/mariadb/symbols.h"
+#include "plugin/provider/mariadb/table_facts.h"
+
+#include "wsrep/base/logger.h"
+#include "wsrep/base/sql.h"
+#include "wsrep/base/text.h"
+#include "wsrep/os/clock.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define COM_SLAVE_WORKER 251
+#define COM_SLAVE_SQL 253
+#define SCOPE_SESSION 1
+
+static void (*catch_up_fn)(void);
+static const void *sql_mode, *insert_id, *osu_method;
+static _Thread_local bool is_prepared, is_seeded; /* the statement that comes next */
+
+bool ls_equalize_follows_primary(void)
+{
+    void *connection = ls_symbols.command != NULL ? ls_server_connection() : NULL;
+    const int command = connection != NULL ? ls_symbols.command(connection) : 0;
+
+    return command == COM_SLAVE_SQL || command == COM_SLAVE_WORKER;
+}
+
+static const char *value_of(const void *variable)
+{
+    static const struct ls_server_text no_base = {"", 0};
+
+    return ls_symbols.variable_value(variable, ls_server_connection(), SCOPE_SESSION, &no_base);
+}
+
+static struct ls_sql_text text_of(void *connection)
+{
+    const struct ls_server_text *query = ls_symbols.query(connection);
+    const char *mode = value_of(sql_mode);
+    struct ls_sql_text text = {query->str != NULL ? query->str : "", query->length, 0};
+
+    if (mode != NULL) {
+        text.sql_mode = (strstr(mode, "ANSI_QUOTES") != NULL ? LS_MODE_ANSI_QUOTES : 0) |
+                        (strstr(mode, "NO_BACKSLASH") != NULL ? LS_MODE_NO_BACKSLASH_ESCAPES : 0);
+    }
+    return text;
+}
+
+static bool is_temporary(const struct ls_table_name *n)
+{
+    char key[sizeof(*n)];
+    const char *end = stpcpy(stpcpy(key, n->db) + 1, n->table) + 1;
+
+    return ls_symbols.find_temporary != NULL &&
+           ls_symbols.find_temporary(ls_server_connection(), key, (unsigned)(end - key)) != NULL;
+}
+
+/* False also for a temporary table, which is not replicated. */
+static bool find_table(const struct ls_sql_text *text, struct ls_table_name *out)
+{
+    const struct ls_server_text *db = ls_symbols.current_db(ls_server_connection());
+    struct ls_alter alter;
+
+    if (!ls_clauses_read_alter(text, &alter) || (alter.db == NULL && db->str == NULL)) {
+        return false;
+    }
+    if (alter.db != NULL) {
+        (void)ls_sql_unquote(alter.db, alter.db_len, LS_SQL_BACKSLASH_PLAIN, out->db,
+                             sizeof(out->db));
+    } else {
+        ls_text_copy(out->db, sizeof(out->db), db->str);
+    }
+    (void)ls_sql_unquote(alter.table, alter.table_len, LS_SQL_BACKSLASH_PLAIN, out->table,
+                         sizeof(out->table));
+    return !is_temporary(out);
+}
+
+/* A table that is empty now is sorted too, since its first rows may be on their way. */
+static bool must_sort(const struct ls_table_facts *t, const struct ls_needs *needs)
+{
+    bool has_gaps = false;
+
+    return needs->order && needs->source == NULL && !t->is_versioned &&
+           (needs->gaps[0] == '\0' ||
+            (ls_table_facts_has_rows(t, needs->gaps, LS_PATIENT, &has_gaps) == 0 && has_gaps));
+}
+
+static bool sort(const struct ls_table_facts *t)
+{
+    char *begin = ls_fills_sort_begin(t), *end = ls_fills_sort_end(t);
+
+    ls_info("Sorting table %s.%s for the ALTER TABLE of connection %lu: it has no primary key, and "
+            "all nodes must read its rows in the same order",
+            t->name.db, t->name.table, ls_server_connection_id());
+    const bool ok = ls_nested_execute_utf8(begin) && ls_nested_execute_utf8(end);
+    free(begin);
+    free(end);
+    return ok;
+}
+
+/* The server has committed before the statement, and keeps table locks at a COMMIT. */
+static bool read_locked(const struct ls_table_facts *t, const struct ls_needs *needs)
+{
+    if (!ls_server_holds_table_locks() ||
+        (!needs->order && !needs->seeds && needs->source == NULL)) {
+        return true;
+    }
+    ls_table_facts_read_locked(t, needs->gaps);
+    return ls_nested_execute_utf8("COMMIT AND NO CHAIN NO RELEASE");
+}
+
+/* SET insert_id would number the rows on this node only. It becomes the statement's start. */
+static bool take_insert_id(struct ls_needs *needs, uint64_t *start)
+{
+    uint64_t id = 0;
+
+    memcpy(&id, value_of(insert_id), sizeof(id));
+    if (id != 0 && needs->takes_start) {
+        needs->counter = true;
+        *start = id;
+    }
+    return id == 0 || ls_nested_execute_utf8("SET @@session.insert_id = 0");
+}
+
+/* A replica's thread ignores SET STATEMENT, which the other nodes do not. */
+static bool adopt_seeds(const struct ls_sql_text *text)
+{
+    struct ls_alter alter;
+    char set[128];
+
+    if (!ls_clauses_read_alter(text, &alter) || !alter.sets_seeds) {
+        return true;
+    }
+    snprintf(set, sizeof(set), "SET @@rand_seed1 = %" PRIu64 ", @@rand_seed2 = %" PRIu64,
+             alter.seeds[0], alter.seeds[1]);
+    return ls_nested_execute_utf8(set);
+}
+
+/* It runs from its text even if that is unchanged: a sort may have called RAND(), and so have spent
+ * the seeds of the client's own SET STATEMENT. */
+static bool run_completed(const struct ls_sql_text *text, const struct ls_needs *needs,
+                          uint64_t start)
+{
+    size_t len = 0;
+    char *complete = ls_fills_complete(text, needs, start, ls_os_random(), &len);
+
+    is_prepared = true;
+    is_seeded = needs->seeds;
+    const bool ok = ls_nested_execute(complete, len);
+    is_prepared = false;
+    free(complete);
+    return ok;
+}
+
+static bool run(struct ls_parsed_alter *statement, const struct ls_sql_text *text,
+                const struct ls_table_facts *t, struct ls_needs needs)
+{
+    uint64_t start = t->counter;
+    bool ok = take_insert_id(&needs, &start);
+
+    if (ls_equalize_follows_primary()) {
+        needs.seeds = needs.order = false;
+        ok = ok && adopt_seeds(text);
+    }
+    ok = ok && read_locked(t, &needs) && (!must_sort(t, &needs) || sort(t)) &&
+         (needs.counter || needs.seeds || needs.order ? run_completed(text, &needs, start)
+                                                      : ls_nested_proceed(statement));
+    ls_table_facts_forget_locked();
+    return ok;
+}
+
+static bool is_ordered(void *connection)
+{
+    return ls_symbols.replicates(connection) && ls_symbols.is_local(connection) &&
+           strcmp(value_of(osu_method), "TOI") == 0;
+}
+
+static bool alter_table(struct ls_parsed_alter *statement)
+{
+    void *connection = ls_server_connection();
+
+    if (is_prepared && is_seeded && ls_server_has_binlog()) {
+        ls_server_warn_client("An asynchronous replica without Lockstep ignores the seeds of this "
+                              "statement, and gets other values from RAND()");
+    }
+    if (is_prepared || !is_ordered(connection)) {
+        return ls_nested_proceed(statement);
+    }
+    const struct ls_sql_text text = text_of(connection);
+    struct ls_sql_text utf8 = text;
+    char *copy = ls_nested_to_utf8(text.at, text.len, &utf8.len);
+    struct ls_table_facts t = {0};
+    struct ls_table_name name;
+
+    utf8.at = copy;
+    bool known = ls_fills_may_need(&utf8, ls_session_shares_time()) &&
+                 !ls_clauses_have_parameter(&utf8) && find_table(&utf8, &name);
+    if (known) {
+        catch_up_fn();
+        known = ls_table_facts_read(&name, LS_PATIENT, &t) == 0;
+    }
+    const struct ls_needs needs = ls_fills_needs(&utf8, &t, ls_session_shares_time());
+    const bool ok = known ? run(statement, &text, &t, needs) : ls_nested_proceed(statement);
+    free(t.columns);
+    free(copy);
+    return ok;
+}
+
+void ls_equalize_start(void (*catch_up)(void))
+{
+    const struct ls_symbols *s = &ls_symbols;
+
+    if (s->find_variable != NULL) {
+        sql_mode = s->find_variable("sql_mode", strlen("sql_mode"));
+        insert_id = s->find_variable("insert_id", strlen("insert_id"));
+        osu_method = s->find_variable("wsrep_osu_method", strlen("wsrep_osu_method"));
+    }
+    catch_up_fn = catch_up;
+    if (sql_mode != NULL && insert_id != NULL && osu_method != NULL && s->variable_value != NULL &&
+        s->query != NULL && s->current_db != NULL && s->replicates != NULL && s->is_local != NULL &&
+        s->command != NULL) {
+        (void)ls_nested_intercept(alter_table);
+    }
+}

@@ -1,0 +1,67 @@
+/* What keeps an ALTER TABLE from giving the same rows on all nodes, and the statements that remove
+ * that. Nodes have equal rows and definitions, but each has its own AUTO_INCREMENT counters, its
+ * own random numbers, and its own order of the rows of a table without a key. Pure functions; all
+ * texts are UTF-8. */
+#ifndef LS_PROVIDER_MARIADB_FILLS_H
+#define LS_PROVIDER_MARIADB_FILLS_H
+
+#include "plugin/provider/mariadb/clauses.h"
+#include "plugin/provider/mariadb/statement.h"
+
+/* A virtual column that a table has while it is being sorted. */
+#define LS_FILLS_SORT_COLUMN "lockstep_sort"
+
+struct ls_column_facts {
+    char name[LS_TABLE_NAME_SIZE];
+    char type[16]; /* its first word, such as "int" */
+    bool generated, counts;
+};
+
+struct ls_table_facts {
+    struct ls_table_name name;
+    bool is_innodb; /* false also if it does not exist */
+    bool is_versioned;
+    bool has_key;     /* primary, or a unique one that InnoDB stores the rows by */
+    uint64_t counter; /* this node's next AUTO_INCREMENT value */
+    struct ls_column_facts *columns;
+    size_t column_count;
+};
+
+/* NULL: it has none of that name. */
+const struct ls_column_facts *ls_fills_column(const struct ls_table_facts *t, const char *name);
+
+/* Each matters only if the table has rows. */
+struct ls_needs {
+    bool takes_start;              /* it numbers rows, and does not say from where */
+    bool counter;                  /* the table option AUTO_INCREMENT */
+    bool seeds;                    /* for RAND(), and ALGORITHM=COPY */
+    bool order;                    /* sorted rows, */
+    char gaps[LS_TABLE_NAME_SIZE]; /* or, unless "", only if this column has zeros or NULLs */
+    const char *source;            /* nothing helps: a default calls this; NULL: none does */
+    bool source_is_time;
+    char column[LS_TABLE_NAME_SIZE]; /* that of `source`, or else of `seeds` */
+};
+
+/* False if the statement needs nothing, whatever its table is like. shares_time: appliers adopt
+ * the statement's time. */
+bool ls_fills_may_need(const struct ls_sql_text *text, bool shares_time);
+struct ls_needs ls_fills_needs(const struct ls_sql_text *text, const struct ls_table_facts *t,
+                               bool shares_time);
+
+/* The statement with the counter and the seeds that it needs, for free(). It may be in any
+ * character set. What it says itself overrides them. */
+char *ls_fills_complete(const struct ls_sql_text *text, const struct ls_needs *needs,
+                        uint64_t counter, uint64_t random, size_t *len);
+
+/* These are for free(), and mean the same under any sql_mode. */
+/* The two statements that sort a table without a key, and leave its definition as it is. */
+char *ls_fills_sort_begin(const struct ls_table_facts *t);
+char *ls_fills_sort_end(const struct ls_table_facts *t);
+/* Returns one row if the table has any; unless gaps is "", any that would be numbered there. */
+char *ls_fills_rows_query(const struct ls_table_facts *t, const char *gaps);
+char *ls_fills_columns_query(const struct ls_table_name *n);
+
+/* Whether it is the second of those two statements. The text may be any bytes. */
+bool ls_fills_is_sort(const char *text, size_t len);
+
+#endif

@@ -1,0 +1,23 @@
+/* Reads what fills.h needs to know of a table, for the statement of this thread's connection. The
+ * functions return the server's error number; 0: none. */
+#ifndef LS_PROVIDER_MARIADB_TABLE_FACTS_H
+#define LS_PROVIDER_MARIADB_TABLE_FACTS_H
+
+#include "plugin/provider/mariadb/fills.h"
+#include "plugin/provider/mariadb/local_sql.h"
+
+/* No LOCK TABLES holds this up. Free out->columns, whatever the result. */
+unsigned ls_table_facts_read(const struct ls_table_name *name, enum ls_patience patience,
+                             struct ls_table_facts *out);
+
+/* gaps: as for ls_fills_rows_query(). */
+unsigned ls_table_facts_has_rows(const struct ls_table_facts *t, const char *gaps,
+                                 enum ls_patience patience, bool *has);
+
+/* Under LOCK TABLES only the session itself can read the rows, and only where it can run a nested
+ * statement (nested.h). This reads them for the function above, until they are forgotten. The lock
+ * keeps the answers true. */
+void ls_table_facts_read_locked(const struct ls_table_facts *t, const char *gaps);
+void ls_table_facts_forget_locked(void);
+
+#endif
