@@ -141,9 +141,8 @@ static void check_primary_keys(struct ls_doctor *d)
                               " AND COLUMN_KEY = 'PRI'",
                   LS_DOCTOR_WARNING,
                   "Make existing columns the key, or run the statements that `lockstepctl doctor "
-                  "--key-sql DB.TABLE` prints. In a cluster, never just add an AUTO_INCREMENT "
-                  "column: each node "
-                  "would number the rows in its own order.",
+                  "--key-sql DB.TABLE` prints. With Galera, never just add an AUTO_INCREMENT "
+                  "column: each node would number the rows in its own order.",
                   "without a primary key",
                   "Appliers scan such a table for each changed row, which can stall the cluster.");
 }
