@@ -40,6 +40,7 @@ static enum ls_ctl_exit run(int argc, char **argv)
         ls_ctl_login.ask_password &= (in.command->flags & LS_CTL_UNATTENDED) == 0;
         code = ls_ctl_login_prepare();
     }
+    ls_ctl_common.only_reads = code == LS_CTL_OK && (in.command->flags & LS_CTL_CHANGES) == 0;
     code = code != LS_CTL_OK ? code : in.command->run(&in.arguments);
     return code != LS_CTL_OK && ls_ctl_interrupted() ? LS_CTL_STOPPED : code;
 }

@@ -21,6 +21,7 @@ static const struct kind {
     {"backup_test", ls_problems_of_backup_test, ls_summary_of_backup_test},
     {"archive", ls_problems_of_archive, ls_summary_of_archive},
     {"scrub", ls_problems_of_scrub, ls_scrub_summary},
+    {LS_JOB_SCRUB_BEAT, ls_problems_of_scrub_beat, NULL},
     {"differences", ls_problems_of_known_differences, NULL},
 };
 #define KINDS (sizeof(kinds) / sizeof(kinds[0]))

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #define PLAIN_LETTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_"
+#define SILENT_S 60
 #define LATE_S 3600 /* beyond two intervals */
 
 static bool is_plain(const char *name)
@@ -66,6 +67,18 @@ void ls_problems_of_scrub(struct ls_problems *p, const json_t *job)
         ls_problems_add(p, LS_LEVEL_NOTE, LS_PROBLEM_SCRUB, NULL,
                         "The last scrub could not compare %s", ls_problems_field(job, "gap"));
         ls_problems_detail(p, "the log of the scrub says why, and so does 'lockstepctl verify'");
+    }
+}
+
+void ls_problems_of_scrub_beat(struct ls_problems *p, const json_t *job)
+{
+    int64_t silent = ls_job_age(job, "posted");
+
+    if (silent > SILENT_S) {
+        ls_problems_add(p, LS_LEVEL_WARNING, LS_PROBLEM_SCRUB, NULL,
+                        "The scrub has been silent for %s", ls_job_span(silent).text);
+        ls_problems_detail(p, "a difference would go unnoticed. Start lockstep-scrub.service, or "
+                              "'lockstepctl scrub', beside a voter. If it runs, its log says why");
     }
 }
 

@@ -9,4 +9,9 @@ void ls_problems_of_known_differences(struct ls_problems *p, const json_t *job);
 void ls_problems_of_scrub(struct ls_problems *p, const json_t *job);
 json_t *ls_scrub_summary(const json_t *job);
 
+/* The job that the scrub's service posts this often, as its sign of life. */
+#define LS_JOB_SCRUB_BEAT "scrub_beat"
+#define LS_SCRUB_BEAT_S 15
+void ls_problems_of_scrub_beat(struct ls_problems *p, const json_t *job);
+
 #endif

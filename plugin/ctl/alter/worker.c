@@ -5,6 +5,7 @@
 #include "plugin/ctl/alter/settings.h"
 #include "plugin/ctl/alter/table.h"
 #include "plugin/ctl/frame/interrupt.h"
+#include "plugin/ctl/frame/lease.h"
 #include "plugin/records/change_rule.h"
 #include "wsrep/base/hash.h"
 #include "wsrep/os/listen.h"
@@ -174,7 +175,7 @@ void ls_alter_worker_release(struct ls_alter_worker *w)
 
 void ls_alter_worker_stay(struct ls_alter_worker *w)
 {
-    (void)keep(w, ls_ctl_exec(w->node, "SET SESSION wait_timeout=%d", YEAR_S));
+    (void)keep(w, ls_ctl_lease(w->node));
 }
 
 bool ls_alter_worker_refresh(struct ls_alter_worker *w)

@@ -112,5 +112,5 @@ json_t *ls_ctl_jobs(const struct ls_ctl_cluster *c, const struct ls_ctl_node *wi
 
 bool ls_ctl_job_mark(struct ls_ctl_node *n)
 {
-    return ls_ctl_exec(n, "DO GET_LOCK(CONCAT('" LS_CTL_JOB_MARK "', CONNECTION_ID()), 0)");
+    return ls_ctl_exec(n, "SELECT GET_LOCK(CONCAT('" LS_CTL_JOB_MARK "', CONNECTION_ID()), 0)");
 }

@@ -23,7 +23,8 @@ json_t *ls_ctl_job(const struct ls_ctl_node *n, const char *name);
 json_t *ls_ctl_jobs(const struct ls_ctl_cluster *c, const struct ls_ctl_node *witness);
 
 /* Marks a connection as that of a background job, for which `drain` does not wait: it holds a lock
- * of this name, followed by its id. */
+ * of this name, followed by its id. The connections of a command that only reads are marked at
+ * their login. */
 #define LS_CTL_JOB_MARK "lockstep-job-"
 bool ls_ctl_job_mark(struct ls_ctl_node *n);
 

@@ -4,6 +4,8 @@
 #include "gcomm/options/option_table.h"
 #include "plugin/ctl/frame/admin.h"
 #include "plugin/ctl/frame/interrupt.h"
+#include "plugin/ctl/frame/jobs.h"
+#include "plugin/ctl/frame/lease.h"
 #include "plugin/ctl/frame/login.h"
 #include "plugin/ctl/frame/option_file.h"
 #include "wsrep/base/text.h"
@@ -38,6 +40,7 @@ struct ls_ctl_node *ls_ctl_node_new(const char *address)
 
 void ls_ctl_disconnect(struct ls_ctl_node *n)
 {
+    ls_ctl_lease_end(n);
     mysql_close(n->mysql);
     n->mysql = NULL;
 }
@@ -64,10 +67,12 @@ static void note_failure(struct ls_ctl_node *n, enum ls_rc broken)
         snprintf(n->error, sizeof(n->error), "%s (error %u)", mysql_error(n->mysql),
                  n->error_number);
     }
-    if ((n->error_number >= CR_MIN_ERROR && n->error_number <= CR_MAX_ERROR) ||
-        n->error_number == ER_CONNECTION_KILLED || n->error_number == ER_SERVER_SHUTDOWN) {
-        ls_ctl_disconnect(n);
-    }
+}
+
+static bool ends_connection(unsigned error_number)
+{
+    return (error_number >= CR_MIN_ERROR && error_number <= CR_MAX_ERROR) ||
+           error_number == ER_CONNECTION_KILLED || error_number == ER_SERVER_SHUTDOWN;
 }
 
 /* *result stays NULL for a statement without one. */
@@ -88,6 +93,7 @@ static LS_CTL_PRINTF(3, 0) bool run(struct ls_ctl_node *n, MYSQL_RES **result, c
         return false;
     }
     ls_ctl_buf_vsql(&sql, fmt, args);
+    ls_ctl_lease_enter(n);
     ls_ctl_guard_begin(&guard, n, (int)mysql_get_socket(n->mysql), n->timeout_us);
     ok = mysql_real_query(n->mysql, sql.text, sql.size) == 0;
     if (ok && !n->leaves_rows && mysql_field_count(n->mysql) > 0) {
@@ -102,9 +108,13 @@ static LS_CTL_PRINTF(3, 0) bool run(struct ls_ctl_node *n, MYSQL_RES **result, c
         mysql_free_result(*result);
         *result = NULL;
         note_failure(n, broken);
-        return false;
+        ok = false;
     }
-    return true;
+    ls_ctl_lease_leave(n);
+    if (ends_connection(n->error_number)) {
+        ls_ctl_disconnect(n);
+    }
+    return ok;
 }
 
 #define RUN(ok, n, result, fmt)                                                                    \
@@ -258,12 +268,18 @@ bool ls_ctl_refresh(struct ls_ctl_node *n)
     return true;
 }
 
+/* Some servers refuse GET_LOCK() in a cluster. */
+static bool mark(struct ls_ctl_node *n)
+{
+    return !ls_ctl_common.only_reads || ls_ctl_job_mark(n) || n->mysql != NULL;
+}
+
 /* A new session can get error 1213 beside DDL, as when its cached thread was aborted inside a
  * trigger. Nothing here changes data, so it is safe to repeat. */
 static bool open_session(struct ls_ctl_node *n)
 {
     for (int tries = 1;; tries++) {
-        if (ls_ctl_log_in(n) && read_pairs(n, &n->variables, "SHOW GLOBAL VARIABLES") &&
+        if (ls_ctl_log_in(n) && mark(n) && read_pairs(n, &n->variables, "SHOW GLOBAL VARIABLES") &&
             ls_ctl_refresh(n)) {
             return true;
         }

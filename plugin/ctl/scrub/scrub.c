@@ -5,7 +5,9 @@
 #include "plugin/ctl/frame/jobs.h"
 #include "plugin/ctl/frame/members.h"
 #include "plugin/ctl/frame/output.h"
+#include "plugin/ctl/frame/privileges.h"
 #include "plugin/ctl/history/moment.h"
+#include "plugin/ctl/scrub/beat.h"
 #include "plugin/ctl/scrub/walk.h"
 #include "plugin/ctl/verify/excluded.h"
 #include "plugin/ctl/verify/known.h"
@@ -51,6 +53,8 @@ static const struct ls_ctl_option options[] = {
 struct daemon {
     struct ls_scrub scrub; /* first: is_triggered() gets only this */
     struct ls_ctl_node *local;
+    struct ls_scrub_beat *beat;
+    bool warned;              /* of the privilege */
     int64_t changes, handled; /* read_changes() now, and before the last recent walk */
     int64_t absent_since_us;  /* 0: all nodes took part */
     bool pass_wanted;         /* by --once */
@@ -105,16 +109,11 @@ static bool read_changes(struct daemon *d)
     return rows != NULL;
 }
 
-static bool connect_local(struct daemon *d)
-{
-    return ls_ctl_connect(d->local) && ls_ctl_job_mark(d->local);
-}
-
 static bool is_triggered(struct ls_scrub *s)
 {
     struct daemon *d = (struct daemon *)s;
 
-    return !once && (read_changes(d) || connect_local(d)) && d->changes != d->handled;
+    return !once && (read_changes(d) || ls_ctl_connect(d->local)) && d->changes != d->handled;
 }
 
 /* Besides the interval, what has changed may allow a proof that the last pass could not give. */
@@ -188,12 +187,27 @@ static bool awaits_a_node(struct daemon *d)
     return !once && ls_clock_us() - d->absent_since_us < ABSENCE_US;
 }
 
+static enum round lock_and_walk(struct daemon *d)
+{
+    struct ls_error err = {0};
+    enum ls_rc rc = ls_verify_lock(&d->scrub.v, LS_SCRUB_LOCK, &err);
+
+    if (rc != LS_OK) {
+        return rc == LS_E_BUSY ? ROUND_BUSY : complain(d, ls_ctl_format("%s", err.text));
+    }
+    free(d->complaint);
+    d->complaint = NULL;
+    if (!d->warned && !ls_ctl_has_privilege(d->scrub.v.peers[0].reader, "PROCESS", NULL)) {
+        ls_ctl_warn("The scrub cannot see which statements wait for it. Grant its account PROCESS");
+        d->warned = true;
+    }
+    ls_scrub_beat_set(d->beat, true);
+    return walk_next(d);
+}
+
 static enum round on_all_nodes(struct daemon *d)
 {
     struct ls_verify *v = &d->scrub.v;
-    /* If this process is frozen, its snapshots must not keep InnoDB from purging for long. */
-    char *session = ls_ctl_format("SET SESSION idle_transaction_timeout = %" PRId64,
-                                  timeout_us > 0 ? timeout_us / SECOND_US + 60 : 0);
     enum round round;
 
     *v = (struct ls_verify){.chunk_rows = chunk_rows,
@@ -201,23 +215,19 @@ static enum round on_all_nodes(struct daemon *d)
                             .timeout_us = timeout_us,
                             .accounts = true,
                             .duty = duty,
-                            .session = session};
+                            .leased = true};
     ls_verify_open(v);
     v->needed = v->count;
-    if (awaits_a_node(d)) {
+    bool awaits = awaits_a_node(d);
+    if (awaits) {
         round = complain(d, ls_ctl_format("Not all nodes can be compared"));
     } else if (v->count < 2 || !ls_verify_has_jobs(v)) {
         round = complain(d, ls_ctl_format("The scrub needs two nodes, and has %zu", v->count));
     } else {
-        free(d->complaint);
-        d->complaint = NULL;
-        round = ls_scrub_lock(&d->scrub) ? walk_next(d) : ROUND_BUSY;
+        round = lock_and_walk(d);
     }
-    for (size_t i = 0; i < v->count; i++) { /* a closed connection releases it only a bit later */
-        free(ls_ctl_value(v->peers[i].control, "SELECT RELEASE_LOCK('" LS_SCRUB_LOCK "')"));
-    }
+    ls_scrub_beat_set(d->beat, round != ROUND_FAILED || awaits || ls_verify_cluster_size(v) == 1);
     ls_verify_close(v);
-    free(session);
     return round;
 }
 
@@ -225,7 +235,7 @@ static enum round one_round(struct daemon *d)
 {
     struct ls_ctl_node *n = d->local;
 
-    if (!(n->mysql != NULL && ls_ctl_refresh(n)) && !connect_local(d)) {
+    if (!(n->mysql != NULL && ls_ctl_refresh(n)) && !ls_ctl_connect(n)) {
         return complain(d, ls_ctl_failure_line(n));
     }
     if (!ls_ctl_has_jobs(n)) {
@@ -238,18 +248,24 @@ static enum round one_round(struct daemon *d)
         return complain(d, ls_ctl_format("%s is not in a cluster with quorum", n->name));
     }
     if (!once && ls_ctl_is_replica(n)) {
+        ls_scrub_beat_set(d->beat, false);
         return ROUND_IDLE; /* from here, each pause of the voters would last round trips to them */
     }
     char *holder = ls_ctl_value(n, "SELECT IS_USED_LOCK('" LS_SCRUB_LOCK "')");
     bool busy = holder != NULL;
     free(holder);
     if (busy) {
+        ls_scrub_beat_set(d->beat, true);
         return ROUND_BUSY;
     }
     if (!once && !read_changes(d)) {
         return complain(d, ls_ctl_failure_line(n));
     }
-    return once || may_be_due(d) ? on_all_nodes(d) : ROUND_IDLE;
+    if (once || may_be_due(d)) {
+        return on_all_nodes(d);
+    }
+    ls_scrub_beat_set(d->beat, true);
+    return ROUND_IDLE;
 }
 
 /* ---- the command ---- */
@@ -259,6 +275,7 @@ static enum ls_ctl_exit keep_scrubbing(struct daemon *d)
 {
     int64_t tick_us = interval_us < TICK_US ? interval_us : TICK_US;
 
+    d->beat = ls_scrub_beat_start(d->local->address);
     while (!ls_ctl_interrupted()) {
         enum round round = one_round(d);
         int64_t changes = d->changes;
@@ -272,6 +289,7 @@ static enum ls_ctl_exit keep_scrubbing(struct daemon *d)
         while (ticks-- > 0 && ls_ctl_sleep(tick_us) && read_changes(d) && d->changes == changes) {
         }
     }
+    ls_scrub_beat_stop(d->beat);
     return LS_CTL_OK;
 }
 
@@ -362,7 +380,8 @@ const struct ls_ctl_command ls_ctl_scrub_command = {
         "time, and any goes on where another has stopped.\n\n"
         "`status`, the live page and the metrics then show when the nodes were last proved equal, "
         "and what differs. No node is taken out of rotation for a difference.\n\n"
-        "The account needs the privileges of `verify`, and `SUPER`. With `--once` it exits as "
+        "The account needs the privileges of `verify`, `PROCESS` and `SUPER`. With `--once` it "
+        "exits as "
         "`verify` does, and with 4 if another scrub is running. The JSON then has `result`, "
         "`tables`, `rows`, `differences` and, if something was not compared, `gap`.",
     .options = options,

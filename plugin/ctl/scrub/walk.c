@@ -1,6 +1,7 @@
 /* Guides a comparison through one walk, and records its progress and its findings as it goes. */
 #include "plugin/ctl/scrub/walk.h"
 
+#include "plugin/ctl/frame/interrupt.h"
 #include "plugin/ctl/frame/jobs.h"
 #include "plugin/ctl/frame/output.h"
 #include "plugin/ctl/history/moment.h"
@@ -18,6 +19,7 @@
 #define FIRST_RECENT_S 3600
 #define CLOCKS_APART_S 5
 #define GAP_SIZE 100
+#define LAST_POST_US 2000000
 
 struct walk {
     struct ls_scrub *s;
@@ -53,36 +55,6 @@ static int order(const json_t *a, const json_t *b)
     int by_db = strcmp(ls_ctl_json_get(a, "db"), ls_ctl_json_get(b, "db"));
 
     return by_db != 0 ? by_db : strcmp(ls_ctl_json_get(a, "name"), ls_ctl_json_get(b, "name"));
-}
-
-/* ---- the lock ---- */
-
-static int by_uuid(const void *a, const void *b)
-{
-    return strcmp((*(struct ls_verify_peer *const *)a)->uuid,
-                  (*(struct ls_verify_peer *const *)b)->uuid);
-}
-
-/* In one order, so that one of two scrubs gets all. A lock ends with its connection. */
-bool ls_scrub_lock(struct ls_scrub *s)
-{
-    struct ls_verify_peer **peers = ls_ctl_alloc((s->v.count + 1) * sizeof(*peers));
-    bool held = true;
-
-    for (size_t i = 0; i < s->v.count; i++) {
-        peers[i] = &s->v.peers[i];
-    }
-    qsort(peers, s->v.count, sizeof(*peers), by_uuid);
-    for (size_t i = 0; i < s->v.count && held; i++) {
-        char *got = ls_ctl_value(peers[i]->control,
-                                 "SELECT IF(IS_USED_LOCK('" LS_SCRUB_LOCK "') <=> CONNECTION_ID(), "
-                                 "1, GET_LOCK('" LS_SCRUB_LOCK "', 0))");
-
-        held = got != NULL && strcmp(got, "1") == 0;
-        free(got);
-    }
-    free(peers);
-    return held;
 }
 
 /* ---- the scope ---- */
@@ -212,8 +184,7 @@ static void checkpoint(struct walk *w)
         return;
     }
     w->checked_us = now_us;
-    if (!ls_scrub_lock(s)) {
-        s->v.stopped = true;
+    if (!ls_verify_goes_on(&s->v)) {
         return;
     }
     record_findings(w);
@@ -381,7 +352,10 @@ enum ls_scrub_end ls_scrub_walk(struct ls_scrub *s, const char *name)
     post(&w);
     compare(&w);
     ls_verify_rest(&s->v);
-    if (!w.failed && s->v.count > 0 && ls_scrub_lock(s)) {
+    for (size_t i = 0; i < s->v.count && ls_ctl_interrupted(); i++) {
+        s->v.peers[i].control->timeout_us = LAST_POST_US;
+    }
+    if (!w.failed && s->v.count > 0 && ls_ctl_lock_is_held(s->v.lock)) {
         record_findings(&w);
         if (w.finished && w.is_pass) {
             end_pass(&w);

@@ -31,16 +31,13 @@ struct ls_scrub {
     bool (*is_triggered)(struct ls_scrub *s);
 };
 
-/* Takes the lock on all peers, or checks that it is still held. False: another scrub runs. */
-bool ls_scrub_lock(struct ls_scrub *s);
-
 enum ls_scrub_end {
     LS_SCRUB_FINISHED,
     LS_SCRUB_SUSPENDED, /* it was interrupted, made way, or lost a node or the lock */
     LS_SCRUB_FAILED,    /* the state cannot be posted, which has been printed */
 };
 
-/* Begins the walk of this name, or goes on with it. */
+/* Begins the walk of this name, or goes on with it. s->v must have the lock. */
 enum ls_scrub_end ls_scrub_walk(struct ls_scrub *s, const char *name);
 
 #endif

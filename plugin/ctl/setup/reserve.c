@@ -5,6 +5,8 @@
 
 #include "gcomm/core/config.h"
 #include "plugin/ctl/frame/cluster.h"
+#include "plugin/ctl/frame/jobs.h"
+#include "plugin/ctl/frame/lease.h"
 #include "plugin/ctl/frame/members.h"
 #include "plugin/ctl/setup/machine.h"
 #include "wsrep/base/text.h"
@@ -47,7 +49,8 @@ static bool lock_all(struct ls_ctl_cluster *c, const char *name, const char *add
         for (size_t i = 0; i < c->count; i++) {
             struct ls_ctl_node *n = c->nodes[i];
 
-            if (n->member_index == place && n->mysql != NULL && is_taken(n, name, address)) {
+            if (n->member_index == place && ls_ctl_lease(n) && ls_ctl_job_mark(n) &&
+                is_taken(n, name, address)) {
                 return false;
             }
         }

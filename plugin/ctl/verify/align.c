@@ -56,7 +56,10 @@ static enum ls_verify_alignment try_quiet(struct ls_verify *v, ls_verify_step *s
     if (!ls_verify_each(v, step, ctx) || !ls_verify_each(v, catch_up_and_read_seqno, NULL)) {
         return LS_VERIFY_FAILED;
     }
-    return all_at(v, v->seqno) ? LS_VERIFY_ALIGNED : LS_VERIFY_BUSY;
+    if (all_at(v, v->seqno)) {
+        return LS_VERIFY_ALIGNED;
+    }
+    return ls_verify_each(v, ls_verify_roll_back, NULL) ? LS_VERIFY_BUSY : LS_VERIFY_FAILED;
 }
 
 /* ---- the barrier ---- */
@@ -320,7 +323,7 @@ enum ls_verify_alignment ls_verify_paused(struct ls_verify *v, ls_verify_step *s
     struct barrier b = {.v = v, .step = step, .then = then, .ctx = ctx};
     enum ls_verify_alignment result = LS_VERIFY_BUSY;
 
-    snprintf(b.table, sizeof(b.table), "verify_barrier_%016llx",
+    snprintf(b.table, sizeof(b.table), LS_VERIFY_BARRIER "%016llx",
              (unsigned long long)ls_os_random());
     if (v->barrier_table != NULL) {
         snprintf(b.table, sizeof(b.table), "%s", v->barrier_table);

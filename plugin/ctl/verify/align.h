@@ -16,6 +16,8 @@
 
 #include "plugin/ctl/verify/peers.h"
 
+#define LS_VERIFY_BARRIER "verify_barrier_" /* begins that table's name */
+
 enum ls_verify_alignment {
     LS_VERIFY_ALIGNED, /* the last run of the step was at v->seqno on all nodes */
     LS_VERIFY_BUSY,    /* writes go on, and no barrier was possible */

@@ -6,6 +6,7 @@
 #include "plugin/ctl/frame/jobs.h"
 #include "plugin/ctl/frame/members.h"
 #include "plugin/ctl/frame/output.h"
+#include "plugin/ctl/verify/waiters.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/thread.h"
 
@@ -74,11 +75,13 @@ static bool prepare(struct ls_verify_peer *p, void *ctx)
                      "sql_big_selects = 1, completion_type = 0, wait_timeout = 86400, "
                      "max_statement_time = %.3f",
                      (double)v->timeout_us / 1e6) ||
-        (v->duty > 0 && (!ls_ctl_job_mark(p->reader) || !ls_ctl_job_mark(p->control))) ||
+        (v->leased && !ls_ctl_lease(p->reader)) ||
+        (v->duty > 0 && !ls_ctl_job_mark(p->reader)) || /* a BF abort takes the mark */
         (v->session != NULL && !ls_ctl_exec(p->reader, "%s", v->session)) ||
         !ls_ctl_exec(p->control, "SET SESSION wsrep_sync_wait = 1, wait_timeout = 86400")) {
         return false;
     }
+    ls_verify_watch_mark(v, p->reader);
     /* The server ends a slow query first, which tells it from a node that hangs. */
     p->reader->timeout_us = v->timeout_us > 0 ? v->timeout_us + ls_ctl_common.timeout_us : 0;
     p->control->timeout_us = p->replica && !v->alone ? LS_VERIFY_REPLICA_US : v->timeout_us;
@@ -101,10 +104,27 @@ bool ls_verify_catch_up(struct ls_verify_peer *p, void *ctx)
     return result != NULL;
 }
 
+bool ls_verify_roll_back(struct ls_verify_peer *p, void *ctx)
+{
+    return ls_ctl_exec(p->reader, "ROLLBACK");
+}
+
+enum ls_rc ls_verify_lock(struct ls_verify *v, const char *name, struct ls_error *err)
+{
+    struct ls_ctl_node **nodes = ls_ctl_alloc((v->count + 1) * sizeof(*nodes));
+
+    for (size_t i = 0; i < v->count; i++) {
+        nodes[i] = v->peers[i].reader;
+    }
+    enum ls_rc rc = ls_ctl_lock_take(name, nodes, v->count, &v->lock, err);
+    free(nodes);
+    return rc;
+}
+
 bool ls_verify_goes_on(const struct ls_verify *v)
 {
     return v->count >= (v->alone ? 1U : 2U) && v->count >= v->needed && !v->stopped &&
-           !ls_ctl_interrupted();
+           (v->lock == NULL || ls_ctl_lock_is_held(v->lock)) && !ls_ctl_interrupted();
 }
 
 size_t ls_verify_cluster_size(const struct ls_verify *v)
@@ -403,6 +423,7 @@ void ls_verify_open(struct ls_verify *v)
     if (v->max_pause_us == 0 && v->no_barrier[0] == '\0') {
         snprintf(v->no_barrier, sizeof(v->no_barrier), "--max-pause is 0");
     }
+    v->id = ls_os_random();
     v->differences = json_array();
     v->not_compared = json_array();
     v->left_out = json_array();
@@ -444,6 +465,8 @@ void ls_verify_open(struct ls_verify *v)
 
 void ls_verify_close(struct ls_verify *v)
 {
+    ls_ctl_lock_release(v->lock);
+    v->lock = NULL;
     for (size_t i = 0; i < v->count; i++) {
         free_peer(&v->peers[i]);
     }

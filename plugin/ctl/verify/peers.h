@@ -4,6 +4,7 @@
 
 #include "plugin/ctl/chunks/chunks.h"
 #include "plugin/ctl/frame/cluster.h"
+#include "plugin/ctl/frame/lease.h"
 
 struct ls_verify_peer {
     struct ls_ctl_node *reader;  /* reads definitions and rows, and holds the snapshot */
@@ -39,7 +40,8 @@ struct ls_verify_guide {
     bool (*wants)(void *ctx, const json_t *object);
     /* May set the key after which the table's rows are compared. */
     void (*resume)(void *ctx, const struct ls_ctl_layout *t, struct ls_ctl_bound *after);
-    /* After each chunk but the last. The table is equal up to `key`, unless that is NULL. */
+    /* Between chunks, if no snapshot is open. The table is equal up to `key`, unless that is NULL.
+     */
     void (*chunk_done)(void *ctx, const struct ls_ctl_layout *t, const struct ls_ctl_bound *key);
     /* After the table at this place, whatever was found. */
     void (*table_done)(void *ctx, size_t place);
@@ -55,12 +57,15 @@ struct ls_verify {
     bool alone;    /* only the first node takes part, to be compared with a backup */
     bool accounts; /* without targets, the tables of accounts are compared too */
     int64_t duty;  /* percent of the time that is spent reading; 0: all, with progress lines */
-    const char *session; /* a further statement for each reader's session; may be NULL */
+    const char *session;      /* a further statement for each reader's session; may be NULL */
+    bool leased;              /* the readers' sessions are (lease.h) */
+    struct ls_ctl_lock *lock; /* if set, the comparison ends when it is lost; closing releases it */
     struct ls_verify_guide guide;
     size_t needed; /* with fewer peers the comparison ends; 0: two are enough */
     bool stopped;  /* the guide has ended it */
     int64_t rested_us;
 
+    uint64_t id; /* of this comparison */
     struct ls_ctl_cluster cluster;
     struct ls_verify_peer *peers; /* those that still take part; replicas come last */
     size_t count;
@@ -85,7 +90,9 @@ struct ls_verify {
 /* Connects to the cluster. Nodes that cannot take part are reported and left out. */
 void ls_verify_open(struct ls_verify *v);
 void ls_verify_close(struct ls_verify *v);
-/* Enough nodes are left to compare, and the user has not interrupted. */
+/* Takes the lock of this name on all peers, as v->lock. LS_E_BUSY: another process holds it. */
+enum ls_rc ls_verify_lock(struct ls_verify *v, const char *name, struct ls_error *err);
+/* Enough nodes are left to compare, the lock is held, and the user has not interrupted. */
 bool ls_verify_goes_on(const struct ls_verify *v);
 
 /* The data nodes that the cluster has or expects, whether or not they take part. */
@@ -109,6 +116,8 @@ bool ls_verify_failed(struct ls_verify *v, struct ls_verify_peer *p, const struc
 
 /* A step: waits until the node has applied all that is ordered by now. */
 bool ls_verify_catch_up(struct ls_verify_peer *p, void *ctx);
+/* A step: ends the reader's transaction. */
+bool ls_verify_roll_back(struct ls_verify_peer *p, void *ctx);
 
 /* Ends all transactions, reconnects, and waits for all nodes to catch up. A node that cannot is
  * left out. Returns ls_verify_goes_on(), and keeps v->error. */

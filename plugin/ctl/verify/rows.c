@@ -1,7 +1,11 @@
 /* A chunk with one checksum on all nodes is equal, whenever each node was read. Otherwise it is
  * read again in snapshots of one seqno (align.h), and halved there until the differing rows are
  * found. The snapshots also serve the following chunks and tables, so a busy table costs one pause
- * a minute and not one a chunk. */
+ * a minute and not one a chunk.
+ *
+ * A throttled comparison runs unattended. Its snapshots lock only the table that it is reading, and
+ * it neither rests nor calls its guide while they are open. Any comparison gives way to statements
+ * that wait for a table (waiters.h). */
 #include "plugin/ctl/verify/rows.h"
 
 #include "plugin/ctl/frame/interrupt.h"
@@ -9,23 +13,27 @@
 #include "plugin/ctl/verify/align.h"
 #include "plugin/ctl/verify/report.h"
 #include "plugin/ctl/verify/schema.h"
+#include "plugin/ctl/verify/waiters.h"
 #include "wsrep/os/clock.h"
 
 #include <mysqld_error.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#define SNAPSHOT_US 60000000           /* an open snapshot keeps InnoDB from purging */
-#define THROTTLED_SNAPSHOT_US 10000000 /* as in the scrub, which runs unattended */
+#define SNAPSHOT_US 60000000 /* an open snapshot keeps InnoDB from purging */
+#define THROTTLED_SNAPSHOT_US 500000
 #define SNAPSHOT_TABLES 32
 #define NARROWED_MAX 10 /* single rows that are named for a table; then come whole ranges */
 #define RANGES_MAX 50   /* findings after which a table is abandoned */
 #define REREADS 5
 #define THROTTLED_REREADS 2 /* before a pause */
 #define TRIES 10
+#define GIVE_WAY_US 1000000 /* before the next try */
 
 struct walk {
     struct ls_verify *v;
+    struct ls_verify_watch *watch;
     const json_t *tables;
     size_t place; /* of the current table */
     struct ls_verify_object object;
@@ -74,11 +82,6 @@ static struct ls_ctl_sum *copy_sums(const struct ls_verify *v)
 
 /* ---- snapshots ---- */
 
-static bool run_statement(struct ls_verify_peer *p, void *ctx)
-{
-    return ls_ctl_exec(p->reader, "%s", (const char *)ctx);
-}
-
 static bool open_tables(struct ls_verify_peer *p, void *ctx)
 {
     MYSQL_RES *result = ls_ctl_query(p->reader, "%s", (const char *)ctx);
@@ -88,26 +91,32 @@ static bool open_tables(struct ls_verify_peer *p, void *ctx)
 }
 
 /* A snapshot does not cover DDL: a table that is renamed or altered on one node first would look
- * different. With its metadata lock held, such DDL BF-aborts the transaction instead. */
+ * different. With its metadata lock held, such DDL BF-aborts the transaction instead. It does
+ * not wait for that lock, whose holder may be waiting for the pause to end. */
 static bool begin_snapshot(struct ls_verify_peer *p, void *ctx)
 {
     return ls_ctl_exec(p->reader, "START TRANSACTION WITH CONSISTENT SNAPSHOT") &&
-           open_tables(p, ctx);
+           ls_ctl_exec(p->reader, "SET STATEMENT lock_wait_timeout = 0 FOR %s", (const char *)ctx);
 }
 
 static bool close_snapshots(struct walk *w)
 {
     w->snapshot_end = 0;
-    return ls_verify_each(w->v, run_statement, "ROLLBACK");
+    return ls_verify_each(w->v, ls_verify_roll_back, NULL);
 }
 
-/* Closes the snapshots if they are of no use for this table, or too old at that time. */
-static bool expire_snapshots(struct walk *w, int64_t at_us)
+/* Closes the snapshots if they are too old, or of no use for the table at this place. What they
+ * have shown stands even if that fails. */
+static void end_chunk(struct walk *w, size_t next_place)
 {
     int64_t limit_us = w->v->duty > 0 ? THROTTLED_SNAPSHOT_US : SNAPSHOT_US;
 
-    return w->snapshot_end == 0 ||
-           (w->place < w->snapshot_end && at_us - w->snapshot_us <= limit_us) || close_snapshots(w);
+    if (w->snapshot_end > 0 &&
+        (next_place >= w->snapshot_end || ls_clock_us() - w->snapshot_us > limit_us) &&
+        !close_snapshots(w)) {
+        ls_verify_recover(w->v);
+    }
+    ls_verify_watch_set(w->watch, w->snapshot_end > 0);
 }
 
 static bool is_innodb(const json_t *table)
@@ -308,7 +317,7 @@ static bool compare_chunk(struct walk *w, struct range *r, bool first_try)
     struct ls_verify *v = w->v;
     int64_t start_us = ls_clock_us();
 
-    if (!expire_snapshots(w, start_us) || !ls_verify_each(v, read_sum, r)) {
+    if (!ls_verify_each(v, read_sum, r)) {
         return false;
     }
     int64_t took_us = ls_clock_us() - start_us;
@@ -323,7 +332,7 @@ static bool compare_chunk(struct walk *w, struct range *r, bool first_try)
         /* Without snapshots, the chunk itself must be read within the pause. After a failure, only
          * this table is locked: DDL on a later one may have been the cause. */
         enum ls_verify_alignment result =
-            w->has_snapshots ? open_snapshots(w, first_try ? SNAPSHOT_TABLES : 1)
+            w->has_snapshots ? open_snapshots(w, first_try && v->duty == 0 ? SNAPSHOT_TABLES : 1)
                              : ls_verify_aligned(v, read_sum, r, took_us < v->max_pause_us / 2);
         if (result == LS_VERIFY_BUSY) {
             return reread(w, r);
@@ -389,18 +398,16 @@ bool ls_verify_layout(struct ls_ctl_node *n, const json_t *table, struct ls_ctl_
 }
 
 /* Between two chunks. */
-static bool rest(struct walk *w)
+static void rest(struct walk *w)
 {
-    if (!expire_snapshots(w, ls_clock_us() + ls_verify_rest_due(w->v))) {
-        return false;
+    if (w->snapshot_end == 0) {
+        ls_verify_rest(w->v);
     }
-    ls_verify_rest(w->v);
     if (w->v->duty == 0) {
         ls_ctl_progress(w->v->rows,
                         w->v->rows_expected > w->v->rows ? w->v->rows_expected : w->v->rows, "rows",
                         "%s.%s", w->object.db, w->object.name);
     }
-    return true;
 }
 
 static bool same_key(const struct ls_ctl_layout *a, const struct ls_ctl_layout *b)
@@ -439,12 +446,17 @@ static bool walk_table(struct walk *w, struct ls_ctl_bound *after, int *tries)
         int64_t pauses = v->pauses;
         size_t findings = w->findings;
 
-        ok = rest(w) && !ls_ctl_interrupted() && key_of_row(w, 0, &r, v->chunk_rows, &end);
+        rest(w);
+        if (!ls_verify_goes_on(v)) {
+            break;
+        }
+        ls_verify_watch_set(w->watch, true);
         r.through = &end;
-        if (!ok || !compare_chunk(w, &r, *tries == 0)) {
+        if (!key_of_row(w, 0, &r, v->chunk_rows, &end) || !compare_chunk(w, &r, *tries == 0)) {
             ls_ctl_bound_free(&end);
             return false;
         }
+        end_chunk(w, w->place);
         *tries = 0;
         ls_ctl_bound_free(after);
         *after = end;
@@ -452,7 +464,7 @@ static bool walk_table(struct walk *w, struct ls_ctl_bound *after, int *tries)
             v->tables++;
             break;
         }
-        if (v->guide.chunk_done != NULL) {
+        if (v->guide.chunk_done != NULL && w->snapshot_end == 0) {
             v->guide.chunk_done(v->guide.ctx, &w->layout,
                                 w->findings == 0 && w->busy_chunks == 0 ? &end : NULL);
         }
@@ -474,6 +486,24 @@ static bool was_dropped(const struct walk *w)
            (w->v->error_number == ER_NO_SUCH_TABLE || w->v->error_number == ER_BAD_DB_ERROR);
 }
 
+/* If the last failure was for an application's sake, leaves it some time. */
+static bool give_way(struct walk *w)
+{
+    struct ls_verify *v = w->v;
+    bool killed = ls_verify_watch_gave_way(w->watch);
+
+    if (!killed && v->error_number != ER_LOCK_WAIT_TIMEOUT) {
+        return false;
+    }
+    if (killed) {
+        snprintf(v->error, sizeof(v->error),
+                 "other statements kept waiting for a table, and it gave way to them");
+    }
+    ls_ctl_sleep(GIVE_WAY_US);
+    v->rested_us += GIVE_WAY_US;
+    return true;
+}
+
 static void compare_table(struct walk *w)
 {
     struct ls_verify *v = w->v;
@@ -492,9 +522,11 @@ static void compare_table(struct walk *w)
         if (!ls_verify_recover(v) || was_dropped(w)) {
             break;
         }
+        ls_verify_watch_set(w->watch, false);
+        bool yields = give_way(w);
         /* The first failure may also be that of a later table in the snapshots. */
-        if (++tries == TRIES ||
-            (!ls_verify_may_retry(v) && (tries > 1 || v->error_number == ER_STATEMENT_TIMEOUT))) {
+        if (++tries == TRIES || (!yields && !ls_verify_may_retry(v) &&
+                                 (tries > 1 || v->error_number == ER_STATEMENT_TIMEOUT))) {
             ls_verify_report_not_compared(v, &w->object, "%s", v->error);
             break;
         }
@@ -526,7 +558,7 @@ static bool has_own_rows(const json_t *table)
 
 void ls_verify_rows(struct ls_verify *v, const json_t *tables)
 {
-    struct walk w = {.v = v, .tables = tables};
+    struct walk w = {.v = v, .watch = ls_verify_watch_start(v), .tables = tables};
 
     for (size_t i = 0; i < json_array_size(tables); i++) {
         v->rows_expected += ls_ctl_json_number(json_array_get(tables, i), "rows", 0);
@@ -535,12 +567,16 @@ void ls_verify_rows(struct ls_verify *v, const json_t *tables)
         if (has_own_rows(json_array_get(tables, w.place))) {
             compare_table(&w);
         }
+        if (!ls_ctl_interrupted()) {
+            end_chunk(&w, ls_verify_goes_on(v) ? w.place + 1 : SIZE_MAX);
+        }
         if (v->guide.table_done != NULL && ls_verify_goes_on(v)) {
             v->guide.table_done(v->guide.ctx, w.place);
         }
     }
-    if (w.snapshot_end > 0 && ls_verify_goes_on(v) && !close_snapshots(&w)) {
-        ls_verify_recover(v);
+    if (w.snapshot_end > 0) {
+        (void)close_snapshots(&w);
     }
+    ls_verify_watch_stop(w.watch);
     ls_ctl_progress_end();
 }

@@ -70,8 +70,10 @@ static bool is_covered(void *ctx, const json_t *object)
 
 static enum ls_ctl_exit verify(struct ls_verify_targets *targets)
 {
-    struct ls_verify v = {
-        .chunk_rows = chunk_rows, .max_pause_us = max_pause_us, .timeout_us = timeout_us};
+    struct ls_verify v = {.chunk_rows = chunk_rows,
+                          .max_pause_us = max_pause_us,
+                          .timeout_us = timeout_us,
+                          .leased = true};
 
     ls_verify_open(&v);
     struct ls_verify_scope scope = {ls_verify_known_serial(&v), is_covered, targets, false};
@@ -108,7 +110,8 @@ const struct ls_ctl_command ls_ctl_verify_command = {
         "A difference is reported only if it shows with all nodes at the same seqno. On a busy "
         "cluster, commits are paused briefly to take such snapshots.\n\n"
         "The account needs `SELECT`, `SHOW VIEW`, `TRIGGER` and `EVENT`. For the pause it needs "
-        "`RELOAD`, and `DROP` on the database `lockstepctl`, which need not exist. With `SUPER`, "
+        "`RELOAD`, and `DROP` on the database `lockstepctl`, which need not exist. With `PROCESS`, "
+        "it gives way to statements that wait for a table. With `SUPER`, "
         "it also updates the differences that `status` shows.\n\n"
         "Exits with 0 if the nodes are equal, with 1 if they differ, and with 3 if no difference "
         "was found but a node or an object could not be compared.",
