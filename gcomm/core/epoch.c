@@ -153,6 +153,9 @@ void core_epoch_announce(struct ls_core *c)
          core_is_primary(c) == c->epoch.announced_primary)) {
         return;
     }
+    if (!same_epoch(&mine, &c->epoch.announced)) {
+        c->epoch.entered_us = c->now_us;
+    }
     c->epoch.announced = mine;
     c->epoch.announced_primary = core_is_primary(c);
     for (uint32_t i = 0; i < c->peer_count; i++) {
@@ -175,6 +178,11 @@ static bool is_split_brain(struct ls_core *c, const struct peer *p)
         !p->primary || same_epoch(&p->epoch, &mine)) {
         return false;
     }
+    /* The connection to a node without power stays up for a while. If that node was silent already
+     * when this epoch began, its last word is no evidence. */
+    if (c->epoch.entered_us - p->heard_us > c->params.suspect_us) {
+        return false;
+    }
     /* One of our members that is in an earlier epoch has just not heard of ours yet. */
     return core_epoch_is_other_cluster(c, p) || core_epoch_is_ahead(c, p) ||
            !core_peers_is_member(c, &p->id);
@@ -182,7 +190,7 @@ static bool is_split_brain(struct ls_core *c, const struct peer *p)
 
 /* Logs that two primary components have one cluster name, with the same state UUID or not. Only an
  * operator can cause that, and only an operator can decide whose writes to keep, so neither gives
- * way by itself. */
+ * way by itself. A component that is merely restarted may form again, and prevail (rule 50). */
 static void log_split_brain(struct ls_core *c, const struct peer *p)
 {
     struct epoch mine = epoch_of(&c->latest);
@@ -191,8 +199,8 @@ static void log_split_brain(struct ls_core *c, const struct peer *p)
         core_log(c, LS_LOGGER_ERROR,
                  "Split brain: node %s is in another primary component of this cluster (epoch "
                  "%llu; this node: epoch %llu, seqno %lld). Both accept writes. Stop all nodes of "
-                 "one component and start them again: the transactions committed there since the "
-                 "split will be lost",
+                 "one component, and move their data directories aside before any starts again: "
+                 "the transactions committed there since the split will be lost",
                  LS_UUID_STR(&p->id), (unsigned long long)p->epoch.number,
                  (unsigned long long)mine.number, (long long)c->last.seqno);
     } else {

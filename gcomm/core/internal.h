@@ -413,6 +413,7 @@ struct reach_state {
 struct epoch_state {
     struct epoch announced; /* in our last EPOCH to all peers */
     bool announced_primary;
+    int64_t entered_us; /* when this node first announced that epoch */
 
     /* The node that got our vote in this term to force a primary component; zero: none. Its entries
      * are accepted although their epoch is later than that of our primary component. */

@@ -70,8 +70,10 @@ bool ls_start_taken_over(const struct ls_start_evidence *ev, const struct ls_sta
                        (long long)last);
     } else {
         (void)snprintf(loss, sizeof(loss),
-                       "this node %s commits of seqnos %lld to %lld, which the cluster lacks",
-                       base >= last ? "may have" : "has", (long long)kept + 1, (long long)last);
+                       "this node %s commits of seqnos %lld to %lld, which the cluster lacks, and "
+                       "lacks the cluster's from seqno %lld on",
+                       base >= last ? "may have" : "has", (long long)kept + 1, (long long)last,
+                       (long long)kept + 1);
     }
     if (start_loss_is_permitted(ev, &name.uuid, last)) {
         start_loss_permit(plan, LS_START_CONTINUE, loss);

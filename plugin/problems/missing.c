@@ -320,14 +320,28 @@ static void add_remembered(struct ls_problems *p, const struct ls_facts *f, cons
     while (cause < last && strcmp(cause->reason, ls_problems_field(row, "reason")) != 0) {
         cause++;
     }
-    bool replica = ls_row_is_replica(row);
-    ls_problems_add(
-        p, replica && strcmp(cause->reason, "failed") == 0 ? LS_LEVEL_WARNING : cause->level,
-        LS_PROBLEM_MISSING, ls_problems_field(row, "name"), "is missing");
+    bool replica = ls_row_is_replica(row), failed = strcmp(cause->reason, "failed") == 0;
+    bool with_site = ls_missing_with_site(f, row);
+    ls_problems_add(p, replica && failed ? LS_LEVEL_WARNING : cause->level, LS_PROBLEM_MISSING,
+                    ls_problems_field(row, "name"), "is missing");
+    if (ls_facts_is_on(f, "lockstep_superseded")) {
+        ls_problems_detail(p, "this node knows nothing of it since the takeover");
+        return;
+    }
+    /* Its site may be a former primary one, which takes writes until it reaches this one. Or it may
+     * have taken over, and would stop this one. */
+    if (with_site && replica) {
+        ls_problems_detail(p,
+                           "%s. It is a replica, so quorum is not affected. Unless you are calling "
+                           "off a takeover by its site, restore the link to its site, then start "
+                           "it. If it runs, see 'lockstepctl status' there",
+                           failed ? "it is down or cut off, or has refused to join" : cause->text);
+        return;
+    }
     ls_problems_detail(p, "%s. %s%s, or %s", cause->text,
                        replica ? "It is a replica, so quorum is not affected. " : "", cause->fix,
-                       ls_missing_with_site(f, row) ? "restore the link to its site"
-                                                    : "take it out with 'lockstepctl remove'");
+                       with_site ? "restore the link to its site"
+                                 : "take it out with 'lockstepctl remove'");
 }
 
 void ls_problems_of_missing(struct ls_problems *p, const struct ls_facts *f, const json_t *missing)

@@ -74,8 +74,12 @@ static bool check_membership(struct ls_problems *p, const struct ls_facts *f)
     } else if (!ls_facts_has_quorum(f) && ls_facts_is_on(f, "lockstep_superseded")) {
         ls_problems_add(p, LS_LEVEL_ERROR, LS_PROBLEM_NO_QUORUM, f->node,
                         "has no quorum, because another site has taken over");
-        ls_problems_detail(p, "send the clients there. This node joins it as a replica, or its "
-                              "error log says why not");
+        ls_problems_detail(p, "send the clients there. %s",
+                           ls_facts_is(f, "wsrep_cluster_status", "Disconnected")
+                               ? "This node has refused to join. Its error log names the commits "
+                                 "that only it has, how to save them, and the log.discard to "
+                                 "restart it with"
+                               : "This node joins it as a replica, or its error log says why not");
     } else if (ls_facts_is(f, "wsrep_cluster_status", "Disconnected")) {
         ls_problems_add(p, LS_LEVEL_ERROR, LS_PROBLEM_DISCONNECTED, f->node,
                         "is disconnected from the cluster");
@@ -203,7 +207,8 @@ void ls_problems_of_node(struct ls_problems *p, const struct ls_facts *f)
     if (ls_facts_is_on(f, "lockstep_other_component")) {
         ls_problems_add(p, LS_LEVEL_ERROR, LS_PROBLEM_SPLIT_BRAIN, f->node,
                         "sees another primary component (split brain)");
-        ls_problems_detail(p, "the writes of one side will be lost. Stop one side now");
+        ls_problems_detail(p, "the writes of one side will be lost. Stop all nodes of one side "
+                              "now, and move their data directories aside before any starts again");
     }
     if (!check_membership(p, f)) {
         check_state(p, f, state);
