@@ -14,6 +14,8 @@
 
 #define FLUSH_BYTES ((size_t)1 << 20)
 
+static bool unconfirmed;
+
 struct exporter {
     const char *path;
     int fd;
@@ -169,13 +171,18 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     }
     enum ls_ctl_exit code = ls_range_open(&range, n, false);
     ls_ctl_node_free(n);
+    range.history.files.unconfirmed = unconfirmed;
     code = code != LS_CTL_OK ? code : export_to(&range, arguments->items[0]);
     ls_range_close(&range);
     return code;
 }
 
 static const struct ls_ctl_option options[] = {
-    LS_RANGE_OPTIONS, LS_SOURCE_OPTIONS, LS_BUCKET_OPTIONS, {0}};
+    {"unconfirmed", NULL, "As for `log`.", .flag = &unconfirmed},
+    LS_RANGE_OPTIONS,
+    LS_SOURCE_OPTIONS,
+    LS_BUCKET_OPTIONS,
+    {0}};
 
 const struct ls_ctl_command ls_ctl_log_export_command = {
     .name = "log export",

@@ -44,16 +44,19 @@ static enum ls_rc collect(void *ctx, const struct ls_change *c, struct ls_error 
     return LS_OK;
 }
 
-/* Waits until the server has applied what the cluster has committed, and gives its position. */
+/* Waits until the server has applied what the cluster has committed, and gives its position. A node
+ * that a takeover has left behind applies nothing more, and is where its own commits are read. */
 static enum ls_rc read_position(struct ls_ctl_node *n, int64_t *seqno, struct ls_error *err)
 {
     int64_t timeout_us = n->timeout_us;
 
     n->timeout_us = SYNC_TIMEOUT_US;
-    char *one = ls_ctl_value(n, "SET STATEMENT wsrep_sync_wait = 1 FOR SELECT 1");
-    bool synced = one != NULL && ls_ctl_refresh(n);
+    bool synced = ls_ctl_exec(n, "%s",
+                              ls_ctl_status_is(n, "lockstep_superseded", "ON")
+                                  ? "SET SESSION wsrep_dirty_reads = ON"
+                                  : "SET STATEMENT wsrep_sync_wait = 1 FOR SELECT 1") &&
+                  ls_ctl_refresh(n);
     n->timeout_us = timeout_us;
-    free(one);
     *seqno = ls_ctl_status_number(n, "wsrep_last_committed", -1);
     return synced && *seqno >= 0 ? LS_OK
                                  : ls_error_set(err, LS_E_IO, "%s: %.300s", n->name, n->error);
