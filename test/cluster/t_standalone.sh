@@ -74,6 +74,7 @@ expect "and says what to do" ctl_said "Start the other nodes"
 node_launch 1
 node_launch 2
 expect "with them it succeeds" standalone_exits 0 3 --yes
+expect "after a warning that the other nodes take writes" ctl_said "does not reach this server: stop them first"
 expect "the settings are safe" is_safe 3
 expect "all rows are there" has_rows b 3
 must node_stop 3

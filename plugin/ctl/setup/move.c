@@ -13,12 +13,14 @@
 #include "plugin/ctl/setup/service.h"
 #include "plugin/ctl/setup/settings.h"
 #include "plugin/ctl/tls/files.h"
+#include "wsrep/service/host.h"
 #include "wsrep/service/pinned.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 #define PROBE_US 2000000
+#define HOSTS_MAX 64
 
 static struct ls_ctl_list given_peers;
 
@@ -62,6 +64,36 @@ static enum ls_ctl_exit choose_address(struct ls_setup_member *m)
         m->address.host[0] = '\0';
     }
     return ls_setup_find_host(m);
+}
+
+static bool is_of_this_machine(const char *host)
+{
+    char hosts[HOSTS_MAX][LS_HOST_SIZE];
+    size_t count = ls_host_addresses(hosts, HOSTS_MAX);
+
+    for (size_t i = 0; i < count && i < HOSTS_MAX; i++) {
+        if (strcmp(hosts[i], host) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The running server answers at all addresses of its machine. Behind a name or NAT that cannot be
+ * told from another node, except by stopping it. */
+static enum ls_ctl_exit check_free(const struct ls_address *old, const struct ls_address *now)
+{
+    bool may_be_own = now->port == old->port && ls_setup_server_runs();
+
+    if (is_same(old, now) || (may_be_own && is_of_this_machine(now->host)) ||
+        ls_pinned_probe(now, PROBE_US, NULL) != LS_OK) {
+        return LS_CTL_OK;
+    }
+    return ls_ctl_fail(LS_CTL_REFUSED,
+                       "Something answers at %s already, and nothing was changed. Give an address "
+                       "of this machine%s",
+                       ls_setup_address(now).text,
+                       may_be_own ? ". If it is one, stop the server and repeat this command" : "");
 }
 
 /* ---- the list ---- */
@@ -263,6 +295,7 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     struct ls_setup_member m = s.member;
 
     code = code != LS_CTL_OK ? code : choose_address(&m);
+    code = code != LS_CTL_OK ? code : check_free(&s.member.address, &m.address);
     code = code != LS_CTL_OK ? code : ls_setup_readdress_check(&s.member.address, &m.address);
     if (code == LS_CTL_OK) {
         struct ls_ctl_node *n = ls_setup_server_new();

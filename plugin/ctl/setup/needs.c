@@ -1,7 +1,9 @@
 /* See needs.h. */
 #include "plugin/ctl/setup/needs.h"
 
+#include "gcomm/core/config.h"
 #include "plugin/ctl/frame/cluster.h"
+#include "plugin/ctl/frame/option_file.h"
 #include "plugin/ctl/frame/output.h"
 #include "plugin/ctl/setup/asked.h"
 #include "plugin/ctl/setup/server.h"
@@ -130,6 +132,9 @@ enum ls_rc ls_setup_needs_describe(struct ls_ctl_node *n, char *out, size_t size
 
     ls_ctl_buf_add(&b, "sst=%s;page=%s;", by_rsync ? "rsync" : "mariabackup",
                    ls_ctl_variable(n, "innodb_page_size"));
+    if (ls_ctl_status(n, "lockstep_primary_site")[0] != '\0') {
+        ls_ctl_buf_add(&b, "site=%s;", ls_ctl_status(n, "lockstep_primary_site"));
+    }
     describe_series(&b);
     bool ok = describe_keys(n, &b, size);
     ls_text_copy(out, size, b.text);
@@ -211,6 +216,23 @@ static enum ls_ctl_exit check_key(const json_t *values, const char *id, const ch
                        id, own.text[0] == '\0' ? "is missing from" : "differs in", path);
 }
 
+/* A node of another site than the primary one is admitted as a replica, so that must be a choice.
+ */
+static enum ls_ctl_exit check_site(const char *primary)
+{
+    char *set = ls_ctl_provider_setting("node.site");
+    bool chosen = ls_setup_options.site != NULL || ls_setup_options.replica || set != NULL;
+
+    free(set);
+    return chosen || strcmp(primary, ls_site_name("")) == 0
+               ? LS_CTL_OK
+               : ls_ctl_fail(
+                     LS_CTL_REFUSED,
+                     "Site %s has the votes, and nothing was changed. For a voter, add "
+                     "--site %s. For a replica, add --replica, and --site with its own site",
+                     primary, primary);
+}
+
 static enum ls_ctl_exit check_one(const struct ls_option_pair *need, const json_t *values,
                                   struct ls_setup_member *m)
 {
@@ -219,6 +241,7 @@ static enum ls_ctl_exit check_one(const struct ls_option_pair *need, const json_
     }
     return strcmp(need->name, "newest") == 0 ? check_series(need->value)
            : strcmp(need->name, "page") == 0 ? check_same(values, "innodb-page-size", need->value)
+           : strcmp(need->name, "site") == 0 ? check_site(need->value)
            : strcmp(need->name, "keys") == 0 ? check_plugin(values, need->value)
            : strncmp(need->name, "key.", strlen("key.")) == 0
                ? check_key(values, need->name + strlen("key."), need->value)

@@ -2,8 +2,9 @@
  * the joiner checks it before it changes anything.
  *
  * The description has the form of provider options, and a joiner skips names that it does not know:
- * sst, the method; newest, the newest series among the nodes; page, innodb_page_size; keys, the key
- * management plugin, if it is in use; and for each key in use key.ID, a digest of it or "?". */
+ * sst, the method; newest, the newest series among the nodes; page, innodb_page_size; site, the
+ * primary site, if the votes were ever moved; keys, the key management plugin, if it is in use; and
+ * for each key in use key.ID, a digest of it or "?". */
 #ifndef LS_CTL_SETUP_NEEDS_H
 #define LS_CTL_SETUP_NEEDS_H
 

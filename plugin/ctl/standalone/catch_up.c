@@ -6,6 +6,7 @@
 #include "plugin/ctl/frame/output.h"
 #include "plugin/ctl/recover/bootstrap.h"
 #include "plugin/ctl/recover/files.h"
+#include "plugin/ctl/recover/survivors.h"
 #include "plugin/ctl/setup/service.h"
 #include "wsrep/service/host.h"
 
@@ -47,6 +48,12 @@ enum ls_ctl_exit ls_catch_up_check(const struct ls_catch_up *c, const struct ls_
 
     if (position == NULL) {
         code = ls_ctl_fail(LS_CTL_FAILED, "Cannot read the position: %s", err.text);
+    } else if (ls_ctl_takes_over(position)) {
+        code = ls_ctl_fail(LS_CTL_REFUSED,
+                           "This node cannot go on alone: %s. If the voters are lost for good, run "
+                           "'lockstepctl recover' first. Then repeat this command",
+                           ls_ctl_member_is(position, "superseded") ? "another site has taken over"
+                                                                    : "it has no vote");
     } else if (problem != NULL || ls_ctl_member_is(position, "may_differ")) {
         code = ls_ctl_fail(LS_CTL_REFUSED,
                            "Not going on from this node: %s. Choose another one, or see "

@@ -92,7 +92,12 @@ static void show_plan(const struct ls_ctl_node *n)
                    "The cluster goes on with %s. What clients write there afterwards does not "
                    "reach this server: stop them first.",
                    others);
-    } else if (!quorum && wanted.alone) {
+    } else if (!quorum && !wanted.alone) {
+        ls_ctl_say(LS_CTL_WARN,
+                   "A quorum makes the other nodes take writes again, and they go on without this "
+                   "one. What clients write there afterwards does not reach this server: stop them "
+                   "first.");
+    } else if (!quorum) {
         ls_ctl_say(LS_CTL_WARN, "Any later commits that only other nodes have will be lost. To "
                                 "compare the nodes first, see 'lockstepctl recover --help'.");
     }
@@ -213,9 +218,11 @@ static void report(const char *name, int64_t seqno, const char *others)
     if (others != NULL && others[0] != '\0') {
         ls_ctl_say(
             LS_CTL_WARN,
-            "Still in the cluster: %s. Stop those servers, or run 'lockstepctl remove %s' on "
+            "Still in the cluster: %s. What clients have written there since is not here: "
+            "'lockstepctl log --rows --seqno %" PRId64
+            "-' on one of them lists it. Stop those servers, or run 'lockstepctl remove %s' on "
             "one of them.",
-            others, name);
+            others, seqno + 1, name);
     }
 }
 
