@@ -9,6 +9,7 @@
 #include "plugin/ctl/frame/login.h"
 #include "plugin/ctl/frame/option_file.h"
 #include "wsrep/base/text.h"
+#include "wsrep/os/clock.h"
 #include "wsrep/service/status_reader.h"
 
 #include <ctype.h>
@@ -250,6 +251,7 @@ static void read_without_sql(struct ls_ctl_node *n)
 bool ls_ctl_refresh(struct ls_ctl_node *n)
 {
     const char *provider;
+    int64_t asked_ms = ls_clock_wall_ms();
 
     /* Not GLOBAL: these variables are the same, and nothing is added up over all connections. */
     if (!read_pairs(n, &n->status,
@@ -257,6 +259,7 @@ bool ls_ctl_refresh(struct ls_ctl_node *n)
                     "Variable_name LIKE 'lockstep\\_%'")) {
         return false;
     }
+    n->asked_ms = asked_ms;
     provider = ls_ctl_status(n, "wsrep_provider_name");
     n->provider = strcasestr(provider, "lockstep") != NULL ? LS_CTL_LOCKSTEP
                   : strcasestr(provider, "galera") != NULL ? LS_CTL_GALERA

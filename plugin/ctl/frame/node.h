@@ -27,6 +27,7 @@ struct ls_ctl_node {
     enum ls_ctl_provider provider;
     bool has_plugin;   /* lockstep_status is loaded */
     json_t *status;    /* wsrep_% and lockstep_% status variables, names in lower case */
+    int64_t asked_ms;  /* the wall clock before that status was asked for */
     json_t *variables; /* all global variables; not refreshed */
     /* Not connected, but status is current: it is from the status socket of a local server. That
      * socket also supplies the lockstep_% variables of a local server without the plugin. */

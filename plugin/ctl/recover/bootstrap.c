@@ -55,6 +55,10 @@ enum ls_ctl_exit ls_ctl_force_primary(struct ls_ctl_node *n, size_t arbitrators,
     /* For some seconds after the loss a node is still Primary, and Galera ignores the option then.
      * So may a node that it reaches be, which makes Lockstep refuse. */
     while (ls_ctl_refresh(n) && !ls_ctl_has_quorum(n)) {
+        if (ls_ctl_has_left(n)) {
+            return ls_ctl_fail(LS_CTL_REFUSED,
+                               "%s has left the cluster meanwhile. Repeat the command", n->name);
+        }
         if (ls_clock_us() >= again && !ls_ctl_status_is(n, "wsrep_cluster_status", "Primary")) {
             if (ls_ctl_reached_arbitrators(n) < arbitrators) {
                 return ls_ctl_fail(LS_CTL_REFUSED,

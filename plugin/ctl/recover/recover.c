@@ -3,6 +3,7 @@
 #include "plugin/ctl/recover/recover.h"
 
 #include "plugin/ctl/frame/cluster.h"
+#include "plugin/ctl/frame/lease.h"
 #include "plugin/ctl/frame/login.h"
 #include "plugin/ctl/frame/members.h"
 #include "plugin/ctl/frame/output.h"
@@ -19,6 +20,7 @@
 #include <string.h>
 
 #define MAX_POSITION_BYTES (1 << 20)
+#define LOCK "lockstep-recover"
 
 static const char *datadir, *start_command = "galera_new_cluster";
 static bool force, keep_commits, without_arbitrator;
@@ -232,7 +234,8 @@ static void print_survivors(const struct recovery *r)
         ls_ctl_cell(t, s == r->source ? LS_CTL_BOLD : LS_CTL_PLAIN, "%s",
                     ls_ctl_json_get(s, "node"));
         ls_ctl_cell(t, LS_CTL_PLAIN, "%s",
-                    ls_ctl_member_is(s, "sql")       ? "no quorum"
+                    ls_ctl_member_is(s, "left")      ? "has left"
+                    : ls_ctl_member_is(s, "sql")     ? "no quorum"
                     : ls_ctl_member_is(s, "running") ? "running"
                                                      : "stopped");
         add_number(t, s, "seqno");
@@ -307,6 +310,7 @@ static enum ls_ctl_exit check_plan(const struct recovery *r)
     const char *name = ls_ctl_json_get(r->source, "node"),
                *better = ls_ctl_json_get(r->plan, "better");
     bool usable = ls_ctl_member_is(r->source, "usable");
+    bool superseded = ls_ctl_member_is(r->source, "superseded");
 
     if (ls_ctl_member_is(r->source, "former_data_kept")) {
         return ls_ctl_fail(LS_CTL_REFUSED,
@@ -322,12 +326,6 @@ static enum ls_ctl_exit check_plan(const struct recovery *r)
                            "incomplete data to all nodes. Recover another node",
                            name);
     }
-    if (!force && ls_ctl_member_is(r->source, "superseded")) {
-        return ls_ctl_fail(LS_CTL_REFUSED,
-                           "Another site has taken over from %s, and has the commits since then. "
-                           "Let this site join it. Only if that site is lost too, add --force",
-                           name);
-    }
     if (!force && ls_ctl_member_is(r->source, "may_differ")) {
         return ls_ctl_fail(
             LS_CTL_REFUSED,
@@ -337,9 +335,13 @@ static enum ls_ctl_exit check_plan(const struct recovery *r)
             "Recover another node. If there is none, or its tables are right, add --force",
             name);
     }
-    if (!force && better[0] != '\0') {
-        return ls_ctl_fail(LS_CTL_REFUSED, "%s has %s. Run 'lockstepctl recover' there", better,
-                           usable ? "newer data" : "a position, unlike this node");
+    /* A superseded node needs --force in any case, so that says nothing about the source. */
+    if ((!force || superseded) && better[0] != '\0') {
+        return ls_ctl_fail(LS_CTL_REFUSED, "%s has %s. Run 'lockstepctl recover' there%s", better,
+                           usable ? "newer data" : "a position, unlike this node",
+                           force ? ". To lose those data instead, stop its server, and give no "
+                                   "position of it"
+                                 : "");
     }
     if (!force && !usable) {
         return ls_ctl_fail(
@@ -347,6 +349,20 @@ static enum ls_ctl_exit check_plan(const struct recovery *r)
             "Not recovering from %s: %s. Recover another node. If there is none, see "
             "--keep-commits and --force",
             name, first_line(r->source, "problems"));
+    }
+    if (!force && superseded) {
+        return ls_ctl_fail(LS_CTL_REFUSED,
+                           "Another site has taken over from %s, and has the commits since then. "
+                           "Let this site join it. Only if that site is lost too, or you have "
+                           "stopped all its nodes to give it up, add --force",
+                           name);
+    }
+    if (r->node != NULL && ls_ctl_has_left(r->node)) {
+        return ls_ctl_fail(LS_CTL_REFUSED,
+                           "%s has left the cluster, so its running server can form no primary "
+                           "component. Stop that server (systemctl stop mariadb), leave the other "
+                           "ones running, and repeat this command on %s",
+                           name, name);
     }
     if (!force && ls_ctl_member_is(r->plan, "quorum")) {
         return ls_ctl_fail(
@@ -389,6 +405,39 @@ static enum ls_ctl_exit check_unchanged(const struct recovery *r)
                               datadir);
 }
 
+/* Keeps another `recover` off the running survivors, and then looks at them once more, because the
+ * question may have stood for long. A server that refuses the lock does not stop a recovery. */
+static enum ls_ctl_exit claim_survivors(struct recovery *r, struct ls_ctl_lock **lock)
+{
+    struct ls_ctl_cluster *c = r->others.count > 0 ? &r->others : &r->cluster;
+    struct ls_ctl_node **running = ls_ctl_alloc((c->count + 1) * sizeof(*running));
+    enum ls_ctl_exit code = LS_CTL_OK;
+    size_t count = 0;
+
+    for (size_t i = 0; i < c->count; i++) {
+        struct ls_ctl_node *n = c->nodes[i];
+
+        if (n->mysql != NULL && n->provider != LS_CTL_NO_PROVIDER && !ls_ctl_has_quorum(n)) {
+            running[count++] = n;
+        }
+    }
+    if (ls_ctl_lock_take(LOCK, running, count, lock, NULL) == LS_E_BUSY) {
+        code = ls_ctl_fail(LS_CTL_REFUSED, "Another 'lockstepctl recover' is at work on these "
+                                           "nodes. See 'lockstepctl status' when it has ended");
+    }
+    for (size_t i = 0; i < count && code == LS_CTL_OK; i++) {
+        if (ls_ctl_refresh(running[i]) && ls_ctl_has_quorum(running[i])) {
+            code = ls_ctl_fail(LS_CTL_REFUSED,
+                               "Nothing to recover any more: %s is in a primary component. See "
+                               "'lockstepctl status'",
+                               running[i]->name);
+            ls_ctl_lock_release(*lock);
+        }
+    }
+    free(running);
+    return code;
+}
+
 /* Missing nodes that start with their old data may have a quorum among themselves. */
 static void print_advice(const struct recovery *r)
 {
@@ -407,6 +456,21 @@ static void print_advice(const struct recovery *r)
         ls_ctl_say(LS_CTL_WARN, ": move the data directory aside before the server starts again. "
                                 "With their old data, missing nodes can form a second primary "
                                 "component.");
+    }
+}
+
+/* Such a server never asks for admission again. */
+static void name_those_that_left(const json_t *plan)
+{
+    const json_t *s;
+    size_t i;
+
+    json_array_foreach(json_object_get(plan, "survivors"), i, s)
+    {
+        if (ls_ctl_member_is(s, "left")) {
+            ls_ctl_say(LS_CTL_WARN, "Then restart the server of %s, which has left the cluster.",
+                       ls_ctl_json_get(s, "node"));
+        }
     }
 }
 
@@ -432,17 +496,26 @@ static enum ls_ctl_exit carry_out(struct recovery *r)
         return code;
     }
     b.cluster_uuid = keep_commits ? ls_ctl_json_get(r->source, "cluster_uuid") : NULL;
+    struct ls_ctl_lock *lock = NULL;
+    if ((code = claim_survivors(r, &lock)) != LS_CTL_OK) {
+        return code;
+    }
     if (r->node != NULL) {
         code = ls_ctl_force_primary(
             r->node, without_arbitrator ? 0 : ls_ctl_reached_arbitrators(r->node), site);
     } else if ((code = check_unchanged(r)) == LS_CTL_OK) {
         code = ls_ctl_bootstrap(&b, r->cluster.nodes[0]);
     }
+    ls_ctl_lock_release(lock);
+    if (code == LS_CTL_OK && site != NULL && r->node != NULL) {
+        code = ls_ctl_takeover_check(r->source, r->node);
+    }
     if (code == LS_CTL_OK) {
         json_object_set_new(r->plan, "done", json_true());
         ls_ctl_say(LS_CTL_GOOD, "%s is %s.", name,
                    only_mark ? "marked. Start its server with --wsrep-new-cluster"
                              : "in a primary component");
+        name_those_that_left(r->plan);
         if (site == NULL) {
             print_advice(r);
         } else if (!only_mark) {

@@ -3,7 +3,6 @@
 
 #include "plugin/ctl/frame/members.h"
 #include "plugin/problems/list.h"
-#include "wsrep/os/clock.h"
 
 #include <math.h>
 #include <stdlib.h>
@@ -28,8 +27,11 @@ static json_t *with_place(json_t *survivor, const struct ls_ctl_node *n)
             json_object_set_new(survivor, "stays_replica", json_true());
         }
     }
-    if (lag[0] != '\0') {
-        double until_s = floor((double)ls_clock_wall_ms() / 1000 - strtod(lag, NULL));
+    json_object_set_new(survivor, "left", json_boolean(ls_ctl_has_left(n)));
+    /* The node measured its lag after it was asked, so this errs on the early side. A superseded
+     * node knows nothing of the other site's commits. */
+    if (lag[0] != '\0' && !ls_ctl_member_is(survivor, "superseded")) {
+        double until_s = floor((double)n->asked_ms / 1000 - strtod(lag, NULL));
 
         json_object_set_new(survivor, "complete_until", json_integer((json_int_t)until_s));
     }

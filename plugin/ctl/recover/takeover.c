@@ -9,6 +9,7 @@
 #include "plugin/ctl/history/moment.h"
 #include "plugin/ctl/history/source.h"
 #include "plugin/ctl/recover/files.h"
+#include "plugin/ctl/recover/survivors.h"
 #include "wsrep/os/clock.h"
 
 #include <inttypes.h>
@@ -66,8 +67,17 @@ static struct last_commit read_last(const struct ls_ctl_node *local, const char 
     return last;
 }
 
+/* The cluster would have all that this survivor has. */
+static bool is_kept(const json_t *s, const json_t *source, const json_t *plan)
+{
+    return ls_ctl_same_cluster(s, source) &&
+           json_equal(json_object_get(json_object_get(s, "log"), "epoch"),
+                      json_object_get(json_object_get(source, "log"), "epoch")) &&
+           ls_ctl_json_number(s, "seqno", INT64_MAX) <= ls_ctl_json_number(plan, "seqno", -1);
+}
+
 /* 0: no survivor knows. */
-static int64_t complete_until(const json_t *plan)
+static int64_t complete_until(const json_t *plan, const json_t *source)
 {
     const json_t *s;
     int64_t best = 0;
@@ -77,7 +87,7 @@ static int64_t complete_until(const json_t *plan)
     {
         int64_t time_s = ls_ctl_json_number(s, "complete_until", 0);
 
-        best = time_s > best ? time_s : best;
+        best = time_s > best && is_kept(s, source, plan) ? time_s : best;
     }
     return best;
 }
@@ -85,7 +95,7 @@ static int64_t complete_until(const json_t *plan)
 void ls_ctl_takeover_explain(json_t *plan, const json_t *source, const struct ls_ctl_node *local,
                              const char *datadir)
 {
-    int64_t seqno = ls_ctl_json_number(plan, "seqno", 0), until_s = complete_until(plan);
+    int64_t seqno = ls_ctl_json_number(plan, "seqno", 0), until_s = complete_until(plan, source);
     struct last_commit last = {0};
 
     if (datadir != NULL || ls_ctl_is_local(local)) {
@@ -107,6 +117,10 @@ void ls_ctl_takeover_explain(json_t *plan, const json_t *source, const struct ls
     } else if (last.seqno == 0) {
         ls_ctl_say(LS_CTL_WARN, "The time of its last commit is unknown.");
     }
+    if (ls_ctl_member_is(source, "superseded")) {
+        ls_ctl_say(LS_CTL_BAD,
+                   "It lacks all that the other site has committed since its takeover.");
+    }
     ls_ctl_say(LS_CTL_PLAIN, "Site %s would take over, and have the votes.",
                ls_ctl_json_get(source, "site"));
     ls_ctl_say(LS_CTL_WARN, "Keep all clients away from the former voters: if they run, they take "
@@ -122,7 +136,7 @@ static size_t count_expected(const json_t *plan, const json_t *source)
     {
         count += s == source ||
                  (ls_ctl_member_is(s, "sql") && !ls_ctl_member_is(s, "stays_replica") &&
-                  ls_ctl_member_is(s, "usable") &&
+                  !ls_ctl_member_is(s, "left") && ls_ctl_member_is(s, "usable") &&
                   json_equal(json_object_get(s, "site"), json_object_get(source, "site")));
     }
     return count;
@@ -143,6 +157,20 @@ static size_t count_voters(const struct ls_ctl_node *n)
     return count;
 }
 
+enum ls_ctl_exit ls_ctl_takeover_check(const json_t *source, const struct ls_ctl_node *primary)
+{
+    const char *site = ls_ctl_status(primary, "lockstep_primary_site");
+
+    if (ls_ctl_status(primary, "lockstep_site")[0] == '\0' ||
+        strcmp(site, ls_ctl_json_get(source, "site")) == 0) {
+        return LS_CTL_OK;
+    }
+    return ls_ctl_fail(LS_CTL_REFUSED,
+                       "Site %s has not taken over: %s has reached the voters again. Leave the "
+                       "clients where they are",
+                       ls_ctl_json_get(source, "site"), primary->name);
+}
+
 void ls_ctl_takeover_conclude(const json_t *plan, const json_t *source, struct ls_ctl_node *primary)
 {
     int64_t deadline_us = ls_clock_us() + VOTERS_US;
@@ -157,5 +185,11 @@ void ls_ctl_takeover_conclude(const json_t *plan, const json_t *source, struct l
                ls_ctl_json_get(source, "site"), voters, voters == 1 ? "" : "s");
     ls_ctl_say(LS_CTL_PLAIN, "The other nodes join when they run and reach it. One that has "
                              "commits of its own stops instead, and its error log names them.");
+    ls_ctl_say(LS_CTL_PLAIN,
+               "What this site commits from now on is listed by 'lockstepctl log --rows --seqno "
+               "%" PRId64 "-'.",
+               ls_ctl_json_number(plan, "seqno", 0) + 1);
+    ls_ctl_say(LS_CTL_PLAIN, "A restart does not call the takeover off. For that, stop all nodes "
+                             "of this site, and move their data directories aside.");
     ls_doctor_warn_of_events(primary);
 }

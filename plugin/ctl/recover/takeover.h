@@ -13,5 +13,7 @@ void ls_ctl_takeover_explain(json_t *plan, const json_t *source, const struct ls
 /* Afterwards: waits a while until the running survivors of the site vote, and says what is next. */
 void ls_ctl_takeover_conclude(const json_t *plan, const json_t *source,
                               struct ls_ctl_node *primary);
+/* The source has quorum. Refuses if that is because the former voters are back. */
+enum ls_ctl_exit ls_ctl_takeover_check(const json_t *source, const struct ls_ctl_node *primary);
 
 #endif

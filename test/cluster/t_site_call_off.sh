@@ -1,0 +1,87 @@
+# shellcheck shell=bash
+# A takeover is called off as the messages say, before the sites have met and after it, and no acknowledged row is lost.
+# The time that `recover` promises is a bound, and two of these commands at once make one takeover.
+FIRST="1 2" STANDBY="3 4"
+. "$(dirname "$0")/site.sh"
+# stored NODE ARG...: lockstepctl with the node's option file, for its write-set log.
+stored() {
+    in_space "$1" "$(ctl_program)" --defaults-file="$(node_dir "$1")/my.cnf" --user=app --socket="$(node_dir "$1")/sock" "${@:2}" </dev/null
+}
+count_of() { keys_on "$1" | grep -c "^$2"; }
+# repeat_on NODE FROM SEQNO: the commits of node FROM since then.
+repeat_on() {
+    rm -f "$LS_WORK/own.binlog"
+    stored "$2" log export --unconfirmed --seqno "$3-" "$LS_WORK/own.binlog" && mariadb-binlog --no-defaults "$LS_WORK/own.binlog" | replay_on "$1"
+}
+test_begin
+must spaces_make 4
+must sites_prepare
+must sites_launch
+
+say "  the first site falls silent"
+must spaces_split 3 4
+cut=$(date +%s)
+must wait_until 60 eval 'ctl 3 recover --dry-run --json >"$LS_WORK/ctl.out" 2>"$LS_WORK/ctl.err"'
+expect "the promised time is not after the cut" ctl_json "$cut - 30 < j['complete_until'] <= $cut"
+log_mark 1 2 3 4
+ctl 4 recover --yes >"$LS_WORK/other.out" 2>&1 &
+other=$!
+ctl 3 recover --yes >"$LS_WORK/ctl.out" 2>"$LS_WORK/ctl.err"
+wait $other
+cat "$LS_WORK/other.out" >>"$LS_WORK/ctl.out"
+expect "two commands at once give one primary component" roles_become "3 4" ""
+expect_same "by one takeover" 1 "$(cat "$(node_log 3)" "$(node_log 4)" | grep -c 'takes over after seqno')"
+expect "it says how to call that off" ctl_said "stop all nodes of this site, and move their data directories aside"
+first=$(sed -n "s/.*listed by 'lockstepctl log --rows --seqno \([0-9]*\)-'.*/\1/p" "$LS_WORK/ctl.out" | head -n 1)
+expect "a third has nothing to do" ctl_exits 4 3 recover --yes
+must write 1 old 3
+must write 3 new 2
+sleep 6
+for i in 3 4; do expect "node$i takes the silent site for no split brain" eval "! log_adds $i 'Split brain'"; done
+expect_same "the printed command lists the new site's commits" "new-1 new-2" \
+    "$(stored 3 log --rows --seqno "$first-" | grep -oE '\b(old|new)-[0-9]+' | sort -u | xargs)"
+
+say "  called off before the sites have met"
+for i in 3 4; do must node_stop $i; done
+expect "its commits can be repeated on the first site" repeat_on 1 3 "$first"
+for i in 3 4; do must mv "$(data_of $i)" "$(data_of $i).old" && must install -d -o mysql -g mysql "$(data_of $i)" && rm "$(node_dir $i)/started"; done
+must spaces_join
+for i in 3 4; do START_TIMEOUT=180 must node_start $i; done
+expect "the standby is one again" roles_become "1 2" "3 4"
+expect "the first site was never stopped" eval '! log_adds 1 "has taken over"'
+expect_same "and the rows of both are there" "3 2" "$(count_of 3 old) $(count_of 3 new)"
+
+say "  called off after they have met"
+must spaces_split 3 4
+must wait_until 60 not_primary 3
+must ctl_exits 0 3 recover --yes
+must write 1 kept 4
+must write 3 stray 2
+log_mark 1 2
+must spaces_join
+for i in 1 2; do must wait_until 120 refuses_to_join $i; done
+expect "the refusal names the commits of each site" log_adds 1 "which the cluster lacks, and lacks the cluster's from seqno [0-9]+ on"
+expect "the new site does not call the old one crashed" eventually eval 'ctl_exits 1 3 status && ctl_said "node1: .*has refused to join"'
+expect "status there says what it waits for" eval 'ctl_exits 1 1 status && ctl_said "node1: .*has refused to join.*log.discard"'
+expect "its commits are shown" exits_with 0 stored 1 log --rows --unconfirmed --seqno "$(($(status 1 wsrep_last_committed) - 1))-"
+expect "with the names of the columns" ctl_said "\bk\b.*'kept-4'"
+for i in 3 4; do must node_stop $i; done
+expect "recover asks for --force" eval 'ctl_exits 4 1 recover --yes && ctl_said "add --force"'
+expect "and then for a stop" eval 'ctl_exits 4 1 recover --yes --force && ctl_said "Stop that server"'
+source=$(sed -n 's/.*repeat this command on node\([12]\).*/\1/p' "$LS_WORK/ctl.err")
+peer=$((3 - source))
+must node_stop "$source"
+expect "after which it works" exits_with 0 ctl_recover "$source" --yes --force --start-command=
+expect "and names the server that needs a restart" ctl_said "restart the server of node$peer"
+must node_start "$source" --wsrep-new-cluster
+must node_stop $peer
+must node_start $peer
+expect "the first site has the votes" roles_become "1 2" ""
+log_mark 3 4
+for i in 3 4; do node_launch $i; done
+for i in 3 4; do expect "node$i keeps its commits" wait_until 120 refuses_to_join $i; done
+expect "which can be repeated" repeat_on 1 3 "$(grep -o 'unconfirmed --seqno [0-9]*' "$(node_log 3)" | tail -n 1 | tr -dc 0-9)"
+for i in 3 4; do must discard_and_join $i; done
+expect "the standby is one again" roles_become "1 2" "3 4"
+expect_same "no row is lost" "4 2" "$(count_of 4 kept) $(count_of 4 stray)"
+expect "all nodes have the same rows" tables_equal "$ALL" t.k
