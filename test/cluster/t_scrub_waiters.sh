@@ -8,6 +8,7 @@ reads_slow() { [ "$(sql 1 "SELECT COUNT(*) FROM information_schema.PROCESSLIST W
 reads_nothing() { [ "$(sql 1 "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE USER = 'app' AND INFO LIKE '%slow%'")" = 0 ]; }
 is_locked() { [ "$(sql 1 "SELECT IS_FREE_LOCK('lockstep-scrub')")" = 0 ]; }
 is_free() { [ "$(sql "$1" "SELECT IS_FREE_LOCK('lockstep-scrub')")" = 1 ]; }
+warns() { status_has "any('scrub has been silent' in p['text'] for p in j['problems'] if p['level'] == 'warning')" >/dev/null; }
 stops_within() { kill "${LS_PID[scrub$2]}" && wait_until "$1" eval "! pid_alive ${LS_PID[scrub$2]}"; }
 
 test_begin
@@ -32,7 +33,7 @@ must is_locked
 kill -STOP "${LS_PID[scrub1]}"
 must alone 2 "UPDATE t.a SET n = 0; UPDATE t.z SET n = -1"
 expect "its lock lapses within a minute" wait_until 60 eval "is_free 1 && is_free 2"
-expect "status warns" wait_until 90 status_has "any('scrub has been silent' in p['message'] for p in j['problems'] if p['level'] == 'warning')"
+expect "status warns" wait_until 90 warns
 scrub_start 2 --duty=100
 expect "the scrub that it advises goes on" is_known z
 expect "... and ends the warning" eventually status_has "not any(p['code'] == 'scrub' for p in j['problems'])"
@@ -48,10 +49,8 @@ session_close holder
 must scrub_stop 1
 
 say "one query reads a table without a key for many seconds"
-for i in 1 2; do
-    must alone "$i" "CREATE DATABASE u; USE u; CREATE TABLE slow (a LONGTEXT COMPRESSED); INSERT INTO slow VALUES (REPEAT('x', 8000000));
-        INSERT INTO slow SELECT a FROM slow, seq_1_to_400"
-done
+must sql 1 "CREATE DATABASE u; USE u; CREATE TABLE slow (a INT); INSERT INTO slow SELECT seq FROM seq_1_to_100000;
+    ALTER TABLE slow ADD b BLOB DEFAULT '$(printf %050000d 0)', ALGORITHM=INSTANT"
 scrub_start 1 --duty=100 --interval=1s --exclude=t
 must wait_until 120 reads_slow
 expect "it gives way to LOCK TABLES" locks_within 2 u.slow

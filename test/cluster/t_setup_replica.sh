@@ -1,5 +1,6 @@
 # init --site, and join --replica --site: the node gets that role and site, or the command fails.
 # shellcheck source=test/cluster/lib.sh
+# shellcheck disable=SC2016 # for eval
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/ctl.sh"
 . "$(dirname "$0")/hosts.sh"

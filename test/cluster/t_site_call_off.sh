@@ -2,6 +2,7 @@
 # A takeover is called off as the messages say, before the sites have met and after it, and no acknowledged row is lost.
 # The time that `recover` promises is a bound, and two of these commands at once make one takeover.
 FIRST="1 2" STANDBY="3 4"
+# shellcheck disable=SC2016 # for eval
 . "$(dirname "$0")/site.sh"
 # stored NODE ARG...: lockstepctl with the node's option file, for its write-set log.
 stored() {
@@ -54,7 +55,12 @@ expect_same "and the rows of both are there" "3 2" "$(count_of 3 old) $(count_of
 say "  called off after they have met"
 must spaces_split 3 4
 must wait_until 60 not_primary 3
-must ctl_exits 0 3 recover --yes
+must wait_until 60 not_primary 4
+must session_open other 4
+must session other "SELECT GET_LOCK('lockstep-recover', 0)" >/dev/null
+expect "a command that is at work on a survivor keeps this one out" eval 'ctl_exits 4 3 recover --yes && ctl_said "is at work"'
+session_close other
+must eventually ctl_exits 0 3 recover --yes
 must write 1 kept 4
 must write 3 stray 2
 log_mark 1 2
@@ -71,7 +77,14 @@ expect "and then for a stop" eval 'ctl_exits 4 1 recover --yes --force && ctl_sa
 source=$(sed -n 's/.*repeat this command on node\([12]\).*/\1/p' "$LS_WORK/ctl.err")
 peer=$((3 - source))
 must node_stop "$source"
-expect "after which it works" exits_with 0 ctl_recover "$source" --yes --force --start-command=
+stored "$source" position --json | python3 -c 'import json, sys
+j = json.load(sys.stdin)
+j.update(node="ahead", member="1" * 8 + j["member"][8:], seqno=j["seqno"] + 1)
+j["log"]["index"] += 1
+print(json.dumps(j))' >"$LS_WORK/ahead.json"
+expect "that --force loses no newer data" exits_with 4 ctl_recover "$source" --yes --force --start-command= "$LS_WORK/ahead.json"
+expect "and says where they are" ctl_said "ahead has newer data"
+expect "without that survivor it works" exits_with 0 ctl_recover "$source" --yes --force --start-command=
 expect "and names the server that needs a restart" ctl_said "restart the server of node$peer"
 must node_start "$source" --wsrep-new-cluster
 must node_stop $peer
@@ -84,4 +97,9 @@ expect "which can be repeated" repeat_on 1 3 "$(grep -o 'unconfirmed --seqno [0-
 for i in 3 4; do must discard_and_join $i; done
 expect "the standby is one again" roles_become "1 2" "3 4"
 expect_same "no row is lost" "4 2" "$(count_of 4 kept) $(count_of 4 stray)"
+ctl 1 switchover --site b --yes >"$LS_WORK/other.out" 2>&1 &
+other=$!
+expect "two switchovers at once" ctl_exits 0 4 switchover --site b --yes
+expect "both succeed" wait $other
+expect "and move the votes once" roles_become "3 4" "1 2"
 expect "all nodes have the same rows" tables_equal "$ALL" t.k
