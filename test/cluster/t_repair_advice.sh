@@ -1,0 +1,110 @@
+# lockstepctl repair gives a table the rows of one node, deletes no only copy by a vote, and leaves alone what is meant to
+# differ. Each piece of its advice is followed.
+# shellcheck shell=bash source=test/cluster/scrub.sh
+. "$(dirname "$0")/scrub.sh"
+# on_all QUERY: its answers on the three nodes.
+on_all() { for i in 1 2 3; do sql "$i" "SET wsrep_sync_wait=1; $1"; done | paste -sd ' '; }
+count() { on_all "SELECT COUNT(*) FROM t.$1"; }
+letters() { on_all "SELECT GROUP_CONCAT(v ORDER BY id SEPARATOR '') FROM t.letters"; }
+spell() { alone "$1" "UPDATE t.letters SET v = SUBSTR('$2', id, 1)"; }
+
+test_begin
+must with_plugin
+must cluster_start 3
+must sql 1 "CREATE DATABASE t; USE t;
+    CREATE TABLE letters (id INT PRIMARY KEY, v CHAR) SELECT seq AS id, 'x' AS v FROM seq_1_to_9;
+    CREATE TABLE own (id INT PRIMARY KEY); CREATE TABLE lone LIKE own; CREATE TABLE aria (id INT PRIMARY KEY) ENGINE=Aria;
+    CREATE TABLE parent (id INT PRIMARY KEY) SELECT seq AS id FROM seq_1_to_9;
+    CREATE TABLE child (id INT PRIMARY KEY, p INT REFERENCES parent (id) ON DELETE CASCADE); INSERT INTO child SELECT id, id FROM parent;
+    CREATE TABLE big (id INT PRIMARY KEY, v LONGBLOB) SELECT 1 AS id, '' AS v;
+    CREATE TABLE bare (v INT) SELECT seq AS v FROM seq_1_to_300;
+    CREATE TABLE doc (FTS_DOC_ID BIGINT UNSIGNED NOT NULL PRIMARY KEY, v TEXT, FULLTEXT (v)); INSERT INTO doc VALUES (1, 'old')"
+must tables_equal "1 2 3" t.doc
+
+say "  no majority"
+must spell 1 ABCEDFGIH && must spell 2 ACBDEFHGI && must spell 3 BACDFEGHI
+expect "a table in which some rows have no majority is refused" repairs 4 t.letters
+expect_same "... and stays" "ABCEDFGIH ACBDEFHGI BACDFEGHI" "$(letters)"
+expect "the advised command" follows 0 "is right, and run" --from node1
+expect_same "... gives all nodes the rows of that one" "ABCEDFGIH ABCEDFGIH ABCEDFGIH" "$(letters)"
+must spell 1 xBCEDFGIH && must spell 2 AxCEDFGIH && must spell 3 ABxEDFGIH
+expect "so is one in which each node is outvoted in some row" repairs 4 t.letters
+expect "the advised command" follows 0 "is right, and run" --from node2
+expect_same "... gives all nodes the rows of that one" "AxCEDFGIH AxCEDFGIH AxCEDFGIH" "$(letters)"
+
+say "  rows that one node alone has"
+must alone 3 "INSERT INTO t.lone SELECT seq FROM t.seq_1_to_50"
+expect "they are not voted away" repairs 4
+expect "... and the plan says so" ctl_said 'node3 has 50 rows .* that the majority lacks, which may be the only copy'
+expect "the advice to keep them" follows 0 "To keep its rows, run"
+expect_same "... keeps them" "50 50 50" "$(count lone)"
+must alone 3 "INSERT INTO t.lone SELECT seq FROM t.seq_51_to_70"
+expect "nor is much of a table" repairs 4 t.lone
+expect "the advice to delete them" follows 0 "To delete them, run"
+expect_same "... warns first" "    node3 has 20 rows" "$(sed -n '2s/ (.*//p' "$LS_WORK/ctl.out")"
+expect_same "... deletes them" "50 50 50" "$(count lone)"
+expect_same "... and saves them" 20 "$(grep -c ^INSERT "$LS_WORK/saved.sql")"
+
+say "  tables that are meant to differ"
+must alone 3 "INSERT INTO t.own VALUES (1), (2), (3); INSERT INTO t.aria VALUES (1)"
+must spell 2 yyyyyyyyy
+must ctl_exits 1 1 scrub --once --duty 100 --exclude t.own --max-pause=30s
+expect "a repair of everything" repairs 1 --from node1
+expect "... says what it leaves out" ctl_said '^t.own is left out, because the scrub excludes it'
+expect_same "... and keeps that, and a table that is not replicated" "0 0 3 0 0 1" "$(count own) $(count aria)"
+expect_same "... but repairs the rest" "AxCEDFGIH AxCEDFGIH AxCEDFGIH" "$(letters)"
+expect "nor does the name of their database cover them" repairs 4 t
+expect "the advised command" follows 0 "is right, and run" --from node3
+expect_same "... copies the table that is not replicated" "1 1 1" "$(count aria)"
+expect "the repair that the scrub advises" repairs 0
+expect "... claims no more than it has compared" ctl_said '^Verified: the nodes are equal in what was not left out'
+mapfile -t many < <(seq -f '--exclude=t.one_of_many_tables_%g' 40)
+must ctl_exits 1 1 scrub --once --duty 100 "${many[@]}" --max-pause=30s
+expect "if the scrub cannot post all that it excludes, tables must be named" repairs 4 --from node3
+expect "the advised command" follows 0 "To repair it, run"
+expect_same "... repairs the one that is" "3 3 3" "$(count own)"
+must ctl_exits 0 1 scrub --once --duty 100 --max-pause=30s
+
+say "  foreign keys"
+must alone 3 "DELETE FROM t.parent WHERE id = 4"
+expect "a child is not repaired without its parent" repairs 4 t.child
+expect_same "... so it gets no orphan" "9 9 8" "$(count child)"
+expect "the advised command" follows 0 "To repair it, run"
+expect_same "... repairs both" "9 9 9 9 9 9" "$(count parent) $(count child)"
+
+say "  repairs that stop"
+must alone 3 "UPDATE t.bare SET v = -v"
+expect "a table without a key does not fit into a short pause" repairs 1 t.bare --from node3 --max-pause=1ms
+expect_same "... and stays whole" "300 300 0" "$(count "bare WHERE v > 0")"
+longer=$(sed -n 's/.*with a larger --max-pause, such as \([0-9]*s\).*/\1/p' "$LS_WORK/ctl.err")
+expect "the advised pause is enough" repairs 0 t.bare --from node3 --max-pause="$longer"
+expect_same "... for all rows" "300 300 300" "$(count "bare WHERE v < 0")"
+
+must alone 1 "UPDATE t.big SET v = REPEAT('x', 3000000)"
+must sql 3 "SET GLOBAL max_allowed_packet = 1048576"
+expect "a row is too large for a node" repairs 1 t.big --from node1
+expect_same "... so no node gets it" "3000000 0 0" "$(on_all "SELECT LENGTH(v) FROM t.big")"
+expect "... and the setting is named" ctl_said "node3: .*Raise that node's max_allowed_packet to twice the size"
+must sql 3 "SET GLOBAL max_allowed_packet = 6000640"
+expect "twice its size is enough" repairs 0 t.big --from node1
+
+must spell 3 zzzzzzzzz
+must repair_stops_before '^BINLOG' 1 t.letters
+must spell 2 zzzzzzzzz
+expect "a majority that changes after the plan stops it" repair_ends 1
+expect "... with the advice to repeat it" ctl_said 'the majority has changed .*\. Repeat it\.'
+expect "a node with a setting that changes other rows" eval 'sql 2 "SET GLOBAL slave_exec_mode = IDEMPOTENT" && repairs 4 t.letters'
+expect "... is told its default" eval 'ctl_said "Set it to its default" && sql 2 "SET GLOBAL slave_exec_mode = DEFAULT"'
+expect "a file that cannot be written" ctl_exits 3 1 repair t.letters --yes --max-pause=30s --save "$LS_WORK/none/saved.sql"
+expect "... asks for another" ctl_said 'Name another file with --save'
+expect "the repetition" repairs 0 t.letters
+expect_same "... follows the new majority" "zzzzzzzzz zzzzzzzzz zzzzzzzzz" "$(letters)"
+
+say "  a table that needs a rebuild"
+must alone 3 "UPDATE t.doc SET FTS_DOC_ID = 5, v = 'new'"
+expect "it is refused before any change" repairs 4 t.doc --from node3
+expect "... and the rebuild is named" ctl_said '^Rebuild node1, node2: .* wsrep_sst_donor=node3\.'
+donor=$(grep -o 'wsrep_sst_donor=[a-z0-9]*' "$LS_WORK/ctl.out")
+for i in 2 1; do must node_stop "$i" && must node_wipe "$i" && must node_start "$i" "--$donor"; done
+expect_same "that rebuild gives all nodes the right rows" "new new new" "$(on_all "SELECT v FROM t.doc")"
+expect "... and nothing is left to repair" repairs 0
