@@ -1,8 +1,7 @@
-# shellcheck shell=bash
+# shellcheck shell=bash disable=SC2016
 # A takeover is called off as the messages say, before the sites have met and after it, and no acknowledged row is lost.
 # The time that `recover` promises is a bound, and two of these commands at once make one takeover.
 FIRST="1 2" STANDBY="3 4"
-# shellcheck disable=SC2016 # for eval
 . "$(dirname "$0")/site.sh"
 # stored NODE ARG...: lockstepctl with the node's option file, for its write-set log.
 stored() {
