@@ -128,7 +128,7 @@ def delete_history(a):
 def call_program(a):
     tag = a.tag()
     if a.chance(0.5):
-        yield a.write(f"SELECT touch({a.hot()}, {tag})", tag)
+        yield a.write(f"SET @number = touch({a.hot()}, {tag})", tag)  # as a SELECT, it is a known fault
     else:  # its statements commit one by one, so a failure says nothing about them
         yield a.write(f"CALL touch_twice({a.hot()}, {a.hot()})")
 

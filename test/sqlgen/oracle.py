@@ -17,6 +17,8 @@ FATAL = ("crash", "hang", "left")  # the kinds of finding after which a cluster 
 CRASH = re.compile(r"got signal \d+|Assertion|AddressSanitizer|runtime error:")
 LEFT = re.compile(r"Inconsistent by consensus|is inconsistent with group|Inconsistency detected|\[ERROR\] Aborting")
 REPEATED = re.compile(r"Slave SQL: Error '.* on query|mariadbd: Can't find record")  # the next line says it again
+IDLE = re.compile(r"^(wsrep \w+ idle|wsrep applier committed|After apply log event|Waiting on empty queue) None|"
+                  r"PROCESSLIST")
 HANDLER_FRAMES = re.compile(r"my_print_stacktrace|handle_fatal_signal|libc\.so|libstdc")
 
 
@@ -126,14 +128,15 @@ class Oracle:
                     for outcomes in history if outcomes and not outcomes[-1].has_ended]
         for node, log in self.logs():
             try:
-                with node.connect(10) as connection:
+                with node.connect(self.timeout) as connection:
                     state = status(connection)
                     if state["wsrep_ready"] != "ON":
                         return Finding("left", f"a node is {state['wsrep_local_state_comment']}",
                                        f"{node.name}\n{log[-2000:]}")
+                    if state.get("lockstep_apply_wait"):
+                        details.append(f"{node.name} reports: {state['lockstep_apply_wait']}")
                     for _, user, _, _, command, _, doing, sql, *_ in query(connection, "SHOW FULL PROCESSLIST"):
-                        if doing and not re.search("idle|committed|After apply|^starting$|empty queue", doing) or (
-                                sql and "PROCESSLIST" not in sql):
+                        if (doing or sql) and not IDLE.search(f"{doing} {sql or None}"):
                             states.add(general(doing or command))
                             details.append(f"{node.name}: {user}, {command}, {doing}: {(sql or '')[:200]}")
             except pymysql.Error as exception:
