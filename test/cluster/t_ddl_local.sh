@@ -11,7 +11,7 @@ must sql 1 "CREATE DATABASE t"
 
 current() { run "$1" "SET wsrep_sync_wait = 15; $2" 2>&1; }
 # everywhere TEXT WANTED QUERY
-everywhere() { expect_same "$1" "$2 $2 $2" "$(for i in 1 2 3; do current $i "$3"; done | paste -sd ' ')"; }
+everywhere() { expect_same "$1" "$2 $2 $2" "$(for i in 1 2 3; do current "$i" "$3"; done | paste -sd ' ')"; }
 shown() { echo "SELECT $1 FROM information_schema.TABLES WHERE table_schema = 't' AND table_name = '$2'"; }
 columns() { echo "SELECT COUNT(*) FROM information_schema.COLUMNS WHERE table_schema = 't' AND table_name = '$1'"; }
 indexes() { echo "SELECT COUNT(*) FROM information_schema.STATISTICS WHERE table_schema = 't' AND table_name = '$1'"; }

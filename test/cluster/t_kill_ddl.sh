@@ -32,12 +32,5 @@ for how in "KILL QUERY" KILL; do
 done
 expect "writes go on" sql 1 "INSERT INTO d.t (i) VALUES (1)"
 
-# One that comes to its end by a time-out on the server that runs it, in the middle of it: the others have changed the table.
-client 1 -e "SET SESSION max_statement_time=0.1; ALTER TABLE d.big ADD COLUMN late INT, ALGORITHM=COPY" >"$LS_WORK/late" 2>&1
-expect "a time-out ends it" grep -q "max_statement_time" "$LS_WORK/late"
-out() { [ "$(status 1 wsrep_cluster_status)" = Disconnected ]; }
-expect "and that server leaves" wait_until 30 out
-expect "the others go on" sql 2 "INSERT INTO d.big (c, late) VALUES ('x', 1)"
-must node_stop 1
-must node_start 1
-expect "with a copy it is back" tables_equal "1 2 3" d.big
+expect "a time-out does not end one that has begun" sql 1 "SET max_statement_time=0.5; ALTER TABLE d.big ADD late INT, ALGORITHM=COPY"
+expect "and all nodes have the same table" tables_equal "1 2 3" d.big
