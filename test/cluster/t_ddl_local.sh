@@ -80,6 +80,14 @@ expect "  nor exchanged" is_refused 1 "$hide; ALTER TABLE parts EXCHANGE PARTITI
 everywhere "  and the table that it hides stays" 1 "SELECT COUNT(*) FROM copied"
 expect "so does a sequence" is_refused 1 "CREATE TEMPORARY SEQUENCE s1 INCREMENT 0; DROP SEQUENCE s1, s2" "of its own"
 
+expect "an event's schedule from a variable" is_refused 1 "SET @at = '2037-01-01'; CREATE EVENT e ON SCHEDULE AT @at DO DO 1" "its value"
+for node in 1 2 3; do must sql $node "SET GLOBAL wsrep_mode = REPLICATE_MYISAM"; done
+expect "a variable in replicated MyISAM DML" is_refused 1 "SET @id = 1; INSERT INTO free VALUES (@id)" "its value"
+expect "  a temporary table" is_refused 1 "$hide; INSERT INTO free SELECT 1 FROM copied" "ordinary table"
+must run 1 "INSERT INTO free VALUES (1)"
+expect "  sql_safe_updates" refused 1175 1 "SET sql_safe_updates = 1; DELETE FROM t.free"
+everywhere "  change no node" 1 "SELECT COUNT(*) FROM free"
+
 must run 1 "CREATE TABLE twice (id INT PRIMARY KEY, k INT); INSERT INTO twice VALUES (1, 1), (2, 1)"
 expect "an error that all nodes have" refused 1062 1 "ALTER TABLE t.twice ADD UNIQUE (k)"
 everywhere "  is no reason to leave" Synced "SELECT variable_value FROM information_schema.GLOBAL_STATUS

@@ -39,9 +39,11 @@ static void read_clauses(const uint8_t *data, size_t size)
     free(ls_clauses_add_first(&text, "FORCE", &len));
     free(ls_clauses_add_collations(&text, collations, 1, &len));
     free(ls_clauses_add_settings(&text, "a=1", &len));
-    free(ls_portable_text(&text, &(struct ls_portable_session){"`u`@`h`", "`r`", true}, &len));
+    free(ls_portable_text(&text, &(struct ls_portable_session){"`u`@`h`", "`r`", true, false},
+                          &len));
     free(ls_portable_default_role(&text, &len));
     free(ls_portable_view(&text, &text, &len));
+    (void)ls_portable_needs_session(&text);
     (void)ls_portable_is_on_proxies(&text);
     if (ls_rewrite_read(data, size, &query)) {
         free(query.memory);

@@ -97,9 +97,7 @@ static char *for_client(const char *utf8, size_t *len)
     return copy;
 }
 
-/* What CURRENT_USER or CURRENT_ROLE stands for, for free(). NULL: nothing, as on the thread of an
- * asynchronous replica. */
-static char *own_name(bool role)
+static struct ls_server_account own_account(bool role)
 {
     struct ls_server_account a = {0};
     void *connection = ls_server_connection();
@@ -107,6 +105,22 @@ static char *own_name(bool role)
     if (ls_symbols.own_account != NULL && connection != NULL) {
         ls_symbols.own_account(connection, &a, role);
     }
+    return a;
+}
+
+/* The thread of an asynchronous replica has no account. */
+static bool is_replica_thread(void)
+{
+    const struct ls_server_account a = own_account(false);
+
+    return a.user.str != NULL && a.user.length + a.host.length == 0;
+}
+
+/* What CURRENT_USER or CURRENT_ROLE stands for, for free(). NULL: nothing. */
+static char *own_name(bool role)
+{
+    const struct ls_server_account a = own_account(role);
+
     if (a.user.length + a.host.length == 0) {
         return NULL;
     }
@@ -146,8 +160,9 @@ static char *complete_view(const struct ls_sql_text *text, size_t *len)
 static char *reword(const struct ls_sql_text *text, size_t *len)
 {
     char *account = own_name(false), *role = own_name(true);
-    char *copy = ls_portable_text(
-        text, &(struct ls_portable_session){account, role, ls_session_takes_utf8_for_mb4()}, len);
+    const struct ls_portable_session session = {account, role, ls_session_takes_utf8_for_mb4(),
+                                                is_replica_thread()};
+    char *copy = ls_portable_text(text, &session, len);
 
     free(account);
     free(role);

@@ -92,9 +92,11 @@ static bool is_limit(struct ls_lexer name)
 }
 
 /* Moves to the comma or the FOR behind "name = value". Returns whether that is to stay. */
-static bool pass_setting(struct ls_lexer *s)
+static bool pass_setting(struct ls_lexer *s, bool ignored)
 {
-    bool stays = !is_limit(*s);
+    /* A replica adopts the seeds all the same (equalize.h). */
+    bool stays =
+        ignored ? ls_lexer_is(s, "rand_seed1") || ls_lexer_is(s, "rand_seed2") : !is_limit(*s);
 
     for (; !ends_settings(s) && !(s->depth == 0 && ls_lexer_is_mark(s, ',')); ls_lexer_next(s)) {
         stays = stays && s->depth == 0 && !ls_lexer_is_mark(s, '@') && !ls_lexer_is(s, "DEFAULT");
@@ -102,21 +104,22 @@ static bool pass_setting(struct ls_lexer *s)
     return stays;
 }
 
-static size_t count_staying(struct ls_lexer s)
+static size_t count_staying(struct ls_lexer s, bool ignored)
 {
-    size_t count = pass_setting(&s);
+    size_t count = pass_setting(&s, ignored);
 
     while (!ends_settings(&s)) {
         ls_lexer_next(&s);
-        count += pass_setting(&s);
+        count += pass_setting(&s, ignored);
     }
     return count;
 }
 
 /* From SET to behind FOR. */
-static void thin_settings(struct copy *c, struct ls_lexer *s, const struct ls_lexer *first)
+static void thin_settings(struct copy *c, struct ls_lexer *s, const struct ls_lexer *first,
+                          bool ignored)
 {
-    size_t left = count_staying(*first);
+    size_t left = count_staying(*first, ignored);
 
     if (left == 0) {
         while (!ends_settings(s)) {
@@ -127,7 +130,7 @@ static void thin_settings(struct copy *c, struct ls_lexer *s, const struct ls_le
     }
     for (*s = *first; !ends_settings(s);) {
         struct ls_lexer end = *s;
-        const bool stays = pass_setting(&end);
+        const bool stays = pass_setting(&end, ignored);
         while (!stays && s->at < end.at) {
             drop(c, s);
         }
@@ -364,6 +367,58 @@ char *ls_portable_view(const struct ls_sql_text *text, const struct ls_sql_text 
     return c.text;
 }
 
+/* ---- what cannot be reworded ---- */
+
+static bool reads_session(const struct ls_lexer *s)
+{
+    static const char *const calls[] = {"RAND",
+                                        "RANDOM_BYTES",
+                                        "UUID",
+                                        "UUID_SHORT",
+                                        "UUID_V4",
+                                        "UUID_V7",
+                                        "SYS_GUID",
+                                        "SYSDATE",
+                                        "USER",
+                                        "SESSION_USER",
+                                        "SYSTEM_USER",
+                                        "CURRENT_USER",
+                                        "CONNECTION_ID",
+                                        "LAST_INSERT_ID",
+                                        "ROW_COUNT",
+                                        "FOUND_ROWS",
+                                        NULL};
+    const struct ls_lexer ahead = ls_lexer_peek(s);
+
+    return ls_lexer_is_mark(s, '@') ||
+           (ls_lexer_is_mark(&ahead, '(') && ls_lexer_one_of(s, calls) != NULL);
+}
+
+bool ls_portable_needs_session(const struct ls_sql_text *text)
+{
+    static const char *const writes[] = {"INSERT", "REPLACE", "UPDATE", "DELETE", NULL};
+    struct ls_lexer s = find_verb(text);
+    struct ls_statement_subject subject;
+
+    ls_statement_subject(text->at, text->len, &subject);
+    const bool is_event = strcmp(subject.kind, "EVENT") == 0;
+    if (!is_event && ls_lexer_one_of(&s, writes) == NULL) {
+        return false;
+    }
+    /* A table may be called "user", and have its columns behind it. */
+    for (bool counts = !is_event, is_name = false; s.kind != LS_SQL_END; ls_lexer_next(&s)) {
+        if (is_event && ls_lexer_is(&s, "DO") && !is_name) {
+            return false;
+        }
+        if (counts && !is_name && reads_session(&s)) {
+            return true;
+        }
+        counts = counts || ls_lexer_is(&s, "SCHEDULE");
+        is_name = ls_lexer_is(&s, "INTO") || ls_lexer_is(&s, "INSERT") || ls_lexer_is(&s, "EVENT");
+    }
+    return false;
+}
+
 /* ---- the statement ---- */
 
 static void reword_schema_change(struct copy *c, struct ls_lexer *s, bool utf8_is_mb4)
@@ -400,7 +455,7 @@ char *ls_portable_text(const struct ls_sql_text *text, const struct ls_portable_
     struct ls_lexer s = ls_lexer_begin(text);
 
     for (struct ls_lexer first = s; skip_set_statement(&first); first = s) {
-        thin_settings(&c, &s, &first);
+        thin_settings(&c, &s, &first, session->ignores_settings);
     }
     if (ls_portable_is_on_accounts(text)) {
         name_accounts(&c, &s, session);

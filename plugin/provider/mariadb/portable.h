@@ -8,13 +8,15 @@
 /* The names are quoted, and in the statement's character set. NULL: there is none. */
 struct ls_portable_session {
     const char *account, *role;
-    bool utf8_is_mb4; /* by old_mode */
+    bool utf8_is_mb4;      /* by old_mode */
+    bool ignores_settings; /* of SET STATEMENT, as the thread of an asynchronous replica does */
 };
 
 /* A copy for free(), or NULL if nothing changes:
  * - NOWAIT and WAIT n are gone, and so are the limits in a SET STATEMENT. They would end the
  *   statement on the nodes where it has to wait, or takes longer.
- * - So is a setting there whose value is no literal. carried.h sends its result instead.
+ * - So is a setting there whose value is no literal. carried.h sends its result instead. So is one
+ * that the session has ignored.
  * - CURRENT_USER and CURRENT_ROLE in an account statement are names.
  * - The character set utf8 of a table or database is utf8mb4 if the session takes it so. */
 char *ls_portable_text(const struct ls_sql_text *text, const struct ls_portable_session *session,
@@ -28,6 +30,10 @@ char *ls_portable_default_role(const struct ls_sql_text *text, size_t *len);
  * for what ALTER VIEW would keep: definer, algorithm and SQL SECURITY. sent: the client's text.
  * Returns a correct one for free(), or NULL. */
 char *ls_portable_view(const struct ls_sql_text *text, const struct ls_sql_text *sent, size_t *len);
+
+/* Whether DML, or the schedule of an event, reads a variable or calls a function whose value an
+ * applier cannot have. */
+bool ls_portable_needs_session(const struct ls_sql_text *text);
 
 /* Appends `name` as an identifier; `out` has room for twice its length and 3 bytes. */
 char *ls_portable_quote(char *out, const char *name, size_t len);

@@ -4,6 +4,7 @@
 
 #include "plugin/provider/mariadb/equalize.h"
 #include "plugin/provider/mariadb/nested.h"
+#include "plugin/provider/mariadb/portable.h"
 #include "plugin/provider/mariadb/refuse.h"
 #include "plugin/provider/mariadb/rewrite.h"
 #include "plugin/provider/mariadb/server.h"
@@ -169,6 +170,12 @@ static enum ls_unsafety examine(const struct ls_sql_text *text, const wsrep_key_
                  "awk '/^(USE|CREATE DATABASE|..!40000 DROP DATABASE) /{m=/`mysql`/} !m' FILE | "
                  "mariadb. "
                  "For accounts, see \"Dump and restore with SQL\" in the manual");
+        return LS_UNSAFE;
+    }
+    if (ls_portable_needs_session(text)) {
+        snprintf(reason, LS_UNSAFE_REASON_SIZE,
+                 "The other nodes get only this statement's text, and would have other values for "
+                 "a variable or a function such as UUID() in it. Write its value into the text");
         return LS_UNSAFE;
     }
     if ((command == LS_COMMAND_CREATE_TABLE || command == LS_COMMAND_ALTER_TABLE) &&

@@ -44,7 +44,7 @@ static void check(const struct row *rows, size_t count, const struct ls_portable
 
 #define CHECK(rows, session) check(rows, sizeof(rows) / sizeof((rows)[0]), session)
 
-static const struct ls_portable_session usual = {"`u`@`h`", "`r`", false};
+static const struct ls_portable_session usual = {"`u`@`h`", "`r`", false, false};
 
 static void test_waits_are_left_out(void **state)
 {
@@ -86,8 +86,11 @@ static void test_only_literal_settings_stay(void **state)
         {"/*M!100102 SET STATEMENT a=@a FOR */ DO 1", "/*M!100102 */ DO 1"},
         {"SET STATEMENT a=@", ""},
     };
+    static const struct row ignored[] = {
+        {"SET STATEMENT a=1, rand_seed1=2 FOR DO 1", "SET STATEMENT rand_seed1=2 FOR DO 1"}};
 
     (void)state;
+    CHECK(ignored, &(struct ls_portable_session){.ignores_settings = true});
     CHECK(rows, &usual);
 }
 
@@ -146,6 +149,23 @@ static void test_a_view_loses_no_clause(void **state)
     assert_view("ALTER TABLE view FORCE", "ALTER TABLE view FORCE", "stays");
 }
 
+static bool needs_session(const char *text)
+{
+    return ls_portable_needs_session(&(struct ls_sql_text){text, strlen(text), 0});
+}
+
+static void test_what_needs_the_session(void **state)
+{
+    (void)state;
+    assert_true(needs_session("INSERT INTO t VALUES (@id)"));
+    assert_true(needs_session("UPDATE t SET a = uuid ()"));
+    assert_true(needs_session("CREATE DEFINER=`u`@`h` EVENT do ON SCHEDULE AT @t DO DO 1"));
+    assert_false(needs_session("INSERT INTO user (rand) VALUES ('a@b')"));
+    assert_false(needs_session("CREATE DEFINER=`u`@`h` EVENT e ON SCHEDULE EVERY 1 DAY DO DO @a"));
+    assert_false(needs_session("ALTER DEFINER=`u`@`h` EVENT e DO UPDATE schedule SET a = RAND()"));
+    assert_false(needs_session("CREATE VIEW v AS SELECT RAND()"));
+}
+
 static void test_utf8_is_spelt_out(void **state)
 {
     static const struct row rows[] = {
@@ -168,6 +188,7 @@ int main(void)
         cmocka_unit_test(test_accounts_are_named),
         cmocka_unit_test(test_a_default_role_is_quoted),
         cmocka_unit_test(test_a_view_loses_no_clause),
+        cmocka_unit_test(test_what_needs_the_session),
         cmocka_unit_test(test_utf8_is_spelt_out),
     };
 
