@@ -1,23 +1,40 @@
 /* The keys name the statement's tables in the order of its text. */
 #include "plugin/provider/mariadb/temporary.h"
 
-#include "plugin/provider/mariadb/refuse.h"
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/mariadb/session.h"
+#include "plugin/provider/mariadb/statement.h"
 #include "plugin/provider/mariadb/symbols.h"
 
+#include <stdio.h>
 #include <string.h>
+
+#define NAMES_SIZE (2 * LS_TABLE_NAME_SIZE)
+
+/* The database and the table, each with its NUL, as the server looks them up. Returns the size; 0:
+ * the key names no table. */
+static size_t names_of(const wsrep_key_t *key, char out[NAMES_SIZE])
+{
+    size_t size = 0;
+
+    for (size_t i = 0; key->key_parts_num >= 2 && i < 2; i++) {
+        const wsrep_buf_t *part = &key->key_parts[i];
+        if (part->len == 0) {
+            return 0;
+        }
+        snprintf(out + size, LS_TABLE_NAME_SIZE, "%.*s", (int)part->len, (const char *)part->ptr);
+        size += strlen(out + size) + 1;
+    }
+    return size;
+}
 
 static bool is_temporary(const wsrep_key_t *key)
 {
-    struct ls_table_name n;
-    char both[sizeof(n)];
+    char names[NAMES_SIZE];
+    const size_t size = names_of(key, names);
 
-    if (!ls_refuse_name_of(key, &n)) {
-        return false;
-    }
-    const char *end = stpcpy(stpcpy(both, n.db) + 1, n.table) + 1;
-    return ls_symbols.find_temporary(ls_server_connection(), both, (unsigned)(end - both)) != NULL;
+    return size > 0 &&
+           ls_symbols.find_temporary(ls_server_connection(), names, (unsigned)size) != NULL;
 }
 
 static bool has_temporary(const wsrep_key_t *keys, size_t count)
@@ -30,10 +47,10 @@ static bool has_temporary(const wsrep_key_t *keys, size_t count)
 
 static bool is_same(const wsrep_key_t *a, const wsrep_key_t *b)
 {
-    struct ls_table_name first, second;
+    char first[NAMES_SIZE], second[NAMES_SIZE];
+    const size_t size = names_of(a, first);
 
-    return ls_refuse_name_of(a, &first) && ls_refuse_name_of(b, &second) &&
-           strcmp(first.db, second.db) == 0 && strcmp(first.table, second.table) == 0;
+    return size == names_of(b, second) && memcmp(first, second, size) == 0;
 }
 
 /* The old name of a pair may be the new one of an earlier pair. */
