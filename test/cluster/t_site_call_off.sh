@@ -7,6 +7,8 @@ FIRST="1 2" STANDBY="3 4"
 stored() {
     in_space "$1" "$(ctl_program)" --defaults-file="$(node_dir "$1")/my.cnf" --user=app --socket="$(node_dir "$1")/sock" "${@:2}" </dev/null
 }
+# The kernel goes on sending what a stopped server has written, which includes the takeover.
+sends_nothing() { ! in_space "$1" ss -Htn | awk '$3 > 0 { print; found = 1 } END { exit !found }'; }
 count_of() { keys_on "$1" | grep -c "^$2"; }
 # repeat_on NODE FROM SEQNO: the commits of node FROM since then.
 repeat_on() {
@@ -45,6 +47,7 @@ say "  called off before the sites have met"
 for i in 3 4; do must node_stop $i; done
 expect "its commits can be repeated on the first site" repeat_on 1 3 "$first"
 for i in 3 4; do must mv "$(data_of $i)" "$(data_of $i).old" && must install -d -o mysql -g mysql "$(data_of $i)" && rm "$(node_dir $i)/started"; done
+for i in 3 4; do must wait_until 180 sends_nothing $i; done
 must spaces_join
 for i in 3 4; do START_TIMEOUT=180 must node_start $i; done
 expect "the standby is one again" roles_become "1 2" "3 4"
