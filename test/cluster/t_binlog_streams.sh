@@ -3,7 +3,8 @@
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/binlog.sh"
 test_begin
-NODE_CNF=$BINLOG_CNF
+NODE_CNF="$BINLOG_CNF
+wsrep-slave-threads=1"
 must cluster_start 2
 must keys_table 1 t.k
 must sql 1 "CREATE SEQUENCE t.s CACHE 2 INCREMENT BY 0 ENGINE=InnoDB"
@@ -17,8 +18,10 @@ verifies() {
     grep -q 'Write_rows' "$LS_WORK/events"
 }
 
+# An applier does not log a sequence's write-set if its node has drawn higher values, as happens when two nodes draw at once.
 for node in 1 2; do
-    for round in $(seq 12); do
+    must sql $((3 - node)) "SET wsrep_on = 0, sql_log_bin = 0; DO SETVAL(t.s, ${node}000)"
+    for round in $(seq 4); do
         echo "SET wsrep_trx_fragment_size = 0; SELECT NEXTVAL(t.s); SELECT NEXTVAL(t.s);
             SET wsrep_trx_fragment_unit = 'rows', wsrep_trx_fragment_size = 1;
             BEGIN; INSERT INTO t.k VALUES ('$node-$round-a'), ('$node-$round-b'); COMMIT;"
