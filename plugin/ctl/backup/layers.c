@@ -72,7 +72,8 @@ json_t *ls_layers_survey(const struct ls_backup *backups, size_t count, struct l
             c.last = strcmp(folder, c.last) > 0 ? folder : c.last;
         }
     }
-    char *after = ls_ctl_format(DATA "%s", first != NULL ? first : "");
+    /* SeaweedFS skips a whole folder if a listing starts after its name. */
+    char *after = ls_ctl_format(DATA "%s/blocks", first != NULL ? first : "");
     if (first != NULL &&
         ls_bucket_list(backups->bucket, DATA, after, count_object, &c, err) != LS_OK) {
         json_decref(c.survey);
