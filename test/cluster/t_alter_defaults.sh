@@ -49,11 +49,13 @@ are_instant() {
 for ((i = 0; i < ${#alike[@]}; i += 60)); do
     expect "${alike[i]} and the next ones are instant" are_instant "${alike[@]:i:60}"
 done
+mapfile -t local_calls < <(grep -E "$own" "$LS_WORK/calls")
+expect "over 10 depend on their node" test "${#local_calls[@]}" -gt 10
 none_is_instant() {
     local call
-    while read -r call; do
+    for call in "${local_calls[@]}"; do
         ctl_exits 4 1 alter t.a "ADD c LONGBLOB DEFAULT ($call)" --method=instant || return 1
-    done < <(grep -E "$own" "$LS_WORK/calls")
+    done
 }
 must rows_table a 3
 expect "none that depends on its node is" none_is_instant

@@ -34,8 +34,8 @@ must eventually sleepers 1
 must server_down 3
 expect "on its own machine" runs 0 2 remove db2 --yes
 expect "which ends three things" eval "ctl_said 'its certificate and its CA too' && ctl_said 'new password'"
-expect "its login is refused" eval "! logs_in 2 1 '$password'"
-expect "it has not learnt the new one" eval "! logs_in 2 1 \"\$(admin_password 2)\""
+expect "its login is refused" login_is_denied 2 1 "$password"
+expect "it has not learnt the new one" login_is_denied 2 1 "$(admin_password 2)"
 expect "its session is closed" eventually sleepers 0
 expect "its CA admits no one" guest_is_refused 2 first 1
 expect "its invitee returns" server_up 3

@@ -7,6 +7,10 @@ healthy() { eventually runs 0 "$1" status; }
 admin_password() { on "$1" sed -n 's/.*password:\([^ ]*\) .*/\1/p' /var/lib/mysql/mysql/lockstep_admin_login.frm | head -n 1; }
 # logs_in FROM TO PASSWORD
 logs_in() { on "$1" mariadb --no-defaults -h "${LS_HOST[$2]}" -u lockstep_admin "-p$3" -e "DO 1" 2>/dev/null; }
+# login_is_denied FROM TO PASSWORD: the server has answered, and has refused the account.
+login_is_denied() {
+    [ -n "$3" ] && exits_with 1 on "$1" mariadb --no-defaults -h "${LS_HOST[$2]}" -u lockstep_admin "-p$3" -e "DO 1" && ctl_said "ERROR 1045"
+}
 days_left() { on "$1" lockstepctl tls status --json --dir "${2:-$NODE_TLS}" | python3 -c 'import json, sys; print(json.load(sys.stdin)["certificates"][0]["days_left"])'; }
 
 # keep_ca I NAME: a new key, with a certificate from a copy of that host's CA, in /root/NAME. A backup of the host would allow it.
