@@ -50,7 +50,7 @@ is_back b
 say "all nodes, of which one is far behind"
 must sql 3 "SET GLOBAL wsrep_desync = ON"
 sql 3 "FLUSH TABLES WITH READ LOCK; SELECT SLEEP(600)" &>/dev/null &
-is_paused() { sql 3 "SHOW PROCESSLIST" | grep -q "User sleep"; }
+is_paused() { [ "$(sql 3 "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE info = 'SELECT SLEEP(600)'")" = 1 ]; }
 must wait_until 30 is_paused
 cut_under_load c 1 2 3
 for i in 3 2 1; do node_launch $i; done
