@@ -26,6 +26,8 @@ expect_same "all nodes have that write and the source's rows" "600 600 600" "$(o
 must alone 3 "UPDATE t.cased SET id = UPPER(id)"
 must repair_stops_before "$PAUSE" 4 t.cased --from node3
 expect_same "nor a row whose key is in another case" "1500 1500 1500" "$(on_all "SELECT COUNT(*) FROM t.cased")"
+expect "a second repair is refused meanwhile" ctl_exits 4 2 repair --yes --connect-timeout=60s t.cased --from node1
+expect "... and says why" ctl_said "another repair is running"
 expect "that repair goes on too" repair_ends 0
 
 must alone 3 "INSERT INTO t.lone SELECT seq FROM t.seq_1_to_20000"

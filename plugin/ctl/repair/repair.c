@@ -250,6 +250,20 @@ static enum ls_ctl_exit plan_and_apply(struct command *c)
                : code;
 }
 
+/* Two repairs from different sources would each copy a part of a large table. */
+static enum ls_ctl_exit lock(struct ls_verify *v)
+{
+    struct ls_error err = {0};
+    enum ls_rc rc = ls_ctl_common.dry_run ? LS_OK : ls_verify_lock(v, "lockstep-repair", &err);
+
+    if (rc == LS_E_BUSY) {
+        return ls_ctl_fail(LS_CTL_REFUSED,
+                           "another repair is running. Repeat this one when that has ended; if its "
+                           "machine has failed, wait a minute");
+    }
+    return rc == LS_OK ? LS_CTL_OK : ls_ctl_fail(LS_CTL_FAILED, "%s", err.text);
+}
+
 static enum ls_ctl_exit repair(struct command *c)
 {
     struct ls_repair *r = &c->r;
@@ -269,6 +283,7 @@ static enum ls_ctl_exit repair(struct command *c)
                                      "repair needs two nodes to compare, and has %zu", r->v.count)
                        : find_source(r);
     code = code != LS_CTL_OK ? code : check_nodes(&r->v);
+    code = code != LS_CTL_OK ? code : lock(&r->v);
     code = code != LS_CTL_OK ? code : plan_and_apply(c);
     if (c->result != NULL) {
         ls_ctl_print_json(c->result);
