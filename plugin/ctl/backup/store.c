@@ -34,14 +34,6 @@ static void note_setting(const struct ls_ctl_setting *s, void *ctx)
     }
 }
 
-char *ls_store_configured(void)
-{
-    char *dir = NULL;
-
-    (void)ls_ctl_option_files_read(note_setting, &dir, NULL);
-    return dir;
-}
-
 /* For free(); NULL if it is empty. */
 static char *normalize(const char *store)
 {
@@ -56,12 +48,21 @@ static char *normalize(const char *store)
     return name;
 }
 
+char *ls_store_configured(void)
+{
+    char *given = NULL;
+
+    (void)ls_ctl_option_files_read(note_setting, &given, NULL);
+    char *name = normalize(given);
+    free(given);
+    return name;
+}
+
 bool ls_store_is_configured(const char *store)
 {
-    char *given = ls_store_configured(), *name = normalize(given);
+    char *name = ls_store_configured();
     bool same = name != NULL && strcmp(name, store) == 0;
 
-    free(given);
     free(name);
     return same;
 }
@@ -90,16 +91,13 @@ bool ls_store_is_inside(const char *store, const char *dir)
 
 char *ls_store_choose(const struct ls_ctl_list *arguments)
 {
-    char *given =
-        arguments->count > 0 ? ls_ctl_format("%s", arguments->items[0]) : ls_store_configured();
-    char *dir = normalize(given);
+    char *dir = arguments->count > 0 ? normalize(arguments->items[0]) : ls_store_configured();
 
     if (dir == NULL) {
         ls_ctl_fail(
             LS_CTL_USAGE,
             "Name a directory, or set archive-dir in the option files' [lockstepctl] group");
     }
-    free(given);
     return dir;
 }
 
