@@ -19,6 +19,7 @@ LEFT = re.compile(r"Inconsistent by consensus|is inconsistent with group|Inconsi
 REPEATED = re.compile(r"Slave SQL: Error '.* on query|mariadbd: Can't find record")  # the next line says it again
 IDLE = re.compile(r"^(wsrep \w+ idle|wsrep applier committed|After apply log event|Waiting on empty queue) None|"
                   r"PROCESSLIST")
+TRUE_REFUSAL = re.compile(r"sorts no system-versioned table")
 HANDLER_FRAMES = re.compile(r"my_print_stacktrace|handle_fatal_signal|libc\.so|libstdc")
 
 
@@ -69,7 +70,8 @@ def differences(kind, nodes, contents):
 def false_refusals(history):
     for outcomes in history:
         for outcome in outcomes:
-            if outcome.step.portable and outcome.error == 1180 and outcome.message.startswith("Refused"):
+            is_refused = outcome.error == 1180 and outcome.message.startswith("Refused")
+            if outcome.step.portable and is_refused and not TRUE_REFUSAL.search(outcome.message):
                 yield Finding("refusal", general(outcome.message.partition(". ")[2])[:50], told(outcome))
 
 
