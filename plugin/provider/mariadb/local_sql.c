@@ -5,6 +5,8 @@
 
 #include "wsrep/os/thread.h"
 
+#include <string.h>
+
 #define ER_BAD_DB_ERROR 1049
 #define ER_NO_SUCH_TABLE 1146
 #define ER_LOCK_DEADLOCK 1213
@@ -19,11 +21,19 @@ struct question {
     unsigned error;
 };
 
+/* The server crashes if a time limit ends a query while it makes the table for such a result. */
+static bool reads_definitions(const char *query)
+{
+    return strncmp(query, "SHOW", strlen("SHOW")) == 0 ||
+           strstr(query, "information_schema.") != NULL;
+}
+
 static void *run(void *arg)
 {
     struct question *q = arg;
-    const char *session =
-        q->patience == LS_PATIENT ? SESSION "1" : SESSION "0, max_statement_time = 0.5";
+    const char *session = q->patience == LS_PATIENT     ? SESSION "1"
+                          : reads_definitions(q->query) ? SESSION "0"
+                                                        : SESSION "0, max_statement_time = 0.5";
     struct ls_own_session s;
 
     if (ls_own_session_open(&s) && ls_own_session_query(&s, session, NULL, NULL) == 0) {
