@@ -28,6 +28,7 @@
  * that has just come up may take longer. */
 #define PROBE_LIMIT_US 30000000
 #define QUIET_US 300000              /* an answer follows a connection at once */
+#define RIVAL_LIMIT_US 10000000      /* a peer that is silent for longer is not probing */
 #define ARBITRATOR_LIMIT_US 15000000 /* then the bootstrap fails */
 
 /* An operator's word holds for the log that it was given for. */
@@ -145,6 +146,21 @@ static bool may_ignore_arbitrator(const struct ls_engine *e)
            ends_at(e, &e->opt.arbitrator_gone_at) || engine_bootstrap_takes_over(e);
 }
 
+/* A peer that probes too sends nothing, so both would bootstrap. The one with the higher id waits,
+ * and then hears of the other's primary component. */
+static bool has_rival(const struct ls_engine *e)
+{
+    bool found = false;
+
+    for (size_t i = 0; i < e->peer_count; i++) {
+        const struct engine_peer *p = &e->peers[i];
+
+        found = found || (p->up && !p->has_spoken && p->statement == 0 &&
+                          ls_uuid_compare(&p->id, &e->identity.id) < 0);
+    }
+    return found;
+}
+
 /* No peer has objected. Bootstraps, goes on waiting for an arbitrator, or fails. */
 static void conclude(struct ls_engine *e)
 {
@@ -152,6 +168,9 @@ static void conclude(struct ls_engine *e)
     long long seqno = ls_log_last(e->log).seqno;
     struct ls_core_status st;
 
+    if (waited_us < RIVAL_LIMIT_US && has_rival(e)) {
+        return;
+    }
     ls_core_get_status(e->core, &st);
     const struct ls_member *m = silent_arbitrator(e, st.config);
     m = m != NULL ? m : silent_arbitrator(e, st.old);
@@ -295,9 +314,13 @@ static void compare(struct ls_engine *e, const struct ls_uuid *peer, const struc
 void engine_bootstrap_on_message(struct ls_engine *e, const struct ls_uuid *peer,
                                  const struct ls_msg *msg)
 {
-    const struct engine_peer *p = engine_peers_find(e, peer);
+    struct engine_peer *p = e->bootstrap.probe_until_us != 0 ? engine_peers_find(e, peer) : NULL;
     char text[300];
 
+    if (p != NULL && !p->has_spoken) {
+        p->has_spoken = true;
+        e->bootstrap.probe_quiet_us = e->now_us;
+    }
     if (e->bootstrap.probe_until_us != 0 && !e->left && !e->plan.fresh && !e->bootstrap.bare) {
         compare(e, peer, msg);
     }

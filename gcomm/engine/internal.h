@@ -139,6 +139,7 @@ struct engine_peer {
     bool primary;
     struct ls_uuid group, epoch_id; /* as it has announced; zero: it has not */
     int64_t announced_us;
+    bool has_spoken; /* bootstrap.c: it has sent a message during the probe */
     /* forming.c */
     uint64_t statement, statement_sent;
     /* restart.c */
