@@ -43,9 +43,14 @@ must run 1 "CREATE TABLE zone_hashed (id INT PRIMARY KEY, ts TIMESTAMP, h INT AS
     SET time_zone='+09:07'; INSERT INTO zone_hashed (id, ts) VALUES (1, '2024-01-01 01:00')"
 diverges "beside a unique TEXT, one from a TIMESTAMP differs on every version" zone_hashed
 
-must run 1 "SET old_mode=''; CREATE TABLE wide (c CHAR(1) CHARSET utf8); SET old_mode=DEFAULT; CREATE TABLE usual (c CHAR(1) CHARSET utf8)"
-diverges "DDL takes the session's old_mode on its node only" wide
-expect "the server's own value avoids that" is_equal usual
+must run 1 "SET old_mode=''; CREATE TABLE wide (c CHAR(1) CHARSET utf8);
+    CREATE TABLE timed (id INT PRIMARY KEY, c TIME); INSERT INTO timed VALUES (1, '10:00');
+    SET sql_mode='', old_mode=ZERO_DATE_TIME_CAST; ALTER TABLE timed MODIFY c DATETIME"
+for table in wide timed; do expect "DDL takes the session's old_mode on all nodes" is_equal $table; done
+must run 1 "SET innodb_ft_enable_stopword=OFF; CREATE TABLE words (id INT PRIMARY KEY, c TEXT, FULLTEXT (c));
+    INSERT INTO words VALUES (1, 'about')"
+matches() { sql "$1" "SET wsrep_sync_wait=1; SELECT COUNT(*) FROM t.words WHERE MATCH (c) AGAINST ('about')"; }
+expect_same "but its innodb_ft_enable_stopword on its node only" "1 0" "$(matches 1) $(matches 2)"
 
 # crossed TABLE: node1 has stored another duplicate first than the other nodes.
 crossed() {
@@ -55,10 +60,7 @@ crossed() {
 must session_open early 1
 must crossed keyless
 must run 1 "ALTER IGNORE TABLE keyless ADD UNIQUE (k)"
-diverges "ALTER IGNORE keeps another duplicate on each node" keyless
-must crossed keyed
-must run 1 "ALTER TABLE keyed ADD PRIMARY KEY (n); ALTER IGNORE TABLE keyed ADD UNIQUE (k)"
-expect "a primary key avoids that" is_equal keyed
+expect "ALTER IGNORE keeps the same duplicate on each node" is_equal keyless
 
 # old_versions PARTITIONING: how many node2 keeps after a DELETE HISTORY on node1.
 old_versions() {

@@ -33,6 +33,7 @@ static struct setting {
     {"default_storage_engine", "'InnoDB'", NAME, false, NULL},
     {"enforce_storage_engine", "NULL", NAME_OR_NULL, false, NULL},
     {"old_passwords", "0", SWITCH, true, NULL},
+    {"old_mode", "'UTF8_IS_UTF8MB3'", NAME, false, NULL},
     {"div_precision_increment", "4", NUMBER, false, NULL},
     {"default_week_format", "0", NUMBER, false, NULL},
     {"default_regex_flags", "''", NAME, false, NULL},
