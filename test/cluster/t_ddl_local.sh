@@ -71,6 +71,8 @@ everywhere "innodb_compression_default" "$(run 1 "$(shown "MD5(create_options)" 
 must run 1 "SET div_precision_increment = 6; CREATE TEMPORARY TABLE tmp (id INT PRIMARY KEY); CREATE TABLE copied LIKE tmp;
     INSERT INTO copied VALUES (1)"
 everywhere "a table like a temporary one" 1 "SELECT COUNT(*) FROM copied"
+run 1 "CREATE TEMPORARY TABLE tmp (id INT PRIMARY KEY); SET sql_if_exists = 1; CREATE TABLE unlike LIKE tmp" 2>/dev/null
+everywhere "sql_if_exists makes that fail, with another error on its own node" 0 "$(columns unlike)"
 hide="CREATE TEMPORARY TABLE copied (a INT, b INT, c INT)"
 expect "a temporary table is renamed" run 1 "$hide; RENAME TABLE copied TO a, a TO b; DO (SELECT c FROM b)"
 expect "  or is not" refused 1050 1 "USE t; $hide; CREATE TEMPORARY TABLE b (a INT); RENAME TABLE copied TO b"

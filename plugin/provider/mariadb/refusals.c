@@ -63,6 +63,7 @@ bool ls_refusal_is_of_existence(unsigned error)
         1050, 1051, 1146, 1356, /* table */
         1965, 4091, 4092,       /* view, sequence */
         1060, 1061, 1068, 1091, /* column, index */
+        1113,                   /* any column: sql_if_exists makes the server forget a LIKE */
         1826,                   /* constraint */
         1304, 1305,             /* routine */
         1359, 1360,             /* trigger */
