@@ -17,7 +17,8 @@ def fate_of_failed(outcome):
     if not outcome.has_ended or outcome.error in DISCONNECTED:
         return MAYBE
     if outcome.step.control == "implicit":
-        return MAYBE if outcome.error in INTERRUPTED else NO
+        is_ordered = outcome.error == FAILED_IN_COMMIT and "already replicated" in outcome.message
+        return MAYBE if outcome.error in INTERRUPTED or is_ordered else NO
     return MAYBE if outcome.error == FAILED_IN_COMMIT else NO
 
 
