@@ -214,7 +214,7 @@ static wsrep_status_t certify(struct ls_provider *p, struct ls_trx *trx, wsrep_c
     if (trx->append_rc == LS_OK) {
         trx->append_rc = ls_row_keys_add_hashes(trx, &flags);
     }
-    if (fragment && (flags & LS_WS_TRX_END) != 0 && trx->append_rc == LS_OK) {
+    if (fragment && (flags & LS_WS_ROLLBACK) == 0 && trx->append_rc == LS_OK) {
         trx->append_rc = ls_fragment_add_locked(trx);
     }
     if (trx->append_rc != LS_OK) {

@@ -45,7 +45,7 @@ struct locked_keys {
     enum ls_rc rc;
 };
 
-/* Every commit fragment has locked the table of fragments. A key for it would conflict with all
+/* A fragment may have locked the table of fragments. A key for it would conflict with all
  * statements on accounts, whose key is the schema mysql. */
 static void add_locked(void *ctx, const char *db, const char *table)
 {
