@@ -390,7 +390,7 @@ static bool reads_session(const struct ls_lexer *s)
                                         NULL};
     const struct ls_lexer ahead = ls_lexer_peek(s);
 
-    return ls_lexer_is_mark(s, '@') ||
+    return ls_lexer_is_mark(s, '@') || ls_lexer_is_mark(s, '?') ||
            (ls_lexer_is_mark(&ahead, '(') && ls_lexer_one_of(s, calls) != NULL);
 }
 

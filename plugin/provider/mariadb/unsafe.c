@@ -175,7 +175,8 @@ static enum ls_unsafety examine(const struct ls_sql_text *text, const wsrep_key_
     if (ls_portable_needs_session(text)) {
         snprintf(reason, LS_UNSAFE_REASON_SIZE,
                  "The other nodes get only this statement's text, and would have other values for "
-                 "a variable or a function such as UUID() in it. Write its value into the text");
+                 "a variable, a parameter or a function such as UUID() in it. Write its value into "
+                 "the text");
         return LS_UNSAFE;
     }
     if ((command == LS_COMMAND_CREATE_TABLE || command == LS_COMMAND_ALTER_TABLE) &&

@@ -160,6 +160,8 @@ static void test_what_needs_the_session(void **state)
     assert_true(needs_session("INSERT INTO t VALUES (@id)"));
     assert_true(needs_session("UPDATE t SET a = uuid ()"));
     assert_true(needs_session("CREATE DEFINER=`u`@`h` EVENT do ON SCHEDULE AT @t DO DO 1"));
+    assert_true(needs_session("ALTER EVENT e ON SCHEDULE EVERY ? DAY"));
+    assert_false(needs_session("UPDATE t SET a = '?' /* ? */"));
     assert_false(needs_session("INSERT INTO user (rand) VALUES ('a@b')"));
     assert_false(needs_session("CREATE DEFINER=`u`@`h` EVENT e ON SCHEDULE EVERY 1 DAY DO DO @a"));
     assert_false(needs_session("ALTER DEFINER=`u`@`h` EVENT e DO UPDATE schedule SET a = RAND()"));
