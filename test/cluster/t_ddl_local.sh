@@ -5,8 +5,8 @@ test_begin
 must with_plugin
 must cluster_prepare 3
 must node_start 1 --wsrep-new-cluster
-must node_start 2
-must node_start 3 --lock-wait-timeout=0 --alter-algorithm=INSTANT --enforce-storage-engine=InnoDB
+must node_start 2 --log-bin=binlog
+must node_start 3 --lock-wait-timeout=0 --alter-algorithm=INSTANT --enforce-storage-engine=InnoDB --log-bin=binlog
 must sql 1 "CREATE DATABASE t"
 
 current() { run "$1" "SET wsrep_sync_wait = 15; $2" 2>&1; }
@@ -83,12 +83,24 @@ everywhere "  and the table that it hides stays" 1 "SELECT COUNT(*) FROM copied"
 expect "so does a sequence" is_refused 1 "CREATE TEMPORARY SEQUENCE s1 INCREMENT 0; DROP SEQUENCE s1, s2" "of its own"
 
 expect "an event's schedule from a variable" is_refused 1 "SET @at = '2037-01-01'; CREATE EVENT e ON SCHEDULE AT @at DO DO 1" "its value"
+expect "  or a parameter" is_refused 1 "EXECUTE IMMEDIATE 'CREATE EVENT e ON SCHEDULE EVERY ? DAY DO DO 1' USING 3" "its value"
 for node in 1 2 3; do must sql $node "SET GLOBAL wsrep_mode = REPLICATE_MYISAM"; done
 expect "a variable in replicated MyISAM DML" is_refused 1 "SET @id = 1; INSERT INTO free VALUES (@id)" "its value"
+expect "  a parameter" is_refused 1 "EXECUTE IMMEDIATE 'INSERT INTO free VALUES (?)' USING 3" "its value"
 expect "  a temporary table" is_refused 1 "$hide; INSERT INTO free SELECT 1 FROM copied" "ordinary table"
 must run 1 "INSERT INTO free VALUES (1)"
 expect "  sql_safe_updates" refused 1175 1 "SET sql_safe_updates = 1; DELETE FROM t.free"
 everywhere "  change no node" 1 "SELECT COUNT(*) FROM free"
+
+functions="SELECT COUNT(*) FROM mysql.proc WHERE db = 't'"
+needs_super() { client 2 --user=hasty t -e "SET max_statement_time = 0; $1" 2>&1 | grep "^ERROR 1419 "; }
+expect "a node's binary log forbids a function" refused 1418 2 "CREATE FUNCTION t.f() RETURNS INT RETURN 1"
+expect "  or its creator" needs_super "CREATE OR REPLACE FUNCTION f() RETURNS INT DETERMINISTIC RETURN 1"
+everywhere "  and no node has it" 0 "$functions"
+must sql 2 "SET GLOBAL log_bin_trust_function_creators = ON"
+expect "one node trusts creators" run 2 "CREATE FUNCTION f() RETURNS INT RETURN 1; CREATE OR REPLACE FUNCTION f() RETURNS INT RETURN 2"
+everywhere "  and all have the function" 2 "SELECT f() FROM (SELECT COUNT(*) FROM copied) c"
+expect_same "  and their own setting" 0 "$(current 3 "SELECT @@log_bin_trust_function_creators")"
 
 must run 1 "CREATE TABLE twice (id INT PRIMARY KEY, k INT); INSERT INTO twice VALUES (1, 1), (2, 1)"
 expect "an error that all nodes have" refused 1062 1 "ALTER TABLE t.twice ADD UNIQUE (k)"

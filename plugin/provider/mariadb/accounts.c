@@ -32,7 +32,8 @@ static void add(void *ctx, const struct ls_object *o)
 {
     struct accounts *a = ctx;
 
-    if (o->kind == LS_OBJECT_ACCOUNT && (a->count == 0 || ls_object_compare(a->at, o) != 0)) {
+    if ((o->kind == LS_OBJECT_ACCOUNT || o->kind == LS_OBJECT_ROUTINE) &&
+        (a->count == 0 || ls_object_compare(a->at, o) != 0)) {
         a->at = realloc(a->at, (a->count + 1) * sizeof(*a->at));
         LS_ASSERT(a->at != NULL);
         a->at[a->count++] = *o;

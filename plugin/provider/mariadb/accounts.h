@@ -1,7 +1,7 @@
 /* Finds out whether a refused statement has changed accounts first. The server works through a list
  * of accounts one by one, checks the session's privileges for each, and goes on after an error. A
  * statement on one account is refused before it changes anything, unless it replaces that account.
- */
+ * So is one on a routine, which counts as an account here. */
 #ifndef LS_PROVIDER_MARIADB_ACCOUNTS_H
 #define LS_PROVIDER_MARIADB_ACCOUNTS_H
 

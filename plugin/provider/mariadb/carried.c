@@ -2,6 +2,7 @@
  * such form, and become a SET STATEMENT before its text, which portable.h rewords. */
 #include "plugin/provider/mariadb/carried.h"
 
+#include "plugin/provider/mariadb/exempt.h"
 #include "plugin/provider/mariadb/innodb.h"
 #include "plugin/provider/mariadb/portable.h"
 #include "plugin/provider/mariadb/rewrite.h"
@@ -209,6 +210,7 @@ static void adapt_text(const struct ls_innodb *innodb, struct events *e, struct 
     revise(&d, complete_view(&d.text, &d.next_len));
     revise(&d, reword(&d.text, &d.next_len));
     revise(&d, add_settings(innodb, &d.text, &d.next_len));
+    revise(&d, ls_exempt_mark_trusted(&d.text, &d.next_len));
     if (d.memory != NULL) {
         void *copy =
             ls_rewrite_text(e->bytes, e->size, (struct ls_piece){d.memory, d.text.len}, &size);

@@ -5,7 +5,10 @@
 #include "plugin/provider/mariadb/portable.h"
 #include "plugin/provider/mariadb/rewrite.h"
 #include "plugin/provider/mariadb/server.h"
+#include "plugin/provider/mariadb/statement.h"
 #include "plugin/provider/mariadb/symbols.h"
+
+#include "wsrep/base/assert.h"
 
 #include <stdint.h>
 #include <stdlib.h>
@@ -14,6 +17,10 @@
 #define A_YEAR 31536000    /* the most that lock_wait_timeout takes */
 #define TIMER_WITHIN 4096  /* words from the start of the connection */
 #define USER_BEFORE_NAME 2 /* words between `user` and `priv_user` of a Security_context */
+#define TRUST "log_bin_trust_function_creators"
+#define TRUSTED "/* lockstep: trusted */ "
+
+static const void *trust_variable;
 
 /* All are as wide as a long. */
 static struct limit {
@@ -38,12 +45,16 @@ static _Thread_local struct {
     } words[LIMIT_COUNT + 2];
     size_t count;
     unsigned *row_wait, row_wait_seconds;
+    volatile char *trust; /* it was off */
 } saved;
 
 void ls_exempt_find(void)
 {
     for (size_t i = 0; ls_symbols.find_variable != NULL && i < LIMIT_COUNT; i++) {
         limits[i].variable = ls_symbols.find_variable(limits[i].name, strlen(limits[i].name));
+    }
+    if (ls_symbols.find_variable != NULL) {
+        trust_variable = ls_symbols.find_variable(TRUST, strlen(TRUST));
     }
 }
 
@@ -115,6 +126,51 @@ static void forget_user(void *connection)
     }
 }
 
+/* The server's own setting. NULL: it was not found, or does not count without a binary log. */
+static volatile char *trust_setting(void)
+{
+    void *connection = ls_server_connection();
+
+    return trust_variable != NULL && ls_symbols.global_slot != NULL && connection != NULL &&
+                   ls_server_has_binlog()
+               ? (volatile char *)ls_symbols.global_slot(trust_variable, connection, NULL)
+               : NULL;
+}
+
+static bool creates_function(const struct ls_sql_text *text)
+{
+    struct ls_statement_subject s;
+
+    ls_statement_subject(text->at, text->len, &s);
+    return strcmp(s.verb, "CREATE") == 0 && strcmp(s.kind, "FUNCTION") == 0;
+}
+
+char *ls_exempt_mark_trusted(const struct ls_sql_text *text, size_t *len)
+{
+    const volatile char *trust = trust_setting();
+
+    if (!creates_function(text) || (ls_server_has_binlog() && (trust == NULL || *trust == 0))) {
+        return NULL;
+    }
+    *len = strlen(TRUSTED) + text->len;
+    char *copy = calloc(1, *len + 1);
+    LS_ASSERT(copy != NULL);
+    memcpy(stpcpy(copy, TRUSTED), text->at, text->len);
+    return copy;
+}
+
+/* The setting has no value for one session. */
+static void trust_as_origin(const struct ls_sql_text *text)
+{
+    volatile char *trust = trust_setting();
+
+    if (trust != NULL && text->len > strlen(TRUSTED) &&
+        memcmp(text->at, TRUSTED, strlen(TRUSTED)) == 0 && creates_function(text) &&
+        __sync_bool_compare_and_swap(trust, 0, 1)) {
+        saved.trust = trust;
+    }
+}
+
 void ls_exempt_applier(const void *events, size_t size)
 {
     void *connection = ls_server_connection();
@@ -128,6 +184,7 @@ void ls_exempt_applier(const void *events, size_t size)
         if (ls_portable_is_on_proxies(&query.text)) {
             forget_user(connection);
         }
+        trust_as_origin(&query.text);
         free(query.memory);
     }
 }
@@ -137,6 +194,10 @@ void ls_exempt_end(void)
     while (saved.count > 0) {
         saved.count--;
         *saved.words[saved.count].at = saved.words[saved.count].value;
+    }
+    if (saved.trust != NULL) {
+        *saved.trust = 0;
+        saved.trust = NULL;
     }
     if (saved.row_wait != NULL) {
         *saved.row_wait = saved.row_wait_seconds;

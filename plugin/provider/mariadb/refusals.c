@@ -20,6 +20,8 @@ enum {
     ER_VIEW_INVALID = 1356,
     ER_PROCACCESS_DENIED_ERROR = 1370,
     ER_CANT_CREATE_USER_WITH_GRANT = 1410,
+    ER_BINLOG_UNSAFE_ROUTINE = 1418,
+    ER_BINLOG_CREATE_ROUTINE_NEED_SUPER = 1419,
     ER_LOCK_ABORTED = 1689,
     ER_ACCESS_DENIED_NO_PASSWORD_ERROR = 1698,
     ER_CANT_EXECUTE_IN_READ_ONLY_TRANSACTION = 1792,
@@ -41,6 +43,7 @@ enum ls_refusal ls_refusal_of(unsigned error)
     case ER_SPECIFIC_ACCESS_DENIED_ERROR:
     case ER_PROCACCESS_DENIED_ERROR:
     case ER_CANT_CREATE_USER_WITH_GRANT:
+    case ER_BINLOG_CREATE_ROUTINE_NEED_SUPER:
     case ER_ACCESS_DENIED_NO_PASSWORD_ERROR:
     case ER_CANT_EXECUTE_IN_READ_ONLY_TRANSACTION:
     case ER_LOCK_ABORTED: /* a KILL before the statement ends its first wait for a table lock */
@@ -48,6 +51,7 @@ enum ls_refusal ls_refusal_of(unsigned error)
     case ER_UPDATE_WITHOUT_KEY_IN_SAFE_MODE:
         return LS_REFUSAL_SESSION;
     case ER_OPTION_PREVENTS_STATEMENT:
+    case ER_BINLOG_UNSAFE_ROUTINE:
     case ER_ALTER_OPERATION_NOT_SUPPORTED:
     case ER_ALTER_OPERATION_NOT_SUPPORTED_REASON:
         return LS_REFUSAL_METHOD;
@@ -79,6 +83,11 @@ bool ls_refusal_is_of_existence(unsigned error)
         }
     }
     return false;
+}
+
+bool ls_refusal_is_of_function_body(unsigned error)
+{
+    return error == ER_BINLOG_UNSAFE_ROUTINE;
 }
 
 bool ls_refusal_misses_table(unsigned error)

@@ -99,6 +99,9 @@ struct ls_ddl_ending ls_evidence_after(struct ls_provider *p, const struct ls_lo
     bool held = (t->flags & LS_WS_HELD) != 0;
 
     e.refused = refusal == LS_REFUSAL_SESSION || (refusal == LS_REFUSAL_METHOD && held);
+    if (ls_refusal_is_of_function_body(e.error) && ls_accounts_may_have_changed()) {
+        e.refused = false; /* OR REPLACE has dropped the old function, and does so on all nodes */
+    }
     e.incidental = ls_ddl_is_incidental(p, e.error) && !ls_session_creates_in_vain();
     e.change = e.refused && held ? change_of(p, t) : LS_CHANGE_UNKNOWN;
     e.unsure = e.error == 0 && may_have_cleared_error(p, t);
