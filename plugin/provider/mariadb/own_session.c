@@ -4,6 +4,8 @@
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/mariadb/symbols.h"
 
+#include "wsrep/os/thread.h"
+
 #include <string.h>
 
 #define ER_UNKNOWN_ERROR 1105
@@ -61,6 +63,24 @@ void ls_own_session_close(struct ls_own_session *s)
     ls_symbols.destroy_connection(s->connection);
 }
 
+/* The server names an internal temporary table by its session's id, which is 0 for all of these
+ * sessions, and crashes if the name is taken. The queries that can be slow make none. */
+static bool execute(const struct ls_own_session *s, const char *text)
+{
+    static const char *const plain[] = {"SET ", "SHOW CREATE ", "SELECT 1 FROM "};
+    static ls_mutex one_at_a_time = LS_MUTEX_STATIC;
+
+    for (size_t i = 0; i < sizeof(plain) / sizeof(plain[0]); i++) {
+        if (strncmp(text, plain[i], strlen(plain[i])) == 0) {
+            return ls_symbols.sql->query(s->client, text, strlen(text)) == 0;
+        }
+    }
+    ls_mutex_lock(&one_at_a_time);
+    bool done = ls_symbols.sql->query(s->client, text, strlen(text)) == 0;
+    ls_mutex_unlock(&one_at_a_time);
+    return done;
+}
+
 unsigned ls_own_session_query(struct ls_own_session *s, const char *text, ls_own_row_fn *fn,
                               void *ctx)
 {
@@ -68,7 +88,7 @@ unsigned ls_own_session_query(struct ls_own_session *s, const char *text, ls_own
     struct ls_own_row row;
 
     (void)ls_server_forget_kill();
-    bool failed = sql->query(s->client, text, strlen(text)) != 0;
+    bool failed = !execute(s, text);
     void *result = failed ? NULL : sql->store_result(s->client);
     unsigned error = sql->error_number(s->client);
 
