@@ -73,6 +73,10 @@ must run 1 "SET div_precision_increment = 6; CREATE TEMPORARY TABLE tmp (id INT 
 everywhere "a table like a temporary one" 1 "SELECT COUNT(*) FROM copied"
 run 1 "CREATE TEMPORARY TABLE tmp (id INT PRIMARY KEY); SET sql_if_exists = 1; CREATE TABLE unlike LIKE tmp" 2>/dev/null
 everywhere "sql_if_exists makes that fail, with another error on its own node" 0 "$(columns unlike)"
+ansi="SET sql_mode = ANSI; CREATE TEMPORARY TABLE tmp (id INT AUTO_INCREMENT PRIMARY KEY)"
+expect "under ANSI it is refused" grep -q "Put SET STATEMENT sql_mode='' FOR before" <(run 1 "$ansi; CREATE TABLE counted LIKE tmp" 2>&1)
+must run 1 "$ansi; SET STATEMENT sql_mode='' FOR CREATE TABLE counted LIKE tmp"
+everywhere "  and as advised, it has its counter" 1 "$(columns counted) AND extra = 'auto_increment'"
 hide="CREATE TEMPORARY TABLE copied (a INT, b INT, c INT)"
 expect "a temporary table is renamed" run 1 "$hide; RENAME TABLE copied TO a, a TO b; DO (SELECT c FROM b)"
 expect "  or is not" refused 1050 1 "USE t; $hide; CREATE TEMPORARY TABLE b (a INT); RENAME TABLE copied TO b"

@@ -159,7 +159,7 @@ static bool conflicts_with_locks(const struct ls_server_text *text, const wsrep_
     return true;
 }
 
-bool ls_refuse_statement(const wsrep_key_t *keys, size_t count, bool held)
+bool ls_refuse_statement(const wsrep_key_t *keys, size_t count, wsrep_buf_t events, bool held)
 {
     const struct ls_server_text *text = ls_session_text();
     char reason[REASON_SIZE];
@@ -174,6 +174,12 @@ bool ls_refuse_statement(const wsrep_key_t *keys, size_t count, bool held)
         return ls_server_fail_statement(
             "The other nodes lack this statement's temporary table, so no node has changed. Give "
             "that table a statement of its own, or use an ordinary table");
+    }
+    if (ls_temporary_is_sent_in_part(events.ptr, events.len)) {
+        return ls_server_fail_statement(
+            "In this sql_mode the other nodes would get only a part of the temporary table's "
+            "definition, so no node has changed. Put SET STATEMENT sql_mode='' FOR before this "
+            "statement");
     }
     if (ls_server_autocommit_is_off() && ls_statement_exchanges(text->str, text->length)) {
         return ls_server_fail_statement(

@@ -9,11 +9,11 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-/* For the statement of this thread's connection, whose certification keys these are. True: it must
+/* For the statement of this thread's connection, whose keys and events these are. True: it must
  * not be ordered, and the client's error is set. held: the other nodes will wait for its clearance,
  * so LOCK TABLES is left to the server. DEFINER never is: a privilege must not depend on whether a
  * refusal is ordered in time. */
-bool ls_refuse_statement(const wsrep_key_t *keys, size_t count, bool held);
+bool ls_refuse_statement(const wsrep_key_t *keys, size_t count, wsrep_buf_t events, bool held);
 
 /* The names in such a key. False for that of a whole database, whose table is empty. */
 bool ls_refuse_name_of(const wsrep_key_t *key, struct ls_table_name *out);

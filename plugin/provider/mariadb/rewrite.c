@@ -183,6 +183,21 @@ bool ls_rewrite_read(const void *events, size_t size, struct ls_rewrite_query *o
     return false;
 }
 
+bool ls_rewrite_has_prelude(const void *events, size_t size)
+{
+    struct ls_reader r = ls_reader_init(events, size);
+    struct ls_binlog_event e;
+    struct ls_query q;
+
+    while (ls_events_next(&r, &e) && ls_reader_left(&r) > 0) {
+        if (ls_events_query(&e, &q)) {
+            free(q.inflated);
+            return true;
+        }
+    }
+    return false;
+}
+
 void *ls_rewrite_text(const void *events, size_t size, struct ls_piece text, size_t *copy_size)
 {
     return rewrite(events, size, LAST_EVENT, put_statement, &text, text.len, copy_size);

@@ -25,6 +25,9 @@ struct ls_rewrite_query {
 
 bool ls_rewrite_read(const void *events, size_t size, struct ls_rewrite_query *out);
 
+/* Whether a query event stands before the statement. */
+bool ls_rewrite_has_prelude(const void *events, size_t size);
+
 struct ls_rewrite_variables {
     bool has_microseconds;
     uint32_t microseconds;      /* of the statement's time */

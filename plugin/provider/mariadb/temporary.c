@@ -1,15 +1,19 @@
 /* The keys name the statement's tables in the order of its text. */
 #include "plugin/provider/mariadb/temporary.h"
 
+#include "plugin/provider/mariadb/rewrite.h"
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/mariadb/session.h"
 #include "plugin/provider/mariadb/statement.h"
 #include "plugin/provider/mariadb/symbols.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #define NAMES_SIZE (2 * LS_TABLE_NAME_SIZE)
+/* The bits of sql_mode from POSTGRESQL to ANSI: other dialects, and NO_..._OPTIONS. */
+#define MODES_THAT_OMIT UINT64_C(0x7ff00)
 
 /* The database and the table, each with its NUL, as the server looks them up. Returns the size; 0:
  * the key names no table. */
@@ -107,4 +111,16 @@ enum ls_temporary_use ls_temporary_use_of(const wsrep_key_t *keys, size_t count)
         (command == LS_COMMAND_ALTER_TABLE && alters_with_temporary(keys, count, text)) ||
         (command == LS_COMMAND_OTHER && ls_statement_drops_tables(text->str, text->length));
     return mixed ? LS_TEMPORARY_MIXED : LS_TEMPORARY_NONE;
+}
+
+bool ls_temporary_is_sent_in_part(const void *events, size_t size)
+{
+    struct ls_rewrite_query query;
+
+    if (!ls_session_creates_table() || !ls_rewrite_has_prelude(events, size) ||
+        !ls_rewrite_read(events, size, &query)) {
+        return false;
+    }
+    free(query.memory);
+    return (query.text.sql_mode & MODES_THAT_OMIT) != 0;
 }

@@ -14,4 +14,8 @@ enum ls_temporary_use {
 /* For the statement of this thread's connection, whose certification keys these are. */
 enum ls_temporary_use ls_temporary_use_of(const wsrep_key_t *keys, size_t count);
 
+/* Whether these events of a CREATE TABLE ... LIKE have only a part of the temporary table's
+ * definition. The server sends it as SHOW CREATE TABLE prints it in the session's sql_mode. */
+bool ls_temporary_is_sent_in_part(const void *events, size_t size);
+
 #endif

@@ -371,8 +371,9 @@ static wsrep_status_t start(struct ls_provider *p, const struct request *r, wsre
     ls_evidence_before(p, r->keys, r->key_count, again, &local);
     local.run.note = (wsrep_buf_t){local.note, local.note_size};
     local.run.events = r->action_count > 0 ? r->action[0] : (wsrep_buf_t){"", 0};
-    wsrep_status_t status =
-        ls_refuse_statement(r->keys, r->key_count, is_held()) ? WSREP_NOT_ALLOWED : WSREP_WARNING;
+    wsrep_status_t status = ls_refuse_statement(r->keys, r->key_count, local.run.events, is_held())
+                                ? WSREP_NOT_ALLOWED
+                                : WSREP_WARNING;
     while (status == WSREP_WARNING) {
         status = order(p, r, meta);
     }
