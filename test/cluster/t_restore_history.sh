@@ -111,7 +111,9 @@ take_back() {
     expect "but as advised" table_is 1 "${foreign[-1]}" --before $((seqno_of[foreign[-1]] + 1)) \
         --timeline "$(grep -oP -- '--timeline \K[0-9]+' "$LS_WORK/ctl.err")"
     expect "status says how to go on" status_warns 1 "run 'lockstepctl backup --take-over'"
+    must exits_with 3 connected 1 backup run
     back_up 1 --take-over
+    expect "the timer's refusal ends with that" eventually backups_are_healthy 1
     restorable_from=${#seqno_of[@]}
     replace 2
 }

@@ -377,6 +377,10 @@ static void report(struct job *j)
         json_pack("{s:s, s:I, s:I, s:I, s:O?}", "name", b->name, "seqno", (json_int_t)b->exact_from,
                   "bytes", (json_int_t)bytes, "stored", (json_int_t)stored, "base", base);
     json_t *fields = json_pack("{s:n}", "flaw"); /* the timer looks again */
+    if (j->choice.take_over || j->choice.new_archive) {
+        json_object_update_new(fields,
+                               json_pack("{s:n, s:n, s:n}", "refusal", "refused_by", "refused"));
+    }
     json_object_update(fields, j->result);
     ls_posts_outcome(j->store, LS_JOB_BACKUP, NULL, fields);
     free(details);
