@@ -367,9 +367,19 @@ static enum ls_rc store_piece(struct shipper *s, struct ls_error *err)
     return rc != LS_OK || read == LS_OK ? rc : ls_error_set(err, read, "%s", why.text);
 }
 
-/* By this report a restore sees that pieces are missing at the end. */
+/* By this report a restore sees that pieces are missing at the end. Unlike a piece it follows no
+ * listing, so it would go into the mount point of a missing disk. */
 static enum ls_rc report(struct shipper *s, const char *problem, struct ls_error *err)
 {
+    const char *url = ls_bucket_url(s->bucket);
+    bool used = true;
+
+    if (ls_store_path(url) != NULL && ls_catalog_is_used(s->bucket, &used, err) != LS_OK) {
+        return err->code;
+    }
+    if (!used) {
+        return ls_error_set(err, LS_E_IO, "there is no archive in %s. Mount its disk", url);
+    }
     json_t *state =
         json_pack("{s:i, s:I, s:I, s:o, s:o}", "timeline", s->timeline, "seqno",
                   (json_int_t)s->last.end_seqno, "updated", (json_int_t)ls_moment_now(), "host",
