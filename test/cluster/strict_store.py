@@ -35,6 +35,7 @@ class Store:
         self.throttled = self.versioned = False
         self.origin = None  # the last real piece's folder and end
         self.aged = 0  # the pieces after it, which are only names
+        self.lost = None  # the number of one of those
 
     def steer_key(self, name, secret, token=None):
         self.expired.add(self.key)
@@ -72,6 +73,14 @@ class Store:
             for base in range(int(high + low) - self.origin[1], self.aged - CHAPTER - 100, CHAPTER):
                 self.objects[self.run_name("index", base, CHAPTER)] = b""
 
+    def steer_unindexed(self):
+        """The pieces after the last chapter."""
+        ends = [re.search(r"/index/1/(\d+)/(\d+)", name) for name in list(self.objects)]
+        return self.origin[1] + self.aged - max((int(end[1] + end[2]) for end in ends if end), default=0)
+
+    def steer_lose(self, piece=None):
+        self.lost = piece and int(piece)
+
     def run_name(self, folder, base, count):
         prefix, index, seqno, chain = self.origin
         end, digits = base + count, f"{index + base + count:020}"
@@ -81,7 +90,7 @@ class Store:
     def names_above(self, after):
         first = bisect.bisect_right(range(self.aged), after, key=lambda base: self.run_name("log", base, 1))
         return heapq.merge(sorted(name for name in self.objects if name > after),
-                           (self.run_name("log", base, 1) for base in range(first, self.aged)))
+                           (self.run_name("log", base, 1) for base in range(first, self.aged) if base != self.lost))
 
     def listing(self, query):
         prefix, after = query.get("prefix", ""), query.get("start-after", "")

@@ -32,11 +32,20 @@ check_costs() {
     expect "so is a restore" is_cheap exits_with 0 on 1 restore --before $((goal + 1)) --datadir "$LS_WORK/restored$1" --yes
     expect "and the start of an archiver" is_cheap starts
 }
-has_rested() { sleep 4 && [ "$(steer count/listings)" -lt 20 ]; }
+is_indexed() { sleep 2 && [ "$(steer unindexed)" -lt 2000 ]; }
+
+must steer age/4500
+archiver_start 1
+must wait_until 100 is_indexed
+archiver_kill 1
+echo backup-test-every=0 >>"$(node_dir 1)/my.cnf"
+must steer lose/3000
+expect "the timer finds a piece that is lost behind the index" answers 0 "missing or damaged part" 1 backup run
+must steer lose
 
 must steer age/$((14 * DAY))
 archiver_start 1
-must wait_until 400 has_rested
+must wait_until 400 is_indexed
 archiver_kill 1
 check_costs 14
 must steer age/$((140 * DAY))/indexed

@@ -296,15 +296,14 @@ static bool is_run_of(const struct ls_piece_id *chapter, const struct ls_piece_i
     return end_alike(&ids[chapter->pieces - 1], chapter);
 }
 
-enum ls_rc ls_chapters_audit(struct ls_bucket *b, int timeline, const struct ls_pieces *pieces,
-                             struct ls_error *err)
+static enum ls_rc audit(struct ls_bucket *b, int timeline, const struct ls_pieces *chapters,
+                        size_t from, const struct ls_pieces *pieces, struct ls_error *err)
 {
-    struct ls_pieces chapters;
-    enum ls_rc rc = list_chapters(b, timeline, &chapters, err);
+    enum ls_rc rc = LS_OK;
     size_t first = 0;
 
-    for (size_t i = 0; rc == LS_OK && i < chapters.count; i++) {
-        const struct ls_piece_id *c = &chapters.items[i];
+    for (size_t i = from; rc == LS_OK && i < chapters->count; i++) {
+        const struct ls_piece_id *c = &chapters->items[i];
 
         while (first > 0 && pieces->items[first - 1].base_index >= c->base_index) {
             first--;
@@ -319,6 +318,38 @@ enum ls_rc ls_chapters_audit(struct ls_bucket *b, int timeline, const struct ls_
             free(name);
         }
     }
+    return rc;
+}
+
+enum ls_rc ls_chapters_audit(struct ls_bucket *b, int timeline, const struct ls_pieces *pieces,
+                             struct ls_error *err)
+{
+    struct ls_pieces chapters;
+    enum ls_rc rc = list_chapters(b, timeline, &chapters, err);
+
+    rc = rc != LS_OK ? rc : audit(b, timeline, &chapters, 0, pieces, err);
+    free(chapters.items);
+    return rc;
+}
+
+enum ls_rc ls_chapters_audit_from(struct ls_bucket *b, int timeline, uint64_t index,
+                                  struct ls_error *err)
+{
+    struct ls_pieces chapters, pieces = {0};
+    enum ls_rc rc = list_chapters(b, timeline, &chapters, err);
+    size_t from = 0;
+
+    while (from < chapters.count && chapters.items[from].end_index <= index) {
+        from++;
+    }
+    if (rc == LS_OK && from < chapters.count) {
+        struct ls_piece_search search = {.from_index = chapters.items[from].base_index + 1};
+
+        rc = ls_pieces_gather(b, timeline, &search, &pieces, err);
+        ls_pieces_choose(&pieces);
+        rc = rc != LS_OK ? rc : audit(b, timeline, &chapters, from, &pieces, err);
+    }
+    free(pieces.items);
     free(chapters.items);
     return rc;
 }

@@ -29,5 +29,8 @@ enum ls_rc ls_chapters_extend(struct ls_bucket *b, int timeline, bool *wrote, st
  */
 enum ls_rc ls_chapters_audit(struct ls_bucket *b, int timeline, const struct ls_pieces *pieces,
                              struct ls_error *err);
+/* The same for the chapters that go beyond this index, whose pieces it lists. */
+enum ls_rc ls_chapters_audit_from(struct ls_bucket *b, int timeline, uint64_t index,
+                                  struct ls_error *err);
 
 #endif

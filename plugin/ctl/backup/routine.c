@@ -5,6 +5,7 @@
 #include "plugin/ctl/backup/audit.h"
 #include "plugin/ctl/backup/backup.h"
 #include "plugin/ctl/backup/catalog.h"
+#include "plugin/ctl/backup/chapters.h"
 #include "plugin/ctl/backup/inventory.h"
 #include "plugin/ctl/backup/plan.h"
 #include "plugin/ctl/backup/posts.h"
@@ -241,6 +242,22 @@ static enum ls_rc survey(struct routine *r, struct ls_error *err)
     return rc;
 }
 
+/* The index would hide a lost piece until the next prune. A restore to the latest point needs those
+ * since the newest backup. */
+static void check_index(const struct routine *r)
+{
+    struct ls_bucket *b = r->archive.bucket;
+    struct ls_error why;
+    int timeline = 0;
+
+    if (b != NULL && r->newest != NULL &&
+        (ls_pieces_newest_timeline(b, &timeline, &why) != LS_OK ||
+         (timeline > 0 &&
+          ls_chapters_audit_from(b, timeline, r->newest->pos.index, &why) != LS_OK))) {
+        ls_ctl_warn("The index of the archive is not checked: %s", why.text);
+    }
+}
+
 /* Shows on all nodes what the archive lacks. */
 static void post_audit(const struct routine *r)
 {
@@ -458,6 +475,7 @@ static enum ls_ctl_exit attend(struct routine *r)
     if (survey(r, &err) != LS_OK) {
         return fail(r, &err);
     }
+    check_index(r);
     post_audit(r);
     struct ls_turn *turn = is_our_backup(r) || is_our_test(r) ? ls_turn_take(r->node) : NULL;
     if (turn == NULL) {
