@@ -71,6 +71,27 @@ sleep 1
 moment=$(date +%s)
 must sql 1 "CREATE TABLE t.dropped LIKE t.a; DROP TABLE t.dropped"
 expect "a restore to a moment ago waits for the archiver" plans 0 --to "@$moment"
+must sql 1 "SET TIMESTAMP = UNIX_TIMESTAMP() + 3600; INSERT INTO t.a VALUES (NULL)"
+ahead=$(status 1 wsrep_last_committed)
+must row && must row
+must eventually is_archived 1 "$(status 1 wsrep_last_committed)"
+sleep 1
+moment=$(date +%s)
+expect "a restore that stops at a commit from the future says so" eval "plans 1 --to @$moment && ctl_said 'stops at seqno $ahead, whose time'"
+expect "also once that time has passed" off_by 1 plans 1 --to "@$moment"
+expect "a seqno names the point" plans 0 --before $((ahead + 3))
+
+say "  old backups that go"
+must runs 0 1
+rm -r "$(find "$dir/backups" -mindepth 1 -maxdepth 1 -name '2*' | sort | head -n 1)"
+expect "status finds that the oldest was deleted" eventually status_warns 1 "backups before .* are gone.*--accept-gaps"
+must runs 0 2
+must exits_with 0 connected 1 backup prune --yes
+expect "neither the timer nor a prune hides it" status_warns 2 "backups before .* are gone"
+must sets_up 0 1 --accept-gaps
+expect "until it is accepted" eventually backups_are_healthy 1
+must exits_with 0 connected 1 backup prune --keep 2 --yes
+expect "what a prune removes is no loss" eventually backups_are_healthy 1
 
 say "  a missing disk"
 mv "$dir" "$dir.disk" && mkdir "$dir" && server_owns "$dir"

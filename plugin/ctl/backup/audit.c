@@ -126,6 +126,14 @@ struct ls_audit ls_audit_judge(const struct ls_backups *backups, const json_t *d
         }
         break;
     }
+    const struct ls_backup *oldest = ls_policy_find_loss(policy, backups, now_s);
+    if (oldest != NULL && out.flaw[0] == '\0') {
+        snprintf(out.flaw, sizeof(out.flaw),
+                 "The backups before %s are gone, although the retention needs them. Find what "
+                 "deletes them, such as a lifecycle rule. If no copy has them, run 'lockstepctl "
+                 "backup setup --accept-gaps'",
+                 oldest->name);
+    }
     return out;
 }
 

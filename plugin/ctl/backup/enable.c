@@ -177,6 +177,7 @@ static enum ls_rc decide(struct setup *s, struct ls_error *err)
     }
     if (opt.accept_gaps && a->backups.count > 0) {
         p->accepted = a->backups.items[a->backups.count - 1].order;
+        ls_policy_begin_at(p, &a->backups, 0);
     }
     return s->takes_over ? LS_OK : rc;
 }

@@ -439,6 +439,22 @@ static enum ls_rc remove_spare(const struct inventory *v, struct ls_error *err)
     return rc;
 }
 
+/* Or the backups that go would count as lost. */
+static bool note_prune(const struct inventory *v)
+{
+    struct ls_policy p = {0};
+    struct ls_error ignored;
+    bool noted = true;
+
+    if (v->plan.first_kept > 0 &&
+        ls_policy_read(v->store, v->bucket, NULL, &p, &ignored) == LS_OK) {
+        ls_policy_begin_at(&p, &v->backups, v->plan.first_kept);
+        noted = ls_policy_write(v->store, v->bucket, &p, &ignored) == LS_OK;
+    }
+    ls_policy_free(&p);
+    return noted;
+}
+
 static enum ls_ctl_exit prune(struct inventory *v)
 {
     enum ls_ctl_exit code = LS_CTL_OK;
@@ -453,7 +469,12 @@ static enum ls_ctl_exit prune(struct inventory *v)
         rc = err.code;
     }
     if (rc == LS_OK && ls_ctl_confirm(&code, "Remove them?")) {
+        bool noted = note_prune(v);
+
         rc = remove_spare(v, &err);
+        if (!noted) { /* the disk may have been full */
+            (void)note_prune(v);
+        }
     }
     ls_file_close(lock);
     if (rc == LS_OK && code == LS_CTL_OK) {

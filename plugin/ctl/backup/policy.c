@@ -100,6 +100,33 @@ void ls_policy_set_up(struct ls_policy *p, int64_t chosen_s, const struct ls_bac
     }
 }
 
+static const struct ls_backup *find_oldest(const struct ls_backups *backups, size_t item)
+{
+    while (item < backups->count && backups->items[item].record == NULL) {
+        item++;
+    }
+    return item < backups->count ? &backups->items[item] : NULL;
+}
+
+/* The hold does not count, since a node of release 0.3.0 prunes by its own retention. */
+const struct ls_backup *ls_policy_find_loss(const struct ls_policy *p,
+                                            const struct ls_backups *backups, int64_t now_s)
+{
+    const struct ls_backup *b = find_oldest(backups, 0);
+
+    return b != NULL && p->first != 0 && b->order > p->first && p->keep_s > 0 &&
+                   b->finished_s > now_s - p->keep_s
+               ? b
+               : NULL;
+}
+
+void ls_policy_begin_at(struct ls_policy *p, const struct ls_backups *backups, size_t item)
+{
+    const struct ls_backup *b = find_oldest(backups, item);
+
+    p->first = b != NULL ? longer(p->first, b->order) : p->first;
+}
+
 enum ls_rc ls_policy_admit(const struct ls_policy *p, const char *store, const char *cluster,
                            struct ls_error *err)
 {
@@ -155,6 +182,7 @@ enum ls_rc ls_policy_read(const char *store, struct ls_bucket *bucket,
                               .held_s = ls_ctl_json_number(stored, "held_for", 0),
                               .wishes = json_deep_copy(json_object_get(stored, "nodes")),
                               .accepted = ls_ctl_json_number(stored, "gaps_accepted", 0),
+                              .first = ls_ctl_json_number(stored, "first", 0),
                               .stored = stored};
     ls_text_copy(out->owner, sizeof(out->owner), ls_ctl_json_get(stored, "owner"));
     return LS_OK;
@@ -176,10 +204,10 @@ enum ls_rc ls_policy_write(const char *store, struct ls_bucket *bucket, struct l
                            struct ls_error *err)
 {
     json_t *value =
-        json_pack("{s:i, s:s, s:I, s:b, s:b, s:I, s:o, s:I}", "version", VERSION, "owner", p->owner,
-                  "keep_for", (json_int_t)p->keep_s, "chosen", p->chosen, "set_up", p->set_up,
-                  "held_for", (json_int_t)p->held_s, "nodes", json_deep_copy(p->wishes),
-                  "gaps_accepted", (json_int_t)p->accepted);
+        json_pack("{s:i, s:s, s:I, s:b, s:b, s:I, s:o, s:I, s:I}", "version", VERSION, "owner",
+                  p->owner, "keep_for", (json_int_t)p->keep_s, "chosen", p->chosen, "set_up",
+                  p->set_up, "held_for", (json_int_t)p->held_s, "nodes", json_deep_copy(p->wishes),
+                  "gaps_accepted", (json_int_t)p->accepted, "first", (json_int_t)p->first);
     enum ls_rc rc = json_equal(value, p->stored) ? LS_OK
                     : bucket != NULL             ? ls_bucket_put_json(bucket, OBJECT, value, err)
                                                  : write_file(store, value, err);
@@ -250,5 +278,8 @@ enum ls_rc ls_archive_claim(struct ls_archive *a, const struct ls_ctl_node *n, s
 {
     ls_text_copy(a->policy.owner, sizeof(a->policy.owner),
                  ls_ctl_status(n, "wsrep_cluster_state_uuid"));
+    if (ls_policy_find_loss(&a->policy, &a->backups, ls_moment_now()) == NULL) {
+        ls_policy_begin_at(&a->policy, &a->backups, 0);
+    }
     return ls_policy_write(a->store, a->bucket, &a->policy, err);
 }

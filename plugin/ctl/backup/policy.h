@@ -16,6 +16,7 @@ struct ls_policy {
     int64_t held_s;
     json_t *wishes;   /* for each node's name, the seconds of its option file when it was heard */
     int64_t accepted; /* gaps before the backup of this order are no problem */
+    int64_t first;    /* the order of the oldest backup that no prune has removed; 0: unknown */
     json_t *stored; /* as it is in the archive; NULL: it is not, and is derived from the backups */
 };
 
@@ -33,6 +34,11 @@ void ls_policy_settle(struct ls_policy *p, const json_t *nodes);
 /* For `backup setup`. chosen_s is its option, or -1. */
 void ls_policy_set_up(struct ls_policy *p, int64_t chosen_s, const struct ls_backups *backups,
                       int64_t now_s);
+/* The oldest backup, if older ones are gone without a prune and the retention needs them. */
+const struct ls_backup *ls_policy_find_loss(const struct ls_policy *p,
+                                            const struct ls_backups *backups, int64_t now_s);
+/* Notes that the backups before this item are given up. */
+void ls_policy_begin_at(struct ls_policy *p, const struct ls_backups *backups, size_t item);
 /* LS_E_EXISTS, with advice, unless that cluster may write. "" is a cluster that is unknown. */
 enum ls_rc ls_policy_admit(const struct ls_policy *p, const char *store, const char *cluster,
                            struct ls_error *err);

@@ -336,6 +336,13 @@ enum ls_rc ls_rebuild_plan(struct ls_rebuild *r, struct ls_error *err)
     if (rc == LS_OK) {
         extend(r);
     }
+    if (rc == LS_OK && r->route.misdated) {
+        ls_ctl_warn("The restore may lack commits from before that time: it stops at seqno %" PRId64
+                    ", whose time other clocks contradict. Find the point with 'lockstepctl log', "
+                    "and name it with --before",
+                    r->route.seqno + 1);
+        r->incomplete = true;
+    }
     if (rc == LS_OK && r->route.open != 0) {
         ls_ctl_warn("The log ends before the outcome of seqno %" PRId64
                     ", so the restore ends before that seqno",

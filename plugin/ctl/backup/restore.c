@@ -251,7 +251,7 @@ const struct ls_ctl_command ls_ctl_restore_command = {
         "a point beyond the archive or DDL of unknown outcome "
         "gives the exit code 4. A "
         "statement that ends otherwise in the replay than the log says ends the restore with "
-        "3, and the files are removed. If the backup may have lost commits, `latest` may lack "
+        "3, and the files are removed. If the backup may have lost commits, the point may lack "
         "commits, or the server cannot "
         "read a table, the files stay and the exit code is 1.\n\n"
         "The JSON has `restored`, `backup`, `timeline`, `seqno`, `transactions`, `cluster_uuid`, "

@@ -11,6 +11,9 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#define SKEW_S 60
+#define WITNESSES 1000
+
 void ls_route_free(struct ls_route *route)
 {
     json_decref(route->last);
@@ -102,6 +105,32 @@ static json_t *describe_next(struct ls_history *h, int64_t after)
     return out;
 }
 
+/* Whether the first transaction after this seqno may be from before the goal in spite of its time:
+ * that is in the future, or many later ones are dated well before it. A few of those prove nothing,
+ * since a long statement is dated by its beginning. */
+static bool is_misdated(const struct ls_restore_goal *goal, struct ls_history *h, int64_t after)
+{
+    const struct ls_transaction *t = &h->transaction;
+    int64_t now_s = ls_moment_now();
+    int read = 0, earlier = 0;
+    struct ls_error ignored;
+    bool lacks = false;
+
+    if (goal->time_s == INT64_MAX || ls_history_seek(h, after, &ignored) != LS_OK ||
+        ls_history_next(h, &ignored) != LS_OK) {
+        return false;
+    }
+    int64_t limit_s = t->time_s - SKEW_S;
+    if (goal->time_s <= now_s && now_s < limit_s) {
+        return true;
+    }
+    for (; read < WITNESSES && ls_history_next(h, &ignored) == LS_OK; read++) {
+        earlier += t->time_s < limit_s;
+        lacks |= t->time_s < limit_s && t->time_s < goal->time_s;
+    }
+    return lacks && earlier >= 2 && earlier * 4 >= read;
+}
+
 static enum ls_rc check_end(const struct ls_restore_goal *goal, const struct ls_route *route,
                             const struct ls_history *h, int64_t reported, struct ls_error *err)
 {
@@ -177,6 +206,7 @@ static enum ls_rc walk(const struct ls_restore_goal *goal, struct ls_history *h,
     if (rc == LS_OK) {
         route->last = last > 0 ? describe_next(h, last - 1) : NULL;
         route->next = is_latest(goal) ? NULL : describe_next(h, route->seqno);
+        route->misdated = route->next != NULL && is_misdated(goal, h, route->seqno);
     }
     return rc;
 }

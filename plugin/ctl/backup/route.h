@@ -30,6 +30,7 @@ struct ls_route {
      * log_from. */
     int64_t archived, log_from;
     int64_t open;        /* not 0: it ends before this seqno, whose outcome the log does not show */
+    bool misdated;       /* it ends before a transaction whose time others contradict */
     int64_t count;       /* of transactions to replay */
     json_t *last, *next; /* described: the last of them, and the first that stays out; or NULL */
 };
