@@ -37,3 +37,8 @@ must sql 1 "GRANT INSERT ON d.* TO a@localhost"
 expect "the next statement on it reports it again" all_show "account a@localhost on node2"
 must sql 3 "DROP USER a@localhost"
 expect "a replicated repair ends that" all_show none
+
+must sql 1 "CREATE USER $(seq -f "u%060g@localhost" -s , 600)"
+expect_same "many objects in one statement" none "$(verdict 1)"
+must sql 1 "CREATE DATABASE behind"
+expect "leave a log that can be read" eventually eval 'exits_with 0 "$(ctl_program)" --defaults-file="$(node_dir 1)/my.cnf" log && ctl_said behind'

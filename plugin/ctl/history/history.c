@@ -5,6 +5,7 @@
 #include "plugin/ctl/frame/interrupt.h"
 #include "plugin/ctl/frame/text.h"
 #include "plugin/ctl/history/changes.h"
+#include "plugin/records/digest_report.h"
 #include "plugin/records/facts.h"
 #include "plugin/records/note.h"
 #include "wsrep/base/text.h"
@@ -17,6 +18,10 @@
 #define PATIENCE_US 10000000
 #define POLL_US 50000
 #define LOOK_AHEAD_BYTES ((uint64_t)256 << 20) /* nodes repeat their reports every second */
+/* The largest entries that are no write-sets. */
+#define CONTROL_BYTES                                                                              \
+    (LS_CONFIG_MAX_BYTES > LS_DIGEST_REPORT_SIZE_MAX ? LS_CONFIG_MAX_BYTES                         \
+                                                     : LS_DIGEST_REPORT_SIZE_MAX)
 
 /* The fragments so far of a streaming transaction. */
 struct ls_history_stream {
@@ -33,7 +38,7 @@ struct ls_history_held {
     struct ls_entry entry;
     struct ls_ws_header header;
     struct ls_log_place place;
-    uint8_t control[LS_CONFIG_MAX_BYTES]; /* the payload of the last other entry */
+    uint8_t control[CONTROL_BYTES]; /* the payload of the last other entry */
 };
 
 static void drop_stream(struct ls_history *h, struct ls_history_stream *s)
