@@ -100,10 +100,49 @@ expect "... asks for another" ctl_said 'Name another file with --save'
 expect "the repetition" repairs 0 t.letters
 expect_same "... follows the new majority" "zzzzzzzzz zzzzzzzzz zzzzzzzzz" "$(letters)"
 
+must sql 1 "USE t; CREATE TABLE half (id INT PRIMARY KEY, v INT) SELECT seq AS id, 0 AS v FROM seq_1_to_1100"
+must tables_equal "1 2 3" t.half
+must alone 3 "UPDATE t.half SET v = 1"
+must repair_stops_before repair_rows_ 1 t.half --from node3
+must repair_ends 137 KILL
+must ctl_exits 1 1 verify t.half --max-pause=30s
+expect "the vote does not finish what was begun from another node" eventually eval 'repairs 4 t.half && ctl_said "has not finished"'
+expect "naming another node gives a warning" eval 'repairs 0 t.half --from node1 --dry-run && ctl_said "may have a mix"'
+expect "the advised command" follows 0 "To finish it, run"
+expect_same "... gives all nodes the rows of the first source" "1100 1100 1100" "$(count "half WHERE v")"
+
+say "  accounts"
+less="less@'%', less@localhost"
+must sql 1 "USE t; CREATE TABLE two (id INT PRIMARY KEY, v INT) SELECT seq AS id, 0 AS v FROM seq_1_to_10001;
+    CREATE USER less@'%'$IDENTIFIED, less@localhost$IDENTIFIED; GRANT ALL ON t.two TO $less;
+    GRANT RELOAD, PROCESS, DROP, BINLOG ADMIN, BINLOG REPLAY, REPLICATION SLAVE ON *.* TO $less"
+must tables_equal "1 2 3" t.two
+must alone 3 "UPDATE t.two SET v = 1 WHERE id = 1"
+expect "one without SUPER is told to use another" eval 'repairs 3 t.two --user=less && ctl_said "lacks SUPER on node1. Use .* all privileges"'
+must sql 1 "GRANT SUPER ON *.* TO $less"
+must tables_equal "1 2 3" t.half
+must repair_stops_before '> 10000\)$' 1 t.two --user=less
+for i in 1 2 3; do must alone "$i" "REVOKE SELECT ON t.two FROM $less; GRANT SELECT (id) ON t.two TO $less"; done
+expect "a table that was read only in part is refused" eval 'repair_ends 4 && ctl_said "not all of it could be compared"'
+expect "the advised command, with all privileges" follows 0 "To repair it, run"
+expect_same "... repairs it" "0 0 0" "$(count "two WHERE v")"
+must sql 1 "DROP USER $less"
+must alone 2 "CREATE USER stray@localhost$IDENTIFIED"
+must repair_stops_before repair_rows_ 1 mysql.global_priv --from node1
+must sql 2 "KILL USER app"
+expect "a server that has not reloaded its accounts is no success" repair_ends 3
+must sql 2 "SHOW GRANTS FOR stray@localhost" >/dev/null
+must sql 2 "$(sed -n 's/.*Run \(FLUSH.*\) on the repaired nodes: node2.*/\1/p' "$LS_WORK/ctl.err")"
+expect "the advised statement removes the account" refused 1141 2 "SHOW GRANTS FOR stray@localhost"
+must sql 1 "SET GLOBAL max_join_size = 10"
+expect "a low max_join_size leaves no node out" repairs 0 t.half
+must sql 1 "SET GLOBAL max_join_size = DEFAULT"
+
 say "  a table that needs a rebuild"
 must alone 3 "UPDATE t.doc SET FTS_DOC_ID = 5, v = 'new'"
 expect "it is refused before any change" repairs 4 t.doc --from node3
 expect "... and the rebuild is named" ctl_said '^Rebuild node1, node2: .* wsrep_sst_donor=node3\.'
+expect "... with a warning" ctl_said 'first dump the tables and rows that only it has'
 donor=$(grep -o 'wsrep_sst_donor=[a-z0-9]*' "$LS_WORK/ctl.out")
 for i in 2 1; do must node_stop "$i" && must node_wipe "$i" && must node_start "$i" "--$donor"; done
 expect_same "that rebuild gives all nodes the right rows" "new new new" "$(on_all "SELECT v FROM t.doc")"

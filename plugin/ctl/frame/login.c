@@ -70,9 +70,10 @@ const struct ls_ctl_option ls_ctl_login_options[] = {
     {"default-auth", "NAME", "The authentication plugin to try first.", .text = &L.default_auth},
     {0}};
 
-static const char session[] = "SET SESSION sql_mode = 'STRICT_ALL_TABLES,NO_ENGINE_SUBSTITUTION', "
-                              "autocommit = 1, sql_select_limit = 18446744073709551615, "
-                              "wsrep_sync_wait = 0, NAMES utf8mb4";
+static const char session[] =
+    "SET SESSION sql_mode = 'STRICT_ALL_TABLES,NO_ENGINE_SUBSTITUTION', "
+    "sql_big_selects = 1, autocommit = 1, sql_select_limit = 18446744073709551615, "
+    "wsrep_sync_wait = 0, NAMES utf8mb4";
 
 static bool is_protocol(const char *name)
 {

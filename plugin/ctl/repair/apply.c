@@ -3,6 +3,7 @@
 
 #include "plugin/ctl/frame/interrupt.h"
 #include "plugin/ctl/frame/output.h"
+#include "plugin/ctl/verify/known.h"
 #include "plugin/ctl/verify/schema.h"
 #include "wsrep/os/clock.h"
 
@@ -17,9 +18,10 @@
 #define WORK_US 20000 /* that a batch should add to a pause */
 #define RESTS 4  /* on a busy cluster, commits run this many times as long as they were paused */
 #define TRIES 12 /* in a row that may fail */
-#define LATE_TRIES 3   /* of those: pauses that ran out of time */
-#define LOCKED_TRIES 3 /* that meet a lock, of which the last is followed by one that locks first  \
-                        */
+#define LATE_TRIES 3 /* of those: pauses that ran out of time */
+#define LOCKED_TRIES                                                                               \
+    3 /* that meet a lock, of which the last is followed by one that locks first                   \
+       */
 #define RETRY_US 100000
 
 struct work {
@@ -104,16 +106,23 @@ static bool repair_in_batches(struct work *w)
 {
     const struct ls_repair_table *t = w->shares[0].table;
     size_t done = 0, limit = t->count <= LS_REPAIR_BATCH_ROWS ? t->count : FIRST_BATCH;
+    struct ls_verify *v = &w->r->v;
+    const char *source = v->peers[t->choice.source].label;
+    bool noted = false; /* so that a later vote does not finish it from another node */
 
-    while (done < t->count && ls_verify_goes_on(&w->r->v)) {
+    while (done < t->count && ls_verify_goes_on(v)) {
         struct ls_repair_share share = {t, t->entries + done,
                                         batch_size(t->entries + done, t->count - done, limit)};
 
+        if (!noted && share.count < t->count) {
+            ls_verify_known_set_source(v, t->db, t->name, source);
+            noted = true;
+        }
         ls_ctl_progress((int64_t)done, (int64_t)t->count, "rows", "Repairing %s.%s", t->db,
                         t->name);
         enum outcome outcome = try_batch(w, &share, 1);
         if (outcome == GIVEN_UP) {
-            return false;
+            break;
         }
         done += outcome == DONE ? share.count : 0;
         if (outcome == AGAIN || w->progress->work_us > WORK_US) {
@@ -121,6 +130,14 @@ static bool repair_in_batches(struct work *w)
         } else if (w->progress->work_us < WORK_US / 2 && 2 * limit <= LS_REPAIR_BATCH_ROWS) {
             limit *= 2;
         }
+    }
+    ls_ctl_progress_end();
+    if (done > 0 && done < t->count) {
+        ls_ctl_warn(
+            "Only a part of %s.%s has been copied from %s. To finish that, repeat the same command",
+            t->db, t->name, source);
+    } else if (noted && ls_verify_goes_on(v)) {
+        ls_verify_known_set_source(v, t->db, t->name, done > 0 ? NULL : t->begun_from);
     }
     return done == t->count;
 }
@@ -172,7 +189,6 @@ static void repair_family(struct ls_repair *r, size_t family, struct ls_repair_p
         bool splits = w.count == 1 && t->form.has_separate_rows && !t->has_own_parents;
         bool ok = splits ? repair_in_batches(&w) : repair_whole(&w);
 
-        ls_ctl_progress_end();
         if (!ok && ls_verify_goes_on(&r->v)) {
             warn_of_stop(&w);
         }
@@ -203,6 +219,7 @@ void ls_repair_apply(struct ls_repair *r, struct ls_repair_progress *progress)
     }
     if (accounts && !ls_verify_each(v, reload_accounts, NULL)) {
         ls_ctl_warn("Run FLUSH LOCAL PRIVILEGES on the repaired nodes: %s", v->error);
+        r->stale_accounts = true;
     }
     v->session = NULL;
     for (size_t i = 0; i < v->count; i++) {

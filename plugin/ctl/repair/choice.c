@@ -56,6 +56,9 @@ static enum ls_repair_verdict judge(const struct ls_repair_facts *f, size_t peer
     if (!f->is_compared) {
         return LS_REPAIR_NOT_COMPARED;
     }
+    if (by_vote && f->is_mixed) {
+        return LS_REPAIR_UNFINISHED;
+    }
     if (f->undecided > 0) {
         return LS_REPAIR_NO_MAJORITY;
     }

@@ -25,6 +25,7 @@ struct ls_repair_facts {
     bool is_replicated;
     bool is_compared; /* all of it, or it does not matter */
     bool is_writable;
+    bool is_mixed; /* a repair has not finished, and its source would now be overruled */
 };
 
 enum ls_repair_verdict {
@@ -33,6 +34,7 @@ enum ls_repair_verdict {
     LS_REPAIR_NOT_NAMED,
     LS_REPAIR_NOT_REPLICATED,
     LS_REPAIR_NOT_COMPARED,
+    LS_REPAIR_UNFINISHED,
     LS_REPAIR_NO_MAJORITY,
     LS_REPAIR_NO_SOURCE, /* each node is outvoted in some row */
     LS_REPAIR_ONLY_COPY,

@@ -2,6 +2,7 @@
  * choice.h decides. */
 #include "plugin/ctl/repair/plan.h"
 
+#include "plugin/ctl/verify/known.h"
 #include "plugin/ctl/verify/rows.h"
 #include "plugin/ctl/verify/schema.h"
 #include "plugin/ctl/verify/verify.h"
@@ -293,6 +294,23 @@ static bool is_compared(const struct ls_verify *v, const struct ls_repair_table 
     return true;
 }
 
+/* Until a repair has finished, only its source has a table that a node really had. */
+static void find_unfinished(struct ls_repair *r, struct ls_repair_table *t)
+{
+    t->begun_from = ls_verify_known_source(&r->v, t->db, t->name);
+    t->begun_peer = LS_REPAIR_NO_PEER;
+    t->facts.is_mixed = t->begun_from != NULL;
+    for (size_t i = 0; t->begun_from != NULL && i < r->voters.peers; i++) {
+        const struct ls_repair_tally *own = &t->tallies[i];
+
+        if (strcmp(r->v.peers[i].label, t->begun_from) == 0) {
+            t->begun_peer = i;
+            t->facts.is_mixed =
+                t->facts.undecided > 0 || own->inserted + own->updated + own->deleted > 0;
+        }
+    }
+}
+
 static bool gather_facts(struct ls_repair *r, struct ls_repair_table *t)
 {
     struct ls_repair_facts *f = &t->facts;
@@ -300,6 +318,7 @@ static bool gather_facts(struct ls_repair *r, struct ls_repair_table *t)
 
     sort_entries(t);
     count_steps(t, r->voters.peers);
+    find_unfinished(r, t);
     t->obstacle =
         ls_repair_form_read(&r->v, t->object, definition != NULL ? definition : "", &t->form);
     f->is_writable = t->obstacle == NULL;
@@ -369,6 +388,7 @@ void ls_repair_plan_free(struct ls_repair *r)
         free(t->entries);
         free(t->tallies);
         free(t->obstacle);
+        free(t->begun_from);
         ls_repair_form_free(&t->form);
         json_decref(t->object);
         json_decref(t->definition);

@@ -40,6 +40,8 @@ struct ls_repair_table {
     char *obstacle;       /* in its definition; may be NULL */
     size_t family;        /* the place of its first table */
     bool has_own_parents; /* a foreign key refers to the table itself */
+    char *begun_from;     /* the source of a repair that has not finished; may be NULL */
+    size_t begun_peer;    /* that node; LS_REPAIR_NO_PEER if it takes no part */
     struct ls_repair_tally *tallies;
     struct ls_repair_facts facts;
     struct ls_repair_choice choice; /* of the family; `table` is a place in the plan */
@@ -51,6 +53,7 @@ struct ls_repair {
     struct ls_repair_voters voters;
     struct ls_repair_table *tables;
     size_t count;
+    bool stale_accounts; /* a server may still have those from before the repair in memory */
 };
 
 /* Compares the nodes, and decides. False: a node was lost or a query has failed; see v.error. */

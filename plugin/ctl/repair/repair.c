@@ -130,7 +130,7 @@ static enum ls_ctl_exit conclude(struct command *c)
     struct ls_verify *v = &c->r.v;
     bool differs = json_array_size(v->differences) > 0;
     bool complete = ls_verify_goes_on(v) && json_array_size(v->not_compared) == 0 &&
-                    json_array_size(v->left_out) == 0;
+                    json_array_size(v->left_out) == 0 && !c->r.stale_accounts;
     bool named = c->r.scope.targets.count > 0;
     const char *verified = json_array_size(c->r.scope.left_out) > 0
                                ? "Verified: the nodes are equal in what was not left out."

@@ -102,6 +102,22 @@ static void add_only_copy(struct ls_ctl_buf *b, const struct ls_repair *r,
     add_command(b, r, t->family, t->choice.source);
 }
 
+static void add_unfinished(struct ls_ctl_buf *b, const struct ls_repair *r,
+                           const struct ls_repair_table *t)
+{
+    ls_ctl_buf_add(b,
+                   "a repair from %s has not finished, so the other nodes may have a mix of its "
+                   "rows and their own. ",
+                   t->begun_from);
+    if (t->begun_peer != LS_REPAIR_NO_PEER) {
+        ls_ctl_buf_add(b, "To finish it, run ");
+        add_command(b, r, t->family, t->begun_peer);
+    } else {
+        ls_ctl_buf_add(b, "Repeat it when that node is back");
+    }
+    ls_ctl_buf_add(b, ". The rows that it has replaced are in the file that it saved");
+}
+
 static void add_refusal(struct ls_ctl_buf *b, const struct ls_repair *r,
                         const struct ls_repair_table *t)
 {
@@ -113,6 +129,9 @@ static void add_refusal(struct ls_ctl_buf *b, const struct ls_repair *r,
         return;
     case LS_REPAIR_ONLY_COPY:
         add_only_copy(b, r, t);
+        return;
+    case LS_REPAIR_UNFINISHED:
+        add_unfinished(b, r, t);
         return;
     case LS_REPAIR_NOT_COMPARED:
         ls_ctl_buf_add(b, "not all of it could be compared");
@@ -194,6 +213,12 @@ static json_t *show_table(const struct ls_repair *r, const struct ls_repair_tabl
     if (loser != LS_REPAIR_NO_PEER &&
         (t->choice.verdict != LS_REPAIR_ONLY_COPY || &r->tables[t->choice.table] != t)) {
         add_loss(&loss, r, t, loser);
+    }
+    if (refusal == NULL && t->facts.is_mixed) {
+        ls_ctl_buf_add(&loss, "%s", loss.size > 0 ? "; " : "");
+        add_unfinished(&loss, r, t);
+    }
+    if (loss.size > 0) {
         ls_ctl_say(LS_CTL_WARN, "    %s", loss.text);
     }
     for (size_t i = 0; refusal == NULL && i < r->voters.peers; i++) {
@@ -287,7 +312,8 @@ static void advise_rebuild(const struct ls_repair *r)
         ls_ctl_say(LS_CTL_WARN,
                    "%sRebuild %s: stop the server, move its data directory aside, and start it "
                    "with an empty one and wsrep_sst_donor=%s. It then receives an SST, which "
-                   "replaces all its tables.",
+                   "replaces all its tables. So first dump the tables and rows that only it has: "
+                   "they may be the only copy.",
                    definitions ? "Definitions are not repaired. " : "",
                    known ? wrong.text : "each node that is wrong",
                    donor != LS_REPAIR_NO_PEER ? r->v.peers[donor].reader->name : "THE_RIGHT_NODE");

@@ -231,6 +231,16 @@ static bool remove_disproved(const struct ls_verify *v, const struct ls_verify_s
     return changed;
 }
 
+static void shorten(json_t *known)
+{
+    json_t *objects = json_object_get(known, "objects");
+
+    while (!ls_ctl_job_fits(known) && json_array_size(objects) > 0) {
+        json_array_remove(objects, json_array_size(objects) - 1);
+        json_object_set(known, "more", json_object_get(known, "serial"));
+    }
+}
+
 /* What an earlier comparison has said of the object is replaced. */
 static void add_finding(json_t *known, const json_t *f, int64_t began, const struct ls_verify *v)
 {
@@ -245,21 +255,29 @@ static void add_finding(json_t *known, const json_t *f, int64_t began, const str
                         ? json_deep_copy(json_object_get(old, "nodes"))
                         : json_array();
     ls_verify_add_minority(nodes, f, v);
-    json_array_remove(objects, at);
-    json_array_insert_new(
-        objects, at,
-        json_pack("{s:O, s:O, s:O*, s:O, s:o, s:O}", "kind", json_object_get(f, "kind"), "db",
+    json_t *object =
+        json_pack("{s:O, s:O, s:O*, s:O, s:o, s:O, s:O*}", "kind", json_object_get(f, "kind"), "db",
                   json_object_get(f, "database"), "name", json_object_get(f, "name"), "differs",
-                  json_object_get(f, "differs"), "nodes", nodes, "serial", serial));
-    while (!ls_ctl_job_fits(known) && json_array_size(objects) > 0) {
-        json_array_remove(objects, json_array_size(objects) - 1);
-        json_object_set(known, "more", serial);
-    }
+                  json_object_get(f, "differs"), "nodes", nodes, "serial", serial, "from",
+                  json_object_get(old, "from"));
+    json_array_remove(objects, at);
+    json_array_insert_new(objects, at, object);
+    shorten(known);
+}
+
+static void recount(json_t *known)
+{
+    size_t count = json_array_size(json_object_get(known, "objects")) +
+                   (json_object_get(known, "more") != NULL);
+
+    json_object_set_new(known, "count", json_integer((json_int_t)count));
 }
 
 /* Changes `known`. False: there is nothing to change. */
-static bool merge(const struct ls_verify *v, const struct ls_verify_scope *s, json_t *known)
+static bool merge(const struct ls_verify *v, const void *scope, json_t *known)
 {
+    const struct ls_verify_scope *s = scope;
+
     if (!json_is_array(json_object_get(known, "objects"))) {
         json_object_set_new(known, "objects", json_array());
     }
@@ -273,9 +291,7 @@ static bool merge(const struct ls_verify *v, const struct ls_verify_scope *s, js
             changed = true;
         }
     }
-    size_t count = json_array_size(json_object_get(known, "objects")) +
-                   (json_object_get(known, "more") != NULL);
-    json_object_set_new(known, "count", json_integer((json_int_t)count));
+    recount(known);
     return changed;
 }
 
@@ -288,7 +304,9 @@ int64_t ls_verify_known_serial(struct ls_verify *v)
     return serial;
 }
 
-void ls_verify_known_update(struct ls_verify *v, const struct ls_verify_scope *scope)
+static bool update(struct ls_verify *v,
+                   bool (*change)(const struct ls_verify *, const void *, json_t *),
+                   const void *ctx)
 {
     struct ls_verify_peer *p = keeper(v);
     bool posted = true, done = p == NULL, changed = false;
@@ -296,7 +314,7 @@ void ls_verify_known_update(struct ls_verify *v, const struct ls_verify_scope *s
     for (int i = 0; i < TRIES && posted && !done; i++) {
         json_t *known = ls_verify_job(v, JOB);
 
-        changed = merge(v, scope, known);
+        changed = change(v, ctx, known);
         done = !changed;
         posted = done || ls_ctl_job_replace(p->control, JOB, known, &done);
         json_decref(known);
@@ -304,10 +322,69 @@ void ls_verify_known_update(struct ls_verify *v, const struct ls_verify_scope *s
     if (!done) {
         ls_ctl_warn("Cannot update the differences that 'lockstepctl status' shows: %s: %s",
                     p->label, posted ? "other commands keep changing them" : p->control->error);
-        return;
+        return false;
     }
-    v->recorded = json_array_size(v->differences);
     if (changed) {
         await_spread(v, JOB);
     }
+    return true;
+}
+
+void ls_verify_known_update(struct ls_verify *v, const struct ls_verify_scope *scope)
+{
+    if (update(v, merge, scope)) {
+        v->recorded = json_array_size(v->differences);
+    }
+}
+
+/* ---- repairs that have not finished ---- */
+
+static json_t *find_table(const json_t *known, const char *db, const char *name)
+{
+    const json_t *objects = json_object_get(known, "objects");
+
+    for (size_t i = 0; i < json_array_size(objects); i++) {
+        json_t *o = json_array_get(objects, i);
+
+        if (strcmp(ls_ctl_json_get(o, "kind"), "table") == 0 &&
+            strcmp(ls_ctl_json_get(o, "db"), db) == 0 &&
+            strcmp(ls_ctl_json_get(o, "name"), name) == 0) {
+            return o;
+        }
+    }
+    return NULL;
+}
+
+struct source {
+    const char *db, *name, *node;
+};
+
+static bool set_source(const struct ls_verify *v, const void *source, json_t *known)
+{
+    const struct source *s = source;
+    json_t *table = find_table(known, s->db, s->name);
+
+    if (table == NULL || s->node == NULL) {
+        return json_object_del(table, "from") == 0;
+    }
+    json_object_set_new(table, "from", ls_ctl_json_text(s->node));
+    shorten(known);
+    recount(known);
+    return true;
+}
+
+void ls_verify_known_set_source(struct ls_verify *v, const char *db, const char *name,
+                                const char *source)
+{
+    update(v, set_source, &(struct source){db, name, source});
+}
+
+char *ls_verify_known_source(struct ls_verify *v, const char *db, const char *name)
+{
+    json_t *known = ls_verify_job(v, JOB);
+    const char *node = json_string_value(json_object_get(find_table(known, db, name), "from"));
+    char *source = node != NULL ? ls_ctl_format("%s", node) : NULL;
+
+    json_decref(known);
+    return source;
 }

@@ -2,7 +2,8 @@
  * from showing the cluster as healthy. The scrub, `verify` and `repair` all update it.
  *
  *   objects  each with "kind", "db", "name", "differs" ("rows" or "definition"), the "nodes" that
- *            are not with a majority, if there is one, and the "serial" at which it was last found
+ *            are not with a majority, if there is one, the "serial" at which it was last found, and
+ *            as "from" the source of a repair that has begun on it and has not finished
  *   more     the serial of the last one that did not fit into that list; absent if all did
  *   count    of the objects, plus one for `more`
  *   serial   counts the updates
@@ -32,6 +33,12 @@ int64_t ls_verify_known_serial(struct ls_verify *v);
 /* Adds the findings in v->differences that it has not added before. If all nodes of the cluster
  * still take part, removes what the scope covers and v has no finding on. Warns if it cannot. */
 void ls_verify_known_update(struct ls_verify *v, const struct ls_verify_scope *scope);
+
+/* Sets "from" of a table that is listed, or with NULL removes it. Warns if it cannot. */
+void ls_verify_known_set_source(struct ls_verify *v, const char *db, const char *name,
+                                const char *source);
+/* That "from", for free(); NULL if there is none. */
+char *ls_verify_known_source(struct ls_verify *v, const char *db, const char *name);
 
 /* Adds the names of the finding's nodes that are not with a majority, if there is one. */
 void ls_verify_add_minority(json_t *names, const json_t *finding, const struct ls_verify *v);

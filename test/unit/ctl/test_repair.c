@@ -61,6 +61,10 @@ static void test_family(void **state)
 
     assert_int_equal(ls_repair_choose(f, 2, PEERS, PEERS, NONE).verdict, LS_REPAIR_NO_SOURCE);
     assert_int_equal(ls_repair_choose(f, 2, PEERS, PEERS, 0).verdict, LS_REPAIR_GOES_AHEAD);
+    f[1].is_mixed = true;
+    assert_int_equal(ls_repair_choose(f, 2, PEERS, PEERS, NONE).verdict, LS_REPAIR_UNFINISHED);
+    assert_int_equal(ls_repair_choose(f, 2, PEERS, PEERS, 0).verdict, LS_REPAIR_GOES_AHEAD);
+    f[1].is_mixed = false;
     f[0].is_writable = false;
     assert_int_equal(ls_repair_choose(f, 2, PEERS, PEERS, NONE).verdict, LS_REPAIR_NO_SOURCE);
     assert_int_equal(ls_repair_choose(f, 2, PEERS, PEERS, 0).verdict, LS_REPAIR_NOT_WRITABLE);
