@@ -41,4 +41,5 @@ expect "a replicated repair ends that" all_show none
 must sql 1 "CREATE USER $(seq -f "u%060g@localhost" -s , 600)"
 expect_same "many objects in one statement" none "$(verdict 1)"
 must sql 1 "CREATE DATABASE behind"
-expect "leave a log that can be read" eventually eval 'exits_with 0 "$(ctl_program)" --defaults-file="$(node_dir 1)/my.cnf" log && ctl_said behind'
+lists_all() { exits_with 0 "$(ctl_program)" --defaults-file="$(node_dir 1)/my.cnf" log && ctl_said behind; }
+expect "leave a log that can be read" eventually lists_all

@@ -100,6 +100,11 @@ static enum ls_rc put_transaction(struct exporter *x, struct ls_history *h, stru
             " has changed its table. End before that seqno, or begin after it",
             t->seqno);
     }
+    if (t->unconfirmed && (t->flags & LS_WS_ISOLATION) != 0) {
+        ls_ctl_warn("Seqno %" PRId64
+                    " is DDL whose outcome the log lacks. It is exported, and may fail in a replay",
+                    t->seqno);
+    }
     x->begun = false;
     enum ls_rc rc = ls_changes_check_replayable(t, err);
     rc = rc != LS_OK ? rc : ls_changes_each(h, put_change, x, err);

@@ -193,6 +193,14 @@ static enum ls_rc find_fate(struct ls_history *h, enum ls_fate *fate, struct ls_
     }
     if (rc == LS_E_NOTFOUND) {
         *fate = ls_fates_decide(&h->fates, held, flags, !h->waits);
+        if (*fate == LS_FATE_OPEN && h->files.unconfirmed && !h->waits) {
+            /* DDL that lacks only its commit cut must not hide the commits behind it. */
+            struct ls_fates assumed = h->fates;
+
+            assumed.cut = INT64_MAX;
+            *fate = ls_fates_decide(&assumed, held, flags, true);
+            h->held->unconfirmed |= *fate != LS_FATE_OPEN;
+        }
         rc = *fate != LS_FATE_OPEN ? LS_OK : rc;
     }
     h->open = rc == LS_E_NOTFOUND ? held->seqno : 0;

@@ -25,7 +25,7 @@ struct ls_transaction {
     /* For an online or fenced change (rule 39), which counts as a TOI statement at its end: */
     int64_t begun;    /* the seqno of its beginning; 0: the log lacks that, or its statement */
     bool orphaned;    /* the log does not say whether it was made */
-    bool unconfirmed; /* the log has no certification result for it; see ls_log_files */
+    bool unconfirmed; /* the log lacks its certification or outcome; see ls_log_files */
     bool incomplete;  /* it was streamed, and began before the log does; it has no events */
 
     struct ls_log_place *parts;

@@ -142,7 +142,8 @@ static const struct ls_ctl_option log_options[] = {
      "of several tables does.",
      .flag = &opt.failed},
     {"unconfirmed", NULL,
-     "Also list the write-sets at the end of a stopped node's log that it has not certified, as "
+     "Also list the write-sets at the end of a stopped node's log that it has not certified, and "
+     "DDL whose outcome it lacks, as "
      "uncertain. After a power cut, clients may have seen them commit.",
      .flag = &opt.unconfirmed},
     {"follow", NULL, "Wait for new transactions.", .flag = &opt.follow, .letter = 'f'},
