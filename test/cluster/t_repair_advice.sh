@@ -36,8 +36,12 @@ say "  rows that one node alone has"
 must alone 3 "INSERT INTO t.lone SELECT seq FROM t.seq_1_to_50"
 expect "they are not voted away" repairs 4
 expect "... and the plan says so" ctl_said 'node3 has 50 rows .* that the majority lacks, which may be the only copy'
+expect "alter does not copy over them" eval 'ctl_exits 4 1 alter --yes t.lone "MODIFY id BIGINT" && ctl_said "known to differ.*lockstepctl repair"'
+must repairs 4
 expect "the advice to keep them" follows 0 "To keep its rows, run"
 expect_same "... keeps them" "50 50 50" "$(count lone)"
+expect "... and lets alter go on" ctl_exits 0 1 alter --yes t.lone "MODIFY id BIGINT"
+must tables_equal "1 2 3" t.lone
 must alone 3 "INSERT INTO t.lone SELECT seq FROM t.seq_51_to_70"
 expect "nor is much of a table" repairs 4 t.lone
 expect "the advice to delete them" follows 0 "To delete them, run"

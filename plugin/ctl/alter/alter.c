@@ -369,6 +369,8 @@ static bool run_slow(struct alter *a)
     }
     enum ls_alter_method only = a->run.change.step_of != NULL ? LS_ALTER_BY_FENCE : a->only;
     return ls_alter_method_choose(&a->run, &a->plan, only, copy_first) &&
+           (a->plan.method != LS_ALTER_BY_COPY || (a->job.owned && is_resumable(&a->job)) ||
+            ls_alter_nodes_may_copy(&a->run)) &&
            (ls_ctl_common.dry_run || !a->plan.super || ls_alter_plan_tidy(&a->run)) &&
            (a->plan.method == LS_ALTER_BY_COPY ? run_copy(a) : run_local(a));
 }

@@ -1,6 +1,7 @@
 /* Reaches every node of the view; see nodes.h. */
 #include "plugin/ctl/alter/nodes.h"
 
+#include "plugin/ctl/frame/jobs.h"
 #include "plugin/ctl/frame/members.h"
 #include "plugin/ctl/frame/output.h"
 #include "wsrep/os/thread.h"
@@ -144,6 +145,26 @@ static bool check_differences(struct ls_alter_run *r, enum ls_alter_end end, boo
                               "table's is among them; see lockstepctl status"));
     json_decref(all);
     return ok;
+}
+
+bool ls_alter_nodes_may_copy(struct ls_alter_run *r)
+{
+    json_t *known = ls_ctl_job(r->node, "differences");
+    const json_t *objects = json_object_get(known, "objects");
+    bool differs = false;
+
+    for (size_t i = 0; i < json_array_size(objects); i++) {
+        const json_t *o = json_array_get(objects, i);
+
+        differs = differs || (strcmp(ls_ctl_json_get(o, "differs"), "rows") == 0 &&
+                              strcmp(ls_ctl_json_get(o, "db"), r->db) == 0 &&
+                              strcmp(ls_ctl_json_get(o, "name"), r->table) == 0);
+    }
+    json_decref(known);
+    return !differs ||
+           ls_alter_stop(r, LS_ALTER_REFUSED,
+                         "the table's rows are known to differ between the nodes, and a copy would "
+                         "keep only this node's. Run 'lockstepctl repair' on it first");
 }
 
 static bool await_comparison(struct ls_alter_run *r, enum ls_alter_end end, bool only_triggers)

@@ -30,4 +30,7 @@ bool ls_alter_nodes_is_member(const struct ls_ctl_cluster *c, size_t index);
 bool ls_alter_nodes_each(struct ls_alter_run *r, bool (*fn)(struct ls_alter_run *r, void *ctx),
                          void *ctx);
 
+/* Refuses a table whose rows are known to differ: a copy gives every node those of this one. */
+bool ls_alter_nodes_may_copy(struct ls_alter_run *r);
+
 #endif
