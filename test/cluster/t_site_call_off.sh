@@ -15,10 +15,33 @@ repeat_on() {
     rm -f "$LS_WORK/own.binlog"
     stored "$2" log export --unconfirmed --seqno "$3-" "$LS_WORK/own.binlog" && mariadb-binlog --no-defaults "$LS_WORK/own.binlog" | replay_on "$1"
 }
+# recover_held NODE: the link fails, and `recover` there is frozen before it takes over. recover_ends CODE lets it go on.
+recover_held() {
+    gcc -shared -fPIC -o "$LS_WORK/stop_before.so" "$LS_ROOT/test/cluster/stop_before.c" && spaces_split 3 4 &&
+        wait_until 60 not_primary "$1" && wait_until 60 not_primary $(($1 + 1)) || return 1
+    LD_PRELOAD=$(tool_preload "$LS_WORK/stop_before.so") STOP_BEFORE=take_over STOP_COUNT=1 into_space "$1" "$(ctl_program)" \
+        --no-defaults --user=app --socket="$(node_dir "$1")/sock" recover --yes </dev/null >"$LS_WORK/held.out" 2>&1 9>&- &
+    LS_PID[recover]=$!
+    wait_until 60 grep -qs '^State:.T' "/proc/${LS_PID[recover]}/status"
+}
+recover_ends() {
+    local pid=${LS_PID[recover]}
+    unset "LS_PID[recover]"
+    kill -CONT "$pid" && exits_with "$1" wait "$pid"
+}
+has_left() { [ "$(status "$1" wsrep_cluster_status)" = Disconnected ]; }
 test_begin
 must spaces_make 4
 must sites_prepare
 must sites_launch
+
+say "  the link returns in the last moment"
+must recover_held 3
+must spaces_join
+must roles_become "1 2" "3 4"
+expect "recover fails" recover_ends 4
+expect "and says to leave the clients" grep -q "has not taken over: .* Leave the clients where they are" "$LS_WORK/held.out"
+expect "whose writes reach the standby" eval 'write 1 stays 1 && [ "$(count_of 3 stays)" = 1 ] && takes_no_write 3'
 
 say "  the first site falls silent"
 must spaces_split 3 4
@@ -34,6 +57,7 @@ cat "$LS_WORK/other.out" >>"$LS_WORK/ctl.out"
 expect "two commands at once give one primary component" roles_become "3 4" ""
 expect_same "by one takeover" 1 "$(cat "$(node_log 3)" "$(node_log 4)" | grep -c 'takes over after seqno')"
 expect "it says how to call that off" ctl_said "stop all nodes of this site, and move their data directories aside"
+expect "and when to restore the link" ctl_said "only when 'ss -tn' on them shows no Send-Q"
 first=$(sed -n "s/.*listed by 'lockstepctl log --rows --seqno \([0-9]*\)-'.*/\1/p" "$LS_WORK/ctl.out" | head -n 1)
 expect "a third has nothing to do" ctl_exits 4 3 recover --yes
 must write 1 old 3
@@ -44,8 +68,11 @@ expect_same "the printed command lists the new site's commits" "new-1 new-2" \
     "$(stored 3 log --rows --seqno "$first-" | grep -oE '\b(old|new)-[0-9]+' | sort -u | xargs)"
 
 say "  called off before the sites have met"
-for i in 3 4; do must node_stop $i; done
+must sql 3 "CREATE TABLE t.late (id INT PRIMARY KEY); INSERT INTO t.late VALUES (7)"
+kill -KILL "$(node_pid 3)" "$(node_pid 4)"
+for i in 3 4; do node_kill $i; done
 expect "its commits can be repeated on the first site" repeat_on 1 3 "$first"
+expect_same "also those behind DDL that ran just before its end" 7 "$(sql 1 "SELECT id FROM t.late")"
 for i in 3 4; do must mv "$(data_of $i)" "$(data_of $i).old" && must install -d -o mysql -g mysql "$(data_of $i)" && rm "$(node_dir $i)/started"; done
 for i in 3 4; do must wait_until 180 sends_nothing $i; done
 must spaces_join
@@ -105,3 +132,12 @@ expect "two switchovers at once" ctl_exits 0 4 switchover --site b --yes
 expect "both succeed" wait $other
 expect "and move the votes once" roles_become "3 4" "1 2"
 expect "all nodes have the same rows" tables_equal "$ALL" t.k
+
+say "  the standby is removed while recover runs there"
+must recover_held 1
+for i in 1 2; do must eventually ctl_exits 0 3 remove node$i --yes --site-is-gone; done
+must spaces_join
+for i in 1 2; do must wait_until 120 has_left $i; done
+expect "recover fails" recover_ends 4
+expect "and says to repeat it" grep -q "has left the cluster meanwhile. Repeat the command" "$LS_WORK/held.out"
+expect "which finds the voters" eval 'ctl_exits 4 1 recover --yes && ctl_said "node[34] is in a primary component"'

@@ -78,10 +78,17 @@ expect "after a warning that the other nodes take writes" ctl_said "does not rea
 expect "the settings are safe" is_safe 3
 expect "all rows are there" has_rows b 3
 must node_stop 3
-
-say "  the other nodes are lost"
 must node_wait 1
 must node_wait 2
+must sql 1 "INSERT INTO t.k VALUES ('b-0')"
+read -ra advised < <(sed -n "s/.*is not here: 'lockstepctl \([^']*\)'.*/\1/p" "$LS_WORK/ctl.out")
+lists_later_row() {
+    exits_with 0 "$(ctl_program)" --defaults-file="$(node_dir 1)/my.cnf" --user=app --socket="$(node_dir 1)/sock" "${advised[@]}" &&
+        [ "$(grep -oE "'[ab]-[0-9]+'" "$LS_WORK/ctl.out" | sort -u)" = "'b-0'" ]
+}
+expect "the advised command lists just what was written there since" eventually lists_later_row
+
+say "  the other nodes are lost"
 must sql 1 "SET GLOBAL innodb_flush_log_at_timeout=600" # the last commits are only in the write-set log
 load_start c 1 t.k
 must load_grows c
@@ -92,6 +99,9 @@ mv "$(node_dir 1)/my.cnf" "$LS_WORK/aside.cnf"
 grep -v '^wsrep' "$LS_WORK/aside.cnf" >"$(node_dir 1)/my.cnf"
 expect "with its settings moved aside, it refuses" standalone_exits 4 1 --yes
 expect "and says to put them back" ctl_said "put its option file back"
+expect "or to see its log" ctl_said "see 'lockstepctl log'"
+must exits_with 0 "$(ctl_program)" --defaults-file="$LS_WORK/aside.cnf" log --unconfirmed --rows
+expect "which has the last commits" ctl_said "'$(tail -n 2 "$LS_WORK/load.c" | head -n 1)'"
 mv "$LS_WORK/aside.cnf" "$(node_dir 1)/my.cnf"
 expect "--alone applies the node's own log" standalone_exits 0 1 --yes --alone \
     --bootstrap-command="$(node_dir 1)/start --wsrep-new-cluster"

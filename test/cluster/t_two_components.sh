@@ -42,6 +42,23 @@ expect_same "they are gone" 0 "$(sql 1 "SELECT COUNT(*) FROM t.k WHERE k LIKE 'b
 expect "the same rows everywhere" tables_equal "1 2 3" t.k
 expect "nothing acknowledged is lost" nothing_lost a 1 t.k
 expect_same "the two were not restarted" "$pids" "$(node_pid 2) $(node_pid 3)"
+# The same once more, ended as the error log says.
+must node_kill 1
+must cluster_wait_size 2 2 3
+must spaces_split 2 3
+mark_safe 1
+log_mark 1
+must node_start 1 --wsrep-new-cluster
+must sql 1 "INSERT INTO t.k VALUES ('beside 4')"
+must sql 2 "INSERT INTO t.k VALUES ('acknowledged beside it')"
+must spaces_join
+expect "the log says how to end it" wait_until 60 log_adds 1 "Split brain: .*Stop all nodes of one component, and move their data directories aside"
+must node_stop 1
+must node_wipe 1
+must node_start 1
+expect "that leaves one component" cluster_wait_size 3 1 2 3
+expect_same "with the rows of the side that was kept" "3 0" \
+    "$(sql 1 "SELECT CONCAT(SUM(k LIKE 'acknowledged%'), ' ', SUM(k LIKE 'beside%')) FROM t.k")"
 # Where it sees them it is not bootstrapped at all.
 must node_kill 1
 must node_wait 2

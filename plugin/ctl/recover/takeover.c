@@ -190,6 +190,8 @@ void ls_ctl_takeover_conclude(const json_t *plan, const json_t *source, struct l
                "%" PRId64 "-'.",
                ls_ctl_json_number(plan, "seqno", 0) + 1);
     ls_ctl_say(LS_CTL_PLAIN, "A restart does not call the takeover off. For that, stop all nodes "
-                             "of this site, and move their data directories aside.");
+                             "of this site, and move their data directories aside. Restore the "
+                             "link only when 'ss -tn' on them shows no Send-Q for the other site: "
+                             "until then the kernel can still deliver the news of the takeover.");
     ls_doctor_warn_of_events(primary);
 }
