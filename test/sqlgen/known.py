@@ -8,6 +8,7 @@ SHRUNK = 20  # a case of at most so many steps has little in it but the cause
 # Unless the pattern is telling by itself, the case must be shrunk: a long one has such statements by chance.
 Known = namedtuple("Known", "name pattern statements is_telling", defaults=[False])
 KNOWN = [
+    Known("savepoint_stream", "keep fragments of a stream", ["ROLLBACK TO", "wsrep_trx_fragment_size"]),
     Known("sequence_stream", r"^hang.*Write_rows_log_event::write_row\(\).*root, Query, (Update|Executing)",
           ["NEXTVAL", "wsrep_trx_fragment_size"], is_telling=True),
     Known("sequence_gtid", "Found out of order GTID", ["NEXTVAL"], is_telling=True),
