@@ -125,8 +125,10 @@ static bool repair_in_batches(struct work *w)
             break;
         }
         done += outcome == DONE ? share.count : 0;
-        if (outcome == AGAIN || w->progress->work_us > WORK_US) {
+        if (outcome == AGAIN) {
             limit = (share.count + 1) / 2;
+        } else if (w->progress->work_us > WORK_US) { /* a slow link is no faster for fewer rows */
+            limit = share.count / 2 > FIRST_BATCH ? share.count / 2 : FIRST_BATCH;
         } else if (w->progress->work_us < WORK_US / 2 && 2 * limit <= LS_REPAIR_BATCH_ROWS) {
             limit *= 2;
         }
