@@ -73,6 +73,10 @@ must run 1 "SET div_precision_increment = 6; CREATE TEMPORARY TABLE tmp (id INT 
 everywhere "a table like a temporary one" 1 "SELECT COUNT(*) FROM copied"
 run 1 "CREATE TEMPORARY TABLE tmp (id INT PRIMARY KEY); SET sql_if_exists = 1; CREATE TABLE unlike LIKE tmp" 2>/dev/null
 everywhere "sql_if_exists makes that fail, with another error on its own node" 0 "$(columns unlike)"
+if [[ $(sql 1 "SELECT VERSION()") = 10.* ]]; then # later servers ignore the variable
+    must run 1 "CREATE TABLE forced (id INT); SET alter_algorithm = COPY; ALTER TABLE forced ADD KEY (id), ALGORITHM=INSTANT"
+    everywhere "alter_algorithm=COPY overrides an ALGORITHM" 1 "$(indexes forced)"
+fi
 ansi="SET sql_mode = ANSI; CREATE TEMPORARY TABLE tmp (id INT AUTO_INCREMENT PRIMARY KEY)"
 expect "under ANSI it is refused" grep -q "Put SET STATEMENT sql_mode='' FOR before" <(run 1 "$ansi; CREATE TABLE counted LIKE tmp" 2>&1)
 must run 1 "$ansi; SET STATEMENT sql_mode='' FOR CREATE TABLE counted LIKE tmp"

@@ -293,6 +293,12 @@ void ls_session_unusual_settings(bool of_accounts, char *out, size_t size)
             snprintf(out + used, size - used, "%s%s=%s", used > 0 ? ", " : "", s->name, own);
         }
     }
+    /* COPY overrides a statement's own ALGORITHM. The other values can only make it fail. */
+    const char *algorithm = value_of(alter_algorithm, SCOPE_SESSION);
+    if (!of_accounts && algorithm != NULL && strcmp(algorithm, "COPY") == 0) {
+        size_t used = strlen(out);
+        snprintf(out + used, size - used, "%salter_algorithm='COPY'", used > 0 ? ", " : "");
+    }
 }
 
 bool ls_session_creates_in_vain(void)
