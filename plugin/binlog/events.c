@@ -10,6 +10,18 @@
 #define ZLIB_RATIO_MAX 1032
 #define STATEMENT_MAX (UINT32_C(1) << 30) /* the upper limit of max_allowed_packet */
 
+bool ls_events_are_whole(const void *events, size_t size)
+{
+    struct ls_reader r = ls_reader_init(events, size);
+    struct ls_binlog_event e;
+    size_t whole = 0;
+
+    while (whole < size && ls_events_next(&r, &e)) {
+        whole += e.size;
+    }
+    return whole == size;
+}
+
 bool ls_events_next(struct ls_reader *r, struct ls_binlog_event *out)
 {
     if (ls_reader_left(r) < LS_EVENT_HEADER) {

@@ -53,6 +53,8 @@ struct ls_binlog_event {
 
 /* False at the end, and at an event that does not fit. */
 bool ls_events_next(struct ls_reader *r, struct ls_binlog_event *out);
+/* Whether these bytes are a series of events, with nothing left over. */
+bool ls_events_are_whole(const void *events, size_t size);
 
 /* The rest of a compressed event (log_bin_compress), for free(). NULL: it is corrupt. */
 void *ls_events_inflate(struct ls_reader *r, size_t *size);

@@ -208,7 +208,8 @@ static wsrep_status_t certify(struct ls_provider *p, struct ls_trx *trx, wsrep_c
         return WSREP_CONN_FAIL;
     }
     bool fragment = (flags & LS_WS_TRX_START) == 0 || (flags & LS_WS_TRX_END) == 0;
-    if (fragment && trx->append_rc == LS_OK && !ls_taken_back_may_send(trx)) {
+    if (trx->append_rc == LS_OK &&
+        ((fragment && !ls_taken_back_may_send(trx)) || !ls_taken_back_is_whole(trx))) {
         return WSREP_TRX_FAIL;
     }
     if (trx->append_rc == LS_OK) {

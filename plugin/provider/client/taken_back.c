@@ -7,6 +7,7 @@
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/node/node.h"
 
+#include "plugin/binlog/events.h"
 #include "wsrep/base/logger.h"
 
 /* This thread's last transaction with a failed fragment. */
@@ -101,4 +102,18 @@ bool ls_taken_back_may_send(struct ls_trx *trx)
     }
     trx->sent_size = size;
     return true;
+}
+
+bool ls_taken_back_is_whole(const struct ls_trx *trx)
+{
+    const struct ls_piece data = ls_ws_ordered_data(trx->builder);
+
+    if (trx->session == NULL || ls_events_are_whole(data.data, data.len)) {
+        return true;
+    }
+    ls_info(
+        "Transaction %llu is rolled back: the server has cut its row events in the wrong place, "
+        "after a failed statement or ROLLBACK TO SAVEPOINT in a stream",
+        (unsigned long long)trx->id);
+    return false;
 }

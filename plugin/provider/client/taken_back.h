@@ -23,4 +23,9 @@ void ls_taken_back_note_key(struct ls_trx *trx);
  * Otherwise the whole cache counts as sent. */
 bool ls_taken_back_may_send(struct ls_trx *trx);
 
+/* Before each write-set of a server: whether its data are whole events. The server reads them from
+ * the offset of its last fragment, also if its cache was emptied since. No node could apply that.
+ */
+bool ls_taken_back_is_whole(const struct ls_trx *trx);
+
 #endif
