@@ -56,7 +56,7 @@ struct ls_ctl_command {
 /* The options that the frame parses for all commands. */
 struct ls_ctl_common {
     bool json, dry_run, yes;
-    bool only_reads; /* the command lacks LS_CTL_CHANGES, and changes no table */
+    bool only_reads;    /* the command lacks LS_CTL_CHANGES, and changes no table */
     int64_t timeout_us; /* for a connection attempt, and the default for each query */
 };
 extern struct ls_ctl_common ls_ctl_common;

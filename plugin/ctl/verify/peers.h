@@ -78,7 +78,7 @@ struct ls_verify {
     /* See align.h. */
     int64_t seqno, pause_ends_us;
     const char *barrier_table; /* for the next pause (plugin/records/barrier.h); NULL: verify's */
-    char no_barrier[1400]; /* why no barrier is tried any more; "" while they work */
+    char no_barrier[1400];     /* why no barrier is tried any more; "" while they work */
     int64_t pauses, longest_pause_us;
 
     /* For the report. */
