@@ -74,8 +74,8 @@ everywhere "a table like a temporary one" 1 "SELECT COUNT(*) FROM copied"
 run 1 "CREATE TEMPORARY TABLE tmp (id INT PRIMARY KEY); SET sql_if_exists = 1; CREATE TABLE unlike LIKE tmp" 2>/dev/null
 everywhere "sql_if_exists makes that fail, with another error on its own node" 0 "$(columns unlike)"
 if [[ $(sql 1 "SELECT VERSION()") = 10.* ]]; then # later servers ignore the variable
-    must run 1 "CREATE TABLE forced (id INT); SET alter_algorithm = COPY; ALTER TABLE forced ADD KEY (id), ALGORITHM=INSTANT"
-    everywhere "alter_algorithm=COPY overrides an ALGORITHM" 1 "$(indexes forced)"
+    must run 1 "CREATE TABLE overruled (id INT); SET alter_algorithm = COPY; ALTER TABLE overruled ADD KEY (id), ALGORITHM=INSTANT"
+    everywhere "alter_algorithm=COPY overrides an ALGORITHM" 1 "$(indexes overruled)"
 fi
 ansi="SET sql_mode = ANSI; CREATE TEMPORARY TABLE tmp (id INT AUTO_INCREMENT PRIMARY KEY)"
 expect "under ANSI it is refused" grep -q "Put SET STATEMENT sql_mode='' FOR before" <(run 1 "$ansi; CREATE TABLE counted LIKE tmp" 2>&1)
@@ -102,6 +102,7 @@ everywhere "  change no node" 1 "SELECT COUNT(*) FROM free"
 
 functions="SELECT COUNT(*) FROM mysql.proc WHERE db = 't'"
 needs_super() { client 2 --user=hasty t -e "SET max_statement_time = 0; $1" 2>&1 | grep "^ERROR 1419 "; }
+for i in 2 3; do must sql $i "SET GLOBAL log_bin_trust_function_creators = OFF"; done # the profile has it on
 expect "a node's binary log forbids a function" refused 1418 2 "CREATE FUNCTION t.f() RETURNS INT RETURN 1"
 expect "  or its creator" needs_super "CREATE OR REPLACE FUNCTION f() RETURNS INT DETERMINISTIC RETURN 1"
 everywhere "  and no node has it" 0 "$functions"
