@@ -80,6 +80,6 @@ class Actor:
         return self.step(self.wrapped(sql), control="implicit", **more)
 
     def create(self, sql, name, drop, table="", **more):
-        """DDL that makes an object of this session's own, in that table or in the database."""
+        """DDL that makes an object that only this client changes, in that table or in the database."""
         self.made.append((table, name, drop))
         return self.ddl(sql, effects=[[table, name, True]], **more)

@@ -37,7 +37,7 @@ void ls_policy_set_up(struct ls_policy *p, int64_t chosen_s, const struct ls_bac
 /* The oldest backup, if older ones are gone without a prune and the retention needs them. */
 const struct ls_backup *ls_policy_find_loss(const struct ls_policy *p,
                                             const struct ls_backups *backups, int64_t now_s);
-/* Notes that the backups before this item are given up. */
+/* Notes that the backups before this item have expired. */
 void ls_policy_begin_at(struct ls_policy *p, const struct ls_backups *backups, size_t item);
 /* LS_E_EXISTS, with advice, unless that cluster may write. "" is a cluster that is unknown. */
 enum ls_rc ls_policy_admit(const struct ls_policy *p, const char *store, const char *cluster,

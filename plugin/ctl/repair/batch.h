@@ -31,7 +31,7 @@ struct ls_repair_batch {
     size_t count;
     /* The wrong nodes lock the rows before the pause. Writers that the pause has stopped keep their
      * locks, so a row that some always hold is not free within it. But a write from another node
-     * then waits for the lock, and the pause is given up after a second. */
+     * then waits for the lock, and the pause is aborted after a second. */
     bool locks_first;
 };
 
