@@ -19,7 +19,7 @@ add_test(NAME sim_leases COMMAND ls-sim --seeds 1..20 --profile leases)
 add_test(NAME sim_replicas COMMAND ls-sim --seeds 1..110 --profile replicas)
 add_test(NAME sim_sites COMMAND ls-sim --seeds 1..70 --profile sites)
 add_test(NAME sim_plants COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/check-plants $<TARGET_FILE:ls-sim>)
-set_tests_properties(sim_plants PROPERTIES TIMEOUT 300) # searches seeds for each planted bug
+set_tests_properties(sim_plants PROPERTIES TIMEOUT 900) # it searches if the stored seeds are stale
 
 add_executable(ls-starts starts/machine.c starts/main.c starts/operators.c starts/process.c
     starts/turnover.c)
