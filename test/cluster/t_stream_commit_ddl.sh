@@ -15,8 +15,8 @@ must sql 1 "USE t; CREATE TABLE held (id INT PRIMARY KEY AUTO_INCREMENT); CREATE
 
 is_past() { [ "$(status 1 lockstep_ordered_seqno)" -gt "$1" ]; }
 
-# race NAME STATEMENT DDL: prints nothing, and leaves the answer to COMMIT in `answer`. Node 1 applies the DDL only once it has
-# ordered that commit.
+# race NAME STATEMENT DDL [LAST]: prints nothing, and leaves the answer to LAST (COMMIT) in `answer`. Node 1 applies the DDL only once
+# it has ordered that statement's fragment.
 race() {
     local seqno
     must tables_equal "1 2 3" t.s
@@ -26,7 +26,7 @@ race() {
     must answers lock "LOCK TABLES t.held WRITE"
     must sql 3 "INSERT INTO t.held VALUES (); $3"
     seqno=$(status 3 wsrep_last_committed)
-    session_send "$1" COMMIT
+    session_send "$1" "${4:-COMMIT}"
     must wait_until 30 is_past "$seqno"
     session_close lock
     answer=$(session_answer "$1")
@@ -42,6 +42,9 @@ loses() {
 loses upsert "INSERT INTO t.parent VALUES (1, 1) ON DUPLICATE KEY UPDATE v = v + 1" "CREATE INDEX i ON t.child (v)"
 loses reader "SELECT COUNT(*) INTO @n FROM t.other" "CREATE INDEX i ON t.other (v)"
 loses caller "SET @n = t.f()" "DROP FUNCTION t.f"
+failures=$(status 1 wsrep_local_cert_failures)
+loses middle "SELECT COUNT(*) INTO @n FROM t.other" "ALTER TABLE t.other ADD w INT" "INSERT INTO t.s (trx, n) VALUES ('middle', 4)"
+expect_same "a fragment before the last fails certification too" $((failures + 1)) "$(status 1 wsrep_local_cert_failures)"
 expect "certification has decided those" eval "! any_log_says 'vote on'"
 loses child "UPDATE t.child SET v = 1" "ALTER TABLE t.parent ADD w INT"
 

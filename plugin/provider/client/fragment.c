@@ -68,7 +68,8 @@ enum ls_rc ls_fragment_add_locked(struct ls_trx *trx)
 {
     struct locked_keys keys = {trx, LS_OK};
 
-    ls_table_locks_each_own(add_locked, &keys);
+    /* Not the current connection: the server certifies all but the last fragment on another. */
+    ls_table_locks_each_of(trx->session, add_locked, &keys);
     return keys.rc;
 }
 

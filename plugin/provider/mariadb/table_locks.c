@@ -222,11 +222,13 @@ static bool learn_layout_as_client(void)
     return learn_layout();
 }
 
-void ls_table_locks_each_own(void (*fn)(void *ctx, const char *db, const char *table), void *ctx)
+void ls_table_locks_each_of(void *connection,
+                            void (*fn)(void *ctx, const char *db, const char *table), void *ctx)
 {
-    if (ls_server_connection() != NULL &&
+    if (connection != NULL && ls_server_connection() != NULL &&
         (layout.context_offset != 0 || (ls_table_locks_known() && learn_layout_as_client()))) {
-        (void)ls_symbols.each_lock(visit_own, &(struct own_walk){fn, ctx, own_context()});
+        (void)ls_symbols.each_lock(
+            visit_own, &(struct own_walk){fn, ctx, ls_symbols.lock_context(connection)});
     }
 }
 

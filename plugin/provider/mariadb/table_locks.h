@@ -49,8 +49,9 @@ bool ls_table_locks_abort(const struct ls_table_lock *lock);
 /* Only from that fn. Whether its transaction is aborted, and has not ended yet. */
 bool ls_table_locks_is_aborted(const struct ls_table_lock *lock);
 
-/* On a client's thread: the tables on which its connection has a lock. A routine counts as
+/* On a client's thread: the tables on which that connection has a lock. A routine counts as
  * mysql.proc. It may be called on any server, and finds none where the locks cannot be read. */
-void ls_table_locks_each_own(void (*fn)(void *ctx, const char *db, const char *table), void *ctx);
+void ls_table_locks_each_of(void *connection,
+                            void (*fn)(void *ctx, const char *db, const char *table), void *ctx);
 
 #endif
