@@ -20,11 +20,11 @@ class Cluster:
         self.end()
         self.process = subprocess.Popen(["bash", Path(__file__).with_name("cluster.sh"), "binlog" if binlog else ""],
                                         stdin=subprocess.PIPE, stdout=subprocess.PIPE, env=self.environment, text=True)
-        work, password = (self.process.stdout.readline().rstrip("\n") for _ in range(2))
+        work, password, pids = (self.process.stdout.readline().rstrip("\n") for _ in range(3))
         if not work:
             raise SystemExit("the cluster did not start")
         self.nodes = [Node(f"node{i}", {"unix_socket": f"{work}/n{i}/sock"}, password=password,
-                           error_log=f"{work}/n{i}/error.log") for i in (1, 2, 3)]
+                           error_log=f"{work}/n{i}/error.log", pid=int(pid)) for i, pid in enumerate(pids.split(), 1)]
         self.binlog = binlog
         self.starts += 1
         return self.nodes

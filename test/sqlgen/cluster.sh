@@ -1,5 +1,6 @@
 #!/bin/bash
-# Starts three nodes, prints their directory, and keeps them until its input ends. With the argument "binlog" they have binary logs.
+# Starts three nodes, prints their directory, password and pids, and keeps them until its input ends.
+# With the argument "binlog" they have binary logs.
 set -u
 . "$(dirname "$0")/../../scripts/lib/cluster.sh"
 
@@ -10,5 +11,5 @@ NODE_CNF=$(
     echo "$NODE_CNF"
 )
 work_begin >&2 && cluster_start 3 >&2 </dev/null || exit 1
-printf '%s\n' "$LS_WORK" "${MYSQL_PWD:-}"
+printf '%s\n' "$LS_WORK" "${MYSQL_PWD:-}" "$(node_pid 1) $(node_pid 2) $(node_pid 3)"
 read -r _

@@ -11,6 +11,8 @@ KNOWN = [
     Known("savepoint_stream", "keep fragments of a stream", ["ROLLBACK TO", "wsrep_trx_fragment_size"]),
     Known("sequence_stream", r"^hang.*Write_rows_log_event::write_row\(\).*root, Query, (Update|Executing)",
           ["NEXTVAL", "wsrep_trx_fragment_size"], is_telling=True),
+    Known("keyless_streams", r"^hang.*cond_timedwait\w* < handler::ha_(rnd|index)_next < Rows_log_event::find_row",
+          ["wsrep_trx_fragment_size"], is_telling=True),
     Known("sequence_gtid", "Found out of order GTID", ["NEXTVAL"], is_telling=True),
 ]
 

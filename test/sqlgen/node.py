@@ -1,5 +1,8 @@
 """A running node, as the load and the oracle reach it."""
 import os
+import re
+import shutil
+import subprocess
 from dataclasses import dataclass
 from typing import Optional
 
@@ -15,6 +18,7 @@ class Node:
     user: str = "root"
     password: str = ""
     error_log: Optional[str] = None
+    pid: Optional[int] = None
 
     def connect(self, timeout=None, **more):
         return pymysql.connect(**{"user": self.user, "password": self.password, "autocommit": None,
@@ -30,6 +34,16 @@ class Node:
         with open(self.error_log, "rb") as log:
             log.seek(offset)
             return log.read().decode("latin1")
+
+    def stacks(self):
+        """The functions that each thread is in, innermost first. Empty without gdb."""
+        if not self.pid or not shutil.which("gdb"):
+            return []
+        text = subprocess.run(["gdb", "-batch", "-iex", "set debuginfod enabled off", "-p", str(self.pid),
+                               "-ex", "thread apply all backtrace 40"],
+                              capture_output=True, text=True, errors="replace").stdout
+        return [" < ".join(re.findall(r"^#\d+ +(?:0x\w+ in )?([A-Za-z_][^\s(]*)", thread, re.MULTILINE))
+                for thread in text.split("\nThread ")[1:]]
 
 
 def query(connection, sql):

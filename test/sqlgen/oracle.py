@@ -19,6 +19,7 @@ LEFT = re.compile(r"Inconsistent by consensus|is inconsistent with group|Inconsi
 REPEATED = re.compile(r"Slave SQL: Error '.* on query|mariadbd: Can't find record")  # the next line says it again
 IDLE = re.compile(r"^(wsrep \w+ idle|wsrep applier committed|After apply log event|Waiting on empty queue) None|"
                   r"PROCESSLIST")
+AT_WORK = re.compile(r"dispatch_command|wsrep::transaction::|Wsrep_\w+_service::")
 TRUE_REFUSAL = re.compile(r"sorts no system-versioned table")
 HANDLER_FRAMES = re.compile(r"my_print_stacktrace|handle_fatal_signal|libc\.so|libstdc")
 
@@ -144,6 +145,8 @@ class Oracle:
             except pymysql.Error as exception:
                 states.add("no answer")
                 details.append(f"{node.name}: {exception}")
+        details += [f"{node.name} thread: {stack}" for node in self.nodes for stack in node.stacks()
+                    if AT_WORK.search(stack)]
         return Finding("hang", ", ".join(sorted(states)) or "a client waits for an idle server", "\n".join(details))
 
     def settle(self, connections):
