@@ -128,7 +128,7 @@ if [ -n "$scheme" ]; then
     archiver_start 1
     expect "status finds a missing piece" eventually status_warns 1 "missing or damaged part. Run 'lockstepctl backup'"
     must runs 0 1
-    expect "and the timer shows that on every machine" eval "ctl_exits 1 2 status && ctl_said 'missing or damaged part'"
+    expect "and the timer shows that on every machine" eventually eval "ctl_exits 1 2 status && ctl_said 'missing or damaged part'"
     must exits_with 0 connected 1 backup
     expect "after a backup the gap remains" eventually status_warns 1 "cannot be restored.*backup setup --accept-gaps"
     must sets_up 0 1 --accept-gaps

@@ -69,7 +69,7 @@ must wait_until 120 node_is_synced 2
 
 say "a cpat of the operator's"
 miss
-printf '[sst]\ncpat=.*[.]pem$\n' >>"$(node_dir 3)/my.cnf"
+printf '[sst]\ncpat=.*[.]sst$\n' >>"$(node_dir 3)/my.cnf" # the script receives the copy in .sst
 must node_start 3
 expect "it says why" log_adds 3 "If it fails, this node needs another one: .*cpat is set"
 must wait_until 60 node_is_synced 2
