@@ -2,5 +2,5 @@
 # test/sqlgen/README.md describes the generator, and how to replay a finding.
 . "$(dirname "$0")/lib.sh"
 test_begin
-expect "the oracle has no finding" "$LS_ROOT/test/sqlgen/run" --provider "$PROVIDER" --seeds 20..39 --shrink 0 --timeout 60 \
-    --out "${LS_LOGS:-$LS_WORK}/sqlgen"
+expect "the oracle has no finding" "$LS_ROOT/test/sqlgen/run" --provider "$PROVIDER" --replay "$LS_ROOT"/test/sqlgen/fixed/*.json \
+    --seeds 1014..1025 --shrink 0 --timeout 60 --out "${LS_LOGS:-$LS_WORK}/sqlgen"

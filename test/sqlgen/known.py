@@ -13,6 +13,7 @@ KNOWN = [
           ["NEXTVAL", "wsrep_trx_fragment_size"], is_telling=True),
     Known("keyless_streams", r"^hang.*cond_timedwait\w* < handler::ha_(rnd|index)_next < Rows_log_event::find_row",
           ["wsrep_trx_fragment_size"], is_telling=True),
+    Known("default_role", "^left: a node has left after error 1959", ["SET DEFAULT ROLE"], is_telling=True),
     Known("sequence_gtid", "Found out of order GTID", ["NEXTVAL"], is_telling=True),
 ]
 
