@@ -187,6 +187,18 @@ void ls_binlog_forget_gtid(void)
     }
 }
 
+void ls_binlog_drop_gtid(void)
+{
+    void *connection = gtid_variable != NULL ? ls_server_connection() : NULL;
+
+    if (connection != NULL && domain_variable != NULL && ls_symbols.global_slot != NULL &&
+        ls_server_gtid_mode()) {
+        ls_binlog_forget_gtid();
+        *(uint32_t *)session_slot(domain_variable, connection) =
+            *(const uint32_t *)ls_symbols.global_slot(domain_variable, connection, NULL);
+    }
+}
+
 void ls_binlog_hide_domain(void)
 {
     hidden.set = ls_symbols.gtid_domain_changed != NULL && ls_server_gtid_domain(&hidden.domain);

@@ -44,6 +44,10 @@ void ls_binlog_resume(void);
  * stays set after one that it has not logged. It would then store the fragment with an event in the
  * binary log that has no valid checksum. Does nothing without ls_binlog_hook(). */
 void ls_binlog_forget_gtid(void);
+/* Returns a client's session to the node's own GTID domain after a TOI statement has failed. The
+ * server does that only when it logs one. The session's next unreplicated event would otherwise get
+ * the statement's GTID, behind later ones. Does nothing without ls_binlog_hook(). */
+void ls_binlog_drop_gtid(void);
 /* A server that bootstraps continues the GTIDs that its binary log has in wsrep_gtid_domain_id.
  * While this thread hides that domain, it finds none and continues those of InnoDB's position, as
  * every other starting server does. The second call does nothing without the first. */

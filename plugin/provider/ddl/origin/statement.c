@@ -13,7 +13,9 @@
 #include "plugin/provider/ddl/report.h"
 #include "plugin/provider/mariadb/accounts.h"
 #include "plugin/provider/mariadb/backup_lock.h"
+#include "plugin/provider/mariadb/binlog.h"
 #include "plugin/provider/mariadb/carried.h"
+#include "plugin/provider/mariadb/equalize.h"
 #include "plugin/provider/mariadb/exempt.h"
 #include "plugin/provider/mariadb/refuse.h"
 #include "plugin/provider/mariadb/rewrite.h"
@@ -447,6 +449,9 @@ wsrep_status_t ls_toi_end(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_buf_t
     ls_running_set_statement(false);
     ls_running_local_end(&p->running);
     const struct ls_ddl_ending ending = ls_evidence_after(p, &local, error);
+    if (ending.error != 0 && !ls_equalize_follows_primary()) { /* a replica may retry it */
+        ls_binlog_drop_gtid();
+    }
     struct ls_engine *e = is_held() && ending.error == 0 ? ls_node_use_engine(p) : NULL;
     if (e != NULL) {
         ls_engine_ask_applied_once(e, toi->seqno);
