@@ -9,12 +9,12 @@ SHRUNK = 20  # a case of at most so many steps has little in it but the cause
 Known = namedtuple("Known", "name pattern statements is_telling", defaults=[False])
 KNOWN = [
     Known("savepoint_stream", "keep fragments of a stream", ["ROLLBACK TO", "wsrep_trx_fragment_size"]),
-    Known("sequence_stream", r"^hang.*Write_rows_log_event::write_row\(\).*root, Query, (Update|Executing)",
+    Known("sequence_stream", "^hang.*SEQUENCE::write_lock < SEQUENCE::set_value",
           ["NEXTVAL", "wsrep_trx_fragment_size"], is_telling=True),
     Known("keyless_streams", r"^hang.*cond_timedwait\w* < handler::ha_(rnd|index)_next < Rows_log_event::find_row",
           ["wsrep_trx_fragment_size"], is_telling=True),
     Known("default_role", "^left: a node has left after error 1959", ["SET DEFAULT ROLE"], is_telling=True),
-    Known("sequence_gtid", "Found out of order GTID", ["NEXTVAL"], is_telling=True),
+    Known("savepoint_replay", "replaying a local transaction failed", ["ROLLBACK TO", "wsrep_trx_fragment_size"]),
 ]
 
 

@@ -150,7 +150,9 @@ class Oracle:
         return Finding("hang", ", ".join(sorted(states)) or "a client waits for an idle server", "\n".join(details))
 
     def settle(self, connections):
-        """Waits until the sessions' streams are rolled back and DDL that has outlived its client is applied."""
+        """Waits until the sessions' streams are rolled back and DDL that has outlived its client is applied.
+
+        Returns the most fragments that a node keeps, or None if the nodes have not reached the same seqno."""
         deadline = time.monotonic() + self.timeout
         for connection in connections:
             query(connection, "SET wsrep_sync_wait = 15, time_zone = '+00:00'")
@@ -160,17 +162,18 @@ class Oracle:
                 places.add(query(connection, "SELECT COUNT(*), (SELECT variable_value FROM information_schema."
                                              "global_status WHERE variable_name = 'wsrep_last_committed') "
                                              "FROM mysql.wsrep_streaming_log")[0])
-            if len(places) == 1 and places.pop()[0] == "0":
-                return True
-            if time.monotonic() > deadline or self.is_broken():
-                return False
+            is_at_rest = len({seqno for _, seqno in places}) == 1
+            fragments = max(int(count) for count, _ in places) if is_at_rest else None
+            if fragments == 0 or time.monotonic() > deadline or self.is_broken():
+                return fragments
             time.sleep(0.2)
 
     def compare(self, history):
         with ExitStack() as stack:
             connections = [stack.enter_context(node.connect(self.timeout)) for node in self.nodes]
-            if not self.settle(connections):
-                yield Finding("hang", "the nodes do not come to rest, or keep fragments of a stream")
+            fragments = self.settle(connections)
+            if fragments is None:
+                yield Finding("hang", "the nodes do not come to rest")
                 return
             snapshots = [Snapshot(connection) for connection in connections]
             states = [status(connection) for connection in connections]
@@ -185,6 +188,8 @@ class Oracle:
             if state.get("lockstep_ddl_mismatches") != before:
                 yield Finding("mismatch", "DDL has failed on some nodes only", state["lockstep_ddl_mismatches"])
                 break
+        if fragments:
+            yield Finding("hang", "the nodes keep fragments of a stream")
         yield from false_refusals(history)
 
     def verify_binlog(self, node, file, position):
