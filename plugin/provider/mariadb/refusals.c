@@ -73,6 +73,7 @@ bool ls_refusal_is_of_existence(unsigned error)
         1359, 1360,             /* trigger */
         1537, 1539,             /* event */
         1396, 1141, 1147, 1403, /* account, privilege */
+        1290,                   /* all accounts, under skip-grant-tables */
         1476, 1477,             /* server */
         1125, 1968,             /* loadable function, plugin */
     };
