@@ -2,6 +2,7 @@
 #include "plugin/provider/mariadb/exempt.h"
 
 #include "plugin/provider/mariadb/innodb.h"
+#include "plugin/provider/mariadb/lock_priority.h"
 #include "plugin/provider/mariadb/portable.h"
 #include "plugin/provider/mariadb/rewrite.h"
 #include "plugin/provider/mariadb/server.h"
@@ -50,6 +51,7 @@ static _Thread_local struct {
 
 void ls_exempt_find(void)
 {
+    ls_lock_priority_start();
     for (size_t i = 0; ls_symbols.find_variable != NULL && i < LIMIT_COUNT; i++) {
         limits[i].variable = ls_symbols.find_variable(limits[i].name, strlen(limits[i].name));
     }
@@ -94,6 +96,7 @@ static void lift_limits(void *connection, bool is_applier)
         }
     }
     silence_timer(connection);
+    ls_lock_priority_give(connection);
 }
 
 void ls_exempt_origin(const struct ls_innodb *innodb)
@@ -191,6 +194,7 @@ void ls_exempt_applier(const void *events, size_t size)
 
 void ls_exempt_end(void)
 {
+    ls_lock_priority_give(NULL);
     while (saved.count > 0) {
         saved.count--;
         *saved.words[saved.count].at = saved.words[saved.count].value;

@@ -81,6 +81,7 @@ typedef int ls_server_log_commit(void *log, void *thd, unsigned long long xid, b
                                  bool prepare_ordered, bool commit_ordered);
 /* A method that executes a statement. True: it has failed. */
 typedef bool ls_server_execute(void *object, void *thd);
+typedef unsigned ls_server_weigh(void *const *ticket);
 typedef void ls_server_error_handler(unsigned code, const char *text, unsigned long flags);
 
 /* FN(guarantees, field, symbol, result, parameters...) and VAR(guarantees, field, symbol, type).
@@ -181,6 +182,8 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     FN(LS_FOR_EQUAL_DDL, on_timeout, "thd_kill_timeout", void, void *thd)                          \
     FN(LS_FOR_EQUAL_DDL, find_temporary, "_ZN3THD31find_tmp_table_share_w_base_keyEPKcj", void *,  \
        void *thd, const char *key, unsigned len)                                                   \
+    VAR(LS_FOR_EQUAL_DDL, ticket_table, "_ZTV10MDL_ticket", ls_server_weigh *)                     \
+    VAR(LS_FOR_EQUAL_DDL, weigh_lock, "_ZNK10MDL_ticket19get_deadlock_weightEv", ls_server_weigh)  \
     VAR(LS_FOR_EQUAL_DDL, alter_table, "_ZTV19Sql_cmd_alter_table", ls_server_execute *)           \
     VAR(LS_FOR_EQUAL_DDL, execute_alter, "_ZN19Sql_cmd_alter_table7executeEP3THD",                 \
         ls_server_execute)                                                                         \

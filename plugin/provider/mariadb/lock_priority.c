@@ -1,0 +1,47 @@
+/* Takes the place of MDL_ticket::get_deadlock_weight() in its virtual table. The server calls it
+ * for the awaited locks of a deadlock, and fails the lightest. */
+#include "plugin/provider/mariadb/lock_priority.h"
+
+#include "plugin/provider/mariadb/symbols.h"
+
+#include "wsrep/os/protection.h"
+
+#include <stdatomic.h>
+#include <stddef.h>
+
+#define TABLE_WORDS 6
+#define OWNER_WITHIN 9   /* words from the start of a ticket */
+#define HEAVIEST 1000000 /* DDL has 100, and a victim gains 1 each time */
+
+static void *_Atomic favoured; /* a connection's lock context */
+
+static unsigned weigh(void *const *ticket)
+{
+    const void *context = atomic_load(&favoured);
+
+    for (size_t i = 0; context != NULL && i < OWNER_WITHIN; i++) {
+        if (ticket[i] == context) {
+            return HEAVIEST;
+        }
+    }
+    return ls_symbols.weigh_lock(ticket);
+}
+
+/* The provider is never unloaded, so the replacement stays. */
+void ls_lock_priority_start(void)
+{
+    ls_server_weigh **table = ls_symbols.weigh_lock != NULL ? ls_symbols.ticket_table : NULL;
+
+    for (size_t i = 0; table != NULL && i < TABLE_WORDS; i++) {
+        if (table[i] == ls_symbols.weigh_lock && ls_protection_allow_writes((void *)&table[i])) {
+            __atomic_store_n(&table[i], weigh, __ATOMIC_RELEASE);
+        }
+    }
+}
+
+void ls_lock_priority_give(void *connection)
+{
+    const bool known = connection != NULL && ls_symbols.lock_context != NULL;
+
+    atomic_store(&favoured, known ? ls_symbols.lock_context(connection) : NULL);
+}
