@@ -207,13 +207,25 @@ static void fail_waiting(enum ls_ddl_next fate, int64_t waiter)
               "replicated: all nodes may execute it");
 }
 
+/* The server kills a lock's holder only when an applier asks for the lock. It misses a session that
+ * was then waiting too, and got the lock first. */
+static bool blocks_earlier(struct ls_provider *p, int64_t seqno)
+{
+    unsigned long holder;
+    int64_t waiter;
+
+    return !ls_server_holds_table_locks() && ls_running_waits_for_me(&p->running, seqno, &waiter) &&
+           ls_running_waits_for_lock(&p->running, waiter, &holder);
+}
+
 /* Waits until this node has applied `upto`. Some statements lock tables before they come here
- * (CREATE VIEW, all beside LOCK TABLES), and an earlier seqno may need those: the server then kills
- * this session, and waits for its locks. So a killed session does not wait, nor does one in a
- * deadlock with its LOCK TABLES (locked.h). False: the client's error is set, and an applier has
- * toi, unless that is NULL because nothing is ordered yet. */
+ * (CREATE VIEW, FLUSH TABLES, all beside LOCK TABLES), and an earlier seqno may need those. So a
+ * session does not wait if it is killed, blocks an earlier seqno, or is in a deadlock with its LOCK
+ * TABLES (locked.h). False: the client's error is set, and an applier has toi, unless that is NULL
+ * because nothing is ordered yet. */
 static bool await_earlier(struct ls_provider *p, int64_t upto, const struct ls_trx *toi)
 {
+    const int64_t seqno = toi != NULL ? toi->seqno : LS_LOCKED_UNORDERED;
     bool yields = false, deadlock = false;
     int64_t waiter = 0;
 
@@ -221,9 +233,9 @@ static bool await_earlier(struct ls_provider *p, int64_t upto, const struct ls_t
     while (!yields && (toi != NULL || atomic_load(&p->state.phase) >= LS_PHASE_PRIMARY) &&
            ls_monitor_wait(&p->apply_order, upto, ls_clock_us() + LS_LOCKED_CHECK_US, NULL, NULL) ==
                LS_E_TIMEOUT) {
-        deadlock =
-            ls_locked_is_deadlock(p, toi != NULL ? toi->seqno : LS_LOCKED_UNORDERED, &waiter);
-        yields = (deadlock || ls_server_is_killed()) && (toi == NULL || hand_over(p, toi));
+        deadlock = ls_locked_is_deadlock(p, seqno, &waiter);
+        yields = (deadlock || ls_server_is_killed() || blocks_earlier(p, seqno)) &&
+                 (toi == NULL || hand_over(p, toi));
     }
     ls_server_wait_end();
     if (!yields) {
