@@ -9,7 +9,7 @@ must sql 1 "CREATE DATABASE t; CREATE TABLE t.keyless (n INT)"
 for n in 1 2; do
     must session_open s$n 1
     must answers s$n "SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED; SET wsrep_trx_fragment_unit = 'rows', wsrep_trx_fragment_size = 1;
-        BEGIN; INSERT INTO t.keyless VALUES ($n)"
+        SET innodb_snapshot_isolation = 0; BEGIN; INSERT INTO t.keyless VALUES ($n)"
 done
 must answers s2 "UPDATE t.keyless SET n = 3 WHERE n = 2"
 for n in 1 2; do
