@@ -28,7 +28,7 @@
  * 4fc6e78 ignores the bytes from 176 on and writes zeros, 0a71a58 those from 200 on, and
  * 983d4120 those from 224 on.
  *
- * Formats 1 to 4 have the same layout. The file's format is one less than the cluster's, so that a
+ * Formats 1 to 5 have the same layout. The file's format is one less than the cluster's, so that a
  * release which cannot read the log beside it refuses to start and leaves that log alone.
  *
  * A slot lies in one sector of common disks, and in one page: a killed process never leaves part of
@@ -49,7 +49,7 @@
 
 #define MAGIC "LOCKSTID"
 #define FORMAT_LOWEST 1
-#define FORMAT 4
+#define FORMAT 5
 #define SLOT_BYTES 512
 #define SLOT_DISTANCE 4096
 #define FILE_BYTES (2 * SLOT_DISTANCE)

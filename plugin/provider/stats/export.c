@@ -360,7 +360,7 @@ static void add_format(struct text *t, const struct ls_members *all)
     if (format > 0 && format < LS_FORMAT_CHANGES) {
         more(t, "online ALTER, exact keys, missing nodes, ");
     }
-    if (format > 0 && format < LS_RECORD_FORMAT) {
+    if (format > 0 && format < LS_FORMAT_REPLICAS) {
         more(t, "checks of DDL, replicas and sites, switchover, refusal of removed nodes");
     }
     begin(t, "format_obstacle");
