@@ -8,12 +8,14 @@
 #include "gcomm/core/lineage.h"
 
 #include "gcomm/core/actions.h"
+#include "gcomm/core/ahead.h"
 #include "gcomm/core/leader.h"
 #include "gcomm/core/store.h"
 
 #define LINEAGE_VERSION 3 /* of the wire and of the cluster format */
 #define COMMIT_VERSION 4  /* of the wire */
 #define BASE_VERSION 5    /* of the wire: the commit that is named may be a log's base */
+#define AHEAD_VERSION 6   /* of the wire */
 #define VIEW_LEAP_MAX (INT64_C(1) << 32)
 
 static uint32_t member_tag(const struct ls_uuid *id)
@@ -94,7 +96,8 @@ int64_t core_lineage_wanted(const struct ls_core *c, const struct peer *p)
 {
     const struct ls_lineage *l = &p->join.lineage;
 
-    return p->join.need_state && l->count > 0 && ls_uuid_equal(&l->position.uuid, &c->latest.group)
+    return p->join.need_state && ls_lineage_has_evidence(l) &&
+                   ls_uuid_equal(&l->position.uuid, &c->latest.group)
                ? l->position.seqno
                : LS_SEQNO_UNDEFINED;
 }
@@ -142,6 +145,17 @@ static bool follow_link(struct ls_core *c, struct ls_view_link *link)
     return true;
 }
 
+static enum ls_lineage_result check_ahead(struct ls_core *c, const struct ls_lineage *l,
+                                          const struct ls_config *config, struct ls_log_pos *base)
+{
+    enum ls_lineage_result result =
+        ls_ahead_check(&l->ahead, l->position.seqno, &c->log, &c->base, &config->epoch_id);
+
+    return result != LS_LINEAGE_PROVEN || c->log.find_seqno(c->log.ctx, l->position.seqno, base)
+               ? result
+               : LS_LINEAGE_PURGED;
+}
+
 enum ls_lineage_result core_lineage_check(struct ls_core *c, const struct peer *p,
                                           const struct ls_config *config, struct ls_log_pos *base)
 {
@@ -150,6 +164,9 @@ enum ls_lineage_result core_lineage_check(struct ls_core *c, const struct peer *
     int64_t from = l->position.seqno;
     int64_t link_ends = config->view_seqno - 1; /* the last seqno under the linked view */
 
+    if (l->ahead.term != 0) {
+        return check_ahead(c, l, config, base);
+    }
     if (config->view_seqno == 0) {
         return LS_LINEAGE_UNRECORDED;
     }
@@ -183,6 +200,9 @@ void core_lineage_answer(struct ls_core *c, struct peer *p, struct ls_msg *welco
     struct ls_log_pos base = {0};
     enum ls_lineage_result result = core_lineage_check(c, p, welcome->u.welcome.config, &base);
 
+    if (result == LS_LINEAGE_PROVEN && base.seqno >= welcome->u.welcome.joined_pos.seqno) {
+        result = LS_LINEAGE_AHEAD; /* no database has the view that admits it */
+    }
     welcome->flags |= LS_WELCOME_LINEAGE;
     welcome->u.welcome.lineage = (uint8_t)result;
     if (result != LS_LINEAGE_PROVEN || base.index >= welcome->u.welcome.base.index) {
@@ -244,6 +264,9 @@ void core_lineage_offer(const struct ls_core *c, const struct peer *p, struct ls
     if (c->lineage.count > 0 && p->format >= LINEAGE_VERSION) {
         join->flags |= LS_JOIN_LINEAGE;
         join->u.join.lineage = c->lineage;
+    } else if (c->lineage.ahead.term != 0 && p->format >= AHEAD_VERSION) {
+        join->flags |= LS_JOIN_LINEAGE | LS_JOIN_AHEAD;
+        join->u.join.lineage = c->lineage;
     }
 }
 
@@ -270,6 +293,35 @@ static const char *why_unproven(const struct ls_core *c, const struct ls_msg *m)
     }
 }
 
+/* Rule 56. A leader of an older release does not compare the term. In its cluster a database has
+ * only committed entries, and an epoch keeps those. */
+static enum ls_data_fate fate_of_ahead(struct ls_core *c, const struct ls_msg *m, bool diverged)
+{
+    const struct ls_config *config = m->u.welcome.config;
+    int64_t seqno = c->lineage.position.seqno;
+    uint8_t result = (m->flags & LS_WELCOME_LINEAGE) != 0 ? m->u.welcome.lineage : 0;
+
+    if (result == 0 && config->format < AHEAD_VERSION &&
+        ls_uuid_equal(&config->epoch_id, &c->lineage.ahead.epoch_id)) {
+        return LS_DATA_UNDECIDED;
+    }
+    if (result == LS_LINEAGE_PROVEN && !diverged && seqno >= m->u.welcome.base.seqno) {
+        core_log(c, LS_LOGGER_INFO,
+                 "This node's data (seqno %lld, term %llu) is part of the cluster's history. No "
+                 "SST is needed",
+                 (long long)seqno, (unsigned long long)c->lineage.ahead.term);
+        return LS_DATA_CONTINUED;
+    }
+    core_log(c, LS_LOGGER_INFO,
+             "IST is not possible from this node's position (seqno %lld, beyond its write-set "
+             "log): %s. An SST follows",
+             (long long)seqno,
+             diverged || result == LS_LINEAGE_AHEAD || result == LS_LINEAGE_DIVERGED
+                 ? "the cluster has continued without its last transactions, which will be lost"
+                 : "the leader cannot tell whether the cluster has its last transactions");
+    return LS_DATA_REPLACED;
+}
+
 enum ls_data_fate core_lineage_on_welcome(struct ls_core *c, const struct ls_msg *m, bool diverged)
 {
     const struct ls_gtid *at = &c->lineage.position;
@@ -277,6 +329,9 @@ enum ls_data_fate core_lineage_on_welcome(struct ls_core *c, const struct ls_msg
 
     if (ls_uuid_is_zero(&at->uuid) || !ls_uuid_equal(&at->uuid, &m->u.welcome.config->group)) {
         return LS_DATA_UNDECIDED;
+    }
+    if (c->lineage.ahead.term != 0) {
+        return fate_of_ahead(c, m, diverged);
     }
     if (c->lineage.count == 0 || diverged || (m->flags & LS_WELCOME_LINEAGE) == 0 ||
         m->u.welcome.lineage != LS_LINEAGE_PROVEN) {

@@ -38,6 +38,7 @@ enum ls_vote_flag {
 
 enum ls_join_flag {
     LS_JOIN_INTERRUPTED_DDL = 1, /* the sender crashed during a TOI statement (rule 22) */
+    LS_JOIN_AHEAD = 0x20,        /* `lineage.ahead` is set too; since version 6 */
     LS_JOIN_COMMIT = 0x40,       /* `last_commit` is set; since version 4 */
     LS_JOIN_LINEAGE = 0x80,      /* `lineage` is set; since version 3 */
 };
@@ -53,6 +54,13 @@ enum ls_welcome_flag {
     LS_WELCOME_LINEAGE = 0x80,      /* `lineage` is set: the answer to LS_JOIN_LINEAGE */
 };
 
+/* The node's files when a start first found its database beyond its log (rule 56). */
+struct ls_ahead {
+    uint64_t term; /* of the identity file; 0: there is no such database */
+    struct ls_uuid epoch_id;
+    struct ls_log_pos last; /* the end of the log */
+};
+
 /* What a database without a write-set log records of its history (rule 31). */
 struct ls_lineage {
     struct ls_gtid position; /* the storage engine's; zero UUID: there is no such database */
@@ -60,18 +68,25 @@ struct ls_lineage {
     int64_t view_seqno;
     uint32_t count;                   /* 0: that view is unknown */
     uint32_t members[LS_MAX_MEMBERS]; /* hashes of their ids */
+    struct ls_ahead ahead;            /* in place of the view */
 };
+
+static inline bool ls_lineage_has_evidence(const struct ls_lineage *l)
+{
+    return l->count > 0 || l->ahead.term != 0;
+}
 
 /* False: there are too many. */
 bool ls_lineage_add_member(struct ls_lineage *l, const struct ls_uuid *id);
 
 enum ls_lineage_result {
-    LS_LINEAGE_PROVEN = 1,     /* the database continues after the WELCOME's base */
-    LS_LINEAGE_AHEAD = 2,      /* the cluster has not reached its seqno */
-    LS_LINEAGE_DIVERGED = 3,   /* the cluster had another view there */
-    LS_LINEAGE_BEHIND = 4,     /* it lacks write-sets from before the first log */
-    LS_LINEAGE_PURGED = 5,     /* the leader's log starts later */
-    LS_LINEAGE_UNRECORDED = 6, /* the view at its seqno is from before format 3 */
+    LS_LINEAGE_PROVEN = 1,   /* the database continues after the WELCOME's base */
+    LS_LINEAGE_AHEAD = 2,    /* the cluster has not reached its seqno */
+    LS_LINEAGE_DIVERGED = 3, /* the cluster had another view or term there */
+    LS_LINEAGE_BEHIND = 4,   /* it lacks write-sets from before the first log */
+    LS_LINEAGE_PURGED = 5,   /* the leader's log starts later */
+    LS_LINEAGE_UNRECORDED =
+        6, /* the view at its seqno is from before format 3, or its term proves nothing */
 };
 
 enum ls_epoch_flag {

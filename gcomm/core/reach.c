@@ -128,7 +128,7 @@ static struct want want_of(const struct ls_msg *join, const struct ls_lineage *l
     if (join->u.join.me.no_data) {
         return (struct want){0};
     }
-    if (join->u.join.need_state && lineage != NULL && lineage->count > 0) {
+    if (join->u.join.need_state && lineage != NULL && ls_lineage_has_evidence(lineage)) {
         return (struct want){.known = true, .seqno = lineage->position.seqno};
     }
     if (!join->u.join.need_state && join->u.join.pos.index > 0) {

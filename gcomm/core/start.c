@@ -155,6 +155,29 @@ static bool is_ahead_by_lag(const struct ls_start_evidence *ev)
            ev->position.seqno - f->last.seqno <= LAG_MAX;
 }
 
+/* An earlier start has found this database beyond the log, and no leader has compared it yet. The
+ * log may have grown since, with other write-sets under the same seqnos (rule 56). */
+static bool is_unproven(const struct ls_start_evidence *ev)
+{
+    const struct ls_start_files *f = &ev->files;
+
+    return f->ahead.term != 0 && !f->ahead_proven && has_position(ev) &&
+           ls_uuid_equal(&ev->position.uuid, &f->group) && ev->position.seqno >= f->base_seqno &&
+           ev->position.seqno <= f->ahead_seqno;
+}
+
+static void keep_ahead(const struct ls_start_evidence *ev, struct ls_start_plan *plan)
+{
+    const struct ls_start_files *f = &ev->files;
+
+    plan->ahead = is_unproven(ev) ? f->ahead : (struct ls_ahead){f->term, f->member_epoch, f->last};
+    start_plan_set(plan, LS_START_SST, LS_WHY_DATA_AHEAD, LS_LOGGER_INFO,
+                   "The database is at seqno %lld, but the write-set log was on disk only up "
+                   "to %lld when the machine went down. This node keeps its vote and receives "
+                   "the rest from another node",
+                   (long long)ev->position.seqno, (long long)plan->ahead.last.seqno);
+}
+
 /* The log stays valid if the database is lost, too old, or ahead of it after a power cut. The node
  * stays a voter, or a cluster of two would be stuck after one crash. */
 static void check_position(const struct ls_start_evidence *ev, struct ls_start_plan *plan)
@@ -179,14 +202,10 @@ static void check_position(const struct ls_start_evidence *ev, struct ls_start_p
         start_plan_set(plan, LS_START_SST, LS_WHY_DATA_BEHIND, LS_LOGGER_INFO,
                        "The position of the database is older than the write-set log: this node "
                        "needs an SST, unless another node's log reaches back to it");
-    } else if (p->seqno <= f->last.seqno) {
+    } else if (p->seqno <= f->last.seqno && !is_unproven(ev)) {
         plan->action = LS_START_CONTINUE;
     } else if (is_ahead_by_lag(ev)) {
-        start_plan_set(plan, LS_START_SST, LS_WHY_DATA_AHEAD, LS_LOGGER_INFO,
-                       "The database is at seqno %lld, but the write-set log was on disk only up "
-                       "to %lld when the machine went down. This node keeps its vote and receives "
-                       "the rest from another node",
-                       (long long)p->seqno, (long long)f->last.seqno);
+        keep_ahead(ev, plan);
     } else {
         (void)snprintf(why, sizeof(why),
                        "the database is at seqno %lld, the write-set log only reaches to %lld",
@@ -376,6 +395,24 @@ static void bootstrap_unapplied(const struct ls_start_evidence *ev, struct ls_st
     }
 }
 
+/* The log has been filled from a cluster that may have other write-sets than this database. */
+static void bootstrap_unproven(const struct ls_start_evidence *ev, struct ls_start_plan *plan)
+{
+    const struct ls_gtid last = {ev->files.group, ev->files.last.seqno};
+    char why[WHY_SIZE];
+
+    (void)snprintf(why, sizeof(why),
+                   "the write-set log has received seqnos %lld to %lld since a power cut, and they "
+                   "do not continue this database",
+                   (long long)ev->files.ahead.last.seqno + 1, (long long)last.seqno);
+    if (start_loss_is_permitted(ev, &last.uuid, last.seqno)) {
+        start_loss_permit(plan, LS_START_NEW_LOG, why);
+    } else {
+        start_loss_refuse(plan, "Not bootstrapping the cluster", why,
+                          "bootstrap another node, and start this one normally", &last);
+    }
+}
+
 /* ---- the decision ---- */
 
 static void choose_action(const struct ls_start_evidence *ev, struct ls_start_plan *plan)
@@ -387,6 +424,8 @@ static void choose_action(const struct ls_start_evidence *ev, struct ls_start_pl
         plan->action = LS_START_ASK_VIEW;
     } else if (may_be_foreign(ev) && ev->files.foreign_view) {
         check_foreign(ev, plan, unfit == LS_WHY_NOTHING);
+    } else if (ev->bootstrap && is_unproven(ev) && ev->position.seqno <= ev->files.last.seqno) {
+        bootstrap_unproven(ev, plan);
     } else if (ev->bootstrap && ls_start_has_unapplied(ev)) {
         bootstrap_unapplied(ev, plan, unfit, why);
     } else if (!has_position(ev) && (start_is_saved_missing(ev) || ev->bootstrap)) {

@@ -60,8 +60,11 @@ struct ls_start_files {
     bool beside_database;                      /* the two are in the data directory */
     struct ls_uuid member_group, member_epoch; /* in the identity file */
     uint64_t member_rank;                      /* ls_epoch_rank() of that epoch */
+    uint64_t term;
     uint64_t durable_index;
     int64_t ahead_seqno, paused_seqno, refused_seqno; /* see struct ls_identity */
+    struct ls_ahead ahead;
+    bool ahead_proven; /* by ls_ahead_check() with this log */
     struct ls_start_home home;
     struct ls_start_met met;
     struct ls_uuid group; /* the log's cluster state UUID; zero: unknown */
@@ -127,6 +130,7 @@ struct ls_start_plan {
     bool log_usable;         /* the log continues the database */
     bool set_aside;          /* NEW_LOG: keep the old one until ls_start_admitted() has answered */
     bool offers_view;        /* only its stored view can spare the database an SST (rule 31) */
+    struct ls_ahead ahead;   /* to store, and for the leader to compare (rule 56) */
     bool empty;              /* no file shows that this node was ever in a cluster, */
     bool fresh;              /* and it has no grastate.dat */
     bool remembers;          /* the members and addresses in the log count (rule 34) */
@@ -172,6 +176,9 @@ int64_t ls_start_newest_commit(const struct ls_start_evidence *ev, int64_t in_lo
  * files.base_seqno. */
 bool ls_start_taken_over(const struct ls_start_evidence *ev, const struct ls_start_answer *answer,
                          uint64_t rank, int64_t last, struct ls_start_plan *plan);
+
+/* Whether the answer is about a database that no log continues: `by_view` below. */
+bool ls_start_is_by_view(const struct ls_start_plan *plan, const struct ls_start_answer *answer);
 
 /* Rule 35, before an admission replaces the log: LS_START_CONTINUE or LS_START_REFUSE. The plan's
  * position is then the commit to name. committed: the newest write-set that the log has as

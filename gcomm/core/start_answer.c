@@ -84,6 +84,14 @@ bool ls_start_taken_over(const struct ls_start_evidence *ev, const struct ls_sta
     return true;
 }
 
+/* What an epoch has dropped by itself was never acknowledged, and needs no operator (rule 56). */
+bool ls_start_is_by_view(const struct ls_start_plan *plan, const struct ls_start_answer *answer)
+{
+    return plan->offers_view ||
+           (plan->ahead.term != 0 && !ls_uuid_equal(&plan->ahead.epoch_id, &answer->epoch_id) &&
+            (answer->lineage == LS_LINEAGE_AHEAD || answer->lineage == LS_LINEAGE_DIVERGED));
+}
+
 /* The cluster's seqno rises with every refused attempt, so a refusal is remembered. */
 void ls_start_welcomed(const struct ls_start_evidence *ev, const struct ls_start_answer *answer,
                        int64_t committed, bool by_view, struct ls_start_plan *plan)

@@ -218,7 +218,7 @@ static bool may_be_replaced(struct ls_engine *e, const struct ls_msg *m)
         int64_t position =
             e->plan.log_usable && !e->welcomed ? e->position.seqno : LS_SEQNO_UNDEFINED;
         ls_start_welcomed(&e->evidence, &answer, newest_commit(e, position),
-                          e->plan.offers_view && !e->welcomed, &plan);
+                          ls_start_is_by_view(&e->plan, &answer) && !e->welcomed, &plan);
     }
     engine_recovery_log_plan(&plan);
     if (plan.action != LS_START_REFUSE) {
@@ -302,6 +302,12 @@ void engine_joining_welcomed(struct ls_engine *e, const struct ls_config *config
                              uint64_t joined_index)
 {
     ls_start_peers_welcomed(&e->joining.rule, config, joined_index);
+    if (e->identity.ahead.term != 0) { /* the database is proven, or marked for an SST */
+        ls_mutex_lock(&e->identity_mutex);
+        e->identity.ahead = (struct ls_ahead){0};
+        ls_mutex_unlock(&e->identity_mutex);
+        (void)engine_recovery_write_identity(e);
+    }
 }
 
 static bool is_list_tried(struct ls_engine *e)

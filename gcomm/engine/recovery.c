@@ -190,7 +190,9 @@ static enum ls_rc carry_out(struct ls_engine *e, struct ls_error *err)
                                            .term = f->last.term,
                                            .superseded_by = e->identity.superseded_by,
                                            .group = f->group};
-    } else if (e->plan.reason == LS_WHY_DATA_AHEAD && f->rebooted) {
+    }
+    if (e->plan.ahead.term != 0) {
+        e->identity.ahead = e->plan.ahead;
         e->identity.ahead_seqno = e->position.seqno;
     }
     return LS_OK;
@@ -586,6 +588,8 @@ enum ls_rc engine_recovery_create_core(struct ls_engine *e, struct ls_error *err
     /* A node that knows the epoch of its discarded log can do without the view. */
     if (e->plan.offers_view && (e->evidence.data.view.count > 0 || ls_uuid_is_zero(&lost_epoch))) {
         start.lineage = e->evidence.data.view;
+    } else if (e->plan.ahead.term != 0 && !e->evidence.data.interrupted_ddl) {
+        start.lineage = (struct ls_lineage){.position = e->position, .ahead = e->plan.ahead};
     }
     start.context = ls_log_context(e->log, &start.context_size);
     e->core = ls_core_create(&start, err);

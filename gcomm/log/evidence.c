@@ -1,7 +1,7 @@
 /* See evidence.h. Only the recent segments are read. */
 #include "gcomm/log/evidence.h"
 
-#include "gcomm/core/core.h"
+#include "gcomm/core/ahead.h"
 
 struct scan {
     const struct ls_evidence_source *from;
@@ -76,6 +76,28 @@ static void scan_log(struct scan *s, struct ls_config *last)
         view != NULL && view->count > 0 && view->view_seqno > f->base_seqno && !s->view_fits;
 }
 
+static bool entry_get(void *ctx, uint64_t index, struct ls_entry *out)
+{
+    return ls_log_peek(ctx, index, out);
+}
+
+static bool find_seqno(void *ctx, int64_t seqno, struct ls_log_pos *out)
+{
+    return ls_log_find_seqno(ctx, seqno, out);
+}
+
+static bool proves_ahead(struct ls_log *log, const struct ls_identity *id,
+                         const struct ls_config *last)
+{
+    const struct ls_core_log reader = {
+        .entry_get = entry_get, .find_seqno = find_seqno, .ctx = log};
+    const struct ls_log_pos base = ls_log_recent_base(log);
+
+    return id->ahead.term != 0 && id->ahead_seqno > 0 &&
+           ls_ahead_check(&id->ahead, id->ahead_seqno, &reader, &base, &last->epoch_id) ==
+               LS_LINEAGE_PROVEN;
+}
+
 void ls_evidence_collect(const struct ls_evidence_source *from, struct ls_start_files *out,
                          struct ls_config *config)
 {
@@ -95,8 +117,10 @@ void ls_evidence_collect(const struct ls_evidence_source *from, struct ls_start_
         .member_group = id->group,
         .member_epoch = id->epoch_id,
         .member_rank = ls_epoch_rank(id->epoch, &id->epoch_id),
+        .term = id->term,
         .durable_index = id->durable_index,
         .ahead_seqno = id->ahead_seqno,
+        .ahead = id->ahead,
         .paused_seqno = id->paused_seqno,
         .refused_seqno = id->refused_seqno,
         .home = id->home,
@@ -107,6 +131,7 @@ void ls_evidence_collect(const struct ls_evidence_source *from, struct ls_start_
     };
     if (from->log != NULL) {
         scan_log(&s, &last);
+        out->ahead_proven = proves_ahead(from->log, id, &last);
     }
     if (config != NULL) {
         *config = last;

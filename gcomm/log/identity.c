@@ -23,10 +23,12 @@
  *    224      8   home: machine
  *    232    128   hashes of the addresses at which members were met, 4 bytes each
  *    360      8   rank of a takeover that has left this node behind
- *    368          zeros
+ *    368     64   when the database was found ahead: term, epoch id, and the index, term, seqno
+ *                 and chain hash of the log's end
+ *    432          zeros
  *
- * 4fc6e78 ignores the bytes from 176 on and writes zeros, 0a71a58 those from 200 on, and
- * 983d4120 those from 224 on.
+ * 4fc6e78 ignores the bytes from 176 on and writes zeros, 0a71a58 those from 200 on,
+ * 983d4120 those from 224 on, and 9404e66b those from 368 on.
  *
  * Formats 1 to 5 have the same layout. The file's format is one less than the cluster's, so that a
  * release which cannot read the log beside it refuses to start and leaves that log alone.
@@ -74,6 +76,28 @@ struct slot {
     struct ls_identity id;
 };
 
+static void put_ahead(struct ls_writer *w, const struct ls_ahead *a)
+{
+    ls_put_u64(w, a->term);
+    ls_put_bytes(w, a->epoch_id.b, sizeof(a->epoch_id.b));
+    ls_put_u64(w, a->last.index);
+    ls_put_u64(w, a->last.term);
+    ls_put_i64(w, a->last.seqno);
+    ls_put_u64(w, a->last.chain.lo);
+    ls_put_u64(w, a->last.chain.hi);
+}
+
+static void get_ahead(struct ls_reader *r, struct ls_ahead *a)
+{
+    a->term = ls_get_u64(r);
+    ls_get_bytes(r, a->epoch_id.b, sizeof(a->epoch_id.b));
+    a->last.index = ls_get_u64(r);
+    a->last.term = ls_get_u64(r);
+    a->last.seqno = ls_get_i64(r);
+    a->last.chain.lo = ls_get_u64(r);
+    a->last.chain.hi = ls_get_u64(r);
+}
+
 static void slot_encode(const struct ls_identity *id, uint64_t sequence, uint8_t buf[SLOT_BYTES])
 {
     struct ls_writer w = ls_writer_init(buf, SLOT_BYTES);
@@ -107,6 +131,7 @@ static void slot_encode(const struct ls_identity *id, uint64_t sequence, uint8_t
         ls_put_u32(&w, id->met.addresses[i]);
     }
     ls_put_u64(&w, id->superseded_by);
+    put_ahead(&w, &id->ahead);
 
     w = ls_writer_init(buf + 8, sizeof(uint64_t));
     ls_put_u64(&w, ls_hash64(buf + CHECKED_AT, SLOT_BYTES - CHECKED_AT));
@@ -150,6 +175,7 @@ static void slot_decode(const uint8_t buf[SLOT_BYTES], struct slot *out)
         out->id.met.addresses[i] = ls_get_u32(&r);
     }
     out->id.superseded_by = ls_get_u64(&r);
+    get_ahead(&r, &out->id.ahead);
 
     if (memcmp(magic, MAGIC, 8) != 0 ||
         checksum != ls_hash64(buf + CHECKED_AT, SLOT_BYTES - CHECKED_AT) ||

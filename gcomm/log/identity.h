@@ -23,6 +23,7 @@ struct ls_identity {
     char boot_id[40];       /* of the machine, at the last start */
     uint64_t durable_index; /* log.sync=majority: durable up to here */
     int64_t ahead_seqno;    /* the same: a power cut left the database here, ahead of the log */
+    struct ls_ahead ahead;  /* of that database, until the node is admitted */
     uint16_t raised_to;     /* the cluster format if that is 3 or more; else 0 */
     /* where it was last admitted: distinguishes a copy from the original */
     struct ls_start_home home;

@@ -335,6 +335,20 @@ static void get_lineage(struct ls_reader *r, struct ls_lineage *l)
     }
 }
 
+static void put_ahead(struct ls_writer *w, const struct ls_ahead *a)
+{
+    ls_put_u64(w, a->term);
+    ls_put_bytes(w, a->epoch_id.b, sizeof(a->epoch_id.b));
+    put_pos(w, &a->last);
+}
+
+static void get_ahead(struct ls_reader *r, struct ls_ahead *a)
+{
+    a->term = get_count(r);
+    ls_get_bytes(r, a->epoch_id.b, sizeof(a->epoch_id.b));
+    a->last = get_pos(r);
+}
+
 static void put_join(struct ls_writer *w, const struct ls_msg *m)
 {
     put_pos(w, &m->u.join.pos);
@@ -348,6 +362,9 @@ static void put_join(struct ls_writer *w, const struct ls_msg *m)
     }
     if ((m->flags & LS_JOIN_COMMIT) != 0) {
         put_pos(w, &m->u.join.last_commit);
+    }
+    if ((m->flags & LS_JOIN_AHEAD) != 0) {
+        put_ahead(w, &m->u.join.lineage.ahead);
     }
 }
 
@@ -364,6 +381,10 @@ static void get_join(struct ls_reader *r, struct ls_msg *m)
     }
     if ((m->flags & LS_JOIN_COMMIT) != 0) {
         m->u.join.last_commit = get_pos(r);
+    }
+    m->u.join.lineage.ahead = (struct ls_ahead){0};
+    if ((m->flags & LS_JOIN_AHEAD) != 0) {
+        get_ahead(r, &m->u.join.lineage.ahead);
     }
 }
 

@@ -3,6 +3,7 @@
 #include "test/sim/backups.h"
 #include "test/sim/fault.h"
 #include "test/sim/host.h"
+#include "test/sim/power.h"
 #include "test/sim/releases.h"
 #include "test/sim/server.h"
 #include "test/sim/sites.h"
@@ -297,6 +298,7 @@ static void perform(struct ls_node *n, const struct ls_action *a)
         ls_slow_reads_forget(n);
         ls_server_reset(n, &a->u.reset.base);
         ls_backups_settle(n, a);
+        ls_power_reset(n, a);
         break;
     case LS_ACT_PERSIST:
         if (n->world->plant != LS_PLANT_FORGET_VOTE) {

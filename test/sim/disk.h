@@ -47,6 +47,7 @@ struct ls_disk {
     uint64_t term;
     struct ls_uuid vote;
     uint64_t superseded_by;
+    struct ls_ahead ahead;
     struct ls_database db; /* what a restart finds */
     bool half;             /* and that it died in the middle of a statement in total order */
     int64_t differs_until; /* it has a DDL mismatch, which an operator dismisses at this time */

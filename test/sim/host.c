@@ -3,6 +3,7 @@
 #include "test/sim/archive.h"
 #include "test/sim/background.h"
 #include "test/sim/backups.h"
+#include "test/sim/power.h"
 #include "test/sim/releases.h"
 #include "test/sim/replicas.h"
 #include "test/sim/server.h"
@@ -98,6 +99,7 @@ static struct ls_core *make_core(struct ls_node *n)
     struct ls_disk *d = &n->disk;
     struct ls_error err = {0};
     ls_sim_archive_start(n);
+    ls_power_start(n);
     const struct ls_disk_segment *first = ls_sim_archive_first_recent(n);
     struct ls_core_start s = {.me = describe(n),
                               .keep = d->db.valid ? w->group : ls_uuid_zero,
@@ -117,6 +119,11 @@ static struct ls_core *make_core(struct ls_node *n)
                               .params = n->params,
                               .log = ls_slow_reads_start(n)};
 
+    if (n->unproven) {
+        s.commit = first->base.index;
+        s.position = -1;
+        s.lineage = (struct ls_lineage){.position = {w->group, d->db.seqno}, .ahead = d->ahead};
+    }
     struct ls_core *core = ls_core_create(&s, &err);
     if (core == NULL) {
         ls_oracle_fail(&w->oracle, "node %d: its core does not start: %s", n->slot, err.text);
@@ -183,8 +190,8 @@ void ls_host_start(struct ls_node *n, bool bootstrap)
         ev.u.bootstrap.take_over = 1;
         n->takes_over = false;
     } else {
-        ev.u.join.need_state = (!n->disk.db.valid || n->disk.half) && !n->arbiter;
-        ev.u.join.interrupted_ddl = n->disk.db.valid && n->disk.half && !n->arbiter;
+        ev.u.join.need_state = (!n->disk.db.valid || n->disk.half || n->unproven) && !n->arbiter;
+        ev.u.join.interrupted_ddl = n->disk.db.valid && n->disk.half && !n->arbiter && !n->unproven;
     }
     n->due = w->now;
     ls_host_step(n, &ev);

@@ -3,6 +3,7 @@
 #include "test/sim/archive.h"
 #include "test/sim/backups.h"
 #include "test/sim/host.h"
+#include "test/sim/power.h"
 #include "test/sim/replicas.h"
 #include "test/sim/sites.h"
 #include "test/sim/streams.h"
@@ -141,6 +142,7 @@ void ls_server_welcome(struct ls_node *n, const struct ls_action *a)
     s->joined = a->u.welcome.joined;
     check_source(n, a);
     n->disk.half = false;
+    n->disk.ahead = (struct ls_ahead){0};
     if (a->u.welcome.from_log && !s->data && s->cert == NULL) {
         ls_oracle_fail(&n->world->oracle,
                        "host: node %d has no data and is told to go on from its log", n->slot);
@@ -209,11 +211,11 @@ static void push_apply(struct ls_server *s, const struct ls_sim_apply *a)
     s->queue[s->queue_head + s->queue_len++] = *a;
 }
 
-static void apply_one(struct ls_server *s, const struct ls_sim_apply *a)
+void ls_server_apply_to(struct ls_database *db, int64_t seqno, uint64_t hash)
 {
-    s->db.seqno = a->seqno;
-    s->db.hash = (s->db.hash ^ a->hash ^ (uint64_t)a->seqno) * 0x9e3779b97f4a7c15u;
-    s->db.hash ^= s->db.hash >> 29;
+    db->seqno = seqno;
+    db->hash = (db->hash ^ hash ^ (uint64_t)seqno) * 0x9e3779b97f4a7c15u;
+    db->hash ^= db->hash >> 29;
 }
 
 void ls_server_apply(struct ls_node *n)
@@ -228,13 +230,14 @@ void ls_server_apply(struct ls_node *n)
             return;
         }
         s->apply_busy_until = done;
-        apply_one(s, a);
+        ls_server_apply_to(&s->db, a->seqno, a->hash);
         if (n->world->profile.backups > 0) {
             ls_backups_store_view(n, a->index);
         }
         if (n->world->profile.streams) {
             ls_stream_apply(n, a);
         }
+        ls_power_applied(n);
         s->queue_head++;
         s->queue_len--;
     }
@@ -549,6 +552,7 @@ static void look_after_state(struct ls_node *n)
         return;
     }
     if ((s->state == LS_NODE_JOINER || s->state == LS_NODE_UNDEFINED) && caught_up(n)) {
+        ls_power_check(n);
         submit_state(n, LS_NODE_JOINED, false);
     } else if (s->state == LS_NODE_JOINED && s->queue_len < 16) {
         submit_state(n, LS_NODE_SYNCED, false);

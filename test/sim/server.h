@@ -20,5 +20,7 @@ int64_t ls_server_due(const struct ls_node *n);
 void ls_server_apply(struct ls_node *n);
 /* May clients write here? */
 bool ls_server_ready(const struct ls_node *n);
+/* hash: of the entry's payload; 0 if it has failed certification. */
+void ls_server_apply_to(struct ls_database *db, int64_t seqno, uint64_t hash);
 
 #endif

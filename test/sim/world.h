@@ -140,6 +140,7 @@ struct ls_node {
     int slot;
     struct ls_disk disk;
     struct ls_backup restored; /* on its disk, until the leader has answered */
+    bool unproven;             /* its database awaits the check of rule 56 */
     bool used;                 /* takes part in this run */
     bool arbiter;
     uint8_t weight;       /* pc.weight */

@@ -342,6 +342,7 @@ void stage_start(struct stage *s, int i, bool fresh)
                                       .proto_app = 4},
                                .position = -1,
                                .keep = n->keep,
+                               .lineage = n->lineage,
                                .term = d->term,
                                .vote = d->vote,
                                .first_term = s->first_term,

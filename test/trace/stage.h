@@ -31,7 +31,8 @@ struct node {
     struct ls_disk snapshot;  /* of the disk, to be put back, */
     uint64_t snapshot_commit; /* and what was known for committed there */
     struct ls_core *core;
-    struct ls_uuid keep; /* history of its database */
+    struct ls_uuid keep;       /* history of its database */
+    struct ls_lineage lineage; /* of that database, for the next start */
     bool up[NODES];
     bool cut[NODES]; /* what it says to this one is lost, over a connection that stays */
     bool paused;     /* what comes in waits */

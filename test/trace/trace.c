@@ -225,6 +225,22 @@ static struct ls_uuid history_of(const char *word)
     return (struct ls_uuid){.b = {strcmp(word, "other") == 0 ? 0xcd : 0xab}};
 }
 
+static void restart_ahead(struct stage *s, int i, int64_t seqno)
+{
+    struct node *n = &s->nodes[i];
+    struct ls_event ev = {.type = LS_EV_JOIN, .u.join.need_state = 1};
+    struct ls_core_status st;
+
+    stage_start(s, i, false);
+    ls_core_get_status(n->core, &st);
+    n->lineage = (struct ls_lineage){.position = {st.config->group, seqno},
+                                     .ahead = {st.term, st.config->epoch_id, st.last}};
+    stage_stop(s, i);
+    stage_start(s, i, false);
+    n->lineage = (struct ls_lineage){0};
+    stage_turn(s, i, &ev);
+}
+
 /* False when the line makes no sense. */
 static bool command(struct stage *s, const char *line)
 {
@@ -267,6 +283,8 @@ static bool command(struct stage *s, const char *line)
     } else if (sscanf(line, "leave n%d", &a) == 1) {
         struct ls_event ev = {.type = LS_EV_LEAVE};
         stage_turn(s, a, &ev);
+    } else if (sscanf(line, "ahead n%d %" SCNd64, &a, &n) == 2) {
+        restart_ahead(s, a, n);
     } else if (sscanf(line, "process n%d", &a) == 1) {
         stage_start(s, a, false);
     } else if (sscanf(line, "found n%d %" SCNd64, &a, &n) == 2) {

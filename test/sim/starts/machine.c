@@ -1,6 +1,8 @@
 /* Gathers a simulated machine's evidence, and carries out the plans of gcomm/core/start.h. */
 #include "test/sim/starts/sites.h"
 
+#include "gcomm/core/ahead.h"
+
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -31,7 +33,9 @@ static void read_files(struct machine *m)
     const struct volume *v = &m->v;
     const struct ls_lineage *view = &m->ev.data.view;
     struct ls_start_files *f = &m->ev.files;
-    struct ls_config c;
+    const struct ls_core_log log = ls_disk_core_log(&m->v.disk);
+    const struct ls_log_pos base = ls_disk_base(&v->disk);
+    struct ls_config c = {0};
     bool fits = false;
 
     *f = (struct ls_start_files){
@@ -40,6 +44,11 @@ static void read_files(struct machine *m)
         .beside_database = true,
         .member_group = v->member_group,
         .member_epoch = v->member_epoch,
+        .rebooted = v->rebooted,
+        .term = v->disk.term,
+        .durable_index = ls_disk_last(&v->disk).index,
+        .ahead_seqno = v->ahead_seqno,
+        .ahead = v->ahead,
         .paused_seqno = v->paused_seqno,
         .refused_seqno = v->refused_seqno,
         .home = m->world->plant == PLANT_FORGET_HOME ? m->ev.home : v->home,
@@ -64,6 +73,8 @@ static void read_files(struct machine *m)
         }
     }
     f->foreign_view = view->count > 0 && view->view_seqno > f->base_seqno && !fits;
+    f->ahead_proven = v->ahead.term != 0 && ls_ahead_check(&v->ahead, v->ahead_seqno, &log, &base,
+                                                           &c.epoch_id) == LS_LINEAGE_PROVEN;
 }
 
 static void decide(struct machine *m, bool bootstrap)
@@ -74,6 +85,7 @@ static void decide(struct machine *m, bool bootstrap)
 
     *ev = (struct ls_start_evidence){
         .bootstrap = bootstrap,
+        .sync_majority = true,
         .permit = m->permit,
         .home = {m->name, (uint64_t)m->address + 1, v->inode,
                  (uint64_t)m->list << 2 | (m->site == 0 ? 1u : 2u),
@@ -102,6 +114,9 @@ static void decide(struct machine *m, bool bootstrap)
     }
     m->plan.remembers = m->plan.remembers || m->world->plant == PLANT_KEEP_ADDRESSES;
     m->plan.in_place = m->plan.in_place || m->world->plant == PLANT_TRUST_MACHINE;
+    if (m->world->plant == PLANT_TRUST_AHEAD) {
+        m->plan.ahead = (struct ls_ahead){0};
+    }
     m->world->plans[m->plan.action]++;
     sites_trace(m, "%s: plan %u, reason %u. %s", bootstrap ? "bootstraps" : "starts",
                 m->plan.action, m->plan.reason, m->plan.text);
@@ -118,8 +133,13 @@ static void carry_out(struct machine *m)
         v->member_group = v->member_epoch = ls_uuid_zero;
         v->home = (struct ls_start_home){0};
         v->met = (struct ls_start_met){0};
-        v->refused_seqno = 0;
+        v->refused_seqno = v->ahead_seqno = 0;
+        v->ahead = (struct ls_ahead){0};
+    } else if (m->plan.ahead.term != 0) {
+        v->ahead = m->plan.ahead;
+        v->ahead_seqno = m->plan.position.seqno;
     }
+    v->rebooted = false;
     if (m->plan.action == LS_START_NEW_LOG || m->plan.action == LS_START_NEW_MEMBER ||
         m->plan.renews_id) {
         v->disk.id = ls_uuid_generate(&m->world->rng);
@@ -166,6 +186,8 @@ static void create_core(struct machine *m)
 
     if (m->plan.offers_view) {
         s.lineage = m->ev.data.view;
+    } else if (m->plan.ahead.term != 0) {
+        s.lineage = (struct ls_lineage){.position = m->plan.position, .ahead = m->plan.ahead};
     }
     m->address_text[0] = s.me.addr[0] = (char)('0' + m->address);
     (void)snprintf(s.me.name, sizeof(s.me.name), "%llu", (unsigned long long)m->name);
@@ -290,6 +312,7 @@ static bool may_be_replaced(struct machine *m, const struct ls_msg *msg)
     const struct ls_config *c = msg->u.welcome.config;
     const struct ls_start_answer answer = {
         .joined = {c->group, msg->u.welcome.joined_pos.seqno},
+        .epoch_id = c->epoch_id,
         .diverged = (msg->flags & LS_WELCOME_DIVERGED) != 0 &&
                     ls_uuid_equal(&c->group, &process_config(m)->group),
         .lineage = (msg->flags & LS_WELCOME_LINEAGE) != 0 ? msg->u.welcome.lineage : 0,
@@ -297,8 +320,8 @@ static bool may_be_replaced(struct machine *m, const struct ls_msg *msg)
     };
     struct ls_start_plan plan;
 
-    ls_start_welcomed(&m->ev, &answer, last_committed(m), m->plan.offers_view && !m->welcomed,
-                      &plan);
+    ls_start_welcomed(&m->ev, &answer, last_committed(m),
+                      ls_start_is_by_view(&m->plan, &answer) && !m->welcomed, &plan);
     if (plan.action == LS_START_REFUSE && m->world->plant != PLANT_NEVER_REFUSE) {
         sites_trace(m, "%s", plan.text);
         m->world->plans[LS_START_REFUSE]++;

@@ -23,6 +23,7 @@ static const struct {
     [PLANT_TRUST_MACHINE] = {"trust-machine", "site:"},
     [PLANT_DIAL_NO_MISSING] = {"dial-no-missing", "returns:"},
     [PLANT_DIAL_ALL_MISSING] = {"dial-all-missing", "site:"},
+    [PLANT_TRUST_AHEAD] = {"trust-ahead", "history:"},
 };
 
 static struct sites world;

@@ -226,6 +226,41 @@ static void fork_and_seed(struct machine *m, struct snapshot *s)
     seed(m, &across(m)->v);
 }
 
+/* The database has flushed commits that the log loses. A manager then bootstraps a node whose disk
+ * is from before those commits or from after them, and that node takes writes. */
+static void cut_power(struct machine *m)
+{
+    struct sites *w = m->world;
+    struct machine *chosen = across(across(m));
+    struct volume earlier = {0};
+
+    if (m == chosen || m->core == NULL || !m->reported || !m->has_data) {
+        return;
+    }
+    operators_copy_volume(&earlier, &chosen->v);
+    if (draw(w, 2) == 0) { /* a term that the earlier disk has not seen */
+        each_of_site(w, m->site, process_kill);
+        each_of_site(w, m->site, start);
+        operators_work(w, 16);
+    }
+    uint64_t synced = ls_disk_last(&m->v.disk).index;
+    operators_work(w, 6);
+    each_of_site(w, m->site, process_kill);
+    if (synced >= ls_disk_base(&m->v.disk).index && synced > 0) {
+        ls_disk_truncate(&m->v.disk, synced + 1);
+        m->v.rebooted = true;
+    }
+    if (draw(w, 2) == 0) {
+        operators_copy_volume(&chosen->v, &earlier);
+    }
+    ls_disk_free(&earlier.disk);
+    bootstrap(chosen);
+    for (uint64_t i = draw(w, 24); i > 0; i--) {
+        process_write(chosen);
+        sites_run(w, SECOND_US / 20);
+    }
+}
+
 /* Leaves a cluster of one. */
 static void stop_site(struct machine *m)
 {
@@ -246,6 +281,7 @@ static void act(struct machine *m, struct snapshot *s)
         {"is locked for a snapshot", snapshot_across},
         {"gives its address away", reuse_address},
         {"runs under another provider", run_other_provider},
+        {"loses power with its site", cut_power},
     };
     const uint64_t count = sizeof(simple) / sizeof(simple[0]);
     struct sites *w = m->world;

@@ -215,6 +215,7 @@ static void welcome(struct machine *m, const struct ls_action *a)
     m->welcomed = m->open = true;
     m->reported = m->v.clean = false;
     m->v.saved = LS_SAVED_OURS;
+    m->v.ahead = (struct ls_ahead){0};
     sites_trace(m, "is admitted at seqno %lld of %s, %s", (long long)m->joined.seqno,
                 LS_UUID_STR(&c->group), m->has_data ? "with its data" : "and needs an SST");
 }

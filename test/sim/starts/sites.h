@@ -1,8 +1,9 @@
 /* Two sites, each with a cluster of the same name, and operators who carry disks between them.
  *
- * The machines run gcomm/core and decide with gcomm/core/start.h. Their network is perfect and
- * their logs are always on disk: ls-sim has those faults. A machine's address is its number, and
- * its wsrep_cluster_address leads to those machines of its list that are in its site at the time.
+ * The machines run gcomm/core and decide with gcomm/core/start.h. Their network is perfect, and
+ * only a power cut takes the end of a log: ls-sim has the other faults. A machine's address is its
+ * number, and its wsrep_cluster_address leads to those machines of its list that are in its site at
+ * the time.
  */
 #ifndef LS_SIM_STARTS_SITES_H
 #define LS_SIM_STARTS_SITES_H
@@ -28,6 +29,7 @@ enum plant {
     PLANT_TRUST_MACHINE,
     PLANT_DIAL_NO_MISSING,
     PLANT_DIAL_ALL_MISSING,
+    PLANT_TRUST_AHEAD,
     PLANT_COUNT,
 };
 
@@ -37,7 +39,9 @@ struct volume {
     struct ls_uuid member_group, member_epoch;
     struct ls_start_home home;
     struct ls_start_met met;
-    int64_t paused_seqno, refused_seqno;
+    int64_t paused_seqno, refused_seqno, ahead_seqno;
+    struct ls_ahead ahead;
+    bool rebooted;
     uint64_t inode;
     struct ls_uuid group; /* of the database */
     uint8_t saved;        /* enum ls_start_saved */

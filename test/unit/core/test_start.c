@@ -47,7 +47,8 @@ enum trait {
     IN_DDL = 1 << 26,
     UNFLUSHED = 1 << 27, /* the storage engine lacks a commit from before the pause */
     BY_HAND = 1 << 28,
-    CLONED = 1 << 29, /* on another machine */
+    CLONED = 1 << 29,   /* on another machine */
+    REFILLED = 1 << 30, /* the database was ahead, and the log has grown without proving it */
 };
 
 static bool has(unsigned traits, unsigned any)
@@ -87,6 +88,10 @@ static struct ls_start_files files_of(unsigned t)
         .left = has(t, LEFT),
     };
 
+    if (has(t, REFILLED)) {
+        f.ahead_seqno = POSITION;
+        f.ahead.term = 1;
+    }
     if (has(t, NO_IDENTITY | NO_LOG)) {
         f.identity = LS_FOUND_MISSING;
         f.member_group = f.member_epoch = ls_uuid_zero;
@@ -174,6 +179,9 @@ static void test_table(void **state)
         {NO_POSITION, LS_START_SST, LS_WHY_NO_POSITION, true},
         {BEHIND, LS_START_SST, LS_WHY_DATA_BEHIND, true},
         {AHEAD | REBOOTED, LS_START_SST, LS_WHY_DATA_AHEAD, true},
+        {REFILLED | UNAPPLIED, LS_START_SST, LS_WHY_DATA_AHEAD, true},
+        {REFILLED | BOOTSTRAP, LS_START_REFUSE, LS_WHY_LOSES_COMMITS, false},
+        {REFILLED | BOOTSTRAP | PERMITTED, LS_START_NEW_LOG, LS_WHY_PERMITTED, false},
         {AHEAD, LS_START_NEW_LOG, LS_WHY_DATA_AHEAD, false},
         {OTHER_DATA, LS_START_NEW_LOG, LS_WHY_OTHER_CLUSTER, false},
         {GALERA | UNAPPLIED, LS_START_SST, LS_WHY_OTHER_PROVIDER, true},

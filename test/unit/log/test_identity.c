@@ -22,7 +22,8 @@ static struct ls_identity make_identity(uint64_t term, bool this_boot)
                              .epoch = 7,
                              .epoch_id = {.b = {8}},
                              .durable_index = term * 100,
-                             .ahead_seqno = (int64_t)term * 10};
+                             .ahead_seqno = (int64_t)term * 10,
+                             .ahead = {term, {{9}}, {10, 11, 12, {13, 14}}}};
 
     if (this_boot) {
         assert_int_equal(ls_file_read_boot_id(id.boot_id, NULL), LS_OK);
@@ -80,6 +81,7 @@ static void assert_same(const struct ls_identity *a, const struct ls_identity *b
     assert_int_equal(a->epoch, b->epoch);
     assert_int_equal(a->durable_index, b->durable_index);
     assert_int_equal(a->ahead_seqno, b->ahead_seqno);
+    assert_memory_equal(&a->ahead, &b->ahead, sizeof(a->ahead));
     assert_string_equal(a->boot_id, b->boot_id);
 }
 
@@ -168,7 +170,7 @@ static void test_short_files(void **state)
         fixture_write_file(f, NAME, data, cut);
         /* term 2 is in the first slot, term 1 in the second one, which is gone */
         assert_int_equal(load(f, &id), cut == 0     ? LS_E_NOTFOUND
-                                       : cut >= 168 ? LS_OK
+                                       : cut >= 433 ? LS_OK
                                                     : LS_E_CORRUPT);
     }
     free(data);

@@ -1,0 +1,85 @@
+/* See power.h. */
+#include "test/sim/power.h"
+
+#include "gcomm/core/ahead.h"
+#include "test/sim/fault.h"
+#include "test/sim/server.h"
+
+#include <inttypes.h>
+
+/* This profile has one epoch. */
+static const struct ls_uuid *epoch_of(const struct ls_node *n)
+{
+    return &n->world->oracle.members.epoch_id;
+}
+
+void ls_power_start(struct ls_node *n)
+{
+    struct ls_disk *d = &n->disk;
+    const struct ls_core_log log = ls_disk_core_log(d);
+    const struct ls_log_pos base = ls_disk_base(d), last = ls_disk_last(d);
+
+    n->unproven = false;
+    if (!n->world->profile.syncing || !d->db.valid || n->arbiter) {
+        return;
+    }
+    if (d->ahead.term == 0 && d->db.seqno > last.seqno) {
+        d->ahead = (struct ls_ahead){d->term, *epoch_of(n), last};
+    }
+    n->unproven = d->ahead.term != 0 && ls_ahead_check(&d->ahead, d->db.seqno, &log, &base,
+                                                       epoch_of(n)) != LS_LINEAGE_PROVEN;
+}
+
+void ls_power_applied(struct ls_node *n)
+{
+    struct ls_world *w = n->world;
+    const struct ls_disk_entry *synced = ls_disk_find(&n->disk, n->disk.synced);
+
+    if (!w->profile.syncing || !ls_world_chance(w, 0.5)) {
+        return;
+    }
+    n->disk.db = n->srv.db;
+    if (w->faults_on && synced != NULL && synced->e.seqno < n->disk.db.seqno &&
+        n->crash_after < 0 && n->disk.marked && ls_world_chance(w, 0.02)) {
+        w->stats.power_cuts++;
+        n->crash_after = 0;
+        n->crash_power = true;
+    }
+}
+
+/* Whether the database has the write-sets of the order; also true while that is not known. */
+static bool is_true(const struct ls_oracle *o, const struct ls_database *db)
+{
+    struct ls_database truth = {0};
+
+    for (uint64_t i = 0; i < o->order_count && truth.seqno < db->seqno; i++) {
+        const struct ls_order_record *r = &o->order[i];
+
+        if (r->type == LS_ENTRY_WRITESET && r->verdict == LS_VERDICT_UNKNOWN) {
+            return true;
+        }
+        if ((r->flags & LS_EF_SEQNO) != 0) {
+            ls_server_apply_to(&truth, r->seqno,
+                               r->verdict == LS_VERDICT_FAIL ? 0 : r->payload_hash);
+        }
+    }
+    return truth.seqno < db->seqno || truth.hash == db->hash;
+}
+
+void ls_power_check(struct ls_node *n)
+{
+    if (n->world->profile.syncing && !n->arbiter && !is_true(&n->world->oracle, &n->srv.db)) {
+        ls_oracle_fail(&n->world->oracle,
+                       "history: node %d has other rows than the cluster at seqno %" PRId64,
+                       n->slot, n->srv.db.seqno);
+    }
+}
+
+void ls_power_reset(struct ls_node *n, const struct ls_action *reset)
+{
+    if (n->unproven && reset->u.reset.fate == LS_DATA_CONTINUED && !n->disk.half) {
+        n->srv.data = n->srv.db.valid = n->disk.db.valid = true;
+        n->world->stats.seeded++;
+    }
+    n->unproven = false;
+}
