@@ -23,6 +23,7 @@
 #define LS_FORMAT_REPLICAS 5     /* the first with replicas and sites (rule 48) */
 #define LS_FORMAT_TRUST 5        /* the first with ls_config.trust */
 #define LS_FORMAT_PLAN 5         /* the first with ls_config.plan */
+#define LS_FORMAT_READERS 6      /* the first in which ls_member.reader follows the reads */
 
 #define LS_MAX_MEMBERS 32
 #define LS_MAX_REMOVED 128
@@ -71,7 +72,7 @@ struct ls_member {
     uint8_t segment;       /* gmcast.segment */
     uint8_t no_data;       /* 1: an arbitrator */
     uint8_t stateless;     /* 1: never a donor, gcs.stateless */
-    uint8_t reader;        /* 1: may hold a read lease, read.mode=lease */
+    uint8_t reader;        /* 1: may hold a read lease (rule 32) */
     uint8_t early_vote;    /* 1: a voter that is still receiving its SST (rule 36) */
     uint8_t expected;      /* 1: it is missing when it is no member any more (rule 40) */
     uint8_t replica;       /* 1: it stays a learner, and takes no writes (rule 48) */

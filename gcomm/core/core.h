@@ -87,6 +87,10 @@ struct ls_core_params {
      * leader had applied this long ago. Default 5 s. */
     int64_t lag_us;
 
+    /* read.mode=auto: this node is a reader until it has had no use for a lease for this long (rule
+     * 32). Default 0: me.reader stays as it is. */
+    int64_t reader_idle_us;
+
     uint8_t sync_majority; /* 1: acknowledge only what LOG_HELD covers (rule 19) */
     uint8_t ack_all;       /* 1: ack.level=all (rule 24); the leader's value counts */
     uint8_t ignore_quorum; /* pc.ignore_quorum: continue with the reachable nodes */

@@ -597,6 +597,7 @@ void core_election_win(struct ls_core *c)
         p->progress.applied = -1;
         p->progress.nonprimary = false;
         p->progress.in_sst = false;
+        p->progress.reader_known = false;
         p->progress.sent_us = 0;
         p->progress.probed_us = 0;
         p->join.wanted = false; /* another leader may have served these; else they are repeated */

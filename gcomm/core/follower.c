@@ -13,6 +13,7 @@
 #include "gcomm/core/quorum.h"
 #include "gcomm/core/read_grant.h"
 #include "gcomm/core/read_lease.h"
+#include "gcomm/core/readers.h"
 #include "gcomm/core/roles.h"
 #include "gcomm/core/store.h"
 #include "gcomm/core/submit.h"
@@ -404,7 +405,8 @@ void core_follower_on_append(struct ls_core *c, const struct ls_uuid *from, cons
     }
 }
 
-static void send_ack(struct ls_core *c, const struct ls_uuid *to, const struct ls_log_pos *pos)
+void core_follower_send_ack(struct ls_core *c, const struct ls_uuid *to,
+                            const struct ls_log_pos *pos)
 {
     struct ls_msg *m = core_send(c, to, LS_MSG_ACK);
 
@@ -415,7 +417,8 @@ static void send_ack(struct ls_core *c, const struct ls_uuid *to, const struct l
         (uint8_t)((core_needs_view(c) && !core_is_joining(c) ? LS_ACK_NONPRIMARY : 0) |
                   (c->params.unwilling || core_placement_declines(c) ? LS_ACK_UNWILLING : 0) |
                   (c->params.low_on_space ? LS_ACK_LOW_ON_SPACE : 0) |
-                  (core_early_vote_is_offered(c) ? LS_ACK_IN_SST : 0));
+                  (core_early_vote_is_offered(c) ? LS_ACK_IN_SST : 0) |
+                  core_readers_ack_flag(c, to));
     m->u.ack.pos = *pos;
     m->u.ack.applied = c->applied;
     m->u.ack.commit = c->commit;
@@ -434,10 +437,10 @@ void core_follower_flush(struct ls_core *c)
         return;
     }
     c->follower.ack_due = false;
-    send_ack(c, &c->leader_id, &pos);
+    core_follower_send_ack(c, &c->leader_id, &pos);
     for (uint32_t i = 0; i < c->follower.ack_to_count; i++) {
         if (held > c->follower.ack_index) {
-            send_ack(c, &c->follower.ack_to[i].origin, &pos);
+            core_follower_send_ack(c, &c->follower.ack_to[i].origin, &pos);
         }
         if (c->follower.ack_to[i].index > held) {
             c->follower.ack_to[waiting++] = c->follower.ack_to[i];
@@ -467,7 +470,7 @@ void core_follower_arriving(struct ls_core *c)
         pos = c->base;
     }
     c->follower.ack_sent_us = c->now_us;
-    send_ack(c, &c->leader_id, &pos);
+    core_follower_send_ack(c, &c->leader_id, &pos);
 }
 
 void core_follower_tick(struct ls_core *c)

@@ -16,6 +16,8 @@ void core_follower_on_append(struct ls_core *c, const struct ls_uuid *from, cons
 bool core_follower_prev_fits(struct ls_core *c, const struct ls_log_pos *prev);
 /* More bytes of a long APPEND have arrived from the leader. */
 void core_follower_arriving(struct ls_core *c);
+void core_follower_send_ack(struct ls_core *c, const struct ls_uuid *to,
+                            const struct ls_log_pos *pos);
 void core_follower_flush(struct ls_core *c);
 void core_follower_tick(struct ls_core *c);
 /* Appends the message's new entries, and truncates conflicting ones. Returns false at an entry that

@@ -47,6 +47,7 @@ struct peer_progress {
     struct pace pace;
     uint64_t commit_sent;
     uint64_t held_sent;
+    uint64_t ack_sent; /* the last ACK of a leader that is a reader */
     uint64_t own_sent; /* the last write-set sent to it of which it is the origin */
     int64_t sent_us;
 
@@ -60,7 +61,8 @@ struct peer_progress {
     bool nonprimary; /* its server was shown a non-primary view */
     bool unwilling;  /* it prefers not to lead */
     bool low_on_space;
-    bool in_sst; /* LS_ACK_IN_SST */
+    bool in_sst;               /* LS_ACK_IN_SST */
+    bool reader_known, reader; /* it has sent an ACK; LS_ACK_READER of the last */
 };
 
 /* The peer's request to join. Only the leader keeps it, except for the `heard` fields: every node
@@ -491,6 +493,8 @@ struct reads_state {
 /* read_lease.c, read_grant.c (rule 32) */
 struct read_lease_state {
     int64_t wanted_until_us;
+    int64_t reader_until_us; /* see ls_core_params.reader_idle_us */
+    int64_t own_until_us;    /* leader: its followers honour its own lease until then */
     uint64_t round;
     bool open;
     int64_t asked_us;

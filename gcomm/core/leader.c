@@ -65,6 +65,7 @@ void core_leader_track(struct ls_core *c, struct peer *p, uint64_t from)
     p->progress.commit_sent = 0;
     p->progress.held_sent = 0;
     p->progress.own_sent = 0;
+    p->progress.ack_sent = 0;
 }
 
 /* The index that a follower may count as held by the leader (P6). With ack.level=all it is the
@@ -87,13 +88,16 @@ static struct ls_msg *begin_append(struct ls_core *c, struct peer *p, const stru
     m->u.append.first = prev->index + 1;
     m->u.append.last = prev->index;
     m->u.append.leader_held = held_to_report(c, p);
-    m->flags = core_read_grant_acked(c, p) != UINT64_MAX ? LS_APPEND_LEASED : 0;
+    m->flags = core_read_grant_binds(c, p) ? LS_APPEND_LEASED : 0;
     m->u.append.commit = c->commit;
     m->u.append.entries = NULL;
     m->u.append.count = 0;
     p->progress.commit_sent = c->commit;
     p->progress.held_sent = m->u.append.leader_held;
     p->progress.sent_us = c->now_us;
+    if (m->u.append.leader_held > c->follower.highest_ack) {
+        c->follower.highest_ack = m->u.append.leader_held;
+    }
     return m;
 }
 
@@ -257,6 +261,24 @@ static bool lacks_commit_index(const struct ls_core *c, const struct peer *p)
            !is_told_enough(c, p);
 }
 
+/* An origin waits for every reader (rule 32). An APPEND reports only what the other holders have
+ * too, which would take half a round trip longer. */
+static void acknowledge_as_reader(struct ls_core *c, struct peer *p)
+{
+    struct peer_progress *s = &p->progress;
+    uint64_t told = s->ack_sent > s->held_sent ? s->ack_sent : s->held_sent;
+    uint64_t held = core_store_self_held(c);
+    struct ls_log_pos pos;
+
+    if (s->own_sent > told && s->own_sent > c->commit && held > told && held > c->commit &&
+        !c->params.ack_all && c->latest.format >= LS_FORMAT_READERS &&
+        core_read_grant_binds(c, p) && core_read_grant_is_reader(&c->latest, &c->me.id) &&
+        core_store_pos_at(c, held, &pos)) {
+        s->ack_sent = held;
+        core_follower_send_ack(c, &p->id, &pos);
+    }
+}
+
 static void send_to(struct ls_core *c, struct peer *p)
 {
     const struct ls_member *m = ls_config_find(&c->old, &p->id);
@@ -286,6 +308,7 @@ static void send_to(struct ls_core *c, struct peer *p)
     if (!is_told_enough(c, p) && needs_notice(c, p)) {
         core_leader_heartbeat(c, p);
     }
+    acknowledge_as_reader(c, p);
 }
 
 void core_leader_flush(struct ls_core *c)
@@ -386,6 +409,8 @@ void core_leader_on_ack(struct ls_core *c, struct peer *p, const struct ls_msg *
         p->progress.unwilling = (m->flags & LS_ACK_UNWILLING) != 0;
         p->progress.low_on_space = (m->flags & LS_ACK_LOW_ON_SPACE) != 0;
         p->progress.in_sst = (m->flags & LS_ACK_IN_SST) != 0;
+        p->progress.reader_known = true;
+        p->progress.reader = (m->flags & LS_ACK_READER) != 0;
         p->progress.nonprimary = (m->flags & LS_ACK_NONPRIMARY) && knows_its_view(c, p, m);
         p->progress.ack_waits = p->acked < m->u.ack.pos.index ? m->u.ack.pos.index : 0;
         if (p->acked >= m->u.ack.pos.index) {

@@ -244,6 +244,7 @@ enum ls_ack_flag {
     LS_ACK_UNWILLING = 4,    /* the sender prefers not to lead; see ls_core_params */
     LS_ACK_LOW_ON_SPACE = 8, /* the sender is low on space; see ls_core_params */
     LS_ACK_IN_SST = 16, /* the sender has requested an SST, and could vote meanwhile (rule 36) */
+    LS_ACK_READER = 32, /* the sender wants to be a reader (rule 32); since version 6 */
 };
 
 #endif

@@ -103,6 +103,7 @@ void core_peers_on_up(struct ls_core *c, const struct ls_uuid *id, uint64_t inca
         p->wants_weight = false;
         p->progress.nonprimary = false;
         p->progress.in_sst = false;
+        p->progress.reader_known = false;
         p->progress.applied = -1;
         core_submit_forget_ids(p);
     }

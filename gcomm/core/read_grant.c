@@ -95,6 +95,11 @@ uint64_t core_read_grant_acked(const struct ls_core *c, const struct peer *but)
     return acked;
 }
 
+bool core_read_grant_binds(const struct ls_core *c, const struct peer *p)
+{
+    return c->now_us < c->read_lease.own_until_us || core_read_grant_acked(c, p) != UINT64_MAX;
+}
+
 /* Measures how much later than a quorum this reader acknowledges, one entry at a time. */
 static void note_lateness(const struct ls_core *c, struct peer *p, uint64_t index)
 {
@@ -111,15 +116,15 @@ static void note_lateness(const struct ls_core *c, struct peer *p, uint64_t inde
     }
 }
 
-/* A follower does not know which readers hold a lease, so it waits for all of them. It need not
- * wait for the leader, whose reads cover its whole log. */
+/* A follower does not know which readers hold a lease, so it waits for all of them. Below
+ * LS_FORMAT_READERS it need not wait for the leader, whose reads then cover its whole log. */
 static uint64_t acked_by_readers(const struct ls_core *c, const struct ls_config *config,
                                  uint64_t index)
 {
     for (uint32_t i = 0; i < config->count; i++) {
         const struct ls_member *m = &config->members[i];
         if (m->reader && m->role == LS_MEMBER_VOTER && !ls_uuid_equal(&m->id, &c->me.id) &&
-            !ls_uuid_equal(&m->id, &c->leader_id)) {
+            (config->format >= LS_FORMAT_READERS || !ls_uuid_equal(&m->id, &c->leader_id))) {
             const struct peer *p = core_peers_find(c, &m->id);
             uint64_t acked = p != NULL ? p->acked : 0;
             index = acked < index ? acked : index;

@@ -9,13 +9,15 @@
 /* Marks the READ_REQ rounds that ask for one. */
 #define READ_LEASE_ROUND (UINT64_C(1) << 62)
 
-/* Whether this member may hold a lease: a voter that joined with read.mode=lease. */
+/* Whether this member may hold a lease: a voter that is a reader (readers.h). */
 bool core_read_grant_is_reader(const struct ls_config *config, const struct ls_uuid *id);
 /* Grants the peer a lease, if this node leads and commits would not suffer. */
 bool core_read_grant_give(struct ls_core *c, struct peer *p);
 void core_read_grant_elected(struct ls_core *c);
 /* Leader: what the holders other than `but` have acknowledged; UINT64_MAX: there is none. */
 uint64_t core_read_grant_acked(const struct ls_core *c, const struct peer *but);
+/* Leader: whether this peer must honour the lease of another node, this one included. */
+bool core_read_grant_binds(const struct ls_core *c, const struct peer *p);
 /* How much of what a quorum holds, up to `index`, may be committed. */
 uint64_t core_read_grant_limit(struct ls_core *c, uint64_t index);
 

@@ -10,6 +10,7 @@
 #include "gcomm/core/quorum.h"
 #include "gcomm/core/read_grant.h"
 #include "gcomm/core/read_index.h"
+#include "gcomm/core/readers.h"
 
 #define HELD_US (READ_LEASE_US / 10 * 9) /* two clocks may differ by a tenth */
 #define RENEW_US 100000
@@ -61,6 +62,12 @@ static void finish_round(struct ls_core *c)
     }
 }
 
+/* Below LS_FORMAT_READERS, followers commit without a leader that holds a lease. */
+static bool is_awaited(const struct ls_core *c)
+{
+    return c->role != LS_ROLE_LEADER || c->committed.format >= LS_FORMAT_READERS;
+}
+
 static void renew(struct ls_core *c)
 {
     struct read_lease_state *l = &c->read_lease;
@@ -78,6 +85,9 @@ static void renew(struct ls_core *c)
     l->open = true;
     l->asked_us = c->now_us;
     l->granted = c->role == LS_ROLE_LEADER ? c->last.index : 0;
+    if (c->role == LS_ROLE_LEADER && is_awaited(c)) {
+        l->own_until_us = c->now_us + READ_LEASE_US;
+    }
     for (uint32_t i = 0; i < c->peer_count; i++) {
         if (c->peers[i].up && core_quorum_votes(c, &c->peers[i].id)) {
             core_read_index_ask(c, &c->peers[i], l->round);
@@ -86,10 +96,10 @@ static void renew(struct ls_core *c)
     finish_round(c); /* a sole voter needs no answer */
 }
 
-/* Followers can commit before the leader knows, but not without a follower that holds a lease. */
+/* Other nodes can commit before this one knows, but only what it has acknowledged. */
 static uint64_t leased_index(const struct ls_core *c)
 {
-    uint64_t index = c->role == LS_ROLE_LEADER ? c->last.index : c->follower.highest_ack;
+    uint64_t index = is_awaited(c) ? c->follower.highest_ack : c->last.index;
 
     index = index > c->read_lease.floor ? index : c->read_lease.floor;
     return index > c->commit ? index : c->commit;
@@ -112,6 +122,9 @@ bool core_read_lease_read(struct ls_core *c, uint64_t *index)
 {
     struct read_lease_state *l = &c->read_lease;
 
+    if (c->now_us < l->wanted_until_us) { /* a lone read, as of a monitor, gains nothing */
+        core_readers_note_use(c);
+    }
     l->wanted_until_us = c->now_us + IDLE_US;
     if (!core_read_lease_is_held(c)) {
         renew(c);
@@ -123,6 +136,7 @@ bool core_read_lease_read(struct ls_core *c, uint64_t *index)
 
 void core_read_lease_tick(struct ls_core *c)
 {
+    core_readers_tick(c);
     if (c->now_us < c->read_lease.wanted_until_us) {
         renew(c);
     }

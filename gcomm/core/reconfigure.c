@@ -17,6 +17,7 @@
 #include "gcomm/core/prefetch.h"
 #include "gcomm/core/quorum.h"
 #include "gcomm/core/reach.h"
+#include "gcomm/core/readers.h"
 #include "gcomm/core/roles.h"
 #include "gcomm/core/site.h"
 #include "gcomm/core/store.h"
@@ -508,6 +509,7 @@ void core_reconfigure_propose(struct ls_core *c)
     }
     changed = core_member_requests_apply_weights(c, &next);
     changed |= core_format_apply(c, &next);
+    changed |= core_readers_apply(c, &next);
     changed |= !is_view && core_roles_demote(c, &next);
     changed |= core_early_vote_review(c, &next);
     changed |= core_missing_has_request(c);

@@ -12,6 +12,7 @@
  * to 3 s, and checks the limit only every 0.5 s. */
 #define WAIT_PRIM_MIN_US 3500000
 #define SUSPECT_MIN_US 300000 /* three heartbeats of the leader, whose options may differ */
+#define READER_IDLE_US 60000000
 #define MAX_PENDING 1024
 #define MAX_PENDING_BYTES (64u << 20)
 
@@ -37,6 +38,7 @@ void ls_settings_fill_params(const struct ls_provider_settings *s, struct ls_cor
     bound_us(&params->heartbeat_us, params->election_min_us / 4);
     bound_us(&params->heartbeat_us, s->keepalive_us);
     params->sync_majority = s->log_sync_majority;
+    params->reader_idle_us = s->read_auto ? READER_IDLE_US : 0;
     params->ack_all = s->ack_all;
     params->ignore_quorum = s->ignore_quorum;
     params->ignore_sb = s->ignore_sb;

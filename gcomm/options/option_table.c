@@ -177,7 +177,7 @@ const struct ls_option_def ls_provider_option_defs[] = {
     {"cluster.guarantees", LS_OPT_ENUM, QUIET, "full", ONE_OF("full|galera")},
     {"node.role", LS_OPT_ENUM, QUIET, "voter", ONE_OF("voter|replica")},
     {"node.site", LS_OPT_STRING, QUIET, "default", ANY},
-    {"read.mode", LS_OPT_ENUM, QUIET, "quorum", ONE_OF("quorum|lease")},
+    {"read.mode", LS_OPT_ENUM, QUIET, "auto", ONE_OF("auto|quorum|lease")},
     {"sst.transport", LS_OPT_ENUM, QUIET, "auto", ONE_OF("auto|group|script")},
     {"sst.timeout", LS_OPT_PERIOD, DYN | QUIET, "PT1M", AT_LEAST(1)},
     {"rejoin.method", LS_OPT_ENUM, QUIET, "auto", ONE_OF("auto|ist|sst")},

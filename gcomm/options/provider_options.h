@@ -59,6 +59,7 @@ struct ls_provider_settings {
     bool log_sync_majority;     /* log.sync, else none */
     struct ls_gtid log_discard; /* zero uuid: not set */
     bool read_lease;            /* read.mode=lease */
+    bool read_auto;             /* read.mode=auto */
     bool ack_all;               /* ack.level=all */
     bool ddl_reports_unsafe;    /* ddl.unsafe=report */
     bool ack_applied;           /* ack.level=applied */

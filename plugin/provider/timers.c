@@ -108,7 +108,8 @@ static void recommend_lease(struct ls_provider *p)
     r->causal_reads = reads;
     r->causal_reads_us = now_us;
     ls_mutex_lock(&p->lock);
-    r->lease_recommended = rate >= READS_MANY && !p->settings.read_lease;
+    r->lease_recommended = rate >= READS_MANY && !p->settings.read_lease &&
+                           (!p->settings.read_auto || p->cluster.config.format < LS_FORMAT_READERS);
     ls_mutex_unlock(&p->lock);
     if (r->lease_recommended) {
         ls_info("This node serves %llu reads a second with wsrep_sync_wait, and each waits for a "

@@ -10,7 +10,7 @@ configure 2 secure-timestamp=YES log-bin log-slave-updates=OFF sync-binlog=0 inn
     max-statement-time=600 character-set-server=latin2 collation-server=latin2_bin loose-character-set-collations=utf8mb4=utf8mb4_bin
 configure 1 skip-log-bin character-set-server=utf8mb4 collation-server=utf8mb4_general_ci "loose-character-set-collations=''"
 add_options 1 log.sync=none
-add_options 2 "cert.optimistic_pa=no;fc.time_limit=PT0S;pc.ignore_sb=yes;pc.ignore_quorum=yes"
+add_options 2 "cert.optimistic_pa=no;fc.time_limit=PT0S;pc.ignore_sb=yes;pc.ignore_quorum=yes;read.mode=quorum"
 remove_option 1 gcache.size
 must cluster_launch
 must keys_table 1 t.k
@@ -33,6 +33,7 @@ advised slow-settings fc.time_limit "Remove it from wsrep_provider_options, and 
 advised log-retention "limited to gcache.size" "Remove gcache.size from wsrep_provider_options, and restart"
 for option in pc.ignore_sb pc.ignore_quorum cert.optimistic_pa fc.time_limit gcache.size; do remove_option 2 $option; done
 advised causal-reads "" "Add read.mode=lease to wsrep_provider_options and restart"
+remove_option 2 read.mode
 add_options 2 read.mode=lease
 as_printed binary-log log_slave_updates 2
 as_printed binary-log sync_binlog 2

@@ -1,12 +1,15 @@
 # shellcheck shell=bash
-# read.mode=lease: leases come with causal reads and go without them, no read is stale, and a stopped holder
+# Leases come with causal reads and go without them, no read is stale, and a stopped holder
 # does not stop the writers.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 test_begin
-NODE_OPTIONS="read.mode=lease;"
 must with_plugin
-must cluster_start 3
+must cluster_prepare 3
+sed -i -E 's/^(wsrep.provider.options *= *"?)/\1read.mode=lease;/' "$(node_dir 2)/my.cnf"
+must node_start 1 --wsrep-new-cluster
+for i in 2 3; do node_launch "$i"; done
+for i in 2 3; do must node_wait "$i"; done
 must sql 1 "CREATE DATABASE t; CREATE TABLE t.r (id INT PRIMARY KEY, v INT);
     INSERT INTO t.r VALUES (1, 0)"
 # pairs WRITER READER...
@@ -19,7 +22,7 @@ lease_is() { [ "$(status "$1" lockstep_read_lease)" = "$2" ]; }
 reads_with_lease() { sql "$1" "SET wsrep_sync_wait=1; SELECT v FROM t.r" >/dev/null && lease_is "$1" ON; }
 
 for i in 1 2 3; do expect "node$i gets a lease when it reads" wait_until 60 reads_with_lease "$i"; done
-expect_same "status shows the mode" lease "$(status 2 lockstep_read_mode)"
+expect_same "status shows the mode" "auto lease" "$(status 1 lockstep_read_mode) $(status 2 lockstep_read_mode)"
 expect "the leader's commits are read at once" pairs 1 2 3
 expect "a follower's too" pairs 2 3 1
 

@@ -2,6 +2,7 @@
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 test_begin
+NODE_OPTIONS="read.mode=quorum;"
 must cluster_start 2
 must sql 1 "CREATE DATABASE t; CREATE TABLE t.gate (id INT PRIMARY KEY); CREATE TABLE t.r (id INT PRIMARY KEY, v INT);
     INSERT INTO t.r VALUES (1, 0)"

@@ -25,7 +25,7 @@ expect "no read is causal so far" eval "! note 'Reads use wsrep_sync_wait' >/dev
 expect_silent "it leaves no file" find "$(node_dir 1)/data" -user root -newer "$LS_WORK/slow.so"
 yes "SELECT 1 FROM t.k;" | head -n 1100 | must client 2 --init-command="SET wsrep_sync_wait = 1"
 must ctl_exits 0 1 migrate check --json
-expect "check sees the causal reads of sessions" note "Reads use wsrep_sync_wait.*about \\d.*read.mode=lease"
+expect "check sees the causal reads of sessions" note "Reads use wsrep_sync_wait.*under a lease.*read.mode=quorum.*about \\d"
 
 # switch_with TUNE
 switch_with() {
@@ -46,7 +46,7 @@ costs() { examine 1 && ctl_json "all($1 for n in j['nodes'][:1])"; }
 switch_with safe
 expect_same "--tune safe: InnoDB does not sync at commit, despite log_bin" 0 "$(innodb_syncs)"
 expect "doctor counts one sync and a round trip" eventually costs \
-    "n['commit_syncs'] == 1 and n['causal_read_ms'] > 0 and abs(n['commit_ms'] - n['sync_ms'] - n['causal_read_ms']) < 0.01"
+    "n['commit_syncs'] == 1 and n['causal_read_ms'] == 0 and n['commit_ms'] > n['sync_ms']"
 expect "and finds no fault with it" no_finding durability double-sync
 must sql 1 "SET GLOBAL innodb_flush_log_at_trx_commit = 1"
 expect "with flush=1 it counts two" costs "n['commit_syncs'] == 2"

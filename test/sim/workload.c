@@ -141,6 +141,9 @@ void ls_workload_turn(struct ls_node *n)
     if (n->running && n->next_read <= w->now) {
         n->next_read = w->now + ls_world_exponential(w, w->profile.leases ? LEASED_READ_MEAN_US
                                                                           : READ_MEAN_US);
+        if (w->profile.leases && n->params.reader_idle_us != 0 && ls_world_chance(w, 0.01)) {
+            n->next_read += ls_world_between(w, 0, 2 * n->params.reader_idle_us);
+        }
         ls_host_read(n);
     }
 }

@@ -190,6 +190,10 @@ void ls_world_create(struct ls_world *w, uint64_t seed, const struct ls_profile 
         if (w->profile.odd_options) {
             draw_options(w, &n->options);
         }
+        if ((w->profile.leases || profile->raises > 0) && (seed >> i & 3) != 0) {
+            n->reader = false;
+            n->options.reader_idle_us = 200000 + (int64_t)(seed % 7) * 500000;
+        }
         n->clock_offset_us = ls_world_between(w, 0, 1000000000);
         n->clock_rate = 1;
         if (w->profile.drift > 0) {

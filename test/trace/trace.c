@@ -353,6 +353,8 @@ static bool command(struct stage *s, const char *line)
         stage_connect(s, a, b, false, strcmp(rest, "unreachable") == 0);
     } else if (sscanf(line, "crash n%d", &a) == 1) {
         stage_stop(s, a);
+    } else if (sscanf(line, "reader-idle %" SCNd64, &n) == 1) {
+        s->params.reader_idle_us = n * 1000;
     } else if (sscanf(line, "first-term %" SCNd64, &n) == 1) {
         s->first_term = (uint64_t)n;
     } else if (sscanf(line, "snapshot n%d", &a) == 1) {

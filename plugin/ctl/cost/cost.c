@@ -151,7 +151,10 @@ struct ls_cost ls_cost_of_lockstep(const struct ls_ctl_node *n)
     struct ls_cost cost = ls_cost_after_switch(n);
 
     cost.log_syncs = !option_is(n, "log.sync", "none");
-    cost.lease = option_is(n, "read.mode", "lease");
+    cost.lease =
+        option_is(n, "read.mode", "lease") ||
+        (!option_is(n, "read.mode", "quorum") &&
+         ls_ctl_status_number(n, "lockstep_format", LS_FORMAT_READERS) >= LS_FORMAT_READERS);
     cost.round_trip_ms = measured_round_trip(n);
     cost.sync_ms = number(ls_ctl_status(n, "lockstep_log_sync_ms"));
     if (!cost.log_syncs && ls_cost_syncs(&cost) > 0) {

@@ -55,10 +55,10 @@ static bool reads_causally(const struct ls_ctl_node *n)
 
 static void describe_read(struct ls_ctl_buf *b, struct ls_cost cost)
 {
-    ls_ctl_buf_add(b, "Reads use wsrep_sync_wait, and each will wait for a round trip");
+    ls_ctl_buf_add(
+        b, "Reads use wsrep_sync_wait, and will be answered locally under a lease, which assumes "
+           "that clocks never stop. With read.mode=quorum, each waits for a round trip");
     add_time(b, ls_cost_read_ms(&cost));
-    ls_ctl_buf_add(b, ". With read.mode=lease, which `--tune galera` includes, they are answered "
-                      "locally");
 }
 
 void ls_migrate_speed_notes(const struct ls_ctl_cluster *c,

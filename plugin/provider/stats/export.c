@@ -361,7 +361,10 @@ static void add_format(struct text *t, const struct ls_members *all)
         more(t, "online ALTER, exact keys, missing nodes, ");
     }
     if (format > 0 && format < LS_FORMAT_REPLICAS) {
-        more(t, "checks of DDL, replicas and sites, switchover, refusal of removed nodes");
+        more(t, "checks of DDL, replicas and sites, switchover, refusal of removed nodes, ");
+    }
+    if (format > 0 && format < LS_FORMAT_READERS) {
+        more(t, "read leases on demand");
     }
     begin(t, "format_obstacle");
     more(t, "%s", all->stats.format_obstacle);
@@ -413,10 +416,10 @@ static void add_transfer(struct ls_provider *p, struct text *t)
 static void add_reads(struct ls_provider *p, struct text *t, const struct ls_members *all)
 {
     ls_mutex_lock(&p->lock);
-    bool lease = p->settings.read_lease;
+    const char *mode = p->settings.read_auto ? "auto" : p->settings.read_lease ? "lease" : "quorum";
     ls_mutex_unlock(&p->lock);
     begin(t, "read_mode");
-    more(t, "%s", lease ? "lease" : "quorum");
+    more(t, "%s", mode);
     begin(t, "read_lease");
     more(t, "%s", all->stats.read_lease ? "ON" : "OFF");
 }
