@@ -24,6 +24,7 @@
 #define LS_FORMAT_TRUST 5        /* the first with ls_config.trust */
 #define LS_FORMAT_PLAN 5         /* the first with ls_config.plan */
 #define LS_FORMAT_READERS 6      /* the first in which ls_member.reader follows the reads */
+#define LS_FORMAT_EARLY_COMMIT 6 /* the first with rule 57 */
 
 #define LS_MAX_MEMBERS 32
 #define LS_MAX_REMOVED 128

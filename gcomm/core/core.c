@@ -5,6 +5,7 @@
 #include "gcomm/core/arbitrator.h"
 #include "gcomm/core/bulk.h"
 #include "gcomm/core/ddl_recovery.h"
+#include "gcomm/core/early_commit.h"
 #include "gcomm/core/early_vote.h"
 #include "gcomm/core/election.h"
 #include "gcomm/core/epoch.h"
@@ -53,6 +54,7 @@ void ls_core_params_default(struct ls_core_params *p)
         .cut_interval = 128,
         .lag_limit = 16384,
         .lag_us = 5000000,
+        .early_pause_us = 60000000,
         .sync_majority = 0,
         .ignore_quorum = 0,
         .ignore_sb = 0,
@@ -166,7 +168,9 @@ static void on_message(struct ls_core *c, const struct ls_event *ev)
         core_follower_on_append(c, from, m, ev->u.message.payload_here);
         break;
     case LS_MSG_ACK:
-        if (!refuse_nonmember(c, p)) {
+        if ((m->flags & LS_ACK_WRITTEN) != 0) {
+            core_early_commit_on_written(p, m);
+        } else if (!refuse_nonmember(c, p)) {
             core_leader_on_ack(c, p, m);
         }
         break;
@@ -429,6 +433,7 @@ void ls_core_step(struct ls_core *core, const struct ls_event *event)
         } else if (c->role == LS_ROLE_FOLLOWER) {
             core_follower_flush(c);
         }
+        core_early_commit_flush(c);
         return;
     default:
         LS_ASSERT(!"unknown event");

@@ -18,6 +18,7 @@
  *   PEER_UP when there is a new one. Only the last messages of a connection may be lost.
  * - Send TICK at least every 20 ms, and FLUSH as the last event of each loop turn. A FLUSH never
  *   appends, so every range that it sends is in the log already.
+ * - Make the entries of LS_ACT_EARLY durable before a PERSIST (rule 57).
  * - Give local submissions the ids that ls_core_next_id() returns. */
 #ifndef LS_CORE_CORE_H
 #define LS_CORE_CORE_H
@@ -36,6 +37,7 @@ struct ls_core;
 #define LS_CORE_MAX_BIG 2048
 #define LS_CORE_BIG_ID (UINT64_C(1) << 62)
 
+#define LS_CORE_MAX_EARLY 1024 /* how far LS_ACT_EARLY may be ahead of the commit index */
 #define LS_CORE_MAX_EVICTED 32
 #define LS_CORE_SUSPECT_US 5000000 /* the default of suspect_us, which is Galera's */
 
@@ -91,6 +93,10 @@ struct ls_core_params {
      * 32). Default 0: me.reader stays as it is. */
     int64_t reader_idle_us;
 
+    int64_t
+        early_pause_us; /* nothing commits early for this long after a causal read; default 60 s */
+
+    uint8_t commit_early;  /* 1: commit.early (rule 57) */
     uint8_t sync_majority; /* 1: acknowledge only what LOG_HELD covers (rule 19) */
     uint8_t ack_all;       /* 1: ack.level=all (rule 24); the leader's value counts */
     uint8_t ignore_quorum; /* pc.ignore_quorum: continue with the reachable nodes */
@@ -123,6 +129,7 @@ struct ls_core_start {
     uint64_t commit;
     /* The database's seqno; -1: unknown. After a power cut it may be ahead of `commit`. */
     int64_t position;
+    bool was_early;            /* the database may have entries that are not committed (rule 57) */
     int64_t unlogged_position; /* of a database that the log does not continue; 0: there is none */
     /* The cluster state UUID of this node's data. A cluster that was bootstrapped from an empty
      * node may not replace it (rule 17). Zero: there is no data to protect. */
@@ -225,6 +232,7 @@ struct ls_event {
         struct {
             uint64_t id; /* rises by one each time */
             uint8_t entry_type;
+            bool early; /* the server can commit it early */
             uint32_t size;
             uint64_t payload_hash;
             const void *payload;
@@ -280,6 +288,12 @@ enum ls_action_type {
     LS_ACT_LOG,  /* a line for the error log */
     /* Make durable, now, that a takeover of this ls_epoch_rank() has left this node behind. */
     LS_ACT_SUPERSEDED,
+    /* Rule 57: certify and apply up to index. Until COMMIT covers an entry, do not store its
+     * certification result, report it as delivered, or tell a client that it has succeeded. */
+    LS_ACT_EARLY,
+    /* The database has entries that the following TRUNCATE or RESET drops: invalidate it durably.
+     */
+    LS_ACT_INVALIDATE,
 };
 
 /* What becomes of the database when the log is reset (rule 31). */
@@ -298,7 +312,7 @@ struct ls_action {
              * that of the local submission entry.sub.id. */
             struct ls_entry entry;
         } append;
-        uint64_t index; /* TRUNCATE, COMMIT */
+        uint64_t index; /* TRUNCATE, COMMIT, EARLY */
         struct {
             struct ls_log_pos base;
             const void *context; /* owned by the core until actions_done */

@@ -4,6 +4,7 @@
 
 #include "gcomm/core/actions.h"
 #include "gcomm/core/ddl_recovery.h"
+#include "gcomm/core/early_commit.h"
 #include "gcomm/core/early_vote.h"
 #include "gcomm/core/election.h"
 #include "gcomm/core/internal.h"
@@ -389,6 +390,7 @@ void core_follower_on_append(struct ls_core *c, const struct ls_uuid *from, cons
     }
     c->follower.ack_due |= !ok || needs_answer(c, m, last_before, p != NULL ? p->acked : 0);
     note_waiting_origins(c, m);
+    core_early_commit_on_append(c, m);
     if (p != NULL) {
         uint64_t held = m->u.append.leader_held;
         p->acked = held < c->follower.matched.index ? held : c->follower.matched.index;

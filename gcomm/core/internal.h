@@ -149,6 +149,12 @@ struct peer_fetch {
     int64_t told_us;
 };
 
+/* early_commit.c */
+struct peer_early {
+    uint64_t term, written; /* of its last LS_ACK_WRITTEN */
+    bool waits;             /* for ours */
+};
+
 /* Another node that we have a connection to, or that is a member. */
 struct peer {
     struct ls_uuid id;
@@ -167,6 +173,7 @@ struct peer {
     struct peer_read_lease read_lease;
     struct peer_reach reach;
     struct peer_fetch fetch;
+    struct peer_early early;
     uint64_t site_round; /* leader: the last one of a switchover that it answered */
 
     /* leader only: its other requests */
@@ -241,6 +248,7 @@ struct submission {
     uint64_t id; /* 0: settled */
     uint8_t type;
     bool cancelled;
+    bool early; /* see LS_EV_SUBMIT */
     uint32_t size;
     uint64_t hash;
     uint64_t sent_term;           /* 0: not sent */
@@ -295,6 +303,7 @@ struct big_done {
 struct own_in_log {
     uint64_t index;
     uint64_t id;
+    bool early;
 };
 
 /* The term and the configurations under which a read lease is valid. */
@@ -506,6 +515,14 @@ struct read_lease_state {
     int64_t compared_us;      /* leader: the round trip of the peer that asks */
 };
 
+/* early_commit.c (rule 57) */
+struct early_state {
+    uint64_t index; /* the database may have the entries up to here, committed or not */
+    bool running;   /* this process has handed them over, and not an earlier one */
+    int64_t paused_until_us;
+    uint64_t counted; /* the entry whose writers are being counted */
+};
+
 /* submit.c: this node's submissions. */
 struct submit_state {
     struct window windows[2]; /* small, large */
@@ -652,6 +669,7 @@ struct ls_core {
     struct read_lease_state read_lease;
     struct submit_state submit;
     struct bulk_state bulk;
+    struct early_state early;
 
     /* actions of this step */
     struct ls_action *actions;

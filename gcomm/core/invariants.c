@@ -22,6 +22,7 @@ static const char *check_log(const struct ls_core *c)
     REQUIRE(c->base.seqno <= c->last.seqno);
     REQUIRE(c->commit_reported <= c->commit);
     REQUIRE(c->log_held <= c->last.index && c->unwritten <= c->last.index);
+    REQUIRE(c->early.index <= c->last.index);
     REQUIRE(c->term_first <= c->last.index);
     REQUIRE(c->term_first == 0 || c->last.term == c->term);
     REQUIRE(c->cut_committed <= c->cut);

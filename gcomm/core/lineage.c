@@ -9,6 +9,7 @@
 
 #include "gcomm/core/actions.h"
 #include "gcomm/core/ahead.h"
+#include "gcomm/core/early_commit.h"
 #include "gcomm/core/leader.h"
 #include "gcomm/core/store.h"
 
@@ -235,9 +236,13 @@ bool core_lineage_lacks_commit(struct ls_core *c, const struct ls_log_pos *commi
 
 /* ---- the joiner ---- */
 
-/* Without a stored certification result, only the database shows that a write-set was committed. */
+/* Without a stored certification result, only the database shows that a write-set was committed.
+ * Not so one that it may have committed early, and that its own epoch lacks (rule 57). */
 void core_lineage_name_commit(struct ls_core *c, const struct peer *p, struct ls_msg *join)
 {
+    bool early = core_early_commit_is_open(c) && p->epoch_known &&
+                 ls_uuid_equal(&p->epoch.id, &c->latest.epoch_id);
+    uint64_t shown = early ? c->commit : c->data_index;
     struct ls_entry e;
 
     if (c->me.no_data || p->format < COMMIT_VERSION) {
@@ -246,7 +251,7 @@ void core_lineage_name_commit(struct ls_core *c, const struct peer *p, struct ls
     for (uint64_t i = join->u.join.pos.index;
          i > c->base.index && c->log.entry_get(c->log.ctx, i, &e); i--) {
         if (e.type == LS_ENTRY_WRITESET &&
-            (e.verdict == LS_VERDICT_UNKNOWN ? i <= c->data_index : e.verdict != LS_VERDICT_FAIL)) {
+            (e.verdict == LS_VERDICT_UNKNOWN ? i <= shown : e.verdict != LS_VERDICT_FAIL)) {
             join->flags |= LS_JOIN_COMMIT;
             join->u.join.last_commit = ls_entry_pos(&e);
             return;

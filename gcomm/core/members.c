@@ -9,6 +9,7 @@
 #include "gcomm/core/actions.h"
 #include "gcomm/core/bulk.h"
 #include "gcomm/core/ddl_recovery.h"
+#include "gcomm/core/early_commit.h"
 #include "gcomm/core/election.h"
 #include "gcomm/core/epoch.h"
 #include "gcomm/core/follower.h"
@@ -495,7 +496,8 @@ static void on_rebase(struct ls_core *c, const struct ls_uuid *from, const struc
     if (!core_needs_sst(c) || !core_quorum_votes(c, &c->me.id) || m->term < c->term ||
         !ls_uuid_equal(&m->u.welcome.config->epoch_id, &c->latest.epoch_id) ||
         base->index < c->base.index || /* its log reaches ours */
-        (core_store_pos_at(c, base->index, &mine) && ls_hash128_equal(mine.chain, base->chain))) {
+        (core_store_pos_at(c, base->index, &mine) && ls_hash128_equal(mine.chain, base->chain)) ||
+        !core_early_commit_may_drop(c, 0)) {
         return;
     }
     if (m->term > c->term) {
@@ -560,6 +562,9 @@ void core_members_on_welcome(struct ls_core *c, const struct ls_uuid *from, cons
     }
     if (m->u.welcome.from_log && (m->u.welcome.base.index > c->last.index || core_needs_sst(c))) {
         return; /* requested before we knew that an IST is impossible; JOIN is repeated */
+    }
+    if (!m->u.welcome.from_log && !core_early_commit_may_drop(c, 0)) {
+        return;
     }
     if (!c->me.no_data) {
         c->keep = config->group;

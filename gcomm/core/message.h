@@ -243,8 +243,9 @@ enum ls_ack_flag {
     LS_ACK_NEED_PAYLOAD = 2, /* NACK: send the large entry after `pos` with its payload */
     LS_ACK_UNWILLING = 4,    /* the sender prefers not to lead; see ls_core_params */
     LS_ACK_LOW_ON_SPACE = 8, /* the sender is low on space; see ls_core_params */
-    LS_ACK_IN_SST = 16, /* the sender has requested an SST, and could vote meanwhile (rule 36) */
-    LS_ACK_READER = 32, /* the sender wants to be a reader (rule 32); since version 6 */
+    LS_ACK_IN_SST = 16,  /* the sender has requested an SST, and could vote meanwhile (rule 36) */
+    LS_ACK_READER = 32,  /* the sender wants to be a reader (rule 32); since version 6 */
+    LS_ACK_WRITTEN = 64, /* no acknowledgement: `pos` is written, but not synced (rule 57) */
 };
 
 #endif

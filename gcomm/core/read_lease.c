@@ -102,6 +102,7 @@ static uint64_t leased_index(const struct ls_core *c)
     uint64_t index = is_awaited(c) ? c->follower.highest_ack : c->last.index;
 
     index = index > c->read_lease.floor ? index : c->read_lease.floor;
+    index = index > c->early.index ? index : c->early.index; /* rule 57 */
     return index > c->commit ? index : c->commit;
 }
 

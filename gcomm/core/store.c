@@ -4,6 +4,7 @@
 
 #include "gcomm/core/actions.h"
 #include "gcomm/core/bulk.h"
+#include "gcomm/core/early_commit.h"
 #include "gcomm/core/follower.h"
 #include "gcomm/core/internal.h"
 #include "gcomm/core/members.h"
@@ -214,6 +215,9 @@ void core_store_truncate(struct ls_core *c, uint64_t index)
     if (!core_store_pos_at(c, index - 1, &keep)) {
         core_members_left(c, "the write-set log cannot be read where it must be truncated. Check "
                              "the disk and restart this node");
+        return;
+    }
+    if (!core_early_commit_may_drop(c, index)) {
         return;
     }
     core_act(c, LS_ACT_TRUNCATE)->u.index = index;
@@ -532,6 +536,7 @@ enum ls_rc core_store_load(struct ls_core *c, const struct ls_core_start *start,
                             (unsigned long long)c->commit, (unsigned long long)c->last.index);
     }
     c->data_index = find_position(c, start->position);
+    c->early.index = start->was_early ? c->data_index : 0;
     /* Certification results count only once the host reports them. */
     c->delivered = start->base.index;
     if (start->context_size > 0) {
@@ -584,7 +589,7 @@ void core_store_reset_log(struct ls_core *c, const struct ls_log_pos *base, int6
     c->base = *base;
     c->last = *base;
     c->commit = base->index;
-    c->data_index = 0;
+    c->data_index = c->early.index = 0;
     c->commit_reported = base->index;
     c->delivered = base->index;
     c->log_held = base->index;

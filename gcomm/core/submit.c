@@ -316,6 +316,7 @@ void core_submit_on_event(struct ls_core *c, const struct ls_event *ev)
     memset(s, 0, sizeof(*s));
     s->id = id;
     s->type = ev->u.submit.entry_type;
+    s->early = ev->u.submit.early && !core_is_big_id(id);
     s->size = ev->u.submit.size;
     s->hash = ev->u.submit.payload_hash;
     if (s->type == LS_ENTRY_STATE) {
@@ -441,7 +442,7 @@ void core_submit_appended(struct ls_core *c, const struct ls_entry *e)
             LS_ASSERT(c->submit.own_count < OWN_MAX);
             s->index = e->index;
             c->submit.own[(c->submit.own_head + c->submit.own_count++) % OWN_MAX] =
-                (struct own_in_log){.index = e->index, .id = e->sub.id};
+                (struct own_in_log){.index = e->index, .id = e->sub.id, .early = s->early};
         }
     }
 }

@@ -1,6 +1,7 @@
 /* Performing the core's actions, in their order (the duties at the top of core.h). */
 #include "test/sim/background.h"
 #include "test/sim/backups.h"
+#include "test/sim/early.h"
 #include "test/sim/fault.h"
 #include "test/sim/host.h"
 #include "test/sim/power.h"
@@ -73,11 +74,15 @@ static void do_append(struct ls_node *n, const struct ls_entry *e)
     }
     ls_disk_append(d, e, blob);
     ls_background_appended(n, e);
+    if (n->world->plant == LS_PLANT_EARLY_FOREIGN && e->type == LS_ENTRY_WRITESET &&
+        e->index == n->srv.commit + 1 && ls_server_ready(n)) {
+        ls_early_offer(n, e->index);
+    }
 }
 
 static void do_truncate(struct ls_node *n, uint64_t index)
 {
-    if (index <= n->srv.commit) {
+    if (index <= n->srv.commit || index <= n->srv.early) {
         ls_oracle_fail(&n->world->oracle,
                        "host: node %d truncates index %" PRIu64 ", it delivered up to %" PRIu64,
                        n->slot, index, n->srv.commit);
@@ -198,6 +203,7 @@ static void do_read(struct ls_node *n, const struct ls_action *a)
         }
         if (a->type == LS_ACT_READ_READY) {
             ls_oracle_read(&n->world->oracle, n->slot, n->reads[i].floor, a->u.read.index);
+            ls_early_check_read(n);
             n->world->stats.reads_leased += a->u.read.leased;
         } else {
             n->world->stats.reads_failed++;
@@ -300,7 +306,15 @@ static void perform(struct ls_node *n, const struct ls_action *a)
         ls_backups_settle(n, a);
         ls_power_reset(n, a);
         break;
+    case LS_ACT_EARLY:
+        ls_early_offer(n, a->u.index);
+        break;
+    case LS_ACT_INVALIDATE:
+        n->srv.data = n->srv.db.valid = n->disk.db.valid = false;
+        n->world->stats.early_lost++;
+        break;
     case LS_ACT_PERSIST:
+        ls_early_persist(n);
         if (n->world->plant != LS_PLANT_FORGET_VOTE) {
             n->disk.term = a->u.persist.term;
             n->disk.vote = a->u.persist.vote;

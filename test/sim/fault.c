@@ -86,6 +86,15 @@ static void undo(struct ls_world *w, const struct ls_undo *u)
     case LS_UNDO_LOST_DONOR:
         ls_donors_check(w, n);
         break;
+    case LS_UNDO_POWER:
+        if (n->running && n->disk.marked) {
+            w->stats.power_cuts++;
+            ls_host_crash(n, true);
+            restart_in(n, 10000, u->b != 0 ? 4000000 : 500000);
+        } else if (n->disk.marked) {
+            ls_disk_lose_unsynced(&n->disk, &w->rng);
+        }
+        break;
     case LS_UNDO_ROLE:
         break;
     case LS_UNDO_FULL_DISK:

@@ -3,6 +3,7 @@
 #include "test/sim/archive.h"
 #include "test/sim/background.h"
 #include "test/sim/backups.h"
+#include "test/sim/early.h"
 #include "test/sim/power.h"
 #include "test/sim/releases.h"
 #include "test/sim/replicas.h"
@@ -111,6 +112,8 @@ static struct ls_core *make_core(struct ls_node *n)
                               .last = ls_disk_last(d),
                               .commit = committed(n),
                               .position = d->db.valid && !n->arbiter ? d->db.seqno : -1,
+                              .was_early =
+                                  n->params.commit_early && w->plant != LS_PLANT_FORGET_EARLY,
                               .stores_views = w->profile.backups > 0,
                               .lineage = ls_backups_lineage(n),
                               .context = first->context,
@@ -333,6 +336,7 @@ uint64_t ls_host_submit(struct ls_node *n, uint8_t type, struct ls_blob *blob, i
     struct ls_event ev = {.type = LS_EV_SUBMIT};
     ev.u.submit.id = id;
     ev.u.submit.entry_type = type;
+    ev.u.submit.early = type == LS_ENTRY_WRITESET && blob->hash % 16 != 0;
     ev.u.submit.size = blob->size;
     ev.u.submit.payload_hash = blob->hash;
     ev.u.submit.payload = blob->data;
@@ -359,6 +363,7 @@ void ls_host_read(struct ls_node *n)
     struct ls_leased_read leased = ls_core_leased_read(n->core);
     if (ls_node_clock_us(n) < leased.until_us) {
         ls_oracle_read(&n->world->oracle, n->slot, floor, leased.index);
+        ls_early_check_read(n);
         n->world->stats.reads_leased++;
         return;
     }

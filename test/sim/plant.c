@@ -42,6 +42,11 @@ static const char *const names[LS_PLANT__COUNT] = {
     [LS_PLANT_FORGET_TAKEOVER] = "forget-takeover",
     [LS_PLANT_DISCARD_UNASKED] = "discard-unasked",
     [LS_PLANT_DROP_UNCERTIFIED] = "drop-uncertified",
+    [LS_PLANT_ANSWER_ORDERED] = "answer-ordered",
+    [LS_PLANT_EARLY_FOREIGN] = "early-foreign",
+    [LS_PLANT_TRUST_SEQNO] = "trust-seqno",
+    [LS_PLANT_FORGET_EARLY] = "forget-early",
+    [LS_PLANT_TERM_UNSYNCED] = "term-unsynced",
 };
 
 const char *ls_plant_name(enum ls_plant p)

@@ -44,6 +44,11 @@ enum ls_plant {
     LS_PLANT_FORGET_TAKEOVER, /* nor its disk */
     LS_PLANT_DISCARD_UNASKED, /* the old site joins whatever it has */
     LS_PLANT_DROP_UNCERTIFIED, /* a write-set without a certification result counts as none */
+    LS_PLANT_ANSWER_ORDERED,   /* a client is answered at the early commit */
+    LS_PLANT_EARLY_FOREIGN,    /* another node's write-set is committed early */
+    LS_PLANT_TRUST_SEQNO,      /* a database beyond its log continues by its seqno */
+    LS_PLANT_FORGET_EARLY,     /* a start takes all that the database has for committed */
+    LS_PLANT_TERM_UNSYNCED,    /* a new term is stored before the early entries are synced */
     LS_PLANT__COUNT
 };
 

@@ -20,7 +20,8 @@ void ls_power_start(struct ls_node *n)
     const struct ls_log_pos base = ls_disk_base(d), last = ls_disk_last(d);
 
     n->unproven = false;
-    if (!n->world->profile.syncing || !d->db.valid || n->arbiter) {
+    if (!n->world->profile.syncing || !d->db.valid || n->arbiter ||
+        n->world->plant == LS_PLANT_TRUST_SEQNO) {
         return;
     }
     if (d->ahead.term == 0 && d->db.seqno > last.seqno) {
@@ -28,6 +29,32 @@ void ls_power_start(struct ls_node *n)
     }
     n->unproven = d->ahead.term != 0 && ls_ahead_check(&d->ahead, d->db.seqno, &log, &base,
                                                        epoch_of(n)) != LS_LINEAGE_PROVEN;
+}
+
+/* Each node may lose power at once. This one may be cut off instead, or lose it in the election. */
+static void strike(struct ls_node *n)
+{
+    struct ls_world *w = n->world;
+    double share = (double)ls_world_between(w, 0, 2) / 2;
+    int64_t fate = ls_world_between(w, 0, 3);
+
+    for (int i = 0; i < w->count; i++) {
+        if (i != n->slot && ls_world_chance(w, share)) {
+            ls_fault_undo_at(w, LS_UNDO_POWER, i, 0, ls_world_between(w, 0, 100));
+        }
+        if (i != n->slot && fate <= 1) {
+            ls_simnet_cut(w, n->slot, i, true);
+            ls_fault_undo_at(w, LS_UNDO_CUT, n->slot, i, ls_world_between(w, 1000000, 8000000));
+        }
+    }
+    if (fate == 1 && n->sync_target != 0) { /* with a sync that never ends */
+        int64_t in_us = ls_world_between(w, 0, 3000000);
+
+        n->sync_done_at = w->now + in_us + 1;
+        ls_fault_undo_at(w, LS_UNDO_POWER, n->slot, 1, in_us);
+    } else if (fate != 0) {
+        ls_fault_undo_at(w, LS_UNDO_POWER, n->slot, 1, ls_world_between(w, 0, 1000));
+    }
 }
 
 void ls_power_applied(struct ls_node *n)
@@ -40,10 +67,9 @@ void ls_power_applied(struct ls_node *n)
     }
     n->disk.db = n->srv.db;
     if (w->faults_on && synced != NULL && synced->e.seqno < n->disk.db.seqno &&
-        n->crash_after < 0 && n->disk.marked && ls_world_chance(w, 0.02)) {
-        w->stats.power_cuts++;
-        n->crash_after = 0;
-        n->crash_power = true;
+        ls_fault_undo_room(w, 2 * (uint32_t)w->count) &&
+        ls_world_chance(w, n->srv.early > w->oracle.order_count ? 0.1 : 0.02)) {
+        strike(n);
     }
 }
 
@@ -80,6 +106,8 @@ void ls_power_reset(struct ls_node *n, const struct ls_action *reset)
     if (n->unproven && reset->u.reset.fate == LS_DATA_CONTINUED && !n->disk.half) {
         n->srv.data = n->srv.db.valid = n->disk.db.valid = true;
         n->world->stats.seeded++;
+    } else {
+        n->world->stats.early_lost += n->unproven;
     }
     n->unproven = false;
 }

@@ -90,6 +90,7 @@ void ls_server_reset(struct ls_node *n, const struct ls_log_pos *base)
     s->queue_len = s->queue_head = 0;
     s->placed = true;
     s->delivered = s->commit = base->index;
+    s->early = s->early_done = 0;
     tell_base_decided(n, base);
     ls_oracle_place(&n->world->oracle, n->slot, base->index);
     if (!n->arbiter) {
@@ -269,6 +270,9 @@ static bool certify(struct ls_node *n, struct ls_disk_entry *d)
     struct ls_ws_view view;
     struct ls_error err = {0};
 
+    if (d->e.index <= s->early_done) {
+        return s->early_pass[d->e.index % LS_CORE_MAX_EARLY];
+    }
     if (d->e.index <= s->fed) {
         if (d->e.verdict == LS_VERDICT_UNKNOWN) {
             ls_oracle_fail(&n->world->oracle,
@@ -367,6 +371,7 @@ static void settle_own(struct ls_node *n, const struct ls_entry *e, bool pass)
     ls_host_settle(n, s, pass ? LS_FATE_ACKED : LS_FATE_CONFLICT, e->index);
     if (request) {
         n->srv.sst_seqno = e->seqno;
+        n->srv.sst_index = e->index;
         choose_donor(n);
     }
 }
@@ -400,7 +405,8 @@ static void hand_over(struct ls_node *n, struct ls_disk_entry *d, bool pass)
     } else if (e->type == LS_ENTRY_STATE) {
         see_state(n, e);
     }
-    if ((e->flags & LS_EF_SEQNO) && !n->arbiter && !(s->data && e->seqno <= s->db.seqno)) {
+    if ((e->flags & LS_EF_SEQNO) && !n->arbiter && e->index > s->early_done &&
+        !(s->data && e->seqno <= s->db.seqno)) {
         push_apply(s, &(struct ls_sim_apply){.seqno = e->seqno,
                                              .index = e->index,
                                              .local = local,
@@ -408,6 +414,38 @@ static void hand_over(struct ls_node *n, struct ls_disk_entry *d, bool pass)
                                              .cost_us = pass ? apply_cost(n->world, e) : 0});
     }
     settle_own(n, e, pass);
+}
+
+static void see_cut(struct ls_server *s, const struct ls_entry *e)
+{
+    int64_t cut;
+
+    if (ls_cut_decode(e->payload, e->size, &cut, NULL) == LS_OK) {
+        ls_cert_cut(s->cert, cut);
+        s->cut = cut;
+    }
+}
+
+/* Rule 57. The rest of its delivery follows when it is committed. */
+static void deliver_early(struct ls_node *n, struct ls_disk_entry *d)
+{
+    struct ls_server *s = &n->srv;
+    const struct ls_entry *e = &d->e;
+
+    if (e->type == LS_ENTRY_CUT) {
+        see_cut(s, e);
+    } else {
+        bool pass = certify(n, d);
+
+        s->early_pass[e->index % LS_CORE_MAX_EARLY] = pass;
+        push_apply(s, &(struct ls_sim_apply){.seqno = e->seqno,
+                                             .index = e->index,
+                                             .hash = pass ? e->payload_hash : 0});
+        if (n->world->plant == LS_PLANT_ANSWER_ORDERED) {
+            settle_own(n, e, pass);
+        }
+    }
+    s->fed = s->early_done = e->index;
 }
 
 static void deliver_one(struct ls_node *n, uint64_t index)
@@ -427,11 +465,7 @@ static void deliver_one(struct ls_node *n, uint64_t index)
             pass = certify(n, d);
             d->e.verdict = pass ? LS_VERDICT_PASS : LS_VERDICT_FAIL;
         } else if (index > s->fed && d->e.type == LS_ENTRY_CUT) {
-            int64_t cut;
-            if (ls_cut_decode(d->e.payload, d->e.size, &cut, NULL) == LS_OK) {
-                ls_cert_cut(s->cert, cut);
-                s->cut = cut;
-            }
+            see_cut(s, &d->e);
         } else if (index > s->fed && (d->e.flags & LS_EF_SEQNO)) {
             ls_cert_view(s->cert, d->e.seqno);
             ls_stream_admit(n, &d->e);
@@ -458,6 +492,9 @@ static void deliver(struct ls_node *n)
     }
     for (uint64_t i = from + 1; i <= s->commit && !n->world->oracle.failed; i++) {
         deliver_one(n, i);
+    }
+    while (s->fed < s->early && !n->world->oracle.failed) {
+        deliver_early(n, ls_disk_find(&n->disk, s->fed + 1));
     }
 }
 
@@ -505,6 +542,9 @@ static void finish_transfer(struct ls_node *n)
     ls_server_apply(d);
     if (d->srv.db.seqno < s->sst_seqno) {
         return; /* it gives nothing before it has applied what was ordered before the request */
+    }
+    if (d->params.commit_early && d->srv.delivered < s->sst_index) {
+        return; /* its seqno does not show that it has seen the request */
     }
     if (d->srv.db.seqno < ls_disk_base(&n->disk).seqno) {
         ls_oracle_fail(&n->world->oracle,

@@ -143,8 +143,9 @@ static void put_msg(struct out *o, const struct ls_msg *m, bool in)
     case LS_MSG_ACK:
     case LS_MSG_NACK:
         put_pos(o, "pos", &m->u.ack.pos);
-        put(o, " applied=%" PRId64 " commit=%" PRIu64 " delivered=%" PRIu64 "%s%s",
+        put(o, " applied=%" PRId64 " commit=%" PRIu64 " delivered=%" PRIu64 "%s%s%s",
             m->u.ack.applied, m->u.ack.commit, m->u.ack.delivered,
+            (m->flags & LS_ACK_WRITTEN) ? " written" : "",
             (m->flags & LS_ACK_NONPRIMARY) ? " nonprimary" : "",
             (m->flags & LS_ACK_NEED_PAYLOAD) ? " need-payload" : "");
         break;
@@ -276,11 +277,11 @@ void ls_text_event(char *buf, size_t size, const struct ls_event *ev, ls_text_na
 
 static const char *action_name(uint8_t type)
 {
-    static const char *const names[] = {"?",           "APPEND",     "TRUNCATE",     "RESET",
-                                        "PERSIST",     "SEND",       "SPREAD",       "COMMIT",
-                                        "WELCOME",     "NONPRIMARY", "PRIMARY",      "READ_READY",
-                                        "READ_FAILED", "REJECTED",   "DROP_PAYLOAD", "LEFT",
-                                        "ROLE",        "LOG",        "SUPERSEDED"};
+    static const char *const names[] = {
+        "?",           "APPEND",   "TRUNCATE",     "RESET",      "PERSIST", "SEND",
+        "SPREAD",      "COMMIT",   "WELCOME",      "NONPRIMARY", "PRIMARY", "READ_READY",
+        "READ_FAILED", "REJECTED", "DROP_PAYLOAD", "LEFT",       "ROLE",    "LOG",
+        "SUPERSEDED",  "EARLY",    "INVALIDATE"};
     return type < sizeof(names) / sizeof(names[0]) ? names[type] : "?";
 }
 
@@ -304,6 +305,7 @@ void ls_text_action(char *buf, size_t size, const struct ls_action *a, ls_text_n
         break;
     case LS_ACT_TRUNCATE:
     case LS_ACT_COMMIT:
+    case LS_ACT_EARLY:
         put(o, " index=%" PRIu64, a->u.index);
         break;
     case LS_ACT_RESET:

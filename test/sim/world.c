@@ -1,6 +1,7 @@
 #include "test/sim/world.h"
 
 #include "test/sim/absence.h"
+#include "test/sim/early.h"
 #include "test/sim/fault.h"
 #include "test/sim/host.h"
 #include "test/sim/replicas.h"
@@ -170,6 +171,7 @@ void ls_world_create(struct ls_world *w, uint64_t seed, const struct ls_profile 
     w->next_tag = 1;
     w->workload_on = true;
     draw_params(w);
+    ls_early_create(w);
     ls_simnet_init(w);
     int arbiter = w->count >= 3 && ls_world_chance(w, w->profile.arbiter)
                       ? (int)ls_world_between(w, 1, w->count - 1)

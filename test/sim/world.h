@@ -89,6 +89,9 @@ struct ls_server {
     bool placed;         /* `delivered` is known */
     uint64_t preload_to; /* up to here stored verdicts are taken as they are */
     uint64_t fed;        /* entered into the certification index up to here */
+    uint64_t early, early_term;         /* of the last LS_ACT_EARLY */
+    uint64_t early_done;                /* certified and queued up to here */
+    bool early_pass[LS_CORE_MAX_EARLY]; /* the results, by index */
     struct ls_cert *cert;
     struct ls_log_pos joined;
     uint8_t state;      /* own enum ls_node_state as delivered */
@@ -106,9 +109,10 @@ struct ls_server {
     int64_t reported_applied;
     uint64_t reported_delivered;
     /* state transfer */
-    uint64_t sst_sub;  /* SST_REQUEST under way */
-    int64_t sst_seqno; /* in force at the request: the donor must have applied it */
-    int sst_donor;     /* -1: none */
+    uint64_t sst_sub;   /* SST_REQUEST under way */
+    int64_t sst_seqno;  /* in force at the request: the donor must have applied it */
+    uint64_t sst_index; /* of the request */
+    int sst_donor;      /* -1: none */
     uint64_t sst_donor_run;
     int64_t sst_from;     /* when that donor was chosen */
     int64_t sst_at;       /* when it ends */
@@ -222,7 +226,8 @@ enum ls_undo_kind {
     LS_UNDO_LAST_COPY,
     LS_UNDO_EVICTION,
     LS_UNDO_LOST_DONOR,
-    LS_UNDO_ROLE
+    LS_UNDO_ROLE,
+    LS_UNDO_POWER /* fails; b: for longer */
 };
 
 struct ls_undo {
@@ -237,7 +242,7 @@ struct ls_sim_stats {
     uint64_t reads, reads_failed, reads_leased;
     uint64_t crashes, power_cuts, pauses, cuts, breaks, wipes, leaves, transfers, seeded, elections;
     uint64_t streams_committed, undecided_ordered, late_fragments, late_unknown;
-    uint64_t switchovers, takeovers, discards;
+    uint64_t switchovers, takeovers, discards, early, early_lost;
 };
 
 /* sites.c */

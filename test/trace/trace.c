@@ -24,6 +24,7 @@ static void submit(struct stage *s, int i, uint8_t type, const void *data, size_
     ev.u.submit.id = ls_core_next_id(n->core, type, b->size);
     n->own[n->own_count++] = (struct own){.id = ev.u.submit.id, .blob = b};
     ev.u.submit.entry_type = type;
+    ev.u.submit.early = type == LS_ENTRY_WRITESET;
     ev.u.submit.size = b->size;
     ev.u.submit.payload_hash = b->hash;
     ev.u.submit.payload = b->data;
@@ -355,6 +356,8 @@ static bool command(struct stage *s, const char *line)
         stage_stop(s, a);
     } else if (sscanf(line, "reader-idle %" SCNd64, &n) == 1) {
         s->params.reader_idle_us = n * 1000;
+    } else if (strcmp(word, "commit-early") == 0) {
+        s->params.commit_early = 1;
     } else if (sscanf(line, "first-term %" SCNd64, &n) == 1) {
         s->first_term = (uint64_t)n;
     } else if (sscanf(line, "snapshot n%d", &a) == 1) {

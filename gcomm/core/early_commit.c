@@ -1,0 +1,168 @@
+/* See early_commit.h. An entry is *ordered* once a quorum has written it. Every later leader then
+ * adopts it, unless a power cut takes it from one of those logs. The commit index and the elections
+ * do not know of that state, so a wrong count can cost this node an SST, and nothing else. */
+#include "gcomm/core/early_commit.h"
+
+#include "gcomm/core/actions.h"
+#include "gcomm/core/members.h"
+#include "gcomm/core/peers.h"
+#include "gcomm/core/quorum.h"
+#include "gcomm/core/submit.h"
+
+#define SYNCED_MIN 3 /* two databases remain if this one is lost */
+
+static bool is_on(const struct ls_core *c)
+{
+    return c->params.commit_early && c->params.sync_majority &&
+           c->committed.format >= LS_FORMAT_EARLY_COMMIT;
+}
+
+/* ---- what the other nodes have written ---- */
+
+/* An origin that is a quorum with the leader learns enough from the APPEND. */
+void core_early_commit_on_append(struct ls_core *c, const struct ls_msg *m)
+{
+    if (!is_on(c) || !core_quorum_is_voter(&c->old, &c->me.id)) {
+        return;
+    }
+    for (uint32_t i = 0; i < m->u.append.count; i++) {
+        const struct ls_entry *e = &m->u.append.entries[i];
+        struct peer *p = e->type == LS_ENTRY_WRITESET ? core_peers_find(c, &e->sub.origin) : NULL;
+
+        if (p != NULL && !p->early.waits && p->format >= LS_FORMAT_EARLY_COMMIT) {
+            p->early.waits = ls_uuid_equal(&p->id, &c->leader_id) ||
+                             !core_quorum_pair_is_majority(c, &p->id, &c->leader_id);
+        }
+    }
+}
+
+static void tell_written(struct ls_core *c)
+{
+    for (uint32_t i = 0; i < c->peer_count; i++) {
+        struct peer *p = &c->peers[i];
+
+        if (p->early.waits && p->up && c->follower.matched.index > c->commit) {
+            struct ls_msg *m = core_send(c, &p->id, LS_MSG_ACK);
+
+            m->flags = LS_ACK_WRITTEN;
+            m->u.ack.pos = c->follower.matched;
+            m->u.ack.applied = c->applied;
+            m->u.ack.commit = c->commit;
+            m->u.ack.delivered = c->delivered;
+        }
+        p->early.waits = false;
+    }
+}
+
+void core_early_commit_on_written(struct peer *p, const struct ls_msg *m)
+{
+    p->early.term = m->term;
+    p->early.written = m->u.ack.pos.index;
+}
+
+/* The entry is of this term, so the leader has written it, and so has this node. */
+static bool has_written(struct ls_core *c, const struct ls_uuid *id)
+{
+    const struct peer *p = core_peers_find(c, id);
+
+    return ls_uuid_equal(id, &c->me.id) || ls_uuid_equal(id, &c->leader_id) ||
+           (p != NULL && p->early.term == c->term && p->early.written >= c->early.counted);
+}
+
+/* ---- the origin ---- */
+
+/* A joiner may be about to copy this database, and a desynced node is paused or backed up. */
+static bool is_cluster_whole(const struct ls_core *c)
+{
+    uint32_t synced = 0;
+
+    for (uint32_t i = 0; i < c->latest.count; i++) {
+        const struct ls_member *m = &c->latest.members[i];
+        bool counts = m->state == LS_NODE_SYNCED && ls_member_votes_with_data(m);
+
+        if (m->state == LS_NODE_JOINER || (!counts && ls_uuid_equal(&m->id, &c->me.id))) {
+            return false;
+        }
+        synced += counts;
+    }
+    return synced >= SYNCED_MIN;
+}
+
+static bool may_commit_early(const struct ls_core *c)
+{
+    return c->submit.own_count > 0 && core_is_primary(c) && !core_is_leaving(c) &&
+           !ls_uuid_is_zero(&c->leader_id) && c->term_first != 0 && c->commit >= c->term_first &&
+           c->pending_index == 0 && c->reads.count == 0 && c->now_us >= c->early.paused_until_us &&
+           is_cluster_whole(c);
+}
+
+/* The last ordered write-set that only our own and commit cuts separate from the commit index. No
+ * other node can have one at the same time. */
+static uint64_t find_early(struct ls_core *c)
+{
+    uint64_t found = c->commit;
+    size_t cuts = 0;
+
+    for (uint32_t i = 0; i < c->submit.own_count; i++) {
+        const struct own_in_log *own = &c->submit.own[(c->submit.own_head + i) % OWN_MAX];
+        uint64_t next = found + 1;
+
+        while (cuts < c->control_count && c->controls[cuts].index == next &&
+               c->controls[cuts].type == LS_ENTRY_CUT) {
+            cuts++;
+            next++;
+        }
+        c->early.counted = next;
+        if (own->index != next || !own->early || next - c->commit > LS_CORE_MAX_EARLY ||
+            (next > c->early.index && !core_quorum_majority(c, has_written))) {
+            break;
+        }
+        found = next;
+    }
+    return found;
+}
+
+void core_early_commit_flush(struct ls_core *c)
+{
+    if (!is_on(c) || c->unwritten != 0) {
+        return;
+    }
+    if (c->role == LS_ROLE_FOLLOWER) {
+        tell_written(c);
+    }
+    uint64_t index = may_commit_early(c) ? find_early(c) : 0;
+    if (index > c->commit && index > c->early.index) {
+        c->early.index = c->data_index = index;
+        c->early.running = true;
+        core_act(c, LS_ACT_EARLY)->u.index = index;
+    }
+}
+
+/* The server takes its snapshot after the wait, and does not say when. */
+void core_early_commit_on_read(struct ls_core *c)
+{
+    c->early.paused_until_us = c->now_us + c->params.early_pause_us;
+}
+
+/* A running server cannot receive an SST. It ends with the log as it is, so that the next start
+ * sees whether the storage engine has kept those commits. */
+bool core_early_commit_may_drop(struct ls_core *c, uint64_t index)
+{
+    if (!core_early_commit_is_open(c) || index > c->early.index) {
+        return true;
+    }
+    if (c->early.running || !core_is_joining(c)) {
+        core_members_failed(c, "the cluster has not confirmed transactions that this node has "
+                               "committed early (commit.early). No client was told that they have "
+                               "succeeded");
+        return false;
+    }
+    core_log(c, LS_LOGGER_INFO,
+             "The cluster has not confirmed transactions that this node may have committed early "
+             "(commit.early). An SST follows");
+    core_act(c, LS_ACT_INVALIDATE);
+    core_states_join(&c->states, JOIN_ON_NEED_SST);
+    c->early.index = 0;
+    c->ddl.interrupted = c->ddl.chosen = false; /* it is no recovery source (rule 22) */
+    return true;
+}

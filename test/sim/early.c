@@ -1,0 +1,62 @@
+/* See early.h. */
+#include "test/sim/early.h"
+
+#include "test/sim/server.h"
+
+#include <inttypes.h>
+
+void ls_early_create(struct ls_world *w)
+{
+    if (w->profile.syncing && w->seed % 5 != 0) {
+        w->params.commit_early = 1;
+        w->params.early_pause_us = 1500000; /* longer than reads can bypass the core */
+        w->params.reader_idle_us = w->seed % 3 == 0 ? 5000000 : 0;
+    }
+}
+
+static void check_alone(const struct ls_node *n)
+{
+    struct ls_world *w = n->world;
+
+    for (int i = 0; i < w->count; i++) {
+        const struct ls_server *other = &w->nodes[i].srv;
+
+        if (i != n->slot && other->early_term == n->srv.early_term &&
+            other->early > w->oracle.order_count && n->srv.early > w->oracle.order_count) {
+            ls_oracle_fail(&w->oracle,
+                           "early: nodes %d and %d are both ahead of the commit index %" PRIu64,
+                           n->slot, i, w->oracle.order_count);
+        }
+    }
+}
+
+void ls_early_offer(struct ls_node *n, uint64_t index)
+{
+    n->srv.early = index;
+    n->srv.early_term = ls_disk_last(&n->disk).term;
+    n->world->stats.early++;
+    check_alone(n);
+    ls_server_commit(n, n->srv.commit); /* wakes the delivery */
+}
+
+void ls_early_persist(struct ls_node *n)
+{
+    if (n->srv.early > n->srv.commit && n->srv.early > n->disk.synced &&
+        n->world->plant != LS_PLANT_TERM_UNSYNCED) {
+        ls_disk_sync(&n->disk, n->srv.early);
+        if (n->sync_target == 0) { /* the core has yet to hear of it */
+            n->sync_target = n->srv.early;
+            n->sync_done_at = n->world->now;
+        }
+    }
+}
+
+void ls_early_check_read(struct ls_node *n)
+{
+    if (n->srv.early > n->world->oracle.order_count) {
+        ls_oracle_fail(&n->world->oracle,
+                       "early: a causal read on node %d sees index %" PRIu64
+                       ", which is not committed",
+                       n->slot, n->srv.early);
+    }
+}
