@@ -6,6 +6,7 @@
 #include "gcomm/engine/bulk_recv.h"
 #include "gcomm/engine/bulk_send.h"
 #include "gcomm/engine/corruption.h"
+#include "gcomm/engine/early.h"
 #include "gcomm/engine/internal.h"
 #include "gcomm/engine/joining.h"
 #include "gcomm/engine/loop.h"
@@ -311,8 +312,23 @@ static void reset_log(struct ls_engine *e, const struct ls_log_pos *base, const 
     mark_base(e, base->index);
 }
 
+/* A start takes the stored term for that of the entries which the log has lost (rule 56). */
+static bool sync_early(struct ls_engine *e)
+{
+    struct ls_error err = {0};
+
+    if (e->early.offered > e->early.committed && e->early.offered > ls_log_durable(e->log) &&
+        ls_log_sync(e->log, &err) != LS_OK) {
+        engine_fail(e, "the write-set log cannot be made durable", &err);
+    }
+    return !e->failed;
+}
+
 static void persist_vote(struct ls_engine *e, uint64_t term, const struct ls_uuid *vote)
 {
+    if (!sync_early(e)) {
+        return;
+    }
     ls_mutex_lock(&e->identity_mutex);
     e->identity.term = term;
     e->identity.vote = *vote;
@@ -473,6 +489,7 @@ static void nonprimary(struct ls_engine *e, const struct ls_config *seen)
 {
     set_open(e, false, false);
     engine_submit_fail_all(e, false);
+    engine_early_abandon(e);
     put_nonprimary(e, seen);
 }
 
@@ -508,10 +525,25 @@ static void commit(struct ls_engine *e, uint64_t index)
     }
 }
 
+/* The submissions are settled now, because the core never sends them again. A log that was reset
+ * can reuse indexes that early.c has seen: those entries wait for their commit. */
+static void offer_early(struct ls_engine *e, uint64_t index)
+{
+    struct ls_core_status st;
+
+    ls_core_get_status(e->core, &st);
+    if (st.commit >= e->early.committed && engine_actions_flush_log(e)) {
+        e->early.offered = index;
+        engine_actions_commit_own(e, index);
+        engine_stream_early(e, index);
+    }
+}
+
 static bool changes_store(const struct ls_action *a)
 {
     return a->type == LS_ACT_APPEND || a->type == LS_ACT_TRUNCATE || a->type == LS_ACT_RESET ||
-           a->type == LS_ACT_PERSIST || a->type == LS_ACT_SUPERSEDED;
+           a->type == LS_ACT_PERSIST || a->type == LS_ACT_SUPERSEDED ||
+           a->type == LS_ACT_INVALIDATE;
 }
 
 static void perform_on_store(struct ls_engine *e, const struct ls_action *a)
@@ -531,6 +563,11 @@ static void perform_on_store(struct ls_engine *e, const struct ls_action *a)
             e->opt.unproven(e->opt.diverged_ctx);
         }
         reset_log(e, &a->u.reset.base, a->u.reset.context, a->u.reset.context_size);
+        break;
+    case LS_ACT_INVALIDATE:
+        if (e->opt.unproven != NULL) {
+            e->opt.unproven(e->opt.diverged_ctx);
+        }
         break;
     case LS_ACT_SUPERSEDED:
         persist_superseded(e, a->u.rank);
@@ -573,6 +610,9 @@ static void perform(struct ls_engine *e, const struct ls_action *a)
         break;
     case LS_ACT_COMMIT:
         commit(e, a->u.index);
+        break;
+    case LS_ACT_EARLY:
+        offer_early(e, a->u.index);
         break;
     case LS_ACT_WELCOME:
         if (engine_written_drain(e)) {

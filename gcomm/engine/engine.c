@@ -5,6 +5,7 @@
  * provider's progress, steps FLUSH, writes the log once, and then flushes the sockets. So
  * everything that arrives in one turn shares one write, one acknowledgement and one system call per
  * peer. */
+#include "gcomm/engine/early.h"
 #include "gcomm/engine/loop.h"
 
 #include "gcomm/engine/actions.h"
@@ -91,6 +92,7 @@ void engine_finish(struct ls_engine *e, const char *text)
     ls_mutex_unlock(&e->mutex);
     engine_submit_fail_all(e, false);
     engine_read_index_fail(e);
+    engine_early_abandon(e);
     snprintf(ev.text, sizeof(ev.text), "%s", text);
     engine_stream_put(e, &ev, NULL);
 }
@@ -536,6 +538,7 @@ enum ls_rc ls_engine_create(const struct ls_engine_options *opt,
     atomic_store(&e->purge.stored_applied, INT64_MAX);
     atomic_store(&e->purge.stored_recorded, -1);
     engine_stream_init(e);
+    engine_early_init(e);
     engine_flow_init(e);
     engine_batching_init(e);
     rc = opt->tls ? ls_tls_create(&opt->tls_files, &e->tls, err) : LS_OK;
@@ -776,6 +779,7 @@ void ls_engine_destroy(struct ls_engine *e)
     }
     engine_submit_destroy(e);
     engine_stream_destroy(e);
+    engine_early_destroy(e);
     engine_forming_destroy(e);
     engine_restart_destroy(e);
     ls_cond_destroy(&e->submit.capacity);

@@ -140,6 +140,7 @@ struct ls_stream_event {
     int64_t base_cut;          /* commit cut in force at base */
     struct ls_log_pos joined;  /* CONNECTED: the entry that admitted this node */
     struct ls_submission *own; /* ENTRY: the local submission it answers, if still waited for */
+    bool early;                /* ENTRY: not known to be committed (rule 57) */
     char text[240];            /* LEFT */
     bool failed;               /* LEFT: log or disk failed; only a new process can go on */
     struct ls_log_pin *pin;
@@ -198,6 +199,10 @@ void ls_engine_event_done(struct ls_engine *e, struct ls_stream_event *ev);
 void ls_engine_wake(struct ls_engine *e);
 /* The consumer certified everything up to index (the results are stored in the log). */
 void ls_engine_delivered(struct ls_engine *e, uint64_t index);
+/* For an early entry, in place of that and of storing its result: both follow at its commit. */
+void ls_engine_delivered_early(struct ls_engine *e, uint64_t index, enum ls_verdict verdict);
+/* Waits until an early entry is committed. False: quorum was lost first, so that is unknown. */
+bool ls_engine_await_committed(struct ls_engine *e, uint64_t index);
 /* min(applied seqno, last_seen of unfinished submissions): for the commit cut; cheap, often. */
 void ls_engine_applied(struct ls_engine *e, int64_t seqno);
 /* Length of the provider's receive queue. Above the limit this node triggers flow control, and at
@@ -238,6 +243,7 @@ struct ls_submission {
     size_t piece_count;
     uint64_t size;
     uint8_t entry_type;         /* enum ls_entry_type */
+    bool early;                 /* it may come back as an early entry */
     uint32_t open_transactions; /* on this node, with this one (batching.h); may be 0 */
     /* Called immediately before the bytes are hashed and sent: the place to write last_seen into
      * the first piece. Runs on the loop thread, but for a big submission (params.big_bytes) on the

@@ -4,9 +4,9 @@
  * Threads: the loop thread owns everything that no lock below is said to guard. The sync thread
  * only touches `sync` and, under its lock, the identity. The watchdog thread only reads `watchdog`
  * and `sync`. All other threads come in through engine.h. Locks: `mutex`, `stream.mutex`,
- * `sync.mutex`, `watchdog.mutex`, `identity_mutex`. None is taken while another is held, no
- * callback of the provider is made with one held, and no system call that can block is made under
- * `mutex`, `stream.mutex` or `sync.mutex`. */
+ * `early.mutex`, `sync.mutex`, `watchdog.mutex`, `identity_mutex`. None is taken while another is
+ * held, no callback of the provider is made with one held, and no system call that can block is
+ * made under `mutex`, `stream.mutex` or `sync.mutex`. */
 #ifndef LS_ENGINE_INTERNAL_H
 #define LS_ENGINE_INTERNAL_H
 
@@ -87,12 +87,24 @@ struct stream {
     ls_mutex mutex;
     ls_cond cond;
     uint64_t committed; /* entries up to here may be taken */
+    uint64_t early;     /* and those up to here as early ones */
     struct taken at;
     struct mark *head;
     struct mark **tail;
     bool waiting;
     bool wake;
     bool ended; /* LEFT was taken */
+};
+
+/* early.c */
+struct early {
+    uint64_t offered; /* the last LS_ACT_EARLY */
+    ls_mutex mutex;   /* guards the rest */
+    ls_cond cond;
+    uint64_t committed;
+    uint64_t unknown;      /* `offered` when quorum was last lost */
+    uint64_t first, count; /* the entries whose results wait for their commit */
+    uint8_t verdicts[LS_CORE_MAX_EARLY];
 };
 
 struct sync {
@@ -407,6 +419,7 @@ struct ls_engine {
     ls_thread thread;
     bool started;
     bool need_state;
+    bool was_early;   /* see ls_core_start */
     bool sync_on;     /* log.sync=majority */
     bool welcomed;    /* a CONNECTED is in the stream */
     bool turn_dirty;  /* the core had an event since the last FLUSH */
@@ -514,6 +527,7 @@ struct ls_engine {
     struct reports reports;
     struct lag lag;
     struct stream stream;
+    struct early early;
     struct sync sync;
     struct watchdog watchdog;
 };

@@ -215,8 +215,10 @@ static bool may_be_replaced(struct ls_engine *e, const struct ls_msg *m)
         }
         /* After an admission the log may have been replaced, and the position is of the one before.
          */
-        int64_t position =
-            e->plan.log_usable && !e->welcomed ? e->position.seqno : LS_SEQNO_UNDEFINED;
+        bool shown = e->plan.log_usable && !e->welcomed;
+        /* Rule 57: an early commit that its own epoch lacks was never acknowledged. */
+        bool early = e->was_early && ls_uuid_equal(&config->epoch_id, &current_config(e)->epoch_id);
+        int64_t position = shown && !early ? e->position.seqno : LS_SEQNO_UNDEFINED;
         ls_start_welcomed(&e->evidence, &answer, newest_commit(e, position),
                           ls_start_is_by_view(&e->plan, &answer) && !e->welcomed, &plan);
     }
@@ -302,9 +304,13 @@ void engine_joining_welcomed(struct ls_engine *e, const struct ls_config *config
                              uint64_t joined_index)
 {
     ls_start_peers_welcomed(&e->joining.rule, config, joined_index);
-    if (e->identity.ahead.term != 0) { /* the database is proven, or marked for an SST */
+    bool early = e->opt.params.commit_early != 0;
+
+    /* The database is now proven, or marked for an SST. */
+    if (e->identity.ahead.term != 0 || e->identity.commits_early != early) {
         ls_mutex_lock(&e->identity_mutex);
         e->identity.ahead = (struct ls_ahead){0};
+        e->identity.commits_early = early;
         ls_mutex_unlock(&e->identity_mutex);
         (void)engine_recovery_write_identity(e);
     }

@@ -402,6 +402,8 @@ enum ls_rc engine_recovery_open(struct ls_engine *e, const struct ls_engine_stat
         return rc;
     }
     e->identity.paused_seqno = 0;
+    e->was_early = e->identity.commits_early;
+    e->identity.commits_early |= e->opt.params.commit_early != 0;
     e->incarnation_before = e->identity.incarnation;
     e->identity.incarnation = next_incarnation(e->identity.incarnation);
     engine_restart_open(e, &o.found);
@@ -558,6 +560,7 @@ enum ls_rc engine_recovery_create_core(struct ls_engine *e, struct ls_error *err
                                      ls_uuid_equal(&e->position.uuid, &e->identity.group)
                                  ? e->position.seqno
                                  : 0,
+        .was_early = e->was_early,
         .seed = ls_os_random(),
         .params = e->params,
         .log = {.base = core_log_base,

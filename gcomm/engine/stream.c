@@ -31,7 +31,20 @@ void engine_stream_destroy(struct ls_engine *e)
     ls_mutex_destroy(&e->stream.mutex);
 }
 
+static uint64_t last_offered(const struct stream *s)
+{
+    return s->early > s->committed ? s->early : s->committed;
+}
+
 /* ---- loop thread ---- */
+
+void engine_stream_early(struct ls_engine *e, uint64_t index)
+{
+    ls_mutex_lock(&e->stream.mutex);
+    e->stream.early = index;
+    ls_mutex_unlock(&e->stream.mutex);
+    ls_cond_signal(&e->stream.cond);
+}
 
 void engine_stream_commit(struct ls_engine *e, uint64_t index)
 {
@@ -40,7 +53,7 @@ void engine_stream_commit(struct ls_engine *e, uint64_t index)
 
     ls_mutex_lock(&s->mutex);
     s->committed = index;
-    signal = s->waiting;
+    signal = s->waiting && index > s->early;
     ls_mutex_unlock(&s->mutex);
     if (signal) {
         ls_cond_signal(&s->cond);
@@ -62,7 +75,7 @@ void engine_stream_put(struct ls_engine *e, const struct ls_stream_event *ev,
     }
     ls_mutex_lock(&s->mutex);
     /* a snapshot's CONNECTED moves the cursor: no entry comes between it and what was taken */
-    m->after = ev->type == LS_STREAM_CONNECTED && !ev->from_log ? 0 : s->committed;
+    m->after = ev->type == LS_STREAM_CONNECTED && !ev->from_log ? 0 : last_offered(s);
     *s->tail = m;
     s->tail = &m->next;
     ls_mutex_unlock(&s->mutex);
@@ -75,6 +88,7 @@ void engine_stream_skip(struct ls_engine *e, uint64_t committed)
 
     ls_mutex_lock(&s->mutex);
     s->committed = committed;
+    s->early = 0;
     /* nothing of the old log is taken any more, until CONNECTED says where to go on */
     s->at.cursor = 0;
     for (struct mark *m = s->head; m != NULL; m = m->next) {
@@ -104,7 +118,7 @@ static bool mark_is_next(const struct stream *s)
 
 static bool entry_is_next(const struct stream *s)
 {
-    uint64_t limit = s->head != NULL ? s->head->after : s->committed;
+    uint64_t limit = s->head != NULL ? s->head->after : last_offered(s);
 
     return s->at.cursor != 0 && s->at.cursor <= limit;
 }
@@ -144,6 +158,7 @@ static enum ls_rc take_entry(struct ls_engine *e, struct ls_stream_event *out,
 {
     memset(out, 0, sizeof(*out));
     out->type = LS_STREAM_ENTRY;
+    out->early = e->stream.at.cursor > e->stream.committed;
     if (!ls_log_hold(e->log, e->stream.at.cursor, held)) {
         return LS_E_CORRUPT;
     }

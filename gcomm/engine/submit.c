@@ -461,6 +461,7 @@ static void feed(struct ls_engine *e, struct ls_submission *s, uint64_t id)
 
     ev.u.submit.id = id;
     ev.u.submit.entry_type = s->entry_type;
+    ev.u.submit.early = s->early;
     ev.u.submit.size = (uint32_t)s->size;
     if (control != NULL) {
         ev.u.submit.payload = control->blob->bytes;

@@ -2,6 +2,7 @@
 #include "gcomm/engine/written.h"
 
 #include "gcomm/engine/actions.h"
+#include "gcomm/engine/early.h"
 #include "gcomm/engine/loop.h"
 #include "gcomm/engine/stream.h"
 #include "gcomm/engine/watchdog.h"
@@ -18,6 +19,7 @@ void engine_written_commit(struct ls_engine *e, uint64_t index)
     e->commit_owed = index > written ? index : 0;
     index = index > written ? written : index;
     engine_actions_commit_own(e, index);
+    engine_early_committed(e, index);
     engine_stream_commit(e, index);
 }
 

@@ -60,9 +60,10 @@ struct ls_provider_settings {
     struct ls_gtid log_discard; /* zero uuid: not set */
     bool read_lease;            /* read.mode=lease */
     bool read_auto;             /* read.mode=auto */
-    bool ack_all;               /* ack.level=all */
-    bool ddl_reports_unsafe;    /* ddl.unsafe=report */
-    bool ack_applied;           /* ack.level=applied */
+    bool commit_early;
+    bool ack_all;            /* ack.level=all */
+    bool ddl_reports_unsafe; /* ddl.unsafe=report */
+    bool ack_applied;        /* ack.level=applied */
 
     enum ls_sst_transport_setting sst_transport;
     int64_t sst_timeout_us;

@@ -26,6 +26,8 @@ ONE_WAY_US = 250
 WARM_SECONDS = 0.5
 BINLOG = ("log-bin=binlog", "log-slave-updates")
 GALERAS = "cluster.guarantees=galera"
+EARLY = "commit.early=yes"
+EARLY_PAUSE_SECONDS = 61  # after the causal read with which a cluster is set up
 
 LOADS = {"insert": "One client inserts", "hot": "8 clients update one row", "many": "16 clients insert",
          "read": "One client reads with `wsrep_sync_wait=1`"}
@@ -46,6 +48,9 @@ SETTINGS = {
     "safe": Setting("Equal safety: galera-4 with flush=1, Lockstep with flush=2", False, 1, 2),
     "flush1-galera": Setting(f"flush=1, `{GALERAS}`", False, 1, 1, GALERAS),
     "flush2-galera": Setting(f"flush=2, `{GALERAS}`", False, 2, 2, GALERAS),
+    "flush1-early": Setting(f"flush=1, `{EARLY}`", False, 1, 1, EARLY),
+    "flush2-early": Setting(f"flush=2, `{EARLY}`", False, 2, 2, EARLY),
+    "safe-early": Setting(f"Equal safety, `{EARLY}`", False, 1, 2, EARLY),
     "binlog1": Setting("`log_bin`, flush=1", True, 1, 1),
     "binlog2": Setting("`log_bin`, flush=2", True, 2, 2),
     "binlog-safe": Setting("`log_bin`, equal safety", True, 1, 2),
@@ -102,12 +107,14 @@ class Servers(SysbenchForm):
 
     def __init__(self, side: Side) -> None:
         super().__init__(side)
+        self.early_from = time.monotonic() + EARLY_PAUSE_SECONDS
         self.ids = itertools.count(1)
         self.nodes = [Connection(socket) for socket in self.sockets]
         self.nodes[0].execute("CREATE TABLE bench.small (id INT PRIMARY KEY, n INT NOT NULL DEFAULT 0)")
         self.nodes[0].execute("INSERT INTO bench.small (id) VALUES (0)")
         for node in self.nodes:
-            node.execute("SET GLOBAL wsrep_slave_threads=4, SESSION wsrep_sync_wait=1")
+            # The writer needs no causal read, which would pause its early commits.
+            node.execute(f"SET GLOBAL wsrep_slave_threads=4, SESSION wsrep_sync_wait={int(node is not self.nodes[0])}")
 
     def statement(self, load: str) -> str:
         if load == "read":
@@ -125,6 +132,8 @@ class Servers(SysbenchForm):
             connection.close()
             return done
 
+        if run.cluster.options == EARLY:
+            time.sleep(max(0.0, self.early_from - time.monotonic()))
         for node in self.nodes:
             node.execute(f"SET GLOBAL innodb_flush_log_at_trx_commit={run.flush}")
         connections = [Connection(self.sockets[run.load == "read"]) for _ in range(CLIENTS[run.load])]

@@ -8,6 +8,7 @@
 #include "plugin/provider/apply/votes.h"
 #include "plugin/provider/client/backoff.h"
 #include "plugin/provider/client/context.h"
+#include "plugin/provider/client/early.h"
 #include "plugin/provider/client/fragment.h"
 #include "plugin/provider/client/locked.h"
 #include "plugin/provider/client/loser.h"
@@ -557,9 +558,9 @@ static wsrep_status_t release(struct ls_provider *p, wsrep_ws_handle_t *handle)
     wait_us += ls_table_fence_pause_us(trx);
     if (committed) {
         atomic_fetch_add(&p->counters.local_commits, 1);
-        ls_monitor_pass(&p->apply_order, trx->seqno);
+        ls_early_finish(p, trx);
         ls_progress_committed(p, trx->seqno); /* its locks are gone, it is visible here */
-        if (trx->awaited) {
+        if (trx->awaited && !trx->early) {
             yield_to_next();
         }
     } else if (trx->seqno != LS_SEQNO_UNDEFINED && !trx->retired) {

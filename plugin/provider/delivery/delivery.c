@@ -233,8 +233,7 @@ static struct certified read_writeset(struct ls_provider *p, const struct ls_str
     return ws;
 }
 
-static void deliver_writeset(struct ls_provider *p, struct ls_engine *eng,
-                             struct ls_stream_event *ev)
+static enum ls_verdict deliver_writeset(struct ls_provider *p, struct ls_stream_event *ev)
 {
     const struct ls_entry *e = &ev->entry;
     const struct certified ws = read_writeset(p, ev);
@@ -243,6 +242,7 @@ static void deliver_writeset(struct ls_provider *p, struct ls_engine *eng,
     atomic_store(&p->delivered_writeset, e->seqno);
     struct ls_trx *own = waiting_for(p, ev, &ws.header);
     if (own != NULL) {
+        own->early = ev->early;
         decide_own(p, own, e, &ws.result);
     } else if (e->seqno > p->delivery->unneeded_upto) {
         atomic_fetch_add_explicit(&p->counters.received_keys, ws.passed_keys, memory_order_relaxed);
@@ -251,9 +251,7 @@ static void deliver_writeset(struct ls_provider *p, struct ls_engine *eng,
     if (ws.result.pass && (ws.header.flags & LS_WS_CHANGE) != 0) {
         ls_deferred_release(p, e->seqno);
     }
-    /* Stored after the waiter is woken: a result that a crash loses is computed again. */
-    ls_log_set_verdict(ls_engine_log(eng), e->index,
-                       ws.result.pass ? LS_VERDICT_PASS : LS_VERDICT_FAIL);
+    return ws.result.pass ? LS_VERDICT_PASS : LS_VERDICT_FAIL;
 }
 
 static void log_malformed(const struct ls_entry *e, const char *cause)
@@ -303,11 +301,12 @@ static void deliver_cut(struct ls_provider *p, const struct ls_entry *e)
 static void deliver_entry(struct ls_provider *p, struct ls_engine *eng, struct ls_stream_event *ev)
 {
     const struct ls_entry *e = &ev->entry;
+    enum ls_verdict verdict = LS_VERDICT_PASS;
 
     LS_ASSERT(p->delivery->cert != NULL);
     switch (e->type) {
     case LS_ENTRY_WRITESET:
-        deliver_writeset(p, eng, ev);
+        verdict = deliver_writeset(p, ev);
         break;
     case LS_ENTRY_CONFIG:
         atomic_store(&p->delivered_seqno, e->seqno);
@@ -330,10 +329,13 @@ static void deliver_entry(struct ls_provider *p, struct ls_engine *eng, struct l
     default: /* NOOP: there for the core alone */
         break;
     }
-    if (e->type != LS_ENTRY_WRITESET) {
-        /* Records that the entry is committed, for a start after a crash. */
-        ls_log_set_verdict(ls_engine_log(eng), e->index, LS_VERDICT_PASS);
+    if (ev->early) {
+        ls_engine_delivered_early(eng, e->index, verdict);
+        return;
     }
+    /* Also records that the entry is committed, for a start after a crash. It is stored after the
+     * waiter is woken: a result that a crash loses is computed again. */
+    ls_log_set_verdict(ls_engine_log(eng), e->index, verdict);
     ls_engine_delivered(eng, e->index);
 }
 

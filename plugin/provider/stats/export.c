@@ -562,8 +562,15 @@ static void fill_newest(struct text *t, const struct ls_members *all)
     more(t, "%s", all->left_because);
 }
 
+static void add_early_commits(struct ls_provider *p, struct text *t)
+{
+    begin(t, "early_commits");
+    more(t, "%" PRIu64, atomic_load(&p->counters.early_commits));
+}
+
 /* They travel with the rows, which every release of the plugin shows whatever their names. */
-static void add_newest(const struct ls_members *all, const struct ls_status_rows *rows)
+static void add_newest(struct ls_provider *p, const struct ls_members *all,
+                       const struct ls_status_rows *rows)
 {
     struct text t = {.out = malloc(sizeof(*t.out))};
 
@@ -572,6 +579,7 @@ static void add_newest(const struct ls_members *all, const struct ls_status_rows
     }
     t.out->count = 0;
     fill_newest(&t, all);
+    add_early_commits(p, &t);
     for (size_t i = 0; i < t.out->count; i++) {
         rows->fn(rows->ctx, t.out->vars[i].name, t.out->vars[i].value);
     }
@@ -611,7 +619,7 @@ static void add_rows(struct ls_provider *p, enum lockstep_rows which, struct ls_
         rows->prefix = "member_row";
         all = ls_members_read(p);
         if (all != NULL) {
-            add_newest(all, rows);
+            add_newest(p, all, rows);
             ls_members_add_rows(all, rows);
             rows->prefix = "missing_row";
             rows->count = 0;

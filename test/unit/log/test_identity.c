@@ -20,6 +20,7 @@ static struct ls_identity make_identity(uint64_t term, bool this_boot)
                              .vote = {.b = {5}},
                              .group = {.b = {6}},
                              .epoch = 7,
+                             .commits_early = true,
                              .epoch_id = {.b = {8}},
                              .durable_index = term * 100,
                              .ahead_seqno = (int64_t)term * 10,
@@ -81,6 +82,7 @@ static void assert_same(const struct ls_identity *a, const struct ls_identity *b
     assert_int_equal(a->epoch, b->epoch);
     assert_int_equal(a->durable_index, b->durable_index);
     assert_int_equal(a->ahead_seqno, b->ahead_seqno);
+    assert_int_equal(a->commits_early, b->commits_early);
     assert_memory_equal(&a->ahead, &b->ahead, sizeof(a->ahead));
     assert_string_equal(a->boot_id, b->boot_id);
 }
