@@ -1,0 +1,1 @@
+"""One seeded test of the whole product. See README.md."""

@@ -1,0 +1,197 @@
+"""An operator who does what the product says, and knows no remedy besides.
+
+Each rule is a phrase of the product and what it means. Where advice has a condition, such as "if they are lost for
+good", the rule answers it from what an operator knows. A rule returns a true value if it has done something.
+"""
+import contextlib
+import json
+import math
+import re
+import time
+
+import pymysql
+
+from . import repairs
+from .host import NODE_FILE
+
+RULES = []
+ASKS = ("restart", "undrain", "backup setup", "backup prune", "alter", "migrate", "move", "upgrade-format")
+
+
+def rule(pattern):
+    def register(function):
+        RULES.append((re.compile(pattern), function))
+        return function
+    return register
+
+
+def follow(world, host, text):
+    """Follows the first piece of advice in the text that applies. The host is the one that the text is about."""
+    return any((match := pattern.search(text)) and function(world, host, match) for pattern, function in RULES)
+
+
+def insist(world, host, line, result=None):
+    """Runs a command, and repeats it as its refusals say."""
+    result = result or world.ctl(host, line)
+    for _ in range(3):
+        if result.ok:
+            break
+        if flag := re.search(r"(?:with their data again|For a voter|as after a restore), add (--[\w -]+)", result.err):
+            line += f" {flag[1]}"
+        elif re.search(r"[Rr]epeat th|same command again|after it\b|[Tt]ry again", result.err):
+            time.sleep(2)
+        elif f"'lockstepctl {line.split()[0]}'" in result.text or not follow(world, host, result.text):
+            break
+        result = world.ctl(host, line)
+    return result
+
+
+# ---- machines that are gone ----
+
+@rule(r"take it out with 'lockstepctl remove'|restore the link to its site")
+def remove(world, host, _):
+    if host in world.lost:
+        voters = world.voters()
+        return voters and insist(world, voters[0], f"remove {host.name} --yes").ok
+    return False
+
+
+def confirm_loss(world, plan):
+    """The plan of recover names a seqno, the missing nodes, and for a takeover a time."""
+    now, complete = time.time(), plan.get("complete_until", -math.inf)
+    missing = json.dumps(plan.get("missing"))
+    world.ledger.losses.append(lambda write: write.seqno > plan["seqno"] and write.acknowledged >= complete
+                               and (write.sent < now or write.node in missing))
+
+
+def recover(world, host, survivors):
+    flags, untried = "", [other for other in survivors if other != host]
+    for _ in range(8):
+        files = ""
+        for other in survivors:
+            if other != host and not other.shell("mariadb-admin --connect-timeout=5 ping").ok:
+                host.path(f"/root/{other.name}.json").write_text(json.dumps(other.ask("position")))
+                files += f" {other.name}.json"
+        result = world.ctl(host, f"recover --yes --json{flags}{files}")
+        if result.code != 4 and "seqno" in result.json:
+            confirm_loss(world, result.json)
+        if result.ok:
+            return True
+        if better := re.search(r"(db\d) has [^.]*\. Run 'lockstepctl recover' there", result.err):
+            host = world.member(better[1])
+        elif running := re.search(r"(db\d) (is running|has left).*\(systemctl stop mariadb\)", result.err):
+            host = world.member(running[1])
+            world.stop(host)
+        elif "--without-arbitrator" in result.text + host.log()[-5000:] and "--without" not in flags and any(
+                gone.is_arbitrator for gone in world.lost):
+            flags += " --without-arbitrator"
+        elif "Recover another node" in result.err and untried:
+            host = untried.pop()
+        elif re.search(r"If there is none.*--force", result.err):
+            flags += " --force"
+        else:
+            break
+    return False
+
+
+@rule(r"Start the (missing|other) nodes")
+def start_all(world, *_):
+    return [host for host in world.members if start(world, host, None)]
+
+
+@rule(r"(lost for good|permanently down).*'lockstepctl recover")
+def recover_if_lost(world, host, _):
+    return world.lost and host in world.nodes() and recover(world, host, world.nodes())
+
+
+@rule(r"If the nodes with an intact log have no quorum.*'lockstepctl recover'")
+def recover_without_logs(world, host, _):
+    return host in world.nodes() and recover(world, host, world.nodes())
+
+
+# ---- a node ----
+
+@rule(r"add (log\.discard=\S+) to wsrep_provider_options")
+def discard(world, host, match):
+    """This excuses no write: the ledger accepts only the losses that a plan has named."""
+    file = host.path(NODE_FILE)
+    before = file.read_text()
+    world.stop(host)
+    file.write_text(re.sub(r'(?m)^(wsrep_provider_options *= *"?)', rf"\g<1>{match[1]};", before))
+    world.say(f"{host.name}: start with {match[1]}")
+    host.shell("systemctl start mariadb")
+    file.write_text(before)
+    return True
+
+
+@rule(r"Rebuild (db\d)[^:]*: stop the server, move its data directory aside")
+def rebuild(world, _, match):
+    host = world.member(match[1])
+    world.stop(host)
+    host.move_data_aside()
+    return start(world, host, None)
+
+
+@rule(r"\b[Ss]tart (it|the server again)\b|[Aa]fter a restart this node")
+def start(world, host, _):
+    if host not in world.members or not host.is_up or host.runs():
+        return False
+    world.say(f"{host.name}: start")
+    host.start()
+    return True
+
+
+@rule(r"\b[Rr]estart (it|the server|this node)\b(?! if| with| all the same)|after a restart it rejoins")
+def restart(world, host, _):
+    if host in world.members:
+        world.stop(host)
+    return start(world, host, None)
+
+
+# ---- commands ----
+
+@rule(r"[Rr]un 'lockstepctl (repair[^']*)'")
+def repair(world, host, match):
+    result = repairs.repair(world, host, match[1])
+    return result.ok or "Rebuild" in result.text and follow(world, host, result.text[result.text.index("Rebuild"):])
+
+
+@rule(r"Compare them with 'lockstepctl verify'. Once they are equal, run (SET GLOBAL \S+')")
+def dismiss(world, host, match):
+    with contextlib.suppress(pymysql.Error):
+        return world.ctl(host, "verify").ok and not host.sql(match[1])
+
+
+@rule(r"'lockstepctl doctor' prints the fix")
+def doctor(world, host, _):
+    for finding in host.ask("doctor").get("findings", []):
+        for statement in finding.get("sql", []) if "event" in finding["check"] else []:
+            for voter in world.voters()[:1]:
+                world.say(f"{voter.name}: {statement}")
+                with contextlib.suppress(pymysql.Error):
+                    voter.sql(statement)
+    return True
+
+
+@rule(r"(?:(?:^|[.:] )[Rr]un|If this one replaces it,(?: stop that one, or)? run|Mount its disk, or run|"
+      r"If no copy [\w ]+, run|call it off with) 'lockstepctl (?!recover|repair|invite)([^']+)'")
+@rule(r"lockstepctl (alter \S+ --cancel)")
+@rule(r"[Tt]ake a (?:new )?(backup)")
+def run(world, host, match):
+    if host not in world.nodes():
+        return False
+    result = world.ctl(host, match[1] + " --yes" * match[1].startswith(ASKS))
+    further = re.search(r"If this one replaces it,[^.]* run 'lockstepctl ([^']+)'", result.err)
+    return (world.ctl(host, further[1]) if further and not result.ok else result).ok
+
+
+@rule(r"(?:heck that|Start) (lockstep-(?:archive|scrub))\.service")
+def start_job(world, _, match):
+    for host in world.nodes():
+        host.must(f"systemctl start {match[1]}")
+
+
+@rule(r"The last (backup|test of the backups) (failed|is dated)")
+def skip_the_wait(world, host, match):
+    """The timer repeats such work by itself, but only after up to an hour."""
+    return insist(world, host, "backup" if match[1] == "backup" else "backup test").ok

@@ -1,0 +1,31 @@
+"""What all modules share: the two ways in which a run fails, and the bounds on waiting."""
+import time
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+
+# In seconds. They tell a hang from a slow machine, and measure nothing.
+CLIENT_BOUND = 60  # for a write while there is no fault
+SCRUB_BOUND = 150  # until status shows a difference
+COMMAND_BOUND = 240  # for a command while there is no fault
+RECOVERY_BOUND = 240  # from the end of the faults to a healthy cluster
+
+
+class Finding(Exception):
+    """The product has broken a rule of the oracle."""
+
+    def __init__(self, kind, text):
+        super().__init__(f"{kind}: {text}")
+        self.kind = kind
+
+
+class LabError(Exception):
+    """The test could not do its own part."""
+
+
+def wait_until(seconds, condition, pause=0.3):
+    """The first true value of condition(), or its last one."""
+    deadline = time.monotonic() + seconds
+    while not (value := condition()) and time.monotonic() < deadline:
+        time.sleep(pause)
+    return value

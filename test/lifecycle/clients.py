@@ -1,0 +1,111 @@
+"""The paced load: a client of HAProxy, one on each node, one for DDL, and the SQL generator's sessions."""
+import contextlib
+import dataclasses
+import itertools
+import threading
+import time
+
+import pymysql
+from sqlgen import generate, load
+from sqlgen.node import query
+
+from .base import CLIENT_BOUND, Finding
+
+# These hang the server by themselves, or block other sessions for as long as the paced load holds them.
+WITHOUT = ("kill", "locks", "flush", "streaming", "next_values")
+MAX_COLUMNS = 900
+
+
+class PacedLoad(load.Load):
+    def await_session(self, session):
+        if not self.is_stopped:
+            time.sleep(0.15)
+        super().await_session(session)
+
+
+class Clients:
+    def __init__(self, world):
+        self.world = world
+        self.threads = []
+        self.stopping = threading.Event()
+        self.case = self.load = self.failure = None
+
+    def generate(self, seed, host):
+        self.case = generate.generate(seed, steps=4000, without=WITHOUT)
+        load.set_up([host.node], self.case, CLIENT_BOUND)
+
+    def write(self, node, is_ddl=False):
+        """Whether one write is acknowledged."""
+        write = None
+        with contextlib.suppress(pymysql.Error), node.connect(CLIENT_BOUND + 1) as connection:
+            name, is_node = query(connection, "SELECT @@hostname, @@wsrep_on")[0]
+            if is_node == "1" and self.world.member(name):
+                write = self.world.ledger.begin(name, is_ddl)
+                query(connection, write.statement())
+                write.acknowledged, write.exists = time.time(), True
+                seqno = int(query(connection, "SHOW STATUS LIKE 'wsrep_last_committed'")[0][1])
+                write.seqno = seqno if seqno > 0 else write.seqno
+        return bool(write and write.exists)
+
+    def keep_writing(self, node, pause, must_succeed):
+        """A node may refuse a write. HAProxy must find one that takes it."""
+        served = time.monotonic()
+        while not self.stopping.wait(pause):
+            succeeded = self.write(node)
+            waited = time.monotonic() - max(served, self.world.calm_since)
+            if waited > CLIENT_BOUND:
+                raise Finding("wait", f"without a fault, a client of {node.name} has waited for {waited:.0f} s")
+            if succeeded or not must_succeed:
+                served = time.monotonic()
+
+    def keep_altering(self):
+        while not self.stopping.wait(2.5):
+            if sum(write.is_ddl for write in self.world.ledger.writes) < MAX_COLUMNS:
+                self.write(self.world.edge.node, is_ddl=True)
+
+    def launch(self, function, *arguments):
+        def work():
+            try:
+                function(*arguments)
+            except Exception as failure:  # check() raises it in the main thread
+                self.failure = self.failure or failure
+        self.threads.append(threading.Thread(target=work, daemon=True))
+        self.threads[-1].start()
+
+    def start(self):
+        if self.threads:
+            return
+        self.stopping.clear()
+        self.launch(self.keep_writing, self.world.edge.node, 0.15, True)
+        for host in self.world.nodes():
+            self.launch(self.keep_writing, host.node, 0.5, False)
+        if self.world.settings["load"] != "rows":
+            self.launch(self.keep_altering)
+        if self.case:
+            nodes = itertools.cycle(host.node for host in self.world.nodes())
+            self.load = PacedLoad(list(itertools.islice(nodes, 3)), self.case)
+            self.launch(self.load.run, 2 * CLIENT_BOUND)
+
+    def cancel(self):
+        self.stopping.set()
+        if self.load:
+            self.load.stop()
+
+    def stop(self):
+        """Returns when no statement is in flight. The generator goes on from there at the next start."""
+        self.cancel()
+        for thread in self.threads:
+            thread.join()
+        self.threads = []
+        if self.load:
+            outcomes = [outcome for session in self.load.history() for outcome in session]
+            done, self.load = len(outcomes), None
+            self.case = dataclasses.replace(self.case, steps=self.case.steps[done:] + self.case.steps[:done])
+            for outcome in outcomes:
+                if not outcome.has_ended:
+                    raise Finding("wait", f"this statement does not end: {outcome.step.sql[:200]}")
+        self.check()
+
+    def check(self):
+        if self.failure:
+            raise self.failure

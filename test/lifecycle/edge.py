@@ -1,0 +1,38 @@
+"""The host in front of the cluster: HAProxy as in scripts/examples, and the S3 store of the cluster tests."""
+import re
+import signal
+
+from sqlgen.node import Node
+
+from .base import ROOT
+from .host import Host
+from .lab import HOSTS
+
+PASSWORD = "app-Secret.4"
+STORE_PORT = 9000
+
+
+class Edge(Host):
+    def __init__(self, lab):
+        super().__init__(lab, HOSTS)
+        self.node = Node("haproxy", {"unix_socket": str(self.path("/run/writer.sock"))}, "app", PASSWORD)
+
+    def balance(self, hosts):
+        example = (ROOT / "scripts/examples/haproxy-writer-follows.cfg").read_text().split("listen readers")[0]
+        text = re.sub(r" +server db.*\n", "", example).replace("bind :3306", "bind /run/writer.sock")
+        text += "".join(f"    server {host.name} {host.address}:3306\n" for host in hosts)
+        text += f"listen store\n    bind :{STORE_PORT}\n    server store 127.0.0.1:9001 no-check\n"
+        self.path("/run/haproxy.cfg").write_text(text)
+        self.send(signal.SIGKILL, "haproxy")
+        self.must("haproxy -D -f /run/haproxy.cfg")
+
+    def open_store(self, kind):
+        """The arguments of `backup setup` for an archive of this kind."""
+        self.must("install -d -o mysql -g mysql /srv/archive")
+        if kind != "s3":
+            return "file:///srv/archive" if kind == "file" else "/srv/archive"
+        self.path("/srv/credentials").write_text("aws_access_key_id=name\naws_secret_access_key=secret\n")
+        self.must("setsid -f python3 /srv/strict_store.py 9001 2>/var/log/store.log; curl -sf --retry 60 "
+                  "--retry-delay 1 --retry-connrefused http://127.0.0.1:9001/_/{key/name/secret,page/20}")
+        return (f"s3://backups/shop --s3-endpoint http://{self.address}:{STORE_PORT} --archive-retry-time 10s "
+                "--s3-credentials-file /srv/credentials --archive-key-file /srv/profile/table.keys")

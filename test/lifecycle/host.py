@@ -1,0 +1,174 @@
+"""One machine: its power, disk, processes and server."""
+import contextlib
+import fcntl
+import os
+import shlex
+import shutil
+import signal
+import struct
+import subprocess
+
+from sqlgen.node import Node, query
+
+from .base import CLIENT_BOUND, COMMAND_BOUND, LabError, wait_until
+from .command import Command
+from .lab import NET
+
+OPTIONS = "/etc/mysql/mariadb.conf.d"
+NODE_FILE = f"{OPTIONS}/62-lockstep-node.cnf"
+BACKUP_FILE = f"{OPTIONS}/63-lockstep-backup.cnf"
+PACKAGE = {"lockstepctl": "/usr/bin/lockstepctl", "lockstep-arbitrator": "/usr/bin/garbd",
+           "liblockstep.so": "/usr/lib/lockstep/liblockstep.so",
+           "lockstep_status.so": "/usr/lib/mysql/plugin/lockstep_status.so"}
+FS_IOC_SHUTDOWN, NO_LOG_FLUSH = 0x8004587D, 2
+
+
+class Host:
+    def __init__(self, lab, number):
+        self.lab, self.number, self.name = lab, number, f"db{number}"
+        self.folder = lab.work / self.name
+        self.disk = self.folder / "disk.img"
+        self.address = f"{NET}.{number}"
+        self.pid = None  # of its first process, while it has power
+        self.is_arbitrator = self.is_frozen = False
+        self.package = None  # a folder with other programs than the installed ones
+        self.clock_offset = 0
+        self.environment = ["PATH=/usr/sbin:/usr/bin:/sbin:/bin", "HOME=/root"]
+        # A link, so that clients find the server after each boot, and nothing while the host is off.
+        self.root = lab.work / f"root{number}"
+        self.node = Node(self.name, {"unix_socket": str(self.path("/run/mysqld/mysqld.sock"))})
+
+    def path(self, inside):
+        return self.root / inside.lstrip("/")
+
+    @property
+    def is_up(self):
+        return self.pid is not None and not self.is_frozen
+
+    @property
+    def unit(self):
+        return "garb" if self.is_arbitrator else "mariadb"
+
+    def log(self):
+        path = self.folder / f"var/log/lockstep-{self.unit}.log"
+        return path.read_text(errors="replace") if path.exists() else ""
+
+    # ---- commands ----
+
+    def spawn(self, *argv):
+        if not self.is_up:
+            raise LabError(f"{self.name} is down, and cannot run {argv}")
+        return Command(["nsenter", f"--target={self.pid}", "--mount", "--pid", "--net", "--uts", "--root", "--wd",
+                        "env", "-i", "--default-signal", "--chdir=/root", *self.environment, *argv])
+
+    def spawn_ctl(self, line):
+        clock = ["LD_PRELOAD=/srv/wrong_clock.so", f"CLOCK_OFFSET={self.clock_offset}"] if self.clock_offset else []
+        return self.spawn(*clock, "lockstepctl", *shlex.split(line))
+
+    def ask(self, line):
+        """The JSON of a lockstepctl command that only reads."""
+        return self.spawn_ctl(f"{line} --json").finish(CLIENT_BOUND).json
+
+    def shell(self, script, seconds=COMMAND_BOUND):
+        return self.spawn("bash", "-c", script).finish(seconds)
+
+    def must(self, script):
+        result = self.shell(script)
+        if not result.ok:
+            raise LabError(f"{self.name}: '{script}' has ended with {result.code}: {result.text}")
+        return result.out
+
+    def sql(self, *statements):
+        """The rows of the last statement."""
+        with self.node.connect(CLIENT_BOUND) as connection:
+            return [query(connection, statement) for statement in statements][-1]
+
+    # ---- processes ----
+
+    def processes(self, names=None):
+        """The ids of this host's processes, as this program sees them."""
+        pattern = ["-x", names] if names else ["."]
+        found = subprocess.run(["pgrep", "--ns", str(self.pid), "--nslist", "pid", *pattern], capture_output=True)
+        own = os.readlink(f"/proc/{self.pid}/ns/pid")
+        for pid in map(int, found.stdout.split()):
+            with contextlib.suppress(OSError):
+                if os.readlink(f"/proc/{pid}/ns/pid") == own:
+                    yield pid
+
+    def send(self, number, names=None):
+        for pid in self.processes(names):
+            with contextlib.suppress(ProcessLookupError):
+                os.kill(pid, number)
+
+    def runs(self):
+        return self.is_up and self.shell(f"systemctl is-active {self.unit}").ok
+
+    def start(self):
+        self.must(f"systemctl start {self.unit} --no-block")
+
+    def jobs(self, verb):
+        for unit, file in (("lockstep-scrub", NODE_FILE), ("lockstep-archive", BACKUP_FILE)):
+            if verb == "stop" or self.path(file).exists():
+                self.must(f"systemctl {verb} {unit}")
+
+    def freeze(self, is_frozen):
+        self.is_frozen = is_frozen
+        self.send(signal.SIGSTOP if is_frozen else signal.SIGCONT)
+
+    # ---- the machine ----
+
+    def plug(self, is_plugged):
+        self.lab.call(f"space_{'mend' if is_plugged else 'cut'} {self.number}")
+
+    def set_address(self, address):
+        self.address = address
+        self.must(f"ip address flush dev eth0 scope global && ip address add {address}/24 dev eth0")
+
+    def install(self, package):
+        self.package = package
+        for name, place in PACKAGE.items():
+            if self.path(f"{package}/{name}").exists():
+                self.must(f"mount --bind {package}/{name} {place}")
+
+    def boot(self):
+        self.pid = int(self.lab.call(f"lab_boot {self.number}"))
+        self.root.symlink_to(f"/proc/{self.pid}/root")
+        self.must("cd /proc/sys/kernel/random && cat uuid >/run/boot_id && mount --bind /run/boot_id boot_id")
+        self.set_address(self.address)
+        if self.package:
+            self.install(self.package)
+
+    def power_off(self):
+        """No peer is told, and the disk loses what was not synced."""
+        if self.pid is None:
+            return
+        self.plug(False)
+        self.send(signal.SIGSTOP, "mariadbd|garbd")
+        disk = os.open(self.path("/var/lib"), os.O_RDONLY)
+        try:
+            if os.major(os.fstat(disk).st_dev) != 7 or os.fstat(disk).st_dev == self.folder.stat().st_dev:
+                raise LabError(f"/var/lib of {self.name} is not its own loop device")
+            fcntl.ioctl(disk, FS_IOC_SHUTDOWN, struct.pack("I", NO_LOG_FLUSH))
+        finally:
+            os.close(disk)
+        self.root.unlink()
+        self.pid, self.is_frozen = None, False
+        self.lab.call(f"lab_off {self.number}")
+        if not wait_until(60, lambda: not self.lab.call(f"REPLY=$(losetup -j {self.disk})")):
+            raise LabError(f"the disk of {self.name} stays in use")
+
+    def replace(self, disk, etc=None):
+        """Boots with a copy of that disk and of that /etc, or with the package's /etc."""
+        self.power_off()
+        self.is_arbitrator = False
+        for name in ("etc", "work", "home"):
+            shutil.rmtree(self.folder / name, ignore_errors=True)
+        self.folder.mkdir(exist_ok=True)
+        self.lab.call(f"cp --sparse=always {disk} {self.disk}")
+        if etc:
+            self.lab.call(f"cp -a {etc} {self.folder}/etc")
+        self.boot()
+
+    def move_data_aside(self):
+        self.must("rm -rf /var/lib/lockstep/*" if self.is_arbitrator else
+                  "rm -rf /var/lib/mysql && install -d -o mysql -g mysql /var/lib/mysql && sync")

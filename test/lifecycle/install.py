@@ -1,0 +1,114 @@
+"""Sets up machines and the cluster, as the manual does."""
+import shutil
+
+from . import advice, ledger, stock
+from .base import ROOT
+from .edge import PASSWORD
+from .host import OPTIONS, PACKAGE
+from .world import require
+
+
+def make_disk(world):
+    """The disk of a machine on which MariaDB has just been installed."""
+    world.edge.must("mariadb-install-db --user=mysql --datadir=/var/lib/mysql --skip-test-db")
+    world.lab.call(f"mkfs.ext4 -q -m 0 -N 8192 -d {world.edge.folder}/var/lib $LS_WORK/new.img 4G >/dev/null")
+
+
+def new_machine(world, host):
+    profile = world.settings["profile"].split(",")
+    host.replace(world.lab.work / "new.img")
+    # A cached thread can pass error 1213 on to a new connection (docs/limits.md).
+    lines = ["[mysqld]", "skip-name-resolve", "thread-cache-size=0", "log-bin-trust-function-creators",
+             *world.lab.server_settings(host.number, profile)]
+    if "log_key" in profile:
+        lines.append("wsrep_provider_options=log.key_file=/srv/profile/log.keys")
+    if host.path(f"{OPTIONS}/provider_lz4.cnf").exists():
+        lines = [line for line in lines if "provider_lz4" not in line]
+    if world.settings["sst"] == "rsync":  # the replication port has TLS, and the script would add stunnel
+        lines += ["[sst]", "ssl-mode=DISABLED"]
+    host.path(f"{OPTIONS}/55-profile.cnf").write_text("\n".join(lines) + "\n")
+
+
+def enrol(world, host):
+    """What is left to do on a machine that has become a member."""
+    world.members = sorted({*world.members, host}, key=lambda member: member.number)
+    if host.is_arbitrator:
+        return
+    for name, setting in (("innodb_flush_log_at_trx_commit", "flush"), ("wsrep_sst_method", "sst")):
+        host.must(f"sed -i 's/^{name}.*/{name} = {world.settings[setting]}/' {OPTIONS}/6*.cnf")
+        host.sql(f"SET GLOBAL {name} = {world.settings[setting]}")
+    if world.archive:
+        set_up_backups(world, host)
+
+
+def set_up_backups(world, host):
+    require(advice.insist(world, host, f"backup setup {world.archive} --yes"), "backup setup")
+    host.jobs("start")
+
+
+def join_line(world, inviter, host, role):
+    host.is_arbitrator = role == "arbitrator"
+    invited = require(world.ctl(inviter, "invite --json" + " --arbitrator" * host.is_arbitrator), "invite")
+    flags = {"replica": "--replica", "standby": "--replica --site west"}.get(role, "")
+    return f"join --yes {invited.json['invitation']} {flags}"
+
+
+def create_schema(world, host):
+    host.sql("CREATE DATABASE shop", *ledger.SCHEMA, f"CREATE TABLE shop.own ({stock.COLUMNS})",
+             f"CREATE USER app IDENTIFIED BY '{PASSWORD}'", "GRANT ALL ON shop.* TO app")
+    world.stock.fill(host.sql, *stock.TABLES)
+    if "schema" in world.settings["profile"]:
+        shutil.copy(ROOT / "scripts/lib/profile.sql", host.path("/root"))
+        host.must("mariadb <profile.sql")
+    if world.settings["load"] == "sqlgen":
+        world.clients.generate(world.settings["seed"], host)
+
+
+def start_by_hand(world, hosts):
+    """Fills in the package's option file."""
+    template = (ROOT / "scripts/service/61-lockstep.cnf").read_text().splitlines()
+    for host in hosts:
+        text = "".join(f"{line[1:]}\n" for line in template if line[:1] == "#" and line[1:2].isalpha())
+        text = text.replace("10.0.0.1,10.0.0.2,10.0.0.3", ",".join(peer.address for peer in hosts))
+        text = text.replace("10.0.0.1", host.address).replace("db1", host.name)
+        text = text.replace("mariabackup", world.settings["sst"])
+        host.path(f"{OPTIONS}/61-lockstep.cnf").write_text("[mysqld]\n" + text)
+        world.shell(host, "galera_new_cluster" if host == hosts[0] else "systemctl start mariadb")
+        world.shell(host, "lockstepctl wait --synced")
+
+
+def set_up(world, build, release):
+    settings = world.settings
+    roles = [role for role in ("voter", "arbitrator", "replica", "standby") for _ in range(settings[f"{role}s"])]
+    hosts, first = world.hosts[:len(roles)], world.hosts[0]
+    world.edge.boot()
+    make_disk(world)
+    if settings["origin"] == "release":
+        for name, source in (("new", build), ("old", release())):
+            files = " ".join(f"'{source / file}'" for file in PACKAGE if (source / file).exists())
+            world.lab.call(f"install -D -t $LS_WORK/srv/{name} {files}")
+        for host in hosts:
+            host.package = "/srv/old"
+    if "time_zone" in settings["profile"]:
+        for host in world.hosts:
+            host.environment.append("TZ=" + world.lab.call("REPLY=$TZ"))
+    for host in hosts:
+        new_machine(world, host)
+
+    if settings["origin"] == "hand":
+        founders, line = hosts[:settings["voters"]], "adopt --yes"
+        start_by_hand(world, founders)
+    else:
+        founders, line = [first], "init production --yes"
+    for host in founders:
+        require(world.ctl(host, line), line)
+        enrol(world, host)
+    create_schema(world, first)
+    for host, role in list(zip(hosts, roles))[len(founders):]:
+        require(world.ctl(host, join_line(world, first, host, role)), "join")
+        enrol(world, host)
+
+    world.edge.balance(world.hosts)
+    world.archive = world.edge.open_store(settings["archive"])
+    for host in world.nodes():
+        set_up_backups(world, host)

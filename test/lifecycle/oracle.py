@@ -1,0 +1,141 @@
+"""Checks a cluster that calls itself healthy (rules 1 and 3)."""
+import contextlib
+import functools
+import re
+import signal
+
+import pymysql
+from sqlgen.node import Node, query
+from sqlgen.snapshot import Snapshot
+
+from . import advice, ledger, recovery, stock
+from .base import CLIENT_BOUND, COMMAND_BOUND, SCRUB_BOUND, Finding, wait_until
+
+
+@contextlib.contextmanager
+def reading(host):
+    """A function that runs queries on that node, which see every earlier commit."""
+    try:
+        with host.node.connect(CLIENT_BOUND, init_command="SET wsrep_sync_wait = 15") as connection:
+            yield functools.partial(query, connection)
+    except pymysql.Error as error:
+        raise Finding("health", f"{host.name} should serve, but answers {error}") from error
+
+
+def contents(world, sql):
+    """All that must be equal on the nodes, and in a restore."""
+    found = {}
+    for table, in sql("SELECT CONCAT(table_schema, '.', table_name) FROM information_schema.tables WHERE table_schema "
+                      "IN ('shop', 'production') AND table_type <> 'SEQUENCE' AND table_name <> 'own'"):
+        quoted = "`" + table.replace(".", "`.`", 1) + "`"
+        found[table] = sorted(map(repr, sql(f"SELECT * FROM {quoted}")))
+        found[f"the definition of {table}"] = [
+            re.sub(r" AUTO_INCREMENT=\d+", "", sql(f"SHOW CREATE TABLE {quoted}")[0][1])]
+    if world.clients.case:
+        snapshot = Snapshot(*sql.args)
+        for part in ("definitions", "accounts", "rows"):
+            found.update({f"sqlgen's {part} of {key}": sorted(lines) for key, lines in getattr(snapshot, part).items()})
+    return found
+
+
+def differences(one, other):
+    return {name: sorted(set(one.get(name, [])) ^ set(other.get(name, [])))[:2]
+            for name in {*one, *other} if one.get(name) != other.get(name)}
+
+
+def unequal(world):
+    copies = []
+    for host in world.nodes():
+        with reading(host) as sql:
+            copies.append(contents(world, sql))
+    return {name: lines for copy in copies[1:] for name, lines in differences(copies[0], copy).items()}
+
+
+def check_equal(world):
+    """Damage must be reported by the scrub, and go away by its advice. Nothing else may differ."""
+    for _ in range(len(stock.FRAGILE) + 2):
+        found = unequal(world)
+        if not found:
+            return
+        if set(found) - {f"shop.{table}" for table in world.damaged}:
+            raise Finding("diverged", f"the nodes differ without damage: {found}")
+        if not wait_until(SCRUB_BOUND, lambda: recovery.problems(world), 2):
+            break
+        recovery.heal(world)
+    raise Finding("health", f"status says healthy, but the nodes differ: {found}")
+
+
+def check_writer(world):
+    def writers():
+        return [host.name for host in world.nodes()
+                if world.edge.shell(f"curl -sf --max-time 10 http://{host.address}:9200/writer").ok]
+    if not wait_until(CLIENT_BOUND, lambda: len(writers()) == 1 and world.clients.write(world.edge.node)):
+        raise Finding("health", f"status says healthy, but HAProxy takes no write; the writers are {writers()}")
+
+
+@contextlib.contextmanager
+def restored_server(host, folder):
+    node = Node("restore", {"unix_socket": str(host.path(f"{folder}/sock"))})
+    server = host.spawn("mariadbd", "--user=mysql", f"--datadir={folder}", f"--socket={folder}/sock", "--wsrep-on=OFF",
+                        f"--pid-file={folder}/pid", "--wsrep-provider=none", "--skip-networking", "--skip-log-bin",
+                        "--event-scheduler=OFF", "--loose-lockstep-health-port=0",
+                        "--loose-lockstep-health-agent-port=0")
+    try:
+        wait_until(COMMAND_BOUND, lambda: host.path(f"{folder}/sock").exists() or server.ends_within(0))
+        with node.connect(CLIENT_BOUND) as connection:
+            yield functools.partial(query, connection)
+    except pymysql.Error as error:
+        raise Finding("restore", f"the restored database cannot be read: {error}") from error
+    finally:
+        server.send(signal.SIGKILL)
+        server.finish(CLIENT_BOUND)
+
+
+def check_restore(world, host):
+    if world.unrepaired:  # no check of the product can know of damage that only a backup still has
+        advice.insist(world, host, "backup")
+        world.unrepaired.clear()
+    folder = "/var/tmp/restored"
+
+    def restore():
+        host.must(f"rm -rf {folder}")
+        return world.ctl(host, f"restore --to latest --datadir {folder} --yes")
+    result = restore()
+    if not result.ok and wait_until(CLIENT_BOUND, lambda: recovery.problems(world), 2):
+        recovery.heal(world)  # status allows the archive 30 s
+        result = restore()
+    if not result.ok:
+        raise Finding("restore", f"status says healthy, but the latest commit does not restore: {result.text}")
+    with reading(host) as live, restored_server(host, folder) as sql:
+        if found := differences(contents(world, live), contents(world, sql)):
+            raise Finding("restore", f"a restore of the latest commit differs from {host.name}: {found}")
+    host.must(f"rm -rf {folder}")
+
+
+def check_writes(world):
+    for host in world.nodes():
+        with reading(host) as sql:
+            rows, columns, bookings = ledger.read(sql)
+            world.ledger.check(host.name, rows, columns, bookings)
+            world.ledger.settle(rows | columns)
+            tables = [table for table in stock.TABLES if table not in world.damaged]
+            world.stock.settle(world.stock.check(host.name, sql, tables))
+
+
+def settle(world):
+    """Leads back to a healthy cluster with every write, and leaves the clients stopped. Damage may remain."""
+    recovery.heal(world)
+    world.clients.stop()
+    check_writer(world)
+    recovery.heal(world)
+    check_writes(world)
+    recovery.check_crashes(world)
+
+
+def check_all(world, number):
+    settle(world)
+    check_equal(world)
+    if world.damaged:
+        world.damaged.clear()
+        check_writes(world)
+    check_restore(world, world.nodes()[(number - 1) % len(world.nodes())])

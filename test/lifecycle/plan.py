@@ -1,0 +1,90 @@
+"""From a seed to settings and steps, and their text form. Any subset of the steps is a valid plan."""
+import random
+import shlex
+from dataclasses import dataclass
+
+from .actions import ACTIONS
+
+INGREDIENTS = ("binlog", "encryption", "log_key", "compression", "time_zone", "events", "schema")
+SETTINGS = {"seed": 0, "voters": 3, "arbitrators": 0, "replicas": 0, "standbys": 0, "origin": "init", "flush": 0,
+            "sst": "rsync", "archive": "file", "load": "rows", "profile": ""}
+# Voters, arbitrators, replicas, and nodes of the standby site.
+SHAPES = ((3, 0, 0, 0), (3, 0, 0, 0), (3, 0, 0, 0), (2, 1, 0, 0), (3, 0, 1, 0), (2, 1, 0, 1), (3, 0, 0, 2))
+SITE_ACTIONS = ("switch_site", "take_over")
+
+
+def defaults(name):
+    if name in ("settings", "check"):
+        return SETTINGS if name == "settings" else {"node": 1}
+    if name not in ACTIONS:
+        raise ValueError(f"there is no action '{name}'")
+    return {key: values[0] for key, values in ACTIONS[name].choices.items()}
+
+
+def format_line(name, values):
+    usual = defaults(name)
+    return " ".join([name, *(f"{key}={shlex.quote(str(value))}" for key, value in values.items()
+                             if value != usual[key])])
+
+
+def parse_line(name, *words):
+    values = dict(defaults(name))
+    for key, _, value in (word.partition("=") for word in words):
+        if key not in values:
+            raise ValueError(f"{name} has no '{key}'")
+        values[key] = type(values[key])(value)
+        if key == "how" and value not in ACTIONS[name].choices[key]:
+            raise ValueError(f"{name} has no how={value}")
+    return name, values
+
+
+@dataclass
+class Plan:
+    settings: dict
+    steps: list  # (action or "check", its values)
+
+    def __str__(self):
+        return "".join(f"{format_line(*line)}\n" for line in [("settings", self.settings), *self.steps])
+
+    @classmethod
+    def parse(cls, text):
+        lines = [parse_line(*words) for line in text.splitlines() if (words := shlex.split(line, comments=True))]
+        if [index for index, (name, _) in enumerate(lines) if name == "settings"] != [0]:
+            raise ValueError("the first line, and no other, must be 'settings'")
+        return cls(lines[0][1], lines[1:])
+
+
+def draw_settings(rng, seed):
+    return {"seed": seed, **dict(zip(("voters", "arbitrators", "replicas", "standbys"), rng.choice(SHAPES))),
+            "origin": rng.choice(["init"] * 6 + ["release", "hand"]), "flush": rng.choice([0, 0, 1, 2]),
+            "sst": rng.choice(["rsync", "mariabackup"]), "archive": rng.choice(["file", "s3", "directory"]),
+            "load": rng.choice(["rows", "ddl", "sqlgen", "sqlgen"]),
+            "profile": ",".join(name for name in INGREDIENTS if rng.random() < 0.3)}
+
+
+def draw_step(rng, name):
+    values = {key: rng.choice(choices) for key, choices in ACTIONS[name].choices.items()}
+    if values.get("how") in ("once", "twice", "together"):
+        values["ms"] = defaults(name)["ms"]
+    return name, values
+
+
+def generate(seed, count, only=()):
+    """Rounds of up to four steps, with a check between two rounds."""
+    rng = random.Random(seed)
+    settings = draw_settings(rng, seed)
+    usable = sorted(set(ACTIONS) - {"upgrade", *SITE_ACTIONS})
+    chosen = rng.sample([name for name in usable if ACTIONS[name].is_fault], 3)
+    chosen += rng.sample([name for name in usable if not ACTIONS[name].is_fault], 5)
+    if settings["standbys"]:
+        chosen += SITE_ACTIONS
+    if {"remove", "standalone", "lose_machines"} & set(chosen):
+        chosen += ["join", "join"]
+    steps = [draw_step(rng, "upgrade")] if settings["origin"] == "release" else []
+    while count > 0:
+        names = rng.choices(only or chosen, k=min(count, rng.randint(2, 4)))
+        count -= len(names)
+        steps += [draw_step(rng, name) for name in names]
+        if count:
+            steps.append(("check", {"node": rng.randint(1, 6)}))
+    return Plan(settings, steps)
