@@ -1,4 +1,4 @@
-# Every stage of `scripts/test all`. The stages sim and fuzz take their seeds from the time, so each night has new ones.
+# Every stage of `scripts/test all`, and the lifecycle test. That and the stages sim and fuzz take their seeds from the time, so each night has new ones.
 name: Nightly
 
 on:
@@ -49,3 +49,26 @@ jobs:
         with:
           name: test-logs-${{ strategy.job-index }}
           path: build/test-logs
+
+  lifecycle:
+    runs-on: ubuntu-latest
+    timeout-minutes: 150
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1, 2, 3, 4]
+    container:
+      image: debian:12
+      options: --privileged --init --volume /dev:/dev
+    steps:
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+      - run: scripts/install-deps stages cluster && scripts/build
+      - run: test/lifecycle/run --minutes 60 --seed "$(date +%s)${{ matrix.shard }}000"
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with:
+          name: lifecycle-${{ matrix.shard }}
+          path: build/lifecycle

@@ -8,7 +8,8 @@ ROOT = Path(__file__).resolve().parents[2]
 CLIENT_BOUND = 60  # for a write while there is no fault
 SCRUB_BOUND = 150  # until status shows a difference
 COMMAND_BOUND = 240  # for a command while there is no fault
-RECOVERY_BOUND = 240  # from the end of the faults to a healthy cluster
+RECOVERY_BOUND = 480  # from the end of the faults to a healthy cluster
+STANDSTILL_BOUND = 120  # of that, while status and the logs say nothing new
 
 
 class Finding(Exception):

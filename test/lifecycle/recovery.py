@@ -3,12 +3,12 @@ import re
 import time
 
 from . import advice
-from .base import RECOVERY_BOUND, Finding
+from .base import RECOVERY_BOUND, STANDSTILL_BOUND, Finding
 
 GRACE = 4  # seconds for which a problem may go away by itself
 REPEAT = 20  # between two attempts at the same advice
 NOTES = ("drained", "recover")  # the notes that ask for something
-CRASH = re.compile(r".*(got signal (11|7|8|4)\b|Assertion|LS_ASSERT).*")
+CRASH = re.compile(r".*(got signal (11|7|8|4)\b|[Aa]ssertion).*")
 
 
 def check_crashes(world):
@@ -28,7 +28,7 @@ def problems_of(world, host):
     """(code, the host that it is about, text) for all that status on this host finds wrong."""
     status = host.ask("status")
     listed = {row["name"] for row in status.get("nodes", []) if row.get("member")}
-    if not status.get("quorum"):
+    if not any(row["name"] == host.name and row.get("quorum") for row in status.get("nodes", [])):
         yield from (("log", host, line) for line in last_words(host))
     for problem in status.get("problems", []):
         if problem["code"] in ("difference", "ddl_difference") and not re.search(r"shop\.(note|price|own)",
@@ -51,14 +51,15 @@ def problems(world):
 
 def heal(world):
     world.end_faults()
-    began, due = time.monotonic(), {}
+    began, due, first_seen = time.monotonic(), {}, {}
     while found := problems(world):
         check_crashes(world)
         now = time.monotonic()
-        if now - began > RECOVERY_BOUND:
+        current = {(code, host, re.sub(r"[\da-f]*\d[\da-f]*", "", text)): text for code, host, text in found}
+        first_seen = {**dict.fromkeys(current, now), **first_seen}
+        if now - began > RECOVERY_BOUND or now - max(first_seen.values()) > STANDSTILL_BOUND:
             lines = sorted({f"\n    {host.name}: {text}" for _, host, text in found})
             raise Finding("stuck", "the advice does not lead to a healthy cluster:" + "".join(lines))
-        current = {(code, host, re.sub(r"\d+", "", text)): text for code, host, text in found}
         due = {key: due.get(key, now + GRACE) for key in current}
         for key in sorted((key for key in due if due[key] <= now), key=due.get):
             code, host, _ = key

@@ -2,7 +2,6 @@
 import math
 import re
 import signal
-import time
 
 from .base import COMMAND_BOUND, Finding
 from .clients import Clients

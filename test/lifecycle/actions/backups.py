@@ -69,8 +69,8 @@ def restore_cluster(world, host, step):
     mistaken = time.time()
 
     def is_archived():
-        return any((entry.get("reaches") or {}).get("seqno", 0) >= seqno
-                   for entry in host.ask("backup list").get("backups", [])[-1:])
+        return any(end.get("seqno", 0) >= seqno
+                   for entry in host.ask("backup list").get("backups", [])[-1:] for end in entry["reaches"])
     if not wait_until(CLIENT_BOUND, is_archived, 1):
         oracle.check_all(world, 1)
         return
