@@ -111,13 +111,23 @@ def recover_without_logs(world, host, _):
 
 # ---- a node ----
 
+def with_option(text, option):
+    return re.sub(r'(?m)^(wsrep_provider_options *= *"?)', rf"\g<1>{option};", text)
+
+
+def put_settings_back(host, text):
+    for setting, place, path in re.findall(r"To have it again, add '(.*)' to (\S+) in (\S+),", text):
+        before = host.path(path).read_text()
+        host.path(path).write_text(f"{before}{place}\n{setting}\n" if place[0] == "[" else with_option(before, setting))
+
+
 @rule(r"add (log\.discard=\S+) to wsrep_provider_options")
 def discard(world, host, match):
     """This excuses no write: the ledger accepts only the losses that a plan has named."""
     file = host.path(NODE_FILE)
     before = file.read_text()
     world.stop(host)
-    file.write_text(re.sub(r'(?m)^(wsrep_provider_options *= *"?)', rf"\g<1>{match[1]};", before))
+    file.write_text(with_option(before, match[1]))
     world.say(f"{host.name}: start with {match[1]}")
     host.shell("systemctl start mariadb")
     file.write_text(before)

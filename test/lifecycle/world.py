@@ -100,7 +100,7 @@ class World:
         """A step of a procedure, which must work."""
         result = host.shell(script)
         self.journal.command(host, script.removeprefix("lockstepctl "), result)
-        require(result, f"'{script}' on {host.name}")
+        return require(result, f"'{script}' on {host.name}")
 
     def stop(self, host):
         self.shell(host, f"systemctl stop {host.unit}")

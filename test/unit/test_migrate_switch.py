@@ -229,6 +229,15 @@ class Switch(unittest.TestCase):
         self.switch("galera")
         self.assertEqual(self.active()[3:], ["lock_wait_timeout=9000"])
 
+    def test_the_way_back_names_what_was_removed(self):
+        settings = 'loose_lockstep_health_port = 9200\nwsrep_provider_options="gcs.fc_limit=9;ack.level=all" # why\n'
+        self.configure("lockstep", settings)
+        self.switch("galera")
+        self.assertEqual(re.findall("add '(.*)' to", self.switch("lockstep")),
+                         ["loose_lockstep_health_port = 9200", "ack.level=all"])
+        self.cnf.write_text(self.cnf.read_text() + settings)
+        self.assertNotIn("To have it again", self.switch("lockstep"))
+
     def test_keeps_escaped_quotes(self):
         self.configure("lockstep", 'wsrep_provider_options="log.sync=none;socket.ssl_cipher=a\\"b"\n')
         self.switch("galera")

@@ -57,7 +57,7 @@ char *ls_migrate_strip_own_options(const char *options)
 
 /* The status plugin has variables, such as lockstep_health_port, and MariaDB 11 has one for each
  * option: wsrep_provider_log_sync. A server does not start with a variable that it lacks. */
-static bool is_own_variable(const char *name)
+bool ls_migrate_is_own_variable(const char *name)
 {
     bool own = strncmp(name, PLUGIN_PREFIX, strlen(PLUGIN_PREFIX)) == 0;
 
@@ -203,7 +203,7 @@ static void check_setting(const struct ls_ctl_setting *s, void *ctx)
     if (!ls_ctl_is_server_group(s->group)) {
         return;
     }
-    if (search->target == LS_CTL_GALERA && is_own_variable(s->name)) {
+    if (search->target == LS_CTL_GALERA && ls_migrate_is_own_variable(s->name)) {
         add_edit(search->edits, s, NULL);
     } else if (s->value == NULL) {
         return;
@@ -264,7 +264,7 @@ static void check_replication(const struct ls_ctl_setting *s, void *ctx)
     if (!ls_ctl_is_server_group(s->group)) {
         return;
     }
-    if (strncmp(s->name, "wsrep-", strlen("wsrep-")) == 0 || is_own_variable(s->name) ||
+    if (strncmp(s->name, "wsrep-", strlen("wsrep-")) == 0 || ls_migrate_is_own_variable(s->name) ||
         strcmp(s->name, "plugin-wsrep-provider") == 0) {
         add_edit(search->edits, s, NULL);
     } else if (s->value != NULL && strncmp(s->name, "plugin-load", strlen("plugin-load")) == 0) {

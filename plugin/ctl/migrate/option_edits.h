@@ -40,6 +40,9 @@ void ls_migrate_edits_free(struct ls_migrate_edits *edits);
 /* Adds a value as an option file needs it. */
 void ls_migrate_add_value(struct ls_ctl_buf *out, const char *value);
 
+/* Whether only a server with Lockstep has this variable. The name has dashes, and no "loose-". */
+bool ls_migrate_is_own_variable(const char *name);
+
 /* The text of wsrep_provider_options without the options that only Lockstep has, for free(). */
 char *ls_migrate_strip_own_options(const char *options);
 

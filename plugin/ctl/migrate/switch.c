@@ -8,6 +8,7 @@
 #include "plugin/ctl/frame/output.h"
 #include "plugin/ctl/migrate/option_edits.h"
 #include "plugin/ctl/migrate/plan.h"
+#include "plugin/ctl/migrate/removed.h"
 #include "plugin/ctl/migrate/stopped.h"
 #include "plugin/ctl/setup/ledger.h"
 #include "sst/state/grastate.h"
@@ -350,6 +351,9 @@ static void print_plan(const struct job *job)
                 ls_ctl_say(LS_CTL_PLAIN, "%s: %s is added", e->path, e->added[k]);
             }
         }
+    }
+    if (job->target == LS_CTL_LOCKSTEP) {
+        ls_migrate_warn_of_removed();
     }
     offer_tuning(job);
     if (stale > 0) {

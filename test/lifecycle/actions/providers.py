@@ -32,7 +32,8 @@ def run_printed_steps(world, host, plan, crashes):
             if crashes and node != host and plan["isolated"] and printed["command"] == "systemctl stop mariadb":
                 node.power_off()
                 node.boot()
-            world.shell(node, printed["command"])
+            for command in printed["command"].split(" && "):
+                advice.put_settings_back(node, world.shell(node, command).text)
     require(world.ctl(host, "migrate verify"), "migrate verify")
 
 
