@@ -61,8 +61,10 @@ static void check_job(struct ls_problems *p, const json_t *job, enum ls_problem_
     if (number(job, "failing") != 0) {
         ls_problems_add(p, LS_LEVEL_WARNING, code, NULL, "The last %s failed %s ago", what,
                         ls_job_span(ls_job_age(job, "failed")).text);
-        ls_problems_detail(p, "%s: %s", ls_problems_field(job, "by"),
-                           ls_problems_field(job, "problem"));
+        ls_problems_detail(p, "%s: %s. Once the cause is gone, run 'lockstepctl backup'%s",
+                           ls_problems_field(job, "by"), ls_problems_field(job, "problem"),
+                           code == LS_PROBLEM_BACKUP_TEST ? ", then 'lockstepctl backup test'"
+                                                          : "");
     } else if (ahead_s(job, "succeeded") > 0) {
         add_wrong_clock(p, code, what, ahead_s(job, "succeeded"));
     } else if (is_overdue(job)) {

@@ -38,6 +38,8 @@ def insist(world, host, line, result=None):
             break
         if flag := re.search(r"(?:with their data again|For a voter|as after a restore), add (--[\w -]+)", result.err):
             line += f" {flag[1]}"
+        elif line.startswith("restore") and (flag := re.search(r"or with (--accept \d+)", result.err)):
+            line += f" {flag[1]}"
         elif re.search(r"[Rr]epeat th|same command again|after it\b|[Tt]ry again", result.err):
             time.sleep(2)
         elif f"'lockstepctl {line.split()[0]}'" in result.text or not follow(world, host, result.text):
@@ -181,6 +183,11 @@ def doctor(world, host, _):
                 with contextlib.suppress(pymysql.Error):
                     voter.sql(statement)
     return True
+
+
+@rule(r"Once the cause is gone, run (.*)")
+def run_each(world, host, match):
+    return all(insist(world, host, line).ok for line in re.findall(r"'lockstepctl ([^']+)'", match[1]))
 
 
 @rule(r"(?:(?:^|[.:] )[Rr]un|If this one replaces it,(?: stop that one, or)? run|Mount its disk, or run|"

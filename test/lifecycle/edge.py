@@ -26,11 +26,13 @@ class Edge(Host):
         self.send(signal.SIGKILL, "haproxy")
         self.must("haproxy -D -f /run/haproxy.cfg")
 
-    def open_store(self, kind):
+    def open_store(self, kind, has_log_key):
         """The arguments of `backup setup` for an archive of this kind."""
         self.must("install -d -o mysql -g mysql /srv/archive")
-        if kind != "s3":
-            return "file:///srv/archive" if kind == "file" else "/srv/archive"
+        if kind == "directory":
+            return "/srv/archive"
+        if kind == "file":
+            return "file:///srv/archive" + " --archive-key-file /srv/profile/log.keys" * has_log_key
         self.path("/srv/credentials").write_text("aws_access_key_id=name\naws_secret_access_key=secret\n")
         self.must("setsid -f python3 /srv/strict_store.py 9001 2>/var/log/store.log; curl -sf --retry 60 "
                   "--retry-delay 1 --retry-connrefused http://127.0.0.1:9001/_/{key/name/secret,page/20}")

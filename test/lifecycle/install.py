@@ -109,6 +109,6 @@ def set_up(world, build, release):
         enrol(world, host)
 
     world.edge.balance(world.hosts)
-    world.archive = world.edge.open_store(settings["archive"])
+    world.archive = world.edge.open_store(settings["archive"], "log_key" in settings["profile"])
     for host in world.nodes():
         set_up_backups(world, host)

@@ -95,11 +95,16 @@ def check_restore(world, host):
     if world.unrepaired:  # no check of the product can know of damage that only a backup still has
         advice.insist(world, host, "backup")
         world.unrepaired.clear()
-    folder = "/var/tmp/restored"
+    folder, rulings = "/var/tmp/restored", []
 
     def restore():
         host.must(f"rm -rf {folder}")
-        return world.ctl(host, f"restore --to latest --datadir {folder} --yes")
+        result = world.ctl(host, " ".join([f"restore --to latest --datadir {folder} --yes", *rulings]))
+        asked = re.search(r"(?:an outage of all|on some nodes|has survived).* or with (--accept \d+)", result.err)
+        if result.ok or not asked or asked[1] in rulings:
+            return result
+        rulings.append(asked[1])
+        return restore()
     result = restore()
     if not result.ok and wait_until(CLIENT_BOUND, lambda: recovery.problems(world), 2):
         recovery.heal(world)  # status allows the archive 30 s
@@ -107,8 +112,11 @@ def check_restore(world, host):
     if not result.ok:
         raise Finding("restore", f"status says healthy, but the latest commit does not restore: {result.text}")
     with reading(host) as live, restored_server(host, folder) as sql:
-        if found := differences(contents(world, live), contents(world, sql)):
-            raise Finding("restore", f"a restore of the latest commit differs from {host.name}: {found}")
+        found = differences(contents(world, live), contents(world, sql))
+    if any(not rulings or name == "shop.booking" for name in found):
+        raise Finding("restore", f"a restore of the latest commit differs from {host.name}: {found}")
+    if rulings:
+        advice.insist(world, host, "backup")
     host.must(f"rm -rf {folder}")
 
 

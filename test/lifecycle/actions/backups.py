@@ -71,7 +71,8 @@ def restore_cluster(world, host, step):
     def is_archived():
         return any(end.get("seqno", 0) >= seqno
                    for entry in host.ask("backup list").get("backups", [])[-1:] for end in entry["reaches"])
-    if not wait_until(CLIENT_BOUND, is_archived, 1):
+    trial = f"restore --before {seqno} --datadir /var/tmp/trial --dry-run"
+    if not wait_until(CLIENT_BOUND, is_archived, 1) or not world.ctl(host, trial).ok:
         oracle.check_all(world, 1)
         return
     world.clients.stop()
