@@ -69,10 +69,7 @@ def draw_step(rng, name):
     return name, values
 
 
-def generate(seed, count, only=()):
-    """Rounds of up to four steps, with a check between two rounds."""
-    rng = random.Random(seed)
-    settings = draw_settings(rng, seed)
+def draw_actions(rng, settings):
     usable = sorted(set(ACTIONS) - {"upgrade", *SITE_ACTIONS})
     chosen = rng.sample([name for name in usable if ACTIONS[name].is_fault], 3)
     chosen += rng.sample([name for name in usable if not ACTIONS[name].is_fault], 5)
@@ -80,9 +77,17 @@ def generate(seed, count, only=()):
         chosen += SITE_ACTIONS
     if {"remove", "standalone", "lose_machines"} & set(chosen):
         chosen += ["join", "join"]
+    return chosen
+
+
+def generate(seed, count, only=()):
+    """Rounds of up to four steps, with a check between two rounds."""
+    rng = random.Random(seed)
+    settings = draw_settings(rng, seed)
+    chosen = only or draw_actions(rng, settings)
     steps = [draw_step(rng, "upgrade")] if settings["origin"] == "release" else []
     while count > 0:
-        names = rng.choices(only or chosen, k=min(count, rng.randint(2, 4)))
+        names = rng.choices(chosen, k=min(count, rng.randint(2, 4)))
         count -= len(names)
         steps += [draw_step(rng, name) for name in names]
         if count:
