@@ -191,7 +191,8 @@ def run_each(world, host, match):
 
 
 @rule(r"(?:(?:^|[.:] )[Rr]un|If this one replaces it,(?: stop that one, or)? run|Mount its disk, or run|"
-      r"If no copy [\w ]+, run|call it off with) 'lockstepctl (?!recover|repair|invite)([^']+)'")
+      r"If no copy [\w ]+, run|For their own checks, run|call it off with) "
+      r"'lockstepctl (?!recover|repair|invite)([^']+)'")
 @rule(r"lockstepctl (alter \S+ --cancel)")
 @rule(r"[Tt]ake a (?:new )?(backup)")
 def run(world, host, match):

@@ -137,7 +137,7 @@ def settle(world):
     check_writer(world)
     recovery.heal(world)
     check_writes(world)
-    recovery.check_crashes(world)
+    recovery.check_logs(world)
 
 
 def check_all(world, number):

@@ -7,15 +7,19 @@ from .base import RECOVERY_BOUND, STANDSTILL_BOUND, Finding
 
 GRACE = 4  # seconds for which a problem may go away by itself
 REPEAT = 20  # between two attempts at the same advice
-NOTES = ("drained", "recover")  # the notes that ask for something
-CRASH = re.compile(r".*(got signal (11|7|8|4)\b|[Aa]ssertion).*")
+NOTES = re.compile("'lockstepctl (undrain|recover|admin-login)")  # the notes that ask for something
+CRASH = re.compile(r"got signal (11|7|8|4)\b|[Aa]ssertion")
 
 
-def check_crashes(world):
+def check_logs(world):
     for host in world.hosts:
         for log in host.folder.glob("var/log/lockstep-*.log"):
-            if crash := CRASH.search(log.read_text(errors="replace")):
-                raise Finding("crash", f"{host.name}, {log.name}: {crash[0]}")
+            for line in log.read_text(errors="replace").splitlines():
+                if CRASH.search(line):
+                    raise Finding("crash", f"{host.name}, {log.name}: {line}")
+                # The SST that the advice leads to would hide this difference.
+                if "Inconsistent by consensus" in line and not world.may_fail_to_apply:
+                    raise Finding("diverged", f"{host.name} was voted out without damage: {line}")
 
 
 def last_words(host):
@@ -34,7 +38,7 @@ def problems_of(world, host):
         if problem["code"] in ("difference", "ddl_difference") and not re.search(r"shop\.(note|price|own)",
                                                                                  problem["text"]):
             raise Finding("diverged", f"without damage to it: {problem['text']}")
-        if problem["level"] != "note" or problem["code"] in NOTES:
+        if problem["level"] != "note" or NOTES.search(problem["text"]):
             subject = next((other for other in world.hosts if other.name == problem.get("node")), host)
             yield problem["code"], subject, problem["text"]
     if not status.get("healthy"):
@@ -53,7 +57,7 @@ def heal(world):
     world.end_faults()
     began, due, first_seen = time.monotonic(), {}, {}
     while found := problems(world):
-        check_crashes(world)
+        check_logs(world)
         now = time.monotonic()
         current = {(code, host, re.sub(r"[\da-f]*\d[\da-f]*", "", text)): text for code, host, text in found}
         first_seen = {**dict.fromkeys(current, now), **first_seen}

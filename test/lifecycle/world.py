@@ -25,6 +25,7 @@ class World:
         self.archive = ""  # the arguments of `backup setup`
         self.endings = []  # a function for each open fault
         self.calm_since = math.inf  # infinite from a fault or a planned outage until the cluster is healthy
+        self.may_fail_to_apply = False  # a node has had damage or a full disk
         self.damaged = set()  # the tables that may differ
         self.unrepaired = set()  # those whose damage may be in a backup, with no repair in the log after it
         self.ledger, self.stock, self.clients = Ledger(), Stock(), Clients(self)

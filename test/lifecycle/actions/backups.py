@@ -51,6 +51,7 @@ def restore_busy_table(world, host, step):
     host = voter(world, host)
     began = time.time()
     seqno, _ = make_mistake(world, host, "update")
+    time.sleep(3)  # clients write beyond the point, and the archive reaches it
     complete(world, host, step, f"restore --before {seqno} --table shop.entry --replace --yes")
     ended = time.time()
     world.ledger.losses.append(lambda write: not write.is_ddl and write.seqno >= seqno and write.acknowledged > began

@@ -97,6 +97,7 @@ def alter(world, host, step):
 def damage(world, host, step):
     """Changes rows on single nodes. These also get rows of their own in the table that the scrub excludes."""
     need(len(world.nodes()) > 1)
+    world.may_fail_to_apply = True
     world.damaged.add(step.table)
     world.unrepaired.add(step.table)
     for node in [host, *world.after(host)][:step.count]:

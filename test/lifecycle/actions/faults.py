@@ -78,6 +78,7 @@ def split(world, side, rest, way="both"):
 
 @action(is_fault=True, mib=(30, 0, 2, 100), **SOME)
 def full_disk(world, _, step):
+    world.may_fail_to_apply = True
     for host in victims(world, step):
         disk = os.statvfs(host.path("/var/lib"))
         world.disturb(lambda host=host: host.must("rm -f /var/lib/filler.* && sync"))

@@ -47,11 +47,11 @@ def remove(world, host, step):
     voter = take_out(world, host)
     if step.state == "stopped":
         world.stop(host)
-    complete(world, voter, step, f"remove {host.name} --yes {step.flags}", heals=False)
+    result = complete(world, voter, step, f"remove {host.name} --yes {step.flags}", heals=False)
     host.start()
     world.shell(voter, "lockstepctl wait --synced")
     status = voter.ask("status")
-    if host.name in [row["name"] for row in status["nodes"] + status["missing"]]:
+    if not result.ok and host.name in [row["name"] for row in status["nodes"] + status["missing"]]:
         world.lost.remove(host)
         world.members.append(host)
 
