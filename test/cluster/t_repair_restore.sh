@@ -41,6 +41,18 @@ for i in 3 1; do
     expect_same "... with the cluster's rows" "$(rows 1)" "$(rows 4)"
 done
 
+say "  an archive that ends between a repair and its rows"
+must alone 3 "UPDATE t.plain SET v = 6 WHERE id = 10"
+must repair_stops_before repair_rows_ 1 t.plain --from node3
+must archive_all 1
+must repair_ends 0 CONT
+must new_machine 4
+expect "a restore on a node finds them in its log" \
+    exits_with 0 on 1 restore "$LS_WORK/archive" --to latest --datadir "$(node_dir 4)/data" --yes
+expect "... which continues the archive" ctl_said "The rest is from the log in"
+must node_start 4 --wsrep-new-cluster
+expect_same "... and has the cluster's rows" "$(rows 1)" "$(rows 4)"
+
 say "  a repair that is killed before its rows are in the log"
 must alone 3 "UPDATE t.plain SET v = 7 WHERE id = 5"
 must repair_stops_before repair_rows_ 1 t.plain --from node3

@@ -92,9 +92,10 @@ def restored_server(host, folder):
 
 
 def check_restore(world, host):
-    if world.unrepaired:  # no check of the product can know of damage that only a backup still has
+    if world.unrepaired or world.has_cut_repair:  # status knows of neither; see the limits in README.md
         advice.insist(world, host, "backup")
         world.unrepaired.clear()
+        world.has_cut_repair = False
     folder, rulings = "/var/tmp/restored", []
 
     def restore():

@@ -28,6 +28,7 @@ class World:
         self.may_fail_to_apply = False  # a node has had damage or a full disk
         self.damaged = set()  # the tables that may differ
         self.unrepaired = set()  # those whose damage may be in a backup, with no repair in the log after it
+        self.has_cut_repair = False  # the log may lack its rows
         self.ledger, self.stock, self.clients = Ledger(), Stock(), Clients(self)
 
     def member(self, name):

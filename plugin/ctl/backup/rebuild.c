@@ -430,11 +430,13 @@ static enum ls_rc remove_ties(void *ctx, const struct ls_folder_entry *e, struct
 static enum ls_rc replay_range(const struct ls_rebuild *r, struct ls_history *h, enum ls_rc rc,
                                int64_t after, int64_t upto, struct ls_error *err)
 {
+    const struct ls_source *sequel = upto < r->route.seqno ? &r->source : NULL;
+
     rc = rc != LS_OK ? rc : ls_history_seek(h, after, err);
     h->upto = upto;
-    rc = rc != LS_OK
-             ? rc
-             : ls_replay(h, r->server.node, r->goal.rulings, r->route.backup->exact_from, err);
+    rc = rc != LS_OK ? rc
+                     : ls_replay(h, sequel, r->server.node, r->goal.rulings,
+                                 r->route.backup->exact_from, err);
     ls_history_close(h);
     return rc;
 }

@@ -23,6 +23,7 @@ struct replay {
     const struct ls_rulings *rulings;
     int64_t exact_from;
     const struct ls_history *history;
+    const struct ls_source *sequel;
     struct ls_history ahead; /* finds the rows of repairs */
     const struct ls_transaction *transaction;
     struct ls_ctl_buf batch;
@@ -231,6 +232,10 @@ static enum ls_rc repeat_repair(struct replay *r, const char *id, struct ls_erro
     enum ls_rc rc = flush(r, err);
 
     rc = rc != LS_OK ? rc : ls_repair_record_find(&r->ahead, r->history, id, &record, err);
+    if (rc == LS_E_NOTFOUND && r->sequel != NULL &&
+        ls_repair_record_find_in(r->sequel, r->transaction->seqno, id, &record)) {
+        rc = LS_OK; /* the archive ends between the two */
+    }
     if (rc == LS_E_NOTFOUND) {
         rc = ls_rulings_accept(r->rulings, r->transaction)
                  ? LS_OK
@@ -281,13 +286,14 @@ static enum ls_rc replay_change(void *ctx, const struct ls_change *c, struct ls_
                                              : LS_OK;
 }
 
-enum ls_rc ls_replay(struct ls_history *h, struct ls_ctl_node *n, const struct ls_rulings *rulings,
-                     int64_t exact_from, struct ls_error *err)
+enum ls_rc ls_replay(struct ls_history *h, const struct ls_source *sequel, struct ls_ctl_node *n,
+                     const struct ls_rulings *rulings, int64_t exact_from, struct ls_error *err)
 {
     struct replay r = {.node = n,
                        .rulings = rulings,
                        .exact_from = exact_from,
                        .history = h,
+                       .sequel = sequel,
                        .transaction = &h->transaction};
     enum ls_rc rc = ls_send_format(n) ? LS_OK : ls_error_set(err, LS_E_IO, "%.400s", n->error);
     int64_t start = h->seqno;

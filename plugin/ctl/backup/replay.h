@@ -3,10 +3,11 @@
 #define LS_CTL_BACKUP_REPLAY_H
 
 #include "plugin/ctl/backup/endings.h"
+#include "plugin/ctl/history/source.h"
 
 /* From the history's position up to h->upto. Up to the seqno exact_from, the server may already
- * have the table of a CREATE TABLE ... SELECT. */
-enum ls_rc ls_replay(struct ls_history *h, struct ls_ctl_node *n, const struct ls_rulings *rulings,
-                     int64_t exact_from, struct ls_error *err);
+ * have the table of a CREATE TABLE ... SELECT. sequel is the log that continues h, or NULL. */
+enum ls_rc ls_replay(struct ls_history *h, const struct ls_source *sequel, struct ls_ctl_node *n,
+                     const struct ls_rulings *rulings, int64_t exact_from, struct ls_error *err);
 
 #endif

@@ -144,6 +144,19 @@ enum ls_rc ls_repair_record_find(struct ls_history *ahead, const struct ls_histo
     return rc != LS_OK ? rc : read_on(ahead, &s, err);
 }
 
+bool ls_repair_record_find_in(const struct ls_source *log, int64_t seqno, const char *id,
+                              struct ls_ctl_buf *record)
+{
+    struct search s = {id, record, false};
+    struct ls_error unread;
+    struct ls_history h;
+    bool found = ls_history_open(&h, log->dir, log->key_file, &unread) == LS_OK &&
+                 ls_history_seek(&h, seqno, &unread) == LS_OK && read_on(&h, &s, &unread) == LS_OK;
+
+    ls_history_close(&h);
+    return found;
+}
+
 /* ---- applying ---- */
 
 struct table {

@@ -12,6 +12,7 @@
 #define LS_CTL_REPAIR_RECORD_H
 
 #include "plugin/ctl/history/history.h"
+#include "plugin/ctl/history/source.h"
 #include "plugin/ctl/repair/vote.h"
 
 /* Adds a table with the source's rows. False: a value does not fit its column. */
@@ -25,6 +26,9 @@ bool ls_repair_record_send(struct ls_ctl_node *n, const char *id, const struct l
  * ls_history_close(). LS_E_NOTFOUND: the log has none. */
 enum ls_rc ls_repair_record_find(struct ls_history *ahead, const struct ls_history *at,
                                  const char *id, struct ls_ctl_buf *record, struct ls_error *err);
+/* The same in another log, for the barrier at this seqno. False: it lacks some of the record. */
+bool ls_repair_record_find_in(const struct ls_source *log, int64_t seqno, const char *id,
+                              struct ls_ctl_buf *record);
 /* Changes the session's time zone. It has had ls_send_format(). False: see n->error. */
 bool ls_repair_record_apply(struct ls_ctl_node *n, const struct ls_ctl_buf *record);
 

@@ -62,7 +62,7 @@ def restore_busy_table(world, host, step):
 @action("restore", needs_health=True, mistake=tuple(MISTAKES))
 def restore_cluster(world, host, step):
     """"Take the whole cluster back" in docs/operating/undo.md, up to the step that status has to ask for."""
-    need(not world.damaged and not world.unrepaired)
+    need(not (world.damaged or world.unrepaired or world.has_cut_repair))
     host = voter(world, host)
     for node in world.nodes():
         world.ctl(node, "join --yes")  # a node without data depends on its list of nodes

@@ -128,6 +128,7 @@ def repair(world, host, step):
         damage(world, host, step)
     source = f" --from {world.nodes()[step.source % len(world.nodes())].name}" if step.source else ""
     repairs.repair(world, host, f"repair {step.what}{source}", lambda on, line: complete(world, on, step, line, False))
+    world.has_cut_repair |= not world.is_calm and step.how != "ctrl_c"
 
 
 @action(needs_health=True, seconds=(5, 25))
