@@ -42,6 +42,8 @@ def insist(world, host, line, result=None):
             line += f" {flag[1]}"
         elif re.search(r"[Rr]epeat th|same command again|after it\b|[Tt]ry again", result.err):
             time.sleep(2)
+        elif line.startswith("repair"):
+            break  # repairs.py follows that advice, because it changes what the result must be
         elif f"'lockstepctl {line.split()[0]}'" in result.text or not follow(world, host, result.text):
             break
         result = world.ctl(host, line)
