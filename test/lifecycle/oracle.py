@@ -3,6 +3,7 @@ import contextlib
 import functools
 import re
 import signal
+import time
 
 import pymysql
 from sqlgen.node import Node, query
@@ -73,6 +74,14 @@ def check_writer(world):
         raise Finding("health", f"status says healthy, but HAProxy takes no write; the writers are {writers()}")
 
 
+def check_dates(world):
+    """Work that is dated ahead would look recent, and not fall due, for as long."""
+    status = world.nodes()[0].ask("status")
+    for name, job in status["jobs"].items() if status.get("healthy") else ():
+        if job.get("succeeded", 0) > time.time() + 3600:
+            raise Finding("health", f"status says healthy, but the last {name} is dated in the future: {job}")
+
+
 @contextlib.contextmanager
 def restored_server(host, folder):
     node = Node("restore", {"unix_socket": str(host.path(f"{folder}/sock"))})
@@ -138,6 +147,7 @@ def settle(world):
     check_writer(world)
     recovery.heal(world)
     check_writes(world)
+    check_dates(world)
     recovery.check_logs(world)
 
 

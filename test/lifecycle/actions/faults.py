@@ -4,6 +4,7 @@ import signal
 import time
 
 from ..action import action, need
+from ..base import Finding
 from ..edge import STORE_PORT
 from ..world import names
 
@@ -106,4 +107,5 @@ def store_away(world, host, step):
             world.disturb(lambda node=node: node.shell("umount -l /srv/archive"))
             node.must("mount -t tmpfs -o mode=755 empty /srv/archive")
     time.sleep(step.seconds)
-    world.ctl(host, "backup run")
+    if world.ctl(host, "backup run").ok and any(host.path("/srv/archive").glob("backups/*")):
+        raise Finding("health", "a backup has succeeded, although the store is away")
