@@ -93,7 +93,7 @@ must sql 2 "SET wsrep_sync_wait=15; INSERT INTO d.m VALUES (2), (3)"
 follow storage-engine "not in InnoDB" "save them with mariadb-dump on each node, and load the right dump on one" convert m
 expect_same "the other node has the rows of the dump" 5 "$(sql 1 "SELECT SUM(a) FROM d.m")"
 for i in 1 2; do must sql $i "SET GLOBAL wsrep_mode=REPLICATE_MYISAM"; done
-must sql 1 "CREATE TABLE d.r (a CHAR(36) PRIMARY KEY) ENGINE=MyISAM; INSERT INTO d.r VALUES (UUID())"
+must sql 1 "CREATE TABLE d.r (a CHAR(36) PRIMARY KEY) ENGINE=MyISAM; INSERT INTO d.r VALUES ('a')"
 follow storage-engine wsrep_mode "run ALTER TABLE ... ENGINE=InnoDB" convert r
 
 arguments=(--timeout 1ms)

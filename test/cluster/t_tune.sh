@@ -58,7 +58,10 @@ expect_same "--tune galera: the log is not synced, and reads use leases" "none l
 expect "doctor counts no sync, and no wait for a read" eventually costs "n['commit_syncs'] == 0 and n['causal_read_ms'] == 0"
 advised durability "" "Remove cluster.guarantees=galera and restart, or set innodb_flush_log_at_trx_commit=1"
 for i in 1 2; do must sql $i "SET GLOBAL innodb_flush_log_at_trx_commit = 1"; done
+advised durability "sync_binlog is 0" "Set sync_binlog=1"
+for i in 1 2; do must sql $i "SET GLOBAL sync_binlog = 1"; done
 cured
+for i in 1 2; do must sql $i "SET GLOBAL sync_binlog = 0"; done
 must on_slow_disk examine 1
 expect "doctor times the disk itself then" ctl_json "j['nodes'][0]['commit_syncs'] == 1 and j['nodes'][0]['commit_ms'] >= 20"
 
