@@ -11,9 +11,8 @@ from sqlgen.node import query
 
 from .base import CLIENT_BOUND, Finding
 
-# These hang the server by themselves, or block other sessions for as long as the paced load holds them. A DROP of a
-# temporary table together with a missing one is reported as a DDL mismatch.
-WITHOUT = ("kill", "locks", "flush", "streaming", "next_values", "temporary")
+# These hang the server by themselves, or block other sessions for as long as the paced load holds them.
+WITHOUT = ("kill", "locks", "flush", "streaming", "next_values")
 MAX_COLUMNS = 900
 
 

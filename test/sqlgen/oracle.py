@@ -16,6 +16,8 @@ from .snapshot import Snapshot
 FATAL = ("crash", "hang", "left")  # the kinds of finding after which a cluster is of no further use
 CRASH = re.compile(r"got signal \d+|Assertion|AddressSanitizer|runtime error:")
 LEFT = re.compile(r"Inconsistent by consensus|is inconsistent with group|Inconsistency detected|\[ERROR\] Aborting")
+MISMATCH = re.compile(r"DDL at seqno .*, but not on every node")
+STALL = re.compile(r"This node is stalled.*")
 REPEATED = re.compile(r"Slave SQL: Error '.* on query|mariadbd: Can't find record")  # the next line says it again
 IDLE = re.compile(r"^(wsrep \w+ idle|wsrep applier committed|After apply log event|Waiting on empty queue) None|"
                   r"PROCESSLIST")
@@ -51,7 +53,7 @@ def last_errors(log):
 
 def status(connection):
     return dict(query(connection, "SHOW GLOBAL STATUS WHERE Variable_name IN ('wsrep_local_state_comment', "
-                                  "'wsrep_ready', 'lockstep_ddl_mismatches', 'lockstep_apply_wait')"))
+                                  "'wsrep_ready')"))
 
 
 def differences(kind, nodes, contents):
@@ -82,11 +84,10 @@ class Oracle:
     def __init__(self, nodes, timeout):
         self.nodes, self.timeout = nodes, timeout
         self.log_starts = [node.log_size() for node in nodes]
-        self.binlog_starts, self.mismatches = [], []
+        self.binlog_starts = []
         for node in nodes:
             with node.connect(timeout) as connection:
                 self.binlog_starts.append(query(connection, "SHOW MASTER STATUS"))
-                self.mismatches.append(status(connection).get("lockstep_ddl_mismatches"))
 
     def check(self, history, has_ended=True):
         """The findings, gravest first. has_ended is the result of Load.run()."""
@@ -136,8 +137,7 @@ class Oracle:
                     if state["wsrep_ready"] != "ON":
                         return Finding("left", f"a node is {state['wsrep_local_state_comment']}",
                                        f"{node.name}\n{log[-2000:]}")
-                    if state.get("lockstep_apply_wait"):
-                        details.append(f"{node.name} reports: {state['lockstep_apply_wait']}")
+                    details += [f"{node.name} reports: {line}" for line in STALL.findall(log)[-1:]]
                     for _, user, _, _, command, _, doing, sql, *_ in query(connection, "SHOW FULL PROCESSLIST"):
                         if (doing or sql) and not IDLE.search(f"{doing} {sql or None}"):
                             states.add(general(doing or command))
@@ -176,7 +176,6 @@ class Oracle:
                 yield Finding("hang", "the nodes do not come to rest")
                 return
             snapshots = [Snapshot(connection) for connection in connections]
-            states = [status(connection) for connection in connections]
         for kind in ("definitions", "accounts", "rows"):
             yield from differences(kind, self.nodes, [getattr(snapshot, kind) for snapshot in snapshots])
         for summary, details in Model(history).violations(snapshots[0]):
@@ -184,10 +183,9 @@ class Oracle:
         for node, start in zip(self.nodes, self.binlog_starts):
             if start:
                 yield from self.verify_binlog(node, *start[0][:2])
-        for state, before in zip(states, self.mismatches):
-            if state.get("lockstep_ddl_mismatches") != before:
-                yield Finding("mismatch", "DDL has failed on some nodes only", state["lockstep_ddl_mismatches"])
-                break
+        mismatches = sorted({line for _, log in self.logs() for line in MISMATCH.findall(log)})
+        if mismatches:
+            yield Finding("mismatch", "DDL has failed on some nodes only", "\n".join(mismatches))
         if fragments:
             yield Finding("hang", "the nodes keep fragments of a stream")
         yield from false_refusals(history)

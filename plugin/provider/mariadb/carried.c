@@ -148,14 +148,16 @@ static char *quote_default_role(const struct ls_sql_text *text, size_t *len)
     return converted;
 }
 
-static char *complete_view(const struct ls_sql_text *text, size_t *len)
+static char *restore_clauses(const struct ls_sql_text *text, size_t *len)
 {
     const struct ls_server_text *sent = ls_session_text();
 
-    return sent != NULL
-               ? ls_portable_view(
-                     text, &(struct ls_sql_text){sent->str, sent->length, text->sql_mode}, len)
-               : NULL;
+    if (sent == NULL) {
+        return NULL;
+    }
+    const struct ls_sql_text own = {sent->str, sent->length, text->sql_mode};
+    char *view = ls_portable_view(text, &own, len);
+    return view != NULL ? view : ls_portable_drop(text, &own, len);
 }
 
 static char *reword(const struct ls_sql_text *text, size_t *len)
@@ -207,7 +209,7 @@ static void adapt_text(const struct ls_innodb *innodb, struct events *e, struct 
     size_t size = 0;
 
     revise(&d, quote_default_role(&d.text, &d.next_len));
-    revise(&d, complete_view(&d.text, &d.next_len));
+    revise(&d, restore_clauses(&d.text, &d.next_len));
     revise(&d, reword(&d.text, &d.next_len));
     revise(&d, add_settings(innodb, &d.text, &d.next_len));
     revise(&d, ls_exempt_mark_trusted(&d.text, &d.next_len));

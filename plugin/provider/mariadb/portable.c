@@ -367,6 +367,27 @@ char *ls_portable_view(const struct ls_sql_text *text, const struct ls_sql_text 
     return c.text;
 }
 
+/* ---- DROP TABLE ---- */
+
+static bool skip_drop_table(struct ls_lexer *s)
+{
+    return ls_lexer_skip(s, "DROP") && (ls_lexer_skip(s, "TABLE") || ls_lexer_skip(s, "TABLES"));
+}
+
+char *ls_portable_drop(const struct ls_sql_text *text, const struct ls_sql_text *sent, size_t *len)
+{
+    struct ls_lexer s = ls_lexer_begin(text), own = find_verb(sent);
+    struct copy c = {.upto = text->at};
+
+    if (skip_drop_table(&s) && skip_drop_table(&own) && !ls_lexer_is(&s, "IF") &&
+        ls_lexer_is(&own, "IF")) {
+        replace(&c, s.at, 0, "IF EXISTS ");
+        append(&c, c.upto, (size_t)(text->at + text->len - c.upto));
+    }
+    *len = c.len;
+    return c.text;
+}
+
 /* ---- what cannot be reworded ---- */
 
 static bool reads_session(const struct ls_lexer *s)
