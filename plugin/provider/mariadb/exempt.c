@@ -17,6 +17,7 @@
 
 #define A_YEAR 31536000    /* the most that lock_wait_timeout takes */
 #define TIMER_WITHIN 4096  /* words from the start of the connection */
+#define TIMER_WORDS 16     /* more than one has */
 #define USER_BEFORE_NAME 2 /* words between `user` and `priv_user` of a Security_context */
 #define TRUST "log_bin_trust_function_creators"
 #define TRUSTED "/* lockstep: trusted */ "
@@ -73,6 +74,18 @@ static void ignore_timeout(void *connection)
 {
 }
 
+/* Waits for a callback that the timers' thread has already fetched. That thread holds their lock
+ * meanwhile, and ending an expired timer only takes that lock. */
+static void await_timeouts(void)
+{
+    unsigned long expired[TIMER_WORDS];
+
+    memset(expired, 1, sizeof(expired));
+    if (ls_symbols.end_timer != NULL) {
+        ls_symbols.end_timer(expired);
+    }
+}
+
 /* The timer of max_statement_time runs already. It is a part of the connection, and is recognised
  * by its callback and that one's argument. */
 static void silence_timer(void *connection)
@@ -82,6 +95,7 @@ static void silence_timer(void *connection)
     for (size_t i = 0; ls_symbols.on_timeout != NULL && i < TIMER_WITHIN; i++) {
         if (words[i] == (uintptr_t)ls_symbols.on_timeout && words[i + 1] == (uintptr_t)connection) {
             overwrite(&words[i], (uintptr_t)ignore_timeout);
+            await_timeouts();
             return;
         }
     }

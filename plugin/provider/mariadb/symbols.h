@@ -179,6 +179,7 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     FN(LS_FOR_EQUAL_DDL, own_account, "_Z19get_default_definerP3THDP8LEX_USERb", void, void *thd,  \
        struct ls_server_account *out, bool role)                                                   \
     VAR(LS_FOR_EQUAL_DDL, applier_user, "wsrep_user", const char *const)                           \
+    FN(LS_FOR_EQUAL_DDL, end_timer, "thr_timer_end", void, void *timer)                            \
     FN(LS_FOR_EQUAL_DDL, on_timeout, "thd_kill_timeout", void, void *thd)                          \
     FN(LS_FOR_EQUAL_DDL, find_temporary, "_ZN3THD31find_tmp_table_share_w_base_keyEPKcj", void *,  \
        void *thd, const char *key, unsigned len)                                                   \
