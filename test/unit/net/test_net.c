@@ -593,7 +593,8 @@ static void test_bulk_breaks_off(void **state)
     struct node *a = node_start_id(1);
     struct node *b = node_start_id(2);
     uint8_t *data = malloc(size);
-    struct bulk_call call = {.to = &b->id,
+    const struct ls_uuid to = b->id; /* outlives b */
+    struct bulk_call call = {.to = &to,
                              .pieces = {{.data = data, .len = 50},
                                         {.data = data, .len = 50},
                                         {.data = data, .len = size - 100}}};
