@@ -20,7 +20,7 @@ cut_ahead() {
     must sql 1 "INSERT INTO t.k VALUES ('before $name')"
     "$@"
     echo hold >"$lag"
-    must sql 1 "INSERT INTO t.k VALUES ('$name')"
+    must sql 1 "INSERT INTO t.k VALUES ('$name'); FLUSH LOCAL ENGINE LOGS" # with log_bin, a commit syncs only its prepare
     must power_cut 1 2 3
     rm -f "$lag"
     log_mark 1
