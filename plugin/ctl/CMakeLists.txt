@@ -22,4 +22,4 @@ add_custom_command(OUTPUT ${man} ${completion} DEPENDS lockstepctl
                    COMMAND lockstepctl --generate bash > ${completion})
 add_custom_target(lockstepctl_manual ALL DEPENDS ${man} ${completion})
 
-set_source_files_properties(lab/place.c PROPERTIES COMPILE_DEFINITIONS LS_PLUGIN_PATH="${LS_PLUGIN_FULL_DIR}/lockstep_status.so")
+set_source_files_properties(cmd/test_server/place.c PROPERTIES COMPILE_DEFINITIONS LS_PLUGIN_PATH="${LS_PLUGIN_FULL_DIR}/lockstep_status.so")

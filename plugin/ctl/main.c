@@ -1,10 +1,10 @@
 /* lockstepctl: parses the command line and runs one command of the table. */
 #include "lockstep_version.h"
-#include "plugin/ctl/frame/arguments.h"
-#include "plugin/ctl/frame/interrupt.h"
-#include "plugin/ctl/frame/login.h"
-#include "plugin/ctl/frame/manual.h"
-#include "plugin/ctl/frame/output.h"
+#include "plugin/ctl/cli/arguments.h"
+#include "plugin/ctl/cli/interrupt.h"
+#include "plugin/ctl/cli/manual.h"
+#include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cluster/login.h"
 
 #include <locale.h>
 #include <stdio.h>

@@ -1,5 +1,5 @@
-/* The rules for the jobs "scrub" (plugin/ctl/scrub/walk.h) and "differences"
- * (plugin/ctl/verify/known.h). */
+/* The rules for the jobs "scrub" (plugin/ctl/cmd/scrub/walk.h) and "differences"
+ * (plugin/ctl/compare/known_differences.h). */
 #ifndef LS_PROBLEMS_SCRUB_H
 #define LS_PROBLEMS_SCRUB_H
 

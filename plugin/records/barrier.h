@@ -1,9 +1,10 @@
 /* The statements that lockstepctl orders for its own ends. Each drops a table that does not exist,
  * so every release executes it, and it changes nothing:
  *
- *   DROP TABLE IF EXISTS `lockstepctl`.`verify_barrier_ID`      a pause (plugin/ctl/verify/align.h)
- *   DROP TABLE IF EXISTS `lockstepctl`.`repair_barrier_ID`      one in which rows are repaired
- *   DROP TABLE IF EXISTS `mysql`.`repair_rows_ID` and a comment those rows (ctl/repair/record.h)
+ *   DROP TABLE IF EXISTS `lockstepctl`.`verify_barrier_ID`      a pause
+ * (plugin/ctl/compare/align.h) DROP TABLE IF EXISTS `lockstepctl`.`repair_barrier_ID`      one in
+ * which rows are repaired DROP TABLE IF EXISTS `mysql`.`repair_rows_ID` and a comment those rows
+ * (ctl/repair/record.h)
  *
  * A restore writes what the last one says to any table, so it needs DROP on the database mysql. */
 #ifndef LS_RECORDS_BARRIER_H

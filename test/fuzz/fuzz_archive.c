@@ -1,9 +1,9 @@
 /* What a store returns: S3's replies, an object's envelope, mariabackup's stream and a piece of the
  * log. The first byte chooses. */
-#include "plugin/ctl/backup/pieces.h"
-#include "plugin/ctl/backup/xbstream.h"
-#include "plugin/ctl/bucket/envelope.h"
-#include "plugin/ctl/bucket/s3_reply.h"
+#include "plugin/ctl/archive/bucket/envelope.h"
+#include "plugin/ctl/archive/bucket/s3_reply.h"
+#include "plugin/ctl/archive/store/pieces.h"
+#include "plugin/ctl/archive/store/xbstream.h"
 #include "wsrep/base/assert.h"
 
 #include <string.h>

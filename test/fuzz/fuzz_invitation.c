@@ -1,7 +1,7 @@
 /* An invitation as people paste it, and the enrolment's messages as any host may send them. */
 #include "gcomm/options/cluster_url.h"
-#include "plugin/ctl/frame/text.h"
-#include "plugin/ctl/setup/invitation.h"
+#include "plugin/ctl/cli/text.h"
+#include "plugin/ctl/host/invitation.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/base/hash.h"
 

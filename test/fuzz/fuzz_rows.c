@@ -1,8 +1,8 @@
 /* Row events from other nodes, statements from clients, times from users: whatever the bytes, each
  * value lies within its event, and its text fits. The first bytes also shape a valid table map. */
 #include "plugin/binlog/values.h"
-#include "plugin/ctl/history/ddl.h"
-#include "plugin/ctl/history/moment.h"
+#include "plugin/ctl/cli/moment.h"
+#include "plugin/ctl/schema/ddl_effect.h"
 #include "plugin/records/change_rule.h"
 #include "wsrep/base/assert.h"
 

@@ -18,7 +18,7 @@
 #include <string.h>
 
 #define JOBS_MAX 8
-#define DIFFERENCES "differences" /* plugin/ctl/verify/known.h */
+#define DIFFERENCES "differences" /* plugin/ctl/compare/known_differences.h */
 #define NAME_SIZE 25
 #define NAME_LETTERS "abcdefghijklmnopqrstuvwxyz_"
 #define VERSION_MAX (INT64_C(1) << 53) /* JavaScript's integers */

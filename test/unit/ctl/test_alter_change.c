@@ -1,6 +1,6 @@
 /* How lockstepctl alter reads a change and a table's name. */
-#include "plugin/ctl/alter/change.h"
-#include "plugin/ctl/alter/utf8.h"
+#include "plugin/ctl/cmd/alter/change.h"
+#include "plugin/ctl/cmd/alter/utf8.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

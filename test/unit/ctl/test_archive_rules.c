@@ -1,6 +1,6 @@
 /* What a prune keeps, whose retention counts, and what an archive is found to lack. */
-#include "plugin/ctl/backup/audit.h"
-#include "plugin/ctl/backup/retention.h"
+#include "plugin/ctl/archive/health/audit.h"
+#include "plugin/ctl/archive/store/retention.h"
 
 #include <setjmp.h>
 #include <stdlib.h>

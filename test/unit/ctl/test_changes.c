@@ -2,7 +2,7 @@
 #include "test/unit/log/fixture.h"
 
 #include "plugin/binlog/write.h"
-#include "plugin/ctl/history/changes.h"
+#include "plugin/ctl/archive/log/changes.h"
 #include "wsrep/base/hash.h"
 #include "wsrep/writeset/format.h"
 

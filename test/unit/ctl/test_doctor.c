@@ -1,6 +1,6 @@
 /* The thresholds of doctor's checks on counters, which take too long to reach on a real server. */
-#include "plugin/ctl/doctor/nodes.h"
-#include "plugin/ctl/doctor/speed.h"
+#include "plugin/ctl/cmd/doctor/nodes.h"
+#include "plugin/ctl/cmd/doctor/speed.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

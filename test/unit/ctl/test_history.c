@@ -1,8 +1,8 @@
 /* The pure parts of reading the log: outcomes, times, and what a statement may have changed. */
-#include "plugin/ctl/history/ddl.h"
-#include "plugin/ctl/history/moment.h"
-#include "plugin/ctl/history/outcome.h"
-#include "plugin/ctl/history/words.h"
+#include "plugin/ctl/archive/log/outcome.h"
+#include "plugin/ctl/cli/moment.h"
+#include "plugin/ctl/schema/ddl_effect.h"
+#include "plugin/ctl/schema/sql_words.h"
 #include "plugin/provider/ddl/rules/outcomes.h"
 #include "plugin/provider/order/ballot.h"
 #include "plugin/records/clearances.h"

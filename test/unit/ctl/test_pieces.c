@@ -1,7 +1,7 @@
 /* The timeline in a tree of pieces that several archivers have written at once, and its index. */
-#include "plugin/ctl/backup/chapters.h"
-#include "plugin/ctl/frame/option_file.h"
-#include "wsrep/service/folder.h"
+#include "plugin/ctl/archive/store/piece_index.h"
+#include "plugin/ctl/cli/option_file.h"
+#include "plugin/ctl/os/folder.h"
 #include "wsrep/service/service.h"
 
 #include <setjmp.h>

@@ -1,5 +1,5 @@
 /* What a repair decides from its facts, and which statements count as its own. */
-#include "plugin/ctl/repair/choice.h"
+#include "plugin/ctl/compare/source_choice.h"
 #include "plugin/records/barrier.h"
 
 #include <setjmp.h>

@@ -1,6 +1,6 @@
 /* The four examples in the Amazon S3 API Reference, "Signature Calculations for the Authorization
  * Header: Transferring Payload in a Single Chunk", with its example key. */
-#include "plugin/ctl/bucket/signature.h"
+#include "plugin/ctl/archive/bucket/signature.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,5 +1,5 @@
 /* Which survivor a recovery should continue from, and what another choice loses. */
-#include "plugin/ctl/recover/survivors.h"
+#include "plugin/ctl/cluster/survivors.h"
 
 #include <setjmp.h>
 

@@ -1,5 +1,5 @@
 /* Quoting for SQL and the shell, and text made safe for terminals and JSON. */
-#include "plugin/ctl/frame/text.h"
+#include "plugin/ctl/cli/text.h"
 
 #include <setjmp.h>
 #include <stdlib.h>

@@ -1,0 +1,15 @@
+/* The access key for S3, from a file in the layout of ~/.aws/credentials or of an environment. */
+#ifndef LS_CTL_ARCHIVE_BUCKET_CREDENTIALS_H
+#define LS_CTL_ARCHIVE_BUCKET_CREDENTIALS_H
+
+#include "wsrep/base/error.h"
+
+struct ls_credentials {
+    char id[256], secret[256];
+    char token[4096]; /* "" unless the key is temporary */
+};
+
+/* Takes the profile `default`, or the only one. The error is LS_E_IO, and never quotes the file. */
+enum ls_rc ls_credentials_read(const char *path, struct ls_credentials *out, struct ls_error *err);
+
+#endif

@@ -1,0 +1,15 @@
+/* The XML of S3's replies: an error, or a page of ListObjectsV2. */
+#ifndef LS_CTL_ARCHIVE_BUCKET_S3_REPLY_H
+#define LS_CTL_ARCHIVE_BUCKET_S3_REPLY_H
+
+#include "plugin/ctl/archive/bucket/driver.h"
+
+struct ls_s3_error {
+    char code[64], message[200], region[64]; /* each may be "" */
+};
+
+void ls_s3_read_error(const char *xml, size_t size, struct ls_s3_error *out);
+/* Names lose the prefix. False: it is no whole listing. */
+bool ls_s3_read_listing(const char *xml, size_t size, const char *prefix, struct ls_listing *out);
+
+#endif

@@ -1,0 +1,11 @@
+/* What `status` and `doctor` say about the archive that the option files name. */
+#ifndef LS_CTL_ARCHIVE_HEALTH_HEALTH_H
+#define LS_CTL_ARCHIVE_HEALTH_HEALTH_H
+
+#include "plugin/ctl/cluster/node.h"
+
+/* It reads the archive back. An array of {"warning": boolean, "text"} for json_decref(); empty
+ * without an archive. n is a node of the primary component. */
+json_t *ls_archive_findings(const struct ls_ctl_node *n);
+
+#endif

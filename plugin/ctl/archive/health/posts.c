@@ -1,0 +1,193 @@
+/* See posts.h. */
+#include "plugin/ctl/archive/health/posts.h"
+
+#include "gcomm/log/identity.h"
+#include "plugin/ctl/archive/store/store.h"
+#include "plugin/ctl/cli/moment.h"
+#include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cluster/jobs.h"
+#include "plugin/ctl/cluster/login.h"
+#include "wsrep/base/text.h"
+#include "wsrep/os/clock.h"
+#include "wsrep/os/file.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define PROBLEM_BYTES 400
+#define POST_US 3000000
+#define RECONNECT_US 10000000
+#define REFUSED_US 600000000
+#define TIMEOUT_US 1000000
+#define OTHERS_COPE_S 20
+
+json_t *ls_posts_text(const char *text)
+{
+    char part[PROBLEM_BYTES];
+
+    ls_text_copy(part, sizeof(part), text != NULL ? text : "");
+    return ls_ctl_json_text(part[0] != '\0' ? part : NULL);
+}
+
+static bool is_current(struct ls_ctl_node *n)
+{
+    return (n->mysql != NULL && ls_ctl_refresh(n)) || ls_ctl_connect(n);
+}
+
+/* Takes the fields. */
+static bool merge(struct ls_ctl_node *n, const char *name, json_t *fields)
+{
+    json_t *job = ls_ctl_job(n, name), *value;
+    const char *key;
+
+    job = job != NULL ? job : json_object();
+    json_object_foreach(fields, key, value)
+    {
+        (void)(json_is_null(value) ? json_object_del(job, key) : json_object_set(job, key, value));
+    }
+    bool posted = ls_ctl_job_post(n, name, job);
+    json_decref(job);
+    json_decref(fields);
+    return posted;
+}
+
+bool ls_posts_update(struct ls_ctl_node *n, const char *job, json_t *fields)
+{
+    if (!is_current(n)) {
+        json_decref(fields);
+        return false;
+    }
+    return merge(n, job, fields);
+}
+
+void ls_posts_outcome(const char *store, const char *job, const char *problem, json_t *fields)
+{
+    struct ls_ctl_node *n = ls_ctl_node_new(NULL);
+
+    if (ls_store_is_configured(store) && ls_ctl_connect(n) && ls_ctl_has_jobs(n)) {
+        json_t *all = json_pack("{s:I, s:o}", problem != NULL ? "failed" : "succeeded",
+                                (json_int_t)ls_moment_now(), "problem", ls_posts_text(problem));
+
+        json_object_set_new(all, "failing", json_integer(problem != NULL));
+        json_object_set_new(all, "by", ls_ctl_json_text(n->name));
+        json_object_update(all, fields);
+        if (!merge(n, job, all)) {
+            ls_ctl_warn("The cluster's status does not show this result: %s", n->error);
+        }
+    }
+    json_decref(fields);
+    ls_ctl_node_free(n);
+}
+
+bool ls_posts_expect_archive(const struct ls_ctl_node *n, const char *store)
+{
+    json_t *job = ls_ctl_job(n, LS_JOB_BACKUP);
+    bool expects = ls_ctl_json_number(job, "every", 0) > 0 ||
+                   (ls_ctl_json_number(job, "succeeded", 0) > 0 && ls_store_is_configured(store));
+
+    json_decref(job);
+    return expects;
+}
+
+struct ls_archive_poster ls_archive_poster_open(const char *store)
+{
+    if (ls_source_choice.from != NULL || !ls_store_is_configured(store)) {
+        return (struct ls_archive_poster){0};
+    }
+    /* A server that hangs must not hold the archiver up. */
+    ls_ctl_common.timeout_us = TIMEOUT_US;
+    return (struct ls_archive_poster){.node = ls_ctl_node_new(NULL)};
+}
+
+void ls_archive_poster_locate(const struct ls_archive_poster *p, struct ls_source *source)
+{
+    const struct ls_ctl_node *n = p->node;
+
+    if (ls_source_choice.from != NULL) {
+        return;
+    }
+    struct ls_source found =
+        ls_source_find(n != NULL && n->mysql != NULL && ls_ctl_is_configured(n) ? n : NULL);
+    if (ls_identity_is_in(found.dir) && !ls_file_is_same(found.dir, source->dir)) {
+        ls_ctl_warn("The node's log is now in %s", found.dir);
+        ls_source_free(source);
+        *source = found;
+    } else {
+        ls_source_free(&found);
+    }
+}
+
+/* The end of a log that the server no longer writes looks like a quiet time. For free(), or NULL.
+ */
+static char *compare_with_server(struct ls_archive_poster *p, struct ls_archive_progress *progress)
+{
+    int64_t committed = ls_ctl_status_number(p->node, "wsrep_last_committed", 0);
+    bool keeps_up =
+        progress->seqno >= committed || (p->awaited != 0 && progress->seqno >= p->awaited);
+    bool is_stuck = !keeps_up && p->awaited != 0 && progress->problem == NULL &&
+                    ls_clock_us() - p->awaited_us > OTHERS_COPE_S * INT64_C(1000000) &&
+                    ls_moment_now() - progress->caught_up_s < OTHERS_COPE_S;
+
+    if (keeps_up || p->awaited == 0) {
+        p->awaited = committed;
+        p->awaited_us = ls_clock_us();
+    }
+    progress->caught_up_s = keeps_up ? progress->caught_up_s : 0;
+    return is_stuck ? ls_ctl_format("the log that the archiver reads ends at seqno %" PRId64
+                                    ", but the server is at %" PRId64
+                                    ". Check datadir and gcache.dir in the option files",
+                                    progress->seqno, committed)
+                    : NULL;
+}
+
+/* One archiver's trouble is no problem while another keeps the archive current. */
+static json_t *news(const json_t *job, const struct ls_archive_progress *progress)
+{
+    int64_t known_s = ls_ctl_json_number(job, "caught_up", 0), now_s = ls_moment_now();
+
+    if (progress->problem != NULL && llabs(now_s - known_s) > OTHERS_COPE_S) {
+        return json_pack(
+            "{s:I, s:o, s:b}", "caught_up",
+            (json_int_t)(known_s > 0 && known_s < now_s ? known_s : now_s - OTHERS_COPE_S - 1),
+            "problem", ls_posts_text(progress->problem), "needs_backup", progress->needs_backup);
+    }
+    if (progress->caught_up_s > known_s || (progress->caught_up_s > 0 && known_s > now_s)) {
+        return json_pack("{s:I, s:I, s:n, s:n}", "caught_up", (json_int_t)progress->caught_up_s,
+                         "seqno", (json_int_t)progress->seqno, "problem", "needs_backup");
+    }
+    return NULL;
+}
+
+void ls_archive_post(struct ls_archive_poster *p, const struct ls_archive_progress *progress)
+{
+    struct ls_ctl_node *n = p->node;
+
+    if (n == NULL || ls_clock_us() < p->next_us ||
+        (progress->problem == NULL && progress->caught_up_s == 0)) {
+        return;
+    }
+    bool connected = is_current(n), refused = !connected && ls_ctl_login_refused(n);
+    if (connected && ls_ctl_has_jobs(n) && ls_ctl_has_quorum(n)) {
+        struct ls_archive_progress checked = *progress;
+        char *stuck = compare_with_server(p, &checked);
+
+        checked.problem = stuck != NULL ? stuck : checked.problem;
+        json_t *job = ls_ctl_job(n, LS_JOB_ARCHIVE), *fields = news(job, &checked);
+        free(stuck);
+        refused = fields != NULL && !merge(n, LS_JOB_ARCHIVE, fields) && n->mysql != NULL;
+        json_decref(job);
+    }
+    if (refused && !p->warned) {
+        ls_ctl_warn("Archiving goes on, but the cluster's status does not show it: %s", n->error);
+    }
+    p->warned = refused;
+    p->next_us = ls_clock_us() + (connected ? POST_US : refused ? REFUSED_US : RECONNECT_US);
+}
+
+void ls_archive_poster_close(struct ls_archive_poster *p)
+{
+    if (p->node != NULL) {
+        ls_ctl_node_free(p->node);
+    }
+}

@@ -1,0 +1,264 @@
+/* See ancestry.h. */
+#include "plugin/ctl/archive/history/ancestry.h"
+
+#include "plugin/ctl/archive/history/source.h"
+#include "plugin/ctl/archive/store/piece_index.h"
+#include "plugin/ctl/archive/store/timelines.h"
+#include "plugin/ctl/cli/interrupt.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+#define WATCH_US 6000000 /* three rounds of an archiver */
+
+/* The first segment of a cluster has no configuration before its first entry. */
+void ls_ancestry_cluster(const char *log_dir, const char *key_file, char out[LS_UUID_STR_SIZE])
+{
+    struct ls_error ignored;
+    struct ls_history h;
+
+    out[0] = '\0';
+    if (ls_history_open(&h, log_dir, key_file, &ignored) == LS_OK &&
+        ls_history_seek(&h, h.files.parts[h.files.count - 1].seqno, &ignored) == LS_OK) {
+        h.upto = h.seqno + 1;
+        if (h.config.count == 0) {
+            (void)ls_history_next(&h, &ignored);
+        }
+        if (h.config.count > 0) {
+            ls_uuid_format(&h.config.group, out);
+        }
+    }
+    ls_history_close(&h);
+}
+
+enum ls_rc ls_ancestry_open(struct ls_ancestry *own, const char *log_dir, const char *key_file,
+                            struct ls_error *err)
+{
+    *own = (struct ls_ancestry){0};
+    enum ls_rc rc = ls_log_files_list(log_dir, key_file, &own->files, err);
+
+    rc = rc != LS_OK ? rc : ls_timeline_begin(&own->files, &own->first, err);
+    rc = rc != LS_OK ? rc : ls_timeline_end(&own->files, &own->last, err);
+    if (rc == LS_OK && own->last.index == 0) {
+        rc = ls_error_set(err, LS_E_NOTFOUND, "the log in %s is empty", log_dir);
+    }
+    if ((own->has_log = rc == LS_OK)) {
+        ls_ancestry_cluster(log_dir, key_file, own->cluster);
+    }
+    return rc;
+}
+
+void ls_ancestry_close(struct ls_ancestry *own)
+{
+    ls_log_files_free(&own->files);
+    own->has_log = false;
+}
+
+/* ---- one timeline of either kind ---- */
+
+struct timeline {
+    struct ls_bucket *bucket;
+    int number;
+    struct ls_pieces pieces;
+    bool is_borrowed;
+    struct ls_log_files files;
+    struct ls_log_pos first;
+};
+
+/* LS_E_NOTFOUND: it is empty, or was pruned. Close it in any case. */
+static enum ls_rc open_timeline(struct timeline *t, const struct ls_timelines *archive, int number,
+                                struct ls_error *err)
+{
+    *t = (struct timeline){.bucket = archive->bucket, .number = number};
+    if (t->bucket == NULL) {
+        char *dir = ls_timeline_dir(archive->dir, number);
+        enum ls_rc rc = ls_log_files_list(dir, archive->key_file, &t->files, err);
+
+        free(dir);
+        return rc != LS_OK ? rc : ls_timeline_begin(&t->files, &t->first, err);
+    }
+    const struct ls_mirror *m = archive->mirror;
+    enum ls_rc rc = LS_OK;
+    if ((t->is_borrowed = m != NULL && m->timeline == number && m->pieces.items != NULL)) {
+        t->pieces = m->pieces;
+    } else {
+        rc = ls_chapters_outline(t->bucket, number, &t->pieces, err);
+    }
+    if (rc != LS_OK || t->pieces.count == 0) {
+        return rc != LS_OK ? rc : LS_E_NOTFOUND;
+    }
+    t->first.index = t->pieces.items[0].base_index;
+    t->first.chain = t->pieces.items[0].base_chain;
+    return LS_OK;
+}
+
+static void close_timeline(struct timeline *t)
+{
+    free(t->is_borrowed ? NULL : t->pieces.items);
+    ls_log_files_free(&t->files);
+}
+
+static enum ls_rc contains(const struct timeline *t, const struct ls_log_pos *pos, bool *out,
+                           struct ls_error *err)
+{
+    enum ls_relation relation = LS_RELATION_DIFFERS;
+
+    if (t->bucket != NULL) {
+        return ls_chapters_contain(t->bucket, t->number, &t->pieces, pos, out, err);
+    }
+    enum ls_rc rc = ls_timeline_relate(&t->files, pos, &relation, err);
+    *out = rc == LS_OK && relation == LS_RELATION_CONTAINS;
+    return rc;
+}
+
+/* A timeline that cannot be read proves nothing. */
+static enum ls_rc unless_damage(enum ls_rc rc)
+{
+    return rc == LS_E_NOTFOUND || rc == LS_E_CORRUPT ? LS_OK : rc;
+}
+
+static enum ls_rc is_in_timeline(const struct ls_timelines *archive, int number,
+                                 const struct ls_log_pos *pos, bool *out, struct ls_error *err)
+{
+    struct timeline t;
+    enum ls_rc rc = open_timeline(&t, archive, number, err);
+
+    *out = false;
+    rc = rc != LS_OK ? rc : contains(&t, pos, out, err);
+    close_timeline(&t);
+    return unless_damage(rc);
+}
+
+/* ---- the proof ---- */
+
+/* pos precedes the node's log. Each timeline that has the oldest proven position proves its own
+ * beginning in turn, until one reaches back to pos. */
+static enum ls_rc trace_back(const struct ls_ancestry *own, const struct ls_timelines *archive,
+                             int timeline, const struct ls_log_pos *pos, enum ls_kinship *out,
+                             struct ls_error *err)
+{
+    struct ls_log_pos proven = own->first;
+    enum ls_rc rc = LS_OK;
+
+    for (int number = archive->newest; rc == LS_OK && *out == LS_KIN_UNPROVEN && number > 0;
+         number--) {
+        bool joins = false, has = number == timeline;
+        struct timeline t;
+
+        rc = open_timeline(&t, archive, number, err);
+        rc = rc != LS_OK ? rc : contains(&t, &proven, &joins, err);
+        if (rc == LS_OK && joins && t.first.index > pos->index) {
+            proven = t.first;
+        } else if (rc == LS_OK && joins) {
+            rc = has ? LS_OK : contains(&t, pos, &has, err);
+            *out = has ? LS_KIN_OWN : LS_KIN_UNPROVEN;
+        }
+        close_timeline(&t);
+        rc = unless_damage(rc);
+    }
+    return rc;
+}
+
+enum ls_rc ls_ancestry_relate(const struct ls_ancestry *own, const struct ls_timelines *archive,
+                              int timeline, const struct ls_log_pos *pos, enum ls_kinship *out,
+                              struct ls_error *err)
+{
+    enum ls_relation relation;
+    enum ls_rc rc = ls_timeline_relate(&own->files, pos, &relation, err);
+    bool continues = false;
+
+    *out = LS_KIN_UNPROVEN;
+    if (rc != LS_OK) {
+        return rc;
+    }
+    switch (relation) {
+    case LS_RELATION_CONTAINS:
+        *out = LS_KIN_OWN;
+        break;
+    case LS_RELATION_DIFFERS:
+        *out = LS_KIN_OTHER;
+        break;
+    case LS_RELATION_ENDS_BEFORE:
+        rc = timeline != 0 ? is_in_timeline(archive, timeline, &own->last, &continues, err) : LS_OK;
+        *out = continues ? LS_KIN_OWN : LS_KIN_UNPROVEN;
+        break;
+    case LS_RELATION_BEGINS_AFTER:
+        rc = trace_back(own, archive, timeline, pos, out, err);
+        break;
+    }
+    return rc;
+}
+
+/* ---- the archive's end ---- */
+
+/* Of the newest timeline, from *end on. Its index stays 0 if there is none. */
+static enum ls_rc find_end(const struct ls_timelines *archive, struct ls_log_pos *end,
+                           struct ls_error *err)
+{
+    struct ls_piece_id last = {0};
+    struct timeline t;
+    enum ls_rc rc;
+
+    if (archive->bucket != NULL) {
+        rc = ls_pieces_find_last(archive->bucket, archive->newest, end->index, &last, err);
+        *end = (struct ls_log_pos){
+            .index = last.end_index, .seqno = last.end_seqno, .chain = last.end_chain};
+        return rc;
+    }
+    rc = open_timeline(&t, archive, archive->newest, err);
+    rc = rc != LS_OK ? rc : ls_timeline_end(&t.files, end, err);
+    close_timeline(&t);
+    return unless_damage(rc);
+}
+
+/* A log that cannot be read shows no fork, and must not keep a backup from being taken. Unless
+ * grown_to is NULL, it is set to the archive's seqno if that rises after a fork. */
+static bool find_fork(const struct ls_archive *a, const struct ls_ctl_node *n, int64_t *grown_to)
+{
+    struct ls_source source = ls_source_find(n);
+    struct ls_timelines archive = {a->store, source.key_file, a->bucket, 0, NULL};
+    enum ls_kinship kinship = LS_KIN_OWN;
+    struct ls_log_pos end = {0};
+    struct ls_ancestry own;
+    struct ls_error why;
+
+    if (a->bucket == NULL) {
+        archive.newest = ls_timeline_newest(a->store);
+    } else {
+        (void)ls_pieces_newest_timeline(a->bucket, &archive.newest, &why);
+    }
+    bool forked =
+        ls_ancestry_open(&own, source.dir, source.key_file, &why) == LS_OK && archive.newest > 0 &&
+        find_end(&archive, &end, &why) == LS_OK && end.index > 0 && end.index >= own.first.index &&
+        ls_ancestry_relate(&own, &archive, archive.newest, &end, &kinship, &why) == LS_OK &&
+        kinship != LS_KIN_OWN;
+    struct ls_log_pos later = end;
+    if (forked && grown_to != NULL && ls_ctl_sleep(WATCH_US) &&
+        find_end(&archive, &later, &why) == LS_OK && later.seqno > end.seqno) {
+        *grown_to = later.seqno;
+    }
+    ls_ancestry_close(&own);
+    ls_source_free(&source);
+    return forked;
+}
+
+bool ls_ancestry_has_forked(const struct ls_archive *a, const struct ls_ctl_node *n)
+{
+    return find_fork(a, n, NULL);
+}
+
+enum ls_rc ls_ancestry_check_rival(const struct ls_archive *a, const struct ls_ctl_node *n,
+                                   struct ls_error *err)
+{
+    int64_t seqno = 0;
+
+    if (!find_fork(a, n, &seqno) || seqno == 0) {
+        return LS_OK;
+    }
+    return ls_error_set(err, LS_E_EXISTS,
+                        "another cluster with the same state UUID is writing to the archive, and "
+                        "is at seqno %" PRId64 ". If this one replaces it, stop that one, or run "
+                        "'lockstepctl backup --take-over'. If this is a copy, run 'lockstepctl "
+                        "backup setup --off'",
+                        seqno);
+}

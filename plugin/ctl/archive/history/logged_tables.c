@@ -1,0 +1,204 @@
+/* See logged_tables.h. */
+#include "plugin/ctl/archive/history/logged_tables.h"
+
+#include "plugin/ctl/archive/log/changes.h"
+#include "plugin/ctl/schema/ddl_effect.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+#define SYNC_TIMEOUT_US 60000000
+
+enum ls_rc ls_schema_open(struct ls_schema *s, struct ls_ctl_node *n,
+                          const struct ls_source *source, int64_t seqno, struct ls_error *err)
+{
+    *s = (struct ls_schema){.node = n, .tables = json_object()};
+    enum ls_rc rc = ls_history_open(&s->history, source->dir, source->key_file, err);
+
+    return rc != LS_OK ? rc : ls_history_seek(&s->history, seqno - 1, err);
+}
+
+void ls_schema_close(struct ls_schema *s)
+{
+    for (size_t i = 0; i < s->count; i++) {
+        free((void *)(uintptr_t)s->statements[i].sql.text);
+        free((void *)(uintptr_t)s->statements[i].sql.db);
+    }
+    free(s->statements);
+    json_decref(s->tables);
+    ls_history_close(&s->history);
+    *s = (struct ls_schema){0};
+}
+
+static enum ls_rc collect(void *ctx, const struct ls_change *c, struct ls_error *err)
+{
+    struct ls_schema *s = ctx;
+    struct ls_ctl_buf text = {0};
+
+    if (c->event.type == LS_EVENT_QUERY) {
+        ls_ctl_buf_bytes(&text, c->text, c->text_size);
+        s->statements = ls_ctl_grow(s->statements, s->count + 1, sizeof(*s->statements));
+        s->statements[s->count++] = (struct ls_later_statement){
+            s->history.transaction.seqno, {text.text, text.size, ls_ctl_format("%s", c->db)}};
+    }
+    return LS_OK;
+}
+
+/* Waits until the server has applied what the cluster has committed, and gives its position. A node
+ * that a takeover has left behind applies nothing more, and is where its own commits are read. */
+static enum ls_rc read_position(struct ls_ctl_node *n, int64_t *seqno, struct ls_error *err)
+{
+    int64_t timeout_us = n->timeout_us;
+
+    n->timeout_us = SYNC_TIMEOUT_US;
+    bool synced = ls_ctl_exec(n, "%s",
+                              ls_ctl_status_is(n, "lockstep_superseded", "ON")
+                                  ? "SET SESSION wsrep_dirty_reads = ON"
+                                  : "SET STATEMENT wsrep_sync_wait = 1 FOR SELECT 1") &&
+                  ls_ctl_refresh(n);
+    n->timeout_us = timeout_us;
+    *seqno = ls_ctl_status_number(n, "wsrep_last_committed", -1);
+    return synced && *seqno >= 0 ? LS_OK
+                                 : ls_error_set(err, LS_E_IO, "%s: %.300s", n->name, n->error);
+}
+
+enum ls_rc ls_schema_catch_up(struct ls_schema *s, struct ls_error *err)
+{
+    struct ls_history *h = &s->history;
+    enum ls_rc rc = read_position(s->node, &h->upto, err);
+
+    while (rc == LS_OK && (rc = ls_history_next_patiently(h, err)) == LS_OK) {
+        rc = h->transaction.has_statement ? ls_changes_each(h, collect, s, err) : LS_OK;
+    }
+    if (rc != LS_E_NOTFOUND) {
+        return rc;
+    }
+    if (!ls_ctl_status_is(s->node, "wsrep_cluster_state_uuid", LS_UUID_STR(&h->config.group))) {
+        return ls_error_set(err, LS_E_INVAL, "%s is in another cluster than the log in %s",
+                            s->node->name, h->files.dir);
+    }
+    if (h->seqno < h->upto) {
+        return ls_error_set(err, LS_E_TIMEOUT,
+                            "the log in %s is settled only up to seqno %" PRId64
+                            ", and %s is at %" PRId64,
+                            h->files.dir, h->seqno, s->node->name, h->upto);
+    }
+    return LS_OK;
+}
+
+/* The first collected statement from this seqno on that may have changed the columns; or NULL. */
+static const struct ls_later_statement *find_change(const struct ls_schema *s, int64_t seqno,
+                                                    const char *db, const char *table)
+{
+    for (size_t i = 0; i < s->count; i++) {
+        if (s->statements[i].seqno >= seqno &&
+            ls_ddl_may_change_columns(&s->statements[i].sql, db, table)) {
+            return &s->statements[i];
+        }
+    }
+    return NULL;
+}
+
+/* During a fenced change, a node can have the new columns before the log has the change's end. */
+static enum ls_rc check_not_fenced(const struct ls_ctl_node *n, const char *db, const char *table,
+                                   struct ls_error *err)
+{
+    json_t *change = ls_ctl_status_json(n, "wsrep_schema_change");
+    bool fenced = strcmp(ls_ctl_json_get(change, "method"), "fenced") == 0 &&
+                  strcmp(ls_ctl_json_get(change, "schema"), db) == 0 &&
+                  strcmp(ls_ctl_json_get(change, "table"), table) == 0;
+
+    json_decref(change);
+    return fenced ? ls_error_set(err, LS_E_VERSION, "%s.%s is being altered by 'lockstepctl alter'",
+                                 db, table)
+                  : LS_OK;
+}
+
+/* An object with the columns, and the positions `from` and `to` between which they were read. */
+static json_t *read_table(struct ls_schema *s, const char *db, const char *table,
+                          struct ls_error *err)
+{
+    int64_t from;
+
+    if (read_position(s->node, &from, err) != LS_OK) {
+        return NULL;
+    }
+    json_t *columns =
+        ls_ctl_rows(s->node,
+                    "SELECT COLUMN_NAME name, DATA_TYPE type, COLUMN_TYPE full_type, "
+                    "CHARACTER_SET_NAME charset,"
+                    " IS_GENERATED is_generated, GENERATION_EXPRESSION expression, EXTRA extra,"
+                    " COLUMN_KEY in_key FROM information_schema.COLUMNS"
+                    " WHERE TABLE_SCHEMA = '%s' AND TABLE_NAME = '%s' ORDER BY ORDINAL_POSITION",
+                    db, table);
+    if (columns == NULL) {
+        ls_error_set(err, LS_E_IO, "%s: %.300s", s->node->name, s->node->error);
+    }
+    if (columns == NULL || ls_schema_catch_up(s, err) != LS_OK ||
+        check_not_fenced(s->node, db, table, err) != LS_OK) {
+        json_decref(columns);
+        return NULL;
+    }
+    return json_pack("{s:o, s:I, s:I}", "columns", columns, "from", (json_int_t)from, "to",
+                     (json_int_t)s->history.upto);
+}
+
+/* The statement that lies between this seqno and the reading of the definition; or NULL. */
+static const struct ls_later_statement *find_between(const struct ls_schema *s, const json_t *known,
+                                                     int64_t seqno, const char *db,
+                                                     const char *table)
+{
+    int64_t from = ls_ctl_json_number(known, "from", 0), to = ls_ctl_json_number(known, "to", 0);
+    const struct ls_later_statement *change =
+        find_change(s, (seqno < from ? seqno : from) + 1, db, table);
+
+    return change != NULL && change->seqno <= (seqno > to ? seqno : to) ? change : NULL;
+}
+
+const json_t *ls_schema_columns(struct ls_schema *s, int64_t seqno, const char *db,
+                                const char *table, struct ls_error *err)
+{
+    struct ls_ctl_buf key = {0};
+
+    if (seqno > s->history.seqno && ls_schema_catch_up(s, err) != LS_OK) {
+        return NULL;
+    }
+    ls_ctl_buf_sql(&key, "`%s`.`%s`", db, table);
+    json_t *known = json_object_get(s->tables, key.text);
+    if (known == NULL || (seqno > ls_ctl_json_number(known, "from", 0) &&
+                          find_between(s, known, seqno, db, table) != NULL)) {
+        known = read_table(s, db, table, err);
+        json_object_set_new_nocheck(s->tables, key.text, known);
+    }
+    ls_ctl_buf_free(&key);
+    if (known == NULL) {
+        return NULL;
+    }
+    const struct ls_later_statement *change = find_between(s, known, seqno, db, table);
+    if (change != NULL) {
+        struct ls_ctl_buf text = {0};
+
+        ls_words_add_excerpt(&text, &change->sql, 120);
+        ls_error_set(err, LS_E_VERSION,
+                     "%s.%s may have been altered since, at seqno %" PRId64 ": %s", db, table,
+                     change->seqno, text.text);
+        ls_ctl_buf_free(&text);
+        return NULL;
+    }
+    if (json_array_size(json_object_get(known, "columns")) == 0) {
+        ls_error_set(err, LS_E_VERSION, "%s has no table %s.%s that this account may read",
+                     s->node->name, db, table);
+        return NULL;
+    }
+    return json_object_get(known, "columns");
+}
+
+bool ls_schema_is_unsigned(const json_t *column)
+{
+    return strstr(ls_ctl_json_get(column, "full_type"), " unsigned") != NULL;
+}
+
+bool ls_schema_is_generated(const json_t *column)
+{
+    return strcmp(ls_ctl_json_get(column, "is_generated"), "ALWAYS") == 0;
+}

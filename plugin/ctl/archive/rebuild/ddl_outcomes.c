@@ -1,0 +1,195 @@
+/* See ddl_outcomes.h. */
+#include "plugin/ctl/archive/rebuild/ddl_outcomes.h"
+
+#include "plugin/ctl/cli/moment.h"
+#include "plugin/ctl/cli/output.h"
+#include "plugin/records/vote.h"
+#include "wsrep/writeset/writeset.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+struct ls_open_ending {
+    int64_t seqno;
+    struct ls_ending ending;
+};
+
+static bool is_listed(const struct ls_ctl_list *list, const struct ls_transaction *t)
+{
+    int64_t first, last;
+
+    for (size_t i = 0; i < list->count; i++) {
+        if (ls_seqnos_parse(list->items[i], &first, &last) && first <= t->seqno &&
+            t->seqno <= last) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool ls_rulings_skip(const struct ls_rulings *r, const struct ls_transaction *t)
+{
+    return (t->flags & LS_WS_ISOLATION) != 0 && is_listed(&r->skipped, t);
+}
+
+bool ls_rulings_accept(const struct ls_rulings *r, const struct ls_transaction *t)
+{
+    return is_listed(&r->accepted, t);
+}
+
+static enum ls_rc ask_user(int64_t seqno, const char *why, struct ls_error *err)
+{
+    return ls_error_set(err, LS_E_PROTO,
+                        "seqno %" PRId64 " %s. Check it with 'lockstepctl log show %" PRId64
+                        "'. Then restore with --skip %" PRId64
+                        " to leave it out, or with --accept %" PRId64
+                        " to execute it however it ends",
+                        seqno, why, seqno, seqno, seqno);
+}
+
+static bool has_error(const struct ls_ending *e)
+{
+    return e->origin_error != 0 || e->other_error != 0 || e->vote != LS_VOTE_SUCCESS;
+}
+
+/* ---- before the replay ---- */
+
+enum ls_rc ls_endings_take(struct ls_endings *all, const struct ls_rulings *r,
+                           const struct ls_transaction *t, struct ls_error *err)
+{
+    if (is_listed(&r->accepted, t)) {
+        return LS_OK;
+    }
+    if (t->orphaned) {
+        return ask_user(t->seqno,
+                        "ends a 'lockstepctl alter' that none of its nodes has survived, and the "
+                        "log does not say whether the table was changed",
+                        err);
+    }
+    if (has_error(&t->ending) || t->ending.view != 0) {
+        all->items = ls_ctl_grow(all->items, all->count + 1, sizeof(*all->items));
+        all->items[all->count++] = (struct ls_open_ending){t->seqno, t->ending};
+    }
+    return LS_OK;
+}
+
+enum ls_rc ls_endings_check(const struct ls_endings *all, struct ls_history *h,
+                            struct ls_error *err)
+{
+    struct ls_error unread;
+
+    if (all->count > 0 && ls_history_look_ahead(h, &unread) != LS_OK) {
+        return ls_error_set(err, LS_E_CORRUPT,
+                            "%.300s. That part may say how seqno %" PRId64
+                            " has ended; --accept %" PRId64 "- goes on without it",
+                            unread.text, all->items[0].seqno, all->items[0].seqno);
+    }
+    for (size_t i = 0; i < all->count; i++) {
+        const struct ls_open_ending *e = &all->items[i];
+
+        if (ls_fates_have_mismatch(&h->fates, e->seqno, &e->ending)) {
+            return ask_user(e->seqno, "is DDL that failed on some nodes and succeeded on others",
+                            err);
+        }
+        if (ls_fates_have_recovery(&h->fates, e->seqno, e->ending.view)) {
+            return ask_user(e->seqno,
+                            "is DDL that an outage of all nodes may have interrupted, and the log "
+                            "does not say how much of it took effect",
+                            err);
+        }
+    }
+    return LS_OK;
+}
+
+void ls_endings_free(struct ls_endings *all)
+{
+    free(all->items);
+}
+
+/* ---- in the replay ---- */
+
+/* The server's text for a vote ends with a NUL. */
+static bool is_voted_text(const struct ls_ctl_buf *text, uint64_t vote)
+{
+    return ls_vote_of_error(text->text, text->size + 1) == vote;
+}
+
+/* A vote has the hash of a text: ours for a hidden error, or the server's, which lists the
+ * statement's conditions with or without their messages. BINLOG may add more of them. */
+static bool is_voted_error(struct ls_ctl_node *n, unsigned error, uint64_t vote)
+{
+    char hidden[LS_VOTE_HIDDEN_SIZE];
+    struct ls_ctl_buf codes = {0}, messages = {0};
+    bool same = ls_vote_of_error(hidden, ls_vote_hidden_text(error, hidden)) == vote;
+    json_t *conditions = ls_ctl_rows(n, "SHOW WARNINGS");
+
+    for (size_t i = 0; !same && i < json_array_size(conditions); i++) {
+        const json_t *c = json_array_get(conditions, i);
+
+        ls_ctl_buf_add(&codes, " Error_code: %s;", ls_ctl_json_get(c, "Code"));
+        ls_ctl_buf_add(&messages, " %s, Error_code: %s;", ls_ctl_json_get(c, "Message"),
+                       ls_ctl_json_get(c, "Code"));
+        same = is_voted_text(&codes, vote) || is_voted_text(&messages, vote);
+    }
+    json_decref(conditions);
+    ls_ctl_buf_free(&codes);
+    ls_ctl_buf_free(&messages);
+    return same;
+}
+
+static bool is_logged_error(const struct ls_ending *e, struct ls_ctl_node *n)
+{
+    unsigned error = n->error_number;
+
+    return error != 0 &&
+           (e->vote != LS_VOTE_SUCCESS ? is_voted_error(n, error, e->vote)
+                                       : error == e->origin_error || error == e->other_error);
+}
+
+static void describe_ending(struct ls_ctl_buf *b, const struct ls_ending *e)
+{
+    if (e->vote != LS_VOTE_SUCCESS) {
+        ls_ctl_buf_add(b, "the cluster has voted for another error");
+    } else if (has_error(e)) {
+        ls_ctl_buf_add(b, "it failed in the cluster with error %" PRIu32,
+                       e->origin_error != 0 ? e->origin_error : e->other_error);
+    } else {
+        ls_ctl_buf_add(b, "the log has no error for it");
+    }
+}
+
+/* A statement that failed in the cluster is executed too, for the part of it that took effect. */
+enum ls_rc ls_endings_compare(const struct ls_rulings *r, const struct ls_transaction *t,
+                              const struct ls_sql_text *sql, struct ls_ctl_node *n, bool succeeded,
+                              struct ls_error *err)
+{
+    struct ls_ctl_buf text = {0};
+    enum ls_rc rc = LS_OK;
+
+    if (succeeded && !has_error(&t->ending)) {
+        return LS_OK;
+    }
+    ls_ctl_buf_add(&text, "(");
+    ls_words_add_excerpt(&text, sql, 80);
+    if (succeeded) {
+        ls_ctl_buf_add(&text, ") succeeds here");
+    } else {
+        ls_ctl_buf_add(&text, ") fails here with error %u (%.120s)", n->error_number, n->error);
+    }
+    if (!succeeded && is_logged_error(&t->ending, n)) {
+        ls_ctl_warn("Seqno %" PRId64 " %s, as it did in the cluster", t->seqno, text.text);
+        ls_ctl_buf_free(&text);
+        return LS_OK;
+    }
+    ls_ctl_buf_add(&text, ", but ");
+    describe_ending(&text, &t->ending);
+    if (n->mysql == NULL || (t->flags & LS_WS_ISOLATION) == 0) {
+        rc = ls_error_set(err, LS_E_IO, "seqno %" PRId64 " %s", t->seqno, text.text);
+    } else if (is_listed(&r->accepted, t)) {
+        ls_ctl_warn("Seqno %" PRId64 " %s. It is accepted", t->seqno, text.text);
+    } else {
+        rc = ask_user(t->seqno, text.text, err);
+    }
+    ls_ctl_buf_free(&text);
+    return rc;
+}

@@ -1,0 +1,37 @@
+/* Holds a restore to how each statement has ended in the cluster (rules 26 and 33). Where the log
+ * cannot prove that, only the user can decide. */
+#ifndef LS_CTL_ARCHIVE_REBUILD_DDL_OUTCOMES_H
+#define LS_CTL_ARCHIVE_REBUILD_DDL_OUTCOMES_H
+
+#include "plugin/ctl/archive/log/history.h"
+#include "plugin/ctl/cluster/node.h"
+#include "plugin/ctl/schema/sql_words.h"
+
+/* The user's decisions: seqnos and ranges, as typed. */
+struct ls_rulings {
+    struct ls_ctl_list skipped, accepted;
+};
+
+bool ls_rulings_skip(const struct ls_rulings *r, const struct ls_transaction *t);
+/* Of any transaction, and not only of DDL. */
+bool ls_rulings_accept(const struct ls_rulings *r, const struct ls_transaction *t);
+
+/* The statements that later entries may call into question. All zero: none. */
+struct ls_endings {
+    struct ls_open_ending *items;
+    size_t count;
+};
+
+/* Before the replay: takes each transaction, and then checks them all. */
+enum ls_rc ls_endings_take(struct ls_endings *all, const struct ls_rulings *r,
+                           const struct ls_transaction *t, struct ls_error *err);
+enum ls_rc ls_endings_check(const struct ls_endings *all, struct ls_history *h,
+                            struct ls_error *err);
+void ls_endings_free(struct ls_endings *all);
+
+/* Right after n has executed a statement of t. */
+enum ls_rc ls_endings_compare(const struct ls_rulings *r, const struct ls_transaction *t,
+                              const struct ls_sql_text *sql, struct ls_ctl_node *n, bool succeeded,
+                              struct ls_error *err);
+
+#endif

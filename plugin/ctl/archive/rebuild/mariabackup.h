@@ -1,0 +1,28 @@
+/* The runs of mariabackup. Each appends what it prints to the file `output`. */
+#ifndef LS_CTL_ARCHIVE_REBUILD_MARIABACKUP_H
+#define LS_CTL_ARCHIVE_REBUILD_MARIABACKUP_H
+
+#include "plugin/ctl/archive/store/pack.h"
+#include "plugin/ctl/cluster/node.h"
+
+/* Copies the whole database of the local node n to dir/data, with the account of that connection.
+ */
+enum ls_rc ls_mariabackup_copy(const char *dir, const char *output, struct ls_ctl_node *n,
+                               int64_t expected_bytes, struct ls_error *err);
+/* The same into a bucket; dir is a temporary one. A slow store delays no commit, and fails no
+ * backup: while mariabackup holds its locks, or has redo log to write, what the store does not take
+ * at once goes into a temporary file. */
+enum ls_rc ls_mariabackup_stream(const char *dir, const char *output, struct ls_ctl_node *n,
+                                 int64_t expected_bytes, struct ls_pack *pack,
+                                 struct ls_error *err);
+/* Applies the redo log to the copy. It may exit with 0 and leave data out: see omissions.h. */
+enum ls_rc ls_mariabackup_prepare(const char *copy, const char *output, struct ls_error *err);
+
+/* The position that InnoDB has in the prepared copy. */
+enum ls_rc ls_mariabackup_read_position(const char *output, const char *cluster_uuid,
+                                        int64_t *seqno, struct ls_error *err);
+/* That at the start of this text. The *_galera_info files have the one that the server reported. */
+enum ls_rc ls_mariabackup_parse_position(const char *text, const char *cluster_uuid, int64_t *seqno,
+                                         struct ls_error *err);
+
+#endif

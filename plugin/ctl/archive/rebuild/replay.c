@@ -1,0 +1,320 @@
+/* See replay.h. The rows of many transactions are sent and committed together, and a large
+ * transaction in pieces: nothing reads the database before the replay has ended. */
+#include "plugin/ctl/archive/rebuild/replay.h"
+
+#include "plugin/binlog/ctas.h"
+#include "plugin/ctl/archive/history/repair_record.h"
+#include "plugin/ctl/archive/log/changes.h"
+#include "plugin/ctl/archive/rebuild/delete_history.h"
+#include "plugin/ctl/archive/rebuild/scratch_server.h"
+#include "plugin/ctl/archive/rebuild/statement_context.h"
+#include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cluster/binlog_statement.h"
+#include "plugin/ctl/schema/sql_words.h"
+#include "plugin/records/barrier.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+#define BATCH_BYTES ((size_t)1 << 20)
+
+struct replay {
+    struct ls_ctl_node *node;
+    const struct ls_rulings *rulings;
+    int64_t exact_from;
+    const struct ls_history *history;
+    const struct ls_source *sequel;
+    struct ls_history ahead; /* finds the rows of repairs */
+    const struct ls_transaction *transaction;
+    struct ls_ctl_buf batch;
+    int64_t first, last;         /* seqnos in the batch */
+    struct ls_ctl_buf maps;      /* the table map events of the statement at hand */
+    struct ls_ctl_buf variables; /* for the next statement; see statement_context.h */
+    bool has_user_variables;     /* among them */
+    struct ls_expiry expiry;
+    bool has_temporary; /* the session has a temporary table for the next statement */
+};
+
+static enum ls_rc flush(struct replay *r, struct ls_error *err)
+{
+    struct ls_ctl_node *n = r->node;
+
+    if (r->batch.size > 0 && (!ls_ctl_exec(n, "START TRANSACTION") ||
+                              !ls_send_events(n, &r->batch) || !ls_ctl_exec(n, "COMMIT"))) {
+        return ls_error_set(err, LS_E_IO,
+                            "the rows of seqnos %" PRId64 " to %" PRId64
+                            " do not fit the backup: %.300s",
+                            r->first, r->last, n->error);
+    }
+    return LS_OK;
+}
+
+/* A full batch ends the statement early, and its rest begins with the table maps again. */
+static enum ls_rc add_rows(struct replay *r, const struct ls_change *c, struct ls_error *err)
+{
+    uint16_t flags = c->rows.flags & ~LS_ROWS_NO_UNIQUE_CHECKS;
+    bool ends = (flags & LS_ROWS_STATEMENT_END) != 0;
+    size_t start = r->batch.size;
+
+    ls_ctl_buf_bytes(&r->batch, c->event.bytes, c->event.size);
+    r->last = r->transaction->seqno;
+    bool full = r->batch.size >= BATCH_BYTES;
+    flags |= full ? LS_ROWS_STATEMENT_END : 0;
+    memcpy(r->batch.text + start + LS_ROWS_FLAGS_AT, &flags, sizeof(flags));
+    enum ls_rc rc = full ? flush(r, err) : LS_OK;
+    if (ends) {
+        r->maps.size = 0;
+    } else if (full) {
+        ls_ctl_buf_bytes(&r->batch, r->maps.text, r->maps.size);
+    }
+    return rc;
+}
+
+/* The server ignores an event's invoker outside of replication, and has made our account the admin
+ * of a new role. The second connection has the settings that our quoting needs. */
+static enum ls_rc pass_roles_on(struct replay *r, const struct ls_query_session *to,
+                                struct ls_error *err)
+{
+    struct ls_ctl_node *n = ls_ctl_node_new(r->node->address);
+    json_t *roles = ls_ctl_connect(n) ? ls_ctl_rows(n, "SELECT Role FROM mysql.roles_mapping"
+                                                       " WHERE User = '" LS_SCRATCH_USER "'")
+                                      : NULL;
+    bool passed = roles != NULL;
+
+    n->timeout_us = 0;
+    for (size_t i = 0; passed && i < json_array_size(roles); i++) {
+        const char *role = ls_ctl_json_get(json_array_get(roles, i), "Role");
+
+        passed = (to->host[0] != '\0'
+                      ? ls_ctl_exec(n, "GRANT `%s` TO `%s`@`%s` WITH ADMIN OPTION", role, to->user,
+                                    to->host)
+                      : ls_ctl_exec(n, "GRANT `%s` TO `%s` WITH ADMIN OPTION", role, to->user)) &&
+                 ls_ctl_exec(n, "REVOKE `%s` FROM CURRENT_USER", role);
+    }
+    enum ls_rc rc =
+        passed ? LS_OK
+               : ls_error_set(err, LS_E_IO, "cannot set the admin of a role: %.400s", n->error);
+    json_decref(roles);
+    ls_ctl_node_free(n);
+    return rc;
+}
+
+static bool set_default_collations(struct ls_ctl_node *n, const struct ls_query_session *s)
+{
+    struct ls_ctl_buf ids = {0};
+
+    for (size_t i = 0; i < s->default_count; i++) {
+        ls_ctl_buf_add(&ids, ", %u", s->defaults[i]);
+    }
+    char *map = ls_ctl_value(
+        n,
+        "SELECT COALESCE(GROUP_CONCAT(CHARACTER_SET_NAME, '=', FULL_COLLATION_NAME), '')"
+        " FROM information_schema.COLLATION_CHARACTER_SET_APPLICABILITY WHERE ID IN (0%s)",
+        ls_ctl_buf_text(&ids));
+    bool set = map != NULL && ls_ctl_exec(n, "SET character_set_collations = '%s'", map);
+    free(map);
+    ls_ctl_buf_free(&ids);
+    return set;
+}
+
+static bool renew_session(struct ls_ctl_node *n)
+{
+    ls_ctl_disconnect(n);
+    bool connected = ls_ctl_connect(n);
+    n->timeout_us = 0;
+    return connected && ls_send_format(n);
+}
+
+/* BINLOG takes the other settings from the event. */
+static bool set_up_session(struct ls_ctl_node *n, uint32_t flags, const struct ls_query_session *s)
+{
+    const char *strict = (flags & LS_WS_STRICT_ON) != 0    ? "ON"
+                         : (flags & LS_WS_STRICT_OFF) != 0 ? "OFF"
+                                                           : "DEFAULT";
+
+    return ls_ctl_exec(n, "SET innodb_strict_mode = %s", strict) &&
+           (!s->has_defaults || set_default_collations(n, s)) &&
+           /* A character set is given by any of its collations, which only a collation variable
+              takes. */
+           ls_ctl_exec(n, "SET collation_connection = %u", s->client) &&
+           ls_ctl_exec(n,
+                       "SET character_set_client = @@character_set_connection, "
+                       "collation_connection = %u, collation_server = %u",
+                       s->connection, s->server);
+}
+
+static bool set_variables(struct replay *r)
+{
+    bool set = true;
+
+    for (size_t at = 0; set && at < r->variables.size; at += strlen(r->variables.text + at) + 1) {
+        set = ls_ctl_exec(r->node, "%s", r->variables.text + at);
+    }
+    r->variables.size = 0;
+    return set;
+}
+
+static void add_statement(struct replay *r, const struct ls_binlog_event *e)
+{
+    const struct ls_transaction *t = r->transaction;
+    size_t size = e->size;
+    void *replacing = t->seqno <= r->exact_from && (t->flags & LS_WS_ISOLATION) == 0
+                          ? ls_ctas_replacing(e->bytes, e->size, &size)
+                          : NULL;
+
+    ls_ctl_buf_bytes(&r->batch, replacing != NULL ? replacing : e->bytes, size);
+    free(replacing);
+}
+
+/* Each statement gets a new session, so that none inherits a setting or a temporary table that was
+ * not meant for it. */
+static enum ls_rc execute(struct replay *r, const struct ls_change *c, struct ls_error *err)
+{
+    struct ls_sql_text sql = {c->text, c->text_size, c->db};
+    struct ls_query_session session;
+    bool continues = r->has_temporary;
+    enum ls_rc rc = flush(r, err);
+    size_t size;
+
+    if (rc != LS_OK) {
+        return rc;
+    }
+    ls_events_session(&c->event, &session);
+    bool renewed = continues || renew_session(r->node);
+    if (renewed && !r->has_user_variables && ls_variables_are_due(r->transaction, r->rulings) &&
+        !ls_words_begin_with(&sql, "CREATE") &&
+        (rc = ls_variables_check_programs(r->node, r->transaction, &sql, err)) != LS_OK) {
+        return rc;
+    }
+    r->has_user_variables = false;
+    if (!renewed || !set_variables(r) ||
+        !set_up_session(r->node, r->transaction->flags, &session)) {
+        return ls_error_set(err, LS_E_IO, "cannot set the session up for seqno %" PRId64 ": %.400s",
+                            r->transaction->seqno, r->node->error);
+    }
+    add_statement(r, &c->event);
+    r->node->leaves_rows = true;
+    bool succeeded = ls_send_events(r->node, &r->batch);
+    r->node->leaves_rows = false;
+    /* ANALYZE, OPTIMIZE and REPAIR send a report, whose end BINLOG omits. They change no rows. */
+    if (succeeded && mysql_field_count(r->node->mysql) > 0) {
+        return renew_session(r->node) ? LS_OK
+                                      : ls_error_set(err, LS_E_IO, "%.400s", r->node->error);
+    }
+    r->has_temporary = succeeded && ls_changes_temporary_table(r->transaction, c, &size) != NULL;
+    if (r->has_temporary) {
+        return LS_OK;
+    }
+    rc = ls_endings_compare(r->rulings, r->transaction, &sql, r->node, succeeded, err);
+    if (rc == LS_OK && continues && !renew_session(r->node)) {
+        rc = ls_error_set(err, LS_E_IO, "%.400s", r->node->error);
+    }
+    return rc == LS_OK && session.user[0] != '\0' && ls_words_has(&sql, "ROLE")
+               ? pass_roles_on(r, &session, err)
+               : rc;
+}
+
+/* The new session has the settings that our quoting needs. */
+static enum ls_rc begin_expiry(struct replay *r, struct ls_error *err)
+{
+    enum ls_rc rc = flush(r, err);
+
+    r->expiry = (struct ls_expiry){.active = true};
+    return rc != LS_OK || renew_session(r->node)
+               ? rc
+               : ls_error_set(err, LS_E_IO, "%.400s", r->node->error);
+}
+
+/* The nodes have written a repair at its barrier, and its rows follow later in the log. */
+static enum ls_rc repeat_repair(struct replay *r, const char *id, struct ls_error *err)
+{
+    struct ls_ctl_buf record = {0};
+    enum ls_rc rc = flush(r, err);
+
+    rc = rc != LS_OK ? rc : ls_repair_record_find(&r->ahead, r->history, id, &record, err);
+    if (rc == LS_E_NOTFOUND && r->sequel != NULL &&
+        ls_repair_record_find_in(r->sequel, r->transaction->seqno, id, &record)) {
+        rc = LS_OK; /* the archive ends between the two */
+    }
+    if (rc == LS_E_NOTFOUND) {
+        rc = ls_rulings_accept(r->rulings, r->transaction)
+                 ? LS_OK
+                 : ls_error_set(
+                       err, LS_E_PROTO,
+                       "the log lacks the rows of the 'lockstepctl repair' at seqno %" PRId64
+                       ". Use a later backup, or restore with --accept %" PRId64
+                       " to keep the rows of this one",
+                       r->transaction->seqno, r->transaction->seqno);
+    } else if (rc == LS_OK && record.size > 0 &&
+               !(renew_session(r->node) && ls_repair_record_apply(r->node, &record) &&
+                 renew_session(r->node))) {
+        rc = ls_error_set(err, LS_E_IO, "cannot repeat the repair at seqno %" PRId64 ": %.400s",
+                          r->transaction->seqno, r->node->error);
+    }
+    ls_ctl_buf_free(&record);
+    return rc;
+}
+
+static enum ls_rc replay_change(void *ctx, const struct ls_change *c, struct ls_error *err)
+{
+    struct replay *r = ctx;
+    struct ls_barrier barrier;
+
+    if (c->event.type == LS_EVENT_QUERY && ls_barrier_read(c->text, c->text_size, &barrier)) {
+        return barrier.kind == LS_BARRIER_REPAIR ? repeat_repair(r, barrier.id, err) : LS_OK;
+    }
+    if (ls_expiry_begins(c)) {
+        return begin_expiry(r, err);
+    }
+    if (r->expiry.active) {
+        enum ls_rc rc = ls_expiry_take(&r->expiry, c, r->node, err);
+
+        if (rc != LS_OK || r->expiry.active || c->map != NULL) {
+            return rc;
+        }
+    }
+    r->has_user_variables |= c->event.type == LS_EVENT_USER_VAR;
+    r->first = r->batch.size == 0 ? r->transaction->seqno : r->first;
+    if (c->event.type == LS_EVENT_TABLE_MAP) {
+        ls_ctl_buf_bytes(&r->maps, c->event.bytes, c->event.size);
+        ls_ctl_buf_bytes(&r->batch, c->event.bytes, c->event.size);
+    } else if (c->map == NULL && c->text == NULL && !ls_variables_add(&r->variables, &c->event)) {
+        return ls_error_set(err, LS_E_CLOSED, "the archive has changed since it was checked");
+    }
+    return c->map != NULL                    ? add_rows(r, c, err)
+           : c->event.type == LS_EVENT_QUERY ? execute(r, c, err)
+                                             : LS_OK;
+}
+
+enum ls_rc ls_replay(struct ls_history *h, const struct ls_source *sequel, struct ls_ctl_node *n,
+                     const struct ls_rulings *rulings, int64_t exact_from, struct ls_error *err)
+{
+    struct replay r = {.node = n,
+                       .rulings = rulings,
+                       .exact_from = exact_from,
+                       .history = h,
+                       .sequel = sequel,
+                       .transaction = &h->transaction};
+    enum ls_rc rc = ls_send_format(n) ? LS_OK : ls_error_set(err, LS_E_IO, "%.400s", n->error);
+    int64_t start = h->seqno;
+
+    while (rc == LS_OK && (rc = ls_history_next(h, err)) == LS_OK) {
+        if (ls_rulings_skip(rulings, r.transaction)) {
+            ls_ctl_warn("Seqno %" PRId64 " is skipped", r.transaction->seqno);
+        } else {
+            rc = ls_changes_each(h, replay_change, &r, err);
+        }
+        ls_ctl_progress(h->seqno - start, h->upto - start, "seqnos", "Replaying");
+    }
+    ls_ctl_progress_end();
+    if (rc == LS_E_NOTFOUND) {
+        rc = h->seqno >= h->upto
+                 ? flush(&r, err)
+                 : ls_error_set(err, LS_E_CLOSED, "the archive has changed since it was checked");
+    }
+    ls_history_close(&r.ahead);
+    ls_ctl_buf_free(&r.batch);
+    ls_ctl_buf_free(&r.maps);
+    ls_ctl_buf_free(&r.variables);
+    return rc;
+}

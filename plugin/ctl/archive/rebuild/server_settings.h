@@ -1,0 +1,24 @@
+/* The server's settings and plugins, as a backup records them and a restore replays with them. Any
+ * setting may decide what a statement does, so all count that do not describe the machine.
+ *
+ * In backup.json, `variables` has them all, `settings` the options to start a server with, and
+ * `plugins` their libraries. Release 0.2.0 writes and reads only `settings`. */
+#ifndef LS_CTL_ARCHIVE_REBUILD_SERVER_SETTINGS_H
+#define LS_CTL_ARCHIVE_REBUILD_SERVER_SETTINGS_H
+
+#include "plugin/ctl/cli/command.h"
+#include "plugin/ctl/cluster/node.h"
+#include "wsrep/base/error.h"
+
+enum ls_rc ls_settings_record(struct ls_ctl_node *n, json_t *record, struct ls_error *err);
+
+/* These two leave alone what one of the user's options, NAME=VALUE, names. */
+
+/* Adds the options and plugins to backup-my.cnf in a copy of the backup. */
+enum ls_rc ls_settings_write(const json_t *record, const struct ls_ctl_list *options,
+                             const char *datadir, struct ls_error *err);
+/* Sets what still differs on the server that has started with that file, and compares again. */
+enum ls_rc ls_settings_apply(const json_t *record, const struct ls_ctl_list *options,
+                             struct ls_ctl_node *n, struct ls_error *err);
+
+#endif

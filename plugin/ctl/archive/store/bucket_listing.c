@@ -1,0 +1,263 @@
+/* See bucket_listing.h. */
+#include "plugin/ctl/archive/store/bucket_listing.h"
+
+#include "plugin/ctl/archive/bucket/driver.h"
+#include "plugin/ctl/archive/store/catalog.h"
+#include "plugin/ctl/archive/store/layers.h"
+#include "plugin/ctl/archive/store/piece_index.h"
+#include "plugin/ctl/cli/moment.h"
+#include "plugin/ctl/cli/output.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define DATA "data/"
+#define ABANDONED_S 86400
+
+enum ls_rc ls_stock_open(struct ls_stock *s, struct ls_bucket *b, const struct ls_backups *backups,
+                         bool thorough, struct ls_error *err)
+{
+    *s = (struct ls_stock){
+        .bucket = b, .backups = backups, .state = ls_bucket_get_json(b, "log/state", err)};
+    enum ls_rc rc = s->state == NULL && err->code == LS_E_IO
+                        ? LS_E_IO
+                        : ls_pieces_newest_timeline(b, &s->newest, err);
+
+    s->timelines = ls_ctl_alloc((size_t)(s->newest + 1) * sizeof(*s->timelines));
+    for (int t = 1; rc == LS_OK && t <= s->newest; t++) {
+        rc = (thorough ? ls_pieces_list : ls_chapters_outline)(b, t, &s->timelines[t], err);
+    }
+    s->first_surveyed = thorough ? 0 : ls_layers_first_cheap(backups);
+    return rc;
+}
+
+void ls_stock_close(struct ls_stock *s)
+{
+    for (int t = 1; t <= s->newest; t++) {
+        free(s->timelines[t].items);
+    }
+    free(s->timelines);
+    json_decref(s->state);
+    json_decref(s->survey);
+}
+
+static json_t *reach_from(const struct ls_stock *s, int timeline, size_t piece,
+                          const struct ls_backup *b)
+{
+    const struct ls_pieces *p = &s->timelines[timeline];
+
+    while (piece + 1 < p->count && ls_piece_follows(&p->items[piece], &p->items[piece + 1])) {
+        piece++;
+    }
+    const struct ls_piece_id *last = &p->items[piece];
+    bool broken =
+        piece + 1 < p->count || (ls_ctl_json_number(s->state, "timeline", 0) == timeline &&
+                                 ls_ctl_json_number(s->state, "seqno", 0) > last->end_seqno);
+    return json_pack(
+        "{s:i, s:I, s:s, s:b, s:b}", "timeline", timeline, "seqno", (json_int_t)last->end_seqno,
+        "time",
+        ls_moment_text(last->written_s > b->finished_s ? last->written_s : b->finished_s).text,
+        "segment_missing", broken, "damaged", false);
+}
+
+json_t *ls_stock_reaches(const struct ls_stock *s, const struct ls_backup *b, struct ls_error *err)
+{
+    json_t *reaches = json_array();
+
+    for (int t = 1; t <= s->newest; t++) {
+        size_t piece = ls_pieces_find(&s->timelines[t], b->pos.index);
+        bool contains = false;
+
+        if (ls_chapters_contain(s->bucket, t, &s->timelines[t], &b->pos, &contains, err) != LS_OK) {
+            json_decref(reaches);
+            return NULL;
+        }
+        if (contains) {
+            json_array_append_new(reaches, reach_from(s, t, piece, b));
+        }
+    }
+    return reaches;
+}
+
+static bool is_layer_of(const struct ls_backup *below, const struct ls_backup *b)
+{
+    size_t own = ls_catalog_layers(below) - 1;
+
+    return json_equal(json_array_get(json_object_get(below->record, "layers"), own),
+                      json_array_get(json_object_get(b->record, "layers"), own));
+}
+
+bool ls_stock_is_checked(const struct ls_stock *s, const struct ls_backup *b)
+{
+    return b >= s->backups->items + s->first_surveyed;
+}
+
+enum ls_rc ls_stock_check(struct ls_stock *s, const struct ls_backup *b, struct ls_error *err)
+{
+    const struct ls_backup *first = s->backups->items + s->first_surveyed;
+
+    if (!ls_stock_is_checked(s, b)) {
+        return LS_OK;
+    }
+    if (s->survey == NULL &&
+        (s->survey = ls_layers_survey(first, s->backups->count - s->first_surveyed, err)) == NULL) {
+        return err->code;
+    }
+    enum ls_rc rc = ls_layers_check(s->survey, b, err);
+    for (const struct ls_backup *below = b; rc == LS_OK; below--) {
+        if (below->record != NULL && is_layer_of(below, b)) {
+            rc = ls_layers_check_sum(s->survey, below, err);
+        }
+        if (below == first) {
+            break;
+        }
+    }
+    return rc;
+}
+
+/* ---- prune ---- */
+
+/* By indexes alone, so it may keep a fork's pieces for a while. The newest timeline keeps its last
+ * piece, which the archivers continue. A backup without a readable record keeps everything. */
+static size_t first_needed(const struct ls_stock *s, int timeline, size_t first_kept)
+{
+    const struct ls_pieces *p = &s->timelines[timeline];
+    size_t first = p->count - (timeline == s->newest && p->count > 0);
+
+    for (size_t i = first_kept; i < s->backups->count; i++) {
+        const struct ls_backup *b = &s->backups->items[i];
+        size_t piece = 0;
+
+        while (b->record != NULL && piece < p->count && p->items[piece].end_index < b->pos.index) {
+            piece++;
+        }
+        if (b->record != NULL && piece == p->count && timeline == s->newest && piece > 0) {
+            piece--; /* the archivers have yet to reach it */
+        }
+        if (b->record != NULL && piece < p->count) {
+            /* A timeline of a restored cluster begins with low indexes again. */
+            piece = p->items[piece].base_index > b->pos.index && piece == 0 && timeline != s->newest
+                        ? p->count
+                        : ls_pieces_rewind(p, piece, ls_backup_log_start(b));
+        }
+        first = piece < first ? piece : first;
+    }
+    return s->backups->count > 0 ? first : 0;
+}
+
+uint64_t ls_stock_spare_log(const struct ls_stock *s, size_t first_kept)
+{
+    uint64_t bytes = 0;
+
+    for (int t = 1; t <= s->newest; t++) {
+        for (size_t i = first_needed(s, t, first_kept); i-- > 0;) {
+            bytes += s->timelines[t].items[i].stored;
+        }
+    }
+    return bytes;
+}
+
+static enum ls_rc prune_timeline(const struct ls_stock *s, int timeline, size_t first,
+                                 struct ls_error *err)
+{
+    const struct ls_pieces *p = &s->timelines[timeline];
+    char *folder = ls_piece_folder(timeline);
+    char *last = first < p->count ? ls_piece_bound(timeline, p->items[first].base_index + 1) : NULL;
+    enum ls_rc rc = first > 0 ? ls_relay_delete_all(s->bucket, folder, last, err) : LS_OK;
+    struct ls_pieces kept = {first < p->count ? p->items + first : NULL, p->count - first};
+
+    free(folder);
+    free(last);
+    return rc != LS_OK ? rc : ls_chapters_audit(s->bucket, timeline, &kept, err);
+}
+
+static bool note_folder(void *ctx, const char *name, uint64_t size)
+{
+    struct ls_listing *folders = ctx;
+    const char *start = name + strlen(DATA);
+    char *folder = ls_ctl_format("%.*s", (int)strcspn(start, "/"), start);
+
+    if (ls_backup_name_time(folder) >= 0 &&
+        (folders->count == 0 || strcmp(folders->items[folders->count - 1].name, folder) != 0)) {
+        ls_listing_add(folders, folder, 0);
+    } else {
+        free(folder);
+    }
+    return true;
+}
+
+static bool is_used(const struct ls_backups *backups, size_t first, const char *folder)
+{
+    for (size_t i = first; i < backups->count; i++) {
+        const struct ls_backup *b = &backups->items[i];
+        const json_t *layers = json_object_get(b->record, "layers");
+
+        /* The layers of a damaged record are unknown. */
+        bool used = b->record == NULL && strncmp(folder, b->name, strlen(b->name)) <= 0;
+        for (size_t k = 0; !used && k < json_array_size(layers); k++) {
+            used = strcmp(ls_ctl_json_get(json_array_get(layers, k), "folder"), folder) == 0;
+        }
+        if (used) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A backup that no record names may still be running. It is discarded when it began before all that
+ * stay, or a day before the newest. If it does still run, it finds its objects gone, and fails. */
+static bool goes(const struct ls_backups *backups, size_t first_kept, const char *folder)
+{
+    int64_t began_s = ls_backup_name_time(folder);
+
+    return backups->count > 0 && !is_used(backups, first_kept, folder) &&
+           (is_used(backups, 0, folder) ||
+            began_s < ls_backup_name_time(backups->items[first_kept].name) ||
+            began_s + ABANDONED_S < ls_backup_name_time(backups->items[backups->count - 1].name));
+}
+
+enum ls_rc ls_stock_unfinished(const struct ls_stock *s, size_t first_kept, json_t *names,
+                               struct ls_error *err)
+{
+    struct ls_listing folders = {0};
+    enum ls_rc rc = ls_bucket_list(s->bucket, DATA, NULL, note_folder, &folders, err);
+
+    for (size_t i = 0; rc == LS_OK && i < folders.count; i++) {
+        const char *folder = folders.items[i].name;
+
+        if (goes(s->backups, first_kept, folder) && !is_used(s->backups, 0, folder)) {
+            json_array_append_new(names, json_stringn(folder, LS_BACKUP_NAME_BYTES));
+        }
+    }
+    ls_listing_free(&folders);
+    return rc;
+}
+
+/* Records go first, and the newest of them first, so that every record that is left has its layers.
+ */
+enum ls_rc ls_stock_prune(const struct ls_stock *s, size_t first_kept, struct ls_error *err)
+{
+    struct ls_listing folders = {0};
+    enum ls_rc rc = ls_bucket_list(s->bucket, DATA, NULL, note_folder, &folders, err);
+
+    for (size_t i = first_kept; rc == LS_OK && i-- > 0;) {
+        char *name = ls_ctl_format("backups/%s", s->backups->items[i].name);
+
+        rc = ls_bucket_delete(s->bucket, name, err);
+        free(name);
+    }
+    for (size_t i = 0; rc == LS_OK && i < folders.count; i++) {
+        char *folder = ls_ctl_format(DATA "%s/", folders.items[i].name);
+
+        if (goes(s->backups, first_kept, folders.items[i].name)) {
+            rc = ls_relay_delete_all(s->bucket, folder, NULL, err);
+        }
+        free(folder);
+    }
+    for (int t = 1; rc == LS_OK && t <= s->newest; t++) {
+        rc = prune_timeline(s, t, first_needed(s, t, first_kept), err);
+    }
+    ls_bucket_warn_of_versions(s->bucket);
+    ls_listing_free(&folders);
+    return rc;
+}

@@ -1,0 +1,165 @@
+/* See checksums.h. */
+#include "plugin/ctl/archive/store/checksums.h"
+
+#include "plugin/ctl/cli/interrupt.h"
+#include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/os/folder.h"
+#include "wsrep/os/file.h"
+#include "wsrep/os/tree.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define FILES "files.json"
+#define BLOCK_BYTES ((size_t)1 << 20)
+#define HOLE_BYTES 4096
+#define SPACE_FLAGS_AT 54 /* in the first page of an InnoDB file: 32 bits, big endian */
+
+struct digest {
+    const char *copy;
+    uint8_t *block;
+    uint64_t sum; /* of each entry's hash, so that the order of the walk does not matter */
+    json_t *files;
+    int64_t done, total;
+};
+
+bool ls_digest_is_page_compressed(const char *name, const uint8_t *start, size_t size)
+{
+    if (strstr(name, ".ibd") == NULL || size < HOLE_BYTES) {
+        return false;
+    }
+    const uint8_t *flags = start + SPACE_FLAGS_AT;
+    bool full_crc32 = (flags[3] & 0x10) != 0;
+    return full_crc32 ? (flags[3] & 0xe0) != 0 /* an algorithm */ : (flags[1] & 1) != 0;
+}
+
+static enum ls_rc append_with_holes(const struct digest *d, int to, size_t size, uint64_t at,
+                                    struct ls_error *err)
+{
+    static const uint8_t zeros[HOLE_BYTES];
+    enum ls_rc rc = ls_file_set_size(to, at + size, d->copy, err);
+
+    for (size_t i = 0; rc == LS_OK && i < size; i += HOLE_BYTES) {
+        size_t piece = size - i < HOLE_BYTES ? size - i : HOLE_BYTES;
+
+        if (memcmp(d->block + i, zeros, piece) != 0) {
+            rc = ls_file_write_at(to, d->block + i, piece, at + i, d->copy, err);
+        }
+    }
+    return rc;
+}
+
+/* to is -1 without a copy. */
+static enum ls_rc digest_bytes(struct digest *d, const struct ls_folder_entry *e, int from, int to,
+                               uint64_t *hash, struct ls_error *err)
+{
+    enum ls_rc rc = LS_OK;
+    size_t got = BLOCK_BYTES;
+    bool sparse = false;
+
+    for (uint64_t at = 0; rc == LS_OK && got == BLOCK_BYTES; at += got) {
+        if (ls_ctl_interrupted()) {
+            return ls_error_set(err, LS_E_INTERRUPTED, "interrupted");
+        }
+        rc = ls_file_read_at(from, d->block, BLOCK_BYTES, at, &got, e->path, err);
+        if (rc == LS_OK && to >= 0) {
+            sparse = at == 0 ? ls_digest_is_page_compressed(e->relative, d->block, got) : sparse;
+            rc = sparse ? append_with_holes(d, to, got, at, err)
+                        : ls_file_write_at(to, d->block, got, at, d->copy, err);
+        }
+        *hash = ls_hash64_seeded(d->block, rc == LS_OK ? got : 0, *hash);
+        d->done += (int64_t)got;
+        ls_ctl_progress(d->done, d->total, "bytes", "%s the backup",
+                        to >= 0 ? "Copying" : "Checking");
+    }
+    return rc;
+}
+
+static enum ls_rc digest_entry(void *ctx, const struct ls_folder_entry *e, struct ls_error *err)
+{
+    struct digest *d = ctx;
+    char *copy = d->copy != NULL ? ls_ctl_format("%s/%s", d->copy, e->relative) : NULL;
+    uint64_t hash = ls_hash64(e->relative, strlen(e->relative));
+    enum ls_rc rc = LS_OK;
+    int from = -1, to = -1;
+
+    if (copy != NULL && !(e->is_dir && ls_file_exists(copy))) { /* as lost+found may */
+        rc = e->is_dir ? ls_tree_make_dir(copy, LS_TREE_PRIVATE, err)
+                       : ls_folder_create_file(copy, &to, err);
+    }
+    if (rc == LS_OK && !e->is_dir &&
+        (rc = ls_file_open(e->path, LS_FILE_READ, &from, err)) == LS_OK) {
+        rc = digest_bytes(d, e, from, to, &hash, err);
+    }
+    d->sum += hash;
+    json_t *name = ls_ctl_json_text(e->relative);
+    json_object_set_new(d->files, json_string_value(name), json_sprintf("%016" PRIx64, hash));
+    json_decref(name);
+    ls_file_close(from);
+    ls_file_close(to);
+    free(copy);
+    return rc;
+}
+
+/* Sets d->sum and d->files, which is for json_decref(). */
+static enum ls_rc digest_all(const struct ls_backup *b, struct digest *d, struct ls_error *err)
+{
+    char *data = ls_ctl_format("%s/data", b->dir);
+
+    d->block = ls_ctl_alloc(BLOCK_BYTES);
+    d->files = json_object();
+    enum ls_rc rc = ls_folder_walk(data, digest_entry, d, err);
+    ls_ctl_progress_end();
+    free(d->block);
+    free(data);
+    return rc;
+}
+
+enum ls_rc ls_digest_record(const struct ls_backup *b, struct ls_error *err)
+{
+    struct digest d = {.total = ls_backup_size(b->dir)};
+    enum ls_rc rc = digest_all(b, &d, err);
+
+    json_object_set_new(b->record, "bytes", json_integer(d.done));
+    json_object_set_new(b->record, "digest", json_sprintf("%016" PRIx64, d.sum));
+    rc = rc != LS_OK ? rc : ls_store_write_json(b->dir, FILES, d.files, err);
+    json_decref(d.files);
+    return rc;
+}
+
+/* A backup of release 0.2.0 has no such list. */
+static void name_damage(const struct ls_backup *b, json_t *found)
+{
+    json_t *wanted = ls_store_read_json(b->dir, FILES, NULL), *hash;
+    const char *name;
+
+    json_object_foreach(wanted, name, hash)
+    {
+        if (!json_equal(hash, json_object_get(found, name))) {
+            ls_ctl_warn("%s/data/%s %s", b->dir, name,
+                        json_object_get(found, name) != NULL ? "has changed" : "is missing");
+        }
+    }
+    json_object_foreach(found, name, hash)
+    {
+        if (wanted != NULL && json_object_get(wanted, name) == NULL) {
+            ls_ctl_warn("%s/data/%s was added", b->dir, name);
+        }
+    }
+    json_decref(wanted);
+}
+
+enum ls_rc ls_digest_check(const struct ls_backup *b, const char *copy, struct ls_error *err)
+{
+    struct digest d = {.copy = copy, .total = ls_ctl_json_number(b->record, "bytes", 0)};
+    enum ls_rc rc = digest_all(b, &d, err);
+
+    if (rc == LS_OK && d.sum != strtoull(ls_ctl_json_get(b->record, "digest"), NULL, 16)) {
+        name_damage(b, d.files);
+        rc = ls_error_set(err, LS_E_CORRUPT, "the files of backup %s were changed or are corrupt",
+                          b->name);
+    }
+    json_decref(d.files);
+    return rc;
+}

@@ -1,0 +1,344 @@
+/* See mirror.h. */
+#include "plugin/ctl/archive/store/mirror.h"
+
+#include "gcomm/log/copy.h"
+#include "plugin/ctl/archive/store/piece_index.h"
+#include "plugin/ctl/archive/store/timelines.h"
+#include "plugin/ctl/cli/interrupt.h"
+#include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/os/folder.h"
+#include "wsrep/os/tree.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define MARGIN_PIECES 32
+#define PIECE_WORTH_BYTES ((size_t)256 << 10)
+#define CLOCK_SKEW_S 60
+
+struct ls_mirror *ls_mirror_create(struct ls_bucket *b, char *dir)
+{
+    struct ls_mirror *m = ls_ctl_alloc(sizeof(*m));
+
+    m->bucket = b;
+    m->dir = dir;
+    m->margin = MARGIN_PIECES;
+    return m;
+}
+
+void ls_mirror_destroy(struct ls_mirror *m)
+{
+    struct ls_error why;
+
+    if (m == NULL) {
+        return;
+    }
+    if (m->dir != NULL && ls_folder_remove(m->dir, false, &why) != LS_OK) {
+        ls_ctl_warn("The temporary copy of the log stays: %s", why.text);
+    }
+    ls_bucket_close(m->bucket);
+    free(m->pieces.items);
+    free(m->dir);
+    free(m);
+}
+
+/* Frees the path. */
+static enum ls_rc make_folder(char *path, struct ls_error *err)
+{
+    enum ls_rc rc = ls_tree_make_dir(path, LS_TREE_PRIVATE, err);
+
+    free(path);
+    return rc == LS_E_EXISTS ? LS_OK : rc;
+}
+
+static void forget_pieces(struct ls_mirror *m)
+{
+    free(m->pieces.items);
+    m->pieces = (struct ls_pieces){0};
+}
+
+/* The report is read first, so that no listing can end before it. */
+enum ls_rc ls_mirror_refresh(struct ls_mirror *m, struct ls_error *err)
+{
+    json_t *state = ls_bucket_get_json(m->bucket, "log/state", err);
+    enum ls_rc rc = state != NULL || err->code == LS_E_NOTFOUND ? LS_OK : err->code;
+    int newest = 0;
+
+    if (rc == LS_E_CORRUPT) {
+        ls_ctl_warn("It is unknown how far the log was archived: %s", err->text);
+        rc = LS_OK;
+    }
+    forget_pieces(m);
+    rc = rc != LS_OK ? rc : make_folder(ls_ctl_format("%s/log", m->dir), err);
+    rc = rc != LS_OK || state == NULL ? rc
+                                      : ls_store_write_json(m->dir, "log/state.json", state, err);
+    rc = rc != LS_OK ? rc : ls_pieces_newest_timeline(m->bucket, &newest, err);
+    json_decref(state);
+    return rc != LS_OK || newest == 0 ? rc : make_folder(ls_timeline_dir(m->dir, newest), err);
+}
+
+/* ---- pieces into segments ---- */
+
+static enum ls_rc read_inline(void *ctx, void *out, size_t size, struct ls_error *err)
+{
+    ls_get_bytes(ctx, out, size);
+    return LS_OK;
+}
+
+static enum ls_rc read_large(void *ctx, void *out, size_t size, struct ls_error *err)
+{
+    struct ls_stream_reader *r = ctx;
+    size_t got = 0;
+    enum ls_rc rc = ls_stream_read(r, out, size, &got, err);
+
+    return rc == LS_OK && got < size ? ls_error_set(err, LS_E_CORRUPT, "%s is cut short", r->stem)
+                                     : rc;
+}
+
+static enum ls_rc copy_entry(struct ls_mirror *m, struct ls_log_copy *copy,
+                             const struct ls_piece_reader *r, const struct ls_entry *e,
+                             struct ls_error *err)
+{
+    struct ls_log_origin origin = {.segment = &r->segment, .context = r->context};
+    enum ls_rc rc;
+
+    if (e->payload != NULL) {
+        struct ls_reader payload = ls_reader_init(e->payload, e->size);
+
+        origin.read = read_inline;
+        origin.ctx = &payload;
+        return ls_log_copy_put(copy, &origin, e, err);
+    }
+    if ((rc = ls_store_check_space(m->dir, e->size, err)) != LS_OK) {
+        return rc;
+    }
+    char *stem = ls_piece_payload_stem(m->timeline, e);
+    struct ls_stream_reader large = ls_stream_open(
+        m->bucket, stem, (e->size + LS_STREAM_PART_BYTES - 1) / LS_STREAM_PART_BYTES);
+    origin.read = read_large;
+    origin.ctx = &large;
+    /* A failure must not take the earlier entries along. */
+    rc = ls_log_copy_commit(copy, err);
+    rc = rc != LS_OK ? rc : ls_log_copy_put(copy, &origin, e, err);
+    ls_stream_close(&large);
+    free(stem);
+    return rc;
+}
+
+/* *intact: the copy can still be committed. */
+static enum ls_rc copy_piece(struct ls_mirror *m, struct ls_log_copy *copy,
+                             const struct ls_piece_id *id, const struct ls_ctl_buf *piece,
+                             bool *intact, struct ls_error *err)
+{
+    enum ls_rc rc = ls_store_check_space(m->dir, piece->size, err);
+    struct ls_piece_reader r;
+    struct ls_entry e;
+
+    if (rc == LS_OK && !ls_piece_open(&r, piece, id)) {
+        char *name = ls_piece_name(m->timeline, id);
+
+        rc = ls_error_set(err, LS_E_CORRUPT, "%s/%s is corrupt, or of a newer release",
+                          ls_bucket_url(m->bucket), name);
+        free(name);
+    }
+    if (rc == LS_OK && !r.begins_segment && m->last.end_index != 0) {
+        r.segment.base.index = UINT64_MAX; /* so that the copy's segment goes on */
+    }
+    while (rc == LS_OK && ls_piece_next(&r, &e)) {
+        rc = copy_entry(m, copy, &r, &e, err);
+        *intact = rc == LS_OK;
+    }
+    return rc;
+}
+
+static enum ls_rc copy_pieces(struct ls_mirror *m, const char *dir, size_t from, size_t end,
+                              struct ls_error *err)
+{
+    const struct ls_piece_id *ids = m->pieces.items;
+    struct ls_relay *relay = ls_relay_create(m->bucket);
+    struct ls_log_copy *copy = NULL;
+    struct ls_ctl_buf piece = {0};
+    enum ls_rc rc = ls_log_copy_open(dir, ls_bucket_key_file(m->bucket), &copy, err);
+    bool intact = rc == LS_OK;
+
+    for (size_t i = from, requested = from; rc == LS_OK && i < end; i++) {
+        while (requested < end && !ls_relay_is_full(relay)) {
+            ls_relay_start(relay, LS_RELAY_GET, ls_piece_name(m->timeline, &ids[requested++]),
+                           NULL);
+        }
+        rc = ls_ctl_interrupted() ? ls_error_set(err, LS_E_INTERRUPTED, "interrupted")
+                                  : ls_relay_finish(relay, &piece, err);
+        rc = rc != LS_OK ? rc : copy_piece(m, copy, &ids[i], &piece, &intact, err);
+        m->last = rc == LS_OK ? ids[i] : m->last;
+        ls_ctl_progress((int64_t)(i - from), (int64_t)(end - from), "objects", "Fetching the log");
+    }
+    ls_ctl_progress_end();
+    if (rc == LS_E_CORRUPT || rc == LS_E_NOTFOUND) {
+        ls_error_set(&m->shortfall, LS_E_CORRUPT,
+                     "the archived log is damaged after seqno %" PRId64 ": %s",
+                     m->last.end_index != 0 ? m->last.end_seqno : ids[from].base_seqno, err->text);
+        rc = LS_OK;
+    }
+    rc = rc != LS_OK || !intact ? rc : ls_log_copy_commit(copy, err);
+    ls_log_copy_close(copy);
+    ls_relay_destroy(relay);
+    ls_ctl_buf_free(&piece);
+    return rc;
+}
+
+/* ---- which pieces ---- */
+
+/* It may be a chapter, which then has the first piece. */
+static size_t find_first(const struct ls_pieces *p, const struct ls_mirror_wish *wish)
+{
+    size_t first = 0;
+
+    if (wish->backup != NULL) {
+        first = ls_pieces_find(p, wish->backup->pos.index);
+        return first < p->count ? ls_pieces_rewind(p, first, ls_backup_log_start(wish->backup))
+                                : first;
+    }
+    while (first + 1 < p->count &&
+           (p->items[first].end_seqno < wish->first_seqno ||
+            (int64_t)p->items[first].written_s + CLOCK_SKEW_S < wish->since_s)) {
+        first++;
+    }
+    for (size_t margin = 0; margin < MARGIN_PIECES && first > 0 && p->items[first].pieces == 0 &&
+                            ls_piece_follows(&p->items[first - 1], &p->items[first]);
+         margin++) {
+        first--;
+    }
+    return first;
+}
+
+static bool is_chapter(const struct ls_mirror *m, size_t item)
+{
+    return item < m->pieces.count && m->pieces.items[item].pieces > 0;
+}
+
+/* Sets m->shortfall. It ends early at a chapter. */
+static size_t find_end(struct ls_mirror *m, size_t first, const struct ls_mirror_wish *wish)
+{
+    const struct ls_piece_id *ids = m->pieces.items;
+    size_t end = first + 1, margin = 0;
+
+    m->shortfall = (struct ls_error){0};
+    for (; end < m->pieces.count && !is_chapter(m, end); end++) {
+        if (!ls_piece_follows(&ids[end - 1], &ids[end])) {
+            ls_error_set(&m->shortfall, LS_E_CORRUPT,
+                         "the archived log is damaged: %s/log/%d lacks what follows seqno %" PRId64
+                         ", up to %" PRId64,
+                         ls_bucket_url(m->bucket), m->timeline, ids[end - 1].end_seqno,
+                         ids[end].base_seqno);
+            break;
+        }
+        if (ids[end].base_seqno >= wish->last_seqno ||
+            (int64_t)ids[end].written_s - CLOCK_SKEW_S > wish->until_s) {
+            margin += 1 + ids[end].stored / PIECE_WORTH_BYTES;
+        }
+        if (margin > m->margin) {
+            ls_error_set(&m->shortfall, LS_E_BUSY, "the log was fetched only up to seqno %" PRId64,
+                         ids[end].base_seqno);
+            break;
+        }
+    }
+    return end;
+}
+
+/* Opens the chapters that it meets. */
+static enum ls_rc find_range(struct ls_mirror *m, const struct ls_mirror_wish *wish, size_t *first,
+                             size_t *end, struct ls_error *err)
+{
+    enum ls_rc rc = LS_OK;
+
+    while (rc == LS_OK) {
+        if ((*first = find_first(&m->pieces, wish)) >= m->pieces.count) {
+            return ls_error_set(err, LS_E_NOTFOUND, "timeline %d of %s has no log from there",
+                                m->timeline, ls_bucket_url(m->bucket));
+        }
+        *end = is_chapter(m, *first) ? *first : find_end(m, *first, wish);
+        if (!is_chapter(m, *end)) {
+            break;
+        }
+        rc = ls_chapters_open(m->bucket, m->timeline, &m->pieces, *end, err);
+    }
+    return rc;
+}
+
+static enum ls_rc empty_directory(struct ls_mirror *m, struct ls_error *err)
+{
+    char *dir = ls_timeline_dir(m->dir, m->timeline);
+    enum ls_rc rc = m->first.end_index != 0 ? ls_folder_remove(dir, true, err) : LS_OK;
+
+    m->first = m->last = (struct ls_piece_id){0};
+    free(dir);
+    return rc;
+}
+
+/* The piece after those that the directory has from `first` on; `first` if it has others. */
+static size_t find_next(const struct ls_mirror *m, size_t first)
+{
+    const struct ls_piece_id *ids = m->pieces.items;
+
+    if (m->last.end_index == 0 || !ls_hash128_equal(ids[first].base_chain, m->first.base_chain)) {
+        return first;
+    }
+    for (size_t i = first; i < m->pieces.count; i++) {
+        if (ls_hash128_equal(ids[i].end_chain, m->last.end_chain)) {
+            return i + 1;
+        }
+    }
+    return first;
+}
+
+bool ls_mirror_widen(struct ls_mirror *m)
+{
+    bool cut = m != NULL && m->shortfall.code == LS_E_BUSY;
+
+    if (cut) {
+        m->margin *= MARGIN_PIECES;
+    }
+    return cut;
+}
+
+bool ls_mirror_is_narrow(const struct ls_mirror *m)
+{
+    return m != NULL && m->shortfall.code == LS_E_BUSY && m->margin == MARGIN_PIECES;
+}
+
+enum ls_rc ls_mirror_fetch(struct ls_mirror *m, int timeline, const struct ls_mirror_wish *wish,
+                           struct ls_error *err)
+{
+    enum ls_rc rc = LS_OK;
+    size_t first = 0, end = 0;
+
+    if (timeline != m->timeline) {
+        rc = empty_directory(m, err);
+        forget_pieces(m);
+        m->timeline = timeline;
+    }
+    if (rc == LS_OK && m->pieces.items == NULL &&
+        (rc = ls_chapters_outline(m->bucket, timeline, &m->pieces, err)) != LS_OK) {
+        forget_pieces(m);
+    }
+    if (rc != LS_OK || (rc = find_range(m, wish, &first, &end, err)) != LS_OK) {
+        return rc;
+    }
+    size_t next = find_next(m, first);
+    char *dir = ls_timeline_dir(m->dir, timeline);
+    rc = next == first ? empty_directory(m, err) : LS_OK;
+    m->first = m->pieces.items[first];
+    rc = rc != LS_OK ? rc : make_folder(ls_timeline_dir(m->dir, timeline), err);
+    rc = rc != LS_OK || next >= end ? rc : copy_pieces(m, dir, next, end, err);
+    free(dir);
+    if (rc == LS_E_NOSPC) {
+        return ls_error_set(err, rc,
+                            "the disk of %s is too small for the archived log. Name another with "
+                            "--scratch or TMPDIR",
+                            m->dir);
+    }
+    return rc == LS_OK && m->last.end_index == 0
+               ? ls_error_set(err, LS_E_CORRUPT, "%s", m->shortfall.text)
+               : rc;
+}

@@ -1,0 +1,241 @@
+/* See pack.h. */
+#include "plugin/ctl/archive/store/pack.h"
+
+#include "plugin/ctl/archive/store/catalog.h"
+#include "plugin/ctl/archive/store/checksums.h"
+#include "plugin/ctl/archive/store/layers.h"
+#include "plugin/ctl/cli/output.h"
+#include "wsrep/base/text.h"
+#include "wsrep/os/clock.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+#include <zlib.h>
+
+#define NOTE_BYTES_MAX (1 << 20)
+#define LAYERS_MAX 1000
+
+static enum ls_rc take_base(struct ls_pack *p, const struct ls_backup *base, struct ls_error *err)
+{
+    enum ls_rc rc = ls_catalog_layers(base) < LAYERS_MAX
+                        ? ls_catalog_check(base, err)
+                        : ls_error_set(err, LS_E_CORRUPT, "it has %d layers", LAYERS_MAX);
+
+    rc = rc != LS_OK ? rc : ls_blocks_fetch(base, &p->base, err);
+    if (rc == LS_OK) {
+        json_array_extend(p->layers, json_object_get(base->record, "layers"));
+        json_object_set_new(p->backup->record, "base", ls_ctl_json_text(base->name));
+    } else if (rc == LS_E_CORRUPT) {
+        ls_ctl_warn("This is a full backup, since backup %s cannot be continued: %s", base->name,
+                    err->text);
+        ls_blocks_free(&p->base);
+    }
+    return rc == LS_E_CORRUPT ? LS_OK : rc;
+}
+
+enum ls_rc ls_pack_open(struct ls_pack *p, struct ls_backup *b, const struct ls_backup *base,
+                        struct ls_error *err)
+{
+    *p = (struct ls_pack){.backup = b,
+                          .relay = ls_relay_create(b->bucket),
+                          .folder = ls_ctl_format("%s-%016" PRIx64, b->name, ls_os_random()),
+                          .layers = json_array(),
+                          .files = json_object()};
+    p->stream_stem = ls_ctl_format("data/%s/stream", p->folder);
+    p->blocks_stem = ls_ctl_format("data/%s/blocks", p->folder);
+    p->stream = (struct ls_stream_writer){.relay = p->relay, .stem = p->stream_stem};
+    p->blocks = (struct ls_stream_writer){.relay = p->relay, .stem = p->blocks_stem};
+    return base != NULL ? take_base(p, base, err) : LS_OK;
+}
+
+static bool ends_with(const char *text, const char *end)
+{
+    return strlen(text) >= strlen(end) && strcmp(text + strlen(text) - strlen(end), end) == 0;
+}
+
+static bool is_numbered(const char *path, const char *stem)
+{
+    size_t size = strlen(stem);
+
+    return strncmp(path, stem, size) == 0 && path[size + strspn(path + size, "0123456789")] == '\0';
+}
+
+/* The file's entry if it is InnoDB's, which mariabackup writes once from start to end. */
+static json_t *track(struct ls_pack *p, const char *path)
+{
+    if (json_object_get(p->files, path) == NULL &&
+        (ends_with(path, ".ibd") || is_numbered(path, "ibdata") || is_numbered(path, "undo"))) {
+        json_object_set_new(p->files, path,
+                            json_pack("{s:I}", "number", (json_int_t)json_object_size(p->files)));
+    }
+    return json_object_get(p->files, path);
+}
+
+static enum ls_rc write_head(struct ls_pack *p, const struct ls_xb_chunk *c, struct ls_error *err)
+{
+    ls_xb_encode(c, &p->head);
+    return ls_stream_write(&p->stream, p->head.text, p->head.size, err);
+}
+
+/* p->block has `size` bytes of the file, which do not cross the end of a block. */
+static enum ls_rc take_block(struct ls_pack *p, json_t *file, const struct ls_xb_chunk *c,
+                             uint64_t offset, size_t size, struct ls_error *err)
+{
+    enum ls_rc rc = LS_OK;
+
+    if (offset == 0 && ls_digest_is_page_compressed(c->path, p->block, size)) {
+        json_object_set_new(file, "sparse", json_true());
+    }
+    if (offset % LS_BLOCK_BYTES == 0) {
+        struct ls_block block = {(uint32_t)ls_ctl_json_number(file, "number", 0),
+                                 (uint32_t)(offset / LS_BLOCK_BYTES),
+                                 ls_hash128_of(p->block, size)};
+
+        rc = ls_stream_write(&p->blocks, &block, sizeof(block), err);
+        if (ls_blocks_have(&p->base, c->path, &block)) {
+            return rc;
+        }
+    }
+    if (rc == LS_OK && p->base.files != NULL) {
+        struct ls_xb_chunk piece = *c;
+
+        piece.offset = offset;
+        piece.size = size;
+        piece.crc = (uint32_t)crc32_z(0, p->block, size);
+        rc = write_head(p, &piece, err);
+    }
+    return rc != LS_OK ? rc : ls_stream_write(&p->stream, p->block, size, err);
+}
+
+static struct ls_ctl_buf *note_for(struct ls_pack *p, const char *path)
+{
+    if (strcmp(path, "xtrabackup_galera_info") == 0 ||
+        strcmp(path, "mariadb_backup_galera_info") == 0) {
+        return &p->galera;
+    }
+    return strcmp(path, "xtrabackup_info") == 0 || strcmp(path, "mariadb_backup_info") == 0
+               ? &p->info
+               : NULL;
+}
+
+static enum ls_rc take_payload(struct ls_pack *p, const struct ls_xb_source *source, json_t *file,
+                               const struct ls_xb_chunk *c, struct ls_error *err)
+{
+    enum ls_rc rc = file == NULL || p->base.files == NULL ? write_head(p, c, err) : LS_OK;
+    struct ls_ctl_buf *note = c->offset + c->size <= NOTE_BYTES_MAX ? note_for(p, c->path) : NULL;
+    uint64_t end = c->offset + c->size;
+
+    p->redo_bytes += strcmp(c->path, "ib_logfile0") == 0 ? (int64_t)c->size : 0;
+    for (uint64_t at = c->offset; rc == LS_OK && at < end;) {
+        size_t size = LS_BLOCK_BYTES - at % LS_BLOCK_BYTES;
+
+        size = end - at < size ? (size_t)(end - at) : size;
+        if ((rc = ls_xb_read(source, p->block, size, err)) == LS_OK) {
+            rc = file != NULL ? take_block(p, file, c, at, size, err)
+                              : ls_stream_write(&p->stream, p->block, size, err);
+        }
+        if (note != NULL) {
+            ls_ctl_buf_bytes(note, p->block, size);
+        }
+        at += size;
+        p->bytes += (int64_t)size;
+    }
+    if (file != NULL) {
+        uLong crc =
+            crc32_combine((uLong)ls_ctl_json_number(file, "crc", 0), c->crc, (z_off_t)c->size);
+
+        json_object_set_new(file, "crc", json_integer((json_int_t)crc));
+        json_object_set_new(file, "size", json_integer((json_int_t)end));
+    }
+    return rc;
+}
+
+static enum ls_rc take_chunk(struct ls_pack *p, const struct ls_xb_source *source,
+                             const struct ls_xb_chunk *c, struct ls_error *err)
+{
+    json_t *file = track(p, c->path);
+    bool appends =
+        c->type == LS_XB_END ||
+        (c->type == LS_XB_PAYLOAD && (int64_t)c->offset == ls_ctl_json_number(file, "size", 0));
+
+    if ((file != NULL && !appends) || (c->type == LS_XB_RENAME && track(p, c->new_path) != NULL)) {
+        return ls_error_set(err, LS_E_PROTO, "mariabackup has not written %s from start to end",
+                            c->path);
+    }
+    return c->type == LS_XB_PAYLOAD ? take_payload(p, source, file, c, err) : write_head(p, c, err);
+}
+
+enum ls_rc ls_pack_take(struct ls_pack *p, const struct ls_xb_source *source,
+                        bool (*must_not_wait)(void *ctx), struct ls_error *err)
+{
+    struct ls_xb_chunk chunk;
+    enum ls_rc rc;
+
+    p->stream.must_not_wait = p->blocks.must_not_wait = must_not_wait;
+    p->stream.ctx = p->blocks.ctx = source->ctx;
+    while ((rc = ls_xb_next(source, &chunk, err)) == LS_OK) {
+        if ((rc = take_chunk(p, source, &chunk, err)) != LS_OK) {
+            return rc;
+        }
+    }
+    return rc == LS_E_NOTFOUND ? LS_OK : rc;
+}
+
+/* This also finds what a prune on another node has removed meanwhile. */
+static enum ls_rc check_stored(struct ls_backup *b, struct ls_error *err)
+{
+    json_t *survey = ls_layers_survey(b, 1, err);
+    enum ls_rc rc = survey != NULL ? ls_layers_check(survey, b, err) : err->code;
+
+    rc = rc != LS_OK ? rc : ls_layers_check_sum(survey, b, err);
+    ls_layers_record(survey, b);
+    json_decref(survey);
+    return rc;
+}
+
+enum ls_rc ls_pack_finish(struct ls_pack *p, struct ls_error *err)
+{
+    char *files = ls_ctl_format("data/%s/files", p->folder);
+    enum ls_rc rc = ls_stream_finish(&p->stream, err);
+
+    rc = rc != LS_OK ? rc : ls_stream_finish(&p->blocks, err);
+    rc = rc != LS_OK ? rc : ls_relay_drain(p->relay, err);
+    rc = rc != LS_OK ? rc : ls_bucket_put_json(p->backup->bucket, files, p->files, err);
+    free(files);
+    json_array_append_new(p->layers, json_pack("{s:s, s:I, s:I}", "folder", p->folder, "stream",
+                                               (json_int_t)p->stream.parts, "blocks",
+                                               (json_int_t)p->blocks.parts));
+    json_object_update_new(p->backup->record,
+                           json_pack("{s:O, s:I, s:I}", "layers", p->layers, "bytes",
+                                     (json_int_t)p->bytes, "stored",
+                                     (json_int_t)ls_relay_stored_bytes(p->relay)));
+    return rc != LS_OK ? rc : check_stored(p->backup, err);
+}
+
+void ls_pack_close(struct ls_pack *p, bool discard)
+{
+    struct ls_error ignored;
+
+    ls_relay_destroy(p->relay);
+    if (discard && p->stream.parts > 0) {
+        char *folder = ls_ctl_format("data/%s/", p->folder);
+        struct ls_bucket *brief = ls_bucket_clone(p->backup->bucket);
+
+        ls_bucket_limit_retries(brief, 0);
+        (void)ls_relay_delete_all(brief, folder, NULL, &ignored);
+        ls_bucket_close(brief);
+        free(folder);
+    }
+    ls_stream_writer_free(&p->stream);
+    ls_stream_writer_free(&p->blocks);
+    ls_blocks_free(&p->base);
+    ls_ctl_buf_free(&p->galera);
+    ls_ctl_buf_free(&p->info);
+    ls_ctl_buf_free(&p->head);
+    json_decref(p->layers);
+    json_decref(p->files);
+    free(p->folder);
+    free(p->stream_stem);
+    free(p->blocks_stem);
+}

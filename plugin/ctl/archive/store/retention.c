@@ -1,0 +1,118 @@
+/* See retention.h. The age of a backup is the sum of the pauses between the backups since. A wrong
+ * clock shows as a date that a later backup contradicts, or as one pause that is far longer than
+ * the usual one. Neither adds to an age, so a wrong clock delays a prune. Only a jump below two
+ * usual pauses cannot be seen, and it advances a prune by at most one. */
+#include "plugin/ctl/archive/store/retention.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define DEFAULT_KEEP 2
+#define USUAL_MIN_S 600
+
+static int compare_numbers(const void *a, const void *b)
+{
+    int64_t x = *(const int64_t *)a, y = *(const int64_t *)b;
+
+    return (x > y) - (x < y);
+}
+
+/* For each backup the time until the next, or until now. For free(). */
+static int64_t *find_pauses(const struct ls_backups *backups, int64_t now_s)
+{
+    int64_t *pauses = ls_ctl_alloc((backups->count + 1) * sizeof(*pauses));
+
+    for (size_t i = backups->count; i-- > 0;) {
+        const struct ls_backup *b = &backups->items[i];
+
+        if (b->record != NULL && b->finished_s < now_s) {
+            pauses[i] = now_s - b->finished_s;
+            now_s = b->finished_s;
+        }
+    }
+    return pauses;
+}
+
+/* The planned pause, or the median if backups are rarer. The longest has no say in it, and neither
+ * have those between backups that were taken one right after the other. */
+static int64_t usual_pause(const int64_t *pauses, size_t count, int64_t every_s)
+{
+    int64_t *sorted = ls_ctl_alloc((count + 1) * sizeof(*sorted));
+    int64_t usual = every_s > USUAL_MIN_S ? every_s : USUAL_MIN_S;
+    size_t taken = 0;
+
+    for (size_t i = 0; i < count; i++) {
+        if (pauses[i] >= usual / 2) {
+            sorted[taken++] = pauses[i];
+        }
+    }
+    qsort(sorted, taken, sizeof(*sorted), compare_numbers);
+    if (taken >= 2 && sorted[(taken - 2) / 2] > usual) {
+        usual = sorted[(taken - 2) / 2];
+    }
+    free(sorted);
+    return usual;
+}
+
+/* The newest backup from before the period, with which a restore to its first moment starts; else
+ * the oldest. */
+static size_t find_start(const struct ls_backups *backups, const struct ls_retention *rule,
+                         bool doubts)
+{
+    int64_t *pauses = find_pauses(backups, rule->now_s), age_s = 0;
+    int64_t usual = usual_pause(pauses, backups->count, rule->every_s);
+    size_t i = backups->count;
+
+    while (i > 0) {
+        const struct ls_backup *b = &backups->items[--i];
+
+        age_s += !doubts || pauses[i] <= usual ? pauses[i] : pauses[i] <= 2 * usual ? usual : 0;
+        if (b->record != NULL && age_s > rule->keep_s &&
+            b->finished_s < rule->now_s - rule->keep_s) {
+            break;
+        }
+    }
+    free(pauses);
+    return i;
+}
+
+static size_t find_oldest_of(const struct ls_backups *backups, int64_t keep)
+{
+    size_t first = backups->count;
+
+    while (first > 0 && keep > 0) {
+        keep -= backups->items[--first].record != NULL;
+    }
+    return first;
+}
+
+/* An incremental backup needs those below it. */
+static size_t add_bases(const struct ls_backups *backups, size_t first)
+{
+    for (size_t i = backups->count; i-- > first;) {
+        const char *base = ls_ctl_json_get(backups->items[i].record, "base");
+
+        for (size_t k = 0; k < first; k++) {
+            first = strcmp(backups->items[k].name, base) == 0 ? k : first;
+        }
+    }
+    return first;
+}
+
+static size_t find_first_kept(const struct ls_backups *backups, const struct ls_retention *rule,
+                              bool doubts)
+{
+    int64_t keep = rule->keep > 0 ? rule->keep : rule->keep_s >= 0 ? 1 : DEFAULT_KEEP;
+    size_t by_count = find_oldest_of(backups, keep);
+    size_t by_age = rule->keep_s >= 0 ? find_start(backups, rule, doubts) : by_count;
+
+    return add_bases(backups, by_age < by_count ? by_age : by_count);
+}
+
+struct ls_prune_plan ls_prune_plan(const struct ls_backups *backups,
+                                   const struct ls_retention *rule)
+{
+    size_t first = find_first_kept(backups, rule, true);
+
+    return (struct ls_prune_plan){first, find_first_kept(backups, rule, false) - first};
+}

@@ -1,0 +1,22 @@
+/* Decides which backups a prune keeps. It reads nothing, and believes no single clock. */
+#ifndef LS_CTL_ARCHIVE_STORE_RETENTION_H
+#define LS_CTL_ARCHIVE_STORE_RETENTION_H
+
+#include "plugin/ctl/archive/store/store.h"
+
+struct ls_retention {
+    int64_t keep;    /* this many of the newest backups; -1: 2, or 1 with keep_s */
+    int64_t keep_s;  /* and all that a restore to a moment of this period needs; -1: no period */
+    int64_t every_s; /* the planned time between backups */
+    int64_t now_s;
+};
+
+struct ls_prune_plan {
+    size_t first_kept; /* the backups before this one go */
+    size_t doubted;    /* of those that stay: they have expired only if every clock was right */
+};
+
+struct ls_prune_plan ls_prune_plan(const struct ls_backups *backups,
+                                   const struct ls_retention *rule);
+
+#endif

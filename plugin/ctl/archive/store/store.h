@@ -1,0 +1,100 @@
+/* The directory that backups and the log are kept in:
+ *
+ *     backups/TIME/data/        a prepared mariabackup
+ *     backups/TIME/files.json   its checksums (checksums.h)
+ *     backups/TIME/backup.json  written last; without it, the backup is unfinished
+ *     backups/lock              held while a backup is taken or pruned
+ *     policy.json               its owner and retention (policy.h)
+ *     log/NUMBER/               the timelines (timelines.h)
+ *     log/state.json            what the last archiver reported
+ *     log/lock                  held by the one archiver that writes */
+#ifndef LS_CTL_ARCHIVE_STORE_STORE_H
+#define LS_CTL_ARCHIVE_STORE_STORE_H
+
+#include "gcomm/log/reader.h"
+#include "plugin/ctl/cli/command.h"
+#include "plugin/ctl/cli/text.h"
+#include "wsrep/base/error.h"
+
+#define LS_BACKUP_VERSION 1
+#define LS_BACKUP_NAME_BYTES 16
+#define LS_BACKUP_OUTPUT "mariabackup.txt" /* beside backup.json */
+#define LS_STORE_HELP                                                                              \
+    "DIR is a directory, `s3://BUCKET/PREFIX` or `file:///PATH`, and defaults to `archive-dir` "   \
+    "in "                                                                                          \
+    "the `[lockstepctl]` group of the option files. That group can also have the options that "    \
+    "begin with `s3-` or `archive-`."
+
+/* archive-dir in the option files, for free(); NULL if it is not set. */
+char *ls_store_configured(void);
+bool ls_store_is_configured(const char *store);
+/* The argument or else that, as an absolute path or a URL (catalog.h), for free(). NULL: it has
+ * printed the error. */
+char *ls_store_choose(const struct ls_ctl_list *arguments);
+
+/* Where it is on this machine; NULL for S3. */
+const char *ls_store_path(const char *store);
+bool ls_store_is_inside(const char *store, const char *dir);
+
+struct ls_backup {
+    char *name, *dir;
+    struct ls_bucket *bucket; /* not NULL: it is there, and has no dir */
+    json_t *record;           /* backup.json; NULL: it is unfinished or damaged */
+    char *damage;             /* not NULL: why backup.json cannot be read */
+    struct ls_log_pos pos;    /* of its database in the log. The chain hash proves its history */
+    int64_t log_after; /* streaming transactions that were open need the log after this seqno */
+    /* Not below pos.seqno. The database may have a CREATE TABLE ... SELECT up to this seqno, so it
+     * is exact only once the log is replayed that far. */
+    int64_t exact_from;
+    int64_t finished_s; /* by its node's clock */
+    /* The time of its name, or above that of all backups before it if a clock was wrong. */
+    int64_t order;
+};
+
+struct ls_backups {
+    struct ls_backup *items; /* oldest first */
+    size_t count;
+};
+
+/* unusable_too: also those without a record. Free the list in any case. */
+enum ls_rc ls_backups_list(const char *store, bool unusable_too, struct ls_backups *out,
+                           struct ls_error *err);
+/* Into the order in which they were taken. */
+void ls_backups_sort(struct ls_backups *list);
+/* Gives a new backup its name and its order. It waits while one of these has that name. */
+void ls_backups_name_next(const struct ls_backups *list, struct ls_backup *b);
+/* Warns of each damaged record. True: that of the newest finished backup is one. */
+bool ls_backups_warn(const struct ls_backups *list);
+void ls_backups_free(struct ls_backups *list);
+/* Adds the position to the record, and writes it. */
+enum ls_rc ls_backup_finish(const struct ls_backup *b, struct ls_error *err);
+
+/* False: the record is not valid. */
+bool ls_backup_read_position(struct ls_backup *b);
+void ls_backup_write_position(const struct ls_backup *b);
+/* When the backup began whose name this text begins with; -1 if it is none. */
+int64_t ls_backup_name_time(const char *name);
+/* It needs the log after this seqno, and from this part on. */
+int64_t ls_backup_log_start(const struct ls_backup *b);
+size_t ls_backup_first_part(const struct ls_backup *b, const struct ls_log_files *log);
+
+int64_t ls_backup_size(const char *dir);
+
+/* Creates the directory if it is missing. One that is new or empty goes to the owner of the data
+ * directory, as whom the archiver runs, if the file system allows that. */
+enum ls_rc ls_store_make_folder(const char *path, const char *datadir, struct ls_error *err);
+/* Waits a second at most. LS_E_BUSY: another process has it. part: "backups" or "log". */
+enum ls_rc ls_store_lock(const char *store, const char *part, int *fd, struct ls_error *err);
+/* LS_E_NOSPC if these bytes would leave too little for a database on the same disk. */
+enum ls_rc ls_store_check_space(const char *dir, uint64_t bytes, struct ls_error *err);
+
+/* For json_decref(); NULL on an error. */
+json_t *ls_store_read_json(const char *dir, const char *name, struct ls_error *err);
+enum ls_rc ls_store_write_json(const char *dir, const char *name, const json_t *value,
+                               struct ls_error *err);
+/* The end of a program's output, for free(); "" if it cannot be read. */
+char *ls_store_read_tail(const char *path, size_t most);
+/* Prints its last lines on stderr. */
+void ls_store_show_output(const char *path);
+
+#endif

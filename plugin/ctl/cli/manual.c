@@ -1,0 +1,304 @@
+/* Renders the command table as --help text, man page and reference page. */
+#include "plugin/ctl/cli/manual.h"
+
+#include "plugin/ctl/cli/arguments.h"
+#include "plugin/ctl/cli/completion.h"
+#include "plugin/ctl/cli/text.h"
+#include "plugin/ctl/cluster/login.h"
+
+#include <ctype.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define HELP_WIDTH 80
+#define PAGE_WIDTH 120
+#define HELP_COLUMN 26
+
+enum format { HELP, MAN, MARKDOWN };
+
+static const char introduction[] =
+    "`lockstepctl` shows and operates a Lockstep cluster. As root on a node it needs no "
+    "options.\n\n"
+    "It finds a server as the `mariadb` client does, and reads the connection options from the "
+    "same groups of the same option files, and from `[lockstepctl]`. It finds the other nodes in "
+    "that server's `wsrep_incoming_addresses`, and logs in to them over TCP. A node that fails "
+    "gets one line, and the other nodes are still shown.\n\n"
+    "Root on a node reaches the other nodes with the admin login, which `admin-login` creates. An "
+    "account on the command line, or in a file that it names, is the only one that is tried. One "
+    "in `[lockstepctl]` is tried first, and one in `[client]` if there is no better one:\n\n"
+    "    [lockstepctl]\n"
+    "    user = admin\n"
+    "    password = secret\n\n"
+    "A TIME is in seconds, or ends with `ms`, `s`, `m`, `h` or `d`. Colours appear only on a "
+    "terminal, and not if `NO_COLOR` is set. Control characters and bytes that are not UTF-8 are "
+    "printed as `\\xNN`. After Ctrl-C a command cleans up; a second Ctrl-C ends it at once. "
+    "When its terminal is closed it cleans up too, and under `nohup` it goes on.";
+
+static const char exit_codes[] =
+    "- `0`: success.\n"
+    "- `1`: the command ran and found a problem, or its wait timed out.\n"
+    "- `2`: invalid arguments or option files.\n"
+    "- `3`: the command could not run: no connection, a missing privilege or plugin, an SQL "
+    "error.\n"
+    "- `4`: refused as unsafe, or not confirmed. Nothing was changed.\n"
+    "- `130`: interrupted.\n\n"
+    "With `--json`, a command that ends without a result prints `{\"error\": \"...\"}`.";
+
+/* Continues a line at `column`, and breaks it between words. Code is not broken, and a word that
+ * would begin a list or a heading in Markdown stays on the line before. */
+static void print_wrapped(const char *text, size_t size, size_t column, size_t indent,
+                          enum format f)
+{
+    size_t width = f == HELP ? HELP_WIDTH : PAGE_WIDTH;
+
+    for (size_t at = 0, end; at < size; at = end + 1) {
+        bool code = false;
+
+        for (end = at; end < size && (code || text[end] != ' '); end++) {
+            code ^= text[end] == '`';
+        }
+        if (at > 0 && column + 1 + end - at > width && strchr("-+*#>", text[at]) == NULL) {
+            column = (size_t)printf("\n%*s", (int)indent, "") - 1;
+        } else if (at > 0) {
+            column += (size_t)printf(" ");
+        }
+        for (size_t i = at; i < end; i++) {
+            if (f != HELP || text[i] != '`') {
+                putchar(text[i]);
+                column++;
+            }
+        }
+    }
+    putchar('\n');
+}
+
+static void print_roff(const char *text, size_t size, bool verbatim)
+{
+    bool code = false;
+
+    fputs("\\&", stdout);
+    for (size_t i = 0; i < size; i++) {
+        if (text[i] == '`' && !verbatim) {
+            code = !code;
+            fputs(code ? "\\fB" : "\\fR", stdout);
+        } else if (text[i] == '\\' || text[i] == '-' || text[i] == '\'' || text[i] == '`') {
+            fputs(text[i] == '\\'  ? "\\e"
+                  : text[i] == '-' ? "\\-"
+                  : text[i] == '`' ? "\\(ga"
+                                   : "\\(aq",
+                  stdout);
+        } else {
+            putchar(text[i]);
+        }
+    }
+    putchar('\n');
+}
+
+static void print_text(const char *text, enum format f)
+{
+    fputs(f == MAN ? ".PP\n" : "\n", stdout);
+    while (*text != '\0') {
+        size_t size = strcspn(text, "\n"), mark = strncmp(text, "- ", 2) == 0 ? 2 : 0;
+        bool verbatim = strncmp(text, "    ", 4) == 0;
+
+        if (f != MAN && verbatim) {
+            printf("%.*s\n", (int)size, text);
+        } else if (f != MAN) {
+            print_wrapped(text, size, 0, mark, f);
+        } else if (size == 0) {
+            puts(".PP");
+        } else {
+            fputs(verbatim ? ".EX\n" : mark > 0 ? ".IP \\(bu 2\n" : "", stdout);
+            print_roff(text + mark, size - mark, verbatim);
+            fputs(verbatim ? ".EE\n" : "", stdout);
+        }
+        text += size + (text[size] != '\0');
+    }
+}
+
+static void print_heading(const char *title, bool command, enum format f)
+{
+    if (f == MARKDOWN) {
+        printf("\n%s %s\n", command ? "###" : "##", title);
+    } else if (f == HELP) {
+        printf("\n%s:\n", title);
+    } else {
+        fputs(command ? ".SS " : ".SH ", stdout);
+        for (; *title != '\0'; title++) {
+            putchar(command ? *title : toupper((unsigned char)*title));
+        }
+        putchar('\n');
+    }
+}
+
+/* One row of a list of options or commands. */
+static void print_entry(const char *term, const char *text, enum format f)
+{
+    if (f == HELP) {
+        int used = printf("  %s", term);
+
+        if (used + 2 > HELP_COLUMN) {
+            putchar('\n');
+            used = 0;
+        }
+        printf("%*s", HELP_COLUMN - used, "");
+        print_wrapped(text, strlen(text), HELP_COLUMN, HELP_COLUMN, f);
+    } else if (f == MAN) {
+        char *bold = ls_ctl_format("`%s`", term);
+
+        puts(".TP");
+        print_roff(bold, strlen(bold), false);
+        print_roff(text, strlen(text), false);
+        free(bold);
+    } else {
+        char *row = ls_ctl_format("`%s`\t%s", term, text);
+
+        fputs("| ", stdout);
+        for (const char *p = row; *p != '\0'; p++) {
+            fputs(*p == '\t' ? " | " : *p == '|' ? "\\|" : (char[]){*p, '\0'}, stdout);
+        }
+        puts(" |");
+        free(row);
+    }
+}
+
+static void print_options(const struct ls_ctl_option *o, enum format f)
+{
+    for (; o != NULL && o->name != NULL; o++) {
+        struct ls_ctl_buf term = {0};
+
+        if (o->letter != '\0') {
+            ls_ctl_buf_add(&term, "-%c, ", o->letter);
+        }
+        ls_ctl_buf_add(&term, "--%s", o->name);
+        if (o->value != NULL) {
+            ls_ctl_buf_add(&term, o->text == &ls_ctl_login.password ? "[=%s]" : "=%s", o->value);
+        }
+        print_entry(term.text, o->help, f);
+        ls_ctl_buf_free(&term);
+    }
+}
+
+static void begin_options(enum format f)
+{
+    fputs(f == MARKDOWN ? "\n| Option | Meaning |\n|---|---|\n" : "", stdout);
+}
+
+static char *usage_of(const struct ls_ctl_command *c)
+{
+    return ls_ctl_format("lockstepctl %s [OPTION...]%s%s", c->name, c->arguments != NULL ? " " : "",
+                         c->arguments != NULL ? c->arguments : "");
+}
+
+static void print_command(const struct ls_ctl_command *c, enum format f)
+{
+    bool changes = (c->flags & LS_CTL_CHANGES) != 0;
+    char *usage = usage_of(c), *text;
+
+    if (f == HELP) {
+        printf("Usage: %s\n", usage);
+        text = ls_ctl_format("%s.", c->summary);
+    } else {
+        print_heading(c->name, true, f);
+        text = ls_ctl_format("    %s\n\n%s.", usage, c->summary);
+    }
+    print_text(text, f);
+    if (c->description != NULL) {
+        print_text(c->description, f);
+    }
+    if (f == HELP) {
+        print_heading("Options", false, f);
+    } else if (c->options != NULL || changes) {
+        begin_options(f);
+    }
+    print_options(c->options, f);
+    print_options(changes ? ls_ctl_change_options : NULL, f);
+    free(text);
+    free(usage);
+}
+
+void ls_ctl_print_help(const struct ls_ctl_command *command, const char *family)
+{
+    if (command != NULL) {
+        print_command(command, HELP);
+        print_options(ls_ctl_general_options, HELP);
+        if ((command->flags & LS_CTL_CONNECTS) != 0) {
+            puts("\n'lockstepctl --help' lists the connection options and the exit codes.");
+        }
+        return;
+    }
+    puts("Usage: lockstepctl COMMAND [OPTION...] [ARGUMENT...]");
+    print_heading("Commands", false, HELP);
+    for (const struct ls_ctl_command *const *c = ls_ctl_commands; *c != NULL; c++) {
+        if (family == NULL || ls_ctl_in_family(*c, family)) {
+            print_entry((*c)->name, (*c)->summary, HELP);
+        }
+    }
+    if (family == NULL) {
+        print_heading("General options", false, HELP);
+        print_options(ls_ctl_general_options, HELP);
+        print_heading("Connection options", false, HELP);
+        print_options(ls_ctl_login_options, HELP);
+        fputs("\nExit codes:", stdout);
+        print_text(exit_codes, HELP);
+    }
+    puts("\n'lockstepctl COMMAND --help' describes a command.");
+}
+
+static void print_index(void)
+{
+    puts("\n| Command | Purpose |\n|---|---|");
+    for (const struct ls_ctl_command *const *c = ls_ctl_commands; *c != NULL; c++) {
+        printf("| [`%s`](#", (*c)->name);
+        for (const char *p = (*c)->name; *p != '\0'; p++) {
+            putchar(*p == ' ' ? '-' : *p);
+        }
+        printf(") | %s |\n", (*c)->summary);
+    }
+}
+
+static void print_manual(enum format f)
+{
+    if (f == MAN) {
+        puts(".nr HY 0\n.TH LOCKSTEPCTL 1 \"\" \"Lockstep " LS_VERSION "\" \"User Commands\"\n"
+             ".ad l\n.nh\n"
+             ".SH NAME\nlockstepctl \\- show and operate a Lockstep cluster\n"
+             ".SH SYNOPSIS\n.B lockstepctl\n.I COMMAND\n.RI [ OPTION ...]\n.RI [ ARGUMENT ...]\n"
+             ".SH DESCRIPTION");
+    } else {
+        puts("# lockstepctl\n\n"
+             "<!-- Generated from the command table by scripts/update-ctl-reference. -->");
+    }
+    print_text(introduction, f);
+    print_heading("Commands", false, f);
+    if (f == MARKDOWN) {
+        print_index();
+    }
+    for (const struct ls_ctl_command *const *c = ls_ctl_commands; *c != NULL; c++) {
+        print_command(*c, f);
+    }
+    print_heading("General options", false, f);
+    begin_options(f);
+    print_options(ls_ctl_general_options, f);
+    print_heading("Connection options", false, f);
+    begin_options(f);
+    print_options(ls_ctl_login_options, f);
+    print_heading("Exit codes", false, f);
+    print_text(exit_codes, f);
+    if (f == MAN) {
+        puts(".SH SEE ALSO\n.BR mariadb (1),\n.I /usr/share/doc/lockstep/docs/");
+    }
+}
+
+bool ls_ctl_print_generated(const char *format)
+{
+    if (strcmp(format, "bash") == 0) {
+        ls_ctl_print_completion();
+    } else if (strcmp(format, "man") == 0 || strcmp(format, "markdown") == 0) {
+        print_manual(strcmp(format, "man") == 0 ? MAN : MARKDOWN);
+    } else {
+        return false;
+    }
+    return true;
+}

@@ -1,0 +1,44 @@
+/* See names.h. */
+#include "plugin/ctl/cli/names.h"
+
+#include "plugin/ctl/cli/text.h"
+
+#include "wsrep/base/sql.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+char *ls_ctl_take_name(const char **cursor)
+{
+    const char *at = *cursor;
+
+    if (*at != '`') {
+        int size = (int)strcspn(at, ".");
+
+        *cursor += size;
+        return size > 0 ? ls_ctl_format("%.*s", size, at) : NULL;
+    }
+    struct ls_sql_token t = ls_sql_token_at(at, at + strlen(at), LS_SQL_BACKSLASH_PLAIN);
+    if (t.unclosed || t.size == strlen("``")) {
+        return NULL;
+    }
+    char *name = ls_ctl_alloc(t.size);
+    (void)ls_sql_unquote(at, t.size, LS_SQL_BACKSLASH_PLAIN, name, t.size);
+    *cursor += t.size;
+    return name;
+}
+
+bool ls_ctl_split_name(const char *text, char **db, char **table)
+{
+    *db = ls_ctl_take_name(&text);
+    bool qualified = *db != NULL && *text == '.';
+    text += qualified;
+    *table = qualified ? ls_ctl_take_name(&text) : NULL;
+    if (*db != NULL && qualified == (*table != NULL) && *text == '\0') {
+        return true;
+    }
+    free(*db);
+    free(*table);
+    *db = *table = NULL;
+    return false;
+}

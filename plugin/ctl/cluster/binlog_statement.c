@@ -1,0 +1,60 @@
+/* See binlog_statement.h. */
+#include "plugin/ctl/cluster/binlog_statement.h"
+
+#include "plugin/binlog/write.h"
+
+#include <stdlib.h>
+
+/* For free(). */
+static char *base64(const uint8_t *bytes, size_t size)
+{
+    static const char digits[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+    char *text = ls_ctl_alloc((size + 2) / 3 * 4 + 1), *out = text;
+
+    for (size_t i = 0; i < size; i += 3) {
+        bool second = i + 1 < size, third = i + 2 < size;
+        unsigned n = bytes[i] << 16 | (second ? bytes[i + 1] << 8 : 0) | (third ? bytes[i + 2] : 0);
+
+        *out++ = digits[n >> 18];
+        *out++ = digits[n >> 12 & 63];
+        *out++ = second ? digits[n >> 6 & 63] : '=';
+        *out++ = third ? digits[n & 63] : '=';
+    }
+    return text;
+}
+
+/* The server joins two variables, for events that do not fit into one packet. */
+static bool send_halves(struct ls_ctl_node *n, char *text)
+{
+    char *middle = text + strlen(text) / 2;
+    bool sent = ls_ctl_exec(n, "SET @binlog_fragment_1 = '%s'", middle);
+
+    *middle = '\0';
+    return sent && ls_ctl_exec(n, "SET @binlog_fragment_0 = '%s'", text) &&
+           ls_ctl_exec(n, "BINLOG @binlog_fragment_0, @binlog_fragment_1");
+}
+
+static bool send_bytes(struct ls_ctl_node *n, const void *events, size_t size)
+{
+    char *text = base64(events, size);
+    bool fits = (int64_t)size < ls_ctl_json_number(n->variables, "max_allowed_packet", 0) / 2;
+    bool sent = fits ? ls_ctl_exec(n, "BINLOG '%s'", text) : send_halves(n, text);
+
+    free(text);
+    return sent;
+}
+
+bool ls_send_format(struct ls_ctl_node *n)
+{
+    uint8_t format[LS_EVENT_MADE_MAX];
+
+    return send_bytes(n, format, ls_event_make_format(false, format));
+}
+
+bool ls_send_events(struct ls_ctl_node *n, struct ls_ctl_buf *events)
+{
+    bool sent = events->size == 0 || send_bytes(n, events->text, events->size);
+
+    events->size = 0;
+    return sent;
+}

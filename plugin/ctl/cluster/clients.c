@@ -1,0 +1,143 @@
+/* See clients.h. */
+#include "plugin/ctl/cluster/clients.h"
+
+#include "plugin/ctl/cli/interrupt.h"
+#include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cluster/jobs.h"
+#include "wsrep/os/clock.h"
+
+#include <inttypes.h>
+#include <mysqld_error.h>
+#include <stdlib.h>
+
+#define POLL_US 200000   /* InnoDB refreshes INNODB_TRX only after 100 ms without a reader */
+#define QUIET_US 2500000 /* HAProxy checks every 2 s by default */
+#define CLOSE_US 5000000 /* the least time that a transaction gets to end */
+
+/* INNODB_TRX also makes the query fail without the PROCESS privilege, where PROCESSLIST alone would
+ * look empty. %d: whether a session on the socket counts while it has a transaction open. */
+#define CLIENTS                                                                                    \
+    "(SELECT COUNT(*) FROM information_schema.INNODB_TRX) AS transactions "                        \
+    "FROM information_schema.PROCESSLIST p "                                                       \
+    "LEFT JOIN information_schema.INNODB_TRX t ON t.trx_mysql_thread_id = p.ID "                   \
+    "WHERE p.ID <> CONNECTION_ID() AND p.COMMAND <> 'Binlog Dump' "                                \
+    "AND (p.HOST LIKE '%%:%%' OR (%d AND t.trx_id IS NOT NULL)) "                                  \
+    "AND p.USER NOT IN ('system user', 'unauthenticated user') "                                   \
+    "AND IS_FREE_LOCK(CONCAT('" LS_CTL_JOB_MARK "', p.ID))"
+#define IS_BUSY "p.COMMAND <> 'Sleep' OR t.trx_id IS NOT NULL"
+
+struct count {
+    struct ls_clients clients;
+    int64_t ever; /* connections since the server's start */
+    int64_t reported;
+};
+
+static bool count_clients(struct ls_ctl_node *n, bool local_too, struct count *c)
+{
+    json_t *rows = ls_ctl_rows(n,
+                               "SELECT COUNT(*) AS connected, SUM(" IS_BUSY ") AS busy, "
+                               "GROUP_CONCAT(DISTINCT p.USER SEPARATOR ', ') AS users, "
+                               "(SELECT VARIABLE_VALUE FROM information_schema.GLOBAL_STATUS "
+                               "WHERE VARIABLE_NAME = 'CONNECTIONS') AS ever, " CLIENTS,
+                               local_too);
+    const json_t *row = json_array_get(rows, 0);
+    int64_t connected = ls_ctl_json_number(row, "connected", 0);
+
+    if (connected > 0 && connected != c->reported) {
+        ls_ctl_say(LS_CTL_PLAIN, "Waiting for %" PRId64 " client connection%s (%s).", connected,
+                   connected == 1 ? "" : "s", ls_ctl_json_get(row, "users"));
+    }
+    *c = (struct count){{connected, ls_ctl_json_number(row, "busy", 0)},
+                        ls_ctl_json_number(row, "ever", 0),
+                        connected};
+    json_decref(rows);
+    return rows != NULL;
+}
+
+/* A pool reconnects when it finds an idle connection closed, and no transaction is rolled back.
+ * Connections that are opened meanwhile do not come through a load balancer, and have no end. */
+static bool close_idle(struct ls_ctl_node *n, int64_t timeout_us, struct ls_clients *left)
+{
+    int64_t deadline = ls_clock_us() + (timeout_us > CLOSE_US ? timeout_us : CLOSE_US);
+    int64_t newest = 0;
+    bool ok = true, first = true;
+
+    ls_ctl_say(LS_CTL_PLAIN, "Closing the remaining connections between their transactions.");
+    while (ok && left->connected > 0 && ls_clock_us() < deadline && ls_ctl_sleep(POLL_US)) {
+        json_t *rows = ls_ctl_rows(n, "SELECT p.ID AS id, " IS_BUSY " AS busy, " CLIENTS, true),
+               *row;
+        size_t i;
+
+        ok = rows != NULL;
+        *left = (struct ls_clients){0};
+        json_array_foreach(rows, i, row)
+        {
+            int64_t id = ls_ctl_json_number(row, "id", 0);
+
+            newest = first && id > newest ? id : newest;
+            if (id <= newest && ls_ctl_json_number(row, "busy", 1) != 0) {
+                left->connected++;
+                left->busy++;
+            } else if (id <= newest && ok) {
+                ok = ls_ctl_exec(n, "KILL CONNECTION %" PRId64, id) ||
+                     n->error_number == ER_NO_SUCH_THREAD;
+            }
+        }
+        first = false;
+        json_decref(rows);
+    }
+    return ok;
+}
+
+static enum ls_ctl_exit fail_in_sql(const struct ls_ctl_node *n, const char *what)
+{
+    return ls_ctl_fail(
+        LS_CTL_FAILED, "%s is drained, but its clients cannot be %s: %s%s", n->name, what, n->error,
+        n->error_number == ER_SPECIFIC_ACCESS_DENIED_ERROR ? ". Use another account, or --timeout=0"
+                                                           : "");
+}
+
+enum ls_ctl_exit ls_clients_await(struct ls_ctl_node *n, const struct ls_clients_wait *w,
+                                  struct ls_clients *left)
+{
+    int64_t deadline = ls_clock_us() + w->timeout_us, arrived_us = 0;
+    struct count c = {0};
+    bool writer, quiet;
+
+    do {
+        int64_t before = c.ever;
+
+        if (!ls_ctl_refresh(n) || !count_clients(n, w->close, &c)) {
+            return fail_in_sql(n, "counted");
+        }
+        arrived_us = c.ever != before ? ls_clock_us() : arrived_us;
+        quiet = !w->until_quiet || ls_clock_us() - arrived_us >= QUIET_US;
+        writer = !w->last && ls_ctl_status_is(n, "lockstep_writer", "ON");
+    } while ((writer || c.clients.connected > 0 || !quiet) && ls_clock_us() < deadline &&
+             ls_ctl_sleep(POLL_US));
+    *left = c.clients;
+    if (w->close && !writer && left->connected > 0 && !ls_ctl_interrupted() &&
+        !close_idle(n, w->timeout_us, left)) {
+        return fail_in_sql(n, "disconnected");
+    }
+    if (ls_ctl_interrupted()) {
+        return ls_ctl_fail(LS_CTL_STOPPED, "Interrupted while %s is drained", n->name);
+    }
+    if (writer) {
+        return ls_ctl_fail(LS_CTL_PROBLEM,
+                           "%s is drained, but still the writer. Check that its server can see the "
+                           "file, and that another node can lead",
+                           n->name);
+    }
+    if (left->busy > 0) {
+        return ls_ctl_fail(LS_CTL_PROBLEM,
+                           "%s is drained, but clients still run statements or have open "
+                           "transactions (%" PRId64 "). Wait longer, or check the load balancer",
+                           n->name, left->busy);
+    }
+    if (left->connected > 0) {
+        ls_ctl_warn("Idle client connections remain (%" PRId64 "). A restart closes them",
+                    left->connected);
+    }
+    return LS_CTL_OK;
+}

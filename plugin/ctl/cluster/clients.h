@@ -1,0 +1,27 @@
+/* The clients of a node that is drained: connections over TCP, apart from replicas, background jobs
+ * and our own. With `close`, open transactions on the socket count too. */
+#ifndef LS_CTL_CLUSTER_CLIENTS_H
+#define LS_CTL_CLUSTER_CLIENTS_H
+
+#include "plugin/ctl/cli/command.h"
+#include "plugin/ctl/cluster/node.h"
+
+struct ls_clients_wait {
+    int64_t timeout_us;
+    /* Also wait until no client has connected for longer than load balancers take between checks.
+     */
+    bool until_quiet;
+    bool close; /* after the wait, close each that remains, between two of its transactions */
+    bool last;  /* no other node can be the writer */
+};
+
+struct ls_clients {
+    int64_t connected, busy;
+};
+
+/* Waits until the clients have left and the writer has moved. Anything but LS_CTL_OK has been
+ * printed; idle clients are only a warning. */
+enum ls_ctl_exit ls_clients_await(struct ls_ctl_node *n, const struct ls_clients_wait *w,
+                                  struct ls_clients *left);
+
+#endif

@@ -1,0 +1,116 @@
+/* The status of jobs, through the provider option job.status and the variables lockstep_job_%. */
+#include "plugin/ctl/cluster/jobs.h"
+
+#include "plugin/ctl/cluster/facts.h"
+#include "plugin/problems/jobs.h"
+#include "plugin/records/job.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define FIRST_FORMAT 5 /* of the first release that has the option */
+
+bool ls_ctl_has_jobs(const struct ls_ctl_node *n)
+{
+    return ls_ctl_status_number(n, "lockstep_format_supported", 0) >= FIRST_FORMAT;
+}
+
+/* The job's own fields as they are posted, for free(); "" for NULL. */
+static char *text_of(const json_t *data)
+{
+    static const char *const added[] = {"node", "posted", "version", "now", "summary"};
+    json_t *own = json_deep_copy(data);
+
+    for (size_t i = 0; i < sizeof(added) / sizeof(added[0]); i++) {
+        json_object_del(own, added[i]);
+    }
+    char *text = json_dumps(own, JSON_COMPACT | JSON_ENSURE_ASCII | JSON_SORT_KEYS);
+    json_decref(own);
+    return text != NULL ? text : ls_ctl_format("%s", "");
+}
+
+bool ls_ctl_job_fits(const json_t *data)
+{
+    char *text = text_of(data);
+    bool fits = strlen(text) <= LS_JOB_DATA_MAX;
+
+    free(text);
+    return fits;
+}
+
+static bool post(struct ls_ctl_node *n, const char *name, const json_t *data, int64_t replaced)
+{
+    bool may_have = n->provider == LS_CTL_LOCKSTEP && (!n->has_plugin || ls_ctl_has_jobs(n));
+    struct ls_ctl_buf value = {0};
+
+    if (!may_have || !ls_ctl_job_fits(data)) {
+        n->error_number = 0;
+        snprintf(n->error, sizeof(n->error), "%s",
+                 may_have ? "the status of the job is too long"
+                          : "its provider is Galera or an older Lockstep, which keep no status of "
+                            "jobs");
+        return false;
+    }
+    char *text = text_of(data);
+    ls_ctl_buf_add(&value, "%s,%" PRId64 ",", name, replaced);
+    for (const char *c = text; *c != '\0'; c++) {
+        ls_ctl_buf_add(&value, "%02x", (unsigned char)*c);
+    }
+    bool ok = ls_ctl_set_provider_option(n, LS_JOB_OPTION, value.text);
+    ls_ctl_buf_free(&value);
+    free(text);
+    return ok;
+}
+
+bool ls_ctl_job_post(struct ls_ctl_node *n, const char *name, const json_t *data)
+{
+    return post(n, name, data, -1);
+}
+
+bool ls_ctl_job_replace(struct ls_ctl_node *n, const char *name, const json_t *data, bool *replaced)
+{
+    char *variable = ls_ctl_format("lockstep_job_%s", name);
+    json_t *before = ls_ctl_status_json(n, variable);
+    bool ok = post(n, name, data, ls_ctl_json_number(before, "version", 0)) && ls_ctl_refresh(n);
+    json_t *after = ls_ctl_job(n, name);
+    char *wanted = text_of(data), *found = text_of(after);
+
+    *replaced = ok && strcmp(wanted, found) == 0;
+    free(found);
+    free(wanted);
+    json_decref(after);
+    json_decref(before);
+    free(variable);
+    return ok;
+}
+
+json_t *ls_ctl_job(const struct ls_ctl_node *n, const char *name)
+{
+    struct ls_facts f = ls_ctl_facts(n);
+
+    return ls_job_read(&f, name);
+}
+
+json_t *ls_ctl_jobs(const struct ls_ctl_cluster *c, const struct ls_ctl_node *witness)
+{
+    struct ls_facts *nodes = ls_ctl_alloc((c->count + 1) * sizeof(*nodes));
+    size_t count = 0;
+
+    for (size_t i = 0; witness != NULL && i < c->count; i++) {
+        if (ls_ctl_has_status(c->nodes[i]) &&
+            ls_ctl_status_is(c->nodes[i], "wsrep_cluster_state_uuid",
+                             ls_ctl_status(witness, "wsrep_cluster_state_uuid"))) {
+            nodes[count++] = ls_ctl_facts(c->nodes[i]);
+        }
+    }
+    json_t *jobs = ls_jobs_of(nodes, count);
+    free(nodes);
+    return jobs;
+}
+
+bool ls_ctl_job_mark(struct ls_ctl_node *n)
+{
+    return ls_ctl_exec(n, "SELECT GET_LOCK(CONCAT('" LS_CTL_JOB_MARK "', CONNECTION_ID()), 0)");
+}

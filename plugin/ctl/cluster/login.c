@@ -1,0 +1,409 @@
+/* Logs in to a server as the mariadb client does, with a limit on the whole attempt. */
+#include "plugin/ctl/cluster/login.h"
+
+#include "plugin/ctl/cli/interrupt.h"
+#include "plugin/ctl/cli/option_file.h"
+#include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cluster/admin_login.h"
+#include "plugin/ctl/cluster/login_tls.h"
+#include "plugin/ctl/os/terminal.h"
+#include "wsrep/base/text.h"
+#include "wsrep/os/address.h"
+#include "wsrep/os/clock.h"
+#include "wsrep/os/listen.h"
+#include "wsrep/os/thread.h"
+#include "wsrep/service/service.h"
+#include "wsrep/service/sql_login.h"
+
+#include <errmsg.h>
+#include <mysqld_error.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#define INTERRUPT_CHECK_US 100000
+#define DEFAULT_DATADIR "/var/lib/mysql"
+#define MAX_ACCOUNTS 3
+
+struct ls_ctl_login ls_ctl_login;
+#define L ls_ctl_login
+
+const struct ls_ctl_option ls_ctl_login_options[] = {
+    {"host", "HOST", "The server to connect to. Default: the local one, by its socket.",
+     .text = &L.host, .letter = 'h'},
+    {"port", "PORT", "Its TCP port. Default: 3306.", .number = &L.port, .letter = 'P'},
+    {"socket", "FILE", "The socket of the local server.", .text = &L.socket, .letter = 'S'},
+    {"protocol", "NAME", "`tcp` or `socket`.", .text = &L.protocol},
+    {"user", "NAME", "The account, on all nodes. Default: the login name, and the admin login.",
+     .text = &L.user, .letter = 'u'},
+    {"password", "PASSWORD",
+     "Its password. Without a value it is asked for, or read from standard input.",
+     .text = &L.password, .letter = 'p'},
+    {"node", "ADDRESS",
+     "Use this node, given as `host[:port]` or the path of a socket, and do not look for the "
+     "other members. Repeat it for each node. A command for one node uses the first.",
+     .list = &L.nodes},
+    {"connect-timeout", "TIME", "How long a node may take to answer. Default: 5 s.",
+     .duration_us = &ls_ctl_common.timeout_us},
+    {"ssl", NULL, "Use TLS, which is the default if the server offers it. `--skip-ssl`: do not.",
+     .flag = &L.ssl},
+    {"ssl-verify-server-cert", NULL,
+     "Require TLS over TCP, and check the server's certificate and name, even with `--skip-ssl`. "
+     "With the client library of MariaDB 11.4 or later, this is the default for a password that "
+     "leaves the machine.",
+     .flag = &L.verify},
+    {"ssl-ca", "FILE", "The CA of the servers' certificates.", .text = &L.ssl_ca},
+    {"ssl-capath", "DIR", "A directory of such CAs.", .text = &L.ssl_capath},
+    {"ssl-cert", "FILE", "The client's certificate.", .text = &L.ssl_cert},
+    {"ssl-key", "FILE", "The client's key.", .text = &L.ssl_key},
+    {"ssl-cipher", "LIST", "The permitted ciphers.", .text = &L.ssl_cipher},
+    {"ssl-crl", "FILE", "A list of revoked certificates.", .text = &L.ssl_crl},
+    {"ssl-crlpath", "DIR", "A directory of such lists.", .text = &L.ssl_crlpath},
+    {"ssl-fp", "HASH", "Require a server certificate with this fingerprint.", .text = &L.ssl_fp},
+    {"ssl-fplist", "FILE", "The same for a file of fingerprints.", .text = &L.ssl_fplist},
+    {"enable-cleartext-plugin", NULL,
+     "Send the password itself, as PAM needs it, even to a server that is not verified.",
+     .flag = &L.cleartext},
+    {"tls-version", "LIST", "The permitted TLS versions.", .text = &L.tls_version},
+    {"plugin-dir", "DIR", "The directory of the client's plugins.", .text = &L.plugin_dir},
+    {"default-auth", "NAME", "The authentication plugin to try first.", .text = &L.default_auth},
+    {0}};
+
+static const char session[] =
+    "SET SESSION sql_mode = 'STRICT_ALL_TABLES,NO_ENGINE_SUBSTITUTION', "
+    "sql_big_selects = 1, autocommit = 1, sql_select_limit = 18446744073709551615, "
+    "wsrep_sync_wait = 0, NAMES utf8mb4";
+
+static bool is_protocol(const char *name)
+{
+    return L.protocol != NULL && strcasecmp(L.protocol, name) == 0;
+}
+
+uint16_t ls_ctl_login_port(void)
+{
+    const char *text = getenv("MYSQL_TCP_PORT");
+    int64_t port = L.port > 0 ? L.port : text != NULL ? strtol(text, NULL, 10) : 0;
+
+    return port > 0 && port <= UINT16_MAX ? (uint16_t)port : MARIADB_PORT;
+}
+
+bool ls_ctl_login_is_scratch(const char *address)
+{
+    return L.scratch_socket != NULL && strcmp(address, L.scratch_socket) == 0;
+}
+
+void ls_ctl_login_address(char *out, size_t size)
+{
+    const char *host = L.host != NULL && L.host[0] != '\0' ? L.host : "localhost";
+
+    if (is_protocol("socket") || (!is_protocol("tcp") && strcmp(host, "localhost") == 0)) {
+        const char *socket = L.socket != NULL ? L.socket : getenv("MYSQL_UNIX_PORT");
+        char *path = ls_service_absolute(socket != NULL ? socket : MARIADB_UNIX_ADDR);
+
+        ls_text_copy(out, size, path != NULL ? path : "");
+        free(path);
+    } else if (!ls_address_format(host, ls_ctl_login_port(), out, size)) {
+        ls_text_copy(out, size, host);
+    }
+}
+
+enum ls_ctl_exit ls_ctl_login_prepare(void)
+{
+    static char typed[1024];
+    struct ls_address address;
+    struct ls_error err;
+
+    if (L.protocol != NULL && !is_protocol("tcp") && !is_protocol("socket")) {
+        return ls_ctl_fail(LS_CTL_USAGE, "--protocol must be tcp or socket, not '%s'", L.protocol);
+    }
+    if (L.port > UINT16_MAX) {
+        return ls_ctl_fail(LS_CTL_USAGE, "--port must be at most 65535");
+    }
+    if (ls_ctl_common.timeout_us == 0) { /* the client's "no limit"; ours is never to hang */
+        ls_ctl_common.timeout_us = 3600 * 1000000LL;
+    }
+    for (size_t i = 0; i < L.nodes.count; i++) {
+        if (strchr(L.nodes.items[i], '/') == NULL &&
+            ls_address_parse(L.nodes.items[i], 1, &address, &err) != LS_OK) {
+            return ls_ctl_fail(LS_CTL_USAGE, "--node: %s", err.text);
+        }
+    }
+    if (L.ask_password) {
+        ls_ctl_interrupt_exits(true);
+        if (!ls_terminal_read_secret("Enter password: ", typed, sizeof(typed))) {
+            return ls_ctl_fail(LS_CTL_USAGE, "--password: standard input has no password");
+        }
+        ls_ctl_interrupt_exits(false);
+        L.password = typed;
+    }
+    L.host = L.host != NULL ? L.host : getenv("MYSQL_HOST");
+    if (L.accounts != LS_CTL_OWN_ONLY && !ls_ctl_file_choice.none) {
+        char *datadir = ls_ctl_server_setting("datadir");
+
+        ls_ctl_admin_set_datadir(datadir != NULL ? datadir : DEFAULT_DATADIR);
+        free(datadir);
+    }
+    ls_ctl_login_tls_prepare();
+    if (mysql_library_init(0, NULL, NULL) != 0) {
+        return ls_ctl_fail(LS_CTL_FAILED, "Cannot initialize the MariaDB client library");
+    }
+    return LS_CTL_OK;
+}
+
+/* A login runs on a thread of its own, because the library's time-outs cover neither the name
+ * lookup nor a server that answers slowly. The side that finishes last frees the attempt. */
+struct attempt {
+    char address[sizeof(((struct ls_ctl_node *)NULL)->address)];
+    MYSQL *mysql;
+    char error[MYSQL_ERRMSG_SIZE];
+    unsigned error_number;
+    bool done, abandoned;
+    ls_cond finished;
+};
+
+static ls_mutex attempts_lock = LS_MUTEX_STATIC;
+
+static bool has_text(const char *text)
+{
+    return text != NULL && text[0] != '\0';
+}
+
+static bool is_refusal_of_account(unsigned number)
+{
+    return number == ER_ACCESS_DENIED_ERROR || number == ER_ACCESS_DENIED_NO_PASSWORD_ERROR ||
+           number == ER_ACCOUNT_HAS_BEEN_LOCKED || number == ER_MUST_CHANGE_PASSWORD_LOGIN ||
+           number == ER_MUST_CHANGE_PASSWORD || number == ER_USER_IS_BLOCKED ||
+           number == CR_PLUGIN_NOT_ALLOWED;
+}
+
+/* The options name a server over TCP, which need not belong to this machine's cluster. */
+static bool starts_over_tcp(void)
+{
+    char address[sizeof(((struct ls_ctl_node *)NULL)->address)];
+
+    ls_ctl_login_address(address, sizeof(address));
+    return strchr(L.nodes.count > 0 ? L.nodes.items[0] : address, '/') == NULL;
+}
+
+/* Lists the accounts to try, the likeliest first: the server logs each one that it refuses. An
+ * account for other programs may lack privileges, so the admin login goes before it. */
+static size_t list_accounts(bool by_socket, struct ls_ctl_admin *admin,
+                            struct ls_ctl_account out[MAX_ACCOUNTS])
+{
+    const char *password = L.password != NULL ? L.password : getenv("MYSQL_PWD");
+    struct ls_ctl_account own = {.user = L.user, .password = password};
+    bool has_admin = L.accounts != LS_CTL_OWN_ONLY && ls_ctl_admin_find(admin);
+    bool configured = has_text(L.user) || has_text(password);
+    bool admin_only = has_admin && !by_socket && L.accounts == LS_CTL_ADMIN_OVER_TCP;
+    bool own_first = !has_admin || L.accounts == LS_CTL_OWN_FIRST ||
+                     (by_socket ? !has_text(L.user) || strcmp(L.user, "root") == 0
+                                : configured && starts_over_tcp());
+    size_t count = 0;
+
+    if (own_first && !admin_only) {
+        out[count++] = own;
+    }
+    if (by_socket && configured && L.accounts != LS_CTL_OWN_ONLY) {
+        out[count++] = (struct ls_ctl_account){.password = ""}; /* the login name, by unix_socket */
+    }
+    if (has_admin) {
+        out[count++] = (struct ls_ctl_account){LS_CTL_ADMIN_USER, admin->password, admin};
+    }
+    if (!own_first && !admin_only && configured) {
+        out[count++] = own;
+    }
+    return count;
+}
+
+/* Sets a->mysql and returns 0, or returns the error's number and text. `to` is NULL for a socket.
+ */
+static unsigned connect_as(struct attempt *a, const struct ls_address *to,
+                           const struct ls_ctl_account *account, bool may_use_tls,
+                           char error[MYSQL_ERRMSG_SIZE])
+{
+    unsigned protocol = to == NULL ? MYSQL_PROTOCOL_SOCKET : MYSQL_PROTOCOL_TCP, off = 0;
+    unsigned seconds = (unsigned)(ls_ctl_common.timeout_us / 1000000 + 2);
+    MYSQL *mysql = mysql_init(NULL);
+
+    if (mysql == NULL) {
+        ls_text_copy(error, MYSQL_ERRMSG_SIZE, "out of memory");
+        return CR_OUT_OF_MEMORY;
+    }
+    mysql_options(mysql, MYSQL_OPT_CONNECT_TIMEOUT, &seconds);
+    mysql_options(mysql, MYSQL_OPT_PROTOCOL, &protocol);
+    mysql_options(mysql, MYSQL_OPT_LOCAL_INFILE, &off); /* a server must not ask for our files */
+    mysql_options(mysql, MYSQL_SET_CHARSET_NAME, "utf8mb4");
+    mysql_options(mysql, MYSQL_INIT_COMMAND, session);
+    mysql_optionsv(mysql, MYSQL_OPT_CONNECT_ATTR_ADD, "program_name", "lockstepctl");
+    ls_ctl_login_secure(mysql, to != NULL ? to->host : NULL, account, may_use_tls);
+    if (mysql_real_connect(mysql, to != NULL ? ls_ctl_login_host_name(to->host) : "localhost",
+                           account->user, account->password, NULL, to != NULL ? to->port : 0,
+                           to == NULL ? a->address : NULL, 0) != NULL) {
+        if (to != NULL) {
+            ls_listen_keep_alive((int)mysql_get_socket(mysql));
+        }
+        a->mysql = mysql;
+        return 0;
+    }
+    const char *text = mysql_error(mysql);
+    unsigned number = ls_sql_login_error(mysql_errno(mysql), &text);
+    ls_text_copy(error, MYSQL_ERRMSG_SIZE, text);
+    mysql_close(mysql);
+    return number != 0 ? number : CR_UNKNOWN_ERROR;
+}
+
+/* Keeps the error of the first account. */
+static void try_login(struct attempt *a)
+{
+    bool by_socket = strchr(a->address, '/') != NULL;
+    struct ls_ctl_account accounts[MAX_ACCOUNTS];
+    char error[MYSQL_ERRMSG_SIZE] = "";
+    struct ls_ctl_admin admin;
+    struct ls_address to;
+    struct ls_error err;
+
+    if (!by_socket && ls_address_parse(a->address, ls_ctl_login_port(), &to, &err) != LS_OK) {
+        a->error_number = CR_UNKNOWN_HOST;
+        ls_text_copy(a->error, sizeof(a->error), err.text);
+        return;
+    }
+    bool scratch = ls_ctl_login_is_scratch(a->address);
+    accounts[0] = (struct ls_ctl_account){.user = L.scratch_user, .password = L.scratch_password};
+    size_t count = scratch ? 1 : list_accounts(by_socket, &admin, accounts);
+    for (size_t i = 0; i < count; i++) {
+        unsigned number = connect_as(a, by_socket ? NULL : &to, &accounts[i], !scratch, error);
+
+        if (number == CR_SSL_CONNECTION_ERROR && by_socket) { /* TLS protects nothing there */
+            number = connect_as(a, NULL, &accounts[i], false, error);
+        }
+        if (i == 0) {
+            a->error_number = number;
+            ls_text_copy(a->error, sizeof(a->error), error);
+        }
+        /* A server that proves its certificate with the password fails so for a wrong one. */
+        if (!is_refusal_of_account(number) && number != CR_SSL_CONNECTION_ERROR) {
+            break;
+        }
+    }
+}
+
+static void free_attempt(struct attempt *a)
+{
+    mysql_close(a->mysql);
+    ls_cond_destroy(&a->finished);
+    free(a);
+}
+
+static void *run_attempt(void *arg)
+{
+    struct attempt *a = arg;
+    bool abandoned;
+
+    try_login(a);
+    ls_mutex_lock(&attempts_lock);
+    a->done = true;
+    abandoned = a->abandoned;
+    ls_cond_signal(&a->finished);
+    ls_mutex_unlock(&attempts_lock);
+    if (abandoned) {
+        free_attempt(a);
+    }
+    return NULL;
+}
+
+/* False: the attempt now belongs to its thread. One that begins after Ctrl-C is part of a clean-up,
+ * and gets its full time. */
+static bool await_attempt(struct attempt *a)
+{
+    int64_t deadline = ls_clock_us() + ls_ctl_common.timeout_us, now;
+    bool cleaning_up = ls_ctl_interrupted(), done;
+
+    ls_mutex_lock(&attempts_lock);
+    while (!a->done && (now = ls_clock_us()) < deadline && (cleaning_up || !ls_ctl_interrupted())) {
+        now += INTERRUPT_CHECK_US;
+        ls_cond_wait_until(&a->finished, &attempts_lock, now < deadline ? now : deadline);
+    }
+    done = a->done;
+    a->abandoned = !done;
+    ls_mutex_unlock(&attempts_lock);
+    return done;
+}
+
+bool ls_ctl_login_refused(const struct ls_ctl_node *n)
+{
+    return n->mysql == NULL &&
+           (is_refusal_of_account(n->error_number) || n->error_number == ER_HOST_NOT_PRIVILEGED ||
+            n->error_number == ER_HOST_IS_BLOCKED);
+}
+
+static const char *advise(const struct ls_ctl_node *n)
+{
+    if (n->error_number == CR_PLUGIN_NOT_ALLOWED) {
+        return ". The server asks for the password itself, and is not verified. Give --ssl-ca and "
+               "--ssl-verify-server-cert, or accept the risk with --enable-cleartext-plugin";
+    }
+    if (n->error_number == CR_SSL_CONNECTION_ERROR) {
+        return ls_ctl_login_verifies_by_default()
+                   ? ". Check the --ssl options, or give --skip-ssl-verify-server-cert"
+                   : ". Check the --ssl options";
+    }
+    if (!ls_ctl_login_refused(n)) {
+        return "";
+    }
+    if (ls_ctl_is_local(n)) {
+        return ". Check --user and --password";
+    }
+    return ". Give an account that may log in over TCP, with --user and --password, or run "
+           "'lockstepctl admin-login' once as root on a node";
+}
+
+static void explain(struct ls_ctl_node *n, const char *error)
+{
+    if (n->error_number == CR_CONNECTION_ERROR || n->error_number == CR_CONN_HOST_ERROR) {
+        /* The library ends its text with "(errno)", which is EINPROGRESS for any TCP failure. */
+        const char *number = strrchr(error, '(');
+        int cause = number != NULL ? (int)strtol(number + 1, NULL, 10) : 0;
+
+        snprintf(n->error, sizeof(n->error), "cannot connect to %s: %s", n->address,
+                 cause > 0 && strchr(n->address, '/') != NULL ? strerror(cause)
+                                                              : "refused or unreachable");
+        return;
+    }
+    snprintf(n->error, sizeof(n->error), "cannot log in at %.200s: %.360s%s", n->address, error,
+             advise(n));
+}
+
+bool ls_ctl_log_in(struct ls_ctl_node *n)
+{
+    struct attempt *a = ls_ctl_alloc(sizeof(*a));
+    ls_thread thread;
+
+    memcpy(a->address, n->address, sizeof(a->address));
+    ls_cond_init(&a->finished);
+    if (!ls_thread_start(&thread, "ls-login", run_attempt, a)) {
+        n->error_number = CR_OUT_OF_MEMORY;
+        snprintf(n->error, sizeof(n->error), "cannot create a thread: check the process limits");
+        free_attempt(a);
+        return false;
+    }
+    ls_thread_detach(thread);
+    if (!await_attempt(a)) {
+        n->error_number = CR_SERVER_LOST;
+        if (ls_ctl_interrupted()) {
+            snprintf(n->error, sizeof(n->error), "interrupted");
+        } else {
+            snprintf(n->error, sizeof(n->error), "no answer from %s within %s", n->address,
+                     ls_ctl_duration(ls_ctl_common.timeout_us).text);
+        }
+        return false;
+    }
+    n->mysql = a->mysql;
+    a->mysql = NULL;
+    if (n->mysql == NULL) {
+        n->error_number = a->error_number;
+        explain(n, a->error);
+    }
+    free_attempt(a);
+    return n->mysql != NULL;
+}

@@ -1,0 +1,58 @@
+/* Asks every node, because one of an older release forgets them when it restarts. */
+#include "plugin/ctl/cluster/mismatches.h"
+
+#include <inttypes.h>
+
+static bool contains(const json_t *list, const json_t *wanted)
+{
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        if (json_equal(json_array_get(list, i), wanted)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static json_t *collect(const struct ls_ctl_cluster *c, const char *variable)
+{
+    json_t *all = json_array();
+
+    for (size_t i = 0; i < c->count; i++) {
+        json_t *shown = ls_ctl_status_json(c->nodes[i], variable);
+
+        for (size_t k = 0; k < json_array_size(shown); k++) {
+            if (!contains(all, json_array_get(shown, k))) {
+                json_array_append(all, json_array_get(shown, k));
+            }
+        }
+        json_decref(shown);
+    }
+    return all;
+}
+
+json_t *ls_ctl_mismatches(const struct ls_ctl_cluster *c)
+{
+    return collect(c, "lockstep_ddl_mismatches");
+}
+
+json_t *ls_ctl_differences(const struct ls_ctl_cluster *c)
+{
+    return collect(c, "lockstep_ddl_differences");
+}
+
+char *ls_ctl_mismatch_text(const json_t *mismatch)
+{
+    return ls_ctl_format("DDL at seqno %" PRId64 " failed on %s with error %" PRId64
+                         ", but not on every node. The nodes may differ.",
+                         ls_ctl_json_number(mismatch, "seqno", 0),
+                         ls_ctl_json_get(mismatch, "node"),
+                         ls_ctl_json_number(mismatch, "error", 0));
+}
+
+char *ls_ctl_mismatch_fix(const json_t *mismatch)
+{
+    return ls_ctl_format(
+        "Compare them with 'lockstepctl verify'. Once they are equal, run 'lockstepctl set "
+        "ddl.dismiss=%" PRId64 "'",
+        ls_ctl_json_number(mismatch, "seqno", 0));
+}

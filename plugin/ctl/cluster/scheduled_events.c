@@ -1,0 +1,167 @@
+/* A node runs an event if it has it ENABLED, and its scheduler is on. ALTER EVENT ... ENABLE makes
+ * it SLAVESIDE_DISABLED on all other nodes, and so does DISABLE. */
+#include "plugin/ctl/cluster/scheduled_events.h"
+
+#include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cluster/members.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define NAMES_SHOWN 5
+
+struct group {
+    struct ls_ctl_buf names;
+    json_t *sql;
+};
+
+static void read_events(struct ls_ctl_node *n, size_t index, void *ctx)
+{
+    json_t **rows = ctx;
+
+    if (ls_ctl_is_synced(n)) {
+        rows[index] = ls_ctl_rows(
+            n, "SET STATEMENT lock_wait_timeout = 1 FOR SELECT EVENT_SCHEMA db, EVENT_NAME name,"
+               " DEFINER definer, STATUS status, @@event_scheduler scheduler"
+               " FROM information_schema.EVENTS ORDER BY 1, 2");
+    }
+}
+
+static bool has(const json_t *row, const char *key, const char *value)
+{
+    return strcmp(ls_ctl_json_get(row, key), value) == 0;
+}
+
+/* For each event's name in SQL: {"row", "nodes" that run it, "seen", "intended", "scheduled"}. */
+static void merge(json_t *events, const struct ls_ctl_node *n, json_t *row)
+{
+    struct ls_ctl_buf name = {0};
+
+    ls_ctl_buf_sql(&name, "`%s`.`%s`", ls_ctl_json_get(row, "db"), ls_ctl_json_get(row, "name"));
+    if (json_object_get(events, name.text) == NULL) {
+        json_object_set_new(events, name.text, json_pack("{s:O,s:[]}", "row", row, "nodes"));
+    }
+    json_t *e = json_object_get(events, name.text);
+    json_object_set_new(e, "seen", json_integer(ls_ctl_json_number(e, "seen", 0) + 1));
+    if (has(row, "status", "DISABLED")) {
+        json_object_set_new(e, "intended", json_true());
+    }
+    if (has(row, "scheduler", "ON")) {
+        json_object_set_new(e, "scheduled", json_true());
+    }
+    if (has(row, "status", "ENABLED") && has(row, "scheduler", "ON") && !ls_ctl_is_replica(n)) {
+        json_array_append_new(json_object_get(e, "nodes"), ls_ctl_json_text(n->name));
+    }
+    ls_ctl_buf_free(&name);
+}
+
+/* Without its DEFINER, the statement would give the event to the account that runs it. A role has
+ * no host. */
+static json_t *enabling_sql(const char *name, const char *definer)
+{
+    const char *at = strrchr(definer, '@');
+    char *user = ls_ctl_format("%.*s", (int)(at != NULL ? (size_t)(at - definer) : strlen(definer)),
+                               definer);
+    struct ls_ctl_buf b = {0};
+
+    ls_ctl_buf_sql(&b, "ALTER DEFINER = `%s`", user);
+    if (at != NULL && at[1] != '\0') {
+        ls_ctl_buf_sql(&b, "@`%s`", at + 1);
+    }
+    ls_ctl_buf_add(&b, " EVENT %s ENABLE", name);
+    json_t *sql = ls_ctl_json_text(b.text);
+    ls_ctl_buf_free(&b);
+    free(user);
+    return sql;
+}
+
+static void add_event(struct group *g, const char *name, const json_t *e)
+{
+    const json_t *nodes = json_object_get(e, "nodes");
+    const size_t count = json_array_size(nodes);
+
+    g->sql = g->sql != NULL ? g->sql : json_array();
+    if (json_array_size(g->sql) < NAMES_SHOWN) {
+        ls_ctl_buf_add(&g->names, "%s%s", g->names.size > 0 ? ", " : "", name);
+        for (size_t i = 0; i < count; i++) {
+            ls_ctl_buf_add(&g->names, "%s%s%s", i == 0 ? " (on " : ", ",
+                           json_string_value(json_array_get(nodes, i)), i + 1 == count ? ")" : "");
+        }
+    }
+    json_array_append_new(
+        g->sql, enabling_sql(name, ls_ctl_json_get(json_object_get(e, "row"), "definer")));
+}
+
+static void conclude(json_t *findings, struct group *g, bool warning, const char *where,
+                     const char *fix)
+{
+    const size_t count = json_array_size(g->sql);
+
+    if (count > NAMES_SHOWN) {
+        ls_ctl_buf_add(&g->names, " and %zu more", count - NAMES_SHOWN);
+    }
+    if (count > 0) {
+        char *text = ls_ctl_format("%s on %s: %s", count == 1 ? "An event runs" : "Events run",
+                                   where, g->names.text);
+        json_array_append_new(findings,
+                              json_pack("{s:b,s:o,s:s,s:o}", "warning", warning, "text",
+                                        ls_ctl_json_text(text), "fix", fix, "sql", g->sql));
+        free(text);
+    }
+    ls_ctl_buf_free(&g->names);
+}
+
+json_t *ls_doctor_event_findings(const struct ls_ctl_cluster *c)
+{
+    json_t **rows = ls_ctl_alloc((c->count + 1) * sizeof(json_t *));
+    json_t *events = json_object(), *findings = json_array(), *e;
+    struct group several = {0}, none = {0}, unscheduled = {0};
+    struct ls_ctl_cluster nodes = *c;
+    const char *name;
+
+    ls_ctl_cluster_each(&nodes, read_events, (void *)rows);
+    for (size_t i = 0; i < c->count; i++) {
+        for (size_t k = 0; k < json_array_size(rows[i]); k++) {
+            merge(events, c->nodes[i], json_array_get(rows[i], k));
+        }
+        json_decref(rows[i]);
+    }
+    /* A node that was not read, or not named with --node, may be the one that runs it. */
+    const bool has_all = !c->listed || ls_ctl_status_number(c->nodes[0], "wsrep_cluster_size", 0) <=
+                                           (int64_t)c->count;
+    json_object_foreach(events, name, e)
+    {
+        size_t runners = json_array_size(json_object_get(e, "nodes"));
+
+        if (runners > 1) {
+            add_event(&several, name, e);
+        } else if (runners == 0 && has_all && json_object_get(e, "intended") == NULL &&
+                   ls_ctl_json_number(e, "seen", 0) == (int64_t)c->count) {
+            add_event(json_object_get(e, "scheduled") != NULL ? &none : &unscheduled, name, e);
+        }
+    }
+    conclude(findings, &several, true, "several nodes",
+             "Enable it on one node, which disables it on all others. An SST enables it again on a "
+             "node that has its donor's server_id.");
+    conclude(findings, &none, true, "no node",
+             "Enable it on one node whose event_scheduler is ON.");
+    conclude(findings, &unscheduled, false, "no node, because event_scheduler is OFF on all",
+             "Set event_scheduler=ON on one node, and enable it there.");
+    json_decref(events);
+    free((void *)rows);
+    return findings;
+}
+
+void ls_doctor_warn_of_events(struct ls_ctl_node *n)
+{
+    char *name = ls_ctl_value(
+        n, "SET STATEMENT lock_wait_timeout = 1 FOR SELECT CONCAT(EVENT_SCHEMA, '.', EVENT_NAME)"
+           " FROM information_schema.EVENTS WHERE STATUS <> 'DISABLED' ORDER BY 1 LIMIT 1");
+
+    if (name != NULL) {
+        ls_ctl_warn("Events such as %s do not move with the votes. Once those have moved, "
+                    "'lockstepctl doctor' prints the statements that enable the events there",
+                    name);
+    }
+    free(name);
+}

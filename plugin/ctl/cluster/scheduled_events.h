@@ -1,0 +1,14 @@
+/* Finds the events that run on several nodes, or on none. Whether a node runs an event is its own
+ * state, which an SST copies from the donor. */
+#ifndef LS_CTL_CLUSTER_SCHEDULED_EVENTS_H
+#define LS_CTL_CLUSTER_SCHEDULED_EVENTS_H
+
+#include "plugin/ctl/cluster/cluster.h"
+
+/* An array for json_decref(), of {"warning", "text", "fix", "sql"}. "warning" is false if no node
+ * has a scheduler. "sql" has a statement for each event, to be run on one node. */
+json_t *ls_doctor_event_findings(const struct ls_ctl_cluster *c);
+/* Warns that events do not follow the votes to another site, if the node knows any that runs. */
+void ls_doctor_warn_of_events(struct ls_ctl_node *n);
+
+#endif

@@ -1,0 +1,174 @@
+/* lockstepctl admin-login: creates the admin login, and tries it on every node. */
+#include "plugin/ctl/cmd/admin_login.h"
+
+#include "plugin/ctl/cli/interrupt.h"
+#include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cluster/admin_login.h"
+#include "plugin/ctl/cluster/cluster.h"
+#include "plugin/ctl/cluster/facts.h"
+#include "plugin/ctl/cluster/login.h"
+#include "wsrep/base/text.h"
+#include "wsrep/os/clock.h"
+
+#include <string.h>
+
+#define DDL_TIMEOUT_US 60000000
+#define RETRY_US 500000
+
+static struct ls_ctl_admin_request request;
+static const char *file;
+
+static const struct ls_ctl_option options[] = {
+    {"from", "PATTERN",
+     "Accept the login only from these hosts, such as `10.0.0.%`. They must include all nodes. "
+     "May be repeated. Default: as before, or all hosts.",
+     .list = &request.from},
+    {"rotate", NULL, "Choose a new password.", .flag = &request.rotate},
+    {"file", "FILE",
+     "Also write the login to this option file, for a machine that is not a node. There, install "
+     "it as `" LS_CTL_ADMIN_FILE "`.",
+     .text = &file},
+    {0}};
+
+/* Another node refuses the login until it has applied the statements. */
+static void await_account(struct ls_ctl_node *n, int64_t deadline_us)
+{
+    while (n->mysql == NULL && ls_ctl_login_refused(n) && ls_clock_us() < deadline_us &&
+           ls_ctl_sleep(RETRY_US)) {
+        ls_ctl_connect(n);
+    }
+}
+
+/* Adds a row for each missing node, and returns their number. */
+static size_t add_absent(json_t *rows, const struct ls_ctl_cluster *c)
+{
+    json_t *absent = ls_ctl_absent(c, false), *node;
+    size_t count = json_array_size(absent), i;
+
+    json_array_foreach(absent, i, node)
+    {
+        ls_ctl_warn("%s: %s. It gets the login when it rejoins", ls_ctl_json_get(node, "name"),
+                    ls_ctl_json_get(node, "problem"));
+        json_array_append_new(rows, json_pack("{s:O,s:O}", "node", json_object_get(node, "name"),
+                                              "problem", json_object_get(node, "problem")));
+    }
+    json_decref(absent);
+    return count;
+}
+
+static enum ls_ctl_exit try_nodes(void)
+{
+    json_t *rows = json_array();
+    struct ls_ctl_cluster c;
+    size_t failed = 0;
+
+    ls_ctl_login.accounts = LS_CTL_ADMIN_OVER_TCP;
+    ls_ctl_cluster_open(&c);
+    int64_t deadline_us = ls_clock_us() + ls_ctl_common.timeout_us;
+    for (size_t i = 0; i < c.count; i++) {
+        struct ls_ctl_node *n = c.nodes[i];
+
+        await_account(n, deadline_us);
+        json_array_append_new(rows,
+                              json_pack("{s:o,s:o}", "node", ls_ctl_json_text(n->name), "problem",
+                                        ls_ctl_json_text(n->mysql == NULL ? n->error : NULL)));
+    }
+    failed = ls_ctl_cluster_warn(&c);
+    failed += add_absent(rows, &c);
+    ls_ctl_say(failed == 0 ? LS_CTL_GOOD : LS_CTL_WARN,
+               "The admin login works on %zu of %zu nodes.%s", json_array_size(rows) - failed,
+               json_array_size(rows),
+               failed == 0 ? " As root on any node, lockstepctl needs no options." : "");
+    ls_ctl_print_json(
+        json_pack("{s:b,s:s,s:o}", "ok", failed == 0, "user", LS_CTL_ADMIN_USER, "nodes", rows));
+    ls_ctl_cluster_close(&c);
+    return failed == 0 ? LS_CTL_OK : LS_CTL_PROBLEM;
+}
+
+static enum ls_ctl_exit create(struct ls_ctl_node *n)
+{
+    struct ls_ctl_admin admin, filed;
+    struct ls_error err;
+    enum ls_rc rc;
+
+    if (!ls_ctl_is_local(n) || ls_ctl_login.nodes.count > 1) {
+        return ls_ctl_fail(LS_CTL_USAGE, "Run admin-login as root on a node, through its socket");
+    }
+    if (!ls_ctl_is_synced(n)) {
+        return ls_ctl_fail(LS_CTL_REFUSED,
+                           "%s is not a Synced node, so the other nodes would not get the login",
+                           n->name);
+    }
+    if (ls_ctl_common.dry_run) {
+        ls_ctl_say(LS_CTL_PLAIN, "Would give the account " LS_CTL_ADMIN_USER " all privileges%s.",
+                   request.rotate ? " and a new password" : "");
+        ls_ctl_print_json(json_pack("{s:b,s:s}", "dry_run", true, "user", LS_CTL_ADMIN_USER));
+        return LS_CTL_OK;
+    }
+    n->timeout_us = DDL_TIMEOUT_US;
+    /* This machine's file is kept current, if it has this cluster's login. */
+    if (file == NULL && ls_ctl_admin_read_file(&filed) &&
+        ls_ctl_admin_read_datadir(ls_ctl_variable(n, "datadir"), &admin, NULL) == LS_OK &&
+        strcmp(filed.password, admin.password) == 0) {
+        file = LS_CTL_ADMIN_FILE;
+    }
+    rc = ls_ctl_admin_create(n, &request, &admin, &err);
+    if (rc == LS_OK && file != NULL) {
+        rc = ls_ctl_admin_write_file(file, &admin, &err);
+    }
+    if (rc != LS_OK) {
+        return ls_ctl_fail(rc == LS_E_EXISTS ? LS_CTL_REFUSED : LS_CTL_FAILED, "%s", err.text);
+    }
+    return try_nodes();
+}
+
+/* The server takes any text for a host. An empty one means all hosts, and a list or a prefix length
+ * matches none. */
+static bool is_host_pattern(const char *text)
+{
+    const char *mask = strchr(text, '/');
+
+    for (const char *c = text; *c != '\0'; c++) {
+        if (!ls_text_is_word(*c, ".:-_%/")) {
+            return false;
+        }
+    }
+    return text[0] != '\0' && (mask == NULL || strchr(mask, '.') != NULL);
+}
+
+static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
+{
+    struct ls_error err;
+
+    for (size_t i = 0; i < request.from.count; i++) {
+        if (!is_host_pattern(request.from.items[i])) {
+            return ls_ctl_fail(LS_CTL_USAGE,
+                               "--from takes one host, such as 10.0.0.1, 10.0.0.%% or "
+                               "10.0.0.0/255.255.255.0, not '%s'",
+                               request.from.items[i]);
+        }
+    }
+    if (file != NULL && ls_ctl_admin_check_file(file, &err) != LS_OK) {
+        return ls_ctl_fail(LS_CTL_REFUSED, "--file: %s", err.text);
+    }
+    struct ls_ctl_node *n = ls_ctl_open_first();
+    enum ls_ctl_exit code = n != NULL ? create(n) : LS_CTL_FAILED;
+
+    ls_ctl_node_free(n);
+    return code;
+}
+
+const struct ls_ctl_command ls_ctl_admin_login_command = {
+    .name = "admin-login",
+    .summary = "Let root on every node use all commands without options",
+    .description =
+        "Creates the account `" LS_CTL_ADMIN_USER "` with all privileges and a random password. "
+        "The password replicates to the data directory of every node, where root can read it and "
+        "no SQL account can. Run it once, as root on any Synced node of a Lockstep or Galera "
+        "cluster. It can be repeated, and asks no question.\n\n"
+        "It then logs in to the other nodes. The exit code is 1 if that fails on any, or a node is "
+        "missing.",
+    .options = options,
+    .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
+    .run = run,
+};

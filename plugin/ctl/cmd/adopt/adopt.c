@@ -1,0 +1,499 @@
+/* lockstepctl adopt: gives a member of a running cluster what `init` and `join` give.
+ *
+ * It keeps no record of its progress. The option file, the running server's options and the
+ * certificate each show whether their step is done, so a repeated command goes on from there. */
+#include "plugin/ctl/cmd/adopt/adopt.h"
+
+#include "plugin/ctl/cli/interrupt.h"
+#include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cluster/admin_login.h"
+#include "plugin/ctl/cluster/members.h"
+#include "plugin/ctl/cluster/restart_turn.h"
+#include "plugin/ctl/cmd/adopt/arbitrator.h"
+#include "plugin/ctl/cmd/adopt/option_file.h"
+#include "plugin/ctl/cmd/restart.h"
+#include "plugin/ctl/cmd/tls/renew.h"
+#include "plugin/ctl/cmd/tls/replace_ca.h"
+#include "plugin/ctl/host/node_options.h"
+#include "plugin/ctl/host/option_effect.h"
+#include "plugin/ctl/host/server.h"
+#include "plugin/ctl/host/service.h"
+#include "plugin/ctl/host/tls_adoption.h"
+#include "plugin/ctl/host/tls_files.h"
+#include "plugin/ctl/host/tls_use.h"
+#include "plugin/ctl/os/host.h"
+#include "wsrep/base/text.h"
+#include "wsrep/os/clock.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define KEY_FILE LS_SETUP_NODE_TLS_DIR "/" LS_TLS_KEY
+#define POLL_US 200000
+#define SETTLE_US 60000000
+
+static bool force;
+
+static const struct ls_ctl_option options[] = {
+    {"name", "NAME", "A new name for this node. Default: the one that it has.",
+     .text = &ls_setup_options.name},
+    {"health-port", "PORT",
+     "The port of the health endpoint and the live page; HAProxy's agent-check gets the next one. "
+     "0 turns both off. Default: 9200, unless the node has Lockstep's endpoint already.",
+     .number = &ls_setup_options.health_port},
+    {"force", NULL, "Restart the node although the cluster cannot spare it, as for `restart`.",
+     .flag = &force},
+    {"start-command", "COMMAND",
+     "The shell command that starts the server, or the arbitrator. Default: `systemctl start`; "
+     "without systemd, the program itself in the background.",
+     .text = &ls_setup_options.start_command},
+    {"stop-command", "COMMAND",
+     "The shell command that stops it. Default: `systemctl stop`; without systemd, SIGTERM.",
+     .text = &ls_setup_options.stop_command},
+    {0}};
+
+struct adoption {
+    struct ls_ctl_node *n;
+    struct ls_setup_member member;
+    struct ls_setup_trust trust;
+    struct ls_adopt_tls tls;
+    struct ls_adopt_file file;
+    bool changed;
+};
+
+static bool refresh(struct adoption *a)
+{
+    bool connected = (a->n->mysql != NULL && ls_ctl_refresh(a->n)) || ls_ctl_connect(a->n);
+
+    ls_setup_trust_read(a->n, &a->trust);
+    return connected;
+}
+
+/* ---- before any change ---- */
+
+static enum ls_ctl_exit check_member(struct adoption *a)
+{
+    const struct ls_ctl_node *n = a->n;
+
+    if (!refresh(a)) {
+        return ls_ctl_fail(LS_CTL_FAILED, "%s. Start the node first", n->error);
+    }
+    if (n->provider != LS_CTL_LOCKSTEP) {
+        return ls_ctl_fail(LS_CTL_REFUSED,
+                           "This server does not run Lockstep, and nothing was changed. %s",
+                           n->provider == LS_CTL_GALERA ? "Begin with 'lockstepctl migrate check'"
+                                                        : "Restart it, or see 'lockstepctl init'");
+    }
+    if (!ls_ctl_is_synced(n) || !a->trust.current) {
+        return ls_ctl_fail(LS_CTL_REFUSED,
+                           "%s is not Synced, and nothing was changed. See 'lockstepctl status'",
+                           n->name);
+    }
+    if (!a->trust.recorded) {
+        return ls_ctl_fail(
+            LS_CTL_REFUSED,
+            "This needs cluster format 5, and nothing was changed. Upgrade all members, "
+            "and run 'lockstepctl upgrade-format'");
+    }
+    return LS_CTL_OK;
+}
+
+static enum ls_ctl_exit check_control(const struct ls_ctl_node *n)
+{
+    if (ls_setup_options.start_command == NULL && ls_host_has_systemd() &&
+        ls_setup_systemctl("is-active", "mariadb", NULL, NULL) != LS_OK) {
+        return ls_ctl_fail(
+            LS_CTL_REFUSED,
+            "The server does not run as mariadb.service, and nothing was changed. Give "
+            "--stop-command and --start-command");
+    }
+    return ls_restart_check_control(n);
+}
+
+static void find_address(const struct ls_ctl_node *n, struct ls_address *out)
+{
+    json_t *members = ls_ctl_members(n), *member;
+    size_t i;
+
+    json_array_foreach(members, i, member)
+    {
+        if (ls_ctl_member_is(member, "self")) {
+            (void)ls_address_parse_setting(ls_ctl_json_get(member, "group_address"), LS_SETUP_PORT,
+                                           out, NULL);
+        }
+    }
+    json_decref(members);
+}
+
+/* The names go into certificates, invitations and the files of other machines. */
+static enum ls_ctl_exit describe(const struct ls_ctl_node *n, struct ls_setup_member *m)
+{
+    const char *cluster = ls_ctl_variable(n, "wsrep_cluster_name");
+
+    ls_setup_options.name = ls_setup_options.name != NULL ? ls_setup_options.name : n->name;
+    enum ls_ctl_exit code = ls_setup_choose(m);
+    if (code != LS_CTL_OK) {
+        return code;
+    }
+    if (!ls_setup_is_cluster_name(cluster)) {
+        return ls_ctl_fail(
+            LS_CTL_REFUSED,
+            "An invitation cannot carry the cluster's name '%s', and nothing was "
+            "changed. A name has up to %d letters, digits, blanks and . _ - + : @ ( )",
+            cluster, LS_SETUP_NAME_SIZE - 1);
+    }
+    ls_text_copy(m->cluster, sizeof(m->cluster), cluster);
+    find_address(n, &m->address);
+    if (!ls_setup_is_host(m->address.host)) {
+        return ls_ctl_fail(LS_CTL_REFUSED,
+                           "The node announces no address, and nothing was changed. "
+                           "Set wsrep_node_address, and restart it");
+    }
+    if (ls_adopt_keeps_sst_method(n)) {
+        ls_text_copy(m->sst_method, sizeof(m->sst_method), ls_ctl_variable(n, "wsrep_sst_method"));
+    }
+    return ls_setup_server_check_sst(ls_setup_sst_method(m));
+}
+
+static enum ls_ctl_exit prepare(struct adoption *a)
+{
+    const struct ls_ctl_node *n = a->n;
+    enum ls_ctl_exit code = ls_setup_effect_check_others(true);
+
+    code = code != LS_CTL_OK ? code : check_member(a);
+    code = code != LS_CTL_OK ? code : check_control(n);
+    code = code != LS_CTL_OK ? code : describe(n, &a->member);
+    if (code == LS_CTL_OK) {
+        code = ls_adopt_tls_read(ls_ctl_variable(n, "wsrep_provider_options"), "",
+                                 ls_ctl_variable(n, "datadir"), &a->tls);
+    }
+    if (code == LS_CTL_OK && a->tls.key != NULL && a->trust.missing > 0 &&
+        ls_restart_turn(n, NULL) == LS_TURN_FREE) {
+        code = ls_ctl_fail(LS_CTL_REFUSED,
+                           "A missing node would not learn of this one's new CA, and nothing was "
+                           "changed. Start or remove it first; see 'lockstepctl status'");
+    }
+    if (code != LS_CTL_OK) {
+        return code;
+    }
+    bool alone = ls_ctl_status_number(n, "wsrep_cluster_size", 0) == 1 && a->trust.missing == 0;
+    char *tls_options = ls_adopt_tls_options(&a->tls, alone);
+    code = ls_adopt_file_compose(&a->file, n, &a->member, tls_options);
+    free(tls_options);
+    return code;
+}
+
+/* ---- the steps ---- */
+
+/* A statement on accounts can deadlock with mariadb-upgrade on a node that has just restarted, so
+ * the later nodes run none. */
+static enum ls_rc create_accounts(struct adoption *a, struct ls_error *err)
+{
+    struct ls_ctl_node *n = a->n;
+    char *granted =
+        ls_ctl_value(n, "SELECT 1 FROM information_schema.USER_PRIVILEGES WHERE GRANTEE "
+                        "LIKE \"'" LS_CTL_ADMIN_USER "'@%%\" AND PRIVILEGE_TYPE = 'SUPER'");
+    int64_t timeout_us = n->timeout_us;
+    struct ls_ctl_admin admin;
+    enum ls_rc rc = LS_OK;
+
+    n->timeout_us = 0;
+    if (granted == NULL ||
+        ls_ctl_admin_read_datadir(ls_ctl_variable(n, "datadir"), &admin, err) != LS_OK) {
+        rc = ls_ctl_admin_create(n, NULL, &admin, err);
+    }
+    rc = rc != LS_OK ? rc : ls_setup_server_add_sst_account(n, err);
+    n->timeout_us = timeout_us;
+    free(granted);
+    return rc;
+}
+
+static enum ls_rc write_option_file(void *ctx, struct ls_error *err)
+{
+    return ls_adopt_file_write(&((struct adoption *)ctx)->file, err);
+}
+
+static enum ls_ctl_exit restart(struct adoption *a, bool writes)
+{
+    a->changed = true;
+    return ls_restart_node(
+        a->n, &(struct ls_restart){
+                  .force = force, .before_stop = writes ? write_option_file : NULL, .ctx = a});
+}
+
+/* False: return *code. The plan ends with whether the cluster can spare the node now. */
+static bool go_ahead(struct adoption *a, enum ls_ctl_exit *code)
+{
+    char *why = force || a->n->mysql == NULL ? NULL : ls_restart_obstacle(a->n);
+    bool waits = why != NULL && !ls_ctl_common.dry_run &&
+                 ls_ctl_status_number(a->n, "lockstep_expected_size", 0) > 1;
+
+    if (why != NULL && !waits) {
+        *code = ls_ctl_fail(LS_CTL_REFUSED,
+                            "Not restarting %s: %s. To restart it all the same, add --force",
+                            a->n->name, why);
+    }
+    free(why);
+    a->changed = true;
+    return *code == LS_CTL_OK && ls_setup_go_ahead(code);
+}
+
+static enum ls_ctl_exit begin(struct adoption *a)
+{
+    enum ls_ctl_exit code = prepare(a);
+    const struct ls_setup_member *m = &a->member;
+    struct ls_error err;
+
+    if (code != LS_CTL_OK) {
+        return code;
+    }
+    ls_ctl_say(LS_CTL_BOLD, "Adopting %s at %s, of cluster %s:", m->name,
+               ls_setup_address(&m->address).text, m->cluster);
+    ls_ctl_say(LS_CTL_PLAIN,
+               "  - Create the admin login, " LS_CTL_ADMIN_USER ", unless the cluster has it");
+    ls_adopt_tls_show_before(&a->tls, LS_SETUP_NODE_TLS_DIR);
+    ls_adopt_file_show_plan(&a->file, a->n);
+    ls_ctl_say(LS_CTL_PLAIN, "  - Drain the node and restart it, in its turn");
+    ls_adopt_tls_show_after(&a->tls);
+    if (!go_ahead(a, &code)) {
+        return code;
+    }
+    char *user = ls_setup_server_user();
+    enum ls_rc rc = create_accounts(a, &err);
+    rc = rc != LS_OK ? rc : ls_host_make_dir("/etc/mysql", 0755, NULL, &err);
+    rc = rc != LS_OK ? rc : ls_adopt_tls_write(&a->tls, m, LS_SETUP_NODE_TLS_DIR, user, &err);
+    free(user);
+    return rc != LS_OK ? ls_setup_failed(&err) : restart(a, true);
+}
+
+static bool runs_with_file(const struct ls_ctl_node *n)
+{
+    char *key = ls_ctl_provider_option(n, "socket.ssl_key");
+    bool ours = key != NULL && strcmp(key, KEY_FILE) == 0;
+
+    free(key);
+    return ours;
+}
+
+/* The operator may have edited the file of `init` or `join`, for certificates of their own. */
+static enum ls_ctl_exit check_own_file(const struct adoption *a)
+{
+    char *text = ls_ctl_tls_read(NULL, ls_setup_settings_path(), NULL);
+    bool ours = text == NULL || strstr(text, KEY_FILE) != NULL;
+
+    free(text);
+    return ours ? ls_setup_check_same(&a->member, ls_setup_settings_path())
+                : ls_ctl_fail(LS_CTL_REFUSED,
+                              "%s no longer names " KEY_FILE ", and nothing was changed. To adopt "
+                              "the node, give that file another name that ends in .cnf",
+                              ls_setup_settings_path());
+}
+
+static enum ls_ctl_exit resume(struct adoption *a)
+{
+    enum ls_ctl_exit code = check_own_file(a);
+    bool restarted = code == LS_CTL_OK && refresh(a) && runs_with_file(a->n);
+
+    if (code != LS_CTL_OK) {
+        return code;
+    }
+    if (restarted && !ls_restart_is_unfinished(a->n)) {
+        return check_member(a);
+    }
+    code = restarted ? code : ls_adopt_file_reread(&a->file);
+    if (code != LS_CTL_OK) {
+        return code;
+    }
+    ls_ctl_say(LS_CTL_BOLD, "Finishing the adoption of %s:", a->member.name);
+    if (a->n->mysql != NULL && !restarted) {
+        ls_adopt_file_show_plan(&a->file, a->n);
+    }
+    ls_ctl_say(LS_CTL_PLAIN, "  - Finish its restart");
+    a->changed = true;
+    return ls_setup_go_ahead(&code) ? restart(a, a->file.overrides.count > 0) : code;
+}
+
+/* A node that is away while another changes its CA would not know that CA. The turn keeps nodes
+ * that are adopted at the same time from restarting meanwhile. */
+static enum ls_ctl_exit await_all(struct adoption *a)
+{
+    int64_t since_us = ls_clock_us();
+
+    while (ls_clock_us() - since_us < SETTLE_US) {
+        bool turns = refresh(a) && ls_restart_takes_turns(a->n);
+        enum ls_restart_turn turn = turns ? ls_restart_turn(a->n, NULL) : LS_TURN_OURS;
+        bool whole = a->trust.current && a->trust.missing == 0;
+
+        if (whole && turn >= LS_TURN_OURS) {
+            return LS_CTL_OK;
+        }
+        if (turns && whole && turn == LS_TURN_FREE) {
+            (void)ls_restart_take_turn(a->n);
+        } else if (turns && turn >= LS_TURN_OURS) {
+            (void)ls_restart_end_turn(a->n);
+        }
+        since_us = turn == LS_TURN_OTHERS ? ls_clock_us() : since_us;
+        if (!ls_ctl_sleep(POLL_US)) {
+            return ls_ctl_fail(LS_CTL_STOPPED, "Interrupted. Repeat the command to finish");
+        }
+    }
+    return ls_ctl_fail(
+        LS_CTL_PROBLEM,
+        "%s still has its former certificate, because a missing node would not learn "
+        "of a new CA. Start or remove that node; then repeat this command",
+        a->member.name);
+}
+
+static enum ls_ctl_exit change_ca(struct adoption *a)
+{
+    enum ls_ctl_exit code = LS_CTL_OK;
+
+    if (!ls_adopt_tls_is_foreign(LS_SETUP_NODE_TLS_DIR)) {
+        return LS_CTL_OK;
+    }
+    if (!a->changed) {
+        ls_ctl_say(LS_CTL_PLAIN, "%s has no CA of its own yet.", a->member.name);
+    }
+    a->changed = true;
+    if (!ls_setup_go_ahead(&code)) {
+        return code;
+    }
+    code = await_all(a);
+    code = code != LS_CTL_OK ? code : ls_setup_replace_ca();
+    if (refresh(a) && ls_restart_takes_turns(a->n) && ls_restart_turn(a->n, NULL) >= LS_TURN_OURS &&
+        !ls_restart_end_turn(a->n) && code == LS_CTL_OK) {
+        code =
+            ls_ctl_fail(LS_CTL_FAILED, "%s still has the turn to restart: %s. Repeat this command",
+                        a->member.name, a->n->error);
+    }
+    return code;
+}
+
+/* The own key is on record, and with the last one the plain connections have ended. */
+static bool has_settled(const struct adoption *a)
+{
+    struct ls_setup_ca ca;
+    struct ls_error err;
+    bool recorded =
+        ls_setup_ca_read(&ca, &err) == LS_OK && ls_key_list_has(&a->trust.keys.trusted, &ca.id);
+
+    ls_setup_ca_free(&ca);
+    return recorded &&
+           (!a->trust.complete || a->trust.missing > 0 || !ls_ctl_node_tls(a->n).transition);
+}
+
+static enum ls_ctl_exit settle(struct adoption *a)
+{
+    int64_t deadline_us = ls_clock_us() + SETTLE_US;
+    struct ls_error err;
+
+    while (!refresh(a) || !has_settled(a)) {
+        if (!ls_ctl_sleep(POLL_US) || ls_clock_us() > deadline_us) {
+            char *advice = ls_setup_log_advice("mariadb");
+
+            ls_error_set(&err, ls_ctl_interrupted() ? LS_E_INTERRUPTED : LS_E_TIMEOUT,
+                         "The node has not reached all others with its new certificate. %s, and "
+                         "compare the clocks of the machines",
+                         advice);
+            free(advice);
+            return ls_setup_failed(&err);
+        }
+    }
+    return ls_setup_server_verify(a->n, &a->member, &err) == LS_OK ? LS_CTL_OK
+                                                                   : ls_setup_failed(&err);
+}
+
+static void report(const struct adoption *a)
+{
+    char *names = ls_adopt_tls_remaining(a->n);
+
+    ls_ctl_say(LS_CTL_GOOD, "%s is adopted%s.", a->member.name, a->changed ? "" : " already");
+    ls_setup_server_show_page(a->n, &a->member);
+    if (!ls_ctl_common.dry_run) {
+        ls_setup_start_scrub();
+        ls_setup_start_upkeep();
+    }
+    if (names[0] != '\0') {
+        ls_ctl_say(LS_CTL_PLAIN, "Next, run 'lockstepctl adopt' on: %s.", names);
+    } else {
+        ls_ctl_say(
+            LS_CTL_GOOD,
+            "All members are adopted. To add a node, run 'lockstepctl invite' on any of them.");
+    }
+    free(names);
+}
+
+static enum ls_ctl_exit adopt_node(const struct ls_setup_settings *s)
+{
+    struct adoption *a = ls_ctl_alloc(sizeof(*a));
+    enum ls_ctl_exit code = LS_CTL_USAGE;
+
+    a->member = s->member;
+    a->n = ls_setup_server_new();
+    if (a->n != NULL) {
+        code = s->exists ? resume(a) : begin(a);
+    }
+    if (code == LS_CTL_OK && !(ls_ctl_common.dry_run && a->changed)) {
+        code = change_ca(a);
+    }
+    if (code == LS_CTL_OK && !(ls_ctl_common.dry_run && a->changed) &&
+        (code = settle(a)) == LS_CTL_OK) {
+        report(a);
+    }
+    if (code == LS_CTL_OK) {
+        ls_setup_print_result(&a->member, ls_setup_settings_path(), a->changed);
+    }
+    ls_adopt_file_free(&a->file);
+    ls_adopt_tls_free(&a->tls);
+    ls_ctl_node_free(a->n);
+    free(a);
+    return code;
+}
+
+static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
+{
+    enum ls_ctl_exit code = ls_setup_begin();
+    struct ls_setup_settings s;
+    struct ls_error err;
+
+    if (code != LS_CTL_OK) {
+        return code;
+    }
+    if (ls_setup_settings_read(&s, &err) != LS_OK) {
+        return ls_ctl_fail(LS_CTL_FAILED, "%s", err.text);
+    }
+    if (s.bootstraps) {
+        return ls_ctl_fail(LS_CTL_REFUSED,
+                           "'lockstepctl init %s' has not finished. Repeat it first",
+                           s.member.cluster);
+    }
+    if (s.exists || ls_setup_effect_is_node()) {
+        return adopt_node(&s);
+    }
+    return ls_setup_has_arbitrator()
+               ? ls_adopt_arbitrator()
+               : ls_ctl_fail(LS_CTL_REFUSED,
+                             "Neither the server's option files nor " LS_SETUP_GARB_FILE
+                             " make this "
+                             "machine a member of a cluster. See 'lockstepctl init' and 'join'");
+}
+
+const struct ls_ctl_command ls_ctl_adopt_command = {
+    .name = "adopt",
+    .summary = "Give a member that came from Galera, or was set up by hand, what init gives",
+    .description = "Run it as root once on each node and arbitrator of a running Lockstep cluster, "
+                   "in any order. "
+                   "The member gets a CA of its own and TLS, and is restarted once, as by "
+                   "`restart`. A node also "
+                   "gets `62-lockstep-node.cnf`, the admin login, the status plugin with its "
+                   "health endpoint, and "
+                   "the scrub. Its other settings stay. When the last member is adopted, the "
+                   "cluster refuses plain "
+                   "connections and the former CA, and every node can `invite`.\n\n"
+                   "After an interruption, repeat it. It exits with 4, and changes nothing, if the "
+                   "node is not "
+                   "`Synced` or the cluster's format is below 5.",
+    .options = options,
+    .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
+    .run = run,
+};

@@ -1,0 +1,716 @@
+/* The command: runs a change by its method, or takes over an earlier run's, and reports what
+ * has become of the table. README.md has the design. */
+#include "plugin/ctl/cmd/alter/alter.h"
+
+#include "plugin/ctl/cli/interrupt.h"
+#include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cluster/facts.h"
+#include "plugin/ctl/cluster/members.h"
+#include "plugin/ctl/cmd/alter/checks.h"
+#include "plugin/ctl/cmd/alter/instant.h"
+#include "plugin/ctl/cmd/alter/local.h"
+#include "plugin/ctl/cmd/alter/method.h"
+#include "plugin/ctl/cmd/alter/nodes.h"
+#include "plugin/ctl/cmd/alter/shadow.h"
+#include "plugin/ctl/cmd/alter/steps.h"
+#include "plugin/ctl/cmd/alter/triggers.h"
+#include "wsrep/os/clock.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#define CHUNK_US 40000
+
+static bool cancel;
+static const char *method;
+static int64_t chunk_us = CHUNK_US, chunk_rows, pause_us;
+
+static const struct ls_ctl_option options[] = {
+    {"cancel", NULL, "End the unfinished change of the table. Takes no CHANGE.", .flag = &cancel},
+    {"method", "NAME",
+     "For a change that is not instant, use this method or none: online, copy or fenced. With "
+     "instant, refuse such a change.",
+     .text = &method},
+    {"chunk-time", "TIME",
+     "The time that copying a chunk should take. Other commits can wait about as long. Default: "
+     "40ms.",
+     .duration_us = &chunk_us},
+    {"chunk-rows", "N", "Copy this many rows in a chunk, whatever time it takes.",
+     .number = &chunk_rows},
+    {"pause", "TIME", "Wait this long after each chunk, even if no node lags. Default: 0.",
+     .duration_us = &pause_us},
+    {0}};
+
+struct alter {
+    struct ls_alter_run run;
+    struct ls_alter_plan plan;
+    struct ls_alter_job job;
+    struct ls_alter_instant instant;
+    struct ls_alter_copy copy;
+    struct ls_alter_local local;
+    struct ls_alter_steps steps;
+    enum ls_alter_method only; /* --method */
+    bool remains;              /* an earlier run has left objects, and they are still there */
+    bool began;                /* this run works on a copy */
+    bool resumed;              /* an earlier run's */
+    bool changed;              /* the table has the new definition */
+    bool in_doubt;             /* or may have */
+    int64_t began_us;
+};
+
+static bool is_same_change(const struct alter *a)
+{
+    return strcmp(a->job.change, ls_ctl_buf_text(&a->run.change.text)) == 0;
+}
+
+static bool is_resumable(const struct ls_alter_job *j)
+{
+    return j->phase == LS_ALTER_COPY || j->phase == LS_ALTER_SWAP;
+}
+
+static bool remove_earlier(struct alter *a, bool all)
+{
+    bool ok = ls_alter_shadow_remove(&a->job, all);
+
+    if (ok && a->job.inherited && a->job.phase == LS_ALTER_DONE) {
+        ls_ctl_say(LS_CTL_PLAIN, "An earlier run has made its change; cleaned up after it: %s",
+                   a->job.change);
+        a->changed = is_same_change(a);
+    } else if (ok) {
+        ls_ctl_say(LS_CTL_PLAIN, "Removed the unfinished copy of an earlier run%s%s",
+                   a->job.inherited ? ": " : "", a->job.change);
+    }
+    if (ok && all) {
+        ls_alter_job_release(&a->job);
+    }
+    a->remains = !ok;
+    return ok;
+}
+
+/* Takes over what an earlier run has left. A copy that could be resumed stays for now, so that a
+ * mistyped change does not cost it. */
+static bool take_over(struct alter *a)
+{
+    struct ls_alter_job *j = &a->job;
+
+    if (!ls_alter_job_claim(&a->run, j) || !ls_alter_shadow_settle(j)) {
+        return false;
+    }
+    return (is_resumable(j) && j->same_definition && !cancel) || remove_earlier(a, true);
+}
+
+static void print_columns(const struct ls_alter_plan *p)
+{
+    for (size_t i = 0; i < p->original.column_count; i++) {
+        const struct ls_alter_column *from = &p->original.columns[i], *to = NULL;
+        for (size_t k = 0; k < p->changed.column_count; k++) {
+            to = p->changed.columns[k].source == from ? &p->changed.columns[k] : to;
+        }
+        if (to == NULL && !from->generated) {
+            ls_ctl_say(LS_CTL_WARN, "  %s: its values are not kept", from->name);
+        } else if (to != NULL && (strcmp(from->name, to->name) != 0 ||
+                                  ls_alter_conversion(to) != LS_ALTER_SAME)) {
+            bool collates = strcmp(from->collation, to->collation) != 0;
+            ls_ctl_say(LS_CTL_PLAIN, "  %s %s becomes %s %s%s%s", from->name, from->full_type,
+                       to->name, to->full_type, collates ? " " : "", collates ? to->collation : "");
+        }
+    }
+}
+
+static void print_plan(const struct alter *a)
+{
+    const struct ls_alter_plan *p = &a->plan;
+
+    ls_ctl_say(LS_CTL_BOLD, "%s.%s must be copied: about %" PRId64 " rows, %s", a->run.db,
+               a->run.table, p->original.rows, ls_ctl_bytes(p->original.bytes).text);
+    print_columns(p);
+    if (!ls_ctl_common.dry_run) {
+        return;
+    }
+    ls_ctl_say(LS_CTL_PLAIN, "Method: copy. Applications go on writing, more slowly; a write that "
+                             "meets a chunk gets a deadlock error (1213)");
+    ls_ctl_say(LS_CTL_PLAIN, "1. Create a shadow table with the change: %s",
+               a->run.change.text.text);
+    ls_ctl_say(LS_CTL_PLAIN, "2. Create three triggers that repeat every write there");
+    ls_ctl_say(LS_CTL_PLAIN, "3. Copy the rows in chunks, into up to %s on each node",
+               ls_ctl_bytes(ls_alter_space_needed(p)).text);
+    ls_ctl_say(LS_CTL_PLAIN, "4. Compare both tables");
+    ls_ctl_say(LS_CTL_PLAIN, "5. Swap them in one rename, and drop the old one");
+}
+
+static bool run_instant(struct alter *a)
+{
+    struct ls_alter_run *r = &a->run;
+
+    a->plan.method = LS_ALTER_BY_INSTANT;
+    if (ls_ctl_common.dry_run) {
+        ls_ctl_say(LS_CTL_BOLD, "The change is instant: ALTER TABLE %s ALGORITHM=%s, %s",
+                   r->quoted.text, a->plan.algorithm, r->change.text.text);
+        ls_ctl_say(LS_CTL_PLAIN, "If the table does not allow what its empty copy did, %s",
+                   a->only == LS_ALTER_BY_INSTANT
+                       ? "the change is refused"
+                       : "another method follows. --method=instant prevents that");
+        return true;
+    }
+    if ((a->remains && !remove_earlier(a, true)) || !ls_alter_sleep(r, 0)) {
+        return false;
+    }
+    bool ok = ls_alter_instant_make(r, &a->plan, &a->instant);
+    a->changed = a->instant.changed;
+    a->in_doubt = a->instant.in_doubt;
+    return ok;
+}
+
+/* An earlier copy that has failed meanwhile is no reason to fail this run. */
+static bool can_resume(struct alter *a, bool *can)
+{
+    struct ls_alter_run *r = &a->run;
+
+    *can = a->job.owned && is_same_change(a) && ls_alter_check_copy(&a->copy) &&
+           ls_alter_triggers_check(r);
+    if (r->end == LS_ALTER_IMPOSSIBLE) {
+        ls_ctl_say(LS_CTL_PLAIN, "The earlier copy cannot be resumed: %s", r->why.text);
+        r->end = LS_ALTER_GOING;
+    }
+    return r->end == LS_ALTER_GOING;
+}
+
+static bool check(struct alter *a)
+{
+    struct ls_alter_run *r = &a->run;
+    struct ls_alter_table shadow = {0};
+    bool ok = !a->job.owned || ls_alter_table_read(r, r->names.shadow, &shadow);
+
+    ok = ok && ls_alter_check_before(r, &a->plan, ls_alter_space_needed(&a->plan) - shadow.bytes);
+    ls_alter_table_free(&shadow);
+    return ok;
+}
+
+/* Another run may have begun, or even ended, while this one made its plan. */
+static bool begin_copy(struct alter *a)
+{
+    struct ls_alter_run *r = &a->run;
+
+    if (a->resumed) {
+        ls_ctl_say(LS_CTL_PLAIN, "Resuming the copy of an earlier run");
+        a->began = true;
+        return ls_alter_job_enter(&a->job, LS_ALTER_COPY);
+    }
+    if (!a->job.owned && !ls_alter_job_claim(r, &a->job)) {
+        return false;
+    }
+    if (a->job.inherited && !remove_earlier(a, false)) {
+        return false;
+    }
+    a->began = true;
+    char *definition = ls_alter_definition(r, r->table);
+    bool ok =
+        definition != NULL && (strcmp(definition, a->plan.original.definition) == 0 ||
+                               ls_alter_stop(r, LS_ALTER_IMPOSSIBLE,
+                                             "another statement has altered the table meanwhile"));
+    free(definition);
+    a->job.phase = LS_ALTER_SETUP;
+    return ok && ls_alter_shadow_create(&a->copy);
+}
+
+static bool run_copy(struct alter *a)
+{
+    struct ls_alter_run *r = &a->run;
+
+    a->copy = (struct ls_alter_copy){.run = r,
+                                     .plan = &a->plan,
+                                     .job = &a->job,
+                                     .chunk_us = chunk_us,
+                                     .chunk_rows = chunk_rows,
+                                     .pause_us = pause_us};
+    if (!can_resume(a, &a->resumed) || !check(a)) {
+        return false;
+    }
+    print_plan(a);
+    if (ls_ctl_common.dry_run) {
+        return true;
+    }
+    bool ok = ls_alter_sleep(r, 0) && begin_copy(a) && ls_alter_copy_rows(&a->copy, a->resumed) &&
+              ls_alter_job_check(&a->job) && ls_alter_compare_rows(&a->copy) &&
+              ls_alter_shadow_swap(&a->copy);
+    return ok && ls_alter_shadow_remove(&a->job, true);
+}
+
+static void add_names(struct ls_ctl_buf *out, const json_t *tables, size_t from, size_t to)
+{
+    for (size_t i = from; i < to; i++) {
+        const json_t *pair = json_array_get(tables, i);
+        ls_ctl_buf_add(out, "%s%s.%s", i > from ? ", " : "",
+                       json_string_value(json_array_get(pair, 0)),
+                       json_string_value(json_array_get(pair, 1)));
+    }
+}
+
+static void print_fence(const struct ls_alter_related *related)
+{
+    size_t count = json_array_size(related->affected);
+    struct ls_ctl_buf text = {0};
+
+    add_names(&text, related->affected, 0, related->fenced);
+    ls_ctl_buf_add(&text, " wait or get a deadlock error (1213). So do writes ");
+    if (count > related->fenced) {
+        ls_ctl_buf_add(&text, "to ");
+        add_names(&text, related->affected, related->fenced, count);
+        ls_ctl_buf_add(&text, " that reach them through a foreign key, and those ");
+    }
+    ls_ctl_say(LS_CTL_WARN,
+               "Method: fenced. Until it ends, writes to %swhose triggers write to them. Reads, "
+               "and all other writes, go on",
+               text.text);
+    ls_ctl_buf_free(&text);
+}
+
+static void print_local_plan(const struct alter *a)
+{
+    const struct ls_alter_plan *p = &a->plan;
+
+    ls_ctl_say(LS_CTL_BOLD, "%s.%s is altered on every node at once: about %" PRId64 " rows, %s",
+               a->run.db, a->run.table, p->original.rows, ls_ctl_bytes(p->original.bytes).text);
+    print_columns(p);
+    if (p->method == LS_ALTER_BY_ONLINE) {
+        ls_ctl_say(LS_CTL_PLAIN, "Method: online. Applications go on writing, with a short wait at "
+                                 "the start and at the end");
+    } else {
+        print_fence(&a->local.related);
+        ls_ctl_say(LS_CTL_PLAIN, "%s", ls_ctl_buf_text(&p->passed_over));
+    }
+    if (p->in_steps) {
+        ls_ctl_say(LS_CTL_PLAIN,
+                   "One statement would give each node other values, so the change is made in "
+                   "steps, with invisible helper columns. The table is rebuilt %s",
+                   ls_alter_steps_add_key(p) ? "three times, each behind that fence"
+                                             : "once, after UPDATEs have filled them");
+    }
+    ls_ctl_say(LS_CTL_PLAIN, "%s",
+               ls_alter_format(a->run.node) >= LS_ALTER_FORMAT_SETTLES
+                   ? "A node that is down makes the change in its IST. One that restarts "
+                     "meanwhile will need an SST"
+                   : "Below cluster format 5, a node that is down or restarts meanwhile will need "
+                     "an SST");
+}
+
+static bool run_local(struct alter *a)
+{
+    struct ls_alter_run *r = &a->run;
+
+    if (!ls_alter_check_before(r, &a->plan, ls_alter_space_needed(&a->plan)) ||
+        !ls_alter_related_find(r, &a->local.related) ||
+        !ls_alter_local_check_fence(&a->local, &a->plan)) {
+        return false;
+    }
+    if (r->change.step_of == NULL) {
+        print_local_plan(a);
+    }
+    return ls_ctl_common.dry_run || ((!a->remains || remove_earlier(a, true)) &&
+                                     (a->plan.in_steps ? ls_alter_steps_make(&a->steps)
+                                                       : ls_alter_local_make(&a->local, &a->plan)));
+}
+
+/* The provider has an open change of this table. */
+static bool take_over_local(struct alter *a, const struct ls_alter_open *open)
+{
+    struct ls_alter_run *r = &a->run;
+
+    a->plan.method = open->fenced ? LS_ALTER_BY_FENCE : LS_ALTER_BY_ONLINE;
+    if (ls_ctl_common.dry_run) {
+        a->local.open = true;
+        ls_ctl_say(LS_CTL_WARN,
+                   "Another run is altering %s.%s, or has left its change open, which would be %s",
+                   r->db, r->table, cancel ? "ended" : "finished");
+        return true;
+    }
+    if (!cancel) {
+        a->resumed = true;
+        return ls_alter_local_resume(&a->local);
+    }
+    if (!ls_alter_local_cancel(&a->local)) {
+        return false;
+    }
+    ls_ctl_say(LS_CTL_PLAIN, "Ended the open change: %s",
+               a->local.changed ? "it had been made already, so it stands"
+                                : "the definition is unchanged");
+    if (!a->local.changed) {
+        ls_ctl_warn("if it was a plain rebuild, only some nodes may have made it: run it again");
+    }
+    return true;
+}
+
+static bool would_strand_node(const struct ls_alter_run *r)
+{
+    json_t *missing = ls_ctl_missing(&r->cluster);
+    int64_t format = ls_alter_format(r->node);
+    bool found = false;
+
+    for (size_t i = 0; i < json_array_size(missing); i++) {
+        found = found || !ls_ctl_member_is(json_array_get(missing, i), "arbitrator");
+    }
+    json_decref(missing);
+    return found && format > 0 && format < LS_ALTER_FORMAT_SETTLES;
+}
+
+/* The options of a copy ask for one, and so does an earlier copy that could be resumed. A node that
+ * is down can follow a copy by IST at any cluster format. */
+static bool run_slow(struct alter *a)
+{
+    bool copy_first = chunk_us != CHUNK_US || chunk_rows > 0 || pause_us > 0 ||
+                      (a->job.owned && is_same_change(a)) || would_strand_node(&a->run);
+
+    if (a->only == LS_ALTER_BY_INSTANT) {
+        return ls_alter_stop(
+            &a->run, LS_ALTER_REFUSED,
+            "the change cannot be made instantly. Run it without --method=instant");
+    }
+    enum ls_alter_method only = a->run.change.step_of != NULL ? LS_ALTER_BY_FENCE : a->only;
+    return ls_alter_method_choose(&a->run, &a->plan, only, copy_first) &&
+           (a->plan.method != LS_ALTER_BY_COPY || (a->job.owned && is_resumable(&a->job)) ||
+            ls_alter_nodes_may_copy(&a->run)) &&
+           (ls_ctl_common.dry_run || !a->plan.super || ls_alter_plan_tidy(&a->run)) &&
+           (a->plan.method == LS_ALTER_BY_COPY ? run_copy(a) : run_local(a));
+}
+
+static void forget_local(struct alter *a)
+{
+    ls_alter_local_free(&a->local);
+    a->local = (struct ls_alter_local){.run = &a->run};
+}
+
+/* Makes the run's change, which may be one of several steps. */
+static bool make(void *alter)
+{
+    struct alter *a = alter;
+    struct ls_alter_run *r = &a->run;
+
+    forget_local(a);
+    ls_alter_plan_free(&a->plan);
+    json_decref(a->instant.not_compared);
+    a->instant = (struct ls_alter_instant){0};
+    return ls_alter_plan_try(r, &a->plan) &&
+           (a->plan.algorithm == NULL || ls_alter_instant_check(r, &a->plan)) &&
+           (a->plan.algorithm == NULL || run_instant(a)) &&
+           (a->plan.algorithm != NULL || run_slow(a));
+}
+
+static bool take_over_steps(struct alter *a)
+{
+    if (ls_ctl_common.dry_run) {
+        ls_ctl_say(LS_CTL_WARN,
+                   "Another run is altering %s.%s in steps, or has left helper columns. The change "
+                   "would be %s",
+                   a->run.db, a->run.table, cancel ? "ended" : "finished");
+        return true;
+    }
+    a->resumed = !cancel;
+    return cancel ? ls_alter_steps_cancel(&a->steps) : ls_alter_steps_make(&a->steps);
+}
+
+static bool work(struct alter *a)
+{
+    struct ls_alter_run *r = &a->run;
+
+    if (!ls_alter_begin(r) || !ls_alter_nodes_refresh(r)) {
+        return false;
+    }
+    struct ls_alter_open open = ls_alter_open_of(r, r->node);
+    if (open.seqno != 0 && open.ours) {
+        if (!take_over_local(a, &open) || ls_ctl_common.dry_run) {
+            return r->end == LS_ALTER_GOING;
+        }
+        bool is_step = a->local.asked != 0 && a->local.asked != a->local.change;
+        if (!is_step && (cancel || a->local.changed)) {
+            return true; /* even if the run's own node has left */
+        }
+        if (!ls_alter_nodes_refresh(r)) {
+            return false;
+        }
+    }
+    if (!ls_alter_steps_find(&a->steps) || a->steps.remains) {
+        return r->end == LS_ALTER_GOING && take_over_steps(a);
+    }
+    if (a->local.began && (cancel || a->local.changed)) {
+        return true;
+    }
+    if (a->local.began) {
+        ls_ctl_say(LS_CTL_PLAIN, "The change of an earlier run has ended; starting again");
+        a->resumed = false;
+    }
+    if (!ls_alter_job_has_remains(r, &a->remains)) {
+        return false;
+    }
+    if (a->remains && ls_ctl_common.dry_run) {
+        ls_ctl_say(LS_CTL_WARN,
+                   "Another run is copying %s.%s, or has left a copy, which would be %s", r->db,
+                   r->table, cancel ? "removed" : "resumed or removed");
+    } else if (a->remains && !take_over(a)) {
+        return false;
+    } else if (cancel && !a->job.run) {
+        ls_ctl_say(LS_CTL_PLAIN, "%s.%s has no unfinished change", r->db, r->table);
+    }
+    return cancel || a->changed || make(a);
+}
+
+/* A statement that fails in the middle of a copy has often met DDL or a faulty write. */
+static void find_cause(struct alter *a)
+{
+    struct ls_alter_run *r = &a->run;
+    struct ls_ctl_buf first = r->why;
+
+    r->why = (struct ls_ctl_buf){0};
+    r->end = LS_ALTER_GOING;
+    if (!ls_alter_check_copy(&a->copy) && r->end != LS_ALTER_CUT_OFF) {
+        ls_ctl_buf_free(&first);
+        return;
+    }
+    ls_ctl_buf_free(&r->why);
+    r->why = first;
+    r->end = LS_ALTER_IMPOSSIBLE;
+}
+
+/* Ctrl-C breaks the connection of a long statement, which would run on in the server. Behind a load
+ * balancer the new connection may reach another node, where the id is another client's. */
+static void end_statement(struct ls_alter_run *r)
+{
+    struct ls_ctl_node *n = r->node;
+
+    if (n->mysql != NULL || r->session == 0 || !ls_ctl_interrupted()) {
+        return;
+    }
+    n->timeout_us = ls_ctl_common.timeout_us;
+    if (!ls_ctl_connect(n)) {
+        return;
+    }
+    if (strcmp(ls_ctl_status(n, "wsrep_gcomm_uuid"), r->node_uuid) == 0) {
+        (void)ls_ctl_exec(n, "KILL %lu", r->session);
+    }
+    if (!ls_alter_prepare_session(r)) {
+        ls_ctl_disconnect(n);
+    }
+}
+
+static void clean_up(struct alter *a)
+{
+    struct ls_alter_run *r = &a->run;
+    struct ls_alter_job *j = &a->job;
+
+    end_statement(r);
+    if (a->began && r->end == LS_ALTER_IMPOSSIBLE && j->phase == LS_ALTER_COPY) {
+        find_cause(a);
+    }
+    bool useless =
+        r->end == LS_ALTER_IMPOSSIBLE || (r->end == LS_ALTER_STOPPED && !is_resumable(j));
+    if (a->began && j->owned && useless) {
+        (void)ls_alter_shadow_remove(j, true);
+    }
+    if (a->began) {
+        a->remains = j->owned;
+        a->changed = j->phase == LS_ALTER_DONE;
+        a->in_doubt = j->phase == LS_ALTER_SWAP;
+    }
+    if (a->local.began || a->local.open) {
+        a->remains = a->local.open;
+        a->changed = a->local.changed;
+        a->in_doubt = a->local.began && a->local.open;
+    }
+    if (a->steps.began) {
+        a->plan.method = LS_ALTER_BY_FENCE;
+        a->remains = a->steps.remains;
+        a->changed = a->steps.changed;
+        r->end = r->end == LS_ALTER_REFUSED ? LS_ALTER_IMPOSSIBLE : r->end;
+    }
+    ls_alter_job_release(j);
+}
+
+static const char *state_text(const struct alter *a)
+{
+    if (a->run.end == LS_ALTER_REPLACED) {
+        return "This run has left the table to it";
+    }
+    if (a->steps.began) {
+        return a->changed
+                   ? "The table has been changed. Run the same command again to clean up"
+                   : "The table is usable, but may have helper columns. Run the same command "
+                     "again, on any node, to finish, or with --cancel to remove them";
+    }
+    if (a->local.began && a->local.open && a->local.settles) {
+        return "The cluster ends the change by itself once its statements have ended: all nodes "
+               "get "
+               "it if one has made it. Run the same command again to wait for that, or with "
+               "--cancel to end it now";
+    }
+    if (a->local.began && a->local.open) {
+        return "The change is still open, unless another run has ended it. Run the same command "
+               "again, on any node, to finish it, "
+               "or with --cancel to end it";
+    }
+    if (a->local.began && !a->changed) {
+        return "The table is unchanged";
+    }
+    if (a->changed) {
+        return a->remains ? "The table has been changed. Run the same command again to clean up"
+                          : "The table has been changed";
+    }
+    if (a->in_doubt) {
+        return a->remains
+                   ? "The table is whole, but may or may not be changed. Run the same command "
+                     "again, on any node, to finish"
+                   : "The change may or may not have been made: check SHOW CREATE TABLE";
+    }
+    if (a->remains && a->began) {
+        return "The table is unchanged, but the copy and its triggers remain. Run the same command "
+               "again, on any node, to resume, or with --cancel to remove them";
+    }
+    return a->began ? "The table is unchanged, and the copy has been removed"
+                    : "Nothing was changed";
+}
+
+static enum ls_ctl_exit exit_code(const struct alter *a)
+{
+    switch (a->run.end) {
+    case LS_ALTER_GOING:
+        return LS_CTL_OK;
+    case LS_ALTER_REFUSED:
+        return LS_CTL_REFUSED;
+    case LS_ALTER_STOPPED:
+        return LS_CTL_STOPPED;
+    case LS_ALTER_IMPOSSIBLE:
+        return a->began || a->local.began || a->steps.began || a->instant.unequal ? LS_CTL_PROBLEM
+                                                                                  : LS_CTL_FAILED;
+    default:
+        return LS_CTL_FAILED;
+    }
+}
+
+static enum ls_ctl_exit report(const struct alter *a)
+{
+    const struct ls_alter_run *r = &a->run;
+    int64_t took_us = ls_clock_us() - a->began_us;
+
+    if (r->end != LS_ALTER_GOING) {
+        ls_ctl_fail(exit_code(a), "%s %s.%s: %s. %s",
+                    r->end == LS_ALTER_REFUSED ? "not altering" : "stopped altering", r->db,
+                    r->table, r->why.text, state_text(a));
+    } else if (a->changed && a->began) {
+        ls_ctl_say(LS_CTL_GOOD, "Changed %s.%s in %s: %" PRId64 " rows", r->db, r->table,
+                   ls_ctl_duration(took_us).text, a->copy.compared);
+    } else if (a->changed && (a->local.began || a->steps.began)) {
+        ls_ctl_say(LS_CTL_GOOD, "Changed %s.%s in %s", r->db, r->table,
+                   ls_ctl_duration(took_us).text);
+    } else if (a->changed && a->plan.method == LS_ALTER_BY_INSTANT) {
+        ls_ctl_say(LS_CTL_GOOD, "Changed %s.%s instantly", r->db, r->table);
+    }
+    ls_ctl_print_json(
+        json_pack("{s:o, s:o, s:o, s:o, s:b, s:b, s:I, s:f, s:O*, s:o*}", "schema",
+                  ls_ctl_json_text(r->db), "table", ls_ctl_json_text(r->table), "method",
+                  ls_ctl_json_text(ls_alter_method_name(a->plan.method)), "changed",
+                  a->in_doubt ? json_null() : json_boolean(a->changed), "resumed", a->resumed,
+                  "unfinished", a->remains, "copied_rows", (json_int_t)a->copy.copied, "seconds",
+                  (double)(took_us - took_us % 1000) / 1e6, "not_compared", a->instant.not_compared,
+                  "error", r->end != LS_ALTER_GOING ? ls_ctl_json_text(r->why.text) : NULL));
+    return exit_code(a);
+}
+
+static enum ls_ctl_exit read_arguments(struct alter *a, const struct ls_ctl_list *arguments)
+{
+    struct ls_alter_run *r = &a->run;
+    const char *why;
+
+    for (enum ls_alter_method m = LS_ALTER_BY_INSTANT; method != NULL && m <= LS_ALTER_BY_FENCE;
+         m++) {
+        a->only = strcasecmp(method, ls_alter_method_name(m)) == 0 ? m : a->only;
+    }
+    if (method != NULL && a->only == LS_ALTER_UNDECIDED) {
+        return ls_ctl_fail(LS_CTL_USAGE, "--method is instant, online, copy or fenced, not '%s'",
+                           method);
+    }
+    if (!ls_alter_split_name(arguments->items[0], &r->db, &r->table)) {
+        return ls_ctl_fail(LS_CTL_USAGE,
+                           "'%s' is not DB.TABLE. Put a name that contains a dot in backticks",
+                           arguments->items[0]);
+    }
+    if (cancel != (arguments->count == 1)) {
+        return ls_ctl_fail(LS_CTL_USAGE,
+                           "give either a change, as one argument in quotes, or --cancel");
+    }
+    if (chunk_us == 0 || chunk_us > 60000000 || chunk_rows > 10000000) {
+        return ls_ctl_fail(
+            LS_CTL_USAGE,
+            "--chunk-time must be above 0 and at most 60s, --chunk-rows at most 10000000");
+    }
+    switch (cancel ? LS_ALTER_READ : ls_alter_change_read(arguments->items[1], &r->change, &why)) {
+    case LS_ALTER_INVALID:
+        return ls_ctl_fail(LS_CTL_USAGE, "invalid change: %s", why);
+    case LS_ALTER_UNSUPPORTED:
+        return ls_ctl_fail(LS_CTL_REFUSED, "not making this change: %s", why);
+    default:
+        return LS_CTL_OK;
+    }
+}
+
+static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
+{
+    struct alter *a = ls_ctl_alloc(sizeof(*a));
+    struct ls_alter_run *r = &a->run;
+    enum ls_ctl_exit code = read_arguments(a, arguments);
+
+    a->local.run = r;
+    a->steps = (struct ls_alter_steps){.run = r, .make = make, .ctx = a};
+    a->began_us = ls_clock_us();
+    if (code == LS_CTL_OK) {
+        ls_ctl_cluster_open_voters(&r->cluster);
+        r->node = r->cluster.nodes[0];
+        if (r->node->mysql == NULL) {
+            code = ls_ctl_fail(LS_CTL_FAILED, "%s: %s", r->node->name, r->node->error);
+        } else if (ls_ctl_status_is(r->node, "lockstep_role", "replica")) {
+            code = ls_ctl_fail(LS_CTL_REFUSED, "%s is a replica. Run this command on a voter",
+                               r->node->name);
+        } else {
+            work(a);
+            clean_up(a);
+            code = report(a);
+        }
+        ls_ctl_cluster_close(&r->cluster);
+    }
+    json_decref(a->instant.not_compared);
+    ls_alter_local_free(&a->local);
+    ls_alter_plan_free(&a->plan);
+    ls_alter_run_free(r);
+    free(a);
+    return code;
+}
+
+const struct ls_ctl_command ls_ctl_alter_command = {
+    .name = "alter",
+    .arguments = "DB.TABLE [CHANGE]",
+    .min_arguments = 1,
+    .max_arguments = 2,
+    .summary = "Change a table without stopping the cluster",
+    .description =
+        "CHANGE is what follows the table's name in `ALTER TABLE`. An instant change simply runs. "
+        "For any other, the command takes the first method that gives what a plain `ALTER TABLE` "
+        "gives. `online`: InnoDB builds indexes on every node, while writes go on. `copy`: the "
+        "rows "
+        "are copied into a shadow table, while triggers repeat every write there. `fenced`: every "
+        "node runs the statement, while only writes to this table and to those that foreign keys "
+        "tie to it wait or get error 1213. The options of a copy put that method first. The "
+        "command asks no question; `--dry-run` prints the method and what applications will "
+        "notice.\n"
+        "\n"
+        "    lockstepctl alter shop.item \"MODIFY price DECIMAL(12,2), ADD INDEX (price)\"\n"
+        "\n"
+        "After Ctrl-C or a crash the table is whole, and the cluster lifts a fence by itself. The "
+        "same command, on any node, finishes the change, and `--cancel` ends it. Only one run at a "
+        "time works on a table.\n"
+        "\n"
+        "The exit code is 4 if the change was refused beforehand, and 1 if it failed and left the "
+        "table unchanged, as for a value that does not fit. It is also 1 if the nodes differ after "
+        "an instant change.",
+    .options = options,
+    .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
+    .run = run,
+};

@@ -1,0 +1,39 @@
+/* Reads the clauses of an ALTER TABLE statement, as far as the server's answer does not show them:
+ * which columns are renamed or dropped, and which clauses must not run on a copy of the table. The
+ * server checks the syntax. */
+#ifndef LS_CTL_CMD_ALTER_CHANGE_H
+#define LS_CTL_CMD_ALTER_CHANGE_H
+
+#include "plugin/ctl/cli/text.h"
+
+#include <stdbool.h>
+
+struct ls_alter_change {
+    struct ls_ctl_buf text; /* all of it, without comments and with single blanks */
+    /* The same without foreign keys, since an empty copy has none; whole, and in two parts. */
+    struct ls_ctl_buf for_copy, index_drops, rest;
+    json_t *columns;    /* [old name, new name], or [old name] if the column is dropped */
+    json_t *parents;    /* of new foreign keys: [table] or [database, table] */
+    bool foreign;       /* it adds or drops a foreign key, or may */
+    bool partitions;    /* ends with PARTITION BY or REMOVE PARTITIONING */
+    bool sets_counter;  /* has the table option AUTO_INCREMENT */
+    bool only_rebuilds; /* has nothing but FORCE and storage options */
+    /* What it does to foreign keys if it succeeds: */
+    json_t *adds_foreign; /* names of those that it is sure to add; "" if the server chooses one */
+    bool drops_foreign, may_drop_foreign;
+    /* Set by steps.c: */
+    const char *step_of; /* the text of the user's change; NULL: this is that change */
+    bool sorts;          /* it numbers the rows in the order of their content */
+};
+
+enum ls_alter_reading { LS_ALTER_READ, LS_ALTER_INVALID, LS_ALTER_UNSUPPORTED };
+
+/* *why is static text, unless the result is LS_ALTER_READ. Free the change in any case. */
+enum ls_alter_reading ls_alter_change_read(const char *text, struct ls_alter_change *c,
+                                           const char **why);
+void ls_alter_change_free(struct ls_alter_change *c);
+
+/* Splits DB.TABLE, in which either name may stand in backticks. The names are for free(). */
+bool ls_alter_split_name(const char *text, char **db, char **table);
+
+#endif

@@ -1,0 +1,224 @@
+/* Disk space, replicas and duplicates; see checks.h. */
+#include "plugin/ctl/cmd/alter/checks.h"
+
+#include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cluster/privileges.h"
+#include "plugin/ctl/cmd/alter/nodes.h"
+#include "wsrep/os/file.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* Twice the free space at which a node disconnects itself. */
+#define RESERVE_BYTES (INT64_C(128) << 20)
+
+/* Secondary indexes that are filled in the order of the primary key have half-empty pages. */
+int64_t ls_alter_space_needed(const struct ls_alter_plan *p)
+{
+    return p->original.bytes + (p->method == LS_ALTER_BY_COPY ? p->original.bytes / 2 : 0);
+}
+
+/* -1 if unknown. Without the status plugin, only a server on this machine can be measured. */
+static int64_t free_bytes(struct ls_ctl_node *n)
+{
+    uint64_t bytes;
+    int64_t found = -1;
+
+    if (n->mysql == NULL) {
+        return -1;
+    }
+    json_t *rows =
+        ls_ctl_rows(n, "SHOW GLOBAL STATUS LIKE 'lockstep\\_data\\_disk\\_free\\_bytes'");
+    found = ls_ctl_json_number(json_array_get(rows, 0), "Value", -1);
+    json_decref(rows);
+    if (found < 0 && n->address[0] == '/' &&
+        ls_file_free_bytes(ls_ctl_variable(n, "datadir"), &bytes, NULL) == LS_OK) {
+        found = (int64_t)bytes;
+    }
+    return found;
+}
+
+bool ls_alter_check_disks(struct ls_alter_run *r)
+{
+    for (size_t i = 0; i < r->cluster.count; i++) {
+        int64_t bytes = free_bytes(r->cluster.nodes[i]);
+        if (bytes >= 0 && bytes < RESERVE_BYTES) {
+            return ls_alter_stop(r, LS_ALTER_IMPOSSIBLE,
+                                 "the data disk of %s has only %s left. Free more space there",
+                                 r->cluster.nodes[i]->name, ls_ctl_bytes(bytes).text);
+        }
+    }
+    return true;
+}
+
+static bool check_space(struct ls_alter_run *r, struct ls_ctl_node *n, int64_t needed)
+{
+    int64_t bytes = free_bytes(n);
+
+    if (bytes < 0) {
+        ls_ctl_warn("%s does not show its free disk space: check yourself that it has %s", n->name,
+                    ls_ctl_bytes(needed).text);
+    }
+    return bytes < 0 || bytes >= needed ||
+           ls_alter_stop(
+               r, LS_ALTER_REFUSED,
+               "the change needs %s of disk space, and %s has %s. Free more space there; a "
+               "plain ALTER TABLE that rebuilds the table needs about as much",
+               ls_ctl_bytes(needed).text, n->name, ls_ctl_bytes(bytes).text);
+}
+
+static bool check_replica(struct ls_alter_run *r, struct ls_ctl_node *n)
+{
+    char *running = ls_ctl_value(n, "SELECT VARIABLE_VALUE FROM information_schema.GLOBAL_STATUS "
+                                    "WHERE VARIABLE_NAME = 'SLAVES_RUNNING'");
+
+    if (running == NULL) {
+        return ls_alter_failed_on(r, n, "look for running replicas");
+    }
+    bool replicates = strcmp(running, "0") != 0;
+    free(running);
+    return !replicates ||
+           ls_alter_stop(r, LS_ALTER_REFUSED,
+                         "%s is a replica of another server, whose writes could be neither copied "
+                         "nor held back. Change the table on that server, or STOP SLAVE until this "
+                         "command has ended",
+                         n->name);
+}
+
+static bool check_unseen(struct ls_alter_run *r, int64_t needed)
+{
+    char *replica = ls_alter_nodes_unseen_replica(r);
+    bool ok =
+        replica == NULL ||
+        ls_alter_stop(r, LS_ALTER_REFUSED,
+                      "%s cannot be asked, and may be a replica of another server, whose "
+                      "writes would not be copied. STOP SLAVE there until this command has ended",
+                      replica);
+
+    if (ok && !ls_alter_nodes_has_all(r)) {
+        ls_ctl_warn("not all nodes accept this account: check yourself that each has %s of free "
+                    "disk space",
+                    ls_ctl_bytes(needed).text);
+    }
+    free(replica);
+    return ok;
+}
+
+/* The original has a unique key that this one cannot be stricter than. */
+static bool is_implied(const struct ls_alter_key *key, const struct ls_alter_key *original)
+{
+    size_t found = 0;
+
+    for (size_t i = 0; i < original->count; i++) {
+        for (size_t k = 0; k < key->count; k++) {
+            const struct ls_alter_column *c = key->parts[k].column;
+            found += c->source == original->parts[i].column &&
+                     key->parts[k].length == original->parts[i].length &&
+                     strcmp(c->collation, c->source->collation) == 0;
+        }
+    }
+    return found == original->count;
+}
+
+static bool is_new(const struct ls_alter_plan *p, const struct ls_alter_key *key)
+{
+    for (size_t i = 0; i < p->original.key_count; i++) {
+        if (is_implied(key, &p->original.keys[i])) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Adds the part's value as the new key would compare it. False if only the change can tell. */
+static bool add_part(struct ls_ctl_buf *sql, const struct ls_alter_part *part)
+{
+    const struct ls_alter_column *c = part->column;
+
+    if (c->source == NULL) { /* a new column: the same value in every row? */
+        ls_ctl_buf_add(sql, "''");
+        return !c->generated && !c->counter && strcmp(c->fallback, "NULL") != 0 &&
+               (c->fallback[0] == '\0' || strchr("'-0123456789", c->fallback[0]) != NULL);
+    }
+    if (ls_alter_conversion(c) == LS_ALTER_OTHER) {
+        ls_ctl_buf_add(sql, "''");
+        return false;
+    }
+    ls_ctl_buf_add(sql, "%s", part->length > 0 ? "LEFT(" : "");
+    if (c->charset[0] != '\0') {
+        ls_ctl_buf_sql(sql, "CONVERT(`%s` USING `%s`) COLLATE `%s`", c->source->name, c->charset,
+                       c->collation);
+    } else {
+        ls_ctl_buf_sql(sql, "`%s`", c->source->name);
+    }
+    if (part->length > 0) {
+        ls_ctl_buf_add(sql, ", %" PRId64 ")", part->length);
+    }
+    /* GROUP BY may compare only the start of a long value. */
+    return part->length > 0 || (strstr(c->type, "text") == NULL && strstr(c->type, "blob") == NULL);
+}
+
+static bool check_unique(struct ls_alter_run *r, const struct ls_alter_key *key)
+{
+    struct ls_ctl_buf shown = {0}, group = {0}, known = {0};
+    bool decidable = true, ok = true;
+
+    for (size_t i = 0; i < key->count; i++) {
+        struct ls_ctl_buf value = {0};
+        decidable = add_part(&value, &key->parts[i]) && decidable;
+        ls_ctl_buf_add(&shown, ", CONVERT(%s USING utf8mb4)", value.text);
+        ls_ctl_buf_add(&group, "%s%s", i > 0 ? ", " : "", value.text);
+        ls_ctl_buf_add(&known, "%s%s IS NOT NULL", i > 0 ? " AND " : "", value.text);
+        ls_ctl_buf_free(&value);
+    }
+    if (decidable) {
+        ls_ctl_say(LS_CTL_PLAIN, "Looking for duplicates under the unique key %s", key->name);
+        json_t *rows =
+            ls_alter_rows(r, "look for duplicates",
+                          "SELECT COUNT(*) AS lockstep_n, LEFT(CONCAT_WS('-'%s), 100) AS "
+                          "lockstep_value FROM `%s`.`%s` WHERE %s GROUP BY %s "
+                          "HAVING COUNT(*) > 1 ORDER BY NULL LIMIT 1",
+                          shown.text, r->db, r->table, known.text, group.text);
+        const json_t *row = json_array_get(rows, 0);
+        ok = rows != NULL &&
+             (row == NULL ||
+              ls_alter_stop(
+                  r, LS_ALTER_REFUSED,
+                  "%s rows have the value '%s' in the unique key %s. Remove the duplicates "
+                  "first, or add a key that is not unique",
+                  ls_ctl_json_get(row, "lockstep_n"), ls_ctl_json_get(row, "lockstep_value"),
+                  key->name));
+        json_decref(rows);
+    }
+    ls_ctl_buf_free(&shown);
+    ls_ctl_buf_free(&group);
+    ls_ctl_buf_free(&known);
+    return ok;
+}
+
+bool ls_alter_check_before(struct ls_alter_run *r, const struct ls_alter_plan *p, int64_t bytes)
+{
+    int64_t needed = (bytes > 0 ? bytes : 0) + RESERVE_BYTES;
+
+    if (!ls_ctl_has_privilege(r->node, "REFERENCES", NULL)) {
+        ls_ctl_warn("check yourself that no foreign key of another database refers to the table: "
+                    "this account sees only those of tables on which it has privileges");
+    }
+    for (size_t i = 0; i < r->cluster.count; i++) {
+        struct ls_ctl_node *n = r->cluster.nodes[i];
+        if (n->mysql != NULL && (!check_space(r, n, needed) ||
+                                 (p->method != LS_ALTER_BY_ONLINE && !check_replica(r, n)))) {
+            return false;
+        }
+    }
+    if (!check_unseen(r, needed)) {
+        return false;
+    }
+    for (size_t i = 0; i < p->changed.key_count; i++) {
+        if (is_new(p, &p->changed.keys[i]) && !check_unique(r, &p->changed.keys[i])) {
+            return false;
+        }
+    }
+    return true;
+}

@@ -1,0 +1,159 @@
+/* Tries a change on an empty copy of the table: ls_alter_plan_try() of plan.h.
+ *
+ * The copy exists on this node only, if the account may turn replication off. Replicated, its
+ * statements would pause the cluster, and those that fail would be logged by every node. A
+ * temporary table does not serve, because the server always alters one by copying. */
+#include "plugin/ctl/cmd/alter/plan.h"
+
+#include "plugin/ctl/cmd/alter/nodes.h"
+
+#include <mysqld_error.h>
+#include <stdio.h>
+#include <string.h>
+
+#define WHAT "try the change on an empty copy"
+
+struct probe {
+    struct ls_alter_run *run;
+    char name[LS_ALTER_NAME_SIZE + 8];
+};
+
+static bool create(const struct probe *p)
+{
+    struct ls_alter_run *r = p->run;
+
+    return ls_alter_exec(r, WHAT, "CREATE OR REPLACE TABLE `%s`.`%s` LIKE `%s`.`%s`", r->db,
+                         p->name, r->db, r->table);
+}
+
+/* A run that was killed here has left its copy, whose name ends with its connection id. */
+static bool drop_abandoned(struct ls_alter_run *r)
+{
+    json_t *rows = ls_alter_rows(
+        r, WHAT,
+        "SELECT TABLE_NAME FROM information_schema.TABLES WHERE TABLE_SCHEMA = '%s' AND "
+        "BINARY TABLE_NAME REGEXP '^%s_try[0-9]+$' AND BINARY TABLE_NAME NOT IN "
+        "(SELECT CONCAT('%s_try', ID) FROM information_schema.PROCESSLIST)",
+        r->db, r->prefix, r->prefix);
+    bool ok = rows != NULL;
+
+    for (size_t i = 0; ok && i < json_array_size(rows); i++) {
+        ok = ls_alter_exec(r, WHAT, "DROP TABLE IF EXISTS `%s`.`%s`", r->db,
+                           ls_ctl_json_get(json_array_get(rows, i), "TABLE_NAME"));
+    }
+    json_decref(rows);
+    return ok;
+}
+
+static bool tidy_node(struct ls_alter_run *r, void *ctx)
+{
+    if (!ls_ctl_exec(r->node, "SET SESSION wsrep_on=OFF, sql_log_bin=OFF")) {
+        return true; /* the account is another one there */
+    }
+    bool ok = drop_abandoned(r);
+    return ls_alter_replicate_again(r, WHAT) && ok;
+}
+
+bool ls_alter_plan_tidy(struct ls_alter_run *r)
+{
+    return ls_alter_nodes_each(r, tidy_node, NULL);
+}
+
+static bool accepts(const struct probe *p, const char *algorithm, const struct ls_ctl_buf *clauses)
+{
+    return clauses->size == 0 || ls_ctl_exec(p->run->node, "ALTER TABLE `%s`.`%s` ALGORITHM=%s, %s",
+                                             p->run->db, p->name, algorithm, clauses->text);
+}
+
+/* Dropping an index is as quick as an instant change, but the server calls it NOCOPY, like building
+ * one. So those clauses are tried apart. */
+static const char *quick_algorithm(const struct probe *p)
+{
+    const struct ls_alter_change *c = &p->run->change;
+
+    if (c->partitions || json_array_size(c->parents) > 0 ||
+        !accepts(p, "NOCOPY", &c->index_drops) || !accepts(p, "INSTANT", &c->rest)) {
+        return NULL;
+    }
+    return c->index_drops.size > 0 ? "NOCOPY" : "INSTANT";
+}
+
+static bool apply(const struct probe *p)
+{
+    struct ls_alter_run *r = p->run;
+    const struct ls_alter_change *c = &r->change;
+    struct ls_ctl_node *n = r->node;
+
+    if (ls_ctl_exec(n, "ALTER TABLE `%s`.`%s` %s", r->db, p->name, ls_ctl_buf_text(&c->for_copy))) {
+        return true;
+    }
+    if (n->mysql == NULL || ls_alter_conflicted(n) || ls_alter_undecided(n)) {
+        return ls_alter_failed(r, WHAT);
+    }
+    return ls_alter_stop(r, LS_ALTER_REFUSED, "the server rejects the change: %s", n->error);
+}
+
+static bool try_change(const struct probe *p, struct ls_alter_plan *plan)
+{
+    if (!create(p) || (plan->empty_definition = ls_alter_definition(p->run, p->name)) == NULL) {
+        return false;
+    }
+    plan->algorithm = quick_algorithm(p);
+    if (plan->algorithm == NULL) {
+        if (!create(p)) {
+            return false;
+        }
+        plan->without_lock = !p->run->change.partitions &&
+                             accepts(p, "INPLACE, LOCK=NONE", &p->run->change.for_copy);
+        if (!plan->without_lock && !apply(p)) {
+            return false;
+        }
+    }
+    if (!ls_alter_table_read(p->run, p->name, &plan->changed)) {
+        return false;
+    }
+    if (!plan->changed.exists) {
+        return ls_alter_stop(p->run, LS_ALTER_REFUSED,
+                             "another run has removed this one's empty copy. Try again");
+    }
+    /* For a new storage engine the server copies the table, whatever ALGORITHM says. */
+    if (strcmp(plan->original.engine, plan->changed.engine) != 0) {
+        plan->algorithm = NULL;
+    }
+    return true;
+}
+
+static bool read_original(struct ls_alter_run *r, struct ls_alter_table *t)
+{
+    if (!ls_alter_table_read(r, r->table, t)) {
+        return false;
+    }
+    if (!t->exists) {
+        return ls_alter_stop(r, LS_ALTER_REFUSED,
+                             "there is no such table, or this account has no privilege on it");
+    }
+    if (strcmp(t->kind, "BASE TABLE") != 0 && strcmp(t->kind, "SYSTEM VERSIONED") != 0) {
+        return ls_alter_stop(r, LS_ALTER_REFUSED, "it is a %s, not a table", t->kind);
+    }
+    return true;
+}
+
+bool ls_alter_plan_try(struct ls_alter_run *r, struct ls_alter_plan *plan)
+{
+    struct ls_ctl_node *n = r->node;
+    struct probe p = {.run = r};
+
+    *plan = (struct ls_alter_plan){0};
+    if (!read_original(r, &plan->original)) {
+        return false;
+    }
+    snprintf(p.name, sizeof(p.name), "%s_try%lu", r->prefix, r->session);
+    bool local = ls_ctl_exec(n, "SET SESSION wsrep_on=OFF, sql_log_bin=OFF");
+    if (!local && n->error_number != ER_SPECIFIC_ACCESS_DENIED_ERROR) {
+        return ls_alter_failed(r, WHAT);
+    }
+    plan->super = local;
+    bool ok = (!local || drop_abandoned(r)) && try_change(&p, plan);
+    ok = ls_alter_exec(r, WHAT, "DROP TABLE IF EXISTS `%s`.`%s`", r->db, p.name) && ok;
+    return (!local || ls_alter_replicate_again(r, WHAT)) && ok;
+}

@@ -1,0 +1,282 @@
+/* Reads definitions of tables from the server; see table.h. */
+#include "plugin/ctl/cmd/alter/table.h"
+
+#include "wsrep/base/sql.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define WHAT "read the table's definition"
+#define OF_TABLE " WHERE TABLE_SCHEMA = '%s' AND TABLE_NAME = '%s'"
+
+static void take_columns(struct ls_alter_table *t, const json_t *rows)
+{
+    t->column_count = json_array_size(rows);
+    t->columns = ls_ctl_alloc((t->column_count + 1) * sizeof(*t->columns));
+    for (size_t i = 0; i < t->column_count; i++) {
+        const json_t *row = json_array_get(rows, i);
+        t->columns[i] = (struct ls_alter_column){
+            .table = t,
+            .name = ls_ctl_json_get(row, "COLUMN_NAME"),
+            .folded = ls_ctl_json_get(row, "folded"),
+            .type = ls_ctl_json_get(row, "DATA_TYPE"),
+            .full_type = ls_ctl_json_get(row, "COLUMN_TYPE"),
+            .charset = ls_ctl_json_get(row, "CHARACTER_SET_NAME"),
+            .collation = ls_ctl_json_get(row, "COLLATION_NAME"),
+            .fallback = ls_ctl_json_get(row, "COLUMN_DEFAULT"),
+            .stored = strstr(ls_ctl_json_get(row, "EXTRA"), "STORED") != NULL
+                          ? ls_ctl_json_get(row, "GENERATION_EXPRESSION")
+                          : "",
+            .characters = ls_ctl_json_number(row, "CHARACTER_MAXIMUM_LENGTH", 0),
+            .bytes = ls_ctl_json_number(row, "CHARACTER_OCTET_LENGTH", 0),
+            .scale = ls_ctl_json_number(row, "NUMERIC_SCALE", 0),
+            .nullable = strcmp(ls_ctl_json_get(row, "IS_NULLABLE"), "YES") == 0,
+            .generated = strcmp(ls_ctl_json_get(row, "IS_GENERATED"), "ALWAYS") == 0,
+            .counter = strstr(ls_ctl_json_get(row, "EXTRA"), "auto_increment") != NULL,
+            .invisible = strstr(ls_ctl_json_get(row, "EXTRA"), "INVISIBLE") != NULL,
+            .in_key = strcmp(ls_ctl_json_get(row, "COLUMN_KEY"), "PRI") == 0,
+            .follows_update = strstr(ls_ctl_json_get(row, "EXTRA"), "on update") != NULL,
+        };
+    }
+}
+
+const struct ls_alter_column *ls_alter_column_named(const struct ls_alter_table *t,
+                                                    const char *name)
+{
+    for (size_t i = 0; i < t->column_count; i++) {
+        if (strcmp(t->columns[i].name, name) == 0) {
+            return &t->columns[i];
+        }
+    }
+    return NULL;
+}
+
+/* A hidden part, such as the row end of a system-versioned table, is left out. */
+static void take_keys(struct ls_alter_table *t, const json_t *rows)
+{
+    size_t count = json_array_size(rows), used = 0;
+
+    t->parts = ls_ctl_alloc((count + 1) * sizeof(*t->parts));
+    t->keys = ls_ctl_alloc((count + 1) * sizeof(*t->keys));
+    for (size_t i = 0; i < count; i++) {
+        const json_t *row = json_array_get(rows, i);
+        const char *name = ls_ctl_json_get(row, "INDEX_NAME");
+        const struct ls_alter_column *c =
+            ls_alter_column_named(t, ls_ctl_json_get(row, "COLUMN_NAME"));
+        if (c == NULL) {
+            continue;
+        }
+        if (t->key_count == 0 || strcmp(t->keys[t->key_count - 1].name, name) != 0) {
+            t->keys[t->key_count++] = (struct ls_alter_key){name, &t->parts[used], 0};
+        }
+        t->parts[used++] = (struct ls_alter_part){c, ls_ctl_json_number(row, "SUB_PART", 0)};
+        t->keys[t->key_count - 1].count++;
+    }
+}
+
+static const json_t *keep(struct ls_alter_table *t, json_t *rows)
+{
+    if (rows != NULL) {
+        json_array_append_new(t->answers, rows);
+    }
+    return rows;
+}
+
+bool ls_alter_table_read(struct ls_alter_run *r, const char *name, struct ls_alter_table *t)
+{
+    *t = (struct ls_alter_table){.answers = json_array()};
+    const json_t *rows = keep(
+        t, ls_alter_rows(r, WHAT,
+                         "SELECT TABLE_TYPE, ENGINE, TABLE_ROWS, DATA_LENGTH + INDEX_LENGTH AS "
+                         "bytes FROM information_schema.TABLES" OF_TABLE,
+                         r->db, name));
+    const json_t *row = json_array_get(rows, 0);
+
+    if (row == NULL) {
+        return rows != NULL;
+    }
+    t->exists = true;
+    t->kind = ls_ctl_json_get(row, "TABLE_TYPE");
+    t->engine = ls_ctl_json_get(row, "ENGINE");
+    t->rows = ls_ctl_json_number(row, "TABLE_ROWS", 0);
+    t->bytes = ls_ctl_json_number(row, "bytes", 0);
+    if ((t->definition = ls_alter_definition(r, name)) == NULL) {
+        return false;
+    }
+    rows = keep(t, ls_alter_rows(r, WHAT,
+                                 "SELECT *, LOWER(COLUMN_NAME) AS folded FROM "
+                                 "information_schema.COLUMNS" OF_TABLE " ORDER BY ORDINAL_POSITION",
+                                 r->db, name));
+    if (rows == NULL) {
+        return false;
+    }
+    take_columns(t, rows);
+    rows =
+        keep(t, ls_alter_rows(r, WHAT,
+                              "SELECT INDEX_NAME, COLUMN_NAME, SUB_PART FROM "
+                              "information_schema.STATISTICS" OF_TABLE " AND NON_UNIQUE = 0 "
+                              "ORDER BY INDEX_NAME <> 'PRIMARY', BINARY INDEX_NAME, SEQ_IN_INDEX",
+                              r->db, name));
+    take_keys(t, rows);
+    return rows != NULL;
+}
+
+void ls_alter_table_free(struct ls_alter_table *t)
+{
+    free(t->definition);
+    free(t->columns);
+    free(t->keys);
+    free(t->parts);
+    json_decref(t->answers);
+    *t = (struct ls_alter_table){0};
+}
+
+bool ls_alter_has_column(const struct ls_alter_table *t,
+                         bool (*is)(const struct ls_alter_column *c))
+{
+    for (size_t i = 0; i < t->column_count; i++) {
+        if (is(&t->columns[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool ls_alter_has_primary_key(const struct ls_alter_table *t)
+{
+    return t->key_count > 0 && strcmp(t->keys[0].name, "PRIMARY") == 0;
+}
+
+bool ls_alter_exists(struct ls_alter_run *r, const char *name, bool *exists)
+{
+    int64_t count;
+    bool ok = ls_alter_number(r, &count, WHAT,
+                              "SELECT COUNT(*) AS n FROM information_schema.TABLES" OF_TABLE, r->db,
+                              name);
+
+    *exists = count > 0;
+    return ok;
+}
+
+static char *definition_in(const char *create)
+{
+    static const char options[] = "\n) ENGINE=", counter[] = " AUTO_INCREMENT=";
+    const char *at = create + strcspn(create, "`");
+
+    at += ls_sql_token_at(at, at + strlen(at), LS_SQL_BACKSLASH_PLAIN).size; /* the table's name */
+    char *text = ls_ctl_format("%s", at);
+    char *cut = NULL;
+    for (char *next = text; (next = strstr(next, options)) != NULL; next++) {
+        cut = next + strlen(options);
+    }
+    if (cut != NULL && (cut = strstr(cut, counter)) != NULL) {
+        const char *rest = cut + strlen(counter);
+        rest += strspn(rest, "0123456789");
+        memmove(cut, rest, strlen(rest) + 1);
+    }
+    return text;
+}
+
+char *ls_alter_take_definition(json_t *rows)
+{
+    const char *create = ls_ctl_json_get(json_array_get(rows, 0), "Create Table");
+    char *text = rows != NULL ? definition_in(create) : NULL;
+
+    json_decref(rows);
+    return text;
+}
+
+char *ls_alter_definition(struct ls_alter_run *r, const char *name)
+{
+    bool exists;
+
+    if (!ls_alter_exists(r, name, &exists)) {
+        return NULL;
+    }
+    if (!exists) {
+        return ls_ctl_alloc(1);
+    }
+    return ls_alter_take_definition(
+        ls_alter_rows(r, WHAT, "SHOW CREATE TABLE `%s`.`%s`", r->db, name));
+}
+
+char *ls_alter_comparable_definition(struct ls_alter_run *r, const char *name)
+{
+    return ls_alter_take_definition(ls_alter_rows(r, WHAT, LS_ALTER_SHOW_COMPARABLE, r->db, name));
+}
+
+bool ls_alter_triggers(struct ls_alter_run *r, const char *name, int *ours, char **other)
+{
+    json_t *rows = ls_alter_rows(r, WHAT,
+                                 "SELECT TRIGGER_NAME FROM information_schema.TRIGGERS WHERE "
+                                 "EVENT_OBJECT_SCHEMA = '%s' AND EVENT_OBJECT_TABLE = '%s'",
+                                 r->db, name);
+
+    *ours = 0;
+    *other = NULL;
+    for (size_t i = 0; i < json_array_size(rows); i++) {
+        const char *trigger = ls_ctl_json_get(json_array_get(rows, i), "TRIGGER_NAME");
+        if (strncmp(trigger, r->prefix, strlen(r->prefix)) == 0) {
+            *ours += strncmp(trigger, r->names.stem, strlen(r->names.stem)) == 0;
+        } else if (*other == NULL) {
+            *other = ls_ctl_format("%s", trigger);
+        }
+    }
+    bool ok = rows != NULL;
+    json_decref(rows);
+    return ok;
+}
+
+/* InnoDB spells names as files do. */
+#define PART(column, n)                                                                            \
+    "CONVERT(CONVERT(CAST(SUBSTRING_INDEX(" column ", '/', " n                                     \
+    ") AS BINARY) USING filename) USING utf8mb4)"
+
+/* The standard view opens every table of the server, so it is only for an account without the
+ * privilege PROCESS. The low bits of TYPE are CASCADE and SET NULL. */
+json_t *ls_alter_foreign_keys(struct ls_alter_run *r)
+{
+    /* clang-format off */
+    json_t *keys = ls_ctl_rows(r->node,
+        "SELECT SUBSTRING(ID, LOCATE('/', ID) + 1) AS id, "
+        PART("FOR_NAME", "1") " AS db, " PART("FOR_NAME", "-1") " AS name, "
+        PART("REF_NAME", "1") " AS parent_db, " PART("REF_NAME", "-1") " AS parent, "
+        "TYPE & 15 AS cascades FROM information_schema.INNODB_SYS_FOREIGN "
+        "WHERE FOR_NAME NOT LIKE '%%/#sql%%' AND REF_NAME NOT LIKE '%%/#sql%%'");
+    /* clang-format on */
+
+    return keys != NULL
+               ? keys
+               : ls_alter_rows(
+                     r, "look for foreign keys",
+                     "SELECT CONSTRAINT_NAME AS id, CONSTRAINT_SCHEMA AS db, TABLE_NAME AS "
+                     "name, UNIQUE_CONSTRAINT_SCHEMA AS parent_db, REFERENCED_TABLE_NAME AS "
+                     "parent, CONCAT(UPDATE_RULE, DELETE_RULE) REGEXP 'CASCADE|SET' AS "
+                     "cascades FROM information_schema.REFERENTIAL_CONSTRAINTS");
+}
+
+static bool names(const json_t *key, const char *db_field, const char *db, const char *field,
+                  const char *name)
+{
+    return strcmp(ls_ctl_json_get(key, db_field), db) == 0 &&
+           strcmp(ls_ctl_json_get(key, field), name) == 0;
+}
+
+bool ls_alter_foreign_key(struct ls_alter_run *r, const char *name, bool only_to, char **found)
+{
+    json_t *keys = ls_alter_foreign_keys(r);
+    bool ok = keys != NULL;
+
+    *found = NULL;
+    for (size_t i = 0; *found == NULL && i < json_array_size(keys); i++) {
+        const json_t *k = json_array_get(keys, i);
+        if (names(k, "parent_db", r->db, "parent", name) ||
+            (!only_to && names(k, "db", r->db, "name", name))) {
+            *found = ls_ctl_format("%s from %s.%s to %s.%s", ls_ctl_json_get(k, "id"),
+                                   ls_ctl_json_get(k, "db"), ls_ctl_json_get(k, "name"),
+                                   ls_ctl_json_get(k, "parent_db"), ls_ctl_json_get(k, "parent"));
+        }
+    }
+    json_decref(keys);
+    return ok;
+}

@@ -1,0 +1,221 @@
+/* lockstepctl backup test: restores to the cluster's present seqno, and compares the two. */
+#include "plugin/ctl/cmd/backup/test.h"
+
+#include "plugin/ctl/archive/health/posts.h"
+#include "plugin/ctl/archive/rebuild/rebuild.h"
+#include "plugin/ctl/archive/store/timelines.h"
+#include "plugin/ctl/cli/interrupt.h"
+#include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cluster/privileges.h"
+#include "plugin/ctl/cmd/backup/census.h"
+#include "wsrep/os/clock.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define POLL_US 1000000
+
+static int64_t wait_us = 60000000, max_pause_us = 1000000;
+
+struct trial {
+    struct ls_rebuild rebuild;
+    char *uuid;             /* of the cluster */
+    json_t *cluster, *copy; /* censuses */
+};
+
+static enum ls_rc check_node(struct ls_ctl_node *n, struct ls_error *err)
+{
+    static const char *const privileges[] = {"SELECT", "SHOW VIEW", "TRIGGER", "EVENT"};
+
+    for (size_t i = 0; i < sizeof(privileges) / sizeof(privileges[0]); i++) {
+        if (!ls_ctl_has_privilege(n, privileges[i], NULL)) {
+            return ls_error_set(err, LS_E_IO, "the account needs %s ON *.*", privileges[i]);
+        }
+    }
+    return ls_ctl_status(n, "wsrep_schema_change")[0] != '{'
+               ? LS_OK
+               : ls_error_set(err, LS_E_BUSY, "a 'lockstepctl alter' is in flight. Test after it");
+}
+
+static enum ls_rc read_cluster(struct trial *t, struct ls_error *err)
+{
+    struct ls_verify v = {.alone = true, .max_pause_us = max_pause_us};
+
+    if (max_pause_us == 0) {
+        snprintf(v.no_barrier, sizeof(v.no_barrier), "clients are writing, and --max-pause is 0");
+    }
+    ls_verify_open(&v);
+    enum ls_rc rc = ls_verify_goes_on(&v)
+                        ? check_node(v.peers[0].reader, err)
+                        : ls_error_set(err, LS_E_IO, "there is no node to compare with");
+    if (rc == LS_OK) {
+        t->uuid = ls_ctl_format("%s", ls_ctl_status(v.peers[0].reader, "wsrep_cluster_state_uuid"));
+        t->cluster = ls_census_of_cluster(&v, err);
+        t->rebuild.goal.seqno = v.seqno;
+        rc = t->cluster != NULL ? LS_OK : err->code;
+    }
+    ls_verify_close(&v);
+    return rc;
+}
+
+static enum ls_rc await_route(struct ls_rebuild *r, struct ls_error *err)
+{
+    int64_t deadline_us = ls_clock_us() + wait_us;
+    enum ls_rc rc;
+    bool last;
+
+    do {
+        last = ls_clock_us() >= deadline_us;
+        rc = ls_rebuild_refresh(r, err);
+        r->goal.timeline = ls_timeline_newest(r->goal.store);
+        rc = rc != LS_OK ? rc : ls_rebuild_plan(r, err);
+    } while (rc == LS_E_NOTFOUND && !last && ls_ctl_sleep(POLL_US));
+    if (rc == LS_E_NOTFOUND &&
+        ls_timeline_reported_end(r->goal.store, r->goal.timeline) < r->goal.seqno) {
+        return ls_error_set(err, rc,
+                            "the archive does not reach the cluster's seqno %" PRId64
+                            ". Check that lockstep-archive.service runs",
+                            r->goal.seqno);
+    }
+    return rc;
+}
+
+static enum ls_rc read_copy(struct trial *t, struct ls_error *err)
+{
+    struct ls_rebuild *r = &t->rebuild;
+    enum ls_rc rc = await_route(r, err);
+
+    if (rc == LS_OK &&
+        strcmp(t->uuid, ls_ctl_json_get(r->route.backup->record, "cluster_uuid")) != 0) {
+        return ls_error_set(err, LS_E_INVAL, "backup %s is of another cluster",
+                            r->route.backup->name);
+    }
+    rc = rc != LS_OK ? rc : ls_rebuild_run(r, NULL, err);
+    return rc != LS_OK || (t->copy = ls_census_of_copy(r->server.node, err)) != NULL ? rc
+                                                                                     : err->code;
+}
+
+static void note_difference(json_t *differences, const char *key, const json_t *cluster,
+                            const json_t *copy)
+{
+    const char *problem =
+        copy == NULL      ? "is missing in the restore"
+        : cluster == NULL ? "is only in the restore"
+        : json_equal(json_object_get(cluster, "definition"), json_object_get(copy, "definition"))
+            ? "has other rows"
+            : "has another definition";
+
+    ls_ctl_say(LS_CTL_BAD, "The %s %s.", key, problem);
+    json_array_append_new(differences, json_pack("{s:s, s:s, s:O?, s:O?}", "object", key, "problem",
+                                                 problem, "cluster", cluster, "restore", copy));
+}
+
+static enum ls_ctl_exit compare(const struct trial *t, json_t **out, struct ls_error *err)
+{
+    const struct ls_rebuild *r = &t->rebuild;
+    json_t *differences = json_array(), *result = ls_rebuild_json(r), *o;
+    json_int_t tables = 0, rows = 0;
+    const char *key;
+
+    json_object_foreach(t->cluster, key, o)
+    {
+        tables += json_object_get(o, "rows") != NULL;
+        rows += ls_ctl_json_number(o, "rows", 0);
+        if (!json_equal(o, json_object_get(t->copy, key))) {
+            note_difference(differences, key, o, json_object_get(t->copy, key));
+        }
+    }
+    json_object_foreach(t->copy, key, o)
+    {
+        if (json_object_get(t->cluster, key) == NULL) {
+            note_difference(differences, key, NULL, o);
+        }
+    }
+    bool equal = json_array_size(differences) == 0 && json_array_size(r->unreadable) == 0;
+    bool passed = equal && !r->suspect && !r->fell_back;
+    ls_ctl_say(equal ? LS_CTL_GOOD : LS_CTL_BAD,
+               "Backup %s with %" PRId64
+               " transactions of the archive %s the cluster at seqno %" PRId64
+               " (%lld tables, %lld rows).",
+               r->route.backup->name, r->route.count, equal ? "equals" : "differs from",
+               r->route.seqno, tables, rows);
+    if (!passed) {
+        ls_ctl_say(LS_CTL_BAD, "The test has failed. %s",
+                   equal ? "Take a new backup: see the warnings above."
+                         : "Run 'lockstepctl verify', and take a new backup.");
+    }
+    json_object_update_new(result, json_pack("{s:b, s:I, s:I, s:o}", "passed", passed, "tables",
+                                             tables, "rows", rows, "differences", differences));
+    *out = result;
+    ls_error_set(err, LS_E_CORRUPT, "%s",
+                 equal ? "the newest backup is damaged"
+                       : "the restored copy differs from the cluster");
+    return passed ? LS_CTL_OK : LS_CTL_PROBLEM;
+}
+
+enum ls_ctl_exit ls_trial_run(const struct ls_ctl_list *arguments, json_t **result)
+{
+    struct ls_error err = {0};
+    struct trial t = {0};
+    enum ls_ctl_exit code;
+
+    *result = NULL;
+    if (!ls_rebuild_open(&t.rebuild, arguments)) {
+        code = LS_CTL_USAGE;
+    } else if (read_cluster(&t, &err) != LS_OK) {
+        code = ls_ctl_fail(LS_CTL_FAILED, "Cannot take checksums of the cluster: %s", err.text);
+    } else if (read_copy(&t, &err) != LS_OK) {
+        code = ls_ctl_fail(LS_CTL_PROBLEM, "The test has failed: %s", err.text);
+    } else {
+        code = compare(&t, result, &err);
+    }
+    if ((code == LS_CTL_OK || code == LS_CTL_PROBLEM) && !ls_ctl_interrupted() &&
+        ls_rebuild_choice.backup == NULL) {
+        ls_posts_outcome(t.rebuild.store, LS_JOB_TEST, code == LS_CTL_OK ? NULL : err.text, NULL);
+    }
+    ls_rebuild_close(&t.rebuild);
+    json_decref(t.cluster);
+    json_decref(t.copy);
+    free(t.uuid);
+    return code;
+}
+
+static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
+{
+    json_t *result;
+    enum ls_ctl_exit code = ls_trial_run(arguments, &result);
+
+    if (result != NULL) {
+        ls_ctl_print_json(result);
+    }
+    return code;
+}
+
+static const struct ls_ctl_option options[] = {
+    {"wait", "TIME", "How long the archive may take to reach that seqno. Default: 60s.",
+     .duration_us = &wait_us},
+    {"max-pause", "TIME",
+     "How long a busy node's commits may be held to start the snapshot. Default: 1s.",
+     .duration_us = &max_pause_us},
+    LS_REBUILD_OPTIONS,
+    {0},
+};
+
+const struct ls_ctl_command ls_ctl_backup_test_command = {
+    .name = "backup test",
+    .arguments = "[DIR]",
+    .max_arguments = 1,
+    .summary = "Prove that a backup and the archive restore the cluster",
+    .description =
+        "Reads one node's definitions, and a checksum of each InnoDB table, in a snapshot at a "
+        "known seqno. Then it restores to that seqno in a temporary directory, and compares. The "
+        "system databases are left out. " LS_STORE_HELP "\n\n"
+        "The exit code is 1 if the two differ, the restore fails or the newest backup is damaged, "
+        "and 3 if the node cannot be read. The JSON has `passed`, `backup`, `seqno`, "
+        "`transactions`, `tables`, `rows` and `differences` (`object`, `problem`, `cluster`, "
+        "`restore`).",
+    .options = options,
+    .flags = LS_CTL_CONNECTS,
+    .run = run,
+};

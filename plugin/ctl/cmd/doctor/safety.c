@@ -1,0 +1,266 @@
+/* Checks of settings that can lose data, or make nodes diverge or leave. */
+#include "plugin/ctl/cmd/doctor/safety.h"
+
+#include "plugin/ctl/archive/health/health.h"
+
+#include "plugin/ctl/cli/option_file.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#define SHORT_LOCK_WAIT_S 3600
+#define IGNORE_ALL_DDL_ERRORS 4 /* a bit of wsrep_ignore_apply_errors */
+
+/* With a binary log, InnoDB syncs a transaction's prepare and not its commit. The server's recovery
+ * rolls it back unless the binary log has it. */
+static void check_binlog_durability(struct ls_doctor *d, const struct ls_ctl_node *n)
+{
+    bool galera = n->provider == LS_CTL_GALERA;
+
+    if ((galera || ls_doctor_option_is(n, "log.sync", "none")) &&
+        ls_doctor_variable_is(n, "log_bin", "ON") &&
+        ls_doctor_variable_is_not(n, "sync_binlog", "1")) {
+        ls_doctor_report(d, n, LS_DOCTOR_ERROR, "Set sync_binlog=1.",
+                         "%s, log_bin is ON and sync_binlog is %s. The last acknowledged commits "
+                         "are lost when all nodes lose power.",
+                         galera ? "Galera syncs nothing itself" : "log.sync is none",
+                         ls_ctl_variable(n, "sync_binlog"));
+    }
+}
+
+static void check_durability(struct ls_doctor *d, const struct ls_ctl_node *n)
+{
+    const char *flush = ls_ctl_variable(n, "innodb_flush_log_at_trx_commit");
+
+    if (strcmp(flush, "0") != 0 && strcmp(flush, "2") != 0) {
+        check_binlog_durability(d, n);
+        return;
+    }
+    if (n->provider == LS_CTL_GALERA) {
+        ls_doctor_report(d, n, LS_DOCTOR_ERROR,
+                         "Set innodb_flush_log_at_trx_commit=1, or switch to Lockstep, whose log "
+                         "makes commits durable.",
+                         "innodb_flush_log_at_trx_commit is %s, and Galera syncs nothing itself. "
+                         "Acknowledged commits are lost when all nodes lose power.",
+                         flush);
+    } else if (ls_doctor_option_is(n, "log.sync", "none")) {
+        ls_doctor_report(d, n, LS_DOCTOR_ERROR,
+                         ls_doctor_option_is(n, "cluster.guarantees", "galera")
+                             ? "Remove cluster.guarantees=galera and restart, or set "
+                               "innodb_flush_log_at_trx_commit=1."
+                             : "Remove log.sync=none, or set innodb_flush_log_at_trx_commit=1.",
+                         "log.sync is none and innodb_flush_log_at_trx_commit is %s. Acknowledged "
+                         "commits are lost when all nodes lose power.",
+                         flush);
+    }
+}
+
+static void check_binary_log(struct ls_doctor *d, const struct ls_ctl_node *n)
+{
+    if (!ls_doctor_variable_is(n, "log_bin", "ON")) {
+        return;
+    }
+    if (ls_doctor_variable_is(n, "log_slave_updates", "OFF")) {
+        ls_doctor_report(d, n, LS_DOCTOR_WARNING, "Set log_slave_updates=ON, and restart.",
+                         "log_slave_updates is OFF, so the binary log lacks the commits of the "
+                         "other nodes. Replicas and point-in-time recovery lose them.");
+    }
+    if (ls_doctor_variable_is_not(n, "sync_binlog", "1")) {
+        ls_doctor_report(d, n, LS_DOCTOR_WARNING, "Set sync_binlog=1.",
+                         "sync_binlog is %s. The end of the binary log is lost in a power cut, and "
+                         "its replicas must then be rebuilt.",
+                         ls_ctl_variable(n, "sync_binlog"));
+    }
+}
+
+static void check_split_brain(struct ls_doctor *d, const struct ls_ctl_node *n)
+{
+    static const char *const names[] = {"pc.ignore_sb", "pc.ignore_quorum"};
+
+    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+        if (ls_doctor_flag_is(n, names[i], true)) {
+            ls_doctor_report(d, n, LS_DOCTOR_ERROR,
+                             "Turn it off in wsrep_provider_options. Add an arbitrator if there "
+                             "are only two nodes.",
+                             "%s is on. In a network partition both sides take writes, and those "
+                             "of one side are lost.",
+                             names[i]);
+        }
+    }
+}
+
+static void check_bootstrap(struct ls_doctor *d, const struct ls_ctl_node *n)
+{
+    const char *address = ls_ctl_variable(n, "wsrep_cluster_address");
+    char *configured = n->address[0] == '/' ? ls_ctl_server_setting("wsrep-cluster-address") : NULL;
+
+    /* The option files count where they can be read: a start uses them. */
+    address = configured != NULL ? configured : address;
+    if (strncasecmp(address, "gcomm://", 8) == 0 && (address[8] == '\0' || address[8] == '?')) {
+        ls_doctor_report(d, n, LS_DOCTOR_WARNING,
+                         "List all nodes in wsrep_cluster_address in the configuration file.",
+                         "wsrep_cluster_address names no node. The next start tries to bootstrap "
+                         "a second cluster.");
+    }
+    free(configured);
+}
+
+/* Appliers and open sessions keep the values that they began with. */
+#define RESTART ", and restart"
+#define COMPARE ", reconnect the clients, and compare the nodes with `lockstepctl verify`"
+
+static const struct required {
+    const char *name, *value;
+    enum ls_doctor_severity severity;
+    const char *otherwise;
+    const char *then; /* what else the fix takes */
+} required[] = {
+    {"wsrep_on", "ON", LS_DOCTOR_ERROR, "Writes on this node are not replicated", COMPARE},
+    {"binlog_format", "ROW", LS_DOCTOR_ERROR, "Statements can have another result on each node",
+     COMPARE},
+    {"default_storage_engine", "InnoDB", LS_DOCTOR_WARNING,
+     "The rows of new tables are not replicated", RESTART},
+    {"innodb_autoinc_lock_mode", "2", LS_DOCTOR_WARNING,
+     "Inserts can deadlock with appliers on the AUTO_INCREMENT lock", RESTART},
+    {"wsrep_osu_method", "TOI", LS_DOCTOR_WARNING, "DDL changes only this node", COMPARE},
+    {"wsrep_certify_nonpk", "ON", LS_DOCTOR_WARNING, "Writes to tables without a primary key fail",
+     ""},
+};
+
+static void check_replication_settings(struct ls_doctor *d, const struct ls_ctl_node *n)
+{
+    for (size_t i = 0; i < sizeof(required) / sizeof(required[0]); i++) {
+        const struct required *r = &required[i];
+        if (ls_doctor_variable_is_not(n, r->name, r->value)) {
+            char *fix = ls_ctl_format("Set %s=%s%s.", r->name, r->value, r->then);
+            ls_doctor_report(d, n, r->severity, fix, "%s is %s. %s.", r->name,
+                             ls_ctl_variable(n, r->name), r->otherwise);
+            free(fix);
+        }
+    }
+    if (ls_doctor_variable_is(n, "wsrep_forced_binlog_format", "STATEMENT") ||
+        ls_doctor_variable_is(n, "wsrep_forced_binlog_format", "MIXED")) {
+        ls_doctor_report(d, n, LS_DOCTOR_ERROR, "Set wsrep_forced_binlog_format=NONE.",
+                         "wsrep_forced_binlog_format is %s. Statements can have another result on "
+                         "each node.",
+                         ls_ctl_variable(n, "wsrep_forced_binlog_format"));
+    }
+    if (ls_doctor_variable_is(n, "secure_timestamp", "YES")) {
+        ls_doctor_report(
+            d, n, LS_DOCTOR_ERROR,
+            "Set secure_timestamp=SUPER and restart. Then run "
+            "'lockstepctl verify'.",
+            "secure_timestamp is YES. Appliers use their own clock, so nodes can store "
+            "different times.");
+    }
+    if (ls_doctor_variable_is(n, "unique_checks", "OFF") &&
+        ls_doctor_variable_is(n, "foreign_key_checks", "OFF")) {
+        ls_doctor_report(d, n, LS_DOCTOR_WARNING, "Turn them off only in sessions that load dumps.",
+                         "unique_checks and foreign_key_checks are both OFF. A failing statement "
+                         "can undo earlier inserts on this node only.");
+    }
+}
+
+static void check_apply_errors(struct ls_doctor *d, const struct ls_ctl_node *n)
+{
+    int64_t mask = ls_ctl_json_number(n->variables, "wsrep_ignore_apply_errors", 0);
+
+    if ((mask & IGNORE_ALL_DDL_ERRORS) != 0) {
+        ls_doctor_report(d, n, LS_DOCTOR_WARNING, "Set wsrep_ignore_apply_errors=3.",
+                         "wsrep_ignore_apply_errors is %lld. DDL that fails on this node is "
+                         "ignored, and the node stays in the cluster with another schema.",
+                         (long long)mask);
+    }
+}
+
+static void check_applier_timeouts(struct ls_doctor *d, const struct ls_ctl_node *n)
+{
+    double statement_s = ls_doctor_number(n->variables, "max_statement_time", 0);
+    double lock_s = ls_doctor_number(n->variables, "lock_wait_timeout", SHORT_LOCK_WAIT_S);
+
+    if (statement_s > 0) {
+        ls_doctor_report(d, n, LS_DOCTOR_WARNING,
+                         "Set it to 0 and restart, since running appliers keep their value. Limit "
+                         "accounts instead: ALTER USER ... WITH MAX_STATEMENT_TIME.",
+                         "The global max_statement_time is %g s. It also aborts an applier that "
+                         "waits for a lock; the node then leaves and needs an SST.",
+                         statement_s);
+    }
+    if (lock_s < SHORT_LOCK_WAIT_S) {
+        ls_doctor_report(d, n, LS_DOCTOR_WARNING,
+                         "Set it to its default, 86400, and restart, since running appliers keep "
+                         "their value. Lower it in sessions instead.",
+                         "The global lock_wait_timeout is %g s. It also aborts an applier that "
+                         "waits for a lock; the node then leaves and needs an SST.",
+                         lock_s);
+    }
+}
+
+static void check_sst_method(struct ls_doctor *d, const struct ls_ctl_node *n)
+{
+    const char *fix = "Set wsrep_sst_method=mariabackup, with wsrep_sst_auth.";
+    const char *method = ls_ctl_variable(n, "wsrep_sst_method");
+    bool dump = strcmp(method, "mysqldump") == 0;
+
+    if (strcmp(method, "skip") == 0) {
+        ls_doctor_report(d, n, LS_DOCTOR_ERROR, fix,
+                         "wsrep_sst_method is skip. When this node needs an SST, it joins without "
+                         "the data and is inconsistent.");
+    } else if (dump && ls_doctor_variable_is_not(n, "wsrep_sync_wait", "0")) {
+        ls_doctor_report(d, n, LS_DOCTOR_WARNING, fix,
+                         "wsrep_sst_method is mysqldump, and the global wsrep_sync_wait is not 0. "
+                         "An SST fails with error 1205.");
+    } else if (dump || strncmp(method, "rsync", 5) == 0) {
+        ls_doctor_report(d, n, LS_DOCTOR_NOTE, fix,
+                         "wsrep_sst_method is %s, which blocks writes on the donor for the whole "
+                         "SST.",
+                         method);
+    }
+}
+
+static void check_isolation(struct ls_doctor *d, const struct ls_ctl_node *n)
+{
+    if (ls_doctor_variable_is(n, "innodb_snapshot_isolation", "OFF")) {
+        ls_doctor_report(d, n, LS_DOCTOR_NOTE,
+                         "Set innodb_snapshot_isolation=ON if the application retries failed "
+                         "transactions, or read with FOR UPDATE.",
+                         "innodb_snapshot_isolation is OFF. A transaction that reads a row and "
+                         "then writes it can overwrite an update from another node.");
+    }
+}
+
+static void check_archive(struct ls_doctor *d)
+{
+    const struct ls_ctl_node *n = ls_doctor_first_synced(d);
+    json_t *findings = n != NULL ? ls_archive_findings(n) : NULL, *finding;
+    size_t i;
+
+    json_array_foreach(findings, i, finding)
+    {
+        bool warning = json_is_true(json_object_get(finding, "warning"));
+
+        ls_doctor_report(
+            d, NULL, warning ? LS_DOCTOR_WARNING : LS_DOCTOR_NOTE,
+            warning ? "Take a backup with `lockstepctl backup` if there is none or the archive has "
+                      "a gap. Start lockstep-archive.service on each node, and see its journal."
+                    : "'lockstepctl restore --to latest --datadir NEW_DIR --dry-run' checks the "
+                      "archive.",
+            "%s.", ls_ctl_json_get(finding, "text"));
+    }
+    json_decref(findings);
+}
+
+const struct ls_doctor_check ls_doctor_safety_checks[] = {
+    {"durability", .node = check_durability},
+    {"binary-log", .node = check_binary_log},
+    {"split-brain", .node = check_split_brain},
+    {"bootstrap", .node = check_bootstrap},
+    {"replication-settings", .node = check_replication_settings},
+    {"apply-errors", .node = check_apply_errors},
+    {"applier-timeouts", .node = check_applier_timeouts},
+    {"sst-method", .node = check_sst_method},
+    {"archive", .cluster = check_archive},
+    {"isolation", .node = check_isolation},
+    {0},
+};

@@ -1,0 +1,259 @@
+/* lockstepctl init: makes the local server the first node of a new cluster.
+ *
+ * The option file bootstraps until the last step has removed that line, and `invite` refuses until
+ * then. So a repeated command bootstraps only a cluster that has never had a second member. */
+#include "plugin/ctl/cmd/init/init.h"
+
+#include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cluster/admin_login.h"
+#include "plugin/ctl/cluster/login.h"
+#include "plugin/ctl/cmd/init/schema.h"
+#include "plugin/ctl/cmd/tls/renew.h"
+#include "plugin/ctl/host/arbitrator.h"
+#include "plugin/ctl/host/node_files.h"
+#include "plugin/ctl/host/node_options.h"
+#include "plugin/ctl/host/option_effect.h"
+#include "plugin/ctl/host/server.h"
+#include "plugin/ctl/host/service.h"
+#include "plugin/ctl/os/terminal.h"
+#include "sst/state/grastate.h"
+#include "wsrep/base/text.h"
+#include "wsrep/os/file.h"
+#include "wsrep/os/listen.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define DIALLED_MS 2000 /* nodes dial an absent one each second */
+
+/* What would make the bootstrap fail, after the server has been stopped for it. */
+static enum ls_ctl_exit check_data(void)
+{
+    char *datadir = ls_ctl_default_datadir(), *state = ls_ctl_state_dir(datadir);
+    char *system = ls_ctl_format("%s/mysql", datadir);
+    struct ls_saved_state *saved = NULL;
+    struct ls_saved_state_found found;
+    enum ls_ctl_exit code = LS_CTL_OK;
+    struct ls_error err;
+
+    if (!ls_file_exists(system)) {
+        code = ls_ctl_fail(LS_CTL_FAILED, "%s has no system tables. Run mariadb-install-db first",
+                           datadir);
+    } else if (ls_saved_state_open(state, &saved, &found, &err) != LS_OK) {
+        code = ls_ctl_fail(LS_CTL_FAILED, "%s", err.text);
+    } else if (ls_grastate_sst_interrupted(datadir)) {
+        code = ls_ctl_fail(LS_CTL_REFUSED,
+                           "%s holds an interrupted SST, so its data is incomplete. Nothing was "
+                           "changed",
+                           datadir);
+    } else if (!found.missing && !found.state.safe_to_bootstrap) {
+        code = ls_ctl_fail(LS_CTL_REFUSED,
+                           "This data was a node's, whose cluster may have newer data, and nothing "
+                           "was changed. To start a new cluster from it, remove %s/grastate.dat",
+                           state);
+    }
+    ls_saved_state_close(saved);
+    free(system);
+    free(state);
+    free(datadir);
+    return code;
+}
+
+/* A rebuilt machine knows nothing of its cluster, but that cluster still dials it. */
+static enum ls_ctl_exit check_not_dialled(const struct ls_setup_member *m)
+{
+    enum ls_ctl_exit code = LS_CTL_OK;
+    struct ls_error err;
+    int listener = -1;
+    uint16_t port;
+
+    if (ls_listen_open("", m->address.port, 1, &listener, &port, &err) != LS_OK) {
+        return ls_ctl_fail(LS_CTL_FAILED, "%s", err.text);
+    }
+    int caller = ls_listen_accept(listener, DIALLED_MS);
+    ls_listen_close(caller);
+    ls_listen_close(listener);
+    if (caller < 0) {
+        return LS_CTL_OK;
+    }
+    ls_ctl_warn("Another machine dials port %u here, as a cluster does with a former node. To "
+                "return to that cluster, run 'lockstepctl invite' on one of its nodes instead",
+                port);
+    if (ls_setup_options.separate) {
+        return LS_CTL_OK;
+    }
+    if (ls_ctl_common.yes || !ls_terminal_is(stdin)) {
+        return ls_ctl_fail(LS_CTL_REFUSED,
+                           "A second cluster %s would take writes beside that one, and nothing was "
+                           "changed. If you do want one, give --separate",
+                           m->cluster);
+    }
+    if (!ls_ctl_common.dry_run) {
+        ls_ctl_confirm(&code, "Create a separate cluster %s?", m->cluster);
+    }
+    return code;
+}
+
+static enum ls_ctl_exit finish(struct ls_ctl_node *n, const struct ls_setup_member *m)
+{
+    struct ls_ctl_admin admin;
+    struct ls_error err;
+    enum ls_rc rc = ls_setup_server_start(n, &err);
+
+    n->timeout_us = 0;
+    rc = rc != LS_OK ? rc : ls_setup_server_verify(n, m, &err);
+    rc = rc != LS_OK ? rc : ls_setup_server_add_sst_account(n, &err);
+    rc = rc != LS_OK ? rc : ls_ctl_admin_create(n, NULL, &admin, &err);
+    rc = rc != LS_OK ? rc : ls_setup_settings_end_bootstrap(&err);
+    if (rc != LS_OK) {
+        return ls_setup_failed(&err);
+    }
+    ls_ctl_say(LS_CTL_GOOD, "Cluster %s is running, with %s as its first node.", m->cluster,
+               m->name);
+    ls_setup_server_show_page(n, m);
+    ls_setup_start_scrub();
+    ls_setup_start_upkeep();
+    ls_ctl_say(LS_CTL_PLAIN, "To add a node, run 'lockstepctl invite' here.");
+    ls_setup_print_result(m, ls_setup_settings_path(), true);
+    return LS_CTL_OK;
+}
+
+/* Prints the rest of the plan. False: return *code. */
+static bool plan_bootstrap(const struct ls_setup_member *m, enum ls_ctl_exit *code)
+{
+    ls_ctl_say(LS_CTL_PLAIN, "  - Bootstrap the cluster with this server's data");
+    ls_ctl_say(LS_CTL_PLAIN, "  - Create the admin login, " LS_CTL_ADMIN_USER);
+    if (ls_ctl_common.dry_run) {
+        ls_setup_print_result(m, ls_setup_settings_path(), true);
+    }
+    return ls_setup_go_ahead(code);
+}
+
+static enum ls_ctl_exit begin(struct ls_ctl_node *n, struct ls_setup_member *m)
+{
+    struct ls_setup_ca ca = {0};
+    struct ls_error err;
+    enum ls_ctl_exit code = ls_setup_choose(m);
+
+    code = code != LS_CTL_OK ? code : ls_setup_find_host(m);
+    if (code != LS_CTL_OK) {
+        return code;
+    }
+    char *settings = ls_setup_settings_text(m, ls_setup_address(&m->address).text, true);
+    code = ls_setup_effect_check_others(false);
+    code = code != LS_CTL_OK ? code : ls_setup_server_check(n, m);
+    code = code != LS_CTL_OK ? code : ls_setup_server_check_sst(ls_setup_sst_method(m));
+    code = code != LS_CTL_OK ? code : ls_setup_effect_prove(settings);
+    code = code != LS_CTL_OK ? code : check_data();
+    if (code == LS_CTL_OK && ls_ctl_login_refused(n)) {
+        code = ls_ctl_fail(LS_CTL_FAILED, "%s", n->error);
+    }
+    code = code != LS_CTL_OK ? code : check_not_dialled(m);
+    code = code != LS_CTL_OK ? code : ls_setup_schema_check(n);
+    if (code == LS_CTL_OK) {
+        ls_ctl_disconnect(n);
+        ls_ctl_say(LS_CTL_BOLD, "New cluster %s, with %s at %s:", m->cluster, m->name,
+                   ls_setup_address(&m->address).text);
+        ls_setup_server_show_plan(settings);
+    }
+    if (code == LS_CTL_OK && plan_bootstrap(m, &code)) {
+        /* A CA that is left over may be that of another cluster, whose nodes it would admit. */
+        enum ls_rc rc = ls_setup_ca_read(&ca, &err);
+
+        rc = rc != LS_OK ? rc : ls_setup_ca_new_root(&ca, &err);
+        rc = rc != LS_OK ? rc : ls_setup_server_configure(&ca, m, settings, NULL, &err);
+        code = rc != LS_OK ? ls_setup_failed(&err) : finish(n, m);
+    }
+    ls_setup_ca_free(&ca);
+    free(settings);
+    return code;
+}
+
+static enum ls_ctl_exit repeat(struct ls_ctl_node *n, const struct ls_setup_settings *s,
+                               const char *cluster)
+{
+    const struct ls_setup_member *m = &s->member;
+
+    if (strcmp(m->cluster, cluster) != 0) {
+        return ls_ctl_fail(LS_CTL_REFUSED,
+                           "This machine is a node of cluster %s (%s). Nothing was changed",
+                           m->cluster, ls_setup_settings_path());
+    }
+    enum ls_ctl_exit code = ls_setup_check_same(m, ls_setup_settings_path());
+    if (code != LS_CTL_OK) {
+        return code;
+    }
+    if (s->bootstraps) {
+        ls_ctl_say(LS_CTL_BOLD, "Finishing the new cluster %s:", cluster);
+        return plan_bootstrap(m, &code) ? finish(n, m) : code;
+    }
+    if (!ls_ctl_connect(n) || !ls_ctl_is_synced(n)) {
+        return ls_ctl_fail(LS_CTL_PROBLEM,
+                           "%s is a node of cluster %s already, but is not Synced. Nothing was "
+                           "changed: start the server as usual, or see 'lockstepctl status'",
+                           m->name, cluster);
+    }
+    ls_ctl_say(LS_CTL_GOOD, "%s is a node of cluster %s already. Nothing was changed.", m->name,
+               cluster);
+    ls_setup_print_result(m, ls_setup_settings_path(), false);
+    return LS_CTL_OK;
+}
+
+static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
+{
+    const char *cluster = arguments->items[0];
+    struct ls_setup_settings s;
+    struct ls_error err;
+
+    if (!ls_setup_is_name(cluster)) {
+        return ls_ctl_fail(LS_CTL_USAGE,
+                           "'%s' is invalid as a cluster's name. Use up to %d letters, digits, "
+                           "'.', '_' and '-'",
+                           cluster, LS_SETUP_NAME_SIZE - 1);
+    }
+    enum ls_ctl_exit code = ls_setup_need_voter("The first node");
+    code = code != LS_CTL_OK ? code : ls_setup_begin();
+    if (code != LS_CTL_OK) {
+        return code;
+    }
+    if (ls_setup_settings_read(&s, &err) != LS_OK) {
+        return ls_ctl_fail(LS_CTL_FAILED, "%s", err.text);
+    }
+    if (!s.exists && ls_setup_is_arbitrator()) {
+        return ls_ctl_fail(LS_CTL_REFUSED,
+                           "This machine is an arbitrator, whose CA a new cluster would replace. "
+                           "Nothing was changed: stop it and remove " LS_SETUP_GARB_FILE " first");
+    }
+    struct ls_ctl_node *n = ls_setup_server_new();
+    if (n == NULL) {
+        return LS_CTL_USAGE;
+    }
+    if (!s.exists) {
+        ls_text_copy(s.member.cluster, sizeof(s.member.cluster), cluster);
+    }
+    code = s.exists ? repeat(n, &s, cluster) : begin(n, &s.member);
+    ls_ctl_node_free(n);
+    return code;
+}
+
+const struct ls_ctl_command ls_ctl_init_command = {
+    .name = "init",
+    .arguments = "CLUSTER",
+    .min_arguments = 1,
+    .max_arguments = 1,
+    .summary = "Make this machine's server the first node of a new cluster",
+    .description =
+        "Creates a CA and this node's certificate, writes `62-lockstep-node.cnf` beside MariaDB's "
+        "other option files, restarts the server as a cluster of one node, and creates the admin "
+        "login. The server keeps its databases. Run it as root; then add nodes with `invite`.\n\n"
+        "Before it stops the server, it has `mariadbd` confirm that it reads the new file and that "
+        "no other one overrides it. It also prints what `doctor` would find in the schema, with "
+        "the "
+        "fixes. On a terminal it then asks whether to go on.\n\n"
+        "After an interruption, repeat it. On a node of that cluster it changes nothing and never "
+        "bootstraps again; it then exits with 1 unless the node is `Synced`. It exits with 4 if "
+        "the server belongs to another cluster, or if a cluster still dials this machine.",
+    .options = ls_setup_option_table,
+    .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
+    .run = run,
+};

@@ -1,0 +1,83 @@
+/* See schema.h. */
+#include "plugin/ctl/cmd/init/schema.h"
+
+#include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cluster/check.h"
+#include "plugin/ctl/host/machine.h"
+#include "plugin/ctl/os/terminal.h"
+#include "plugin/ctl/schema/checks.h"
+
+#include <string.h>
+
+static json_t *examine(struct ls_ctl_node *n)
+{
+    return ls_doctor_schema_findings(&(struct ls_ctl_cluster){.nodes = &n, .count = 1},
+                                     LS_CTL_LOCKSTEP);
+}
+
+static enum ls_ctl_exit run_fixes(struct ls_ctl_node *n, const json_t *findings)
+{
+    n->timeout_us = 0;
+    for (size_t i = 0; i < json_array_size(findings); i++) {
+        const json_t *sql = json_object_get(json_array_get(findings, i), "sql");
+
+        for (size_t k = 0; k < json_array_size(sql); k++) {
+            const char *statement = json_string_value(json_array_get(sql, k));
+
+            ls_ctl_say(LS_CTL_PLAIN, "%s;", statement);
+            if (!ls_ctl_exec(n, "%s", statement)) {
+                return ls_ctl_fail(LS_CTL_FAILED, "%s failed: %s. The server is no node yet",
+                                   statement, n->error);
+            }
+        }
+    }
+    return LS_CTL_OK;
+}
+
+static enum ls_ctl_exit report(const json_t *findings)
+{
+    enum ls_ctl_exit code = LS_CTL_OK;
+    bool harmful = false, fixable = false;
+
+    for (size_t i = 0; i < json_array_size(findings); i++) {
+        const json_t *f = json_array_get(findings, i);
+
+        ls_doctor_print_finding(f);
+        harmful = harmful || strcmp(ls_ctl_json_get(f, "severity"), "note") != 0;
+        fixable = fixable || json_array_size(json_object_get(f, "sql")) > 0;
+    }
+    if (json_array_size(findings) > 0) {
+        ls_ctl_blank_line();
+    }
+    if (fixable) {
+        ls_ctl_say(LS_CTL_PLAIN, "With --fix-schema, init runs the statements above.");
+    }
+    if (harmful && !ls_ctl_common.dry_run && ls_terminal_is(stdin)) {
+        ls_ctl_confirm(&code, "Create the cluster with this schema as it is?");
+    }
+    return code;
+}
+
+enum ls_ctl_exit ls_setup_schema_check(struct ls_ctl_node *n)
+{
+    if (n->mysql == NULL) {
+        if (ls_setup_options.fix_schema) {
+            return ls_ctl_fail(LS_CTL_REFUSED, "--fix-schema needs the server: start it first. "
+                                               "Nothing was changed");
+        }
+        ls_ctl_say(LS_CTL_WARN, "The server does not answer, so its schema was not checked. Run "
+                                "'lockstepctl doctor' before you add a node.");
+        return LS_CTL_OK;
+    }
+    enum ls_ctl_exit code = LS_CTL_OK;
+    json_t *findings = examine(n);
+
+    if (ls_setup_options.fix_schema && !ls_ctl_common.dry_run) {
+        code = run_fixes(n, findings);
+        json_decref(findings);
+        findings = code == LS_CTL_OK ? examine(n) : NULL;
+    }
+    code = code != LS_CTL_OK ? code : report(findings);
+    ls_setup_add_findings(findings);
+    return code;
+}

@@ -1,0 +1,277 @@
+/* Each connection has a thread, one request and one answer. A request without the secret of an open
+ * invitation gets one word, and reaches neither the server nor the CA. */
+#include "plugin/ctl/cmd/invite/listener.h"
+
+#include "plugin/ctl/cli/interrupt.h"
+#include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cluster/cluster.h"
+#include "plugin/ctl/cluster/members.h"
+#include "plugin/ctl/cmd/invite/reserve.h"
+#include "plugin/ctl/host/join_requirements.h"
+#include "plugin/ctl/host/node_options.h"
+#include "plugin/ctl/host/open_invitations.h"
+#include "plugin/ctl/host/server.h"
+#include "plugin/ctl/host/tls_trust.h"
+#include "plugin/ctl/os/pinned.h"
+#include "wsrep/base/logger.h"
+#include "wsrep/base/text.h"
+#include "wsrep/os/clock.h"
+#include "wsrep/os/file.h"
+#include "wsrep/os/listen.h"
+#include "wsrep/os/thread.h"
+#include "wsrep/service/service.h"
+
+#include <stdatomic.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define CONNECTIONS_MAX 128
+#define CONNECTION_US 30000000
+#define PROBE_US 4000000
+#define SWEEP_MS 1000
+
+/* The TLS key is this process's own, and is never stored. */
+static struct {
+    struct ls_setup_ca ca;
+    char *key, *chain;
+} own;
+static ls_mutex one_at_a_time = LS_MUTEX_STATIC;
+static atomic_int connections;
+
+/* An invitation names this machine's CA, or its root. */
+static const uint8_t *fingerprint_of(const struct ls_enrol_request *r)
+{
+    struct ls_ledger_entry e;
+
+    ls_ledger_find(own.ca.key_digest, r, &e);
+    return e.result != LS_ENROL_UNKNOWN ? own.ca.key_digest : own.ca.fingerprint;
+}
+
+/* A member of the same name and address is this joiner, or the machine that it replaces. */
+static enum ls_rc check_members(const struct ls_ctl_node *n, const struct ls_enrol_request *r,
+                                struct ls_enrol_answer *a, struct ls_error *err)
+{
+    json_t *members = ls_ctl_members(n), *member;
+    enum ls_rc rc = LS_OK;
+    size_t i;
+
+    json_array_foreach(members, i, member)
+    {
+        const char *name = ls_ctl_json_get(member, "name");
+        struct ls_address at = {0};
+
+        (void)ls_address_parse_setting(ls_ctl_json_get(member, "group_address"), LS_SETUP_PORT, &at,
+                                       NULL);
+        bool same_name = strcmp(name, r->name) == 0;
+        bool same_address = strcmp(at.host, r->address.host) == 0 && at.port == r->address.port;
+        if (same_name != same_address) {
+            rc =
+                ls_error_set(err, LS_E_EXISTS, "the cluster has a member %s at %s. Give another %s",
+                             name, ls_setup_address(&at).text, same_name ? "--name" : "--address");
+        } else if (same_name) {
+            a->synced = strcmp(ls_ctl_json_get(member, "state"), "Synced") == 0 &&
+                        strcmp(ls_ctl_json_get(member, "role"), "learner") != 0;
+        }
+    }
+    json_decref(members);
+    return rc;
+}
+
+static void describe_keys(const struct ls_ctl_node *n, struct ls_enrol_answer *a)
+{
+    struct ls_ctl_buf lines = {0};
+    struct ls_setup_trust trust;
+
+    ls_setup_trust_read(n, &trust);
+    ls_setup_add_key_lines(&lines, &trust.keys);
+    ls_text_copy(a->chain, sizeof(a->chain), ls_ctl_buf_text(&lines));
+    ls_ctl_buf_free(&lines);
+}
+
+/* Current members come first, because the list has a limit. */
+static enum ls_rc describe(const struct ls_enrol_request *r, struct ls_enrol_answer *a,
+                           struct ls_error *err)
+{
+    struct ls_ctl_node *n = ls_ctl_first_node();
+    struct ls_ctl_buf peers = {0};
+    struct ls_setup_settings s;
+    enum ls_rc rc = ls_setup_settings_read(&s, err);
+
+    if (rc == LS_OK && !(s.exists && ls_ctl_connect(n) && ls_ctl_has_quorum(n))) {
+        rc = ls_error_set(err, LS_E_NOT_PRIMARY,
+                          "its server is down or has no quorum. See 'lockstepctl status' there");
+    }
+    /* `invite` asks with this node's own name and address, which a member row may spell otherwise.
+     */
+    if (rc == LS_OK && (r->probe || r->redeem || strcmp(r->name, s.member.name) != 0)) {
+        rc = check_members(n, r, a, err);
+    }
+    if (rc == LS_OK) {
+        ls_setup_peers_add_members(&peers, n);
+        rc = ls_setup_peers_add_listed(&peers, err);
+        ls_text_copy(a->peers, sizeof(a->peers), ls_ctl_buf_text(&peers));
+        ls_text_copy(a->cluster, sizeof(a->cluster), s.member.cluster);
+        ls_setup_series_of(ls_ctl_variable(n, "version"), a->series, sizeof(a->series));
+        a->name_case = (uint8_t)ls_ctl_json_number(n->variables, "lower_case_table_names", 0);
+        a->port = s.member.address.port;
+        describe_keys(n, a);
+    }
+    if (rc == LS_OK && r->probe) {
+        rc = ls_setup_needs_describe(n, a->needs, sizeof(a->needs), err);
+    }
+    ls_ctl_buf_free(&peers);
+    ls_ctl_node_free(n);
+    return rc;
+}
+
+/* The invitation is used up before the certificate leaves. */
+static enum ls_rc redeem(const struct ls_enrol_request *r, const struct ls_ledger_entry *e,
+                         struct ls_enrol_answer *a, struct ls_error *err)
+{
+    char *chain = NULL;
+    bool changed;
+    enum ls_rc rc = ls_setup_reserve_name(r, err);
+
+    rc = rc != LS_OK ? rc : describe(r, a, err); /* a namesake may have become a member meanwhile */
+    rc = rc != LS_OK ? rc : ls_setup_ca_sign(&own.ca, r->public_key, &chain, err);
+    if (rc == LS_OK && !e->used && (rc = ls_ledger_use(fingerprint_of(r), r, err)) == LS_E_EXISTS) {
+        ls_error_set(err, rc, "another node has just used it");
+    }
+    if (rc == LS_OK && !e->arbitrator) {
+        rc = ls_setup_settings_add_peers(ls_setup_address(&r->address).text, &changed, err);
+    }
+    if (rc == LS_OK) {
+        char *with_keys = ls_ctl_format("%s%s", chain, a->chain);
+
+        ls_text_copy(a->chain, sizeof(a->chain), with_keys);
+        free(with_keys);
+        ls_info("Issued a certificate to %s at %s", r->name, ls_setup_address(&r->address).text);
+    }
+    free(chain);
+    return rc;
+}
+
+static void answer(const struct ls_enrol_request *r, struct ls_enrol_answer *a)
+{
+    struct ls_ledger_entry e;
+    struct ls_error err;
+
+    ls_mutex_lock(&one_at_a_time);
+    ls_ledger_find(fingerprint_of(r), r, &e);
+    a->result = (uint8_t)e.result;
+    if (e.result == LS_ENROL_USED) {
+        ls_text_copy(a->reason, sizeof(a->reason), e.user);
+    } else if (e.result == LS_ENROL_OK &&
+               (describe(r, a, &err) != LS_OK || (r->redeem && redeem(r, &e, a, &err) != LS_OK))) {
+        a->result = LS_ENROL_REFUSED;
+        ls_text_copy(a->reason, sizeof(a->reason), err.text);
+    }
+    ls_mutex_unlock(&one_at_a_time);
+    a->reached = a->result == LS_ENROL_OK && r->probe &&
+                 ls_pinned_probe(&r->address, PROBE_US, NULL) == LS_OK;
+}
+
+static void *serve(void *arg)
+{
+    struct ls_enrol_answer *a = ls_ctl_alloc(sizeof(*a));
+    uint8_t *bytes = ls_ctl_alloc(LS_SETUP_ANSWER_MAX);
+    struct ls_enrol_request request;
+    struct ls_pinned *c;
+    struct ls_error err;
+    size_t size;
+
+    if (ls_pinned_accept(*(int *)arg, own.key, own.chain, CONNECTION_US, &c, NULL) == LS_OK &&
+        ls_pinned_receive(c, bytes, LS_SETUP_REQUEST_MAX, &size, NULL) == LS_OK) {
+        if (ls_enrol_request_decode(bytes, size, &request, &err) == LS_OK) {
+            answer(&request, a);
+        } else {
+            a->result = LS_ENROL_REFUSED;
+            ls_text_copy(a->reason, sizeof(a->reason), err.text);
+        }
+        (void)ls_pinned_send(c, bytes, ls_enrol_answer_encode(a, bytes), NULL);
+    }
+    ls_pinned_close(c);
+    free(bytes);
+    free(a);
+    free(arg);
+    atomic_fetch_sub(&connections, 1);
+    return NULL;
+}
+
+static void hand_over(int connection)
+{
+    int *arg = ls_ctl_alloc(sizeof(*arg));
+    ls_thread thread;
+
+    *arg = connection;
+    if (atomic_fetch_add(&connections, 1) < CONNECTIONS_MAX &&
+        ls_thread_start(&thread, "ls-enrol", serve, arg)) {
+        ls_thread_detach(thread);
+        return;
+    }
+    atomic_fetch_sub(&connections, 1);
+    ls_listen_close(connection);
+    free(arg);
+}
+
+/* The machine has left this cluster, and another listener needs the port. */
+static bool ca_is_replaced(void)
+{
+    struct ls_setup_ca now;
+    struct ls_error err;
+    bool replaced = ls_setup_ca_read(&now, &err) == LS_OK &&
+                    (now.chain == NULL || strcmp(now.chain, own.ca.chain) != 0);
+
+    ls_setup_ca_free(&now);
+    return replaced;
+}
+
+/* Under the ledger's lock, so that a new invitation either counts or finds the port closed. */
+static bool close_if_idle(int listener)
+{
+    size_t open = 1;
+    int lock;
+
+    if (ls_ledger_lock(&lock, NULL) == LS_OK && ls_ledger_sweep(false, &open, NULL) != LS_OK) {
+        open = 1;
+    }
+    if (open == 0) {
+        ls_listen_close(listener);
+    }
+    ls_file_close(lock);
+    return open == 0;
+}
+
+enum ls_ctl_exit ls_setup_listen(uint16_t port)
+{
+    struct ls_error err;
+    int64_t sweep_us = 0;
+    int listener = -1;
+    enum ls_rc rc = ls_setup_ca_open(LS_SETUP_NODE_TLS_DIR, &own.ca, &err);
+
+    rc = rc != LS_OK ? rc : ls_service_log_file(NULL, &err);
+    rc = rc != LS_OK ? rc : ls_x509_new_key(&own.key, &err);
+    rc = rc != LS_OK ? rc : ls_setup_ca_issue(&own.ca, own.key, "invite", "", &own.chain, &err);
+    rc = rc != LS_OK ? rc : ls_listen_open("", port, CONNECTIONS_MAX, &listener, &port, &err);
+    if (rc != LS_OK) {
+        return ls_ctl_fail(LS_CTL_FAILED, "%s", err.text);
+    }
+    while (!ls_ctl_interrupted()) {
+        int connection = ls_listen_accept(listener, SWEEP_MS);
+
+        if (connection >= 0) {
+            hand_over(connection);
+        }
+        if (ls_clock_us() >= sweep_us) {
+            if (ca_is_replaced() || close_if_idle(listener)) {
+                break;
+            }
+            ls_mutex_lock(&one_at_a_time);
+            ls_setup_reserve_sweep();
+            ls_mutex_unlock(&one_at_a_time);
+            sweep_us = ls_clock_us() + SWEEP_MS * 1000LL;
+        }
+    }
+    return LS_CTL_OK;
+}

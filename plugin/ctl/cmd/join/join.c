@@ -1,0 +1,416 @@
+/* lockstepctl join: redeems an invitation, and makes the local server a node of that cluster.
+ *
+ * Nothing changes before the inviter has accepted the invitation and the user the loss of local
+ * databases. Until the option file is written, the server's data is untouched and a repeated
+ * command begins again; afterwards it only starts the server, and needs no valid invitation. */
+#include "plugin/ctl/cmd/join/join.h"
+
+#include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cmd/tls/renew.h"
+#include "plugin/ctl/host/arbitrator.h"
+#include "plugin/ctl/host/enrol.h"
+#include "plugin/ctl/host/join_requirements.h"
+#include "plugin/ctl/host/node_files.h"
+#include "plugin/ctl/host/node_options.h"
+#include "plugin/ctl/host/option_effect.h"
+#include "plugin/ctl/host/server.h"
+#include "plugin/ctl/host/service.h"
+#include "plugin/ctl/host/system_tables.h"
+#include "plugin/ctl/os/host.h"
+#include "plugin/ctl/os/input.h"
+#include "wsrep/os/file.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define INPUT_MAX_BYTES 65536
+#define DATABASES_SHOWN 10
+
+/* ---- the local data ---- */
+
+struct databases {
+    const char *datadir;
+    struct ls_ctl_buf names;
+    size_t count;
+};
+
+/* mariadb-install-db may have made an empty `test`. */
+static bool is_empty_test(const char *datadir, const char *name)
+{
+    struct ls_file_list list = {0};
+    char *dir = ls_ctl_format("%s/%s", datadir, name);
+    bool empty = strcmp(name, "test") == 0 &&
+                 ls_file_list_dir(dir, "", ".frm", &list, NULL) == LS_OK && list.count == 0;
+
+    ls_file_list_free(&list);
+    free(dir);
+    return empty;
+}
+
+static void note_database(const char *name, void *ctx)
+{
+    static const char *const system[] = {"mysql", "performance_schema", "sys", "lost+found"};
+    struct databases *d = ctx;
+
+    for (size_t i = 0; i < sizeof(system) / sizeof(system[0]); i++) {
+        if (strcmp(name, system[i]) == 0) {
+            return;
+        }
+    }
+    /* The server encodes these characters in the directory of a database. */
+    if (name[0] != '.' && name[0] != '#' && !is_empty_test(d->datadir, name) &&
+        d->count++ < DATABASES_SHOWN) {
+        ls_ctl_buf_add(&d->names, "%s%s", d->names.size > 0 ? ", " : "", name);
+    }
+}
+
+static char *saved_state_path(void)
+{
+    char *datadir = ls_ctl_default_datadir(), *dir = ls_ctl_state_dir(datadir);
+    char *path = ls_ctl_format("%s/grastate.dat", dir);
+
+    free(dir);
+    free(datadir);
+    return path;
+}
+
+/* The data may have changed since a former cluster left its position there. */
+static enum ls_rc forget_position(struct ls_error *err)
+{
+    char *path = saved_state_path();
+    enum ls_rc rc = ls_setup_upgrade_forget(err);
+
+    rc = rc != LS_OK ? rc : ls_file_unlink(path, err);
+    if (rc == LS_OK) {
+        *strrchr(path, '/') = '\0';
+        rc = ls_file_sync_dir(path, err);
+    }
+    free(path);
+    return rc == LS_E_NOTFOUND ? LS_OK : rc;
+}
+
+/* False: return *code. */
+static bool confirm_loss(const struct ls_setup_member *m, enum ls_ctl_exit *code)
+{
+    char *datadir = ls_ctl_default_datadir();
+    struct databases d = {.datadir = datadir};
+    struct ls_error err;
+    bool go = false;
+
+    if (ls_host_each_dir(datadir, note_database, &d, &err) != LS_OK) {
+        *code = ls_ctl_fail(LS_CTL_FAILED, "%s", err.text);
+    } else if (d.count == 0) {
+        go = ls_setup_go_ahead(code);
+    } else {
+        if (d.count > DATABASES_SHOWN) {
+            ls_ctl_buf_add(&d.names, " and %zu more", d.count - DATABASES_SHOWN);
+        }
+        ls_ctl_warn("This server's own databases will be lost: %s. To keep them, dump them first",
+                    d.names.text);
+        go = ls_ctl_confirm(code, "Replace them with the data of cluster %s?", m->cluster);
+    }
+    ls_ctl_buf_free(&d.names);
+    free(datadir);
+    return go;
+}
+
+/* ---- the steps ---- */
+
+static enum ls_rc list_members(const struct ls_ctl_node *n, bool *changed, struct ls_error *err)
+{
+    struct ls_ctl_buf peers = {0};
+
+    ls_setup_peers_add_members(&peers, n);
+    enum ls_rc rc = ls_setup_settings_add_peers(ls_ctl_buf_text(&peers), changed, err);
+    ls_ctl_buf_free(&peers);
+    return rc;
+}
+
+static enum ls_ctl_exit finish(struct ls_ctl_node *n, const struct ls_setup_member *m)
+{
+    struct ls_error err;
+    enum ls_rc rc = ls_setup_server_start(n, &err);
+
+    rc = rc != LS_OK ? rc : ls_setup_server_verify(n, m, &err);
+    if (rc == LS_OK && ls_setup_upgrade_is_due(n)) {
+        rc = ls_setup_upgrade_run(n, &err);
+    }
+    if (rc != LS_OK) {
+        return ls_setup_failed(&err);
+    }
+    ls_ctl_say(LS_CTL_GOOD, "%s has joined cluster %s, which has %s members.", m->name, m->cluster,
+               ls_ctl_status(n, "wsrep_cluster_size"));
+    ls_setup_server_show_page(n, m);
+    ls_setup_start_scrub();
+    ls_setup_start_upkeep();
+    ls_setup_print_result(m, ls_setup_settings_path(), true);
+    return LS_CTL_OK;
+}
+
+static char *settings_for(const struct ls_setup_member *m, const char *peers)
+{
+    struct ls_ctl_buf all = {0};
+
+    ls_ctl_buf_add(&all, "%s", peers);
+    ls_setup_peers_add(&all, ls_setup_address(&m->address).text);
+    char *text = ls_setup_settings_text(m, all.text, false);
+    ls_ctl_buf_free(&all);
+    return text;
+}
+
+static enum ls_ctl_exit check(struct ls_ctl_node *n, const struct ls_invitation *in,
+                              const struct ls_setup_ca *ca, struct ls_setup_member *m,
+                              struct ls_enrol_answer *answer)
+{
+    enum ls_ctl_exit code = ls_setup_choose(m);
+
+    code = code != LS_CTL_OK ? code : ls_setup_effect_check_others(false);
+    code = code != LS_CTL_OK ? code : ls_setup_server_check(n, m);
+    ls_ctl_disconnect(n);
+    code = code != LS_CTL_OK ? code : ls_setup_enrol_check(in, ca, m, answer);
+    return code != LS_CTL_OK ? code : ls_setup_needs_check(answer, m);
+}
+
+static enum ls_ctl_exit begin(struct ls_ctl_node *n, const struct ls_invitation *in,
+                              struct ls_setup_ca *ca, struct ls_enrol_answer *answer)
+{
+    struct ls_setup_member m = {0};
+    struct ls_error err;
+    enum ls_ctl_exit code = check(n, in, ca, &m, answer);
+
+    if (code != LS_CTL_OK) {
+        return code;
+    }
+    char *settings = settings_for(&m, answer->peers);
+    code = ls_setup_effect_prove(settings);
+    if (code == LS_CTL_OK) {
+        ls_ctl_say(LS_CTL_BOLD, "Joining cluster %s as %s at %s:", m.cluster, m.name,
+                   ls_setup_address(&m.address).text);
+        ls_setup_server_show_plan(settings);
+        ls_ctl_say(LS_CTL_PLAIN, "  - Start the server, whose databases and accounts an SST "
+                                 "replaces with the cluster's");
+        ls_setup_needs_show_plan(answer);
+    }
+    if (code == LS_CTL_OK && confirm_loss(&m, &code)) {
+        enum ls_rc rc = ls_setup_enrol_redeem(in, ca, &m, answer, &err);
+
+        rc = rc != LS_OK ? rc : ls_setup_server_configure(ca, &m, settings, forget_position, &err);
+        code = rc == LS_OK                     ? finish(n, &m)
+               : answer->result != LS_ENROL_OK ? ls_ctl_fail(LS_CTL_REFUSED, "%s", err.text)
+                                               : ls_setup_failed(&err);
+    } else if (code == LS_CTL_OK) {
+        ls_setup_print_result(&m, ls_setup_settings_path(), true);
+    }
+    free(settings);
+    return code;
+}
+
+static enum ls_ctl_exit report_member(const struct ls_ctl_node *n, const struct ls_setup_member *m)
+{
+    struct ls_error err;
+    bool changed = false;
+
+    if (ls_setup_server_verify(n, m, &err) != LS_OK || list_members(n, &changed, &err) != LS_OK) {
+        return ls_setup_failed(&err);
+    }
+    ls_ctl_say(LS_CTL_GOOD, "%s is a node of cluster %s already. %s", m->name, m->cluster,
+               !changed                ? "Nothing was changed."
+               : ls_ctl_common.dry_run ? "Newer members would be added to wsrep_cluster_address."
+                                       : "Newer members were added to wsrep_cluster_address.");
+    ls_setup_print_result(m, ls_setup_settings_path(), changed);
+    return LS_CTL_OK;
+}
+
+/* It keeps its option file. The certificate is written last, so a repeated command comes here again
+ * until then. */
+static enum ls_ctl_exit come_back(struct ls_ctl_node *n, const struct ls_invitation *in,
+                                  struct ls_setup_ca *ca, struct ls_setup_member *m,
+                                  struct ls_enrol_answer *answer)
+{
+    enum ls_ctl_exit code = LS_CTL_OK;
+    struct ls_error err;
+    bool changed;
+
+    ls_ctl_say(LS_CTL_BOLD, "%s was removed from cluster %s, and joins as a new node.", m->name,
+               m->cluster);
+    if (!confirm_loss(m, &code)) {
+        if (code == LS_CTL_OK) {
+            ls_setup_print_result(m, ls_setup_settings_path(), true);
+        }
+        return code;
+    }
+    char *user = ls_setup_server_user();
+    enum ls_rc rc = ls_setup_enrol_redeem(in, ca, m, answer, &err);
+
+    rc = rc != LS_OK ? rc : ls_setup_server_stop(&err);
+    rc = rc != LS_OK ? rc : forget_position(&err);
+    rc = rc != LS_OK ? rc : ls_setup_settings_add_peers(answer->peers, &changed, &err);
+    if (rc == LS_OK) {
+        rc = ls_setup_tls_create(ca, LS_SETUP_NODE_TLS_DIR, user, m->name, m->address.host, &err);
+    }
+    free(user);
+    return rc != LS_OK ? ls_setup_failed(&err) : finish(n, m);
+}
+
+/* A valid invitation tells a node without a log where the cluster is, and which CAs it has. */
+static enum ls_ctl_exit repeat(struct ls_ctl_node *n, const struct ls_invitation *in,
+                               struct ls_setup_ca *ca, struct ls_setup_member *m,
+                               struct ls_enrol_answer *answer)
+{
+    enum ls_ctl_exit code = ls_setup_check_same(m, ls_setup_settings_path());
+    struct ls_error err;
+    bool changed = false;
+
+    if (code != LS_CTL_OK) {
+        return code;
+    }
+    enum ls_enrol_standing standing =
+        in != NULL ? ls_setup_enrol_standing(in, ca, LS_SETUP_NODE_TLS_DIR, m) : LS_ENROL_KNOWN;
+    bool synced = ls_ctl_connect(n) && n->provider == LS_CTL_LOCKSTEP && ls_ctl_is_synced(n);
+    if (standing != LS_ENROL_KNOWN) { /* a copy of a cluster can remove the original's nodes */
+        return standing == LS_ENROL_REVOKED && !synced
+                   ? come_back(n, in, ca, m, answer)
+                   : ls_setup_enrol_refuse_stranger(ls_setup_settings_path());
+    }
+    if (synced) {
+        if (!ls_setup_upgrade_is_due(n)) {
+            return report_member(n, m);
+        }
+        ls_ctl_say(LS_CTL_PLAIN, "%s still has the system tables of an older series.", m->name);
+        return ls_setup_go_ahead(&code) ? finish(n, m) : code;
+    }
+    ls_ctl_say(LS_CTL_PLAIN, "%s is set up as a node of cluster %s, and is not Synced.", m->name,
+               m->cluster);
+    if (in != NULL && ls_setup_enrol(in, LS_ENROL_ASK, ca, m, answer, NULL) == LS_OK &&
+        (ls_setup_settings_add_peers(answer->peers, &changed, &err) != LS_OK ||
+         ls_setup_enrol_learn_keys(answer, LS_SETUP_NODE_TLS_DIR, &changed, &err) != LS_OK)) {
+        return ls_setup_failed(&err);
+    }
+    if (!changed && n->mysql != NULL && n->provider == LS_CTL_LOCKSTEP &&
+        ls_ctl_status_is(n, "wsrep_cluster_status", "Disconnected")) {
+        return ls_ctl_fail(
+            LS_CTL_PROBLEM,
+            "Its server has left the cluster, and the error log says why. Restart "
+            "it. If the node was removed, run a new invitation; if that ends here too, "
+            "first stop the server and remove %s",
+            ls_setup_settings_path());
+    }
+    if (!ls_setup_go_ahead(&code)) {
+        ls_setup_print_result(m, ls_setup_settings_path(), true);
+        return code;
+    }
+    if (changed && !ls_ctl_has_quorum(n) && ls_setup_server_stop(&err) != LS_OK) {
+        return ls_setup_failed(&err);
+    }
+    return finish(n, m);
+}
+
+static enum ls_ctl_exit join_node(const struct ls_invitation *in, struct ls_setup_ca *ca,
+                                  struct ls_setup_settings *s)
+{
+    struct ls_ctl_node *n = ls_setup_server_new();
+
+    if (n == NULL) {
+        return LS_CTL_USAGE;
+    }
+    struct ls_enrol_answer *answer = ls_ctl_alloc(sizeof(*answer));
+    enum ls_ctl_exit code =
+        s->exists ? repeat(n, in, ca, &s->member, answer) : begin(n, in, ca, answer);
+    free(answer);
+    ls_ctl_node_free(n);
+    return code;
+}
+
+static enum ls_ctl_exit join(const struct ls_invitation *in, struct ls_setup_ca *ca,
+                             struct ls_setup_settings *s)
+{
+    bool arbitrates = ls_setup_is_arbitrator(), set_up = s->exists || arbitrates;
+
+    if (in == NULL && !set_up) {
+        return ls_ctl_fail(LS_CTL_USAGE, "This machine needs an invitation. Run 'lockstepctl "
+                                         "invite' on a node, and here the line that it prints");
+    }
+    if (s->bootstraps) {
+        return ls_ctl_fail(LS_CTL_REFUSED,
+                           "'lockstepctl init %s' has not finished on this machine, and nothing "
+                           "was changed. Repeat that, or remove %s to give that cluster up",
+                           s->member.cluster, ls_setup_settings_path());
+    }
+    if (in != NULL && set_up && in->arbitrator != arbitrates) {
+        return ls_ctl_fail(LS_CTL_REFUSED,
+                           "The invitation is for %s, but this machine is set up as %s. "
+                           "Nothing was changed",
+                           arbitrates ? "a data node" : "an arbitrator",
+                           arbitrates ? "an arbitrator" : "a data node");
+    }
+    return (in != NULL ? in->arbitrator : arbitrates) ? ls_setup_join_arbitrator(in, ca)
+                                                      : join_node(in, ca, s);
+}
+
+/* Several words are one invitation that a mail or a terminal has wrapped. */
+static enum ls_rc read_invitation(const struct ls_ctl_list *arguments, struct ls_invitation *out,
+                                  struct ls_error *err)
+{
+    struct ls_ctl_buf text = {0};
+    enum ls_rc rc = LS_OK;
+
+    if (arguments->count == 1 && strcmp(arguments->items[0], "-") == 0) {
+        rc = ls_service_read_input("/dev/stdin", INPUT_MAX_BYTES, &text.text, &text.size, err);
+    } else {
+        for (size_t i = 0; i < arguments->count; i++) {
+            ls_ctl_buf_add(&text, "%s ", arguments->items[i]);
+        }
+    }
+    rc = rc != LS_OK ? rc : ls_invitation_decode(ls_ctl_buf_text(&text), out, err);
+    ls_ctl_buf_free(&text);
+    return rc;
+}
+
+static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
+{
+    struct ls_invitation in;
+    struct ls_setup_settings s;
+    struct ls_setup_ca ca = {0};
+    struct ls_error err;
+
+    if (arguments->count > 0 && read_invitation(arguments, &in, &err) != LS_OK) {
+        return ls_ctl_fail(LS_CTL_USAGE, "%s", err.text);
+    }
+    enum ls_ctl_exit code = ls_setup_begin();
+    if (code != LS_CTL_OK) {
+        return code;
+    }
+    if (ls_setup_settings_read(&s, &err) != LS_OK || ls_setup_ca_read(&ca, &err) != LS_OK) {
+        code = ls_ctl_fail(LS_CTL_FAILED, "%s", err.text);
+    } else {
+        code = join(arguments->count > 0 ? &in : NULL, &ca, &s);
+    }
+    ls_setup_ca_free(&ca);
+    return code;
+}
+
+const struct ls_ctl_command ls_ctl_join_command = {
+    .name = "join",
+    .arguments = "[INVITATION]",
+    .max_arguments = SIZE_MAX,
+    .summary = "Make this machine a node or the arbitrator of the cluster that has invited it",
+    .description =
+        "Checks that the inviter has the CA that the invitation names, gets a certificate for a "
+        "key that never leaves this machine, writes `62-lockstep-node.cnf`, restarts the server, "
+        "and returns when it is `Synced`. For an arbitrator it writes `/etc/default/garb`. Run it "
+        "as root. With `-`, the invitation is read from standard input, where other users cannot "
+        "see it.\n\n"
+        "The server may be of a newer series than the cluster's; the command then runs "
+        "`mariadb-upgrade`. It refuses an older series, and a server that lacks the cluster's "
+        "encryption keys.\n\n"
+        "An SST replaces the server's databases and accounts. If it has databases of its own, the "
+        "command names them and asks first. `--dry-run` leaves the invitation unused.\n\n"
+        "After an interruption, repeat it. On a machine that is set up, it needs no invitation: it "
+        "starts the server if need be, or else adds the current members to "
+        "`wsrep_cluster_address`.\n\n"
+        "Exits with 2 if the invitation is cut short, and with 4 if it has expired, is used or is "
+        "another cluster's.",
+    .options = ls_setup_option_table,
+    .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
+    .run = run,
+};

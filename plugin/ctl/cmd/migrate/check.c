@@ -1,0 +1,106 @@
+/* lockstepctl migrate check: prints the findings for a running cluster. */
+#include "plugin/ctl/cmd/migrate/check.h"
+
+#include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cmd/migrate/findings.h"
+#include "plugin/ctl/cmd/migrate/plan.h"
+#include "plugin/ctl/cmd/migrate/steps.h"
+#include "plugin/ctl/schema/checks.h"
+
+#include <string.h>
+
+static const struct ls_ctl_option options[] = {
+    {"to", "PROVIDER", "`lockstep` or `galera`. Default: the one that the cluster does not run.",
+     .text = &ls_migrate_to},
+    {0}};
+
+/* The switch changes no table, so nothing in the schema is a blocker. */
+static void add_schema(json_t *findings, const struct ls_ctl_cluster *c,
+                       enum ls_ctl_provider target)
+{
+    json_t *found = ls_doctor_schema_findings(c, target), *f, *statement;
+    size_t i, k;
+
+    json_array_foreach(found, i, f)
+    {
+        bool note = strcmp(ls_ctl_json_get(f, "severity"), "note") == 0;
+        struct ls_ctl_buf text = {0};
+
+        ls_ctl_buf_add(&text, "%s %s", ls_ctl_json_get(f, "problem"), ls_ctl_json_get(f, "fix"));
+        json_array_foreach(json_object_get(f, "sql"), k, statement)
+        {
+            ls_ctl_buf_add(&text, " %s;", json_string_value(statement));
+        }
+        text.text[text.size - 1] = '\0'; /* the full stop is added when it is printed */
+        json_array_insert_new(
+            findings, json_array_size(findings) - (note ? 0 : ls_migrate_count(findings, "note")),
+            json_pack("{s:s, s:o, s:[], s:O, s:O*}", "level", note ? "note" : "warning", "text",
+                      ls_ctl_json_text(text.text), "nodes", "check", json_object_get(f, "check"),
+                      "sql", json_object_get(f, "sql")));
+        ls_ctl_buf_free(&text);
+    }
+    json_decref(found);
+}
+
+static enum ls_ctl_exit report(const struct ls_ctl_cluster *c, enum ls_ctl_provider target)
+{
+    json_t *findings = ls_migrate_findings(c, target, true);
+    bool ready = ls_migrate_count(findings, "blocker") == 0;
+    bool in_turn =
+        ls_migrate_stops_in_turn(c, ls_ctl_status_number(c->nodes[0], "wsrep_cluster_size", 0));
+
+    if (ls_ctl_is_synced(c->nodes[0])) {
+        add_schema(findings, c, target);
+    }
+    ls_ctl_say(LS_CTL_BOLD, "Switching %zu node%s to %s:", c->count, c->count == 1 ? "" : "s",
+               ls_migrate_name(target));
+    ls_migrate_print(findings, true);
+    json_t *steps = ready ? ls_migrate_predict_steps(c, target, in_turn) : json_array();
+    if (ready) {
+        ls_ctl_say(LS_CTL_GOOD,
+                   "Ready. Install %s on every node, then run: lockstepctl migrate "
+                   "fence --to %s",
+                   ls_migrate_name(target), ls_migrate_word(target));
+    } else {
+        ls_ctl_say(LS_CTL_BAD, "Not ready: fix the blockers, and check again.");
+    }
+    ls_ctl_print_json(json_pack("{s:s, s:b, s:o, s:o}", "to", ls_migrate_word(target), "ready",
+                                ready, "findings", findings, "steps", steps));
+    return ready ? LS_CTL_OK : LS_CTL_PROBLEM;
+}
+
+static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
+{
+    enum ls_ctl_provider target = ls_migrate_to != NULL ? ls_migrate_target() : LS_CTL_LOCKSTEP;
+    enum ls_ctl_exit code = LS_CTL_FAILED;
+    struct ls_ctl_cluster c;
+
+    if (target == LS_CTL_NO_PROVIDER) {
+        return LS_CTL_USAGE;
+    }
+    if (ls_migrate_cluster_open(&c)) {
+        bool back = ls_migrate_to == NULL && c.nodes[0]->provider == LS_CTL_LOCKSTEP;
+
+        code = report(&c, back ? LS_CTL_GALERA : target);
+    } else {
+        ls_ctl_cluster_warn(&c);
+    }
+    ls_ctl_cluster_close(&c);
+    return code;
+}
+
+const struct ls_ctl_command ls_ctl_migrate_check_command = {
+    .name = "migrate check",
+    .summary = "Show what a switch between Galera and Lockstep would change",
+    .description =
+        "Reads the settings of every node and the schema, and lists what prevents the switch, what "
+        "needs attention, and what will behave differently. Towards Lockstep it times a "
+        "sync of the local data disk and a round trip, and says what commits and causal "
+        "reads will cost. Then it lists the steps that "
+        "`migrate fence` will print. It changes nothing. The exit "
+        "code is 1 if there is a blocker.\n\n"
+        "The further steps are `migrate fence`, `migrate switch` and `migrate verify`.",
+    .options = options,
+    .flags = LS_CTL_CONNECTS,
+    .run = run,
+};

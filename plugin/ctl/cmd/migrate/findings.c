@@ -1,0 +1,517 @@
+/* Compares the settings of each node with docs/galera-differences.md. */
+#include "plugin/ctl/cmd/migrate/findings.h"
+
+#include "gcomm/core/config.h"
+#include "gcomm/options/option_table.h"
+#include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cluster/facts.h"
+#include "plugin/ctl/cluster/members.h"
+#include "plugin/ctl/cmd/migrate/plan.h"
+#include "plugin/ctl/cmd/migrate/speed.h"
+#include "plugin/ctl/host/machine.h"
+#include "plugin/ctl/host/tls_files.h"
+#include "plugin/ctl/host/tls_trust.h"
+#include "plugin/ctl/os/pinned.h"
+#include "sst/state/fence.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#define HANDSHAKE_US 5000000
+
+enum level { BLOCKER, WARNING, NOTE, LEVELS };
+static const char *const level_names[LEVELS] = {"blocker", "warning", "note"};
+
+struct report {
+    json_t *by_level[LEVELS];
+    struct ls_ctl_node *node; /* being checked; NULL: the cluster */
+};
+
+/* Nodes with the same finding share it. */
+LS_CTL_PRINTF(3, 4) static void add(struct report *r, enum level level, const char *fmt, ...)
+{
+    struct ls_ctl_buf b = {0};
+    json_t *finding = NULL;
+    va_list args;
+
+    va_start(args, fmt);
+    ls_ctl_buf_vadd(&b, fmt, args);
+    va_end(args);
+    json_t *text = ls_ctl_json_text(b.text);
+    for (size_t i = 0; i < json_array_size(r->by_level[level]); i++) {
+        json_t *known = json_array_get(r->by_level[level], i);
+        finding = json_equal(json_object_get(known, "text"), text) ? known : finding;
+    }
+    if (finding == NULL) {
+        finding = json_pack("{s:s, s:O, s:[]}", "level", level_names[level], "text", text, "nodes");
+        json_array_append_new(r->by_level[level], finding);
+    }
+    if (r->node != NULL) {
+        json_array_append_new(json_object_get(finding, "nodes"), ls_ctl_json_text(r->node->name));
+    }
+    json_decref(text);
+    ls_ctl_buf_free(&b);
+}
+
+static bool is(const struct ls_ctl_node *n, const char *variable, const char *value)
+{
+    return strcasecmp(ls_ctl_variable(n, variable), value) == 0;
+}
+
+static bool option_is_on(const struct ls_ctl_node *n, const char *name)
+{
+    char *text = ls_ctl_provider_option(n, name);
+    bool on = false;
+
+    on = text != NULL && ls_option_parse_bool(text, &on) && on;
+    free(text);
+    return on;
+}
+
+static int64_t option_number(const struct ls_ctl_node *n, const char *name, int64_t fallback)
+{
+    char *text = ls_ctl_provider_option(n, name);
+    int64_t number;
+
+    number = text != NULL && ls_option_parse_int(text, &number) ? number : fallback;
+    free(text);
+    return number;
+}
+
+static bool option_has_text(const struct ls_ctl_node *n, const char *name)
+{
+    char *text = ls_ctl_provider_option(n, name);
+    bool has = text != NULL && text[0] != '\0';
+
+    free(text);
+    return has;
+}
+
+/* An isolated node of this cluster would stay primary, and take a seqno for its view. */
+static bool survives_isolation(const struct ls_ctl_cluster *c)
+{
+    bool survives = false;
+
+    for (size_t i = 0; i < c->count && c->count > 1; i++) {
+        const struct ls_ctl_node *n = c->nodes[i];
+
+        survives = survives || option_is_on(n, "pc.ignore_sb") ||
+                   option_is_on(n, "pc.ignore_quorum") ||
+                   (ls_ctl_status_is(n, "wsrep_cluster_status", "Primary") &&
+                    2 * option_number(n, "pc.weight", 1) >
+                        ls_ctl_status_number(n, "wsrep_cluster_weight", INT64_MAX));
+    }
+    return survives;
+}
+
+/* MariaDB 11 sets options through one variable each, and Galera offers none for this one. */
+bool ls_migrate_can_isolate(const struct ls_ctl_cluster *c)
+{
+    bool can = true;
+
+    for (size_t i = 0; i < c->count; i++) {
+        const struct ls_ctl_node *n = c->nodes[i];
+
+        can = can && (ls_ctl_variable(n, "wsrep_provider_pc_weight")[0] == '\0' ||
+                      ls_ctl_variable(n, "wsrep_provider_gmcast_isolate")[0] != '\0');
+    }
+    return can;
+}
+
+bool ls_migrate_stops_in_turn(const struct ls_ctl_cluster *c, int64_t members)
+{
+    return members == 1 || survives_isolation(c) || !ls_migrate_can_isolate(c);
+}
+
+int64_t ls_migrate_open_fragments(struct ls_ctl_node *n)
+{
+    char *text = ls_ctl_value(n, "SELECT COUNT(*) FROM mysql.wsrep_streaming_log");
+    int64_t count = text != NULL ? strtoll(text, NULL, 10) : -1;
+
+    free(text);
+    return count;
+}
+
+/* ---- options ---- */
+
+/* Galera lists every option, so one counts as set where its value is not the default. */
+static bool has_default(const struct ls_option_def *def, const char *value)
+{
+    int64_t a, b;
+    double x, y;
+    bool p, q;
+
+    switch (def->type) {
+    case LS_OPT_BOOL:
+        return ls_option_parse_bool(value, &p) && ls_option_parse_bool(def->initial, &q) && p == q;
+    case LS_OPT_INT:
+    case LS_OPT_SIZE:
+        return ls_option_parse_int(value, &a) && ls_option_parse_int(def->initial, &b) && a == b;
+    case LS_OPT_PERIOD:
+        return ls_option_parse_period_us(value, &a) &&
+               ls_option_parse_period_us(def->initial, &b) && a == b;
+    case LS_OPT_DOUBLE:
+        return ls_option_parse_double(value, &x) && ls_option_parse_double(def->initial, &y) &&
+               x <= y && x >= y;
+    default:
+        return strcasecmp(value, def->initial) == 0;
+    }
+}
+
+/* Galera derives some defaults from other options, or changes them between its releases. */
+static bool is_derived(const char *name)
+{
+    static const char *const names[] = {"gcache.name",         "evs.version",
+                                        "repl.proto_max",      "evs.causal_keepalive_period",
+                                        "evs.install_timeout", "gcache.keep_plaintext_size"};
+    bool found = false;
+
+    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+        found = found || strcmp(name, names[i]) == 0;
+    }
+    return found;
+}
+
+/* The options of this node that the target ignores (Lockstep) or refuses (Galera). */
+static void check_options(struct report *r, enum ls_ctl_provider target)
+{
+    struct ls_ctl_buf list = {0};
+
+    for (size_t i = 0; i < ls_provider_option_count; i++) {
+        const struct ls_option_def *def = &ls_provider_option_defs[i];
+        char *value = ls_ctl_provider_option(r->node, def->name);
+
+        if (value != NULL && value[0] != '\0' && strcmp(def->name, LS_FENCE_OPTION) != 0 &&
+            (target == LS_CTL_GALERA ? ls_provider_option_is_own(def->name)
+                                     : (def->flags & LS_OPT_UNUSED) != 0 && def->initial != NULL &&
+                                           !is_derived(def->name) && !has_default(def, value))) {
+            ls_ctl_buf_add(&list, "%s%s=%s", list.size > 0 ? ", " : "", def->name, value);
+        }
+        free(value);
+    }
+    if (list.size > 0 && target == LS_CTL_GALERA) {
+        add(r, WARNING,
+            "Galera does not start with these options; `migrate switch` removes them: %s",
+            list.text);
+    } else if (list.size > 0) {
+        add(r, NOTE, "These options can stay, and have no effect: %s", list.text);
+    }
+    ls_ctl_buf_free(&list);
+}
+
+/* ---- from Galera ---- */
+
+static void check_commits(struct report *r)
+{
+    const struct ls_ctl_node *n = r->node;
+
+    if (is(n, "log_bin", "ON")) {
+        add(r, NOTE,
+            "With innodb_flush_log_at_trx_commit 0 or 2, an Xid in the binary log is the seqno "
+            "plus 10^18");
+    }
+    if (!is(n, "wsrep_trx_fragment_size", "0")) {
+        add(r, NOTE, "Streaming replication is on: a COMMIT waits through a network partition");
+    }
+    if (option_is_on(n, "cert.log_conflicts")) {
+        add(r, NOTE, "cert.log_conflicts logs seqnos and connections, but not the key");
+    }
+}
+
+static void check_network(struct report *r, const struct ls_ctl_node *first)
+{
+    const struct ls_ctl_node *n = r->node;
+
+    if (option_has_text(n, "gmcast.mcast_addr")) {
+        add(r, WARNING, "Lockstep does not use multicast: all nodes must reach each other by TCP");
+    }
+    if (option_number(n, "gmcast.segment", 0) != option_number(first, "gmcast.segment", 0)) {
+        add(r, WARNING,
+            "Traffic between segments is not relayed: all nodes must reach each other, "
+            "and a write-set crosses the link once for each node");
+    }
+    if (option_is_on(n, "socket.ssl") && option_has_text(n, "socket.ssl_cipher")) {
+        add(r, NOTE, "Lockstep uses TLS 1.3, so older ciphers in socket.ssl_cipher have no effect");
+    }
+}
+
+static void check_to_lockstep(struct report *r, const struct ls_ctl_node *first)
+{
+    struct ls_ctl_node *n = r->node;
+    const char *version = ls_ctl_variable(n, "version");
+    json_t *replicas = ls_ctl_rows(n, "SHOW ALL SLAVES STATUS");
+
+    if (is(n, "wsrep_sst_method", "mysqldump") || is(n, "wsrep_sst_method", "skip")) {
+        add(r, WARNING,
+            "With wsrep_sst_method=%s a node cannot prove that its data is equal, and "
+            "needs an SST. Set rsync or mariabackup in the option file first",
+            ls_ctl_variable(n, "wsrep_sst_method"));
+    }
+    if (strncmp(version, "10.11.", 6) != 0 && strncmp(version, "11.8.", 5) != 0) {
+        add(r, WARNING, "Lockstep is tested with MariaDB 10.11 and 11.8, not with %s", version);
+    }
+    if (json_array_size(replicas) > 0) {
+        add(r, NOTE, "An asynchronous replica always runs with innodb_flush_log_at_trx_commit=1");
+    }
+    if (json_array_size(replicas) > 0 && is(n, "wsrep_restart_slave", "OFF")) {
+        add(r, WARNING,
+            "This node is an asynchronous replica, which a network outage of a second "
+            "can stop with error 1047. Set wsrep_restart_slave=ON");
+    }
+    if (ls_ctl_variable(n, "wsrep_notify_cmd")[0] != '\0') {
+        add(r, NOTE,
+            "wsrep_notify_cmd sees extra views with placeholder members when a node rejoins");
+    }
+    int64_t cache = option_number(n, "gcache.size", 0);
+    if (cache != (int64_t)128 << 20) {
+        add(r, NOTE, "gcache.size (%s) sizes the write-set log, which is lockstep-*.sst",
+            ls_ctl_bytes(cache).text);
+    }
+    check_commits(r);
+    check_network(r, first);
+    json_decref(replicas);
+}
+
+/* ---- back to Galera ---- */
+
+/* False only if the member has shown a certificate that none of these CAs has signed. */
+static bool may_be_signed(const json_t *member, const struct ls_x509_list *cas)
+{
+    uint8_t fingerprint[LS_X509_DIGEST_SIZE];
+    struct ls_address address;
+    struct ls_pinned *connection = NULL;
+    enum ls_rc rc = LS_E_NOTFOUND;
+
+    if (ls_address_parse_setting(ls_ctl_json_get(member, "group_address"), LS_SETUP_PORT, &address,
+                                 NULL) != LS_OK) {
+        return true;
+    }
+    for (size_t i = 0; i < cas->count && rc == LS_E_NOTFOUND; i++) {
+        (void)ls_x509_root(cas->items[i].pem, NULL, fingerprint, NULL);
+        rc = ls_pinned_dial(&address, fingerprint, HANDSHAKE_US, &connection, NULL);
+        ls_pinned_close(connection);
+    }
+    return rc != LS_E_NOTFOUND;
+}
+
+/* Lockstep also trusts the CAs whose keys the cluster has on record (rule 52). */
+static void check_own_cas(struct report *r)
+{
+    const struct ls_ctl_node *n = r->node;
+    char *path = ls_ctl_is_local(n) ? ls_ctl_provider_option(n, "socket.ssl_ca") : NULL;
+    char *text = path != NULL ? ls_ctl_tls_read(NULL, path, NULL) : NULL;
+    struct ls_x509_list cas = ls_x509_split(text != NULL ? text : "");
+    json_t *members = ls_ctl_members(n);
+    bool trusted = true;
+
+    for (size_t i = 0; cas.count > 0 && trusted && i < json_array_size(members); i++) {
+        const json_t *member = json_array_get(members, i);
+        struct ls_key_id key = ls_setup_trust_key_of(n, ls_ctl_json_get(member, "uuid"));
+
+        trusted = ls_ctl_member_is(member, "self") || !ls_key_id_is_ca(&key) ||
+                  may_be_signed(member, &cas);
+    }
+    if (!trusted) {
+        add(r, BLOCKER,
+            "Galera would not accept the other members' certificates. Append " LS_SETUP_CA_DIR
+            "/" LS_TLS_CA " of every member to %s on every member",
+            path);
+    }
+    json_decref(members);
+    ls_x509_list_free(&cas);
+    free(text);
+    free(path);
+}
+
+static void check_to_galera(struct report *r)
+{
+    const struct ls_ctl_node *n = r->node;
+
+    if (!is(n, "innodb_flush_log_at_trx_commit", "1")) {
+        add(r, WARNING,
+            "With innodb_flush_log_at_trx_commit=%s, Galera loses acknowledged commits "
+            "if all nodes go down. `migrate switch` sets it to 1 in the option files",
+            ls_ctl_variable(n, "innodb_flush_log_at_trx_commit"));
+    }
+    if (option_has_text(n, "log.key_file")) {
+        add(r, WARNING, "galera.cache will hold rows unencrypted");
+    }
+    if (option_is_on(n, "socket.ssl") || option_has_text(n, "socket.ssl_key")) {
+        add(r, WARNING, "Under Galera an SST is encrypted only if the [sst] group sets that up");
+        check_own_cas(r);
+    }
+    if (ls_ctl_json_number(n->variables, "lockstep_health_port", 0) > 0 ||
+        ls_ctl_json_number(n->variables, "lockstep_health_agent_port", 0) > 0) {
+        add(r, WARNING,
+            "The health endpoint goes with the status plugin, so load balancers will take the "
+            "node for dead. Start lockstep-health.service after the switch");
+    }
+    add(r, NOTE, "Galera needs its ports for IST (4568) and SST (4444) open between the nodes");
+    add(r, NOTE, "After an outage of all nodes you may have to bootstrap Galera by hand");
+}
+
+/* ---- both directions ---- */
+
+static bool check_ready(struct report *r, const struct ls_ctl_node *first,
+                        enum ls_ctl_provider target)
+{
+    const struct ls_ctl_node *n = r->node;
+
+    if (n->mysql == NULL) {
+        add(r, BLOCKER, "No connection: %s", n->error);
+    } else if (n->provider == target || n->provider == LS_CTL_NO_PROVIDER) {
+        add(r, BLOCKER, "The server runs %s%s", ls_migrate_name(n->provider),
+            n->provider == target ? " already" : "");
+    } else if (!ls_ctl_is_synced(n)) {
+        add(r, BLOCKER, "The node is %s and %s; it must be Synced in a primary component",
+            ls_ctl_status(n, "wsrep_local_state_comment"),
+            ls_ctl_status(n, "wsrep_cluster_status"));
+    } else if (first->mysql != NULL &&
+               !ls_ctl_status_is(n, "wsrep_local_state_uuid",
+                                 ls_ctl_status(first, "wsrep_local_state_uuid"))) {
+        add(r, BLOCKER, "The node is in another cluster than %s", first->name);
+    } else {
+        return true;
+    }
+    return false;
+}
+
+/* An arbitrator announces no address for clients. */
+static int64_t count_data_members(const struct ls_ctl_node *n)
+{
+    int64_t count = 0;
+
+    for (const char *p = ls_ctl_status(n, "wsrep_incoming_addresses"); *p != '\0'; p++) {
+        count += *p != ',' && (p[1] == ',' || p[1] == '\0');
+    }
+    return count;
+}
+
+/* With --node, the operator has said which nodes take part. */
+static void check_missing(struct report *r, const struct ls_ctl_cluster *c)
+{
+    json_t *missing = ls_ctl_missing_explained(c), *row;
+    size_t i;
+
+    ls_ctl_warn_of_unmatched(c);
+    json_array_foreach(missing, i, row)
+    {
+        add(r, c->listed || ls_ctl_member_is(row, "arbitrator") ? WARNING : BLOCKER,
+            "%s is missing, and would not be switched: %s%s", ls_ctl_json_get(row, "name"),
+            ls_ctl_json_get(row, "detail"),
+            c->listed ? "" : ". To go on without it, name the other nodes with --node");
+    }
+    json_decref(missing);
+}
+
+static void check_cluster(struct report *r, const struct ls_ctl_cluster *c,
+                          enum ls_ctl_provider target)
+{
+    int64_t size = ls_ctl_status_number(c->nodes[0], "wsrep_cluster_size", 0);
+    int64_t data = count_data_members(c->nodes[0]);
+
+    if (data > (int64_t)c->count) {
+        add(r, BLOCKER,
+            "The cluster has %" PRId64 " data nodes, and only %zu are named. Name all "
+            "with --node",
+            data, c->count);
+    } else if (size > (int64_t)c->count) {
+        add(r, WARNING,
+            "The cluster has an arbitrator. Stop it with the nodes, and replace it "
+            "with %s's",
+            ls_migrate_name(target));
+    }
+    if (size > LS_MAX_MEMBERS) {
+        add(r, BLOCKER, "Lockstep supports at most %d members", LS_MAX_MEMBERS);
+    }
+    if (survives_isolation(c)) {
+        add(r, target == LS_CTL_GALERA ? WARNING : NOTE,
+            "A node has quorum by itself (pc.weight, pc.ignore_sb or pc.ignore_quorum), so the "
+            "nodes must be stopped one after the other%s",
+            target == LS_CTL_GALERA ? ", and all but one receive an SST. To avoid that, reset "
+                                      "those options with `lockstepctl set` first"
+                                    : "");
+    } else if (size > 1 && !ls_migrate_can_isolate(c)) {
+        add(r, NOTE,
+            "This server cannot isolate a node, so the nodes will be stopped one after the other. "
+            "That costs no SST");
+    }
+}
+
+static void add_note(void *ctx, struct ls_ctl_node *n, const char *text)
+{
+    struct report r = *(struct report *)ctx;
+
+    r.node = n;
+    add(&r, NOTE, "%s", text);
+}
+
+json_t *ls_migrate_findings(const struct ls_ctl_cluster *c, enum ls_ctl_provider target,
+                            bool with_speed)
+{
+    struct report r = {{json_array(), json_array(), json_array()}, NULL};
+
+    for (size_t i = 0; i < c->count; i++) {
+        r.node = c->nodes[i];
+        if (!check_ready(&r, c->nodes[0], target)) {
+            continue;
+        }
+        if (ls_migrate_open_fragments(r.node) > 0) {
+            add(&r, WARNING, "A streaming transaction is open; `migrate fence` rolls it back");
+        }
+        check_options(&r, target);
+        if (target == LS_CTL_LOCKSTEP) {
+            check_to_lockstep(&r, c->nodes[0]);
+        } else {
+            check_to_galera(&r);
+        }
+    }
+    r.node = NULL;
+    if (ls_ctl_is_synced(c->nodes[0])) {
+        check_missing(&r, c);
+        check_cluster(&r, c, target);
+    }
+    if (with_speed && target == LS_CTL_LOCKSTEP && c->nodes[0]->provider == LS_CTL_GALERA) {
+        ls_migrate_speed_notes(c, add_note, &r);
+    }
+    for (int level = WARNING; level < LEVELS; level++) {
+        json_array_extend(r.by_level[BLOCKER], r.by_level[level]);
+        json_decref(r.by_level[level]);
+    }
+    return r.by_level[BLOCKER];
+}
+
+size_t ls_migrate_count(const json_t *findings, const char *level)
+{
+    size_t count = 0;
+
+    for (size_t i = 0; i < json_array_size(findings); i++) {
+        count += strcmp(ls_ctl_json_get(json_array_get(findings, i), "level"), level) == 0;
+    }
+    return count;
+}
+
+void ls_migrate_print(const json_t *findings, bool with_notes)
+{
+    for (size_t i = 0; i < json_array_size(findings); i++) {
+        const json_t *finding = json_array_get(findings, i);
+        const json_t *nodes = json_object_get(finding, "nodes");
+        const char *level = ls_ctl_json_get(finding, "level");
+        bool note = strcmp(level, "note") == 0;
+
+        if (note && !with_notes) {
+            continue;
+        }
+        ls_ctl_put(note                            ? LS_CTL_DIM
+                   : strcmp(level, "warning") == 0 ? LS_CTL_WARN
+                                                   : LS_CTL_BAD,
+                   "%-8s ", level);
+        for (size_t k = 0; k < json_array_size(nodes); k++) {
+            ls_ctl_put(LS_CTL_BOLD, "%s%s", json_string_value(json_array_get(nodes, k)),
+                       k + 1 < json_array_size(nodes) ? ", " : ": ");
+        }
+        ls_ctl_say(LS_CTL_PLAIN, "%s.", ls_ctl_json_get(finding, "text"));
+    }
+}

@@ -1,0 +1,220 @@
+/* Reads and writes the state file of a migration, a JSON object. */
+#include "plugin/ctl/cmd/migrate/plan.h"
+
+#include "plugin/ctl/cli/output.h"
+#include "wsrep/os/file.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#define STATE_NAME ".lockstep-migrate.json"
+#define STATE_MAX (1 << 20)
+
+const char *ls_migrate_to, *ls_migrate_state_path;
+
+static enum ls_ctl_provider parse_provider(const char *word)
+{
+    return strcasecmp(word, "lockstep") == 0 ? LS_CTL_LOCKSTEP
+           : strcasecmp(word, "galera") == 0 ? LS_CTL_GALERA
+                                             : LS_CTL_NO_PROVIDER;
+}
+
+enum ls_ctl_provider ls_migrate_target(void)
+{
+    enum ls_ctl_provider target = parse_provider(ls_migrate_to != NULL ? ls_migrate_to : "");
+
+    if (target == LS_CTL_NO_PROVIDER) {
+        ls_ctl_fail(LS_CTL_USAGE, "Give the direction as --to lockstep or --to galera");
+    }
+    return target;
+}
+
+const char *ls_migrate_name(enum ls_ctl_provider p)
+{
+    return p == LS_CTL_LOCKSTEP ? "Lockstep" : p == LS_CTL_GALERA ? "Galera" : "no provider";
+}
+
+const char *ls_migrate_word(enum ls_ctl_provider p)
+{
+    return p == LS_CTL_LOCKSTEP ? "lockstep" : "galera";
+}
+
+static const char *state_path(void)
+{
+    if (ls_migrate_state_path == NULL) {
+        const char *home = getenv("HOME");
+
+        ls_migrate_state_path = ls_ctl_format("%s/" STATE_NAME, home != NULL ? home : ".");
+    }
+    return ls_migrate_state_path;
+}
+
+static bool take_fields(const json_t *j, struct ls_migrate_plan *plan)
+{
+    json_t *addresses = json_object_get(j, "nodes");
+
+    *plan = (struct ls_migrate_plan){
+        .target = parse_provider(ls_ctl_json_get(j, "to")),
+        .position.seqno = ls_ctl_json_number(j, "seqno", -1),
+        .fenced_ms = ls_ctl_json_number(j, "fenced_ms", 0),
+        .pause_ms = ls_ctl_json_number(j, "pause_ms", 0),
+        .pause_is_bound = json_is_true(json_object_get(j, "pause_is_bound")),
+        .members = ls_ctl_json_number(j, "members", 0),
+    };
+    for (size_t i = 0; i < json_array_size(addresses); i++) {
+        if (!json_is_string(json_array_get(addresses, i))) {
+            return false;
+        }
+    }
+    if (plan->target == LS_CTL_NO_PROVIDER || json_array_size(addresses) == 0 ||
+        plan->fenced_ms <= 0 || !ls_uuid_parse(ls_ctl_json_get(j, "uuid"), &plan->position.uuid)) {
+        return false;
+    }
+    plan->addresses = json_incref(addresses);
+    plan->stamps = json_incref(json_object_get(j, "stamps"));
+    return true;
+}
+
+enum ls_rc ls_migrate_plan_load(struct ls_migrate_plan *plan, struct ls_error *err)
+{
+    char *text = NULL;
+    size_t size;
+    enum ls_rc rc = ls_file_read_small(state_path(), STATE_MAX, &text, &size, err);
+
+    *plan = (struct ls_migrate_plan){0};
+    if (rc == LS_E_NOTFOUND) {
+        return ls_error_set(err, rc,
+                            "There is no state file %.300s. Run this where you ran `lockstepctl "
+                            "migrate fence`, or name its file with --state",
+                            state_path());
+    }
+    if (rc != LS_OK) {
+        return rc;
+    }
+    json_t *j = json_loadb(text, size, 0, NULL);
+    bool valid = take_fields(j, plan);
+    json_decref(j);
+    free(text);
+    return valid ? LS_OK
+                 : ls_error_set(err, LS_E_CORRUPT,
+                                "%.300s is not the state file of a migration. Remove it, or name "
+                                "another file with --state",
+                                state_path());
+}
+
+bool ls_migrate_plan_save(const struct ls_migrate_plan *plan)
+{
+    json_t *j = json_pack(
+        "{s:s, s:s, s:I, s:I, s:I, s:b, s:I, s:O, s:O*}", "to", ls_migrate_word(plan->target),
+        "uuid", LS_UUID_STR(&plan->position.uuid), "seqno", (json_int_t)plan->position.seqno,
+        "fenced_ms", (json_int_t)plan->fenced_ms, "pause_ms", (json_int_t)plan->pause_ms,
+        "pause_is_bound", plan->pause_is_bound, "members", (json_int_t)plan->members, "nodes",
+        plan->addresses, "stamps", plan->stamps);
+    char *text = json_dumps(j, JSON_INDENT(2));
+    struct ls_error err = {.text = "out of memory"};
+    bool saved = text != NULL && ls_file_replace(state_path(), text, strlen(text), &err) == LS_OK;
+
+    if (!saved) {
+        ls_ctl_fail(LS_CTL_FAILED, "Cannot write the state file: %s. Name another with --state",
+                    err.text);
+    }
+    free(text);
+    json_decref(j);
+    return saved;
+}
+
+void ls_migrate_plan_remove(void)
+{
+    (void)ls_file_unlink(state_path(), NULL);
+}
+
+void ls_migrate_plan_free(struct ls_migrate_plan *plan)
+{
+    json_decref(plan->addresses);
+    json_decref(plan->stamps);
+    plan->addresses = plan->stamps = NULL;
+}
+
+static int compare_names(const void *a, const void *b)
+{
+    return strcmp((*(struct ls_ctl_node *const *)a)->name, (*(struct ls_ctl_node *const *)b)->name);
+}
+
+bool ls_migrate_cluster_open(struct ls_ctl_cluster *c)
+{
+    bool opened = ls_ctl_cluster_open(c);
+
+    if (c->count > 2) {
+        qsort(c->nodes + 1, c->count - 1, sizeof(struct ls_ctl_node *), compare_names);
+    }
+    return opened;
+}
+
+void ls_migrate_plan_open(const struct ls_migrate_plan *plan, struct ls_ctl_cluster *c)
+{
+    c->count = json_array_size(plan->addresses);
+    c->nodes = ls_ctl_alloc(c->count * sizeof(struct ls_ctl_node *));
+    for (size_t i = 0; i < c->count; i++) {
+        c->nodes[i] = ls_ctl_node_new(json_string_value(json_array_get(plan->addresses, i)));
+    }
+    ls_migrate_refresh(c);
+}
+
+void ls_migrate_refresh(struct ls_ctl_cluster *c)
+{
+    for (size_t i = 0; i < c->count; i++) {
+        if (c->nodes[i]->mysql == NULL || !ls_ctl_refresh(c->nodes[i])) {
+            ls_ctl_connect(c->nodes[i]);
+        }
+    }
+}
+
+struct ls_gtid ls_migrate_position(const struct ls_ctl_node *n)
+{
+    struct ls_gtid at = {.seqno = ls_ctl_status_number(n, "wsrep_last_committed", -1)};
+
+    if (!ls_uuid_parse(ls_ctl_status(n, "wsrep_local_state_uuid"), &at.uuid)) {
+        at.uuid = ls_uuid_zero;
+    }
+    return at;
+}
+
+/* InnoDB reports the change time of the .frm file. */
+static void add_stamp(struct ls_migrate_stamps *s, struct ls_ctl_node *n, const char *schema,
+                      const char *table)
+{
+    char *text = ls_ctl_value(n,
+                              "SELECT UNIX_TIMESTAMP(create_time) FROM information_schema.tables "
+                              "WHERE table_schema = '%s' AND table_name = '%s' "
+                              "AND engine = 'InnoDB'",
+                              schema, table);
+    int64_t stamp = text != NULL ? strtoll(text, NULL, 10) : 0;
+
+    if (stamp > 0) {
+        s->oldest = s->oldest == 0 || stamp < s->oldest ? stamp : s->oldest;
+        s->newest = stamp > s->newest ? stamp : s->newest;
+    }
+    free(text);
+}
+
+/* No single table tells: mariadb-upgrade, which Debian runs after a start, alters the server's,
+ * and clients alter their own. */
+struct ls_migrate_stamps ls_migrate_stamps(struct ls_ctl_node *n)
+{
+    struct ls_migrate_stamps s = {0};
+    json_t *tables = ls_ctl_rows(n, "SELECT table_schema AS s, table_name AS t "
+                                    "FROM information_schema.tables WHERE table_schema NOT IN "
+                                    "('mysql', 'sys', 'information_schema', 'performance_schema') "
+                                    "ORDER BY 1, 2 LIMIT 10");
+    json_t *table;
+    size_t i;
+
+    add_stamp(&s, n, "mysql", "innodb_table_stats");
+    json_array_foreach(tables, i, table)
+    {
+        add_stamp(&s, n, ls_ctl_json_get(table, "s"), ls_ctl_json_get(table, "t"));
+    }
+    json_decref(tables);
+    return s;
+}

@@ -1,0 +1,101 @@
+/* Builds the list of what to run on which node. */
+#include "plugin/ctl/cmd/migrate/steps.h"
+
+#include "plugin/ctl/cli/output.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+static void add_step(json_t *steps, const struct ls_ctl_cluster *c, size_t from, size_t to,
+                     const char *command)
+{
+    json_t *nodes = json_array();
+
+    for (size_t i = from; i < to; i++) {
+        json_array_append_new(nodes, ls_ctl_json_text(c->nodes[i]->name));
+    }
+    json_array_append_new(steps, json_pack("{s:o, s:s}", "nodes", nodes, "command", command));
+}
+
+static json_t *make_steps(const struct ls_ctl_cluster *c, enum ls_ctl_provider target,
+                          const char *position, bool in_turn)
+{
+    json_t *steps = json_array();
+    struct ls_ctl_buf change = {0};
+
+    ls_ctl_buf_add(&change, "lockstepctl migrate switch --yes --to %s", ls_migrate_word(target));
+    if (in_turn) {
+        for (size_t i = c->count; i-- > 0;) {
+            add_step(steps, c, i, i + 1, "systemctl stop mariadb");
+        }
+    } else {
+        add_step(steps, c, 0, c->count, "systemctl stop mariadb");
+        ls_ctl_buf_add(&change, " --position %s", position);
+    }
+    char *first = ls_ctl_format("%s --bootstrap && galera_new_cluster", change.text);
+    add_step(steps, c, 0, 1, first);
+    free(first);
+    ls_ctl_buf_add(&change, " && systemctl start mariadb");
+    if (c->count > 1) {
+        add_step(steps, c, 1, c->count, change.text);
+    }
+    ls_ctl_buf_free(&change);
+    return steps;
+}
+
+static void print_step(const json_t *step, size_t number)
+{
+    const json_t *nodes = json_object_get(step, "nodes");
+    size_t count = json_array_size(nodes);
+
+    ls_ctl_put(LS_CTL_BOLD, "%zu. On", number);
+    for (size_t i = 0; i < count; i++) {
+        ls_ctl_put(LS_CTL_BOLD, "%s %s", i > 0 ? "," : "",
+                   json_string_value(json_array_get(nodes, i)));
+    }
+    ls_ctl_say(LS_CTL_BOLD, "%s:", count > 1 ? ", at the same time" : "");
+    ls_ctl_say(LS_CTL_PLAIN, "       %s", ls_ctl_json_get(step, "command"));
+}
+
+json_t *ls_migrate_predict_steps(const struct ls_ctl_cluster *c, enum ls_ctl_provider target,
+                                 bool in_turn)
+{
+    json_t *steps = make_steps(c, target, "UUID:SEQNO", in_turn);
+
+    ls_ctl_say(LS_CTL_PLAIN, "Do not run these yet. After the fence, the steps will be:");
+    for (size_t i = 0; i < json_array_size(steps); i++) {
+        print_step(json_array_get(steps, i), i + 1);
+    }
+    return steps;
+}
+
+void ls_migrate_print_steps(const struct ls_ctl_cluster *c, const struct ls_migrate_plan *plan,
+                            bool in_turn)
+{
+    bool arbitrator = plan->members > (int64_t)c->count;
+    char *position =
+        ls_ctl_format("%s:%" PRId64, LS_UUID_STR(&plan->position.uuid), plan->position.seqno);
+    json_t *steps = make_steps(c, plan->target, position, in_turn);
+
+    ls_ctl_say(LS_CTL_GOOD, "Writes are fenced, and every node is at %s.", position);
+    if (in_turn && c->count > 1 && plan->target == LS_CTL_GALERA) {
+        ls_ctl_say(LS_CTL_WARN, "The nodes are not isolated, so they stop at different seqnos, and "
+                                "Galera sends an SST to all but the first.");
+    }
+    ls_ctl_say(LS_CTL_PLAIN,
+               "Start `lockstepctl migrate verify` here, which waits for the cluster. "
+               "Meanwhile run these steps as root%s:",
+               arbitrator ? ", after `systemctl stop garb` on the arbitrator" : "");
+    for (size_t i = 0; i < json_array_size(steps); i++) {
+        print_step(json_array_get(steps, i), i + 1);
+    }
+    if (arbitrator) {
+        ls_ctl_say(LS_CTL_PLAIN,
+                   "Then install %s's arbitrator in place of the old one, and start it.",
+                   ls_migrate_name(plan->target));
+    }
+    ls_ctl_say(LS_CTL_PLAIN, "To call it off before step 1: lockstepctl migrate unfence");
+    ls_ctl_print_json(json_pack("{s:s, s:s, s:b, s:o}", "to", ls_migrate_word(plan->target),
+                                "position", position, "isolated", !in_turn, "steps", steps));
+    free(position);
+}

@@ -1,0 +1,534 @@
+/* lockstepctl migrate switch: prepares one stopped node for the other provider. Everything is
+ * checked before the first change, and each change can be repeated. */
+#include "plugin/ctl/cmd/migrate/switch.h"
+
+#include "gcomm/log/names.h"
+#include "gcomm/options/provider_options.h"
+#include "plugin/ctl/cli/option_file.h"
+#include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cmd/migrate/plan.h"
+#include "plugin/ctl/cmd/migrate/removed.h"
+#include "plugin/ctl/cmd/migrate/stopped.h"
+#include "plugin/ctl/host/open_invitations.h"
+#include "plugin/ctl/host/option_edits.h"
+#include "plugin/ctl/os/edit.h"
+#include "sst/state/grastate.h"
+#include "wsrep/base/logger.h"
+#include "wsrep/os/file.h"
+
+#include <inttypes.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define LOCKSTEP_LIBRARY "/usr/lib/lockstep/liblockstep.so"
+#define GALERA_LIBRARY "/usr/lib/galera/libgalera_smm.so"
+#define GRASTATE_MAX 65536
+
+static const char *position_text, *library, *datadir, *tune_text;
+static bool bootstrap, rebuild;
+
+static const struct ls_ctl_option options[] = {
+    {"to", "PROVIDER", "`lockstep` or `galera`. Required.", .text = &ls_migrate_to},
+    {"position", "UUID:SEQNO",
+     "Refuse unless the node stopped at this position, which `migrate "
+     "fence` prints.",
+     .text = &position_text},
+    {"bootstrap", NULL,
+     "This node will be bootstrapped. With `--position`, mark it as safe for that; "
+     "without, check that it stopped last.",
+     .flag = &bootstrap},
+    {"rebuild", NULL,
+     "Discard this node's position, so that it receives an SST from the switched cluster. Commits "
+     "that only this node has are lost.",
+     .flag = &rebuild},
+    {"tune", "WAY",
+     "Towards Lockstep, also write the setting that saves a sync in each commit. `safe`: "
+     "`innodb_flush_log_at_trx_commit=0`, which loses no commit, unless a cluster manager picks "
+     "the bootstrap node. "
+     "`galera`: `cluster.guarantees=galera`, for Galera's guarantees at its speed. Use the same on "
+     "every node.",
+     .text = &tune_text},
+    {"provider", "FILE",
+     "The provider's library. Default: `" LOCKSTEP_LIBRARY "` or `" GALERA_LIBRARY "`.",
+     .text = &library},
+    {"datadir", "DIR", "The data directory. Default: from the option files, else `/var/lib/mysql`.",
+     .text = &datadir},
+    {0}};
+
+struct job {
+    enum ls_ctl_provider target;
+    bool configured; /* the option files name the target already */
+    char data_dir[PATH_MAX];
+    char cache_name[PATH_MAX];
+    struct ls_provider_settings settings;
+    char *grastate_path;
+    struct ls_grastate state;
+    char *state_dir; /* of grastate.dat and the fence */
+    struct ls_fence fence;
+    bool has_fence;
+    enum ls_migrate_fate fate;
+    enum ls_migrate_tune tune;
+    struct ls_migrate_edits edits;
+    json_t *stale; /* paths to remove */
+};
+
+static void discard_line(enum ls_logger_level level, const char *text)
+{
+}
+
+/* Also shows whether Lockstep starts with these options. */
+static enum ls_ctl_exit read_settings(struct job *job)
+{
+    char *data = ls_ctl_server_setting("datadir");
+    char *home = ls_ctl_server_setting("wsrep_data_home_dir");
+    char *text = ls_ctl_server_setting("wsrep_provider_options");
+    struct ls_provider_options *parsed = NULL;
+    struct ls_error err = {0};
+
+    snprintf(job->data_dir, sizeof(job->data_dir), "%s",
+             datadir != NULL ? datadir
+             : data != NULL  ? data
+                             : "/var/lib/mysql");
+    ls_logger_set_sink(discard_line);
+    enum ls_rc rc = ls_provider_options_create(
+        home != NULL && home[0] == '/' ? home : job->data_dir, NULL, &parsed, &err);
+    if (rc == LS_OK) {
+        rc = ls_provider_options_load(parsed, text, &err);
+        ls_provider_options_get(parsed, &job->settings);
+        ls_provider_options_text(parsed, "gcache.name", job->cache_name, sizeof(job->cache_name));
+        ls_provider_options_destroy(parsed);
+    }
+    free(data);
+    free(home);
+    free(text);
+    return rc == LS_OK ? LS_CTL_OK
+                       : ls_ctl_fail(LS_CTL_REFUSED,
+                                     "wsrep_provider_options: %s. Correct that in "
+                                     "the option file. Nothing was changed",
+                                     err.text);
+}
+
+static enum ls_ctl_exit check_library(struct job *job)
+{
+    char *current = ls_ctl_server_setting("wsrep_provider");
+
+    if (library == NULL) {
+        library = job->target == LS_CTL_LOCKSTEP ? LOCKSTEP_LIBRARY : GALERA_LIBRARY;
+    }
+    if (current == NULL) {
+        return ls_ctl_fail(LS_CTL_REFUSED, "No option file sets wsrep_provider. Name the server's "
+                                           "file with --defaults-file");
+    }
+    const char *file = strrchr(current, '/');
+    job->configured = ls_file_is_same(current, library) ||
+                      strstr(file != NULL ? file : current, ls_migrate_word(job->target)) != NULL;
+    free(current);
+    if (library[0] != '/' || !ls_file_exists(library)) {
+        return ls_ctl_fail(LS_CTL_REFUSED,
+                           "There is no %s. Install %s, or give the absolute path "
+                           "of its library with --provider",
+                           library, ls_migrate_name(job->target));
+    }
+    return LS_CTL_OK;
+}
+
+/* Relative paths start at the data directory, as for the server. For free(). */
+static char *path_in(const struct job *job, const char *dir, const char *name)
+{
+    return name[0] == '/'  ? ls_ctl_format("%s", name)
+           : dir[0] == '/' ? ls_ctl_format("%s/%s", dir, name)
+                           : ls_ctl_format("%s/%s/%s", job->data_dir, dir, name);
+}
+
+/* Galera writes grastate.dat before the server has shut InnoDB down, so that file cannot tell. */
+static bool is_running(const struct job *job)
+{
+    static const char *const names[] = {"aria_log_control", "ibdata1"};
+    bool locked = false;
+
+    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+        char *path = ls_ctl_format("%s/%s", job->data_dir, names[i]);
+
+        locked = locked || ls_service_is_locked(path);
+        free(path);
+    }
+    return locked;
+}
+
+static enum ls_ctl_exit read_state(struct job *job)
+{
+    struct ls_error err = {0};
+    char *text = NULL;
+    size_t size;
+
+    job->state_dir = path_in(job, job->settings.base_dir, ".");
+    job->has_fence = ls_fence_read(job->state_dir, &job->fence, NULL) != LS_E_NOTFOUND;
+    job->grastate_path = path_in(job, job->settings.base_dir, "grastate.dat");
+    enum ls_rc rc = ls_file_read_small(job->grastate_path, GRASTATE_MAX, &text, &size, &err);
+    if (rc == LS_OK) {
+        rc = ls_grastate_parse(text, size, &job->state, &err);
+    }
+    free(text);
+    return rc == LS_OK ? LS_CTL_OK
+                       : ls_ctl_fail(LS_CTL_FAILED,
+                                     "Cannot read the position in %s: %s. Run this "
+                                     "as root, on the node",
+                                     job->grastate_path, err.text);
+}
+
+static enum ls_ctl_exit decide(struct job *job, const struct ls_gtid *wanted)
+{
+    struct ls_migrate_stopped node = {.target = job->target,
+                                      .configured = job->configured,
+                                      .bootstrap = bootstrap,
+                                      .rebuild = rebuild,
+                                      .wanted = wanted,
+                                      .state = job->state,
+                                      .fence = job->has_fence ? &job->fence : NULL};
+    enum ls_ctl_exit code = ls_migrate_decide(&node, &job->fate);
+
+    if (job->fate == LS_MIGRATE_RESTORE) {
+        job->state.position = job->fence.position;
+    }
+    return code;
+}
+
+/* A node that stays with Lockstep remembers the fence: other nodes may have been switched at it. */
+static bool keeps_fence(const struct job *job)
+{
+    return job->has_fence && job->target == LS_CTL_LOCKSTEP && job->configured;
+}
+
+static void add_stale(struct job *job, const char *dir, const char *name)
+{
+    char *path = path_in(job, dir, name);
+    json_t *text = json_string_nocheck(path);
+    bool wanted = ls_file_exists(path);
+
+    for (size_t i = 0; i < json_array_size(job->stale); i++) {
+        const char *listed = json_string_value(json_array_get(job->stale, i));
+
+        /* A directory may be listed twice. A link and its file are two names, and both must go. */
+        wanted = wanted && !(strcmp(strrchr(path, '/'), strrchr(listed, '/')) == 0 &&
+                             ls_file_is_same(path, listed));
+    }
+    if (wanted) {
+        json_array_append(job->stale, text);
+    }
+    json_decref(text);
+    free(path);
+}
+
+/* A host named lockstep-1 has logs of its own that begin like these. */
+static bool is_provider_file(const char *name)
+{
+    static const char *const others[] = {
+        "lockstep-empty.log",       "lockstep-recovery.log",      "lockstep-failed-donor.log",
+        "lockstep-mismatches.dat",  "lockstep-differences.dat",   "lockstep-differs.dat",
+        "lockstep-outnumbered.dat", "lockstep-no-arbitrator.dat", "lockstep-replicated.dat",
+        "lockstep-no-quorum.dat",   "lockstep-reported.dat",      "lockstep-gtid-domain.dat",
+        "lockstep-changed.dat",     "lockstep-recovery.sock",     "lockstep-recovery.pid",
+        "lockstep-view.err",        "lockstep-view.sql",          "lockstep-view.txt",
+        "lockstep-change.dat",      "lockstep-binlog.dat",        "lockstep-jobs.dat",
+        "lockstep-take-over.dat",   "lockstep-members.log",       "lockstep-scrub.dat"};
+
+    for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++) {
+        if (strcmp(name, others[i]) == 0) {
+            return true;
+        }
+    }
+    return ls_names_is_ours(name);
+}
+
+static void add_stale_log(struct job *job, const char *dir)
+{
+    struct ls_file_list list = {0};
+    char *full = path_in(job, dir, "");
+
+    if (ls_file_list_dir(full, "lockstep-", "", &list, NULL) == LS_OK) {
+        for (size_t i = 0; i < list.count; i++) {
+            if (is_provider_file(list.names[i])) {
+                add_stale(job, dir, list.names[i]);
+            }
+        }
+        ls_file_list_free(&list);
+    }
+    free(full);
+}
+
+/* After a clean shutdown the database has all that the old provider's files hold. Files of the
+ * target are left from an earlier time, unless the node has been switched before. */
+static void find_stale(struct job *job)
+{
+    if (job->target == LS_CTL_GALERA || !job->configured) {
+        add_stale_log(job, job->settings.gcache_dir);
+        add_stale_log(job, job->settings.base_dir);
+    }
+    if (job->target == LS_CTL_LOCKSTEP || !job->configured) {
+        add_stale(job, job->settings.gcache_dir, job->cache_name);
+    }
+    add_stale(job, job->settings.base_dir, "gvwstate.dat");
+}
+
+static void print_position(const struct job *job)
+{
+    const struct ls_gtid *at = &job->state.position;
+
+    if (job->fate == LS_MIGRATE_RESTORE) {
+        ls_ctl_say(LS_CTL_PLAIN,
+                   "This node crashed at the fence, with its data on disk up to %s:%" PRId64 ".",
+                   LS_UUID_STR(&at->uuid), at->seqno);
+    } else if (at->seqno >= 0) {
+        ls_ctl_say(LS_CTL_PLAIN, "This node stopped cleanly at %s:%" PRId64 ".",
+                   LS_UUID_STR(&at->uuid), at->seqno);
+    }
+    if (job->fate == LS_MIGRATE_DISCARD) {
+        ls_ctl_warn("%sIt will receive an SST, and commits that only it has will be lost",
+                    rebuild || at->seqno < 0 ? "This node's position is discarded. "
+                                             : "This node went past the fence. ");
+    } else if (bootstrap && job->has_fence && job->fence.passed) {
+        ls_ctl_warn("An earlier fence covered more nodes. If one of them runs Galera, do not "
+                    "bootstrap this node: switch it without --bootstrap");
+    }
+    if (keeps_fence(job) && !job->fence.lifted) {
+        ls_ctl_warn("This lifts the fence on this node. If any node has been started with Galera, "
+                    "two clusters will take writes, and those of one will be lost");
+    }
+}
+
+static void offer_tuning(const struct job *job)
+{
+    char *flush = ls_ctl_server_setting("innodb_flush_log_at_trx_commit");
+    bool lazy = flush != NULL && (strcmp(flush, "0") == 0 || strcmp(flush, "2") == 0);
+
+    if (job->target == LS_CTL_LOCKSTEP && job->tune == LS_MIGRATE_TUNE_NONE && !lazy &&
+        job->settings.log_sync_majority) {
+        ls_ctl_say(
+            LS_CTL_PLAIN,
+            "With these settings each commit syncs both the write-set log and InnoDB. To save one "
+            "sync, run this with --tune safe; under a cluster manager, with --tune galera.");
+    }
+    if (job->tune == LS_MIGRATE_TUNE_GALERA && lazy) {
+        ls_ctl_warn(
+            "innodb_flush_log_at_trx_commit is %s, so no commit will wait for a sync, and a "
+            "power cut of all nodes loses the last ones. To prevent that, set it to 1 in the "
+            "option file",
+            flush);
+    }
+    free(flush);
+}
+
+/* With both logs unsynced, commits would be lost. */
+static enum ls_ctl_exit check_tuning(const struct job *job)
+{
+    if (job->tune == LS_MIGRATE_TUNE_SAFE && !job->settings.log_sync_majority) {
+        return ls_ctl_fail(LS_CTL_REFUSED,
+                           "--tune safe needs a synced write-set log. Remove log.sync=none and "
+                           "cluster.guarantees from wsrep_provider_options. Nothing was changed");
+    }
+    return LS_CTL_OK;
+}
+
+static void print_plan(const struct job *job)
+{
+    size_t stale = json_array_size(job->stale);
+
+    print_position(job);
+    for (size_t i = 0; i < job->edits.count; i++) {
+        const struct ls_migrate_edit *e = &job->edits.items[i];
+
+        if (!e->kept) {
+            ls_ctl_say(LS_CTL_PLAIN, "%s, line %d: %s %s%s", e->path, e->line, e->name,
+                       e->value == NULL ? "is commented out" : "becomes ",
+                       e->value == NULL      ? ""
+                       : e->value[0] == '\0' ? "empty"
+                                             : e->value);
+        }
+        for (size_t k = 0; k < sizeof(e->added) / sizeof(e->added[0]); k++) {
+            if (e->added[k] != NULL) {
+                ls_ctl_say(LS_CTL_PLAIN, "%s: %s is added", e->path, e->added[k]);
+            }
+        }
+    }
+    if (job->target == LS_CTL_LOCKSTEP) {
+        ls_migrate_warn_of_removed();
+    }
+    offer_tuning(job);
+    if (stale > 0) {
+        ls_ctl_say(LS_CTL_PLAIN, "Files of the providers to remove: %zu, such as %s", stale,
+                   json_string_value(json_array_get(job->stale, 0)));
+    }
+    if (bootstrap && !job->state.safe_to_bootstrap) {
+        ls_ctl_say(LS_CTL_PLAIN, "%s: safe_to_bootstrap becomes 1", job->grastate_path);
+    }
+}
+
+static enum ls_rc write_position(const struct job *job, struct ls_error *err)
+{
+    struct ls_gtid at = job->state.position;
+
+    if (job->fate == LS_MIGRATE_DISCARD) {
+        at = (struct ls_gtid){ls_uuid_zero, LS_SEQNO_UNDEFINED};
+    } else if (job->fate != LS_MIGRATE_RESTORE && (!bootstrap || job->state.safe_to_bootstrap)) {
+        return LS_OK;
+    }
+    char *text = ls_ctl_format("# GALERA saved state\nversion: 2.1\nuuid:    %s\nseqno:   %" PRId64
+                               "\nsafe_to_bootstrap: %d\n",
+                               LS_UUID_STR(&at.uuid), at.seqno, bootstrap);
+    enum ls_rc rc = ls_service_edit_file(job->grastate_path, false, text, strlen(text), err);
+
+    free(text);
+    return rc;
+}
+
+static enum ls_rc end_fence(const struct job *job, struct ls_error *err)
+{
+    struct ls_fence lifted = job->fence;
+    char text[LS_FENCE_TEXT_SIZE];
+
+    if (!keeps_fence(job)) {
+        return job->has_fence ? ls_fence_remove(job->state_dir, err) : LS_OK;
+    }
+    lifted.lifted = true;
+    ls_fence_format(&lifted, text);
+    char *path = ls_ctl_format("%s/" LS_FENCE_FILE, job->state_dir);
+    enum ls_rc rc = ls_service_edit_file(path, false, text, strlen(text), err);
+
+    free(path);
+    return rc;
+}
+
+/* Their listener has port 4568, on which Galera receives an IST, and exits with the last one. They
+ * belong to the server of the default option files. */
+static enum ls_rc cancel_invitations(struct ls_error *err)
+{
+    size_t open;
+    int lock;
+
+    if (ls_ctl_file_choice.none || ls_ctl_file_choice.only != NULL ||
+        !ls_file_exists(LS_LEDGER_DIR)) {
+        return LS_OK;
+    }
+    enum ls_rc rc = ls_ledger_lock(&lock, err);
+    rc = rc != LS_OK ? rc : ls_ledger_sweep(true, &open, err);
+    ls_file_close(lock);
+    return rc;
+}
+
+/* The option files follow the other changes: once they name the target, its files count as in use.
+ * The fence holds until then. */
+static enum ls_ctl_exit change(const struct job *job)
+{
+    struct ls_error err = {0};
+    enum ls_rc rc = write_position(job, &err);
+
+    for (size_t i = 0; i < json_array_size(job->stale) && rc == LS_OK; i++) {
+        rc = ls_file_unlink(json_string_value(json_array_get(job->stale, i)), &err);
+    }
+    if (rc == LS_OK && job->target == LS_CTL_GALERA) {
+        rc = cancel_invitations(&err);
+    }
+    if (rc == LS_OK) {
+        rc = ls_migrate_edits_apply(&job->edits, &err);
+    }
+    if (rc == LS_OK) {
+        rc = end_fence(job, &err);
+    }
+    if (rc != LS_OK) {
+        return ls_ctl_fail(LS_CTL_FAILED,
+                           "The switch is incomplete: %s. Fix that, or make the "
+                           "change by hand, and repeat this command",
+                           err.text);
+    }
+    ls_ctl_say(LS_CTL_GOOD, "This node is ready for %s. Start it with: %s",
+               ls_migrate_name(job->target),
+               bootstrap ? "galera_new_cluster" : "systemctl start mariadb");
+    ls_ctl_print_json(json_pack("{s:s, s:I, s:b, s:b}", "to", ls_migrate_word(job->target), "seqno",
+                                (json_int_t)job->state.position.seqno, "bootstrap", bootstrap,
+                                "needs_sst", job->fate == LS_MIGRATE_DISCARD));
+    return LS_CTL_OK;
+}
+
+static enum ls_ctl_exit switch_node(struct job *job, const struct ls_gtid *wanted)
+{
+    enum ls_ctl_exit code = check_library(job);
+
+    code = code != LS_CTL_OK ? code : read_settings(job);
+    code = code != LS_CTL_OK ? code : check_tuning(job);
+    if (code == LS_CTL_OK && is_running(job)) {
+        return ls_ctl_fail(LS_CTL_REFUSED, "A server is running on %s. %s. Nothing was changed",
+                           job->data_dir,
+                           job->configured ? "Its option files name the new provider "
+                                             "already"
+                                           : "Stop it first");
+    }
+    code = code != LS_CTL_OK ? code : read_state(job);
+    code = code != LS_CTL_OK ? code : decide(job, wanted);
+    if (code != LS_CTL_OK) {
+        return code;
+    }
+    ls_migrate_edits_find(&job->edits, job->target, library,
+                          job->target == LS_CTL_LOCKSTEP && !keeps_fence(job), job->tune);
+    find_stale(job);
+    print_plan(job);
+    return ls_ctl_confirm(&code, "Switch this node to %s?", ls_migrate_name(job->target))
+               ? change(job)
+               : code;
+}
+
+static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
+{
+    struct job job = {.target = ls_migrate_target()};
+    struct ls_gtid wanted;
+
+    if (job.target == LS_CTL_NO_PROVIDER) {
+        return LS_CTL_USAGE;
+    }
+    if (position_text != NULL && (!ls_gtid_parse(position_text, &wanted) || wanted.seqno < 0)) {
+        return ls_ctl_fail(LS_CTL_USAGE, "--position: '%s' is not a UUID:SEQNO", position_text);
+    }
+    if (datadir != NULL && datadir[0] != '/') {
+        return ls_ctl_fail(LS_CTL_USAGE, "--datadir: '%s' is not an absolute path", datadir);
+    }
+    if (rebuild && bootstrap) {
+        return ls_ctl_fail(LS_CTL_USAGE, "--rebuild and --bootstrap exclude each other");
+    }
+    if (tune_text != NULL) {
+        job.tune = strcmp(tune_text, "safe") == 0     ? LS_MIGRATE_TUNE_SAFE
+                   : strcmp(tune_text, "galera") == 0 ? LS_MIGRATE_TUNE_GALERA
+                                                      : LS_MIGRATE_TUNE_NONE;
+        if (job.tune == LS_MIGRATE_TUNE_NONE) {
+            return ls_ctl_fail(LS_CTL_USAGE, "--tune: '%s' is neither safe nor galera", tune_text);
+        }
+        if (job.target != LS_CTL_LOCKSTEP) {
+            return ls_ctl_fail(LS_CTL_USAGE, "--tune is only for --to lockstep");
+        }
+    }
+    job.stale = json_array();
+    enum ls_ctl_exit code = switch_node(&job, position_text != NULL ? &wanted : NULL);
+    ls_migrate_edits_free(&job.edits);
+    json_decref(job.stale);
+    free(job.grastate_path);
+    free(job.state_dir);
+    return code;
+}
+
+const struct ls_ctl_command ls_ctl_migrate_switch_command = {
+    .name = "migrate switch",
+    .summary = "Prepare this stopped node for the other provider",
+    .description =
+        "Run it as root on each node, after a clean shutdown. It checks the position in "
+        "`grastate.dat`, removes the write-set log and `galera.cache`, and changes "
+        "`wsrep_provider` in the option files. Towards Lockstep it loads the status plugin. "
+        "Towards "
+        "Galera it removes that plugin, its settings and Lockstep's own options, and sets "
+        "`innodb_flush_log_at_trx_commit=1`. Old lines stay as comments.\n\n"
+        "A node that went past its fence loses its position, and receives an SST.\n\n"
+        "It can be repeated, also towards the provider that the node came from. That lifts the "
+        "fence on this node.",
+    .options = options,
+    .flags = LS_CTL_CHANGES,
+    .run = run,
+};

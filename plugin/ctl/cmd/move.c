@@ -1,0 +1,322 @@
+/* lockstepctl move: gives the local node the address that its machine has now.
+ *
+ * At a new address a node cannot tell itself from a copy, and joins only where its list leads (rule
+ * 34). The operator says here that it is the member, so the addresses in its log go into the list.
+ * Every step can be repeated. */
+#include "plugin/ctl/cmd/move.h"
+
+#include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/host/address_options.h"
+#include "plugin/ctl/host/arbitrator.h"
+#include "plugin/ctl/host/node_files.h"
+#include "plugin/ctl/host/node_options.h"
+#include "plugin/ctl/host/server.h"
+#include "plugin/ctl/host/service.h"
+#include "plugin/ctl/host/tls_files.h"
+#include "plugin/ctl/os/host.h"
+#include "plugin/ctl/os/pinned.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define PROBE_US 2000000
+#define HOSTS_MAX 64
+
+static struct ls_ctl_list given_peers;
+
+static const struct ls_ctl_option options[] = {
+    {"address", "HOST[:PORT]",
+     "Where the other nodes reach this one now. Default: the machine's only address, and the port "
+     "that the node has.",
+     .text = &ls_setup_options.address},
+    {"peer", "HOST[:PORT]",
+     "The present address of another node, if this one knows none that is still valid. May be "
+     "repeated.",
+     .list = &given_peers},
+    {"start-command", "COMMAND", "As for `join`.", .text = &ls_setup_options.start_command},
+    {"stop-command", "COMMAND", "As for `join`.", .text = &ls_setup_options.stop_command},
+    {0}};
+
+static bool is_same(const struct ls_address *a, const struct ls_address *b)
+{
+    return strcmp(a->host, b->host) == 0 && a->port == b->port;
+}
+
+static enum ls_ctl_exit parse(const char *option, const char *text, uint16_t port,
+                              struct ls_address *out)
+{
+    if (ls_address_parse_setting(text, port, out, NULL) != LS_OK || !ls_setup_is_host(out->host) ||
+        out->port == 0) {
+        return ls_ctl_fail(LS_CTL_USAGE,
+                           "--%s: '%s' is not a host name or IP address, with or without a port",
+                           option, text);
+    }
+    return LS_CTL_OK;
+}
+
+/* A host name stays: it is the name server that has a new address for it. */
+static enum ls_ctl_exit choose_address(struct ls_setup_member *m)
+{
+    if (ls_setup_options.address != NULL) {
+        return parse("address", ls_setup_options.address, m->address.port, &m->address);
+    }
+    if (ls_address_is_numeric(m->address.host)) {
+        m->address.host[0] = '\0';
+    }
+    return ls_setup_find_host(m);
+}
+
+static bool is_of_this_machine(const char *host)
+{
+    char hosts[HOSTS_MAX][LS_HOST_SIZE];
+    size_t count = ls_host_addresses(hosts, HOSTS_MAX);
+
+    for (size_t i = 0; i < count && i < HOSTS_MAX; i++) {
+        if (strcmp(hosts[i], host) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The running server answers at all addresses of its machine. Behind a name or NAT that cannot be
+ * told from another node, except by stopping it. */
+static enum ls_ctl_exit check_free(const struct ls_address *old, const struct ls_address *now)
+{
+    bool may_be_own = now->port == old->port && ls_setup_server_runs();
+
+    if (is_same(old, now) || (may_be_own && is_of_this_machine(now->host)) ||
+        ls_pinned_probe(now, PROBE_US, NULL) != LS_OK) {
+        return LS_CTL_OK;
+    }
+    return ls_ctl_fail(LS_CTL_REFUSED,
+                       "Something answers at %s already, and nothing was changed. Give an address "
+                       "of this machine%s",
+                       ls_setup_address(now).text,
+                       may_be_own ? ". If it is one, stop the server and repeat this command" : "");
+}
+
+/* ---- the list ---- */
+
+/* Skips the address that this node has left. */
+static void add_peer(struct ls_ctl_buf *peers, const char *text, const struct ls_address *old)
+{
+    struct ls_address a;
+
+    if (ls_address_parse_setting(text, LS_SETUP_PORT, &a, NULL) == LS_OK && !is_same(&a, old)) {
+        ls_setup_peers_add(peers, text);
+    }
+}
+
+/* The newest come first, because the list has a limit. */
+static enum ls_rc collect_peers(const struct ls_address *old, const struct ls_address *now,
+                                struct ls_ctl_buf *peers, struct ls_error *err)
+{
+    char *datadir = ls_ctl_default_datadir(), *rest = NULL;
+    json_t *position = ls_ctl_position_read(datadir, err), *address;
+    struct ls_ctl_buf listed = {0};
+    enum ls_rc rc = position != NULL ? ls_setup_peers_add_listed(&listed, err) : err->code;
+    size_t i;
+
+    ls_setup_peers_add(peers, ls_setup_address(now).text);
+    for (i = 0; i < given_peers.count; i++) {
+        ls_setup_peers_add(peers, given_peers.items[i]);
+    }
+    json_array_foreach(json_object_get(position, "peer_addresses"), i, address)
+    {
+        ls_setup_peers_add(peers, json_string_value(address));
+    }
+    for (char *entry = listed.text != NULL ? strtok_r(listed.text, ",", &rest) : NULL;
+         entry != NULL; entry = strtok_r(NULL, ",", &rest)) {
+        add_peer(peers, entry, old);
+    }
+    ls_ctl_buf_free(&listed);
+    json_decref(position);
+    free(datadir);
+    return rc;
+}
+
+/* ---- the certificate ---- */
+
+/* The hosts of a certificate with `now` in place of `old`, for free(). */
+static char *replace_host(char *hosts, const char *old, const char *now)
+{
+    struct ls_ctl_buf out = {0};
+    char *rest = NULL;
+
+    for (char *host = strtok_r(hosts, ",", &rest); host != NULL;
+         host = strtok_r(NULL, ",", &rest)) {
+        if (strcmp(host, now) != 0 && (strcmp(host, old) != 0 || !ls_address_is_numeric(old))) {
+            ls_ctl_buf_add(&out, "%s,", host);
+        }
+    }
+    ls_ctl_buf_add(&out, "%s", now);
+    return out.text;
+}
+
+static enum ls_rc reissue(const struct ls_setup_ca *ca, const char *old, const char *now,
+                          struct ls_error *err)
+{
+    char *key = ls_ctl_tls_read(LS_SETUP_NODE_TLS_DIR, LS_TLS_KEY, err), *cert = NULL;
+    char *former = key != NULL ? ls_ctl_tls_read(LS_SETUP_NODE_TLS_DIR, LS_TLS_CERT, err) : NULL;
+    struct ls_x509_info info;
+    enum ls_rc rc = former != NULL ? ls_x509_describe(former, &info, err) : err->code;
+    char *hosts = rc == LS_OK ? replace_host(info.hosts, old, now) : NULL;
+
+    rc = rc != LS_OK ? rc : ls_setup_ca_issue(ca, key, info.name, hosts, &cert, err);
+    if (rc == LS_OK) {
+        rc = ls_setup_put(LS_SETUP_NODE_TLS_DIR, LS_TLS_CERT, 0644, NULL, cert, err);
+    }
+    free(hosts);
+    free(cert);
+    free(former);
+    free(key);
+    return rc;
+}
+
+/* ---- the steps ---- */
+
+/* The log is read after the stop, when it has the last members. The option file comes last, because
+ * it has the old address, which the other steps need. */
+static enum ls_rc carry_out(struct ls_ctl_node *n, const struct ls_setup_ca *ca,
+                            const struct ls_address *old, const struct ls_setup_member *m,
+                            struct ls_error *err)
+{
+    struct ls_ctl_buf peers = {0};
+    enum ls_rc rc = ls_setup_server_stop(err);
+
+    rc = rc != LS_OK ? rc : collect_peers(old, &m->address, &peers, err);
+    rc = rc != LS_OK ? rc : reissue(ca, old->host, m->address.host, err);
+    rc = rc != LS_OK ? rc : ls_setup_settings_move(&m->address, peers.text, err);
+    ls_ctl_buf_free(&peers);
+    return rc != LS_OK ? rc : ls_setup_server_start(n, err);
+}
+
+static enum ls_ctl_exit show_plan(const struct ls_address *old, const struct ls_setup_member *m)
+{
+    struct ls_ctl_buf peers = {0};
+    struct ls_error err;
+
+    if (collect_peers(old, &m->address, &peers, &err) != LS_OK) {
+        ls_ctl_buf_free(&peers);
+        return ls_ctl_fail(LS_CTL_FAILED, "%s", err.text);
+    }
+    ls_ctl_say(LS_CTL_BOLD, "Moving %s of cluster %s from %s to %s:", m->name, m->cluster,
+               ls_setup_address(old).text, ls_setup_address(&m->address).text);
+    if (ls_setup_server_runs()) {
+        ls_ctl_say(LS_CTL_PLAIN, "  - Stop the server");
+    }
+    ls_ctl_say(LS_CTL_PLAIN, "  - Issue a certificate for %s", m->address.host);
+    ls_ctl_say(LS_CTL_PLAIN, "  - Write that address and the list %s to %s", peers.text,
+               ls_setup_settings_path());
+    ls_ctl_say(LS_CTL_PLAIN, "  - Start the server");
+    ls_ctl_buf_free(&peers);
+    if (!is_same(old, &m->address) && !ls_setup_server_runs() &&
+        ls_pinned_probe(old, PROBE_US, NULL) == LS_OK) {
+        ls_ctl_warn("Something still answers at %s. If that is %s, this machine is a clone: do not "
+                    "move it, but remove %s and run an invitation",
+                    ls_setup_address(old).text, m->name, ls_setup_settings_path());
+    }
+    return LS_CTL_OK;
+}
+
+static enum ls_ctl_exit move(struct ls_ctl_node *n, const struct ls_setup_ca *ca,
+                             const struct ls_address *old, const struct ls_setup_member *m)
+{
+    struct ls_error err;
+
+    if (is_same(old, &m->address) && ls_ctl_connect(n) && ls_ctl_is_synced(n)) {
+        ls_ctl_say(LS_CTL_GOOD, "%s is Synced at %s. Nothing was changed.", m->name,
+                   ls_setup_address(old).text);
+        ls_setup_print_result(m, ls_setup_settings_path(), false);
+        return LS_CTL_OK;
+    }
+    ls_ctl_disconnect(n);
+    enum ls_ctl_exit code = show_plan(old, m);
+    if (code == LS_CTL_OK &&
+        ls_ctl_confirm(&code, "Is this machine %s itself, and no copy of it?", m->name)) {
+        enum ls_rc rc = carry_out(n, ca, old, m, &err);
+
+        if (rc == LS_E_TIMEOUT) {
+            return ls_ctl_fail(LS_CTL_PROBLEM,
+                               "%s. Start the other nodes. If they have new addresses too, repeat "
+                               "this command with --peer",
+                               err.text);
+        }
+        if (rc != LS_OK) {
+            return ls_setup_failed(&err);
+        }
+        ls_ctl_say(LS_CTL_GOOD,
+                   "%s is Synced at %s. The other nodes need no change, but load balancers may.",
+                   m->name, ls_setup_address(&m->address).text);
+    }
+    if (code == LS_CTL_OK) {
+        ls_setup_print_result(m, ls_setup_settings_path(), true);
+    }
+    return code;
+}
+
+static enum ls_ctl_exit check(struct ls_setup_settings *s, struct ls_setup_ca *ca)
+{
+    enum ls_ctl_exit code = ls_setup_begin();
+    struct ls_address peer;
+    struct ls_error err;
+
+    for (size_t i = 0; i < given_peers.count && code == LS_CTL_OK; i++) {
+        code = parse("peer", given_peers.items[i], LS_SETUP_PORT, &peer);
+    }
+    if (code != LS_CTL_OK) {
+        return code;
+    }
+    if (ls_setup_settings_read(s, &err) != LS_OK) {
+        return ls_ctl_fail(LS_CTL_FAILED, "%s", err.text);
+    }
+    if (!s->exists && ls_setup_is_arbitrator()) {
+        return ls_ctl_fail(LS_CTL_REFUSED, "An arbitrator needs no move: restart it");
+    }
+    if (!s->exists || s->bootstraps) {
+        return ls_ctl_fail(LS_CTL_REFUSED,
+                           "Neither 'init' nor 'join' has set this machine up, and nothing was "
+                           "changed. In its option file, set wsrep_node_address and add another "
+                           "node to wsrep_cluster_address. Then restart the server");
+    }
+    if (ls_setup_ca_open(LS_SETUP_NODE_TLS_DIR, ca, &err) != LS_OK) {
+        return ls_ctl_fail(LS_CTL_FAILED, "Cannot issue a certificate, and nothing was changed: %s",
+                           err.text);
+    }
+    return LS_CTL_OK;
+}
+
+static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
+{
+    struct ls_setup_settings s = {0};
+    struct ls_setup_ca ca = {0};
+    enum ls_ctl_exit code = check(&s, &ca);
+    struct ls_setup_member m = s.member;
+
+    code = code != LS_CTL_OK ? code : choose_address(&m);
+    code = code != LS_CTL_OK ? code : check_free(&s.member.address, &m.address);
+    code = code != LS_CTL_OK ? code : ls_setup_readdress_check(&s.member.address, &m.address);
+    if (code == LS_CTL_OK) {
+        struct ls_ctl_node *n = ls_setup_server_new();
+
+        code = n != NULL ? move(n, &ca, &s.member.address, &m) : LS_CTL_USAGE;
+        ls_ctl_node_free(n);
+    }
+    ls_setup_ca_free(&ca);
+    return code;
+}
+
+const struct ls_ctl_command ls_ctl_move_command = {
+    .name = "move",
+    .summary = "Give this node the new address of its machine",
+    .description =
+        "Stops the server, issues a certificate for the new address, writes that and the other "
+        "nodes' addresses to `62-lockstep-node.cnf`, starts the server, and returns when it is "
+        "`Synced`. The node keeps its data and its vote, and no other node needs a change. Run it "
+        "as root after the machine's address has changed. After an interruption, repeat it.\n\n"
+        "Never run it on a copy of a node, which would then take that node's place.",
+    .options = options,
+    .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
+    .run = run,
+};

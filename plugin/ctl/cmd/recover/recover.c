@@ -1,0 +1,587 @@
+/* lockstepctl recover: finds the survivors, shows what continuing from one of them loses, and after
+ * confirmation makes it a primary component. */
+#include "plugin/ctl/cmd/recover/recover.h"
+
+#include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cluster/cluster.h"
+#include "plugin/ctl/cluster/lease.h"
+#include "plugin/ctl/cluster/login.h"
+#include "plugin/ctl/cluster/members.h"
+#include "plugin/ctl/cluster/survivors.h"
+#include "plugin/ctl/cmd/recover/takeover.h"
+#include "plugin/ctl/host/bootstrap.h"
+#include "plugin/ctl/host/node_files.h"
+#include "plugin/ctl/os/input.h"
+#include "wsrep/base/text.h"
+#include "wsrep/os/file.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define MAX_POSITION_BYTES (1 << 20)
+#define LOCK "lockstep-recover"
+
+static const char *datadir, *start_command = "galera_new_cluster";
+static bool force, keep_commits, without_arbitrator;
+
+static const struct ls_ctl_option options[] = {
+    {"datadir", "DIR", "The data directory of a stopped node. Default: from the option files.",
+     .text = &datadir},
+    {"start-command", "COMMAND",
+     "The shell command that starts the server with `--wsrep-new-cluster`. Default: "
+     "`galera_new_cluster`. If it is empty, the node is only marked as safe to bootstrap.",
+     .text = &start_command},
+    {"keep-commits", NULL,
+     "Where `grastate.dat` is missing or names no or another cluster, continue the cluster of the "
+     "write-set log, and apply the commits that only the log has. Not for a node that was "
+     "inconsistent or restored from a backup.",
+     .flag = &keep_commits},
+    {"without-arbitrator", NULL,
+     "The arbitrator is gone for good: go on although it does not answer. The commits that only it "
+     "has are lost.",
+     .flag = &without_arbitrator},
+    {"force", NULL,
+     "Go on although another survivor has newer data, the survivors have a quorum, or this node "
+     "has "
+     "no position or a DDL mismatch.",
+     .flag = &force},
+    {0}};
+
+struct recovery {
+    struct ls_ctl_cluster cluster; /* nodes[0] is the server that the options name */
+    struct ls_ctl_cluster others;  /* the last members of a stopped node */
+    json_t *survivors;
+    json_t *source;           /* one of them */
+    struct ls_ctl_node *node; /* the source, if it takes SQL */
+    json_t *plan;
+};
+
+static enum ls_ctl_exit add_file(struct recovery *r, const char *path)
+{
+    struct ls_error err;
+    json_t *position;
+    size_t size;
+    char *text;
+
+    if (ls_service_read_input(path, MAX_POSITION_BYTES, &text, &size, &err) != LS_OK) {
+        return ls_ctl_fail(LS_CTL_USAGE, "Cannot read a position: %s", err.text);
+    }
+    position = json_loads(ls_text_trim(text), 0, NULL);
+    free(text);
+    if (!json_is_integer(json_object_get(position, "seqno")) ||
+        !json_is_boolean(json_object_get(position, "usable"))) {
+        const char *error = ls_ctl_json_get(position, "error");
+
+        ls_ctl_fail(LS_CTL_USAGE, "%s has no position from 'lockstepctl position --json'%s%s", path,
+                    error[0] != '\0' ? ": " : "", error);
+        json_decref(position);
+        return LS_CTL_USAGE;
+    }
+    json_object_del(position, "sql");
+    ls_ctl_survivors_add(r->survivors, position);
+    return LS_CTL_OK;
+}
+
+/* Adds the nodes that take SQL. With `choose`, the one with the newest data becomes the source. */
+static enum ls_ctl_exit add_running(struct recovery *r, const struct ls_ctl_cluster *c, bool choose)
+{
+    for (size_t i = 0; i < c->count; i++) {
+        struct ls_ctl_node *n = c->nodes[i];
+        json_t *s;
+
+        if (ls_ctl_login_refused(n)) {
+            ls_ctl_warn("%s is running, but its position is unknown: %s", n->name, n->error);
+        }
+        if (n->mysql == NULL || n->provider == LS_CTL_NO_PROVIDER) {
+            continue;
+        }
+        s = ls_ctl_survivor_of(n);
+        if (ls_ctl_has_quorum(n) && (r->source == NULL || ls_ctl_same_cluster(s, r->source) ||
+                                     !ls_ctl_member_is(r->source, "usable"))) {
+            json_decref(s);
+            return ls_ctl_fail(
+                LS_CTL_REFUSED,
+                "Nothing to recover: %s is in a primary component. Other nodes join it "
+                "when they are started normally and can reach it",
+                n->name);
+        }
+        ls_ctl_survivors_add(r->survivors, json_incref(s));
+        if (choose && (r->source == NULL ||
+                       (ls_ctl_member_is(s, "usable") && ls_ctl_same_cluster(s, r->source) &&
+                        ls_ctl_survivor_stands_for(s, json_array_get(r->survivors, 0)) &&
+                        (!ls_ctl_member_is(r->source, "usable") ||
+                         ls_ctl_survivor_compare(s, r->source) > 0)))) {
+            r->source = s;
+            r->node = n;
+        }
+        json_decref(s);
+    }
+    return LS_CTL_OK;
+}
+
+/* The operator vouches that the database belongs to the log's cluster. */
+static enum ls_ctl_exit adopt_log(json_t *position)
+{
+    json_t *log = json_object_get(position, "log");
+
+    if (!json_is_object(log)) {
+        return ls_ctl_fail(LS_CTL_REFUSED, "--keep-commits: %s has no write-set log", datadir);
+    }
+    json_object_set(position, "cluster_uuid", json_object_get(log, "uuid"));
+    json_object_set(position, "seqno", json_object_get(log, "seqno"));
+    json_object_set_new(position, "by_log", json_true());
+    json_object_set_new(position, "usable", json_true());
+    json_object_set_new(position, "can_vote", json_false());
+    return LS_CTL_OK;
+}
+
+static void connect_to_last_members(struct recovery *r)
+{
+    const json_t *members = json_object_get(r->source, "members"), *m;
+    struct ls_ctl_list addresses = {ls_ctl_alloc(json_array_size(members) * sizeof(char *)), 0};
+    size_t i;
+
+    json_array_foreach(members, i, m)
+    {
+        const char *address = ls_ctl_json_get(m, "sql_address");
+
+        if (address[0] != '\0' && strchr(address, '/') == NULL && strcmp(address, "AUTO") != 0 &&
+            strcmp(ls_ctl_json_get(m, "uuid"), ls_ctl_json_get(r->source, "member")) != 0) {
+            addresses.items[addresses.count++] = address;
+        }
+    }
+    ls_ctl_cluster_open_at(&r->others, &addresses);
+    free(addresses.items);
+}
+
+static enum ls_ctl_exit gather_stopped(struct recovery *r)
+{
+    enum ls_ctl_exit code;
+    struct ls_error err;
+
+    r->source = ls_ctl_position_read(datadir, &err);
+    if (r->source == NULL) {
+        return ls_ctl_fail(LS_CTL_FAILED, "Cannot read the position: %s", err.text);
+    }
+    json_array_append_new(r->survivors, r->source);
+    code = keep_commits ? adopt_log(r->source) : LS_CTL_OK;
+    if (code == LS_CTL_OK && !r->cluster.listed) {
+        connect_to_last_members(r);
+    }
+    return code != LS_CTL_OK ? code
+                             : add_running(r, r->cluster.listed ? &r->cluster : &r->others, false);
+}
+
+static enum ls_ctl_exit gather(struct recovery *r)
+{
+    const struct ls_ctl_node *first;
+
+    ls_ctl_cluster_open(&r->cluster);
+    first = r->cluster.nodes[0];
+    if (first->mysql != NULL && datadir != NULL &&
+        !ls_file_is_same(datadir, ls_ctl_variable(first, "datadir"))) {
+        return ls_ctl_fail(LS_CTL_USAGE,
+                           "The server at %s runs on %s, not on %s. Give that node's --socket",
+                           first->address, ls_ctl_variable(first, "datadir"), datadir);
+    }
+    if (first->mysql != NULL && first->provider == LS_CTL_NO_PROVIDER) {
+        return ls_ctl_fail(LS_CTL_FAILED, "The server at %s has no wsrep provider", first->address);
+    }
+    if (first->mysql != NULL) {
+        return keep_commits ? ls_ctl_fail(LS_CTL_USAGE, "--keep-commits is for a stopped node")
+                            : add_running(r, &r->cluster, true);
+    }
+    if (ls_ctl_login_refused(first)) {
+        return ls_ctl_fail(LS_CTL_FAILED, "%s", first->error);
+    }
+    if (datadir == NULL && !ls_ctl_is_configured(first)) {
+        return ls_ctl_fail(LS_CTL_FAILED,
+                           "%s. For a stopped node, give its --datadir or --defaults-file",
+                           first->error);
+    }
+    datadir = datadir != NULL ? datadir : ls_ctl_default_datadir();
+    return gather_stopped(r);
+}
+
+static const char *first_line(const json_t *survivor, const char *list)
+{
+    return json_string_value(json_array_get(json_object_get(survivor, list), 0));
+}
+
+static void add_number(struct ls_ctl_table *t, const json_t *o, const char *key)
+{
+    int64_t number = ls_ctl_json_number(o, key, -1);
+
+    if (number < 0) {
+        ls_ctl_cell(t, LS_CTL_DIM, "-");
+    } else {
+        ls_ctl_cell(t, LS_CTL_PLAIN, "%" PRId64, number);
+    }
+}
+
+static void print_survivors(const struct recovery *r)
+{
+    struct ls_ctl_table *t = ls_ctl_table_new("SURVIVOR|SERVER|>SEQNO|>EPOCH|>TERM|REMARK");
+    const json_t *s;
+    size_t i;
+
+    json_array_foreach(r->survivors, i, s)
+    {
+        const char *problem = first_line(s, "problems"), *note = first_line(s, "notes");
+        const json_t *log = ls_ctl_member_is(s, "by_log") ? json_object_get(s, "log") : NULL;
+
+        ls_ctl_cell(t, s == r->source ? LS_CTL_BOLD : LS_CTL_PLAIN, "%s",
+                    ls_ctl_json_get(s, "node"));
+        ls_ctl_cell(t, LS_CTL_PLAIN, "%s",
+                    ls_ctl_member_is(s, "left")      ? "has left"
+                    : ls_ctl_member_is(s, "sql")     ? "no quorum"
+                    : ls_ctl_member_is(s, "running") ? "running"
+                                                     : "stopped");
+        add_number(t, s, "seqno");
+        add_number(t, log, "epoch");
+        add_number(t, log, "term");
+        if (problem == NULL && !ls_ctl_same_cluster(s, r->source)) {
+            ls_ctl_cell(t, LS_CTL_BAD, "of another cluster, %s",
+                        ls_ctl_json_get(s, "cluster_uuid"));
+        } else {
+            ls_ctl_cell(t, problem != NULL ? LS_CTL_BAD : LS_CTL_WARN, "%s",
+                        problem != NULL ? problem
+                        : note != NULL  ? note
+                                        : "");
+        }
+    }
+    ls_ctl_table_print(t);
+    ls_ctl_blank_line();
+}
+
+static void print_losses(const struct recovery *r)
+{
+    const json_t *missing = json_object_get(r->plan, "missing"), *item;
+    int64_t seqno = ls_ctl_json_number(r->plan, "seqno", -1);
+    bool takes_over = ls_ctl_takes_over(r->source);
+    size_t i;
+
+    ls_ctl_put(LS_CTL_PLAIN, "The cluster would continue from %s",
+               ls_ctl_json_get(r->source, "node"));
+    if (seqno >= 0 && ls_ctl_member_is(r->source, "usable")) {
+        ls_ctl_put(LS_CTL_PLAIN, " at seqno %" PRId64, seqno);
+    }
+    ls_ctl_say(LS_CTL_PLAIN, ".");
+    if (takes_over) {
+        ls_ctl_takeover_explain(r->plan, r->source, r->cluster.nodes[0],
+                                r->node == NULL ? datadir : NULL);
+    }
+    json_array_foreach(json_object_get(r->plan, "lost"), i, item)
+    {
+        ls_ctl_say(LS_CTL_BAD, "Seqnos %" PRId64 " to %" PRId64 ", which %s has, would be lost.",
+                   ls_ctl_json_number(item, "first_seqno", 0),
+                   ls_ctl_json_number(item, "last_seqno", 0), ls_ctl_json_get(item, "node"));
+    }
+    json_array_foreach(json_object_get(r->plan, "arbitrators"), i, item)
+    {
+        ls_ctl_say(
+            LS_CTL_PLAIN,
+            without_arbitrator
+                ? "Unless the arbitrator %s answers at once, any later commits that only it has "
+                  "would be lost."
+                : "If the arbitrator %s is running, its later commits are fetched first. If not, "
+                  "start it now: the recovery fails without its answer. If it is gone for good, "
+                  "add --without-arbitrator.",
+            json_string_value(item));
+    }
+    if (json_array_size(missing) == 0) {
+        return;
+    }
+    json_array_foreach(missing, i, item)
+    {
+        ls_ctl_put(LS_CTL_WARN, "%s%s", i > 0 ? ", " : "Missing: ", json_string_value(item));
+    }
+    ls_ctl_say(LS_CTL_WARN, ". Any later commits that only they have would be lost.");
+    if (!takes_over) {
+        ls_ctl_say(LS_CTL_WARN,
+                   "Make sure that they are off: if they go on elsewhere, there will be two "
+                   "primary components.");
+    }
+}
+
+static enum ls_ctl_exit check_plan(const struct recovery *r)
+{
+    const char *name = ls_ctl_json_get(r->source, "node"),
+               *better = ls_ctl_json_get(r->plan, "better");
+    bool usable = ls_ctl_member_is(r->source, "usable");
+    bool superseded = ls_ctl_member_is(r->source, "superseded");
+
+    if (ls_ctl_member_is(r->source, "former_data_kept")) {
+        return ls_ctl_fail(LS_CTL_REFUSED,
+                           "An SST into %s has not finished, but its former data are kept. Start "
+                           "the server normally, which puts them back. If it then waits for a "
+                           "primary component, stop it and repeat this command",
+                           name);
+    }
+    if (ls_ctl_member_is(r->source, "sst_in_progress") &&
+        first_line(r->source, "problems") != NULL) {
+        return ls_ctl_fail(LS_CTL_REFUSED,
+                           "An SST into %s has not finished, and a bootstrap would copy its "
+                           "incomplete data to all nodes. Recover another node",
+                           name);
+    }
+    if (!force && ls_ctl_member_is(r->source, "may_differ")) {
+        return ls_ctl_fail(
+            LS_CTL_REFUSED,
+            "%s may differ from the other nodes after a DDL mismatch or a finding of the scrub, "
+            "and an SST would copy its "
+            "tables over theirs. "
+            "Recover another node. If there is none, or its tables are right, add --force",
+            name);
+    }
+    /* A superseded node needs --force in any case, so that says nothing about the source. */
+    if ((!force || superseded) && better[0] != '\0') {
+        return ls_ctl_fail(LS_CTL_REFUSED, "%s has %s. Run 'lockstepctl recover' there%s", better,
+                           usable ? "newer data" : "a position, unlike this node",
+                           force ? ". To lose those data instead, stop its server, and give no "
+                                   "position of it"
+                                 : "");
+    }
+    if (!force && !usable) {
+        return ls_ctl_fail(
+            LS_CTL_REFUSED,
+            "Not recovering from %s: %s. Recover another node. If there is none, see "
+            "--keep-commits and --force",
+            name, first_line(r->source, "problems"));
+    }
+    if (!force && superseded) {
+        return ls_ctl_fail(LS_CTL_REFUSED,
+                           "Another site has taken over from %s, and has the commits since then. "
+                           "Let this site join it. Only if that site is lost too, or you have "
+                           "stopped all its nodes to give it up, add --force",
+                           name);
+    }
+    if (r->node != NULL && ls_ctl_has_left(r->node)) {
+        return ls_ctl_fail(LS_CTL_REFUSED,
+                           "%s has left the cluster, so its running server can form no primary "
+                           "component. Stop that server (systemctl stop mariadb), leave the other "
+                           "ones running, and repeat this command on %s",
+                           name, name);
+    }
+    if (!force && ls_ctl_member_is(r->plan, "quorum")) {
+        return ls_ctl_fail(
+            LS_CTL_REFUSED,
+            "These survivors have a quorum. Start them normally and let them reach each "
+            "other, which loses nothing. If they still do not recover, add --force");
+    }
+    if (r->node == NULL && !without_arbitrator && !keep_commits &&
+        !ls_ctl_member_is(r->source, "can_vote") &&
+        json_array_size(json_object_get(r->plan, "arbitrators")) > 0) {
+        return ls_ctl_fail(
+            LS_CTL_REFUSED,
+            "%s has no write-set log that continues its database, so it cannot fetch the "
+            "arbitrator's commits. "
+            "Recover another node, or stop the arbitrator and add --without-arbitrator",
+            name);
+    }
+    if (r->node == NULL && ls_ctl_member_is(r->source, "running") && !ls_ctl_common.dry_run) {
+        return ls_ctl_fail(LS_CTL_REFUSED,
+                           "The server of %s is running but takes no SQL. Stop it (systemctl stop "
+                           "mariadb), and repeat this command",
+                           name);
+    }
+    return LS_CTL_OK;
+}
+
+/* The question may have stood for long. */
+static enum ls_ctl_exit check_unchanged(const struct recovery *r)
+{
+    struct ls_error err;
+    json_t *now = ls_ctl_position_read(datadir, &err);
+    bool same =
+        now != NULL && !ls_ctl_member_is(now, "running") &&
+        json_equal(json_object_get(now, "log"), json_object_get(r->source, "log")) &&
+        json_equal(json_object_get(now, "grastate"), json_object_get(r->source, "grastate"));
+
+    json_decref(now);
+    return same ? LS_CTL_OK
+                : ls_ctl_fail(LS_CTL_REFUSED, "A server has used %s meanwhile. Repeat the command",
+                              datadir);
+}
+
+/* Keeps another `recover` off the running survivors, and then looks at them once more, because the
+ * question may have stood for long. A server that refuses the lock does not stop a recovery. */
+static enum ls_ctl_exit claim_survivors(struct recovery *r, struct ls_ctl_lock **lock)
+{
+    struct ls_ctl_cluster *c = r->others.count > 0 ? &r->others : &r->cluster;
+    struct ls_ctl_node **running = ls_ctl_alloc((c->count + 1) * sizeof(*running));
+    enum ls_ctl_exit code = LS_CTL_OK;
+    size_t count = 0;
+
+    for (size_t i = 0; i < c->count; i++) {
+        struct ls_ctl_node *n = c->nodes[i];
+
+        if (n->mysql != NULL && n->provider != LS_CTL_NO_PROVIDER && !ls_ctl_has_quorum(n)) {
+            running[count++] = n;
+        }
+    }
+    if (ls_ctl_lock_take(LOCK, running, count, lock, NULL) == LS_E_BUSY) {
+        code = ls_ctl_fail(LS_CTL_REFUSED, "Another 'lockstepctl recover' is at work on these "
+                                           "nodes. See 'lockstepctl status' when it has ended");
+    }
+    for (size_t i = 0; i < count && code == LS_CTL_OK; i++) {
+        if (ls_ctl_refresh(running[i]) && ls_ctl_has_quorum(running[i])) {
+            code = ls_ctl_fail(LS_CTL_REFUSED,
+                               "Nothing to recover any more: %s is in a primary component. See "
+                               "'lockstepctl status'",
+                               running[i]->name);
+            ls_ctl_lock_release(*lock);
+        }
+    }
+    free(running);
+    return code;
+}
+
+/* Missing nodes that start with their old data may have a quorum among themselves. */
+static void print_advice(const struct recovery *r)
+{
+    const json_t *missing = json_object_get(r->plan, "missing"), *item;
+    size_t i;
+
+    if (json_array_size(r->survivors) > 1) {
+        ls_ctl_say(LS_CTL_PLAIN, "Start the other survivors normally. Those that are running or "
+                                 "waiting join by themselves.");
+    }
+    json_array_foreach(missing, i, item)
+    {
+        ls_ctl_put(LS_CTL_WARN, "%s%s", i > 0 ? ", " : "Rebuild ", json_string_value(item));
+    }
+    if (json_array_size(missing) > 0) {
+        ls_ctl_say(LS_CTL_WARN, ": move the data directory aside before the server starts again. "
+                                "With their old data, missing nodes can form a second primary "
+                                "component.");
+    }
+}
+
+/* Such a server never asks for admission again. */
+static void name_those_that_left(const json_t *plan)
+{
+    const json_t *s;
+    size_t i;
+
+    json_array_foreach(json_object_get(plan, "survivors"), i, s)
+    {
+        if (ls_ctl_member_is(s, "left")) {
+            ls_ctl_say(LS_CTL_WARN, "Then restart the server of %s, which has left the cluster.",
+                       ls_ctl_json_get(s, "node"));
+        }
+    }
+}
+
+static enum ls_ctl_exit carry_out(struct recovery *r)
+{
+    const char *name = ls_ctl_json_get(r->source, "node");
+    const char *site = ls_ctl_takes_over(r->source) ? ls_ctl_json_get(r->source, "site") : NULL;
+    const json_t *log = json_object_get(r->source, "log");
+    struct ls_ctl_bootstrap b = {
+        datadir, NULL, start_command, without_arbitrator ? log : NULL, site != NULL ? log : NULL,
+        NULL};
+    bool only_mark = r->node == NULL && start_command[0] == '\0';
+    enum ls_ctl_exit code;
+
+    if (r->node != NULL) {
+        ls_ctl_say(LS_CTL_PLAIN, "Plan: set %s on %s.",
+                   site != NULL ? "cluster.take_over" : "pc.bootstrap", name);
+    } else {
+        ls_ctl_say(LS_CTL_PLAIN, "Plan: mark %s as safe to bootstrap%s%s", datadir,
+                   only_mark ? "." : ", and run: ", start_command);
+    }
+    if (!ls_ctl_confirm(&code, "Continue the cluster from %s?", name)) {
+        return code;
+    }
+    b.cluster_uuid = keep_commits ? ls_ctl_json_get(r->source, "cluster_uuid") : NULL;
+    struct ls_ctl_lock *lock = NULL;
+    if ((code = claim_survivors(r, &lock)) != LS_CTL_OK) {
+        return code;
+    }
+    if (r->node != NULL) {
+        code = ls_ctl_force_primary(
+            r->node, without_arbitrator ? 0 : ls_ctl_reached_arbitrators(r->node), site);
+    } else if ((code = check_unchanged(r)) == LS_CTL_OK) {
+        code = ls_ctl_bootstrap(&b, r->cluster.nodes[0]);
+    }
+    ls_ctl_lock_release(lock);
+    if (code == LS_CTL_OK && site != NULL && r->node != NULL) {
+        code = ls_ctl_takeover_check(r->source, r->node);
+    }
+    if (code == LS_CTL_OK) {
+        json_object_set_new(r->plan, "done", json_true());
+        ls_ctl_say(LS_CTL_GOOD, "%s is %s.", name,
+                   only_mark ? "marked. Start its server with --wsrep-new-cluster"
+                             : "in a primary component");
+        name_those_that_left(r->plan);
+        if (site == NULL) {
+            print_advice(r);
+        } else if (!only_mark) {
+            ls_ctl_takeover_conclude(r->plan, r->source,
+                                     r->node != NULL ? r->node : r->cluster.nodes[0]);
+        }
+    }
+    return code;
+}
+
+static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
+{
+    struct recovery r = {.survivors = json_array()};
+    enum ls_ctl_exit code = gather(&r);
+
+    for (size_t i = 0; i < arguments->count && code == LS_CTL_OK; i++) {
+        code = add_file(&r, arguments->items[i]);
+    }
+    if (code == LS_CTL_OK) {
+        /* An arbitrator of the lost site would never answer. */
+        without_arbitrator = without_arbitrator || ls_ctl_takes_over(r.source);
+        r.plan = ls_ctl_survivors_assess(r.survivors, r.source);
+        json_object_set(r.plan, "source", json_object_get(r.source, "node"));
+        json_object_set(r.plan, "survivors", r.survivors);
+        json_object_set_new(r.plan, "done", json_false());
+        print_survivors(&r);
+        print_losses(&r);
+        code = check_plan(&r);
+        code = code != LS_CTL_OK ? code : carry_out(&r);
+        ls_ctl_print_json(r.plan);
+    }
+    json_decref(r.survivors);
+    ls_ctl_cluster_close(&r.others);
+    ls_ctl_cluster_close(&r.cluster);
+    return code;
+}
+
+const struct ls_ctl_command ls_ctl_recover_command = {
+    .name = "recover",
+    .arguments = "[POSITION-FILE...]",
+    .max_arguments = SIZE_MAX,
+    .summary = "Continue the cluster from a survivor after quorum is lost for good",
+    .description =
+        "Shows what each survivor has and what would be lost, then asks. It compares this node, "
+        "every "
+        "member that it reaches by SQL, and the stopped survivors whose `position --json` is given "
+        "as a file:\n\n"
+        "    lockstepctl recover <(ssh -n db2 lockstepctl position --json)\n\n"
+        "If this node takes SQL, it sets `pc.bootstrap` on the running survivor with the newest "
+        "data, "
+        "which needs the `SUPER` privilege. If this node is stopped, it marks `grastate.dat` and "
+        "starts "
+        "the server. Either way the node first fetches the commits that only a running arbitrator "
+        "has, and a stopped node fails to start if its arbitrator does not answer. It refuses if a "
+        "primary component exists, if another survivor has newer data, "
+        "if "
+        "this node's data may be incomplete, or if the survivors have a quorum.\n\n"
+        "On a replica it makes that node's site the primary one, after it has said up to which "
+        "time the site has commits. "
+        "It then waits for no arbitrator. The nodes of the former site take no more writes once "
+        "they reach it.\n\n"
+        "The JSON has `survivors`, `source`, `seqno`, `lost`, `missing`, `arbitrators`, `quorum`, "
+        "`done` and, if "
+        "another node should be the source, `better`. A takeover adds `site`, and as Unix times "
+        "`last_commit_time` and `complete_until` where they are known.",
+    .options = options,
+    .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
+    .run = run,
+};

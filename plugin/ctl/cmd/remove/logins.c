@@ -1,0 +1,144 @@
+/* See logins.h. */
+#include "plugin/ctl/cmd/remove/logins.h"
+
+#include "plugin/ctl/cli/option_file.h"
+#include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cluster/admin_login.h"
+#include "plugin/ctl/cluster/members.h"
+#include "plugin/ctl/os/host.h"
+
+#include <mysqld_error.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define DDL_TIMEOUT_US 60000000
+#define ADDRESSES_MAX 32
+
+static struct ls_address address_of(const json_t *row)
+{
+    struct ls_address a = {0};
+
+    (void)ls_address_parse_setting(ls_ctl_json_get(row, "group_address"), 1, &a, NULL);
+    return a;
+}
+
+static bool is_this_machine(const struct ls_ctl_cluster *c, const json_t *target)
+{
+    char hosts[ADDRESSES_MAX][LS_HOST_SIZE];
+    size_t count = ls_host_addresses(hosts, ADDRESSES_MAX);
+    struct ls_address at = address_of(target);
+    bool here = ls_ctl_is_local(c->nodes[0]) &&
+                ls_ctl_status_is(c->nodes[0], "wsrep_gcomm_uuid", ls_ctl_json_get(target, "uuid"));
+
+    for (size_t i = 0; i < count && i < ADDRESSES_MAX; i++) {
+        here = here || strcmp(hosts[i], at.host) == 0;
+    }
+    return here;
+}
+
+/* This machine's file has the login of this cluster. */
+static bool uses_file(struct ls_ctl_node *agent)
+{
+    struct ls_ctl_admin filed, used;
+
+    if (!ls_ctl_admin_read_file(&filed) || !ls_ctl_admin_find(&used) ||
+        strcmp(filed.password, used.password) != 0) {
+        return false;
+    }
+    char *user = ls_ctl_value(agent, "SELECT SUBSTRING_INDEX(CURRENT_USER(), '@', 1)");
+    bool uses = ls_ctl_is_local(agent) || (user != NULL && strcmp(user, LS_CTL_ADMIN_USER) == 0);
+    free(user);
+    return uses;
+}
+
+static bool is_shared_host(const struct ls_ctl_node *agent, const char *host)
+{
+    json_t *members = ls_ctl_members(agent), *member;
+    bool shared = false;
+    size_t i;
+
+    json_array_foreach(members, i, member)
+    {
+        shared = shared || strcmp(address_of(member).host, host) == 0;
+    }
+    json_decref(members);
+    return shared;
+}
+
+/* The server shows a session's host by its name, unless skip_name_resolve is set. */
+static void close_sessions(struct ls_ctl_node *n, const char *host, const char *name)
+{
+    json_t *rows = ls_ctl_rows(n,
+                               "SELECT ID AS id FROM information_schema.PROCESSLIST WHERE USER = "
+                               "'" LS_CTL_ADMIN_USER "' AND ID != CONNECTION_ID() AND "
+                               "(REGEXP_REPLACE(HOST, ':[0-9]+$', '') IN ('%s', '%s') OR "
+                               "SUBSTRING_INDEX(HOST, '.', 1) = '%s')",
+                               host, name, name);
+
+    for (size_t i = 0; i < json_array_size(rows); i++) {
+        (void)ls_ctl_exec(n, "KILL CONNECTION %lld",
+                          strtoll(ls_ctl_json_get(json_array_get(rows, i), "id"), NULL, 10));
+    }
+    json_decref(rows);
+}
+
+static bool lacks_privilege(const struct ls_ctl_node *n)
+{
+    return n->error_number == ER_TABLEACCESS_DENIED_ERROR ||
+           n->error_number == ER_SPECIFIC_ACCESS_DENIED_ERROR ||
+           n->error_number == ER_DBACCESS_DENIED_ERROR ||
+           n->error_number == ER_COLUMNACCESS_DENIED_ERROR ||
+           n->error_number == ER_OPTION_PREVENTS_STATEMENT;
+}
+
+enum ls_logins_result ls_logins_end(const struct ls_ctl_cluster *c, struct ls_ctl_node *agent,
+                                    const json_t *target)
+{
+    bool keeps_file = !is_this_machine(c, target) && uses_file(agent);
+    struct ls_address at = address_of(target);
+    struct ls_ctl_admin admin;
+    struct ls_error err;
+
+    agent->timeout_us = DDL_TIMEOUT_US;
+    enum ls_rc rc = ls_ctl_admin_rotate(agent, &admin);
+    if (rc == LS_E_IO && lacks_privilege(agent)) {
+        ls_ctl_warn("The node still knows the admin login, if there is one: %s. Run 'lockstepctl "
+                    "admin-login --rotate' as root on a node",
+                    agent->error);
+        return LS_LOGINS_KEPT;
+    }
+    if (rc != LS_OK) {
+        return rc == LS_E_NOTFOUND ? LS_LOGINS_NONE : LS_LOGINS_FAILED;
+    }
+    if (keeps_file && ls_ctl_admin_write_file(LS_CTL_ADMIN_FILE, &admin, &err) != LS_OK) {
+        ls_ctl_warn("%s. Write it again with 'lockstepctl admin-login --file' on a node", err.text);
+    }
+    for (size_t i = 0; i < c->count && !is_shared_host(agent, at.host); i++) {
+        if (c->nodes[i]->mysql != NULL) {
+            close_sessions(c->nodes[i], at.host, ls_ctl_json_get(target, "name"));
+        }
+    }
+    return LS_LOGINS_ROTATED;
+}
+
+void ls_logins_check_sst_account(struct ls_ctl_node *agent)
+{
+    char *auth = ls_ctl_server_setting("wsrep-sst-auth");
+    char *colon = auth != NULL ? strchr(auth, ':') : NULL;
+
+    if (colon != NULL && colon[1] != '\0') {
+        *colon = '\0';
+        char *host = ls_ctl_value(agent,
+                                  "SELECT Host FROM mysql.global_priv WHERE User = '%s' AND Host "
+                                  "NOT IN ('localhost', '127.0.0.1', '::1')",
+                                  auth);
+        if (host != NULL) {
+            ls_ctl_warn("The node knows the password in wsrep_sst_auth, and '%s'@'%s' takes logins "
+                        "from other hosts. An SST needs it only at localhost: change that "
+                        "account's password, or drop it",
+                        auth, host);
+        }
+        free(host);
+    }
+    free(auth);
+}

@@ -1,0 +1,434 @@
+/* lockstepctl remove: evicts a node, changes the admin login's password, and has the cluster keep
+ * the node and its key out (rule 52). Until that last step it is missing, so the command can be
+ * repeated after an interruption. */
+#include "plugin/ctl/cmd/remove/remove.h"
+
+#include "gcomm/core/config.h"
+#include "plugin/ctl/cli/interrupt.h"
+#include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cluster/facts.h"
+#include "plugin/ctl/cluster/members.h"
+#include "plugin/ctl/cmd/remove/logins.h"
+#include "plugin/ctl/host/tls_trust.h"
+#include "plugin/ctl/host/tls_use.h"
+#include "plugin/problems/missing.h"
+#include "wsrep/os/clock.h"
+
+#include <mysqld_error.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define POLL_US 100000
+#define EVICT_US 30000000
+#define FORGET_US 10000000 /* the provider itself waits up to 5 s for the cluster */
+
+static bool keep_login, site_is_gone;
+
+static const struct ls_ctl_option options[] = {
+    {"keep-login", NULL,
+     "Do not change the password of the admin login, which the node knows. Copies of `admin.cnf` "
+     "then stay valid.",
+     .flag = &keep_login},
+    {"site-is-gone", NULL,
+     "Remove a missing node although its whole site is missing. If that site ever runs again, "
+     "nothing stops it from taking writes of its own.",
+     .flag = &site_is_gone},
+    {0}};
+
+struct outcome {
+    bool barred;  /* it cannot rejoin */
+    bool revoked; /* nor does its key admit anyone */
+    struct ls_key_id key;
+    enum ls_logins_result logins;
+};
+
+static bool can_bar(const struct ls_ctl_node *n)
+{
+    return ls_ctl_status_number(n, "lockstep_format", 0) >= LS_FORMAT_TRUST;
+}
+
+/* The members and then the missing nodes, which have a "reason". */
+static json_t *expected_nodes(const struct ls_ctl_node *n)
+{
+    struct ls_facts f = ls_ctl_facts(n);
+    json_t *nodes = ls_ctl_members(n), *missing = ls_missing_nodes(&f, nodes);
+
+    json_array_extend(nodes, missing);
+    json_decref(missing);
+    return nodes;
+}
+
+static bool is_member(const json_t *row)
+{
+    return json_object_get(row, "reason") == NULL;
+}
+
+static bool has_data(const json_t *row)
+{
+    return !ls_ctl_member_is_arbitrator(row) && !ls_ctl_member_is(row, "arbitrator");
+}
+
+static bool is_named(const json_t *row, const char *word)
+{
+    return strcmp(ls_ctl_json_get(row, "name"), word) == 0 ||
+           strcmp(ls_ctl_json_get(row, "uuid"), word) == 0 ||
+           strcmp(ls_ctl_json_get(row, "group_address"), word) == 0;
+}
+
+/* NULL after printing why not. */
+static const json_t *find_target(const json_t *nodes, const char *word)
+{
+    struct ls_ctl_buf names = {0}, matches = {0};
+    const json_t *row, *found = NULL;
+    size_t i, count = 0;
+
+    json_array_foreach(nodes, i, row)
+    {
+        ls_ctl_buf_add(&names, "%s%s", i > 0 ? ", " : "", ls_ctl_json_get(row, "name"));
+        if (is_named(row, word)) {
+            ls_ctl_buf_add(&matches, "%s%s (%s, %s)", count++ > 0 ? ", " : "",
+                           ls_ctl_json_get(row, "uuid"), ls_ctl_json_get(row, "group_address"),
+                           is_member(row) ? "a member" : "missing");
+            found = row;
+        }
+    }
+    if (count == 0) {
+        ls_ctl_fail(LS_CTL_USAGE, "The cluster has no node '%s'. Its nodes are: %s", word,
+                    ls_ctl_buf_text(&names));
+    } else if (count > 1) {
+        ls_ctl_fail(LS_CTL_USAGE, "Several nodes are named '%s'. Give a UUID: %s", word,
+                    matches.text);
+    }
+    ls_ctl_buf_free(&names);
+    ls_ctl_buf_free(&matches);
+    return count == 1 ? found : NULL;
+}
+
+struct remainder {
+    int64_t weight, working_weight;
+    int64_t voters, working_voters;
+    bool synced; /* a working voter has the data */
+};
+
+/* Missing nodes count, because the cluster is to have a quorum of what it expects. */
+static struct remainder without(const json_t *nodes, const json_t *target)
+{
+    struct remainder r = {0};
+    const json_t *row;
+    size_t i;
+
+    json_array_foreach(nodes, i, row)
+    {
+        int64_t weight = ls_ctl_json_number(row, "weight", 1);
+        bool works = ls_ctl_member_is(row, "reachable") && !ls_ctl_member_is(row, "stale");
+
+        if (row == target || !ls_row_votes(row)) {
+            continue;
+        }
+        r.weight += weight;
+        r.voters++;
+        r.working_weight += works ? weight : 0;
+        r.working_voters += works;
+        r.synced = r.synced ||
+                   (works && has_data(row) && strcmp(ls_ctl_json_get(row, "state"), "Synced") == 0);
+    }
+    return r;
+}
+
+static enum ls_ctl_exit check_remainder(const json_t *nodes, const json_t *target)
+{
+    const char *name = ls_ctl_json_get(target, "name");
+    struct remainder r = without(nodes, target);
+
+    if (!r.synced) {
+        return ls_ctl_fail(LS_CTL_REFUSED,
+                           "Not removing %s: no other data node is Synced and votes", name);
+    }
+    if (r.weight > 0 ? 2 * r.working_weight <= r.weight : 2 * r.working_voters <= r.voters) {
+        return ls_ctl_fail(LS_CTL_REFUSED,
+                           "Not removing %s: %lld of the %lld other nodes would run, which is no "
+                           "quorum. Start or remove the missing nodes first",
+                           name, (long long)r.working_voters, (long long)r.voters);
+    }
+    return LS_CTL_OK;
+}
+
+/* A node does not evict itself. */
+static struct ls_ctl_node *find_agent(const struct ls_ctl_cluster *c, const char *uuid)
+{
+    for (size_t i = 0; i < c->count; i++) {
+        struct ls_ctl_node *n = c->nodes[i];
+
+        if (ls_ctl_is_synced(n) && ls_ctl_has_quorum(n) &&
+            ls_ctl_status(n, "lockstep_expected_size")[0] != '\0' &&
+            !ls_ctl_status_is(n, "wsrep_gcomm_uuid", uuid)) {
+            return n;
+        }
+    }
+    return NULL;
+}
+
+enum standing { GONE, MISSING, MEMBER };
+
+static enum standing standing_of(const struct ls_ctl_node *n, const char *uuid)
+{
+    json_t *nodes = expected_nodes(n), *row;
+    enum standing standing = GONE;
+    size_t i;
+
+    json_array_foreach(nodes, i, row)
+    {
+        if (strcmp(ls_ctl_json_get(row, "uuid"), uuid) == 0) {
+            standing = is_member(row) ? MEMBER : MISSING;
+        }
+    }
+    json_decref(nodes);
+    return standing;
+}
+
+static enum ls_ctl_exit fail_on(const struct ls_ctl_node *n)
+{
+    return ls_ctl_fail(LS_CTL_FAILED, "%s: %s%s", n->name, n->error,
+                       n->error_number == ER_WRONG_ARGUMENTS ? ". Its error log says why" : "");
+}
+
+static enum ls_ctl_exit evict(struct ls_ctl_node *agent, const char *uuid)
+{
+    int64_t deadline_us = ls_clock_us() + EVICT_US;
+
+    if (!ls_ctl_set_provider_option(agent, "evs.evict", uuid)) {
+        return fail_on(agent);
+    }
+    while (standing_of(agent, uuid) == MEMBER) {
+        if (!ls_ctl_sleep(POLL_US) || ls_clock_us() > deadline_us) {
+            return ls_ctl_fail(ls_ctl_interrupted() ? LS_CTL_STOPPED : LS_CTL_PROBLEM,
+                               "The node is still a member, and is evicted once a quorum confirms "
+                               "that. See 'lockstepctl status', and repeat this command");
+        }
+        if (!ls_ctl_refresh(agent)) {
+            return fail_on(agent);
+        }
+    }
+    return LS_CTL_OK;
+}
+
+/* The key goes along for a node that was still joining, of which the cluster keeps no record. */
+static enum ls_ctl_exit bar(struct ls_ctl_node *agent, const char *uuid, struct outcome *o)
+{
+    struct ls_setup_trust trust;
+    char *value = ls_ctl_format("%s%s%s", uuid, ls_key_id_is_zero(&o->key) ? "" : ":",
+                                ls_key_id_text(&o->key).text);
+
+    o->barred = ls_ctl_set_provider_option(agent, "cluster.remove", value) && ls_ctl_refresh(agent);
+    free(value);
+    ls_setup_trust_read(agent, &trust);
+    o->revoked = ls_key_list_has(&trust.keys.revoked, &o->key);
+    return o->barred ? LS_CTL_OK : fail_on(agent);
+}
+
+static enum ls_ctl_exit take_out(const struct ls_ctl_cluster *c, struct ls_ctl_node *agent,
+                                 const json_t *target, struct outcome *o)
+{
+    const char *uuid = ls_ctl_json_get(target, "uuid");
+
+    o->key = ls_setup_trust_key_of(agent, uuid);
+    enum ls_ctl_exit code = is_member(target) ? evict(agent, uuid) : LS_CTL_OK;
+    if (code != LS_CTL_OK) {
+        return code;
+    }
+    o->logins = keep_login ? LS_LOGINS_KEPT : ls_logins_end(c, agent, target);
+    if (o->logins == LS_LOGINS_FAILED) {
+        return ls_ctl_fail(LS_CTL_FAILED,
+                           "%s: cannot change the password of the admin login: %s. Repeat this "
+                           "command as root on a node that stays",
+                           agent->name, agent->error);
+    }
+    agent->timeout_us += FORGET_US;
+    if (can_bar(agent)) {
+        return bar(agent, uuid, o);
+    }
+    /* A node that was still joining has never been expected. */
+    if ((!is_member(target) || standing_of(agent, uuid) == MISSING) &&
+        !ls_ctl_set_provider_option(agent, "cluster.forget", uuid)) {
+        return fail_on(agent);
+    }
+    return LS_CTL_OK;
+}
+
+static void print_outcome(struct ls_ctl_node *agent, const json_t *target, const struct outcome *o)
+{
+    const char *name = ls_ctl_json_get(target, "name");
+
+    ls_ctl_say(LS_CTL_GOOD, "%s is removed.", name);
+    if (o->barred) {
+        ls_ctl_say(LS_CTL_PLAIN, "The cluster refuses it from now on%s.",
+                   !o->revoked                ? ""
+                   : ls_key_id_is_ca(&o->key) ? ", and its certificate and its CA too"
+                                              : ", and its certificate too");
+    } else {
+        ls_ctl_warn("At this cluster format %s may join again, and its certificate stays valid. "
+                    "Stop and disable its %s",
+                    name, has_data(target) ? "server" : "arbitrator");
+    }
+    if (o->barred && !o->revoked && ls_ctl_node_tls(agent).on) {
+        ls_ctl_warn("Its certificate stays valid, because %s. To end that, replace the CA",
+                    ls_key_id_is_zero(&o->key) ? "the cluster has no record of its key"
+                                               : "another node has the same key");
+    }
+    if (o->logins == LS_LOGINS_ROTATED) {
+        ls_ctl_say(LS_CTL_PLAIN, "The admin login has a new password.");
+    }
+    if (has_data(target)) {
+        ls_logins_check_sst_account(agent);
+    }
+}
+
+/* The checks are made again after the question, which may have stood for long. */
+static enum ls_ctl_exit check_again(struct ls_ctl_node *agent, const json_t *target)
+{
+    if (!ls_ctl_refresh(agent)) {
+        return fail_on(agent);
+    }
+    json_t *nodes = expected_nodes(agent);
+    const json_t *now = find_target(nodes, ls_ctl_json_get(target, "uuid"));
+    enum ls_ctl_exit code = now == NULL ? LS_CTL_REFUSED : LS_CTL_OK;
+
+    if (now != NULL && is_member(now)) {
+        code = is_member(target) ? check_remainder(nodes, now)
+                                 : ls_ctl_fail(LS_CTL_REFUSED, "The node has returned meanwhile");
+    }
+    json_decref(nodes);
+    return code;
+}
+
+/* Such a node has been missing since before the cluster recorded keys. */
+static void warn_of_invitees(const struct ls_ctl_node *agent, const json_t *nodes,
+                             const json_t *target)
+{
+    struct ls_key_id key = ls_setup_trust_key_of(agent, ls_ctl_json_get(target, "uuid"));
+    const json_t *row;
+    size_t i;
+
+    json_array_foreach(nodes, i, row)
+    {
+        struct ls_key_id other = ls_setup_trust_key_of(agent, ls_ctl_json_get(row, "uuid"));
+
+        if (ls_key_id_is_ca(&key) && ls_key_id_is_zero(&other)) {
+            ls_ctl_warn("The cluster has no record of the key of %s. If its CA is below that of "
+                        "%s, it will need a new invitation. To avoid that, start it first",
+                        ls_ctl_json_get(row, "name"), ls_ctl_json_get(target, "name"));
+        }
+    }
+}
+
+static void print_plan(const json_t *nodes, const json_t *target)
+{
+    const char *name = ls_ctl_json_get(target, "name");
+
+    ls_ctl_say(LS_CTL_PLAIN, "%s (%s) %s", name, ls_ctl_json_get(target, "group_address"),
+               is_member(target) ? "is a member. It will be evicted, and take no more queries."
+                                 : "is missing. The cluster will stop expecting it.");
+    if (is_member(target) && without(nodes, target).working_voters < 3) {
+        ls_ctl_say(LS_CTL_WARN, "Without it, one failure can stop the cluster.");
+    }
+}
+
+static enum ls_ctl_exit remove_target(const struct ls_ctl_cluster *c, const json_t *nodes,
+                                      const json_t *target)
+{
+    const char *name = ls_ctl_json_get(target, "name");
+    struct ls_ctl_node *agent = find_agent(c, ls_ctl_json_get(target, "uuid"));
+    enum ls_ctl_exit code = is_member(target) ? check_remainder(nodes, target) : LS_CTL_OK;
+
+    if (code != LS_CTL_OK) {
+        return code;
+    }
+    if (agent == NULL) {
+        ls_ctl_cluster_warn(c);
+        return ls_ctl_fail(LS_CTL_FAILED,
+                           "No Synced node other than %s answers. Run the command on one", name);
+    }
+    struct ls_facts f = ls_ctl_facts(agent);
+    if (!is_member(target) && !site_is_gone && ls_missing_with_site(&f, target)) {
+        return ls_ctl_fail(LS_CTL_REFUSED,
+                           "Not removing %s: its whole site is missing, and may be running. After "
+                           "a takeover by either site, both would then take writes for good. If "
+                           "its servers will never start with their data again, add --site-is-gone",
+                           name);
+    }
+    print_plan(nodes, target);
+    warn_of_invitees(agent, nodes, target);
+    struct outcome o = {0};
+    bool removed = ls_ctl_confirm(&code, "Remove %s from the cluster?", name);
+    if (removed) {
+        code = check_again(agent, target);
+        code = code == LS_CTL_OK ? take_out(c, agent, target, &o) : code;
+    }
+    if (code == LS_CTL_OK && removed) {
+        print_outcome(agent, target, &o);
+    }
+    if (code == LS_CTL_OK) {
+        ls_ctl_print_json(json_pack("{s:o, s:s, s:b, s:b, s:b, s:b, s:b, s:b}", "node",
+                                    ls_ctl_json_text(name), "uuid", ls_ctl_json_get(target, "uuid"),
+                                    "member", is_member(target), "removed", removed, "dry_run",
+                                    ls_ctl_common.dry_run, "barred", o.barred, "key_revoked",
+                                    o.revoked, "login_changed", o.logins == LS_LOGINS_ROTATED));
+    }
+    return code;
+}
+
+static enum ls_ctl_exit remove_named(const struct ls_ctl_cluster *c, const char *word)
+{
+    const struct ls_ctl_node *witness = ls_ctl_missing_witness(c);
+
+    if (witness == NULL || !ls_ctl_has_quorum(witness)) {
+        return ls_ctl_fail(LS_CTL_REFUSED,
+                           "Nothing can be removed without quorum. See 'lockstepctl status'");
+    }
+    struct ls_facts f = ls_ctl_facts(witness);
+    if (ls_missing_limit(&f) != NULL) {
+        return ls_ctl_fail(LS_CTL_REFUSED,
+                           "Nothing was removed, because %s. Stop the node, and take it out of "
+                           "wsrep_cluster_address on the other nodes",
+                           ls_missing_limit(&f));
+    }
+    json_t *nodes = expected_nodes(witness);
+    const json_t *target = find_target(nodes, word);
+    enum ls_ctl_exit code = target != NULL ? remove_target(c, nodes, target) : LS_CTL_USAGE;
+
+    json_decref(nodes);
+    return code;
+}
+
+static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
+{
+    enum ls_ctl_exit code = LS_CTL_FAILED;
+    struct ls_ctl_cluster c;
+
+    if (ls_ctl_cluster_open(&c)) {
+        code = remove_named(&c, arguments->items[0]);
+    } else {
+        ls_ctl_cluster_warn(&c);
+    }
+    ls_ctl_cluster_close(&c);
+    return code;
+}
+
+const struct ls_ctl_command ls_ctl_remove_command = {
+    .name = "remove",
+    .arguments = "NODE",
+    .min_arguments = 1,
+    .max_arguments = 1,
+    .summary = "Take a node out of the cluster, whether it runs or not",
+    .description =
+        "`NODE` is its name, UUID or replication address. A node that runs is evicted first; its "
+        "server stays up, takes no queries, and keeps its data. The admin login gets a new "
+        "password. From cluster format 5 on, the cluster then refuses the node, its certificate "
+        "and its CA for good. The nodes that it has invited stay.\n\n"
+        "The command refuses to evict a node if the running nodes would then be no quorum of those "
+        "that the cluster expects, or if no other data node is `Synced`. It needs cluster format 4 "
+        "and the `SUPER` privilege. Without all privileges it warns that the password stays.",
+    .options = options,
+    .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
+    .run = run,
+};

@@ -1,0 +1,329 @@
+/* lockstepctl repair: compares, shows the plan, asks, repairs, and compares again. */
+#include "plugin/ctl/cmd/repair/repair.h"
+
+#include "plugin/ctl/cli/interrupt.h"
+#include "plugin/ctl/cli/moment.h"
+#include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cluster/privileges.h"
+#include "plugin/ctl/cmd/repair/apply.h"
+#include "plugin/ctl/cmd/repair/show.h"
+#include "plugin/ctl/compare/known_differences.h"
+#include "plugin/ctl/compare/rows.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define CHUNK_ROWS 10000
+
+static const char *from, *save_path;
+static int64_t max_pause_us = 1000000;
+static int64_t timeout_us = 60000000;
+
+static const struct ls_ctl_option options[] = {
+    {"from", "NODE",
+     "The node whose rows are right, by its name or address. Default: the majority.",
+     .text = &from},
+    {"save", "FILE",
+     "A new file for the rows that are replaced or deleted. Default: `lockstep-repair-TIME.sql` in "
+     "the current directory.",
+     .text = &save_path},
+    {"max-pause", "TIME", "Longest time for which one batch pauses commits. Default: 1s.",
+     .duration_us = &max_pause_us},
+    {"timeout", "TIME", "Limit for each query, 0 for none. Default: 60s.",
+     .duration_us = &timeout_us},
+    {0}};
+
+struct command {
+    struct ls_repair r;
+    struct ls_verify_scope scope;
+    json_t *result;
+};
+
+/* ---- before the comparison ---- */
+
+static enum ls_ctl_exit find_source(struct ls_repair *r)
+{
+    size_t matches = 0;
+
+    for (size_t i = 0; from != NULL && i < r->v.count; i++) {
+        const struct ls_ctl_node *n = r->v.peers[i].reader;
+
+        if (strcmp(n->name, from) == 0 || strcmp(n->address, from) == 0) {
+            r->voters.source = i;
+            r->v.peers[i].late = false; /* its rows are needed within the pause */
+            matches++;
+        }
+    }
+    return from == NULL || matches == 1
+               ? LS_CTL_OK
+               : ls_ctl_fail(LS_CTL_USAGE, "--from: %s of the nodes that take part %s '%s'",
+                             matches == 0 ? "none" : "several", matches == 0 ? "is" : "are", from);
+}
+
+/* With these settings, row events change more than their rows. */
+static enum ls_ctl_exit check_nodes(const struct ls_verify *v)
+{
+    static const char *const settings[][2] = {{"slave_exec_mode", "IDEMPOTENT"},
+                                              {"slave_run_triggers_for_rbr", "ENFORCE"}};
+
+    for (const struct ls_verify_peer *p = v->peers; p < v->peers + v->count; p++) {
+        for (size_t i = 0; i < sizeof(settings) / sizeof(settings[0]); i++) {
+            if (strcmp(ls_ctl_variable(p->reader, settings[i][0]), settings[i][1]) == 0) {
+                return ls_ctl_fail(LS_CTL_REFUSED,
+                                   "%s has %s=%s, with which a repair could change other rows. Set "
+                                   "it to its default meanwhile",
+                                   p->label, settings[i][0], settings[i][1]);
+            }
+        }
+        if (!ls_ctl_has_privilege(p->reader, "SUPER", NULL)) {
+            return ls_ctl_fail(LS_CTL_FAILED,
+                               "This account lacks SUPER on %s. Use the admin login, or an account "
+                               "with all privileges",
+                               p->label);
+        }
+    }
+    return LS_CTL_OK;
+}
+
+/* ---- the result ---- */
+
+static bool is_covered(void *ctx, const json_t *object)
+{
+    return ls_repair_scope_covers(ctx, object);
+}
+
+static bool is_planned(void *ctx, const json_t *object)
+{
+    const struct ls_repair *r = ctx;
+
+    return ls_repair_plan_find(r, ls_ctl_json_get(object, "db"), ls_ctl_json_get(object, "name")) <
+           r->count;
+}
+
+static bool is_of_rows(const json_t *finding)
+{
+    return strcmp(ls_ctl_json_get(finding, "differs"), "rows") == 0;
+}
+
+/* Compares the tables of the plan again. */
+static void verify_again(struct ls_repair *r)
+{
+    json_t *tables = json_array();
+
+    for (size_t i = 0; i < r->count; i++) {
+        json_array_append(tables, r->tables[i].object);
+    }
+    for (size_t i = json_array_size(r->v.differences); i-- > 0;) {
+        if (is_of_rows(json_array_get(r->v.differences, i))) {
+            json_array_remove(r->v.differences, i);
+        }
+    }
+    r->v.recorded = 0;
+    r->v.tables = r->v.rows = r->v.rows_expected = 0;
+    ls_verify_rows(&r->v, tables);
+    json_decref(tables);
+}
+
+static enum ls_ctl_exit conclude(struct command *c)
+{
+    struct ls_verify *v = &c->r.v;
+    bool differs = json_array_size(v->differences) > 0;
+    bool complete = ls_verify_goes_on(v) && json_array_size(v->not_compared) == 0 &&
+                    json_array_size(v->left_out) == 0 && !c->r.stale_accounts;
+    bool named = c->r.scope.targets.count > 0;
+    const char *verified = json_array_size(c->r.scope.left_out) > 0
+                               ? "Verified: the nodes are equal in what was not left out."
+                           : named ? "Verified: the nodes are equal in what was named."
+                                   : "Verified: the nodes are equal.";
+
+    c->scope.everything = !named && complete && !differs;
+    if (!ls_ctl_common.dry_run) {
+        ls_verify_known_update(v, &c->scope);
+    }
+    ls_ctl_say(differs    ? LS_CTL_BAD
+               : complete ? LS_CTL_GOOD
+                          : LS_CTL_WARN,
+               "%s",
+               differs ? "The nodes still differ."
+               : complete
+                   ? verified
+                   : "No difference is left in what was compared, but that was not everything.");
+    json_object_update_new(c->result, json_pack("{s:s, s:O, s:O, s:O}", "result",
+                                                differs    ? "different"
+                                                : complete ? "equal"
+                                                           : "incomplete",
+                                                "differences", v->differences, "not_compared",
+                                                v->not_compared, "nodes_left_out", v->left_out));
+    return differs ? LS_CTL_PROBLEM : complete ? LS_CTL_OK : LS_CTL_FAILED;
+}
+
+/* ---- the repair ---- */
+
+static enum ls_ctl_exit apply(struct command *c)
+{
+    struct ls_verify *v = &c->r.v;
+    char *path = save_path != NULL
+                     ? ls_ctl_format("%s", save_path)
+                     : ls_ctl_format("lockstep-repair-%" PRId64 ".sql", ls_moment_now());
+    struct ls_repair_saved saved = {.path = path};
+    struct ls_error err = {0};
+
+    if (ls_repair_saved_create(&saved, &err) != LS_OK) {
+        free(path);
+        return ls_ctl_fail(LS_CTL_FAILED,
+                           "Cannot save the old rows, so nothing was changed: %s. Name another "
+                           "file with --save",
+                           err.text);
+    }
+    struct ls_repair_progress progress = {.saved = &saved};
+    ls_repair_apply(&c->r, &progress);
+    int64_t changed = progress.changed;
+    ls_ctl_say(LS_CTL_PLAIN,
+               "Repaired %" PRId64 " row%s. Commits were paused %" PRId64
+               " time%s, for at most %s.",
+               changed, changed == 1 ? "" : "s", v->pauses, v->pauses == 1 ? "" : "s",
+               ls_ctl_duration(v->longest_pause_us).text);
+    json_object_set_new(c->result, "repaired", json_integer(changed));
+    if (ls_repair_saved_close(&saved)) {
+        ls_ctl_say(LS_CTL_PLAIN, "The old rows are in %s.", path);
+        json_object_set_new(c->result, "saved", ls_ctl_json_text(path));
+    }
+    free(path);
+    if (progress.unrecorded[0] != '\0') {
+        ls_ctl_warn("The write-set log lacks the repaired rows (%s), so earlier backups cannot be "
+                    "restored to a later point. Run 'lockstepctl backup' now",
+                    progress.unrecorded);
+        json_object_set_new(c->result, "needs_backup", json_true());
+    } else if (changed > 0 && v->count > 0 && v->peers[0].reader->provider == LS_CTL_LOCKSTEP) {
+        ls_ctl_say(LS_CTL_PLAIN,
+                   "A restore from an earlier backup repeats this repair. Binary logs "
+                   "do not have it.");
+    }
+    if (!ls_verify_goes_on(v)) {
+        return ls_ctl_interrupted()
+                   ? LS_CTL_STOPPED
+                   : ls_ctl_fail(LS_CTL_FAILED,
+                                 "A node was lost. Repeat the same command when it is back");
+    }
+    int64_t serial = ls_verify_known_serial(v);
+    verify_again(&c->r);
+    if (ls_verify_goes_on(v)) { /* it disproves also what was found up to the repair */
+        ls_verify_known_update(v, &(struct ls_verify_scope){serial, is_planned, &c->r, false});
+    }
+    return ls_ctl_interrupted() ? LS_CTL_STOPPED : conclude(c);
+}
+
+static enum ls_ctl_exit plan_and_apply(struct command *c)
+{
+    struct ls_repair *r = &c->r;
+    enum ls_ctl_exit code = LS_CTL_OK;
+
+    ls_repair_scope_read(&r->scope, &r->v);
+    c->scope =
+        (struct ls_verify_scope){ls_verify_known_serial(&r->v), is_covered, &r->scope, false};
+    if (!ls_repair_plan_make(r)) {
+        return ls_ctl_interrupted() ? LS_CTL_STOPPED
+               : ls_verify_goes_on(&r->v)
+                   ? ls_ctl_fail(LS_CTL_FAILED, "Nothing was changed: %s", r->v.error)
+                   : ls_ctl_fail(LS_CTL_FAILED, "A node was lost, and nothing was changed");
+    }
+    size_t rows = ls_repair_plan_rows(r);
+    c->result = json_pack("{s:o, s:i, s:O}", "plan", ls_repair_show(r), "repaired", 0, "excluded",
+                          r->scope.left_out);
+    if (json_array_size(r->v.differences) == 0) {
+        ls_ctl_say(LS_CTL_PLAIN, "There is nothing to repair.");
+        return conclude(c);
+    }
+    json_object_update_new(
+        c->result, json_pack("{s:s, s:O}", "result", "different", "differences", r->v.differences));
+    if (!ls_ctl_common.dry_run) {
+        ls_verify_known_update(&r->v, &c->scope);
+        c->scope.serial += ls_verify_known_serial(&r->v) == c->scope.serial + 1; /* that was ours */
+    }
+    if (rows == 0) {
+        return ls_ctl_fail(LS_CTL_REFUSED, "The nodes differ, and nothing was changed");
+    }
+    return ls_ctl_confirm(&code, "Make %zu row%s equal to %s%s?", rows, rows == 1 ? "" : "s",
+                          from != NULL ? "those of " : "the majority's", from != NULL ? from : "")
+               ? apply(c)
+               : code;
+}
+
+/* Two repairs from different sources would each copy a part of a large table. */
+static enum ls_ctl_exit lock(struct ls_verify *v)
+{
+    struct ls_error err = {0};
+    enum ls_rc rc = ls_ctl_common.dry_run ? LS_OK : ls_verify_lock(v, "lockstep-repair", &err);
+
+    if (rc == LS_E_BUSY) {
+        return ls_ctl_fail(LS_CTL_REFUSED,
+                           "another repair is running. Repeat this one when that has ended; if its "
+                           "machine has failed, wait a minute");
+    }
+    return rc == LS_OK ? LS_CTL_OK : ls_ctl_fail(LS_CTL_FAILED, "%s", err.text);
+}
+
+static enum ls_ctl_exit repair(struct command *c)
+{
+    struct ls_repair *r = &c->r;
+
+    r->v = (struct ls_verify){.chunk_rows = CHUNK_ROWS,
+                              .max_pause_us = max_pause_us,
+                              .timeout_us = timeout_us,
+                              .accounts = true};
+    ls_verify_open(&r->v);
+    r->v.needed = r->v.count;
+    r->voters = (struct ls_repair_voters){.peers = r->v.count,
+                                          .cluster_size = ls_verify_voting_size(&r->v),
+                                          .source = LS_REPAIR_NO_PEER,
+                                          .replicas = r->v.count - ls_verify_voting_peers(&r->v)};
+    enum ls_ctl_exit code =
+        r->v.count < 2 ? ls_ctl_fail(LS_CTL_FAILED,
+                                     "repair needs two nodes to compare, and has %zu", r->v.count)
+                       : find_source(r);
+    code = code != LS_CTL_OK ? code : check_nodes(&r->v);
+    code = code != LS_CTL_OK ? code : lock(&r->v);
+    code = code != LS_CTL_OK ? code : plan_and_apply(c);
+    if (c->result != NULL) {
+        ls_ctl_print_json(c->result);
+    }
+    ls_repair_plan_free(r);
+    ls_verify_close(&r->v);
+    return code;
+}
+
+static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
+{
+    struct command c = {0};
+
+    if (max_pause_us == 0) {
+        return ls_ctl_fail(LS_CTL_USAGE, "--max-pause must be above 0");
+    }
+    enum ls_ctl_exit code = ls_verify_targets_parse(arguments, &c.r.scope.targets);
+    code = code == LS_CTL_OK ? repair(&c) : code;
+    ls_repair_scope_free(&c.r.scope);
+    return code;
+}
+
+const struct ls_ctl_command ls_ctl_repair_command = {
+    .name = "repair",
+    .arguments = "[DB[.TABLE]...]",
+    .max_arguments = SIZE_MAX,
+    .summary = "Make rows that differ equal on all nodes while writes go on",
+    .description =
+        "Compares the nodes as `verify` does, and without arguments their accounts too. It shows "
+        "which rows it would change on which node, and asks. It then gives each table the rows of "
+        "a node that the majority agrees with in all of them, saves the old ones in a file, and "
+        "compares the tables again. Commits are paused briefly for each batch of rows, so no write "
+        "is lost. No trigger and no cascade runs.\n\n"
+        "It needs `--from` if there is no such node, or if a node would lose much of a table. It "
+        "touches a table that the scrub excludes, or that is not InnoDB, only if you name it. For "
+        "what it cannot repair, it names the node to rebuild. The account needs all privileges.\n\n"
+        "Exits with 0 if the nodes are equal at the end, with 1 if they still differ, with 3 if "
+        "something could not be compared, and with 4 if it could repair nothing. The JSON has "
+        "`result`, `plan`, `repaired`, `saved`, `excluded`, and what remains as `differences`.",
+    .options = options,
+    .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
+    .run = run,
+};

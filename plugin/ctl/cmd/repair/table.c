@@ -1,0 +1,94 @@
+/* See table.h. */
+#include "plugin/ctl/cmd/repair/table.h"
+
+#include "plugin/ctl/compare/rows.h"
+
+#include <string.h>
+
+static bool field_is(const json_t *object, const char *key, const char *value)
+{
+    return strcmp(ls_ctl_json_get(object, key), value) == 0;
+}
+
+static const char *obstacle_of_history(const struct ls_verify *v, const struct ls_ctl_layout *t)
+{
+    if (t->row_end == NULL) {
+        return "its versions have transaction ids, which are each node's own";
+    }
+    for (size_t i = 0; i < v->count; i++) {
+        const char *level = ls_ctl_variable(v->peers[i].reader, "secure_timestamp");
+
+        if (strcmp(level, "YES") == 0 || strcmp(level, "REPLICATION") == 0) {
+            return "secure_timestamp forbids writing its history";
+        }
+    }
+    return NULL;
+}
+
+static const char *obstacle_of(const struct ls_verify *v, const json_t *object,
+                               const struct ls_ctl_layout *t, const char *definition)
+{
+    /* The server then looks for a row by its stored bytes, which a query does not show. */
+    if (t->key_count == 0 && strstr(definition, "\n  PRIMARY KEY (") == NULL &&
+        strstr(definition, " COMPRESSED*/") != NULL) {
+        return "it has a compressed column and no primary key";
+    }
+    if (!field_is(object, "engine", "InnoDB") && !field_is(object, "engine", "Aria") &&
+        !field_is(object, "engine", "MyISAM")) {
+        return "its storage engine cannot replace single rows";
+    }
+    for (size_t i = 0; i < t->column_count; i++) {
+        if (strcmp(t->columns[i].name, "FTS_DOC_ID") == 0) {
+            return "InnoDB takes no value of its FTS_DOC_ID twice";
+        }
+    }
+    return field_is(object, "type", "SYSTEM VERSIONED") ? obstacle_of_history(v, t) : NULL;
+}
+
+/* parts: the rows of SHOW INDEX. A second unique index ties rows together, and so does a period
+ * WITHOUT OVERLAPS. A key that is compared by bytes does not select the row that has it in another
+ * case. */
+static bool has_separate_rows(const struct ls_ctl_layout *t, const json_t *parts,
+                              const char *definition)
+{
+    size_t unique = 0;
+
+    for (size_t i = 0; i < json_array_size(parts); i++) {
+        const json_t *part = json_array_get(parts, i);
+
+        unique += field_is(part, "Non_unique", "0") && field_is(part, "Seq_in_index", "1");
+    }
+    return t->key_count > 0 && t->key_unique && unique == 1 &&
+           strstr(definition, "WITHOUT OVERLAPS") == NULL;
+}
+
+char *ls_repair_form_read(struct ls_verify *v, const json_t *object, const char *definition,
+                          struct ls_repair_form *out)
+{
+    struct ls_ctl_node *n = v->peers[0].reader;
+
+    *out = (struct ls_repair_form){.is_transactional = field_is(object, "engine", "InnoDB")};
+    json_t *parts =
+        ls_verify_layout(n, object, &out->coarse) &&
+                ls_repair_shape_read(n, &out->coarse, &out->shape)
+            ? ls_ctl_rows(n, "SHOW INDEX FROM `%s`.`%s`", out->coarse.db, out->coarse.name)
+            : NULL;
+    if (parts == NULL) {
+        return ls_ctl_format("%s", n->error);
+    }
+    out->layout = ls_ctl_layout_fine(&out->coarse);
+    out->has_separate_rows = has_separate_rows(&out->coarse, parts, definition);
+    const char *obstacle = obstacle_of(v, object, &out->layout, definition);
+    char *why = obstacle != NULL
+                    ? ls_ctl_format("%s", obstacle)
+                    : ls_repair_zone_choose(v, &out->layout, definition, parts, &out->zone);
+    json_decref(parts);
+    return why;
+}
+
+void ls_repair_form_free(struct ls_repair_form *f)
+{
+    json_decref(f->zone.compared);
+    ls_repair_shape_free(&f->shape);
+    ls_ctl_layout_free(&f->coarse);
+}

@@ -1,0 +1,453 @@
+/* See definition.h. */
+#include "plugin/ctl/cmd/restore/definition.h"
+
+#include "plugin/ctl/schema/sql_tokens.h"
+#include "wsrep/base/hash.h"
+#include "wsrep/os/clock.h"
+
+#include <inttypes.h>
+#include <mysqld_error.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define WORK_NAME "_replaced_"
+#define NAME_STEM_MAX 60 /* of 64 characters; the rest is for a number */
+
+/* ---- reading ---- */
+
+static void set_span(json_t *object, const char *key, const char *from, const char *to)
+{
+    json_object_set_new(object, key, json_stringn_nocheck(from, (size_t)(to - from)));
+}
+
+/* The listed key whose quoted name is at hand; or NULL. */
+static json_t *find_key(const struct ls_blueprint *b, const struct ls_tokens *s)
+{
+    json_t *key, *found = NULL;
+    size_t i;
+
+    json_array_foreach(b->keys, i, key)
+    {
+        struct ls_ctl_buf quoted = {0};
+
+        ls_ctl_buf_sql(&quoted, "`%s`", ls_ctl_json_get(key, "name"));
+        found = quoted.size == s->size && memcmp(quoted.text, s->at, s->size) == 0 ? key : found;
+        ls_ctl_buf_free(&quoted);
+    }
+    return found;
+}
+
+/* Cuts out each ", CONSTRAINT name FOREIGN KEY (columns) REFERENCES parent (columns) rules". */
+static bool split_table(struct ls_blueprint *b, const char *text)
+{
+    struct ls_tokens s = ls_tokens_of(text, strlen(text));
+
+    ls_tokens_seek(&s, "(", NULL);
+    for (size_t count = 0;; count++) {
+        const char *from = s.at;
+
+        ls_ctl_buf_bytes(&b->body, from,
+                         (size_t)(ls_tokens_seek(&s, ", CONSTRAINT ? FOREIGN KEY", NULL) - from));
+        if (s.size == 0) {
+            return count == json_array_size(b->keys);
+        }
+        ls_tokens_advance(&s);
+        ls_tokens_advance(&s);
+        json_t *key = find_key(b, &s);
+        if (key == NULL) {
+            return false;
+        }
+        from = ls_tokens_seek(&s, "(", NULL);
+        set_span(key, "columns", from, ls_tokens_seek(&s, "REFERENCES", NULL));
+        from = ls_tokens_seek(&s, "(", NULL);
+        ls_tokens_seek(&s, ")", NULL);
+        ls_tokens_advance(&s);
+        set_span(key, "rest", from, ls_tokens_seek(&s, ",", ")"));
+    }
+}
+
+/* Leaves the names out of "head TRIGGER name when ON table FOR EACH ROW body". */
+static bool split_trigger(json_t *trigger, const char *text)
+{
+    struct ls_tokens s = ls_tokens_of(text, strlen(text));
+
+    set_span(trigger, "head", text, ls_tokens_seek(&s, "TRIGGER", NULL));
+    const char *from = ls_tokens_seek(&s, ls_ctl_json_get(trigger, "begins"), NULL);
+    set_span(trigger, "when", from, ls_tokens_seek(&s, "ON", NULL));
+    ls_tokens_seek(&s, "FOR EACH ROW", NULL);
+    ls_tokens_advance(&s);
+    ls_tokens_advance(&s);
+    set_span(trigger, "body", s.at + s.size, s.end);
+    return s.size > 0;
+}
+
+/* Of the table, or of one of its triggers. */
+static bool read_text(struct ls_ctl_node *n, struct ls_blueprint *b, json_t *trigger)
+{
+    const char *name = trigger != NULL ? ls_ctl_json_get(trigger, "name") : b->layout.name;
+    MYSQL_RES *result = ls_ctl_query(n, "SHOW CREATE %s `%s`.`%s`",
+                                     trigger != NULL ? "TRIGGER" : "TABLE", b->layout.db, name);
+    MYSQL_ROW row = result != NULL ? mysql_fetch_row(result) : NULL;
+    bool split =
+        row != NULL && (trigger != NULL ? split_trigger(trigger, row[2]) : split_table(b, row[1]));
+
+    if (result != NULL && !split) {
+        snprintf(n->error, sizeof(n->error), "the definition of %s has an unknown form", name);
+    }
+    mysql_free_result(result);
+    return split;
+}
+
+static bool read_parts(struct ls_ctl_node *n, struct ls_blueprint *b, const char *db,
+                       const char *name)
+{
+    b->db_collation = ls_ctl_value(
+        n,
+        "SELECT DEFAULT_COLLATION_NAME FROM information_schema.SCHEMATA WHERE SCHEMA_NAME = '%s'",
+        db);
+    b->keys = b->db_collation == NULL
+                  ? NULL
+                  : ls_ctl_rows(n,
+                                "SELECT CONSTRAINT_NAME AS name, UNIQUE_CONSTRAINT_SCHEMA AS "
+                                "parent_db, REFERENCED_TABLE_NAME AS parent,"
+                                " BINARY UNIQUE_CONSTRAINT_SCHEMA = CONSTRAINT_SCHEMA AND BINARY "
+                                "REFERENCED_TABLE_NAME = TABLE_NAME AS to_itself"
+                                " FROM information_schema.REFERENTIAL_CONSTRAINTS WHERE "
+                                "CONSTRAINT_SCHEMA = '%s' AND TABLE_NAME = '%s'",
+                                db, name);
+    b->triggers =
+        b->keys == NULL
+            ? NULL
+            : ls_ctl_rows(n,
+                          "SELECT TRIGGER_NAME AS name, CONCAT(ACTION_TIMING, ' ', "
+                          "EVENT_MANIPULATION) AS begins, SQL_MODE AS mode,"
+                          " COLLATION_CONNECTION AS collation, CHARACTER_SET_CLIENT AS charset"
+                          " FROM information_schema.TRIGGERS"
+                          " WHERE EVENT_OBJECT_SCHEMA = '%s' AND EVENT_OBJECT_TABLE = '%s' ORDER "
+                          "BY ACTION_ORDER",
+                          db, name);
+    bool read = b->triggers != NULL && read_text(n, b, NULL);
+    for (size_t i = 0; read && i < json_array_size(b->triggers); i++) {
+        read = read_text(n, b, json_array_get(b->triggers, i));
+    }
+    return read;
+}
+
+enum ls_rc ls_blueprint_read(struct ls_ctl_node *n, const char *db, const char *name,
+                             struct ls_blueprint *out, struct ls_error *err)
+{
+    enum ls_rc rc = LS_OK;
+
+    *out = (struct ls_blueprint){0};
+    char *kind = !ls_ctl_layout_read(n, db, name, &out->layout)
+                     ? NULL
+                     : ls_ctl_value(n,
+                                    "SELECT IF(TABLE_TYPE = 'BASE TABLE', ENGINE, TABLE_TYPE) FROM "
+                                    "information_schema.TABLES"
+                                    " WHERE TABLE_SCHEMA = '%s' AND TABLE_NAME = '%s'",
+                                    db, name);
+    if (kind == NULL && n->error_number == ER_NO_SUCH_TABLE) {
+        rc = ls_error_set(err, LS_E_INVAL, "there was no table %s.%s at that point", db, name);
+    } else if (kind != NULL && strcmp(kind, "InnoDB") != 0) {
+        rc = ls_error_set(
+            err, LS_E_INVAL,
+            "%s.%s is no plain InnoDB table (%s). Restore with --datadir, and dump it from there",
+            db, name, kind);
+    } else if (kind == NULL || !read_parts(n, out, db, name)) {
+        rc = ls_error_set(err, LS_E_IO, "cannot read the restored %s.%s: %.300s", db, name,
+                          n->error);
+    }
+    free(kind);
+    return rc;
+}
+
+void ls_blueprint_free(struct ls_blueprint *b)
+{
+    ls_ctl_layout_free(&b->layout);
+    ls_ctl_buf_free(&b->body);
+    json_decref(b->keys);
+    json_decref(b->triggers);
+    free(b->db_collation);
+}
+
+/* ---- creating ---- */
+
+#define KEY_NAMES "REFERENTIAL_CONSTRAINTS WHERE CONSTRAINT_SCHEMA = DATABASE() AND CONSTRAINT_NAME"
+#define TRIGGER_NAMES "TRIGGERS WHERE TRIGGER_SCHEMA = DATABASE() AND TRIGGER_NAME"
+
+/* Sets the part's new_name. For the table `old`, orders_ibfk_1 becomes old_ibfk_1, and audit
+ * becomes old_audit. */
+static bool choose_name(const struct ls_blueprint *b, struct ls_ctl_node *n, json_t *part,
+                        const char *named_for, const char *names)
+{
+    const char *name = ls_ctl_json_get(part, "name"), *table = b->layout.name;
+    bool keeps = strcmp(table, named_for) == 0;
+    char *stem = keeps ? ls_ctl_format("%s", name)
+                 : strncmp(name, table, strlen(table)) == 0
+                     ? ls_ctl_format("%s%s", named_for, name + strlen(table))
+                     : ls_ctl_format("%s_%s", named_for, name);
+    char *chosen = NULL;
+    int number = 1;
+
+    do {
+        chosen =
+            ls_ctl_value(n,
+                         "SELECT name FROM (SELECT IF(%d = 1, LEFT('%s', 64), CONCAT(LEFT('%s', "
+                         "%d), '_', %d)) AS name) wanted"
+                         " WHERE NOT EXISTS (SELECT 1 FROM information_schema.%s = wanted.name)",
+                         number, stem, stem, NAME_STEM_MAX, number, names);
+        number++;
+    } while (chosen == NULL && n->error_number == 0);
+    json_object_set_new(part, "new_name", ls_ctl_json_text(chosen));
+    free(chosen);
+    free(stem);
+    return n->error_number == 0;
+}
+
+/* replaced is the name of a key that goes in the same statement, or NULL. */
+static bool add_key(struct ls_ctl_node *n, const char *table, const json_t *key,
+                    const char *replaced)
+{
+    struct ls_ctl_buf parent = {0}, drop = {0};
+
+    if (replaced != NULL) {
+        ls_ctl_buf_sql(&drop, "DROP FOREIGN KEY `%s`, ", replaced);
+    }
+    if (ls_ctl_json_number(key, "to_itself", 0) != 0) {
+        ls_ctl_buf_sql(&parent, "`%s`", table);
+    } else {
+        ls_ctl_buf_sql(&parent, "`%s`.`%s`", ls_ctl_json_get(key, "parent_db"),
+                       ls_ctl_json_get(key, "parent"));
+    }
+    bool added =
+        ls_ctl_exec(n, "ALTER TABLE `%s` %sADD CONSTRAINT `%s` FOREIGN KEY %s REFERENCES %s %s",
+                    table, ls_ctl_buf_text(&drop), ls_ctl_json_get(key, "new_name"),
+                    ls_ctl_json_get(key, "columns"), parent.text, ls_ctl_json_get(key, "rest"));
+    ls_ctl_buf_free(&parent);
+    ls_ctl_buf_free(&drop);
+    return added;
+}
+
+/* It is sent in the character set that it was written in, whose bytes a literal such as
+ * _utf8mb4'...' takes as they are. rest follows FOR EACH ROW. */
+static bool add_trigger(struct ls_ctl_node *n, const char *table, const json_t *t, const char *rest)
+{
+    const char *charset = ls_ctl_json_get(t, "charset");
+    struct ls_ctl_buf sql = {0};
+
+    charset = strncmp(charset, "utf8", strlen("utf8")) == 0 ? "utf8mb4" : charset;
+    ls_ctl_buf_sql(&sql, "%sTRIGGER `%s` %sON `%s` FOR EACH ROW%s", ls_ctl_json_get(t, "head"),
+                   ls_ctl_json_get(t, "new_name"), ls_ctl_json_get(t, "when"), table, rest);
+    char *text =
+        strcmp(charset, "utf8mb4") == 0
+            ? ls_ctl_format("%s", sql.text)
+            : ls_ctl_value(n, "SELECT CAST(CONVERT('%s' USING `%s`) AS BINARY)", sql.text, charset);
+    bool added =
+        text != NULL &&
+        ls_ctl_exec(n,
+                    "SET sql_mode = '%s', collation_connection = '%s', character_set_client = '%s'",
+                    ls_ctl_json_get(t, "mode"), ls_ctl_json_get(t, "collation"), charset) &&
+        ls_ctl_exec(n, "%s", text) &&
+        ls_ctl_exec(n, "SET NAMES utf8mb4, sql_mode = '" LS_BLUEPRINT_MODE "'");
+    free(text);
+    ls_ctl_buf_free(&sql);
+    return added;
+}
+
+/* A temporary table with only that column keeps its default, which a row then shows. */
+static bool copy_default(const struct ls_blueprint *b, struct ls_ctl_node *from,
+                         const json_t *column, struct ls_ctl_node *to, const char *table)
+{
+    const char *db = b->layout.db, *name = ls_ctl_json_get(column, "name");
+    char *value =
+        ls_ctl_exec(from,
+                    "CREATE OR REPLACE TEMPORARY TABLE `%s`.`_restoring_` SELECT `%s` FROM "
+                    "`%s`.`%s` LIMIT 0",
+                    db, name, db, b->layout.name) &&
+                ls_ctl_exec(from, "INSERT INTO `%s`.`_restoring_` VALUES ()", db)
+            ? ls_ctl_value(from, "SELECT HEX(`%s`) FROM `%s`.`_restoring_`", name, db)
+            : NULL;
+    bool set = value != NULL && ls_ctl_exec(to, "ALTER TABLE `%s` ALTER `%s` SET DEFAULT _%s X'%s'",
+                                            table, name, ls_ctl_json_get(column, "charset"), value);
+
+    if (value == NULL) {
+        snprintf(to->error, sizeof(to->error), "cannot read the default of %.200s: %.400s", name,
+                 from->error);
+    }
+    free(value);
+    return set;
+}
+
+bool ls_blueprint_mend_defaults(const struct ls_blueprint *b, struct ls_ctl_node *from,
+                                struct ls_ctl_node *to, const char *table)
+{
+    static const char inexact[] =
+        "DATA_TYPE IN ('char', 'varchar', 'binary', 'varbinary')"
+        " AND COLUMN_DEFAULT REGEXP '^''([^'']|'''')*''$' AND LOCATE('?', COLUMN_DEFAULT) > 0";
+    json_t *columns = ls_ctl_rows(
+        from,
+        "SELECT COLUMN_NAME AS name,"
+        " COALESCE(CHARACTER_SET_NAME, 'binary') AS charset FROM information_schema.COLUMNS"
+        " WHERE TABLE_SCHEMA = '%s' AND TABLE_NAME = '%s' AND %s",
+        b->layout.db, b->layout.name, inexact);
+    bool done = columns != NULL;
+
+    if (!done) {
+        snprintf(to->error, sizeof(to->error), "cannot read the defaults: %.400s", from->error);
+    }
+    for (size_t i = 0; done && i < json_array_size(columns); i++) {
+        done = copy_default(b, from, json_array_get(columns, i), to, table);
+    }
+    json_decref(columns);
+    return done;
+}
+
+bool ls_blueprint_attach(struct ls_blueprint *b, struct ls_ctl_node *n, const char *table,
+                         const char *named_for)
+{
+    bool done = true;
+    json_t *part;
+    size_t i;
+
+    json_array_foreach(b->keys, i, part)
+    {
+        done =
+            done && choose_name(b, n, part, named_for, KEY_NAMES) && add_key(n, table, part, NULL);
+    }
+    json_array_foreach(b->triggers, i, part)
+    {
+        done = done && choose_name(b, n, part, named_for, TRIGGER_NAMES) &&
+               add_trigger(n, table, part, ls_ctl_json_get(part, "body"));
+    }
+    return done;
+}
+
+bool ls_blueprint_detach(const struct ls_blueprint *b, struct ls_ctl_node *n, const char *table)
+{
+    const json_t *part;
+    bool done = true;
+    size_t i;
+
+    json_array_foreach(b->keys, i, part)
+    {
+        done = done && ls_ctl_exec(n, "ALTER TABLE `%s` DROP FOREIGN KEY `%s`", table,
+                                   ls_ctl_json_get(part, "new_name"));
+    }
+    json_array_foreach(b->triggers, i, part)
+    {
+        done = done && ls_ctl_exec(n, "DROP TRIGGER `%s`", ls_ctl_json_get(part, "new_name"));
+    }
+    return done;
+}
+
+/* ---- work names ---- */
+
+bool ls_blueprint_is_work_name(const char *name)
+{
+    return strncmp(name, WORK_NAME, strlen(WORK_NAME)) == 0;
+}
+
+/* A key's `alias` is the name that it has in place of its own. */
+static bool rename_keys(struct ls_blueprint *b, struct ls_ctl_node *n, bool back)
+{
+    bool done = true;
+
+    for (size_t i = 0; done && i < json_array_size(b->keys); i++) {
+        json_t *key = json_array_get(b->keys, i);
+        const char *from = ls_ctl_json_get(key, back ? "alias" : "name");
+
+        if (from[0] == '\0') {
+            continue;
+        }
+        json_object_set_new(key, "new_name",
+                            back ? json_incref(json_object_get(key, "name"))
+                                 : json_sprintf(WORK_NAME "%016" PRIx64, ls_os_random()));
+        done = add_key(n, b->layout.name, key, from);
+        if (done && !back) {
+            json_object_set(key, "alias", json_object_get(key, "new_name"));
+        }
+    }
+    return done;
+}
+
+/* In hexadecimal, which reads alike in every sql_mode and character set. */
+static void add_condition(struct ls_ctl_buf *sql, const char *column, const char *name)
+{
+    ls_ctl_buf_add(sql, " AND %s = _utf8mb4 ", column);
+    ls_ctl_buf_hex(sql, name, strlen(name));
+}
+
+/* No statement renames a trigger. So a stand-in is put beside it, which runs the same body only
+ * while the table lacks the original. The one statement that drops or creates the original thus
+ * switches between the two. The stand-in's name is the same in every run, so that a repetition
+ * adds no second one. */
+static bool yield_trigger(const struct ls_blueprint *b, struct ls_ctl_node *n, json_t *t)
+{
+    const char *name = ls_ctl_json_get(t, "name"), *table = b->layout.name;
+    uint64_t hash = ls_hash64_seeded(name, strlen(name), ls_hash64(table, strlen(table)));
+    struct ls_ctl_buf rest = {0};
+
+    json_object_set_new(t, "new_name", json_sprintf(WORK_NAME "%016" PRIx64, hash));
+    ls_ctl_buf_sql(
+        &rest,
+        " PRECEDES `%s` BEGIN IF NOT EXISTS (SELECT 1 FROM information_schema.TRIGGERS WHERE 1",
+        name);
+    add_condition(&rest, "EVENT_OBJECT_SCHEMA", b->layout.db);
+    add_condition(&rest, "EVENT_OBJECT_TABLE", table);
+    add_condition(&rest, "BINARY TRIGGER_NAME", name);
+    ls_ctl_buf_add(&rest, ") THEN %s\n; END IF; END", ls_ctl_json_get(t, "body"));
+    bool done = ls_ctl_exec(n, "DROP TRIGGER IF EXISTS `%s`", ls_ctl_json_get(t, "new_name")) &&
+                add_trigger(n, table, t, rest.text);
+    ls_ctl_buf_free(&rest);
+    if (done) {
+        json_object_set(t, "alias", json_object_get(t, "new_name"));
+        done = ls_ctl_exec(n, "DROP TRIGGER `%s`", name);
+    }
+    return done;
+}
+
+static bool reclaim_trigger(const struct ls_blueprint *b, struct ls_ctl_node *n, json_t *t)
+{
+    const char *alias = ls_ctl_json_get(t, "alias");
+    struct ls_ctl_buf rest = {0};
+
+    if (alias[0] == '\0') {
+        return true;
+    }
+    char *exists = ls_ctl_value(
+        n,
+        "SELECT COUNT(*) FROM information_schema.TRIGGERS WHERE EVENT_OBJECT_SCHEMA = '%s' AND "
+        "EVENT_OBJECT_TABLE = '%s' AND BINARY TRIGGER_NAME = '%s'",
+        b->layout.db, b->layout.name, ls_ctl_json_get(t, "name"));
+    json_object_set(t, "new_name", json_object_get(t, "name"));
+    ls_ctl_buf_sql(&rest, " PRECEDES `%s` %s", alias, ls_ctl_json_get(t, "body"));
+    bool done = exists != NULL &&
+                (strcmp(exists, "0") != 0 || add_trigger(n, b->layout.name, t, rest.text)) &&
+                ls_ctl_exec(n, "DROP TRIGGER `%s`", alias);
+    ls_ctl_buf_free(&rest);
+    free(exists);
+    return done;
+}
+
+bool ls_blueprint_yield_names(struct ls_blueprint *b, struct ls_ctl_node *n)
+{
+    bool done = rename_keys(b, n, false);
+
+    for (size_t i = 0; done && i < json_array_size(b->triggers); i++) {
+        json_t *t = json_array_get(b->triggers, i);
+
+        done = ls_blueprint_is_work_name(ls_ctl_json_get(t, "name")) || yield_trigger(b, n, t);
+    }
+    return done;
+}
+
+bool ls_blueprint_reclaim_names(struct ls_blueprint *b, struct ls_ctl_node *n)
+{
+    bool done = rename_keys(b, n, true);
+
+    for (size_t i = 0; done && i < json_array_size(b->triggers); i++) {
+        done = reclaim_trigger(b, n, json_array_get(b->triggers, i));
+    }
+    return done;
+}

@@ -1,0 +1,43 @@
+/* A table's definition in parts, from which it can be created under any name. The names of foreign
+ * keys and triggers are unique in a database, so those are added apart from the table. */
+#ifndef LS_CTL_CMD_RESTORE_DEFINITION_H
+#define LS_CTL_CMD_RESTORE_DEFINITION_H
+
+#include "plugin/ctl/schema/chunks.h"
+#include "wsrep/base/error.h"
+
+/* Accepts all that a table can already have, and keeps a 0 in an auto-increment column. */
+#define LS_BLUEPRINT_MODE "NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES,NO_ENGINE_SUBSTITUTION"
+
+struct ls_blueprint {
+    struct ls_ctl_layout layout;
+    struct ls_ctl_buf body; /* what follows CREATE TABLE and the name, without foreign keys */
+    char *db_collation;
+    json_t *keys, *triggers;
+};
+
+/* Refuses all but a plain InnoDB table. Free it in any case. */
+enum ls_rc ls_blueprint_read(struct ls_ctl_node *n, const char *db, const char *name,
+                             struct ls_blueprint *out, struct ls_error *err);
+void ls_blueprint_free(struct ls_blueprint *b);
+
+/* These work on a table of n's default database. False: see n->error. */
+
+/* A definition's text may have ? for a character beyond utf8mb3 in a default.
+ * Gives the table on `to` the exact ones of the table on `from`, which b was read from. */
+bool ls_blueprint_mend_defaults(const struct ls_blueprint *b, struct ls_ctl_node *from,
+                                struct ls_ctl_node *to, const char *table);
+/* Adds the foreign keys and triggers, with names that suit a table called `named_for` and are
+ * free. A key of the table to itself stays one; the others keep their parents. */
+bool ls_blueprint_attach(struct ls_blueprint *b, struct ls_ctl_node *n, const char *table,
+                         const char *named_for);
+/* For the table that it was read from: gives the keys and triggers work names, so that another
+ * table can have theirs. Each keeps working, and a trigger fires once for a row at every moment. */
+bool ls_blueprint_yield_names(struct ls_blueprint *b, struct ls_ctl_node *n);
+/* Takes that back, as far as it was done. */
+bool ls_blueprint_reclaim_names(struct ls_blueprint *b, struct ls_ctl_node *n);
+bool ls_blueprint_is_work_name(const char *name);
+/* Drops what was attached. */
+bool ls_blueprint_detach(const struct ls_blueprint *b, struct ls_ctl_node *n, const char *table);
+
+#endif

@@ -1,0 +1,211 @@
+/* See external_dirs.h. */
+#include "plugin/ctl/cmd/restore/external_dirs.h"
+
+#include "plugin/ctl/cli/option_file.h"
+#include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/host/argv.h"
+#include "plugin/ctl/host/node_files.h"
+#include "plugin/ctl/os/folder.h"
+#include "wsrep/os/file.h"
+#include "wsrep/os/tree.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define BLOCK_BYTES ((size_t)1 << 20)
+
+/* Is called for each place outside, with the start of the names that belong there. */
+typedef enum ls_rc home_fn(const char *datadir, const char *option, const char *home,
+                           const char *prefix, void *ctx, struct ls_error *err);
+
+static bool is_same(const char *a, const char *b)
+{
+    size_t size = strlen(a), other = strlen(b);
+
+    while (size > 1 && a[size - 1] == '/') {
+        size--;
+    }
+    while (other > 1 && b[other - 1] == '/') {
+        other--;
+    }
+    return (size == other && strncmp(a, b, size) == 0) || ls_file_is_same(a, b);
+}
+
+static enum ls_rc visit(const char *datadir, const char *option, const char *dir,
+                        const char *prefix, home_fn *fn, void *ctx, struct ls_error *err)
+{
+    char *home = dir[0] == '/' ? ls_ctl_format("%s", dir) : ls_ctl_format("%s/%s", datadir, dir);
+    bool inside = strspn(dir, "./") == strlen(dir) ? strstr(dir, "..") == NULL && dir[0] != '/'
+                                                   : is_same(home, datadir);
+    enum ls_rc rc = inside ? LS_OK : fn(datadir, option, home, prefix, ctx, err);
+
+    free(home);
+    return rc;
+}
+
+/* innodb_data_file_path is "PATH:SIZE[:...];...", and a PATH may be absolute. */
+static enum ls_rc each_system_file(const char *datadir, home_fn *fn, void *ctx,
+                                   struct ls_error *err)
+{
+    char *home = ls_ctl_server_setting("innodb-data-home-dir");
+    char *list = ls_ctl_server_setting("innodb-data-file-path");
+    enum ls_rc rc = LS_OK;
+
+    for (const char *at = list != NULL ? list : "ibdata1"; rc == LS_OK && *at != '\0';) {
+        char *path = ls_ctl_format("%s/%.*s",
+                                   at[0] == '/'                      ? ""
+                                   : home != NULL && home[0] != '\0' ? home
+                                                                     : ".",
+                                   (int)strcspn(at, ":;"), at);
+        char *name = strrchr(path, '/');
+
+        *name++ = '\0';
+        rc = visit(datadir,
+                   home != NULL && at[0] != '/' ? "innodb_data_home_dir" : "innodb_data_file_path",
+                   path, name, fn, ctx, err);
+        free(path);
+        at += strcspn(at, ";");
+        at += *at == ';';
+    }
+    free(home);
+    free(list);
+    return rc;
+}
+
+static enum ls_rc each_home(const char *datadir, home_fn *fn, void *ctx, struct ls_error *err)
+{
+    static const struct {
+        const char *setting, *option, *prefix;
+    } homes[] = {
+        {"innodb-log-group-home-dir", "innodb_log_group_home_dir", "ib_logfile"},
+        {"innodb-undo-directory", "innodb_undo_directory", "undo"},
+        {"aria-log-dir-path", "aria_log_dir_path", "aria_log"},
+    };
+    enum ls_rc rc = each_system_file(datadir, fn, ctx, err);
+
+    for (size_t i = 0; rc == LS_OK && i < sizeof(homes) / sizeof(homes[0]); i++) {
+        char *dir = ls_ctl_server_setting(homes[i].setting);
+
+        rc = dir != NULL ? visit(datadir, homes[i].option, dir, homes[i].prefix, fn, ctx, err)
+                         : LS_OK;
+        free(dir);
+    }
+    return rc;
+}
+
+static bool is_configured(const char *datadir)
+{
+    char *configured = ls_ctl_default_datadir();
+    bool same = is_same(configured, datadir);
+
+    free(configured);
+    return same;
+}
+
+/* Not a database whose name begins like it. */
+static bool belongs(const char *dir, const char *name, const char *prefix)
+{
+    const char *rest = name + strlen(prefix);
+    char *path = ls_ctl_format("%s/%s", dir, name);
+    bool is_dir = false;
+
+    (void)ls_file_is_dir(path, &is_dir, NULL);
+    free(path);
+    return !is_dir && (rest[strspn(rest, ".0123456789")] == '\0' || strcmp(rest, "_control") == 0);
+}
+
+static enum ls_rc check_empty(const char *datadir, const char *option, const char *home,
+                              const char *prefix, void *ctx, struct ls_error *err)
+{
+    struct ls_file_list list = {0};
+    enum ls_rc rc = ls_file_list_dir(home, prefix, "", &list, err);
+
+    for (size_t i = 0; rc == LS_OK && i < list.count; i++) {
+        if (belongs(home, list.names[i], prefix)) {
+            rc = ls_error_set(err, LS_E_EXISTS,
+                              "%s/%s exists, where %s puts a file of this database. Move it aside",
+                              home, list.names[i], option);
+        }
+    }
+    ls_file_list_free(&list);
+    return rc == LS_E_NOTFOUND ? LS_OK : rc;
+}
+
+static enum ls_rc warn(const char *datadir, const char *option, const char *home,
+                       const char *prefix, void *ctx, struct ls_error *err)
+{
+    ls_ctl_warn("The copy has its %s in its own directory. Start it without this machine's %s",
+                prefix, option);
+    return LS_OK;
+}
+
+enum ls_rc ls_homes_check(const char *datadir, struct ls_error *err)
+{
+    return each_home(datadir, is_configured(datadir) ? check_empty : warn, NULL, err);
+}
+
+static enum ls_rc copy_bytes(int from, int to, const char *path, struct ls_error *err)
+{
+    uint8_t *block = ls_ctl_alloc(BLOCK_BYTES);
+    size_t got = BLOCK_BYTES;
+    enum ls_rc rc = LS_OK;
+
+    for (uint64_t at = 0; rc == LS_OK && got == BLOCK_BYTES; at += got) {
+        rc = ls_file_read_at(from, block, BLOCK_BYTES, at, &got, path, err);
+        rc = rc != LS_OK ? rc : ls_file_write_at(to, block, got, at, path, err);
+    }
+    free(block);
+    return rc != LS_OK ? rc : ls_file_sync_data(to, path, err);
+}
+
+/* By a copy, since it may lead to another disk. It replaces no file. */
+static enum ls_rc move(const char *datadir, const char *home, const char *name,
+                       struct ls_argv *made, struct ls_error *err)
+{
+    char *source = ls_ctl_format("%s/%s", datadir, name),
+         *target = ls_ctl_format("%s/%s", home, name);
+    int from = -1, to = -1;
+    enum ls_rc rc = ls_file_open(source, LS_FILE_READ, &from, err);
+
+    if (rc == LS_OK && (rc = ls_folder_create_file(target, &to, err)) == LS_OK) {
+        ls_argv_add(made, "%s", target);
+        rc = copy_bytes(from, to, target, err);
+    }
+    rc = rc != LS_OK ? rc : ls_folder_give(target, datadir, err);
+    rc = rc != LS_OK ? rc : ls_file_sync_dir(home, err);
+    rc = rc != LS_OK ? rc : ls_file_unlink(source, err);
+    ls_file_close(from);
+    ls_file_close(to);
+    free(source);
+    free(target);
+    return rc;
+}
+
+static enum ls_rc fill(const char *datadir, const char *option, const char *home,
+                       const char *prefix, void *made, struct ls_error *err)
+{
+    struct ls_file_list list = {0};
+    enum ls_rc rc = ls_tree_make_dir(home, LS_TREE_PRIVATE, err);
+
+    rc = rc == LS_OK ? ls_folder_give(home, datadir, err) : rc == LS_E_EXISTS ? LS_OK : rc;
+    rc = rc != LS_OK ? rc : ls_file_list_dir(datadir, prefix, "", &list, err);
+    for (size_t i = 0; rc == LS_OK && i < list.count; i++) {
+        if (belongs(datadir, list.names[i], prefix)) {
+            rc = move(datadir, home, list.names[i], made, err);
+        }
+    }
+    ls_file_list_free(&list);
+    return rc;
+}
+
+enum ls_rc ls_homes_fill(const char *datadir, struct ls_error *err)
+{
+    struct ls_argv made = {0};
+    enum ls_rc rc = is_configured(datadir) ? each_home(datadir, fill, &made, err) : LS_OK;
+
+    for (size_t i = 0; rc != LS_OK && i < made.count; i++) {
+        (void)ls_file_unlink(made.items[i], NULL);
+    }
+    ls_argv_free(&made);
+    return rc;
+}

@@ -1,0 +1,68 @@
+/* See foreign_keys.h. */
+#include "plugin/ctl/cmd/restore/foreign_keys.h"
+
+#include "plugin/ctl/cli/output.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define QUOTED(column) "'`', REPLACE(" column ", '`', '``'), '`'"
+#define OWN QUOTED("COLUMN_NAME")
+#define PARENTS QUOTED("REFERENCED_COLUMN_NAME")
+
+json_t *ls_relatives_list(struct ls_ctl_node *n, const char *db, const char *table)
+{
+    /* Parts of the statements below, in which the child is c and the parent p. */
+    static const char parts[] =
+        "GROUP_CONCAT(" OWN " ORDER BY ORDINAL_POSITION) AS own,"
+        " GROUP_CONCAT(" PARENTS " ORDER BY ORDINAL_POSITION) AS parents,"
+        " GROUP_CONCAT('c.', " OWN ", ' IS NOT NULL' SEPARATOR ' AND ') AS is_set,"
+        " GROUP_CONCAT('c.', " OWN ", ' = p.', " PARENTS " SEPARATOR ' AND ') AS matches";
+
+    return ls_ctl_rows(
+        n,
+        "SELECT CONSTRAINT_NAME AS name, TABLE_SCHEMA AS db, TABLE_NAME AS child,"
+        " REFERENCED_TABLE_SCHEMA AS parent_db, REFERENCED_TABLE_NAME AS parent, %s,"
+        " BINARY TABLE_SCHEMA <> '%s' OR BINARY TABLE_NAME <> '%s' AS is_incoming"
+        " FROM information_schema.KEY_COLUMN_USAGE WHERE REFERENCED_TABLE_NAME IS NOT NULL"
+        " GROUP BY BINARY TABLE_SCHEMA, BINARY TABLE_NAME, CONSTRAINT_NAME"
+        " HAVING NOT is_incoming OR BINARY parent_db = '%s' AND BINARY parent = '%s'",
+        parts, db, table, db, table);
+}
+
+/* Tries it on an empty table with the child's definition. */
+bool ls_relatives_fit(struct ls_ctl_node *n, const json_t *key, const char *db,
+                      const char *candidate)
+{
+    return ls_ctl_exec(n, "CREATE TABLE `%s`.`%s" LS_RELATIVES_PROBE "` LIKE `%s`.`%s`", db,
+                       candidate, ls_ctl_json_get(key, "db"), ls_ctl_json_get(key, "child")) &&
+           ls_ctl_exec(n,
+                       "ALTER TABLE `%s`.`%s" LS_RELATIVES_PROBE
+                       "` ADD FOREIGN KEY (%s) REFERENCES `%s`.`%s` (%s)",
+                       db, candidate, ls_ctl_json_get(key, "own"), db, candidate,
+                       ls_ctl_json_get(key, "parents")) &&
+           ls_ctl_exec(n, "DROP TABLE `%s`.`%s" LS_RELATIVES_PROBE "`", db, candidate);
+}
+
+bool ls_relatives_hold(struct ls_ctl_node *n, const json_t *key)
+{
+    const char *db = ls_ctl_json_get(key, "db"), *child = ls_ctl_json_get(key, "child");
+    struct ls_ctl_buf orphans = {0};
+
+    ls_ctl_buf_sql(&orphans,
+                   "FROM `%s`.`%s` c WHERE %s AND NOT EXISTS (SELECT 1 FROM `%s`.`%s` p WHERE %s)",
+                   db, child, ls_ctl_json_get(key, "is_set"), ls_ctl_json_get(key, "parent_db"),
+                   ls_ctl_json_get(key, "parent"), ls_ctl_json_get(key, "matches"));
+    char *count = ls_ctl_value(n, "SELECT COUNT(*) %s", orphans.text);
+    bool holds = count != NULL && strcmp(count, "0") == 0;
+    if (count == NULL) {
+        ls_ctl_warn("The foreign key %s of %s.%s cannot be checked: %s",
+                    ls_ctl_json_get(key, "name"), db, child, n->error);
+    } else if (!holds) {
+        ls_ctl_warn("%s rows of %s.%s lack their parent. To list them: SELECT * %s", count, db,
+                    child, orphans.text);
+    }
+    ls_ctl_buf_free(&orphans);
+    free(count);
+    return holds;
+}

@@ -1,0 +1,20 @@
+/* The foreign keys between a restored table and the cluster's other tables. The table is put in
+ * place with foreign_key_checks=0, so the server checks none of them. */
+#ifndef LS_CTL_CMD_RESTORE_FOREIGN_KEYS_H
+#define LS_CTL_CMD_RESTORE_FOREIGN_KEYS_H
+
+#include "plugin/ctl/cluster/node.h"
+
+#define LS_RELATIVES_PROBE "_child"
+
+/* The keys from and to this table, which need not exist, for json_decref(); NULL after an error.
+ * Each has `name`, the child's `db` and `child`, and `is_incoming` for one of another table. */
+json_t *ls_relatives_list(struct ls_ctl_node *n, const char *db, const char *table);
+/* Whether the server accepts this incoming key with db.candidate as its parent; otherwise see
+ * n->error, and drop the table whose name is the candidate's and LS_RELATIVES_PROBE. */
+bool ls_relatives_fit(struct ls_ctl_node *n, const json_t *key, const char *db,
+                      const char *candidate);
+/* Warns if the key has rows without a parent, or cannot be checked, and returns false then. */
+bool ls_relatives_hold(struct ls_ctl_node *n, const json_t *key);
+
+#endif

@@ -1,0 +1,269 @@
+/* lockstepctl restore: makes a data directory from a backup and the archived log. */
+#include "plugin/ctl/cmd/restore/restore.h"
+
+#include "plugin/ctl/archive/rebuild/rebuild.h"
+#include "plugin/ctl/cli/moment.h"
+#include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cluster/cluster.h"
+#include "plugin/ctl/cmd/restore/external_dirs.h"
+#include "plugin/ctl/cmd/restore/tables.h"
+#include "plugin/ctl/os/folder.h"
+#include "sst/state/recovery_marks.h"
+#include "wsrep/os/file.h"
+#include "wsrep/os/tree.h"
+#include "wsrep/service/service.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <strings.h>
+
+static struct {
+    const char *datadir, *to, *before;
+    int64_t timeline;
+    struct ls_tables_choice tables;
+} opt = {.timeline = -1};
+
+struct restore {
+    struct ls_rebuild *rebuild;
+    char *datadir;
+    bool exists;         /* the data directory did before, and is empty */
+    struct ls_uuid uuid; /* of the new cluster */
+};
+
+static enum ls_ctl_exit read_goal(struct ls_restore_goal *goal)
+{
+    struct ls_error err = {0};
+    int64_t first, last;
+
+    goal->timeline = opt.timeline < 0           ? 0
+                     : opt.timeline < INT32_MAX ? (int)opt.timeline
+                                                : INT32_MAX;
+    if ((opt.to == NULL) == (opt.before == NULL) ||
+        (opt.datadir != NULL && opt.datadir[0] != '\0') == (opt.tables.names.count > 0)) {
+        return ls_ctl_fail(LS_CTL_USAGE,
+                           "Give either --datadir or --table, and either --to or --before");
+    }
+    if (opt.tables.names.count == 0 &&
+        (opt.tables.as != NULL || opt.tables.replace ||
+         (ls_rebuild_choice.scratch != NULL && goal->mirror == NULL))) {
+        return ls_ctl_fail(LS_CTL_USAGE, "--as, --replace and --scratch need --table");
+    }
+    if (opt.before != NULL) {
+        if (!ls_seqnos_parse(opt.before, &first, &last) || first != last) {
+            return ls_ctl_fail(LS_CTL_USAGE, "--before needs a seqno, not '%s'", opt.before);
+        }
+        goal->seqno = first - 1;
+    } else if (strcasecmp(opt.to, "latest") != 0 &&
+               ls_moment_parse(opt.to, ls_moment_now(), &goal->time_s, &err) != LS_OK) {
+        return ls_ctl_fail(LS_CTL_USAGE, "%s", err.text);
+    }
+    return LS_CTL_OK;
+}
+
+static enum ls_rc refuse_content(void *ctx, const struct ls_folder_entry *e, struct ls_error *err)
+{
+    if (e->is_dir && strcmp(e->relative, LS_FOLDER_LOST) == 0) {
+        return LS_OK;
+    }
+    char *mark = ls_ctl_format("%s/" LS_REBUILD_UNFINISHED, (const char *)ctx);
+    bool unfinished = ls_file_exists(mark);
+
+    free(mark);
+    return ls_error_set(err, LS_E_EXISTS, "%s is not empty%s", (const char *)ctx,
+                        unfinished ? ": it has the files of an unfinished restore or SST" : "");
+}
+
+static enum ls_rc check_target(struct restore *r, struct ls_error *err)
+{
+    struct ls_file_list list = {0};
+    enum ls_rc rc = ls_file_list_dir(r->datadir, "", "", &list, err);
+
+    ls_file_list_free(&list);
+    r->exists = rc == LS_OK;
+    return rc == LS_OK           ? ls_folder_walk(r->datadir, refuse_content, r->datadir, err)
+           : rc == LS_E_NOTFOUND ? LS_OK
+                                 : rc;
+}
+
+/* Keeps the database out of the cluster that it is from. */
+static enum ls_rc mark_restored(const struct restore *r, struct ls_error *err)
+{
+    struct ls_gtid from = {.seqno = r->rebuild->route.seqno};
+
+    if (!ls_uuid_parse(ls_ctl_json_get(r->rebuild->route.backup->record, "cluster_uuid"),
+                       &from.uuid)) {
+        return ls_error_set(err, LS_E_CORRUPT, "backup %s names no cluster",
+                            r->rebuild->route.backup->name);
+    }
+    enum ls_rc rc = ls_recovery_mark_set(r->datadir, LS_MARK_RESTORED, &from, err);
+    return rc != LS_OK ? rc : ls_folder_give(r->datadir, r->datadir, err);
+}
+
+static enum ls_rc fill(struct restore *r, struct ls_error *err)
+{
+    char *mark = ls_ctl_format("%s/" LS_REBUILD_UNFINISHED, r->datadir);
+    enum ls_rc rc = ls_file_replace(mark, "", 0, err);
+
+    rc = rc != LS_OK ? rc : ls_rebuild_run(r->rebuild, r->datadir, err);
+    rc = rc != LS_OK ? rc : ls_scratch_finish(&r->rebuild->server, &r->uuid, err);
+    ls_scratch_close(&r->rebuild->server);
+    rc = rc != LS_OK ? rc : ls_rebuild_untie(r->datadir, false, err);
+    rc = rc != LS_OK ? rc : mark_restored(r, err);
+    rc = rc != LS_OK ? rc : ls_homes_fill(r->datadir, err);
+    rc = rc != LS_OK ? rc : ls_file_sync_all(r->datadir, err);
+    rc = rc != LS_OK ? rc : ls_file_unlink(mark, err);
+    free(mark);
+    return rc != LS_OK ? rc : ls_file_sync_dir(r->datadir, err);
+}
+
+static enum ls_rc make_directory(struct restore *r, struct ls_error *err)
+{
+    enum ls_rc rc = check_target(r, err); /* again, after the question */
+
+    rc = rc != LS_OK || r->exists ? rc : ls_tree_make_dir(r->datadir, LS_TREE_PRIVATE, err);
+    if (rc == LS_OK && (rc = fill(r, err)) != LS_OK) {
+        (void)ls_folder_remove(r->datadir, r->exists, NULL);
+    }
+    return rc;
+}
+
+static enum ls_ctl_exit print_result(const struct restore *r, bool done)
+{
+    json_t *result = ls_rebuild_json(r->rebuild);
+
+    json_object_update_new(result, json_pack("{s:b, s:s?}", "restored", done, "cluster_uuid",
+                                             done ? LS_UUID_STR(&r->uuid) : NULL));
+    ls_ctl_print_json(result);
+    const char *flaw =
+        r->rebuild->suspect      ? ", but from a backup that may have lost commits"
+        : r->rebuild->incomplete ? ", but it may lack later commits"
+        : json_array_size(r->rebuild->unreadable) > 0
+            ? ", but some tables cannot be read. Install the plugins and keys that they need"
+            : "";
+    if (done) {
+        ls_ctl_say(flaw[0] == '\0' ? LS_CTL_GOOD : LS_CTL_BAD,
+                   "Restored %s to seqno %" PRId64 ", as the new cluster %s%s.", r->datadir,
+                   r->rebuild->route.seqno, LS_UUID_STR(&r->uuid), flaw);
+    }
+    if (done && ls_store_is_configured(r->rebuild->store)) {
+        ls_ctl_say(LS_CTL_PLAIN, "If it replaces the old cluster, run 'lockstepctl backup "
+                                 "--take-over' once it is started.");
+    }
+    return flaw[0] == '\0' ? LS_CTL_OK : LS_CTL_PROBLEM;
+}
+
+static enum ls_ctl_exit restore(struct restore *r)
+{
+    struct ls_error err = {0};
+    enum ls_ctl_exit code = LS_CTL_OK;
+    enum ls_rc rc = check_target(r, &err);
+
+    rc = rc != LS_OK ? rc : ls_homes_check(r->datadir, &err);
+    rc = rc != LS_OK ? rc : ls_rebuild_plan(r->rebuild, &err);
+    if (rc != LS_OK) {
+        return ls_ctl_fail(LS_CTL_REFUSED, "Nothing was written: %s", err.text);
+    }
+    ls_rebuild_print_plan(r->rebuild, r->datadir);
+    bool confirmed = ls_ctl_confirm(&code, "Restore?");
+    if (confirmed && make_directory(r, &err) != LS_OK) {
+        return ls_ctl_fail(LS_CTL_FAILED, "The restore has failed, and its files are removed: %s",
+                           err.text);
+    }
+    return code == LS_CTL_OK ? print_result(r, confirmed) : code;
+}
+
+/* A data directory is made without a login. */
+static enum ls_ctl_exit choose_history(struct ls_rebuild *rebuild)
+{
+    struct ls_ctl_node *n = NULL;
+    struct ls_error err = {0};
+
+    if (opt.tables.names.count > 0 && (n = ls_ctl_open_first()) == NULL) {
+        return LS_CTL_FAILED;
+    }
+    enum ls_ctl_exit code = ls_rebuild_bind(rebuild, n, &err) == LS_OK
+                                ? LS_CTL_OK
+                                : ls_ctl_fail(LS_CTL_REFUSED, "Nothing was restored: %s", err.text);
+    if (n != NULL) {
+        ls_ctl_node_free(n);
+    }
+    return code;
+}
+
+static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
+{
+    struct ls_rebuild rebuild;
+    enum ls_ctl_exit code =
+        ls_rebuild_open(&rebuild, arguments) ? read_goal(&rebuild.goal) : LS_CTL_USAGE;
+
+    code = code != LS_CTL_OK || opt.timeline >= 0 ? code : choose_history(&rebuild);
+    if (code == LS_CTL_OK && opt.tables.names.count > 0) {
+        code = ls_tables_restore(&rebuild, &opt.tables);
+    } else if (code == LS_CTL_OK) {
+        struct restore r = {.rebuild = &rebuild, .datadir = ls_service_absolute(opt.datadir)};
+
+        code = r.datadir != NULL ? restore(&r)
+                                 : ls_ctl_fail(LS_CTL_USAGE, "Give --datadir as an absolute path");
+        free(r.datadir);
+    }
+    ls_rebuild_close(&rebuild);
+    return code;
+}
+
+static const struct ls_ctl_option options[] = {
+    {"datadir", "PATH",
+     "The directory to make. If it exists, it must be empty but for `lost+found`.",
+     .text = &opt.datadir},
+    {"table", "DB.TABLE",
+     "Bring this table into the running cluster, in place of `--datadir`. May be repeated.",
+     .list = &opt.tables.names},
+    {"as", "DB.TABLE", "The name that the one table gets. Default: its own.",
+     .text = &opt.tables.as},
+    {"replace", NULL, "Replace a table that exists. Its present rows are lost.",
+     .flag = &opt.tables.replace},
+    {"before", "SEQNO", "Restore everything before this seqno.", .text = &opt.before},
+    {"to", "TIME",
+     "Stop before the first transaction of this time or later. `latest` is all that the archive "
+     "has, and then the local node's log.",
+     .text = &opt.to},
+    {"timeline", "N",
+     "Follow this timeline, whosever history it is; with 0, any. Default: the history of the local "
+     "node, or without one the archive's last.",
+     .number = &opt.timeline},
+    LS_REBUILD_OPTIONS,
+    {0},
+};
+
+const struct ls_ctl_command ls_ctl_restore_command = {
+    .name = "restore",
+    .arguments = "[DIR]",
+    .max_arguments = 1,
+    .summary = "Restore the database or a table as it was at a time or seqno",
+    .description =
+        "Copies a backup and replays the archived log in a temporary `mariadbd` without a network, "
+        "which must be of the backup's release series. With `--datadir` it does not touch a "
+        "running cluster. The "
+        "result has a new cluster state UUID and no write-set log, and belongs to the server's "
+        "user. " LS_STORE_HELP "\n\n" LS_MOMENT_HELP "\n\n"
+        "It first reads the backup and every entry that it needs; `--dry-run` stops there. Without "
+        "that option, a backup in a bucket is checked as it is fetched. A gap, "
+        "a point that is not proven to be of the local node's history, corruption, a missing key, "
+        "a point beyond the archive or DDL of unknown outcome "
+        "gives the exit code 4. A "
+        "statement that ends otherwise in the replay than the log says ends the restore with "
+        "3, and the files are removed. If the backup may have lost commits, the point may lack "
+        "commits, or the server cannot "
+        "read a table, the files stay and the exit code is 1.\n\n"
+        "The JSON has `restored`, `backup`, `timeline`, `seqno`, `transactions`, `cluster_uuid`, "
+        "`suspect`, `incomplete`, `unreadable` (tables), "
+        "and the transactions on both sides of the point as `last` and `next`.\n\n"
+        "With `--table` it copies InnoDB tables from the temporary server into the cluster, with "
+        "their foreign keys and triggers, and compares their checksums before they get their "
+        "names. A table that exists gives the exit code 4 without `--replace`. The exit code is 1 "
+        "if rows then lack their parent, or a view no longer works. In place of `cluster_uuid` the "
+        "JSON has `tables` (`name`, "
+        "`rows`), `broken_keys`, `broken_views` and `dropped_triggers` (`name`, `definition`).",
+    .options = options,
+    .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
+    .run = run,
+};

@@ -1,0 +1,550 @@
+/* See tables.h. Each table is first staged: filled and checked under another name, and given its
+ * foreign keys and triggers. One RENAME then puts all in place, and the present ones aside. So
+ * every statement of a client finds either all present tables or all restored ones. */
+#include "plugin/ctl/cmd/restore/tables.h"
+
+#include "plugin/ctl/cli/interrupt.h"
+#include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cluster/cluster.h"
+#include "plugin/ctl/cmd/alter/change.h"
+#include "plugin/ctl/cmd/restore/copy_rows.h"
+#include "plugin/ctl/cmd/restore/definition.h"
+#include "plugin/ctl/cmd/restore/dependents.h"
+#include "plugin/ctl/cmd/restore/foreign_keys.h"
+#include "wsrep/os/clock.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define STAGED "_restoring_"
+#define ASIDE "_replaced_"
+
+struct table {
+    char *old_db, *old_name; /* in the backup */
+    char *db, *name;         /* in the cluster */
+    char *staged;            /* not NULL: a table of this name may exist in db */
+    char *aside; /* the same in every run, so that the next finishes what one has left */
+    bool exists;
+    struct ls_blueprint blueprint, present;
+    json_t *triggers; /* of the present table (dependents.h) */
+    int64_t rows;
+};
+
+struct job {
+    struct ls_rebuild *rebuild;
+    const struct ls_tables_choice *choice;
+    struct ls_ctl_node *node;
+    struct table *tables;
+    size_t count;
+    json_t *restored, *broken_keys, *dropped_triggers, *broken_views;
+    json_t *views; /* that have worked before; NULL if no table is replaced */
+    bool swapped;  /* or may be */
+};
+
+typedef enum ls_rc step_fn(struct job *j, struct table *t, struct ls_error *err);
+
+static enum ls_rc for_each(struct job *j, step_fn *step, struct ls_error *err)
+{
+    enum ls_rc rc = LS_OK;
+
+    for (size_t i = 0; rc == LS_OK && i < j->count; i++) {
+        rc = step(j, &j->tables[i], err);
+    }
+    return rc;
+}
+
+static enum ls_rc outcome(bool done, const struct job *j, const struct table *t,
+                          struct ls_error *err)
+{
+    return done ? LS_OK
+                : ls_error_set(err, LS_E_IO, "%s.%s: %.350s", t->db, t->name, j->node->error);
+}
+
+static const struct table *find(const struct job *j, const char *db, const char *name)
+{
+    for (size_t i = 0; i < j->count; i++) {
+        if (strcmp(j->tables[i].db, db) == 0 && strcmp(j->tables[i].name, name) == 0) {
+            return &j->tables[i];
+        }
+    }
+    return NULL;
+}
+
+/* Its child is not among the tables to restore. */
+static bool is_from_outside(const struct job *j, const json_t *key)
+{
+    return find(j, ls_ctl_json_get(key, "db"), ls_ctl_json_get(key, "child")) == NULL;
+}
+
+/* Connects again, since an idle connection may have timed out. */
+static enum ls_rc open_session(struct ls_ctl_node *n, struct ls_error *err)
+{
+    n->timeout_us = ls_ctl_common.timeout_us;
+    bool opened = ls_ctl_connect(n) && ls_ctl_chunks_session(n) &&
+                  ls_ctl_exec(n, "SET sql_mode = '" LS_BLUEPRINT_MODE
+                                 "', foreign_key_checks = 0, unique_checks = 1,"
+                                 " check_constraint_checks = 0, explicit_defaults_for_timestamp = "
+                                 "1, innodb_strict_mode = 0, innodb_compression_default = 0,"
+                                 " max_statement_time = 0, sql_big_selects = 1, "
+                                 "group_concat_max_len = 65536, wait_timeout = 86400,"
+                                 " net_write_timeout = 86400, wsrep_sync_wait = 1");
+    n->timeout_us = 0;
+    return opened ? LS_OK : ls_error_set(err, LS_E_IO, "%.100s: %.350s", n->name, n->error);
+}
+
+/* ---- before the question ---- */
+
+static enum ls_rc parse_names(struct job *j, struct table *t, struct ls_error *err)
+{
+    const char *name = j->choice->names.items[t - j->tables], *as = j->choice->as;
+
+    if (as != NULL && j->count > 1) {
+        return ls_error_set(err, LS_E_INVAL, "--as needs exactly one --table");
+    }
+    if (!ls_alter_split_name(name, &t->old_db, &t->old_name)) {
+        return ls_error_set(err, LS_E_INVAL, "--table needs DB.TABLE, not '%s'", name);
+    }
+    name = as != NULL ? as : name;
+    return ls_alter_split_name(name, &t->db, &t->name)
+               ? LS_OK
+               : ls_error_set(err, LS_E_INVAL, "--as needs DB.TABLE, not '%s'", name);
+}
+
+/* Spells a name as the server stores it. */
+static bool fold(struct ls_ctl_node *n, char **name)
+{
+    char *folded =
+        ls_ctl_value(n, "SELECT IF(@@lower_case_table_names = 1, LOWER('%s'), '%s')", *name, *name);
+
+    if (folded != NULL) {
+        free(*name);
+        *name = folded;
+    }
+    return folded != NULL;
+}
+
+static enum ls_rc check_target(struct job *j, struct table *t, struct ls_error *err)
+{
+    struct ls_ctl_node *n = j->node;
+    json_t *row,
+        *rows = fold(n, &t->db) && fold(n, &t->name) && fold(n, &t->old_db) && fold(n, &t->old_name)
+                    ? ls_ctl_rows(n,
+                                  "SELECT TABLE_NAME AS name, TABLE_TYPE AS type FROM "
+                                  "information_schema.TABLES WHERE TABLE_SCHEMA = '%s'",
+                                  t->db)
+                    : NULL;
+    enum ls_rc rc = outcome(rows != NULL, j, t, err);
+    bool is_view = false;
+    size_t i;
+
+    json_array_foreach(rows, i, row)
+    {
+        const char *name = ls_ctl_json_get(row, "name");
+
+        if (strcmp(name, t->name) == 0) {
+            t->exists = true;
+            is_view = strcmp(ls_ctl_json_get(row, "type"), "VIEW") == 0;
+        }
+        if (strncmp(name, STAGED, strlen(STAGED)) == 0) {
+            ls_ctl_warn("%s.%s is of another restore. Drop it if that no longer runs", t->db, name);
+        }
+    }
+    json_decref(rows);
+    t->aside = ls_ctl_format(ASIDE "%016" PRIx64, ls_hash64(t->name, strlen(t->name)));
+    if (is_view) {
+        return ls_error_set(err, LS_E_EXISTS, "%s.%s is a view. Give --as DB.TABLE", t->db,
+                            t->name);
+    }
+    if (find(j, t->db, t->name) != t) {
+        return ls_error_set(err, LS_E_INVAL, "%s.%s is named twice", t->db, t->name);
+    }
+    if (strcmp(t->db, "mysql") == 0) {
+        return ls_error_set(err, LS_E_INVAL, "the database mysql is the server's. Use --as");
+    }
+    if (t->exists && !j->choice->replace) {
+        return ls_error_set(err, LS_E_EXISTS,
+                            "%s.%s exists. Give --as DB.TABLE to restore beside it, or --replace "
+                            "to lose its present rows",
+                            t->db, t->name);
+    }
+    return rc;
+}
+
+static enum ls_rc print_step(struct job *j, struct table *t, struct ls_error *err)
+{
+    json_t *keys = ls_relatives_list(j->node, t->db, t->name), *key;
+    enum ls_rc rc = outcome(keys != NULL, j, t, err);
+    size_t i;
+
+    ls_ctl_say(t->exists ? LS_CTL_WARN : LS_CTL_BOLD, "Copy its %s.%s into the cluster as %s.%s.%s",
+               t->old_db, t->old_name, t->db, t->name,
+               t->exists ? " The present table is dropped, and all later changes to it are lost."
+                         : "");
+    json_t *triggers = t->exists ? ls_dependents_triggers(j->node, t->db, t->name) : NULL;
+    for (i = 0; i < json_array_size(triggers); i++) {
+        ls_ctl_say(LS_CTL_PLAIN,
+                   "Its trigger %s is put back as it was then, or dropped if it is newer.",
+                   ls_ctl_json_get(json_array_get(triggers, i), "name"));
+    }
+    json_decref(triggers);
+    json_array_foreach(keys, i, key)
+    {
+        if (is_from_outside(j, key)) {
+            ls_ctl_say(LS_CTL_PLAIN,
+                       "%s.%s refers to it, and stays as it is. If a cascade has changed that "
+                       "table, name it with --table too.",
+                       ls_ctl_json_get(key, "db"), ls_ctl_json_get(key, "child"));
+        }
+    }
+    json_decref(keys);
+    return rc;
+}
+
+static enum ls_rc plan(struct job *j, struct ls_error *err)
+{
+    if (!ls_ctl_is_synced(j->node) || strcmp(ls_ctl_variable(j->node, "wsrep_on"), "ON") != 0 ||
+        strcmp(ls_ctl_variable(j->node, "wsrep_osu_method"), "TOI") != 0) {
+        return ls_error_set(err, LS_E_INVAL,
+                            "%s must be Synced, with wsrep_on=ON and wsrep_OSU_method=TOI",
+                            j->node->name);
+    }
+    enum ls_rc rc = for_each(j, check_target, err);
+    rc = rc != LS_OK ? rc : ls_rebuild_plan(j->rebuild, err);
+    if (rc == LS_OK && j->rebuild->suspect && j->choice->replace) {
+        return ls_error_set(err, LS_E_INVAL, "such a backup replaces no table. Use --as");
+    }
+    if (rc == LS_OK) {
+        ls_rebuild_print_plan(j->rebuild, "a temporary directory");
+        rc = open_session(j->node, err);
+    }
+    return rc != LS_OK ? rc : for_each(j, print_step, err);
+}
+
+/* ---- staging ---- */
+
+static enum ls_rc read_blueprint(struct job *j, struct table *t, struct ls_error *err)
+{
+    return ls_blueprint_read(j->rebuild->server.node, t->old_db, t->old_name, &t->blueprint, err);
+}
+
+static enum ls_rc check_children(struct job *j, struct table *t, struct ls_error *err)
+{
+    json_t *keys = ls_relatives_list(j->node, t->db, t->name), *key;
+    enum ls_rc rc = outcome(keys != NULL, j, t, err);
+    size_t i;
+
+    json_array_foreach(keys, i, key)
+    {
+        if (rc == LS_OK && is_from_outside(j, key) &&
+            !ls_relatives_fit(j->node, key, t->db, t->staged)) {
+            rc = ls_error_set(err, LS_E_INVAL,
+                              "the foreign key %s of %s.%s does not fit the restored %s: %.200s",
+                              ls_ctl_json_get(key, "name"), ls_ctl_json_get(key, "db"),
+                              ls_ctl_json_get(key, "child"), t->name, j->node->error);
+        }
+    }
+    json_decref(keys);
+    return rc;
+}
+
+/* Keys and triggers are tried on the empty table, so that a missing privilege or a changed parent
+ * shows before anything is dropped. */
+static enum ls_rc stage(struct job *j, struct table *t, struct ls_error *err)
+{
+    struct ls_blueprint *b = &t->blueprint;
+    struct ls_ctl_node *n = j->node;
+
+    t->staged = ls_ctl_format(STAGED "%016" PRIx64, ls_os_random());
+    bool created =
+        ls_ctl_exec(n, "CREATE DATABASE IF NOT EXISTS `%s` COLLATE '%s'", t->db, b->db_collation) &&
+        ls_ctl_exec(n, "USE `%s`", t->db) &&
+        ls_ctl_exec(n, "CREATE TABLE `%s` %s", t->staged, b->body.text) &&
+        ls_blueprint_mend_defaults(b, j->rebuild->server.node, n, t->staged) &&
+        ls_blueprint_attach(b, n, t->staged, t->staged) && ls_blueprint_detach(b, n, t->staged);
+    enum ls_rc rc = outcome(created, j, t, err);
+    rc = rc != LS_OK ? rc : check_children(j, t, err);
+    return rc != LS_OK ? rc
+                       : ls_transfer_rows(j->rebuild->server.node, &b->layout, n, t->db, t->staged,
+                                          &t->rows, err);
+}
+
+static enum ls_rc stage_all(struct job *j, struct ls_error *err)
+{
+    enum ls_rc rc = ls_rebuild_run(j->rebuild, NULL, err);
+
+    rc = rc != LS_OK ? rc : open_session(j->rebuild->server.node, err);
+    rc = rc != LS_OK ? rc : for_each(j, read_blueprint, err);
+    rc = rc != LS_OK ? rc : open_session(j->node, err);
+    rc = rc != LS_OK ? rc : for_each(j, stage, err);
+    return rc == LS_OK && ls_ctl_interrupted() ? ls_error_set(err, LS_E_INTERRUPTED, "interrupted")
+                                               : rc;
+}
+
+static void drop_staged(struct job *j, const struct table *t)
+{
+    if (open_session(j->node, NULL) != LS_OK ||
+        !ls_ctl_exec(j->node, "DROP TABLE IF EXISTS `%s`.`%s" LS_RELATIVES_PROBE "`, `%s`.`%s`",
+                     t->db, t->staged, t->db, t->staged)) {
+        ls_ctl_warn("Drop the work table %s.%s if it is still there: %s", t->db, t->staged,
+                    j->node->error);
+    }
+}
+
+/* ---- the change ---- */
+
+/* Other tables may still have the auto-increment values that the present one has given out. */
+static bool raise_counter(struct ls_ctl_node *n, const char *db, const char *table,
+                          const char *model)
+{
+    char *next = ls_ctl_value(n,
+                              "SELECT MAX(AUTO_INCREMENT) FROM information_schema.TABLES WHERE "
+                              "TABLE_SCHEMA = '%s' AND TABLE_NAME IN ('%s', '%s')",
+                              db, table, model);
+    bool raised = next != NULL ? ls_ctl_exec(n, "ALTER TABLE `%s` AUTO_INCREMENT = %s", table, next)
+                               : n->error_number == 0;
+
+    free(next);
+    return raised;
+}
+
+/* The present table may be of a kind that has no blueprint. Names that are taken then get a number.
+ */
+static enum ls_rc make_room(struct job *j, struct table *t, struct ls_error *err)
+{
+    struct ls_ctl_node *n = j->node;
+    struct ls_error ignored;
+    bool done =
+        ls_ctl_exec(n, "USE `%s`", t->db) && ls_ctl_exec(n, "DROP TABLE IF EXISTS `%s`", t->aside);
+
+    if (done && t->exists) {
+        j->views = j->views != NULL ? j->views : ls_dependents_views(n);
+        t->triggers = j->views != NULL ? ls_dependents_triggers(n, t->db, t->name) : NULL;
+        done = t->triggers != NULL && raise_counter(n, t->db, t->staged, t->name) &&
+               (ls_blueprint_read(n, t->db, t->name, &t->present, &ignored) != LS_OK ||
+                ls_blueprint_yield_names(&t->present, n));
+    }
+    return outcome(done, j, t, err);
+}
+
+/* A key follows its parent through a RENAME, so one to a restored table names the staged one. */
+static enum ls_rc equip(struct job *j, struct table *t, struct ls_error *err)
+{
+    json_t *key;
+    size_t i;
+
+    json_array_foreach(t->blueprint.keys, i, key)
+    {
+        const struct table *parent =
+            find(j, ls_ctl_json_get(key, "parent_db"), ls_ctl_json_get(key, "parent"));
+
+        if (parent != NULL) {
+            json_object_set_new(key, "parent", json_string(parent->staged));
+        }
+    }
+    return outcome(ls_ctl_exec(j->node, "USE `%s`", t->db) &&
+                       ls_blueprint_attach(&t->blueprint, j->node, t->staged, t->name),
+                   j, t, err);
+}
+
+static bool swap(struct job *j)
+{
+    struct ls_ctl_buf pairs = {0};
+
+    for (const struct table *t = j->tables; t < j->tables + j->count; t++) {
+        if (t->exists) {
+            ls_ctl_buf_sql(&pairs, ", `%s`.`%s` TO `%s`.`%s`", t->db, t->name, t->db, t->aside);
+        }
+        ls_ctl_buf_sql(&pairs, ", `%s`.`%s` TO `%s`.`%s`", t->db, t->staged, t->db, t->name);
+    }
+    bool swapped = ls_ctl_exec(j->node, "RENAME TABLE %s", ls_ctl_buf_text(&pairs) + 1);
+    ls_ctl_buf_free(&pairs);
+    return swapped;
+}
+
+static void warn_of_parts(const struct table *t)
+{
+    bool renamed = strcmp(t->db, t->old_db) != 0 || strcmp(t->name, t->old_name) != 0;
+    const json_t *lists[] = {t->blueprint.keys, t->blueprint.triggers}, *part;
+    size_t i;
+
+    for (size_t list = 0; list < 2; list++) {
+        json_array_foreach(lists[list], i, part)
+        {
+            const char *name = ls_ctl_json_get(part, "name"),
+                       *given = ls_ctl_json_get(part, "new_name");
+
+            if (renamed && lists[list] == t->blueprint.triggers) {
+                ls_ctl_warn("A write to %s.%s fires the trigger %s, which may change live tables. "
+                            "Drop it if this copy is only to be read from",
+                            t->db, t->name, given);
+            } else if (!renamed && strcmp(name, given) != 0) {
+                ls_ctl_warn("%s is now %s, since another table has that name. If that is the old "
+                            "%s, the foreign keys of other tables have followed it",
+                            name, given, t->name);
+            }
+        }
+    }
+}
+
+/* The keys of other tables have followed the old one aside. Once that is dropped, they take any
+ * table of its name for their parent, and follow it back. */
+static enum ls_rc settle(struct job *j, struct table *t, struct ls_error *err)
+{
+    struct ls_ctl_node *n = j->node;
+    json_t *restored = ls_dependents_triggers(n, t->db, t->name);
+
+    ls_dependents_warn_of_triggers(t->triggers, restored, j->dropped_triggers);
+    json_decref(restored);
+    bool done = ls_ctl_exec(n, "USE `%s`", t->db) &&
+                (!t->exists || (ls_ctl_exec(n, "DROP TABLE `%s`", t->aside) &&
+                                ls_ctl_exec(n, "RENAME TABLE `%s` TO `%s`, `%s` TO `%s`", t->name,
+                                            t->aside, t->aside, t->name)));
+
+    if (done) {
+        size_t keys = json_array_size(t->blueprint.keys);
+        size_t triggers = json_array_size(t->blueprint.triggers);
+
+        warn_of_parts(t);
+        ls_ctl_say(LS_CTL_GOOD,
+                   "Restored %s.%s as of seqno %" PRId64 ": %" PRId64
+                   " row%s, %zu foreign key%s, %zu trigger%s.",
+                   t->db, t->name, j->rebuild->route.seqno, t->rows, t->rows == 1 ? "" : "s", keys,
+                   keys == 1 ? "" : "s", triggers, triggers == 1 ? "" : "s");
+        json_array_append_new(j->restored, json_pack("{s:s++, s:I}", "name", t->db, ".", t->name,
+                                                     "rows", (json_int_t)t->rows));
+    }
+    return outcome(done, j, t, err);
+}
+
+static enum ls_rc check_keys(struct job *j, struct table *t, struct ls_error *err)
+{
+    json_t *keys = ls_relatives_list(j->node, t->db, t->name), *key;
+    enum ls_rc rc = outcome(keys != NULL, j, t, err);
+    size_t i;
+
+    json_array_foreach(keys, i, key)
+    {
+        bool is_ours = ls_ctl_json_number(key, "is_incoming", 0) == 0 || is_from_outside(j, key);
+
+        if (is_ours && !ls_relatives_hold(j->node, key)) {
+            json_array_append(j->broken_keys, json_object_get(key, "name"));
+        }
+    }
+    json_decref(keys);
+    return rc;
+}
+
+static enum ls_ctl_exit change(struct job *j)
+{
+    struct ls_error err = {0};
+    enum ls_rc rc = stage_all(j, &err);
+
+    if (rc != LS_OK) {
+        return ls_ctl_fail(rc == LS_E_INVAL ? LS_CTL_REFUSED : LS_CTL_FAILED,
+                           "No table was changed: %s", err.text);
+    }
+    rc = for_each(j, make_room, &err);
+    if (rc != LS_OK || for_each(j, equip, &err) != LS_OK) {
+        return ls_ctl_fail(LS_CTL_FAILED, "No table was replaced: %s", err.text);
+    }
+    if (!swap(j)) {
+        j->swapped = j->node->mysql == NULL;
+        return ls_ctl_fail(LS_CTL_FAILED, "%s: %s",
+                           j->swapped
+                               ? "Either all tables were replaced or none. Repeat the command"
+                               : "No table was replaced",
+                           j->node->error);
+    }
+    j->swapped = true;
+    if (for_each(j, settle, &err) != LS_OK) {
+        return ls_ctl_fail(LS_CTL_FAILED,
+                           "The tables are restored, but other tables' foreign keys may still lead "
+                           "to the old ones. Repeat the command: %s",
+                           err.text);
+    }
+    for (struct table *t = j->tables; t < j->tables + j->count; t++) {
+        free(t->staged);
+        t->staged = NULL;
+    }
+    ls_dependents_warn_of_views(j->node, j->views, j->broken_views);
+    return for_each(j, check_keys, &err) == LS_OK
+               ? LS_CTL_OK
+               : ls_ctl_fail(LS_CTL_PROBLEM, "Cannot check the foreign keys of %s", err.text);
+}
+
+static enum ls_ctl_exit restore(struct job *j)
+{
+    enum ls_ctl_exit code = LS_CTL_OK;
+    struct ls_error err = {0};
+
+    if (for_each(j, parse_names, &err) != LS_OK) {
+        return ls_ctl_fail(LS_CTL_USAGE, "%s", err.text);
+    }
+    if (open_session(j->node, &err) != LS_OK) {
+        return ls_ctl_fail(LS_CTL_FAILED, "%s", err.text);
+    }
+    if (plan(j, &err) != LS_OK) {
+        return ls_ctl_fail(LS_CTL_REFUSED, "No table was changed: %s", err.text);
+    }
+    bool confirmed = ls_ctl_confirm(&code, "Restore?");
+    code = confirmed ? change(j) : code;
+    if (code != LS_CTL_OK) {
+        return code;
+    }
+    json_t *result = ls_rebuild_json(j->rebuild);
+    json_object_update_new(result,
+                           json_pack("{s:b, s:O, s:O, s:O, s:O}", "restored", confirmed, "tables",
+                                     j->restored, "broken_keys", j->broken_keys, "dropped_triggers",
+                                     j->dropped_triggers, "broken_views", j->broken_views));
+    ls_ctl_print_json(result);
+    return j->rebuild->suspect || j->rebuild->incomplete || json_array_size(j->broken_keys) > 0 ||
+                   json_array_size(j->broken_views) > 0
+               ? LS_CTL_PROBLEM
+               : LS_CTL_OK;
+}
+
+enum ls_ctl_exit ls_tables_restore(struct ls_rebuild *r, const struct ls_tables_choice *choice)
+{
+    struct job j = {.rebuild = r,
+                    .choice = choice,
+                    .node = ls_ctl_first_node(),
+                    .tables = ls_ctl_alloc(choice->names.count * sizeof(*j.tables)),
+                    .count = choice->names.count,
+                    .restored = json_array(),
+                    .broken_keys = json_array(),
+                    .dropped_triggers = json_array(),
+                    .broken_views = json_array()};
+    enum ls_ctl_exit code = restore(&j);
+
+    for (struct table *t = j.tables; t < j.tables + j.count; t++) {
+        if (t->staged != NULL) {
+            drop_staged(&j, t);
+        }
+    }
+    for (struct table *t = j.tables; t < j.tables + j.count; t++) {
+        if (!j.swapped && t->present.keys != NULL &&
+            !(ls_ctl_exec(j.node, "USE `%s`", t->db) &&
+              ls_blueprint_reclaim_names(&t->present, j.node))) {
+            ls_ctl_warn("Keys or triggers of %s.%s keep names that begin with " ASIDE ": %s", t->db,
+                        t->name, j.node->error);
+        }
+        ls_blueprint_free(&t->present);
+        json_decref(t->triggers);
+        free(t->aside);
+        ls_blueprint_free(&t->blueprint);
+        free(t->old_db);
+        free(t->old_name);
+        free(t->db);
+        free(t->name);
+        free(t->staged);
+    }
+    json_decref(j.restored);
+    json_decref(j.broken_keys);
+    json_decref(j.dropped_triggers);
+    json_decref(j.broken_views);
+    json_decref(j.views);
+    ls_ctl_node_free(j.node);
+    free(j.tables);
+    return code;
+}

@@ -1,0 +1,390 @@
+/* lockstepctl scrub: watches the local node, and runs the walk that is due. */
+#include "plugin/ctl/cmd/scrub/scrub.h"
+
+#include "plugin/ctl/cli/interrupt.h"
+#include "plugin/ctl/cli/moment.h"
+#include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cluster/jobs.h"
+#include "plugin/ctl/cluster/members.h"
+#include "plugin/ctl/cluster/privileges.h"
+#include "plugin/ctl/cmd/scrub/beat.h"
+#include "plugin/ctl/cmd/scrub/walk.h"
+#include "plugin/ctl/compare/excluded.h"
+#include "plugin/ctl/compare/known_differences.h"
+#include "wsrep/os/clock.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define SECOND_US INT64_C(1000000)
+#define TICK_US (5 * SECOND_US)
+#define RETRY_TICKS 12
+#define ABSENCE_US (3600 * SECOND_US) /* a voter is awaited, so that a restart leaves no gap */
+#define ONCE_TRIES 20                 /* walks that end early */
+
+static bool once;
+static int64_t interval_us = 86400 * SECOND_US;
+static int64_t duty = 4;
+static int64_t chunk_rows = 2000;
+static int64_t max_pause_us = SECOND_US;
+static int64_t timeout_us = 600 * SECOND_US;
+static struct ls_ctl_list excluded;
+static const char *position_file;
+
+static const struct ls_ctl_option options[] = {
+    {"once", NULL, "Scrub now, or finish the scrub that was interrupted, and exit.", .flag = &once},
+    {"interval", "TIME", "The time between the starts of two scrubs. Default: 1d.",
+     .duration_us = &interval_us},
+    {"duty", "PERCENT",
+     "The share of the time for which one thread on each node reads. Default: 4.", .number = &duty},
+    {"exclude", "DB[.TABLE]", "Leave out what is meant to differ. It may be repeated.",
+     .list = &excluded},
+    {"position-file", "FILE",
+     "Keeps the key that the scrub has reached. Without it, a restart begins the current table "
+     "again.",
+     .text = &position_file},
+    {"chunk-rows", "N", "Rows that one query checksums. Default: 2000.", .number = &chunk_rows},
+    {"max-pause", "TIME", "As for `verify`. Default: 1s.", .duration_us = &max_pause_us},
+    {"timeout", "TIME", "Limit for each query, 0 for none. Default: 10m.",
+     .duration_us = &timeout_us},
+    {0}};
+
+struct daemon {
+    struct ls_scrub scrub; /* first: is_triggered() gets only this */
+    struct ls_ctl_node *local;
+    struct ls_scrub_beat *beat;
+    bool warned;              /* of the privilege */
+    int64_t changes, handled; /* read_changes() now, and before the last recent walk */
+    int64_t absent_since_us;  /* 0: all nodes took part */
+    bool pass_wanted;         /* by --once */
+    bool unsettled;           /* what is due has not been decided with all nodes since a walk */
+    char *complaint;          /* the last one that was printed */
+};
+
+enum round {
+    ROUND_WALKED, /* the next may follow at once */
+    ROUND_SUSPENDED,
+    ROUND_IDLE,
+    ROUND_BUSY,
+    ROUND_FAILED,
+};
+
+/* A daemon says each only once. Frees the text. */
+static enum round complain(struct daemon *d, char *text)
+{
+    if (once) {
+        ls_ctl_fail(LS_CTL_FAILED, "%s", text);
+    } else if (d->complaint == NULL || strcmp(d->complaint, text) != 0) {
+        ls_ctl_warn("%s. The scrub waits", text);
+    }
+    free(d->complaint);
+    d->complaint = text;
+    return ROUND_FAILED;
+}
+
+/* ---- what is due ---- */
+
+/* A number that changes with DDL on this node, also if applied; at the end of an online ALTER; and
+ * with the membership, since a node may have been rebuilt. DROP TABLE does not count, because a
+ * pause consists of one. */
+static bool read_changes(struct daemon *d)
+{
+    const int64_t alter_is_open = INT64_C(1) << 40;
+    json_t *rows = ls_ctl_rows(
+        d->local, "SHOW GLOBAL STATUS WHERE Variable_name REGEXP '^(Com_(alter|create|drop|rename|"
+                  "grant|revoke)|wsrep_(cluster_conf_id|schema_change)$)' AND "
+                  "Variable_name NOT REGEXP 'temporary|drop_table'");
+
+    if (rows != NULL) {
+        d->changes = 0;
+    }
+    for (size_t i = 0; i < json_array_size(rows); i++) {
+        const json_t *row = json_array_get(rows, i);
+
+        d->changes += ls_ctl_json_get(row, "Value")[0] == '{' ? alter_is_open
+                                                              : ls_ctl_json_number(row, "Value", 0);
+    }
+    json_decref(rows);
+    return rows != NULL;
+}
+
+static bool is_triggered(struct ls_scrub *s)
+{
+    struct daemon *d = (struct daemon *)s;
+
+    return !once && (read_changes(d) || ls_ctl_connect(d->local)) && d->changes != d->handled;
+}
+
+/* Besides the interval, what has changed may allow a proof that the last pass could not give. */
+static bool is_pass_due(const struct daemon *d, const json_t *state, const json_t *known,
+                        size_t nodes)
+{
+    int64_t since_s = ls_moment_now() - ls_ctl_json_number(state, "started", 0);
+    int64_t view = ls_ctl_status_number(d->local, "wsrep_cluster_conf_id", 0);
+
+    return json_object_get(state, "pass") != NULL || llabs(since_s) >= interval_us / SECOND_US ||
+           (int64_t)nodes > ls_ctl_json_number(state, "nodes", 0) ||
+           (strcmp(ls_ctl_json_get(state, "result"), "different") == 0 &&
+            ls_ctl_json_number(known, "count", -1) == 0) ||
+           (json_object_get(known, "more") != NULL && view != ls_ctl_json_number(state, "view", 0));
+}
+
+/* By the local node alone, which spares the others a login at each tick. */
+static bool may_be_due(const struct daemon *d)
+{
+    json_t *state = ls_ctl_job(d->local, LS_SCRUB_JOB),
+           *known = ls_ctl_job(d->local, "differences");
+    bool due = d->unsettled || d->changes != d->handled ||
+               json_object_get(state, "recent") != NULL || is_pass_due(d, state, known, 0);
+
+    json_decref(state);
+    json_decref(known);
+    return due;
+}
+
+/* ---- one round ---- */
+
+static enum round walk_next(struct daemon *d)
+{
+    struct ls_scrub *s = &d->scrub;
+    json_t *known = ls_verify_job(&s->v, "differences");
+    const char *name = NULL;
+
+    json_decref(s->state);
+    s->state = ls_verify_job(&s->v, LS_SCRUB_JOB);
+    json_object_set_new(s->state, "interval", json_integer(interval_us / SECOND_US));
+    ls_verify_excluded_put(s->state, &s->excluded);
+    if (json_object_get(s->state, "recent") != NULL) {
+        name = "recent";
+    } else if (d->changes != d->handled) {
+        name = "recent";
+        d->handled = d->changes;
+    } else if (once ? d->pass_wanted : is_pass_due(d, s->state, known, s->v.count)) {
+        name = "pass";
+    }
+    json_decref(known);
+    d->unsettled = name != NULL && strcmp(name, "recent") == 0;
+    if (name == NULL) {
+        return ROUND_IDLE;
+    }
+    enum ls_scrub_end end = ls_scrub_walk(s, name);
+    d->pass_wanted = d->pass_wanted && (end != LS_SCRUB_FINISHED || strcmp(name, "pass") != 0);
+    return end == LS_SCRUB_FINISHED    ? ROUND_WALKED
+           : end == LS_SCRUB_SUSPENDED ? ROUND_SUSPENDED
+                                       : ROUND_FAILED;
+}
+
+static bool awaits_a_node(struct daemon *d)
+{
+    const struct ls_verify *v = &d->scrub.v;
+
+    if (ls_verify_voting_peers(v) == ls_verify_voting_size(v)) {
+        d->absent_since_us = 0;
+        return false;
+    }
+    d->absent_since_us = d->absent_since_us != 0 ? d->absent_since_us : ls_clock_us();
+    return !once && ls_clock_us() - d->absent_since_us < ABSENCE_US;
+}
+
+static enum round lock_and_walk(struct daemon *d)
+{
+    struct ls_error err = {0};
+    enum ls_rc rc = ls_verify_lock(&d->scrub.v, LS_SCRUB_LOCK, &err);
+
+    if (rc != LS_OK) {
+        return rc == LS_E_BUSY ? ROUND_BUSY : complain(d, ls_ctl_format("%s", err.text));
+    }
+    free(d->complaint);
+    d->complaint = NULL;
+    if (!d->warned && !ls_ctl_has_privilege(d->scrub.v.peers[0].reader, "PROCESS", NULL)) {
+        ls_ctl_warn("The scrub cannot see which statements wait for it. Grant its account PROCESS");
+        d->warned = true;
+    }
+    ls_scrub_beat_set(d->beat, true);
+    return walk_next(d);
+}
+
+static enum round on_all_nodes(struct daemon *d)
+{
+    struct ls_verify *v = &d->scrub.v;
+    enum round round;
+
+    *v = (struct ls_verify){.chunk_rows = chunk_rows,
+                            .max_pause_us = max_pause_us,
+                            .timeout_us = timeout_us,
+                            .accounts = true,
+                            .duty = duty,
+                            .leased = true};
+    ls_verify_open(v);
+    v->needed = v->count;
+    bool awaits = awaits_a_node(d);
+    if (awaits) {
+        round = complain(d, ls_ctl_format("Not all nodes can be compared"));
+    } else if (v->count < 2 || !ls_verify_has_jobs(v)) {
+        round = complain(d, ls_ctl_format("The scrub needs two nodes, and has %zu", v->count));
+    } else {
+        round = lock_and_walk(d);
+    }
+    ls_scrub_beat_set(d->beat, round != ROUND_FAILED || awaits || ls_verify_cluster_size(v) == 1);
+    ls_verify_close(v);
+    return round;
+}
+
+static enum round one_round(struct daemon *d)
+{
+    struct ls_ctl_node *n = d->local;
+
+    if (!(n->mysql != NULL && ls_ctl_refresh(n)) && !ls_ctl_connect(n)) {
+        return complain(d, ls_ctl_failure_line(n));
+    }
+    if (!ls_ctl_has_jobs(n)) {
+        return complain(d, ls_ctl_format("%s cannot show the results of a scrub, which needs this "
+                                         "release of Lockstep and its status plugin. 'lockstepctl "
+                                         "verify' needs neither",
+                                         n->name));
+    }
+    if (!ls_ctl_has_quorum(n) || !ls_ctl_status_is(n, "wsrep_ready", "ON")) {
+        return complain(d, ls_ctl_format("%s is not in a cluster with quorum", n->name));
+    }
+    if (!once && ls_ctl_is_replica(n)) {
+        ls_scrub_beat_set(d->beat, false);
+        return ROUND_IDLE; /* from here, each pause of the voters would last round trips to them */
+    }
+    char *holder = ls_ctl_value(n, "SELECT IS_USED_LOCK('" LS_SCRUB_LOCK "')");
+    bool busy = holder != NULL;
+    free(holder);
+    if (busy) {
+        ls_scrub_beat_set(d->beat, true);
+        return ROUND_BUSY;
+    }
+    if (!once && !read_changes(d)) {
+        return complain(d, ls_ctl_failure_line(n));
+    }
+    if (once || may_be_due(d)) {
+        return on_all_nodes(d);
+    }
+    ls_scrub_beat_set(d->beat, true);
+    return ROUND_IDLE;
+}
+
+/* ---- the command ---- */
+
+/* After a failure it logs in to all nodes less often, unless the membership changes. */
+static enum ls_ctl_exit keep_scrubbing(struct daemon *d)
+{
+    int64_t tick_us = interval_us < TICK_US ? interval_us : TICK_US;
+
+    d->beat = ls_scrub_beat_start(d->local->address);
+    while (!ls_ctl_interrupted()) {
+        enum round round = one_round(d);
+        int64_t changes = d->changes;
+        int ticks = round == ROUND_FAILED ? RETRY_TICKS : 1;
+
+        /* The walk that a pass has made way for follows at once, and so does the pass after it. */
+        if ((round == ROUND_SUSPENDED && d->changes != d->handled) ||
+            (round == ROUND_WALKED && json_object_get(d->scrub.state, "pass") != NULL)) {
+            continue;
+        }
+        while (ticks-- > 0 && ls_ctl_sleep(tick_us) && read_changes(d) && d->changes == changes) {
+        }
+    }
+    ls_scrub_beat_stop(d->beat);
+    return LS_CTL_OK;
+}
+
+static enum ls_ctl_exit report_once(struct daemon *d)
+{
+    json_t *known = ls_ctl_refresh(d->local) ? ls_ctl_job(d->local, "differences") : NULL;
+    json_t *state = d->scrub.state;
+    const char *result = ls_ctl_json_get(state, "result");
+    enum ls_ctl_exit code = strcmp(result, "different") == 0 ? LS_CTL_PROBLEM
+                            : strcmp(result, "equal") == 0   ? LS_CTL_OK
+                                                             : LS_CTL_FAILED;
+
+    if (code != LS_CTL_PROBLEM && ls_ctl_json_number(known, "count", 0) > 0) {
+        ls_ctl_say(LS_CTL_BAD, "Other differences are known: see 'lockstepctl status'.");
+        code = LS_CTL_PROBLEM;
+    }
+    ls_ctl_print_json(json_pack(
+        "{s:s, s:O, s:O, s:O*, s:o}", "result", code == LS_CTL_PROBLEM ? "different" : result,
+        "tables", json_object_get(state, "tables"), "rows", json_object_get(state, "rows"), "gap",
+        json_object_get(state, "gap"), "differences",
+        known != NULL ? json_incref(json_object_get(known, "objects")) : json_array()));
+    json_decref(known);
+    return code;
+}
+
+static enum ls_ctl_exit scrub_once(struct daemon *d)
+{
+    int suspended = 0;
+
+    d->pass_wanted = true;
+    while (d->pass_wanted) {
+        enum round round = one_round(d);
+
+        if (ls_ctl_interrupted()) {
+            return LS_CTL_STOPPED;
+        }
+        if (round == ROUND_BUSY) {
+            return ls_ctl_fail(LS_CTL_REFUSED,
+                               "Another scrub is running. 'lockstepctl status' shows its progress");
+        }
+        if (round == ROUND_FAILED) {
+            return LS_CTL_FAILED;
+        }
+        if (round == ROUND_SUSPENDED && ++suspended == ONCE_TRIES) {
+            return ls_ctl_fail(LS_CTL_FAILED, "The scrub keeps losing nodes. Repeat it to go on");
+        }
+    }
+    return report_once(d);
+}
+
+static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
+{
+    struct daemon d = {
+        .scrub = {.positions = {.path = position_file}, .is_triggered = is_triggered},
+        .handled = -1};
+
+    if (duty < 1 || duty > 100) {
+        return ls_ctl_fail(LS_CTL_USAGE, "--duty must be from 1 to 100");
+    }
+    if (chunk_rows == 0) {
+        return ls_ctl_fail(LS_CTL_USAGE, "--chunk-rows must be at least 1");
+    }
+    if (interval_us < SECOND_US) {
+        return ls_ctl_fail(LS_CTL_USAGE, "--interval must be at least 1s");
+    }
+    enum ls_ctl_exit code = ls_verify_targets_parse(&excluded, &d.scrub.excluded);
+    if (code == LS_CTL_OK) {
+        d.local = ls_ctl_first_node();
+        ls_scrub_positions_load(&d.scrub.positions);
+        code = once ? scrub_once(&d) : keep_scrubbing(&d);
+        ls_ctl_node_free(d.local);
+    }
+    ls_verify_targets_free(&d.scrub.excluded);
+    json_decref(d.scrub.positions.by_walk);
+    json_decref(d.scrub.state);
+    free(d.complaint);
+    return code;
+}
+
+const struct ls_ctl_command ls_ctl_scrub_command = {
+    .name = "scrub",
+    .summary = "Keep comparing the nodes, and show the result in status and the metrics",
+    .description =
+        "Compares the definitions, accounts and rows of all nodes as `verify` does, slowly and "
+        "once "
+        "in each interval. Tables that DDL has changed go first, within seconds. It runs until it "
+        "is stopped; `lockstep-scrub.service` runs it. It may run on every node: one works at a "
+        "time, and any goes on where another has stopped.\n\n"
+        "`status`, the live page and the metrics then show when the nodes were last proved equal, "
+        "and what differs. No node is taken out of rotation for a difference.\n\n"
+        "The account needs the privileges of `verify`, `PROCESS` and `SUPER`. With `--once` it "
+        "exits as "
+        "`verify` does, and with 4 if another scrub is running. The JSON then has `result`, "
+        "`tables`, `rows`, `differences` and, if something was not compared, `gap`.",
+    .options = options,
+    .flags = LS_CTL_CONNECTS,
+    .run = run,
+};

@@ -1,0 +1,293 @@
+/* Joins one node's list of members with what each node says of itself. */
+#include "plugin/ctl/cmd/status/overview.h"
+
+#include "plugin/ctl/cluster/facts.h"
+#include "plugin/ctl/cluster/jobs.h"
+#include "plugin/ctl/cluster/members.h"
+#include "plugin/ctl/cluster/mismatches.h"
+#include "plugin/ctl/cmd/status/problems.h"
+#include "plugin/problems/missing.h"
+#include "wsrep/base/assert.h"
+#include "wsrep/os/clock.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+const struct ls_ctl_node *ls_ctl_witness(const struct ls_ctl_cluster *c)
+{
+    const struct ls_ctl_node *found = NULL;
+
+    for (size_t i = 0; i < c->count; i++) {
+        const struct ls_ctl_node *n = c->nodes[i];
+
+        if (ls_ctl_has_quorum(n) && !ls_ctl_is_replica(n)) {
+            return n;
+        }
+        if (found == NULL ? ls_ctl_has_status(n) && n->provider != LS_CTL_NO_PROVIDER
+                          : ls_ctl_has_quorum(n) && !ls_ctl_has_quorum(found)) {
+            found = n;
+        }
+    }
+    return found;
+}
+
+/* A value that the node does not have is left out. */
+static void copy_text(json_t *to, const char *key, const struct ls_ctl_node *n, const char *name)
+{
+    if (ls_ctl_status(n, name)[0] != '\0') {
+        json_object_set_new(to, key, ls_ctl_json_text(ls_ctl_status(n, name)));
+    }
+}
+
+static void copy_number(json_t *to, const char *key, const struct ls_ctl_node *n, const char *name)
+{
+    int64_t number = ls_ctl_status_number(n, name, -1);
+
+    if (number >= 0) {
+        json_object_set_new(to, key, json_integer(number));
+    }
+}
+
+static void copy_object(json_t *to, const char *key, const struct ls_ctl_node *n, const char *name)
+{
+    json_t *value = ls_ctl_status_json(n, name);
+
+    if (json_is_object(value)) {
+        json_object_set(to, key, value);
+    }
+    json_decref(value);
+}
+
+static bool is_member(const struct ls_ctl_node *n, const json_t *member, size_t place,
+                      const struct ls_ctl_node *witness)
+{
+    const char *uuid = ls_ctl_json_get(member, "uuid");
+
+    if (n == witness || ls_ctl_member_is(member, "self")) {
+        return n == witness && ls_ctl_member_is(member, "self");
+    }
+    if (ls_ctl_member_is_arbitrator(member)) {
+        return false;
+    }
+    if (uuid[0] != '\0' && ls_ctl_status_is(n, "wsrep_gcomm_uuid", uuid)) {
+        return true;
+    }
+    if (uuid[0] == '\0' && ls_ctl_has_quorum(n) && ls_ctl_has_quorum(witness) &&
+        ls_ctl_status_number(n, "wsrep_local_index", -1) == (int64_t)place) {
+        return true;
+    }
+    return strcmp(n->address, ls_ctl_json_get(member, "address")) == 0;
+}
+
+static void copy_drained(json_t *row, const struct ls_ctl_node *n)
+{
+    json_t *members = ls_ctl_members(n), *member;
+    size_t i;
+
+    json_array_foreach(members, i, member)
+    {
+        if (ls_ctl_member_is(member, "self")) {
+            json_object_set(row, "drained", json_object_get(member, "drained"));
+        }
+    }
+    json_decref(members);
+}
+
+static void copy_lag(json_t *row, const struct ls_ctl_node *n)
+{
+    struct ls_facts f = ls_ctl_facts(n);
+
+    json_object_set_new(row, "role", json_string("replica"));
+    json_object_del(row, "lag_seconds");
+    if (ls_facts_lag_s(&f) >= 0) {
+        json_object_set_new(row, "lag_seconds", json_real(ls_facts_lag_s(&f)));
+    }
+    if (json_object_get(row, "lag") == NULL) {
+        copy_number(row, "lag", n, "lockstep_replica_lag_seqnos");
+    }
+}
+
+/* What a node says of itself overrides what the witness knows of it. */
+static void add_own_word(json_t *row, const struct ls_ctl_node *n)
+{
+    const char *state = ls_ctl_status(n, "wsrep_local_state_comment");
+    int64_t ordered = ls_ctl_status_number(n, "lockstep_ordered_seqno", -1);
+    int64_t committed = ls_ctl_status_number(n, "wsrep_last_committed", -1);
+
+    json_object_set_new(row, "sql", json_boolean(n->mysql != NULL));
+    if (n->mysql == NULL) {
+        json_object_set_new(row, "error", ls_ctl_json_text(n->error));
+    }
+    if (ls_ctl_json_get(row, "name")[0] == '\0' || ls_ctl_has_status(n)) {
+        json_object_set_new(row, "name", ls_ctl_json_text(n->name));
+    }
+    if (ls_ctl_json_get(row, "address")[0] == '\0') {
+        json_object_set_new(row, "address", ls_ctl_json_text(n->address));
+    }
+    if (!ls_ctl_has_status(n) || n->provider == LS_CTL_NO_PROVIDER) {
+        return;
+    }
+    json_object_set_new(row, "quorum", json_boolean(ls_ctl_has_quorum(n)));
+    /* Without the step that follows "Joining:", as in the members' rows. */
+    json_object_set_new(row, "state", json_stringn(state, strcspn(state, ":")));
+    copy_text(row, "version", n,
+              n->provider == LS_CTL_GALERA ? "wsrep_provider_version" : "lockstep_version");
+    copy_drained(row, n);
+    copy_number(row, "seqno", n, "wsrep_last_committed");
+    copy_number(row, "receive_queue", n, "wsrep_local_recv_queue");
+    copy_number(row, "log_bytes", n, "lockstep_log_bytes");
+    copy_number(row, "log_seconds", n, "lockstep_log_seconds");
+    copy_object(row, "transfer", n, "lockstep_transfer_table");
+    if (!ls_ctl_status_is(n, "lockstep_site", "default")) {
+        copy_text(row, "site", n, "lockstep_site");
+    }
+    if (ls_ctl_is_replica(n)) {
+        copy_lag(row, n);
+    } else if (committed >= 0 && ordered >= 0 && json_object_get(row, "lag") == NULL) {
+        json_object_set_new(row, "lag",
+                            json_integer(ordered > committed ? ordered - committed : 0));
+    }
+    if (ls_ctl_status(n, "lockstep_writer")[0] != '\0') {
+        json_object_set_new(row, "writer",
+                            json_boolean(ls_ctl_status_is(n, "lockstep_writer", "ON")));
+    }
+}
+
+static int by_name(const void *a, const void *b)
+{
+    const json_t *x = *(json_t *const *)a, *y = *(json_t *const *)b;
+    int order = strverscmp(ls_ctl_json_get(x, "name"), ls_ctl_json_get(y, "name"));
+
+    return order != 0 ? order
+                      : strcmp(ls_ctl_json_get(x, "address"), ls_ctl_json_get(y, "address"));
+}
+
+/* The order of the view changes as nodes rejoin; a screen that is watched should not. */
+static json_t *sorted(json_t *rows)
+{
+    size_t count = json_array_size(rows);
+    json_t **items = ls_ctl_alloc(count * sizeof(*items)), *result = json_array();
+
+    for (size_t i = 0; i < count; i++) {
+        items[i] = json_array_get(rows, i);
+    }
+    qsort(items, count, sizeof(*items), by_name);
+    for (size_t i = 0; i < count; i++) {
+        json_array_append(result, items[i]);
+    }
+    free(items);
+    json_decref(rows);
+    return result;
+}
+
+/* row_of[i] becomes the row of c->nodes[i]. */
+static json_t *join_rows(const struct ls_ctl_cluster *c, const struct ls_ctl_node *witness,
+                         json_t **row_of)
+{
+    json_t *rows = witness != NULL ? ls_ctl_members(witness) : json_array(), *row;
+    size_t place;
+
+    json_array_foreach(rows, place, row)
+    {
+        json_object_set_new(row, "member", json_true());
+        for (size_t i = 0; i < c->count; i++) {
+            if (witness != NULL && row_of[i] == NULL &&
+                is_member(c->nodes[i], row, place, witness)) {
+                row_of[i] = row;
+                break;
+            }
+        }
+        if (json_object_get(row, "name") == NULL) { /* Galera does not name its members */
+            json_object_set(row, "name", json_object_get(row, "address"));
+        }
+        json_object_del(row, "self");
+        json_object_del(row, "sql_address");
+    }
+    for (size_t i = 0; i < c->count; i++) {
+        if (row_of[i] == NULL) {
+            row_of[i] = json_pack("{s:b}", "member", false);
+            json_array_append_new(rows, row_of[i]);
+        }
+        LS_ASSERT(c->nodes[i] != NULL);
+        add_own_word(row_of[i], c->nodes[i]);
+    }
+    return sorted(rows);
+}
+
+static void add_cluster(json_t *o, const struct ls_ctl_node *witness)
+{
+    json_object_set_new(o, "cluster",
+                        ls_ctl_json_text(ls_ctl_variable(witness, "wsrep_cluster_name")));
+    copy_text(o, "cluster", witness, "wsrep_cluster_name");
+    copy_text(o, "cluster_uuid", witness, "wsrep_cluster_state_uuid");
+    copy_text(o, "provider", witness, "wsrep_provider_name");
+    json_object_set_new(o, "seen_from", ls_ctl_json_text(witness->name));
+    if (ls_ctl_has_quorum(witness)) {
+        copy_number(o, "size", witness, "wsrep_cluster_size");
+        copy_text(o, "leader", witness, "lockstep_leader");
+        copy_number(o, "format", witness, "lockstep_format");
+        copy_number(o, "ist_window_seconds", witness, "lockstep_ist_window_seconds");
+    }
+}
+
+static void add_missing(json_t *o, const struct ls_ctl_cluster *c)
+{
+    const struct ls_ctl_node *witness = ls_ctl_missing_witness(c);
+
+    json_object_set_new(o, "missing", ls_ctl_missing(c));
+    if (witness != NULL) {
+        struct ls_facts f = ls_ctl_facts(witness);
+
+        json_object_set_new(o, "expected_from", json_string(ls_missing_source(&f)));
+    }
+}
+
+/* The cluster is fenced if every node that answers is. */
+static void add_fence(json_t *o, const struct ls_ctl_cluster *c)
+{
+    size_t answering = 0, fenced = 0;
+
+    for (size_t i = 0; i < c->count; i++) {
+        struct ls_facts f = ls_ctl_facts(c->nodes[i]);
+
+        if (!ls_ctl_has_status(c->nodes[i])) {
+            continue;
+        }
+        answering++;
+        fenced += ls_facts_is_fenced(&f);
+        if (ls_facts_fenced_by(&f)[0] != '\0') {
+            json_object_set_new(o, "fenced_by", ls_ctl_json_text(ls_facts_fenced_by(&f)));
+        }
+    }
+    json_object_set_new(o, "fenced", json_boolean(fenced > 0 && fenced == answering));
+}
+
+json_t *ls_ctl_overview(const struct ls_ctl_cluster *c)
+{
+    const struct ls_ctl_node *witness = ls_ctl_witness(c);
+    json_t **row_of = ls_ctl_alloc(c->count * sizeof(*row_of));
+    json_t *rows = join_rows(c, witness, row_of);
+    json_t *problems = ls_ctl_problems(c, witness, rows, row_of);
+    const char *worst = ls_ctl_json_get(json_array_get(problems, 0), "level");
+    json_t *o = json_pack(
+        "{s:b, s:b, s:I}", "healthy", worst[0] == '\0' || strcmp(worst, "note") == 0, "quorum",
+        witness != NULL && ls_ctl_has_quorum(witness), "time_ms", (json_int_t)ls_clock_wall_ms());
+
+    if (witness != NULL) {
+        add_cluster(o, witness);
+    }
+    for (size_t i = 0; i < c->count; i++) {
+        if (ls_ctl_has_status(c->nodes[i])) {
+            copy_object(o, "long_ddl", c->nodes[i], "lockstep_long_ddl");
+        }
+    }
+    add_missing(o, c);
+    add_fence(o, c);
+    json_object_set_new(o, "ddl_mismatches", ls_ctl_mismatches(c));
+    json_object_set_new(o, "ddl_differences", ls_ctl_differences(c));
+    json_object_set_new(o, "jobs", ls_ctl_jobs(c, witness));
+    json_object_set_new(o, "problems", problems);
+    json_object_set_new(o, "nodes", rows);
+    free(row_of);
+    return o;
+}

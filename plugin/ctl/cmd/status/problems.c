@@ -1,0 +1,181 @@
+/* The problems of lockstepctl status: those of plugin/problems on every node, and those that only a
+ * program sees that connects to all nodes. */
+#include "plugin/ctl/cmd/status/problems.h"
+
+#include "plugin/ctl/archive/health/health.h"
+#include "plugin/ctl/cluster/facts.h"
+#include "plugin/ctl/cluster/jobs.h"
+#include "plugin/ctl/cluster/login.h"
+#include "plugin/ctl/cluster/members.h"
+#include "plugin/ctl/cluster/scheduled_events.h"
+#include "plugin/problems/jobs.h"
+#include "plugin/problems/members.h"
+#include "plugin/problems/missing.h"
+#include "plugin/problems/node.h"
+#include "wsrep/base/status_socket.h"
+
+#include <string.h>
+
+static bool has(const struct ls_ctl_node *n, const char *name)
+{
+    return ls_ctl_status(n, name)[0] != '\0';
+}
+
+/* A node whose SQL port fails may still be a healthy member, which its row then shows. */
+static void check_connection(struct ls_problems *p, const struct ls_ctl_node *n, const json_t *row)
+{
+    const char *name = ls_ctl_json_get(row, "name");
+    bool member = ls_ctl_member_is(row, "member") && !ls_ctl_member_is(row, "stale");
+    bool starting = n->without_sql && ls_ctl_status_is(n, LS_STATUS_STARTING, "ON");
+
+    if (n->mysql != NULL || starting || json_is_false(json_object_get(row, "reachable"))) {
+        return;
+    }
+    if (member && ls_ctl_login_refused(n)) {
+        ls_problems_add(p, LS_LEVEL_NOTE, LS_PROBLEM_NO_SQL, NULL,
+                        "Some nodes refuse this account over TCP, and are shown as the cluster "
+                        "sees them. For their own checks, run 'lockstepctl admin-login', or give "
+                        "--user and --password");
+    } else if (member &&
+               (n->address[0] == '\0' || strcmp(ls_ctl_json_get(row, "state"), "Joining") == 0)) {
+        ls_problems_add(p, LS_LEVEL_NOTE, LS_PROBLEM_NO_SQL, name, "%s",
+                        n->address[0] == '\0' ? n->error : "takes no SQL yet");
+    } else {
+        ls_problems_add(p, member || n->without_sql ? LS_LEVEL_WARNING : LS_LEVEL_ERROR,
+                        LS_PROBLEM_NO_SQL, strcmp(name, n->address) != 0 ? name : NULL, "%s",
+                        n->error);
+    }
+}
+
+static void check_node(struct ls_problems *p, const struct ls_ctl_node *n,
+                       const struct ls_ctl_node *witness)
+{
+    struct ls_facts f = ls_ctl_facts(n);
+
+    if (n != witness && ls_ctl_has_quorum(n) && !n->without_sql &&
+        !ls_ctl_status_is(n, "wsrep_cluster_state_uuid",
+                          ls_ctl_status(witness, "wsrep_cluster_state_uuid"))) {
+        ls_problems_add(p, LS_LEVEL_ERROR, LS_PROBLEM_OTHER_CLUSTER, n->name,
+                        "is in another cluster than %s", witness->name);
+        ls_problems_detail(p, "the cluster state UUIDs differ");
+    }
+    ls_problems_of_node(p, &f);
+    ls_problems_of_setup(p, &f);
+    if (n->provider == LS_CTL_LOCKSTEP && n->mysql != NULL && !has(n, "lockstep_version")) {
+        ls_problems_add(p, LS_LEVEL_NOTE, LS_PROBLEM_NO_PLUGIN, n->name,
+                        "has no status plugin, so some checks are skipped");
+        ls_problems_detail(p, "add plugin-load-add=lockstep_status");
+    }
+}
+
+static void check_archive(struct ls_problems *p, const struct ls_ctl_node *witness)
+{
+    json_t *findings = ls_archive_findings(witness), *finding;
+    size_t i;
+
+    json_array_foreach(findings, i, finding)
+    {
+        ls_problems_add(p, ls_ctl_member_is(finding, "warning") ? LS_LEVEL_WARNING : LS_LEVEL_NOTE,
+                        LS_PROBLEM_ARCHIVE, NULL, "%s", ls_ctl_json_get(finding, "text"));
+    }
+    json_decref(findings);
+}
+
+static void check_events(struct ls_problems *p, const struct ls_ctl_cluster *c)
+{
+    json_t *findings = ls_doctor_event_findings(c), *finding;
+    size_t i;
+
+    json_array_foreach(findings, i, finding)
+    {
+        ls_problems_add(p, ls_ctl_member_is(finding, "warning") ? LS_LEVEL_WARNING : LS_LEVEL_NOTE,
+                        LS_PROBLEM_EVENT, NULL, "%s", ls_ctl_json_get(finding, "text"));
+        ls_problems_detail(p, "'lockstepctl doctor' prints the fix");
+    }
+    json_decref(findings);
+}
+
+static void check_cluster(struct ls_problems *p, const struct ls_ctl_cluster *c,
+                          const struct ls_ctl_node *witness, const json_t *rows)
+{
+    struct ls_facts f = ls_ctl_facts(witness), best = ls_ctl_facts(ls_ctl_missing_witness(c));
+    json_t *missing = ls_ctl_missing(c);
+
+    ls_problems_of_missing(p, &best, missing);
+    json_decref(missing);
+    ls_problems_of_members(p, &f, rows);
+    if (!ls_ctl_has_quorum(witness)) {
+        if (!ls_facts_is_fenced(&f) && !ls_ctl_has_left(witness) &&
+            !ls_facts_is_on(&f, "lockstep_superseded")) {
+            ls_problems_add(p, LS_LEVEL_NOTE, LS_PROBLEM_RECOVER, NULL,
+                            "Start the missing nodes. If they are lost for good, see 'lockstepctl "
+                            "recover --help'");
+        }
+        return;
+    }
+    ls_problems_of_expected(p, &best);
+    ls_ctl_check_unmatched(p, c);
+    check_archive(p, witness);
+    check_events(p, c);
+    if (has(witness, "lockstep_format_enables") && !has(witness, "lockstep_format_obstacle")) {
+        ls_problems_add(p, LS_LEVEL_NOTE, LS_PROBLEM_OLD_FORMAT, NULL,
+                        "'lockstepctl upgrade-format' would enable %s",
+                        ls_ctl_status(witness, "lockstep_format_enables"));
+    }
+}
+
+static void check_schema_change(struct ls_problems *p, const struct ls_ctl_node *n)
+{
+    json_t *change = ls_ctl_status_json(n, "wsrep_schema_change");
+    bool fenced = strcmp(ls_ctl_json_get(change, "method"), "fenced") == 0;
+    struct ls_ctl_buf name = {0}, word = {0};
+
+    if (ls_ctl_has_quorum(n) && ls_ctl_member_is(change, "member") &&
+        !ls_problems_has(p, LS_PROBLEM_OPEN_ALTER)) {
+        ls_ctl_buf_sql(&name, "`%s`.`%s`", ls_ctl_json_get(change, "schema"),
+                       ls_ctl_json_get(change, "table"));
+        ls_ctl_buf_shell(&word, name.text);
+        ls_problems_add(p, LS_LEVEL_WARNING, LS_PROBLEM_OPEN_ALTER, NULL,
+                        "lockstepctl alter has a change of %s open", name.text);
+        ls_problems_detail(
+            p, "%sSSTs wait. %s: lockstepctl alter %s --cancel",
+            fenced ? "writes to the table are refused, and " : "",
+            ls_ctl_member_is(change, "settles")
+                ? "It ends with its statements, also without that command. To end it now"
+                : "If that command has ended, run it again, or",
+            word.text);
+    }
+    ls_ctl_buf_free(&name);
+    ls_ctl_buf_free(&word);
+    json_decref(change);
+}
+
+json_t *ls_ctl_problems(const struct ls_ctl_cluster *c, const struct ls_ctl_node *witness,
+                        const json_t *rows, json_t *const *row_of)
+{
+    struct ls_problems p = {0};
+
+    for (size_t i = 0; i < c->count; i++) {
+        struct ls_facts f = ls_ctl_facts(c->nodes[i]);
+
+        if (ls_ctl_has_status(c->nodes[i])) {
+            ls_problems_of_long_ddl(&p, &f);
+            ls_problems_of_differences(&p, &f);
+            ls_problems_of_mismatches(&p, &f);
+            check_schema_change(&p, c->nodes[i]);
+        }
+    }
+    for (size_t i = 0; i < c->count; i++) {
+        check_connection(&p, c->nodes[i], row_of[i]);
+        if (ls_ctl_has_status(c->nodes[i])) {
+            check_node(&p, c->nodes[i], witness);
+        }
+    }
+    if (witness != NULL) {
+        check_cluster(&p, c, witness, rows);
+    }
+    json_t *jobs = ls_ctl_jobs(c, witness);
+    ls_problems_of_jobs(&p, jobs);
+    json_decref(jobs);
+    return ls_problems_finish(&p);
+}

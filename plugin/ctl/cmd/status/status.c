@@ -1,0 +1,400 @@
+/* lockstepctl status: draws the overview of the cluster, once or again and again. */
+#include "plugin/ctl/cmd/status/status.h"
+
+#include "plugin/ctl/cli/interrupt.h"
+#include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cluster/fenced.h"
+#include "plugin/ctl/cluster/login.h"
+#include "plugin/ctl/cluster/members.h"
+#include "plugin/ctl/cmd/status/arbitrator.h"
+#include "plugin/ctl/cmd/status/overview.h"
+#include "plugin/ctl/os/terminal.h"
+#include "plugin/problems/jobs.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define SHORTEST_INTERVAL_US 100000
+#define FORMAT_WITH_SCRUB 5 /* every node of such a cluster can show one */
+
+static bool watch;
+static const char *arbitrator;
+static int64_t interval_us = 1000000;
+
+static const struct ls_ctl_option options[] = {
+    {"watch", NULL, "Repeat until Ctrl-C. With `--json`, print one line each time.", .flag = &watch,
+     .letter = 'w'},
+    {"interval", "TIME", "The pause between two rounds of `--watch`. Default: 1 s.",
+     .duration_us = &interval_us},
+    {"arbitrator", "DIR",
+     "Show the view of the arbitrator with this `--workdir`. Default: one below "
+     "`/var/lib/lockstep`, if this machine has no node.",
+     .text = &arbitrator},
+    {0}};
+
+static const char *text_or(const json_t *o, const char *key, const char *otherwise)
+{
+    const char *text = ls_ctl_json_get(o, key);
+
+    return text[0] != '\0' ? text : otherwise;
+}
+
+static void print_headline(const json_t *o)
+{
+    bool healthy = ls_ctl_member_is(o, "healthy"), quorum = ls_ctl_member_is(o, "quorum");
+    int64_t size = ls_ctl_json_number(o, "size", 0);
+    const char *owner = ls_ctl_json_get(o, "fenced_by");
+
+    ls_ctl_put(LS_CTL_BOLD, "Cluster %s: ", text_or(o, "cluster", "unknown"));
+    if (ls_ctl_member_is(o, "fenced")) {
+        ls_ctl_put(LS_CTL_BAD, "fenced%s%s", owner[0] != '\0' ? " by " : "", owner);
+    } else if (quorum) {
+        ls_ctl_put(healthy ? LS_CTL_GOOD : LS_CTL_WARN, "%s", healthy ? "healthy" : "degraded");
+    } else {
+        ls_ctl_put(LS_CTL_BAD, "%s",
+                   json_object_get(o, "seen_from") != NULL ? "no quorum" : "no node answers");
+    }
+    if (quorum) {
+        ls_ctl_put(LS_CTL_PLAIN, ", %" PRId64 " member%s", size, size == 1 ? "" : "s");
+    }
+    if (strcmp(text_or(o, "provider", "Lockstep"), "Lockstep") != 0) {
+        ls_ctl_put(LS_CTL_PLAIN, ", %s", ls_ctl_json_get(o, "provider"));
+    }
+    if (watch) {
+        char clock[LS_TERMINAL_TIME_SIZE];
+
+        ls_ctl_put(LS_CTL_DIM, "   %s",
+                   ls_terminal_time(ls_ctl_json_number(o, "time_ms", 0), clock));
+    }
+    ls_ctl_blank_line();
+}
+
+static void print_problems(const json_t *problems)
+{
+    const json_t *p;
+    size_t i;
+
+    json_array_foreach(problems, i, p)
+    {
+        const char *level = ls_ctl_json_get(p, "level"), *node = ls_ctl_json_get(p, "node");
+
+        if (i == 0) {
+            ls_ctl_blank_line();
+        }
+        ls_ctl_put(strcmp(level, "error") == 0     ? LS_CTL_BAD
+                   : strcmp(level, "warning") == 0 ? LS_CTL_WARN
+                                                   : LS_CTL_DIM,
+                   "%-7s", level);
+        ls_ctl_say(LS_CTL_PLAIN, "  %s%s%s", node, node[0] != '\0' ? ": " : "",
+                   ls_ctl_json_get(p, "text"));
+    }
+}
+
+/* A last known state is never shown as the current one. */
+static void add_state(struct ls_ctl_table *t, const json_t *row)
+{
+    const json_t *quorum = json_object_get(row, "quorum");
+    const char *state = text_or(row, "state", ls_ctl_member_is_arbitrator(row) ? "-" : "unknown");
+    bool drained = ls_ctl_member_is(row, "drained");
+
+    if (json_is_false(quorum) && strcmp(state, "Inconsistent") != 0) {
+        ls_ctl_cell(t, LS_CTL_BAD, "no quorum");
+    } else if (quorum == NULL && json_is_false(json_object_get(row, "reachable"))) {
+        ls_ctl_cell(t, LS_CTL_BAD, "unreachable");
+    } else if (quorum == NULL && ls_ctl_member_is(row, "stale")) {
+        ls_ctl_cell(t, LS_CTL_BAD, "unknown");
+    } else {
+        ls_ctl_cell(t, strcmp(state, "Synced") == 0 && !drained ? LS_CTL_GOOD : LS_CTL_WARN, "%s%s",
+                    state, drained ? ", drained" : "");
+    }
+}
+
+static void add_number(struct ls_ctl_table *t, int64_t number)
+{
+    if (number < 0) {
+        ls_ctl_cell(t, LS_CTL_DIM, "-");
+    } else {
+        ls_ctl_cell(t, LS_CTL_PLAIN, "%" PRId64, number);
+    }
+}
+
+/* The columns that only some clusters need. */
+struct columns {
+    bool site, seconds;
+};
+
+static void note_columns(struct columns *c, const json_t *rows)
+{
+    for (size_t i = 0; i < json_array_size(rows); i++) {
+        c->site = c->site || json_object_get(json_array_get(rows, i), "site") != NULL;
+        c->seconds = c->seconds || ls_row_is_replica(json_array_get(rows, i));
+    }
+}
+
+static void add_site(struct ls_ctl_table *t, struct columns c, const json_t *row)
+{
+    if (c.site) {
+        ls_ctl_cell(t, LS_CTL_PLAIN, "%s", text_or(row, "site", "default"));
+    }
+}
+
+static void add_seconds(struct ls_ctl_table *t, struct columns c, const json_t *row)
+{
+    const json_t *lag = json_object_get(row, "lag_seconds");
+    double seconds = json_number_value(lag);
+
+    if (c.seconds && lag == NULL) {
+        add_number(t, -1);
+    } else if (c.seconds) {
+        ls_ctl_cell(t, seconds < LS_LAG_LIMIT_S ? LS_CTL_PLAIN : LS_CTL_WARN, "%.1f", seconds);
+    }
+}
+
+/* One that was named with --node, or is the local server, has a row already. */
+static void add_missing(struct ls_ctl_table *t, struct columns c, const json_t *rows,
+                        const json_t *missing)
+{
+    const char *name = ls_ctl_json_get(missing, "name");
+    const char *reason = ls_ctl_json_get(missing, "reason");
+    bool known = strcmp(reason, "unknown") != 0;
+
+    for (size_t i = 0; i < json_array_size(rows); i++) {
+        const json_t *row = json_array_get(rows, i);
+
+        if (!ls_ctl_member_is(row, "member") && strcmp(ls_ctl_json_get(row, "name"), name) == 0) {
+            return;
+        }
+    }
+    ls_ctl_cell(t, LS_CTL_PLAIN, "%s", known ? name : "-");
+    ls_ctl_cell(t, LS_CTL_PLAIN, "%s",
+                ls_ctl_member_is(missing, "arbitrator") ? "arbitrator"
+                : ls_row_is_replica(missing)            ? "replica"
+                                                        : "-");
+    add_site(t, c, missing);
+    ls_ctl_cell(t, LS_CTL_BAD, "missing%s%s", known ? ", " : "", known ? reason : "");
+    add_number(t, -1);
+    add_number(t, -1);
+    add_seconds(t, c, missing);
+    ls_ctl_cell(t, LS_CTL_PLAIN, "-");
+    ls_ctl_cell(t, LS_CTL_PLAIN, "%s", text_or(missing, "group_address", "-"));
+}
+
+static void print_nodes(const json_t *rows, const json_t *missing)
+{
+    struct columns c = {0};
+    const json_t *row;
+    size_t i;
+
+    note_columns(&c, rows);
+    note_columns(&c, missing);
+    char *heads = ls_ctl_format("NODE|ROLE|%sSTATE|>SEQNO|>LAG|%sVERSION|ADDRESS",
+                                c.site ? "SITE|" : "", c.seconds ? ">SECONDS|" : "");
+    struct ls_ctl_table *t = ls_ctl_table_new(heads);
+    json_array_foreach(rows, i, row)
+    {
+        bool stale = ls_ctl_member_is(row, "stale");
+        int64_t applied = stale ? -1 : ls_ctl_json_number(row, "applied", -1);
+        int64_t lag = ls_ctl_json_number(
+            row, "lag", ls_row_is_replica(row) ? -1 : ls_ctl_json_number(row, "receive_queue", -1));
+
+        ls_ctl_cell(t, LS_CTL_PLAIN, "%s", text_or(row, "name", "-"));
+        ls_ctl_cell(t, LS_CTL_PLAIN, "%s",
+                    stale && !ls_ctl_member_is_arbitrator(row) && !ls_row_is_replica(row)
+                        ? "-"
+                        : text_or(row, "role", "-"));
+        add_site(t, c, row);
+        add_state(t, row);
+        add_number(t, ls_ctl_json_number(row, "seqno", applied));
+        add_number(t, stale || json_is_false(json_object_get(row, "quorum")) ? -1 : lag);
+        add_seconds(t, c, row);
+        ls_ctl_cell(t, LS_CTL_PLAIN, "%s", text_or(row, "version", "-"));
+        ls_ctl_cell(t, LS_CTL_PLAIN, "%s",
+                    text_or(row, "address", text_or(row, "group_address", "-")));
+    }
+    json_array_foreach(missing, i, row)
+    {
+        add_missing(t, c, rows, row);
+    }
+    ls_ctl_blank_line();
+    ls_ctl_table_print(t);
+    free(heads);
+}
+
+static void print_jobs(json_t *jobs)
+{
+    const char *name;
+    const json_t *job;
+
+    json_object_foreach(jobs, name, job)
+    {
+        if (ls_ctl_json_get(job, "summary")[0] != '\0') {
+            ls_ctl_say(LS_CTL_PLAIN, "%s.", ls_ctl_json_get(job, "summary"));
+        }
+    }
+}
+
+static void print_undo_window(const json_t *nodes)
+{
+    const json_t *node, *best = NULL;
+    size_t i;
+
+    json_array_foreach(nodes, i, node)
+    {
+        if (ls_ctl_json_number(node, "log_seconds", -1) >
+            ls_ctl_json_number(best, "log_seconds", -1)) {
+            best = node;
+        }
+    }
+    if (best != NULL) {
+        ls_ctl_say(LS_CTL_PLAIN, "Undo reaches back %s, on %s.",
+                   ls_job_span(ls_ctl_json_number(best, "log_seconds", 0)).text,
+                   ls_ctl_json_get(best, "name"));
+    }
+}
+
+static void print_overview(const json_t *o)
+{
+    int64_t window = ls_ctl_json_number(o, "ist_window_seconds", -1);
+
+    print_headline(o);
+    print_problems(json_object_get(o, "problems"));
+    print_nodes(json_object_get(o, "nodes"), json_object_get(o, "missing"));
+    if (window >= 0) {
+        ls_ctl_blank_line();
+        ls_ctl_say(LS_CTL_PLAIN,
+                   "The logs reach back %s: a node that left since can rejoin by IST.",
+                   window > 0 ? ls_ctl_duration(window * 1000000).text : "0 s");
+    }
+    print_undo_window(json_object_get(o, "nodes"));
+    print_jobs(json_object_get(o, "jobs"));
+    if (ls_ctl_json_number(o, "format", 0) >= FORMAT_WITH_SCRUB &&
+        ls_ctl_json_number(o, "size", 0) > 1 &&
+        json_object_get(json_object_get(o, "jobs"), "scrub") == NULL) {
+        ls_ctl_say(LS_CTL_DIM, "No scrub has compared the nodes: see 'lockstepctl scrub --help'.");
+    }
+}
+
+static bool show(const struct ls_ctl_cluster *c)
+{
+    json_t *o = ls_ctl_overview(c);
+    bool healthy = ls_ctl_member_is(o, "healthy");
+
+    print_overview(o);
+    ls_ctl_print_json(o);
+    return healthy;
+}
+
+static bool any_status(const struct ls_ctl_cluster *c)
+{
+    for (size_t i = 0; i < c->count; i++) {
+        if (ls_ctl_has_status(c->nodes[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static enum ls_ctl_exit keep_watching(struct ls_ctl_cluster *c)
+{
+    while (!ls_ctl_interrupted()) {
+        ls_ctl_screen_begin();
+        show(c);
+        ls_ctl_screen_end();
+        if (ls_ctl_output_failed()) {
+            return LS_CTL_OK; /* ls_ctl_output_finish() reports it */
+        }
+        if (ls_ctl_sleep(interval_us > SHORTEST_INTERVAL_US ? interval_us : SHORTEST_INTERVAL_US)) {
+            ls_ctl_cluster_refresh(c);
+            ls_ctl_cluster_each(c, ls_ctl_refresh_fence, NULL);
+        }
+    }
+    return LS_CTL_STOPPED;
+}
+
+static enum ls_ctl_exit show_arbitrator(const char *dir)
+{
+    enum ls_ctl_exit code;
+    struct ls_error err;
+
+    do {
+        json_t *o = ls_ctl_arbitrator_overview(dir, &err);
+
+        code = o == NULL                        ? LS_CTL_FAILED
+               : ls_ctl_member_is(o, "healthy") ? LS_CTL_OK
+                                                : LS_CTL_PROBLEM;
+        if (o == NULL && !watch) {
+            return ls_ctl_fail(code, "No arbitrator answers: %s", err.text);
+        }
+        o = o != NULL ? o : json_pack("{s:b, s:b}", "healthy", false, "quorum", false);
+        if (watch) {
+            ls_ctl_screen_begin();
+        }
+        print_overview(o);
+        ls_ctl_print_json(o);
+        if (watch) {
+            ls_ctl_screen_end();
+        }
+    } while (watch && !ls_ctl_output_failed() &&
+             ls_ctl_sleep(interval_us > SHORTEST_INTERVAL_US ? interval_us : SHORTEST_INTERVAL_US));
+    return !watch ? code : ls_ctl_interrupted() ? LS_CTL_STOPPED : LS_CTL_OK;
+}
+
+/* The local server was asked by default, and is absent or no node. */
+static bool finds_no_node(const struct ls_ctl_cluster *c)
+{
+    const struct ls_ctl_node *first = c->nodes[0];
+
+    return !c->listed && ls_ctl_is_configured(first) && !ls_ctl_login_refused(first) &&
+           (!any_status(c) || (c->count == 1 && first->provider == LS_CTL_NO_PROVIDER));
+}
+
+static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
+{
+    struct ls_ctl_cluster c;
+    enum ls_ctl_exit code;
+
+    if (arbitrator != NULL) {
+        return show_arbitrator(arbitrator);
+    }
+    ls_ctl_cluster_survey(&c);
+    char *found = finds_no_node(&c) ? ls_ctl_find_arbitrator() : NULL;
+    if (found != NULL) {
+        code = show_arbitrator(found);
+    } else if (!any_status(&c) && (!watch || ls_ctl_login_refused(c.nodes[0]))) {
+        ls_ctl_cluster_warn(&c);
+        code = LS_CTL_FAILED;
+    } else if (watch) {
+        code = keep_watching(&c);
+    } else {
+        code = show(&c) ? LS_CTL_OK : LS_CTL_PROBLEM;
+    }
+    free(found);
+    ls_ctl_cluster_close(&c);
+    return code;
+}
+
+const struct ls_ctl_command ls_ctl_status_command = {
+    .name = "status",
+    .summary = "Show the whole cluster, and what is wrong first",
+    .description =
+        "Lists errors, warnings and notes, then each node with its role, state, seqno and lag in "
+        "write-sets. Where there are any, it adds the sites and each replica's lag in seconds. "
+        "The exit code is 1 if there is an error or a warning, and 3 if no node "
+        "answers. "
+        "It needs no privilege, and also works with Galera.\n\n"
+        "While the local server waits for quorum or receives an SST, it takes no SQL. The command "
+        "then reads its status socket, as root or as the server's user. If the local server names "
+        "no "
+        "members, the other nodes are taken from `wsrep_cluster_address` in the option files.\n\n"
+        "On an arbitrator's machine it shows that arbitrator's view of the members, as root.\n\n"
+        "The JSON has `healthy`, `quorum`, `fenced`, `problems` (each with `code`, `level`, `node` "
+        "and `text`), "
+        "`missing`, `jobs` and `nodes`. In a node with `stale`, the role and lag are the last "
+        "known ones, "
+        "and so is the "
+        "state unless `quorum` is present. An unknown value is left out.",
+    .options = options,
+    .flags = LS_CTL_CONNECTS,
+    .run = run,
+};

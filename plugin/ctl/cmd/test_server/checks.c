@@ -1,0 +1,46 @@
+/* The table of the checks. */
+#include "plugin/ctl/cmd/test_server/checks.h"
+
+/* One thread at a time, and the pool never takes it for stalled. */
+#define SMALL_POOL                                                                                 \
+    "thread-handling=pool-of-threads\nthread-pool-size=1\nthread-pool-oversubscribe=1\n"           \
+    "thread-pool-stall-limit=3600000\n"
+/* InnoDB writes its redo log only on request, so that kill -9 takes what a power cut would. */
+#define LAZY_REDO "innodb-flush-log-at-timeout=2700\ninnodb-stats-persistent=OFF\n"
+#define BINLOG "log-bin=bin\nlog-slave-updates\n"
+
+const struct ls_lab_check ls_lab_checks[] = {
+    {"rollback", "Rolled-back rows reach no other node", "", .run = ls_lab_check_rollback},
+    {"refused-ddl", "DDL that the server refuses runs on no node", "",
+     .run = ls_lab_check_refused_ddl},
+    {"replace", "A failed CREATE OR REPLACE TABLE leaves the nodes equal", "",
+     .run = ls_lab_check_replace},
+    {"equal-ddl", "DDL gives all nodes the same result, or is refused", "",
+     .run = ls_lab_check_equal_ddl},
+    {"kill", "Killed DDL ends, and leaves the nodes equal", "", .run = ls_lab_check_kill},
+    {"deadlock", "A deadlock with LOCK TABLES ends", "", .run = ls_lab_check_deadlock},
+    {"streams", "DDL tells a stream from a local transaction of the same id", "",
+     .run = ls_lab_check_streams},
+    {"keys", "Writes conflict exactly if their keys are equal", "", .run = ls_lab_check_keys},
+    {"lock-retry", "An applier that waits for a row lock tries again", "",
+     .run = ls_lab_check_lock_retry},
+    {"purge", "InnoDB's purge survives DDL", "", .run = ls_lab_check_purge},
+    {"triggers", "DDL on triggers succeeds under writers", "", .run = ls_lab_check_triggers},
+    {"alter", "lockstepctl alter gets its locks under writers", "", .run = ls_lab_check_alter},
+    {"digests", "Definitions that differ after DDL are reported", "", .run = ls_lab_check_digests},
+    {"read-only", "A read-only node transfers leadership", "", .run = ls_lab_check_read_only},
+    {"recovery", "A crashed node rejoins without an SST", "", .run = ls_lab_check_recovery},
+    {"backup", "DDL waits for the backup of an SST", "", .needs_scripts = true,
+     .run = ls_lab_check_backup},
+    {"early-refusal", "A node without quorum refuses statements early", "", .ends_cluster = true,
+     .run = ls_lab_check_early_refusal},
+    {"waits", "A waiting commit holds up no other connection", SMALL_POOL,
+     .run = ls_lab_check_waits},
+    {"durability", "DDL writes the redo log, and a crash loses no commit", LAZY_REDO,
+     .ends_cluster = true, .run = ls_lab_check_durability},
+    {"binlog", "After a crash the binary log has each commit once", LAZY_REDO BINLOG,
+     .run = ls_lab_check_binlog},
+    {"gtid", "The GTID domain outlasts a full outage", BINLOG "wsrep-gtid-mode=ON\n",
+     .needs_scripts = true, .run = ls_lab_check_gtid},
+    {0},
+};

@@ -1,0 +1,47 @@
+/* A check for each guarantee of docs/internals/mariadb-adapter.md. Each begins with three Synced
+ * nodes and the empty database d. */
+#ifndef LS_CTL_CMD_TEST_SERVER_CHECKS_H
+#define LS_CTL_CMD_TEST_SERVER_CHECKS_H
+
+#include "plugin/ctl/cmd/test_server/steps.h"
+
+struct ls_lab_check {
+    const char *name;     /* as in lockstep_server_missing */
+    const char *promise;  /* what holds */
+    const char *settings; /* further lines for the nodes' option files */
+    bool needs_scripts;   /* of an SST by mariabackup */
+    bool ends_cluster;
+    void (*run)(struct ls_lab *l);
+};
+
+/* In an order that needs few new clusters. One without a name ends the table. */
+extern const struct ls_lab_check ls_lab_checks[];
+
+/* checks_rows.c */
+void ls_lab_check_rollback(struct ls_lab *l);
+void ls_lab_check_keys(struct ls_lab *l);
+void ls_lab_check_deadlock(struct ls_lab *l);
+void ls_lab_check_lock_retry(struct ls_lab *l);
+void ls_lab_check_streams(struct ls_lab *l);
+void ls_lab_check_waits(struct ls_lab *l);
+
+/* checks_ddl.c */
+void ls_lab_check_refused_ddl(struct ls_lab *l);
+void ls_lab_check_replace(struct ls_lab *l);
+void ls_lab_check_equal_ddl(struct ls_lab *l);
+void ls_lab_check_kill(struct ls_lab *l);
+void ls_lab_check_digests(struct ls_lab *l);
+void ls_lab_check_purge(struct ls_lab *l);
+void ls_lab_check_triggers(struct ls_lab *l);
+void ls_lab_check_alter(struct ls_lab *l);
+
+/* checks_faults.c */
+void ls_lab_check_read_only(struct ls_lab *l);
+void ls_lab_check_recovery(struct ls_lab *l);
+void ls_lab_check_backup(struct ls_lab *l);
+void ls_lab_check_early_refusal(struct ls_lab *l);
+void ls_lab_check_durability(struct ls_lab *l);
+void ls_lab_check_binlog(struct ls_lab *l);
+void ls_lab_check_gtid(struct ls_lab *l);
+
+#endif

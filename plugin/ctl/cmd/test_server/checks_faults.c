@@ -1,0 +1,213 @@
+/* The checks in which nodes crash, join or change their role. */
+#include "plugin/ctl/cmd/test_server/checks.h"
+
+#include <mysqld_error.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define COMMITS 20
+#define COMMITS_TEXT "20"
+
+/* 0: node 1 knows of none. */
+static int leader(struct ls_lab *l)
+{
+    const char *name = ls_lab_status(l, 1, "lockstep_leader");
+    int node = strncmp(name, "node", 4) == 0 ? name[4] - '0' : 0;
+
+    return node >= 1 && node <= LS_LAB_NODES ? node : 0;
+}
+
+void ls_lab_check_read_only(struct ls_lab *l)
+{
+    struct ls_lab_wait any = {.verdict = LS_LAB_UNTESTED, .why = "node1 names no leader"};
+    struct ls_lab_wait other = {.verdict = LS_LAB_FAILS, .why = "it stays the leader"};
+    int first, now;
+
+    while ((first = leader(l)) == 0 && ls_lab_waits(l, &any)) {
+    }
+    struct ls_lab_session *s = ls_lab_open(l, first);
+    ls_lab_do(s, "SET GLOBAL read_only = ON");
+    while (((now = leader(l)) == first || now == 0) && ls_lab_waits(l, &other)) {
+    }
+    ls_lab_do(s, "SET GLOBAL read_only = OFF");
+}
+
+static void commit_rows(struct ls_lab_session *s)
+{
+    for (int i = 0; i < COMMITS; i++) {
+        ls_lab_do(s, "INSERT INTO t VALUES ()");
+    }
+}
+
+static void crash_all(struct ls_lab *l)
+{
+    LS_LAB_EACH_NODE(i)
+    {
+        ls_lab_kill(l, i);
+    }
+    LS_LAB_EACH_NODE(i)
+    {
+        ls_lab_launch(l, i, NULL);
+    }
+    ls_lab_await_synced(l, "the cluster does not return after a crash of all nodes");
+}
+
+/* An SST would take away the table that only this node has. */
+void ls_lab_check_recovery(struct ls_lab *l)
+{
+    struct ls_lab_session *s = ls_lab_open(l, 1);
+
+    ls_lab_do(s, "CREATE TABLE t (id SERIAL)");
+    ls_lab_do(ls_lab_open(l, 3), "SET wsrep_on = OFF\nCREATE TABLE own (id INT) ENGINE=MyISAM");
+    ls_lab_kill(l, 3);
+    commit_rows(s);
+    ls_lab_launch(l, 3, NULL);
+    ls_lab_await_synced(l, "the crashed node does not rejoin");
+    if (!ls_lab_has_file(l, 3, "d/own.frm", NULL)) {
+        ls_lab_end(l, LS_LAB_FAILS, "the crashed node has received an SST");
+    }
+    ls_lab_all_have(l, "SELECT COUNT(*) FROM t", COMMITS_TEXT, "commits are lost");
+}
+
+/* The donor's script pauses for 10 s before its backup. A session takes the backup's lock in that
+ * time, and keeps it for as long as the check needs. */
+void ls_lab_check_backup(struct ls_lab *l)
+{
+    struct ls_lab_wait donor = {
+        .verdict = LS_LAB_FAILS, .why = "node1 does not become the donor", .longer = 2};
+    struct ls_lab_wait held = {.verdict = LS_LAB_FAILS, .why = "the DDL does not reach the donor"};
+    struct ls_lab_session *backup = ls_lab_open(l, 1), *s = ls_lab_open(l, 2);
+
+    ls_lab_kill(l, 3);
+    ls_lab_wipe(l, 3);
+    ls_lab_launch(l, 3, "--wsrep-sst-donor=node1");
+    while (!ls_lab_has_logged(l, 1, "Streaming GTID file") && ls_lab_waits(l, &donor)) {
+    }
+    ls_lab_do(backup, "BACKUP STAGE START\nBACKUP STAGE BLOCK_COMMIT");
+    if (ls_lab_has_logged(l, 1, "Streaming the backup")) {
+        ls_lab_end(l, LS_LAB_UNTESTED, "the donor's backup began too early");
+    }
+    ls_lab_do(s, "CREATE TABLE t (id SERIAL)");
+    while (!ls_lab_has_file(l, 1, "d/t.frm", NULL) &&
+           !ls_lab_has_logged(l, 1, "Holding back the DDL") && ls_lab_waits(l, &held)) {
+    }
+    commit_rows(s);
+    if (ls_lab_has_file(l, 1, "d/t.frm", NULL)) {
+        ls_lab_end(l, LS_LAB_FAILS, "the donor runs DDL in the middle of a backup");
+    }
+    ls_lab_do(backup, "BACKUP STAGE END");
+    ls_lab_await_synced(l, "the SST does not end");
+    ls_lab_all_have(l, "SELECT COUNT(*) FROM t", COMMITS_TEXT, "the joiner's copy is wrong");
+}
+
+void ls_lab_check_early_refusal(struct ls_lab *l)
+{
+    struct ls_lab_wait w = {.verdict = LS_LAB_FAILS, .why = "node1 stays ready", .longer = 2};
+    struct ls_lab_session *s = ls_lab_open(l, 1);
+
+    ls_lab_do(s, "CREATE TABLE t (id SERIAL)");
+    ls_lab_all_have(l, "SELECT COUNT(*) FROM t", "0", "the table is missing");
+    ls_lab_kill(l, 2);
+    ls_lab_kill(l, 3);
+    while (strcmp(ls_lab_status(l, 1, "wsrep_ready"), "OFF") != 0 && ls_lab_waits(l, &w)) {
+    }
+    if (strcmp(ls_lab_status(l, 1, "wsrep_cluster_status"), "Primary") != 0) {
+        ls_lab_end(l, LS_LAB_FAILS, "node1 took statements until evs.suspect_timeout");
+    }
+    ls_lab_expect(s, "INSERT INTO t VALUES ()", ER_UNKNOWN_COM_ERROR, "a statement is not refused");
+}
+
+/* InnoDB's first periodic write comes soon after a start, whatever its period. */
+static struct ls_lab_session *open_after_first_write(struct ls_lab *l)
+{
+    struct ls_lab_session *s = ls_lab_open(l, 1);
+
+    ls_lab_await(s, "SELECT SUM(VARIABLE_VALUE) FROM information_schema.GLOBAL_STATUS "
+                    "WHERE VARIABLE_NAME LIKE 'Innodb_master_thread_%_loops'");
+    return s;
+}
+
+/* A server's recovery may complete DDL, so the commits before it must be in the redo log when it
+ * begins. The second crash meets it while it waits for its table. */
+void ls_lab_check_durability(struct ls_lab *l)
+{
+    struct ls_lab_wait w = {.verdict = LS_LAB_FAILS,
+                            .why = "the write-set log ignores innodb_flush_log_at_timeout"};
+    struct ls_lab_session *s = open_after_first_write(l);
+
+    ls_lab_do(s, "CREATE TABLE t (id SERIAL)");
+    commit_rows(s);
+    while (!ls_lab_has_logged(l, 1, "innodb_flush_log_at_timeout is 2700") && ls_lab_waits(l, &w)) {
+    }
+    crash_all(l);
+    ls_lab_all_have(l, "SELECT COUNT(*) FROM t", COMMITS_TEXT, "commits are lost");
+
+    (void)open_after_first_write(l);
+    s = ls_lab_open(l, 2);
+    commit_rows(s);
+    int64_t seqno = ls_lab_number(l, 2, "wsrep_last_committed");
+    struct ls_lab_session *holder = ls_lab_open(l, 1);
+    ls_lab_do(holder, "LOCK TABLES t READ");
+    ls_lab_do(s, "DROP TABLE t");
+    ls_lab_await(holder, LS_LAB_LOCK_WAITERS);
+    ls_lab_kill(l, 1);
+    if (ls_lab_stored_seqno(l, 1) < seqno) {
+        ls_lab_end(l, LS_LAB_FAILS, "a crash has taken commits from InnoDB that preceded DDL");
+    }
+}
+
+/* The crash takes the commits from InnoDB, and leaves them in the binary log. */
+void ls_lab_check_binlog(struct ls_lab *l)
+{
+    struct ls_lab_session *s = open_after_first_write(l);
+
+    ls_lab_do(s, "CREATE TABLE t (id SERIAL)");
+    commit_rows(s);
+    ls_lab_all_have(l, "SELECT @@innodb_flush_log_at_trx_commit", "0",
+                    "log_bin changes innodb_flush_log_at_trx_commit");
+    crash_all(l);
+    ls_lab_all_have(l, "SELECT COUNT(*) FROM t", COMMITS_TEXT, "commits are lost");
+    LS_LAB_EACH_NODE(i)
+    {
+        int logged = 0;
+
+        s = ls_lab_open(l, i);
+        ls_lab_do(s, "SHOW BINARY LOGS");
+        for (int file = ls_lab_rows_with(s, "bin."); file > 0; file--) {
+            ls_lab_do(s, "SHOW BINLOG EVENTS IN 'bin.%06d'", file);
+            logged += ls_lab_rows_with(s, "(d.t)");
+        }
+        if (logged != COMMITS) {
+            ls_lab_end(l, LS_LAB_FAILS, "the binary log of node%d has %d transactions, not %d", i,
+                       logged, COMMITS);
+        }
+    }
+}
+
+/* No option file names the domain, and after a full outage no donor does. */
+void ls_lab_check_gtid(struct ls_lab *l)
+{
+    static const char last[] = "SELECT REGEXP_SUBSTR(@@gtid_binlog_pos, '100-[0-9-]+')";
+    struct ls_lab_wait w = {.verdict = LS_LAB_FAILS, .why = "a node does not store the domain"};
+
+    ls_lab_do(ls_lab_open(l, 1), "SET GLOBAL wsrep_gtid_domain_id = 100");
+    ls_lab_do(ls_lab_open(l, 2), "SET GLOBAL wsrep_gtid_domain_id = 100");
+    ls_lab_kill(l, 3);
+    ls_lab_launch(l, 3, NULL);
+    ls_lab_await_synced(l, "the crashed node does not rejoin");
+    ls_lab_all_have(l, "SELECT @@wsrep_gtid_domain_id", "100",
+                    "a restarted node does not learn the domain");
+    LS_LAB_EACH_NODE(i)
+    {
+        while (!ls_lab_has_file(l, i, "lockstep-gtid-domain.dat", ":100") && ls_lab_waits(l, &w)) {
+        }
+    }
+    crash_all(l);
+    ls_lab_all_have(l, "SELECT @@wsrep_gtid_domain_id", "100", "an outage changes the domain");
+    struct ls_lab_session *s = ls_lab_open(l, 1);
+    ls_lab_do(s, "CREATE TABLE t (id SERIAL)\nINSERT INTO t VALUES ()");
+    char *own = ls_ctl_format("%s", ls_lab_do(s, last));
+    ls_lab_all_have(l, last, own, "the nodes give a transaction different GTIDs");
+    free(own);
+}

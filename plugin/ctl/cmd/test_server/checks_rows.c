@@ -1,0 +1,157 @@
+/* The checks of transactions and their locks. */
+#include "plugin/ctl/cmd/test_server/checks.h"
+
+#include <inttypes.h>
+#include <mysqld_error.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define IDS "SELECT GROUP_CONCAT(id ORDER BY id) FROM t"
+#define STREAM_TRIES 5
+#define IDS_AHEAD 100
+
+/* The savepoint precedes the first change, and the failing statement has more than the 8 KiB of
+ * events that the server holds back until its end. */
+void ls_lab_check_rollback(struct ls_lab *l)
+{
+    struct ls_lab_session *s = ls_lab_open(l, 1);
+
+    ls_lab_do(s, "CREATE TABLE t (id INT PRIMARY KEY, b BLOB)\nBEGIN\nSELECT id FROM t\n"
+                 "SAVEPOINT a\nINSERT INTO t VALUES (4, '')");
+    ls_lab_expect(s, "ROLLBACK TO a", 0, "a savepoint");
+    ls_lab_do(s, "INSERT INTO t VALUES (5, '')");
+    ls_lab_expect(s, "COMMIT", 0, "the rest of the transaction is lost");
+    ls_lab_do(s, "BEGIN\nINSERT INTO t VALUES (1, '')");
+    ls_lab_expect(s, "INSERT INTO t VALUES (2, SPACE(20000)), (3, SPACE(20000)), (1, '')",
+                  ER_DUP_ENTRY, "a duplicate key");
+    ls_lab_expect(s, "COMMIT", 0, "the rest of the transaction is lost");
+    ls_lab_all_have(l, IDS, "1,5", "rolled-back rows are replicated");
+}
+
+/* Node 1 has not applied `remote` when it replicates `local`, so certification decides. */
+static void race(struct ls_lab *l, const char *remote, const char *local, unsigned error,
+                 const char *why)
+{
+    struct ls_lab_session *s = ls_lab_open(l, 1), *holder = ls_lab_hold_back(l, remote);
+    struct ls_lab_wait w = {.verdict = LS_LAB_UNTESTED, .why = "node1 does not replicate"};
+    int64_t seqno = ls_lab_number(l, 2, "wsrep_last_committed");
+    int64_t failures = ls_lab_number(l, 1, "wsrep_local_cert_failures");
+
+    ls_lab_begin(s, local);
+    while (ls_lab_number(l, 2, "wsrep_last_committed") == seqno &&
+           ls_lab_number(l, 1, "wsrep_local_cert_failures") == failures && ls_lab_waits(l, &w)) {
+    }
+    ls_lab_do(holder, "UNLOCK TABLES");
+    ls_lab_finish(s, error, why);
+}
+
+void ls_lab_check_keys(struct ls_lab *l)
+{
+    ls_lab_do(ls_lab_open(l, 1), "CREATE TABLE t (id VARCHAR(8) PRIMARY KEY)");
+    race(l, "INSERT INTO t VALUES ('a')", "INSERT INTO t VALUES ('b')", 0,
+         "different keys conflict");
+    race(l, "INSERT INTO t VALUES ('c')", "INSERT INTO t VALUES ('c ')", ER_LOCK_DEADLOCK,
+         "keys that differ by a trailing space do not conflict");
+    ls_lab_all_have(l, IDS, "a,b,c", "the rows are wrong");
+}
+
+void ls_lab_check_deadlock(struct ls_lab *l)
+{
+    struct ls_lab_session *holder = ls_lab_open(l, 1);
+
+    ls_lab_do(holder, "CREATE TABLE t (id INT PRIMARY KEY)");
+    struct ls_lab_session *writer = ls_lab_open(l, 2);
+    ls_lab_do(holder, "LOCK TABLES t WRITE");
+    ls_lab_do(writer, "INSERT INTO t VALUES (1)");
+    ls_lab_await(holder, LS_LAB_LOCK_WAITERS);
+    ls_lab_expect(holder, "INSERT INTO t VALUES (2)", ER_CONNECTION_KILLED,
+                  "the holder of the lock is not disconnected");
+    ls_lab_all_have(l, "SELECT COUNT(*) FROM t WHERE id = 1", "1", "the write-set is not applied");
+}
+
+/* The holder of the row is held back in its commit, with an earlier seqno than the applier's. It is
+ * therefore not aborted, and the applier's wait can only time out. */
+void ls_lab_check_lock_retry(struct ls_lab *l)
+{
+    static const char waits[] = "SELECT VARIABLE_VALUE FROM information_schema.GLOBAL_STATUS "
+                                "WHERE VARIABLE_NAME = 'Innodb_row_lock_waits'";
+    struct ls_lab_wait w = {.verdict = LS_LAB_FAILS, .why = "the applier still waits"};
+    struct ls_lab_session *writer = ls_lab_open(l, 2);
+
+    ls_lab_do(writer, "CREATE TABLE t (id INT PRIMARY KEY)\nCREATE TABLE u (id INT PRIMARY KEY)\n"
+                      "INSERT INTO t VALUES (1)");
+    struct ls_lab_session *holder = ls_lab_open(l, 1), *gate = ls_lab_hold_back(l, "DO 0");
+    ls_lab_do(holder, "BEGIN\nSELECT id FROM t LOCK IN SHARE MODE\nINSERT INTO u VALUES (1)");
+    ls_lab_begin(holder, "COMMIT");
+    ls_lab_await(writer, "SELECT COUNT(*) FROM u");
+    int64_t before = strtoll(ls_lab_do(gate, waits), NULL, 10);
+    ls_lab_do(writer, "UPDATE t SET id = 2");
+    while (strtoll(ls_lab_do(gate, waits), NULL, 10) < before + 2 && ls_lab_waits(l, &w)) {
+    }
+    ls_lab_do(gate, "UNLOCK TABLES");
+    ls_lab_finish(holder, 0, "the earlier transaction");
+    ls_lab_all_have(l, IDS, "2", "the write-set is not applied");
+}
+
+static int64_t query_id(struct ls_lab_session *s)
+{
+    return strtoll(ls_lab_do(s, "SELECT QUERY_ID FROM information_schema.PROCESSLIST "
+                                "WHERE ID = CONNECTION_ID()"),
+                   NULL, 10);
+}
+
+/* A transaction's id is the query id of its BEGIN. False: another thread has taken that one. */
+static bool begin_as(struct ls_lab *l, struct ls_lab_session *s, int64_t id)
+{
+    int64_t last = query_id(s);
+
+    while (last < id - 1 && ls_lab_goes_on(l)) {
+        if (id - last > IDS_AHEAD) { /* each statement of a loop takes an id */
+            ls_lab_do(s, "FOR i IN 1 .. %" PRId64 " DO DO 0; END FOR", (id - last) / 4);
+        }
+        last = query_id(s);
+    }
+    ls_lab_do(s, "BEGIN");
+    return last == id - 1 && query_id(s) == id + 1;
+}
+
+void ls_lab_check_streams(struct ls_lab *l)
+{
+    struct ls_lab_session *here = ls_lab_open(l, 1);
+    bool same = false;
+
+    ls_lab_do(here, "CREATE TABLE s (id INT PRIMARY KEY)\nCREATE TABLE t (id INT PRIMARY KEY)");
+    struct ls_lab_session *there = ls_lab_open(l, 2), *ddl = ls_lab_open(l, 3);
+    ls_lab_do(there, "SET wsrep_trx_fragment_unit = 'rows', wsrep_trx_fragment_size = 1");
+    for (int i = 0; i < STREAM_TRIES && !same; i++) {
+        ls_lab_do(here, "ROLLBACK");
+        ls_lab_do(there, "ROLLBACK");
+        int64_t ours = query_id(here), theirs = query_id(there);
+        int64_t id = (ours > theirs ? ours : theirs) + IDS_AHEAD;
+
+        same = begin_as(l, here, id) && begin_as(l, there, id);
+    }
+    if (!same) {
+        ls_lab_end(l, LS_LAB_UNTESTED, "cannot give two transactions the same id");
+    }
+    ls_lab_do(there, "INSERT INTO s VALUES (1), (2)");
+    ls_lab_do(here, "INSERT INTO t VALUES (1)");
+    ls_lab_expect(ddl, "ALTER TABLE s ADD n INT", 0, "DDL on the stream's table");
+    ls_lab_all_have(l, "SELECT COUNT(n) FROM s", "0", "DDL does not end the stream");
+    ls_lab_expect(here, "COMMIT", 0, "DDL has ended the wrong transaction");
+    ls_lab_expect(there, "COMMIT", ER_LOCK_DEADLOCK, "the stream has survived DDL");
+    ls_lab_all_have(l, IDS, "1", "the local transaction is lost");
+}
+
+void ls_lab_check_waits(struct ls_lab *l)
+{
+    struct ls_lab_session *s = ls_lab_open(l, 1), *other = ls_lab_open(l, 1);
+
+    ls_lab_do(s, "CREATE TABLE t (id INT PRIMARY KEY)");
+    struct ls_lab_session *witness = ls_lab_open(l, 2), *holder = ls_lab_hold_back(l, "DO 0");
+    ls_lab_begin(s, "INSERT INTO t VALUES (1)");
+    ls_lab_await(witness, "SELECT COUNT(*) FROM t");
+    ls_lab_expect(other, "SHOW PROCESSLIST", 0, "a waiting commit keeps its place in the pool");
+    ls_lab_do(holder, "UNLOCK TABLES");
+    ls_lab_finish(s, 0, "the commit that has waited");
+}

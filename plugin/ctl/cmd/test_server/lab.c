@@ -1,0 +1,379 @@
+/* See lab.h. Node 1 bootstraps on the template, and the other nodes start from copies of its files,
+ * so that a cluster needs no SST. */
+#include "plugin/ctl/cmd/test_server/lab.h"
+
+#include "plugin/ctl/cli/interrupt.h"
+#include "plugin/ctl/os/child.h"
+#include "plugin/ctl/os/folder.h"
+#include "plugin/ctl/os/offspring.h"
+#include "wsrep/os/clock.h"
+#include "wsrep/os/file.h"
+#include "wsrep/os/listen.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* A server whose purge thread was killed grows until the kernel ends some process. */
+#define MEMORY_MAX ((uint64_t)768 << 20)
+#define START_WAITS 4
+#define PATH_SIZE 256
+
+struct path {
+    char text[PATH_SIZE];
+};
+
+static struct path path_of(const struct ls_lab *l, int node, const char *name)
+{
+    struct path p;
+
+    snprintf(p.text, sizeof(p.text), "%s/node%d%s", l->place.dir, node, name);
+    return p;
+}
+
+/* Each cluster has error logs of its own. */
+static struct path log_name(const struct ls_lab *l, int node)
+{
+    struct path p;
+
+    snprintf(p.text, sizeof(p.text), "cluster%d-node%d.log", l->clusters, node);
+    return p;
+}
+
+void ls_lab_end(struct ls_lab *l, enum ls_lab_verdict verdict, const char *fmt, ...)
+{
+    va_list args;
+
+    if (l->verdict == LS_LAB_HOLDS) {
+        l->verdict = verdict;
+        va_start(args, fmt);
+        vsnprintf(l->why, sizeof(l->why), fmt, args);
+        va_end(args);
+    }
+}
+
+static void watch(struct ls_lab *l, int node)
+{
+    int pid = l->nodes[node].pid;
+    bool succeeded;
+
+    if (pid != 0 && ls_child_has_ended(pid, &succeeded)) {
+        ls_offspring_kill(pid);
+        l->nodes[node].pid = 0;
+        char *line = ls_place_complaint(&l->place, log_name(l, node).text);
+        ls_lab_end(l, LS_LAB_FAILS, "node%d has exited: %s", node, line);
+        free(line);
+    } else if (pid != 0 && ls_offspring_memory(pid) > MEMORY_MAX) {
+        ls_lab_kill(l, node);
+        ls_lab_end(l, LS_LAB_FAILS, "node%d has grown beyond %s", node,
+                   ls_ctl_bytes((int64_t)MEMORY_MAX).text);
+    }
+}
+
+bool ls_lab_goes_on(struct ls_lab *l)
+{
+    if (ls_ctl_interrupted()) {
+        ls_lab_end(l, LS_LAB_UNTESTED, "interrupted");
+    }
+    LS_LAB_EACH_NODE(i)
+    {
+        watch(l, i);
+    }
+    return l->verdict == LS_LAB_HOLDS;
+}
+
+bool ls_lab_waits(struct ls_lab *l, struct ls_lab_wait *w)
+{
+    int64_t limit_us = l->wait_us * (w->longer > 0 ? w->longer : 1);
+
+    if (w->deadline_us == 0) {
+        w->deadline_us = ls_clock_us() + limit_us;
+    }
+    if (ls_lab_goes_on(l) && ls_clock_us() > w->deadline_us) {
+        ls_lab_end(l, w->verdict, "%s (after %s)", w->why, ls_ctl_duration(limit_us).text);
+    }
+    return l->verdict == LS_LAB_HOLDS && ls_ctl_sleep(LS_LAB_POLL_US) ? true : ls_lab_goes_on(l);
+}
+
+/* ---- files ---- */
+
+static bool check(struct ls_lab *l, enum ls_rc rc, const struct ls_error *err)
+{
+    if (rc != LS_OK) {
+        ls_lab_end(l, LS_LAB_UNTESTED, "%s", err->text);
+    }
+    return rc == LS_OK;
+}
+
+/* All stay open until the last is chosen, so that they differ. */
+static void choose_ports(struct ls_lab *l)
+{
+    int fds[2 * LS_LAB_NODES];
+    struct ls_error err;
+
+    for (int i = 0; i < 2 * LS_LAB_NODES; i++) {
+        struct ls_lab_node *n = &l->nodes[1 + i / 2];
+        uint16_t *port = i % 2 == 0 ? &n->group_port : &n->sst_port;
+
+        fds[i] = -1;
+        check(l, ls_listen_open("127.0.0.1", 0, 1, &fds[i], port, &err), &err);
+    }
+    for (int i = 0; i < 2 * LS_LAB_NODES; i++) {
+        ls_listen_close(fds[i]);
+    }
+}
+
+/* The long timeouts keep a busy machine, or the end of a lock wait, from deciding a check. */
+static void configure(struct ls_lab *l, int node, const char *settings, uint64_t name)
+{
+    static const char fixed[] = "skip-networking\n"
+                                "loose-performance-schema=OFF\n"
+                                "innodb-buffer-pool-size=32M\n"
+                                "innodb-log-file-size=8M\n"
+                                "loose-innodb-use-native-aio=OFF\n"
+                                "innodb-flush-log-at-trx-commit=0\n"
+                                "innodb-lock-wait-timeout=3600\n"
+                                "innodb-autoinc-lock-mode=2\n"
+                                "binlog-format=ROW\n"
+                                "wsrep-on=ON\n"
+                                "wsrep-slave-threads=2\n"
+                                "wsrep-retry-autocommit=0\n"
+                                "wsrep-sst-method=mariabackup\n"
+                                "wsrep-sst-auth=root:\n";
+    const struct ls_lab_node *n = &l->nodes[node];
+    const char *dir = l->place.dir;
+    struct ls_ctl_buf b = {0};
+    struct ls_error err;
+
+    ls_ctl_buf_add(&b, "[sst]\nsockopt=\",bind=127.0.0.1\"\n[mysqld]\n%s%s%s%s", fixed, settings,
+                   l->place.as_root ? "user=root\n" : "",
+                   l->place.has_plugin ? "plugin-load-add=lockstep_status\n" : "");
+    ls_ctl_buf_add(&b, "basedir=%s/base\nplugin-dir=%s\nwsrep-provider=%s/liblockstep.so\n", dir,
+                   dir, dir);
+    ls_ctl_buf_add(&b, "datadir=%s\ntmpdir=%s\nsocket=%s\npid-file=%s\n",
+                   path_of(l, node, "/data").text, path_of(l, node, "").text,
+                   path_of(l, node, "/sock").text, path_of(l, node, "/pid").text);
+    ls_ctl_buf_add(&b, "wsrep-cluster-name=test-%016" PRIx64 "\nwsrep-node-name=node%d\n", name,
+                   node);
+    ls_ctl_buf_add(&b, "wsrep-cluster-address=gcomm://127.0.0.1:%u,127.0.0.1:%u,127.0.0.1:%u\n",
+                   l->nodes[1].group_port, l->nodes[2].group_port, l->nodes[3].group_port);
+    ls_ctl_buf_add(&b, "wsrep-node-address=127.0.0.1:%u\nwsrep-sst-receive-address=127.0.0.1:%u\n",
+                   n->group_port, n->sst_port);
+    ls_ctl_buf_add(&b,
+                   "wsrep-provider-options=\"base_port=%u;gmcast.listen_addr=tcp://127.0.0.1:%u;"
+                   "gcache.size=16M;evs.suspect_timeout=PT15S;writer.disabled_file=%s\"\n",
+                   n->group_port, n->group_port, path_of(l, node, "/disabled").text);
+    check(l, ls_file_replace(path_of(l, node, "/my.cnf").text, b.text, b.size, &err), &err);
+    ls_ctl_buf_free(&b);
+}
+
+static void run(struct ls_lab *l, const char *const *words)
+{
+    struct ls_argv a = {0};
+    struct ls_error err;
+
+    if (ls_lab_goes_on(l)) {
+        ls_argv_add_all(&a, words);
+        check(l, ls_place_run(&l->place, &a, "tools.log", &err), &err);
+    }
+}
+
+static void prepare(struct ls_lab *l, int node, const char *data, const char *settings,
+                    uint64_t name)
+{
+    (void)ls_folder_remove(path_of(l, node, "").text, false, NULL);
+    run(l, (const char *const[]){"mkdir", path_of(l, node, "").text, NULL});
+    run(l, (const char *const[]){"cp", "-R", data, path_of(l, node, "/data").text, NULL});
+    if (ls_lab_goes_on(l)) {
+        configure(l, node, settings, name);
+    }
+}
+
+void ls_lab_wipe(struct ls_lab *l, int node)
+{
+    struct ls_error err;
+
+    if (ls_lab_goes_on(l)) {
+        check(l, ls_folder_remove(path_of(l, node, "/data").text, true, &err), &err);
+    }
+}
+
+bool ls_lab_has_file(struct ls_lab *l, int node, const char *name, const char *text)
+{
+    char *path = ls_ctl_format("%s/%s", path_of(l, node, "/data").text, name);
+    char *content = ls_place_read(&l->place, path + strlen(l->place.dir) + 1);
+    bool has = ls_file_exists(path) && (text == NULL || strstr(content, text) != NULL);
+
+    free(content);
+    free(path);
+    return has;
+}
+
+bool ls_lab_has_logged(struct ls_lab *l, int node, const char *phrase)
+{
+    char *text = ls_place_read(&l->place, log_name(l, node).text);
+    bool has = strstr(text, phrase) != NULL;
+
+    free(text);
+    return has;
+}
+
+/* ---- servers ---- */
+
+static struct ls_argv server_command(const struct ls_lab *l, int node, const char *option)
+{
+    struct ls_argv a = {0};
+
+    ls_argv_add(&a, "%s", l->place.server);
+    ls_argv_add(&a, "--defaults-file=%s", path_of(l, node, "/my.cnf").text);
+    ls_argv_add_all(&a, (const char *const[]){option, NULL});
+    return a;
+}
+
+void ls_lab_launch(struct ls_lab *l, int node, const char *option)
+{
+    struct ls_lab_node *n = &l->nodes[node];
+    struct ls_error err;
+
+    if (ls_lab_goes_on(l)) {
+        struct ls_argv a = server_command(l, node, option);
+
+        n->pid = ls_place_start(&l->place, &a, log_name(l, node).text, &err);
+        check(l, n->pid != 0 ? LS_OK : LS_E_IO, &err);
+        ls_ctl_node_free(n->control);
+        n->control = ls_ctl_node_new(path_of(l, node, "/sock").text);
+        n->control->timeout_us = l->wait_us;
+    }
+}
+
+void ls_lab_kill(struct ls_lab *l, int node)
+{
+    if (l->nodes[node].pid != 0) {
+        ls_place_kill(l->nodes[node].pid);
+        l->nodes[node].pid = 0;
+    }
+}
+
+void ls_lab_kill_cluster(struct ls_lab *l)
+{
+    LS_LAB_EACH_NODE(i)
+    {
+        ls_lab_kill(l, i);
+        ls_ctl_node_free(l->nodes[i].control);
+        l->nodes[i].control = NULL;
+    }
+    l->settings = NULL;
+}
+
+int64_t ls_lab_stored_seqno(struct ls_lab *l, int node)
+{
+    static const char mark[] = "Recovered position: ";
+    struct ls_error err;
+    int64_t seqno = -1;
+
+    if (!ls_lab_goes_on(l)) {
+        return seqno;
+    }
+    struct ls_argv a = server_command(l, node, "--wsrep-recover");
+    char *name = ls_ctl_format("cluster%d-position%d.log", l->clusters, node);
+    check(l, ls_place_run(&l->place, &a, name, &err), &err);
+    char *text = ls_place_read(&l->place, name);
+    const char *at = strstr(text, mark);
+    if (at != NULL && (at = strchr(at + strlen(mark), ':')) != NULL) {
+        seqno = strtoll(at + 1, NULL, 10);
+    }
+    free(text);
+    free(name);
+    return seqno;
+}
+
+const char *ls_lab_status(struct ls_lab *l, int node, const char *name)
+{
+    struct ls_ctl_node *n = l->nodes[node].control;
+
+    if (l->nodes[node].pid == 0 || !ls_lab_goes_on(l) ||
+        !(n->mysql != NULL ? ls_ctl_refresh(n) : ls_ctl_connect(n))) {
+        return "";
+    }
+    return ls_ctl_status(n, name);
+}
+
+int64_t ls_lab_number(struct ls_lab *l, int node, const char *name)
+{
+    return strtoll(ls_lab_status(l, node, name), NULL, 10);
+}
+
+void ls_lab_await_synced(struct ls_lab *l, const char *why)
+{
+    struct ls_lab_wait w = {.verdict = LS_LAB_FAILS, .why = why, .longer = START_WAITS};
+    int running = 0;
+
+    LS_LAB_EACH_NODE(i)
+    {
+        running += l->nodes[i].pid != 0;
+    }
+    LS_LAB_EACH_NODE(i)
+    {
+        while (l->nodes[i].pid != 0 &&
+               (ls_lab_number(l, i, "wsrep_cluster_size") != running ||
+                !ls_ctl_is_synced(l->nodes[i].control)) &&
+               ls_lab_waits(l, &w)) {
+        }
+    }
+}
+
+/* Leaves node 1 with a cluster state UUID, and with none of the files that belong to one node. */
+static void make_seed(struct ls_lab *l, const char *settings, uint64_t name)
+{
+    struct ls_lab_wait w = {.verdict = LS_LAB_FAILS, .why = "node1 does not stop"};
+    struct ls_file_list own = {0};
+    bool succeeded;
+
+    prepare(l, 1, "template", settings, name);
+    ls_lab_launch(l, 1, "--wsrep-new-cluster");
+    ls_lab_await_synced(l, "node1 does not bootstrap");
+    if (!ls_lab_goes_on(l)) {
+        return;
+    }
+    int pid = l->nodes[1].pid;
+    l->nodes[1].pid = 0;
+    ls_ctl_disconnect(l->nodes[1].control);
+    ls_child_terminate(pid);
+    while (!ls_child_has_ended(pid, &succeeded)) {
+        if (!ls_lab_waits(l, &w)) {
+            ls_place_kill(pid);
+            return;
+        }
+    }
+    (void)ls_file_list_dir(path_of(l, 1, "/data").text, "lockstep-", "", &own, NULL);
+    for (size_t i = 0; i < own.count; i++) {
+        char *path = ls_ctl_format("%s/%s", path_of(l, 1, "/data").text, own.names[i]);
+        (void)ls_file_unlink(path, NULL);
+        free(path);
+    }
+    ls_file_list_free(&own);
+    run(l, (const char *const[]){"mv", path_of(l, 1, "/data").text, "seed", NULL});
+}
+
+void ls_lab_start_cluster(struct ls_lab *l, const char *settings)
+{
+    uint64_t name = ls_os_random();
+
+    ls_lab_kill_cluster(l);
+    choose_ports(l);
+    if (l->clusters == 0) {
+        make_seed(l, "", name);
+    }
+    l->clusters++;
+    LS_LAB_EACH_NODE(i)
+    {
+        prepare(l, i, "seed", settings, name);
+    }
+    ls_lab_launch(l, 1, "--wsrep-new-cluster");
+    ls_lab_await_synced(l, "node1 does not bootstrap");
+    ls_lab_launch(l, 2, NULL);
+    ls_lab_launch(l, 3, NULL);
+    ls_lab_await_synced(l, "the other nodes do not join");
+    l->settings = ls_lab_goes_on(l) ? settings : NULL;
+}

@@ -1,0 +1,340 @@
+/* See place.h. */
+#include "plugin/ctl/cmd/test_server/place.h"
+
+#include "plugin/ctl/cli/interrupt.h"
+#include "plugin/ctl/os/child.h"
+#include "plugin/ctl/os/folder.h"
+#include "plugin/ctl/os/offspring.h"
+#include "wsrep/os/clock.h"
+#include "wsrep/os/file.h"
+#include "wsrep/os/link.h"
+#include "wsrep/os/tree.h"
+#include "wsrep/service/service.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define POLL_US 20000
+#define PROGRAM_US (600 * 1000000LL)
+#define OUTPUT_MAX ((size_t)64 << 20)
+#define DIR_LENGTH_MAX 70 /* a socket's path has 107 bytes at most */
+#define SPACE_NEEDED ((uint64_t)1 << 30)
+#define SYSTEM_PATH "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
+#define PLAIN "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789/._-"
+
+/* The first of the blank-separated names below dir that exists, for free(); NULL: none. */
+static char *find_below(const char *dir, const char *names, bool (*exists)(const char *path))
+{
+    while (*names != '\0') {
+        size_t size = strcspn(names, " ");
+        char *path = ls_ctl_format("%s/%.*s", dir, (int)size, names);
+
+        if (exists(path)) {
+            return path;
+        }
+        free(path);
+        names += size + (names[size] == ' ');
+    }
+    return NULL;
+}
+
+static bool has_program(const char *dir, const char *names)
+{
+    char *found = find_below(dir, names, ls_file_is_program);
+    bool has = found != NULL;
+
+    free(found);
+    return has;
+}
+
+/* Unpacked packages have the server below usr; a tarball or `make install` has it in bin. */
+static enum ls_rc find_program(struct ls_place *p, const char *given, struct ls_error *err)
+{
+    static const char names[] = "usr/sbin/mariadbd usr/libexec/mariadbd sbin/mariadbd "
+                                "libexec/mariadbd bin/mariadbd mariadbd";
+    const char *path = given != NULL ? given : "/usr";
+    char *found = ls_file_is_program(path) ? ls_ctl_format("%s", path)
+                                           : find_below(path, names, ls_file_is_program);
+
+    p->program = found != NULL ? realpath(found, NULL) : NULL;
+    free(found);
+    if (p->program != NULL) {
+        return LS_OK;
+    }
+    return ls_error_set(err, LS_E_INVAL,
+                        "%.300s is neither a program nor a directory with mariadbd. Name the "
+                        "server, or the directory that it was unpacked into",
+                        path);
+}
+
+static enum ls_rc make_dir(struct ls_place *p, struct ls_error *err)
+{
+    uint64_t space = 0;
+    enum ls_rc rc = ls_service_temp_dir(&p->dir, err);
+
+    if (rc == LS_OK && (strlen(p->dir) > DIR_LENGTH_MAX || p->dir[strspn(p->dir, PLAIN)] != '\0')) {
+        return ls_error_set(err, LS_E_INVAL,
+                            "MariaDB's sockets and scripts cannot work in %.300s. Set TMPDIR to a "
+                            "short path without blanks or special characters",
+                            p->dir);
+    }
+    rc = rc != LS_OK ? rc : ls_file_free_bytes(p->dir, &space, err);
+    if (rc == LS_OK && space < SPACE_NEEDED) {
+        return ls_error_set(err, LS_E_NOSPC,
+                            "the nodes need 1 GiB, and the disk of %s has %s. Set TMPDIR to "
+                            "another directory",
+                            p->dir, ls_ctl_bytes((int64_t)space).text);
+    }
+    return rc;
+}
+
+static enum ls_rc link_entries(const char *from, const char *to, struct ls_error *err)
+{
+    struct ls_file_list all = {0};
+    enum ls_rc rc = ls_tree_make_dir(to, LS_TREE_PRIVATE, err);
+
+    rc = rc != LS_OK ? rc : ls_file_list_dir(from, "", "", &all, err);
+    for (size_t i = 0; rc == LS_OK && i < all.count; i++) {
+        char *target = ls_ctl_format("%s%s", from, all.names[i]);
+        char *link = ls_ctl_format("%s/%s", to, all.names[i]);
+
+        rc = all.names[i][0] != '.' ? ls_link_set(link, target, err) : rc;
+        free(target);
+        free(link);
+    }
+    ls_file_list_free(&all);
+    return rc;
+}
+
+/* MariaDB's scripts do not quote all paths, so they see its files only through links. The server
+ * would resolve a link to the base directory itself. */
+static enum ls_rc link_base(struct ls_place *p, struct ls_error *err)
+{
+    const char *name = strrchr(p->program, '/');
+    const char *folder = memrchr(p->program, '/', (size_t)(name - p->program));
+
+    folder = folder != NULL ? folder : name;
+    char *base = ls_ctl_format("%.*s/", (int)(folder - p->program), p->program);
+    char *link = ls_ctl_format("%s/base", p->dir);
+    enum ls_rc rc = link_entries(base, link, err);
+
+    p->server = ls_ctl_format("%s%s", link, folder);
+    if (!has_program(link, "bin/wsrep_sst_mariabackup")) {
+        p->lacks = "wsrep_sst_mariabackup";
+    } else if (!has_program(link, "bin/mariadb-backup bin/mariabackup")) {
+        p->lacks = "mariadb-backup";
+    } else if (!has_program("/usr", "bin/socat local/bin/socat")) {
+        p->lacks = "socat";
+    }
+    free(base);
+    free(link);
+    return rc;
+}
+
+static enum ls_rc copy(const char *from, const char *to, struct ls_error *err)
+{
+    char *bytes = NULL;
+    size_t size;
+    enum ls_rc rc = ls_file_read_small(from, (size_t)1 << 30, &bytes, &size, err);
+
+    rc = rc != LS_OK ? rc : ls_file_replace(to, bytes, size, err);
+    free(bytes);
+    return rc;
+}
+
+/* They are beside lockstepctl in a build directory. The nodes' user may not be let in there. */
+static enum ls_rc copy_libraries(struct ls_place *p, const char *given, struct ls_error *err)
+{
+    char *own = realpath("/proc/self/exe", NULL);
+
+    if (own == NULL) {
+        return ls_error_set(err, LS_E_IO, "cannot read /proc/self/exe");
+    }
+    *strrchr(own, '/') = '\0';
+    char *provider =
+        find_below(own, "liblockstep.so ../lib/lockstep/liblockstep.so", ls_file_exists);
+    char *plugin = find_below(own, "lockstep_status.so", ls_file_exists);
+    char *to_provider = ls_ctl_format("%s/liblockstep.so", p->dir);
+    char *to_plugin = ls_ctl_format("%s/lockstep_status.so", p->dir);
+    const char *from = given != NULL ? given : provider;
+    enum ls_rc rc = from != NULL ? copy(from, to_provider, err)
+                                 : ls_error_set(err, LS_E_NOTFOUND,
+                                                "liblockstep.so is not installed. Give --provider");
+
+    p->has_plugin = copy(plugin != NULL ? plugin : LS_PLUGIN_PATH, to_plugin, NULL) == LS_OK;
+    free(own);
+    free(provider);
+    free(plugin);
+    free(to_provider);
+    free(to_plugin);
+    return rc;
+}
+
+int ls_place_start(const struct ls_place *p, struct ls_argv *command, const char *output,
+                   struct ls_error *err)
+{
+    const char *libraries = getenv("LD_LIBRARY_PATH");
+    char *path = ls_ctl_format("%s/%s", p->dir, output);
+    struct ls_argv a = {0};
+    int pid = 0;
+
+    ls_argv_add_all(&a, (const char *const[]){"env", "-i", "-C", p->dir, "LC_ALL=C", NULL});
+    ls_argv_add(&a, "PATH=%s/base/bin:" SYSTEM_PATH, p->dir);
+    ls_argv_add(&a, "HOME=%s", p->dir);
+    ls_argv_add(&a, "TMPDIR=%s", p->dir);
+    ls_argv_add(&a, "MYSQL_UNIX_PORT=%s/no.sock", p->dir);
+    if (libraries != NULL) {
+        ls_argv_add(&a, "LD_LIBRARY_PATH=%s", libraries);
+    }
+    ls_argv_add_all(&a, command->items);
+    struct ls_child_plan plan = {
+        .argv = a.items, .output = path, .owner_of = p->as_root ? NULL : p->dir};
+    enum ls_rc rc = ls_child_start(&plan, &pid, err);
+    ls_argv_free(command);
+    ls_argv_free(&a);
+    free(path);
+    return rc == LS_OK ? pid : 0;
+}
+
+void ls_place_kill(int pid)
+{
+    ls_offspring_kill(pid);
+    ls_child_kill(pid);
+}
+
+enum ls_rc ls_place_run(const struct ls_place *p, struct ls_argv *command, const char *output,
+                        struct ls_error *err)
+{
+    int64_t deadline_us = ls_clock_us() + PROGRAM_US;
+    int pid = ls_place_start(p, command, output, err);
+    bool succeeded = false;
+
+    if (pid == 0) {
+        return LS_E_IO;
+    }
+    while (!ls_child_has_ended(pid, &succeeded)) {
+        if (!ls_ctl_sleep(POLL_US) || ls_clock_us() > deadline_us) {
+            ls_place_kill(pid);
+            return ls_error_set(err, LS_E_INTERRUPTED, "%s",
+                                ls_ctl_interrupted() ? "interrupted" : "it does not end");
+        }
+    }
+    if (succeeded) {
+        return LS_OK;
+    }
+    char *line = ls_place_complaint(p, output);
+    enum ls_rc rc = ls_error_set(err, LS_E_IO, "%.300s", line);
+    free(line);
+    return rc;
+}
+
+char *ls_place_read(const struct ls_place *p, const char *name)
+{
+    char *path = ls_ctl_format("%s/%s", p->dir, name), *text = NULL;
+    size_t size;
+    enum ls_rc rc = ls_file_read_small(path, OUTPUT_MAX, &text, &size, NULL);
+
+    free(path);
+    return rc == LS_OK ? text : ls_ctl_format("%s", "");
+}
+
+/* The first error, or else the last line. The nodes may start without the status plugin. */
+char *ls_place_complaint(const struct ls_place *p, const char *name)
+{
+    char *text = ls_place_read(p, name), *rest = NULL;
+    const char *found = "it has printed nothing";
+
+    for (char *line = strtok_r(text, "\n", &rest); line != NULL;
+         line = strtok_r(NULL, "\n", &rest)) {
+        found = line;
+        if (strstr(line, "ERROR") != NULL && strstr(line, "lockstep_status") == NULL) {
+            break;
+        }
+    }
+    char *complaint = ls_ctl_format("%s", found);
+    free(text);
+    return complaint;
+}
+
+static enum ls_rc read_version(struct ls_place *p, struct ls_error *err)
+{
+    struct ls_argv a = {0};
+
+    ls_argv_add_all(&a, (const char *const[]){p->server, "--no-defaults", "--version", NULL});
+    enum ls_rc rc = ls_place_run(p, &a, p->as_root ? "version-root.log" : "version.log", err);
+    char *text = ls_place_read(p, p->as_root ? "version-root.log" : "version.log");
+    const char *at = strstr(text, " Ver ");
+
+    if (rc == LS_OK && at != NULL && strstr(at, "MariaDB") != NULL) {
+        at += strlen(" Ver ");
+        p->version = ls_ctl_format("%.*s", (int)strcspn(at, " \n"), at);
+    } else if (rc == LS_OK) {
+        rc = ls_error_set(err, LS_E_INVAL, "its --version is not that of a MariaDB server");
+    }
+    free(text);
+    return rc;
+}
+
+/* The user nobody cannot reach a server below /root, for example. */
+static enum ls_rc choose_user(struct ls_place *p, struct ls_error *err)
+{
+    char *user = ls_folder_owner(p->dir);
+    bool is_root = user != NULL && strcmp(user, "root") == 0;
+    enum ls_rc rc = ls_folder_give_to(p->dir, is_root ? "nobody" : "root", err);
+
+    free(user);
+    rc = rc != LS_OK && is_root ? rc : read_version(p, err);
+    if (is_root && (rc == LS_E_IO || rc == LS_E_NOTFOUND)) {
+        p->as_root = true;
+        rc = ls_folder_give_to(p->dir, "root", err);
+        rc = rc != LS_OK ? rc : read_version(p, err);
+    }
+    return rc == LS_OK ? rc : ls_error_wrap(err, rc, "cannot run %.150s", p->program);
+}
+
+/* Without --user, the script changes the owner of nothing in the base directory. */
+static enum ls_rc make_template(const struct ls_place *p, struct ls_error *err)
+{
+    char *script = find_below(p->dir, "base/bin/mariadb-install-db base/scripts/mariadb-install-db",
+                              ls_file_is_program);
+    struct ls_argv a = {0};
+
+    if (script == NULL) {
+        return ls_error_set(err, LS_E_INVAL,
+                            "no mariadb-install-db belongs to %.250s. Unpack all packages of that "
+                            "server into one directory",
+                            p->program);
+    }
+    ls_argv_add(&a, "MYSQLD_BOOTSTRAP=%s", p->server);
+    ls_argv_add_all(&a, (const char *const[]){script, "--no-defaults", "--force", "--skip-test-db",
+                                              "--skip-name-resolve", "--innodb-log-file-size=8M",
+                                              "--auth-root-authentication-method=normal", NULL});
+    ls_argv_add(&a, "--basedir=%s/base", p->dir);
+    ls_argv_add(&a, "--datadir=%s/template", p->dir);
+    free(script);
+    enum ls_rc rc = ls_place_run(p, &a, "install.log", err);
+    return rc == LS_OK ? rc : ls_error_wrap(err, rc, "mariadb-install-db has failed");
+}
+
+enum ls_rc ls_place_open(struct ls_place *p, const char *server, const char *provider,
+                         struct ls_error *err)
+{
+    enum ls_rc rc = find_program(p, server, err);
+
+    rc = rc != LS_OK ? rc : make_dir(p, err);
+    rc = rc != LS_OK ? rc : link_base(p, err);
+    rc = rc != LS_OK ? rc : copy_libraries(p, provider, err);
+    rc = rc != LS_OK ? rc : choose_user(p, err);
+    return rc != LS_OK ? rc : make_template(p, err);
+}
+
+void ls_place_close(struct ls_place *p, bool keep)
+{
+    if (p->dir != NULL && !keep) {
+        (void)ls_folder_remove(p->dir, false, NULL);
+    }
+    free(p->dir);
+    free(p->program);
+    free(p->server);
+    free(p->version);
+}

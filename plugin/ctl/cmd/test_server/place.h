@@ -1,0 +1,44 @@
+/* The temporary directory of `test-server`, and the programs that run in it.
+ *
+ * They get an environment of their own, so that nothing leads them to the machine's option files,
+ * socket or service manager. Under root they run as nobody, who cannot write the real server's
+ * files. */
+#ifndef LS_CTL_CMD_TEST_SERVER_PLACE_H
+#define LS_CTL_CMD_TEST_SERVER_PLACE_H
+
+#include "plugin/ctl/host/argv.h"
+#include "wsrep/base/error.h"
+
+#include <stdbool.h>
+
+struct ls_place {
+    char *dir;         /* needs no quoting; `base` in it has links to the server's directories */
+    char *program;     /* mariadbd, as the user knows it */
+    char *server;      /* the same through those links */
+    char *version;     /* what --version prints */
+    bool as_root;      /* the user nobody cannot run the server */
+    bool has_plugin;   /* `plugins` has a copy of the status plugin */
+    const char *lacks; /* a program that an SST by mariabackup needs; NULL: none */
+};
+
+/* server: mariadbd or a directory that has it; provider: the library. NULL for the installed ones.
+ * Makes the data directory `template` too. Close it in either case. */
+enum ls_rc ls_place_open(struct ls_place *p, const char *server, const char *provider,
+                         struct ls_error *err);
+void ls_place_close(struct ls_place *p, bool keep);
+
+/* Frees the command. output: a file name in the directory. Returns the pid, or 0. */
+int ls_place_start(const struct ls_place *p, struct ls_argv *command, const char *output,
+                   struct ls_error *err);
+/* The same, and waits for its end. The error quotes the output. */
+enum ls_rc ls_place_run(const struct ls_place *p, struct ls_argv *command, const char *output,
+                        struct ls_error *err);
+/* Kills a program with all that it has started. */
+void ls_place_kill(int pid);
+
+/* A file of the directory, for free(); "" if it cannot be read. */
+char *ls_place_read(const struct ls_place *p, const char *name);
+/* The line of such a file that best explains a failure, for free(). */
+char *ls_place_complaint(const struct ls_place *p, const char *name);
+
+#endif

@@ -1,0 +1,270 @@
+/* Runs the checks, and reports for each guarantee what the server did and what it lacks. */
+#include "plugin/ctl/cmd/test_server/test_server.h"
+
+#include "plugin/ctl/cli/interrupt.h"
+#include "plugin/ctl/cli/option_file.h"
+#include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cluster/login.h"
+#include "plugin/ctl/cmd/test_server/checks.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define WAIT_MIN_US 5000000
+#define WAIT_MAX_US (3600 * 1000000LL)
+
+static struct ls_ctl_list only;
+static const char *provider;
+static int64_t wait_us = 30000000;
+static bool keep;
+
+static const struct ls_ctl_option options[] = {
+    {"only", "NAME", "Test only this guarantee. May be repeated.", .list = &only},
+    {"provider", "FILE", "The provider. Default: the one that came with this program.",
+     .text = &provider},
+    {"wait", "TIME", "How long one step may take before it counts as hanging. Default: 30 s.",
+     .duration_us = &wait_us},
+    {"keep", NULL, "Keep the temporary directory, which has the nodes' error logs.", .flag = &keep},
+    {0}};
+
+struct run {
+    struct ls_lab lab;
+    char *missing; /* lockstep_server_missing */
+    bool plugin_loads;
+    json_t *results;
+    int counts[LS_LAB_UNTESTED + 1];
+};
+
+static bool is_chosen(const struct ls_lab_check *c)
+{
+    bool chosen = only.count == 0;
+
+    for (size_t i = 0; i < only.count; i++) {
+        chosen = chosen || strcmp(only.items[i], c->name) == 0;
+    }
+    return chosen;
+}
+
+static enum ls_ctl_exit check_options(void)
+{
+    struct ls_ctl_buf names = {0};
+    enum ls_ctl_exit code = LS_CTL_OK;
+
+    if (wait_us < WAIT_MIN_US || wait_us > WAIT_MAX_US) {
+        return ls_ctl_fail(LS_CTL_USAGE, "--wait must be between 5s and 1h");
+    }
+    for (size_t i = 0; i < only.count && code == LS_CTL_OK; i++) {
+        const struct ls_lab_check *c = ls_lab_checks;
+
+        for (; c->name != NULL && strcmp(c->name, only.items[i]) != 0; c++) {
+            ls_ctl_buf_add(&names, " %s", c->name);
+        }
+        if (c->name == NULL) {
+            code = ls_ctl_fail(LS_CTL_USAGE, "--only: there is no guarantee '%s'. Choose from:%s",
+                               only.items[i], names.text);
+        }
+        ls_ctl_buf_free(&names);
+    }
+    return code;
+}
+
+/* The list is "NAME: loss (missing: symbols); ...". For free(); NULL if nothing is missing. */
+static char *missing_for(const char *list, const char *name)
+{
+    static const char mark[] = "(missing: ";
+    size_t size = strlen(name);
+
+    for (const char *at = list; *at != '\0'; at += strspn(at, "); ")) {
+        const char *symbols = strstr(at, mark);
+        bool is_it = strncmp(at, name, size) == 0 && at[size] == ':';
+
+        if (symbols == NULL) {
+            break;
+        }
+        symbols += strlen(mark);
+        at = symbols + strcspn(symbols, ")");
+        if (is_it) {
+            return ls_ctl_format("%.*s", (int)(at - symbols), symbols);
+        }
+    }
+    return NULL;
+}
+
+/* A check tries one case of its guarantee, so a missing symbol counts even if that case works. */
+static void report(struct run *r, const struct ls_lab_check *c)
+{
+    static const char *const words[] = {"holds", "fails", "untested"};
+    static const enum ls_ctl_style styles[] = {LS_CTL_GOOD, LS_CTL_BAD, LS_CTL_WARN};
+    const struct ls_lab *l = &r->lab;
+    char *missing = missing_for(r->missing, c->name);
+    enum ls_lab_verdict verdict = missing != NULL ? LS_LAB_FAILS : l->verdict;
+
+    r->counts[verdict]++;
+    ls_ctl_put(styles[verdict], "%-9s", words[verdict]);
+    ls_ctl_say(LS_CTL_PLAIN, "%-14s %s", c->name, c->promise);
+    if (l->verdict != LS_LAB_HOLDS) {
+        ls_ctl_say(LS_CTL_PLAIN, "%24s%s", "", l->why);
+    }
+    if (missing != NULL) {
+        ls_ctl_say(LS_CTL_PLAIN, "%24sthe server lacks %s", "", missing);
+    }
+    json_array_append_new(r->results,
+                          json_pack("{s:s, s:s, s:s, s:s, s:o, s:o}", "name", c->name, "promise",
+                                    c->promise, "result", words[verdict], "behaviour",
+                                    words[l->verdict], "detail",
+                                    ls_ctl_json_text(l->verdict != LS_LAB_HOLDS ? l->why : NULL),
+                                    "missing", ls_ctl_json_text(missing)));
+    free(missing);
+}
+
+/* Sessions begin in the database d, so the control connection makes it. */
+static void renew_database(struct ls_lab *l)
+{
+    struct ls_ctl_node *n = l->nodes[1].control;
+
+    if (ls_lab_goes_on(l) &&
+        (!ls_ctl_exec(n, "DROP DATABASE IF EXISTS d") || !ls_ctl_exec(n, "CREATE DATABASE d"))) {
+        ls_lab_end(l, LS_LAB_FAILS, "the cluster takes no DDL: %s", n->error);
+    }
+}
+
+static void start_cluster(struct ls_lab *l, const char *settings)
+{
+    ls_lab_start_cluster(l, settings);
+    renew_database(l);
+}
+
+static void run_check(struct ls_lab *l, const struct ls_lab_check *c)
+{
+    l->verdict = LS_LAB_HOLDS;
+    if (c->needs_scripts && l->place.lacks != NULL) {
+        ls_lab_end(l, LS_LAB_UNTESTED, "it needs %s", l->place.lacks);
+        return;
+    }
+    if (l->settings == NULL || strcmp(l->settings, c->settings) != 0) {
+        start_cluster(l, c->settings);
+    }
+    c->run(l);
+    ls_lab_close_sessions(l);
+    if (!c->ends_cluster) {
+        ls_lab_await_synced(l, "a node has left the cluster");
+        renew_database(l);
+    }
+    if (c->ends_cluster || !ls_lab_goes_on(l)) {
+        ls_lab_kill_cluster(l);
+    }
+}
+
+static enum ls_ctl_exit summarize(const struct run *r)
+{
+    const struct ls_place *p = &r->lab.place;
+    const int *n = r->counts;
+
+    ls_ctl_blank_line();
+    ls_ctl_say(LS_CTL_BOLD, "Guarantees on MariaDB %s: %d hold, %d fail, %d untested", p->version,
+               n[LS_LAB_HOLDS], n[LS_LAB_FAILS], n[LS_LAB_UNTESTED]);
+    if (!r->plugin_loads) {
+        ls_ctl_say(LS_CTL_WARN, "The status plugin does not load into this server. Install a "
+                                "Lockstep package that was built for its series.");
+    }
+    if (n[LS_LAB_FAILS] > 0 && !keep) {
+        ls_ctl_say(LS_CTL_PLAIN, "For the nodes' error logs, repeat it with --keep --only=NAME.");
+    }
+    ls_ctl_print_json(json_pack(
+        "{s:o, s:o, s:O, s:i, s:i, s:i, s:b, s:o}", "server", ls_ctl_json_text(p->program),
+        "version", ls_ctl_json_text(p->version), "guarantees", r->results, "hold", n[LS_LAB_HOLDS],
+        "fail", n[LS_LAB_FAILS], "untested", n[LS_LAB_UNTESTED], "status_plugin_loads",
+        r->plugin_loads, "directory", ls_ctl_json_text(keep ? p->dir : NULL)));
+    return n[LS_LAB_FAILS] > 0      ? LS_CTL_PROBLEM
+           : n[LS_LAB_UNTESTED] > 0 ? LS_CTL_FAILED
+                                    : LS_CTL_OK;
+}
+
+static enum ls_ctl_exit run_all(struct run *r)
+{
+    struct ls_lab *l = &r->lab;
+    const struct ls_lab_check *c = ls_lab_checks;
+
+    ls_ctl_say(LS_CTL_PLAIN, "Testing %s (%s) on three nodes in %s%s", l->place.program,
+               l->place.version, l->place.dir, l->place.as_root ? ", as root" : "");
+    while (!is_chosen(c)) {
+        c++;
+    }
+    start_cluster(l, c->needs_scripts && l->place.lacks != NULL ? "" : c->settings);
+    if (!ls_lab_goes_on(l)) {
+        return ls_ctl_fail(l->verdict == LS_LAB_FAILS ? LS_CTL_PROBLEM : LS_CTL_FAILED,
+                           "No cluster of this server starts: %s", l->why);
+    }
+    r->missing = ls_ctl_format("%s", ls_lab_status(l, 1, "lockstep_server_missing"));
+    r->plugin_loads = l->nodes[1].control->has_plugin;
+    if (ls_lab_status(l, 1, "lockstep_server_tested")[0] == '\0') {
+        return ls_ctl_fail(LS_CTL_FAILED, "The nodes do not show Lockstep's status variables");
+    }
+    for (; c->name != NULL; c++) {
+        if (is_chosen(c)) {
+            run_check(l, c);
+            if (ls_ctl_interrupted()) {
+                return ls_ctl_fail(LS_CTL_STOPPED, "Interrupted");
+            }
+            report(r, c);
+        }
+    }
+    return summarize(r);
+}
+
+static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
+{
+    struct run r = {.lab.wait_us = wait_us};
+    enum ls_ctl_exit code = check_options();
+    struct ls_error err;
+
+    ls_ctl_file_choice.none = true;
+    ls_ctl_common.timeout_us = wait_us;
+    ls_ctl_login = (struct ls_ctl_login){
+        .accounts = LS_CTL_OWN_ONLY, .user = "root", .password = "", .ssl_given = true};
+    code = code != LS_CTL_OK ? code : ls_ctl_login_prepare();
+    if (code != LS_CTL_OK) {
+        return code;
+    }
+    r.results = json_array();
+    enum ls_rc rc = ls_place_open(&r.lab.place, arguments->count > 0 ? arguments->items[0] : NULL,
+                                  provider, &err);
+    code = rc == LS_OK
+               ? run_all(&r)
+               : ls_ctl_fail(rc == LS_E_INVAL ? LS_CTL_USAGE : LS_CTL_FAILED, "%s", err.text);
+    ls_lab_kill_cluster(&r.lab);
+    if (keep && r.lab.place.dir != NULL) {
+        ls_ctl_warn("The nodes' files stay in %s", r.lab.place.dir);
+    }
+    ls_place_close(&r.lab.place, keep);
+    json_decref(r.results);
+    free(r.missing);
+    return code;
+}
+
+const struct ls_ctl_command ls_ctl_test_server_command = {
+    .name = "test-server",
+    .arguments = "[SERVER]",
+    .max_arguments = 1,
+    .summary = "Test whether Lockstep's guarantees hold with a MariaDB server",
+    .description =
+        "Lockstep relies on internals of the server, which any release or build may change. This "
+        "command starts three throwaway nodes, provokes the case of each guarantee, and says "
+        "whether it holds. A guarantee also fails if the server lacks one of its symbols.\n"
+        "\n"
+        "SERVER is `mariadbd`, or the directory into which a tarball or packages were unpacked. "
+        "The default is the installed server. `mariadb-install-db` must be there too. Two checks "
+        "need `mariadb-backup` and the SST scripts beside it, and `socat` on the machine.\n"
+        "\n"
+        "    lockstepctl test-server /opt/mariadb-11.4.9\n"
+        "\n"
+        "The nodes read none of the machine's option files, and listen only on free ports of "
+        "127.0.0.1. They need about 1 GiB of memory, and as much in `$TMPDIR` or `/var/tmp`, which "
+        "is freed at the end, also after Ctrl-C. Under root they run as `nobody` if that user can "
+        "run the server.\n"
+        "\n"
+        "The exit code is 0 if all guarantees hold, 1 if one fails or no cluster starts, and "
+        "otherwise 3 if one could not be tested.",
+    .options = options,
+    .run = run,
+};

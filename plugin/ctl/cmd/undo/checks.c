@@ -1,0 +1,204 @@
+/* See checks.h. */
+#include "plugin/ctl/cmd/undo/checks.h"
+
+#include "plugin/ctl/cmd/undo/cascades.h"
+#include "plugin/ctl/cmd/undo/scope.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <strings.h>
+
+/* These settings govern the BINLOG statement too. */
+static void check_server(struct ls_undo_plan *p, const struct ls_ctl_node *n)
+{
+    static const char *const needed[][2] = {{"wsrep_on", "ON"},
+                                            {"slave_exec_mode", "STRICT"},
+                                            {"slave_skip_errors", "OFF"},
+                                            {"slave_run_triggers_for_rbr", "NO"}};
+
+    for (size_t i = 0; i < sizeof(needed) / sizeof(needed[0]); i++) {
+        if (strcasecmp(ls_ctl_variable(n, needed[i][0]), needed[i][1]) != 0) {
+            ls_undo_refuse(p, "%s is not %s on %s. Change it, or use another node", needed[i][0],
+                           needed[i][1], n->name);
+        }
+    }
+}
+
+/* MariaDB 11 leaves generated columns out of a full image, the hidden one of a hash index too. The
+ * server computes them whenever it applies a row. */
+static bool lacks_column(const struct ls_undo_table *t)
+{
+    for (size_t i = 0; i < json_array_size(t->columns) && i < t->column_count; i++) {
+        if (t->absent[i] && !ls_schema_is_generated(json_array_get(t->columns, i))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool is_timestamp(const json_t *column)
+{
+    return strcmp(ls_ctl_json_get(column, "type"), "timestamp") == 0;
+}
+
+/* Whether a generated column may convert to or from a TIMESTAMP. */
+static bool uses_time_zone(const json_t *columns, const json_t *generated)
+{
+    const char *text = ls_ctl_json_get(generated, "expression");
+    const struct ls_sql_text sql = {text, strlen(text), ""};
+    bool uses = is_timestamp(generated) || ls_words_has(&sql, "unix_timestamp") ||
+                ls_words_has(&sql, "from_unixtime") || ls_words_has(&sql, "convert_tz");
+
+    for (size_t i = 0; !uses && i < json_array_size(columns); i++) {
+        const json_t *column = json_array_get(columns, i);
+        const char *name = ls_ctl_json_get(column, "name");
+
+        uses = is_timestamp(column) && ls_words_may_name(&sql, name);
+    }
+    return uses;
+}
+
+/* A STORED column was computed in its writer's time zone, which is unknown. An old row's image
+ * lacks it (MariaDB 11), or has it as computed in the deleting session's. It may build on any other
+ * generated column. */
+static bool lacks_zoned_value(const struct ls_undo_table *t)
+{
+    bool stored = false, zoned = false;
+
+    for (size_t i = 0; i < json_array_size(t->columns); i++) {
+        const json_t *column = json_array_get(t->columns, i);
+
+        stored |= strstr(ls_ctl_json_get(column, "extra"), "STORED") != NULL;
+        zoned |= ls_schema_is_generated(column) && uses_time_zone(t->columns, column);
+    }
+    return stored && zoned && t->rows[LS_ROW_DELETE] + t->rows[LS_ROW_UPDATE] > 0;
+}
+
+/* information_schema hides CHECK constraints from some accounts that may write the table. SHOW
+ * CREATE TABLE has each on one line. */
+static json_t *read_checks(const struct ls_undo_table *t, struct ls_ctl_node *n)
+{
+    json_t *rows = ls_ctl_rows(n, "SHOW CREATE TABLE `%s`.`%s`", t->db, t->name);
+    json_t *checks = rows != NULL ? json_array() : NULL;
+    const char *line = ls_ctl_json_get(json_array_get(rows, 0), "Create Table");
+
+    while (*line != '\0') {
+        const char *next = strstr(line + 1, "\n  ");
+        struct ls_sql_text sql = {line, next != NULL ? (size_t)(next - line) : strlen(line), ""};
+
+        if (ls_words_has(&sql, "CHECK") || ls_words_begin_with(&sql, "PERIOD FOR")) {
+            json_array_append_new(checks, json_pack("{s:s%}", "expression", sql.text, sql.size));
+        }
+        line += sql.size;
+    }
+    json_decref(rows);
+    return checks;
+}
+
+static enum ls_rc prepare_table(struct ls_undo_plan *p, struct ls_undo_table *t,
+                                struct ls_ctl_node *n, struct ls_error *err)
+{
+    json_t *checks = read_checks(t, n);
+
+    if (checks == NULL) {
+        return ls_error_set(err, LS_E_IO, "cannot read the definition of %s.%s: %.200s", t->db,
+                            t->name, n->error);
+    }
+    ls_undo_scope_prepare(t, checks);
+    json_decref(checks);
+    if (!t->has[LS_UNDO_KEY]) {
+        ls_undo_warn(
+            p,
+            "%s.%s has no primary key. Rows are found by all their values, which can take a scan "
+            "for each, on every node. Do not undo this twice: that could change a duplicate",
+            t->db, t->name);
+    }
+    return LS_OK;
+}
+
+static enum ls_rc check_table(struct ls_undo_plan *p, struct ls_undo_table *t,
+                              struct ls_schema *schema, struct ls_error *err)
+{
+    const json_t *columns = ls_schema_columns(schema, t->first_seqno, t->db, t->name, err);
+    struct ls_ctl_node *n = schema->node;
+
+    if (columns == NULL && err->code == LS_E_VERSION) {
+        ls_undo_refuse(p, "%s", err->text);
+        return LS_OK;
+    }
+    if (columns == NULL) {
+        return err->code;
+    }
+    char *kind =
+        ls_ctl_value(n,
+                     "SELECT CONCAT(TABLE_TYPE, ' in ', ENGINE) FROM"
+                     " information_schema.TABLES WHERE TABLE_SCHEMA = '%s' AND TABLE_NAME = '%s'",
+                     t->db, t->name);
+    if (kind == NULL) {
+        return ls_error_set(err, LS_E_IO, "cannot read the type of %s.%s: %.200s", t->db, t->name,
+                            n->error);
+    }
+    t->columns = json_deep_copy(columns);
+    if (strncmp(kind, "SEQUENCE", strlen("SEQUENCE")) == 0) {
+        t->taken = false; /* as with a rollback, its numbers stay used */
+    } else if (strcmp(kind, "BASE TABLE in InnoDB") != 0) {
+        ls_undo_refuse(p, "%s.%s is no plain InnoDB table, but %s", t->db, t->name, kind);
+    } else if (lacks_column(t)) {
+        ls_undo_refuse(p,
+                       "The log has only some columns of the rows of %s.%s, because "
+                       "binlog_row_image was not FULL",
+                       t->db, t->name);
+    } else if (lacks_zoned_value(t)) {
+        ls_undo_refuse(p,
+                       "The old values of the STORED generated columns of %s.%s may depend on the "
+                       "writer's time zone, which the log lacks",
+                       t->db, t->name);
+    } else if (json_array_size(columns) > t->column_count) { /* a hash index has a hidden one */
+        ls_undo_refuse(p, "%s.%s has other columns on %s than in the log", t->db, t->name, n->name);
+    }
+    free(kind);
+    return t->taken && !ls_undo_is_refused(p) ? prepare_table(p, t, n, err) : LS_OK;
+}
+
+enum ls_rc ls_undo_check(struct ls_undo_plan *p, struct ls_schema *schema, struct ls_error *err)
+{
+    enum ls_rc rc = ls_schema_catch_up(schema, err);
+
+    p->checked_seqno = schema->history.upto;
+    check_server(p, schema->node);
+    for (size_t i = 0; rc == LS_OK && i < p->table_count; i++) {
+        struct ls_undo_table *t = p->tables[i];
+
+        rc = t->taken ? check_table(p, t, schema, err) : LS_OK;
+        if (t->has_triggers && p->splits) {
+            ls_undo_refuse(p,
+                           "%s.%s has triggers, and a transaction would be taken back only in "
+                           "part. Name all of its tables",
+                           t->db, t->name);
+        }
+    }
+    return rc != LS_OK ? rc : ls_undo_check_cascades(p, schema, err);
+}
+
+/* Even a new index or foreign key counts here, since the plan rests on the keys that it has read.
+ */
+enum ls_rc ls_undo_check_ddl(struct ls_undo_plan *p, struct ls_schema *schema, struct ls_error *err)
+{
+    enum ls_rc rc = ls_schema_catch_up(schema, err);
+
+    for (size_t k = 0; rc == LS_OK && k < schema->count; k++) {
+        const struct ls_later_statement *s = &schema->statements[k];
+
+        for (size_t i = 0; s->seqno > p->checked_seqno && i < p->table_count; i++) {
+            const struct ls_undo_table *t = p->tables[i];
+
+            if (t->taken && ls_words_may_change(&s->sql, t->db, t->name)) {
+                ls_undo_refuse(p,
+                               "DDL has named %s.%s during the undo, at seqno %" PRId64
+                               ". Run the undo again",
+                               t->db, t->name, s->seqno);
+            }
+        }
+    }
+    return rc;
+}

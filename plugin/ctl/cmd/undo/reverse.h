@@ -1,0 +1,17 @@
+/* Takes the plan's rows back, last first, in the connection's open transaction. Each row is locked
+ * and compared with what the log says that it became, and then the server applies the inverse row
+ * event. So the old values return as the bytes that they were, and no trigger runs. */
+#ifndef LS_CTL_CMD_UNDO_REVERSE_H
+#define LS_CTL_CMD_UNDO_REVERSE_H
+
+#include "plugin/ctl/cmd/undo/plan.h"
+
+#define LS_UNDO_DEADLOCK_HINT                                                                      \
+    ". Run the undo again, on the node that takes the writes: clients there wait for it"
+
+/* Rows that are in the way go to conflicts.h, and the server's errors to the plan's refusals.
+ * reader is a second connection to the node. */
+enum ls_rc ls_undo_reverse(struct ls_undo_plan *p, struct ls_ctl_node *n,
+                           struct ls_ctl_node *reader, struct ls_error *err);
+
+#endif

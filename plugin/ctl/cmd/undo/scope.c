@@ -1,0 +1,87 @@
+/* See scope.h. */
+#include "plugin/ctl/cmd/undo/scope.h"
+
+#include <stdlib.h>
+
+static void add_tie(struct ls_undo_table *t, const json_t *source, size_t result)
+{
+    const char *text = ls_ctl_json_get(source, "expression");
+    const struct ls_sql_text sql = {text, strlen(text), ""};
+    bool *inputs = ls_ctl_alloc(t->column_count * sizeof(*inputs));
+
+    for (size_t i = 0; i < json_array_size(t->columns); i++) {
+        inputs[i] = ls_words_may_name(&sql, ls_ctl_json_get(json_array_get(t->columns, i), "name"));
+    }
+    t->ties = ls_ctl_grow(t->ties, t->tie_count + 1, sizeof(*t->ties));
+    t->ties[t->tie_count++] = (struct ls_undo_tie){inputs, result};
+}
+
+void ls_undo_scope_prepare(struct ls_undo_table *t, const json_t *checks)
+{
+    for (size_t i = 0; i < t->column_count; i++) {
+        const json_t *column = json_array_get(t->columns, i);
+
+        if (column == NULL) { /* the hidden column of a hash index */
+            t->traits[i] = LS_UNDO_GENERATED;
+        } else if (ls_schema_is_generated(column)) {
+            t->traits[i] = LS_UNDO_GENERATED;
+            add_tie(t, column, i);
+        } else if (strcmp(ls_ctl_json_get(column, "in_key"), "PRI") == 0) {
+            t->traits[i] = LS_UNDO_KEY;
+        } else if (strcasestr(ls_ctl_json_get(column, "extra"), "on update") != NULL) {
+            t->traits[i] = LS_UNDO_STAMP;
+        }
+        t->has[t->traits[i]] = true;
+    }
+    for (size_t i = 0; i < json_array_size(checks); i++) {
+        add_tie(t, json_array_get(checks, i), SIZE_MAX);
+    }
+}
+
+/* An expression reads only generated columns that come before it. So one pass finds the
+ * expressions whose result can change, and one backwards finds all that they read. */
+static void add_tied(const struct ls_undo_table *t, bool *scope)
+{
+    bool *affected = ls_ctl_alloc(t->tie_count * sizeof(*affected));
+
+    for (size_t k = 0; k < t->tie_count; k++) {
+        for (size_t i = 0; i < t->column_count; i++) {
+            affected[k] |= scope[i] && t->ties[k].inputs[i];
+        }
+        if (t->ties[k].result != SIZE_MAX) {
+            scope[t->ties[k].result] = affected[k];
+        }
+    }
+    for (size_t k = t->tie_count; k-- > 0;) {
+        bool needed = affected[k] || (t->ties[k].result != SIZE_MAX && scope[t->ties[k].result]);
+
+        for (size_t i = 0; needed && i < t->column_count; i++) {
+            scope[i] |= t->ties[k].inputs[i];
+        }
+    }
+    free(affected);
+}
+
+void ls_undo_scope(const struct ls_undo_table *t, const struct ls_value *before,
+                   const struct ls_value *after, bool keeps_stamps, bool *scope)
+{
+    bool changed[LS_UNDO_TRAITS] = {0};
+
+    for (size_t i = 0; i < t->column_count; i++) {
+        scope[i] = t->traits[i] != LS_UNDO_GENERATED && !ls_values_equal(&before[i], &after[i]);
+        changed[t->traits[i]] |= scope[i];
+    }
+    bool whole = !t->has[LS_UNDO_KEY] || changed[LS_UNDO_KEY] ||
+                 !(changed[LS_UNDO_PLAIN] || changed[LS_UNDO_STAMP]);
+    for (size_t i = 0; i < t->column_count; i++) {
+        bool kept = keeps_stamps && changed[LS_UNDO_PLAIN] && t->traits[i] == LS_UNDO_STAMP;
+
+        scope[i] = whole || (scope[i] && !kept);
+    }
+    if (!whole && t->tie_count > 0) {
+        add_tied(t, scope);
+    }
+    for (size_t i = 0; i < t->column_count; i++) {
+        scope[i] |= t->traits[i] == LS_UNDO_KEY;
+    }
+}

@@ -1,0 +1,165 @@
+/* lockstepctl upgrade-format: raises the cluster format, the last step of an upgrade. */
+#include "plugin/ctl/cmd/upgrade_format.h"
+
+#include "gcomm/core/config.h"
+#include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cluster/cluster.h"
+#include "plugin/ctl/cluster/facts.h"
+#include "plugin/ctl/cluster/members.h"
+
+#include <inttypes.h>
+#include <mysqld_error.h>
+#include <stdio.h>
+
+#define RAISE_US 10000000 /* the provider itself waits up to 5 s for the cluster */
+
+static void print_members(const struct ls_ctl_node *n)
+{
+    struct ls_ctl_table *t = ls_ctl_table_new("NODE|VERSION|>SUPPORTS");
+    json_t *members = ls_ctl_members(n), *m;
+    size_t i;
+
+    json_array_foreach(members, i, m)
+    {
+        const char *version = ls_ctl_json_get(m, "version");
+        int64_t supported = ls_ctl_json_number(m, "format_supported", 0);
+
+        ls_ctl_cell(t, LS_CTL_PLAIN, "%s", ls_ctl_json_get(m, "name"));
+        ls_ctl_cell(t, LS_CTL_PLAIN, "%s", version[0] != '\0' ? version : "-");
+        if (supported > 0) {
+            ls_ctl_cell(t, LS_CTL_PLAIN, "%" PRId64, supported);
+        } else {
+            ls_ctl_cell(t, LS_CTL_WARN, "-");
+        }
+    }
+    ls_ctl_table_print(t);
+    ls_ctl_blank_line();
+    json_decref(members);
+}
+
+static enum ls_ctl_exit check_node(const struct ls_ctl_node *n)
+{
+    if (n->provider != LS_CTL_LOCKSTEP) {
+        return ls_ctl_fail(LS_CTL_FAILED, "%s does not run Lockstep", n->name);
+    }
+    if (ls_ctl_status(n, "lockstep_version")[0] == '\0') {
+        return ls_ctl_fail(LS_CTL_FAILED,
+                           "%s has no status plugin. Run INSTALL SONAME 'lockstep_status'",
+                           n->name);
+    }
+    if (ls_ctl_status(n, "lockstep_format_supported")[0] == '\0') {
+        return ls_ctl_fail(
+            LS_CTL_REFUSED,
+            "%s runs a release with only one format. Upgrade and restart every node first",
+            n->name);
+    }
+    int64_t supported = ls_ctl_status_number(n, "lockstep_format_supported", 0);
+    if (supported < LS_RECORD_FORMAT) {
+        ls_ctl_warn("%s runs a release that supports only format %" PRId64 ", and the newest is %d",
+                    n->name, supported, LS_RECORD_FORMAT);
+        if (ls_ctl_status_number(n, "lockstep_format", 0) >= supported) {
+            return ls_ctl_fail(LS_CTL_REFUSED,
+                               "%s cannot raise the format. Upgrade and restart every node first",
+                               n->name);
+        }
+    }
+    if (!ls_ctl_has_quorum(n)) {
+        return ls_ctl_fail(LS_CTL_REFUSED, "%s has no quorum. See 'lockstepctl status'", n->name);
+    }
+    return LS_CTL_OK;
+}
+
+/* Adds their names to `unchecked`. They are no obstacle: an entry of wsrep_cluster_address may
+ * belong to a node that is gone for good. */
+static void warn_of_absent(struct ls_ctl_node *n, json_t *unchecked)
+{
+    json_t *absent = ls_ctl_absent(&(struct ls_ctl_cluster){.nodes = &n, .count = 1}, true), *node;
+    size_t i;
+
+    json_array_foreach(absent, i, node)
+    {
+        ls_ctl_warn("%s is missing, so its release is not checked. Start it first: once the format "
+                    "is raised, it is no longer reported as missing, and must be upgraded to join",
+                    ls_ctl_json_get(node, "name"));
+        json_array_append(unchecked, json_object_get(node, "name"));
+    }
+    json_decref(absent);
+}
+
+static enum ls_ctl_exit raise_to(struct ls_ctl_node *n, int64_t format, json_t *unchecked)
+{
+    const char *obstacle = ls_ctl_status(n, "lockstep_format_obstacle");
+    enum ls_ctl_exit code;
+    char value[24];
+
+    print_members(n);
+    warn_of_absent(n, unchecked);
+    if (obstacle[0] != '\0') {
+        return ls_ctl_fail(
+            LS_CTL_REFUSED,
+            "The format cannot be raised: %s. Every member, arbitrators too, must be "
+            "connected and run a release that supports it",
+            obstacle);
+    }
+    ls_ctl_say(LS_CTL_PLAIN, "The cluster format is %s. Format %" PRId64 " enables %s.",
+               ls_ctl_status(n, "lockstep_format"), format,
+               ls_ctl_status(n, "lockstep_format_enables"));
+    ls_ctl_say(LS_CTL_WARN, "This cannot be undone: an older release can no longer join, also on "
+                            "nodes that are stopped now.");
+    if (!ls_ctl_confirm(&code, "Raise the cluster format to %" PRId64 "?", format)) {
+        return code;
+    }
+    snprintf(value, sizeof(value), "%" PRId64, format);
+    n->timeout_us += RAISE_US;
+    if (!ls_ctl_set_provider_option(n, "cluster.raise_format", value) || !ls_ctl_refresh(n)) {
+        return ls_ctl_fail(LS_CTL_FAILED, "%s: %s%s", n->name, n->error,
+                           n->error_number == ER_WRONG_ARGUMENTS ? ". Its error log says why" : "");
+    }
+    if (ls_ctl_status_number(n, "lockstep_format", 0) < format) {
+        return ls_ctl_fail(LS_CTL_FAILED, "The format is still %s. See the error log of %s",
+                           ls_ctl_status(n, "lockstep_format"), n->name);
+    }
+    ls_ctl_say(LS_CTL_GOOD, "The cluster format is %" PRId64 ".", format);
+    return LS_CTL_OK;
+}
+
+static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
+{
+    struct ls_ctl_node *n = ls_ctl_open_first();
+    enum ls_ctl_exit code = n != NULL ? check_node(n) : LS_CTL_FAILED;
+    json_t *unchecked = json_array();
+
+    if (code == LS_CTL_OK) {
+        int64_t before = ls_ctl_status_number(n, "lockstep_format", 0);
+        int64_t newest = ls_ctl_status_number(n, "lockstep_format_supported", 0);
+
+        if (before < newest) {
+            code = raise_to(n, newest, unchecked);
+        } else {
+            ls_ctl_say(LS_CTL_GOOD, "The cluster format is already %" PRId64 ", the newest.",
+                       before);
+        }
+        if (code == LS_CTL_OK) {
+            int64_t now = ls_ctl_status_number(n, "lockstep_format", 0);
+
+            ls_ctl_print_json(json_pack("{s:I, s:I, s:b, s:O}", "format", (json_int_t)now,
+                                        "supported", (json_int_t)newest, "raised", now > before,
+                                        "unchecked", unchecked));
+        }
+    }
+    json_decref(unchecked);
+    ls_ctl_node_free(n);
+    return code;
+}
+
+const struct ls_ctl_command ls_ctl_upgrade_format_command = {
+    .name = "upgrade-format",
+    .summary = "Raise the cluster format after an upgrade",
+    .description =
+        "Raises it to the newest that the node supports, and refuses if a member is too old or not "
+        "connected. A node that "
+        "has stopped or crashed is no member: it gets a warning if it is in "
+        "`wsrep_cluster_address`. This cannot be undone. It needs the `SUPER` privilege.",
+    .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
+    .run = run,
+};

@@ -1,0 +1,121 @@
+/* lockstepctl verify: its arguments, and the order of its work. */
+#include "plugin/ctl/cmd/verify.h"
+
+#include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cluster/privileges.h"
+#include "plugin/ctl/compare/definitions.h"
+#include "plugin/ctl/compare/known_differences.h"
+#include "plugin/ctl/compare/report.h"
+#include "plugin/ctl/compare/rows.h"
+
+#include <string.h>
+
+static int64_t chunk_rows = 10000;
+static int64_t max_pause_us = 1000000;
+static int64_t timeout_us = 60000000;
+
+static const struct ls_ctl_option options[] = {
+    {"chunk-rows", "N", "Rows that one query checksums. Default: 10000.", .number = &chunk_rows},
+    {"max-pause", "TIME",
+     "Longest time for which commits are paused to take snapshots at one seqno. With 0 they never "
+     "are, and chunks that are being written may stay undecided. Default: 1s.",
+     .duration_us = &max_pause_us},
+    {"timeout", "TIME",
+     "Limit for each query, 0 for none. A table without a usable key is read by one query. "
+     "Default: 60s.",
+     .duration_us = &timeout_us},
+    {0}};
+
+static bool sees_all(const struct ls_verify *v, const char *db)
+{
+    bool all = true;
+
+    for (size_t i = 0; i < v->count && all; i++) {
+        all = ls_ctl_has_privilege(v->peers[i].reader, "SELECT", db);
+    }
+    return all;
+}
+
+void ls_verify_compare(struct ls_verify *v, struct ls_verify_targets *targets)
+{
+    if (!ls_verify_goes_on(v)) {
+        return;
+    }
+    json_t *tables = ls_verify_schemas(v, targets->at, targets->count);
+    for (size_t i = 0; i < targets->count && ls_verify_goes_on(v); i++) {
+        const struct ls_verify_target *t = &targets->at[i];
+        const struct ls_verify_object o = {t->table != NULL ? "table" : "database", t->db,
+                                           t->table != NULL ? t->table : ""};
+        if (!t->found) {
+            ls_verify_report_not_compared(v, &o, "no node has it, or this account cannot see it");
+            if (sees_all(v, t->db)) {
+                json_object_set_new(
+                    json_array_get(v->not_compared, json_array_size(v->not_compared) - 1), "absent",
+                    json_true());
+            }
+        }
+    }
+    ls_verify_rows(v, tables);
+    json_decref(tables);
+}
+
+static bool is_covered(void *ctx, const json_t *object)
+{
+    const struct ls_verify_targets *targets = ctx;
+
+    return targets->count > 0 ? ls_verify_targets_have(targets, object)
+                              : strcmp(ls_ctl_json_get(object, "db"), "mysql") != 0 &&
+                                    strcmp(ls_ctl_json_get(object, "db"), "sys") != 0;
+}
+
+static enum ls_ctl_exit verify(struct ls_verify_targets *targets)
+{
+    struct ls_verify v = {.chunk_rows = chunk_rows,
+                          .max_pause_us = max_pause_us,
+                          .timeout_us = timeout_us,
+                          .leased = true};
+
+    ls_verify_open(&v);
+    struct ls_verify_scope scope = {ls_verify_known_serial(&v), is_covered, targets, false};
+    ls_verify_compare(&v, targets);
+    ls_verify_known_update(&v, &scope);
+    enum ls_ctl_exit code = ls_verify_report_end(&v);
+    ls_verify_close(&v);
+    return code;
+}
+
+static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
+{
+    struct ls_verify_targets targets;
+
+    if (chunk_rows == 0) {
+        return ls_ctl_fail(LS_CTL_USAGE, "--chunk-rows must be at least 1");
+    }
+    enum ls_ctl_exit code = ls_verify_targets_parse(arguments, &targets);
+    code = code == LS_CTL_OK ? verify(&targets) : code;
+    ls_verify_targets_free(&targets);
+    return code;
+}
+
+const struct ls_ctl_command ls_ctl_verify_command = {
+    .name = "verify",
+    .arguments = "[DB[.TABLE]...]",
+    .max_arguments = SIZE_MAX,
+    .summary = "Compare the schemas and rows of all nodes while writes go on",
+    .description =
+        "Compares the definitions of databases, tables, views, triggers, routines and events, and "
+        "the rows of each table in chunks. Names the table and the key or key range of each "
+        "difference. Without arguments it takes all databases but `mysql` and `sys`. It changes "
+        "no data, and also works on a Galera cluster.\n\n"
+        "A difference is reported only if it shows with all nodes at the same seqno. On a busy "
+        "cluster, commits are paused briefly to take such snapshots.\n\n"
+        "The account needs `SELECT`, `SHOW VIEW`, `TRIGGER` and `EVENT`. For the pause it needs "
+        "`RELOAD`, and `DROP` on the database `lockstepctl`, which need not exist. With `PROCESS`, "
+        "it gives way to statements that wait for a table. With `SUPER`, "
+        "it also updates the differences that `status` shows.\n\n"
+        "Exits with 0 if the nodes are equal, with 1 if they differ, and with 3 if no difference "
+        "was found but a node or an object could not be compared.",
+    .options = options,
+    .flags = LS_CTL_CONNECTS,
+    .run = run,
+};

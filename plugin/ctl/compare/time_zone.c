@@ -1,0 +1,98 @@
+/* See time_zone.h. */
+#include "plugin/ctl/compare/time_zone.h"
+
+#include "plugin/ctl/compare/row_vote.h"
+
+#include <string.h>
+
+static const char *zone_of(const struct ls_ctl_node *n)
+{
+    const char *zone = ls_ctl_variable(n, "time_zone");
+
+    zone = strcmp(zone, "SYSTEM") == 0 ? ls_ctl_variable(n, "system_time_zone") : zone;
+    return strcmp(zone, "+00:00") == 0 ? "UTC" : zone;
+}
+
+static bool all_have_zone(const struct ls_verify *v, const char *zone)
+{
+    for (size_t i = 0; i < v->count; i++) {
+        if (strcmp(zone_of(v->peers[i].reader), zone) != 0) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static bool is_timestamp(const struct ls_ctl_column *c)
+{
+    return strcmp(c->type, "timestamp") == 0;
+}
+
+static bool may_depend_on_zone(const struct ls_ctl_layout *t, const char *definition)
+{
+    bool generates = false, has_time = t->row_end != NULL || strstr(definition, "unix") != NULL;
+
+    for (const struct ls_ctl_column *c = t->columns; c < t->columns + t->column_count; c++) {
+        generates = generates || (c->generated && !c->starts_period && !c->ends_period);
+        has_time = has_time || is_timestamp(c);
+    }
+    return generates && has_time;
+}
+
+/* The plan has identified the rows in UTC. */
+static bool has_zoneless_ids(const struct ls_ctl_layout *t)
+{
+    bool zoneless = ls_repair_has_key(t);
+
+    for (size_t i = 0; i < t->key_count; i++) {
+        zoneless = zoneless && !is_timestamp(&t->columns[t->key[i]]);
+    }
+    return zoneless;
+}
+
+static char *check_virtual_indexes(const struct ls_ctl_layout *t, const json_t *parts)
+{
+    for (size_t i = 0; i < json_array_size(parts); i++) {
+        const char *name = ls_ctl_json_get(json_array_get(parts, i), "Column_name");
+
+        for (const struct ls_ctl_column *c = t->columns; c < t->columns + t->column_count; c++) {
+            if (!c->stored && !c->starts_period && !c->ends_period && strcmp(c->name, name) == 0) {
+                return ls_ctl_format(
+                    "the index on its virtual column %s may depend on the time zone", name);
+            }
+        }
+    }
+    return NULL;
+}
+
+char *ls_repair_zone_choose(const struct ls_verify *v, struct ls_ctl_layout *t,
+                            const char *definition, const json_t *parts, struct ls_repair_zone *out)
+{
+    *out = (struct ls_repair_zone){0};
+    if (!may_depend_on_zone(t, definition) || all_have_zone(v, "UTC")) {
+        return NULL;
+    }
+    if (!has_zoneless_ids(t) || !all_have_zone(v, zone_of(v->peers[0].reader))) {
+        return check_virtual_indexes(t, parts);
+    }
+    *out = (struct ls_repair_zone){.is_local = true, .compared = json_array()};
+    for (struct ls_ctl_column *c = t->columns; c < t->columns + t->column_count; c++) {
+        struct ls_ctl_buf sql = {0};
+
+        if (is_timestamp(c)) {
+            ls_ctl_buf_sql(&sql, "CONCAT(`%s` IS NULL, IFNULL(UNIX_TIMESTAMP(`%s`), 0))", c->name,
+                           c->name);
+            json_t *text = ls_ctl_json_text(sql.text);
+            c->compared = json_string_value(text);
+            json_array_append_new(out->compared, text);
+        }
+        ls_ctl_buf_free(&sql);
+    }
+    return NULL;
+}
+
+bool ls_repair_zone_enter(struct ls_ctl_node *n, bool is_local)
+{
+    return is_local ? ls_ctl_exec(n, "SET SESSION time_zone = @@GLOBAL.time_zone")
+                    : ls_ctl_chunks_session(n);
+}

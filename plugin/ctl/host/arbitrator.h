@@ -1,0 +1,34 @@
+/* `join` on an arbitrator's machine. */
+#ifndef LS_CTL_HOST_ARBITRATOR_H
+#define LS_CTL_HOST_ARBITRATOR_H
+
+#include "plugin/ctl/host/machine.h"
+#include "plugin/ctl/host/tls_identity.h"
+#include "plugin/records/arbitrator_keys.h"
+
+#define LS_SETUP_GARB_FILE "/etc/default/garb"
+#define LS_SETUP_GARB_MARK "# Written by lockstepctl join."
+#define LS_SETUP_GARB_HEADING LS_SETUP_GARB_MARK " Keep this line. See garb-systemd(8).\n"
+/* The end of GALERA_OPTIONS. */
+#define LS_SETUP_GARB_TLS_OPTIONS                                                                  \
+    "socket.ssl_key=${RUNTIME_DIRECTORY:-" LS_SETUP_GARB_TLS_DIR "}/key.pem;"                      \
+    "socket.ssl_cert=" LS_SETUP_GARB_TLS_DIR "/cert.pem;"                                          \
+    "socket.ssl_ca=" LS_SETUP_GARB_TLS_DIR "/ca.pem"
+
+/* `join` or `adopt` has written that file. */
+bool ls_setup_is_arbitrator(void);
+/* It has settings, whoever wrote them, or is unreadable. */
+bool ls_setup_has_arbitrator(void);
+/* The names in a file of ours. Prints why it fails. */
+enum ls_ctl_exit ls_setup_arbitrator_read(struct ls_setup_member *m);
+/* Writes it, and before it the drop-in that gives the service its key. */
+enum ls_rc ls_setup_arbitrator_write(const char *settings, struct ls_error *err);
+/* Sets the machine up, or finishes that; only then may the invitation be NULL. */
+enum ls_ctl_exit ls_setup_join_arbitrator(const struct ls_invitation *in, struct ls_setup_ca *ca);
+
+/* False unless this machine's arbitrator runs, and is of a release that writes them. */
+bool ls_setup_arbitrator_keys(struct ls_arbitrator_keys *out);
+/* Has it read its certificate and key again, if it runs. */
+enum ls_rc ls_setup_arbitrator_reload(bool *runs, struct ls_error *err);
+
+#endif

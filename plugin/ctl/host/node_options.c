@@ -1,0 +1,418 @@
+/* See node_options.h. */
+#include "plugin/ctl/host/node_options.h"
+
+#include "gcomm/options/cluster_url.h"
+#include "plugin/ctl/cli/option_file.h"
+#include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cluster/members.h"
+#include "plugin/ctl/host/address_options.h"
+#include "plugin/ctl/host/option_edits.h"
+#include "plugin/ctl/host/tls_identity.h"
+#include "plugin/ctl/os/edit.h"
+#include "wsrep/base/hash.h"
+#include "wsrep/base/options.h"
+#include "wsrep/base/text.h"
+#include "wsrep/os/file.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define FILE_MAX_BYTES (1 << 20)
+#define LINE "%-32s = %s\n"
+
+/* ---- reading ---- */
+
+struct found {
+    struct ls_setup_settings settings;
+    char *cluster_address;
+    int address_line, node_address_line, bootstrap_line;
+};
+
+static void note(const struct ls_ctl_setting *s, void *ctx)
+{
+    struct found *f = ctx;
+    struct ls_setup_member *m = &f->settings.member;
+    const char *value = s->value != NULL ? s->value : "";
+
+    if (strcmp(s->path, ls_setup_settings_path()) != 0 || !ls_ctl_is_server_group(s->group)) {
+        return;
+    }
+    if (strcmp(s->name, "wsrep-cluster-name") == 0) {
+        ls_text_copy(m->cluster, sizeof(m->cluster), value);
+    } else if (strcmp(s->name, "wsrep-node-name") == 0) {
+        ls_text_copy(m->name, sizeof(m->name), value);
+    } else if (strcmp(s->name, "wsrep-node-address") == 0) {
+        (void)ls_address_parse_setting(value, LS_SETUP_PORT, &m->address, NULL);
+        f->node_address_line = s->line;
+    } else if (strcmp(s->name, "wsrep-cluster-address") == 0) {
+        free(f->cluster_address);
+        f->cluster_address = ls_ctl_format("%s", value);
+        f->address_line = s->line;
+    } else if (strcmp(s->name, "wsrep-new-cluster") == 0) {
+        f->settings.bootstraps = true;
+        f->bootstrap_line = s->line;
+    }
+}
+
+/* The caller frees cluster_address, also after an error. */
+static enum ls_rc find(struct found *f, struct ls_error *err)
+{
+    const char *path = ls_setup_settings_path();
+    const struct ls_setup_member *m = &f->settings.member;
+
+    *f = (struct found){.settings.exists = true};
+    enum ls_rc rc = ls_ctl_option_file_read(path, note, f, err);
+    if (rc == LS_OK && (m->cluster[0] == '\0' || m->name[0] == '\0' || m->address.host[0] == '\0' ||
+                        f->cluster_address == NULL)) {
+        return ls_error_set(err, LS_E_INVAL,
+                            "%s must set wsrep_cluster_name, wsrep_cluster_address, "
+                            "wsrep_node_name and wsrep_node_address",
+                            path);
+    }
+    return rc;
+}
+
+enum ls_rc ls_setup_settings_read(struct ls_setup_settings *out, struct ls_error *err)
+{
+    struct found f = {0};
+    enum ls_rc rc = ls_file_exists(ls_setup_settings_path()) ? find(&f, err) : LS_OK;
+
+    *out = f.settings;
+    free(f.cluster_address);
+    return rc;
+}
+
+/* ---- a new file ---- */
+
+void ls_setup_settings_add(struct ls_ctl_buf *b, const char *name, const char *value)
+{
+    ls_ctl_buf_add(b, "%-32s = ", name);
+    ls_migrate_add_value(b, value);
+    ls_ctl_buf_add(b, "\n");
+}
+
+void ls_setup_settings_add_heading(struct ls_ctl_buf *b)
+{
+    ls_ctl_buf_add(
+        b, "# Do not move this file aside or delete it: the server would start without the "
+           "commits that only\n"
+           "# the write-set log has. To leave the cluster, run 'lockstepctl standalone'.\n#\n");
+    ls_ctl_buf_add(b, "# Makes this server a node of a Lockstep cluster. Written by lockstepctl, "
+                      "which keeps your changes.\n"
+                      "# The settings are explained in "
+                      "/usr/share/doc/lockstep/docs/operating/install.md.\n");
+}
+
+char *ls_setup_settings_keep_options(const char *options)
+{
+    struct ls_ctl_buf kept = {0};
+    struct ls_option_pair pair;
+
+    ls_ctl_buf_add(&kept, "%s", "");
+    for (const char *at = options, *from = at;
+         at != NULL && ls_options_next_pair(&at, &pair, NULL) == LS_OK; from = at) {
+        if (strncmp(pair.name, "socket.ssl", strlen("socket.ssl")) == 0 ||
+            strcmp(pair.name, "socket.dynamic") == 0 || strcmp(pair.name, "sst.transport") == 0 ||
+            strcmp(pair.name, "socket.transition") == 0 ||
+            (strcmp(pair.name, "node.role") == 0 && ls_setup_options.replica) ||
+            (strcmp(pair.name, "node.site") == 0 && ls_setup_options.site != NULL)) {
+            continue;
+        }
+        from += strspn(from, "; ");
+        ls_ctl_buf_add(&kept, "%.*s%s", (int)(at - from), from, at[-1] != ';' ? ";" : "");
+    }
+    return kept.text;
+}
+
+static char *provider_options(const char *own)
+{
+    char *others = ls_ctl_server_setting("wsrep-provider-options");
+    char *kept = ls_setup_settings_keep_options(others);
+    struct ls_ctl_buf all = {0};
+
+    ls_ctl_buf_add(&all, "%s", kept);
+    if (ls_setup_options.replica) {
+        ls_ctl_buf_add(&all, "node.role=replica;");
+    }
+    if (ls_setup_options.site != NULL) {
+        ls_ctl_buf_add(&all, "node.site=%s;", ls_setup_options.site);
+    }
+    ls_ctl_buf_add(&all,
+                   "%ssocket.ssl_key=" LS_SETUP_NODE_TLS_DIR "/key.pem;"
+                   "socket.ssl_cert=" LS_SETUP_NODE_TLS_DIR "/cert.pem;"
+                   "socket.ssl_ca=" LS_SETUP_NODE_TLS_DIR "/ca.pem;sst.transport=group",
+                   own);
+    free(kept);
+    free(others);
+    return all.text;
+}
+
+void ls_setup_settings_add_cluster(struct ls_ctl_buf *b, const struct ls_setup_member *m,
+                                   const char *url, const char *provider, const char *options)
+{
+    struct ls_setup_address_text own = ls_setup_address(&m->address);
+    char *all = provider_options(options);
+
+    if (m->address.port == LS_SETUP_PORT) {
+        *strrchr(own.text, ':') = '\0';
+    }
+    ls_setup_settings_add(b, "wsrep_cluster_name", m->cluster);
+    ls_setup_settings_add(b, "wsrep_cluster_address", url);
+    ls_setup_settings_add(b, "wsrep_node_name", m->name);
+    ls_setup_settings_add(b, "wsrep_node_address", own.text);
+    ls_ctl_buf_add(b, "\n# Replication and SST use TLS, on one port.\n" LINE, "wsrep_on", "ON");
+    ls_setup_settings_add(b, "wsrep_provider", provider);
+    ls_setup_settings_add(b, "wsrep_provider_options", all);
+    free(all);
+}
+
+void ls_setup_settings_add_sst(struct ls_ctl_buf *b, const struct ls_setup_member *m)
+{
+    ls_ctl_buf_add(b, LINE LINE, "wsrep_sst_method", ls_setup_sst_method(m), "wsrep_sst_auth",
+                   "mysql:");
+}
+
+void ls_setup_settings_add_access(struct ls_ctl_buf *b, const struct ls_setup_member *m,
+                                  bool with_plugin)
+{
+    char *bound = ls_ctl_server_setting("bind-address");
+
+    if (bound != NULL && ls_address_is_loopback(bound)) {
+        ls_ctl_buf_add(b, "\n# For clients, and for lockstepctl on the other nodes.\n" LINE,
+                       "bind_address", strchr(m->address.host, ':') != NULL ? "*" : "0.0.0.0");
+    }
+    if (with_plugin || ls_setup_options.health_port > 0) {
+        ls_ctl_buf_add(b, "\n# Status variables, health checks and the live page.\n");
+    }
+    if (with_plugin) {
+        ls_ctl_buf_add(b, LINE, "plugin_load_add", "lockstep_status");
+    }
+    if (ls_setup_options.health_port > 0) {
+        ls_ctl_buf_add(b, "%-32s = %d\n%-32s = %d\n", "loose_lockstep_health_port",
+                       (int)ls_setup_options.health_port, "loose_lockstep_health_agent_port",
+                       (int)ls_setup_options.health_port + 1);
+    }
+    free(bound);
+}
+
+/* At its start, a node disables the events that were created under another server_id. With a binary
+ * log the id is part of each GTID, and is left to the operator. */
+static void add_server_id(struct ls_ctl_buf *b, const struct ls_setup_member *m)
+{
+    char *id = ls_ctl_server_setting("server-id"), *binlog = ls_ctl_server_setting("log-bin");
+    const struct ls_setup_address_text own = ls_setup_address(&m->address);
+
+    if (id == NULL && binlog == NULL) {
+        uint64_t hash = ls_hash128_seeded(own.text, strlen(own.text), 0).lo;
+        ls_ctl_buf_add(
+            b, "\n# Its own, so that it does not run the events of its donor too.\n%-32s = %u\n",
+            "server_id", (unsigned)(2 + hash % (INT32_MAX - 2)));
+    }
+    free(binlog);
+    free(id);
+}
+
+char *ls_setup_settings_text(const struct ls_setup_member *m, const char *peers, bool bootstraps)
+{
+    char *url = ls_ctl_format("gcomm://%s", peers);
+    struct ls_ctl_buf b = {0};
+
+    ls_setup_settings_add_heading(&b);
+    if (strcmp(ls_setup_sst_method(m), "rsync") == 0) {
+        ls_ctl_buf_add(&b, LS_SETUP_SCRIPT_GROUP LINE "\n", "ssl-mode", "DISABLED");
+    }
+    ls_ctl_buf_add(&b, "[mysqld]\n");
+    if (bootstraps) {
+        ls_ctl_buf_add(&b, "wsrep_new_cluster # until 'lockstepctl init' has finished\n");
+    }
+    ls_setup_settings_add_cluster(&b, m, url, ls_setup_options.provider, "");
+    ls_setup_settings_add_sst(&b, m);
+    ls_ctl_buf_add(&b, "\n" LINE LINE LINE LINE, "binlog_format", "ROW", "default_storage_engine",
+                   "InnoDB", "innodb_autoinc_lock_mode", "2", "wsrep_ignore_apply_errors", "3");
+    ls_ctl_buf_add(&b, "\n# The write-set log makes commits durable.\n" LINE,
+                   "innodb_flush_log_at_trx_commit", "0");
+    if (!bootstraps) {
+        add_server_id(&b, m);
+    }
+    char *appliers = ls_ctl_server_setting("wsrep-slave-threads");
+    if (appliers == NULL) {
+        ls_ctl_buf_add(&b, "\n# Appliers.\n" LINE, "wsrep_slave_threads", "4");
+    }
+    ls_setup_settings_add_access(&b, m, true);
+    free(appliers);
+    free(url);
+    return b.text;
+}
+
+/* ---- edits ---- */
+
+/* replacement has its own line end. */
+static enum ls_rc replace_line(int number, const char *replacement, struct ls_error *err)
+{
+    struct ls_ctl_buf edited = {0};
+    char *text = NULL;
+    size_t size;
+    enum ls_rc rc = ls_file_read_small(ls_setup_settings_path(), FILE_MAX_BYTES, &text, &size, err);
+    char *cursor = text, *line;
+
+    for (int i = 1; rc == LS_OK && (line = ls_text_next_line(&cursor)) != NULL; i++) {
+        ls_ctl_buf_add(&edited, "%s%s", i == number ? replacement : line, i == number ? "" : "\n");
+    }
+    if (rc == LS_OK) {
+        rc = ls_service_edit_file(ls_setup_settings_path(), true, edited.text, edited.size, err);
+    }
+    ls_ctl_buf_free(&edited);
+    free(text);
+    return rc;
+}
+
+enum ls_rc ls_setup_settings_end_bootstrap(struct ls_error *err)
+{
+    struct found f;
+    enum ls_rc rc = find(&f, err);
+
+    free(f.cluster_address);
+    return rc == LS_OK && f.settings.bootstraps ? replace_line(f.bootstrap_line, "", err) : rc;
+}
+
+void ls_setup_peers_add(struct ls_ctl_buf *peers, const char *address)
+{
+    struct ls_address a;
+    size_t count = 0;
+
+    if (ls_address_parse_setting(address, LS_SETUP_PORT, &a, NULL) != LS_OK ||
+        !ls_setup_is_host(a.host)) {
+        return;
+    }
+    char *list = ls_ctl_format(",%s,", ls_ctl_buf_text(peers));
+    char *entry = ls_ctl_format(",%s,", ls_setup_address(&a).text);
+    for (const char *at = list + 1; (at = strchr(at, ',')) != NULL; at++) {
+        count++;
+    }
+    if (strstr(list, entry) == NULL && count < LS_URL_MAX_PEERS) {
+        ls_ctl_buf_add(peers, "%s%s", peers->size > 0 ? "," : "", ls_setup_address(&a).text);
+    }
+    free(list);
+    free(entry);
+}
+
+void ls_setup_peers_add_members(struct ls_ctl_buf *peers, const struct ls_ctl_node *n)
+{
+    json_t *members = ls_ctl_members(n), *member;
+    size_t i;
+
+    json_array_foreach(members, i, member)
+    {
+        if (!ls_ctl_member_is_arbitrator(member)) {
+            ls_setup_peers_add(peers, ls_ctl_json_get(member, "group_address"));
+        }
+    }
+    json_decref(members);
+}
+
+static enum ls_rc add_url(struct ls_ctl_buf *peers, const char *text, struct ls_error *err)
+{
+    struct ls_cluster_url *url = ls_ctl_alloc(sizeof(*url));
+    enum ls_rc rc = ls_cluster_url_parse(text, url, err);
+
+    for (size_t i = 0; rc == LS_OK && i < url->count; i++) {
+        ls_setup_peers_add(peers, url->peers[i]);
+    }
+    free(url);
+    return rc;
+}
+
+enum ls_rc ls_setup_peers_add_listed(struct ls_ctl_buf *peers, struct ls_error *err)
+{
+    struct found f;
+    enum ls_rc rc = find(&f, err);
+
+    rc = rc != LS_OK ? rc : add_url(peers, f.cluster_address, err);
+    free(f.cluster_address);
+    return rc;
+}
+
+enum ls_rc ls_setup_settings_add_peers(const char *peers, bool *changed, struct ls_error *err)
+{
+    char *more = ls_ctl_format("gcomm://%s", peers);
+    struct ls_ctl_buf all = {0};
+    struct found f;
+    enum ls_rc rc = find(&f, err);
+
+    rc = rc != LS_OK ? rc : add_url(&all, f.cluster_address, err);
+    size_t before = all.size;
+    rc = rc != LS_OK ? rc : add_url(&all, more, err);
+    *changed = rc == LS_OK && all.size != before;
+    if (*changed && !ls_ctl_common.dry_run) {
+        char *line = ls_ctl_format("%-32s = gcomm://%s%s\n", "wsrep_cluster_address", all.text,
+                                   f.cluster_address + strcspn(f.cluster_address, "?"));
+        rc = replace_line(f.address_line, line, err);
+        free(line);
+    }
+    ls_ctl_buf_free(&all);
+    free(f.cluster_address);
+    free(more);
+    return rc;
+}
+
+struct holders {
+    int lines[16];
+    size_t count;
+};
+
+static void note_holder(const struct ls_ctl_setting *s, void *ctx)
+{
+    struct holders *h = ctx;
+
+    if (strcmp(s->path, ls_setup_settings_path()) == 0 && ls_setup_may_hold_address(s->name) &&
+        h->count < sizeof(h->lines) / sizeof(h->lines[0])) {
+        h->lines[h->count++] = s->line;
+    }
+}
+
+static char *moved_line(const struct found *f, int number, const struct ls_address *to,
+                        const char *peers)
+{
+    struct ls_setup_address_text own = ls_setup_address(to);
+
+    if (number == f->address_line) {
+        return ls_ctl_format("%-32s = gcomm://%s%s", "wsrep_cluster_address", peers,
+                             f->cluster_address + strcspn(f->cluster_address, "?"));
+    }
+    if (to->port == LS_SETUP_PORT) {
+        *strrchr(own.text, ':') = '\0';
+    }
+    return number == f->node_address_line
+               ? ls_ctl_format("%-32s = %s", "wsrep_node_address", own.text)
+               : NULL;
+}
+
+enum ls_rc ls_setup_settings_move(const struct ls_address *to, const char *peers,
+                                  struct ls_error *err)
+{
+    const char *path = ls_setup_settings_path();
+    struct ls_ctl_buf edited = {0};
+    struct holders h = {0};
+    struct found f;
+    char *text = NULL;
+    size_t size, next = 0;
+    enum ls_rc rc = find(&f, err);
+
+    rc = rc != LS_OK ? rc : ls_ctl_option_file_read(path, note_holder, &h, err);
+    rc = rc != LS_OK ? rc : ls_file_read_small(path, FILE_MAX_BYTES, &text, &size, err);
+    char *cursor = text, *line;
+    for (int i = 1; rc == LS_OK && (line = ls_text_next_line(&cursor)) != NULL; i++) {
+        bool holds = next < h.count && h.lines[next] == i;
+        char *moved = holds ? ls_setup_readdress(line, &f.settings.member.address, to)
+                            : moved_line(&f, i, to, peers);
+
+        ls_ctl_buf_add(&edited, "%s\n", moved != NULL ? moved : line);
+        next += holds;
+        free(moved);
+    }
+    rc = rc != LS_OK ? rc : ls_service_edit_file(path, true, edited.text, edited.size, err);
+    ls_ctl_buf_free(&edited);
+    free(text);
+    free(f.cluster_address);
+    return rc;
+}

@@ -1,0 +1,253 @@
+/* See server.h. */
+#include "plugin/ctl/host/server.h"
+
+#include "plugin/ctl/cli/option_file.h"
+#include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cluster/cluster.h"
+#include "plugin/ctl/host/node_files.h"
+#include "plugin/ctl/host/node_options.h"
+#include "plugin/ctl/host/service.h"
+#include "plugin/ctl/host/tls_use.h"
+#include "plugin/ctl/os/host.h"
+#include "wsrep/base/text.h"
+#include "wsrep/os/capture.h"
+#include "wsrep/os/file.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+struct ls_ctl_node *ls_setup_server_new(void)
+{
+    struct ls_ctl_node *n = ls_ctl_first_node();
+
+    if (!ls_ctl_is_local(n)) {
+        ls_ctl_fail(LS_CTL_USAGE,
+                    "This command works on the server of this machine, not on %s. Give "
+                    "--host=localhost, and no --node",
+                    n->address);
+        ls_ctl_node_free(n);
+        return NULL;
+    }
+    return n;
+}
+
+void ls_setup_series_of(const char *version, char *out, size_t size)
+{
+    size_t major = strspn(version, "0123456789");
+    size_t length =
+        version[major] == '.' ? major + 1 + strspn(version + major + 1, "0123456789") : 0;
+
+    snprintf(out, size, "%.*s", (int)length, version);
+}
+
+void ls_setup_server_series(char *out, size_t size)
+{
+    char *program = ls_host_find_program("mariadbd"), *text = NULL;
+    const char *const argv[] = {program, "--no-defaults", "--version", NULL};
+    const char *at =
+        program != NULL && ls_capture(argv, &text, NULL) == LS_OK ? strstr(text, " Ver ") : NULL;
+
+    ls_setup_series_of(at != NULL ? at + strlen(" Ver ") : "", out, size);
+    free(text);
+    free(program);
+}
+
+static enum ls_ctl_exit need_program(const char *name, const char *package)
+{
+    char *path = ls_host_find_program(name);
+    bool found = path != NULL;
+
+    free(path);
+    return found ? LS_CTL_OK
+                 : ls_ctl_fail(LS_CTL_FAILED, "A node needs %s. Install the package %s", name,
+                               package);
+}
+
+enum ls_ctl_exit ls_setup_server_check_sst(const char *method)
+{
+    char *script = ls_ctl_format("wsrep_sst_%s", method);
+    enum ls_ctl_exit code = need_program(script, "mariadb-server-galera");
+
+    free(script);
+    if (strcmp(method, "mariabackup") != 0) {
+        return code != LS_CTL_OK ? code : need_program("rsync", "rsync");
+    }
+    code = code != LS_CTL_OK ? code : need_program("mariadb-backup", "mariadb-backup");
+    return code != LS_CTL_OK ? code : need_program("socat", "socat");
+}
+
+static enum ls_ctl_exit check_installed(void)
+{
+    const char *provider = ls_setup_options.provider;
+
+    if (need_program("mariadbd", "mariadb-server") != LS_CTL_OK) {
+        return LS_CTL_FAILED;
+    }
+    for (const char *at = provider; *at != '\0'; at++) {
+        if (provider[0] != '/' || !ls_text_is_word(*at, "/._+-")) {
+            return ls_ctl_fail(LS_CTL_USAGE, "--provider must be an absolute path of letters, "
+                                             "digits and / . _ + -");
+        }
+    }
+    return ls_file_exists(provider)
+               ? LS_CTL_OK
+               : ls_ctl_fail(LS_CTL_FAILED, "There is no provider %s. Give --provider", provider);
+}
+
+/* A server that was started with other options may have data that the option files do not show. */
+static enum ls_ctl_exit check_running(struct ls_ctl_node *n)
+{
+    char *datadir = ls_ctl_default_datadir();
+    enum ls_ctl_exit code = LS_CTL_OK;
+
+    if (ls_ctl_connect(n) && !ls_file_is_same(ls_ctl_variable(n, "datadir"), datadir)) {
+        code = ls_ctl_fail(LS_CTL_REFUSED,
+                           "The running server has its data in %s, and nothing was changed. Set "
+                           "datadir to that in the option files, which lead to %s",
+                           ls_ctl_variable(n, "datadir"), datadir);
+    } else if (ls_ctl_has_status(n) && n->provider != LS_CTL_NO_PROVIDER) {
+        code = ls_ctl_fail(LS_CTL_REFUSED,
+                           "The running server is a cluster node, and nothing was changed");
+    } else if (!ls_file_exists(datadir)) {
+        code = ls_ctl_fail(LS_CTL_FAILED,
+                           "There is no data directory %s. Create it with mariadb-install-db, or "
+                           "set datadir in the option files",
+                           datadir);
+    }
+    free(datadir);
+    return code;
+}
+
+enum ls_ctl_exit ls_setup_server_check(struct ls_ctl_node *n, const struct ls_setup_member *m)
+{
+    enum ls_ctl_exit code = check_installed();
+
+    code = code != LS_CTL_OK ? code : check_running(n);
+    if (code == LS_CTL_OK) {
+        code = ls_setup_check_port(m->address.port, "Give --address with another port");
+    }
+    return code != LS_CTL_OK ? code : ls_setup_server_check_health_ports();
+}
+
+enum ls_ctl_exit ls_setup_server_check_health_ports(void)
+{
+    uint16_t health = (uint16_t)ls_setup_options.health_port;
+    enum ls_ctl_exit code = LS_CTL_OK;
+
+    for (uint16_t i = 0; health > 0 && i < 2 && code == LS_CTL_OK; i++) {
+        code = ls_setup_check_port((uint16_t)(health + i),
+                                   "Give --health-port with another one, or with 0 if "
+                                   "lockstep-health runs here");
+    }
+    return code;
+}
+
+void ls_setup_server_show_plan(const char *settings)
+{
+    ls_ctl_say(LS_CTL_PLAIN, "  - Create keys and certificates in " LS_SETUP_CA_DIR
+                             " and " LS_SETUP_NODE_TLS_DIR);
+    if (ls_setup_server_runs()) {
+        ls_ctl_say(LS_CTL_PLAIN, "  - Stop the server");
+    }
+    ls_ctl_say(LS_CTL_PLAIN, "  - Write %s", ls_setup_settings_path());
+    ls_setup_show_file(settings);
+    ls_setup_server_show_exposure(settings);
+}
+
+void ls_setup_server_show_exposure(const char *settings)
+{
+    char *port = ls_ctl_server_setting("port");
+
+    if (strstr(settings, "\nbind_address ") != NULL) {
+        ls_ctl_say(LS_CTL_WARN,
+                   "  - Open the SQL port %s on all addresses, in place of loopback alone. To "
+                   "choose one, set bind_address first",
+                   port != NULL ? port : "3306");
+    }
+    free(port);
+}
+
+enum ls_rc ls_setup_server_configure(const struct ls_setup_ca *ca, const struct ls_setup_member *m,
+                                     const char *settings,
+                                     enum ls_rc (*stopped)(struct ls_error *err),
+                                     struct ls_error *err)
+{
+    char *user = ls_setup_server_user();
+    enum ls_rc rc = ls_host_make_dir("/etc/mysql", 0755, NULL, err);
+
+    if (rc == LS_OK) {
+        rc = ls_setup_tls_create(ca, LS_SETUP_NODE_TLS_DIR, user, m->name, m->address.host, err);
+    }
+    free(user);
+    rc = rc != LS_OK ? rc : ls_setup_server_stop(err);
+    rc = rc != LS_OK || stopped == NULL ? rc : stopped(err);
+    return rc != LS_OK ? rc : ls_host_put_file(ls_setup_settings_path(), 0644, NULL, settings, err);
+}
+
+/* Once a node is a member, the cluster's record of its role prevails over its file. */
+static enum ls_rc verify_place(const struct ls_ctl_node *n, struct ls_error *err)
+{
+    const char *site = ls_ctl_status(n, "lockstep_site");
+
+    if (ls_setup_options.replica && !ls_ctl_status_is(n, "lockstep_role", "replica")) {
+        return ls_error_set(err, LS_E_INVAL,
+                            "This node is a voter. Change that with 'lockstepctl role'");
+    }
+    if (ls_setup_options.site != NULL && strcasecmp(site, ls_setup_options.site) != 0) {
+        return ls_error_set(err, LS_E_INVAL,
+                            "This node is in site '%s'. Check node.site in %s and that the "
+                            "cluster has format 5, and stop the server",
+                            site, ls_setup_settings_path());
+    }
+    return LS_OK;
+}
+
+enum ls_rc ls_setup_server_add_sst_account(struct ls_ctl_node *n, struct ls_error *err)
+{
+    char *count =
+        ls_ctl_value(n, "SELECT COUNT(*) FROM information_schema.USER_PRIVILEGES WHERE "
+                        "GRANTEE = \"'mysql'@'localhost'\" AND PRIVILEGE_TYPE = 'RELOAD'");
+    bool ok = count != NULL &&
+              (strcmp(count, "0") != 0 ||
+               (ls_ctl_exec(n, "CREATE USER IF NOT EXISTS mysql@localhost IDENTIFIED VIA "
+                               "unix_socket") &&
+                ls_ctl_exec(n, "GRANT RELOAD, PROCESS, LOCK TABLES, BINLOG MONITOR ON *.* TO "
+                               "mysql@localhost")));
+
+    free(count);
+    return ok ? LS_OK
+              : ls_error_set(err, LS_E_IO, "Cannot create the account for SST: %.400s", n->error);
+}
+
+enum ls_rc ls_setup_server_verify(const struct ls_ctl_node *n, const struct ls_setup_member *m,
+                                  struct ls_error *err)
+{
+    const char *lacks = strcmp(ls_ctl_variable(n, "wsrep_cluster_name"), m->cluster) != 0
+                            ? "the cluster's name"
+                        : !ls_ctl_node_tls(n).on ? "TLS"
+                        : !n->has_plugin         ? "the status plugin"
+                                                 : NULL;
+
+    if (lacks == NULL) {
+        return verify_place(n, err);
+    }
+    char *advice = ls_setup_log_advice("mariadb");
+    ls_error_set(err, LS_E_INVAL,
+                 "The server runs without %s, although %s sets that. %s, fix the cause and stop "
+                 "the server",
+                 lacks, ls_setup_settings_path(), advice);
+    free(advice);
+    return LS_E_INVAL;
+}
+
+void ls_setup_server_show_page(const struct ls_ctl_node *n, const struct ls_setup_member *m)
+{
+    struct ls_address page = m->address;
+
+    page.port = (uint16_t)ls_ctl_json_number(n->variables, "lockstep_health_port", 0);
+    if (page.port != 0) {
+        ls_ctl_say(LS_CTL_PLAIN, "Live page: http://%s/ui", ls_setup_address(&page).text);
+    }
+}

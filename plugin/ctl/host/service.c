@@ -1,0 +1,334 @@
+/* See service.h. */
+#include "plugin/ctl/host/service.h"
+
+#include "plugin/ctl/cli/interrupt.h"
+#include "plugin/ctl/cli/option_file.h"
+#include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cluster/login.h"
+#include "plugin/ctl/cluster/members.h"
+#include "plugin/ctl/host/node_files.h"
+#include "plugin/ctl/os/admin.h"
+#include "plugin/ctl/os/child.h"
+#include "plugin/ctl/os/host.h"
+#include "plugin/ctl/os/input.h"
+#include "wsrep/os/clock.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define POLL_US 200000
+#define COMMAND_LINE_MAX_BYTES 65536
+#define REPORT_US 10000000
+#define GONE_US 30000000       /* a supervisor may take a while to run the server */
+#define NO_CLUSTER_US 60000000 /* with an open status socket, so after InnoDB's recovery */
+
+static bool uses_systemd(void)
+{
+    return ls_setup_options.start_command == NULL && ls_host_has_systemd();
+}
+
+enum ls_rc ls_setup_systemctl(const char *verb, const char *first, const char *second,
+                              struct ls_error *err)
+{
+    char *command = ls_ctl_format("systemctl --quiet %s %s %s", verb, first != NULL ? first : "",
+                                  second != NULL ? second : "");
+    enum ls_rc rc = ls_service_run_shell(command, err);
+
+    free(command);
+    return rc;
+}
+
+static char *log_file(const char *unit)
+{
+    return ls_ctl_format("/var/log/lockstep-%s.log", unit);
+}
+
+char *ls_setup_log_advice(const char *unit)
+{
+    char *own = strcmp(unit, "mariadb") == 0 ? ls_ctl_server_setting("log-error") : NULL;
+    char *file = log_file(unit);
+    char *advice = own != NULL      ? ls_ctl_format("Read the error log %s", own)
+                   : uses_systemd() ? ls_ctl_format("Read 'journalctl -u %s'", unit)
+                                    : ls_ctl_format("Read %s", file);
+
+    free(own);
+    free(file);
+    return advice;
+}
+
+static enum ls_rc fail_with_log(const char *unit, enum ls_rc rc, const char *what,
+                                struct ls_error *err)
+{
+    char *advice = ls_setup_log_advice(unit);
+
+    ls_error_set(err, rc, "%s. %s, and fix the cause", what, advice);
+    free(advice);
+    return rc;
+}
+
+enum ls_rc ls_setup_start(struct ls_setup_start *s, const char *unit, const char **argv,
+                          const char *dir, struct ls_error *err)
+{
+    const char *by_shell[] = {"sh", "-c", ls_setup_options.start_command, NULL};
+    const char *by_systemd[] = {"systemctl", "start", unit, NULL};
+    enum ls_rc rc = LS_OK;
+
+    *s = (struct ls_setup_start){.unit = unit};
+    s->log = uses_systemd() ? ls_ctl_format("/dev/null") : log_file(unit);
+    if (ls_setup_options.start_command != NULL) {
+        argv = by_shell;
+    } else if (uses_systemd()) {
+        argv = by_systemd;
+        if (ls_setup_systemctl("is-enabled", unit, NULL, NULL) != LS_OK) {
+            rc = ls_setup_systemctl("enable", unit, NULL, err);
+        }
+    } else {
+        s->is_daemon = true;
+    }
+    const char *name = argv[0];
+    char *program = ls_host_find_program(name);
+    argv[0] = program;
+    if (rc == LS_OK) {
+        rc = program != NULL ? ls_host_launch(argv, s->is_daemon ? dir : "/", s->log, &s->pid, err)
+                             : ls_error_set(err, LS_E_NOTFOUND, "Install %s", name);
+    }
+    argv[0] = name;
+    free(program);
+    return rc;
+}
+
+enum ls_rc ls_setup_start_check(struct ls_setup_start *s, struct ls_error *err)
+{
+    bool succeeded;
+
+    if (s->pid == 0 || !ls_child_has_ended(s->pid, &succeeded)) {
+        return LS_OK;
+    }
+    s->pid = 0;
+    return succeeded && !s->is_daemon
+               ? LS_OK
+               : fail_with_log(s->unit, LS_E_IO, "The start has failed", err);
+}
+
+/* ---- the server ---- */
+
+char *ls_setup_server_user(void)
+{
+    char *user = ls_ctl_server_setting("user");
+
+    return user != NULL ? user : ls_ctl_format("mysql");
+}
+
+/* 0: none. -1: it runs in another container. A server that waits for its cluster has neither a pid
+ * file nor locks yet; and in a container, root may not see where another user's process works. */
+static int server_pid(void)
+{
+    char *datadir = ls_ctl_default_datadir();
+    char *control = ls_ctl_format("%s/aria_log_control", datadir);
+    int pid = ls_host_lock_holder(control);
+
+    pid = pid != 0 ? pid : ls_host_find_process("mariadbd", datadir);
+    pid = pid != 0 ? pid : ls_host_find_process("mysqld", datadir);
+    free(control);
+    free(datadir);
+    return pid;
+}
+
+bool ls_setup_server_runs(void)
+{
+    return server_pid() != 0;
+}
+
+json_t *ls_setup_arguments_of(int pid)
+{
+    char *path = ls_ctl_format("/proc/%d/cmdline", pid), *text = NULL;
+    json_t *arguments = json_array();
+    size_t size = 0;
+
+    if (pid > 0 &&
+        ls_service_read_input(path, COMMAND_LINE_MAX_BYTES, &text, &size, NULL) == LS_OK) {
+        for (size_t at = 0; at < size; at += strlen(text + at) + 1) {
+            json_array_append_new(arguments, json_string_nocheck(text + at));
+        }
+    }
+    free(text);
+    free(path);
+    return arguments;
+}
+
+char *ls_setup_server_own_files(void)
+{
+    bool supervised = uses_systemd() || ls_setup_options.start_command != NULL;
+    json_t *arguments = ls_setup_arguments_of(supervised ? server_pid() : 0);
+    char *found = NULL;
+
+    for (size_t i = 0; i < json_array_size(arguments) && found == NULL; i++) {
+        const char *word = json_string_value(json_array_get(arguments, i));
+
+        if (strncmp(word, "--defaults-file=", strlen("--defaults-file=")) == 0 ||
+            strncmp(word, "--defaults-extra-file=", strlen("--defaults-extra-file=")) == 0 ||
+            strcmp(word, "--no-defaults") == 0) {
+            found = ls_ctl_format("%s", word);
+        }
+    }
+    json_decref(arguments);
+    return found;
+}
+
+static enum ls_rc stop_unit(struct ls_error *err)
+{
+    enum ls_rc rc = LS_OK;
+
+    if (ls_setup_systemctl("is-enabled", "mariadb.socket", "2>/dev/null", NULL) == LS_OK ||
+        ls_setup_systemctl("is-active", "mariadb.socket", NULL, NULL) == LS_OK) {
+        ls_ctl_say(LS_CTL_PLAIN, "Disabling mariadb.socket, with which a node cannot start");
+        rc = ls_setup_systemctl("disable --now", "mariadb.socket", NULL, err);
+    }
+    return rc != LS_OK ? rc : ls_setup_systemctl("stop", "mariadb", NULL, err);
+}
+
+enum ls_rc ls_setup_server_stop(struct ls_error *err)
+{
+    const char *command = ls_setup_options.stop_command;
+    bool runs = ls_setup_server_runs();
+    enum ls_rc rc = LS_OK;
+    int asked = 0;
+
+    if (runs) {
+        ls_ctl_say(LS_CTL_PLAIN, "Stopping the server");
+    }
+    if (command != NULL) {
+        rc = runs ? ls_service_run_shell(command, err) : LS_OK;
+    } else if (ls_host_has_systemd()) {
+        rc = stop_unit(err);
+    }
+    for (int pid; rc == LS_OK && (pid = server_pid()) != 0;) {
+        if (pid < 0) {
+            return ls_error_set(err, LS_E_BUSY,
+                                "A server in another container uses the data directory. Stop it");
+        }
+        if (pid != asked && command == NULL) {
+            ls_child_terminate(pid);
+            asked = pid;
+        }
+        ls_ctl_sleep(POLL_US);
+        rc = ls_ctl_interrupted() ? LS_E_INTERRUPTED : rc;
+    }
+    return ls_ctl_interrupted() ? ls_error_set(err, LS_E_INTERRUPTED, "interrupted") : rc;
+}
+
+/* What the wait has seen. */
+struct watch {
+    int64_t ran_us, unconnected_us, reported_us;
+};
+
+static enum ls_rc watch_server(struct watch *w, const struct ls_ctl_node *n, struct ls_error *err)
+{
+    int64_t now = ls_clock_us();
+    const char *transfer = ls_ctl_has_status(n) ? ls_ctl_status(n, "lockstep_transfer") : "";
+
+    if (ls_ctl_login_refused(n) && !ls_ctl_has_status(n)) {
+        return ls_error_set(err, LS_E_IO, "The server runs, but %.400s", n->error);
+    }
+    if (n->mysql != NULL && n->provider != LS_CTL_LOCKSTEP) {
+        return ls_error_set(err, LS_E_INVAL,
+                            "The server runs without Lockstep. Make sure that it reads the option "
+                            "file in full, and stop it");
+    }
+    w->ran_us = ls_ctl_has_status(n) || ls_setup_server_runs() ? now : w->ran_us;
+    if (now - w->ran_us > GONE_US) {
+        return fail_with_log("mariadb", LS_E_IO, "The server does not run", err);
+    }
+    if (!ls_ctl_has_status(n) || ls_ctl_has_quorum(n) || transfer[0] != '\0') {
+        w->unconnected_us = now;
+    } else if (now - w->unconnected_us > NO_CLUSTER_US) {
+        return fail_with_log("mariadb", LS_E_TIMEOUT,
+                             "The node has not reached a cluster with quorum, and keeps trying",
+                             err);
+    }
+    if (now - w->reported_us > REPORT_US) {
+        ls_ctl_say(LS_CTL_PLAIN, "Waiting: %s",
+                   transfer[0] != '\0'     ? transfer
+                   : !ls_ctl_has_status(n) ? "the server is starting"
+                   : !ls_ctl_has_quorum(n) ? "the node looks for the cluster"
+                                           : "the node is catching up");
+        w->reported_us = now;
+    }
+    return ls_ctl_sleep(POLL_US) ? LS_OK : ls_error_set(err, LS_E_INTERRUPTED, "interrupted");
+}
+
+/* Without systemd, nothing else makes the directory of Debian's socket and pid file. The server
+ * starts in its data directory, so that a repeated command finds it at once. */
+static enum ls_rc launch_server(struct ls_setup_start *s, struct ls_error *err)
+{
+    char *user = ls_setup_server_user(), *option = ls_ctl_format("--user=%s", user);
+    char *datadir = ls_ctl_default_datadir();
+    const char *argv[] = {"mariadbd", option, NULL};
+    enum ls_rc rc = uses_systemd() ? LS_OK : ls_host_make_dir("/run/mysqld", 0755, user, err);
+
+    rc = rc != LS_OK ? rc : ls_setup_start(s, "mariadb", argv, datadir, err);
+    free(datadir);
+    free(option);
+    free(user);
+    return rc;
+}
+
+enum ls_rc ls_setup_server_start(struct ls_ctl_node *n, struct ls_error *err)
+{
+    int64_t now = ls_clock_us();
+    struct watch w = {now, now, now};
+    struct ls_setup_start s = {0};
+    enum ls_rc rc = LS_OK;
+
+    if (!ls_setup_server_runs()) {
+        ls_ctl_say(LS_CTL_PLAIN, "Starting the server");
+        rc = launch_server(&s, err);
+    }
+    while (rc == LS_OK &&
+           !(ls_ctl_connect(n) && n->provider == LS_CTL_LOCKSTEP && ls_ctl_is_synced(n) &&
+             !ls_ctl_is_learner(n) && (s.pid == 0 || !uses_systemd()))) {
+        rc = ls_setup_start_check(&s, err);
+        rc = rc != LS_OK ? rc : watch_server(&w, n, err);
+    }
+    free(s.log);
+    return rc;
+}
+
+enum ls_rc ls_setup_server_start_plain(struct ls_ctl_node *n, struct ls_error *err)
+{
+    int64_t ran_us = ls_clock_us();
+    struct ls_setup_start s = {0};
+    enum ls_rc rc = LS_OK;
+
+    if (!ls_setup_server_runs()) {
+        ls_ctl_say(LS_CTL_PLAIN, "Starting the server");
+        rc = launch_server(&s, err);
+    }
+    while (rc == LS_OK && !(ls_ctl_connect(n) && (s.pid == 0 || !uses_systemd()))) {
+        ran_us = ls_setup_server_runs() ? ls_clock_us() : ran_us;
+        rc = ls_ctl_login_refused(n)
+                 ? ls_error_set(err, LS_E_IO, "The server runs, but %.400s", n->error)
+             : ls_clock_us() - ran_us > GONE_US
+                 ? fail_with_log("mariadb", LS_E_IO, "The server does not run", err)
+             : !ls_ctl_sleep(POLL_US) ? ls_error_set(err, LS_E_INTERRUPTED, "interrupted")
+                                      : ls_setup_start_check(&s, err);
+    }
+    free(s.log);
+    return rc;
+}
+
+/* ---- the scrub ---- */
+
+void ls_setup_start_scrub(void)
+{
+    struct ls_error err;
+
+    if (!uses_systemd()) {
+        ls_ctl_say(LS_CTL_PLAIN, "Keep 'lockstepctl scrub' running here, so that the cluster "
+                                 "notices a difference between its nodes.");
+    } else if (ls_setup_systemctl("enable --now", "lockstep-scrub", NULL, &err) != LS_OK) {
+        ls_ctl_warn("Cannot start the scrub, so a difference between the nodes may go unnoticed: "
+                    "%s. Run 'systemctl enable --now lockstep-scrub'",
+                    err.text);
+    }
+}

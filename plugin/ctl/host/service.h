@@ -1,0 +1,49 @@
+/* Starts and stops the local server and the arbitrator, with or without systemd. What is started
+ * goes on if this process is interrupted or killed. */
+#ifndef LS_CTL_HOST_SERVICE_H
+#define LS_CTL_HOST_SERVICE_H
+
+#include "plugin/ctl/cluster/node.h"
+#include "plugin/ctl/host/machine.h"
+
+/* A start in progress. */
+struct ls_setup_start {
+    const char *unit;
+    char *log; /* where the output goes */
+    int pid;   /* 0: that command has succeeded, or there was none */
+    bool is_daemon;
+};
+
+/* Runs --start-command, or enables and starts the unit, or else runs argv, whose first word is
+ * looked up, in dir. Does not wait. Free s->log in any case. */
+enum ls_rc ls_setup_start(struct ls_setup_start *s, const char *unit, const char **argv,
+                          const char *dir, struct ls_error *err);
+/* An error once the start has failed. */
+enum ls_rc ls_setup_start_check(struct ls_setup_start *s, struct ls_error *err);
+/* How to read the log of that unit's program, for free(). */
+char *ls_setup_log_advice(const char *unit);
+/* Runs systemctl with up to three arguments, which NULL ends. */
+enum ls_rc ls_setup_systemctl(const char *verb, const char *first, const char *second,
+                              struct ls_error *err);
+
+/* The command line of a process, as an array for json_decref(); empty if there is none. */
+json_t *ls_setup_arguments_of(int pid);
+
+/* The user as which the server runs, for free(). */
+char *ls_setup_server_user(void);
+/* It runs on the data directory of the option files, if only to wait for a cluster or an SST. */
+bool ls_setup_server_runs(void);
+/* The argument with which its supervisor has chosen its option files, such as --defaults-file, for
+ * free(); NULL if there is none. */
+char *ls_setup_server_own_files(void);
+/* Returns when it has exited. Also turns socket activation off, with which a node cannot start. */
+enum ls_rc ls_setup_server_stop(struct ls_error *err);
+/* Starts it unless it runs, and returns when n is connected to it, Synced and a voter. */
+enum ls_rc ls_setup_server_start(struct ls_ctl_node *n, struct ls_error *err);
+/* The same for a server that is no node: returns when n is connected. */
+enum ls_rc ls_setup_server_start_plain(struct ls_ctl_node *n, struct ls_error *err);
+
+/* Enables and starts the scrub's unit, or says how to run it. A failure is only a warning. */
+void ls_setup_start_scrub(void);
+
+#endif

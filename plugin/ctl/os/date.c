@@ -1,0 +1,40 @@
+/* See date.h. */
+#include "plugin/ctl/os/date.h"
+
+#include <time.h>
+
+static struct ls_date date_of(const struct tm *t)
+{
+    return (struct ls_date){t->tm_year + 1900, t->tm_mon + 1, t->tm_mday,       t->tm_hour,
+                            t->tm_min,         t->tm_sec,     (int)t->tm_gmtoff};
+}
+
+struct ls_date ls_date_local(int64_t unix_s)
+{
+    struct tm t = {0};
+
+    localtime_r(&(time_t){unix_s}, &t);
+    return date_of(&t);
+}
+
+struct ls_date ls_date_utc(int64_t unix_s)
+{
+    struct tm t = {0};
+
+    gmtime_r(&(time_t){unix_s}, &t);
+    return date_of(&t);
+}
+
+bool ls_date_to_unix(const struct ls_date *d, int64_t *unix_s)
+{
+    struct tm t = {.tm_year = d->year - 1900,
+                   .tm_mon = d->month - 1,
+                   .tm_mday = d->day,
+                   .tm_hour = d->hour,
+                   .tm_min = d->minute,
+                   .tm_sec = d->second};
+
+    *unix_s = timegm(&t) - d->offset_s;
+    return t.tm_mon == d->month - 1 && t.tm_mday == d->day && t.tm_hour == d->hour &&
+           t.tm_min == d->minute && t.tm_sec == d->second;
+}

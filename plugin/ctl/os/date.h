@@ -1,0 +1,18 @@
+/* Dates for users, in the machine's time zone. */
+#ifndef LS_CTL_OS_DATE_H
+#define LS_CTL_OS_DATE_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+struct ls_date {
+    int year, month, day, hour, minute, second;
+    int offset_s; /* east of UTC */
+};
+
+struct ls_date ls_date_local(int64_t unix_s);
+struct ls_date ls_date_utc(int64_t unix_s);
+/* False: there is no such date. */
+bool ls_date_to_unix(const struct ls_date *d, int64_t *unix_s);
+
+#endif

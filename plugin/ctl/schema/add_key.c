@@ -1,0 +1,252 @@
+/* See add_key.h. */
+#include "plugin/ctl/schema/add_key.h"
+
+#include "plugin/ctl/archive/history/logged_tables.h"
+#include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cluster/privileges.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#define DIGEST LS_DOCTOR_DIGEST
+#define INDEX "lockstep_row_id"
+#define OF_TABLE " WHERE TABLE_SCHEMA = '%s' AND TABLE_NAME = '%s'"
+
+struct keyless {
+    char db[LS_TABLE_NAME_SIZE], name[LS_TABLE_NAME_SIZE];
+    json_t *columns, *clauses, *answer;
+    const json_t *facts; /* kind, partitioning */
+};
+
+static bool has(const json_t *row, const char *key, const char *value)
+{
+    return strcasecmp(ls_ctl_json_get(row, key), value) == 0;
+}
+
+static const json_t *find_column(const struct keyless *t, const char *key, const char *value)
+{
+    for (size_t i = 0; i < json_array_size(t->columns); i++) {
+        if (has(json_array_get(t->columns, i), key, value)) {
+            return json_array_get(t->columns, i);
+        }
+    }
+    return NULL;
+}
+
+static bool partitions_by(const struct keyless *t, const json_t *column)
+{
+    struct ls_ctl_buf quoted = {0};
+
+    ls_ctl_buf_sql(&quoted, "`%s`", ls_ctl_json_get(column, "name"));
+    bool found = strcasestr(ls_ctl_json_get(t->facts, "partitioning"), quoted.text) != NULL;
+    ls_ctl_buf_free(&quoted);
+    return found;
+}
+
+static LS_CTL_PRINTF(2, 3) void add_alter(struct keyless *t, const char *fmt, ...)
+{
+    struct ls_ctl_buf b = {0};
+    va_list args;
+
+    va_start(args, fmt);
+    ls_ctl_buf_vsql(&b, fmt, args);
+    va_end(args);
+    json_array_append_new(t->clauses, ls_ctl_json_text(b.text));
+    ls_ctl_buf_free(&b);
+}
+
+/* The text of a FLOAT is rounded and hides the sign of a zero, that of a TIMESTAMP repeats when
+ * daylight saving time ends, and two values of an ENUM can have one name. */
+static void add_exact_value(struct ls_ctl_buf *b, const json_t *column)
+{
+    const char *name = ls_ctl_json_get(column, "name");
+
+    if (has(column, "type", "float") || has(column, "type", "double")) {
+        ls_ctl_buf_sql(b, "CONCAT(CAST(`%s` AS DOUBLE), ATAN2(`%s`, -1) < 0)", name, name);
+    } else if (has(column, "type", "timestamp")) {
+        ls_ctl_buf_sql(b, "CONCAT_WS('/', UNIX_TIMESTAMP(`%s`), `%s` <=> NULL)", name, name);
+    } else if (has(column, "type", "enum") || has(column, "type", "set")) {
+        ls_ctl_buf_sql(b, "CAST(`%s` AS UNSIGNED)", name);
+    } else {
+        ls_ctl_buf_sql(b, "`%s`", name);
+    }
+}
+
+static void add_numbering(struct keyless *t, const char *id)
+{
+    struct ls_ctl_buf values = {0};
+    const json_t *column;
+    size_t i;
+
+    json_array_foreach(t->columns, i, column)
+    {
+        if (!ls_schema_is_generated(column)) {
+            ls_ctl_buf_add(&values, ", IFNULL(SHA2(");
+            add_exact_value(&values, column);
+            ls_ctl_buf_add(&values, ", 256), '-')");
+        }
+    }
+    column = find_column(t, "name", DIGEST);
+    if (column != NULL && ls_schema_is_generated(column)) { /* of an interrupted run */
+        add_alter(t, "DROP COLUMN " DIGEST);
+    }
+    add_alter(t,
+              "ADD COLUMN " DIGEST " BINARY(32) AS (UNHEX(SHA2(CONCAT(''%s), 256))) VIRTUAL"
+              " INVISIBLE",
+              ls_ctl_buf_text(&values));
+    add_alter(t,
+              "ADD COLUMN `%s` BIGINT UNSIGNED NOT NULL INVISIBLE AUTO_INCREMENT, ADD KEY " INDEX
+              " (`%s`), DROP COLUMN " DIGEST LS_DOCTOR_SORT,
+              id, id);
+    ls_ctl_buf_free(&values);
+}
+
+static void add_statements(struct keyless *t, const char *id)
+{
+    const json_t *counter = find_column(t, "counts", "1"), *column;
+    struct ls_ctl_buf key = {0};
+    size_t i;
+
+    t->clauses = json_array();
+    if (counter == NULL) {
+        add_numbering(t, id);
+    }
+    ls_ctl_buf_sql(&key, "`%s`", counter != NULL ? ls_ctl_json_get(counter, "name") : id);
+    json_array_foreach(t->columns, i, column)
+    {
+        if (column != counter && partitions_by(t, column)) {
+            ls_ctl_buf_sql(&key, ", `%s`", ls_ctl_json_get(column, "name"));
+        }
+    }
+    add_alter(t, "ADD PRIMARY KEY (%s), DROP KEY IF EXISTS " INDEX, key.text);
+    ls_ctl_buf_free(&key);
+}
+
+/* Why the table cannot get a key in this way, for free(); NULL if it can. */
+static char *find_obstacle(const struct keyless *t)
+{
+    const json_t *column;
+    size_t i;
+
+    if (find_column(t, "in_key", "PRI") != NULL) {
+        return ls_ctl_format("%s.%s has a key already", t->db, t->name);
+    }
+    if (has(t->facts, "kind", "SYSTEM VERSIONED in InnoDB")) {
+        return ls_ctl_format(
+            "%s.%s is system-versioned, and its history cannot be numbered alike on "
+            "all nodes. Make existing columns the key: SET STATEMENT "
+            "system_versioning_alter_history=KEEP FOR ALTER TABLE ... ADD PRIMARY KEY",
+            t->db, t->name);
+    }
+    if (!has(t->facts, "kind", "BASE TABLE in InnoDB")) {
+        return ls_ctl_format("%s.%s is no InnoDB table, but %s", t->db, t->name,
+                             ls_ctl_json_get(t->facts, "kind"));
+    }
+    json_array_foreach(t->columns, i, column)
+    {
+        if (partitions_by(t, column) && has(column, "nullable", "YES")) {
+            return ls_ctl_format("The key of %s.%s must include %s, by which the table is "
+                                 "partitioned. Make that a plain NOT NULL column first",
+                                 t->db, t->name, ls_ctl_json_get(column, "name"));
+        }
+    }
+    return NULL;
+}
+
+static bool read_table(struct ls_ctl_node *n, struct keyless *t)
+{
+    t->columns =
+        ls_ctl_rows(n,
+                    "SELECT COLUMN_NAME name, DATA_TYPE type, IS_GENERATED is_generated,"
+                    " IS_NULLABLE nullable, COLUMN_KEY in_key,"
+                    " LOCATE('auto_increment', EXTRA) > 0 counts"
+                    " FROM information_schema.COLUMNS" OF_TABLE " ORDER BY ORDINAL_POSITION",
+                    t->db, t->name);
+    if (t->columns != NULL) {
+        t->answer =
+            ls_ctl_rows(n,
+                        "SELECT CONCAT_WS(' in ', TABLE_TYPE, ENGINE) kind,"
+                        " (SELECT CONCAT_WS(' ', PARTITION_EXPRESSION, SUBPARTITION_EXPRESSION)"
+                        " FROM information_schema.PARTITIONS" OF_TABLE " LIMIT 1) partitioning"
+                        " FROM information_schema.TABLES" OF_TABLE,
+                        t->db, t->name, t->db, t->name);
+    }
+    t->facts = json_array_get(t->answer, 0);
+    return t->answer != NULL;
+}
+
+json_t *ls_doctor_key_clauses(struct ls_ctl_node *n, const char *db, const char *table,
+                              const char *id, char **why)
+{
+    struct keyless t = {0};
+
+    snprintf(t.db, sizeof(t.db), "%s", db);
+    snprintf(t.name, sizeof(t.name), "%s", table);
+    *why = NULL;
+    if (read_table(n, &t) && (*why = find_obstacle(&t)) == NULL) {
+        add_statements(&t, id);
+    }
+    json_decref(t.answer);
+    json_decref(t.columns);
+    return t.clauses;
+}
+
+static enum ls_ctl_exit print_statements(struct keyless *t)
+{
+    char id[32] = "row_id", *why;
+
+    if (t->facts == NULL || json_array_size(t->columns) == 0) {
+        return ls_ctl_fail(LS_CTL_USAGE, "There is no table %s.%s", t->db, t->name);
+    }
+    if ((why = find_obstacle(t)) != NULL) {
+        ls_ctl_fail(LS_CTL_REFUSED, "%s", why);
+        free(why);
+        return LS_CTL_REFUSED;
+    }
+    for (int suffix = 2; find_column(t, "name", id) != NULL; suffix++) {
+        snprintf(id, sizeof(id), "row_id_%d", suffix);
+    }
+    add_statements(t, id);
+    json_t *statements = json_pack("[s]", "SET NAMES utf8mb4, sql_mode = 'STRICT_ALL_TABLES', "
+                                          "wsrep_OSU_method = TOI, auto_increment_increment = 1, "
+                                          "auto_increment_offset = 1");
+    for (size_t i = 0; i < json_array_size(t->clauses); i++) {
+        struct ls_ctl_buf b = {0};
+        ls_ctl_buf_sql(&b, "ALTER TABLE `%s`.`%s` %s", t->db, t->name,
+                       json_string_value(json_array_get(t->clauses, i)));
+        json_array_append_new(statements, ls_ctl_json_text(b.text));
+        ls_ctl_buf_free(&b);
+    }
+    for (size_t i = 0; i < json_array_size(statements); i++) {
+        ls_ctl_say(LS_CTL_PLAIN, "%s;", json_string_value(json_array_get(statements, i)));
+    }
+    ls_ctl_print_json(json_pack("{s:o}", "statements", statements));
+    return LS_CTL_OK;
+}
+
+enum ls_ctl_exit ls_doctor_print_key_sql(struct ls_ctl_node *n, const char *table)
+{
+    struct keyless t = {0};
+
+    ls_tables_split(table, t.db, t.name);
+    if (t.db[0] == '\0') {
+        return ls_ctl_fail(LS_CTL_USAGE, "'%s' names no database. Write DB.TABLE", table);
+    }
+    if (!ls_ctl_connect(n) ||
+        !ls_ctl_exec(n, "SET wsrep_sync_wait = 1, sql_quote_show_create = ON")) {
+        return ls_ctl_fail(LS_CTL_FAILED, "%s: %s", n->name, n->error);
+    }
+    if (!ls_ctl_has_privilege(n, "SELECT", NULL) && !ls_ctl_has_privilege(n, "REFERENCES", NULL)) {
+        return ls_ctl_fail(LS_CTL_FAILED,
+                           "This account may not see all columns. Grant it REFERENCES ON *.*");
+    }
+    enum ls_ctl_exit code = read_table(n, &t)
+                                ? print_statements(&t)
+                                : ls_ctl_fail(LS_CTL_FAILED, "%s: %s", n->name, n->error);
+    json_decref(t.clauses);
+    json_decref(t.answer);
+    json_decref(t.columns);
+    return code;
+}

@@ -1,0 +1,12 @@
+/* Decides whether a statement leaves a table's logged rows readable and valid. Only forms that are
+ * recognised count as harmless. */
+#ifndef LS_CTL_SCHEMA_DDL_EFFECT_H
+#define LS_CTL_SCHEMA_DDL_EFFECT_H
+
+#include "plugin/ctl/schema/sql_words.h"
+
+/* False only if it cannot have changed the table's columns, added a CHECK constraint, or replaced
+ * or emptied the table. */
+bool ls_ddl_may_change_columns(const struct ls_sql_text *s, const char *db, const char *table);
+
+#endif
