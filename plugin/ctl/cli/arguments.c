@@ -2,9 +2,9 @@
  * frame's options may stand before the command's name; all options may follow it. */
 #include "plugin/ctl/cli/arguments.h"
 
+#include "plugin/ctl/cli/login_options.h"
 #include "plugin/ctl/cli/option_file.h"
 #include "plugin/ctl/cli/output.h"
-#include "plugin/ctl/cluster/login.h"
 #include "wsrep/base/options.h"
 #include "wsrep/base/text.h"
 

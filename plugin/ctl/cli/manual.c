@@ -3,8 +3,8 @@
 
 #include "plugin/ctl/cli/arguments.h"
 #include "plugin/ctl/cli/completion.h"
+#include "plugin/ctl/cli/login_options.h"
 #include "plugin/ctl/cli/text.h"
-#include "plugin/ctl/cluster/login.h"
 
 #include <ctype.h>
 #include <stdio.h>

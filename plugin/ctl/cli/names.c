@@ -42,3 +42,12 @@ bool ls_ctl_split_name(const char *text, char **db, char **table)
     *db = *table = NULL;
     return false;
 }
+
+bool ls_ctl_split_table_name(const char *text, char **db, char **table)
+{
+    if (ls_ctl_split_name(text, db, table) && *table == NULL) {
+        free(*db);
+        *db = NULL;
+    }
+    return *table != NULL;
+}

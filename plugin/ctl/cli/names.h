@@ -9,5 +9,7 @@
 char *ls_ctl_take_name(const char **cursor);
 /* DB or DB.TABLE; both for free(), and NULL where there is none. False for any other text. */
 bool ls_ctl_split_name(const char *text, char **db, char **table);
+/* The same for DB.TABLE only. */
+bool ls_ctl_split_table_name(const char *text, char **db, char **table);
 
 #endif

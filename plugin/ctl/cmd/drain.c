@@ -1,26 +1,19 @@
-/* lockstepctl drain and undrain: create and remove the disabled file of the local node. */
+/* lockstepctl drain and undrain. */
 #include "plugin/ctl/cmd/drain.h"
 
 #include "plugin/ctl/cli/interrupt.h"
-#include "plugin/ctl/cli/option_file.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/clients.h"
 #include "plugin/ctl/cluster/cluster.h"
 #include "plugin/ctl/cluster/fenced.h"
 #include "plugin/ctl/cluster/login.h"
-#include "plugin/ctl/cluster/members.h"
 #include "plugin/ctl/cluster/restart_turn.h"
-#include "wsrep/base/disabled.h"
+#include "plugin/ctl/host/drain.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
-#include "wsrep/os/listen.h"
 #include "wsrep/os/process.h"
 
-#include <stdlib.h>
-#include <string.h>
-
 #define POLL_US 200000
-#define HEALTH_PORT 9200
 #define REPORT_US 3000000 /* members report once a second whether they are drained */
 
 static int64_t timeout_us = 30000000;
@@ -44,46 +37,6 @@ static const struct ls_ctl_option drain_options[] = {
     {0}};
 static const struct ls_ctl_option undrain_options[] = {FILE_OPTION, {0}};
 
-static void add_file(json_t *files, const char *path)
-{
-    const json_t *known;
-    size_t i;
-
-    json_array_foreach(files, i, known)
-    {
-        if (strcmp(json_string_value(known), path) == 0) {
-            return;
-        }
-    }
-    if (path[0] != '\0') {
-        json_array_append_new(files, json_string_nocheck(path));
-    }
-}
-
-/* Those of the provider and of the plugin's health endpoint. A server that takes no SQL can be
- * drained too, so that it comes up out of rotation: the option files name them then. */
-json_t *ls_drain_files(const struct ls_ctl_node *n)
-{
-    bool sql = n->mysql != NULL;
-    char *own = sql ? ls_ctl_provider_option(n, "writer.disabled_file")
-                    : ls_ctl_provider_setting("writer.disabled_file");
-    char *plugin = sql ? NULL : ls_ctl_server_setting("lockstep-health-disabled-file");
-    json_t *files = json_array();
-
-    add_file(files, own != NULL ? own : LS_DISABLED_FILE);
-    if (plugin != NULL) {
-        add_file(files, plugin);
-    } else if (ls_ctl_json_number(n->variables, "lockstep_health_port", 0) > 0) {
-        add_file(files, ls_ctl_variable(n, "lockstep_health_disabled_file"));
-    }
-    for (size_t i = 0; i < extra_files.count; i++) {
-        add_file(files, extra_files.items[i]);
-    }
-    free(plugin);
-    free(own);
-    return files;
-}
-
 /* NULL after printing why the node cannot be drained from here. */
 static json_t *find_files(struct ls_ctl_node *n)
 {
@@ -105,6 +58,9 @@ static json_t *find_files(struct ls_ctl_node *n)
         return NULL;
     }
     files = ls_drain_files(n);
+    for (size_t i = 0; i < extra_files.count; i++) {
+        ls_drain_add_file(files, extra_files.items[i]);
+    }
     if (json_array_size(files) == 0) {
         ls_ctl_fail(LS_CTL_FAILED, "writer.disabled_file of %s is empty. Set it, or give --file",
                     n->name);
@@ -127,43 +83,6 @@ static bool is_last_in_rotation(struct ls_ctl_node *n)
     return false;
 }
 
-/* text: of the files to create; NULL removes them. */
-static enum ls_ctl_exit change_files(const json_t *files, const char *text)
-{
-    bool create = text != NULL;
-    const json_t *file;
-    size_t i;
-
-    json_array_foreach(files, i, file)
-    {
-        const char *path = json_string_value(file);
-        struct ls_error err;
-        enum ls_rc rc;
-        int fd = -1;
-
-        if (ls_ctl_common.dry_run) {
-            ls_ctl_say(LS_CTL_PLAIN, "Would %s %s.", create ? "create" : "remove", path);
-            continue;
-        }
-        /* Exclusively, since any user may have put a link into /var/tmp. */
-        rc = create ? ls_file_open(path, LS_FILE_WRITE | LS_FILE_CREATE | LS_FILE_NEW, &fd, &err)
-                    : ls_file_unlink(path, &err);
-        if (fd >= 0 && (rc = ls_file_write_at(fd, text, strlen(text), 0, path, &err)) != LS_OK) {
-            ls_file_unlink(path, NULL);
-        }
-        ls_file_close(fd);
-        if (rc != LS_OK && (create ? !ls_file_exists(path) : rc != LS_E_NOTFOUND)) {
-            return ls_ctl_fail(LS_CTL_FAILED, "Cannot %s the disabled file: %s",
-                               create ? "create" : "remove", err.text);
-        }
-        ls_ctl_say(LS_CTL_PLAIN, "%s %s.",
-                   rc == LS_OK ? (create ? "Created" : "Removed")
-                               : (create ? "Found" : "There is no"),
-                   path);
-    }
-    return LS_CTL_OK;
-}
-
 static json_t *result(const struct ls_ctl_node *n, const json_t *files, bool drained)
 {
     json_t *paths = json_array(), *file;
@@ -175,72 +94,6 @@ static json_t *result(const struct ls_ctl_node *n, const json_t *files, bool dra
     }
     return json_pack("{s:o, s:b, s:b, s:o}", "node", ls_ctl_json_text(n->name), "drained", drained,
                      "dry_run", ls_ctl_common.dry_run, "files", paths);
-}
-
-/* An older daemon, or clustercheck, is recognized by its usual port. */
-bool ls_drain_is_heeded(const struct ls_ctl_node *n, const json_t *files)
-{
-    bool found = ls_ctl_json_number(n->variables, "lockstep_health_port", 0) > 0 ||
-                 !ls_listen_is_unused("0.0.0.0", HEALTH_PORT);
-
-    for (size_t i = 0; i < json_array_size(files); i++) {
-        found = found || ls_listen_is_claimed(LS_DISABLED_CLAIM,
-                                              json_string_value(json_array_get(files, i)));
-    }
-    if (!found) {
-        ls_ctl_warn("No health endpoint runs for %s, so load balancers do not learn of the drain. "
-                    "Take the node out of them yourself, or set lockstep_health_port",
-                    n->name);
-    }
-    return found;
-}
-
-static bool shows_otherwise(const struct ls_ctl_node *n, bool drained)
-{
-    json_t *members = ls_ctl_members(n), *m;
-    bool otherwise = false;
-    size_t i;
-
-    json_array_foreach(members, i, m)
-    {
-        const json_t *shown = json_object_get(m, "drained");
-
-        otherwise = otherwise || (ls_ctl_member_is(m, "self") && shown != NULL &&
-                                  json_is_true(shown) != drained);
-    }
-    json_decref(members);
-    return otherwise;
-}
-
-/* The provider checks the file five times a second. Waiting for that makes the next command see the
- * change. */
-static void await_provider(struct ls_ctl_node *n, bool drained)
-{
-    int64_t deadline = ls_clock_us() + REPORT_US;
-
-    while (n->mysql != NULL && !ls_ctl_common.dry_run && shows_otherwise(n, drained) &&
-           ls_clock_us() < deadline && ls_ctl_sleep(POLL_US / 4) && ls_ctl_refresh(n)) {
-    }
-}
-
-enum ls_ctl_exit ls_drain_begin(struct ls_ctl_node *n, const json_t *files, const char *text)
-{
-    enum ls_ctl_exit code = change_files(files, text);
-
-    if (code == LS_CTL_OK && json_array_size(files) > 0) {
-        await_provider(n, true);
-    }
-    return code;
-}
-
-enum ls_ctl_exit ls_drain_end(struct ls_ctl_node *n, const json_t *files)
-{
-    enum ls_ctl_exit code = change_files(files, NULL);
-
-    if (code == LS_CTL_OK) {
-        await_provider(n, ls_ctl_rejects_queries(n));
-    }
-    return code;
 }
 
 static enum ls_ctl_exit drain(struct ls_ctl_node *n, const json_t *files)

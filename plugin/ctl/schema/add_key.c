@@ -1,9 +1,10 @@
 /* See add_key.h. */
 #include "plugin/ctl/schema/add_key.h"
 
-#include "plugin/ctl/archive/history/logged_tables.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/privileges.h"
+#include "plugin/ctl/schema/sql_words.h"
+#include "plugin/ctl/schema/table.h"
 
 #include <stdio.h>
 #include <stdlib.h>

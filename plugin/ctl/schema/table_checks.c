@@ -4,7 +4,6 @@
 
 #include "plugin/ctl/cluster/privileges.h"
 #include "plugin/ctl/cluster/scheduled_events.h"
-#include "plugin/ctl/cmd/doctor/security.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,4 +1,5 @@
 /* How lockstepctl alter reads a change and a table's name. */
+#include "plugin/ctl/cli/names.h"
 #include "plugin/ctl/cmd/alter/change.h"
 #include "plugin/ctl/cmd/alter/utf8.h"
 
@@ -126,14 +127,14 @@ static void splits_names(void **state)
     char *db, *table;
 
     for (size_t i = 0; i < COUNT(good); i++) {
-        assert_true(ls_alter_split_name(good[i][0], &db, &table));
+        assert_true(ls_ctl_split_table_name(good[i][0], &db, &table));
         assert_string_equal(db, good[i][1]);
         assert_string_equal(table, good[i][2]);
         free(db);
         free(table);
     }
     for (size_t i = 0; i < COUNT(bad); i++) {
-        assert_false(ls_alter_split_name(bad[i], &db, &table));
+        assert_false(ls_ctl_split_table_name(bad[i], &db, &table));
     }
 }
 

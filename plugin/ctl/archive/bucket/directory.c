@@ -1,7 +1,8 @@
 /* A directory as a store of objects. The directory itself must exist, and all that root creates in
  * it belongs to its owner. */
 #include "plugin/ctl/archive/bucket/driver.h"
-#include "plugin/ctl/archive/store/store.h"
+#include "plugin/ctl/cli/text.h"
+#include "plugin/ctl/host/disk_space.h"
 #include "plugin/ctl/os/folder.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"

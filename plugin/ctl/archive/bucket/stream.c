@@ -1,7 +1,8 @@
 /* See stream.h. */
 #include "plugin/ctl/archive/bucket/stream.h"
 
-#include "plugin/ctl/archive/store/store.h"
+#include "plugin/ctl/cli/text.h"
+#include "plugin/ctl/host/disk_space.h"
 #include "wsrep/os/file.h"
 #include "wsrep/os/scratch.h"
 #include "wsrep/service/service.h"

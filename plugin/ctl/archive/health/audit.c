@@ -1,9 +1,10 @@
 /* See audit.h. */
 #include "plugin/ctl/archive/health/audit.h"
 
+#include "plugin/ctl/archive/health/inventory.h"
 #include "plugin/ctl/archive/store/schedule.h"
 #include "plugin/ctl/cli/moment.h"
-#include "plugin/ctl/cmd/backup/inventory.h"
+#include "plugin/problems/backup.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -148,4 +149,25 @@ enum ls_rc ls_audit_read(const struct ls_archive *a, struct ls_audit *out, struc
     *out = ls_audit_judge(&a->backups, described, &a->policy, ls_moment_now());
     json_decref(described);
     return LS_OK;
+}
+
+/* By time, not by order: nodes whose clocks disagree then each keep to their own schedule, and do
+ * not answer every backup of the other with one more. */
+const struct ls_backup *ls_routine_latest(const struct ls_backups *backups,
+                                          const struct ls_ctl_node *n)
+{
+    const struct ls_backup *latest = NULL;
+
+    for (size_t i = 0; i < backups->count; i++) {
+        const struct ls_backup *b = &backups->items[i];
+        int64_t finished_s = ls_ctl_json_number(b->record, "finished", 0);
+
+        if (finished_s > 0 && finished_s <= ls_moment_now() + LS_BACKUP_SKEW_S &&
+            ls_ctl_status_is(n, "wsrep_cluster_state_uuid",
+                             ls_ctl_json_get(b->record, "cluster_uuid")) &&
+            (latest == NULL || b->finished_s >= latest->finished_s)) {
+            latest = b;
+        }
+    }
+    return latest;
 }

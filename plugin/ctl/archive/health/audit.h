@@ -3,6 +3,7 @@
 #define LS_CTL_ARCHIVE_HEALTH_AUDIT_H
 
 #include "plugin/ctl/archive/store/policy.h"
+#include "plugin/ctl/cluster/node.h"
 
 struct ls_audit {
     char flaw[400];    /* with advice; "": each moment within the retention can be restored */
@@ -15,5 +16,9 @@ struct ls_audit {
 struct ls_audit ls_audit_judge(const struct ls_backups *backups, const json_t *described,
                                const struct ls_policy *policy, int64_t now_s);
 enum ls_rc ls_audit_read(const struct ls_archive *a, struct ls_audit *out, struct ls_error *err);
+
+/* The newest backup of n's cluster that is not dated in the future; may be NULL. */
+const struct ls_backup *ls_routine_latest(const struct ls_backups *backups,
+                                          const struct ls_ctl_node *n);
 
 #endif

@@ -12,7 +12,6 @@
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/moment.h"
 #include "plugin/ctl/cluster/jobs.h"
-#include "plugin/ctl/cmd/backup/run.h"
 #include "plugin/problems/backup.h"
 #include "plugin/problems/jobs.h"
 #include "wsrep/os/clock.h"

@@ -197,8 +197,3 @@ bool ls_schema_is_unsigned(const json_t *column)
 {
     return strstr(ls_ctl_json_get(column, "full_type"), " unsigned") != NULL;
 }
-
-bool ls_schema_is_generated(const json_t *column)
-{
-    return strcmp(ls_ctl_json_get(column, "is_generated"), "ALWAYS") == 0;
-}

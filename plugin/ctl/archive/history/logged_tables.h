@@ -5,6 +5,7 @@
 
 #include "plugin/ctl/archive/history/source.h"
 #include "plugin/ctl/schema/sql_words.h"
+#include "plugin/ctl/schema/table.h"
 
 struct ls_later_statement {
     int64_t seqno;
@@ -34,6 +35,5 @@ enum ls_rc ls_schema_catch_up(struct ls_schema *s, struct ls_error *err);
 const json_t *ls_schema_columns(struct ls_schema *s, int64_t seqno, const char *db,
                                 const char *table, struct ls_error *err);
 bool ls_schema_is_unsigned(const json_t *column);
-bool ls_schema_is_generated(const json_t *column);
 
 #endif

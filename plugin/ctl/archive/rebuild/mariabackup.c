@@ -8,6 +8,7 @@
 #include "plugin/ctl/cli/option_file.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/host/argv.h"
+#include "plugin/ctl/host/disk_space.h"
 #include "plugin/ctl/os/child.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"

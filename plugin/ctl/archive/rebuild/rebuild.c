@@ -14,6 +14,7 @@
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/moment.h"
 #include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/host/disk_space.h"
 #include "plugin/ctl/os/folder.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"

@@ -6,6 +6,7 @@
 #include "plugin/ctl/archive/store/timelines.h"
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/host/disk_space.h"
 #include "plugin/ctl/os/folder.h"
 #include "wsrep/os/tree.h"
 

@@ -20,7 +20,6 @@
 
 #define RECORD "backup.json"
 #define JSON_BYTES_MAX (1 << 28)
-#define RESERVE_BYTES ((uint64_t)1 << 30)
 #define OUTPUT_BYTES_SHOWN 1500
 #define SECOND_US 1000000
 
@@ -397,21 +396,6 @@ enum ls_rc ls_store_lock(const char *store, const char *part, int *fd, struct ls
         ls_error_set(err, rc, "another lockstepctl is writing to %s/%s", store, part);
     }
     free(path);
-    return rc;
-}
-
-enum ls_rc ls_store_check_space(const char *dir, uint64_t bytes, struct ls_error *err)
-{
-    uint64_t free_bytes = 0, total = 0;
-    enum ls_rc rc = ls_file_space(dir, &free_bytes, &total, err);
-    uint64_t needed = bytes + (total / 4 < RESERVE_BYTES ? total / 4 : RESERVE_BYTES);
-
-    if (rc == LS_OK && free_bytes < needed) {
-        return ls_error_set(err, LS_E_NOSPC,
-                            "the disk of %s is low on space: %s must be free. Run 'lockstepctl "
-                            "backup prune', or enlarge it",
-                            dir, ls_ctl_bytes((int64_t)needed).text);
-    }
     return rc;
 }
 

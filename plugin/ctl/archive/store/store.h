@@ -85,8 +85,6 @@ int64_t ls_backup_size(const char *dir);
 enum ls_rc ls_store_make_folder(const char *path, const char *datadir, struct ls_error *err);
 /* Waits a second at most. LS_E_BUSY: another process has it. part: "backups" or "log". */
 enum ls_rc ls_store_lock(const char *store, const char *part, int *fd, struct ls_error *err);
-/* LS_E_NOSPC if these bytes would leave too little for a database on the same disk. */
-enum ls_rc ls_store_check_space(const char *dir, uint64_t bytes, struct ls_error *err);
 
 /* For json_decref(); NULL on an error. */
 json_t *ls_store_read_json(const char *dir, const char *name, struct ls_error *err);

@@ -11,15 +11,15 @@
 #include "plugin/ctl/cluster/restart_turn.h"
 #include "plugin/ctl/cmd/adopt/arbitrator.h"
 #include "plugin/ctl/cmd/adopt/option_file.h"
-#include "plugin/ctl/cmd/restart.h"
-#include "plugin/ctl/cmd/tls/renew.h"
-#include "plugin/ctl/cmd/tls/replace_ca.h"
 #include "plugin/ctl/host/node_options.h"
 #include "plugin/ctl/host/option_effect.h"
+#include "plugin/ctl/host/restart.h"
 #include "plugin/ctl/host/server.h"
 #include "plugin/ctl/host/service.h"
 #include "plugin/ctl/host/tls_adoption.h"
 #include "plugin/ctl/host/tls_files.h"
+#include "plugin/ctl/host/tls_new_ca.h"
+#include "plugin/ctl/host/tls_renewal.h"
 #include "plugin/ctl/host/tls_use.h"
 #include "plugin/ctl/os/host.h"
 #include "wsrep/base/text.h"
@@ -359,7 +359,7 @@ static enum ls_ctl_exit change_ca(struct adoption *a)
         return code;
     }
     code = await_all(a);
-    code = code != LS_CTL_OK ? code : ls_setup_replace_ca();
+    code = code != LS_CTL_OK ? code : ls_setup_replace_ca(false);
     if (refresh(a) && ls_restart_takes_turns(a->n) && ls_restart_turn(a->n, NULL) >= LS_TURN_OURS &&
         !ls_restart_end_turn(a->n) && code == LS_CTL_OK) {
         code =

@@ -5,12 +5,12 @@
 #include "gcomm/options/cluster_url.h"
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/output.h"
-#include "plugin/ctl/cmd/tls/renew.h"
-#include "plugin/ctl/cmd/tls/replace_ca.h"
 #include "plugin/ctl/host/node_options.h"
 #include "plugin/ctl/host/service.h"
 #include "plugin/ctl/host/tls_adoption.h"
 #include "plugin/ctl/host/tls_files.h"
+#include "plugin/ctl/host/tls_new_ca.h"
+#include "plugin/ctl/host/tls_renewal.h"
 #include "plugin/ctl/os/admin.h"
 #include "plugin/ctl/os/child.h"
 #include "plugin/ctl/os/host.h"
@@ -250,7 +250,7 @@ static enum ls_ctl_exit finish(const struct running *r, struct ls_setup_trust *t
                                            "upgrade-format' on a node; then repeat this command");
     }
     enum ls_ctl_exit code =
-        ls_adopt_tls_is_foreign(LS_SETUP_GARB_TLS_DIR) ? ls_setup_replace_ca() : LS_CTL_OK;
+        ls_adopt_tls_is_foreign(LS_SETUP_GARB_TLS_DIR) ? ls_setup_replace_ca(false) : LS_CTL_OK;
     ls_setup_trust_read_arbitrator(trust);
     return code;
 }

@@ -3,6 +3,7 @@
 #include "plugin/ctl/cmd/alter/alter.h"
 
 #include "plugin/ctl/cli/interrupt.h"
+#include "plugin/ctl/cli/names.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/facts.h"
 #include "plugin/ctl/cluster/members.h"
@@ -628,7 +629,7 @@ static enum ls_ctl_exit read_arguments(struct alter *a, const struct ls_ctl_list
         return ls_ctl_fail(LS_CTL_USAGE, "--method is instant, online, copy or fenced, not '%s'",
                            method);
     }
-    if (!ls_alter_split_name(arguments->items[0], &r->db, &r->table)) {
+    if (!ls_ctl_split_table_name(arguments->items[0], &r->db, &r->table)) {
         return ls_ctl_fail(LS_CTL_USAGE,
                            "'%s' is not DB.TABLE. Put a name that contains a dot in backticks",
                            arguments->items[0]);

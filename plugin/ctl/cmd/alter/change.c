@@ -352,12 +352,3 @@ void ls_alter_change_free(struct ls_alter_change *c)
     json_decref(c->adds_foreign);
     c->columns = c->parents = c->adds_foreign = NULL;
 }
-
-bool ls_alter_split_name(const char *text, char **db, char **table)
-{
-    if (ls_ctl_split_name(text, db, table) && *table == NULL) {
-        free(*db);
-        *db = NULL;
-    }
-    return *table != NULL;
-}

@@ -33,7 +33,4 @@ enum ls_alter_reading ls_alter_change_read(const char *text, struct ls_alter_cha
                                            const char **why);
 void ls_alter_change_free(struct ls_alter_change *c);
 
-/* Splits DB.TABLE, in which either name may stand in backticks. The names are for free(). */
-bool ls_alter_split_name(const char *text, char **db, char **table);
-
 #endif

@@ -17,6 +17,7 @@
 #include "plugin/ctl/cli/moment.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cmd/archive/shipper.h"
+#include "plugin/ctl/host/disk_space.h"
 #include "plugin/ctl/os/admin.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"

@@ -17,6 +17,7 @@
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/moment.h"
 #include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/host/disk_space.h"
 #include "plugin/ctl/os/folder.h"
 #include "sst/transport/data_size.h"
 #include "wsrep/os/file.h"

@@ -14,7 +14,7 @@
 #include "plugin/ctl/cluster/jobs.h"
 #include "plugin/ctl/cluster/members.h"
 #include "plugin/ctl/cmd/backup/backup.h"
-#include "plugin/ctl/cmd/backup/inventory.h"
+#include "plugin/ctl/cmd/backup/prune.h"
 #include "plugin/ctl/cmd/backup/test.h"
 #include "plugin/ctl/cmd/backup/turn.h"
 #include "plugin/problems/backup.h"
@@ -46,26 +46,6 @@ static int64_t past(const json_t *job, const char *field)
     int64_t time_s = ls_ctl_json_number(job, field, 0);
 
     return time_s <= ls_moment_now() + LS_BACKUP_SKEW_S ? time_s : 0;
-}
-
-/* By time, not by order: nodes whose clocks disagree then each keep to their own schedule, and do
- * not answer every backup of the other with one more. */
-const struct ls_backup *ls_routine_latest(const struct ls_backups *backups,
-                                          const struct ls_ctl_node *n)
-{
-    const struct ls_backup *latest = NULL;
-
-    for (size_t i = 0; i < backups->count; i++) {
-        const struct ls_backup *b = &backups->items[i];
-
-        if (past(b->record, "finished") > 0 &&
-            ls_ctl_status_is(n, "wsrep_cluster_state_uuid",
-                             ls_ctl_json_get(b->record, "cluster_uuid")) &&
-            (latest == NULL || b->finished_s >= latest->finished_s)) {
-            latest = b;
-        }
-    }
-    return latest;
 }
 
 void ls_routine_hear(struct ls_policy *policy, const struct ls_ctl_node *n, int64_t wish_s)

@@ -7,9 +7,6 @@
 
 extern const struct ls_ctl_command ls_ctl_backup_run_command;
 
-/* The newest backup of n's cluster that is not dated in the future; may be NULL. */
-const struct ls_backup *ls_routine_latest(const struct ls_backups *backups,
-                                          const struct ls_ctl_node *n);
 /* Passes this node's backup-keep-for to the policy. */
 void ls_routine_hear(struct ls_policy *policy, const struct ls_ctl_node *n, int64_t wish_s);
 /* n is the writer, and another node could do the work. */

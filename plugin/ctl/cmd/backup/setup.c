@@ -2,6 +2,7 @@
  * be repeated, and then keeps the options that it is not given. */
 #include "plugin/ctl/cmd/backup/setup.h"
 
+#include "plugin/ctl/archive/health/audit.h"
 #include "plugin/ctl/archive/health/posts.h"
 #include "plugin/ctl/archive/history/source.h"
 #include "plugin/ctl/archive/store/catalog.h"

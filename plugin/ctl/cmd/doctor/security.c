@@ -181,23 +181,6 @@ static bool encrypts_data(const struct ls_ctl_node *n)
            ls_doctor_variable_is(n, "encrypt_binlog", "ON");
 }
 
-bool ls_doctor_encrypts_log(const struct ls_ctl_node *n)
-{
-    char *key_file = ls_ctl_provider_option(n, "log.key_file");
-    bool has_key =
-        key_file != NULL && key_file[0] != '\0' && !ls_doctor_flag_is(n, "log.encrypt", false);
-
-    free(key_file);
-    return has_key;
-}
-
-const char *ls_doctor_log_encryption_fix(enum ls_ctl_provider provider)
-{
-    return provider == LS_CTL_LOCKSTEP
-               ? "Set log.key_file, on arbitrators too, or encrypt the file system."
-               : "Encrypt the file system of galera.cache.";
-}
-
 static void check_log_encryption(struct ls_doctor *d, const struct ls_ctl_node *n)
 {
     if (encrypts_data(n) && !ls_doctor_encrypts_log(n)) {

@@ -6,7 +6,6 @@
 #include "plugin/ctl/cmd/join/join.h"
 
 #include "plugin/ctl/cli/output.h"
-#include "plugin/ctl/cmd/tls/renew.h"
 #include "plugin/ctl/host/arbitrator.h"
 #include "plugin/ctl/host/enrol.h"
 #include "plugin/ctl/host/join_requirements.h"
@@ -16,6 +15,7 @@
 #include "plugin/ctl/host/server.h"
 #include "plugin/ctl/host/service.h"
 #include "plugin/ctl/host/system_tables.h"
+#include "plugin/ctl/host/tls_renewal.h"
 #include "plugin/ctl/os/host.h"
 #include "plugin/ctl/os/input.h"
 #include "wsrep/os/file.h"

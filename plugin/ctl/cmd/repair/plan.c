@@ -2,7 +2,7 @@
  * compare/source_choice.h decides. */
 #include "plugin/ctl/cmd/repair/plan.h"
 
-#include "plugin/ctl/cmd/verify.h"
+#include "plugin/ctl/compare/compare.h"
 #include "plugin/ctl/compare/definitions.h"
 #include "plugin/ctl/compare/known_differences.h"
 #include "plugin/ctl/compare/rows.h"

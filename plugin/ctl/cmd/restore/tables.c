@@ -4,9 +4,9 @@
 #include "plugin/ctl/cmd/restore/tables.h"
 
 #include "plugin/ctl/cli/interrupt.h"
+#include "plugin/ctl/cli/names.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/cluster.h"
-#include "plugin/ctl/cmd/alter/change.h"
 #include "plugin/ctl/cmd/restore/copy_rows.h"
 #include "plugin/ctl/cmd/restore/definition.h"
 #include "plugin/ctl/cmd/restore/dependents.h"
@@ -102,11 +102,11 @@ static enum ls_rc parse_names(struct job *j, struct table *t, struct ls_error *e
     if (as != NULL && j->count > 1) {
         return ls_error_set(err, LS_E_INVAL, "--as needs exactly one --table");
     }
-    if (!ls_alter_split_name(name, &t->old_db, &t->old_name)) {
+    if (!ls_ctl_split_table_name(name, &t->old_db, &t->old_name)) {
         return ls_error_set(err, LS_E_INVAL, "--table needs DB.TABLE, not '%s'", name);
     }
     name = as != NULL ? as : name;
-    return ls_alter_split_name(name, &t->db, &t->name)
+    return ls_ctl_split_table_name(name, &t->db, &t->name)
                ? LS_OK
                : ls_error_set(err, LS_E_INVAL, "--as needs DB.TABLE, not '%s'", name);
 }

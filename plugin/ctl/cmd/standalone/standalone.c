@@ -9,10 +9,10 @@
 #include "plugin/ctl/cluster/cluster.h"
 #include "plugin/ctl/cluster/jobs.h"
 #include "plugin/ctl/cluster/login.h"
-#include "plugin/ctl/cmd/restart.h"
 #include "plugin/ctl/cmd/standalone/catch_up.h"
 #include "plugin/ctl/cmd/standalone/convert.h"
 #include "plugin/ctl/host/node_files.h"
+#include "plugin/ctl/host/restart.h"
 #include "plugin/ctl/host/service.h"
 #include "wsrep/os/file.h"
 

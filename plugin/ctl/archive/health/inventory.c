@@ -1,0 +1,193 @@
+/* See inventory.h. */
+#include "plugin/ctl/archive/health/inventory.h"
+
+#include "plugin/ctl/archive/history/source.h"
+#include "plugin/ctl/archive/rebuild/omissions.h"
+#include "plugin/ctl/archive/store/bucket_listing.h"
+#include "plugin/ctl/archive/store/catalog.h"
+#include "plugin/ctl/archive/store/store.h"
+#include "plugin/ctl/archive/store/timelines.h"
+#include "plugin/ctl/cli/moment.h"
+#include "plugin/ctl/cli/output.h"
+
+#include <stdlib.h>
+
+/* A damaged place must not hide the rest of the archive, or keep it from being pruned. */
+enum ls_rc ls_inventory_pass_damage(const struct ls_inventory_timeline *t, enum ls_rc rc,
+                                    const struct ls_error *err)
+{
+    if (rc == LS_E_CORRUPT) {
+        ls_ctl_warn("Timeline %d is damaged: %s", t->number, err->text);
+    }
+    return rc == LS_E_CORRUPT ? LS_OK : rc;
+}
+
+static enum ls_rc open_timelines(struct ls_inventory *v, struct ls_error *err)
+{
+    if (v->bucket != NULL) {
+        return ls_stock_open(&v->stock, v->bucket, &v->backups, !v->brief, err);
+    }
+    struct ls_source source = ls_source_find(NULL);
+    int newest = ls_timeline_newest(v->store);
+    enum ls_rc rc = LS_OK;
+
+    v->timelines = ls_ctl_alloc((size_t)(newest + 1) * sizeof(*v->timelines));
+    for (int number = 1; rc == LS_OK && number <= newest; number++) {
+        struct ls_inventory_timeline *t = &v->timelines[v->count];
+        char *dir = ls_timeline_dir(v->store, number);
+
+        t->number = number;
+        t->reported = ls_timeline_reported_end(v->store, number);
+        rc = ls_history_open(&t->history, dir, source.key_file, err);
+        if (rc == LS_OK) {
+            v->count++;
+        } else {
+            ls_history_close(&t->history);
+            rc = err->code == LS_E_NOTFOUND ? LS_OK : ls_inventory_pass_damage(t, rc, err);
+        }
+        free(dir);
+    }
+    ls_source_free(&source);
+    return rc;
+}
+
+enum ls_rc ls_inventory_open(struct ls_inventory *v, struct ls_error *err)
+{
+    enum ls_rc rc = v->bucket != NULL ? ls_catalog_list(v->bucket, &v->backups, err)
+                                      : ls_backups_list(v->store, true, &v->backups, err);
+
+    if (rc == LS_OK && v->bucket != NULL && v->backups.count == 0) {
+        return ls_error_set(err, LS_E_IO, "%s has no backups", v->store);
+    }
+    v->newest_is_damaged = rc == LS_OK && ls_backups_warn(&v->backups);
+    return rc != LS_OK ? rc : open_timelines(v, err);
+}
+
+static void close_timelines(struct ls_inventory *v)
+{
+    for (size_t i = 0; i < v->count; i++) {
+        ls_history_close(&v->timelines[i].history);
+    }
+    free(v->timelines);
+    ls_stock_close(&v->stock);
+}
+
+/* Reads from the last of these parts, and further back until it meets a transaction. */
+static enum ls_rc read_end(struct ls_inventory_timeline *t, size_t first, size_t parts,
+                           struct ls_error *err)
+{
+    struct ls_history *h = &t->history;
+    size_t count = h->files.count, part = parts - 1;
+    enum ls_rc rc;
+
+    h->files.count = parts; /* hides those behind a missing one */
+    t->end.time_s = 0;
+    do {
+        rc = ls_history_seek(h, h->files.parts[part].seqno, err);
+        while (rc == LS_OK && (rc = ls_history_next(h, err)) == LS_OK) {
+            t->end.time_s = h->transaction.time_s;
+        }
+    } while (rc == LS_E_NOTFOUND && t->end.time_s == 0 && part-- > first);
+    h->files.count = count;
+    if (rc == LS_E_NOTFOUND && parts == count &&
+        ls_timeline_check_end(h, t->reported, err) != LS_OK) {
+        rc = err->code;
+    }
+    t->end.parts = parts;
+    t->end.seqno = h->seqno;
+    t->end.damaged = rc == LS_E_CORRUPT;
+    return rc == LS_E_NOTFOUND ? LS_OK : ls_inventory_pass_damage(t, rc, err);
+}
+
+static json_t *find_reach(struct ls_inventory_timeline *t, const struct ls_backup *b,
+                          struct ls_error *err)
+{
+    const struct ls_log_files *files = &t->history.files;
+    size_t first = ls_log_files_find_index(files, b->pos.index), parts = first + 1;
+
+    while (parts < files->count &&
+           files->parts[parts].number == files->parts[parts - 1].number + 1) {
+        parts++;
+    }
+    if ((t->end.parts != parts || t->end.damaged) && read_end(t, first, parts, err) != LS_OK) {
+        return NULL;
+    }
+    return json_pack(
+        "{s:i, s:I, s:s, s:b, s:b}", "timeline", t->number, "seqno", (json_int_t)t->end.seqno,
+        "time", ls_moment_text(t->end.time_s > b->finished_s ? t->end.time_s : b->finished_s).text,
+        "segment_missing", parts < files->count, "damaged", t->end.damaged);
+}
+
+json_t *ls_inventory_describe_one(struct ls_inventory *v, const struct ls_backup *b,
+                                  struct ls_error *err)
+{
+    json_t *reaches = v->bucket != NULL ? ls_stock_reaches(&v->stock, b, err) : json_array();
+    enum ls_rc objects =
+        reaches != NULL && v->bucket != NULL ? ls_stock_check(&v->stock, b, err) : LS_OK;
+    enum ls_relation relation;
+
+    if (objects == LS_E_CORRUPT && !v->quiet) {
+        ls_ctl_warn("Backup %s cannot be used: %s", b->name, err->text);
+    } else if (reaches == NULL || (objects != LS_OK && objects != LS_E_CORRUPT)) {
+        json_decref(reaches);
+        return NULL;
+    }
+    for (size_t i = 0; i < v->count; i++) {
+        struct ls_inventory_timeline *t = &v->timelines[i];
+        enum ls_rc rc = ls_timeline_relate(&t->history.files, &b->pos, &relation, err);
+
+        if (ls_inventory_pass_damage(t, rc, err) != LS_OK ||
+            (rc == LS_OK && relation == LS_RELATION_CONTAINS &&
+             json_array_append_new(reaches, find_reach(t, b, err)) != 0)) {
+            json_decref(reaches);
+            return NULL;
+        }
+    }
+    return json_pack("{s:o, s:O?, s:O?, s:I, s:s, s:o, s:b, s:b, s:b, s:O?, s:O?}", "name",
+                     ls_ctl_json_text(b->name), "node", json_object_get(b->record, "node"), "bytes",
+                     json_object_get(b->record, "bytes"), "seqno", (json_int_t)b->exact_from,
+                     "time", ls_moment_text(b->finished_s).text, "reaches", reaches, "suspect",
+                     !v->quiet && ls_omissions_warn(b), "objects_missing", objects != LS_OK,
+                     "objects_checked", v->bucket != NULL && ls_stock_is_checked(&v->stock, b),
+                     "stored", json_object_get(b->record, "stored"), "base",
+                     json_object_get(b->record, "base"));
+}
+
+json_t *ls_inventory_describe(const struct ls_archive *a, struct ls_error *err)
+{
+    struct ls_inventory v = {.store = a->store,
+                             .backups = a->backups,
+                             .bucket = a->bucket,
+                             .brief = true,
+                             .quiet = true};
+    enum ls_rc rc = a->backups.count > 0 ? open_timelines(&v, err) : LS_OK;
+    json_t *all = json_object();
+
+    for (size_t i = 0; rc == LS_OK && i < v.backups.count; i++) {
+        const struct ls_backup *b = &v.backups.items[i];
+
+        if (b->record != NULL &&
+            json_object_set_new(all, b->name, ls_inventory_describe_one(&v, b, err)) != 0) {
+            rc = err->code;
+        }
+    }
+    close_timelines(&v);
+    if (rc != LS_OK) {
+        json_decref(all);
+        return NULL;
+    }
+    return all;
+}
+
+enum ls_ctl_exit ls_inventory_run(struct ls_inventory *v, const char *store,
+                                  enum ls_ctl_exit (*command)(struct ls_inventory *v))
+{
+    bool opened = (v->store = store) != NULL &&
+                  (!ls_bucket_is_url(store) || (v->bucket = ls_catalog_open(store)) != NULL);
+    enum ls_ctl_exit code = opened ? command(v) : LS_CTL_USAGE;
+
+    close_timelines(v);
+    ls_bucket_close(v->bucket);
+    ls_backups_free(&v->backups);
+    return code;
+}

@@ -1,0 +1,129 @@
+/* lockstepctl backup list. */
+#include "plugin/ctl/cmd/backup/list.h"
+
+#include "plugin/ctl/archive/health/inventory.h"
+#include "plugin/ctl/archive/history/source.h"
+#include "plugin/ctl/archive/store/store.h"
+#include "plugin/ctl/cli/output.h"
+#include "plugin/problems/jobs.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+static bool thorough;
+
+/* Returns whether the backup is whole, and an unbroken log continues it. */
+static bool add_row(struct ls_ctl_table *table, const json_t *backup)
+{
+    const json_t *reaches = json_object_get(backup, "reaches"), *reach;
+    struct ls_ctl_buf to = {0};
+    bool sound = false, suspect = json_is_true(json_object_get(backup, "suspect"));
+    bool lacks = json_is_true(json_object_get(backup, "objects_missing"));
+    int64_t bytes = ls_ctl_json_number(backup, "bytes", 0);
+    size_t i;
+
+    json_array_foreach(reaches, i, reach)
+    {
+        bool damaged = json_is_true(json_object_get(reach, "damaged"));
+
+        sound = !damaged && !json_is_true(json_object_get(reach, "segment_missing"));
+        ls_ctl_buf_add(&to, "%s%s (seqno %" PRId64 ", timeline %" PRId64 ")%s", i > 0 ? "; " : "",
+                       ls_ctl_json_get(reach, "time"), ls_ctl_json_number(reach, "seqno", 0),
+                       ls_ctl_json_number(reach, "timeline", 0),
+                       sound     ? ""
+                       : damaged ? ", then the log is damaged"
+                                 : ", then a segment is missing");
+    }
+    sound = sound && !suspect && !lacks;
+    ls_ctl_cell(table, LS_CTL_PLAIN, "%s%s", ls_ctl_json_get(backup, "name"),
+                ls_ctl_json_get(backup, "base")[0] != '\0' ? " (incremental)" : "");
+    ls_ctl_cell(table, LS_CTL_PLAIN, "%s",
+                ls_ctl_bytes(ls_ctl_json_number(backup, "stored", bytes)).text);
+    ls_ctl_cell(table, LS_CTL_PLAIN, "%s (seqno %" PRId64 ")", ls_ctl_json_get(backup, "time"),
+                ls_ctl_json_number(backup, "seqno", 0));
+    ls_ctl_cell(table, sound ? LS_CTL_PLAIN : LS_CTL_BAD, "%s%s",
+                to.size > 0 ? to.text : "no archived log continues it",
+                suspect ? "; it may have lost commits"
+                : lacks ? "; objects of it are missing or damaged"
+                        : "");
+    ls_ctl_buf_free(&to);
+    return sound;
+}
+
+static enum ls_ctl_exit list(struct ls_inventory *v)
+{
+    json_t *all = json_array();
+    struct ls_error err = {0};
+    enum ls_rc rc = ls_inventory_open(v, &err);
+    bool sound = false;
+
+    for (size_t i = 0; rc == LS_OK && i < v->backups.count; i++) {
+        const struct ls_backup *b = &v->backups.items[i];
+
+        if (b->record != NULL &&
+            json_array_append_new(all, ls_inventory_describe_one(v, b, &err)) != 0) {
+            rc = err.code;
+        }
+    }
+    if (rc != LS_OK) {
+        json_decref(all);
+        return ls_ctl_fail(LS_CTL_FAILED, "Cannot read the archive: %s", err.text);
+    }
+    struct ls_ctl_table *table = ls_ctl_table_new("BACKUP|>SIZE|RESTORES FROM|TO");
+    for (size_t i = 0; i < json_array_size(all); i++) {
+        sound = add_row(table, json_array_get(all, i));
+    }
+    ls_ctl_table_print(table);
+    if (v->stock.first_surveyed > 0) {
+        ls_ctl_say(LS_CTL_PLAIN, "Only --thorough checks the objects of the backups before %s.",
+                   v->backups.items[v->stock.first_surveyed].name);
+    }
+    struct ls_policy policy;
+    (void)ls_policy_read(v->store, v->bucket, &v->backups, &policy, &err);
+    int64_t keep_s = ls_policy_retention(&policy);
+    if (keep_s >= 0) {
+        ls_ctl_say(LS_CTL_PLAIN, "The archive belongs to the cluster %s, and keeps %s.",
+                   policy.owner, ls_job_span(keep_s).text);
+    }
+    ls_ctl_print_json(json_pack("{s:o, s:s, s:o}", "backups", all, "owner", policy.owner,
+                                "keep_for", keep_s >= 0 ? json_integer(keep_s) : json_null()));
+    ls_policy_free(&policy);
+    return sound && !v->newest_is_damaged ? LS_CTL_OK : LS_CTL_PROBLEM;
+}
+
+static enum ls_ctl_exit run_list(const struct ls_ctl_list *arguments)
+{
+    char *store = ls_store_choose(arguments);
+    enum ls_ctl_exit code =
+        ls_inventory_run(&(struct ls_inventory){.brief = !thorough}, store, list);
+
+    free(store);
+    return code;
+}
+
+static const struct ls_ctl_option list_options[] = {
+    {"thorough", NULL, "In a bucket, look for every object instead of using the index.",
+     .flag = &thorough},
+    LS_SOURCE_KEY_OPTION,
+    LS_BUCKET_OPTIONS,
+    {0},
+};
+
+const struct ls_ctl_command ls_ctl_backup_list_command = {
+    .name = "backup list",
+    .arguments = "[DIR]",
+    .max_arguments = 1,
+    .summary = "Show from when to when a restore is possible",
+    .description =
+        "Lists each backup with the end of the archived log that continues it. It reads little; "
+        "`restore --dry-run` checks every byte. " LS_STORE_HELP "\n\n"
+        "The exit code is 1 unless the newest backup is whole and an unbroken log continues it. "
+        "The JSON has `owner` (a cluster state UUID), `keep_for` (seconds, or null) and "
+        "`backups`, each with `name`, `node`, `bytes`, `stored`, `base`, `objects_missing`, "
+        "`objects_checked`, "
+        "`seqno`, `time`, `suspect` (it may have "
+        "lost commits) and `reaches` (`timeline`, "
+        "`seqno`, `time`, `segment_missing`, `damaged`).",
+    .options = list_options,
+    .run = run_list,
+};

@@ -1,0 +1,336 @@
+/* lockstepctl backup prune. archive/store/retention.h decides which backups stay. */
+#include "plugin/ctl/cmd/backup/prune.h"
+
+#include "plugin/ctl/archive/health/inventory.h"
+#include "plugin/ctl/archive/history/ancestry.h"
+#include "plugin/ctl/archive/history/source.h"
+#include "plugin/ctl/archive/store/bucket_listing.h"
+#include "plugin/ctl/archive/store/retention.h"
+#include "plugin/ctl/archive/store/schedule.h"
+#include "plugin/ctl/archive/store/store.h"
+#include "plugin/ctl/archive/store/timelines.h"
+#include "plugin/ctl/cli/arguments.h"
+#include "plugin/ctl/cli/moment.h"
+#include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/os/folder.h"
+#include "plugin/problems/jobs.h"
+#include "wsrep/os/file.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define SECOND_US 1000000
+#define DAY_S 86400
+
+static struct {
+    int64_t keep;
+    const char *keep_for;
+} opt = {.keep = -1};
+
+static bool is_continued_later(const struct ls_inventory *v, const struct ls_inventory_timeline *t,
+                               const struct ls_backup *b)
+{
+    enum ls_relation relation;
+    struct ls_error ignored;
+
+    while (++t < v->timelines + v->count) {
+        if (ls_timeline_relate(&t->history.files, &b->pos, &relation, &ignored) == LS_OK &&
+            relation == LS_RELATION_CONTAINS) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The newest timeline keeps at least its last part, which the archiver continues. */
+static enum ls_rc find_needed(const struct ls_inventory *v, struct ls_inventory_timeline *t,
+                              struct ls_error *err)
+{
+    const struct ls_log_files *files = &t->history.files;
+    enum ls_rc rc = LS_OK;
+
+    t->first_needed = files->count - (t == &v->timelines[v->count - 1]);
+    for (size_t i = v->plan.first_kept; rc == LS_OK && i < v->backups.count; i++) {
+        const struct ls_backup *b = &v->backups.items[i];
+        enum ls_relation relation = LS_RELATION_DIFFERS;
+
+        rc = b->record != NULL ? ls_timeline_relate(files, &b->pos, &relation, err) : LS_OK;
+        bool uses = relation == LS_RELATION_CONTAINS ||
+                    (relation == LS_RELATION_ENDS_BEFORE && t == &v->timelines[v->count - 1]);
+        if (rc == LS_E_CORRUPT) { /* it may yet be repaired from a copy */
+            uses = !is_continued_later(v, t, b);
+            rc = ls_inventory_pass_damage(t, rc, err);
+        }
+        if (b->damage != NULL) { /* its position is unknown, and it may yet be repaired */
+            t->first_needed = 0;
+        } else if (uses && ls_backup_first_part(b, files) < t->first_needed) {
+            t->first_needed = ls_backup_first_part(b, files);
+        }
+    }
+    return rc;
+}
+
+static enum ls_rc remove_backup(const struct ls_backup *b, struct ls_error *err)
+{
+    char *record = ls_ctl_format("%s/backup.json", b->dir);
+    enum ls_rc rc = b->record != NULL ? ls_file_unlink(record, err) : LS_OK;
+
+    free(record);
+    rc = rc != LS_OK ? rc : ls_file_sync_dir(b->dir, err);
+    return rc != LS_OK ? rc : ls_folder_remove(b->dir, false, err);
+}
+
+static enum ls_rc remove_parts(const struct ls_inventory_timeline *t, struct ls_error *err)
+{
+    const struct ls_log_files *files = &t->history.files;
+    enum ls_rc rc = LS_OK;
+
+    for (size_t i = 0; rc == LS_OK && i < t->first_needed; i++) {
+        char *path = ls_log_files_path(files, files->parts[i].number);
+
+        rc = path != NULL ? ls_file_unlink(path, err)
+                          : ls_error_set(err, LS_E_NOMEM, "no memory for a path");
+        free(path);
+    }
+    return rc == LS_OK && t->first_needed == files->count ? ls_folder_remove(files->dir, false, err)
+                                                          : rc;
+}
+
+static bool goes(const struct ls_inventory *v, size_t i)
+{
+    const struct ls_backup *b = &v->backups.items[i];
+
+    return i < v->plan.first_kept || (b->record == NULL && b->damage == NULL);
+}
+
+/* What would be removed, as the command's JSON; NULL on an error. */
+static json_t *plan_prune(struct ls_inventory *v, struct ls_error *err)
+{
+    json_t *names = json_array();
+    uint64_t bytes = v->bucket != NULL ? ls_stock_spare_log(&v->stock, v->plan.first_kept) : 0;
+
+    if (v->bucket != NULL &&
+        ls_stock_unfinished(&v->stock, v->plan.first_kept, names, err) != LS_OK) {
+        json_decref(names);
+        return NULL;
+    }
+    for (size_t i = 0; i < json_array_size(names); i++) {
+        ls_ctl_say(LS_CTL_PLAIN, "Remove the unfinished backup %s.",
+                   json_string_value(json_array_get(names, i)));
+    }
+    for (size_t i = 0; i < v->count; i++) {
+        if (find_needed(v, &v->timelines[i], err) != LS_OK) {
+            json_decref(names);
+            return NULL;
+        }
+        for (size_t part = 0; part < v->timelines[i].first_needed; part++) {
+            bytes += v->timelines[i].history.files.parts[part].bytes;
+        }
+    }
+    for (size_t i = 0; i < v->backups.count; i++) {
+        const struct ls_backup *b = &v->backups.items[i];
+
+        if (goes(v, i)) {
+            ls_ctl_say(LS_CTL_PLAIN, "Remove the %sbackup %s.",
+                       b->damage != NULL   ? "damaged "
+                       : b->record == NULL ? "unfinished "
+                                           : "",
+                       b->name);
+            json_array_append_new(names, ls_ctl_json_text(b->name));
+        }
+    }
+    if (v->plan.doubted > 0) {
+        ls_ctl_say(LS_CTL_PLAIN,
+                   "Keep %zu more, since an unusual pause between backups may be a wrong clock. "
+                   "--keep N removes backups whatever their age.",
+                   v->plan.doubted);
+    }
+    ls_ctl_say(LS_CTL_PLAIN, "Remove %s of log that no remaining backup needs.",
+               ls_ctl_bytes((int64_t)bytes).text);
+    return json_pack("{s:o, s:I}", "backups", names, "log_bytes", (json_int_t)bytes);
+}
+
+static enum ls_rc remove_spare(const struct ls_inventory *v, struct ls_error *err)
+{
+    enum ls_rc rc = LS_OK;
+
+    if (v->bucket != NULL) {
+        return ls_stock_prune(&v->stock, v->plan.first_kept, err);
+    }
+    for (size_t i = 0; rc == LS_OK && i < v->backups.count; i++) {
+        rc = goes(v, i) ? remove_backup(&v->backups.items[i], err) : LS_OK;
+    }
+    for (size_t i = 0; rc == LS_OK && i < v->count; i++) {
+        rc = remove_parts(&v->timelines[i], err);
+    }
+    return rc;
+}
+
+/* Or the backups that go would count as lost. */
+static bool note_prune(const struct ls_inventory *v)
+{
+    struct ls_policy p = {0};
+    struct ls_error ignored;
+    bool noted = true;
+
+    if (v->plan.first_kept > 0 &&
+        ls_policy_read(v->store, v->bucket, NULL, &p, &ignored) == LS_OK) {
+        ls_policy_begin_at(&p, &v->backups, v->plan.first_kept);
+        noted = ls_policy_write(v->store, v->bucket, &p, &ignored) == LS_OK;
+    }
+    ls_policy_free(&p);
+    return noted;
+}
+
+static enum ls_ctl_exit prune(struct ls_inventory *v)
+{
+    enum ls_ctl_exit code = LS_CTL_OK;
+    struct ls_error err = {0};
+    json_t *plan = NULL;
+    int lock = -1;
+    enum ls_rc rc = v->bucket == NULL ? ls_store_lock(v->store, "backups", &lock, &err) : LS_OK;
+
+    rc = rc != LS_OK ? rc : ls_inventory_open(v, &err);
+    v->plan = ls_prune_plan(&v->backups, &v->rule);
+    if (rc == LS_OK && (plan = plan_prune(v, &err)) == NULL) {
+        rc = err.code;
+    }
+    if (rc == LS_OK && ls_ctl_confirm(&code, "Remove them?")) {
+        bool noted = note_prune(v);
+
+        rc = remove_spare(v, &err);
+        if (!noted) { /* the disk may have been full */
+            (void)note_prune(v);
+        }
+    }
+    ls_file_close(lock);
+    if (rc == LS_OK && code == LS_CTL_OK) {
+        v->result = json_incref(plan);
+    }
+    json_decref(plan);
+    return rc == LS_OK ? code : ls_ctl_fail(LS_CTL_FAILED, "Cannot prune: %s", err.text);
+}
+
+enum ls_ctl_exit ls_inventory_prune(const char *store, int64_t keep, int64_t keep_s,
+                                    json_t **result)
+{
+    struct ls_inventory v = {.rule = {keep, keep_s,
+                                      ls_plan.every_us > 0 ? ls_plan.every_us / SECOND_US : DAY_S,
+                                      ls_moment_now()}};
+    enum ls_ctl_exit code = ls_inventory_run(&v, store, prune);
+
+    *result = v.result;
+    return code;
+}
+
+/* `30` is seconds and `6m` minutes, but both are more often meant as days and months. */
+static enum ls_ctl_exit read_period(int64_t *keep_s)
+{
+    const char *text = opt.keep_for;
+    int64_t us = 0;
+
+    if (!ls_ctl_parse_duration(text, &us)) {
+        return ls_ctl_fail(LS_CTL_USAGE, "--keep-for needs a time such as 14d, not '%s'", text);
+    }
+    *keep_s = us / SECOND_US;
+    return *keep_s < DAY_S && strchr("shdn", text[strlen(text) - 1]) == NULL
+               ? ls_ctl_fail(LS_CTL_USAGE,
+                             "--keep-for %s is only %s. Give days, as in 30d, or if so short a "
+                             "time is meant, the unit s, min or h",
+                             text, ls_job_span(*keep_s).text)
+               : LS_CTL_OK;
+}
+
+/* What the schedule keeps must not go by a prune without options. */
+static enum ls_ctl_exit prune_by_policy(struct ls_archive *a, int64_t keep_s, json_t **result)
+{
+    struct ls_source source = ls_source_find(NULL);
+    struct ls_policy *p = &a->policy;
+    char cluster[LS_UUID_STR_SIZE];
+    struct ls_error err = {0};
+    bool is_plain = opt.keep < 0 && keep_s < 0;
+
+    ls_ancestry_cluster(source.dir, source.key_file, cluster);
+    ls_source_free(&source);
+    if (ls_policy_admit(p, a->store, cluster, &err) != LS_OK) {
+        return ls_ctl_fail(LS_CTL_REFUSED, "Nothing was pruned: %s", err.text);
+    }
+    if (ls_store_is_configured(a->store) && ls_plan_read(&err) != LS_OK && is_plain) {
+        return ls_ctl_fail(LS_CTL_USAGE, "%s", err.text);
+    }
+    if (is_plain && ls_plan.keep_us >= 0 && ls_plan_wish_s() == 0 && p->keep_s == 0) {
+        return ls_ctl_fail(LS_CTL_USAGE,
+                           "backup-keep-for is shorter than backup-every. Give a unit, as in 14d");
+    }
+    if (is_plain && !p->chosen && ls_plan_wish_s() > p->keep_s) {
+        p->keep_s = ls_plan_wish_s();
+    }
+    if (!is_plain && ls_policy_retention(p) > keep_s) {
+        ls_ctl_say(LS_CTL_WARN, "This overrides the archive's retention of %s.",
+                   ls_job_span(ls_policy_retention(p)).text);
+    }
+    enum ls_ctl_exit code =
+        ls_inventory_prune(a->store, opt.keep, is_plain ? ls_policy_retention(p) : keep_s, result);
+    /* Or the hold would grow with the archive. */
+    if (code == LS_CTL_OK && is_plain && !ls_ctl_common.dry_run && p->stored == NULL &&
+        p->keep_s > 0 && ls_policy_write(a->store, a->bucket, p, &err) != LS_OK) {
+        ls_ctl_warn("The archive's policy is not stored: %s", err.text);
+    }
+    return code;
+}
+
+static enum ls_ctl_exit run_prune(const struct ls_ctl_list *arguments)
+{
+    char *store = ls_store_choose(arguments);
+    enum ls_ctl_exit code = store != NULL ? LS_CTL_OK : LS_CTL_USAGE;
+    struct ls_archive a = {0};
+    struct ls_error err = {0};
+    json_t *result = NULL;
+    int64_t keep_s = -1;
+
+    if (code == LS_CTL_OK && opt.keep == 0) {
+        code = ls_ctl_fail(LS_CTL_USAGE, "--keep must be at least 1");
+    }
+    code = code != LS_CTL_OK || opt.keep_for == NULL ? code : read_period(&keep_s);
+    if (code == LS_CTL_OK && ls_archive_open(&a, store, -1, &err) != LS_OK) {
+        code =
+            ls_ctl_fail(a.bucket == NULL && ls_bucket_is_url(store) ? LS_CTL_USAGE : LS_CTL_FAILED,
+                        "Cannot prune: %s", err.text);
+    }
+    code = code != LS_CTL_OK ? code : prune_by_policy(&a, keep_s, &result);
+    if (result != NULL) {
+        ls_ctl_print_json(result);
+    }
+    ls_archive_close(&a);
+    free(store);
+    return code;
+}
+
+static const struct ls_ctl_option prune_options[] = {
+    {"keep", "N", "The number of newest backups that stay. Default: 2, or 1 with `--keep-for`.",
+     .number = &opt.keep},
+    {"keep-for", "TIME",
+     "Also keep what a restore to any moment of this last period needs, such as `14d`. Below a day "
+     "it needs the unit `h`, `min` or `s`. Default without `--keep`: the archive's retention.",
+     .text = &opt.keep_for},
+    LS_SOURCE_KEY_OPTION,
+    LS_BUCKET_OPTIONS,
+    {0},
+};
+
+const struct ls_ctl_command ls_ctl_backup_prune_command = {
+    .name = "backup prune",
+    .arguments = "[DIR]",
+    .max_arguments = 1,
+    .summary = "Remove old backups, and the log that only they need",
+    .description =
+        "An incremental backup keeps those below it. Unfinished backups are removed too; in a "
+        "bucket, once they began before all that stay, or a day before the newest. One whose "
+        "`backup.json` is damaged does not count, "
+        "and stays with the whole log until it is older than those that are kept. The archiver can "
+        "keep running. A node of another cluster than the archive's gets the exit code "
+        "4. " LS_STORE_HELP "\n\nThe JSON has the removed `backups` and `log_bytes`.",
+    .options = prune_options,
+    .flags = LS_CTL_CHANGES,
+    .run = run_prune,
+};
