@@ -4,6 +4,7 @@
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/jobs.h"
+#include "plugin/ctl/cluster/wait.h"
 #include "wsrep/os/clock.h"
 
 #include <inttypes.h>
@@ -58,12 +59,12 @@ static bool count_clients(struct ls_ctl_node *n, bool local_too, struct count *c
  * Connections that are opened meanwhile do not come through a load balancer, and have no end. */
 static bool close_idle(struct ls_ctl_node *n, int64_t timeout_us, struct ls_clients *left)
 {
-    int64_t deadline = ls_clock_us() + (timeout_us > CLOSE_US ? timeout_us : CLOSE_US);
+    struct ls_wait wait = ls_wait_begin(timeout_us > CLOSE_US ? timeout_us : CLOSE_US, POLL_US);
     int64_t newest = 0;
     bool ok = true, first = true;
 
     ls_ctl_say(LS_CTL_PLAIN, "Closing the remaining connections between their transactions.");
-    while (ok && left->connected > 0 && ls_clock_us() < deadline && ls_ctl_sleep(POLL_US)) {
+    while (ok && left->connected > 0 && ls_wait_again(&wait)) {
         json_t *rows = ls_ctl_rows(n, "SELECT p.ID AS id, " IS_BUSY " AS busy, " CLIENTS, true),
                *row;
         size_t i;
@@ -100,7 +101,8 @@ static enum ls_ctl_exit fail_in_sql(const struct ls_ctl_node *n, const char *wha
 enum ls_ctl_exit ls_clients_await(struct ls_ctl_node *n, const struct ls_clients_wait *w,
                                   struct ls_clients *left)
 {
-    int64_t deadline = ls_clock_us() + w->timeout_us, arrived_us = 0;
+    struct ls_wait wait = ls_wait_begin(w->timeout_us, POLL_US);
+    int64_t arrived_us = 0;
     struct count c = {0};
     bool writer, quiet;
 
@@ -113,8 +115,7 @@ enum ls_ctl_exit ls_clients_await(struct ls_ctl_node *n, const struct ls_clients
         arrived_us = c.ever != before ? ls_clock_us() : arrived_us;
         quiet = !w->until_quiet || ls_clock_us() - arrived_us >= QUIET_US;
         writer = !w->last && ls_ctl_status_is(n, "lockstep_writer", "ON");
-    } while ((writer || c.clients.connected > 0 || !quiet) && ls_clock_us() < deadline &&
-             ls_ctl_sleep(POLL_US));
+    } while ((writer || c.clients.connected > 0 || !quiet) && ls_wait_again(&wait));
     *left = c.clients;
     if (w->close && !writer && left->connected > 0 && !ls_ctl_interrupted() &&
         !close_idle(n, w->timeout_us, left)) {

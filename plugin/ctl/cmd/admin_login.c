@@ -1,14 +1,13 @@
 /* lockstepctl admin-login: creates the admin login, and tries it on every node. */
 #include "plugin/ctl/cmd/admin_login.h"
 
-#include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/admin_login.h"
 #include "plugin/ctl/cluster/cluster.h"
 #include "plugin/ctl/cluster/facts.h"
 #include "plugin/ctl/cluster/login.h"
+#include "plugin/ctl/cluster/wait.h"
 #include "wsrep/base/text.h"
-#include "wsrep/os/clock.h"
 
 #include <string.h>
 
@@ -29,15 +28,6 @@ static const struct ls_ctl_option options[] = {
      "it as `" LS_CTL_ADMIN_FILE "`.",
      .text = &file},
     {0}};
-
-/* Another node refuses the login until it has applied the statements. */
-static void await_account(struct ls_ctl_node *n, int64_t deadline_us)
-{
-    while (n->mysql == NULL && ls_ctl_login_refused(n) && ls_clock_us() < deadline_us &&
-           ls_ctl_sleep(RETRY_US)) {
-        ls_ctl_connect(n);
-    }
-}
 
 /* Adds a row for each missing node, and returns their number. */
 static size_t add_absent(json_t *rows, const struct ls_ctl_cluster *c)
@@ -64,11 +54,14 @@ static enum ls_ctl_exit try_nodes(void)
 
     ls_ctl_login.accounts = LS_CTL_ADMIN_OVER_TCP;
     ls_ctl_cluster_open(&c);
-    int64_t deadline_us = ls_clock_us() + ls_ctl_common.timeout_us;
+    struct ls_wait wait = ls_wait_begin(ls_ctl_common.timeout_us, RETRY_US);
     for (size_t i = 0; i < c.count; i++) {
         struct ls_ctl_node *n = c.nodes[i];
 
-        await_account(n, deadline_us);
+        /* Another node refuses the login until it has applied the statements. */
+        while (n->mysql == NULL && ls_ctl_login_refused(n) && ls_wait_again(&wait)) {
+            ls_ctl_connect(n);
+        }
         json_array_append_new(rows,
                               json_pack("{s:o,s:o}", "node", ls_ctl_json_text(n->name), "problem",
                                         ls_ctl_json_text(n->mysql == NULL ? n->error : NULL)));

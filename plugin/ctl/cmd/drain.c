@@ -8,8 +8,8 @@
 #include "plugin/ctl/cluster/fenced.h"
 #include "plugin/ctl/cluster/login.h"
 #include "plugin/ctl/cluster/restart_turn.h"
+#include "plugin/ctl/cluster/wait.h"
 #include "plugin/ctl/host/drain.h"
-#include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
 #include "wsrep/os/process.h"
 
@@ -73,10 +73,10 @@ static json_t *find_files(struct ls_ctl_node *n)
 /* In a rolling restart, the previous node was undrained a moment ago. */
 static bool is_last_in_rotation(struct ls_ctl_node *n)
 {
-    int64_t deadline = ls_clock_us() + REPORT_US;
+    struct ls_wait wait = ls_wait_begin(REPORT_US, POLL_US);
 
     while (n->mysql != NULL && ls_ctl_has_quorum(n) && !ls_restart_another_serves(n)) {
-        if (ls_clock_us() >= deadline || !ls_ctl_sleep(POLL_US) || !ls_ctl_refresh(n)) {
+        if (!ls_wait_for_node(&wait, n)) {
             return true;
         }
     }

@@ -3,11 +3,10 @@
 #include "plugin/ctl/cmd/role.h"
 
 #include "gcomm/core/config.h"
-#include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/cluster.h"
 #include "plugin/ctl/cluster/members.h"
-#include "wsrep/os/clock.h"
+#include "plugin/ctl/cluster/wait.h"
 
 #include <mysqld_error.h>
 #include <stdlib.h>
@@ -122,10 +121,11 @@ static struct ls_ctl_node *node_of(const struct ls_ctl_cluster *c, const json_t 
 static void await_node(const struct ls_ctl_cluster *c, const json_t *member, const char *role)
 {
     struct ls_ctl_node *n = node_of(c, member);
-    int64_t deadline_us = ls_clock_us() + CHANGE_US;
+    struct ls_wait wait = ls_wait_begin(CHANGE_US, POLL_US);
 
-    while (n != NULL && ls_ctl_refresh(n) && ls_clock_us() < deadline_us) {
-        if (ls_ctl_status_is(n, "lockstep_role", role) || !ls_ctl_sleep(POLL_US)) {
+    for (bool answers = n != NULL && ls_ctl_refresh(n); answers;
+         answers = ls_wait_for_node(&wait, n)) {
+        if (ls_ctl_status_is(n, "lockstep_role", role)) {
             return;
         }
     }

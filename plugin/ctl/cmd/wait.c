@@ -1,12 +1,12 @@
 /* lockstepctl wait: polls a node until it is synced, through a restart and a state transfer. */
 #include "plugin/ctl/cmd/wait.h"
 
-#include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/cluster.h"
 #include "plugin/ctl/cluster/facts.h"
 #include "plugin/ctl/cluster/login.h"
 #include "plugin/ctl/cluster/members.h"
+#include "plugin/ctl/cluster/wait.h"
 #include "wsrep/os/clock.h"
 
 #include <ctype.h>
@@ -82,7 +82,7 @@ static void report(const char *reason)
 
 static enum ls_ctl_exit poll_node(struct ls_ctl_node *n, char **reason)
 {
-    int64_t start = ls_clock_us();
+    struct ls_wait wait = ls_wait_begin(timeout_us > 0 ? timeout_us : LS_WAIT_FOREVER, POLL_US);
 
     do {
         if (!ls_ctl_refresh(n)) {
@@ -102,11 +102,11 @@ static enum ls_ctl_exit poll_node(struct ls_ctl_node *n, char **reason)
             return LS_CTL_OK;
         }
         report(*reason);
-        if (timeout_us > 0 && ls_clock_us() - start >= timeout_us) {
-            return ls_ctl_fail(LS_CTL_PROBLEM, "Timed out after %s: %s",
-                               ls_ctl_duration(timeout_us).text, *reason);
-        }
-    } while (ls_ctl_sleep(POLL_US));
+    } while (ls_wait_again(&wait));
+    if (wait.end == LS_E_TIMEOUT) {
+        return ls_ctl_fail(LS_CTL_PROBLEM, "Timed out after %s: %s",
+                           ls_ctl_duration(timeout_us).text, *reason);
+    }
     return ls_ctl_fail(LS_CTL_STOPPED, "Interrupted");
 }
 

@@ -3,8 +3,8 @@
 
 #include "gcomm/log/identity.h"
 #include "gcomm/log/log.h"
-#include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cluster/wait.h"
 #include "plugin/ctl/host/enrol.h"
 #include "plugin/ctl/host/service.h"
 #include "plugin/ctl/host/tls_files.h"
@@ -125,7 +125,7 @@ bool ls_setup_arbitrator_keys(struct ls_arbitrator_keys *out)
 /* A member confirms the reload. The pid in its file is checked, since that user may write any. */
 enum ls_rc ls_setup_arbitrator_reload(bool *runs, struct ls_error *err)
 {
-    int64_t deadline_us = ls_clock_us() + RELOAD_US;
+    struct ls_wait wait = ls_wait_begin(RELOAD_US, POLL_US);
     struct ls_arbitrator_keys keys = {0};
     bool confirms = ls_setup_arbitrator_keys(&keys) && keys.member;
     uint32_t pid = keys.pid, reloads = keys.reloads;
@@ -144,7 +144,7 @@ enum ls_rc ls_setup_arbitrator_reload(bool *runs, struct ls_error *err)
     }
     while (rc == LS_OK && confirms && ls_setup_arbitrator_keys(&keys) && keys.pid == pid &&
            keys.reloads == reloads) {
-        if (!ls_ctl_sleep(POLL_US) || ls_clock_us() > deadline_us) {
+        if (!ls_wait_again(&wait)) {
             rc = ls_error_set(err, LS_E_TIMEOUT, "it has not loaded them, and its log says why");
         }
     }
@@ -167,6 +167,20 @@ static enum ls_rc forget_member(const struct ls_setup_member *m, struct ls_error
         rc = rc != LS_OK ? rc : ls_identity_remove(dir, err);
     }
     free(dir);
+    return rc;
+}
+
+enum ls_rc ls_setup_arbitrator_wait(struct ls_wait *wait, const char *what, struct ls_error *err)
+{
+    if (ls_wait_again(wait)) {
+        return LS_OK;
+    }
+    char *advice = ls_setup_log_advice("garb");
+    enum ls_rc rc = wait->end == LS_E_TIMEOUT
+                        ? ls_error_set(err, LS_E_TIMEOUT, "%s. %s, and fix the cause", what, advice)
+                        : ls_error_set(err, LS_E_INTERRUPTED, "interrupted");
+
+    free(advice);
     return rc;
 }
 
@@ -209,7 +223,8 @@ static enum ls_rc await_member(const struct ls_invitation *in, const struct ls_s
                                struct ls_error *err)
 {
     struct ls_enrol_answer *answer = ls_ctl_alloc(sizeof(*answer));
-    int64_t closed_us = ls_clock_us(), deadline = closed_us + JOIN_US;
+    int64_t closed_us = ls_clock_us();
+    struct ls_wait wait = ls_wait_begin(JOIN_US, POLL_US);
     enum ls_rc rc;
 
     /* A start also fails if that of an interrupted command has come first. */
@@ -226,16 +241,8 @@ static enum ls_rc await_member(const struct ls_invitation *in, const struct ls_s
         } else {
             closed_us = ls_clock_us();
         }
-        if (!ls_ctl_sleep(POLL_US)) {
-            rc = ls_error_set(err, LS_E_INTERRUPTED, "interrupted");
-            break;
-        }
-        if (ls_clock_us() > deadline) {
-            char *advice = ls_setup_log_advice("garb");
-            rc = ls_error_set(err, LS_E_TIMEOUT,
-                              "The arbitrator has not become a member. %s, and fix the cause",
-                              advice);
-            free(advice);
+        rc = ls_setup_arbitrator_wait(&wait, "The arbitrator has not become a member", err);
+        if (rc != LS_OK) {
             break;
         }
     }

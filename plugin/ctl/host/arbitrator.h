@@ -2,6 +2,7 @@
 #ifndef LS_CTL_HOST_ARBITRATOR_H
 #define LS_CTL_HOST_ARBITRATOR_H
 
+#include "plugin/ctl/cluster/wait.h"
 #include "plugin/ctl/host/machine.h"
 #include "plugin/ctl/host/tls_identity.h"
 #include "plugin/records/arbitrator_keys.h"
@@ -30,5 +31,7 @@ enum ls_ctl_exit ls_setup_join_arbitrator(const struct ls_invitation *in, struct
 bool ls_setup_arbitrator_keys(struct ls_arbitrator_keys *out);
 /* Has it read its certificate and key again, if it runs. */
 enum ls_rc ls_setup_arbitrator_reload(bool *runs, struct ls_error *err);
+/* As ls_wait_again(). The error of a time-out says what has not happened, and names the log. */
+enum ls_rc ls_setup_arbitrator_wait(struct ls_wait *wait, const char *what, struct ls_error *err);
 
 #endif

@@ -6,6 +6,7 @@
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/login.h"
 #include "plugin/ctl/cluster/members.h"
+#include "plugin/ctl/cluster/wait.h"
 #include "plugin/ctl/host/node_files.h"
 #include "plugin/ctl/os/admin.h"
 #include "sst/state/grastate.h"
@@ -49,7 +50,8 @@ static bool request_force(struct ls_ctl_node *n, const char *site)
 
 enum ls_ctl_exit ls_ctl_force_primary(struct ls_ctl_node *n, size_t arbitrators, const char *site)
 {
-    int64_t deadline = ls_clock_us() + FORCE_US, again = 0;
+    struct ls_wait wait = ls_wait_begin(FORCE_US, POLL_US);
+    int64_t again = 0;
     bool set = false;
 
     /* For some seconds after the loss a node is still Primary, and Galera ignores the option then.
@@ -69,17 +71,17 @@ enum ls_ctl_exit ls_ctl_force_primary(struct ls_ctl_node *n, size_t arbitrators,
             if (!request_force(n, site)) {
                 break;
             }
-            deadline = set ? deadline : ls_clock_us() + FORCE_US;
+            ls_wait_renew_if(&wait, !set);
             again = ls_clock_us() + FORCE_AGAIN_US;
             set = true;
         }
-        if (ls_clock_us() > deadline) {
+        if (!ls_wait_again(&wait) && wait.end == LS_E_TIMEOUT) {
             return ls_ctl_fail(LS_CTL_PROBLEM,
                                "%s has not formed a primary component. Its error log says why, "
                                "after 'cannot form', 'Not forming' or 'Failed to force'",
                                n->name);
         }
-        if (!ls_ctl_sleep(POLL_US)) {
+        if (wait.end != LS_OK) {
             return ls_ctl_fail(LS_CTL_STOPPED, "Interrupted%s",
                                set ? ". The request was made: check 'lockstepctl status'" : "");
         }
@@ -116,18 +118,18 @@ static enum ls_rc mark_log_end(enum ls_recovery_mark which, const json_t *log, c
 
 static enum ls_ctl_exit await_primary(struct ls_ctl_node *n)
 {
-    int64_t heard = ls_clock_us();
+    struct ls_wait wait = ls_wait_begin(SILENCE_US, POLL_US);
 
     while (!ls_ctl_connect(n) || !ls_ctl_has_quorum(n)) {
         if (ls_ctl_login_refused(n)) {
             return ls_ctl_fail(LS_CTL_FAILED, "The server has started, but %s", n->error);
         }
-        heard = n->without_sql ? ls_clock_us() : heard;
-        if (ls_clock_us() - heard > SILENCE_US) {
+        ls_wait_renew_if(&wait, n->without_sql);
+        if (!ls_wait_again(&wait) && wait.end == LS_E_TIMEOUT) {
             return ls_ctl_fail(LS_CTL_PROBLEM, "The node is not primary: %s. See its error log",
                                n->mysql == NULL ? n->error : "it has no quorum");
         }
-        if (!ls_ctl_sleep(POLL_US)) {
+        if (wait.end != LS_OK) {
             return ls_ctl_fail(LS_CTL_STOPPED, "Interrupted. The server goes on starting");
         }
     }

@@ -1,13 +1,12 @@
 /* Creates and removes the disabled file of the local node. */
 #include "plugin/ctl/host/drain.h"
 
-#include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/option_file.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/fenced.h"
 #include "plugin/ctl/cluster/members.h"
+#include "plugin/ctl/cluster/wait.h"
 #include "wsrep/base/disabled.h"
-#include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
 #include "wsrep/os/listen.h"
 
@@ -131,10 +130,10 @@ static bool shows_otherwise(const struct ls_ctl_node *n, bool drained)
  * change. */
 static void await_provider(struct ls_ctl_node *n, bool drained)
 {
-    int64_t deadline = ls_clock_us() + REPORT_US;
+    struct ls_wait wait = ls_wait_begin(REPORT_US, POLL_US / 4);
 
     while (n->mysql != NULL && !ls_ctl_common.dry_run && shows_otherwise(n, drained) &&
-           ls_clock_us() < deadline && ls_ctl_sleep(POLL_US / 4) && ls_ctl_refresh(n)) {
+           ls_wait_for_node(&wait, n)) {
     }
 }
 

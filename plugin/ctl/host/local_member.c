@@ -4,12 +4,12 @@
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/login.h"
+#include "plugin/ctl/cluster/wait.h"
 #include "plugin/ctl/host/arbitrator.h"
 #include "plugin/ctl/host/server.h"
 #include "plugin/ctl/host/service.h"
 #include "plugin/ctl/host/tls_files.h"
 #include "plugin/ctl/os/host.h"
-#include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
 
 #include <errmsg.h>
@@ -26,7 +26,7 @@ static enum ls_rc take_lock(int *fd, struct ls_error *err)
 
     rc = rc != LS_OK ? rc : ls_file_open_dir(LS_SETUP_CA_DIR, fd, err);
     while (rc == LS_OK && (rc = ls_file_lock(*fd, LS_SETUP_CA_DIR, err)) == LS_E_BUSY) {
-        rc = ls_ctl_sleep(POLL_US) ? LS_OK : ls_error_set(err, LS_E_INTERRUPTED, "interrupted");
+        rc = ls_wait_pause(POLL_US, err);
     }
     return rc;
 }
@@ -90,11 +90,10 @@ enum ls_rc ls_setup_local_will_change(struct ls_error *err)
 /* A loaded host may take longer than any time-out, for the login too. */
 static enum ls_rc reload_server(struct ls_ctl_node *n, bool *runs, struct ls_error *err)
 {
-    int64_t deadline_us = ls_clock_us() + CONNECT_US;
+    struct ls_wait wait = ls_wait_begin(CONNECT_US, POLL_US);
 
     while (n->mysql == NULL && ls_setup_server_runs() && !ls_ctl_connect(n) &&
-           n->error_number == CR_SERVER_LOST && ls_clock_us() < deadline_us &&
-           ls_ctl_sleep(POLL_US)) {
+           n->error_number == CR_SERVER_LOST && ls_wait_again(&wait)) {
     }
     *runs = n->mysql != NULL || ls_setup_server_runs();
     n->timeout_us = 0;

@@ -9,11 +9,11 @@
 #include "plugin/ctl/cluster/clients.h"
 #include "plugin/ctl/cluster/login.h"
 #include "plugin/ctl/cluster/restart_turn.h"
+#include "plugin/ctl/cluster/wait.h"
 #include "plugin/ctl/host/drain.h"
 #include "plugin/ctl/host/node_files.h"
 #include "plugin/ctl/host/service.h"
 #include "plugin/ctl/os/host.h"
-#include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
 #include "wsrep/os/listen.h"
 
@@ -145,17 +145,18 @@ static char *try_turn(struct ls_ctl_node *n, bool force, bool *queued)
 
 static enum ls_ctl_exit await_turn(struct ls_ctl_node *n, const struct ls_restart *r)
 {
-    int64_t since = ls_clock_us(), limit_us = r->timeout_us > 0 ? r->timeout_us : SPARE_US;
+    struct ls_wait wait = ls_wait_begin(r->timeout_us > 0 ? r->timeout_us : SPARE_US, POLL_US);
     enum ls_ctl_exit code = LS_CTL_OK;
     char *why, *reported = ls_ctl_format("%s", "");
     bool queued, hopeless = false;
 
     while (code == LS_CTL_OK && (why = try_turn(n, r->force, &queued)) != NULL) {
-        since = queued && r->timeout_us == 0 ? ls_clock_us() : since;
+        ls_wait_renew_if(&wait, queued && r->timeout_us == 0);
         hopeless = ls_ctl_status_number(n, "lockstep_expected_size", 0) == 1 || ls_ctl_has_left(n);
         if (n->error_number == ER_SPECIFIC_ACCESS_DENIED_ERROR) {
             code = ls_ctl_fail(LS_CTL_FAILED, "%s: %s", n->name, n->error);
-        } else if (ls_ctl_common.dry_run || hopeless || ls_clock_us() - since >= limit_us) {
+        } else if (ls_ctl_common.dry_run || hopeless ||
+                   (!ls_wait_again(&wait) && wait.end == LS_E_TIMEOUT)) {
             code = ls_ctl_fail(LS_CTL_REFUSED, "Not restarting %s: %s%s", n->name, why,
                                queued ? "" : ". To restart it all the same, add --force");
         } else if (strcmp(why, reported) != 0) {
@@ -163,7 +164,7 @@ static enum ls_ctl_exit await_turn(struct ls_ctl_node *n, const struct ls_restar
         }
         free(reported);
         reported = why;
-        if (code == LS_CTL_OK && !ls_ctl_sleep(POLL_US)) {
+        if (code == LS_CTL_OK && wait.end != LS_OK) {
             code = ls_ctl_fail(LS_CTL_STOPPED, "Interrupted. %s was not restarted", n->name);
         } else if (code == LS_CTL_OK && !ls_ctl_refresh(n) && !ls_ctl_connect(n)) {
             code = ls_ctl_fail(LS_CTL_FAILED, "%s: %s", n->name, n->error);

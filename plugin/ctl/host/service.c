@@ -6,6 +6,7 @@
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/login.h"
 #include "plugin/ctl/cluster/members.h"
+#include "plugin/ctl/cluster/wait.h"
 #include "plugin/ctl/host/node_files.h"
 #include "plugin/ctl/os/admin.h"
 #include "plugin/ctl/os/child.h"
@@ -211,8 +212,7 @@ enum ls_rc ls_setup_server_stop(struct ls_error *err)
             ls_child_terminate(pid);
             asked = pid;
         }
-        ls_ctl_sleep(POLL_US);
-        rc = ls_ctl_interrupted() ? LS_E_INTERRUPTED : rc;
+        rc = ls_wait_pause(POLL_US, err);
     }
     return ls_ctl_interrupted() ? ls_error_set(err, LS_E_INTERRUPTED, "interrupted") : rc;
 }
@@ -254,7 +254,7 @@ static enum ls_rc watch_server(struct watch *w, const struct ls_ctl_node *n, str
                                            : "the node is catching up");
         w->reported_us = now;
     }
-    return ls_ctl_sleep(POLL_US) ? LS_OK : ls_error_set(err, LS_E_INTERRUPTED, "interrupted");
+    return ls_wait_pause(POLL_US, err);
 }
 
 /* Without systemd, nothing else makes the directory of Debian's socket and pid file. The server
@@ -296,7 +296,7 @@ enum ls_rc ls_setup_server_start(struct ls_ctl_node *n, struct ls_error *err)
 
 enum ls_rc ls_setup_server_start_plain(struct ls_ctl_node *n, struct ls_error *err)
 {
-    int64_t ran_us = ls_clock_us();
+    struct ls_wait wait = ls_wait_begin(GONE_US, POLL_US);
     struct ls_setup_start s = {0};
     enum ls_rc rc = LS_OK;
 
@@ -305,13 +305,13 @@ enum ls_rc ls_setup_server_start_plain(struct ls_ctl_node *n, struct ls_error *e
         rc = launch_server(&s, err);
     }
     while (rc == LS_OK && !(ls_ctl_connect(n) && (s.pid == 0 || !uses_systemd()))) {
-        ran_us = ls_setup_server_runs() ? ls_clock_us() : ran_us;
+        ls_wait_renew_if(&wait, ls_setup_server_runs());
         rc = ls_ctl_login_refused(n)
                  ? ls_error_set(err, LS_E_IO, "The server runs, but %.400s", n->error)
-             : ls_clock_us() - ran_us > GONE_US
+             : ls_wait_again(&wait) ? ls_setup_start_check(&s, err)
+             : wait.end == LS_E_TIMEOUT
                  ? fail_with_log("mariadb", LS_E_IO, "The server does not run", err)
-             : !ls_ctl_sleep(POLL_US) ? ls_error_set(err, LS_E_INTERRUPTED, "interrupted")
-                                      : ls_setup_start_check(&s, err);
+                 : ls_error_set(err, LS_E_INTERRUPTED, "interrupted");
     }
     free(s.log);
     return rc;

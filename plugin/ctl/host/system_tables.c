@@ -2,8 +2,8 @@
  * may be a repeated one. */
 #include "plugin/ctl/host/system_tables.h"
 
-#include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cluster/wait.h"
 #include "plugin/ctl/host/node_files.h"
 #include "plugin/ctl/host/server.h"
 #include "plugin/ctl/host/tls_files.h"
@@ -119,9 +119,8 @@ enum ls_rc ls_setup_upgrade_run(struct ls_ctl_node *n, struct ls_error *err)
     enum ls_rc rc =
         ls_child_start(&(struct ls_child_plan){argv, LOG_FILE, password, NULL}, &pid, err);
     while (rc == LS_OK && !ls_child_has_ended(pid, &succeeded)) {
-        if (!ls_ctl_sleep(POLL_US)) {
+        if ((rc = ls_wait_pause(POLL_US, err)) != LS_OK) {
             ls_child_kill(pid);
-            rc = ls_error_set(err, LS_E_INTERRUPTED, "interrupted");
         }
     }
     if (rc == LS_OK && (!succeeded || ls_setup_upgrade_is_due(n))) {

@@ -8,9 +8,9 @@
 
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cluster/wait.h"
 #include "plugin/ctl/host/machine.h"
 #include "plugin/ctl/host/tls_files.h"
-#include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
 
 #include <stdlib.h>
@@ -38,7 +38,7 @@ static enum ls_ctl_exit await_record(struct ls_setup_local *l, const struct ls_s
                                      const struct ls_key_list *revoked)
 {
     enum ls_ctl_exit code = ls_setup_local_reload(l, NULL);
-    int64_t deadline_us = ls_clock_us() + RECORD_US;
+    struct ls_wait wait = ls_wait_begin(RECORD_US, POLL_US);
 
     while (code == LS_CTL_OK) {
         ls_setup_local_refresh(l);
@@ -46,7 +46,7 @@ static enum ls_ctl_exit await_record(struct ls_setup_local *l, const struct ls_s
             (revoked == NULL || has_all(&l->trust.keys.revoked, revoked))) {
             break;
         }
-        if (!ls_ctl_sleep(POLL_US) || ls_clock_us() > deadline_us) {
+        if (!ls_wait_again(&wait)) {
             code = ls_ctl_fail(ls_ctl_interrupted() ? LS_CTL_STOPPED : LS_CTL_PROBLEM,
                                "The cluster has not recorded the change yet. Check that this "
                                "machine is a member with the files in %s, and repeat this command",

@@ -12,6 +12,7 @@
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/moment.h"
 #include "plugin/ctl/cluster/jobs.h"
+#include "plugin/ctl/cluster/wait.h"
 #include "plugin/problems/backup.h"
 #include "plugin/problems/jobs.h"
 #include "wsrep/os/clock.h"
@@ -59,10 +60,9 @@ static bool is_stalled(const json_t *state, int64_t seqno)
 static json_t *read_state(const char *store, int64_t seqno, struct ls_error *err)
 {
     json_t *state = ls_store_read_json(store, "log/state.json", err);
+    struct ls_wait wait = ls_wait_begin(POLLS * POLL_US, POLL_US);
 
-    for (int polls = 0; polls < POLLS && is_stalled(state, seqno) &&
-                        age_s(state, "updated") <= LATE_S && ls_ctl_sleep(POLL_US);
-         polls++) {
+    while (is_stalled(state, seqno) && age_s(state, "updated") <= LATE_S && ls_wait_again(&wait)) {
         json_decref(state);
         state = ls_store_read_json(store, "log/state.json", err);
     }

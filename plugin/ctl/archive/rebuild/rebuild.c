@@ -11,9 +11,9 @@
 #include "plugin/ctl/archive/store/checksums.h"
 #include "plugin/ctl/archive/store/timelines.h"
 #include "plugin/ctl/archive/store/unpack.h"
-#include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/moment.h"
 #include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cluster/wait.h"
 #include "plugin/ctl/host/disk_space.h"
 #include "plugin/ctl/os/folder.h"
 #include "wsrep/base/text.h"
@@ -223,7 +223,7 @@ static char *find_later_commits(const struct ls_rebuild *r)
 static void extend(struct ls_rebuild *r)
 {
     const struct ls_restore_goal *g = &r->goal;
-    int64_t deadline_us = ls_clock_us() + (r->waits ? OUTCOME_WAIT_US : 0);
+    struct ls_wait wait = ls_wait_begin(r->waits ? OUTCOME_WAIT_US : 0, POLL_US / 4);
     struct ls_error why;
     enum ls_rc rc;
 
@@ -233,7 +233,7 @@ static void extend(struct ls_rebuild *r)
     do {
         rc = ls_route_extend(g, r->source.dir, r->source.key_file, &r->route, &why);
     } while (r->ancestry.has_log && (r->route.open != 0 || r->route.seqno < r->committed) &&
-             ls_clock_us() < deadline_us && ls_ctl_sleep(POLL_US / 4));
+             ls_wait_again(&wait));
     bool failed = rc != LS_OK && rc != LS_E_NOTFOUND;
     char *later = failed || r->route.open != 0 ? NULL : find_later_commits(r);
     if (failed) {
@@ -311,25 +311,28 @@ static bool is_on_its_way(const struct ls_rebuild *r)
 
 enum ls_rc ls_rebuild_plan(struct ls_rebuild *r, struct ls_error *err)
 {
-    int64_t deadline_us = ls_clock_us() + WAIT_US;
+    struct ls_wait wait = ls_wait_begin(WAIT_US, POLL_US);
     enum ls_rc rc = plan_from_archive(r, err);
 
     for (int round = 0; (rc == LS_E_NOTFOUND || rc == LS_E_EXISTS) && is_on_its_way(r); round++) {
         if (round == 0) {
             ls_ctl_warn("The archive ends at seqno %" PRId64 ". Waiting for the archiver",
                         r->route.seqno);
-        } else if (ls_clock_us() > deadline_us && r->ancestry.has_log) {
+        }
+        ls_wait_renew_if(&wait, round == 0);
+        if (!ls_wait_again(&wait) && wait.end == LS_E_INTERRUPTED) {
+            return ls_error_set(err, LS_E_INTERRUPTED, "interrupted");
+        }
+        if (wait.end != LS_OK && r->ancestry.has_log) {
             return ls_error_set(err, rc,
                                 "the archive stays at seqno %" PRId64
                                 ", and this node is at %" PRId64
                                 ". Check that lockstep-archive.service runs, or run 'lockstepctl "
                                 "archive --once'",
                                 r->route.seqno, r->ancestry.last.seqno);
-        } else if (ls_clock_us() > deadline_us) {
-            break;
         }
-        if (!ls_ctl_sleep(POLL_US)) {
-            return ls_error_set(err, LS_E_INTERRUPTED, "interrupted");
+        if (wait.end != LS_OK) {
+            break;
         }
         r->refreshed = false;
         rc = plan_from_archive(r, err);

@@ -7,6 +7,7 @@
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/option_file.h"
 #include "plugin/ctl/cluster/login.h"
+#include "plugin/ctl/cluster/wait.h"
 #include "plugin/ctl/host/argv.h"
 #include "plugin/ctl/os/child.h"
 #include "plugin/ctl/os/folder.h"
@@ -198,7 +199,7 @@ static enum ls_rc bootstrap(struct ls_scratch *s, struct ls_error *err)
                 port, port);
     rc = launch(s, &purpose, err);
     while (rc == LS_OK && (rc = ls_scratch_log_in(s, err)) == LS_OK && !ls_ctl_is_synced(s->node)) {
-        rc = ls_ctl_sleep(POLL_US) ? LS_OK : ls_error_set(err, LS_E_INTERRUPTED, "interrupted");
+        rc = ls_wait_pause(POLL_US, err);
     }
     return rc;
 }

@@ -4,11 +4,11 @@
  * certificate each show whether their step is done, so a repeated command goes on from there. */
 #include "plugin/ctl/cmd/adopt/adopt.h"
 
-#include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/admin_login.h"
 #include "plugin/ctl/cluster/members.h"
 #include "plugin/ctl/cluster/restart_turn.h"
+#include "plugin/ctl/cluster/wait.h"
 #include "plugin/ctl/cmd/adopt/arbitrator.h"
 #include "plugin/ctl/cmd/adopt/option_file.h"
 #include "plugin/ctl/host/node_options.h"
@@ -23,7 +23,6 @@
 #include "plugin/ctl/host/tls_use.h"
 #include "plugin/ctl/os/host.h"
 #include "wsrep/base/text.h"
-#include "wsrep/os/clock.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -317,9 +316,9 @@ static enum ls_ctl_exit resume(struct adoption *a)
  * that are adopted at the same time from restarting meanwhile. */
 static enum ls_ctl_exit await_all(struct adoption *a)
 {
-    int64_t since_us = ls_clock_us();
+    struct ls_wait wait = ls_wait_begin(SETTLE_US, POLL_US);
 
-    while (ls_clock_us() - since_us < SETTLE_US) {
+    do {
         bool turns = refresh(a) && ls_restart_takes_turns(a->n);
         enum ls_restart_turn turn = turns ? ls_restart_turn(a->n, NULL) : LS_TURN_OURS;
         bool whole = a->trust.current && a->trust.missing == 0;
@@ -332,10 +331,10 @@ static enum ls_ctl_exit await_all(struct adoption *a)
         } else if (turns && turn >= LS_TURN_OURS) {
             (void)ls_restart_end_turn(a->n);
         }
-        since_us = turn == LS_TURN_OTHERS ? ls_clock_us() : since_us;
-        if (!ls_ctl_sleep(POLL_US)) {
-            return ls_ctl_fail(LS_CTL_STOPPED, "Interrupted. Repeat the command to finish");
-        }
+        ls_wait_renew_if(&wait, turn == LS_TURN_OTHERS);
+    } while (ls_wait_again(&wait));
+    if (wait.end == LS_E_INTERRUPTED) {
+        return ls_ctl_fail(LS_CTL_STOPPED, "Interrupted. Repeat the command to finish");
     }
     return ls_ctl_fail(
         LS_CTL_PROBLEM,
@@ -384,14 +383,14 @@ static bool has_settled(const struct adoption *a)
 
 static enum ls_ctl_exit settle(struct adoption *a)
 {
-    int64_t deadline_us = ls_clock_us() + SETTLE_US;
+    struct ls_wait wait = ls_wait_begin(SETTLE_US, POLL_US);
     struct ls_error err;
 
     while (!refresh(a) || !has_settled(a)) {
-        if (!ls_ctl_sleep(POLL_US) || ls_clock_us() > deadline_us) {
+        if (!ls_wait_again(&wait)) {
             char *advice = ls_setup_log_advice("mariadb");
 
-            ls_error_set(&err, ls_ctl_interrupted() ? LS_E_INTERRUPTED : LS_E_TIMEOUT,
+            ls_error_set(&err, wait.end,
                          "The node has not reached all others with its new certificate. %s, and "
                          "compare the clocks of the machines",
                          advice);

@@ -3,8 +3,8 @@
 #include "plugin/ctl/cmd/adopt/arbitrator.h"
 
 #include "gcomm/options/cluster_url.h"
-#include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cluster/wait.h"
 #include "plugin/ctl/host/node_options.h"
 #include "plugin/ctl/host/service.h"
 #include "plugin/ctl/host/tls_adoption.h"
@@ -15,7 +15,6 @@
 #include "plugin/ctl/os/child.h"
 #include "plugin/ctl/os/host.h"
 #include "wsrep/base/text.h"
-#include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
 
 #include <stdlib.h>
@@ -115,24 +114,10 @@ static enum ls_ctl_exit describe(const struct running *r, struct ls_setup_member
 
 /* ---- the steps ---- */
 
-static enum ls_rc pause_until(int64_t deadline_us, const char *what, struct ls_error *err)
-{
-    if (!ls_ctl_sleep(POLL_US)) {
-        return ls_error_set(err, LS_E_INTERRUPTED, "interrupted");
-    }
-    if (ls_clock_us() < deadline_us) {
-        return LS_OK;
-    }
-    char *advice = ls_setup_log_advice("garb");
-    ls_error_set(err, LS_E_TIMEOUT, "%s. %s, and fix the cause", what, advice);
-    free(advice);
-    return LS_E_TIMEOUT;
-}
-
 /* It leaves in order, so the other members keep their quorum. */
 static enum ls_rc stop(int pid, struct ls_error *err)
 {
-    int64_t deadline_us = ls_clock_us() + WAIT_US;
+    struct ls_wait wait = ls_wait_begin(WAIT_US, POLL_US);
     enum ls_rc rc = LS_OK;
 
     ls_ctl_say(LS_CTL_PLAIN, "Stopping the arbitrator");
@@ -144,7 +129,7 @@ static enum ls_rc stop(int pid, struct ls_error *err)
         ls_child_terminate(pid);
     }
     while (rc == LS_OK && ls_host_is_process(pid, "garbd")) {
-        rc = pause_until(deadline_us, "The arbitrator has not stopped", err);
+        rc = ls_setup_arbitrator_wait(&wait, "The arbitrator has not stopped", err);
     }
     return rc;
 }
@@ -167,7 +152,7 @@ static bool has_rejoined(struct ls_setup_trust *trust)
 static enum ls_rc start(bool runs, struct ls_setup_trust *trust, struct ls_error *err)
 {
     const char *argv[] = {"garb-systemd", NULL};
-    int64_t deadline_us = ls_clock_us() + WAIT_US;
+    struct ls_wait wait = ls_wait_begin(WAIT_US, POLL_US);
     struct ls_setup_start s = {0};
     enum ls_rc rc = LS_OK;
 
@@ -181,7 +166,7 @@ static enum ls_rc start(bool runs, struct ls_setup_trust *trust, struct ls_error
         rc = ls_setup_start_check(&s, err);
         rc = rc != LS_OK && ls_host_find_process("garbd", NULL) == 0
                  ? rc
-                 : pause_until(deadline_us, "The arbitrator has not become a member", err);
+                 : ls_setup_arbitrator_wait(&wait, "The arbitrator has not become a member", err);
     }
     free(s.log);
     return rc;

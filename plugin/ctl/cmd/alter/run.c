@@ -2,8 +2,8 @@
 #include "plugin/ctl/cmd/alter/run.h"
 
 #include "plugin/ctl/cli/interrupt.h"
+#include "plugin/ctl/cluster/wait.h"
 #include "wsrep/base/text.h"
-#include "wsrep/os/clock.h"
 
 #include <mysqld_error.h>
 #include <stdio.h>
@@ -105,16 +105,16 @@ static bool repeat(struct ls_alter_run *r, json_t **rows, const char *what, cons
                    va_list args)
 {
     struct ls_ctl_buf sql = {0};
-    int64_t deadline_us = 0;
+    struct ls_wait wait = ls_wait_begin(REPEAT_FOR_US, REPEAT_PAUSE_US);
     bool ok;
 
     ls_ctl_buf_vsql(&sql, fmt, args);
-    for (;;) {
+    for (bool first = true;; first = false) {
         ok = rows != NULL ? (*rows = ls_ctl_rows(r->node, "%s", sql.text)) != NULL
                           : ls_ctl_exec(r->node, "%s", sql.text);
-        deadline_us = deadline_us != 0 ? deadline_us : ls_clock_us() + REPEAT_FOR_US;
+        ls_wait_renew_if(&wait, first);
         if (ok || !(ls_alter_conflicted(r->node) || ls_alter_undecided(r->node)) ||
-            ls_clock_us() > deadline_us || !ls_ctl_sleep(REPEAT_PAUSE_US)) {
+            !ls_wait_again(&wait)) {
             break;
         }
     }

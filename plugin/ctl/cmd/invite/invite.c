@@ -2,9 +2,9 @@
  */
 #include "plugin/ctl/cmd/invite/invite.h"
 
-#include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/cluster.h"
+#include "plugin/ctl/cluster/wait.h"
 #include "plugin/ctl/cmd/invite/listener.h"
 #include "plugin/ctl/host/enrol.h"
 #include "plugin/ctl/host/node_options.h"
@@ -67,7 +67,7 @@ static enum ls_rc start_listener(uint16_t port, struct ls_error *err)
 {
     char *option = ls_ctl_format("--listen-port=%u", port), *self = ls_host_own_program();
     const char *const argv[] = {self, "invite", "--serve", option, NULL};
-    int64_t deadline = ls_clock_us() + START_US;
+    struct ls_wait wait = ls_wait_begin(START_US, POLL_US);
     struct ls_address local = {.host = "127.0.0.1", .port = port};
     bool succeeded;
     int pid = 0;
@@ -75,8 +75,7 @@ static enum ls_rc start_listener(uint16_t port, struct ls_error *err)
                                  : ls_error_set(err, LS_E_IO, "Cannot find this program in /proc");
 
     while (rc == LS_OK && ls_pinned_probe(&local, SECOND_US, NULL) != LS_OK) {
-        if (ls_child_has_ended(pid, &succeeded) || ls_clock_us() > deadline ||
-            !ls_ctl_sleep(POLL_US)) {
+        if (ls_child_has_ended(pid, &succeeded) || !ls_wait_again(&wait)) {
             rc = ls_error_set(err, LS_E_IO, "The listener has not started. Read " LOG_FILE);
         }
     }

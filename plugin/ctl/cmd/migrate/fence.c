@@ -9,6 +9,7 @@
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/fenced.h"
+#include "plugin/ctl/cluster/wait.h"
 #include "plugin/ctl/cmd/migrate/findings.h"
 #include "plugin/ctl/cmd/migrate/plan.h"
 #include "plugin/ctl/cmd/migrate/steps.h"
@@ -100,7 +101,7 @@ static enum ls_ctl_exit fail_wait(const struct ls_ctl_cluster *c, const char *wh
 
 static enum ls_ctl_exit await(struct ls_ctl_cluster *c, condition *holds, const char *what)
 {
-    int64_t deadline_us = ls_clock_us() + timeout_us;
+    struct ls_wait wait = ls_wait_begin(timeout_us, POLL_US);
 
     do {
         ls_migrate_refresh(c);
@@ -113,11 +114,9 @@ static enum ls_ctl_exit await(struct ls_ctl_cluster *c, condition *holds, const 
         if (holds(c)) {
             return LS_CTL_OK;
         }
-        if (ls_clock_us() >= deadline_us) {
-            return fail_wait(c, what);
-        }
-    } while (ls_ctl_sleep(POLL_US));
-    return ls_ctl_fail(LS_CTL_STOPPED, "Interrupted. " WAY_OUT);
+    } while (ls_wait_again(&wait));
+    return wait.end == LS_E_TIMEOUT ? fail_wait(c, what)
+                                    : ls_ctl_fail(LS_CTL_STOPPED, "Interrupted. " WAY_OUT);
 }
 
 /* ---- on all nodes at once ---- */

@@ -2,9 +2,9 @@
  * writes were impossible. */
 #include "plugin/ctl/cmd/migrate/verify.h"
 
-#include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/login.h"
+#include "plugin/ctl/cluster/wait.h"
 #include "plugin/ctl/cmd/migrate/plan.h"
 #include "wsrep/os/clock.h"
 
@@ -122,7 +122,8 @@ static enum ls_ctl_exit look(struct ls_ctl_cluster *c, struct ls_migrate_plan *p
 
 static enum ls_ctl_exit await_cluster(struct ls_ctl_cluster *c, struct ls_migrate_plan *plan)
 {
-    int64_t deadline_us = ls_clock_us() + timeout_us, committed = LS_SEQNO_UNDEFINED;
+    struct ls_wait wait = ls_wait_begin(timeout_us, POLL_US);
+    int64_t committed = LS_SEQNO_UNDEFINED;
     enum ls_ctl_exit code = LS_CTL_OK;
     char *reported = NULL;
 
@@ -139,13 +140,13 @@ static enum ls_ctl_exit await_cluster(struct ls_ctl_cluster *c, struct ls_migrat
         if (code != LS_CTL_OK || reason == NULL) {
             break;
         }
-        if (ls_clock_us() >= deadline_us) {
+        if (ls_wait_again(&wait)) {
+            ls_migrate_refresh(c);
+        } else if (wait.end == LS_E_TIMEOUT) {
             code = ls_ctl_fail(LS_CTL_PROBLEM, "Timed out after %s: %s",
                                ls_ctl_duration(timeout_us).text, reason);
-        } else if (!ls_ctl_sleep(POLL_US)) {
-            code = ls_ctl_fail(LS_CTL_STOPPED, "Interrupted");
         } else {
-            ls_migrate_refresh(c);
+            code = ls_ctl_fail(LS_CTL_STOPPED, "Interrupted");
         }
     }
     free(reported);

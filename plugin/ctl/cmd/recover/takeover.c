@@ -3,14 +3,13 @@
 #include "plugin/ctl/cmd/recover/takeover.h"
 
 #include "plugin/ctl/archive/history/source.h"
-#include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/moment.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/members.h"
 #include "plugin/ctl/cluster/scheduled_events.h"
 #include "plugin/ctl/cluster/survivors.h"
+#include "plugin/ctl/cluster/wait.h"
 #include "plugin/ctl/host/node_files.h"
-#include "wsrep/os/clock.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -173,11 +172,10 @@ enum ls_ctl_exit ls_ctl_takeover_check(const json_t *source, const struct ls_ctl
 
 void ls_ctl_takeover_conclude(const json_t *plan, const json_t *source, struct ls_ctl_node *primary)
 {
-    int64_t deadline_us = ls_clock_us() + VOTERS_US;
+    struct ls_wait wait = ls_wait_begin(VOTERS_US, POLL_US);
     size_t expected = count_expected(plan, source);
 
-    while (count_voters(primary) < expected && ls_clock_us() < deadline_us &&
-           ls_ctl_sleep(POLL_US) && ls_ctl_refresh(primary)) {
+    while (count_voters(primary) < expected && ls_wait_for_node(&wait, primary)) {
     }
     size_t voters = count_voters(primary);
     ls_ctl_say(voters < expected ? LS_CTL_WARN : LS_CTL_GOOD,

@@ -8,11 +8,11 @@
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/facts.h"
 #include "plugin/ctl/cluster/members.h"
+#include "plugin/ctl/cluster/wait.h"
 #include "plugin/ctl/cmd/remove/logins.h"
 #include "plugin/ctl/host/tls_trust.h"
 #include "plugin/ctl/host/tls_use.h"
 #include "plugin/problems/missing.h"
-#include "wsrep/os/clock.h"
 
 #include <mysqld_error.h>
 #include <stdlib.h>
@@ -194,13 +194,13 @@ static enum ls_ctl_exit fail_on(const struct ls_ctl_node *n)
 
 static enum ls_ctl_exit evict(struct ls_ctl_node *agent, const char *uuid)
 {
-    int64_t deadline_us = ls_clock_us() + EVICT_US;
+    struct ls_wait wait = ls_wait_begin(EVICT_US, POLL_US);
 
     if (!ls_ctl_set_provider_option(agent, "evs.evict", uuid)) {
         return fail_on(agent);
     }
     while (standing_of(agent, uuid) == MEMBER) {
-        if (!ls_ctl_sleep(POLL_US) || ls_clock_us() > deadline_us) {
+        if (!ls_wait_again(&wait)) {
             return ls_ctl_fail(ls_ctl_interrupted() ? LS_CTL_STOPPED : LS_CTL_PROBLEM,
                                "The node is still a member, and is evicted once a quorum confirms "
                                "that. See 'lockstepctl status', and repeat this command");

@@ -11,8 +11,8 @@
 #include "plugin/ctl/cluster/jobs.h"
 #include "plugin/ctl/cluster/members.h"
 #include "plugin/ctl/cluster/scheduled_events.h"
+#include "plugin/ctl/cluster/wait.h"
 #include "wsrep/base/text.h"
-#include "wsrep/os/clock.h"
 
 #include <mysqld_error.h>
 #include <stdio.h>
@@ -143,22 +143,19 @@ static bool is_done(struct switchover *s)
 /* LS_CTL_PROBLEM, and nothing is printed, if the time is up. */
 static enum ls_ctl_exit await(struct switchover *s, bool (*holds)(struct switchover *))
 {
-    int64_t deadline_us = ls_clock_us() + s->timeout_us;
+    struct ls_wait wait = ls_wait_begin(s->timeout_us, POLL_US);
 
-    while (!holds(s)) {
-        if (ls_clock_us() > deadline_us) {
-            return LS_CTL_PROBLEM;
-        }
-        if (!ls_ctl_sleep(POLL_US)) {
-            return ls_ctl_fail(LS_CTL_STOPPED, "Interrupted. Repeat the command to go on");
-        }
-        if (!ls_ctl_refresh(s->node)) {
-            return ls_ctl_fail(LS_CTL_FAILED, "%s: %s. Repeat the command on another node",
-                               s->node->name, s->node->error);
-        }
+    while (!holds(s) && ls_wait_for_node(&wait, s->node)) {
         survey(s);
     }
-    return LS_CTL_OK;
+    if (wait.end == LS_E_INTERRUPTED) {
+        return ls_ctl_fail(LS_CTL_STOPPED, "Interrupted. Repeat the command to go on");
+    }
+    if (wait.end == LS_E_CLOSED) {
+        return ls_ctl_fail(LS_CTL_FAILED, "%s: %s. Repeat the command on another node",
+                           s->node->name, s->node->error);
+    }
+    return wait.end == LS_OK ? LS_CTL_OK : LS_CTL_PROBLEM;
 }
 
 static enum ls_ctl_exit report_unsettled(const struct switchover *s, enum ls_ctl_exit code)

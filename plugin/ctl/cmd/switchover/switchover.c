@@ -2,10 +2,10 @@
 #include "plugin/ctl/cmd/switchover/switchover.h"
 
 #include "gcomm/core/config.h"
-#include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/cluster.h"
 #include "plugin/ctl/cluster/members.h"
+#include "plugin/ctl/cluster/wait.h"
 #include "plugin/ctl/cmd/switchover/site.h"
 #include "wsrep/os/clock.h"
 
@@ -82,14 +82,13 @@ static const char *why_unfit(const json_t *m)
 /* NULL after printing why not. The node may have been undrained a moment ago. */
 static json_t *find_target(struct ls_ctl_node *n, const char *name, enum ls_ctl_exit *code)
 {
-    int64_t deadline = ls_clock_us() + REPORT_US;
+    struct ls_wait wait = ls_wait_begin(REPORT_US, POLL_US);
     json_t *m = NULL;
 
     do {
         json_decref(m);
         m = member_with(n, "name", name);
-    } while (ls_ctl_member_is(m, "drained") && ls_clock_us() < deadline && ls_ctl_sleep(POLL_US) &&
-             ls_ctl_refresh(n));
+    } while (ls_ctl_member_is(m, "drained") && ls_wait_for_node(&wait, n));
     if (m == NULL) {
         *code =
             ls_ctl_fail(LS_CTL_REFUSED, "No member is named '%s'. See 'lockstepctl status'", name);
@@ -138,16 +137,10 @@ static enum ls_ctl_exit prefer(struct ls_ctl_node *n, const char *uuid)
 /* A node that takes no writes transfers leadership again, so it must lead for a while. */
 static enum ls_ctl_exit await_writer(struct ls_ctl_node *n, const char *name)
 {
-    int64_t deadline = ls_clock_us() + timeout_us, since = 0;
+    struct ls_wait wait = ls_wait_begin(timeout_us, POLL_US);
+    int64_t since = 0;
 
-    while (since != 0 || ls_clock_us() < deadline) {
-        if (!ls_ctl_sleep(POLL_US)) {
-            return ls_ctl_fail(LS_CTL_STOPPED, "Interrupted. %s stays the preferred writer", name);
-        }
-        if (!ls_ctl_refresh(n)) {
-            return ls_ctl_fail(LS_CTL_FAILED, "%s is the preferred writer, but %s: %s", name,
-                               n->name, n->error);
-        }
+    while (ls_wait_for_node(&wait, n)) {
         json_t *m = member_with(n, "name", name);
         bool leads = field_is(m, "role", "leader") && why_unfit(m) == NULL;
         bool preferred = m == NULL || ls_ctl_member_is(m, "preferred_writer");
@@ -160,6 +153,14 @@ static enum ls_ctl_exit await_writer(struct ls_ctl_node *n, const char *name)
         if (leads && ls_clock_us() - since >= CLAIM_US) {
             return LS_CTL_OK;
         }
+        wait.limit_us = leads ? LS_WAIT_FOREVER : timeout_us;
+    }
+    if (wait.end == LS_E_INTERRUPTED) {
+        return ls_ctl_fail(LS_CTL_STOPPED, "Interrupted. %s stays the preferred writer", name);
+    }
+    if (wait.end == LS_E_CLOSED) {
+        return ls_ctl_fail(LS_CTL_FAILED, "%s is the preferred writer, but %s: %s", name, n->name,
+                           n->error);
     }
     return ls_ctl_fail(LS_CTL_PROBLEM,
                        "%s is the preferred writer, but does not lead yet: it may be read-only or "

@@ -2,10 +2,10 @@
 #include "plugin/ctl/cmd/test_server/place.h"
 
 #include "plugin/ctl/cli/interrupt.h"
+#include "plugin/ctl/cluster/wait.h"
 #include "plugin/ctl/os/child.h"
 #include "plugin/ctl/os/folder.h"
 #include "plugin/ctl/os/offspring.h"
-#include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
 #include "wsrep/os/link.h"
 #include "wsrep/os/tree.h"
@@ -205,7 +205,7 @@ void ls_place_kill(int pid)
 enum ls_rc ls_place_run(const struct ls_place *p, struct ls_argv *command, const char *output,
                         struct ls_error *err)
 {
-    int64_t deadline_us = ls_clock_us() + PROGRAM_US;
+    struct ls_wait wait = ls_wait_begin(PROGRAM_US, POLL_US);
     int pid = ls_place_start(p, command, output, err);
     bool succeeded = false;
 
@@ -213,7 +213,7 @@ enum ls_rc ls_place_run(const struct ls_place *p, struct ls_argv *command, const
         return LS_E_IO;
     }
     while (!ls_child_has_ended(pid, &succeeded)) {
-        if (!ls_ctl_sleep(POLL_US) || ls_clock_us() > deadline_us) {
+        if (!ls_wait_again(&wait)) {
             ls_place_kill(pid);
             return ls_error_set(err, LS_E_INTERRUPTED, "%s",
                                 ls_ctl_interrupted() ? "interrupted" : "it does not end");
