@@ -1,8 +1,6 @@
 /* lockstepctl admin-login: creates the admin login, and tries it on every node. */
-#include "plugin/ctl/cmd/admin_login.h"
-
-#include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/admin_login.h"
+#include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/cluster.h"
 #include "plugin/ctl/cluster/facts.h"
 #include "plugin/ctl/cluster/login.h"

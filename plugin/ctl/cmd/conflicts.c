@@ -1,6 +1,4 @@
 /* lockstepctl conflicts: merges the conflicts that each node has lost, by table and by key. */
-#include "plugin/ctl/cmd/conflicts.h"
-
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/cluster.h"
 #include "plugin/ctl/cluster/facts.h"

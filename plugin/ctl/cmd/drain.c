@@ -1,6 +1,5 @@
 /* lockstepctl drain and undrain. */
-#include "plugin/ctl/cmd/drain.h"
-
+#include "plugin/ctl/host/drain.h"
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/clients.h"
@@ -9,7 +8,6 @@
 #include "plugin/ctl/cluster/login.h"
 #include "plugin/ctl/cluster/restart_turn.h"
 #include "plugin/ctl/cluster/wait.h"
-#include "plugin/ctl/host/drain.h"
 #include "wsrep/os/file.h"
 #include "wsrep/os/process.h"
 

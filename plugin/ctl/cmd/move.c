@@ -3,8 +3,6 @@
  * At a new address a node cannot tell itself from a copy, and joins only where its list leads (rule
  * 34). The operator says here that it is the member, so the addresses in its log go into the list.
  * Every step can be repeated. */
-#include "plugin/ctl/cmd/move.h"
-
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/host/address_options.h"
 #include "plugin/ctl/host/arbitrator.h"

@@ -1,6 +1,4 @@
 /* lockstepctl position: prints what a node's files say. */
-#include "plugin/ctl/cmd/position.h"
-
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/members.h"
 #include "plugin/ctl/host/node_files.h"

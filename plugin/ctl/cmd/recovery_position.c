@@ -3,8 +3,6 @@
  * A manager compares one number, where an election compares terms first. The two agree unless a
  * log ends with entries that a later term has replaced; recovery_marks.h says how those are left
  * out. */
-#include "plugin/ctl/cmd/recovery_position.h"
-
 #include "gcomm/log/identity.h"
 #include "plugin/ctl/cli/option_file.h"
 #include "plugin/ctl/cli/output.h"

@@ -1,11 +1,9 @@
 /* lockstepctl restart. */
-#include "plugin/ctl/cmd/restart.h"
-
+#include "plugin/ctl/host/restart.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/cluster.h"
 #include "plugin/ctl/host/drain.h"
 #include "plugin/ctl/host/machine.h"
-#include "plugin/ctl/host/restart.h"
 #include "wsrep/os/file.h"
 
 static struct ls_restart wanted;

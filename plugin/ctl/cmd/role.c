@@ -1,7 +1,5 @@
 /* lockstepctl role: makes members voters or replicas (rule 48). Promotions come first, so that an
  * interrupted exchange leaves a voter too many, and the same command finishes it. */
-#include "plugin/ctl/cmd/role.h"
-
 #include "gcomm/core/config.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/cluster.h"

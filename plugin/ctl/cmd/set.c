@@ -1,7 +1,5 @@
 /* lockstepctl set: changes provider options on running nodes. MariaDB 10.11 takes them only in
  * wsrep_provider_options, and MariaDB 11 only in a typed variable each. */
-#include "plugin/ctl/cmd/set.h"
-
 #include "gcomm/options/mistakes.h"
 #include "gcomm/options/option_table.h"
 #include "plugin/ctl/cli/output.h"

@@ -1,6 +1,4 @@
 /* lockstepctl upgrade-format: raises the cluster format, the last step of an upgrade. */
-#include "plugin/ctl/cmd/upgrade_format.h"
-
 #include "gcomm/core/config.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/cluster.h"

@@ -1,6 +1,4 @@
 /* lockstepctl verify. */
-#include "plugin/ctl/cmd/verify.h"
-
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/compare/compare.h"
 #include "plugin/ctl/compare/known_differences.h"

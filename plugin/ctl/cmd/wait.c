@@ -1,12 +1,10 @@
 /* lockstepctl wait: polls a node until it is synced, through a restart and a state transfer. */
-#include "plugin/ctl/cmd/wait.h"
-
+#include "plugin/ctl/cluster/wait.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/cluster.h"
 #include "plugin/ctl/cluster/facts.h"
 #include "plugin/ctl/cluster/login.h"
 #include "plugin/ctl/cluster/members.h"
-#include "plugin/ctl/cluster/wait.h"
 #include "wsrep/os/clock.h"
 
 #include <ctype.h>

@@ -2,8 +2,6 @@
  *
  * It keeps no record of its progress. The option file, the running server's options and the
  * certificate each show whether their step is done, so a repeated command goes on from there. */
-#include "plugin/ctl/cmd/adopt/adopt.h"
-
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/admin_login.h"
 #include "plugin/ctl/cluster/members.h"

@@ -1,7 +1,5 @@
 /* The command: runs a change by its method, or takes over an earlier run's, and reports what
  * has become of the table. README.md has the design. */
-#include "plugin/ctl/cmd/alter/alter.h"
-
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/names.h"
 #include "plugin/ctl/cli/output.h"

@@ -3,8 +3,6 @@
  * It reads only files, so nothing that happens to it can delay the node. The archive's last entry
  * is the only state: whichever archiver has the lock continues behind that entry, if its log has it
  * with the same chain hash. It gives the lock up when its log stops growing. */
-#include "plugin/ctl/cmd/archive/archive.h"
-
 #include "gcomm/log/copy.h"
 #include "plugin/ctl/archive/bucket/bucket.h"
 #include "plugin/ctl/archive/health/posts.h"

@@ -6,8 +6,6 @@
 
 #include <jansson.h>
 
-extern const struct ls_ctl_command ls_ctl_backup_command;
-
 struct ls_backup_choice {
     bool incremental, take_over, new_archive;
 };

@@ -1,6 +1,4 @@
 /* lockstepctl backup list. */
-#include "plugin/ctl/cmd/backup/list.h"
-
 #include "plugin/ctl/archive/health/inventory.h"
 #include "plugin/ctl/archive/history/source.h"
 #include "plugin/ctl/archive/store/store.h"

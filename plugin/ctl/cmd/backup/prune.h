@@ -5,8 +5,6 @@
 #include "plugin/ctl/cli/command.h"
 #include "plugin/ctl/cli/text.h"
 
-extern const struct ls_ctl_command ls_ctl_backup_prune_command;
-
 /* The work of `backup prune`; -1 stands for an option that is not given. *result is its JSON, or
  * NULL after a failure, which it has printed. */
 enum ls_ctl_exit ls_inventory_prune(const char *store, int64_t keep, int64_t keep_s,

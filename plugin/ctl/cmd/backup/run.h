@@ -5,8 +5,6 @@
 #include "plugin/ctl/archive/store/policy.h"
 #include "plugin/ctl/cluster/node.h"
 
-extern const struct ls_ctl_command ls_ctl_backup_run_command;
-
 /* Passes this node's backup-keep-for to the policy. */
 void ls_routine_hear(struct ls_policy *policy, const struct ls_ctl_node *n, int64_t wish_s);
 /* n is the writer, and another node could do the work. */

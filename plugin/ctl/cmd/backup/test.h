@@ -6,8 +6,6 @@
 
 #include <jansson.h>
 
-extern const struct ls_ctl_command ls_ctl_backup_test_command;
-
 /* The same as the command. *result is its JSON, or NULL after a failure, which it has printed. */
 enum ls_ctl_exit ls_trial_run(const struct ls_ctl_list *arguments, json_t **result);
 

@@ -1,6 +1,4 @@
 /* lockstepctl doctor: runs all checks, and prints the measurements and the findings. */
-#include "plugin/ctl/cmd/doctor/doctor.h"
-
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/commit_cost.h"

@@ -2,8 +2,6 @@
  *
  * The option file bootstraps until the last step has removed that line, and `invite` refuses until
  * then. So a repeated command bootstraps only a cluster that has never had a second member. */
-#include "plugin/ctl/cmd/init/init.h"
-
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/admin_login.h"
 #include "plugin/ctl/cluster/login.h"

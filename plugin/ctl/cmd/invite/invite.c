@@ -1,7 +1,5 @@
 /* lockstepctl invite: records an invitation, makes sure that a listener honours it, and prints it.
  */
-#include "plugin/ctl/cmd/invite/invite.h"
-
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/cluster.h"
 #include "plugin/ctl/cluster/wait.h"

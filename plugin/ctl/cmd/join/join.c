@@ -3,8 +3,6 @@
  * Nothing changes before the inviter has accepted the invitation and the user the loss of local
  * databases. Until the option file is written, the server's data is untouched and a repeated
  * command begins again; afterwards it only starts the server, and needs no valid invitation. */
-#include "plugin/ctl/cmd/join/join.h"
-
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/host/arbitrator.h"
 #include "plugin/ctl/host/enrol.h"

@@ -1,6 +1,4 @@
 /* lockstepctl log export: writes transactions as a binary log. */
-#include "plugin/ctl/cmd/log/export.h"
-
 #include "plugin/binlog/write.h"
 #include "plugin/ctl/archive/log/changes.h"
 #include "plugin/ctl/cli/output.h"

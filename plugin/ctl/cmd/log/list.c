@@ -1,6 +1,4 @@
 /* lockstepctl log and log show: list the committed transactions, and their rows. */
-#include "plugin/ctl/cmd/log/list.h"
-
 #include "plugin/ctl/archive/history/describe.h"
 #include "plugin/ctl/cli/moment.h"
 #include "plugin/ctl/cli/output.h"

@@ -1,6 +1,4 @@
 /* lockstepctl migrate check: prints the findings for a running cluster. */
-#include "plugin/ctl/cmd/migrate/check.h"
-
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cmd/migrate/findings.h"
 #include "plugin/ctl/cmd/migrate/plan.h"

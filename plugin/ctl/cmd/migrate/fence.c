@@ -4,8 +4,6 @@
  * nodes are isolated at once. That ends what was still running, and since a non-primary view takes
  * no seqno, the nodes keep their position while they are stopped. Both end with a restart, so a
  * Lockstep node also stores the fence, and does not start while it holds (rule 38). */
-#include "plugin/ctl/cmd/migrate/fence.h"
-
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/fenced.h"

@@ -1,7 +1,5 @@
 /* lockstepctl migrate switch: prepares one stopped node for the other provider. Everything is
  * checked before the first change, and each change can be repeated. */
-#include "plugin/ctl/cmd/migrate/switch.h"
-
 #include "gcomm/log/names.h"
 #include "gcomm/options/provider_options.h"
 #include "plugin/ctl/cli/option_file.h"

@@ -1,7 +1,5 @@
 /* lockstepctl migrate verify: waits for the switched cluster, commits on it, and reports how long
  * writes were impossible. */
-#include "plugin/ctl/cmd/migrate/verify.h"
-
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/login.h"
 #include "plugin/ctl/cluster/wait.h"

@@ -1,7 +1,5 @@
 /* lockstepctl recover: finds the survivors, shows what continuing from one of them loses, and after
  * confirmation makes it a primary component. */
-#include "plugin/ctl/cmd/recover/recover.h"
-
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/cluster.h"
 #include "plugin/ctl/cluster/lease.h"

@@ -1,8 +1,6 @@
 /* lockstepctl remove: evicts a node, changes the admin login's password, and has the cluster keep
  * the node and its key out (rule 52). Until that last step it is missing, so the command can be
  * repeated after an interruption. */
-#include "plugin/ctl/cmd/remove/remove.h"
-
 #include "gcomm/core/config.h"
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/output.h"

@@ -1,6 +1,4 @@
 /* lockstepctl repair: compares, shows the plan, asks, repairs, and compares again. */
-#include "plugin/ctl/cmd/repair/repair.h"
-
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/moment.h"
 #include "plugin/ctl/cli/output.h"

@@ -1,6 +1,4 @@
 /* lockstepctl restore: makes a data directory from a backup and the archived log. */
-#include "plugin/ctl/cmd/restore/restore.h"
-
 #include "plugin/ctl/archive/rebuild/rebuild.h"
 #include "plugin/ctl/cli/moment.h"
 #include "plugin/ctl/cli/output.h"

@@ -1,6 +1,4 @@
 /* lockstepctl scrub: watches the local node, and runs the walk that is due. */
-#include "plugin/ctl/cmd/scrub/scrub.h"
-
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/moment.h"
 #include "plugin/ctl/cli/output.h"

@@ -1,6 +1,4 @@
 /* lockstepctl standalone: turns the local node into a server without replication. */
-#include "plugin/ctl/cmd/standalone/standalone.h"
-
 #include "gcomm/log/identity.h"
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/option_file.h"

@@ -1,6 +1,4 @@
 /* lockstepctl status: draws the overview of the cluster, once or again and again. */
-#include "plugin/ctl/cmd/status/status.h"
-
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/fenced.h"

@@ -1,6 +1,4 @@
 /* lockstepctl switchover: names the preferred writer, and waits until it leads (rule 54). */
-#include "plugin/ctl/cmd/switchover/switchover.h"
-
 #include "gcomm/core/config.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/cluster.h"

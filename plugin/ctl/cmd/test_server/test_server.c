@@ -1,6 +1,4 @@
 /* Runs the checks, and reports for each guarantee what the server did and what it lacks. */
-#include "plugin/ctl/cmd/test_server/test_server.h"
-
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/option_file.h"
 #include "plugin/ctl/cli/output.h"

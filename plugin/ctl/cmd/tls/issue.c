@@ -1,7 +1,5 @@
 /* Creates a CA and node certificates. Everything is checked and signed in memory before the first
  * file is written, and a key file is never replaced. */
-#include "plugin/ctl/cmd/tls/issue.h"
-
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/host/tls_files.h"
 #include "plugin/ctl/os/secret.h"

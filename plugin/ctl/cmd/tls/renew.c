@@ -1,6 +1,4 @@
 /* lockstepctl tls renew. */
-#include "plugin/ctl/cmd/tls/renew.h"
-
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/host/tls_identity.h"
 #include "plugin/ctl/host/tls_renewal.h"

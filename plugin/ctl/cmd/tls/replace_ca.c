@@ -1,6 +1,4 @@
 /* lockstepctl tls replace-ca. */
-#include "plugin/ctl/cmd/tls/replace_ca.h"
-
 #include "plugin/ctl/host/tls_new_ca.h"
 
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)

@@ -1,7 +1,5 @@
 /* lockstepctl tls status: TLS on the running nodes, or the certificates in a directory. Each row
  * of the result is a JSON object with "days_left" and "problem". */
-#include "plugin/ctl/cmd/tls/status.h"
-
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/cluster.h"
 #include "plugin/ctl/cluster/facts.h"

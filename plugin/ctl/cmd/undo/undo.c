@@ -1,6 +1,4 @@
 /* lockstepctl undo: takes back committed row changes in one new transaction. */
-#include "plugin/ctl/cmd/undo/undo.h"
-
 #include "plugin/ctl/archive/history/describe.h"
 #include "plugin/ctl/cli/moment.h"
 #include "plugin/ctl/cli/output.h"

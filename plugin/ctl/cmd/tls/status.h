@@ -1,9 +1,0 @@
-/* lockstepctl tls status. */
-#ifndef LS_CTL_CMD_TLS_STATUS_H
-#define LS_CTL_CMD_TLS_STATUS_H
-
-#include "plugin/ctl/cli/command.h"
-
-extern const struct ls_ctl_command ls_ctl_tls_status_command;
-
-#endif
