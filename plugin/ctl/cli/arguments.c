@@ -234,7 +234,7 @@ static enum ls_ctl_exit take_long(struct parser *p, const char *word)
     const struct ls_ctl_option *tables[LS_CTL_MAX_TABLES], *o = NULL;
     size_t size = strcspn(word, "=");
     const char *value = word[size] == '=' ? word + size + 1 : NULL;
-    char *name = ls_ctl_format("%.*s", (int)size, word);
+    LS_AUTO char *name = ls_ctl_format("%.*s", (int)size, word);
     enum ls_ctl_exit code;
 
     for (char *c = name; (c = strchr(c, '_')) != NULL;) {
@@ -245,7 +245,6 @@ static enum ls_ctl_exit take_long(struct parser *p, const char *word)
         o = find_in(tables[t], name, &value, find_exact);
     }
     code = o != NULL ? take(p, o, value) : unknown_option(p, name);
-    free(name);
     return code;
 }
 
@@ -269,7 +268,7 @@ static enum ls_ctl_exit take_short(struct parser *p, const char *word)
 
 static enum ls_ctl_exit take_command_word(struct ls_ctl_invocation *out, const char *word)
 {
-    char *name =
+    LS_AUTO char *name =
         out->family != NULL ? ls_ctl_format("%s %s", out->family, word) : ls_ctl_format("%s", word);
     const char *nearest = NULL;
     enum ls_ctl_exit code = LS_CTL_OK;
@@ -291,7 +290,6 @@ static enum ls_ctl_exit take_command_word(struct ls_ctl_invocation *out, const c
     } else if (!known) {
         code = ls_ctl_fail(LS_CTL_USAGE, "Unknown command '%s'. See 'lockstepctl --help'", name);
     }
-    free(name);
     return code;
 }
 

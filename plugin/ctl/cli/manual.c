@@ -145,28 +145,26 @@ static void print_entry(const char *term, const char *text, enum format f)
         printf("%*s", HELP_COLUMN - used, "");
         print_wrapped(text, strlen(text), HELP_COLUMN, HELP_COLUMN, f);
     } else if (f == MAN) {
-        char *bold = ls_ctl_format("`%s`", term);
+        LS_AUTO char *bold = ls_ctl_format("`%s`", term);
 
         puts(".TP");
         print_roff(bold, strlen(bold), false);
         print_roff(text, strlen(text), false);
-        free(bold);
     } else {
-        char *row = ls_ctl_format("`%s`\t%s", term, text);
+        LS_AUTO char *row = ls_ctl_format("`%s`\t%s", term, text);
 
         fputs("| ", stdout);
         for (const char *p = row; *p != '\0'; p++) {
             fputs(*p == '\t' ? " | " : *p == '|' ? "\\|" : (char[]){*p, '\0'}, stdout);
         }
         puts(" |");
-        free(row);
     }
 }
 
 static void print_options(const struct ls_ctl_option *o, enum format f)
 {
     for (; o != NULL && o->name != NULL; o++) {
-        struct ls_ctl_buf term = {0};
+        LS_AUTO_BUF struct ls_ctl_buf term = {0};
 
         if (o->letter != '\0') {
             ls_ctl_buf_add(&term, "-%c, ", o->letter);
@@ -176,7 +174,6 @@ static void print_options(const struct ls_ctl_option *o, enum format f)
             ls_ctl_buf_add(&term, o->text == &ls_ctl_login.password ? "[=%s]" : "=%s", o->value);
         }
         print_entry(term.text, o->help, f);
-        ls_ctl_buf_free(&term);
     }
 }
 
@@ -194,7 +191,8 @@ static char *usage_of(const struct ls_ctl_command *c)
 static void print_command(const struct ls_ctl_command *c, enum format f)
 {
     bool changes = (c->flags & LS_CTL_CHANGES) != 0;
-    char *usage = usage_of(c), *text;
+    LS_AUTO char *usage = usage_of(c);
+    char *text;
 
     if (f == HELP) {
         printf("Usage: %s\n", usage);
@@ -215,7 +213,6 @@ static void print_command(const struct ls_ctl_command *c, enum format f)
     print_options(c->options, f);
     print_options(changes ? ls_ctl_change_options : NULL, f);
     free(text);
-    free(usage);
 }
 
 void ls_ctl_print_help(const struct ls_ctl_command *command, const char *family)

@@ -106,11 +106,10 @@ static enum ls_rc include_dir(const struct reader *r, const char *dir, int depth
         r->dir_fn(dir, r->ctx);
     }
     for (size_t i = 0; i < list.count && rc == LS_OK; i++) {
-        char *path =
+        LS_AUTO char *path =
             ls_ctl_format("%s%s%s", dir, dir[strlen(dir) - 1] == '/' ? "" : "/", list.names[i]);
 
         rc = read_file(r, path, false, depth);
-        free(path);
     }
     ls_file_list_free(&list);
     return rc;
@@ -137,11 +136,8 @@ static enum ls_rc read_directive(const struct reader *r, char *line, int depth)
         return LS_OK;
     }
     bool at_home = home != NULL && strncmp(named, "~/", 2) == 0;
-    char *path = ls_ctl_format("%s%s", at_home ? home : "", named + at_home);
-    enum ls_rc rc =
-        dir != NULL ? include_dir(r, path, depth + 1) : read_file(r, path, false, depth + 1);
-    free(path);
-    return rc;
+    LS_AUTO char *path = ls_ctl_format("%s%s", at_home ? home : "", named + at_home);
+    return dir != NULL ? include_dir(r, path, depth + 1) : read_file(r, path, false, depth + 1);
 }
 
 static enum ls_rc read_line(const struct reader *r, struct ls_ctl_setting *s, char *line, int depth)
@@ -356,7 +352,7 @@ bool ls_ctl_is_server_group(const char *group)
 
 void ls_ctl_server_override(const char *option)
 {
-    char *copy = ls_ctl_format("%s", option);
+    LS_AUTO char *copy = ls_ctl_format("%s", option);
     char *mark = strchr(copy, '=');
 
     if (mark != NULL) {
@@ -365,7 +361,6 @@ void ls_ctl_server_override(const char *option)
     overrides = overrides != NULL ? overrides : json_object();
     json_object_set_new_nocheck(overrides, option_name(copy),
                                 json_string_nocheck(mark != NULL ? mark + 1 : ""));
-    free(copy);
 }
 
 struct search {
@@ -385,7 +380,7 @@ static void keep_last(const struct ls_ctl_setting *s, void *ctx)
 
 char *ls_ctl_server_setting(const char *name)
 {
-    char *copy = ls_ctl_format("%s", name);
+    LS_AUTO char *copy = ls_ctl_format("%s", name);
     struct search search = {.name = option_name(copy)};
     const char *given = json_string_value(json_object_get(overrides, search.name));
 
@@ -394,13 +389,13 @@ char *ls_ctl_server_setting(const char *name)
     } else {
         (void)ls_ctl_option_files_read(keep_last, &search, NULL); /* main() has reported errors */
     }
-    free(copy);
     return search.value;
 }
 
 char *ls_ctl_provider_setting(const char *name)
 {
-    char *variable = ls_ctl_format("wsrep-provider-%s", name), *options, *value = NULL;
+    LS_AUTO char *variable = ls_ctl_format("wsrep-provider-%s", name);
+    char *options, *value = NULL;
     struct ls_option_pair pair;
     const char *cursor;
 
@@ -416,6 +411,5 @@ char *ls_ctl_provider_setting(const char *name)
     }
     value = value != NULL ? value : ls_ctl_server_setting(variable);
     free(options);
-    free(variable);
     return value;
 }

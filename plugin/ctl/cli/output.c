@@ -69,11 +69,11 @@ static void write_styled(FILE *stream, enum ls_ctl_style style, const char *safe
 
 static LS_CTL_PRINTF(1, 0) char *format_safe(const char *fmt, va_list args)
 {
-    struct ls_ctl_buf raw = {0}, safe = {0};
+    LS_AUTO_BUF struct ls_ctl_buf raw = {0};
+    struct ls_ctl_buf safe = {0};
 
     ls_ctl_buf_vadd(&raw, fmt, args);
     ls_ctl_buf_safe(&safe, raw.text, raw.size);
-    ls_ctl_buf_free(&raw);
     return safe.text;
 }
 

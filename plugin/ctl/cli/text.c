@@ -125,10 +125,9 @@ static void add_converted(struct ls_ctl_buf *b, const char *spec, char quote, va
     if (kind == '%') {
         ls_ctl_buf_bytes(b, "%", 1);
     } else if (kind == 's') {
-        char *text = ls_ctl_format(spec, va_arg(*args, const char *));
+        LS_AUTO char *text = ls_ctl_format(spec, va_arg(*args, const char *));
 
         add_escaped(b, text, quote);
-        free(text);
     } else if (strchr("efg", kind) != NULL) {
         ls_ctl_buf_add(b, spec, va_arg(*args, double));
     } else if (strstr(spec, "ll") != NULL) {

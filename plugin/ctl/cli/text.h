@@ -2,6 +2,8 @@
 #ifndef LS_CTL_CLI_TEXT_H
 #define LS_CTL_CLI_TEXT_H
 
+#include "plugin/ctl/cli/scope.h"
+
 #include <jansson.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -23,6 +25,7 @@ void ls_ctl_buf_vadd(struct ls_ctl_buf *b, const char *fmt, va_list args) LS_CTL
 void ls_ctl_buf_bytes(struct ls_ctl_buf *b, const void *bytes, size_t size);
 const char *ls_ctl_buf_text(const struct ls_ctl_buf *b); /* "" if empty */
 void ls_ctl_buf_free(struct ls_ctl_buf *b);              /* it is empty and usable afterwards */
+#define LS_AUTO_BUF LS_AUTO_BY(ls_ctl_buf_free)
 
 /* Adds SQL. A %s between backticks in fmt is escaped as an identifier, and one between single
  * quotes as a literal: "SELECT * FROM `%s`.`%s` WHERE a = '%s'". Any other %s is SQL, and is copied

@@ -40,7 +40,8 @@ static void choose_password(struct ls_ctl_admin *admin)
 enum ls_rc ls_ctl_admin_read_datadir(const char *datadir, struct ls_ctl_admin *out,
                                      struct ls_error *err)
 {
-    char *path = ls_ctl_format("%s/mysql/" VIEW ".frm", datadir), *text;
+    LS_AUTO char *path = ls_ctl_format("%s/mysql/" VIEW ".frm", datadir);
+    char *text;
     size_t size, length = 0;
     enum ls_rc rc = ls_file_read_small(path, MAX_VIEW_BYTES, &text, &size, err);
     const char *at = rc == LS_OK ? strstr(text, MARK) : NULL;
@@ -56,7 +57,6 @@ enum ls_rc ls_ctl_admin_read_datadir(const char *datadir, struct ls_ctl_admin *o
         rc = ls_error_set(err, LS_E_NOTFOUND, "%.300s has no password", path);
     }
     free(text);
-    free(path);
     return rc;
 }
 
@@ -183,11 +183,12 @@ enum ls_rc ls_ctl_admin_create(struct ls_ctl_node *n, const struct ls_ctl_admin_
 /* The first statement changes nothing: it shows that the session may also alter the account. */
 enum ls_rc ls_ctl_admin_rotate(struct ls_ctl_node *n, struct ls_ctl_admin *out)
 {
-    json_t *hosts = ls_ctl_rows(n,
-                                "SELECT Host AS host FROM mysql.global_priv WHERE User = '%s' AND "
-                                "EXISTS (SELECT 1 FROM information_schema.TABLES WHERE "
-                                "TABLE_SCHEMA = 'mysql' AND TABLE_NAME = '" VIEW "')",
-                                LS_CTL_ADMIN_USER);
+    json_auto_t *hosts =
+        ls_ctl_rows(n,
+                    "SELECT Host AS host FROM mysql.global_priv WHERE User = '%s' AND "
+                    "EXISTS (SELECT 1 FROM information_schema.TABLES WHERE "
+                    "TABLE_SCHEMA = 'mysql' AND TABLE_NAME = '" VIEW "')",
+                    LS_CTL_ADMIN_USER);
     size_t count = json_array_size(hosts);
 
     choose_password(out);
@@ -200,9 +201,7 @@ enum ls_rc ls_ctl_admin_rotate(struct ls_ctl_node *n, struct ls_ctl_admin *out)
         ok = identify(n, "ALTER USER", ls_ctl_json_get(json_array_get(hosts, i), "host"),
                       out->password);
     }
-    enum ls_rc rc = ok ? LS_OK : hosts != NULL && count == 0 ? LS_E_NOTFOUND : LS_E_IO;
-    json_decref(hosts);
-    return rc;
+    return ok ? LS_OK : hosts != NULL && count == 0 ? LS_E_NOTFOUND : LS_E_IO;
 }
 
 enum ls_rc ls_ctl_admin_check_file(const char *path, struct ls_error *err)
@@ -223,13 +222,11 @@ enum ls_rc ls_ctl_admin_check_file(const char *path, struct ls_error *err)
 enum ls_rc ls_ctl_admin_write_file(const char *path, const struct ls_ctl_admin *admin,
                                    struct ls_error *err)
 {
-    char *text =
+    LS_AUTO char *text =
         ls_ctl_format(FILE_HEADING "[lockstepctl]\nuser = " LS_CTL_ADMIN_USER "\npassword = %s\n%s",
                       admin->password, admin->verify ? "verify-by-password\n" : "");
-    enum ls_rc rc = ls_secret_replace(path, text, err);
 
-    free(text);
-    return rc;
+    return ls_secret_replace(path, text, err);
 }
 
 static void take_setting(const struct ls_ctl_setting *s, void *ctx)

@@ -36,12 +36,10 @@ static bool send_halves(struct ls_ctl_node *n, char *text)
 
 static bool send_bytes(struct ls_ctl_node *n, const void *events, size_t size)
 {
-    char *text = base64(events, size);
+    LS_AUTO char *text = base64(events, size);
     bool fits = (int64_t)size < ls_ctl_json_number(n->variables, "max_allowed_packet", 0) / 2;
-    bool sent = fits ? ls_ctl_exec(n, "BINLOG '%s'", text) : send_halves(n, text);
 
-    free(text);
-    return sent;
+    return fits ? ls_ctl_exec(n, "BINLOG '%s'", text) : send_halves(n, text);
 }
 
 bool ls_send_format(struct ls_ctl_node *n)

@@ -5,7 +5,6 @@
 #include "wsrep/base/options.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
@@ -76,17 +75,16 @@ json_t *ls_doctor_report(struct ls_doctor *d, const struct ls_ctl_node *n,
                          enum ls_doctor_severity severity, const char *fix, const char *problem,
                          ...)
 {
-    struct ls_ctl_buf text = {0};
+    LS_AUTO_BUF struct ls_ctl_buf text = {0};
     json_t *finding = NULL;
     va_list args;
 
     va_start(args, problem);
     ls_ctl_buf_vadd(&text, problem, args);
     va_end(args);
-    json_t *fresh = json_pack(
+    json_auto_t *fresh = json_pack(
         "{s:s,s:s,s:[],s:o,s:o}", "check", d->check, "severity", ls_doctor_severity_name(severity),
         "nodes", "problem", ls_ctl_json_text(ls_ctl_buf_text(&text)), "fix", ls_ctl_json_text(fix));
-    ls_ctl_buf_free(&text);
     for (size_t i = 0; i < json_array_size(d->findings); i++) {
         json_t *other = json_array_get(d->findings, i);
         if (json_equal(json_object_get(other, "problem"), json_object_get(fresh, "problem")) &&
@@ -98,11 +96,9 @@ json_t *ls_doctor_report(struct ls_doctor *d, const struct ls_ctl_node *n,
         finding = fresh;
         json_array_append(d->findings, fresh);
     }
-    json_decref(fresh);
     if (n != NULL) {
-        char *label = ls_doctor_label(d, n);
+        LS_AUTO char *label = ls_doctor_label(d, n);
         json_array_append_new(json_object_get(finding, "nodes"), ls_ctl_json_text(label));
-        free(label);
     }
     return finding;
 }
@@ -130,7 +126,7 @@ void ls_doctor_print_finding(const json_t *f)
                                                                        : LS_CTL_DIM;
     const json_t *sql = json_object_get(f, "sql");
     const json_t *nodes = json_object_get(f, "nodes");
-    struct ls_ctl_buf on = {0};
+    LS_AUTO_BUF struct ls_ctl_buf on = {0};
 
     for (size_t i = 0; i < json_array_size(nodes); i++) {
         ls_ctl_buf_add(&on, "%s%s", i == 0 ? " on " : ", ",
@@ -144,7 +140,6 @@ void ls_doctor_print_finding(const json_t *f)
     for (size_t i = 0; i < json_array_size(sql); i++) {
         ls_ctl_say(LS_CTL_PLAIN, "         %s;", json_string_value(json_array_get(sql, i)));
     }
-    ls_ctl_buf_free(&on);
 }
 
 bool ls_doctor_variable_is(const struct ls_ctl_node *n, const char *name, const char *value)
@@ -160,21 +155,17 @@ bool ls_doctor_variable_is_not(const struct ls_ctl_node *n, const char *name, co
 
 bool ls_doctor_option_is(const struct ls_ctl_node *n, const char *name, const char *value)
 {
-    char *text = ls_ctl_provider_option(n, name);
-    bool same = text != NULL && strcasecmp(text, value) == 0;
+    LS_AUTO char *text = ls_ctl_provider_option(n, name);
 
-    free(text);
-    return same;
+    return text != NULL && strcasecmp(text, value) == 0;
 }
 
 bool ls_doctor_flag_is(const struct ls_ctl_node *n, const char *name, bool value)
 {
-    char *text = ls_ctl_provider_option(n, name);
+    LS_AUTO char *text = ls_ctl_provider_option(n, name);
     bool found;
-    bool same = text != NULL && ls_option_parse_bool(text, &found) && found == value;
 
-    free(text);
-    return same;
+    return text != NULL && ls_option_parse_bool(text, &found) && found == value;
 }
 
 double ls_doctor_number(const json_t *object, const char *name, double fallback)
@@ -190,7 +181,7 @@ double ls_doctor_number(const json_t *object, const char *name, double fallback)
 
 double ls_doctor_option_number(const struct ls_ctl_node *n, const char *name, double fallback)
 {
-    char *text = ls_ctl_provider_option(n, name);
+    LS_AUTO char *text = ls_ctl_provider_option(n, name);
     double value = fallback;
     int64_t whole;
 
@@ -199,7 +190,6 @@ double ls_doctor_option_number(const struct ls_ctl_node *n, const char *name, do
     } else if (text != NULL && ls_option_parse_period_us(text, &whole)) {
         value = (double)whole / 1e6;
     }
-    free(text);
     return value;
 }
 
@@ -220,12 +210,9 @@ json_t *ls_doctor_members(const struct ls_ctl_node *n)
 
 bool ls_doctor_encrypts_log(const struct ls_ctl_node *n)
 {
-    char *key_file = ls_ctl_provider_option(n, "log.key_file");
-    bool has_key =
-        key_file != NULL && key_file[0] != '\0' && !ls_doctor_flag_is(n, "log.encrypt", false);
+    LS_AUTO char *key_file = ls_ctl_provider_option(n, "log.key_file");
 
-    free(key_file);
-    return has_key;
+    return key_file != NULL && key_file[0] != '\0' && !ls_doctor_flag_is(n, "log.encrypt", false);
 }
 
 const char *ls_doctor_log_encryption_fix(enum ls_ctl_provider provider)

@@ -9,7 +9,6 @@
 
 #include <inttypes.h>
 #include <mysqld_error.h>
-#include <stdlib.h>
 
 #define POLL_US 200000   /* InnoDB refreshes INNODB_TRX only after 100 ms without a reader */
 #define QUIET_US 2500000 /* HAProxy checks every 2 s by default */
@@ -65,8 +64,9 @@ static bool close_idle(struct ls_ctl_node *n, int64_t timeout_us, struct ls_clie
 
     ls_ctl_say(LS_CTL_PLAIN, "Closing the remaining connections between their transactions.");
     while (ok && left->connected > 0 && ls_wait_again(&wait)) {
-        json_t *rows = ls_ctl_rows(n, "SELECT p.ID AS id, " IS_BUSY " AS busy, " CLIENTS, true),
-               *row;
+        json_auto_t *rows =
+            ls_ctl_rows(n, "SELECT p.ID AS id, " IS_BUSY " AS busy, " CLIENTS, true);
+        json_t *row;
         size_t i;
 
         ok = rows != NULL;
@@ -85,7 +85,6 @@ static bool close_idle(struct ls_ctl_node *n, int64_t timeout_us, struct ls_clie
             }
         }
         first = false;
-        json_decref(rows);
     }
     return ok;
 }

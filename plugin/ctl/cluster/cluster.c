@@ -39,7 +39,7 @@ static void *run_job(void *arg)
 
 static void in_parallel(struct ls_ctl_cluster *c, bool connected_only, node_fn *fn, void *ctx)
 {
-    struct job *jobs = ls_ctl_alloc(c->count * sizeof(*jobs));
+    LS_AUTO struct job *jobs = ls_ctl_alloc(c->count * sizeof(*jobs));
 
     for (size_t i = 0; i < c->count; i++) {
         if (connected_only && c->nodes[i]->mysql == NULL) {
@@ -56,7 +56,6 @@ static void in_parallel(struct ls_ctl_cluster *c, bool connected_only, node_fn *
             ls_thread_join(jobs[i].thread);
         }
     }
-    free(jobs);
 }
 
 void ls_ctl_cluster_each(struct ls_ctl_cluster *c, node_fn *fn, void *ctx)
@@ -111,12 +110,12 @@ static struct ls_ctl_node *reuse(struct ls_ctl_cluster *old, const char *address
 static void follow_members(struct ls_ctl_cluster *c)
 {
     struct ls_ctl_node *first = c->nodes[0];
-    json_t *members = ls_ctl_members(first), *member;
+    json_auto_t *members = ls_ctl_members(first);
+    json_t *member;
     struct ls_ctl_cluster old = *c;
     size_t i;
 
     if (json_array_size(members) == 0 && first->mysql == NULL) {
-        json_decref(members);
         return;
     }
     c->nodes = NULL;
@@ -146,16 +145,15 @@ static void follow_members(struct ls_ctl_cluster *c)
     }
     old.nodes[0] = NULL;
     ls_ctl_cluster_close(&old);
-    json_decref(members);
 }
 
 /* For a local server that names no members: the hosts of its wsrep_cluster_address, on the
  * assumption that they have its SQL port. */
 static void add_configured(struct ls_ctl_cluster *c)
 {
-    char *url = ls_ctl_server_setting("wsrep-cluster-address"),
-         *port = ls_ctl_server_setting("port");
-    struct ls_cluster_url *parsed = ls_ctl_alloc(sizeof(*parsed));
+    LS_AUTO char *url = ls_ctl_server_setting("wsrep-cluster-address");
+    LS_AUTO char *port = ls_ctl_server_setting("port");
+    LS_AUTO struct ls_cluster_url *parsed = ls_ctl_alloc(sizeof(*parsed));
     long number = port != NULL ? strtol(port, NULL, 10) : 0;
     uint16_t sql_port = number > 0 && number <= UINT16_MAX ? (uint16_t)number : ls_ctl_login_port();
     bool valid = url != NULL && ls_cluster_url_parse(url, parsed, NULL) == LS_OK;
@@ -178,9 +176,6 @@ static void add_configured(struct ls_ctl_cluster *c)
             append(c, ls_ctl_node_new(address));
         }
     }
-    free(parsed);
-    free(port);
-    free(url);
 }
 
 static bool same_server(const struct ls_ctl_node *a, const struct ls_ctl_node *b)
@@ -337,14 +332,13 @@ void ls_ctl_cluster_survey(struct ls_ctl_cluster *c)
     /* A stopped local node has its name in the option files, or that of the host. */
     struct ls_ctl_node *first = c->nodes[0];
     if (c->count > 1 && !ls_ctl_has_status(first) && ls_ctl_is_configured(first)) {
-        char *name = ls_ctl_server_setting("wsrep-node-name");
+        LS_AUTO char *name = ls_ctl_server_setting("wsrep-node-name");
 
         if (name != NULL && name[0] != '\0') {
             ls_text_copy(first->name, sizeof(first->name), name);
         } else {
             ls_host_name(first->name, sizeof(first->name));
         }
-        free(name);
     }
 }
 
@@ -367,14 +361,13 @@ size_t ls_ctl_cluster_warn(const struct ls_ctl_cluster *c)
     size_t connected = count_connected(c);
 
     for (size_t i = 0; i < c->count; i++) {
-        char *line = ls_ctl_failure_line(c->nodes[i]);
+        LS_AUTO char *line = ls_ctl_failure_line(c->nodes[i]);
 
         if (connected == 0) {
             ls_ctl_fail(LS_CTL_FAILED, "%s", line);
         } else if (c->nodes[i]->mysql == NULL) {
             ls_ctl_warn("%s", line);
         }
-        free(line);
     }
     return c->count - connected;
 }

@@ -106,7 +106,7 @@ static double number(const char *text)
 
 static double measured_round_trip(const struct ls_ctl_node *n)
 {
-    json_t *members = ls_ctl_members(n);
+    json_auto_t *members = ls_ctl_members(n);
     double ms[LS_MAX_MEMBERS];
     size_t count = 0, all = 0;
 
@@ -119,7 +119,6 @@ static double measured_round_trip(const struct ls_ctl_node *n)
             ms[count++] = json_number_value(time);
         }
     }
-    json_decref(members);
     return all > 0 && !ls_ctl_is_replica(n) ? to_quorum(ms, count, all) : UNKNOWN;
 }
 
@@ -139,11 +138,9 @@ struct ls_cost ls_cost_after_switch(const struct ls_ctl_node *n)
 
 static bool option_is(const struct ls_ctl_node *n, const char *name, const char *value)
 {
-    char *text = ls_ctl_provider_option(n, name);
-    bool equal = text != NULL && strcasecmp(text, value) == 0;
+    LS_AUTO char *text = ls_ctl_provider_option(n, name);
 
-    free(text);
-    return equal;
+    return text != NULL && strcasecmp(text, value) == 0;
 }
 
 struct ls_cost ls_cost_of_lockstep(const struct ls_ctl_node *n)

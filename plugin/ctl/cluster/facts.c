@@ -58,8 +58,8 @@ const struct ls_ctl_node *ls_ctl_missing_witness(const struct ls_ctl_cluster *c)
 /* Galera's list has neither names nor replication addresses, but each node knows its own. */
 static void add_own_address(json_t *member, const struct ls_ctl_node *n)
 {
-    char *host = ls_ctl_provider_option(n, "base_host");
-    char *listen = ls_ctl_provider_option(n, "gmcast.listen_addr");
+    LS_AUTO char *host = ls_ctl_provider_option(n, "base_host");
+    LS_AUTO char *listen = ls_ctl_provider_option(n, "gmcast.listen_addr");
     const char *port = listen != NULL ? strrchr(listen, ':') : NULL;
     char address[sizeof(n->address)];
     struct ls_address a;
@@ -72,8 +72,6 @@ static void add_own_address(json_t *member, const struct ls_ctl_node *n)
             json_object_set_new(member, "group_address", ls_ctl_json_text(address));
         }
     }
-    free(listen);
-    free(host);
 }
 
 static json_t *known_members(const struct ls_ctl_cluster *c, const struct ls_ctl_node *witness)
@@ -100,10 +98,9 @@ json_t *ls_ctl_missing(const struct ls_ctl_cluster *c)
         return json_array();
     }
     struct ls_facts f = ls_ctl_facts(witness);
-    json_t *members = known_members(c, witness), *missing = ls_missing_nodes(&f, members);
+    json_auto_t *members = known_members(c, witness);
 
-    json_decref(members);
-    return missing;
+    return ls_missing_nodes(&f, members);
 }
 
 void ls_ctl_check_unmatched(struct ls_problems *p, const struct ls_ctl_cluster *c)
@@ -112,10 +109,9 @@ void ls_ctl_check_unmatched(struct ls_problems *p, const struct ls_ctl_cluster *
 
     if (witness != NULL) {
         struct ls_facts f = ls_ctl_facts(witness);
-        json_t *members = known_members(c, witness);
+        json_auto_t *members = known_members(c, witness);
 
         ls_problems_of_unmatched(p, &f, members);
-        json_decref(members);
     }
 }
 
@@ -166,7 +162,7 @@ json_t *ls_ctl_absent(const struct ls_ctl_cluster *c, bool with_arbitrators)
     if (witness == NULL) {
         return absent;
     }
-    json_t *missing = ls_ctl_missing_explained(c);
+    json_auto_t *missing = ls_ctl_missing_explained(c);
     json_array_foreach(missing, i, row)
     {
         if (with_arbitrators || !ls_ctl_member_is(row, "arbitrator")) {
@@ -174,7 +170,6 @@ json_t *ls_ctl_absent(const struct ls_ctl_cluster *c, bool with_arbitrators)
                        ls_ctl_format("is missing: %s", ls_ctl_json_get(row, "detail")));
         }
     }
-    json_decref(missing);
     ls_ctl_warn_of_unmatched(c);
     /* Without quorum, Galera lists only the nodes that it still reaches. */
     if (witness->provider == LS_CTL_GALERA && !ls_ctl_has_quorum(witness)) {

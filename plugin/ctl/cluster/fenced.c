@@ -3,16 +3,13 @@
 
 #include "plugin/ctl/cluster/facts.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 bool ls_ctl_stored_fence(const struct ls_ctl_node *n, struct ls_fence *out)
 {
-    char *text = ls_ctl_provider_option(n, LS_FENCE_OPTION);
-    bool found = text != NULL && ls_fence_parse_request(text, out);
+    LS_AUTO char *text = ls_ctl_provider_option(n, LS_FENCE_OPTION);
 
-    free(text);
-    return found;
+    return text != NULL && ls_fence_parse_request(text, out);
 }
 
 bool ls_ctl_rejects_queries(const struct ls_ctl_node *n)
@@ -42,9 +39,9 @@ bool ls_ctl_mark_fence(struct ls_ctl_node *n, bool fenced)
 
 void ls_ctl_refresh_fence(struct ls_ctl_node *n, size_t index, void *ctx)
 {
-    json_t *rows = ls_ctl_rows(n, "SHOW GLOBAL VARIABLES WHERE Variable_name IN ('read_only', "
-                                  "'wsrep_reject_queries', 'wsrep_provider_options', "
-                                  "'wsrep_cluster_address', '" LS_FENCE_VARIABLE "')");
+    json_auto_t *rows = ls_ctl_rows(n, "SHOW GLOBAL VARIABLES WHERE Variable_name IN ('read_only', "
+                                       "'wsrep_reject_queries', 'wsrep_provider_options', "
+                                       "'wsrep_cluster_address', '" LS_FENCE_VARIABLE "')");
 
     for (size_t i = 0; i < json_array_size(rows); i++) {
         const json_t *row = json_array_get(rows, i);
@@ -52,5 +49,4 @@ void ls_ctl_refresh_fence(struct ls_ctl_node *n, size_t index, void *ctx)
         json_object_set(n->variables, ls_ctl_json_get(row, "Variable_name"),
                         json_object_get(row, "Value"));
     }
-    json_decref(rows);
 }

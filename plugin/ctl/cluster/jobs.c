@@ -21,23 +21,20 @@ bool ls_ctl_has_jobs(const struct ls_ctl_node *n)
 static char *text_of(const json_t *data)
 {
     static const char *const added[] = {"node", "posted", "version", "now", "summary"};
-    json_t *own = json_deep_copy(data);
+    json_auto_t *own = json_deep_copy(data);
 
     for (size_t i = 0; i < sizeof(added) / sizeof(added[0]); i++) {
         json_object_del(own, added[i]);
     }
     char *text = json_dumps(own, JSON_COMPACT | JSON_ENSURE_ASCII | JSON_SORT_KEYS);
-    json_decref(own);
     return text != NULL ? text : ls_ctl_format("%s", "");
 }
 
 bool ls_ctl_job_fits(const json_t *data)
 {
-    char *text = text_of(data);
-    bool fits = strlen(text) <= LS_JOB_DATA_MAX;
+    LS_AUTO char *text = text_of(data);
 
-    free(text);
-    return fits;
+    return strlen(text) <= LS_JOB_DATA_MAX;
 }
 
 static bool post(struct ls_ctl_node *n, const char *name, const json_t *data, int64_t replaced)
@@ -53,14 +50,13 @@ static bool post(struct ls_ctl_node *n, const char *name, const json_t *data, in
                             "jobs");
         return false;
     }
-    char *text = text_of(data);
+    LS_AUTO char *text = text_of(data);
     ls_ctl_buf_add(&value, "%s,%" PRId64 ",", name, replaced);
     for (const char *c = text; *c != '\0'; c++) {
         ls_ctl_buf_add(&value, "%02x", (unsigned char)*c);
     }
     bool ok = ls_ctl_set_provider_option(n, LS_JOB_OPTION, value.text);
     ls_ctl_buf_free(&value);
-    free(text);
     return ok;
 }
 
@@ -71,18 +67,13 @@ bool ls_ctl_job_post(struct ls_ctl_node *n, const char *name, const json_t *data
 
 bool ls_ctl_job_replace(struct ls_ctl_node *n, const char *name, const json_t *data, bool *replaced)
 {
-    char *variable = ls_ctl_format("lockstep_job_%s", name);
-    json_t *before = ls_ctl_status_json(n, variable);
+    LS_AUTO char *variable = ls_ctl_format("lockstep_job_%s", name);
+    json_auto_t *before = ls_ctl_status_json(n, variable);
     bool ok = post(n, name, data, ls_ctl_json_number(before, "version", 0)) && ls_ctl_refresh(n);
-    json_t *after = ls_ctl_job(n, name);
-    char *wanted = text_of(data), *found = text_of(after);
+    json_auto_t *after = ls_ctl_job(n, name);
+    LS_AUTO char *wanted = text_of(data), *found = text_of(after);
 
     *replaced = ok && strcmp(wanted, found) == 0;
-    free(found);
-    free(wanted);
-    json_decref(after);
-    json_decref(before);
-    free(variable);
     return ok;
 }
 
@@ -95,7 +86,7 @@ json_t *ls_ctl_job(const struct ls_ctl_node *n, const char *name)
 
 json_t *ls_ctl_jobs(const struct ls_ctl_cluster *c, const struct ls_ctl_node *witness)
 {
-    struct ls_facts *nodes = ls_ctl_alloc((c->count + 1) * sizeof(*nodes));
+    LS_AUTO struct ls_facts *nodes = ls_ctl_alloc((c->count + 1) * sizeof(*nodes));
     size_t count = 0;
 
     for (size_t i = 0; witness != NULL && i < c->count; i++) {
@@ -105,9 +96,7 @@ json_t *ls_ctl_jobs(const struct ls_ctl_cluster *c, const struct ls_ctl_node *wi
             nodes[count++] = ls_ctl_facts(c->nodes[i]);
         }
     }
-    json_t *jobs = ls_jobs_of(nodes, count);
-    free(nodes);
-    return jobs;
+    return ls_jobs_of(nodes, count);
 }
 
 bool ls_ctl_job_mark(struct ls_ctl_node *n)

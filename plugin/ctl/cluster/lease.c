@@ -180,7 +180,7 @@ static enum ls_rc take_on(struct ls_ctl_lock *lock, const char *name,
 enum ls_rc ls_ctl_lock_take(const char *name, struct ls_ctl_node *const *nodes, size_t count,
                             struct ls_ctl_lock **lock, struct ls_error *err)
 {
-    struct ls_ctl_node **sorted = ls_ctl_alloc((count + 1) * sizeof(*sorted));
+    LS_AUTO struct ls_ctl_node **sorted = ls_ctl_alloc((count + 1) * sizeof(*sorted));
     enum ls_rc rc = LS_OK;
 
     for (size_t i = 0; i < count; i++) {
@@ -192,7 +192,6 @@ enum ls_rc ls_ctl_lock_take(const char *name, struct ls_ctl_node *const *nodes, 
     for (size_t i = 0; i < count && rc == LS_OK; i++) {
         rc = take_on(*lock, name, sorted[i], err);
     }
-    free(sorted);
     if (rc != LS_OK) {
         ls_ctl_lock_release(*lock);
         *lock = NULL;
@@ -218,12 +217,11 @@ void ls_ctl_lock_release(struct ls_ctl_lock *lock)
         return;
     }
     for (size_t i = lock->count; i-- > 0;) {
-        struct ls_ctl_node *n = lock->sessions[i];
+        LS_AUTO_NODE struct ls_ctl_node *n = lock->sessions[i];
 
         ls_ctl_lease_end(n);
         n->timeout_us = RELEASE_US;
         (void)ls_ctl_exec(n, "SELECT RELEASE_ALL_LOCKS()");
-        ls_ctl_node_free(n);
     }
     free(lock->sessions);
     free(lock);

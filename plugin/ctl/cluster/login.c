@@ -57,10 +57,9 @@ void ls_ctl_login_address(char *out, size_t size)
 
     if (is_protocol("socket") || (!is_protocol("tcp") && strcmp(host, "localhost") == 0)) {
         const char *socket = L.socket != NULL ? L.socket : getenv("MYSQL_UNIX_PORT");
-        char *path = ls_service_absolute(socket != NULL ? socket : MARIADB_UNIX_ADDR);
+        LS_AUTO char *path = ls_service_absolute(socket != NULL ? socket : MARIADB_UNIX_ADDR);
 
         ls_text_copy(out, size, path != NULL ? path : "");
-        free(path);
     } else if (!ls_address_format(host, ls_ctl_login_port(), out, size)) {
         ls_text_copy(out, size, host);
     }
@@ -97,10 +96,9 @@ enum ls_ctl_exit ls_ctl_login_prepare(void)
     }
     L.host = L.host != NULL ? L.host : getenv("MYSQL_HOST");
     if (L.accounts != LS_CTL_OWN_ONLY && !ls_ctl_file_choice.none) {
-        char *datadir = ls_ctl_server_setting("datadir");
+        LS_AUTO char *datadir = ls_ctl_server_setting("datadir");
 
         ls_ctl_admin_set_datadir(datadir != NULL ? datadir : DEFAULT_DATADIR);
-        free(datadir);
     }
     ls_ctl_login_tls_prepare();
     if (mysql_library_init(0, NULL, NULL) != 0) {

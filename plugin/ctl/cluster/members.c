@@ -81,8 +81,9 @@ static json_t *find_self(const struct ls_ctl_node *n, const json_t *members)
  * is known by its empty address. */
 static void add_from_addresses(json_t *members, const struct ls_ctl_node *n)
 {
-    char *list = ls_ctl_format("%s", ls_ctl_status(n, "wsrep_incoming_addresses"));
-    json_t *table = ls_ctl_status_json(n, "lockstep_member_table"), *member;
+    LS_AUTO char *list = ls_ctl_format("%s", ls_ctl_status(n, "wsrep_incoming_addresses"));
+    json_auto_t *table = ls_ctl_status_json(n, "lockstep_member_table");
+    json_t *member;
     size_t i;
 
     for (char *rest = list[0] != '\0' ? list : NULL, *item; (item = strsep(&rest, ",")) != NULL;) {
@@ -97,8 +98,6 @@ static void add_from_addresses(json_t *members, const struct ls_ctl_node *n)
         }
     }
     json_object_set_new(find_self(n, members), "self", json_true());
-    json_decref(table);
-    free(list);
 }
 
 /* A server that cannot work out its address announces "AUTO", a wildcard or port 0. */
@@ -143,7 +142,8 @@ bool ls_ctl_is_replica(const struct ls_ctl_node *n)
 
 bool ls_ctl_is_learner(const struct ls_ctl_node *n)
 {
-    json_t *all = ls_ctl_members(n), *member;
+    json_auto_t *all = ls_ctl_members(n);
+    json_t *member;
     bool learner = false;
     size_t i;
 
@@ -152,6 +152,5 @@ bool ls_ctl_is_learner(const struct ls_ctl_node *n)
         learner = learner || (ls_ctl_member_is(member, "self") &&
                               strcmp(ls_ctl_json_get(member, "role"), "learner") == 0);
     }
-    json_decref(all);
     return learner;
 }

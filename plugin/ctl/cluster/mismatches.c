@@ -18,14 +18,13 @@ static json_t *collect(const struct ls_ctl_cluster *c, const char *variable)
     json_t *all = json_array();
 
     for (size_t i = 0; i < c->count; i++) {
-        json_t *shown = ls_ctl_status_json(c->nodes[i], variable);
+        json_auto_t *shown = ls_ctl_status_json(c->nodes[i], variable);
 
         for (size_t k = 0; k < json_array_size(shown); k++) {
             if (!contains(all, json_array_get(shown, k))) {
                 json_array_append(all, json_array_get(shown, k));
             }
         }
-        json_decref(shown);
     }
     return all;
 }

@@ -190,7 +190,7 @@ char *ls_ctl_value(struct ls_ctl_node *n, const char *fmt, ...)
  * without quorum. */
 static bool read_pairs(struct ls_ctl_node *n, json_t **pairs, const char *statement)
 {
-    MYSQL_RES *result = ls_ctl_query(n, "%s", statement);
+    LS_AUTO_RESULT MYSQL_RES *result = ls_ctl_query(n, "%s", statement);
     MYSQL_ROW row;
 
     if (result == NULL) {
@@ -204,7 +204,6 @@ static bool read_pairs(struct ls_ctl_node *n, json_t **pairs, const char *statem
         }
         json_object_set_new(*pairs, row[0], ls_ctl_json_text(row[1] != NULL ? row[1] : ""));
     }
-    mysql_free_result(result);
     return true;
 }
 
@@ -216,12 +215,11 @@ static void add_pair(void *pairs, const char *name, const char *value)
 /* Adds the variables that n->status lacks. */
 static bool read_status_socket(struct ls_ctl_node *n)
 {
-    json_t *pairs = json_object();
+    json_auto_t *pairs = json_object();
     bool ok = ls_ctl_is_local(n) && ls_service_read_status(n->address, false, STATUS_SOCKET_US,
                                                            add_pair, pairs, NULL) == LS_OK;
 
     json_object_update_missing(n->status, pairs);
-    json_decref(pairs);
     return ok;
 }
 
@@ -391,7 +389,8 @@ static bool format_as_number(const char *name, const char *value, char *out, siz
 
 bool ls_ctl_set_provider_option(struct ls_ctl_node *n, const char *name, const char *value)
 {
-    char *variable = ls_ctl_format("wsrep_provider_%s", name), number[32];
+    LS_AUTO char *variable = ls_ctl_format("wsrep_provider_%s", name);
+    char number[32];
     bool ok;
 
     for (char *dot = variable; (dot = strchr(dot, '.')) != NULL;) {
@@ -404,7 +403,6 @@ bool ls_ctl_set_provider_option(struct ls_ctl_node *n, const char *name, const c
     } else {
         ok = ls_ctl_exec(n, "SET GLOBAL `%s` = '%s'", variable, value);
     }
-    free(variable);
     return ok;
 }
 
@@ -415,11 +413,9 @@ bool ls_ctl_is_local(const struct ls_ctl_node *n)
 
 bool ls_ctl_is_configured(const struct ls_ctl_node *n)
 {
-    char *socket = ls_ctl_server_setting("socket");
-    bool same = strcmp(n->address, socket != NULL ? socket : MARIADB_UNIX_ADDR) == 0;
+    LS_AUTO char *socket = ls_ctl_server_setting("socket");
 
-    free(socket);
-    return same;
+    return strcmp(n->address, socket != NULL ? socket : MARIADB_UNIX_ADDR) == 0;
 }
 
 bool ls_ctl_has_status(const struct ls_ctl_node *n)

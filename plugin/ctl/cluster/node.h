@@ -82,4 +82,18 @@ json_t *ls_ctl_rows(struct ls_ctl_node *n, const char *fmt, ...) LS_CTL_PRINTF(2
  * or the value is NULL. */
 char *ls_ctl_value(struct ls_ctl_node *n, const char *fmt, ...) LS_CTL_PRINTF(2, 3);
 
+/* For locals; see cli/scope.h. */
+#define LS_AUTO_NODE LS_AUTO_BY(ls_scope_free_node)
+#define LS_AUTO_RESULT LS_AUTO_BY(ls_scope_free_result)
+
+static inline void ls_scope_free_node(struct ls_ctl_node **n)
+{
+    ls_ctl_node_free(*n);
+}
+
+static inline void ls_scope_free_result(MYSQL_RES **result)
+{
+    mysql_free_result(*result);
+}
+
 #endif

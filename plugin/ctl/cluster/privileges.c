@@ -1,7 +1,6 @@
 /* Finds a privilege in the lines of SHOW GRANTS. */
 #include "plugin/ctl/cluster/privileges.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 /* The name at `at`, behind its opening backtick, is db. A grant may escape '_' and '%'. */
@@ -25,23 +24,19 @@ static bool grants(const char *line, const char *privilege, const char *db)
           (db != NULL && on[4] == '`' && names_database(on + 5, db)))) {
         return false;
     }
-    char *list = ls_ctl_format(", %.*s,", (int)(on - line) - 6, line + 6);
-    char *wanted = ls_ctl_format(", %s,", privilege);
-    bool found = strstr(list, wanted) != NULL || strcmp(list, ", ALL PRIVILEGES,") == 0;
-    free(list);
-    free(wanted);
-    return found;
+    LS_AUTO char *list = ls_ctl_format(", %.*s,", (int)(on - line) - 6, line + 6);
+    LS_AUTO char *wanted = ls_ctl_format(", %s,", privilege);
+    return strstr(list, wanted) != NULL || strcmp(list, ", ALL PRIVILEGES,") == 0;
 }
 
 bool ls_ctl_has_privilege(struct ls_ctl_node *n, const char *privilege, const char *db)
 {
-    MYSQL_RES *result = ls_ctl_query(n, "SHOW GRANTS");
+    LS_AUTO_RESULT MYSQL_RES *result = ls_ctl_query(n, "SHOW GRANTS");
     MYSQL_ROW row;
     bool found = false;
 
     while (result != NULL && !found && (row = mysql_fetch_row(result)) != NULL) {
         found = row[0] != NULL && grants(row[0], privilege, db);
     }
-    mysql_free_result(result);
     return found;
 }

@@ -29,7 +29,8 @@ bool ls_restart_takes_turns(const struct ls_ctl_node *n)
 
 enum ls_restart_turn ls_restart_turn(const struct ls_ctl_node *n, char **why)
 {
-    json_t *rows = ls_ctl_members(n), *missing = missing_of(n), *row;
+    json_auto_t *rows = ls_ctl_members(n), *missing = missing_of(n);
+    json_t *row;
     enum ls_restart_turn turn = LS_TURN_FREE;
     size_t i;
 
@@ -48,8 +49,6 @@ enum ls_restart_turn ls_restart_turn(const struct ls_ctl_node *n, char **why)
                                  ls_ctl_json_get(row, "name"));
         }
     }
-    json_decref(missing);
-    json_decref(rows);
     return turn;
 }
 
@@ -82,7 +81,8 @@ static bool is_well(const json_t *m)
 
 bool ls_restart_another_serves(const struct ls_ctl_node *n)
 {
-    json_t *members = ls_ctl_members(n), *m;
+    json_auto_t *members = ls_ctl_members(n);
+    json_t *m;
     bool found = false;
     size_t i;
 
@@ -91,7 +91,6 @@ bool ls_restart_another_serves(const struct ls_ctl_node *n)
         found = found || (!ls_ctl_member_is(m, "self") && !ls_ctl_member_is_arbitrator(m) &&
                           !ls_row_is_replica(m) && !ls_ctl_member_is(m, "drained") && is_well(m));
     }
-    json_decref(members);
     return found;
 }
 
@@ -99,7 +98,8 @@ bool ls_restart_another_serves(const struct ls_ctl_node *n)
  * the weights. With another node out already, those that stay must be a quorum of all. */
 static char *why_too_few(struct ls_ctl_node *n)
 {
-    json_t *rows = ls_ctl_members(n), *missing = missing_of(n), *row;
+    json_auto_t *rows = ls_ctl_members(n), *missing = missing_of(n);
+    json_t *row;
     size_t i, members = json_array_size(rows);
     int64_t total = 0, staying = 0;
     char *why = NULL;
@@ -128,8 +128,6 @@ static char *why_too_few(struct ls_ctl_node *n)
                             : ls_ctl_member_is(out, "stale")      ? "not answering"
                                                                   : "not Synced yet");
     }
-    json_decref(missing);
-    json_decref(rows);
     return why;
 }
 

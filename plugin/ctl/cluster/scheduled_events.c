@@ -35,7 +35,7 @@ static bool has(const json_t *row, const char *key, const char *value)
 /* For each event's name in SQL: {"row", "nodes" that run it, "seen", "intended", "scheduled"}. */
 static void merge(json_t *events, const struct ls_ctl_node *n, json_t *row)
 {
-    struct ls_ctl_buf name = {0};
+    LS_AUTO_BUF struct ls_ctl_buf name = {0};
 
     ls_ctl_buf_sql(&name, "`%s`.`%s`", ls_ctl_json_get(row, "db"), ls_ctl_json_get(row, "name"));
     if (json_object_get(events, name.text) == NULL) {
@@ -52,7 +52,6 @@ static void merge(json_t *events, const struct ls_ctl_node *n, json_t *row)
     if (has(row, "status", "ENABLED") && has(row, "scheduler", "ON") && !ls_ctl_is_replica(n)) {
         json_array_append_new(json_object_get(e, "nodes"), ls_ctl_json_text(n->name));
     }
-    ls_ctl_buf_free(&name);
 }
 
 /* Without its DEFINER, the statement would give the event to the account that runs it. A role has
@@ -60,19 +59,16 @@ static void merge(json_t *events, const struct ls_ctl_node *n, json_t *row)
 static json_t *enabling_sql(const char *name, const char *definer)
 {
     const char *at = strrchr(definer, '@');
-    char *user = ls_ctl_format("%.*s", (int)(at != NULL ? (size_t)(at - definer) : strlen(definer)),
-                               definer);
-    struct ls_ctl_buf b = {0};
+    LS_AUTO char *user = ls_ctl_format(
+        "%.*s", (int)(at != NULL ? (size_t)(at - definer) : strlen(definer)), definer);
+    LS_AUTO_BUF struct ls_ctl_buf b = {0};
 
     ls_ctl_buf_sql(&b, "ALTER DEFINER = `%s`", user);
     if (at != NULL && at[1] != '\0') {
         ls_ctl_buf_sql(&b, "@`%s`", at + 1);
     }
     ls_ctl_buf_add(&b, " EVENT %s ENABLE", name);
-    json_t *sql = ls_ctl_json_text(b.text);
-    ls_ctl_buf_free(&b);
-    free(user);
-    return sql;
+    return ls_ctl_json_text(b.text);
 }
 
 static void add_event(struct group *g, const char *name, const json_t *e)
@@ -101,12 +97,11 @@ static void conclude(json_t *findings, struct group *g, bool warning, const char
         ls_ctl_buf_add(&g->names, " and %zu more", count - NAMES_SHOWN);
     }
     if (count > 0) {
-        char *text = ls_ctl_format("%s on %s: %s", count == 1 ? "An event runs" : "Events run",
-                                   where, g->names.text);
+        LS_AUTO char *text = ls_ctl_format(
+            "%s on %s: %s", count == 1 ? "An event runs" : "Events run", where, g->names.text);
         json_array_append_new(findings,
                               json_pack("{s:b,s:o,s:s,s:o}", "warning", warning, "text",
                                         ls_ctl_json_text(text), "fix", fix, "sql", g->sql));
-        free(text);
     }
     ls_ctl_buf_free(&g->names);
 }
@@ -114,7 +109,8 @@ static void conclude(json_t *findings, struct group *g, bool warning, const char
 json_t *ls_doctor_event_findings(const struct ls_ctl_cluster *c)
 {
     json_t **rows = ls_ctl_alloc((c->count + 1) * sizeof(json_t *));
-    json_t *events = json_object(), *findings = json_array(), *e;
+    json_auto_t *events = json_object();
+    json_t *findings = json_array(), *e;
     struct group several = {0}, none = {0}, unscheduled = {0};
     struct ls_ctl_cluster nodes = *c;
     const char *name;
@@ -147,14 +143,13 @@ json_t *ls_doctor_event_findings(const struct ls_ctl_cluster *c)
              "Enable it on one node whose event_scheduler is ON.");
     conclude(findings, &unscheduled, false, "no node, because event_scheduler is OFF on all",
              "Set event_scheduler=ON on one node, and enable it there.");
-    json_decref(events);
     free((void *)rows);
     return findings;
 }
 
 void ls_doctor_warn_of_events(struct ls_ctl_node *n)
 {
-    char *name = ls_ctl_value(
+    LS_AUTO char *name = ls_ctl_value(
         n, "SET STATEMENT lock_wait_timeout = 1 FOR SELECT CONCAT(EVENT_SCHEMA, '.', EVENT_NAME)"
            " FROM information_schema.EVENTS WHERE STATUS <> 'DISABLED' ORDER BY 1 LIMIT 1");
 
@@ -163,5 +158,4 @@ void ls_doctor_warn_of_events(struct ls_ctl_node *n)
                     "'lockstepctl doctor' prints the statements that enable the events there",
                     name);
     }
-    free(name);
 }

@@ -30,7 +30,8 @@ static const struct ls_ctl_option options[] = {
 /* Adds a row for each missing node, and returns their number. */
 static size_t add_absent(json_t *rows, const struct ls_ctl_cluster *c)
 {
-    json_t *absent = ls_ctl_absent(c, false), *node;
+    json_auto_t *absent = ls_ctl_absent(c, false);
+    json_t *node;
     size_t count = json_array_size(absent), i;
 
     json_array_foreach(absent, i, node)
@@ -40,7 +41,6 @@ static size_t add_absent(json_t *rows, const struct ls_ctl_cluster *c)
         json_array_append_new(rows, json_pack("{s:O,s:O}", "node", json_object_get(node, "name"),
                                               "problem", json_object_get(node, "problem")));
     }
-    json_decref(absent);
     return count;
 }
 
@@ -142,11 +142,9 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     if (file != NULL && ls_ctl_admin_check_file(file, &err) != LS_OK) {
         return ls_ctl_fail(LS_CTL_REFUSED, "--file: %s", err.text);
     }
-    struct ls_ctl_node *n = ls_ctl_open_first();
-    enum ls_ctl_exit code = n != NULL ? create(n) : LS_CTL_FAILED;
+    LS_AUTO_NODE struct ls_ctl_node *n = ls_ctl_open_first();
 
-    ls_ctl_node_free(n);
-    return code;
+    return n != NULL ? create(n) : LS_CTL_FAILED;
 }
 
 const struct ls_ctl_command ls_ctl_admin_login_command = {

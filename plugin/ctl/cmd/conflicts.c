@@ -51,7 +51,7 @@ static char *why_skipped(const struct ls_ctl_node *n)
 /* Adds amount to the count of the group with the fields of identity, whose reference it takes. */
 static json_t *tally(json_t *groups, json_t *identity, int64_t amount)
 {
-    char *name = json_dumps(identity, JSON_COMPACT | JSON_SORT_KEYS);
+    LS_AUTO char *name = json_dumps(identity, JSON_COMPACT | JSON_SORT_KEYS);
     json_t *group = json_object_get(groups, name);
 
     if (group == NULL) {
@@ -61,7 +61,6 @@ static json_t *tally(json_t *groups, json_t *identity, int64_t amount)
     json_object_set_new(group, "count",
                         json_integer(ls_ctl_json_number(group, "count", 0) + amount));
     json_decref(identity);
-    free(name);
     return group;
 }
 
@@ -107,7 +106,8 @@ static void add_conflict(struct summary *s, json_t *conflict)
 
 static void add_node(struct summary *s, const struct ls_ctl_node *n, const json_t *answer)
 {
-    json_t *counts = since_us > 0 ? NULL : ls_ctl_status_json(n, "lockstep_conflict_table"), *value;
+    json_auto_t *counts = since_us > 0 ? NULL : ls_ctl_status_json(n, "lockstep_conflict_table");
+    json_t *value;
     const char *table;
     size_t i;
 
@@ -116,13 +116,11 @@ static void add_node(struct summary *s, const struct ls_ctl_node *n, const json_
         tally(s->tables, table_named(table), json_integer_value(value));
         s->total += json_integer_value(value);
     }
-    json_decref(counts);
     json_array_foreach(answer, i, value)
     {
-        json_t *conflict = json_loads(ls_ctl_json_get(value, "v"), 0, NULL);
+        json_auto_t *conflict = json_loads(ls_ctl_json_get(value, "v"), 0, NULL);
 
         add_conflict(s, conflict);
-        json_decref(conflict);
     }
     s->nodes++;
 }
@@ -146,7 +144,7 @@ static int descending(const void *a, const void *b)
 static json_t *top(json_t *values)
 {
     size_t count = 0, i;
-    json_t **items =
+    LS_AUTO json_t **items =
         ls_ctl_alloc((json_object_size(values) + json_array_size(values)) * sizeof(*items));
     json_t *result = json_array(), *value;
     const char *key;
@@ -163,7 +161,6 @@ static json_t *top(json_t *values)
     for (i = 0; i < count && (int64_t)i < limit; i++) {
         json_array_append(result, items[i]);
     }
-    free(items);
     json_decref(values);
     return result;
 }
@@ -231,18 +228,17 @@ static void print_summary(struct summary *s)
 
 static void skip_absent(struct summary *s, const struct ls_ctl_cluster *c)
 {
-    json_t *absent = ls_ctl_absent(c, false), *node;
+    json_auto_t *absent = ls_ctl_absent(c, false);
+    json_t *node;
     size_t i;
 
     json_array_foreach(absent, i, node)
     {
-        char *why = ls_ctl_format("%s: %s", ls_ctl_json_get(node, "name"),
-                                  ls_ctl_json_get(node, "problem"));
+        LS_AUTO char *why = ls_ctl_format("%s: %s", ls_ctl_json_get(node, "name"),
+                                          ls_ctl_json_get(node, "problem"));
 
         json_array_append_new(s->skipped, ls_ctl_json_text(why));
-        free(why);
     }
-    json_decref(absent);
 }
 
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
@@ -260,10 +256,9 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
             add_node(&s, c.nodes[i], answers[i]);
             json_decref(answers[i]);
         } else {
-            char *why = why_skipped(c.nodes[i]);
+            LS_AUTO char *why = why_skipped(c.nodes[i]);
 
             json_array_append_new(s.skipped, ls_ctl_json_text(why));
-            free(why);
         }
     }
     skip_absent(&s, &c);

@@ -166,13 +166,10 @@ static enum ls_ctl_exit undrain(struct ls_ctl_node *n, const json_t *files)
 
 static enum ls_ctl_exit on_local_node(enum ls_ctl_exit (*fn)(struct ls_ctl_node *, const json_t *))
 {
-    struct ls_ctl_node *n = ls_ctl_first_node();
-    json_t *files = find_files(n);
-    enum ls_ctl_exit code = files != NULL && !ls_ctl_interrupted() ? fn(n, files) : LS_CTL_FAILED;
+    LS_AUTO_NODE struct ls_ctl_node *n = ls_ctl_first_node();
+    json_auto_t *files = find_files(n);
 
-    json_decref(files);
-    ls_ctl_node_free(n);
-    return code;
+    return files != NULL && !ls_ctl_interrupted() ? fn(n, files) : LS_CTL_FAILED;
 }
 
 static enum ls_ctl_exit run_drain(const struct ls_ctl_list *arguments)

@@ -110,9 +110,11 @@ static void add_peer(struct ls_ctl_buf *peers, const char *text, const struct ls
 static enum ls_rc collect_peers(const struct ls_address *old, const struct ls_address *now,
                                 struct ls_ctl_buf *peers, struct ls_error *err)
 {
-    char *datadir = ls_ctl_default_datadir(), *rest = NULL;
-    json_t *position = ls_ctl_position_read(datadir, err), *address;
-    struct ls_ctl_buf listed = {0};
+    LS_AUTO char *datadir = ls_ctl_default_datadir();
+    char *rest = NULL;
+    json_auto_t *position = ls_ctl_position_read(datadir, err);
+    json_t *address;
+    LS_AUTO_BUF struct ls_ctl_buf listed = {0};
     enum ls_rc rc = position != NULL ? ls_setup_peers_add_listed(&listed, err) : err->code;
     size_t i;
 
@@ -128,9 +130,6 @@ static enum ls_rc collect_peers(const struct ls_address *old, const struct ls_ad
          entry != NULL; entry = strtok_r(NULL, ",", &rest)) {
         add_peer(peers, entry, old);
     }
-    ls_ctl_buf_free(&listed);
-    json_decref(position);
-    free(datadir);
     return rc;
 }
 
@@ -155,20 +154,17 @@ static char *replace_host(char *hosts, const char *old, const char *now)
 static enum ls_rc reissue(const struct ls_setup_ca *ca, const char *old, const char *now,
                           struct ls_error *err)
 {
-    char *key = ls_ctl_tls_read(LS_SETUP_NODE_TLS_DIR, LS_TLS_KEY, err), *cert = NULL;
-    char *former = key != NULL ? ls_ctl_tls_read(LS_SETUP_NODE_TLS_DIR, LS_TLS_CERT, err) : NULL;
+    LS_AUTO char *key = ls_ctl_tls_read(LS_SETUP_NODE_TLS_DIR, LS_TLS_KEY, err), *cert = NULL;
+    LS_AUTO char *former =
+        key != NULL ? ls_ctl_tls_read(LS_SETUP_NODE_TLS_DIR, LS_TLS_CERT, err) : NULL;
     struct ls_x509_info info;
     enum ls_rc rc = former != NULL ? ls_x509_describe(former, &info, err) : err->code;
-    char *hosts = rc == LS_OK ? replace_host(info.hosts, old, now) : NULL;
+    LS_AUTO char *hosts = rc == LS_OK ? replace_host(info.hosts, old, now) : NULL;
 
     rc = rc != LS_OK ? rc : ls_setup_ca_issue(ca, key, info.name, hosts, &cert, err);
     if (rc == LS_OK) {
         rc = ls_setup_put(LS_SETUP_NODE_TLS_DIR, LS_TLS_CERT, 0644, NULL, cert, err);
     }
-    free(hosts);
-    free(cert);
-    free(former);
-    free(key);
     return rc;
 }
 
@@ -180,23 +176,21 @@ static enum ls_rc carry_out(struct ls_ctl_node *n, const struct ls_setup_ca *ca,
                             const struct ls_address *old, const struct ls_setup_member *m,
                             struct ls_error *err)
 {
-    struct ls_ctl_buf peers = {0};
+    LS_AUTO_BUF struct ls_ctl_buf peers = {0};
     enum ls_rc rc = ls_setup_server_stop(err);
 
     rc = rc != LS_OK ? rc : collect_peers(old, &m->address, &peers, err);
     rc = rc != LS_OK ? rc : reissue(ca, old->host, m->address.host, err);
     rc = rc != LS_OK ? rc : ls_setup_settings_move(&m->address, peers.text, err);
-    ls_ctl_buf_free(&peers);
     return rc != LS_OK ? rc : ls_setup_server_start(n, err);
 }
 
 static enum ls_ctl_exit show_plan(const struct ls_address *old, const struct ls_setup_member *m)
 {
-    struct ls_ctl_buf peers = {0};
+    LS_AUTO_BUF struct ls_ctl_buf peers = {0};
     struct ls_error err;
 
     if (collect_peers(old, &m->address, &peers, &err) != LS_OK) {
-        ls_ctl_buf_free(&peers);
         return ls_ctl_fail(LS_CTL_FAILED, "%s", err.text);
     }
     ls_ctl_say(LS_CTL_BOLD, "Moving %s of cluster %s from %s to %s:", m->name, m->cluster,
@@ -208,7 +202,6 @@ static enum ls_ctl_exit show_plan(const struct ls_address *old, const struct ls_
     ls_ctl_say(LS_CTL_PLAIN, "  - Write that address and the list %s to %s", peers.text,
                ls_setup_settings_path());
     ls_ctl_say(LS_CTL_PLAIN, "  - Start the server");
-    ls_ctl_buf_free(&peers);
     if (!is_same(old, &m->address) && !ls_setup_server_runs() &&
         ls_pinned_probe(old, PROBE_US, NULL) == LS_OK) {
         ls_ctl_warn("Something still answers at %s. If that is %s, this machine is a clone: do not "
@@ -296,10 +289,9 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     code = code != LS_CTL_OK ? code : check_free(&s.member.address, &m.address);
     code = code != LS_CTL_OK ? code : ls_setup_readdress_check(&s.member.address, &m.address);
     if (code == LS_CTL_OK) {
-        struct ls_ctl_node *n = ls_setup_server_new();
+        LS_AUTO_NODE struct ls_ctl_node *n = ls_setup_server_new();
 
         code = n != NULL ? move(n, &ca, &s.member.address, &m) : LS_CTL_USAGE;
-        ls_ctl_node_free(n);
     }
     ls_setup_ca_free(&ca);
     return code;

@@ -4,7 +4,6 @@
 #include "plugin/ctl/host/node_files.h"
 
 #include <inttypes.h>
-#include <stdlib.h>
 
 static void print_log(const json_t *log)
 {
@@ -69,13 +68,12 @@ static void print_position(const json_t *p)
 
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
-    char *datadir =
+    LS_AUTO char *datadir =
         arguments->count > 0 ? ls_ctl_format("%s", arguments->items[0]) : ls_ctl_default_datadir();
     struct ls_error err = {0};
     json_t *position = ls_ctl_position_read(datadir, &err);
     bool usable = ls_ctl_member_is(position, "usable");
 
-    free(datadir);
     if (position == NULL) {
         return ls_ctl_fail(LS_CTL_FAILED, "Cannot read the position: %s", err.text);
     }

@@ -11,7 +11,6 @@
 #include "sst/state/recovery_marks.h"
 
 #include <inttypes.h>
-#include <stdlib.h>
 #include <string.h>
 
 static struct ls_ctl_list server_options;
@@ -74,7 +73,7 @@ static enum ls_rc check_log_found(const json_t *files, const struct ls_gtid *sto
                                   const char *datadir, struct ls_error *err)
 {
     const json_t *saved = json_object_get(files, "grastate");
-    char *dir = ls_ctl_log_dir(datadir);
+    LS_AUTO char *dir = ls_ctl_log_dir(datadir);
     enum ls_rc rc = LS_OK;
 
     if (json_is_object(saved) && ls_ctl_json_number(saved, "seqno", -1) < 0 && stored->seqno >= 0 &&
@@ -86,19 +85,18 @@ static enum ls_rc check_log_found(const json_t *files, const struct ls_gtid *sto
                           "write seqno %" PRId64 " into grastate.dat",
                           dir, stored->seqno);
     }
-    free(dir);
     return rc;
 }
 
 static enum ls_ctl_exit report(const struct ls_gtid *stored, const char *datadir)
 {
     struct ls_error err = {0};
-    json_t *files = ls_ctl_position_read(datadir, &err);
+    json_auto_t *files = ls_ctl_position_read(datadir, &err);
 
     if (files == NULL) {
         return ls_ctl_fail(LS_CTL_FAILED, "cannot read the position: %s", err.text);
     }
-    char *dir = ls_ctl_state_dir(datadir);
+    LS_AUTO char *dir = ls_ctl_state_dir(datadir);
     struct ls_gtid position = *stored;
     enum ls_rc rc = log_counts(files, stored)
                         ? raise_position(json_object_get(files, "log"), dir, &position, &err)
@@ -106,8 +104,6 @@ static enum ls_ctl_exit report(const struct ls_gtid *stored, const char *datadir
 
     warn_of(json_object_get(files, "problems"));
     warn_of(json_object_get(files, "notes"));
-    json_decref(files);
-    free(dir);
     if (rc != LS_OK) {
         return ls_ctl_fail(LS_CTL_FAILED, "cannot report a position: %s", err.text);
     }
@@ -121,15 +117,13 @@ static enum ls_ctl_exit report(const struct ls_gtid *stored, const char *datadir
 /* A server whose option files name no data directory has it from its command line. */
 static void apply_server_options(const struct ls_ctl_list *arguments)
 {
-    char *configured = ls_ctl_server_setting("datadir");
+    LS_AUTO char *configured = ls_ctl_server_setting("datadir");
 
     if (configured == NULL && arguments->count > 1) {
-        char *option = ls_ctl_format("datadir=%s", arguments->items[1]);
+        LS_AUTO char *option = ls_ctl_format("datadir=%s", arguments->items[1]);
 
         ls_ctl_server_override(option);
-        free(option);
     }
-    free(configured);
     for (size_t i = 0; i < server_options.count; i++) {
         ls_ctl_server_override(server_options.items[i]);
     }
@@ -144,11 +138,9 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
                            arguments->items[0]);
     }
     apply_server_options(arguments);
-    char *datadir =
+    LS_AUTO char *datadir =
         arguments->count > 1 ? ls_ctl_format("%s", arguments->items[1]) : ls_ctl_default_datadir();
-    enum ls_ctl_exit code = report(&stored, datadir);
-    free(datadir);
-    return code;
+    return report(&stored, datadir);
 }
 
 const struct ls_ctl_command ls_ctl_recovery_position_command = {

@@ -31,11 +31,11 @@ static const struct ls_ctl_option options[] = {
 
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
-    struct ls_ctl_node *n = ls_ctl_first_node();
+    LS_AUTO_NODE struct ls_ctl_node *n = ls_ctl_first_node();
     enum ls_ctl_exit code = ls_restart_node(n, &wanted);
 
     if (code == LS_CTL_OK) {
-        json_t *files = ls_drain_files(n);
+        json_auto_t *files = ls_drain_files(n);
         const char *file = json_string_value(json_array_get(files, 0));
         bool drained = file != NULL && ls_file_exists(file);
 
@@ -46,9 +46,7 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
         ls_ctl_print_json(json_pack("{s:o, s:b, s:b, s:b}", "node", ls_ctl_json_text(n->name),
                                     "restarted", !ls_ctl_common.dry_run, "drained", drained,
                                     "dry_run", ls_ctl_common.dry_run));
-        json_decref(files);
     }
-    ls_ctl_node_free(n);
     return code;
 }
 

@@ -7,7 +7,6 @@
 #include "plugin/ctl/cluster/wait.h"
 
 #include <mysqld_error.h>
-#include <stdlib.h>
 #include <string.h>
 
 #define CHANGE_US 15000000 /* the provider itself waits up to 8 s for the cluster */
@@ -145,9 +144,8 @@ static bool change_all(const struct ls_ctl_cluster *c, const json_t *members, co
         if (!is_to_be(m, role) || !changes(m)) {
             continue;
         }
-        char *value = ls_ctl_format("%s:%s", ls_ctl_json_get(m, "uuid"), role);
+        LS_AUTO char *value = ls_ctl_format("%s:%s", ls_ctl_json_get(m, "uuid"), role);
         bool ok = ls_ctl_set_provider_option(n, "cluster.role", value);
-        free(value);
         if (!ok && n->error_number == ER_WRONG_ARGUMENTS) {
             ls_ctl_fail(LS_CTL_FAILED,
                         "%s has not become a %s; the error log of %s says why. Repeat this command "
@@ -205,7 +203,7 @@ static enum ls_ctl_exit change_roles(const struct ls_ctl_cluster *c)
     if (!ls_ctl_has_quorum(n)) {
         return ls_ctl_fail(LS_CTL_REFUSED, "%s has no quorum. See 'lockstepctl status'", n->name);
     }
-    json_t *members = ls_ctl_members(n), *changed = json_array();
+    json_auto_t *members = ls_ctl_members(n), *changed = json_array();
     enum ls_ctl_exit code = mark(members, &voters, "voter") && mark(members, &replicas, "replica")
                                 ? carry_out(c, members, changed)
                                 : LS_CTL_USAGE;
@@ -214,8 +212,6 @@ static enum ls_ctl_exit change_roles(const struct ls_ctl_cluster *c)
         ls_ctl_print_json(
             json_pack("{s:O, s:b}", "changed", changed, "dry_run", ls_ctl_common.dry_run));
     }
-    json_decref(changed);
-    json_decref(members);
     return code;
 }
 

@@ -91,12 +91,11 @@ static enum ls_ctl_exit set_on(struct ls_ctl_node *n, const struct request *r, j
     n->timeout_us += n->timeout_us > 0 ? ACTION_US : 0;
     for (size_t i = 0; i < r->count; i++) {
         const struct ls_option_pair *pair = &r->pairs[i];
-        char *value = escape(pair->value);
+        LS_AUTO char *value = escape(pair->value);
         bool ok = ls_ctl_set_provider_option(n, pair->name, value);
         bool by_provider =
             n->error_number == ER_WRONG_ARGUMENTS || n->error_number == ER_WRONG_VALUE_FOR_VAR;
 
-        free(value);
         if (!ok) {
             return ls_ctl_fail(LS_CTL_FAILED, "%s has not set %s: %s%s", n->name, pair->name,
                                n->error, by_provider ? ". Its error log says why" : "");
@@ -137,7 +136,8 @@ static enum ls_ctl_exit set_on_each(struct ls_ctl_node **nodes, size_t count,
 
 static void warn_of_missing(const struct ls_ctl_cluster *c)
 {
-    json_t *missing = ls_ctl_missing(c), *row;
+    json_auto_t *missing = ls_ctl_missing(c);
+    json_t *row;
     size_t i;
 
     json_array_foreach(missing, i, row)
@@ -145,7 +145,6 @@ static void warn_of_missing(const struct ls_ctl_cluster *c)
         ls_ctl_warn("%s is missing from the cluster, and is not changed",
                     ls_ctl_json_get(row, "name"));
     }
-    json_decref(missing);
 }
 
 static enum ls_ctl_exit set_everywhere(const struct request *r)
@@ -177,10 +176,9 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     if (code == LS_CTL_OK && all) {
         code = set_everywhere(&r);
     } else if (code == LS_CTL_OK) {
-        struct ls_ctl_node *n = ls_ctl_open_first();
+        LS_AUTO_NODE struct ls_ctl_node *n = ls_ctl_open_first();
 
         code = n != NULL ? set_on_each(&n, 1, &r) : LS_CTL_FAILED;
-        ls_ctl_node_free(n);
     }
     free(r.pairs);
     return code;

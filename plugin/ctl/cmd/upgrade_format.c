@@ -14,7 +14,8 @@
 static void print_members(const struct ls_ctl_node *n)
 {
     struct ls_ctl_table *t = ls_ctl_table_new("NODE|VERSION|>SUPPORTS");
-    json_t *members = ls_ctl_members(n), *m;
+    json_auto_t *members = ls_ctl_members(n);
+    json_t *m;
     size_t i;
 
     json_array_foreach(members, i, m)
@@ -32,7 +33,6 @@ static void print_members(const struct ls_ctl_node *n)
     }
     ls_ctl_table_print(t);
     ls_ctl_blank_line();
-    json_decref(members);
 }
 
 static enum ls_ctl_exit check_node(const struct ls_ctl_node *n)
@@ -71,7 +71,8 @@ static enum ls_ctl_exit check_node(const struct ls_ctl_node *n)
  * belong to a node that is gone for good. */
 static void warn_of_absent(struct ls_ctl_node *n, json_t *unchecked)
 {
-    json_t *absent = ls_ctl_absent(&(struct ls_ctl_cluster){.nodes = &n, .count = 1}, true), *node;
+    json_auto_t *absent = ls_ctl_absent(&(struct ls_ctl_cluster){.nodes = &n, .count = 1}, true);
+    json_t *node;
     size_t i;
 
     json_array_foreach(absent, i, node)
@@ -81,7 +82,6 @@ static void warn_of_absent(struct ls_ctl_node *n, json_t *unchecked)
                     ls_ctl_json_get(node, "name"));
         json_array_append(unchecked, json_object_get(node, "name"));
     }
-    json_decref(absent);
 }
 
 static enum ls_ctl_exit raise_to(struct ls_ctl_node *n, int64_t format, json_t *unchecked)
@@ -123,9 +123,9 @@ static enum ls_ctl_exit raise_to(struct ls_ctl_node *n, int64_t format, json_t *
 
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
-    struct ls_ctl_node *n = ls_ctl_open_first();
+    LS_AUTO_NODE struct ls_ctl_node *n = ls_ctl_open_first();
     enum ls_ctl_exit code = n != NULL ? check_node(n) : LS_CTL_FAILED;
-    json_t *unchecked = json_array();
+    json_auto_t *unchecked = json_array();
 
     if (code == LS_CTL_OK) {
         int64_t before = ls_ctl_status_number(n, "lockstep_format", 0);
@@ -145,8 +145,6 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
                                         "unchecked", unchecked));
         }
     }
-    json_decref(unchecked);
-    ls_ctl_node_free(n);
     return code;
 }
 

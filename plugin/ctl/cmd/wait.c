@@ -112,7 +112,7 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
     struct ls_ctl_node *n;
     enum ls_ctl_exit code;
-    char *reason = NULL;
+    LS_AUTO char *reason = NULL;
 
     if (timeout_us > 0 && timeout_us < ls_ctl_common.timeout_us) {
         ls_ctl_common.timeout_us = timeout_us;
@@ -126,7 +126,6 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
         ls_ctl_print_json(json_pack("{s:o, s:b, s:I}", "node", ls_ctl_json_text(n->name), "synced",
                                     true, "seqno", (json_int_t)seqno));
     }
-    free(reason);
     ls_ctl_node_free(n);
     return code;
 }

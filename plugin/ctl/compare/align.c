@@ -127,10 +127,9 @@ static bool find_seqno(struct barrier *b)
     struct ls_ctl_node *n = b->origin->reader;
 
     while (!atomic_load(&b->sent) && in_time(b->v, n)) {
-        char *state = ls_ctl_value(
+        LS_AUTO char *state = ls_ctl_value(
             n, "SELECT STATE FROM information_schema.PROCESSLIST WHERE ID = %lu", b->sender_id);
         bool waits = state != NULL && strcmp(state, "Waiting for table metadata lock") == 0;
-        free(state);
         if (waits) {
             return (in_time(b->v, n) && read_seqno(n, &b->v->seqno)) ||
                    ls_verify_failed(b->v, b->origin, n);

@@ -21,7 +21,7 @@ void ls_verify_compare(struct ls_verify *v, struct ls_verify_targets *targets)
     if (!ls_verify_goes_on(v)) {
         return;
     }
-    json_t *tables = ls_verify_schemas(v, targets->at, targets->count);
+    json_auto_t *tables = ls_verify_schemas(v, targets->at, targets->count);
     for (size_t i = 0; i < targets->count && ls_verify_goes_on(v); i++) {
         const struct ls_verify_target *t = &targets->at[i];
         const struct ls_verify_object o = {t->table != NULL ? "table" : "database", t->db,
@@ -36,5 +36,4 @@ void ls_verify_compare(struct ls_verify *v, struct ls_verify_targets *targets)
         }
     }
     ls_verify_rows(v, tables);
-    json_decref(tables);
 }

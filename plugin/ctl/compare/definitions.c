@@ -8,7 +8,6 @@
 
 #include <mysqld_error.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #define BATCH 20 /* definitions that are read in one step, and so within one pause */
@@ -65,13 +64,12 @@ static bool each_again(struct ls_verify *v, ls_verify_step *step, void *ctx)
 /* wsrep_schema_change, which is empty unless a change is open; NULL after an error. */
 static json_t *read_open_change(struct ls_ctl_node *n)
 {
-    json_t *rows = ls_ctl_rows(n, "SHOW GLOBAL STATUS LIKE 'wsrep\\_schema\\_change'");
+    json_auto_t *rows = ls_ctl_rows(n, "SHOW GLOBAL STATUS LIKE 'wsrep\\_schema\\_change'");
 
     if (rows == NULL) {
         return NULL;
     }
     json_t *change = json_loads(ls_ctl_json_get(json_array_get(rows, 0), "Value"), 0, NULL);
-    json_decref(rows);
     return change != NULL ? change : json_object();
 }
 
@@ -83,13 +81,12 @@ static bool is_changed_by(const json_t *change, const struct ls_verify_object *o
 
 bool ls_verify_is_at_rest(struct ls_verify_peer *p, void *table)
 {
-    json_t *change = read_open_change(p->reader);
+    json_auto_t *change = read_open_change(p->reader);
     bool rests = change != NULL && !is_changed_by(change, table);
 
     if (change != NULL && !rests) {
         snprintf(p->reader->error, sizeof(p->reader->error), BEING_ALTERED);
     }
-    json_decref(change);
     return rests;
 }
 
@@ -117,7 +114,7 @@ static bool add_wide_characters(struct ls_ctl_node *n, const struct program_kind
                                 const struct ls_verify_object *o, struct ls_ctl_buf *text)
 {
     const size_t wide = 4;
-    MYSQL_RES *result = ls_ctl_query(n, "%s `%s`.`%s`", k->show, o->db, o->name);
+    LS_AUTO_RESULT MYSQL_RES *result = ls_ctl_query(n, "%s `%s`.`%s`", k->show, o->db, o->name);
 
     if (result == NULL) { /* it was dropped meanwhile, which a second reading settles */
         return n->error_number == ER_TRG_DOES_NOT_EXIST ||
@@ -133,7 +130,6 @@ static bool add_wide_characters(struct ls_ctl_node *n, const struct program_kind
             label = "";
         }
     }
-    mysql_free_result(result);
     return true;
 }
 
@@ -144,13 +140,13 @@ static bool add_sequence(struct ls_ctl_node *n, const struct ls_verify_object *o
     if (strstr(text->text, " SEQUENCE=1") == NULL) {
         return true;
     }
-    MYSQL_RES *result = ls_ctl_query(n, "SHOW CREATE SEQUENCE `%s`.`%s`", o->db, o->name);
+    LS_AUTO_RESULT MYSQL_RES *result =
+        ls_ctl_query(n, "SHOW CREATE SEQUENCE `%s`.`%s`", o->db, o->name);
     if (result == NULL) { /* those words were in a comment */
         return n->error_number == ER_NOT_SEQUENCE;
     }
     MYSQL_ROW row = mysql_fetch_row(result);
     ls_ctl_buf_add(text, "\n%s", row != NULL && row[1] != NULL ? row[1] : "");
-    mysql_free_result(result);
     return true;
 }
 
@@ -215,7 +211,7 @@ json_t *ls_verify_definition(struct ls_ctl_node *n, const struct ls_verify_objec
 static bool read_definitions(struct ls_verify_peer *p, void *ctx)
 {
     const json_t *objects = ctx;
-    json_t *change = read_open_change(p->reader);
+    json_auto_t *change = read_open_change(p->reader);
 
     if (change == NULL) {
         return false;
@@ -233,7 +229,6 @@ static bool read_definitions(struct ls_verify_peer *p, void *ctx)
         if (definition == NULL &&
             (p->reader->mysql == NULL || error == ER_LOCK_DEADLOCK ||
              error == ER_QUERY_INTERRUPTED || error == ER_UNKNOWN_COM_ERROR)) {
-            json_decref(change);
             return false;
         }
         json_array_append_new(
@@ -241,7 +236,6 @@ static bool read_definitions(struct ls_verify_peer *p, void *ctx)
                           ? definition
                           : json_pack("{s:o}", "error", ls_ctl_json_text(p->reader->error)));
     }
-    json_decref(change);
     return true;
 }
 
@@ -251,7 +245,7 @@ static bool settle(struct ls_verify *v, json_t *object, size_t place, bool align
 {
     struct ls_verify_object o = object_of(object);
     const json_t *first = json_array_get(v->peers[0].found, place);
-    json_t *definitions = json_array();
+    json_auto_t *definitions = json_array();
     bool same = true;
 
     for (size_t i = 0; i < v->count; i++) {
@@ -259,7 +253,6 @@ static bool settle(struct ls_verify *v, json_t *object, size_t place, bool align
         if (json_is_object(definition)) {
             ls_verify_report_not_compared(v, &o, "%s: %s", v->peers[i].label,
                                           ls_ctl_json_get(definition, "error"));
-            json_decref(definitions);
             return true;
         }
         same = same && json_equal(definition, first);
@@ -271,7 +264,6 @@ static bool settle(struct ls_verify *v, json_t *object, size_t place, bool align
     if (!same && aligned) {
         ls_verify_report_definition(v, &o, definitions);
     }
-    json_decref(definitions);
     return same || aligned;
 }
 
@@ -307,8 +299,7 @@ static void confirm(struct ls_verify *v, json_t *suspects)
 static void compare(struct ls_verify *v, const json_t *objects)
 {
     for (size_t from = 0; from < json_array_size(objects) && ls_verify_goes_on(v); from += BATCH) {
-        json_t *batch = json_array();
-        json_t *suspects = json_array();
+        json_auto_t *batch = json_array(), *suspects = json_array();
         for (size_t i = from; i < from + BATCH && i < json_array_size(objects); i++) {
             json_array_append(batch, json_array_get(objects, i));
         }
@@ -324,8 +315,6 @@ static void compare(struct ls_verify *v, const json_t *objects)
         if (json_array_size(suspects) > 0) {
             confirm(v, suspects);
         }
-        json_decref(batch);
-        json_decref(suspects);
         ls_verify_rest(v);
     }
 }
@@ -366,7 +355,7 @@ static bool is_wanted(const struct ls_verify *v, const json_t *object)
 static json_t *list(struct ls_verify *v, struct ls_ctl_buf *query, const char *db)
 {
     json_t *objects = json_array();
-    json_t *seen = json_object();
+    json_auto_t *seen = json_object();
     bool listed = ls_verify_goes_on(v) && each_again(v, read_list, query->text);
 
     if (!listed && ls_verify_goes_on(v)) {
@@ -385,7 +374,6 @@ static json_t *list(struct ls_verify *v, struct ls_ctl_buf *query, const char *d
             }
         }
     }
-    json_decref(seen);
     ls_verify_rest(v);
     ls_ctl_buf_free(query);
     return objects;
@@ -489,7 +477,7 @@ static void compare_tables(struct ls_verify *v, const struct scope *s, const cha
                            json_t *tables)
 {
     struct ls_ctl_buf query = {0};
-    json_t *wanted = json_array();
+    json_auto_t *wanted = json_array();
 
     ls_ctl_buf_sql(
         &query,
@@ -498,7 +486,7 @@ static void compare_tables(struct ls_verify *v, const struct scope *s, const cha
         "UNIX_TIMESTAMP(CREATE_TIME) AS created "
         "FROM information_schema.TABLES WHERE TABLE_SCHEMA = '%s' ORDER BY TABLE_NAME",
         db);
-    json_t *all = list(v, &query, db);
+    json_auto_t *all = list(v, &query, db);
     for (size_t i = 0; i < json_array_size(all); i++) {
         const char *name = ls_ctl_json_get(json_array_get(all, i), "name");
         if ((is_named(s, db, name) || (whole && !is_local(db, name)) ||
@@ -517,8 +505,6 @@ static void compare_tables(struct ls_verify *v, const struct scope *s, const cha
             json_array_append(tables, table);
         }
     }
-    json_decref(all);
-    json_decref(wanted);
 }
 
 /* One query lists them with their digests. Only those that this does not prove equal are read one
@@ -539,7 +525,7 @@ static void compare_programs(struct ls_verify *v, const char *db, const struct p
         k->kind, k->db_column, k->name_column,
         strcmp(k->kind, "trigger") == 0 ? "EVENT_OBJECT_TABLE" : "''", k->show != NULL, k->columns,
         k->columns, k->table, k->db_column, db, k->db_column, db);
-    json_t *objects = list(v, &query, db), *unproven = json_array();
+    json_auto_t *objects = list(v, &query, db), *unproven = json_array();
     for (size_t i = 0; i < json_array_size(objects); i++) {
         json_t *o = json_array_get(objects, i);
 
@@ -550,8 +536,6 @@ static void compare_programs(struct ls_verify *v, const char *db, const struct p
         }
     }
     compare(v, unproven);
-    json_decref(unproven);
-    json_decref(objects);
 }
 
 static bool all_have(const struct ls_verify *v, const char *db)
@@ -559,10 +543,9 @@ static bool all_have(const struct ls_verify *v, const char *db)
     bool all = true;
 
     for (size_t i = 0; i < v->count && all; i++) {
-        json_t *definition = ls_verify_definition(v->peers[i].reader,
-                                                  &(struct ls_verify_object){"database", db, ""});
+        json_auto_t *definition = ls_verify_definition(
+            v->peers[i].reader, &(struct ls_verify_object){"database", db, ""});
         all = !json_is_null(definition);
-        json_decref(definition);
     }
     return all;
 }
@@ -581,7 +564,7 @@ json_t *ls_verify_schemas(struct ls_verify *v, struct ls_verify_target *targets,
                            "information_schema.SCHEMATA WHERE SCHEMA_NAME NOT IN "
                            "('information_schema', 'performance_schema') AND SCHEMA_NAME NOT LIKE "
                            "'#mysql50#%%' ORDER BY 2");
-    json_t *databases = list(v, &query, "");
+    json_auto_t *databases = list(v, &query, "");
     for (size_t i = 0; i < json_array_size(databases) && ls_verify_goes_on(v); i++) {
         json_t *database = json_array_get(databases, i);
         const char *db = ls_ctl_json_get(database, "db");
@@ -593,9 +576,8 @@ json_t *ls_verify_schemas(struct ls_verify *v, struct ls_verify_target *targets,
         }
         bool whole = is_named(&s, db, NULL) || count == 0;
         if (whole) {
-            json_t *one = json_pack("[O]", database);
+            json_auto_t *one = json_pack("[O]", database);
             compare(v, one);
-            json_decref(one);
             /* A database that a node lacks is one finding, not one for each of its tables. */
             if (json_object_get(database, "equal") == NULL && !all_have(v, db)) {
                 continue;
@@ -609,6 +591,5 @@ json_t *ls_verify_schemas(struct ls_verify *v, struct ls_verify_target *targets,
             compare_programs(v, db, &program_kinds[k]);
         }
     }
-    json_decref(databases);
     return tables;
 }

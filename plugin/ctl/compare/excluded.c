@@ -8,7 +8,7 @@
 
 void ls_verify_excluded_put(json_t *state, const struct ls_verify_targets *excluded)
 {
-    json_t *list = json_array();
+    json_auto_t *list = json_array();
 
     json_object_del(state, "excluded");
     json_object_del(state, "excluded_more");
@@ -22,7 +22,6 @@ void ls_verify_excluded_put(json_t *state, const struct ls_verify_targets *exclu
     if (json_array_size(list) > 0) {
         json_object_set(state, "excluded", list);
     }
-    json_decref(list);
 }
 
 bool ls_verify_excluded_get(const json_t *state, struct ls_verify_targets *out)

@@ -8,7 +8,6 @@
 #include "plugin/ctl/compare/definitions.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #define JOB "differences"
@@ -48,14 +47,13 @@ static json_t *read_newest(struct ls_verify *v, const char *name, bool *spread)
         if (!ls_ctl_has_jobs(n) || n->mysql == NULL || !ls_ctl_refresh(n)) {
             continue;
         }
-        json_t *job = ls_ctl_job(n, name);
+        json_auto_t *job = ls_ctl_job(n, name);
         int64_t version = ls_ctl_json_number(job, "version", 0);
         oldest = version < oldest ? version : oldest;
         if (version > ls_ctl_json_number(newest, "version", 0)) {
             json_decref(newest);
             newest = json_incref(job);
         }
-        json_decref(job);
     }
     *spread = oldest >= ls_ctl_json_number(newest, "version", 0);
     return newest;
@@ -297,11 +295,9 @@ static bool merge(const struct ls_verify *v, const void *scope, json_t *known)
 
 int64_t ls_verify_known_serial(struct ls_verify *v)
 {
-    json_t *known = ls_verify_job(v, JOB);
-    int64_t serial = ls_ctl_json_number(known, "serial", 0);
+    json_auto_t *known = ls_verify_job(v, JOB);
 
-    json_decref(known);
-    return serial;
+    return ls_ctl_json_number(known, "serial", 0);
 }
 
 static bool update(struct ls_verify *v,
@@ -312,12 +308,11 @@ static bool update(struct ls_verify *v,
     bool posted = true, done = p == NULL, changed = false;
 
     for (int i = 0; i < TRIES && posted && !done; i++) {
-        json_t *known = ls_verify_job(v, JOB);
+        json_auto_t *known = ls_verify_job(v, JOB);
 
         changed = change(v, ctx, known);
         done = !changed;
         posted = done || ls_ctl_job_replace(p->control, JOB, known, &done);
-        json_decref(known);
     }
     if (!done) {
         ls_ctl_warn("Cannot update the differences that 'lockstepctl status' shows: %s: %s",
@@ -381,10 +376,8 @@ void ls_verify_known_set_source(struct ls_verify *v, const char *db, const char 
 
 char *ls_verify_known_source(struct ls_verify *v, const char *db, const char *name)
 {
-    json_t *known = ls_verify_job(v, JOB);
+    json_auto_t *known = ls_verify_job(v, JOB);
     const char *node = json_string_value(json_object_get(find_table(known, db, name), "from"));
-    char *source = node != NULL ? ls_ctl_format("%s", node) : NULL;
 
-    json_decref(known);
-    return source;
+    return node != NULL ? ls_ctl_format("%s", node) : NULL;
 }

@@ -111,14 +111,12 @@ bool ls_verify_roll_back(struct ls_verify_peer *p, void *ctx)
 
 enum ls_rc ls_verify_lock(struct ls_verify *v, const char *name, struct ls_error *err)
 {
-    struct ls_ctl_node **nodes = ls_ctl_alloc((v->count + 1) * sizeof(*nodes));
+    LS_AUTO struct ls_ctl_node **nodes = ls_ctl_alloc((v->count + 1) * sizeof(*nodes));
 
     for (size_t i = 0; i < v->count; i++) {
         nodes[i] = v->peers[i].reader;
     }
-    enum ls_rc rc = ls_ctl_lock_take(name, nodes, v->count, &v->lock, err);
-    free(nodes);
-    return rc;
+    return ls_ctl_lock_take(name, nodes, v->count, &v->lock, err);
 }
 
 bool ls_verify_goes_on(const struct ls_verify *v)
@@ -129,8 +127,8 @@ bool ls_verify_goes_on(const struct ls_verify *v)
 
 size_t ls_verify_cluster_size(const struct ls_verify *v)
 {
-    json_t *members = v->count > 0 ? ls_ctl_members(v->peers[0].reader) : json_array();
-    json_t *missing = ls_ctl_missing(&v->cluster);
+    json_auto_t *members = v->count > 0 ? ls_ctl_members(v->peers[0].reader) : json_array();
+    json_auto_t *missing = ls_ctl_missing(&v->cluster);
     size_t size = 0, named = v->count + json_array_size(v->left_out);
 
     for (size_t i = 0; i < json_array_size(members); i++) {
@@ -139,23 +137,19 @@ size_t ls_verify_cluster_size(const struct ls_verify *v)
     for (size_t i = 0; i < json_array_size(missing); i++) {
         size += !ls_ctl_member_is(json_array_get(missing, i), "arbitrator");
     }
-    json_decref(members);
-    json_decref(missing);
     return size > named ? size : named;
 }
 
 size_t ls_verify_voting_size(const struct ls_verify *v)
 {
-    json_t *rows = v->count > 0 ? ls_ctl_members(v->peers[0].reader) : json_array();
-    json_t *missing = ls_ctl_missing(&v->cluster);
+    json_auto_t *rows = v->count > 0 ? ls_ctl_members(v->peers[0].reader) : json_array();
+    json_auto_t *missing = ls_ctl_missing(&v->cluster);
     size_t size = ls_verify_cluster_size(v);
 
     json_array_extend(rows, missing);
     for (size_t i = 0; i < json_array_size(rows); i++) {
         size -= ls_row_is_replica(json_array_get(rows, i));
     }
-    json_decref(rows);
-    json_decref(missing);
     return size;
 }
 
@@ -226,12 +220,9 @@ static bool ends_within(struct job *j, int64_t us)
 /* A refusal by the server, such as for too many connections, is an answer. */
 static bool is_silent(const char *address)
 {
-    struct ls_ctl_node *n = ls_ctl_node_new(address);
-    bool silent =
-        !ls_ctl_connect(n) && n->error_number >= CR_MIN_ERROR && n->error_number <= CR_MAX_ERROR;
+    LS_AUTO_NODE struct ls_ctl_node *n = ls_ctl_node_new(address);
 
-    ls_ctl_node_free(n);
-    return silent;
+    return !ls_ctl_connect(n) && n->error_number >= CR_MIN_ERROR && n->error_number <= CR_MAX_ERROR;
 }
 
 /* A query may run for --timeout, and a link that is cut looks like a slow query. A new connection
@@ -273,7 +264,7 @@ bool ls_verify_is_in_part(const struct ls_verify *v, const struct ls_verify_peer
 
 bool ls_verify_each(struct ls_verify *v, ls_verify_step *step, void *ctx)
 {
-    struct job *jobs = ls_ctl_alloc((v->count + 1) * sizeof(*jobs));
+    LS_AUTO struct job *jobs = ls_ctl_alloc((v->count + 1) * sizeof(*jobs));
     size_t count = 0;
     bool ok = true;
 
@@ -301,7 +292,6 @@ bool ls_verify_each(struct ls_verify *v, ls_verify_step *step, void *ctx)
             ok = ls_verify_failed(v, jobs[i].peer, failed_connection(jobs[i].peer));
         }
     }
-    free(jobs);
     return ok;
 }
 
@@ -400,22 +390,21 @@ static char *label_of(const struct ls_ctl_cluster *c, const struct ls_ctl_node *
 /* With --node, the operator has said which nodes to compare. */
 static void leave_out_missing(struct ls_verify *v)
 {
-    json_t *missing = v->cluster.listed ? NULL : ls_ctl_missing_explained(&v->cluster), *row;
+    json_auto_t *missing = v->cluster.listed ? NULL : ls_ctl_missing_explained(&v->cluster);
+    json_t *row;
     size_t i;
 
     ls_ctl_warn_of_unmatched(&v->cluster);
     json_array_foreach(missing, i, row)
     {
         struct ls_ctl_node n = {0};
-        char *reason = ls_ctl_format("it is missing: %s", ls_ctl_json_get(row, "detail"));
+        LS_AUTO char *reason = ls_ctl_format("it is missing: %s", ls_ctl_json_get(row, "detail"));
 
         snprintf(n.name, sizeof(n.name), "%s", ls_ctl_json_get(row, "name"));
         if (!ls_ctl_member_is(row, "arbitrator")) {
             report_left_out(v, &n, n.name, reason);
         }
-        free(reason);
     }
-    json_decref(missing);
 }
 
 void ls_verify_open(struct ls_verify *v)
@@ -428,11 +417,10 @@ void ls_verify_open(struct ls_verify *v)
     v->not_compared = json_array();
     v->left_out = json_array();
     if (v->alone) {
-        struct ls_ctl_node *first = ls_ctl_first_node();
+        LS_AUTO_NODE struct ls_ctl_node *first = ls_ctl_first_node();
 
         ls_ctl_cluster_open_at(&v->cluster,
                                &(struct ls_ctl_list){(const char *[]){first->address}, 1});
-        ls_ctl_node_free(first);
     } else {
         ls_ctl_cluster_open(&v->cluster);
         leave_out_missing(v);

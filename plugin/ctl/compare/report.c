@@ -5,7 +5,6 @@
 #include "plugin/ctl/cli/output.h"
 #include "wsrep/base/text.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #define EXCERPT_BYTES 160
@@ -146,9 +145,8 @@ static void say_rows_heading(const struct ls_verify *v, const struct ls_verify_r
     if (r->key != NULL) {
         ls_ctl_put(LS_CTL_BAD, "the row with key %s differs", r->key->text);
     } else {
-        char *range = ls_verify_range_text(r->after, r->through);
+        LS_AUTO char *range = ls_verify_range_text(r->after, r->through);
         ls_ctl_put(LS_CTL_BAD, "rows differ in %s", range);
-        free(range);
     }
     for (size_t i = 0; i < json_array_size(r->columns); i++) {
         ls_ctl_put(LS_CTL_BAD, "%s%s", i == 0 ? " in " : ", ",
@@ -182,9 +180,9 @@ void ls_verify_report_rows(struct ls_verify *v, const struct ls_verify_range *r)
     const struct ls_verify_object o = {"table", r->table->db, r->table->name};
     json_t *f = new_finding(&o);
     json_t *nodes = json_array();
-    json_t *values = json_array();
+    json_auto_t *values = json_array();
     json_t *key_columns = json_array();
-    struct ls_ctl_buf where = {0};
+    LS_AUTO_BUF struct ls_ctl_buf where = {0};
 
     for (size_t i = 0; i < v->count; i++) {
         json_t *value = json_pack("{s:I,s:o}", "rows", (json_int_t)r->sums[i].rows, "checksum",
@@ -197,7 +195,6 @@ void ls_verify_report_rows(struct ls_verify *v, const struct ls_verify_range *r)
     if (!r->silent) {
         say_rows(v, r, values);
     }
-    json_decref(values);
 
     for (size_t i = 0; i < r->table->key_count; i++) {
         json_array_append_new(key_columns,
@@ -211,14 +208,13 @@ void ls_verify_report_rows(struct ls_verify *v, const struct ls_verify_range *r)
                   ls_ctl_json_text(r->key != NULL ? r->key->text : NULL), "after",
                   ls_ctl_json_text(r->after->text), "through", ls_ctl_json_text(r->through->text),
                   "where", ls_ctl_json_text(where.text), "columns", r->columns, "nodes", nodes));
-    ls_ctl_buf_free(&where);
     json_array_append_new(v->differences, f);
 }
 
 void ls_verify_report_not_compared(struct ls_verify *v, const struct ls_verify_object *o,
                                    const char *reason, ...)
 {
-    struct ls_ctl_buf text = {0};
+    LS_AUTO_BUF struct ls_ctl_buf text = {0};
     json_t *f = new_finding(o);
     va_list args;
 
@@ -229,7 +225,6 @@ void ls_verify_report_not_compared(struct ls_verify *v, const struct ls_verify_o
     ls_ctl_say(LS_CTL_WARN, "not compared: %s", ls_ctl_buf_text(&text));
     json_object_set_new(f, "reason", ls_ctl_json_text(ls_ctl_buf_text(&text)));
     json_array_append_new(v->not_compared, f);
-    ls_ctl_buf_free(&text);
 }
 
 enum ls_ctl_exit ls_verify_report_end(struct ls_verify *v)

@@ -52,7 +52,7 @@ static void add_select(struct ls_ctl_buf *sql, const struct ls_ctl_layout *t,
 
 static void take_row(const struct ls_ctl_layout *t, MYSQL_ROW fields, struct ls_repair_row *row)
 {
-    struct ls_ctl_buf where = {0};
+    LS_AUTO_BUF struct ls_ctl_buf where = {0};
     struct ls_ctl_bound key = {0};
 
     ls_text_copy(row->hash, sizeof(row->hash), fields[0] != NULL ? fields[0] : "");
@@ -64,7 +64,6 @@ static void take_row(const struct ls_ctl_layout *t, MYSQL_ROW fields, struct ls_
     }
     ls_ctl_key_where(&where, t, &key);
     row->id.where = ls_ctl_format("%s", where.text);
-    ls_ctl_buf_free(&where);
     ls_ctl_bound_free(&key);
 }
 
@@ -123,7 +122,7 @@ bool ls_repair_rows_read(struct ls_ctl_node *n, const struct ls_ctl_layout *t,
                          const struct ls_repair_shape *shape,
                          const struct ls_repair_pieces *conditions, struct ls_repair_rows *out)
 {
-    struct ls_ctl_buf sql = {0};
+    LS_AUTO_BUF struct ls_ctl_buf sql = {0};
     MYSQL_RES *result;
 
     ls_repair_rows_free(out);
@@ -134,7 +133,6 @@ bool ls_repair_rows_read(struct ls_ctl_node *n, const struct ls_ctl_layout *t,
                                   conditions->at[out->result_count].text)) != NULL) {
         take_result(t, shape, result, out);
     }
-    ls_ctl_buf_free(&sql);
     sort_rows(out);
     return out->result_count == conditions->count;
 }
@@ -225,7 +223,7 @@ static const struct ls_repair_row *advance(size_t peers, const struct ls_repair_
 void ls_repair_each_case(const struct ls_repair_voters *voters, const struct ls_repair_rows *rows,
                          void (*fn)(void *ctx, const struct ls_repair_case *c), void *ctx)
 {
-    struct ls_repair_copy *copies = ls_ctl_alloc((voters->peers + 1) * sizeof(*copies));
+    LS_AUTO struct ls_repair_copy *copies = ls_ctl_alloc((voters->peers + 1) * sizeof(*copies));
     const struct ls_repair_row *row;
 
     while ((row = advance(voters->peers, rows, copies)) != NULL) {
@@ -233,5 +231,4 @@ void ls_repair_each_case(const struct ls_repair_voters *voters, const struct ls_
             fn(ctx, &(struct ls_repair_case){row, copies, decide(voters, copies)});
         }
     }
-    free(copies);
 }

@@ -126,7 +126,7 @@ static bool is_innodb(const json_t *table)
 
 static enum ls_verify_alignment open_snapshots(struct walk *w, size_t tables)
 {
-    struct ls_ctl_buf sql = {0};
+    LS_AUTO_BUF struct ls_ctl_buf sql = {0};
     enum ls_verify_alignment result = LS_VERIFY_FAILED;
     size_t end = w->place;
 
@@ -140,7 +140,6 @@ static enum ls_verify_alignment open_snapshots(struct walk *w, size_t tables)
     if (ls_verify_each(w->v, open_tables, sql.text)) {
         result = ls_verify_aligned(w->v, begin_snapshot, sql.text, true);
     }
-    ls_ctl_buf_free(&sql);
     if (result == LS_VERIFY_ALIGNED) {
         w->snapshot_end = end;
         w->snapshot_us = ls_clock_us();
@@ -156,7 +155,7 @@ static enum ls_verify_alignment open_snapshots(struct walk *w, size_t tables)
 static bool read_columns(struct ls_verify_peer *p, void *ctx)
 {
     const struct range *r = ctx;
-    struct ls_ctl_buf sql = {0};
+    LS_AUTO_BUF struct ls_ctl_buf sql = {0};
 
     ls_ctl_buf_add(&sql, "SELECT 0");
     for (size_t i = 0; i < r->layout->column_count; i++) {
@@ -172,7 +171,6 @@ static bool read_columns(struct ls_verify_peer *p, void *ctx)
     ls_ctl_chunk_where(&sql, r->layout, r->after, r->through);
     json_decref(p->found);
     p->found = ls_ctl_rows(p->reader, "%s", sql.text);
-    ls_ctl_buf_free(&sql);
     return p->found != NULL;
 }
 
@@ -228,9 +226,8 @@ static bool report_single(struct walk *w, struct range *r, const struct ls_ctl_s
     }
     ok = ok && (!all_have || ls_verify_each(w->v, read_columns, r));
     if (ok) {
-        json_t *columns = all_have && one_key ? differing_columns(w) : NULL;
+        json_auto_t *columns = all_have && one_key ? differing_columns(w) : NULL;
         report(w, r, sums, one_key && key.count > 0 ? &key : NULL, columns);
-        json_decref(columns);
     }
     ls_ctl_bound_free(&key);
     return ok;
@@ -241,7 +238,7 @@ static bool report_single(struct walk *w, struct range *r, const struct ls_ctl_s
 static bool narrow(struct walk *w, struct range *r, int64_t parent_rows)
 {
     struct ls_verify *v = w->v;
-    struct ls_ctl_sum *sums = copy_sums(v);
+    LS_AUTO struct ls_ctl_sum *sums = copy_sums(v);
     struct ls_ctl_bound middle = {0};
     size_t most = 0;
     int64_t rows = 0;
@@ -267,7 +264,6 @@ static bool narrow(struct walk *w, struct range *r, int64_t parent_rows)
         }
     }
     ls_ctl_bound_free(&middle);
-    free(sums);
     return ok;
 }
 
@@ -299,7 +295,7 @@ static bool take_difference(struct walk *w, const struct range *r)
     if (guide->examine == NULL && w->has_snapshots) {
         return narrow(w, &(struct range){&fine, r->after, r->through}, INT64_MAX);
     }
-    struct ls_ctl_sum *sums = copy_sums(w->v);
+    LS_AUTO struct ls_ctl_sum *sums = copy_sums(w->v);
     if (guide->examine == NULL) {
         report(w, r, sums, NULL, NULL);
     } else if (!w->examined) {
@@ -307,7 +303,6 @@ static bool take_difference(struct walk *w, const struct range *r)
         ls_verify_report_rows(w->v, &(struct ls_verify_range){r->layout, r->after, r->through, NULL,
                                                               NULL, sums, true});
     }
-    free(sums);
     return guide->examine == NULL || guide->examine(guide->ctx, json_array_get(w->tables, w->place),
                                                     r->layout, r->after, r->through);
 }
@@ -386,14 +381,14 @@ bool ls_verify_layout(struct ls_ctl_node *n, const json_t *table, struct ls_ctl_
         return read;
     }
     /* Each node runs a cascade for itself, and dates the versions that it makes. */
-    json_t *cascades = ls_ctl_rows(n,
-                                   "SELECT 1 FROM information_schema.REFERENTIAL_CONSTRAINTS WHERE "
-                                   "CONSTRAINT_SCHEMA = '%s' AND TABLE_NAME = '%s' AND "
-                                   "CONCAT(UPDATE_RULE, DELETE_RULE) REGEXP 'CASCADE|SET'",
-                                   t->db, t->name);
+    json_auto_t *cascades =
+        ls_ctl_rows(n,
+                    "SELECT 1 FROM information_schema.REFERENTIAL_CONSTRAINTS WHERE "
+                    "CONSTRAINT_SCHEMA = '%s' AND TABLE_NAME = '%s' AND "
+                    "CONCAT(UPDATE_RULE, DELETE_RULE) REGEXP 'CASCADE|SET'",
+                    t->db, t->name);
     ls_ctl_layout_add_history(t, json_array_size(cascades) == 0);
     read = cascades != NULL;
-    json_decref(cascades);
     return read;
 }
 

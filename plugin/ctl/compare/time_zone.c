@@ -77,7 +77,7 @@ char *ls_repair_zone_choose(const struct ls_verify *v, struct ls_ctl_layout *t,
     }
     *out = (struct ls_repair_zone){.is_local = true, .compared = json_array()};
     for (struct ls_ctl_column *c = t->columns; c < t->columns + t->column_count; c++) {
-        struct ls_ctl_buf sql = {0};
+        LS_AUTO_BUF struct ls_ctl_buf sql = {0};
 
         if (is_timestamp(c)) {
             ls_ctl_buf_sql(&sql, "CONCAT(`%s` IS NULL, IFNULL(UNIX_TIMESTAMP(`%s`), 0))", c->name,
@@ -86,7 +86,6 @@ char *ls_repair_zone_choose(const struct ls_verify *v, struct ls_ctl_layout *t,
             c->compared = json_string_value(text);
             json_array_append_new(out->compared, text);
         }
-        ls_ctl_buf_free(&sql);
     }
     return NULL;
 }

@@ -40,16 +40,14 @@ void ls_verify_watch_mark(const struct ls_verify *v, struct ls_ctl_node *reader)
 
 static bool is_waited_for(const struct watcher *w)
 {
-    char *waiter = ls_ctl_value(
+    LS_AUTO char *waiter = ls_ctl_value(
         w->node,
         "SELECT ID FROM information_schema.PROCESSLIST WHERE STATE LIKE 'Waiting for table%%' AND "
         "TIME_MS >= %d AND ID <> IS_USED_LOCK(" MARK ") AND "
         "IFNULL(INFO, '') NOT LIKE '%%" LS_VERIFY_BARRIER "%%' LIMIT 1",
         PATIENCE_MS, w->watch->id);
-    bool found = waiter != NULL;
 
-    free(waiter);
-    return found;
+    return waiter != NULL;
 }
 
 static void kill_reader(const struct watcher *w)

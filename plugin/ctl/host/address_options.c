@@ -54,7 +54,7 @@ char *ls_setup_readdress(const char *text, const struct ls_address *from,
                          const struct ls_address *to)
 {
     const char *bracket = is_ipv6(from->host) ? "]" : "", *rest = text;
-    char *port = ls_ctl_format("%s:%u", bracket, from->port);
+    LS_AUTO char *port = ls_ctl_format("%s:%u", bracket, from->port);
     struct ls_ctl_buf out = {0};
 
     for (const char *at; (at = find_host(text, rest, from->host)) != NULL;) {
@@ -66,7 +66,6 @@ char *ls_setup_readdress(const char *text, const struct ls_address *from,
         }
     }
     ls_ctl_buf_add(&out, "%s", rest);
-    free(port);
     return out.text;
 }
 
@@ -95,7 +94,7 @@ enum ls_ctl_exit ls_setup_readdress_check(const struct ls_address *from,
 {
     struct obstacles o = {.host = from->host,
                           .same_kind = is_ipv6(from->host) == is_ipv6(to->host)};
-    struct ls_ctl_buf all = {0};
+    LS_AUTO_BUF struct ls_ctl_buf all = {0};
     struct ls_error err;
     enum ls_ctl_exit code = LS_CTL_OK;
 
@@ -114,6 +113,5 @@ enum ls_ctl_exit ls_setup_readdress_check(const struct ls_address *from,
                            "the new one there, and repeat this command",
                            from->host, all.text);
     }
-    ls_ctl_buf_free(&all);
     return code;
 }

@@ -41,11 +41,9 @@ static const char drop_in[] =
 
 bool ls_setup_is_arbitrator(void)
 {
-    char *text = ls_ctl_tls_read(NULL, LS_SETUP_GARB_FILE, NULL);
-    bool ours = text != NULL && strstr(text, LS_SETUP_GARB_MARK) != NULL;
+    LS_AUTO char *text = ls_ctl_tls_read(NULL, LS_SETUP_GARB_FILE, NULL);
 
-    free(text);
-    return ours;
+    return text != NULL && strstr(text, LS_SETUP_GARB_MARK) != NULL;
 }
 
 static char *settings_text(const struct ls_setup_member *m, const char *peers)
@@ -71,7 +69,8 @@ static void take(const char *text, const char *before, char *out, size_t size)
 enum ls_ctl_exit ls_setup_arbitrator_read(struct ls_setup_member *m)
 {
     struct ls_error err;
-    char *text = ls_ctl_tls_read(NULL, LS_SETUP_GARB_FILE, &err), port[8];
+    LS_AUTO char *text = ls_ctl_tls_read(NULL, LS_SETUP_GARB_FILE, &err);
+    char port[8];
 
     if (text == NULL) {
         return ls_ctl_fail(LS_CTL_FAILED, "%s", err.text);
@@ -81,7 +80,6 @@ enum ls_ctl_exit ls_setup_arbitrator_read(struct ls_setup_member *m)
     take(text, "base_host=", m->address.host, sizeof(m->address.host));
     take(text, "base_port=", port, sizeof(port));
     m->address.port = port[0] != '\0' ? (uint16_t)strtol(port, NULL, 10) : LS_SETUP_PORT;
-    free(text);
     return ls_setup_check_same(m, LS_SETUP_GARB_FILE);
 }
 
@@ -90,7 +88,7 @@ enum ls_ctl_exit ls_setup_arbitrator_read(struct ls_setup_member *m)
 /* Where garb-systemd has it keep its state; for free(). */
 static char *state_dir(const char *cluster)
 {
-    char *text = ls_ctl_tls_read(NULL, LS_SETUP_GARB_FILE, NULL);
+    LS_AUTO char *text = ls_ctl_tls_read(NULL, LS_SETUP_GARB_FILE, NULL);
     char group[LS_SETUP_NAME_SIZE] = "", dir[LS_HOST_SIZE] = "";
 
     if (text != NULL) {
@@ -98,7 +96,6 @@ static char *state_dir(const char *cluster)
         take(text, strstr(text, "\nWORK_DIR=\"") != NULL ? "\nWORK_DIR=\"" : "\nWORK_DIR=", dir,
              sizeof(dir));
     }
-    free(text);
     return dir[0] != '\0' ? ls_ctl_format("%s", dir)
                           : ls_ctl_format(STATE_DIR "/%s", cluster != NULL ? cluster : group);
 }
@@ -114,12 +111,10 @@ static bool is_running(const char *dir)
 
 bool ls_setup_arbitrator_keys(struct ls_arbitrator_keys *out)
 {
-    char *dir = state_dir(NULL), *text = ls_ctl_tls_read(dir, LS_ARBITRATOR_KEYS_FILE, NULL);
-    bool found = text != NULL && is_running(dir) && ls_arbitrator_keys_parse(text, out);
+    LS_AUTO char *dir = state_dir(NULL);
+    LS_AUTO char *text = ls_ctl_tls_read(dir, LS_ARBITRATOR_KEYS_FILE, NULL);
 
-    free(text);
-    free(dir);
-    return found;
+    return text != NULL && is_running(dir) && ls_arbitrator_keys_parse(text, out);
 }
 
 /* A member confirms the reload. The pid in its file is checked, since that user may write any. */
@@ -155,7 +150,7 @@ enum ls_rc ls_setup_arbitrator_reload(bool *runs, struct ls_error *err)
  */
 static enum ls_rc forget_member(const struct ls_setup_member *m, struct ls_error *err)
 {
-    char *dir = state_dir(m->cluster);
+    LS_AUTO char *dir = state_dir(m->cluster);
     enum ls_rc rc = ls_host_has_systemd() && ls_identity_is_in(dir)
                         ? ls_setup_systemctl("stop", "garb", NULL, err)
                         : LS_OK;
@@ -166,7 +161,6 @@ static enum ls_rc forget_member(const struct ls_setup_member *m, struct ls_error
         rc = ls_log_remove_all(dir, err);
         rc = rc != LS_OK ? rc : ls_identity_remove(dir, err);
     }
-    free(dir);
     return rc;
 }
 
@@ -175,13 +169,11 @@ enum ls_rc ls_setup_arbitrator_wait(struct ls_wait *wait, const char *what, stru
     if (ls_wait_again(wait)) {
         return LS_OK;
     }
-    char *advice = ls_setup_log_advice("garb");
-    enum ls_rc rc = wait->end == LS_E_TIMEOUT
-                        ? ls_error_set(err, LS_E_TIMEOUT, "%s. %s, and fix the cause", what, advice)
-                        : ls_error_set(err, LS_E_INTERRUPTED, "interrupted");
+    LS_AUTO char *advice = ls_setup_log_advice("garb");
 
-    free(advice);
-    return rc;
+    return wait->end == LS_E_TIMEOUT
+               ? ls_error_set(err, LS_E_TIMEOUT, "%s. %s, and fix the cause", what, advice)
+               : ls_error_set(err, LS_E_INTERRUPTED, "interrupted");
 }
 
 /* ---- joining ---- */
@@ -190,14 +182,13 @@ enum ls_rc ls_setup_arbitrator_wait(struct ls_wait *wait, const char *what, stru
 bool ls_setup_has_arbitrator(void)
 {
     struct ls_error err;
-    char *text = ls_ctl_tls_read(NULL, LS_SETUP_GARB_FILE, &err);
+    LS_AUTO char *text = ls_ctl_tls_read(NULL, LS_SETUP_GARB_FILE, &err);
     bool set = text == NULL && err.code != LS_E_NOTFOUND;
 
     for (const char *at = text; at != NULL && *at != '\0'; at += strcspn(at, "\n")) {
         at += strspn(at, " \t\r\n");
         set = set || (*at != '#' && *at != '\0');
     }
-    free(text);
     return set;
 }
 
@@ -222,7 +213,7 @@ static enum ls_rc await_member(const struct ls_invitation *in, const struct ls_s
                                struct ls_setup_member *m, struct ls_setup_start *s, bool *confirmed,
                                struct ls_error *err)
 {
-    struct ls_enrol_answer *answer = ls_ctl_alloc(sizeof(*answer));
+    LS_AUTO struct ls_enrol_answer *answer = ls_ctl_alloc(sizeof(*answer));
     int64_t closed_us = ls_clock_us();
     struct ls_wait wait = ls_wait_begin(JOIN_US, POLL_US);
     enum ls_rc rc;
@@ -246,7 +237,6 @@ static enum ls_rc await_member(const struct ls_invitation *in, const struct ls_s
             break;
         }
     }
-    free(answer);
     return rc;
 }
 
@@ -296,18 +286,17 @@ enum ls_rc ls_setup_arbitrator_write(const char *settings, struct ls_error *err)
 static enum ls_rc write_files(const struct ls_setup_ca *ca, const struct ls_setup_member *m,
                               const char *peers, struct ls_error *err)
 {
-    char *settings = settings_text(m, peers);
+    LS_AUTO char *settings = settings_text(m, peers);
     enum ls_rc rc =
         ls_setup_tls_create(ca, LS_SETUP_GARB_TLS_DIR, NULL, m->name, m->address.host, err);
 
     rc = rc != LS_OK ? rc : ls_setup_arbitrator_write(settings, err);
-    free(settings);
     return rc;
 }
 
 static void show_plan(const struct ls_setup_member *m, const char *peers)
 {
-    char *settings = settings_text(m, peers);
+    LS_AUTO char *settings = settings_text(m, peers);
 
     ls_ctl_say(LS_CTL_BOLD, "Joining cluster %s as the arbitrator %s at %s:", m->cluster, m->name,
                ls_setup_address(&m->address).text);
@@ -323,12 +312,11 @@ static void show_plan(const struct ls_setup_member *m, const char *peers)
     if (ls_ctl_common.dry_run) {
         ls_setup_print_result(m, LS_SETUP_GARB_FILE, true);
     }
-    free(settings);
 }
 
 static enum ls_ctl_exit begin(const struct ls_invitation *in, struct ls_setup_ca *ca)
 {
-    struct ls_enrol_answer *answer = ls_ctl_alloc(sizeof(*answer));
+    LS_AUTO struct ls_enrol_answer *answer = ls_ctl_alloc(sizeof(*answer));
     struct ls_setup_member m = {0};
     struct ls_error err;
     enum ls_ctl_exit code = ls_setup_need_voter("An arbitrator");
@@ -349,25 +337,22 @@ static enum ls_ctl_exit begin(const struct ls_invitation *in, struct ls_setup_ca
         rc = rc != LS_OK ? rc : write_files(ca, &m, answer->peers, &err);
         code = rc != LS_OK ? ls_setup_failed(&err) : finish(in, ca, &m);
     }
-    free(answer);
     return code;
 }
 
 /* Replaces the list in the settings, and keeps their other lines. */
 static enum ls_rc list_peers(const char *peers, struct ls_error *err)
 {
-    char *text = ls_ctl_tls_read(NULL, LS_SETUP_GARB_FILE, err);
+    LS_AUTO char *text = ls_ctl_tls_read(NULL, LS_SETUP_GARB_FILE, err);
     const char *line = text != NULL ? strstr(text, "\nGALERA_NODES=") : NULL;
     enum ls_rc rc = text != NULL ? LS_OK : err->code;
 
     if (line != NULL) {
-        char *edited = ls_ctl_format("%.*s\nGALERA_NODES=\"%s\"%s", (int)(line - text), text, peers,
-                                     line + 1 + strcspn(line + 1, "\n"));
+        LS_AUTO char *edited = ls_ctl_format("%.*s\nGALERA_NODES=\"%s\"%s", (int)(line - text),
+                                             text, peers, line + 1 + strcspn(line + 1, "\n"));
 
         rc = ls_host_put_file(LS_SETUP_GARB_FILE, 0644, NULL, edited, err);
-        free(edited);
     }
-    free(text);
     return rc;
 }
 
@@ -384,7 +369,7 @@ static enum ls_ctl_exit come_back(const struct ls_invitation *in, struct ls_setu
         ls_setup_print_result(m, LS_SETUP_GARB_FILE, true);
         return code;
     }
-    struct ls_enrol_answer *answer = ls_ctl_alloc(sizeof(*answer));
+    LS_AUTO struct ls_enrol_answer *answer = ls_ctl_alloc(sizeof(*answer));
     enum ls_rc rc = forget_member(m, &err);
 
     rc = rc != LS_OK ? rc : ls_setup_enrol_redeem(in, ca, m, answer, &err);
@@ -394,7 +379,6 @@ static enum ls_ctl_exit come_back(const struct ls_invitation *in, struct ls_setu
     if (rc == LS_OK) {
         rc = ls_setup_tls_create(ca, LS_SETUP_GARB_TLS_DIR, NULL, m->name, m->address.host, &err);
     }
-    free(answer);
     return rc != LS_OK ? ls_setup_failed(&err) : finish(in, ca, m);
 }
 
@@ -402,13 +386,12 @@ static enum ls_ctl_exit come_back(const struct ls_invitation *in, struct ls_setu
 static enum ls_rc learn_keys(const struct ls_invitation *in, const struct ls_setup_ca *ca,
                              struct ls_setup_member *m, struct ls_error *err)
 {
-    struct ls_enrol_answer *answer = ls_ctl_alloc(sizeof(*answer));
+    LS_AUTO struct ls_enrol_answer *answer = ls_ctl_alloc(sizeof(*answer));
     bool changed = false, runs;
     enum ls_rc rc = in != NULL && ls_setup_enrol(in, LS_ENROL_ASK, ca, m, answer, NULL) == LS_OK
                         ? ls_setup_enrol_learn_keys(answer, LS_SETUP_GARB_TLS_DIR, &changed, err)
                         : LS_OK;
 
-    free(answer);
     return rc == LS_OK && changed ? ls_setup_arbitrator_reload(&runs, err) : rc;
 }
 

@@ -15,7 +15,6 @@
 #include "wsrep/os/clock.h"
 
 #include <mysqld_error.h>
-#include <stdlib.h>
 
 #define POLL_US 200000
 #define FORCE_US 30000000
@@ -24,7 +23,7 @@
 
 size_t ls_ctl_reached_arbitrators(const struct ls_ctl_node *n)
 {
-    json_t *members = ls_ctl_members(n);
+    json_auto_t *members = ls_ctl_members(n);
     size_t count = 0;
 
     for (size_t i = 0; i < json_array_size(members); i++) {
@@ -32,7 +31,6 @@ size_t ls_ctl_reached_arbitrators(const struct ls_ctl_node *n)
 
         count += ls_ctl_member_is_arbitrator(m) && ls_ctl_member_is(m, "reachable");
     }
-    json_decref(members);
     return count;
 }
 
@@ -141,7 +139,7 @@ static void unmark(const struct ls_ctl_bootstrap *b, struct ls_saved_state *save
                    const json_t *marked)
 {
     struct ls_error err;
-    json_t *now = ls_ctl_position_read(b->datadir, &err);
+    json_auto_t *now = ls_ctl_position_read(b->datadir, &err);
 
     if (now != NULL && !ls_ctl_member_is(now, "running") &&
         json_equal(json_object_get(now, "grastate"), json_object_get(marked, "grastate"))) {
@@ -153,14 +151,13 @@ static void unmark(const struct ls_ctl_bootstrap *b, struct ls_saved_state *save
         }
         ls_service_act_as_self();
     }
-    json_decref(now);
 }
 
 static enum ls_ctl_exit start(const struct ls_ctl_bootstrap *b, struct ls_saved_state *saved,
                               struct ls_ctl_node *n)
 {
     struct ls_error err;
-    json_t *marked = ls_ctl_position_read(b->datadir, &err);
+    json_auto_t *marked = ls_ctl_position_read(b->datadir, &err);
     enum ls_rc rc;
 
     ls_ctl_say(LS_CTL_PLAIN, "Running %s", b->command);
@@ -168,7 +165,6 @@ static enum ls_ctl_exit start(const struct ls_ctl_bootstrap *b, struct ls_saved_
     if (rc != LS_OK && !ls_ctl_interrupted()) {
         unmark(b, saved, marked);
     }
-    json_decref(marked);
     if (rc != LS_OK) {
         return ls_ctl_fail(LS_CTL_FAILED, "The bootstrap failed: %s. See the server's error log",
                            err.text);
@@ -182,7 +178,7 @@ static void drop_line(enum ls_logger_level level, const char *text)
 
 enum ls_ctl_exit ls_ctl_bootstrap(const struct ls_ctl_bootstrap *b, struct ls_ctl_node *n)
 {
-    char *dir = ls_ctl_state_dir(b->datadir);
+    LS_AUTO char *dir = ls_ctl_state_dir(b->datadir);
     struct ls_saved_state *saved = NULL;
     struct ls_saved_state_found found;
     enum ls_ctl_exit code = LS_CTL_OK;
@@ -203,6 +199,5 @@ enum ls_ctl_exit ls_ctl_bootstrap(const struct ls_ctl_bootstrap *b, struct ls_ct
         code = start(b, saved, n);
     }
     ls_saved_state_close(saved);
-    free(dir);
     return code;
 }

@@ -10,7 +10,6 @@
 #include "wsrep/os/file.h"
 #include "wsrep/os/listen.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #define POLL_US 200000
@@ -38,9 +37,9 @@ void ls_drain_add_file(json_t *files, const char *path)
 json_t *ls_drain_files(const struct ls_ctl_node *n)
 {
     bool sql = n->mysql != NULL;
-    char *own = sql ? ls_ctl_provider_option(n, "writer.disabled_file")
-                    : ls_ctl_provider_setting("writer.disabled_file");
-    char *plugin = sql ? NULL : ls_ctl_server_setting("lockstep-health-disabled-file");
+    LS_AUTO char *own = sql ? ls_ctl_provider_option(n, "writer.disabled_file")
+                            : ls_ctl_provider_setting("writer.disabled_file");
+    LS_AUTO char *plugin = sql ? NULL : ls_ctl_server_setting("lockstep-health-disabled-file");
     json_t *files = json_array();
 
     ls_drain_add_file(files, own != NULL ? own : LS_DISABLED_FILE);
@@ -49,8 +48,6 @@ json_t *ls_drain_files(const struct ls_ctl_node *n)
     } else if (ls_ctl_json_number(n->variables, "lockstep_health_port", 0) > 0) {
         ls_drain_add_file(files, ls_ctl_variable(n, "lockstep_health_disabled_file"));
     }
-    free(plugin);
-    free(own);
     return files;
 }
 
@@ -111,7 +108,8 @@ bool ls_drain_is_heeded(const struct ls_ctl_node *n, const json_t *files)
 
 static bool shows_otherwise(const struct ls_ctl_node *n, bool drained)
 {
-    json_t *members = ls_ctl_members(n), *m;
+    json_auto_t *members = ls_ctl_members(n);
+    json_t *m;
     bool otherwise = false;
     size_t i;
 
@@ -122,7 +120,6 @@ static bool shows_otherwise(const struct ls_ctl_node *n, bool drained)
         otherwise = otherwise || (ls_ctl_member_is(m, "self") && shown != NULL &&
                                   json_is_true(shown) != drained);
     }
-    json_decref(members);
     return otherwise;
 }
 

@@ -85,33 +85,30 @@ static enum ls_rc fill_request(const struct ls_invitation *in, const struct ls_s
                                const struct ls_setup_member *m, struct ls_enrol_request *r,
                                struct ls_error *err)
 {
-    char *public_key = NULL;
+    LS_AUTO char *public_key = NULL;
     enum ls_rc rc = r->redeem ? ls_x509_public_key(ca->key, &public_key, err) : LS_OK;
 
     if (ca->key != NULL) {
-        char *claim = ls_ctl_format("claim of an invitation\n%s", ca->key);
+        LS_AUTO char *claim = ls_ctl_format("claim of an invitation\n%s", ca->key);
 
         ls_x509_digest(claim, strlen(claim), r->claim);
-        free(claim);
     }
     memcpy(r->secret, in->secret, sizeof(r->secret));
     memcpy(r->name, m->name, sizeof(r->name));
     r->address = m->address;
     ls_text_copy(r->public_key, sizeof(r->public_key), public_key != NULL ? public_key : "");
-    free(public_key);
     return rc;
 }
 
 static enum ls_rc exchange(struct ls_pinned *c, const struct ls_enrol_request *r,
                            struct ls_enrol_answer *answer, struct ls_error *err)
 {
-    uint8_t *bytes = ls_ctl_alloc(LS_SETUP_ANSWER_MAX);
+    LS_AUTO uint8_t *bytes = ls_ctl_alloc(LS_SETUP_ANSWER_MAX);
     size_t size;
     enum ls_rc rc = ls_pinned_send(c, bytes, ls_enrol_request_encode(r, bytes), err);
 
     rc = rc != LS_OK ? rc : ls_pinned_receive(c, bytes, LS_SETUP_ANSWER_MAX, &size, err);
     rc = rc != LS_OK ? rc : ls_enrol_answer_decode(bytes, size, answer, err);
-    free(bytes);
     return rc == LS_OK ? rc : ls_error_wrap(err, rc, "The request to the inviter has failed");
 }
 
@@ -196,7 +193,7 @@ enum ls_rc ls_setup_enrol_redeem(const struct ls_invitation *in, struct ls_setup
                                  struct ls_setup_member *m, struct ls_enrol_answer *answer,
                                  struct ls_error *err)
 {
-    char *mark = mark_of(in);
+    LS_AUTO char *mark = mark_of(in);
     enum ls_rc rc = LS_OK;
 
     if (ca->key == NULL || (ca->chain != NULL && strstr(ca->text, mark) == NULL)) {
@@ -204,12 +201,10 @@ enum ls_rc ls_setup_enrol_redeem(const struct ls_invitation *in, struct ls_setup
     }
     rc = rc != LS_OK ? rc : ls_setup_enrol(in, LS_ENROL_REDEEM, ca, m, answer, err);
     if (rc == LS_OK) {
-        char *text = ls_ctl_format("%s%s\n", answer->chain, mark);
+        LS_AUTO char *text = ls_ctl_format("%s%s\n", answer->chain, mark);
 
         rc = ls_setup_ca_adopt(ca, text, in->fingerprint, err);
-        free(text);
     }
-    free(mark);
     return rc;
 }
 
@@ -236,21 +231,19 @@ static bool trusts_inviter(const struct ls_invitation *in, const char *dir)
     struct ls_key_lines lines;
     struct ls_key_id key;
     struct ls_error err;
-    char *text = NULL;
+    LS_AUTO char *text = NULL;
 
     memcpy(key.b, in->fingerprint, sizeof(key.b));
-    bool trusts = ls_setup_ca_file_read(dir, &text, &lines, &err) == LS_OK &&
-                  ls_key_list_has(&lines.trusted, &key);
-    free(text);
-    return trusts;
+    return ls_setup_ca_file_read(dir, &text, &lines, &err) == LS_OK &&
+           ls_key_list_has(&lines.trusted, &key);
 }
 
 enum ls_enrol_standing ls_setup_enrol_standing(const struct ls_invitation *in,
                                                const struct ls_setup_ca *ca, const char *dir,
                                                struct ls_setup_member *m)
 {
-    struct ls_enrol_answer *answer = ls_ctl_alloc(sizeof(*answer));
-    char *cert = ls_ctl_tls_read(dir, LS_TLS_CERT, NULL);
+    LS_AUTO struct ls_enrol_answer *answer = ls_ctl_alloc(sizeof(*answer));
+    LS_AUTO char *cert = ls_ctl_tls_read(dir, LS_TLS_CERT, NULL);
     struct ls_key_lines lines;
     enum ls_enrol_standing standing =
         ls_setup_ca_has_root(ca, in->fingerprint) || trusts_inviter(in, dir) ? LS_ENROL_KNOWN
@@ -260,8 +253,6 @@ enum ls_enrol_standing ls_setup_enrol_standing(const struct ls_invitation *in,
         ls_key_lines_parse(answer->chain, &lines) == 0) {
         standing = judge(cert, &lines, standing);
     }
-    free(cert);
-    free(answer);
     return standing;
 }
 

@@ -7,7 +7,6 @@
 #include "wsrep/base/text.h"
 
 #include <ctype.h>
-#include <stdlib.h>
 
 #define PREFIX "lockstep1-"
 #define VERSION 1 /* of the messages */
@@ -135,7 +134,8 @@ static bool decode_fields(const char *text, struct ls_invitation *out)
 
 enum ls_rc ls_invitation_decode(const char *text, struct ls_invitation *out, struct ls_error *err)
 {
-    char *copy = ls_ctl_format("%s", text), *word = ls_text_unquote(ls_text_trim(copy));
+    LS_AUTO char *copy = ls_ctl_format("%s", text);
+    char *word = ls_text_unquote(ls_text_trim(copy));
     size_t size = 0;
     enum ls_rc rc = LS_OK;
 
@@ -163,7 +163,6 @@ enum ls_rc ls_invitation_decode(const char *text, struct ls_invitation *out, str
                           "This is not an invitation. Run 'lockstepctl invite' on a node of the "
                           "cluster, and here the line that it prints");
     }
-    free(copy);
     return rc;
 }
 
@@ -240,9 +239,8 @@ static bool are_peers(const char *text)
         struct ls_address a;
 
         size = strcspn(text, ",");
-        char *one = ls_ctl_format("%.*s", (int)size, text);
+        LS_AUTO char *one = ls_ctl_format("%.*s", (int)size, text);
         valid = ls_address_parse(one, 1, &a, NULL) == LS_OK && ls_setup_is_host(a.host);
-        free(one);
         if (text[size] == '\0') {
             break;
         }

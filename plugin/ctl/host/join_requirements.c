@@ -81,14 +81,15 @@ static json_t *keys_in_use(struct ls_ctl_node *n)
 
 static bool describe_keys(struct ls_ctl_node *n, struct ls_ctl_buf *b, size_t size)
 {
-    char *plugin = ls_ctl_value(n, "SELECT PLUGIN_NAME FROM information_schema.PLUGINS WHERE "
-                                   "PLUGIN_TYPE = 'ENCRYPTION' AND PLUGIN_STATUS = 'ACTIVE'");
-    json_t *ids = plugin != NULL ? keys_in_use(n) : NULL;
+    LS_AUTO char *plugin =
+        ls_ctl_value(n, "SELECT PLUGIN_NAME FROM information_schema.PLUGINS WHERE "
+                        "PLUGIN_TYPE = 'ENCRYPTION' AND PLUGIN_STATUS = 'ACTIVE'");
+    json_auto_t *ids = plugin != NULL ? keys_in_use(n) : NULL;
     bool ok = plugin != NULL ? ids != NULL : n->error_number == 0;
 
     if (plugin != NULL && json_array_size(ids) > 0) {
         const char *path = ls_ctl_variable(n, FILE_PLUGIN "_filename");
-        char *file = path[0] == '/' ? ls_ctl_tls_read(NULL, path, NULL) : NULL;
+        LS_AUTO char *file = path[0] == '/' ? ls_ctl_tls_read(NULL, path, NULL) : NULL;
 
         ls_ctl_buf_add(b, "keys=%s;", plugin);
         for (size_t i = 0; i < json_array_size(ids) && b->size + KEY_ITEM_MAX_BYTES < size; i++) {
@@ -97,10 +98,7 @@ static bool describe_keys(struct ls_ctl_node *n, struct ls_ctl_buf *b, size_t si
 
             ls_ctl_buf_add(b, "key.%lu=%s;", id, d.text[0] != '\0' ? d.text : UNKNOWN);
         }
-        free(file);
     }
-    json_decref(ids);
-    free(plugin);
     return ok;
 }
 
@@ -128,7 +126,7 @@ enum ls_rc ls_setup_needs_describe(struct ls_ctl_node *n, char *out, size_t size
                                    struct ls_error *err)
 {
     bool by_rsync = strncmp(ls_ctl_variable(n, "wsrep_sst_method"), "rsync", strlen("rsync")) == 0;
-    struct ls_ctl_buf b = {0};
+    LS_AUTO_BUF struct ls_ctl_buf b = {0};
 
     ls_ctl_buf_add(&b, "sst=%s;page=%s;", by_rsync ? "rsync" : "mariabackup",
                    ls_ctl_variable(n, "innodb_page_size"));
@@ -138,7 +136,6 @@ enum ls_rc ls_setup_needs_describe(struct ls_ctl_node *n, char *out, size_t size
     describe_series(&b);
     bool ok = describe_keys(n, &b, size);
     ls_text_copy(out, size, b.text);
-    ls_ctl_buf_free(&b);
     return ok ? LS_OK
               : ls_error_set(err, LS_E_IO, "its server cannot list its keys: %.400s", n->error);
 }
@@ -171,14 +168,13 @@ static enum ls_ctl_exit check_same(const json_t *values, const char *name, const
 
 static enum ls_ctl_exit check_plugin(const json_t *values, const char *plugin)
 {
-    char *option = ls_ctl_format("%s", plugin);
+    LS_AUTO char *option = ls_ctl_format("%s", plugin);
 
     for (char *mark = option; (mark = strchr(mark, '_')) != NULL;) {
         *mark = '-';
     }
     bool loaded = json_object_get(values, option) != NULL &&
                   strcmp(ls_ctl_json_get(values, option), "OFF") != 0;
-    free(option);
     return loaded ? LS_CTL_OK
                   : ls_ctl_fail(LS_CTL_REFUSED,
                                 "The cluster's data is encrypted with the keys of %s, which this "
@@ -196,7 +192,7 @@ static enum ls_ctl_exit check_key(const json_t *values, const char *id, const ch
         (path[0] != '/' && path[0] != '\0')) {
         return LS_CTL_OK;
     }
-    char *file = ls_ctl_tls_read(NULL, path, &err);
+    LS_AUTO char *file = ls_ctl_tls_read(NULL, path, &err);
     if (file == NULL) {
         return ls_ctl_fail(LS_CTL_REFUSED,
                            "The cluster's data is encrypted, and the file of "
@@ -205,7 +201,6 @@ static enum ls_ctl_exit check_key(const json_t *values, const char *id, const ch
                            err.text);
     }
     struct digest own = key_digest(file, strtoul(id, NULL, 10));
-    free(file);
     if (own.text[0] != '\0' && (strcmp(own.text, theirs) == 0 || strcmp(own.text, UNKNOWN) == 0 ||
                                 strcmp(theirs, UNKNOWN) == 0)) {
         return LS_CTL_OK;
@@ -220,10 +215,9 @@ static enum ls_ctl_exit check_key(const json_t *values, const char *id, const ch
  */
 static enum ls_ctl_exit check_site(const char *primary)
 {
-    char *set = ls_ctl_provider_setting("node.site");
+    LS_AUTO char *set = ls_ctl_provider_setting("node.site");
     bool chosen = ls_setup_options.site != NULL || ls_setup_options.replica || set != NULL;
 
-    free(set);
     return chosen || strcmp(primary, ls_site_name("")) == 0
                ? LS_CTL_OK
                : ls_ctl_fail(
@@ -252,7 +246,7 @@ enum ls_ctl_exit ls_setup_needs_check(const struct ls_enrol_answer *a, struct ls
 {
     struct ls_option_pair need;
     struct ls_error err;
-    json_t *values = ls_setup_ask_values(NULL, &err);
+    json_auto_t *values = ls_setup_ask_values(NULL, &err);
     char name_case[8];
 
     if (values == NULL) {
@@ -265,7 +259,6 @@ enum ls_ctl_exit ls_setup_needs_check(const struct ls_enrol_answer *a, struct ls
          code == LS_CTL_OK && ls_options_next_pair(&at, &need, NULL) == LS_OK;) {
         code = check_one(&need, values, m);
     }
-    json_decref(values);
     return code != LS_CTL_OK ? code : ls_setup_server_check_sst(ls_setup_sst_method(m));
 }
 

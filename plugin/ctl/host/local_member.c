@@ -145,9 +145,9 @@ enum ls_rc ls_setup_local_update_ca_file(struct ls_setup_local *l, const struct 
                                          const struct ls_key_lines *more, struct ls_error *err)
 {
     uint8_t fingerprint[LS_X509_DIGEST_SIZE];
-    struct ls_ctl_buf text = {0};
+    LS_AUTO_BUF struct ls_ctl_buf text = {0};
     struct ls_key_lines lines;
-    char *old = NULL, *root = NULL;
+    LS_AUTO char *old = NULL, *root = NULL;
     enum ls_rc rc = ls_setup_ca_file_read(l->dir, &old, &lines, err);
 
     if (rc == LS_OK && ca->chain != NULL) {
@@ -166,8 +166,5 @@ enum ls_rc ls_setup_local_update_ca_file(struct ls_setup_local *l, const struct 
         rc = ls_setup_local_will_change(err);
         rc = rc != LS_OK ? rc : ls_setup_put(l->dir, LS_TLS_CA, 0644, NULL, text.text, err);
     }
-    ls_ctl_buf_free(&text);
-    free(root);
-    free(old);
     return rc;
 }

@@ -67,11 +67,9 @@ static char *path_or(char *setting, const char *datadir, const char *otherwise)
  * directories would lead to files that do not belong to this one. */
 static bool is_configured(const char *datadir)
 {
-    char *configured = ls_ctl_default_datadir();
-    bool same = ls_file_is_same(configured, datadir);
+    LS_AUTO char *configured = ls_ctl_default_datadir();
 
-    free(configured);
-    return same;
+    return ls_file_is_same(configured, datadir);
 }
 
 static char *home_dir(const char *datadir)
@@ -82,12 +80,9 @@ static char *home_dir(const char *datadir)
 
 static char *provider_dir(const char *option, const char *datadir)
 {
-    char *home = home_dir(datadir);
-    char *dir =
-        path_or(is_configured(datadir) ? ls_ctl_provider_setting(option) : NULL, datadir, home);
+    LS_AUTO char *home = home_dir(datadir);
 
-    free(home);
-    return dir;
+    return path_or(is_configured(datadir) ? ls_ctl_provider_setting(option) : NULL, datadir, home);
 }
 
 char *ls_ctl_state_dir(const char *datadir)
@@ -124,7 +119,7 @@ static void note_name(struct files *f, const struct ls_config *config)
 /* From the newest on: a node that has left is not in its last configuration. */
 static void find_name(struct files *f, struct ls_log *log)
 {
-    struct ls_config *config = ls_ctl_alloc(sizeof(*config));
+    LS_AUTO struct ls_config *config = ls_ctl_alloc(sizeof(*config));
     struct ls_entry entry;
     const void *context;
     uint64_t base;
@@ -141,14 +136,13 @@ static void find_name(struct files *f, struct ls_log *log)
     if (f->name[0] == '\0' && ls_core_context_config(context, size, config)) {
         note_name(f, config);
     }
-    free(config);
 }
 
 static enum ls_rc read_log(struct files *f, const char *dir, const char *datadir,
                            enum ls_rc identity_state, struct ls_error *err)
 {
     char boot_id[LS_BOOT_ID_SIZE] = "";
-    char *key_file = ls_ctl_log_key_file(datadir);
+    LS_AUTO char *key_file = ls_ctl_log_key_file(datadir);
     struct ls_log_options options = {.dir = dir,
                                      .max_bytes = LOG_BYTES,
                                      .read_only = true,
@@ -165,7 +159,6 @@ static enum ls_rc read_log(struct files *f, const char *dir, const char *datadir
     (void)ls_file_read_boot_id(boot_id, NULL);
     source.rebooted = options.rebooted = strcmp(boot_id, f->identity.boot_id) != 0;
     rc = ls_log_open(&options, &log, &source.damaged, err);
-    free(key_file);
     if (rc == LS_E_CORRUPT) {
         json_array_append_new(f->notes, ls_ctl_json_text(err->text));
     }
@@ -184,7 +177,7 @@ static enum ls_rc read_log(struct files *f, const char *dir, const char *datadir
 
 static enum ls_rc read_files(struct files *f, const char *datadir, struct ls_error *err)
 {
-    char *state = ls_ctl_state_dir(datadir), *dir = ls_ctl_log_dir(datadir);
+    LS_AUTO char *state = ls_ctl_state_dir(datadir), *dir = ls_ctl_log_dir(datadir);
     struct ls_saved_state *saved = NULL;
     struct ls_file_list list = {0};
     enum ls_rc identity, rc = ls_file_list_dir(datadir, "", ".dat", &list, err);
@@ -205,8 +198,6 @@ static enum ls_rc read_files(struct files *f, const char *datadir, struct ls_err
         f->set_aside = ls_aside_exists(dir);
         rc = read_log(f, dir, datadir, identity, err);
     }
-    free(dir);
-    free(state);
     return rc;
 }
 
@@ -351,7 +342,7 @@ static json_t *members_json(const struct ls_config *config)
 static json_t *peer_addresses_json(const struct files *f)
 {
     const struct ls_start_peers at_home = {.met = f->identity.met};
-    struct ls_config *known = ls_ctl_alloc(sizeof(*known));
+    LS_AUTO struct ls_config *known = ls_ctl_alloc(sizeof(*known));
     json_t *addresses = json_array();
 
     *known = f->config;
@@ -367,7 +358,6 @@ static json_t *peer_addresses_json(const struct files *f)
             json_array_append_new(addresses, ls_ctl_json_text(address));
         }
     }
-    free(known);
     return addresses;
 }
 
@@ -376,8 +366,8 @@ static void add_place(json_t *o, const struct files *f, const char *datadir)
 {
     const struct ls_member *me = ls_config_find(&f->config, &f->identity.id);
     const struct ls_missing *gone = ls_expected_find(&f->config, &f->identity.id);
-    char *role = is_configured(datadir) ? ls_ctl_provider_setting("node.role") : NULL;
-    char *given = is_configured(datadir) ? ls_ctl_provider_setting("node.site") : NULL;
+    LS_AUTO char *role = is_configured(datadir) ? ls_ctl_provider_setting("node.role") : NULL;
+    LS_AUTO char *given = is_configured(datadir) ? ls_ctl_provider_setting("node.site") : NULL;
     uint64_t rank = ls_epoch_rank(f->config.epoch, &f->config.epoch_id);
     char site[LS_SITE_SIZE];
     const char *recorded = me != NULL ? me->site : gone != NULL ? gone->site : NULL;
@@ -389,8 +379,6 @@ static void add_place(json_t *o, const struct files *f, const char *datadir)
     json_object_set_new(o, "replica", json_boolean(replica));
     json_object_set_new(o, "superseded",
                         json_boolean(ls_rank_supersedes(f->identity.superseded_by, rank)));
-    free(role);
-    free(given);
 }
 
 /* A bootstrap applies the log, so the log's end counts unless the database is known to be past it.
@@ -403,7 +391,8 @@ static json_t *position_json(const struct files *f, const char *datadir)
     bool by_log =
         f->has_log && ls_uuid_equal(&cluster, &f->config.group) && f->ev.files.last.seqno >= seqno;
     bool usable = json_array_size(f->problems) == 0;
-    char *configured = is_configured(datadir) ? ls_ctl_server_setting("wsrep-node-name") : NULL;
+    LS_AUTO char *configured =
+        is_configured(datadir) ? ls_ctl_server_setting("wsrep-node-name") : NULL;
     const char *name = f->name[0] != '\0' ? f->name : configured != NULL ? configured : datadir;
     json_t *o = json_pack(
         "{s:o, s:o, s:o, s:b, s:o, s:I, s:b, s:b, s:b, s:O, s:O, s:b, s:b, s:o, s:o, s:o}", "node",
@@ -418,13 +407,12 @@ static json_t *position_json(const struct files *f, const char *datadir)
     json_object_set_new(o, "peer_addresses", peer_addresses_json(f));
     json_object_set_new(o, "may_differ", json_boolean(f->may_differ));
     add_place(o, f, datadir);
-    free(configured);
     return o;
 }
 
 json_t *ls_ctl_position_read(const char *datadir, struct ls_error *err)
 {
-    struct files *f = ls_ctl_alloc(sizeof(*f));
+    LS_AUTO struct files *f = ls_ctl_alloc(sizeof(*f));
     json_t *position = NULL;
 
     f->problems = json_array();
@@ -437,6 +425,5 @@ json_t *ls_ctl_position_read(const char *datadir, struct ls_error *err)
     ls_logger_set_sink(NULL);
     json_decref(f->problems);
     json_decref(f->notes);
-    free(f);
     return position;
 }

@@ -126,8 +126,8 @@ char *ls_setup_settings_keep_options(const char *options)
 
 static char *provider_options(const char *own)
 {
-    char *others = ls_ctl_server_setting("wsrep-provider-options");
-    char *kept = ls_setup_settings_keep_options(others);
+    LS_AUTO char *others = ls_ctl_server_setting("wsrep-provider-options");
+    LS_AUTO char *kept = ls_setup_settings_keep_options(others);
     struct ls_ctl_buf all = {0};
 
     ls_ctl_buf_add(&all, "%s", kept);
@@ -142,8 +142,6 @@ static char *provider_options(const char *own)
                    "socket.ssl_cert=" LS_SETUP_NODE_TLS_DIR "/cert.pem;"
                    "socket.ssl_ca=" LS_SETUP_NODE_TLS_DIR "/ca.pem;sst.transport=group",
                    own);
-    free(kept);
-    free(others);
     return all.text;
 }
 
@@ -151,7 +149,7 @@ void ls_setup_settings_add_cluster(struct ls_ctl_buf *b, const struct ls_setup_m
                                    const char *url, const char *provider, const char *options)
 {
     struct ls_setup_address_text own = ls_setup_address(&m->address);
-    char *all = provider_options(options);
+    LS_AUTO char *all = provider_options(options);
 
     if (m->address.port == LS_SETUP_PORT) {
         *strrchr(own.text, ':') = '\0';
@@ -163,7 +161,6 @@ void ls_setup_settings_add_cluster(struct ls_ctl_buf *b, const struct ls_setup_m
     ls_ctl_buf_add(b, "\n# Replication and SST use TLS, on one port.\n" LINE, "wsrep_on", "ON");
     ls_setup_settings_add(b, "wsrep_provider", provider);
     ls_setup_settings_add(b, "wsrep_provider_options", all);
-    free(all);
 }
 
 void ls_setup_settings_add_sst(struct ls_ctl_buf *b, const struct ls_setup_member *m)
@@ -175,7 +172,7 @@ void ls_setup_settings_add_sst(struct ls_ctl_buf *b, const struct ls_setup_membe
 void ls_setup_settings_add_access(struct ls_ctl_buf *b, const struct ls_setup_member *m,
                                   bool with_plugin)
 {
-    char *bound = ls_ctl_server_setting("bind-address");
+    LS_AUTO char *bound = ls_ctl_server_setting("bind-address");
 
     if (bound != NULL && ls_address_is_loopback(bound)) {
         ls_ctl_buf_add(b, "\n# For clients, and for lockstepctl on the other nodes.\n" LINE,
@@ -192,14 +189,14 @@ void ls_setup_settings_add_access(struct ls_ctl_buf *b, const struct ls_setup_me
                        (int)ls_setup_options.health_port, "loose_lockstep_health_agent_port",
                        (int)ls_setup_options.health_port + 1);
     }
-    free(bound);
 }
 
 /* At its start, a node disables the events that were created under another server_id. With a binary
  * log the id is part of each GTID, and is left to the operator. */
 static void add_server_id(struct ls_ctl_buf *b, const struct ls_setup_member *m)
 {
-    char *id = ls_ctl_server_setting("server-id"), *binlog = ls_ctl_server_setting("log-bin");
+    LS_AUTO char *id = ls_ctl_server_setting("server-id");
+    LS_AUTO char *binlog = ls_ctl_server_setting("log-bin");
     const struct ls_setup_address_text own = ls_setup_address(&m->address);
 
     if (id == NULL && binlog == NULL) {
@@ -208,13 +205,11 @@ static void add_server_id(struct ls_ctl_buf *b, const struct ls_setup_member *m)
             b, "\n# Its own, so that it does not run the events of its donor too.\n%-32s = %u\n",
             "server_id", (unsigned)(2 + hash % (INT32_MAX - 2)));
     }
-    free(binlog);
-    free(id);
 }
 
 char *ls_setup_settings_text(const struct ls_setup_member *m, const char *peers, bool bootstraps)
 {
-    char *url = ls_ctl_format("gcomm://%s", peers);
+    LS_AUTO char *url = ls_ctl_format("gcomm://%s", peers);
     struct ls_ctl_buf b = {0};
 
     ls_setup_settings_add_heading(&b);
@@ -234,13 +229,11 @@ char *ls_setup_settings_text(const struct ls_setup_member *m, const char *peers,
     if (!bootstraps) {
         add_server_id(&b, m);
     }
-    char *appliers = ls_ctl_server_setting("wsrep-slave-threads");
+    LS_AUTO char *appliers = ls_ctl_server_setting("wsrep-slave-threads");
     if (appliers == NULL) {
         ls_ctl_buf_add(&b, "\n# Appliers.\n" LINE, "wsrep_slave_threads", "4");
     }
     ls_setup_settings_add_access(&b, m, true);
-    free(appliers);
-    free(url);
     return b.text;
 }
 
@@ -249,8 +242,8 @@ char *ls_setup_settings_text(const struct ls_setup_member *m, const char *peers,
 /* replacement has its own line end. */
 static enum ls_rc replace_line(int number, const char *replacement, struct ls_error *err)
 {
-    struct ls_ctl_buf edited = {0};
-    char *text = NULL;
+    LS_AUTO_BUF struct ls_ctl_buf edited = {0};
+    LS_AUTO char *text = NULL;
     size_t size;
     enum ls_rc rc = ls_file_read_small(ls_setup_settings_path(), FILE_MAX_BYTES, &text, &size, err);
     char *cursor = text, *line;
@@ -261,8 +254,6 @@ static enum ls_rc replace_line(int number, const char *replacement, struct ls_er
     if (rc == LS_OK) {
         rc = ls_service_edit_file(ls_setup_settings_path(), true, edited.text, edited.size, err);
     }
-    ls_ctl_buf_free(&edited);
-    free(text);
     return rc;
 }
 
@@ -284,21 +275,20 @@ void ls_setup_peers_add(struct ls_ctl_buf *peers, const char *address)
         !ls_setup_is_host(a.host)) {
         return;
     }
-    char *list = ls_ctl_format(",%s,", ls_ctl_buf_text(peers));
-    char *entry = ls_ctl_format(",%s,", ls_setup_address(&a).text);
+    LS_AUTO char *list = ls_ctl_format(",%s,", ls_ctl_buf_text(peers));
+    LS_AUTO char *entry = ls_ctl_format(",%s,", ls_setup_address(&a).text);
     for (const char *at = list + 1; (at = strchr(at, ',')) != NULL; at++) {
         count++;
     }
     if (strstr(list, entry) == NULL && count < LS_URL_MAX_PEERS) {
         ls_ctl_buf_add(peers, "%s%s", peers->size > 0 ? "," : "", ls_setup_address(&a).text);
     }
-    free(list);
-    free(entry);
 }
 
 void ls_setup_peers_add_members(struct ls_ctl_buf *peers, const struct ls_ctl_node *n)
 {
-    json_t *members = ls_ctl_members(n), *member;
+    json_auto_t *members = ls_ctl_members(n);
+    json_t *member;
     size_t i;
 
     json_array_foreach(members, i, member)
@@ -307,18 +297,16 @@ void ls_setup_peers_add_members(struct ls_ctl_buf *peers, const struct ls_ctl_no
             ls_setup_peers_add(peers, ls_ctl_json_get(member, "group_address"));
         }
     }
-    json_decref(members);
 }
 
 static enum ls_rc add_url(struct ls_ctl_buf *peers, const char *text, struct ls_error *err)
 {
-    struct ls_cluster_url *url = ls_ctl_alloc(sizeof(*url));
+    LS_AUTO struct ls_cluster_url *url = ls_ctl_alloc(sizeof(*url));
     enum ls_rc rc = ls_cluster_url_parse(text, url, err);
 
     for (size_t i = 0; rc == LS_OK && i < url->count; i++) {
         ls_setup_peers_add(peers, url->peers[i]);
     }
-    free(url);
     return rc;
 }
 
@@ -334,8 +322,8 @@ enum ls_rc ls_setup_peers_add_listed(struct ls_ctl_buf *peers, struct ls_error *
 
 enum ls_rc ls_setup_settings_add_peers(const char *peers, bool *changed, struct ls_error *err)
 {
-    char *more = ls_ctl_format("gcomm://%s", peers);
-    struct ls_ctl_buf all = {0};
+    LS_AUTO char *more = ls_ctl_format("gcomm://%s", peers);
+    LS_AUTO_BUF struct ls_ctl_buf all = {0};
     struct found f;
     enum ls_rc rc = find(&f, err);
 
@@ -344,14 +332,12 @@ enum ls_rc ls_setup_settings_add_peers(const char *peers, bool *changed, struct 
     rc = rc != LS_OK ? rc : add_url(&all, more, err);
     *changed = rc == LS_OK && all.size != before;
     if (*changed && !ls_ctl_common.dry_run) {
-        char *line = ls_ctl_format("%-32s = gcomm://%s%s\n", "wsrep_cluster_address", all.text,
-                                   f.cluster_address + strcspn(f.cluster_address, "?"));
+        LS_AUTO char *line =
+            ls_ctl_format("%-32s = gcomm://%s%s\n", "wsrep_cluster_address", all.text,
+                          f.cluster_address + strcspn(f.cluster_address, "?"));
         rc = replace_line(f.address_line, line, err);
-        free(line);
     }
-    ls_ctl_buf_free(&all);
     free(f.cluster_address);
-    free(more);
     return rc;
 }
 
@@ -391,10 +377,10 @@ enum ls_rc ls_setup_settings_move(const struct ls_address *to, const char *peers
                                   struct ls_error *err)
 {
     const char *path = ls_setup_settings_path();
-    struct ls_ctl_buf edited = {0};
+    LS_AUTO_BUF struct ls_ctl_buf edited = {0};
     struct holders h = {0};
     struct found f;
-    char *text = NULL;
+    LS_AUTO char *text = NULL;
     size_t size, next = 0;
     enum ls_rc rc = find(&f, err);
 
@@ -403,16 +389,13 @@ enum ls_rc ls_setup_settings_move(const struct ls_address *to, const char *peers
     char *cursor = text, *line;
     for (int i = 1; rc == LS_OK && (line = ls_text_next_line(&cursor)) != NULL; i++) {
         bool holds = next < h.count && h.lines[next] == i;
-        char *moved = holds ? ls_setup_readdress(line, &f.settings.member.address, to)
-                            : moved_line(&f, i, to, peers);
+        LS_AUTO char *moved = holds ? ls_setup_readdress(line, &f.settings.member.address, to)
+                                    : moved_line(&f, i, to, peers);
 
         ls_ctl_buf_add(&edited, "%s\n", moved != NULL ? moved : line);
         next += holds;
-        free(moved);
     }
     rc = rc != LS_OK ? rc : ls_service_edit_file(path, true, edited.text, edited.size, err);
-    ls_ctl_buf_free(&edited);
-    free(text);
     free(f.cluster_address);
     return rc;
 }

@@ -50,21 +50,19 @@ static char *path_of(const char *id, const char *suffix)
 
 static enum ls_rc read_file(const char *id, const char *suffix, char **text)
 {
-    char *path = path_of(id, suffix);
+    LS_AUTO char *path = path_of(id, suffix);
     size_t size;
     enum ls_rc rc = ls_file_read_small(path, FILE_MAX_BYTES, text, &size, NULL);
 
     *text = rc == LS_OK ? *text : NULL;
-    free(path);
     return rc;
 }
 
 static enum ls_rc create_file(const char *id, const char *suffix, char *text, struct ls_error *err)
 {
-    char *path = path_of(id, suffix);
+    LS_AUTO char *path = path_of(id, suffix);
     enum ls_rc rc = ls_secret_create(path, 0600, text, err);
 
-    free(path);
     free(text);
     return rc;
 }
@@ -72,14 +70,12 @@ static enum ls_rc create_file(const char *id, const char *suffix, char *text, st
 /* The mark of use goes last, or the invitation would be open again. */
 static enum ls_rc remove_files(const char *id, struct ls_error *err)
 {
-    char *open = path_of(id, "open"), *used = path_of(id, "used");
+    LS_AUTO char *open = path_of(id, "open"), *used = path_of(id, "used");
     enum ls_rc rc = ls_file_unlink(open, err);
 
     if (rc == LS_OK) {
         (void)ls_file_unlink(used, NULL);
     }
-    free(open);
-    free(used);
     return rc;
 }
 
@@ -135,7 +131,7 @@ void ls_ledger_find(const uint8_t fingerprint[LS_X509_DIGEST_SIZE],
                     const struct ls_enrol_request *request, struct ls_ledger_entry *out)
 {
     struct hash id = id_of(fingerprint, request->secret);
-    char *open = NULL, *used = NULL;
+    LS_AUTO char *open = NULL, *used = NULL;
 
     *out = (struct ls_ledger_entry){.result = LS_ENROL_UNKNOWN};
     out->used = read_file(id.text, "used", &used) != LS_E_NOTFOUND;
@@ -150,8 +146,6 @@ void ls_ledger_find(const uint8_t fingerprint[LS_X509_DIGEST_SIZE],
                                           : LS_ENROL_OK;
         ls_text_copy(out->user, sizeof(out->user), mark != NULL ? mark + HEX_SIZE + 1 : "a node");
     }
-    free(open);
-    free(used);
 }
 
 enum ls_rc ls_ledger_use(const uint8_t fingerprint[LS_X509_DIGEST_SIZE],

@@ -43,13 +43,12 @@ char *ls_migrate_strip_own_options(const char *options)
             end += end[0] == '\\' && end[1] != '\0' ? 2 : 1;
         }
         end += *end == ';';
-        char *item = ls_ctl_format("%.*s", (int)(end - options), options);
+        LS_AUTO char *item = ls_ctl_format("%.*s", (int)(end - options), options);
         const char *cursor = item;
         if (ls_options_next_pair(&cursor, &pair, NULL) != LS_OK ||
             !ls_provider_option_is_own(pair.name)) {
             ls_ctl_buf_add(&kept, "%s", item);
         }
-        free(item);
         options = end;
     }
     return kept.text;
@@ -63,13 +62,12 @@ bool ls_migrate_is_own_variable(const char *name)
 
     for (size_t i = 0; i < ls_provider_option_count && !own; i++) {
         const char *option = ls_provider_option_defs[i].name;
-        char *variable = ls_ctl_format(VARIABLE_PREFIX "%s", option);
+        LS_AUTO char *variable = ls_ctl_format(VARIABLE_PREFIX "%s", option);
 
         for (char *mark = variable; (mark = strpbrk(mark, "._")) != NULL;) {
             *mark = '-';
         }
         own = strcmp(name, variable) == 0 && ls_provider_option_is_own(option);
-        free(variable);
     }
     return own;
 }
@@ -123,12 +121,11 @@ static char *other_plugins(const char *list)
     ls_ctl_buf_add(&kept, "%s", "");
     for (size_t size; *list != '\0'; list += size + (list[size] != '\0')) {
         size = strcspn(list, ";:");
-        char *item = ls_ctl_format("%.*s", (int)size, list);
+        LS_AUTO char *item = ls_ctl_format("%.*s", (int)size, list);
 
         if (size > 0 && strstr(item, STATUS_PLUGIN) == NULL) {
             ls_ctl_buf_add(&kept, "%s%s", kept.size > 0 ? ";" : "", item);
         }
-        free(item);
     }
     return kept.text;
 }
@@ -282,13 +279,11 @@ void ls_migrate_edits_find_replication(struct ls_migrate_edits *edits)
 
 static bool is_plugin_installed(void)
 {
-    char *dir = ls_ctl_server_setting("plugin-dir");
-    char *path = ls_ctl_format("%s/" STATUS_PLUGIN ".so", dir != NULL ? dir : DEFAULT_PLUGIN_DIR);
-    bool installed = ls_file_exists(path);
+    LS_AUTO char *dir = ls_ctl_server_setting("plugin-dir");
+    LS_AUTO char *path =
+        ls_ctl_format("%s/" STATUS_PLUGIN ".so", dir != NULL ? dir : DEFAULT_PLUGIN_DIR);
 
-    free(path);
-    free(dir);
-    return installed;
+    return ls_file_exists(path);
 }
 
 void ls_migrate_edits_find(struct ls_migrate_edits *edits, enum ls_ctl_provider target,

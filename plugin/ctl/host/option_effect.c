@@ -80,7 +80,7 @@ enum ls_ctl_exit ls_setup_effect_check_others(bool is_node)
     struct conflicts c = {0};
     enum ls_ctl_exit code = LS_CTL_OK;
     struct ls_error err;
-    char *dir = own_dir();
+    LS_AUTO char *dir = own_dir();
 
     if (ls_ctl_file_choice.none || ls_ctl_file_choice.only != NULL) {
         code = ls_ctl_fail(LS_CTL_USAGE, "This command sets up the server of the default option "
@@ -112,7 +112,6 @@ enum ls_ctl_exit ls_setup_effect_check_others(bool is_node)
     free(c.bootstrap);
     free(c.node);
     free(c.no_network);
-    free(dir);
     return code;
 }
 
@@ -167,7 +166,7 @@ static void compare(const struct ls_ctl_setting *s, void *ctx)
 static void suspect(const struct ls_ctl_setting *s, void *ctx)
 {
     struct trial *t = ctx;
-    char *variable = ls_ctl_format("%s", s->name);
+    LS_AUTO char *variable = ls_ctl_format("%s", s->name);
 
     for (char *dash = variable; (dash = strchr(dash, '-')) != NULL;) {
         *dash = '_';
@@ -175,7 +174,6 @@ static void suspect(const struct ls_ctl_setting *s, void *ctx)
     if (strstr(t->complaint.text, variable) != NULL) {
         json_object_set_new_nocheck(t->lost, s->name, json_true());
     }
-    free(variable);
 }
 
 /* The server says nothing of [sst]. */
@@ -221,7 +219,7 @@ static char *with_suffix(const char *text)
 /* For a setting that is lost although no line overrides it. */
 static enum ls_ctl_exit refuse_unexplained(const struct trial *t, const char *name)
 {
-    char *files = ls_setup_server_own_files(), *dir = own_dir();
+    LS_AUTO char *files = ls_setup_server_own_files(), *dir = own_dir();
     enum ls_ctl_exit code;
 
     if (strcmp(name, "plugin-load-add") == 0) {
@@ -241,16 +239,14 @@ static enum ls_ctl_exit refuse_unexplained(const struct trial *t, const char *na
                            "Remove what sets it: see 'mariadbd --print-defaults'",
                            name, ls_ctl_json_get(t->values, name), ls_setup_settings_path());
     }
-    free(files);
-    free(dir);
     return code;
 }
 
 enum ls_ctl_exit ls_setup_effect_find_overrides(const char *text, json_t *lines)
 {
     const char *own = ls_setup_settings_path(), *name;
-    char *path = ls_ctl_format("%.*s.trial.cnf", (int)(strlen(own) - strlen(".cnf")), own);
-    char *copy = with_suffix(text);
+    LS_AUTO char *path = ls_ctl_format("%.*s.trial.cnf", (int)(strlen(own) - strlen(".cnf")), own);
+    LS_AUTO char *copy = with_suffix(text);
     struct trial t = {.lost = json_object(), .script = json_object(), .path = path, .lines = lines};
     enum ls_ctl_exit code = LS_CTL_OK;
     struct ls_error err;
@@ -275,8 +271,6 @@ enum ls_ctl_exit ls_setup_effect_find_overrides(const char *text, json_t *lines)
     json_decref(t.values);
     json_decref(t.lost);
     json_decref(t.script);
-    free(copy);
-    free(path);
     return code;
 }
 
@@ -294,12 +288,11 @@ enum ls_ctl_exit ls_setup_effect_refuse(const json_t *line)
 
 enum ls_ctl_exit ls_setup_effect_prove(const char *text)
 {
-    json_t *lines = json_array();
+    json_auto_t *lines = json_array();
     enum ls_ctl_exit code = ls_setup_effect_find_overrides(text, lines);
 
     if (code == LS_CTL_OK && json_array_size(lines) > 0) {
         code = ls_setup_effect_refuse(json_array_get(lines, 0));
     }
-    json_decref(lines);
     return code;
 }

@@ -26,10 +26,9 @@ static void look_in(const char *dir)
     static const char *const names[] = {NUMBERED_NAME, LAST_NAME};
 
     for (size_t i = 0; i < sizeof(names) / sizeof(names[0]) && place.path == NULL; i++) {
-        char *path = ls_ctl_format("%s/%s", dir, names[i]);
+        LS_AUTO char *path = ls_ctl_format("%s/%s", dir, names[i]);
 
         place.path = ls_file_exists(path) ? ls_ctl_format("%s", path) : NULL;
-        free(path);
     }
 }
 
@@ -47,7 +46,7 @@ static void note_dir(const char *dir, void *ctx)
 
 static void find(void)
 {
-    json_t *files = ls_setup_ask_files();
+    json_auto_t *files = ls_setup_ask_files();
     const char *first = NULL;
 
     for (size_t i = 0; i < json_array_size(files); i++) {
@@ -67,7 +66,6 @@ static void find(void)
         place.path = ls_ctl_format(
             "%s/%s", place.dir, strcmp(place.dir, NUMBERED_DIR) == 0 ? NUMBERED_NAME : LAST_NAME);
     }
-    json_decref(files);
 }
 
 const char *ls_setup_settings_path(void)

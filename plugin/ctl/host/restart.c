@@ -32,15 +32,13 @@
 enum ls_ctl_exit ls_restart_check_control(const struct ls_ctl_node *n)
 {
     const struct ls_ctl_file_choice *files = &ls_ctl_file_choice;
-    char *datadir = ls_ctl_default_datadir();
-    char *control = ls_ctl_format("%s/aria_log_control", datadir);
+    LS_AUTO char *datadir = ls_ctl_default_datadir();
+    LS_AUTO char *control = ls_ctl_format("%s/aria_log_control", datadir);
     bool ours = n->mysql != NULL
                     ? ls_ctl_is_local(n) && ls_file_is_same(datadir, ls_ctl_variable(n, "datadir"))
                     : ls_ctl_is_configured(n);
     bool first_process = ls_host_lock_holder(control) == 1;
 
-    free(control);
-    free(datadir);
     if (!ours) {
         return ls_ctl_fail(LS_CTL_USAGE,
                            "%s is not the server of this machine's option files. Run the command "
@@ -65,41 +63,38 @@ enum ls_ctl_exit ls_restart_check_control(const struct ls_ctl_node *n)
  * the restart. */
 static json_t *marked_files(const struct ls_ctl_node *n)
 {
-    json_t *files = ls_drain_files(n), *marked = json_array(), *file;
+    json_auto_t *files = ls_drain_files(n);
+    json_t *marked = json_array(), *file;
     size_t i, size;
 
     json_array_foreach(files, i, file)
     {
         const char *path = json_string_value(file);
-        char *text = NULL;
+        LS_AUTO char *text = NULL;
 
         if (ls_file_refuse_pipe(path, NULL) == LS_OK &&
             ls_file_read_small(path, sizeof(MARK), &text, &size, NULL) == LS_OK &&
             strcmp(text, MARK) == 0) {
             json_array_append(marked, file);
         }
-        free(text);
     }
-    json_decref(files);
     return marked;
 }
 
 bool ls_restart_is_unfinished(const struct ls_ctl_node *n)
 {
-    json_t *marked = marked_files(n);
+    json_auto_t *marked = marked_files(n);
     bool drained = json_array_size(marked) > 0;
 
-    json_decref(marked);
     return drained || ls_restart_turn(n, NULL) == LS_TURN_USED;
 }
 
 /* The drain ends first: the next node must find this one in rotation. */
 static enum ls_ctl_exit finish(struct ls_ctl_node *n)
 {
-    json_t *marked = marked_files(n);
+    json_auto_t *marked = marked_files(n);
     enum ls_ctl_exit code = json_array_size(marked) > 0 ? ls_drain_end(n, marked) : LS_CTL_OK;
 
-    json_decref(marked);
     if (code != LS_CTL_OK) {
         return code;
     }
@@ -147,7 +142,8 @@ static enum ls_ctl_exit await_turn(struct ls_ctl_node *n, const struct ls_restar
 {
     struct ls_wait wait = ls_wait_begin(r->timeout_us > 0 ? r->timeout_us : SPARE_US, POLL_US);
     enum ls_ctl_exit code = LS_CTL_OK;
-    char *why, *reported = ls_ctl_format("%s", "");
+    char *why;
+    LS_AUTO char *reported = ls_ctl_format("%s", "");
     bool queued, hopeless = false;
 
     while (code == LS_CTL_OK && (why = try_turn(n, r->force, &queued)) != NULL) {
@@ -170,13 +166,12 @@ static enum ls_ctl_exit await_turn(struct ls_ctl_node *n, const struct ls_restar
             code = ls_ctl_fail(LS_CTL_FAILED, "%s: %s", n->name, n->error);
         }
     }
-    free(reported);
     return code;
 }
 
 static enum ls_ctl_exit drain(struct ls_ctl_node *n, const struct ls_restart *r)
 {
-    json_t *files = ls_drain_files(n);
+    json_auto_t *files = ls_drain_files(n);
     enum ls_ctl_exit code = ls_drain_begin(n, files, MARK);
     struct ls_clients_wait wait = {.timeout_us = r->drain_us > 0 ? r->drain_us : DRAIN_US,
                                    .until_quiet = code == LS_CTL_OK && ls_drain_is_heeded(n, files),
@@ -184,17 +179,15 @@ static enum ls_ctl_exit drain(struct ls_ctl_node *n, const struct ls_restart *r)
                                    .last = !ls_restart_another_serves(n)};
     struct ls_clients left;
 
-    json_decref(files);
     code = code != LS_CTL_OK ? code : ls_clients_await(n, &wait, &left);
     if (r->force) {
         return code == LS_CTL_PROBLEM ? LS_CTL_OK : code;
     }
     /* Another node may have failed meanwhile. */
-    char *why = code == LS_CTL_OK && ls_ctl_refresh(n) ? ls_restart_obstacle(n) : NULL;
+    LS_AUTO char *why = code == LS_CTL_OK && ls_ctl_refresh(n) ? ls_restart_obstacle(n) : NULL;
     if (why != NULL) {
         code = ls_ctl_fail(LS_CTL_REFUSED, "Not restarting %s: %s", n->name, why);
     }
-    free(why);
     return code;
 }
 
@@ -267,10 +260,9 @@ static enum ls_ctl_exit restart_running(struct ls_ctl_node *n, const struct ls_r
 /* A server that takes no SQL is stopping, stopped, or on its way into the cluster. */
 static enum ls_ctl_exit restart_without_sql(struct ls_ctl_node *n, const struct ls_restart *r)
 {
-    char *provider = ls_ctl_server_setting("wsrep-provider");
+    LS_AUTO char *provider = ls_ctl_server_setting("wsrep-provider");
     bool node = provider != NULL || ls_setup_options.start_command != NULL;
 
-    free(provider);
     if (!node) {
         return ls_ctl_fail(LS_CTL_REFUSED, "This machine's server is no node. To restart an "
                                            "arbitrator, run 'systemctl restart garb'");
@@ -310,7 +302,7 @@ enum ls_ctl_exit ls_restart_node(struct ls_ctl_node *n, const struct ls_restart 
     if (code != LS_CTL_OK) {
         return code;
     }
-    char *datadir = ls_ctl_default_datadir();
+    LS_AUTO char *datadir = ls_ctl_default_datadir();
     int claim = ls_listen_claim(CLAIM, datadir);
 
     if (claim < 0 && ls_listen_is_claimed(CLAIM, datadir)) {
@@ -319,6 +311,5 @@ enum ls_ctl_exit ls_restart_node(struct ls_ctl_node *n, const struct ls_restart 
         code = n->mysql != NULL ? restart_running(n, r) : restart_without_sql(n, r);
     }
     ls_listen_close(claim);
-    free(datadir);
     return code;
 }

@@ -14,7 +14,6 @@
 #include "wsrep/os/file.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
@@ -44,22 +43,19 @@ void ls_setup_series_of(const char *version, char *out, size_t size)
 
 void ls_setup_server_series(char *out, size_t size)
 {
-    char *program = ls_host_find_program("mariadbd"), *text = NULL;
+    LS_AUTO char *program = ls_host_find_program("mariadbd"), *text = NULL;
     const char *const argv[] = {program, "--no-defaults", "--version", NULL};
     const char *at =
         program != NULL && ls_capture(argv, &text, NULL) == LS_OK ? strstr(text, " Ver ") : NULL;
 
     ls_setup_series_of(at != NULL ? at + strlen(" Ver ") : "", out, size);
-    free(text);
-    free(program);
 }
 
 static enum ls_ctl_exit need_program(const char *name, const char *package)
 {
-    char *path = ls_host_find_program(name);
+    LS_AUTO char *path = ls_host_find_program(name);
     bool found = path != NULL;
 
-    free(path);
     return found ? LS_CTL_OK
                  : ls_ctl_fail(LS_CTL_FAILED, "A node needs %s. Install the package %s", name,
                                package);
@@ -67,10 +63,9 @@ static enum ls_ctl_exit need_program(const char *name, const char *package)
 
 enum ls_ctl_exit ls_setup_server_check_sst(const char *method)
 {
-    char *script = ls_ctl_format("wsrep_sst_%s", method);
+    LS_AUTO char *script = ls_ctl_format("wsrep_sst_%s", method);
     enum ls_ctl_exit code = need_program(script, "mariadb-server-galera");
 
-    free(script);
     if (strcmp(method, "mariabackup") != 0) {
         return code != LS_CTL_OK ? code : need_program("rsync", "rsync");
     }
@@ -99,7 +94,7 @@ static enum ls_ctl_exit check_installed(void)
 /* A server that was started with other options may have data that the option files do not show. */
 static enum ls_ctl_exit check_running(struct ls_ctl_node *n)
 {
-    char *datadir = ls_ctl_default_datadir();
+    LS_AUTO char *datadir = ls_ctl_default_datadir();
     enum ls_ctl_exit code = LS_CTL_OK;
 
     if (ls_ctl_connect(n) && !ls_file_is_same(ls_ctl_variable(n, "datadir"), datadir)) {
@@ -116,7 +111,6 @@ static enum ls_ctl_exit check_running(struct ls_ctl_node *n)
                            "set datadir in the option files",
                            datadir);
     }
-    free(datadir);
     return code;
 }
 
@@ -158,7 +152,7 @@ void ls_setup_server_show_plan(const char *settings)
 
 void ls_setup_server_show_exposure(const char *settings)
 {
-    char *port = ls_ctl_server_setting("port");
+    LS_AUTO char *port = ls_ctl_server_setting("port");
 
     if (strstr(settings, "\nbind_address ") != NULL) {
         ls_ctl_say(LS_CTL_WARN,
@@ -166,7 +160,6 @@ void ls_setup_server_show_exposure(const char *settings)
                    "choose one, set bind_address first",
                    port != NULL ? port : "3306");
     }
-    free(port);
 }
 
 enum ls_rc ls_setup_server_configure(const struct ls_setup_ca *ca, const struct ls_setup_member *m,
@@ -174,13 +167,12 @@ enum ls_rc ls_setup_server_configure(const struct ls_setup_ca *ca, const struct 
                                      enum ls_rc (*stopped)(struct ls_error *err),
                                      struct ls_error *err)
 {
-    char *user = ls_setup_server_user();
+    LS_AUTO char *user = ls_setup_server_user();
     enum ls_rc rc = ls_host_make_dir("/etc/mysql", 0755, NULL, err);
 
     if (rc == LS_OK) {
         rc = ls_setup_tls_create(ca, LS_SETUP_NODE_TLS_DIR, user, m->name, m->address.host, err);
     }
-    free(user);
     rc = rc != LS_OK ? rc : ls_setup_server_stop(err);
     rc = rc != LS_OK || stopped == NULL ? rc : stopped(err);
     return rc != LS_OK ? rc : ls_host_put_file(ls_setup_settings_path(), 0644, NULL, settings, err);
@@ -206,7 +198,7 @@ static enum ls_rc verify_place(const struct ls_ctl_node *n, struct ls_error *err
 
 enum ls_rc ls_setup_server_add_sst_account(struct ls_ctl_node *n, struct ls_error *err)
 {
-    char *count =
+    LS_AUTO char *count =
         ls_ctl_value(n, "SELECT COUNT(*) FROM information_schema.USER_PRIVILEGES WHERE "
                         "GRANTEE = \"'mysql'@'localhost'\" AND PRIVILEGE_TYPE = 'RELOAD'");
     bool ok = count != NULL &&
@@ -216,7 +208,6 @@ enum ls_rc ls_setup_server_add_sst_account(struct ls_ctl_node *n, struct ls_erro
                 ls_ctl_exec(n, "GRANT RELOAD, PROCESS, LOCK TABLES, BINLOG MONITOR ON *.* TO "
                                "mysql@localhost")));
 
-    free(count);
     return ok ? LS_OK
               : ls_error_set(err, LS_E_IO, "Cannot create the account for SST: %.400s", n->error);
 }
@@ -233,12 +224,11 @@ enum ls_rc ls_setup_server_verify(const struct ls_ctl_node *n, const struct ls_s
     if (lacks == NULL) {
         return verify_place(n, err);
     }
-    char *advice = ls_setup_log_advice("mariadb");
+    LS_AUTO char *advice = ls_setup_log_advice("mariadb");
     ls_error_set(err, LS_E_INVAL,
                  "The server runs without %s, although %s sets that. %s, fix the cause and stop "
                  "the server",
                  lacks, ls_setup_settings_path(), advice);
-    free(advice);
     return LS_E_INVAL;
 }
 

@@ -23,7 +23,8 @@ static const char script[] =
  * would create its index, as root. */
 static char *ask(const char *files, const char *suffix, const char *datadir)
 {
-    char *program = ls_host_find_program("mariadbd"), *text = NULL;
+    LS_AUTO char *program = ls_host_find_program("mariadbd");
+    char *text = NULL;
     const char *const given[] = {files, suffix, "--help", "--verbose", "--skip-log-bin", datadir};
     const char *argv[12] = {"sh", "-c", script, FAILURE, program};
     size_t count = 5;
@@ -36,13 +37,12 @@ static char *ask(const char *files, const char *suffix, const char *datadir)
     if (program != NULL) {
         (void)ls_capture(argv, &text, NULL);
     }
-    free(program);
     return text;
 }
 
 json_t *ls_setup_ask_files(void)
 {
-    char *text = ask("--no-defaults", NULL, NO_DATA);
+    LS_AUTO char *text = ask("--no-defaults", NULL, NO_DATA);
     char *at = text != NULL ? strstr(text, FILES_HEADING) : NULL;
     json_t *files = at != NULL ? json_array() : NULL;
 
@@ -55,7 +55,6 @@ json_t *ls_setup_ask_files(void)
         }
         at += size + (at[size] == ' ');
     }
-    free(text);
     return files;
 }
 
@@ -106,10 +105,10 @@ static void complain(const char *text, struct ls_error *err)
  * INSTALL SONAME are unknown without it. */
 json_t *ls_setup_ask_values(const char *group_suffix, struct ls_error *err)
 {
-    char *files = ls_setup_server_own_files();
-    char *suffix =
+    LS_AUTO char *files = ls_setup_server_own_files();
+    LS_AUTO char *suffix =
         group_suffix != NULL ? ls_ctl_format("--defaults-group-suffix=%s", group_suffix) : NULL;
-    char *text = ask(files, suffix, NO_DATA);
+    LS_AUTO char *text = ask(files, suffix, NO_DATA);
 
     if (text != NULL && strstr(text, FAILURE) != NULL) {
         free(text);
@@ -122,8 +121,5 @@ json_t *ls_setup_ask_values(const char *group_suffix, struct ls_error *err)
     if (values == NULL) {
         complain(text, err);
     }
-    free(text);
-    free(suffix);
-    free(files);
     return values;
 }

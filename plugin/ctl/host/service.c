@@ -31,12 +31,10 @@ static bool uses_systemd(void)
 enum ls_rc ls_setup_systemctl(const char *verb, const char *first, const char *second,
                               struct ls_error *err)
 {
-    char *command = ls_ctl_format("systemctl --quiet %s %s %s", verb, first != NULL ? first : "",
-                                  second != NULL ? second : "");
-    enum ls_rc rc = ls_service_run_shell(command, err);
+    LS_AUTO char *command = ls_ctl_format("systemctl --quiet %s %s %s", verb,
+                                          first != NULL ? first : "", second != NULL ? second : "");
 
-    free(command);
-    return rc;
+    return ls_service_run_shell(command, err);
 }
 
 static char *log_file(const char *unit)
@@ -46,24 +44,20 @@ static char *log_file(const char *unit)
 
 char *ls_setup_log_advice(const char *unit)
 {
-    char *own = strcmp(unit, "mariadb") == 0 ? ls_ctl_server_setting("log-error") : NULL;
-    char *file = log_file(unit);
-    char *advice = own != NULL      ? ls_ctl_format("Read the error log %s", own)
-                   : uses_systemd() ? ls_ctl_format("Read 'journalctl -u %s'", unit)
-                                    : ls_ctl_format("Read %s", file);
+    LS_AUTO char *own = strcmp(unit, "mariadb") == 0 ? ls_ctl_server_setting("log-error") : NULL;
+    LS_AUTO char *file = log_file(unit);
 
-    free(own);
-    free(file);
-    return advice;
+    return own != NULL      ? ls_ctl_format("Read the error log %s", own)
+           : uses_systemd() ? ls_ctl_format("Read 'journalctl -u %s'", unit)
+                            : ls_ctl_format("Read %s", file);
 }
 
 static enum ls_rc fail_with_log(const char *unit, enum ls_rc rc, const char *what,
                                 struct ls_error *err)
 {
-    char *advice = ls_setup_log_advice(unit);
+    LS_AUTO char *advice = ls_setup_log_advice(unit);
 
     ls_error_set(err, rc, "%s. %s, and fix the cause", what, advice);
-    free(advice);
     return rc;
 }
 
@@ -87,14 +81,13 @@ enum ls_rc ls_setup_start(struct ls_setup_start *s, const char *unit, const char
         s->is_daemon = true;
     }
     const char *name = argv[0];
-    char *program = ls_host_find_program(name);
+    LS_AUTO char *program = ls_host_find_program(name);
     argv[0] = program;
     if (rc == LS_OK) {
         rc = program != NULL ? ls_host_launch(argv, s->is_daemon ? dir : "/", s->log, &s->pid, err)
                              : ls_error_set(err, LS_E_NOTFOUND, "Install %s", name);
     }
     argv[0] = name;
-    free(program);
     return rc;
 }
 
@@ -124,14 +117,12 @@ char *ls_setup_server_user(void)
  * file nor locks yet; and in a container, root may not see where another user's process works. */
 static int server_pid(void)
 {
-    char *datadir = ls_ctl_default_datadir();
-    char *control = ls_ctl_format("%s/aria_log_control", datadir);
+    LS_AUTO char *datadir = ls_ctl_default_datadir();
+    LS_AUTO char *control = ls_ctl_format("%s/aria_log_control", datadir);
     int pid = ls_host_lock_holder(control);
 
     pid = pid != 0 ? pid : ls_host_find_process("mariadbd", datadir);
     pid = pid != 0 ? pid : ls_host_find_process("mysqld", datadir);
-    free(control);
-    free(datadir);
     return pid;
 }
 
@@ -142,7 +133,7 @@ bool ls_setup_server_runs(void)
 
 json_t *ls_setup_arguments_of(int pid)
 {
-    char *path = ls_ctl_format("/proc/%d/cmdline", pid), *text = NULL;
+    LS_AUTO char *path = ls_ctl_format("/proc/%d/cmdline", pid), *text = NULL;
     json_t *arguments = json_array();
     size_t size = 0;
 
@@ -152,15 +143,13 @@ json_t *ls_setup_arguments_of(int pid)
             json_array_append_new(arguments, json_string_nocheck(text + at));
         }
     }
-    free(text);
-    free(path);
     return arguments;
 }
 
 char *ls_setup_server_own_files(void)
 {
     bool supervised = uses_systemd() || ls_setup_options.start_command != NULL;
-    json_t *arguments = ls_setup_arguments_of(supervised ? server_pid() : 0);
+    json_auto_t *arguments = ls_setup_arguments_of(supervised ? server_pid() : 0);
     char *found = NULL;
 
     for (size_t i = 0; i < json_array_size(arguments) && found == NULL; i++) {
@@ -172,7 +161,6 @@ char *ls_setup_server_own_files(void)
             found = ls_ctl_format("%s", word);
         }
     }
-    json_decref(arguments);
     return found;
 }
 
@@ -261,15 +249,12 @@ static enum ls_rc watch_server(struct watch *w, const struct ls_ctl_node *n, str
  * starts in its data directory, so that a repeated command finds it at once. */
 static enum ls_rc launch_server(struct ls_setup_start *s, struct ls_error *err)
 {
-    char *user = ls_setup_server_user(), *option = ls_ctl_format("--user=%s", user);
-    char *datadir = ls_ctl_default_datadir();
+    LS_AUTO char *user = ls_setup_server_user(), *option = ls_ctl_format("--user=%s", user);
+    LS_AUTO char *datadir = ls_ctl_default_datadir();
     const char *argv[] = {"mariadbd", option, NULL};
     enum ls_rc rc = uses_systemd() ? LS_OK : ls_host_make_dir("/run/mysqld", 0755, user, err);
 
     rc = rc != LS_OK ? rc : ls_setup_start(s, "mariadb", argv, datadir, err);
-    free(datadir);
-    free(option);
-    free(user);
     return rc;
 }
 

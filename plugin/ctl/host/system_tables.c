@@ -30,18 +30,16 @@ long ls_setup_series_number(const char *version)
 
 enum ls_rc ls_setup_upgrade_forget(struct ls_error *err)
 {
-    char *datadir = ls_ctl_default_datadir();
+    LS_AUTO char *datadir = ls_ctl_default_datadir();
     enum ls_rc rc = LS_OK;
 
     for (size_t i = 0; i < sizeof(records) / sizeof(records[0]) && rc == LS_OK; i++) {
-        char *path = ls_ctl_format("%s/%s", datadir, records[i]);
+        LS_AUTO char *path = ls_ctl_format("%s/%s", datadir, records[i]);
 
         rc = ls_file_unlink(path, err);
         rc = rc == LS_E_NOTFOUND ? LS_OK : rc;
-        free(path);
     }
     rc = rc != LS_OK ? rc : ls_file_sync_dir(datadir, err);
-    free(datadir);
     return rc;
 }
 
@@ -50,17 +48,16 @@ static bool is_recorded(const char *datadir, long series)
     bool recorded = false;
 
     for (size_t i = 0; i < sizeof(records) / sizeof(records[0]); i++) {
-        char *text = ls_ctl_tls_read(datadir, records[i], NULL);
+        LS_AUTO char *text = ls_ctl_tls_read(datadir, records[i], NULL);
 
         recorded = recorded || (text != NULL && ls_setup_series_number(text) >= series);
-        free(text);
     }
     return recorded;
 }
 
 static bool is_older_table(const char *dir, const char *name, long series)
 {
-    char *path = ls_ctl_format("%s/%s", dir, name);
+    LS_AUTO char *path = ls_ctl_format("%s/%s", dir, name);
     uint8_t head[FRM_VERSION_OFFSET + 4] = {0};
     struct ls_reader r = ls_reader_init(head + FRM_VERSION_OFFSET, 4);
     size_t got = 0;
@@ -70,14 +67,14 @@ static bool is_older_table(const char *dir, const char *name, long series)
         (void)ls_file_read_at(fd, head, sizeof(head), 0, &got, path, NULL);
     }
     ls_file_close(fd);
-    free(path);
     return got == sizeof(head) && head[0] == 0xfe && (long)(ls_get_u32(&r) / 100) < series;
 }
 
 bool ls_setup_upgrade_is_due(const struct ls_ctl_node *n)
 {
     const char *datadir = ls_ctl_variable(n, "datadir");
-    char *dir = ls_ctl_format("%s/mysql", datadir), own[16];
+    LS_AUTO char *dir = ls_ctl_format("%s/mysql", datadir);
+    char own[16];
     struct ls_file_list list = {0};
     bool due = false;
 
@@ -89,7 +86,6 @@ bool ls_setup_upgrade_is_due(const struct ls_ctl_node *n)
         }
     }
     ls_file_list_free(&list);
-    free(dir);
     return due;
 }
 
@@ -97,13 +93,14 @@ bool ls_setup_upgrade_is_due(const struct ls_ctl_node *n)
  * do. */
 enum ls_rc ls_setup_upgrade_run(struct ls_ctl_node *n, struct ls_error *err)
 {
-    char *user = ls_ctl_value(n, "SELECT CONCAT('--user=', REGEXP_REPLACE(USER(), '@[^@]*$', ''))");
+    LS_AUTO char *user =
+        ls_ctl_value(n, "SELECT CONCAT('--user=', REGEXP_REPLACE(USER(), '@[^@]*$', ''))");
 
     if (user == NULL) {
         return ls_error_set(err, LS_E_IO, "%.400s", n->error);
     }
-    char *socket = ls_ctl_format("--socket=%s", n->address);
-    char *password =
+    LS_AUTO char *socket = ls_ctl_format("--socket=%s", n->address);
+    LS_AUTO char *password =
         ls_ctl_format("MYSQL_PWD=%s", n->mysql->passwd != NULL ? n->mysql->passwd : "");
     const char *const argv[] = {"mariadb-upgrade",
                                 "--no-defaults",
@@ -128,8 +125,5 @@ enum ls_rc ls_setup_upgrade_run(struct ls_ctl_node *n, struct ls_error *err)
                           "The node has joined, but mariadb-upgrade has failed. Read " LOG_FILE
                           ", and fix the cause");
     }
-    free(password);
-    free(socket);
-    free(user);
     return rc;
 }

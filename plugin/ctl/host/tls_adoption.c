@@ -37,41 +37,38 @@ static char *option_in(const char *options, const char *name)
 
 static bool is_on(const char *options, const char *name, bool fallback)
 {
-    char *value = option_in(options, name);
+    LS_AUTO char *value = option_in(options, name);
     bool on = fallback;
 
     if (value != NULL) {
         (void)ls_option_parse_bool(value, &on);
     }
-    free(value);
     return on;
 }
 
 static enum ls_rc read_file(const char *options, const char *name, const char *root,
                             const char *dir, char **text, struct ls_error *err)
 {
-    char *given = option_in(options, name);
+    LS_AUTO char *given = option_in(options, name);
 
     if (given == NULL) {
         return LS_OK;
     }
-    char *path = given[0] == '/' ? ls_ctl_format("%s", given) : ls_ctl_format("%s/%s", dir, given);
+    LS_AUTO char *path =
+        given[0] == '/' ? ls_ctl_format("%s", given) : ls_ctl_format("%s/%s", dir, given);
     *text = root[0] != '\0' ? ls_ctl_tls_read(root, path, NULL) : NULL;
     *text = *text != NULL ? *text : ls_ctl_tls_read(NULL, path, err);
-    free(path);
-    free(given);
     return *text != NULL ? LS_OK : ls_error_wrap(err, err->code, "%s", name);
 }
 
 enum ls_ctl_exit ls_adopt_tls_read(const char *options, const char *root, const char *dir,
                                    struct ls_adopt_tls *out)
 {
-    char *key = option_in(options, "socket.ssl_key");
+    LS_AUTO char *key = option_in(options, "socket.ssl_key");
     bool on = is_on(options, "socket.ssl", key != NULL);
     int64_t end_s = INT64_MAX;
     struct ls_error err;
 
-    free(key);
     *out = (struct ls_adopt_tls){0};
     if (!on) {
         return LS_CTL_OK;
@@ -162,14 +159,13 @@ char *ls_adopt_tls_options(const struct ls_adopt_tls *t, bool alone)
 
 bool ls_adopt_tls_is_foreign(const char *dir)
 {
-    char *cert = ls_ctl_tls_read(dir, LS_TLS_CERT, NULL);
+    LS_AUTO char *cert = ls_ctl_tls_read(dir, LS_TLS_CERT, NULL);
     struct ls_setup_ca ca;
     struct ls_error err;
     bool own = ls_setup_ca_open(dir, &ca, &err) == LS_OK && cert != NULL &&
                ls_setup_ca_has_issued(&ca, cert);
 
     ls_setup_ca_free(&ca);
-    free(cert);
     return !own || ls_setup_is_replacing_ca();
 }
 
@@ -193,7 +189,7 @@ void ls_adopt_tls_tidy(const struct ls_setup_local *l)
     const char *path = l->server != NULL ? ls_setup_settings_path() : LS_SETUP_GARB_FILE;
     bool ended = l->trust.complete && l->trust.missing == 0 &&
                  (l->server == NULL || ls_ctl_status_is(l->server, "lockstep_admits_plain", "OFF"));
-    char *text = ls_ctl_tls_read(NULL, path, NULL);
+    LS_AUTO char *text = ls_ctl_tls_read(NULL, path, NULL);
     struct ls_error err;
 
     if (text != NULL &&
@@ -202,13 +198,13 @@ void ls_adopt_tls_tidy(const struct ls_setup_local *l)
         ls_service_edit_file(path, true, text, strlen(text), &err) != LS_OK) {
         ls_ctl_warn("Cannot remove an option that 'adopt' no longer needs: %s", err.text);
     }
-    free(text);
 }
 
 char *ls_adopt_tls_remaining(const struct ls_ctl_node *n)
 {
     struct ls_facts f = ls_ctl_facts(n);
-    json_t *nodes = ls_ctl_members(n), *missing = ls_missing_nodes(&f, nodes), *node;
+    json_auto_t *nodes = ls_ctl_members(n), *missing = ls_missing_nodes(&f, nodes);
+    json_t *node;
     struct ls_ctl_buf names = {0};
     size_t i;
 
@@ -223,25 +219,21 @@ char *ls_adopt_tls_remaining(const struct ls_ctl_node *n)
                            ls_ctl_json_get(node, "name"));
         }
     }
-    json_decref(missing);
-    json_decref(nodes);
     return names.text;
 }
 
 /* A joiner trusts the recorded CAs and the root of its inviter's, and no other in ca.pem. */
 bool ls_adopt_tls_is_half_way(const struct ls_ctl_node *n, const struct ls_setup_ca *ca)
 {
-    char *text = ls_ctl_tls_read(LS_SETUP_NODE_TLS_DIR, LS_TLS_CA, NULL);
+    LS_AUTO char *text = ls_ctl_tls_read(LS_SETUP_NODE_TLS_DIR, LS_TLS_CA, NULL);
     struct ls_x509_list certs = ls_x509_split(text != NULL ? text : "");
-    struct ls_setup_trust *trust = ls_ctl_alloc(sizeof(*trust));
+    LS_AUTO struct ls_setup_trust *trust = ls_ctl_alloc(sizeof(*trust));
 
     ls_setup_trust_read(n, trust);
     bool half_way =
         trust->recorded && !trust->complete &&
         (ls_ctl_node_tls(n).transition ||
          (!ca->has_issuers && certs.count > 1 && ls_key_list_has(&trust->keys.trusted, &ca->id)));
-    free(trust);
     ls_x509_list_free(&certs);
-    free(text);
     return half_way;
 }

@@ -5,29 +5,25 @@
 #include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
 
-#include <stdlib.h>
-
 #define PEM_MAX_BYTES (1 << 20)
 #define DAY_S 86400
 
 char *ls_ctl_tls_read(const char *dir, const char *name, struct ls_error *err)
 {
-    char *path = dir != NULL ? ls_ctl_format("%s/%s", dir, name) : ls_ctl_format("%s", name);
+    LS_AUTO char *path =
+        dir != NULL ? ls_ctl_format("%s/%s", dir, name) : ls_ctl_format("%s", name);
     char *text = NULL;
     size_t size;
     enum ls_rc rc = ls_file_read_small(path, PEM_MAX_BYTES, &text, &size, err);
 
-    free(path);
     return rc == LS_OK ? text : NULL;
 }
 
 bool ls_ctl_tls_exists(const char *dir, const char *name)
 {
-    char *path = ls_ctl_format("%s/%s", dir, name);
-    bool exists = ls_file_exists(path);
+    LS_AUTO char *path = ls_ctl_format("%s/%s", dir, name);
 
-    free(path);
-    return exists;
+    return ls_file_exists(path);
 }
 
 int64_t ls_ctl_tls_days_until(int64_t unix_s)

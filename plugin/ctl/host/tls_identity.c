@@ -62,7 +62,7 @@ static enum ls_rc take_chain(struct ls_setup_ca *ca, const char *text, struct ls
 
 enum ls_rc ls_setup_ca_read(struct ls_setup_ca *out, struct ls_error *err)
 {
-    char *text = NULL;
+    LS_AUTO char *text = NULL;
 
     *out = (struct ls_setup_ca){0};
     enum ls_rc rc = read_if_there(LS_TLS_CA_KEY, &out->key, err);
@@ -71,7 +71,6 @@ enum ls_rc ls_setup_ca_read(struct ls_setup_ca *out, struct ls_error *err)
     if (rc == LS_OK && text != NULL && (rc = take_chain(out, text, err)) != LS_OK) {
         ls_error_wrap(err, rc, LS_SETUP_CA_DIR "/" LS_TLS_CA);
     }
-    free(text);
     return rc;
 }
 
@@ -98,7 +97,7 @@ enum ls_rc ls_setup_ca_open(const char *tls_dir, struct ls_setup_ca *out, struct
     if (out->key == NULL || out->chain == NULL) {
         return ls_error_set(err, LS_E_NOTFOUND, "this node has no CA in " LS_SETUP_CA_DIR);
     }
-    char *trusted = ls_ctl_tls_read(tls_dir, LS_TLS_CA, err);
+    LS_AUTO char *trusted = ls_ctl_tls_read(tls_dir, LS_TLS_CA, err);
     if (trusted == NULL) {
         return err->code;
     }
@@ -107,7 +106,6 @@ enum ls_rc ls_setup_ca_open(const char *tls_dir, struct ls_setup_ca *out, struct
                           "the CA in " LS_SETUP_CA_DIR " is not one that %s/" LS_TLS_CA " trusts",
                           tls_dir);
     }
-    free(trusted);
     return rc;
 }
 
@@ -144,11 +142,9 @@ bool ls_setup_ca_has_issued(const struct ls_setup_ca *ca, const char *cert)
 enum ls_rc ls_setup_put(const char *dir, const char *name, unsigned mode, const char *owner,
                         const char *text, struct ls_error *err)
 {
-    char *path = ls_ctl_format("%s/%s", dir, name);
-    enum ls_rc rc = ls_host_put_file(path, mode, owner, text, err);
+    LS_AUTO char *path = ls_ctl_format("%s/%s", dir, name);
 
-    free(path);
-    return rc;
+    return ls_host_put_file(path, mode, owner, text, err);
 }
 
 enum ls_rc ls_setup_ca_new_key(struct ls_setup_ca *ca, struct ls_error *err)
@@ -177,14 +173,12 @@ static char *new_ca_name(void)
 /* Under a new name, unless the request has one. */
 static enum ls_rc sign_ca(struct ls_x509_request request, char **cert, struct ls_error *err)
 {
-    char *name = new_ca_name();
+    LS_AUTO char *name = new_ca_name();
 
     request.name = request.name != NULL ? request.name : name;
     request.hosts = "";
     request.days = CA_DAYS;
-    enum ls_rc rc = ls_x509_sign(&request, cert, err);
-    free(name);
-    return rc;
+    return ls_x509_sign(&request, cert, err);
 }
 
 static enum ls_rc keep_chain(struct ls_setup_ca *ca, const char *text, struct ls_error *err)
@@ -196,12 +190,11 @@ static enum ls_rc keep_chain(struct ls_setup_ca *ca, const char *text, struct ls
 
 enum ls_rc ls_setup_ca_new_root(struct ls_setup_ca *ca, struct ls_error *err)
 {
-    char *root = NULL;
+    LS_AUTO char *root = NULL;
     enum ls_rc rc = ls_setup_ca_new_key(ca, err);
 
     rc = rc != LS_OK ? rc : sign_ca((struct ls_x509_request){.key = ca->key}, &root, err);
     rc = rc != LS_OK ? rc : keep_chain(ca, root, err);
-    free(root);
     return rc;
 }
 
@@ -211,7 +204,7 @@ enum ls_rc ls_setup_ca_adopt(struct ls_setup_ca *ca, const char *chain,
     uint8_t found[LS_X509_DIGEST_SIZE];
     struct ls_setup_ca offered = {0};
     int64_t end_s = INT64_MAX;
-    char *root = NULL;
+    LS_AUTO char *root = NULL;
     enum ls_rc rc = ls_x509_root(chain, &root, found, err);
 
     rc = rc != LS_OK ? rc : take_chain(&offered, chain, err);
@@ -221,7 +214,6 @@ enum ls_rc ls_setup_ca_adopt(struct ls_setup_ca *ca, const char *chain,
     ls_setup_ca_free(&offered);
     rc = rc != LS_OK ? rc : ls_x509_check_issuer(chain, root, &end_s, err);
     rc = rc != LS_OK ? rc : ls_x509_check_key(chain, ca->key, err);
-    free(root);
     return rc != LS_OK ? ls_error_wrap(err, rc, "the inviter has sent an invalid certificate")
                        : keep_chain(ca, chain, err);
 }
@@ -230,9 +222,9 @@ enum ls_rc ls_setup_ca_adopt(struct ls_setup_ca *ca, const char *chain,
 enum ls_rc ls_setup_ca_renew(struct ls_setup_ca *ca, struct ls_error *err)
 {
     struct ls_x509_list certs = ls_x509_split(ca->chain);
-    struct ls_ctl_buf chain = {0};
+    LS_AUTO_BUF struct ls_ctl_buf chain = {0};
     struct ls_x509_info info;
-    char *root = NULL;
+    LS_AUTO char *root = NULL;
     enum ls_rc rc = ls_x509_describe(ca->chain, &info, err);
 
     rc = rc != LS_OK
@@ -247,9 +239,7 @@ enum ls_rc ls_setup_ca_renew(struct ls_setup_ca *ca, struct ls_error *err)
         ls_ctl_buf_add(&chain, "%s", root);
         rc = keep_chain(ca, chain.text, err);
     }
-    ls_ctl_buf_free(&chain);
     ls_x509_list_free(&certs);
-    free(root);
     return rc;
 }
 
@@ -258,7 +248,7 @@ static enum ls_rc add_former(struct ls_ctl_buf *out, const struct ls_setup_ca *o
                              const char *name, struct ls_error *err)
 {
     struct ls_x509_list certs = ls_x509_split(old->chain);
-    char *public_key = NULL, *cert = NULL;
+    LS_AUTO char *public_key = NULL, *cert = NULL;
     enum ls_rc rc = ls_x509_public_key(key, &public_key, err);
     struct ls_x509_request request = {
         .name = name, .ca = old->chain, .ca_key = old->key, .ca_for = public_key};
@@ -274,15 +264,13 @@ static enum ls_rc add_former(struct ls_ctl_buf *out, const struct ls_setup_ca *o
         }
     }
     ls_x509_list_free(&certs);
-    free(public_key);
-    free(cert);
     return rc;
 }
 
 enum ls_rc ls_setup_ca_prepare_next(const struct ls_setup_ca *old, struct ls_error *err)
 {
-    struct ls_ctl_buf text = {0};
-    char *name = new_ca_name(), *key = NULL, *root = NULL;
+    LS_AUTO_BUF struct ls_ctl_buf text = {0};
+    LS_AUTO char *name = new_ca_name(), *key = NULL, *root = NULL;
     enum ls_rc rc = ls_x509_new_key(&key, err);
 
     rc = rc != LS_OK ? rc : sign_ca((struct ls_x509_request){.name = name, .key = key}, &root, err);
@@ -294,10 +282,6 @@ enum ls_rc ls_setup_ca_prepare_next(const struct ls_setup_ca *old, struct ls_err
     if (rc == LS_OK) {
         rc = ls_setup_put(LS_SETUP_CA_DIR, LS_SETUP_NEXT_CA, 0600, NULL, text.text, err);
     }
-    ls_ctl_buf_free(&text);
-    free(root);
-    free(key);
-    free(name);
     return rc;
 }
 
@@ -400,21 +384,20 @@ void ls_setup_add_key_lines(struct ls_ctl_buf *out, const struct ls_key_lines *l
 static enum ls_rc put_ca_file(const struct ls_setup_ca *ca, const char *dir, const char *root,
                               struct ls_error *err)
 {
-    struct ls_ctl_buf text = {0};
+    LS_AUTO_BUF struct ls_ctl_buf text = {0};
     struct ls_key_lines lines;
 
     (void)ls_key_lines_parse(ca->text, &lines);
     ls_ctl_buf_add(&text, "%s", root);
     ls_setup_add_key_lines(&text, &lines);
-    enum ls_rc rc = ls_setup_put(dir, LS_TLS_CA, 0644, NULL, text.text, err);
-    ls_ctl_buf_free(&text);
-    return rc;
+    return ls_setup_put(dir, LS_TLS_CA, 0644, NULL, text.text, err);
 }
 
 enum ls_rc ls_setup_tls_create(const struct ls_setup_ca *ca, const char *dir, const char *owner,
                                const char *name, const char *host, struct ls_error *err)
 {
-    char *key = NULL, *cert = NULL, *root = NULL, *hosts = ls_ctl_format("%s,%s", name, host);
+    LS_AUTO char *key = NULL, *cert = NULL;
+    LS_AUTO char *root = NULL, *hosts = ls_ctl_format("%s,%s", name, host);
     uint8_t fingerprint[LS_X509_DIGEST_SIZE];
     enum ls_rc rc = ls_x509_new_key(&key, err);
 
@@ -424,34 +407,27 @@ enum ls_rc ls_setup_tls_create(const struct ls_setup_ca *ca, const char *dir, co
     rc = rc != LS_OK ? rc : ls_setup_put(dir, LS_TLS_KEY, 0400, owner, key, err);
     rc = rc != LS_OK ? rc : put_ca_file(ca, dir, root, err);
     rc = rc != LS_OK ? rc : ls_setup_put(dir, LS_TLS_CERT, 0644, NULL, cert, err);
-    free(key);
-    free(cert);
-    free(root);
-    free(hosts);
     return rc;
 }
 
 enum ls_rc ls_setup_tls_renew(const struct ls_setup_ca *ca, const char *dir,
                               struct ls_x509_info *renewed, struct ls_error *err)
 {
-    char *key = ls_ctl_tls_read(dir, LS_TLS_KEY, err), *cert = NULL;
-    char *old = key != NULL ? ls_ctl_tls_read(dir, LS_TLS_CERT, err) : NULL;
+    LS_AUTO char *key = ls_ctl_tls_read(dir, LS_TLS_KEY, err), *cert = NULL;
+    LS_AUTO char *old = key != NULL ? ls_ctl_tls_read(dir, LS_TLS_CERT, err) : NULL;
     enum ls_rc rc = old != NULL ? ls_x509_describe(old, renewed, err) : err->code;
 
     rc = rc != LS_OK ? rc : ls_setup_ca_issue(ca, key, renewed->name, renewed->hosts, &cert, err);
     rc = rc != LS_OK ? rc : ls_x509_describe(cert, renewed, err);
     rc = rc != LS_OK ? rc : ls_setup_put(dir, LS_TLS_CERT, 0644, NULL, cert, err);
-    free(key);
-    free(old);
-    free(cert);
     return rc;
 }
 
 enum ls_rc ls_setup_tls_replace(const struct ls_setup_ca *ca, const char *dir, const char *owner,
                                 struct ls_error *err)
 {
-    char *old_key = ls_ctl_tls_read(dir, LS_TLS_KEY, err), *key = NULL, *cert = NULL;
-    char *old = old_key != NULL ? ls_ctl_tls_read(dir, LS_TLS_CERT, err) : NULL;
+    LS_AUTO char *old_key = ls_ctl_tls_read(dir, LS_TLS_KEY, err), *key = NULL, *cert = NULL;
+    LS_AUTO char *old = old_key != NULL ? ls_ctl_tls_read(dir, LS_TLS_CERT, err) : NULL;
     struct ls_x509_info info = {0};
     enum ls_rc rc = old != NULL ? ls_x509_describe(old, &info, err) : err->code;
     const char *name = info.name[0] != '\0' ? info.name : "node";
@@ -459,16 +435,11 @@ enum ls_rc ls_setup_tls_replace(const struct ls_setup_ca *ca, const char *dir, c
     rc = rc != LS_OK ? rc : ls_x509_new_key(&key, err);
     rc = rc != LS_OK ? rc : ls_setup_ca_issue(ca, key, name, info.hosts, &cert, err);
     if (rc == LS_OK) {
-        char *both = ls_ctl_format("%s\n%s", old_key, key);
+        LS_AUTO char *both = ls_ctl_format("%s\n%s", old_key, key);
 
         rc = ls_setup_put(dir, LS_TLS_KEY, 0400, owner, both, err);
-        free(both);
     }
     rc = rc != LS_OK ? rc : ls_setup_put(dir, LS_TLS_CERT, 0644, NULL, cert, err);
     rc = rc != LS_OK ? rc : ls_setup_put(dir, LS_TLS_KEY, 0400, owner, key, err);
-    free(old_key);
-    free(old);
-    free(key);
-    free(cert);
     return rc;
 }

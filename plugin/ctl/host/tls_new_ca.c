@@ -101,7 +101,7 @@ static enum ls_rc find_retired(const struct ls_setup_local *l, const struct ls_s
     for (uint32_t i = 0; i < lines.trusted.count; i++) {
         add_unused(out, &l->trust, &lines.trusted.keys[i]);
     }
-    char *both = ls_ctl_format("%s\n%s", text, next->chain);
+    LS_AUTO char *both = ls_ctl_format("%s\n%s", text, next->chain);
     struct ls_x509_list certs = ls_x509_split(both);
     for (size_t i = 0; i < certs.count && l->trust.complete; i++) {
         if (!ls_key_list_has(&lines.revoked, &certs.items[i].key)) {
@@ -109,7 +109,6 @@ static enum ls_rc find_retired(const struct ls_setup_local *l, const struct ls_s
         }
     }
     ls_x509_list_free(&certs);
-    free(both);
     free(text);
     return LS_OK;
 }
@@ -126,7 +125,7 @@ static enum ls_ctl_exit retire(struct ls_setup_local *l, const struct ls_setup_c
 
 enum ls_ctl_exit ls_setup_finish_replacing_ca(struct ls_setup_local *l)
 {
-    struct ls_key_lines *more = ls_ctl_alloc(sizeof(*more));
+    LS_AUTO struct ls_key_lines *more = ls_ctl_alloc(sizeof(*more));
     struct ls_setup_ca next;
     struct ls_error err;
     enum ls_ctl_exit code =
@@ -147,7 +146,6 @@ enum ls_ctl_exit ls_setup_finish_replacing_ca(struct ls_setup_local *l)
                                        "its own.");
     }
     ls_setup_ca_free(&next);
-    free(more);
     return code;
 }
 
@@ -204,7 +202,7 @@ static enum ls_ctl_exit replace(struct ls_setup_local *l, bool ask, bool *replac
 
 enum ls_ctl_exit ls_setup_replace_ca(bool as_command)
 {
-    struct ls_setup_local *l = ls_ctl_alloc(sizeof(*l));
+    LS_AUTO struct ls_setup_local *l = ls_ctl_alloc(sizeof(*l));
     enum ls_ctl_exit code = ls_setup_local_open(l);
     bool replaced = false;
 
@@ -214,6 +212,5 @@ enum ls_ctl_exit ls_setup_replace_ca(bool as_command)
                                     ls_ctl_common.dry_run));
     }
     ls_setup_local_close(l);
-    free(l);
     return code;
 }

@@ -9,8 +9,6 @@
 #include "plugin/ctl/host/tls_new_ca.h"
 #include "plugin/ctl/os/host.h"
 
-#include <stdlib.h>
-
 #define DUE_DAYS (LS_SETUP_CERT_DAYS * 2 / 3) /* so a machine can be off for that long */
 
 /* The other nodes accept a self-signed CA only by its key. */
@@ -18,10 +16,9 @@ static enum ls_rc renew_ca_if_due(struct ls_setup_local *l, struct ls_setup_ca *
                                   struct ls_error *err)
 {
     struct ls_key_lines lines;
-    char *text = NULL;
+    LS_AUTO char *text = NULL;
     enum ls_rc rc = ls_setup_ca_file_read(l->dir, &text, &lines, err);
 
-    free(text);
     if (rc != LS_OK || ls_ctl_tls_days_until(ca->end_s) > LS_SETUP_CERT_DAYS ||
         !ls_key_list_has(&lines.trusted, &ca->id)) {
         return rc;
@@ -39,12 +36,11 @@ static enum ls_rc renew_ca_if_due(struct ls_setup_local *l, struct ls_setup_ca *
 static enum ls_rc check_due(const char *dir, const struct ls_setup_ca *ca, bool *due,
                             struct ls_x509_info *info, struct ls_error *err)
 {
-    char *cert = ls_ctl_tls_read(dir, LS_TLS_CERT, err);
+    LS_AUTO char *cert = ls_ctl_tls_read(dir, LS_TLS_CERT, err);
     enum ls_rc rc = cert != NULL ? ls_x509_describe(cert, info, err) : err->code;
 
     *due = rc == LS_OK && ls_ctl_tls_days_until(info->not_after_s) < DUE_DAYS &&
            info->not_after_s < ca->end_s && ls_setup_ca_has_issued(ca, cert);
-    free(cert);
     return rc;
 }
 
@@ -110,7 +106,7 @@ static enum ls_ctl_exit renew(struct ls_setup_local *l, bool only_if_due, json_t
 /* In an unfinished replacement, the CA's key and its certificate may not belong together. */
 enum ls_ctl_exit ls_tls_renew(bool only_if_due, json_t **result)
 {
-    struct ls_setup_local *l = ls_ctl_alloc(sizeof(*l));
+    LS_AUTO struct ls_setup_local *l = ls_ctl_alloc(sizeof(*l));
     enum ls_ctl_exit code = ls_setup_local_open(l);
 
     if (code == LS_CTL_OK && ls_setup_is_replacing_ca()) {
@@ -121,17 +117,14 @@ enum ls_ctl_exit ls_tls_renew(bool only_if_due, json_t **result)
         ls_adopt_tls_tidy(l);
     }
     ls_setup_local_close(l);
-    free(l);
     return code;
 }
 
 static enum ls_ctl_exit renew_if_due(void)
 {
-    json_t *result = NULL;
-    enum ls_ctl_exit code = ls_tls_renew(true, &result);
+    json_auto_t *result = NULL;
 
-    json_decref(result);
-    return code;
+    return ls_tls_renew(true, &result);
 }
 
 void ls_setup_start_upkeep(void)

@@ -8,7 +8,6 @@
 #include "plugin/records/arbitrator_keys.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 static json_t *key_row(const struct ls_ctl_node *n, unsigned number)
@@ -66,7 +65,8 @@ void ls_setup_trust_read(const struct ls_ctl_node *n, struct ls_setup_trust *out
         return;
     }
     struct ls_facts f = ls_ctl_facts(n);
-    json_t *nodes = ls_ctl_members(n), *missing = ls_missing_nodes(&f, nodes), *node;
+    json_auto_t *nodes = ls_ctl_members(n), *missing = ls_missing_nodes(&f, nodes);
+    json_t *node;
     size_t i;
 
     out->missing = (uint32_t)json_array_size(missing);
@@ -83,13 +83,11 @@ void ls_setup_trust_read(const struct ls_ctl_node *n, struct ls_setup_trust *out
         }
     }
     read_revoked(n, &out->keys.revoked);
-    json_decref(missing);
-    json_decref(nodes);
 }
 
 void ls_setup_trust_read_arbitrator(struct ls_setup_trust *out)
 {
-    struct ls_arbitrator_keys *a = ls_ctl_alloc(sizeof(*a));
+    LS_AUTO struct ls_arbitrator_keys *a = ls_ctl_alloc(sizeof(*a));
 
     *out = (struct ls_setup_trust){.current = ls_setup_arbitrator_keys(a) && a->member};
     out->recorded = out->current && a->format >= LS_FORMAT_TRUST;
@@ -99,7 +97,6 @@ void ls_setup_trust_read_arbitrator(struct ls_setup_trust *out)
         out->unkeyed = a->expected - a->with_key;
         out->keys = a->keys;
     }
-    free(a);
 }
 
 void ls_setup_trust_merge(struct ls_key_lines *lines, const struct ls_key_lines *more)

@@ -6,29 +6,26 @@
 #include "wsrep/base/options.h"
 
 #include <math.h>
-#include <stdlib.h>
 
 static bool option_is_on(const struct ls_ctl_node *n, const char *name)
 {
-    char *text = ls_ctl_provider_option(n, name);
+    LS_AUTO char *text = ls_ctl_provider_option(n, name);
     bool on = false;
 
     if (text != NULL) {
         ls_option_parse_bool(text, &on);
     }
-    free(text);
     return on;
 }
 
 static char *read_file_of(const struct ls_ctl_node *n, const char *option)
 {
-    char *path = ls_ctl_provider_option(n, option);
+    LS_AUTO char *path = ls_ctl_provider_option(n, option);
     char *text = NULL;
 
     if (path != NULL && path[0] != '\0') { /* the server runs in its data directory */
         text = ls_ctl_tls_read(path[0] == '/' ? NULL : ls_ctl_variable(n, "datadir"), path, NULL);
     }
-    free(path);
     return text;
 }
 
@@ -49,16 +46,14 @@ struct ls_ctl_node_tls ls_ctl_node_tls(const struct ls_ctl_node *n)
     if (tls.days_known) { /* "-0.0" has just expired */
         tls.days = signbit(days) ? -1 - (int64_t)-days : (int64_t)days;
     } else if (n->address[0] == '/') {
-        char *cert = read_file_of(n, "socket.ssl_cert");
-        char *ca = read_file_of(n, "socket.ssl_ca");
+        LS_AUTO char *cert = read_file_of(n, "socket.ssl_cert");
+        LS_AUTO char *ca = read_file_of(n, "socket.ssl_ca");
         struct ls_x509_info info;
         tls.days_known = cert != NULL && ls_x509_describe(cert, &info, NULL) == LS_OK;
         if (tls.days_known && ca != NULL) {
             ls_x509_check_issuer(cert, ca, &info.not_after_s, NULL);
         }
         tls.days = tls.days_known ? ls_ctl_tls_days_until(info.not_after_s) : 0;
-        free(cert);
-        free(ca);
     }
     return tls;
 }

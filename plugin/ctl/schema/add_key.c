@@ -38,24 +38,21 @@ static const json_t *find_column(const struct keyless *t, const char *key, const
 
 static bool partitions_by(const struct keyless *t, const json_t *column)
 {
-    struct ls_ctl_buf quoted = {0};
+    LS_AUTO_BUF struct ls_ctl_buf quoted = {0};
 
     ls_ctl_buf_sql(&quoted, "`%s`", ls_ctl_json_get(column, "name"));
-    bool found = strcasestr(ls_ctl_json_get(t->facts, "partitioning"), quoted.text) != NULL;
-    ls_ctl_buf_free(&quoted);
-    return found;
+    return strcasestr(ls_ctl_json_get(t->facts, "partitioning"), quoted.text) != NULL;
 }
 
 static LS_CTL_PRINTF(2, 3) void add_alter(struct keyless *t, const char *fmt, ...)
 {
-    struct ls_ctl_buf b = {0};
+    LS_AUTO_BUF struct ls_ctl_buf b = {0};
     va_list args;
 
     va_start(args, fmt);
     ls_ctl_buf_vsql(&b, fmt, args);
     va_end(args);
     json_array_append_new(t->clauses, ls_ctl_json_text(b.text));
-    ls_ctl_buf_free(&b);
 }
 
 /* The text of a FLOAT is rounded and hides the sign of a zero, that of a TIMESTAMP repeats when
@@ -77,7 +74,7 @@ static void add_exact_value(struct ls_ctl_buf *b, const json_t *column)
 
 static void add_numbering(struct keyless *t, const char *id)
 {
-    struct ls_ctl_buf values = {0};
+    LS_AUTO_BUF struct ls_ctl_buf values = {0};
     const json_t *column;
     size_t i;
 
@@ -101,13 +98,12 @@ static void add_numbering(struct keyless *t, const char *id)
               "ADD COLUMN `%s` BIGINT UNSIGNED NOT NULL INVISIBLE AUTO_INCREMENT, ADD KEY " INDEX
               " (`%s`), DROP COLUMN " DIGEST LS_DOCTOR_SORT,
               id, id);
-    ls_ctl_buf_free(&values);
 }
 
 static void add_statements(struct keyless *t, const char *id)
 {
     const json_t *counter = find_column(t, "counts", "1"), *column;
-    struct ls_ctl_buf key = {0};
+    LS_AUTO_BUF struct ls_ctl_buf key = {0};
     size_t i;
 
     t->clauses = json_array();
@@ -122,7 +118,6 @@ static void add_statements(struct keyless *t, const char *id)
         }
     }
     add_alter(t, "ADD PRIMARY KEY (%s), DROP KEY IF EXISTS " INDEX, key.text);
-    ls_ctl_buf_free(&key);
 }
 
 /* Why the table cannot get a key in this way, for free(); NULL if it can. */
@@ -214,11 +209,10 @@ static enum ls_ctl_exit print_statements(struct keyless *t)
                                           "wsrep_OSU_method = TOI, auto_increment_increment = 1, "
                                           "auto_increment_offset = 1");
     for (size_t i = 0; i < json_array_size(t->clauses); i++) {
-        struct ls_ctl_buf b = {0};
+        LS_AUTO_BUF struct ls_ctl_buf b = {0};
         ls_ctl_buf_sql(&b, "ALTER TABLE `%s`.`%s` %s", t->db, t->name,
                        json_string_value(json_array_get(t->clauses, i)));
         json_array_append_new(statements, ls_ctl_json_text(b.text));
-        ls_ctl_buf_free(&b);
     }
     for (size_t i = 0; i < json_array_size(statements); i++) {
         ls_ctl_say(LS_CTL_PLAIN, "%s;", json_string_value(json_array_get(statements, i)));

@@ -42,7 +42,7 @@ static bool field_is(const json_t *row, const char *name, const char *value)
 
 static bool read_columns(struct ls_ctl_node *n, struct ls_ctl_layout *t)
 {
-    json_t *rows = ls_ctl_rows(
+    json_auto_t *rows = ls_ctl_rows(
         n,
         "SELECT COLUMN_NAME, DATA_TYPE, CHARACTER_SET_NAME, COLUMN_TYPE, IS_GENERATED, "
         "DATA_TYPE = 'char' AND COLLATION_NAME REGEXP '_nopad_|_0900_' AS by_bytes, "
@@ -76,7 +76,6 @@ static bool read_columns(struct ls_ctl_node *n, struct ls_ctl_layout *t)
             }
         }
     }
-    json_decref(rows);
     if (t->column_count == 0) { /* it was dropped after its indexes were read */
         n->error_number = 1146;
         snprintf(n->error, sizeof(n->error), "Table '%s.%s' doesn't exist", t->db, t->name);
@@ -136,9 +135,9 @@ bool ls_ctl_layout_read(struct ls_ctl_node *n, const char *db, const char *name,
 {
     *t = (struct ls_ctl_layout){.db = ls_ctl_format("%s", db), .name = ls_ctl_format("%s", name)};
 
-    json_t *parts = ls_ctl_rows(n, "SHOW INDEX FROM `%s`.`%s`", db, name); /* PRIMARY is first */
+    json_auto_t *parts =
+        ls_ctl_rows(n, "SHOW INDEX FROM `%s`.`%s`", db, name); /* PRIMARY is first */
     if (parts == NULL || !read_columns(n, t)) {
-        json_decref(parts);
         return false;
     }
     size_t count = json_array_size(parts);
@@ -150,7 +149,6 @@ bool ls_ctl_layout_read(struct ls_ctl_node *n, const char *db, const char *name,
         }
         take_index(t, parts, from, to);
     }
-    json_decref(parts);
     return true;
 }
 
@@ -252,7 +250,7 @@ void ls_ctl_key_select(struct ls_ctl_buf *sql, const struct ls_ctl_layout *t)
 
 void ls_ctl_bound_take(const struct ls_ctl_layout *t, MYSQL_ROW row, struct ls_ctl_bound *b)
 {
-    struct ls_ctl_buf text = {0};
+    LS_AUTO_BUF struct ls_ctl_buf text = {0};
     bool several = t->key_count > 1;
 
     b->count = t->key_count;
@@ -264,7 +262,6 @@ void ls_ctl_bound_take(const struct ls_ctl_layout *t, MYSQL_ROW row, struct ls_c
     }
     b->text =
         ls_ctl_format("%s%s%s", several ? "(" : "", ls_ctl_buf_text(&text), several ? ")" : "");
-    ls_ctl_buf_free(&text);
 }
 
 bool ls_ctl_chunk_end(struct ls_ctl_node *n, const struct ls_ctl_layout *t,
@@ -287,7 +284,7 @@ bool ls_ctl_chunk_end(struct ls_ctl_node *n, const struct ls_ctl_layout *t,
         ls_ctl_buf_add(&sql, "%s", i == 0 ? " ORDER BY " : ", ");
         add_key_column(&sql, &t->columns[t->key[i]]);
     }
-    MYSQL_RES *result =
+    LS_AUTO_RESULT MYSQL_RES *result =
         ls_ctl_query(n, "%s LIMIT %lld, 1", sql.text, (long long)(rows > 0 ? rows - 1 : 0));
     ls_ctl_buf_free(&sql);
     if (result == NULL) {
@@ -297,7 +294,6 @@ bool ls_ctl_chunk_end(struct ls_ctl_node *n, const struct ls_ctl_layout *t,
     if (row != NULL) {
         ls_ctl_bound_take(t, row, end);
     }
-    mysql_free_result(result);
     return true;
 }
 
@@ -471,8 +467,7 @@ bool ls_ctl_chunk_sum(struct ls_ctl_node *n, const struct ls_ctl_layout *t,
                       const struct ls_ctl_bound *after, const struct ls_ctl_bound *through,
                       struct ls_ctl_sum *sum)
 {
-    struct ls_ctl_buf images = {0};
-    struct ls_ctl_buf sql = {0};
+    LS_AUTO_BUF struct ls_ctl_buf images = {0}, sql = {0};
 
     ls_ctl_row_images(&images, t);
     ls_ctl_buf_add(&sql, "SELECT SQL_NO_CACHE ");
@@ -482,7 +477,7 @@ bool ls_ctl_chunk_sum(struct ls_ctl_node *n, const struct ls_ctl_layout *t,
     ls_ctl_buf_add(&sql, " WHERE ");
     ls_ctl_chunk_where(&sql, t, after, through);
 
-    MYSQL_RES *result = ls_ctl_query(n, "%s", sql.text);
+    LS_AUTO_RESULT MYSQL_RES *result = ls_ctl_query(n, "%s", sql.text);
     MYSQL_ROW row = result != NULL ? mysql_fetch_row(result) : NULL;
     bool read = row != NULL && row[0] != NULL && row[1] != NULL;
     if (read) {
@@ -491,9 +486,6 @@ bool ls_ctl_chunk_sum(struct ls_ctl_node *n, const struct ls_ctl_layout *t,
     } else if (result != NULL) {
         snprintf(n->error, sizeof(n->error), "the checksum query returned no row");
     }
-    mysql_free_result(result);
-    ls_ctl_buf_free(&images);
-    ls_ctl_buf_free(&sql);
     return read;
 }
 

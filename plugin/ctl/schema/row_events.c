@@ -199,7 +199,7 @@ static bool make_map(struct ls_ctl_node *n, const struct ls_ctl_layout *table,
                      struct ls_repair_shape *s)
 {
     size_t count = json_array_size(s->columns);
-    struct ls_ctl_buf meta = {0};
+    LS_AUTO_BUF struct ls_ctl_buf meta = {0};
     bool known = true;
 
     begin_event(&s->map, LS_EVENT_TABLE_MAP, MAP_HAS_TRIGGERS);
@@ -222,7 +222,6 @@ static bool make_map(struct ls_ctl_node *n, const struct ls_ctl_layout *table,
     ls_ctl_buf_bytes(&s->map, ls_ctl_buf_text(&meta), meta.size);
     add_full_bitmap(&s->map, count); /* any may be NULL */
     end_event(&s->map, 0);
-    ls_ctl_buf_free(&meta);
 
     struct ls_binlog_event e = {(const uint8_t *)s->map.text, s->map.size, LS_EVENT_TABLE_MAP};
     if (!known || !ls_table_map_read(&e, s->read)) {
@@ -337,7 +336,7 @@ bool ls_repair_add_image(struct ls_repair_pieces *images, const struct ls_repair
 bool ls_repair_send_images(struct ls_ctl_node *n, const struct ls_repair_shape *s,
                            enum ls_row_kind kind, const struct ls_ctl_buf *images)
 {
-    struct ls_ctl_buf events = {0};
+    LS_AUTO_BUF struct ls_ctl_buf events = {0};
 
     ls_ctl_buf_bytes(&events, s->map.text, s->map.size);
     size_t start = begin_event(&events, (uint8_t)(LS_EVENT_WRITE_ROWS + kind),
@@ -347,9 +346,7 @@ bool ls_repair_send_images(struct ls_ctl_node *n, const struct ls_repair_shape *
     add_full_bitmap(&events, s->read->count);
     ls_ctl_buf_bytes(&events, images->text, images->size);
     end_event(&events, start);
-    bool sent = ls_send_events(n, &events);
-    ls_ctl_buf_free(&events);
-    return sent;
+    return ls_send_events(n, &events);
 }
 
 /* ---- SQL ---- */
@@ -379,7 +376,7 @@ static void add_literal(struct ls_ctl_buf *sql, const struct ls_column *c, const
 void ls_repair_add_insert(struct ls_ctl_buf *sql, const struct ls_ctl_layout *t,
                           const struct ls_repair_shape *s, struct ls_repair_values row)
 {
-    struct ls_ctl_buf values = {0};
+    LS_AUTO_BUF struct ls_ctl_buf values = {0};
 
     ls_ctl_buf_sql(sql, "INSERT INTO `%s`.`%s` (", t->db, t->name);
     for (size_t i = 0; i < s->read->count; i++) {
@@ -393,5 +390,4 @@ void ls_repair_add_insert(struct ls_ctl_buf *sql, const struct ls_ctl_layout *t,
         }
     }
     ls_ctl_buf_add(sql, ") VALUES (%s);\n", ls_ctl_buf_text(&values));
-    ls_ctl_buf_free(&values);
 }

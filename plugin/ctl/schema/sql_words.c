@@ -6,7 +6,6 @@
 #include "wsrep/base/text.h"
 
 #include <ctype.h>
-#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
@@ -204,16 +203,14 @@ void ls_tables_split(const char *pattern, char db[LS_TABLE_NAME_SIZE],
                      char table[LS_TABLE_NAME_SIZE])
 {
     const char *rest = pattern;
-    char *first = ls_ctl_take_name(&rest);
+    LS_AUTO char *first = ls_ctl_take_name(&rest);
     bool qualified = *rest == '.';
     const char *name = qualified ? ++rest : pattern; /* a bare one may have more dots */
-    char *second = qualified ? ls_ctl_take_name(&rest) : NULL;
+    LS_AUTO char *second = qualified ? ls_ctl_take_name(&rest) : NULL;
     const char *last = qualified ? second : first;
 
     ls_text_copy(db, LS_TABLE_NAME_SIZE, qualified && first != NULL ? first : "");
     ls_text_copy(table, LS_TABLE_NAME_SIZE, last != NULL && *rest == '\0' ? last : name);
-    free(first);
-    free(second);
 }
 
 const char *ls_tables_hint(const char *pattern)

@@ -49,7 +49,7 @@ static json_t *find_tables(struct ls_doctor *d, const char *query, const char *k
         return NULL;
     }
     n->timeout_us = d->timeout_us;
-    json_t *rows = ls_ctl_rows(n, "%s ORDER BY name", query);
+    json_auto_t *rows = ls_ctl_rows(n, "%s ORDER BY name", query);
     n->timeout_us = ls_ctl_common.timeout_us;
     if (rows == NULL) {
         ls_doctor_report(d, n, LS_DOCTOR_WARNING,
@@ -63,7 +63,6 @@ static json_t *find_tables(struct ls_doctor *d, const char *query, const char *k
     for (size_t i = 0; i < json_array_size(rows); i++) {
         json_array_append(names, json_object_get(json_array_get(rows, i), "name"));
     }
-    json_decref(rows);
     return names;
 }
 
@@ -72,7 +71,7 @@ static json_t *report_names(struct ls_doctor *d, json_t *names, enum ls_doctor_s
                             const char *fix, const char *kind, const char *what, const char *effect)
 {
     const size_t count = json_array_size(names);
-    struct ls_ctl_buf shown = {0};
+    LS_AUTO_BUF struct ls_ctl_buf shown = {0};
     json_t *finding = NULL;
 
     for (size_t i = 0; i < count && i < NAMES_SHOWN; i++) {
@@ -88,7 +87,6 @@ static json_t *report_names(struct ls_doctor *d, json_t *names, enum ls_doctor_s
         json_object_set(finding, "tables", names);
     }
     json_decref(names);
-    ls_ctl_buf_free(&shown);
     return finding;
 }
 
@@ -108,10 +106,9 @@ static void offer(json_t *finding, const char *kind, const char *change)
     json_t *sql = json_array();
 
     for (size_t i = 0; i < json_array_size(names); i++) {
-        char *text = ls_ctl_format("ALTER %s %s %s", kind,
-                                   json_string_value(json_array_get(names, i)), change);
+        LS_AUTO char *text = ls_ctl_format("ALTER %s %s %s", kind,
+                                           json_string_value(json_array_get(names, i)), change);
         json_array_append_new(sql, ls_ctl_json_text(text));
-        free(text);
     }
     json_object_set_new(finding, "sql", sql);
 }
@@ -171,7 +168,7 @@ static void check_storage_engines(struct ls_doctor *d)
     const char *fix = "Stop the writes to it, and run ALTER TABLE ... ENGINE=InnoDB. Each node "
                       "still has its own rows: save them with mariadb-dump on each node, and load "
                       "the right dump on one, which replaces the table on all.";
-    char *replicated =
+    LS_AUTO char *replicated =
         ls_ctl_format("ENGINE IN ('%s', '%s')", strstr(mode, "REPLICATE_MYISAM") ? "MyISAM" : "-",
                       strstr(mode, "REPLICATE_ARIA") ? "Aria" : "-");
     char *query = ls_ctl_format(BASE_TABLES " AND ENGINE <> 'InnoDB' AND NOT %s", replicated);
@@ -186,7 +183,6 @@ static void check_storage_engines(struct ls_doctor *d)
                       "each node.");
         free(query);
     }
-    free(replicated);
 }
 
 /* At an older format, a member may be of a release that does not certify such keys. */
@@ -218,7 +214,7 @@ static void check_hash_keys(struct ls_doctor *d)
 static bool read_increment(struct ls_doctor *d, const char *name, long long *increment)
 {
     struct ls_ctl_node *n = witness(d);
-    json_t *rows = ls_ctl_rows(n, "SHOW CREATE SEQUENCE %s", name);
+    json_auto_t *rows = ls_ctl_rows(n, "SHOW CREATE SEQUENCE %s", name);
     const char *at = NULL;
 
     for (const char *next = ls_ctl_json_get(json_array_get(rows, 0), "Create Table");
@@ -231,7 +227,6 @@ static bool read_increment(struct ls_doctor *d, const char *name, long long *inc
         ls_doctor_report(d, n, LS_DOCTOR_WARNING, "Run doctor again.",
                          "Sequence %s was not checked: %s", name, n->error);
     }
-    json_decref(rows);
     return at != NULL;
 }
 
@@ -240,7 +235,7 @@ static void check_sequences(struct ls_doctor *d)
 {
     const char *effect =
         "Nodes that draw from it at the same time get the same values, without an error.";
-    json_t *names =
+    json_auto_t *names =
         find_tables(d, TABLES " AND TABLE_TYPE = 'SEQUENCE'", "Sequence", "with an increment");
     json_t *plain = json_array(), *others = json_array();
     long long increment = 0;
@@ -260,7 +255,6 @@ static void check_sequences(struct ls_doctor *d)
                  "Use it on one node only. Or, if it may count upwards in other steps, run ALTER "
                  "SEQUENCE ... INCREMENT BY 0.",
                  "Sequence", "with another increment than 0 or 1", effect);
-    json_decref(names);
 }
 
 static void check_events(struct ls_doctor *d)
@@ -279,7 +273,8 @@ static void check_events(struct ls_doctor *d)
                      "Only this node will run them, as long as it receives no SST.");
         return;
     }
-    json_t *findings = ls_doctor_event_findings(d->cluster), *f;
+    json_auto_t *findings = ls_doctor_event_findings(d->cluster);
+    json_t *f;
     size_t i;
 
     json_array_foreach(findings, i, f)
@@ -290,7 +285,6 @@ static void check_events(struct ls_doctor *d)
                                          ls_ctl_json_get(f, "text")),
                         "sql", json_object_get(f, "sql"));
     }
-    json_decref(findings);
 }
 
 /* In a running cluster, the check log-encryption reports what the settings encrypt. Without a
@@ -309,10 +303,11 @@ static void check_encrypted_tables(struct ls_doctor *d)
     }
     const bool all = d->target != LS_CTL_NO_PROVIDER &&
                      ls_doctor_variable_is_not(n, "innodb_encrypt_tables", "OFF");
-    json_t *plugins = find_tables(d,
-                                  "SELECT PLUGIN_NAME AS name FROM information_schema.PLUGINS"
-                                  " WHERE PLUGIN_TYPE = 'ENCRYPTION' AND PLUGIN_STATUS = 'ACTIVE'",
-                                  "Plugin", "for keys");
+    json_auto_t *plugins =
+        find_tables(d,
+                    "SELECT PLUGIN_NAME AS name FROM information_schema.PLUGINS"
+                    " WHERE PLUGIN_TYPE = 'ENCRYPTION' AND PLUGIN_STATUS = 'ACTIVE'",
+                    "Plugin", "for keys");
     if (json_array_size(plugins) > 0) {
         report_tables(d,
                       all ? BASE_TABLES " AND ENGINE = 'InnoDB'"
@@ -320,7 +315,6 @@ static void check_encrypted_tables(struct ls_doctor *d)
                       LS_DOCTOR_WARNING, ls_doctor_log_encryption_fix(provider_of(d, n)),
                       "with encryption", "The write-set log has their recent rows in clear text.");
     }
-    json_decref(plugins);
 }
 
 const struct ls_doctor_check ls_doctor_tables_checks[] = {

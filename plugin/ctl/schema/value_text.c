@@ -14,10 +14,9 @@ static bool is(const json_t *column, const char *key, const char *value)
 static bool is_printable(const struct ls_ctl_buf *b, bool utf8)
 {
     const unsigned char *bytes = (const unsigned char *)b->text;
-    json_t *string = json_stringn(b->text, b->size);
+    json_auto_t *string = json_stringn(b->text, b->size);
     bool text = string != NULL;
 
-    json_decref(string);
     for (size_t i = 0; i < b->size && text; i++) {
         text = bytes[i] >= 0x80 ? utf8 : bytes[i] >= ' ' || isspace(bytes[i]);
     }

@@ -62,7 +62,7 @@ bool ls_bucket_is_url(const char *text)
 
 static enum ls_rc read_keys(const char *path, struct ls_log_keys *keys, struct ls_error *err)
 {
-    char *text = NULL;
+    LS_AUTO char *text = NULL;
     size_t size = 0;
     enum ls_rc rc = ls_file_read_small(path, KEY_FILE_BYTES_MAX, &text, &size, err);
 
@@ -70,7 +70,6 @@ static enum ls_rc read_keys(const char *path, struct ls_log_keys *keys, struct l
         rc = ls_log_keys_parse(text, size, keys, err);
         ls_cipher_wipe(text, size);
     }
-    free(text);
     if (rc != LS_OK) {
         ls_error_wrap(err, rc, "cannot use archive-key-file %s", path);
         return err->code = LS_E_IO;
@@ -281,7 +280,7 @@ enum ls_rc ls_bucket_list(struct ls_bucket *b, const char *folder, const char *a
 {
     struct ls_listing page = {0};
     bool goes_on = true;
-    char *next = NULL;
+    LS_AUTO char *next = NULL;
     enum ls_rc rc;
 
     do {
@@ -302,30 +301,26 @@ enum ls_rc ls_bucket_list(struct ls_bucket *b, const char *folder, const char *a
         page.next = NULL;
     } while (rc == LS_OK && goes_on && next != NULL);
     ls_listing_free(&page);
-    free(next);
     return name_error(b, rc, "list", folder, err);
 }
 
 json_t *ls_bucket_get_json(struct ls_bucket *b, const char *name, struct ls_error *err)
 {
-    struct ls_ctl_buf text = {0};
+    LS_AUTO_BUF struct ls_ctl_buf text = {0};
     json_t *value = NULL;
 
     if (ls_bucket_get(b, name, &text, err) == LS_OK &&
         (value = json_loadb(text.text, text.size, 0, NULL)) == NULL) {
         ls_error_set(err, LS_E_CORRUPT, "%s/%s is corrupt", b->url, name);
     }
-    ls_ctl_buf_free(&text);
     return value;
 }
 
 enum ls_rc ls_bucket_put_json(struct ls_bucket *b, const char *name, const json_t *value,
                               struct ls_error *err)
 {
-    char *text = json_dumps(value, JSON_COMPACT);
-    enum ls_rc rc = text != NULL ? ls_bucket_put(b, name, text, strlen(text), NULL, err)
-                                 : ls_error_set(err, LS_E_NOMEM, "no memory for %s", name);
+    LS_AUTO char *text = json_dumps(value, JSON_COMPACT);
 
-    free(text);
-    return rc;
+    return text != NULL ? ls_bucket_put(b, name, text, strlen(text), NULL, err)
+                        : ls_error_set(err, LS_E_NOMEM, "no memory for %s", name);
 }

@@ -1,11 +1,11 @@
 /* See credentials.h. */
 #include "plugin/ctl/archive/bucket/credentials.h"
 
+#include "plugin/ctl/cli/scope.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/cipher.h"
 #include "wsrep/os/file.h"
 
-#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
@@ -76,7 +76,7 @@ static enum ls_rc parse(char *text, struct ls_credentials *out, struct ls_error 
 
 enum ls_rc ls_credentials_read(const char *path, struct ls_credentials *out, struct ls_error *err)
 {
-    char *text = NULL;
+    LS_AUTO char *text = NULL;
     size_t size = 0;
     enum ls_rc rc = ls_file_read_small(path, FILE_BYTES_MAX, &text, &size, err);
 
@@ -86,7 +86,6 @@ enum ls_rc ls_credentials_read(const char *path, struct ls_credentials *out, str
                                           : parse(text, out, err);
         ls_cipher_wipe(text, size);
     }
-    free(text);
     if (rc != LS_OK) {
         ls_error_wrap(err, rc, "cannot use s3-credentials-file %s", path);
         return err->code = LS_E_IO;

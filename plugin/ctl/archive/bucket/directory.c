@@ -45,11 +45,10 @@ static enum ls_rc make_parents(const struct ls_driver *d, char *path, struct ls_
     for (char *slash = path + strlen(top); rc == LS_OK && (slash = strchr(slash + 1, '/'));) {
         *slash = '\0';
         if ((rc = ls_tree_make_dir(path, LS_TREE_PRIVATE, err)) == LS_OK) {
-            char *parent = ls_ctl_format("%s/..", path);
+            LS_AUTO char *parent = ls_ctl_format("%s/..", path);
 
             (void)ls_folder_give(path, top, NULL); /* NFS may forbid it */
             rc = ls_file_sync_dir(parent, err);
-            free(parent);
         }
         rc = rc == LS_E_EXISTS ? LS_OK : rc;
         *slash = '/';
@@ -62,8 +61,8 @@ static enum ls_rc directory_put(struct ls_driver *d, const char *name, const voi
                                 size_t size, struct ls_error *err)
 {
     const char *top = ((const struct directory *)d)->top;
-    char *path = path_of(d, name);
-    char *temporary = ls_ctl_format("%s%c%016" PRIx64, path, UNFINISHED, ls_os_random());
+    LS_AUTO char *path = path_of(d, name);
+    LS_AUTO char *temporary = ls_ctl_format("%s%c%016" PRIx64, path, UNFINISHED, ls_os_random());
     enum ls_rc rc = check_top(d, err);
     int fd = -1;
 
@@ -83,20 +82,17 @@ static enum ls_rc directory_put(struct ls_driver *d, const char *name, const voi
         (void)ls_file_unlink(temporary, NULL);
     }
     ls_file_close(fd);
-    free(temporary);
-    free(path);
     return rc == LS_E_NOTFOUND ? LS_E_BUSY : rc; /* a deletion has removed the empty folder */
 }
 
 static enum ls_rc directory_get(struct ls_driver *d, const char *name, struct ls_ctl_buf *out,
                                 struct ls_error *err)
 {
-    char *path = path_of(d, name);
+    LS_AUTO char *path = path_of(d, name);
 
     ls_ctl_buf_free(out);
     enum ls_rc rc = ls_file_read_small(path, LS_DRIVER_BYTES_MAX, &out->text, &out->size, err);
     out->capacity = rc == LS_OK ? out->size + 1 : 0;
-    free(path);
     if (rc == LS_E_NOTFOUND && (rc = check_top(d, err)) == LS_OK) {
         return ls_error_set(err, LS_E_NOTFOUND, "it is missing");
     }
@@ -105,7 +101,8 @@ static enum ls_rc directory_get(struct ls_driver *d, const char *name, struct ls
 
 static enum ls_rc directory_remove(struct ls_driver *d, const char *name, struct ls_error *err)
 {
-    char *path = path_of(d, name), *slash;
+    LS_AUTO char *path = path_of(d, name);
+    char *slash;
     char *relative = path + strlen(path) - strlen(name);
     enum ls_rc rc = ls_file_unlink(path, err);
 
@@ -113,7 +110,6 @@ static enum ls_rc directory_remove(struct ls_driver *d, const char *name, struct
         *slash = '\0';
         ls_service_remove_dir(path);
     }
-    free(path);
     return rc;
 }
 
@@ -139,29 +135,26 @@ static enum ls_rc add_file(const char *path, const char *name, struct ls_listing
 static enum ls_rc add_folder(struct ls_driver *d, const char *folder, const char *after,
                              struct ls_listing *out, struct ls_error *err)
 {
-    char *dir = path_of(d, folder);
+    LS_AUTO char *dir = path_of(d, folder);
     struct ls_file_list list = {0};
     enum ls_rc rc = ls_file_list_dir(dir, "", "", &list, err);
 
     for (size_t i = 0; rc == LS_OK && i < list.count && out->count < PAGE_NAMES; i++) {
-        char *name = ls_ctl_format("%s%s/", folder, list.names[i]);
+        LS_AUTO char *name = ls_ctl_format("%s%s/", folder, list.names[i]);
         size_t size = strlen(name) - 1;
         bool is_dir = false;
 
         if (list.names[i][0] != '.' && strncmp(name, after, size) >= 0) {
-            char *path = ls_ctl_format("%s%s", dir, list.names[i]);
+            LS_AUTO char *path = ls_ctl_format("%s%s", dir, list.names[i]);
 
             (void)ls_file_is_dir(path, &is_dir, NULL);
             name[size] = is_dir ? '/' : '\0';
             rc = is_dir                    ? add_folder(d, name, after, out, err)
                  : strcmp(name, after) > 0 ? add_file(path, name, out, err)
                                            : LS_OK;
-            free(path);
         }
-        free(name);
     }
     ls_file_list_free(&list);
-    free(dir);
     return rc == LS_E_NOTFOUND ? check_top(d, err) : rc;
 }
 

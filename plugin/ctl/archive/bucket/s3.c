@@ -96,10 +96,9 @@ static int on_progress(void *ctx, curl_off_t to_get, curl_off_t got, curl_off_t 
 static struct curl_slist *add_header(struct curl_slist *headers, const char *name,
                                      const char *value)
 {
-    char *line = ls_ctl_format("%s: %s", name, value);
+    LS_AUTO char *line = ls_ctl_format("%s: %s", name, value);
 
     headers = curl_slist_append(headers, line);
-    free(line);
     return headers;
 }
 
@@ -109,8 +108,8 @@ static struct curl_slist *make_headers(const struct s3 *s, const char *method, c
                                        const char *query)
 {
     struct ls_date d = ls_date_utc(ls_moment_now());
-    char *now = ls_ctl_format("%04d%02d%02dT%02d%02d%02dZ", d.year, d.month, d.day, d.hour,
-                              d.minute, d.second);
+    LS_AUTO char *now = ls_ctl_format("%04d%02d%02dT%02d%02d%02dZ", d.year, d.month, d.day, d.hour,
+                                      d.minute, d.second);
     char md5[LS_MD5_BASE64_SIZE];
     const struct ls_signed_header fields[] = {
         {"content-md5", s->body != NULL && ls_md5_base64(s->body, s->body_size, md5) ? md5 : NULL},
@@ -128,7 +127,7 @@ static struct curl_slist *make_headers(const struct s3 *s, const char *method, c
                                   .payload = UNSIGNED,
                                   .region =
                                       s->choice->region != NULL ? s->choice->region : "us-east-1"};
-    char *signature = ls_signature_make(&r, &s->credentials);
+    LS_AUTO char *signature = ls_signature_make(&r, &s->credentials);
     struct curl_slist *headers =
         signature != NULL ? add_header(NULL, "Authorization", signature) : NULL;
 
@@ -137,8 +136,6 @@ static struct curl_slist *make_headers(const struct s3 *s, const char *method, c
             headers = add_header(headers, fields[i].name, fields[i].value);
         }
     }
-    free(signature);
-    free(now);
     return headers;
 }
 
@@ -255,8 +252,8 @@ static enum ls_rc send_once(struct s3 *s, const char *method, const char *path, 
     if (headers == NULL) {
         return ls_error_set(err, LS_E_IO, "OpenSSL cannot sign the request");
     }
-    char *url = ls_ctl_format("%s://%s%s%s%s", s->scheme, s->host, path,
-                              query[0] != '\0' ? "?" : "", query);
+    LS_AUTO char *url = ls_ctl_format("%s://%s%s%s%s", s->scheme, s->host, path,
+                                      query[0] != '\0' ? "?" : "", query);
     s->reply->size = 0;
     s->body_at = 0;
     s->moved = 0;
@@ -268,7 +265,6 @@ static enum ls_rc send_once(struct s3 *s, const char *method, const char *path, 
     curl_easy_getinfo(s->curl, CURLINFO_RESPONSE_CODE, status);
     curl_easy_reset(s->curl); /* which keeps the connection */
     curl_slist_free_all(headers);
-    free(url);
     return code != CURLE_OK ? judge_transfer(s, code, detail, err) : judge_status(s, *status, err);
 }
 
@@ -276,7 +272,7 @@ static enum ls_rc send_once(struct s3 *s, const char *method, const char *path, 
 static enum ls_rc request(struct s3 *s, const char *method, const char *name, const char *query,
                           struct ls_ctl_buf *reply, struct ls_error *err)
 {
-    char *path =
+    LS_AUTO char *path =
         ls_ctl_format("%s%s%s", s->path, name != NULL ? s->prefix : "", name != NULL ? name : "");
     long status = 0;
 
@@ -291,7 +287,6 @@ static enum ls_rc request(struct s3 *s, const char *method, const char *name, co
         rc = send_once(s, method, path, query, &status, err);
     }
     s->body = NULL;
-    free(path);
     return rc;
 }
 
@@ -299,13 +294,11 @@ static enum ls_rc s3_put(struct ls_driver *d, const char *name, const void *data
                          struct ls_error *err)
 {
     struct s3 *s = (struct s3 *)d;
-    struct ls_ctl_buf reply = {0};
+    LS_AUTO_BUF struct ls_ctl_buf reply = {0};
 
     s->body = data;
     s->body_size = size;
-    enum ls_rc rc = request(s, "PUT", name, "", &reply, err);
-    ls_ctl_buf_free(&reply);
-    return rc;
+    return request(s, "PUT", name, "", &reply, err);
 }
 
 static enum ls_rc s3_get(struct ls_driver *d, const char *name, struct ls_ctl_buf *out,
@@ -319,17 +312,15 @@ static enum ls_rc s3_get(struct ls_driver *d, const char *name, struct ls_ctl_bu
 static enum ls_rc s3_remove(struct ls_driver *d, const char *name, struct ls_error *err)
 {
     struct s3 *s = (struct s3 *)d;
-    struct ls_ctl_buf reply = {0};
-    enum ls_rc rc = request(s, "DELETE", name, "", &reply, err);
+    LS_AUTO_BUF struct ls_ctl_buf reply = {0};
 
-    ls_ctl_buf_free(&reply);
-    return rc;
+    return request(s, "DELETE", name, "", &reply, err);
 }
 
 static enum ls_rc s3_list(struct ls_driver *d, const char *folder, const char *after,
                           const char *next, struct ls_listing *out, struct ls_error *err)
 {
-    struct ls_ctl_buf query = {0}, reply = {0};
+    LS_AUTO_BUF struct ls_ctl_buf query = {0}, reply = {0};
     struct s3 *s = (struct s3 *)d;
 
     if (next != NULL) {
@@ -346,11 +337,9 @@ static enum ls_rc s3_list(struct ls_driver *d, const char *folder, const char *a
         ls_signature_escape(&query, after);
     }
     enum ls_rc rc = request(s, "GET", NULL, query.text, &reply, err);
-    ls_ctl_buf_free(&query);
     if (rc == LS_OK && !ls_s3_read_listing(ls_ctl_buf_text(&reply), reply.size, s->prefix, out)) {
         rc = ls_error_set(err, LS_E_IO, "the reply is no S3 listing. Check s3-endpoint");
     }
-    ls_ctl_buf_free(&reply);
     return rc == LS_E_NOTFOUND ? LS_E_IO : rc;
 }
 
@@ -371,14 +360,13 @@ static struct ls_driver *s3_clone(const struct ls_driver *d)
 
 static void s3_close(struct ls_driver *d)
 {
-    struct s3 *s = (struct s3 *)d;
+    LS_AUTO struct s3 *s = (struct s3 *)d;
 
     curl_easy_cleanup(s->curl);
     ls_cipher_wipe(&s->credentials, sizeof(s->credentials));
     free(s->host);
     free(s->path);
     free(s->prefix);
-    free(s);
 }
 
 /* ---- the settings ---- */
@@ -395,7 +383,7 @@ static bool is_made_of(const char *text, size_t size, const char *others)
 
 static enum ls_rc take_prefix(struct s3 *s, const char *path, struct ls_error *err)
 {
-    struct ls_ctl_buf prefix = {0};
+    LS_AUTO_BUF struct ls_ctl_buf prefix = {0};
     bool valid = strlen(path) <= PREFIX_BYTES_MAX;
 
     for (path += strspn(path, "/"); *path != '\0'; path += strspn(path, "/")) {
@@ -406,7 +394,6 @@ static enum ls_rc take_prefix(struct s3 *s, const char *path, struct ls_error *e
         path += size;
     }
     s->prefix = ls_ctl_format("%s", ls_ctl_buf_text(&prefix));
-    ls_ctl_buf_free(&prefix);
     return valid ? LS_OK
                  : ls_error_set(err, LS_E_INVAL,
                                 "the prefix in s3://BUCKET/PREFIX may have %d letters, digits and "

@@ -6,7 +6,6 @@
 #include "wsrep/base/text.h"
 #include "wsrep/os/cipher.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #define ALGORITHM "AWS4-HMAC-SHA256"
@@ -29,7 +28,7 @@ static void add_hex(struct ls_ctl_buf *to, const uint8_t *bytes, size_t size)
 static bool sign(const char *secret, const char *scope, const struct ls_ctl_buf *text,
                  uint8_t out[LS_HMAC_SIZE])
 {
-    char *first = ls_ctl_format("AWS4%s", secret);
+    LS_AUTO char *first = ls_ctl_format("AWS4%s", secret);
     size_t size = strcspn(scope, "/");
     bool done = ls_hmac(first, strlen(first), scope, size, out);
 
@@ -39,14 +38,14 @@ static bool sign(const char *secret, const char *scope, const struct ls_ctl_buf 
         done = ls_hmac(out, LS_HMAC_SIZE, scope, size, out);
     }
     ls_cipher_wipe(first, strlen(first));
-    free(first);
     return done && ls_hmac(out, LS_HMAC_SIZE, text->text, text->size, out);
 }
 
 char *ls_signature_make(const struct ls_signed_request *r, const struct ls_credentials *c)
 {
-    struct ls_ctl_buf text = {0}, names = {0}, header = {0};
-    char *scope = ls_ctl_format("%.8s/%s/s3/aws4_request", r->time, r->region);
+    LS_AUTO_BUF struct ls_ctl_buf text = {0}, names = {0};
+    struct ls_ctl_buf header = {0};
+    LS_AUTO char *scope = ls_ctl_format("%.8s/%s/s3/aws4_request", r->time, r->region);
     uint8_t digest[LS_X509_DIGEST_SIZE], signature[LS_HMAC_SIZE];
 
     ls_ctl_buf_add(&text, "%s\n%s\n%s\n", r->method, r->path, r->query);
@@ -66,8 +65,5 @@ char *ls_signature_make(const struct ls_signed_request *r, const struct ls_crede
                        scope, ls_ctl_buf_text(&names));
         add_hex(&header, signature, sizeof(signature));
     }
-    ls_ctl_buf_free(&text);
-    ls_ctl_buf_free(&names);
-    free(scope);
     return header.text;
 }

@@ -47,8 +47,8 @@ static enum ls_rc spill(struct ls_stream_writer *w, struct ls_error *err)
  */
 static enum ls_rc send_spilled(struct ls_stream_writer *w, struct ls_error *err)
 {
-    struct ls_ctl_buf part = {.text = ls_ctl_alloc(LS_STREAM_PART_BYTES + 1),
-                              .capacity = LS_STREAM_PART_BYTES + 1};
+    LS_AUTO_BUF struct ls_ctl_buf part = {.text = ls_ctl_alloc(LS_STREAM_PART_BYTES + 1),
+                                          .capacity = LS_STREAM_PART_BYTES + 1};
     size_t last = --w->spilled_count;
     enum ls_rc rc = ls_file_read_at(w->spill, part.text, LS_STREAM_PART_BYTES,
                                     last * LS_STREAM_PART_BYTES, &part.size, SPILL, err);
@@ -60,7 +60,6 @@ static enum ls_rc send_spilled(struct ls_stream_writer *w, struct ls_error *err)
         ls_relay_start(w->relay, LS_RELAY_PUT, ls_stream_part_name(w->stem, w->spilled[last]),
                        &part);
     }
-    ls_ctl_buf_free(&part);
     return rc;
 }
 

@@ -140,14 +140,13 @@ struct ls_audit ls_audit_judge(const struct ls_backups *backups, const json_t *d
 
 enum ls_rc ls_audit_read(const struct ls_archive *a, struct ls_audit *out, struct ls_error *err)
 {
-    json_t *described = ls_inventory_describe(a, err);
+    json_auto_t *described = ls_inventory_describe(a, err);
 
     *out = (struct ls_audit){.reached = -1};
     if (described == NULL) {
         return err->code;
     }
     *out = ls_audit_judge(&a->backups, described, &a->policy, ls_moment_now());
-    json_decref(described);
     return LS_OK;
 }
 

@@ -31,7 +31,7 @@
 
 static LS_CTL_PRINTF(3, 4) void add(json_t *findings, bool warning, const char *fmt, ...)
 {
-    struct ls_ctl_buf text = {0};
+    LS_AUTO_BUF struct ls_ctl_buf text = {0};
     va_list args;
 
     va_start(args, fmt);
@@ -39,7 +39,6 @@ static LS_CTL_PRINTF(3, 4) void add(json_t *findings, bool warning, const char *
     va_end(args);
     json_array_append_new(
         findings, json_pack("{s:b, s:o}", "warning", warning, "text", ls_ctl_json_text(text.text)));
-    ls_ctl_buf_free(&text);
 }
 
 static int64_t age_s(const json_t *state, const char *name)
@@ -72,7 +71,7 @@ static json_t *read_state(const char *store, int64_t seqno, struct ls_error *err
 /* By the names of the files, which is quick for any size and needs no key. */
 static void check_segments(json_t *findings, const char *store, int timeline)
 {
-    char *dir = ls_timeline_dir(store, timeline);
+    LS_AUTO char *dir = ls_timeline_dir(store, timeline);
     uint64_t lowest = UINT64_MAX, highest = 0, count = 0, number;
     struct ls_file_list list = {0};
 
@@ -91,7 +90,6 @@ static void check_segments(json_t *findings, const char *store, int timeline)
             dir);
     }
     ls_file_list_free(&list);
-    free(dir);
 }
 
 static void check_state(json_t *findings, const char *store, const json_t *state, int64_t seqno)
@@ -101,7 +99,7 @@ static void check_state(json_t *findings, const char *store, const json_t *state
     const char *plural = behind == 1 ? "" : "s";
     int64_t lag_s = age_s(state, is_stalled(state, seqno) ? "grew" : "caught_up");
     int timeline = (int)ls_ctl_json_number(state, "timeline", 1);
-    char *previous = ls_timeline_dir(store, timeline - 1);
+    LS_AUTO char *previous = ls_timeline_dir(store, timeline - 1);
 
     if (ls_ctl_json_get(state, "problem")[0] != '\0') {
         add(findings, true, "The archiver on %s has stopped at seqno %" PRId64 ": %s",
@@ -123,7 +121,6 @@ static void check_state(json_t *findings, const char *store, const json_t *state
             timeline);
     }
     check_segments(findings, store, timeline);
-    free(previous);
 }
 
 static bool has_warning(const json_t *findings)
@@ -141,7 +138,7 @@ static enum ls_rc check_content(json_t *findings, const struct ls_archive *a,
                                 const struct ls_ctl_node *n, int64_t claimed, struct ls_error *err)
 {
     int64_t seqno = ls_ctl_status_number(n, "wsrep_last_committed", 0);
-    json_t *job = ls_ctl_job(n, LS_JOB_BACKUP);
+    json_auto_t *job = ls_ctl_job(n, LS_JOB_BACKUP);
     struct ls_audit audit;
     enum ls_rc rc;
     bool is_short;
@@ -170,7 +167,6 @@ static enum ls_rc check_content(json_t *findings, const struct ls_archive *a,
     if (audit.flaw[0] != '\0' && strcmp(audit.flaw, ls_ctl_json_get(job, "flaw")) != 0) {
         add(findings, true, "%s", audit.flaw);
     }
-    json_decref(job);
     return rc;
 }
 
@@ -178,20 +174,19 @@ static void check_directory(json_t *findings, const char *store, const struct ls
 {
     int64_t seqno = ls_ctl_status_number(n, "wsrep_last_committed", 0);
     struct ls_error err = {0};
-    json_t *state = read_state(store, seqno, &err);
+    json_auto_t *state = read_state(store, seqno, &err);
 
     if (state != NULL) {
         check_state(findings, store, state, seqno);
     } else {
         add(findings, true, "The state of the archive is unknown: %s", err.text);
     }
-    json_decref(state);
 }
 
 /* A user who may not read the archive is left with what the jobs have posted. */
 static void check_archive(json_t *findings, const char *store, const struct ls_ctl_node *n)
 {
-    json_t *job = ls_ctl_job(n, LS_JOB_ARCHIVE);
+    json_auto_t *job = ls_ctl_job(n, LS_JOB_ARCHIVE);
     bool is_late =
         ls_ctl_json_get(job, "problem")[0] != '\0' || ls_job_age(job, "caught_up") > LATE_S;
     bool is_bucket = ls_bucket_is_url(store);
@@ -219,14 +214,13 @@ static void check_archive(json_t *findings, const char *store, const struct ls_c
             "The archive cannot be read back from here: %s", err.text);
     }
     ls_archive_close(&a);
-    json_decref(job);
 }
 
 json_t *ls_archive_findings(const struct ls_ctl_node *n)
 {
     static json_t *known;
     static int64_t known_us;
-    char *store = ls_store_configured();
+    LS_AUTO char *store = ls_store_configured();
 
     if (known == NULL || ls_clock_us() - known_us > REUSE_US) {
         json_decref(known);
@@ -236,6 +230,5 @@ json_t *ls_archive_findings(const struct ls_ctl_node *n)
         }
         known_us = ls_clock_us();
     }
-    free(store);
     return json_incref(known);
 }

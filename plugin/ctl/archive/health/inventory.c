@@ -34,7 +34,7 @@ static enum ls_rc open_timelines(struct ls_inventory *v, struct ls_error *err)
     v->timelines = ls_ctl_alloc((size_t)(newest + 1) * sizeof(*v->timelines));
     for (int number = 1; rc == LS_OK && number <= newest; number++) {
         struct ls_inventory_timeline *t = &v->timelines[v->count];
-        char *dir = ls_timeline_dir(v->store, number);
+        LS_AUTO char *dir = ls_timeline_dir(v->store, number);
 
         t->number = number;
         t->reported = ls_timeline_reported_end(v->store, number);
@@ -45,7 +45,6 @@ static enum ls_rc open_timelines(struct ls_inventory *v, struct ls_error *err)
             ls_history_close(&t->history);
             rc = err->code == LS_E_NOTFOUND ? LS_OK : ls_inventory_pass_damage(t, rc, err);
         }
-        free(dir);
     }
     ls_source_free(&source);
     return rc;

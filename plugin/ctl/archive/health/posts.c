@@ -38,7 +38,8 @@ static bool is_current(struct ls_ctl_node *n)
 /* Takes the fields. */
 static bool merge(struct ls_ctl_node *n, const char *name, json_t *fields)
 {
-    json_t *job = ls_ctl_job(n, name), *value;
+    json_auto_t *job = ls_ctl_job(n, name);
+    json_t *value;
     const char *key;
 
     job = job != NULL ? job : json_object();
@@ -47,7 +48,6 @@ static bool merge(struct ls_ctl_node *n, const char *name, json_t *fields)
         (void)(json_is_null(value) ? json_object_del(job, key) : json_object_set(job, key, value));
     }
     bool posted = ls_ctl_job_post(n, name, job);
-    json_decref(job);
     json_decref(fields);
     return posted;
 }
@@ -63,7 +63,7 @@ bool ls_posts_update(struct ls_ctl_node *n, const char *job, json_t *fields)
 
 void ls_posts_outcome(const char *store, const char *job, const char *problem, json_t *fields)
 {
-    struct ls_ctl_node *n = ls_ctl_node_new(NULL);
+    LS_AUTO_NODE struct ls_ctl_node *n = ls_ctl_node_new(NULL);
 
     if (ls_store_is_configured(store) && ls_ctl_connect(n) && ls_ctl_has_jobs(n)) {
         json_t *all = json_pack("{s:I, s:o}", problem != NULL ? "failed" : "succeeded",
@@ -77,17 +77,14 @@ void ls_posts_outcome(const char *store, const char *job, const char *problem, j
         }
     }
     json_decref(fields);
-    ls_ctl_node_free(n);
 }
 
 bool ls_posts_expect_archive(const struct ls_ctl_node *n, const char *store)
 {
-    json_t *job = ls_ctl_job(n, LS_JOB_BACKUP);
-    bool expects = ls_ctl_json_number(job, "every", 0) > 0 ||
-                   (ls_ctl_json_number(job, "succeeded", 0) > 0 && ls_store_is_configured(store));
+    json_auto_t *job = ls_ctl_job(n, LS_JOB_BACKUP);
 
-    json_decref(job);
-    return expects;
+    return ls_ctl_json_number(job, "every", 0) > 0 ||
+           (ls_ctl_json_number(job, "succeeded", 0) > 0 && ls_store_is_configured(store));
 }
 
 struct ls_archive_poster ls_archive_poster_open(const char *store)
@@ -170,13 +167,12 @@ void ls_archive_post(struct ls_archive_poster *p, const struct ls_archive_progre
     bool connected = is_current(n), refused = !connected && ls_ctl_login_refused(n);
     if (connected && ls_ctl_has_jobs(n) && ls_ctl_has_quorum(n)) {
         struct ls_archive_progress checked = *progress;
-        char *stuck = compare_with_server(p, &checked);
+        LS_AUTO char *stuck = compare_with_server(p, &checked);
 
         checked.problem = stuck != NULL ? stuck : checked.problem;
-        json_t *job = ls_ctl_job(n, LS_JOB_ARCHIVE), *fields = news(job, &checked);
-        free(stuck);
+        json_auto_t *job = ls_ctl_job(n, LS_JOB_ARCHIVE);
+        json_t *fields = news(job, &checked);
         refused = fields != NULL && !merge(n, LS_JOB_ARCHIVE, fields) && n->mysql != NULL;
-        json_decref(job);
     }
     if (refused && !p->warned) {
         ls_ctl_warn("Archiving goes on, but the cluster's status does not show it: %s", n->error);

@@ -71,10 +71,9 @@ static enum ls_rc open_timeline(struct timeline *t, const struct ls_timelines *a
 {
     *t = (struct timeline){.bucket = archive->bucket, .number = number};
     if (t->bucket == NULL) {
-        char *dir = ls_timeline_dir(archive->dir, number);
+        LS_AUTO char *dir = ls_timeline_dir(archive->dir, number);
         enum ls_rc rc = ls_log_files_list(dir, archive->key_file, &t->files, err);
 
-        free(dir);
         return rc != LS_OK ? rc : ls_timeline_begin(&t->files, &t->first, err);
     }
     const struct ls_mirror *m = archive->mirror;

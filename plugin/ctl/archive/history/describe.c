@@ -82,11 +82,10 @@ static enum ls_rc tally_change(void *ctx, const struct ls_change *c, struct ls_e
         t->matches |= ls_tables_are_named(t->patterns, &sql);
     }
     if (c->text != NULL && t->statement_count++ < STATEMENTS_KEPT) {
-        struct ls_ctl_buf text = {0};
+        LS_AUTO_BUF struct ls_ctl_buf text = {0};
 
         ls_words_add_masked(&text, &sql, STATEMENT_BYTES);
         json_array_append_new(t->statements, ls_ctl_json_text(text.text));
-        ls_ctl_buf_free(&text);
     }
     return LS_OK;
 }
@@ -138,7 +137,7 @@ static void add_table(struct ls_ctl_buf *b, const json_t *table)
 static void print_statement(const char *text)
 {
     struct ls_sql_text sql = {text, strlen(text), ""};
-    struct ls_ctl_buf line = {0};
+    LS_AUTO_BUF struct ls_ctl_buf line = {0};
 
     if (sql.size > STATEMENT_BYTES_PRINTED) {
         text = ls_words_skip_settings(&sql).text;
@@ -151,14 +150,13 @@ static void print_statement(const char *text)
         }
     }
     ls_ctl_say(LS_CTL_DIM, "    %s%s", ls_ctl_buf_text(&line), *text != '\0' ? "..." : "");
-    ls_ctl_buf_free(&line);
 }
 
 void ls_describe_print(const json_t *d)
 {
     const json_t *statements = json_object_get(d, "statements"), *table;
     int64_t count = ls_ctl_json_number(d, "statement_count", 0);
-    struct ls_ctl_buf what = {0};
+    LS_AUTO_BUF struct ls_ctl_buf what = {0};
     size_t i;
 
     if (json_is_true(json_object_get(d, "ddl"))) {
@@ -179,7 +177,6 @@ void ls_describe_print(const json_t *d)
     if (count > STATEMENTS_PRINTED) {
         ls_ctl_say(LS_CTL_DIM, "    and %" PRId64 " more", count - STATEMENTS_PRINTED);
     }
-    ls_ctl_buf_free(&what);
 }
 
 /* ---- rows ---- */
@@ -204,7 +201,7 @@ bool ls_describe_bytes(struct ls_ctl_buf *b, const struct ls_column *type, struc
 static void add_bytes(struct ls_ctl_buf *b, const struct ls_column *type, struct ls_value v,
                       const json_t *column)
 {
-    struct ls_ctl_buf bytes = {0};
+    LS_AUTO_BUF struct ls_ctl_buf bytes = {0};
 
     if (!ls_describe_bytes(&bytes, type, v, column)) {
         ls_ctl_buf_add(b, "(corrupt)");
@@ -213,7 +210,6 @@ static void add_bytes(struct ls_ctl_buf *b, const struct ls_column *type, struct
     } else {
         ls_ctl_buf_hex(b, bytes.text, bytes.size);
     }
-    ls_ctl_buf_free(&bytes);
 }
 
 /* The name of an ENUM's value, from a type like enum('a','it''s'); false if it has none. */
@@ -263,7 +259,7 @@ void ls_describe_value(struct ls_ctl_buf *b, const struct ls_column *type, struc
 
 static json_t *bytes_json(const struct ls_column *type, struct ls_value v, const json_t *column)
 {
-    struct ls_ctl_buf bytes = {0}, hex = {0};
+    LS_AUTO_BUF struct ls_ctl_buf bytes = {0}, hex = {0};
     json_t *out;
 
     if (!ls_describe_bytes(&bytes, type, v, column)) {
@@ -274,8 +270,6 @@ static json_t *bytes_json(const struct ls_column *type, struct ls_value v, const
         ls_ctl_buf_hex(&hex, bytes.text, bytes.size);
         out = json_pack("{s:s%}", "hex", hex.text + 2, hex.size - 3);
     }
-    ls_ctl_buf_free(&bytes);
-    ls_ctl_buf_free(&hex);
     return out;
 }
 
@@ -325,11 +319,10 @@ static json_t *image_json(const struct ls_table_map *map, const struct ls_value 
 
     for (uint32_t i = 0; i < map->count; i++) {
         if (values[i].state != LS_VALUE_ABSENT) {
-            char *name = column_name(columns, i);
+            LS_AUTO char *name = column_name(columns, i);
 
             json_object_set_new(
                 image, name, value_json(&map->columns[i], values[i], json_array_get(columns, i)));
-            free(name);
         }
     }
     return image;
@@ -349,19 +342,17 @@ json_t *ls_describe_row(int64_t seqno, enum ls_row_kind kind, const struct ls_ta
 static void print_image(const char *label, const struct ls_table_map *map,
                         const struct ls_value *values, const json_t *columns)
 {
-    struct ls_ctl_buf line = {0};
+    LS_AUTO_BUF struct ls_ctl_buf line = {0};
 
     for (uint32_t i = 0; i < map->count; i++) {
         if (values[i].state != LS_VALUE_ABSENT) {
-            char *name = column_name(columns, i);
+            LS_AUTO char *name = column_name(columns, i);
 
             ls_ctl_buf_add(&line, "%s%s=", line.size > 0 ? ", " : "", name);
             ls_describe_value(&line, &map->columns[i], values[i], json_array_get(columns, i));
-            free(name);
         }
     }
     ls_ctl_say(LS_CTL_PLAIN, "    %-7s %s", label, ls_ctl_buf_text(&line));
-    ls_ctl_buf_free(&line);
 }
 
 static const json_t *find_columns(const struct listing *l, const struct ls_table_map *map)
@@ -389,7 +380,7 @@ static enum ls_rc print_rows(void *ctx, const struct ls_change *c, struct ls_err
         return LS_OK;
     }
     const json_t *columns = find_columns(l, map);
-    struct ls_value *values = ls_ctl_alloc(2 * map->count * sizeof(*values));
+    LS_AUTO struct ls_value *values = ls_ctl_alloc(2 * map->count * sizeof(*values));
     while (ls_reader_left(&rows.rest) > 0 && (valid = next_row(&rows, map, values))) {
         const struct ls_value *after = rows.kind == LS_ROW_UPDATE ? values + map->count : values;
 
@@ -405,7 +396,6 @@ static enum ls_rc print_rows(void *ctx, const struct ls_change *c, struct ls_err
             print_image("after:", map, after, columns);
         }
     }
-    free(values);
     return valid ? LS_OK
                  : ls_error_set(err, LS_E_PROTO,
                                 "the rows of %s.%s at seqno %" PRId64 " cannot be decoded", map->db,

@@ -103,12 +103,11 @@ static const struct ls_later_statement *find_change(const struct ls_schema *s, i
 static enum ls_rc check_not_fenced(const struct ls_ctl_node *n, const char *db, const char *table,
                                    struct ls_error *err)
 {
-    json_t *change = ls_ctl_status_json(n, "wsrep_schema_change");
+    json_auto_t *change = ls_ctl_status_json(n, "wsrep_schema_change");
     bool fenced = strcmp(ls_ctl_json_get(change, "method"), "fenced") == 0 &&
                   strcmp(ls_ctl_json_get(change, "schema"), db) == 0 &&
                   strcmp(ls_ctl_json_get(change, "table"), table) == 0;
 
-    json_decref(change);
     return fenced ? ls_error_set(err, LS_E_VERSION, "%s.%s is being altered by 'lockstepctl alter'",
                                  db, table)
                   : LS_OK;
@@ -176,13 +175,12 @@ const json_t *ls_schema_columns(struct ls_schema *s, int64_t seqno, const char *
     }
     const struct ls_later_statement *change = find_between(s, known, seqno, db, table);
     if (change != NULL) {
-        struct ls_ctl_buf text = {0};
+        LS_AUTO_BUF struct ls_ctl_buf text = {0};
 
         ls_words_add_excerpt(&text, &change->sql, 120);
         ls_error_set(err, LS_E_VERSION,
                      "%s.%s may have been altered since, at seqno %" PRId64 ": %s", db, table,
                      change->seqno, text.text);
-        ls_ctl_buf_free(&text);
         return NULL;
     }
     if (json_array_size(json_object_get(known, "columns")) == 0) {

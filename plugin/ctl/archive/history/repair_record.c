@@ -7,7 +7,6 @@
 #include "plugin/records/barrier.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #define PART_BYTES ((size_t)256 << 10)
@@ -45,10 +44,10 @@ bool ls_repair_record_add(struct ls_ctl_buf *record, const json_t *table, bool i
                           const struct ls_repair_pieces *conditions,
                           const struct ls_repair_shape *shape, const struct ls_repair_rows *rows)
 {
-    json_t *head = json_pack("{s:O, s:O, s:O, s:b}", "db", json_object_get(table, "db"), "name",
-                             json_object_get(table, "name"), "type", json_object_get(table, "type"),
-                             "local_zone", in_local_zone);
-    char *text = json_dumps(head, JSON_COMPACT);
+    json_auto_t *head = json_pack("{s:O, s:O, s:O, s:b}", "db", json_object_get(table, "db"),
+                                  "name", json_object_get(table, "name"), "type",
+                                  json_object_get(table, "type"), "local_zone", in_local_zone);
+    LS_AUTO char *text = json_dumps(head, JSON_COMPACT);
     struct ls_repair_pieces images = {0};
     bool valid = text != NULL && ls_repair_add_images(&images, shape, rows->at, rows->count);
 
@@ -59,8 +58,6 @@ bool ls_repair_record_add(struct ls_ctl_buf *record, const json_t *table, bool i
         add_field(record, FIELD_END, "", 0);
     }
     ls_repair_pieces_free(&images);
-    free(text);
-    json_decref(head);
     return valid;
 }
 
@@ -71,7 +68,7 @@ bool ls_repair_record_send(struct ls_ctl_node *n, const char *id, const struct l
     bool sent = true;
 
     most = most < PART_BYTES ? most : PART_BYTES;
-    char *hex = ls_ctl_alloc(2 * most + 1);
+    LS_AUTO char *hex = ls_ctl_alloc(2 * most + 1);
     do {
         size_t size = record->size - at < most ? record->size - at : most;
 
@@ -84,7 +81,6 @@ bool ls_repair_record_send(struct ls_ctl_node *n, const char *id, const struct l
             ls_ctl_exec(n, "%s%s%s0%d%s%s", LS_BARRIER_ROWS_BEGIN, id, "`" LS_BARRIER_COMMENT_BEGIN,
                         at < record->size, hex, LS_BARRIER_COMMENT_END);
     } while (sent && at < record->size);
-    free(hex);
     return sent;
 }
 

@@ -16,13 +16,11 @@ struct ls_source_choice ls_source_choice;
 /* A path among the server's provider options, for free(); "" if it is not set. */
 static char *server_path(const struct ls_ctl_node *n, const char *option)
 {
-    char *value = ls_ctl_provider_option(n, option);
-    char *path = value == NULL || value[0] == '\0' || value[0] == '/'
-                     ? ls_ctl_format("%s", value != NULL ? value : "")
-                     : ls_ctl_format("%s/%s", ls_ctl_variable(n, "datadir"), value);
+    LS_AUTO char *value = ls_ctl_provider_option(n, option);
 
-    free(value);
-    return path;
+    return value == NULL || value[0] == '\0' || value[0] == '/'
+               ? ls_ctl_format("%s", value != NULL ? value : "")
+               : ls_ctl_format("%s/%s", ls_ctl_variable(n, "datadir"), value);
 }
 
 static struct ls_source of_server(const struct ls_ctl_node *n)
@@ -39,10 +37,9 @@ static struct ls_source of_server(const struct ls_ctl_node *n)
 
 static struct ls_source of_option_files(void)
 {
-    char *datadir = ls_ctl_default_datadir();
+    LS_AUTO char *datadir = ls_ctl_default_datadir();
     struct ls_source s = {.dir = ls_ctl_log_dir(datadir), .key_file = ls_ctl_log_key_file(datadir)};
 
-    free(datadir);
     return s;
 }
 

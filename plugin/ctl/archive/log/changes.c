@@ -142,13 +142,12 @@ static enum ls_rc walk_events(struct walk *w, size_t left, struct ls_error *err)
 static enum ls_rc load_record(struct ls_log_reader *r, int64_t seqno, size_t size,
                               struct ls_change_record **out, struct ls_error *err)
 {
-    uint8_t *bytes = ls_ctl_alloc(LS_CHANGE_RECORD_MAX);
+    LS_AUTO uint8_t *bytes = ls_ctl_alloc(LS_CHANGE_RECORD_MAX);
     enum ls_rc rc = size <= LS_CHANGE_RECORD_MAX ? ls_log_reader_read(r, bytes, size, err)
                                                  : malformed(seqno, err);
 
     *out = ls_ctl_alloc(sizeof(**out));
     rc = rc != LS_OK || ls_change_decode(bytes, size, *out) ? rc : malformed(seqno, err);
-    free(bytes);
     return rc;
 }
 

@@ -276,7 +276,7 @@ static struct ls_history_stream *stream_of_held(struct ls_history *h)
 static enum ls_rc read_note(struct ls_history *h, struct ls_error *err)
 {
     struct ls_transaction *t = &h->transaction;
-    uint8_t *payload = ls_ctl_alloc(h->held->entry.size);
+    LS_AUTO uint8_t *payload = ls_ctl_alloc(h->held->entry.size);
     struct ls_ws_view view;
     struct ls_entry e;
     enum ls_rc rc = ls_log_reader_revisit(h->payloads, &h->held->place, &e, err);
@@ -295,7 +295,6 @@ static enum ls_rc read_note(struct ls_history *h, struct ls_error *err)
             rc = ls_error_set(err, LS_E_PROTO, "it does not name the table that it has dropped");
         }
     }
-    free(payload);
     return blame(rc, &h->held->entry, err);
 }
 

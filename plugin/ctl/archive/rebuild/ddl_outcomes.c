@@ -119,9 +119,9 @@ static bool is_voted_text(const struct ls_ctl_buf *text, uint64_t vote)
 static bool is_voted_error(struct ls_ctl_node *n, unsigned error, uint64_t vote)
 {
     char hidden[LS_VOTE_HIDDEN_SIZE];
-    struct ls_ctl_buf codes = {0}, messages = {0};
+    LS_AUTO_BUF struct ls_ctl_buf codes = {0}, messages = {0};
     bool same = ls_vote_of_error(hidden, ls_vote_hidden_text(error, hidden)) == vote;
-    json_t *conditions = ls_ctl_rows(n, "SHOW WARNINGS");
+    json_auto_t *conditions = ls_ctl_rows(n, "SHOW WARNINGS");
 
     for (size_t i = 0; !same && i < json_array_size(conditions); i++) {
         const json_t *c = json_array_get(conditions, i);
@@ -131,9 +131,6 @@ static bool is_voted_error(struct ls_ctl_node *n, unsigned error, uint64_t vote)
                        ls_ctl_json_get(c, "Code"));
         same = is_voted_text(&codes, vote) || is_voted_text(&messages, vote);
     }
-    json_decref(conditions);
-    ls_ctl_buf_free(&codes);
-    ls_ctl_buf_free(&messages);
     return same;
 }
 

@@ -21,7 +21,7 @@ static enum ls_rc check_table(struct ls_expiry *x, const struct ls_binlog_event 
     if (!ls_table_map_read(e, &map)) {
         return ls_error_set(err, LS_E_PROTO, "a DELETE HISTORY has an invalid table map");
     }
-    char *column = ls_ctl_value(
+    LS_AUTO char *column = ls_ctl_value(
         n,
         "SELECT COALESCE((SELECT ORDINAL_POSITION FROM information_schema.COLUMNS WHERE "
         "TABLE_SCHEMA = '%s' AND TABLE_NAME = '%s'"
@@ -31,14 +31,13 @@ static enum ls_rc check_table(struct ls_expiry *x, const struct ls_binlog_event 
         map.db, map.name, map.db, map.name);
     x->active = column != NULL;
     x->end_column = column != NULL ? strtoll(column, NULL, 10) : 0;
-    free(column);
     return n->error_number == 0 ? LS_OK : ls_error_set(err, LS_E_IO, "%.400s", n->error);
 }
 
 /* An implicit ROW END is the last TIMESTAMP. */
 static bool read_rows(struct ls_expiry *x, const struct ls_change *c)
 {
-    struct ls_value *values = ls_ctl_alloc((c->map->count + 1) * sizeof(*values));
+    LS_AUTO struct ls_value *values = ls_ctl_alloc((c->map->count + 1) * sizeof(*values));
     struct ls_rows rows = c->rows;
     char text[LS_VALUE_TEXT_SIZE];
     bool valid = false;
@@ -61,7 +60,6 @@ static bool read_rows(struct ls_expiry *x, const struct ls_change *c)
             x->rows++;
         }
     }
-    free(values);
     return valid;
 }
 

@@ -22,7 +22,7 @@ static json_t *ask_cluster(const char *uuid)
     ls_ctl_cluster_open(&cluster);
     for (size_t i = 0; i < cluster.count; i++) {
         struct ls_ctl_node *n = cluster.nodes[i];
-        json_t *rows = n->mysql != NULL ? ls_ctl_rows(n, EVENTS " WHERE NOT " UNKNOWN) : NULL;
+        json_auto_t *rows = n->mysql != NULL ? ls_ctl_rows(n, EVENTS " WHERE NOT " UNKNOWN) : NULL;
 
         if (rows == NULL) {
             ls_ctl_warn("The events that run on %s will be restored as disabled: %s", n->name,
@@ -30,7 +30,6 @@ static json_t *ask_cluster(const char *uuid)
         } else if (ls_ctl_status_is(n, "wsrep_cluster_state_uuid", uuid)) {
             json_array_extend(known, rows);
         }
-        json_decref(rows);
     }
     ls_ctl_cluster_close(&cluster);
     return known;
@@ -38,7 +37,7 @@ static json_t *ask_cluster(const char *uuid)
 
 enum ls_rc ls_scheduled_record(struct ls_ctl_node *n, json_t *record, struct ls_error *err)
 {
-    json_t *unknown = ls_ctl_rows(n, EVENTS " WHERE " UNKNOWN);
+    json_auto_t *unknown = ls_ctl_rows(n, EVENTS " WHERE " UNKNOWN);
 
     if (unknown == NULL) { /* as after a start with event_scheduler=DISABLED */
         ls_ctl_warn("Events of other nodes will be restored as disabled: %s", n->error);
@@ -48,7 +47,6 @@ enum ls_rc ls_scheduled_record(struct ls_ctl_node *n, json_t *record, struct ls_
         json_object_set_new(record, "events",
                             ask_cluster(ls_ctl_status(n, "wsrep_cluster_state_uuid")));
     }
-    json_decref(unknown);
     return LS_OK;
 }
 
@@ -75,9 +73,9 @@ enum ls_rc ls_scheduled_adopt(struct ls_ctl_node *n, struct ls_error *err)
 {
     bool adopted = ls_ctl_exec(n, "UPDATE mysql.event SET originator = @@GLOBAL.server_id,"
                                   " created = created WHERE NOT " UNKNOWN);
-    json_t *unknown =
-               adopted ? ls_ctl_rows(n, "SELECT db, name FROM mysql.event WHERE " UNKNOWN) : NULL,
-           *event;
+    json_auto_t *unknown =
+        adopted ? ls_ctl_rows(n, "SELECT db, name FROM mysql.event WHERE " UNKNOWN) : NULL;
+    json_t *event;
     size_t i;
 
     if (unknown == NULL) {
@@ -88,6 +86,5 @@ enum ls_rc ls_scheduled_adopt(struct ls_ctl_node *n, struct ls_error *err)
         ls_ctl_warn("The event %s.%s stays disabled: the backup knows no node on which it ran",
                     ls_ctl_json_get(event, "db"), ls_ctl_json_get(event, "name"));
     }
-    json_decref(unknown);
     return LS_OK;
 }

@@ -45,11 +45,9 @@
 
 static bool is_among(const char *names, const char *name)
 {
-    char *word = ls_ctl_format(" %s ", name);
-    bool found = strstr(names, word) != NULL;
+    LS_AUTO char *word = ls_ctl_format(" %s ", name);
 
-    free(word);
-    return found;
+    return strstr(names, word) != NULL;
 }
 
 struct selection {
@@ -127,7 +125,7 @@ static char *begin_copy(struct ls_argv *argv, const char *dir, struct ls_ctl_nod
                         struct ls_error *err)
 {
     /* The connection does not record the login name that it has used by default. */
-    char *user = ls_ctl_value(n, "SELECT REGEXP_REPLACE(USER(), '@[^@]*$', '')");
+    LS_AUTO char *user = ls_ctl_value(n, "SELECT REGEXP_REPLACE(USER(), '@[^@]*$', '')");
 
     if (user == NULL) {
         ls_error_set(err, LS_E_IO, "%.400s", n->error);
@@ -139,7 +137,6 @@ static char *begin_copy(struct ls_argv *argv, const char *dir, struct ls_ctl_nod
     ls_argv_add(argv, "--socket=%s", n->address);
     ls_argv_add(argv, "--user=%s", user);
     ls_argv_add(argv, "--target-dir=%s/data", dir);
-    free(user);
     return ls_ctl_format("MYSQL_PWD=%s", n->mysql->passwd);
 }
 
@@ -147,12 +144,9 @@ enum ls_rc ls_mariabackup_copy(const char *dir, const char *output, struct ls_ct
                                int64_t expected_bytes, struct ls_error *err)
 {
     struct ls_argv argv = {0};
-    char *password = begin_copy(&argv, dir, n, err);
-    enum ls_rc rc =
-        password != NULL ? run(dir, output, &argv, password, expected_bytes, err) : LS_E_IO;
+    LS_AUTO char *password = begin_copy(&argv, dir, n, err);
 
-    free(password);
-    return rc;
+    return password != NULL ? run(dir, output, &argv, password, expected_bytes, err) : LS_E_IO;
 }
 
 struct piped {
@@ -215,7 +209,7 @@ static bool is_redo_behind(struct piped *p)
     int64_t size = strtoll(ls_ctl_variable(p->node, "innodb_log_file_size"), NULL, 10);
 
     if (p->lsn >= 0 && ls_clock_us() - p->lsn_us >= REDO_POLL_US) {
-        char *lsn =
+        LS_AUTO char *lsn =
             ls_ctl_value(p->node, "SELECT VARIABLE_VALUE FROM information_schema.GLOBAL_STATUS "
                                   "WHERE VARIABLE_NAME = 'INNODB_LSN_CURRENT'");
 
@@ -224,7 +218,6 @@ static bool is_redo_behind(struct piped *p)
         if (p->lsn >= 0 && p->lsn - p->pack->redo_bytes < p->least_lead) {
             p->least_lead = p->lsn - p->pack->redo_bytes;
         }
-        free(lsn);
     }
     return p->lsn < 0 || p->lsn - p->pack->redo_bytes - p->least_lead >
                              (size / 4 < REDO_LAG_BYTES ? size / 4 : REDO_LAG_BYTES);
@@ -264,7 +257,7 @@ enum ls_rc ls_mariabackup_stream(const char *dir, const char *output, struct ls_
                       .pack = pack,
                       .least_lead = INT64_MAX};
     struct ls_argv argv = {0};
-    char *password = begin_copy(&argv, dir, n, err);
+    LS_AUTO char *password = begin_copy(&argv, dir, n, err);
 
     ls_argv_add(&argv, "--stream=xbstream");
     enum ls_rc rc = password != NULL ? add_configured(&argv, true, err) : LS_E_IO;
@@ -279,7 +272,6 @@ enum ls_rc ls_mariabackup_stream(const char *dir, const char *output, struct ls_
     }
     ls_file_close(p.fd);
     ls_argv_free(&argv);
-    free(password);
     return rc != LS_OK ? rc : ls_omissions_check_info(ls_ctl_buf_text(&pack->info), err);
 }
 
@@ -294,10 +286,9 @@ enum ls_rc ls_mariabackup_prepare(const char *copy, const char *output, struct l
     struct ls_argv argv = {0};
 
     for (size_t i = 0; i < sizeof(prefixes) / sizeof(prefixes[0]); i++) {
-        char *path = ls_ctl_format("%s/%s_galera_info", copy, prefixes[i]);
+        LS_AUTO char *path = ls_ctl_format("%s/%s_galera_info", copy, prefixes[i]);
 
         (void)ls_file_unlink(path, NULL);
-        free(path);
     }
     ls_argv_add_all(&argv, (const char *[]){"mariabackup", "--prepare", NULL});
     ls_argv_add(&argv, "--target-dir=%s", copy);
@@ -307,13 +298,12 @@ enum ls_rc ls_mariabackup_prepare(const char *copy, const char *output, struct l
 enum ls_rc ls_mariabackup_parse_position(const char *text, const char *cluster_uuid, int64_t *seqno,
                                          struct ls_error *err)
 {
-    char *word = ls_ctl_format("%.*s", (int)strcspn(text, " ,\n"), text);
+    LS_AUTO char *word = ls_ctl_format("%.*s", (int)strcspn(text, " ,\n"), text);
     struct ls_gtid position = {.seqno = -1};
     bool valid = ls_gtid_parse(word, &position) && position.seqno >= 0 &&
                  strcmp(cluster_uuid, LS_UUID_STR(&position.uuid)) == 0;
 
     *seqno = position.seqno;
-    free(word);
     return valid ? LS_OK
                  : ls_error_set(err, LS_E_CORRUPT, "the copy has no position in this cluster");
 }
@@ -322,11 +312,9 @@ enum ls_rc ls_mariabackup_read_position(const char *output, const char *cluster_
                                         int64_t *seqno, struct ls_error *err)
 {
     static const char mark[] = "Recovered WSREP position: ";
-    char *tail = ls_store_read_tail(output, OUTPUT_BYTES);
+    LS_AUTO char *tail = ls_store_read_tail(output, OUTPUT_BYTES);
     const char *text = strstr(tail, mark);
-    enum ls_rc rc = ls_mariabackup_parse_position(text != NULL ? text + strlen(mark) : "",
-                                                  cluster_uuid, seqno, err);
 
-    free(tail);
-    return rc;
+    return ls_mariabackup_parse_position(text != NULL ? text + strlen(mark) : "", cluster_uuid,
+                                         seqno, err);
 }

@@ -14,12 +14,10 @@
 static enum ls_rc read_text(const struct ls_backup *b, const char *name, char **text,
                             struct ls_error *err)
 {
-    char *path = ls_ctl_format("%s/%s", b->dir, name);
+    LS_AUTO char *path = ls_ctl_format("%s/%s", b->dir, name);
     size_t size;
-    enum ls_rc rc = ls_file_read_small(path, TEXT_BYTES_MAX, text, &size, err);
 
-    free(path);
-    return rc;
+    return ls_file_read_small(path, TEXT_BYTES_MAX, text, &size, err);
 }
 
 enum ls_rc ls_omissions_check_info(const char *info, struct ls_error *err)
@@ -33,14 +31,13 @@ enum ls_rc ls_omissions_check_info(const char *info, struct ls_error *err)
 
 static enum ls_rc check_filters(const struct ls_backup *b, struct ls_error *err)
 {
-    char *info = NULL;
+    LS_AUTO char *info = NULL;
     enum ls_rc rc = read_text(b, "data/mariadb_backup_info", &info, err);
 
     if (rc == LS_E_NOTFOUND) { /* its name before MariaDB 11 */
         rc = read_text(b, "data/xtrabackup_info", &info, err);
     }
     rc = rc != LS_OK ? rc : ls_omissions_check_info(info, err);
-    free(info);
     return rc;
 }
 
@@ -95,12 +92,11 @@ enum ls_rc ls_omissions_check(const struct ls_backup *b, struct ls_error *err)
 
 enum ls_rc ls_omissions_check_prepare(const char *output_path, struct ls_error *err)
 {
-    char *output = NULL;
+    LS_AUTO char *output = NULL;
     size_t size = 0;
     enum ls_rc rc = ls_file_read_small(output_path, TEXT_BYTES_MAX, &output, &size, err);
 
     rc = rc != LS_OK ? rc : check_redo(size > 0 ? output : NULL, err);
-    free(output);
     return rc;
 }
 

@@ -52,13 +52,12 @@ static enum ls_rc make_temporary(char **path, struct ls_error *err)
     if (ls_rebuild_choice.scratch == NULL) {
         return ls_service_temp_dir(path, err);
     }
-    char *name =
+    LS_AUTO char *name =
         ls_ctl_format("%s/lockstep-%016" PRIx64, ls_rebuild_choice.scratch, ls_os_random());
     enum ls_rc rc = ls_tree_make_dir(name, LS_TREE_PRIVATE, err);
     if (rc == LS_OK && (*path = ls_service_absolute(name)) == NULL) {
         rc = ls_error_set(err, LS_E_INVAL, "give --scratch as an absolute path");
     }
-    free(name);
     return rc;
 }
 
@@ -208,15 +207,13 @@ static char *find_later_commits(const struct ls_rebuild *r)
             return ls_ctl_format("backup %s is at seqno %" PRId64, b->name, b->pos.seqno);
         }
     }
-    json_t *state = ls_store_read_json(r->goal.store, "log/state.json", NULL);
+    json_auto_t *state = ls_store_read_json(r->goal.store, "log/state.json", NULL);
     bool has_stopped = ls_ctl_json_get(state, "problem")[0] != '\0' && route->timeline != 0 &&
                        !(r->ancestry.has_log && r->ancestry.last.index >= route->mark.index);
-    char *why = has_stopped ? ls_ctl_format("the archiver on %s has stopped: %s",
-                                            ls_ctl_json_get(state, "host"),
-                                            ls_ctl_json_get(state, "problem"))
-                            : NULL;
-    json_decref(state);
-    return why;
+    return has_stopped
+               ? ls_ctl_format("the archiver on %s has stopped: %s", ls_ctl_json_get(state, "host"),
+                               ls_ctl_json_get(state, "problem"))
+               : NULL;
 }
 
 /* The latest point is not the end of the archive if the local node's log goes on. */
@@ -235,7 +232,7 @@ static void extend(struct ls_rebuild *r)
     } while (r->ancestry.has_log && (r->route.open != 0 || r->route.seqno < r->committed) &&
              ls_wait_again(&wait));
     bool failed = rc != LS_OK && rc != LS_E_NOTFOUND;
-    char *later = failed || r->route.open != 0 ? NULL : find_later_commits(r);
+    LS_AUTO char *later = failed || r->route.open != 0 ? NULL : find_later_commits(r);
     if (failed) {
         ls_ctl_warn("The restore lacks whatever the log in %s has after seqno %" PRId64 ": %s",
                     r->source.dir, r->route.seqno, why.text);
@@ -244,7 +241,6 @@ static void extend(struct ls_rebuild *r)
                     later);
     }
     r->incomplete = failed || later != NULL || r->route.open != 0;
-    free(later);
 }
 
 enum ls_rc ls_rebuild_refresh(struct ls_rebuild *r, struct ls_error *err)
@@ -358,13 +354,12 @@ enum ls_rc ls_rebuild_plan(struct ls_rebuild *r, struct ls_error *err)
 /* The end of the archive is then not the end of the cluster's history. */
 static void warn_if_stopped(const char *store)
 {
-    json_t *state = ls_store_read_json(store, "log/state.json", NULL);
+    json_auto_t *state = ls_store_read_json(store, "log/state.json", NULL);
 
     if (ls_ctl_json_get(state, "problem")[0] != '\0') {
         ls_ctl_warn("The archiver on %s has stopped: %s", ls_ctl_json_get(state, "host"),
                     ls_ctl_json_get(state, "problem"));
     }
-    json_decref(state);
 }
 
 void ls_rebuild_print_plan(const struct ls_rebuild *r, const char *target)
@@ -484,13 +479,12 @@ enum ls_rc ls_rebuild_untie(const char *datadir, bool tells, struct ls_error *er
 static enum ls_rc give_to_server(const struct ls_backup *b, const char *datadir,
                                  struct ls_error *err)
 {
-    char *data = ls_ctl_format("%s/data", b->bucket == NULL ? b->dir : "");
+    LS_AUTO char *data = ls_ctl_format("%s/data", b->bucket == NULL ? b->dir : "");
     enum ls_rc rc = ls_folder_give_to(datadir, ls_ctl_json_get(b->record, "owner"), err);
 
     rc = rc != LS_E_NOTFOUND ? rc
          : b->bucket == NULL ? ls_folder_give(datadir, data, err)
                              : ls_folder_give_to(datadir, "mysql", err);
-    free(data);
     return rc;
 }
 
@@ -500,7 +494,7 @@ static enum ls_rc prepare(const struct ls_rebuild *r, const char *datadir, int64
                           struct ls_error *err)
 {
     const struct ls_backup *b = r->route.backup;
-    char *output = ls_ctl_format("%s/" LS_BACKUP_OUTPUT, r->goal.store);
+    LS_AUTO char *output = ls_ctl_format("%s/" LS_BACKUP_OUTPUT, r->goal.store);
     int64_t stored = -1, began = ls_ctl_json_number(b->record, "began_at", 0);
 
     (void)ls_file_unlink(output, NULL);
@@ -514,7 +508,6 @@ static enum ls_rc prepare(const struct ls_rebuild *r, const char *datadir, int64
     *has = stored >= ls_ctl_json_number(b->record, "rows_until", 0) && stored <= b->pos.seqno
                ? b->pos.seqno
                : stored;
-    free(output);
     return rc;
 }
 
@@ -525,13 +518,12 @@ static enum ls_rc remove_files(const char *datadir, struct ls_error *err)
 
     for (size_t i = 0; rc == LS_OK && i < list.count; i++) {
         const char *name = list.names[i];
-        char *path = ls_ctl_format("%s/%s", datadir, name);
+        LS_AUTO char *path = ls_ctl_format("%s/%s", datadir, name);
 
         if (name[0] != '.' && strcmp(name, LS_REBUILD_UNFINISHED) != 0 &&
             strcmp(name, LS_FOLDER_LOST) != 0) {
             rc = ls_folder_remove(path, false, err);
         }
-        free(path);
     }
     ls_file_list_free(&list);
     return rc;

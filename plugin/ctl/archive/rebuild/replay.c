@@ -14,7 +14,6 @@
 #include "plugin/records/barrier.h"
 
 #include <inttypes.h>
-#include <stdlib.h>
 
 #define BATCH_BYTES ((size_t)1 << 20)
 
@@ -75,10 +74,10 @@ static enum ls_rc add_rows(struct replay *r, const struct ls_change *c, struct l
 static enum ls_rc pass_roles_on(struct replay *r, const struct ls_query_session *to,
                                 struct ls_error *err)
 {
-    struct ls_ctl_node *n = ls_ctl_node_new(r->node->address);
-    json_t *roles = ls_ctl_connect(n) ? ls_ctl_rows(n, "SELECT Role FROM mysql.roles_mapping"
-                                                       " WHERE User = '" LS_SCRATCH_USER "'")
-                                      : NULL;
+    LS_AUTO_NODE struct ls_ctl_node *n = ls_ctl_node_new(r->node->address);
+    json_auto_t *roles = ls_ctl_connect(n) ? ls_ctl_rows(n, "SELECT Role FROM mysql.roles_mapping"
+                                                            " WHERE User = '" LS_SCRATCH_USER "'")
+                                           : NULL;
     bool passed = roles != NULL;
 
     n->timeout_us = 0;
@@ -91,30 +90,23 @@ static enum ls_rc pass_roles_on(struct replay *r, const struct ls_query_session 
                       : ls_ctl_exec(n, "GRANT `%s` TO `%s` WITH ADMIN OPTION", role, to->user)) &&
                  ls_ctl_exec(n, "REVOKE `%s` FROM CURRENT_USER", role);
     }
-    enum ls_rc rc =
-        passed ? LS_OK
-               : ls_error_set(err, LS_E_IO, "cannot set the admin of a role: %.400s", n->error);
-    json_decref(roles);
-    ls_ctl_node_free(n);
-    return rc;
+    return passed ? LS_OK
+                  : ls_error_set(err, LS_E_IO, "cannot set the admin of a role: %.400s", n->error);
 }
 
 static bool set_default_collations(struct ls_ctl_node *n, const struct ls_query_session *s)
 {
-    struct ls_ctl_buf ids = {0};
+    LS_AUTO_BUF struct ls_ctl_buf ids = {0};
 
     for (size_t i = 0; i < s->default_count; i++) {
         ls_ctl_buf_add(&ids, ", %u", s->defaults[i]);
     }
-    char *map = ls_ctl_value(
+    LS_AUTO char *map = ls_ctl_value(
         n,
         "SELECT COALESCE(GROUP_CONCAT(CHARACTER_SET_NAME, '=', FULL_COLLATION_NAME), '')"
         " FROM information_schema.COLLATION_CHARACTER_SET_APPLICABILITY WHERE ID IN (0%s)",
         ls_ctl_buf_text(&ids));
-    bool set = map != NULL && ls_ctl_exec(n, "SET character_set_collations = '%s'", map);
-    free(map);
-    ls_ctl_buf_free(&ids);
-    return set;
+    return map != NULL && ls_ctl_exec(n, "SET character_set_collations = '%s'", map);
 }
 
 static bool renew_session(struct ls_ctl_node *n)
@@ -158,12 +150,11 @@ static void add_statement(struct replay *r, const struct ls_binlog_event *e)
 {
     const struct ls_transaction *t = r->transaction;
     size_t size = e->size;
-    void *replacing = t->seqno <= r->exact_from && (t->flags & LS_WS_ISOLATION) == 0
-                          ? ls_ctas_replacing(e->bytes, e->size, &size)
-                          : NULL;
+    LS_AUTO void *replacing = t->seqno <= r->exact_from && (t->flags & LS_WS_ISOLATION) == 0
+                                  ? ls_ctas_replacing(e->bytes, e->size, &size)
+                                  : NULL;
 
     ls_ctl_buf_bytes(&r->batch, replacing != NULL ? replacing : e->bytes, size);
-    free(replacing);
 }
 
 /* Each statement gets a new session, so that none inherits a setting or a temporary table that was
@@ -228,7 +219,7 @@ static enum ls_rc begin_expiry(struct replay *r, struct ls_error *err)
 /* The nodes have written a repair at its barrier, and its rows follow later in the log. */
 static enum ls_rc repeat_repair(struct replay *r, const char *id, struct ls_error *err)
 {
-    struct ls_ctl_buf record = {0};
+    LS_AUTO_BUF struct ls_ctl_buf record = {0};
     enum ls_rc rc = flush(r, err);
 
     rc = rc != LS_OK ? rc : ls_repair_record_find(&r->ahead, r->history, id, &record, err);
@@ -251,7 +242,6 @@ static enum ls_rc repeat_repair(struct replay *r, const char *id, struct ls_erro
         rc = ls_error_set(err, LS_E_IO, "cannot repeat the repair at seqno %" PRId64 ": %.400s",
                           r->transaction->seqno, r->node->error);
     }
-    ls_ctl_buf_free(&record);
     return rc;
 }
 

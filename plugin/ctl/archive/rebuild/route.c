@@ -9,7 +9,6 @@
 #include "plugin/ctl/cli/output.h"
 
 #include <inttypes.h>
-#include <stdlib.h>
 
 #define SKEW_S 60
 #define WITNESSES 1000
@@ -42,11 +41,10 @@ static enum ls_rc check_change(void *ctx, const struct ls_change *c, struct ls_e
 {
     struct check *k = ctx;
     const struct ls_transaction *t = k->transaction;
-    struct ls_ctl_buf sql = {0};
+    LS_AUTO_BUF struct ls_ctl_buf sql = {0};
     bool known = c->map != NULL || c->text != NULL || c->event.type == LS_EVENT_TABLE_MAP ||
                  ls_variables_add(&sql, &c->event);
 
-    ls_ctl_buf_free(&sql);
     if (!known) {
         return ls_error_set(err, LS_E_PROTO,
                             "seqno %" PRId64 " has an event of type %u, which cannot be replayed",
@@ -217,13 +215,12 @@ enum ls_rc ls_route_open(const struct ls_restore_goal *goal, int timeline,
     struct ls_mirror_wish wish = {.backup = b, .last_seqno = goal->seqno, .until_s = goal->time_s};
     enum ls_rc rc =
         goal->mirror != NULL ? ls_mirror_fetch(goal->mirror, timeline, &wish, err) : LS_OK;
-    char *dir = ls_timeline_dir(goal->store, timeline);
+    LS_AUTO char *dir = ls_timeline_dir(goal->store, timeline);
 
     *h = (struct ls_history){0};
     if (rc == LS_OK && ls_history_open(h, dir, goal->key_file, err) != LS_OK) {
         rc = err->code;
     }
-    free(dir);
     return rc;
 }
 
@@ -325,11 +322,10 @@ static bool is_reused(const struct ls_restore_goal *goal, const struct ls_backup
                       const struct ls_route *route)
 {
     const char *cluster = ls_ctl_json_get(route->backup->record, "cluster_uuid");
-    json_t *state = ls_store_read_json(goal->store, "log/state.json", NULL);
+    json_auto_t *state = ls_store_read_json(goal->store, "log/state.json", NULL);
     bool reused = strstr(ls_ctl_json_get(state, "problem"), "there is a fork") != NULL &&
                   goal->seqno > route->backup->pos.seqno;
 
-    json_decref(state);
     for (const struct ls_backup *b = route->backup + 1; b < backups->items + backups->count; b++) {
         reused |= b->record != NULL && (!is_of_cluster(b, cluster) ||
                                         (goal->backup == NULL && b->exact_from <= goal->seqno));
@@ -399,7 +395,7 @@ static enum ls_rc try_timelines(const struct ls_restore_goal *goal,
 {
     int newest = goal->timeline != 0 ? goal->timeline : ls_timeline_newest(goal->store);
     int oldest = goal->timeline != 0 ? newest : 1;
-    struct ls_ctl_buf reasons = {0};
+    LS_AUTO_BUF struct ls_ctl_buf reasons = {0};
     struct ls_error other = {0};
     enum ls_rc rc = LS_OK;
 
@@ -440,7 +436,6 @@ static enum ls_rc try_timelines(const struct ls_restore_goal *goal,
                  : ls_error_set(err, LS_E_NOTFOUND, "%s",
                                 reasons.size > 0 ? reasons.text : "no log has been archived");
     }
-    ls_ctl_buf_free(&reasons);
     return rc;
 }
 

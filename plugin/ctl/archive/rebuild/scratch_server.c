@@ -43,7 +43,7 @@ static enum ls_rc launch(struct ls_scratch *s, struct ls_argv *purpose, struct l
                                         "--loose-skip-strict-password-validation",
                                         NULL};
     struct ls_argv a = {0};
-    char *server_id = ls_ctl_server_setting("server-id"); /* see ls_scheduled_adopt() */
+    LS_AUTO char *server_id = ls_ctl_server_setting("server-id"); /* see ls_scheduled_adopt() */
 
     ls_argv_add(&a, "mariadbd");
     ls_argv_add(&a, "--defaults-file=%s/backup-my.cnf", s->datadir);
@@ -53,7 +53,6 @@ static enum ls_rc launch(struct ls_scratch *s, struct ls_argv *purpose, struct l
     ls_argv_add(&a, "--tmpdir=%s", s->dir);
     ls_argv_add_all(&a, fixed);
     ls_argv_add(&a, "--server-id=%s", server_id != NULL ? server_id : "1");
-    free(server_id);
     ls_argv_add_all(&a, purpose->items);
     ls_argv_free(purpose);
     for (size_t i = 0; i < s->options->count; i++) {
@@ -120,12 +119,12 @@ enum ls_rc ls_scratch_start(struct ls_scratch *s, struct ls_error *err)
     }
     snprintf(password, sizeof(password), "abcdABCD-+-+%016" PRIx64 "%016" PRIx64, ls_os_random(),
              ls_os_random());
-    char *init = ls_ctl_format("%s/init.sql", s->dir),
-         *address = ls_ctl_format("%s/socket", s->dir);
-    char *sql = ls_ctl_format("SET old_passwords = 0;\nCREATE OR REPLACE USER " ACCOUNT
-                              " IDENTIFIED BY '%s';\n"
-                              "GRANT ALL ON *.* TO " ACCOUNT " WITH GRANT OPTION;\n",
-                              password);
+    LS_AUTO char *init = ls_ctl_format("%s/init.sql", s->dir);
+    LS_AUTO char *address = ls_ctl_format("%s/socket", s->dir);
+    LS_AUTO char *sql = ls_ctl_format("SET old_passwords = 0;\nCREATE OR REPLACE USER " ACCOUNT
+                                      " IDENTIFIED BY '%s';\n"
+                                      "GRANT ALL ON *.* TO " ACCOUNT " WITH GRANT OPTION;\n",
+                                      password);
     s->output = ls_ctl_format("%s/output", s->dir);
     s->node = ls_ctl_node_new(address);
     memcpy(socket, s->node->address, sizeof(socket));
@@ -142,9 +141,6 @@ enum ls_rc ls_scratch_start(struct ls_scratch *s, struct ls_error *err)
         ls_argv_add(&purpose, "--init-file=%s", init);
         rc = launch(s, &purpose, err);
     }
-    free(init);
-    free(address);
-    free(sql);
     rc = rc != LS_OK ? rc : ls_scratch_log_in(s, err);
     rc = rc != LS_OK ? rc : check_version(s, err);
     rc = rc != LS_OK ? rc : ls_zone_check(s->backup->record, s->node, err);
@@ -220,15 +216,12 @@ static enum ls_rc stop_after(struct ls_scratch *s, const char *const *statements
 
 static enum ls_rc keep_grastate(const struct ls_scratch *s, struct ls_error *err)
 {
-    char *from = ls_ctl_format("%s/grastate.dat", s->dir), *text = NULL;
-    char *to = ls_ctl_format("%s/grastate.dat", s->datadir);
+    LS_AUTO char *from = ls_ctl_format("%s/grastate.dat", s->dir), *text = NULL;
+    LS_AUTO char *to = ls_ctl_format("%s/grastate.dat", s->datadir);
     size_t size;
     enum ls_rc rc = ls_file_read_small(from, GRASTATE_BYTES_MAX, &text, &size, err);
 
     rc = rc != LS_OK ? rc : ls_file_replace(to, text, size, err);
-    free(from);
-    free(to);
-    free(text);
     return rc;
 }
 

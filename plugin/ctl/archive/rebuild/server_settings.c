@@ -48,7 +48,8 @@ enum ls_rc ls_settings_record(struct ls_ctl_node *n, json_t *record, struct ls_e
     static const char *const unlisted[] = {"character_set_collations", "character_set_server",
                                            "collation_server", "default_storage_engine",
                                            "lc_time_names"};
-    json_t *rows = read_variables(n), *row;
+    json_auto_t *rows = read_variables(n);
+    json_t *row;
     json_t *plugins =
         rows == NULL
             ? NULL
@@ -61,7 +62,6 @@ enum ls_rc ls_settings_record(struct ls_ctl_node *n, json_t *record, struct ls_e
     size_t i;
 
     if (plugins == NULL) {
-        json_decref(rows);
         return ls_error_set(err, LS_E_IO, "cannot read the server's settings: %.400s", n->error);
     }
     json_t *variables = json_object(), *settings = json_object();
@@ -80,14 +80,13 @@ enum ls_rc ls_settings_record(struct ls_ctl_node *n, json_t *record, struct ls_e
     json_object_set(settings, "default_time_zone", json_object_get(variables, "time_zone"));
     json_object_update_new(record, json_pack("{s:o, s:o, s:o}", "variables", variables, "settings",
                                              settings, "plugins", plugins));
-    json_decref(rows);
     return LS_OK;
 }
 
 static bool option_names(const char *option, const char *variable)
 {
     static const char *const prefixes[] = {"loose_", "skip_", "disable_", "enable_", "default_"};
-    char *name = ls_ctl_format("%.*s", (int)strcspn(option, "="), option);
+    LS_AUTO char *name = ls_ctl_format("%.*s", (int)strcspn(option, "="), option);
 
     for (char *c = name; *c != '\0'; c++) {
         *c = *c == '-' ? '_' : (char)tolower((unsigned char)*c);
@@ -98,7 +97,6 @@ static bool option_names(const char *option, const char *variable)
         rest += strncmp(rest, prefixes[i], strlen(prefixes[i])) == 0 ? strlen(prefixes[i]) : 0;
         same = strcmp(rest, variable) == 0;
     }
-    free(name);
     return same;
 }
 
@@ -126,8 +124,8 @@ static void add_option(struct ls_ctl_buf *file, const char *name, const char *va
 enum ls_rc ls_settings_write(const json_t *record, const struct ls_ctl_list *options,
                              const char *datadir, struct ls_error *err)
 {
-    char *path = ls_ctl_format("%s/backup-my.cnf", datadir), *text = NULL;
-    struct ls_ctl_buf file = {0};
+    LS_AUTO char *path = ls_ctl_format("%s/backup-my.cnf", datadir), *text = NULL;
+    LS_AUTO_BUF struct ls_ctl_buf file = {0};
     const char *name;
     json_t *value;
     size_t size, i;
@@ -147,9 +145,6 @@ enum ls_rc ls_settings_write(const json_t *record, const struct ls_ctl_list *opt
         }
     }
     rc = rc != LS_OK ? rc : ls_file_replace(path, file.text, file.size, err);
-    ls_ctl_buf_free(&file);
-    free(text);
-    free(path);
     return rc;
 }
 
@@ -169,7 +164,7 @@ static void set_variable(struct ls_ctl_node *n, const json_t *row, const char *v
 static enum ls_rc compare(const json_t *variables, const struct ls_ctl_list *options,
                           struct ls_ctl_node *n, bool corrects, struct ls_error *err)
 {
-    json_t *rows = read_variables(n);
+    json_auto_t *rows = read_variables(n);
     enum ls_rc rc = rows != NULL ? LS_OK : ls_error_set(err, LS_E_IO, "%.400s", n->error);
 
     for (size_t i = 0; rc == LS_OK && i < json_array_size(rows); i++) {
@@ -191,7 +186,6 @@ static enum ls_rc compare(const json_t *variables, const struct ls_ctl_list *opt
                              name, wanted, found, name);
         }
     }
-    json_decref(rows);
     return rc;
 }
 

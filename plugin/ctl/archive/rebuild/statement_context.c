@@ -6,7 +6,6 @@
 #include "wsrep/writeset/writeset.h"
 
 #include <inttypes.h>
-#include <stdlib.h>
 
 enum { INTVAR_LAST_INSERT_ID = 1, INTVAR_INSERT_ID = 2 };
 enum { RESULT_STRING = 0, RESULT_REAL = 1, RESULT_INTEGER = 2, RESULT_DECIMAL = 4 };
@@ -83,10 +82,9 @@ bool ls_variables_add(struct ls_ctl_buf *sql, const struct ls_binlog_event *e)
     } else if (e->type == LS_EVENT_USER_VAR) {
         uint32_t size = ls_get_u32(&r);
         const char *bytes = (const char *)ls_get_view(&r, size);
-        char *name = bytes != NULL ? ls_ctl_format("%.*s", (int)size, bytes) : NULL;
+        LS_AUTO char *name = bytes != NULL ? ls_ctl_format("%.*s", (int)size, bytes) : NULL;
 
         valid = name != NULL && add_assignment(sql, name, &r);
-        free(name);
     }
     ls_ctl_buf_bytes(sql, "", 1);
     return valid && !r.failed;
@@ -152,14 +150,14 @@ static bool is_named(const json_t *program, const json_t *reached, const struct 
 enum ls_rc ls_variables_check_programs(struct ls_ctl_node *n, const struct ls_transaction *t,
                                        const struct ls_sql_text *sql, struct ls_error *err)
 {
-    json_t *programs = ls_ctl_rows(
+    json_auto_t *programs = ls_ctl_rows(
         n,
         "SELECT CONCAT('the trigger ', TRIGGER_NAME) AS name, EVENT_OBJECT_TABLE AS called,"
         " ACTION_STATEMENT AS body FROM information_schema.TRIGGERS WHERE TRIGGER_SCHEMA <> 'sys'"
         " UNION ALL SELECT CONCAT('the routine ', name), name, CONVERT(body_utf8 USING utf8mb4)"
         " FROM mysql.proc WHERE db <> 'sys'");
     enum ls_rc rc = programs != NULL ? LS_OK : ls_error_set(err, LS_E_IO, "%.400s", n->error);
-    json_t *reached = json_array();
+    json_auto_t *reached = json_array();
 
     for (size_t i = 0; rc == LS_OK && i < json_array_size(programs);) {
         json_t *program = json_array_get(programs, i++);
@@ -175,7 +173,5 @@ enum ls_rc ls_variables_check_programs(struct ls_ctl_node *n, const struct ls_tr
         json_array_remove(programs, i - 1);
         i = 0; /* it may lead to one that was passed */
     }
-    json_decref(reached);
-    json_decref(programs);
     return rc;
 }

@@ -3,8 +3,6 @@
 
 #include "wsrep/os/file.h"
 
-#include <stdlib.h>
-
 #define DAY_S 86400
 #define OFFSETS_MAX 256 /* different ones in a zone file */
 #define OFFSET_AT(t) "(TIMESTAMPDIFF(SECOND, '1970-01-01', FROM_UNIXTIME(" t ")) - (" t "))"
@@ -13,21 +11,21 @@
  * to the second. Beyond that range the offset is NULL. */
 static json_t *measure(struct ls_ctl_node *n)
 {
-    json_t *zone, *row,
-        *rows =
-            ls_ctl_rows(n,
-                        "SET STATEMENT time_zone = 'SYSTEM', max_recursive_iterations = 1000, "
-                        "sql_big_selects = 1,"
-                        " sql_mode = '' FOR WITH RECURSIVE"
-                        " byte (n) AS (SELECT 0 UNION ALL SELECT n + 1 FROM byte WHERE n < 255),"
-                        " days (t) AS (SELECT (a.n * 256 + b.n) * %d + 1 FROM byte a, byte b),"
-                        " spans (t, size) AS (SELECT t, 131072 FROM days WHERE %s <> " OFFSET_AT(
-                            "t + %d") " UNION ALL SELECT IF(%s = %s, t + size DIV 2, t), size DIV "
-                                      "2 FROM spans WHERE size > 1)"
-                                      " SELECT t, %s AS seconds FROM (SELECT t + 1 AS t FROM spans "
-                                      "WHERE size = 1 UNION SELECT 1) changes ORDER BY t",
-                        DAY_S, OFFSET_AT("t"), DAY_S, DAY_S, OFFSET_AT("t"),
-                        OFFSET_AT("t + size DIV 2"), OFFSET_AT("t"));
+    json_t *zone, *row;
+    json_auto_t *rows =
+        ls_ctl_rows(n,
+                    "SET STATEMENT time_zone = 'SYSTEM', max_recursive_iterations = 1000, "
+                    "sql_big_selects = 1,"
+                    " sql_mode = '' FOR WITH RECURSIVE"
+                    " byte (n) AS (SELECT 0 UNION ALL SELECT n + 1 FROM byte WHERE n < 255),"
+                    " days (t) AS (SELECT (a.n * 256 + b.n) * %d + 1 FROM byte a, byte b),"
+                    " spans (t, size) AS (SELECT t, 131072 FROM days WHERE %s <> " OFFSET_AT(
+                        "t + %d") " UNION ALL SELECT IF(%s = %s, t + size DIV 2, t), size DIV "
+                                  "2 FROM spans WHERE size > 1)"
+                                  " SELECT t, %s AS seconds FROM (SELECT t + 1 AS t FROM spans "
+                                  "WHERE size = 1 UNION SELECT 1) changes ORDER BY t",
+                    DAY_S, OFFSET_AT("t"), DAY_S, DAY_S, OFFSET_AT("t"),
+                    OFFSET_AT("t + size DIV 2"), OFFSET_AT("t"));
     size_t i;
 
     zone = rows != NULL ? json_array() : NULL;
@@ -36,7 +34,6 @@ static json_t *measure(struct ls_ctl_node *n)
         json_array_append_new(zone, json_pack("[I, I]", (json_int_t)ls_ctl_json_number(row, "t", 0),
                                               (json_int_t)ls_ctl_json_number(row, "seconds", 0)));
     }
-    json_decref(rows);
     return zone;
 }
 
@@ -54,12 +51,11 @@ enum ls_rc ls_zone_check(const json_t *record, struct ls_ctl_node *n, struct ls_
     if (wanted == NULL) {
         return LS_OK;
     }
-    json_t *found = json_object();
+    json_auto_t *found = json_object();
     enum ls_rc rc = ls_zone_record(n, found, err);
     if (rc == LS_OK && !json_equal(wanted, json_object_get(found, "zone"))) {
         rc = ls_error_set(err, LS_E_IO, "mariadbd has not taken the cluster's time zone from TZ");
     }
-    json_decref(found);
     return rc;
 }
 
@@ -82,7 +78,7 @@ static void add_block(struct ls_ctl_buf *b, const json_t *zone, size_t count, un
 {
     static const char start[32] = "TZif2", name[] = "LOCAL";
     uint64_t offsets[OFFSETS_MAX];
-    struct ls_ctl_buf places = {0};
+    LS_AUTO_BUF struct ls_ctl_buf places = {0};
     size_t known = 0;
 
     for (size_t i = 0; i < count; i++) {
@@ -109,7 +105,6 @@ static void add_block(struct ls_ctl_buf *b, const json_t *zone, size_t count, un
         add_number(b, 0, 2); /* standard time, with the one name */
     }
     ls_ctl_buf_bytes(b, name, sizeof(name));
-    ls_ctl_buf_free(&places);
 }
 
 enum ls_rc ls_zone_write(const json_t *record, const char *dir, char **setting,
@@ -122,13 +117,12 @@ enum ls_rc ls_zone_write(const json_t *record, const char *dir, char **setting,
     if (zone == NULL) {
         return LS_OK;
     }
-    char *path = ls_ctl_format("%s/zone", dir);
+    LS_AUTO char *path = ls_ctl_format("%s/zone", dir);
     add_block(&file, zone, 1, 4); /* for version 1; readers skip it */
     add_block(&file, zone, json_array_size(zone), 8);
     ls_ctl_buf_add(&file, "\n\n"); /* no rule for later times */
     enum ls_rc rc = ls_file_replace(path, file.text, file.size, err);
     *setting = ls_ctl_format("TZ=:%s", path);
     ls_ctl_buf_free(&file);
-    free(path);
     return rc;
 }

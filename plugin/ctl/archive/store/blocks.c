@@ -13,13 +13,12 @@
 
 json_t *ls_blocks_read_files(const struct ls_backup *b, struct ls_error *err)
 {
-    char *name = ls_catalog_name(b, ls_catalog_layers(b) - 1, "files");
+    LS_AUTO char *name = ls_catalog_name(b, ls_catalog_layers(b) - 1, "files");
     json_t *files = ls_bucket_get_json(b->bucket, name, err);
 
     if (files == NULL && err->code == LS_E_NOTFOUND) {
         err->code = LS_E_CORRUPT;
     }
-    free(name);
     return files;
 }
 
@@ -33,7 +32,7 @@ static enum ls_rc place_hashes(const struct ls_backup *b, const struct ls_blocks
                                const json_t *by_number, struct ls_error *err)
 {
     size_t last = ls_catalog_layers(b) - 1, got = 0;
-    char *stem = ls_catalog_name(b, last, "blocks");
+    LS_AUTO char *stem = ls_catalog_name(b, last, "blocks");
     struct ls_stream_reader r =
         ls_stream_open(b->bucket, stem, ls_catalog_parts(b, last, "blocks"));
     struct ls_block block;
@@ -56,7 +55,6 @@ static enum ls_rc place_hashes(const struct ls_backup *b, const struct ls_blocks
         }
     }
     ls_stream_close(&r);
-    free(stem);
     return rc;
 }
 
@@ -70,7 +68,7 @@ enum ls_rc ls_blocks_fetch(const struct ls_backup *b, struct ls_blocks *out, str
     if (out->files == NULL) {
         return err->code;
     }
-    json_t *by_number = json_array();
+    json_auto_t *by_number = json_array();
     json_object_foreach(out->files, name, file)
     {
         json_object_set_new(file, "first", json_integer(first));
@@ -80,7 +78,6 @@ enum ls_rc ls_blocks_fetch(const struct ls_backup *b, struct ls_blocks *out, str
     enum ls_rc rc = ls_service_temp_dir(&out->dir, err);
     rc = rc != LS_OK ? rc : ls_scratch_open(out->dir, &out->fd, err);
     rc = rc != LS_OK ? rc : place_hashes(b, out, by_number, err);
-    json_decref(by_number);
     return rc;
 }
 

@@ -161,13 +161,12 @@ static enum ls_rc prune_timeline(const struct ls_stock *s, int timeline, size_t 
                                  struct ls_error *err)
 {
     const struct ls_pieces *p = &s->timelines[timeline];
-    char *folder = ls_piece_folder(timeline);
-    char *last = first < p->count ? ls_piece_bound(timeline, p->items[first].base_index + 1) : NULL;
+    LS_AUTO char *folder = ls_piece_folder(timeline);
+    LS_AUTO char *last =
+        first < p->count ? ls_piece_bound(timeline, p->items[first].base_index + 1) : NULL;
     enum ls_rc rc = first > 0 ? ls_relay_delete_all(s->bucket, folder, last, err) : LS_OK;
     struct ls_pieces kept = {first < p->count ? p->items + first : NULL, p->count - first};
 
-    free(folder);
-    free(last);
     return rc != LS_OK ? rc : ls_chapters_audit(s->bucket, timeline, &kept, err);
 }
 
@@ -241,18 +240,16 @@ enum ls_rc ls_stock_prune(const struct ls_stock *s, size_t first_kept, struct ls
     enum ls_rc rc = ls_bucket_list(s->bucket, DATA, NULL, note_folder, &folders, err);
 
     for (size_t i = first_kept; rc == LS_OK && i-- > 0;) {
-        char *name = ls_ctl_format("backups/%s", s->backups->items[i].name);
+        LS_AUTO char *name = ls_ctl_format("backups/%s", s->backups->items[i].name);
 
         rc = ls_bucket_delete(s->bucket, name, err);
-        free(name);
     }
     for (size_t i = 0; rc == LS_OK && i < folders.count; i++) {
-        char *folder = ls_ctl_format(DATA "%s/", folders.items[i].name);
+        LS_AUTO char *folder = ls_ctl_format(DATA "%s/", folders.items[i].name);
 
         if (goes(s->backups, first_kept, folders.items[i].name)) {
             rc = ls_relay_delete_all(s->bucket, folder, NULL, err);
         }
-        free(folder);
     }
     for (int t = 1; rc == LS_OK && t <= s->newest; t++) {
         rc = prune_timeline(s, t, first_needed(s, t, first_kept), err);

@@ -5,7 +5,6 @@
 #include "plugin/ctl/archive/store/layers.h"
 #include "plugin/ctl/cli/output.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #define RECORDS "backups/"
@@ -131,11 +130,9 @@ const struct ls_backup *ls_catalog_newest(const struct ls_backups *list)
 /* LS_E_NOTFOUND: there is none. */
 static enum ls_rc read_mark(struct ls_bucket *b, struct ls_error *err)
 {
-    struct ls_ctl_buf text = {0};
-    enum ls_rc rc = ls_bucket_get(b, MARK, &text, err);
+    LS_AUTO_BUF struct ls_ctl_buf text = {0};
 
-    ls_ctl_buf_free(&text);
-    return rc;
+    return ls_bucket_get(b, MARK, &text, err);
 }
 
 enum ls_rc ls_catalog_is_used(struct ls_bucket *b, bool *used, struct ls_error *err)
@@ -192,19 +189,15 @@ enum ls_rc ls_catalog_list(struct ls_bucket *bucket, struct ls_backups *out, str
 
 enum ls_rc ls_catalog_add(const struct ls_backup *b, struct ls_error *err)
 {
-    char *name = ls_ctl_format(RECORDS "%s", b->name);
+    LS_AUTO char *name = ls_ctl_format(RECORDS "%s", b->name);
 
     ls_backup_write_position(b);
-    enum ls_rc rc = ls_bucket_put_json(b->bucket, name, b->record, err);
-    free(name);
-    return rc;
+    return ls_bucket_put_json(b->bucket, name, b->record, err);
 }
 
 enum ls_rc ls_catalog_check(const struct ls_backup *b, struct ls_error *err)
 {
-    json_t *survey = ls_layers_survey(b, 1, err);
-    enum ls_rc rc = survey != NULL ? ls_layers_check(survey, b, err) : err->code;
+    json_auto_t *survey = ls_layers_survey(b, 1, err);
 
-    json_decref(survey);
-    return rc;
+    return survey != NULL ? ls_layers_check(survey, b, err) : err->code;
 }

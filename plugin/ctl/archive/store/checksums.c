@@ -79,7 +79,7 @@ static enum ls_rc digest_bytes(struct digest *d, const struct ls_folder_entry *e
 static enum ls_rc digest_entry(void *ctx, const struct ls_folder_entry *e, struct ls_error *err)
 {
     struct digest *d = ctx;
-    char *copy = d->copy != NULL ? ls_ctl_format("%s/%s", d->copy, e->relative) : NULL;
+    LS_AUTO char *copy = d->copy != NULL ? ls_ctl_format("%s/%s", d->copy, e->relative) : NULL;
     uint64_t hash = ls_hash64(e->relative, strlen(e->relative));
     enum ls_rc rc = LS_OK;
     int from = -1, to = -1;
@@ -93,26 +93,23 @@ static enum ls_rc digest_entry(void *ctx, const struct ls_folder_entry *e, struc
         rc = digest_bytes(d, e, from, to, &hash, err);
     }
     d->sum += hash;
-    json_t *name = ls_ctl_json_text(e->relative);
+    json_auto_t *name = ls_ctl_json_text(e->relative);
     json_object_set_new(d->files, json_string_value(name), json_sprintf("%016" PRIx64, hash));
-    json_decref(name);
     ls_file_close(from);
     ls_file_close(to);
-    free(copy);
     return rc;
 }
 
 /* Sets d->sum and d->files, which is for json_decref(). */
 static enum ls_rc digest_all(const struct ls_backup *b, struct digest *d, struct ls_error *err)
 {
-    char *data = ls_ctl_format("%s/data", b->dir);
+    LS_AUTO char *data = ls_ctl_format("%s/data", b->dir);
 
     d->block = ls_ctl_alloc(BLOCK_BYTES);
     d->files = json_object();
     enum ls_rc rc = ls_folder_walk(data, digest_entry, d, err);
     ls_ctl_progress_end();
     free(d->block);
-    free(data);
     return rc;
 }
 
@@ -131,7 +128,8 @@ enum ls_rc ls_digest_record(const struct ls_backup *b, struct ls_error *err)
 /* A backup of release 0.2.0 has no such list. */
 static void name_damage(const struct ls_backup *b, json_t *found)
 {
-    json_t *wanted = ls_store_read_json(b->dir, FILES, NULL), *hash;
+    json_auto_t *wanted = ls_store_read_json(b->dir, FILES, NULL);
+    json_t *hash;
     const char *name;
 
     json_object_foreach(wanted, name, hash)
@@ -147,7 +145,6 @@ static void name_damage(const struct ls_backup *b, json_t *found)
             ls_ctl_warn("%s/data/%s was added", b->dir, name);
         }
     }
-    json_decref(wanted);
 }
 
 enum ls_rc ls_digest_check(const struct ls_backup *b, const char *copy, struct ls_error *err)

@@ -7,7 +7,6 @@
 #include "plugin/ctl/cli/output.h"
 
 #include <inttypes.h>
-#include <stdlib.h>
 #include <string.h>
 
 #define DATA "data/"
@@ -39,10 +38,12 @@ static bool count_object(void *ctx, const char *name, uint64_t size)
 {
     const struct census *c = ctx;
     const char *start = name + strlen(DATA), *object = start + strcspn(start, "/");
-    char *folder = ls_ctl_format("%.*s", (int)(object - start), start);
+    LS_AUTO char *folder = ls_ctl_format("%.*s", (int)(object - start), start);
     json_t *entry = json_object_get(c->survey, folder);
-    char *part = ls_stream_part_name("/stream", (uint64_t)ls_ctl_json_number(entry, "stream", 0));
-    char *blocks = ls_stream_part_name("/blocks", (uint64_t)ls_ctl_json_number(entry, "blocks", 0));
+    LS_AUTO char *part =
+        ls_stream_part_name("/stream", (uint64_t)ls_ctl_json_number(entry, "stream", 0));
+    LS_AUTO char *blocks =
+        ls_stream_part_name("/blocks", (uint64_t)ls_ctl_json_number(entry, "blocks", 0));
 
     if (entry != NULL && strcmp(object, part) == 0) {
         add(entry, "stream", 1);
@@ -52,9 +53,6 @@ static bool count_object(void *ctx, const char *name, uint64_t size)
         add(entry, "blocks", 1);
         add(entry, "stored", size);
     }
-    free(folder);
-    free(part);
-    free(blocks);
     return strncmp(start, c->last, strlen(c->last)) <= 0;
 }
 
@@ -73,13 +71,12 @@ json_t *ls_layers_survey(const struct ls_backup *backups, size_t count, struct l
         }
     }
     /* SeaweedFS skips a whole folder if a listing starts after its name. */
-    char *after = ls_ctl_format(DATA "%s/blocks", first != NULL ? first : "");
+    LS_AUTO char *after = ls_ctl_format(DATA "%s/blocks", first != NULL ? first : "");
     if (first != NULL &&
         ls_bucket_list(backups->bucket, DATA, after, count_object, &c, err) != LS_OK) {
         json_decref(c.survey);
         c.survey = NULL;
     }
-    free(after);
     return c.survey;
 }
 
@@ -125,12 +122,11 @@ enum ls_rc ls_layers_check(const json_t *survey, const struct ls_backup *b, stru
         uint64_t found = (uint64_t)ls_ctl_json_number(entry, "stream", 0);
 
         if (found < ls_catalog_parts(b, i, "stream")) {
-            char *stem = ls_catalog_name(b, i, "stream"), *name = ls_stream_part_name(stem, found);
+            LS_AUTO char *stem = ls_catalog_name(b, i, "stream");
+            LS_AUTO char *name = ls_stream_part_name(stem, found);
 
             rc =
                 ls_error_set(err, LS_E_CORRUPT, "%s/%s is missing", ls_bucket_url(b->bucket), name);
-            free(stem);
-            free(name);
         } else {
             rc = compare(b, i, ls_ctl_json_number(entry, "stream_bytes", 0),
                          ls_ctl_json_number(layer_of(b, i), "stream_bytes", -1), err);

@@ -62,7 +62,7 @@ static void forget_pieces(struct ls_mirror *m)
 /* The report is read first, so that no listing can end before it. */
 enum ls_rc ls_mirror_refresh(struct ls_mirror *m, struct ls_error *err)
 {
-    json_t *state = ls_bucket_get_json(m->bucket, "log/state", err);
+    json_auto_t *state = ls_bucket_get_json(m->bucket, "log/state", err);
     enum ls_rc rc = state != NULL || err->code == LS_E_NOTFOUND ? LS_OK : err->code;
     int newest = 0;
 
@@ -75,7 +75,6 @@ enum ls_rc ls_mirror_refresh(struct ls_mirror *m, struct ls_error *err)
     rc = rc != LS_OK || state == NULL ? rc
                                       : ls_store_write_json(m->dir, "log/state.json", state, err);
     rc = rc != LS_OK ? rc : ls_pieces_newest_timeline(m->bucket, &newest, err);
-    json_decref(state);
     return rc != LS_OK || newest == 0 ? rc : make_folder(ls_timeline_dir(m->dir, newest), err);
 }
 
@@ -114,7 +113,7 @@ static enum ls_rc copy_entry(struct ls_mirror *m, struct ls_log_copy *copy,
     if ((rc = ls_store_check_space(m->dir, e->size, err)) != LS_OK) {
         return rc;
     }
-    char *stem = ls_piece_payload_stem(m->timeline, e);
+    LS_AUTO char *stem = ls_piece_payload_stem(m->timeline, e);
     struct ls_stream_reader large = ls_stream_open(
         m->bucket, stem, (e->size + LS_STREAM_PART_BYTES - 1) / LS_STREAM_PART_BYTES);
     origin.read = read_large;
@@ -123,7 +122,6 @@ static enum ls_rc copy_entry(struct ls_mirror *m, struct ls_log_copy *copy,
     rc = ls_log_copy_commit(copy, err);
     rc = rc != LS_OK ? rc : ls_log_copy_put(copy, &origin, e, err);
     ls_stream_close(&large);
-    free(stem);
     return rc;
 }
 
@@ -137,11 +135,10 @@ static enum ls_rc copy_piece(struct ls_mirror *m, struct ls_log_copy *copy,
     struct ls_entry e;
 
     if (rc == LS_OK && !ls_piece_open(&r, piece, id)) {
-        char *name = ls_piece_name(m->timeline, id);
+        LS_AUTO char *name = ls_piece_name(m->timeline, id);
 
         rc = ls_error_set(err, LS_E_CORRUPT, "%s/%s is corrupt, or of a newer release",
                           ls_bucket_url(m->bucket), name);
-        free(name);
     }
     if (rc == LS_OK && !r.begins_segment && m->last.end_index != 0) {
         r.segment.base.index = UINT64_MAX; /* so that the copy's segment goes on */
@@ -159,7 +156,7 @@ static enum ls_rc copy_pieces(struct ls_mirror *m, const char *dir, size_t from,
     const struct ls_piece_id *ids = m->pieces.items;
     struct ls_relay *relay = ls_relay_create(m->bucket);
     struct ls_log_copy *copy = NULL;
-    struct ls_ctl_buf piece = {0};
+    LS_AUTO_BUF struct ls_ctl_buf piece = {0};
     enum ls_rc rc = ls_log_copy_open(dir, ls_bucket_key_file(m->bucket), &copy, err);
     bool intact = rc == LS_OK;
 
@@ -184,7 +181,6 @@ static enum ls_rc copy_pieces(struct ls_mirror *m, const char *dir, size_t from,
     rc = rc != LS_OK || !intact ? rc : ls_log_copy_commit(copy, err);
     ls_log_copy_close(copy);
     ls_relay_destroy(relay);
-    ls_ctl_buf_free(&piece);
     return rc;
 }
 
@@ -269,11 +265,10 @@ static enum ls_rc find_range(struct ls_mirror *m, const struct ls_mirror_wish *w
 
 static enum ls_rc empty_directory(struct ls_mirror *m, struct ls_error *err)
 {
-    char *dir = ls_timeline_dir(m->dir, m->timeline);
+    LS_AUTO char *dir = ls_timeline_dir(m->dir, m->timeline);
     enum ls_rc rc = m->first.end_index != 0 ? ls_folder_remove(dir, true, err) : LS_OK;
 
     m->first = m->last = (struct ls_piece_id){0};
-    free(dir);
     return rc;
 }
 
@@ -327,12 +322,11 @@ enum ls_rc ls_mirror_fetch(struct ls_mirror *m, int timeline, const struct ls_mi
         return rc;
     }
     size_t next = find_next(m, first);
-    char *dir = ls_timeline_dir(m->dir, timeline);
+    LS_AUTO char *dir = ls_timeline_dir(m->dir, timeline);
     rc = next == first ? empty_directory(m, err) : LS_OK;
     m->first = m->pieces.items[first];
     rc = rc != LS_OK ? rc : make_folder(ls_timeline_dir(m->dir, timeline), err);
     rc = rc != LS_OK || next >= end ? rc : copy_pieces(m, dir, next, end, err);
-    free(dir);
     if (rc == LS_E_NOSPC) {
         return ls_error_set(err, rc,
                             "the disk of %s is too small for the archived log. Name another with "

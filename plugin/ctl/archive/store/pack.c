@@ -185,24 +185,22 @@ enum ls_rc ls_pack_take(struct ls_pack *p, const struct ls_xb_source *source,
 /* This also finds what a prune on another node has removed meanwhile. */
 static enum ls_rc check_stored(struct ls_backup *b, struct ls_error *err)
 {
-    json_t *survey = ls_layers_survey(b, 1, err);
+    json_auto_t *survey = ls_layers_survey(b, 1, err);
     enum ls_rc rc = survey != NULL ? ls_layers_check(survey, b, err) : err->code;
 
     rc = rc != LS_OK ? rc : ls_layers_check_sum(survey, b, err);
     ls_layers_record(survey, b);
-    json_decref(survey);
     return rc;
 }
 
 enum ls_rc ls_pack_finish(struct ls_pack *p, struct ls_error *err)
 {
-    char *files = ls_ctl_format("data/%s/files", p->folder);
+    LS_AUTO char *files = ls_ctl_format("data/%s/files", p->folder);
     enum ls_rc rc = ls_stream_finish(&p->stream, err);
 
     rc = rc != LS_OK ? rc : ls_stream_finish(&p->blocks, err);
     rc = rc != LS_OK ? rc : ls_relay_drain(p->relay, err);
     rc = rc != LS_OK ? rc : ls_bucket_put_json(p->backup->bucket, files, p->files, err);
-    free(files);
     json_array_append_new(p->layers, json_pack("{s:s, s:I, s:I}", "folder", p->folder, "stream",
                                                (json_int_t)p->stream.parts, "blocks",
                                                (json_int_t)p->blocks.parts));
@@ -219,13 +217,12 @@ void ls_pack_close(struct ls_pack *p, bool discard)
 
     ls_relay_destroy(p->relay);
     if (discard && p->stream.parts > 0) {
-        char *folder = ls_ctl_format("data/%s/", p->folder);
+        LS_AUTO char *folder = ls_ctl_format("data/%s/", p->folder);
         struct ls_bucket *brief = ls_bucket_clone(p->backup->bucket);
 
         ls_bucket_limit_retries(brief, 0);
         (void)ls_relay_delete_all(brief, folder, NULL, &ignored);
         ls_bucket_close(brief);
-        free(folder);
     }
     ls_stream_writer_free(&p->stream);
     ls_stream_writer_free(&p->blocks);

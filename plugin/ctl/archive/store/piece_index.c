@@ -181,8 +181,8 @@ static enum ls_rc read_chapter(struct ls_bucket *b, int timeline, const struct l
 {
     struct ls_piece_search search = {.from_index = chapter->base_index + 1,
                                      .to_index = chapter->end_index};
-    char *name = ls_piece_name(timeline, chapter);
-    struct ls_ctl_buf text = {0};
+    LS_AUTO char *name = ls_piece_name(timeline, chapter);
+    LS_AUTO_BUF struct ls_ctl_buf text = {0};
     enum ls_rc rc = ls_bucket_get(b, name, &text, err);
 
     *out = (struct ls_pieces){0};
@@ -193,8 +193,6 @@ static enum ls_rc read_chapter(struct ls_bucket *b, int timeline, const struct l
         rc = ls_pieces_gather(b, timeline, &search, out, err);
         ls_pieces_choose(out);
     }
-    ls_ctl_buf_free(&text);
-    free(name);
     return rc;
 }
 
@@ -243,13 +241,12 @@ static enum ls_rc write_chapter(struct ls_bucket *b, int timeline, const struct 
     struct ls_piece_id chapter = {.base_index = ids[0].base_index,
                                   .base_seqno = ids[0].base_seqno,
                                   .base_chain = ids[0].base_chain};
-    struct ls_ctl_buf text = {0};
+    LS_AUTO_BUF struct ls_ctl_buf text = {0};
 
     for (size_t i = 0; i < most && (i == 0 || ls_piece_follows(&ids[i - 1], &ids[i])); i++) {
-        char *name = ls_piece_name(timeline, &ids[i]);
+        LS_AUTO char *name = ls_piece_name(timeline, &ids[i]);
 
         ls_ctl_buf_add(&text, "%" PRIu64 " %s\n", ids[i].stored, name);
-        free(name);
         chapter.end_index = ids[i].end_index;
         chapter.end_seqno = ids[i].end_seqno;
         chapter.end_chain = ids[i].end_chain;
@@ -257,11 +254,8 @@ static enum ls_rc write_chapter(struct ls_bucket *b, int timeline, const struct 
             ids[i].written_s > chapter.written_s ? ids[i].written_s : chapter.written_s;
         chapter.pieces++;
     }
-    char *name = ls_piece_name(timeline, &chapter);
-    enum ls_rc rc = ls_bucket_put(b, name, text.text, text.size, NULL, err);
-    ls_ctl_buf_free(&text);
-    free(name);
-    return rc;
+    LS_AUTO char *name = ls_piece_name(timeline, &chapter);
+    return ls_bucket_put(b, name, text.text, text.size, NULL, err);
 }
 
 enum ls_rc ls_chapters_extend(struct ls_bucket *b, int timeline, bool *wrote, struct ls_error *err)
@@ -313,10 +307,9 @@ static enum ls_rc audit(struct ls_bucket *b, int timeline, const struct ls_piece
             first++;
         }
         if (first == pieces->count || !is_run_of(c, pieces->items + first, pieces->count - first)) {
-            char *name = ls_piece_name(timeline, c);
+            LS_AUTO char *name = ls_piece_name(timeline, c);
 
             rc = ls_bucket_delete(b, name, err);
-            free(name);
         }
     }
     return rc;

@@ -30,25 +30,21 @@ char *ls_piece_bound(int timeline, uint64_t index)
 
 char *ls_piece_name(int timeline, const struct ls_piece_id *id)
 {
-    char *bound = ls_piece_bound(timeline, id->end_index);
+    LS_AUTO char *bound = ls_piece_bound(timeline, id->end_index);
     bool chapter = id->pieces > 0;
-    char *name = ls_ctl_format(
+
+    return ls_ctl_format(
         "%s%s-%" PRId64 "-" CHAIN "-%" PRIu64 "-%" PRId64 "-" CHAIN "-%" PRIu32 "-%08" PRIx32,
         chapter ? CHAPTERS : "log/", bound + strlen("log/"), id->end_seqno, id->end_chain.hi,
         id->end_chain.lo, id->base_index, id->base_seqno, id->base_chain.hi, id->base_chain.lo,
         id->written_s, chapter ? id->pieces : id->writer);
-
-    free(bound);
-    return name;
 }
 
 char *ls_piece_payload_stem(int timeline, const struct ls_entry *e)
 {
-    char *bound = ls_piece_bound(timeline, e->index);
-    char *stem = ls_ctl_format("%s-payload-" CHAIN, bound, e->chain.hi, e->chain.lo);
+    LS_AUTO char *bound = ls_piece_bound(timeline, e->index);
 
-    free(bound);
-    return stem;
+    return ls_ctl_format("%s-payload-" CHAIN, bound, e->chain.hi, e->chain.lo);
 }
 
 /* Passes a number and the character after it. */
@@ -86,10 +82,8 @@ bool ls_piece_parse_name(const char *name, uint64_t stored, struct ls_piece_id *
     id->writer = (uint32_t)take_number(&at, 16);
     id->stored = stored;
     id->pieces = strncmp(name, CHAPTERS, strlen(CHAPTERS)) == 0 ? id->writer : 0;
-    char *again = ls_piece_name(timeline, id);
-    bool valid = strcmp(again, name) == 0 && id->base_index < id->end_index;
-    free(again);
-    return valid;
+    LS_AUTO char *again = ls_piece_name(timeline, id);
+    return strcmp(again, name) == 0 && id->base_index < id->end_index;
 }
 
 /* ---- the content ---- */
@@ -207,11 +201,9 @@ enum ls_rc ls_pieces_newest_timeline(struct ls_bucket *b, int *out, struct ls_er
 
 enum ls_rc ls_pieces_add_timeline(struct ls_bucket *b, int timeline, struct ls_error *err)
 {
-    char *name = ls_ctl_format(TIMELINES "%d", timeline);
-    enum ls_rc rc = ls_bucket_put(b, name, "", 0, NULL, err);
+    LS_AUTO char *name = ls_ctl_format(TIMELINES "%d", timeline);
 
-    free(name);
-    return rc;
+    return ls_bucket_put(b, name, "", 0, NULL, err);
 }
 
 struct collection {
@@ -246,14 +238,12 @@ enum ls_rc ls_pieces_gather(struct ls_bucket *b, int timeline, const struct ls_p
     struct collection c = {.pieces = p,
                            .left = search->most > 0 ? search->most : SIZE_MAX,
                            .to_index = search->to_index > 0 ? search->to_index : UINT64_MAX};
-    char *folder =
+    LS_AUTO char *folder =
         search->chapters ? ls_ctl_format(CHAPTERS "%d/", timeline) : ls_piece_folder(timeline);
-    char *after = search->from_index > 0 ? ls_piece_bound(timeline, search->from_index) : NULL;
-    enum ls_rc rc = ls_bucket_list(b, folder, after, collect, &c, err);
+    LS_AUTO char *after =
+        search->from_index > 0 ? ls_piece_bound(timeline, search->from_index) : NULL;
 
-    free(folder);
-    free(after);
-    return rc;
+    return ls_bucket_list(b, folder, after, collect, &c, err);
 }
 
 enum ls_rc ls_pieces_find_last(struct ls_bucket *b, int timeline, uint64_t from_index,
@@ -277,8 +267,8 @@ enum ls_rc ls_pieces_find_last(struct ls_bucket *b, int timeline, uint64_t from_
 enum ls_rc ls_piece_search(struct ls_bucket *b, int timeline, const struct ls_piece_id *id,
                            const struct ls_log_pos *pos, bool *out, struct ls_error *err)
 {
-    char *name = ls_piece_name(timeline, id);
-    struct ls_ctl_buf piece = {0};
+    LS_AUTO char *name = ls_piece_name(timeline, id);
+    LS_AUTO_BUF struct ls_ctl_buf piece = {0};
     struct ls_piece_reader r;
     struct ls_entry e;
     enum ls_rc rc = ls_bucket_get(b, name, &piece, err);
@@ -288,8 +278,6 @@ enum ls_rc ls_piece_search(struct ls_bucket *b, int timeline, const struct ls_pi
         }
         *out = ls_hash128_equal(r.pos.chain, pos->chain);
     }
-    ls_ctl_buf_free(&piece);
-    free(name);
     return rc == LS_E_CORRUPT || rc == LS_E_NOTFOUND ? LS_OK : rc;
 }
 

@@ -9,7 +9,6 @@
 #include "wsrep/base/text.h"
 #include "wsrep/os/file.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #define VERSION 1
@@ -190,13 +189,11 @@ enum ls_rc ls_policy_read(const char *store, struct ls_bucket *bucket,
 
 static enum ls_rc write_file(const char *store, const json_t *value, struct ls_error *err)
 {
-    char *path = ls_ctl_format("%s/" FILE_NAME, store);
-    char *model = ls_ctl_format("%s/backups", store);
+    LS_AUTO char *path = ls_ctl_format("%s/" FILE_NAME, store);
+    LS_AUTO char *model = ls_ctl_format("%s/backups", store);
     enum ls_rc rc = ls_store_write_json(store, FILE_NAME, value, err);
 
     (void)ls_folder_give(path, model, NULL); /* for the archiver; NFS may forbid it */
-    free(model);
-    free(path);
     return rc;
 }
 
@@ -226,11 +223,10 @@ static enum ls_rc list_backups(struct ls_archive *a, bool *used, struct ls_error
         *used = a->backups.count > 0;
         return rc != LS_OK || *used ? rc : ls_catalog_is_used(a->bucket, used, err);
     }
-    char *dir = ls_ctl_format("%s/backups", a->store);
+    LS_AUTO char *dir = ls_ctl_format("%s/backups", a->store);
     bool is_dir = false;
 
     *used = ls_file_is_dir(dir, &is_dir, NULL) != LS_E_NOTFOUND;
-    free(dir);
     return *used ? ls_backups_list(a->store, true, &a->backups, err) : LS_OK;
 }
 

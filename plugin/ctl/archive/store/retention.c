@@ -37,7 +37,7 @@ static int64_t *find_pauses(const struct ls_backups *backups, int64_t now_s)
  * have those between backups that were taken one right after the other. */
 static int64_t usual_pause(const int64_t *pauses, size_t count, int64_t every_s)
 {
-    int64_t *sorted = ls_ctl_alloc((count + 1) * sizeof(*sorted));
+    LS_AUTO int64_t *sorted = ls_ctl_alloc((count + 1) * sizeof(*sorted));
     int64_t usual = every_s > USUAL_MIN_S ? every_s : USUAL_MIN_S;
     size_t taken = 0;
 
@@ -50,7 +50,6 @@ static int64_t usual_pause(const int64_t *pauses, size_t count, int64_t every_s)
     if (taken >= 2 && sorted[(taken - 2) / 2] > usual) {
         usual = sorted[(taken - 2) / 2];
     }
-    free(sorted);
     return usual;
 }
 
@@ -59,7 +58,8 @@ static int64_t usual_pause(const int64_t *pauses, size_t count, int64_t every_s)
 static size_t find_start(const struct ls_backups *backups, const struct ls_retention *rule,
                          bool doubts)
 {
-    int64_t *pauses = find_pauses(backups, rule->now_s), age_s = 0;
+    LS_AUTO int64_t *pauses = find_pauses(backups, rule->now_s);
+    int64_t age_s = 0;
     int64_t usual = usual_pause(pauses, backups->count, rule->every_s);
     size_t i = backups->count;
 
@@ -72,7 +72,6 @@ static size_t find_start(const struct ls_backups *backups, const struct ls_reten
             break;
         }
     }
-    free(pauses);
     return i;
 }
 

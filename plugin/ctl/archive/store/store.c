@@ -49,21 +49,17 @@ static char *normalize(const char *store)
 
 char *ls_store_configured(void)
 {
-    char *given = NULL;
+    LS_AUTO char *given = NULL;
 
     (void)ls_ctl_option_files_read(note_setting, &given, NULL);
-    char *name = normalize(given);
-    free(given);
-    return name;
+    return normalize(given);
 }
 
 bool ls_store_is_configured(const char *store)
 {
-    char *name = ls_store_configured();
-    bool same = name != NULL && strcmp(name, store) == 0;
+    LS_AUTO char *name = ls_store_configured();
 
-    free(name);
-    return same;
+    return name != NULL && strcmp(name, store) == 0;
 }
 
 const char *ls_store_path(const char *store)
@@ -81,11 +77,9 @@ bool ls_store_is_inside(const char *store, const char *dir)
     if (path == NULL) {
         return false;
     }
-    char *parent = ls_ctl_format("%.*s/.", (int)(strrchr(path, '/') - path), path);
-    bool inside =
-        ls_file_is_below(parent, dir) || ls_file_is_same(parent, dir) || ls_file_is_same(path, dir);
-    free(parent);
-    return inside;
+    LS_AUTO char *parent = ls_ctl_format("%.*s/.", (int)(strrchr(path, '/') - path), path);
+    return ls_file_is_below(parent, dir) || ls_file_is_same(parent, dir) ||
+           ls_file_is_same(path, dir);
 }
 
 char *ls_store_choose(const struct ls_ctl_list *arguments)
@@ -102,7 +96,7 @@ char *ls_store_choose(const struct ls_ctl_list *arguments)
 
 json_t *ls_store_read_json(const char *dir, const char *name, struct ls_error *err)
 {
-    char *path = ls_ctl_format("%s/%s", dir, name), *text = NULL;
+    LS_AUTO char *path = ls_ctl_format("%s/%s", dir, name), *text = NULL;
     json_t *value = NULL;
     size_t size;
 
@@ -110,21 +104,17 @@ json_t *ls_store_read_json(const char *dir, const char *name, struct ls_error *e
         (value = json_loadb(text, size, 0, NULL)) == NULL) {
         ls_error_set(err, LS_E_CORRUPT, "%s is corrupt", path);
     }
-    free(text);
-    free(path);
     return value;
 }
 
 enum ls_rc ls_store_write_json(const char *dir, const char *name, const json_t *value,
                                struct ls_error *err)
 {
-    char *path = ls_ctl_format("%s/%s", dir, name), *text = json_dumps(value, JSON_INDENT(2));
-    enum ls_rc rc = text != NULL ? ls_file_replace(path, text, strlen(text), err)
-                                 : ls_error_set(err, LS_E_NOMEM, "no memory for %s", path);
+    LS_AUTO char *path = ls_ctl_format("%s/%s", dir, name);
+    LS_AUTO char *text = json_dumps(value, JSON_INDENT(2));
 
-    free(text);
-    free(path);
-    return rc;
+    return text != NULL ? ls_file_replace(path, text, strlen(text), err)
+                        : ls_error_set(err, LS_E_NOMEM, "no memory for %s", path);
 }
 
 static bool parse_chain(const char *text, struct ls_hash128 *out)
@@ -166,7 +156,8 @@ static enum ls_rc read_record(struct ls_backup *b, struct ls_error *err)
 
 void ls_backup_write_position(const struct ls_backup *b)
 {
-    char *chain = ls_ctl_format("%016" PRIx64 "-%016" PRIx64, b->pos.chain.hi, b->pos.chain.lo);
+    LS_AUTO char *chain =
+        ls_ctl_format("%016" PRIx64 "-%016" PRIx64, b->pos.chain.hi, b->pos.chain.lo);
 
     json_object_update_new(
         b->record, json_pack("{s:i, s:I, s:I, s:s, s:I, s:I, s:I}", "version", LS_BACKUP_VERSION,
@@ -174,7 +165,6 @@ void ls_backup_write_position(const struct ls_backup *b)
                              "chain", chain, "log_after", (json_int_t)b->log_after, "exact_from",
                              (json_int_t)b->exact_from, "finished", (json_int_t)b->finished_s));
     json_object_set_new(b->record, "order", json_integer(b->order));
-    free(chain);
 }
 
 static char *name_of(int64_t began_s)
@@ -285,7 +275,7 @@ void ls_backups_name_next(const struct ls_backups *list, struct ls_backup *b)
 enum ls_rc ls_backups_list(const char *store, bool unusable_too, struct ls_backups *out,
                            struct ls_error *err)
 {
-    char *dir = ls_ctl_format("%s/backups", store);
+    LS_AUTO char *dir = ls_ctl_format("%s/backups", store);
     struct ls_file_list list = {0};
     enum ls_rc rc = ls_file_list_dir(dir, "", "Z", &list, err);
     bool has_objects = false;
@@ -325,7 +315,6 @@ enum ls_rc ls_backups_list(const char *store, bool unusable_too, struct ls_backu
     }
     ls_backups_sort(out);
     ls_file_list_free(&list);
-    free(dir);
     return rc;
 }
 
@@ -385,7 +374,7 @@ enum ls_rc ls_store_make_folder(const char *path, const char *datadir, struct ls
 
 enum ls_rc ls_store_lock(const char *store, const char *part, int *fd, struct ls_error *err)
 {
-    char *path = ls_ctl_format("%s/%s/lock", store, part);
+    LS_AUTO char *path = ls_ctl_format("%s/%s/lock", store, part);
     enum ls_rc rc = ls_file_open(path, LS_FILE_WRITE | LS_FILE_CREATE, fd, err);
 
     if (rc == LS_OK && (rc = ls_file_lock(*fd, path, err)) != LS_OK) {
@@ -395,7 +384,6 @@ enum ls_rc ls_store_lock(const char *store, const char *part, int *fd, struct ls
     if (rc == LS_E_BUSY) {
         ls_error_set(err, rc, "another lockstepctl is writing to %s/%s", store, part);
     }
-    free(path);
     return rc;
 }
 
@@ -416,7 +404,8 @@ char *ls_store_read_tail(const char *path, size_t most)
 
 void ls_store_show_output(const char *path)
 {
-    char *text = ls_store_read_tail(path, OUTPUT_BYTES_SHOWN), *cursor = text, *line;
+    LS_AUTO char *text = ls_store_read_tail(path, OUTPUT_BYTES_SHOWN);
+    char *cursor = text, *line;
 
     for (bool cut = strlen(text) == OUTPUT_BYTES_SHOWN; (line = ls_text_next_line(&cursor)) != NULL;
          cut = false) {
@@ -425,5 +414,4 @@ void ls_store_show_output(const char *path)
             ls_ctl_warn("| %s", line);
         }
     }
-    free(text);
 }

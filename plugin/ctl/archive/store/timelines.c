@@ -12,7 +12,8 @@
 
 int ls_timeline_newest(const char *dir)
 {
-    char *logs = ls_ctl_format("%s/log", dir), *end;
+    LS_AUTO char *logs = ls_ctl_format("%s/log", dir);
+    char *end;
     struct ls_file_list list = {0};
     long newest = 0;
 
@@ -23,7 +24,6 @@ int ls_timeline_newest(const char *dir)
         newest = *end == '\0' && number > newest && number < TIMELINES_MAX ? number : newest;
     }
     ls_file_list_free(&list);
-    free(logs);
     return (int)newest;
 }
 
@@ -34,21 +34,18 @@ char *ls_timeline_dir(const char *dir, int number)
 
 int64_t ls_timeline_reported_end(const char *dir, int number)
 {
-    json_t *state = ls_store_read_json(dir, "log/state.json", NULL);
-    int64_t seqno = ls_ctl_json_number(state, "timeline", 0) == number
-                        ? ls_ctl_json_number(state, "seqno", 0)
-                        : 0;
+    json_auto_t *state = ls_store_read_json(dir, "log/state.json", NULL);
 
-    json_decref(state);
-    return seqno;
+    return ls_ctl_json_number(state, "timeline", 0) == number
+               ? ls_ctl_json_number(state, "seqno", 0)
+               : 0;
 }
 
 enum ls_rc ls_timeline_check_newest(const char *dir, struct ls_error *err)
 {
-    json_t *state = ls_store_read_json(dir, "log/state.json", NULL);
+    json_auto_t *state = ls_store_read_json(dir, "log/state.json", NULL);
     int64_t number = ls_ctl_json_number(state, "timeline", 0);
 
-    json_decref(state);
     return number <= ls_timeline_newest(dir)
                ? LS_OK
                : ls_error_set(err, LS_E_CORRUPT,

@@ -130,16 +130,14 @@ static enum ls_rc take_payload(struct unpack *u, const struct ls_xb_chunk *c, bo
 
 static enum ls_rc move_file(struct unpack *u, const struct ls_xb_chunk *c, struct ls_error *err)
 {
-    char *from = ls_ctl_format("%s/%s", u->dir, c->path);
-    char *to = ls_ctl_format("%s/%s", u->dir, c->new_path);
+    LS_AUTO char *from = ls_ctl_format("%s/%s", u->dir, c->path);
+    LS_AUTO char *to = ls_ctl_format("%s/%s", u->dir, c->new_path);
     enum ls_rc rc = c->type == LS_XB_RENAME ? make_parents(u, to, err) : ls_file_unlink(from, err);
 
     close_file(u);
     if (rc == LS_OK && c->type == LS_XB_RENAME) {
         rc = ls_file_rename(from, to, err);
     }
-    free(from);
-    free(to);
     /* mariabackup asks for every file that an engine's table may have. */
     return rc == LS_E_NOTFOUND ? LS_OK : rc;
 }
@@ -160,7 +158,7 @@ static enum ls_rc take_chunk(struct unpack *u, const struct ls_xb_chunk *c, stru
 
 static enum ls_rc take_layer(struct unpack *u, struct ls_error *err)
 {
-    char *stem = ls_catalog_name(u->backup, u->layer, "stream");
+    LS_AUTO char *stem = ls_catalog_name(u->backup, u->layer, "stream");
     struct ls_xb_chunk chunk;
     enum ls_rc rc;
 
@@ -173,7 +171,6 @@ static enum ls_rc take_layer(struct unpack *u, struct ls_error *err)
         }
     }
     ls_stream_close(&u->stream);
-    free(stem);
     return rc == LS_E_NOTFOUND ? LS_OK : rc;
 }
 
@@ -211,7 +208,7 @@ static enum ls_rc finish_file(struct unpack *u, const char *name, const json_t *
 
 enum ls_rc ls_unpack(const struct ls_backup *b, const char *dir, struct ls_error *err)
 {
-    struct unpack *u = ls_ctl_alloc(sizeof(*u));
+    LS_AUTO struct unpack *u = ls_ctl_alloc(sizeof(*u));
     const char *name;
     json_t *file;
 
@@ -233,6 +230,5 @@ enum ls_rc ls_unpack(const struct ls_backup *b, const char *dir, struct ls_error
     }
     close_file(u);
     json_decref(u->files);
-    free(u);
     return rc;
 }

@@ -22,7 +22,6 @@
 #include "plugin/ctl/os/host.h"
 #include "wsrep/base/text.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #define KEY_FILE LS_SETUP_NODE_TLS_DIR "/" LS_TLS_KEY
@@ -109,7 +108,8 @@ static enum ls_ctl_exit check_control(const struct ls_ctl_node *n)
 
 static void find_address(const struct ls_ctl_node *n, struct ls_address *out)
 {
-    json_t *members = ls_ctl_members(n), *member;
+    json_auto_t *members = ls_ctl_members(n);
+    json_t *member;
     size_t i;
 
     json_array_foreach(members, i, member)
@@ -119,7 +119,6 @@ static void find_address(const struct ls_ctl_node *n, struct ls_address *out)
                                            out, NULL);
         }
     }
-    json_decref(members);
 }
 
 /* The names go into certificates, invitations and the files of other machines. */
@@ -174,9 +173,8 @@ static enum ls_ctl_exit prepare(struct adoption *a)
         return code;
     }
     bool alone = ls_ctl_status_number(n, "wsrep_cluster_size", 0) == 1 && a->trust.missing == 0;
-    char *tls_options = ls_adopt_tls_options(&a->tls, alone);
+    LS_AUTO char *tls_options = ls_adopt_tls_options(&a->tls, alone);
     code = ls_adopt_file_compose(&a->file, n, &a->member, tls_options);
-    free(tls_options);
     return code;
 }
 
@@ -187,7 +185,7 @@ static enum ls_ctl_exit prepare(struct adoption *a)
 static enum ls_rc create_accounts(struct adoption *a, struct ls_error *err)
 {
     struct ls_ctl_node *n = a->n;
-    char *granted =
+    LS_AUTO char *granted =
         ls_ctl_value(n, "SELECT 1 FROM information_schema.USER_PRIVILEGES WHERE GRANTEE "
                         "LIKE \"'" LS_CTL_ADMIN_USER "'@%%\" AND PRIVILEGE_TYPE = 'SUPER'");
     int64_t timeout_us = n->timeout_us;
@@ -201,7 +199,6 @@ static enum ls_rc create_accounts(struct adoption *a, struct ls_error *err)
     }
     rc = rc != LS_OK ? rc : ls_setup_server_add_sst_account(n, err);
     n->timeout_us = timeout_us;
-    free(granted);
     return rc;
 }
 
@@ -221,7 +218,7 @@ static enum ls_ctl_exit restart(struct adoption *a, bool writes)
 /* False: return *code. The plan ends with whether the cluster can spare the node now. */
 static bool go_ahead(struct adoption *a, enum ls_ctl_exit *code)
 {
-    char *why = force || a->n->mysql == NULL ? NULL : ls_restart_obstacle(a->n);
+    LS_AUTO char *why = force || a->n->mysql == NULL ? NULL : ls_restart_obstacle(a->n);
     bool waits = why != NULL && !ls_ctl_common.dry_run &&
                  ls_ctl_status_number(a->n, "lockstep_expected_size", 0) > 1;
 
@@ -230,7 +227,6 @@ static bool go_ahead(struct adoption *a, enum ls_ctl_exit *code)
                             "Not restarting %s: %s. To restart it all the same, add --force",
                             a->n->name, why);
     }
-    free(why);
     a->changed = true;
     return *code == LS_CTL_OK && ls_setup_go_ahead(code);
 }
@@ -255,30 +251,26 @@ static enum ls_ctl_exit begin(struct adoption *a)
     if (!go_ahead(a, &code)) {
         return code;
     }
-    char *user = ls_setup_server_user();
+    LS_AUTO char *user = ls_setup_server_user();
     enum ls_rc rc = create_accounts(a, &err);
     rc = rc != LS_OK ? rc : ls_host_make_dir("/etc/mysql", 0755, NULL, &err);
     rc = rc != LS_OK ? rc : ls_adopt_tls_write(&a->tls, m, LS_SETUP_NODE_TLS_DIR, user, &err);
-    free(user);
     return rc != LS_OK ? ls_setup_failed(&err) : restart(a, true);
 }
 
 static bool runs_with_file(const struct ls_ctl_node *n)
 {
-    char *key = ls_ctl_provider_option(n, "socket.ssl_key");
-    bool ours = key != NULL && strcmp(key, KEY_FILE) == 0;
+    LS_AUTO char *key = ls_ctl_provider_option(n, "socket.ssl_key");
 
-    free(key);
-    return ours;
+    return key != NULL && strcmp(key, KEY_FILE) == 0;
 }
 
 /* The operator may have edited the file of `init` or `join`, for certificates of their own. */
 static enum ls_ctl_exit check_own_file(const struct adoption *a)
 {
-    char *text = ls_ctl_tls_read(NULL, ls_setup_settings_path(), NULL);
+    LS_AUTO char *text = ls_ctl_tls_read(NULL, ls_setup_settings_path(), NULL);
     bool ours = text == NULL || strstr(text, KEY_FILE) != NULL;
 
-    free(text);
     return ours ? ls_setup_check_same(&a->member, ls_setup_settings_path())
                 : ls_ctl_fail(LS_CTL_REFUSED,
                               "%s no longer names " KEY_FILE ", and nothing was changed. To adopt "
@@ -386,13 +378,12 @@ static enum ls_ctl_exit settle(struct adoption *a)
 
     while (!refresh(a) || !has_settled(a)) {
         if (!ls_wait_again(&wait)) {
-            char *advice = ls_setup_log_advice("mariadb");
+            LS_AUTO char *advice = ls_setup_log_advice("mariadb");
 
             ls_error_set(&err, wait.end,
                          "The node has not reached all others with its new certificate. %s, and "
                          "compare the clocks of the machines",
                          advice);
-            free(advice);
             return ls_setup_failed(&err);
         }
     }
@@ -402,7 +393,7 @@ static enum ls_ctl_exit settle(struct adoption *a)
 
 static void report(const struct adoption *a)
 {
-    char *names = ls_adopt_tls_remaining(a->n);
+    LS_AUTO char *names = ls_adopt_tls_remaining(a->n);
 
     ls_ctl_say(LS_CTL_GOOD, "%s is adopted%s.", a->member.name, a->changed ? "" : " already");
     ls_setup_server_show_page(a->n, &a->member);
@@ -417,12 +408,11 @@ static void report(const struct adoption *a)
             LS_CTL_GOOD,
             "All members are adopted. To add a node, run 'lockstepctl invite' on any of them.");
     }
-    free(names);
 }
 
 static enum ls_ctl_exit adopt_node(const struct ls_setup_settings *s)
 {
-    struct adoption *a = ls_ctl_alloc(sizeof(*a));
+    LS_AUTO struct adoption *a = ls_ctl_alloc(sizeof(*a));
     enum ls_ctl_exit code = LS_CTL_USAGE;
 
     a->member = s->member;
@@ -443,7 +433,6 @@ static enum ls_ctl_exit adopt_node(const struct ls_setup_settings *s)
     ls_adopt_file_free(&a->file);
     ls_adopt_tls_free(&a->tls);
     ls_ctl_node_free(a->n);
-    free(a);
     return code;
 }
 

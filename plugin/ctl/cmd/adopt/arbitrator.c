@@ -69,8 +69,8 @@ static void add_line(struct ls_ctl_buf *b, const char *name, const char *value)
 static char *compose(const struct running *r, const struct ls_setup_member *m,
                      const struct ls_adopt_tls *tls)
 {
-    char *kept = ls_setup_settings_keep_options(argument(r, "-o"));
-    char *own = ls_adopt_tls_options(tls, false);
+    LS_AUTO char *kept = ls_setup_settings_keep_options(argument(r, "-o"));
+    LS_AUTO char *own = ls_adopt_tls_options(tls, false);
     struct ls_ctl_buf b = {0};
 
     ls_ctl_buf_add(&b, LS_SETUP_GARB_HEADING
@@ -84,20 +84,17 @@ static char *compose(const struct running *r, const struct ls_setup_member *m,
     add_quoted(&b, kept);
     add_quoted(&b, own);
     ls_ctl_buf_add(&b, LS_SETUP_GARB_TLS_OPTIONS "\"\n");
-    free(own);
-    free(kept);
     return b.text;
 }
 
 static enum ls_ctl_exit describe(const struct running *r, struct ls_setup_member *m)
 {
-    char *settings = ls_ctl_tls_read(NULL, LS_SETUP_GARB_FILE, NULL);
+    LS_AUTO char *settings = ls_ctl_tls_read(NULL, LS_SETUP_GARB_FILE, NULL);
     const char *group = argument(r, "-g"), *name = argument(r, "-n");
     bool ours = settings != NULL && ls_setup_is_cluster_name(group) &&
                 strstr(settings, group) != NULL &&
                 strncmp(argument(r, "-a"), "gcomm://", strlen("gcomm://")) == 0;
 
-    free(settings);
     if (!ours) {
         return ls_ctl_fail(LS_CTL_REFUSED,
                            "No arbitrator runs with the settings of " LS_SETUP_GARB_FILE
@@ -175,11 +172,10 @@ static enum ls_rc start(bool runs, struct ls_setup_trust *trust, struct ls_error
 static enum ls_rc write_files(const struct ls_setup_member *m, const struct ls_adopt_tls *tls,
                               const char *settings, struct ls_error *err)
 {
-    char *former = ls_ctl_tls_read(NULL, LS_SETUP_GARB_FILE, err);
+    LS_AUTO char *former = ls_ctl_tls_read(NULL, LS_SETUP_GARB_FILE, err);
     enum ls_rc rc =
         former != NULL ? ls_host_put_file(FORMER_FILE, 0644, NULL, former, err) : err->code;
 
-    free(former);
     rc = rc != LS_OK ? rc : ls_adopt_tls_write(tls, m, LS_SETUP_GARB_TLS_DIR, NULL, err);
     return rc != LS_OK ? rc : ls_setup_arbitrator_write(settings, err);
 }
@@ -187,7 +183,7 @@ static enum ls_rc write_files(const struct ls_setup_member *m, const struct ls_a
 /* False: return *code. */
 static bool begin(const struct running *r, struct ls_setup_member *m, enum ls_ctl_exit *code)
 {
-    char *root = ls_ctl_format("/proc/%d/root", r->pid), *settings = NULL;
+    LS_AUTO char *root = ls_ctl_format("/proc/%d/root", r->pid), *settings = NULL;
     struct ls_adopt_tls tls = {0};
     struct ls_error err;
     bool go = false;
@@ -210,8 +206,6 @@ static bool begin(const struct running *r, struct ls_setup_member *m, enum ls_ct
         go = false;
     }
     ls_adopt_tls_free(&tls);
-    free(settings);
-    free(root);
     return go;
 }
 
@@ -242,7 +236,7 @@ static enum ls_ctl_exit finish(const struct running *r, struct ls_setup_trust *t
 
 enum ls_ctl_exit ls_adopt_arbitrator(void)
 {
-    struct ls_setup_trust *trust = ls_ctl_alloc(sizeof(*trust));
+    LS_AUTO struct ls_setup_trust *trust = ls_ctl_alloc(sizeof(*trust));
     struct ls_setup_member m = {0};
     enum ls_ctl_exit code = LS_CTL_OK;
     struct running r = {0};
@@ -273,6 +267,5 @@ enum ls_ctl_exit ls_adopt_arbitrator(void)
         ls_setup_print_result(&m, LS_SETUP_GARB_FILE, changed);
     }
     json_decref(r.arguments);
-    free(trust);
     return code;
 }

@@ -59,16 +59,14 @@ static void add_script_group(struct ls_ctl_buf *b, const struct ls_setup_member 
 static char *cluster_address(const struct ls_ctl_node *n)
 {
     char *text = ls_ctl_server_setting("wsrep-cluster-address");
-    struct ls_cluster_url *url = ls_ctl_alloc(sizeof(*url));
-    struct ls_ctl_buf peers = {0};
+    LS_AUTO struct ls_cluster_url *url = ls_ctl_alloc(sizeof(*url));
+    LS_AUTO_BUF struct ls_ctl_buf peers = {0};
 
     if (text == NULL || ls_cluster_url_parse(text, url, NULL) != LS_OK || url->count == 0) {
         ls_setup_peers_add_members(&peers, n);
         free(text);
         text = ls_ctl_format("gcomm://%s", ls_ctl_buf_text(&peers));
     }
-    ls_ctl_buf_free(&peers);
-    free(url);
     return text;
 }
 
@@ -81,7 +79,7 @@ static bool has_endpoint(const struct ls_ctl_node *n)
 static char *compose(const struct ls_ctl_node *n, const struct ls_setup_member *m,
                      const char *tls_options)
 {
-    char *address = cluster_address(n);
+    LS_AUTO char *address = cluster_address(n);
     struct ls_ctl_buf b = {0};
 
     ls_setup_settings_add_heading(&b);
@@ -93,7 +91,6 @@ static char *compose(const struct ls_ctl_node *n, const struct ls_setup_member *
         ls_setup_settings_add_sst(&b, m);
     }
     ls_setup_settings_add_access(&b, m, !n->has_plugin);
-    free(address);
     return b.text;
 }
 
@@ -110,7 +107,8 @@ static void note_tls_variable(const struct ls_ctl_setting *s, void *ctx)
 /* A line that loads plugins may load that of the encryption keys, so it is left to the operator. */
 static enum ls_ctl_exit find_overrides(struct ls_adopt_file *f)
 {
-    json_t *lines = json_array(), *line;
+    json_auto_t *lines = json_array();
+    json_t *line;
     enum ls_ctl_exit code = ls_setup_effect_find_overrides(f->text, lines);
     size_t i;
 
@@ -128,7 +126,6 @@ static enum ls_ctl_exit find_overrides(struct ls_adopt_file *f)
         ls_migrate_edits_comment_out(&f->overrides, &s);
     }
     (void)ls_ctl_option_files_read(note_tls_variable, &f->overrides, NULL);
-    json_decref(lines);
     return code;
 }
 
@@ -143,12 +140,11 @@ enum ls_ctl_exit ls_adopt_file_compose(struct ls_adopt_file *f, const struct ls_
         return code;
     }
     f->text = compose(n, m, tls_options);
-    json_t *lines = json_array();
+    json_auto_t *lines = json_array();
     code = ls_setup_effect_find_overrides(f->text, lines);
     if (json_array_size(lines) > 0) {
         ls_setup_place_last();
     }
-    json_decref(lines);
     return code != LS_CTL_OK ? code : find_overrides(f);
 }
 

@@ -16,7 +16,6 @@
 #include "wsrep/os/clock.h"
 
 #include <inttypes.h>
-#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
@@ -204,12 +203,11 @@ static bool begin_copy(struct alter *a)
         return false;
     }
     a->began = true;
-    char *definition = ls_alter_definition(r, r->table);
+    LS_AUTO char *definition = ls_alter_definition(r, r->table);
     bool ok =
         definition != NULL && (strcmp(definition, a->plan.original.definition) == 0 ||
                                ls_alter_stop(r, LS_ALTER_IMPOSSIBLE,
                                              "another statement has altered the table meanwhile"));
-    free(definition);
     a->job.phase = LS_ALTER_SETUP;
     return ok && ls_alter_shadow_create(&a->copy);
 }
@@ -250,7 +248,7 @@ static void add_names(struct ls_ctl_buf *out, const json_t *tables, size_t from,
 static void print_fence(const struct ls_alter_related *related)
 {
     size_t count = json_array_size(related->affected);
-    struct ls_ctl_buf text = {0};
+    LS_AUTO_BUF struct ls_ctl_buf text = {0};
 
     add_names(&text, related->affected, 0, related->fenced);
     ls_ctl_buf_add(&text, " wait or get a deadlock error (1213). So do writes ");
@@ -263,7 +261,6 @@ static void print_fence(const struct ls_alter_related *related)
                "Method: fenced. Until it ends, writes to %swhose triggers write to them. Reads, "
                "and all other writes, go on",
                text.text);
-    ls_ctl_buf_free(&text);
 }
 
 static void print_local_plan(const struct alter *a)
@@ -343,14 +340,13 @@ static bool take_over_local(struct alter *a, const struct ls_alter_open *open)
 
 static bool would_strand_node(const struct ls_alter_run *r)
 {
-    json_t *missing = ls_ctl_missing(&r->cluster);
+    json_auto_t *missing = ls_ctl_missing(&r->cluster);
     int64_t format = ls_alter_format(r->node);
     bool found = false;
 
     for (size_t i = 0; i < json_array_size(missing); i++) {
         found = found || !ls_ctl_member_is(json_array_get(missing, i), "arbitrator");
     }
-    json_decref(missing);
     return found && format > 0 && format < LS_ALTER_FORMAT_SETTLES;
 }
 
@@ -653,7 +649,7 @@ static enum ls_ctl_exit read_arguments(struct alter *a, const struct ls_ctl_list
 
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
-    struct alter *a = ls_ctl_alloc(sizeof(*a));
+    LS_AUTO struct alter *a = ls_ctl_alloc(sizeof(*a));
     struct ls_alter_run *r = &a->run;
     enum ls_ctl_exit code = read_arguments(a, arguments);
 
@@ -679,7 +675,6 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     ls_alter_local_free(&a->local);
     ls_alter_plan_free(&a->plan);
     ls_alter_run_free(r);
-    free(a);
     return code;
 }
 

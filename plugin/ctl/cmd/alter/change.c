@@ -102,9 +102,8 @@ static void take_name(struct span *s, json_t *names)
     while (s->at < s->end && (last == NULL || take(s, ".")) && s->at < s->end) {
         last = s->at++;
     }
-    char *name = last != NULL ? name_of(last) : NULL;
+    LS_AUTO char *name = last != NULL ? name_of(last) : NULL;
     json_array_append_new(names, ls_ctl_json_text(name != NULL ? name : ""));
-    free(name);
 }
 
 static bool drops_column(struct span *s)
@@ -148,19 +147,17 @@ static bool adds_foreign_key(struct span s)
 
 static void note_parent(struct span s, struct ls_alter_change *c)
 {
-    json_t *names = json_array();
+    json_auto_t *names = json_array();
 
     s.at = find(s, "REFERENCES", false);
     for (bool more = take(&s, "REFERENCES"); more && s.at < s.end; more = take(&s, ".")) {
-        char *name = name_of(s.at);
+        LS_AUTO char *name = name_of(s.at);
         json_array_append_new(names, ls_ctl_json_text(name));
-        free(name);
         s.at++;
     }
     if (json_array_size(names) > 0) {
         json_array_append(c->parents, names);
     }
-    json_decref(names);
 }
 
 static void note_foreign_key(struct span s, struct ls_alter_change *c)
@@ -321,8 +318,8 @@ static const char *check_whole(struct span s)
 enum ls_alter_reading ls_alter_change_read(const char *text, struct ls_alter_change *c,
                                            const char **why)
 {
-    char *copy = ls_ctl_format("%s", text);
-    struct token *tokens = ls_ctl_alloc((strlen(text) + 1) * sizeof(*tokens));
+    LS_AUTO char *copy = ls_ctl_format("%s", text);
+    LS_AUTO struct token *tokens = ls_ctl_alloc((strlen(text) + 1) * sizeof(*tokens));
     enum ls_alter_reading reading = LS_ALTER_INVALID;
     size_t count = 0;
 
@@ -336,8 +333,6 @@ enum ls_alter_reading ls_alter_change_read(const char *text, struct ls_alter_cha
     if (*why == NULL && (*why = check_whole(all)) == NULL) {
         reading = read_clauses(all, c, why);
     }
-    free(tokens);
-    free(copy);
     return reading;
 }
 

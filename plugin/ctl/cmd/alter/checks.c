@@ -7,7 +7,6 @@
 #include "wsrep/os/file.h"
 
 #include <inttypes.h>
-#include <stdlib.h>
 #include <string.h>
 
 /* Twice the free space at which a node disconnects itself. */
@@ -28,10 +27,9 @@ static int64_t free_bytes(struct ls_ctl_node *n)
     if (n->mysql == NULL) {
         return -1;
     }
-    json_t *rows =
+    json_auto_t *rows =
         ls_ctl_rows(n, "SHOW GLOBAL STATUS LIKE 'lockstep\\_data\\_disk\\_free\\_bytes'");
     found = ls_ctl_json_number(json_array_get(rows, 0), "Value", -1);
-    json_decref(rows);
     if (found < 0 && n->address[0] == '/' &&
         ls_file_free_bytes(ls_ctl_variable(n, "datadir"), &bytes, NULL) == LS_OK) {
         found = (int64_t)bytes;
@@ -70,14 +68,14 @@ static bool check_space(struct ls_alter_run *r, struct ls_ctl_node *n, int64_t n
 
 static bool check_replica(struct ls_alter_run *r, struct ls_ctl_node *n)
 {
-    char *running = ls_ctl_value(n, "SELECT VARIABLE_VALUE FROM information_schema.GLOBAL_STATUS "
-                                    "WHERE VARIABLE_NAME = 'SLAVES_RUNNING'");
+    LS_AUTO char *running =
+        ls_ctl_value(n, "SELECT VARIABLE_VALUE FROM information_schema.GLOBAL_STATUS "
+                        "WHERE VARIABLE_NAME = 'SLAVES_RUNNING'");
 
     if (running == NULL) {
         return ls_alter_failed_on(r, n, "look for running replicas");
     }
     bool replicates = strcmp(running, "0") != 0;
-    free(running);
     return !replicates ||
            ls_alter_stop(r, LS_ALTER_REFUSED,
                          "%s is a replica of another server, whose writes could be neither copied "
@@ -88,7 +86,7 @@ static bool check_replica(struct ls_alter_run *r, struct ls_ctl_node *n)
 
 static bool check_unseen(struct ls_alter_run *r, int64_t needed)
 {
-    char *replica = ls_alter_nodes_unseen_replica(r);
+    LS_AUTO char *replica = ls_alter_nodes_unseen_replica(r);
     bool ok =
         replica == NULL ||
         ls_alter_stop(r, LS_ALTER_REFUSED,
@@ -101,7 +99,6 @@ static bool check_unseen(struct ls_alter_run *r, int64_t needed)
                     "disk space",
                     ls_ctl_bytes(needed).text);
     }
-    free(replica);
     return ok;
 }
 
@@ -161,20 +158,19 @@ static bool add_part(struct ls_ctl_buf *sql, const struct ls_alter_part *part)
 
 static bool check_unique(struct ls_alter_run *r, const struct ls_alter_key *key)
 {
-    struct ls_ctl_buf shown = {0}, group = {0}, known = {0};
+    LS_AUTO_BUF struct ls_ctl_buf shown = {0}, group = {0}, known = {0};
     bool decidable = true, ok = true;
 
     for (size_t i = 0; i < key->count; i++) {
-        struct ls_ctl_buf value = {0};
+        LS_AUTO_BUF struct ls_ctl_buf value = {0};
         decidable = add_part(&value, &key->parts[i]) && decidable;
         ls_ctl_buf_add(&shown, ", CONVERT(%s USING utf8mb4)", value.text);
         ls_ctl_buf_add(&group, "%s%s", i > 0 ? ", " : "", value.text);
         ls_ctl_buf_add(&known, "%s%s IS NOT NULL", i > 0 ? " AND " : "", value.text);
-        ls_ctl_buf_free(&value);
     }
     if (decidable) {
         ls_ctl_say(LS_CTL_PLAIN, "Looking for duplicates under the unique key %s", key->name);
-        json_t *rows =
+        json_auto_t *rows =
             ls_alter_rows(r, "look for duplicates",
                           "SELECT COUNT(*) AS lockstep_n, LEFT(CONCAT_WS('-'%s), 100) AS "
                           "lockstep_value FROM `%s`.`%s` WHERE %s GROUP BY %s "
@@ -189,11 +185,7 @@ static bool check_unique(struct ls_alter_run *r, const struct ls_alter_key *key)
                   "first, or add a key that is not unique",
                   ls_ctl_json_get(row, "lockstep_n"), ls_ctl_json_get(row, "lockstep_value"),
                   key->name));
-        json_decref(rows);
     }
-    ls_ctl_buf_free(&shown);
-    ls_ctl_buf_free(&group);
-    ls_ctl_buf_free(&known);
     return ok;
 }
 

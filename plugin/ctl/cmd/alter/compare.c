@@ -38,7 +38,7 @@ static void add_equality(struct ls_ctl_buf *sql, const struct ls_alter_run *r,
 static bool count_unequal(struct ls_alter_copy *c, const struct ls_alter_walk *w, int64_t *count)
 {
     const struct ls_alter_table *t = &c->plan->changed;
-    struct ls_ctl_buf sql = {0};
+    LS_AUTO_BUF struct ls_ctl_buf sql = {0};
 
     ls_alter_add_uncopied(&sql, c, w);
     for (size_t i = 0; i < t->column_count; i++) {
@@ -46,9 +46,7 @@ static bool count_unequal(struct ls_alter_copy *c, const struct ls_alter_walk *w
             add_equality(&sql, c->run, &t->columns[i]);
         }
     }
-    bool ok = ls_alter_number(c->run, count, WHAT, "SELECT COUNT(*) AS n%s)", sql.text);
-    ls_ctl_buf_free(&sql);
-    return ok;
+    return ls_alter_number(c->run, count, WHAT, "SELECT COUNT(*) AS n%s)", sql.text);
 }
 
 static bool compare_chunk(struct ls_alter_copy *c, const struct ls_alter_walk *w)
@@ -85,19 +83,17 @@ bool ls_alter_compare_rows(struct ls_alter_copy *c)
 bool ls_alter_compare_counts(struct ls_alter_copy *c)
 {
     struct ls_alter_run *r = c->run;
-    json_t *rows = ls_alter_rows(r, WHAT,
-                                 "SELECT (SELECT COUNT(*) FROM `%s`.`%s`) AS original, "
-                                 "(SELECT COUNT(*) FROM `%s`.`%s`) AS shadow",
-                                 r->db, r->table, r->db, r->names.shadow);
+    json_auto_t *rows = ls_alter_rows(r, WHAT,
+                                      "SELECT (SELECT COUNT(*) FROM `%s`.`%s`) AS original, "
+                                      "(SELECT COUNT(*) FROM `%s`.`%s`) AS shadow",
+                                      r->db, r->table, r->db, r->names.shadow);
     const json_t *row = json_array_get(rows, 0);
     int64_t copies = ls_ctl_json_number(row, "shadow", -1);
 
     c->compared = ls_ctl_json_number(row, "original", 0);
-    bool ok = rows != NULL &&
-              (copies == c->compared ||
-               ls_alter_stop(r, LS_ALTER_IMPOSSIBLE,
-                             "the table has %" PRId64 " rows, and its copy %" PRId64 ". " CAUSES,
-                             c->compared, copies));
-    json_decref(rows);
-    return ok;
+    return rows != NULL &&
+           (copies == c->compared ||
+            ls_alter_stop(r, LS_ALTER_IMPOSSIBLE,
+                          "the table has %" PRId64 " rows, and its copy %" PRId64 ". " CAUSES,
+                          c->compared, copies));
 }

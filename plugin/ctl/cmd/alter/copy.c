@@ -11,7 +11,6 @@
 #include "plugin/ctl/cmd/alter/triggers.h"
 #include "wsrep/os/clock.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #define FIRST_ROWS 64
@@ -26,20 +25,18 @@
 static bool is_defined_as(struct ls_alter_run *r, const char *name, const char *wanted,
                           const char *role)
 {
-    char *definition = ls_alter_definition(r, name);
-    bool ok = definition != NULL &&
-              (strcmp(definition, wanted) == 0 ||
-               ls_alter_stop(r, LS_ALTER_IMPOSSIBLE, "another statement has %s the %s meanwhile",
-                             definition[0] == '\0' ? "dropped or renamed" : "altered", role));
+    LS_AUTO char *definition = ls_alter_definition(r, name);
 
-    free(definition);
-    return ok;
+    return definition != NULL &&
+           (strcmp(definition, wanted) == 0 ||
+            ls_alter_stop(r, LS_ALTER_IMPOSSIBLE, "another statement has %s the %s meanwhile",
+                          definition[0] == '\0' ? "dropped or renamed" : "altered", role));
 }
 
 bool ls_alter_is_unchanged(struct ls_alter_copy *c, const char *name)
 {
     struct ls_alter_run *r = c->run;
-    char *other = NULL;
+    LS_AUTO char *other = NULL;
     int ours = 0;
     bool ok = is_defined_as(r, name, c->plan->original.definition, "table") &&
               ls_alter_triggers(r, name, &ours, &other);
@@ -49,7 +46,6 @@ bool ls_alter_is_unchanged(struct ls_alter_copy *c, const char *name)
                            "another statement has %s a trigger of the table meanwhile",
                            other != NULL ? "created" : "dropped");
     }
-    free(other);
     return ok;
 }
 
@@ -155,21 +151,20 @@ void ls_alter_add_uncopied(struct ls_ctl_buf *sql, const struct ls_alter_copy *c
 /* Takes no locks. A row that has a copy keeps one, and a row that is inserted later gets one. */
 static bool lacks_rows(struct ls_alter_copy *c, const struct ls_alter_walk *w, bool *lacks)
 {
-    struct ls_ctl_buf sql = {0};
+    LS_AUTO_BUF struct ls_ctl_buf sql = {0};
     int64_t found;
 
     ls_alter_add_uncopied(&sql, c, w);
     bool ok =
         ls_alter_number(c->run, &found, "read the table", "SELECT 1 AS n%s) LIMIT 1", sql.text);
     *lacks = found != 0;
-    ls_ctl_buf_free(&sql);
     return ok;
 }
 
 static bool insert_chunk(struct ls_alter_copy *c, const struct ls_alter_walk *w)
 {
     struct ls_alter_run *r = c->run;
-    struct ls_ctl_buf sql = {0};
+    LS_AUTO_BUF struct ls_ctl_buf sql = {0};
 
     ls_ctl_buf_sql(&sql, "SET STATEMENT innodb_lock_wait_timeout = 0 FOR INSERT INTO `%s`.`%s` (",
                    r->db, r->names.shadow);
@@ -179,7 +174,6 @@ static bool insert_chunk(struct ls_alter_copy *c, const struct ls_alter_walk *w)
     ls_alter_add_uncopied(&sql, c, w);
     bool ok = ls_ctl_exec(r->node, "%s LOCK IN SHARE MODE) LOCK IN SHARE MODE", sql.text);
     c->copied += ok ? (int64_t)mysql_affected_rows(r->node->mysql) : 0;
-    ls_ctl_buf_free(&sql);
     return ok;
 }
 

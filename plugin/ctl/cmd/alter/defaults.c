@@ -95,11 +95,10 @@ static bool names_timestamp(const struct ls_alter_table *t, const char *name, si
     bool found = false;
 
     for (size_t i = 0; !found && i < t->column_count; i++) {
-        struct ls_ctl_buf quoted = {0};
+        LS_AUTO_BUF struct ls_ctl_buf quoted = {0};
         ls_ctl_buf_sql(&quoted, "`%s`", t->columns[i].name);
         found = is_timestamp(&t->columns[i]) && quoted.size == size &&
                 memcmp(quoted.text, name, size) == 0;
-        ls_ctl_buf_free(&quoted);
     }
     return found;
 }

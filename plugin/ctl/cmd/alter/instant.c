@@ -99,7 +99,7 @@ static void report_not_compared(const char *name, struct ls_alter_instant *out)
 static void report_unasked(const struct ls_alter_run *r, const struct ls_alter_plan *p,
                            struct ls_alter_instant *out)
 {
-    json_t *missing = ls_ctl_missing(&r->cluster);
+    json_auto_t *missing = ls_ctl_missing(&r->cluster);
 
     for (size_t i = 0; i < json_array_size(missing); i++) {
         const json_t *row = json_array_get(missing, i);
@@ -107,7 +107,6 @@ static void report_unasked(const struct ls_alter_run *r, const struct ls_alter_p
             report_not_compared(ls_ctl_json_get(row, "name"), out);
         }
     }
-    json_decref(missing);
     if (json_array_size(out->not_compared) > 0 && ls_alter_plan_reads_zone(r, p) &&
         strcmp(ls_ctl_variable(r->node, "time_zone"), "SYSTEM") == 0) {
         ls_ctl_warn("the change reads each host's time zone, so a node that was not compared may "
@@ -121,9 +120,9 @@ static bool compare_with(struct ls_alter_run *r, size_t index, const char *old, 
                          struct ls_alter_instant *out)
 {
     const struct ls_ctl_node *n = r->cluster.nodes[index];
-    char *before = own_definition(r);
-    char *other = before != NULL ? other_definition(r, index) : NULL;
-    char *after = before != NULL ? own_definition(r) : NULL;
+    LS_AUTO char *before = own_definition(r);
+    LS_AUTO char *other = before != NULL ? other_definition(r, index) : NULL;
+    LS_AUTO char *after = before != NULL ? own_definition(r) : NULL;
     bool equal = is_same(other, before) || is_same(other, after);
     bool unchanged = is_same(other, old) && !is_same(after, own_old);
 
@@ -137,9 +136,6 @@ static bool compare_with(struct ls_alter_run *r, size_t index, const char *old, 
     } else if (!equal && after != NULL) {
         report_not_compared(n->name, out);
     }
-    free(before);
-    free(other);
-    free(after);
     return r->end == LS_ALTER_GOING;
 }
 
@@ -191,8 +187,8 @@ static bool execute(struct ls_alter_run *r, struct ls_alter_plan *p, const char 
 bool ls_alter_instant_make(struct ls_alter_run *r, struct ls_alter_plan *p,
                            struct ls_alter_instant *out)
 {
-    struct ls_ctl_buf sql = {0};
-    char *own_old = own_definition(r), **old = read_other_versions(r);
+    LS_AUTO_BUF struct ls_ctl_buf sql = {0};
+    LS_AUTO char *own_old = own_definition(r), **old = read_other_versions(r);
     bool ok = own_old != NULL && write_statement(r, p, &sql) && execute(r, p, sql.text, out);
 
     if (out->changed) {
@@ -207,8 +203,5 @@ bool ls_alter_instant_make(struct ls_alter_run *r, struct ls_alter_plan *p,
     for (size_t i = 0; i < r->cluster.count; i++) {
         free(old[i]);
     }
-    free(old);
-    free(own_old);
-    ls_ctl_buf_free(&sql);
     return ok;
 }

@@ -24,7 +24,7 @@ static const char *const phases[] = {"setup", "copy", "swap", "undo", "done"};
 static void *beat(void *arg)
 {
     struct ls_alter_job *j = arg;
-    struct ls_ctl_node *n = ls_ctl_first_node();
+    LS_AUTO_NODE struct ls_ctl_node *n = ls_ctl_first_node();
 
     ls_mutex_lock(&j->lock);
     while (j->beating) {
@@ -40,7 +40,6 @@ static void *beat(void *arg)
         }
     }
     ls_mutex_unlock(&j->lock);
-    ls_ctl_node_free(n);
     return NULL;
 }
 
@@ -87,11 +86,10 @@ static json_t *list_objects(struct ls_alter_run *r)
 
 bool ls_alter_job_has_remains(struct ls_alter_run *r, bool *found)
 {
-    json_t *objects = list_objects(r);
+    json_auto_t *objects = list_objects(r);
     bool ok = objects != NULL && ls_alter_exists(r, r->job, found);
 
     *found = ok && (*found || json_array_size(objects) > 0);
-    json_decref(objects);
     return ok;
 }
 
@@ -122,13 +120,12 @@ static bool is_gone(const struct ls_alter_run *r, const json_t *row)
             strcmp(ls_ctl_status(n, "wsrep_gcomm_uuid"), ls_ctl_json_get(row, "node_uuid")) != 0) {
             continue;
         }
-        char *answer = ls_ctl_value(
+        LS_AUTO char *answer = ls_ctl_value(
             n,
             "SELECT BINARY SUBSTRING_INDEX(USER(), '@', 1) = '%s' AND NOT EXISTS (SELECT 1 FROM "
             "information_schema.PROCESSLIST WHERE ID = %" PRId64 ")",
             ls_ctl_json_get(row, "account"), ls_ctl_json_number(row, "session", 0));
         gone = answer != NULL && strcmp(answer, "1") == 0;
-        free(answer);
     }
     return gone;
 }
@@ -138,7 +135,7 @@ static bool try_to_own(struct ls_alter_job *j, const json_t *row)
 {
     struct ls_alter_run *r = j->run;
     struct ls_ctl_node *n = r->node;
-    struct ls_ctl_buf me = {0};
+    LS_AUTO_BUF struct ls_ctl_buf me = {0};
     bool ok;
 
     ls_ctl_buf_sql(&me,
@@ -153,7 +150,6 @@ static bool try_to_own(struct ls_alter_job *j, const json_t *row)
             r->db, r->job, me.text, ls_ctl_json_number(row, "owner", 0),
             ls_ctl_json_number(row, "beat", 0));
     }
-    ls_ctl_buf_free(&me);
     return ok || ls_alter_conflicted(n) || ls_alter_undecided(n) ||
            n->error_number == ER_DUP_ENTRY || ls_alter_failed(r, WHAT);
 }
@@ -205,12 +201,11 @@ static bool take_record(struct ls_alter_job *j, const json_t *row)
         }
     }
     ls_alter_name_copy(r, (uint32_t)ls_ctl_json_number(row, "copy", 0));
-    char *definition = start_beating(j) ? ls_alter_definition(r, r->table) : NULL;
+    LS_AUTO char *definition = start_beating(j) ? ls_alter_definition(r, r->table) : NULL;
     bool ok =
         definition != NULL && ls_alter_number(r, &same, WHAT, "SELECT SHA2('%s', 256) = '%s' AS n",
                                               definition, ls_ctl_json_get(row, "definition"));
     j->same_definition = same == 1;
-    free(definition);
     return ok;
 }
 
@@ -224,13 +219,12 @@ bool ls_alter_job_claim(struct ls_alter_run *r, struct ls_alter_job *j)
         if (!ls_alter_catch_up(r) || !create_table(r)) {
             return false;
         }
-        json_t *rows =
+        json_auto_t *rows =
             ls_alter_rows(r, WHAT, "SELECT * FROM `%s`.`%s` WHERE id = 1", r->db, r->job);
         const json_t *row = json_array_get(rows, 0);
         ok =
             rows != NULL && (ls_ctl_json_number(row, "owner", 0) == j->owner ? take_record(j, row)
                                                                              : contend(j, row, &w));
-        json_decref(rows);
     }
     if (!ok && !j->owned && r->node->error_number == ER_NO_SUCH_TABLE) {
         r->end = LS_ALTER_GOING;
@@ -249,9 +243,10 @@ static bool still_owned(struct ls_alter_job *j, char **fault)
     if (!ls_alter_exists(r, r->job, &exists)) {
         return false;
     }
-    json_t *rows = exists ? ls_alter_rows(r, WHAT, "SELECT owner, fault FROM `%s`.`%s` ORDER BY id",
-                                          r->db, r->job)
-                          : json_array();
+    json_auto_t *rows =
+        exists ? ls_alter_rows(r, WHAT, "SELECT owner, fault FROM `%s`.`%s` ORDER BY id", r->db,
+                               r->job)
+               : json_array();
     if (rows == NULL) {
         return false;
     }
@@ -260,7 +255,6 @@ static bool still_owned(struct ls_alter_job *j, char **fault)
         *fault = ls_ctl_format("%s", text);
     }
     j->owned = ls_ctl_json_number(json_array_get(rows, 0), "owner", 0) == j->owner;
-    json_decref(rows);
     if (!j->owned) {
         r->end = LS_ALTER_GOING; /* this explains any earlier failure */
     }
@@ -276,7 +270,7 @@ bool ls_alter_job_is_ours(struct ls_alter_job *j)
 
 bool ls_alter_job_check(struct ls_alter_job *j)
 {
-    char *fault = NULL;
+    LS_AUTO char *fault = NULL;
     bool ok = still_owned(j, &fault);
 
     if (ok && fault != NULL) {
@@ -284,7 +278,6 @@ bool ls_alter_job_check(struct ls_alter_job *j)
                            "a row that was written meanwhile does not fit the changed table: %s",
                            fault);
     }
-    free(fault);
     return ok;
 }
 
@@ -341,7 +334,7 @@ struct sweep {
 static bool sweep_node(struct ls_alter_run *r, void *ctx)
 {
     struct sweep *s = ctx;
-    json_t *objects = list_objects(r);
+    json_auto_t *objects = list_objects(r);
     /* In this order, so that no object of a later owner is on the list. */
     bool ok = objects != NULL && still_owned(s->job, NULL);
 
@@ -356,7 +349,6 @@ static bool sweep_node(struct ls_alter_run *r, void *ctx)
         ok = ls_alter_exec(r, REMOVE, "DROP %s IF EXISTS `%s`.`%s`", s->kind, r->db,
                            ls_ctl_json_get(object, "name"));
     }
-    json_decref(objects);
     return ok;
 }
 

@@ -71,12 +71,10 @@ static uint64_t hash_of(const char *text)
 
 static uint64_t hash_settings(const struct ls_alter_run *r)
 {
-    struct ls_ctl_buf settings = {0};
+    LS_AUTO_BUF struct ls_ctl_buf settings = {0};
 
     ls_alter_settings_add_all(r, &settings);
-    uint64_t hash = hash_of(settings.text);
-    ls_ctl_buf_free(&settings);
-    return hash;
+    return hash_of(settings.text);
 }
 
 static int by_uuid(const void *a, const void *b)
@@ -206,38 +204,31 @@ static char *statement_of(const struct ls_alter_run *r, bool fenced)
 static bool write_statement(struct ls_alter_run *r, bool fenced, int64_t timestamp,
                             struct ls_ctl_buf *request)
 {
-    char *statement = statement_of(r, fenced);
-    struct ls_ctl_buf text = {0};
+    LS_AUTO char *statement = statement_of(r, fenced);
+    LS_AUTO_BUF struct ls_ctl_buf text = {0};
 
     ls_ctl_buf_add(&text, "SET STATEMENT timestamp=%" PRId64 ", ", timestamp);
     ls_alter_settings_add_for_log(r, &text);
     ls_ctl_buf_add(&text, " FOR %s", statement);
     ls_ctl_buf_add(request, ",");
-    bool ok = ls_alter_worker_describe(r, text.text, timestamp, request);
-    ls_ctl_buf_free(&text);
-    free(statement);
-    return ok;
+    return ls_alter_worker_describe(r, text.text, timestamp, request);
 }
 
 bool ls_alter_local_check_statement(struct ls_alter_run *r, bool fenced)
 {
-    struct ls_ctl_buf event = {0};
-    bool ok = write_statement(r, fenced, INT32_MAX, &event) &&
-              check_request(r, event.size + 2 * r->quoted.size);
+    LS_AUTO_BUF struct ls_ctl_buf event = {0};
 
-    ls_ctl_buf_free(&event);
-    return ok;
+    return write_statement(r, fenced, INT32_MAX, &event) &&
+           check_request(r, event.size + 2 * r->quoted.size);
 }
 
 bool ls_alter_local_check_fence(struct ls_alter_local *l, const struct ls_alter_plan *p)
 {
-    struct ls_ctl_buf request = {0};
-    bool ok = write_fence(l, &request) &&
-              write_statement(l->run, p->method == LS_ALTER_BY_FENCE, INT32_MAX, &request) &&
-              check_request(l->run, request.size);
+    LS_AUTO_BUF struct ls_ctl_buf request = {0};
 
-    ls_ctl_buf_free(&request);
-    return ok;
+    return write_fence(l, &request) &&
+           write_statement(l->run, p->method == LS_ALTER_BY_FENCE, INT32_MAX, &request) &&
+           check_request(l->run, request.size);
 }
 
 static bool open_change(struct ls_alter_local *l, const char *note, const char *request)
@@ -335,7 +326,7 @@ static bool check_workers(struct ls_alter_local *l)
 
 static void watch_workers(struct ls_alter_local *l)
 {
-    int *reported = ls_ctl_alloc((l->count + 1) * sizeof(*reported));
+    LS_AUTO int *reported = ls_ctl_alloc((l->count + 1) * sizeof(*reported));
     size_t running;
 
     do {
@@ -354,14 +345,13 @@ static void watch_workers(struct ls_alter_local *l)
         ls_ctl_progress((int64_t)(l->count - running), (int64_t)l->count, "nodes", "Altering");
     } while (running > 0);
     ls_ctl_progress_end();
-    free(reported);
 }
 
 static bool run_workers(struct ls_alter_local *l)
 {
     struct ls_alter_run *r = l->run;
-    char *statement = statement_of(r, l->fenced);
-    struct ls_ctl_buf near = {0};
+    LS_AUTO char *statement = statement_of(r, l->fenced);
+    LS_AUTO_BUF struct ls_ctl_buf near = {0};
 
     (void)write_names(l->related.tables, json_array_size(l->related.tables),
                       takes_long_requests(r) ? NAMES_MOST : SHORT_REQUEST / 2, &near);
@@ -376,8 +366,6 @@ static bool run_workers(struct ls_alter_local *l)
     {
         ls_alter_worker_join(w);
     }
-    free(statement);
-    ls_ctl_buf_free(&near);
     return ls_alter_sleep(r, 0);
 }
 
@@ -495,7 +483,7 @@ static void add_loser(const struct ls_alter_local *l, struct ls_alter_worker *w,
 static bool conclude(struct ls_alter_local *l)
 {
     const struct ls_alter_worker *winner = find_winner(l);
-    struct ls_ctl_buf request = {0};
+    LS_AUTO_BUF struct ls_ctl_buf request = {0};
     bool made = is_done(l, winner), failed = true;
 
     ls_ctl_buf_add(&request, "%s,%" PRId64, made ? "made" : "not_made", l->seqno);
@@ -511,7 +499,6 @@ static bool conclude(struct ls_alter_local *l)
         }
     }
     bool ok = close_change(l, winner->definition, request.text);
-    ls_ctl_buf_free(&request);
     if (ok && l->open) {
         return ls_alter_settle_await(l);
     }
@@ -589,7 +576,7 @@ static bool finish(struct ls_alter_local *l)
 
 bool ls_alter_local_make(struct ls_alter_local *l, const struct ls_alter_plan *p)
 {
-    struct ls_ctl_buf request = {0};
+    LS_AUTO_BUF struct ls_ctl_buf request = {0};
 
     l->fenced = p->method == LS_ALTER_BY_FENCE;
     l->change = hash_of(l->run->change.text.text);
@@ -597,16 +584,13 @@ bool ls_alter_local_make(struct ls_alter_local *l, const struct ls_alter_plan *p
     l->before = hash_of(p->original.definition);
     l->timestamp = ls_clock_wall_ms() / 1000;
     l->settings = hash_settings(l->run);
-    char *note = ls_ctl_format("%" PRIx64 ":%" PRIx64 ":%" PRIx64 ":%" PRIx64
-                               ":%" PRIx64 LS_CHANGE_NOTE_SETTLES,
-                               l->change, l->before, (uint64_t)l->timestamp, l->settings, l->asked);
+    LS_AUTO char *note = ls_ctl_format(
+        "%" PRIx64 ":%" PRIx64 ":%" PRIx64 ":%" PRIx64 ":%" PRIx64 LS_CHANGE_NOTE_SETTLES,
+        l->change, l->before, (uint64_t)l->timestamp, l->settings, l->asked);
     ls_ctl_buf_add(&request, "%s,%s,", l->fenced ? "fenced" : "online", note);
-    bool ok = write_fence(l, &request) &&
-              write_statement(l->run, l->fenced, l->timestamp, &request) && prepare_workers(l) &&
-              ls_alter_sleep(l->run, 0) && open_change(l, note, request.text) && finish(l);
-    free(note);
-    ls_ctl_buf_free(&request);
-    return ok;
+    return write_fence(l, &request) && write_statement(l->run, l->fenced, l->timestamp, &request) &&
+           prepare_workers(l) && ls_alter_sleep(l->run, 0) && open_change(l, note, request.text) &&
+           finish(l);
 }
 
 /* ---- the change of an earlier run ---- */

@@ -82,10 +82,9 @@ static bool changes_foreign_keys(const struct ls_alter_change *c, const char *de
 
     for (size_t i = 0; !sure && i < json_array_size(c->adds_foreign); i++) {
         const char *name = json_string_value(json_array_get(c->adds_foreign, i));
-        struct ls_ctl_buf line = {0};
+        LS_AUTO_BUF struct ls_ctl_buf line = {0};
         ls_ctl_buf_sql(&line, "CONSTRAINT `%s` ", name);
         sure = !c->may_drop_foreign || (*name != '\0' && strcasestr(definition, line.text) == NULL);
-        ls_ctl_buf_free(&line);
     }
     return sure;
 }
@@ -93,15 +92,12 @@ static bool changes_foreign_keys(const struct ls_alter_change *c, const char *de
 /* A new foreign key may bring back an index that the empty copy has lost. */
 static bool changes_definition(const struct ls_alter_change *c, const struct ls_alter_plan *p)
 {
-    struct ls_ctl_buf keys = {0}, before = {0}, after = {0};
+    LS_AUTO_BUF struct ls_ctl_buf keys = {0}, before = {0}, after = {0};
     bool keys_count = json_array_size(c->parents) == 0;
 
     split_definition(p->empty_definition, keys_count ? &before : &keys, &before);
     split_definition(p->changed.definition, keys_count ? &after : &keys, &after);
     bool differs = strcmp(ls_ctl_buf_text(&before), ls_ctl_buf_text(&after)) != 0;
-    ls_ctl_buf_free(&keys);
-    ls_ctl_buf_free(&before);
-    ls_ctl_buf_free(&after);
     return differs || changes_foreign_keys(c, p->original.definition);
 }
 
@@ -133,10 +129,9 @@ static bool indexes_generated(const struct ls_alter_table *t, const char *keys)
     bool found = false;
 
     for (size_t i = 0; !found && i < t->column_count; i++) {
-        struct ls_ctl_buf name = {0};
+        LS_AUTO_BUF struct ls_ctl_buf name = {0};
         ls_ctl_buf_sql(&name, "`%s`", t->columns[i].name);
         found = t->columns[i].generated && strstr(keys, name.text) != NULL;
-        ls_ctl_buf_free(&name);
     }
     return found;
 }

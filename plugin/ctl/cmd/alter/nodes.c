@@ -20,20 +20,21 @@
 /* The members with data, but for replicas: they only follow the log. */
 static size_t count_data_nodes(const struct ls_ctl_node *n)
 {
-    json_t *members = ls_ctl_members(n), *m;
+    json_auto_t *members = ls_ctl_members(n);
+    json_t *m;
     size_t i, count = 0;
 
     json_array_foreach(members, i, m)
     {
         count += !ls_ctl_member_is_arbitrator(m) && !ls_row_is_replica(m);
     }
-    json_decref(members);
     return count;
 }
 
 static bool names_replica(const struct ls_ctl_node *n, const char *name)
 {
-    json_t *members = ls_ctl_members(n), *m;
+    json_auto_t *members = ls_ctl_members(n);
+    json_t *m;
     bool found = false;
     size_t i;
 
@@ -41,7 +42,6 @@ static bool names_replica(const struct ls_ctl_node *n, const char *name)
     {
         found = found || (ls_row_is_replica(m) && strcmp(ls_ctl_json_get(m, "name"), name) == 0);
     }
-    json_decref(members);
     return found;
 }
 
@@ -129,7 +129,7 @@ static bool is_ours(const struct ls_alter_run *r, const json_t *difference, bool
 /* The list holds only the first few. */
 static bool check_differences(struct ls_alter_run *r, enum ls_alter_end end, bool only_triggers)
 {
-    json_t *all = ls_ctl_status_json(r->node, "lockstep_ddl_differences");
+    json_auto_t *all = ls_ctl_status_json(r->node, "lockstep_ddl_differences");
     int64_t count = ls_ctl_status_number(r->node, "lockstep_ddl_difference_count", -1);
     bool ok = true;
 
@@ -143,13 +143,12 @@ static bool check_differences(struct ls_alter_run *r, enum ls_alter_end end, boo
                 ls_alter_stop(r, end,
                               "the nodes differ in too many definitions to tell whether the "
                               "table's is among them; see lockstepctl status"));
-    json_decref(all);
     return ok;
 }
 
 bool ls_alter_nodes_may_copy(struct ls_alter_run *r)
 {
-    json_t *known = ls_ctl_job(r->node, "differences");
+    json_auto_t *known = ls_ctl_job(r->node, "differences");
     const json_t *objects = json_object_get(known, "objects");
     bool differs = false;
 
@@ -160,7 +159,6 @@ bool ls_alter_nodes_may_copy(struct ls_alter_run *r)
                               strcmp(ls_ctl_json_get(o, "db"), r->db) == 0 &&
                               strcmp(ls_ctl_json_get(o, "name"), r->table) == 0);
     }
-    json_decref(known);
     return !differs ||
            ls_alter_stop(r, LS_ALTER_REFUSED,
                          "the table's rows are known to differ between the nodes, and a copy would "
@@ -217,7 +215,7 @@ static bool is_connected(const struct ls_ctl_cluster *c, const char *uuid)
 
 static char *find_unseen_replica(const struct ls_alter_run *r)
 {
-    json_t *members = ls_ctl_members(r->node);
+    json_auto_t *members = ls_ctl_members(r->node);
     char *name = NULL;
 
     for (size_t i = 0; name == NULL && i < json_array_size(members); i++) {
@@ -228,7 +226,6 @@ static char *find_unseen_replica(const struct ls_alter_run *r)
             name = ls_ctl_format("%s", ls_ctl_json_get(m, "name"));
         }
     }
-    json_decref(members);
     return name;
 }
 

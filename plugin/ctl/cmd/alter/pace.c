@@ -46,16 +46,14 @@ static bool is_waited_for(const char *state)
 
 static bool is_behind(const struct ls_alter_pace *p, struct ls_ctl_node *n)
 {
-    json_t *rows =
+    json_auto_t *rows =
         ls_ctl_rows(n, "SELECT VARIABLE_VALUE AS v FROM information_schema.GLOBAL_STATUS "
                        "WHERE VARIABLE_NAME IN ('WSREP_LAST_COMMITTED', "
                        "'WSREP_LOCAL_STATE_COMMENT') ORDER BY VARIABLE_NAME");
-    bool behind = is_waited_for(ls_ctl_json_get(json_array_get(rows, 1), "v")) &&
-                  chunks_between(p, ls_ctl_json_number(json_array_get(rows, 0), "v", INT64_MAX),
-                                 INT64_MAX) > ASKED_LAG_CHUNKS;
 
-    json_decref(rows);
-    return behind;
+    return is_waited_for(ls_ctl_json_get(json_array_get(rows, 1), "v")) &&
+           chunks_between(p, ls_ctl_json_number(json_array_get(rows, 0), "v", INT64_MAX),
+                          INT64_MAX) > ASKED_LAG_CHUNKS;
 }
 
 static bool is_asked(const struct ls_alter_run *r, const char *uuid)
@@ -84,18 +82,18 @@ static bool reports_backlog(const struct ls_alter_run *r, const struct ls_alter_
 
 static bool read_reports(struct ls_alter_run *r, struct ls_alter_pace *p)
 {
-    json_t *rows = ls_ctl_rows(r->node, "SHOW GLOBAL STATUS LIKE 'lockstep\\_member\\_row\\_%%'");
+    json_auto_t *rows =
+        ls_ctl_rows(r->node, "SHOW GLOBAL STATUS LIKE 'lockstep\\_member\\_row\\_%%'");
     bool behind = false;
 
     for (size_t i = 0; !behind && i < json_array_size(rows); i++) {
-        json_t *member = json_loads(ls_ctl_json_get(json_array_get(rows, i), "Value"), 0, NULL);
+        json_auto_t *member =
+            json_loads(ls_ctl_json_get(json_array_get(rows, i), "Value"), 0, NULL);
         behind = reports_backlog(r, p, member);
         if (behind) {
             snprintf(p->slow, sizeof(p->slow), "%s", ls_ctl_json_get(member, "name"));
         }
-        json_decref(member);
     }
-    json_decref(rows);
     return behind;
 }
 

@@ -94,7 +94,7 @@ static json_t *fold_names(struct ls_alter_run *r)
     for (size_t i = 0; i < json_array_size(r->change.columns); i++) {
         const json_t *pair = json_array_get(r->change.columns, i);
         const char *to = json_string_value(json_array_get(pair, 1));
-        json_t *rows = ls_alter_rows(
+        json_auto_t *rows = ls_alter_rows(
             r, "compare column names",
             "SELECT LOWER(CONVERT('%s' USING utf8mb3) COLLATE utf8mb3_general_ci) AS a, "
             "LOWER(CONVERT('%s' USING utf8mb3) COLLATE utf8mb3_general_ci) AS b",
@@ -105,7 +105,6 @@ static json_t *fold_names(struct ls_alter_run *r)
         }
         const json_t *row = json_array_get(rows, 0);
         json_object_set(fates, ls_ctl_json_get(row, "a"), json_object_get(row, "b"));
-        json_decref(rows);
     }
     return fates;
 }
@@ -128,7 +127,7 @@ static bool map_column(struct ls_alter_run *r, struct ls_alter_plan *p,
 
 bool ls_alter_plan_columns(struct ls_alter_run *r, struct ls_alter_plan *p)
 {
-    json_t *fates = fold_names(r);
+    json_auto_t *fates = fold_names(r);
     bool ok = fates != NULL;
 
     for (size_t i = 0; i < p->changed.column_count; i++) {
@@ -140,7 +139,6 @@ bool ls_alter_plan_columns(struct ls_alter_run *r, struct ls_alter_plan *p)
         ok = (name != NULL && name[0] == '\0') ||
              map_column(r, p, from, name != NULL ? name : from->folded);
     }
-    json_decref(fates);
     return ok;
 }
 
@@ -220,7 +218,7 @@ static bool check_kind(struct ls_alter_run *r, const struct ls_alter_plan *p)
  * fail with error 1146 once the table's new triggers add to that list. */
 static bool check_callers(struct ls_alter_run *r)
 {
-    json_t *rows = ls_alter_rows(
+    json_auto_t *rows = ls_alter_rows(
         r, "look for triggers and functions",
         "WITH bodies AS (SELECT TRIGGER_NAME AS name, ACTION_STATEMENT AS body, TRUE AS inlined "
         "FROM information_schema.TRIGGERS WHERE TRIGGER_NAME NOT LIKE '\\_lockstep\\_%%' UNION ALL "
@@ -231,20 +229,18 @@ static bool check_callers(struct ls_alter_run *r)
         "'\\\\E(?![[:alnum:]_$])') AND (inlined OR EXISTS (SELECT 1 FROM bodies WHERE inlined AND "
         "body REGEXP '(?i)\\\\bcall\\\\b')) LIMIT 1",
         r->table);
-    bool ok = rows != NULL &&
-              (json_array_size(rows) == 0 ||
-               REFUSE(r,
-                      "the trigger or routine %s may write to it, and prepared statements that "
-                      "call that would fail",
-                      ls_ctl_json_get(json_array_get(rows, 0), "name")));
 
-    json_decref(rows);
-    return ok;
+    return rows != NULL &&
+           (json_array_size(rows) == 0 ||
+            REFUSE(r,
+                   "the trigger or routine %s may write to it, and prepared statements that "
+                   "call that would fail",
+                   ls_ctl_json_get(json_array_get(rows, 0), "name")));
 }
 
 static bool check_dependents(struct ls_alter_run *r)
 {
-    char *trigger = NULL, *key = NULL;
+    LS_AUTO char *trigger = NULL, *key = NULL;
     int ours;
     bool ok = ls_alter_triggers(r, r->table, &ours, &trigger) &&
               ls_alter_foreign_key(r, r->table, false, &key);
@@ -255,14 +251,12 @@ static bool check_dependents(struct ls_alter_run *r)
     } else if (ok && trigger != NULL) {
         ok = REFUSE(r, "it has the trigger %s, which would stay with the old table", trigger);
     }
-    free(trigger);
-    free(key);
     return ok && check_callers(r);
 }
 
 static bool check_columns(struct ls_alter_run *r, const struct ls_alter_plan *p)
 {
-    struct ls_ctl_buf names = {0};
+    LS_AUTO_BUF struct ls_ctl_buf names = {0};
     const char *first = NULL;
 
     for (size_t i = 0; i < p->changed.column_count; i++) {
@@ -272,9 +266,7 @@ static bool check_columns(struct ls_alter_run *r, const struct ls_alter_plan *p)
             first = first != NULL ? first : why;
         }
     }
-    bool ok = first == NULL || REFUSE(r, "it is not exact for %s: %s", names.text, first);
-    ls_ctl_buf_free(&names);
-    return ok;
+    return first == NULL || REFUSE(r, "it is not exact for %s: %s", names.text, first);
 }
 
 /* With wsrep_mode=REQUIRED_PRIMARY_KEY the server refuses CREATE TABLE ... LIKE. */

@@ -29,7 +29,7 @@ static bool create(const struct probe *p)
 /* A run that was killed here has left its copy, whose name ends with its connection id. */
 static bool drop_abandoned(struct ls_alter_run *r)
 {
-    json_t *rows = ls_alter_rows(
+    json_auto_t *rows = ls_alter_rows(
         r, WHAT,
         "SELECT TABLE_NAME FROM information_schema.TABLES WHERE TABLE_SCHEMA = '%s' AND "
         "BINARY TABLE_NAME REGEXP '^%s_try[0-9]+$' AND BINARY TABLE_NAME NOT IN "
@@ -41,7 +41,6 @@ static bool drop_abandoned(struct ls_alter_run *r)
         ok = ls_alter_exec(r, WHAT, "DROP TABLE IF EXISTS `%s`.`%s`", r->db,
                            ls_ctl_json_get(json_array_get(rows, i), "TABLE_NAME"));
     }
-    json_decref(rows);
     return ok;
 }
 

@@ -96,7 +96,7 @@ static json_t *find_affected(json_t *fenced, const json_t *keys)
 
 bool ls_alter_related_find(struct ls_alter_run *r, struct ls_alter_related *out)
 {
-    json_t *keys = ls_alter_foreign_keys(r);
+    json_auto_t *keys = ls_alter_foreign_keys(r);
     const json_t *named;
     size_t i;
 
@@ -118,6 +118,5 @@ bool ls_alter_related_find(struct ls_alter_run *r, struct ls_alter_related *out)
     out->affected = find_affected(tables, keys);
     add_neighbours_of_children(tables, keys, out->fenced);
     add_cascades(tables, keys);
-    json_decref(keys);
     return true;
 }

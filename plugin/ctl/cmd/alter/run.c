@@ -104,7 +104,7 @@ static bool repeat(struct ls_alter_run *r, json_t **rows, const char *what, cons
 static bool repeat(struct ls_alter_run *r, json_t **rows, const char *what, const char *fmt,
                    va_list args)
 {
-    struct ls_ctl_buf sql = {0};
+    LS_AUTO_BUF struct ls_ctl_buf sql = {0};
     struct ls_wait wait = ls_wait_begin(REPEAT_FOR_US, REPEAT_PAUSE_US);
     bool ok;
 
@@ -118,7 +118,6 @@ static bool repeat(struct ls_alter_run *r, json_t **rows, const char *what, cons
             break;
         }
     }
-    ls_ctl_buf_free(&sql);
     return ok || ls_alter_failed(r, what);
 }
 
@@ -145,14 +144,13 @@ json_t *ls_alter_rows(struct ls_alter_run *r, const char *what, const char *fmt,
 
 bool ls_alter_number(struct ls_alter_run *r, int64_t *out, const char *what, const char *fmt, ...)
 {
-    json_t *rows = NULL;
+    json_auto_t *rows = NULL;
     va_list args;
 
     va_start(args, fmt);
     bool ok = repeat(r, &rows, what, fmt, args);
     va_end(args);
     *out = ls_ctl_json_number(json_array_get(rows, 0), "n", 0);
-    json_decref(rows);
     return ok;
 }
 
@@ -179,7 +177,7 @@ bool ls_alter_catch_up(struct ls_alter_run *r)
  * for any other character. The hash keeps similar names apart. */
 static bool name_objects(struct ls_alter_run *r)
 {
-    json_t *rows =
+    json_auto_t *rows =
         ls_alter_rows(r, "read the server's settings",
                       "SELECT db, name, LEFT(SHA2(name, 256), 8) AS hash FROM (SELECT "
                       "IF(@@lower_case_table_names = 1, LOWER('%s'), '%s') AS db, "
@@ -203,7 +201,6 @@ static bool name_objects(struct ls_alter_run *r)
     }
     snprintf(r->prefix, sizeof(r->prefix), "_lockstep_%s_%.8s", part, ls_ctl_json_get(row, "hash"));
     snprintf(r->job, sizeof(r->job), "%s_job", r->prefix);
-    json_decref(rows);
     return true;
 }
 

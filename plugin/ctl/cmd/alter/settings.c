@@ -115,10 +115,10 @@ static bool has_other_zone(struct ls_alter_run *r, struct ls_ctl_node *n, const 
 
 bool ls_alter_settings_find_other_zone(struct ls_alter_run *r, const struct ls_ctl_node **found)
 {
-    struct ls_ctl_buf sql = {0};
+    LS_AUTO_BUF struct ls_ctl_buf sql = {0};
 
     add_zone_query(r, &sql);
-    json_t *rows = ls_alter_rows(r, "read the server's time zone", "%s", sql.text);
+    json_auto_t *rows = ls_alter_rows(r, "read the server's time zone", "%s", sql.text);
     const char *own = ls_ctl_json_get(json_array_get(rows, 0), "times");
     *found = NULL;
     for (size_t i = 1; r->end == LS_ALTER_GOING && *found == NULL && i < r->cluster.count; i++) {
@@ -127,8 +127,6 @@ bool ls_alter_settings_find_other_zone(struct ls_alter_run *r, const struct ls_c
             *found = has_other_zone(r, n, sql.text, own) ? n : NULL;
         }
     }
-    json_decref(rows);
-    ls_ctl_buf_free(&sql);
     return r->end == LS_ALTER_GOING;
 }
 

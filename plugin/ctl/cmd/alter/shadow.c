@@ -25,15 +25,13 @@ static bool create_alike(struct ls_alter_copy *c, const char *what)
 
 static bool apply_change(struct ls_alter_run *r, const char *what)
 {
-    struct ls_ctl_buf sql = {0};
+    LS_AUTO_BUF struct ls_ctl_buf sql = {0};
 
     ls_ctl_buf_add(&sql, "SET STATEMENT ");
     ls_alter_settings_add_for_appliers(r, &sql);
     ls_ctl_buf_sql(&sql, " FOR ALTER TABLE `%s`.`%s` ", r->db, r->names.shadow);
     ls_alter_settings_add_clauses(r, &sql);
-    bool ok = ls_ctl_exec(r->node, "%s", sql.text) || ls_alter_failed(r, what);
-    ls_ctl_buf_free(&sql);
-    return ok;
+    return ls_ctl_exec(r->node, "%s", sql.text) || ls_alter_failed(r, what);
 }
 
 struct definitions {
@@ -98,14 +96,14 @@ bool ls_alter_shadow_create(struct ls_alter_copy *c)
 
 static bool read_counter(struct ls_alter_run *r, const char *name, uint64_t *counter)
 {
-    json_t *rows = ls_alter_rows(r, "read the AUTO_INCREMENT counter",
-                                 "SELECT AUTO_INCREMENT AS n FROM information_schema.TABLES WHERE "
-                                 "TABLE_SCHEMA = '%s' AND TABLE_NAME = '%s'",
-                                 r->db, name);
+    json_auto_t *rows =
+        ls_alter_rows(r, "read the AUTO_INCREMENT counter",
+                      "SELECT AUTO_INCREMENT AS n FROM information_schema.TABLES WHERE "
+                      "TABLE_SCHEMA = '%s' AND TABLE_NAME = '%s'",
+                      r->db, name);
     bool ok = rows != NULL;
 
     *counter = strtoull(ls_ctl_json_get(json_array_get(rows, 0), "n"), NULL, 10);
-    json_decref(rows);
     return ok;
 }
 
@@ -125,14 +123,12 @@ static bool carry_counter(struct ls_alter_run *r)
 
 static bool has_no_foreign_key(struct ls_alter_run *r, const char *name)
 {
-    char *key = NULL;
-    bool ok = ls_alter_foreign_key(r, name, false, &key) &&
-              (key == NULL ||
-               ls_alter_stop(r, LS_ALTER_IMPOSSIBLE,
-                             "another statement has added the foreign key %s meanwhile", key));
+    LS_AUTO char *key = NULL;
 
-    free(key);
-    return ok;
+    return ls_alter_foreign_key(r, name, false, &key) &&
+           (key == NULL ||
+            ls_alter_stop(r, LS_ALTER_IMPOSSIBLE,
+                          "another statement has added the foreign key %s meanwhile", key));
 }
 
 static bool was_renamed(struct ls_alter_run *r, bool *renamed)
@@ -198,13 +194,12 @@ static bool try_rename(struct ls_alter_copy *c, bool last)
 bool ls_alter_shadow_swap(struct ls_alter_copy *c)
 {
     struct ls_alter_run *r = c->run;
-    json_t *rows = carry_counter(r)
-                       ? ls_alter_rows(r, "update the index statistics", "ANALYZE TABLE `%s`.`%s`",
-                                       r->db, r->names.shadow)
-                       : NULL;
+    json_auto_t *rows = carry_counter(r)
+                            ? ls_alter_rows(r, "update the index statistics",
+                                            "ANALYZE TABLE `%s`.`%s`", r->db, r->names.shadow)
+                            : NULL;
     bool ok = rows != NULL;
 
-    json_decref(rows);
     for (int i = 1; ok && c->job->phase != LS_ALTER_DONE; i++) {
         ok = try_rename(c, i == RENAME_ATTEMPTS);
     }

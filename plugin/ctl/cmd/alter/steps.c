@@ -7,7 +7,6 @@
 #include "wsrep/base/hash.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #define REFUSE(r, ...) ls_alter_stop(r, LS_ALTER_REFUSED, __VA_ARGS__)
@@ -101,7 +100,7 @@ static bool check_fill(struct ls_alter_run *r, const struct ls_alter_plan *p,
 
 static json_t *key_clauses(struct ls_alter_run *r)
 {
-    char *why = NULL;
+    LS_AUTO char *why = NULL;
     json_t *clauses = ls_doctor_key_clauses(r->node, r->db, r->table, NUMBER, &why);
 
     if (why != NULL) {
@@ -109,7 +108,6 @@ static json_t *key_clauses(struct ls_alter_run *r)
     } else if (clauses == NULL) {
         ls_alter_failed(r, "read the table's definition");
     }
-    free(why);
     return clauses;
 }
 
@@ -132,10 +130,8 @@ bool ls_alter_steps_check(struct ls_alter_run *r, const struct ls_alter_plan *p)
         return REFUSE(r, "each node would get other values without a primary key. Make the "
                          "AUTO_INCREMENT column the key first");
     }
-    json_t *clauses = key_clauses(r);
-    bool ok = clauses != NULL;
-    json_decref(clauses);
-    return ok;
+    json_auto_t *clauses = key_clauses(r);
+    return clauses != NULL;
 }
 
 /* ---- one step ---- */
@@ -145,7 +141,7 @@ static bool enter(struct ls_alter_run *r, const char *clauses, struct ls_alter_c
 {
     size_t size = strlen(clauses), sort_size = strlen(LS_DOCTOR_SORT);
     bool sorts = size > sort_size && strcmp(clauses + size - sort_size, LS_DOCTOR_SORT) == 0;
-    char *plain = ls_ctl_format("%.*s", (int)(sorts ? size - sort_size : size), clauses);
+    LS_AUTO char *plain = ls_ctl_format("%.*s", (int)(sorts ? size - sort_size : size), clauses);
     const char *why;
 
     *saved = r->change;
@@ -154,7 +150,6 @@ static bool enter(struct ls_alter_run *r, const char *clauses, struct ls_alter_c
     ls_ctl_buf_add(&r->change.text, "%s", sorts ? LS_DOCTOR_SORT : "");
     r->change.sorts = sorts;
     r->change.step_of = ls_ctl_buf_text(&saved->text);
-    free(plain);
     return ok;
 }
 
@@ -205,7 +200,7 @@ static bool fill_chunks(struct ls_alter_run *r, const struct ls_ctl_layout *layo
     bool more = true;
 
     while (more && ls_alter_sleep(r, 0)) {
-        struct ls_ctl_buf range = {0};
+        LS_AUTO_BUF struct ls_ctl_buf range = {0};
         bool ok = ls_ctl_chunk_end(r->node, layout, &after, NULL, rows, &end);
         ls_ctl_chunk_where(&range, layout, &after, &end);
         ok = ok &&
@@ -213,7 +208,6 @@ static bool fill_chunks(struct ls_alter_run *r, const struct ls_ctl_layout *layo
                                      set, range.text, unfilled)
                        : ls_alter_exec(r, "fill the rows", "UPDATE %s SET %s WHERE %s AND (%s)",
                                        r->quoted.text, set, range.text, unfilled));
-        ls_ctl_buf_free(&range);
         if (ok) {
             more = end.count > 0;
             done += rows;
@@ -258,7 +252,7 @@ static bool fill(struct ls_alter_run *r, const struct ls_alter_table *t, struct 
 
 static bool add_key(struct ls_alter_steps *s)
 {
-    json_t *steps = key_clauses(s->run);
+    json_auto_t *steps = key_clauses(s->run);
     bool ok = steps != NULL;
 
     for (size_t i = 0; ok && i < json_array_size(steps); i++) {
@@ -269,7 +263,6 @@ static bool add_key(struct ls_alter_steps *s)
         ls_ctl_buf_add(&clauses, "%s", json_string_value(json_array_get(steps, i)));
         ok = step(s, title, &clauses);
     }
-    json_decref(steps);
     return ok;
 }
 
@@ -277,7 +270,8 @@ static bool add_key(struct ls_alter_steps *s)
 static bool add_fills(struct ls_alter_steps *s, const struct ls_alter_plan *p)
 {
     struct ls_alter_run *r = s->run;
-    struct ls_ctl_buf add = {0}, defaults = {0}, set = {0}, unfilled = {0};
+    LS_AUTO_BUF struct ls_ctl_buf add = {0}, defaults = {0};
+    LS_AUTO_BUF struct ls_ctl_buf set = {0}, unfilled = {0};
 
     for (size_t i = 0; i < p->changed.column_count; i++) {
         const struct ls_alter_column *c = &p->changed.columns[i];
@@ -294,14 +288,9 @@ static bool add_fills(struct ls_alter_steps *s, const struct ls_alter_plan *p)
         ls_ctl_buf_add(&set, "%s%s = IFNULL(%s, %s)", comma(&set), h.text, h.text, c->fallback);
         ls_ctl_buf_add(&unfilled, "%s%s IS NULL", unfilled.size > 0 ? " OR " : "", h.text);
     }
-    bool ok = set.size == 0 || (step(s, "Adding a helper for each random column", &add) &&
-                                step(s, "Filling the helpers", &defaults) &&
-                                fill(r, &p->original, &set, unfilled.text));
-    ls_ctl_buf_free(&add);
-    ls_ctl_buf_free(&defaults);
-    ls_ctl_buf_free(&set);
-    ls_ctl_buf_free(&unfilled);
-    return ok;
+    return set.size == 0 || (step(s, "Adding a helper for each random column", &add) &&
+                             step(s, "Filling the helpers", &defaults) &&
+                             fill(r, &p->original, &set, unfilled.text));
 }
 
 /* `change` keeps its own helpers for these columns; NULL: none stays. */
@@ -325,7 +314,7 @@ static void add_drops(struct ls_ctl_buf *sql, const struct ls_alter_table *t, co
 static bool make_change(struct ls_alter_steps *s, const struct ls_alter_plan *p)
 {
     const char *change = s->run->change.text.text;
-    struct ls_ctl_buf sql = {0};
+    LS_AUTO_BUF struct ls_ctl_buf sql = {0};
     struct ls_alter_table now;
     bool ok = ls_alter_table_read(s->run, s->run->table, &now);
 
@@ -342,7 +331,6 @@ static bool make_change(struct ls_alter_steps *s, const struct ls_alter_plan *p)
         }
     }
     s->changed = ok && step(s, "Making the change", &sql);
-    ls_ctl_buf_free(&sql);
     ls_alter_table_free(&now);
     return s->changed;
 }
@@ -364,7 +352,7 @@ static const struct ls_alter_column *fill_of(const struct ls_alter_column *c)
 static bool finish(struct ls_alter_steps *s)
 {
     struct ls_alter_run *r = s->run;
-    struct ls_ctl_buf sql = {0};
+    LS_AUTO_BUF struct ls_ctl_buf sql = {0};
     struct ls_alter_table t;
     bool ok = ls_alter_table_read(r, r->table, &t);
 
@@ -379,7 +367,6 @@ static bool finish(struct ls_alter_steps *s)
         }
     }
     ok = ok && step(s, "Removing the helpers", &sql) && ls_alter_steps_find(s);
-    ls_ctl_buf_free(&sql);
     ls_alter_table_free(&t);
     return ok;
 }
@@ -403,7 +390,7 @@ bool ls_alter_steps_find(struct ls_alter_steps *s)
 static bool plan(struct ls_alter_steps *s, struct ls_alter_plan *p)
 {
     struct ls_alter_run *r = s->run;
-    struct ls_ctl_buf sql = {0};
+    LS_AUTO_BUF struct ls_ctl_buf sql = {0};
     struct ls_alter_change saved;
     struct ls_alter_table t;
     bool ok = ls_alter_table_read(r, r->table, &t);
@@ -414,7 +401,6 @@ static bool plan(struct ls_alter_steps *s, struct ls_alter_plan *p)
         ok = enter(r, sql.text, &saved) && ls_alter_plan_try(r, p) && ls_alter_plan_columns(r, p);
         leave(r, &saved);
     }
-    ls_ctl_buf_free(&sql);
     ls_alter_table_free(&t);
     return ok;
 }
@@ -441,13 +427,12 @@ bool ls_alter_steps_make(struct ls_alter_steps *s)
 
 bool ls_alter_steps_cancel(struct ls_alter_steps *s)
 {
-    struct ls_ctl_buf sql = {0};
+    LS_AUTO_BUF struct ls_ctl_buf sql = {0};
     struct ls_alter_table t = {0};
     bool ok = finish(s) && ls_alter_table_read(s->run, s->run->table, &t);
 
     add_drops(&sql, &t, NULL, NULL);
     ok = ok && step(s, "Removing the helpers", &sql) && ls_alter_steps_find(s);
-    ls_ctl_buf_free(&sql);
     ls_alter_table_free(&t);
     return ok;
 }

@@ -207,10 +207,10 @@ char *ls_alter_comparable_definition(struct ls_alter_run *r, const char *name)
 
 bool ls_alter_triggers(struct ls_alter_run *r, const char *name, int *ours, char **other)
 {
-    json_t *rows = ls_alter_rows(r, WHAT,
-                                 "SELECT TRIGGER_NAME FROM information_schema.TRIGGERS WHERE "
-                                 "EVENT_OBJECT_SCHEMA = '%s' AND EVENT_OBJECT_TABLE = '%s'",
-                                 r->db, name);
+    json_auto_t *rows = ls_alter_rows(r, WHAT,
+                                      "SELECT TRIGGER_NAME FROM information_schema.TRIGGERS WHERE "
+                                      "EVENT_OBJECT_SCHEMA = '%s' AND EVENT_OBJECT_TABLE = '%s'",
+                                      r->db, name);
 
     *ours = 0;
     *other = NULL;
@@ -222,9 +222,7 @@ bool ls_alter_triggers(struct ls_alter_run *r, const char *name, int *ours, char
             *other = ls_ctl_format("%s", trigger);
         }
     }
-    bool ok = rows != NULL;
-    json_decref(rows);
-    return ok;
+    return rows != NULL;
 }
 
 /* InnoDB spells names as files do. */
@@ -264,7 +262,7 @@ static bool names(const json_t *key, const char *db_field, const char *db, const
 
 bool ls_alter_foreign_key(struct ls_alter_run *r, const char *name, bool only_to, char **found)
 {
-    json_t *keys = ls_alter_foreign_keys(r);
+    json_auto_t *keys = ls_alter_foreign_keys(r);
     bool ok = keys != NULL;
 
     *found = NULL;
@@ -277,6 +275,5 @@ bool ls_alter_foreign_key(struct ls_alter_run *r, const char *name, bool only_to
                                    ls_ctl_json_get(k, "parent_db"), ls_ctl_json_get(k, "parent"));
         }
     }
-    json_decref(keys);
     return ok;
 }

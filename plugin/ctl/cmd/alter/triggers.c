@@ -14,7 +14,6 @@
 #include "plugin/ctl/cmd/alter/nodes.h"
 
 #include <mysqld_error.h>
-#include <stdlib.h>
 #include <string.h>
 
 #define ATTEMPTS 5
@@ -195,14 +194,13 @@ struct census {
 static bool count_on_node(struct ls_alter_run *r, void *ctx)
 {
     struct census *c = ctx;
-    char *other = NULL;
+    LS_AUTO char *other = NULL;
     int ours;
     bool ok = ls_alter_triggers(r, r->table, &ours, &other);
 
     if (ok && ours < c->wanted) {
         memcpy(c->lacks, r->node->name, sizeof(c->lacks));
     }
-    free(other);
     return ok;
 }
 

@@ -37,7 +37,7 @@ static const char session[] =
 
 struct ls_alter_open ls_alter_open_of(const struct ls_alter_run *r, const struct ls_ctl_node *n)
 {
-    json_t *o = ls_ctl_status_json(n, "wsrep_schema_change");
+    json_auto_t *o = ls_ctl_status_json(n, "wsrep_schema_change");
     struct ls_alter_open open = {
         .seqno = ls_ctl_json_number(o, "seqno", 0),
         .ours = strcmp(ls_ctl_json_get(o, "schema"), r->db) == 0 &&
@@ -51,7 +51,6 @@ struct ls_alter_open ls_alter_open_of(const struct ls_alter_run *r, const struct
     };
 
     snprintf(open.note, sizeof(open.note), "%s", ls_ctl_json_get(o, "note"));
-    json_decref(o);
     return open;
 }
 
@@ -110,12 +109,11 @@ bool ls_alter_worker_describe(struct ls_alter_run *r, const char *statement, int
         .default_count = default_count,
         .explicit_timestamps =
             strcmp(ls_ctl_variable(r->node, "explicit_defaults_for_timestamp"), "ON") == 0};
-    uint8_t *event = ls_ctl_alloc(LS_CHANGE_STATEMENT_SIZE);
+    LS_AUTO uint8_t *event = ls_ctl_alloc(LS_CHANGE_STATEMENT_SIZE);
     size_t size = ls_event_make_query(&query, event, LS_CHANGE_STATEMENT_SIZE);
     for (size_t i = 0; i < size; i++) {
         ls_ctl_buf_add(hex, "%02x", event[i]);
     }
-    free(event);
     return size > 0 || ls_alter_stop(r, LS_ALTER_REFUSED,
                                      "the statement does not fit the %d bytes that the log has for "
                                      "it. Make the change in several steps",
@@ -133,14 +131,13 @@ static bool keep(struct ls_alter_worker *w, bool ok)
 bool ls_alter_worker_connect(struct ls_alter_worker *w)
 {
     struct ls_ctl_node *n = w->node;
-    struct ls_ctl_buf settings = {0};
+    LS_AUTO_BUF struct ls_ctl_buf settings = {0};
     int64_t silence_s = 3 * (ls_ctl_common.timeout_us / 1000000);
 
     ls_alter_settings_add_all(w->run, &settings);
     silence_s = silence_s < SILENCE_S ? SILENCE_S : silence_s < YEAR_S ? silence_s : YEAR_S;
     ls_ctl_buf_add(&settings, ", wait_timeout=%" PRId64, silence_s);
     bool ok = ls_ctl_connect(n) && ls_ctl_exec(n, "%s, %s", session, settings.text);
-    ls_ctl_buf_free(&settings);
     if (ok && !ls_ctl_status_is(n, "wsrep_gcomm_uuid", w->uuid)) {
         snprintf(n->error, sizeof(n->error), "its address leads to another node");
         ok = false;
@@ -151,17 +148,15 @@ bool ls_alter_worker_connect(struct ls_alter_worker *w)
 bool ls_alter_worker_lock(struct ls_alter_worker *w, bool evict, bool *got)
 {
     struct ls_ctl_node *n = w->node;
-    char *holder = evict ? ls_ctl_value(n, "SELECT IS_USED_LOCK(" LOCK ")") : NULL;
+    LS_AUTO char *holder = evict ? ls_ctl_value(n, "SELECT IS_USED_LOCK(" LOCK ")") : NULL;
 
     if (holder != NULL) {
         (void)ls_ctl_exec(n, "KILL %lu", strtoul(holder, NULL, 10));
     }
-    free(holder);
-    char *answer = ls_ctl_value(n, "SELECT GET_LOCK(" LOCK ", 1)");
+    LS_AUTO char *answer = ls_ctl_value(n, "SELECT GET_LOCK(" LOCK ", 1)");
     bool ok = answer != NULL;
     *got = ok && strcmp(answer, "1") == 0;
     w->locked = w->locked || *got;
-    free(answer);
     return keep(w, ok);
 }
 
@@ -197,9 +192,8 @@ bool ls_alter_worker_inspect(struct ls_alter_worker *w)
         w->definition = 0;
         return keep(w, w->node->mysql != NULL && w->node->error_number == ER_NO_SUCH_TABLE);
     }
-    char *text = ls_alter_take_definition(rows);
+    LS_AUTO char *text = ls_alter_take_definition(rows);
     w->definition = ls_hash64(text, strlen(text));
-    free(text);
     return true;
 }
 
@@ -207,11 +201,10 @@ bool ls_alter_worker_inspect(struct ls_alter_worker *w)
 static void await_guard(struct ls_ctl_node *n)
 {
     for (bool starting = true; starting && ls_ctl_sleep(GUARD_POLL_US);) {
-        char *value = ls_ctl_value(
+        LS_AUTO char *value = ls_ctl_value(
             n, "SELECT JSON_VALUE(VARIABLE_VALUE, '$.starting') IN ('1', 'true') FROM "
                "information_schema.GLOBAL_STATUS WHERE VARIABLE_NAME = 'wsrep_schema_change'");
         starting = value != NULL && strcmp(value, "1") == 0;
-        free(value);
     }
 }
 
@@ -250,13 +243,12 @@ static void *work(void *arg)
 void ls_alter_worker_start(struct ls_alter_worker *w, const char *statement, int64_t timestamp,
                            const char *near)
 {
-    char *request = ls_ctl_format("start,%" PRId64 ",%s", w->open.seqno, near);
+    LS_AUTO char *request = ls_ctl_format("start,%" PRId64 ",%s", w->open.seqno, near);
     /* The end of a change that settles writes the statement to the binary log. */
     bool ok = ls_ctl_exec(w->node, "SET SESSION timestamp = %" PRId64 "%s", timestamp,
                           w->open.settles ? ", sql_log_bin = OFF" : "") &&
               ls_ctl_set_provider_option(w->node, "ddl.change", request);
 
-    free(request);
     w->statement = statement;
     atomic_store(&w->running, keep(w, ok));
     w->socket = ok ? ls_listen_duplicate((int)mysql_get_socket(w->node->mysql)) : -1;

@@ -172,7 +172,7 @@ static enum ls_rc choose_timeline(struct archiver *a, struct ls_error *err)
     a->timeline = ls_timeline_newest(a->store);
     a->timeline += a->timeline == 0;
     a->end = (struct ls_log_pos){0};
-    char *dir = ls_timeline_dir(a->store, a->timeline);
+    LS_AUTO char *dir = ls_timeline_dir(a->store, a->timeline);
     enum ls_rc rc = ls_log_files_list(dir, a->source.key_file, &timeline, err);
     rc = rc != LS_OK ? rc : check_timeline(a, &timeline, err);
     if (rc == LS_OK) {
@@ -183,7 +183,6 @@ static enum ls_rc choose_timeline(struct archiver *a, struct ls_error *err)
         rc = begin_timeline(a, rc == LS_E_CORRUPT ? damage.text : NULL, err);
     }
     ls_log_files_free(&timeline);
-    free(dir);
     return rc;
 }
 
@@ -281,7 +280,7 @@ static enum ls_rc copy_while_growing(struct archiver *a, struct ls_log_reader *r
 static enum ls_rc continue_timeline(struct archiver *a, struct ls_error *err)
 {
     struct ls_log_reader *r = ls_log_reader_create(&a->files);
-    char *dir = ls_timeline_dir(a->store, a->timeline);
+    LS_AUTO char *dir = ls_timeline_dir(a->store, a->timeline);
     struct ls_log_copy *copy = NULL;
     enum ls_rc rc = r != NULL ? ls_tree_make_dir(dir, LS_TREE_PRIVATE, err)
                               : ls_error_set(err, LS_E_NOMEM, "no memory to read the log");
@@ -294,7 +293,6 @@ static enum ls_rc continue_timeline(struct archiver *a, struct ls_error *err)
     rc = rc != LS_OK ? rc : copy_while_growing(a, r, copy, err);
     ls_log_copy_close(copy);
     ls_log_reader_destroy(r);
-    free(dir);
     return rc;
 }
 

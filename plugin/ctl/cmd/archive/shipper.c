@@ -16,7 +16,6 @@
 #include "wsrep/os/clock.h"
 
 #include <inttypes.h>
-#include <stdlib.h>
 #include <string.h>
 
 #define ROUND_US 2000000
@@ -306,7 +305,7 @@ static enum ls_rc follow(struct shipper *s, struct ls_error *err)
 
 static enum ls_rc store_payload(struct shipper *s, struct ls_error *err)
 {
-    char *stem = ls_piece_payload_stem(s->timeline, &s->next);
+    LS_AUTO char *stem = ls_piece_payload_stem(s->timeline, &s->next);
     struct ls_stream_writer stream = {.relay = ls_relay_create(s->bucket), .stem = stem};
     enum ls_rc rc = read_payload(s, NULL, &stream, err);
 
@@ -314,7 +313,6 @@ static enum ls_rc store_payload(struct shipper *s, struct ls_error *err)
     rc = rc != LS_OK ? rc : ls_relay_drain(stream.relay, err);
     ls_relay_destroy(stream.relay);
     ls_stream_writer_free(&stream);
-    free(stem);
     return rc;
 }
 
@@ -357,13 +355,12 @@ static enum ls_rc store_piece(struct shipper *s, struct ls_error *err)
         id.end_seqno = s->pos.seqno;
         id.end_chain = s->pos.chain;
         id.written_s = (uint32_t)ls_moment_now();
-        char *name = ls_piece_name(s->timeline, &id);
+        LS_AUTO char *name = ls_piece_name(s->timeline, &id);
         if ((rc = ls_bucket_put(s->bucket, name, s->piece.text, s->piece.size, NULL, err)) ==
             LS_OK) {
             s->last = id;
             s->moved_us = ls_clock_us();
         }
-        free(name);
     }
     return rc != LS_OK || read == LS_OK ? rc : ls_error_set(err, read, "%s", why.text);
 }
@@ -381,13 +378,12 @@ static enum ls_rc report(struct shipper *s, const char *problem, struct ls_error
     if (!used) {
         return ls_error_set(err, LS_E_IO, "there is no archive in %s. Mount its disk", url);
     }
-    json_t *state =
+    json_auto_t *state =
         json_pack("{s:i, s:I, s:I, s:o, s:o}", "timeline", s->timeline, "seqno",
                   (json_int_t)s->last.end_seqno, "updated", (json_int_t)ls_moment_now(), "host",
                   ls_ctl_json_text(s->host), "problem", ls_ctl_json_text(problem));
     enum ls_rc rc = ls_bucket_put_json(s->bucket, "log/state", state, err);
 
-    json_decref(state);
     if (rc == LS_OK) {
         s->reported_us = ls_clock_us();
         s->reported_seqno = problem == NULL ? s->last.end_seqno : -1;

@@ -50,23 +50,23 @@ struct job {
 /* A stream that is open at the backup's position is in the table by now, or begins later. */
 static enum ls_rc find_log_start(struct job *j, struct ls_error *err)
 {
-    char *after = ls_ctl_value(j->node,
-                               "SELECT LEAST(COALESCE(MIN(seqno) - 1, %" PRId64 "), %" PRId64
-                               ") FROM mysql.wsrep_streaming_log WHERE seqno > 0",
-                               j->before, j->before);
+    LS_AUTO char *after =
+        ls_ctl_value(j->node,
+                     "SELECT LEAST(COALESCE(MIN(seqno) - 1, %" PRId64 "), %" PRId64
+                     ") FROM mysql.wsrep_streaming_log WHERE seqno > 0",
+                     j->before, j->before);
 
     if (after == NULL) {
         return ls_error_set(err, LS_E_IO, "%.400s", j->node->error);
     }
     j->backup.log_after = strtoll(after, NULL, 10);
-    free(after);
     return LS_OK;
 }
 
 /* On a new connection: the first may have timed out. */
 static enum ls_rc read_state_after(struct job *j, struct ls_error *err)
 {
-    struct ls_ctl_node *n = ls_ctl_node_new(j->node->address);
+    LS_AUTO_NODE struct ls_ctl_node *n = ls_ctl_node_new(j->node->address);
 
     j->after = ls_ctl_connect(n) ? ls_ctl_status_number(n, "wsrep_last_committed", -1) : -1;
     enum ls_rc rc =
@@ -75,7 +75,6 @@ static enum ls_rc read_state_after(struct job *j, struct ls_error *err)
             : ls_error_set(err, LS_E_IO, "cannot read the node's position after the copy: %.300s",
                            n->mysql == NULL ? n->error : "it has left the cluster");
     rc = rc != LS_OK ? rc : ls_scheduled_record(n, j->backup.record, err);
-    ls_ctl_node_free(n);
     return rc;
 }
 
@@ -172,14 +171,13 @@ static void give(struct job *j, const char *path)
 static enum ls_rc describe_server(struct job *j, struct ls_error *err)
 {
     struct ls_ctl_node *n = j->node;
-    char *owner = ls_folder_owner(j->datadir);
+    LS_AUTO char *owner = ls_folder_owner(j->datadir);
     json_t *record = j->backup.record =
         json_pack("{s:o, s:s, s:s, s:s, s:o}", "node", ls_ctl_json_text(n->name), "cluster_uuid",
                   ls_ctl_status(n, "wsrep_cluster_state_uuid"), "server_version",
                   ls_ctl_variable(n, "version"), "provider", ls_ctl_variable(n, "wsrep_provider"),
                   "owner", ls_ctl_json_text(owner));
 
-    free(owner);
     n->timeout_us += DESCRIBE_US;
     enum ls_rc rc = ls_settings_record(n, record, err);
     return rc != LS_OK ? rc : ls_zone_record(n, record, err);
@@ -207,8 +205,8 @@ static enum ls_rc begin(struct job *j, struct ls_error *err)
 static enum ls_rc copy(struct job *j, struct ls_error *err)
 {
     struct ls_backup *b = &j->backup;
-    char *output = ls_ctl_format("%s/" LS_BACKUP_OUTPUT, b->dir);
-    char *data = ls_ctl_format("%s/data", b->dir);
+    LS_AUTO char *output = ls_ctl_format("%s/" LS_BACKUP_OUTPUT, b->dir);
+    LS_AUTO char *data = ls_ctl_format("%s/data", b->dir);
     enum ls_rc rc = ls_mariabackup_copy(b->dir, output, j->node, j->expected_bytes, err);
 
     rc = rc != LS_OK ? rc : read_state_after(j, err);
@@ -218,8 +216,6 @@ static enum ls_rc copy(struct job *j, struct ls_error *err)
     rc = rc != LS_OK ? rc
                      : ls_mariabackup_read_position(
                            output, ls_ctl_json_get(b->record, "cluster_uuid"), &b->pos.seqno, err);
-    free(output);
-    free(data);
     return rc;
 }
 
@@ -296,8 +292,8 @@ static enum ls_rc find_last_rows(struct job *j, struct ls_error *err)
 static enum ls_rc stream(struct job *j, const char *dir, const struct ls_backup *base,
                          struct ls_error *err)
 {
-    char *output = ls_ctl_format("%s/" LS_BACKUP_OUTPUT, dir);
-    struct ls_pack *pack = ls_ctl_alloc(sizeof(*pack));
+    LS_AUTO char *output = ls_ctl_format("%s/" LS_BACKUP_OUTPUT, dir);
+    LS_AUTO struct ls_pack *pack = ls_ctl_alloc(sizeof(*pack));
     struct ls_backup *b = &j->backup;
     enum ls_rc rc = ls_pack_open(pack, b, base, err);
 
@@ -314,15 +310,13 @@ static enum ls_rc stream(struct job *j, const char *dir, const struct ls_backup 
     rc = rc != LS_OK ? rc : ls_pack_finish(pack, err);
     ls_pack_close(pack, rc != LS_OK);
     json_object_set_new(b->record, "whole", json_true()); /* see archive/rebuild/omissions.h */
-    free(pack);
-    free(output);
     return rc != LS_OK ? rc : ls_catalog_add(b, err);
 }
 
 static enum ls_rc take_into_bucket(struct job *j, struct ls_error *err)
 {
     struct ls_source source = ls_source_find(j->node);
-    char *dir = NULL;
+    LS_AUTO char *dir = NULL;
     enum ls_rc rc = ls_catalog_check_secrecy(j->backup.bucket, source.key_file, err);
 
     ls_source_free(&source);
@@ -335,7 +329,6 @@ static enum ls_rc take_into_bucket(struct job *j, struct ls_error *err)
     if (dir != NULL) {
         (void)ls_folder_remove(dir, false, NULL);
     }
-    free(dir);
     return rc;
 }
 
@@ -343,13 +336,12 @@ static enum ls_rc take_into_bucket(struct job *j, struct ls_error *err)
 
 static enum ls_rc make_folder(struct job *j, const char *name, struct ls_error *err)
 {
-    char *path = ls_ctl_format("%s%s", j->store, name);
+    LS_AUTO char *path = ls_ctl_format("%s%s", j->store, name);
     enum ls_rc rc = ls_tree_make_dir(path, LS_TREE_PRIVATE, err);
 
     if (rc == LS_OK) {
         give(j, path);
     }
-    free(path);
     return rc == LS_E_EXISTS ? LS_OK : rc;
 }
 
@@ -368,10 +360,11 @@ static void report(struct job *j)
     int64_t bytes = ls_ctl_json_number(b->record, "bytes", 0);
     int64_t stored = ls_ctl_json_number(b->record, "stored", bytes);
     json_t *base = json_object_get(b->record, "base");
-    char *details = b->bucket == NULL ? ls_ctl_format("%s", "")
-                                      : ls_ctl_format("; %s stored%s%s", ls_ctl_bytes(stored).text,
-                                                      base != NULL ? " on top of " : "",
-                                                      ls_ctl_json_get(b->record, "base"));
+    LS_AUTO char *details =
+        b->bucket == NULL
+            ? ls_ctl_format("%s", "")
+            : ls_ctl_format("; %s stored%s%s", ls_ctl_bytes(stored).text,
+                            base != NULL ? " on top of " : "", ls_ctl_json_get(b->record, "base"));
 
     ls_ctl_say(LS_CTL_GOOD, "Backup %s is at seqno %" PRId64 " (%s%s), in %s.", b->name,
                b->exact_from, ls_ctl_bytes(bytes).text, details, j->store);
@@ -385,7 +378,6 @@ static void report(struct job *j)
     }
     json_object_update(fields, j->result);
     ls_posts_outcome(j->store, LS_JOB_BACKUP, NULL, fields);
-    free(details);
 }
 
 /* A place that the option files do not name may be new at any time, as for a single copy. */
@@ -498,14 +490,13 @@ enum ls_ctl_exit ls_backup_take(const char *store, struct ls_backup_choice choic
 
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
-    char *store = ls_store_choose(arguments);
+    LS_AUTO char *store = ls_store_choose(arguments);
     json_t *result = NULL;
     enum ls_ctl_exit code = store != NULL ? ls_backup_take(store, opt, &result) : LS_CTL_USAGE;
 
     if (result != NULL) {
         ls_ctl_print_json(result);
     }
-    free(store);
     return code;
 }
 

@@ -58,13 +58,14 @@ static json_t *without_directories(json_t *definition)
 
 static json_t *read_definitions(struct ls_ctl_node *n)
 {
-    json_t *objects = list_objects(n), *census = objects != NULL ? json_object() : NULL;
+    json_auto_t *objects = list_objects(n);
+    json_t *census = objects != NULL ? json_object() : NULL;
 
     for (size_t i = 0; census != NULL && i < json_array_size(objects); i++) {
         json_t *row = json_array_get(objects, i);
         struct ls_verify_object o = {ls_ctl_json_get(row, "kind"), ls_ctl_json_get(row, "db"),
                                      ls_ctl_json_get(row, "name")};
-        struct ls_ctl_buf key = {0};
+        LS_AUTO_BUF struct ls_ctl_buf key = {0};
 
         ls_ctl_buf_sql(&key, "%s `%s`", o.kind, o.db);
         if (o.name[0] != '\0') {
@@ -76,9 +77,7 @@ static json_t *read_definitions(struct ls_ctl_node *n)
             json_decref(census);
             census = NULL;
         }
-        ls_ctl_buf_free(&key);
     }
-    json_decref(objects);
     return census;
 }
 
@@ -129,18 +128,16 @@ static bool start_snapshot(struct ls_verify_peer *p, void *ctx)
  */
 static bool read_snapshot(struct ls_ctl_node *n, json_t *census)
 {
-    json_t *before = json_deep_copy(census);
-    json_t *after = add_checksums(n, census, "the cluster") && ls_ctl_exec(n, "COMMIT")
-                        ? read_definitions(n)
-                        : NULL;
+    json_auto_t *before = json_deep_copy(census);
+    json_auto_t *after = add_checksums(n, census, "the cluster") && ls_ctl_exec(n, "COMMIT")
+                             ? read_definitions(n)
+                             : NULL;
     bool same = json_equal(before, after);
 
     if (after != NULL && !same) {
         n->error_number = ER_TABLE_DEF_CHANGED;
         snprintf(n->error, sizeof(n->error), "DDL keeps changing the definitions");
     }
-    json_decref(before);
-    json_decref(after);
     return same;
 }
 

@@ -6,7 +6,6 @@
 #include "plugin/problems/jobs.h"
 
 #include <inttypes.h>
-#include <stdlib.h>
 
 static bool thorough;
 
@@ -14,7 +13,7 @@ static bool thorough;
 static bool add_row(struct ls_ctl_table *table, const json_t *backup)
 {
     const json_t *reaches = json_object_get(backup, "reaches"), *reach;
-    struct ls_ctl_buf to = {0};
+    LS_AUTO_BUF struct ls_ctl_buf to = {0};
     bool sound = false, suspect = json_is_true(json_object_get(backup, "suspect"));
     bool lacks = json_is_true(json_object_get(backup, "objects_missing"));
     int64_t bytes = ls_ctl_json_number(backup, "bytes", 0);
@@ -44,7 +43,6 @@ static bool add_row(struct ls_ctl_table *table, const json_t *backup)
                 suspect ? "; it may have lost commits"
                 : lacks ? "; objects of it are missing or damaged"
                         : "");
-    ls_ctl_buf_free(&to);
     return sound;
 }
 
@@ -91,12 +89,9 @@ static enum ls_ctl_exit list(struct ls_inventory *v)
 
 static enum ls_ctl_exit run_list(const struct ls_ctl_list *arguments)
 {
-    char *store = ls_store_choose(arguments);
-    enum ls_ctl_exit code =
-        ls_inventory_run(&(struct ls_inventory){.brief = !thorough}, store, list);
+    LS_AUTO char *store = ls_store_choose(arguments);
 
-    free(store);
-    return code;
+    return ls_inventory_run(&(struct ls_inventory){.brief = !thorough}, store, list);
 }
 
 static const struct ls_ctl_option list_options[] = {

@@ -16,7 +16,6 @@
 #include "plugin/problems/jobs.h"
 #include "wsrep/os/file.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #define SECOND_US 1000000
@@ -72,10 +71,9 @@ static enum ls_rc find_needed(const struct ls_inventory *v, struct ls_inventory_
 
 static enum ls_rc remove_backup(const struct ls_backup *b, struct ls_error *err)
 {
-    char *record = ls_ctl_format("%s/backup.json", b->dir);
+    LS_AUTO char *record = ls_ctl_format("%s/backup.json", b->dir);
     enum ls_rc rc = b->record != NULL ? ls_file_unlink(record, err) : LS_OK;
 
-    free(record);
     rc = rc != LS_OK ? rc : ls_file_sync_dir(b->dir, err);
     return rc != LS_OK ? rc : ls_folder_remove(b->dir, false, err);
 }
@@ -86,11 +84,10 @@ static enum ls_rc remove_parts(const struct ls_inventory_timeline *t, struct ls_
     enum ls_rc rc = LS_OK;
 
     for (size_t i = 0; rc == LS_OK && i < t->first_needed; i++) {
-        char *path = ls_log_files_path(files, files->parts[i].number);
+        LS_AUTO char *path = ls_log_files_path(files, files->parts[i].number);
 
         rc = path != NULL ? ls_file_unlink(path, err)
                           : ls_error_set(err, LS_E_NOMEM, "no memory for a path");
-        free(path);
     }
     return rc == LS_OK && t->first_needed == files->count ? ls_folder_remove(files->dir, false, err)
                                                           : rc;
@@ -186,7 +183,7 @@ static enum ls_ctl_exit prune(struct ls_inventory *v)
 {
     enum ls_ctl_exit code = LS_CTL_OK;
     struct ls_error err = {0};
-    json_t *plan = NULL;
+    json_auto_t *plan = NULL;
     int lock = -1;
     enum ls_rc rc = v->bucket == NULL ? ls_store_lock(v->store, "backups", &lock, &err) : LS_OK;
 
@@ -207,7 +204,6 @@ static enum ls_ctl_exit prune(struct ls_inventory *v)
     if (rc == LS_OK && code == LS_CTL_OK) {
         v->result = json_incref(plan);
     }
-    json_decref(plan);
     return rc == LS_OK ? code : ls_ctl_fail(LS_CTL_FAILED, "Cannot prune: %s", err.text);
 }
 
@@ -281,7 +277,7 @@ static enum ls_ctl_exit prune_by_policy(struct ls_archive *a, int64_t keep_s, js
 
 static enum ls_ctl_exit run_prune(const struct ls_ctl_list *arguments)
 {
-    char *store = ls_store_choose(arguments);
+    LS_AUTO char *store = ls_store_choose(arguments);
     enum ls_ctl_exit code = store != NULL ? LS_CTL_OK : LS_CTL_USAGE;
     struct ls_archive a = {0};
     struct ls_error err = {0};
@@ -302,7 +298,6 @@ static enum ls_ctl_exit run_prune(const struct ls_ctl_list *arguments)
         ls_ctl_print_json(result);
     }
     ls_archive_close(&a);
-    free(store);
     return code;
 }
 

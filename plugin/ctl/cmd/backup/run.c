@@ -51,8 +51,9 @@ static int64_t past(const json_t *job, const char *field)
 void ls_routine_hear(struct ls_policy *policy, const struct ls_ctl_node *n, int64_t wish_s)
 {
     struct ls_facts facts = ls_ctl_facts(n);
-    json_t *members = ls_ctl_members(n), *missing = ls_missing_nodes(&facts, members), *m;
-    json_t *names = json_array();
+    json_auto_t *members = ls_ctl_members(n), *missing = ls_missing_nodes(&facts, members);
+    json_t *m;
+    json_auto_t *names = json_array();
     size_t i;
 
     json_array_extend(missing, members);
@@ -64,15 +65,13 @@ void ls_routine_hear(struct ls_policy *policy, const struct ls_ctl_node *n, int6
     }
     ls_policy_hear(policy, n->name, wish_s);
     ls_policy_settle(policy, names);
-    json_decref(names);
-    json_decref(missing);
-    json_decref(members);
 }
 
 /* Whether another Synced node has this name; with NULL, any name. */
 static bool has_peer(const struct ls_ctl_node *n, const char *name)
 {
-    json_t *members = ls_ctl_members(n), *m;
+    json_auto_t *members = ls_ctl_members(n);
+    json_t *m;
     bool found = false;
     size_t i;
 
@@ -82,7 +81,6 @@ static bool has_peer(const struct ls_ctl_node *n, const char *name)
                  strcasecmp(ls_ctl_json_get(m, "state"), "Synced") == 0 &&
                  (name == NULL || strcmp(name, ls_ctl_json_get(m, "name")) == 0);
     }
-    json_decref(members);
     return found;
 }
 
@@ -98,7 +96,8 @@ static bool is_current_replica(const json_t *member)
 /* Whether a member with this name is a current replica; with NULL, any member. */
 static bool has_replica(const struct ls_ctl_node *n, const char *name)
 {
-    json_t *members = ls_ctl_members(n), *m;
+    json_auto_t *members = ls_ctl_members(n);
+    json_t *m;
     bool found = false;
     size_t i;
 
@@ -107,7 +106,6 @@ static bool has_replica(const struct ls_ctl_node *n, const char *name)
         found |= is_current_replica(m) &&
                  (name == NULL || strcmp(name, ls_ctl_json_get(m, "name")) == 0);
     }
-    json_decref(members);
     return found;
 }
 
@@ -119,7 +117,7 @@ bool ls_routine_spares(const struct ls_ctl_node *n)
 /* Posts the period if it is new. A time of success may be 0. */
 static bool announce(struct ls_ctl_node *n, const char *name, int64_t every_us, int64_t succeeded_s)
 {
-    json_t *job = ls_ctl_job(n, name), *fields = json_object();
+    json_auto_t *job = ls_ctl_job(n, name), *fields = json_object();
 
     if (ls_ctl_json_number(job, "every", 0) != every_us / SECOND_US ||
         past(job, "since") != ls_ctl_json_number(job, "since", 0)) {
@@ -130,19 +128,15 @@ static bool announce(struct ls_ctl_node *n, const char *name, int64_t every_us, 
         past(job, "succeeded") != ls_ctl_json_number(job, "succeeded", 0)) {
         json_object_set_new(fields, "succeeded", json_integer(succeeded_s));
     }
-    bool posted = json_object_size(fields) == 0 || ls_posts_update(n, name, json_incref(fields));
-    json_decref(fields);
-    json_decref(job);
-    return posted;
+    return json_object_size(fields) == 0 || ls_posts_update(n, name, json_incref(fields));
 }
 
 bool ls_routine_announce(struct ls_ctl_node *n, const struct ls_backups *backups)
 {
     const struct ls_backup *newest = ls_routine_latest(backups, n);
-    json_t *archive = ls_ctl_job(n, LS_JOB_ARCHIVE);
+    json_auto_t *archive = ls_ctl_job(n, LS_JOB_ARCHIVE);
     bool has_archive = archive != NULL;
 
-    json_decref(archive);
     return announce(n, LS_JOB_BACKUP, ls_plan.every_us, newest != NULL ? newest->finished_s : 0) &&
            announce(n, LS_JOB_TEST, ls_plan.test_every_us, 0) &&
            (has_archive || newest == NULL ||

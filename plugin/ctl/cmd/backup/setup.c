@@ -103,14 +103,13 @@ static enum ls_rc read_options(struct setup *s, struct ls_error *err)
 
 static enum ls_rc check_own_file(const struct setup *s, struct ls_error *err)
 {
-    char *text = NULL;
+    LS_AUTO char *text = NULL;
     size_t size = 0;
     enum ls_rc rc = ls_file_read_small(s->path, FILE_BYTES_MAX, &text, &size, err);
 
     if (rc == LS_OK && size > 0 && strncmp(text, HEADING, strlen(HEADING)) != 0) {
         rc = ls_error_set(err, LS_E_EXISTS, "%s was not written by this command", s->path);
     }
-    free(text);
     return rc == LS_E_NOTFOUND ? LS_OK : rc;
 }
 
@@ -187,11 +186,10 @@ static enum ls_rc survey(struct setup *s, struct ls_error *err)
 
     rc = rc != LS_OK ? rc : s->makes_key ? survey_for_key(s, err) : open_archive(s, err);
     rc = rc != LS_OK ? rc : decide(s, err);
-    char *program = ls_host_find_program("mariabackup");
+    LS_AUTO char *program = ls_host_find_program("mariabackup");
     if (rc == LS_OK && program == NULL) {
         rc = ls_error_set(err, LS_E_NOTFOUND, "mariabackup is missing. Install mariadb-backup");
     }
-    free(program);
     return rc;
 }
 
@@ -266,10 +264,9 @@ static void print_plan(const struct setup *s)
 static enum ls_rc put_secret(const struct setup *s, const char *path, const char *text,
                              struct ls_error *err)
 {
-    char *dir = dir_of(path);
+    LS_AUTO char *dir = dir_of(path);
     enum ls_rc rc = ls_host_make_dir(dir, 0755, NULL, err);
 
-    free(dir);
     return rc != LS_OK ? rc : ls_host_put_file(path, 0600, s->owner, text, err);
 }
 
@@ -312,8 +309,9 @@ static enum ls_rc hand_over(const struct setup *s, const char **path, const char
     if (*path == NULL || archiver_can_read(s, *path)) {
         return LS_OK;
     }
-    char *dir = opt.option_file != NULL ? dir_of(s->path) : ls_ctl_format(SECRETS_DIR);
-    char *copy = ls_ctl_format("%s/%s", dir, name), *text = NULL;
+    LS_AUTO char *dir = opt.option_file != NULL ? dir_of(s->path) : ls_ctl_format(SECRETS_DIR);
+    char *copy = ls_ctl_format("%s/%s", dir, name);
+    LS_AUTO char *text = NULL;
     size_t size = 0;
     enum ls_rc rc = ls_file_read_small(*path, FILE_BYTES_MAX, &text, &size, err);
 
@@ -327,18 +325,14 @@ static enum ls_rc hand_over(const struct setup *s, const char **path, const char
     }
     *path = copy;
     ls_cipher_wipe(text, size);
-    free(text);
-    free(dir);
     return rc;
 }
 
 static enum ls_rc make_directory(const struct setup *s, const char *name, struct ls_error *err)
 {
-    char *path = ls_ctl_format("%s%s", ls_store_path(s->store), name);
-    enum ls_rc rc = ls_store_make_folder(path, s->datadir, err);
+    LS_AUTO char *path = ls_ctl_format("%s%s", ls_store_path(s->store), name);
 
-    free(path);
-    return rc;
+    return ls_store_make_folder(path, s->datadir, err);
 }
 
 static enum ls_rc prepare_archive(const struct setup *s, struct ls_error *err)
@@ -399,14 +393,13 @@ static void add_options(struct ls_ctl_buf *file, const struct ls_ctl_option *o)
 
 static enum ls_rc write_options(const struct setup *s, struct ls_error *err)
 {
-    struct ls_ctl_buf file = {0};
+    LS_AUTO_BUF struct ls_ctl_buf file = {0};
 
     ls_ctl_buf_add(&file, HEADING "[lockstepctl]\n");
     add_text(&file, "archive-dir", s->store);
     add_options(&file, bucket_options);
     add_options(&file, plan_options);
     enum ls_rc rc = ls_host_put_file(s->path, 0644, NULL, file.text, err);
-    ls_ctl_buf_free(&file);
     return rc == LS_OK && !ls_store_is_configured(s->store)
                ? ls_error_set(err, LS_E_INVAL,
                               "%s is not among the option files, or a later one sets another "
@@ -535,7 +528,7 @@ static enum ls_ctl_exit set_up(struct setup *s, const struct ls_ctl_list *argume
 
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
-    char *dir = dir_of(ls_setup_settings_path());
+    LS_AUTO char *dir = dir_of(ls_setup_settings_path());
     struct setup s = {.path = opt.option_file != NULL ? ls_service_absolute(opt.option_file)
                                                       : ls_ctl_format("%s/" FILE_NAME, dir),
                       .node = ls_ctl_node_new(NULL)};
@@ -548,7 +541,6 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     free(s.store);
     free(s.path);
     free(s.owner);
-    free(dir);
     return code;
 }
 

@@ -46,7 +46,7 @@ static void *renew(void *ctx)
 
 static bool is_anothers(const struct ls_turn *t)
 {
-    json_t *job = ls_ctl_job(t->node, JOB);
+    json_auto_t *job = ls_ctl_job(t->node, JOB);
     /* A post from the future, by a wrong clock, must not hold until then. */
     bool taken = job != NULL &&
                  llabs(ls_ctl_json_number(job, "now", 0) - ls_ctl_json_number(job, "posted", 0)) <
@@ -56,7 +56,6 @@ static bool is_anothers(const struct ls_turn *t)
     if (taken) {
         ls_ctl_say(LS_CTL_PLAIN, "%s is working on the backups.", ls_ctl_json_get(job, "node"));
     }
-    json_decref(job);
     return taken;
 }
 

@@ -10,7 +10,6 @@
 #include "plugin/ctl/schema/add_key.h"
 #include "plugin/ctl/schema/table_checks.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 static struct ls_ctl_list ignored;
@@ -33,7 +32,7 @@ static const struct ls_doctor_check *const groups[] = {
 
 static enum ls_ctl_exit check_name(const char *name)
 {
-    struct ls_ctl_buf all = {0};
+    LS_AUTO_BUF struct ls_ctl_buf all = {0};
     bool known = false;
 
     for (const struct ls_doctor_check *const *g = groups; *g != NULL; g++) {
@@ -45,7 +44,6 @@ static enum ls_ctl_exit check_name(const char *name)
     if (!known) {
         ls_ctl_fail(LS_CTL_USAGE, "there is no check '%s'. The checks are: %s", name, all.text);
     }
-    ls_ctl_buf_free(&all);
     return known ? LS_CTL_OK : LS_CTL_USAGE;
 }
 
@@ -54,10 +52,9 @@ static void read_server_status(struct ls_ctl_node *n, size_t index, void *ctx)
     static const char *const names[] = {"uptime", "slaves_running"};
 
     for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
-        json_t *rows = ls_ctl_rows(n, "SHOW GLOBAL STATUS LIKE '%s'", names[i]);
+        json_auto_t *rows = ls_ctl_rows(n, "SHOW GLOBAL STATUS LIKE '%s'", names[i]);
 
         json_object_set(n->status, names[i], json_object_get(json_array_get(rows, 0), "Value"));
-        json_decref(rows);
     }
 }
 
@@ -94,7 +91,7 @@ static json_t *add_node(struct ls_ctl_table *t, const struct ls_doctor *d,
     struct ls_ctl_node_tls tls = known ? ls_ctl_node_tls(n) : (struct ls_ctl_node_tls){0};
     double window_s =
         known ? ls_doctor_number(n->status, "lockstep_log_seconds", ls_doctor_ist_window_s(n)) : -1;
-    char *label = ls_doctor_label(d, n);
+    LS_AUTO char *label = ls_doctor_label(d, n);
     json_t *row =
         json_pack("{s:o,s:o,s:b,s:s?,s:o,s:o,s:o}", "node", ls_ctl_json_text(n->name), "address",
                   ls_ctl_json_text(n->address), "checked", known, "provider", provider, "server",
@@ -103,7 +100,6 @@ static json_t *add_node(struct ls_ctl_table *t, const struct ls_doctor *d,
                   "certificate_days", tls.days_known ? json_integer(tls.days) : json_null());
 
     ls_ctl_cell(t, known ? LS_CTL_PLAIN : LS_CTL_BAD, "%s", label);
-    free(label);
     ls_ctl_cell(t, LS_CTL_PLAIN, "%s", known ? provider : "-");
     ls_ctl_cell(t, LS_CTL_PLAIN, "%.*s", known ? (int)strcspn(version, "-") : 1,
                 known ? version : "-");
@@ -164,10 +160,9 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
         }
     }
     if (key_table != NULL) {
-        struct ls_ctl_node *n = ls_ctl_node_new(NULL);
+        LS_AUTO_NODE struct ls_ctl_node *n = ls_ctl_node_new(NULL);
 
         code = ls_doctor_print_key_sql(n, key_table);
-        ls_ctl_node_free(n);
         return code;
     }
     if (ls_ctl_cluster_open(&c)) {

@@ -53,7 +53,8 @@ static void check_state(struct ls_doctor *d)
 /* check_state() reports a data node that does not answer, but connects to no arbitrator. */
 static void check_arbitrators(struct ls_doctor *d, const struct ls_ctl_node *witness)
 {
-    json_t *members = ls_ctl_members(witness), *m;
+    json_auto_t *members = ls_ctl_members(witness);
+    json_t *m;
     size_t i;
 
     json_array_foreach(members, i, m)
@@ -63,7 +64,6 @@ static void check_arbitrators(struct ls_doctor *d, const struct ls_ctl_node *wit
                              "The arbitrator %s is unreachable.", ls_ctl_json_get(m, "name"));
         }
     }
-    json_decref(members);
 }
 
 static void check_missing(struct ls_doctor *d)
@@ -74,7 +74,8 @@ static void check_missing(struct ls_doctor *d)
         return;
     }
     struct ls_facts f = ls_ctl_facts(witness);
-    json_t *missing = ls_ctl_missing_explained(d->cluster), *row;
+    json_auto_t *missing = ls_ctl_missing_explained(d->cluster);
+    json_t *row;
     size_t i;
 
     ls_ctl_warn_of_unmatched(d->cluster);
@@ -87,7 +88,6 @@ static void check_missing(struct ls_doctor *d)
                          "%s is missing: %s.", ls_ctl_json_get(row, "name"),
                          ls_ctl_json_get(row, "detail"));
     }
-    json_decref(missing);
     if (!ls_facts_is_fenced(&f)) {
         check_arbitrators(d, witness);
     }
@@ -106,11 +106,10 @@ static void check_quorum(struct ls_doctor *d)
     }
     int64_t size = ls_ctl_status_number(first, "wsrep_cluster_size", 0);
     int64_t total = ls_ctl_status_number(first, "wsrep_cluster_weight", 0);
-    json_t *members = ls_ctl_members(first);
+    json_auto_t *members = ls_ctl_members(first);
     for (size_t i = 0; i < json_array_size(members); i++) {
         size -= ls_row_is_replica(json_array_get(members, i));
     }
-    json_decref(members);
     const char *fix = size < 3 ? "Run three members. One of them can be an arbitrator (garbd)."
                                : "Give each member less than half of the total pc.weight.";
     for (size_t i = 0; i < d->cluster->count && total > 0; i++) {
@@ -175,28 +174,25 @@ static void check_format(struct ls_doctor *d)
         return;
     }
     const char *obstacle = ls_ctl_status(n, "lockstep_format_obstacle");
-    char *fix = ls_ctl_format("Run `lockstepctl upgrade-format` once you will not downgrade any "
-                              "more.%s%s",
-                              obstacle[0] != '\0' ? " It is not possible yet: " : "", obstacle);
+    LS_AUTO char *fix =
+        ls_ctl_format("Run `lockstepctl upgrade-format` once you will not downgrade any "
+                      "more.%s%s",
+                      obstacle[0] != '\0' ? " It is not possible yet: " : "", obstacle);
     ls_doctor_report(
         d, NULL, LS_DOCTOR_NOTE, fix, "The cluster format is %s. Raising it enables: %s.",
         ls_ctl_status(n, "lockstep_format"), ls_ctl_status(n, "lockstep_format_enables"));
-    free(fix);
 }
 
 static void check_mismatches(struct ls_doctor *d)
 {
-    json_t *all = ls_ctl_mismatches(d->cluster);
+    json_auto_t *all = ls_ctl_mismatches(d->cluster);
 
     for (size_t i = 0; i < json_array_size(all); i++) {
-        char *text = ls_ctl_mismatch_text(json_array_get(all, i));
-        char *fix = ls_ctl_mismatch_fix(json_array_get(all, i));
+        LS_AUTO char *text = ls_ctl_mismatch_text(json_array_get(all, i));
+        LS_AUTO char *fix = ls_ctl_mismatch_fix(json_array_get(all, i));
 
         ls_doctor_report(d, NULL, LS_DOCTOR_ERROR, fix, "%s", text);
-        free(text);
-        free(fix);
     }
-    json_decref(all);
 }
 
 /* ---- differences ---- */
@@ -296,18 +292,16 @@ static size_t list_groups(const struct ls_doctor *d, const struct shared *s, cha
         if (values[i] == NULL) {
             continue;
         }
-        char *value = ls_ctl_format("%s", values[i]);
+        LS_AUTO char *value = ls_ctl_format("%s", values[i]);
         ls_ctl_buf_add(text, "%s'%s' on ", groups++ > 0 ? "; " : "", value);
         for (size_t j = i; j < d->cluster->count; j++) {
             if (values[j] != NULL && same_value(s, value, values[j])) {
-                char *label = ls_doctor_label(d, d->cluster->nodes[j]);
+                LS_AUTO char *label = ls_doctor_label(d, d->cluster->nodes[j]);
                 ls_ctl_buf_add(text, "%s%s", j > i ? ", " : "", label);
-                free(label);
                 free(values[j]);
                 values[j] = NULL;
             }
         }
-        free(value);
     }
     return groups;
 }
@@ -337,10 +331,10 @@ static const char *fix_of(const struct shared *s)
 
 static void check_differences(struct ls_doctor *d)
 {
-    char **values = ls_ctl_alloc((d->cluster->count + 1) * sizeof(*values));
+    LS_AUTO char **values = ls_ctl_alloc((d->cluster->count + 1) * sizeof(*values));
 
     for (const struct shared *s = shared; s < shared + sizeof(shared) / sizeof(shared[0]); s++) {
-        struct ls_ctl_buf text = {0};
+        LS_AUTO_BUF struct ls_ctl_buf text = {0};
         for (size_t i = 0; i < d->cluster->count; i++) {
             values[i] = shared_value(d->cluster->nodes[i], s);
         }
@@ -348,9 +342,7 @@ static void check_differences(struct ls_doctor *d)
             ls_doctor_report(d, NULL, s->severity, fix_of(s), "%s is %s. %s.", s->name, text.text,
                              s->effect);
         }
-        ls_ctl_buf_free(&text);
     }
-    free(values);
 }
 
 const struct ls_doctor_check ls_doctor_nodes_checks[] = {

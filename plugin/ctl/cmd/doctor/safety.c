@@ -5,7 +5,6 @@
 
 #include "plugin/ctl/cli/option_file.h"
 
-#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
@@ -93,7 +92,8 @@ static void check_split_brain(struct ls_doctor *d, const struct ls_ctl_node *n)
 static void check_bootstrap(struct ls_doctor *d, const struct ls_ctl_node *n)
 {
     const char *address = ls_ctl_variable(n, "wsrep_cluster_address");
-    char *configured = n->address[0] == '/' ? ls_ctl_server_setting("wsrep-cluster-address") : NULL;
+    LS_AUTO char *configured =
+        n->address[0] == '/' ? ls_ctl_server_setting("wsrep-cluster-address") : NULL;
 
     /* The option files count where they can be read: a start uses them. */
     address = configured != NULL ? configured : address;
@@ -103,7 +103,6 @@ static void check_bootstrap(struct ls_doctor *d, const struct ls_ctl_node *n)
                          "wsrep_cluster_address names no node. The next start tries to bootstrap "
                          "a second cluster.");
     }
-    free(configured);
 }
 
 /* Appliers and open sessions keep the values that they began with. */
@@ -133,10 +132,9 @@ static void check_replication_settings(struct ls_doctor *d, const struct ls_ctl_
     for (size_t i = 0; i < sizeof(required) / sizeof(required[0]); i++) {
         const struct required *r = &required[i];
         if (ls_doctor_variable_is_not(n, r->name, r->value)) {
-            char *fix = ls_ctl_format("Set %s=%s%s.", r->name, r->value, r->then);
+            LS_AUTO char *fix = ls_ctl_format("Set %s=%s%s.", r->name, r->value, r->then);
             ls_doctor_report(d, n, r->severity, fix, "%s is %s. %s.", r->name,
                              ls_ctl_variable(n, r->name), r->otherwise);
-            free(fix);
         }
     }
     if (ls_doctor_variable_is(n, "wsrep_forced_binlog_format", "STATEMENT") ||
@@ -233,7 +231,8 @@ static void check_isolation(struct ls_doctor *d, const struct ls_ctl_node *n)
 static void check_archive(struct ls_doctor *d)
 {
     const struct ls_ctl_node *n = ls_doctor_first_synced(d);
-    json_t *findings = n != NULL ? ls_archive_findings(n) : NULL, *finding;
+    json_auto_t *findings = n != NULL ? ls_archive_findings(n) : NULL;
+    json_t *finding;
     size_t i;
 
     json_array_foreach(findings, i, finding)
@@ -248,7 +247,6 @@ static void check_archive(struct ls_doctor *d)
                       "archive.",
             "%s.", ls_ctl_json_get(finding, "text"));
     }
-    json_decref(findings);
 }
 
 const struct ls_doctor_check ls_doctor_safety_checks[] = {

@@ -29,7 +29,7 @@ static double status_number(const struct ls_ctl_node *n, const char *name)
 /* As it does in releases before cluster format 5. */
 static bool binlog_forces_sync(const struct ls_ctl_node *n)
 {
-    json_t *members = ls_doctor_members(n);
+    json_auto_t *members = ls_doctor_members(n);
     bool old = true;
 
     for (size_t i = 0; i < json_array_size(members); i++) {
@@ -38,7 +38,6 @@ static bool binlog_forces_sync(const struct ls_ctl_node *n)
             old = ls_doctor_number(m, "format_supported", 0) < FREE_BINLOG_FORMAT;
         }
     }
-    json_decref(members);
     return ls_doctor_variable_is(n, "log_bin", "ON") &&
            (old || strstr(ls_ctl_status(n, "lockstep_server_missing"), "binlog:") != NULL);
 }
@@ -165,7 +164,7 @@ static double replication_ms(const struct ls_ctl_node *n)
 
 double ls_doctor_round_trip_ms(const struct ls_ctl_node *n)
 {
-    json_t *members = ls_doctor_members(n);
+    json_auto_t *members = ls_doctor_members(n);
     double longest = -1;
 
     for (size_t i = 0; i < json_array_size(members); i++) {
@@ -175,7 +174,6 @@ double ls_doctor_round_trip_ms(const struct ls_ctl_node *n)
     if (json_array_size(members) == 0) {
         longest = replication_ms(n);
     }
-    json_decref(members);
     return longest;
 }
 
@@ -197,7 +195,7 @@ static void check_round_trip(struct ls_doctor *d, const struct ls_ctl_node *n)
     if (ms < FAR_MS || ls_ctl_is_replica(n)) {
         return;
     }
-    char *fix = ls_ctl_format(
+    LS_AUTO char *fix = ls_ctl_format(
         "If the nodes share a site, check the network and their load. Otherwise %s%s.",
         n->provider == LS_CTL_LOCKSTEP ? "keep a quorum close to the node that takes the writes"
                                        : "expect that delay in every commit",
@@ -206,7 +204,6 @@ static void check_round_trip(struct ls_doctor *d, const struct ls_ctl_node *n)
                      measured ? "The round trip to the farthest member takes %.0f ms."
                               : "Replicating a write-set takes %.0f ms on average.",
                      ms);
-    free(fix);
 }
 
 #define SYNC_FIX                                                                                   \
@@ -216,7 +213,7 @@ static void check_round_trip(struct ls_doctor *d, const struct ls_ctl_node *n)
 static void check_sync_time(struct ls_doctor *d, const struct ls_ctl_node *n)
 {
     double ms = status_number(n, "lockstep_log_sync_ms");
-    json_t *members = n == d->cluster->nodes[0] ? ls_doctor_members(n) : NULL;
+    json_auto_t *members = n == d->cluster->nodes[0] ? ls_doctor_members(n) : NULL;
 
     if (ms >= SLOW_SYNC_MS && !ls_ctl_is_replica(n)) {
         ls_doctor_report(d, n, LS_DOCTOR_WARNING, SYNC_FIX,
@@ -235,7 +232,6 @@ static void check_sync_time(struct ls_doctor *d, const struct ls_ctl_node *n)
                              ls_doctor_number(m, "sync_ms", 0), ls_ctl_json_get(m, "name"));
         }
     }
-    json_decref(members);
 }
 
 static double log_limit_bytes(const struct ls_ctl_node *n)
@@ -277,7 +273,7 @@ static void check_log_retention(struct ls_doctor *d, const struct ls_ctl_node *n
                         "keeps a day of writes, within a fifth of the free disk.";
 
     if (window_s >= 0 && window_s < SHORT_WINDOW_S) {
-        char *raise =
+        LS_AUTO char *raise =
             ls_ctl_format("%s. An hour takes %s.",
                           adapts ? "Free space on its disk or enlarge that, leave gcache.size "
                                    "unset, and raise log.disk_share if need be"
@@ -288,7 +284,6 @@ static void check_log_retention(struct ls_doctor *d, const struct ls_ctl_node *n
                          "for longer needs an SST.",
                          ls_ctl_bytes((int64_t)limit).text,
                          ls_ctl_duration((int64_t)window_s * 1000000).text);
-        free(raise);
     } else if (adapts && fixed && limit < SMALL_LOG_BYTES) {
         ls_doctor_report(
             d, n, LS_DOCTOR_NOTE, unset,

@@ -19,7 +19,6 @@
 #include "wsrep/os/file.h"
 #include "wsrep/os/listen.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #define DIALLED_MS 2000 /* nodes dial an absent one each second */
@@ -27,8 +26,8 @@
 /* What would make the bootstrap fail, after the server has been stopped for it. */
 static enum ls_ctl_exit check_data(void)
 {
-    char *datadir = ls_ctl_default_datadir(), *state = ls_ctl_state_dir(datadir);
-    char *system = ls_ctl_format("%s/mysql", datadir);
+    LS_AUTO char *datadir = ls_ctl_default_datadir(), *state = ls_ctl_state_dir(datadir);
+    LS_AUTO char *system = ls_ctl_format("%s/mysql", datadir);
     struct ls_saved_state *saved = NULL;
     struct ls_saved_state_found found;
     enum ls_ctl_exit code = LS_CTL_OK;
@@ -51,9 +50,6 @@ static enum ls_ctl_exit check_data(void)
                            state);
     }
     ls_saved_state_close(saved);
-    free(system);
-    free(state);
-    free(datadir);
     return code;
 }
 
@@ -137,7 +133,7 @@ static enum ls_ctl_exit begin(struct ls_ctl_node *n, struct ls_setup_member *m)
     if (code != LS_CTL_OK) {
         return code;
     }
-    char *settings = ls_setup_settings_text(m, ls_setup_address(&m->address).text, true);
+    LS_AUTO char *settings = ls_setup_settings_text(m, ls_setup_address(&m->address).text, true);
     code = ls_setup_effect_check_others(false);
     code = code != LS_CTL_OK ? code : ls_setup_server_check(n, m);
     code = code != LS_CTL_OK ? code : ls_setup_server_check_sst(ls_setup_sst_method(m));
@@ -163,7 +159,6 @@ static enum ls_ctl_exit begin(struct ls_ctl_node *n, struct ls_setup_member *m)
         code = rc != LS_OK ? ls_setup_failed(&err) : finish(n, m);
     }
     ls_setup_ca_free(&ca);
-    free(settings);
     return code;
 }
 
@@ -222,7 +217,7 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
                            "This machine is an arbitrator, whose CA a new cluster would replace. "
                            "Nothing was changed: stop it and remove " LS_SETUP_GARB_FILE " first");
     }
-    struct ls_ctl_node *n = ls_setup_server_new();
+    LS_AUTO_NODE struct ls_ctl_node *n = ls_setup_server_new();
     if (n == NULL) {
         return LS_CTL_USAGE;
     }
@@ -230,7 +225,6 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
         ls_text_copy(s.member.cluster, sizeof(s.member.cluster), cluster);
     }
     code = s.exists ? repeat(n, &s, cluster) : begin(n, &s.member);
-    ls_ctl_node_free(n);
     return code;
 }
 

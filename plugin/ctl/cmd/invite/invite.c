@@ -17,7 +17,6 @@
 #include "wsrep/os/file.h"
 #include "wsrep/os/listen.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #define SECOND_US 1000000LL
@@ -63,7 +62,7 @@ static enum ls_ctl_exit cancel_all(void)
 /* Returns once the port is taken. */
 static enum ls_rc start_listener(uint16_t port, struct ls_error *err)
 {
-    char *option = ls_ctl_format("--listen-port=%u", port), *self = ls_host_own_program();
+    LS_AUTO char *option = ls_ctl_format("--listen-port=%u", port), *self = ls_host_own_program();
     const char *const argv[] = {self, "invite", "--serve", option, NULL};
     struct ls_wait wait = ls_wait_begin(START_US, POLL_US);
     struct ls_address local = {.host = "127.0.0.1", .port = port};
@@ -77,8 +76,6 @@ static enum ls_rc start_listener(uint16_t port, struct ls_error *err)
             rc = ls_error_set(err, LS_E_IO, "The listener has not started. Read " LOG_FILE);
         }
     }
-    free(option);
-    free(self);
     return rc;
 }
 
@@ -86,7 +83,7 @@ static enum ls_rc start_listener(uint16_t port, struct ls_error *err)
 static enum ls_rc try_out(const struct ls_invitation *in, struct ls_setup_member *m,
                           struct ls_error *err)
 {
-    struct ls_enrol_answer *answer = ls_ctl_alloc(sizeof(*answer));
+    LS_AUTO struct ls_enrol_answer *answer = ls_ctl_alloc(sizeof(*answer));
     struct ls_invitation local = *in;
     struct ls_error cause;
 
@@ -101,7 +98,6 @@ static enum ls_rc try_out(const struct ls_invitation *in, struct ls_setup_member
     } else if (rc != LS_OK) {
         ls_error_set(err, rc, "Another program has port %u. Give --listen-port", in->inviter.port);
     }
-    free(answer);
     return rc;
 }
 
@@ -128,32 +124,29 @@ static enum ls_rc open_invitation(struct ls_invitation *in, struct ls_setup_memb
  * certificate below that. A joiner of an older release knows only the root. */
 static bool knows_keys(void)
 {
-    struct ls_ctl_node *n = ls_ctl_first_node();
+    LS_AUTO_NODE struct ls_ctl_node *n = ls_ctl_first_node();
     struct ls_setup_trust trust;
 
     ls_ctl_connect(n);
     ls_setup_trust_read(n, &trust);
-    ls_ctl_node_free(n);
     return trust.recorded;
 }
 
 static enum ls_ctl_exit check_all_adopted(const struct ls_setup_member *m,
                                           const struct ls_setup_ca *ca)
 {
-    struct ls_ctl_node *n = ls_ctl_first_node();
+    LS_AUTO_NODE struct ls_ctl_node *n = ls_ctl_first_node();
     enum ls_ctl_exit code = LS_CTL_OK;
 
     if (ls_ctl_connect(n) && ls_adopt_tls_is_half_way(n, ca)) {
-        char *names = ls_adopt_tls_remaining(n);
+        LS_AUTO char *names = ls_adopt_tls_remaining(n);
 
         code =
             ls_ctl_fail(LS_CTL_REFUSED,
                         "%s cannot invite yet, because a joiner would not reach every member. Run "
                         "'lockstepctl adopt' on %s first",
                         m->name, names);
-        free(names);
     }
-    ls_ctl_node_free(n);
     return code;
 }
 
@@ -181,12 +174,11 @@ static enum ls_ctl_exit invite(struct ls_setup_member *m)
         return ls_ctl_fail(LS_CTL_FAILED, "%s", err.text);
     }
     /* In quotes, so that the shell passes on a line that a mail or a terminal has broken. */
-    char *word = ls_invitation_encode(&in), *line = ls_ctl_format("lockstepctl join '%s'", word);
+    LS_AUTO char *word = ls_invitation_encode(&in);
+    LS_AUTO char *line = ls_ctl_format("lockstepctl join '%s'", word);
     ls_ctl_say(LS_CTL_PLAIN, "%s", line);
     ls_ctl_print_json(json_pack("{s:s,s:s,s:I}", "command", line, "invitation", word, "expires",
                                 (json_int_t)in.expires_s));
-    free(line);
-    free(word);
     return LS_CTL_OK;
 }
 

@@ -52,7 +52,8 @@ static const uint8_t *fingerprint_of(const struct ls_enrol_request *r)
 static enum ls_rc check_members(const struct ls_ctl_node *n, const struct ls_enrol_request *r,
                                 struct ls_enrol_answer *a, struct ls_error *err)
 {
-    json_t *members = ls_ctl_members(n), *member;
+    json_auto_t *members = ls_ctl_members(n);
+    json_t *member;
     enum ls_rc rc = LS_OK;
     size_t i;
 
@@ -74,27 +75,25 @@ static enum ls_rc check_members(const struct ls_ctl_node *n, const struct ls_enr
                         strcmp(ls_ctl_json_get(member, "role"), "learner") != 0;
         }
     }
-    json_decref(members);
     return rc;
 }
 
 static void describe_keys(const struct ls_ctl_node *n, struct ls_enrol_answer *a)
 {
-    struct ls_ctl_buf lines = {0};
+    LS_AUTO_BUF struct ls_ctl_buf lines = {0};
     struct ls_setup_trust trust;
 
     ls_setup_trust_read(n, &trust);
     ls_setup_add_key_lines(&lines, &trust.keys);
     ls_text_copy(a->chain, sizeof(a->chain), ls_ctl_buf_text(&lines));
-    ls_ctl_buf_free(&lines);
 }
 
 /* Current members come first, because the list has a limit. */
 static enum ls_rc describe(const struct ls_enrol_request *r, struct ls_enrol_answer *a,
                            struct ls_error *err)
 {
-    struct ls_ctl_node *n = ls_ctl_first_node();
-    struct ls_ctl_buf peers = {0};
+    LS_AUTO_NODE struct ls_ctl_node *n = ls_ctl_first_node();
+    LS_AUTO_BUF struct ls_ctl_buf peers = {0};
     struct ls_setup_settings s;
     enum ls_rc rc = ls_setup_settings_read(&s, err);
 
@@ -120,8 +119,6 @@ static enum ls_rc describe(const struct ls_enrol_request *r, struct ls_enrol_ans
     if (rc == LS_OK && r->probe) {
         rc = ls_setup_needs_describe(n, a->needs, sizeof(a->needs), err);
     }
-    ls_ctl_buf_free(&peers);
-    ls_ctl_node_free(n);
     return rc;
 }
 
@@ -129,7 +126,7 @@ static enum ls_rc describe(const struct ls_enrol_request *r, struct ls_enrol_ans
 static enum ls_rc redeem(const struct ls_enrol_request *r, const struct ls_ledger_entry *e,
                          struct ls_enrol_answer *a, struct ls_error *err)
 {
-    char *chain = NULL;
+    LS_AUTO char *chain = NULL;
     bool changed;
     enum ls_rc rc = ls_setup_reserve_name(r, err);
 
@@ -142,13 +139,11 @@ static enum ls_rc redeem(const struct ls_enrol_request *r, const struct ls_ledge
         rc = ls_setup_settings_add_peers(ls_setup_address(&r->address).text, &changed, err);
     }
     if (rc == LS_OK) {
-        char *with_keys = ls_ctl_format("%s%s", chain, a->chain);
+        LS_AUTO char *with_keys = ls_ctl_format("%s%s", chain, a->chain);
 
         ls_text_copy(a->chain, sizeof(a->chain), with_keys);
-        free(with_keys);
         ls_info("Issued a certificate to %s at %s", r->name, ls_setup_address(&r->address).text);
     }
-    free(chain);
     return rc;
 }
 
@@ -174,8 +169,8 @@ static void answer(const struct ls_enrol_request *r, struct ls_enrol_answer *a)
 
 static void *serve(void *arg)
 {
-    struct ls_enrol_answer *a = ls_ctl_alloc(sizeof(*a));
-    uint8_t *bytes = ls_ctl_alloc(LS_SETUP_ANSWER_MAX);
+    LS_AUTO struct ls_enrol_answer *a = ls_ctl_alloc(sizeof(*a));
+    LS_AUTO uint8_t *bytes = ls_ctl_alloc(LS_SETUP_ANSWER_MAX);
     struct ls_enrol_request request;
     struct ls_pinned *c;
     struct ls_error err;
@@ -192,8 +187,6 @@ static void *serve(void *arg)
         (void)ls_pinned_send(c, bytes, ls_enrol_answer_encode(a, bytes), NULL);
     }
     ls_pinned_close(c);
-    free(bytes);
-    free(a);
     free(arg);
     atomic_fetch_sub(&connections, 1);
     return NULL;

@@ -32,15 +32,13 @@ static struct reservation *reservations;
  * to answer objects to nothing. */
 static bool is_taken(struct ls_ctl_node *n, const char *name, const char *address)
 {
-    char *mine =
+    LS_AUTO char *mine =
         ls_ctl_value(n,
                      "SELECT CASE WHEN GET_LOCK(" NAME_LOCK ", 0) THEN GET_LOCK(" JOINER_LOCK
                      ", 0) ELSE IS_USED_LOCK(" NAME_LOCK ") <=> IS_USED_LOCK(" JOINER_LOCK ") END",
                      name, name, address, name, name, address);
-    bool taken = mine != NULL && strcmp(mine, "0") == 0;
 
-    free(mine);
-    return taken;
+    return mine != NULL && strcmp(mine, "0") == 0;
 }
 
 static bool lock_all(struct ls_ctl_cluster *c, const char *name, const char *address)
@@ -86,7 +84,8 @@ enum ls_rc ls_setup_reserve_name(const struct ls_enrol_request *r, struct ls_err
 static bool has_joined(const struct reservation *r)
 {
     struct ls_ctl_node *n = r->cluster.nodes[0];
-    json_t *members = n->mysql != NULL && ls_ctl_refresh(n) ? ls_ctl_members(n) : NULL, *member;
+    json_auto_t *members = n->mysql != NULL && ls_ctl_refresh(n) ? ls_ctl_members(n) : NULL;
+    json_t *member;
     bool found = false;
     size_t i;
 
@@ -94,7 +93,6 @@ static bool has_joined(const struct reservation *r)
     {
         found = found || strcmp(ls_ctl_json_get(member, "name"), r->name) == 0;
     }
-    json_decref(members);
     return found;
 }
 

@@ -18,7 +18,6 @@
 #include "plugin/ctl/os/input.h"
 #include "wsrep/os/file.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #define INPUT_MAX_BYTES 65536
@@ -36,12 +35,11 @@ struct databases {
 static bool is_empty_test(const char *datadir, const char *name)
 {
     struct ls_file_list list = {0};
-    char *dir = ls_ctl_format("%s/%s", datadir, name);
+    LS_AUTO char *dir = ls_ctl_format("%s/%s", datadir, name);
     bool empty = strcmp(name, "test") == 0 &&
                  ls_file_list_dir(dir, "", ".frm", &list, NULL) == LS_OK && list.count == 0;
 
     ls_file_list_free(&list);
-    free(dir);
     return empty;
 }
 
@@ -64,18 +62,15 @@ static void note_database(const char *name, void *ctx)
 
 static char *saved_state_path(void)
 {
-    char *datadir = ls_ctl_default_datadir(), *dir = ls_ctl_state_dir(datadir);
-    char *path = ls_ctl_format("%s/grastate.dat", dir);
+    LS_AUTO char *datadir = ls_ctl_default_datadir(), *dir = ls_ctl_state_dir(datadir);
 
-    free(dir);
-    free(datadir);
-    return path;
+    return ls_ctl_format("%s/grastate.dat", dir);
 }
 
 /* The data may have changed since a former cluster left its position there. */
 static enum ls_rc forget_position(struct ls_error *err)
 {
-    char *path = saved_state_path();
+    LS_AUTO char *path = saved_state_path();
     enum ls_rc rc = ls_setup_upgrade_forget(err);
 
     rc = rc != LS_OK ? rc : ls_file_unlink(path, err);
@@ -83,14 +78,13 @@ static enum ls_rc forget_position(struct ls_error *err)
         *strrchr(path, '/') = '\0';
         rc = ls_file_sync_dir(path, err);
     }
-    free(path);
     return rc == LS_E_NOTFOUND ? LS_OK : rc;
 }
 
 /* False: return *code. */
 static bool confirm_loss(const struct ls_setup_member *m, enum ls_ctl_exit *code)
 {
-    char *datadir = ls_ctl_default_datadir();
+    LS_AUTO char *datadir = ls_ctl_default_datadir();
     struct databases d = {.datadir = datadir};
     struct ls_error err;
     bool go = false;
@@ -108,7 +102,6 @@ static bool confirm_loss(const struct ls_setup_member *m, enum ls_ctl_exit *code
         go = ls_ctl_confirm(code, "Replace them with the data of cluster %s?", m->cluster);
     }
     ls_ctl_buf_free(&d.names);
-    free(datadir);
     return go;
 }
 
@@ -116,12 +109,10 @@ static bool confirm_loss(const struct ls_setup_member *m, enum ls_ctl_exit *code
 
 static enum ls_rc list_members(const struct ls_ctl_node *n, bool *changed, struct ls_error *err)
 {
-    struct ls_ctl_buf peers = {0};
+    LS_AUTO_BUF struct ls_ctl_buf peers = {0};
 
     ls_setup_peers_add_members(&peers, n);
-    enum ls_rc rc = ls_setup_settings_add_peers(ls_ctl_buf_text(&peers), changed, err);
-    ls_ctl_buf_free(&peers);
-    return rc;
+    return ls_setup_settings_add_peers(ls_ctl_buf_text(&peers), changed, err);
 }
 
 static enum ls_ctl_exit finish(struct ls_ctl_node *n, const struct ls_setup_member *m)
@@ -147,13 +138,11 @@ static enum ls_ctl_exit finish(struct ls_ctl_node *n, const struct ls_setup_memb
 
 static char *settings_for(const struct ls_setup_member *m, const char *peers)
 {
-    struct ls_ctl_buf all = {0};
+    LS_AUTO_BUF struct ls_ctl_buf all = {0};
 
     ls_ctl_buf_add(&all, "%s", peers);
     ls_setup_peers_add(&all, ls_setup_address(&m->address).text);
-    char *text = ls_setup_settings_text(m, all.text, false);
-    ls_ctl_buf_free(&all);
-    return text;
+    return ls_setup_settings_text(m, all.text, false);
 }
 
 static enum ls_ctl_exit check(struct ls_ctl_node *n, const struct ls_invitation *in,
@@ -179,7 +168,7 @@ static enum ls_ctl_exit begin(struct ls_ctl_node *n, const struct ls_invitation 
     if (code != LS_CTL_OK) {
         return code;
     }
-    char *settings = settings_for(&m, answer->peers);
+    LS_AUTO char *settings = settings_for(&m, answer->peers);
     code = ls_setup_effect_prove(settings);
     if (code == LS_CTL_OK) {
         ls_ctl_say(LS_CTL_BOLD, "Joining cluster %s as %s at %s:", m.cluster, m.name,
@@ -199,7 +188,6 @@ static enum ls_ctl_exit begin(struct ls_ctl_node *n, const struct ls_invitation 
     } else if (code == LS_CTL_OK) {
         ls_setup_print_result(&m, ls_setup_settings_path(), true);
     }
-    free(settings);
     return code;
 }
 
@@ -237,7 +225,7 @@ static enum ls_ctl_exit come_back(struct ls_ctl_node *n, const struct ls_invitat
         }
         return code;
     }
-    char *user = ls_setup_server_user();
+    LS_AUTO char *user = ls_setup_server_user();
     enum ls_rc rc = ls_setup_enrol_redeem(in, ca, m, answer, &err);
 
     rc = rc != LS_OK ? rc : ls_setup_server_stop(&err);
@@ -246,7 +234,6 @@ static enum ls_ctl_exit come_back(struct ls_ctl_node *n, const struct ls_invitat
     if (rc == LS_OK) {
         rc = ls_setup_tls_create(ca, LS_SETUP_NODE_TLS_DIR, user, m->name, m->address.host, &err);
     }
-    free(user);
     return rc != LS_OK ? ls_setup_failed(&err) : finish(n, m);
 }
 
@@ -306,17 +293,13 @@ static enum ls_ctl_exit repeat(struct ls_ctl_node *n, const struct ls_invitation
 static enum ls_ctl_exit join_node(const struct ls_invitation *in, struct ls_setup_ca *ca,
                                   struct ls_setup_settings *s)
 {
-    struct ls_ctl_node *n = ls_setup_server_new();
+    LS_AUTO_NODE struct ls_ctl_node *n = ls_setup_server_new();
 
     if (n == NULL) {
         return LS_CTL_USAGE;
     }
-    struct ls_enrol_answer *answer = ls_ctl_alloc(sizeof(*answer));
-    enum ls_ctl_exit code =
-        s->exists ? repeat(n, in, ca, &s->member, answer) : begin(n, in, ca, answer);
-    free(answer);
-    ls_ctl_node_free(n);
-    return code;
+    LS_AUTO struct ls_enrol_answer *answer = ls_ctl_alloc(sizeof(*answer));
+    return s->exists ? repeat(n, in, ca, &s->member, answer) : begin(n, in, ca, answer);
 }
 
 static enum ls_ctl_exit join(const struct ls_invitation *in, struct ls_setup_ca *ca,
@@ -349,7 +332,7 @@ static enum ls_ctl_exit join(const struct ls_invitation *in, struct ls_setup_ca 
 static enum ls_rc read_invitation(const struct ls_ctl_list *arguments, struct ls_invitation *out,
                                   struct ls_error *err)
 {
-    struct ls_ctl_buf text = {0};
+    LS_AUTO_BUF struct ls_ctl_buf text = {0};
     enum ls_rc rc = LS_OK;
 
     if (arguments->count == 1 && strcmp(arguments->items[0], "-") == 0) {
@@ -360,7 +343,6 @@ static enum ls_rc read_invitation(const struct ls_ctl_list *arguments, struct ls
         }
     }
     rc = rc != LS_OK ? rc : ls_invitation_decode(ls_ctl_buf_text(&text), out, err);
-    ls_ctl_buf_free(&text);
     return rc;
 }
 

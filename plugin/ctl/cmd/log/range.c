@@ -9,7 +9,6 @@
 
 #include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
 
 #define POLL_US 100000
 #define POLLS_PER_CHECK 100
@@ -18,20 +17,19 @@ struct ls_range_choice ls_range_choice;
 
 static enum ls_rc check_timelines(const struct ls_source *s, struct ls_error *err)
 {
-    char *earlier = ls_timeline_dir(ls_source_choice.from, s->timeline - 1);
+    LS_AUTO char *earlier = ls_timeline_dir(ls_source_choice.from, s->timeline - 1);
 
     if (ls_file_exists(earlier)) {
         ls_ctl_warn("This is timeline %d. For the log before its gap or fork, use --from %s",
                     s->timeline, earlier);
     }
-    free(earlier);
     return ls_timeline_check_newest(ls_source_choice.from, err);
 }
 
 /* A time of day that is still to come means yesterday's, unless that is before earliest_s. */
 static bool move_to_yesterday(const char *text, int64_t now_s, int64_t earliest_s, int64_t *time_s)
 {
-    char *yesterday = ls_ctl_format("yesterday %s", text);
+    LS_AUTO char *yesterday = ls_ctl_format("yesterday %s", text);
     int64_t then_s;
     bool moves = *time_s > now_s && ls_moment_parse(yesterday, now_s, &then_s, NULL) == LS_OK &&
                  then_s >= earliest_s;
@@ -40,7 +38,6 @@ static bool move_to_yesterday(const char *text, int64_t now_s, int64_t earliest_
         *time_s = then_s;
         ls_ctl_warn("%s is taken as yesterday, %s", text, ls_moment_text(then_s).text);
     }
-    free(yesterday);
     return moves;
 }
 

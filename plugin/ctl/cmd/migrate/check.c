@@ -16,13 +16,14 @@ static const struct ls_ctl_option options[] = {
 static void add_schema(json_t *findings, const struct ls_ctl_cluster *c,
                        enum ls_ctl_provider target)
 {
-    json_t *found = ls_doctor_schema_findings(c, target), *f, *statement;
+    json_auto_t *found = ls_doctor_schema_findings(c, target);
+    json_t *f, *statement;
     size_t i, k;
 
     json_array_foreach(found, i, f)
     {
         bool note = strcmp(ls_ctl_json_get(f, "severity"), "note") == 0;
-        struct ls_ctl_buf text = {0};
+        LS_AUTO_BUF struct ls_ctl_buf text = {0};
 
         ls_ctl_buf_add(&text, "%s %s", ls_ctl_json_get(f, "problem"), ls_ctl_json_get(f, "fix"));
         json_array_foreach(json_object_get(f, "sql"), k, statement)
@@ -35,9 +36,7 @@ static void add_schema(json_t *findings, const struct ls_ctl_cluster *c,
             json_pack("{s:s, s:o, s:[], s:O, s:O*}", "level", note ? "note" : "warning", "text",
                       ls_ctl_json_text(text.text), "nodes", "check", json_object_get(f, "check"),
                       "sql", json_object_get(f, "sql")));
-        ls_ctl_buf_free(&text);
     }
-    json_decref(found);
 }
 
 static enum ls_ctl_exit report(const struct ls_ctl_cluster *c, enum ls_ctl_provider target)

@@ -83,7 +83,7 @@ static bool is_level(const struct ls_ctl_cluster *c)
 
 static enum ls_ctl_exit fail_wait(const struct ls_ctl_cluster *c, const char *what)
 {
-    struct ls_ctl_buf states = {0};
+    LS_AUTO_BUF struct ls_ctl_buf states = {0};
 
     for (size_t i = 0; i < c->count; i++) {
         const struct ls_ctl_node *n = c->nodes[i];
@@ -93,7 +93,6 @@ static enum ls_ctl_exit fail_wait(const struct ls_ctl_cluster *c, const char *wh
                        n->error_number != 0 ? ", " : "", n->error_number != 0 ? n->error : "");
     }
     ls_ctl_fail(LS_CTL_PROBLEM, "The nodes did not %s (%s). " WAY_OUT, what, states.text);
-    ls_ctl_buf_free(&states);
     return LS_CTL_PROBLEM;
 }
 
@@ -225,10 +224,10 @@ static bool flush_database(struct ls_ctl_node *n)
 static void store_fence(struct ls_ctl_cluster *c, const struct ls_migrate_plan *plan, bool isolated)
 {
     struct ls_fence fence = {.nodes = (unsigned)c->count, .position = plan->position};
-    char *owner = ls_ctl_value(c->nodes[0], "SELECT USER()"), request[LS_FENCE_TEXT_SIZE];
+    LS_AUTO char *owner = ls_ctl_value(c->nodes[0], "SELECT USER()");
+    char request[LS_FENCE_TEXT_SIZE];
 
     ls_text_copy(fence.owner, sizeof(fence.owner), owner != NULL ? owner : "");
-    free(owner);
     for (size_t i = 0; i < c->count && plan->target == LS_CTL_GALERA; i++) {
         struct ls_ctl_node *n = c->nodes[i];
 
@@ -280,7 +279,7 @@ static enum ls_ctl_exit put_up(struct ls_ctl_cluster *c, struct ls_migrate_plan 
 static enum ls_ctl_exit begin(struct ls_ctl_cluster *c, struct ls_migrate_plan *plan,
                               enum ls_ctl_provider target)
 {
-    json_t *findings = ls_migrate_findings(c, target, false);
+    json_auto_t *findings = ls_migrate_findings(c, target, false);
     size_t blockers = ls_migrate_count(findings, "blocker");
     enum ls_ctl_exit code;
 
@@ -289,7 +288,6 @@ static enum ls_ctl_exit begin(struct ls_ctl_cluster *c, struct ls_migrate_plan *
         code = ls_ctl_fail(LS_CTL_REFUSED, "Nothing was changed, because of a blocker: %s",
                            ls_ctl_json_get(json_array_get(findings, 0), "text"));
     }
-    json_decref(findings);
     if (blockers > 0) {
         return code;
     }

@@ -32,14 +32,14 @@ struct report {
 /* Nodes with the same finding share it. */
 LS_CTL_PRINTF(3, 4) static void add(struct report *r, enum level level, const char *fmt, ...)
 {
-    struct ls_ctl_buf b = {0};
+    LS_AUTO_BUF struct ls_ctl_buf b = {0};
     json_t *finding = NULL;
     va_list args;
 
     va_start(args, fmt);
     ls_ctl_buf_vadd(&b, fmt, args);
     va_end(args);
-    json_t *text = ls_ctl_json_text(b.text);
+    json_auto_t *text = ls_ctl_json_text(b.text);
     for (size_t i = 0; i < json_array_size(r->by_level[level]); i++) {
         json_t *known = json_array_get(r->by_level[level], i);
         finding = json_equal(json_object_get(known, "text"), text) ? known : finding;
@@ -51,8 +51,6 @@ LS_CTL_PRINTF(3, 4) static void add(struct report *r, enum level level, const ch
     if (r->node != NULL) {
         json_array_append_new(json_object_get(finding, "nodes"), ls_ctl_json_text(r->node->name));
     }
-    json_decref(text);
-    ls_ctl_buf_free(&b);
 }
 
 static bool is(const struct ls_ctl_node *n, const char *variable, const char *value)
@@ -62,31 +60,27 @@ static bool is(const struct ls_ctl_node *n, const char *variable, const char *va
 
 static bool option_is_on(const struct ls_ctl_node *n, const char *name)
 {
-    char *text = ls_ctl_provider_option(n, name);
+    LS_AUTO char *text = ls_ctl_provider_option(n, name);
     bool on = false;
 
     on = text != NULL && ls_option_parse_bool(text, &on) && on;
-    free(text);
     return on;
 }
 
 static int64_t option_number(const struct ls_ctl_node *n, const char *name, int64_t fallback)
 {
-    char *text = ls_ctl_provider_option(n, name);
+    LS_AUTO char *text = ls_ctl_provider_option(n, name);
     int64_t number;
 
     number = text != NULL && ls_option_parse_int(text, &number) ? number : fallback;
-    free(text);
     return number;
 }
 
 static bool option_has_text(const struct ls_ctl_node *n, const char *name)
 {
-    char *text = ls_ctl_provider_option(n, name);
-    bool has = text != NULL && text[0] != '\0';
+    LS_AUTO char *text = ls_ctl_provider_option(n, name);
 
-    free(text);
-    return has;
+    return text != NULL && text[0] != '\0';
 }
 
 /* An isolated node of this cluster would stay primary, and take a seqno for its view. */
@@ -127,11 +121,9 @@ bool ls_migrate_stops_in_turn(const struct ls_ctl_cluster *c, int64_t members)
 
 int64_t ls_migrate_open_fragments(struct ls_ctl_node *n)
 {
-    char *text = ls_ctl_value(n, "SELECT COUNT(*) FROM mysql.wsrep_streaming_log");
-    int64_t count = text != NULL ? strtoll(text, NULL, 10) : -1;
+    LS_AUTO char *text = ls_ctl_value(n, "SELECT COUNT(*) FROM mysql.wsrep_streaming_log");
 
-    free(text);
-    return count;
+    return text != NULL ? strtoll(text, NULL, 10) : -1;
 }
 
 /* ---- options ---- */
@@ -177,11 +169,11 @@ static bool is_derived(const char *name)
 /* The options of this node that the target ignores (Lockstep) or refuses (Galera). */
 static void check_options(struct report *r, enum ls_ctl_provider target)
 {
-    struct ls_ctl_buf list = {0};
+    LS_AUTO_BUF struct ls_ctl_buf list = {0};
 
     for (size_t i = 0; i < ls_provider_option_count; i++) {
         const struct ls_option_def *def = &ls_provider_option_defs[i];
-        char *value = ls_ctl_provider_option(r->node, def->name);
+        LS_AUTO char *value = ls_ctl_provider_option(r->node, def->name);
 
         if (value != NULL && value[0] != '\0' && strcmp(def->name, LS_FENCE_OPTION) != 0 &&
             (target == LS_CTL_GALERA ? ls_provider_option_is_own(def->name)
@@ -189,7 +181,6 @@ static void check_options(struct report *r, enum ls_ctl_provider target)
                                            !is_derived(def->name) && !has_default(def, value))) {
             ls_ctl_buf_add(&list, "%s%s=%s", list.size > 0 ? ", " : "", def->name, value);
         }
-        free(value);
     }
     if (list.size > 0 && target == LS_CTL_GALERA) {
         add(r, WARNING,
@@ -198,7 +189,6 @@ static void check_options(struct report *r, enum ls_ctl_provider target)
     } else if (list.size > 0) {
         add(r, NOTE, "These options can stay, and have no effect: %s", list.text);
     }
-    ls_ctl_buf_free(&list);
 }
 
 /* ---- from Galera ---- */
@@ -241,7 +231,7 @@ static void check_to_lockstep(struct report *r, const struct ls_ctl_node *first)
 {
     struct ls_ctl_node *n = r->node;
     const char *version = ls_ctl_variable(n, "version");
-    json_t *replicas = ls_ctl_rows(n, "SHOW ALL SLAVES STATUS");
+    json_auto_t *replicas = ls_ctl_rows(n, "SHOW ALL SLAVES STATUS");
 
     if (is(n, "wsrep_sst_method", "mysqldump") || is(n, "wsrep_sst_method", "skip")) {
         add(r, WARNING,
@@ -271,7 +261,6 @@ static void check_to_lockstep(struct report *r, const struct ls_ctl_node *first)
     }
     check_commits(r);
     check_network(r, first);
-    json_decref(replicas);
 }
 
 /* ---- back to Galera ---- */
@@ -300,10 +289,10 @@ static bool may_be_signed(const json_t *member, const struct ls_x509_list *cas)
 static void check_own_cas(struct report *r)
 {
     const struct ls_ctl_node *n = r->node;
-    char *path = ls_ctl_is_local(n) ? ls_ctl_provider_option(n, "socket.ssl_ca") : NULL;
-    char *text = path != NULL ? ls_ctl_tls_read(NULL, path, NULL) : NULL;
+    LS_AUTO char *path = ls_ctl_is_local(n) ? ls_ctl_provider_option(n, "socket.ssl_ca") : NULL;
+    LS_AUTO char *text = path != NULL ? ls_ctl_tls_read(NULL, path, NULL) : NULL;
     struct ls_x509_list cas = ls_x509_split(text != NULL ? text : "");
-    json_t *members = ls_ctl_members(n);
+    json_auto_t *members = ls_ctl_members(n);
     bool trusted = true;
 
     for (size_t i = 0; cas.count > 0 && trusted && i < json_array_size(members); i++) {
@@ -319,10 +308,7 @@ static void check_own_cas(struct report *r)
             "/" LS_TLS_CA " of every member to %s on every member",
             path);
     }
-    json_decref(members);
     ls_x509_list_free(&cas);
-    free(text);
-    free(path);
 }
 
 static void check_to_galera(struct report *r)
@@ -392,7 +378,8 @@ static int64_t count_data_members(const struct ls_ctl_node *n)
 /* With --node, the operator has said which nodes take part. */
 static void check_missing(struct report *r, const struct ls_ctl_cluster *c)
 {
-    json_t *missing = ls_ctl_missing_explained(c), *row;
+    json_auto_t *missing = ls_ctl_missing_explained(c);
+    json_t *row;
     size_t i;
 
     ls_ctl_warn_of_unmatched(c);
@@ -403,7 +390,6 @@ static void check_missing(struct report *r, const struct ls_ctl_cluster *c)
             ls_ctl_json_get(row, "detail"),
             c->listed ? "" : ". To go on without it, name the other nodes with --node");
     }
-    json_decref(missing);
 }
 
 static void check_cluster(struct report *r, const struct ls_ctl_cluster *c,

@@ -92,9 +92,8 @@ enum ls_rc ls_migrate_plan_load(struct ls_migrate_plan *plan, struct ls_error *e
     if (rc != LS_OK) {
         return rc;
     }
-    json_t *j = json_loadb(text, size, 0, NULL);
+    json_auto_t *j = json_loadb(text, size, 0, NULL);
     bool valid = take_fields(j, plan);
-    json_decref(j);
     free(text);
     return valid ? LS_OK
                  : ls_error_set(err, LS_E_CORRUPT,
@@ -105,13 +104,13 @@ enum ls_rc ls_migrate_plan_load(struct ls_migrate_plan *plan, struct ls_error *e
 
 bool ls_migrate_plan_save(const struct ls_migrate_plan *plan)
 {
-    json_t *j = json_pack(
+    json_auto_t *j = json_pack(
         "{s:s, s:s, s:I, s:I, s:I, s:b, s:I, s:O, s:O*}", "to", ls_migrate_word(plan->target),
         "uuid", LS_UUID_STR(&plan->position.uuid), "seqno", (json_int_t)plan->position.seqno,
         "fenced_ms", (json_int_t)plan->fenced_ms, "pause_ms", (json_int_t)plan->pause_ms,
         "pause_is_bound", plan->pause_is_bound, "members", (json_int_t)plan->members, "nodes",
         plan->addresses, "stamps", plan->stamps);
-    char *text = json_dumps(j, JSON_INDENT(2));
+    LS_AUTO char *text = json_dumps(j, JSON_INDENT(2));
     struct ls_error err = {.text = "out of memory"};
     bool saved = text != NULL && ls_file_replace(state_path(), text, strlen(text), &err) == LS_OK;
 
@@ -119,8 +118,6 @@ bool ls_migrate_plan_save(const struct ls_migrate_plan *plan)
         ls_ctl_fail(LS_CTL_FAILED, "Cannot write the state file: %s. Name another with --state",
                     err.text);
     }
-    free(text);
-    json_decref(j);
     return saved;
 }
 
@@ -184,18 +181,18 @@ struct ls_gtid ls_migrate_position(const struct ls_ctl_node *n)
 static void add_stamp(struct ls_migrate_stamps *s, struct ls_ctl_node *n, const char *schema,
                       const char *table)
 {
-    char *text = ls_ctl_value(n,
-                              "SELECT UNIX_TIMESTAMP(create_time) FROM information_schema.tables "
-                              "WHERE table_schema = '%s' AND table_name = '%s' "
-                              "AND engine = 'InnoDB'",
-                              schema, table);
+    LS_AUTO char *text =
+        ls_ctl_value(n,
+                     "SELECT UNIX_TIMESTAMP(create_time) FROM information_schema.tables "
+                     "WHERE table_schema = '%s' AND table_name = '%s' "
+                     "AND engine = 'InnoDB'",
+                     schema, table);
     int64_t stamp = text != NULL ? strtoll(text, NULL, 10) : 0;
 
     if (stamp > 0) {
         s->oldest = s->oldest == 0 || stamp < s->oldest ? stamp : s->oldest;
         s->newest = stamp > s->newest ? stamp : s->newest;
     }
-    free(text);
 }
 
 /* No single table tells: mariadb-upgrade, which Debian runs after a start, alters the server's,
@@ -203,10 +200,11 @@ static void add_stamp(struct ls_migrate_stamps *s, struct ls_ctl_node *n, const 
 struct ls_migrate_stamps ls_migrate_stamps(struct ls_ctl_node *n)
 {
     struct ls_migrate_stamps s = {0};
-    json_t *tables = ls_ctl_rows(n, "SELECT table_schema AS s, table_name AS t "
-                                    "FROM information_schema.tables WHERE table_schema NOT IN "
-                                    "('mysql', 'sys', 'information_schema', 'performance_schema') "
-                                    "ORDER BY 1, 2 LIMIT 10");
+    json_auto_t *tables =
+        ls_ctl_rows(n, "SELECT table_schema AS s, table_name AS t "
+                       "FROM information_schema.tables WHERE table_schema NOT IN "
+                       "('mysql', 'sys', 'information_schema', 'performance_schema') "
+                       "ORDER BY 1, 2 LIMIT 10");
     json_t *table;
     size_t i;
 
@@ -215,6 +213,5 @@ struct ls_migrate_stamps ls_migrate_stamps(struct ls_ctl_node *n)
     {
         add_stamp(&s, n, ls_ctl_json_get(table, "s"), ls_ctl_json_get(table, "t"));
     }
-    json_decref(tables);
     return s;
 }

@@ -51,13 +51,13 @@ static char *value_in(const char *rest)
 static void check_line(const char *path, const char *line)
 {
     size_t size = strcspn(line, " \t=\r\n");
-    char *word = ls_ctl_format("%.*s", (int)size, line), *value = value_in(line + size);
+    LS_AUTO char *word = ls_ctl_format("%.*s", (int)size, line), *value = value_in(line + size);
 
     for (char *mark = word; (mark = strchr(mark, '_')) != NULL;) {
         *mark = '-';
     }
     const char *name = word + (strncmp(word, LOOSE, strlen(LOOSE)) == 0 ? strlen(LOOSE) : 0);
-    char *present = ls_ctl_server_setting(name);
+    LS_AUTO char *present = ls_ctl_server_setting(name);
 
     if (strcmp(name, "wsrep-provider-options") == 0) {
         check_options(path, value, present);
@@ -66,9 +66,6 @@ static void check_line(const char *path, const char *line)
                     "[mysqld] in %s, and restart the server",
                     (int)strcspn(line, "\r\n"), line, path);
     }
-    free(present);
-    free(value);
-    free(word);
 }
 
 static void note_file(const struct ls_ctl_setting *s, void *paths)
@@ -78,12 +75,12 @@ static void note_file(const struct ls_ctl_setting *s, void *paths)
 
 void ls_migrate_warn_of_removed(void)
 {
-    json_t *paths = json_object();
+    json_auto_t *paths = json_object();
 
     (void)ls_ctl_option_files_read(note_file, paths, NULL); /* main() has reported errors */
     for (void *i = json_object_iter(paths); i != NULL; i = json_object_iter_next(paths, i)) {
         const char *path = json_object_iter_key(i);
-        char *text = NULL;
+        LS_AUTO char *text = NULL;
         size_t size;
 
         if (ls_file_read_small(path, FILE_MAX, &text, &size, NULL) == LS_OK) {
@@ -92,7 +89,5 @@ void ls_migrate_warn_of_removed(void)
                 check_line(path, at + strspn(at, " \t"));
             }
         }
-        free(text);
     }
-    json_decref(paths);
 }

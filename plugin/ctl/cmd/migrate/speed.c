@@ -65,13 +65,12 @@ void ls_migrate_speed_notes(const struct ls_ctl_cluster *c,
                             void (*note)(void *ctx, struct ls_ctl_node *n, const char *text),
                             void *ctx)
 {
-    struct ls_ctl_buf times = {0};
+    LS_AUTO_BUF struct ls_ctl_buf times = {0};
     double sync_ms, round_trip_ms;
 
     ls_cost_probe(c, &sync_ms, &round_trip_ms);
     describe_times(&times, sync_ms, round_trip_ms);
     note(ctx, NULL, times.text);
-    ls_ctl_buf_free(&times);
     for (size_t i = 0; i < c->count; i++) {
         struct ls_ctl_node *n = c->nodes[i];
         struct ls_ctl_buf commit = {0}, read = {0};

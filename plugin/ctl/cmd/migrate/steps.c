@@ -4,7 +4,6 @@
 #include "plugin/ctl/cli/output.h"
 
 #include <inttypes.h>
-#include <stdlib.h>
 
 static void add_step(json_t *steps, const struct ls_ctl_cluster *c, size_t from, size_t to,
                      const char *command)
@@ -21,7 +20,7 @@ static json_t *make_steps(const struct ls_ctl_cluster *c, enum ls_ctl_provider t
                           const char *position, bool in_turn)
 {
     json_t *steps = json_array();
-    struct ls_ctl_buf change = {0};
+    LS_AUTO_BUF struct ls_ctl_buf change = {0};
 
     ls_ctl_buf_add(&change, "lockstepctl migrate switch --yes --to %s", ls_migrate_word(target));
     if (in_turn) {
@@ -32,14 +31,12 @@ static json_t *make_steps(const struct ls_ctl_cluster *c, enum ls_ctl_provider t
         add_step(steps, c, 0, c->count, "systemctl stop mariadb");
         ls_ctl_buf_add(&change, " --position %s", position);
     }
-    char *first = ls_ctl_format("%s --bootstrap && galera_new_cluster", change.text);
+    LS_AUTO char *first = ls_ctl_format("%s --bootstrap && galera_new_cluster", change.text);
     add_step(steps, c, 0, 1, first);
-    free(first);
     ls_ctl_buf_add(&change, " && systemctl start mariadb");
     if (c->count > 1) {
         add_step(steps, c, 1, c->count, change.text);
     }
-    ls_ctl_buf_free(&change);
     return steps;
 }
 
@@ -73,7 +70,7 @@ void ls_migrate_print_steps(const struct ls_ctl_cluster *c, const struct ls_migr
                             bool in_turn)
 {
     bool arbitrator = plan->members > (int64_t)c->count;
-    char *position =
+    LS_AUTO char *position =
         ls_ctl_format("%s:%" PRId64, LS_UUID_STR(&plan->position.uuid), plan->position.seqno);
     json_t *steps = make_steps(c, plan->target, position, in_turn);
 
@@ -97,5 +94,4 @@ void ls_migrate_print_steps(const struct ls_ctl_cluster *c, const struct ls_migr
     ls_ctl_say(LS_CTL_PLAIN, "To call it off before step 1: lockstepctl migrate unfence");
     ls_ctl_print_json(json_pack("{s:s, s:s, s:b, s:o}", "to", ls_migrate_word(plan->target),
                                 "position", position, "isolated", !in_turn, "steps", steps));
-    free(position);
 }

@@ -79,9 +79,9 @@ static void discard_line(enum ls_logger_level level, const char *text)
 /* Also shows whether Lockstep starts with these options. */
 static enum ls_ctl_exit read_settings(struct job *job)
 {
-    char *data = ls_ctl_server_setting("datadir");
-    char *home = ls_ctl_server_setting("wsrep_data_home_dir");
-    char *text = ls_ctl_server_setting("wsrep_provider_options");
+    LS_AUTO char *data = ls_ctl_server_setting("datadir");
+    LS_AUTO char *home = ls_ctl_server_setting("wsrep_data_home_dir");
+    LS_AUTO char *text = ls_ctl_server_setting("wsrep_provider_options");
     struct ls_provider_options *parsed = NULL;
     struct ls_error err = {0};
 
@@ -98,9 +98,6 @@ static enum ls_ctl_exit read_settings(struct job *job)
         ls_provider_options_text(parsed, "gcache.name", job->cache_name, sizeof(job->cache_name));
         ls_provider_options_destroy(parsed);
     }
-    free(data);
-    free(home);
-    free(text);
     return rc == LS_OK ? LS_CTL_OK
                        : ls_ctl_fail(LS_CTL_REFUSED,
                                      "wsrep_provider_options: %s. Correct that in "
@@ -110,7 +107,7 @@ static enum ls_ctl_exit read_settings(struct job *job)
 
 static enum ls_ctl_exit check_library(struct job *job)
 {
-    char *current = ls_ctl_server_setting("wsrep_provider");
+    LS_AUTO char *current = ls_ctl_server_setting("wsrep_provider");
 
     if (library == NULL) {
         library = job->target == LS_CTL_LOCKSTEP ? LOCKSTEP_LIBRARY : GALERA_LIBRARY;
@@ -122,7 +119,6 @@ static enum ls_ctl_exit check_library(struct job *job)
     const char *file = strrchr(current, '/');
     job->configured = ls_file_is_same(current, library) ||
                       strstr(file != NULL ? file : current, ls_migrate_word(job->target)) != NULL;
-    free(current);
     if (library[0] != '/' || !ls_file_exists(library)) {
         return ls_ctl_fail(LS_CTL_REFUSED,
                            "There is no %s. Install %s, or give the absolute path "
@@ -147,10 +143,9 @@ static bool is_running(const struct job *job)
     bool locked = false;
 
     for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
-        char *path = ls_ctl_format("%s/%s", job->data_dir, names[i]);
+        LS_AUTO char *path = ls_ctl_format("%s/%s", job->data_dir, names[i]);
 
         locked = locked || ls_service_is_locked(path);
-        free(path);
     }
     return locked;
 }
@@ -158,7 +153,7 @@ static bool is_running(const struct job *job)
 static enum ls_ctl_exit read_state(struct job *job)
 {
     struct ls_error err = {0};
-    char *text = NULL;
+    LS_AUTO char *text = NULL;
     size_t size;
 
     job->state_dir = path_in(job, job->settings.base_dir, ".");
@@ -168,7 +163,6 @@ static enum ls_ctl_exit read_state(struct job *job)
     if (rc == LS_OK) {
         rc = ls_grastate_parse(text, size, &job->state, &err);
     }
-    free(text);
     return rc == LS_OK ? LS_CTL_OK
                        : ls_ctl_fail(LS_CTL_FAILED,
                                      "Cannot read the position in %s: %s. Run this "
@@ -201,8 +195,8 @@ static bool keeps_fence(const struct job *job)
 
 static void add_stale(struct job *job, const char *dir, const char *name)
 {
-    char *path = path_in(job, dir, name);
-    json_t *text = json_string_nocheck(path);
+    LS_AUTO char *path = path_in(job, dir, name);
+    json_auto_t *text = json_string_nocheck(path);
     bool wanted = ls_file_exists(path);
 
     for (size_t i = 0; i < json_array_size(job->stale); i++) {
@@ -215,8 +209,6 @@ static void add_stale(struct job *job, const char *dir, const char *name)
     if (wanted) {
         json_array_append(job->stale, text);
     }
-    json_decref(text);
-    free(path);
 }
 
 /* A host named lockstep-1 has logs of its own that begin like these. */
@@ -243,7 +235,7 @@ static bool is_provider_file(const char *name)
 static void add_stale_log(struct job *job, const char *dir)
 {
     struct ls_file_list list = {0};
-    char *full = path_in(job, dir, "");
+    LS_AUTO char *full = path_in(job, dir, "");
 
     if (ls_file_list_dir(full, "lockstep-", "", &list, NULL) == LS_OK) {
         for (size_t i = 0; i < list.count; i++) {
@@ -253,7 +245,6 @@ static void add_stale_log(struct job *job, const char *dir)
         }
         ls_file_list_free(&list);
     }
-    free(full);
 }
 
 /* After a clean shutdown the database has all that the old provider's files hold. Files of the
@@ -298,7 +289,7 @@ static void print_position(const struct job *job)
 
 static void offer_tuning(const struct job *job)
 {
-    char *flush = ls_ctl_server_setting("innodb_flush_log_at_trx_commit");
+    LS_AUTO char *flush = ls_ctl_server_setting("innodb_flush_log_at_trx_commit");
     bool lazy = flush != NULL && (strcmp(flush, "0") == 0 || strcmp(flush, "2") == 0);
 
     if (job->target == LS_CTL_LOCKSTEP && job->tune == LS_MIGRATE_TUNE_NONE && !lazy &&
@@ -315,7 +306,6 @@ static void offer_tuning(const struct job *job)
             "option file",
             flush);
     }
-    free(flush);
 }
 
 /* With both logs unsynced, commits would be lost. */
@@ -372,13 +362,12 @@ static enum ls_rc write_position(const struct job *job, struct ls_error *err)
     } else if (job->fate != LS_MIGRATE_RESTORE && (!bootstrap || job->state.safe_to_bootstrap)) {
         return LS_OK;
     }
-    char *text = ls_ctl_format("# GALERA saved state\nversion: 2.1\nuuid:    %s\nseqno:   %" PRId64
-                               "\nsafe_to_bootstrap: %d\n",
-                               LS_UUID_STR(&at.uuid), at.seqno, bootstrap);
-    enum ls_rc rc = ls_service_edit_file(job->grastate_path, false, text, strlen(text), err);
+    LS_AUTO char *text =
+        ls_ctl_format("# GALERA saved state\nversion: 2.1\nuuid:    %s\nseqno:   %" PRId64
+                      "\nsafe_to_bootstrap: %d\n",
+                      LS_UUID_STR(&at.uuid), at.seqno, bootstrap);
 
-    free(text);
-    return rc;
+    return ls_service_edit_file(job->grastate_path, false, text, strlen(text), err);
 }
 
 static enum ls_rc end_fence(const struct job *job, struct ls_error *err)
@@ -391,11 +380,9 @@ static enum ls_rc end_fence(const struct job *job, struct ls_error *err)
     }
     lifted.lifted = true;
     ls_fence_format(&lifted, text);
-    char *path = ls_ctl_format("%s/" LS_FENCE_FILE, job->state_dir);
-    enum ls_rc rc = ls_service_edit_file(path, false, text, strlen(text), err);
+    LS_AUTO char *path = ls_ctl_format("%s/" LS_FENCE_FILE, job->state_dir);
 
-    free(path);
-    return rc;
+    return ls_service_edit_file(path, false, text, strlen(text), err);
 }
 
 /* Their listener has port 4568, on which Galera receives an IST, and exits with the last one. They

@@ -123,7 +123,7 @@ static enum ls_ctl_exit await_cluster(struct ls_ctl_cluster *c, struct ls_migrat
     struct ls_wait wait = ls_wait_begin(timeout_us, POLL_US);
     int64_t committed = LS_SEQNO_UNDEFINED;
     enum ls_ctl_exit code = LS_CTL_OK;
-    char *reported = NULL;
+    LS_AUTO char *reported = NULL;
 
     for (bool first = true; code == LS_CTL_OK; first = false) {
         char *reason = NULL;
@@ -147,7 +147,6 @@ static enum ls_ctl_exit await_cluster(struct ls_ctl_cluster *c, struct ls_migrat
             code = ls_ctl_fail(LS_CTL_STOPPED, "Interrupted");
         }
     }
-    free(reported);
     return code;
 }
 

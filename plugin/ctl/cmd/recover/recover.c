@@ -391,13 +391,12 @@ static enum ls_ctl_exit check_plan(const struct recovery *r)
 static enum ls_ctl_exit check_unchanged(const struct recovery *r)
 {
     struct ls_error err;
-    json_t *now = ls_ctl_position_read(datadir, &err);
+    json_auto_t *now = ls_ctl_position_read(datadir, &err);
     bool same =
         now != NULL && !ls_ctl_member_is(now, "running") &&
         json_equal(json_object_get(now, "log"), json_object_get(r->source, "log")) &&
         json_equal(json_object_get(now, "grastate"), json_object_get(r->source, "grastate"));
 
-    json_decref(now);
     return same ? LS_CTL_OK
                 : ls_ctl_fail(LS_CTL_REFUSED, "A server has used %s meanwhile. Repeat the command",
                               datadir);
@@ -408,7 +407,7 @@ static enum ls_ctl_exit check_unchanged(const struct recovery *r)
 static enum ls_ctl_exit claim_survivors(struct recovery *r, struct ls_ctl_lock **lock)
 {
     struct ls_ctl_cluster *c = r->others.count > 0 ? &r->others : &r->cluster;
-    struct ls_ctl_node **running = ls_ctl_alloc((c->count + 1) * sizeof(*running));
+    LS_AUTO struct ls_ctl_node **running = ls_ctl_alloc((c->count + 1) * sizeof(*running));
     enum ls_ctl_exit code = LS_CTL_OK;
     size_t count = 0;
 
@@ -432,7 +431,6 @@ static enum ls_ctl_exit claim_survivors(struct recovery *r, struct ls_ctl_lock *
             ls_ctl_lock_release(*lock);
         }
     }
-    free(running);
     return code;
 }
 

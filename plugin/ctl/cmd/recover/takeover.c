@@ -12,7 +12,6 @@
 #include "plugin/ctl/host/node_files.h"
 
 #include <inttypes.h>
-#include <stdlib.h>
 #include <string.h>
 
 #define POLL_US 200000
@@ -143,7 +142,8 @@ static size_t count_expected(const json_t *plan, const json_t *source)
 
 static size_t count_voters(const struct ls_ctl_node *n)
 {
-    json_t *members = ls_ctl_members(n), *m;
+    json_auto_t *members = ls_ctl_members(n);
+    json_t *m;
     size_t i, count = 0;
 
     json_array_foreach(members, i, m)
@@ -152,7 +152,6 @@ static size_t count_voters(const struct ls_ctl_node *n)
 
         count += strcmp(role, "voter") == 0 || strcmp(role, "leader") == 0;
     }
-    json_decref(members);
     return count;
 }
 

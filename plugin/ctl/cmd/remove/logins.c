@@ -45,15 +45,14 @@ static bool uses_file(struct ls_ctl_node *agent)
         strcmp(filed.password, used.password) != 0) {
         return false;
     }
-    char *user = ls_ctl_value(agent, "SELECT SUBSTRING_INDEX(CURRENT_USER(), '@', 1)");
-    bool uses = ls_ctl_is_local(agent) || (user != NULL && strcmp(user, LS_CTL_ADMIN_USER) == 0);
-    free(user);
-    return uses;
+    LS_AUTO char *user = ls_ctl_value(agent, "SELECT SUBSTRING_INDEX(CURRENT_USER(), '@', 1)");
+    return ls_ctl_is_local(agent) || (user != NULL && strcmp(user, LS_CTL_ADMIN_USER) == 0);
 }
 
 static bool is_shared_host(const struct ls_ctl_node *agent, const char *host)
 {
-    json_t *members = ls_ctl_members(agent), *member;
+    json_auto_t *members = ls_ctl_members(agent);
+    json_t *member;
     bool shared = false;
     size_t i;
 
@@ -61,25 +60,24 @@ static bool is_shared_host(const struct ls_ctl_node *agent, const char *host)
     {
         shared = shared || strcmp(address_of(member).host, host) == 0;
     }
-    json_decref(members);
     return shared;
 }
 
 /* The server shows a session's host by its name, unless skip_name_resolve is set. */
 static void close_sessions(struct ls_ctl_node *n, const char *host, const char *name)
 {
-    json_t *rows = ls_ctl_rows(n,
-                               "SELECT ID AS id FROM information_schema.PROCESSLIST WHERE USER = "
-                               "'" LS_CTL_ADMIN_USER "' AND ID != CONNECTION_ID() AND "
-                               "(REGEXP_REPLACE(HOST, ':[0-9]+$', '') IN ('%s', '%s') OR "
-                               "SUBSTRING_INDEX(HOST, '.', 1) = '%s')",
-                               host, name, name);
+    json_auto_t *rows =
+        ls_ctl_rows(n,
+                    "SELECT ID AS id FROM information_schema.PROCESSLIST WHERE USER = "
+                    "'" LS_CTL_ADMIN_USER "' AND ID != CONNECTION_ID() AND "
+                    "(REGEXP_REPLACE(HOST, ':[0-9]+$', '') IN ('%s', '%s') OR "
+                    "SUBSTRING_INDEX(HOST, '.', 1) = '%s')",
+                    host, name, name);
 
     for (size_t i = 0; i < json_array_size(rows); i++) {
         (void)ls_ctl_exec(n, "KILL CONNECTION %lld",
                           strtoll(ls_ctl_json_get(json_array_get(rows, i), "id"), NULL, 10));
     }
-    json_decref(rows);
 }
 
 static bool lacks_privilege(const struct ls_ctl_node *n)
@@ -123,22 +121,21 @@ enum ls_logins_result ls_logins_end(const struct ls_ctl_cluster *c, struct ls_ct
 
 void ls_logins_check_sst_account(struct ls_ctl_node *agent)
 {
-    char *auth = ls_ctl_server_setting("wsrep-sst-auth");
+    LS_AUTO char *auth = ls_ctl_server_setting("wsrep-sst-auth");
     char *colon = auth != NULL ? strchr(auth, ':') : NULL;
 
     if (colon != NULL && colon[1] != '\0') {
         *colon = '\0';
-        char *host = ls_ctl_value(agent,
-                                  "SELECT Host FROM mysql.global_priv WHERE User = '%s' AND Host "
-                                  "NOT IN ('localhost', '127.0.0.1', '::1')",
-                                  auth);
+        LS_AUTO char *host =
+            ls_ctl_value(agent,
+                         "SELECT Host FROM mysql.global_priv WHERE User = '%s' AND Host "
+                         "NOT IN ('localhost', '127.0.0.1', '::1')",
+                         auth);
         if (host != NULL) {
             ls_ctl_warn("The node knows the password in wsrep_sst_auth, and '%s'@'%s' takes logins "
                         "from other hosts. An SST needs it only at localhost: change that "
                         "account's password, or drop it",
                         auth, host);
         }
-        free(host);
     }
-    free(auth);
 }

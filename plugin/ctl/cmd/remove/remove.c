@@ -13,7 +13,6 @@
 #include "plugin/problems/missing.h"
 
 #include <mysqld_error.h>
-#include <stdlib.h>
 #include <string.h>
 
 #define POLL_US 100000
@@ -49,10 +48,10 @@ static bool can_bar(const struct ls_ctl_node *n)
 static json_t *expected_nodes(const struct ls_ctl_node *n)
 {
     struct ls_facts f = ls_ctl_facts(n);
-    json_t *nodes = ls_ctl_members(n), *missing = ls_missing_nodes(&f, nodes);
+    json_t *nodes = ls_ctl_members(n);
+    json_auto_t *missing = ls_missing_nodes(&f, nodes);
 
     json_array_extend(nodes, missing);
-    json_decref(missing);
     return nodes;
 }
 
@@ -76,7 +75,7 @@ static bool is_named(const json_t *row, const char *word)
 /* NULL after printing why not. */
 static const json_t *find_target(const json_t *nodes, const char *word)
 {
-    struct ls_ctl_buf names = {0}, matches = {0};
+    LS_AUTO_BUF struct ls_ctl_buf names = {0}, matches = {0};
     const json_t *row, *found = NULL;
     size_t i, count = 0;
 
@@ -97,8 +96,6 @@ static const json_t *find_target(const json_t *nodes, const char *word)
         ls_ctl_fail(LS_CTL_USAGE, "Several nodes are named '%s'. Give a UUID: %s", word,
                     matches.text);
     }
-    ls_ctl_buf_free(&names);
-    ls_ctl_buf_free(&matches);
     return count == 1 ? found : NULL;
 }
 
@@ -170,7 +167,8 @@ enum standing { GONE, MISSING, MEMBER };
 
 static enum standing standing_of(const struct ls_ctl_node *n, const char *uuid)
 {
-    json_t *nodes = expected_nodes(n), *row;
+    json_auto_t *nodes = expected_nodes(n);
+    json_t *row;
     enum standing standing = GONE;
     size_t i;
 
@@ -180,7 +178,6 @@ static enum standing standing_of(const struct ls_ctl_node *n, const char *uuid)
             standing = is_member(row) ? MEMBER : MISSING;
         }
     }
-    json_decref(nodes);
     return standing;
 }
 
@@ -214,11 +211,10 @@ static enum ls_ctl_exit evict(struct ls_ctl_node *agent, const char *uuid)
 static enum ls_ctl_exit bar(struct ls_ctl_node *agent, const char *uuid, struct outcome *o)
 {
     struct ls_setup_trust trust;
-    char *value = ls_ctl_format("%s%s%s", uuid, ls_key_id_is_zero(&o->key) ? "" : ":",
-                                ls_key_id_text(&o->key).text);
+    LS_AUTO char *value = ls_ctl_format("%s%s%s", uuid, ls_key_id_is_zero(&o->key) ? "" : ":",
+                                        ls_key_id_text(&o->key).text);
 
     o->barred = ls_ctl_set_provider_option(agent, "cluster.remove", value) && ls_ctl_refresh(agent);
-    free(value);
     ls_setup_trust_read(agent, &trust);
     o->revoked = ls_key_list_has(&trust.keys.revoked, &o->key);
     return o->barred ? LS_CTL_OK : fail_on(agent);
@@ -287,7 +283,7 @@ static enum ls_ctl_exit check_again(struct ls_ctl_node *agent, const json_t *tar
     if (!ls_ctl_refresh(agent)) {
         return fail_on(agent);
     }
-    json_t *nodes = expected_nodes(agent);
+    json_auto_t *nodes = expected_nodes(agent);
     const json_t *now = find_target(nodes, ls_ctl_json_get(target, "uuid"));
     enum ls_ctl_exit code = now == NULL ? LS_CTL_REFUSED : LS_CTL_OK;
 
@@ -295,7 +291,6 @@ static enum ls_ctl_exit check_again(struct ls_ctl_node *agent, const json_t *tar
         code = is_member(target) ? check_remainder(nodes, now)
                                  : ls_ctl_fail(LS_CTL_REFUSED, "The node has returned meanwhile");
     }
-    json_decref(nodes);
     return code;
 }
 
@@ -390,12 +385,10 @@ static enum ls_ctl_exit remove_named(const struct ls_ctl_cluster *c, const char 
                            "wsrep_cluster_address on the other nodes",
                            ls_missing_limit(&f));
     }
-    json_t *nodes = expected_nodes(witness);
+    json_auto_t *nodes = expected_nodes(witness);
     const json_t *target = find_target(nodes, word);
-    enum ls_ctl_exit code = target != NULL ? remove_target(c, nodes, target) : LS_CTL_USAGE;
 
-    json_decref(nodes);
-    return code;
+    return target != NULL ? remove_target(c, nodes, target) : LS_CTL_USAGE;
 }
 
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)

@@ -147,7 +147,7 @@ static bool repair_in_batches(struct work *w)
 static void warn_of_stop(const struct work *w)
 {
     const struct ls_verify *v = &w->r->v;
-    struct ls_ctl_buf text = {0};
+    LS_AUTO_BUF struct ls_ctl_buf text = {0};
 
     for (size_t i = 0; i < w->count; i++) {
         ls_ctl_buf_add(&text, "%s%s.%s", i > 0 ? ", " : "", w->shares[i].table->db,
@@ -173,7 +173,6 @@ static void warn_of_stop(const struct work *w)
         ls_ctl_buf_add(&text, "Repeat it. If that fails too, rebuild the wrong node");
     }
     ls_ctl_warn("The repair of %s", text.text);
-    ls_ctl_buf_free(&text);
 }
 
 static void repair_family(struct ls_repair *r, size_t family, struct ls_repair_progress *progress)

@@ -129,20 +129,18 @@ static bool lock_rows(const struct work *w, struct ls_verify_peer *p)
     bool ok = ls_ctl_exec(n, "START TRANSACTION");
 
     for (const struct part *part = w->parts; part < w->parts + w->batch->count; part++) {
-        struct ls_ctl_buf from = {0};
+        LS_AUTO_BUF struct ls_ctl_buf from = {0};
         bool changes = planned_cases(part, place_of(w, p)) > 0;
 
         ls_ctl_chunk_from(&from, &part->form->layout);
         ok = ok && enter_zone(w, part, n);
         for (size_t i = 0; ok && changes && i < part->conditions.count; i++) {
-            MYSQL_RES *result =
+            LS_AUTO_RESULT MYSQL_RES *result =
                 ls_ctl_query(n, "SELECT COUNT(*) FROM %s WHERE %s FOR UPDATE WAIT 1", from.text,
                              part->conditions.at[i].text);
 
             ok = result != NULL;
-            mysql_free_result(result);
         }
-        ls_ctl_buf_free(&from);
     }
     return ok;
 }
@@ -187,10 +185,9 @@ static bool lock_first(struct ls_verify_peer *p, void *ctx)
 static bool is_unchanged(struct ls_verify_peer *p, const struct ls_repair_table *t)
 {
     struct ls_verify_object object = {"table", t->db, t->name};
-    json_t *definition = ls_verify_definition(p->reader, &object);
+    json_auto_t *definition = ls_verify_definition(p->reader, &object);
     bool read = definition != NULL, same = json_equal(definition, t->definition);
 
-    json_decref(definition);
     return read && (same || node_fails(p->reader, "DDL has changed the table")) &&
            ls_verify_is_at_rest(p, &object);
 }
@@ -219,8 +216,9 @@ static void note_old_rows(struct work *w, size_t peer, const struct ls_repair_co
                           bool replaced)
 {
     const struct ls_repair_form *f = w->part->form;
-    char *line = ls_ctl_format("-- On %s at seqno %" PRId64 "; %s:", w->r->v.peers[peer].label,
-                               w->r->v.seqno, replaced ? "replaced" : "deleted");
+    LS_AUTO char *line =
+        ls_ctl_format("-- On %s at seqno %" PRId64 "; %s:", w->r->v.peers[peer].label,
+                      w->r->v.seqno, replaced ? "replaced" : "deleted");
 
     for (const struct ls_repair_row *row = own->at; row < own->at + own->count; row++) {
         ls_ctl_buf_safe(&w->old_rows, line, strlen(line));
@@ -228,7 +226,6 @@ static void note_old_rows(struct work *w, size_t peer, const struct ls_repair_co
         ls_repair_add_insert(&w->old_rows, &f->layout, &f->shape,
                              (struct ls_repair_values){row->values, row->sizes});
     }
-    free(line);
 }
 
 static void take_case(void *ctx, const struct ls_repair_case *c)
@@ -268,14 +265,13 @@ static void take_case(void *ctx, const struct ls_repair_case *c)
  * not be deleted then. */
 static void take_cases(struct work *w, struct part *part)
 {
-    struct ls_repair_rows *rows = ls_ctl_alloc(w->r->voters.peers * sizeof(*rows));
+    LS_AUTO struct ls_repair_rows *rows = ls_ctl_alloc(w->r->voters.peers * sizeof(*rows));
 
     for (size_t i = 0; i < w->r->voters.peers; i++) {
         rows[i] = part->changes[i].rows;
     }
     w->part = part;
     ls_repair_each_case(&w->r->voters, rows, take_case, w);
-    free(rows);
     for (size_t i = 0; selects_by_hash(&part->form->layout) && i < w->r->voters.peers; i++) {
         size_t cases = part->changes[i].cases;
 
@@ -416,7 +412,7 @@ static struct ls_ctl_node *connect_recorder(const struct ls_verify *v)
 
 static void send_record(struct work *w, const char *id, bool changed)
 {
-    struct ls_ctl_node *n = connect_recorder(&w->r->v);
+    LS_AUTO_NODE struct ls_ctl_node *n = connect_recorder(&w->r->v);
 
     n->timeout_us = w->r->v.timeout_us;
     bool sent =
@@ -427,7 +423,6 @@ static void send_record(struct work *w, const char *id, bool changed)
     if (!sent) {
         snprintf(w->progress->unrecorded, sizeof(w->progress->unrecorded), "%s", n->error);
     }
-    ls_ctl_node_free(n);
 }
 
 static void free_work(struct work *w)

@@ -144,16 +144,14 @@ static bool compare_relative(struct ls_repair *r, const json_t *key, size_t end,
                                       .table = (char *)ls_ctl_json_get(key, ends[end].name)};
     json_t *object =
         json_pack("{s:s, s:s, s:s}", "kind", "table", "db", target.db, "name", target.table);
-    char *id = json_dumps(object, 0);
+    LS_AUTO char *id = json_dumps(object, 0);
     bool is_new = !ls_repair_scope_covers(&r->scope, object) && json_object_get(seen, id) == NULL;
 
     json_object_set_new(seen, id, object);
-    free(id);
     if (is_new) {
-        json_t *tables = ls_verify_schemas(&r->v, &target, 1);
+        json_auto_t *tables = ls_verify_schemas(&r->v, &target, 1);
 
         ls_verify_rows(&r->v, tables);
-        json_decref(tables);
     }
     return is_new;
 }
@@ -161,7 +159,7 @@ static bool compare_relative(struct ls_repair *r, const json_t *key, size_t end,
 /* A child that is repaired without its parent can get rows that refer to none. */
 static void compare_relatives(struct ls_repair *r, const json_t *keys)
 {
-    json_t *seen = json_object();
+    json_auto_t *seen = json_object();
 
     for (bool more = true; more && ls_verify_goes_on(&r->v);) {
         more = false;
@@ -171,7 +169,6 @@ static void compare_relatives(struct ls_repair *r, const json_t *keys)
             more |= find_end(r, key, i % 2) < r->count && compare_relative(r, key, 1 - i % 2, seen);
         }
     }
-    json_decref(seen);
 }
 
 static void tie(struct ls_repair *r, size_t child, size_t parent)
@@ -189,7 +186,7 @@ static void tie(struct ls_repair *r, size_t child, size_t parent)
 static bool find_families(struct ls_repair *r)
 {
     struct ls_verify_peer *p = &r->v.peers[0];
-    json_t *keys =
+    json_auto_t *keys =
         ls_ctl_rows(p->reader, "SELECT CONSTRAINT_SCHEMA AS child_db, TABLE_NAME AS child, "
                                "UNIQUE_CONSTRAINT_SCHEMA AS parent_db, REFERENCED_TABLE_NAME AS "
                                "parent FROM information_schema.REFERENTIAL_CONSTRAINTS");
@@ -206,7 +203,6 @@ static bool find_families(struct ls_repair *r)
             tie(r, child, parent);
         }
     }
-    json_decref(keys);
     return ls_verify_goes_on(&r->v);
 }
 
@@ -269,7 +265,7 @@ static bool count_right_rows(struct ls_repair *r, struct ls_repair_table *t)
         best = t->tallies[i].deleted < t->tallies[best].deleted ? i : best;
     }
     struct ls_verify_peer *p = &r->v.peers[best];
-    char *rows = ls_ctl_value(
+    LS_AUTO char *rows = ls_ctl_value(
         p->reader, "SELECT COUNT(*) FROM (SELECT 1 FROM `%s`.`%s`%s LIMIT %d) t", t->db, t->name,
         t->form.coarse.row_end != NULL ? " FOR SYSTEM_TIME ALL" : "", LS_REPAIR_COUNTED);
     if (rows == NULL) {
@@ -277,7 +273,6 @@ static bool count_right_rows(struct ls_repair *r, struct ls_repair_table *t)
     }
     t->facts.right_rows =
         strtoll(rows, NULL, 10) + t->tallies[best].inserted - t->tallies[best].deleted;
-    free(rows);
     return true;
 }
 
@@ -333,8 +328,9 @@ static bool gather_facts(struct ls_repair *r, struct ls_repair_table *t)
 
 static void choose(struct ls_repair *r, size_t family)
 {
-    struct ls_repair_facts *facts = ls_ctl_alloc(r->count * sizeof(*facts));
-    size_t *places = ls_ctl_alloc(r->count * sizeof(*places)), count = 0;
+    LS_AUTO struct ls_repair_facts *facts = ls_ctl_alloc(r->count * sizeof(*facts));
+    LS_AUTO size_t *places = ls_ctl_alloc(r->count * sizeof(*places));
+    size_t count = 0;
 
     for (size_t i = family; i < r->count; i++) {
         if (r->tables[i].family == family) {
@@ -348,8 +344,6 @@ static void choose(struct ls_repair *r, size_t family)
     for (size_t i = 0; i < count; i++) {
         r->tables[places[i]].choice = c;
     }
-    free(places);
-    free(facts);
 }
 
 bool ls_repair_plan_make(struct ls_repair *r)

@@ -9,7 +9,6 @@
 #include "plugin/ctl/compare/rows.h"
 
 #include <inttypes.h>
-#include <stdlib.h>
 #include <string.h>
 
 #define CHUNK_ROWS 10000
@@ -107,7 +106,7 @@ static bool is_of_rows(const json_t *finding)
 /* Compares the tables of the plan again. */
 static void verify_again(struct ls_repair *r)
 {
-    json_t *tables = json_array();
+    json_auto_t *tables = json_array();
 
     for (size_t i = 0; i < r->count; i++) {
         json_array_append(tables, r->tables[i].object);
@@ -120,7 +119,6 @@ static void verify_again(struct ls_repair *r)
     r->v.recorded = 0;
     r->v.tables = r->v.rows = r->v.rows_expected = 0;
     ls_verify_rows(&r->v, tables);
-    json_decref(tables);
 }
 
 static enum ls_ctl_exit conclude(struct command *c)
@@ -161,14 +159,13 @@ static enum ls_ctl_exit conclude(struct command *c)
 static enum ls_ctl_exit apply(struct command *c)
 {
     struct ls_verify *v = &c->r.v;
-    char *path = save_path != NULL
-                     ? ls_ctl_format("%s", save_path)
-                     : ls_ctl_format("lockstep-repair-%" PRId64 ".sql", ls_moment_now());
+    LS_AUTO char *path = save_path != NULL
+                             ? ls_ctl_format("%s", save_path)
+                             : ls_ctl_format("lockstep-repair-%" PRId64 ".sql", ls_moment_now());
     struct ls_repair_saved saved = {.path = path};
     struct ls_error err = {0};
 
     if (ls_repair_saved_create(&saved, &err) != LS_OK) {
-        free(path);
         return ls_ctl_fail(LS_CTL_FAILED,
                            "Cannot save the old rows, so nothing was changed: %s. Name another "
                            "file with --save",
@@ -187,7 +184,6 @@ static enum ls_ctl_exit apply(struct command *c)
         ls_ctl_say(LS_CTL_PLAIN, "The old rows are in %s.", path);
         json_object_set_new(c->result, "saved", ls_ctl_json_text(path));
     }
-    free(path);
     if (progress.unrecorded[0] != '\0') {
         ls_ctl_warn("The write-set log lacks the repaired rows (%s), so earlier backups cannot be "
                     "restored to a later point. Run 'lockstepctl backup' now",

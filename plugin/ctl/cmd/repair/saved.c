@@ -4,7 +4,6 @@
 #include "plugin/ctl/os/folder.h"
 #include "wsrep/os/file.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #define HEADER                                                                                     \
@@ -20,15 +19,14 @@ enum ls_rc ls_repair_saved_create(struct ls_repair_saved *s, struct ls_error *er
     if (rc != LS_OK) {
         return rc;
     }
-    char *dir = slash != NULL ? ls_ctl_format("%.*s", (int)(slash - s->path + 1), s->path)
-                              : ls_ctl_format(".");
+    LS_AUTO char *dir = slash != NULL ? ls_ctl_format("%.*s", (int)(slash - s->path + 1), s->path)
+                                      : ls_ctl_format(".");
     s->size = strlen(HEADER);
     rc = ls_file_write_at(s->fd, HEADER, s->size, 0, s->path, err);
     rc = rc != LS_OK ? rc : ls_file_sync_dir(dir, err);
     if (rc != LS_OK) {
         ls_repair_saved_close(s);
     }
-    free(dir);
     return rc;
 }
 

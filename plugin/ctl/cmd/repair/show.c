@@ -183,8 +183,8 @@ static void show_node(const struct ls_repair *r, const struct ls_repair_table *t
     static const char *const verbs[LS_REPAIR_ACTIONS] = {"", "insert", "update", "delete"};
     const struct ls_repair_tally *tally = &t->tallies[peer];
     const int64_t counts[LS_REPAIR_ACTIONS] = {0, tally->inserted, tally->updated, tally->deleted};
-    json_t *node = json_pack("{s:o}", "node", ls_ctl_json_text(r->v.peers[peer].label));
-    struct ls_ctl_buf line = {0};
+    json_auto_t *node = json_pack("{s:o}", "node", ls_ctl_json_text(r->v.peers[peer].label));
+    LS_AUTO_BUF struct ls_ctl_buf line = {0};
 
     for (enum ls_repair_action a = LS_REPAIR_INSERT; a < LS_REPAIR_ACTIONS; a++) {
         json_object_set_new(node, verbs[a], json_integer(counts[a]));
@@ -197,15 +197,13 @@ static void show_node(const struct ls_repair *r, const struct ls_repair_table *t
         ls_ctl_say(LS_CTL_PLAIN, "    %s: %s", r->v.peers[peer].label, line.text);
         json_array_append(nodes, node);
     }
-    ls_ctl_buf_free(&line);
-    json_decref(node);
 }
 
 static json_t *show_table(const struct ls_repair *r, const struct ls_repair_table *t)
 {
     size_t loser = ls_repair_heavy_loser(&t->facts, r->voters.peers);
-    char *refusal = refusal_of(r, t);
-    struct ls_ctl_buf loss = {0};
+    LS_AUTO char *refusal = refusal_of(r, t);
+    LS_AUTO_BUF struct ls_ctl_buf loss = {0};
     json_t *nodes = json_array();
 
     ls_ctl_say(LS_CTL_BOLD, "table %s.%s: %zu row%s", t->db, t->name, t->count,
@@ -227,15 +225,12 @@ static json_t *show_table(const struct ls_repair *r, const struct ls_repair_tabl
     if (refusal != NULL) {
         ls_ctl_say(LS_CTL_WARN, "    not repaired: %s", refusal);
     }
-    json_t *shown =
-        json_pack("{s:O, s:O, s:I, s:I, s:o*, s:o*, s:o}", "database",
-                  json_object_get(t->object, "db"), "name", json_object_get(t->object, "name"),
-                  "rows", (json_int_t)t->count, "without_majority", (json_int_t)t->facts.undecided,
-                  "refusal", refusal != NULL ? ls_ctl_json_text(refusal) : NULL, "warning",
-                  loss.size > 0 ? ls_ctl_json_text(loss.text) : NULL, "nodes", nodes);
-    ls_ctl_buf_free(&loss);
-    free(refusal);
-    return shown;
+    return json_pack("{s:O, s:O, s:I, s:I, s:o*, s:o*, s:o}", "database",
+                     json_object_get(t->object, "db"), "name", json_object_get(t->object, "name"),
+                     "rows", (json_int_t)t->count, "without_majority",
+                     (json_int_t)t->facts.undecided, "refusal",
+                     refusal != NULL ? ls_ctl_json_text(refusal) : NULL, "warning",
+                     loss.size > 0 ? ls_ctl_json_text(loss.text) : NULL, "nodes", nodes);
 }
 
 /* ---- the rebuild ---- */
@@ -289,10 +284,10 @@ static bool add_wrong_in_rows(const struct ls_repair *r, json_t *names)
 /* Without a donor's name, the SST could come from another node that is wrong. */
 static void advise_rebuild(const struct ls_repair *r)
 {
-    json_t *names = json_array();
+    json_auto_t *names = json_array();
     bool definitions = add_wrong_in_definitions(r, names);
     size_t donor = r->voters.source;
-    struct ls_ctl_buf wrong = {0};
+    LS_AUTO_BUF struct ls_ctl_buf wrong = {0};
 
     if (donor != LS_REPAIR_NO_PEER) {
         json_array_clear(names); /* the majority does not count */
@@ -318,8 +313,6 @@ static void advise_rebuild(const struct ls_repair *r)
                    known ? wrong.text : "each node that is wrong",
                    donor != LS_REPAIR_NO_PEER ? r->v.peers[donor].reader->name : "THE_RIGHT_NODE");
     }
-    ls_ctl_buf_free(&wrong);
-    json_decref(names);
 }
 
 json_t *ls_repair_show(const struct ls_repair *r)

@@ -68,7 +68,7 @@ char *ls_repair_form_read(struct ls_verify *v, const json_t *object, const char 
     struct ls_ctl_node *n = v->peers[0].reader;
 
     *out = (struct ls_repair_form){.is_transactional = field_is(object, "engine", "InnoDB")};
-    json_t *parts =
+    json_auto_t *parts =
         ls_verify_layout(n, object, &out->coarse) &&
                 ls_repair_shape_read(n, &out->coarse, &out->shape)
             ? ls_ctl_rows(n, "SHOW INDEX FROM `%s`.`%s`", out->coarse.db, out->coarse.name)
@@ -79,11 +79,8 @@ char *ls_repair_form_read(struct ls_verify *v, const json_t *object, const char 
     out->layout = ls_ctl_layout_fine(&out->coarse);
     out->has_separate_rows = has_separate_rows(&out->coarse, parts, definition);
     const char *obstacle = obstacle_of(v, object, &out->layout, definition);
-    char *why = obstacle != NULL
-                    ? ls_ctl_format("%s", obstacle)
-                    : ls_repair_zone_choose(v, &out->layout, definition, parts, &out->zone);
-    json_decref(parts);
-    return why;
+    return obstacle != NULL ? ls_ctl_format("%s", obstacle)
+                            : ls_repair_zone_choose(v, &out->layout, definition, parts, &out->zone);
 }
 
 void ls_repair_form_free(struct ls_repair_form *f)

@@ -18,11 +18,9 @@ struct form {
 
 static bool is_among(const char *types, const struct ls_ctl_column *c)
 {
-    char *word = ls_ctl_format(" %s ", c->type);
-    bool found = strstr(types, word) != NULL;
+    LS_AUTO char *word = ls_ctl_format(" %s ", c->type);
 
-    free(word);
-    return found;
+    return strstr(types, word) != NULL;
 }
 
 static struct form form_of(const struct ls_ctl_column *c)
@@ -98,7 +96,7 @@ static bool set_variable(struct transfer *t, size_t column, const char *value, s
 {
     bool sent = ls_ctl_exec(t->to, "SET @v%zu = _binary''", column);
     size_t piece = size / LARGE_PIECES + 1;
-    struct ls_ctl_buf text = {0};
+    LS_AUTO_BUF struct ls_ctl_buf text = {0};
 
     for (size_t at = 0; sent && at < size; at += piece) {
         text.size = 0;
@@ -106,7 +104,6 @@ static bool set_variable(struct transfer *t, size_t column, const char *value, s
         sent = ls_ctl_exec(t->to, "SET @v%zu = CONCAT(@v%zu, _binary%s%s%s)", column, column, "'",
                            text.text, "'");
     }
-    ls_ctl_buf_free(&text);
     return sent;
 }
 
@@ -142,9 +139,10 @@ static bool add_row(struct transfer *t, MYSQL_ROW row, const unsigned long *size
 static enum ls_rc send_rows(struct transfer *t, struct ls_ctl_node *from, const char *name,
                             int64_t total, struct ls_error *err)
 {
-    MYSQL_RES *result = mysql_real_query(from->mysql, t->select.text, t->select.size) == 0
-                            ? mysql_use_result(from->mysql)
-                            : NULL;
+    LS_AUTO_RESULT MYSQL_RES *result =
+        mysql_real_query(from->mysql, t->select.text, t->select.size) == 0
+            ? mysql_use_result(from->mysql)
+            : NULL;
     bool sent = true;
     MYSQL_ROW row;
 
@@ -166,7 +164,6 @@ static enum ls_rc send_rows(struct transfer *t, struct ls_ctl_node *from, const 
     if (rc != LS_OK) {
         mariadb_cancel(from->mysql); /* or freeing the result would read all the rest */
     }
-    mysql_free_result(result);
     return rc;
 }
 

@@ -29,11 +29,10 @@ static json_t *find_key(const struct ls_blueprint *b, const struct ls_tokens *s)
 
     json_array_foreach(b->keys, i, key)
     {
-        struct ls_ctl_buf quoted = {0};
+        LS_AUTO_BUF struct ls_ctl_buf quoted = {0};
 
         ls_ctl_buf_sql(&quoted, "`%s`", ls_ctl_json_get(key, "name"));
         found = quoted.size == s->size && memcmp(quoted.text, s->at, s->size) == 0 ? key : found;
-        ls_ctl_buf_free(&quoted);
     }
     return found;
 }
@@ -86,8 +85,8 @@ static bool split_trigger(json_t *trigger, const char *text)
 static bool read_text(struct ls_ctl_node *n, struct ls_blueprint *b, json_t *trigger)
 {
     const char *name = trigger != NULL ? ls_ctl_json_get(trigger, "name") : b->layout.name;
-    MYSQL_RES *result = ls_ctl_query(n, "SHOW CREATE %s `%s`.`%s`",
-                                     trigger != NULL ? "TRIGGER" : "TABLE", b->layout.db, name);
+    LS_AUTO_RESULT MYSQL_RES *result = ls_ctl_query(
+        n, "SHOW CREATE %s `%s`.`%s`", trigger != NULL ? "TRIGGER" : "TABLE", b->layout.db, name);
     MYSQL_ROW row = result != NULL ? mysql_fetch_row(result) : NULL;
     bool split =
         row != NULL && (trigger != NULL ? split_trigger(trigger, row[2]) : split_table(b, row[1]));
@@ -95,7 +94,6 @@ static bool read_text(struct ls_ctl_node *n, struct ls_blueprint *b, json_t *tri
     if (result != NULL && !split) {
         snprintf(n->error, sizeof(n->error), "the definition of %s has an unknown form", name);
     }
-    mysql_free_result(result);
     return split;
 }
 
@@ -140,13 +138,14 @@ enum ls_rc ls_blueprint_read(struct ls_ctl_node *n, const char *db, const char *
     enum ls_rc rc = LS_OK;
 
     *out = (struct ls_blueprint){0};
-    char *kind = !ls_ctl_layout_read(n, db, name, &out->layout)
-                     ? NULL
-                     : ls_ctl_value(n,
-                                    "SELECT IF(TABLE_TYPE = 'BASE TABLE', ENGINE, TABLE_TYPE) FROM "
-                                    "information_schema.TABLES"
-                                    " WHERE TABLE_SCHEMA = '%s' AND TABLE_NAME = '%s'",
-                                    db, name);
+    LS_AUTO char *kind =
+        !ls_ctl_layout_read(n, db, name, &out->layout)
+            ? NULL
+            : ls_ctl_value(n,
+                           "SELECT IF(TABLE_TYPE = 'BASE TABLE', ENGINE, TABLE_TYPE) FROM "
+                           "information_schema.TABLES"
+                           " WHERE TABLE_SCHEMA = '%s' AND TABLE_NAME = '%s'",
+                           db, name);
     if (kind == NULL && n->error_number == ER_NO_SUCH_TABLE) {
         rc = ls_error_set(err, LS_E_INVAL, "there was no table %s.%s at that point", db, name);
     } else if (kind != NULL && strcmp(kind, "InnoDB") != 0) {
@@ -158,7 +157,6 @@ enum ls_rc ls_blueprint_read(struct ls_ctl_node *n, const char *db, const char *
         rc = ls_error_set(err, LS_E_IO, "cannot read the restored %s.%s: %.300s", db, name,
                           n->error);
     }
-    free(kind);
     return rc;
 }
 
@@ -183,11 +181,11 @@ static bool choose_name(const struct ls_blueprint *b, struct ls_ctl_node *n, jso
 {
     const char *name = ls_ctl_json_get(part, "name"), *table = b->layout.name;
     bool keeps = strcmp(table, named_for) == 0;
-    char *stem = keeps ? ls_ctl_format("%s", name)
-                 : strncmp(name, table, strlen(table)) == 0
-                     ? ls_ctl_format("%s%s", named_for, name + strlen(table))
-                     : ls_ctl_format("%s_%s", named_for, name);
-    char *chosen = NULL;
+    LS_AUTO char *stem = keeps ? ls_ctl_format("%s", name)
+                         : strncmp(name, table, strlen(table)) == 0
+                             ? ls_ctl_format("%s%s", named_for, name + strlen(table))
+                             : ls_ctl_format("%s_%s", named_for, name);
+    LS_AUTO char *chosen = NULL;
     int number = 1;
 
     do {
@@ -200,8 +198,6 @@ static bool choose_name(const struct ls_blueprint *b, struct ls_ctl_node *n, jso
         number++;
     } while (chosen == NULL && n->error_number == 0);
     json_object_set_new(part, "new_name", ls_ctl_json_text(chosen));
-    free(chosen);
-    free(stem);
     return n->error_number == 0;
 }
 
@@ -209,7 +205,7 @@ static bool choose_name(const struct ls_blueprint *b, struct ls_ctl_node *n, jso
 static bool add_key(struct ls_ctl_node *n, const char *table, const json_t *key,
                     const char *replaced)
 {
-    struct ls_ctl_buf parent = {0}, drop = {0};
+    LS_AUTO_BUF struct ls_ctl_buf parent = {0}, drop = {0};
 
     if (replaced != NULL) {
         ls_ctl_buf_sql(&drop, "DROP FOREIGN KEY `%s`, ", replaced);
@@ -220,13 +216,9 @@ static bool add_key(struct ls_ctl_node *n, const char *table, const json_t *key,
         ls_ctl_buf_sql(&parent, "`%s`.`%s`", ls_ctl_json_get(key, "parent_db"),
                        ls_ctl_json_get(key, "parent"));
     }
-    bool added =
-        ls_ctl_exec(n, "ALTER TABLE `%s` %sADD CONSTRAINT `%s` FOREIGN KEY %s REFERENCES %s %s",
-                    table, ls_ctl_buf_text(&drop), ls_ctl_json_get(key, "new_name"),
-                    ls_ctl_json_get(key, "columns"), parent.text, ls_ctl_json_get(key, "rest"));
-    ls_ctl_buf_free(&parent);
-    ls_ctl_buf_free(&drop);
-    return added;
+    return ls_ctl_exec(n, "ALTER TABLE `%s` %sADD CONSTRAINT `%s` FOREIGN KEY %s REFERENCES %s %s",
+                       table, ls_ctl_buf_text(&drop), ls_ctl_json_get(key, "new_name"),
+                       ls_ctl_json_get(key, "columns"), parent.text, ls_ctl_json_get(key, "rest"));
 }
 
 /* It is sent in the character set that it was written in, whose bytes a literal such as
@@ -234,25 +226,21 @@ static bool add_key(struct ls_ctl_node *n, const char *table, const json_t *key,
 static bool add_trigger(struct ls_ctl_node *n, const char *table, const json_t *t, const char *rest)
 {
     const char *charset = ls_ctl_json_get(t, "charset");
-    struct ls_ctl_buf sql = {0};
+    LS_AUTO_BUF struct ls_ctl_buf sql = {0};
 
     charset = strncmp(charset, "utf8", strlen("utf8")) == 0 ? "utf8mb4" : charset;
     ls_ctl_buf_sql(&sql, "%sTRIGGER `%s` %sON `%s` FOR EACH ROW%s", ls_ctl_json_get(t, "head"),
                    ls_ctl_json_get(t, "new_name"), ls_ctl_json_get(t, "when"), table, rest);
-    char *text =
+    LS_AUTO char *text =
         strcmp(charset, "utf8mb4") == 0
             ? ls_ctl_format("%s", sql.text)
             : ls_ctl_value(n, "SELECT CAST(CONVERT('%s' USING `%s`) AS BINARY)", sql.text, charset);
-    bool added =
-        text != NULL &&
-        ls_ctl_exec(n,
-                    "SET sql_mode = '%s', collation_connection = '%s', character_set_client = '%s'",
-                    ls_ctl_json_get(t, "mode"), ls_ctl_json_get(t, "collation"), charset) &&
-        ls_ctl_exec(n, "%s", text) &&
-        ls_ctl_exec(n, "SET NAMES utf8mb4, sql_mode = '" LS_BLUEPRINT_MODE "'");
-    free(text);
-    ls_ctl_buf_free(&sql);
-    return added;
+    return text != NULL &&
+           ls_ctl_exec(
+               n, "SET sql_mode = '%s', collation_connection = '%s', character_set_client = '%s'",
+               ls_ctl_json_get(t, "mode"), ls_ctl_json_get(t, "collation"), charset) &&
+           ls_ctl_exec(n, "%s", text) &&
+           ls_ctl_exec(n, "SET NAMES utf8mb4, sql_mode = '" LS_BLUEPRINT_MODE "'");
 }
 
 /* A temporary table with only that column keeps its default, which a row then shows. */
@@ -260,7 +248,7 @@ static bool copy_default(const struct ls_blueprint *b, struct ls_ctl_node *from,
                          const json_t *column, struct ls_ctl_node *to, const char *table)
 {
     const char *db = b->layout.db, *name = ls_ctl_json_get(column, "name");
-    char *value =
+    LS_AUTO char *value =
         ls_ctl_exec(from,
                     "CREATE OR REPLACE TEMPORARY TABLE `%s`.`_restoring_` SELECT `%s` FROM "
                     "`%s`.`%s` LIMIT 0",
@@ -275,7 +263,6 @@ static bool copy_default(const struct ls_blueprint *b, struct ls_ctl_node *from,
         snprintf(to->error, sizeof(to->error), "cannot read the default of %.200s: %.400s", name,
                  from->error);
     }
-    free(value);
     return set;
 }
 
@@ -285,7 +272,7 @@ bool ls_blueprint_mend_defaults(const struct ls_blueprint *b, struct ls_ctl_node
     static const char inexact[] =
         "DATA_TYPE IN ('char', 'varchar', 'binary', 'varbinary')"
         " AND COLUMN_DEFAULT REGEXP '^''([^'']|'''')*''$' AND LOCATE('?', COLUMN_DEFAULT) > 0";
-    json_t *columns = ls_ctl_rows(
+    json_auto_t *columns = ls_ctl_rows(
         from,
         "SELECT COLUMN_NAME AS name,"
         " COALESCE(CHARACTER_SET_NAME, 'binary') AS charset FROM information_schema.COLUMNS"
@@ -299,7 +286,6 @@ bool ls_blueprint_mend_defaults(const struct ls_blueprint *b, struct ls_ctl_node
     for (size_t i = 0; done && i < json_array_size(columns); i++) {
         done = copy_default(b, from, json_array_get(columns, i), to, table);
     }
-    json_decref(columns);
     return done;
 }
 
@@ -386,7 +372,7 @@ static bool yield_trigger(const struct ls_blueprint *b, struct ls_ctl_node *n, j
 {
     const char *name = ls_ctl_json_get(t, "name"), *table = b->layout.name;
     uint64_t hash = ls_hash64_seeded(name, strlen(name), ls_hash64(table, strlen(table)));
-    struct ls_ctl_buf rest = {0};
+    LS_AUTO_BUF struct ls_ctl_buf rest = {0};
 
     json_object_set_new(t, "new_name", json_sprintf(WORK_NAME "%016" PRIx64, hash));
     ls_ctl_buf_sql(
@@ -399,7 +385,6 @@ static bool yield_trigger(const struct ls_blueprint *b, struct ls_ctl_node *n, j
     ls_ctl_buf_add(&rest, ") THEN %s\n; END IF; END", ls_ctl_json_get(t, "body"));
     bool done = ls_ctl_exec(n, "DROP TRIGGER IF EXISTS `%s`", ls_ctl_json_get(t, "new_name")) &&
                 add_trigger(n, table, t, rest.text);
-    ls_ctl_buf_free(&rest);
     if (done) {
         json_object_set(t, "alias", json_object_get(t, "new_name"));
         done = ls_ctl_exec(n, "DROP TRIGGER `%s`", name);
@@ -415,7 +400,7 @@ static bool reclaim_trigger(const struct ls_blueprint *b, struct ls_ctl_node *n,
     if (alias[0] == '\0') {
         return true;
     }
-    char *exists = ls_ctl_value(
+    LS_AUTO char *exists = ls_ctl_value(
         n,
         "SELECT COUNT(*) FROM information_schema.TRIGGERS WHERE EVENT_OBJECT_SCHEMA = '%s' AND "
         "EVENT_OBJECT_TABLE = '%s' AND BINARY TRIGGER_NAME = '%s'",
@@ -426,7 +411,6 @@ static bool reclaim_trigger(const struct ls_blueprint *b, struct ls_ctl_node *n,
                 (strcmp(exists, "0") != 0 || add_trigger(n, b->layout.name, t, rest.text)) &&
                 ls_ctl_exec(n, "DROP TRIGGER `%s`", alias);
     ls_ctl_buf_free(&rest);
-    free(exists);
     return done;
 }
 

@@ -20,7 +20,7 @@ json_t *ls_dependents_triggers(struct ls_ctl_node *n, const char *db, const char
 
     json_array_foreach(triggers, i, trigger)
     {
-        json_t *shown =
+        json_auto_t *shown =
             ls_ctl_rows(n, "SHOW CREATE TRIGGER `%s`.`%s`", db, ls_ctl_json_get(trigger, "name"));
 
         if (shown == NULL) {
@@ -29,7 +29,6 @@ json_t *ls_dependents_triggers(struct ls_ctl_node *n, const char *db, const char
         }
         json_object_set(trigger, "definition",
                         json_object_get(json_array_get(shown, 0), "SQL Original Statement"));
-        json_decref(shown);
     }
     return triggers;
 }
@@ -70,12 +69,10 @@ void ls_dependents_warn_of_triggers(const json_t *before, const json_t *restored
 /* This opens the view's tables, and runs none of its functions. */
 static bool is_invalid(struct ls_ctl_node *n, const json_t *view)
 {
-    json_t *columns = ls_ctl_rows(n, "SHOW COLUMNS FROM `%s`.`%s`", ls_ctl_json_get(view, "db"),
-                                  ls_ctl_json_get(view, "name"));
-    bool invalid = columns == NULL && n->error_number == ER_VIEW_INVALID;
+    json_auto_t *columns = ls_ctl_rows(n, "SHOW COLUMNS FROM `%s`.`%s`",
+                                       ls_ctl_json_get(view, "db"), ls_ctl_json_get(view, "name"));
 
-    json_decref(columns);
-    return invalid;
+    return columns == NULL && n->error_number == ER_VIEW_INVALID;
 }
 
 json_t *ls_dependents_views(struct ls_ctl_node *n)

@@ -9,7 +9,6 @@
 #include "wsrep/os/file.h"
 #include "wsrep/os/tree.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #define BLOCK_BYTES ((size_t)1 << 20)
@@ -34,41 +33,37 @@ static bool is_same(const char *a, const char *b)
 static enum ls_rc visit(const char *datadir, const char *option, const char *dir,
                         const char *prefix, home_fn *fn, void *ctx, struct ls_error *err)
 {
-    char *home = dir[0] == '/' ? ls_ctl_format("%s", dir) : ls_ctl_format("%s/%s", datadir, dir);
+    LS_AUTO char *home =
+        dir[0] == '/' ? ls_ctl_format("%s", dir) : ls_ctl_format("%s/%s", datadir, dir);
     bool inside = strspn(dir, "./") == strlen(dir) ? strstr(dir, "..") == NULL && dir[0] != '/'
                                                    : is_same(home, datadir);
-    enum ls_rc rc = inside ? LS_OK : fn(datadir, option, home, prefix, ctx, err);
 
-    free(home);
-    return rc;
+    return inside ? LS_OK : fn(datadir, option, home, prefix, ctx, err);
 }
 
 /* innodb_data_file_path is "PATH:SIZE[:...];...", and a PATH may be absolute. */
 static enum ls_rc each_system_file(const char *datadir, home_fn *fn, void *ctx,
                                    struct ls_error *err)
 {
-    char *home = ls_ctl_server_setting("innodb-data-home-dir");
-    char *list = ls_ctl_server_setting("innodb-data-file-path");
+    LS_AUTO char *home = ls_ctl_server_setting("innodb-data-home-dir");
+    LS_AUTO char *list = ls_ctl_server_setting("innodb-data-file-path");
     enum ls_rc rc = LS_OK;
 
     for (const char *at = list != NULL ? list : "ibdata1"; rc == LS_OK && *at != '\0';) {
-        char *path = ls_ctl_format("%s/%.*s",
-                                   at[0] == '/'                      ? ""
-                                   : home != NULL && home[0] != '\0' ? home
-                                                                     : ".",
-                                   (int)strcspn(at, ":;"), at);
+        LS_AUTO char *path = ls_ctl_format("%s/%.*s",
+                                           at[0] == '/'                      ? ""
+                                           : home != NULL && home[0] != '\0' ? home
+                                                                             : ".",
+                                           (int)strcspn(at, ":;"), at);
         char *name = strrchr(path, '/');
 
         *name++ = '\0';
         rc = visit(datadir,
                    home != NULL && at[0] != '/' ? "innodb_data_home_dir" : "innodb_data_file_path",
                    path, name, fn, ctx, err);
-        free(path);
         at += strcspn(at, ";");
         at += *at == ';';
     }
-    free(home);
-    free(list);
     return rc;
 }
 
@@ -84,33 +79,29 @@ static enum ls_rc each_home(const char *datadir, home_fn *fn, void *ctx, struct 
     enum ls_rc rc = each_system_file(datadir, fn, ctx, err);
 
     for (size_t i = 0; rc == LS_OK && i < sizeof(homes) / sizeof(homes[0]); i++) {
-        char *dir = ls_ctl_server_setting(homes[i].setting);
+        LS_AUTO char *dir = ls_ctl_server_setting(homes[i].setting);
 
         rc = dir != NULL ? visit(datadir, homes[i].option, dir, homes[i].prefix, fn, ctx, err)
                          : LS_OK;
-        free(dir);
     }
     return rc;
 }
 
 static bool is_configured(const char *datadir)
 {
-    char *configured = ls_ctl_default_datadir();
-    bool same = is_same(configured, datadir);
+    LS_AUTO char *configured = ls_ctl_default_datadir();
 
-    free(configured);
-    return same;
+    return is_same(configured, datadir);
 }
 
 /* Not a database whose name begins like it. */
 static bool belongs(const char *dir, const char *name, const char *prefix)
 {
     const char *rest = name + strlen(prefix);
-    char *path = ls_ctl_format("%s/%s", dir, name);
+    LS_AUTO char *path = ls_ctl_format("%s/%s", dir, name);
     bool is_dir = false;
 
     (void)ls_file_is_dir(path, &is_dir, NULL);
-    free(path);
     return !is_dir && (rest[strspn(rest, ".0123456789")] == '\0' || strcmp(rest, "_control") == 0);
 }
 
@@ -146,7 +137,7 @@ enum ls_rc ls_homes_check(const char *datadir, struct ls_error *err)
 
 static enum ls_rc copy_bytes(int from, int to, const char *path, struct ls_error *err)
 {
-    uint8_t *block = ls_ctl_alloc(BLOCK_BYTES);
+    LS_AUTO uint8_t *block = ls_ctl_alloc(BLOCK_BYTES);
     size_t got = BLOCK_BYTES;
     enum ls_rc rc = LS_OK;
 
@@ -154,7 +145,6 @@ static enum ls_rc copy_bytes(int from, int to, const char *path, struct ls_error
         rc = ls_file_read_at(from, block, BLOCK_BYTES, at, &got, path, err);
         rc = rc != LS_OK ? rc : ls_file_write_at(to, block, got, at, path, err);
     }
-    free(block);
     return rc != LS_OK ? rc : ls_file_sync_data(to, path, err);
 }
 
@@ -162,8 +152,8 @@ static enum ls_rc copy_bytes(int from, int to, const char *path, struct ls_error
 static enum ls_rc move(const char *datadir, const char *home, const char *name,
                        struct ls_argv *made, struct ls_error *err)
 {
-    char *source = ls_ctl_format("%s/%s", datadir, name),
-         *target = ls_ctl_format("%s/%s", home, name);
+    LS_AUTO char *source = ls_ctl_format("%s/%s", datadir, name);
+    LS_AUTO char *target = ls_ctl_format("%s/%s", home, name);
     int from = -1, to = -1;
     enum ls_rc rc = ls_file_open(source, LS_FILE_READ, &from, err);
 
@@ -176,8 +166,6 @@ static enum ls_rc move(const char *datadir, const char *home, const char *name,
     rc = rc != LS_OK ? rc : ls_file_unlink(source, err);
     ls_file_close(from);
     ls_file_close(to);
-    free(source);
-    free(target);
     return rc;
 }
 

@@ -3,7 +3,6 @@
 
 #include "plugin/ctl/cli/output.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #define QUOTED(column) "'`', REPLACE(" column ", '`', '``'), '`'"
@@ -47,13 +46,13 @@ bool ls_relatives_fit(struct ls_ctl_node *n, const json_t *key, const char *db,
 bool ls_relatives_hold(struct ls_ctl_node *n, const json_t *key)
 {
     const char *db = ls_ctl_json_get(key, "db"), *child = ls_ctl_json_get(key, "child");
-    struct ls_ctl_buf orphans = {0};
+    LS_AUTO_BUF struct ls_ctl_buf orphans = {0};
 
     ls_ctl_buf_sql(&orphans,
                    "FROM `%s`.`%s` c WHERE %s AND NOT EXISTS (SELECT 1 FROM `%s`.`%s` p WHERE %s)",
                    db, child, ls_ctl_json_get(key, "is_set"), ls_ctl_json_get(key, "parent_db"),
                    ls_ctl_json_get(key, "parent"), ls_ctl_json_get(key, "matches"));
-    char *count = ls_ctl_value(n, "SELECT COUNT(*) %s", orphans.text);
+    LS_AUTO char *count = ls_ctl_value(n, "SELECT COUNT(*) %s", orphans.text);
     bool holds = count != NULL && strcmp(count, "0") == 0;
     if (count == NULL) {
         ls_ctl_warn("The foreign key %s of %s.%s cannot be checked: %s",
@@ -62,7 +61,5 @@ bool ls_relatives_hold(struct ls_ctl_node *n, const json_t *key)
         ls_ctl_warn("%s rows of %s.%s lack their parent. To list them: SELECT * %s", count, db,
                     child, orphans.text);
     }
-    ls_ctl_buf_free(&orphans);
-    free(count);
     return holds;
 }

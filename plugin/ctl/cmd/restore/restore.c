@@ -63,10 +63,9 @@ static enum ls_rc refuse_content(void *ctx, const struct ls_folder_entry *e, str
     if (e->is_dir && strcmp(e->relative, LS_FOLDER_LOST) == 0) {
         return LS_OK;
     }
-    char *mark = ls_ctl_format("%s/" LS_REBUILD_UNFINISHED, (const char *)ctx);
+    LS_AUTO char *mark = ls_ctl_format("%s/" LS_REBUILD_UNFINISHED, (const char *)ctx);
     bool unfinished = ls_file_exists(mark);
 
-    free(mark);
     return ls_error_set(err, LS_E_EXISTS, "%s is not empty%s", (const char *)ctx,
                         unfinished ? ": it has the files of an unfinished restore or SST" : "");
 }
@@ -99,7 +98,7 @@ static enum ls_rc mark_restored(const struct restore *r, struct ls_error *err)
 
 static enum ls_rc fill(struct restore *r, struct ls_error *err)
 {
-    char *mark = ls_ctl_format("%s/" LS_REBUILD_UNFINISHED, r->datadir);
+    LS_AUTO char *mark = ls_ctl_format("%s/" LS_REBUILD_UNFINISHED, r->datadir);
     enum ls_rc rc = ls_file_replace(mark, "", 0, err);
 
     rc = rc != LS_OK ? rc : ls_rebuild_run(r->rebuild, r->datadir, err);
@@ -110,7 +109,6 @@ static enum ls_rc fill(struct restore *r, struct ls_error *err)
     rc = rc != LS_OK ? rc : ls_homes_fill(r->datadir, err);
     rc = rc != LS_OK ? rc : ls_file_sync_all(r->datadir, err);
     rc = rc != LS_OK ? rc : ls_file_unlink(mark, err);
-    free(mark);
     return rc != LS_OK ? rc : ls_file_sync_dir(r->datadir, err);
 }
 

@@ -127,13 +127,14 @@ static bool fold(struct ls_ctl_node *n, char **name)
 static enum ls_rc check_target(struct job *j, struct table *t, struct ls_error *err)
 {
     struct ls_ctl_node *n = j->node;
-    json_t *row,
-        *rows = fold(n, &t->db) && fold(n, &t->name) && fold(n, &t->old_db) && fold(n, &t->old_name)
-                    ? ls_ctl_rows(n,
-                                  "SELECT TABLE_NAME AS name, TABLE_TYPE AS type FROM "
-                                  "information_schema.TABLES WHERE TABLE_SCHEMA = '%s'",
-                                  t->db)
-                    : NULL;
+    json_t *row;
+    json_auto_t *rows =
+        fold(n, &t->db) && fold(n, &t->name) && fold(n, &t->old_db) && fold(n, &t->old_name)
+            ? ls_ctl_rows(n,
+                          "SELECT TABLE_NAME AS name, TABLE_TYPE AS type FROM "
+                          "information_schema.TABLES WHERE TABLE_SCHEMA = '%s'",
+                          t->db)
+            : NULL;
     enum ls_rc rc = outcome(rows != NULL, j, t, err);
     bool is_view = false;
     size_t i;
@@ -150,7 +151,6 @@ static enum ls_rc check_target(struct job *j, struct table *t, struct ls_error *
             ls_ctl_warn("%s.%s is of another restore. Drop it if that no longer runs", t->db, name);
         }
     }
-    json_decref(rows);
     t->aside = ls_ctl_format(ASIDE "%016" PRIx64, ls_hash64(t->name, strlen(t->name)));
     if (is_view) {
         return ls_error_set(err, LS_E_EXISTS, "%s.%s is a view. Give --as DB.TABLE", t->db,
@@ -173,7 +173,8 @@ static enum ls_rc check_target(struct job *j, struct table *t, struct ls_error *
 
 static enum ls_rc print_step(struct job *j, struct table *t, struct ls_error *err)
 {
-    json_t *keys = ls_relatives_list(j->node, t->db, t->name), *key;
+    json_auto_t *keys = ls_relatives_list(j->node, t->db, t->name);
+    json_t *key;
     enum ls_rc rc = outcome(keys != NULL, j, t, err);
     size_t i;
 
@@ -181,13 +182,12 @@ static enum ls_rc print_step(struct job *j, struct table *t, struct ls_error *er
                t->old_db, t->old_name, t->db, t->name,
                t->exists ? " The present table is dropped, and all later changes to it are lost."
                          : "");
-    json_t *triggers = t->exists ? ls_dependents_triggers(j->node, t->db, t->name) : NULL;
+    json_auto_t *triggers = t->exists ? ls_dependents_triggers(j->node, t->db, t->name) : NULL;
     for (i = 0; i < json_array_size(triggers); i++) {
         ls_ctl_say(LS_CTL_PLAIN,
                    "Its trigger %s is put back as it was then, or dropped if it is newer.",
                    ls_ctl_json_get(json_array_get(triggers, i), "name"));
     }
-    json_decref(triggers);
     json_array_foreach(keys, i, key)
     {
         if (is_from_outside(j, key)) {
@@ -197,7 +197,6 @@ static enum ls_rc print_step(struct job *j, struct table *t, struct ls_error *er
                        ls_ctl_json_get(key, "db"), ls_ctl_json_get(key, "child"));
         }
     }
-    json_decref(keys);
     return rc;
 }
 
@@ -230,7 +229,8 @@ static enum ls_rc read_blueprint(struct job *j, struct table *t, struct ls_error
 
 static enum ls_rc check_children(struct job *j, struct table *t, struct ls_error *err)
 {
-    json_t *keys = ls_relatives_list(j->node, t->db, t->name), *key;
+    json_auto_t *keys = ls_relatives_list(j->node, t->db, t->name);
+    json_t *key;
     enum ls_rc rc = outcome(keys != NULL, j, t, err);
     size_t i;
 
@@ -244,7 +244,6 @@ static enum ls_rc check_children(struct job *j, struct table *t, struct ls_error
                               ls_ctl_json_get(key, "child"), t->name, j->node->error);
         }
     }
-    json_decref(keys);
     return rc;
 }
 
@@ -297,15 +296,14 @@ static void drop_staged(struct job *j, const struct table *t)
 static bool raise_counter(struct ls_ctl_node *n, const char *db, const char *table,
                           const char *model)
 {
-    char *next = ls_ctl_value(n,
-                              "SELECT MAX(AUTO_INCREMENT) FROM information_schema.TABLES WHERE "
-                              "TABLE_SCHEMA = '%s' AND TABLE_NAME IN ('%s', '%s')",
-                              db, table, model);
-    bool raised = next != NULL ? ls_ctl_exec(n, "ALTER TABLE `%s` AUTO_INCREMENT = %s", table, next)
-                               : n->error_number == 0;
+    LS_AUTO char *next =
+        ls_ctl_value(n,
+                     "SELECT MAX(AUTO_INCREMENT) FROM information_schema.TABLES WHERE "
+                     "TABLE_SCHEMA = '%s' AND TABLE_NAME IN ('%s', '%s')",
+                     db, table, model);
 
-    free(next);
-    return raised;
+    return next != NULL ? ls_ctl_exec(n, "ALTER TABLE `%s` AUTO_INCREMENT = %s", table, next)
+                        : n->error_number == 0;
 }
 
 /* The present table may be of a kind that has no blueprint. Names that are taken then get a number.
@@ -349,7 +347,7 @@ static enum ls_rc equip(struct job *j, struct table *t, struct ls_error *err)
 
 static bool swap(struct job *j)
 {
-    struct ls_ctl_buf pairs = {0};
+    LS_AUTO_BUF struct ls_ctl_buf pairs = {0};
 
     for (const struct table *t = j->tables; t < j->tables + j->count; t++) {
         if (t->exists) {
@@ -357,9 +355,7 @@ static bool swap(struct job *j)
         }
         ls_ctl_buf_sql(&pairs, ", `%s`.`%s` TO `%s`.`%s`", t->db, t->staged, t->db, t->name);
     }
-    bool swapped = ls_ctl_exec(j->node, "RENAME TABLE %s", ls_ctl_buf_text(&pairs) + 1);
-    ls_ctl_buf_free(&pairs);
-    return swapped;
+    return ls_ctl_exec(j->node, "RENAME TABLE %s", ls_ctl_buf_text(&pairs) + 1);
 }
 
 static void warn_of_parts(const struct table *t)
@@ -392,10 +388,9 @@ static void warn_of_parts(const struct table *t)
 static enum ls_rc settle(struct job *j, struct table *t, struct ls_error *err)
 {
     struct ls_ctl_node *n = j->node;
-    json_t *restored = ls_dependents_triggers(n, t->db, t->name);
+    json_auto_t *restored = ls_dependents_triggers(n, t->db, t->name);
 
     ls_dependents_warn_of_triggers(t->triggers, restored, j->dropped_triggers);
-    json_decref(restored);
     bool done = ls_ctl_exec(n, "USE `%s`", t->db) &&
                 (!t->exists || (ls_ctl_exec(n, "DROP TABLE `%s`", t->aside) &&
                                 ls_ctl_exec(n, "RENAME TABLE `%s` TO `%s`, `%s` TO `%s`", t->name,
@@ -419,7 +414,8 @@ static enum ls_rc settle(struct job *j, struct table *t, struct ls_error *err)
 
 static enum ls_rc check_keys(struct job *j, struct table *t, struct ls_error *err)
 {
-    json_t *keys = ls_relatives_list(j->node, t->db, t->name), *key;
+    json_auto_t *keys = ls_relatives_list(j->node, t->db, t->name);
+    json_t *key;
     enum ls_rc rc = outcome(keys != NULL, j, t, err);
     size_t i;
 
@@ -431,7 +427,6 @@ static enum ls_rc check_keys(struct job *j, struct table *t, struct ls_error *er
             json_array_append(j->broken_keys, json_object_get(key, "name"));
         }
     }
-    json_decref(keys);
     return rc;
 }
 

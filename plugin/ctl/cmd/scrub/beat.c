@@ -21,15 +21,13 @@ struct ls_scrub_beat {
 
 static void post_if_due(struct ls_ctl_node *n)
 {
-    json_t *last = ls_ctl_job(n, LS_JOB_SCRUB_BEAT);
+    json_auto_t *last = ls_ctl_job(n, LS_JOB_SCRUB_BEAT);
 
     if (last == NULL || ls_job_age(last, "posted") >= LS_SCRUB_BEAT_S) {
-        json_t *beat = json_pack("{s:i}", "interval", LS_SCRUB_BEAT_S);
+        json_auto_t *beat = json_pack("{s:i}", "interval", LS_SCRUB_BEAT_S);
 
         (void)ls_ctl_job_post(n, LS_JOB_SCRUB_BEAT, beat);
-        json_decref(beat);
     }
-    json_decref(last);
 }
 
 static void *keep_beating(void *arg)

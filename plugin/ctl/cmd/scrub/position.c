@@ -6,7 +6,6 @@
 #include "wsrep/os/file.h"
 
 #include <inttypes.h>
-#include <stdlib.h>
 #include <string.h>
 
 #define MAX_FILE_BYTES (1 << 20)
@@ -14,12 +13,12 @@
 void ls_scrub_positions_load(struct ls_scrub_positions *all)
 {
     struct ls_error err = {0};
-    char *text = NULL;
+    LS_AUTO char *text = NULL;
     size_t size = 0;
     enum ls_rc rc = all->path != NULL
                         ? ls_file_read_small(all->path, MAX_FILE_BYTES, &text, &size, &err)
                         : LS_E_NOTFOUND;
-    json_t *root = rc == LS_OK ? json_loads(text, 0, NULL) : NULL;
+    json_auto_t *root = rc == LS_OK ? json_loads(text, 0, NULL) : NULL;
     json_t *positions = json_object_get(root, "scrub_positions");
 
     all->by_walk = json_is_object(positions) ? json_incref(positions) : json_object();
@@ -28,8 +27,6 @@ void ls_scrub_positions_load(struct ls_scrub_positions *all)
                     all->path, rc != LS_OK ? err.text : "it is no position of a scrub");
         all->path = NULL;
     }
-    json_decref(root);
-    free(text);
 }
 
 void ls_scrub_positions_save(struct ls_scrub_positions *all)
@@ -43,22 +40,20 @@ void ls_scrub_positions_save(struct ls_scrub_positions *all)
     if (ls_folder_create_file(all->path, &fd, NULL) == LS_OK) { /* for its owner alone */
         ls_file_close(fd);
     }
-    json_t *root = json_pack("{s:O}", "scrub_positions", all->by_walk);
-    char *text = json_dumps(root, JSON_COMPACT);
+    json_auto_t *root = json_pack("{s:O}", "scrub_positions", all->by_walk);
+    LS_AUTO char *text = json_dumps(root, JSON_COMPACT);
     if (text != NULL && ls_file_replace(all->path, text, strlen(text), &err) != LS_OK) {
         ls_ctl_warn(
             "Cannot save the position: %s. After a restart, the scrub begins its table again",
             err.text);
     }
     all->unsaved = false;
-    free(text);
-    json_decref(root);
 }
 
 /* All that a key's literals depend on. */
 static json_t *place_of(int64_t id, const struct ls_ctl_layout *t)
 {
-    struct ls_ctl_buf text = {0};
+    LS_AUTO_BUF struct ls_ctl_buf text = {0};
 
     ls_ctl_buf_add(&text, "%" PRId64, id);
     ls_ctl_buf_sql(&text, " `%s`.`%s`", t->db, t->name);
@@ -67,9 +62,7 @@ static json_t *place_of(int64_t id, const struct ls_ctl_layout *t)
 
         ls_ctl_buf_sql(&text, " `%s` %s %s", c->name, c->type, c->charset);
     }
-    json_t *place = ls_ctl_json_text(text.text);
-    ls_ctl_buf_free(&text);
-    return place;
+    return ls_ctl_json_text(text.text);
 }
 
 void ls_scrub_position_set(struct ls_scrub_positions *all, const char *walk, int64_t id,
@@ -91,7 +84,7 @@ struct ls_ctl_bound ls_scrub_position_get(const struct ls_scrub_positions *all, 
 {
     const json_t *position = json_object_get(all->by_walk, walk);
     const json_t *literals = json_object_get(position, "literals");
-    json_t *place = place_of(id, t);
+    json_auto_t *place = place_of(id, t);
     struct ls_ctl_bound key = {0};
 
     if (json_equal(place, json_object_get(position, "place")) && t->key_count > 0 &&
@@ -104,6 +97,5 @@ struct ls_ctl_bound ls_scrub_position_get(const struct ls_scrub_positions *all, 
             key.literals[key.count] = ls_ctl_format("%s", literal != NULL ? literal : "");
         }
     }
-    json_decref(place);
     return key;
 }

@@ -131,14 +131,11 @@ static bool is_pass_due(const struct daemon *d, const json_t *state, const json_
 /* By the local node alone, which spares the others a login at each tick. */
 static bool may_be_due(const struct daemon *d)
 {
-    json_t *state = ls_ctl_job(d->local, LS_SCRUB_JOB),
-           *known = ls_ctl_job(d->local, "differences");
-    bool due = d->unsettled || d->changes != d->handled ||
-               json_object_get(state, "recent") != NULL || is_pass_due(d, state, known, 0);
+    json_auto_t *state = ls_ctl_job(d->local, LS_SCRUB_JOB);
+    json_auto_t *known = ls_ctl_job(d->local, "differences");
 
-    json_decref(state);
-    json_decref(known);
-    return due;
+    return d->unsettled || d->changes != d->handled || json_object_get(state, "recent") != NULL ||
+           is_pass_due(d, state, known, 0);
 }
 
 /* ---- one round ---- */
@@ -146,7 +143,7 @@ static bool may_be_due(const struct daemon *d)
 static enum round walk_next(struct daemon *d)
 {
     struct ls_scrub *s = &d->scrub;
-    json_t *known = ls_verify_job(&s->v, "differences");
+    json_auto_t *known = ls_verify_job(&s->v, "differences");
     const char *name = NULL;
 
     json_decref(s->state);
@@ -161,7 +158,6 @@ static enum round walk_next(struct daemon *d)
     } else if (once ? d->pass_wanted : is_pass_due(d, s->state, known, s->v.count)) {
         name = "pass";
     }
-    json_decref(known);
     d->unsettled = name != NULL && strcmp(name, "recent") == 0;
     if (name == NULL) {
         return ROUND_IDLE;
@@ -249,9 +245,8 @@ static enum round one_round(struct daemon *d)
         ls_scrub_beat_set(d->beat, false);
         return ROUND_IDLE; /* from here, each pause of the voters would last round trips to them */
     }
-    char *holder = ls_ctl_value(n, "SELECT IS_USED_LOCK('" LS_SCRUB_LOCK "')");
+    LS_AUTO char *holder = ls_ctl_value(n, "SELECT IS_USED_LOCK('" LS_SCRUB_LOCK "')");
     bool busy = holder != NULL;
-    free(holder);
     if (busy) {
         ls_scrub_beat_set(d->beat, true);
         return ROUND_BUSY;
@@ -293,7 +288,7 @@ static enum ls_ctl_exit keep_scrubbing(struct daemon *d)
 
 static enum ls_ctl_exit report_once(struct daemon *d)
 {
-    json_t *known = ls_ctl_refresh(d->local) ? ls_ctl_job(d->local, "differences") : NULL;
+    json_auto_t *known = ls_ctl_refresh(d->local) ? ls_ctl_job(d->local, "differences") : NULL;
     json_t *state = d->scrub.state;
     const char *result = ls_ctl_json_get(state, "result");
     enum ls_ctl_exit code = strcmp(result, "different") == 0 ? LS_CTL_PROBLEM
@@ -309,7 +304,6 @@ static enum ls_ctl_exit report_once(struct daemon *d)
         "tables", json_object_get(state, "tables"), "rows", json_object_get(state, "rows"), "gap",
         json_object_get(state, "gap"), "differences",
         known != NULL ? json_incref(json_object_get(known, "objects")) : json_array()));
-    json_decref(known);
     return code;
 }
 

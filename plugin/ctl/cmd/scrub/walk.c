@@ -159,7 +159,7 @@ static void record_findings(struct walk *w)
 static void post(struct walk *w)
 {
     struct ls_scrub *s = w->s;
-    json_t *state = json_deep_copy(s->state);
+    json_auto_t *state = json_deep_copy(s->state);
 
     if (!ls_ctl_job_fits(state)) { /* names that long cost only the resumption */
         json_object_del(json_object_get(state, "recent"), "db");
@@ -170,7 +170,6 @@ static void post(struct walk *w)
         w->failed = s->v.stopped = true;
     }
     ls_scrub_positions_save(&s->positions);
-    json_decref(state);
 }
 
 /* A finding is recorded at once. A pass makes way only after it has spent as long on rows as it
@@ -239,7 +238,8 @@ static int by_name(const void *a, const void *b)
 static json_t *sorted(json_t *tables)
 {
     size_t count = json_array_size(tables);
-    json_t **items = ls_ctl_alloc((count + 1) * sizeof(*items)), *result = json_array();
+    LS_AUTO json_t **items = ls_ctl_alloc((count + 1) * sizeof(*items));
+    json_t *result = json_array();
 
     for (size_t i = 0; i < count; i++) {
         items[i] = json_array_get(tables, i);
@@ -248,7 +248,6 @@ static json_t *sorted(json_t *tables)
     for (size_t i = 0; i < count; i++) {
         json_array_append(result, items[i]);
     }
-    free(items);
     json_decref(tables);
     return result;
 }

@@ -17,7 +17,8 @@
 
 char *ls_catch_up_others(const struct ls_ctl_node *n)
 {
-    json_t *members = ls_ctl_members(n), *m;
+    json_auto_t *members = ls_ctl_members(n);
+    json_t *m;
     struct ls_ctl_buf names = {0};
     size_t i;
 
@@ -28,7 +29,6 @@ char *ls_catch_up_others(const struct ls_ctl_node *n)
             ls_ctl_buf_add(&names, "%s%s", names.size > 0 ? ", " : "", ls_ctl_json_get(m, "name"));
         }
     }
-    json_decref(members);
     return names.text;
 }
 
@@ -41,7 +41,7 @@ static enum ls_ctl_exit fail_step(const struct ls_error *err)
 enum ls_ctl_exit ls_catch_up_check(const struct ls_catch_up *c, const struct ls_ctl_node *n)
 {
     struct ls_error err;
-    json_t *position = ls_ctl_position_read(c->datadir, &err);
+    json_auto_t *position = ls_ctl_position_read(c->datadir, &err);
     const char *problem =
         json_string_value(json_array_get(json_object_get(position, "problems"), 0));
     enum ls_ctl_exit code = LS_CTL_OK;
@@ -63,7 +63,6 @@ enum ls_ctl_exit ls_catch_up_check(const struct ls_catch_up *c, const struct ls_
                ls_setup_options.start_command != NULL) {
         code = ls_ctl_fail(LS_CTL_USAGE, "With --start-command, --alone needs --bootstrap-command");
     }
-    json_decref(position);
     return code;
 }
 
@@ -76,13 +75,12 @@ static char *bootstrap_command(const struct ls_catch_up *c)
         return ls_ctl_format("%s", c->bootstrap_command != NULL ? c->bootstrap_command
                                                                 : "galera_new_cluster");
     }
-    char *user = ls_setup_server_user();
+    LS_AUTO char *user = ls_setup_server_user();
 
     (void)ls_host_make_dir("/run/mysqld", 0755, user, NULL);
     ls_ctl_buf_add(&b, "PATH=$PATH:/usr/sbin setsid -f mariadbd --wsrep-new-cluster --user=");
     ls_ctl_buf_shell(&b, user);
     ls_ctl_buf_add(&b, " </dev/null >>/var/log/lockstep-mariadb.log 2>&1");
-    free(user);
     return b.text;
 }
 
@@ -95,21 +93,18 @@ static enum ls_ctl_exit go_on_alone(const struct ls_catch_up *c, struct ls_ctl_n
         return ls_ctl_force_primary(n, 0, NULL);
     }
     ls_ctl_disconnect(n);
-    json_t *position =
+    json_auto_t *position =
         ls_setup_server_stop(&err) == LS_OK ? ls_ctl_position_read(c->datadir, &err) : NULL;
     if (position == NULL) {
         return fail_step(&err);
     }
-    char *command = bootstrap_command(c);
+    LS_AUTO char *command = bootstrap_command(c);
     struct ls_ctl_bootstrap b = {.datadir = c->datadir,
                                  .command = command,
                                  .alone_at = json_object_get(position, "log"),
                                  .arbitrator_gone_at = json_object_get(position, "log")};
-    enum ls_ctl_exit code = ls_ctl_bootstrap(&b, n);
 
-    free(command);
-    json_decref(position);
-    return code;
+    return ls_ctl_bootstrap(&b, n);
 }
 
 static enum ls_ctl_exit become_synced(const struct ls_catch_up *c, struct ls_ctl_node *n)
@@ -153,11 +148,10 @@ static bool read_position(struct ls_ctl_node *n, int64_t *seqno)
 static enum ls_ctl_exit check_stop(const struct ls_catch_up *c, int64_t *seqno)
 {
     struct ls_error err;
-    json_t *position = ls_ctl_position_read(c->datadir, &err);
+    json_auto_t *position = ls_ctl_position_read(c->datadir, &err);
     int64_t saved = ls_ctl_json_number(json_object_get(position, "grastate"), "seqno", -1);
     bool readable = position != NULL;
 
-    json_decref(position);
     if (!readable) {
         return fail_step(&err);
     }

@@ -30,10 +30,9 @@
 
 static char *state_file(const char *datadir, const char *name)
 {
-    char *dir = ls_ctl_state_dir(datadir), *path = ls_ctl_format("%s/%s", dir, name);
+    LS_AUTO char *dir = ls_ctl_state_dir(datadir);
 
-    free(dir);
-    return path;
+    return ls_ctl_format("%s/%s", dir, name);
 }
 
 /* In the data directory itself: the option that names another place for grastate.dat goes away. So
@@ -45,20 +44,17 @@ static char *record_file(const char *datadir)
 
 enum ls_rc ls_convert_begin(const char *datadir, int64_t seqno, struct ls_error *err)
 {
-    char *path = record_file(datadir), *grastate = state_file(datadir, "grastate.dat");
-    char *text = ls_ctl_format("%" PRId64 " %s", seqno, grastate);
-    enum ls_rc rc = ls_file_replace(path, text, strlen(text), err);
+    LS_AUTO char *path = record_file(datadir), *grastate = state_file(datadir, "grastate.dat");
+    LS_AUTO char *text = ls_ctl_format("%" PRId64 " %s", seqno, grastate);
 
-    free(text);
-    free(grastate);
-    free(path);
-    return rc;
+    return ls_file_replace(path, text, strlen(text), err);
 }
 
 /* The path of grastate.dat, for free(); NULL without a valid record. */
 static char *read_record(const char *datadir, int64_t *seqno)
 {
-    char *path = record_file(datadir), *text = NULL, *end = NULL, *grastate = NULL;
+    LS_AUTO char *path = record_file(datadir), *text = NULL;
+    char *end = NULL, *grastate = NULL;
     size_t size;
 
     if (ls_file_read_small(path, FILE_MAX_BYTES, &text, &size, NULL) == LS_OK) {
@@ -68,27 +64,22 @@ static char *read_record(const char *datadir, int64_t *seqno)
             grastate = ls_ctl_format("%s", end + 1);
         }
     }
-    free(text);
-    free(path);
     return grastate;
 }
 
 /* A node that has run since has a later seqno, or -1. */
 bool ls_convert_has_begun(const char *datadir, bool configured_as_node, int64_t *seqno)
 {
-    char *grastate = read_record(datadir, seqno), *text = NULL;
+    LS_AUTO char *grastate = read_record(datadir, seqno), *text = NULL;
     size_t size;
     enum ls_rc rc = grastate != NULL
                         ? ls_file_read_small(grastate, FILE_MAX_BYTES, &text, &size, NULL)
                         : LS_E_INVAL;
     const char *line = rc == LS_OK ? strstr(text, "\nseqno:") : NULL;
-    bool begun = rc == LS_E_NOTFOUND
-                     ? !configured_as_node
-                     : line != NULL && strtoll(line + strlen("\nseqno:"), NULL, 10) == *seqno;
 
-    free(text);
-    free(grastate);
-    return begun;
+    return rc == LS_E_NOTFOUND
+               ? !configured_as_node
+               : line != NULL && strtoll(line + strlen("\nseqno:"), NULL, 10) == *seqno;
 }
 
 void ls_convert_show_edits(void)
@@ -121,9 +112,9 @@ static enum ls_rc edit(void (*find)(struct ls_migrate_edits *), struct ls_error 
  * and server_id, stay in force. */
 static enum ls_rc rename_own_file(const char *path, struct ls_error *err)
 {
-    char *former =
+    LS_AUTO char *former =
         ls_ctl_format("%.*s" FORMER_ENDING, (int)(strlen(path) - strlen(OWN_ENDING)), path);
-    char *text = NULL, *earlier = NULL;
+    LS_AUTO char *text = NULL, *earlier = NULL;
     size_t size;
     enum ls_rc rc = ls_file_read_small(path, FILE_MAX_BYTES, &text, &size, err);
 
@@ -132,19 +123,16 @@ static enum ls_rc rename_own_file(const char *path, struct ls_error *err)
     }
     if (rc == LS_OK) {
         const char *group = text[0] == '[' ? text : strstr(text, "\n[");
-        char *all = ls_ctl_format("%s\n%s",
-                                  earlier != NULL ? earlier
-                                                  : "# The settings that this stand-alone server "
-                                                    "has kept from its time as a Lockstep node.",
-                                  group != NULL ? group + (*group == '\n') : text);
+        LS_AUTO char *all =
+            ls_ctl_format("%s\n%s",
+                          earlier != NULL ? earlier
+                                          : "# The settings that this stand-alone server "
+                                            "has kept from its time as a Lockstep node.",
+                          group != NULL ? group + (*group == '\n') : text);
 
         rc = ls_service_edit_file(path, true, all, strlen(all), err);
         rc = rc != LS_OK ? rc : ls_file_rename(path, former, err);
-        free(all);
     }
-    free(earlier);
-    free(text);
-    free(former);
     return rc;
 }
 
@@ -157,7 +145,7 @@ static void note_own_file(const struct ls_ctl_setting *s, void *is_read)
 static enum ls_rc remove_position(const char *datadir, struct ls_error *err)
 {
     int64_t seqno;
-    char *path = read_record(datadir, &seqno);
+    LS_AUTO char *path = read_record(datadir, &seqno);
     enum ls_rc rc = path != NULL ? ls_service_act_as_owner(datadir, err)
                                  : ls_error_set(err, LS_E_IO, "Cannot read " RECORD);
 
@@ -167,7 +155,6 @@ static enum ls_rc remove_position(const char *datadir, struct ls_error *err)
         rc = ls_file_sync_dir(path, err);
     }
     ls_service_act_as_self();
-    free(path);
     return rc == LS_E_NOTFOUND ? LS_OK : rc;
 }
 

@@ -15,7 +15,6 @@
 #include "wsrep/os/file.h"
 
 #include <inttypes.h>
-#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
@@ -42,22 +41,18 @@ static const struct ls_ctl_option options[] = {
 /* Galera's library has other names on other systems, so every provider counts here. */
 static bool is_configured_as_node(void)
 {
-    char *provider = ls_ctl_server_setting("wsrep-provider");
-    char *address = ls_ctl_server_setting("wsrep-cluster-address");
-    bool node = provider != NULL && strcasecmp(provider, "none") != 0 && address != NULL;
+    LS_AUTO char *provider = ls_ctl_server_setting("wsrep-provider");
+    LS_AUTO char *address = ls_ctl_server_setting("wsrep-cluster-address");
 
-    free(address);
-    free(provider);
-    return node;
+    return provider != NULL && strcasecmp(provider, "none") != 0 && address != NULL;
 }
 
 static enum ls_ctl_exit refuse_other_server(const struct ls_ctl_node *n)
 {
-    char *grastate = ls_ctl_format("%s/grastate.dat", wanted.datadir);
+    LS_AUTO char *grastate = ls_ctl_format("%s/grastate.dat", wanted.datadir);
     /* By the files' names: an encrypted log cannot be read without its option. */
     bool was_node = ls_file_exists(grastate) && ls_identity_is_in(wanted.datadir);
 
-    free(grastate);
     if (n->provider == LS_CTL_GALERA || !was_node) {
         return ls_ctl_fail(LS_CTL_REFUSED, "This server is no Lockstep node. Nothing was changed");
     }
@@ -72,7 +67,7 @@ static enum ls_ctl_exit refuse_other_server(const struct ls_ctl_node *n)
 static void show_plan(const struct ls_ctl_node *n)
 {
     bool quorum = ls_ctl_has_status(n) && ls_ctl_has_quorum(n);
-    char *others = ls_catch_up_others(n);
+    LS_AUTO char *others = ls_catch_up_others(n);
 
     ls_ctl_say(LS_CTL_PLAIN, "Plan:");
     ls_ctl_say(LS_CTL_PLAIN, "  1. %s, and stop the server.",
@@ -99,12 +94,10 @@ static void show_plan(const struct ls_ctl_node *n)
         ls_ctl_say(LS_CTL_WARN, "Any later commits that only other nodes have will be lost. To "
                                 "compare the nodes first, see 'lockstepctl recover --help'.");
     }
-    json_t *differences = ls_ctl_job(n, "differences");
+    json_auto_t *differences = ls_ctl_job(n, "differences");
     if (ls_ctl_json_number(differences, "count", 0) > 0) {
         ls_ctl_say(LS_CTL_WARN, "The nodes are known to differ. Run 'lockstepctl repair' first.");
     }
-    json_decref(differences);
-    free(others);
 }
 
 static enum ls_ctl_exit leave(struct ls_ctl_node *n, int64_t *seqno, char **others, bool *left)
@@ -161,20 +154,22 @@ static enum ls_ctl_exit check_result(const struct ls_ctl_node *n)
 /* A plugin that INSTALL SONAME has loaded would be missed once the package is gone. */
 static void tidy_database(struct ls_ctl_node *n)
 {
-    char *plugin = ls_ctl_value(n, "SELECT name FROM mysql.plugin WHERE dl LIKE 'lockstep\\_%%'");
-    char *events = ls_ctl_value(n, "SELECT GROUP_CONCAT(EVENT_SCHEMA, '.', EVENT_NAME SEPARATOR "
-                                   "', ') FROM information_schema.EVENTS "
-                                   "WHERE STATUS = 'SLAVESIDE_DISABLED'");
+    LS_AUTO char *plugin =
+        ls_ctl_value(n, "SELECT name FROM mysql.plugin WHERE dl LIKE 'lockstep\\_%%'");
+    LS_AUTO char *events =
+        ls_ctl_value(n, "SELECT GROUP_CONCAT(EVENT_SCHEMA, '.', EVENT_NAME SEPARATOR "
+                        "', ') FROM information_schema.EVENTS "
+                        "WHERE STATUS = 'SLAVESIDE_DISABLED'");
 
-    char *admin = ls_ctl_value(n, "SELECT GROUP_CONCAT(QUOTE(User), '@', QUOTE(Host)) "
-                                  "FROM mysql.global_priv WHERE User = '" LS_CTL_ADMIN_USER "'");
+    LS_AUTO char *admin =
+        ls_ctl_value(n, "SELECT GROUP_CONCAT(QUOTE(User), '@', QUOTE(Host)) "
+                        "FROM mysql.global_priv WHERE User = '" LS_CTL_ADMIN_USER "'");
 
     if (admin != NULL) {
         ls_ctl_warn("The cluster's admin login still works here, with the password that the other "
                     "nodes have. To end that, run DROP USER %s",
                     admin);
     }
-    free(admin);
     if (plugin != NULL && !ls_ctl_exec(n, "UNINSTALL PLUGIN `%s`", plugin)) {
         ls_ctl_warn("Cannot uninstall the status plugin: %s", n->error);
     }
@@ -183,8 +178,6 @@ static void tidy_database(struct ls_ctl_node *n)
                     "... ENABLE them: %s",
                     events);
     }
-    free(events);
-    free(plugin);
 }
 
 static enum ls_ctl_exit finish(struct ls_ctl_node *n)
@@ -228,7 +221,7 @@ static enum ls_ctl_exit convert(struct ls_ctl_node *n)
 {
     bool node = is_configured_as_node(), runs_node = n->provider != LS_CTL_NO_PROVIDER;
     enum ls_ctl_exit code = LS_CTL_OK;
-    char *others = NULL, *name = NULL;
+    LS_AUTO char *others = NULL, *name = NULL;
     int64_t seqno = -1;
     bool left = !runs_node && ls_convert_has_begun(wanted.datadir, node, &seqno);
 
@@ -250,23 +243,19 @@ static enum ls_ctl_exit convert(struct ls_ctl_node *n)
         ls_ctl_print_json(json_pack("{s:b, s:o*}", "standalone", left, "seqno",
                                     left ? json_integer(seqno) : NULL));
     }
-    free(name);
-    free(others);
     return code;
 }
 
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
-    struct ls_ctl_node *n = ls_ctl_first_node();
-    char *datadir = ls_ctl_default_datadir();
+    LS_AUTO_NODE struct ls_ctl_node *n = ls_ctl_first_node();
+    LS_AUTO char *datadir = ls_ctl_default_datadir();
     enum ls_ctl_exit code = !ls_ctl_connect(n) && ls_ctl_login_refused(n)
                                 ? ls_ctl_fail(LS_CTL_FAILED, "%s", n->error)
                                 : ls_restart_check_control(n);
 
     wanted.datadir = datadir;
     code = code != LS_CTL_OK ? code : convert(n);
-    free(datadir);
-    ls_ctl_node_free(n);
     return code;
 }
 

@@ -10,7 +10,6 @@
 #include "wsrep/os/clock.h"
 #include "wsrep/os/unix_socket.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #define DEFAULT_DIR "/var/lib/lockstep"
@@ -18,7 +17,7 @@
 
 static json_t *fetch(const char *dir, struct ls_error *err)
 {
-    char *path = ls_ctl_format("%s/" LS_ARBITRATOR_SOCKET, dir), *text = NULL;
+    LS_AUTO char *path = ls_ctl_format("%s/" LS_ARBITRATOR_SOCKET, dir), *text = NULL;
     enum ls_rc rc = ls_unix_fetch(path, ANSWER_MAX_BYTES, ls_ctl_common.timeout_us, &text, err);
     json_t *view = rc == LS_OK ? json_loads(text, 0, NULL) : NULL;
 
@@ -27,23 +26,20 @@ static json_t *fetch(const char *dir, struct ls_error *err)
         json_decref(view);
         view = NULL;
     }
-    free(text);
-    free(path);
     return view;
 }
 
 static void try_dir(const char *name, void *ctx)
 {
-    char **found = ctx, *dir = ls_ctl_format(DEFAULT_DIR "/%s", name);
-    json_t *view = fetch(dir, NULL);
+    char **found = ctx;
+    LS_AUTO char *dir = ls_ctl_format(DEFAULT_DIR "/%s", name);
+    json_auto_t *view = fetch(dir, NULL);
 
     if (view != NULL && *found == NULL) {
         *found = ls_ctl_format("%s", dir);
     } else if (view != NULL) {
         ls_ctl_warn("Another arbitrator runs here. For its view, give --arbitrator=%s", dir);
     }
-    json_decref(view);
-    free(dir);
 }
 
 char *ls_ctl_find_arbitrator(void)

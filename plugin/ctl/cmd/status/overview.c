@@ -50,12 +50,11 @@ static void copy_number(json_t *to, const char *key, const struct ls_ctl_node *n
 
 static void copy_object(json_t *to, const char *key, const struct ls_ctl_node *n, const char *name)
 {
-    json_t *value = ls_ctl_status_json(n, name);
+    json_auto_t *value = ls_ctl_status_json(n, name);
 
     if (json_is_object(value)) {
         json_object_set(to, key, value);
     }
-    json_decref(value);
 }
 
 static bool is_member(const struct ls_ctl_node *n, const json_t *member, size_t place,
@@ -81,7 +80,8 @@ static bool is_member(const struct ls_ctl_node *n, const json_t *member, size_t 
 
 static void copy_drained(json_t *row, const struct ls_ctl_node *n)
 {
-    json_t *members = ls_ctl_members(n), *member;
+    json_auto_t *members = ls_ctl_members(n);
+    json_t *member;
     size_t i;
 
     json_array_foreach(members, i, member)
@@ -90,7 +90,6 @@ static void copy_drained(json_t *row, const struct ls_ctl_node *n)
             json_object_set(row, "drained", json_object_get(member, "drained"));
         }
     }
-    json_decref(members);
 }
 
 static void copy_lag(json_t *row, const struct ls_ctl_node *n)
@@ -166,7 +165,8 @@ static int by_name(const void *a, const void *b)
 static json_t *sorted(json_t *rows)
 {
     size_t count = json_array_size(rows);
-    json_t **items = ls_ctl_alloc(count * sizeof(*items)), *result = json_array();
+    LS_AUTO json_t **items = ls_ctl_alloc(count * sizeof(*items));
+    json_t *result = json_array();
 
     for (size_t i = 0; i < count; i++) {
         items[i] = json_array_get(rows, i);
@@ -175,7 +175,6 @@ static json_t *sorted(json_t *rows)
     for (size_t i = 0; i < count; i++) {
         json_array_append(result, items[i]);
     }
-    free(items);
     json_decref(rows);
     return result;
 }
@@ -265,7 +264,7 @@ static void add_fence(json_t *o, const struct ls_ctl_cluster *c)
 json_t *ls_ctl_overview(const struct ls_ctl_cluster *c)
 {
     const struct ls_ctl_node *witness = ls_ctl_witness(c);
-    json_t **row_of = ls_ctl_alloc(c->count * sizeof(*row_of));
+    LS_AUTO json_t **row_of = ls_ctl_alloc(c->count * sizeof(*row_of));
     json_t *rows = join_rows(c, witness, row_of);
     json_t *problems = ls_ctl_problems(c, witness, rows, row_of);
     const char *worst = ls_ctl_json_get(json_array_get(problems, 0), "level");
@@ -288,6 +287,5 @@ json_t *ls_ctl_overview(const struct ls_ctl_cluster *c)
     json_object_set_new(o, "jobs", ls_ctl_jobs(c, witness));
     json_object_set_new(o, "problems", problems);
     json_object_set_new(o, "nodes", rows);
-    free(row_of);
     return o;
 }

@@ -70,7 +70,8 @@ static void check_node(struct ls_problems *p, const struct ls_ctl_node *n,
 
 static void check_archive(struct ls_problems *p, const struct ls_ctl_node *witness)
 {
-    json_t *findings = ls_archive_findings(witness), *finding;
+    json_auto_t *findings = ls_archive_findings(witness);
+    json_t *finding;
     size_t i;
 
     json_array_foreach(findings, i, finding)
@@ -78,12 +79,12 @@ static void check_archive(struct ls_problems *p, const struct ls_ctl_node *witne
         ls_problems_add(p, ls_ctl_member_is(finding, "warning") ? LS_LEVEL_WARNING : LS_LEVEL_NOTE,
                         LS_PROBLEM_ARCHIVE, NULL, "%s", ls_ctl_json_get(finding, "text"));
     }
-    json_decref(findings);
 }
 
 static void check_events(struct ls_problems *p, const struct ls_ctl_cluster *c)
 {
-    json_t *findings = ls_doctor_event_findings(c), *finding;
+    json_auto_t *findings = ls_doctor_event_findings(c);
+    json_t *finding;
     size_t i;
 
     json_array_foreach(findings, i, finding)
@@ -92,17 +93,15 @@ static void check_events(struct ls_problems *p, const struct ls_ctl_cluster *c)
                         LS_PROBLEM_EVENT, NULL, "%s", ls_ctl_json_get(finding, "text"));
         ls_problems_detail(p, "'lockstepctl doctor' prints the fix");
     }
-    json_decref(findings);
 }
 
 static void check_cluster(struct ls_problems *p, const struct ls_ctl_cluster *c,
                           const struct ls_ctl_node *witness, const json_t *rows)
 {
     struct ls_facts f = ls_ctl_facts(witness), best = ls_ctl_facts(ls_ctl_missing_witness(c));
-    json_t *missing = ls_ctl_missing(c);
+    json_auto_t *missing = ls_ctl_missing(c);
 
     ls_problems_of_missing(p, &best, missing);
-    json_decref(missing);
     ls_problems_of_members(p, &f, rows);
     if (!ls_ctl_has_quorum(witness)) {
         if (!ls_facts_is_fenced(&f) && !ls_ctl_has_left(witness) &&
@@ -126,9 +125,9 @@ static void check_cluster(struct ls_problems *p, const struct ls_ctl_cluster *c,
 
 static void check_schema_change(struct ls_problems *p, const struct ls_ctl_node *n)
 {
-    json_t *change = ls_ctl_status_json(n, "wsrep_schema_change");
+    json_auto_t *change = ls_ctl_status_json(n, "wsrep_schema_change");
     bool fenced = strcmp(ls_ctl_json_get(change, "method"), "fenced") == 0;
-    struct ls_ctl_buf name = {0}, word = {0};
+    LS_AUTO_BUF struct ls_ctl_buf name = {0}, word = {0};
 
     if (ls_ctl_has_quorum(n) && ls_ctl_member_is(change, "member") &&
         !ls_problems_has(p, LS_PROBLEM_OPEN_ALTER)) {
@@ -145,9 +144,6 @@ static void check_schema_change(struct ls_problems *p, const struct ls_ctl_node 
                 : "If that command has ended, run it again, or",
             word.text);
     }
-    ls_ctl_buf_free(&name);
-    ls_ctl_buf_free(&word);
-    json_decref(change);
 }
 
 json_t *ls_ctl_problems(const struct ls_ctl_cluster *c, const struct ls_ctl_node *witness,
@@ -174,8 +170,7 @@ json_t *ls_ctl_problems(const struct ls_ctl_cluster *c, const struct ls_ctl_node
     if (witness != NULL) {
         check_cluster(&p, c, witness, rows);
     }
-    json_t *jobs = ls_ctl_jobs(c, witness);
+    json_auto_t *jobs = ls_ctl_jobs(c, witness);
     ls_problems_of_jobs(&p, jobs);
-    json_decref(jobs);
     return ls_problems_finish(&p);
 }

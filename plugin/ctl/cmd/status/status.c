@@ -10,7 +10,6 @@
 #include "plugin/problems/jobs.h"
 
 #include <inttypes.h>
-#include <stdlib.h>
 #include <string.h>
 
 #define SHORTEST_INTERVAL_US 100000
@@ -186,8 +185,8 @@ static void print_nodes(const json_t *rows, const json_t *missing)
 
     note_columns(&c, rows);
     note_columns(&c, missing);
-    char *heads = ls_ctl_format("NODE|ROLE|%sSTATE|>SEQNO|>LAG|%sVERSION|ADDRESS",
-                                c.site ? "SITE|" : "", c.seconds ? ">SECONDS|" : "");
+    LS_AUTO char *heads = ls_ctl_format("NODE|ROLE|%sSTATE|>SEQNO|>LAG|%sVERSION|ADDRESS",
+                                        c.site ? "SITE|" : "", c.seconds ? ">SECONDS|" : "");
     struct ls_ctl_table *t = ls_ctl_table_new(heads);
     json_array_foreach(rows, i, row)
     {
@@ -216,7 +215,6 @@ static void print_nodes(const json_t *rows, const json_t *missing)
     }
     ls_ctl_blank_line();
     ls_ctl_table_print(t);
-    free(heads);
 }
 
 static void print_jobs(json_t *jobs)
@@ -356,7 +354,7 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
         return show_arbitrator(arbitrator);
     }
     ls_ctl_cluster_survey(&c);
-    char *found = finds_no_node(&c) ? ls_ctl_find_arbitrator() : NULL;
+    LS_AUTO char *found = finds_no_node(&c) ? ls_ctl_find_arbitrator() : NULL;
     if (found != NULL) {
         code = show_arbitrator(found);
     } else if (!any_status(&c) && (!watch || ls_ctl_login_refused(c.nodes[0]))) {
@@ -367,7 +365,6 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     } else {
         code = show(&c) ? LS_CTL_OK : LS_CTL_PROBLEM;
     }
-    free(found);
     ls_ctl_cluster_close(&c);
     return code;
 }

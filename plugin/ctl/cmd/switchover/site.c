@@ -16,7 +16,6 @@
 
 #include <mysqld_error.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #define POLL_US 100000
@@ -60,7 +59,7 @@ static void read_missing(const struct ls_ctl_node *n, struct ls_config *c)
         char name[48];
 
         (void)snprintf(name, sizeof(name), "lockstep_missing_row_%02u", c->missing_count);
-        json_t *row = ls_ctl_status_json(n, name);
+        json_auto_t *row = ls_ctl_status_json(n, name);
         if (row == NULL) {
             return;
         }
@@ -72,7 +71,6 @@ static void read_missing(const struct ls_ctl_node *n, struct ls_config *c)
         memcpy(m->name, as_member.name, sizeof(m->name));
         memcpy(m->site, as_member.site, sizeof(m->site));
         c->missing_count++;
-        json_decref(row);
     }
 }
 
@@ -212,12 +210,10 @@ static void print_plan(const struct switchover *s)
 /* A repair takes the voters' rows for the right ones, so a switchover would turn it around. */
 static bool nodes_differ(const struct switchover *s)
 {
-    json_t *known = ls_ctl_job(s->node, "differences");
-    bool differ = json_array_size(json_object_get(known, "objects")) > 0 ||
-                  json_object_get(known, "more") != NULL;
+    json_auto_t *known = ls_ctl_job(s->node, "differences");
 
-    json_decref(known);
-    return differ;
+    return json_array_size(json_object_get(known, "objects")) > 0 ||
+           json_object_get(known, "more") != NULL;
 }
 
 static bool would_vote(const struct switchover *s, const char *name)
@@ -392,7 +388,7 @@ static enum ls_ctl_exit switch_site(struct switchover *s)
 
 enum ls_ctl_exit ls_ctl_switch_site(const char *name, int64_t timeout_us)
 {
-    struct switchover *s = ls_ctl_alloc(sizeof(*s));
+    LS_AUTO struct switchover *s = ls_ctl_alloc(sizeof(*s));
     enum ls_ctl_exit code;
 
     if (name[0] == '\0' || !ls_site_parse(name, s->site)) {
@@ -405,6 +401,5 @@ enum ls_ctl_exit ls_ctl_switch_site(const char *name, int64_t timeout_us)
     }
     ls_ctl_node_free(s->node);
     json_decref(s->members);
-    free(s);
     return code;
 }

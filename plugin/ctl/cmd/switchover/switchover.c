@@ -8,7 +8,6 @@
 #include "wsrep/os/clock.h"
 
 #include <mysqld_error.h>
-#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
@@ -36,7 +35,8 @@ static bool field_is(const json_t *member, const char *key, const char *value)
 /* For json_decref(); NULL if no member has this value. */
 static json_t *member_with(const struct ls_ctl_node *n, const char *key, const char *value)
 {
-    json_t *members = ls_ctl_members(n), *m, *found = NULL;
+    json_auto_t *members = ls_ctl_members(n);
+    json_t *m, *found = NULL;
     size_t i;
 
     json_array_foreach(members, i, m)
@@ -47,20 +47,19 @@ static json_t *member_with(const struct ls_ctl_node *n, const char *key, const c
                     : found;
     }
     json_incref(found);
-    json_decref(members);
     return found;
 }
 
 static size_t count_namesakes(const struct ls_ctl_node *n, const json_t *target)
 {
-    json_t *members = ls_ctl_members(n), *m;
+    json_auto_t *members = ls_ctl_members(n);
+    json_t *m;
     size_t i, count = 0;
 
     json_array_foreach(members, i, m)
     {
         count += field_is(m, "name", ls_ctl_json_get(target, "name"));
     }
-    json_decref(members);
     return count;
 }
 
@@ -139,11 +138,10 @@ static enum ls_ctl_exit await_writer(struct ls_ctl_node *n, const char *name)
     int64_t since = 0;
 
     while (ls_wait_for_node(&wait, n)) {
-        json_t *m = member_with(n, "name", name);
+        json_auto_t *m = member_with(n, "name", name);
         bool leads = field_is(m, "role", "leader") && why_unfit(m) == NULL;
         bool preferred = m == NULL || ls_ctl_member_is(m, "preferred_writer");
 
-        json_decref(m);
         if (!preferred) {
             return ls_ctl_fail(LS_CTL_PROBLEM, "A later switchover has overruled this one");
         }
@@ -170,9 +168,9 @@ static enum ls_ctl_exit await_writer(struct ls_ctl_node *n, const char *name)
 static enum ls_ctl_exit switch_to(struct ls_ctl_node *n, const char *wanted)
 {
     enum ls_ctl_exit code = LS_CTL_OK;
-    json_t *target = find_target(n, wanted, &code);
+    json_auto_t *target = find_target(n, wanted, &code);
     const char *name = ls_ctl_json_get(target, "name");
-    char *old = ls_ctl_format("%s", ls_ctl_status(n, "lockstep_leader"));
+    LS_AUTO char *old = ls_ctl_format("%s", ls_ctl_status(n, "lockstep_leader"));
 
     if (target != NULL && ls_ctl_common.dry_run) {
         ls_ctl_say(LS_CTL_PLAIN, "Would make %s the writer. Now %s is.", name, old);
@@ -191,8 +189,6 @@ static enum ls_ctl_exit switch_to(struct ls_ctl_node *n, const char *wanted)
         ls_ctl_print_json(json_pack("{s:o, s:o, s:b}", "writer", ls_ctl_json_text(name), "previous",
                                     ls_ctl_json_text(old), "dry_run", ls_ctl_common.dry_run));
     }
-    free(old);
-    json_decref(target);
     return code;
 }
 
@@ -219,14 +215,13 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     if (site != NULL) {
         return ls_ctl_switch_site(site, timeout_us);
     }
-    struct ls_ctl_node *n = ls_ctl_open_first();
+    LS_AUTO_NODE struct ls_ctl_node *n = ls_ctl_open_first();
     enum ls_ctl_exit code = n != NULL ? check_node(n) : LS_CTL_FAILED;
 
     if (code == LS_CTL_OK) {
         n->timeout_us += REQUEST_US;
         code = any ? prefer_none(n) : switch_to(n, arguments->items[0]);
     }
-    ls_ctl_node_free(n);
     return code;
 }
 

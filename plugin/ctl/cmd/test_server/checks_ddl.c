@@ -41,9 +41,8 @@ void ls_lab_check_replace(struct ls_lab *l)
     ls_lab_expect(s, "CREATE OR REPLACE TABLE b SELECT 1 id, 2 id", ER_DUP_FIELDNAME,
                   "a duplicate column");
     /* A later server may keep the old tables. */
-    char *own = ls_ctl_format("%s", ls_lab_do(s, TABLES));
+    LS_AUTO char *own = ls_ctl_format("%s", ls_lab_do(s, TABLES));
     ls_lab_all_have(l, TABLES, own, "the nodes have different tables");
-    free(own);
 }
 
 void ls_lab_check_equal_ddl(struct ls_lab *l)
@@ -63,9 +62,8 @@ void ls_lab_check_equal_ddl(struct ls_lab *l)
     ls_lab_do(s, "/*M!110200 SET character_set_collations = 'utf8mb4=utf8mb4_bin' */\n"
                  "CREATE TABLE c (id CHAR(1) CHARACTER SET utf8mb4 PRIMARY KEY)");
     static const char collation[] = "SELECT COLLATION(MAX(id)) FROM c";
-    char *own = ls_ctl_format("%s", ls_lab_do(s, collation));
+    LS_AUTO char *own = ls_ctl_format("%s", ls_lab_do(s, collation));
     ls_lab_all_have(l, collation, own, "the nodes choose different collations");
-    free(own);
 }
 
 void ls_lab_check_kill(struct ls_lab *l)
@@ -83,9 +81,8 @@ void ls_lab_check_kill(struct ls_lab *l)
     ls_lab_do(killer, "KILL QUERY %ld", id);
     ls_lab_finish(s, LS_LAB_ANY_ERROR, "DDL that waits for its turn cannot be killed");
     ls_lab_do(holder, "UNLOCK TABLES");
-    char *own = ls_ctl_format("%s", ls_lab_do(ls_lab_open(l, 1), columns));
+    LS_AUTO char *own = ls_ctl_format("%s", ls_lab_do(ls_lab_open(l, 1), columns));
     ls_lab_all_have(l, columns, own, "killed DDL has run on some nodes only");
-    free(own);
 }
 
 void ls_lab_check_digests(struct ls_lab *l)
@@ -135,7 +132,7 @@ void ls_lab_check_triggers(struct ls_lab *l)
 {
     static const char why[] = "a trigger is broken";
     struct ls_lab_session *s = ls_lab_open(l, 1), *writers[LS_LAB_NODES + 1];
-    struct ls_ctl_buf body = {0};
+    LS_AUTO_BUF struct ls_ctl_buf body = {0};
 
     for (int i = 0; i < TRIGGER_TERMS; i++) {
         ls_ctl_buf_add(&body, ", @a = %d", i);
@@ -146,14 +143,12 @@ void ls_lab_check_triggers(struct ls_lab *l)
               "CREATE TRIGGER slow AFTER UPDATE ON t FOR EACH ROW "
               "IF FALSE THEN SET @a = 0%s; END IF",
               body.text);
-    ls_ctl_buf_free(&body);
     LS_LAB_EACH_NODE(i)
     {
-        char *update = ls_ctl_format("UPDATE t SET n = n + 1 WHERE id = %d", i);
+        LS_AUTO char *update = ls_ctl_format("UPDATE t SET n = n + 1 WHERE id = %d", i);
 
         writers[i] = ls_lab_open(l, i);
         ls_lab_repeat(writers[i], update);
-        free(update);
     }
     for (int i = 0; i < TRIGGER_ROUNDS; i++) {
         ls_lab_expect(s, "CREATE TRIGGER quick AFTER INSERT ON t FOR EACH ROW SET @b = 1", 0, why);
@@ -180,7 +175,7 @@ static int start_alter(struct ls_lab *l, const char *output)
     static const char *const words[] = {"/proc/self/exe", "alter",         "d.t",
                                         "ADD INDEX (n)",  "--no-defaults", "--method=online",
                                         "--user=root",    "--skip-ssl",    NULL};
-    char *path = ls_ctl_format("%s/%s", l->place.dir, output);
+    LS_AUTO char *path = ls_ctl_format("%s/%s", l->place.dir, output);
     struct ls_argv a = {0};
     struct ls_error err;
     int pid = 0;
@@ -197,7 +192,6 @@ static int start_alter(struct ls_lab *l, const char *output)
         pid = 0;
     }
     ls_argv_free(&a);
-    free(path);
     return pid;
 }
 
@@ -218,9 +212,8 @@ void ls_lab_check_alter(struct ls_lab *l)
         }
     }
     if (!succeeded) {
-        char *line = ls_place_complaint(&l->place, "alter.log");
+        LS_AUTO char *line = ls_place_complaint(&l->place, "alter.log");
         ls_lab_end(l, LS_LAB_FAILS, "%s", line);
-        free(line);
     }
     ls_lab_expect(writer, "COMMIT", ER_LOCK_DEADLOCK, "the writer was not aborted");
     ls_lab_all_have(l, "SELECT COUNT(*) FROM t FORCE INDEX (n)", "1", "the change was not made");

@@ -61,9 +61,8 @@ static void watch(struct ls_lab *l, int node)
     if (pid != 0 && ls_child_has_ended(pid, &succeeded)) {
         ls_offspring_kill(pid);
         l->nodes[node].pid = 0;
-        char *line = ls_place_complaint(&l->place, log_name(l, node).text);
+        LS_AUTO char *line = ls_place_complaint(&l->place, log_name(l, node).text);
         ls_lab_end(l, LS_LAB_FAILS, "node%d has exited: %s", node, line);
-        free(line);
     } else if (pid != 0 && ls_offspring_memory(pid) > MEMORY_MAX) {
         ls_lab_kill(l, node);
         ls_lab_end(l, LS_LAB_FAILS, "node%d has grown beyond %s", node,
@@ -143,7 +142,7 @@ static void configure(struct ls_lab *l, int node, const char *settings, uint64_t
                                 "wsrep-sst-auth=root:\n";
     const struct ls_lab_node *n = &l->nodes[node];
     const char *dir = l->place.dir;
-    struct ls_ctl_buf b = {0};
+    LS_AUTO_BUF struct ls_ctl_buf b = {0};
     struct ls_error err;
 
     ls_ctl_buf_add(&b, "[sst]\nsockopt=\",bind=127.0.0.1\"\n[mysqld]\n%s%s%s%s", fixed, settings,
@@ -165,7 +164,6 @@ static void configure(struct ls_lab *l, int node, const char *settings, uint64_t
                    "gcache.size=16M;evs.suspect_timeout=PT15S;writer.disabled_file=%s\"\n",
                    n->group_port, n->group_port, path_of(l, node, "/disabled").text);
     check(l, ls_file_replace(path_of(l, node, "/my.cnf").text, b.text, b.size, &err), &err);
-    ls_ctl_buf_free(&b);
 }
 
 static void run(struct ls_lab *l, const char *const *words)
@@ -201,22 +199,17 @@ void ls_lab_wipe(struct ls_lab *l, int node)
 
 bool ls_lab_has_file(struct ls_lab *l, int node, const char *name, const char *text)
 {
-    char *path = ls_ctl_format("%s/%s", path_of(l, node, "/data").text, name);
-    char *content = ls_place_read(&l->place, path + strlen(l->place.dir) + 1);
-    bool has = ls_file_exists(path) && (text == NULL || strstr(content, text) != NULL);
+    LS_AUTO char *path = ls_ctl_format("%s/%s", path_of(l, node, "/data").text, name);
+    LS_AUTO char *content = ls_place_read(&l->place, path + strlen(l->place.dir) + 1);
 
-    free(content);
-    free(path);
-    return has;
+    return ls_file_exists(path) && (text == NULL || strstr(content, text) != NULL);
 }
 
 bool ls_lab_has_logged(struct ls_lab *l, int node, const char *phrase)
 {
-    char *text = ls_place_read(&l->place, log_name(l, node).text);
-    bool has = strstr(text, phrase) != NULL;
+    LS_AUTO char *text = ls_place_read(&l->place, log_name(l, node).text);
 
-    free(text);
-    return has;
+    return strstr(text, phrase) != NULL;
 }
 
 /* ---- servers ---- */
@@ -276,15 +269,13 @@ int64_t ls_lab_stored_seqno(struct ls_lab *l, int node)
         return seqno;
     }
     struct ls_argv a = server_command(l, node, "--wsrep-recover");
-    char *name = ls_ctl_format("cluster%d-position%d.log", l->clusters, node);
+    LS_AUTO char *name = ls_ctl_format("cluster%d-position%d.log", l->clusters, node);
     check(l, ls_place_run(&l->place, &a, name, &err), &err);
-    char *text = ls_place_read(&l->place, name);
+    LS_AUTO char *text = ls_place_read(&l->place, name);
     const char *at = strstr(text, mark);
     if (at != NULL && (at = strchr(at + strlen(mark), ':')) != NULL) {
         seqno = strtoll(at + 1, NULL, 10);
     }
-    free(text);
-    free(name);
     return seqno;
 }
 
@@ -348,9 +339,8 @@ static void make_seed(struct ls_lab *l, const char *settings, uint64_t name)
     }
     (void)ls_file_list_dir(path_of(l, 1, "/data").text, "lockstep-", "", &own, NULL);
     for (size_t i = 0; i < own.count; i++) {
-        char *path = ls_ctl_format("%s/%s", path_of(l, 1, "/data").text, own.names[i]);
+        LS_AUTO char *path = ls_ctl_format("%s/%s", path_of(l, 1, "/data").text, own.names[i]);
         (void)ls_file_unlink(path, NULL);
-        free(path);
     }
     ls_file_list_free(&own);
     run(l, (const char *const[]){"mv", path_of(l, 1, "/data").text, "seed", NULL});

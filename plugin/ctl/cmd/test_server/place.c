@@ -40,11 +40,9 @@ static char *find_below(const char *dir, const char *names, bool (*exists)(const
 
 static bool has_program(const char *dir, const char *names)
 {
-    char *found = find_below(dir, names, ls_file_is_program);
-    bool has = found != NULL;
+    LS_AUTO char *found = find_below(dir, names, ls_file_is_program);
 
-    free(found);
-    return has;
+    return found != NULL;
 }
 
 /* Unpacked packages have the server below usr; a tarball or `make install` has it in bin. */
@@ -53,11 +51,10 @@ static enum ls_rc find_program(struct ls_place *p, const char *given, struct ls_
     static const char names[] = "usr/sbin/mariadbd usr/libexec/mariadbd sbin/mariadbd "
                                 "libexec/mariadbd bin/mariadbd mariadbd";
     const char *path = given != NULL ? given : "/usr";
-    char *found = ls_file_is_program(path) ? ls_ctl_format("%s", path)
-                                           : find_below(path, names, ls_file_is_program);
+    LS_AUTO char *found = ls_file_is_program(path) ? ls_ctl_format("%s", path)
+                                                   : find_below(path, names, ls_file_is_program);
 
     p->program = found != NULL ? realpath(found, NULL) : NULL;
-    free(found);
     if (p->program != NULL) {
         return LS_OK;
     }
@@ -95,12 +92,10 @@ static enum ls_rc link_entries(const char *from, const char *to, struct ls_error
 
     rc = rc != LS_OK ? rc : ls_file_list_dir(from, "", "", &all, err);
     for (size_t i = 0; rc == LS_OK && i < all.count; i++) {
-        char *target = ls_ctl_format("%s%s", from, all.names[i]);
-        char *link = ls_ctl_format("%s/%s", to, all.names[i]);
+        LS_AUTO char *target = ls_ctl_format("%s%s", from, all.names[i]);
+        LS_AUTO char *link = ls_ctl_format("%s/%s", to, all.names[i]);
 
         rc = all.names[i][0] != '.' ? ls_link_set(link, target, err) : rc;
-        free(target);
-        free(link);
     }
     ls_file_list_free(&all);
     return rc;
@@ -114,8 +109,8 @@ static enum ls_rc link_base(struct ls_place *p, struct ls_error *err)
     const char *folder = memrchr(p->program, '/', (size_t)(name - p->program));
 
     folder = folder != NULL ? folder : name;
-    char *base = ls_ctl_format("%.*s/", (int)(folder - p->program), p->program);
-    char *link = ls_ctl_format("%s/base", p->dir);
+    LS_AUTO char *base = ls_ctl_format("%.*s/", (int)(folder - p->program), p->program);
+    LS_AUTO char *link = ls_ctl_format("%s/base", p->dir);
     enum ls_rc rc = link_entries(base, link, err);
 
     p->server = ls_ctl_format("%s%s", link, folder);
@@ -126,47 +121,39 @@ static enum ls_rc link_base(struct ls_place *p, struct ls_error *err)
     } else if (!has_program("/usr", "bin/socat local/bin/socat")) {
         p->lacks = "socat";
     }
-    free(base);
-    free(link);
     return rc;
 }
 
 static enum ls_rc copy(const char *from, const char *to, struct ls_error *err)
 {
-    char *bytes = NULL;
+    LS_AUTO char *bytes = NULL;
     size_t size;
     enum ls_rc rc = ls_file_read_small(from, (size_t)1 << 30, &bytes, &size, err);
 
     rc = rc != LS_OK ? rc : ls_file_replace(to, bytes, size, err);
-    free(bytes);
     return rc;
 }
 
 /* They are beside lockstepctl in a build directory. The nodes' user may not be let in there. */
 static enum ls_rc copy_libraries(struct ls_place *p, const char *given, struct ls_error *err)
 {
-    char *own = realpath("/proc/self/exe", NULL);
+    LS_AUTO char *own = realpath("/proc/self/exe", NULL);
 
     if (own == NULL) {
         return ls_error_set(err, LS_E_IO, "cannot read /proc/self/exe");
     }
     *strrchr(own, '/') = '\0';
-    char *provider =
+    LS_AUTO char *provider =
         find_below(own, "liblockstep.so ../lib/lockstep/liblockstep.so", ls_file_exists);
-    char *plugin = find_below(own, "lockstep_status.so", ls_file_exists);
-    char *to_provider = ls_ctl_format("%s/liblockstep.so", p->dir);
-    char *to_plugin = ls_ctl_format("%s/lockstep_status.so", p->dir);
+    LS_AUTO char *plugin = find_below(own, "lockstep_status.so", ls_file_exists);
+    LS_AUTO char *to_provider = ls_ctl_format("%s/liblockstep.so", p->dir);
+    LS_AUTO char *to_plugin = ls_ctl_format("%s/lockstep_status.so", p->dir);
     const char *from = given != NULL ? given : provider;
     enum ls_rc rc = from != NULL ? copy(from, to_provider, err)
                                  : ls_error_set(err, LS_E_NOTFOUND,
                                                 "liblockstep.so is not installed. Give --provider");
 
     p->has_plugin = copy(plugin != NULL ? plugin : LS_PLUGIN_PATH, to_plugin, NULL) == LS_OK;
-    free(own);
-    free(provider);
-    free(plugin);
-    free(to_provider);
-    free(to_plugin);
     return rc;
 }
 
@@ -174,7 +161,7 @@ int ls_place_start(const struct ls_place *p, struct ls_argv *command, const char
                    struct ls_error *err)
 {
     const char *libraries = getenv("LD_LIBRARY_PATH");
-    char *path = ls_ctl_format("%s/%s", p->dir, output);
+    LS_AUTO char *path = ls_ctl_format("%s/%s", p->dir, output);
     struct ls_argv a = {0};
     int pid = 0;
 
@@ -192,7 +179,6 @@ int ls_place_start(const struct ls_place *p, struct ls_argv *command, const char
     enum ls_rc rc = ls_child_start(&plan, &pid, err);
     ls_argv_free(command);
     ls_argv_free(&a);
-    free(path);
     return rc == LS_OK ? pid : 0;
 }
 
@@ -222,26 +208,25 @@ enum ls_rc ls_place_run(const struct ls_place *p, struct ls_argv *command, const
     if (succeeded) {
         return LS_OK;
     }
-    char *line = ls_place_complaint(p, output);
-    enum ls_rc rc = ls_error_set(err, LS_E_IO, "%.300s", line);
-    free(line);
-    return rc;
+    LS_AUTO char *line = ls_place_complaint(p, output);
+    return ls_error_set(err, LS_E_IO, "%.300s", line);
 }
 
 char *ls_place_read(const struct ls_place *p, const char *name)
 {
-    char *path = ls_ctl_format("%s/%s", p->dir, name), *text = NULL;
+    LS_AUTO char *path = ls_ctl_format("%s/%s", p->dir, name);
+    char *text = NULL;
     size_t size;
     enum ls_rc rc = ls_file_read_small(path, OUTPUT_MAX, &text, &size, NULL);
 
-    free(path);
     return rc == LS_OK ? text : ls_ctl_format("%s", "");
 }
 
 /* The first error, or else the last line. The nodes may start without the status plugin. */
 char *ls_place_complaint(const struct ls_place *p, const char *name)
 {
-    char *text = ls_place_read(p, name), *rest = NULL;
+    LS_AUTO char *text = ls_place_read(p, name);
+    char *rest = NULL;
     const char *found = "it has printed nothing";
 
     for (char *line = strtok_r(text, "\n", &rest); line != NULL;
@@ -251,9 +236,7 @@ char *ls_place_complaint(const struct ls_place *p, const char *name)
             break;
         }
     }
-    char *complaint = ls_ctl_format("%s", found);
-    free(text);
-    return complaint;
+    return ls_ctl_format("%s", found);
 }
 
 static enum ls_rc read_version(struct ls_place *p, struct ls_error *err)
@@ -262,7 +245,7 @@ static enum ls_rc read_version(struct ls_place *p, struct ls_error *err)
 
     ls_argv_add_all(&a, (const char *const[]){p->server, "--no-defaults", "--version", NULL});
     enum ls_rc rc = ls_place_run(p, &a, p->as_root ? "version-root.log" : "version.log", err);
-    char *text = ls_place_read(p, p->as_root ? "version-root.log" : "version.log");
+    LS_AUTO char *text = ls_place_read(p, p->as_root ? "version-root.log" : "version.log");
     const char *at = strstr(text, " Ver ");
 
     if (rc == LS_OK && at != NULL && strstr(at, "MariaDB") != NULL) {
@@ -271,18 +254,16 @@ static enum ls_rc read_version(struct ls_place *p, struct ls_error *err)
     } else if (rc == LS_OK) {
         rc = ls_error_set(err, LS_E_INVAL, "its --version is not that of a MariaDB server");
     }
-    free(text);
     return rc;
 }
 
 /* The user nobody cannot reach a server below /root, for example. */
 static enum ls_rc choose_user(struct ls_place *p, struct ls_error *err)
 {
-    char *user = ls_folder_owner(p->dir);
+    LS_AUTO char *user = ls_folder_owner(p->dir);
     bool is_root = user != NULL && strcmp(user, "root") == 0;
     enum ls_rc rc = ls_folder_give_to(p->dir, is_root ? "nobody" : "root", err);
 
-    free(user);
     rc = rc != LS_OK && is_root ? rc : read_version(p, err);
     if (is_root && (rc == LS_E_IO || rc == LS_E_NOTFOUND)) {
         p->as_root = true;
@@ -295,8 +276,8 @@ static enum ls_rc choose_user(struct ls_place *p, struct ls_error *err)
 /* Without --user, the script changes the owner of nothing in the base directory. */
 static enum ls_rc make_template(const struct ls_place *p, struct ls_error *err)
 {
-    char *script = find_below(p->dir, "base/bin/mariadb-install-db base/scripts/mariadb-install-db",
-                              ls_file_is_program);
+    LS_AUTO char *script = find_below(
+        p->dir, "base/bin/mariadb-install-db base/scripts/mariadb-install-db", ls_file_is_program);
     struct ls_argv a = {0};
 
     if (script == NULL) {
@@ -311,7 +292,6 @@ static enum ls_rc make_template(const struct ls_place *p, struct ls_error *err)
                                               "--auth-root-authentication-method=normal", NULL});
     ls_argv_add(&a, "--basedir=%s/base", p->dir);
     ls_argv_add(&a, "--datadir=%s/template", p->dir);
-    free(script);
     enum ls_rc rc = ls_place_run(p, &a, "install.log", err);
     return rc == LS_OK ? rc : ls_error_wrap(err, rc, "mariadb-install-db has failed");
 }

@@ -66,7 +66,8 @@ static void finish(struct ls_lab_session *s, unsigned error, enum ls_lab_verdict
                    const char *why)
 {
     const char *statement = s->statement != NULL ? s->statement : "the login";
-    char *hangs = ls_ctl_format("%s: on node%d, %.80s does not end", why, s->node, statement);
+    LS_AUTO char *hangs =
+        ls_ctl_format("%s: on node%d, %.80s does not end", why, s->node, statement);
     struct ls_lab_wait w = {.verdict = verdict, .why = hangs};
 
     atomic_store(&s->repeats, false);
@@ -75,7 +76,6 @@ static void finish(struct ls_lab_session *s, unsigned error, enum ls_lab_verdict
     }
     while (!atomic_load(&s->done) && ls_lab_waits(s->lab, &w)) {
     }
-    free(hangs);
     if (!ls_lab_goes_on(s->lab)) {
         return;
     }
@@ -106,7 +106,7 @@ static const char *value_of(const struct ls_lab_session *s)
 
 const char *ls_lab_do(struct ls_lab_session *s, const char *fmt, ...)
 {
-    struct ls_ctl_buf text = {0};
+    LS_AUTO_BUF struct ls_ctl_buf text = {0};
     va_list args;
 
     va_start(args, fmt);
@@ -118,18 +118,17 @@ const char *ls_lab_do(struct ls_lab_session *s, const char *fmt, ...)
         prepare(s, at, size);
         at += size + (at[size] == '\n');
     }
-    ls_ctl_buf_free(&text);
     return value_of(s);
 }
 
 void ls_lab_await(struct ls_lab_session *s, const char *query)
 {
-    char *why = ls_ctl_format("cannot prepare the check: on node%d, %s gives 0", s->node, query);
+    LS_AUTO char *why =
+        ls_ctl_format("cannot prepare the check: on node%d, %s gives 0", s->node, query);
     struct ls_lab_wait w = {.verdict = LS_LAB_UNTESTED, .why = why};
 
     while (strcmp(ls_lab_do(s, "%s", query), "0") == 0 && ls_lab_waits(s->lab, &w)) {
     }
-    free(why);
 }
 
 int ls_lab_rows_with(struct ls_lab_session *s, const char *text)
@@ -137,10 +136,9 @@ int ls_lab_rows_with(struct ls_lab_session *s, const char *text)
     int count = 0;
 
     for (size_t i = 0; s->lab->verdict == LS_LAB_HOLDS && i < json_array_size(s->rows); i++) {
-        char *row = json_dumps(json_array_get(s->rows, i), 0);
+        LS_AUTO char *row = json_dumps(json_array_get(s->rows, i), 0);
 
         count += row != NULL && strstr(row, text) != NULL;
-        free(row);
     }
     return count;
 }
@@ -197,7 +195,7 @@ void ls_lab_close_sessions(struct ls_lab *l)
         ls_lab_kill_cluster(l);
     }
     while (l->sessions != NULL) {
-        struct ls_lab_session *s = l->sessions;
+        LS_AUTO struct ls_lab_session *s = l->sessions;
 
         l->sessions = s->next;
         atomic_store(&s->repeats, false);
@@ -207,7 +205,6 @@ void ls_lab_close_sessions(struct ls_lab *l)
         ls_ctl_node_free(s->sql);
         json_decref(s->rows);
         free(s->statement);
-        free(s);
     }
 }
 

@@ -94,7 +94,7 @@ static void report(struct run *r, const struct ls_lab_check *c)
     static const char *const words[] = {"holds", "fails", "untested"};
     static const enum ls_ctl_style styles[] = {LS_CTL_GOOD, LS_CTL_BAD, LS_CTL_WARN};
     const struct ls_lab *l = &r->lab;
-    char *missing = missing_for(r->missing, c->name);
+    LS_AUTO char *missing = missing_for(r->missing, c->name);
     enum ls_lab_verdict verdict = missing != NULL ? LS_LAB_FAILS : l->verdict;
 
     r->counts[verdict]++;
@@ -112,7 +112,6 @@ static void report(struct run *r, const struct ls_lab_check *c)
                                     words[l->verdict], "detail",
                                     ls_ctl_json_text(l->verdict != LS_LAB_HOLDS ? l->why : NULL),
                                     "missing", ls_ctl_json_text(missing)));
-    free(missing);
 }
 
 /* Sessions begin in the database d, so the control connection makes it. */

@@ -92,13 +92,11 @@ static bool is_host(const char *text)
 /* Printable UTF-8 that fits a common name. */
 static bool is_name(const char *text)
 {
-    struct ls_ctl_buf safe = {0};
+    LS_AUTO_BUF struct ls_ctl_buf safe = {0};
 
     ls_ctl_buf_safe(&safe, text, strlen(text));
-    bool valid =
-        safe.size > 0 && safe.size <= LS_X509_NAME_MAX && strcmp(ls_ctl_buf_text(&safe), text) == 0;
-    ls_ctl_buf_free(&safe);
-    return valid;
+    return safe.size > 0 && safe.size <= LS_X509_NAME_MAX &&
+           strcmp(ls_ctl_buf_text(&safe), text) == 0;
 }
 
 static enum ls_ctl_exit parse_node(const char *argument, struct node *n)
@@ -121,10 +119,9 @@ static enum ls_ctl_exit parse_node(const char *argument, struct node *n)
     for (const char *at = argument + size; *at != '\0'; at += size) {
         size = strcspn(++at, ",");
         bool bracketed = size > 2 && at[0] == '[' && at[size - 1] == ']';
-        char *host = ls_ctl_format("%.*s", (int)size - 2 * bracketed, at + bracketed);
+        LS_AUTO char *host = ls_ctl_format("%.*s", (int)size - 2 * bracketed, at + bracketed);
         bool valid = is_host(host);
         ls_ctl_buf_add(&n->hosts, "%s%s", n->hosts.size > 0 ? "," : "", host);
-        free(host);
         if (!valid) {
             return ls_ctl_fail(LS_CTL_USAGE,
                                "'%.*s' in '%s' is not a host name or an IP address without a port",
@@ -179,15 +176,15 @@ static enum ls_ctl_exit new_ca(struct batch *b)
                            "`lockstepctl tls issue`, or choose another --dir",
                            dir);
     }
-    char *name = ca_name != NULL ? ls_ctl_format("%s", ca_name)
-                                 : ls_ctl_format("Lockstep CA %08x", (unsigned)ls_os_random());
+    LS_AUTO char *name = ca_name != NULL
+                             ? ls_ctl_format("%s", ca_name)
+                             : ls_ctl_format("Lockstep CA %08x", (unsigned)ls_os_random());
     enum ls_rc rc = ls_x509_new_key(&b->ca_key, &err);
     if (rc == LS_OK) {
         rc = ls_x509_sign(
             &(struct ls_x509_request){.name = name, .hosts = "", .days = ca_days, .key = b->ca_key},
             &b->ca, &err);
     }
-    free(name);
     return rc == LS_OK ? LS_CTL_OK : ls_ctl_fail(LS_CTL_FAILED, "%s", err.text);
 }
 
@@ -221,14 +218,13 @@ static enum ls_ctl_exit read_ca(struct batch *b)
 /* For --renew. A missing or corrupt certificate only has no addresses to keep. */
 static void keep_hosts(struct node *n)
 {
-    char *old = ls_ctl_tls_read(n->dir, LS_TLS_CERT, NULL);
+    LS_AUTO char *old = ls_ctl_tls_read(n->dir, LS_TLS_CERT, NULL);
     struct ls_x509_info info;
 
     if (old != NULL && ls_x509_describe(old, &info, NULL) == LS_OK && info.hosts[0] != '\0') {
         ls_ctl_buf_free(&n->hosts);
         ls_ctl_buf_add(&n->hosts, "%s", info.hosts);
     }
-    free(old);
 }
 
 static enum ls_ctl_exit sign_node(const struct batch *b, struct node *n)
@@ -270,13 +266,11 @@ static enum ls_ctl_exit sign_node(const struct batch *b, struct node *n)
 static enum ls_rc put_file(const char *in, const char *name, const char *text, bool is_key,
                            struct ls_error *err)
 {
-    char *path = ls_ctl_format("%s/%s", in, name);
-    enum ls_rc rc = !is_key && ls_file_exists(path)
-                        ? ls_file_replace(path, text, strlen(text), err)
-                        : ls_secret_create(path, is_key ? 0600 : 0644, text, err);
+    LS_AUTO char *path = ls_ctl_format("%s/%s", in, name);
 
-    free(path);
-    return rc;
+    return !is_key && ls_file_exists(path)
+               ? ls_file_replace(path, text, strlen(text), err)
+               : ls_secret_create(path, is_key ? 0600 : 0644, text, err);
 }
 
 static enum ls_rc write_ca(const struct batch *b, struct ls_error *err)
@@ -316,7 +310,7 @@ static json_t *report_node(const struct node *n)
 
 static void say_next_steps(const char *provider_options)
 {
-    struct ls_ctl_buf target = {0};
+    LS_AUTO_BUF struct ls_ctl_buf target = {0};
 
     ls_ctl_buf_shell(&target, install_dir);
     ls_ctl_blank_line();
@@ -333,7 +327,6 @@ static void say_next_steps(const char *provider_options)
         ls_ctl_say(LS_CTL_PLAIN, "If the cluster runs without TLS, add socket.dynamic=yes for a "
                                  "first rolling restart, and remove it for a second.");
     }
-    ls_ctl_buf_free(&target);
 }
 
 static enum ls_ctl_exit write_all(const struct batch *b, bool with_ca)
@@ -357,15 +350,15 @@ static enum ls_ctl_exit write_all(const struct batch *b, bool with_ca)
         json_decref(nodes);
         return ls_ctl_fail(rc == LS_E_EXISTS ? LS_CTL_REFUSED : LS_CTL_FAILED, "%s", err.text);
     }
-    char *options = ls_ctl_format("socket.ssl_key=%s/" LS_TLS_KEY ";socket.ssl_cert=%s/" LS_TLS_CERT
-                                  ";socket.ssl_ca=%s/" LS_TLS_CA,
-                                  install_dir, install_dir, install_dir);
+    LS_AUTO char *options =
+        ls_ctl_format("socket.ssl_key=%s/" LS_TLS_KEY ";socket.ssl_cert=%s/" LS_TLS_CERT
+                      ";socket.ssl_ca=%s/" LS_TLS_CA,
+                      install_dir, install_dir, install_dir);
     if (b->count > 0) {
         say_next_steps(options);
     }
     ls_ctl_print_json(json_pack("{s:o,s:o,s:o}", "dir", ls_ctl_json_text(dir), "nodes", nodes,
                                 "provider_options", ls_ctl_json_text(options)));
-    free(options);
     return LS_CTL_OK;
 }
 

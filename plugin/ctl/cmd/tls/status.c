@@ -12,7 +12,6 @@
 #include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 static const char *dir;
@@ -84,9 +83,9 @@ static enum ls_ctl_exit print(json_t *rows, const char *list, const char *headin
 
 static void check_key(json_t *row, const char *in, const char *name, const char *cert)
 {
-    char *path = ls_ctl_format("%s/%s", in, name);
+    LS_AUTO char *path = ls_ctl_format("%s/%s", in, name);
     struct ls_error err;
-    char *key = ls_ctl_tls_read(NULL, path, &err);
+    LS_AUTO char *key = ls_ctl_tls_read(NULL, path, &err);
     enum ls_rc rc =
         key == NULL ? err.code : (cert != NULL ? ls_x509_check_key(cert, key, &err) : 0);
 
@@ -95,8 +94,6 @@ static void check_key(json_t *row, const char *in, const char *name, const char 
     } else if (ls_file_is_public(path)) {
         set_problem(row, "every user can read the key. Run chmod o= on it");
     }
-    free(key);
-    free(path);
 }
 
 /* A node's certificate, or the CA's. That file may also hold other CAs, so its key is not matched.
@@ -104,11 +101,10 @@ static void check_key(json_t *row, const char *in, const char *name, const char 
 static void check_certificate(json_t *rows, const char *in, bool is_ca)
 {
     json_t *row = add_row(rows);
-    char *path = ls_ctl_format("%s/%s", in, is_ca ? LS_TLS_CA : LS_TLS_CERT);
+    LS_AUTO char *path = ls_ctl_format("%s/%s", in, is_ca ? LS_TLS_CA : LS_TLS_CERT);
     struct ls_x509_info info;
     struct ls_error err;
-    char *cert = ls_ctl_tls_read(NULL, path, &err);
-    char *ca = NULL;
+    LS_AUTO char *cert = ls_ctl_tls_read(NULL, path, &err), *ca = NULL;
 
     json_object_set_new(row, "file", ls_ctl_json_text(path));
     if (cert == NULL || ls_x509_describe(cert, &info, &err) != LS_OK) {
@@ -127,9 +123,6 @@ static void check_certificate(json_t *rows, const char *in, bool is_ca)
         json_object_set_new(row, "expires", json_integer(info.not_after_s));
         set_days(row, ls_ctl_tls_days_until(info.not_after_s));
     }
-    free(cert);
-    free(ca);
-    free(path);
 }
 
 static void check_node_dir(json_t *rows, const char *in)
@@ -153,11 +146,10 @@ static enum ls_ctl_exit check_files(void)
     }
     check_node_dir(rows, dir);
     for (size_t i = 0; i < list.count; i++) {
-        char *below = ls_ctl_format("%s/%s", dir, list.names[i]);
+        LS_AUTO char *below = ls_ctl_format("%s/%s", dir, list.names[i]);
         if (list.names[i][0] != '.') {
             check_node_dir(rows, below);
         }
-        free(below);
     }
     ls_file_list_free(&list);
     if (json_array_size(rows) == 0) {
@@ -198,7 +190,8 @@ static void check_node(json_t *row, const struct ls_ctl_node *n)
 /* An expired certificate may be why a node is missing. */
 static void add_absent(json_t *rows, const struct ls_ctl_cluster *c)
 {
-    json_t *absent = ls_ctl_absent(c, true), *node;
+    json_auto_t *absent = ls_ctl_absent(c, true);
+    json_t *node;
     size_t i;
 
     json_array_foreach(absent, i, node)
@@ -210,7 +203,6 @@ static void add_absent(json_t *rows, const struct ls_ctl_cluster *c)
         json_object_set_new(row, "tls", json_string("unknown"));
         set_problem(row, ls_ctl_json_get(node, "problem"));
     }
-    json_decref(absent);
 }
 
 /* It takes no SQL and has no login for the other nodes, so it shows itself alone. */

@@ -166,7 +166,7 @@ static void check_lost_keys(struct ls_undo_plan *p, const struct ls_schema *sche
 enum ls_rc ls_undo_check_cascades(struct ls_undo_plan *p, struct ls_schema *schema,
                                   struct ls_error *err)
 {
-    json_t *keys = ls_ctl_rows(schema->node, CASCADES);
+    json_auto_t *keys = ls_ctl_rows(schema->node, CASCADES);
 
     if (keys == NULL) {
         return ls_error_set(err, LS_E_IO, "cannot read the foreign keys: %.300s",
@@ -177,7 +177,6 @@ enum ls_rc ls_undo_check_cascades(struct ls_undo_plan *p, struct ls_schema *sche
         end = first + (size_t)ls_ctl_json_number(json_array_get(keys, first), "size", 1);
         check_key(p, schema, keys, first, end);
     }
-    json_decref(keys);
     check_lost_keys(p, schema);
     return rc;
 }

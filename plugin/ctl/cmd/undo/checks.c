@@ -5,7 +5,6 @@
 #include "plugin/ctl/cmd/undo/scope.h"
 
 #include <inttypes.h>
-#include <stdlib.h>
 #include <strings.h>
 
 /* These settings govern the BINLOG statement too. */
@@ -78,7 +77,7 @@ static bool lacks_zoned_value(const struct ls_undo_table *t)
  * CREATE TABLE has each on one line. */
 static json_t *read_checks(const struct ls_undo_table *t, struct ls_ctl_node *n)
 {
-    json_t *rows = ls_ctl_rows(n, "SHOW CREATE TABLE `%s`.`%s`", t->db, t->name);
+    json_auto_t *rows = ls_ctl_rows(n, "SHOW CREATE TABLE `%s`.`%s`", t->db, t->name);
     json_t *checks = rows != NULL ? json_array() : NULL;
     const char *line = ls_ctl_json_get(json_array_get(rows, 0), "Create Table");
 
@@ -91,21 +90,19 @@ static json_t *read_checks(const struct ls_undo_table *t, struct ls_ctl_node *n)
         }
         line += sql.size;
     }
-    json_decref(rows);
     return checks;
 }
 
 static enum ls_rc prepare_table(struct ls_undo_plan *p, struct ls_undo_table *t,
                                 struct ls_ctl_node *n, struct ls_error *err)
 {
-    json_t *checks = read_checks(t, n);
+    json_auto_t *checks = read_checks(t, n);
 
     if (checks == NULL) {
         return ls_error_set(err, LS_E_IO, "cannot read the definition of %s.%s: %.200s", t->db,
                             t->name, n->error);
     }
     ls_undo_scope_prepare(t, checks);
-    json_decref(checks);
     if (!t->has[LS_UNDO_KEY]) {
         ls_undo_warn(
             p,
@@ -129,7 +126,7 @@ static enum ls_rc check_table(struct ls_undo_plan *p, struct ls_undo_table *t,
     if (columns == NULL) {
         return err->code;
     }
-    char *kind =
+    LS_AUTO char *kind =
         ls_ctl_value(n,
                      "SELECT CONCAT(TABLE_TYPE, ' in ', ENGINE) FROM"
                      " information_schema.TABLES WHERE TABLE_SCHEMA = '%s' AND TABLE_NAME = '%s'",
@@ -156,7 +153,6 @@ static enum ls_rc check_table(struct ls_undo_plan *p, struct ls_undo_table *t,
     } else if (json_array_size(columns) > t->column_count) { /* a hash index has a hidden one */
         ls_undo_refuse(p, "%s.%s has other columns on %s than in the log", t->db, t->name, n->name);
     }
-    free(kind);
     return t->taken && !ls_undo_is_refused(p) ? prepare_table(p, t, n, err) : LS_OK;
 }
 

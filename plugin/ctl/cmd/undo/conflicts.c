@@ -5,8 +5,6 @@
 #include "plugin/ctl/os/folder.h"
 #include "wsrep/os/file.h"
 
-#include <stdlib.h>
-
 #define ROWS_NAMED 10
 #define NAME_BYTES 300
 
@@ -20,7 +18,7 @@ enum ls_rc ls_undo_conflicts_open(struct ls_undo_plan *p, struct ls_error *err)
 static void name_row(struct ls_undo_plan *p, const struct ls_undo_conflict *c)
 {
     const struct ls_undo_table *t = c->table;
-    struct ls_ctl_buf key = {0};
+    LS_AUTO_BUF struct ls_ctl_buf key = {0};
     const json_t *column;
     size_t i;
 
@@ -34,7 +32,6 @@ static void name_row(struct ls_undo_plan *p, const struct ls_undo_conflict *c)
     }
     ls_undo_refuse(p, "The row of %s.%s with %.*s%s %s", t->db, t->name, NAME_BYTES,
                    ls_ctl_buf_text(&key), key.size > NAME_BYTES ? "..." : "", c->reason);
-    ls_ctl_buf_free(&key);
 }
 
 static int add_to_line(const char *bytes, size_t size, void *line)
@@ -46,9 +43,9 @@ static int add_to_line(const char *bytes, size_t size, void *line)
 static enum ls_rc list_row(struct ls_undo_conflicts *list, const struct ls_undo_conflict *c,
                            struct ls_error *err)
 {
-    json_t *row =
+    json_auto_t *row =
         ls_describe_row(c->seqno, c->kind, c->map, c->before, c->after, c->table->columns);
-    struct ls_ctl_buf line = {0};
+    LS_AUTO_BUF struct ls_ctl_buf line = {0};
 
     json_object_set_new(row, "reason", ls_ctl_json_text(c->reason));
     bool made = json_dump_callback(row, add_to_line, &line, 0) == 0;
@@ -57,8 +54,6 @@ static enum ls_rc list_row(struct ls_undo_conflicts *list, const struct ls_undo_
         made ? ls_file_write_at(list->fd, line.text, line.size, list->size, list->path, err)
              : ls_error_set(err, LS_E_NOMEM, "no memory for a row");
     list->size += line.size;
-    ls_ctl_buf_free(&line);
-    json_decref(row);
     return rc;
 }
 

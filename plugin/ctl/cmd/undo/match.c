@@ -12,7 +12,7 @@ static void compare_bytes(struct ls_ctl_buf *b, const struct ls_column *type, st
 {
     const char *name = ls_ctl_json_get(column, "name"),
                *charset = ls_ctl_json_get(column, "charset");
-    struct ls_ctl_buf bytes = {0};
+    LS_AUTO_BUF struct ls_ctl_buf bytes = {0};
 
     ls_describe_bytes(&bytes, type, v, column);
     if (exact && bytes.size >= DIGEST_FROM_BYTES) {
@@ -28,7 +28,6 @@ static void compare_bytes(struct ls_ctl_buf *b, const struct ls_column *type, st
         }
         ls_ctl_buf_hex(b, bytes.text, bytes.size);
     }
-    ls_ctl_buf_free(&bytes);
 }
 
 /* exact: byte for byte. Otherwise as the index compares, and so that it can be used. */

@@ -21,15 +21,13 @@ struct reading {
 
 static LS_CTL_PRINTF(2, 0) void add_once(json_t *list, const char *fmt, va_list args)
 {
-    struct ls_ctl_buf text = {0};
+    LS_AUTO_BUF struct ls_ctl_buf text = {0};
 
     ls_ctl_buf_vadd(&text, fmt, args);
-    json_t *line = ls_ctl_json_text(text.text);
+    json_auto_t *line = ls_ctl_json_text(text.text);
     if (!json_equal(line, json_array_get(list, json_array_size(list) - 1))) {
         json_array_append(list, line);
     }
-    json_decref(line);
-    ls_ctl_buf_free(&text);
 }
 
 void ls_undo_refuse(struct ls_undo_plan *p, const char *fmt, ...)
@@ -87,8 +85,8 @@ static struct ls_undo_table *note_table(struct reading *r, const struct ls_table
 
 static bool count_rows(struct ls_undo_table *t, const struct ls_change *c)
 {
-    struct ls_value *old = ls_ctl_alloc(2 * c->map->count * sizeof(*old)),
-                    *new = old + c->map->count;
+    LS_AUTO struct ls_value *old = ls_ctl_alloc(2 * c->map->count * sizeof(*old));
+    struct ls_value *new = old + c->map->count;
     struct ls_rows rows = c->rows;
     bool valid = true, update = rows.kind == LS_ROW_UPDATE;
 
@@ -100,7 +98,6 @@ static bool count_rows(struct ls_undo_table *t, const struct ls_change *c)
         }
         t->rows[rows.kind]++;
     }
-    free(old);
     return valid;
 }
 
@@ -176,14 +173,13 @@ static enum ls_rc take_change(void *ctx, const struct ls_change *c, struct ls_er
     struct ls_piece names[2];
 
     if (c->event.type == LS_EVENT_QUERY && ls_tables_are_named(r->plan->patterns, &sql)) {
-        struct ls_ctl_buf text = {0};
+        LS_AUTO_BUF struct ls_ctl_buf text = {0};
 
         ls_words_add_excerpt(&text, &sql, EXCERPT_BYTES);
         ls_undo_refuse(r->plan,
                        "Seqno %" PRId64 " is a statement whose rows are not in the log: %s. Get "
                        "the data from a backup with 'lockstepctl restore DIR --before %" PRId64 "'",
                        r->transaction->seqno, text.text, r->transaction->seqno);
-        ls_ctl_buf_free(&text);
     }
     if (c->event.type == LS_EVENT_ANNOTATE && !r->takes) {
         r->statement.size = 0;

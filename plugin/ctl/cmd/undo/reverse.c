@@ -116,17 +116,17 @@ static size_t count_matches(struct reversal *r, struct ls_ctl_node *n, const cha
                             const char *guard)
 {
     bool keyed = r->table->has[LS_UNDO_KEY];
-    char *found = ls_ctl_value(n,
-                               "SET STATEMENT time_zone = '+00:00' FOR SELECT %s FROM `%s`.`%s` "
-                               "parent WHERE (0%s)%s LIMIT 1%s",
-                               keyed ? "COUNT(*)" : "1", r->table->db, r->table->name, where, guard,
-                               n == r->node ? " FOR UPDATE" : "");
+    LS_AUTO char *found =
+        ls_ctl_value(n,
+                     "SET STATEMENT time_zone = '+00:00' FOR SELECT %s FROM `%s`.`%s` "
+                     "parent WHERE (0%s)%s LIMIT 1%s",
+                     keyed ? "COUNT(*)" : "1", r->table->db, r->table->name, where, guard,
+                     n == r->node ? " FOR UPDATE" : "");
     size_t count = found != NULL ? strtoull(found, NULL, 10) : 0;
 
     if (found == NULL && (keyed || n->error_number != 0)) {
         refuse_for_error(r, n);
     }
-    free(found);
     return count;
 }
 
@@ -296,7 +296,7 @@ static void settle_row(struct reversal *r, const struct row *row, enum outcome o
     if (outcome == REVERSED || r->stopped) {
         return;
     }
-    char *rejected = ls_ctl_format("cannot be taken back: %s", r->node->error);
+    LS_AUTO char *rejected = ls_ctl_format("cannot be taken back: %s", r->node->error);
     const char *reasons[] = {
         [CHANGED] = r->rows.kind == LS_ROW_DELETE ? "exists again" : "was changed or deleted since",
         [REFERRED_TO] = "has child rows, which a foreign key would delete or change",
@@ -308,7 +308,6 @@ static void settle_row(struct reversal *r, const struct row *row, enum outcome o
     json_object_set_new(r->left, row_name(r, r->before).text, json_null());
     json_object_set_new(r->left, row_name(r, r->after).text, json_null());
     r->stopped = !ls_undo_conflicts_add(r->plan, &c);
-    free(rejected);
 }
 
 /* Last first. A batch that fails is halved, down to the row that is in the way. */
@@ -343,7 +342,7 @@ static struct ls_piece next_image(struct ls_rows *rows, const struct ls_table_ma
 static size_t reverse_record(struct reversal *r, const struct ls_ctl_buf *record)
 {
     struct ls_reader in = ls_reader_init(record->text, record->size);
-    struct row *rows = NULL;
+    LS_AUTO struct row *rows = NULL;
     size_t count = 0;
 
     r->seqno = ls_get_i64(&in);
@@ -361,15 +360,14 @@ static size_t reverse_record(struct reversal *r, const struct ls_ctl_buf *record
             rest.kind == LS_ROW_UPDATE ? next_image(&rest, &r->map, 1) : rows[count].before;
     }
     reverse_rows(r, rows, count);
-    free(rows);
     return count;
 }
 
 enum ls_rc ls_undo_reverse(struct ls_undo_plan *p, struct ls_ctl_node *n,
                            struct ls_ctl_node *reader, struct ls_error *err)
 {
-    struct reversal *r = ls_ctl_alloc(sizeof(*r));
-    struct ls_ctl_buf record = {0};
+    LS_AUTO struct reversal *r = ls_ctl_alloc(sizeof(*r));
+    LS_AUTO_BUF struct ls_ctl_buf record = {0};
     int64_t done = 0, total = 0;
     enum ls_rc rc = LS_OK;
 
@@ -395,8 +393,6 @@ enum ls_rc ls_undo_reverse(struct ls_undo_plan *p, struct ls_ctl_node *n,
         ls_undo_refuse(p, "To undo the other rows, add --skip-conflicts FILE. It leaves the rows "
                           "that conflict as they are, and lists them all in FILE");
     }
-    ls_ctl_buf_free(&record);
     json_decref(r->left);
-    free(r);
     return ls_ctl_interrupted() ? ls_error_set(err, LS_E_INTERRUPTED, "interrupted") : rc;
 }

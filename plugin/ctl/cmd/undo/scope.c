@@ -1,8 +1,6 @@
 /* See scope.h. */
 #include "plugin/ctl/cmd/undo/scope.h"
 
-#include <stdlib.h>
-
 static void add_tie(struct ls_undo_table *t, const json_t *source, size_t result)
 {
     const char *text = ls_ctl_json_get(source, "expression");
@@ -42,7 +40,7 @@ void ls_undo_scope_prepare(struct ls_undo_table *t, const json_t *checks)
  * expressions whose result can change, and one backwards finds all that they read. */
 static void add_tied(const struct ls_undo_table *t, bool *scope)
 {
-    bool *affected = ls_ctl_alloc(t->tie_count * sizeof(*affected));
+    LS_AUTO bool *affected = ls_ctl_alloc(t->tie_count * sizeof(*affected));
 
     for (size_t k = 0; k < t->tie_count; k++) {
         for (size_t i = 0; i < t->column_count; i++) {
@@ -59,7 +57,6 @@ static void add_tied(const struct ls_undo_table *t, bool *scope)
             scope[i] |= t->ties[k].inputs[i];
         }
     }
-    free(affected);
 }
 
 void ls_undo_scope(const struct ls_undo_table *t, const struct ls_value *before,

@@ -25,10 +25,9 @@ enum ls_rc ls_spool_open(struct ls_spool *s, struct ls_error *err)
     if (rc != LS_OK) {
         return rc;
     }
-    char *path = ls_ctl_format("%s/rows", dir);
+    LS_AUTO char *path = ls_ctl_format("%s/rows", dir);
     rc = ls_folder_create_file(path, &s->fd, err);
     (void)ls_folder_remove(dir, false, NULL);
-    free(path);
     free(dir);
     ls_cipher_random(key, sizeof(key));
     if (rc == LS_OK && (s->cipher = ls_cipher_create(key)) == NULL) {
