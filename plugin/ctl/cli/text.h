@@ -6,6 +6,7 @@
 
 #include <jansson.h>
 #include <stdarg.h>
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -49,6 +50,7 @@ size_t ls_ctl_text_width(const char *text);
 json_t *ls_ctl_json_text(const char *text);
 /* A member of an object; "" if it is missing or no string. */
 const char *ls_ctl_json_get(const json_t *object, const char *key);
+bool ls_ctl_json_is(const json_t *object, const char *key, const char *value);
 /* A member that is a number or a string of digits; otherwise the fallback. */
 int64_t ls_ctl_json_number(const json_t *object, const char *key, int64_t fallback);
 

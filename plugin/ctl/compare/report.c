@@ -198,7 +198,7 @@ void ls_verify_report_rows(struct ls_verify *v, const struct ls_verify_range *r)
 
     for (size_t i = 0; i < r->table->key_count; i++) {
         json_array_append_new(key_columns,
-                              ls_ctl_json_text(r->table->columns[r->table->key[i]].name));
+                              ls_ctl_json_text(r->table->columns.at[r->table->key[i]].name));
     }
     ls_ctl_chunk_where(&where, r->table, r->after, r->through);
     json_object_update_new(

@@ -41,8 +41,8 @@ static void add_select(struct ls_ctl_buf *sql, const struct ls_ctl_layout *t,
     ls_ctl_buf_add(sql, "SELECT SQL_NO_CACHE ");
     ls_repair_add_hash(sql, t);
     ls_ctl_buf_add(sql, ", 0");
-    for (size_t i = 0; i < t->column_count; i++) {
-        ls_ctl_buf_sql(sql, " + IFNULL(OCTET_LENGTH(`%s`), 0)", t->columns[i].name);
+    for (size_t i = 0; i < t->columns.count; i++) {
+        ls_ctl_buf_sql(sql, " + IFNULL(OCTET_LENGTH(`%s`), 0)", t->columns.at[i].name);
     }
     ls_ctl_buf_add(sql, "%s", t->key_count > 0 ? ", " : "");
     ls_ctl_key_select(sql, t);

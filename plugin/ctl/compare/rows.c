@@ -14,6 +14,7 @@
 #include "plugin/ctl/compare/definitions.h"
 #include "plugin/ctl/compare/report.h"
 #include "plugin/ctl/compare/waiters.h"
+#include "plugin/ctl/schema/foreign_keys.h"
 #include "wsrep/os/clock.h"
 
 #include <mysqld_error.h>
@@ -158,11 +159,11 @@ static bool read_columns(struct ls_verify_peer *p, void *ctx)
     LS_AUTO_BUF struct ls_ctl_buf sql = {0};
 
     ls_ctl_buf_add(&sql, "SELECT 0");
-    for (size_t i = 0; i < r->layout->column_count; i++) {
-        if (r->layout->columns[i].stored) {
+    for (size_t i = 0; i < r->layout->columns.count; i++) {
+        if (r->layout->columns.at[i].stored) {
             ls_ctl_buf_add(&sql, ", MD5(");
-            ls_ctl_column_image(&sql, &r->layout->columns[i]);
-            ls_ctl_buf_sql(&sql, ") AS `%s`", r->layout->columns[i].name);
+            ls_ctl_column_image(&sql, &r->layout->columns.at[i]);
+            ls_ctl_buf_sql(&sql, ") AS `%s`", r->layout->columns.at[i].name);
         }
     }
     ls_ctl_buf_add(&sql, " FROM ");
@@ -178,8 +179,8 @@ static json_t *differing_columns(const struct walk *w)
 {
     json_t *names = json_array();
 
-    for (size_t c = 0; c < w->layout.column_count; c++) {
-        const char *name = w->layout.columns[c].name;
+    for (size_t c = 0; c < w->layout.columns.count; c++) {
+        const char *name = w->layout.columns.at[c].name;
         const char *first = ls_ctl_json_get(json_array_get(w->v->peers[0].found, 0), name);
         for (size_t i = 1; i < w->v->count; i++) {
             if (strcmp(first, ls_ctl_json_get(json_array_get(w->v->peers[i].found, 0), name)) !=
@@ -361,8 +362,8 @@ static void leave_out_local_columns(struct ls_ctl_layout *t)
     bool has_grants = strcmp(t->db, "mysql") == 0 && len > strlen("_priv") &&
                       strcmp(t->name + len - strlen("_priv"), "_priv") == 0;
 
-    for (size_t i = 0; has_grants && i < t->column_count; i++) {
-        struct ls_ctl_column *c = &t->columns[i];
+    for (size_t i = 0; has_grants && i < t->columns.count; i++) {
+        struct ls_table_column *c = &t->columns.at[i];
         if (strcmp(c->name, "Grantor") == 0 || strcmp(c->name, "Timestamp") == 0) {
             c->stored = false;
         } else if (strcmp(t->name, "global_priv") == 0 && strcmp(c->name, "Priv") == 0) {
@@ -381,15 +382,14 @@ bool ls_verify_layout(struct ls_ctl_node *n, const json_t *table, struct ls_ctl_
         return read;
     }
     /* Each node runs a cascade for itself, and dates the versions that it makes. */
-    json_auto_t *cascades =
-        ls_ctl_rows(n,
-                    "SELECT 1 FROM information_schema.REFERENTIAL_CONSTRAINTS WHERE "
-                    "CONSTRAINT_SCHEMA = '%s' AND TABLE_NAME = '%s' AND "
-                    "CONCAT(UPDATE_RULE, DELETE_RULE) REGEXP 'CASCADE|SET'",
-                    t->db, t->name);
-    ls_ctl_layout_add_history(t, json_array_size(cascades) == 0);
-    read = cascades != NULL;
-    return read;
+    json_auto_t *keys = ls_foreign_keys_of(n, t->db, t->name);
+    bool cascades = false;
+
+    for (size_t i = 0; i < json_array_size(keys); i++) {
+        cascades |= ls_ctl_json_number(json_array_get(keys, i), "rule", 0) != 0;
+    }
+    ls_ctl_layout_add_history(t, !cascades);
+    return keys != NULL;
 }
 
 /* Between two chunks. */
@@ -410,8 +410,8 @@ static bool same_key(const struct ls_ctl_layout *a, const struct ls_ctl_layout *
     bool same = a->key_count == b->key_count;
 
     for (size_t i = 0; same && i < a->key_count; i++) {
-        const struct ls_ctl_column *x = &a->columns[a->key[i]];
-        const struct ls_ctl_column *y = &b->columns[b->key[i]];
+        const struct ls_table_column *x = &a->columns.at[a->key[i]];
+        const struct ls_table_column *y = &b->columns.at[b->key[i]];
         same = strcmp(x->name, y->name) == 0 && strcmp(x->type, y->type) == 0 &&
                strcmp(x->charset, y->charset) == 0;
     }
@@ -477,7 +477,7 @@ static bool walk_table(struct walk *w, struct ls_ctl_bound *after, int *tries)
  * its definitions were compared. */
 static bool was_dropped(const struct walk *w)
 {
-    return w->layout.column_count == 0 &&
+    return w->layout.columns.count == 0 &&
            (w->v->error_number == ER_NO_SUCH_TABLE || w->v->error_number == ER_BAD_DB_ERROR);
 }
 

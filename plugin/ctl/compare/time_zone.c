@@ -23,7 +23,7 @@ static bool all_have_zone(const struct ls_verify *v, const char *zone)
     return true;
 }
 
-static bool is_timestamp(const struct ls_ctl_column *c)
+static bool is_timestamp(const struct ls_table_column *c)
 {
     return strcmp(c->type, "timestamp") == 0;
 }
@@ -32,7 +32,8 @@ static bool may_depend_on_zone(const struct ls_ctl_layout *t, const char *defini
 {
     bool generates = false, has_time = t->row_end != NULL || strstr(definition, "unix") != NULL;
 
-    for (const struct ls_ctl_column *c = t->columns; c < t->columns + t->column_count; c++) {
+    for (const struct ls_table_column *c = t->columns.at; c < t->columns.at + t->columns.count;
+         c++) {
         generates = generates || (c->generated && !c->starts_period && !c->ends_period);
         has_time = has_time || is_timestamp(c);
     }
@@ -45,7 +46,7 @@ static bool has_zoneless_ids(const struct ls_ctl_layout *t)
     bool zoneless = ls_repair_has_key(t);
 
     for (size_t i = 0; i < t->key_count; i++) {
-        zoneless = zoneless && !is_timestamp(&t->columns[t->key[i]]);
+        zoneless = zoneless && !is_timestamp(&t->columns.at[t->key[i]]);
     }
     return zoneless;
 }
@@ -55,7 +56,8 @@ static char *check_virtual_indexes(const struct ls_ctl_layout *t, const json_t *
     for (size_t i = 0; i < json_array_size(parts); i++) {
         const char *name = ls_ctl_json_get(json_array_get(parts, i), "Column_name");
 
-        for (const struct ls_ctl_column *c = t->columns; c < t->columns + t->column_count; c++) {
+        for (const struct ls_table_column *c = t->columns.at; c < t->columns.at + t->columns.count;
+             c++) {
             if (!c->stored && !c->starts_period && !c->ends_period && strcmp(c->name, name) == 0) {
                 return ls_ctl_format(
                     "the index on its virtual column %s may depend on the time zone", name);
@@ -76,7 +78,7 @@ char *ls_repair_zone_choose(const struct ls_verify *v, struct ls_ctl_layout *t,
         return check_virtual_indexes(t, parts);
     }
     *out = (struct ls_repair_zone){.is_local = true, .compared = json_array()};
-    for (struct ls_ctl_column *c = t->columns; c < t->columns + t->column_count; c++) {
+    for (struct ls_table_column *c = t->columns.at; c < t->columns.at + t->columns.count; c++) {
         LS_AUTO_BUF struct ls_ctl_buf sql = {0};
 
         if (is_timestamp(c)) {

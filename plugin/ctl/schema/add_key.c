@@ -3,8 +3,8 @@
 
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/privileges.h"
+#include "plugin/ctl/schema/columns.h"
 #include "plugin/ctl/schema/sql_words.h"
-#include "plugin/ctl/schema/table.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -17,30 +17,26 @@
 
 struct keyless {
     char db[LS_TABLE_NAME_SIZE], name[LS_TABLE_NAME_SIZE];
-    json_t *columns, *clauses, *answer;
+    struct ls_columns columns;
+    json_t *clauses, *answer;
     const json_t *facts; /* kind, partitioning */
 };
 
-static bool has(const json_t *row, const char *key, const char *value)
+static const struct ls_table_column *find_column(const struct keyless *t, const char *name)
 {
-    return strcasecmp(ls_ctl_json_get(row, key), value) == 0;
-}
-
-static const json_t *find_column(const struct keyless *t, const char *key, const char *value)
-{
-    for (size_t i = 0; i < json_array_size(t->columns); i++) {
-        if (has(json_array_get(t->columns, i), key, value)) {
-            return json_array_get(t->columns, i);
+    for (size_t i = 0; i < t->columns.count; i++) {
+        if (strcasecmp(t->columns.at[i].name, name) == 0) {
+            return &t->columns.at[i];
         }
     }
     return NULL;
 }
 
-static bool partitions_by(const struct keyless *t, const json_t *column)
+static bool partitions_by(const struct keyless *t, const struct ls_table_column *column)
 {
     LS_AUTO_BUF struct ls_ctl_buf quoted = {0};
 
-    ls_ctl_buf_sql(&quoted, "`%s`", ls_ctl_json_get(column, "name"));
+    ls_ctl_buf_sql(&quoted, "`%s`", column->name);
     return strcasestr(ls_ctl_json_get(t->facts, "partitioning"), quoted.text) != NULL;
 }
 
@@ -57,15 +53,15 @@ static LS_CTL_PRINTF(2, 3) void add_alter(struct keyless *t, const char *fmt, ..
 
 /* The text of a FLOAT is rounded and hides the sign of a zero, that of a TIMESTAMP repeats when
  * daylight saving time ends, and two values of an ENUM can have one name. */
-static void add_exact_value(struct ls_ctl_buf *b, const json_t *column)
+static void add_exact_value(struct ls_ctl_buf *b, const struct ls_table_column *column)
 {
-    const char *name = ls_ctl_json_get(column, "name");
+    const char *name = column->name;
 
-    if (has(column, "type", "float") || has(column, "type", "double")) {
+    if (strcmp(column->type, "float") == 0 || strcmp(column->type, "double") == 0) {
         ls_ctl_buf_sql(b, "CONCAT(CAST(`%s` AS DOUBLE), ATAN2(`%s`, -1) < 0)", name, name);
-    } else if (has(column, "type", "timestamp")) {
+    } else if (strcmp(column->type, "timestamp") == 0) {
         ls_ctl_buf_sql(b, "CONCAT_WS('/', UNIX_TIMESTAMP(`%s`), `%s` <=> NULL)", name, name);
-    } else if (has(column, "type", "enum") || has(column, "type", "set")) {
+    } else if (strcmp(column->type, "enum") == 0 || strcmp(column->type, "set") == 0) {
         ls_ctl_buf_sql(b, "CAST(`%s` AS UNSIGNED)", name);
     } else {
         ls_ctl_buf_sql(b, "`%s`", name);
@@ -75,19 +71,18 @@ static void add_exact_value(struct ls_ctl_buf *b, const json_t *column)
 static void add_numbering(struct keyless *t, const char *id)
 {
     LS_AUTO_BUF struct ls_ctl_buf values = {0};
-    const json_t *column;
+    const struct ls_table_column *column;
     size_t i;
 
-    json_array_foreach(t->columns, i, column)
-    {
-        if (!ls_schema_is_generated(column)) {
+    for (i = 0; (column = ls_column_at(&t->columns, i)) != NULL; i++) {
+        if (!column->generated) {
             ls_ctl_buf_add(&values, ", IFNULL(SHA2(");
             add_exact_value(&values, column);
             ls_ctl_buf_add(&values, ", 256), '-')");
         }
     }
-    column = find_column(t, "name", DIGEST);
-    if (column != NULL && ls_schema_is_generated(column)) { /* of an interrupted run */
+    column = find_column(t, DIGEST);
+    if (column != NULL && column->generated) { /* of an interrupted run */
         add_alter(t, "DROP COLUMN " DIGEST);
     }
     add_alter(t,
@@ -102,19 +97,21 @@ static void add_numbering(struct keyless *t, const char *id)
 
 static void add_statements(struct keyless *t, const char *id)
 {
-    const json_t *counter = find_column(t, "counts", "1"), *column;
+    const struct ls_table_column *counter = NULL, *column;
     LS_AUTO_BUF struct ls_ctl_buf key = {0};
     size_t i;
 
+    for (i = 0; (column = ls_column_at(&t->columns, i)) != NULL; i++) {
+        counter = column->counter ? column : counter;
+    }
     t->clauses = json_array();
     if (counter == NULL) {
         add_numbering(t, id);
     }
-    ls_ctl_buf_sql(&key, "`%s`", counter != NULL ? ls_ctl_json_get(counter, "name") : id);
-    json_array_foreach(t->columns, i, column)
-    {
+    ls_ctl_buf_sql(&key, "`%s`", counter != NULL ? counter->name : id);
+    for (i = 0; (column = ls_column_at(&t->columns, i)) != NULL; i++) {
         if (column != counter && partitions_by(t, column)) {
-            ls_ctl_buf_sql(&key, ", `%s`", ls_ctl_json_get(column, "name"));
+            ls_ctl_buf_sql(&key, ", `%s`", column->name);
         }
     }
     add_alter(t, "ADD PRIMARY KEY (%s), DROP KEY IF EXISTS " INDEX, key.text);
@@ -123,29 +120,30 @@ static void add_statements(struct keyless *t, const char *id)
 /* Why the table cannot get a key in this way, for free(); NULL if it can. */
 static char *find_obstacle(const struct keyless *t)
 {
-    const json_t *column;
+    const struct ls_table_column *column;
     size_t i;
 
-    if (find_column(t, "in_key", "PRI") != NULL) {
-        return ls_ctl_format("%s.%s has a key already", t->db, t->name);
+    for (i = 0; i < t->columns.count; i++) {
+        if (t->columns.at[i].in_key) {
+            return ls_ctl_format("%s.%s has a key already", t->db, t->name);
+        }
     }
-    if (has(t->facts, "kind", "SYSTEM VERSIONED in InnoDB")) {
+    if (ls_ctl_json_is(t->facts, "kind", "SYSTEM VERSIONED in InnoDB")) {
         return ls_ctl_format(
             "%s.%s is system-versioned, and its history cannot be numbered alike on "
             "all nodes. Make existing columns the key: SET STATEMENT "
             "system_versioning_alter_history=KEEP FOR ALTER TABLE ... ADD PRIMARY KEY",
             t->db, t->name);
     }
-    if (!has(t->facts, "kind", "BASE TABLE in InnoDB")) {
+    if (!ls_ctl_json_is(t->facts, "kind", "BASE TABLE in InnoDB")) {
         return ls_ctl_format("%s.%s is no InnoDB table, but %s", t->db, t->name,
                              ls_ctl_json_get(t->facts, "kind"));
     }
-    json_array_foreach(t->columns, i, column)
-    {
-        if (partitions_by(t, column) && has(column, "nullable", "YES")) {
+    for (i = 0; (column = ls_column_at(&t->columns, i)) != NULL; i++) {
+        if (partitions_by(t, column) && column->nullable) {
             return ls_ctl_format("The key of %s.%s must include %s, by which the table is "
                                  "partitioned. Make that a plain NOT NULL column first",
-                                 t->db, t->name, ls_ctl_json_get(column, "name"));
+                                 t->db, t->name, column->name);
         }
     }
     return NULL;
@@ -153,14 +151,7 @@ static char *find_obstacle(const struct keyless *t)
 
 static bool read_table(struct ls_ctl_node *n, struct keyless *t)
 {
-    t->columns =
-        ls_ctl_rows(n,
-                    "SELECT COLUMN_NAME name, DATA_TYPE type, IS_GENERATED is_generated,"
-                    " IS_NULLABLE nullable, COLUMN_KEY in_key,"
-                    " LOCATE('auto_increment', EXTRA) > 0 counts"
-                    " FROM information_schema.COLUMNS" OF_TABLE " ORDER BY ORDINAL_POSITION",
-                    t->db, t->name);
-    if (t->columns != NULL) {
+    if (ls_columns_read(n, t->db, t->name, &t->columns)) {
         t->answer =
             ls_ctl_rows(n,
                         "SELECT CONCAT_WS(' in ', TABLE_TYPE, ENGINE) kind,"
@@ -185,7 +176,7 @@ json_t *ls_doctor_key_clauses(struct ls_ctl_node *n, const char *db, const char 
         add_statements(&t, id);
     }
     json_decref(t.answer);
-    json_decref(t.columns);
+    ls_columns_free(&t.columns);
     return t.clauses;
 }
 
@@ -193,7 +184,7 @@ static enum ls_ctl_exit print_statements(struct keyless *t)
 {
     char id[32] = "row_id", *why;
 
-    if (t->facts == NULL || json_array_size(t->columns) == 0) {
+    if (t->facts == NULL || t->columns.count == 0) {
         return ls_ctl_fail(LS_CTL_USAGE, "There is no table %s.%s", t->db, t->name);
     }
     if ((why = find_obstacle(t)) != NULL) {
@@ -201,7 +192,7 @@ static enum ls_ctl_exit print_statements(struct keyless *t)
         free(why);
         return LS_CTL_REFUSED;
     }
-    for (int suffix = 2; find_column(t, "name", id) != NULL; suffix++) {
+    for (int suffix = 2; find_column(t, id) != NULL; suffix++) {
         snprintf(id, sizeof(id), "row_id_%d", suffix);
     }
     add_statements(t, id);
@@ -242,6 +233,6 @@ enum ls_ctl_exit ls_doctor_print_key_sql(struct ls_ctl_node *n, const char *tabl
                                 : ls_ctl_fail(LS_CTL_FAILED, "%s: %s", n->name, n->error);
     json_decref(t.clauses);
     json_decref(t.answer);
-    json_decref(t.columns);
+    ls_columns_free(&t.columns);
     return code;
 }

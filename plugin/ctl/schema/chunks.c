@@ -9,7 +9,7 @@
 /* The end of a current version; from MariaDB 11.5 on it is in 2106. */
 #define CURRENT_END "'2038-01-19 03:14:07.999999'"
 
-static bool type_is(const struct ls_ctl_column *c, const char *types)
+static bool type_is(const struct ls_table_column *c, const char *types)
 {
     char word[80];
 
@@ -42,52 +42,21 @@ static bool field_is(const json_t *row, const char *name, const char *value)
 
 static bool read_columns(struct ls_ctl_node *n, struct ls_ctl_layout *t)
 {
-    json_auto_t *rows = ls_ctl_rows(
-        n,
-        "SELECT COLUMN_NAME, DATA_TYPE, CHARACTER_SET_NAME, COLUMN_TYPE, IS_GENERATED, "
-        "DATA_TYPE = 'char' AND COLLATION_NAME REGEXP '_nopad_|_0900_' AS by_bytes, "
-        "GENERATION_EXPRESSION = 'ROW START' AS starts_period, "
-        "GENERATION_EXPRESSION = 'ROW END' AS ends_period, "
-        "EXTRA LIKE 'VIRTUAL%%' OR GENERATION_EXPRESSION IN ('ROW START', 'ROW END') AS unstored "
-        "FROM information_schema.COLUMNS WHERE TABLE_SCHEMA = '%s' AND TABLE_NAME = '%s' "
-        "ORDER BY ORDINAL_POSITION",
-        t->db, t->name);
-
-    if (rows == NULL) {
+    if (!ls_columns_read(n, t->db, t->name, &t->columns)) {
         return false;
     }
-    t->column_count = json_array_size(rows);
-    t->columns = ls_ctl_alloc((t->column_count + 1) * sizeof(*t->columns));
-    for (size_t i = 0; i < t->column_count; i++) {
-        const json_t *row = json_array_get(rows, i);
-        struct ls_ctl_column *c = &t->columns[i];
-        c->name = copy_of(row, "COLUMN_NAME");
-        c->type = copy_of(row, "DATA_TYPE");
-        c->charset = copy_of(row, "CHARACTER_SET_NAME");
-        c->generated = field_is(row, "IS_GENERATED", "ALWAYS");
-        c->stored = !field_is(row, "unstored", "1");
-        c->starts_period = field_is(row, "starts_period", "1");
-        c->ends_period = field_is(row, "ends_period", "1");
-        c->by_bytes = field_is(row, "by_bytes", "1");
-        if (type_is(c, " enum ")) {
-            c->enum_values = 1;
-            for (const char *at = ls_ctl_json_get(row, "COLUMN_TYPE"); *at != '\0'; at++) {
-                c->enum_values += *at == ',';
-            }
-        }
-    }
-    if (t->column_count == 0) { /* it was dropped after its indexes were read */
+    if (t->columns.count == 0) { /* it was dropped after its indexes were read */
         n->error_number = 1146;
         snprintf(n->error, sizeof(n->error), "Table '%s.%s' doesn't exist", t->db, t->name);
     }
-    return t->column_count > 0;
+    return t->columns.count > 0;
 }
 
 static size_t find_column(const struct ls_ctl_layout *t, const char *name)
 {
     size_t i = 0;
 
-    while (i < t->column_count && strcmp(t->columns[i].name, name) != 0) {
+    while (i < t->columns.count && strcmp(t->columns.at[i].name, name) != 0) {
         i++;
     }
     return i;
@@ -114,11 +83,11 @@ static void take_index(struct ls_ctl_layout *t, const json_t *parts, size_t from
     for (size_t i = from; i < to; i++) {
         const json_t *part = json_array_get(parts, i);
         size_t column = find_column(t, ls_ctl_json_get(part, "Column_name"));
-        if (column == t->column_count || !field_is(part, "Sub_part", "") ||
+        if (column == t->columns.count || !field_is(part, "Sub_part", "") ||
             !field_is(part, "Collation", ls_ctl_json_get(first, "Collation"))) {
             break;
         }
-        if (t->key_count == t->fine_count && !t->columns[column].by_bytes) {
+        if (t->key_count == t->fine_count && !t->columns.at[column].by_bytes) {
             t->key_count++;
         }
         t->key[t->fine_count++] = column;
@@ -154,12 +123,7 @@ bool ls_ctl_layout_read(struct ls_ctl_node *n, const char *db, const char *name,
 
 void ls_ctl_layout_free(struct ls_ctl_layout *t)
 {
-    for (size_t i = 0; i < t->column_count; i++) {
-        free(t->columns[i].name);
-        free(t->columns[i].type);
-        free(t->columns[i].charset);
-    }
-    free(t->columns);
+    ls_columns_free(&t->columns);
     free(t->key);
     free(t->index);
     free(t->db);
@@ -181,14 +145,15 @@ void ls_ctl_layout_add_history(struct ls_ctl_layout *t, bool periods)
     const char *start = "row_start"; /* the implicit ones, which information_schema does not list */
 
     t->row_end = "row_end";
-    for (const struct ls_ctl_column *c = t->columns; c < t->columns + t->column_count; c++) {
+    for (const struct ls_table_column *c = t->columns.at; c < t->columns.at + t->columns.count;
+         c++) {
         start = c->starts_period ? c->name : start;
         if (c->ends_period) {
             t->row_end = type_is(c, " timestamp ") ? c->name : NULL;
         }
     }
     t->row_start = periods && t->row_end != NULL ? start : NULL;
-    if (t->fine_count > 0 && t->columns[t->key[t->fine_count - 1]].ends_period) {
+    if (t->fine_count > 0 && t->columns.at[t->key[t->fine_count - 1]].ends_period) {
         t->fine_count--;
         t->key_count = t->key_count < t->fine_count ? t->key_count : t->fine_count;
     }
@@ -197,7 +162,7 @@ void ls_ctl_layout_add_history(struct ls_ctl_layout *t, bool periods)
 /* ---- bounds ---- */
 
 /* Adds a key column as bounds compare and sort it. */
-static void add_key_column(struct ls_ctl_buf *sql, const struct ls_ctl_column *c)
+static void add_key_column(struct ls_ctl_buf *sql, const struct ls_table_column *c)
 {
     if (c->by_bytes) {
         ls_ctl_buf_sql(sql, "CAST(`%s` AS BINARY)", c->name);
@@ -207,7 +172,7 @@ static void add_key_column(struct ls_ctl_buf *sql, const struct ls_ctl_column *c
 }
 
 /* Selects a key column twice: as an exact SQL literal, and for people. */
-static void select_key_column(struct ls_ctl_buf *sql, const struct ls_ctl_column *c)
+static void select_key_column(struct ls_ctl_buf *sql, const struct ls_table_column *c)
 {
     if (type_is(c, FLOATS)) { /* a FLOAT prints with six digits; without 'e' it would be DECIMAL */
         ls_ctl_buf_sql(sql,
@@ -244,7 +209,7 @@ void ls_ctl_key_select(struct ls_ctl_buf *sql, const struct ls_ctl_layout *t)
 {
     for (size_t i = 0; i < t->key_count; i++) {
         ls_ctl_buf_add(sql, "%s", i > 0 ? ", " : "");
-        select_key_column(sql, &t->columns[t->key[i]]);
+        select_key_column(sql, &t->columns.at[t->key[i]]);
     }
 }
 
@@ -282,7 +247,7 @@ bool ls_ctl_chunk_end(struct ls_ctl_node *n, const struct ls_ctl_layout *t,
     ls_ctl_chunk_where(&sql, t, after, through);
     for (size_t i = 0; i < t->key_count; i++) {
         ls_ctl_buf_add(&sql, "%s", i == 0 ? " ORDER BY " : ", ");
-        add_key_column(&sql, &t->columns[t->key[i]]);
+        add_key_column(&sql, &t->columns.at[t->key[i]]);
     }
     LS_AUTO_RESULT MYSQL_RES *result =
         ls_ctl_query(n, "%s LIMIT %lld, 1", sql.text, (long long)(rows > 0 ? rows - 1 : 0));
@@ -344,7 +309,7 @@ void ls_ctl_chunk_from(struct ls_ctl_buf *sql, const struct ls_ctl_layout *t)
 
 /* op is ">", "<" or "<=". The optimizer uses an index on an ENUM only for equality, so its values
  * are listed. */
-static void add_comparison(struct ls_ctl_buf *sql, const struct ls_ctl_column *c, const char *op,
+static void add_comparison(struct ls_ctl_buf *sql, const struct ls_table_column *c, const char *op,
                            const char *literal)
 {
     if (c->enum_values == 0 || c->enum_values > ENUM_LIST_MAX) {
@@ -370,10 +335,10 @@ static void add_bound(struct ls_ctl_buf *sql, const struct ls_ctl_layout *t,
     for (size_t last = 0; last < b->count; last++) {
         ls_ctl_buf_add(sql, "%s", last > 0 ? " OR " : "");
         for (size_t i = 0; i < last; i++) {
-            add_key_column(sql, &t->columns[t->key[i]]);
+            add_key_column(sql, &t->columns.at[t->key[i]]);
             ls_ctl_buf_sql(sql, " = %s AND ", b->literals[i]);
         }
-        add_comparison(sql, &t->columns[t->key[last]], last + 1 == b->count ? last_op : op,
+        add_comparison(sql, &t->columns.at[t->key[last]], last + 1 == b->count ? last_op : op,
                        b->literals[last]);
     }
     ls_ctl_buf_add(sql, ")");
@@ -405,7 +370,7 @@ void ls_ctl_key_where(struct ls_ctl_buf *sql, const struct ls_ctl_layout *t,
 {
     for (size_t i = 0; i < key->count; i++) {
         ls_ctl_buf_add(sql, "%s", i > 0 ? " AND " : "");
-        add_key_column(sql, &t->columns[t->key[i]]);
+        add_key_column(sql, &t->columns.at[t->key[i]]);
         ls_ctl_buf_sql(sql, " = %s", key->literals[i]);
     }
     ls_ctl_buf_add(sql, "%s", key->count == 0 ? "TRUE" : "");
@@ -413,7 +378,7 @@ void ls_ctl_key_where(struct ls_ctl_buf *sql, const struct ls_ctl_layout *t,
 
 /* ---- checksums ---- */
 
-void ls_ctl_column_image(struct ls_ctl_buf *sql, const struct ls_ctl_column *c)
+void ls_ctl_column_image(struct ls_ctl_buf *sql, const struct ls_table_column *c)
 {
     const char *before = "";
     const char *behind = "";
@@ -441,10 +406,10 @@ void ls_ctl_row_images(struct ls_ctl_buf *sql, const struct ls_ctl_layout *t)
 {
     size_t start = sql->size;
 
-    for (size_t i = 0; i < t->column_count; i++) {
-        if (t->columns[i].stored) {
+    for (size_t i = 0; i < t->columns.count; i++) {
+        if (t->columns.at[i].stored) {
             ls_ctl_buf_add(sql, "%s", sql->size > start ? ", " : "");
-            ls_ctl_column_image(sql, &t->columns[i]);
+            ls_ctl_column_image(sql, &t->columns.at[i]);
         }
     }
     if (t->row_start != NULL) {

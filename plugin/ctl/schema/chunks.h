@@ -6,31 +6,16 @@
 
 #include "plugin/ctl/cli/text.h"
 #include "plugin/ctl/cluster/node.h"
+#include "plugin/ctl/schema/columns.h"
 
 /* The spatial types, each between blanks. */
 #define LS_CTL_SHAPES                                                                              \
     " geometry point linestring polygon multipoint multilinestring multipolygon "                  \
     "geometrycollection "
 
-struct ls_ctl_column {
-    char *name;
-    char *type;    /* DATA_TYPE of information_schema: "int", "varchar" */
-    char *charset; /* "" unless the column holds text */
-    bool generated;
-    bool stored;                     /* false for a VIRTUAL column, and for ROW START and ROW END */
-    bool starts_period, ends_period; /* ROW START, ROW END */
-    const char *compared; /* SQL that is checksummed in its place; may be NULL. Not freed */
-    /* A CHAR with a NO PAD collation. Its index compares values with their padding and a condition
-     * without, so a range of the index can lose rows. Bounds compare its bytes, without an index.
-     */
-    bool by_bytes;
-    size_t enum_values; /* of an ENUM: no fewer than it has */
-};
-
 struct ls_ctl_layout {
     char *db, *name;
-    struct ls_ctl_column *columns; /* also the invisible ones */
-    size_t column_count;
+    struct ls_columns columns;
 
     /* The primary key, or else a unique index on NOT NULL columns. Only its leading columns count:
      * up to the first that is indexed by a prefix or in another direction, or is `by_bytes`, since
@@ -95,7 +80,7 @@ void ls_ctl_key_where(struct ls_ctl_buf *sql, const struct ls_ctl_layout *t,
 
 /* Adds a binary string expression that differs whenever the column's value does: in case, trailing
  * blanks, the last bit of a float, or NULL. It is never NULL, and short for a BLOB. */
-void ls_ctl_column_image(struct ls_ctl_buf *sql, const struct ls_ctl_column *c);
+void ls_ctl_column_image(struct ls_ctl_buf *sql, const struct ls_table_column *c);
 /* Adds the images of all stored columns, separated by commas. */
 void ls_ctl_row_images(struct ls_ctl_buf *sql, const struct ls_ctl_layout *t);
 /* Adds the two aggregates of a checksum, for a select list, over images separated by commas. */

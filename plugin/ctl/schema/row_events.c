@@ -48,11 +48,11 @@ static const struct type {
     {LS_CTL_SHAPES, LS_TYPE_GEOMETRY, 4},
 };
 
-static const struct type *type_of(const json_t *column)
+static const struct type *type_of(const struct ls_table_column *column)
 {
     char word[80];
 
-    snprintf(word, sizeof(word), " %s ", ls_ctl_json_get(column, "type"));
+    snprintf(word, sizeof(word), " %s ", column->type);
     for (size_t i = 0; i < sizeof(types) / sizeof(types[0]); i++) {
         if (strstr(types[i].names, word) != NULL) {
             return &types[i];
@@ -118,12 +118,13 @@ static size_t count_members(const char *definition)
 }
 
 /* Adds the column's metadata, and returns its type in the map. */
-static uint8_t describe(const json_t *column, const struct type *t, struct ls_ctl_buf *meta)
+static uint8_t describe(const struct ls_table_column *column, const struct type *t,
+                        struct ls_ctl_buf *meta)
 {
-    const char *definition = ls_ctl_json_get(column, "definition");
+    const char *definition = column->full_type;
     bool compressed = strstr(definition, "COMPRESSED") != NULL;
-    uint64_t digits = (uint64_t)ls_ctl_json_number(column, "digits", 0);
-    uint64_t bytes = t->size > 0 ? t->size : (uint64_t)ls_ctl_json_number(column, "bytes", 0);
+    uint64_t digits = (uint64_t)column->digits;
+    uint64_t bytes = t->size > 0 ? t->size : (uint64_t)column->bytes;
 
     switch (t->type) {
     case LS_TYPE_FLOAT:
@@ -133,7 +134,7 @@ static uint8_t describe(const json_t *column, const struct type *t, struct ls_ct
         add_number(meta, t->size, 1);
         return compressed ? LS_TYPE_BLOB_COMPRESSED : t->type;
     case LS_TYPE_DECIMAL:
-        add_number(meta, digits | (uint64_t)ls_ctl_json_number(column, "scale", 0) << 8, 2);
+        add_number(meta, digits | (uint64_t)column->scale << 8, 2);
         return t->type;
     case LS_TYPE_BIT:
         add_number(meta, digits % 8 | digits / 8 << 8, 2);
@@ -141,7 +142,7 @@ static uint8_t describe(const json_t *column, const struct type *t, struct ls_ct
     case LS_TYPE_TIME:
     case LS_TYPE_DATETIME:
     case LS_TYPE_TIMESTAMP:
-        add_number(meta, (uint64_t)ls_ctl_json_number(column, "fraction", 0), 1);
+        add_number(meta, (uint64_t)column->fraction, 1);
         return t->type;
     case LS_TYPE_VARCHAR:
         add_number(meta, bytes + compressed, 2);
@@ -198,7 +199,7 @@ static void select_value(struct ls_ctl_buf *sql, const char *name, const struct 
 static bool make_map(struct ls_ctl_node *n, const struct ls_ctl_layout *table,
                      struct ls_repair_shape *s)
 {
-    size_t count = json_array_size(s->columns);
+    size_t count = s->columns.count;
     LS_AUTO_BUF struct ls_ctl_buf meta = {0};
     bool known = true;
 
@@ -209,13 +210,13 @@ static bool make_map(struct ls_ctl_node *n, const struct ls_ctl_layout *table,
     ls_ctl_buf_bytes(&s->map, table->name, strlen(table->name) + 1);
     add_length(&s->map, count);
     for (size_t i = 0; i < count && known; i++) {
-        const json_t *column = json_array_get(s->columns, i);
+        const struct ls_table_column *column = ls_column_at(&s->columns, i);
         const struct type *t = type_of(column);
 
         known = t != NULL;
         if (known) {
             add_number(&s->map, describe(column, t, &meta), 1);
-            select_value(&s->select, ls_ctl_json_get(column, "name"), t);
+            select_value(&s->select, column->name, t);
         }
     }
     add_length(&s->map, meta.size);
@@ -237,29 +238,21 @@ bool ls_repair_shape_read(struct ls_ctl_node *n, const struct ls_ctl_layout *t,
     bool implicit_period = t->row_end != NULL;
 
     *out = (struct ls_repair_shape){.read = ls_ctl_alloc(sizeof(*out->read))};
-    out->columns = ls_ctl_rows(
-        n,
-        "SELECT COLUMN_NAME AS name, DATA_TYPE AS type, COLUMN_TYPE AS definition, "
-        "CHARACTER_SET_NAME AS charset, CHARACTER_OCTET_LENGTH AS bytes, NUMERIC_PRECISION AS "
-        "digits, NUMERIC_SCALE AS scale, DATETIME_PRECISION AS fraction, IS_GENERATED AS generated "
-        "FROM information_schema.COLUMNS WHERE TABLE_SCHEMA = '%s' AND TABLE_NAME = '%s' "
-        "ORDER BY ORDINAL_POSITION",
-        t->db, t->name);
-    for (size_t i = 0; i < t->column_count; i++) {
-        implicit_period = implicit_period && !t->columns[i].ends_period;
+    if (!ls_columns_read(n, t->db, t->name, &out->columns)) {
+        return false;
     }
-    for (int i = 0; implicit_period && i < 2; i++) {
-        json_array_append_new(out->columns,
-                              json_pack("{s:s, s:s, s:i, s:s}", "name",
-                                        i == 0 ? "row_start" : "row_end", "type", "timestamp",
-                                        "fraction", 6, "generated", "ALWAYS"));
+    for (size_t i = 0; i < t->columns.count; i++) {
+        implicit_period = implicit_period && !t->columns.at[i].ends_period;
     }
-    return out->columns != NULL && make_map(n, t, out);
+    if (implicit_period) {
+        ls_columns_add_implicit_period(&out->columns);
+    }
+    return make_map(n, t, out);
 }
 
 void ls_repair_shape_free(struct ls_repair_shape *s)
 {
-    json_decref(s->columns);
+    ls_columns_free(&s->columns);
     ls_ctl_buf_free(&s->map);
     ls_ctl_buf_free(&s->select);
     free(s->read);
@@ -351,8 +344,8 @@ bool ls_repair_send_images(struct ls_ctl_node *n, const struct ls_repair_shape *
 
 /* ---- SQL ---- */
 
-static void add_literal(struct ls_ctl_buf *sql, const struct ls_column *c, const json_t *column,
-                        const char *value, size_t size)
+static void add_literal(struct ls_ctl_buf *sql, const struct ls_column *c,
+                        const struct ls_table_column *column, const char *value, size_t size)
 {
     struct ls_ctl_buf text = {0};
 
@@ -380,11 +373,11 @@ void ls_repair_add_insert(struct ls_ctl_buf *sql, const struct ls_ctl_layout *t,
 
     ls_ctl_buf_sql(sql, "INSERT INTO `%s`.`%s` (", t->db, t->name);
     for (size_t i = 0; i < s->read->count; i++) {
-        const json_t *column = json_array_get(s->columns, i);
+        const struct ls_table_column *column = ls_column_at(&s->columns, i);
         const char *comma = values.size > 0 ? ", " : "";
 
-        if (strcmp(ls_ctl_json_get(column, "generated"), "ALWAYS") != 0) {
-            ls_ctl_buf_sql(sql, "%s`%s`", comma, ls_ctl_json_get(column, "name"));
+        if (!column->generated) {
+            ls_ctl_buf_sql(sql, "%s`%s`", comma, column->name);
             ls_ctl_buf_add(&values, "%s", comma);
             add_literal(&values, &s->read->columns[i], column, row.at[i], row.sizes[i]);
         }

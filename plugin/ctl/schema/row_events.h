@@ -8,7 +8,7 @@
 
 /* A table as events describe it. */
 struct ls_repair_shape {
-    json_t *columns;           /* rows of information_schema.COLUMNS, with the implicit period */
+    struct ls_columns columns; /* with the implicit period */
     struct ls_ctl_buf map;     /* the table map event */
     struct ls_table_map *read; /* that event as a server reads it */
     struct ls_ctl_buf select;  /* one expression for each column, each after a comma */

@@ -3,11 +3,12 @@
 #define LS_CTL_SCHEMA_VALUE_TEXT_H
 
 #include "plugin/ctl/cli/text.h"
+#include "plugin/ctl/schema/columns.h"
 
 #include <stdbool.h>
 
 /* Replaces the bytes with their text in UTF-8. False: they have none that can be printed, and are
- * unchanged. column is NULL, or one of ls_schema_columns(). */
-bool ls_make_readable(struct ls_ctl_buf *bytes, const json_t *column);
+ * unchanged. column may be NULL. */
+bool ls_make_readable(struct ls_ctl_buf *bytes, const struct ls_table_column *column);
 
 #endif

@@ -183,10 +183,9 @@ void ls_describe_print(const json_t *d)
 
 /* The image of a BINARY, INET or UUID column lacks the zeros at its end. */
 bool ls_describe_bytes(struct ls_ctl_buf *b, const struct ls_column *type, struct ls_value v,
-                       const json_t *column)
+                       const struct ls_table_column *column)
 {
-    bool padded = type->type == LS_TYPE_CHAR && column != NULL &&
-                  ls_ctl_json_get(column, "charset")[0] == '\0';
+    bool padded = type->type == LS_TYPE_CHAR && column != NULL && column->charset[0] == '\0';
     void *inflated;
     bool valid = ls_value_inflate(type, &v, &inflated);
 
@@ -199,7 +198,7 @@ bool ls_describe_bytes(struct ls_ctl_buf *b, const struct ls_column *type, struc
 }
 
 static void add_bytes(struct ls_ctl_buf *b, const struct ls_column *type, struct ls_value v,
-                      const json_t *column)
+                      const struct ls_table_column *column)
 {
     LS_AUTO_BUF struct ls_ctl_buf bytes = {0};
 
@@ -213,9 +212,10 @@ static void add_bytes(struct ls_ctl_buf *b, const struct ls_column *type, struct
 }
 
 /* The name of an ENUM's value, from a type like enum('a','it''s'); false if it has none. */
-static bool add_enum_name(struct ls_ctl_buf *b, const json_t *column, uint64_t number)
+static bool add_enum_name(struct ls_ctl_buf *b, const struct ls_table_column *column,
+                          uint64_t number)
 {
-    const char *at = strchr(ls_ctl_json_get(column, "full_type"), '\'');
+    const char *at = strchr(column->full_type, '\'');
 
     for (uint64_t i = 1; at != NULL && *at == '\''; i++) {
         const char *start = at++;
@@ -233,7 +233,7 @@ static bool add_enum_name(struct ls_ctl_buf *b, const json_t *column, uint64_t n
 }
 
 void ls_describe_value(struct ls_ctl_buf *b, const struct ls_column *type, struct ls_value v,
-                       const json_t *column)
+                       const struct ls_table_column *column)
 {
     enum ls_value_class class = ls_column_class(type);
     char text[LS_VALUE_TEXT_SIZE];
@@ -246,8 +246,9 @@ void ls_describe_value(struct ls_ctl_buf *b, const struct ls_column *type, struc
         add_bytes(b, type, v, column);
         return;
     }
-    ls_value_format(type, &v, ls_schema_is_unsigned(column), text);
-    if (type->type == LS_TYPE_ENUM && add_enum_name(b, column, strtoull(text, NULL, 10))) {
+    ls_value_format(type, &v, column != NULL && column->is_unsigned, text);
+    if (type->type == LS_TYPE_ENUM && column != NULL &&
+        add_enum_name(b, column, strtoull(text, NULL, 10))) {
         return;
     }
     ls_ctl_buf_add(b, class == LS_CLASS_TIME ? "'%s'" : "%s", text);
@@ -257,7 +258,8 @@ void ls_describe_value(struct ls_ctl_buf *b, const struct ls_column *type, struc
     }
 }
 
-static json_t *bytes_json(const struct ls_column *type, struct ls_value v, const json_t *column)
+static json_t *bytes_json(const struct ls_column *type, struct ls_value v,
+                          const struct ls_table_column *column)
 {
     LS_AUTO_BUF struct ls_ctl_buf bytes = {0}, hex = {0};
     json_t *out;
@@ -274,7 +276,8 @@ static json_t *bytes_json(const struct ls_column *type, struct ls_value v, const
 }
 
 /* Text and integers as they are, bytes as {"hex": ...}, anything else as its SQL without quotes. */
-static json_t *value_json(const struct ls_column *type, struct ls_value v, const json_t *column)
+static json_t *value_json(const struct ls_column *type, struct ls_value v,
+                          const struct ls_table_column *column)
 {
     enum ls_value_class class = ls_column_class(type);
     struct ls_ctl_buf b = {0};
@@ -304,16 +307,15 @@ struct listing {
 };
 
 /* For free(). */
-static char *column_name(const json_t *columns, uint32_t i)
+static char *column_name(const struct ls_columns *columns, uint32_t i)
 {
-    const json_t *column = json_array_get(columns, i);
+    const struct ls_table_column *column = ls_column_at(columns, i);
 
-    return column != NULL ? ls_ctl_format("%s", ls_ctl_json_get(column, "name"))
-                          : ls_ctl_format("@%" PRIu32, i + 1);
+    return column != NULL ? ls_ctl_format("%s", column->name) : ls_ctl_format("@%" PRIu32, i + 1);
 }
 
 static json_t *image_json(const struct ls_table_map *map, const struct ls_value *values,
-                          const json_t *columns)
+                          const struct ls_columns *columns)
 {
     json_t *image = json_object();
 
@@ -321,8 +323,8 @@ static json_t *image_json(const struct ls_table_map *map, const struct ls_value 
         if (values[i].state != LS_VALUE_ABSENT) {
             LS_AUTO char *name = column_name(columns, i);
 
-            json_object_set_new(
-                image, name, value_json(&map->columns[i], values[i], json_array_get(columns, i)));
+            json_object_set_new(image, name,
+                                value_json(&map->columns[i], values[i], ls_column_at(columns, i)));
         }
     }
     return image;
@@ -330,7 +332,7 @@ static json_t *image_json(const struct ls_table_map *map, const struct ls_value 
 
 json_t *ls_describe_row(int64_t seqno, enum ls_row_kind kind, const struct ls_table_map *map,
                         const struct ls_value *before, const struct ls_value *after,
-                        const json_t *columns)
+                        const struct ls_columns *columns)
 {
     return json_pack("{s:I, s:s, s:o, s:o, s:o?, s:o?}", "seqno", (json_int_t)seqno, "change",
                      verbs[kind], "schema", ls_ctl_json_text(map->db), "table",
@@ -340,7 +342,7 @@ json_t *ls_describe_row(int64_t seqno, enum ls_row_kind kind, const struct ls_ta
 }
 
 static void print_image(const char *label, const struct ls_table_map *map,
-                        const struct ls_value *values, const json_t *columns)
+                        const struct ls_value *values, const struct ls_columns *columns)
 {
     LS_AUTO_BUF struct ls_ctl_buf line = {0};
 
@@ -349,17 +351,18 @@ static void print_image(const char *label, const struct ls_table_map *map,
             LS_AUTO char *name = column_name(columns, i);
 
             ls_ctl_buf_add(&line, "%s%s=", line.size > 0 ? ", " : "", name);
-            ls_describe_value(&line, &map->columns[i], values[i], json_array_get(columns, i));
+            ls_describe_value(&line, &map->columns[i], values[i], ls_column_at(columns, i));
         }
     }
     ls_ctl_say(LS_CTL_PLAIN, "    %-7s %s", label, ls_ctl_buf_text(&line));
 }
 
-static const json_t *find_columns(const struct listing *l, const struct ls_table_map *map)
+static const struct ls_columns *find_columns(const struct listing *l,
+                                             const struct ls_table_map *map)
 {
     static struct ls_error reported;
     struct ls_error why = {.text = "no server is connected"};
-    const json_t *columns =
+    const struct ls_columns *columns =
         l->schema != NULL ? ls_schema_columns(l->schema, l->seqno, map->db, map->name, &why) : NULL;
 
     if (columns == NULL && strcmp(why.text, reported.text) != 0) {
@@ -379,7 +382,7 @@ static enum ls_rc print_rows(void *ctx, const struct ls_change *c, struct ls_err
     if (map == NULL || !ls_tables_match(l->patterns, map->db, map->name)) {
         return LS_OK;
     }
-    const json_t *columns = find_columns(l, map);
+    const struct ls_columns *columns = find_columns(l, map);
     LS_AUTO struct ls_value *values = ls_ctl_alloc(2 * map->count * sizeof(*values));
     while (ls_reader_left(&rows.rest) > 0 && (valid = next_row(&rows, map, values))) {
         const struct ls_value *after = rows.kind == LS_ROW_UPDATE ? values + map->count : values;

@@ -18,12 +18,12 @@ enum ls_rc ls_describe_rows(struct ls_history *h, const struct ls_ctl_list *tabl
 /* What `log show --json` prints for one row, for json_decref(). */
 json_t *ls_describe_row(int64_t seqno, enum ls_row_kind kind, const struct ls_table_map *map,
                         const struct ls_value *before, const struct ls_value *after,
-                        const json_t *columns);
+                        const struct ls_columns *columns);
 /* Adds the bytes of a value of LS_CLASS_BYTES as a query returns them. False: it is corrupt. */
 bool ls_describe_bytes(struct ls_ctl_buf *b, const struct ls_column *type, struct ls_value v,
-                       const json_t *column);
+                       const struct ls_table_column *column);
 /* Adds a value as SQL would write it. column is NULL, or one of ls_schema_columns(). */
 void ls_describe_value(struct ls_ctl_buf *b, const struct ls_column *type, struct ls_value v,
-                       const json_t *column);
+                       const struct ls_table_column *column);
 
 #endif

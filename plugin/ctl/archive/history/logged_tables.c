@@ -26,6 +26,7 @@ void ls_schema_close(struct ls_schema *s)
     }
     free(s->statements);
     json_decref(s->tables);
+    ls_columns_free(&s->last);
     ls_history_close(&s->history);
     *s = (struct ls_schema){0};
 }
@@ -122,14 +123,7 @@ static json_t *read_table(struct ls_schema *s, const char *db, const char *table
     if (read_position(s->node, &from, err) != LS_OK) {
         return NULL;
     }
-    json_t *columns =
-        ls_ctl_rows(s->node,
-                    "SELECT COLUMN_NAME name, DATA_TYPE type, COLUMN_TYPE full_type, "
-                    "CHARACTER_SET_NAME charset,"
-                    " IS_GENERATED is_generated, GENERATION_EXPRESSION expression, EXTRA extra,"
-                    " COLUMN_KEY in_key FROM information_schema.COLUMNS"
-                    " WHERE TABLE_SCHEMA = '%s' AND TABLE_NAME = '%s' ORDER BY ORDINAL_POSITION",
-                    db, table);
+    json_t *columns = ls_ctl_rows(s->node, LS_COLUMNS_QUERY, db, table);
     if (columns == NULL) {
         ls_error_set(err, LS_E_IO, "%s: %.300s", s->node->name, s->node->error);
     }
@@ -154,8 +148,8 @@ static const struct ls_later_statement *find_between(const struct ls_schema *s, 
     return change != NULL && change->seqno <= (seqno > to ? seqno : to) ? change : NULL;
 }
 
-const json_t *ls_schema_columns(struct ls_schema *s, int64_t seqno, const char *db,
-                                const char *table, struct ls_error *err)
+const struct ls_columns *ls_schema_columns(struct ls_schema *s, int64_t seqno, const char *db,
+                                           const char *table, struct ls_error *err)
 {
     struct ls_ctl_buf key = {0};
 
@@ -188,10 +182,9 @@ const json_t *ls_schema_columns(struct ls_schema *s, int64_t seqno, const char *
                      s->node->name, db, table);
         return NULL;
     }
-    return json_object_get(known, "columns");
-}
-
-bool ls_schema_is_unsigned(const json_t *column)
-{
-    return strstr(ls_ctl_json_get(column, "full_type"), " unsigned") != NULL;
+    if (s->last.rows != json_object_get(known, "columns")) {
+        ls_columns_free(&s->last);
+        ls_columns_take(json_incref(json_object_get(known, "columns")), &s->last);
+    }
+    return &s->last;
 }

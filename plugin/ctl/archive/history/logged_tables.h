@@ -4,8 +4,8 @@
 #define LS_CTL_ARCHIVE_HISTORY_LOGGED_TABLES_H
 
 #include "plugin/ctl/archive/history/source.h"
+#include "plugin/ctl/schema/columns.h"
 #include "plugin/ctl/schema/sql_words.h"
-#include "plugin/ctl/schema/table.h"
 
 struct ls_later_statement {
     int64_t seqno;
@@ -18,6 +18,7 @@ struct ls_schema {
     struct ls_later_statement *statements;
     size_t count;
     json_t *tables;
+    struct ls_columns last; /* that ls_schema_columns() has returned */
 };
 
 /* For the transactions from this seqno on. The node must be connected, and outlive it. Close it in
@@ -29,11 +30,9 @@ void ls_schema_close(struct ls_schema *s);
 /* Collects the statements up to everything that the cluster has committed by now. */
 enum ls_rc ls_schema_catch_up(struct ls_schema *s, struct ls_error *err);
 
-/* The table's columns as they were at this seqno: objects with name, type, full_type, charset,
- * is_generated, expression, extra and in_key. Valid until the next call. NULL: not known, and err
- * says why. */
-const json_t *ls_schema_columns(struct ls_schema *s, int64_t seqno, const char *db,
-                                const char *table, struct ls_error *err);
-bool ls_schema_is_unsigned(const json_t *column);
+/* The table's columns as they were at this seqno. Valid until the next call. NULL: not known, and
+ * err says why. */
+const struct ls_columns *ls_schema_columns(struct ls_schema *s, int64_t seqno, const char *db,
+                                           const char *table, struct ls_error *err);
 
 #endif

@@ -101,10 +101,10 @@ static bool take_over(struct alter *a)
 
 static void print_columns(const struct ls_alter_plan *p)
 {
-    for (size_t i = 0; i < p->original.column_count; i++) {
-        const struct ls_alter_column *from = &p->original.columns[i], *to = NULL;
-        for (size_t k = 0; k < p->changed.column_count; k++) {
-            to = p->changed.columns[k].source == from ? &p->changed.columns[k] : to;
+    for (size_t i = 0; i < p->original.columns.count; i++) {
+        const struct ls_table_column *from = &p->original.columns.at[i], *to = NULL;
+        for (size_t k = 0; k < p->changed.columns.count; k++) {
+            to = p->changed.columns.at[k].source == from ? &p->changed.columns.at[k] : to;
         }
         if (to == NULL && !from->generated) {
             ls_ctl_say(LS_CTL_WARN, "  %s: its values are not kept", from->name);

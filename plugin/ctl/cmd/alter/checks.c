@@ -109,7 +109,7 @@ static bool is_implied(const struct ls_alter_key *key, const struct ls_alter_key
 
     for (size_t i = 0; i < original->count; i++) {
         for (size_t k = 0; k < key->count; k++) {
-            const struct ls_alter_column *c = key->parts[k].column;
+            const struct ls_table_column *c = key->parts[k].column;
             found += c->source == original->parts[i].column &&
                      key->parts[k].length == original->parts[i].length &&
                      strcmp(c->collation, c->source->collation) == 0;
@@ -131,7 +131,7 @@ static bool is_new(const struct ls_alter_plan *p, const struct ls_alter_key *key
 /* Adds the part's value as the new key would compare it. False if only the change can tell. */
 static bool add_part(struct ls_ctl_buf *sql, const struct ls_alter_part *part)
 {
-    const struct ls_alter_column *c = part->column;
+    const struct ls_table_column *c = part->column;
 
     if (c->source == NULL) { /* a new column: the same value in every row? */
         ls_ctl_buf_add(sql, "''");

@@ -14,14 +14,14 @@
 #define CAUSES "TRUNCATE, DROP PARTITION and the row events of a replica fire no triggers"
 #define ROWS_PER_COPIED_ROW 8 /* a comparison writes nothing, so its chunks may be larger */
 
-static bool is_bytes(const struct ls_alter_column *c)
+static bool is_bytes(const struct ls_table_column *c)
 {
     return c->charset[0] != '\0';
 }
 
 /* Between text types the server adds and removes trailing blanks. */
 static void add_equality(struct ls_ctl_buf *sql, const struct ls_alter_run *r,
-                         const struct ls_alter_column *c)
+                         const struct ls_table_column *c)
 {
     const char *cast = is_bytes(c) ? "BINARY " : "";
 
@@ -41,9 +41,9 @@ static bool count_unequal(struct ls_alter_copy *c, const struct ls_alter_walk *w
     LS_AUTO_BUF struct ls_ctl_buf sql = {0};
 
     ls_alter_add_uncopied(&sql, c, w);
-    for (size_t i = 0; i < t->column_count; i++) {
-        if (t->columns[i].source != NULL) {
-            add_equality(&sql, c->run, &t->columns[i]);
+    for (size_t i = 0; i < t->columns.count; i++) {
+        if (t->columns.at[i].source != NULL) {
+            add_equality(&sql, c->run, &t->columns.at[i]);
         }
     }
     return ls_alter_number(c->run, count, WHAT, "SELECT COUNT(*) AS n%s)", sql.text);

@@ -84,26 +84,26 @@ static unsigned traits_of_call(const char *name, const char *arguments)
     return UNREPEATABLE;
 }
 
-static bool is_timestamp(const struct ls_alter_column *c)
+static bool is_timestamp(const struct ls_table_column *c)
 {
     return strcmp(c->type, "timestamp") == 0;
 }
 
 /* `name` has its backticks. */
-static bool names_timestamp(const struct ls_alter_table *t, const char *name, size_t size)
+static bool names_timestamp(const struct ls_columns *all, const char *name, size_t size)
 {
     bool found = false;
 
-    for (size_t i = 0; !found && i < t->column_count; i++) {
+    for (size_t i = 0; !found && i < all->count; i++) {
         LS_AUTO_BUF struct ls_ctl_buf quoted = {0};
-        ls_ctl_buf_sql(&quoted, "`%s`", t->columns[i].name);
-        found = is_timestamp(&t->columns[i]) && quoted.size == size &&
+        ls_ctl_buf_sql(&quoted, "`%s`", all->at[i].name);
+        found = is_timestamp(&all->at[i]) && quoted.size == size &&
                 memcmp(quoted.text, name, size) == 0;
     }
     return found;
 }
 
-static unsigned traits_of_token(const struct ls_alter_column *c, const char *at,
+static unsigned traits_of_token(const struct ls_table_column *c, const char *at,
                                 struct ls_sql_token token)
 {
     char word[LS_ALTER_NAME_SIZE];
@@ -119,7 +119,7 @@ static unsigned traits_of_token(const struct ls_alter_column *c, const char *at,
         if (token.unclosed) {
             return UNREPEATABLE;
         }
-        return *at == '`' && names_timestamp(c->table, at, token.size) ? ZONE : 0;
+        return *at == '`' && names_timestamp(c->all, at, token.size) ? ZONE : 0;
     case LS_SQL_MARK:
         return *at == '@' ? SESSION | UNREPEATABLE : *at == '/' ? SESSION : 0;
     case LS_SQL_BLANK:
@@ -142,7 +142,7 @@ static bool is_local_time(const char *fallback)
            !begins_with(fallback, "'0000-00-00 00:00:00");
 }
 
-static unsigned traits_of_text(const struct ls_alter_column *c, const char *text)
+static unsigned traits_of_text(const struct ls_table_column *c, const char *text)
 {
     const char *end = text + strlen(text);
     unsigned traits = 0;
@@ -155,7 +155,7 @@ static unsigned traits_of_text(const struct ls_alter_column *c, const char *text
     return traits;
 }
 
-static unsigned traits_of(const struct ls_alter_column *c)
+static unsigned traits_of(const struct ls_table_column *c)
 {
     if (c->source != NULL || c->generated) {
         return 0;
@@ -170,32 +170,32 @@ static unsigned traits_of(const struct ls_alter_column *c)
     return traits;
 }
 
-bool ls_alter_is_unrepeatable(const struct ls_alter_column *c)
+bool ls_alter_is_unrepeatable(const struct ls_table_column *c)
 {
     return (traits_of(c) & UNREPEATABLE) != 0;
 }
 
-bool ls_alter_takes_time(const struct ls_alter_column *c)
+bool ls_alter_takes_time(const struct ls_table_column *c)
 {
     return (traits_of(c) & TIME) != 0;
 }
 
-bool ls_alter_takes_fraction(const struct ls_alter_column *c)
+bool ls_alter_takes_fraction(const struct ls_table_column *c)
 {
     return (traits_of(c) & FRACTION) != 0;
 }
 
-bool ls_alter_has_local_literal(const struct ls_alter_column *c)
+bool ls_alter_has_local_literal(const struct ls_table_column *c)
 {
     return is_timestamp(c) && c->fallback[0] == '\'' && is_local_time(c->fallback);
 }
 
-bool ls_alter_stores_session(const struct ls_alter_column *c)
+bool ls_alter_stores_session(const struct ls_table_column *c)
 {
-    return (traits_of_text(c, c->stored) & (SESSION | ZONE)) != 0;
+    return (traits_of_text(c, c->stored_expression) & (SESSION | ZONE)) != 0;
 }
 
-bool ls_alter_takes_zone(const struct ls_alter_column *c)
+bool ls_alter_takes_zone(const struct ls_table_column *c)
 {
     if (c->source == NULL) {
         return (traits_of(c) & ZONE) != 0;
@@ -204,7 +204,7 @@ bool ls_alter_takes_zone(const struct ls_alter_column *c)
            (!is_timestamp(c->source) || strcmp(c->fallback, c->source->fallback) != 0);
 }
 
-bool ls_alter_takes_session(const struct ls_alter_column *c)
+bool ls_alter_takes_session(const struct ls_table_column *c)
 {
     return (traits_of(c) & SESSION) != 0 || ls_alter_takes_zone(c);
 }

@@ -23,7 +23,7 @@ bool ls_alter_is_among(const char *type, const char *types)
     return false;
 }
 
-static bool keeps_number(const struct ls_alter_column *from, const struct ls_alter_column *to)
+static bool keeps_number(const struct ls_table_column *from, const struct ls_table_column *to)
 {
     if (strcmp(to->type, "decimal") == 0) {
         return ls_alter_is_among(from->type, INTEGERS " decimal") && to->scale >= from->scale;
@@ -32,7 +32,7 @@ static bool keeps_number(const struct ls_alter_column *from, const struct ls_alt
 }
 
 /* CHAR and VARCHAR limit characters, and the TEXT types bytes. No value exceeds LONGTEXT. */
-static bool keeps_text(const struct ls_alter_column *from, const struct ls_alter_column *to)
+static bool keeps_text(const struct ls_table_column *from, const struct ls_table_column *to)
 {
     bool same = strcmp(from->charset, to->charset) == 0;
 
@@ -49,15 +49,15 @@ static bool keeps_text(const struct ls_alter_column *from, const struct ls_alter
            to->characters >= from->characters;
 }
 
-static bool keeps_bytes(const struct ls_alter_column *from, const struct ls_alter_column *to)
+static bool keeps_bytes(const struct ls_table_column *from, const struct ls_table_column *to)
 {
     return ls_alter_is_among(from->type, "varbinary " BLOBS) &&
            ls_alter_is_among(to->type, "varbinary " BLOBS) && to->bytes >= from->bytes;
 }
 
-enum ls_alter_conversion ls_alter_conversion(const struct ls_alter_column *c)
+enum ls_alter_conversion ls_alter_conversion(const struct ls_table_column *c)
 {
-    const struct ls_alter_column *from = c->source;
+    const struct ls_table_column *from = c->source;
 
     if (strcmp(c->full_type, from->full_type) == 0 && strcmp(c->collation, from->collation) == 0) {
         return LS_ALTER_SAME;
@@ -68,7 +68,7 @@ enum ls_alter_conversion ls_alter_conversion(const struct ls_alter_column *c)
     return keeps_text(from, c) || keeps_bytes(from, c) ? LS_ALTER_STRING : LS_ALTER_OTHER;
 }
 
-static const char *inexact_if_new(const struct ls_alter_column *c)
+static const char *inexact_if_new(const struct ls_table_column *c)
 {
     bool json = strcmp(c->type, "longtext") == 0 && strcmp(c->collation, "utf8mb4_bin") == 0;
 
@@ -82,9 +82,9 @@ static const char *inexact_if_new(const struct ls_alter_column *c)
     return ls_alter_takes_session(c) ? "its default would follow the session of each writer" : NULL;
 }
 
-const char *ls_alter_inexact(const struct ls_alter_column *c)
+const char *ls_alter_inexact(const struct ls_table_column *c)
 {
-    const struct ls_alter_column *from = c->source;
+    const struct ls_table_column *from = c->source;
     bool timestamp = strcmp(c->type, "timestamp") == 0;
 
     if (c->counter && (from == NULL || !from->counter)) {
@@ -107,7 +107,7 @@ const char *ls_alter_inexact(const struct ls_alter_column *c)
                : NULL;
 }
 
-bool ls_alter_prints_inexactly(const struct ls_alter_column *c)
+bool ls_alter_prints_inexactly(const struct ls_table_column *c)
 {
     bool has_value = c->fallback[0] != '\0' && !ls_alter_is_among(c->fallback, "NULL 0 ''");
 

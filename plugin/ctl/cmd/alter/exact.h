@@ -14,14 +14,14 @@ enum ls_alter_conversion {
     LS_ALTER_STRING, /* to a string type that holds every value of the old one */
     LS_ALTER_OTHER,
 };
-enum ls_alter_conversion ls_alter_conversion(const struct ls_alter_column *c);
+enum ls_alter_conversion ls_alter_conversion(const struct ls_table_column *c);
 
 /* Why a copy would not fill this column of the changed table as ALTER TABLE does; NULL: it would.
  */
-const char *ls_alter_inexact(const struct ls_alter_column *c);
+const char *ls_alter_inexact(const struct ls_table_column *c);
 /* SHOW CREATE TABLE may not give this column back: it prints '?' for what utf8mb3 lacks, bytes as
  * text, and six digits of a FLOAT. */
-bool ls_alter_prints_inexactly(const struct ls_alter_column *c);
+bool ls_alter_prints_inexactly(const struct ls_table_column *c);
 
 /* `types` are separated by blanks. */
 bool ls_alter_is_among(const char *type, const char *types);

@@ -101,9 +101,9 @@ static bool changes_definition(const struct ls_alter_change *c, const struct ls_
     return differs || changes_foreign_keys(c, p->original.definition);
 }
 
-static bool is_stored(const struct ls_alter_column *c)
+static bool is_stored(const struct ls_table_column *c)
 {
-    return c->stored[0] != '\0';
+    return c->stored_expression[0] != '\0';
 }
 
 /* After an interruption, only the definition shows whether a node has run the statement. Unless
@@ -128,10 +128,10 @@ static bool indexes_generated(const struct ls_alter_table *t, const char *keys)
 {
     bool found = false;
 
-    for (size_t i = 0; !found && i < t->column_count; i++) {
+    for (size_t i = 0; !found && i < t->columns.count; i++) {
         LS_AUTO_BUF struct ls_ctl_buf name = {0};
-        ls_ctl_buf_sql(&name, "`%s`", t->columns[i].name);
-        found = t->columns[i].generated && strstr(keys, name.text) != NULL;
+        ls_ctl_buf_sql(&name, "`%s`", t->columns.at[i].name);
+        found = t->columns.at[i].generated && strstr(keys, name.text) != NULL;
     }
     return found;
 }
@@ -184,8 +184,8 @@ static bool moves_counter(const struct ls_alter_plan *p)
 {
     bool gives = false, takes = false;
 
-    for (size_t i = 0; i < p->changed.column_count; i++) {
-        const struct ls_alter_column *c = &p->changed.columns[i];
+    for (size_t i = 0; i < p->changed.columns.count; i++) {
+        const struct ls_table_column *c = &p->changed.columns.at[i];
         bool had = c->source != NULL && c->source->counter;
         gives = gives || (had && !c->counter);
         takes = takes || (!had && c->counter);

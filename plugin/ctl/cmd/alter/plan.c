@@ -12,7 +12,7 @@
 
 /* What ALTER TABLE stores in a new NOT NULL column that has no default; NULL if the server needs no
  * value from us. */
-static const char *implicit_value(const struct ls_alter_column *c)
+static const char *implicit_value(const struct ls_table_column *c)
 {
     static const char *const values[][2] = {
         {"enum", "1"},
@@ -39,8 +39,8 @@ void ls_alter_add_targets(struct ls_ctl_buf *sql, const struct ls_alter_plan *p)
 {
     const char *comma = "";
 
-    for (size_t i = 0; i < p->changed.column_count; i++) {
-        const struct ls_alter_column *c = &p->changed.columns[i];
+    for (size_t i = 0; i < p->changed.columns.count; i++) {
+        const struct ls_table_column *c = &p->changed.columns.at[i];
         if (c->source != NULL || implicit_value(c) != NULL) {
             ls_ctl_buf_sql(sql, "%s`%s`", comma, c->name);
             comma = ", ";
@@ -52,8 +52,8 @@ void ls_alter_add_values(struct ls_ctl_buf *sql, const struct ls_alter_plan *p, 
 {
     const char *comma = "";
 
-    for (size_t i = 0; i < p->changed.column_count; i++) {
-        const struct ls_alter_column *c = &p->changed.columns[i];
+    for (size_t i = 0; i < p->changed.columns.count; i++) {
+        const struct ls_table_column *c = &p->changed.columns.at[i];
         if (c->source != NULL) {
             ls_ctl_buf_sql(sql, "%s%s.`%s`", comma, row, c->source->name);
         } else if (implicit_value(c) != NULL) {
@@ -71,7 +71,7 @@ void ls_alter_add_match(struct ls_ctl_buf *sql, const struct ls_alter_plan *p, c
                         const char *row)
 {
     for (size_t i = 0; i < p->identity->count; i++) {
-        const struct ls_alter_column *c = p->identity->parts[i].column, *from = c->source;
+        const struct ls_table_column *c = p->identity->parts[i].column, *from = c->source;
         ls_ctl_buf_sql(sql, "%s`%s`.`%s` = ", i > 0 ? " AND " : "", shadow, c->name);
         if (strcmp(c->collation, from->collation) == 0) {
             ls_ctl_buf_sql(sql, "%s.`%s`", row, from->name);
@@ -110,10 +110,10 @@ static json_t *fold_names(struct ls_alter_run *r)
 }
 
 static bool map_column(struct ls_alter_run *r, struct ls_alter_plan *p,
-                       const struct ls_alter_column *from, const char *name)
+                       const struct ls_table_column *from, const char *name)
 {
-    for (size_t i = 0; i < p->changed.column_count; i++) {
-        struct ls_alter_column *c = &p->changed.columns[i];
+    for (size_t i = 0; i < p->changed.columns.count; i++) {
+        struct ls_table_column *c = &p->changed.columns.at[i];
         if (strcmp(c->folded, name) == 0 && c->source == NULL) {
             c->source = c->generated ? NULL : from;
             return true;
@@ -130,11 +130,11 @@ bool ls_alter_plan_columns(struct ls_alter_run *r, struct ls_alter_plan *p)
     json_auto_t *fates = fold_names(r);
     bool ok = fates != NULL;
 
-    for (size_t i = 0; i < p->changed.column_count; i++) {
-        p->changed.columns[i].source = NULL;
+    for (size_t i = 0; i < p->changed.columns.count; i++) {
+        p->changed.columns.at[i].source = NULL;
     }
-    for (size_t i = 0; ok && i < p->original.column_count; i++) {
-        const struct ls_alter_column *from = &p->original.columns[i];
+    for (size_t i = 0; ok && i < p->original.columns.count; i++) {
+        const struct ls_table_column *from = &p->original.columns.at[i];
         const char *name = json_string_value(json_object_get(fates, from->folded));
         ok = (name != NULL && name[0] == '\0') ||
              map_column(r, p, from, name != NULL ? name : from->folded);
@@ -166,7 +166,7 @@ static bool covers(const struct ls_alter_key *key, const struct ls_alter_key *or
 static bool identifies(const struct ls_alter_plan *p, const struct ls_alter_key *key)
 {
     for (size_t i = 0; i < key->count; i++) {
-        const struct ls_alter_column *c = key->parts[i].column;
+        const struct ls_table_column *c = key->parts[i].column;
         if (c->source == NULL || c->source->nullable || ls_alter_conversion(c) == LS_ALTER_OTHER) {
             return false;
         }
@@ -259,10 +259,11 @@ static bool check_columns(struct ls_alter_run *r, const struct ls_alter_plan *p)
     LS_AUTO_BUF struct ls_ctl_buf names = {0};
     const char *first = NULL;
 
-    for (size_t i = 0; i < p->changed.column_count; i++) {
-        const char *why = ls_alter_inexact(&p->changed.columns[i]);
+    for (size_t i = 0; i < p->changed.columns.count; i++) {
+        const char *why = ls_alter_inexact(&p->changed.columns.at[i]);
         if (why != NULL) {
-            ls_ctl_buf_add(&names, "%s%s", first != NULL ? ", " : "", p->changed.columns[i].name);
+            ls_ctl_buf_add(&names, "%s%s", first != NULL ? ", " : "",
+                           p->changed.columns.at[i].name);
             first = first != NULL ? first : why;
         }
     }
@@ -273,11 +274,11 @@ static bool check_columns(struct ls_alter_run *r, const struct ls_alter_plan *p)
 static bool check_text(struct ls_alter_run *r, struct ls_alter_plan *p)
 {
     p->from_text = strstr(ls_ctl_variable(r->node, "wsrep_mode"), "REQUIRED_PRIMARY_KEY") != NULL;
-    for (size_t i = 0; p->from_text && i < p->original.column_count; i++) {
-        if (ls_alter_prints_inexactly(&p->original.columns[i])) {
+    for (size_t i = 0; p->from_text && i < p->original.columns.count; i++) {
+        if (ls_alter_prints_inexactly(&p->original.columns.at[i])) {
             return REFUSE(
                 r, "with wsrep_mode=REQUIRED_PRIMARY_KEY, a copy may not keep the definition of %s",
-                p->original.columns[i].name);
+                p->original.columns.at[i].name);
         }
     }
     return true;
@@ -293,7 +294,7 @@ static bool check_time_zone(struct ls_alter_run *r, const struct ls_alter_plan *
         zone = ls_ctl_variable(r->node, "system_time_zone");
     }
     for (size_t i = 0; i < p->layout.key_count; i++) {
-        if (strcmp(p->layout.columns[p->layout.key[i]].type, "timestamp") == 0 &&
+        if (strcmp(p->layout.columns.at[p->layout.key[i]].type, "timestamp") == 0 &&
             !ls_alter_is_among(zone, "UTC +00:00")) {
             return REFUSE(r, "its primary key has a TIMESTAMP, and the server's zone is not UTC");
         }

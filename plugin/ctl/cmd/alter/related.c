@@ -23,7 +23,7 @@ static void add(json_t *tables, const char *db, const char *table)
 
 static bool is_child(const json_t *pair, const json_t *key)
 {
-    return is_table(pair, ls_ctl_json_get(key, "db"), ls_ctl_json_get(key, "name"));
+    return is_table(pair, ls_ctl_json_get(key, "db"), ls_ctl_json_get(key, "child"));
 }
 
 static void add_parents(json_t *tables, const json_t *keys, size_t at, bool only_cascading)
@@ -34,7 +34,7 @@ static void add_parents(json_t *tables, const json_t *keys, size_t at, bool only
     json_array_foreach(keys, i, key)
     {
         if (is_child(json_array_get(tables, at), key) &&
-            (!only_cascading || ls_ctl_json_number(key, "cascades", 1) != 0)) {
+            (!only_cascading || ls_ctl_json_number(key, "rule", 1) != 0)) {
             add(tables, ls_ctl_json_get(key, "parent_db"), ls_ctl_json_get(key, "parent"));
         }
     }
@@ -53,7 +53,7 @@ static void add_children(json_t *tables, const json_t *keys, size_t at)
     json_array_foreach(keys, i, key)
     {
         if (is_parent(json_array_get(tables, at), key)) {
-            add(tables, ls_ctl_json_get(key, "db"), ls_ctl_json_get(key, "name"));
+            add(tables, ls_ctl_json_get(key, "db"), ls_ctl_json_get(key, "child"));
         }
     }
 }

@@ -19,27 +19,27 @@ struct name {
     char text[LS_ALTER_NAME_SIZE];
 };
 
-static bool is_fill(const struct ls_alter_column *c)
+static bool is_fill(const struct ls_table_column *c)
 {
     return c->invisible && strncmp(c->name, FILL, strlen(FILL)) == 0;
 }
 
-static bool is_number(const struct ls_alter_column *c)
+static bool is_number(const struct ls_table_column *c)
 {
     return c->invisible && strcmp(c->name, NUMBER) == 0;
 }
 
-static bool is_helper(const struct ls_alter_column *c)
+static bool is_helper(const struct ls_table_column *c)
 {
     return is_fill(c) || is_number(c) || (c->invisible && strcmp(c->name, LS_DOCTOR_DIGEST) == 0);
 }
 
-static bool is_in_key(const struct ls_alter_column *c)
+static bool is_in_key(const struct ls_table_column *c)
 {
     return c->in_key;
 }
 
-static bool is_own_counter(const struct ls_alter_column *c)
+static bool is_own_counter(const struct ls_table_column *c)
 {
     return c->counter && !is_number(c);
 }
@@ -56,7 +56,7 @@ static struct name helper_of(const char *change, const char *column)
 
 /* ---- which changes ---- */
 
-static bool is_new_counter(const struct ls_alter_column *c)
+static bool is_new_counter(const struct ls_table_column *c)
 {
     return c->counter && (c->source == NULL || !c->source->counter);
 }
@@ -75,7 +75,7 @@ bool ls_alter_steps_add_key(const struct ls_alter_plan *p)
 }
 
 static bool check_fill(struct ls_alter_run *r, const struct ls_alter_plan *p,
-                       const struct ls_alter_column *c)
+                       const struct ls_table_column *c)
 {
     int64_t triggers;
 
@@ -113,8 +113,8 @@ static json_t *key_clauses(struct ls_alter_run *r)
 
 bool ls_alter_steps_check(struct ls_alter_run *r, const struct ls_alter_plan *p)
 {
-    for (size_t i = 0; i < p->changed.column_count; i++) {
-        const struct ls_alter_column *c = &p->changed.columns[i];
+    for (size_t i = 0; i < p->changed.columns.count; i++) {
+        const struct ls_table_column *c = &p->changed.columns.at[i];
         if (ls_alter_is_unrepeatable(c) && !check_fill(r, p, c)) {
             return false;
         }
@@ -180,7 +180,7 @@ static const char *comma(const struct ls_ctl_buf *b)
     return b->size > 0 ? ", " : "";
 }
 
-static void add_helper_type(struct ls_ctl_buf *sql, const struct ls_alter_column *c)
+static void add_helper_type(struct ls_ctl_buf *sql, const struct ls_table_column *c)
 {
     ls_ctl_buf_add(sql, "%s", c->full_type);
     if (c->charset[0] != '\0') {
@@ -234,9 +234,9 @@ static bool fill(struct ls_alter_run *r, const struct ls_alter_table *t, struct 
 {
     struct ls_ctl_layout layout = {0};
 
-    for (size_t i = 0; i < t->column_count; i++) {
-        if (t->columns[i].follows_update) {
-            ls_ctl_buf_sql(set, ", `%s` = `%s`", t->columns[i].name, t->columns[i].name);
+    for (size_t i = 0; i < t->columns.count; i++) {
+        if (t->columns.at[i].follows_update) {
+            ls_ctl_buf_sql(set, ", `%s` = `%s`", t->columns.at[i].name, t->columns.at[i].name);
         }
     }
     bool ok = (ls_ctl_layout_read(r->node, r->db, r->table, &layout) ||
@@ -273,13 +273,13 @@ static bool add_fills(struct ls_alter_steps *s, const struct ls_alter_plan *p)
     LS_AUTO_BUF struct ls_ctl_buf add = {0}, defaults = {0};
     LS_AUTO_BUF struct ls_ctl_buf set = {0}, unfilled = {0};
 
-    for (size_t i = 0; i < p->changed.column_count; i++) {
-        const struct ls_alter_column *c = &p->changed.columns[i];
+    for (size_t i = 0; i < p->changed.columns.count; i++) {
+        const struct ls_table_column *c = &p->changed.columns.at[i];
         const struct name h = helper_of(r->change.text.text, c->name);
         if (!ls_alter_is_unrepeatable(c)) {
             continue;
         }
-        if (ls_alter_column_named(&p->original, h.text) == NULL) {
+        if (ls_column_named(&p->original.columns, h.text) == NULL) {
             ls_ctl_buf_add(&add, "%sADD COLUMN %s ", comma(&add), h.text);
             add_helper_type(&add, c);
         }
@@ -297,11 +297,11 @@ static bool add_fills(struct ls_alter_steps *s, const struct ls_alter_plan *p)
 static void add_drops(struct ls_ctl_buf *sql, const struct ls_alter_table *t, const char *change,
                       const struct ls_alter_table *changed)
 {
-    for (size_t i = 0; i < t->column_count; i++) {
-        const struct ls_alter_column *c = &t->columns[i];
+    for (size_t i = 0; i < t->columns.count; i++) {
+        const struct ls_table_column *c = &t->columns.at[i];
         bool stays = !is_helper(c);
-        for (size_t k = 0; !stays && change != NULL && k < changed->column_count; k++) {
-            stays = strcmp(c->name, helper_of(change, changed->columns[k].name).text) == 0;
+        for (size_t k = 0; !stays && change != NULL && k < changed->columns.count; k++) {
+            stays = strcmp(c->name, helper_of(change, changed->columns.at[k].name).text) == 0;
         }
         if (!stays) {
             ls_ctl_buf_sql(sql, "%s%sDROP COLUMN `%s`", comma(sql),
@@ -320,8 +320,8 @@ static bool make_change(struct ls_alter_steps *s, const struct ls_alter_plan *p)
 
     add_drops(&sql, &now, change, &p->changed);
     ls_ctl_buf_add(&sql, "%s%s", comma(&sql), change);
-    for (size_t i = 0; i < p->changed.column_count; i++) {
-        const struct ls_alter_column *c = &p->changed.columns[i];
+    for (size_t i = 0; i < p->changed.columns.count; i++) {
+        const struct ls_table_column *c = &p->changed.columns.at[i];
         const struct name h = helper_of(change, c->name);
         if (ls_alter_is_unrepeatable(c)) {
             ls_ctl_buf_sql(&sql, ", ALTER COLUMN `%s` SET DEFAULT (%s), MODIFY COLUMN %s ", c->name,
@@ -335,10 +335,10 @@ static bool make_change(struct ls_alter_steps *s, const struct ls_alter_plan *p)
     return s->changed;
 }
 
-static const struct ls_alter_column *fill_of(const struct ls_alter_column *c)
+static const struct ls_table_column *fill_of(const struct ls_table_column *c)
 {
-    for (size_t i = 0; i < c->table->column_count; i++) {
-        const struct ls_alter_column *h = &c->table->columns[i];
+    for (size_t i = 0; i < c->all->count; i++) {
+        const struct ls_table_column *h = &c->all->at[i];
         size_t size = strlen(h->name);
         if (is_fill(h) && c->fallback[0] == '`' && strncmp(c->fallback + 1, h->name, size) == 0 &&
             strcmp(c->fallback + 1 + size, "`") == 0) {
@@ -356,8 +356,8 @@ static bool finish(struct ls_alter_steps *s)
     struct ls_alter_table t;
     bool ok = ls_alter_table_read(r, r->table, &t);
 
-    for (size_t i = 0; i < t.column_count; i++) {
-        const struct ls_alter_column *c = &t.columns[i], *h = fill_of(c);
+    for (size_t i = 0; i < t.columns.count; i++) {
+        const struct ls_table_column *c = &t.columns.at[i], *h = fill_of(c);
         if (h != NULL) {
             ls_ctl_buf_sql(&sql, "%sALTER COLUMN `%s` SET DEFAULT (%s), DROP COLUMN `%s`",
                            comma(&sql), c->name, h->fallback, h->name);

@@ -1,6 +1,7 @@
 /* Reads definitions of tables from the server; see table.h. */
 #include "plugin/ctl/cmd/alter/table.h"
 
+#include "plugin/ctl/schema/foreign_keys.h"
 #include "wsrep/base/sql.h"
 
 #include <stdlib.h>
@@ -8,48 +9,6 @@
 
 #define WHAT "read the table's definition"
 #define OF_TABLE " WHERE TABLE_SCHEMA = '%s' AND TABLE_NAME = '%s'"
-
-static void take_columns(struct ls_alter_table *t, const json_t *rows)
-{
-    t->column_count = json_array_size(rows);
-    t->columns = ls_ctl_alloc((t->column_count + 1) * sizeof(*t->columns));
-    for (size_t i = 0; i < t->column_count; i++) {
-        const json_t *row = json_array_get(rows, i);
-        t->columns[i] = (struct ls_alter_column){
-            .table = t,
-            .name = ls_ctl_json_get(row, "COLUMN_NAME"),
-            .folded = ls_ctl_json_get(row, "folded"),
-            .type = ls_ctl_json_get(row, "DATA_TYPE"),
-            .full_type = ls_ctl_json_get(row, "COLUMN_TYPE"),
-            .charset = ls_ctl_json_get(row, "CHARACTER_SET_NAME"),
-            .collation = ls_ctl_json_get(row, "COLLATION_NAME"),
-            .fallback = ls_ctl_json_get(row, "COLUMN_DEFAULT"),
-            .stored = strstr(ls_ctl_json_get(row, "EXTRA"), "STORED") != NULL
-                          ? ls_ctl_json_get(row, "GENERATION_EXPRESSION")
-                          : "",
-            .characters = ls_ctl_json_number(row, "CHARACTER_MAXIMUM_LENGTH", 0),
-            .bytes = ls_ctl_json_number(row, "CHARACTER_OCTET_LENGTH", 0),
-            .scale = ls_ctl_json_number(row, "NUMERIC_SCALE", 0),
-            .nullable = strcmp(ls_ctl_json_get(row, "IS_NULLABLE"), "YES") == 0,
-            .generated = strcmp(ls_ctl_json_get(row, "IS_GENERATED"), "ALWAYS") == 0,
-            .counter = strstr(ls_ctl_json_get(row, "EXTRA"), "auto_increment") != NULL,
-            .invisible = strstr(ls_ctl_json_get(row, "EXTRA"), "INVISIBLE") != NULL,
-            .in_key = strcmp(ls_ctl_json_get(row, "COLUMN_KEY"), "PRI") == 0,
-            .follows_update = strstr(ls_ctl_json_get(row, "EXTRA"), "on update") != NULL,
-        };
-    }
-}
-
-const struct ls_alter_column *ls_alter_column_named(const struct ls_alter_table *t,
-                                                    const char *name)
-{
-    for (size_t i = 0; i < t->column_count; i++) {
-        if (strcmp(t->columns[i].name, name) == 0) {
-            return &t->columns[i];
-        }
-    }
-    return NULL;
-}
 
 /* A hidden part, such as the row end of a system-versioned table, is left out. */
 static void take_keys(struct ls_alter_table *t, const json_t *rows)
@@ -61,8 +20,8 @@ static void take_keys(struct ls_alter_table *t, const json_t *rows)
     for (size_t i = 0; i < count; i++) {
         const json_t *row = json_array_get(rows, i);
         const char *name = ls_ctl_json_get(row, "INDEX_NAME");
-        const struct ls_alter_column *c =
-            ls_alter_column_named(t, ls_ctl_json_get(row, "COLUMN_NAME"));
+        const struct ls_table_column *c =
+            ls_column_named(&t->columns, ls_ctl_json_get(row, "COLUMN_NAME"));
         if (c == NULL) {
             continue;
         }
@@ -103,14 +62,9 @@ bool ls_alter_table_read(struct ls_alter_run *r, const char *name, struct ls_alt
     if ((t->definition = ls_alter_definition(r, name)) == NULL) {
         return false;
     }
-    rows = keep(t, ls_alter_rows(r, WHAT,
-                                 "SELECT *, LOWER(COLUMN_NAME) AS folded FROM "
-                                 "information_schema.COLUMNS" OF_TABLE " ORDER BY ORDINAL_POSITION",
-                                 r->db, name));
-    if (rows == NULL) {
+    if (!ls_columns_take(ls_alter_rows(r, WHAT, LS_COLUMNS_QUERY, r->db, name), &t->columns)) {
         return false;
     }
-    take_columns(t, rows);
     rows =
         keep(t, ls_alter_rows(r, WHAT,
                               "SELECT INDEX_NAME, COLUMN_NAME, SUB_PART FROM "
@@ -124,7 +78,7 @@ bool ls_alter_table_read(struct ls_alter_run *r, const char *name, struct ls_alt
 void ls_alter_table_free(struct ls_alter_table *t)
 {
     free(t->definition);
-    free(t->columns);
+    ls_columns_free(&t->columns);
     free(t->keys);
     free(t->parts);
     json_decref(t->answers);
@@ -132,10 +86,10 @@ void ls_alter_table_free(struct ls_alter_table *t)
 }
 
 bool ls_alter_has_column(const struct ls_alter_table *t,
-                         bool (*is)(const struct ls_alter_column *c))
+                         bool (*is)(const struct ls_table_column *c))
 {
-    for (size_t i = 0; i < t->column_count; i++) {
-        if (is(&t->columns[i])) {
+    for (size_t i = 0; i < t->columns.count; i++) {
+        if (is(&t->columns.at[i])) {
             return true;
         }
     }
@@ -225,32 +179,16 @@ bool ls_alter_triggers(struct ls_alter_run *r, const char *name, int *ours, char
     return rows != NULL;
 }
 
-/* InnoDB spells names as files do. */
-#define PART(column, n)                                                                            \
-    "CONVERT(CONVERT(CAST(SUBSTRING_INDEX(" column ", '/', " n                                     \
-    ") AS BINARY) USING filename) USING utf8mb4)"
-
-/* The standard view opens every table of the server, so it is only for an account without the
- * privilege PROCESS. The low bits of TYPE are CASCADE and SET NULL. */
 json_t *ls_alter_foreign_keys(struct ls_alter_run *r)
 {
-    /* clang-format off */
-    json_t *keys = ls_ctl_rows(r->node,
-        "SELECT SUBSTRING(ID, LOCATE('/', ID) + 1) AS id, "
-        PART("FOR_NAME", "1") " AS db, " PART("FOR_NAME", "-1") " AS name, "
-        PART("REF_NAME", "1") " AS parent_db, " PART("REF_NAME", "-1") " AS parent, "
-        "TYPE & 15 AS cascades FROM information_schema.INNODB_SYS_FOREIGN "
-        "WHERE FOR_NAME NOT LIKE '%%/#sql%%' AND REF_NAME NOT LIKE '%%/#sql%%'");
-    /* clang-format on */
+    json_t *keys = ls_foreign_keys_all(r->node);
 
-    return keys != NULL
-               ? keys
-               : ls_alter_rows(
-                     r, "look for foreign keys",
-                     "SELECT CONSTRAINT_NAME AS id, CONSTRAINT_SCHEMA AS db, TABLE_NAME AS "
-                     "name, UNIQUE_CONSTRAINT_SCHEMA AS parent_db, REFERENCED_TABLE_NAME AS "
-                     "parent, CONCAT(UPDATE_RULE, DELETE_RULE) REGEXP 'CASCADE|SET' AS "
-                     "cascades FROM information_schema.REFERENTIAL_CONSTRAINTS");
+    /* The account may lack PROCESS. Catching up waits for a node that has lost quorum. */
+    if (keys == NULL && ls_alter_catch_up(r) &&
+        (keys = ls_foreign_keys_of(r->node, NULL, NULL)) == NULL) {
+        ls_alter_failed(r, "look for foreign keys");
+    }
+    return keys;
 }
 
 static bool names(const json_t *key, const char *db_field, const char *db, const char *field,
@@ -269,9 +207,9 @@ bool ls_alter_foreign_key(struct ls_alter_run *r, const char *name, bool only_to
     for (size_t i = 0; *found == NULL && i < json_array_size(keys); i++) {
         const json_t *k = json_array_get(keys, i);
         if (names(k, "parent_db", r->db, "parent", name) ||
-            (!only_to && names(k, "db", r->db, "name", name))) {
-            *found = ls_ctl_format("%s from %s.%s to %s.%s", ls_ctl_json_get(k, "id"),
-                                   ls_ctl_json_get(k, "db"), ls_ctl_json_get(k, "name"),
+            (!only_to && names(k, "db", r->db, "child", name))) {
+            *found = ls_ctl_format("%s from %s.%s to %s.%s", ls_ctl_json_get(k, "name"),
+                                   ls_ctl_json_get(k, "db"), ls_ctl_json_get(k, "child"),
                                    ls_ctl_json_get(k, "parent_db"), ls_ctl_json_get(k, "parent"));
         }
     }

@@ -3,24 +3,10 @@
 #define LS_CTL_CMD_ALTER_TABLE_H
 
 #include "plugin/ctl/cmd/alter/run.h"
-
-struct ls_alter_column {
-    const struct ls_alter_table *table;
-    const char *name, *folded;       /* the second in lower case, as the server compares names */
-    const char *type, *full_type;    /* "varchar", "varchar(20)" */
-    const char *charset, *collation; /* "" unless it holds text */
-    const char *fallback;            /* its DEFAULT as SQL; "" if it has none */
-    const char *stored;              /* the expression of a stored generated column; otherwise "" */
-    int64_t characters, bytes, scale; /* limits of a string; decimal places */
-    bool nullable, generated, counter, invisible;
-    bool in_key;         /* the primary one, or the unique one that stands for it */
-    bool follows_update; /* it has ON UPDATE */
-    /* In the changed table: the original's column whose values it takes, or NULL. */
-    const struct ls_alter_column *source;
-};
+#include "plugin/ctl/schema/columns.h"
 
 struct ls_alter_part {
-    const struct ls_alter_column *column;
+    const struct ls_table_column *column;
     int64_t length; /* of an indexed prefix; 0: the whole value */
 };
 
@@ -35,8 +21,7 @@ struct ls_alter_table {
     const char *kind, *engine; /* TABLE_TYPE and ENGINE */
     int64_t rows, bytes;       /* InnoDB's estimates */
     char *definition;
-    struct ls_alter_column *columns;
-    size_t column_count;
+    struct ls_columns columns;
     struct ls_alter_key *keys; /* the unique ones, the primary key first */
     size_t key_count;
 
@@ -48,9 +33,7 @@ struct ls_alter_table {
 bool ls_alter_table_read(struct ls_alter_run *r, const char *name, struct ls_alter_table *t);
 void ls_alter_table_free(struct ls_alter_table *t);
 bool ls_alter_has_column(const struct ls_alter_table *t,
-                         bool (*is)(const struct ls_alter_column *c));
-const struct ls_alter_column *ls_alter_column_named(const struct ls_alter_table *t,
-                                                    const char *name);
+                         bool (*is)(const struct ls_table_column *c));
 bool ls_alter_has_primary_key(const struct ls_alter_table *t);
 
 /* SHOW CREATE TABLE without the name and the AUTO_INCREMENT counter, for free(); "" if the table is
@@ -68,7 +51,7 @@ bool ls_alter_exists(struct ls_alter_run *r, const char *name, bool *exists);
 /* Counts the table's triggers that belong to the current copy, and names one that is not ours at
  * all (for free(); NULL if there is none). */
 bool ls_alter_triggers(struct ls_alter_run *r, const char *name, int *ours, char **other);
-/* All foreign keys, as rows of: id, db, name, parent_db, parent, cascades. NULL after a failure. */
+/* All foreign keys, as schema/foreign_keys.h gives them. NULL after a failure. */
 json_t *ls_alter_foreign_keys(struct ls_alter_run *r);
 /* Describes a foreign key from or to the table, for free(); NULL if there is none. */
 bool ls_alter_foreign_key(struct ls_alter_run *r, const char *name, bool only_to, char **found);

@@ -84,7 +84,7 @@ static void write_all_events(struct writer *w)
     ls_ctl_buf_sql(&w->sql,
                    "IF FALSE THEN REPLACE INTO `%s` () VALUES (); UPDATE `%s` SET `%s` = NULL "
                    "WHERE FALSE; END IF;\n",
-                   table, table, w->plan->original.columns[0].name);
+                   table, table, w->plan->original.columns.at[0].name);
 }
 
 static void write_where(struct writer *w, const char *row)
@@ -108,15 +108,15 @@ static void write_update(struct writer *w)
     const char *comma = "";
 
     ls_ctl_buf_sql(&w->sql, "  %s UPDATE `%s` SET ", w->with.text, w->run->names.shadow);
-    for (size_t i = 0; i < t->column_count; i++) {
-        if (t->columns[i].source != NULL) {
-            ls_ctl_buf_sql(&w->sql, "%s`%s` = NEW.`%s`", comma, t->columns[i].name,
-                           t->columns[i].source->name);
+    for (size_t i = 0; i < t->columns.count; i++) {
+        if (t->columns.at[i].source != NULL) {
+            ls_ctl_buf_sql(&w->sql, "%s`%s` = NEW.`%s`", comma, t->columns.at[i].name,
+                           t->columns.at[i].source->name);
             comma = ", ";
         }
     }
-    for (size_t i = 0; i < t->column_count; i++) {
-        const struct ls_alter_column *c = &t->columns[i];
+    for (size_t i = 0; i < t->columns.count; i++) {
+        const struct ls_table_column *c = &t->columns.at[i];
         if (c->source == NULL && strchr(c->fallback, '`') != NULL) { /* it names other columns */
             ls_ctl_buf_sql(&w->sql, ", `%s` = DEFAULT", c->name);
         } else if (c->source == NULL && !c->generated &&
@@ -160,7 +160,7 @@ static void write_on_update(struct writer *w)
     const struct ls_alter_key *key = w->plan->identity;
 
     for (size_t i = 0; i < key->count; i++) {
-        const struct ls_alter_column *c = key->parts[i].column->source;
+        const struct ls_table_column *c = key->parts[i].column->source;
         const char *cast = c->charset[0] != '\0' ? "BINARY " : "";
         ls_ctl_buf_sql(&w->sql, "%s %sOLD.`%s` <> %sNEW.`%s`", i == 0 ? "IF" : " OR", cast, c->name,
                        cast, c->name);

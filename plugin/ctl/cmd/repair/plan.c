@@ -6,6 +6,7 @@
 #include "plugin/ctl/compare/definitions.h"
 #include "plugin/ctl/compare/known_differences.h"
 #include "plugin/ctl/compare/rows.h"
+#include "plugin/ctl/schema/foreign_keys.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -129,7 +130,7 @@ static bool wants(void *ctx, const json_t *object)
 /* The two tables of a foreign key. */
 static const struct {
     const char *db, *name;
-} ends[] = {{"child_db", "child"}, {"parent_db", "parent"}};
+} ends[] = {{"db", "child"}, {"parent_db", "parent"}};
 
 static size_t find_end(const struct ls_repair *r, const json_t *key, size_t end)
 {
@@ -186,10 +187,7 @@ static void tie(struct ls_repair *r, size_t child, size_t parent)
 static bool find_families(struct ls_repair *r)
 {
     struct ls_verify_peer *p = &r->v.peers[0];
-    json_auto_t *keys =
-        ls_ctl_rows(p->reader, "SELECT CONSTRAINT_SCHEMA AS child_db, TABLE_NAME AS child, "
-                               "UNIQUE_CONSTRAINT_SCHEMA AS parent_db, REFERENCED_TABLE_NAME AS "
-                               "parent FROM information_schema.REFERENTIAL_CONSTRAINTS");
+    json_auto_t *keys = ls_foreign_keys_of(p->reader, NULL, NULL);
 
     if (keys == NULL) {
         return ls_verify_failed(&r->v, p, p->reader);

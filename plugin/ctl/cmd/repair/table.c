@@ -37,8 +37,8 @@ static const char *obstacle_of(const struct ls_verify *v, const json_t *object,
         !field_is(object, "engine", "MyISAM")) {
         return "its storage engine cannot replace single rows";
     }
-    for (size_t i = 0; i < t->column_count; i++) {
-        if (strcmp(t->columns[i].name, "FTS_DOC_ID") == 0) {
+    for (size_t i = 0; i < t->columns.count; i++) {
+        if (strcmp(t->columns.at[i].name, "FTS_DOC_ID") == 0) {
             return "InnoDB takes no value of its FTS_DOC_ID twice";
         }
     }

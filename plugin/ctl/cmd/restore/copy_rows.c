@@ -16,14 +16,14 @@ struct form {
     const char *cast, *opening, *closing;
 };
 
-static bool is_among(const char *types, const struct ls_ctl_column *c)
+static bool is_among(const char *types, const struct ls_table_column *c)
 {
     LS_AUTO char *word = ls_ctl_format(" %s ", c->type);
 
     return strstr(types, word) != NULL;
 }
 
-static struct form form_of(const struct ls_ctl_column *c)
+static struct form form_of(const struct ls_table_column *c)
 {
     if (is_among(" enum set bit ", c)) {
         return (struct form){"UNSIGNED", "", ""};
@@ -46,11 +46,11 @@ struct transfer {
 static void prepare(struct transfer *t, const struct ls_ctl_layout *table, const char *db,
                     const char *name)
 {
-    t->forms = ls_ctl_alloc((table->column_count + 1) * sizeof(*t->forms));
+    t->forms = ls_ctl_alloc((table->columns.count + 1) * sizeof(*t->forms));
     ls_ctl_buf_add(&t->select, "SELECT ");
     ls_ctl_buf_sql(&t->insert, "INSERT INTO `%s`.`%s` (", db, name);
-    for (size_t i = 0; i < table->column_count; i++) {
-        const struct ls_ctl_column *c = &table->columns[i];
+    for (size_t i = 0; i < table->columns.count; i++) {
+        const struct ls_table_column *c = &table->columns.at[i];
         const char *comma = t->count > 0 ? ", " : "";
 
         if (!c->generated) {

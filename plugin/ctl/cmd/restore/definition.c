@@ -1,6 +1,7 @@
 /* See definition.h. */
 #include "plugin/ctl/cmd/restore/definition.h"
 
+#include "plugin/ctl/schema/foreign_keys.h"
 #include "plugin/ctl/schema/sql_tokens.h"
 #include "wsrep/base/hash.h"
 #include "wsrep/os/clock.h"
@@ -104,16 +105,7 @@ static bool read_parts(struct ls_ctl_node *n, struct ls_blueprint *b, const char
         n,
         "SELECT DEFAULT_COLLATION_NAME FROM information_schema.SCHEMATA WHERE SCHEMA_NAME = '%s'",
         db);
-    b->keys = b->db_collation == NULL
-                  ? NULL
-                  : ls_ctl_rows(n,
-                                "SELECT CONSTRAINT_NAME AS name, UNIQUE_CONSTRAINT_SCHEMA AS "
-                                "parent_db, REFERENCED_TABLE_NAME AS parent,"
-                                " BINARY UNIQUE_CONSTRAINT_SCHEMA = CONSTRAINT_SCHEMA AND BINARY "
-                                "REFERENCED_TABLE_NAME = TABLE_NAME AS to_itself"
-                                " FROM information_schema.REFERENTIAL_CONSTRAINTS WHERE "
-                                "CONSTRAINT_SCHEMA = '%s' AND TABLE_NAME = '%s'",
-                                db, name);
+    b->keys = b->db_collation == NULL ? NULL : ls_foreign_keys_of(n, db, name);
     b->triggers =
         b->keys == NULL
             ? NULL

@@ -5,30 +5,6 @@
 
 #include <string.h>
 
-#define QUOTED(column) "'`', REPLACE(" column ", '`', '``'), '`'"
-#define OWN QUOTED("COLUMN_NAME")
-#define PARENTS QUOTED("REFERENCED_COLUMN_NAME")
-
-json_t *ls_relatives_list(struct ls_ctl_node *n, const char *db, const char *table)
-{
-    /* Parts of the statements below, in which the child is c and the parent p. */
-    static const char parts[] =
-        "GROUP_CONCAT(" OWN " ORDER BY ORDINAL_POSITION) AS own,"
-        " GROUP_CONCAT(" PARENTS " ORDER BY ORDINAL_POSITION) AS parents,"
-        " GROUP_CONCAT('c.', " OWN ", ' IS NOT NULL' SEPARATOR ' AND ') AS is_set,"
-        " GROUP_CONCAT('c.', " OWN ", ' = p.', " PARENTS " SEPARATOR ' AND ') AS matches";
-
-    return ls_ctl_rows(
-        n,
-        "SELECT CONSTRAINT_NAME AS name, TABLE_SCHEMA AS db, TABLE_NAME AS child,"
-        " REFERENCED_TABLE_SCHEMA AS parent_db, REFERENCED_TABLE_NAME AS parent, %s,"
-        " BINARY TABLE_SCHEMA <> '%s' OR BINARY TABLE_NAME <> '%s' AS is_incoming"
-        " FROM information_schema.KEY_COLUMN_USAGE WHERE REFERENCED_TABLE_NAME IS NOT NULL"
-        " GROUP BY BINARY TABLE_SCHEMA, BINARY TABLE_NAME, CONSTRAINT_NAME"
-        " HAVING NOT is_incoming OR BINARY parent_db = '%s' AND BINARY parent = '%s'",
-        parts, db, table, db, table);
-}
-
 /* Tries it on an empty table with the child's definition. */
 bool ls_relatives_fit(struct ls_ctl_node *n, const json_t *key, const char *db,
                       const char *candidate)

@@ -3,13 +3,10 @@
 #ifndef LS_CTL_CMD_RESTORE_FOREIGN_KEYS_H
 #define LS_CTL_CMD_RESTORE_FOREIGN_KEYS_H
 
-#include "plugin/ctl/cluster/node.h"
+#include "plugin/ctl/schema/foreign_keys.h"
 
 #define LS_RELATIVES_PROBE "_child"
 
-/* The keys from and to this table, which need not exist, for json_decref(); NULL after an error.
- * Each has `name`, the child's `db` and `child`, and `is_incoming` for one of another table. */
-json_t *ls_relatives_list(struct ls_ctl_node *n, const char *db, const char *table);
 /* Whether the server accepts this incoming key with db.candidate as its parent; otherwise see
  * n->error, and drop the table whose name is the candidate's and LS_RELATIVES_PROBE. */
 bool ls_relatives_fit(struct ls_ctl_node *n, const json_t *key, const char *db,

@@ -173,7 +173,7 @@ static enum ls_rc check_target(struct job *j, struct table *t, struct ls_error *
 
 static enum ls_rc print_step(struct job *j, struct table *t, struct ls_error *err)
 {
-    json_auto_t *keys = ls_relatives_list(j->node, t->db, t->name);
+    json_auto_t *keys = ls_foreign_keys_around(j->node, t->db, t->name);
     json_t *key;
     enum ls_rc rc = outcome(keys != NULL, j, t, err);
     size_t i;
@@ -229,7 +229,7 @@ static enum ls_rc read_blueprint(struct job *j, struct table *t, struct ls_error
 
 static enum ls_rc check_children(struct job *j, struct table *t, struct ls_error *err)
 {
-    json_auto_t *keys = ls_relatives_list(j->node, t->db, t->name);
+    json_auto_t *keys = ls_foreign_keys_around(j->node, t->db, t->name);
     json_t *key;
     enum ls_rc rc = outcome(keys != NULL, j, t, err);
     size_t i;
@@ -414,7 +414,7 @@ static enum ls_rc settle(struct job *j, struct table *t, struct ls_error *err)
 
 static enum ls_rc check_keys(struct job *j, struct table *t, struct ls_error *err)
 {
-    json_auto_t *keys = ls_relatives_list(j->node, t->db, t->name);
+    json_auto_t *keys = ls_foreign_keys_around(j->node, t->db, t->name);
     json_t *key;
     enum ls_rc rc = outcome(keys != NULL, j, t, err);
     size_t i;

@@ -2,37 +2,17 @@
 #include "plugin/ctl/cmd/undo/cascades.h"
 
 #include "plugin/ctl/schema/ddl_effect.h"
+#include "plugin/ctl/schema/foreign_keys.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
 #include <strings.h>
 
-/* Bits of INNODB_SYS_FOREIGN.TYPE: CASCADE and SET NULL. */
-#define ON_DELETE 3
-#define ON_UPDATE 12
-#define ON_UPDATE_SET_NULL 8
-
-/* InnoDB spells names as files do. Unlike the standard views, its own show every foreign key. */
-#define PART(column, n)                                                                            \
-    "CONVERT(CONVERT(CAST(SUBSTRING_INDEX(" column ", '/', " n                                     \
-    ") AS BINARY) USING filename) USING utf8mb4)"
-/* A row for each column of a key. */
-/* clang-format off */
-#define CASCADES \
-    "SELECT " PART("FOR_NAME", "1") " child_db, " PART("FOR_NAME", "-1") " child, " \
-    PART("REF_NAME", "1") " db, " PART("REF_NAME", "-1") " parent, TYPE rule, REF_COL_NAME col," \
-    " FOR_COL_NAME child_col, N_COLS size" \
-    " FROM information_schema.INNODB_SYS_FOREIGN f" \
-    " JOIN information_schema.INNODB_SYS_FOREIGN_COLS c USING (ID)" \
-    " WHERE TYPE & 15 AND BINARY f.ID = BINARY c.ID" \
-    " ORDER BY BINARY f.ID, POS"
-/* clang-format on */
-
 /* True also if the column is unknown. */
 static bool was_updated(const struct ls_undo_table *t, const char *column)
 {
-    for (size_t i = 0; i < json_array_size(t->columns); i++) {
-        if (strcasecmp(ls_ctl_json_get(json_array_get(t->columns, i), "name"), column) == 0) {
+    for (size_t i = 0; i < t->columns.count; i++) {
+        if (strcasecmp(t->columns.at[i].name, column) == 0) {
             return t->updated[i];
         }
     }
@@ -42,10 +22,10 @@ static bool was_updated(const struct ls_undo_table *t, const char *column)
 /* The key's child is a named table, or passes a cascade on. */
 static bool may_reach_named(const struct ls_undo_plan *p, const json_t *keys, const json_t *key)
 {
-    const char *db = ls_ctl_json_get(key, "child_db"), *child = ls_ctl_json_get(key, "child");
+    const char *db = ls_ctl_json_get(key, "db"), *child = ls_ctl_json_get(key, "child");
 
     for (size_t i = 0; i < json_array_size(keys); i++) {
-        if (strcmp(ls_ctl_json_get(json_array_get(keys, i), "db"), db) == 0 &&
+        if (strcmp(ls_ctl_json_get(json_array_get(keys, i), "parent_db"), db) == 0 &&
             strcmp(ls_ctl_json_get(json_array_get(keys, i), "parent"), child) == 0) {
             return true;
         }
@@ -84,8 +64,8 @@ static void add_guard(struct ls_ctl_buf *b, const json_t *keys, size_t first, si
 {
     const json_t *key = json_array_get(keys, first);
 
-    ls_ctl_buf_sql(b, " AND (SELECT 1 FROM `%s`.`%s` child WHERE 1",
-                   ls_ctl_json_get(key, "child_db"), ls_ctl_json_get(key, "child"));
+    ls_ctl_buf_sql(b, " AND (SELECT 1 FROM `%s`.`%s` child WHERE 1", ls_ctl_json_get(key, "db"),
+                   ls_ctl_json_get(key, "child"));
     for (size_t i = first; i < end; i++) {
         key = json_array_get(keys, i);
         ls_ctl_buf_sql(b, " AND child.`%s` = parent.`%s`", ls_ctl_json_get(key, "child_col"),
@@ -100,8 +80,8 @@ static void check_key(struct ls_undo_plan *p, const struct ls_schema *schema, co
 {
     const json_t *key = json_array_get(keys, first);
     struct ls_undo_table *t =
-        ls_undo_find_table(p, ls_ctl_json_get(key, "db"), ls_ctl_json_get(key, "parent"));
-    int64_t rule = ls_ctl_json_number(key, "rule", ON_DELETE | ON_UPDATE);
+        ls_undo_find_table(p, ls_ctl_json_get(key, "parent_db"), ls_ctl_json_get(key, "parent"));
+    int64_t rule = ls_ctl_json_number(key, "rule", LS_KEY_ON_DELETE | LS_KEY_ON_UPDATE);
     bool updated = false;
 
     if (t == NULL || (!t->taken && !may_reach_named(p, keys, key))) {
@@ -111,19 +91,20 @@ static void check_key(struct ls_undo_plan *p, const struct ls_schema *schema, co
         updated |= was_updated(t, ls_ctl_json_get(json_array_get(keys, i), "col"));
     }
     bool older = !has_only_newer_keys(t, schema);
-    bool on_delete = (rule & ON_DELETE) != 0, on_update = (rule & ON_UPDATE) != 0 && updated;
+    bool on_delete = (rule & LS_KEY_ON_DELETE) != 0,
+         on_update = (rule & LS_KEY_ON_UPDATE) != 0 && updated;
     bool update_ran = on_update && older && t->checked[LS_ROW_UPDATE];
     if (update_ran || (on_delete && older && t->checked[LS_ROW_DELETE])) {
         doubt(p, ls_ctl_format("A foreign key cascades from %s.%s to %s.%s, and the log cannot "
                                "show whether it has changed rows there",
-                               t->db, t->name, ls_ctl_json_get(key, "child_db"),
+                               t->db, t->name, ls_ctl_json_get(key, "db"),
                                ls_ctl_json_get(key, "child")));
     }
     if (on_delete) {
         add_guard(&t->guards[LS_ROW_INSERT], keys, first, end);
     }
     /* Children that have followed an UPDATE follow its undo too. */
-    if (on_update && (!update_ran || (rule & ON_UPDATE_SET_NULL) != 0)) {
+    if (on_update && (!update_ran || (rule & LS_KEY_ON_UPDATE_SET_NULL) != 0)) {
         add_guard(&t->guards[LS_ROW_UPDATE], keys, first, end);
     }
 }
@@ -166,7 +147,7 @@ static void check_lost_keys(struct ls_undo_plan *p, const struct ls_schema *sche
 enum ls_rc ls_undo_check_cascades(struct ls_undo_plan *p, struct ls_schema *schema,
                                   struct ls_error *err)
 {
-    json_auto_t *keys = ls_ctl_rows(schema->node, CASCADES);
+    json_auto_t *keys = ls_foreign_keys_cascading(schema->node);
 
     if (keys == NULL) {
         return ls_error_set(err, LS_E_IO, "cannot read the foreign keys: %.300s",

@@ -27,30 +27,31 @@ static void check_server(struct ls_undo_plan *p, const struct ls_ctl_node *n)
  * server computes them whenever it applies a row. */
 static bool lacks_column(const struct ls_undo_table *t)
 {
-    for (size_t i = 0; i < json_array_size(t->columns) && i < t->column_count; i++) {
-        if (t->absent[i] && !ls_schema_is_generated(json_array_get(t->columns, i))) {
+    for (size_t i = 0; i < t->columns.count && i < t->column_count; i++) {
+        if (t->absent[i] && !t->columns.at[i].generated) {
             return true;
         }
     }
     return false;
 }
 
-static bool is_timestamp(const json_t *column)
+static bool is_timestamp(const struct ls_table_column *column)
 {
-    return strcmp(ls_ctl_json_get(column, "type"), "timestamp") == 0;
+    return strcmp(column->type, "timestamp") == 0;
 }
 
 /* Whether a generated column may convert to or from a TIMESTAMP. */
-static bool uses_time_zone(const json_t *columns, const json_t *generated)
+static bool uses_time_zone(const struct ls_columns *columns,
+                           const struct ls_table_column *generated)
 {
-    const char *text = ls_ctl_json_get(generated, "expression");
+    const char *text = generated->expression;
     const struct ls_sql_text sql = {text, strlen(text), ""};
     bool uses = is_timestamp(generated) || ls_words_has(&sql, "unix_timestamp") ||
                 ls_words_has(&sql, "from_unixtime") || ls_words_has(&sql, "convert_tz");
 
-    for (size_t i = 0; !uses && i < json_array_size(columns); i++) {
-        const json_t *column = json_array_get(columns, i);
-        const char *name = ls_ctl_json_get(column, "name");
+    for (size_t i = 0; !uses && i < columns->count; i++) {
+        const struct ls_table_column *column = ls_column_at(columns, i);
+        const char *name = column->name;
 
         uses = is_timestamp(column) && ls_words_may_name(&sql, name);
     }
@@ -64,11 +65,11 @@ static bool lacks_zoned_value(const struct ls_undo_table *t)
 {
     bool stored = false, zoned = false;
 
-    for (size_t i = 0; i < json_array_size(t->columns); i++) {
-        const json_t *column = json_array_get(t->columns, i);
+    for (size_t i = 0; i < t->columns.count; i++) {
+        const struct ls_table_column *column = ls_column_at(&t->columns, i);
 
-        stored |= strstr(ls_ctl_json_get(column, "extra"), "STORED") != NULL;
-        zoned |= ls_schema_is_generated(column) && uses_time_zone(t->columns, column);
+        stored |= column->stored_expression[0] != '\0';
+        zoned |= column->generated && uses_time_zone(&t->columns, column);
     }
     return stored && zoned && t->rows[LS_ROW_DELETE] + t->rows[LS_ROW_UPDATE] > 0;
 }
@@ -116,7 +117,8 @@ static enum ls_rc prepare_table(struct ls_undo_plan *p, struct ls_undo_table *t,
 static enum ls_rc check_table(struct ls_undo_plan *p, struct ls_undo_table *t,
                               struct ls_schema *schema, struct ls_error *err)
 {
-    const json_t *columns = ls_schema_columns(schema, t->first_seqno, t->db, t->name, err);
+    const struct ls_columns *columns =
+        ls_schema_columns(schema, t->first_seqno, t->db, t->name, err);
     struct ls_ctl_node *n = schema->node;
 
     if (columns == NULL && err->code == LS_E_VERSION) {
@@ -135,7 +137,7 @@ static enum ls_rc check_table(struct ls_undo_plan *p, struct ls_undo_table *t,
         return ls_error_set(err, LS_E_IO, "cannot read the type of %s.%s: %.200s", t->db, t->name,
                             n->error);
     }
-    t->columns = json_deep_copy(columns);
+    ls_columns_take(json_incref(columns->rows), &t->columns);
     if (strncmp(kind, "SEQUENCE", strlen("SEQUENCE")) == 0) {
         t->taken = false; /* as with a rollback, its numbers stay used */
     } else if (strcmp(kind, "BASE TABLE in InnoDB") != 0) {
@@ -150,7 +152,7 @@ static enum ls_rc check_table(struct ls_undo_plan *p, struct ls_undo_table *t,
                        "The old values of the STORED generated columns of %s.%s may depend on the "
                        "writer's time zone, which the log lacks",
                        t->db, t->name);
-    } else if (json_array_size(columns) > t->column_count) { /* a hash index has a hidden one */
+    } else if (columns->count > t->column_count) { /* a hash index has a hidden one */
         ls_undo_refuse(p, "%s.%s has other columns on %s than in the log", t->db, t->name, n->name);
     }
     return t->taken && !ls_undo_is_refused(p) ? prepare_table(p, t, n, err) : LS_OK;

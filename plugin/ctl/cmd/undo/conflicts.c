@@ -19,14 +19,12 @@ static void name_row(struct ls_undo_plan *p, const struct ls_undo_conflict *c)
 {
     const struct ls_undo_table *t = c->table;
     LS_AUTO_BUF struct ls_ctl_buf key = {0};
-    const json_t *column;
+    const struct ls_table_column *column;
     size_t i;
 
-    json_array_foreach(t->columns, i, column)
-    {
+    for (i = 0; (column = ls_column_at(&t->columns, i)) != NULL; i++) {
         if (t->traits[i] == (t->has[LS_UNDO_KEY] ? LS_UNDO_KEY : LS_UNDO_PLAIN)) {
-            ls_ctl_buf_add(&key, "%s%s=", key.size > 0 ? ", " : "",
-                           ls_ctl_json_get(column, "name"));
+            ls_ctl_buf_add(&key, "%s%s=", key.size > 0 ? ", " : "", column->name);
             ls_describe_value(&key, &c->map->columns[i], c->after[i], column);
         }
     }
@@ -44,7 +42,7 @@ static enum ls_rc list_row(struct ls_undo_conflicts *list, const struct ls_undo_
                            struct ls_error *err)
 {
     json_auto_t *row =
-        ls_describe_row(c->seqno, c->kind, c->map, c->before, c->after, c->table->columns);
+        ls_describe_row(c->seqno, c->kind, c->map, c->before, c->after, &c->table->columns);
     LS_AUTO_BUF struct ls_ctl_buf line = {0};
 
     json_object_set_new(row, "reason", ls_ctl_json_text(c->reason));

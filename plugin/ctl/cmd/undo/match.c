@@ -8,10 +8,9 @@
 #define DIGEST_FROM_BYTES 4096 /* keeps the query below max_allowed_packet */
 
 static void compare_bytes(struct ls_ctl_buf *b, const struct ls_column *type, struct ls_value v,
-                          const json_t *column, bool exact)
+                          const struct ls_table_column *column, bool exact)
 {
-    const char *name = ls_ctl_json_get(column, "name"),
-               *charset = ls_ctl_json_get(column, "charset");
+    const char *name = column->name, *charset = column->charset;
     LS_AUTO_BUF struct ls_ctl_buf bytes = {0};
 
     ls_describe_bytes(&bytes, type, v, column);
@@ -32,9 +31,9 @@ static void compare_bytes(struct ls_ctl_buf *b, const struct ls_column *type, st
 
 /* exact: byte for byte. Otherwise as the index compares, and so that it can be used. */
 static void compare(struct ls_ctl_buf *b, const struct ls_column *type, struct ls_value v,
-                    const json_t *column, bool exact)
+                    const struct ls_table_column *column, bool exact)
 {
-    const char *name = ls_ctl_json_get(column, "name");
+    const char *name = column->name;
     enum ls_value_class class = ls_column_class(type);
     const char *cast = class == LS_CLASS_TIME                                 ? "BINARY"
                        : class == LS_CLASS_BITS || type->type == LS_TYPE_YEAR ? "UNSIGNED"
@@ -54,7 +53,7 @@ static void compare(struct ls_ctl_buf *b, const struct ls_column *type, struct l
     } else {
         ls_ctl_buf_sql(b, " AND `%s` = ", name);
     }
-    ls_value_format(type, &v, ls_schema_is_unsigned(column), text);
+    ls_value_format(type, &v, column->is_unsigned, text);
     ls_ctl_buf_add(b, class == LS_CLASS_TIME ? "'%s'" : "%s", text);
 }
 
@@ -62,12 +61,11 @@ void ls_undo_add_match(struct ls_ctl_buf *b, const struct ls_undo_table *t,
                        const struct ls_table_map *map, const struct ls_value *values,
                        const bool *exact)
 {
-    const json_t *column;
+    const struct ls_table_column *column;
     size_t i;
 
     ls_ctl_buf_add(b, " OR (1");
-    json_array_foreach(t->columns, i, column)
-    {
+    for (i = 0; (column = ls_column_at(&t->columns, i)) != NULL; i++) {
         if (t->traits[i] == LS_UNDO_KEY) {
             compare(b, &map->columns[i], values[i], column, false);
         }

@@ -296,7 +296,7 @@ static void free_table(struct ls_undo_table *t)
     free(t->ties);
     ls_ctl_buf_free(&t->guards[LS_ROW_INSERT]);
     ls_ctl_buf_free(&t->guards[LS_ROW_UPDATE]);
-    json_decref(t->columns);
+    ls_columns_free(&t->columns);
     free(t->db);
     free(t->name);
     free(t);

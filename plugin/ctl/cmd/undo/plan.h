@@ -36,7 +36,7 @@ struct ls_undo_table {
     bool opened_others;
 
     /* Set by the checks. */
-    json_t *columns; /* of ls_schema_columns() */
+    struct ls_columns columns; /* of ls_schema_columns() */
     uint8_t traits[LS_COLUMNS_MAX];
     bool has[LS_UNDO_TRAITS];
     struct ls_undo_tie *ties;

@@ -1,14 +1,13 @@
 /* See scope.h. */
 #include "plugin/ctl/cmd/undo/scope.h"
 
-static void add_tie(struct ls_undo_table *t, const json_t *source, size_t result)
+static void add_tie(struct ls_undo_table *t, const char *text, size_t result)
 {
-    const char *text = ls_ctl_json_get(source, "expression");
     const struct ls_sql_text sql = {text, strlen(text), ""};
     bool *inputs = ls_ctl_alloc(t->column_count * sizeof(*inputs));
 
-    for (size_t i = 0; i < json_array_size(t->columns); i++) {
-        inputs[i] = ls_words_may_name(&sql, ls_ctl_json_get(json_array_get(t->columns, i), "name"));
+    for (size_t i = 0; i < t->columns.count; i++) {
+        inputs[i] = ls_words_may_name(&sql, t->columns.at[i].name);
     }
     t->ties = ls_ctl_grow(t->ties, t->tie_count + 1, sizeof(*t->ties));
     t->ties[t->tie_count++] = (struct ls_undo_tie){inputs, result};
@@ -17,22 +16,22 @@ static void add_tie(struct ls_undo_table *t, const json_t *source, size_t result
 void ls_undo_scope_prepare(struct ls_undo_table *t, const json_t *checks)
 {
     for (size_t i = 0; i < t->column_count; i++) {
-        const json_t *column = json_array_get(t->columns, i);
+        const struct ls_table_column *column = ls_column_at(&t->columns, i);
 
         if (column == NULL) { /* the hidden column of a hash index */
             t->traits[i] = LS_UNDO_GENERATED;
-        } else if (ls_schema_is_generated(column)) {
+        } else if (column->generated) {
             t->traits[i] = LS_UNDO_GENERATED;
-            add_tie(t, column, i);
-        } else if (strcmp(ls_ctl_json_get(column, "in_key"), "PRI") == 0) {
+            add_tie(t, column->expression, i);
+        } else if (column->in_key) {
             t->traits[i] = LS_UNDO_KEY;
-        } else if (strcasestr(ls_ctl_json_get(column, "extra"), "on update") != NULL) {
+        } else if (column->follows_update) {
             t->traits[i] = LS_UNDO_STAMP;
         }
         t->has[t->traits[i]] = true;
     }
     for (size_t i = 0; i < json_array_size(checks); i++) {
-        add_tie(t, json_array_get(checks, i), SIZE_MAX);
+        add_tie(t, ls_ctl_json_get(json_array_get(checks, i), "expression"), SIZE_MAX);
     }
 }
 

@@ -1,0 +1,69 @@
+/* See foreign_keys.h. */
+#include "plugin/ctl/schema/foreign_keys.h"
+
+/* InnoDB spells names as files do. */
+#define PART(column, n)                                                                            \
+    "CONVERT(CONVERT(CAST(SUBSTRING_INDEX(" column ", '/', " n                                     \
+    ") AS BINARY) USING filename) USING utf8mb4)"
+
+/* clang-format off */
+#define INNODB_FIELDS \
+    "SELECT SUBSTRING(f.ID, LOCATE('/', f.ID) + 1) AS name, TYPE & 15 AS rule, " \
+    PART("FOR_NAME", "1") " AS db, " PART("FOR_NAME", "-1") " AS child, " \
+    PART("REF_NAME", "1") " AS parent_db, " PART("REF_NAME", "-1") " AS parent"
+/* clang-format on */
+
+#define QUOTED(column) "'`', REPLACE(" column ", '`', '``'), '`'"
+#define OWN QUOTED("COLUMN_NAME")
+#define PARENTS QUOTED("REFERENCED_COLUMN_NAME")
+
+json_t *ls_foreign_keys_of(struct ls_ctl_node *n, const char *db, const char *child)
+{
+    static const char all[] =
+        "SELECT CONSTRAINT_NAME AS name, CONSTRAINT_SCHEMA AS db, TABLE_NAME AS child,"
+        " UNIQUE_CONSTRAINT_SCHEMA AS parent_db, REFERENCED_TABLE_NAME AS parent,"
+        " FIELD(DELETE_RULE, 'CASCADE', 'SET NULL') +"
+        " 4 * FIELD(UPDATE_RULE, 'CASCADE', 'SET NULL') AS rule,"
+        " BINARY UNIQUE_CONSTRAINT_SCHEMA = CONSTRAINT_SCHEMA AND"
+        " BINARY REFERENCED_TABLE_NAME = TABLE_NAME AS to_itself"
+        " FROM information_schema.REFERENTIAL_CONSTRAINTS";
+
+    return db == NULL ? ls_ctl_rows(n, "%s", all)
+                      : ls_ctl_rows(n, "%s WHERE CONSTRAINT_SCHEMA = '%s' AND TABLE_NAME = '%s'",
+                                    all, db, child);
+}
+
+json_t *ls_foreign_keys_all(struct ls_ctl_node *n)
+{
+    return ls_ctl_rows(n, INNODB_FIELDS
+                       " FROM information_schema.INNODB_SYS_FOREIGN f"
+                       " WHERE FOR_NAME NOT LIKE '%%/#sql%%' AND REF_NAME NOT LIKE '%%/#sql%%'");
+}
+
+json_t *ls_foreign_keys_cascading(struct ls_ctl_node *n)
+{
+    return ls_ctl_rows(n, INNODB_FIELDS
+                       ", REF_COL_NAME col, FOR_COL_NAME child_col, N_COLS size"
+                       " FROM information_schema.INNODB_SYS_FOREIGN f"
+                       " JOIN information_schema.INNODB_SYS_FOREIGN_COLS c USING (ID)"
+                       " WHERE TYPE & 15 AND BINARY f.ID = BINARY c.ID ORDER BY BINARY f.ID, POS");
+}
+
+json_t *ls_foreign_keys_around(struct ls_ctl_node *n, const char *db, const char *table)
+{
+    static const char parts[] =
+        "GROUP_CONCAT(" OWN " ORDER BY ORDINAL_POSITION) AS own,"
+        " GROUP_CONCAT(" PARENTS " ORDER BY ORDINAL_POSITION) AS parents,"
+        " GROUP_CONCAT('c.', " OWN ", ' IS NOT NULL' SEPARATOR ' AND ') AS is_set,"
+        " GROUP_CONCAT('c.', " OWN ", ' = p.', " PARENTS " SEPARATOR ' AND ') AS matches";
+
+    return ls_ctl_rows(
+        n,
+        "SELECT CONSTRAINT_NAME AS name, TABLE_SCHEMA AS db, TABLE_NAME AS child,"
+        " REFERENCED_TABLE_SCHEMA AS parent_db, REFERENCED_TABLE_NAME AS parent, %s,"
+        " BINARY TABLE_SCHEMA <> '%s' OR BINARY TABLE_NAME <> '%s' AS is_incoming"
+        " FROM information_schema.KEY_COLUMN_USAGE WHERE REFERENCED_TABLE_NAME IS NOT NULL"
+        " GROUP BY BINARY TABLE_SCHEMA, BINARY TABLE_NAME, CONSTRAINT_NAME"
+        " HAVING NOT is_incoming OR BINARY parent_db = '%s' AND BINARY parent = '%s'",
+        parts, db, table, db, table);
+}
