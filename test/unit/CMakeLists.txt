@@ -138,6 +138,7 @@ target_include_directories(test_version SYSTEM PRIVATE ${MARIADB_SERVER_INCLUDE}
 ls_test(test_doctor SOURCES ctl/test_doctor.c LINK ls_ctl PkgConfig::CMOCKA)
 add_test(NAME ctl_tls COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/ctl/test_tls.py $<TARGET_FILE:lockstepctl>)
 ls_test(test_alter_change SOURCES ctl/test_alter_change.c LINK ls_ctl PkgConfig::CMOCKA)
+ls_test(test_ctl_remove SOURCES ctl/test_remove.c LINK ls_ctl PkgConfig::CMOCKA)
 ls_test(test_ctl_wait SOURCES ctl/test_wait.c LINK ls_ctl PkgConfig::CMOCKA)
 ls_test(test_ctl_text SOURCES ctl/test_text.c LINK ls_ctl PkgConfig::CMOCKA)
 ls_test(test_ctl_changes SOURCES ctl/test_changes.c log/fixture.c LINK ls_ctl PkgConfig::CMOCKA)

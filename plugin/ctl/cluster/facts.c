@@ -179,3 +179,11 @@ json_t *ls_ctl_absent(const struct ls_ctl_cluster *c, bool with_arbitrators)
     }
     return absent;
 }
+
+struct ls_ctl_members ls_ctl_expected(const struct ls_ctl_node *n)
+{
+    struct ls_facts f = ls_ctl_facts(n);
+    json_t *rows = ls_ctl_members(n);
+
+    return ls_ctl_members_take(rows, ls_missing_nodes(&f, rows));
+}

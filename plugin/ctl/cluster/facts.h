@@ -3,6 +3,7 @@
 #define LS_CTL_CLUSTER_FACTS_H
 
 #include "plugin/ctl/cluster/cluster.h"
+#include "plugin/ctl/cluster/members.h"
 #include "plugin/problems/facts.h"
 #include "plugin/problems/list.h"
 
@@ -22,5 +23,7 @@ void ls_ctl_warn_of_unmatched(const struct ls_ctl_cluster *c);
 /* The nodes that a report on all of c->nodes lacks, each with a "name" and a "problem". None with
  * --node, where the operator has said which nodes count. Warns if it cannot tell. */
 json_t *ls_ctl_absent(const struct ls_ctl_cluster *c, bool with_arbitrators);
+/* The members, and the missing nodes that this node shows. */
+struct ls_ctl_members ls_ctl_expected(const struct ls_ctl_node *n);
 
 #endif

@@ -135,6 +135,64 @@ json_t *ls_ctl_members(const struct ls_ctl_node *n)
     return members;
 }
 
+static struct ls_ctl_member parse(const json_t *row, bool missing)
+{
+    return (struct ls_ctl_member){
+        .name = ls_ctl_json_get(row, "name"),
+        .uuid = ls_ctl_json_get(row, "uuid"),
+        .site = ls_ctl_json_get(row, "site"),
+        .version = ls_ctl_json_get(row, "version"),
+        .address = ls_ctl_json_get(row, "address"),
+        .group_address = ls_ctl_json_get(row, "group_address"),
+        .role = ls_ctl_json_is(row, "role", "leader")    ? LS_CTL_LEADER
+                : ls_ctl_json_is(row, "role", "voter")   ? LS_CTL_VOTER
+                : ls_ctl_json_is(row, "role", "learner") ? LS_CTL_LEARNER
+                : ls_ctl_json_is(row, "role", "replica") ? LS_CTL_REPLICA
+                                                         : LS_CTL_NO_ROLE,
+        .state = ls_ctl_json_is(row, "state", "")                 ? LS_CTL_NOT_REPORTED
+                 : ls_ctl_json_is(row, "state", "Synced")         ? LS_CTL_SYNCED
+                 : ls_ctl_json_is(row, "state", "Donor/Desynced") ? LS_CTL_DONOR
+                                                                  : LS_CTL_NOT_SYNCED,
+        .weight = ls_ctl_json_number(row, "weight", 1),
+        .missing = missing,
+        .arbitrator = ls_ctl_member_is_arbitrator(row) || ls_ctl_member_is(row, "arbitrator"),
+        .replica = ls_row_is_replica(row),
+        .self = ls_ctl_member_is(row, "self"),
+        .stays_replica = ls_ctl_member_is(row, "stays_replica"),
+        .no_replica = ls_ctl_member_is(row, "no_replica"),
+        .reachable = ls_ctl_member_is(row, "reachable"),
+        .stale = ls_ctl_member_is(row, "stale"),
+        .drained = ls_ctl_member_is(row, "drained"),
+        .preferred_writer = ls_ctl_member_is(row, "preferred_writer"),
+        .row = row,
+    };
+}
+
+struct ls_ctl_members ls_ctl_members_take(json_t *rows, json_t *missing)
+{
+    size_t present = json_array_size(rows), count = present + json_array_size(missing);
+    struct ls_ctl_members all = {ls_ctl_alloc((count + 1) * sizeof(*all.at)), count, rows};
+
+    json_array_extend(rows, missing);
+    json_decref(missing);
+    for (size_t i = 0; i < count; i++) {
+        all.at[i] = parse(json_array_get(rows, i), i >= present);
+    }
+    return all;
+}
+
+struct ls_ctl_members ls_ctl_members_of(const struct ls_ctl_node *n)
+{
+    return ls_ctl_members_take(ls_ctl_members(n), NULL);
+}
+
+void ls_ctl_members_free(struct ls_ctl_members *all)
+{
+    free(all->at);
+    json_decref(all->rows);
+    *all = (struct ls_ctl_members){0};
+}
+
 bool ls_ctl_is_replica(const struct ls_ctl_node *n)
 {
     return ls_ctl_status_is(n, "lockstep_role", "replica");
@@ -142,15 +200,12 @@ bool ls_ctl_is_replica(const struct ls_ctl_node *n)
 
 bool ls_ctl_is_learner(const struct ls_ctl_node *n)
 {
-    json_auto_t *all = ls_ctl_members(n);
-    json_t *member;
+    LS_AUTO_MEMBERS all = ls_ctl_members_of(n);
     bool learner = false;
-    size_t i;
 
-    json_array_foreach(all, i, member)
+    LS_EACH_MEMBER(member, &all)
     {
-        learner = learner || (ls_ctl_member_is(member, "self") &&
-                              strcmp(ls_ctl_json_get(member, "role"), "learner") == 0);
+        learner = learner || (member->self && member->role == LS_CTL_LEARNER);
     }
     return learner;
 }

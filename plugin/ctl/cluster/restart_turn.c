@@ -9,16 +9,12 @@
 
 #define REQUEST_US 10000000 /* the provider itself waits up to 5 s for the cluster */
 
-static bool field_is(const json_t *row, const char *key, const char *value)
-{
-    return strcmp(ls_ctl_json_get(row, key), value) == 0;
-}
-
-static json_t *missing_of(const struct ls_ctl_node *n)
+static struct ls_ctl_members expected_by(const struct ls_ctl_node *n)
 {
     struct ls_ctl_node *nodes[] = {(struct ls_ctl_node *)n};
 
-    return ls_ctl_missing(&(struct ls_ctl_cluster){.nodes = nodes, .count = 1});
+    return ls_ctl_members_take(
+        ls_ctl_members(n), ls_ctl_missing(&(struct ls_ctl_cluster){.nodes = nodes, .count = 1}));
 }
 
 bool ls_restart_takes_turns(const struct ls_ctl_node *n)
@@ -29,24 +25,21 @@ bool ls_restart_takes_turns(const struct ls_ctl_node *n)
 
 enum ls_restart_turn ls_restart_turn(const struct ls_ctl_node *n, char **why)
 {
-    json_auto_t *rows = ls_ctl_members(n), *missing = missing_of(n);
-    json_t *row;
+    LS_AUTO_MEMBERS all = expected_by(n);
     enum ls_restart_turn turn = LS_TURN_FREE;
-    size_t i;
 
-    json_array_extend(rows, missing);
-    json_array_foreach(rows, i, row)
+    LS_EACH_MEMBER(m, &all)
     {
-        if (json_object_get(row, "turn") == NULL || turn != LS_TURN_FREE) {
+        if (json_object_get(m->row, "turn") == NULL || turn != LS_TURN_FREE) {
             continue;
         }
-        turn = !ls_ctl_member_is(row, "self")       ? LS_TURN_OTHERS
-               : field_is(row, "turn", "restarted") ? LS_TURN_USED
-                                                    : LS_TURN_OURS;
+        turn = !m->self                                      ? LS_TURN_OTHERS
+               : ls_ctl_json_is(m->row, "turn", "restarted") ? LS_TURN_USED
+                                                             : LS_TURN_OURS;
         if (turn == LS_TURN_OTHERS && why != NULL) {
             *why = ls_ctl_format("%s has the turn. If its 'lockstepctl restart' was interrupted, "
                                  "repeat it there",
-                                 ls_ctl_json_get(row, "name"));
+                                 m->name);
         }
     }
     return turn;
@@ -73,23 +66,20 @@ bool ls_restart_end_turn(struct ls_ctl_node *n)
 }
 
 /* Galera's members have no state. */
-static bool is_well(const json_t *m)
+static bool is_well(const struct ls_ctl_member *m)
 {
-    return !ls_ctl_member_is(m, "stale") && !field_is(m, "role", "learner") &&
-           (field_is(m, "state", "") || field_is(m, "state", "Synced"));
+    return !m->stale && m->role != LS_CTL_LEARNER &&
+           (m->state == LS_CTL_NOT_REPORTED || m->state == LS_CTL_SYNCED);
 }
 
 bool ls_restart_another_serves(const struct ls_ctl_node *n)
 {
-    json_auto_t *members = ls_ctl_members(n);
-    json_t *m;
+    LS_AUTO_MEMBERS members = ls_ctl_members_of(n);
     bool found = false;
-    size_t i;
 
-    json_array_foreach(members, i, m)
+    LS_EACH_MEMBER(m, &members)
     {
-        found = found || (!ls_ctl_member_is(m, "self") && !ls_ctl_member_is_arbitrator(m) &&
-                          !ls_row_is_replica(m) && !ls_ctl_member_is(m, "drained") && is_well(m));
+        found = found || (!m->self && !m->arbitrator && !m->replica && !m->drained && is_well(m));
     }
     return found;
 }
@@ -98,35 +88,30 @@ bool ls_restart_another_serves(const struct ls_ctl_node *n)
  * the weights. With another node out already, those that stay must be a quorum of all. */
 static char *why_too_few(struct ls_ctl_node *n)
 {
-    json_auto_t *rows = ls_ctl_members(n), *missing = missing_of(n);
-    json_t *row;
-    size_t i, members = json_array_size(rows);
+    LS_AUTO_MEMBERS all = expected_by(n);
     int64_t total = 0, staying = 0;
     char *why = NULL;
-    const json_t *out = NULL;
+    const struct ls_ctl_member *out = NULL;
 
-    json_array_extend(rows, missing);
-    json_array_foreach(rows, i, row)
+    LS_EACH_MEMBER(m, &all)
     {
-        int64_t weight = ls_ctl_json_number(row, "weight", 1);
-        bool votes = i < members && !ls_ctl_member_is(row, "stale") &&
-                     (is_well(row) || field_is(row, "state", "Donor/Desynced"));
+        int64_t weight = m->weight;
+        bool votes = !m->missing && !m->stale && (is_well(m) || m->state == LS_CTL_DONOR);
 
-        if (ls_row_is_replica(row)) {
+        if (m->replica) {
             continue;
         }
         total += weight;
-        if (!ls_ctl_member_is(row, "self")) {
+        if (!m->self) {
             staying += votes ? weight : 0;
-            out = votes ? out : row;
+            out = votes ? out : m;
         }
     }
     if (out != NULL && 2 * staying <= total) {
-        why = ls_ctl_format("%s is %s, and the other nodes are no majority",
-                            ls_ctl_json_get(out, "name"),
-                            json_object_get(out, "state") == NULL ? "missing"
-                            : ls_ctl_member_is(out, "stale")      ? "not answering"
-                                                                  : "not Synced yet");
+        why = ls_ctl_format("%s is %s, and the other nodes are no majority", out->name,
+                            out->missing ? "missing"
+                            : out->stale ? "not answering"
+                                         : "not Synced yet");
     }
     return why;
 }

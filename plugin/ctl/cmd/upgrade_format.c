@@ -14,16 +14,14 @@
 static void print_members(const struct ls_ctl_node *n)
 {
     struct ls_ctl_table *t = ls_ctl_table_new("NODE|VERSION|>SUPPORTS");
-    json_auto_t *members = ls_ctl_members(n);
-    json_t *m;
-    size_t i;
+    LS_AUTO_MEMBERS members = ls_ctl_members_of(n);
 
-    json_array_foreach(members, i, m)
+    LS_EACH_MEMBER(m, &members)
     {
-        const char *version = ls_ctl_json_get(m, "version");
-        int64_t supported = ls_ctl_json_number(m, "format_supported", 0);
+        const char *version = m->version;
+        int64_t supported = ls_ctl_json_number(m->row, "format_supported", 0);
 
-        ls_ctl_cell(t, LS_CTL_PLAIN, "%s", ls_ctl_json_get(m, "name"));
+        ls_ctl_cell(t, LS_CTL_PLAIN, "%s", m->name);
         ls_ctl_cell(t, LS_CTL_PLAIN, "%s", version[0] != '\0' ? version : "-");
         if (supported > 0) {
             ls_ctl_cell(t, LS_CTL_PLAIN, "%" PRId64, supported);

@@ -20,27 +20,24 @@
 /* The members with data, but for replicas: they only follow the log. */
 static size_t count_data_nodes(const struct ls_ctl_node *n)
 {
-    json_auto_t *members = ls_ctl_members(n);
-    json_t *m;
-    size_t i, count = 0;
+    LS_AUTO_MEMBERS members = ls_ctl_members_of(n);
+    size_t count = 0;
 
-    json_array_foreach(members, i, m)
+    LS_EACH_MEMBER(m, &members)
     {
-        count += !ls_ctl_member_is_arbitrator(m) && !ls_row_is_replica(m);
+        count += !m->arbitrator && !m->replica;
     }
     return count;
 }
 
 static bool names_replica(const struct ls_ctl_node *n, const char *name)
 {
-    json_auto_t *members = ls_ctl_members(n);
-    json_t *m;
+    LS_AUTO_MEMBERS members = ls_ctl_members_of(n);
     bool found = false;
-    size_t i;
 
-    json_array_foreach(members, i, m)
+    LS_EACH_MEMBER(m, &members)
     {
-        found = found || (ls_row_is_replica(m) && strcmp(ls_ctl_json_get(m, "name"), name) == 0);
+        found = found || (m->replica && strcmp(m->name, name) == 0);
     }
     return found;
 }
@@ -215,15 +212,14 @@ static bool is_connected(const struct ls_ctl_cluster *c, const char *uuid)
 
 static char *find_unseen_replica(const struct ls_alter_run *r)
 {
-    json_auto_t *members = ls_ctl_members(r->node);
+    LS_AUTO_MEMBERS members = ls_ctl_members_of(r->node);
     char *name = NULL;
 
-    for (size_t i = 0; name == NULL && i < json_array_size(members); i++) {
-        const json_t *m = json_array_get(members, i);
-        if (!ls_ctl_member_is_arbitrator(m) && !ls_row_is_replica(m) &&
-            !is_connected(&r->cluster, ls_ctl_json_get(m, "uuid")) &&
-            (!ls_ctl_member_is(m, "no_replica") || ls_ctl_member_is(m, "stale"))) {
-            name = ls_ctl_format("%s", ls_ctl_json_get(m, "name"));
+    LS_EACH_MEMBER(m, &members)
+    {
+        if (name == NULL && !m->arbitrator && !m->replica && !is_connected(&r->cluster, m->uuid) &&
+            (!m->no_replica || m->stale)) {
+            name = ls_ctl_format("%s", m->name);
         }
     }
     return name;

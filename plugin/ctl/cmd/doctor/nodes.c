@@ -53,15 +53,13 @@ static void check_state(struct ls_doctor *d)
 /* check_state() reports a data node that does not answer, but connects to no arbitrator. */
 static void check_arbitrators(struct ls_doctor *d, const struct ls_ctl_node *witness)
 {
-    json_auto_t *members = ls_ctl_members(witness);
-    json_t *m;
-    size_t i;
+    LS_AUTO_MEMBERS members = ls_ctl_members_of(witness);
 
-    json_array_foreach(members, i, m)
+    LS_EACH_MEMBER(m, &members)
     {
-        if (ls_ctl_member_is_arbitrator(m) && json_is_false(json_object_get(m, "reachable"))) {
+        if (m->arbitrator && json_is_false(json_object_get(m->row, "reachable"))) {
             ls_doctor_report(d, NULL, LS_DOCTOR_ERROR, "Check that it runs, and its network.",
-                             "The arbitrator %s is unreachable.", ls_ctl_json_get(m, "name"));
+                             "The arbitrator %s is unreachable.", m->name);
         }
     }
 }

@@ -14,21 +14,21 @@
 #define DDL_TIMEOUT_US 60000000
 #define ADDRESSES_MAX 32
 
-static struct ls_address address_of(const json_t *row)
+static struct ls_address address_of(const struct ls_ctl_member *row)
 {
     struct ls_address a = {0};
 
-    (void)ls_address_parse_setting(ls_ctl_json_get(row, "group_address"), 1, &a, NULL);
+    (void)ls_address_parse_setting(row->group_address, 1, &a, NULL);
     return a;
 }
 
-static bool is_this_machine(const struct ls_ctl_cluster *c, const json_t *target)
+static bool is_this_machine(const struct ls_ctl_cluster *c, const struct ls_ctl_member *target)
 {
     char hosts[ADDRESSES_MAX][LS_HOST_SIZE];
     size_t count = ls_host_addresses(hosts, ADDRESSES_MAX);
     struct ls_address at = address_of(target);
     bool here = ls_ctl_is_local(c->nodes[0]) &&
-                ls_ctl_status_is(c->nodes[0], "wsrep_gcomm_uuid", ls_ctl_json_get(target, "uuid"));
+                ls_ctl_status_is(c->nodes[0], "wsrep_gcomm_uuid", target->uuid);
 
     for (size_t i = 0; i < count && i < ADDRESSES_MAX; i++) {
         here = here || strcmp(hosts[i], at.host) == 0;
@@ -51,12 +51,10 @@ static bool uses_file(struct ls_ctl_node *agent)
 
 static bool is_shared_host(const struct ls_ctl_node *agent, const char *host)
 {
-    json_auto_t *members = ls_ctl_members(agent);
-    json_t *member;
+    LS_AUTO_MEMBERS members = ls_ctl_members_of(agent);
     bool shared = false;
-    size_t i;
 
-    json_array_foreach(members, i, member)
+    LS_EACH_MEMBER(member, &members)
     {
         shared = shared || strcmp(address_of(member).host, host) == 0;
     }
@@ -90,7 +88,7 @@ static bool lacks_privilege(const struct ls_ctl_node *n)
 }
 
 enum ls_logins_result ls_logins_end(const struct ls_ctl_cluster *c, struct ls_ctl_node *agent,
-                                    const json_t *target)
+                                    const struct ls_ctl_member *target)
 {
     bool keeps_file = !is_this_machine(c, target) && uses_file(agent);
     struct ls_address at = address_of(target);
@@ -113,7 +111,7 @@ enum ls_logins_result ls_logins_end(const struct ls_ctl_cluster *c, struct ls_ct
     }
     for (size_t i = 0; i < c->count && !is_shared_host(agent, at.host); i++) {
         if (c->nodes[i]->mysql != NULL) {
-            close_sessions(c->nodes[i], at.host, ls_ctl_json_get(target, "name"));
+            close_sessions(c->nodes[i], at.host, target->name);
         }
     }
     return LS_LOGINS_ROTATED;

@@ -8,6 +8,7 @@
 #include "plugin/ctl/cluster/members.h"
 #include "plugin/ctl/cluster/wait.h"
 #include "plugin/ctl/cmd/remove/logins.h"
+#include "plugin/ctl/cmd/remove/plan.h"
 #include "plugin/ctl/host/tls_trust.h"
 #include "plugin/ctl/host/tls_use.h"
 #include "plugin/problems/missing.h"
@@ -44,108 +45,49 @@ static bool can_bar(const struct ls_ctl_node *n)
     return ls_ctl_status_number(n, "lockstep_format", 0) >= LS_FORMAT_TRUST;
 }
 
-/* The members and then the missing nodes, which have a "reason". */
-static json_t *expected_nodes(const struct ls_ctl_node *n)
-{
-    struct ls_facts f = ls_ctl_facts(n);
-    json_t *nodes = ls_ctl_members(n);
-    json_auto_t *missing = ls_missing_nodes(&f, nodes);
-
-    json_array_extend(nodes, missing);
-    return nodes;
-}
-
-static bool is_member(const json_t *row)
-{
-    return json_object_get(row, "reason") == NULL;
-}
-
-static bool has_data(const json_t *row)
-{
-    return !ls_ctl_member_is_arbitrator(row) && !ls_ctl_member_is(row, "arbitrator");
-}
-
-static bool is_named(const json_t *row, const char *word)
-{
-    return strcmp(ls_ctl_json_get(row, "name"), word) == 0 ||
-           strcmp(ls_ctl_json_get(row, "uuid"), word) == 0 ||
-           strcmp(ls_ctl_json_get(row, "group_address"), word) == 0;
-}
-
-/* NULL after printing why not. */
-static const json_t *find_target(const json_t *nodes, const char *word)
+static enum ls_ctl_exit refuse_word(const struct ls_ctl_members *nodes, const char *word,
+                                    enum ls_ctl_exit code)
 {
     LS_AUTO_BUF struct ls_ctl_buf names = {0}, matches = {0};
-    const json_t *row, *found = NULL;
-    size_t i, count = 0;
 
-    json_array_foreach(nodes, i, row)
+    LS_EACH_MEMBER(m, nodes)
     {
-        ls_ctl_buf_add(&names, "%s%s", i > 0 ? ", " : "", ls_ctl_json_get(row, "name"));
-        if (is_named(row, word)) {
-            ls_ctl_buf_add(&matches, "%s%s (%s, %s)", count++ > 0 ? ", " : "",
-                           ls_ctl_json_get(row, "uuid"), ls_ctl_json_get(row, "group_address"),
-                           is_member(row) ? "a member" : "missing");
-            found = row;
+        ls_ctl_buf_add(&names, "%s%s", m > nodes->at ? ", " : "", m->name);
+        if (ls_remove_names(word, m)) {
+            ls_ctl_buf_add(&matches, "%s%s (%s, %s)", matches.size > 0 ? ", " : "", m->uuid,
+                           m->group_address, m->missing ? "missing" : "a member");
         }
     }
-    if (count == 0) {
-        ls_ctl_fail(LS_CTL_USAGE, "The cluster has no node '%s'. Its nodes are: %s", word,
-                    ls_ctl_buf_text(&names));
-    } else if (count > 1) {
-        ls_ctl_fail(LS_CTL_USAGE, "Several nodes are named '%s'. Give a UUID: %s", word,
-                    matches.text);
-    }
-    return count == 1 ? found : NULL;
+    return matches.size == 0 ? ls_ctl_fail(code, "The cluster has no node '%s'. Its nodes are: %s",
+                                           word, ls_ctl_buf_text(&names))
+                             : ls_ctl_fail(code, "Several nodes are named '%s'. Give a UUID: %s",
+                                           word, matches.text);
 }
 
-struct remainder {
-    int64_t weight, working_weight;
-    int64_t voters, working_voters;
-    bool synced; /* a working voter has the data */
-};
-
-/* Missing nodes count, because the cluster is to have a quorum of what it expects. */
-static struct remainder without(const json_t *nodes, const json_t *target)
+/* Prints why a plan with one target refuses, if it does. */
+static enum ls_ctl_exit check_plan(const struct ls_remove_plan *p)
 {
-    struct remainder r = {0};
-    const json_t *row;
-    size_t i;
+    const char *name = p->target->name;
 
-    json_array_foreach(nodes, i, row)
-    {
-        int64_t weight = ls_ctl_json_number(row, "weight", 1);
-        bool works = ls_ctl_member_is(row, "reachable") && !ls_ctl_member_is(row, "stale");
-
-        if (row == target || !ls_row_votes(row)) {
-            continue;
-        }
-        r.weight += weight;
-        r.voters++;
-        r.working_weight += works ? weight : 0;
-        r.working_voters += works;
-        r.synced = r.synced ||
-                   (works && has_data(row) && strcmp(ls_ctl_json_get(row, "state"), "Synced") == 0);
-    }
-    return r;
-}
-
-static enum ls_ctl_exit check_remainder(const json_t *nodes, const json_t *target)
-{
-    const char *name = ls_ctl_json_get(target, "name");
-    struct remainder r = without(nodes, target);
-
-    if (!r.synced) {
+    switch (p->verdict) {
+    case LS_REMOVE_EVICT:
+    case LS_REMOVE_FORGET:
+        return LS_CTL_OK;
+    case LS_REMOVE_LAST_DATA:
         return ls_ctl_fail(LS_CTL_REFUSED,
                            "Not removing %s: no other data node is Synced and votes", name);
-    }
-    if (r.weight > 0 ? 2 * r.working_weight <= r.weight : 2 * r.working_voters <= r.voters) {
+    case LS_REMOVE_NO_QUORUM:
         return ls_ctl_fail(LS_CTL_REFUSED,
-                           "Not removing %s: %lld of the %lld other nodes would run, which is no "
+                           "Not removing %s: %d of the %d other nodes would run, which is no "
                            "quorum. Start or remove the missing nodes first",
-                           name, (long long)r.working_voters, (long long)r.voters);
+                           name, p->working_voters, p->voters);
+    default:
+        return ls_ctl_fail(LS_CTL_REFUSED,
+                           "Not removing %s: its whole site is missing, and may be running. After "
+                           "a takeover by either site, both would then take writes for good. If "
+                           "its servers will never start with their data again, add --site-is-gone",
+                           name);
     }
-    return LS_CTL_OK;
 }
 
 /* A node does not evict itself. */
@@ -167,15 +109,13 @@ enum standing { GONE, MISSING, MEMBER };
 
 static enum standing standing_of(const struct ls_ctl_node *n, const char *uuid)
 {
-    json_auto_t *nodes = expected_nodes(n);
-    json_t *row;
+    LS_AUTO_MEMBERS nodes = ls_ctl_expected(n);
     enum standing standing = GONE;
-    size_t i;
 
-    json_array_foreach(nodes, i, row)
+    LS_EACH_MEMBER(m, &nodes)
     {
-        if (strcmp(ls_ctl_json_get(row, "uuid"), uuid) == 0) {
-            standing = is_member(row) ? MEMBER : MISSING;
+        if (strcmp(m->uuid, uuid) == 0) {
+            standing = !m->missing ? MEMBER : MISSING;
         }
     }
     return standing;
@@ -221,12 +161,12 @@ static enum ls_ctl_exit bar(struct ls_ctl_node *agent, const char *uuid, struct 
 }
 
 static enum ls_ctl_exit take_out(const struct ls_ctl_cluster *c, struct ls_ctl_node *agent,
-                                 const json_t *target, struct outcome *o)
+                                 const struct ls_ctl_member *target, struct outcome *o)
 {
-    const char *uuid = ls_ctl_json_get(target, "uuid");
+    const char *uuid = target->uuid;
 
     o->key = ls_setup_trust_key_of(agent, uuid);
-    enum ls_ctl_exit code = is_member(target) ? evict(agent, uuid) : LS_CTL_OK;
+    enum ls_ctl_exit code = !target->missing ? evict(agent, uuid) : LS_CTL_OK;
     if (code != LS_CTL_OK) {
         return code;
     }
@@ -242,16 +182,17 @@ static enum ls_ctl_exit take_out(const struct ls_ctl_cluster *c, struct ls_ctl_n
         return bar(agent, uuid, o);
     }
     /* A node that was still joining has never been expected. */
-    if ((!is_member(target) || standing_of(agent, uuid) == MISSING) &&
+    if ((target->missing || standing_of(agent, uuid) == MISSING) &&
         !ls_ctl_set_provider_option(agent, "cluster.forget", uuid)) {
         return fail_on(agent);
     }
     return LS_CTL_OK;
 }
 
-static void print_outcome(struct ls_ctl_node *agent, const json_t *target, const struct outcome *o)
+static void print_outcome(struct ls_ctl_node *agent, const struct ls_ctl_member *target,
+                          const struct outcome *o)
 {
-    const char *name = ls_ctl_json_get(target, "name");
+    const char *name = target->name;
 
     ls_ctl_say(LS_CTL_GOOD, "%s is removed.", name);
     if (o->barred) {
@@ -262,7 +203,7 @@ static void print_outcome(struct ls_ctl_node *agent, const json_t *target, const
     } else {
         ls_ctl_warn("At this cluster format %s may join again, and its certificate stays valid. "
                     "Stop and disable its %s",
-                    name, has_data(target) ? "server" : "arbitrator");
+                    name, !target->arbitrator ? "server" : "arbitrator");
     }
     if (o->barred && !o->revoked && ls_ctl_node_tls(agent).on) {
         ls_ctl_warn("Its certificate stays valid, because %s. To end that, replace the CA",
@@ -272,66 +213,68 @@ static void print_outcome(struct ls_ctl_node *agent, const json_t *target, const
     if (o->logins == LS_LOGINS_ROTATED) {
         ls_ctl_say(LS_CTL_PLAIN, "The admin login has a new password.");
     }
-    if (has_data(target)) {
+    if (!target->arbitrator) {
         ls_logins_check_sst_account(agent);
     }
 }
 
 /* The checks are made again after the question, which may have stood for long. */
-static enum ls_ctl_exit check_again(struct ls_ctl_node *agent, const json_t *target)
+static enum ls_ctl_exit check_again(struct ls_ctl_node *agent, const struct ls_ctl_member *target)
 {
     if (!ls_ctl_refresh(agent)) {
         return fail_on(agent);
     }
-    json_auto_t *nodes = expected_nodes(agent);
-    const json_t *now = find_target(nodes, ls_ctl_json_get(target, "uuid"));
-    enum ls_ctl_exit code = now == NULL ? LS_CTL_REFUSED : LS_CTL_OK;
+    LS_AUTO_MEMBERS nodes = ls_ctl_expected(agent);
+    struct ls_remove_plan now =
+        ls_remove_plan(&nodes, target->uuid, site_is_gone || !target->missing);
 
-    if (now != NULL && is_member(now)) {
-        code = is_member(target) ? check_remainder(nodes, now)
-                                 : ls_ctl_fail(LS_CTL_REFUSED, "The node has returned meanwhile");
+    if (now.target == NULL || now.verdict == LS_REMOVE_AMBIGUOUS) {
+        return refuse_word(&nodes, target->uuid, LS_CTL_REFUSED);
     }
-    return code;
+    return target->missing && !now.target->missing
+               ? ls_ctl_fail(LS_CTL_REFUSED, "The node has returned meanwhile")
+               : check_plan(&now);
 }
 
 /* Such a node has been missing since before the cluster recorded keys. */
-static void warn_of_invitees(const struct ls_ctl_node *agent, const json_t *nodes,
-                             const json_t *target)
+static void warn_of_invitees(const struct ls_ctl_node *agent, const struct ls_ctl_members *nodes,
+                             const struct ls_ctl_member *target)
 {
-    struct ls_key_id key = ls_setup_trust_key_of(agent, ls_ctl_json_get(target, "uuid"));
-    const json_t *row;
-    size_t i;
+    struct ls_key_id key = ls_setup_trust_key_of(agent, target->uuid);
 
-    json_array_foreach(nodes, i, row)
+    LS_EACH_MEMBER(m, nodes)
     {
-        struct ls_key_id other = ls_setup_trust_key_of(agent, ls_ctl_json_get(row, "uuid"));
+        struct ls_key_id other = ls_setup_trust_key_of(agent, m->uuid);
 
         if (ls_key_id_is_ca(&key) && ls_key_id_is_zero(&other)) {
             ls_ctl_warn("The cluster has no record of the key of %s. If its CA is below that of "
                         "%s, it will need a new invitation. To avoid that, start it first",
-                        ls_ctl_json_get(row, "name"), ls_ctl_json_get(target, "name"));
+                        m->name, target->name);
         }
     }
 }
 
-static void print_plan(const json_t *nodes, const json_t *target)
+static void print_plan(const struct ls_remove_plan *plan)
 {
-    const char *name = ls_ctl_json_get(target, "name");
+    const struct ls_ctl_member *target = plan->target;
+    const char *name = target->name;
 
-    ls_ctl_say(LS_CTL_PLAIN, "%s (%s) %s", name, ls_ctl_json_get(target, "group_address"),
-               is_member(target) ? "is a member. It will be evicted, and take no more queries."
-                                 : "is missing. The cluster will stop expecting it.");
-    if (is_member(target) && without(nodes, target).working_voters < 3) {
+    ls_ctl_say(LS_CTL_PLAIN, "%s (%s) %s", name, target->group_address,
+               !target->missing ? "is a member. It will be evicted, and take no more queries."
+                                : "is missing. The cluster will stop expecting it.");
+    if (!target->missing && plan->working_voters < 3) {
         ls_ctl_say(LS_CTL_WARN, "Without it, one failure can stop the cluster.");
     }
 }
 
-static enum ls_ctl_exit remove_target(const struct ls_ctl_cluster *c, const json_t *nodes,
-                                      const json_t *target)
+static enum ls_ctl_exit remove_target(const struct ls_ctl_cluster *c,
+                                      const struct ls_ctl_members *nodes,
+                                      const struct ls_remove_plan *plan)
 {
-    const char *name = ls_ctl_json_get(target, "name");
-    struct ls_ctl_node *agent = find_agent(c, ls_ctl_json_get(target, "uuid"));
-    enum ls_ctl_exit code = is_member(target) ? check_remainder(nodes, target) : LS_CTL_OK;
+    const struct ls_ctl_member *target = plan->target;
+    const char *name = target->name;
+    struct ls_ctl_node *agent = find_agent(c, target->uuid);
+    enum ls_ctl_exit code = check_plan(plan);
 
     if (code != LS_CTL_OK) {
         return code;
@@ -341,15 +284,7 @@ static enum ls_ctl_exit remove_target(const struct ls_ctl_cluster *c, const json
         return ls_ctl_fail(LS_CTL_FAILED,
                            "No Synced node other than %s answers. Run the command on one", name);
     }
-    struct ls_facts f = ls_ctl_facts(agent);
-    if (!is_member(target) && !site_is_gone && ls_missing_with_site(&f, target)) {
-        return ls_ctl_fail(LS_CTL_REFUSED,
-                           "Not removing %s: its whole site is missing, and may be running. After "
-                           "a takeover by either site, both would then take writes for good. If "
-                           "its servers will never start with their data again, add --site-is-gone",
-                           name);
-    }
-    print_plan(nodes, target);
+    print_plan(plan);
     warn_of_invitees(agent, nodes, target);
     struct outcome o = {0};
     bool removed = ls_ctl_confirm(&code, "Remove %s from the cluster?", name);
@@ -362,8 +297,8 @@ static enum ls_ctl_exit remove_target(const struct ls_ctl_cluster *c, const json
     }
     if (code == LS_CTL_OK) {
         ls_ctl_print_json(json_pack("{s:o, s:s, s:b, s:b, s:b, s:b, s:b, s:b}", "node",
-                                    ls_ctl_json_text(name), "uuid", ls_ctl_json_get(target, "uuid"),
-                                    "member", is_member(target), "removed", removed, "dry_run",
+                                    ls_ctl_json_text(name), "uuid", target->uuid, "member",
+                                    !target->missing, "removed", removed, "dry_run",
                                     ls_ctl_common.dry_run, "barred", o.barred, "key_revoked",
                                     o.revoked, "login_changed", o.logins == LS_LOGINS_ROTATED));
     }
@@ -385,10 +320,12 @@ static enum ls_ctl_exit remove_named(const struct ls_ctl_cluster *c, const char 
                            "wsrep_cluster_address on the other nodes",
                            ls_missing_limit(&f));
     }
-    json_auto_t *nodes = expected_nodes(witness);
-    const json_t *target = find_target(nodes, word);
+    LS_AUTO_MEMBERS nodes = ls_ctl_expected(witness);
+    struct ls_remove_plan plan = ls_remove_plan(&nodes, word, site_is_gone);
 
-    return target != NULL ? remove_target(c, nodes, target) : LS_CTL_USAGE;
+    return plan.target == NULL || plan.verdict == LS_REMOVE_AMBIGUOUS
+               ? refuse_word(&nodes, word, LS_CTL_USAGE)
+               : remove_target(c, &nodes, &plan);
 }
 
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)

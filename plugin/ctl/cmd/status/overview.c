@@ -80,14 +80,12 @@ static bool is_member(const struct ls_ctl_node *n, const json_t *member, size_t 
 
 static void copy_drained(json_t *row, const struct ls_ctl_node *n)
 {
-    json_auto_t *members = ls_ctl_members(n);
-    json_t *member;
-    size_t i;
+    LS_AUTO_MEMBERS members = ls_ctl_members_of(n);
 
-    json_array_foreach(members, i, member)
+    LS_EACH_MEMBER(member, &members)
     {
-        if (ls_ctl_member_is(member, "self")) {
-            json_object_set(row, "drained", json_object_get(member, "drained"));
+        if (member->self) {
+            json_object_set(row, "drained", json_object_get(member->row, "drained"));
         }
     }
 }

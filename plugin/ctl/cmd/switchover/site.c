@@ -15,7 +15,6 @@
 #include "wsrep/base/text.h"
 
 #include <mysqld_error.h>
-#include <stdio.h>
 #include <string.h>
 
 #define POLL_US 100000
@@ -29,63 +28,23 @@ struct switchover {
     const char *name; /* of that site */
     int64_t timeout_us;
     /* As of the last survey: */
-    json_t *members;
+    struct ls_ctl_members members;
     struct ls_config now, then;
     bool ready[LS_MAX_MEMBERS];
 };
 
-static bool field_is(const json_t *row, const char *key, const char *value)
-{
-    return strcmp(ls_ctl_json_get(row, key), value) == 0;
-}
-
-static void read_member(const json_t *row, struct ls_member *m)
-{
-    *m = (struct ls_member){
-        .weight = (uint8_t)ls_ctl_json_number(row, "weight", 1),
-        .no_data = ls_ctl_member_is_arbitrator(row),
-        .replica = field_is(row, "role", "replica") || ls_ctl_member_is(row, "replica"),
-        .stays_replica = ls_ctl_member_is(row, "stays_replica"),
-    };
-    ls_text_copy(m->name, sizeof(m->name), ls_ctl_json_get(row, "name"));
-    ls_text_copy(m->site, sizeof(m->site), ls_ctl_json_get(row, "site"));
-}
-
-static void read_missing(const struct ls_ctl_node *n, struct ls_config *c)
-{
-    while (c->missing_count < LS_MAX_MEMBERS) {
-        struct ls_missing *m = &c->missing[c->missing_count];
-        struct ls_member as_member;
-        char name[48];
-
-        (void)snprintf(name, sizeof(name), "lockstep_missing_row_%02u", c->missing_count);
-        json_auto_t *row = ls_ctl_status_json(n, name);
-        if (row == NULL) {
-            return;
-        }
-        read_member(row, &as_member);
-        *m = (struct ls_missing){.weight = as_member.weight,
-                                 .no_data = ls_ctl_member_is(row, "arbitrator"),
-                                 .replica = as_member.replica,
-                                 .stays_replica = as_member.stays_replica};
-        memcpy(m->name, as_member.name, sizeof(m->name));
-        memcpy(m->site, as_member.site, sizeof(m->site));
-        c->missing_count++;
-    }
-}
-
 /* NULL if commits may depend on the member. The leader decides by its own evidence. */
-static const char *why_unready(const json_t *row)
+static const char *why_unready(const struct ls_ctl_member *m)
 {
-    const json_t *lag = json_object_get(row, "lag_seconds");
+    const json_t *lag = json_object_get(m->row, "lag_seconds");
 
-    if (ls_ctl_member_is(row, "stale")) {
+    if (m->stale) {
         return "does not answer";
     }
-    if (!field_is(row, "state", "Synced") && !ls_ctl_member_is_arbitrator(row)) {
+    if (m->state != LS_CTL_SYNCED && !m->arbitrator) {
         return "is not Synced";
     }
-    if (field_is(row, "role", "replica") && json_number_value(lag) > MAX_LAG_S) {
+    if (m->role == LS_CTL_REPLICA && json_number_value(lag) > MAX_LAG_S) {
         return "lags behind";
     }
     return NULL;
@@ -93,20 +52,34 @@ static const char *why_unready(const json_t *row)
 
 static void survey(struct switchover *s)
 {
-    const json_t *row;
-    size_t i;
+    struct ls_config *c = &s->now;
 
-    json_decref(s->members);
-    s->members = ls_ctl_members(s->node);
-    memset(&s->now, 0, sizeof(s->now));
-    json_array_foreach(s->members, i, row)
+    ls_ctl_members_free(&s->members);
+    s->members = ls_ctl_expected(s->node);
+    memset(c, 0, sizeof(*c));
+    LS_EACH_MEMBER(m, &s->members)
     {
-        if (i < LS_MAX_MEMBERS) {
-            read_member(row, &s->now.members[s->now.count++]);
-            s->ready[i] = why_unready(row) == NULL;
+        if (!m->missing && c->count < LS_MAX_MEMBERS) {
+            struct ls_member *to = &c->members[c->count];
+
+            *to = (struct ls_member){.weight = (uint8_t)m->weight,
+                                     .no_data = m->arbitrator,
+                                     .replica = m->replica,
+                                     .stays_replica = m->stays_replica};
+            ls_text_copy(to->name, sizeof(to->name), m->name);
+            ls_text_copy(to->site, sizeof(to->site), m->site);
+            s->ready[c->count++] = why_unready(m) == NULL;
+        } else if (m->missing && c->missing_count < LS_MAX_MEMBERS) {
+            struct ls_missing *to = &c->missing[c->missing_count++];
+
+            *to = (struct ls_missing){.weight = (uint8_t)m->weight,
+                                      .no_data = m->arbitrator,
+                                      .replica = m->replica,
+                                      .stays_replica = m->stays_replica};
+            ls_text_copy(to->name, sizeof(to->name), m->name);
+            ls_text_copy(to->site, sizeof(to->site), m->site);
         }
     }
-    read_missing(s->node, &s->now);
     s->then = s->now;
     ls_votes_move(&s->now, &s->then, s->site);
 }
@@ -125,7 +98,7 @@ static bool is_ready(struct switchover *s)
 static const char *writer_of(const struct switchover *s)
 {
     for (uint32_t i = 0; i < s->now.count; i++) {
-        if (field_is(json_array_get(s->members, i), "role", "leader") &&
+        if (s->members.at[i].role == LS_CTL_LEADER &&
             strcmp(s->now.members[i].site, s->site) == 0) {
             return s->now.members[i].name;
         }
@@ -186,7 +159,7 @@ static void print_plan(const struct switchover *s)
 
     for (uint32_t i = 0; i < s->now.count; i++) {
         const struct ls_member *m = &s->now.members[i];
-        const char *why = why_unready(json_array_get(s->members, i));
+        const char *why = why_unready(&s->members.at[i]);
 
         ls_ctl_cell(t, LS_CTL_PLAIN, "%s", m->name);
         ls_ctl_cell(t, LS_CTL_PLAIN, "%s", ls_site_name(m->site));
@@ -400,6 +373,6 @@ enum ls_ctl_exit ls_ctl_switch_site(const char *name, int64_t timeout_us)
         code = s->node != NULL ? switch_site(s) : LS_CTL_FAILED;
     }
     ls_ctl_node_free(s->node);
-    json_decref(s->members);
+    ls_ctl_members_free(&s->members);
     return code;
 }

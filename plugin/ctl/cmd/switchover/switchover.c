@@ -27,79 +27,60 @@ static const struct ls_ctl_option options[] = {
      .duration_us = &timeout_us},
     {0}};
 
-static bool field_is(const json_t *member, const char *key, const char *value)
+/* Prefers the name in its exact case. NULL if there is none. */
+static const struct ls_ctl_member *member_named(const struct ls_ctl_members *all, const char *name)
 {
-    return strcmp(ls_ctl_json_get(member, key), value) == 0;
-}
+    const struct ls_ctl_member *found = NULL;
 
-/* For json_decref(); NULL if no member has this value. */
-static json_t *member_with(const struct ls_ctl_node *n, const char *key, const char *value)
-{
-    json_auto_t *members = ls_ctl_members(n);
-    json_t *m, *found = NULL;
-    size_t i;
-
-    json_array_foreach(members, i, m)
+    LS_EACH_MEMBER(m, all)
     {
-        found = strcasecmp(ls_ctl_json_get(m, key), value) == 0 &&
-                        (found == NULL || field_is(m, key, value))
-                    ? m
-                    : found;
+        if (found == NULL ? strcasecmp(m->name, name) == 0 : strcmp(m->name, name) == 0) {
+            found = m;
+        }
     }
-    json_incref(found);
     return found;
 }
 
-static size_t count_namesakes(const struct ls_ctl_node *n, const json_t *target)
-{
-    json_auto_t *members = ls_ctl_members(n);
-    json_t *m;
-    size_t i, count = 0;
-
-    json_array_foreach(members, i, m)
-    {
-        count += field_is(m, "name", ls_ctl_json_get(target, "name"));
-    }
-    return count;
-}
-
 /* NULL if the member could be the writer now. */
-static const char *why_unfit(const json_t *m)
+static const char *why_unfit(const struct ls_ctl_member *m)
 {
-    return ls_ctl_member_is_arbitrator(m)           ? "is an arbitrator"
-           : field_is(m, "role", "replica")         ? "is a replica"
-           : ls_ctl_member_is(m, "stale")           ? "does not answer"
-           : !field_is(m, "state", "Synced")        ? "is not Synced"
-           : field_is(m, "role", "learner")         ? "does not vote yet"
-           : ls_ctl_json_number(m, "weight", 1) < 1 ? "has pc.weight=0, so it never leads"
-           : ls_ctl_member_is(m, "drained")         ? "is drained. Run 'lockstepctl undrain' there"
-                                                    : NULL;
+    return m->arbitrator               ? "is an arbitrator"
+           : m->role == LS_CTL_REPLICA ? "is a replica"
+           : m->stale                  ? "does not answer"
+           : m->state != LS_CTL_SYNCED ? "is not Synced"
+           : m->role == LS_CTL_LEARNER ? "does not vote yet"
+           : m->weight < 1             ? "has pc.weight=0, so it never leads"
+           : m->drained                ? "is drained. Run 'lockstepctl undrain' there"
+                                       : NULL;
 }
 
-/* NULL after printing why not. The node may have been undrained a moment ago. */
-static json_t *find_target(struct ls_ctl_node *n, const char *name, enum ls_ctl_exit *code)
+/* The node may have been undrained a moment ago. */
+static void await_undrained(struct ls_ctl_node *n, const char *name, struct ls_ctl_members *all)
 {
     struct ls_wait wait = ls_wait_begin(REPORT_US, POLL_US);
-    json_t *m = NULL;
+    const struct ls_ctl_member *m;
 
     do {
-        json_decref(m);
-        m = member_with(n, "name", name);
-    } while (ls_ctl_member_is(m, "drained") && ls_wait_for_node(&wait, n));
-    if (m == NULL) {
-        *code =
-            ls_ctl_fail(LS_CTL_REFUSED, "No member is named '%s'. See 'lockstepctl status'", name);
-    } else if (count_namesakes(n, m) > 1) {
-        *code =
-            ls_ctl_fail(LS_CTL_REFUSED,
-                        "Several members are named %s. Give each its own wsrep_node_name", name);
-    } else if (why_unfit(m) != NULL) {
-        *code = ls_ctl_fail(LS_CTL_REFUSED, "%s cannot be the writer: it %s", name, why_unfit(m));
-    } else {
-        return m;
+        ls_ctl_members_free(all);
+        *all = ls_ctl_members_of(n);
+        m = member_named(all, name);
+    } while (m != NULL && m->drained && ls_wait_for_node(&wait, n));
+}
+
+static enum ls_ctl_exit check_target(const struct ls_ctl_members *all,
+                                     const struct ls_ctl_member *target, const char *name)
+{
+    LS_EACH_MEMBER(m, all)
+    {
+        if (m != target && strcmp(m->name, target->name) == 0) {
+            return ls_ctl_fail(LS_CTL_REFUSED,
+                               "Several members are named %s. Give each its own wsrep_node_name",
+                               name);
+        }
     }
-    json_decref(m);
-    return NULL;
+    return why_unfit(target) == NULL ? LS_CTL_OK
+                                     : ls_ctl_fail(LS_CTL_REFUSED, "%s cannot be the writer: it %s",
+                                                   name, why_unfit(target));
 }
 
 static enum ls_ctl_exit check_node(const struct ls_ctl_node *n)
@@ -138,9 +119,10 @@ static enum ls_ctl_exit await_writer(struct ls_ctl_node *n, const char *name)
     int64_t since = 0;
 
     while (ls_wait_for_node(&wait, n)) {
-        json_auto_t *m = member_with(n, "name", name);
-        bool leads = field_is(m, "role", "leader") && why_unfit(m) == NULL;
-        bool preferred = m == NULL || ls_ctl_member_is(m, "preferred_writer");
+        LS_AUTO_MEMBERS all = ls_ctl_members_of(n);
+        const struct ls_ctl_member *m = member_named(&all, name);
+        bool leads = m != NULL && m->role == LS_CTL_LEADER && why_unfit(m) == NULL;
+        bool preferred = m == NULL || m->preferred_writer;
 
         if (!preferred) {
             return ls_ctl_fail(LS_CTL_PROBLEM, "A later switchover has overruled this one");
@@ -167,15 +149,22 @@ static enum ls_ctl_exit await_writer(struct ls_ctl_node *n, const char *name)
 
 static enum ls_ctl_exit switch_to(struct ls_ctl_node *n, const char *wanted)
 {
-    enum ls_ctl_exit code = LS_CTL_OK;
-    json_auto_t *target = find_target(n, wanted, &code);
-    const char *name = ls_ctl_json_get(target, "name");
+    LS_AUTO_MEMBERS all = {0};
+
+    await_undrained(n, wanted, &all);
+    const struct ls_ctl_member *target = member_named(&all, wanted);
+    if (target == NULL) {
+        return ls_ctl_fail(LS_CTL_REFUSED, "No member is named '%s'. See 'lockstepctl status'",
+                           wanted);
+    }
+    enum ls_ctl_exit code = check_target(&all, target, wanted);
+    const char *name = target->name;
     LS_AUTO char *old = ls_ctl_format("%s", ls_ctl_status(n, "lockstep_leader"));
 
-    if (target != NULL && ls_ctl_common.dry_run) {
+    if (code == LS_CTL_OK && ls_ctl_common.dry_run) {
         ls_ctl_say(LS_CTL_PLAIN, "Would make %s the writer. Now %s is.", name, old);
-    } else if (target != NULL) {
-        code = prefer(n, ls_ctl_json_get(target, "uuid"));
+    } else if (code == LS_CTL_OK) {
+        code = prefer(n, target->uuid);
         code = code != LS_CTL_OK ? code : await_writer(n, name);
     }
     if (code == LS_CTL_OK && !ls_ctl_common.dry_run) {
