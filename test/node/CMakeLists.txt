@@ -10,4 +10,7 @@ ls_test(engine_catch_up_test SOURCES engine_catch_up_test.c engine_cluster.c eng
         -Wl,--wrap=ls_hasher_add -Wl,--wrap=ls_file_write_pieces_at)
 ls_test(engine_lease_test SOURCES engine_lease_test.c engine_cluster.c engine_node.c
         LINK ls_engine PkgConfig::CMOCKA -Wl,--wrap=ls_async_send)
+# Each writes hundreds of megabytes, which would delay another's syncs beyond its shortened timers.
+set_tests_properties(engine_test engine_limits_test engine_disk_test engine_storm_test engine_large_test
+                     engine_catch_up_test engine_lease_test PROPERTIES RESOURCE_LOCK disk COST 100)
 add_subdirectory(driver)

@@ -120,12 +120,15 @@ static void kill_one(bool leader, size_t size)
     int victim;
     uint64_t index;
 
+    /* An election and a removal each wait for syncs, which this load makes slow. With the shortened
+     * suspect time, the survivors would be right to give up their quorum meanwhile. */
+    node_usual_times = true;
     cluster_start(c);
     victim = cluster_leader(c);
     assert_true(victim >= 0);
     victim = leader ? victim : (victim + 1) % NODES;
     for (int i = 0; i < NODES; i++) {
-        client_start(&clients[i], &c->nodes[i], 50000, size);
+        client_start(&clients[i], &c->nodes[i], size < 10000 ? 50000 : 600, size);
         clients[i].stop = &stop;
         if (i != victim) {
             client_run(&clients[i]);
@@ -134,7 +137,7 @@ static void kill_one(bool leader, size_t size)
     usleep(300000);
     node_stop(&c->nodes[victim], false);
     for (int i = 0; i < NODES; i++) {
-        if (i != victim && !node_wait_members(&c->nodes[i], NODES - 1, 1, 8000000)) {
+        if (i != victim && !node_wait_members(&c->nodes[i], NODES - 1, 1, 30000000)) {
             fail_msg("%s was not removed", c->nodes[victim].name);
         }
     }
@@ -164,6 +167,7 @@ static void kill_one(bool leader, size_t size)
     assert_int_equal(node_submit(&c->nodes[victim], 100, &index), LS_OK);
     cluster_check(c);
     cluster_stop(c);
+    node_usual_times = false;
     free(c);
 }
 
