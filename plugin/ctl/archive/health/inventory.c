@@ -181,10 +181,11 @@ json_t *ls_inventory_describe(const struct ls_archive *a, struct ls_error *err)
 enum ls_ctl_exit ls_inventory_run(struct ls_inventory *v, const char *store,
                                   enum ls_ctl_exit (*command)(struct ls_inventory *v))
 {
-    bool opened = (v->store = store) != NULL &&
-                  (!ls_bucket_is_url(store) || (v->bucket = ls_catalog_open(store)) != NULL);
-    enum ls_ctl_exit code = opened ? command(v) : LS_CTL_USAGE;
+    enum ls_ctl_exit code =
+        ls_bucket_is_url(store) ? ls_catalog_open(store, &v->bucket) : LS_CTL_OK;
 
+    v->store = store;
+    code = code != LS_CTL_OK ? code : command(v);
     close_timelines(v);
     ls_bucket_close(v->bucket);
     ls_backups_free(&v->backups);

@@ -34,7 +34,7 @@ struct ls_inventory {
     json_t *result;
 };
 
-/* Runs a command on the archive, and frees v. store is NULL after a printed error. */
+/* Runs a command on the archive, and frees v. */
 enum ls_ctl_exit ls_inventory_run(struct ls_inventory *v, const char *store,
                                   enum ls_ctl_exit (*command)(struct ls_inventory *v));
 /* For that command: lists the backups, and opens the log. */

@@ -69,12 +69,12 @@ bool ls_source_is_bucket(void)
 
 enum ls_ctl_exit ls_source_fetch(const struct ls_mirror_wish *wish, struct ls_source *out)
 {
-    struct ls_bucket *bucket = ls_catalog_open(ls_source_choice.from);
+    struct ls_bucket *bucket = NULL;
     struct ls_error err = {0};
     char *dir = NULL;
 
     *out = (struct ls_source){0};
-    if (bucket == NULL) {
+    if (ls_catalog_open(ls_source_choice.from, &bucket) != LS_CTL_OK) {
         return LS_CTL_USAGE;
     }
     enum ls_rc rc = ls_service_temp_dir(&dir, &err);

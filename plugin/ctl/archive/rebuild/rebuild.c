@@ -64,11 +64,11 @@ static enum ls_rc make_temporary(char **path, struct ls_error *err)
 /* Prints what is wrong. */
 static bool open_mirror(struct ls_rebuild *r)
 {
-    struct ls_bucket *bucket = ls_catalog_open(r->store);
+    struct ls_bucket *bucket = NULL;
     struct ls_error err = {0};
     char *dir = NULL;
 
-    if (bucket != NULL && make_temporary(&dir, &err) != LS_OK) {
+    if (ls_catalog_open(r->store, &bucket) == LS_CTL_OK && make_temporary(&dir, &err) != LS_OK) {
         ls_ctl_fail(LS_CTL_USAGE, "There is no place for the archived log: %s", err.text);
     }
     if (dir == NULL) {
@@ -86,9 +86,8 @@ bool ls_rebuild_open(struct ls_rebuild *r, const struct ls_ctl_list *arguments)
     const struct ls_rebuild_choice *c = &ls_rebuild_choice;
     bool is_dir = false;
 
-    *r = (struct ls_rebuild){.store = ls_store_choose(arguments),
-                             .source = ls_source_find(NULL),
-                             .unreadable = json_array()};
+    *r = (struct ls_rebuild){.source = ls_source_find(NULL), .unreadable = json_array()};
+    enum ls_ctl_exit code = ls_store_choose(arguments, &r->store);
     r->goal = (struct ls_restore_goal){.store = r->store,
                                        .key_file = r->source.key_file,
                                        .seqno = INT64_MAX,
@@ -99,7 +98,7 @@ bool ls_rebuild_open(struct ls_rebuild *r, const struct ls_ctl_list *arguments)
         ls_ctl_fail(LS_CTL_USAGE, "--scratch needs a directory, not '%s'", c->scratch);
         return false;
     }
-    return r->store != NULL && are_seqnos("--skip", &c->rulings.skipped) &&
+    return code == LS_CTL_OK && are_seqnos("--skip", &c->rulings.skipped) &&
            are_seqnos("--accept", &c->rulings.accepted) &&
            (!ls_bucket_is_url(r->store) || open_mirror(r));
 }

@@ -10,15 +10,13 @@
 #define RECORDS "backups/"
 #define MARK "setup"
 
-struct ls_bucket *ls_catalog_open(const char *url)
+enum ls_ctl_exit ls_catalog_open(const char *url, struct ls_bucket **out)
 {
     struct ls_error err = {0};
-    struct ls_bucket *b;
 
-    if (ls_bucket_open(url, &b, &err) != LS_OK) {
-        ls_ctl_fail(LS_CTL_USAGE, "The archive cannot be used: %s", err.text);
-    }
-    return b;
+    return ls_bucket_open(url, out, &err) == LS_OK
+               ? LS_CTL_OK
+               : ls_ctl_fail(LS_CTL_USAGE, "The archive cannot be used: %s", err.text);
 }
 
 enum ls_rc ls_catalog_check_secrecy(const struct ls_bucket *b, const char *log_key_file,

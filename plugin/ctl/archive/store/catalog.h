@@ -18,8 +18,8 @@
 #include "plugin/ctl/archive/bucket/bucket.h"
 #include "plugin/ctl/archive/store/store.h"
 
-/* Prints what is wrong with the settings, and returns NULL: exit with LS_CTL_USAGE. */
-struct ls_bucket *ls_catalog_open(const char *url);
+/* LS_CTL_USAGE: the settings are wrong, and *out is NULL. */
+enum ls_ctl_exit ls_catalog_open(const char *url, struct ls_bucket **out);
 /* A bucket gets no entries in clear of a log that is encrypted on its node. */
 enum ls_rc ls_catalog_check_secrecy(const struct ls_bucket *b, const char *log_key_file,
                                     struct ls_error *err);

@@ -82,16 +82,15 @@ bool ls_store_is_inside(const char *store, const char *dir)
            ls_file_is_same(path, dir);
 }
 
-char *ls_store_choose(const struct ls_ctl_list *arguments)
+enum ls_ctl_exit ls_store_choose(const struct ls_ctl_list *arguments, char **store)
 {
-    char *dir = arguments->count > 0 ? normalize(arguments->items[0]) : ls_store_configured();
-
-    if (dir == NULL) {
-        ls_ctl_fail(
-            LS_CTL_USAGE,
-            "Name a directory, or set archive-dir in the option files' [lockstepctl] group");
+    *store = arguments->count > 0 ? normalize(arguments->items[0]) : ls_store_configured();
+    if (*store != NULL) {
+        return LS_CTL_OK;
     }
-    return dir;
+    return ls_ctl_fail(
+        LS_CTL_USAGE,
+        "Name a directory, or set archive-dir in the option files' [lockstepctl] group");
 }
 
 json_t *ls_store_read_json(const char *dir, const char *name, struct ls_error *err)

@@ -28,9 +28,8 @@
 /* archive-dir in the option files, for free(); NULL if it is not set. */
 char *ls_store_configured(void);
 bool ls_store_is_configured(const char *store);
-/* The argument or else that, as an absolute path or a URL (catalog.h), for free(). NULL: it has
- * printed the error. */
-char *ls_store_choose(const struct ls_ctl_list *arguments);
+/* The argument or else that, as an absolute path or a URL (catalog.h), for free(). */
+enum ls_ctl_exit ls_store_choose(const struct ls_ctl_list *arguments, char **store);
 
 /* Where it is on this machine; NULL for S3. */
 const char *ls_store_path(const char *store);

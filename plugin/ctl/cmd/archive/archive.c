@@ -369,11 +369,11 @@ static enum ls_ctl_exit archive(struct archiver *a)
 
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
-    struct archiver a = {.store = ls_store_choose(arguments)};
+    struct archiver a = {0};
     char *host = NULL;
     size_t size;
 
-    if (a.store == NULL) {
+    if (ls_store_choose(arguments, &a.store) != LS_CTL_OK) {
         return LS_CTL_USAGE;
     }
     (void)ls_file_read_small("/proc/sys/kernel/hostname", 256, &host, &size, NULL);

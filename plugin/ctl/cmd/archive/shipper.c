@@ -562,15 +562,14 @@ enum ls_ctl_exit ls_shipper_run(const char *url, struct ls_source *source, const
     if (ls_ctl_interrupted()) {
         return LS_CTL_OK;
     }
-    struct shipper s = {.bucket = ls_catalog_open(url),
-                        .source = source,
+    struct shipper s = {.source = source,
                         .host = host,
                         .id = (uint32_t)ls_hash64(name, strlen(name)),
                         .once = once,
                         .reported_seqno = -1};
     enum ls_ctl_exit code = LS_CTL_OK;
 
-    if (s.bucket == NULL) {
+    if (ls_catalog_open(url, &s.bucket) != LS_CTL_OK) {
         return LS_CTL_USAGE;
     }
     struct ls_archive_poster poster = ls_archive_poster_open(url);

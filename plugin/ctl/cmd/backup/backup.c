@@ -490,10 +490,11 @@ enum ls_ctl_exit ls_backup_take(const char *store, struct ls_backup_choice choic
 
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
-    LS_AUTO char *store = ls_store_choose(arguments);
+    LS_AUTO char *store = NULL;
     json_t *result = NULL;
-    enum ls_ctl_exit code = store != NULL ? ls_backup_take(store, opt, &result) : LS_CTL_USAGE;
+    enum ls_ctl_exit code = ls_store_choose(arguments, &store);
 
+    code = code != LS_CTL_OK ? code : ls_backup_take(store, opt, &result);
     if (result != NULL) {
         ls_ctl_print_json(result);
     }

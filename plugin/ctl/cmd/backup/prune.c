@@ -277,8 +277,8 @@ static enum ls_ctl_exit prune_by_policy(struct ls_archive *a, int64_t keep_s, js
 
 static enum ls_ctl_exit run_prune(const struct ls_ctl_list *arguments)
 {
-    LS_AUTO char *store = ls_store_choose(arguments);
-    enum ls_ctl_exit code = store != NULL ? LS_CTL_OK : LS_CTL_USAGE;
+    LS_AUTO char *store = NULL;
+    enum ls_ctl_exit code = ls_store_choose(arguments, &store);
     struct ls_archive a = {0};
     struct ls_error err = {0};
     json_t *result = NULL;

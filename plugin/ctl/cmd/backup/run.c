@@ -462,10 +462,10 @@ static enum ls_ctl_exit attend(struct routine *r)
 
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
-    struct routine r = {.store = ls_store_choose(arguments)};
+    struct routine r = {0};
     struct ls_error err = {0};
 
-    if (r.store == NULL || ls_plan_read(&err) != LS_OK) {
+    if (ls_store_choose(arguments, &r.store) != LS_CTL_OK || ls_plan_read(&err) != LS_OK) {
         free(r.store);
         return err.code != LS_OK ? ls_ctl_fail(LS_CTL_USAGE, "%s", err.text) : LS_CTL_USAGE;
     }

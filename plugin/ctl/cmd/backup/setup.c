@@ -508,7 +508,7 @@ static enum ls_ctl_exit set_up(struct setup *s, const struct ls_ctl_list *argume
     if (opt.off) {
         return turn_off(s);
     }
-    if ((s->store = ls_store_choose(arguments)) == NULL) {
+    if (ls_store_choose(arguments, &s->store) != LS_CTL_OK) {
         return LS_CTL_USAGE;
     }
     if (!ls_ctl_connect(n)) {
