@@ -44,8 +44,8 @@ static size_t find_source(const struct ls_repair_facts *family, size_t count, si
     return LS_REPAIR_NO_PEER;
 }
 
-static enum ls_repair_verdict judge(const struct ls_repair_facts *f, size_t peers, bool by_vote,
-                                    bool has_source)
+static enum ls_repair_verdict check_table(const struct ls_repair_facts *f, size_t peers,
+                                          bool by_vote, bool has_source)
 {
     if (!f->is_asked || f->needs_name) {
         return f->is_asked ? LS_REPAIR_NOT_NAMED : LS_REPAIR_NOT_ASKED;
@@ -80,7 +80,8 @@ struct ls_repair_choice ls_repair_choose(const struct ls_repair_facts *family, s
     struct ls_repair_choice c = {.source = by_vote ? find_source(family, count, voters) : from};
 
     for (size_t i = 0; i < count; i++) {
-        enum ls_repair_verdict v = judge(&family[i], peers, by_vote, c.source != LS_REPAIR_NO_PEER);
+        enum ls_repair_verdict v =
+            check_table(&family[i], peers, by_vote, c.source != LS_REPAIR_NO_PEER);
 
         if (v != LS_REPAIR_GOES_AHEAD && (c.verdict == LS_REPAIR_GOES_AHEAD || v < c.verdict)) {
             c.verdict = v;

@@ -147,7 +147,7 @@ static json_t *plan_prune(struct ls_inventory *v, struct ls_error *err)
     return json_pack("{s:o, s:I}", "backups", names, "log_bytes", (json_int_t)bytes);
 }
 
-static enum ls_rc remove_spare(const struct ls_inventory *v, struct ls_error *err)
+static enum ls_rc execute(const struct ls_inventory *v, struct ls_error *err)
 {
     enum ls_rc rc = LS_OK;
 
@@ -163,8 +163,8 @@ static enum ls_rc remove_spare(const struct ls_inventory *v, struct ls_error *er
     return rc;
 }
 
-/* Or the backups that go would count as lost. */
-static bool note_prune(const struct ls_inventory *v)
+/* Stores in the policy where the archive now begins, or the removed backups would count as lost. */
+static bool record_oldest_backup(const struct ls_inventory *v)
 {
     struct ls_policy p = {0};
     struct ls_error ignored;
@@ -193,11 +193,11 @@ static enum ls_ctl_exit prune(struct ls_inventory *v)
         rc = err.code;
     }
     if (rc == LS_OK && ls_ctl_confirm(&code, "Remove them?")) {
-        bool noted = note_prune(v);
+        bool noted = record_oldest_backup(v);
 
-        rc = remove_spare(v, &err);
+        rc = execute(v, &err);
         if (!noted) { /* the disk may have been full */
-            (void)note_prune(v);
+            (void)record_oldest_backup(v);
         }
     }
     ls_file_close(lock);

@@ -404,7 +404,7 @@ static enum ls_ctl_exit check_unchanged(const struct recovery *r)
 
 /* Keeps another `recover` off the running survivors, and then looks at them once more, because the
  * question may have stood for long. A server that refuses the lock does not stop a recovery. */
-static enum ls_ctl_exit claim_survivors(struct recovery *r, struct ls_ctl_lock **lock)
+static enum ls_ctl_exit lock_survivors(struct recovery *r, struct ls_ctl_lock **lock)
 {
     struct ls_ctl_cluster *c = r->others.count > 0 ? &r->others : &r->cluster;
     LS_AUTO struct ls_ctl_node **running = ls_ctl_alloc((c->count + 1) * sizeof(*running));
@@ -456,7 +456,7 @@ static void print_advice(const struct recovery *r)
 }
 
 /* Such a server never asks for admission again. */
-static void name_those_that_left(const json_t *plan)
+static void print_nodes_to_restart(const json_t *plan)
 {
     const json_t *s;
     size_t i;
@@ -470,7 +470,7 @@ static void name_those_that_left(const json_t *plan)
     }
 }
 
-static enum ls_ctl_exit carry_out(struct recovery *r)
+static enum ls_ctl_exit execute(struct recovery *r)
 {
     const char *name = ls_ctl_json_get(r->source, "node");
     const char *site = ls_ctl_takes_over(r->source) ? ls_ctl_json_get(r->source, "site") : NULL;
@@ -493,7 +493,7 @@ static enum ls_ctl_exit carry_out(struct recovery *r)
     }
     b.cluster_uuid = keep_commits ? ls_ctl_json_get(r->source, "cluster_uuid") : NULL;
     struct ls_ctl_lock *lock = NULL;
-    if ((code = claim_survivors(r, &lock)) != LS_CTL_OK) {
+    if ((code = lock_survivors(r, &lock)) != LS_CTL_OK) {
         return code;
     }
     if (r->node != NULL) {
@@ -511,7 +511,7 @@ static enum ls_ctl_exit carry_out(struct recovery *r)
         ls_ctl_say(LS_CTL_GOOD, "%s is %s.", name,
                    only_mark ? "marked. Start its server with --wsrep-new-cluster"
                              : "in a primary component");
-        name_those_that_left(r->plan);
+        print_nodes_to_restart(r->plan);
         if (site == NULL) {
             print_advice(r);
         } else if (!only_mark) {
@@ -540,7 +540,7 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
         print_survivors(&r);
         print_losses(&r);
         code = check_plan(&r);
-        code = code != LS_CTL_OK ? code : carry_out(&r);
+        code = code != LS_CTL_OK ? code : execute(&r);
         ls_ctl_print_json(r.plan);
     }
     json_decref(r.survivors);

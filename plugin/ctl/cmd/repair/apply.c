@@ -34,7 +34,7 @@ struct work {
     char lock_error[sizeof(((struct ls_verify *)NULL)->error)]; /* "" unless a lock is the cause */
 };
 
-static bool is_passing(const struct ls_verify *v)
+static bool is_transient(const struct ls_verify *v)
 {
     return v->error_number == ER_LOCK_WAIT_TIMEOUT || ls_verify_may_retry(v);
 }
@@ -52,7 +52,7 @@ static enum outcome after_failure(struct work *w, enum ls_verify_alignment resul
     }
     w->late += result == LS_VERIFY_BUSY && !w->locks_first;
     w->locks_first = locked && !w->locks_first && ++w->locked % LOCKED_TRIES == 0;
-    if (!ls_verify_recover(v) || !is_passing(v) || ++w->tries == TRIES || w->late == LATE_TRIES) {
+    if (!ls_verify_recover(v) || !is_transient(v) || ++w->tries == TRIES || w->late == LATE_TRIES) {
         return GIVEN_UP;
     }
     ls_ctl_sleep(w->tries * (int64_t)RETRY_US);
@@ -164,7 +164,7 @@ static void warn_of_stop(const struct work *w)
                v->error_number == ER_WARN_ALLOWED_PACKET_OVERFLOWED) {
         ls_ctl_buf_add(&text, "Raise that node's max_allowed_packet to twice the size of the row, "
                               "and repeat it");
-    } else if (is_passing(v)) {
+    } else if (is_transient(v)) {
         ls_ctl_buf_add(&text,
                        "Repeat it with a larger --max-pause, such as %" PRId64 "s, for which "
                        "all commits may wait. Or rebuild the wrong node",

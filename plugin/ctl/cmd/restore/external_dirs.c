@@ -17,7 +17,7 @@
 typedef enum ls_rc home_fn(const char *datadir, const char *option, const char *home,
                            const char *prefix, void *ctx, struct ls_error *err);
 
-static bool is_same(const char *a, const char *b)
+static bool is_same_dir(const char *a, const char *b)
 {
     size_t size = strlen(a), other = strlen(b);
 
@@ -30,13 +30,14 @@ static bool is_same(const char *a, const char *b)
     return (size == other && strncmp(a, b, size) == 0) || ls_file_is_same(a, b);
 }
 
-static enum ls_rc visit(const char *datadir, const char *option, const char *dir,
-                        const char *prefix, home_fn *fn, void *ctx, struct ls_error *err)
+static enum ls_rc visit_if_external(const char *datadir, const char *option, const char *dir,
+                                    const char *prefix, home_fn *fn, void *ctx,
+                                    struct ls_error *err)
 {
     LS_AUTO char *home =
         dir[0] == '/' ? ls_ctl_format("%s", dir) : ls_ctl_format("%s/%s", datadir, dir);
     bool inside = strspn(dir, "./") == strlen(dir) ? strstr(dir, "..") == NULL && dir[0] != '/'
-                                                   : is_same(home, datadir);
+                                                   : is_same_dir(home, datadir);
 
     return inside ? LS_OK : fn(datadir, option, home, prefix, ctx, err);
 }
@@ -58,9 +59,10 @@ static enum ls_rc each_system_file(const char *datadir, home_fn *fn, void *ctx,
         char *name = strrchr(path, '/');
 
         *name++ = '\0';
-        rc = visit(datadir,
-                   home != NULL && at[0] != '/' ? "innodb_data_home_dir" : "innodb_data_file_path",
-                   path, name, fn, ctx, err);
+        rc = visit_if_external(datadir,
+                               home != NULL && at[0] != '/' ? "innodb_data_home_dir"
+                                                            : "innodb_data_file_path",
+                               path, name, fn, ctx, err);
         at += strcspn(at, ";");
         at += *at == ';';
     }
@@ -81,8 +83,9 @@ static enum ls_rc each_home(const char *datadir, home_fn *fn, void *ctx, struct 
     for (size_t i = 0; rc == LS_OK && i < sizeof(homes) / sizeof(homes[0]); i++) {
         LS_AUTO char *dir = ls_ctl_server_setting(homes[i].setting);
 
-        rc = dir != NULL ? visit(datadir, homes[i].option, dir, homes[i].prefix, fn, ctx, err)
-                         : LS_OK;
+        rc = dir != NULL
+                 ? visit_if_external(datadir, homes[i].option, dir, homes[i].prefix, fn, ctx, err)
+                 : LS_OK;
     }
     return rc;
 }
@@ -91,11 +94,11 @@ static bool is_configured(const char *datadir)
 {
     LS_AUTO char *configured = ls_ctl_default_datadir();
 
-    return is_same(configured, datadir);
+    return is_same_dir(configured, datadir);
 }
 
 /* Not a database whose name begins like it. */
-static bool belongs(const char *dir, const char *name, const char *prefix)
+static bool is_engine_file(const char *dir, const char *name, const char *prefix)
 {
     const char *rest = name + strlen(prefix);
     LS_AUTO char *path = ls_ctl_format("%s/%s", dir, name);
@@ -112,7 +115,7 @@ static enum ls_rc check_empty(const char *datadir, const char *option, const cha
     enum ls_rc rc = ls_file_list_dir(home, prefix, "", &list, err);
 
     for (size_t i = 0; rc == LS_OK && i < list.count; i++) {
-        if (belongs(home, list.names[i], prefix)) {
+        if (is_engine_file(home, list.names[i], prefix)) {
             rc = ls_error_set(err, LS_E_EXISTS,
                               "%s/%s exists, where %s puts a file of this database. Move it aside",
                               home, list.names[i], option);
@@ -130,7 +133,7 @@ static enum ls_rc warn(const char *datadir, const char *option, const char *home
     return LS_OK;
 }
 
-enum ls_rc ls_homes_check(const char *datadir, struct ls_error *err)
+enum ls_rc ls_external_dirs_check(const char *datadir, struct ls_error *err)
 {
     return each_home(datadir, is_configured(datadir) ? check_empty : warn, NULL, err);
 }
@@ -149,8 +152,8 @@ static enum ls_rc copy_bytes(int from, int to, const char *path, struct ls_error
 }
 
 /* By a copy, since it may lead to another disk. It replaces no file. */
-static enum ls_rc move(const char *datadir, const char *home, const char *name,
-                       struct ls_argv *made, struct ls_error *err)
+static enum ls_rc move_file(const char *datadir, const char *home, const char *name,
+                            struct ls_argv *made, struct ls_error *err)
 {
     LS_AUTO char *source = ls_ctl_format("%s/%s", datadir, name);
     LS_AUTO char *target = ls_ctl_format("%s/%s", home, name);
@@ -169,8 +172,8 @@ static enum ls_rc move(const char *datadir, const char *home, const char *name,
     return rc;
 }
 
-static enum ls_rc fill(const char *datadir, const char *option, const char *home,
-                       const char *prefix, void *made, struct ls_error *err)
+static enum ls_rc move_files(const char *datadir, const char *option, const char *home,
+                             const char *prefix, void *made, struct ls_error *err)
 {
     struct ls_file_list list = {0};
     enum ls_rc rc = ls_tree_make_dir(home, LS_TREE_PRIVATE, err);
@@ -178,18 +181,18 @@ static enum ls_rc fill(const char *datadir, const char *option, const char *home
     rc = rc == LS_OK ? ls_folder_give(home, datadir, err) : rc == LS_E_EXISTS ? LS_OK : rc;
     rc = rc != LS_OK ? rc : ls_file_list_dir(datadir, prefix, "", &list, err);
     for (size_t i = 0; rc == LS_OK && i < list.count; i++) {
-        if (belongs(datadir, list.names[i], prefix)) {
-            rc = move(datadir, home, list.names[i], made, err);
+        if (is_engine_file(datadir, list.names[i], prefix)) {
+            rc = move_file(datadir, home, list.names[i], made, err);
         }
     }
     ls_file_list_free(&list);
     return rc;
 }
 
-enum ls_rc ls_homes_fill(const char *datadir, struct ls_error *err)
+enum ls_rc ls_external_dirs_fill(const char *datadir, struct ls_error *err)
 {
     struct ls_argv made = {0};
-    enum ls_rc rc = is_configured(datadir) ? each_home(datadir, fill, &made, err) : LS_OK;
+    enum ls_rc rc = is_configured(datadir) ? each_home(datadir, move_files, &made, err) : LS_OK;
 
     for (size_t i = 0; rc != LS_OK && i < made.count; i++) {
         (void)ls_file_unlink(made.items[i], NULL);

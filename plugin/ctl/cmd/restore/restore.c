@@ -96,7 +96,7 @@ static enum ls_rc mark_restored(const struct restore *r, struct ls_error *err)
     return rc != LS_OK ? rc : ls_folder_give(r->datadir, r->datadir, err);
 }
 
-static enum ls_rc fill(struct restore *r, struct ls_error *err)
+static enum ls_rc fill_directory(struct restore *r, struct ls_error *err)
 {
     LS_AUTO char *mark = ls_ctl_format("%s/" LS_REBUILD_UNFINISHED, r->datadir);
     enum ls_rc rc = ls_file_replace(mark, "", 0, err);
@@ -106,7 +106,7 @@ static enum ls_rc fill(struct restore *r, struct ls_error *err)
     ls_scratch_close(&r->rebuild->server);
     rc = rc != LS_OK ? rc : ls_rebuild_untie(r->datadir, false, err);
     rc = rc != LS_OK ? rc : mark_restored(r, err);
-    rc = rc != LS_OK ? rc : ls_homes_fill(r->datadir, err);
+    rc = rc != LS_OK ? rc : ls_external_dirs_fill(r->datadir, err);
     rc = rc != LS_OK ? rc : ls_file_sync_all(r->datadir, err);
     rc = rc != LS_OK ? rc : ls_file_unlink(mark, err);
     return rc != LS_OK ? rc : ls_file_sync_dir(r->datadir, err);
@@ -117,7 +117,7 @@ static enum ls_rc make_directory(struct restore *r, struct ls_error *err)
     enum ls_rc rc = check_target(r, err); /* again, after the question */
 
     rc = rc != LS_OK || r->exists ? rc : ls_tree_make_dir(r->datadir, LS_TREE_PRIVATE, err);
-    if (rc == LS_OK && (rc = fill(r, err)) != LS_OK) {
+    if (rc == LS_OK && (rc = fill_directory(r, err)) != LS_OK) {
         (void)ls_folder_remove(r->datadir, r->exists, NULL);
     }
     return rc;
@@ -154,7 +154,7 @@ static enum ls_ctl_exit restore(struct restore *r)
     enum ls_ctl_exit code = LS_CTL_OK;
     enum ls_rc rc = check_target(r, &err);
 
-    rc = rc != LS_OK ? rc : ls_homes_check(r->datadir, &err);
+    rc = rc != LS_OK ? rc : ls_external_dirs_check(r->datadir, &err);
     rc = rc != LS_OK ? rc : ls_rebuild_plan(r->rebuild, &err);
     if (rc != LS_OK) {
         return ls_ctl_fail(LS_CTL_REFUSED, "Nothing was written: %s", err.text);

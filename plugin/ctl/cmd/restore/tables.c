@@ -54,14 +54,14 @@ static enum ls_rc for_each(struct job *j, step_fn *step, struct ls_error *err)
     return rc;
 }
 
-static enum ls_rc outcome(bool done, const struct job *j, const struct table *t,
-                          struct ls_error *err)
+static enum ls_rc query_result(bool done, const struct job *j, const struct table *t,
+                               struct ls_error *err)
 {
     return done ? LS_OK
                 : ls_error_set(err, LS_E_IO, "%s.%s: %.350s", t->db, t->name, j->node->error);
 }
 
-static const struct table *find(const struct job *j, const char *db, const char *name)
+static const struct table *find_table(const struct job *j, const char *db, const char *name)
 {
     for (size_t i = 0; i < j->count; i++) {
         if (strcmp(j->tables[i].db, db) == 0 && strcmp(j->tables[i].name, name) == 0) {
@@ -74,7 +74,7 @@ static const struct table *find(const struct job *j, const char *db, const char 
 /* Its child is not among the tables to restore. */
 static bool is_from_outside(const struct job *j, const json_t *key)
 {
-    return find(j, ls_ctl_json_get(key, "db"), ls_ctl_json_get(key, "child")) == NULL;
+    return find_table(j, ls_ctl_json_get(key, "db"), ls_ctl_json_get(key, "child")) == NULL;
 }
 
 /* Connects again, since an idle connection may have timed out. */
@@ -112,7 +112,7 @@ static enum ls_rc parse_names(struct job *j, struct table *t, struct ls_error *e
 }
 
 /* Spells a name as the server stores it. */
-static bool fold(struct ls_ctl_node *n, char **name)
+static bool fold_case(struct ls_ctl_node *n, char **name)
 {
     char *folded =
         ls_ctl_value(n, "SELECT IF(@@lower_case_table_names = 1, LOWER('%s'), '%s')", *name, *name);
@@ -128,14 +128,14 @@ static enum ls_rc check_target(struct job *j, struct table *t, struct ls_error *
 {
     struct ls_ctl_node *n = j->node;
     json_t *row;
-    json_auto_t *rows =
-        fold(n, &t->db) && fold(n, &t->name) && fold(n, &t->old_db) && fold(n, &t->old_name)
-            ? ls_ctl_rows(n,
-                          "SELECT TABLE_NAME AS name, TABLE_TYPE AS type FROM "
-                          "information_schema.TABLES WHERE TABLE_SCHEMA = '%s'",
-                          t->db)
-            : NULL;
-    enum ls_rc rc = outcome(rows != NULL, j, t, err);
+    json_auto_t *rows = fold_case(n, &t->db) && fold_case(n, &t->name) &&
+                                fold_case(n, &t->old_db) && fold_case(n, &t->old_name)
+                            ? ls_ctl_rows(n,
+                                          "SELECT TABLE_NAME AS name, TABLE_TYPE AS type FROM "
+                                          "information_schema.TABLES WHERE TABLE_SCHEMA = '%s'",
+                                          t->db)
+                            : NULL;
+    enum ls_rc rc = query_result(rows != NULL, j, t, err);
     bool is_view = false;
     size_t i;
 
@@ -156,7 +156,7 @@ static enum ls_rc check_target(struct job *j, struct table *t, struct ls_error *
         return ls_error_set(err, LS_E_EXISTS, "%s.%s is a view. Give --as DB.TABLE", t->db,
                             t->name);
     }
-    if (find(j, t->db, t->name) != t) {
+    if (find_table(j, t->db, t->name) != t) {
         return ls_error_set(err, LS_E_INVAL, "%s.%s is named twice", t->db, t->name);
     }
     if (strcmp(t->db, "mysql") == 0) {
@@ -175,7 +175,7 @@ static enum ls_rc print_step(struct job *j, struct table *t, struct ls_error *er
 {
     json_auto_t *keys = ls_foreign_keys_around(j->node, t->db, t->name);
     json_t *key;
-    enum ls_rc rc = outcome(keys != NULL, j, t, err);
+    enum ls_rc rc = query_result(keys != NULL, j, t, err);
     size_t i;
 
     ls_ctl_say(t->exists ? LS_CTL_WARN : LS_CTL_BOLD, "Copy its %s.%s into the cluster as %s.%s.%s",
@@ -200,7 +200,7 @@ static enum ls_rc print_step(struct job *j, struct table *t, struct ls_error *er
     return rc;
 }
 
-static enum ls_rc plan(struct job *j, struct ls_error *err)
+static enum ls_rc plan_tables(struct job *j, struct ls_error *err)
 {
     if (!ls_ctl_is_synced(j->node) || strcmp(ls_ctl_variable(j->node, "wsrep_on"), "ON") != 0 ||
         strcmp(ls_ctl_variable(j->node, "wsrep_osu_method"), "TOI") != 0) {
@@ -231,7 +231,7 @@ static enum ls_rc check_children(struct job *j, struct table *t, struct ls_error
 {
     json_auto_t *keys = ls_foreign_keys_around(j->node, t->db, t->name);
     json_t *key;
-    enum ls_rc rc = outcome(keys != NULL, j, t, err);
+    enum ls_rc rc = query_result(keys != NULL, j, t, err);
     size_t i;
 
     json_array_foreach(keys, i, key)
@@ -249,7 +249,7 @@ static enum ls_rc check_children(struct job *j, struct table *t, struct ls_error
 
 /* Keys and triggers are tried on the empty table, so that a missing privilege or a changed parent
  * shows before anything is dropped. */
-static enum ls_rc stage(struct job *j, struct table *t, struct ls_error *err)
+static enum ls_rc stage_table(struct job *j, struct table *t, struct ls_error *err)
 {
     struct ls_blueprint *b = &t->blueprint;
     struct ls_ctl_node *n = j->node;
@@ -261,7 +261,7 @@ static enum ls_rc stage(struct job *j, struct table *t, struct ls_error *err)
         ls_ctl_exec(n, "CREATE TABLE `%s` %s", t->staged, b->body.text) &&
         ls_blueprint_mend_defaults(b, j->rebuild->server.node, n, t->staged) &&
         ls_blueprint_attach(b, n, t->staged, t->staged) && ls_blueprint_detach(b, n, t->staged);
-    enum ls_rc rc = outcome(created, j, t, err);
+    enum ls_rc rc = query_result(created, j, t, err);
     rc = rc != LS_OK ? rc : check_children(j, t, err);
     return rc != LS_OK ? rc
                        : ls_transfer_rows(j->rebuild->server.node, &b->layout, n, t->db, t->staged,
@@ -275,7 +275,7 @@ static enum ls_rc stage_all(struct job *j, struct ls_error *err)
     rc = rc != LS_OK ? rc : open_session(j->rebuild->server.node, err);
     rc = rc != LS_OK ? rc : for_each(j, read_blueprint, err);
     rc = rc != LS_OK ? rc : open_session(j->node, err);
-    rc = rc != LS_OK ? rc : for_each(j, stage, err);
+    rc = rc != LS_OK ? rc : for_each(j, stage_table, err);
     return rc == LS_OK && ls_ctl_interrupted() ? ls_error_set(err, LS_E_INTERRUPTED, "interrupted")
                                                : rc;
 }
@@ -293,8 +293,8 @@ static void drop_staged(struct job *j, const struct table *t)
 /* ---- the change ---- */
 
 /* Other tables may still have the auto-increment values that the present one has given out. */
-static bool raise_counter(struct ls_ctl_node *n, const char *db, const char *table,
-                          const char *model)
+static bool raise_auto_increment(struct ls_ctl_node *n, const char *db, const char *table,
+                                 const char *model)
 {
     LS_AUTO char *next =
         ls_ctl_value(n,
@@ -306,9 +306,9 @@ static bool raise_counter(struct ls_ctl_node *n, const char *db, const char *tab
                         : n->error_number == 0;
 }
 
-/* The present table may be of a kind that has no blueprint. Names that are taken then get a number.
- */
-static enum ls_rc make_room(struct job *j, struct table *t, struct ls_error *err)
+/* Renames the present table's keys and triggers, so that the staged table can have their names. If
+ * its definition cannot be read, the names that are taken get a number instead. */
+static enum ls_rc release_names(struct job *j, struct table *t, struct ls_error *err)
 {
     struct ls_ctl_node *n = j->node;
     struct ls_error ignored;
@@ -318,15 +318,16 @@ static enum ls_rc make_room(struct job *j, struct table *t, struct ls_error *err
     if (done && t->exists) {
         j->views = j->views != NULL ? j->views : ls_dependents_views(n);
         t->triggers = j->views != NULL ? ls_dependents_triggers(n, t->db, t->name) : NULL;
-        done = t->triggers != NULL && raise_counter(n, t->db, t->staged, t->name) &&
+        done = t->triggers != NULL && raise_auto_increment(n, t->db, t->staged, t->name) &&
                (ls_blueprint_read(n, t->db, t->name, &t->present, &ignored) != LS_OK ||
                 ls_blueprint_yield_names(&t->present, n));
     }
-    return outcome(done, j, t, err);
+    return query_result(done, j, t, err);
 }
 
-/* A key follows its parent through a RENAME, so one to a restored table names the staged one. */
-static enum ls_rc equip(struct job *j, struct table *t, struct ls_error *err)
+/* Adds the foreign keys and triggers to the staged table. If a key's parent is restored too, the
+ * key must reference the parent's staged table, because RENAME TABLE updates the reference. */
+static enum ls_rc add_keys_and_triggers(struct job *j, struct table *t, struct ls_error *err)
 {
     json_t *key;
     size_t i;
@@ -334,18 +335,18 @@ static enum ls_rc equip(struct job *j, struct table *t, struct ls_error *err)
     json_array_foreach(t->blueprint.keys, i, key)
     {
         const struct table *parent =
-            find(j, ls_ctl_json_get(key, "parent_db"), ls_ctl_json_get(key, "parent"));
+            find_table(j, ls_ctl_json_get(key, "parent_db"), ls_ctl_json_get(key, "parent"));
 
         if (parent != NULL) {
             json_object_set_new(key, "parent", json_string(parent->staged));
         }
     }
-    return outcome(ls_ctl_exec(j->node, "USE `%s`", t->db) &&
-                       ls_blueprint_attach(&t->blueprint, j->node, t->staged, t->name),
-                   j, t, err);
+    return query_result(ls_ctl_exec(j->node, "USE `%s`", t->db) &&
+                            ls_blueprint_attach(&t->blueprint, j->node, t->staged, t->name),
+                        j, t, err);
 }
 
-static bool swap(struct job *j)
+static bool swap_tables(struct job *j)
 {
     LS_AUTO_BUF struct ls_ctl_buf pairs = {0};
 
@@ -358,7 +359,7 @@ static bool swap(struct job *j)
     return ls_ctl_exec(j->node, "RENAME TABLE %s", ls_ctl_buf_text(&pairs) + 1);
 }
 
-static void warn_of_parts(const struct table *t)
+static void warn_of_keys_and_triggers(const struct table *t)
 {
     bool renamed = strcmp(t->db, t->old_db) != 0 || strcmp(t->name, t->old_name) != 0;
     const json_t *lists[] = {t->blueprint.keys, t->blueprint.triggers}, *part;
@@ -383,9 +384,9 @@ static void warn_of_parts(const struct table *t)
     }
 }
 
-/* The keys of other tables have followed the old one aside. Once that is dropped, they take any
- * table of its name for their parent, and follow it back. */
-static enum ls_rc settle(struct job *j, struct table *t, struct ls_error *err)
+/* Drops the old table, which the foreign keys of other tables have followed through the RENAME.
+ * They then take any table of its name for their parent, so a second RENAME brings them back. */
+static enum ls_rc drop_replaced(struct job *j, struct table *t, struct ls_error *err)
 {
     struct ls_ctl_node *n = j->node;
     json_auto_t *restored = ls_dependents_triggers(n, t->db, t->name);
@@ -400,7 +401,7 @@ static enum ls_rc settle(struct job *j, struct table *t, struct ls_error *err)
         size_t keys = json_array_size(t->blueprint.keys);
         size_t triggers = json_array_size(t->blueprint.triggers);
 
-        warn_of_parts(t);
+        warn_of_keys_and_triggers(t);
         ls_ctl_say(LS_CTL_GOOD,
                    "Restored %s.%s as of seqno %" PRId64 ": %" PRId64
                    " row%s, %zu foreign key%s, %zu trigger%s.",
@@ -409,14 +410,14 @@ static enum ls_rc settle(struct job *j, struct table *t, struct ls_error *err)
         json_array_append_new(j->restored, json_pack("{s:s++, s:I}", "name", t->db, ".", t->name,
                                                      "rows", (json_int_t)t->rows));
     }
-    return outcome(done, j, t, err);
+    return query_result(done, j, t, err);
 }
 
 static enum ls_rc check_keys(struct job *j, struct table *t, struct ls_error *err)
 {
     json_auto_t *keys = ls_foreign_keys_around(j->node, t->db, t->name);
     json_t *key;
-    enum ls_rc rc = outcome(keys != NULL, j, t, err);
+    enum ls_rc rc = query_result(keys != NULL, j, t, err);
     size_t i;
 
     json_array_foreach(keys, i, key)
@@ -430,7 +431,7 @@ static enum ls_rc check_keys(struct job *j, struct table *t, struct ls_error *er
     return rc;
 }
 
-static enum ls_ctl_exit change(struct job *j)
+static enum ls_ctl_exit execute(struct job *j)
 {
     struct ls_error err = {0};
     enum ls_rc rc = stage_all(j, &err);
@@ -439,11 +440,11 @@ static enum ls_ctl_exit change(struct job *j)
         return ls_ctl_fail(rc == LS_E_INVAL ? LS_CTL_REFUSED : LS_CTL_FAILED,
                            "No table was changed: %s", err.text);
     }
-    rc = for_each(j, make_room, &err);
-    if (rc != LS_OK || for_each(j, equip, &err) != LS_OK) {
+    rc = for_each(j, release_names, &err);
+    if (rc != LS_OK || for_each(j, add_keys_and_triggers, &err) != LS_OK) {
         return ls_ctl_fail(LS_CTL_FAILED, "No table was replaced: %s", err.text);
     }
-    if (!swap(j)) {
+    if (!swap_tables(j)) {
         j->swapped = j->node->mysql == NULL;
         return ls_ctl_fail(LS_CTL_FAILED, "%s: %s",
                            j->swapped
@@ -452,7 +453,7 @@ static enum ls_ctl_exit change(struct job *j)
                            j->node->error);
     }
     j->swapped = true;
-    if (for_each(j, settle, &err) != LS_OK) {
+    if (for_each(j, drop_replaced, &err) != LS_OK) {
         return ls_ctl_fail(LS_CTL_FAILED,
                            "The tables are restored, but other tables' foreign keys may still lead "
                            "to the old ones. Repeat the command: %s",
@@ -479,11 +480,11 @@ static enum ls_ctl_exit restore(struct job *j)
     if (open_session(j->node, &err) != LS_OK) {
         return ls_ctl_fail(LS_CTL_FAILED, "%s", err.text);
     }
-    if (plan(j, &err) != LS_OK) {
+    if (plan_tables(j, &err) != LS_OK) {
         return ls_ctl_fail(LS_CTL_REFUSED, "No table was changed: %s", err.text);
     }
     bool confirmed = ls_ctl_confirm(&code, "Restore?");
-    code = confirmed ? change(j) : code;
+    code = confirmed ? execute(j) : code;
     if (code != LS_CTL_OK) {
         return code;
     }
