@@ -5,6 +5,7 @@
 #include "plugin/ctl/archive/store/catalog.h"
 #include "plugin/ctl/archive/store/layers.h"
 #include "plugin/ctl/archive/store/piece_index.h"
+#include "plugin/ctl/archive/store/retention.h"
 #include "plugin/ctl/cli/moment.h"
 #include "plugin/ctl/cli/output.h"
 
@@ -12,7 +13,6 @@
 #include <string.h>
 
 #define DATA "data/"
-#define ABANDONED_S 86400
 
 enum ls_rc ls_stock_open(struct ls_stock *s, struct ls_bucket *b, const struct ls_backups *backups,
                          bool thorough, struct ls_error *err)
@@ -117,40 +117,14 @@ enum ls_rc ls_stock_check(struct ls_stock *s, const struct ls_backup *b, struct 
 
 /* ---- prune ---- */
 
-/* By indexes alone, so it may keep a fork's pieces for a while. The newest timeline keeps its last
- * piece, which the archivers continue. A backup without a readable record keeps everything. */
-static size_t first_needed(const struct ls_stock *s, int timeline, size_t first_kept)
-{
-    const struct ls_pieces *p = &s->timelines[timeline];
-    size_t first = p->count - (timeline == s->newest && p->count > 0);
-
-    for (size_t i = first_kept; i < s->backups->count; i++) {
-        const struct ls_backup *b = &s->backups->items[i];
-        size_t piece = 0;
-
-        while (b->record != NULL && piece < p->count && p->items[piece].end_index < b->pos.index) {
-            piece++;
-        }
-        if (b->record != NULL && piece == p->count && timeline == s->newest && piece > 0) {
-            piece--; /* the archivers have yet to reach it */
-        }
-        if (b->record != NULL && piece < p->count) {
-            /* A timeline of a restored cluster begins with low indexes again. */
-            piece = p->items[piece].base_index > b->pos.index && piece == 0 && timeline != s->newest
-                        ? p->count
-                        : ls_pieces_rewind(p, piece, ls_backup_log_start(b));
-        }
-        first = piece < first ? piece : first;
-    }
-    return s->backups->count > 0 ? first : 0;
-}
-
 uint64_t ls_stock_spare_log(const struct ls_stock *s, size_t first_kept)
 {
     uint64_t bytes = 0;
 
     for (int t = 1; t <= s->newest; t++) {
-        for (size_t i = first_needed(s, t, first_kept); i-- > 0;) {
+        for (size_t i =
+                 ls_prune_first_piece(s->backups, first_kept, &s->timelines[t], t == s->newest);
+             i-- > 0;) {
             bytes += s->timelines[t].items[i].stored;
         }
     }
@@ -185,36 +159,6 @@ static bool note_folder(void *ctx, const char *name, uint64_t size)
     return true;
 }
 
-static bool is_used(const struct ls_backups *backups, size_t first, const char *folder)
-{
-    for (size_t i = first; i < backups->count; i++) {
-        const struct ls_backup *b = &backups->items[i];
-        const json_t *layers = json_object_get(b->record, "layers");
-
-        /* The layers of a damaged record are unknown. */
-        bool used = b->record == NULL && strncmp(folder, b->name, strlen(b->name)) <= 0;
-        for (size_t k = 0; !used && k < json_array_size(layers); k++) {
-            used = strcmp(ls_ctl_json_get(json_array_get(layers, k), "folder"), folder) == 0;
-        }
-        if (used) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* A backup that no record names may still be running. It is discarded when it began before all that
- * stay, or a day before the newest. If it does still run, it finds its objects gone, and fails. */
-static bool goes(const struct ls_backups *backups, size_t first_kept, const char *folder)
-{
-    int64_t began_s = ls_backup_name_time(folder);
-
-    return backups->count > 0 && !is_used(backups, first_kept, folder) &&
-           (is_used(backups, 0, folder) ||
-            began_s < ls_backup_name_time(backups->items[first_kept].name) ||
-            began_s + ABANDONED_S < ls_backup_name_time(backups->items[backups->count - 1].name));
-}
-
 enum ls_rc ls_stock_unfinished(const struct ls_stock *s, size_t first_kept, json_t *names,
                                struct ls_error *err)
 {
@@ -224,7 +168,8 @@ enum ls_rc ls_stock_unfinished(const struct ls_stock *s, size_t first_kept, json
     for (size_t i = 0; rc == LS_OK && i < folders.count; i++) {
         const char *folder = folders.items[i].name;
 
-        if (goes(s->backups, first_kept, folder) && !is_used(s->backups, 0, folder)) {
+        if (ls_prune_removes_folder(s->backups, first_kept, folder) &&
+            !ls_backups_use_folder(s->backups, 0, folder)) {
             json_array_append_new(names, json_stringn(folder, LS_BACKUP_NAME_BYTES));
         }
     }
@@ -247,12 +192,14 @@ enum ls_rc ls_stock_prune(const struct ls_stock *s, size_t first_kept, struct ls
     for (size_t i = 0; rc == LS_OK && i < folders.count; i++) {
         LS_AUTO char *folder = ls_ctl_format(DATA "%s/", folders.items[i].name);
 
-        if (goes(s->backups, first_kept, folders.items[i].name)) {
+        if (ls_prune_removes_folder(s->backups, first_kept, folders.items[i].name)) {
             rc = ls_relay_delete_all(s->bucket, folder, NULL, err);
         }
     }
     for (int t = 1; rc == LS_OK && t <= s->newest; t++) {
-        rc = prune_timeline(s, t, first_needed(s, t, first_kept), err);
+        rc = prune_timeline(
+            s, t, ls_prune_first_piece(s->backups, first_kept, &s->timelines[t], t == s->newest),
+            err);
     }
     ls_bucket_warn_of_versions(s->bucket);
     ls_listing_free(&folders);

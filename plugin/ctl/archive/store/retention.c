@@ -8,6 +8,7 @@
 #include <string.h>
 
 #define DEFAULT_KEEP 2
+#define ABANDONED_S 86400
 #define USUAL_MIN_S 600
 
 static int compare_numbers(const void *a, const void *b)
@@ -114,4 +115,63 @@ struct ls_prune_plan ls_prune_plan(const struct ls_backups *backups,
     size_t first = find_first_kept(backups, rule, true);
 
     return (struct ls_prune_plan){first, find_first_kept(backups, rule, false) - first};
+}
+
+/* By indexes alone, so it may keep a fork's pieces for a while. The newest timeline keeps its last
+ * piece, which the archivers continue. A backup without a readable record keeps everything. */
+size_t ls_prune_first_piece(const struct ls_backups *backups, size_t first_kept,
+                            const struct ls_pieces *p, bool is_newest)
+{
+    size_t first = p->count - (is_newest && p->count > 0);
+
+    for (size_t i = first_kept; i < backups->count; i++) {
+        const struct ls_backup *b = &backups->items[i];
+        size_t piece = 0;
+
+        while (b->record != NULL && piece < p->count && p->items[piece].end_index < b->pos.index) {
+            piece++;
+        }
+        if (b->record != NULL && piece == p->count && is_newest && piece > 0) {
+            piece--; /* the archivers have yet to reach it */
+        }
+        if (b->record != NULL && piece < p->count) {
+            /* A timeline of a restored cluster begins with low indexes again. */
+            piece = p->items[piece].base_index > b->pos.index && piece == 0 && !is_newest
+                        ? p->count
+                        : ls_pieces_rewind(p, piece, ls_backup_log_start(b));
+        }
+        first = piece < first ? piece : first;
+    }
+    return backups->count > 0 ? first : 0;
+}
+
+bool ls_backups_use_folder(const struct ls_backups *backups, size_t first, const char *folder)
+{
+    for (size_t i = first; i < backups->count; i++) {
+        const struct ls_backup *b = &backups->items[i];
+        const json_t *layers = json_object_get(b->record, "layers");
+
+        /* The layers of a damaged record are unknown. */
+        bool used = b->record == NULL && strncmp(folder, b->name, strlen(b->name)) <= 0;
+        for (size_t k = 0; !used && k < json_array_size(layers); k++) {
+            used = strcmp(ls_ctl_json_get(json_array_get(layers, k), "folder"), folder) == 0;
+        }
+        if (used) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A backup that no record names may still be running. It is discarded when it began before all that
+ * stay, or a day before the newest. If it does still run, it finds its objects gone, and fails. */
+bool ls_prune_removes_folder(const struct ls_backups *backups, size_t first_kept,
+                             const char *folder)
+{
+    int64_t began_s = ls_backup_name_time(folder);
+
+    return backups->count > 0 && !ls_backups_use_folder(backups, first_kept, folder) &&
+           (ls_backups_use_folder(backups, 0, folder) ||
+            began_s < ls_backup_name_time(backups->items[first_kept].name) ||
+            began_s + ABANDONED_S < ls_backup_name_time(backups->items[backups->count - 1].name));
 }

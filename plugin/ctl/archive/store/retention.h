@@ -2,6 +2,7 @@
 #ifndef LS_CTL_ARCHIVE_STORE_RETENTION_H
 #define LS_CTL_ARCHIVE_STORE_RETENTION_H
 
+#include "plugin/ctl/archive/store/pieces.h"
 #include "plugin/ctl/archive/store/store.h"
 
 struct ls_retention {
@@ -18,5 +19,13 @@ struct ls_prune_plan {
 
 struct ls_prune_plan ls_prune_plan(const struct ls_backups *backups,
                                    const struct ls_retention *rule);
+
+/* In a bucket: the first piece of a timeline that stays; p->count if none does. */
+size_t ls_prune_first_piece(const struct ls_backups *backups, size_t first_kept,
+                            const struct ls_pieces *p, bool is_newest);
+/* Whether a backup from `first` on may need this folder of a bucket's data/. */
+bool ls_backups_use_folder(const struct ls_backups *backups, size_t first, const char *folder);
+bool ls_prune_removes_folder(const struct ls_backups *backups, size_t first_kept,
+                             const char *folder);
 
 #endif
