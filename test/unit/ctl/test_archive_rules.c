@@ -80,6 +80,94 @@ static void test_prune(void **state)
     }
 }
 
+/* The log has four parts or pieces of 100 entries from 100 on. The first backup is removed. */
+static void test_prune_log(void **state)
+{
+    static const struct {
+        const char *what, *backups;
+        int seqno, log_after;
+        struct ls_prune_link link;
+        bool is_newest;
+        size_t part, piece;
+    } rows[] = {
+        {"from the backup on", "1 0", 350, 350, {0}, true, 2, 2},
+        {"also of an old timeline", "1 0", 350, 350, {0}, false, 2, 2},
+        {"an open streaming transaction", "1 0", 350, 250, {0}, true, 1, 1},
+        {"a damaged record keeps all", "2 1d 0", 350, 350, {0}, true, 0, 0},
+        {"unless it is removed", "1d 0", 350, 350, {0}, true, 2, 2},
+        {"the archiver lags", "1 0", 900, 900, {.relation = LS_RELATION_ENDS_BEFORE}, true, 3, 3},
+        {"while streaming", "1 0", 900, 250, {.relation = LS_RELATION_ENDS_BEFORE}, true, 1, 1},
+        {"an ended timeline", "1 0", 900, 900, {.relation = LS_RELATION_ENDS_BEFORE}, false, 4, 4},
+        {"one after a gap", "1 0", 50, 50, {.relation = LS_RELATION_BEGINS_AFTER}, false, 4, 4},
+        {"a fork", "1 0", 350, 350, {.relation = LS_RELATION_DIFFERS}, false, 4, 2},
+        {"the last part stays", "1 0", 350, 350, {.relation = LS_RELATION_DIFFERS}, true, 3, 2},
+        {"a damaged timeline", "1 0", 350, 350, {LS_RELATION_DIFFERS, true, false}, false, 2, 2},
+        {"that another replaces", "1 0", 350, 350, {LS_RELATION_DIFFERS, true, true}, false, 4, 2},
+    };
+    struct ls_log_part parts[4] = {0};
+    struct ls_piece_id ids[4] = {0};
+    struct ls_log_files log = {.parts = parts, .count = 4};
+    struct ls_pieces pieces = {ids, 4};
+
+    for (int64_t i = 0; i < 4; i++) {
+        parts[i].seqno = ids[i].base_seqno = 100 * (i + 1);
+        parts[i].index = ids[i].base_index = (uint64_t)parts[i].seqno;
+        ids[i].end_seqno = ids[i].base_seqno + 100;
+        ids[i].end_index = ids[i].base_index + 100;
+    }
+    for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+        struct ls_backups list = backups_of(rows[i].backups);
+        struct ls_prune_link links[] = {rows[i].link, rows[i].link, rows[i].link};
+
+        for (size_t k = 1; k < list.count; k++) {
+            list.items[k].pos.seqno = rows[i].seqno;
+            list.items[k].pos.index = (uint64_t)rows[i].seqno;
+            list.items[k].log_after = rows[i].log_after;
+        }
+        size_t part = ls_prune_first_part(&list, 1, links, &log, rows[i].is_newest);
+        size_t piece = ls_prune_first_piece(&list, 1, &pieces, rows[i].is_newest);
+        if (part != rows[i].part || piece != rows[i].piece) {
+            fail_msg("%s: %zu parts or %zu pieces go", rows[i].what, part, piece);
+        }
+        ls_backups_free(&list);
+    }
+}
+
+/* Backups of 1, 3 and 5 January, of which the first is removed. */
+static void test_prune_folders(void **state)
+{
+    static const struct {
+        const char *what, *backups, *folder;
+        bool removed;
+    } rows[] = {
+        {"of the removed backup", "4 2 0", "20260101T000000Z-a", true},
+        {"of one that stays", "4 2 0", "20260103T000000Z-a", false},
+        {"a damaged record may need it", "4 2d 0", "20260101T000000Z-a", false},
+        {"begun before all that stay", "4 2", "20260102T120000Z-b", true},
+        {"or a day before the newest", "4 2 0", "20260103T120000Z-b", true},
+        {"it may still be running", "4 2 0", "20260104T120000Z-b", false},
+        {"as may the very first", "", "20260101T000000Z-a", false},
+    };
+
+    for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+        struct ls_backups list = backups_of(rows[i].backups);
+
+        for (size_t k = 0; k < list.count; k++) {
+            struct ls_backup *b = &list.items[k];
+
+            free(b->name);
+            b->name = ls_ctl_format("2026010%zuT000000Z", 2 * k + 1);
+            json_object_set_new(b->record, "layers",
+                                json_pack("[{s:s+}]", "folder", b->name, "-a"));
+            assert_int_equal(ls_prune_removes_backup(&list, 1, k), k == 0);
+        }
+        if (ls_prune_removes_folder(&list, 1, rows[i].folder) != rows[i].removed) {
+            fail_msg("%s", rows[i].what);
+        }
+        ls_backups_free(&list);
+    }
+}
+
 static void settle(struct ls_policy *p)
 {
     json_t *nodes = json_pack("[s, s, s]", "a", "b", "new");
@@ -199,6 +287,8 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_prune),
+        cmocka_unit_test(test_prune_log),
+        cmocka_unit_test(test_prune_folders),
         cmocka_unit_test(test_policy_of_a_released_archive),
         cmocka_unit_test(test_default_removes_nothing),
         cmocka_unit_test(test_audit),

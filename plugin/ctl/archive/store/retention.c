@@ -4,6 +4,8 @@
  * usual pauses cannot be seen, and it advances a prune by at most one. */
 #include "plugin/ctl/archive/store/retention.h"
 
+#include "wsrep/base/assert.h"
+
 #include <stdlib.h>
 #include <string.h>
 
@@ -113,8 +115,48 @@ struct ls_prune_plan ls_prune_plan(const struct ls_backups *backups,
                                    const struct ls_retention *rule)
 {
     size_t first = find_first_kept(backups, rule, true);
+    int64_t usable = 0;
 
+    for (size_t i = first; i < backups->count; i++) {
+        const char *base = ls_ctl_json_get(backups->items[i].record, "base");
+
+        usable += backups->items[i].record != NULL;
+        for (size_t removed = 0; removed < first; removed++) {
+            LS_ASSERT(strcmp(backups->items[removed].name, base) != 0);
+        }
+    }
+    LS_ASSERT(first == 0 || (usable > 0 && usable >= rule->keep));
     return (struct ls_prune_plan){first, find_first_kept(backups, rule, false) - first};
+}
+
+bool ls_prune_removes_backup(const struct ls_backups *backups, size_t first_kept, size_t i)
+{
+    return i < first_kept || (backups->items[i].record == NULL && backups->items[i].damage == NULL);
+}
+
+/* The newest timeline keeps its last part, which the archiver continues. A damaged record or
+ * timeline keeps all that it may need, because it may yet be repaired from a copy. */
+size_t ls_prune_first_part(const struct ls_backups *backups, size_t first_kept,
+                           const struct ls_prune_link *links, const struct ls_log_files *log,
+                           bool is_newest)
+{
+    size_t first = log->count - is_newest;
+
+    for (size_t i = first_kept; i < backups->count; i++) {
+        const struct ls_backup *b = &backups->items[i];
+        bool uses = links[i].damaged
+                        ? !links[i].continued_later
+                        : links[i].relation == LS_RELATION_CONTAINS ||
+                              (links[i].relation == LS_RELATION_ENDS_BEFORE && is_newest);
+
+        if (b->damage != NULL) {
+            first = 0;
+        } else if (b->record != NULL && uses && ls_backup_first_part(b, log) < first) {
+            first = ls_backup_first_part(b, log);
+        }
+    }
+    LS_ASSERT(first < log->count || !is_newest);
+    return first;
 }
 
 /* By indexes alone, so it may keep a fork's pieces for a while. The newest timeline keeps its last
@@ -142,6 +184,7 @@ size_t ls_prune_first_piece(const struct ls_backups *backups, size_t first_kept,
         }
         first = piece < first ? piece : first;
     }
+    LS_ASSERT(first < p->count || !is_newest || p->count == 0);
     return backups->count > 0 ? first : 0;
 }
 

@@ -1,4 +1,4 @@
-/* lockstepctl backup prune. archive/store/retention.h decides which backups stay. */
+/* lockstepctl backup prune. archive/store/retention.h decides what stays. */
 #include "plugin/ctl/cmd/backup/prune.h"
 
 #include "plugin/ctl/archive/health/inventory.h"
@@ -41,32 +41,27 @@ static bool is_continued_later(const struct ls_inventory *v, const struct ls_inv
     return false;
 }
 
-/* The newest timeline keeps at least its last part, which the archiver continues. */
-static enum ls_rc find_needed(const struct ls_inventory *v, struct ls_inventory_timeline *t,
-                              struct ls_error *err)
+/* Reads how the timeline relates to each backup that stays, and sets its first_needed. */
+static enum ls_rc plan_timeline(const struct ls_inventory *v, struct ls_inventory_timeline *t,
+                                struct ls_error *err)
 {
-    const struct ls_log_files *files = &t->history.files;
-    enum ls_rc rc = LS_OK;
+    LS_AUTO struct ls_prune_link *links = ls_ctl_alloc((v->backups.count + 1) * sizeof(*links));
+    const struct ls_log_files *log = &t->history.files;
 
-    t->first_needed = files->count - (t == &v->timelines[v->count - 1]);
-    for (size_t i = v->plan.first_kept; rc == LS_OK && i < v->backups.count; i++) {
+    for (size_t i = v->plan.first_kept; i < v->backups.count; i++) {
         const struct ls_backup *b = &v->backups.items[i];
-        enum ls_relation relation = LS_RELATION_DIFFERS;
+        enum ls_rc rc =
+            b->record != NULL ? ls_timeline_relate(log, &b->pos, &links[i].relation, err) : LS_OK;
 
-        rc = b->record != NULL ? ls_timeline_relate(files, &b->pos, &relation, err) : LS_OK;
-        bool uses = relation == LS_RELATION_CONTAINS ||
-                    (relation == LS_RELATION_ENDS_BEFORE && t == &v->timelines[v->count - 1]);
-        if (rc == LS_E_CORRUPT) { /* it may yet be repaired from a copy */
-            uses = !is_continued_later(v, t, b);
-            rc = ls_inventory_pass_damage(t, rc, err);
+        if (ls_inventory_pass_damage(t, rc, err) != LS_OK) {
+            return rc;
         }
-        if (b->damage != NULL) { /* its position is unknown, and it may yet be repaired */
-            t->first_needed = 0;
-        } else if (uses && ls_backup_first_part(b, files) < t->first_needed) {
-            t->first_needed = ls_backup_first_part(b, files);
-        }
+        links[i].damaged = rc == LS_E_CORRUPT;
+        links[i].continued_later = links[i].damaged && is_continued_later(v, t, b);
     }
-    return rc;
+    t->first_needed = ls_prune_first_part(&v->backups, v->plan.first_kept, links, log,
+                                          t == &v->timelines[v->count - 1]);
+    return LS_OK;
 }
 
 static enum ls_rc remove_backup(const struct ls_backup *b, struct ls_error *err)
@@ -93,33 +88,28 @@ static enum ls_rc remove_parts(const struct ls_inventory_timeline *t, struct ls_
                                                           : rc;
 }
 
-static bool goes(const struct ls_inventory *v, size_t i)
+/* Adds to `names` the unfinished backups that a bucket loses. */
+static enum ls_rc plan_prune(struct ls_inventory *v, json_t *names, struct ls_error *err)
 {
-    const struct ls_backup *b = &v->backups.items[i];
+    enum ls_rc rc = LS_OK;
 
-    return i < v->plan.first_kept || (b->record == NULL && b->damage == NULL);
+    v->plan = ls_prune_plan(&v->backups, &v->rule);
+    for (size_t i = 0; rc == LS_OK && i < v->count; i++) {
+        rc = plan_timeline(v, &v->timelines[i], err);
+    }
+    return v->bucket != NULL ? ls_stock_unfinished(&v->stock, v->plan.first_kept, names, err) : rc;
 }
 
-/* What would be removed, as the command's JSON; NULL on an error. */
-static json_t *plan_prune(struct ls_inventory *v, struct ls_error *err)
+/* Adds the other removed backups to those names, and returns the command's JSON. */
+static json_t *print_plan(const struct ls_inventory *v, json_t *names)
 {
-    json_t *names = json_array();
     uint64_t bytes = v->bucket != NULL ? ls_stock_spare_log(&v->stock, v->plan.first_kept) : 0;
 
-    if (v->bucket != NULL &&
-        ls_stock_unfinished(&v->stock, v->plan.first_kept, names, err) != LS_OK) {
-        json_decref(names);
-        return NULL;
-    }
     for (size_t i = 0; i < json_array_size(names); i++) {
         ls_ctl_say(LS_CTL_PLAIN, "Remove the unfinished backup %s.",
                    json_string_value(json_array_get(names, i)));
     }
     for (size_t i = 0; i < v->count; i++) {
-        if (find_needed(v, &v->timelines[i], err) != LS_OK) {
-            json_decref(names);
-            return NULL;
-        }
         for (size_t part = 0; part < v->timelines[i].first_needed; part++) {
             bytes += v->timelines[i].history.files.parts[part].bytes;
         }
@@ -127,7 +117,7 @@ static json_t *plan_prune(struct ls_inventory *v, struct ls_error *err)
     for (size_t i = 0; i < v->backups.count; i++) {
         const struct ls_backup *b = &v->backups.items[i];
 
-        if (goes(v, i)) {
+        if (ls_prune_removes_backup(&v->backups, v->plan.first_kept, i)) {
             ls_ctl_say(LS_CTL_PLAIN, "Remove the %sbackup %s.",
                        b->damage != NULL   ? "damaged "
                        : b->record == NULL ? "unfinished "
@@ -144,7 +134,7 @@ static json_t *plan_prune(struct ls_inventory *v, struct ls_error *err)
     }
     ls_ctl_say(LS_CTL_PLAIN, "Remove %s of log that no remaining backup needs.",
                ls_ctl_bytes((int64_t)bytes).text);
-    return json_pack("{s:o, s:I}", "backups", names, "log_bytes", (json_int_t)bytes);
+    return json_pack("{s:O, s:I}", "backups", names, "log_bytes", (json_int_t)bytes);
 }
 
 static enum ls_rc execute(const struct ls_inventory *v, struct ls_error *err)
@@ -155,7 +145,9 @@ static enum ls_rc execute(const struct ls_inventory *v, struct ls_error *err)
         return ls_stock_prune(&v->stock, v->plan.first_kept, err);
     }
     for (size_t i = 0; rc == LS_OK && i < v->backups.count; i++) {
-        rc = goes(v, i) ? remove_backup(&v->backups.items[i], err) : LS_OK;
+        rc = ls_prune_removes_backup(&v->backups, v->plan.first_kept, i)
+                 ? remove_backup(&v->backups.items[i], err)
+                 : LS_OK;
     }
     for (size_t i = 0; rc == LS_OK && i < v->count; i++) {
         rc = remove_parts(&v->timelines[i], err);
@@ -183,15 +175,13 @@ static enum ls_ctl_exit prune(struct ls_inventory *v)
 {
     enum ls_ctl_exit code = LS_CTL_OK;
     struct ls_error err = {0};
-    json_auto_t *plan = NULL;
+    json_auto_t *names = json_array();
     int lock = -1;
     enum ls_rc rc = v->bucket == NULL ? ls_store_lock(v->store, "backups", &lock, &err) : LS_OK;
 
     rc = rc != LS_OK ? rc : ls_inventory_open(v, &err);
-    v->plan = ls_prune_plan(&v->backups, &v->rule);
-    if (rc == LS_OK && (plan = plan_prune(v, &err)) == NULL) {
-        rc = err.code;
-    }
+    rc = rc != LS_OK ? rc : plan_prune(v, names, &err);
+    json_auto_t *plan = rc == LS_OK ? print_plan(v, names) : NULL;
     if (rc == LS_OK && ls_ctl_confirm(&code, "Remove them?")) {
         bool noted = record_oldest_backup(v);
 
