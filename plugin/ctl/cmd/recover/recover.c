@@ -6,6 +6,7 @@
 #include "plugin/ctl/cluster/login.h"
 #include "plugin/ctl/cluster/members.h"
 #include "plugin/ctl/cluster/survivors.h"
+#include "plugin/ctl/cmd/recover/plan.h"
 #include "plugin/ctl/cmd/recover/takeover.h"
 #include "plugin/ctl/host/bootstrap.h"
 #include "plugin/ctl/host/node_files.h"
@@ -52,32 +53,30 @@ struct recovery {
     json_t *survivors;
     json_t *source;           /* one of them */
     struct ls_ctl_node *node; /* the source, if it takes SQL */
-    json_t *plan;
+    json_t *report;           /* the command's JSON */
 };
 
 static enum ls_ctl_exit add_file(struct recovery *r, const char *path)
 {
     struct ls_error err;
-    json_t *position;
     size_t size;
     char *text;
 
     if (ls_service_read_input(path, MAX_POSITION_BYTES, &text, &size, &err) != LS_OK) {
         return ls_ctl_fail(LS_CTL_USAGE, "Cannot read a position: %s", err.text);
     }
-    position = json_loads(ls_text_trim(text), 0, NULL);
+    json_auto_t *position = json_loads(ls_text_trim(text), 0, NULL);
     free(text);
     if (!json_is_integer(json_object_get(position, "seqno")) ||
         !json_is_boolean(json_object_get(position, "usable"))) {
         const char *error = ls_ctl_json_get(position, "error");
 
-        ls_ctl_fail(LS_CTL_USAGE, "%s has no position from 'lockstepctl position --json'%s%s", path,
-                    error[0] != '\0' ? ": " : "", error);
-        json_decref(position);
-        return LS_CTL_USAGE;
+        return ls_ctl_fail(LS_CTL_USAGE,
+                           "%s has no position from 'lockstepctl position --json'%s%s", path,
+                           error[0] != '\0' ? ": " : "", error);
     }
     json_object_del(position, "sql");
-    ls_ctl_survivors_add(r->survivors, position);
+    ls_ctl_survivors_add(r->survivors, json_incref(position));
     return LS_CTL_OK;
 }
 
@@ -86,7 +85,6 @@ static enum ls_ctl_exit add_running(struct recovery *r, const struct ls_ctl_clus
 {
     for (size_t i = 0; i < c->count; i++) {
         struct ls_ctl_node *n = c->nodes[i];
-        json_t *s;
 
         if (ls_ctl_login_refused(n)) {
             ls_ctl_warn("%s is running, but its position is unknown: %s", n->name, n->error);
@@ -94,10 +92,9 @@ static enum ls_ctl_exit add_running(struct recovery *r, const struct ls_ctl_clus
         if (n->mysql == NULL || n->provider == LS_CTL_NO_PROVIDER) {
             continue;
         }
-        s = ls_ctl_survivor_of(n);
+        json_auto_t *s = ls_ctl_survivor_of(n);
         if (ls_ctl_has_quorum(n) && (r->source == NULL || ls_ctl_same_cluster(s, r->source) ||
                                      !ls_ctl_member_is(r->source, "usable"))) {
-            json_decref(s);
             return ls_ctl_fail(
                 LS_CTL_REFUSED,
                 "Nothing to recover: %s is in a primary component. Other nodes join it "
@@ -113,7 +110,6 @@ static enum ls_ctl_exit add_running(struct recovery *r, const struct ls_ctl_clus
             r->source = s;
             r->node = n;
         }
-        json_decref(s);
     }
     return LS_CTL_OK;
 }
@@ -255,8 +251,8 @@ static void print_survivors(const struct recovery *r)
 
 static void print_losses(const struct recovery *r)
 {
-    const json_t *missing = json_object_get(r->plan, "missing"), *item;
-    int64_t seqno = ls_ctl_json_number(r->plan, "seqno", -1);
+    const json_t *missing = json_object_get(r->report, "missing"), *item;
+    int64_t seqno = ls_ctl_json_number(r->report, "seqno", -1);
     bool takes_over = ls_ctl_takes_over(r->source);
     size_t i;
 
@@ -267,16 +263,16 @@ static void print_losses(const struct recovery *r)
     }
     ls_ctl_say(LS_CTL_PLAIN, ".");
     if (takes_over) {
-        ls_ctl_takeover_explain(r->plan, r->source, r->cluster.nodes[0],
+        ls_ctl_takeover_explain(r->report, r->source, r->cluster.nodes[0],
                                 r->node == NULL ? datadir : NULL);
     }
-    json_array_foreach(json_object_get(r->plan, "lost"), i, item)
+    json_array_foreach(json_object_get(r->report, "lost"), i, item)
     {
         ls_ctl_say(LS_CTL_BAD, "Seqnos %" PRId64 " to %" PRId64 ", which %s has, would be lost.",
                    ls_ctl_json_number(item, "first_seqno", 0),
                    ls_ctl_json_number(item, "last_seqno", 0), ls_ctl_json_get(item, "node"));
     }
-    json_array_foreach(json_object_get(r->plan, "arbitrators"), i, item)
+    json_array_foreach(json_object_get(r->report, "arbitrators"), i, item)
     {
         ls_ctl_say(
             LS_CTL_PLAIN,
@@ -303,88 +299,31 @@ static void print_losses(const struct recovery *r)
     }
 }
 
-static enum ls_ctl_exit check_plan(const struct recovery *r)
+static struct ls_recover_facts facts_of(const struct recovery *r)
 {
-    const char *name = ls_ctl_json_get(r->source, "node"),
-               *better = ls_ctl_json_get(r->plan, "better");
-    bool usable = ls_ctl_member_is(r->source, "usable");
-    bool superseded = ls_ctl_member_is(r->source, "superseded");
+    const json_t *s = r->source;
+    const char *better = ls_ctl_json_get(r->report, "better");
 
-    if (ls_ctl_member_is(r->source, "former_data_kept")) {
-        return ls_ctl_fail(LS_CTL_REFUSED,
-                           "An SST into %s has not finished, but its former data are kept. Start "
-                           "the server normally, which puts them back. If it then waits for a "
-                           "primary component, stop it and repeat this command",
-                           name);
-    }
-    if (ls_ctl_member_is(r->source, "sst_in_progress") &&
-        first_line(r->source, "problems") != NULL) {
-        return ls_ctl_fail(LS_CTL_REFUSED,
-                           "An SST into %s has not finished, and a bootstrap would copy its "
-                           "incomplete data to all nodes. Recover another node",
-                           name);
-    }
-    if (!force && ls_ctl_member_is(r->source, "may_differ")) {
-        return ls_ctl_fail(
-            LS_CTL_REFUSED,
-            "%s may differ from the other nodes after a DDL mismatch or a finding of the scrub, "
-            "and an SST would copy its "
-            "tables over theirs. "
-            "Recover another node. If there is none, or its tables are right, add --force",
-            name);
-    }
-    /* A superseded node needs --force in any case, so that says nothing about the source. */
-    if ((!force || superseded) && better[0] != '\0') {
-        return ls_ctl_fail(LS_CTL_REFUSED, "%s has %s. Run 'lockstepctl recover' there%s", better,
-                           usable ? "newer data" : "a position, unlike this node",
-                           force ? ". To lose those data instead, stop its server, and give no "
-                                   "position of it"
-                                 : "");
-    }
-    if (!force && !usable) {
-        return ls_ctl_fail(
-            LS_CTL_REFUSED,
-            "Not recovering from %s: %s. Recover another node. If there is none, see "
-            "--keep-commits and --force",
-            name, first_line(r->source, "problems"));
-    }
-    if (!force && superseded) {
-        return ls_ctl_fail(LS_CTL_REFUSED,
-                           "Another site has taken over from %s, and has the commits since then. "
-                           "Let this site join it. Only if that site is lost too, or you have "
-                           "stopped all its nodes to give it up, add --force",
-                           name);
-    }
-    if (r->node != NULL && ls_ctl_has_left(r->node)) {
-        return ls_ctl_fail(LS_CTL_REFUSED,
-                           "%s has left the cluster, so its running server can form no primary "
-                           "component. Stop that server (systemctl stop mariadb), leave the other "
-                           "ones running, and repeat this command on %s",
-                           name, name);
-    }
-    if (!force && ls_ctl_member_is(r->plan, "quorum")) {
-        return ls_ctl_fail(
-            LS_CTL_REFUSED,
-            "These survivors have a quorum. Start them normally and let them reach each "
-            "other, which loses nothing. If they still do not recover, add --force");
-    }
-    if (r->node == NULL && !without_arbitrator && !keep_commits &&
-        !ls_ctl_member_is(r->source, "can_vote") &&
-        json_array_size(json_object_get(r->plan, "arbitrators")) > 0) {
-        return ls_ctl_fail(
-            LS_CTL_REFUSED,
-            "%s has no write-set log that continues its database, so it cannot fetch the "
-            "arbitrator's commits. "
-            "Recover another node, or stop the arbitrator and add --without-arbitrator",
-            name);
-    }
-    if (r->node == NULL && ls_ctl_member_is(r->source, "running") && !ls_ctl_common.dry_run) {
-        return ls_ctl_fail(LS_CTL_REFUSED,
-                           "The server of %s is running but takes no SQL. Stop it (systemctl stop "
-                           "mariadb), and repeat this command",
-                           name);
-    }
-    return LS_CTL_OK;
+    return (struct ls_recover_facts){
+        .name = ls_ctl_json_get(s, "node"),
+        .problem = first_line(s, "problems"),
+        .better = better[0] != '\0' ? better : NULL,
+        .usable = ls_ctl_member_is(s, "usable"),
+        .can_vote = ls_ctl_member_is(s, "can_vote"),
+        .may_differ = ls_ctl_member_is(s, "may_differ"),
+        .superseded = ls_ctl_member_is(s, "superseded"),
+        .sst_in_progress = ls_ctl_member_is(s, "sst_in_progress"),
+        .former_data_kept = ls_ctl_member_is(s, "former_data_kept"),
+        .running = ls_ctl_member_is(s, "running"),
+        .takes_sql = r->node != NULL,
+        .has_left = r->node != NULL && ls_ctl_has_left(r->node),
+        .quorum = ls_ctl_member_is(r->report, "quorum"),
+        .has_arbitrator = json_array_size(json_object_get(r->report, "arbitrators")) > 0,
+        .force = force,
+        .keep_commits = keep_commits,
+        .without_arbitrator = without_arbitrator,
+        .only_mark = start_command[0] == '\0',
+        .dry_run = ls_ctl_common.dry_run};
 }
 
 /* The question may have stood for long. */
@@ -437,7 +376,7 @@ static enum ls_ctl_exit lock_survivors(struct recovery *r, struct ls_ctl_lock **
 /* Missing nodes that start with their old data may have a quorum among themselves. */
 static void print_advice(const struct recovery *r)
 {
-    const json_t *missing = json_object_get(r->plan, "missing"), *item;
+    const json_t *missing = json_object_get(r->report, "missing"), *item;
     size_t i;
 
     if (json_array_size(r->survivors) > 1) {
@@ -456,12 +395,12 @@ static void print_advice(const struct recovery *r)
 }
 
 /* Such a server never asks for admission again. */
-static void print_nodes_to_restart(const json_t *plan)
+static void print_nodes_to_restart(const json_t *report)
 {
     const json_t *s;
     size_t i;
 
-    json_array_foreach(json_object_get(plan, "survivors"), i, s)
+    json_array_foreach(json_object_get(report, "survivors"), i, s)
     {
         if (ls_ctl_member_is(s, "left")) {
             ls_ctl_say(LS_CTL_WARN, "Then restart the server of %s, which has left the cluster.",
@@ -470,7 +409,7 @@ static void print_nodes_to_restart(const json_t *plan)
     }
 }
 
-static enum ls_ctl_exit execute(struct recovery *r)
+static enum ls_ctl_exit execute(struct recovery *r, enum ls_recover_action action)
 {
     const char *name = ls_ctl_json_get(r->source, "node");
     const char *site = ls_ctl_takes_over(r->source) ? ls_ctl_json_get(r->source, "site") : NULL;
@@ -478,10 +417,10 @@ static enum ls_ctl_exit execute(struct recovery *r)
     struct ls_ctl_bootstrap b = {
         datadir, NULL, start_command, without_arbitrator ? log : NULL, site != NULL ? log : NULL,
         NULL};
-    bool only_mark = r->node == NULL && start_command[0] == '\0';
+    bool only_mark = action == LS_RECOVER_MARK;
     enum ls_ctl_exit code;
 
-    if (r->node != NULL) {
+    if (action == LS_RECOVER_FORCE_PRIMARY) {
         ls_ctl_say(LS_CTL_PLAIN, "Plan: set %s on %s.",
                    site != NULL ? "cluster.take_over" : "pc.bootstrap", name);
     } else {
@@ -496,7 +435,7 @@ static enum ls_ctl_exit execute(struct recovery *r)
     if ((code = lock_survivors(r, &lock)) != LS_CTL_OK) {
         return code;
     }
-    if (r->node != NULL) {
+    if (action == LS_RECOVER_FORCE_PRIMARY) {
         code = ls_ctl_force_primary(
             r->node, without_arbitrator ? 0 : ls_ctl_reached_arbitrators(r->node), site);
     } else if ((code = check_unchanged(r)) == LS_CTL_OK) {
@@ -507,15 +446,15 @@ static enum ls_ctl_exit execute(struct recovery *r)
         code = ls_ctl_takeover_check(r->source, r->node);
     }
     if (code == LS_CTL_OK) {
-        json_object_set_new(r->plan, "done", json_true());
+        json_object_set_new(r->report, "done", json_true());
         ls_ctl_say(LS_CTL_GOOD, "%s is %s.", name,
                    only_mark ? "marked. Start its server with --wsrep-new-cluster"
                              : "in a primary component");
-        print_nodes_to_restart(r->plan);
+        print_nodes_to_restart(r->report);
         if (site == NULL) {
             print_advice(r);
         } else if (!only_mark) {
-            ls_ctl_takeover_conclude(r->plan, r->source,
+            ls_ctl_takeover_conclude(r->report, r->source,
                                      r->node != NULL ? r->node : r->cluster.nodes[0]);
         }
     }
@@ -533,15 +472,19 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     if (code == LS_CTL_OK) {
         /* An arbitrator of the lost site would never answer. */
         without_arbitrator = without_arbitrator || ls_ctl_takes_over(r.source);
-        r.plan = ls_ctl_survivors_assess(r.survivors, r.source);
-        json_object_set(r.plan, "source", json_object_get(r.source, "node"));
-        json_object_set(r.plan, "survivors", r.survivors);
-        json_object_set_new(r.plan, "done", json_false());
+        r.report = ls_ctl_survivors_assess(r.survivors, r.source);
+        json_object_set(r.report, "source", json_object_get(r.source, "node"));
+        json_object_set(r.report, "survivors", r.survivors);
+        json_object_set_new(r.report, "done", json_false());
         print_survivors(&r);
         print_losses(&r);
-        code = check_plan(&r);
-        code = code != LS_CTL_OK ? code : execute(&r);
-        ls_ctl_print_json(r.plan);
+
+        struct ls_recover_facts facts = facts_of(&r);
+        LS_AUTO char *refusal = NULL;
+        enum ls_recover_action action = ls_recover_plan(&facts, &refusal);
+        code = action == LS_RECOVER_REFUSE ? ls_ctl_fail(LS_CTL_REFUSED, "%s", refusal)
+                                           : execute(&r, action);
+        ls_ctl_print_json(r.report);
     }
     json_decref(r.survivors);
     ls_ctl_cluster_close(&r.others);
