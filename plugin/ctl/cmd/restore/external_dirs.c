@@ -9,6 +9,7 @@
 #include "wsrep/os/file.h"
 #include "wsrep/os/tree.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #define BLOCK_BYTES ((size_t)1 << 20)
@@ -108,17 +109,17 @@ static bool is_engine_file(const char *dir, const char *name, const char *prefix
     return !is_dir && (rest[strspn(rest, ".0123456789")] == '\0' || strcmp(rest, "_control") == 0);
 }
 
-static enum ls_rc check_empty(const char *datadir, const char *option, const char *home,
-                              const char *prefix, void *ctx, struct ls_error *err)
+static enum ls_rc find_file(const char *datadir, const char *option, const char *home,
+                            const char *prefix, void *ctx, struct ls_error *err)
 {
     struct ls_file_list list = {0};
+    struct ls_restore_dir_facts *f = ctx;
     enum ls_rc rc = ls_file_list_dir(home, prefix, "", &list, err);
 
     for (size_t i = 0; rc == LS_OK && i < list.count; i++) {
-        if (is_engine_file(home, list.names[i], prefix)) {
-            rc = ls_error_set(err, LS_E_EXISTS,
-                              "%s/%s exists, where %s puts a file of this database. Move it aside",
-                              home, list.names[i], option);
+        if (f->external_option == NULL && is_engine_file(home, list.names[i], prefix)) {
+            f->external_option = option;
+            snprintf(f->external_file, sizeof(f->external_file), "%s/%s", home, list.names[i]);
         }
     }
     ls_file_list_free(&list);
@@ -133,9 +134,14 @@ static enum ls_rc warn(const char *datadir, const char *option, const char *home
     return LS_OK;
 }
 
-enum ls_rc ls_external_dirs_check(const char *datadir, struct ls_error *err)
+enum ls_rc ls_external_dirs_find_file(struct ls_restore_dir_facts *f, struct ls_error *err)
 {
-    return each_home(datadir, is_configured(datadir) ? check_empty : warn, NULL, err);
+    return is_configured(f->path) ? each_home(f->path, find_file, f, err) : LS_OK;
+}
+
+enum ls_rc ls_external_dirs_warn(const char *datadir, struct ls_error *err)
+{
+    return is_configured(datadir) ? LS_OK : each_home(datadir, warn, NULL, err);
 }
 
 static enum ls_rc copy_bytes(int from, int to, const char *path, struct ls_error *err)

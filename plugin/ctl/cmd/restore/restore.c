@@ -7,6 +7,7 @@
 #include "plugin/ctl/cmd/restore/tables.h"
 #include "plugin/ctl/os/folder.h"
 #include "sst/state/recovery_marks.h"
+#include "wsrep/base/assert.h"
 #include "wsrep/os/file.h"
 #include "wsrep/os/tree.h"
 #include "wsrep/service/service.h"
@@ -24,7 +25,7 @@ static struct {
 struct restore {
     struct ls_rebuild *rebuild;
     char *datadir;
-    bool exists;         /* the data directory did before, and is empty */
+    enum ls_restore_action action;
     struct ls_uuid uuid; /* of the new cluster */
 };
 
@@ -58,28 +59,36 @@ static enum ls_ctl_exit read_goal(struct ls_restore_goal *goal)
     return LS_CTL_OK;
 }
 
-static enum ls_rc refuse_content(void *ctx, const struct ls_folder_entry *e, struct ls_error *err)
+static enum ls_rc stop_at_content(void *ctx, const struct ls_folder_entry *e, struct ls_error *err)
 {
-    if (e->is_dir && strcmp(e->relative, LS_FOLDER_LOST) == 0) {
-        return LS_OK;
-    }
-    LS_AUTO char *mark = ls_ctl_format("%s/" LS_REBUILD_UNFINISHED, (const char *)ctx);
-    bool unfinished = ls_file_exists(mark);
-
-    return ls_error_set(err, LS_E_EXISTS, "%s is not empty%s", (const char *)ctx,
-                        unfinished ? ": it has the files of an unfinished restore or SST" : "");
+    return e->is_dir && strcmp(e->relative, LS_FOLDER_LOST) == 0 ? LS_OK : LS_E_EXISTS;
 }
 
-static enum ls_rc check_target(struct restore *r, struct ls_error *err)
+static enum ls_rc gather_facts(struct ls_restore_dir_facts *f, struct ls_error *err)
 {
+    LS_AUTO char *mark = ls_ctl_format("%s/" LS_REBUILD_UNFINISHED, f->path);
     struct ls_file_list list = {0};
-    enum ls_rc rc = ls_file_list_dir(r->datadir, "", "", &list, err);
+    enum ls_rc rc = ls_file_list_dir(f->path, "", "", &list, err);
 
     ls_file_list_free(&list);
-    r->exists = rc == LS_OK;
-    return rc == LS_OK           ? ls_folder_walk(r->datadir, refuse_content, r->datadir, err)
-           : rc == LS_E_NOTFOUND ? LS_OK
-                                 : rc;
+    f->exists = rc != LS_E_NOTFOUND;
+    rc = rc != LS_OK ? rc : ls_folder_walk(f->path, stop_at_content, NULL, err);
+    f->has_files = rc == LS_E_EXISTS;
+    f->unfinished = ls_file_exists(mark);
+    if (f->has_files) {
+        return LS_OK;
+    }
+    return rc != LS_OK && f->exists ? rc : ls_external_dirs_find_file(f, err);
+}
+
+static enum ls_rc plan_directory(struct restore *r, struct ls_error *err)
+{
+    struct ls_restore_dir_facts facts = {.path = r->datadir};
+    enum ls_rc rc = gather_facts(&facts, err);
+
+    rc = rc != LS_OK ? rc : ls_restore_plan_dir(&facts, &r->action, err);
+    LS_ASSERT(rc != LS_OK || !facts.has_files); /* a failed restore removes all that is there */
+    return rc;
 }
 
 /* Keeps the database out of the cluster that it is from. */
@@ -114,11 +123,12 @@ static enum ls_rc fill_directory(struct restore *r, struct ls_error *err)
 
 static enum ls_rc make_directory(struct restore *r, struct ls_error *err)
 {
-    enum ls_rc rc = check_target(r, err); /* again, after the question */
+    enum ls_rc rc = plan_directory(r, err); /* again, after the question */
+    bool exists = r->action == LS_RESTORE_FILL;
 
-    rc = rc != LS_OK || r->exists ? rc : ls_tree_make_dir(r->datadir, LS_TREE_PRIVATE, err);
+    rc = rc != LS_OK || exists ? rc : ls_tree_make_dir(r->datadir, LS_TREE_PRIVATE, err);
     if (rc == LS_OK && (rc = fill_directory(r, err)) != LS_OK) {
-        (void)ls_folder_remove(r->datadir, r->exists, NULL);
+        (void)ls_folder_remove(r->datadir, exists, NULL);
     }
     return rc;
 }
@@ -152,9 +162,9 @@ static enum ls_ctl_exit restore(struct restore *r)
 {
     struct ls_error err = {0};
     enum ls_ctl_exit code = LS_CTL_OK;
-    enum ls_rc rc = check_target(r, &err);
+    enum ls_rc rc = plan_directory(r, &err);
 
-    rc = rc != LS_OK ? rc : ls_external_dirs_check(r->datadir, &err);
+    rc = rc != LS_OK ? rc : ls_external_dirs_warn(r->datadir, &err);
     rc = rc != LS_OK ? rc : ls_rebuild_plan(r->rebuild, &err);
     if (rc != LS_OK) {
         return ls_ctl_fail(LS_CTL_REFUSED, "Nothing was written: %s", err.text);

@@ -11,6 +11,7 @@
 #include "plugin/ctl/cmd/restore/definition.h"
 #include "plugin/ctl/cmd/restore/dependents.h"
 #include "plugin/ctl/cmd/restore/foreign_keys.h"
+#include "plugin/ctl/cmd/restore/plan.h"
 #include "wsrep/os/clock.h"
 
 #include <inttypes.h>
@@ -25,7 +26,8 @@ struct table {
     char *db, *name;         /* in the cluster */
     char *staged;            /* not NULL: a table of this name may exist in db */
     char *aside; /* the same in every run, so that the next finishes what one has left */
-    bool exists;
+    struct ls_restore_table_facts facts;
+    enum ls_restore_action action;
     struct ls_blueprint blueprint, present;
     json_t *triggers; /* of the present table (dependents.h) */
     int64_t rows;
@@ -124,7 +126,7 @@ static bool fold_case(struct ls_ctl_node *n, char **name)
     return folded != NULL;
 }
 
-static enum ls_rc check_target(struct job *j, struct table *t, struct ls_error *err)
+static enum ls_rc gather_facts(struct job *j, struct table *t, struct ls_error *err)
 {
     struct ls_ctl_node *n = j->node;
     json_t *row;
@@ -136,39 +138,30 @@ static enum ls_rc check_target(struct job *j, struct table *t, struct ls_error *
                                           t->db)
                             : NULL;
     enum ls_rc rc = query_result(rows != NULL, j, t, err);
-    bool is_view = false;
     size_t i;
 
+    t->facts = (struct ls_restore_table_facts){t->db, t->name, .replace = j->choice->replace,
+                                               .named_twice = find_table(j, t->db, t->name) != t};
     json_array_foreach(rows, i, row)
     {
         const char *name = ls_ctl_json_get(row, "name");
 
         if (strcmp(name, t->name) == 0) {
-            t->exists = true;
-            is_view = strcmp(ls_ctl_json_get(row, "type"), "VIEW") == 0;
+            t->facts.exists = true;
+            t->facts.is_view = strcmp(ls_ctl_json_get(row, "type"), "VIEW") == 0;
         }
         if (strncmp(name, STAGED, strlen(STAGED)) == 0) {
             ls_ctl_warn("%s.%s is of another restore. Drop it if that no longer runs", t->db, name);
         }
     }
     t->aside = ls_ctl_format(ASIDE "%016" PRIx64, ls_hash64(t->name, strlen(t->name)));
-    if (is_view) {
-        return ls_error_set(err, LS_E_EXISTS, "%s.%s is a view. Give --as DB.TABLE", t->db,
-                            t->name);
-    }
-    if (find_table(j, t->db, t->name) != t) {
-        return ls_error_set(err, LS_E_INVAL, "%s.%s is named twice", t->db, t->name);
-    }
-    if (strcmp(t->db, "mysql") == 0) {
-        return ls_error_set(err, LS_E_INVAL, "the database mysql is the server's. Use --as");
-    }
-    if (t->exists && !j->choice->replace) {
-        return ls_error_set(err, LS_E_EXISTS,
-                            "%s.%s exists. Give --as DB.TABLE to restore beside it, or --replace "
-                            "to lose its present rows",
-                            t->db, t->name);
-    }
     return rc;
+}
+
+static enum ls_rc decide(struct job *j, struct table *t, struct ls_error *err)
+{
+    t->facts.suspect = j->rebuild->suspect;
+    return ls_restore_plan_table(&t->facts, &t->action, err);
 }
 
 static enum ls_rc print_step(struct job *j, struct table *t, struct ls_error *err)
@@ -176,13 +169,14 @@ static enum ls_rc print_step(struct job *j, struct table *t, struct ls_error *er
     json_auto_t *keys = ls_foreign_keys_around(j->node, t->db, t->name);
     json_t *key;
     enum ls_rc rc = query_result(keys != NULL, j, t, err);
+    bool replaces = t->action == LS_RESTORE_REPLACE;
     size_t i;
 
-    ls_ctl_say(t->exists ? LS_CTL_WARN : LS_CTL_BOLD, "Copy its %s.%s into the cluster as %s.%s.%s",
+    ls_ctl_say(replaces ? LS_CTL_WARN : LS_CTL_BOLD, "Copy its %s.%s into the cluster as %s.%s.%s",
                t->old_db, t->old_name, t->db, t->name,
-               t->exists ? " The present table is dropped, and all later changes to it are lost."
-                         : "");
-    json_auto_t *triggers = t->exists ? ls_dependents_triggers(j->node, t->db, t->name) : NULL;
+               replaces ? " The present table is dropped, and all later changes to it are lost."
+                        : "");
+    json_auto_t *triggers = replaces ? ls_dependents_triggers(j->node, t->db, t->name) : NULL;
     for (i = 0; i < json_array_size(triggers); i++) {
         ls_ctl_say(LS_CTL_PLAIN,
                    "Its trigger %s is put back as it was then, or dropped if it is newer.",
@@ -208,11 +202,11 @@ static enum ls_rc plan_tables(struct job *j, struct ls_error *err)
                             "%s must be Synced, with wsrep_on=ON and wsrep_OSU_method=TOI",
                             j->node->name);
     }
-    enum ls_rc rc = for_each(j, check_target, err);
+    enum ls_rc rc = for_each(j, gather_facts, err);
+    /* Decides twice: only reading the backup shows whether it is suspect, and that takes long. */
+    rc = rc != LS_OK ? rc : for_each(j, decide, err);
     rc = rc != LS_OK ? rc : ls_rebuild_plan(j->rebuild, err);
-    if (rc == LS_OK && j->rebuild->suspect && j->choice->replace) {
-        return ls_error_set(err, LS_E_INVAL, "such a backup replaces no table. Use --as");
-    }
+    rc = rc != LS_OK ? rc : for_each(j, decide, err);
     if (rc == LS_OK) {
         ls_rebuild_print_plan(j->rebuild, "a temporary directory");
         rc = open_session(j->node, err);
@@ -315,7 +309,7 @@ static enum ls_rc release_names(struct job *j, struct table *t, struct ls_error 
     bool done =
         ls_ctl_exec(n, "USE `%s`", t->db) && ls_ctl_exec(n, "DROP TABLE IF EXISTS `%s`", t->aside);
 
-    if (done && t->exists) {
+    if (done && t->action == LS_RESTORE_REPLACE) {
         j->views = j->views != NULL ? j->views : ls_dependents_views(n);
         t->triggers = j->views != NULL ? ls_dependents_triggers(n, t->db, t->name) : NULL;
         done = t->triggers != NULL && raise_auto_increment(n, t->db, t->staged, t->name) &&
@@ -351,7 +345,7 @@ static bool swap_tables(struct job *j)
     LS_AUTO_BUF struct ls_ctl_buf pairs = {0};
 
     for (const struct table *t = j->tables; t < j->tables + j->count; t++) {
-        if (t->exists) {
+        if (t->action == LS_RESTORE_REPLACE) {
             ls_ctl_buf_sql(&pairs, ", `%s`.`%s` TO `%s`.`%s`", t->db, t->name, t->db, t->aside);
         }
         ls_ctl_buf_sql(&pairs, ", `%s`.`%s` TO `%s`.`%s`", t->db, t->staged, t->db, t->name);
@@ -393,9 +387,10 @@ static enum ls_rc drop_replaced(struct job *j, struct table *t, struct ls_error 
 
     ls_dependents_warn_of_triggers(t->triggers, restored, j->dropped_triggers);
     bool done = ls_ctl_exec(n, "USE `%s`", t->db) &&
-                (!t->exists || (ls_ctl_exec(n, "DROP TABLE `%s`", t->aside) &&
-                                ls_ctl_exec(n, "RENAME TABLE `%s` TO `%s`, `%s` TO `%s`", t->name,
-                                            t->aside, t->aside, t->name)));
+                (t->action != LS_RESTORE_REPLACE ||
+                 (ls_ctl_exec(n, "DROP TABLE `%s`", t->aside) &&
+                  ls_ctl_exec(n, "RENAME TABLE `%s` TO `%s`, `%s` TO `%s`", t->name, t->aside,
+                              t->aside, t->name)));
 
     if (done) {
         size_t keys = json_array_size(t->blueprint.keys);

@@ -1,0 +1,50 @@
+/* See plan.h. */
+#include "plugin/ctl/cmd/restore/plan.h"
+
+#include "wsrep/base/assert.h"
+
+#include <string.h>
+
+enum ls_rc ls_restore_plan_dir(const struct ls_restore_dir_facts *f, enum ls_restore_action *action,
+                               struct ls_error *err)
+{
+    if (f->has_files) {
+        return ls_error_set(err, LS_E_EXISTS, "%s is not empty%s", f->path,
+                            f->unfinished ? ": it has the files of an unfinished restore or SST"
+                                          : "");
+    }
+    if (f->external_option != NULL) {
+        return ls_error_set(err, LS_E_EXISTS,
+                            "%s exists, where %s puts a file of this database. Move it aside",
+                            f->external_file, f->external_option);
+    }
+    *action = f->exists ? LS_RESTORE_FILL : LS_RESTORE_CREATE;
+    return LS_OK;
+}
+
+enum ls_rc ls_restore_plan_table(const struct ls_restore_table_facts *f,
+                                 enum ls_restore_action *action, struct ls_error *err)
+{
+    if (f->is_view) {
+        return ls_error_set(err, LS_E_EXISTS, "%s.%s is a view. Give --as DB.TABLE", f->db,
+                            f->name);
+    }
+    if (f->named_twice) {
+        return ls_error_set(err, LS_E_INVAL, "%s.%s is named twice", f->db, f->name);
+    }
+    if (strcmp(f->db, "mysql") == 0) {
+        return ls_error_set(err, LS_E_INVAL, "the database mysql is the server's. Use --as");
+    }
+    if (f->exists && !f->replace) {
+        return ls_error_set(err, LS_E_EXISTS,
+                            "%s.%s exists. Give --as DB.TABLE to restore beside it, or --replace "
+                            "to lose its present rows",
+                            f->db, f->name);
+    }
+    if (f->suspect && f->replace) {
+        return ls_error_set(err, LS_E_INVAL, "such a backup replaces no table. Use --as");
+    }
+    *action = f->exists ? LS_RESTORE_REPLACE : LS_RESTORE_CREATE;
+    LS_ASSERT(*action != LS_RESTORE_REPLACE || (f->replace && !f->suspect && !f->is_view));
+    return LS_OK;
+}
