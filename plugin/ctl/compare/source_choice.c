@@ -1,6 +1,8 @@
 /* See source_choice.h. */
 #include "plugin/ctl/compare/source_choice.h"
 
+#include "wsrep/base/assert.h"
+
 #define SHARE 10 /* a tenth of a table is much of it, unless that is fewer than ten rows */
 #define MANY (LS_REPAIR_COUNTED / SHARE)
 
@@ -28,14 +30,20 @@ size_t ls_repair_heavy_loser(const struct ls_repair_facts *table, size_t peers)
     return loser;
 }
 
+static bool is_right(const struct ls_repair_facts *f, size_t peer)
+{
+    const struct ls_repair_tally *t = &f->tallies[peer];
+
+    return f->undecided == 0 && t->inserted + t->updated + t->deleted == 0;
+}
+
 static size_t find_source(const struct ls_repair_facts *family, size_t count, size_t voters)
 {
     for (size_t i = 0; i < voters; i++) {
         bool right = true;
 
         for (const struct ls_repair_facts *f = family; f < family + count; f++) {
-            right = right && f->undecided == 0 &&
-                    f->tallies[i].inserted + f->tallies[i].updated + f->tallies[i].deleted == 0;
+            right = right && is_right(f, i);
         }
         if (right) {
             return i;
@@ -87,6 +95,14 @@ struct ls_repair_choice ls_repair_choose(const struct ls_repair_facts *family, s
             c.verdict = v;
             c.table = i;
         }
+    }
+    /* A vote never changes its source, lets a replica win, or deletes much of a table. */
+    for (size_t i = 0; c.verdict == LS_REPAIR_GOES_AHEAD && i < count; i++) {
+        const struct ls_repair_facts *f = &family[i];
+
+        LS_ASSERT(f->is_asked && f->is_compared && f->is_writable && f->undecided == 0);
+        LS_ASSERT(by_vote ? c.source < voters && is_right(f, c.source) : c.source == from);
+        LS_ASSERT(!by_vote || ls_repair_heavy_loser(f, peers) == LS_REPAIR_NO_PEER);
     }
     return c;
 }

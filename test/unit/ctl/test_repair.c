@@ -75,6 +75,32 @@ static void test_family(void **state)
     assert_int_equal(ls_repair_choose(f, 2, PEERS, PEERS, 0).verdict, LS_REPAIR_NOT_NAMED);
 }
 
+static void test_limits_of_a_vote(void **state)
+{
+    static const struct ls_repair_tally last_is_right[PEERS] = {{0, 1, 0}, {0, 1, 0}, {0, 0, 0}};
+    static const struct {
+        size_t voters, from;
+        bool is_asked, is_replicated;
+        enum ls_repair_verdict verdict;
+    } cases[] = {
+        {3, NONE, true, true, LS_REPAIR_GOES_AHEAD},
+        {2, NONE, true, true, LS_REPAIR_NO_SOURCE}, /* the last is a replica */
+        {2, 2, true, true, LS_REPAIR_GOES_AHEAD},
+        {3, NONE, true, false, LS_REPAIR_NOT_REPLICATED},
+        {3, 2, true, false, LS_REPAIR_GOES_AHEAD},
+        {3, 2, false, true, LS_REPAIR_NOT_ASKED},
+    };
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        struct ls_repair_facts f = facts_of(last_is_right, 9);
+
+        f.is_asked = cases[i].is_asked;
+        f.is_replicated = cases[i].is_replicated;
+        assert_int_equal(ls_repair_choose(&f, 1, PEERS, cases[i].voters, cases[i].from).verdict,
+                         cases[i].verdict);
+    }
+}
+
 static void test_barriers(void **state)
 {
     static const struct {
@@ -99,6 +125,7 @@ static void test_barriers(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {cmocka_unit_test(test_source), cmocka_unit_test(test_family),
+                                       cmocka_unit_test(test_limits_of_a_vote),
                                        cmocka_unit_test(test_barriers)};
 
     return cmocka_run_group_tests(tests, NULL, NULL);
