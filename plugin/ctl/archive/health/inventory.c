@@ -120,7 +120,7 @@ static json_t *find_reach(struct ls_inventory_timeline *t, const struct ls_backu
 json_t *ls_inventory_describe_one(struct ls_inventory *v, const struct ls_backup *b,
                                   struct ls_error *err)
 {
-    json_t *reaches = v->bucket != NULL ? ls_stock_reaches(&v->stock, b, err) : json_array();
+    json_auto_t *reaches = v->bucket != NULL ? ls_stock_reaches(&v->stock, b, err) : json_array();
     enum ls_rc objects =
         reaches != NULL && v->bucket != NULL ? ls_stock_check(&v->stock, b, err) : LS_OK;
     enum ls_relation relation;
@@ -128,7 +128,6 @@ json_t *ls_inventory_describe_one(struct ls_inventory *v, const struct ls_backup
     if (objects == LS_E_CORRUPT && !v->quiet) {
         ls_ctl_warn("Backup %s cannot be used: %s", b->name, err->text);
     } else if (reaches == NULL || (objects != LS_OK && objects != LS_E_CORRUPT)) {
-        json_decref(reaches);
         return NULL;
     }
     for (size_t i = 0; i < v->count; i++) {
@@ -138,11 +137,10 @@ json_t *ls_inventory_describe_one(struct ls_inventory *v, const struct ls_backup
         if (ls_inventory_pass_damage(t, rc, err) != LS_OK ||
             (rc == LS_OK && relation == LS_RELATION_CONTAINS &&
              json_array_append_new(reaches, find_reach(t, b, err)) != 0)) {
-            json_decref(reaches);
             return NULL;
         }
     }
-    return json_pack("{s:o, s:O?, s:O?, s:I, s:s, s:o, s:b, s:b, s:b, s:O?, s:O?}", "name",
+    return json_pack("{s:o, s:O?, s:O?, s:I, s:s, s:O, s:b, s:b, s:b, s:O?, s:O?}", "name",
                      ls_ctl_json_text(b->name), "node", json_object_get(b->record, "node"), "bytes",
                      json_object_get(b->record, "bytes"), "seqno", (json_int_t)b->exact_from,
                      "time", ls_moment_text(b->finished_s).text, "reaches", reaches, "suspect",
@@ -160,7 +158,7 @@ json_t *ls_inventory_describe(const struct ls_archive *a, struct ls_error *err)
                              .brief = true,
                              .quiet = true};
     enum ls_rc rc = a->backups.count > 0 ? open_timelines(&v, err) : LS_OK;
-    json_t *all = json_object();
+    json_auto_t *all = json_object();
 
     for (size_t i = 0; rc == LS_OK && i < v.backups.count; i++) {
         const struct ls_backup *b = &v.backups.items[i];
@@ -171,11 +169,7 @@ json_t *ls_inventory_describe(const struct ls_archive *a, struct ls_error *err)
         }
     }
     close_timelines(&v);
-    if (rc != LS_OK) {
-        json_decref(all);
-        return NULL;
-    }
-    return all;
+    return rc == LS_OK ? json_incref(all) : NULL;
 }
 
 enum ls_ctl_exit ls_inventory_run(struct ls_inventory *v, const char *store,

@@ -62,21 +62,20 @@ static json_t *reach_from(const struct ls_stock *s, int timeline, size_t piece,
 
 json_t *ls_stock_reaches(const struct ls_stock *s, const struct ls_backup *b, struct ls_error *err)
 {
-    json_t *reaches = json_array();
+    json_auto_t *reaches = json_array();
 
     for (int t = 1; t <= s->newest; t++) {
         size_t piece = ls_pieces_find(&s->timelines[t], b->pos.index);
         bool contains = false;
 
         if (ls_chapters_contain(s->bucket, t, &s->timelines[t], &b->pos, &contains, err) != LS_OK) {
-            json_decref(reaches);
             return NULL;
         }
         if (contains) {
             json_array_append_new(reaches, reach_from(s, t, piece, b));
         }
     }
-    return reaches;
+    return json_incref(reaches);
 }
 
 static bool is_layer_of(const struct ls_backup *below, const struct ls_backup *b)
@@ -162,7 +161,7 @@ static bool note_folder(void *ctx, const char *name, uint64_t size)
 enum ls_rc ls_stock_unfinished(const struct ls_stock *s, size_t first_kept, json_t *names,
                                struct ls_error *err)
 {
-    struct ls_listing folders = {0};
+    LS_AUTO_BY(ls_listing_free) struct ls_listing folders = {0};
     enum ls_rc rc = ls_bucket_list(s->bucket, DATA, NULL, note_folder, &folders, err);
 
     for (size_t i = 0; rc == LS_OK && i < folders.count; i++) {
@@ -173,7 +172,6 @@ enum ls_rc ls_stock_unfinished(const struct ls_stock *s, size_t first_kept, json
             json_array_append_new(names, json_stringn(folder, LS_BACKUP_NAME_BYTES));
         }
     }
-    ls_listing_free(&folders);
     return rc;
 }
 
@@ -181,7 +179,7 @@ enum ls_rc ls_stock_unfinished(const struct ls_stock *s, size_t first_kept, json
  */
 enum ls_rc ls_stock_prune(const struct ls_stock *s, size_t first_kept, struct ls_error *err)
 {
-    struct ls_listing folders = {0};
+    LS_AUTO_BY(ls_listing_free) struct ls_listing folders = {0};
     enum ls_rc rc = ls_bucket_list(s->bucket, DATA, NULL, note_folder, &folders, err);
 
     for (size_t i = first_kept; rc == LS_OK && i-- > 0;) {
@@ -202,6 +200,5 @@ enum ls_rc ls_stock_prune(const struct ls_stock *s, size_t first_kept, struct ls
             err);
     }
     ls_bucket_warn_of_versions(s->bucket);
-    ls_listing_free(&folders);
     return rc;
 }

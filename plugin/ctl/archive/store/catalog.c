@@ -135,16 +135,14 @@ static enum ls_rc read_mark(struct ls_bucket *b, struct ls_error *err)
 
 enum ls_rc ls_catalog_is_used(struct ls_bucket *b, bool *used, struct ls_error *err)
 {
-    struct ls_listing names = {0};
+    LS_AUTO_BY(ls_listing_free) struct ls_listing names = {0};
     enum ls_rc rc = list_records(b, &names, err);
 
     if (rc != LS_OK) {
-        ls_listing_free(&names);
         return rc;
     }
     rc = read_mark(b, err);
     *used = names.count > 0 || rc == LS_OK || rc == LS_E_INVAL || rc == LS_E_CORRUPT;
-    ls_listing_free(&names);
     return *used || rc == LS_E_NOTFOUND ? LS_OK : rc;
 }
 
@@ -160,7 +158,7 @@ enum ls_rc ls_catalog_begin(struct ls_bucket *b, struct ls_error *err)
 
 enum ls_rc ls_catalog_list(struct ls_bucket *bucket, struct ls_backups *out, struct ls_error *err)
 {
-    struct ls_listing names = {0};
+    LS_AUTO_BY(ls_listing_free) struct ls_listing names = {0};
     enum ls_rc rc = list_records(bucket, &names, err);
 
     *out = (struct ls_backups){.items = ls_ctl_alloc((names.count + 1) * sizeof(*out->items))};
@@ -178,7 +176,6 @@ enum ls_rc ls_catalog_list(struct ls_bucket *bucket, struct ls_backups *out, str
     if (rc == LS_OK && names.count == 0 && (rc = read_mark(bucket, err)) == LS_E_NOTFOUND) {
         rc = LS_OK;
     }
-    ls_listing_free(&names);
     ls_backups_sort(out);
     return rc == LS_OK && out->count > 0 && ls_catalog_newest(out) == NULL
                ? ls_error_set(err, LS_E_INVAL, "%s", out->items[out->count - 1].damage)

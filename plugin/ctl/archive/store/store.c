@@ -275,7 +275,7 @@ enum ls_rc ls_backups_list(const char *store, bool unusable_too, struct ls_backu
                            struct ls_error *err)
 {
     LS_AUTO char *dir = ls_ctl_format("%s/backups", store);
-    struct ls_file_list list = {0};
+    LS_AUTO_BY(ls_file_list_free) struct ls_file_list list = {0};
     enum ls_rc rc = ls_file_list_dir(dir, "", "Z", &list, err);
     bool has_objects = false;
 
@@ -313,7 +313,6 @@ enum ls_rc ls_backups_list(const char *store, bool unusable_too, struct ls_backu
                           store, store);
     }
     ls_backups_sort(out);
-    ls_file_list_free(&list);
     return rc;
 }
 

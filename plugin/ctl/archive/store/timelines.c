@@ -14,7 +14,7 @@ int ls_timeline_newest(const char *dir)
 {
     LS_AUTO char *logs = ls_ctl_format("%s/log", dir);
     char *end;
-    struct ls_file_list list = {0};
+    LS_AUTO_BY(ls_file_list_free) struct ls_file_list list = {0};
     long newest = 0;
 
     (void)ls_file_list_dir(logs, "", "", &list, NULL);
@@ -23,7 +23,6 @@ int ls_timeline_newest(const char *dir)
 
         newest = *end == '\0' && number > newest && number < TIMELINES_MAX ? number : newest;
     }
-    ls_file_list_free(&list);
     return (int)newest;
 }
 

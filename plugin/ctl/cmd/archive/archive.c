@@ -370,7 +370,7 @@ static enum ls_ctl_exit archive(struct archiver *a)
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
     struct archiver a = {0};
-    char *host = NULL;
+    LS_AUTO char *host = NULL;
     size_t size;
 
     if (ls_store_choose(arguments, &a.store) != LS_CTL_OK) {
@@ -393,7 +393,6 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     ls_source_free(&a.source);
     free(a.logs);
     free(a.store);
-    free(host);
     return code;
 }
 

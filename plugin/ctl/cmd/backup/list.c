@@ -48,7 +48,7 @@ static bool add_row(struct ls_ctl_table *table, const json_t *backup)
 
 static enum ls_ctl_exit list(struct ls_inventory *v)
 {
-    json_t *all = json_array();
+    json_auto_t *all = json_array();
     struct ls_error err = {0};
     enum ls_rc rc = ls_inventory_open(v, &err);
     bool sound = false;
@@ -62,7 +62,6 @@ static enum ls_ctl_exit list(struct ls_inventory *v)
         }
     }
     if (rc != LS_OK) {
-        json_decref(all);
         return ls_ctl_fail(LS_CTL_FAILED, "Cannot read the archive: %s", err.text);
     }
     struct ls_ctl_table *table = ls_ctl_table_new("BACKUP|>SIZE|RESTORES FROM|TO");
@@ -81,7 +80,7 @@ static enum ls_ctl_exit list(struct ls_inventory *v)
         ls_ctl_say(LS_CTL_PLAIN, "The archive belongs to the cluster %s, and keeps %s.",
                    policy.owner, ls_job_span(keep_s).text);
     }
-    ls_ctl_print_json(json_pack("{s:o, s:s, s:o}", "backups", all, "owner", policy.owner,
+    ls_ctl_print_json(json_pack("{s:O, s:s, s:o}", "backups", all, "owner", policy.owner,
                                 "keep_for", keep_s >= 0 ? json_integer(keep_s) : json_null()));
     ls_policy_free(&policy);
     return sound && !v->newest_is_damaged ? LS_CTL_OK : LS_CTL_PROBLEM;

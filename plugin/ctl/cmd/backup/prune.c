@@ -269,25 +269,25 @@ static enum ls_ctl_exit run_prune(const struct ls_ctl_list *arguments)
 {
     LS_AUTO char *store = NULL;
     enum ls_ctl_exit code = ls_store_choose(arguments, &store);
-    struct ls_archive a = {0};
+    LS_AUTO_BY(ls_archive_close) struct ls_archive a = {0};
     struct ls_error err = {0};
     json_t *result = NULL;
     int64_t keep_s = -1;
 
     if (code == LS_CTL_OK && opt.keep == 0) {
-        code = ls_ctl_fail(LS_CTL_USAGE, "--keep must be at least 1");
+        return ls_ctl_fail(LS_CTL_USAGE, "--keep must be at least 1");
     }
-    code = code != LS_CTL_OK || opt.keep_for == NULL ? code : read_period(&keep_s);
-    if (code == LS_CTL_OK && ls_archive_open(&a, store, -1, &err) != LS_OK) {
-        code =
-            ls_ctl_fail(a.bucket == NULL && ls_bucket_is_url(store) ? LS_CTL_USAGE : LS_CTL_FAILED,
-                        "Cannot prune: %s", err.text);
+    if (code != LS_CTL_OK || (opt.keep_for != NULL && (code = read_period(&keep_s)) != LS_CTL_OK)) {
+        return code;
     }
-    code = code != LS_CTL_OK ? code : prune_by_policy(&a, keep_s, &result);
+    if (ls_archive_open(&a, store, -1, &err) != LS_OK) {
+        code = a.bucket == NULL && ls_bucket_is_url(store) ? LS_CTL_USAGE : LS_CTL_FAILED;
+        return ls_ctl_fail(code, "Cannot prune: %s", err.text);
+    }
+    code = prune_by_policy(&a, keep_s, &result);
     if (result != NULL) {
         ls_ctl_print_json(result);
     }
-    ls_archive_close(&a);
     return code;
 }
 

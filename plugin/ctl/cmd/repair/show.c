@@ -60,7 +60,7 @@ static void add_command(struct ls_ctl_buf *b, const struct ls_repair *r, size_t 
 {
     ls_ctl_buf_add(b, "'lockstepctl repair");
     for (const struct ls_repair_table *t = r->tables; t < r->tables + r->count; t++) {
-        struct ls_ctl_buf word = {0};
+        LS_AUTO_BUF struct ls_ctl_buf word = {0};
 
         if (t->family == family) {
             add_name(&word, t->db);
@@ -68,7 +68,6 @@ static void add_command(struct ls_ctl_buf *b, const struct ls_repair *r, size_t 
             add_name(&word, t->name);
             ls_ctl_buf_add(b, " ");
             ls_ctl_buf_shell(b, word.text);
-            ls_ctl_buf_free(&word);
         }
     }
     if (from != LS_REPAIR_NO_PEER) {

@@ -112,7 +112,7 @@ static bool is_engine_file(const char *dir, const char *name, const char *prefix
 static enum ls_rc find_file(const char *datadir, const char *option, const char *home,
                             const char *prefix, void *ctx, struct ls_error *err)
 {
-    struct ls_file_list list = {0};
+    LS_AUTO_BY(ls_file_list_free) struct ls_file_list list = {0};
     struct ls_restore_dir_facts *f = ctx;
     enum ls_rc rc = ls_file_list_dir(home, prefix, "", &list, err);
 
@@ -122,7 +122,6 @@ static enum ls_rc find_file(const char *datadir, const char *option, const char 
             snprintf(f->external_file, sizeof(f->external_file), "%s/%s", home, list.names[i]);
         }
     }
-    ls_file_list_free(&list);
     return rc == LS_E_NOTFOUND ? LS_OK : rc;
 }
 
@@ -181,7 +180,7 @@ static enum ls_rc move_file(const char *datadir, const char *home, const char *n
 static enum ls_rc move_files(const char *datadir, const char *option, const char *home,
                              const char *prefix, void *made, struct ls_error *err)
 {
-    struct ls_file_list list = {0};
+    LS_AUTO_BY(ls_file_list_free) struct ls_file_list list = {0};
     enum ls_rc rc = ls_tree_make_dir(home, LS_TREE_PRIVATE, err);
 
     rc = rc == LS_OK ? ls_folder_give(home, datadir, err) : rc == LS_E_EXISTS ? LS_OK : rc;
@@ -191,7 +190,6 @@ static enum ls_rc move_files(const char *datadir, const char *option, const char
             rc = move_file(datadir, home, list.names[i], made, err);
         }
     }
-    ls_file_list_free(&list);
     return rc;
 }
 

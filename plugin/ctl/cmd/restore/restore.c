@@ -67,10 +67,9 @@ static enum ls_rc stop_at_content(void *ctx, const struct ls_folder_entry *e, st
 static enum ls_rc gather_facts(struct ls_restore_dir_facts *f, struct ls_error *err)
 {
     LS_AUTO char *mark = ls_ctl_format("%s/" LS_REBUILD_UNFINISHED, f->path);
-    struct ls_file_list list = {0};
+    LS_AUTO_BY(ls_file_list_free) struct ls_file_list list = {0};
     enum ls_rc rc = ls_file_list_dir(f->path, "", "", &list, err);
 
-    ls_file_list_free(&list);
     f->exists = rc != LS_E_NOTFOUND;
     rc = rc != LS_OK ? rc : ls_folder_walk(f->path, stop_at_content, NULL, err);
     f->has_files = rc == LS_E_EXISTS;
@@ -181,19 +180,15 @@ static enum ls_ctl_exit restore(struct restore *r)
 /* A data directory is made without a login. */
 static enum ls_ctl_exit choose_history(struct ls_rebuild *rebuild)
 {
-    struct ls_ctl_node *n = NULL;
+    LS_AUTO_NODE struct ls_ctl_node *n = NULL;
     struct ls_error err = {0};
 
     if (opt.tables.names.count > 0 && (n = ls_ctl_open_first()) == NULL) {
         return LS_CTL_FAILED;
     }
-    enum ls_ctl_exit code = ls_rebuild_bind(rebuild, n, &err) == LS_OK
-                                ? LS_CTL_OK
-                                : ls_ctl_fail(LS_CTL_REFUSED, "Nothing was restored: %s", err.text);
-    if (n != NULL) {
-        ls_ctl_node_free(n);
-    }
-    return code;
+    return ls_rebuild_bind(rebuild, n, &err) == LS_OK
+               ? LS_CTL_OK
+               : ls_ctl_fail(LS_CTL_REFUSED, "Nothing was restored: %s", err.text);
 }
 
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
