@@ -196,7 +196,7 @@ enum ls_rc ls_start_position_open(struct ls_provider *p, const struct ls_provide
     }
     *position = ls_grastate_start_position(&found.state, &p->server.start_position);
     p->data.history = ls_grastate_history(&found.state, &p->server.start_position);
-    if (ls_grastate_is_half(&found.state, &p->server.start_position)) {
+    if (ls_grastate_has_interrupted_ddl(&found.state, &p->server.start_position)) {
         *position = p->server.start_position;
         note_interrupted_ddl(p, &found.state, position);
     } else if (position->seqno >= 0 && ls_uuid_is_zero(&found.state.position.uuid)) {

@@ -160,7 +160,7 @@ void ls_timers_report(void *ctx, struct ls_report *out)
     if (atomic_load(&p->state.phase) != LS_PHASE_JOINER) {
         out->applied = ls_monitor_position(&p->apply_order);
     }
-    out->calm_at = ls_change_calm_at(p);
+    out->calm_at = ls_change_idle_seqno(p);
     out->drained = p->root->disabled || ls_server_rejects_queries();
     out->no_replica =
         ls_node_format(p) >= LS_FORMAT_REPLICA_REPORT && ls_server_replicas() == LS_REPLICAS_NONE;

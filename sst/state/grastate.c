@@ -210,7 +210,7 @@ static bool has_interrupted_ddl(const struct ls_grastate *saved, const struct ls
            given != NULL && given->seqno >= 0 && ls_uuid_equal(&given->uuid, &saved->ddl.uuid);
 }
 
-bool ls_grastate_is_half(const struct ls_grastate *saved, const struct ls_gtid *given)
+bool ls_grastate_has_interrupted_ddl(const struct ls_grastate *saved, const struct ls_gtid *given)
 {
     return has_interrupted_ddl(saved, given);
 }

@@ -125,7 +125,7 @@ struct ls_uuid ls_grastate_history(const struct ls_grastate *saved, const struct
 
 /* Whether there is an interrupted DDL: the process crashed during a TOI statement. The database is
  * at `given`, which shows neither whether the statement ran nor how it ended (rule 22). */
-bool ls_grastate_is_half(const struct ls_grastate *saved, const struct ls_gtid *given);
+bool ls_grastate_has_interrupted_ddl(const struct ls_grastate *saved, const struct ls_gtid *given);
 
 /* The file's part of the evidence for the start's decision (gcomm/core/start.h). */
 struct ls_start_data ls_grastate_evidence(const struct ls_saved_state_found *found);

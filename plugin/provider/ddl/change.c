@@ -152,7 +152,7 @@ void ls_change_bootstrapped(struct ls_provider *p)
 }
 
 /* In this order: the change may end between the first two reads. */
-int64_t ls_change_calm_at(struct ls_provider *p)
+int64_t ls_change_idle_seqno(struct ls_provider *p)
 {
     struct ls_open_change *c = &p->change;
     int64_t applied = ls_monitor_position(&p->apply_order);

@@ -23,7 +23,7 @@ void ls_change_admitted(struct ls_provider *p, int64_t position, bool foreign);
 /* This node bootstraps, so its tables count. */
 void ls_change_bootstrapped(struct ls_provider *p);
 /* For this node's report: a seqno at which no change was open; 0: it knows none. */
-int64_t ls_change_calm_at(struct ls_provider *p);
+int64_t ls_change_idle_seqno(struct ls_provider *p);
 
 /* The option ddl.change: a text of ls_change_parse(), "renew,SEQNO" for an OPEN record, or
  * "start,SEQNO,NAMES" before this node's own statement, with the near tables of change_guard.h.

@@ -430,15 +430,15 @@ static void test_statement(void **state)
 
     assert_int_equal(ls_saved_state_open(dir, &s, &found, NULL), LS_OK);
     assert_int_equal(found.state.ddl.seqno, 17);
-    assert_true(ls_grastate_is_half(&found.state, &given));
+    assert_true(ls_grastate_has_interrupted_ddl(&found.state, &given));
     assert_int_equal(ls_grastate_start_position(&found.state, &given).seqno, -1);
     given.seqno = 17; /* it has ended, but perhaps not as on the other nodes */
-    assert_true(ls_grastate_is_half(&found.state, &given));
+    assert_true(ls_grastate_has_interrupted_ddl(&found.state, &given));
     assert_int_equal(ls_grastate_start_position(&found.state, &given).seqno, -1);
     given.uuid.b[0] ^= 1; /* another history */
-    assert_false(ls_grastate_is_half(&found.state, &given));
+    assert_false(ls_grastate_has_interrupted_ddl(&found.state, &given));
     assert_int_equal(ls_grastate_start_position(&found.state, &given).seqno, -1);
-    assert_false(ls_grastate_is_half(&found.state, NULL));
+    assert_false(ls_grastate_has_interrupted_ddl(&found.state, NULL));
     ls_saved_state_close(s);
 
     put_file("ddl: 12\n", 8);
