@@ -2,11 +2,11 @@
  * lets the files override the caller, and takes a byte-order mark for a syntax error. */
 #include "plugin/ctl/cli/option_file.h"
 
+#include "plugin/ctl/cli/server_version.h"
 #include "plugin/ctl/cli/text.h"
 #include "plugin/ctl/os/input.h"
 #include "wsrep/base/options.h"
 #include "wsrep/base/text.h"
-#include "wsrep/os/capture.h"
 #include "wsrep/os/file.h"
 
 #include <ctype.h>
@@ -300,32 +300,6 @@ bool ls_ctl_group_is(const char *group, const char *name)
            (group[size] == '\0' || (suffix != NULL && strcasecmp(group + size, suffix) == 0));
 }
 
-/* "10.11", as the installed server says; empty if there is none. */
-static const char *server_series(void)
-{
-    static const char *const programs[] = {"mariadbd", "/usr/sbin/mariadbd",
-                                           "/usr/libexec/mariadbd", "mysqld"};
-    static char series[16];
-    static bool asked;
-
-    for (size_t i = 0; !asked && i < sizeof(programs) / sizeof(programs[0]); i++) {
-        const char *const argv[] = {programs[i], "--no-defaults", "--version", NULL};
-        char *out;
-        const char *at = ls_capture(argv, &out, NULL) == LS_OK ? strstr(out, " Ver ") : NULL;
-        const char *dot = at != NULL ? strchr(at, '.') : NULL;
-
-        if (dot != NULL) {
-            at += strlen(" Ver ");
-            snprintf(series, sizeof(series), "%.*s",
-                     (int)(dot + 1 + strspn(dot + 1, "0123456789") - at), at);
-            asked = true;
-        }
-        free(out);
-    }
-    asked = true;
-    return series;
-}
-
 bool ls_ctl_is_server_group(const char *group)
 {
     static const struct {
@@ -343,7 +317,7 @@ bool ls_ctl_is_server_group(const char *group)
         }
         if (groups[i].versioned && strncmp(group, groups[i].name, size) == 0 &&
             group[size] == '-' && isdigit((unsigned char)group[size + 1])) {
-            snprintf(name, sizeof(name), "%s-%s", groups[i].name, server_series());
+            snprintf(name, sizeof(name), "%s-%s", groups[i].name, ls_server_series());
             return ls_ctl_group_is(group, name);
         }
     }

@@ -4,10 +4,10 @@
 #include "gcomm/core/config.h"
 #include "plugin/ctl/cli/option_file.h"
 #include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cli/server_version.h"
 #include "plugin/ctl/cluster/cluster.h"
 #include "plugin/ctl/host/server.h"
 #include "plugin/ctl/host/server_options.h"
-#include "plugin/ctl/host/system_tables.h"
 #include "plugin/ctl/host/tls_files.h"
 #include "wsrep/base/options.h"
 #include "wsrep/base/text.h"
@@ -110,9 +110,9 @@ static void describe_series(struct ls_ctl_buf *b)
 
     (void)ls_ctl_cluster_open(&c);
     for (size_t i = 0; i < c.count; i++) {
-        ls_setup_series_of(c.nodes[i]->mysql != NULL ? ls_ctl_variable(c.nodes[i], "version") : "",
-                           series, sizeof(series));
-        if (ls_setup_series_number(series) > ls_setup_series_number(newest)) {
+        ls_server_series_of(c.nodes[i]->mysql != NULL ? ls_ctl_variable(c.nodes[i], "version") : "",
+                            series, sizeof(series));
+        if (ls_server_series_number(series) > ls_server_series_number(newest)) {
             memcpy(newest, series, sizeof(newest));
         }
     }
@@ -144,10 +144,9 @@ enum ls_rc ls_setup_needs_describe(struct ls_ctl_node *n, char *out, size_t size
 
 static enum ls_ctl_exit check_series(const char *theirs)
 {
-    char own[16];
+    const char *own = ls_server_series();
 
-    ls_setup_server_series(own, sizeof(own));
-    return ls_setup_series_number(own) >= ls_setup_series_number(theirs)
+    return ls_server_series_number(own) >= ls_server_series_number(theirs)
                ? LS_CTL_OK
                : ls_ctl_fail(
                      LS_CTL_REFUSED,
@@ -264,10 +263,9 @@ enum ls_ctl_exit ls_setup_needs_check(const struct ls_enrol_answer *a, struct ls
 
 void ls_setup_needs_show_plan(const struct ls_enrol_answer *a)
 {
-    char own[16];
+    const char *own = ls_server_series();
 
-    ls_setup_server_series(own, sizeof(own));
-    if (ls_setup_series_number(own) > ls_setup_series_number(a->series)) {
+    if (ls_server_series_number(own) > ls_server_series_number(a->series)) {
         ls_ctl_say(
             LS_CTL_PLAIN,
             "  - Run mariadb-upgrade here, from %s to %s. Change no account meanwhile, on any node",

@@ -10,7 +10,6 @@
 #include "plugin/ctl/host/tls_use.h"
 #include "plugin/ctl/os/host.h"
 #include "wsrep/base/text.h"
-#include "wsrep/os/capture.h"
 #include "wsrep/os/file.h"
 
 #include <stdio.h>
@@ -30,25 +29,6 @@ struct ls_ctl_node *ls_setup_server_new(void)
         return NULL;
     }
     return n;
-}
-
-void ls_setup_series_of(const char *version, char *out, size_t size)
-{
-    size_t major = strspn(version, "0123456789");
-    size_t length =
-        version[major] == '.' ? major + 1 + strspn(version + major + 1, "0123456789") : 0;
-
-    snprintf(out, size, "%.*s", (int)length, version);
-}
-
-void ls_setup_server_series(char *out, size_t size)
-{
-    LS_AUTO char *program = ls_host_find_program("mariadbd"), *text = NULL;
-    const char *const argv[] = {program, "--no-defaults", "--version", NULL};
-    const char *at =
-        program != NULL && ls_capture(argv, &text, NULL) == LS_OK ? strstr(text, " Ver ") : NULL;
-
-    ls_setup_series_of(at != NULL ? at + strlen(" Ver ") : "", out, size);
 }
 
 static enum ls_ctl_exit need_program(const char *name, const char *package)

@@ -9,10 +9,6 @@
 
 /* The local server, not connected yet. NULL: the connection options name another one. */
 struct ls_ctl_node *ls_setup_server_new(void);
-/* "10.11" of "10.11.19-MariaDB". */
-void ls_setup_series_of(const char *version, char *out, size_t size);
-/* That of the installed server; "" if there is none. */
-void ls_setup_server_series(char *out, size_t size);
 
 /* The server and the provider are installed, its ports are free, and it is no node yet. Connects n
  * if the server runs and admits us. */

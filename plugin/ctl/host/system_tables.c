@@ -3,9 +3,9 @@
 #include "plugin/ctl/host/system_tables.h"
 
 #include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cli/server_version.h"
 #include "plugin/ctl/cluster/wait.h"
 #include "plugin/ctl/host/node_files.h"
-#include "plugin/ctl/host/server.h"
 #include "plugin/ctl/host/tls_files.h"
 #include "plugin/ctl/os/child.h"
 #include "wsrep/base/cursor.h"
@@ -19,14 +19,6 @@
 #define FRM_VERSION_OFFSET 51 /* of the server that has written the definition, as in 101119 */
 
 static const char *const records[] = {"mariadb_upgrade_info", "mysql_upgrade_info"};
-
-long ls_setup_series_number(const char *version)
-{
-    char *end;
-    long major = strtol(version, &end, 10), minor = *end == '.' ? strtol(end + 1, NULL, 10) : -1;
-
-    return major > 0 && major < 100 && minor >= 0 && minor < 100 ? major * 100 + minor : 0;
-}
 
 enum ls_rc ls_setup_upgrade_forget(struct ls_error *err)
 {
@@ -50,7 +42,7 @@ static bool is_recorded(const char *datadir, long series)
     for (size_t i = 0; i < sizeof(records) / sizeof(records[0]); i++) {
         LS_AUTO char *text = ls_ctl_tls_read(datadir, records[i], NULL);
 
-        recorded = recorded || (text != NULL && ls_setup_series_number(text) >= series);
+        recorded = recorded || (text != NULL && ls_server_series_number(text) >= series);
     }
     return recorded;
 }
@@ -74,12 +66,11 @@ bool ls_setup_upgrade_is_due(const struct ls_ctl_node *n)
 {
     const char *datadir = ls_ctl_variable(n, "datadir");
     LS_AUTO char *dir = ls_ctl_format("%s/mysql", datadir);
-    char own[16];
+    const char *own = ls_server_series();
     struct ls_file_list list = {0};
     bool due = false;
 
-    ls_setup_server_series(own, sizeof(own));
-    long series = ls_setup_series_number(own);
+    long series = ls_server_series_number(own);
     if (!is_recorded(datadir, series) && ls_file_list_dir(dir, "", ".frm", &list, NULL) == LS_OK) {
         for (size_t i = 0; i < list.count && !due; i++) {
             due = is_older_table(dir, list.names[i], series);

@@ -5,9 +5,6 @@
 #include "plugin/ctl/cluster/node.h"
 #include "wsrep/base/error.h"
 
-/* 1011 for "10.11" and for "10.11.19-MariaDB"; 0 for other text. */
-long ls_setup_series_number(const char *version);
-
 /* Removes the record of the last upgrade from the data directory of the stopped server. An SST by
  * rsync would leave it there, and mariadb-upgrade would then do nothing. */
 enum ls_rc ls_setup_upgrade_forget(struct ls_error *err);

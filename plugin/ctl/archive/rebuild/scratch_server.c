@@ -6,6 +6,7 @@
 #include "plugin/ctl/archive/rebuild/system_zone.h"
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/option_file.h"
+#include "plugin/ctl/cli/server_version.h"
 #include "plugin/ctl/cluster/login.h"
 #include "plugin/ctl/cluster/wait.h"
 #include "plugin/ctl/host/argv.h"
@@ -93,15 +94,13 @@ enum ls_rc ls_scratch_log_in(struct ls_scratch *s, struct ls_error *err)
     return LS_OK;
 }
 
-/* The release series is what precedes the second dot. */
 static enum ls_rc check_version(const struct ls_scratch *s, struct ls_error *err)
 {
     const char *wanted = ls_ctl_json_get(s->backup->record, "server_version");
     const char *found = ls_ctl_variable(s->node, "version");
-    size_t major = strcspn(wanted, ".") + 1;
+    long series = ls_server_series_number(wanted);
 
-    if (strlen(wanted) > major &&
-        strncmp(wanted, found, major + strcspn(wanted + major, ".") + 1) == 0) {
+    if (series != 0 && series == ls_server_series_number(found)) {
         return LS_OK;
     }
     return ls_error_set(err, LS_E_VERSION, "the backup is of MariaDB %s, but this machine has %s",

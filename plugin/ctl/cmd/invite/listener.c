@@ -4,6 +4,7 @@
 
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cli/server_version.h"
 #include "plugin/ctl/cluster/cluster.h"
 #include "plugin/ctl/cluster/members.h"
 #include "plugin/ctl/cmd/invite/reserve.h"
@@ -111,7 +112,7 @@ static enum ls_rc describe(const struct ls_enrol_request *r, struct ls_enrol_ans
         rc = ls_setup_peers_add_listed(&peers, err);
         ls_text_copy(a->peers, sizeof(a->peers), ls_ctl_buf_text(&peers));
         ls_text_copy(a->cluster, sizeof(a->cluster), s.member.cluster);
-        ls_setup_series_of(ls_ctl_variable(n, "version"), a->series, sizeof(a->series));
+        ls_server_series_of(ls_ctl_variable(n, "version"), a->series, sizeof(a->series));
         a->name_case = (uint8_t)ls_ctl_json_number(n->variables, "lower_case_table_names", 0);
         a->port = s.member.address.port;
         describe_keys(n, a);

@@ -2,6 +2,7 @@
 #include "plugin/ctl/cmd/test_server/place.h"
 
 #include "plugin/ctl/cli/interrupt.h"
+#include "plugin/ctl/cli/server_version.h"
 #include "plugin/ctl/cluster/wait.h"
 #include "plugin/ctl/os/child.h"
 #include "plugin/ctl/os/folder.h"
@@ -246,15 +247,14 @@ static enum ls_rc read_version(struct ls_place *p, struct ls_error *err)
     ls_argv_add_all(&a, (const char *const[]){p->server, "--no-defaults", "--version", NULL});
     enum ls_rc rc = ls_place_run(p, &a, p->as_root ? "version-root.log" : "version.log", err);
     LS_AUTO char *text = ls_place_read(p, p->as_root ? "version-root.log" : "version.log");
-    const char *at = strstr(text, " Ver ");
 
-    if (rc == LS_OK && at != NULL && strstr(at, "MariaDB") != NULL) {
-        at += strlen(" Ver ");
-        p->version = ls_ctl_format("%.*s", (int)strcspn(at, " \n"), at);
-    } else if (rc == LS_OK) {
-        rc = ls_error_set(err, LS_E_INVAL, "its --version is not that of a MariaDB server");
+    if (rc != LS_OK) {
+        return rc;
     }
-    return rc;
+    p->version = strstr(text, "MariaDB") != NULL ? ls_server_version_in(text) : NULL;
+    return p->version != NULL
+               ? LS_OK
+               : ls_error_set(err, LS_E_INVAL, "its --version is not that of a MariaDB server");
 }
 
 /* The user nobody cannot reach a server below /root, for example. */
