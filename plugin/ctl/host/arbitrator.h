@@ -1,4 +1,4 @@
-/* `join` on an arbitrator's machine. */
+/* This machine's arbitrator: its settings, its state and its process. */
 #ifndef LS_CTL_HOST_ARBITRATOR_H
 #define LS_CTL_HOST_ARBITRATOR_H
 
@@ -24,8 +24,11 @@ bool ls_setup_has_arbitrator(void);
 enum ls_ctl_exit ls_setup_arbitrator_read(struct ls_setup_member *m);
 /* Writes it, and before it the drop-in that gives the service its key. */
 enum ls_rc ls_setup_arbitrator_write(const char *settings, struct ls_error *err);
-/* Sets the machine up, or finishes that; only then may the invitation be NULL. */
-enum ls_ctl_exit ls_setup_join_arbitrator(const struct ls_invitation *in, struct ls_setup_ca *ca);
+/* Prints the steps that write both. */
+void ls_setup_arbitrator_show_files(const char *settings);
+/* Stops the service, and removes its log and identity. A machine that takes an invitation is a new
+ * member: the cluster may have removed the former one. */
+enum ls_rc ls_setup_arbitrator_forget(const struct ls_setup_member *m, struct ls_error *err);
 
 /* False unless this machine's arbitrator runs, and is of a release that writes them. */
 bool ls_setup_arbitrator_keys(struct ls_arbitrator_keys *out);

@@ -4,7 +4,8 @@
  * databases. Until the option file is written, the server's data is untouched and a repeated
  * command begins again; afterwards it only starts the server, and needs no valid invitation. */
 #include "plugin/ctl/cli/output.h"
-#include "plugin/ctl/host/arbitrator.h"
+#include "plugin/ctl/cmd/join/arbitrator.h"
+#include "plugin/ctl/cmd/join/system_tables.h"
 #include "plugin/ctl/host/enrol.h"
 #include "plugin/ctl/host/join_requirements.h"
 #include "plugin/ctl/host/node_files.h"
@@ -12,7 +13,6 @@
 #include "plugin/ctl/host/option_effect.h"
 #include "plugin/ctl/host/server.h"
 #include "plugin/ctl/host/service.h"
-#include "plugin/ctl/host/system_tables.h"
 #include "plugin/ctl/host/tls_renewal.h"
 #include "plugin/ctl/os/host.h"
 #include "plugin/ctl/os/input.h"

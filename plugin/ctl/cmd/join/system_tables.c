@@ -1,6 +1,6 @@
 /* The files decide whether an upgrade is due, because the donor may be any node, and the command
  * may be a repeated one. */
-#include "plugin/ctl/host/system_tables.h"
+#include "plugin/ctl/cmd/join/system_tables.h"
 
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cli/server_version.h"

@@ -1,6 +1,6 @@
 /* Upgrades the system tables that an SST from an older series has brought. */
-#ifndef LS_CTL_HOST_SYSTEM_TABLES_H
-#define LS_CTL_HOST_SYSTEM_TABLES_H
+#ifndef LS_CTL_CMD_JOIN_SYSTEM_TABLES_H
+#define LS_CTL_CMD_JOIN_SYSTEM_TABLES_H
 
 #include "plugin/ctl/cluster/node.h"
 #include "wsrep/base/error.h"
