@@ -87,7 +87,7 @@ enum ls_rc ls_setup_settings_read(struct ls_setup_settings *out, struct ls_error
 void ls_setup_settings_add(struct ls_ctl_buf *b, const char *name, const char *value)
 {
     ls_ctl_buf_add(b, "%-32s = ", name);
-    ls_migrate_add_value(b, value);
+    ls_option_add_value(b, value);
     ls_ctl_buf_add(b, "\n");
 }
 

@@ -100,7 +100,7 @@ static void note_tls_variable(const struct ls_ctl_setting *s, void *ctx)
     static const char prefix[] = "wsrep-provider-socket-ssl";
 
     if (ls_ctl_is_server_group(s->group) && strncmp(s->name, prefix, strlen(prefix)) == 0) {
-        ls_migrate_edits_comment_out(ctx, s);
+        ls_option_edits_set(ctx, s, NULL);
     }
 }
 
@@ -112,7 +112,7 @@ static enum ls_ctl_exit find_overrides(struct ls_adopt_file *f)
     enum ls_ctl_exit code = ls_setup_effect_find_overrides(f->text, lines);
     size_t i;
 
-    ls_migrate_edits_free(&f->overrides);
+    ls_option_edits_free(&f->overrides);
     f->overrides.command = "adopt";
     json_array_foreach(lines, i, line)
     {
@@ -123,7 +123,7 @@ static enum ls_ctl_exit find_overrides(struct ls_adopt_file *f)
         if (code == LS_CTL_OK && strcmp(s.name, "plugin-load") == 0) {
             code = ls_setup_effect_refuse(line);
         }
-        ls_migrate_edits_comment_out(&f->overrides, &s);
+        ls_option_edits_set(&f->overrides, &s, NULL);
     }
     (void)ls_ctl_option_files_read(note_tls_variable, &f->overrides, NULL);
     return code;
@@ -164,7 +164,7 @@ void ls_adopt_file_show_plan(const struct ls_adopt_file *f, const struct ls_ctl_
         ls_setup_show_file(f->text);
     }
     for (size_t i = 0; i < f->overrides.count; i++) {
-        const struct ls_migrate_edit *e = &f->overrides.items[i];
+        const struct ls_option_edit *e = &f->overrides.items[i];
 
         ls_ctl_say(LS_CTL_PLAIN, "  - Comment out %s in %s, line %d", e->name, e->path, e->line);
     }
@@ -185,12 +185,12 @@ enum ls_rc ls_adopt_file_write(const struct ls_adopt_file *f, struct ls_error *e
     const char *path = ls_setup_settings_path();
     enum ls_rc rc = ls_file_exists(path) ? LS_OK : ls_host_put_file(path, 0644, NULL, f->text, err);
 
-    return rc != LS_OK ? rc : ls_migrate_edits_apply(&f->overrides, err);
+    return rc != LS_OK ? rc : ls_option_edits_apply(&f->overrides, err);
 }
 
 void ls_adopt_file_free(struct ls_adopt_file *f)
 {
-    ls_migrate_edits_free(&f->overrides);
+    ls_option_edits_free(&f->overrides);
     free(f->text);
     f->text = NULL;
 }

@@ -9,7 +9,7 @@
 
 struct ls_adopt_file {
     char *text;
-    struct ls_migrate_edits overrides; /* lines that the server reads later, to be commented out */
+    struct ls_option_edits overrides; /* lines that the server reads later, to be commented out */
 };
 
 /* A function that returns an exit code has printed why it is not LS_CTL_OK. */

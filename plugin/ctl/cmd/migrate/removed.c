@@ -3,7 +3,7 @@
 
 #include "gcomm/options/option_table.h"
 #include "plugin/ctl/cli/output.h"
-#include "plugin/ctl/host/option_edits.h"
+#include "plugin/ctl/host/provider_edits.h"
 #include "wsrep/os/file.h"
 
 #include <stdlib.h>
@@ -61,7 +61,7 @@ static void check_line(const char *path, const char *line)
 
     if (strcmp(name, "wsrep-provider-options") == 0) {
         check_options(path, value, present);
-    } else if (present == NULL && ls_migrate_is_own_variable(name)) {
+    } else if (present == NULL && ls_option_is_own_variable(name)) {
         ls_ctl_warn("The switch to Galera removed a setting. To have it again, add '%.*s' to "
                     "[mysqld] in %s, and restart the server",
                     (int)strcspn(line, "\r\n"), line, path);

@@ -8,7 +8,7 @@
 #include "plugin/ctl/cmd/migrate/removed.h"
 #include "plugin/ctl/cmd/migrate/stopped.h"
 #include "plugin/ctl/host/open_invitations.h"
-#include "plugin/ctl/host/option_edits.h"
+#include "plugin/ctl/host/provider_edits.h"
 #include "plugin/ctl/os/edit.h"
 #include "sst/state/grastate.h"
 #include "wsrep/base/logger.h"
@@ -67,8 +67,8 @@ struct job {
     struct ls_fence fence;
     bool has_fence;
     enum ls_migrate_fate fate;
-    enum ls_migrate_tune tune;
-    struct ls_migrate_edits edits;
+    enum ls_provider_tune tune;
+    struct ls_option_edits edits;
     json_t *stale; /* paths to remove */
 };
 
@@ -292,14 +292,14 @@ static void offer_tuning(const struct job *job)
     LS_AUTO char *flush = ls_ctl_server_setting("innodb_flush_log_at_trx_commit");
     bool lazy = flush != NULL && (strcmp(flush, "0") == 0 || strcmp(flush, "2") == 0);
 
-    if (job->target == LS_CTL_LOCKSTEP && job->tune == LS_MIGRATE_TUNE_NONE && !lazy &&
+    if (job->target == LS_CTL_LOCKSTEP && job->tune == LS_PROVIDER_TUNE_NONE && !lazy &&
         job->settings.log_sync_majority) {
         ls_ctl_say(
             LS_CTL_PLAIN,
             "With these settings each commit syncs both the write-set log and InnoDB. To save one "
             "sync, run this with --tune safe; under a cluster manager, with --tune galera.");
     }
-    if (job->tune == LS_MIGRATE_TUNE_GALERA && lazy) {
+    if (job->tune == LS_PROVIDER_TUNE_GALERA && lazy) {
         ls_ctl_warn(
             "innodb_flush_log_at_trx_commit is %s, so no commit will wait for a sync, and a "
             "power cut of all nodes loses the last ones. To prevent that, set it to 1 in the "
@@ -311,7 +311,7 @@ static void offer_tuning(const struct job *job)
 /* With both logs unsynced, commits would be lost. */
 static enum ls_ctl_exit check_tuning(const struct job *job)
 {
-    if (job->tune == LS_MIGRATE_TUNE_SAFE && !job->settings.log_sync_majority) {
+    if (job->tune == LS_PROVIDER_TUNE_SAFE && !job->settings.log_sync_majority) {
         return ls_ctl_fail(LS_CTL_REFUSED,
                            "--tune safe needs a synced write-set log. Remove log.sync=none and "
                            "cluster.guarantees from wsrep_provider_options. Nothing was changed");
@@ -325,7 +325,7 @@ static void print_plan(const struct job *job)
 
     print_position(job);
     for (size_t i = 0; i < job->edits.count; i++) {
-        const struct ls_migrate_edit *e = &job->edits.items[i];
+        const struct ls_option_edit *e = &job->edits.items[i];
 
         if (!e->kept) {
             ls_ctl_say(LS_CTL_PLAIN, "%s, line %d: %s %s%s", e->path, e->line, e->name,
@@ -416,7 +416,7 @@ static enum ls_ctl_exit change(const struct job *job)
         rc = cancel_invitations(&err);
     }
     if (rc == LS_OK) {
-        rc = ls_migrate_edits_apply(&job->edits, &err);
+        rc = ls_option_edits_apply(&job->edits, &err);
     }
     if (rc == LS_OK) {
         rc = end_fence(job, &err);
@@ -454,8 +454,8 @@ static enum ls_ctl_exit switch_node(struct job *job, const struct ls_gtid *wante
     if (code != LS_CTL_OK) {
         return code;
     }
-    ls_migrate_edits_find(&job->edits, job->target, library,
-                          job->target == LS_CTL_LOCKSTEP && !keeps_fence(job), job->tune);
+    ls_provider_edits_find(&job->edits, job->target, library,
+                           job->target == LS_CTL_LOCKSTEP && !keeps_fence(job), job->tune);
     find_stale(job);
     print_plan(job);
     return ls_ctl_confirm(&code, "Switch this node to %s?", ls_migrate_name(job->target))
@@ -481,10 +481,10 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
         return ls_ctl_fail(LS_CTL_USAGE, "--rebuild and --bootstrap exclude each other");
     }
     if (tune_text != NULL) {
-        job.tune = strcmp(tune_text, "safe") == 0     ? LS_MIGRATE_TUNE_SAFE
-                   : strcmp(tune_text, "galera") == 0 ? LS_MIGRATE_TUNE_GALERA
-                                                      : LS_MIGRATE_TUNE_NONE;
-        if (job.tune == LS_MIGRATE_TUNE_NONE) {
+        job.tune = strcmp(tune_text, "safe") == 0     ? LS_PROVIDER_TUNE_SAFE
+                   : strcmp(tune_text, "galera") == 0 ? LS_PROVIDER_TUNE_GALERA
+                                                      : LS_PROVIDER_TUNE_NONE;
+        if (job.tune == LS_PROVIDER_TUNE_NONE) {
             return ls_ctl_fail(LS_CTL_USAGE, "--tune: '%s' is neither safe nor galera", tune_text);
         }
         if (job.target != LS_CTL_LOCKSTEP) {
@@ -493,7 +493,7 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     }
     job.stale = json_array();
     enum ls_ctl_exit code = switch_node(&job, position_text != NULL ? &wanted : NULL);
-    ls_migrate_edits_free(&job.edits);
+    ls_option_edits_free(&job.edits);
     json_decref(job.stale);
     free(job.grastate_path);
     free(job.state_dir);

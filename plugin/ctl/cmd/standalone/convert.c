@@ -6,7 +6,7 @@
 #include "plugin/ctl/host/machine.h"
 #include "plugin/ctl/host/node_files.h"
 #include "plugin/ctl/host/node_options.h"
-#include "plugin/ctl/host/option_edits.h"
+#include "plugin/ctl/host/provider_edits.h"
 #include "plugin/ctl/os/admin.h"
 #include "plugin/ctl/os/edit.h"
 #include "plugin/ctl/os/host.h"
@@ -84,10 +84,10 @@ bool ls_convert_has_begun(const char *datadir, bool configured_as_node, int64_t 
 
 void ls_convert_show_edits(void)
 {
-    struct ls_migrate_edits edits = {.command = "standalone"};
+    struct ls_option_edits edits = {.command = "standalone"};
 
-    ls_migrate_edits_find_replication(&edits);
-    ls_migrate_edits_find_durable(&edits);
+    ls_provider_edits_find_replication(&edits);
+    ls_provider_edits_find_durable(&edits);
     for (size_t i = 0, first; i < edits.count; i++) {
         for (first = 0; strcmp(edits.items[first].path, edits.items[i].path) != 0; first++) {
         }
@@ -95,16 +95,16 @@ void ls_convert_show_edits(void)
             ls_ctl_say(LS_CTL_PLAIN, "     %s", edits.items[i].path);
         }
     }
-    ls_migrate_edits_free(&edits);
+    ls_option_edits_free(&edits);
 }
 
-static enum ls_rc edit(void (*find)(struct ls_migrate_edits *), struct ls_error *err)
+static enum ls_rc edit(void (*find)(struct ls_option_edits *), struct ls_error *err)
 {
-    struct ls_migrate_edits edits = {.command = "standalone"};
+    struct ls_option_edits edits = {.command = "standalone"};
 
     find(&edits);
-    enum ls_rc rc = ls_migrate_edits_apply(&edits, err);
-    ls_migrate_edits_free(&edits);
+    enum ls_rc rc = ls_option_edits_apply(&edits, err);
+    ls_option_edits_free(&edits);
     return rc;
 }
 
@@ -162,9 +162,9 @@ enum ls_rc ls_convert_files(const char *datadir, struct ls_error *err)
 {
     bool own_is_read = false;
     /* Durability first, since several files are not changed at once. */
-    enum ls_rc rc = edit(ls_migrate_edits_find_durable, err);
+    enum ls_rc rc = edit(ls_provider_edits_find_durable, err);
 
-    rc = rc != LS_OK ? rc : edit(ls_migrate_edits_find_replication, err);
+    rc = rc != LS_OK ? rc : edit(ls_provider_edits_find_replication, err);
     rc = rc != LS_OK ? rc : remove_position(datadir, err);
     rc = rc != LS_OK ? rc : ls_ctl_option_files_read(note_own_file, &own_is_read, err);
     return rc == LS_OK && own_is_read ? rename_own_file(ls_setup_settings_path(), err) : rc;
