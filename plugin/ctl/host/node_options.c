@@ -8,7 +8,6 @@
 #include "plugin/ctl/host/address_options.h"
 #include "plugin/ctl/host/option_edits.h"
 #include "plugin/ctl/host/tls_identity.h"
-#include "plugin/ctl/os/edit.h"
 #include "wsrep/base/hash.h"
 #include "wsrep/base/options.h"
 #include "wsrep/base/text.h"
@@ -17,7 +16,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define FILE_MAX_BYTES (1 << 20)
 #define LINE "%-32s = %s\n"
 
 /* ---- reading ---- */
@@ -26,7 +24,18 @@ struct found {
     struct ls_setup_settings settings;
     char *cluster_address;
     int address_line, node_address_line, bootstrap_line;
+    int holders[16]; /* other lines that may have the node's address */
+    size_t holder_count;
+    /* What edit_line() changes: */
+    bool ends_bootstrap;
+    const char *new_peers;
+    const struct ls_address *new_address;
 };
+
+static void free_found(struct found *f)
+{
+    free(f->cluster_address);
+}
 
 static void note(const struct ls_ctl_setting *s, void *ctx)
 {
@@ -34,7 +43,14 @@ static void note(const struct ls_ctl_setting *s, void *ctx)
     struct ls_setup_member *m = &f->settings.member;
     const char *value = s->value != NULL ? s->value : "";
 
-    if (strcmp(s->path, ls_setup_settings_path()) != 0 || !ls_ctl_is_server_group(s->group)) {
+    if (strcmp(s->path, ls_setup_settings_path()) != 0) {
+        return;
+    }
+    if (ls_setup_may_hold_address(s->name) &&
+        f->holder_count < sizeof(f->holders) / sizeof(f->holders[0])) {
+        f->holders[f->holder_count++] = s->line;
+    }
+    if (!ls_ctl_is_server_group(s->group)) {
         return;
     }
     if (strcmp(s->name, "wsrep-cluster-name") == 0) {
@@ -54,13 +70,12 @@ static void note(const struct ls_ctl_setting *s, void *ctx)
     }
 }
 
-/* The caller frees cluster_address, also after an error. */
 static enum ls_rc find(struct found *f, struct ls_error *err)
 {
     const char *path = ls_setup_settings_path();
     const struct ls_setup_member *m = &f->settings.member;
 
-    *f = (struct found){.settings.exists = true};
+    f->settings.exists = true;
     enum ls_rc rc = ls_ctl_option_file_read(path, note, f, err);
     if (rc == LS_OK && (m->cluster[0] == '\0' || m->name[0] == '\0' || m->address.host[0] == '\0' ||
                         f->cluster_address == NULL)) {
@@ -74,11 +89,10 @@ static enum ls_rc find(struct found *f, struct ls_error *err)
 
 enum ls_rc ls_setup_settings_read(struct ls_setup_settings *out, struct ls_error *err)
 {
-    struct found f = {0};
+    LS_AUTO_BY(free_found) struct found f = {0};
     enum ls_rc rc = ls_file_exists(ls_setup_settings_path()) ? find(&f, err) : LS_OK;
 
     *out = f.settings;
-    free(f.cluster_address);
     return rc;
 }
 
@@ -145,19 +159,26 @@ static char *provider_options(const char *own)
     return all.text;
 }
 
+/* The value of wsrep_node_address, which leaves the default port out. */
+static struct ls_setup_address_text node_address(const struct ls_address *address)
+{
+    struct ls_setup_address_text own = ls_setup_address(address);
+
+    if (address->port == LS_SETUP_PORT) {
+        *strrchr(own.text, ':') = '\0';
+    }
+    return own;
+}
+
 void ls_setup_settings_add_cluster(struct ls_ctl_buf *b, const struct ls_setup_member *m,
                                    const char *url, const char *provider, const char *options)
 {
-    struct ls_setup_address_text own = ls_setup_address(&m->address);
     LS_AUTO char *all = provider_options(options);
 
-    if (m->address.port == LS_SETUP_PORT) {
-        *strrchr(own.text, ':') = '\0';
-    }
     ls_setup_settings_add(b, "wsrep_cluster_name", m->cluster);
     ls_setup_settings_add(b, "wsrep_cluster_address", url);
     ls_setup_settings_add(b, "wsrep_node_name", m->name);
-    ls_setup_settings_add(b, "wsrep_node_address", own.text);
+    ls_setup_settings_add(b, "wsrep_node_address", node_address(&m->address).text);
     ls_ctl_buf_add(b, "\n# Replication and SST use TLS, on one port.\n" LINE, "wsrep_on", "ON");
     ls_setup_settings_add(b, "wsrep_provider", provider);
     ls_setup_settings_add(b, "wsrep_provider_options", all);
@@ -239,31 +260,39 @@ char *ls_setup_settings_text(const struct ls_setup_member *m, const char *peers,
 
 /* ---- edits ---- */
 
-/* replacement has its own line end. */
-static enum ls_rc replace_line(int number, const char *replacement, struct ls_error *err)
+static char *edit_line(const struct ls_option_line *l, void *ctx)
 {
-    LS_AUTO_BUF struct ls_ctl_buf edited = {0};
-    LS_AUTO char *text = NULL;
-    size_t size;
-    enum ls_rc rc = ls_file_read_small(ls_setup_settings_path(), FILE_MAX_BYTES, &text, &size, err);
-    char *cursor = text, *line;
+    const struct found *f = ctx;
 
-    for (int i = 1; rc == LS_OK && (line = ls_text_next_line(&cursor)) != NULL; i++) {
-        ls_ctl_buf_add(&edited, "%s%s", i == number ? replacement : line, i == number ? "" : "\n");
+    if (f->ends_bootstrap && l->number == f->bootstrap_line) {
+        return ls_ctl_format("%s", "");
     }
-    if (rc == LS_OK) {
-        rc = ls_service_edit_file(ls_setup_settings_path(), true, edited.text, edited.size, err);
+    if (f->new_peers != NULL && l->number == f->address_line) {
+        return ls_ctl_format("%-32s = gcomm://%s%s%s", "wsrep_cluster_address", f->new_peers,
+                             f->cluster_address + strcspn(f->cluster_address, "?"), l->ending);
     }
-    return rc;
+    if (f->new_address != NULL && l->number == f->node_address_line) {
+        return ls_ctl_format("%-32s = %s%s", "wsrep_node_address",
+                             node_address(f->new_address).text, l->ending);
+    }
+    for (size_t i = 0; f->new_address != NULL && i < f->holder_count; i++) {
+        if (l->number == f->holders[i]) {
+            LS_AUTO char *moved =
+                ls_setup_readdress(l->text, &f->settings.member.address, f->new_address);
+
+            return ls_ctl_format("%s%s", moved, l->ending);
+        }
+    }
+    return NULL;
 }
 
 enum ls_rc ls_setup_settings_end_bootstrap(struct ls_error *err)
 {
-    struct found f;
+    LS_AUTO_BY(free_found) struct found f = {0};
     enum ls_rc rc = find(&f, err);
 
-    free(f.cluster_address);
-    return rc == LS_OK && f.settings.bootstraps ? replace_line(f.bootstrap_line, "", err) : rc;
+    f.ends_bootstrap = true;
+    return rc != LS_OK ? rc : ls_option_file_rewrite(ls_setup_settings_path(), edit_line, &f, err);
 }
 
 void ls_setup_peers_add(struct ls_ctl_buf *peers, const char *address)
@@ -312,11 +341,10 @@ static enum ls_rc add_url(struct ls_ctl_buf *peers, const char *text, struct ls_
 
 enum ls_rc ls_setup_peers_add_listed(struct ls_ctl_buf *peers, struct ls_error *err)
 {
-    struct found f;
+    LS_AUTO_BY(free_found) struct found f = {0};
     enum ls_rc rc = find(&f, err);
 
     rc = rc != LS_OK ? rc : add_url(peers, f.cluster_address, err);
-    free(f.cluster_address);
     return rc;
 }
 
@@ -324,78 +352,24 @@ enum ls_rc ls_setup_settings_add_peers(const char *peers, bool *changed, struct 
 {
     LS_AUTO char *more = ls_ctl_format("gcomm://%s", peers);
     LS_AUTO_BUF struct ls_ctl_buf all = {0};
-    struct found f;
+    LS_AUTO_BY(free_found) struct found f = {0};
     enum ls_rc rc = find(&f, err);
 
     rc = rc != LS_OK ? rc : add_url(&all, f.cluster_address, err);
     size_t before = all.size;
     rc = rc != LS_OK ? rc : add_url(&all, more, err);
     *changed = rc == LS_OK && all.size != before;
-    if (*changed && !ls_ctl_common.dry_run) {
-        LS_AUTO char *line =
-            ls_ctl_format("%-32s = gcomm://%s%s\n", "wsrep_cluster_address", all.text,
-                          f.cluster_address + strcspn(f.cluster_address, "?"));
-        rc = replace_line(f.address_line, line, err);
-    }
-    free(f.cluster_address);
-    return rc;
-}
-
-struct holders {
-    int lines[16];
-    size_t count;
-};
-
-static void note_holder(const struct ls_ctl_setting *s, void *ctx)
-{
-    struct holders *h = ctx;
-
-    if (strcmp(s->path, ls_setup_settings_path()) == 0 && ls_setup_may_hold_address(s->name) &&
-        h->count < sizeof(h->lines) / sizeof(h->lines[0])) {
-        h->lines[h->count++] = s->line;
-    }
-}
-
-static char *moved_line(const struct found *f, int number, const struct ls_address *to,
-                        const char *peers)
-{
-    struct ls_setup_address_text own = ls_setup_address(to);
-
-    if (number == f->address_line) {
-        return ls_ctl_format("%-32s = gcomm://%s%s", "wsrep_cluster_address", peers,
-                             f->cluster_address + strcspn(f->cluster_address, "?"));
-    }
-    if (to->port == LS_SETUP_PORT) {
-        *strrchr(own.text, ':') = '\0';
-    }
-    return number == f->node_address_line
-               ? ls_ctl_format("%-32s = %s", "wsrep_node_address", own.text)
-               : NULL;
+    f.new_peers = all.text;
+    return *changed && !ls_ctl_common.dry_run
+               ? ls_option_file_rewrite(ls_setup_settings_path(), edit_line, &f, err)
+               : rc;
 }
 
 enum ls_rc ls_setup_settings_move(const struct ls_address *to, const char *peers,
                                   struct ls_error *err)
 {
-    const char *path = ls_setup_settings_path();
-    LS_AUTO_BUF struct ls_ctl_buf edited = {0};
-    struct holders h = {0};
-    struct found f;
-    LS_AUTO char *text = NULL;
-    size_t size, next = 0;
+    LS_AUTO_BY(free_found) struct found f = {.new_peers = peers, .new_address = to};
     enum ls_rc rc = find(&f, err);
 
-    rc = rc != LS_OK ? rc : ls_ctl_option_file_read(path, note_holder, &h, err);
-    rc = rc != LS_OK ? rc : ls_file_read_small(path, FILE_MAX_BYTES, &text, &size, err);
-    char *cursor = text, *line;
-    for (int i = 1; rc == LS_OK && (line = ls_text_next_line(&cursor)) != NULL; i++) {
-        bool holds = next < h.count && h.lines[next] == i;
-        LS_AUTO char *moved = holds ? ls_setup_readdress(line, &f.settings.member.address, to)
-                                    : moved_line(&f, i, to, peers);
-
-        ls_ctl_buf_add(&edited, "%s\n", moved != NULL ? moved : line);
-        next += holds;
-    }
-    rc = rc != LS_OK ? rc : ls_service_edit_file(path, true, edited.text, edited.size, err);
-    free(f.cluster_address);
-    return rc;
+    return rc != LS_OK ? rc : ls_option_file_rewrite(ls_setup_settings_path(), edit_line, &f, err);
 }

@@ -36,12 +36,11 @@ void ls_option_edits_set(struct ls_option_edits *edits, const struct ls_ctl_sett
     edit->kept = false;
 }
 
-void ls_option_add_value(struct ls_ctl_buf *out, const char *value)
+void ls_option_add_quoted(struct ls_ctl_buf *out, const char *value)
 {
     static const char special[] = "\"\\\n\r", letters[] = "\"\\nr";
-    bool quoted = value[0] == '\0' || strpbrk(value, " \t\n\r;#'\"\\=") != NULL;
 
-    ls_ctl_buf_add(out, "%s", quoted ? "\"" : "");
+    ls_ctl_buf_add(out, "\"");
     for (; *value != '\0'; value++) {
         const char *known = strchr(special, *value);
 
@@ -51,36 +50,48 @@ void ls_option_add_value(struct ls_ctl_buf *out, const char *value)
             ls_ctl_buf_bytes(out, value, 1);
         }
     }
-    ls_ctl_buf_add(out, "%s", quoted ? "\"" : "");
+    ls_ctl_buf_add(out, "\"");
 }
 
-/* line has `size` bytes, and `ending` more that end it. */
-static void add_edited_line(struct ls_ctl_buf *out, const char *line, int size, int ending,
-                            const struct ls_option_edit *edit, const char *command)
+void ls_option_add_value(struct ls_ctl_buf *out, const char *value)
 {
-    size_t key = strcspn(line, "=") + 1;
-
-    if (edit->kept) {
-        ls_ctl_buf_add(out, "%.*s", size + ending, line);
+    if (value[0] == '\0' || strpbrk(value, " \t\n\r;#'\"\\=") != NULL) {
+        ls_option_add_quoted(out, value);
     } else {
-        ls_ctl_buf_add(out, "# Before lockstepctl %s: %.*s%s", command, size + ending, line,
-                       ending == 0 ? "\n" : "");
-    }
-    if (edit->value != NULL) {
-        ls_ctl_buf_bytes(out, line, key + strspn(line + key, " \t"));
-        ls_option_add_value(out, edit->value);
-        ls_ctl_buf_bytes(out, line + size, (size_t)ending);
-    }
-    for (size_t i = 0; i < sizeof(edit->added) / sizeof(edit->added[0]); i++) {
-        if (edit->added[i] != NULL) {
-            ls_ctl_buf_add(out, "%s%s%.*s", ending == 0 ? "\n" : "", edit->added[i], ending,
-                           line + size);
-        }
+        ls_ctl_buf_add(out, "%s", value);
     }
 }
 
-static const struct ls_option_edit *edit_at(const struct ls_option_edits *edits, const char *path,
-                                            int line)
+enum ls_rc ls_option_file_rewrite(const char *path, ls_option_line_fn *fn, void *ctx,
+                                  struct ls_error *err)
+{
+    LS_AUTO_BUF struct ls_ctl_buf out = {0};
+    LS_AUTO char *text = NULL;
+    bool changed = false;
+    size_t size;
+    enum ls_rc rc = ls_file_read_small(path, FILE_MAX, &text, &size, err);
+
+    if (rc != LS_OK) {
+        return rc;
+    }
+    const char *at = text;
+    for (int number = 1; *at != '\0'; number++) {
+        const char *end = at + strcspn(at, "\r\n");
+        LS_AUTO char *line = ls_ctl_format("%.*s", (int)(end - at), at);
+        LS_AUTO char *ending = ls_ctl_format("%.*s", strncmp(end, "\r\n", 2) == 0 ? 2 : 1, end);
+        LS_AUTO char *edited = fn(&(struct ls_option_line){path, number, line, ending}, ctx);
+
+        ls_ctl_buf_add(&out, "%s%s", edited != NULL ? edited : line, edited != NULL ? "" : ending);
+        changed = changed || edited != NULL;
+        at = end + strlen(ending);
+    }
+    ls_ctl_buf_bytes(&out, at, size - (size_t)(at - text));
+    return changed ? ls_service_edit_file(path, true, out.text, out.size, err) : LS_OK;
+}
+
+/* Line 0 finds the first edit of the file. */
+static const struct ls_option_edit *find_edit(const struct ls_option_edits *edits, const char *path,
+                                              int line)
 {
     for (size_t i = 0; i < edits->count; i++) {
         if ((line == 0 || edits->items[i].line == line) &&
@@ -91,46 +102,44 @@ static const struct ls_option_edit *edit_at(const struct ls_option_edits *edits,
     return NULL;
 }
 
-static enum ls_rc edit_file(const struct ls_option_edits *edits, const char *path,
-                            struct ls_error *err)
+static char *apply_to_line(const struct ls_option_line *l, void *ctx)
 {
+    const struct ls_option_edits *edits = ctx;
+    const struct ls_option_edit *edit = find_edit(edits, l->path, l->number);
+    const char *missing_end = l->ending[0] == '\0' ? "\n" : "";
+    size_t key = strcspn(l->text, "=");
     struct ls_ctl_buf out = {0};
-    char *text = NULL;
-    size_t size;
-    int number = 0;
-    enum ls_rc rc = ls_file_read_small(path, FILE_MAX, &text, &size, err);
 
-    if (rc != LS_OK) {
-        return rc;
+    if (edit == NULL) {
+        return NULL;
     }
-    const char *line = text;
-    while (*line != '\0') {
-        const struct ls_option_edit *edit = edit_at(edits, path, ++number);
-        size_t length = strcspn(line, "\r\n");
-        size_t ending = strncmp(line + length, "\r\n", 2) == 0 ? 2 : line[length] != '\0';
-
-        if (edit != NULL) {
-            add_edited_line(&out, line, (int)length, (int)ending, edit,
-                            edits->command != NULL ? edits->command : "migrate");
-        } else {
-            ls_ctl_buf_bytes(&out, line, length + ending);
+    if (edit->kept) {
+        ls_ctl_buf_add(&out, "%s%s", l->text, l->ending);
+    } else {
+        ls_ctl_buf_add(&out, "# Before lockstepctl %s: %s%s%s", edits->command, l->text, l->ending,
+                       missing_end);
+    }
+    if (edit->value != NULL && l->text[key] == '=') {
+        ls_ctl_buf_bytes(&out, l->text, key + 1 + strspn(l->text + key + 1, " \t"));
+        ls_option_add_value(&out, edit->value);
+        ls_ctl_buf_add(&out, "%s", l->ending);
+    }
+    for (size_t i = 0; i < sizeof(edit->added) / sizeof(edit->added[0]); i++) {
+        if (edit->added[i] != NULL) {
+            ls_ctl_buf_add(&out, "%s%s%s", missing_end, edit->added[i], l->ending);
         }
-        line += length + ending;
     }
-    ls_ctl_buf_bytes(&out, line, size - (size_t)(line - text));
-    rc = ls_service_edit_file(path, true, out.text, out.size, err);
-    ls_ctl_buf_free(&out);
-    free(text);
-    return rc;
+    return out.text;
 }
 
 enum ls_rc ls_option_edits_apply(const struct ls_option_edits *edits, struct ls_error *err)
 {
+    struct ls_option_edits all = *edits;
     enum ls_rc rc = LS_OK;
 
     for (size_t i = 0; i < edits->count && rc == LS_OK; i++) {
-        if (edit_at(edits, edits->items[i].path, 0) == &edits->items[i]) {
-            rc = edit_file(edits, edits->items[i].path, err);
+        if (find_edit(edits, edits->items[i].path, 0) == &edits->items[i]) {
+            rc = ls_option_file_rewrite(edits->items[i].path, apply_to_line, &all, err);
         }
     }
     return rc;

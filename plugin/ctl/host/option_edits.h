@@ -7,6 +7,18 @@
 #include "plugin/ctl/cli/text.h"
 #include "wsrep/base/error.h"
 
+struct ls_option_line {
+    const char *path;
+    int number;
+    const char *text, *ending; /* the last line's ending may be "" */
+};
+/* Returns what replaces the line and its ending, for free(); NULL keeps it. */
+typedef char *ls_option_line_fn(const struct ls_option_line *line, void *ctx);
+/* Passes each line through fn, and writes the file if any was replaced. */
+enum ls_rc ls_option_file_rewrite(const char *path, ls_option_line_fn *fn, void *ctx,
+                                  struct ls_error *err);
+
+/* A change of an operator's setting, which is planned and shown before it is applied. */
 struct ls_option_edit {
     char *path;
     int line;
@@ -19,7 +31,7 @@ struct ls_option_edit {
 struct ls_option_edits {
     struct ls_option_edit *items;
     size_t count;
-    const char *command; /* named in the comments; NULL is "migrate" */
+    const char *command; /* named in the comments */
 };
 
 /* The edit of that line; a new one keeps it. A file may be included twice, also by two names. */
@@ -32,7 +44,9 @@ void ls_option_edits_set(struct ls_option_edits *edits, const struct ls_ctl_sett
 enum ls_rc ls_option_edits_apply(const struct ls_option_edits *edits, struct ls_error *err);
 void ls_option_edits_free(struct ls_option_edits *edits);
 
-/* Adds a value as an option file needs it. */
+/* Adds a value in quotes. */
+void ls_option_add_quoted(struct ls_ctl_buf *out, const char *value);
+/* Adds a value, in quotes if it needs them. */
 void ls_option_add_value(struct ls_ctl_buf *out, const char *value);
 
 #endif

@@ -256,7 +256,7 @@ void ls_provider_edits_find(struct ls_option_edits *edits, enum ls_ctl_provider 
 {
     struct search search = {.edits = edits, .target = target, .library = library, .tune = tune};
 
-    *edits = (struct ls_option_edits){0};
+    *edits = (struct ls_option_edits){.command = "migrate"};
     (void)ls_ctl_option_files_read(check_setting, &search, NULL); /* main() has reported errors */
     if (add_plugin && search.plugin_path != NULL && !search.loads_plugin && is_plugin_installed()) {
         ls_option_edits_at(edits, search.plugin_path, search.plugin_line)->added[0] =

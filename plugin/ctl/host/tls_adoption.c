@@ -5,14 +5,15 @@
 #include "plugin/ctl/cluster/facts.h"
 #include "plugin/ctl/cluster/members.h"
 #include "plugin/ctl/host/arbitrator.h"
+#include "plugin/ctl/host/option_edits.h"
 #include "plugin/ctl/host/option_place.h"
 #include "plugin/ctl/host/tls_files.h"
 #include "plugin/ctl/host/tls_new_ca.h"
 #include "plugin/ctl/host/tls_use.h"
-#include "plugin/ctl/os/edit.h"
 #include "plugin/ctl/os/host.h"
 #include "plugin/problems/missing.h"
 #include "wsrep/base/options.h"
+#include "wsrep/os/file.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -169,17 +170,28 @@ bool ls_adopt_tls_is_foreign(const char *dir)
     return !own || ls_setup_is_replacing_ca();
 }
 
-/* Only where it stands as `adopt` has written it: just before the key. */
-static bool drop_option(char *text, const char *name)
+/* The line without the option, for free(); NULL unless that stands as `adopt` has written it, just
+ * before the key. */
+static char *without_option(const struct ls_option_line *line, const char *name)
 {
-    char *start = strstr(text, name), *end = start != NULL ? strchr(start, ';') : NULL;
+    const char *start = strstr(line->text, name), *end = start != NULL ? strchr(start, ';') : NULL;
 
-    if (end == NULL || strncmp(end, ";socket.ssl_key=", strlen(";socket.ssl_key=")) != 0 ||
-        memchr(start, '\n', (size_t)(end - start)) != NULL) {
-        return false;
+    if (end == NULL || strncmp(end, ";socket.ssl_key=", strlen(";socket.ssl_key=")) != 0) {
+        return NULL;
     }
-    memmove(start, end + 1, strlen(end + 1) + 1);
-    return true;
+    return ls_ctl_format("%.*s%s%s", (int)(start - line->text), line->text, end + 1, line->ending);
+}
+
+struct obsolete {
+    bool transition, password;
+};
+
+static char *tidy_line(const struct ls_option_line *line, void *ctx)
+{
+    const struct obsolete *o = ctx;
+    char *edited = o->transition ? without_option(line, LS_ADOPT_TRANSITION "=") : NULL;
+
+    return edited == NULL && o->password ? without_option(line, LS_ADOPT_PASSWORD "=") : edited;
 }
 
 /* An arbitrator does not show whether its transition has ended, but by then all members have its
@@ -189,13 +201,10 @@ void ls_adopt_tls_tidy(const struct ls_setup_local *l)
     const char *path = l->server != NULL ? ls_setup_settings_path() : LS_SETUP_GARB_FILE;
     bool ended = l->trust.complete && l->trust.missing == 0 &&
                  (l->server == NULL || ls_ctl_status_is(l->server, "lockstep_admits_plain", "OFF"));
-    LS_AUTO char *text = ls_ctl_tls_read(NULL, path, NULL);
+    struct obsolete o = {.transition = ended, .password = !ls_adopt_tls_is_foreign(l->dir)};
     struct ls_error err;
 
-    if (text != NULL &&
-        ((ended && drop_option(text, LS_ADOPT_TRANSITION "=")) ||
-         (!ls_adopt_tls_is_foreign(l->dir) && drop_option(text, LS_ADOPT_PASSWORD "="))) &&
-        ls_service_edit_file(path, true, text, strlen(text), &err) != LS_OK) {
+    if (ls_file_exists(path) && ls_option_file_rewrite(path, tidy_line, &o, &err) != LS_OK) {
         ls_ctl_warn("Cannot remove an option that 'adopt' no longer needs: %s", err.text);
     }
 }

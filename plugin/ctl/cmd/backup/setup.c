@@ -14,6 +14,7 @@
 #include "plugin/ctl/cmd/backup/run.h"
 #include "plugin/ctl/cmd/backup/turn.h"
 #include "plugin/ctl/host/node_options.h"
+#include "plugin/ctl/host/option_edits.h"
 #include "plugin/ctl/host/service.h"
 #include "plugin/ctl/os/admin.h"
 #include "plugin/ctl/os/folder.h"
@@ -370,12 +371,9 @@ static enum ls_rc store_policy(struct setup *s, int64_t wish_us, struct ls_error
 
 static void add_text(struct ls_ctl_buf *file, const char *name, const char *value)
 {
-    ls_ctl_buf_add(file, "%s = \"", name);
-    for (const char *c = value; *c != '\0'; c++) {
-        ls_ctl_buf_add(file, *c == '\\' || *c == '"' || *c == '\n' ? "\\%c" : "%c",
-                       *c == '\n' ? 'n' : *c);
-    }
-    ls_ctl_buf_add(file, "\"\n");
+    ls_ctl_buf_add(file, "%s = ", name);
+    ls_option_add_quoted(file, value);
+    ls_ctl_buf_add(file, "\n");
 }
 
 static void add_options(struct ls_ctl_buf *file, const struct ls_ctl_option *o)

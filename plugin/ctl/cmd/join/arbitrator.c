@@ -3,8 +3,8 @@
 
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/host/enrol.h"
+#include "plugin/ctl/host/option_edits.h"
 #include "plugin/ctl/host/service.h"
-#include "plugin/ctl/host/tls_files.h"
 #include "plugin/ctl/host/tls_renewal.h"
 #include "plugin/ctl/os/host.h"
 #include "wsrep/os/clock.h"
@@ -158,20 +158,11 @@ static enum ls_ctl_exit begin(const struct ls_invitation *in, struct ls_setup_ca
     return code;
 }
 
-/* Replaces the list in the settings, and keeps their other lines. */
-static enum ls_rc list_peers(const char *peers, struct ls_error *err)
+static char *list_peers(const struct ls_option_line *l, void *peers)
 {
-    LS_AUTO char *text = ls_ctl_tls_read(NULL, LS_SETUP_GARB_FILE, err);
-    const char *line = text != NULL ? strstr(text, "\nGALERA_NODES=") : NULL;
-    enum ls_rc rc = text != NULL ? LS_OK : err->code;
-
-    if (line != NULL) {
-        LS_AUTO char *edited = ls_ctl_format("%.*s\nGALERA_NODES=\"%s\"%s", (int)(line - text),
-                                             text, peers, line + 1 + strcspn(line + 1, "\n"));
-
-        rc = ls_host_put_file(LS_SETUP_GARB_FILE, 0644, NULL, edited, err);
-    }
-    return rc;
+    return strncmp(l->text, "GALERA_NODES=", strlen("GALERA_NODES=")) == 0
+               ? ls_ctl_format("GALERA_NODES=\"%s\"%s", (const char *)peers, l->ending)
+               : NULL;
 }
 
 /* The certificate is written last, so a repeated command comes here again until then. */
@@ -192,7 +183,7 @@ static enum ls_ctl_exit come_back(const struct ls_invitation *in, struct ls_setu
 
     rc = rc != LS_OK ? rc : ls_setup_enrol_redeem(in, ca, m, answer, &err);
     if (rc == LS_OK) {
-        rc = list_peers(answer->peers, &err);
+        rc = ls_option_file_rewrite(LS_SETUP_GARB_FILE, list_peers, answer->peers, &err);
     }
     if (rc == LS_OK) {
         rc = ls_setup_tls_create(ca, LS_SETUP_GARB_TLS_DIR, NULL, m->name, m->address.host, &err);

@@ -8,7 +8,6 @@
 #include "plugin/ctl/host/node_options.h"
 #include "plugin/ctl/host/provider_edits.h"
 #include "plugin/ctl/os/admin.h"
-#include "plugin/ctl/os/edit.h"
 #include "plugin/ctl/os/host.h"
 #include "wsrep/os/file.h"
 
@@ -19,9 +18,7 @@
 #define RECORD "lockstep-standalone.dat"
 #define FILE_MAX_BYTES (1 << 20)
 #define OWN_ENDING "lockstep-node.cnf"
-#define FORMER_ENDING                                                                              \
-    "former-node.cnf" /* it sorts just before the file of a later init or join                     \
-                       */
+#define FORMER_ENDING "former-node.cnf" /* sorts just before the file of a later init or join */
 #define DISABLE_UNITS                                                                              \
     "systemctl list-unit-files --no-legend 'lockstep-*' | while read -r unit state rest; do "      \
     "if [ \"$state\" = enabled ]; then systemctl --quiet disable \"$unit\" || exit 1; fi; done "   \
@@ -108,32 +105,39 @@ static enum ls_rc edit(void (*find)(struct ls_option_edits *), struct ls_error *
     return rc;
 }
 
+/* Replaces the comments at the top of the file. ctx points to the heading, until that is written.
+ */
+static char *replace_heading(const struct ls_option_line *l, void *ctx)
+{
+    const char **pending = ctx, *heading = *pending;
+
+    if (heading == NULL) {
+        return NULL;
+    }
+    if (l->text[0] == '#' || l->text[0] == '\0') {
+        return ls_ctl_format("%s", "");
+    }
+    *pending = NULL;
+    return ls_ctl_format("%s\n%s%s", heading, l->text, l->ending);
+}
+
 /* To init and join, their file means that this is a node. Its other settings, such as bind_address
  * and server_id, stay in force. */
 static enum ls_rc rename_own_file(const char *path, struct ls_error *err)
 {
     LS_AUTO char *former =
         ls_ctl_format("%.*s" FORMER_ENDING, (int)(strlen(path) - strlen(OWN_ENDING)), path);
-    LS_AUTO char *text = NULL, *earlier = NULL;
+    LS_AUTO char *earlier = NULL;
     size_t size;
-    enum ls_rc rc = ls_file_read_small(path, FILE_MAX_BYTES, &text, &size, err);
+    enum ls_rc rc = ls_file_exists(former)
+                        ? ls_file_read_small(former, FILE_MAX_BYTES, &earlier, &size, err)
+                        : LS_OK;
+    const char *heading = earlier != NULL ? earlier
+                                          : "# The settings that this stand-alone server has kept "
+                                            "from its time as a Lockstep node.";
 
-    if (rc == LS_OK && ls_file_exists(former)) {
-        rc = ls_file_read_small(former, FILE_MAX_BYTES, &earlier, &size, err);
-    }
-    if (rc == LS_OK) {
-        const char *group = text[0] == '[' ? text : strstr(text, "\n[");
-        LS_AUTO char *all =
-            ls_ctl_format("%s\n%s",
-                          earlier != NULL ? earlier
-                                          : "# The settings that this stand-alone server "
-                                            "has kept from its time as a Lockstep node.",
-                          group != NULL ? group + (*group == '\n') : text);
-
-        rc = ls_service_edit_file(path, true, all, strlen(all), err);
-        rc = rc != LS_OK ? rc : ls_file_rename(path, former, err);
-    }
-    return rc;
+    rc = rc != LS_OK ? rc : ls_option_file_rewrite(path, replace_heading, &heading, err);
+    return rc != LS_OK ? rc : ls_file_rename(path, former, err);
 }
 
 static void note_own_file(const struct ls_ctl_setting *s, void *is_read)
