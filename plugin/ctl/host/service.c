@@ -69,7 +69,7 @@ enum ls_rc ls_setup_start(struct ls_setup_start *s, const char *unit, const char
     enum ls_rc rc = LS_OK;
 
     *s = (struct ls_setup_start){.unit = unit};
-    s->log = uses_systemd() ? ls_ctl_format("/dev/null") : log_file(unit);
+    LS_AUTO char *log = uses_systemd() ? ls_ctl_format("/dev/null") : log_file(unit);
     if (ls_setup_options.start_command != NULL) {
         argv = by_shell;
     } else if (uses_systemd()) {
@@ -84,7 +84,9 @@ enum ls_rc ls_setup_start(struct ls_setup_start *s, const char *unit, const char
     LS_AUTO char *program = ls_host_find_program(name);
     argv[0] = program;
     if (rc == LS_OK) {
-        rc = program != NULL ? ls_host_launch(argv, s->is_daemon ? dir : "/", s->log, &s->pid, err)
+        struct ls_child_plan plan = {.argv = argv, .output = log};
+
+        rc = program != NULL ? ls_child_start_daemon(&plan, s->is_daemon ? dir : "/", &s->pid, err)
                              : ls_error_set(err, LS_E_NOTFOUND, "Install %s", name);
     }
     argv[0] = name;
@@ -208,6 +210,7 @@ enum ls_rc ls_setup_server_stop(struct ls_error *err)
 /* What the wait has seen. */
 struct watch {
     int64_t ran_us, unconnected_us, reported_us;
+    bool as_node;
 };
 
 static enum ls_rc watch_server(struct watch *w, const struct ls_ctl_node *n, struct ls_error *err)
@@ -215,10 +218,10 @@ static enum ls_rc watch_server(struct watch *w, const struct ls_ctl_node *n, str
     int64_t now = ls_clock_us();
     const char *transfer = ls_ctl_has_status(n) ? ls_ctl_status(n, "lockstep_transfer") : "";
 
-    if (ls_ctl_login_refused(n) && !ls_ctl_has_status(n)) {
+    if (ls_ctl_login_refused(n) && !(w->as_node && ls_ctl_has_status(n))) {
         return ls_error_set(err, LS_E_IO, "The server runs, but %.400s", n->error);
     }
-    if (n->mysql != NULL && n->provider != LS_CTL_LOCKSTEP) {
+    if (w->as_node && n->mysql != NULL && n->provider != LS_CTL_LOCKSTEP) {
         return ls_error_set(err, LS_E_INVAL,
                             "The server runs without Lockstep. Make sure that it reads the option "
                             "file in full, and stop it");
@@ -226,6 +229,9 @@ static enum ls_rc watch_server(struct watch *w, const struct ls_ctl_node *n, str
     w->ran_us = ls_ctl_has_status(n) || ls_setup_server_runs() ? now : w->ran_us;
     if (now - w->ran_us > GONE_US) {
         return fail_with_log("mariadb", LS_E_IO, "The server does not run", err);
+    }
+    if (!w->as_node) {
+        return ls_wait_pause(POLL_US, err);
     }
     if (!ls_ctl_has_status(n) || ls_ctl_has_quorum(n) || transfer[0] != '\0') {
         w->unconnected_us = now;
@@ -258,10 +264,15 @@ static enum ls_rc launch_server(struct ls_setup_start *s, struct ls_error *err)
     return rc;
 }
 
-enum ls_rc ls_setup_server_start(struct ls_ctl_node *n, struct ls_error *err)
+static bool is_synced_voter(const struct ls_ctl_node *n)
+{
+    return n->provider == LS_CTL_LOCKSTEP && ls_ctl_is_synced(n) && !ls_ctl_is_learner(n);
+}
+
+static enum ls_rc start_server(struct ls_ctl_node *n, bool as_node, struct ls_error *err)
 {
     int64_t now = ls_clock_us();
-    struct watch w = {now, now, now};
+    struct watch w = {now, now, now, as_node};
     struct ls_setup_start s = {0};
     enum ls_rc rc = LS_OK;
 
@@ -269,37 +280,22 @@ enum ls_rc ls_setup_server_start(struct ls_ctl_node *n, struct ls_error *err)
         ls_ctl_say(LS_CTL_PLAIN, "Starting the server");
         rc = launch_server(&s, err);
     }
-    while (rc == LS_OK &&
-           !(ls_ctl_connect(n) && n->provider == LS_CTL_LOCKSTEP && ls_ctl_is_synced(n) &&
-             !ls_ctl_is_learner(n) && (s.pid == 0 || !uses_systemd()))) {
+    while (rc == LS_OK && !(ls_ctl_connect(n) && (!as_node || is_synced_voter(n)) &&
+                            (s.pid == 0 || !uses_systemd()))) {
         rc = ls_setup_start_check(&s, err);
         rc = rc != LS_OK ? rc : watch_server(&w, n, err);
     }
-    free(s.log);
     return rc;
+}
+
+enum ls_rc ls_setup_server_start(struct ls_ctl_node *n, struct ls_error *err)
+{
+    return start_server(n, true, err);
 }
 
 enum ls_rc ls_setup_server_start_plain(struct ls_ctl_node *n, struct ls_error *err)
 {
-    struct ls_wait wait = ls_wait_begin(GONE_US, POLL_US);
-    struct ls_setup_start s = {0};
-    enum ls_rc rc = LS_OK;
-
-    if (!ls_setup_server_runs()) {
-        ls_ctl_say(LS_CTL_PLAIN, "Starting the server");
-        rc = launch_server(&s, err);
-    }
-    while (rc == LS_OK && !(ls_ctl_connect(n) && (s.pid == 0 || !uses_systemd()))) {
-        ls_wait_renew_if(&wait, ls_setup_server_runs());
-        rc = ls_ctl_login_refused(n)
-                 ? ls_error_set(err, LS_E_IO, "The server runs, but %.400s", n->error)
-             : ls_wait_again(&wait) ? ls_setup_start_check(&s, err)
-             : wait.end == LS_E_TIMEOUT
-                 ? fail_with_log("mariadb", LS_E_IO, "The server does not run", err)
-                 : ls_error_set(err, LS_E_INTERRUPTED, "interrupted");
-    }
-    free(s.log);
-    return rc;
+    return start_server(n, false, err);
 }
 
 /* ---- the scrub ---- */

@@ -9,13 +9,12 @@
 /* A start in progress. */
 struct ls_setup_start {
     const char *unit;
-    char *log; /* where the output goes */
-    int pid;   /* 0: that command has succeeded, or there was none */
+    int pid; /* 0: that command has succeeded, or there was none */
     bool is_daemon;
 };
 
 /* Runs --start-command, or enables and starts the unit, or else runs argv, whose first word is
- * looked up, in dir. Does not wait. Free s->log in any case. */
+ * looked up, in dir. Does not wait. */
 enum ls_rc ls_setup_start(struct ls_setup_start *s, const char *unit, const char **argv,
                           const char *dir, struct ls_error *err);
 /* An error once the start has failed. */

@@ -16,9 +16,9 @@
 
 #define PIPE_BYTES (1 << 20)
 
-/* pipe_fd is -1 without a pipe. */
-static enum ls_rc start(const struct ls_child_plan *plan, int pipe_fd, int *pid,
-                        struct ls_error *err)
+/* pipe_fd is -1 without a pipe. daemon_dir is NULL for a child that is killed if we exit. */
+static enum ls_rc start(const struct ls_child_plan *plan, int pipe_fd, const char *daemon_dir,
+                        int *pid, struct ls_error *err)
 {
     const char *const *argv = plan->argv, *output = plan->output;
     bool changes_user = plan->owner_of != NULL && geteuid() == 0;
@@ -39,7 +39,9 @@ static enum ls_rc start(const struct ls_child_plan *plan, int pipe_fd, int *pid,
                                   .setting = plan->setting,
                                   .user = changes_user ? &user : NULL,
                                   .own_session = true,
-                                  .dies_with_us = true};
+                                  .dir = daemon_dir,
+                                  .detached = daemon_dir != NULL,
+                                  .dies_with_us = daemon_dir == NULL};
     char fallback[PATH_MAX];
     int error = ls_spawn(&spawn, pid);
     if (error != 0) {
@@ -55,7 +57,13 @@ static enum ls_rc start(const struct ls_child_plan *plan, int pipe_fd, int *pid,
 
 enum ls_rc ls_child_start(const struct ls_child_plan *plan, int *pid, struct ls_error *err)
 {
-    return start(plan, -1, pid, err);
+    return start(plan, -1, NULL, pid, err);
+}
+
+enum ls_rc ls_child_start_daemon(const struct ls_child_plan *plan, const char *dir, int *pid,
+                                 struct ls_error *err)
+{
+    return start(plan, -1, dir, pid, err);
 }
 
 enum ls_rc ls_child_start_piped(const struct ls_child_plan *plan, int *pid, int *pipe_fd,
@@ -68,7 +76,7 @@ enum ls_rc ls_child_start_piped(const struct ls_child_plan *plan, int *pid, int 
         return ls_error_errno(err, errno, "cannot run %s", plan->argv[0]);
     }
     (void)fcntl(ends[0], F_SETPIPE_SZ, PIPE_BYTES);
-    enum ls_rc rc = start(plan, ends[1], pid, err);
+    enum ls_rc rc = start(plan, ends[1], NULL, pid, err);
     close(ends[1]);
     *pipe_fd = ends[0];
     return rc;

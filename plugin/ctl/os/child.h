@@ -19,6 +19,9 @@ enum ls_rc ls_child_start(const struct ls_child_plan *plan, int *pid, struct ls_
 /* The same, but its standard output goes into a pipe, which is for ls_file_close(). */
 enum ls_rc ls_child_start_piped(const struct ls_child_plan *plan, int *pid, int *pipe_fd,
                                 struct ls_error *err);
+/* Starts it in dir, as a daemon that outlives us. */
+enum ls_rc ls_child_start_daemon(const struct ls_child_plan *plan, const char *dir, int *pid,
+                                 struct ls_error *err);
 /* *got is 0 when the pipe has ended. LS_E_TIMEOUT: nothing has come in that time. */
 enum ls_rc ls_child_read(int pipe_fd, void *out, size_t size, int timeout_ms, size_t *got,
                          struct ls_error *err);

@@ -2,7 +2,6 @@
 #include "plugin/ctl/os/host.h"
 
 #include "wsrep/os/file.h"
-#include "wsrep/os/spawn.h"
 #include "wsrep/os/tree.h"
 
 #include <dirent.h>
@@ -191,24 +190,6 @@ char *ls_host_own_program(void)
 }
 
 /* Detached, because a caller may wait for the end of a pipe that we have inherited. */
-enum ls_rc ls_host_launch(const char *const argv[], const char *dir, const char *output, int *pid,
-                          struct ls_error *err)
-{
-    int out = open(output, O_WRONLY | O_CREAT | O_APPEND | O_NOFOLLOW | O_CLOEXEC, 0600);
-    struct ls_spawn_plan plan = {.argv = argv,
-                                 .input = LS_SPAWN_NOTHING,
-                                 .output = out,
-                                 .errors = out,
-                                 .dir = dir,
-                                 .own_session = true,
-                                 .detached = true};
-    int error = out < 0 ? errno : ls_spawn(&plan, pid);
-
-    ls_file_close(out);
-    return error == 0
-               ? LS_OK
-               : ls_error_errno(err, error, "cannot run %s with output to %s", argv[0], output);
-}
 
 /* It has that name, and is no zombie. */
 static bool is_named(const char *pid, const char *name)

@@ -30,10 +30,6 @@ enum ls_rc ls_host_put_file(const char *path, unsigned mode, const char *owner, 
 char *ls_host_find_program(const char *name);
 /* The path of this process's program, for free(); NULL if it is unknown. */
 char *ls_host_own_program(void);
-/* Starts the program at the path argv[0] in a session of its own, so that it outlives us. It works
- * in dir, and its output is appended to a file. ls_child_has_ended() takes the pid. */
-enum ls_rc ls_host_launch(const char *const argv[], const char *dir, const char *output, int *pid,
-                          struct ls_error *err);
 /* A process of this name; if dir is given, one that works in that directory. 0: there is none. */
 int ls_host_find_process(const char *name, const char *dir);
 bool ls_host_is_process(int pid, const char *name);

@@ -165,7 +165,6 @@ static enum ls_rc start(bool runs, struct ls_setup_trust *trust, struct ls_error
                  ? rc
                  : ls_setup_arbitrator_wait(&wait, "The arbitrator has not become a member", err);
     }
-    free(s.log);
     return rc;
 }
 

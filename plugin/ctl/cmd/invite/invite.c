@@ -68,7 +68,8 @@ static enum ls_rc start_listener(uint16_t port, struct ls_error *err)
     struct ls_address local = {.host = "127.0.0.1", .port = port};
     bool succeeded;
     int pid = 0;
-    enum ls_rc rc = self != NULL ? ls_host_launch(argv, "/", LOG_FILE, &pid, err)
+    struct ls_child_plan plan = {.argv = argv, .output = LOG_FILE};
+    enum ls_rc rc = self != NULL ? ls_child_start_daemon(&plan, "/", &pid, err)
                                  : ls_error_set(err, LS_E_IO, "Cannot find this program in /proc");
 
     while (rc == LS_OK && ls_pinned_probe(&local, SECOND_US, NULL) != LS_OK) {

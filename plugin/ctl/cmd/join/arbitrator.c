@@ -89,7 +89,6 @@ static enum ls_ctl_exit finish(const struct ls_invitation *in, const struct ls_s
         rc = rc != LS_OK ? rc : ls_setup_start(&s, "garb", argv, "/", &err);
     }
     rc = rc != LS_OK ? rc : await_member(in, ca, m, &s, &confirmed, &err);
-    free(s.log);
     if (rc != LS_OK) {
         return ls_setup_failed(&err);
     }
