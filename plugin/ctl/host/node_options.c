@@ -344,8 +344,7 @@ enum ls_rc ls_setup_peers_add_listed(struct ls_ctl_buf *peers, struct ls_error *
     LS_AUTO_BY(free_found) struct found f = {0};
     enum ls_rc rc = find(&f, err);
 
-    rc = rc != LS_OK ? rc : add_url(peers, f.cluster_address, err);
-    return rc;
+    return rc != LS_OK ? rc : add_url(peers, f.cluster_address, err);
 }
 
 enum ls_rc ls_setup_settings_add_peers(const char *peers, bool *changed, struct ls_error *err)

@@ -260,8 +260,7 @@ static enum ls_rc launch_server(struct ls_setup_start *s, struct ls_error *err)
     const char *argv[] = {"mariadbd", option, NULL};
     enum ls_rc rc = uses_systemd() ? LS_OK : ls_host_make_dir("/run/mysqld", 0755, user, err);
 
-    rc = rc != LS_OK ? rc : ls_setup_start(s, "mariadb", argv, datadir, err);
-    return rc;
+    return rc != LS_OK ? rc : ls_setup_start(s, "mariadb", argv, datadir, err);
 }
 
 static bool is_synced_voter(const struct ls_ctl_node *n)

@@ -194,8 +194,7 @@ enum ls_rc ls_setup_ca_new_root(struct ls_setup_ca *ca, struct ls_error *err)
     enum ls_rc rc = ls_setup_ca_new_key(ca, err);
 
     rc = rc != LS_OK ? rc : sign_ca((struct ls_x509_request){.key = ca->key}, &root, err);
-    rc = rc != LS_OK ? rc : keep_chain(ca, root, err);
-    return rc;
+    return rc != LS_OK ? rc : keep_chain(ca, root, err);
 }
 
 enum ls_rc ls_setup_ca_adopt(struct ls_setup_ca *ca, const char *chain,
@@ -406,8 +405,7 @@ enum ls_rc ls_setup_tls_create(const struct ls_setup_ca *ca, const char *dir, co
     rc = rc != LS_OK ? rc : ls_host_make_dir(dir, 0755, NULL, err);
     rc = rc != LS_OK ? rc : ls_setup_put(dir, LS_TLS_KEY, 0400, owner, key, err);
     rc = rc != LS_OK ? rc : put_ca_file(ca, dir, root, err);
-    rc = rc != LS_OK ? rc : ls_setup_put(dir, LS_TLS_CERT, 0644, NULL, cert, err);
-    return rc;
+    return rc != LS_OK ? rc : ls_setup_put(dir, LS_TLS_CERT, 0644, NULL, cert, err);
 }
 
 enum ls_rc ls_setup_tls_renew(const struct ls_setup_ca *ca, const char *dir,
@@ -419,8 +417,7 @@ enum ls_rc ls_setup_tls_renew(const struct ls_setup_ca *ca, const char *dir,
 
     rc = rc != LS_OK ? rc : ls_setup_ca_issue(ca, key, renewed->name, renewed->hosts, &cert, err);
     rc = rc != LS_OK ? rc : ls_x509_describe(cert, renewed, err);
-    rc = rc != LS_OK ? rc : ls_setup_put(dir, LS_TLS_CERT, 0644, NULL, cert, err);
-    return rc;
+    return rc != LS_OK ? rc : ls_setup_put(dir, LS_TLS_CERT, 0644, NULL, cert, err);
 }
 
 enum ls_rc ls_setup_tls_replace(const struct ls_setup_ca *ca, const char *dir, const char *owner,
@@ -440,6 +437,5 @@ enum ls_rc ls_setup_tls_replace(const struct ls_setup_ca *ca, const char *dir, c
         rc = ls_setup_put(dir, LS_TLS_KEY, 0400, owner, both, err);
     }
     rc = rc != LS_OK ? rc : ls_setup_put(dir, LS_TLS_CERT, 0644, NULL, cert, err);
-    rc = rc != LS_OK ? rc : ls_setup_put(dir, LS_TLS_KEY, 0400, owner, key, err);
-    return rc;
+    return rc != LS_OK ? rc : ls_setup_put(dir, LS_TLS_KEY, 0400, owner, key, err);
 }

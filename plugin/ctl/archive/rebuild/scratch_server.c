@@ -220,8 +220,7 @@ static enum ls_rc keep_grastate(const struct ls_scratch *s, struct ls_error *err
     size_t size;
     enum ls_rc rc = ls_file_read_small(from, GRASTATE_BYTES_MAX, &text, &size, err);
 
-    rc = rc != LS_OK ? rc : ls_file_replace(to, text, size, err);
-    return rc;
+    return rc != LS_OK ? rc : ls_file_replace(to, text, size, err);
 }
 
 enum ls_rc ls_scratch_finish(struct ls_scratch *s, struct ls_uuid *uuid, struct ls_error *err)

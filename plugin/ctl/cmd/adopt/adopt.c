@@ -174,8 +174,7 @@ static enum ls_ctl_exit prepare(struct adoption *a)
     }
     bool alone = ls_ctl_status_number(n, "wsrep_cluster_size", 0) == 1 && a->trust.missing == 0;
     LS_AUTO char *tls_options = ls_adopt_tls_options(&a->tls, alone);
-    code = ls_adopt_file_compose(&a->file, n, &a->member, tls_options);
-    return code;
+    return ls_adopt_file_compose(&a->file, n, &a->member, tls_options);
 }
 
 /* ---- the steps ---- */

@@ -224,8 +224,7 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     if (!s.exists) {
         ls_text_copy(s.member.cluster, sizeof(s.member.cluster), cluster);
     }
-    code = s.exists ? repeat(n, &s, cluster) : begin(n, &s.member);
-    return code;
+    return s.exists ? repeat(n, &s, cluster) : begin(n, &s.member);
 }
 
 const struct ls_ctl_command ls_ctl_init_command = {

@@ -112,8 +112,7 @@ static enum ls_rc write_files(const struct ls_setup_ca *ca, const struct ls_setu
     enum ls_rc rc =
         ls_setup_tls_create(ca, LS_SETUP_GARB_TLS_DIR, NULL, m->name, m->address.host, err);
 
-    rc = rc != LS_OK ? rc : ls_setup_arbitrator_write(settings, err);
-    return rc;
+    return rc != LS_OK ? rc : ls_setup_arbitrator_write(settings, err);
 }
 
 static void show_plan(const struct ls_setup_member *m, const char *peers)

@@ -342,8 +342,7 @@ static enum ls_rc read_invitation(const struct ls_ctl_list *arguments, struct ls
             ls_ctl_buf_add(&text, "%s ", arguments->items[i]);
         }
     }
-    rc = rc != LS_OK ? rc : ls_invitation_decode(ls_ctl_buf_text(&text), out, err);
-    return rc;
+    return rc != LS_OK ? rc : ls_invitation_decode(ls_ctl_buf_text(&text), out, err);
 }
 
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)

@@ -31,8 +31,7 @@ enum ls_rc ls_setup_upgrade_forget(struct ls_error *err)
         rc = ls_file_unlink(path, err);
         rc = rc == LS_E_NOTFOUND ? LS_OK : rc;
     }
-    rc = rc != LS_OK ? rc : ls_file_sync_dir(datadir, err);
-    return rc;
+    return rc != LS_OK ? rc : ls_file_sync_dir(datadir, err);
 }
 
 static bool is_recorded(const char *datadir, long series)

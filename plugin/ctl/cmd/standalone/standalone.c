@@ -255,8 +255,7 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
                                 : ls_restart_check_control(n);
 
     wanted.datadir = datadir;
-    code = code != LS_CTL_OK ? code : convert(n);
-    return code;
+    return code != LS_CTL_OK ? code : convert(n);
 }
 
 const struct ls_ctl_command ls_ctl_standalone_command = {

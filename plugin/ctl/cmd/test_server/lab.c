@@ -232,8 +232,7 @@ void ls_lab_launch(struct ls_lab *l, int node, const char *option)
     if (ls_lab_goes_on(l)) {
         struct ls_argv a = server_command(l, node, option);
 
-        n->pid = ls_place_start(&l->place, &a, log_name(l, node).text, &err);
-        check(l, n->pid != 0 ? LS_OK : LS_E_IO, &err);
+        check(l, ls_place_start(&l->place, &a, log_name(l, node).text, &n->pid, &err), &err);
         ls_ctl_node_free(n->control);
         n->control = ls_ctl_node_new(path_of(l, node, "/sock").text);
         n->control->timeout_us = l->wait_us;

@@ -131,8 +131,7 @@ static enum ls_rc copy(const char *from, const char *to, struct ls_error *err)
     size_t size;
     enum ls_rc rc = ls_file_read_small(from, (size_t)1 << 30, &bytes, &size, err);
 
-    rc = rc != LS_OK ? rc : ls_file_replace(to, bytes, size, err);
-    return rc;
+    return rc != LS_OK ? rc : ls_file_replace(to, bytes, size, err);
 }
 
 /* They are beside lockstepctl in a build directory. The nodes' user may not be let in there. */
@@ -158,13 +157,12 @@ static enum ls_rc copy_libraries(struct ls_place *p, const char *given, struct l
     return rc;
 }
 
-int ls_place_start(const struct ls_place *p, struct ls_argv *command, const char *output,
-                   struct ls_error *err)
+enum ls_rc ls_place_start(const struct ls_place *p, struct ls_argv *command, const char *output,
+                          int *pid, struct ls_error *err)
 {
     const char *libraries = getenv("LD_LIBRARY_PATH");
     LS_AUTO char *path = ls_ctl_format("%s/%s", p->dir, output);
     struct ls_argv a = {0};
-    int pid = 0;
 
     ls_argv_add_all(&a, (const char *const[]){"env", "-i", "-C", p->dir, "LC_ALL=C", NULL});
     ls_argv_add(&a, "PATH=%s/base/bin:" SYSTEM_PATH, p->dir);
@@ -177,10 +175,11 @@ int ls_place_start(const struct ls_place *p, struct ls_argv *command, const char
     ls_argv_add_all(&a, command->items);
     struct ls_child_plan plan = {
         .argv = a.items, .output = path, .owner_of = p->as_root ? NULL : p->dir};
-    enum ls_rc rc = ls_child_start(&plan, &pid, err);
+    enum ls_rc rc = ls_child_start(&plan, pid, err);
     ls_argv_free(command);
     ls_argv_free(&a);
-    return rc == LS_OK ? pid : 0;
+    *pid = rc == LS_OK ? *pid : 0;
+    return rc;
 }
 
 void ls_place_kill(int pid)
@@ -193,10 +192,10 @@ enum ls_rc ls_place_run(const struct ls_place *p, struct ls_argv *command, const
                         struct ls_error *err)
 {
     struct ls_wait wait = ls_wait_begin(PROGRAM_US, POLL_US);
-    int pid = ls_place_start(p, command, output, err);
+    int pid = 0;
     bool succeeded = false;
 
-    if (pid == 0) {
+    if (ls_place_start(p, command, output, &pid, err) != LS_OK) {
         return LS_E_IO;
     }
     while (!ls_child_has_ended(pid, &succeeded)) {

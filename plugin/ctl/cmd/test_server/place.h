@@ -27,9 +27,9 @@ enum ls_rc ls_place_open(struct ls_place *p, const char *server, const char *pro
                          struct ls_error *err);
 void ls_place_close(struct ls_place *p, bool keep);
 
-/* Frees the command. output: a file name in the directory. Returns the pid, or 0. */
-int ls_place_start(const struct ls_place *p, struct ls_argv *command, const char *output,
-                   struct ls_error *err);
+/* Frees the command. output: a file name in the directory. *pid is 0 after a failure. */
+enum ls_rc ls_place_start(const struct ls_place *p, struct ls_argv *command, const char *output,
+                          int *pid, struct ls_error *err);
 /* The same, and waits for its end. The error quotes the output. */
 enum ls_rc ls_place_run(const struct ls_place *p, struct ls_argv *command, const char *output,
                         struct ls_error *err);
