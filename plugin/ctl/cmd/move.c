@@ -4,6 +4,7 @@
  * 34). The operator says here that it is the member, so the addresses in its log go into the list.
  * Every step can be repeated. */
 #include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cluster/cluster.h"
 #include "plugin/ctl/host/address_options.h"
 #include "plugin/ctl/host/arbitrator.h"
 #include "plugin/ctl/host/node_files.h"
@@ -289,9 +290,10 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     code = code != LS_CTL_OK ? code : check_free(&s.member.address, &m.address);
     code = code != LS_CTL_OK ? code : ls_setup_readdress_check(&s.member.address, &m.address);
     if (code == LS_CTL_OK) {
-        LS_AUTO_NODE struct ls_ctl_node *n = ls_setup_server_new();
+        LS_AUTO_NODE struct ls_ctl_node *n = ls_ctl_first_node();
 
-        code = n != NULL ? move(n, &ca, &s.member.address, &m) : LS_CTL_USAGE;
+        code = ls_setup_server_need_local(n);
+        code = code != LS_CTL_OK ? code : move(n, &ca, &s.member.address, &m);
     }
     ls_setup_ca_free(&ca);
     return code;

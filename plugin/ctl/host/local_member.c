@@ -3,6 +3,7 @@
 
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cluster/cluster.h"
 #include "plugin/ctl/cluster/login.h"
 #include "plugin/ctl/cluster/wait.h"
 #include "plugin/ctl/host/arbitrator.h"
@@ -52,8 +53,8 @@ enum ls_ctl_exit ls_setup_local_open(struct ls_setup_local *l)
     }
     if (!arbitrates) {
         l->owner = ls_setup_server_user();
-        l->server = ls_setup_server_new();
-        if (l->server == NULL) {
+        l->server = ls_ctl_first_node();
+        if (ls_setup_server_need_local(l->server) != LS_CTL_OK) {
             return LS_CTL_USAGE;
         }
     }

@@ -16,19 +16,14 @@
 #include <string.h>
 #include <strings.h>
 
-struct ls_ctl_node *ls_setup_server_new(void)
+enum ls_ctl_exit ls_setup_server_need_local(const struct ls_ctl_node *n)
 {
-    struct ls_ctl_node *n = ls_ctl_first_node();
-
-    if (!ls_ctl_is_local(n)) {
-        ls_ctl_fail(LS_CTL_USAGE,
-                    "This command works on the server of this machine, not on %s. Give "
-                    "--host=localhost, and no --node",
-                    n->address);
-        ls_ctl_node_free(n);
-        return NULL;
-    }
-    return n;
+    return ls_ctl_is_local(n)
+               ? LS_CTL_OK
+               : ls_ctl_fail(LS_CTL_USAGE,
+                             "This command works on the server of this machine, not on %s. Give "
+                             "--host=localhost, and no --node",
+                             n->address);
 }
 
 static enum ls_ctl_exit need_program(const char *name, const char *package)

@@ -7,8 +7,8 @@
 #include "plugin/ctl/host/machine.h"
 #include "plugin/ctl/host/tls_identity.h"
 
-/* The local server, not connected yet. NULL: the connection options name another one. */
-struct ls_ctl_node *ls_setup_server_new(void);
+/* The connection options, from which n was made, name the server of this machine. */
+enum ls_ctl_exit ls_setup_server_need_local(const struct ls_ctl_node *n);
 
 /* The server and the provider are installed, its ports are free, and it is no node yet. Connects n
  * if the server runs and admits us. */

@@ -4,6 +4,7 @@
  * certificate each show whether their step is done, so a repeated command goes on from there. */
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/admin_login.h"
+#include "plugin/ctl/cluster/cluster.h"
 #include "plugin/ctl/cluster/members.h"
 #include "plugin/ctl/cluster/restart_turn.h"
 #include "plugin/ctl/cluster/wait.h"
@@ -412,11 +413,11 @@ static void report(const struct adoption *a)
 static enum ls_ctl_exit adopt_node(const struct ls_setup_settings *s)
 {
     LS_AUTO struct adoption *a = ls_ctl_alloc(sizeof(*a));
-    enum ls_ctl_exit code = LS_CTL_USAGE;
 
     a->member = s->member;
-    a->n = ls_setup_server_new();
-    if (a->n != NULL) {
+    a->n = ls_ctl_first_node();
+    enum ls_ctl_exit code = ls_setup_server_need_local(a->n);
+    if (code == LS_CTL_OK) {
         code = s->exists ? resume(a) : begin(a);
     }
     if (code == LS_CTL_OK && !(ls_ctl_common.dry_run && a->changed)) {

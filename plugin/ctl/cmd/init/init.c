@@ -4,6 +4,7 @@
  * then. So a repeated command bootstraps only a cluster that has never had a second member. */
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/admin_login.h"
+#include "plugin/ctl/cluster/cluster.h"
 #include "plugin/ctl/cluster/login.h"
 #include "plugin/ctl/cmd/init/schema.h"
 #include "plugin/ctl/host/arbitrator.h"
@@ -217,8 +218,8 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
                            "This machine is an arbitrator, whose CA a new cluster would replace. "
                            "Nothing was changed: stop it and remove " LS_SETUP_GARB_FILE " first");
     }
-    LS_AUTO_NODE struct ls_ctl_node *n = ls_setup_server_new();
-    if (n == NULL) {
+    LS_AUTO_NODE struct ls_ctl_node *n = ls_ctl_first_node();
+    if (ls_setup_server_need_local(n) != LS_CTL_OK) {
         return LS_CTL_USAGE;
     }
     if (!s.exists) {

@@ -4,6 +4,7 @@
  * databases. Until the option file is written, the server's data is untouched and a repeated
  * command begins again; afterwards it only starts the server, and needs no valid invitation. */
 #include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cluster/cluster.h"
 #include "plugin/ctl/cmd/join/arbitrator.h"
 #include "plugin/ctl/cmd/join/system_tables.h"
 #include "plugin/ctl/host/enrol.h"
@@ -293,9 +294,9 @@ static enum ls_ctl_exit repeat(struct ls_ctl_node *n, const struct ls_invitation
 static enum ls_ctl_exit join_node(const struct ls_invitation *in, struct ls_setup_ca *ca,
                                   struct ls_setup_settings *s)
 {
-    LS_AUTO_NODE struct ls_ctl_node *n = ls_setup_server_new();
+    LS_AUTO_NODE struct ls_ctl_node *n = ls_ctl_first_node();
 
-    if (n == NULL) {
+    if (ls_setup_server_need_local(n) != LS_CTL_OK) {
         return LS_CTL_USAGE;
     }
     LS_AUTO struct ls_enrol_answer *answer = ls_ctl_alloc(sizeof(*answer));
