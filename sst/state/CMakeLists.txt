@@ -1,1 +1,1 @@
-ls_library(state LINK ls_core ls_os ls_base)
+ls_library(state LINK ls_log ls_core ls_os ls_base)

@@ -2,6 +2,7 @@
  * before the next one begins. */
 #include "sst/state/kept.h"
 
+#include "sst/state/files.h"
 #include "sst/state/grastate.h"
 #include "wsrep/base/hash.h"
 #include "wsrep/base/logger.h"
@@ -53,12 +54,16 @@ static bool ends(const char *name, const char *suffix)
     return size >= suffix_size && strcmp(name + size - suffix_size, suffix) == 0;
 }
 
-/* Names at the top that are no part of the database. Our marks, lockstep-*.dat, describe it. */
+/* Names at the top that are no part of the database. */
 static bool is_left_alone(const char *name)
 {
+    const struct ls_state_file *file = ls_state_file_find(name);
+
+    if (file != NULL) {
+        return file->at_sst != LS_FATE_WITH_DATABASE;
+    }
     return name[0] == '.' || ends(name, ".sst") || strcmp(name, "lost+found") == 0 ||
-           strcmp(name, "grastate.dat") == 0 || ends(name, ".pid") ||
-           (begins(name, "lockstep-") && !ends(name, ".dat"));
+           ends(name, ".pid");
 }
 
 /* Schemas, and the storage engines' files at the top: what must all be of one moment. The script

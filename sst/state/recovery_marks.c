@@ -1,6 +1,7 @@
 /* Reads and writes the marks of recovery_marks.h: one line, "uuid:seqno". */
 #include "sst/state/recovery_marks.h"
 
+#include "sst/state/files.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/file.h"
 #include "wsrep/os/link.h"
@@ -13,16 +14,7 @@
 
 static const char *path_of(const char *dir, enum ls_recovery_mark mark, char path[PATH_MAX])
 {
-    static const char *const names[] = {
-        [LS_MARK_REPLICATED] = "replicated",   [LS_MARK_NO_QUORUM] = "no-quorum",
-        [LS_MARK_REPORTED] = "reported",       [LS_MARK_GTID_DOMAIN] = "gtid-domain",
-        [LS_MARK_CHANGED] = "changed",         [LS_MARK_RESTORED] = "restored",
-        [LS_MARK_UNCHECKED] = "unchecked",     [LS_MARK_NO_ARBITRATOR] = "no-arbitrator",
-        [LS_MARK_DIFFERS] = "differs",         [LS_MARK_BINLOG] = "binlog",
-        [LS_MARK_OUTNUMBERED] = "outnumbered", [LS_MARK_SCRUB] = "scrub",
-        [LS_MARK_TAKE_OVER] = "take-over",     [LS_MARK_ALONE] = "alone"};
-
-    snprintf(path, PATH_MAX, "%s/lockstep-%s.dat", dir, names[mark]);
+    snprintf(path, PATH_MAX, "%s/%s", dir, ls_state_file_of_mark(mark)->name);
     return path;
 }
 

@@ -19,6 +19,8 @@ ls_test(test_grastate SOURCES sst/test_grastate.c LINK ls_state PkgConfig::CMOCK
 ls_test(test_grastate_files SOURCES sst/test_grastate_files.c log/fixture.c LINK ls_state ls_log PkgConfig::CMOCKA)
 ls_test(test_restart SOURCES core/test_restart.c LINK ls_core PkgConfig::CMOCKA)
 ls_test(test_rejoin SOURCES sst/test_rejoin.c LINK ls_donor PkgConfig::CMOCKA)
+ls_test(test_state_files SOURCES sst/test_files.c LINK ls_state PkgConfig::CMOCKA)
+add_test(NAME files_reference COMMAND ${CMAKE_SOURCE_DIR}/scripts/update-files-reference --check)
 ls_test(test_kept SOURCES sst/test_kept.c LINK ls_state PkgConfig::CMOCKA)
 ls_test(test_kept_crash SOURCES sst/test_kept_crash.c LINK ls_state PkgConfig::CMOCKA -Wl,--wrap=ls_file_rename -Wl,--wrap=ls_link_hard -Wl,--wrap=ls_tree_make_dir -Wl,--wrap=ls_tree_remove -Wl,--wrap=ls_file_replace -Wl,--wrap=ls_file_sync_all -Wl,--wrap=ls_file_sync_dir -Wl,--wrap=ls_file_read_small -Wl,--wrap=ls_file_list_dir -Wl,--wrap=ls_file_open -Wl,--wrap=ls_tree_kind -Wl,--wrap=ls_file_exists)
 ls_test(test_first_start SOURCES sst/test_first_start.c log/fixture.c LINK ls_state ls_log PkgConfig::CMOCKA)

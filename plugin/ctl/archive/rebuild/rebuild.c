@@ -1,7 +1,6 @@
 /* See rebuild.h. */
 #include "plugin/ctl/archive/rebuild/rebuild.h"
 
-#include "gcomm/log/names.h"
 #include "plugin/ctl/archive/history/describe.h"
 #include "plugin/ctl/archive/rebuild/mariabackup.h"
 #include "plugin/ctl/archive/rebuild/omissions.h"
@@ -16,6 +15,7 @@
 #include "plugin/ctl/cluster/wait.h"
 #include "plugin/ctl/host/disk_space.h"
 #include "plugin/ctl/os/folder.h"
+#include "sst/state/files.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
@@ -411,10 +411,9 @@ static bool ends_with(const char *text, const char *end)
 static enum ls_rc remove_ties(void *ctx, const struct ls_folder_entry *e, struct ls_error *err)
 {
     const char *name = e->relative;
-    bool ties = ends_with(name, ".isl") ||
-                (strchr(name, '/') == NULL &&
-                 (strncmp(name, LS_LOG_PREFIX, strlen(LS_LOG_PREFIX)) == 0 ||
-                  strstr(name, "_galera_info") != NULL || strcmp(name, "gvwstate.dat") == 0));
+    const struct ls_state_file *file = ls_state_file_find(name);
+    bool ties = ends_with(name, ".isl") || (file != NULL && file->at_restore == LS_FATE_REMOVED) ||
+                (strchr(name, '/') == NULL && strstr(name, "_galera_info") != NULL);
 
     if (*(const bool *)ctx && ends_with(name, ".isl")) {
         ls_ctl_warn(

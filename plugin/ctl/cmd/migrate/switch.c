@@ -1,6 +1,5 @@
 /* lockstepctl migrate switch: prepares one stopped node for the other provider. Everything is
  * checked before the first change, and each change can be repeated. */
-#include "gcomm/log/names.h"
 #include "gcomm/options/provider_options.h"
 #include "plugin/ctl/cli/option_file.h"
 #include "plugin/ctl/cli/output.h"
@@ -10,6 +9,7 @@
 #include "plugin/ctl/host/open_invitations.h"
 #include "plugin/ctl/host/provider_edits.h"
 #include "plugin/ctl/os/edit.h"
+#include "sst/state/files.h"
 #include "sst/state/grastate.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/file.h"
@@ -211,27 +211,6 @@ static void add_stale(struct job *job, const char *dir, const char *name)
     }
 }
 
-/* A host named lockstep-1 has logs of its own that begin like these. */
-static bool is_provider_file(const char *name)
-{
-    static const char *const others[] = {
-        "lockstep-empty.log",       "lockstep-recovery.log",      "lockstep-failed-donor.log",
-        "lockstep-mismatches.dat",  "lockstep-differences.dat",   "lockstep-differs.dat",
-        "lockstep-outnumbered.dat", "lockstep-no-arbitrator.dat", "lockstep-replicated.dat",
-        "lockstep-no-quorum.dat",   "lockstep-reported.dat",      "lockstep-gtid-domain.dat",
-        "lockstep-changed.dat",     "lockstep-recovery.sock",     "lockstep-recovery.pid",
-        "lockstep-view.err",        "lockstep-view.sql",          "lockstep-view.txt",
-        "lockstep-change.dat",      "lockstep-binlog.dat",        "lockstep-jobs.dat",
-        "lockstep-take-over.dat",   "lockstep-members.log",       "lockstep-scrub.dat"};
-
-    for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++) {
-        if (strcmp(name, others[i]) == 0) {
-            return true;
-        }
-    }
-    return ls_names_is_ours(name);
-}
-
 static void add_stale_log(struct job *job, const char *dir)
 {
     struct ls_file_list list = {0};
@@ -239,7 +218,9 @@ static void add_stale_log(struct job *job, const char *dir)
 
     if (ls_file_list_dir(full, "lockstep-", "", &list, NULL) == LS_OK) {
         for (size_t i = 0; i < list.count; i++) {
-            if (is_provider_file(list.names[i])) {
+            const struct ls_state_file *file = ls_state_file_find(list.names[i]);
+
+            if (file != NULL && file->at_switch == LS_FATE_REMOVED) {
                 add_stale(job, dir, list.names[i]);
             }
         }

@@ -1,0 +1,138 @@
+/* The table of files. scripts/update-files-reference copies each row, with the comment above it, to
+ * docs/reference/files.md. */
+#include "sst/state/files.h"
+
+#include "gcomm/log/names.h"
+
+#include <limits.h>
+#include <stdio.h>
+#include <string.h>
+
+#define ROW(name, describes, at_sst, at_restore, at_switch)                                        \
+    {                                                                                              \
+        name, LS_ABOUT_##describes, LS_FATE_##at_sst, LS_FATE_##at_restore, LS_FATE_##at_switch    \
+    }
+
+/* The write-set log, and the node's identity (in `gcache.dir`) */
+static const struct ls_state_file log_file = ROW("lockstep-*.sst", NODE, STAYS, REMOVED, REMOVED);
+
+static const struct ls_state_file files[] = {
+    /* Position and `safe_to_bootstrap`, in Galera's format. The seqno is -1 while the node runs and
+       after a crash. Removing the file makes the node discard its log and identity, and request an
+       SST. An invalid line stops the start, and the file stays as it is */
+    ROW("grastate.dat", DATABASE, UPDATED, UPDATED, UPDATED),
+    /* The current view, for tools. Lockstep does not read it */
+    ROW("gvwstate.dat", CLUSTER, STAYS, REMOVED, REMOVED),
+    /* With `log.sync=none`: the members that the node waits for [after a power
+       cut](../guarantees.md#galeras-guarantees-at-its-speed) (in `gcache.dir`) */
+    ROW("lockstep-members.log", CLUSTER, STAYS, REMOVED, REMOVED),
+    /* From a node's first start until `grastate.dat` is written: it has no data yet */
+    ROW("lockstep-empty.log", NODE, STAYS, REMOVED, REMOVED),
+    /* The last donor that failed, until an SST succeeds */
+    ROW("lockstep-failed-donor.log", NODE, STAYS, REMOVED, REMOVED),
+    /* The fence of a migration. `migrate switch` removes it last, or lifts it if the node stays
+       with Lockstep */
+    ROW("lockstep-fence.dat", NODE, WITH_DATABASE, REMOVED, UPDATED),
+    /* The seqno at which [`lockstepctl standalone`](../operating/standalone.md) has stopped the
+       node, so that a repeated command can finish */
+    ROW("lockstep-standalone.dat", NODE, WITH_DATABASE, REMOVED, STAYS),
+    /* The [status of jobs](status.md#jobs), such as the scrub. A node that lacks it learns it from
+       the other members */
+    ROW("lockstep-jobs.dat", CLUSTER, WITH_DATABASE, REMOVED, REMOVED),
+    /* The statement of an open [online or fenced change](alter.md#online-and-fenced), in clear
+       text, for a start after a crash */
+    ROW("lockstep-change.dat", DATABASE, WITH_DATABASE, REMOVED, REMOVED),
+    /* The [definitions that differ](../operating/schema-changes.md#definitions-that-differ), while
+       there are any */
+    ROW("lockstep-differences.dat", CLUSTER, WITH_DATABASE, REMOVED, REMOVED),
+    /* The DDL statements whose results differed between nodes */
+    ROW("lockstep-mismatches.dat", CLUSTER, WITH_DATABASE, REMOVED, REMOVED),
+    /* Output of position recovery after a crash */
+    ROW("lockstep-recovery.log", START, STAYS, REMOVED, REMOVED),
+    /* The socket of the server that recovers the position */
+    ROW("lockstep-recovery.sock", START, REMOVED, REMOVED, REMOVED),
+    /* Its pid file */
+    ROW("lockstep-recovery.pid", START, REMOVED, REMOVED, REMOVED),
+    /* The query for the view that the database has stored */
+    ROW("lockstep-view.sql", START, REMOVED, REMOVED, REMOVED),
+    /* Its result */
+    ROW("lockstep-view.txt", START, REMOVED, REMOVED, REMOVED),
+    /* The server's output, which stays if that query fails */
+    ROW("lockstep-view.err", START, STAYS, REMOVED, REMOVED),
+};
+
+static const struct ls_state_file marks[] = {
+    /* For [cluster managers](cluster-managers.md#let-the-manager-see-the-log): where the node lost
+       quorum, until it has it again */
+    [LS_MARK_NO_QUORUM] = ROW("lockstep-no-quorum.dat", NODE, WITH_DATABASE, REMOVED, REMOVED),
+    /* The position that a cluster manager was given, until the next clean stop */
+    [LS_MARK_REPORTED] = ROW("lockstep-reported.dat", NODE, WITH_DATABASE, REMOVED, REMOVED),
+    /* Permits a bootstrap without the arbitrator, until the node has quorum */
+    [LS_MARK_NO_ARBITRATOR] =
+        ROW("lockstep-no-arbitrator.dat", NODE, WITH_DATABASE, REMOVED, REMOVED),
+    /* The same for a site that takes over from a lost one */
+    [LS_MARK_TAKE_OVER] = ROW("lockstep-take-over.dat", NODE, WITH_DATABASE, REMOVED, REMOVED),
+    /* The same for `lockstepctl standalone --alone` */
+    [LS_MARK_ALONE] = ROW("lockstep-alone.dat", NODE, WITH_DATABASE, REMOVED, REMOVED),
+    /* With `wsrep_gtid_mode=ON`: the cluster's GTID domain, for [a full
+       outage](start.md#gtids-after-a-full-outage) */
+    [LS_MARK_GTID_DOMAIN] =
+        ROW("lockstep-gtid-domain.dat", CLUSTER, WITH_DATABASE, REMOVED, REMOVED),
+    /* With `log_bin`, until a clean stop: shows that [the binary log can be ahead of
+       InnoDB](../guarantees.md#the-binary-log). Without it, transactions can be logged twice after
+       a crash */
+    [LS_MARK_BINLOG] = ROW("lockstep-binlog.dat", DATABASE, WITH_DATABASE, REMOVED, REMOVED),
+    /* The last end of a schema change at which this node has stayed */
+    [LS_MARK_CHANGED] = ROW("lockstep-changed.dat", DATABASE, WITH_DATABASE, REMOVED, REMOVED),
+    /* The database may be from the middle of a schema change */
+    [LS_MARK_UNCHECKED] = ROW("lockstep-unchecked.dat", DATABASE, WITH_DATABASE, REMOVED, REMOVED),
+    /* The last DDL mismatch that puts this node in doubt */
+    [LS_MARK_DIFFERS] = ROW("lockstep-differs.dat", DATABASE, WITH_DATABASE, REMOVED, REMOVED),
+    /* One of this node's definitions differs from the majority's */
+    [LS_MARK_OUTNUMBERED] =
+        ROW("lockstep-outnumbered.dat", DATABASE, WITH_DATABASE, REMOVED, REMOVED),
+    /* Shows that the scrub has found this node different, so it is [no recovery
+       source](ddl.md#a-node-in-doubt) */
+    [LS_MARK_SCRUB] = ROW("lockstep-scrub.dat", DATABASE, WITH_DATABASE, REMOVED, REMOVED),
+    /* The cluster that the database was restored from, and takes no SST from. A restore ends by
+       writing a new one */
+    [LS_MARK_RESTORED] = ROW("lockstep-restored.dat", DATABASE, WITH_DATABASE, REMOVED, STAYS),
+    /* Left by release 0.3.0; a start removes it */
+    [LS_MARK_REPLICATED] = ROW("lockstep-replicated.dat", NODE, WITH_DATABASE, REMOVED, REMOVED),
+};
+
+/* The next version of one of these files, while it is written */
+static const struct ls_state_file unfinished =
+    ROW("lockstep-*.new", NODE, REMOVED, REMOVED, REMOVED);
+
+static const struct ls_state_file *find_finished(const char *name)
+{
+    for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++) {
+        if (strcmp(name, files[i].name) == 0) {
+            return &files[i];
+        }
+    }
+    for (size_t i = 0; i < sizeof(marks) / sizeof(marks[0]); i++) {
+        if (strcmp(name, marks[i].name) == 0) {
+            return &marks[i];
+        }
+    }
+    return ls_names_is_ours(name) ? &log_file : NULL;
+}
+
+const struct ls_state_file *ls_state_file_find(const char *name)
+{
+    const char *suffix = strrchr(name, '.');
+    char stem[NAME_MAX + 1];
+
+    if (suffix == NULL || strcmp(suffix, ".new") != 0) {
+        return find_finished(name);
+    }
+    snprintf(stem, sizeof(stem), "%.*s", (int)(suffix - name), name);
+    return find_finished(stem) != NULL ? &unfinished : NULL;
+}
+
+const struct ls_state_file *ls_state_file_of_mark(enum ls_recovery_mark mark)
+{
+    return &marks[mark];
+}
