@@ -142,6 +142,7 @@ add_test(NAME ctl_tls COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/ctl/test_tls.py $<TARG
 ls_test(test_alter_change SOURCES ctl/test_alter_change.c LINK ls_ctl PkgConfig::CMOCKA)
 ls_test(test_ctl_remove SOURCES ctl/test_remove.c LINK ls_ctl PkgConfig::CMOCKA)
 ls_test(test_ctl_wait SOURCES ctl/test_wait.c LINK ls_ctl PkgConfig::CMOCKA)
+ls_test(test_option_edits SOURCES ctl/test_option_edits.c LINK ls_ctl PkgConfig::CMOCKA)
 ls_test(test_ctl_text SOURCES ctl/test_text.c LINK ls_ctl PkgConfig::CMOCKA)
 ls_test(test_ctl_changes SOURCES ctl/test_changes.c log/fixture.c LINK ls_ctl PkgConfig::CMOCKA)
 ls_test(test_ctl_history SOURCES ctl/test_history.c LINK ls_ctl PkgConfig::CMOCKA)
