@@ -282,7 +282,7 @@ static enum ls_ctl_exit check(struct ls_setup_settings *s, struct ls_setup_ca *c
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
     struct ls_setup_settings s = {0};
-    struct ls_setup_ca ca = {0};
+    LS_AUTO_BY(ls_setup_ca_free) struct ls_setup_ca ca = {0};
     enum ls_ctl_exit code = check(&s, &ca);
     struct ls_setup_member m = s.member;
 
@@ -295,7 +295,6 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
         code = ls_setup_server_need_local(n);
         code = code != LS_CTL_OK ? code : move(n, &ca, &s.member.address, &m);
     }
-    ls_setup_ca_free(&ca);
     return code;
 }
 

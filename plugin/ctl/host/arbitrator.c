@@ -144,6 +144,16 @@ enum ls_rc ls_setup_arbitrator_forget(const struct ls_setup_member *m, struct ls
     return rc;
 }
 
+enum ls_rc ls_setup_arbitrator_start(struct ls_setup_start *s, struct ls_error *err)
+{
+    const char *argv[] = {"garb-systemd", NULL};
+
+    ls_ctl_say(LS_CTL_PLAIN, "Starting the arbitrator");
+    enum ls_rc rc =
+        ls_host_has_systemd() ? ls_setup_systemctl("daemon-reload", NULL, NULL, err) : LS_OK;
+    return rc != LS_OK ? rc : ls_setup_start(s, "garb", argv, "/", err);
+}
+
 enum ls_rc ls_setup_arbitrator_wait(struct ls_wait *wait, const char *what, struct ls_error *err)
 {
     if (ls_wait_again(wait)) {

@@ -3,7 +3,7 @@
 #define LS_CTL_HOST_ARBITRATOR_H
 
 #include "plugin/ctl/cluster/wait.h"
-#include "plugin/ctl/host/machine.h"
+#include "plugin/ctl/host/service.h"
 #include "plugin/ctl/host/tls_identity.h"
 #include "plugin/records/arbitrator_keys.h"
 
@@ -30,6 +30,8 @@ void ls_setup_arbitrator_show_files(const char *settings);
  * member: the cluster may have removed the former one. */
 enum ls_rc ls_setup_arbitrator_forget(const struct ls_setup_member *m, struct ls_error *err);
 
+/* Does not wait; see ls_setup_start(). */
+enum ls_rc ls_setup_arbitrator_start(struct ls_setup_start *s, struct ls_error *err);
 /* False unless this machine's arbitrator runs, and is of a release that writes them. */
 bool ls_setup_arbitrator_keys(struct ls_arbitrator_keys *out);
 /* Has it read its certificate and key again, if it runs. */

@@ -161,12 +161,11 @@ char *ls_adopt_tls_options(const struct ls_adopt_tls *t, bool alone)
 bool ls_adopt_tls_is_foreign(const char *dir)
 {
     LS_AUTO char *cert = ls_ctl_tls_read(dir, LS_TLS_CERT, NULL);
-    struct ls_setup_ca ca;
+    LS_AUTO_BY(ls_setup_ca_free) struct ls_setup_ca ca = {0};
     struct ls_error err;
     bool own = ls_setup_ca_open(dir, &ca, &err) == LS_OK && cert != NULL &&
                ls_setup_ca_has_issued(&ca, cert);
 
-    ls_setup_ca_free(&ca);
     return !own || ls_setup_is_replacing_ca();
 }
 

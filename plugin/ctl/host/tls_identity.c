@@ -201,7 +201,7 @@ enum ls_rc ls_setup_ca_adopt(struct ls_setup_ca *ca, const char *chain,
                              const uint8_t fingerprint[LS_X509_DIGEST_SIZE], struct ls_error *err)
 {
     uint8_t found[LS_X509_DIGEST_SIZE];
-    struct ls_setup_ca offered = {0};
+    LS_AUTO_BY(ls_setup_ca_free) struct ls_setup_ca offered = {0};
     int64_t end_s = INT64_MAX;
     LS_AUTO char *root = NULL;
     enum ls_rc rc = ls_x509_root(chain, &root, found, err);
@@ -210,7 +210,6 @@ enum ls_rc ls_setup_ca_adopt(struct ls_setup_ca *ca, const char *chain,
     if (rc == LS_OK && !ls_setup_ca_has_root(&offered, fingerprint)) {
         rc = ls_error_set(err, LS_E_INVAL, "its CA is not that of the invitation");
     }
-    ls_setup_ca_free(&offered);
     rc = rc != LS_OK ? rc : ls_x509_check_issuer(chain, root, &end_s, err);
     rc = rc != LS_OK ? rc : ls_x509_check_key(chain, ca->key, err);
     return rc != LS_OK ? ls_error_wrap(err, rc, "the inviter has sent an invalid certificate")

@@ -126,7 +126,7 @@ static enum ls_ctl_exit retire(struct ls_setup_local *l, const struct ls_setup_c
 enum ls_ctl_exit ls_setup_finish_replacing_ca(struct ls_setup_local *l)
 {
     LS_AUTO struct ls_key_lines *more = ls_ctl_alloc(sizeof(*more));
-    struct ls_setup_ca next;
+    LS_AUTO_BY(ls_setup_ca_free) struct ls_setup_ca next = {0};
     struct ls_error err;
     enum ls_ctl_exit code =
         ls_setup_ca_read_next(&next, &err) == LS_OK ? LS_CTL_OK : ls_setup_failed(&err);
@@ -145,7 +145,6 @@ enum ls_ctl_exit ls_setup_finish_replacing_ca(struct ls_setup_local *l)
                                      : "The cluster revokes the old CA when the last machine has "
                                        "its own.");
     }
-    ls_setup_ca_free(&next);
     return code;
 }
 
@@ -179,7 +178,7 @@ static enum ls_ctl_exit check(const struct ls_setup_local *l, struct ls_setup_ca
 
 static enum ls_ctl_exit replace(struct ls_setup_local *l, bool ask, bool *replaced)
 {
-    struct ls_setup_ca old = {0};
+    LS_AUTO_BY(ls_setup_ca_free) struct ls_setup_ca old = {0};
     struct ls_error err;
     bool begun = ls_setup_is_replacing_ca();
     enum ls_ctl_exit code = begun ? LS_CTL_OK : check(l, &old);
@@ -196,7 +195,6 @@ static enum ls_ctl_exit replace(struct ls_setup_local *l, bool ask, bool *replac
          ls_setup_ca_prepare_next(&old, &err) != LS_OK)) {
         code = ls_setup_failed(&err);
     }
-    ls_setup_ca_free(&old);
     return *replaced && code == LS_CTL_OK ? ls_setup_finish_replacing_ca(l) : code;
 }
 

@@ -47,7 +47,7 @@ static enum ls_rc check_due(const char *dir, const struct ls_setup_ca *ca, bool 
 static enum ls_rc renew_files(struct ls_setup_local *l, bool only_if_due, bool *renewed,
                               struct ls_x509_info *info, struct ls_error *err)
 {
-    struct ls_setup_ca ca;
+    LS_AUTO_BY(ls_setup_ca_free) struct ls_setup_ca ca = {0};
     enum ls_rc rc = ls_setup_ca_open(l->dir, &ca, err);
 
     if (rc == LS_OK && l->trust.recorded) {
@@ -65,7 +65,6 @@ static enum ls_rc renew_files(struct ls_setup_local *l, bool only_if_due, bool *
                     "at cluster format 5: run 'lockstepctl upgrade-format'",
                     (long long)ls_ctl_tls_days_until(ca.end_s));
     }
-    ls_setup_ca_free(&ca);
     return rc;
 }
 

@@ -43,7 +43,7 @@ static enum ls_rc launch(struct ls_scratch *s, struct ls_argv *purpose, struct l
                                         "--skip-innodb-buffer-pool-load-at-startup",
                                         "--loose-skip-strict-password-validation",
                                         NULL};
-    struct ls_argv a = {0};
+    LS_AUTO_BY(ls_argv_free) struct ls_argv a = {0};
     LS_AUTO char *server_id = ls_ctl_server_setting("server-id"); /* see ls_scheduled_adopt() */
 
     ls_argv_add(&a, "mariadbd");
@@ -64,7 +64,6 @@ static enum ls_rc launch(struct ls_scratch *s, struct ls_argv *purpose, struct l
     enum ls_rc rc = ls_child_start(&(struct ls_child_plan){a.items, s->output, s->zone, s->datadir},
                                    &s->pid, err);
     s->pid = rc == LS_OK ? s->pid : 0;
-    ls_argv_free(&a);
     return rc;
 }
 

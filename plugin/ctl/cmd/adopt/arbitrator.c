@@ -134,30 +134,21 @@ static enum ls_rc stop(int pid, struct ls_error *err)
 /* With a CA of its own, it also waits until that is on record. */
 static bool has_rejoined(struct ls_setup_trust *trust)
 {
-    struct ls_setup_ca ca = {0};
+    LS_AUTO_BY(ls_setup_ca_free) struct ls_setup_ca ca = {0};
     struct ls_error err;
 
     ls_setup_trust_read_arbitrator(trust);
-    bool done =
-        trust->current &&
-        (!trust->recorded || ls_adopt_tls_is_foreign(LS_SETUP_GARB_TLS_DIR) ||
-         (ls_setup_ca_read(&ca, &err) == LS_OK && ls_key_list_has(&trust->keys.trusted, &ca.id)));
-    ls_setup_ca_free(&ca);
-    return done;
+    return trust->current && (!trust->recorded || ls_adopt_tls_is_foreign(LS_SETUP_GARB_TLS_DIR) ||
+                              (ls_setup_ca_read(&ca, &err) == LS_OK &&
+                               ls_key_list_has(&trust->keys.trusted, &ca.id)));
 }
 
 static enum ls_rc start(bool runs, struct ls_setup_trust *trust, struct ls_error *err)
 {
-    const char *argv[] = {"garb-systemd", NULL};
     struct ls_wait wait = ls_wait_begin(WAIT_US, POLL_US);
     struct ls_setup_start s = {0};
-    enum ls_rc rc = LS_OK;
+    enum ls_rc rc = runs ? LS_OK : ls_setup_arbitrator_start(&s, err);
 
-    if (!runs) {
-        ls_ctl_say(LS_CTL_PLAIN, "Starting the arbitrator");
-        rc = ls_host_has_systemd() ? ls_setup_systemctl("daemon-reload", NULL, NULL, err) : LS_OK;
-        rc = rc != LS_OK ? rc : ls_setup_start(&s, "garb", argv, "/", err);
-    }
     /* A start also fails if that of an interrupted command has come first. */
     while (rc == LS_OK && !has_rejoined(trust)) {
         rc = ls_setup_start_check(&s, err);
@@ -183,7 +174,7 @@ static enum ls_rc write_files(const struct ls_setup_member *m, const struct ls_a
 static bool begin(const struct running *r, struct ls_setup_member *m, enum ls_ctl_exit *code)
 {
     LS_AUTO char *root = ls_ctl_format("/proc/%d/root", r->pid), *settings = NULL;
-    struct ls_adopt_tls tls = {0};
+    LS_AUTO_BY(ls_adopt_tls_free) struct ls_adopt_tls tls = {0};
     struct ls_error err;
     bool go = false;
 
@@ -204,7 +195,6 @@ static bool begin(const struct running *r, struct ls_setup_member *m, enum ls_ct
         *code = ls_setup_failed(&err);
         go = false;
     }
-    ls_adopt_tls_free(&tls);
     return go;
 }
 

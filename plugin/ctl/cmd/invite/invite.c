@@ -156,14 +156,13 @@ static enum ls_ctl_exit invite(struct ls_setup_member *m)
     struct ls_invitation in = {.arbitrator = arbitrator,
                                .expires_s = (ls_clock_wall_ms() + valid_us / 1000 + 999) / 1000,
                                .inviter = m->address};
-    struct ls_setup_ca ca;
+    LS_AUTO_BY(ls_setup_ca_free) struct ls_setup_ca ca = {0};
     struct ls_error err;
     enum ls_rc rc = ls_setup_ca_open(LS_SETUP_NODE_TLS_DIR, &ca, &err);
 
     in.inviter.port = (uint16_t)listen_port;
     memcpy(in.fingerprint, knows_keys() ? ca.key_digest : ca.fingerprint, sizeof(in.fingerprint));
     enum ls_ctl_exit code = rc == LS_OK ? check_all_adopted(m, &ca) : LS_CTL_OK;
-    ls_setup_ca_free(&ca);
     if (code != LS_CTL_OK) {
         return code;
     }

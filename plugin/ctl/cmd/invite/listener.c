@@ -212,13 +212,11 @@ static void hand_over(int connection)
 /* The machine has left this cluster, and another listener needs the port. */
 static bool ca_is_replaced(void)
 {
-    struct ls_setup_ca now;
+    LS_AUTO_BY(ls_setup_ca_free) struct ls_setup_ca now = {0};
     struct ls_error err;
-    bool replaced = ls_setup_ca_read(&now, &err) == LS_OK &&
-                    (now.chain == NULL || strcmp(now.chain, own.ca.chain) != 0);
 
-    ls_setup_ca_free(&now);
-    return replaced;
+    return ls_setup_ca_read(&now, &err) == LS_OK &&
+           (now.chain == NULL || strcmp(now.chain, own.ca.chain) != 0);
 }
 
 /* Under the ledger's lock, so that a new invitation either counts or finds the port closed. */

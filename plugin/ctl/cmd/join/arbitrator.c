@@ -6,7 +6,6 @@
 #include "plugin/ctl/host/option_edits.h"
 #include "plugin/ctl/host/service.h"
 #include "plugin/ctl/host/tls_renewal.h"
-#include "plugin/ctl/os/host.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/listen.h"
 
@@ -77,17 +76,11 @@ static enum ls_rc await_member(const struct ls_invitation *in, const struct ls_s
 static enum ls_ctl_exit finish(const struct ls_invitation *in, const struct ls_setup_ca *ca,
                                struct ls_setup_member *m)
 {
-    const char *argv[] = {"garb-systemd", NULL};
     struct ls_setup_start s = {0};
     struct ls_error err;
     bool confirmed = false, runs = listens(m);
-    enum ls_rc rc = LS_OK;
+    enum ls_rc rc = runs ? LS_OK : ls_setup_arbitrator_start(&s, &err);
 
-    if (!runs) {
-        ls_ctl_say(LS_CTL_PLAIN, "Starting the arbitrator");
-        rc = ls_host_has_systemd() ? ls_setup_systemctl("daemon-reload", NULL, NULL, &err) : LS_OK;
-        rc = rc != LS_OK ? rc : ls_setup_start(&s, "garb", argv, "/", &err);
-    }
     rc = rc != LS_OK ? rc : await_member(in, ca, m, &s, &confirmed, &err);
     if (rc != LS_OK) {
         return ls_setup_failed(&err);

@@ -35,13 +35,11 @@ struct databases {
 /* mariadb-install-db may have made an empty `test`. */
 static bool is_empty_test(const char *datadir, const char *name)
 {
-    struct ls_file_list list = {0};
+    LS_AUTO_BY(ls_file_list_free) struct ls_file_list list = {0};
     LS_AUTO char *dir = ls_ctl_format("%s/%s", datadir, name);
-    bool empty = strcmp(name, "test") == 0 &&
-                 ls_file_list_dir(dir, "", ".frm", &list, NULL) == LS_OK && list.count == 0;
 
-    ls_file_list_free(&list);
-    return empty;
+    return strcmp(name, "test") == 0 && ls_file_list_dir(dir, "", ".frm", &list, NULL) == LS_OK &&
+           list.count == 0;
 }
 
 static void note_database(const char *name, void *ctx)

@@ -66,7 +66,7 @@ bool ls_setup_upgrade_is_due(const struct ls_ctl_node *n)
     const char *datadir = ls_ctl_variable(n, "datadir");
     LS_AUTO char *dir = ls_ctl_format("%s/mysql", datadir);
     const char *own = ls_server_series();
-    struct ls_file_list list = {0};
+    LS_AUTO_BY(ls_file_list_free) struct ls_file_list list = {0};
     bool due = false;
 
     long series = ls_server_series_number(own);
@@ -75,7 +75,6 @@ bool ls_setup_upgrade_is_due(const struct ls_ctl_node *n)
             due = is_older_table(dir, list.names[i], series);
         }
     }
-    ls_file_list_free(&list);
     return due;
 }
 

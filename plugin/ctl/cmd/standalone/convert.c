@@ -81,7 +81,7 @@ bool ls_convert_has_begun(const char *datadir, bool configured_as_node, int64_t 
 
 void ls_convert_show_edits(void)
 {
-    struct ls_option_edits edits = {.command = "standalone"};
+    LS_AUTO_BY(ls_option_edits_free) struct ls_option_edits edits = {.command = "standalone"};
 
     ls_provider_edits_find_replication(&edits);
     ls_provider_edits_find_durable(&edits);
@@ -92,17 +92,14 @@ void ls_convert_show_edits(void)
             ls_ctl_say(LS_CTL_PLAIN, "     %s", edits.items[i].path);
         }
     }
-    ls_option_edits_free(&edits);
 }
 
 static enum ls_rc edit(void (*find)(struct ls_option_edits *), struct ls_error *err)
 {
-    struct ls_option_edits edits = {.command = "standalone"};
+    LS_AUTO_BY(ls_option_edits_free) struct ls_option_edits edits = {.command = "standalone"};
 
     find(&edits);
-    enum ls_rc rc = ls_option_edits_apply(&edits, err);
-    ls_option_edits_free(&edits);
-    return rc;
+    return ls_option_edits_apply(&edits, err);
 }
 
 /* Replaces the comments at the top of the file. ctx points to the heading, until that is written.

@@ -176,7 +176,7 @@ static int start_alter(struct ls_lab *l, const char *output)
                                         "ADD INDEX (n)",  "--no-defaults", "--method=online",
                                         "--user=root",    "--skip-ssl",    NULL};
     LS_AUTO char *path = ls_ctl_format("%s/%s", l->place.dir, output);
-    struct ls_argv a = {0};
+    LS_AUTO_BY(ls_argv_free) struct ls_argv a = {0};
     struct ls_error err;
     int pid = 0;
 
@@ -191,7 +191,6 @@ static int start_alter(struct ls_lab *l, const char *output)
         ls_lab_end(l, LS_LAB_UNTESTED, "%s", err.text);
         pid = 0;
     }
-    ls_argv_free(&a);
     return pid;
 }
 

@@ -88,7 +88,7 @@ static enum ls_rc make_dir(struct ls_place *p, struct ls_error *err)
 
 static enum ls_rc link_entries(const char *from, const char *to, struct ls_error *err)
 {
-    struct ls_file_list all = {0};
+    LS_AUTO_BY(ls_file_list_free) struct ls_file_list all = {0};
     enum ls_rc rc = ls_tree_make_dir(to, LS_TREE_PRIVATE, err);
 
     rc = rc != LS_OK ? rc : ls_file_list_dir(from, "", "", &all, err);
@@ -98,7 +98,6 @@ static enum ls_rc link_entries(const char *from, const char *to, struct ls_error
 
         rc = all.names[i][0] != '.' ? ls_link_set(link, target, err) : rc;
     }
-    ls_file_list_free(&all);
     return rc;
 }
 
@@ -162,7 +161,7 @@ enum ls_rc ls_place_start(const struct ls_place *p, struct ls_argv *command, con
 {
     const char *libraries = getenv("LD_LIBRARY_PATH");
     LS_AUTO char *path = ls_ctl_format("%s/%s", p->dir, output);
-    struct ls_argv a = {0};
+    LS_AUTO_BY(ls_argv_free) struct ls_argv a = {0};
 
     ls_argv_add_all(&a, (const char *const[]){"env", "-i", "-C", p->dir, "LC_ALL=C", NULL});
     ls_argv_add(&a, "PATH=%s/base/bin:" SYSTEM_PATH, p->dir);
@@ -177,7 +176,6 @@ enum ls_rc ls_place_start(const struct ls_place *p, struct ls_argv *command, con
         .argv = a.items, .output = path, .owner_of = p->as_root ? NULL : p->dir};
     enum ls_rc rc = ls_child_start(&plan, pid, err);
     ls_argv_free(command);
-    ls_argv_free(&a);
     *pid = rc == LS_OK ? *pid : 0;
     return rc;
 }
