@@ -32,19 +32,17 @@
 
 struct ls_rebuild_choice ls_rebuild_choice;
 
-/* Prints what is wrong. */
-static bool are_seqnos(const char *option, const struct ls_ctl_list *list)
+static enum ls_ctl_exit check_seqnos(const char *option, const struct ls_ctl_list *list)
 {
     int64_t first, last;
 
     for (size_t i = 0; i < list->count; i++) {
         if (!ls_seqnos_parse(list->items[i], &first, &last)) {
-            ls_ctl_fail(LS_CTL_USAGE, "%s needs a seqno or a range, not '%s'", option,
-                        list->items[i]);
-            return false;
+            return ls_ctl_fail(LS_CTL_USAGE, "%s needs a seqno or a range, not '%s'", option,
+                               list->items[i]);
         }
     }
-    return true;
+    return LS_CTL_OK;
 }
 
 static enum ls_rc make_temporary(char **path, struct ls_error *err)
@@ -61,8 +59,7 @@ static enum ls_rc make_temporary(char **path, struct ls_error *err)
     return rc;
 }
 
-/* Prints what is wrong. */
-static bool open_mirror(struct ls_rebuild *r)
+static enum ls_ctl_exit open_mirror(struct ls_rebuild *r)
 {
     struct ls_bucket *bucket = NULL;
     struct ls_error err = {0};
@@ -73,15 +70,15 @@ static bool open_mirror(struct ls_rebuild *r)
     }
     if (dir == NULL) {
         ls_bucket_close(bucket);
-        return false;
+        return LS_CTL_USAGE;
     }
     r->goal.mirror = ls_mirror_create(bucket, dir);
     r->goal.store = dir;
     r->goal.key_file = ls_bucket_key_file(bucket);
-    return true;
+    return LS_CTL_OK;
 }
 
-bool ls_rebuild_open(struct ls_rebuild *r, const struct ls_ctl_list *arguments)
+enum ls_ctl_exit ls_rebuild_open(struct ls_rebuild *r, const struct ls_ctl_list *arguments)
 {
     const struct ls_rebuild_choice *c = &ls_rebuild_choice;
     bool is_dir = false;
@@ -95,12 +92,11 @@ bool ls_rebuild_open(struct ls_rebuild *r, const struct ls_ctl_list *arguments)
                                        .backup = c->backup,
                                        .rulings = &c->rulings};
     if (c->scratch != NULL && (ls_file_is_dir(c->scratch, &is_dir, NULL) != LS_OK || !is_dir)) {
-        ls_ctl_fail(LS_CTL_USAGE, "--scratch needs a directory, not '%s'", c->scratch);
-        return false;
+        return ls_ctl_fail(LS_CTL_USAGE, "--scratch needs a directory, not '%s'", c->scratch);
     }
-    return code == LS_CTL_OK && are_seqnos("--skip", &c->rulings.skipped) &&
-           are_seqnos("--accept", &c->rulings.accepted) &&
-           (!ls_bucket_is_url(r->store) || open_mirror(r));
+    code = code != LS_CTL_OK ? code : check_seqnos("--skip", &c->rulings.skipped);
+    code = code != LS_CTL_OK ? code : check_seqnos("--accept", &c->rulings.accepted);
+    return code == LS_CTL_OK && ls_bucket_is_url(r->store) ? open_mirror(r) : code;
 }
 
 void ls_rebuild_close(struct ls_rebuild *r)

@@ -56,9 +56,8 @@ struct ls_rebuild {
     bool waits;        /* for the archiver, if the point is recent */
 };
 
-/* Takes the options and the command's DIR. False: it has printed what is wrong with them. Close it
- * in any case. */
-bool ls_rebuild_open(struct ls_rebuild *r, const struct ls_ctl_list *arguments);
+/* Takes the options and the command's DIR, and prints what is wrong. Close it in any case. */
+enum ls_ctl_exit ls_rebuild_open(struct ls_rebuild *r, const struct ls_ctl_list *arguments);
 /* Kills the server, and removes a temporary directory. */
 void ls_rebuild_close(struct ls_rebuild *r);
 

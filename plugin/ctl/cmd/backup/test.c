@@ -161,7 +161,7 @@ enum ls_ctl_exit ls_trial_run(const struct ls_ctl_list *arguments, json_t **resu
     enum ls_ctl_exit code;
 
     *result = NULL;
-    if (!ls_rebuild_open(&t.rebuild, arguments)) {
+    if (ls_rebuild_open(&t.rebuild, arguments) != LS_CTL_OK) {
         code = LS_CTL_USAGE;
     } else if (read_cluster(&t, &err) != LS_OK) {
         code = ls_ctl_fail(LS_CTL_FAILED, "Cannot take checksums of the cluster: %s", err.text);

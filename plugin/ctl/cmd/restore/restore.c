@@ -194,9 +194,9 @@ static enum ls_ctl_exit choose_history(struct ls_rebuild *rebuild)
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
     struct ls_rebuild rebuild;
-    enum ls_ctl_exit code =
-        ls_rebuild_open(&rebuild, arguments) ? read_goal(&rebuild.goal) : LS_CTL_USAGE;
+    enum ls_ctl_exit code = ls_rebuild_open(&rebuild, arguments);
 
+    code = code != LS_CTL_OK ? code : read_goal(&rebuild.goal);
     code = code != LS_CTL_OK || opt.timeline >= 0 ? code : choose_history(&rebuild);
     if (code == LS_CTL_OK && opt.tables.names.count > 0) {
         code = ls_tables_restore(&rebuild, &opt.tables);
