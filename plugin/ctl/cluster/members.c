@@ -16,7 +16,7 @@ bool ls_ctl_member_is(const json_t *member, const char *flag)
 
 bool ls_ctl_member_is_arbitrator(const json_t *member)
 {
-    return strcmp(ls_ctl_json_get(member, "role"), "arbitrator") == 0;
+    return ls_ctl_json_is(member, "role", "arbitrator");
 }
 
 static json_t *from_rows(const struct ls_ctl_node *n)
@@ -69,10 +69,10 @@ static json_t *find_self(const struct ls_ctl_node *n, const json_t *members)
     }
     json_array_foreach(members, i, member)
     {
-        if (own[0] != '\0' && strcmp(ls_ctl_json_get(member, "sql_address"), own) == 0) {
+        if (own[0] != '\0' && ls_ctl_json_is(member, "sql_address", own)) {
             return member;
         }
-        by_name = strcmp(ls_ctl_json_get(member, "name"), n->name) == 0 ? member : by_name;
+        by_name = ls_ctl_json_is(member, "name", n->name) ? member : by_name;
     }
     return by_name;
 }

@@ -27,11 +27,6 @@ static void read_events(struct ls_ctl_node *n, size_t index, void *ctx)
     }
 }
 
-static bool has(const json_t *row, const char *key, const char *value)
-{
-    return strcmp(ls_ctl_json_get(row, key), value) == 0;
-}
-
 /* For each event's name in SQL: {"row", "nodes" that run it, "seen", "intended", "scheduled"}. */
 static void merge(json_t *events, const struct ls_ctl_node *n, json_t *row)
 {
@@ -43,13 +38,14 @@ static void merge(json_t *events, const struct ls_ctl_node *n, json_t *row)
     }
     json_t *e = json_object_get(events, name.text);
     json_object_set_new(e, "seen", json_integer(ls_ctl_json_number(e, "seen", 0) + 1));
-    if (has(row, "status", "DISABLED")) {
+    if (ls_ctl_json_is(row, "status", "DISABLED")) {
         json_object_set_new(e, "intended", json_true());
     }
-    if (has(row, "scheduler", "ON")) {
+    if (ls_ctl_json_is(row, "scheduler", "ON")) {
         json_object_set_new(e, "scheduled", json_true());
     }
-    if (has(row, "status", "ENABLED") && has(row, "scheduler", "ON") && !ls_ctl_is_replica(n)) {
+    if (ls_ctl_json_is(row, "status", "ENABLED") && ls_ctl_json_is(row, "scheduler", "ON") &&
+        !ls_ctl_is_replica(n)) {
         json_array_append_new(json_object_get(e, "nodes"), ls_ctl_json_text(n->name));
     }
 }

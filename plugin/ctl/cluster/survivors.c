@@ -67,7 +67,7 @@ static const json_t *find_member(const json_t *survivors, const char *uuid)
 
     json_array_foreach(survivors, i, s)
     {
-        if (uuid[strspn(uuid, "0-")] != '\0' && strcmp(ls_ctl_json_get(s, "member"), uuid) == 0) {
+        if (uuid[strspn(uuid, "0-")] != '\0' && ls_ctl_json_is(s, "member", uuid)) {
             return s;
         }
     }

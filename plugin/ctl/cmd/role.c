@@ -23,8 +23,7 @@ static json_t *find_member(const json_t *members, const char *word)
     json_array_foreach(members, i, member)
     {
         if (!ls_ctl_member_is_arbitrator(member) &&
-            (strcmp(ls_ctl_json_get(member, "name"), word) == 0 ||
-             strcmp(ls_ctl_json_get(member, "uuid"), word) == 0)) {
+            (ls_ctl_json_is(member, "name", word) || ls_ctl_json_is(member, "uuid", word))) {
             found = member;
             count++;
         }
@@ -58,7 +57,7 @@ static bool mark(json_t *members, const struct ls_ctl_list *names, const char *r
 
 static bool is_to_be(const json_t *member, const char *role)
 {
-    return strcmp(ls_ctl_json_get(member, "wanted"), role) == 0;
+    return ls_ctl_json_is(member, "wanted", role);
 }
 
 static bool changes(const json_t *member)
@@ -73,8 +72,7 @@ static bool votes_afterwards(const json_t *member)
 
 static bool works(const json_t *member)
 {
-    return !ls_ctl_member_is(member, "stale") &&
-           strcmp(ls_ctl_json_get(member, "state"), "Synced") == 0;
+    return !ls_ctl_member_is(member, "stale") && ls_ctl_json_is(member, "state", "Synced");
 }
 
 static enum ls_ctl_exit check_plan(const json_t *members)

@@ -26,9 +26,9 @@ static bool is_covered(void *ctx, const json_t *object)
 {
     const struct ls_verify_targets *targets = ctx;
 
-    return targets->count > 0 ? ls_verify_targets_have(targets, object)
-                              : strcmp(ls_ctl_json_get(object, "db"), "mysql") != 0 &&
-                                    strcmp(ls_ctl_json_get(object, "db"), "sys") != 0;
+    return targets->count > 0
+               ? ls_verify_targets_have(targets, object)
+               : !ls_ctl_json_is(object, "db", "mysql") && !ls_ctl_json_is(object, "db", "sys");
 }
 
 static enum ls_ctl_exit verify(struct ls_verify_targets *targets)

@@ -75,8 +75,8 @@ static json_t *read_open_change(struct ls_ctl_node *n)
 
 static bool is_changed_by(const json_t *change, const struct ls_verify_object *o)
 {
-    return strcmp(o->kind, "table") == 0 && strcmp(ls_ctl_json_get(change, "schema"), o->db) == 0 &&
-           strcmp(ls_ctl_json_get(change, "table"), o->name) == 0;
+    return strcmp(o->kind, "table") == 0 && ls_ctl_json_is(change, "schema", o->db) &&
+           ls_ctl_json_is(change, "table", o->name);
 }
 
 bool ls_verify_is_at_rest(struct ls_verify_peer *p, void *table)

@@ -122,7 +122,7 @@ static void end_chunk(struct walk *w, size_t next_place)
 
 static bool is_innodb(const json_t *table)
 {
-    return strcmp(ls_ctl_json_get(table, "engine"), "InnoDB") == 0;
+    return ls_ctl_json_is(table, "engine", "InnoDB");
 }
 
 static enum ls_verify_alignment open_snapshots(struct walk *w, size_t tables)
@@ -378,7 +378,7 @@ bool ls_verify_layout(struct ls_ctl_node *n, const json_t *table, struct ls_ctl_
         ls_ctl_layout_read(n, ls_ctl_json_get(table, "db"), ls_ctl_json_get(table, "name"), t);
 
     leave_out_local_columns(t);
-    if (!read || strcmp(ls_ctl_json_get(table, "type"), "SYSTEM VERSIONED") != 0) {
+    if (!read || !ls_ctl_json_is(table, "type", "SYSTEM VERSIONED")) {
         return read;
     }
     /* Each node runs a cascade for itself, and dates the versions that it makes. */

@@ -23,13 +23,12 @@
 
 size_t ls_ctl_reached_arbitrators(const struct ls_ctl_node *n)
 {
-    json_auto_t *members = ls_ctl_members(n);
+    LS_AUTO_MEMBERS members = ls_ctl_members_of(n);
     size_t count = 0;
 
-    for (size_t i = 0; i < json_array_size(members); i++) {
-        const json_t *m = json_array_get(members, i);
-
-        count += ls_ctl_member_is_arbitrator(m) && ls_ctl_member_is(m, "reachable");
+    LS_EACH_MEMBER(m, &members)
+    {
+        count += m->arbitrator && m->reachable;
     }
     return count;
 }

@@ -108,17 +108,14 @@ bool ls_drain_is_heeded(const struct ls_ctl_node *n, const json_t *files)
 
 static bool shows_otherwise(const struct ls_ctl_node *n, bool drained)
 {
-    json_auto_t *members = ls_ctl_members(n);
-    json_t *m;
+    LS_AUTO_MEMBERS members = ls_ctl_members_of(n);
     bool otherwise = false;
-    size_t i;
 
-    json_array_foreach(members, i, m)
+    LS_EACH_MEMBER(m, &members)
     {
-        const json_t *shown = json_object_get(m, "drained");
+        const json_t *shown = json_object_get(m->row, "drained");
 
-        otherwise = otherwise || (ls_ctl_member_is(m, "self") && shown != NULL &&
-                                  json_is_true(shown) != drained);
+        otherwise = otherwise || (m->self && shown != NULL && json_is_true(shown) != drained);
     }
     return otherwise;
 }

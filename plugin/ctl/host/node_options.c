@@ -316,14 +316,12 @@ void ls_setup_peers_add(struct ls_ctl_buf *peers, const char *address)
 
 void ls_setup_peers_add_members(struct ls_ctl_buf *peers, const struct ls_ctl_node *n)
 {
-    json_auto_t *members = ls_ctl_members(n);
-    json_t *member;
-    size_t i;
+    LS_AUTO_MEMBERS members = ls_ctl_members_of(n);
 
-    json_array_foreach(members, i, member)
+    LS_EACH_MEMBER(member, &members)
     {
-        if (!ls_ctl_member_is_arbitrator(member)) {
-            ls_setup_peers_add(peers, ls_ctl_json_get(member, "group_address"));
+        if (!member->arbitrator) {
+            ls_setup_peers_add(peers, member->group_address);
         }
     }
 }

@@ -276,7 +276,7 @@ enum ls_ctl_exit ls_setup_effect_find_overrides(const char *text, json_t *lines)
 
 enum ls_ctl_exit ls_setup_effect_refuse(const json_t *line)
 {
-    bool plugins = strcmp(ls_ctl_json_get(line, "name"), "plugin-load") == 0;
+    bool plugins = ls_ctl_json_is(line, "name", "plugin-load");
 
     return ls_ctl_fail(LS_CTL_REFUSED,
                        "%s in %s, line %d conflicts with the cluster's settings, and nothing was "

@@ -210,21 +210,16 @@ void ls_adopt_tls_tidy(const struct ls_setup_local *l)
 
 char *ls_adopt_tls_remaining(const struct ls_ctl_node *n)
 {
-    struct ls_facts f = ls_ctl_facts(n);
-    json_auto_t *nodes = ls_ctl_members(n), *missing = ls_missing_nodes(&f, nodes);
-    json_t *node;
+    LS_AUTO_MEMBERS nodes = ls_ctl_expected(n);
     struct ls_ctl_buf names = {0};
-    size_t i;
 
     ls_ctl_buf_add(&names, "%s", "");
-    json_array_extend(nodes, missing);
-    json_array_foreach(nodes, i, node)
+    LS_EACH_MEMBER(node, &nodes)
     {
-        struct ls_key_id key = ls_setup_trust_key_of(n, ls_ctl_json_get(node, "uuid"));
+        struct ls_key_id key = ls_setup_trust_key_of(n, node->uuid);
 
         if (!ls_key_id_is_ca(&key)) {
-            ls_ctl_buf_add(&names, "%s%s", names.size > 0 ? ", " : "",
-                           ls_ctl_json_get(node, "name"));
+            ls_ctl_buf_add(&names, "%s%s", names.size > 0 ? ", " : "", node->name);
         }
     }
     return names.text;

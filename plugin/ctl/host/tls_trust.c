@@ -32,7 +32,7 @@ struct ls_key_id ls_setup_trust_key_of(const struct ls_ctl_node *n, const char *
     json_t *row;
 
     for (unsigned i = 0; (row = key_row(n, i)) != NULL; i++) {
-        if (strcmp(ls_ctl_json_get(row, "uuid"), uuid) == 0) {
+        if (ls_ctl_json_is(row, "uuid", uuid)) {
             key = key_in(ls_ctl_json_get(row, "key"));
         }
         json_decref(row);
@@ -64,18 +64,14 @@ void ls_setup_trust_read(const struct ls_ctl_node *n, struct ls_setup_trust *out
     if (!out->recorded) {
         return;
     }
-    struct ls_facts f = ls_ctl_facts(n);
-    json_auto_t *nodes = ls_ctl_members(n), *missing = ls_missing_nodes(&f, nodes);
-    json_t *node;
-    size_t i;
+    LS_AUTO_MEMBERS nodes = ls_ctl_expected(n);
 
-    out->missing = (uint32_t)json_array_size(missing);
     out->complete = true;
-    json_array_extend(nodes, missing);
-    json_array_foreach(nodes, i, node)
+    LS_EACH_MEMBER(node, &nodes)
     {
-        struct ls_key_id key = ls_setup_trust_key_of(n, ls_ctl_json_get(node, "uuid"));
+        struct ls_key_id key = ls_setup_trust_key_of(n, node->uuid);
 
+        out->missing += node->missing;
         out->unkeyed += ls_key_id_is_zero(&key);
         out->complete = out->complete && ls_key_id_is_ca(&key);
         if (ls_key_id_is_ca(&key)) {

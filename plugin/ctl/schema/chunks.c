@@ -35,11 +35,6 @@ static char *copy_of(const json_t *row, const char *name)
     return ls_ctl_format("%s", ls_ctl_json_get(row, name));
 }
 
-static bool field_is(const json_t *row, const char *name, const char *value)
-{
-    return strcmp(ls_ctl_json_get(row, name), value) == 0;
-}
-
 static bool read_columns(struct ls_ctl_node *n, struct ls_ctl_layout *t)
 {
     if (!ls_columns_read(n, t->db, t->name, &t->columns)) {
@@ -67,24 +62,24 @@ static void take_index(struct ls_ctl_layout *t, const json_t *parts, size_t from
 {
     const json_t *first = json_array_get(parts, from);
 
-    if (!field_is(first, "Non_unique", "0") || !field_is(first, "Index_type", "BTREE") ||
-        field_is(first, "Ignored", "YES")) {
+    if (!ls_ctl_json_is(first, "Non_unique", "0") ||
+        !ls_ctl_json_is(first, "Index_type", "BTREE") || ls_ctl_json_is(first, "Ignored", "YES")) {
         return;
     }
     for (size_t i = from; i < to; i++) {
-        if (field_is(json_array_get(parts, i), "Null", "YES")) {
+        if (ls_ctl_json_is(json_array_get(parts, i), "Null", "YES")) {
             return;
         }
     }
-    if (!field_is(first, "Sub_part", "")) {
+    if (!ls_ctl_json_is(first, "Sub_part", "")) {
         return;
     }
     t->fine_count = 0;
     for (size_t i = from; i < to; i++) {
         const json_t *part = json_array_get(parts, i);
         size_t column = find_column(t, ls_ctl_json_get(part, "Column_name"));
-        if (column == t->columns.count || !field_is(part, "Sub_part", "") ||
-            !field_is(part, "Collation", ls_ctl_json_get(first, "Collation"))) {
+        if (column == t->columns.count || !ls_ctl_json_is(part, "Sub_part", "") ||
+            !ls_ctl_json_is(part, "Collation", ls_ctl_json_get(first, "Collation"))) {
             break;
         }
         if (t->key_count == t->fine_count && !t->columns.at[column].by_bytes) {
@@ -113,7 +108,7 @@ bool ls_ctl_layout_read(struct ls_ctl_node *n, const char *db, const char *name,
     t->key = ls_ctl_alloc((count + 1) * sizeof(*t->key));
     for (size_t from = 0, to; from < count && t->key_count == 0; from = to) {
         to = from + 1;
-        while (to < count && !field_is(json_array_get(parts, to), "Seq_in_index", "1")) {
+        while (to < count && !ls_ctl_json_is(json_array_get(parts, to), "Seq_in_index", "1")) {
             to++;
         }
         take_index(t, parts, from, to);

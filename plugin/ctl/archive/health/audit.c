@@ -20,7 +20,7 @@ static bool is_set(const json_t *object, const char *flag)
 
 static bool is_owners(const struct ls_backup *b, const struct ls_policy *policy)
 {
-    return strcmp(ls_ctl_json_get(b->record, "cluster_uuid"), policy->owner) == 0;
+    return ls_ctl_json_is(b->record, "cluster_uuid", policy->owner);
 }
 
 static const json_t *last_reach(const json_t *description)

@@ -33,8 +33,7 @@ static json_t *table_entry(json_t *tables, const struct ls_table_map *map)
 
     json_array_foreach(tables, i, entry)
     {
-        if (strcmp(ls_ctl_json_get(entry, "table"), map->name) == 0 &&
-            strcmp(ls_ctl_json_get(entry, "schema"), map->db) == 0) {
+        if (ls_ctl_json_is(entry, "table", map->name) && ls_ctl_json_is(entry, "schema", map->db)) {
             return entry;
         }
     }

@@ -105,9 +105,8 @@ static enum ls_rc check_not_fenced(const struct ls_ctl_node *n, const char *db, 
                                    struct ls_error *err)
 {
     json_auto_t *change = ls_ctl_status_json(n, "wsrep_schema_change");
-    bool fenced = strcmp(ls_ctl_json_get(change, "method"), "fenced") == 0 &&
-                  strcmp(ls_ctl_json_get(change, "schema"), db) == 0 &&
-                  strcmp(ls_ctl_json_get(change, "table"), table) == 0;
+    bool fenced = ls_ctl_json_is(change, "method", "fenced") &&
+                  ls_ctl_json_is(change, "schema", db) && ls_ctl_json_is(change, "table", table);
 
     return fenced ? ls_error_set(err, LS_E_VERSION, "%s.%s is being altered by 'lockstepctl alter'",
                                  db, table)

@@ -313,7 +313,7 @@ static bool is_on_node(const struct ls_restore_goal *goal)
 
 static bool is_of_cluster(const struct ls_backup *b, const char *cluster)
 {
-    return cluster[0] == '\0' || strcmp(ls_ctl_json_get(b->record, "cluster_uuid"), cluster) == 0;
+    return cluster[0] == '\0' || ls_ctl_json_is(b->record, "cluster_uuid", cluster);
 }
 
 /* Without a node's log, only the archive can show that a seqno was used again: by a later backup

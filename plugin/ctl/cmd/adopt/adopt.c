@@ -109,15 +109,12 @@ static enum ls_ctl_exit check_control(const struct ls_ctl_node *n)
 
 static void find_address(const struct ls_ctl_node *n, struct ls_address *out)
 {
-    json_auto_t *members = ls_ctl_members(n);
-    json_t *member;
-    size_t i;
+    LS_AUTO_MEMBERS members = ls_ctl_members_of(n);
 
-    json_array_foreach(members, i, member)
+    LS_EACH_MEMBER(member, &members)
     {
-        if (ls_ctl_member_is(member, "self")) {
-            (void)ls_address_parse_setting(ls_ctl_json_get(member, "group_address"), LS_SETUP_PORT,
-                                           out, NULL);
+        if (member->self) {
+            (void)ls_address_parse_setting(member->group_address, LS_SETUP_PORT, out, NULL);
         }
     }
 }

@@ -340,7 +340,7 @@ static bool sweep_node(struct ls_alter_run *r, void *ctx)
 
     for (size_t i = 0; ok && i < json_array_size(objects); i++) {
         const json_t *object = json_array_get(objects, i);
-        if (strcmp(ls_ctl_json_get(object, "kind"), s->kind) != 0) {
+        if (!ls_ctl_json_is(object, "kind", s->kind)) {
             continue;
         }
         if (s->dropped++ > 0 && strcmp(s->kind, "TRIGGER") == 0) {

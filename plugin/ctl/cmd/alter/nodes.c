@@ -118,8 +118,8 @@ static bool is_ours(const struct ls_alter_run *r, const json_t *difference, bool
 {
     const char *name = ls_ctl_json_get(difference, "name");
 
-    return (!only_triggers || strcmp(ls_ctl_json_get(difference, "kind"), "triggers") == 0) &&
-           strcmp(ls_ctl_json_get(difference, "schema"), r->db) == 0 &&
+    return (!only_triggers || ls_ctl_json_is(difference, "kind", "triggers")) &&
+           ls_ctl_json_is(difference, "schema", r->db) &&
            (strcmp(name, r->table) == 0 || strncmp(name, r->prefix, strlen(r->prefix)) == 0);
 }
 
@@ -152,9 +152,9 @@ bool ls_alter_nodes_may_copy(struct ls_alter_run *r)
     for (size_t i = 0; i < json_array_size(objects); i++) {
         const json_t *o = json_array_get(objects, i);
 
-        differs = differs || (strcmp(ls_ctl_json_get(o, "differs"), "rows") == 0 &&
-                              strcmp(ls_ctl_json_get(o, "db"), r->db) == 0 &&
-                              strcmp(ls_ctl_json_get(o, "name"), r->table) == 0);
+        differs =
+            differs || (ls_ctl_json_is(o, "differs", "rows") && ls_ctl_json_is(o, "db", r->db) &&
+                        ls_ctl_json_is(o, "name", r->table));
     }
     return !differs ||
            ls_alter_stop(r, LS_ALTER_REFUSED,

@@ -40,9 +40,8 @@ struct ls_alter_open ls_alter_open_of(const struct ls_alter_run *r, const struct
     json_auto_t *o = ls_ctl_status_json(n, "wsrep_schema_change");
     struct ls_alter_open open = {
         .seqno = ls_ctl_json_number(o, "seqno", 0),
-        .ours = strcmp(ls_ctl_json_get(o, "schema"), r->db) == 0 &&
-                strcmp(ls_ctl_json_get(o, "table"), r->table) == 0,
-        .fenced = strcmp(ls_ctl_json_get(o, "method"), "fenced") == 0,
+        .ours = ls_ctl_json_is(o, "schema", r->db) && ls_ctl_json_is(o, "table", r->table),
+        .fenced = ls_ctl_json_is(o, "method", "fenced"),
         .settles = json_is_true(json_object_get(o, "settles")),
         .member = json_is_true(json_object_get(o, "member")),
         .started = json_is_true(json_object_get(o, "started")),

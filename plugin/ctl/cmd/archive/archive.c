@@ -209,7 +209,7 @@ static enum ls_rc copy_batch(struct archiver *a, struct ls_log_reader *r, struct
         a->end = ls_log_reader_pos(r);
         set_number(a, "grew", began_s);
         set_problem(a, NULL);
-    } else if (strcmp(ls_ctl_json_get(a->state, "archiver"), a->name) == 0) {
+    } else if (ls_ctl_json_is(a->state, "archiver", a->name)) {
         /* Not another's: a node that was left behind by a fork has nothing to copy either. */
         set_problem(a, NULL);
     }

@@ -50,17 +50,13 @@ static int64_t past(const json_t *job, const char *field)
 
 void ls_routine_hear(struct ls_policy *policy, const struct ls_ctl_node *n, int64_t wish_s)
 {
-    struct ls_facts facts = ls_ctl_facts(n);
-    json_auto_t *members = ls_ctl_members(n), *missing = ls_missing_nodes(&facts, members);
-    json_t *m;
+    LS_AUTO_MEMBERS nodes = ls_ctl_expected(n);
     json_auto_t *names = json_array();
-    size_t i;
 
-    json_array_extend(missing, members);
-    json_array_foreach(missing, i, m)
+    LS_EACH_MEMBER(m, &nodes)
     {
-        if (!ls_ctl_member_is_arbitrator(m)) {
-            json_array_append_new(names, ls_ctl_json_text(ls_ctl_json_get(m, "name")));
+        if (!m->arbitrator) {
+            json_array_append_new(names, ls_ctl_json_text(m->name));
         }
     }
     ls_policy_hear(policy, n->name, wish_s);
@@ -70,41 +66,34 @@ void ls_routine_hear(struct ls_policy *policy, const struct ls_ctl_node *n, int6
 /* Whether another Synced node has this name; with NULL, any name. */
 static bool has_peer(const struct ls_ctl_node *n, const char *name)
 {
-    json_auto_t *members = ls_ctl_members(n);
-    json_t *m;
+    LS_AUTO_MEMBERS members = ls_ctl_members_of(n);
     bool found = false;
-    size_t i;
 
-    json_array_foreach(members, i, m)
+    LS_EACH_MEMBER(m, &members)
     {
-        found |= !ls_ctl_member_is(m, "self") && !ls_ctl_member_is_arbitrator(m) &&
-                 strcasecmp(ls_ctl_json_get(m, "state"), "Synced") == 0 &&
-                 (name == NULL || strcmp(name, ls_ctl_json_get(m, "name")) == 0);
+        found |= !m->self && !m->arbitrator && m->state == LS_CTL_SYNCED &&
+                 (name == NULL || strcmp(name, m->name) == 0);
     }
     return found;
 }
 
-static bool is_current_replica(const json_t *member)
+static bool is_current_replica(const struct ls_ctl_member *member)
 {
-    const json_t *lag = json_object_get(member, "lag_seconds");
+    const json_t *lag = json_object_get(member->row, "lag_seconds");
 
-    return ls_row_is_replica(member) && !ls_ctl_member_is(member, "stale") &&
-           strcasecmp(ls_ctl_json_get(member, "state"), "Synced") == 0 && lag != NULL &&
+    return member->replica && !member->stale && member->state == LS_CTL_SYNCED && lag != NULL &&
            json_number_value(lag) < REPLICA_LAG_S;
 }
 
 /* Whether a member with this name is a current replica; with NULL, any member. */
 static bool has_replica(const struct ls_ctl_node *n, const char *name)
 {
-    json_auto_t *members = ls_ctl_members(n);
-    json_t *m;
+    LS_AUTO_MEMBERS members = ls_ctl_members_of(n);
     bool found = false;
-    size_t i;
 
-    json_array_foreach(members, i, m)
+    LS_EACH_MEMBER(m, &members)
     {
-        found |= is_current_replica(m) &&
-                 (name == NULL || strcmp(name, ls_ctl_json_get(m, "name")) == 0);
+        found |= is_current_replica(m) && (name == NULL || strcmp(name, m->name) == 0);
     }
     return found;
 }

@@ -43,7 +43,7 @@ static enum ls_ctl_exit report(const json_t *findings)
         const json_t *f = json_array_get(findings, i);
 
         ls_doctor_print_finding(f);
-        harmful = harmful || strcmp(ls_ctl_json_get(f, "severity"), "note") != 0;
+        harmful = harmful || !ls_ctl_json_is(f, "severity", "note");
         fixable = fixable || json_array_size(json_object_get(f, "sql")) > 0;
     }
     if (json_array_size(findings) > 0) {

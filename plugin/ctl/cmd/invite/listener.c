@@ -53,18 +53,15 @@ static const uint8_t *fingerprint_of(const struct ls_enrol_request *r)
 static enum ls_rc check_members(const struct ls_ctl_node *n, const struct ls_enrol_request *r,
                                 struct ls_enrol_answer *a, struct ls_error *err)
 {
-    json_auto_t *members = ls_ctl_members(n);
-    json_t *member;
+    LS_AUTO_MEMBERS members = ls_ctl_members_of(n);
     enum ls_rc rc = LS_OK;
-    size_t i;
 
-    json_array_foreach(members, i, member)
+    LS_EACH_MEMBER(member, &members)
     {
-        const char *name = ls_ctl_json_get(member, "name");
+        const char *name = member->name;
         struct ls_address at = {0};
 
-        (void)ls_address_parse_setting(ls_ctl_json_get(member, "group_address"), LS_SETUP_PORT, &at,
-                                       NULL);
+        (void)ls_address_parse_setting(member->group_address, LS_SETUP_PORT, &at, NULL);
         bool same_name = strcmp(name, r->name) == 0;
         bool same_address = strcmp(at.host, r->address.host) == 0 && at.port == r->address.port;
         if (same_name != same_address) {
@@ -72,8 +69,7 @@ static enum ls_rc check_members(const struct ls_ctl_node *n, const struct ls_enr
                 ls_error_set(err, LS_E_EXISTS, "the cluster has a member %s at %s. Give another %s",
                              name, ls_setup_address(&at).text, same_name ? "--name" : "--address");
         } else if (same_name) {
-            a->synced = strcmp(ls_ctl_json_get(member, "state"), "Synced") == 0 &&
-                        strcmp(ls_ctl_json_get(member, "role"), "learner") != 0;
+            a->synced = member->state == LS_CTL_SYNCED && member->role != LS_CTL_LEARNER;
         }
     }
     return rc;

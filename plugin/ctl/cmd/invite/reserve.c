@@ -91,7 +91,7 @@ static bool has_joined(const struct reservation *r)
 
     json_array_foreach(members, i, member)
     {
-        found = found || strcmp(ls_ctl_json_get(member, "name"), r->name) == 0;
+        found = found || ls_ctl_json_is(member, "name", r->name);
     }
     return found;
 }

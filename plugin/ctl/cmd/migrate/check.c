@@ -22,7 +22,7 @@ static void add_schema(json_t *findings, const struct ls_ctl_cluster *c,
 
     json_array_foreach(found, i, f)
     {
-        bool note = strcmp(ls_ctl_json_get(f, "severity"), "note") == 0;
+        bool note = ls_ctl_json_is(f, "severity", "note");
         LS_AUTO_BUF struct ls_ctl_buf text = {0};
 
         ls_ctl_buf_add(&text, "%s %s", ls_ctl_json_get(f, "problem"), ls_ctl_json_get(f, "fix"));

@@ -142,15 +142,12 @@ static size_t count_expected(const json_t *plan, const json_t *source)
 
 static size_t count_voters(const struct ls_ctl_node *n)
 {
-    json_auto_t *members = ls_ctl_members(n);
-    json_t *m;
-    size_t i, count = 0;
+    LS_AUTO_MEMBERS members = ls_ctl_members_of(n);
+    size_t count = 0;
 
-    json_array_foreach(members, i, m)
+    LS_EACH_MEMBER(m, &members)
     {
-        const char *role = ls_ctl_json_get(m, "role");
-
-        count += strcmp(role, "voter") == 0 || strcmp(role, "leader") == 0;
+        count += m->role == LS_CTL_VOTER || m->role == LS_CTL_LEADER;
     }
     return count;
 }

@@ -279,8 +279,7 @@ static bool is_compared(const struct ls_verify *v, const struct ls_repair_table 
     for (size_t i = 0; i < json_array_size(v->not_compared); i++) {
         const json_t *gap = json_array_get(v->not_compared, i);
 
-        if (strcmp(ls_ctl_json_get(gap, "database"), t->db) == 0 &&
-            strcmp(ls_ctl_json_get(gap, "name"), t->name) == 0) {
+        if (ls_ctl_json_is(gap, "database", t->db) && ls_ctl_json_is(gap, "name", t->name)) {
             return false;
         }
     }

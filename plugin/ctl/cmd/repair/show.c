@@ -252,7 +252,7 @@ static bool add_wrong_in_definitions(const struct ls_repair *r, json_t *names)
     for (size_t i = 0; i < json_array_size(r->v.differences); i++) {
         const json_t *finding = json_array_get(r->v.differences, i);
 
-        if (strcmp(ls_ctl_json_get(finding, "differs"), "rows") != 0) {
+        if (!ls_ctl_json_is(finding, "differs", "rows")) {
             ls_verify_add_minority(names, finding, &r->v);
             any = true;
         }

@@ -5,11 +5,6 @@
 
 #include <string.h>
 
-static bool field_is(const json_t *object, const char *key, const char *value)
-{
-    return strcmp(ls_ctl_json_get(object, key), value) == 0;
-}
-
 static const char *obstacle_of_history(const struct ls_verify *v, const struct ls_ctl_layout *t)
 {
     if (t->row_end == NULL) {
@@ -33,8 +28,8 @@ static const char *obstacle_of(const struct ls_verify *v, const json_t *object,
         strstr(definition, " COMPRESSED*/") != NULL) {
         return "it has a compressed column and no primary key";
     }
-    if (!field_is(object, "engine", "InnoDB") && !field_is(object, "engine", "Aria") &&
-        !field_is(object, "engine", "MyISAM")) {
+    if (!ls_ctl_json_is(object, "engine", "InnoDB") && !ls_ctl_json_is(object, "engine", "Aria") &&
+        !ls_ctl_json_is(object, "engine", "MyISAM")) {
         return "its storage engine cannot replace single rows";
     }
     for (size_t i = 0; i < t->columns.count; i++) {
@@ -42,7 +37,7 @@ static const char *obstacle_of(const struct ls_verify *v, const json_t *object,
             return "InnoDB takes no value of its FTS_DOC_ID twice";
         }
     }
-    return field_is(object, "type", "SYSTEM VERSIONED") ? obstacle_of_history(v, t) : NULL;
+    return ls_ctl_json_is(object, "type", "SYSTEM VERSIONED") ? obstacle_of_history(v, t) : NULL;
 }
 
 /* parts: the rows of SHOW INDEX. A second unique index ties rows together, and so does a period
@@ -56,7 +51,8 @@ static bool has_separate_rows(const struct ls_ctl_layout *t, const json_t *parts
     for (size_t i = 0; i < json_array_size(parts); i++) {
         const json_t *part = json_array_get(parts, i);
 
-        unique += field_is(part, "Non_unique", "0") && field_is(part, "Seq_in_index", "1");
+        unique +=
+            ls_ctl_json_is(part, "Non_unique", "0") && ls_ctl_json_is(part, "Seq_in_index", "1");
     }
     return t->key_count > 0 && t->key_unique && unique == 1 &&
            strstr(definition, "WITHOUT OVERLAPS") == NULL;
@@ -67,7 +63,7 @@ char *ls_repair_form_read(struct ls_verify *v, const json_t *object, const char 
 {
     struct ls_ctl_node *n = v->peers[0].reader;
 
-    *out = (struct ls_repair_form){.is_transactional = field_is(object, "engine", "InnoDB")};
+    *out = (struct ls_repair_form){.is_transactional = ls_ctl_json_is(object, "engine", "InnoDB")};
     json_auto_t *parts =
         ls_verify_layout(n, object, &out->coarse) &&
                 ls_repair_shape_read(n, &out->coarse, &out->shape)

@@ -148,7 +148,7 @@ static enum ls_rc gather_facts(struct job *j, struct table *t, struct ls_error *
 
         if (strcmp(name, t->name) == 0) {
             t->facts.exists = true;
-            t->facts.is_view = strcmp(ls_ctl_json_get(row, "type"), "VIEW") == 0;
+            t->facts.is_view = ls_ctl_json_is(row, "type", "VIEW");
         }
         if (strncmp(name, STAGED, strlen(STAGED)) == 0) {
             ls_ctl_warn("%s.%s is of another restore. Drop it if that no longer runs", t->db, name);

@@ -123,7 +123,7 @@ static bool is_pass_due(const struct daemon *d, const json_t *state, const json_
 
     return json_object_get(state, "pass") != NULL || llabs(since_s) >= interval_us / SECOND_US ||
            (int64_t)nodes > ls_ctl_json_number(state, "nodes", 0) ||
-           (strcmp(ls_ctl_json_get(state, "result"), "different") == 0 &&
+           (ls_ctl_json_is(state, "result", "different") &&
             ls_ctl_json_number(known, "count", -1) == 0) ||
            (json_object_get(known, "more") != NULL && view != ls_ctl_json_number(state, "view", 0));
 }

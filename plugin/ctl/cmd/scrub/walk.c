@@ -46,7 +46,7 @@ static int64_t number_of(const json_t *o, const char *key)
 
 static bool is_kind(const json_t *object, const char *kind)
 {
-    return strcmp(ls_ctl_json_get(object, "kind"), kind) == 0;
+    return ls_ctl_json_is(object, "kind", kind);
 }
 
 /* The order of the tables. A walk that has not reached them is before all. */

@@ -17,16 +17,14 @@
 
 char *ls_catch_up_others(const struct ls_ctl_node *n)
 {
-    json_auto_t *members = ls_ctl_members(n);
-    json_t *m;
+    LS_AUTO_MEMBERS members = ls_ctl_members_of(n);
     struct ls_ctl_buf names = {0};
-    size_t i;
 
     ls_ctl_buf_add(&names, "%s", "");
-    json_array_foreach(members, i, m)
+    LS_EACH_MEMBER(m, &members)
     {
-        if (!ls_ctl_member_is(m, "self") && !ls_ctl_member_is_arbitrator(m)) {
-            ls_ctl_buf_add(&names, "%s%s", names.size > 0 ? ", " : "", ls_ctl_json_get(m, "name"));
+        if (!m->self && !m->arbitrator) {
+            ls_ctl_buf_add(&names, "%s%s", names.size > 0 ? ", " : "", m->name);
         }
     }
     return names.text;

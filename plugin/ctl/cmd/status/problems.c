@@ -36,8 +36,7 @@ static void check_connection(struct ls_problems *p, const struct ls_ctl_node *n,
                         "Some nodes refuse this account over TCP, and are shown as the cluster "
                         "sees them. For their own checks, run 'lockstepctl admin-login', or give "
                         "--user and --password");
-    } else if (member &&
-               (n->address[0] == '\0' || strcmp(ls_ctl_json_get(row, "state"), "Joining") == 0)) {
+    } else if (member && (n->address[0] == '\0' || ls_ctl_json_is(row, "state", "Joining"))) {
         ls_problems_add(p, LS_LEVEL_NOTE, LS_PROBLEM_NO_SQL, name, "%s",
                         n->address[0] == '\0' ? n->error : "takes no SQL yet");
     } else {
@@ -126,7 +125,7 @@ static void check_cluster(struct ls_problems *p, const struct ls_ctl_cluster *c,
 static void check_schema_change(struct ls_problems *p, const struct ls_ctl_node *n)
 {
     json_auto_t *change = ls_ctl_status_json(n, "wsrep_schema_change");
-    bool fenced = strcmp(ls_ctl_json_get(change, "method"), "fenced") == 0;
+    bool fenced = ls_ctl_json_is(change, "method", "fenced");
     LS_AUTO_BUF struct ls_ctl_buf name = {0}, word = {0};
 
     if (ls_ctl_has_quorum(n) && ls_ctl_member_is(change, "member") &&

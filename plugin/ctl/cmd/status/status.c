@@ -159,7 +159,7 @@ static void add_missing(struct ls_ctl_table *t, struct columns c, const json_t *
     for (size_t i = 0; i < json_array_size(rows); i++) {
         const json_t *row = json_array_get(rows, i);
 
-        if (!ls_ctl_member_is(row, "member") && strcmp(ls_ctl_json_get(row, "name"), name) == 0) {
+        if (!ls_ctl_member_is(row, "member") && ls_ctl_json_is(row, "name", name)) {
             return;
         }
     }

@@ -202,7 +202,7 @@ static void count_session(const struct reading *r)
     json_array_foreach(sessions, i, session)
     {
         if (ls_ctl_json_number(session, "connection", 0) == (int64_t)t->connection &&
-            strcmp(ls_ctl_json_get(session, "node"), t->node) == 0) {
+            ls_ctl_json_is(session, "node", t->node)) {
             json_t *count = json_object_get(session, "transaction_count");
 
             json_integer_set(count, json_integer_value(count) + 1);
