@@ -143,7 +143,7 @@ json_t *ls_doctor_event_findings(const struct ls_ctl_cluster *c)
     return findings;
 }
 
-void ls_doctor_warn_of_events(struct ls_ctl_node *n)
+void ls_warn_of_scheduled_events(struct ls_ctl_node *n)
 {
     LS_AUTO char *name = ls_ctl_value(
         n, "SET STATEMENT lock_wait_timeout = 1 FOR SELECT CONCAT(EVENT_SCHEMA, '.', EVENT_NAME)"

@@ -9,6 +9,6 @@
  * has a scheduler. "sql" has a statement for each event, to be run on one node. */
 json_t *ls_doctor_event_findings(const struct ls_ctl_cluster *c);
 /* Warns that events do not follow the votes to another site, if the node knows any that runs. */
-void ls_doctor_warn_of_events(struct ls_ctl_node *n);
+void ls_warn_of_scheduled_events(struct ls_ctl_node *n);
 
 #endif

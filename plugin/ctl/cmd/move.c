@@ -82,7 +82,7 @@ static bool is_of_this_machine(const char *host)
  * told from another node, except by stopping it. */
 static enum ls_ctl_exit check_free(const struct ls_address *old, const struct ls_address *now)
 {
-    bool may_be_own = now->port == old->port && ls_setup_server_runs();
+    bool may_be_own = now->port == old->port && ls_local_server_runs();
 
     if (is_same(old, now) || (may_be_own && is_of_this_machine(now->host)) ||
         ls_pinned_probe(now, PROBE_US, NULL) != LS_OK) {
@@ -178,12 +178,12 @@ static enum ls_rc carry_out(struct ls_ctl_node *n, const struct ls_setup_ca *ca,
                             struct ls_error *err)
 {
     LS_AUTO_BUF struct ls_ctl_buf peers = {0};
-    enum ls_rc rc = ls_setup_server_stop(err);
+    enum ls_rc rc = ls_local_server_stop(err);
 
     rc = rc != LS_OK ? rc : collect_peers(old, &m->address, &peers, err);
     rc = rc != LS_OK ? rc : reissue(ca, old->host, m->address.host, err);
     rc = rc != LS_OK ? rc : ls_setup_settings_move(&m->address, peers.text, err);
-    return rc != LS_OK ? rc : ls_setup_server_start(n, err);
+    return rc != LS_OK ? rc : ls_local_server_start(n, err);
 }
 
 static enum ls_ctl_exit show_plan(const struct ls_address *old, const struct ls_setup_member *m)
@@ -196,14 +196,14 @@ static enum ls_ctl_exit show_plan(const struct ls_address *old, const struct ls_
     }
     ls_ctl_say(LS_CTL_BOLD, "Moving %s of cluster %s from %s to %s:", m->name, m->cluster,
                ls_setup_address(old).text, ls_setup_address(&m->address).text);
-    if (ls_setup_server_runs()) {
+    if (ls_local_server_runs()) {
         ls_ctl_say(LS_CTL_PLAIN, "  - Stop the server");
     }
     ls_ctl_say(LS_CTL_PLAIN, "  - Issue a certificate for %s", m->address.host);
     ls_ctl_say(LS_CTL_PLAIN, "  - Write that address and the list %s to %s", peers.text,
                ls_setup_settings_path());
     ls_ctl_say(LS_CTL_PLAIN, "  - Start the server");
-    if (!is_same(old, &m->address) && !ls_setup_server_runs() &&
+    if (!is_same(old, &m->address) && !ls_local_server_runs() &&
         ls_pinned_probe(old, PROBE_US, NULL) == LS_OK) {
         ls_ctl_warn("Something still answers at %s. If that is %s, this machine is a clone: do not "
                     "move it, but remove %s and run an invitation",
@@ -292,7 +292,7 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     if (code == LS_CTL_OK) {
         LS_AUTO_NODE struct ls_ctl_node *n = ls_ctl_first_node();
 
-        code = ls_setup_server_need_local(n);
+        code = ls_local_server_need_local(n);
         code = code != LS_CTL_OK ? code : move(n, &ca, &s.member.address, &m);
     }
     return code;

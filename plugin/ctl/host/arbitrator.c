@@ -48,7 +48,7 @@ static void take(const char *text, const char *before, char *out, size_t size)
     snprintf(out, size, "%.*s", (int)strcspn(at, "\";\r\n"), at);
 }
 
-enum ls_ctl_exit ls_setup_arbitrator_read(struct ls_setup_member *m)
+enum ls_ctl_exit ls_local_arbitrator_read(struct ls_setup_member *m)
 {
     struct ls_error err;
     LS_AUTO char *text = ls_ctl_tls_read(NULL, LS_SETUP_GARB_FILE, &err);
@@ -91,7 +91,7 @@ static bool is_running(const char *dir)
     return ls_identity_peek(dir, &identity, &state, &in_use, NULL) == LS_OK && in_use;
 }
 
-bool ls_setup_arbitrator_keys(struct ls_arbitrator_keys *out)
+bool ls_local_arbitrator_keys(struct ls_arbitrator_keys *out)
 {
     LS_AUTO char *dir = state_dir(NULL);
     LS_AUTO char *text = ls_ctl_tls_read(dir, LS_ARBITRATOR_KEYS_FILE, NULL);
@@ -100,11 +100,11 @@ bool ls_setup_arbitrator_keys(struct ls_arbitrator_keys *out)
 }
 
 /* A member confirms the reload. The pid in its file is checked, since that user may write any. */
-enum ls_rc ls_setup_arbitrator_reload(bool *runs, struct ls_error *err)
+enum ls_rc ls_local_arbitrator_reload(bool *runs, struct ls_error *err)
 {
     struct ls_wait wait = ls_wait_begin(RELOAD_US, POLL_US);
     struct ls_arbitrator_keys keys = {0};
-    bool confirms = ls_setup_arbitrator_keys(&keys) && keys.member;
+    bool confirms = ls_local_arbitrator_keys(&keys) && keys.member;
     uint32_t pid = keys.pid, reloads = keys.reloads;
     enum ls_rc rc = ls_file_exists(KEY_COPY) ? ls_service_run_shell(COPY_KEY, err) : LS_OK;
 
@@ -119,7 +119,7 @@ enum ls_rc ls_setup_arbitrator_reload(bool *runs, struct ls_error *err)
             ls_child_hang_up(found);
         }
     }
-    while (rc == LS_OK && confirms && ls_setup_arbitrator_keys(&keys) && keys.pid == pid &&
+    while (rc == LS_OK && confirms && ls_local_arbitrator_keys(&keys) && keys.pid == pid &&
            keys.reloads == reloads) {
         if (!ls_wait_again(&wait)) {
             rc = ls_error_set(err, LS_E_TIMEOUT, "it has not loaded them, and its log says why");
@@ -128,7 +128,7 @@ enum ls_rc ls_setup_arbitrator_reload(bool *runs, struct ls_error *err)
     return rc;
 }
 
-enum ls_rc ls_setup_arbitrator_forget(const struct ls_setup_member *m, struct ls_error *err)
+enum ls_rc ls_local_arbitrator_forget(const struct ls_setup_member *m, struct ls_error *err)
 {
     LS_AUTO char *dir = state_dir(m->cluster);
     enum ls_rc rc = ls_host_has_systemd() && ls_identity_is_in(dir)
@@ -144,7 +144,7 @@ enum ls_rc ls_setup_arbitrator_forget(const struct ls_setup_member *m, struct ls
     return rc;
 }
 
-enum ls_rc ls_setup_arbitrator_start(struct ls_setup_start *s, struct ls_error *err)
+enum ls_rc ls_local_arbitrator_start(struct ls_setup_start *s, struct ls_error *err)
 {
     const char *argv[] = {"garb-systemd", NULL};
 
@@ -154,7 +154,7 @@ enum ls_rc ls_setup_arbitrator_start(struct ls_setup_start *s, struct ls_error *
     return rc != LS_OK ? rc : ls_setup_start(s, "garb", argv, "/", err);
 }
 
-enum ls_rc ls_setup_arbitrator_wait(struct ls_wait *wait, const char *what, struct ls_error *err)
+enum ls_rc ls_local_arbitrator_wait(struct ls_wait *wait, const char *what, struct ls_error *err)
 {
     if (ls_wait_again(wait)) {
         return LS_OK;
@@ -182,7 +182,7 @@ bool ls_setup_has_arbitrator(void)
     return set;
 }
 
-enum ls_rc ls_setup_arbitrator_write(const char *settings, struct ls_error *err)
+enum ls_rc ls_local_arbitrator_write(const char *settings, struct ls_error *err)
 {
     enum ls_rc rc = LS_OK;
 
@@ -193,7 +193,7 @@ enum ls_rc ls_setup_arbitrator_write(const char *settings, struct ls_error *err)
     return rc != LS_OK ? rc : ls_host_put_file(LS_SETUP_GARB_FILE, 0644, NULL, settings, err);
 }
 
-void ls_setup_arbitrator_show_files(const char *settings)
+void ls_local_arbitrator_show_files(const char *settings)
 {
     if (ls_file_exists("/etc/systemd/system")) {
         ls_ctl_say(LS_CTL_PLAIN, "  - Write " DROP_IN);

@@ -21,22 +21,22 @@ bool ls_setup_is_arbitrator(void);
 /* It has settings, whoever wrote them, or is unreadable. */
 bool ls_setup_has_arbitrator(void);
 /* The names in a file of ours. Prints why it fails. */
-enum ls_ctl_exit ls_setup_arbitrator_read(struct ls_setup_member *m);
+enum ls_ctl_exit ls_local_arbitrator_read(struct ls_setup_member *m);
 /* Writes it, and before it the drop-in that gives the service its key. */
-enum ls_rc ls_setup_arbitrator_write(const char *settings, struct ls_error *err);
+enum ls_rc ls_local_arbitrator_write(const char *settings, struct ls_error *err);
 /* Prints the steps that write both. */
-void ls_setup_arbitrator_show_files(const char *settings);
+void ls_local_arbitrator_show_files(const char *settings);
 /* Stops the service, and removes its log and identity. A machine that takes an invitation is a new
  * member: the cluster may have removed the former one. */
-enum ls_rc ls_setup_arbitrator_forget(const struct ls_setup_member *m, struct ls_error *err);
+enum ls_rc ls_local_arbitrator_forget(const struct ls_setup_member *m, struct ls_error *err);
 
 /* Does not wait; see ls_setup_start(). */
-enum ls_rc ls_setup_arbitrator_start(struct ls_setup_start *s, struct ls_error *err);
+enum ls_rc ls_local_arbitrator_start(struct ls_setup_start *s, struct ls_error *err);
 /* False unless this machine's arbitrator runs, and is of a release that writes them. */
-bool ls_setup_arbitrator_keys(struct ls_arbitrator_keys *out);
+bool ls_local_arbitrator_keys(struct ls_arbitrator_keys *out);
 /* Has it read its certificate and key again, if it runs. */
-enum ls_rc ls_setup_arbitrator_reload(bool *runs, struct ls_error *err);
+enum ls_rc ls_local_arbitrator_reload(bool *runs, struct ls_error *err);
 /* As ls_wait_again(). The error of a time-out says what has not happened, and names the log. */
-enum ls_rc ls_setup_arbitrator_wait(struct ls_wait *wait, const char *what, struct ls_error *err);
+enum ls_rc ls_local_arbitrator_wait(struct ls_wait *wait, const char *what, struct ls_error *err);
 
 #endif

@@ -6,7 +6,7 @@
 
 #define RESERVE_BYTES ((uint64_t)1 << 30)
 
-enum ls_rc ls_store_check_space(const char *dir, uint64_t bytes, struct ls_error *err)
+enum ls_rc ls_disk_check_space(const char *dir, uint64_t bytes, struct ls_error *err)
 {
     uint64_t free_bytes = 0, total = 0;
     enum ls_rc rc = ls_file_space(dir, &free_bytes, &total, err);

@@ -7,6 +7,6 @@
 #include <stdint.h>
 
 /* LS_E_NOSPC if these bytes would leave too little for a database on the same disk. */
-enum ls_rc ls_store_check_space(const char *dir, uint64_t bytes, struct ls_error *err);
+enum ls_rc ls_disk_check_space(const char *dir, uint64_t bytes, struct ls_error *err);
 
 #endif

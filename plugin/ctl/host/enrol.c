@@ -278,7 +278,7 @@ enum ls_rc ls_setup_enrol_learn_keys(const struct ls_enrol_answer *answer, const
             ls_ctl_buf_add(&text, "%s", certs.items[i].pem);
         }
         ls_x509_list_free(&certs);
-        ls_setup_trust_merge(&lines, &told);
+        ls_tls_trust_merge(&lines, &told);
         ls_setup_add_key_lines(&text, &lines);
         rc = ls_setup_put(dir, LS_TLS_CA, 0644, NULL, text.text, err);
     }

@@ -258,7 +258,7 @@ enum ls_ctl_exit ls_setup_needs_check(const struct ls_enrol_answer *a, struct ls
          code == LS_CTL_OK && ls_options_next_pair(&at, &need, NULL) == LS_OK;) {
         code = check_one(&need, values, m);
     }
-    return code != LS_CTL_OK ? code : ls_setup_server_check_sst(ls_setup_sst_method(m));
+    return code != LS_CTL_OK ? code : ls_local_server_check_sst(ls_setup_sst_method(m));
 }
 
 void ls_setup_needs_show_plan(const struct ls_enrol_answer *a)

@@ -52,9 +52,9 @@ enum ls_ctl_exit ls_setup_local_open(struct ls_setup_local *l)
         return ls_setup_failed(&err);
     }
     if (!arbitrates) {
-        l->owner = ls_setup_server_user();
+        l->owner = ls_local_server_user();
         l->server = ls_ctl_first_node();
-        if (ls_setup_server_need_local(l->server) != LS_CTL_OK) {
+        if (ls_local_server_need_local(l->server) != LS_CTL_OK) {
             return LS_CTL_USAGE;
         }
     }
@@ -72,13 +72,13 @@ void ls_setup_local_close(struct ls_setup_local *l)
 void ls_setup_local_refresh(struct ls_setup_local *l)
 {
     if (l->server == NULL) {
-        ls_setup_trust_read_arbitrator(&l->trust);
+        ls_tls_trust_read_arbitrator(&l->trust);
         return;
     }
     if (l->server->mysql == NULL || !ls_ctl_refresh(l->server)) {
         ls_ctl_connect(l->server);
     }
-    ls_setup_trust_read(l->server, &l->trust);
+    ls_tls_trust_read(l->server, &l->trust);
 }
 
 /* ---- reloading ---- */
@@ -93,10 +93,10 @@ static enum ls_rc reload_server(struct ls_ctl_node *n, bool *runs, struct ls_err
 {
     struct ls_wait wait = ls_wait_begin(CONNECT_US, POLL_US);
 
-    while (n->mysql == NULL && ls_setup_server_runs() && !ls_ctl_connect(n) &&
+    while (n->mysql == NULL && ls_local_server_runs() && !ls_ctl_connect(n) &&
            n->error_number == CR_SERVER_LOST && ls_wait_again(&wait)) {
     }
-    *runs = n->mysql != NULL || ls_setup_server_runs();
+    *runs = n->mysql != NULL || ls_local_server_runs();
     n->timeout_us = 0;
     return !*runs || (n->mysql != NULL && ls_ctl_exec(n, "FLUSH LOCAL SSL"))
                ? LS_OK
@@ -111,7 +111,7 @@ enum ls_ctl_exit ls_setup_local_reload(struct ls_setup_local *l, bool *loaded)
 
     if (ls_file_exists(RELOAD_DUE)) {
         rc = l->server != NULL ? reload_server(l->server, &runs, &err)
-                               : ls_setup_arbitrator_reload(&runs, &err);
+                               : ls_local_arbitrator_reload(&runs, &err);
         rc = rc != LS_OK ? rc : ls_file_unlink(RELOAD_DUE, &err);
     }
     if (loaded != NULL) {
@@ -155,9 +155,9 @@ enum ls_rc ls_setup_local_update_ca_file(struct ls_setup_local *l, const struct 
         rc = ls_x509_root(ca->chain, &root, fingerprint, err);
     }
     if (rc == LS_OK) {
-        ls_setup_trust_merge(&lines, &l->trust.keys);
+        ls_tls_trust_merge(&lines, &l->trust.keys);
         if (more != NULL) {
-            ls_setup_trust_merge(&lines, more);
+            ls_tls_trust_merge(&lines, more);
             lines.next = more->next;
         }
         add_certificates(&text, old, root != NULL ? root : "", &lines.revoked);

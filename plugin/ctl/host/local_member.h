@@ -10,7 +10,7 @@ struct ls_setup_local {
     const char *dir;            /* of its key.pem, cert.pem and ca.pem */
     char *owner;                /* of key.pem; NULL is root */
     struct ls_ctl_node *server; /* NULL: it is an arbitrator */
-    struct ls_setup_trust trust;
+    struct ls_tls_trust trust;
     int lock;
 };
 

@@ -219,7 +219,7 @@ static char *with_suffix(const char *text)
 /* For a setting that is lost although no line overrides it. */
 static enum ls_ctl_exit refuse_unexplained(const struct trial *t, const char *name)
 {
-    LS_AUTO char *files = ls_setup_server_own_files(), *dir = own_dir();
+    LS_AUTO char *files = ls_local_server_own_files(), *dir = own_dir();
     enum ls_ctl_exit code;
 
     if (strcmp(name, "plugin-load-add") == 0) {

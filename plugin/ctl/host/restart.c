@@ -210,7 +210,7 @@ static enum ls_ctl_exit fail_midway(enum ls_rc rc, const struct ls_error *err)
 static enum ls_ctl_exit start(struct ls_ctl_node *n)
 {
     struct ls_error err;
-    enum ls_rc rc = ls_setup_server_start(n, &err);
+    enum ls_rc rc = ls_local_server_start(n, &err);
 
     return rc == LS_OK ? finish(n) : fail_midway(rc, &err);
 }
@@ -220,7 +220,7 @@ static enum ls_ctl_exit stop_and_start(struct ls_ctl_node *n)
     struct ls_error err;
 
     ls_ctl_disconnect(n);
-    enum ls_rc rc = ls_setup_server_stop(&err);
+    enum ls_rc rc = ls_local_server_stop(&err);
     return rc == LS_OK ? start(n) : fail_midway(rc, &err);
 }
 
@@ -275,11 +275,11 @@ static enum ls_ctl_exit restart_without_sql(struct ls_ctl_node *n, const struct 
     if (r->force) {
         return prepare(r) == LS_CTL_OK ? stop_and_start(n) : LS_CTL_FAILED;
     }
-    if (ls_setup_server_runs()) {
+    if (ls_local_server_runs()) {
         ls_ctl_say(LS_CTL_PLAIN, "Waiting: the server runs, but takes no SQL. It is starting or "
                                  "stopping. To restart it all the same, add --force.");
     }
-    while (ls_setup_server_runs()) {
+    while (ls_local_server_runs()) {
         if (!ls_ctl_sleep(POLL_US)) {
             return ls_ctl_fail(LS_CTL_STOPPED, "Interrupted. " REPEAT);
         }

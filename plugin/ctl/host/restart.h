@@ -19,7 +19,7 @@ struct ls_restart {
 
 /* n is the local server, connected or not; after LS_CTL_OK it is connected and Synced. Prints its
  * progress and any error, but no JSON. Heeds --dry-run. It stops and starts the server with
- * ls_setup_server_stop() and ls_setup_server_start(). */
+ * ls_local_server_stop() and ls_local_server_start(). */
 enum ls_ctl_exit ls_restart_node(struct ls_ctl_node *n, const struct ls_restart *r);
 
 /* The connected node still has the turn, or is still drained, after an interrupted restart. */

@@ -16,7 +16,7 @@
 #include <string.h>
 #include <strings.h>
 
-enum ls_ctl_exit ls_setup_server_need_local(const struct ls_ctl_node *n)
+enum ls_ctl_exit ls_local_server_need_local(const struct ls_ctl_node *n)
 {
     return ls_ctl_is_local(n)
                ? LS_CTL_OK
@@ -36,7 +36,7 @@ static enum ls_ctl_exit need_program(const char *name, const char *package)
                                package);
 }
 
-enum ls_ctl_exit ls_setup_server_check_sst(const char *method)
+enum ls_ctl_exit ls_local_server_check_sst(const char *method)
 {
     LS_AUTO char *script = ls_ctl_format("wsrep_sst_%s", method);
     enum ls_ctl_exit code = need_program(script, "mariadb-server-galera");
@@ -89,7 +89,7 @@ static enum ls_ctl_exit check_running(struct ls_ctl_node *n)
     return code;
 }
 
-enum ls_ctl_exit ls_setup_server_check(struct ls_ctl_node *n, const struct ls_setup_member *m)
+enum ls_ctl_exit ls_local_server_check(struct ls_ctl_node *n, const struct ls_setup_member *m)
 {
     enum ls_ctl_exit code = check_installed();
 
@@ -97,10 +97,10 @@ enum ls_ctl_exit ls_setup_server_check(struct ls_ctl_node *n, const struct ls_se
     if (code == LS_CTL_OK) {
         code = ls_setup_check_port(m->address.port, "Give --address with another port");
     }
-    return code != LS_CTL_OK ? code : ls_setup_server_check_health_ports();
+    return code != LS_CTL_OK ? code : ls_local_server_check_health_ports();
 }
 
-enum ls_ctl_exit ls_setup_server_check_health_ports(void)
+enum ls_ctl_exit ls_local_server_check_health_ports(void)
 {
     uint16_t health = (uint16_t)ls_setup_options.health_port;
     enum ls_ctl_exit code = LS_CTL_OK;
@@ -113,19 +113,19 @@ enum ls_ctl_exit ls_setup_server_check_health_ports(void)
     return code;
 }
 
-void ls_setup_server_show_plan(const char *settings)
+void ls_local_server_show_plan(const char *settings)
 {
     ls_ctl_say(LS_CTL_PLAIN, "  - Create keys and certificates in " LS_SETUP_CA_DIR
                              " and " LS_SETUP_NODE_TLS_DIR);
-    if (ls_setup_server_runs()) {
+    if (ls_local_server_runs()) {
         ls_ctl_say(LS_CTL_PLAIN, "  - Stop the server");
     }
     ls_ctl_say(LS_CTL_PLAIN, "  - Write %s", ls_setup_settings_path());
     ls_setup_show_file(settings);
-    ls_setup_server_show_exposure(settings);
+    ls_local_server_show_exposure(settings);
 }
 
-void ls_setup_server_show_exposure(const char *settings)
+void ls_local_server_show_exposure(const char *settings)
 {
     LS_AUTO char *port = ls_ctl_server_setting("port");
 
@@ -137,18 +137,18 @@ void ls_setup_server_show_exposure(const char *settings)
     }
 }
 
-enum ls_rc ls_setup_server_configure(const struct ls_setup_ca *ca, const struct ls_setup_member *m,
+enum ls_rc ls_local_server_configure(const struct ls_setup_ca *ca, const struct ls_setup_member *m,
                                      const char *settings,
                                      enum ls_rc (*stopped)(struct ls_error *err),
                                      struct ls_error *err)
 {
-    LS_AUTO char *user = ls_setup_server_user();
+    LS_AUTO char *user = ls_local_server_user();
     enum ls_rc rc = ls_host_make_dir("/etc/mysql", 0755, NULL, err);
 
     if (rc == LS_OK) {
         rc = ls_setup_tls_create(ca, LS_SETUP_NODE_TLS_DIR, user, m->name, m->address.host, err);
     }
-    rc = rc != LS_OK ? rc : ls_setup_server_stop(err);
+    rc = rc != LS_OK ? rc : ls_local_server_stop(err);
     rc = rc != LS_OK || stopped == NULL ? rc : stopped(err);
     return rc != LS_OK ? rc : ls_host_put_file(ls_setup_settings_path(), 0644, NULL, settings, err);
 }
@@ -171,7 +171,7 @@ static enum ls_rc verify_place(const struct ls_ctl_node *n, struct ls_error *err
     return LS_OK;
 }
 
-enum ls_rc ls_setup_server_add_sst_account(struct ls_ctl_node *n, struct ls_error *err)
+enum ls_rc ls_local_server_add_sst_account(struct ls_ctl_node *n, struct ls_error *err)
 {
     LS_AUTO char *count =
         ls_ctl_value(n, "SELECT COUNT(*) FROM information_schema.USER_PRIVILEGES WHERE "
@@ -187,7 +187,7 @@ enum ls_rc ls_setup_server_add_sst_account(struct ls_ctl_node *n, struct ls_erro
               : ls_error_set(err, LS_E_IO, "Cannot create the account for SST: %.400s", n->error);
 }
 
-enum ls_rc ls_setup_server_verify(const struct ls_ctl_node *n, const struct ls_setup_member *m,
+enum ls_rc ls_local_server_verify(const struct ls_ctl_node *n, const struct ls_setup_member *m,
                                   struct ls_error *err)
 {
     const char *lacks = strcmp(ls_ctl_variable(n, "wsrep_cluster_name"), m->cluster) != 0
@@ -207,7 +207,7 @@ enum ls_rc ls_setup_server_verify(const struct ls_ctl_node *n, const struct ls_s
     return LS_E_INVAL;
 }
 
-void ls_setup_server_show_page(const struct ls_ctl_node *n, const struct ls_setup_member *m)
+void ls_local_server_show_page(const struct ls_ctl_node *n, const struct ls_setup_member *m)
 {
     struct ls_address page = m->address;
 

@@ -105,7 +105,7 @@ static void complain(const char *text, struct ls_error *err)
  * INSTALL SONAME are unknown without it. */
 json_t *ls_setup_ask_values(const char *group_suffix, struct ls_error *err)
 {
-    LS_AUTO char *files = ls_setup_server_own_files();
+    LS_AUTO char *files = ls_local_server_own_files();
     LS_AUTO char *suffix =
         group_suffix != NULL ? ls_ctl_format("--defaults-group-suffix=%s", group_suffix) : NULL;
     LS_AUTO char *text = ask(files, suffix, NO_DATA);

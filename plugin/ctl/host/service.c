@@ -108,7 +108,7 @@ enum ls_rc ls_setup_start_check(struct ls_setup_start *s, struct ls_error *err)
 
 /* ---- the server ---- */
 
-char *ls_setup_server_user(void)
+char *ls_local_server_user(void)
 {
     char *user = ls_ctl_server_setting("user");
 
@@ -128,7 +128,7 @@ static int server_pid(void)
     return pid;
 }
 
-bool ls_setup_server_runs(void)
+bool ls_local_server_runs(void)
 {
     return server_pid() != 0;
 }
@@ -148,7 +148,7 @@ json_t *ls_setup_arguments_of(int pid)
     return arguments;
 }
 
-char *ls_setup_server_own_files(void)
+char *ls_local_server_own_files(void)
 {
     bool supervised = uses_systemd() || ls_setup_options.start_command != NULL;
     json_auto_t *arguments = ls_setup_arguments_of(supervised ? server_pid() : 0);
@@ -178,10 +178,10 @@ static enum ls_rc stop_unit(struct ls_error *err)
     return rc != LS_OK ? rc : ls_setup_systemctl("stop", "mariadb", NULL, err);
 }
 
-enum ls_rc ls_setup_server_stop(struct ls_error *err)
+enum ls_rc ls_local_server_stop(struct ls_error *err)
 {
     const char *command = ls_setup_options.stop_command;
-    bool runs = ls_setup_server_runs();
+    bool runs = ls_local_server_runs();
     enum ls_rc rc = LS_OK;
     int asked = 0;
 
@@ -226,7 +226,7 @@ static enum ls_rc watch_server(struct watch *w, const struct ls_ctl_node *n, str
                             "The server runs without Lockstep. Make sure that it reads the option "
                             "file in full, and stop it");
     }
-    w->ran_us = ls_ctl_has_status(n) || ls_setup_server_runs() ? now : w->ran_us;
+    w->ran_us = ls_ctl_has_status(n) || ls_local_server_runs() ? now : w->ran_us;
     if (now - w->ran_us > GONE_US) {
         return fail_with_log("mariadb", LS_E_IO, "The server does not run", err);
     }
@@ -255,7 +255,7 @@ static enum ls_rc watch_server(struct watch *w, const struct ls_ctl_node *n, str
  * starts in its data directory, so that a repeated command finds it at once. */
 static enum ls_rc launch_server(struct ls_setup_start *s, struct ls_error *err)
 {
-    LS_AUTO char *user = ls_setup_server_user(), *option = ls_ctl_format("--user=%s", user);
+    LS_AUTO char *user = ls_local_server_user(), *option = ls_ctl_format("--user=%s", user);
     LS_AUTO char *datadir = ls_ctl_default_datadir();
     const char *argv[] = {"mariadbd", option, NULL};
     enum ls_rc rc = uses_systemd() ? LS_OK : ls_host_make_dir("/run/mysqld", 0755, user, err);
@@ -275,7 +275,7 @@ static enum ls_rc start_server(struct ls_ctl_node *n, bool as_node, struct ls_er
     struct ls_setup_start s = {0};
     enum ls_rc rc = LS_OK;
 
-    if (!ls_setup_server_runs()) {
+    if (!ls_local_server_runs()) {
         ls_ctl_say(LS_CTL_PLAIN, "Starting the server");
         rc = launch_server(&s, err);
     }
@@ -287,12 +287,12 @@ static enum ls_rc start_server(struct ls_ctl_node *n, bool as_node, struct ls_er
     return rc;
 }
 
-enum ls_rc ls_setup_server_start(struct ls_ctl_node *n, struct ls_error *err)
+enum ls_rc ls_local_server_start(struct ls_ctl_node *n, struct ls_error *err)
 {
     return start_server(n, true, err);
 }
 
-enum ls_rc ls_setup_server_start_plain(struct ls_ctl_node *n, struct ls_error *err)
+enum ls_rc ls_local_server_start_plain(struct ls_ctl_node *n, struct ls_error *err)
 {
     return start_server(n, false, err);
 }

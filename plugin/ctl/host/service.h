@@ -29,18 +29,18 @@ enum ls_rc ls_setup_systemctl(const char *verb, const char *first, const char *s
 json_t *ls_setup_arguments_of(int pid);
 
 /* The user as which the server runs, for free(). */
-char *ls_setup_server_user(void);
+char *ls_local_server_user(void);
 /* It runs on the data directory of the option files, if only to wait for a cluster or an SST. */
-bool ls_setup_server_runs(void);
+bool ls_local_server_runs(void);
 /* The argument with which its supervisor has chosen its option files, such as --defaults-file, for
  * free(); NULL if there is none. */
-char *ls_setup_server_own_files(void);
+char *ls_local_server_own_files(void);
 /* Returns when it has exited. Also turns socket activation off, with which a node cannot start. */
-enum ls_rc ls_setup_server_stop(struct ls_error *err);
+enum ls_rc ls_local_server_stop(struct ls_error *err);
 /* Starts it unless it runs, and returns when n is connected to it, Synced and a voter. */
-enum ls_rc ls_setup_server_start(struct ls_ctl_node *n, struct ls_error *err);
+enum ls_rc ls_local_server_start(struct ls_ctl_node *n, struct ls_error *err);
 /* The same for a server that is no node: returns when n is connected. */
-enum ls_rc ls_setup_server_start_plain(struct ls_ctl_node *n, struct ls_error *err);
+enum ls_rc ls_local_server_start_plain(struct ls_ctl_node *n, struct ls_error *err);
 
 /* Enables and starts the scrub's unit, or says how to run it. A failure is only a warning. */
 void ls_setup_start_scrub(void);

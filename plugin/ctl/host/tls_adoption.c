@@ -216,7 +216,7 @@ char *ls_adopt_tls_remaining(const struct ls_ctl_node *n)
     ls_ctl_buf_add(&names, "%s", "");
     LS_EACH_MEMBER(node, &nodes)
     {
-        struct ls_key_id key = ls_setup_trust_key_of(n, node->uuid);
+        struct ls_key_id key = ls_tls_trust_key_of(n, node->uuid);
 
         if (!ls_key_id_is_ca(&key)) {
             ls_ctl_buf_add(&names, "%s%s", names.size > 0 ? ", " : "", node->name);
@@ -230,9 +230,9 @@ bool ls_adopt_tls_is_half_way(const struct ls_ctl_node *n, const struct ls_setup
 {
     LS_AUTO char *text = ls_ctl_tls_read(LS_SETUP_NODE_TLS_DIR, LS_TLS_CA, NULL);
     struct ls_x509_list certs = ls_x509_split(text != NULL ? text : "");
-    LS_AUTO struct ls_setup_trust *trust = ls_ctl_alloc(sizeof(*trust));
+    LS_AUTO struct ls_tls_trust *trust = ls_ctl_alloc(sizeof(*trust));
 
-    ls_setup_trust_read(n, trust);
+    ls_tls_trust_read(n, trust);
     bool half_way =
         trust->recorded && !trust->complete &&
         (ls_ctl_node_tls(n).transition ||

@@ -78,7 +78,7 @@ static enum ls_ctl_exit switch_over(struct ls_setup_local *l, const struct ls_se
     return rc != LS_OK ? ls_setup_failed(&err) : await_record(l, next, NULL);
 }
 
-static void add_unused(struct ls_key_list *out, const struct ls_setup_trust *t,
+static void add_unused(struct ls_key_list *out, const struct ls_tls_trust *t,
                        const struct ls_key_id *key)
 {
     if (!ls_key_list_has(&t->keys.trusted, key)) {
@@ -151,7 +151,7 @@ enum ls_ctl_exit ls_setup_finish_replacing_ca(struct ls_setup_local *l)
 /* *old stays empty unless it is this machine's CA, and can still sign. */
 static enum ls_ctl_exit check(const struct ls_setup_local *l, struct ls_setup_ca *old)
 {
-    const struct ls_setup_trust *t = &l->trust;
+    const struct ls_tls_trust *t = &l->trust;
     struct ls_error err;
 
     if (!t->current) {

@@ -26,7 +26,7 @@ static struct ls_key_id key_in(const char *text)
     return key;
 }
 
-struct ls_key_id ls_setup_trust_key_of(const struct ls_ctl_node *n, const char *uuid)
+struct ls_key_id ls_tls_trust_key_of(const struct ls_ctl_node *n, const char *uuid)
 {
     struct ls_key_id key = {0};
     json_t *row;
@@ -56,9 +56,9 @@ static void read_revoked(const struct ls_ctl_node *n, struct ls_key_list *out)
     }
 }
 
-void ls_setup_trust_read(const struct ls_ctl_node *n, struct ls_setup_trust *out)
+void ls_tls_trust_read(const struct ls_ctl_node *n, struct ls_tls_trust *out)
 {
-    *out = (struct ls_setup_trust){.current = ls_ctl_has_status(n) && ls_ctl_has_quorum(n)};
+    *out = (struct ls_tls_trust){.current = ls_ctl_has_status(n) && ls_ctl_has_quorum(n)};
     out->recorded =
         out->current && ls_ctl_status_number(n, "lockstep_format", 0) >= LS_FORMAT_TRUST;
     if (!out->recorded) {
@@ -69,7 +69,7 @@ void ls_setup_trust_read(const struct ls_ctl_node *n, struct ls_setup_trust *out
     out->complete = true;
     LS_EACH_MEMBER(node, &nodes)
     {
-        struct ls_key_id key = ls_setup_trust_key_of(n, node->uuid);
+        struct ls_key_id key = ls_tls_trust_key_of(n, node->uuid);
 
         out->missing += node->missing;
         out->unkeyed += ls_key_id_is_zero(&key);
@@ -81,11 +81,11 @@ void ls_setup_trust_read(const struct ls_ctl_node *n, struct ls_setup_trust *out
     read_revoked(n, &out->keys.revoked);
 }
 
-void ls_setup_trust_read_arbitrator(struct ls_setup_trust *out)
+void ls_tls_trust_read_arbitrator(struct ls_tls_trust *out)
 {
     LS_AUTO struct ls_arbitrator_keys *a = ls_ctl_alloc(sizeof(*a));
 
-    *out = (struct ls_setup_trust){.current = ls_setup_arbitrator_keys(a) && a->member};
+    *out = (struct ls_tls_trust){.current = ls_local_arbitrator_keys(a) && a->member};
     out->recorded = out->current && a->format >= LS_FORMAT_TRUST;
     if (out->recorded) {
         out->complete = a->with_ca == a->expected;
@@ -95,7 +95,7 @@ void ls_setup_trust_read_arbitrator(struct ls_setup_trust *out)
     }
 }
 
-void ls_setup_trust_merge(struct ls_key_lines *lines, const struct ls_key_lines *more)
+void ls_tls_trust_merge(struct ls_key_lines *lines, const struct ls_key_lines *more)
 {
     uint32_t kept = 0;
 

@@ -6,7 +6,7 @@
 #include "plugin/ctl/cluster/node.h"
 #include "plugin/ctl/host/tls_identity.h"
 
-struct ls_setup_trust {
+struct ls_tls_trust {
     bool current;              /* the member has quorum; the rest is empty otherwise */
     bool recorded;             /* and the cluster's format has the record */
     bool complete;             /* and every expected node has a CA of its own on it */
@@ -15,13 +15,13 @@ struct ls_setup_trust {
 };
 
 /* As of the node's last connect or refresh. */
-void ls_setup_trust_read(const struct ls_ctl_node *n, struct ls_setup_trust *out);
+void ls_tls_trust_read(const struct ls_ctl_node *n, struct ls_tls_trust *out);
 /* Of the arbitrator that runs on this machine. */
-void ls_setup_trust_read_arbitrator(struct ls_setup_trust *out);
+void ls_tls_trust_read_arbitrator(struct ls_tls_trust *out);
 /* Zero if the member or missing node has none on record. */
-struct ls_key_id ls_setup_trust_key_of(const struct ls_ctl_node *n, const char *uuid);
+struct ls_key_id ls_tls_trust_key_of(const struct ls_ctl_node *n, const char *uuid);
 
 /* Adds `more` to *lines. A revoked key is not trusted, and stays revoked. */
-void ls_setup_trust_merge(struct ls_key_lines *lines, const struct ls_key_lines *more);
+void ls_tls_trust_merge(struct ls_key_lines *lines, const struct ls_key_lines *more);
 
 #endif

@@ -164,8 +164,8 @@ static bool read_table(struct ls_ctl_node *n, struct keyless *t)
     return t->answer != NULL;
 }
 
-json_t *ls_doctor_key_clauses(struct ls_ctl_node *n, const char *db, const char *table,
-                              const char *id, char **why)
+json_t *ls_add_key_clauses(struct ls_ctl_node *n, const char *db, const char *table, const char *id,
+                           char **why)
 {
     struct keyless t = {0};
 

@@ -18,8 +18,8 @@
 
 /* The clauses of each statement that is still to be run, as an array. id: the name of the new
  * column. NULL: *why, for free(), says why there are none; or it is NULL, and n has the error. */
-json_t *ls_doctor_key_clauses(struct ls_ctl_node *n, const char *db, const char *table,
-                              const char *id, char **why);
+json_t *ls_add_key_clauses(struct ls_ctl_node *n, const char *db, const char *table, const char *id,
+                           char **why);
 /* Prints those that are still to be run for DB.TABLE, or why there are none. */
 enum ls_ctl_exit ls_doctor_print_key_sql(struct ls_ctl_node *n, const char *table);
 

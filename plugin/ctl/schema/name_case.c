@@ -16,7 +16,7 @@ static void note_setting(const struct ls_ctl_setting *s, void *ctx)
     }
 }
 
-struct ls_ctl_list ls_spelling_fold(const struct ls_ctl_list *patterns, struct ls_ctl_node *n)
+struct ls_ctl_list ls_name_case_fold(const struct ls_ctl_list *patterns, struct ls_ctl_node *n)
 {
     struct ls_ctl_list folded = {ls_ctl_alloc((patterns->count + 1) * sizeof(*folded.items)),
                                  patterns->count};
@@ -41,7 +41,7 @@ struct ls_ctl_list ls_spelling_fold(const struct ls_ctl_list *patterns, struct l
     return folded;
 }
 
-void ls_spelling_free(struct ls_ctl_list *folded)
+void ls_name_case_free(struct ls_ctl_list *folded)
 {
     for (size_t i = 0; i < folded->count; i++) {
         free((void *)(uintptr_t)folded->items[i]);
@@ -50,7 +50,7 @@ void ls_spelling_free(struct ls_ctl_list *folded)
     *folded = (struct ls_ctl_list){0};
 }
 
-bool ls_spelling_may_differ(const struct ls_ctl_list *patterns)
+bool ls_name_case_may_differ(const struct ls_ctl_list *patterns)
 {
     for (size_t i = 0; i < patterns->count; i++) {
         for (const char *c = patterns->items[i]; *c != '\0'; c++) {

@@ -8,9 +8,9 @@
 
 /* The patterns as the log spells them: by the server, or by the option files if n is not connected.
  */
-struct ls_ctl_list ls_spelling_fold(const struct ls_ctl_list *patterns, struct ls_ctl_node *n);
-void ls_spelling_free(struct ls_ctl_list *folded);
+struct ls_ctl_list ls_name_case_fold(const struct ls_ctl_list *patterns, struct ls_ctl_node *n);
+void ls_name_case_free(struct ls_ctl_list *folded);
 /* Whether a pattern has a capital letter, or one beyond ASCII. */
-bool ls_spelling_may_differ(const struct ls_ctl_list *patterns);
+bool ls_name_case_may_differ(const struct ls_ctl_list *patterns);
 
 #endif

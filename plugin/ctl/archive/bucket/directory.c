@@ -66,7 +66,7 @@ static enum ls_rc directory_put(struct ls_driver *d, const char *name, const voi
     enum ls_rc rc = check_top(d, err);
     int fd = -1;
 
-    rc = rc != LS_OK ? rc : ls_store_check_space(top, size, err);
+    rc = rc != LS_OK ? rc : ls_disk_check_space(top, size, err);
     rc = rc != LS_OK ? rc : make_parents(d, path, err);
     rc = rc != LS_OK ? rc : ls_folder_create_file(temporary, &fd, err);
     if (rc == LS_OK) {

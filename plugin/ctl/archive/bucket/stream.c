@@ -30,7 +30,7 @@ static enum ls_rc spill(struct ls_stream_writer *w, struct ls_error *err)
         rc = ls_service_temp_dir(&w->spill_dir, err);
         rc = rc != LS_OK ? rc : ls_scratch_open(w->spill_dir, &w->spill, err);
     }
-    rc = rc != LS_OK ? rc : ls_store_check_space(w->spill_dir, w->part.size, err);
+    rc = rc != LS_OK ? rc : ls_disk_check_space(w->spill_dir, w->part.size, err);
     rc = rc != LS_OK ? rc
                      : ls_file_write_at(w->spill, w->part.text, w->part.size,
                                         w->spilled_count * LS_STREAM_PART_BYTES, SPILL, err);

@@ -25,7 +25,7 @@ enum ls_rc ls_inventory_pass_damage(const struct ls_inventory_timeline *t, enum 
 static enum ls_rc open_timelines(struct ls_inventory *v, struct ls_error *err)
 {
     if (v->bucket != NULL) {
-        return ls_stock_open(&v->stock, v->bucket, &v->backups, !v->brief, err);
+        return ls_bucket_listing_open(&v->stock, v->bucket, &v->backups, !v->brief, err);
     }
     struct ls_source source = ls_source_find(NULL);
     int newest = ls_timeline_newest(v->store);
@@ -68,7 +68,7 @@ static void close_timelines(struct ls_inventory *v)
         ls_history_close(&v->timelines[i].history);
     }
     free(v->timelines);
-    ls_stock_close(&v->stock);
+    ls_bucket_listing_close(&v->stock);
 }
 
 /* Reads from the last of these parts, and further back until it meets a transaction. */
@@ -120,9 +120,10 @@ static json_t *find_reach(struct ls_inventory_timeline *t, const struct ls_backu
 json_t *ls_inventory_describe_one(struct ls_inventory *v, const struct ls_backup *b,
                                   struct ls_error *err)
 {
-    json_auto_t *reaches = v->bucket != NULL ? ls_stock_reaches(&v->stock, b, err) : json_array();
+    json_auto_t *reaches =
+        v->bucket != NULL ? ls_bucket_listing_reaches(&v->stock, b, err) : json_array();
     enum ls_rc objects =
-        reaches != NULL && v->bucket != NULL ? ls_stock_check(&v->stock, b, err) : LS_OK;
+        reaches != NULL && v->bucket != NULL ? ls_bucket_listing_check(&v->stock, b, err) : LS_OK;
     enum ls_relation relation;
 
     if (objects == LS_E_CORRUPT && !v->quiet) {
@@ -140,14 +141,14 @@ json_t *ls_inventory_describe_one(struct ls_inventory *v, const struct ls_backup
             return NULL;
         }
     }
-    return json_pack("{s:o, s:O?, s:O?, s:I, s:s, s:O, s:b, s:b, s:b, s:O?, s:O?}", "name",
-                     ls_ctl_json_text(b->name), "node", json_object_get(b->record, "node"), "bytes",
-                     json_object_get(b->record, "bytes"), "seqno", (json_int_t)b->exact_from,
-                     "time", ls_moment_text(b->finished_s).text, "reaches", reaches, "suspect",
-                     !v->quiet && ls_omissions_warn(b), "objects_missing", objects != LS_OK,
-                     "objects_checked", v->bucket != NULL && ls_stock_is_checked(&v->stock, b),
-                     "stored", json_object_get(b->record, "stored"), "base",
-                     json_object_get(b->record, "base"));
+    return json_pack(
+        "{s:o, s:O?, s:O?, s:I, s:s, s:O, s:b, s:b, s:b, s:O?, s:O?}", "name",
+        ls_ctl_json_text(b->name), "node", json_object_get(b->record, "node"), "bytes",
+        json_object_get(b->record, "bytes"), "seqno", (json_int_t)b->exact_from, "time",
+        ls_moment_text(b->finished_s).text, "reaches", reaches, "suspect",
+        !v->quiet && ls_omissions_warn(b), "objects_missing", objects != LS_OK, "objects_checked",
+        v->bucket != NULL && ls_bucket_listing_is_checked(&v->stock, b), "stored",
+        json_object_get(b->record, "stored"), "base", json_object_get(b->record, "base"));
 }
 
 json_t *ls_inventory_describe(const struct ls_archive *a, struct ls_error *err)

@@ -26,7 +26,7 @@ struct ls_inventory {
     size_t count;
     bool newest_is_damaged;
     struct ls_bucket *bucket; /* not NULL: the stock stands for the timelines */
-    struct ls_stock stock;
+    struct ls_bucket_listing stock;
     bool brief; /* the stock is not thorough */
     bool quiet;
     struct ls_retention rule; /* these two: for a prune */

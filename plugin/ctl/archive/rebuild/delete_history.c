@@ -7,13 +7,13 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-bool ls_expiry_begins(const struct ls_change *c)
+bool ls_delete_history_begins(const struct ls_change *c)
 {
     return c->event.type == LS_EVENT_ANNOTATE &&
            ls_tokens_is_at(ls_tokens_of(c->text, c->text_size), "DELETE HISTORY FROM");
 }
 
-static enum ls_rc check_table(struct ls_expiry *x, const struct ls_binlog_event *e,
+static enum ls_rc check_table(struct ls_delete_history *x, const struct ls_binlog_event *e,
                               struct ls_ctl_node *n, struct ls_error *err)
 {
     struct ls_table_map map;
@@ -35,7 +35,7 @@ static enum ls_rc check_table(struct ls_expiry *x, const struct ls_binlog_event 
 }
 
 /* An implicit ROW END is the last TIMESTAMP. */
-static bool read_rows(struct ls_expiry *x, const struct ls_change *c)
+static bool read_rows(struct ls_delete_history *x, const struct ls_change *c)
 {
     LS_AUTO struct ls_value *values = ls_ctl_alloc((c->map->count + 1) * sizeof(*values));
     struct ls_rows rows = c->rows;
@@ -63,7 +63,7 @@ static bool read_rows(struct ls_expiry *x, const struct ls_change *c)
     return valid;
 }
 
-static enum ls_rc execute(const struct ls_expiry *x, const struct ls_table_map *map,
+static enum ls_rc execute(const struct ls_delete_history *x, const struct ls_table_map *map,
                           struct ls_ctl_node *n, struct ls_error *err)
 {
     if (!ls_ctl_exec(n,
@@ -83,8 +83,8 @@ static enum ls_rc execute(const struct ls_expiry *x, const struct ls_table_map *
     return LS_OK;
 }
 
-enum ls_rc ls_expiry_take(struct ls_expiry *x, const struct ls_change *c, struct ls_ctl_node *n,
-                          struct ls_error *err)
+enum ls_rc ls_delete_history_take(struct ls_delete_history *x, const struct ls_change *c,
+                                  struct ls_ctl_node *n, struct ls_error *err)
 {
     if (c->event.type == LS_EVENT_TABLE_MAP) {
         return check_table(x, &c->event, n, err);

@@ -8,7 +8,7 @@
 #include "plugin/ctl/archive/log/changes.h"
 #include "plugin/ctl/cluster/node.h"
 
-struct ls_expiry {
+struct ls_delete_history {
     bool active;        /* the events at hand are of such a statement, and are not to be sent */
     int64_t end_column; /* ROW END, from 1; 0: it is implicit */
     uint64_t rows;
@@ -16,10 +16,10 @@ struct ls_expiry {
 };
 
 /* The event is the annotation of a DELETE HISTORY. */
-bool ls_expiry_begins(const struct ls_change *c);
+bool ls_delete_history_begins(const struct ls_change *c);
 /* Takes the next event while x->active. It clears that at the statement's end, or at the table map
  * if the table has no such partitions. */
-enum ls_rc ls_expiry_take(struct ls_expiry *x, const struct ls_change *c, struct ls_ctl_node *n,
-                          struct ls_error *err);
+enum ls_rc ls_delete_history_take(struct ls_delete_history *x, const struct ls_change *c,
+                                  struct ls_ctl_node *n, struct ls_error *err);
 
 #endif

@@ -104,7 +104,7 @@ static enum ls_rc run(const char *dir, const char *output, struct ls_argv *argv,
 
         ls_ctl_progress(size, size <= expected_bytes ? expected_bytes : 0, "bytes",
                         copies ? "Copying the database" : "Preparing the backup");
-        rc = ls_ctl_sleep(POLL_US) ? ls_store_check_space(dir, 0, err)
+        rc = ls_ctl_sleep(POLL_US) ? ls_disk_check_space(dir, 0, err)
                                    : ls_error_set(err, LS_E_INTERRUPTED, "interrupted");
         if (rc != LS_OK) {
             ls_child_kill(pid);

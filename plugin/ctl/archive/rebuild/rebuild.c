@@ -551,7 +551,7 @@ enum ls_rc ls_rebuild_run(struct ls_rebuild *r, const char *datadir, struct ls_e
 
     datadir = datadir != NULL ? datadir : r->temporary;
     rc = rc != LS_OK ? rc
-                     : ls_store_check_space(
+                     : ls_disk_check_space(
                            datadir, (uint64_t)ls_ctl_json_number(b->record, "bytes", 0), err);
     if (rc == LS_E_NOSPC && r->temporary != NULL) {
         return ls_error_set(

@@ -30,7 +30,7 @@ struct replay {
     struct ls_ctl_buf maps;      /* the table map events of the statement at hand */
     struct ls_ctl_buf variables; /* for the next statement; see statement_context.h */
     bool has_user_variables;     /* among them */
-    struct ls_expiry expiry;
+    struct ls_delete_history expiry;
     bool has_temporary; /* the session has a temporary table for the next statement */
 };
 
@@ -210,7 +210,7 @@ static enum ls_rc begin_expiry(struct replay *r, struct ls_error *err)
 {
     enum ls_rc rc = flush(r, err);
 
-    r->expiry = (struct ls_expiry){.active = true};
+    r->expiry = (struct ls_delete_history){.active = true};
     return rc != LS_OK || renew_session(r->node)
                ? rc
                : ls_error_set(err, LS_E_IO, "%.400s", r->node->error);
@@ -253,11 +253,11 @@ static enum ls_rc replay_change(void *ctx, const struct ls_change *c, struct ls_
     if (c->event.type == LS_EVENT_QUERY && ls_barrier_read(c->text, c->text_size, &barrier)) {
         return barrier.kind == LS_BARRIER_REPAIR ? repeat_repair(r, barrier.id, err) : LS_OK;
     }
-    if (ls_expiry_begins(c)) {
+    if (ls_delete_history_begins(c)) {
         return begin_expiry(r, err);
     }
     if (r->expiry.active) {
-        enum ls_rc rc = ls_expiry_take(&r->expiry, c, r->node, err);
+        enum ls_rc rc = ls_delete_history_take(&r->expiry, c, r->node, err);
 
         if (rc != LS_OK || r->expiry.active || c->map != NULL) {
             return rc;

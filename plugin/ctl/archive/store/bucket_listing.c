@@ -14,10 +14,11 @@
 
 #define DATA "data/"
 
-enum ls_rc ls_stock_open(struct ls_stock *s, struct ls_bucket *b, const struct ls_backups *backups,
-                         bool thorough, struct ls_error *err)
+enum ls_rc ls_bucket_listing_open(struct ls_bucket_listing *s, struct ls_bucket *b,
+                                  const struct ls_backups *backups, bool thorough,
+                                  struct ls_error *err)
 {
-    *s = (struct ls_stock){
+    *s = (struct ls_bucket_listing){
         .bucket = b, .backups = backups, .state = ls_bucket_get_json(b, "log/state", err)};
     enum ls_rc rc = s->state == NULL && err->code == LS_E_IO
                         ? LS_E_IO
@@ -31,7 +32,7 @@ enum ls_rc ls_stock_open(struct ls_stock *s, struct ls_bucket *b, const struct l
     return rc;
 }
 
-void ls_stock_close(struct ls_stock *s)
+void ls_bucket_listing_close(struct ls_bucket_listing *s)
 {
     for (int t = 1; t <= s->newest; t++) {
         free(s->timelines[t].items);
@@ -41,7 +42,7 @@ void ls_stock_close(struct ls_stock *s)
     json_decref(s->survey);
 }
 
-static json_t *reach_from(const struct ls_stock *s, int timeline, size_t piece,
+static json_t *reach_from(const struct ls_bucket_listing *s, int timeline, size_t piece,
                           const struct ls_backup *b)
 {
     const struct ls_pieces *p = &s->timelines[timeline];
@@ -60,7 +61,8 @@ static json_t *reach_from(const struct ls_stock *s, int timeline, size_t piece,
         "segment_missing", broken, "damaged", false);
 }
 
-json_t *ls_stock_reaches(const struct ls_stock *s, const struct ls_backup *b, struct ls_error *err)
+json_t *ls_bucket_listing_reaches(const struct ls_bucket_listing *s, const struct ls_backup *b,
+                                  struct ls_error *err)
 {
     json_auto_t *reaches = json_array();
 
@@ -86,16 +88,17 @@ static bool is_layer_of(const struct ls_backup *below, const struct ls_backup *b
                       json_array_get(json_object_get(b->record, "layers"), own));
 }
 
-bool ls_stock_is_checked(const struct ls_stock *s, const struct ls_backup *b)
+bool ls_bucket_listing_is_checked(const struct ls_bucket_listing *s, const struct ls_backup *b)
 {
     return b >= s->backups->items + s->first_surveyed;
 }
 
-enum ls_rc ls_stock_check(struct ls_stock *s, const struct ls_backup *b, struct ls_error *err)
+enum ls_rc ls_bucket_listing_check(struct ls_bucket_listing *s, const struct ls_backup *b,
+                                   struct ls_error *err)
 {
     const struct ls_backup *first = s->backups->items + s->first_surveyed;
 
-    if (!ls_stock_is_checked(s, b)) {
+    if (!ls_bucket_listing_is_checked(s, b)) {
         return LS_OK;
     }
     if (s->survey == NULL &&
@@ -116,7 +119,7 @@ enum ls_rc ls_stock_check(struct ls_stock *s, const struct ls_backup *b, struct 
 
 /* ---- prune ---- */
 
-uint64_t ls_stock_spare_log(const struct ls_stock *s, size_t first_kept)
+uint64_t ls_bucket_listing_spare_log(const struct ls_bucket_listing *s, size_t first_kept)
 {
     uint64_t bytes = 0;
 
@@ -130,7 +133,7 @@ uint64_t ls_stock_spare_log(const struct ls_stock *s, size_t first_kept)
     return bytes;
 }
 
-static enum ls_rc prune_timeline(const struct ls_stock *s, int timeline, size_t first,
+static enum ls_rc prune_timeline(const struct ls_bucket_listing *s, int timeline, size_t first,
                                  struct ls_error *err)
 {
     const struct ls_pieces *p = &s->timelines[timeline];
@@ -158,8 +161,8 @@ static bool note_folder(void *ctx, const char *name, uint64_t size)
     return true;
 }
 
-enum ls_rc ls_stock_unfinished(const struct ls_stock *s, size_t first_kept, json_t *names,
-                               struct ls_error *err)
+enum ls_rc ls_bucket_listing_unfinished(const struct ls_bucket_listing *s, size_t first_kept,
+                                        json_t *names, struct ls_error *err)
 {
     LS_AUTO_BY(ls_listing_free) struct ls_listing folders = {0};
     enum ls_rc rc = ls_bucket_list(s->bucket, DATA, NULL, note_folder, &folders, err);
@@ -177,7 +180,8 @@ enum ls_rc ls_stock_unfinished(const struct ls_stock *s, size_t first_kept, json
 
 /* Records go first, and the newest of them first, so that every record that is left has its layers.
  */
-enum ls_rc ls_stock_prune(const struct ls_stock *s, size_t first_kept, struct ls_error *err)
+enum ls_rc ls_bucket_listing_prune(const struct ls_bucket_listing *s, size_t first_kept,
+                                   struct ls_error *err)
 {
     LS_AUTO_BY(ls_listing_free) struct ls_listing folders = {0};
     enum ls_rc rc = ls_bucket_list(s->bucket, DATA, NULL, note_folder, &folders, err);

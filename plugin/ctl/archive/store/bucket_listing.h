@@ -6,7 +6,7 @@
 #include "plugin/ctl/archive/store/pieces.h"
 #include "plugin/ctl/archive/store/store.h"
 
-struct ls_stock {
+struct ls_bucket_listing {
     struct ls_bucket *bucket;
     const struct ls_backups *backups;
     json_t *state;               /* the archiver's report; may be NULL */
@@ -19,22 +19,26 @@ struct ls_stock {
 /* Close it in any case. thorough: every object is listed, as a prune needs it. Otherwise it takes
  * few requests at any age of the archive: chapters are believed, and old backups are not checked.
  */
-enum ls_rc ls_stock_open(struct ls_stock *s, struct ls_bucket *b, const struct ls_backups *backups,
-                         bool thorough, struct ls_error *err);
-void ls_stock_close(struct ls_stock *s);
+enum ls_rc ls_bucket_listing_open(struct ls_bucket_listing *s, struct ls_bucket *b,
+                                  const struct ls_backups *backups, bool thorough,
+                                  struct ls_error *err);
+void ls_bucket_listing_close(struct ls_bucket_listing *s);
 
 /* The `reaches` of `backup list`; NULL on an error. */
-json_t *ls_stock_reaches(const struct ls_stock *s, const struct ls_backup *b, struct ls_error *err);
+json_t *ls_bucket_listing_reaches(const struct ls_bucket_listing *s, const struct ls_backup *b,
+                                  struct ls_error *err);
 /* LS_E_CORRUPT: an object of this backup of the stock is missing, or has another size. */
-enum ls_rc ls_stock_check(struct ls_stock *s, const struct ls_backup *b, struct ls_error *err);
-bool ls_stock_is_checked(const struct ls_stock *s, const struct ls_backup *b);
+enum ls_rc ls_bucket_listing_check(struct ls_bucket_listing *s, const struct ls_backup *b,
+                                   struct ls_error *err);
+bool ls_bucket_listing_is_checked(const struct ls_bucket_listing *s, const struct ls_backup *b);
 
 /* For the backups from first_kept on. The stored bytes of the log that they do not need. */
-uint64_t ls_stock_spare_log(const struct ls_stock *s, size_t first_kept);
+uint64_t ls_bucket_listing_spare_log(const struct ls_bucket_listing *s, size_t first_kept);
 /* Adds the names of the backups that were abandoned before they had a record. */
-enum ls_rc ls_stock_unfinished(const struct ls_stock *s, size_t first_kept, json_t *names,
-                               struct ls_error *err);
+enum ls_rc ls_bucket_listing_unfinished(const struct ls_bucket_listing *s, size_t first_kept,
+                                        json_t *names, struct ls_error *err);
 /* Removes all of that, and the older backups. It can be repeated after an interruption. */
-enum ls_rc ls_stock_prune(const struct ls_stock *s, size_t first_kept, struct ls_error *err);
+enum ls_rc ls_bucket_listing_prune(const struct ls_bucket_listing *s, size_t first_kept,
+                                   struct ls_error *err);
 
 #endif

@@ -110,7 +110,7 @@ static enum ls_rc copy_entry(struct ls_mirror *m, struct ls_log_copy *copy,
         origin.ctx = &payload;
         return ls_log_copy_put(copy, &origin, e, err);
     }
-    if ((rc = ls_store_check_space(m->dir, e->size, err)) != LS_OK) {
+    if ((rc = ls_disk_check_space(m->dir, e->size, err)) != LS_OK) {
         return rc;
     }
     LS_AUTO char *stem = ls_piece_payload_stem(m->timeline, e);
@@ -130,7 +130,7 @@ static enum ls_rc copy_piece(struct ls_mirror *m, struct ls_log_copy *copy,
                              const struct ls_piece_id *id, const struct ls_ctl_buf *piece,
                              bool *intact, struct ls_error *err)
 {
-    enum ls_rc rc = ls_store_check_space(m->dir, piece->size, err);
+    enum ls_rc rc = ls_disk_check_space(m->dir, piece->size, err);
     struct ls_piece_reader r;
     struct ls_entry e;
 

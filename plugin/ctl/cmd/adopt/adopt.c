@@ -52,7 +52,7 @@ static const struct ls_ctl_option options[] = {
 struct adoption {
     struct ls_ctl_node *n;
     struct ls_setup_member member;
-    struct ls_setup_trust trust;
+    struct ls_tls_trust trust;
     struct ls_adopt_tls tls;
     struct ls_adopt_file file;
     bool changed;
@@ -62,7 +62,7 @@ static bool refresh(struct adoption *a)
 {
     bool connected = (a->n->mysql != NULL && ls_ctl_refresh(a->n)) || ls_ctl_connect(a->n);
 
-    ls_setup_trust_read(a->n, &a->trust);
+    ls_tls_trust_read(a->n, &a->trust);
     return connected;
 }
 
@@ -146,7 +146,7 @@ static enum ls_ctl_exit describe(const struct ls_ctl_node *n, struct ls_setup_me
     if (ls_adopt_keeps_sst_method(n)) {
         ls_text_copy(m->sst_method, sizeof(m->sst_method), ls_ctl_variable(n, "wsrep_sst_method"));
     }
-    return ls_setup_server_check_sst(ls_setup_sst_method(m));
+    return ls_local_server_check_sst(ls_setup_sst_method(m));
 }
 
 static enum ls_ctl_exit prepare(struct adoption *a)
@@ -194,7 +194,7 @@ static enum ls_rc create_accounts(struct adoption *a, struct ls_error *err)
         ls_ctl_admin_read_datadir(ls_ctl_variable(n, "datadir"), &admin, err) != LS_OK) {
         rc = ls_ctl_admin_create(n, NULL, &admin, err);
     }
-    rc = rc != LS_OK ? rc : ls_setup_server_add_sst_account(n, err);
+    rc = rc != LS_OK ? rc : ls_local_server_add_sst_account(n, err);
     n->timeout_us = timeout_us;
     return rc;
 }
@@ -248,7 +248,7 @@ static enum ls_ctl_exit begin(struct adoption *a)
     if (!go_ahead(a, &code)) {
         return code;
     }
-    LS_AUTO char *user = ls_setup_server_user();
+    LS_AUTO char *user = ls_local_server_user();
     enum ls_rc rc = create_accounts(a, &err);
     rc = rc != LS_OK ? rc : ls_host_make_dir("/etc/mysql", 0755, NULL, &err);
     rc = rc != LS_OK ? rc : ls_adopt_tls_write(&a->tls, m, LS_SETUP_NODE_TLS_DIR, user, &err);
@@ -383,7 +383,7 @@ static enum ls_ctl_exit settle(struct adoption *a)
             return ls_setup_failed(&err);
         }
     }
-    return ls_setup_server_verify(a->n, &a->member, &err) == LS_OK ? LS_CTL_OK
+    return ls_local_server_verify(a->n, &a->member, &err) == LS_OK ? LS_CTL_OK
                                                                    : ls_setup_failed(&err);
 }
 
@@ -392,7 +392,7 @@ static void report(const struct adoption *a)
     LS_AUTO char *names = ls_adopt_tls_remaining(a->n);
 
     ls_ctl_say(LS_CTL_GOOD, "%s is adopted%s.", a->member.name, a->changed ? "" : " already");
-    ls_setup_server_show_page(a->n, &a->member);
+    ls_local_server_show_page(a->n, &a->member);
     if (!ls_ctl_common.dry_run) {
         ls_setup_start_scrub();
         ls_setup_start_upkeep();
@@ -412,7 +412,7 @@ static enum ls_ctl_exit adopt_node(const struct ls_setup_settings *s)
 
     a->member = s->member;
     a->n = ls_ctl_first_node();
-    enum ls_ctl_exit code = ls_setup_server_need_local(a->n);
+    enum ls_ctl_exit code = ls_local_server_need_local(a->n);
     if (code == LS_CTL_OK) {
         code = s->exists ? resume(a) : begin(a);
     }

@@ -126,35 +126,35 @@ static enum ls_rc stop(int pid, struct ls_error *err)
         ls_child_terminate(pid);
     }
     while (rc == LS_OK && ls_host_is_process(pid, "garbd")) {
-        rc = ls_setup_arbitrator_wait(&wait, "The arbitrator has not stopped", err);
+        rc = ls_local_arbitrator_wait(&wait, "The arbitrator has not stopped", err);
     }
     return rc;
 }
 
 /* With a CA of its own, it also waits until that is on record. */
-static bool has_rejoined(struct ls_setup_trust *trust)
+static bool has_rejoined(struct ls_tls_trust *trust)
 {
     LS_AUTO_BY(ls_setup_ca_free) struct ls_setup_ca ca = {0};
     struct ls_error err;
 
-    ls_setup_trust_read_arbitrator(trust);
+    ls_tls_trust_read_arbitrator(trust);
     return trust->current && (!trust->recorded || ls_adopt_tls_is_foreign(LS_SETUP_GARB_TLS_DIR) ||
                               (ls_setup_ca_read(&ca, &err) == LS_OK &&
                                ls_key_list_has(&trust->keys.trusted, &ca.id)));
 }
 
-static enum ls_rc start(bool runs, struct ls_setup_trust *trust, struct ls_error *err)
+static enum ls_rc start(bool runs, struct ls_tls_trust *trust, struct ls_error *err)
 {
     struct ls_wait wait = ls_wait_begin(WAIT_US, POLL_US);
     struct ls_setup_start s = {0};
-    enum ls_rc rc = runs ? LS_OK : ls_setup_arbitrator_start(&s, err);
+    enum ls_rc rc = runs ? LS_OK : ls_local_arbitrator_start(&s, err);
 
     /* A start also fails if that of an interrupted command has come first. */
     while (rc == LS_OK && !has_rejoined(trust)) {
         rc = ls_setup_start_check(&s, err);
         rc = rc != LS_OK && ls_host_find_process("garbd", NULL) == 0
                  ? rc
-                 : ls_setup_arbitrator_wait(&wait, "The arbitrator has not become a member", err);
+                 : ls_local_arbitrator_wait(&wait, "The arbitrator has not become a member", err);
     }
     return rc;
 }
@@ -167,7 +167,7 @@ static enum ls_rc write_files(const struct ls_setup_member *m, const struct ls_a
         former != NULL ? ls_host_put_file(FORMER_FILE, 0644, NULL, former, err) : err->code;
 
     rc = rc != LS_OK ? rc : ls_adopt_tls_write(tls, m, LS_SETUP_GARB_TLS_DIR, NULL, err);
-    return rc != LS_OK ? rc : ls_setup_arbitrator_write(settings, err);
+    return rc != LS_OK ? rc : ls_local_arbitrator_write(settings, err);
 }
 
 /* False: return *code. */
@@ -204,7 +204,7 @@ static bool runs_with_file(const struct running *r)
            NULL;
 }
 
-static enum ls_ctl_exit finish(const struct running *r, struct ls_setup_trust *trust)
+static enum ls_ctl_exit finish(const struct running *r, struct ls_tls_trust *trust)
 {
     struct ls_error err;
     enum ls_rc rc = r->pid == 0 || runs_with_file(r) ? LS_OK : stop(r->pid, &err);
@@ -219,13 +219,13 @@ static enum ls_ctl_exit finish(const struct running *r, struct ls_setup_trust *t
     }
     enum ls_ctl_exit code =
         ls_adopt_tls_is_foreign(LS_SETUP_GARB_TLS_DIR) ? ls_setup_replace_ca(false) : LS_CTL_OK;
-    ls_setup_trust_read_arbitrator(trust);
+    ls_tls_trust_read_arbitrator(trust);
     return code;
 }
 
 enum ls_ctl_exit ls_adopt_arbitrator(void)
 {
-    LS_AUTO struct ls_setup_trust *trust = ls_ctl_alloc(sizeof(*trust));
+    LS_AUTO struct ls_tls_trust *trust = ls_ctl_alloc(sizeof(*trust));
     struct ls_setup_member m = {0};
     enum ls_ctl_exit code = LS_CTL_OK;
     struct running r = {0};
@@ -235,7 +235,7 @@ enum ls_ctl_exit ls_adopt_arbitrator(void)
     if (!ls_setup_is_arbitrator()) {
         go = begin(&r, &m, &code);
     } else {
-        code = ls_setup_arbitrator_read(&m);
+        code = ls_local_arbitrator_read(&m);
         changed = !runs_with_file(&r) || ls_adopt_tls_is_foreign(LS_SETUP_GARB_TLS_DIR);
         if (code == LS_CTL_OK && changed) {
             ls_ctl_say(LS_CTL_BOLD, "Finishing the adoption of the arbitrator %s.", m.name);

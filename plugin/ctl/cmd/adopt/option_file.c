@@ -135,7 +135,7 @@ enum ls_ctl_exit ls_adopt_file_compose(struct ls_adopt_file *f, const struct ls_
     if (has_endpoint(n)) {
         ls_setup_options.health_port = 0;
     }
-    enum ls_ctl_exit code = ls_setup_server_check_health_ports();
+    enum ls_ctl_exit code = ls_local_server_check_health_ports();
     if (code != LS_CTL_OK) {
         return code;
     }
@@ -177,7 +177,7 @@ void ls_adopt_file_show_plan(const struct ls_adopt_file *f, const struct ls_ctl_
         ls_ctl_say(LS_CTL_PLAIN,
                    "  - Leave encryption and compression of an SST to the replication port");
     }
-    ls_setup_server_show_exposure(f->text);
+    ls_local_server_show_exposure(f->text);
 }
 
 enum ls_rc ls_adopt_file_write(const struct ls_adopt_file *f, struct ls_error *err)

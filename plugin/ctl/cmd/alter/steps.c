@@ -101,7 +101,7 @@ static bool check_fill(struct ls_alter_run *r, const struct ls_alter_plan *p,
 static json_t *key_clauses(struct ls_alter_run *r)
 {
     LS_AUTO char *why = NULL;
-    json_t *clauses = ls_doctor_key_clauses(r->node, r->db, r->table, NUMBER, &why);
+    json_t *clauses = ls_add_key_clauses(r->node, r->db, r->table, NUMBER, &why);
 
     if (why != NULL) {
         REFUSE(r, "its rows must be numbered first. %s", why);

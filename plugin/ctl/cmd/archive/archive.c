@@ -190,7 +190,7 @@ static enum ls_rc choose_timeline(struct archiver *a, struct ls_error *err)
 static enum ls_rc copy_batch(struct archiver *a, struct ls_log_reader *r, struct ls_log_copy *copy,
                              bool *more, struct ls_error *err)
 {
-    enum ls_rc rc = ls_store_check_space(a->logs, 0, err), read = LS_OK;
+    enum ls_rc rc = ls_disk_check_space(a->logs, 0, err), read = LS_OK;
     int64_t began_s = ls_moment_now();
     struct ls_error why;
     struct ls_entry e;
@@ -198,7 +198,7 @@ static enum ls_rc copy_batch(struct archiver *a, struct ls_log_reader *r, struct
     for (uint64_t bytes = 0;
          rc == LS_OK && bytes < BATCH_BYTES && (read = ls_log_reader_next(r, &e, &why)) == LS_OK;
          bytes += ls_log_entry_stride(e.size)) {
-        rc = e.size > BATCH_BYTES ? ls_store_check_space(a->logs, e.size, err) : LS_OK;
+        rc = e.size > BATCH_BYTES ? ls_disk_check_space(a->logs, e.size, err) : LS_OK;
         rc = rc != LS_OK ? rc : ls_log_copy_append(copy, r, &e, err);
     }
     rc = rc != LS_OK ? rc : ls_log_copy_commit(copy, err);

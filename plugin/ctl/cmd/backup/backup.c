@@ -225,7 +225,7 @@ static enum ls_rc take(struct job *j, struct ls_error *err)
     enum ls_rc rc = begin(j, err);
 
     b->dir = ls_ctl_format("%s/backups/%s", j->store, b->name);
-    rc = rc != LS_OK ? rc : ls_store_check_space(j->store, (uint64_t)j->expected_bytes, err);
+    rc = rc != LS_OK ? rc : ls_disk_check_space(j->store, (uint64_t)j->expected_bytes, err);
     rc = rc != LS_OK ? rc : ls_tree_make_dir(b->dir, LS_TREE_PRIVATE, err);
     if (rc != LS_OK) {
         return rc;

@@ -97,13 +97,16 @@ static enum ls_rc plan_prune(struct ls_inventory *v, json_t *names, struct ls_er
     for (size_t i = 0; rc == LS_OK && i < v->count; i++) {
         rc = plan_timeline(v, &v->timelines[i], err);
     }
-    return v->bucket != NULL ? ls_stock_unfinished(&v->stock, v->plan.first_kept, names, err) : rc;
+    return v->bucket != NULL
+               ? ls_bucket_listing_unfinished(&v->stock, v->plan.first_kept, names, err)
+               : rc;
 }
 
 /* Adds the other removed backups to those names, and returns the command's JSON. */
 static json_t *print_plan(const struct ls_inventory *v, json_t *names)
 {
-    uint64_t bytes = v->bucket != NULL ? ls_stock_spare_log(&v->stock, v->plan.first_kept) : 0;
+    uint64_t bytes =
+        v->bucket != NULL ? ls_bucket_listing_spare_log(&v->stock, v->plan.first_kept) : 0;
 
     for (size_t i = 0; i < json_array_size(names); i++) {
         ls_ctl_say(LS_CTL_PLAIN, "Remove the unfinished backup %s.",
@@ -142,7 +145,7 @@ static enum ls_rc execute(const struct ls_inventory *v, struct ls_error *err)
     enum ls_rc rc = LS_OK;
 
     if (v->bucket != NULL) {
-        return ls_stock_prune(&v->stock, v->plan.first_kept, err);
+        return ls_bucket_listing_prune(&v->stock, v->plan.first_kept, err);
     }
     for (size_t i = 0; rc == LS_OK && i < v->backups.count; i++) {
         rc = ls_prune_removes_backup(&v->backups, v->plan.first_kept, i)

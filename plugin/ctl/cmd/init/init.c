@@ -93,11 +93,11 @@ static enum ls_ctl_exit finish(struct ls_ctl_node *n, const struct ls_setup_memb
 {
     struct ls_ctl_admin admin;
     struct ls_error err;
-    enum ls_rc rc = ls_setup_server_start(n, &err);
+    enum ls_rc rc = ls_local_server_start(n, &err);
 
     n->timeout_us = 0;
-    rc = rc != LS_OK ? rc : ls_setup_server_verify(n, m, &err);
-    rc = rc != LS_OK ? rc : ls_setup_server_add_sst_account(n, &err);
+    rc = rc != LS_OK ? rc : ls_local_server_verify(n, m, &err);
+    rc = rc != LS_OK ? rc : ls_local_server_add_sst_account(n, &err);
     rc = rc != LS_OK ? rc : ls_ctl_admin_create(n, NULL, &admin, &err);
     rc = rc != LS_OK ? rc : ls_setup_settings_end_bootstrap(&err);
     if (rc != LS_OK) {
@@ -105,7 +105,7 @@ static enum ls_ctl_exit finish(struct ls_ctl_node *n, const struct ls_setup_memb
     }
     ls_ctl_say(LS_CTL_GOOD, "Cluster %s is running, with %s as its first node.", m->cluster,
                m->name);
-    ls_setup_server_show_page(n, m);
+    ls_local_server_show_page(n, m);
     ls_setup_start_scrub();
     ls_setup_start_upkeep();
     ls_ctl_say(LS_CTL_PLAIN, "To add a node, run 'lockstepctl invite' here.");
@@ -136,8 +136,8 @@ static enum ls_ctl_exit begin(struct ls_ctl_node *n, struct ls_setup_member *m)
     }
     LS_AUTO char *settings = ls_setup_settings_text(m, ls_setup_address(&m->address).text, true);
     code = ls_setup_effect_check_others(false);
-    code = code != LS_CTL_OK ? code : ls_setup_server_check(n, m);
-    code = code != LS_CTL_OK ? code : ls_setup_server_check_sst(ls_setup_sst_method(m));
+    code = code != LS_CTL_OK ? code : ls_local_server_check(n, m);
+    code = code != LS_CTL_OK ? code : ls_local_server_check_sst(ls_setup_sst_method(m));
     code = code != LS_CTL_OK ? code : ls_setup_effect_prove(settings);
     code = code != LS_CTL_OK ? code : check_data();
     if (code == LS_CTL_OK && ls_ctl_login_refused(n)) {
@@ -149,14 +149,14 @@ static enum ls_ctl_exit begin(struct ls_ctl_node *n, struct ls_setup_member *m)
         ls_ctl_disconnect(n);
         ls_ctl_say(LS_CTL_BOLD, "New cluster %s, with %s at %s:", m->cluster, m->name,
                    ls_setup_address(&m->address).text);
-        ls_setup_server_show_plan(settings);
+        ls_local_server_show_plan(settings);
     }
     if (code == LS_CTL_OK && plan_bootstrap(m, &code)) {
         /* A CA that is left over may be that of another cluster, whose nodes it would admit. */
         enum ls_rc rc = ls_setup_ca_read(&ca, &err);
 
         rc = rc != LS_OK ? rc : ls_setup_ca_new_root(&ca, &err);
-        rc = rc != LS_OK ? rc : ls_setup_server_configure(&ca, m, settings, NULL, &err);
+        rc = rc != LS_OK ? rc : ls_local_server_configure(&ca, m, settings, NULL, &err);
         code = rc != LS_OK ? ls_setup_failed(&err) : finish(n, m);
     }
     ls_setup_ca_free(&ca);
@@ -219,7 +219,7 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
                            "Nothing was changed: stop it and remove " LS_SETUP_GARB_FILE " first");
     }
     LS_AUTO_NODE struct ls_ctl_node *n = ls_ctl_first_node();
-    if (ls_setup_server_need_local(n) != LS_CTL_OK) {
+    if (ls_local_server_need_local(n) != LS_CTL_OK) {
         return LS_CTL_USAGE;
     }
     if (!s.exists) {

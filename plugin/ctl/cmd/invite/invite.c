@@ -126,10 +126,10 @@ static enum ls_rc open_invitation(struct ls_invitation *in, struct ls_setup_memb
 static bool knows_keys(void)
 {
     LS_AUTO_NODE struct ls_ctl_node *n = ls_ctl_first_node();
-    struct ls_setup_trust trust;
+    struct ls_tls_trust trust;
 
     ls_ctl_connect(n);
-    ls_setup_trust_read(n, &trust);
+    ls_tls_trust_read(n, &trust);
     return trust.recorded;
 }
 

@@ -78,9 +78,9 @@ static enum ls_rc check_members(const struct ls_ctl_node *n, const struct ls_enr
 static void describe_keys(const struct ls_ctl_node *n, struct ls_enrol_answer *a)
 {
     LS_AUTO_BUF struct ls_ctl_buf lines = {0};
-    struct ls_setup_trust trust;
+    struct ls_tls_trust trust;
 
-    ls_setup_trust_read(n, &trust);
+    ls_tls_trust_read(n, &trust);
     ls_setup_add_key_lines(&lines, &trust.keys);
     ls_text_copy(a->chain, sizeof(a->chain), ls_ctl_buf_text(&lines));
 }

@@ -65,7 +65,7 @@ static enum ls_rc await_member(const struct ls_invitation *in, const struct ls_s
         } else {
             closed_us = ls_clock_us();
         }
-        rc = ls_setup_arbitrator_wait(&wait, "The arbitrator has not become a member", err);
+        rc = ls_local_arbitrator_wait(&wait, "The arbitrator has not become a member", err);
         if (rc != LS_OK) {
             break;
         }
@@ -79,7 +79,7 @@ static enum ls_ctl_exit finish(const struct ls_invitation *in, const struct ls_s
     struct ls_setup_start s = {0};
     struct ls_error err;
     bool confirmed = false, runs = listens(m);
-    enum ls_rc rc = runs ? LS_OK : ls_setup_arbitrator_start(&s, &err);
+    enum ls_rc rc = runs ? LS_OK : ls_local_arbitrator_start(&s, &err);
 
     rc = rc != LS_OK ? rc : await_member(in, ca, m, &s, &confirmed, &err);
     if (rc != LS_OK) {
@@ -105,7 +105,7 @@ static enum ls_rc write_files(const struct ls_setup_ca *ca, const struct ls_setu
     enum ls_rc rc =
         ls_setup_tls_create(ca, LS_SETUP_GARB_TLS_DIR, NULL, m->name, m->address.host, err);
 
-    return rc != LS_OK ? rc : ls_setup_arbitrator_write(settings, err);
+    return rc != LS_OK ? rc : ls_local_arbitrator_write(settings, err);
 }
 
 static void show_plan(const struct ls_setup_member *m, const char *peers)
@@ -116,7 +116,7 @@ static void show_plan(const struct ls_setup_member *m, const char *peers)
                ls_setup_address(&m->address).text);
     ls_ctl_say(LS_CTL_PLAIN, "  - Create keys and certificates in " LS_SETUP_CA_DIR
                              " and " LS_SETUP_GARB_TLS_DIR);
-    ls_setup_arbitrator_show_files(settings);
+    ls_local_arbitrator_show_files(settings);
     ls_ctl_say(LS_CTL_PLAIN, "  - Start the arbitrator");
     if (ls_ctl_common.dry_run) {
         ls_setup_print_result(m, LS_SETUP_GARB_FILE, true);
@@ -142,7 +142,7 @@ static enum ls_ctl_exit begin(const struct ls_invitation *in, struct ls_setup_ca
     if (code == LS_CTL_OK && ls_setup_go_ahead(&code)) {
         enum ls_rc rc = ls_setup_enrol_redeem(in, ca, &m, answer, &err);
 
-        rc = rc != LS_OK ? rc : ls_setup_arbitrator_forget(&m, &err);
+        rc = rc != LS_OK ? rc : ls_local_arbitrator_forget(&m, &err);
         rc = rc != LS_OK ? rc : write_files(ca, &m, answer->peers, &err);
         code = rc != LS_OK ? ls_setup_failed(&err) : finish(in, ca, &m);
     }
@@ -170,7 +170,7 @@ static enum ls_ctl_exit come_back(const struct ls_invitation *in, struct ls_setu
         return code;
     }
     LS_AUTO struct ls_enrol_answer *answer = ls_ctl_alloc(sizeof(*answer));
-    enum ls_rc rc = ls_setup_arbitrator_forget(m, &err);
+    enum ls_rc rc = ls_local_arbitrator_forget(m, &err);
 
     rc = rc != LS_OK ? rc : ls_setup_enrol_redeem(in, ca, m, answer, &err);
     if (rc == LS_OK) {
@@ -192,7 +192,7 @@ static enum ls_rc learn_keys(const struct ls_invitation *in, const struct ls_set
                         ? ls_setup_enrol_learn_keys(answer, LS_SETUP_GARB_TLS_DIR, &changed, err)
                         : LS_OK;
 
-    return rc == LS_OK && changed ? ls_setup_arbitrator_reload(&runs, err) : rc;
+    return rc == LS_OK && changed ? ls_local_arbitrator_reload(&runs, err) : rc;
 }
 
 enum ls_ctl_exit ls_setup_join_arbitrator(const struct ls_invitation *in, struct ls_setup_ca *ca)
@@ -202,7 +202,7 @@ enum ls_ctl_exit ls_setup_join_arbitrator(const struct ls_invitation *in, struct
     if (!ls_setup_is_arbitrator()) {
         return begin(in, ca);
     }
-    enum ls_ctl_exit code = ls_setup_arbitrator_read(&m);
+    enum ls_ctl_exit code = ls_local_arbitrator_read(&m);
     if (code != LS_CTL_OK) {
         return code;
     }

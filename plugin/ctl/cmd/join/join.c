@@ -117,9 +117,9 @@ static enum ls_rc list_members(const struct ls_ctl_node *n, bool *changed, struc
 static enum ls_ctl_exit finish(struct ls_ctl_node *n, const struct ls_setup_member *m)
 {
     struct ls_error err;
-    enum ls_rc rc = ls_setup_server_start(n, &err);
+    enum ls_rc rc = ls_local_server_start(n, &err);
 
-    rc = rc != LS_OK ? rc : ls_setup_server_verify(n, m, &err);
+    rc = rc != LS_OK ? rc : ls_local_server_verify(n, m, &err);
     if (rc == LS_OK && ls_setup_upgrade_is_due(n)) {
         rc = ls_setup_upgrade_run(n, &err);
     }
@@ -128,7 +128,7 @@ static enum ls_ctl_exit finish(struct ls_ctl_node *n, const struct ls_setup_memb
     }
     ls_ctl_say(LS_CTL_GOOD, "%s has joined cluster %s, which has %s members.", m->name, m->cluster,
                ls_ctl_status(n, "wsrep_cluster_size"));
-    ls_setup_server_show_page(n, m);
+    ls_local_server_show_page(n, m);
     ls_setup_start_scrub();
     ls_setup_start_upkeep();
     ls_setup_print_result(m, ls_setup_settings_path(), true);
@@ -151,7 +151,7 @@ static enum ls_ctl_exit check(struct ls_ctl_node *n, const struct ls_invitation 
     enum ls_ctl_exit code = ls_setup_choose(m);
 
     code = code != LS_CTL_OK ? code : ls_setup_effect_check_others(false);
-    code = code != LS_CTL_OK ? code : ls_setup_server_check(n, m);
+    code = code != LS_CTL_OK ? code : ls_local_server_check(n, m);
     ls_ctl_disconnect(n);
     code = code != LS_CTL_OK ? code : ls_setup_enrol_check(in, ca, m, answer);
     return code != LS_CTL_OK ? code : ls_setup_needs_check(answer, m);
@@ -172,7 +172,7 @@ static enum ls_ctl_exit begin(struct ls_ctl_node *n, const struct ls_invitation 
     if (code == LS_CTL_OK) {
         ls_ctl_say(LS_CTL_BOLD, "Joining cluster %s as %s at %s:", m.cluster, m.name,
                    ls_setup_address(&m.address).text);
-        ls_setup_server_show_plan(settings);
+        ls_local_server_show_plan(settings);
         ls_ctl_say(LS_CTL_PLAIN, "  - Start the server, whose databases and accounts an SST "
                                  "replaces with the cluster's");
         ls_setup_needs_show_plan(answer);
@@ -180,7 +180,7 @@ static enum ls_ctl_exit begin(struct ls_ctl_node *n, const struct ls_invitation 
     if (code == LS_CTL_OK && confirm_loss(&m, &code)) {
         enum ls_rc rc = ls_setup_enrol_redeem(in, ca, &m, answer, &err);
 
-        rc = rc != LS_OK ? rc : ls_setup_server_configure(ca, &m, settings, forget_position, &err);
+        rc = rc != LS_OK ? rc : ls_local_server_configure(ca, &m, settings, forget_position, &err);
         code = rc == LS_OK                     ? finish(n, &m)
                : answer->result != LS_ENROL_OK ? ls_ctl_fail(LS_CTL_REFUSED, "%s", err.text)
                                                : ls_setup_failed(&err);
@@ -195,7 +195,7 @@ static enum ls_ctl_exit report_member(const struct ls_ctl_node *n, const struct 
     struct ls_error err;
     bool changed = false;
 
-    if (ls_setup_server_verify(n, m, &err) != LS_OK || list_members(n, &changed, &err) != LS_OK) {
+    if (ls_local_server_verify(n, m, &err) != LS_OK || list_members(n, &changed, &err) != LS_OK) {
         return ls_setup_failed(&err);
     }
     ls_ctl_say(LS_CTL_GOOD, "%s is a node of cluster %s already. %s", m->name, m->cluster,
@@ -224,10 +224,10 @@ static enum ls_ctl_exit come_back(struct ls_ctl_node *n, const struct ls_invitat
         }
         return code;
     }
-    LS_AUTO char *user = ls_setup_server_user();
+    LS_AUTO char *user = ls_local_server_user();
     enum ls_rc rc = ls_setup_enrol_redeem(in, ca, m, answer, &err);
 
-    rc = rc != LS_OK ? rc : ls_setup_server_stop(&err);
+    rc = rc != LS_OK ? rc : ls_local_server_stop(&err);
     rc = rc != LS_OK ? rc : forget_position(&err);
     rc = rc != LS_OK ? rc : ls_setup_settings_add_peers(answer->peers, &changed, &err);
     if (rc == LS_OK) {
@@ -283,7 +283,7 @@ static enum ls_ctl_exit repeat(struct ls_ctl_node *n, const struct ls_invitation
         ls_setup_print_result(m, ls_setup_settings_path(), true);
         return code;
     }
-    if (changed && !ls_ctl_has_quorum(n) && ls_setup_server_stop(&err) != LS_OK) {
+    if (changed && !ls_ctl_has_quorum(n) && ls_local_server_stop(&err) != LS_OK) {
         return ls_setup_failed(&err);
     }
     return finish(n, m);
@@ -294,7 +294,7 @@ static enum ls_ctl_exit join_node(const struct ls_invitation *in, struct ls_setu
 {
     LS_AUTO_NODE struct ls_ctl_node *n = ls_ctl_first_node();
 
-    if (ls_setup_server_need_local(n) != LS_CTL_OK) {
+    if (ls_local_server_need_local(n) != LS_CTL_OK) {
         return LS_CTL_USAGE;
     }
     LS_AUTO struct ls_enrol_answer *answer = ls_ctl_alloc(sizeof(*answer));

@@ -71,7 +71,7 @@ static enum ls_ctl_exit list(int64_t *listed)
     if (opt.rows || ls_source_choice.from == NULL) {
         ls_ctl_connect(l.node); /* the files are enough */
     }
-    l.tables = ls_spelling_fold(&opt.tables, l.node);
+    l.tables = ls_name_case_fold(&opt.tables, l.node);
     enum ls_ctl_exit code = ls_range_open(&l.range, l.node, opt.follow);
     l.range.history.files.unconfirmed = opt.unconfirmed;
     while (code == LS_CTL_OK && ls_range_next(&l.range, &code)) {
@@ -83,11 +83,11 @@ static enum ls_ctl_exit list(int64_t *listed)
                     l.failed);
     }
     if (code == LS_CTL_OK && l.listed == 0 && l.node->mysql == NULL &&
-        ls_spelling_may_differ(&l.tables)) {
+        ls_name_case_may_differ(&l.tables)) {
         ls_ctl_warn("If the cluster has lower_case_table_names=1, write --table in lower case");
     }
     *listed = l.listed;
-    ls_spelling_free(&l.tables);
+    ls_name_case_free(&l.tables);
     ls_schema_close(&l.schema);
     ls_range_close(&l.range);
     ls_ctl_node_free(l.node);

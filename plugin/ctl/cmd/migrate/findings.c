@@ -297,7 +297,7 @@ static void check_own_cas(struct report *r)
 
     for (size_t i = 0; cas.count > 0 && trusted && i < json_array_size(members); i++) {
         const json_t *member = json_array_get(members, i);
-        struct ls_key_id key = ls_setup_trust_key_of(n, ls_ctl_json_get(member, "uuid"));
+        struct ls_key_id key = ls_tls_trust_key_of(n, ls_ctl_json_get(member, "uuid"));
 
         trusted = ls_ctl_member_is(member, "self") || !ls_key_id_is_ca(&key) ||
                   may_be_signed(member, &cas);

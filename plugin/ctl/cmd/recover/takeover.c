@@ -187,5 +187,5 @@ void ls_ctl_takeover_conclude(const json_t *plan, const json_t *source, struct l
                              "of this site, and move their data directories aside. Restore the "
                              "link only when 'ss -tn' on them shows no Send-Q for the other site: "
                              "until then the kernel can still deliver the news of the takeover.");
-    ls_doctor_warn_of_events(primary);
+    ls_warn_of_scheduled_events(primary);
 }

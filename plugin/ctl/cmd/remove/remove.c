@@ -150,12 +150,12 @@ static enum ls_ctl_exit evict(struct ls_ctl_node *agent, const char *uuid)
 /* The key goes along for a node that was still joining, of which the cluster keeps no record. */
 static enum ls_ctl_exit bar(struct ls_ctl_node *agent, const char *uuid, struct outcome *o)
 {
-    struct ls_setup_trust trust;
+    struct ls_tls_trust trust;
     LS_AUTO char *value = ls_ctl_format("%s%s%s", uuid, ls_key_id_is_zero(&o->key) ? "" : ":",
                                         ls_key_id_text(&o->key).text);
 
     o->barred = ls_ctl_set_provider_option(agent, "cluster.remove", value) && ls_ctl_refresh(agent);
-    ls_setup_trust_read(agent, &trust);
+    ls_tls_trust_read(agent, &trust);
     o->revoked = ls_key_list_has(&trust.keys.revoked, &o->key);
     return o->barred ? LS_CTL_OK : fail_on(agent);
 }
@@ -165,7 +165,7 @@ static enum ls_ctl_exit take_out(const struct ls_ctl_cluster *c, struct ls_ctl_n
 {
     const char *uuid = target->uuid;
 
-    o->key = ls_setup_trust_key_of(agent, uuid);
+    o->key = ls_tls_trust_key_of(agent, uuid);
     enum ls_ctl_exit code = !target->missing ? evict(agent, uuid) : LS_CTL_OK;
     if (code != LS_CTL_OK) {
         return code;
@@ -240,11 +240,11 @@ static enum ls_ctl_exit check_again(struct ls_ctl_node *agent, const struct ls_c
 static void warn_of_invitees(const struct ls_ctl_node *agent, const struct ls_ctl_members *nodes,
                              const struct ls_ctl_member *target)
 {
-    struct ls_key_id key = ls_setup_trust_key_of(agent, target->uuid);
+    struct ls_key_id key = ls_tls_trust_key_of(agent, target->uuid);
 
     LS_EACH_MEMBER(m, nodes)
     {
-        struct ls_key_id other = ls_setup_trust_key_of(agent, m->uuid);
+        struct ls_key_id other = ls_tls_trust_key_of(agent, m->uuid);
 
         if (ls_key_id_is_ca(&key) && ls_key_id_is_zero(&other)) {
             ls_ctl_warn("The cluster has no record of the key of %s. If its CA is below that of "

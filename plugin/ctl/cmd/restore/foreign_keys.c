@@ -6,20 +6,20 @@
 #include <string.h>
 
 /* Tries it on an empty table with the child's definition. */
-bool ls_relatives_fit(struct ls_ctl_node *n, const json_t *key, const char *db,
-                      const char *candidate)
+bool ls_restore_key_fits(struct ls_ctl_node *n, const json_t *key, const char *db,
+                         const char *candidate)
 {
-    return ls_ctl_exec(n, "CREATE TABLE `%s`.`%s" LS_RELATIVES_PROBE "` LIKE `%s`.`%s`", db,
+    return ls_ctl_exec(n, "CREATE TABLE `%s`.`%s" LS_RESTORE_KEY_PROBE "` LIKE `%s`.`%s`", db,
                        candidate, ls_ctl_json_get(key, "db"), ls_ctl_json_get(key, "child")) &&
            ls_ctl_exec(n,
-                       "ALTER TABLE `%s`.`%s" LS_RELATIVES_PROBE
+                       "ALTER TABLE `%s`.`%s" LS_RESTORE_KEY_PROBE
                        "` ADD FOREIGN KEY (%s) REFERENCES `%s`.`%s` (%s)",
                        db, candidate, ls_ctl_json_get(key, "own"), db, candidate,
                        ls_ctl_json_get(key, "parents")) &&
-           ls_ctl_exec(n, "DROP TABLE `%s`.`%s" LS_RELATIVES_PROBE "`", db, candidate);
+           ls_ctl_exec(n, "DROP TABLE `%s`.`%s" LS_RESTORE_KEY_PROBE "`", db, candidate);
 }
 
-bool ls_relatives_hold(struct ls_ctl_node *n, const json_t *key)
+bool ls_restore_key_holds(struct ls_ctl_node *n, const json_t *key)
 {
     const char *db = ls_ctl_json_get(key, "db"), *child = ls_ctl_json_get(key, "child");
     LS_AUTO_BUF struct ls_ctl_buf orphans = {0};

@@ -5,13 +5,13 @@
 
 #include "plugin/ctl/schema/foreign_keys.h"
 
-#define LS_RELATIVES_PROBE "_child"
+#define LS_RESTORE_KEY_PROBE "_child"
 
 /* Whether the server accepts this incoming key with db.candidate as its parent; otherwise see
- * n->error, and drop the table whose name is the candidate's and LS_RELATIVES_PROBE. */
-bool ls_relatives_fit(struct ls_ctl_node *n, const json_t *key, const char *db,
-                      const char *candidate);
+ * n->error, and drop the table whose name is the candidate's and LS_RESTORE_KEY_PROBE. */
+bool ls_restore_key_fits(struct ls_ctl_node *n, const json_t *key, const char *db,
+                         const char *candidate);
 /* Warns if the key has rows without a parent, or cannot be checked, and returns false then. */
-bool ls_relatives_hold(struct ls_ctl_node *n, const json_t *key);
+bool ls_restore_key_holds(struct ls_ctl_node *n, const json_t *key);
 
 #endif

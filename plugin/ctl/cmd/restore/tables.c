@@ -231,7 +231,7 @@ static enum ls_rc check_children(struct job *j, struct table *t, struct ls_error
     json_array_foreach(keys, i, key)
     {
         if (rc == LS_OK && is_from_outside(j, key) &&
-            !ls_relatives_fit(j->node, key, t->db, t->staged)) {
+            !ls_restore_key_fits(j->node, key, t->db, t->staged)) {
             rc = ls_error_set(err, LS_E_INVAL,
                               "the foreign key %s of %s.%s does not fit the restored %s: %.200s",
                               ls_ctl_json_get(key, "name"), ls_ctl_json_get(key, "db"),
@@ -277,7 +277,7 @@ static enum ls_rc stage_all(struct job *j, struct ls_error *err)
 static void drop_staged(struct job *j, const struct table *t)
 {
     if (open_session(j->node, NULL) != LS_OK ||
-        !ls_ctl_exec(j->node, "DROP TABLE IF EXISTS `%s`.`%s" LS_RELATIVES_PROBE "`, `%s`.`%s`",
+        !ls_ctl_exec(j->node, "DROP TABLE IF EXISTS `%s`.`%s" LS_RESTORE_KEY_PROBE "`, `%s`.`%s`",
                      t->db, t->staged, t->db, t->staged)) {
         ls_ctl_warn("Drop the work table %s.%s if it is still there: %s", t->db, t->staged,
                     j->node->error);
@@ -419,7 +419,7 @@ static enum ls_rc check_keys(struct job *j, struct table *t, struct ls_error *er
     {
         bool is_ours = ls_ctl_json_number(key, "is_incoming", 0) == 0 || is_from_outside(j, key);
 
-        if (is_ours && !ls_relatives_hold(j->node, key)) {
+        if (is_ours && !ls_restore_key_holds(j->node, key)) {
             json_array_append(j->broken_keys, json_object_get(key, "name"));
         }
     }

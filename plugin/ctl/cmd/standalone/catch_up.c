@@ -73,7 +73,7 @@ static char *bootstrap_command(const struct ls_catch_up *c)
         return ls_ctl_format("%s", c->bootstrap_command != NULL ? c->bootstrap_command
                                                                 : "galera_new_cluster");
     }
-    LS_AUTO char *user = ls_setup_server_user();
+    LS_AUTO char *user = ls_local_server_user();
 
     (void)ls_host_make_dir("/run/mysqld", 0755, user, NULL);
     ls_ctl_buf_add(&b, "PATH=$PATH:/usr/sbin setsid -f mariadbd --wsrep-new-cluster --user=");
@@ -92,7 +92,7 @@ static enum ls_ctl_exit go_on_alone(const struct ls_catch_up *c, struct ls_ctl_n
     }
     ls_ctl_disconnect(n);
     json_auto_t *position =
-        ls_setup_server_stop(&err) == LS_OK ? ls_ctl_position_read(c->datadir, &err) : NULL;
+        ls_local_server_stop(&err) == LS_OK ? ls_ctl_position_read(c->datadir, &err) : NULL;
     if (position == NULL) {
         return fail_step(&err);
     }
@@ -110,7 +110,7 @@ static enum ls_ctl_exit become_synced(const struct ls_catch_up *c, struct ls_ctl
     bool quorum = ls_ctl_has_status(n) && ls_ctl_has_quorum(n);
     enum ls_ctl_exit code = c->alone && !quorum ? go_on_alone(c, n) : LS_CTL_OK;
     struct ls_error err;
-    enum ls_rc rc = code == LS_CTL_OK ? ls_setup_server_start(n, &err) : LS_OK;
+    enum ls_rc rc = code == LS_CTL_OK ? ls_local_server_start(n, &err) : LS_OK;
 
     if (rc == LS_E_TIMEOUT) {
         const char *why = ls_ctl_status(n, "lockstep_waiting_for");
@@ -177,5 +177,5 @@ enum ls_ctl_exit ls_catch_up_and_stop(const struct ls_catch_up *c, struct ls_ctl
     }
     *others = ls_catch_up_others(n);
     ls_ctl_disconnect(n);
-    return ls_setup_server_stop(&err) == LS_OK ? check_stop(c, seqno) : fail_step(&err);
+    return ls_local_server_stop(&err) == LS_OK ? check_stop(c, seqno) : fail_step(&err);
 }

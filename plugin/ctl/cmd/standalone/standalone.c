@@ -187,7 +187,7 @@ static enum ls_ctl_exit finish(struct ls_ctl_node *n)
 
     if (rc == LS_OK) {
         ls_convert_units();
-        rc = ls_setup_server_start_plain(n, &err);
+        rc = ls_local_server_start_plain(n, &err);
     }
     if (rc != LS_OK) {
         return ls_ctl_fail(ls_ctl_interrupted() ? LS_CTL_STOPPED : LS_CTL_FAILED,

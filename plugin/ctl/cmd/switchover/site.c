@@ -298,7 +298,7 @@ static enum ls_ctl_exit move_votes(struct switchover *s, bool *moved)
                                  "be Synced, and less than %.0f s behind",
                                  s->name, MAX_LAG_S);
     }
-    ls_doctor_warn_of_events(s->node);
+    ls_warn_of_scheduled_events(s->node);
     if (!ls_ctl_confirm(&code, "Make %s the primary site?", s->name)) {
         return code;
     }

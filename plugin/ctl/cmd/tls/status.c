@@ -216,7 +216,7 @@ static enum ls_ctl_exit check_arbitrator(void)
     json_object_set_new(row, "node", ls_ctl_json_text(ls_ctl_json_get(row, "name")));
     json_object_set_new(row, "address", json_string(""));
     json_object_set_new(row, "tls", json_string("on"));
-    if (!ls_setup_arbitrator_keys(&keys)) {
+    if (!ls_local_arbitrator_keys(&keys)) {
         set_problem(row, "the arbitrator does not run, or has not restarted since the upgrade");
     } else if (!keys.member) {
         set_problem(row, "the arbitrator is no member of a cluster with quorum. See its log");

@@ -217,7 +217,7 @@ static enum ls_ctl_exit undo(struct undo *u)
                            u->reader->name);
     }
     u->reader->timeout_us = CHECK_TIMEOUT_US;
-    u->tables = ls_spelling_fold(&tables, u->reader);
+    u->tables = ls_name_case_fold(&tables, u->reader);
     u->source = ls_source_find(u->reader);
     if (ls_undo_plan_read(p, &u->source, &err) != LS_OK ||
         (!ls_undo_is_refused(p) &&
@@ -258,7 +258,7 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     enum ls_ctl_exit code = undo(&u);
     ls_ctl_node_free(u.writer);
     ls_undo_plan_free(&u.plan);
-    ls_spelling_free(&u.tables);
+    ls_name_case_free(&u.tables);
     ls_schema_close(&u.schema);
     ls_source_free(&u.source);
     ls_ctl_node_free(u.reader);
