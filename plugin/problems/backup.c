@@ -99,6 +99,14 @@ void ls_problems_of_backup_test(struct ls_problems *p, const json_t *job)
     check_job(p, job, LS_PROBLEM_BACKUP_TEST, "test of the backups");
 }
 
+void ls_problems_of_restore(struct ls_problems *p, const json_t *job)
+{
+    ls_problems_add(p, LS_LEVEL_WARNING, LS_PROBLEM_ARCHIVE, NULL,
+                    "The newest backup may not restore to seqno %lld or later",
+                    (long long)number(job, "seqno"));
+    ls_problems_detail(p, "%s. Run 'lockstepctl backup'", ls_problems_field(job, "cause"));
+}
+
 json_t *ls_summary_of_archive(const json_t *job)
 {
     if (ahead_s(job, "caught_up") > 0) {

@@ -17,9 +17,10 @@ static const struct kind {
     void (*rule)(struct ls_problems *p, const json_t *job);
     json_t *(*summary)(const json_t *job);
 } kinds[] = {
-    {"backup", ls_problems_of_backup, ls_summary_of_backup},
-    {"backup_test", ls_problems_of_backup_test, ls_summary_of_backup_test},
-    {"archive", ls_problems_of_archive, ls_summary_of_archive},
+    {LS_JOB_BACKUP, ls_problems_of_backup, ls_summary_of_backup},
+    {LS_JOB_TEST, ls_problems_of_backup_test, ls_summary_of_backup_test},
+    {LS_JOB_ARCHIVE, ls_problems_of_archive, ls_summary_of_archive},
+    {LS_JOB_RESTORE, ls_problems_of_restore, NULL},
     {"scrub", ls_problems_of_scrub, ls_scrub_summary},
     {LS_JOB_SCRUB_BEAT, ls_problems_of_scrub_beat, NULL},
     {"differences", ls_problems_of_known_differences, NULL},

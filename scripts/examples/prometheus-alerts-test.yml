@@ -171,6 +171,7 @@ tests:
       - {series: 'lockstep_backup_test_interval_seconds{instance="good:9200"}', values: "0x13"}
       - {series: 'lockstep_backup_test_failing{instance="bad:9200"}', values: "1x13"}
       - {series: 'lockstep_backup_test_failing{instance="good:9200"}', values: "0x13"}
+      - {series: 'lockstep_restore_obstacle_seqno{instance="bad:9200"}', values: "77x13"}
       - {series: 'lockstep_undo_window_seconds{instance="bad:9200"}', values: "60x13"}
       - {series: 'lockstep_undo_window_seconds{instance="good:9200"}', values: "60x13"}
       - {series: 'lockstep_log_first_seqno{instance="bad:9200"}', values: "1+1000x13"}
@@ -183,6 +184,13 @@ tests:
             exp_annotations:
               summary: "The archive of cluster bad is behind: a restore would lack the latest commits"
               description: "lockstepctl status says why."
+      - eval_time: 1h
+        alertname: LockstepBackupNeeded
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: bad}
+            exp_annotations:
+              summary: "The newest backup of cluster bad may not restore the latest commits"
+              description: "lockstepctl status says why. Run lockstepctl backup."
       - eval_time: 1h
         alertname: LockstepBackupOverdue
         exp_alerts:

@@ -139,6 +139,13 @@ groups:
         annotations:
           summary: "The last backup of cluster {{ $labels.cluster }} has failed"
           description: "lockstepctl status says why."
+      - alert: LockstepBackupNeeded
+        expr: max by (cluster) (lockstep_restore_obstacle_seqno * on (instance) group_left (cluster) lockstep:cluster)
+        for: 20m
+        labels: {severity: warning}
+        annotations:
+          summary: "The newest backup of cluster {{ $labels.cluster }} may not restore the latest commits"
+          description: "lockstepctl status says why. Run lockstepctl backup."
       - alert: LockstepBackupTestFailed
         expr: max by (cluster) (lockstep_backup_test_failing * on (instance) group_left (cluster) lockstep:cluster) == 1
         for: 2m

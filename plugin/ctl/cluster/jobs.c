@@ -84,6 +84,15 @@ json_t *ls_ctl_job(const struct ls_ctl_node *n, const char *name)
     return ls_job_read(&f, name);
 }
 
+int64_t ls_ctl_job_number(const struct ls_ctl_node *n, const char *name, const char *field)
+{
+    json_t *job = ls_ctl_job(n, name);
+    int64_t number = ls_ctl_json_number(job, field, 0);
+
+    json_decref(job);
+    return number;
+}
+
 json_t *ls_ctl_jobs(const struct ls_ctl_cluster *c, const struct ls_ctl_node *witness)
 {
     LS_AUTO struct ls_facts *nodes = ls_ctl_alloc((c->count + 1) * sizeof(*nodes));

@@ -19,6 +19,8 @@ bool ls_ctl_job_replace(struct ls_ctl_node *n, const char *name, const json_t *d
 
 /* As ls_job_read(), as of the last connect or refresh. */
 json_t *ls_ctl_job(const struct ls_ctl_node *n, const char *name);
+/* A field of that; 0 if there is none. */
+int64_t ls_ctl_job_number(const struct ls_ctl_node *n, const char *name, const char *field);
 /* As ls_jobs_of(), from the nodes that are in the cluster of `witness`, which may be NULL. */
 json_t *ls_ctl_jobs(const struct ls_ctl_cluster *c, const struct ls_ctl_node *witness);
 

@@ -5,6 +5,7 @@
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/jobs.h"
+#include "plugin/ctl/cluster/obstacle.h"
 #include "plugin/ctl/compare/definitions.h"
 
 #include <stdio.h>
@@ -271,6 +272,19 @@ static void recount(json_t *known)
     json_object_set_new(known, "count", json_integer((json_int_t)count));
 }
 
+/* A rebuild or a change by hand is not in the log, so a restore would bring the difference back. */
+static void ask_for_backup(const struct ls_verify *v)
+{
+    struct ls_ctl_node *n = keeper(v)->control;
+    struct ls_ctl_obstacle obstacle = {
+        ls_ctl_status_number(n, "wsrep_last_committed", 0) + 1, /* a backup may be at that seqno */
+        "a difference between the nodes has ended without a repair, and the backup may have it"};
+
+    if (!ls_ctl_obstacle_post(n, obstacle)) {
+        ls_ctl_warn("Take a new backup: %s", obstacle.cause);
+    }
+}
+
 /* Changes `known`. False: there is nothing to change. */
 static bool merge(const struct ls_verify *v, const void *scope, json_t *known)
 {
@@ -283,6 +297,9 @@ static bool merge(const struct ls_verify *v, const void *scope, json_t *known)
     json_object_set_new(known, "count", json_integer(UINT16_MAX)); /* keeps the space for it */
     bool changed = ls_verify_goes_on(v) && ls_verify_voting_peers(v) == ls_verify_voting_size(v) &&
                    remove_disproved(v, s, known);
+    if (changed && !v->has_repaired) {
+        ask_for_backup(v);
+    }
     for (size_t i = v->recorded; i < json_array_size(v->differences); i++) {
         if (ls_verify_is_proof(v, json_array_get(v->differences, i))) {
             add_finding(known, json_array_get(v->differences, i), s->serial, v);

@@ -61,8 +61,9 @@ struct ls_verify {
     bool leased;              /* the readers' sessions are (lease.h) */
     struct ls_ctl_lock *lock; /* if set, the comparison ends when it is lost; closing releases it */
     struct ls_verify_guide guide;
-    size_t needed; /* with fewer peers the comparison ends; 0: two are enough */
-    bool stopped;  /* the guide has ended it */
+    size_t needed;     /* with fewer peers the comparison ends; 0: two are enough */
+    bool stopped;      /* the guide has ended it */
+    bool has_repaired; /* so a restore ends the same differences */
     int64_t rested_us;
 
     uint64_t id; /* of this comparison */

@@ -19,6 +19,7 @@
 #define POST_US 3000000
 #define RECONNECT_US 10000000
 #define REFUSED_US 600000000
+#define LOOKOUT_RETRY_US 30000000
 #define TIMEOUT_US 1000000
 #define OTHERS_COPE_S 20
 
@@ -77,6 +78,18 @@ void ls_posts_outcome(const char *store, const char *job, const char *problem, j
         }
     }
     json_decref(fields);
+}
+
+/* One beyond the node's position is of a discarded history. */
+void ls_posts_clear_obstacle(const char *store, int64_t seqno)
+{
+    LS_AUTO_NODE struct ls_ctl_node *n = ls_ctl_node_new(NULL);
+
+    if (ls_store_is_configured(store) && ls_ctl_connect(n) &&
+        !ls_ctl_obstacle_keep(n, seqno,
+                              ls_ctl_status_number(n, "wsrep_last_committed", INT64_MAX))) {
+        ls_ctl_warn("The cluster's status still asks for a backup: %s", n->error);
+    }
 }
 
 bool ls_posts_expect_archive(const struct ls_ctl_node *n, const char *store)
@@ -156,6 +169,29 @@ static json_t *news(const json_t *job, const struct ls_archive_progress *progres
     return NULL;
 }
 
+/* A post that fails, or that crosses a new backup's, is put right in the next round. */
+static void post_obstacle(struct ls_archive_poster *p)
+{
+    struct ls_ctl_node *n = p->node;
+    int64_t after = ls_ctl_job_number(n, LS_JOB_BACKUP, "seqno");
+    struct ls_error why;
+
+    if (after == 0 || ls_clock_us() < p->lookout_due_us) {
+        return;
+    }
+    struct ls_source log = ls_source_find(n);
+    enum ls_rc rc = ls_lookout_advance(&p->lookout, &log, after, &why);
+    (void)ls_ctl_obstacle_keep(n, after, INT64_MAX);
+    (void)ls_ctl_obstacle_post(n, p->lookout.found);
+    if (rc != LS_OK && rc != LS_E_INTERRUPTED) {
+        ls_ctl_warn("Cannot check yet whether the log since the newest backup would restore: %s",
+                    why.text);
+        ls_lookout_clear(&p->lookout);
+        p->lookout_due_us = ls_clock_us() + LOOKOUT_RETRY_US;
+    }
+    ls_source_free(&log);
+}
+
 void ls_archive_post(struct ls_archive_poster *p, const struct ls_archive_progress *progress)
 {
     struct ls_ctl_node *n = p->node;
@@ -164,7 +200,12 @@ void ls_archive_post(struct ls_archive_poster *p, const struct ls_archive_progre
         (progress->problem == NULL && progress->caught_up_s == 0)) {
         return;
     }
-    bool connected = is_current(n), refused = !connected && ls_ctl_login_refused(n);
+    bool was_connected = n->mysql != NULL && ls_ctl_refresh(n);
+    bool connected = was_connected || ls_ctl_connect(n);
+    bool refused = !connected && ls_ctl_login_refused(n);
+    if (!was_connected || !ls_ctl_has_quorum(n)) {
+        ls_lookout_clear(&p->lookout);
+    }
     if (connected && ls_ctl_has_jobs(n) && ls_ctl_has_quorum(n)) {
         struct ls_archive_progress checked = *progress;
         LS_AUTO char *stuck = compare_with_server(p, &checked);
@@ -173,6 +214,9 @@ void ls_archive_post(struct ls_archive_poster *p, const struct ls_archive_progre
         json_auto_t *job = ls_ctl_job(n, LS_JOB_ARCHIVE);
         json_t *fields = news(job, &checked);
         refused = fields != NULL && !merge(n, LS_JOB_ARCHIVE, fields) && n->mysql != NULL;
+        if (!refused) {
+            post_obstacle(p);
+        }
     }
     if (refused && !p->warned) {
         ls_ctl_warn("Archiving goes on, but the cluster's status does not show it: %s", n->error);
@@ -183,6 +227,7 @@ void ls_archive_post(struct ls_archive_poster *p, const struct ls_archive_progre
 
 void ls_archive_poster_close(struct ls_archive_poster *p)
 {
+    ls_lookout_clear(&p->lookout);
     if (p->node != NULL) {
         ls_ctl_node_free(p->node);
     }

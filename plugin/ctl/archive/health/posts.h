@@ -4,12 +4,10 @@
 #ifndef LS_CTL_ARCHIVE_HEALTH_POSTS_H
 #define LS_CTL_ARCHIVE_HEALTH_POSTS_H
 
+#include "plugin/ctl/archive/health/lookout.h"
 #include "plugin/ctl/archive/history/source.h"
 #include "plugin/ctl/cluster/node.h"
-
-#define LS_JOB_ARCHIVE "archive"
-#define LS_JOB_BACKUP "backup"
-#define LS_JOB_TEST "backup_test"
+#include "plugin/problems/backup.h"
 
 /* Sets these fields, removes those that are null, and keeps the others. Takes the reference. n is
  * connected again if need be. */
@@ -17,6 +15,9 @@ bool ls_posts_update(struct ls_ctl_node *n, const char *job, json_t *fields);
 /* How a backup or a test of this archive has ended. problem is NULL after a success. Takes the
  * fields, which may be NULL. */
 void ls_posts_outcome(const char *store, const char *job, const char *problem, json_t *fields);
+
+/* A backup into this archive has all up to that seqno, so no earlier obstacle counts. */
+void ls_posts_clear_obstacle(const char *store, int64_t seqno);
 
 /* The text of a field, cut so that it fits; null for NULL or "". */
 json_t *ls_posts_text(const char *text);
@@ -29,6 +30,8 @@ struct ls_archive_poster {
     int64_t next_us;
     bool warned;
     int64_t awaited, awaited_us; /* a seqno of the server, and when it was there; 0: none */
+    struct ls_lookout lookout;
+    int64_t lookout_due_us;
 };
 
 struct ls_archive_progress {
@@ -42,7 +45,7 @@ struct ls_archive_poster ls_archive_poster_open(const char *store);
 /* Finds the node's log again, since its directory may have moved. */
 void ls_archive_poster_locate(const struct ls_archive_poster *p, struct ls_source *source);
 /* Call it as often as convenient. The progress counts only while the archive keeps up with the
- * server's seqno. */
+ * server's seqno. It also posts what would stop a restore (lookout.h). */
 void ls_archive_post(struct ls_archive_poster *p, const struct ls_archive_progress *progress);
 void ls_archive_poster_close(struct ls_archive_poster *p);
 

@@ -86,6 +86,11 @@ bool ls_repair_record_send(struct ls_ctl_node *n, const char *id, const struct l
 
 /* ---- finding ---- */
 
+bool ls_repair_record_ends(const struct ls_barrier *part)
+{
+    return part->digit_count >= 2 && part->digits[1] == '0';
+}
+
 struct search {
     const char *id;
     struct ls_ctl_buf *record;
@@ -107,7 +112,7 @@ static enum ls_rc take_part(void *ctx, const struct ls_change *c, struct ls_erro
 
         ls_ctl_buf_bytes(s->record, &byte, 1);
     }
-    s->complete = b.digits[1] == '0';
+    s->complete = ls_repair_record_ends(&b);
     return LS_OK;
 }
 

@@ -14,6 +14,7 @@
 #include "plugin/ctl/archive/history/source.h"
 #include "plugin/ctl/archive/log/history.h"
 #include "plugin/ctl/compare/row_vote.h"
+#include "plugin/records/barrier.h"
 
 /* Adds a table with the source's rows. False: a value does not fit its column. */
 bool ls_repair_record_add(struct ls_ctl_buf *record, const json_t *table, bool in_local_zone,
@@ -22,6 +23,8 @@ bool ls_repair_record_add(struct ls_ctl_buf *record, const json_t *table, bool i
 /* n replicates DDL. False: see n->error. */
 bool ls_repair_record_send(struct ls_ctl_node *n, const char *id, const struct ls_ctl_buf *record);
 
+/* Whether this statement with rows is the last of its record. */
+bool ls_repair_record_ends(const struct ls_barrier *part);
 /* Finds the record of the barrier that `at` has just returned. *ahead is {0} at first, and is for
  * ls_history_close(). LS_E_NOTFOUND: the log has none. */
 enum ls_rc ls_repair_record_find(struct ls_history *ahead, const struct ls_history *at,

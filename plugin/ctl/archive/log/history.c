@@ -403,7 +403,8 @@ static enum ls_rc take_held(struct ls_history *h, struct ls_error *err)
     bool counts =
         fate != LS_FATE_REFUSED && (fate != LS_FATE_FAILED || (flags & LS_WS_ISOLATION) != 0);
     bool ends = (flags & LS_WS_TRX_END) != 0;
-    bool wanted = counts && ends && held->entry.seqno > h->seqno;
+    bool wanted = counts && ends && held->entry.seqno > h->seqno &&
+                  (!h->skips_rows || (flags & LS_WS_ISOLATION) != 0);
     struct ls_history_stream *s = stream_of_held(h);
     if (wanted && s == NULL && h->first_part > 0) {
         return go_back(h, err);

@@ -38,6 +38,7 @@ struct ls_history {
     struct ls_log_files files;
     int64_t upto;            /* no seqno above this is read. Starts as INT64_MAX */
     bool waits;              /* rows at the end of the log wait for the commit cut too */
+    bool skips_rows;         /* only TOI statements are returned */
     int64_t seqno;           /* every transaction up to this one has been returned or skipped */
     int64_t open;            /* not 0: the log ends before it shows the outcome of this seqno */
     struct ls_config config; /* in force there; its count is 0 if the log has none yet */

@@ -201,6 +201,7 @@ enum ls_fate ls_fates_decide(struct ls_fates *f, const struct ls_entry *e, uint3
     if (next == LS_NEXT_WAIT && (!ls_ddl_old_begins_unclaimed(flags) || f->settled_view < seqno)) {
         return LS_FATE_OPEN;
     }
+    f->disputed = note->voting && !statement ? seqno : f->disputed;
     if (note->voting && (!note->decided || note->result != LS_VOTE_SUCCESS || !statement)) {
         return !note->decided                    ? LS_FATE_OPEN
                : note->result != LS_VOTE_SUCCESS ? LS_FATE_FAILED

@@ -31,6 +31,7 @@ struct ls_fates {
     struct ls_fate_report *errors, *doubts; /* FAILED entries; MISMATCH and RECOVERED ones */
     size_t error_count, doubt_count;
     int64_t cut;
+    int64_t disputed;           /* the last seqno with rows on which the nodes have voted */
     int64_t view, settled_view; /* the seqnos of the last view, and of the last below the cut */
 };
 

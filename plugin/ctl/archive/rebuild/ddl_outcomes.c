@@ -73,6 +73,18 @@ enum ls_rc ls_endings_take(struct ls_endings *all, const struct ls_rulings *r,
     return LS_OK;
 }
 
+static const char *find_doubt(const struct ls_open_ending *e, const struct ls_fates *fates)
+{
+    if (ls_fates_have_mismatch(fates, e->seqno, &e->ending)) {
+        return "is DDL that failed on some nodes and succeeded on others";
+    }
+    if (ls_fates_have_recovery(fates, e->seqno, e->ending.view)) {
+        return "is DDL that an outage of all nodes may have interrupted, and the log does not say "
+               "how much of it took effect";
+    }
+    return NULL;
+}
+
 enum ls_rc ls_endings_check(const struct ls_endings *all, struct ls_history *h,
                             struct ls_error *err)
 {
@@ -85,20 +97,23 @@ enum ls_rc ls_endings_check(const struct ls_endings *all, struct ls_history *h,
                             unread.text, all->items[0].seqno, all->items[0].seqno);
     }
     for (size_t i = 0; i < all->count; i++) {
-        const struct ls_open_ending *e = &all->items[i];
+        const char *doubt = find_doubt(&all->items[i], &h->fates);
 
-        if (ls_fates_have_mismatch(&h->fates, e->seqno, &e->ending)) {
-            return ask_user(e->seqno, "is DDL that failed on some nodes and succeeded on others",
-                            err);
-        }
-        if (ls_fates_have_recovery(&h->fates, e->seqno, e->ending.view)) {
-            return ask_user(e->seqno,
-                            "is DDL that an outage of all nodes may have interrupted, and the log "
-                            "does not say how much of it took effect",
-                            err);
+        if (doubt != NULL) {
+            return ask_user(all->items[i].seqno, doubt, err);
         }
     }
     return LS_OK;
+}
+
+int64_t ls_endings_last_doubt(const struct ls_endings *all, const struct ls_fates *fates)
+{
+    for (size_t i = all->count; i-- > 0;) {
+        if (find_doubt(&all->items[i], fates) != NULL) {
+            return all->items[i].seqno;
+        }
+    }
+    return 0;
 }
 
 void ls_endings_free(struct ls_endings *all)

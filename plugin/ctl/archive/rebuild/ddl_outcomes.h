@@ -27,6 +27,8 @@ enum ls_rc ls_endings_take(struct ls_endings *all, const struct ls_rulings *r,
                            const struct ls_transaction *t, struct ls_error *err);
 enum ls_rc ls_endings_check(const struct ls_endings *all, struct ls_history *h,
                             struct ls_error *err);
+/* The highest seqno that this check would ask the user about; 0: none. */
+int64_t ls_endings_last_doubt(const struct ls_endings *all, const struct ls_fates *fates);
 void ls_endings_free(struct ls_endings *all);
 
 /* Right after n has executed a statement of t. */

@@ -378,6 +378,7 @@ static void report(struct job *j)
     }
     json_object_update(fields, j->result);
     ls_posts_outcome(j->store, LS_JOB_BACKUP, NULL, fields);
+    ls_posts_clear_obstacle(j->store, b->pos.seqno > j->before ? b->pos.seqno : j->before);
 }
 
 /* A place that the option files do not name may be new at any time, as for a single copy. */

@@ -35,7 +35,7 @@ struct routine {
     struct ls_ctl_node *node;
     struct ls_archive archive;
     const struct ls_backup *newest; /* see ls_routine_latest() */
-    json_t *backup_job, *test_job, *archive_job;
+    json_t *backup_job, *test_job, *archive_job, *restore_job;
     int64_t now_s, every_s;
     json_t *result;
 };
@@ -120,6 +120,15 @@ static bool announce(struct ls_ctl_node *n, const char *name, int64_t every_us, 
     return json_object_size(fields) == 0 || ls_posts_update(n, name, json_incref(fields));
 }
 
+/* The archivers check the log from there on. A backup posts it too, but only into the archive of
+ * the option files. */
+static bool announce_seqno(struct ls_ctl_node *n, const struct ls_backup *newest)
+{
+    return newest == NULL || ls_ctl_job_number(n, LS_JOB_BACKUP, "seqno") != 0 ||
+           ls_posts_update(n, LS_JOB_BACKUP,
+                           json_pack("{s:I}", "seqno", (json_int_t)newest->exact_from));
+}
+
 bool ls_routine_announce(struct ls_ctl_node *n, const struct ls_backups *backups)
 {
     const struct ls_backup *newest = ls_routine_latest(backups, n);
@@ -127,7 +136,7 @@ bool ls_routine_announce(struct ls_ctl_node *n, const struct ls_backups *backups
     bool has_archive = archive != NULL;
 
     return announce(n, LS_JOB_BACKUP, ls_plan.every_us, newest != NULL ? newest->finished_s : 0) &&
-           announce(n, LS_JOB_TEST, ls_plan.test_every_us, 0) &&
+           announce_seqno(n, newest) && announce(n, LS_JOB_TEST, ls_plan.test_every_us, 0) &&
            (has_archive || newest == NULL ||
             ls_posts_update(n, LS_JOB_ARCHIVE,
                             json_pack("{s:I}", "caught_up", (json_int_t)newest->finished_s)));
@@ -141,6 +150,7 @@ static void forget(struct routine *r)
     json_decref(r->backup_job);
     json_decref(r->test_job);
     json_decref(r->archive_job);
+    json_decref(r->restore_job);
 }
 
 /* A refusal holds for this node, as a missing mount does, so no other node withdraws it. It lapses
@@ -192,6 +202,7 @@ static enum ls_rc survey(struct routine *r, struct ls_error *err)
     r->backup_job = ls_ctl_job(r->node, LS_JOB_BACKUP);
     r->test_job = ls_ctl_job(r->node, LS_JOB_TEST);
     r->archive_job = ls_ctl_job(r->node, LS_JOB_ARCHIVE);
+    r->restore_job = ls_ctl_job(r->node, LS_JOB_RESTORE);
     r->now_s = ls_moment_now();
     if (!connected) {
         return is_open ? ls_error_set(err, LS_E_CLOSED, "%.400s", r->node->error) : rc;
@@ -277,6 +288,10 @@ static int64_t backup_due_s(const struct routine *r)
     if (json_is_true(json_object_get(r->archive_job, "needs_backup"))) {
         due_s = at_most(due_s,
                         later(r->newest->finished_s + RETRY_S, past(r->archive_job, "caught_up")));
+    }
+    if (r->restore_job != NULL) {
+        due_s =
+            at_most(due_s, later(r->newest->finished_s + RETRY_S, past(r->restore_job, "posted")));
     }
     return due_s <= r->now_s ? due_s : INT64_MAX;
 }

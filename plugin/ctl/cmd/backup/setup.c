@@ -492,6 +492,7 @@ static enum ls_ctl_exit turn_off(const struct setup *s)
     }
     if (!ls_ctl_connect(s->node) || !ls_ctl_job_post(s->node, LS_JOB_ARCHIVE, NULL) ||
         !ls_ctl_job_post(s->node, LS_JOB_BACKUP, NULL) ||
+        !ls_ctl_job_post(s->node, LS_JOB_RESTORE, NULL) ||
         !ls_ctl_job_post(s->node, LS_JOB_TEST, NULL)) {
         ls_ctl_warn("The cluster still expects backups: %s", s->node->error);
     }

@@ -173,6 +173,7 @@ static enum ls_ctl_exit apply(struct command *c)
     }
     struct ls_repair_progress progress = {.saved = &saved};
     ls_repair_apply(&c->r, &progress);
+    v->has_repaired = true;
     int64_t changed = progress.changed;
     ls_ctl_say(LS_CTL_PLAIN,
                "Repaired %" PRId64 " row%s. Commits were paused %" PRId64
