@@ -44,4 +44,5 @@ def staging_copy(world, host, step):
         copy.jobs("start")
         world.ctl(copy, step.command)
         time.sleep(4)
+        world.stop(copy)  # HAProxy checks every host, so a power cut here would be a fault for its clients
     copy.power_off()
