@@ -3,6 +3,7 @@ import time
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
+DAY = 86400
 
 # In seconds. They tell a hang from a slow machine, and measure nothing.
 CLIENT_BOUND = 60  # for a write while there is no fault

@@ -17,6 +17,7 @@ from .lab import NET
 OPTIONS = "/etc/mysql/mariadb.conf.d"
 NODE_FILE = f"{OPTIONS}/62-lockstep-node.cnf"
 BACKUP_FILE = f"{OPTIONS}/63-lockstep-backup.cnf"
+DATADIR_FILE = f"{OPTIONS}/56-datadir.cnf"
 PACKAGE = {"lockstepctl": "/usr/bin/lockstepctl", "lockstep-arbitrator": "/usr/bin/garbd",
            "liblockstep.so": "/usr/lib/lockstep/liblockstep.so",
            "lockstep_status.so": "/usr/lib/mysql/plugin/lockstep_status.so"}
@@ -32,7 +33,8 @@ class Host:
         self.pid = None  # of its first process, while it has power
         self.is_arbitrator = self.is_frozen = False
         self.package = None  # a folder with other programs than the installed ones
-        self.clock_offset = 0
+        self.clock_offset = 0  # in seconds, for the processes that start from now on
+        self.preloads = []
         self.environment = ["PATH=/usr/sbin:/usr/bin:/sbin:/bin", "HOME=/root"]
         # A link, so that clients find the server after each boot, and nothing while the host is off.
         self.root = lab.work / f"root{number}"
@@ -49,6 +51,11 @@ class Host:
     def unit(self):
         return "garb" if self.is_arbitrator else "mariadb"
 
+    @property
+    def datadir(self):
+        moved = self.path(DATADIR_FILE)
+        return moved.read_text().split("=")[1].strip() if moved.exists() else "/var/lib/mysql"
+
     def log(self):
         path = self.folder / f"var/log/lockstep-{self.unit}.log"
         return path.read_text(errors="replace") if path.exists() else ""
@@ -58,12 +65,13 @@ class Host:
     def spawn(self, *argv):
         if not self.is_up:
             raise LabError(f"{self.name} is down, and cannot run {argv}")
+        preloads = self.preloads + ["/srv/machine_clock.so"] * bool(self.clock_offset)
+        shims = [f"LD_PRELOAD={':'.join(preloads)}", f"CLOCK_OFFSET={self.clock_offset}"] if preloads else []
         return Command(["nsenter", f"--target={self.pid}", "--mount", "--pid", "--net", "--uts", "--root", "--wd",
-                        "env", "-i", "--default-signal", "--chdir=/root", *self.environment, *argv])
+                        "env", "-i", "--default-signal", "--chdir=/root", *self.environment, *shims, *argv])
 
     def spawn_ctl(self, line):
-        clock = ["LD_PRELOAD=/srv/wrong_clock.so", f"CLOCK_OFFSET={self.clock_offset}"] if self.clock_offset else []
-        return self.spawn(*clock, "lockstepctl", *shlex.split(line))
+        return self.spawn("lockstepctl", *shlex.split(line))
 
     def ask(self, line):
         """The JSON of a lockstepctl command that only reads."""
@@ -100,6 +108,9 @@ class Host:
             with contextlib.suppress(ProcessLookupError):
                 os.kill(pid, number)
 
+    def has_server_with_wrong_clock(self):
+        return self.shell("for pid in $(pgrep -x mariadbd); do cat /proc/$pid/maps; done | grep -q machine_clock").ok
+
     def runs(self):
         return self.is_up and self.shell(f"systemctl is-active {self.unit}").ok
 
@@ -135,6 +146,8 @@ class Host:
         self.root.symlink_to(f"/proc/{self.pid}/root")
         self.must("cd /proc/sys/kernel/random && cat uuid >/run/boot_id && mount --bind /run/boot_id boot_id")
         self.set_address(self.address)
+        if self.node.password:
+            self.must(f"umask 077 && printf '[client]\\npassword={self.node.password}\\n' >/root/.my.cnf")
         if self.package:
             self.install(self.package)
 
@@ -171,4 +184,4 @@ class Host:
 
     def move_data_aside(self):
         self.must("rm -rf /var/lib/lockstep/*" if self.is_arbitrator else
-                  "rm -rf /var/lib/mysql && install -d -o mysql -g mysql /var/lib/mysql && sync")
+                  f"rm -rf {self.datadir} && install -d -o mysql -g mysql {self.datadir} && sync")

@@ -2,7 +2,7 @@
 import shutil
 
 from . import advice, ledger, stock
-from .base import ROOT
+from .base import DAY, ROOT
 from .edge import PASSWORD
 from .host import OPTIONS, PACKAGE
 from .world import require
@@ -11,7 +11,21 @@ from .world import require
 def make_disk(world):
     """The disk of a machine on which MariaDB has just been installed."""
     world.edge.must("mariadb-install-db --user=mysql --datadir=/var/lib/mysql --skip-test-db")
+    if "password" in world.settings["profile"]:
+        world.edge.path("/root/password.sql").write_text(world.lab.profile("accounts", ["password"]) + "\n")
+        world.edge.must("mariadbd --user=mysql --bootstrap <password.sql")
     world.lab.call(f"mkfs.ext4 -q -m 0 -N 8192 -d {world.edge.folder}/var/lib $LS_WORK/new.img 4G >/dev/null")
+
+
+def set_environment(world, host):
+    profile = world.settings["profile"]
+    if "time_zone" in profile:
+        host.environment.append("TZ=" + world.lab.call("REPLY=$TZ"))
+    if "slow_syncs" in profile:
+        host.environment.append("LS_SYNC_DELAY_US=" + world.lab.call("REPLY=$LS_SYNC_DELAY_US"))
+        host.preloads.append(world.lab.profile("preload", ["slow_syncs"]))
+    if "password" in profile:
+        host.node.password = world.lab.call("REPLY=$MYSQL_PWD")
 
 
 def new_machine(world, host):
@@ -19,13 +33,14 @@ def new_machine(world, host):
     host.replace(world.lab.work / "new.img")
     # A cached thread can pass error 1213 on to a new connection (docs/limits.md).
     lines = ["[mysqld]", "skip-name-resolve", "thread-cache-size=0", "log-bin-trust-function-creators",
-             *world.lab.server_settings(host.number, profile)]
+             *world.lab.profile(f"settings {host.number}", profile).split()]
     if "log_key" in profile:
         lines.append("wsrep_provider_options=log.key_file=/srv/profile/log.keys")
     if host.path(f"{OPTIONS}/provider_lz4.cnf").exists():
         lines = [line for line in lines if "provider_lz4" not in line]
     if world.settings["sst"] == "rsync":  # the replication port has TLS, and the script would add stunnel
         lines += ["[sst]", "ssl-mode=DISABLED"]
+    lines += [line for line in world.lab.profile("groups 1", profile).split() if not line.startswith("socket=")]
     host.path(f"{OPTIONS}/55-profile.cnf").write_text("\n".join(lines) + "\n")
 
 
@@ -41,9 +56,17 @@ def enrol(world, host):
         set_up_backups(world, host)
 
 
-def set_up_backups(world, host):
-    require(advice.insist(world, host, f"backup setup {world.archive} --yes"), "backup setup")
+def set_up_backups(world, host, flags=""):
+    require(advice.insist(world, host, f"backup setup {world.archive} --yes{flags}"), "backup setup")
     host.jobs("start")
+
+
+def take_old_backups(world, host):
+    """The first is far within a retention of 90 days, and beyond the default one."""
+    for days in (50, 20, 0):
+        host.clock_offset = -days * DAY
+        name = require(world.ctl(host, f"backup {world.archive} --json"), "backup").json["name"]
+        world.kept_backup = world.kept_backup or name
 
 
 def join_line(world, inviter, host, role):
@@ -57,6 +80,8 @@ def create_schema(world, host):
     host.sql("CREATE DATABASE shop", *ledger.SCHEMA, f"CREATE TABLE shop.own ({stock.COLUMNS})",
              f"CREATE USER app IDENTIFIED BY '{PASSWORD}'", "GRANT ALL ON shop.* TO app")
     world.stock.fill(host.sql, *stock.TABLES)
+    if "mariabackup" in world.settings["profile"]:
+        host.sql(*world.lab.profile("accounts", ["mariabackup"]).split(";")[:-1])
     if "schema" in world.settings["profile"]:
         shutil.copy(ROOT / "scripts/lib/profile.sql", host.path("/root"))
         host.must("mariadb <profile.sql")
@@ -89,9 +114,8 @@ def set_up(world, build, release):
             world.lab.call(f"install -D -t $LS_WORK/srv/{name} {files}")
         for host in hosts:
             host.package = "/srv/old"
-    if "time_zone" in settings["profile"]:
-        for host in world.hosts:
-            host.environment.append("TZ=" + world.lab.call("REPLY=$TZ"))
+    for host in world.hosts:
+        set_environment(world, host)
     for host in hosts:
         new_machine(world, host)
 
@@ -110,5 +134,7 @@ def set_up(world, build, release):
 
     world.edge.balance(world.hosts)
     world.archive = world.edge.open_store(settings["archive"], "log_key" in settings["profile"])
+    if settings["aged"]:
+        take_old_backups(world, first)
     for host in world.nodes():
-        set_up_backups(world, host)
+        set_up_backups(world, host, " --backup-keep-for 90d" * settings["aged"])

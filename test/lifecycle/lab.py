@@ -24,10 +24,10 @@ class Lab:
             raise LabError(f"lab.sh has failed in: {line}")
         return reply
 
-    def server_settings(self, number, ingredients):
-        """The lines for [mysqld] that these ingredients of the production profile have."""
+    def profile(self, part, ingredients):
+        """What a function of scripts/lib/profile.sh prints for these ingredients, as one line."""
         without = " ".join(set(self.call("REPLY=$LS_INGREDIENTS").split()) - set(ingredients))
-        return self.call(f"REPLY=$(LS_WORK=/srv PROFILE_WITHOUT='{without}' profile_settings {number})").split()
+        return self.call(f"REPLY=$(LS_WORK=/srv PROFILE_WITHOUT='{without}' profile_{part})")
 
     def end(self):
         self.shell.communicate()

@@ -9,7 +9,7 @@ import pymysql
 from sqlgen.node import Node, query
 from sqlgen.snapshot import Snapshot
 
-from . import advice, ledger, recovery, stock
+from . import ledger, recovery, stock
 from .base import CLIENT_BOUND, COMMAND_BOUND, SCRUB_BOUND, Finding, wait_until
 
 
@@ -84,7 +84,7 @@ def check_dates(world):
 
 @contextlib.contextmanager
 def restored_server(host, folder):
-    node = Node("restore", {"unix_socket": str(host.path(f"{folder}/sock"))})
+    node = Node("restore", {"unix_socket": str(host.path(f"{folder}/sock"))}, password=host.node.password)
     server = host.spawn("mariadbd", "--user=mysql", f"--datadir={folder}", f"--socket={folder}/sock", "--wsrep-on=OFF",
                         f"--pid-file={folder}/pid", "--wsrep-provider=none", "--skip-networking", "--skip-log-bin",
                         "--event-scheduler=OFF", "--loose-lockstep-health-port=0",
@@ -100,34 +100,45 @@ def restored_server(host, folder):
         server.finish(CLIENT_BOUND)
 
 
-def check_restore(world, host):
-    if world.unrepaired or world.has_cut_repair:  # status knows of neither; see the limits in README.md
-        advice.insist(world, host, "backup")
-        world.unrepaired.clear()
-        world.has_cut_repair = False
-    folder, rulings = "/var/tmp/restored", []
-
-    def restore():
+def restore_fault(world, host):
+    """What is wrong with a restore of the latest commit; empty if nothing is."""
+    folder = "/var/tmp/restored"
+    try:
+        result = world.ctl(host, f"restore --to latest --datadir {folder} --yes")
+        if not result.ok:
+            return f"fails: {result.text}"
+        with reading(host) as live, restored_server(host, folder) as sql:
+            found = differences(contents(world, live), contents(world, sql))
+        return f"differs from {host.name}: {found}" if found else ""
+    finally:
         host.must(f"rm -rf {folder}")
-        result = world.ctl(host, " ".join([f"restore --to latest --datadir {folder} --yes", *rulings]))
-        asked = re.search(r"(?:an outage of all|on some nodes|has survived).* or with (--accept \d+)", result.err)
-        if result.ok or not asked or asked[1] in rulings:
-            return result
-        rulings.append(asked[1])
-        return restore()
-    result = restore()
-    if not result.ok and wait_until(CLIENT_BOUND, lambda: recovery.problems(world), 2):
+
+
+def check_restore(world, host):
+    if world.unseen:  # only the backup may still have that damage, so the timer's test must find it
+        world.ctl(host, "backup test")
+        world.unseen.clear()
+        recovery.heal(world)
+    fault = restore_fault(world, host)
+    if fault and wait_until(CLIENT_BOUND, lambda: recovery.has_backup_problem(world), 2):
         recovery.heal(world)  # status allows the archive 30 s
-        result = restore()
-    if not result.ok:
-        raise Finding("restore", f"status says healthy, but the latest commit does not restore: {result.text}")
-    with reading(host) as live, restored_server(host, folder) as sql:
-        found = differences(contents(world, live), contents(world, sql))
-    if any(not rulings or name == "shop.booking" for name in found):
-        raise Finding("restore", f"a restore of the latest commit differs from {host.name}: {found}")
-    if rulings:
-        advice.insist(world, host, "backup")
-    host.must(f"rm -rf {folder}")
+        fault = restore_fault(world, host)
+    if fault:
+        raise Finding("restore", f"status says healthy, but a restore of the latest commit {fault}")
+
+
+def check_retention(world, host):
+    if world.kept_backup:
+        names = [backup["name"] for backup in host.ask("backup list")["backups"]]
+        if world.kept_backup not in names:
+            raise Finding("lost", f"backup {world.kept_backup} is gone within the retention; these are left: {names}")
+
+
+def check_archivers(world):
+    """While one archiver is left, status does not miss the others."""
+    for host in world.nodes():
+        if not host.shell("systemctl is-active lockstep-archive").ok:
+            raise Finding("stuck", f"the archiver of {host.name} has exited, and its unit does not restart it")
 
 
 def check_writes(world):
@@ -157,4 +168,7 @@ def check_all(world, number):
     if world.damaged:
         world.damaged.clear()
         check_writes(world)
-    check_restore(world, world.nodes()[(number - 1) % len(world.nodes())])
+    host = world.nodes()[(number - 1) % len(world.nodes())]
+    check_archivers(world)
+    check_retention(world, host)
+    check_restore(world, host)

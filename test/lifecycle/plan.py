@@ -6,8 +6,9 @@ from dataclasses import dataclass
 from .actions import ACTIONS
 
 INGREDIENTS = ("binlog", "encryption", "log_key", "compression", "time_zone", "events", "schema")
+MACHINE_INGREDIENTS = ("password", "mariabackup", "slow_syncs")
 SETTINGS = {"seed": 0, "voters": 3, "arbitrators": 0, "replicas": 0, "standbys": 0, "origin": "init", "flush": 0,
-            "sst": "rsync", "archive": "file", "load": "rows", "profile": ""}
+            "sst": "rsync", "archive": "file", "aged": 0, "load": "rows", "profile": ""}
 # Voters, arbitrators, replicas, and nodes of the standby site.
 SHAPES = ((3, 0, 0, 0), (3, 0, 0, 0), (3, 0, 0, 0), (2, 1, 0, 0), (3, 0, 1, 0), (2, 1, 0, 1), (3, 0, 0, 2))
 SITE_ACTIONS = ("switch_site", "take_over")
@@ -62,6 +63,15 @@ def draw_settings(rng, seed):
             "profile": ",".join(name for name in INGREDIENTS if rng.random() < 0.3)}
 
 
+def draw_extras(settings):
+    """Each has a generator of its own, so that a new one changes the steps of no seed."""
+    def has(name):
+        return random.Random(f"{name} {settings['seed']}").random() < 0.3
+    profile = [settings["profile"], *filter(has, MACHINE_INGREDIENTS)]
+    return {"profile": ",".join(filter(None, profile)),
+            "aged": int(has("aged") and settings["archive"] != "s3")}  # a bucket refuses a wrong clock
+
+
 def draw_step(rng, name):
     values = {key: rng.choice(choices) for key, choices in ACTIONS[name].choices.items()}
     if values.get("how") in ("once", "twice", "together"):
@@ -84,6 +94,7 @@ def generate(seed, count, only=()):
     """Rounds of up to four steps, with a check between two rounds."""
     rng = random.Random(seed)
     settings = draw_settings(rng, seed)
+    settings.update(draw_extras(settings))
     chosen = only or draw_actions(rng, settings)
     steps = [draw_step(rng, "upgrade")] if settings["origin"] == "release" else []
     while count > 0:

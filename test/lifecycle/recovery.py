@@ -8,6 +8,8 @@ from .base import RECOVERY_BOUND, STANDSTILL_BOUND, Finding
 GRACE = 4  # seconds for which a problem may go away by itself
 REPEAT = 20  # between two attempts at the same advice
 NOTES = re.compile("'lockstepctl (undrain|recover|admin-login)")  # the notes that ask for something
+# A node that has missed a recovery takes an SST with the same words, although nothing differs (rule 22).
+VOTED_OUT = re.compile("Inconsistent by consensus(?!.*recovered from interrupted DDL without this node)")
 CRASH = re.compile(r"got signal (11|7|8|4)\b|[Aa]ssertion")
 
 
@@ -18,7 +20,7 @@ def check_logs(world):
                 if CRASH.search(line):
                     raise Finding("crash", f"{host.name}, {log.name}: {line}")
                 # The SST that the advice leads to would hide this difference.
-                if "Inconsistent by consensus" in line and not world.may_fail_to_apply:
+                if VOTED_OUT.search(line) and not world.may_fail_to_apply:
                     raise Finding("diverged", f"{host.name} was voted out without damage: {line}")
 
 
@@ -38,6 +40,8 @@ def problems_of(world, host):
         if problem["code"] in ("difference", "ddl_difference") and not re.search(r"shop\.(note|price|own)",
                                                                                  problem["text"]):
             raise Finding("diverged", f"without damage to it: {problem['text']}")
+        if problem["code"] == "difference":
+            world.unseen -= set(re.findall(r"shop\.(\w+)", problem["text"]))
         if problem["level"] != "note" or NOTES.search(problem["text"]):
             subject = next((other for other in world.hosts if other.name == problem.get("node")), host)
             yield problem["code"], subject, problem["text"]
@@ -51,6 +55,11 @@ def problems_of(world, host):
 
 def problems(world):
     return [problem for host in world.nodes() for problem in problems_of(world, host)]
+
+
+def has_backup_problem(world):
+    """A difference counts, because one that has ended stays listed until the next comparison asks for a backup."""
+    return any(code.startswith(("archive", "backup", "difference")) for code, _, _ in problems(world))
 
 
 def heal(world):

@@ -45,7 +45,7 @@ def repair(world, host, line, run=None):
         if world.is_calm and any(rows != after[host.name] for rows in after.values()):
             raise Finding("model", f"after '{line}', shop.{table} still differs between the nodes")
         if world.is_calm and after != before[table]:
-            world.unrepaired.discard(table)
+            world.unseen.discard(table)
     if world.is_calm and versions(world, "own") != before["own"]:
         raise Finding("model", f"'{line}' has changed shop.own, which the scrub excludes")
     return result

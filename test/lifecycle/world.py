@@ -27,8 +27,8 @@ class World:
         self.calm_since = math.inf  # infinite from a fault or a planned outage until the cluster is healthy
         self.may_fail_to_apply = False  # a node has had damage or a full disk
         self.damaged = set()  # the tables that may differ
-        self.unrepaired = set()  # those whose damage may be in a backup, with no repair in the log after it
-        self.has_cut_repair = False  # the log may lack its rows
+        self.unseen = set()  # those whose damage no comparison has reported
+        self.kept_backup = ""  # the name of one that the retention needs
         self.ledger, self.stock, self.clients = Ledger(), Stock(), Clients(self)
 
     def member(self, name):

@@ -7,6 +7,8 @@ from ..base import CLIENT_BOUND, Finding, wait_until
 from ..world import require
 from .data import MISTAKES, as_client, expect, make_mistake, voter
 
+SLIPS = ("backup prune --yes --keep-for 90", "backup prune --yes --keep-for 6m")  # meant as days, and as months
+
 
 @action("backup", incremental=(0, 1), **MANNERS)
 def backup(world, host, step):
@@ -16,8 +18,10 @@ def backup(world, host, step):
 
 @action("backup run", "backup test", "backup prune", "backup setup", "archive",
         command=("backup run", "backup test", "backup prune --yes --keep 1", "backup prune --yes --keep-for 30s",
-                 "backup setup --yes --backup-keep-for 90d", "archive --once"), **MANNERS)
+                 "backup setup --yes --backup-keep-for 90d", "archive --once", *SLIPS), **MANNERS)
 def upkeep(world, host, step):
+    if "prune" in step.command and step.command not in SLIPS:
+        world.kept_backup = ""
     operate(world, host, step, step.command)
 
 
@@ -62,7 +66,8 @@ def restore_busy_table(world, host, step):
 @action("restore", needs_health=True, mistake=tuple(MISTAKES))
 def restore_cluster(world, host, step):
     """"Take the whole cluster back" in docs/operating/undo.md, up to the step that status has to ask for."""
-    need(not (world.damaged or world.unrepaired or world.has_cut_repair))
+    need(not (world.damaged or world.unseen))
+    oracle.check_all(world, step.node)
     host = voter(world, host)
     for node in world.nodes():
         world.ctl(node, "join --yes")  # a node without data depends on its list of nodes
@@ -81,7 +86,7 @@ def restore_cluster(world, host, step):
     for member in world.members:
         world.stop(member)
         member.move_data_aside()
-    require(world.ctl(host, f"restore --before {seqno} --datadir /var/lib/mysql --yes"), "restore")
+    require(world.ctl(host, f"restore --before {seqno} --datadir {host.datadir} --yes"), "restore")
     world.shell(host, "galera_new_cluster")
     for member in sorted(world.members, key=lambda member: member.is_arbitrator):
         world.shell(member, f"systemctl start {member.unit}")

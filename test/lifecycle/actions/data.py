@@ -20,6 +20,13 @@ DAMAGE = {
     "delete": "DELETE FROM shop.{table} WHERE id % 20 = {number}",
     "insert": "INSERT IGNORE INTO shop.{table} (id, v) SELECT 1000 * {number} + seq, 1 FROM shop.seq_1_to_200",
 }
+LATER_DDL = {
+    "column": ["ALTER TABLE shop.part ADD first INT FIRST"],
+    "rebuild": ["ALTER TABLE shop.part FORCE"],
+    "rename": ["RENAME TABLE shop.part TO shop.aside", "RENAME TABLE shop.aside TO shop.part"],
+    "copy": ["CREATE TABLE shop.copy LIKE shop.part", "INSERT INTO shop.copy SELECT * FROM shop.part",
+             "RENAME TABLE shop.part TO shop.aside, shop.copy TO shop.part", "DROP TABLE shop.aside"],
+}
 DEADLOCK = 1213
 
 
@@ -73,6 +80,18 @@ def undo(world, host, step):
     expect(world, complete(world, host, step, f"undo {seqno} --yes"), before)
 
 
+@action("undo", needs_health=True, mistake=("update", "delete", "cascade"), change=tuple(LATER_DDL))
+def undo_after_ddl(world, host, step):
+    host = voter(world, host)
+    sql = as_client(host)
+    seqno, before = make_mistake(world, host, step.mistake)
+    for statement in LATER_DDL[step.change]:
+        sql(statement)
+    expect(world, world.ctl(host, f"undo {seqno} --yes"), before)
+    sql(f"CREATE OR REPLACE TABLE shop.part {stock.TABLES['part']}")
+    world.stock.fill(sql, "item", "part")
+
+
 @action("alter", needs_health=True, table=("entry", "entry", "item", "note"), change=("type", "index", "column"),
         flags=("", "", "--method=fenced", "--chunk-rows=50"), **MANNERS)
 def alter(world, host, step):
@@ -99,7 +118,7 @@ def damage(world, host, step):
     need(len(world.nodes()) > 1)
     world.may_fail_to_apply = True
     world.damaged.add(step.table)
-    world.unrepaired.add(step.table)
+    world.unseen.add(step.table)
     for node in [host, *world.after(host)][:step.count]:
         statement = DAMAGE[step.kind].format(table=step.table, number=node.number)
         world.say(f"{node.name} alone: {statement}")
@@ -128,14 +147,16 @@ def repair(world, host, step):
         damage(world, host, step)
     source = f" --from {world.nodes()[step.source % len(world.nodes())].name}" if step.source else ""
     repairs.repair(world, host, f"repair {step.what}{source}", lambda on, line: complete(world, on, step, line, False))
-    world.has_cut_repair |= not world.is_calm and step.how != "ctrl_c"
 
 
-@action(needs_health=True, seconds=(5, 25))
+@action(needs_health=True, seconds=(5, 25), wait=(10,))
 def lock_tables(world, host, step):
-    """A client keeps locking the table that the other clients write to, briefly each time."""
+    """A client keeps locking the table that the other clients write to, briefly each time.
+
+    It limits its wait, as docs/reference/ddl.md advises; see replays/waiting_lock.steps.
+    """
     end = time.monotonic() + step.seconds
     while time.monotonic() < end:
         with contextlib.suppress(pymysql.Error):
-            host.sql("LOCK TABLES shop.entry WRITE", "DO SLEEP(0.05)", "UNLOCK TABLES")
+            host.sql(f"LOCK TABLES shop.entry WRITE WAIT {step.wait}", "DO SLEEP(0.05)", "UNLOCK TABLES")
         time.sleep(0.05)

@@ -4,12 +4,11 @@ import signal
 import time
 
 from ..action import action, need
-from ..base import Finding
+from ..base import DAY, Finding
 from ..edge import STORE_PORT
 from ..world import names
 
 SOME = {"count": (1, 1, 1, 2, 2, 6), "seconds": (1, 0, 3, 8)}  # the seconds until the next step
-DAY = 86400
 
 
 def victims(world, step):
@@ -91,10 +90,38 @@ def full_disk(world, _, step):
 
 @action(is_fault=True, days=(30, -30, 1, 400))
 def wrong_clock(world, host, step):
-    """The clock of the commands on that host, beginning with the backup timer's."""
-    world.disturb(lambda: setattr(host, "clock_offset", 0))
-    host.clock_offset = step.days * DAY
+    """That of the archiver, the scrub and the commands on that host, beginning with the backup timer's."""
+    def set_clock(offset):
+        host.clock_offset = offset
+        host.jobs("restart")
+        if host.has_server_with_wrong_clock() and not offset:
+            world.cut_power([host])
+    world.disturb(lambda: set_clock(0))
+    set_clock(step.days * DAY)
     world.ctl(host, "backup run")
+
+
+@action(is_fault=True, needs_health=True, days=(30, -30, 1, -1, 400), seconds=(3, 8))
+def wrong_server_clock(world, host, step):
+    """The server starts with it too, and takes writes if the other nodes accept it."""
+    world.disturb()
+    world.stop(host)
+    wrong_clock(world, host, step)
+    host.start()
+    world.ctl(host, "wait --synced --timeout 20s")
+    world.ctl(host, "backup run")
+    time.sleep(step.seconds)
+
+
+@action(is_fault=True, seconds=(3, 8))
+def late_files(world, host, step):
+    """As after a boot, the jobs start before the archive's disk or the bucket's credentials are there."""
+    place = world.lab.work / "srv" / ("credentials" if world.settings["archive"] == "s3" else "archive")
+    world.disturb()
+    hidden = place.rename(place.with_suffix(".late"))
+    host.jobs("restart")
+    time.sleep(step.seconds)
+    hidden.rename(place)
 
 
 @action(is_fault=True, seconds=SOME["seconds"])

@@ -3,7 +3,8 @@ import time
 
 from .. import advice, install, ledger, oracle, recovery, stock
 from ..action import LOCAL_MANNERS, action, complete, need
-from ..host import NODE_FILE
+from ..base import Finding
+from ..host import DATADIR_FILE, NODE_FILE
 from ..lab import NET
 from ..world import require
 
@@ -17,6 +18,8 @@ def admit(world, inviter, host, step, role):
     world.members.append(host)
     recovery.heal(world)
     install.enrol(world, host)
+    if role != "arbitrator" and (host in world.voters()) != (role == "voter"):
+        raise Finding("model", f"{host.name} has joined as a {role}, but is {world.rows().get(host)}")
 
 
 @action("invite", "join", needs_health=True, role=("voter", "voter", "replica", "standby", "arbitrator"),
@@ -81,6 +84,19 @@ def move(world, host, step):
     host.set_address(f"{NET}.{(int(host.address.split('.')[-1]) + 10) % 250}")
     world.edge.balance(world.hosts)
     require(complete(world, host, step, "move --yes", heals=False), "move")
+
+
+@action(needs_health=True, count=(1, 6))
+def move_datadir(world, first, step):
+    """By a copy, in a rolling restart. The former directory stays, and the jobs keep running."""
+    for host in [first, *world.after(first)][:step.count]:
+        target = "/var/lib/moved" if host.datadir == "/var/lib/mysql" else "/var/lib/mysql"
+        world.disturb()
+        world.stop(host)
+        host.must(f"rm -rf {target} && cp -a {host.datadir} {target} && sync")
+        host.path(DATADIR_FILE).write_text(f"[mysqld]\ndatadir={target}\n")
+        world.shell(host, "systemctl start mariadb")
+        recovery.heal(world)
 
 
 @action(needs_health=True, entry=("own", "unused", "peer"))

@@ -41,6 +41,8 @@ def run_printed_steps(world, host, plan, crashes):
 def migrate(world, host, step):
     """Galera's SST is not safe beside DDL, so it gets single writes in place of the load."""
     need(len(world.voters()) == len(world.members) and not world.damaged)
+    for node in world.nodes():
+        world.ctl(node, "join --yes")  # under Galera, fence expects each node of that list
     world.disturb()
     fenced = world.ctl(host, "migrate fence --to galera --yes --json")
     if not fenced.ok:
