@@ -54,7 +54,6 @@ void ls_core_params_default(struct ls_core_params *p)
         .cut_interval = 128,
         .lag_limit = 16384,
         .lag_us = 5000000,
-        .early_pause_us = 60000000,
         .sync_majority = 0,
         .ignore_quorum = 0,
         .ignore_sb = 0,

@@ -37,7 +37,7 @@ struct ls_core;
 #define LS_CORE_MAX_BIG 2048
 #define LS_CORE_BIG_ID (UINT64_C(1) << 62)
 
-#define LS_CORE_MAX_EARLY 1024 /* how far LS_ACT_EARLY may be ahead of the commit index */
+#define LS_CORE_MAX_EARLY 64 /* the early_window of cluster format 6 */
 #define LS_CORE_MAX_EVICTED 32
 #define LS_CORE_SUSPECT_US 5000000 /* the default of suspect_us, which is Galera's */
 
@@ -93,9 +93,11 @@ struct ls_core_params {
      * 32). Default 0: me.reader stays as it is. */
     int64_t reader_idle_us;
 
-    int64_t
-        early_pause_us; /* nothing commits early for this long after a causal read; default 60 s */
+    /* How far any node's database may be ahead of the commit index (rule 58). It must be equal on
+     * all nodes, whatever commit_early is. Default 0: no node commits early. */
+    uint32_t early_window;
 
+    uint8_t managed;       /* 1: cluster.managed (rule 59) */
     uint8_t commit_early;  /* 1: commit.early (rule 57) */
     uint8_t sync_majority; /* 1: acknowledge only what LOG_HELD covers (rule 19) */
     uint8_t ack_all;       /* 1: ack.level=all (rule 24); the leader's value counts */
@@ -473,5 +475,9 @@ struct ls_leased_read {
     int64_t until_us; /* 0: a read needs the event */
 };
 struct ls_leased_read ls_core_leased_read(const struct ls_core *core);
+
+/* The committed index that every node which a cluster manager could bootstrap has on disk (rule
+ * 59). It can fall: it is 0 while such a node is missing or has no complete data. */
+uint64_t ls_core_held_everywhere(const struct ls_core *core);
 
 #endif

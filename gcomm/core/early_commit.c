@@ -1,6 +1,6 @@
 /* See early_commit.h. An entry is *ordered* once a quorum has written it. Every later leader then
  * adopts it, unless a power cut takes it from one of those logs. The commit index and the elections
- * do not know of that state, so a wrong count can cost this node an SST, and nothing else. */
+ * do not know of that state. */
 #include "gcomm/core/early_commit.h"
 
 #include "gcomm/core/actions.h"
@@ -71,29 +71,36 @@ static bool has_written(struct ls_core *c, const struct ls_uuid *id)
 
 /* ---- the origin ---- */
 
-/* A joiner may be about to copy this database, and a desynced node is paused or backed up. */
-static bool is_cluster_whole(const struct ls_core *c)
+static bool is_synced_voter(const struct ls_member *m)
+{
+    return m != NULL && m->state == LS_NODE_SYNCED && ls_member_votes_with_data(m);
+}
+
+/* A joiner may be about to copy the origin's database. */
+bool core_early_commit_is_possible(const struct ls_core *c, const struct ls_config *config)
 {
     uint32_t synced = 0;
 
-    for (uint32_t i = 0; i < c->latest.count; i++) {
-        const struct ls_member *m = &c->latest.members[i];
-        bool counts = m->state == LS_NODE_SYNCED && ls_member_votes_with_data(m);
-
-        if (m->state == LS_NODE_JOINER || (!counts && ls_uuid_equal(&m->id, &c->me.id))) {
+    for (uint32_t i = 0; i < config->count; i++) {
+        if (config->members[i].state == LS_NODE_JOINER) {
             return false;
         }
-        synced += counts;
+        synced += is_synced_voter(&config->members[i]);
     }
-    return synced >= SYNCED_MIN;
+    return synced >= SYNCED_MIN && c->params.early_window > 0 &&
+           config->format >= LS_FORMAT_EARLY_COMMIT;
 }
 
+/* A desynced node is paused or backed up. A leader that lacks these entries goes by the states
+ * before them, which are the committed ones (rule 58). */
 static bool may_commit_early(const struct ls_core *c)
 {
     return c->submit.own_count > 0 && core_is_primary(c) && !core_is_leaving(c) &&
            !ls_uuid_is_zero(&c->leader_id) && c->term_first != 0 && c->commit >= c->term_first &&
-           c->pending_index == 0 && c->reads.count == 0 && c->now_us >= c->early.paused_until_us &&
-           is_cluster_whole(c);
+           c->pending_index == 0 && c->reads.count == 0 &&
+           core_early_commit_is_possible(c, &c->committed) &&
+           core_early_commit_is_possible(c, &c->latest) &&
+           is_synced_voter(ls_config_find(&c->latest, &c->me.id));
 }
 
 /* The last ordered write-set that only our own and commit cuts separate from the commit index. No
@@ -113,7 +120,7 @@ static uint64_t find_early(struct ls_core *c)
             next++;
         }
         c->early.counted = next;
-        if (own->index != next || !own->early || next - c->commit > LS_CORE_MAX_EARLY ||
+        if (own->index != next || !own->early || next - c->commit > c->params.early_window ||
             (next > c->early.index && !core_quorum_majority(c, has_written))) {
             break;
         }
@@ -136,12 +143,6 @@ void core_early_commit_flush(struct ls_core *c)
         c->early.running = true;
         core_act(c, LS_ACT_EARLY)->u.index = index;
     }
-}
-
-/* The server takes its snapshot after the wait, and does not say when. */
-void core_early_commit_on_read(struct ls_core *c)
-{
-    c->early.paused_until_us = c->now_us + c->params.early_pause_us;
 }
 
 /* A running server cannot receive an SST. It ends with the log as it is, so that the next start

@@ -14,6 +14,7 @@
 #include "gcomm/core/ddl_recovery.h"
 #include "gcomm/core/epoch.h"
 #include "gcomm/core/follower.h"
+#include "gcomm/core/gap.h"
 #include "gcomm/core/internal.h"
 #include "gcomm/core/leader.h"
 #include "gcomm/core/lease.h"
@@ -614,6 +615,7 @@ void core_election_win(struct ls_core *c)
     if (c->epoch.forcing) {
         core_epoch_force_complete(c);
     } else {
+        core_gap_fill(c);
         core_leader_propose(c, LS_ENTRY_NOOP, NULL, 0, 0, ls_hash64("", 0), NULL);
     }
     core_submit_resend(c);

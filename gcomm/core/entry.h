@@ -13,7 +13,7 @@
 #include <stdint.h>
 
 enum ls_entry_type {
-    LS_ENTRY_NOOP = 1,        /* first entry of a leader's term; payload: none, origin = leader */
+    LS_ENTRY_NOOP = 1,        /* opens a leader's term; payload: none, origin = leader */
     LS_ENTRY_WRITESET = 2,    /* transaction, fragment or TOI; payload: wsrep/writeset bytes */
     LS_ENTRY_CONFIG = 3,      /* members changed; payload: struct ls_config */
     LS_ENTRY_STATE = 4,       /* a member's state changed; payload: struct ls_member_state */
@@ -57,6 +57,12 @@ struct ls_entry {
     struct ls_hash128 chain; /* of this and, through its predecessor's, of all before */
     const void *payload;     /* borrowed; the source of the entry states its lifetime */
 };
+
+/* It only takes a seqno, which no server sees (rule 58). */
+static inline bool ls_entry_is_filler(const struct ls_entry *e)
+{
+    return e->type == LS_ENTRY_NOOP && (e->flags & LS_EF_SEQNO) != 0;
+}
 
 /* A position in a log. It is all that a log which starts after it must know of earlier entries. */
 struct ls_log_pos {

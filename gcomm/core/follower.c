@@ -171,13 +171,14 @@ bool core_follower_take_entries(struct ls_core *c, const struct ls_msg *m, bool 
     return true;
 }
 
-/* Origins that wait for this acknowledgement and cannot count without it (P6, rules 1 and 32). */
+/* Origins that wait for this acknowledgement and cannot count without it (P6, rules 1, 32 and 59).
+ */
 static void note_waiting_origins(struct ls_core *c, const struct ls_msg *m)
 {
     bool reader = ((m->flags & LS_APPEND_LEASED) != 0 || core_read_lease_is_held(c)) &&
                   core_read_grant_is_reader(&c->old, &c->me.id);
 
-    if (c->params.ack_all || core_roles_is_replica(c, &c->me.id)) {
+    if ((c->params.ack_all && !c->params.managed) || core_roles_is_replica(c, &c->me.id)) {
         return;
     }
     for (uint32_t i = 0; i < m->u.append.count; i++) {
@@ -186,7 +187,7 @@ static void note_waiting_origins(struct ls_core *c, const struct ls_msg *m)
         uint32_t k = 0;
         if (e->type != LS_ENTRY_WRITESET || ls_uuid_equal(o, &c->me.id) ||
             ls_uuid_equal(o, &c->leader_id) ||
-            (!reader && core_quorum_pair_is_majority(c, o, &c->leader_id))) {
+            (!reader && !c->params.managed && core_quorum_pair_is_majority(c, o, &c->leader_id))) {
             continue;
         }
         while (k < c->follower.ack_to_count && !ls_uuid_equal(&c->follower.ack_to[k].origin, o)) {

@@ -517,9 +517,9 @@ struct read_lease_state {
 
 /* early_commit.c (rule 57) */
 struct early_state {
-    uint64_t index; /* the database may have the entries up to here, committed or not */
-    bool running;   /* this process has handed them over, and not an earlier one */
-    int64_t paused_until_us;
+    uint64_t index;   /* the database may have the entries up to here, committed or not */
+    bool running;     /* this process has handed them over, and not an earlier one */
+    uint64_t filled;  /* gap.c: no later entry is a filler */
     uint64_t counted; /* the entry whose writers are being counted */
 };
 

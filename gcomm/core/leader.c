@@ -70,12 +70,15 @@ void core_leader_track(struct ls_core *c, struct peer *p, uint64_t from)
 
 /* The index that a follower may count as held by the leader (P6). With ack.level=all it is the
  * commit index, so that no follower commits by itself. It never passes what another node with a
- * read lease has acknowledged (rule 32). */
+ * read lease has acknowledged (rule 32), or under a manager this node's disk (rule 59). */
 static uint64_t held_to_report(const struct ls_core *c, const struct peer *p)
 {
-    uint64_t held = c->params.ack_all ? c->commit : core_store_self_held(c);
+    uint64_t held = core_store_self_held(c);
     uint64_t leased = core_read_grant_acked(c, p);
 
+    if (c->params.ack_all && (c->commit < held || !c->params.managed)) {
+        held = c->commit;
+    }
     return leased < held ? leased : held;
 }
 
@@ -241,6 +244,10 @@ static bool needs_notice(struct ls_core *c, const struct peer *p)
 {
     uint64_t held = held_to_report(c, p);
 
+    if (c->params.managed && p->progress.own_sent > p->progress.held_sent &&
+        held > p->progress.held_sent) {
+        return true; /* its client waits for every log (rule 59) */
+    }
     if (counts_for_itself(c, p)) {
         if (is_awaited(p, p->progress.held_sent,
                        held < p->progress.next - 1 ? held : p->progress.next - 1)) {

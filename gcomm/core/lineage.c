@@ -10,6 +10,7 @@
 #include "gcomm/core/actions.h"
 #include "gcomm/core/ahead.h"
 #include "gcomm/core/early_commit.h"
+#include "gcomm/core/gap.h"
 #include "gcomm/core/leader.h"
 #include "gcomm/core/store.h"
 
@@ -191,7 +192,10 @@ enum ls_lineage_result core_lineage_check(struct ls_core *c, const struct peer *
     } else if (!is_same_view(l, &link)) {
         return LS_LINEAGE_DIVERGED;
     }
-    return c->log.find_seqno(c->log.ctx, from, base) ? LS_LINEAGE_PROVEN : LS_LINEAGE_PURGED;
+    if (!c->log.find_seqno(c->log.ctx, from, base)) {
+        return LS_LINEAGE_PURGED;
+    }
+    return core_gap_contains(c, base) ? LS_LINEAGE_SKIPPED : LS_LINEAGE_PROVEN;
 }
 
 /* The joiner's certification index needs what is above the commit cut, so the base never moves
@@ -288,6 +292,9 @@ static const char *why_unproven(const struct ls_core *c, const struct ls_msg *m)
                "has will be lost";
     case LS_LINEAGE_BEHIND:
         return "the bootstrap node had write-sets that this node lacks, and they are in no log";
+    case LS_LINEAGE_SKIPPED:
+        return "the cluster has skipped that seqno. No client was told that its last transactions "
+               "have succeeded";
     case LS_LINEAGE_PURGED:
         return "the leader's write-set log does not reach back to that seqno";
     case LS_LINEAGE_UNRECORDED:

@@ -87,6 +87,7 @@ enum ls_lineage_result {
     LS_LINEAGE_PURGED = 5,   /* the leader's log starts later */
     LS_LINEAGE_UNRECORDED =
         6, /* the view at its seqno is from before format 3, or its term proves nothing */
+    LS_LINEAGE_SKIPPED = 7, /* its seqno is in a gap (rule 58) */
 };
 
 enum ls_epoch_flag {

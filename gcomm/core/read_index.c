@@ -9,7 +9,6 @@
 #include "gcomm/core/read_index.h"
 
 #include "gcomm/core/actions.h"
-#include "gcomm/core/early_commit.h"
 #include "gcomm/core/epoch.h"
 #include "gcomm/core/internal.h"
 #include "gcomm/core/lease.h"
@@ -83,7 +82,6 @@ static void ready(struct ls_core *c, uint64_t token, uint64_t index, bool leased
     a->u.read.token = token;
     a->u.read.index = index;
     a->u.read.leased = leased;
-    core_early_commit_on_read(c);
 }
 
 /* Answers the readers that began under a lease. After a change of term or configuration their

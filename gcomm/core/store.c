@@ -6,6 +6,7 @@
 #include "gcomm/core/bulk.h"
 #include "gcomm/core/early_commit.h"
 #include "gcomm/core/follower.h"
+#include "gcomm/core/gap.h"
 #include "gcomm/core/internal.h"
 #include "gcomm/core/members.h"
 #include "gcomm/core/read_index.h"
@@ -204,6 +205,7 @@ void core_store_append(struct ls_core *c, struct ls_entry *e)
         core_members_left(c, "a control entry of the write-set log cannot be read, so this node "
                              "cannot follow the cluster. See the error before this one");
     }
+    core_gap_note(c, e);
     core_submit_appended(c, e);
 }
 
@@ -536,6 +538,7 @@ enum ls_rc core_store_load(struct ls_core *c, const struct ls_core_start *start,
                             (unsigned long long)c->commit, (unsigned long long)c->last.index);
     }
     c->data_index = find_position(c, start->position);
+    c->early.filled = c->base.index; /* it may be one */
     c->early.index = start->was_early ? c->data_index : 0;
     /* Certification results count only once the host reports them. */
     c->delivered = start->base.index;
@@ -565,6 +568,7 @@ enum ls_rc core_store_load(struct ls_core *c, const struct ls_core_start *start,
                                 (unsigned long long)i);
         }
         core_bulk_loaded(c, &e);
+        core_gap_note(c, &e);
         if (!note_control(c, &e)) {
             return ls_error_set(err, LS_E_CORRUPT, "control entry %llu of the log cannot be read",
                                 (unsigned long long)i);
@@ -590,6 +594,7 @@ void core_store_reset_log(struct ls_core *c, const struct ls_log_pos *base, int6
     c->last = *base;
     c->commit = base->index;
     c->data_index = c->early.index = 0;
+    c->early.filled = base->index;
     c->commit_reported = base->index;
     c->delivered = base->index;
     c->log_held = base->index;

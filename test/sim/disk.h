@@ -34,6 +34,7 @@ struct ls_open_stream {
 struct ls_database {
     int64_t seqno;
     uint64_t hash;
+    uint64_t term;          /* of the entry at seqno; only the oracles know it */
     bool valid;             /* false: none, or a state transfer that did not end */
     struct ls_lineage view; /* the last one that it applied */
     uint32_t stream_count;

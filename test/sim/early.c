@@ -7,9 +7,10 @@
 
 void ls_early_create(struct ls_world *w)
 {
+    w->params.managed = w->profile.syncing && w->seed / 2 % 2 == 0;
     if (w->profile.syncing && w->seed % 5 != 0) {
         w->params.commit_early = 1;
-        w->params.early_pause_us = 1500000; /* longer than reads can bypass the core */
+        w->params.early_window = w->seed % 7 == 0 ? LS_CORE_MAX_EARLY : (uint32_t)(w->seed % 7);
         w->params.reader_idle_us = w->seed % 3 == 0 ? 5000000 : 0;
     }
 }
@@ -58,5 +59,22 @@ void ls_early_check_read(struct ls_node *n)
                        "early: a causal read on node %d sees index %" PRIu64
                        ", which is not committed",
                        n->slot, n->srv.early);
+    }
+}
+
+void ls_early_check_decided(struct ls_world *w, const struct ls_entry *e)
+{
+    if (!w->params.commit_early || (e->flags & LS_EF_SEQNO) == 0 || ls_entry_is_filler(e)) {
+        return;
+    }
+    for (int i = 0; i < w->count; i++) {
+        const struct ls_database *db = &w->nodes[i].srv.db; /* of its last process */
+
+        if (db->seqno >= e->seqno && db->term < e->term) {
+            ls_oracle_fail(&w->oracle,
+                           "gap: seqno %" PRId64
+                           " is used again, which node %d has committed early",
+                           e->seqno, i);
+        }
     }
 }

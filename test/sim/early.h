@@ -1,5 +1,5 @@
-/* Early commits (rule 57), in most seeds of the profile "power": the host's duties, and the oracle
- * "early". */
+/* Early commits (rule 57), in most seeds of the profile "power": the host's duties, and the oracles
+ * "early" and "gap". */
 #ifndef LS_SIM_EARLY_H
 #define LS_SIM_EARLY_H
 
@@ -11,6 +11,8 @@ void ls_early_create(struct ls_world *w);
 void ls_early_offer(struct ls_node *n, uint64_t index);
 /* Before a term is stored. */
 void ls_early_persist(struct ls_node *n);
+/* Before an entry becomes part of the one order. */
+void ls_early_check_decided(struct ls_world *w, const struct ls_entry *e);
 /* A causal read goes ahead. */
 void ls_early_check_read(struct ls_node *n);
 

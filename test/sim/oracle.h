@@ -99,6 +99,8 @@ struct ls_oracle {
     uint32_t stream_count, stream_capacity;
     /* read */
     uint64_t acked_index;
+    /* manager */
+    uint64_t answered_index;
 };
 
 void ls_oracle_init(struct ls_oracle *o);

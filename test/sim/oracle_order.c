@@ -66,7 +66,9 @@ static void extend(struct ls_oracle *o, int slot, uint64_t term, const struct ls
     if (e->type == LS_ENTRY_WRITESET && !takes_seqno(e)) {
         ls_oracle_fail(o, "order: write-set at index %" PRIu64 " without a seqno", e->index);
     }
-    if (e->type != LS_ENTRY_WRITESET && e->type != LS_ENTRY_CONFIG && takes_seqno(e)) {
+    if (e->type != LS_ENTRY_WRITESET && e->type != LS_ENTRY_CONFIG && takes_seqno(e) &&
+        (e->type != LS_ENTRY_NOOP ||
+         (last != NULL && last->term == e->term && last->type != LS_ENTRY_NOOP))) {
         ls_oracle_fail(o, "order: entry of type %d at index %" PRIu64 " took a seqno", e->type,
                        e->index);
     }

@@ -47,6 +47,8 @@ static const char *const names[LS_PLANT__COUNT] = {
     [LS_PLANT_TRUST_SEQNO] = "trust-seqno",
     [LS_PLANT_FORGET_EARLY] = "forget-early",
     [LS_PLANT_TERM_UNSYNCED] = "term-unsynced",
+    [LS_PLANT_NO_GAP] = "no-gap",
+    [LS_PLANT_ANSWER_QUORUM] = "answer-quorum",
 };
 
 const char *ls_plant_name(enum ls_plant p)

@@ -49,6 +49,8 @@ enum ls_plant {
     LS_PLANT_TRUST_SEQNO,      /* a database beyond its log continues by its seqno */
     LS_PLANT_FORGET_EARLY,     /* a start takes all that the database has for committed */
     LS_PLANT_TERM_UNSYNCED,    /* a new term is stored before the early entries are synced */
+    LS_PLANT_NO_GAP,           /* most leaders skip no seqnos */
+    LS_PLANT_ANSWER_QUORUM,    /* under a manager, a client is answered at the commit */
     LS_PLANT__COUNT
 };
 

@@ -57,12 +57,17 @@ static void strike(struct ls_node *n)
     }
 }
 
-void ls_power_applied(struct ls_node *n)
+void ls_power_applied(struct ls_node *n, const struct ls_sim_apply *a)
 {
     struct ls_world *w = n->world;
     const struct ls_disk_entry *synced = ls_disk_find(&n->disk, n->disk.synced);
+    /* Under a manager, some databases are far behind on disk. */
+    bool lazy = n->params.managed && (w->seed >> (2 + n->slot) & 1) != 0;
 
-    if (!w->profile.syncing || !ls_world_chance(w, 0.5)) {
+    if (n->params.managed && a->view) {
+        n->disk.db = n->srv.db;
+    }
+    if (!w->profile.syncing || !ls_world_chance(w, lazy ? 0.01 : 0.5)) {
         return;
     }
     n->disk.db = n->srv.db;
@@ -109,5 +114,19 @@ void ls_power_reset(struct ls_node *n, const struct ls_action *reset)
     } else {
         n->world->stats.early_lost += n->unproven;
     }
+    if (n->world->profile.syncing && n->disk.half) {
+        n->disk.db.seqno = 0; /* real nodes sync before DDL, so none is ahead of the source */
+    }
     n->unproven = false;
+}
+
+bool ls_power_needs_operator(const struct ls_world *w)
+{
+    int databases = 0, unproven = 0;
+
+    for (int i = 0; i < w->count; i++) {
+        databases += w->nodes[i].unproven || (w->nodes[i].disk.db.valid && !w->nodes[i].arbiter);
+        unproven += w->nodes[i].unproven;
+    }
+    return databases == 1 && unproven == 1;
 }

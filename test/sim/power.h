@@ -8,10 +8,12 @@
 /* Before a core is made: sets n->unproven, as gcomm/core/start.c decides it. */
 void ls_power_start(struct ls_node *n);
 /* The database has applied an entry. It may sync, and the power may fail just then. */
-void ls_power_applied(struct ls_node *n);
+void ls_power_applied(struct ls_node *n, const struct ls_sim_apply *a);
 /* After the server has seen a reset of the log. */
 void ls_power_reset(struct ls_node *n, const struct ls_action *reset);
 /* The oracle "history": the database has exactly the write-sets of the order up to its seqno. */
 void ls_power_check(struct ls_node *n);
+/* The only database is ahead of its log, so no node can lead (docs/limits.md). */
+bool ls_power_needs_operator(const struct ls_world *w);
 
 #endif

@@ -2,7 +2,9 @@
 
 #include "test/sim/archive.h"
 #include "test/sim/backups.h"
+#include "test/sim/early.h"
 #include "test/sim/host.h"
+#include "test/sim/manager.h"
 #include "test/sim/power.h"
 #include "test/sim/replicas.h"
 #include "test/sim/sites.h"
@@ -62,6 +64,7 @@ static void tell_decided(struct ls_node *n, const struct ls_disk *disk, uint64_t
         if (d != NULL) {
             ls_replicas_check_decided(n->world, &d->e);
             ls_sites_check_decided(n->world, &d->e);
+            ls_early_check_decided(n->world, &d->e);
             ls_oracle_decided(o, n->slot, st.term, &d->e);
         }
     }
@@ -238,7 +241,8 @@ void ls_server_apply(struct ls_node *n)
         if (n->world->profile.streams) {
             ls_stream_apply(n, a);
         }
-        ls_power_applied(n);
+        s->db.term = a->term;
+        ls_power_applied(n, a);
         s->queue_head++;
         s->queue_len--;
     }
@@ -369,6 +373,9 @@ static void settle_own(struct ls_node *n, const struct ls_entry *e, bool pass)
     }
     bool request = s->id == n->srv.sst_sub;
     ls_host_settle(n, s, pass ? LS_FATE_ACKED : LS_FATE_CONFLICT, e->index);
+    if (pass && e->type == LS_ENTRY_WRITESET) {
+        ls_manager_committed(n, e->index);
+    }
     if (request) {
         n->srv.sst_seqno = e->seqno;
         n->srv.sst_index = e->index;
@@ -407,11 +414,14 @@ static void hand_over(struct ls_node *n, struct ls_disk_entry *d, bool pass)
     }
     if ((e->flags & LS_EF_SEQNO) && !n->arbiter && e->index > s->early_done &&
         !(s->data && e->seqno <= s->db.seqno)) {
-        push_apply(s, &(struct ls_sim_apply){.seqno = e->seqno,
-                                             .index = e->index,
-                                             .local = local,
-                                             .hash = pass ? e->payload_hash : 0,
-                                             .cost_us = pass ? apply_cost(n->world, e) : 0});
+        push_apply(s, &(struct ls_sim_apply){
+                          .seqno = e->seqno,
+                          .index = e->index,
+                          .term = e->term,
+                          .view = e->type == LS_ENTRY_CONFIG,
+                          .local = local,
+                          .hash = pass ? e->payload_hash : 0,
+                          .cost_us = pass && !ls_entry_is_filler(e) ? apply_cost(n->world, e) : 0});
     }
     settle_own(n, e, pass);
 }
@@ -440,6 +450,7 @@ static void deliver_early(struct ls_node *n, struct ls_disk_entry *d)
         s->early_pass[e->index % LS_CORE_MAX_EARLY] = pass;
         push_apply(s, &(struct ls_sim_apply){.seqno = e->seqno,
                                              .index = e->index,
+                                             .term = e->term,
                                              .hash = pass ? e->payload_hash : 0});
         if (n->world->plant == LS_PLANT_ANSWER_ORDERED) {
             settle_own(n, e, pass);
@@ -468,7 +479,9 @@ static void deliver_one(struct ls_node *n, uint64_t index)
             see_cut(s, &d->e);
         } else if (index > s->fed && (d->e.flags & LS_EF_SEQNO)) {
             ls_cert_view(s->cert, d->e.seqno);
-            ls_stream_admit(n, &d->e);
+            if (d->e.type == LS_ENTRY_CONFIG) {
+                ls_stream_admit(n, &d->e);
+            }
         }
         s->fed = index > s->fed ? index : s->fed;
         if (d->e.type != LS_ENTRY_WRITESET && index > s->delivered) {
@@ -678,6 +691,7 @@ void ls_server_turn(struct ls_node *n)
         deliver(n);
     }
     ls_server_apply(n);
+    ls_manager_turn(n);
     if (n->next_tick - n->world->now == REPORT_US || s->delivered > s->reported_delivered) {
         look_after_state(n);
         if (n->running) {

@@ -144,9 +144,6 @@ void ls_workload_turn(struct ls_node *n)
         if (w->profile.leases && n->params.reader_idle_us != 0 && ls_world_chance(w, 0.01)) {
             n->next_read += ls_world_between(w, 0, 2 * n->params.reader_idle_us);
         }
-        if (n->params.commit_early && ls_world_chance(w, 0.4)) {
-            n->next_read += ls_world_between(w, 0, 10 * n->params.early_pause_us);
-        }
         ls_host_read(n);
     }
 }

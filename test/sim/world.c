@@ -4,6 +4,7 @@
 #include "test/sim/early.h"
 #include "test/sim/fault.h"
 #include "test/sim/host.h"
+#include "test/sim/power.h"
 #include "test/sim/replicas.h"
 #include "test/sim/server.h"
 #include "test/sim/sites.h"
@@ -189,6 +190,9 @@ void ls_world_create(struct ls_world *w, uint64_t seed, const struct ls_profile 
         n->crash_after = -1;
         n->due = LS_SIM_NEVER;
         n->options = w->params;
+        if (plant == LS_PLANT_NO_GAP && i > 0) {
+            n->options.early_window = 0;
+        }
         if (w->profile.odd_options) {
             draw_options(w, &n->options);
         }
@@ -300,6 +304,9 @@ bool ls_world_run(struct ls_world *w, int64_t duration_us)
     w->workload_on = false;
     while (!w->oracle.failed && !ls_oracle_settled_world(w, why, sizeof(why))) {
         if (w->now > healed + SETTLE_LIMIT_US) {
+            if (ls_power_needs_operator(w)) {
+                break;
+            }
             ls_oracle_fail(&w->oracle, "live: %lld s after all was healed: %s",
                            (long long)((w->now - healed) / 1000000), why);
         }

@@ -50,7 +50,8 @@ struct ls_sim_apply {
     int64_t seqno;
     uint64_t hash;
     int64_t cost_us;
-    uint64_t index;
+    uint64_t index, term;
+    bool view;
     bool local; /* a fragment that its own client stores or commits */
 };
 
@@ -89,9 +90,12 @@ struct ls_server {
     bool placed;         /* `delivered` is known */
     uint64_t preload_to; /* up to here stored verdicts are taken as they are */
     uint64_t fed;        /* entered into the certification index up to here */
-    uint64_t early, early_term;         /* of the last LS_ACT_EARLY */
-    uint64_t early_done;                /* certified and queued up to here */
-    bool early_pass[LS_CORE_MAX_EARLY]; /* the results, by index */
+    uint64_t early, early_term;           /* of the last LS_ACT_EARLY */
+    uint64_t early_done;                  /* certified and queued up to here */
+    bool early_pass[LS_CORE_MAX_EARLY];   /* the results, by index */
+    uint64_t unanswered[LS_SIM_MAX_SUBS]; /* manager.c: indexes of committed write-sets */
+    uint32_t unanswered_count;
+    int64_t answer_by;
     struct ls_cert *cert;
     struct ls_log_pos joined;
     uint8_t state;      /* own enum ls_node_state as delivered */
@@ -242,7 +246,7 @@ struct ls_sim_stats {
     uint64_t reads, reads_failed, reads_leased;
     uint64_t crashes, power_cuts, pauses, cuts, breaks, wipes, leaves, transfers, seeded, elections;
     uint64_t streams_committed, undecided_ordered, late_fragments, late_unknown;
-    uint64_t switchovers, takeovers, discards, early, early_lost;
+    uint64_t switchovers, takeovers, discards, early, early_lost, answered_by_logs;
 };
 
 /* sites.c */

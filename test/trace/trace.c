@@ -358,6 +358,7 @@ static bool command(struct stage *s, const char *line)
         s->params.reader_idle_us = n * 1000;
     } else if (strcmp(word, "commit-early") == 0) {
         s->params.commit_early = 1;
+        s->params.early_window = 4;
     } else if (sscanf(line, "first-term %" SCNd64, &n) == 1) {
         s->first_term = (uint64_t)n;
     } else if (sscanf(line, "snapshot n%d", &a) == 1) {
