@@ -526,13 +526,16 @@ static void commit(struct ls_engine *e, uint64_t index)
 }
 
 /* The submissions are settled now, because the core never sends them again. A log that was reset
- * can reuse indexes that early.c has seen: those entries wait for their commit. */
+ * can reuse indexes that early.c has seen: those entries wait for their commit.
+ *
+ * The read lease is withdrawn by now. So a reader that this does not see comes to the core. */
 static void offer_early(struct ls_engine *e, uint64_t index)
 {
+    bool read = e->opt.reads_causally != NULL && atomic_load(e->opt.reads_causally);
     struct ls_core_status st;
 
     ls_core_get_status(e->core, &st);
-    if (st.commit >= e->early.committed && engine_actions_flush_log(e)) {
+    if (!read && st.commit >= e->early.committed && engine_actions_flush_log(e)) {
         e->early.offered = index;
         engine_actions_commit_own(e, index);
         engine_stream_early(e, index);

@@ -5,7 +5,6 @@
  * provider's progress, steps FLUSH, writes the log once, and then flushes the sockets. So
  * everything that arrives in one turn shares one write, one acknowledgement and one system call per
  * peer. */
-#include "gcomm/engine/early.h"
 #include "gcomm/engine/loop.h"
 
 #include "gcomm/engine/actions.h"
@@ -16,11 +15,13 @@
 #include "gcomm/engine/bulk_send.h"
 #include "gcomm/engine/corruption.h"
 #include "gcomm/engine/disk_full.h"
+#include "gcomm/engine/early.h"
 #include "gcomm/engine/eviction.h"
 #include "gcomm/engine/flow.h"
 #include "gcomm/engine/forming.h"
 #include "gcomm/engine/internal.h"
 #include "gcomm/engine/joining.h"
+#include "gcomm/engine/managed.h"
 #include "gcomm/engine/minority.h"
 #include "gcomm/engine/peer_applied.h"
 #include "gcomm/engine/peers.h"
@@ -272,6 +273,7 @@ static void turn_end(void *ctx)
         engine_flow_update(e); /* a pause begins at a tick and ends at once */
     }
     engine_peer_applied_turn(e);
+    engine_managed_turn(e);
     engine_batching_yield(e);
     engine_submit_take_queue(e);
     if (!e->left) {
@@ -539,6 +541,7 @@ enum ls_rc ls_engine_create(const struct ls_engine_options *opt,
     atomic_store(&e->purge.stored_recorded, -1);
     engine_stream_init(e);
     engine_early_init(e);
+    engine_managed_init(e);
     engine_flow_init(e);
     engine_batching_init(e);
     rc = opt->tls ? ls_tls_create(&opt->tls_files, &e->tls, err) : LS_OK;
@@ -780,6 +783,7 @@ void ls_engine_destroy(struct ls_engine *e)
     engine_submit_destroy(e);
     engine_stream_destroy(e);
     engine_early_destroy(e);
+    engine_managed_destroy(e);
     engine_forming_destroy(e);
     engine_restart_destroy(e);
     ls_cond_destroy(&e->submit.capacity);

@@ -103,6 +103,9 @@ struct ls_engine_options {
      * 31). */
     void (*unproven)(void *ctx);
     void *diverged_ctx;
+    /* While this is true, no entry is delivered early. Set it before ls_engine_read_index(), which
+     * waits for those that were. May be NULL. */
+    const _Atomic bool *reads_causally;
     struct ls_net_sst sst; /* its callbacks run on the loop's thread */
 };
 
@@ -203,6 +206,9 @@ void ls_engine_delivered(struct ls_engine *e, uint64_t index);
 void ls_engine_delivered_early(struct ls_engine *e, uint64_t index, enum ls_verdict verdict);
 /* Waits until an early entry is committed. False: quorum was lost first, so that is unknown. */
 bool ls_engine_await_committed(struct ls_engine *e, uint64_t index);
+/* cluster.managed: waits about one more sync for a committed entry to be on every node's disk (rule
+ * 59). False: the storage engine must sync it instead. */
+bool ls_engine_await_everywhere(struct ls_engine *e, uint64_t index);
 /* min(applied seqno, last_seen of unfinished submissions): for the commit cut; cheap, often. */
 void ls_engine_applied(struct ls_engine *e, int64_t seqno);
 /* Length of the provider's receive queue. Above the limit this node triggers flow control, and at

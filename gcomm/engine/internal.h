@@ -4,9 +4,9 @@
  * Threads: the loop thread owns everything that no lock below is said to guard. The sync thread
  * only touches `sync` and, under its lock, the identity. The watchdog thread only reads `watchdog`
  * and `sync`. All other threads come in through engine.h. Locks: `mutex`, `stream.mutex`,
- * `early.mutex`, `sync.mutex`, `watchdog.mutex`, `identity_mutex`. None is taken while another is
- * held, no callback of the provider is made with one held, and no system call that can block is
- * made under `mutex`, `stream.mutex` or `sync.mutex`. */
+ * `early.mutex`, `managed.mutex`, `sync.mutex`, `watchdog.mutex`, `identity_mutex`. None is taken
+ * while another is held, no callback of the provider is made with one held, and no system call that
+ * can block is made under `mutex`, `stream.mutex` or `sync.mutex`. */
 #ifndef LS_ENGINE_INTERNAL_H
 #define LS_ENGINE_INTERNAL_H
 
@@ -105,6 +105,14 @@ struct early {
     uint64_t unknown;      /* `offered` when quorum was last lost */
     uint64_t first, count; /* the entries whose results wait for their commit */
     uint8_t verdicts[LS_CORE_MAX_EARLY];
+};
+
+/* managed.c */
+struct managed {
+    ls_mutex mutex;
+    ls_cond cond;
+    uint64_t everywhere; /* ls_core_held_everywhere() */
+    uint64_t late;       /* the last entry that was waited for in vain */
 };
 
 struct sync {
@@ -528,6 +536,7 @@ struct ls_engine {
     struct lag lag;
     struct stream stream;
     struct early early;
+    struct managed managed;
     struct sync sync;
     struct watchdog watchdog;
 };

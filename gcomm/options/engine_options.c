@@ -40,6 +40,8 @@ void ls_settings_fill_params(const struct ls_provider_settings *s, struct ls_cor
     params->sync_majority = s->log_sync_majority;
     params->reader_idle_us = s->read_auto ? READER_IDLE_US : 0;
     params->commit_early = s->commit_early;
+    params->early_window = LS_CORE_MAX_EARLY;
+    params->managed = s->managed;
     params->ack_all = s->ack_all;
     params->ignore_quorum = s->ignore_quorum;
     params->ignore_sb = s->ignore_sb;

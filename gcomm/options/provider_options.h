@@ -60,6 +60,7 @@ struct ls_provider_settings {
     struct ls_gtid log_discard; /* zero uuid: not set */
     bool read_lease;            /* read.mode=lease */
     bool read_auto;             /* read.mode=auto */
+    bool managed;               /* cluster.managed */
     bool commit_early;
     bool ack_all;            /* ack.level=all */
     bool ddl_reports_unsafe; /* ddl.unsafe=report */

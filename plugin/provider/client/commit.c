@@ -6,6 +6,7 @@
 #include "plugin/provider/apply/progress.h"
 #include "plugin/provider/apply/reapply.h"
 #include "plugin/provider/apply/votes.h"
+#include "plugin/provider/client/answer.h"
 #include "plugin/provider/client/backoff.h"
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/client/early.h"
@@ -340,6 +341,7 @@ static wsrep_status_t enter_local(struct ls_provider *p, struct ls_trx *trx)
     bool its_turn = ls_monitor_position(&p->commit_order) >= trx->seqno - 1;
 
     ls_server_wait_begin();
+    ls_early_hold_binlog(p, trx);
     if (!its_turn && ls_server_holds_table_locks()) {
         its_turn = wait_with_locks(p, trx);
     } else {
@@ -558,9 +560,9 @@ static wsrep_status_t release(struct ls_provider *p, wsrep_ws_handle_t *handle)
     wait_us += ls_table_fence_pause_us(trx);
     if (committed) {
         atomic_fetch_add(&p->counters.local_commits, 1);
-        ls_early_finish(p, trx);
+        ls_answer_pass_and_await(p, trx);
         ls_progress_committed(p, trx->seqno); /* its locks are gone, it is visible here */
-        if (trx->awaited && !trx->early) {
+        if (trx->awaited && !trx->waited) {
             yield_to_next();
         }
     } else if (trx->seqno != LS_SEQNO_UNDEFINED && !trx->retired) {
@@ -708,6 +710,8 @@ static wsrep_status_t replay(struct ls_provider *p, struct ls_trx *trx, void *tr
     }
     if (rc != WSREP_OK) {
         abandon_replay(p, trx);
+    } else {
+        ls_answer_await_replayed(p, trx);
     }
     return rc;
 }

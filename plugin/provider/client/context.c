@@ -20,6 +20,7 @@ struct ls_client_context *ls_client_context_create(void)
     ls_victims_init(&c->victims);
     ls_backoff_init(&c->backoff);
     ls_replays_init(&c->replays);
+    ls_causal_init(&c->causal);
     return c;
 }
 
@@ -31,5 +32,6 @@ void ls_client_context_destroy(struct ls_client_context *c)
     ls_victims_destroy(&c->victims);
     ls_backoff_destroy(&c->backoff);
     ls_replays_destroy(&c->replays);
+    ls_causal_destroy(&c->causal);
     free(c);
 }

@@ -3,6 +3,7 @@
 #define LS_PROVIDER_CLIENT_CONTEXT_H
 
 #include "plugin/provider/client/backoff.h"
+#include "plugin/provider/client/causal.h"
 #include "plugin/provider/client/conflicts.h"
 #include "plugin/provider/client/replays.h"
 #include "plugin/provider/client/victims.h"
@@ -18,6 +19,7 @@ struct ls_client_context {
     struct ls_victims victims;
     struct ls_backoff backoff;
     struct ls_replays replays;
+    struct ls_causal causal;
     _Atomic uint64_t max_ws_size;
     _Atomic int64_t fragment_log_us; /* when the refusal of streaming may be logged again */
     _Atomic int64_t unread_log_us;   /* and a table whose definition cannot be read */

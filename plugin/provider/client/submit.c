@@ -169,12 +169,12 @@ static void prepare(struct ls_provider *p, struct ls_trx *trx, uint32_t flags, u
     trx->sub.size = ls_ws_size(trx->builder);
     trx->sub.entry_type = LS_ENTRY_WRITESET;
     trx->sub.open_transactions = ls_trx_count(&p->client->trxs);
-    trx->sub.early = ls_early_is_allowed(flags);
+    trx->sub.early = ls_early_is_allowed(p, flags);
     trx->sub.before_send = before_send;
     trx->sub.copied = copied;
     trx->sub.rejected = rejected;
     trx->sub.user = trx;
-    trx->sent = trx->early = false;
+    trx->sent = trx->early = trx->waited = false;
 }
 
 /* Samples the send queue as a new write-set finds it. */

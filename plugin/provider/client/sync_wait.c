@@ -1,6 +1,7 @@
 /* Waits until this node has applied a given seqno, or everything that any node has committed. */
 #include "plugin/provider/client/sync_wait.h"
 
+#include "plugin/provider/client/context.h"
 #include "plugin/provider/mariadb/binlog.h"
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/node/node.h"
@@ -61,7 +62,11 @@ static wsrep_status_t wait_causal(struct ls_provider *p, int timeout_s)
     }
     ls_mutex_lock(&p->lock);
     timeout_us = p->settings.causal_read_timeout_us;
+    bool early = p->settings.commit_early;
     ls_mutex_unlock(&p->lock);
+    if (early) {
+        ls_causal_begin(&p->client->causal);
+    }
     if (timeout_s >= 0) {
         timeout_us = (int64_t)timeout_s * 1000000;
     }

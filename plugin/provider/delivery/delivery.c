@@ -298,6 +298,23 @@ static void deliver_cut(struct ls_provider *p, const struct ls_entry *e)
     atomic_store_explicit(&p->counters.cert_cut, cut, memory_order_relaxed);
 }
 
+/* Rule 58. A view follows, which gives the server its position. */
+static void deliver_filler(struct ls_provider *p, struct ls_stream_event *ev)
+{
+    const struct ls_entry *e = &ev->entry;
+
+    ls_cert_view(p->delivery->cert, e->seqno);
+    atomic_store(&p->delivered_seqno, e->seqno);
+    if (e->seqno > p->delivery->unneeded_upto) {
+        struct ls_item item = ls_item_of_entry(e, ev->pin, false, e->seqno - 1);
+
+        ev->pin = NULL; /* the item's now */
+        item.place = ev->place;
+        item.unwanted = true;
+        ls_queue_put(&p->queue, &item);
+    }
+}
+
 static void deliver_entry(struct ls_provider *p, struct ls_engine *eng, struct ls_stream_event *ev)
 {
     const struct ls_entry *e = &ev->entry;
@@ -326,7 +343,10 @@ static void deliver_entry(struct ls_provider *p, struct ls_engine *eng, struct l
     case LS_ENTRY_VOTE:
         deliver_result(p, e);
         break;
-    default: /* NOOP: there for the core alone */
+    default: /* NOOP */
+        if (ls_entry_is_filler(e)) {
+            deliver_filler(p, ev);
+        }
         break;
     }
     if (ev->early) {

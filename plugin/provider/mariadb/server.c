@@ -19,6 +19,11 @@
  * by "lock wait timeout". */
 #define ER_ERROR_DURING_COMMIT 1180
 #define ER_CONNECTION_KILLED 1927
+#define COM_SLEEP 0
+#define COM_QUERY 3
+#define COM_STMT_EXECUTE 23
+#define COM_STMT_BULK_EXECUTE 250
+#define NO_TRANSACTION (~0ULL)
 #define ME_WARNING 2048
 #define THD_WAIT_GROUP_COMMIT 9
 /* wsrep_mode=APPLIER_SKIP_FK_CHECKS_IN_IST, the flag after the seven that 10.11 and 11.8 have. */
@@ -222,6 +227,45 @@ void ls_server_close_connection(void)
     if (connection != NULL && ls_symbols.close_connection != NULL) {
         ls_symbols.close_connection(connection, ER_CONNECTION_KILLED);
     }
+}
+
+void ls_server_disconnect(void *connection)
+{
+    ls_symbols.close_connection(connection, 0);
+}
+
+bool ls_server_can_withhold_answer(void)
+{
+    const struct ls_symbols *s = &ls_symbols;
+    void *connection = ls_server_connection();
+
+    if (connection == NULL || s->command == NULL || s->close_connection == NULL ||
+        s->transaction_state == NULL || s->lock == NULL || s->unlock == NULL) {
+        return false;
+    }
+    int command = s->command(connection);
+    return command == COM_QUERY || command == COM_STMT_EXECUTE || command == COM_STMT_BULK_EXECUTE;
+}
+
+/* The connection is returned with the lock that keeps it from ending. Its command is read first:
+ * that may still begin a transaction. */
+bool ls_server_has_finished(unsigned long id)
+{
+    const struct ls_symbols *s = &ls_symbols;
+
+    if (id == 0 || s->find_connection == NULL || s->unlock_kill == NULL || s->command == NULL ||
+        s->test_options == NULL || s->transaction_id == NULL) {
+        return false;
+    }
+    void *connection = s->find_connection((long long)id, false);
+    if (connection == NULL) {
+        return true;
+    }
+    bool idle = s->command(connection) == COM_SLEEP &&
+                s->test_options(connection, OPTION_BEGIN) == 0 &&
+                s->transaction_id(connection) == NO_TRANSACTION;
+    s->unlock_kill(connection);
+    return idle;
 }
 
 void ls_server_release_locks(void *connection)

@@ -50,6 +50,13 @@ bool ls_server_has_locked_tables(const void *connection); /* any connection that
  * releases the session's locks once the statement has returned. */
 void ls_server_close_connection(void);
 bool ls_server_can_close_connection(void); /* and release its locks, as below */
+/* Whether this thread executes a client's statement, and the next function works. */
+bool ls_server_can_withhold_answer(void);
+/* Closes that client's connection without a word. Its lock must be free. */
+void ls_server_disconnect(void *connection);
+/* Whether the connection with this id has ended, or is idle outside a transaction. False also if
+ * that is unknown. It can wait for the server's locks. */
+bool ls_server_has_finished(unsigned long id);
 /* For a replay the server ends the LOCK TABLES of this thread's client, but keeps its metadata
  * locks, for which the replay itself would wait. This releases them. connection: the client's, or
  * NULL. */

@@ -20,7 +20,7 @@
 #define SCOPE_GLOBAL 2
 #define COUNTER_SIZE sizeof(unsigned long) /* the counters are an array by command; SELECT is 0 */
 
-static const void *alter_algorithm, *time_zone, *wsrep_on, *sync_frm;
+static const void *alter_algorithm, *time_zone, *wsrep_on, *sync_frm, *sync_binlog;
 static const void *timestamp, *secure_timestamp, *collations, *old_mode;
 
 /* What statements depend on, and the server does not replicate. */
@@ -97,6 +97,7 @@ void ls_session_find(void)
     time_zone = find_variable("time_zone");
     wsrep_on = find_variable("wsrep_on");
     sync_frm = find_variable("sync_frm");
+    sync_binlog = find_variable("sync_binlog");
     timestamp = find_variable("timestamp");
     secure_timestamp = find_variable("secure_timestamp");
     old_mode = find_variable("old_mode");
@@ -197,6 +198,13 @@ char *ls_session_replicates(void)
 const volatile char *ls_session_sync_frm(void)
 {
     return value_of(sync_frm, SCOPE_GLOBAL);
+}
+
+bool ls_session_syncs_binlog(void)
+{
+    const void *period = value_of(sync_binlog, SCOPE_GLOBAL);
+
+    return period == NULL || *(const volatile unsigned *)period == 1;
 }
 
 bool ls_session_limits_alter(void)

@@ -33,6 +33,8 @@ bool ls_session_may_have_changed_rows(const void *statement);
 char *ls_session_replicates(void);
 /* The same for the server's sync_frm. */
 const volatile char *ls_session_sync_frm(void);
+/* sync_binlog is 1, or unknown. */
+bool ls_session_syncs_binlog(void);
 /* alter_algorithm is not DEFAULT. */
 bool ls_session_limits_alter(void);
 /* The statement with DEFAULT in place of an ALGORITHM for this node only (statement.h), for free().

@@ -321,6 +321,8 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
        const void *thd)                                                                            \
     /* a stream of another node is not taken for a local transaction */                            \
     VAR(LS_FOR_STREAMS, next_query_id, "global_query_id", const volatile unsigned long long)       \
+    /* early commits resume after a causal read */                                                 \
+    FN(0, find_connection, "_Z17find_thread_by_idxb", void *, long long id, bool of_query)         \
     /* shown to the other members */                                                               \
     VAR(0, port, "mysqld_port", const volatile unsigned)                                           \
     VAR(0, reject_queries, "wsrep_reject_queries", const volatile unsigned long)                   \

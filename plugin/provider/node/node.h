@@ -5,7 +5,7 @@
  * thread per connection to the cluster, which takes the ordered stream, certifies, and alone owns
  * what is marked [D]. The replication engine's thread calls back when it sends or refuses a
  * submission, and for the timers. Two more threads report stalls (stall.h) and what the database
- * has on disk (stored.h).
+ * has on disk (stored.h), and one follows causal readers (client/causal.h).
  *
  * Locks, from outer to inner: trx table shard, a monitor, trx->lock. `lock` guards the provider's
  * own state; it is taken inside no other lock, and only the SST tunnel's, the log's and the
@@ -91,7 +91,7 @@ struct ls_counters {
     _Atomic uint64_t received, received_bytes, received_keys;
     _Atomic uint64_t local_commits, local_cert_failures, local_replays;
     _Atomic uint64_t causal_reads;
-    _Atomic uint64_t early_commits;
+    _Atomic uint64_t early_commits, managed_syncs;
     _Atomic uint64_t send_now, send_max, send_min, send_sum, send_samples;
     _Atomic uint64_t certified, deps_distance_sum, cert_interval_sum;
     _Atomic uint64_t applies, apply_waits, apply_out_of_order, apply_window_sum;
@@ -265,6 +265,7 @@ struct ls_provider {
     struct ls_server_args server;
     struct ls_innodb innodb;
     struct ls_compat compat;
+    _Atomic bool managed;     /* cluster.managed */
     unsigned flush_timeout_s; /* as last seen by the replication engine's thread */
     struct ls_provider_options *options;
     bool initialized;

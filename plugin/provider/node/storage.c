@@ -12,6 +12,7 @@
 #include "plugin/provider/node/node.h"
 
 #include "wsrep/base/logger.h"
+#include "wsrep/os/process.h"
 
 #define KEEP_TIMES 10
 #define USUAL_SECONDS 6 /* longer, and the log grows by what is written in more than 60 s */
@@ -67,5 +68,20 @@ void ls_node_storage_watch(struct ls_provider *p)
                 "from InnoDB, so the write-set log keeps the last %u s. If its disk fills up, "
                 "commits wait. Set innodb_flush_log_at_timeout=1.",
                 seconds, KEEP_TIMES * seconds);
+    }
+}
+
+/* As InnoDB does: after a failed sync the kernel may have dropped the pages. */
+void ls_node_storage_sync_for_manager(struct ls_provider *p)
+{
+    struct ls_error err = {0};
+
+    if (atomic_load(&p->managed) && atomic_load(&p->state.storage_up) &&
+        ls_innodb_sync(&p->innodb, &err) != LS_OK) {
+        ls_logger_write(LS_LOGGER_FATAL,
+                        "Cannot sync InnoDB's redo log (cluster.managed): %s. The server aborts. "
+                        "Check the disk, and start it again",
+                        err.text);
+        ls_process_abort();
     }
 }

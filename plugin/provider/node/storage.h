@@ -9,5 +9,7 @@ void ls_node_storage_up(struct ls_provider *p);
 /* Once a second: enforces InnoDB's settings again, and makes the write-set log reach back to what
  * the storage engine has flushed (rule 20). */
 void ls_node_storage_watch(struct ls_provider *p);
+/* With cluster.managed, puts all commits so far on the disk, and the position (rule 59). */
+void ls_node_storage_sync_for_manager(struct ls_provider *p);
 
 #endif

@@ -46,7 +46,7 @@ struct ls_item {
     uint8_t type;  /* enum ls_item_type */
     bool pass;     /* APPLY: certified */
     bool stream;   /* APPLY: a fragment of a streaming transaction */
-    bool unwanted; /* APPLY: this process's own fragment, whose transaction it has rolled back */
+    bool unwanted; /* APPLY: a filler, or an own fragment whose transaction was rolled back */
     bool change;   /* APPLY: a record of a schema change */
     bool mine;     /* VIEW: this node is a member */
     bool parting;  /* VIEW: the one that removed this node */

@@ -497,6 +497,7 @@ static void take_view(struct ls_provider *p, void *recv_ctx, struct ls_item *ite
             return;
         }
         ls_node_binlog_view_end(p, item->seqno);
+        ls_node_storage_sync_for_manager(p); /* it now outranks all former members */
         p->recv->shown_out = false;
         if (item->mine) {
             save_view(p, item->config);

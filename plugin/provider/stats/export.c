@@ -562,10 +562,12 @@ static void fill_newest(struct text *t, const struct ls_members *all)
     more(t, "%s", all->left_because);
 }
 
-static void add_early_commits(struct ls_provider *p, struct text *t)
+static void add_commits(struct ls_provider *p, struct text *t)
 {
     begin(t, "early_commits");
     more(t, "%" PRIu64, atomic_load(&p->counters.early_commits));
+    begin(t, "managed_syncs");
+    more(t, "%" PRIu64, atomic_load(&p->counters.managed_syncs));
 }
 
 /* They travel with the rows, which every release of the plugin shows whatever their names. */
@@ -579,7 +581,7 @@ static void add_newest(struct ls_provider *p, const struct ls_members *all,
     }
     t.out->count = 0;
     fill_newest(&t, all);
-    add_early_commits(p, &t);
+    add_commits(p, &t);
     for (size_t i = 0; i < t.out->count; i++) {
         rows->fn(rows->ctx, t.out->vars[i].name, t.out->vars[i].value);
     }

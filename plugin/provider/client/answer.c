@@ -1,0 +1,70 @@
+/* See answer.h. The client's own thread waits, as it does for the certification result: no other
+ * thread may close its connection. The thread pool runs another one meanwhile. */
+#include "plugin/provider/client/answer.h"
+
+#include "plugin/provider/mariadb/server.h"
+#include "plugin/provider/mariadb/session.h"
+#include "plugin/provider/node/node.h"
+#include "plugin/provider/node/storage.h"
+
+#include "wsrep/base/logger.h"
+
+/* With log_bin InnoDB syncs only the prepare, and the binary log decides whether that commits. */
+static bool may_be_hidden_from_manager(const struct ls_provider *p)
+{
+    return atomic_load(&p->managed) && !(ls_innodb_syncs_prepares(&p->innodb) &&
+                                         (!ls_server_has_binlog() || ls_session_syncs_binlog()));
+}
+
+static bool must_wait(const struct ls_provider *p, const struct ls_trx *trx)
+{
+    return !trx->waited && (trx->early || may_be_hidden_from_manager(p));
+}
+
+/* Drops the replication engine, which may be NULL. */
+static void await(struct ls_provider *p, struct ls_engine *e, struct ls_trx *trx)
+{
+    if (trx->early) {
+        atomic_fetch_add(&p->counters.early_commits, 1);
+    }
+    ls_server_wait_begin();
+    bool committed = !trx->early || (e != NULL && ls_engine_await_committed(e, trx->index));
+    if (committed && may_be_hidden_from_manager(p) &&
+        (e == NULL || !ls_engine_await_everywhere(e, trx->index))) {
+        atomic_fetch_add(&p->counters.managed_syncs, 1);
+        ls_node_storage_sync_for_manager(p);
+    }
+    ls_server_wait_end();
+    if (e != NULL) {
+        ls_node_drop_engine(p);
+    }
+    if (!committed) { /* the server has no way left to fail the statement */
+        ls_info("Closing connection %llu: this node has lost quorum before the cluster confirmed "
+                "its commit (seqno %lld). The outcome is unknown",
+                (unsigned long long)trx->conn, (long long)trx->seqno);
+        ls_server_disconnect(trx->session);
+    }
+    trx->waited = true;
+}
+
+void ls_answer_await_replayed(struct ls_provider *p, struct ls_trx *trx)
+{
+    if (must_wait(p, trx)) {
+        await(p, ls_node_use_engine(p), trx);
+    }
+}
+
+void ls_answer_pass_and_await(struct ls_provider *p, struct ls_trx *trx)
+{
+    bool waits = must_wait(p, trx);
+    /* Before the seqno passes: until then no other replication engine can take this one's place. */
+    struct ls_engine *e = waits ? ls_node_use_engine(p) : NULL;
+
+    ls_monitor_pass(&p->apply_order, trx->seqno);
+    if (waits) {
+        void *connection = ls_server_leave_connection();
+
+        await(p, e, trx);
+        ls_server_enter_connection(connection);
+    }
+}

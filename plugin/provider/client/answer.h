@@ -1,0 +1,14 @@
+/* Holds back the OK of a transaction that the server has committed, until it is durable (rules 57
+ * and 59). If that cannot be learnt, the client's connection is closed. */
+#ifndef LS_PROVIDER_CLIENT_ANSWER_H
+#define LS_PROVIDER_CLIENT_ANSWER_H
+
+struct ls_provider;
+struct ls_trx;
+
+/* At the end of a replay, because the release that follows holds the connection's lock. */
+void ls_answer_await_replayed(struct ls_provider *p, struct ls_trx *trx);
+/* At the release: passes its seqno in the apply order, and then waits. */
+void ls_answer_pass_and_await(struct ls_provider *p, struct ls_trx *trx);
+
+#endif
