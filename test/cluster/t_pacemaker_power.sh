@@ -1,14 +1,14 @@
 # shellcheck shell=bash
 # A power cut of all nodes under Pacemaker's unmodified agent `galera`, with innodb_flush_log_at_trx_commit=0 and
 # lockstep-mariadbd-safe as its binary. The node whose InnoDB is the most advanced lacks the last commits.
-# AGENT_BINARY=/usr/bin/mariadbd-safe shows that the agent alone would bootstrap it.
+# AGENT_BINARY=/usr/bin/mariadbd-safe shows that the agent alone would bootstrap it, unless MANAGED=yes.
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/reported.sh"
 . "$(dirname "$0")/../../scripts/lib/pacemaker.sh"
 LS_OWN_PORTS=yes
 LS_NET=10.0.0
 NODE_CNF="innodb-flush-log-at-timeout=2700"
-NODE_OPTIONS="evs.suspect_timeout=PT30S;evs.inactive_timeout=PT60S" # a view would flush InnoDB
+NODE_OPTIONS="cluster.managed=${MANAGED:-no};evs.suspect_timeout=PT30S;evs.inactive_timeout=PT60S" # a view would flush InnoDB
 test_begin
 trap 'pacemaker_end; test_end' EXIT
 must wrapper_install
