@@ -48,10 +48,10 @@ static void check_double_sync(struct ls_doctor *d, const struct ls_ctl_node *n)
         ls_doctor_variable_is(n, "innodb_flush_log_at_trx_commit", "1") &&
         status_number(n, "slaves_running") == 0 && !binlog_forces_sync(n)) {
         ls_doctor_report(d, n, LS_DOCTOR_NOTE,
-                         "Set innodb_flush_log_at_trx_commit=0, unless a cluster manager "
-                         "(Pacemaker, kolla-ansible, a Kubernetes operator) picks the bootstrap "
-                         "node by InnoDB's position.",
-                         "innodb_flush_log_at_trx_commit is 1, so each commit waits for two syncs. "
+                         "Set innodb_flush_log_at_trx_commit=0. If a cluster manager (Pacemaker, "
+                         "kolla-ansible, a Kubernetes operator) picks the bootstrap node, all "
+                         "nodes need cluster.managed=yes in wsrep_provider_options first.",
+                         "innodb_flush_log_at_trx_commit is 1, so each commit makes two syncs. "
                          "That of the write-set log already makes it durable.");
     }
 }

@@ -43,8 +43,8 @@ static const struct ls_ctl_option options[] = {
      .flag = &rebuild},
     {"tune", "WAY",
      "Towards Lockstep, also write the setting that saves a sync in each commit. `safe`: "
-     "`innodb_flush_log_at_trx_commit=0`, which loses no commit, unless a cluster manager picks "
-     "the bootstrap node. "
+     "`innodb_flush_log_at_trx_commit=0`, which loses no commit; a cluster manager also needs "
+     "`cluster.managed=yes`. "
      "`galera`: `cluster.guarantees=galera`, for Galera's guarantees at its speed. Use the same on "
      "every node.",
      .text = &tune_text},
@@ -278,7 +278,7 @@ static void offer_tuning(const struct job *job)
         ls_ctl_say(
             LS_CTL_PLAIN,
             "With these settings each commit syncs both the write-set log and InnoDB. To save one "
-            "sync, run this with --tune safe; under a cluster manager, with --tune galera.");
+            "sync, run this with --tune safe. A cluster manager then needs cluster.managed=yes.");
     }
     if (job->tune == LS_PROVIDER_TUNE_GALERA && lazy) {
         ls_ctl_warn(
