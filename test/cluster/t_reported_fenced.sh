@@ -7,6 +7,7 @@
 . "$(dirname "$0")/reported.sh"
 NODE_CNF="innodb-flush-log-at-trx-commit=1"
 NODE_OPTIONS="evs.suspect_timeout=PT60S;evs.inactive_timeout=PT120S"
+NODE_OPTIONS+=";cluster.format=5" # at format 6 the other nodes would skip more seqnos than the leader has
 test_begin
 must with_plugin
 must cluster_start 3

@@ -3,6 +3,7 @@
 # crash. The former leader has the longest log, and must not be the one that a cluster manager bootstraps.
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/reported.sh"
+NODE_OPTIONS="cluster.format=5" # at format 6 the other nodes would skip more seqnos than the leader has
 test_begin
 must wrapper_install
 must with_plugin

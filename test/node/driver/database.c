@@ -249,9 +249,11 @@ static void add_link(int64_t seqno, char kind, uint64_t value)
 
 static void advance(const wsrep_gtid_t *gtid, char kind, uint64_t value)
 {
+    bool skips = cfg.hot_percent > 0 || gtid->seqno > image->state.gtid.seqno + FILLERS;
+
     /* Where there are conflicts, what a provider leaves out counts as failed. Its origin has its
      * true kind in the chain. */
-    while (cfg.hot_percent > 0 && image->state.gtid.seqno + 1 < gtid->seqno) {
+    while (skips && image->state.gtid.seqno + 1 < gtid->seqno) {
         add_link(image->state.gtid.seqno + 1, 'F', 0);
     }
     if (memcmp(&gtid->uuid, &image->state.gtid.uuid, sizeof(gtid->uuid)) != 0) {

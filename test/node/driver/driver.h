@@ -16,6 +16,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#define FILLERS 65 /* seqnos that Lockstep can skip after an outage (rule 58) */
+
 #define MAX_ROWS 65536
 #define MAX_TRX_ROWS 64
 #define MAX_THREADS 256

@@ -226,9 +226,11 @@ static bool is_shown_again(const wsrep_view_info_t *v, const wsrep_gtid_t *posit
         return false;
     }
     if (server.view_seen) {
-        return last_committed == seqno && seqno == position->seqno;
+        return last_committed == seqno &&
+               (seqno == position->seqno || seqno >= position->seqno + FILLERS);
     }
-    return (last_committed == seqno && seqno <= position->seqno + 1) ||
+    return (last_committed == seqno &&
+            (seqno <= position->seqno + 1 || seqno >= position->seqno + FILLERS)) ||
            (server.bootstraps && last_committed == seqno - 1 && seqno == position->seqno);
 }
 
@@ -254,7 +256,7 @@ static void take_primary_view(const wsrep_view_info_t *v)
     if (v->proto_ver != 4) {
         violation("view_cb: application protocol %d", v->proto_ver);
     }
-    if (!again || v->state_id.seqno > position.seqno) {
+    if (!again || v->state_id.seqno == position.seqno + 1) {
         db_commit_view(&v->state_id);
     }
 }
