@@ -26,8 +26,8 @@ ONE_WAY_US = 250
 WARM_SECONDS = 0.5
 BINLOG = ("log-bin=binlog", "log-slave-updates")
 GALERAS = "cluster.guarantees=galera"
-EARLY = "commit.early=yes"
-EARLY_PAUSE_SECONDS = 61  # after the causal read with which a cluster is set up
+LATE = "commit.early=no"
+MANAGED = "cluster.managed=yes"
 
 LOADS = {"insert": "One client inserts", "hot": "8 clients update one row", "many": "16 clients insert",
          "read": "One client reads with `wsrep_sync_wait=1`"}
@@ -48,9 +48,8 @@ SETTINGS = {
     "safe": Setting("Equal safety: galera-4 with flush=1, Lockstep with flush=2", False, 1, 2),
     "flush1-galera": Setting(f"flush=1, `{GALERAS}`", False, 1, 1, GALERAS),
     "flush2-galera": Setting(f"flush=2, `{GALERAS}`", False, 2, 2, GALERAS),
-    "flush1-early": Setting(f"flush=1, `{EARLY}`", False, 1, 1, EARLY),
-    "flush2-early": Setting(f"flush=2, `{EARLY}`", False, 2, 2, EARLY),
-    "safe-early": Setting(f"Equal safety, `{EARLY}`", False, 1, 2, EARLY),
+    "flush1-late": Setting(f"flush=1, `{LATE}`", False, 1, 1, LATE),
+    "safe-managed": Setting(f"Equal safety, `{MANAGED}`", False, 1, 2, MANAGED),
     "binlog1": Setting("`log_bin`, flush=1", True, 1, 1),
     "binlog2": Setting("`log_bin`, flush=2", True, 2, 2),
     "binlog-safe": Setting("`log_bin`, equal safety", True, 1, 2),
@@ -86,11 +85,11 @@ def sides(row: str) -> tuple[Run, Run]:
 
 def expand(patterns: list[str]) -> list[str]:
     """The rows DISK/SETTING/LOAD that match, in the order of the patterns. No setting of a flush changes a read."""
-    rows = [f"{disk}/{name}/{load}" for disk in ("cloud", "local") for load in LOADS for name in SETTINGS
+    rows = [f"{disk}/{name}/{load}" for disk in ("cloud", "serial", "local") for load in LOADS for name in SETTINGS
             if load != "read" or name.startswith("binlog2")]
     for pattern in patterns:
         if not fnmatch.filter(rows, pattern):
-            raise Failure(f"no row matches {pattern}. A row is cloud or local/{' or '.join(SETTINGS)}/"
+            raise Failure(f"no row matches {pattern}. A row is cloud, serial or local/{' or '.join(SETTINGS)}/"
                           f"{' or '.join(LOADS)}")
     return list(dict.fromkeys(row for pattern in patterns for row in fnmatch.filter(rows, pattern)))
 
@@ -107,7 +106,6 @@ class Servers(SysbenchForm):
 
     def __init__(self, side: Side) -> None:
         super().__init__(side)
-        self.early_from = time.monotonic() + EARLY_PAUSE_SECONDS
         self.ids = itertools.count(1)
         self.nodes = [Connection(socket) for socket in self.sockets]
         self.nodes[0].execute("CREATE TABLE bench.small (id INT PRIMARY KEY, n INT NOT NULL DEFAULT 0)")
@@ -132,8 +130,6 @@ class Servers(SysbenchForm):
             connection.close()
             return done
 
-        if run.cluster.options == EARLY:
-            time.sleep(max(0.0, self.early_from - time.monotonic()))
         for node in self.nodes:
             node.execute(f"SET GLOBAL innodb_flush_log_at_trx_commit={run.flush}")
         connections = [Connection(self.sockets[run.load == "read"]) for _ in range(CLIENTS[run.load])]
@@ -194,9 +190,9 @@ def plan(args: argparse.Namespace, results: Results) -> list[tuple[Run, int]]:
 def start(args: argparse.Namespace, cluster: Cluster, preload: str) -> Servers:
     env = {"BENCH_CNF": "\n".join(BINLOG * cluster.binlog), "BENCH_ROWS": "100", "BENCH_WARM_SECONDS": "0",
            "START_TIMEOUT": "180"}  # many servers start at once
-    if cluster.disk == "cloud":
+    if cluster.disk != "local":
         env |= {"BENCH_ONE_WAY_US": str(ONE_WAY_US), "NODE_PRELOAD": preload,
-                "LS_SYNC_DELAY_US": str(args.sync_delay_us)}
+                "LS_SYNC_DELAY_US": str(args.sync_delay_us), "LS_SYNC_SERIAL": str(int(cluster.disk == "serial"))}
     path = os.path.abspath(args.a if cluster.provider == "galera" else args.b)
     return Servers(Side("", path, cluster.options, "", [], env))
 
@@ -247,6 +243,7 @@ def report(args: argparse.Namespace) -> None:
     results = Results(args)
     measure(args, results)
     disks = {"cloud": f"{args.sync_delay_us / 1000:g} ms more for a sync, {2 * ONE_WAY_US / 1000:g} ms round trip",
+             "serial": "The same, on a disk that does one sync at a time",
              "local": "This machine's disk, on loopback"}
     print("\n| Disk | Load | Setting | galera-4, per second | Lockstep | Ratio | Range of the pairs |")
     print("|---|---|---|--:|--:|--:|--:|")

@@ -144,7 +144,7 @@ PARTS = {
                             "settings --a {peer} --pairs 1 --only catch-up"]),
     "alter": Part(alter, ["alter --rows 500000 --pairs 1"]),
     "replicas": Part(as_printed, ["replicas"]),
-    "disks": Part(disks, ["settings --a {peer} --pairs 3 --seconds 10 --only disks --results {directory}/disks.jsonl"]),
+    "disks": Part(disks, ["settings --a {peer} --pairs 3 --seconds 2 --only disks --results {directory}/disks.jsonl"]),
 }
 BY_NAME = ("disks",)  # it takes as long as it is given
 

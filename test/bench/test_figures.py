@@ -73,7 +73,7 @@ class Figures(unittest.TestCase):
         self.assertEqual(self.figures("", 0, "disks", "--rows", "cloud/*", "local/*").returncode, 0)
         page, readme = self.page.read_text(), (self.root / "README.md").read_text()
         self.assertRegex(page, r"(?s)Slow:.*8 clients; flush=1 \| 10 \| 7 \| 0.70 .*Fast:.*inserts; flush=1 \| 50 ")
-        self.assertIn("`test/bench/settings --pairs 3 --seconds 10 --only disks`", page)
+        self.assertIn("`test/bench/settings --pairs 3 --seconds 2 --only disks`", page)
         self.assertIn("| Slow |\n|---|--:|\n| flush=1 | 0.50 |\n| flush=2 | 0.25 |\n", readme)
 
     def test_the_parts_after_a_failed_one_run(self) -> None:
