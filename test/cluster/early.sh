@@ -3,7 +3,6 @@
 
 # early_prepare: before the servers start.
 early_prepare() {
-    NODE_OPTIONS="commit.early=yes;"
     gcc -shared -fPIC -o "$LS_WORK/lag_sync.so" lag_sync.c && with_plugin && NODE_PRELOAD=$LS_WORK/lag_sync.so
 }
 
