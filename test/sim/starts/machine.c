@@ -257,6 +257,17 @@ static bool dials_missing(const struct machine *m, const struct ls_config *known
            strtoull(c->missing[i].name, NULL, 10) == to->name;
 }
 
+bool machine_has_member_at(struct machine *m, const struct machine *at)
+{
+    const struct ls_config *c = process_config(m);
+    bool has = false;
+
+    for (uint32_t i = 0; i < c->count; i++) {
+        has = has || is_at(c->members[i].addr, at);
+    }
+    return has;
+}
+
 bool machine_dials(struct machine *m, const struct machine *to)
 {
     struct ls_config known = *process_config(m);

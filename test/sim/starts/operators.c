@@ -179,6 +179,16 @@ static bool shares_epoch(const struct sites *w)
     return shares;
 }
 
+/* Clones that resume without a bootstrap are the same cluster to every check, and can merge once
+ * one has an address that the other dials (docs/limits.md). That address may have come first. */
+void operators_note_dial(struct machine *m, const struct machine *to)
+{
+    struct sites *w = m->world;
+
+    w->clones_met |=
+        (w->reused >> to->address & 1) != 0 && machine_has_member_at(m, to) && shares_epoch(w);
+}
+
 /* A node dies, and an empty node of the other site gets its address. Each site keeps a machine. */
 static void reuse_address(struct machine *m)
 {
@@ -186,6 +196,7 @@ static void reuse_address(struct machine *m)
         operators_wipe(m);
         m->site = 1 - m->site;
         m->hardware++;
+        m->world->reused |= 1u << m->address;
     }
 }
 

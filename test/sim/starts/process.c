@@ -165,6 +165,7 @@ static void dial(struct machine *a, struct machine *b)
     }
     if (a->site != b->site) {
         sites_trace(a, "dials machine %d of the other site", b->address);
+        operators_note_dial(a, b);
     }
     connect_to(a, b);
     connect_to(b, a);
@@ -194,7 +195,7 @@ static void welcome(struct machine *m, const struct ls_action *a)
 
     ls_core_get_status(m->core, &st);
     const struct machine *leader = peer_by_id(m, &st.leader);
-    if (leader != NULL && leader->site != m->site) {
+    if (leader != NULL && leader->site != m->site && !m->world->clones_met) {
         sites_fail(m->world, "site: machine %d joins the cluster of machine %d", m->address,
                    leader->address);
     }

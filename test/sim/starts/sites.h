@@ -77,6 +77,8 @@ struct sites {
     int64_t now_us;
     enum plant plant;
     bool verbose;
+    unsigned reused; /* a bit for each address that has gone from one site to the other */
+    bool clones_met; /* through such an address */
     struct machine machines[MACHINES];
     struct message *queue, **queue_end;
     struct {
@@ -93,6 +95,7 @@ void sites_trace(const struct machine *m, const char *fmt, ...)
 
 /* machine.c: the start, as gcomm/engine/recovery.c and joining.c make it */
 void machine_start(struct machine *m, bool bootstrap);
+bool machine_has_member_at(struct machine *m, const struct machine *at);
 bool machine_dials(struct machine *m, const struct machine *to);
 bool machine_leads_to(struct machine *m, const struct machine *to);
 bool machine_may_receive(struct machine *m, const struct machine *from, const struct ls_msg *msg);
@@ -112,6 +115,7 @@ void operators_play(struct sites *w);
 void operators_wipe(struct machine *m);
 void operators_copy_volume(struct volume *to, const struct volume *from);
 void operators_work(struct sites *w, int ticks);
+void operators_note_dial(struct machine *m, const struct machine *to);
 void operators_end(struct sites *w);
 
 /* turnover.c */
