@@ -131,8 +131,18 @@ static json_t *name_of(const json_t *member)
     return ls_ctl_json_text(name[0] != '\0' ? name : ls_ctl_json_get(member, "address"));
 }
 
+/* A node counts as reachable for some seconds after it has fallen silent. A replica that takes over
+ * leaves the voters behind in either case. */
+static bool is_left_behind(const json_t *member, const json_t *source)
+{
+    return !ls_ctl_member_is(member, "self") &&
+           (!ls_ctl_member_is(member, "reachable") ||
+            (ls_ctl_member_is(source, "replica") && ls_row_votes(member)));
+}
+
 /* As in gcomm/core/config.c: if all weights are zero, each voter counts as one. */
-static void add_membership(json_t *o, const json_t *survivors, const json_t *members)
+static void add_membership(json_t *o, const json_t *survivors, const json_t *source,
+                           const json_t *members)
 {
     int64_t weight[2] = {0}, voters[2] = {0}; /* of the absent and of the present */
     json_t *missing = json_array(), *arbitrators = json_array();
@@ -148,7 +158,7 @@ static void add_membership(json_t *o, const json_t *survivors, const json_t *mem
         if (ls_ctl_member_is_arbitrator(m) && !json_is_false(json_object_get(m, "reachable")) &&
             json_object_get(m, "uuid") != NULL) {
             json_array_append_new(arbitrators, name_of(m));
-        } else if (s == NULL && !ls_ctl_member_is(m, "reachable") && !ls_ctl_member_is(m, "self")) {
+        } else if (s == NULL && is_left_behind(m, source)) {
             json_array_append_new(missing, name_of(m));
         }
         if (ls_row_votes(m) && !ls_ctl_member_is(m, "replica")) {
@@ -217,7 +227,7 @@ json_t *ls_ctl_survivors_assess(const json_t *survivors, const json_t *source)
     if (best != source) {
         json_object_set_new(o, "better", ls_ctl_json_text(ls_ctl_json_get(best, "node")));
     }
-    add_membership(o, survivors, json_object_get(newest, "members"));
+    add_membership(o, survivors, source, json_object_get(newest, "members"));
     /* In the middle of a switchover, a quorum of one site is none. */
     if (ls_ctl_member_is(newest, "switching") &&
         json_array_size(json_object_get(o, "missing")) > 0) {

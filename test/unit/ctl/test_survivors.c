@@ -109,6 +109,20 @@ static void test_quorum_counts_each_voter_once(void **state)
     expect_plan(a, "quorum", "true");
 }
 
+static void test_a_takeover_misses_voters_that_were_just_heard(void **state)
+{
+    json_t *a = add("a", 1, 4, 100), *members = json_object_get(a, "members");
+
+    for (size_t i = 0; i < json_array_size(members); i++) {
+        json_object_update_new(
+            json_array_get(members, i),
+            json_pack("{s:b, s:s}", "reachable", true, "role", i < 2 ? "replica" : "voter"));
+    }
+    expect_plan(a, "missing", "[]");
+    json_object_set_new(a, "replica", json_true());
+    expect_plan(a, "missing", "[\"c\",\"d\",\"e\"]");
+}
+
 #define TEST(f) cmocka_unit_test_setup_teardown(f, set_up, tear_down)
 
 int main(void)
@@ -120,6 +134,7 @@ int main(void)
         TEST(test_an_unusable_node_is_never_better),
         TEST(test_another_cluster_does_not_count),
         TEST(test_quorum_counts_each_voter_once),
+        TEST(test_a_takeover_misses_voters_that_were_just_heard),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
