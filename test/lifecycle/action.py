@@ -1,10 +1,12 @@
 """How an action is declared, and the manners in which an operator runs a command."""
 import signal
 from collections import namedtuple
+from types import SimpleNamespace
 
 from . import advice, recovery
 
 ACTIONS = {}
+Step = SimpleNamespace  # one value of each choice
 Action = namedtuple("Action", "function commands needs_health is_fault choices")
 
 # A choice's first value is its default, and what shrinking tries.

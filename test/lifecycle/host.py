@@ -52,7 +52,7 @@ class Host:
         return "garb" if self.is_arbitrator else "mariadb"
 
     @property
-    def datadir(self):
+    def datadir(self) -> str:
         moved = self.path(DATADIR_FILE)
         return moved.read_text().split("=")[1].strip() if moved.exists() else "/var/lib/mysql"
 
@@ -108,7 +108,7 @@ class Host:
             with contextlib.suppress(ProcessLookupError):
                 os.kill(pid, number)
 
-    def has_server_with_wrong_clock(self):
+    def has_server_with_wrong_clock(self) -> bool:
         return self.shell("for pid in $(pgrep -x mariadbd); do cat /proc/$pid/maps; done | grep -q machine_clock").ok
 
     def runs(self):

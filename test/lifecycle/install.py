@@ -4,8 +4,8 @@ import shutil
 from . import advice, ledger, stock
 from .base import DAY, ROOT
 from .edge import PASSWORD
-from .host import OPTIONS, PACKAGE
-from .world import require
+from .host import OPTIONS, PACKAGE, Host
+from .world import World, require
 
 
 def make_disk(world):
@@ -17,7 +17,7 @@ def make_disk(world):
     world.lab.call(f"mkfs.ext4 -q -m 0 -N 8192 -d {world.edge.folder}/var/lib $LS_WORK/new.img 4G >/dev/null")
 
 
-def set_environment(world, host):
+def set_environment(world: World, host: Host) -> None:
     profile = world.settings["profile"]
     if "time_zone" in profile:
         host.environment.append("TZ=" + world.lab.call("REPLY=$TZ"))
@@ -61,7 +61,7 @@ def set_up_backups(world, host, flags=""):
     host.jobs("start")
 
 
-def take_old_backups(world, host):
+def take_old_backups(world: World, host: Host) -> None:
     """The first is far within a retention of 90 days, and beyond the default one."""
     for days in (50, 20, 0):
         host.clock_offset = -days * DAY

@@ -24,7 +24,7 @@ class Lab:
             raise LabError(f"lab.sh has failed in: {line}")
         return reply
 
-    def profile(self, part, ingredients):
+    def profile(self, part: str, ingredients: list[str]) -> str:
         """What a function of scripts/lib/profile.sh prints for these ingredients, as one line."""
         without = " ".join(set(self.call("REPLY=$LS_INGREDIENTS").split()) - set(ingredients))
         return self.call(f"REPLY=$(LS_WORK=/srv PROFILE_WITHOUT='{without}' profile_{part})")

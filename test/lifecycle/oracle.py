@@ -11,6 +11,8 @@ from sqlgen.snapshot import Snapshot
 
 from . import ledger, recovery, stock
 from .base import CLIENT_BOUND, COMMAND_BOUND, SCRUB_BOUND, Finding, wait_until
+from .host import Host
+from .world import World
 
 
 @contextlib.contextmanager
@@ -100,7 +102,7 @@ def restored_server(host, folder):
         server.finish(CLIENT_BOUND)
 
 
-def restore_fault(world, host):
+def restore_fault(world: World, host: Host) -> str:
     """What is wrong with a restore of the latest commit; empty if nothing is."""
     folder = "/var/tmp/restored"
     try:
@@ -114,7 +116,7 @@ def restore_fault(world, host):
         host.must(f"rm -rf {folder}")
 
 
-def check_restore(world, host):
+def check_restore(world: World, host: Host) -> None:
     if world.unseen:  # only the backup may still have that damage, so the timer's test must find it
         world.ctl(host, "backup test")
         world.unseen.clear()
@@ -127,14 +129,14 @@ def check_restore(world, host):
         raise Finding("restore", f"status says healthy, but a restore of the latest commit {fault}")
 
 
-def check_retention(world, host):
+def check_retention(world: World, host: Host) -> None:
     if world.kept_backup:
         names = [backup["name"] for backup in host.ask("backup list")["backups"]]
         if world.kept_backup not in names:
             raise Finding("lost", f"backup {world.kept_backup} is gone within the retention; these are left: {names}")
 
 
-def check_archivers(world):
+def check_archivers(world: World) -> None:
     """While one archiver is left, status does not miss the others."""
     for host in world.nodes():
         if not host.shell("systemctl is-active lockstep-archive").ok:

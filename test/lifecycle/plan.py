@@ -63,9 +63,9 @@ def draw_settings(rng, seed):
             "profile": ",".join(name for name in INGREDIENTS if rng.random() < 0.3)}
 
 
-def draw_extras(settings):
+def draw_extras(settings: dict) -> dict:
     """Each has a generator of its own, so that a new one changes the steps of no seed."""
-    def has(name):
+    def has(name: str) -> bool:
         return random.Random(f"{name} {settings['seed']}").random() < 0.3
     profile = [settings["profile"], *filter(has, MACHINE_INGREDIENTS)]
     return {"profile": ",".join(filter(None, profile)),

@@ -4,6 +4,7 @@ import time
 
 from . import advice
 from .base import RECOVERY_BOUND, STANDSTILL_BOUND, Finding
+from .world import World
 
 GRACE = 4  # seconds for which a problem may go away by itself
 REPEAT = 20  # between two attempts at the same advice
@@ -57,7 +58,7 @@ def problems(world):
     return [problem for host in world.nodes() for problem in problems_of(world, host)]
 
 
-def has_backup_problem(world):
+def has_backup_problem(world: World) -> bool:
     """A difference counts, because one that has ended stays listed until the next comparison asks for a backup."""
     return any(code.startswith(("archive", "backup", "difference")) for code, _, _ in problems(world))
 

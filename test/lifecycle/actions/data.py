@@ -5,8 +5,10 @@ import time
 import pymysql
 
 from .. import ledger, oracle, repairs, stock
-from ..action import MANNERS, action, complete, need
+from ..action import MANNERS, Step, action, complete, need
 from ..base import CLIENT_BOUND, Finding, wait_until
+from ..host import Host
+from ..world import World
 
 # The statement, and from the rows that item and part both had, those of the tables that it changes.
 MISTAKES = {
@@ -81,7 +83,7 @@ def undo(world, host, step):
 
 
 @action("undo", needs_health=True, mistake=("update", "delete", "cascade"), change=tuple(LATER_DDL))
-def undo_after_ddl(world, host, step):
+def undo_after_ddl(world: World, host: Host, step: Step) -> None:
     host = voter(world, host)
     sql = as_client(host)
     seqno, before = make_mistake(world, host, step.mistake)

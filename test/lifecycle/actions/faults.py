@@ -3,10 +3,11 @@ import os
 import signal
 import time
 
-from ..action import action, need
+from ..action import Step, action, need
 from ..base import DAY, Finding
 from ..edge import STORE_PORT
-from ..world import names
+from ..host import Host
+from ..world import World, names
 
 SOME = {"count": (1, 1, 1, 2, 2, 6), "seconds": (1, 0, 3, 8)}  # the seconds until the next step
 
@@ -91,7 +92,7 @@ def full_disk(world, _, step):
 @action(is_fault=True, days=(30, -30, 1, 400))
 def wrong_clock(world, host, step):
     """That of the archiver, the scrub and the commands on that host, beginning with the backup timer's."""
-    def set_clock(offset):
+    def set_clock(offset: int) -> None:
         host.clock_offset = offset
         host.jobs("restart")
         if host.has_server_with_wrong_clock() and not offset:
@@ -102,7 +103,7 @@ def wrong_clock(world, host, step):
 
 
 @action(is_fault=True, needs_health=True, days=(30, -30, 1, -1, 400), seconds=(3, 8))
-def wrong_server_clock(world, host, step):
+def wrong_server_clock(world: World, host: Host, step: Step) -> None:
     """The server starts with it too, and takes writes if the other nodes accept it."""
     world.disturb()
     world.stop(host)
@@ -114,7 +115,7 @@ def wrong_server_clock(world, host, step):
 
 
 @action(is_fault=True, seconds=(3, 8))
-def late_files(world, host, step):
+def late_files(world: World, host: Host, step: Step) -> None:
     """As after a boot, the jobs start before the archive's disk or the bucket's credentials are there."""
     place = world.lab.work / "srv" / ("credentials" if world.settings["archive"] == "s3" else "archive")
     world.disturb()

@@ -2,11 +2,11 @@
 import time
 
 from .. import advice, install, ledger, oracle, recovery, stock
-from ..action import LOCAL_MANNERS, action, complete, need
+from ..action import LOCAL_MANNERS, Step, action, complete, need
 from ..base import Finding
-from ..host import DATADIR_FILE, NODE_FILE
+from ..host import DATADIR_FILE, NODE_FILE, Host
 from ..lab import NET
-from ..world import require
+from ..world import World, require
 
 
 def admit(world, inviter, host, step, role):
@@ -87,7 +87,7 @@ def move(world, host, step):
 
 
 @action(needs_health=True, count=(1, 6))
-def move_datadir(world, first, step):
+def move_datadir(world: World, first: Host, step: Step) -> None:
     """By a copy, in a rolling restart. The former directory stays, and the jobs keep running."""
     for host in [first, *world.after(first)][:step.count]:
         target = "/var/lib/moved" if host.datadir == "/var/lib/mysql" else "/var/lib/mysql"
