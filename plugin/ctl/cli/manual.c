@@ -14,6 +14,7 @@
 #define HELP_WIDTH 80
 #define PAGE_WIDTH 120
 #define HELP_COLUMN 26
+#define SHARED_BY 5 /* commands */
 
 enum format { HELP, MAN, MARKDOWN };
 
@@ -161,19 +162,76 @@ static void print_entry(const char *term, const char *text, enum format f)
     }
 }
 
+static void print_option(const struct ls_ctl_option *o, enum format f)
+{
+    LS_AUTO_BUF struct ls_ctl_buf term = {0};
+
+    if (o->letter != '\0') {
+        ls_ctl_buf_add(&term, "-%c, ", o->letter);
+    }
+    ls_ctl_buf_add(&term, "--%s", o->name);
+    if (o->value != NULL) {
+        ls_ctl_buf_add(&term, o->text == &ls_ctl_login.password ? "[=%s]" : "=%s", o->value);
+    }
+    print_entry(term.text, o->help, f);
+}
+
 static void print_options(const struct ls_ctl_option *o, enum format f)
 {
     for (; o != NULL && o->name != NULL; o++) {
-        LS_AUTO_BUF struct ls_ctl_buf term = {0};
+        print_option(o, f);
+    }
+}
 
-        if (o->letter != '\0') {
-            ls_ctl_buf_add(&term, "-%c, ", o->letter);
+/* Whether many commands have this option with this help. *first is the first that has. */
+static bool is_shared(const struct ls_ctl_option *option, const struct ls_ctl_command **first)
+{
+    size_t count = 0;
+
+    for (const struct ls_ctl_command *const *c = ls_ctl_commands; *c != NULL; c++) {
+        for (const struct ls_ctl_option *o = (*c)->options; o != NULL && o->name != NULL; o++) {
+            if (strcmp(o->name, option->name) == 0 && strcmp(o->help, option->help) == 0 &&
+                count++ == 0) {
+                *first = *c;
+            }
         }
-        ls_ctl_buf_add(&term, "--%s", o->name);
-        if (o->value != NULL) {
-            ls_ctl_buf_add(&term, o->text == &ls_ctl_login.password ? "[=%s]" : "=%s", o->value);
+    }
+    return count >= SHARED_BY;
+}
+
+/* The reference page explains a shared option once, and only names it under each command. */
+static void print_own_options(const struct ls_ctl_command *c)
+{
+    LS_AUTO_BUF struct ls_ctl_buf shared = {0};
+    const struct ls_ctl_command *first;
+
+    for (const struct ls_ctl_option *o = c->options; o != NULL && o->name != NULL; o++) {
+        if (is_shared(o, &first)) {
+            ls_ctl_buf_add(&shared, ", `--%s`", o->name);
+        } else {
+            print_option(o, MARKDOWN);
         }
-        print_entry(term.text, o->help, f);
+    }
+    for (const struct ls_ctl_option *o = ls_ctl_change_options;
+         (c->flags & LS_CTL_CHANGES) != 0 && o->name != NULL; o++) {
+        ls_ctl_buf_add(&shared, ", `--%s`", o->name);
+    }
+    if (shared.size > 0) {
+        printf("| %s | See [shared options](#shared-options). |\n", shared.text + strlen(", "));
+    }
+}
+
+static void print_shared_options(void)
+{
+    const struct ls_ctl_command *first = NULL;
+
+    print_options(ls_ctl_change_options, MARKDOWN);
+    for (const struct ls_ctl_command *const *c = ls_ctl_commands; *c != NULL; c++) {
+        for (const struct ls_ctl_option *o = (*c)->options; o != NULL && o->name != NULL; o++) {
+            if (is_shared(o, &first) && first == *c) {
+                print_option(o, MARKDOWN);
+            }
+        }
     }
 }
 
@@ -210,8 +268,12 @@ static void print_command(const struct ls_ctl_command *c, enum format f)
     } else if (c->options != NULL || changes) {
         begin_options(f);
     }
-    print_options(c->options, f);
-    print_options(changes ? ls_ctl_change_options : NULL, f);
+    if (f == MARKDOWN) {
+        print_own_options(c);
+    } else {
+        print_options(c->options, f);
+        print_options(changes ? ls_ctl_change_options : NULL, f);
+    }
     free(text);
 }
 
@@ -274,6 +336,11 @@ static void print_manual(enum format f)
     }
     for (const struct ls_ctl_command *const *c = ls_ctl_commands; *c != NULL; c++) {
         print_command(*c, f);
+    }
+    if (f == MARKDOWN) {
+        print_heading("Shared options", false, f);
+        begin_options(f);
+        print_shared_options();
     }
     print_heading("General options", false, f);
     begin_options(f);
