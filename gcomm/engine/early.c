@@ -71,3 +71,11 @@ bool ls_engine_await_committed(struct ls_engine *e, uint64_t index)
     ls_mutex_unlock(&y->mutex);
     return committed;
 }
+
+uint64_t ls_engine_last_early(struct ls_engine *e)
+{
+    ls_mutex_lock(&e->early.mutex);
+    uint64_t index = e->early.offered > e->early.committed ? e->early.offered : 0;
+    ls_mutex_unlock(&e->early.mutex);
+    return index;
+}

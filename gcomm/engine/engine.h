@@ -206,6 +206,8 @@ void ls_engine_delivered(struct ls_engine *e, uint64_t index);
 void ls_engine_delivered_early(struct ls_engine *e, uint64_t index, enum ls_verdict verdict);
 /* Waits until an early entry is committed. False: quorum was lost first, so that is unknown. */
 bool ls_engine_await_committed(struct ls_engine *e, uint64_t index);
+/* The index of the newest early entry; 0: all are committed. */
+uint64_t ls_engine_last_early(struct ls_engine *e);
 /* cluster.managed: waits about one more sync for a committed entry to be on every node's disk (rule
  * 59). False: the storage engine must sync it instead. */
 bool ls_engine_await_everywhere(struct ls_engine *e, uint64_t index);

@@ -98,8 +98,8 @@ struct stream {
 
 /* early.c */
 struct early {
-    uint64_t offered; /* the last LS_ACT_EARLY */
-    ls_mutex mutex;   /* guards the rest */
+    _Atomic uint64_t offered; /* the last LS_ACT_EARLY */
+    ls_mutex mutex;           /* guards the rest */
     ls_cond cond;
     uint64_t committed;
     uint64_t unknown;      /* `offered` when quorum was last lost */

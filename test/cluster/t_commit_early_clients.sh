@@ -58,3 +58,16 @@ let_go
 isolate 0
 must node_wait 1 60
 expect "and rejoins with the cluster's rows" tables_equal "1 2 3" t.k t.r
+
+must wait_until 60 try_early is_visible 2 3
+declare -A retries
+for verb in "INSERT IGNORE" REPLACE; do
+    sql 1 "$verb INTO t.k VALUES ('$key')" 2>/dev/null &
+    retries[$verb]=$!
+done
+all_wait() { [ "$(sql 1 "SELECT COUNT(*) FROM information_schema.processlist WHERE info RLIKE '^(INSERT IGNORE|REPLACE) '")" = 2 ]; }
+expect "retries that find the early row wait too" wait_until 5 all_wait
+isolate 1
+for verb in "${!retries[@]}"; do writer=${retries[$verb]} expect "$verb gets no OK for it" got_no_ok; done
+expect "nor does the first writer" got_no_ok
+let_go

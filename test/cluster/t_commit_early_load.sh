@@ -25,5 +25,5 @@ for round in $(seq "${EARLY_CUTS:-3}"); do
     came_back_by_ist 1 || ssts=$((ssts + 1))
     for i in 1 2 3; do expect "round $round loses no acknowledged row" nothing_lost "r$round$i" 2 t.k; done
     expect "and leaves the nodes equal" tables_equal "1 2 3" t.k
+    say "    the origin has needed $ssts SSTs in $round power cuts"
 done
-say "    the origin needed $ssts SSTs in $round power cuts"

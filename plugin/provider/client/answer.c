@@ -68,3 +68,26 @@ void ls_answer_pass_and_await(struct ls_provider *p, struct ls_trx *trx)
         ls_server_enter_connection(connection);
     }
 }
+
+/* A COMMIT does not wait: nothing shows whether its transaction has tried to write. */
+void ls_answer_await_unchanged(struct ls_provider *p)
+{
+    bool writes = !ls_server_has_binlog() && ls_session_command() == LS_COMMAND_ROWS &&
+                  ls_server_can_withhold_answer();
+    struct ls_engine *e = writes ? ls_node_use_engine(p) : NULL;
+    bool committed = true;
+
+    if (e == NULL) {
+        return;
+    }
+    uint64_t index = ls_engine_last_early(e);
+    if (index != 0) {
+        ls_server_wait_begin();
+        committed = ls_engine_await_committed(e, index);
+        ls_server_wait_end();
+    }
+    ls_node_drop_engine(p);
+    if (!committed) {
+        ls_server_disconnect(ls_server_connection());
+    }
+}

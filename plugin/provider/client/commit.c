@@ -587,9 +587,24 @@ static wsrep_status_t release(struct ls_provider *p, wsrep_ws_handle_t *handle)
     return WSREP_OK;
 }
 
+static bool has_sent_nothing(struct ls_trx *trx)
+{
+    ls_mutex_lock(&trx->lock);
+    bool yes = trx->seqno == LS_SEQNO_UNDEFINED && trx->state != LS_TRX_LOST && !trx->streaming &&
+               !trx->fragment;
+    ls_mutex_unlock(&trx->lock);
+    return yes;
+}
+
 wsrep_status_t ls_commit_release(wsrep_t *self, wsrep_ws_handle_t *handle)
 {
-    return release(ls_node_of(self), handle);
+    bool unchanged = handle->opaque == NULL || has_sent_nothing(handle->opaque);
+    wsrep_status_t rc = release(ls_node_of(self), handle);
+
+    if (unchanged) { /* the server rolls such a transaction back, without the connection's lock */
+        ls_answer_await_unchanged(ls_node_of(self));
+    }
+    return rc;
 }
 
 void ls_commit_release_forgotten(struct ls_provider *p)
