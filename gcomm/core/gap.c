@@ -3,6 +3,7 @@
  * one. The position alone then shows such a database, and every later commit outranks it. */
 #include "gcomm/core/gap.h"
 
+#include "gcomm/core/actions.h"
 #include "gcomm/core/early_commit.h"
 #include "gcomm/core/leader.h"
 #include "gcomm/core/peers.h"
@@ -43,6 +44,12 @@ void core_gap_fill(struct ls_core *c)
 {
     uint32_t count = may_lack_early_entries(c) ? c->params.early_window + 1 : 0;
 
+    if (count > 0) {
+        core_log(c, LS_LOGGER_INFO,
+                 "Skipping seqnos %lld to %lld, because voters have restarted. No acknowledged "
+                 "commit has had them",
+                 (long long)c->last.seqno + 1, (long long)c->last.seqno + count);
+    }
     for (uint32_t i = 0; i < count; i++) {
         core_leader_propose(c, LS_ENTRY_NOOP, NULL, LS_EF_SEQNO, 0, ls_hash64("", 0), NULL);
     }
