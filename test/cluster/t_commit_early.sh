@@ -31,7 +31,8 @@ must power_cut 1 2 3
 expect "all nodes lose power, and the client gets no OK" got_no_ok
 others_go_on
 must node_start 1
-expect "the origin finds that the cluster lacks its commit" log_adds 1 "has continued without its last transactions"
+# The kernel may have written the log without a sync.
+expect "the origin finds that the cluster lacks its commit" log_adds 1 "has continued without its last transactions|may have committed early"
 expect "and gets the cluster's rows" tables_equal "1 2 3" t.k
 
 begin_early 2 3
