@@ -15,6 +15,9 @@ needs_no_sync() {
     sql "$1" "INSERT INTO t.k VALUES (UUID())" && [ "$(status "$1" lockstep_managed_syncs)" -eq "$before" ]
 }
 for i in 1 2 3; do expect "the logs alone can answer a client of node$i" wait_until 30 needs_no_sync "$i"; done
+early=$(status 1 lockstep_early_commits)
+must sql 1 "SET GLOBAL innodb_flush_log_at_trx_commit=1; $(seq -f "INSERT INTO t.k VALUES ('%g');" 20) SET GLOBAL innodb_flush_log_at_trx_commit=0"
+expect_same "a database that syncs each commit does not run ahead of the logs" "$early" "$(status 1 lockstep_early_commits)"
 
 highest() {
     local i
