@@ -102,9 +102,17 @@ def restored_server(host, folder):
         server.finish(CLIENT_BOUND)
 
 
+def is_archived(host: Host, seqno: int) -> bool:
+    return any(end.get("seqno", 0) >= seqno
+               for entry in host.ask("backup list").get("backups", [])[-1:] for end in entry["reaches"])
+
+
 def restore_fault(world: World, host: Host) -> str:
     """What is wrong with a restore of the latest commit; empty if nothing is."""
     folder = "/var/tmp/restored"
+    seqno = int(host.sql("SHOW STATUS LIKE 'wsrep_last_committed'")[0][1])
+    if not wait_until(CLIENT_BOUND, lambda: is_archived(host, seqno), 1):
+        return f"needs a node's own log: the archive lacks seqno {seqno}"
     try:
         result = world.ctl(host, f"restore --to latest --datadir {folder} --yes")
         if not result.ok:

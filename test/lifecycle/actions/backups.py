@@ -73,12 +73,8 @@ def restore_cluster(world, host, step):
         world.ctl(node, "join --yes")  # a node without data depends on its list of nodes
     seqno, before = make_mistake(world, host, step.mistake)
     mistaken = time.time()
-
-    def is_archived():
-        return any(end.get("seqno", 0) >= seqno
-                   for entry in host.ask("backup list").get("backups", [])[-1:] for end in entry["reaches"])
     trial = f"restore --before {seqno} --datadir /var/tmp/trial --dry-run"
-    if not wait_until(CLIENT_BOUND, is_archived, 1) or not world.ctl(host, trial).ok:
+    if not wait_until(CLIENT_BOUND, lambda: oracle.is_archived(host, seqno), 1) or not world.ctl(host, trial).ok:
         oracle.check_all(world, 1)
         return
     world.clients.stop()
