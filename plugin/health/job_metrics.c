@@ -28,7 +28,7 @@ static const struct row {
     {"lockstep_archive_lag_seconds", "archive", "caught_up", JOB_AGE,
      "Time since the archive was last known to have every commit."},
     {"lockstep_restore_obstacle_seqno", "restore", "seqno", JOB_NUMBER,
-     "The seqno that the newest backup may not restore to, while there is one."},
+     "While a new backup is needed, the seqno at which that was last noticed."},
     {"lockstep_scrub_equal_age_seconds", "scrub", "equal", JOB_AGE,
      "Time since the start of the last scrub that found all nodes equal."},
     {"lockstep_scrub_interval_seconds", "scrub", "interval", JOB_NUMBER,

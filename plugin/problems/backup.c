@@ -102,7 +102,7 @@ void ls_problems_of_backup_test(struct ls_problems *p, const json_t *job)
 void ls_problems_of_restore(struct ls_problems *p, const json_t *job)
 {
     ls_problems_add(p, LS_LEVEL_WARNING, LS_PROBLEM_ARCHIVE, NULL,
-                    "The newest backup may not restore to seqno %lld or later",
+                    "The newest backup may not restore the latest commits (noticed at seqno %lld)",
                     (long long)number(job, "seqno"));
     ls_problems_detail(p, "%s. Run 'lockstepctl backup'", ls_problems_field(job, "cause"));
 }

@@ -41,9 +41,21 @@ must ctl_exits 0 1 verify t.a --max-pause=30s
 expect "a difference that has ended outside of the log" warns "without a repair"
 expect "... until a backup" backup_ends_it
 
+must damage
+must alone 2 "UPDATE t.a SET v = 2 WHERE id = 50"
+must ctl_exits 1 1 verify t.a --max-pause=30s
+must alone 2 "UPDATE t.a SET v = 0"
+must repairs 0 t.a
+expect "... also if a repair has ended the rest of it" warns "without a repair"
+expect "... until a backup" backup_ends_it
+
 must alone 2 "CREATE TABLE t.one (i INT PRIMARY KEY)"
 must sql 1 "CREATE TABLE t.one (i INT PRIMARY KEY)"
+mismatch=$(status 1 wsrep_last_committed)
 expect "DDL that failed on one node" warns "which result of that DDL"
+expect "a backup says that it may be of the wrong node" answers 0 "may have the wrong ones" 2 backup
+must ctl_exits 0 1 set "ddl.dismiss=$mismatch"
+expect "... and another is due when the report ends" warns "definitions may have differed"
 expect "... until a backup" backup_ends_it
 
 for i in 1 2 3; do echo "./t/b.frm" >"$(node_dir "$i")/data/hold_ddl"; done

@@ -39,6 +39,14 @@ json_t *ls_ctl_differences(const struct ls_ctl_cluster *c)
     return collect(c, "lockstep_ddl_differences");
 }
 
+bool ls_ctl_doubts_definitions(const struct ls_ctl_node *n)
+{
+    json_auto_t *mismatches = ls_ctl_status_json(n, "lockstep_ddl_mismatches");
+    json_auto_t *differences = ls_ctl_status_json(n, "lockstep_ddl_differences");
+
+    return json_array_size(mismatches) + json_array_size(differences) > 0;
+}
+
 char *ls_ctl_mismatch_text(const json_t *mismatch)
 {
     return ls_ctl_format("DDL at seqno %" PRId64 " failed on %s with error %" PRId64

@@ -12,4 +12,7 @@ json_t *ls_ctl_differences(const struct ls_ctl_cluster *c);
 char *ls_ctl_mismatch_text(const json_t *mismatch);
 char *ls_ctl_mismatch_fix(const json_t *mismatch);
 
+/* Whether this node reports a mismatch or a difference. */
+bool ls_ctl_doubts_definitions(const struct ls_ctl_node *n);
+
 #endif

@@ -7,6 +7,7 @@
 #include "plugin/ctl/cluster/jobs.h"
 #include "plugin/ctl/cluster/obstacle.h"
 #include "plugin/ctl/compare/definitions.h"
+#include "plugin/problems/backup.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -285,6 +286,24 @@ static void ask_for_backup(const struct ls_verify *v)
     }
 }
 
+/* The objects in which the node of the last backup differs. Its part of a difference can end while
+ * that of another node remains. */
+static size_t count_in_backup(const struct ls_verify *v, const json_t *known)
+{
+    json_auto_t *backup = ls_ctl_job(keeper(v)->control, LS_JOB_BACKUP);
+    const json_t *objects = json_object_get(known, "objects");
+    size_t count = 0;
+
+    for (size_t i = 0; i < json_array_size(objects); i++) {
+        const json_t *nodes = json_object_get(json_array_get(objects, i), "nodes");
+
+        for (size_t k = 0; k < json_array_size(nodes); k++) {
+            count += json_equal(json_array_get(nodes, k), json_object_get(backup, "by")) != 0;
+        }
+    }
+    return count;
+}
+
 /* Changes `known`. False: there is nothing to change. */
 static bool merge(const struct ls_verify *v, const void *scope, json_t *known)
 {
@@ -297,14 +316,16 @@ static bool merge(const struct ls_verify *v, const void *scope, json_t *known)
     json_object_set_new(known, "count", json_integer(UINT16_MAX)); /* keeps the space for it */
     bool changed = ls_verify_goes_on(v) && ls_verify_voting_peers(v) == ls_verify_voting_size(v) &&
                    remove_disproved(v, s, known);
-    if (changed && !v->has_repaired) {
-        ask_for_backup(v);
-    }
+    bool has_ended = changed;
+    size_t in_backup = count_in_backup(v, known);
     for (size_t i = v->recorded; i < json_array_size(v->differences); i++) {
         if (ls_verify_is_proof(v, json_array_get(v->differences, i))) {
             add_finding(known, json_array_get(v->differences, i), s->serial, v);
             changed = true;
         }
+    }
+    if (!v->has_repaired && (has_ended || count_in_backup(v, known) < in_backup)) {
+        ask_for_backup(v);
     }
     recount(known);
     return changed;

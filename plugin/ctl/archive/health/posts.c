@@ -7,6 +7,7 @@
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/jobs.h"
 #include "plugin/ctl/cluster/login.h"
+#include "plugin/ctl/cluster/mismatches.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
@@ -169,6 +170,16 @@ static json_t *news(const json_t *job, const struct ls_archive_progress *progres
     return NULL;
 }
 
+/* While the doubt lasts, another backup would be no better. */
+static struct ls_ctl_obstacle find_ended_doubt(const struct ls_ctl_node *n, int64_t after)
+{
+    bool has_ended =
+        ls_ctl_job_number(n, LS_JOB_BACKUP, "doubted") != 0 && !ls_ctl_doubts_definitions(n);
+
+    return (struct ls_ctl_obstacle){has_ended ? after + 1 : 0,
+                                    "it was taken while the nodes' definitions may have differed"};
+}
+
 /* A post that fails, or that crosses a new backup's, is put right in the next round. */
 static void post_obstacle(struct ls_archive_poster *p)
 {
@@ -182,7 +193,8 @@ static void post_obstacle(struct ls_archive_poster *p)
     struct ls_source log = ls_source_find(n);
     enum ls_rc rc = ls_lookout_advance(&p->lookout, &log, after, &why);
     (void)ls_ctl_obstacle_keep(n, after, INT64_MAX);
-    (void)ls_ctl_obstacle_post(n, p->lookout.found);
+    (void)ls_ctl_obstacle_post(n, p->lookout.found.seqno != 0 ? p->lookout.found
+                                                              : find_ended_doubt(n, after));
     if (rc != LS_OK && rc != LS_E_INTERRUPTED) {
         ls_ctl_warn("Cannot check yet whether the log since the newest backup would restore: %s",
                     why.text);

@@ -17,6 +17,7 @@
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/moment.h"
 #include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cluster/mismatches.h"
 #include "plugin/ctl/host/disk_space.h"
 #include "plugin/ctl/os/folder.h"
 #include "sst/transport/data_size.h"
@@ -376,6 +377,12 @@ static void report(struct job *j)
         json_object_update_new(fields,
                                json_pack("{s:n, s:n, s:n}", "refusal", "refused_by", "refused"));
     }
+    bool is_doubted = ls_ctl_doubts_definitions(j->node);
+    if (is_doubted) {
+        ls_ctl_warn("The nodes' definitions may differ, and this backup may have the wrong ones. "
+                    "Follow 'lockstepctl status', and then take another");
+    }
+    json_object_set_new(fields, "doubted", is_doubted ? json_integer(1) : json_null());
     json_object_update(fields, j->result);
     ls_posts_outcome(j->store, LS_JOB_BACKUP, NULL, fields);
     ls_posts_clear_obstacle(j->store, b->pos.seqno > j->before ? b->pos.seqno : j->before);
