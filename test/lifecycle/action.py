@@ -4,7 +4,9 @@ from collections import namedtuple
 from types import SimpleNamespace
 
 from . import advice, recovery
+from .base import Finding
 
+FAILED = 3  # the exit code; a refusal has 4
 ACTIONS = {}
 Step = SimpleNamespace  # one value of each choice
 Action = namedtuple("Action", "function commands needs_health is_fault choices")
@@ -58,7 +60,10 @@ def complete(world, host, step, line, heals=True):
     """As operate(), for a command whose help says to repeat it after an interruption."""
     result = operate(world, host, step, line)
     if world.is_calm:
-        return advice.insist(world, host, line, result)
+        result = advice.insist(world, host, line, result)
+        if result.code == FAILED and step.how == "once" and not world.damaged:
+            raise Finding("stuck", f"without a fault, '{line}' on {host.name} fails: {result.text}")
+        return result
     if heals:
         recovery.heal(world)
     return result if result.ok else advice.insist(world, host, line)

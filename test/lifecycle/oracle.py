@@ -137,9 +137,13 @@ def check_restore(world: World, host: Host) -> None:
         raise Finding("restore", f"status says healthy, but a restore of the latest commit {fault}")
 
 
+def backup_names(host: Host) -> list[str]:
+    return [backup["name"] for backup in host.ask("backup list")["backups"]]
+
+
 def check_retention(world: World, host: Host) -> None:
     if world.kept_backup:
-        names = [backup["name"] for backup in host.ask("backup list")["backups"]]
+        names = backup_names(host)
         if world.kept_backup not in names:
             raise Finding("lost", f"backup {world.kept_backup} is gone within the retention; these are left: {names}")
 

@@ -9,6 +9,8 @@ INGREDIENTS = ("binlog", "encryption", "log_key", "compression", "time_zone", "e
 MACHINE_INGREDIENTS = ("password", "mariabackup", "slow_syncs")
 SETTINGS = {"seed": 0, "voters": 3, "arbitrators": 0, "replicas": 0, "standbys": 0, "origin": "init", "flush": 0,
             "sst": "rsync", "archive": "file", "aged": 0, "load": "rows", "profile": ""}
+SETTING_CHOICES = {"origin": ["init"] * 6 + ["release", "hand"], "flush": [0, 0, 1, 2], "sst": ["rsync", "mariabackup"],
+                   "archive": ["file", "s3", "directory"], "load": ["rows", "ddl", "sqlgen", "sqlgen"]}
 # Voters, arbitrators, replicas, and nodes of the standby site.
 SHAPES = ((3, 0, 0, 0), (3, 0, 0, 0), (3, 0, 0, 0), (2, 1, 0, 0), (3, 0, 1, 0), (2, 1, 0, 1), (3, 0, 0, 2))
 SITE_ACTIONS = ("switch_site", "take_over")
@@ -28,14 +30,24 @@ def format_line(name, values):
                              if value != usual[key])])
 
 
+def is_valid(name: str, key: str, value: str) -> bool:
+    """Numbers, and words that go to lockstepctl as they are, may be others than a seed would draw."""
+    if isinstance(defaults(name)[key], int):
+        return value.removeprefix("-").isdecimal()
+    if key == "profile":
+        return set(value.split(",")) <= {"", *INGREDIENTS, *MACHINE_INGREDIENTS}
+    choices = SETTING_CHOICES if name == "settings" else ACTIONS[name].choices
+    return key in ("command", "flags", "option") or value in choices[key]
+
+
 def parse_line(name, *words):
     values = dict(defaults(name))
     for key, _, value in (word.partition("=") for word in words):
         if key not in values:
             raise ValueError(f"{name} has no '{key}'")
+        if not is_valid(name, key, value):
+            raise ValueError(f"{name} has no {key}={value}")
         values[key] = type(values[key])(value)
-        if key == "how" and value not in ACTIONS[name].choices[key]:
-            raise ValueError(f"{name} has no how={value}")
     return name, values
 
 
@@ -57,9 +69,7 @@ class Plan:
 
 def draw_settings(rng, seed):
     return {"seed": seed, **dict(zip(("voters", "arbitrators", "replicas", "standbys"), rng.choice(SHAPES))),
-            "origin": rng.choice(["init"] * 6 + ["release", "hand"]), "flush": rng.choice([0, 0, 1, 2]),
-            "sst": rng.choice(["rsync", "mariabackup"]), "archive": rng.choice(["file", "s3", "directory"]),
-            "load": rng.choice(["rows", "ddl", "sqlgen", "sqlgen"]),
+            **{name: rng.choice(choices) for name, choices in SETTING_CHOICES.items()},
             "profile": ",".join(name for name in INGREDIENTS if rng.random() < 0.3)}
 
 

@@ -11,7 +11,7 @@ REPEAT = 20  # between two attempts at the same advice
 NOTES = re.compile("'lockstepctl (undrain|recover|admin-login)")  # the notes that ask for something
 # A node that has missed a recovery takes an SST with the same words, although nothing differs (rule 22).
 VOTED_OUT = re.compile("Inconsistent by consensus(?!.*recovered from interrupted DDL without this node)")
-CRASH = re.compile(r"got signal (11|7|8|4)\b|[Aa]ssertion")
+CRASH = re.compile(r"got signal (11|6|7|8|4)\b|[Aa]ssertion")
 
 
 def check_logs(world):

@@ -60,7 +60,8 @@ class PlanTest(unittest.TestCase):
         self.assertTrue(plans and all(plan.steps for plan in plans))
 
     def test_typing_errors(self):
-        for text in ("", "kill", "settings\nkil", "settings\nkill cont=1", "settings\nundo how=x", "settings flush=x"):
+        for text in ("", "kill", "settings\nkil", "settings\nkill cont=1", "settings\nundo how=x", "settings flush=x",
+                     "settings origin=relase", "settings profile=binlg", "settings\npartition way=out"):
             self.assertRaises(ValueError, Plan.parse, text)
 
     def test_shrinking_leaves_the_cause(self):

@@ -91,6 +91,8 @@ class World:
         self.journal.command(host, line, result)
         if result.code in CRASHES:
             raise Finding("crash", f"'{line}' on {host.name} has ended with signal {-result.code}: {result.text}")
+        if re.search(r"lockstepctl: Unknown (option|command)", result.err):
+            raise Finding("test", f"'{line}' is no valid command: {result.err}")
         if result.timed_out and self.is_calm:
             raise Finding("wait", f"without a fault, '{line}' on {host.name} does not end: {result.text}")
         return result

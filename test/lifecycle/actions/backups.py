@@ -13,7 +13,9 @@ SLIPS = ("backup prune --yes --keep-for 90", "backup prune --yes --keep-for 6m")
 @action("backup", incremental=(0, 1), **MANNERS)
 def backup(world, host, step):
     is_incremental = step.incremental and world.settings["archive"] != "directory"
-    operate(world, host, step, "backup" + " --incremental" * is_incremental)
+    result = operate(world, host, step, "backup --json" + " --incremental" * is_incremental)
+    if result.ok and world.is_calm and result.json.get("name") not in oracle.backup_names(host):
+        raise Finding("model", f"the archive lacks the backup that has just succeeded: {result.text}")
 
 
 @action("backup run", "backup test", "backup prune", "backup setup", "archive",

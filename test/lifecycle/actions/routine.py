@@ -1,5 +1,15 @@
 """Everyday commands. They may be refused, and they run during faults too."""
+from collections.abc import Callable
+
 from ..action import MANNERS, action, need, operate
+from ..base import CLIENT_BOUND, Finding, wait_until
+from ..command import Result
+from ..world import World
+
+
+def expect_effect(world: World, result: Result, has_effect: Callable[[], bool]) -> None:
+    if result.ok and world.is_calm and not wait_until(CLIENT_BOUND, has_effect, 1):
+        raise Finding("model", f"this has had no effect: {result.text}")
 
 
 def target(world, step):
@@ -26,7 +36,10 @@ def undrain(world, host, step):
 
 @action("switchover", to=(1, 2, 3, 4, 0), **MANNERS)
 def switchover(world, host, step):
-    operate(world, host, step, f"switchover --yes {target(world, step).name if step.to else '--any'}")
+    node = target(world, step)
+    result = operate(world, host, step, f"switchover --yes {node.name if step.to else '--any'}")
+    if step.to:
+        expect_effect(world, result, lambda: node.sql("SHOW STATUS LIKE 'lockstep_writer'")[0][1] == "ON")
 
 
 @action("switchover", **MANNERS)
@@ -42,7 +55,9 @@ def role(world, host, step):
     flags = f"--replica {node.name}" if node in voters else f"--voter {node.name}"
     if step.exchange and node not in voters:
         flags += f" --replica {voters[0].name}"
-    operate(world, host, step, f"role --yes {flags}")
+    result = operate(world, host, step, f"role --yes {flags}")
+    if not node.is_arbitrator:
+        expect_effect(world, result, lambda: (node in world.voters()) != (node in voters))
 
 
 @action("set", option=("gcs.fc_limit=4", "log.retention=PT1M", "log.disk_share=5", "pc.weight=2", "pc.weight=1"),
