@@ -12,7 +12,8 @@ import time
 import pymysql
 
 from . import repairs
-from .host import NODE_FILE
+from .host import NODE_FILE, Host
+from .world import World
 
 RULES = []
 ASKS = ("restart", "undrain", "backup setup", "backup prune", "alter", "migrate", "move", "upgrade-format")
@@ -63,6 +64,7 @@ def remove(world, host, _):
 def confirm_loss(world, plan):
     """The plan of recover names a seqno, the missing nodes, and for a takeover a time."""
     now, complete = time.time(), plan.get("complete_until", -math.inf)
+    world.has_taken_over |= "site" in plan
     missing = json.dumps(plan.get("missing"))
     world.ledger.losses.append(lambda write: write.seqno > plan["seqno"] and write.acknowledged >= complete
                                and (write.sent < now or write.node in missing))
@@ -196,13 +198,19 @@ def run_each(world, host, match):
       r"If no copy [\w ]+, run|For their own checks, run|call it off with) "
       r"'lockstepctl (?!recover|repair|invite)([^']+)'")
 @rule(r"lockstepctl (alter \S+ --cancel)")
-@rule(r"[Tt]ake a (?:new )?(backup)")
+@rule(r"(?<!former site, and )[Tt]ake a (?:new )?(backup)")
 def run(world, host, match):
     if host not in world.nodes():
         return False
     result = world.ctl(host, match[1] + " --yes" * match[1].startswith(ASKS))
     further = re.search(r"If this one replaces it,[^.]* run 'lockstepctl ([^']+)'", result.err)
     return (world.ctl(host, further[1]) if further and not result.ok else result).ok
+
+
+@rule(r"After a takeover, .* take a (backup)")
+def back_up_after_takeover(world: World, host: Host, match: re.Match) -> bool:
+    """Otherwise a new backup would spare the restore the log across an outage."""
+    return world.has_taken_over and run(world, host, match)
 
 
 @rule(r"(?:heck that|Start) (lockstep-(?:archive|scrub))\.service")

@@ -28,6 +28,7 @@ class World:
         self.may_fail_to_apply = False  # a node has had damage or a full disk
         self.damaged = set()  # the tables that may differ
         self.unseen = set()  # those whose damage no comparison has reported
+        self.has_taken_over = False
         self.kept_backup = ""  # the name of one that the retention needs
         self.ledger, self.stock, self.clients = Ledger(), Stock(), Clients(self)
 
