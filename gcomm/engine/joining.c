@@ -94,6 +94,18 @@ bool engine_joining_ignores(struct ls_engine *e, const struct ls_uuid *peer)
     return p != NULL && !leads_to(e, p);
 }
 
+/* Until the peer has announced its epoch, the core names what may be an early entry as its last
+ * commit, and rule 35 would refuse the SST that rule 57 asks for. The JOIN is repeated. */
+static bool is_premature(const struct ls_engine *e, const struct engine_peer *p,
+                         const struct ls_msg *join)
+{
+    struct ls_core_status st;
+
+    ls_core_get_status(e->core, &st);
+    return e->was_early && ls_uuid_is_zero(&p->epoch_id) && (join->flags & LS_JOIN_COMMIT) != 0 &&
+           join->u.join.last_commit.index > st.commit;
+}
+
 bool engine_joining_may_send(struct ls_engine *e, const struct ls_uuid *to,
                              const struct ls_msg *msg)
 {
@@ -107,7 +119,7 @@ bool engine_joining_may_send(struct ls_engine *e, const struct ls_uuid *to,
         return msg->type == LS_MSG_EPOCH || !engine_joining_ignores(e, to);
     }
     if (leads_to(e, p)) {
-        return true;
+        return !is_premature(e, p, msg);
     }
     if (p->foreign_logged || ls_uuid_is_zero(&p->group) ||
         e->now_us - p->announced_us < FOREIGN_PATIENCE_US) {
