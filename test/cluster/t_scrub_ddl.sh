@@ -18,20 +18,21 @@ must run 1 "CREATE PROCEDURE altered() DO 1; ALTER PROCEDURE altered COMMENT 'he
 must run 1 "CREATE FUNCTION answer RETURNS INTEGER SONAME 'udf.so'; DROP FUNCTION answer"
 must run 1 "SET GLOBAL wsrep_provider_options='ddl.unsafe=report'; CREATE TABLE unsafe (id INT PRIMARY KEY) SELECT 1 AS id;
     ALTER TABLE unsafe ADD u UUID DEFAULT UUID()"
-# Only node3 cannot make the instant change.
-must run 1 "CREATE TABLE instant (id INT PRIMARY KEY, a INT) SELECT 1 AS id"
-must tables_equal "1 3" t.instant
-must sql 3 "SET GLOBAL innodb_instant_alter_column_allowed=never"
-must run 1 "ALTER TABLE instant ADD b INT, ALGORITHM=INSTANT"
 
 expect "CREATE TABLE ... SELECT with MyISAM" is_known selected
 expect "ADD SYSTEM VERSIONING under secure_timestamp" is_known dated
 expect "ALTER PROCEDURE" is_known altered
 expect "DROP FUNCTION of a loadable one" is_known func
 expect "a default that ddl.unsafe=report lets through" is_known unsafe
-expect "ALGORITHM=INSTANT that fails on one node" is_known instant
 must scrub_stop 2
 expect "values that differ on all nodes have no majority" repairs 4 t.unsafe
 expect "--from repairs them" repairs 0 t.unsafe --from node1
 expect "under secure_timestamp, no history is rewritten" repairs 4 t.dated --from node1
 expect "... and the rebuild is named" ctl_said 'secure_timestamp forbids writing its history. Rebuild the node'
+
+# Only node3 cannot make the instant change.
+must run 1 "CREATE TABLE instant (id INT PRIMARY KEY, a INT) SELECT 1 AS id"
+must tables_equal "1 3" t.instant
+must sql 3 "SET GLOBAL innodb_instant_alter_column_allowed=never"
+must run 1 "ALTER TABLE instant ADD b INT, ALGORITHM=INSTANT"
+expect "a node on which ALGORITHM=INSTANT fails is voted out" eventually status_has "j['size'] == 2 and 'left as inconsistent' in str(j['problems'])"
