@@ -561,6 +561,8 @@ enum ls_rc ls_route_extend(const struct ls_restore_goal *goal, const char *log_d
     }
     ls_history_close(&h);
     if (rc != LS_OK || (rest.seqno <= route->seqno && rest.count == 0)) {
+        /* The log may go on with just one statement, whose outcome it does not show yet. */
+        route->open = rc == LS_OK && rest.open != 0 ? rest.open : route->open;
         ls_route_free(&rest);
         return rc != LS_OK ? rc : LS_E_NOTFOUND;
     }
