@@ -118,7 +118,8 @@ static enum ls_ctl_exit run_show(const struct ls_ctl_list *arguments)
     if (code == LS_CTL_OK && listed == 0) {
         return ls_ctl_fail(LS_CTL_PROBLEM,
                            "Seqno %s commits no transaction%s. Views, fragments and write-sets "
-                           "that failed certification take seqnos too",
+                           "that failed certification take seqnos too, and after an outage the "
+                           "cluster may skip some",
                            arguments->items[0], opt.tables.count > 0 ? " on these tables" : "");
     }
     return code;
