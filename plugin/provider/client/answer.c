@@ -69,11 +69,12 @@ void ls_answer_pass_and_await(struct ls_provider *p, struct ls_trx *trx)
     }
 }
 
-/* A COMMIT does not wait: nothing shows whether its transaction has tried to write. */
+/* A COMMIT does not wait: nothing shows whether its transaction has tried to write. Nor does a
+ * statement that was refused for lack of quorum: it has read no row. */
 void ls_answer_await_unchanged(struct ls_provider *p)
 {
     bool writes = !ls_server_has_binlog() && ls_session_command() == LS_COMMAND_ROWS &&
-                  ls_server_can_withhold_answer();
+                  ls_server_can_withhold_answer() && !ls_server_said_not_ready();
     struct ls_engine *e = writes ? ls_node_use_engine(p) : NULL;
     bool committed = true;
 

@@ -401,3 +401,12 @@ void ls_server_wait_end(void)
         ls_symbols.wait_end(NULL);
     }
 }
+
+bool ls_server_said_not_ready(void)
+{
+    const unsigned er_unknown_com_error = 1047;
+    const void *connection = ls_server_connection();
+
+    return connection != NULL && ls_symbols.error_number != NULL &&
+           ls_symbols.error_number(connection) == er_unknown_com_error;
+}

@@ -52,6 +52,8 @@ void ls_server_close_connection(void);
 bool ls_server_can_close_connection(void); /* and release its locks, as below */
 /* Whether this thread executes a client's statement, and the next function works. */
 bool ls_server_can_withhold_answer(void);
+/* The server has refused this thread's statement with error 1047. False if that is unknown. */
+bool ls_server_said_not_ready(void);
 /* Closes that client's connection without a word. Its lock must be free. */
 void ls_server_disconnect(void *connection);
 /* Whether the connection with this id has ended, or is idle outside a transaction. False also if
