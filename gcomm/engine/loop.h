@@ -1,4 +1,4 @@
-/* The event loop of engine.c, as the other files of this folder see it. The interface to the
+/* The event loop of loop.c, as the other files of this folder see it. The interface to the
  * provider is engine.h. */
 #ifndef LS_ENGINE_LOOP_H
 #define LS_ENGINE_LOOP_H
@@ -25,5 +25,11 @@ void engine_config_changed(struct ls_engine *e);
 /* Starts to look for the primary component (LS_EV_JOIN). */
 /* fetch_from: see struct ls_event. */
 void engine_join(struct ls_engine *e, const struct ls_uuid *fetch_from);
+
+/* The loop's callbacks and its thread. Each takes the engine. */
+void engine_loop_tick(void *ctx);
+void engine_loop_turn_end(void *ctx);
+void engine_loop_woken(void *ctx);
+void *engine_loop_thread(void *arg);
 
 #endif
