@@ -108,19 +108,6 @@ def disks(report: str) -> str:
         for disk, group in itertools.groupby(disk_rows(report), lambda cells: cells[0]))
 
 
-def disks_headline(report: str) -> str:
-    """README.md's second table: the ratios of one client's inserts and causal reads, on the report's first disk."""
-    found = [cells for cells in disk_rows(report) if cells[1].startswith("One client")]
-    body = []
-    for disk, load, setting, _, _, ratio, _ in found:
-        if "reads" in load:
-            setting = setting.replace("`log_bin`, flush=2", "Reads with `wsrep_sync_wait=1`")
-        if disk == found[0][0]:
-            body.append([setting, ratio])
-    text = table(["One client's inserts, in multiples of galera-4", found[0][0] if found else ""], body)
-    return f"{text}\n\n{BUSY if BUSY in report else ''}"
-
-
 class Part(NamedTuple):
     table: Callable[[str], str]
     commands: list[str]
@@ -168,35 +155,26 @@ OTHERS = {
     "reads": "run --a {peer} --form reads --pairs 2",
 }
 
-HEADLINE_PARTS = ("switched", "failover", "outage", "latency", "slower")
+HEADLINE_PARTS = ("switched", "disks", "failover", "outage", "equal")
 
 
-def headline(reports: dict[str, str]) -> str:
-    """README.md's table. It has only rows in which both providers have the same my.cnf and their default options."""
-    tables = {name: PARTS[name].table(report) for name, report in reports.items()}
+def headline(tables: dict[str, str]) -> str:
+    """README.md's table of ten figures, from those of docs/benchmarks.md. Only its last row needs a changed my.cnf."""
+    def ratio(text: str, title: str) -> list[str]:
+        return ["1", rows(text, title, 1)[0][3]]
 
-    def ratio(name: str, title: str) -> list[str]:
-        return ["1", rows(tables[name], title, 1)[0][3]]
-
-    def values(name: str, title: str) -> list[str]:
-        return rows(tables[name], title, 1)[0][1:]
-
-    def worst(case: str) -> list[str]:
-        return [cell.split(" / ")[1] for cell in values("failover", re.escape(FAILURES[case]))]
-
+    slow, = matches(tables["disks"], r"^\*\*2 ms more for a sync.*\n\n((?:\|.*\n)+)", 1)
+    hang = rows(tables["failover"], re.escape(FAILURES["stop"]), 1)[0][1:]
     text = table(["", "galera-4", "Lockstep"], [
-        ["sysbench throughput of one client, flush=0", *ratio("switched", "One .* flush=0")],
-        ["Of 16 clients, flush=0", *ratio("switched", "16 .* flush=0")],
-        ["Of one client, flush=1", *ratio("switched", "One .* flush=1")],
-        ["Of 16 clients, flush=1", *ratio("switched", "16 .* flush=1")],
-        ["Reads a second of one client with `wsrep_sync_wait=1`, on loopback", *ratio("slower", "One client reads .*")],
-        ["The same over a 2 ms round trip", *ratio("slower", "The same, 2 ms round trip")],
-        ["Round trips for a commit between distant nodes",
-         *(max(cell.split(", "), key=float) for cell in values("latency", "Median"))],
-        ["Writes stop after `kill -9` of a node, at worst", *worst("kill")],
-        ["After a node hangs", *worst("stop")],
-        ["After a node loses its network", *worst("cut")],
-        ["Acknowledged rows lost in power cuts of all nodes, flush=0", *values("outage", "Acknowledged .* flush=0")],
-        ["First commit after a full outage with one disk lost", *values("outage", ".* one disk lost")],
+        ["sysbench throughput of 16 clients, flush=1", *ratio(tables["switched"], "16 .* flush=1")],
+        ["Of one client, flush=1", *ratio(tables["switched"], "One .* flush=1")],
+        ["Of one client, flush=0", *ratio(tables["switched"], "One .* flush=0")],
+        ["One client's inserts on a slow disk, flush=1", *ratio(slow, "One client inserts; flush=1")],
+        ["The same with flush=2", *ratio(slow, "One client inserts; flush=2")],
+        ["Writes stop after a node hangs, at worst", *(cell.split(" / ")[1] for cell in hang)],
+        ["Acknowledged rows lost in power cuts of all nodes, flush=0",
+         *rows(tables["outage"], "Acknowledged .* flush=0", 1)[0][1:]],
+        ["sysbench, 16 clients, at equal safety: galera-4 with flush=1, Lockstep with flush=0",
+         *ratio(tables["equal"], "16 .*")],
     ])
-    return f"{text}\n\n{BUSY if any(BUSY in report for report in reports.values()) else ''}"
+    return f"{text}\n\n{BUSY if any(BUSY in part for part in tables.values()) else ''}"

@@ -26,10 +26,10 @@ TABLE = """| Commit latency in round trips, on each node | galera-4 | Lockstep |
 
 DISKS = """| Disk | Load | Setting | galera-4, per second | Lockstep | Ratio | Range of the pairs |
 |---|---|---|--:|--:|--:|--:|
-| Slow | One client inserts | flush=1 | 20 | 10 | 0.50 | 0.49 to 0.51 |
-| Slow | One client inserts | flush=2 | 40 | 10 | 0.25 | 0.24 to 0.26 |
-| Slow | 8 clients | flush=1 | 10 | 7 | 0.70 | 0.69 to 0.71 |
-| Fast | One client inserts | flush=1 | 50 | 45 | 0.90 | 0.89 to 0.91 |"""
+| SLOW | One client inserts | flush=1 | 20 | 10 | 0.50 | 0.49 to 0.51 |
+| SLOW | One client inserts | flush=2 | 40 | 10 | 0.25 | 0.24 to 0.26 |
+| SLOW | 8 clients | flush=1 | 10 | 7 | 0.70 | 0.69 to 0.71 |
+| Fast | One client inserts | flush=1 | 50 | 45 | 0.90 | 0.89 to 0.91 |""".replace("SLOW", "2 ms more for a sync")
 
 
 class Figures(unittest.TestCase):
@@ -65,16 +65,15 @@ class Figures(unittest.TestCase):
             self.assertFalse((self.root / "out/latency.md").exists())
 
     def test_the_rows_by_disk_reach_both_pages(self) -> None:
-        block = "<!-- figures: disks -->\n<!-- end: disks -->\n"
-        for page in self.page, self.root / "README.md":
-            page.write_text(block)
+        for name in "docs/benchmarks.md", "README.md":
+            shutil.copy(HERE.parents[1] / name, self.root / name)
         (self.bench / "settings").write_text(f"#!/bin/sh\necho '{DISKS}'\n")
         (self.bench / "settings").chmod(0o755)
         self.assertEqual(self.figures("", 0, "disks", "--rows", "cloud/*", "local/*").returncode, 0)
         page, readme = self.page.read_text(), (self.root / "README.md").read_text()
-        self.assertRegex(page, r"(?s)Slow:.*8 clients; flush=1 \| 10 \| 7 \| 0.70 .*Fast:.*inserts; flush=1 \| 50 ")
+        self.assertRegex(page, r"(?s)sync:.*8 clients; flush=1 \| 10 \| 7 \| 0.70 .*Fast:.*inserts; flush=1 \| 50 ")
         self.assertIn("`test/bench/settings --pairs 3 --seconds 2 --only disks`", page)
-        self.assertIn("| Slow |\n|---|--:|\n| flush=1 | 0.50 |\n| flush=2 | 0.25 |\n", readme)
+        self.assertIn("slow disk, flush=1 | 1 | 0.50 |\n| The same with flush=2 | 1 | 0.25 |\n", readme)
 
     def test_the_parts_after_a_failed_one_run(self) -> None:
         done = self.figures(REPORT, 0, "alter", "latency")
