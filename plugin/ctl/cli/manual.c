@@ -14,7 +14,8 @@
 #define HELP_WIDTH 80
 #define PAGE_WIDTH 120
 #define HELP_COLUMN 26
-#define SHARED_BY 5 /* commands */
+#define SHARED_BY 5         /* commands */
+#define LONG_DEFINITION 150 /* characters */
 
 enum format { HELP, MAN, MARKDOWN };
 
@@ -199,26 +200,90 @@ static bool is_shared(const struct ls_ctl_option *option, const struct ls_ctl_co
     return count >= SHARED_BY;
 }
 
-/* The reference page explains a shared option once, and only names it under each command. */
-static void print_own_options(const struct ls_ctl_command *c)
+/* A link to the section of this title, for free(). */
+static char *link_to(const char *title)
 {
-    LS_AUTO_BUF struct ls_ctl_buf shared = {0};
-    const struct ls_ctl_command *first;
+    char *link = ls_ctl_format("[%s](#%s)", title, title);
+
+    for (char *p = strchr(link, '#'); (p = strchr(p, ' ')) != NULL;) {
+        *p = '-';
+    }
+    return link;
+}
+
+/* One row for the options of `c` that the section of `home` explains; NULL: the shared ones. */
+static void print_references(const struct ls_ctl_command *c, const struct ls_ctl_command *home)
+{
+    LS_AUTO_BUF struct ls_ctl_buf names = {0};
+    const struct ls_ctl_command *first = NULL;
 
     for (const struct ls_ctl_option *o = c->options; o != NULL && o->name != NULL; o++) {
-        if (is_shared(o, &first)) {
-            ls_ctl_buf_add(&shared, ", `--%s`", o->name);
-        } else {
-            print_option(o, MARKDOWN);
+        if (home == (is_shared(o, &first) ? NULL : first)) {
+            ls_ctl_buf_add(&names, ", `--%s`", o->name);
         }
     }
     for (const struct ls_ctl_option *o = ls_ctl_change_options;
-         (c->flags & LS_CTL_CHANGES) != 0 && o->name != NULL; o++) {
-        ls_ctl_buf_add(&shared, ", `--%s`", o->name);
+         home == NULL && (c->flags & LS_CTL_CHANGES) != 0 && o->name != NULL; o++) {
+        ls_ctl_buf_add(&names, ", `--%s`", o->name);
     }
-    if (shared.size > 0) {
-        printf("| %s | See [shared options](#shared-options). |\n", shared.text + strlen(", "));
+    if (names.size > 0) {
+        LS_AUTO char *link = link_to(home != NULL ? home->name : "shared options");
+
+        printf("| %s | See %s. |\n", names.text + strlen(", "), link);
     }
+}
+
+/* The reference page explains each option once, and only names it under further commands. */
+static void print_own_options(const struct ls_ctl_command *c)
+{
+    const struct ls_ctl_command *first = NULL;
+
+    for (const struct ls_ctl_option *o = c->options; o != NULL && o->name != NULL; o++) {
+        if (!is_shared(o, &first) && first == c) {
+            print_option(o, MARKDOWN);
+        }
+    }
+    for (const struct ls_ctl_command *const *home = ls_ctl_commands; *home != c; home++) {
+        print_references(c, *home);
+    }
+    print_references(c, NULL);
+}
+
+/* The first command whose description has this part of that of `c`. */
+static const struct ls_ctl_command *first_to_say(const struct ls_ctl_command *c, const char *text,
+                                                 size_t size)
+{
+    for (const struct ls_ctl_command *const *other = ls_ctl_commands; *other != c; other++) {
+        const char *said = (*other)->description;
+
+        if (said != NULL && memmem(said, strlen(said), text, size) != NULL) {
+            return *other;
+        }
+    }
+    return c;
+}
+
+/* A definition that ends a paragraph, such as "DIR is ...", stands once on the reference page. */
+static void print_own_description(const struct ls_ctl_command *c)
+{
+    LS_AUTO_BUF struct ls_ctl_buf text = {0};
+    const char *rest = c->description;
+
+    for (const char *is; (is = strstr(rest, " is ")) != NULL;) {
+        size_t size = strcspn(is, "\n");
+        const struct ls_ctl_command *home = size < LONG_DEFINITION ? c : first_to_say(c, is, size);
+
+        ls_ctl_buf_add(&text, "%.*s is ", (int)(is - rest), rest);
+        rest = is + strlen(" is ");
+        if (home != c) {
+            LS_AUTO char *link = link_to(home->name);
+
+            ls_ctl_buf_add(&text, "as for %s.", link);
+            rest = is + size;
+        }
+    }
+    ls_ctl_buf_add(&text, "%s", rest);
+    print_text(text.text, MARKDOWN);
 }
 
 static void print_shared_options(void)
@@ -260,7 +325,9 @@ static void print_command(const struct ls_ctl_command *c, enum format f)
         text = ls_ctl_format("    %s\n\n%s.", usage, c->summary);
     }
     print_text(text, f);
-    if (c->description != NULL) {
+    if (c->description != NULL && f == MARKDOWN) {
+        print_own_description(c);
+    } else if (c->description != NULL) {
         print_text(c->description, f);
     }
     if (f == HELP) {
@@ -307,13 +374,11 @@ void ls_ctl_print_help(const struct ls_ctl_command *command, const char *family)
 
 static void print_index(void)
 {
-    puts("\n| Command | Purpose |\n|---|---|");
+    putchar('\n');
     for (const struct ls_ctl_command *const *c = ls_ctl_commands; *c != NULL; c++) {
-        printf("| [`%s`](#", (*c)->name);
-        for (const char *p = (*c)->name; *p != '\0'; p++) {
-            putchar(*p == ' ' ? '-' : *p);
-        }
-        printf(") | %s |\n", (*c)->summary);
+        LS_AUTO char *link = link_to((*c)->name);
+
+        printf("%s%s\n", link, c[1] != NULL ? "," : "");
     }
 }
 
