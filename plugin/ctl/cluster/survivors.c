@@ -57,6 +57,8 @@ json_t *ls_ctl_survivor_of(const struct ls_ctl_node *n)
         by_log, "usable", json_array_size(problems) == 0, "can_vote",
         json_array_size(problems) == 0, "problems", problems, "log", log, "members",
         ls_ctl_members(n));
+    json_object_set_new(survivor, "may_differ",
+                        json_boolean(ls_ctl_status_is(n, "lockstep_may_differ", "ON")));
     return with_place(survivor, n);
 }
 

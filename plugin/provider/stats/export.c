@@ -440,6 +440,10 @@ static void add_events(struct ls_provider *p, struct text *t)
     more(t, "%zu", differences);
     begin(t, "ddl_compared");
     more(t, "%lld", (long long)compared);
+    begin(t, "may_differ");
+    ls_mutex_lock(&p->lock);
+    more(t, "%s", ls_compare_is_in_doubt(p) ? "ON" : "OFF");
+    ls_mutex_unlock(&p->lock);
     begin(t, "last_event");
     more(t, "%lld", (long long)ls_timeline_last_id(&p->timeline));
 }

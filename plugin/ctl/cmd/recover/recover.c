@@ -299,6 +299,24 @@ static void print_losses(const struct recovery *r)
     }
 }
 
+/* Whether the new primary component would have only tables that are in doubt. Running survivors
+ * join a running source without an SST, and keep theirs. */
+static bool only_doubtful_data(const struct recovery *r)
+{
+    const json_t *s;
+    size_t i;
+
+    json_array_foreach(r->survivors, i, s)
+    {
+        if (r->node != NULL && ls_ctl_member_is(s, "sql") && ls_ctl_member_is(s, "usable") &&
+            !ls_ctl_member_is(s, "left") && !ls_ctl_member_is(s, "may_differ") &&
+            ls_ctl_same_cluster(s, r->source)) {
+            return false;
+        }
+    }
+    return ls_ctl_member_is(r->source, "may_differ");
+}
+
 static struct ls_recover_facts facts_of(const struct recovery *r)
 {
     const json_t *s = r->source;
@@ -310,7 +328,7 @@ static struct ls_recover_facts facts_of(const struct recovery *r)
         .better = better[0] != '\0' ? better : NULL,
         .usable = ls_ctl_member_is(s, "usable"),
         .can_vote = ls_ctl_member_is(s, "can_vote"),
-        .may_differ = ls_ctl_member_is(s, "may_differ"),
+        .may_differ = only_doubtful_data(r),
         .superseded = ls_ctl_member_is(s, "superseded"),
         .sst_in_progress = ls_ctl_member_is(s, "sst_in_progress"),
         .former_data_kept = ls_ctl_member_is(s, "former_data_kept"),
