@@ -236,6 +236,15 @@ struct ls_ctl_table *ls_ctl_table_new(const char *headings)
     return t;
 }
 
+void ls_ctl_cell_number(struct ls_ctl_table *t, int64_t number)
+{
+    if (number < 0) {
+        ls_ctl_cell(t, LS_CTL_DIM, "-");
+    } else {
+        ls_ctl_cell(t, LS_CTL_PLAIN, "%" PRId64, number);
+    }
+}
+
 void ls_ctl_table_print(struct ls_ctl_table *t)
 {
     size_t widths[MAX_COLUMNS] = {0}, blanks = 0;

@@ -36,6 +36,7 @@ struct ls_ctl_table;
 struct ls_ctl_table *ls_ctl_table_new(const char *headings);
 void ls_ctl_cell(struct ls_ctl_table *t, enum ls_ctl_style style, const char *fmt, ...)
     LS_CTL_PRINTF(3, 4);
+void ls_ctl_cell_number(struct ls_ctl_table *t, int64_t number); /* negative: unknown */
 void ls_ctl_table_print(struct ls_ctl_table *t);
 
 /* Progress on stderr, with rate and time left: one line that is redrawn on a terminal, and

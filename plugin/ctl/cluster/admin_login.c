@@ -41,7 +41,7 @@ enum ls_rc ls_ctl_admin_read_datadir(const char *datadir, struct ls_ctl_admin *o
                                      struct ls_error *err)
 {
     LS_AUTO char *path = ls_ctl_format("%s/mysql/" VIEW ".frm", datadir);
-    char *text;
+    LS_AUTO char *text = NULL;
     size_t size, length = 0;
     enum ls_rc rc = ls_file_read_small(path, MAX_VIEW_BYTES, &text, &size, err);
     const char *at = rc == LS_OK ? strstr(text, MARK) : NULL;
@@ -56,7 +56,6 @@ enum ls_rc ls_ctl_admin_read_datadir(const char *datadir, struct ls_ctl_admin *o
     } else if (rc == LS_OK) { /* a view that was restored from a dump */
         rc = ls_error_set(err, LS_E_NOTFOUND, "%.300s has no password", path);
     }
-    free(text);
     return rc;
 }
 
@@ -142,15 +141,14 @@ enum ls_rc ls_ctl_admin_create(struct ls_ctl_node *n, const struct ls_ctl_admin_
                                struct ls_ctl_admin *out, struct ls_error *err)
 {
     static const struct ls_ctl_admin_request defaults;
-    json_t *existing;
     enum ls_rc rc;
 
     request = request != NULL ? request : &defaults;
     if (!ls_ctl_is_local(n)) {
         return ls_error_set(err, LS_E_INVAL, "the admin login is created through a node's socket");
     }
-    existing = ls_ctl_rows(n, "SELECT Host AS host FROM mysql.global_priv WHERE User = '%s'",
-                           LS_CTL_ADMIN_USER);
+    json_auto_t *existing = ls_ctl_rows(
+        n, "SELECT Host AS host FROM mysql.global_priv WHERE User = '%s'", LS_CTL_ADMIN_USER);
     if (existing == NULL) {
         return failed(n, err);
     }
@@ -176,7 +174,6 @@ enum ls_rc ls_ctl_admin_create(struct ls_ctl_node *n, const struct ls_ctl_admin_
     if (rc == LS_OK && !set_accounts(n, existing, &request->from, out->password)) {
         rc = failed(n, err);
     }
-    json_decref(existing);
     return rc;
 }
 
@@ -206,7 +203,7 @@ enum ls_rc ls_ctl_admin_rotate(struct ls_ctl_node *n, struct ls_ctl_admin *out)
 
 enum ls_rc ls_ctl_admin_check_file(const char *path, struct ls_error *err)
 {
-    char *text;
+    LS_AUTO char *text = NULL;
     size_t size;
     enum ls_rc rc = ls_file_read_small(path, MAX_VIEW_BYTES, &text, &size, err);
 
@@ -215,7 +212,6 @@ enum ls_rc ls_ctl_admin_check_file(const char *path, struct ls_error *err)
                           "%.300s exists, and admin-login has not written it. Choose another name",
                           path);
     }
-    free(text);
     return rc == LS_E_NOTFOUND ? LS_OK : rc;
 }
 

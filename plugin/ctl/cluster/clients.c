@@ -34,12 +34,12 @@ struct count {
 
 static bool count_clients(struct ls_ctl_node *n, bool local_too, struct count *c)
 {
-    json_t *rows = ls_ctl_rows(n,
-                               "SELECT COUNT(*) AS connected, SUM(" IS_BUSY ") AS busy, "
-                               "GROUP_CONCAT(DISTINCT p.USER SEPARATOR ', ') AS users, "
-                               "(SELECT VARIABLE_VALUE FROM information_schema.GLOBAL_STATUS "
-                               "WHERE VARIABLE_NAME = 'CONNECTIONS') AS ever, " CLIENTS,
-                               local_too);
+    json_auto_t *rows = ls_ctl_rows(n,
+                                    "SELECT COUNT(*) AS connected, SUM(" IS_BUSY ") AS busy, "
+                                    "GROUP_CONCAT(DISTINCT p.USER SEPARATOR ', ') AS users, "
+                                    "(SELECT VARIABLE_VALUE FROM information_schema.GLOBAL_STATUS "
+                                    "WHERE VARIABLE_NAME = 'CONNECTIONS') AS ever, " CLIENTS,
+                                    local_too);
     const json_t *row = json_array_get(rows, 0);
     int64_t connected = ls_ctl_json_number(row, "connected", 0);
 
@@ -50,7 +50,6 @@ static bool count_clients(struct ls_ctl_node *n, bool local_too, struct count *c
     *c = (struct count){{connected, ls_ctl_json_number(row, "busy", 0)},
                         ls_ctl_json_number(row, "ever", 0),
                         connected};
-    json_decref(rows);
     return rows != NULL;
 }
 

@@ -110,34 +110,30 @@ static struct ls_ctl_node *reuse(struct ls_ctl_cluster *old, const char *address
 static void follow_members(struct ls_ctl_cluster *c)
 {
     struct ls_ctl_node *first = c->nodes[0];
-    json_auto_t *members = ls_ctl_members(first);
-    json_t *member;
+    LS_AUTO_MEMBERS members = ls_ctl_members_of(first);
     struct ls_ctl_cluster old = *c;
-    size_t i;
 
-    if (json_array_size(members) == 0 && first->mysql == NULL) {
+    if (members.count == 0 && first->mysql == NULL) {
         return;
     }
     c->nodes = NULL;
     c->count = 0;
     append(c, first);
     first->member_index = -1;
-    json_array_foreach(members, i, member)
-    {
-        struct ls_ctl_node *n;
+    for (size_t i = 0; i < members.count; i++) {
+        const struct ls_ctl_member *m = &members.at[i];
 
-        if (ls_ctl_member_is(member, "self")) {
+        if (m->self) {
             first->member_index = (int)i;
             continue;
         }
-        if (ls_ctl_member_is_arbitrator(member) ||
-            (c->without_replicas && ls_row_is_replica(member))) {
+        if (m->arbitrator || (c->without_replicas && m->replica)) {
             continue;
         }
-        n = reuse(&old, ls_ctl_json_get(member, "address"));
+        struct ls_ctl_node *n = reuse(&old, m->address);
         n->member_index = (int)i;
-        if (n->mysql == NULL && ls_ctl_json_get(member, "name")[0] != '\0') {
-            ls_text_copy(n->name, sizeof(n->name), ls_ctl_json_get(member, "name"));
+        if (n->mysql == NULL && m->name[0] != '\0') {
+            ls_text_copy(n->name, sizeof(n->name), m->name);
         } else if (n->name[0] == '\0') {
             snprintf(n->name, sizeof(n->name), "member %zu", i);
         }
@@ -226,8 +222,7 @@ static void drop_impostors(struct ls_ctl_cluster *c, bool discovered)
 static void drop_replicas(struct ls_ctl_cluster *c)
 {
     for (size_t i = c->count; i-- > 1;) {
-        if (c->nodes[i]->mysql != NULL &&
-            ls_ctl_status_is(c->nodes[i], "lockstep_role", "replica")) {
+        if (c->nodes[i]->mysql != NULL && ls_ctl_is_replica(c->nodes[i])) {
             ls_ctl_node_free(c->nodes[i]);
             memmove(&c->nodes[i], &c->nodes[i + 1], (--c->count - i) * sizeof(*c->nodes));
         }
@@ -275,14 +270,12 @@ char *ls_ctl_failure_line(const struct ls_ctl_node *n)
 struct ls_ctl_node *ls_ctl_open_first(void)
 {
     struct ls_ctl_node *n = ls_ctl_first_node();
-    char *line;
 
     if (ls_ctl_connect(n)) {
         return n;
     }
-    line = ls_ctl_failure_line(n);
+    LS_AUTO char *line = ls_ctl_failure_line(n);
     ls_ctl_fail(LS_CTL_FAILED, "%s", line);
-    free(line);
     ls_ctl_node_free(n);
     return NULL;
 }

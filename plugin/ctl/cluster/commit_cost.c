@@ -3,6 +3,7 @@
 #include "plugin/ctl/cluster/commit_cost.h"
 
 #include "gcomm/core/config.h"
+#include "plugin/ctl/cluster/check.h"
 #include "plugin/ctl/cluster/members.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
@@ -96,26 +97,17 @@ void ls_cost_probe(const struct ls_ctl_cluster *c, double *sync_ms, double *roun
     *round_trip_ms = to_quorum(ms, count, c->count);
 }
 
-static double number(const char *text)
-{
-    char *end;
-    double value = strtod(text, &end);
-
-    return end != text ? value : UNKNOWN;
-}
-
 static double measured_round_trip(const struct ls_ctl_node *n)
 {
-    json_auto_t *members = ls_ctl_members(n);
+    LS_AUTO_MEMBERS members = ls_ctl_members_of(n);
     double ms[LS_MAX_MEMBERS];
     size_t count = 0, all = 0;
 
-    for (size_t i = 0; i < json_array_size(members) && count < LS_MAX_MEMBERS; i++) {
-        const json_t *member = json_array_get(members, i);
-        const json_t *time = json_object_get(member, "rtt_ms");
-        all += !ls_row_is_replica(member);
-        if (json_is_number(time) && !ls_row_is_replica(member) &&
-            !ls_ctl_member_is(member, "self")) {
+    LS_EACH_MEMBER(m, &members)
+    {
+        const json_t *time = json_object_get(m->row, "rtt_ms");
+        all += !m->replica;
+        if (json_is_number(time) && !m->replica && !m->self && count < LS_MAX_MEMBERS) {
             ms[count++] = json_number_value(time);
         }
     }
@@ -136,24 +128,17 @@ struct ls_cost ls_cost_after_switch(const struct ls_ctl_node *n)
     };
 }
 
-static bool option_is(const struct ls_ctl_node *n, const char *name, const char *value)
-{
-    LS_AUTO char *text = ls_ctl_provider_option(n, name);
-
-    return text != NULL && strcasecmp(text, value) == 0;
-}
-
 struct ls_cost ls_cost_of_lockstep(const struct ls_ctl_node *n)
 {
     struct ls_cost cost = ls_cost_after_switch(n);
 
-    cost.log_syncs = !option_is(n, "log.sync", "none");
+    cost.log_syncs = !ls_doctor_option_is(n, "log.sync", "none");
     cost.lease =
-        option_is(n, "read.mode", "lease") ||
-        (!option_is(n, "read.mode", "quorum") &&
+        ls_doctor_option_is(n, "read.mode", "lease") ||
+        (!ls_doctor_option_is(n, "read.mode", "quorum") &&
          ls_ctl_status_number(n, "lockstep_format", LS_FORMAT_READERS) >= LS_FORMAT_READERS);
     cost.round_trip_ms = measured_round_trip(n);
-    cost.sync_ms = number(ls_ctl_status(n, "lockstep_log_sync_ms"));
+    cost.sync_ms = ls_doctor_number(n->status, "lockstep_log_sync_ms", UNKNOWN);
     if (!cost.log_syncs && ls_cost_syncs(&cost) > 0) {
         cost.sync_ms = probe_disk(n);
     }

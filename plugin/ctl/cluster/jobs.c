@@ -40,7 +40,7 @@ bool ls_ctl_job_fits(const json_t *data)
 static bool post(struct ls_ctl_node *n, const char *name, const json_t *data, int64_t replaced)
 {
     bool may_have = n->provider == LS_CTL_LOCKSTEP && (!n->has_plugin || ls_ctl_has_jobs(n));
-    struct ls_ctl_buf value = {0};
+    LS_AUTO_BUF struct ls_ctl_buf value = {0};
 
     if (!may_have || !ls_ctl_job_fits(data)) {
         n->error_number = 0;
@@ -55,9 +55,7 @@ static bool post(struct ls_ctl_node *n, const char *name, const json_t *data, in
     for (const char *c = text; *c != '\0'; c++) {
         ls_ctl_buf_add(&value, "%02x", (unsigned char)*c);
     }
-    bool ok = ls_ctl_set_provider_option(n, LS_JOB_OPTION, value.text);
-    ls_ctl_buf_free(&value);
-    return ok;
+    return ls_ctl_set_provider_option(n, LS_JOB_OPTION, value.text);
 }
 
 bool ls_ctl_job_post(struct ls_ctl_node *n, const char *name, const json_t *data)
@@ -86,11 +84,9 @@ json_t *ls_ctl_job(const struct ls_ctl_node *n, const char *name)
 
 int64_t ls_ctl_job_number(const struct ls_ctl_node *n, const char *name, const char *field)
 {
-    json_t *job = ls_ctl_job(n, name);
-    int64_t number = ls_ctl_json_number(job, field, 0);
+    json_auto_t *job = ls_ctl_job(n, name);
 
-    json_decref(job);
-    return number;
+    return ls_ctl_json_number(job, field, 0);
 }
 
 json_t *ls_ctl_jobs(const struct ls_ctl_cluster *c, const struct ls_ctl_node *witness)

@@ -406,6 +406,19 @@ bool ls_ctl_set_provider_option(struct ls_ctl_node *n, const char *name, const c
     return ok;
 }
 
+bool ls_ctl_request(struct ls_ctl_node *n, const char *name, const char *value, int64_t more_us)
+{
+    n->timeout_us += more_us;
+    bool ok = ls_ctl_set_provider_option(n, name, value);
+    n->timeout_us -= more_us;
+    return ok;
+}
+
+bool ls_ctl_provider_refused(const struct ls_ctl_node *n)
+{
+    return n->error_number == ER_WRONG_ARGUMENTS || n->error_number == ER_WRONG_VALUE_FOR_VAR;
+}
+
 bool ls_ctl_is_local(const struct ls_ctl_node *n)
 {
     return strchr(n->address, '/') != NULL;

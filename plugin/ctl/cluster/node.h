@@ -59,6 +59,10 @@ const char *ls_ctl_variable(const struct ls_ctl_node *n, const char *name);
 char *ls_ctl_provider_option(const struct ls_ctl_node *n, const char *name);
 /* Sets one, on MariaDB 11 through its wsrep_provider_* variable. */
 bool ls_ctl_set_provider_option(struct ls_ctl_node *n, const char *name, const char *value);
+/* The same for an action that waits for the cluster, which gets that much more time. */
+bool ls_ctl_request(struct ls_ctl_node *n, const char *name, const char *value, int64_t more_us);
+/* One of these two has failed because the provider refused, and the server's error log says why. */
+bool ls_ctl_provider_refused(const struct ls_ctl_node *n);
 /* Its address is a socket. */
 bool ls_ctl_is_local(const struct ls_ctl_node *n);
 /* That socket is the one in the server's option files, so they describe this node. */

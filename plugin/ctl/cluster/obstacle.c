@@ -11,12 +11,9 @@ bool ls_ctl_obstacle_post(struct ls_ctl_node *n, struct ls_ctl_obstacle obstacle
         obstacle.seqno <= ls_ctl_job_number(n, LS_JOB_RESTORE, "seqno")) {
         return true;
     }
-    json_t *job =
+    json_auto_t *job =
         json_pack("{s:I, s:s}", "seqno", (json_int_t)obstacle.seqno, "cause", obstacle.cause);
-    bool posted = ls_ctl_job_post(n, LS_JOB_RESTORE, job);
-
-    json_decref(job);
-    return posted;
+    return ls_ctl_job_post(n, LS_JOB_RESTORE, job);
 }
 
 bool ls_ctl_obstacle_keep(struct ls_ctl_node *n, int64_t after, int64_t upto)

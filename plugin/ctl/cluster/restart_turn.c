@@ -19,8 +19,7 @@ static struct ls_ctl_members expected_by(const struct ls_ctl_node *n)
 
 bool ls_restart_takes_turns(const struct ls_ctl_node *n)
 {
-    return ls_ctl_status_number(n, "lockstep_format", 0) >= LS_FORMAT_PLAN &&
-           !ls_ctl_status_is(n, "lockstep_role", "replica");
+    return ls_ctl_status_number(n, "lockstep_format", 0) >= LS_FORMAT_PLAN && !ls_ctl_is_replica(n);
 }
 
 enum ls_restart_turn ls_restart_turn(const struct ls_ctl_node *n, char **why)
@@ -45,24 +44,14 @@ enum ls_restart_turn ls_restart_turn(const struct ls_ctl_node *n, char **why)
     return turn;
 }
 
-static bool request(struct ls_ctl_node *n, const char *what)
-{
-    int64_t timeout_us = n->timeout_us;
-
-    n->timeout_us += REQUEST_US;
-    bool ok = ls_ctl_set_provider_option(n, "cluster.turn", what);
-    n->timeout_us = timeout_us;
-    return ok && ls_ctl_refresh(n);
-}
-
 bool ls_restart_take_turn(struct ls_ctl_node *n)
 {
-    return request(n, "take");
+    return ls_ctl_request(n, "cluster.turn", "take", REQUEST_US) && ls_ctl_refresh(n);
 }
 
 bool ls_restart_end_turn(struct ls_ctl_node *n)
 {
-    return request(n, "end");
+    return ls_ctl_request(n, "cluster.turn", "end", REQUEST_US) && ls_ctl_refresh(n);
 }
 
 /* Galera's members have no state. */
@@ -125,7 +114,7 @@ char *ls_restart_obstacle(struct ls_ctl_node *n)
         return ls_ctl_format("it has left the cluster: %s",
                              ls_ctl_status(n, "lockstep_left_because"));
     }
-    if (ls_ctl_status_is(n, "lockstep_role", "replica")) {
+    if (ls_ctl_is_replica(n)) {
         return NULL;
     }
     if (!ls_ctl_has_quorum(n)) {

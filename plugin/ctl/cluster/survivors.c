@@ -15,8 +15,7 @@ static json_t *with_place(json_t *survivor, const struct ls_ctl_node *n)
     size_t i;
 
     json_object_set_new(survivor, "site", ls_ctl_json_text(ls_ctl_status(n, "lockstep_site")));
-    json_object_set_new(survivor, "replica",
-                        json_boolean(ls_ctl_status_is(n, "lockstep_role", "replica")));
+    json_object_set_new(survivor, "replica", json_boolean(ls_ctl_is_replica(n)));
     json_object_set_new(survivor, "superseded",
                         json_boolean(ls_ctl_status_is(n, "lockstep_superseded", "ON")));
     json_object_set_new(survivor, "switching",

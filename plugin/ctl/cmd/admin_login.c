@@ -47,7 +47,7 @@ static size_t add_absent(json_t *rows, const struct ls_ctl_cluster *c)
 static enum ls_ctl_exit try_nodes(void)
 {
     json_t *rows = json_array();
-    struct ls_ctl_cluster c;
+    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {0};
     size_t failed = 0;
 
     ls_ctl_login.accounts = LS_CTL_ADMIN_OVER_TCP;
@@ -72,7 +72,6 @@ static enum ls_ctl_exit try_nodes(void)
                failed == 0 ? " As root on any node, lockstepctl needs no options." : "");
     ls_ctl_print_json(
         json_pack("{s:b,s:s,s:o}", "ok", failed == 0, "user", LS_CTL_ADMIN_USER, "nodes", rows));
-    ls_ctl_cluster_close(&c);
     return failed == 0 ? LS_CTL_OK : LS_CTL_PROBLEM;
 }
 

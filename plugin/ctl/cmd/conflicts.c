@@ -244,7 +244,7 @@ static void skip_absent(struct summary *s, const struct ls_ctl_cluster *c)
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
     struct summary s = {json_object(), json_object(), json_array(), .skipped = json_array()};
-    struct ls_ctl_cluster c;
+    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {0};
     json_t **answers, *line;
     size_t i;
 
@@ -274,7 +274,6 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
         print_summary(&s);
     }
     free(answers);
-    ls_ctl_cluster_close(&c);
     return s.nodes == 0                     ? LS_CTL_FAILED
            : json_array_size(s.skipped) > 0 ? LS_CTL_PROBLEM
                                             : LS_CTL_OK;

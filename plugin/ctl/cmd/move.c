@@ -19,7 +19,6 @@
 #include <string.h>
 
 #define PROBE_US 2000000
-#define HOSTS_MAX 64
 
 static struct ls_ctl_list given_peers;
 
@@ -65,26 +64,13 @@ static enum ls_ctl_exit choose_address(struct ls_setup_member *m)
     return ls_setup_find_host(m);
 }
 
-static bool is_of_this_machine(const char *host)
-{
-    char hosts[HOSTS_MAX][LS_HOST_SIZE];
-    size_t count = ls_host_addresses(hosts, HOSTS_MAX);
-
-    for (size_t i = 0; i < count && i < HOSTS_MAX; i++) {
-        if (strcmp(hosts[i], host) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* The running server answers at all addresses of its machine. Behind a name or NAT that cannot be
  * told from another node, except by stopping it. */
 static enum ls_ctl_exit check_free(const struct ls_address *old, const struct ls_address *now)
 {
     bool may_be_own = now->port == old->port && ls_local_server_runs();
 
-    if (is_same(old, now) || (may_be_own && is_of_this_machine(now->host)) ||
+    if (is_same(old, now) || (may_be_own && ls_setup_is_own_host(now->host)) ||
         ls_pinned_probe(now, PROBE_US, NULL) != LS_OK) {
         return LS_CTL_OK;
     }

@@ -14,81 +14,76 @@
 
 static struct ls_ctl_list voters, replicas;
 
-/* NULL after printing why not. */
-static json_t *find_member(const json_t *members, const char *word)
+/* How often the list names this member. */
+static size_t times_named(const struct ls_ctl_list *names, const struct ls_ctl_member *m)
 {
-    json_t *member, *found = NULL;
-    size_t i, count = 0;
+    size_t count = 0;
 
-    json_array_foreach(members, i, member)
-    {
-        if (!ls_ctl_member_is_arbitrator(member) &&
-            (ls_ctl_json_is(member, "name", word) || ls_ctl_json_is(member, "uuid", word))) {
-            found = member;
-            count++;
-        }
+    for (size_t i = 0; i < names->count && !m->arbitrator; i++) {
+        count += strcmp(m->name, names->items[i]) == 0 || strcmp(m->uuid, names->items[i]) == 0;
     }
-    if (count != 1) {
-        ls_ctl_fail(LS_CTL_USAGE,
-                    count == 0 ? "No member with data is named '%s'. See 'lockstepctl status'"
-                               : "Several members are named '%s'. Give a UUID",
-                    word);
-    }
-    return count == 1 ? found : NULL;
+    return count;
 }
 
-/* Notes the role as "wanted" in each named member. */
-static bool mark(json_t *members, const struct ls_ctl_list *names, const char *role)
+static enum ls_ctl_exit check_names(const struct ls_ctl_members *members,
+                                    const struct ls_ctl_list *names)
 {
     for (size_t i = 0; i < names->count; i++) {
-        json_t *member = find_member(members, names->items[i]);
+        size_t count = 0, times = 0;
 
-        if (member == NULL) {
-            return false;
+        LS_EACH_MEMBER(m, members)
+        {
+            if (times_named(&(struct ls_ctl_list){&names->items[i], 1}, m) > 0) {
+                count++;
+                times = times_named(&voters, m) + times_named(&replicas, m);
+            }
         }
-        if (json_object_get(member, "wanted") != NULL) {
-            ls_ctl_fail(LS_CTL_USAGE, "%s is named twice", names->items[i]);
-            return false;
+        if (count != 1 || times > 1) {
+            return ls_ctl_fail(LS_CTL_USAGE,
+                               count == 0
+                                   ? "No member with data is named '%s'. See 'lockstepctl status'"
+                               : count > 1 ? "Several members are named '%s'. Give a UUID"
+                                           : "%s is named twice",
+                               names->items[i]);
         }
-        json_object_set_new(member, "wanted", json_string(role));
     }
-    return true;
+    return LS_CTL_OK;
 }
 
-static bool is_to_be(const json_t *member, const char *role)
+/* The role that the options give it; "" if they do not name it. */
+static const char *wanted(const struct ls_ctl_member *m)
 {
-    return ls_ctl_json_is(member, "wanted", role);
+    return times_named(&voters, m) > 0 ? "voter" : times_named(&replicas, m) > 0 ? "replica" : "";
 }
 
-static bool changes(const json_t *member)
+static bool changes(const struct ls_ctl_member *member)
 {
-    return is_to_be(member, ls_row_is_replica(member) ? "voter" : "replica");
+    return times_named(member->replica ? &voters : &replicas, member) > 0;
 }
 
-static bool votes_afterwards(const json_t *member)
+static bool votes_afterwards(const struct ls_ctl_member *member)
 {
-    return ls_row_is_replica(member) == changes(member);
+    return member->replica == changes(member);
 }
 
-static bool works(const json_t *member)
+static bool works(const struct ls_ctl_member *member)
 {
-    return !ls_ctl_member_is(member, "stale") && ls_ctl_json_is(member, "state", "Synced");
+    return !member->stale && member->state == LS_CTL_SYNCED;
 }
 
-static enum ls_ctl_exit check_plan(const json_t *members)
+static enum ls_ctl_exit check_plan(const struct ls_ctl_members *members)
 {
-    size_t i, votes = 0, writers = 0;
-    const json_t *m;
+    size_t votes = 0, writers = 0;
 
-    json_array_foreach(members, i, m)
+    LS_EACH_MEMBER(m, members)
     {
-        if (ls_row_is_replica(m) && changes(m) && !works(m)) {
+        if (m->replica && changes(m) && !works(m)) {
             return ls_ctl_fail(LS_CTL_REFUSED,
                                "%s cannot become a voter until it is reachable and Synced",
-                               ls_ctl_json_get(m, "name"));
+                               m->name);
         }
         votes += votes_afterwards(m);
-        writers += votes_afterwards(m) && works(m) && !ls_ctl_member_is_arbitrator(m);
+        writers += votes_afterwards(m) && works(m) && !m->arbitrator;
     }
     if (writers == 0) {
         return ls_ctl_fail(LS_CTL_REFUSED, "No voter with data would be left that is Synced. Name "
@@ -101,11 +96,12 @@ static enum ls_ctl_exit check_plan(const json_t *members)
     return LS_CTL_OK;
 }
 
-static struct ls_ctl_node *node_of(const struct ls_ctl_cluster *c, const json_t *member)
+static struct ls_ctl_node *node_of(const struct ls_ctl_cluster *c,
+                                   const struct ls_ctl_member *member)
 {
     for (size_t i = 0; i < c->count; i++) {
         if (c->nodes[i]->mysql != NULL &&
-            ls_ctl_status_is(c->nodes[i], "wsrep_gcomm_uuid", ls_ctl_json_get(member, "uuid"))) {
+            ls_ctl_status_is(c->nodes[i], "wsrep_gcomm_uuid", member->uuid)) {
             return c->nodes[i];
         }
     }
@@ -113,7 +109,8 @@ static struct ls_ctl_node *node_of(const struct ls_ctl_cluster *c, const json_t 
 }
 
 /* A node takes or refuses writes only once it has seen the change itself. */
-static void await_node(const struct ls_ctl_cluster *c, const json_t *member, const char *role)
+static void await_node(const struct ls_ctl_cluster *c, const struct ls_ctl_member *member,
+                       const char *role)
 {
     struct ls_ctl_node *n = node_of(c, member);
     struct ls_wait wait = ls_wait_begin(CHANGE_US, POLL_US);
@@ -124,27 +121,24 @@ static void await_node(const struct ls_ctl_cluster *c, const json_t *member, con
             return;
         }
     }
-    ls_ctl_warn("%s has not confirmed its new role. Check lockstep_role there",
-                ls_ctl_json_get(member, "name"));
+    ls_ctl_warn("%s has not confirmed its new role. Check lockstep_role there", member->name);
 }
 
-static bool change_all(const struct ls_ctl_cluster *c, const json_t *members, const char *role,
-                       json_t *changed)
+static bool change_all(const struct ls_ctl_cluster *c, const struct ls_ctl_members *members,
+                       const char *role, json_t *changed)
 {
     struct ls_ctl_node *n = c->nodes[0];
-    const json_t *m;
-    size_t i;
 
-    json_array_foreach(members, i, m)
+    LS_EACH_MEMBER(m, members)
     {
-        const char *name = ls_ctl_json_get(m, "name");
+        const char *name = m->name;
 
-        if (!is_to_be(m, role) || !changes(m)) {
+        if (strcmp(wanted(m), role) != 0 || !changes(m)) {
             continue;
         }
-        LS_AUTO char *value = ls_ctl_format("%s:%s", ls_ctl_json_get(m, "uuid"), role);
+        LS_AUTO char *value = ls_ctl_format("%s:%s", m->uuid, role);
         bool ok = ls_ctl_set_provider_option(n, "cluster.role", value);
-        if (!ok && n->error_number == ER_WRONG_ARGUMENTS) {
+        if (!ok && ls_ctl_provider_refused(n)) {
             ls_ctl_fail(LS_CTL_FAILED,
                         "%s has not become a %s; the error log of %s says why. Repeat this command "
                         "when all nodes have caught up",
@@ -163,18 +157,17 @@ static bool change_all(const struct ls_ctl_cluster *c, const json_t *members, co
     return true;
 }
 
-static enum ls_ctl_exit carry_out(const struct ls_ctl_cluster *c, const json_t *members,
-                                  json_t *changed)
+static enum ls_ctl_exit carry_out(const struct ls_ctl_cluster *c,
+                                  const struct ls_ctl_members *members, json_t *changed)
 {
     enum ls_ctl_exit code = LS_CTL_OK;
-    size_t i, count = 0;
-    const json_t *m;
+    size_t count = 0;
 
-    json_array_foreach(members, i, m)
+    LS_EACH_MEMBER(m, members)
     {
-        if (json_object_get(m, "wanted") != NULL) {
+        if (wanted(m)[0] != '\0') {
             ls_ctl_say(LS_CTL_PLAIN, changes(m) ? "%s is to become a %s." : "%s is already a %s.",
-                       ls_ctl_json_get(m, "name"), ls_ctl_json_get(m, "wanted"));
+                       m->name, wanted(m));
             count += changes(m);
         }
     }
@@ -201,11 +194,12 @@ static enum ls_ctl_exit change_roles(const struct ls_ctl_cluster *c)
     if (!ls_ctl_has_quorum(n)) {
         return ls_ctl_fail(LS_CTL_REFUSED, "%s has no quorum. See 'lockstepctl status'", n->name);
     }
-    json_auto_t *members = ls_ctl_members(n), *changed = json_array();
-    enum ls_ctl_exit code = mark(members, &voters, "voter") && mark(members, &replicas, "replica")
-                                ? carry_out(c, members, changed)
-                                : LS_CTL_USAGE;
+    LS_AUTO_MEMBERS members = ls_ctl_members_of(n);
+    json_auto_t *changed = json_array();
+    enum ls_ctl_exit code = check_names(&members, &voters);
 
+    code = code != LS_CTL_OK ? code : check_names(&members, &replicas);
+    code = code != LS_CTL_OK ? code : carry_out(c, &members, changed);
     if (code == LS_CTL_OK) {
         ls_ctl_print_json(
             json_pack("{s:O, s:b}", "changed", changed, "dry_run", ls_ctl_common.dry_run));
@@ -215,18 +209,15 @@ static enum ls_ctl_exit change_roles(const struct ls_ctl_cluster *c)
 
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
-    struct ls_ctl_cluster c;
+    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {0};
 
     if (voters.count + replicas.count == 0) {
         return ls_ctl_fail(LS_CTL_USAGE, "Name a node with --voter or --replica");
     }
     ls_ctl_cluster_open(&c);
-    enum ls_ctl_exit code =
-        c.nodes[0]->mysql != NULL
-            ? change_roles(&c)
-            : ls_ctl_fail(LS_CTL_FAILED, "%s: %s", c.nodes[0]->name, c.nodes[0]->error);
-    ls_ctl_cluster_close(&c);
-    return code;
+    return c.nodes[0]->mysql != NULL
+               ? change_roles(&c)
+               : ls_ctl_fail(LS_CTL_FAILED, "%s: %s", c.nodes[0]->name, c.nodes[0]->error);
 }
 
 static const struct ls_ctl_option options[] = {

@@ -93,8 +93,7 @@ static enum ls_ctl_exit set_on(struct ls_ctl_node *n, const struct request *r, j
         const struct ls_option_pair *pair = &r->pairs[i];
         LS_AUTO char *value = escape(pair->value);
         bool ok = ls_ctl_set_provider_option(n, pair->name, value);
-        bool by_provider =
-            n->error_number == ER_WRONG_ARGUMENTS || n->error_number == ER_WRONG_VALUE_FOR_VAR;
+        bool by_provider = ls_ctl_provider_refused(n);
 
         if (!ok) {
             return ls_ctl_fail(LS_CTL_FAILED, "%s has not set %s: %s%s", n->name, pair->name,
@@ -149,7 +148,7 @@ static void warn_of_missing(const struct ls_ctl_cluster *c)
 
 static enum ls_ctl_exit set_everywhere(const struct request *r)
 {
-    struct ls_ctl_cluster c;
+    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {0};
     enum ls_ctl_exit code;
 
     (void)ls_ctl_cluster_open(&c); /* the nodes have the errors */
@@ -164,7 +163,6 @@ static enum ls_ctl_exit set_everywhere(const struct request *r)
         warn_of_missing(&c);
         code = set_on_each(c.nodes, c.count, r);
     }
-    ls_ctl_cluster_close(&c);
     return code;
 }
 

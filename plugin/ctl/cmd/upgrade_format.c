@@ -109,7 +109,7 @@ static enum ls_ctl_exit raise_to(struct ls_ctl_node *n, int64_t format, json_t *
     n->timeout_us += RAISE_US;
     if (!ls_ctl_set_provider_option(n, "cluster.raise_format", value) || !ls_ctl_refresh(n)) {
         return ls_ctl_fail(LS_CTL_FAILED, "%s: %s%s", n->name, n->error,
-                           n->error_number == ER_WRONG_ARGUMENTS ? ". Its error log says why" : "");
+                           ls_ctl_provider_refused(n) ? ". Its error log says why" : "");
     }
     if (ls_ctl_status_number(n, "lockstep_format", 0) < format) {
         return ls_ctl_fail(LS_CTL_FAILED, "The format is still %s. See the error log of %s",

@@ -110,15 +110,13 @@ static enum ls_ctl_exit poll_node(struct ls_ctl_node *n, char **reason)
 
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
-    struct ls_ctl_node *n;
-    enum ls_ctl_exit code;
     LS_AUTO char *reason = NULL;
 
     if (timeout_us > 0 && timeout_us < ls_ctl_common.timeout_us) {
         ls_ctl_common.timeout_us = timeout_us;
     }
-    n = ls_ctl_first_node();
-    code = poll_node(n, &reason);
+    LS_AUTO_NODE struct ls_ctl_node *n = ls_ctl_first_node();
+    enum ls_ctl_exit code = poll_node(n, &reason);
     if (code == LS_CTL_OK) {
         int64_t seqno = ls_ctl_status_number(n, "wsrep_last_committed", -1);
 
@@ -126,7 +124,6 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
         ls_ctl_print_json(json_pack("{s:o, s:b, s:I}", "node", ls_ctl_json_text(n->name), "synced",
                                     true, "seqno", (json_int_t)seqno));
     }
-    ls_ctl_node_free(n);
     return code;
 }
 

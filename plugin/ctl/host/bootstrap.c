@@ -36,13 +36,10 @@ size_t ls_ctl_reached_arbitrators(const struct ls_ctl_node *n)
 /* The provider's refusal may pass, so it is no failure yet. */
 static bool request_force(struct ls_ctl_node *n, const char *site)
 {
-    int64_t timeout_us = n->timeout_us;
+    bool ok = site != NULL ? ls_ctl_request(n, "cluster.take_over", site, FORCE_US)
+                           : ls_ctl_request(n, "pc.bootstrap", "1", FORCE_US);
 
-    n->timeout_us += FORCE_US; /* the statement waits for the result */
-    bool ok = site != NULL ? ls_ctl_set_provider_option(n, "cluster.take_over", site)
-                           : ls_ctl_set_provider_option(n, "pc.bootstrap", "1");
-    n->timeout_us = timeout_us;
-    return ok || n->error_number == ER_WRONG_ARGUMENTS || n->error_number == ER_WRONG_VALUE_FOR_VAR;
+    return ok || ls_ctl_provider_refused(n);
 }
 
 enum ls_ctl_exit ls_ctl_force_primary(struct ls_ctl_node *n, size_t arbitrators, const char *site)

@@ -260,8 +260,8 @@ enum ls_rc ls_setup_enrol_learn_keys(const struct ls_enrol_answer *answer, const
                                      bool *changed, struct ls_error *err)
 {
     struct ls_key_lines lines, told;
-    struct ls_ctl_buf text = {0};
-    char *old = NULL;
+    LS_AUTO_BUF struct ls_ctl_buf text = {0};
+    LS_AUTO char *old = NULL;
     bool news = false;
 
     if (ls_key_lines_parse(answer->chain, &told) != 0 || told.trusted.count == 0) {
@@ -283,8 +283,6 @@ enum ls_rc ls_setup_enrol_learn_keys(const struct ls_enrol_answer *answer, const
         rc = ls_setup_put(dir, LS_TLS_CA, 0644, NULL, text.text, err);
     }
     *changed = *changed || news;
-    ls_ctl_buf_free(&text);
-    free(old);
     return rc;
 }
 

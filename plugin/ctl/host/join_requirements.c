@@ -105,7 +105,7 @@ static bool describe_keys(struct ls_ctl_node *n, struct ls_ctl_buf *b, size_t si
 /* Any node may become the donor. */
 static void describe_series(struct ls_ctl_buf *b)
 {
-    struct ls_ctl_cluster c;
+    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {0};
     char newest[16] = "", series[sizeof(newest)];
 
     (void)ls_ctl_cluster_open(&c);
@@ -119,7 +119,6 @@ static void describe_series(struct ls_ctl_buf *b)
     if (newest[0] != '\0') {
         ls_ctl_buf_add(b, "newest=%s;", newest);
     }
-    ls_ctl_cluster_close(&c);
 }
 
 enum ls_rc ls_setup_needs_describe(struct ls_ctl_node *n, char *out, size_t size,

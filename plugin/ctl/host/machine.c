@@ -13,6 +13,7 @@
 #include <string.h>
 
 #define ADDRESSES_SHOWN 8
+#define ADDRESSES_MAX 64
 
 struct ls_setup_options ls_setup_options = {.provider = "/usr/lib/lockstep/liblockstep.so",
                                             .health_port = 9200};
@@ -135,11 +136,24 @@ enum ls_ctl_exit ls_setup_need_voter(const char *what)
                      : LS_CTL_OK;
 }
 
+bool ls_setup_is_own_host(const char *host)
+{
+    char hosts[ADDRESSES_MAX][LS_HOST_SIZE];
+    size_t count = ls_host_addresses(hosts, ADDRESSES_MAX);
+
+    for (size_t i = 0; i < count && i < ADDRESSES_MAX; i++) {
+        if (strcmp(hosts[i], host) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* With several, a guess could put replication on a public network. */
 enum ls_ctl_exit ls_setup_find_host(struct ls_setup_member *m)
 {
     char hosts[ADDRESSES_SHOWN][LS_HOST_SIZE];
-    struct ls_ctl_buf list = {0};
+    LS_AUTO_BUF struct ls_ctl_buf list = {0};
 
     if (m->address.host[0] != '\0') {
         return LS_CTL_OK;
@@ -152,12 +166,10 @@ enum ls_ctl_exit ls_setup_find_host(struct ls_setup_member *m)
     for (size_t i = 0; i < count && i < ADDRESSES_SHOWN; i++) {
         ls_ctl_buf_add(&list, "%s%s", i > 0 ? ", " : "several addresses: ", hosts[i]);
     }
-    ls_ctl_fail(
+    return ls_ctl_fail(
         LS_CTL_USAGE,
         "This machine has %s. Give --address with the one at which the other nodes reach it",
         count > 0 ? list.text : "no network address");
-    ls_ctl_buf_free(&list);
-    return LS_CTL_USAGE;
 }
 
 enum ls_ctl_exit ls_setup_check_same(const struct ls_setup_member *m, const char *path)

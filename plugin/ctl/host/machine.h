@@ -41,6 +41,8 @@ enum ls_ctl_exit ls_setup_begin(void);
 enum ls_ctl_exit ls_setup_choose(struct ls_setup_member *m);
 /* Refuses --replica. `what` is the subject of the message. */
 enum ls_ctl_exit ls_setup_need_voter(const char *what);
+/* This machine has that IP address. */
+bool ls_setup_is_own_host(const char *host);
 /* Fills in the host if this machine has only one address. */
 enum ls_ctl_exit ls_setup_find_host(struct ls_setup_member *m);
 /* For a repeated command: refuses options that contradict what has been set up. */

@@ -126,7 +126,7 @@ static bool plan_bootstrap(const struct ls_setup_member *m, enum ls_ctl_exit *co
 
 static enum ls_ctl_exit begin(struct ls_ctl_node *n, struct ls_setup_member *m)
 {
-    struct ls_setup_ca ca = {0};
+    LS_AUTO_BY(ls_setup_ca_free) struct ls_setup_ca ca = {0};
     struct ls_error err;
     enum ls_ctl_exit code = ls_setup_choose(m);
 
@@ -159,7 +159,6 @@ static enum ls_ctl_exit begin(struct ls_ctl_node *n, struct ls_setup_member *m)
         rc = rc != LS_OK ? rc : ls_local_server_configure(&ca, m, settings, NULL, &err);
         code = rc != LS_OK ? ls_setup_failed(&err) : finish(n, m);
     }
-    ls_setup_ca_free(&ca);
     return code;
 }
 

@@ -84,16 +84,14 @@ enum ls_rc ls_setup_reserve_name(const struct ls_enrol_request *r, struct ls_err
 static bool has_joined(const struct reservation *r)
 {
     struct ls_ctl_node *n = r->cluster.nodes[0];
-    json_auto_t *members = n->mysql != NULL && ls_ctl_refresh(n) ? ls_ctl_members(n) : NULL;
-    json_t *member;
-    bool found = false;
-    size_t i;
+    bool current = n->mysql != NULL && ls_ctl_refresh(n), found = false;
+    LS_AUTO_MEMBERS members = ls_ctl_members_of(n);
 
-    json_array_foreach(members, i, member)
+    LS_EACH_MEMBER(m, &members)
     {
-        found = found || ls_ctl_json_is(member, "name", r->name);
+        found = found || strcmp(m->name, r->name) == 0;
     }
-    return found;
+    return current && found;
 }
 
 void ls_setup_reserve_sweep(void)

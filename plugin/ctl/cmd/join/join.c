@@ -348,7 +348,7 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
     struct ls_invitation in;
     struct ls_setup_settings s;
-    struct ls_setup_ca ca = {0};
+    LS_AUTO_BY(ls_setup_ca_free) struct ls_setup_ca ca = {0};
     struct ls_error err;
 
     if (arguments->count > 0 && read_invitation(arguments, &in, &err) != LS_OK) {
@@ -359,12 +359,9 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
         return code;
     }
     if (ls_setup_settings_read(&s, &err) != LS_OK || ls_setup_ca_read(&ca, &err) != LS_OK) {
-        code = ls_ctl_fail(LS_CTL_FAILED, "%s", err.text);
-    } else {
-        code = join(arguments->count > 0 ? &in : NULL, &ca, &s);
+        return ls_ctl_fail(LS_CTL_FAILED, "%s", err.text);
     }
-    ls_setup_ca_free(&ca);
-    return code;
+    return join(arguments->count > 0 ? &in : NULL, &ca, &s);
 }
 
 const struct ls_ctl_command ls_ctl_join_command = {

@@ -203,17 +203,6 @@ static const char *first_line(const json_t *survivor, const char *list)
     return json_string_value(json_array_get(json_object_get(survivor, list), 0));
 }
 
-static void add_number(struct ls_ctl_table *t, const json_t *o, const char *key)
-{
-    int64_t number = ls_ctl_json_number(o, key, -1);
-
-    if (number < 0) {
-        ls_ctl_cell(t, LS_CTL_DIM, "-");
-    } else {
-        ls_ctl_cell(t, LS_CTL_PLAIN, "%" PRId64, number);
-    }
-}
-
 static void print_survivors(const struct recovery *r)
 {
     struct ls_ctl_table *t = ls_ctl_table_new("SURVIVOR|SERVER|>SEQNO|>EPOCH|>TERM|REMARK");
@@ -232,9 +221,9 @@ static void print_survivors(const struct recovery *r)
                     : ls_ctl_member_is(s, "sql")     ? "no quorum"
                     : ls_ctl_member_is(s, "running") ? "running"
                                                      : "stopped");
-        add_number(t, s, "seqno");
-        add_number(t, log, "epoch");
-        add_number(t, log, "term");
+        ls_ctl_cell_number(t, ls_ctl_json_number(s, "seqno", -1));
+        ls_ctl_cell_number(t, ls_ctl_json_number(log, "epoch", -1));
+        ls_ctl_cell_number(t, ls_ctl_json_number(log, "term", -1));
         if (problem == NULL && !ls_ctl_same_cluster(s, r->source)) {
             ls_ctl_cell(t, LS_CTL_BAD, "of another cluster, %s",
                         ls_ctl_json_get(s, "cluster_uuid"));

@@ -5,6 +5,7 @@
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/admin_login.h"
 #include "plugin/ctl/cluster/members.h"
+#include "plugin/ctl/host/machine.h"
 #include "plugin/ctl/os/host.h"
 
 #include <mysqld_error.h>
@@ -12,7 +13,6 @@
 #include <string.h>
 
 #define DDL_TIMEOUT_US 60000000
-#define ADDRESSES_MAX 32
 
 static struct ls_address address_of(const struct ls_ctl_member *row)
 {
@@ -24,16 +24,9 @@ static struct ls_address address_of(const struct ls_ctl_member *row)
 
 static bool is_this_machine(const struct ls_ctl_cluster *c, const struct ls_ctl_member *target)
 {
-    char hosts[ADDRESSES_MAX][LS_HOST_SIZE];
-    size_t count = ls_host_addresses(hosts, ADDRESSES_MAX);
-    struct ls_address at = address_of(target);
-    bool here = ls_ctl_is_local(c->nodes[0]) &&
-                ls_ctl_status_is(c->nodes[0], "wsrep_gcomm_uuid", target->uuid);
-
-    for (size_t i = 0; i < count && i < ADDRESSES_MAX; i++) {
-        here = here || strcmp(hosts[i], at.host) == 0;
-    }
-    return here;
+    return (ls_ctl_is_local(c->nodes[0]) &&
+            ls_ctl_status_is(c->nodes[0], "wsrep_gcomm_uuid", target->uuid)) ||
+           ls_setup_is_own_host(address_of(target).host);
 }
 
 /* This machine's file has the login of this cluster. */

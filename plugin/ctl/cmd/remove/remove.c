@@ -124,7 +124,7 @@ static enum standing standing_of(const struct ls_ctl_node *n, const char *uuid)
 static enum ls_ctl_exit fail_on(const struct ls_ctl_node *n)
 {
     return ls_ctl_fail(LS_CTL_FAILED, "%s: %s%s", n->name, n->error,
-                       n->error_number == ER_WRONG_ARGUMENTS ? ". Its error log says why" : "");
+                       ls_ctl_provider_refused(n) ? ". Its error log says why" : "");
 }
 
 static enum ls_ctl_exit evict(struct ls_ctl_node *agent, const char *uuid)
@@ -330,16 +330,13 @@ static enum ls_ctl_exit remove_named(const struct ls_ctl_cluster *c, const char 
 
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
-    enum ls_ctl_exit code = LS_CTL_FAILED;
-    struct ls_ctl_cluster c;
+    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {0};
 
-    if (ls_ctl_cluster_open(&c)) {
-        code = remove_named(&c, arguments->items[0]);
-    } else {
+    if (!ls_ctl_cluster_open(&c)) {
         ls_ctl_cluster_warn(&c);
+        return LS_CTL_FAILED;
     }
-    ls_ctl_cluster_close(&c);
-    return code;
+    return remove_named(&c, arguments->items[0]);
 }
 
 const struct ls_ctl_command ls_ctl_remove_command = {

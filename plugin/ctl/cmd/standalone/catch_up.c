@@ -107,7 +107,7 @@ static enum ls_ctl_exit go_on_alone(const struct ls_catch_up *c, struct ls_ctl_n
 
 static enum ls_ctl_exit become_synced(const struct ls_catch_up *c, struct ls_ctl_node *n)
 {
-    bool quorum = ls_ctl_has_status(n) && ls_ctl_has_quorum(n);
+    bool quorum = ls_ctl_has_quorum(n);
     enum ls_ctl_exit code = c->alone && !quorum ? go_on_alone(c, n) : LS_CTL_OK;
     struct ls_error err;
     enum ls_rc rc = code == LS_CTL_OK ? ls_local_server_start(n, &err) : LS_OK;

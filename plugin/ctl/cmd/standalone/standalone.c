@@ -4,6 +4,7 @@
 #include "plugin/ctl/cli/option_file.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/admin_login.h"
+#include "plugin/ctl/cluster/check.h"
 #include "plugin/ctl/cluster/cluster.h"
 #include "plugin/ctl/cluster/jobs.h"
 #include "plugin/ctl/cluster/login.h"
@@ -66,7 +67,7 @@ static enum ls_ctl_exit refuse_other_server(const struct ls_ctl_node *n)
 
 static void show_plan(const struct ls_ctl_node *n)
 {
-    bool quorum = ls_ctl_has_status(n) && ls_ctl_has_quorum(n);
+    bool quorum = ls_ctl_has_quorum(n);
     LS_AUTO char *others = ls_catch_up_others(n);
 
     ls_ctl_say(LS_CTL_PLAIN, "Plan:");
@@ -102,7 +103,7 @@ static void show_plan(const struct ls_ctl_node *n)
 
 static enum ls_ctl_exit leave(struct ls_ctl_node *n, int64_t *seqno, char **others, bool *left)
 {
-    bool quorum = ls_ctl_has_status(n) && ls_ctl_has_quorum(n);
+    bool quorum = ls_ctl_has_quorum(n);
     enum ls_ctl_exit code = wanted.alone && !quorum ? ls_catch_up_check(&wanted, n) : LS_CTL_OK;
     struct ls_error err;
 
@@ -128,21 +129,17 @@ static enum ls_ctl_exit leave(struct ls_ctl_node *n, int64_t *seqno, char **othe
     return code;
 }
 
-static bool variable_is(const struct ls_ctl_node *n, const char *name, const char *value)
-{
-    return strcmp(ls_ctl_variable(n, name), value) == 0;
-}
-
 /* The server's command line overrides the option files. */
 static enum ls_ctl_exit check_result(const struct ls_ctl_node *n)
 {
-    const char *wrong = n->provider != LS_CTL_NO_PROVIDER ? "wsrep_on=OFF"
-                        : !variable_is(n, "innodb_flush_log_at_trx_commit", "1") &&
-                                !variable_is(n, "innodb_flush_log_at_trx_commit", "3")
-                            ? "innodb_flush_log_at_trx_commit=1"
-                        : variable_is(n, "log_bin", "ON") && !variable_is(n, "sync_binlog", "1")
-                            ? "sync_binlog=1"
-                            : NULL;
+    const char *wrong =
+        n->provider != LS_CTL_NO_PROVIDER ? "wsrep_on=OFF"
+        : !ls_doctor_variable_is(n, "innodb_flush_log_at_trx_commit", "1") &&
+                !ls_doctor_variable_is(n, "innodb_flush_log_at_trx_commit", "3")
+            ? "innodb_flush_log_at_trx_commit=1"
+        : ls_doctor_variable_is(n, "log_bin", "ON") && !ls_doctor_variable_is(n, "sync_binlog", "1")
+            ? "sync_binlog=1"
+            : NULL;
 
     return wrong == NULL ? LS_CTL_OK
                          : ls_ctl_fail(LS_CTL_PROBLEM,

@@ -107,15 +107,6 @@ static void add_state(struct ls_ctl_table *t, const json_t *row)
     }
 }
 
-static void add_number(struct ls_ctl_table *t, int64_t number)
-{
-    if (number < 0) {
-        ls_ctl_cell(t, LS_CTL_DIM, "-");
-    } else {
-        ls_ctl_cell(t, LS_CTL_PLAIN, "%" PRId64, number);
-    }
-}
-
 /* The columns that only some clusters need. */
 struct columns {
     bool site, seconds;
@@ -142,7 +133,7 @@ static void add_seconds(struct ls_ctl_table *t, struct columns c, const json_t *
     double seconds = json_number_value(lag);
 
     if (c.seconds && lag == NULL) {
-        add_number(t, -1);
+        ls_ctl_cell_number(t, -1);
     } else if (c.seconds) {
         ls_ctl_cell(t, seconds < LS_LAG_LIMIT_S ? LS_CTL_PLAIN : LS_CTL_WARN, "%.1f", seconds);
     }
@@ -170,8 +161,8 @@ static void add_missing(struct ls_ctl_table *t, struct columns c, const json_t *
                                                         : "-");
     add_site(t, c, missing);
     ls_ctl_cell(t, LS_CTL_BAD, "missing%s%s", known ? ", " : "", known ? reason : "");
-    add_number(t, -1);
-    add_number(t, -1);
+    ls_ctl_cell_number(t, -1);
+    ls_ctl_cell_number(t, -1);
     add_seconds(t, c, missing);
     ls_ctl_cell(t, LS_CTL_PLAIN, "-");
     ls_ctl_cell(t, LS_CTL_PLAIN, "%s", text_or(missing, "group_address", "-"));
@@ -202,8 +193,8 @@ static void print_nodes(const json_t *rows, const json_t *missing)
                         : text_or(row, "role", "-"));
         add_site(t, c, row);
         add_state(t, row);
-        add_number(t, ls_ctl_json_number(row, "seqno", applied));
-        add_number(t, stale || json_is_false(json_object_get(row, "quorum")) ? -1 : lag);
+        ls_ctl_cell_number(t, ls_ctl_json_number(row, "seqno", applied));
+        ls_ctl_cell_number(t, stale || json_is_false(json_object_get(row, "quorum")) ? -1 : lag);
         add_seconds(t, c, row);
         ls_ctl_cell(t, LS_CTL_PLAIN, "%s", text_or(row, "version", "-"));
         ls_ctl_cell(t, LS_CTL_PLAIN, "%s",
@@ -347,8 +338,7 @@ static bool finds_no_node(const struct ls_ctl_cluster *c)
 
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
-    struct ls_ctl_cluster c;
-    enum ls_ctl_exit code;
+    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {0};
 
     if (arbitrator != NULL) {
         return show_arbitrator(arbitrator);
@@ -356,17 +346,13 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     ls_ctl_cluster_survey(&c);
     LS_AUTO char *found = finds_no_node(&c) ? ls_ctl_find_arbitrator() : NULL;
     if (found != NULL) {
-        code = show_arbitrator(found);
-    } else if (!any_status(&c) && (!watch || ls_ctl_login_refused(c.nodes[0]))) {
-        ls_ctl_cluster_warn(&c);
-        code = LS_CTL_FAILED;
-    } else if (watch) {
-        code = keep_watching(&c);
-    } else {
-        code = show(&c) ? LS_CTL_OK : LS_CTL_PROBLEM;
+        return show_arbitrator(found);
     }
-    ls_ctl_cluster_close(&c);
-    return code;
+    if (!any_status(&c) && (!watch || ls_ctl_login_refused(c.nodes[0]))) {
+        ls_ctl_cluster_warn(&c);
+        return LS_CTL_FAILED;
+    }
+    return watch ? keep_watching(&c) : show(&c) ? LS_CTL_OK : LS_CTL_PROBLEM;
 }
 
 const struct ls_ctl_command ls_ctl_status_command = {

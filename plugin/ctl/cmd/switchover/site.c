@@ -202,7 +202,7 @@ static bool would_vote(const struct switchover *s, const char *name)
 /* Of the site's nodes that we can log in to, none would take an application's writes. */
 static bool is_read_only(const struct switchover *s)
 {
-    struct ls_ctl_cluster c = {0};
+    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {0};
     size_t seen = 0, read_only = 0;
 
     (void)ls_ctl_cluster_open(&c);
@@ -214,7 +214,6 @@ static bool is_read_only(const struct switchover *s)
             read_only += ls_facts_is_on(&f, "read_only");
         }
     }
-    ls_ctl_cluster_close(&c);
     return seen > 0 && read_only == seen;
 }
 
@@ -259,15 +258,11 @@ static enum ls_ctl_exit request(struct switchover *s)
 {
     struct ls_ctl_node *n = s->node;
 
-    n->timeout_us += REQUEST_US;
-    bool confirmed = ls_ctl_set_provider_option(n, "cluster.site", s->name);
-    n->timeout_us -= REQUEST_US;
+    bool confirmed = ls_ctl_request(n, "cluster.site", s->name, REQUEST_US);
     if (ls_ctl_interrupted()) {
         return ls_ctl_fail(LS_CTL_STOPPED, "Interrupted. Repeat the command to go on");
     }
-    if ((!confirmed && n->error_number != ER_WRONG_ARGUMENTS &&
-         n->error_number != ER_WRONG_VALUE_FOR_VAR) ||
-        !ls_ctl_refresh(n)) {
+    if ((!confirmed && !ls_ctl_provider_refused(n)) || !ls_ctl_refresh(n)) {
         return ls_ctl_fail(LS_CTL_FAILED, "%s: %s. The votes may have moved: repeat the command",
                            n->name, n->error);
     }

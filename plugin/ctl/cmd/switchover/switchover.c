@@ -106,10 +106,7 @@ static enum ls_ctl_exit prefer(struct ls_ctl_node *n, const char *uuid)
     return ls_ctl_set_provider_option(n, "cluster.writer", uuid)
                ? LS_CTL_OK
                : ls_ctl_fail(LS_CTL_FAILED, "%s: %s%s", n->name, n->error,
-                             n->error_number == ER_WRONG_ARGUMENTS ||
-                                     n->error_number == ER_WRONG_VALUE_FOR_VAR
-                                 ? ". Its error log says why"
-                                 : "");
+                             ls_ctl_provider_refused(n) ? ". Its error log says why" : "");
 }
 
 /* A node that takes no writes transfers leadership again, so it must lead for a while. */
