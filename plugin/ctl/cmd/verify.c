@@ -33,6 +33,7 @@ static bool is_covered(void *ctx, const json_t *object)
 
 static enum ls_ctl_exit verify(struct ls_verify_targets *targets)
 {
+    LS_AUTO_BY(ls_verify_close)
     struct ls_verify v = {.chunk_rows = chunk_rows,
                           .max_pause_us = max_pause_us,
                           .timeout_us = timeout_us,
@@ -42,22 +43,18 @@ static enum ls_ctl_exit verify(struct ls_verify_targets *targets)
     struct ls_verify_scope scope = {ls_verify_known_serial(&v), is_covered, targets, false};
     ls_verify_compare(&v, targets);
     ls_verify_known_update(&v, &scope);
-    enum ls_ctl_exit code = ls_verify_report_end(&v);
-    ls_verify_close(&v);
-    return code;
+    return ls_verify_report_end(&v);
 }
 
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
-    struct ls_verify_targets targets;
+    LS_AUTO_BY(ls_verify_targets_free) struct ls_verify_targets targets = {0};
 
     if (chunk_rows == 0) {
         return ls_ctl_fail(LS_CTL_USAGE, "--chunk-rows must be at least 1");
     }
     enum ls_ctl_exit code = ls_verify_targets_parse(arguments, &targets);
-    code = code == LS_CTL_OK ? verify(&targets) : code;
-    ls_verify_targets_free(&targets);
-    return code;
+    return code == LS_CTL_OK ? verify(&targets) : code;
 }
 
 const struct ls_ctl_command ls_ctl_verify_command = {

@@ -18,10 +18,9 @@
 
 static bool read_seqno(struct ls_ctl_node *n, int64_t *seqno)
 {
-    json_t *rows = ls_ctl_rows(n, "SHOW GLOBAL STATUS LIKE 'wsrep_last_committed'");
+    json_auto_t *rows = ls_ctl_rows(n, "SHOW GLOBAL STATUS LIKE 'wsrep_last_committed'");
 
     *seqno = ls_ctl_json_number(json_array_get(rows, 0), "Value", -1);
-    json_decref(rows);
     return rows != NULL;
 }
 
@@ -59,7 +58,7 @@ static enum ls_verify_alignment try_quiet(struct ls_verify *v, ls_verify_step *s
     if (all_at(v, v->seqno)) {
         return LS_VERIFY_ALIGNED;
     }
-    return ls_verify_each(v, ls_verify_roll_back, NULL) ? LS_VERIFY_BUSY : LS_VERIFY_FAILED;
+    return ls_verify_each(v, ls_verify_exec, "ROLLBACK") ? LS_VERIFY_BUSY : LS_VERIFY_FAILED;
 }
 
 /* ---- the barrier ---- */
@@ -166,9 +165,7 @@ bool ls_verify_is_paused(const struct ls_verify *v, struct ls_verify_peer *p)
         return false;
     }
     if (p->seqno != v->seqno) {
-        p->reader->error_number = CR_SERVER_LOST;
-        snprintf(p->reader->error, sizeof(p->reader->error), "it went past the barrier");
-        return false;
+        return ls_verify_fail_node(p->reader, CR_SERVER_LOST, "it went past the barrier");
     }
     return in_time(v, p->reader);
 }
@@ -230,14 +227,12 @@ static enum ls_verify_alignment hold(struct barrier *b)
         return LS_VERIFY_ALIGNED;
     }
     if (started && !stepped && !late && !passed) {
-        memcpy(v->error, failure.error, sizeof(v->error));
-        v->error_number = failure.error_number;
+        ls_verify_fail(v, failure.error_number, failure.error);
         return LS_VERIFY_FAILED;
     }
-    v->error_number = CR_SERVER_LOST;
-    snprintf(v->error, sizeof(v->error), "%s",
-             late ? "the nodes did not reach one seqno within --max-pause"
-                  : "a node went past the barrier");
+    ls_verify_fail(v, CR_SERVER_LOST,
+                   late ? "the nodes did not reach one seqno within --max-pause"
+                        : "a node went past the barrier");
     return LS_VERIFY_BUSY;
 }
 
@@ -256,8 +251,7 @@ static enum ls_verify_alignment follow(struct barrier *b)
         p->misses = missed ? p->misses + 1 : 0;
     }
     if (stepped && !aligned) {
-        v->error_number = CR_SERVER_LOST;
-        snprintf(v->error, sizeof(v->error), "a replica went past the barrier");
+        ls_verify_fail(v, CR_SERVER_LOST, "a replica went past the barrier");
     }
     aligned = aligned && (b->then == NULL || b->then(b->ctx));
     for (size_t i = 0; i < v->count; i++) {

@@ -161,7 +161,7 @@ static json_t *read_definition(struct ls_ctl_node *n, const struct ls_verify_obj
                                const char *on_table)
 {
     const struct program_kind *k = NULL;
-    struct ls_ctl_buf text = {0}, hint = {0};
+    LS_AUTO_BUF struct ls_ctl_buf text = {0}, hint = {0};
     MYSQL_RES *result;
     MYSQL_ROW row;
 
@@ -178,7 +178,6 @@ static json_t *read_definition(struct ls_ctl_node *n, const struct ls_verify_obj
                               "BINARY %s = '%s'%s ORDER BY 2",
                               k->columns, k->table, k->db_column, o->db, k->db_column, o->db,
                               k->name_column, o->name, ls_ctl_buf_text(&hint));
-        ls_ctl_buf_free(&hint);
     } else if (o->name[0] == '\0') {
         result = ls_ctl_query(n, "SHOW CREATE DATABASE `%s`", o->db);
     } else {
@@ -197,9 +196,7 @@ static json_t *read_definition(struct ls_ctl_node *n, const struct ls_verify_obj
     if (text.text != NULL && k == NULL) {
         remove_counter(text.text);
     }
-    json_t *definition = read ? ls_ctl_json_text(text.text) : missing_or_failed(n);
-    ls_ctl_buf_free(&text);
-    return definition;
+    return read ? ls_ctl_json_text(text.text) : missing_or_failed(n);
 }
 
 json_t *ls_verify_definition(struct ls_ctl_node *n, const struct ls_verify_object *o)
@@ -321,13 +318,6 @@ static void compare(struct ls_verify *v, const json_t *objects)
 
 /* ---- lists ---- */
 
-static bool read_list(struct ls_verify_peer *p, void *ctx)
-{
-    json_decref(p->found);
-    p->found = ls_ctl_rows(p->reader, "%s", (const char *)ctx);
-    return p->found != NULL;
-}
-
 /* Adds another node's row to an object. It keeps only a "digest" or an "on_table" that they share.
  */
 static void merge(json_t *object, json_t *row)
@@ -351,12 +341,18 @@ static bool is_wanted(const struct ls_verify *v, const json_t *object)
     return v->guide.wants == NULL || v->guide.wants(v->guide.ctx, object);
 }
 
-/* The objects that the query finds on any node, each once. Frees the query. */
-static json_t *list(struct ls_verify *v, struct ls_ctl_buf *query, const char *db)
+/* The objects that the query finds on any node, each once. */
+static LS_CTL_PRINTF(3, 4) json_t *list(struct ls_verify *v, const char *db, const char *fmt, ...)
 {
+    LS_AUTO_BUF struct ls_ctl_buf sql = {0};
     json_t *objects = json_array();
     json_auto_t *seen = json_object();
-    bool listed = ls_verify_goes_on(v) && each_again(v, read_list, query->text);
+    va_list args;
+
+    va_start(args, fmt);
+    ls_ctl_buf_vsql(&sql, fmt, args);
+    va_end(args);
+    bool listed = ls_verify_goes_on(v) && each_again(v, ls_verify_read_found, sql.text);
 
     if (!listed && ls_verify_goes_on(v)) {
         ls_verify_report_not_compared(v, &(struct ls_verify_object){"database", db, ""}, "%s",
@@ -375,7 +371,6 @@ static json_t *list(struct ls_verify *v, struct ls_ctl_buf *query, const char *d
         }
     }
     ls_verify_rest(v);
-    ls_ctl_buf_free(query);
     return objects;
 }
 
@@ -396,18 +391,13 @@ static bool may_see(struct ls_verify *v, const char *what, const char *privilege
     return true;
 }
 
-struct scope {
-    struct ls_verify_target *targets;
-    size_t count;
-};
-
 /* A target names this table, or with NULL the whole database. */
-static bool is_named(const struct scope *s, const char *db, const char *table)
+static bool is_named(const struct ls_verify_targets *s, const char *db, const char *table)
 {
     bool named = false;
 
     for (size_t i = 0; i < s->count; i++) {
-        struct ls_verify_target *t = &s->targets[i];
+        struct ls_verify_target *t = &s->at[i];
         if (strcmp(t->db, db) == 0 &&
             (table == NULL ? t->table == NULL : t->table != NULL && strcmp(t->table, table) == 0)) {
             t->found = named = true;
@@ -416,14 +406,9 @@ static bool is_named(const struct scope *s, const char *db, const char *table)
     return named;
 }
 
-static bool wants_database(const struct scope *s, const char *db)
+static bool wants_database(const struct ls_verify_targets *s, const char *db)
 {
-    for (size_t i = 0; i < s->count; i++) {
-        if (strcmp(s->targets[i].db, db) == 0) {
-            return true;
-        }
-    }
-    return s->count == 0 && strcmp(db, "mysql") != 0 && strcmp(db, "sys") != 0;
+    return s->count > 0 ? ls_verify_targets_name(s, db, NULL) : !ls_is_among(db, "mysql sys");
 }
 
 /* The empty table on which `alter` tries a change, _lockstep_NAME_HASH_tryN; and the one that a
@@ -449,22 +434,16 @@ static bool is_local(const char *db, const char *table)
             return true;
         }
     }
-    return is_local_to_alter(table) || (strcmp(db, "mysql") == 0 && (strcmp(table, "event") == 0 ||
-                                                                     strcmp(table, "proc") == 0));
+    return is_local_to_alter(table) ||
+           (strcmp(db, "mysql") == 0 && ls_is_among(table, "event proc"));
 }
 
 bool ls_verify_has_accounts(const char *db, const char *table)
 {
-    static const char *const tables[] = {"global_priv",  "db",         "tables_priv",
-                                         "columns_priv", "procs_priv", "proxies_priv",
-                                         "roles_mapping"};
-
-    for (size_t i = 0; strcmp(db, "mysql") == 0 && i < sizeof(tables) / sizeof(tables[0]); i++) {
-        if (strcmp(table, tables[i]) == 0) {
-            return true;
-        }
-    }
-    return false;
+    return strcmp(db, "mysql") == 0 &&
+           ls_is_among(
+               table,
+               "global_priv db tables_priv columns_priv procs_priv proxies_priv roles_mapping");
 }
 
 bool ls_verify_is_system_table(const char *db, const char *table)
@@ -473,20 +452,18 @@ bool ls_verify_is_system_table(const char *db, const char *table)
            (strcmp(db, "mysql") == 0 && strcmp(table, "func") == 0);
 }
 
-static void compare_tables(struct ls_verify *v, const struct scope *s, const char *db, bool whole,
-                           json_t *tables)
+static void compare_tables(struct ls_verify *v, const struct ls_verify_targets *s, const char *db,
+                           bool whole, json_t *tables)
 {
-    struct ls_ctl_buf query = {0};
     json_auto_t *wanted = json_array();
 
-    ls_ctl_buf_sql(
-        &query,
-        "SELECT IF(TABLE_TYPE = 'VIEW', 'view', 'table') AS kind, TABLE_SCHEMA AS db, "
-        "TABLE_NAME AS name, TABLE_TYPE AS type, ENGINE AS engine, TABLE_ROWS AS `rows`, "
-        "UNIX_TIMESTAMP(CREATE_TIME) AS created "
-        "FROM information_schema.TABLES WHERE TABLE_SCHEMA = '%s' ORDER BY TABLE_NAME",
-        db);
-    json_auto_t *all = list(v, &query, db);
+    json_auto_t *all =
+        list(v, db,
+             "SELECT IF(TABLE_TYPE = 'VIEW', 'view', 'table') AS kind, TABLE_SCHEMA AS db, "
+             "TABLE_NAME AS name, TABLE_TYPE AS type, ENGINE AS engine, TABLE_ROWS AS `rows`, "
+             "UNIX_TIMESTAMP(CREATE_TIME) AS created "
+             "FROM information_schema.TABLES WHERE TABLE_SCHEMA = '%s' ORDER BY TABLE_NAME",
+             db);
     for (size_t i = 0; i < json_array_size(all); i++) {
         const char *name = ls_ctl_json_get(json_array_get(all, i), "name");
         if ((is_named(s, db, name) || (whole && !is_local(db, name)) ||
@@ -511,21 +488,19 @@ static void compare_tables(struct ls_verify *v, const struct scope *s, const cha
  * by one, as are those in which a '?' may stand for another character. */
 static void compare_programs(struct ls_verify *v, const char *db, const struct program_kind *k)
 {
-    struct ls_ctl_buf query = {0};
-
     if (!ls_verify_goes_on(v) || !may_see(v, k->kind, k->privilege, db, k->global)) {
         return;
     }
-    ls_ctl_buf_sql(
-        &query,
-        "SELECT '%s' AS kind, %s AS db, %s AS name, %s AS on_table, IF(%d AND "
-        "LOCATE('?', CONCAT_WS('', %s)), '', MD5(CONCAT_WS(CHAR(10 USING utf8mb4), %s))) "
-        "AS digest FROM information_schema.%s WHERE %s = '%s' AND BINARY %s = '%s' "
-        "ORDER BY 3",
-        k->kind, k->db_column, k->name_column,
-        strcmp(k->kind, "trigger") == 0 ? "EVENT_OBJECT_TABLE" : "''", k->show != NULL, k->columns,
-        k->columns, k->table, k->db_column, db, k->db_column, db);
-    json_auto_t *objects = list(v, &query, db), *unproven = json_array();
+    json_auto_t *objects =
+        list(v, db,
+             "SELECT '%s' AS kind, %s AS db, %s AS name, %s AS on_table, IF(%d AND "
+             "LOCATE('?', CONCAT_WS('', %s)), '', MD5(CONCAT_WS(CHAR(10 USING utf8mb4), %s))) "
+             "AS digest FROM information_schema.%s WHERE %s = '%s' AND BINARY %s = '%s' "
+             "ORDER BY 3",
+             k->kind, k->db_column, k->name_column,
+             strcmp(k->kind, "trigger") == 0 ? "EVENT_OBJECT_TABLE" : "''", k->show != NULL,
+             k->columns, k->columns, k->table, k->db_column, db, k->db_column, db);
+    json_auto_t *unproven = json_array();
     for (size_t i = 0; i < json_array_size(objects); i++) {
         json_t *o = json_array_get(objects, i);
 
@@ -552,19 +527,19 @@ static bool all_have(const struct ls_verify *v, const char *db)
 
 json_t *ls_verify_schemas(struct ls_verify *v, struct ls_verify_target *targets, size_t count)
 {
-    const struct scope s = {targets, count};
-    struct ls_ctl_buf query = {0};
+    const struct ls_verify_targets s = {targets, count};
     json_t *tables = json_array();
 
     if (count == 0) {
         may_see(v, "table", "SELECT", "", true);
     }
     /* Directories such as lost+found show as databases whose names begin with #mysql50#. */
-    ls_ctl_buf_add(&query, "SELECT 'database' AS kind, SCHEMA_NAME AS db FROM "
-                           "information_schema.SCHEMATA WHERE SCHEMA_NAME NOT IN "
-                           "('information_schema', 'performance_schema') AND SCHEMA_NAME NOT LIKE "
-                           "'#mysql50#%%' ORDER BY 2");
-    json_auto_t *databases = list(v, &query, "");
+    json_auto_t *databases =
+        list(v, "",
+             "SELECT 'database' AS kind, SCHEMA_NAME AS db FROM "
+             "information_schema.SCHEMATA WHERE SCHEMA_NAME NOT IN "
+             "('information_schema', 'performance_schema') AND SCHEMA_NAME NOT LIKE "
+             "'#mysql50#%%' ORDER BY 2");
     for (size_t i = 0; i < json_array_size(databases) && ls_verify_goes_on(v); i++) {
         json_t *database = json_array_get(databases, i);
         const char *db = ls_ctl_json_get(database, "db");
@@ -592,4 +567,13 @@ json_t *ls_verify_schemas(struct ls_verify *v, struct ls_verify_target *targets,
         }
     }
     return tables;
+}
+
+bool ls_verify_same_series(const struct ls_ctl_node *a, const struct ls_ctl_node *b)
+{
+    const char *version = ls_ctl_variable(a, "version");
+    size_t major = strcspn(version, ".") + (strchr(version, '.') != NULL);
+    size_t size = major + strcspn(version + major, ".") + 1;
+
+    return strncmp(version, ls_ctl_variable(b, "version"), size) == 0;
 }

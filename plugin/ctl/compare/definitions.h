@@ -22,4 +22,7 @@ json_t *ls_verify_definition(struct ls_ctl_node *n, const struct ls_verify_objec
 /* A step that fails if the table (a struct ls_verify_object) is being altered on that node. */
 bool ls_verify_is_at_rest(struct ls_verify_peer *p, void *table);
 
+/* Servers of different series of MariaDB may print one definition differently. */
+bool ls_verify_same_series(const struct ls_ctl_node *a, const struct ls_ctl_node *b);
+
 #endif

@@ -6,6 +6,7 @@
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/jobs.h"
 #include "plugin/ctl/cluster/obstacle.h"
+#include "plugin/ctl/cluster/wait.h"
 #include "plugin/ctl/compare/definitions.h"
 #include "plugin/problems/backup.h"
 
@@ -15,7 +16,7 @@
 #define JOB "differences"
 #define TRIES 5
 #define POLL_US 50000
-#define POLLS 20
+#define SPREAD_US 1000000
 
 /* ---- the status of a job ---- */
 
@@ -70,9 +71,10 @@ json_t *ls_verify_job(struct ls_verify *v, const char *name)
 
 static void await_spread(struct ls_verify *v, const char *name)
 {
+    struct ls_wait wait = ls_wait_begin(SPREAD_US, POLL_US);
     bool spread = false;
 
-    for (int i = 0; i < POLLS && !spread && ls_ctl_sleep(POLL_US); i++) {
+    while (!spread && ls_wait_again(&wait)) {
         json_decref(read_newest(v, name, &spread));
         v->rested_us += POLL_US;
     }
@@ -97,12 +99,8 @@ bool ls_verify_job_post(struct ls_verify *v, const char *name, const json_t *dat
 
 static bool is_one_series(const struct ls_verify *v)
 {
-    const char *first = v->count > 0 ? ls_ctl_variable(v->peers[0].reader, "version") : "";
-    size_t major = strcspn(first, ".") + (first[strcspn(first, ".")] == '.');
-    size_t len = major + strcspn(first + major, ".") + 1;
-
     for (size_t i = 1; i < v->count; i++) {
-        if (strncmp(first, ls_ctl_variable(v->peers[i].reader, "version"), len) != 0) {
+        if (!ls_verify_same_series(v->peers[0].reader, v->peers[i].reader)) {
             return false;
         }
     }
@@ -111,7 +109,7 @@ static bool is_one_series(const struct ls_verify *v)
 
 bool ls_verify_is_proof(const struct ls_verify *v, const json_t *finding)
 {
-    return is_one_series(v) || (strcmp(ls_ctl_json_get(finding, "differs"), "rows") == 0 &&
+    return is_one_series(v) || (ls_ctl_json_is(finding, "differs", "rows") &&
                                 !ls_verify_is_system_table(ls_ctl_json_get(finding, "database"),
                                                            ls_ctl_json_get(finding, "name")));
 }
@@ -140,6 +138,24 @@ static const struct ls_verify_peer *find_peer(const struct ls_verify *v, const c
     return NULL;
 }
 
+bool ls_verify_has_name(const json_t *names, const char *name)
+{
+    for (size_t i = 0; i < json_array_size(names); i++) {
+        const char *listed = json_string_value(json_array_get(names, i));
+        if (listed != NULL && strcmp(listed, name) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void ls_verify_add_name(json_t *names, const char *name)
+{
+    if (!ls_verify_has_name(names, name)) {
+        json_array_append_new(names, ls_ctl_json_text(name));
+    }
+}
+
 void ls_verify_add_minority(json_t *names, const json_t *finding, const struct ls_verify *v)
 {
     size_t voting_size = ls_verify_voting_size(v);
@@ -157,23 +173,17 @@ void ls_verify_add_minority(json_t *names, const json_t *finding, const struct l
         usual = 2 * alike > voting_size ? json_array_get(nodes, i) : usual;
     }
     for (size_t i = 0; usual != NULL && i < json_array_size(nodes); i++) {
-        json_t *name = json_object_get(json_array_get(nodes, i), "node");
-        bool skipped = agree(usual, json_array_get(nodes, i));
-
-        for (size_t k = 0; k < json_array_size(names); k++) {
-            skipped = skipped || json_equal(name, json_array_get(names, k));
-        }
-        if (!skipped) {
-            json_array_append(names, name);
+        if (!agree(usual, json_array_get(nodes, i))) {
+            ls_verify_add_name(names, ls_ctl_json_get(json_array_get(nodes, i), "node"));
         }
     }
 }
 
 static bool is_about(const json_t *finding, const json_t *object)
 {
-    return strcmp(ls_ctl_json_get(finding, "database"), ls_ctl_json_get(object, "db")) == 0 &&
-           strcmp(ls_ctl_json_get(finding, "name"), ls_ctl_json_get(object, "name")) == 0 &&
-           strcmp(ls_ctl_json_get(finding, "kind"), ls_ctl_json_get(object, "kind")) == 0;
+    return ls_ctl_json_is(finding, "database", ls_ctl_json_get(object, "db")) &&
+           ls_ctl_json_is(finding, "name", ls_ctl_json_get(object, "name")) &&
+           ls_ctl_json_is(finding, "kind", ls_ctl_json_get(object, "kind"));
 }
 
 /* A finding on a database, or on the list of databases, leaves all in it unproven. */
@@ -291,15 +301,14 @@ static void ask_for_backup(const struct ls_verify *v)
 static size_t count_in_backup(const struct ls_verify *v, const json_t *known)
 {
     json_auto_t *backup = ls_ctl_job(keeper(v)->control, LS_JOB_BACKUP);
+    const char *by = json_string_value(json_object_get(backup, "by"));
     const json_t *objects = json_object_get(known, "objects");
     size_t count = 0;
 
     for (size_t i = 0; i < json_array_size(objects); i++) {
         const json_t *nodes = json_object_get(json_array_get(objects, i), "nodes");
 
-        for (size_t k = 0; k < json_array_size(nodes); k++) {
-            count += json_equal(json_array_get(nodes, k), json_object_get(backup, "by")) != 0;
-        }
+        count += by != NULL && ls_verify_has_name(nodes, by);
     }
     return count;
 }
@@ -372,16 +381,15 @@ void ls_verify_known_update(struct ls_verify *v, const struct ls_verify_scope *s
 
 /* ---- repairs that have not finished ---- */
 
-static json_t *find_table(const json_t *known, const char *db, const char *name)
+json_t *ls_verify_known_table(const json_t *known, const char *db, const char *name)
 {
     const json_t *objects = json_object_get(known, "objects");
 
     for (size_t i = 0; i < json_array_size(objects); i++) {
         json_t *o = json_array_get(objects, i);
 
-        if (strcmp(ls_ctl_json_get(o, "kind"), "table") == 0 &&
-            strcmp(ls_ctl_json_get(o, "db"), db) == 0 &&
-            strcmp(ls_ctl_json_get(o, "name"), name) == 0) {
+        if (ls_ctl_json_is(o, "kind", "table") && ls_ctl_json_is(o, "db", db) &&
+            ls_ctl_json_is(o, "name", name)) {
             return o;
         }
     }
@@ -395,7 +403,7 @@ struct source {
 static bool set_source(const struct ls_verify *v, const void *source, json_t *known)
 {
     const struct source *s = source;
-    json_t *table = find_table(known, s->db, s->name);
+    json_t *table = ls_verify_known_table(known, s->db, s->name);
 
     if (table == NULL || s->node == NULL) {
         return json_object_del(table, "from") == 0;
@@ -415,7 +423,8 @@ void ls_verify_known_set_source(struct ls_verify *v, const char *db, const char 
 char *ls_verify_known_source(struct ls_verify *v, const char *db, const char *name)
 {
     json_auto_t *known = ls_verify_job(v, JOB);
-    const char *node = json_string_value(json_object_get(find_table(known, db, name), "from"));
+    const char *node =
+        json_string_value(json_object_get(ls_verify_known_table(known, db, name), "from"));
 
     return node != NULL ? ls_ctl_format("%s", node) : NULL;
 }

@@ -40,6 +40,12 @@ void ls_verify_known_set_source(struct ls_verify *v, const char *db, const char 
 /* That "from", for free(); NULL if there is none. */
 char *ls_verify_known_source(struct ls_verify *v, const char *db, const char *name);
 
+/* The entry of a table in that status; NULL if it is not listed. */
+json_t *ls_verify_known_table(const json_t *known, const char *db, const char *name);
+
+/* An array of names, each of which is added only once. */
+bool ls_verify_has_name(const json_t *names, const char *name);
+void ls_verify_add_name(json_t *names, const char *name);
 /* Adds the names of the finding's nodes that are not with a majority, if there is one. */
 void ls_verify_add_minority(json_t *names, const json_t *finding, const struct ls_verify *v);
 

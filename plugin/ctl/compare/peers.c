@@ -3,9 +3,11 @@
 
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cluster/check.h"
 #include "plugin/ctl/cluster/facts.h"
 #include "plugin/ctl/cluster/jobs.h"
 #include "plugin/ctl/cluster/members.h"
+#include "plugin/ctl/compare/latch.h"
 #include "plugin/ctl/compare/waiters.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/thread.h"
@@ -91,22 +93,28 @@ static bool prepare(struct ls_verify_peer *p, void *ctx)
 bool ls_verify_catch_up(struct ls_verify_peer *p, void *ctx)
 {
     int64_t deadline = ls_clock_us() + LS_VERIFY_REPLICA_US;
-    MYSQL_RES *result = ls_ctl_query(p->control, "SELECT 1");
+    bool ok = ls_ctl_exec(p->control, "SELECT 1");
 
-    mysql_free_result(result);
-    if (result == NULL && p->replica && ls_clock_us() >= deadline) {
+    if (!ok && p->replica && ls_clock_us() >= deadline) {
         p->misses = LS_VERIFY_REPLICA_MISSES;
         snprintf(p->control->error, sizeof(p->control->error), "this replica lags too far");
     } else if (p->control->error_number == ER_LOCK_WAIT_TIMEOUT) {
         snprintf(p->control->error, sizeof(p->control->error),
                  "it does not catch up with the cluster within repl.causal_read_timeout");
     }
-    return result != NULL;
+    return ok;
 }
 
-bool ls_verify_roll_back(struct ls_verify_peer *p, void *ctx)
+bool ls_verify_exec(struct ls_verify_peer *p, void *sql)
 {
-    return ls_ctl_exec(p->reader, "ROLLBACK");
+    return ls_ctl_exec(p->reader, "%s", (const char *)sql);
+}
+
+bool ls_verify_read_found(struct ls_verify_peer *p, void *sql)
+{
+    json_decref(p->found);
+    p->found = ls_ctl_rows(p->reader, "%s", (const char *)sql);
+    return p->found != NULL;
 }
 
 enum ls_rc ls_verify_lock(struct ls_verify *v, const char *name, struct ls_error *err)
@@ -125,32 +133,28 @@ bool ls_verify_goes_on(const struct ls_verify *v)
            (v->lock == NULL || ls_ctl_lock_is_held(v->lock)) && !ls_ctl_interrupted();
 }
 
+static size_t count_nodes(const struct ls_verify *v, bool with_replicas)
+{
+    json_t *present = v->count > 0 ? ls_ctl_members(v->peers[0].reader) : json_array();
+    LS_AUTO_MEMBERS all = ls_ctl_members_take(present, ls_ctl_missing(&v->cluster));
+    size_t size = 0, replicas = 0, named = v->count + json_array_size(v->left_out);
+
+    LS_EACH_MEMBER(m, &all)
+    {
+        size += !m->arbitrator;
+        replicas += m->replica;
+    }
+    return (size > named ? size : named) - (with_replicas ? 0 : replicas);
+}
+
 size_t ls_verify_cluster_size(const struct ls_verify *v)
 {
-    json_auto_t *members = v->count > 0 ? ls_ctl_members(v->peers[0].reader) : json_array();
-    json_auto_t *missing = ls_ctl_missing(&v->cluster);
-    size_t size = 0, named = v->count + json_array_size(v->left_out);
-
-    for (size_t i = 0; i < json_array_size(members); i++) {
-        size += !ls_ctl_member_is_arbitrator(json_array_get(members, i));
-    }
-    for (size_t i = 0; i < json_array_size(missing); i++) {
-        size += !ls_ctl_member_is(json_array_get(missing, i), "arbitrator");
-    }
-    return size > named ? size : named;
+    return count_nodes(v, true);
 }
 
 size_t ls_verify_voting_size(const struct ls_verify *v)
 {
-    json_auto_t *rows = v->count > 0 ? ls_ctl_members(v->peers[0].reader) : json_array();
-    json_auto_t *missing = ls_ctl_missing(&v->cluster);
-    size_t size = ls_verify_cluster_size(v);
-
-    json_array_extend(rows, missing);
-    for (size_t i = 0; i < json_array_size(rows); i++) {
-        size -= ls_row_is_replica(json_array_get(rows, i));
-    }
-    return size;
+    return count_nodes(v, false);
 }
 
 size_t ls_verify_voting_peers(const struct ls_verify *v)
@@ -163,14 +167,9 @@ size_t ls_verify_voting_peers(const struct ls_verify *v)
     return count;
 }
 
-int64_t ls_verify_rest_due(const struct ls_verify *v)
-{
-    return v->duty > 0 ? (ls_clock_us() - v->rested_us) * (100 - v->duty) / v->duty : 0;
-}
-
 void ls_verify_rest(struct ls_verify *v)
 {
-    int64_t due_us = ls_verify_rest_due(v);
+    int64_t due_us = v->duty > 0 ? (ls_clock_us() - v->rested_us) * (100 - v->duty) / v->duty : 0;
 
     if (due_us >= SHORTEST_REST_US) {
         ls_ctl_sleep(due_us);
@@ -184,9 +183,7 @@ struct job {
     void *ctx;
     ls_thread thread;
     bool on_thread;
-    ls_mutex mutex;
-    ls_cond ended;
-    bool done;
+    struct ls_latch done;
 };
 
 static void *run_job(void *arg)
@@ -198,23 +195,8 @@ static void *run_job(void *arg)
     j->peer->reader->error_number = 0;
     j->peer->control->error_number = 0;
     j->peer->failed = !j->step(j->peer, j->ctx);
-    ls_mutex_lock(&j->mutex);
-    j->done = true;
-    ls_cond_signal(&j->ended);
-    ls_mutex_unlock(&j->mutex);
+    ls_latch_open(&j->done);
     return NULL;
-}
-
-static bool ends_within(struct job *j, int64_t us)
-{
-    int64_t deadline = ls_clock_us() + us;
-
-    ls_mutex_lock(&j->mutex);
-    while (!j->done && ls_cond_wait_until(&j->ended, &j->mutex, deadline)) {
-    }
-    bool done = j->done;
-    ls_mutex_unlock(&j->mutex);
-    return done;
 }
 
 /* A refusal by the server, such as for too many connections, is an answer. */
@@ -232,7 +214,7 @@ static void await_replica(struct job *j)
     struct ls_verify_peer *p = j->peer;
     bool silent = false;
 
-    while (!ends_within(j, silent ? SHORTEST_REST_US : PROBE_US)) {
+    while (!ls_latch_wait(&j->done, silent ? SHORTEST_REST_US : PROBE_US)) {
         silent = silent || is_silent(p->reader->address);
         if (silent) {
             ls_ctl_guard_expire(p->reader);
@@ -253,8 +235,7 @@ static void finish_job(struct ls_verify *v, struct job *j)
     if (j->on_thread) {
         ls_thread_join(j->thread);
     }
-    ls_cond_destroy(&j->ended);
-    ls_mutex_destroy(&j->mutex);
+    ls_latch_destroy(&j->done);
 }
 
 bool ls_verify_is_in_part(const struct ls_verify *v, const struct ls_verify_peer *p)
@@ -278,8 +259,7 @@ bool ls_verify_each(struct ls_verify *v, ls_verify_step *step, void *ctx)
          i-- > 0;) { /* the first runs on this thread, unless it is to be watched */
         struct job *j = &jobs[i];
 
-        ls_mutex_init(&j->mutex);
-        ls_cond_init(&j->ended);
+        ls_latch_init(&j->done);
         j->on_thread = (i > 0 || (j->peer->replica && !v->alone)) &&
                        ls_thread_start(&j->thread, "verify", run_job, j);
         if (!j->on_thread) {
@@ -300,6 +280,20 @@ bool ls_verify_failed(struct ls_verify *v, struct ls_verify_peer *p, const struc
     v->error_number = n->error_number;
     snprintf(v->error, sizeof(v->error), "%s: %s%s", p->label, n->error,
              n->error_number == ER_STATEMENT_TIMEOUT ? ". Raise --timeout" : "");
+    return false;
+}
+
+bool ls_verify_fail(struct ls_verify *v, unsigned number, const char *why)
+{
+    v->error_number = number;
+    snprintf(v->error, sizeof(v->error), "%s", why);
+    return false;
+}
+
+bool ls_verify_fail_node(struct ls_ctl_node *n, unsigned number, const char *why)
+{
+    n->error_number = number;
+    snprintf(n->error, sizeof(n->error), "%s", why);
     return false;
 }
 
@@ -327,8 +321,7 @@ bool ls_verify_recover(struct ls_verify *v)
         v->count = kept;
         error_number = CR_SERVER_LOST; /* whatever failed may work without those nodes */
     }
-    memcpy(v->error, error, sizeof(error));
-    v->error_number = error_number;
+    ls_verify_fail(v, error_number, error);
     v->rested_us += ls_clock_us() - start_us; /* waiting for a node is no work */
     return ls_verify_goes_on(v);
 }
@@ -377,31 +370,21 @@ static char *obstacle(const struct ls_verify *v, const struct ls_ctl_node *n)
     return NULL;
 }
 
-static char *label_of(const struct ls_ctl_cluster *c, const struct ls_ctl_node *n)
-{
-    for (size_t i = 0; i < c->count; i++) {
-        if (c->nodes[i] != n && strcmp(c->nodes[i]->name, n->name) == 0) {
-            return ls_ctl_format("%s (%s)", n->name, n->address);
-        }
-    }
-    return ls_ctl_format("%s", n->name);
-}
-
 /* With --node, the operator has said which nodes to compare. */
 static void leave_out_missing(struct ls_verify *v)
 {
-    json_auto_t *missing = v->cluster.listed ? NULL : ls_ctl_missing_explained(&v->cluster);
-    json_t *row;
-    size_t i;
+    LS_AUTO_MEMBERS missing = ls_ctl_members_take(
+        json_array(), v->cluster.listed ? NULL : ls_ctl_missing_explained(&v->cluster));
 
     ls_ctl_warn_of_unmatched(&v->cluster);
-    json_array_foreach(missing, i, row)
+    LS_EACH_MEMBER(m, &missing)
     {
         struct ls_ctl_node n = {0};
-        LS_AUTO char *reason = ls_ctl_format("it is missing: %s", ls_ctl_json_get(row, "detail"));
+        LS_AUTO char *reason =
+            ls_ctl_format("it is missing: %s", ls_ctl_json_get(m->row, "detail"));
 
-        snprintf(n.name, sizeof(n.name), "%s", ls_ctl_json_get(row, "name"));
-        if (!ls_ctl_member_is(row, "arbitrator")) {
+        snprintf(n.name, sizeof(n.name), "%s", m->name);
+        if (!m->arbitrator) {
             report_left_out(v, &n, n.name, reason);
         }
     }
@@ -428,11 +411,10 @@ void ls_verify_open(struct ls_verify *v)
     v->peers = ls_ctl_alloc((v->cluster.count + 1) * sizeof(*v->peers));
     for (size_t i = 0; i < v->cluster.count; i++) {
         struct ls_ctl_node *n = v->cluster.nodes[i];
-        char *label = label_of(&v->cluster, n);
-        char *reason = obstacle(v, n);
+        char *label = ls_doctor_label(&(struct ls_doctor){.cluster = &v->cluster}, n);
+        LS_AUTO char *reason = obstacle(v, n);
         if (reason != NULL) {
             report_left_out(v, n, label, reason);
-            free(reason);
             free(label);
             continue;
         }

@@ -104,8 +104,7 @@ size_t ls_verify_voting_size(const struct ls_verify *v);
 size_t ls_verify_voting_peers(const struct ls_verify *v);
 bool ls_verify_is_in_part(const struct ls_verify *v, const struct ls_verify_peer *p);
 
-/* How long the work since the last rest obliges to rest, by v->duty; and that rest. */
-int64_t ls_verify_rest_due(const struct ls_verify *v);
+/* Rests for as long as the work since the last rest requires, by v->duty. */
 void ls_verify_rest(struct ls_verify *v);
 
 /* Runs the step for every peer of v->part, each on a thread of its own. False: it failed on some;
@@ -115,10 +114,14 @@ bool ls_verify_each(struct ls_verify *v, ls_verify_step *step, void *ctx);
 /* Notes the failure of a query that was made outside a step, in the same way. Returns false. */
 bool ls_verify_failed(struct ls_verify *v, struct ls_verify_peer *p, const struct ls_ctl_node *n);
 
+/* Note a failure that no server has reported, of the comparison or of a node. Return false. */
+bool ls_verify_fail(struct ls_verify *v, unsigned number, const char *why);
+bool ls_verify_fail_node(struct ls_ctl_node *n, unsigned number, const char *why);
 /* A step: waits until the node has applied all that is ordered by now. */
 bool ls_verify_catch_up(struct ls_verify_peer *p, void *ctx);
-/* A step: ends the reader's transaction. */
-bool ls_verify_roll_back(struct ls_verify_peer *p, void *ctx);
+/* A step: runs the statement on the reader. The second leaves its rows in p->found. */
+bool ls_verify_exec(struct ls_verify_peer *p, void *sql);
+bool ls_verify_read_found(struct ls_verify_peer *p, void *sql);
 
 /* Ends all transactions, reconnects, and waits for all nodes to catch up. A node that cannot is
  * left out. Returns ls_verify_goes_on(), and keeps v->error. */

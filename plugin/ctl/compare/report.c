@@ -140,7 +140,8 @@ char *ls_verify_range_text(const struct ls_ctl_bound *after, const struct ls_ctl
                          through->count > 0 ? through->text : "");
 }
 
-static void say_rows_heading(const struct ls_verify *v, const struct ls_verify_range *r)
+static void say_rows(const struct ls_verify *v, const struct ls_verify_range *r,
+                     const struct ls_ctl_sum *sums, const json_t *values)
 {
     if (r->key != NULL) {
         ls_ctl_put(LS_CTL_BAD, "the row with key %s differs", r->key->text);
@@ -153,31 +154,23 @@ static void say_rows_heading(const struct ls_verify *v, const struct ls_verify_r
                    json_string_value(json_array_get(r->columns, i)));
     }
     ls_ctl_say(LS_CTL_BAD, " at seqno %lld", (long long)v->seqno);
-}
-
-static void say_rows(const struct ls_verify *v, const struct ls_verify_range *r,
-                     const json_t *values)
-{
-    const struct ls_verify_object o = {"table", r->table->db, r->table->name};
-
-    put_object(LS_CTL_BAD, &o);
-    say_rows_heading(v, r);
     for (size_t i = 0; i < v->count; i++) {
         if (!put_group(v, values, i)) {
             continue;
         }
-        if (r->sums[i].rows == 0) {
+        if (sums[i].rows == 0) {
             ls_ctl_say(LS_CTL_PLAIN, ": no row");
         } else {
-            ls_ctl_say(LS_CTL_PLAIN, ": %lld row%s, checksum %s", (long long)r->sums[i].rows,
-                       plural(r->sums[i].rows), r->sums[i].hash);
+            ls_ctl_say(LS_CTL_PLAIN, ": %lld row%s, checksum %s", (long long)sums[i].rows,
+                       plural(sums[i].rows), sums[i].hash);
         }
     }
 }
 
-void ls_verify_report_rows(struct ls_verify *v, const struct ls_verify_range *r)
+void ls_verify_report_rows(struct ls_verify *v, const struct ls_verify_range *r,
+                           const struct ls_ctl_sum *sums, bool silent)
 {
-    const struct ls_verify_object o = {"table", r->table->db, r->table->name};
+    const struct ls_verify_object o = {"table", r->layout->db, r->layout->name};
     json_t *f = new_finding(&o);
     json_t *nodes = json_array();
     json_auto_t *values = json_array();
@@ -185,22 +178,22 @@ void ls_verify_report_rows(struct ls_verify *v, const struct ls_verify_range *r)
     LS_AUTO_BUF struct ls_ctl_buf where = {0};
 
     for (size_t i = 0; i < v->count; i++) {
-        json_t *value = json_pack("{s:I,s:o}", "rows", (json_int_t)r->sums[i].rows, "checksum",
-                                  ls_ctl_json_text(r->sums[i].hash));
+        json_t *value = json_pack("{s:I,s:o}", "rows", (json_int_t)sums[i].rows, "checksum",
+                                  ls_ctl_json_text(sums[i].hash));
         json_t *node = new_node(&v->peers[i]);
         json_object_update(node, value);
         json_array_append_new(nodes, node);
         json_array_append_new(values, value);
     }
-    if (!r->silent) {
-        say_rows(v, r, values);
+    if (!silent) {
+        put_object(LS_CTL_BAD, &o);
+        say_rows(v, r, sums, values);
     }
 
-    for (size_t i = 0; i < r->table->key_count; i++) {
-        json_array_append_new(key_columns,
-                              ls_ctl_json_text(r->table->columns.at[r->table->key[i]].name));
+    for (size_t i = 0; i < r->layout->key_count; i++) {
+        json_array_append_new(key_columns, ls_ctl_json_text(r->layout->key[i]->name));
     }
-    ls_ctl_chunk_where(&where, r->table, r->after, r->through);
+    ls_ctl_chunk_where(&where, r->layout, r->after, r->through);
     json_object_update_new(
         f,
         json_pack("{s:s,s:I,s:o,s:o,s:o,s:o,s:o,s:O?,s:o}", "differs", "rows", "seqno",

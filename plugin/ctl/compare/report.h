@@ -15,16 +15,16 @@ struct ls_verify_object {
 void ls_verify_report_definition(struct ls_verify *v, const struct ls_verify_object *o,
                                  const json_t *definitions);
 
-/* Rows that differ at one seqno. */
 struct ls_verify_range {
-    const struct ls_ctl_layout *table;
+    const struct ls_ctl_layout *layout;
     const struct ls_ctl_bound *after, *through;
-    const struct ls_ctl_bound *key; /* of the only row in the range; otherwise NULL */
-    json_t *columns;                /* names of those that differ in that row; may be NULL */
-    const struct ls_ctl_sum *sums;  /* one for each peer */
-    bool silent;                    /* it is not printed */
+    /* If it is known to have only one row; each may be NULL: */
+    const struct ls_ctl_bound *key;
+    json_t *columns; /* names of those that differ */
 };
-void ls_verify_report_rows(struct ls_verify *v, const struct ls_verify_range *r);
+/* The rows differ at one seqno. sums has one for each peer. silent: it is not printed. */
+void ls_verify_report_rows(struct ls_verify *v, const struct ls_verify_range *r,
+                           const struct ls_ctl_sum *sums, bool silent);
 
 void ls_verify_report_not_compared(struct ls_verify *v, const struct ls_verify_object *o,
                                    const char *reason, ...) LS_CTL_PRINTF(3, 4);

@@ -41,8 +41,9 @@ static void add_select(struct ls_ctl_buf *sql, const struct ls_ctl_layout *t,
     ls_ctl_buf_add(sql, "SELECT SQL_NO_CACHE ");
     ls_repair_add_hash(sql, t);
     ls_ctl_buf_add(sql, ", 0");
-    for (size_t i = 0; i < t->columns.count; i++) {
-        ls_ctl_buf_sql(sql, " + IFNULL(OCTET_LENGTH(`%s`), 0)", t->columns.at[i].name);
+    LS_EACH_COLUMN(c, &t->columns)
+    {
+        ls_ctl_buf_sql(sql, " + IFNULL(OCTET_LENGTH(`%s`), 0)", c->name);
     }
     ls_ctl_buf_add(sql, "%s", t->key_count > 0 ? ", " : "");
     ls_ctl_key_select(sql, t);
@@ -52,8 +53,8 @@ static void add_select(struct ls_ctl_buf *sql, const struct ls_ctl_layout *t,
 
 static void take_row(const struct ls_ctl_layout *t, MYSQL_ROW fields, struct ls_repair_row *row)
 {
-    LS_AUTO_BUF struct ls_ctl_buf where = {0};
-    struct ls_ctl_bound key = {0};
+    struct ls_ctl_buf where = {0};
+    LS_AUTO_BOUND struct ls_ctl_bound key = {0};
 
     ls_text_copy(row->hash, sizeof(row->hash), fields[0] != NULL ? fields[0] : "");
     ls_text_copy(row->id.hash, sizeof(row->id.hash), ls_repair_has_key(t) ? "" : row->hash);
@@ -63,8 +64,7 @@ static void take_row(const struct ls_ctl_layout *t, MYSQL_ROW fields, struct ls_
         row->key = ls_ctl_format("%s", key.text);
     }
     ls_ctl_key_where(&where, t, &key);
-    row->id.where = ls_ctl_format("%s", where.text);
-    ls_ctl_bound_free(&key);
+    row->id.where = where.text;
 }
 
 static void take_result(const struct ls_ctl_layout *t, const struct ls_repair_shape *shape,

@@ -49,14 +49,9 @@ struct walk {
     int64_t snapshot_us;
 };
 
-struct range {
-    const struct ls_ctl_layout *layout;
-    const struct ls_ctl_bound *after, *through;
-};
-
 static bool read_sum(struct ls_verify_peer *p, void *ctx)
 {
-    const struct range *r = ctx;
+    const struct ls_verify_range *r = ctx;
 
     return ls_ctl_chunk_sum(p->reader, r->layout, r->after, r->through, &p->sum);
 }
@@ -83,14 +78,6 @@ static struct ls_ctl_sum *copy_sums(const struct ls_verify *v)
 
 /* ---- snapshots ---- */
 
-static bool open_tables(struct ls_verify_peer *p, void *ctx)
-{
-    MYSQL_RES *result = ls_ctl_query(p->reader, "%s", (const char *)ctx);
-
-    mysql_free_result(result);
-    return result != NULL;
-}
-
 /* A snapshot does not cover DDL: a table that is renamed or altered on one node first would look
  * different. With its metadata lock held, such DDL BF-aborts the transaction instead. It does
  * not wait for that lock, whose holder may be waiting for the pause to end. */
@@ -103,7 +90,7 @@ static bool begin_snapshot(struct ls_verify_peer *p, void *ctx)
 static bool close_snapshots(struct walk *w)
 {
     w->snapshot_end = 0;
-    return ls_verify_each(w->v, ls_verify_roll_back, NULL);
+    return ls_verify_each(w->v, ls_verify_exec, "ROLLBACK");
 }
 
 /* Closes the snapshots if they are too old, or of no use for the table at this place. What they
@@ -138,7 +125,7 @@ static enum ls_verify_alignment open_snapshots(struct walk *w, size_t tables)
                        ls_ctl_json_get(table, "name"));
     }
     /* Opening them beforehand keeps the disk out of the pause. */
-    if (ls_verify_each(w->v, open_tables, sql.text)) {
+    if (ls_verify_each(w->v, ls_verify_exec, sql.text)) {
         result = ls_verify_aligned(w->v, begin_snapshot, sql.text, true);
     }
     if (result == LS_VERIFY_ALIGNED) {
@@ -155,37 +142,32 @@ static enum ls_verify_alignment open_snapshots(struct walk *w, size_t tables)
 /* Leaves the hash of each stored column of the range's only row in p->found. */
 static bool read_columns(struct ls_verify_peer *p, void *ctx)
 {
-    const struct range *r = ctx;
+    const struct ls_verify_range *r = ctx;
     LS_AUTO_BUF struct ls_ctl_buf sql = {0};
 
     ls_ctl_buf_add(&sql, "SELECT 0");
-    for (size_t i = 0; i < r->layout->columns.count; i++) {
-        if (r->layout->columns.at[i].stored) {
+    LS_EACH_COLUMN(c, &r->layout->columns)
+    {
+        if (c->stored) {
             ls_ctl_buf_add(&sql, ", MD5(");
-            ls_ctl_column_image(&sql, &r->layout->columns.at[i]);
-            ls_ctl_buf_sql(&sql, ") AS `%s`", r->layout->columns.at[i].name);
+            ls_ctl_column_image(&sql, c);
+            ls_ctl_buf_sql(&sql, ") AS `%s`", c->name);
         }
     }
-    ls_ctl_buf_add(&sql, " FROM ");
-    ls_ctl_chunk_from(&sql, r->layout);
-    ls_ctl_buf_add(&sql, " WHERE ");
-    ls_ctl_chunk_where(&sql, r->layout, r->after, r->through);
-    json_decref(p->found);
-    p->found = ls_ctl_rows(p->reader, "%s", sql.text);
-    return p->found != NULL;
+    ls_ctl_chunk_rows(&sql, r->layout, r->after, r->through);
+    return ls_verify_read_found(p, sql.text);
 }
 
 static json_t *differing_columns(const struct walk *w)
 {
     json_t *names = json_array();
 
-    for (size_t c = 0; c < w->layout.columns.count; c++) {
-        const char *name = w->layout.columns.at[c].name;
-        const char *first = ls_ctl_json_get(json_array_get(w->v->peers[0].found, 0), name);
+    LS_EACH_COLUMN(column, &w->layout.columns)
+    {
+        const char *first = ls_ctl_json_get(json_array_get(w->v->peers[0].found, 0), column->name);
         for (size_t i = 1; i < w->v->count; i++) {
-            if (strcmp(first, ls_ctl_json_get(json_array_get(w->v->peers[i].found, 0), name)) !=
-                0) {
-                json_array_append_new(names, ls_ctl_json_text(name));
+            if (!ls_ctl_json_is(json_array_get(w->v->peers[i].found, 0), column->name, first)) {
+                json_array_append_new(names, ls_ctl_json_text(column->name));
                 break;
             }
         }
@@ -193,15 +175,13 @@ static json_t *differing_columns(const struct walk *w)
     return names;
 }
 
-static void report(struct walk *w, const struct range *r, const struct ls_ctl_sum *sums,
-                   const struct ls_ctl_bound *key, json_t *columns)
+static void report(struct walk *w, const struct ls_verify_range *r, const struct ls_ctl_sum *sums)
 {
     w->findings++;
-    ls_verify_report_rows(w->v, &(struct ls_verify_range){r->layout, r->after, r->through, key,
-                                                          columns, sums, false});
+    ls_verify_report_rows(w->v, r, sums, false);
 }
 
-static bool key_of_row(struct walk *w, size_t peer, const struct range *r, int64_t row,
+static bool key_of_row(struct walk *w, size_t peer, const struct ls_verify_range *r, int64_t row,
                        struct ls_ctl_bound *key)
 {
     struct ls_verify_peer *p = &w->v->peers[peer];
@@ -211,36 +191,36 @@ static bool key_of_row(struct walk *w, size_t peer, const struct range *r, int64
 }
 
 /* No node has more than one row in the range. Names it if they agree on its key. */
-static bool report_single(struct walk *w, struct range *r, const struct ls_ctl_sum *sums)
+static bool report_single(struct walk *w, struct ls_verify_range *r, const struct ls_ctl_sum *sums)
 {
-    struct ls_ctl_bound key = {0};
+    LS_AUTO_BOUND struct ls_ctl_bound key = {0};
     bool ok = true;
     bool one_key = r->layout->key_unique;
     bool all_have = true;
 
     for (size_t i = 0; ok && i < w->v->count; i++) {
-        struct ls_ctl_bound other = {0};
+        LS_AUTO_BOUND struct ls_ctl_bound other = {0};
         all_have = all_have && sums[i].rows == 1;
         ok = sums[i].rows == 0 || key_of_row(w, i, r, 1, key.count == 0 ? &key : &other);
         one_key = one_key && (other.count == 0 || ls_ctl_bound_same(&key, &other));
-        ls_ctl_bound_free(&other);
     }
     ok = ok && (!all_have || ls_verify_each(w->v, read_columns, r));
     if (ok) {
         json_auto_t *columns = all_have && one_key ? differing_columns(w) : NULL;
-        report(w, r, sums, one_key && key.count > 0 ? &key : NULL, columns);
+        struct ls_verify_range row = {r->layout, r->after, r->through,
+                                      one_key && key.count > 0 ? &key : NULL, columns};
+        report(w, &row, sums);
     }
-    ls_ctl_bound_free(&key);
     return ok;
 }
 
 /* The peers hold the range's sums, which differ. parent_rows ends the recursion where a split makes
  * no progress, as among rows that share the leading columns of their key. */
-static bool narrow(struct walk *w, struct range *r, int64_t parent_rows)
+static bool narrow(struct walk *w, struct ls_verify_range *r, int64_t parent_rows)
 {
     struct ls_verify *v = w->v;
     LS_AUTO struct ls_ctl_sum *sums = copy_sums(v);
-    struct ls_ctl_bound middle = {0};
+    LS_AUTO_BOUND struct ls_ctl_bound middle = {0};
     size_t most = 0;
     int64_t rows = 0;
     bool ok = true;
@@ -250,28 +230,28 @@ static bool narrow(struct walk *w, struct range *r, int64_t parent_rows)
         rows += sums[i].rows;
     }
     if (r->layout->key_count == 0 || w->findings >= NARROWED_MAX || rows >= parent_rows) {
-        report(w, r, sums, NULL, NULL);
+        report(w, r, sums);
     } else if (sums[most].rows == 1) {
         ok = report_single(w, r, sums);
     } else if ((ok = key_of_row(w, most, r, sums[most].rows / 2, &middle))) {
-        struct range halves[] = {{r->layout, r->after, &middle}, {r->layout, &middle, r->through}};
+        struct ls_verify_range halves[] = {{r->layout, r->after, .through = &middle},
+                                           {r->layout, &middle, .through = r->through}};
         size_t before = w->findings;
         for (size_t i = 0; ok && middle.count > 0 && i < 2; i++) {
             ok = ls_verify_each(v, read_sum, &halves[i]) &&
                  (sums_agree(v) || narrow(w, &halves[i], rows));
         }
         if (ok && w->findings == before) { /* a corrupt index can answer differently each time */
-            report(w, r, sums, NULL, NULL);
+            report(w, r, sums);
         }
     }
-    ls_ctl_bound_free(&middle);
     return ok;
 }
 
 /* ---- chunks ---- */
 
 /* Without alignment, only a reading that happens to agree settles the chunk. */
-static bool reread(struct walk *w, struct range *r)
+static bool reread(struct walk *w, struct ls_verify_range *r)
 {
     for (int i = 0; i < REREADS; i++) {
         if (!ls_verify_each(w->v, ls_verify_catch_up, NULL) || !ls_verify_each(w->v, read_sum, r)) {
@@ -288,27 +268,27 @@ static bool reread(struct walk *w, struct range *r)
     return true;
 }
 
-static bool take_difference(struct walk *w, const struct range *r)
+static bool take_difference(struct walk *w, const struct ls_verify_range *r)
 {
     const struct ls_verify_guide *guide = &w->v->guide;
     struct ls_ctl_layout fine = ls_ctl_layout_fine(r->layout);
 
     if (guide->examine == NULL && w->has_snapshots) {
-        return narrow(w, &(struct range){&fine, r->after, r->through}, INT64_MAX);
+        return narrow(w, &(struct ls_verify_range){&fine, r->after, .through = r->through},
+                      INT64_MAX);
     }
     LS_AUTO struct ls_ctl_sum *sums = copy_sums(w->v);
     if (guide->examine == NULL) {
-        report(w, r, sums, NULL, NULL);
+        report(w, r, sums);
     } else if (!w->examined) {
         w->examined = true;
-        ls_verify_report_rows(w->v, &(struct ls_verify_range){r->layout, r->after, r->through, NULL,
-                                                              NULL, sums, true});
+        ls_verify_report_rows(w->v, r, sums, true);
     }
     return guide->examine == NULL || guide->examine(guide->ctx, json_array_get(w->tables, w->place),
                                                     r->layout, r->after, r->through);
 }
 
-static bool compare_chunk(struct walk *w, struct range *r, bool first_try)
+static bool compare_chunk(struct walk *w, struct ls_verify_range *r, bool first_try)
 {
     struct ls_verify *v = w->v;
     int64_t start_us = ls_clock_us();
@@ -364,7 +344,7 @@ static void leave_out_local_columns(struct ls_ctl_layout *t)
 
     for (size_t i = 0; has_grants && i < t->columns.count; i++) {
         struct ls_table_column *c = &t->columns.at[i];
-        if (strcmp(c->name, "Grantor") == 0 || strcmp(c->name, "Timestamp") == 0) {
+        if (ls_is_among(c->name, "Grantor Timestamp")) {
             c->stored = false;
         } else if (strcmp(t->name, "global_priv") == 0 && strcmp(c->name, "Priv") == 0) {
             c->compared = ACCOUNT_COMPARED;
@@ -382,7 +362,7 @@ bool ls_verify_layout(struct ls_ctl_node *n, const json_t *table, struct ls_ctl_
         return read;
     }
     /* Each node runs a cascade for itself, and dates the versions that it makes. */
-    json_auto_t *keys = ls_foreign_keys_of(n, t->db, t->name);
+    json_auto_t *keys = ls_foreign_keys_read(n, LS_KEYS_OF, t->db, t->name);
     bool cascades = false;
 
     for (size_t i = 0; i < json_array_size(keys); i++) {
@@ -410,8 +390,8 @@ static bool same_key(const struct ls_ctl_layout *a, const struct ls_ctl_layout *
     bool same = a->key_count == b->key_count;
 
     for (size_t i = 0; same && i < a->key_count; i++) {
-        const struct ls_table_column *x = &a->columns.at[a->key[i]];
-        const struct ls_table_column *y = &b->columns.at[b->key[i]];
+        const struct ls_table_column *x = a->key[i];
+        const struct ls_table_column *y = b->key[i];
         same = strcmp(x->name, y->name) == 0 && strcmp(x->type, y->type) == 0 &&
                strcmp(x->charset, y->charset) == 0;
     }
@@ -436,8 +416,8 @@ static bool walk_table(struct walk *w, struct ls_ctl_bound *after, int *tries)
         v->guide.resume(v->guide.ctx, &w->layout, after);
     }
     while (ok && ls_verify_goes_on(v)) {
-        struct ls_ctl_bound end = {0};
-        struct range r = {&w->layout, after, NULL};
+        LS_AUTO_BOUND struct ls_ctl_bound end = {0};
+        struct ls_verify_range r = {&w->layout, after, .through = &end};
         int64_t pauses = v->pauses;
         size_t findings = w->findings;
 
@@ -446,27 +426,24 @@ static bool walk_table(struct walk *w, struct ls_ctl_bound *after, int *tries)
             break;
         }
         ls_verify_watch_set(w->watch, true);
-        r.through = &end;
         if (!key_of_row(w, 0, &r, v->chunk_rows, &end) || !compare_chunk(w, &r, *tries == 0)) {
-            ls_ctl_bound_free(&end);
             return false;
         }
         end_chunk(w, w->place);
         *tries = 0;
-        ls_ctl_bound_free(after);
-        *after = end;
-        if (end.count == 0) {
+        ls_ctl_bound_move(after, &end);
+        if (after->count == 0) {
             v->tables++;
             break;
         }
         if (v->guide.chunk_done != NULL && w->snapshot_end == 0) {
             v->guide.chunk_done(v->guide.ctx, &w->layout,
-                                w->findings == 0 && w->busy_chunks == 0 ? &end : NULL);
+                                w->findings == 0 && w->busy_chunks == 0 ? after : NULL);
         }
         if (w->findings >= RANGES_MAX ||
             (!w->has_snapshots && w->findings > findings && v->pauses > pauses)) {
             ls_verify_report_not_compared(
-                v, &w->object, "keys after %s, since the table is known to differ", end.text);
+                v, &w->object, "keys after %s, since the table is known to differ", after->text);
             break;
         }
     }
@@ -503,7 +480,7 @@ static void compare_table(struct walk *w)
 {
     struct ls_verify *v = w->v;
     const json_t *table = json_array_get(w->tables, w->place);
-    struct ls_ctl_bound after = {0};
+    LS_AUTO_BOUND struct ls_ctl_bound after = {0};
     int tries = 0;
 
     w->object = (struct ls_verify_object){"table", ls_ctl_json_get(table, "db"),
@@ -533,23 +510,11 @@ static void compare_table(struct walk *w)
             v->no_barrier[0] != '\0' ? v->no_barrier : "reading one takes longer than --max-pause");
         free(w->first_busy);
     }
-    ls_ctl_bound_free(&after);
     ls_ctl_layout_free(&w->layout);
 }
 
 /* These storage engines keep no rows on the node, or none that survive a restart. */
-static bool has_own_rows(const json_t *table)
-{
-    static const char *const others[] = {"MEMORY", "BLACKHOLE", "MRG_MyISAM", "FEDERATED",
-                                         "SPIDER", "CONNECT",   "S3",         "SPHINX"};
-
-    for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++) {
-        if (strcmp(ls_ctl_json_get(table, "engine"), others[i]) == 0) {
-            return false;
-        }
-    }
-    return true;
-}
+#define WITHOUT_OWN_ROWS "MEMORY BLACKHOLE MRG_MyISAM FEDERATED SPIDER CONNECT S3 SPHINX"
 
 void ls_verify_rows(struct ls_verify *v, const json_t *tables)
 {
@@ -559,7 +524,8 @@ void ls_verify_rows(struct ls_verify *v, const json_t *tables)
         v->rows_expected += ls_ctl_json_number(json_array_get(tables, i), "rows", 0);
     }
     for (; w.place < json_array_size(tables) && ls_verify_goes_on(v); w.place++) {
-        if (has_own_rows(json_array_get(tables, w.place))) {
+        if (!ls_is_among(ls_ctl_json_get(json_array_get(tables, w.place), "engine"),
+                         WITHOUT_OWN_ROWS)) {
             compare_table(&w);
         }
         if (!ls_ctl_interrupted()) {

@@ -30,7 +30,7 @@ size_t ls_repair_heavy_loser(const struct ls_repair_facts *table, size_t peers)
     return loser;
 }
 
-static bool is_right(const struct ls_repair_facts *f, size_t peer)
+bool ls_repair_is_right(const struct ls_repair_facts *f, size_t peer)
 {
     const struct ls_repair_tally *t = &f->tallies[peer];
 
@@ -43,7 +43,7 @@ static size_t find_source(const struct ls_repair_facts *family, size_t count, si
         bool right = true;
 
         for (const struct ls_repair_facts *f = family; f < family + count; f++) {
-            right = right && is_right(f, i);
+            right = right && ls_repair_is_right(f, i);
         }
         if (right) {
             return i;
@@ -101,7 +101,8 @@ struct ls_repair_choice ls_repair_choose(const struct ls_repair_facts *family, s
         const struct ls_repair_facts *f = &family[i];
 
         LS_ASSERT(f->is_asked && f->is_compared && f->is_writable && f->undecided == 0);
-        LS_ASSERT(by_vote ? c.source < voters && is_right(f, c.source) : c.source == from);
+        LS_ASSERT(by_vote ? c.source < voters && ls_repair_is_right(f, c.source)
+                          : c.source == from);
         LS_ASSERT(!by_vote || ls_repair_heavy_loser(f, peers) == LS_REPAIR_NO_PEER);
     }
     return c;

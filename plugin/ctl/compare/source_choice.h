@@ -51,6 +51,8 @@ struct ls_repair_choice {
 struct ls_repair_choice ls_repair_choose(const struct ls_repair_facts *family, size_t count,
                                          size_t peers, size_t voters, size_t from);
 
+/* Every row is decided, and none changes on this peer. */
+bool ls_repair_is_right(const struct ls_repair_facts *f, size_t peer);
 /* The peer that would lose most rows, if those are all or much of a table; or LS_REPAIR_NO_PEER. */
 size_t ls_repair_heavy_loser(const struct ls_repair_facts *table, size_t peers);
 

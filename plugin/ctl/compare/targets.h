@@ -25,4 +25,13 @@ void ls_verify_targets_free(struct ls_verify_targets *all);
 /* A target names this object, with its "kind", "db" and "name", or its database. */
 bool ls_verify_targets_have(const struct ls_verify_targets *all, const json_t *object);
 
+/* A target is this table itself; with NULL, any target is in that database. */
+bool ls_verify_targets_name(const struct ls_verify_targets *all, const char *db, const char *table);
+
+/* The scrub posts what it leaves out with its state, for `repair`: its --exclude arguments as
+ * "excluded", and "excluded_more" if not all of them fit. */
+void ls_verify_excluded_put(json_t *state, const struct ls_verify_targets *excluded);
+/* *out is valid as long as the state, and must be freed. False: there are more. */
+bool ls_verify_excluded_get(const json_t *state, struct ls_verify_targets *out);
+
 #endif

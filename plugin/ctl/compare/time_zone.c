@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-static const char *zone_of(const struct ls_ctl_node *n)
+const char *ls_zone_of(const struct ls_ctl_node *n)
 {
     const char *zone = ls_ctl_variable(n, "time_zone");
 
@@ -16,26 +16,21 @@ static const char *zone_of(const struct ls_ctl_node *n)
 static bool all_have_zone(const struct ls_verify *v, const char *zone)
 {
     for (size_t i = 0; i < v->count; i++) {
-        if (strcmp(zone_of(v->peers[i].reader), zone) != 0) {
+        if (strcmp(ls_zone_of(v->peers[i].reader), zone) != 0) {
             return false;
         }
     }
     return true;
 }
 
-static bool is_timestamp(const struct ls_table_column *c)
-{
-    return strcmp(c->type, "timestamp") == 0;
-}
-
 static bool may_depend_on_zone(const struct ls_ctl_layout *t, const char *definition)
 {
     bool generates = false, has_time = t->row_end != NULL || strstr(definition, "unix") != NULL;
 
-    for (const struct ls_table_column *c = t->columns.at; c < t->columns.at + t->columns.count;
-         c++) {
+    LS_EACH_COLUMN(c, &t->columns)
+    {
         generates = generates || (c->generated && !c->starts_period && !c->ends_period);
-        has_time = has_time || is_timestamp(c);
+        has_time = has_time || c->is_timestamp;
     }
     return generates && has_time;
 }
@@ -46,7 +41,7 @@ static bool has_zoneless_ids(const struct ls_ctl_layout *t)
     bool zoneless = ls_repair_has_key(t);
 
     for (size_t i = 0; i < t->key_count; i++) {
-        zoneless = zoneless && !is_timestamp(&t->columns.at[t->key[i]]);
+        zoneless = zoneless && !t->key[i]->is_timestamp;
     }
     return zoneless;
 }
@@ -54,14 +49,12 @@ static bool has_zoneless_ids(const struct ls_ctl_layout *t)
 static char *check_virtual_indexes(const struct ls_ctl_layout *t, const json_t *parts)
 {
     for (size_t i = 0; i < json_array_size(parts); i++) {
-        const char *name = ls_ctl_json_get(json_array_get(parts, i), "Column_name");
+        const struct ls_table_column *c =
+            ls_column_named(&t->columns, ls_ctl_json_get(json_array_get(parts, i), "Column_name"));
 
-        for (const struct ls_table_column *c = t->columns.at; c < t->columns.at + t->columns.count;
-             c++) {
-            if (!c->stored && !c->starts_period && !c->ends_period && strcmp(c->name, name) == 0) {
-                return ls_ctl_format(
-                    "the index on its virtual column %s may depend on the time zone", name);
-            }
+        if (c != NULL && !c->stored && !c->starts_period && !c->ends_period) {
+            return ls_ctl_format("the index on its virtual column %s may depend on the time zone",
+                                 c->name);
         }
     }
     return NULL;
@@ -74,14 +67,15 @@ char *ls_repair_zone_choose(const struct ls_verify *v, struct ls_ctl_layout *t,
     if (!may_depend_on_zone(t, definition) || all_have_zone(v, "UTC")) {
         return NULL;
     }
-    if (!has_zoneless_ids(t) || !all_have_zone(v, zone_of(v->peers[0].reader))) {
+    if (!has_zoneless_ids(t) || !all_have_zone(v, ls_zone_of(v->peers[0].reader))) {
         return check_virtual_indexes(t, parts);
     }
     *out = (struct ls_repair_zone){.is_local = true, .compared = json_array()};
-    for (struct ls_table_column *c = t->columns.at; c < t->columns.at + t->columns.count; c++) {
+    LS_EACH_COLUMN(c, &t->columns)
+    {
         LS_AUTO_BUF struct ls_ctl_buf sql = {0};
 
-        if (is_timestamp(c)) {
+        if (c->is_timestamp) {
             ls_ctl_buf_sql(&sql, "CONCAT(`%s` IS NULL, IFNULL(UNIX_TIMESTAMP(`%s`), 0))", c->name,
                            c->name);
             json_t *text = ls_ctl_json_text(sql.text);

@@ -15,6 +15,8 @@ struct ls_repair_zone {
 char *ls_repair_zone_choose(const struct ls_verify *v, struct ls_ctl_layout *t,
                             const char *definition, const json_t *parts,
                             struct ls_repair_zone *out);
+/* The name of the server's zone; "UTC" also for +00:00. */
+const char *ls_zone_of(const struct ls_ctl_node *n);
 /* Sets the session's zone. */
 bool ls_repair_zone_enter(struct ls_ctl_node *n, bool is_local);
 

@@ -3,6 +3,7 @@
 
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/compare/align.h"
+#include "plugin/ctl/compare/latch.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/thread.h"
 
@@ -26,9 +27,7 @@ struct ls_verify_watch {
     uint64_t id;
     _Atomic int64_t holding_since_us; /* 0: the readers hold nothing */
     atomic_bool gave_way;
-    ls_mutex mutex;
-    ls_cond ending;
-    bool ends;
+    struct ls_latch ends;
     size_t count;
     struct watcher watchers[];
 };
@@ -62,22 +61,11 @@ static bool has_held_long(const struct ls_verify_watch *watch)
     return since_us != 0 && ls_clock_us() - since_us >= PATIENCE_MS * INT64_C(1000);
 }
 
-static bool goes_on(struct ls_verify_watch *watch)
-{
-    ls_mutex_lock(&watch->mutex);
-    if (!watch->ends) {
-        ls_cond_wait_until(&watch->ending, &watch->mutex, ls_clock_us() + POLL_US);
-    }
-    bool ends = watch->ends;
-    ls_mutex_unlock(&watch->mutex);
-    return !ends;
-}
-
 static void *watch_node(void *arg)
 {
     struct watcher *w = arg;
 
-    while (goes_on(w->watch)) {
+    while (!ls_latch_wait(&w->watch->ends, POLL_US)) {
         if (has_held_long(w->watch) && !ls_ctl_interrupted() &&
             (w->node->mysql != NULL || ls_ctl_connect(w->node)) && is_waited_for(w) &&
             has_held_long(w->watch)) {
@@ -99,8 +87,7 @@ struct ls_verify_watch *ls_verify_watch_start(const struct ls_verify *v)
 
     watch->id = v->id;
     watch->count = v->count;
-    ls_mutex_init(&watch->mutex);
-    ls_cond_init(&watch->ending);
+    ls_latch_init(&watch->ends);
     for (size_t i = 0; i < v->count; i++) {
         struct watcher *w = &watch->watchers[i];
 
@@ -125,17 +112,13 @@ bool ls_verify_watch_gave_way(struct ls_verify_watch *w)
 
 void ls_verify_watch_stop(struct ls_verify_watch *w)
 {
-    ls_mutex_lock(&w->mutex);
-    w->ends = true;
-    ls_cond_broadcast(&w->ending);
-    ls_mutex_unlock(&w->mutex);
+    ls_latch_open(&w->ends);
     for (size_t i = 0; i < w->count; i++) {
         if (w->watchers[i].started) {
             ls_thread_join(w->watchers[i].thread);
         }
         ls_ctl_node_free(w->watchers[i].node);
     }
-    ls_cond_destroy(&w->ending);
-    ls_mutex_destroy(&w->mutex);
+    ls_latch_destroy(&w->ends);
     free(w);
 }

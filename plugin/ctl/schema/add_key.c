@@ -16,17 +16,25 @@
 #define OF_TABLE " WHERE TABLE_SCHEMA = '%s' AND TABLE_NAME = '%s'"
 
 struct keyless {
-    char db[LS_TABLE_NAME_SIZE], name[LS_TABLE_NAME_SIZE];
+    const char *db, *name;
     struct ls_columns columns;
     json_t *clauses, *answer;
     const json_t *facts; /* kind, partitioning */
 };
 
+static void free_keyless(struct keyless *t)
+{
+    json_decref(t->clauses);
+    json_decref(t->answer);
+    ls_columns_free(&t->columns);
+}
+
 static const struct ls_table_column *find_column(const struct keyless *t, const char *name)
 {
-    for (size_t i = 0; i < t->columns.count; i++) {
-        if (strcasecmp(t->columns.at[i].name, name) == 0) {
-            return &t->columns.at[i];
+    LS_EACH_COLUMN(c, &t->columns)
+    {
+        if (strcasecmp(c->name, name) == 0) {
+            return c;
         }
     }
     return NULL;
@@ -57,11 +65,11 @@ static void add_exact_value(struct ls_ctl_buf *b, const struct ls_table_column *
 {
     const char *name = column->name;
 
-    if (strcmp(column->type, "float") == 0 || strcmp(column->type, "double") == 0) {
+    if (ls_is_among(column->type, "float double")) {
         ls_ctl_buf_sql(b, "CONCAT(CAST(`%s` AS DOUBLE), ATAN2(`%s`, -1) < 0)", name, name);
     } else if (strcmp(column->type, "timestamp") == 0) {
         ls_ctl_buf_sql(b, "CONCAT_WS('/', UNIX_TIMESTAMP(`%s`), `%s` <=> NULL)", name, name);
-    } else if (strcmp(column->type, "enum") == 0 || strcmp(column->type, "set") == 0) {
+    } else if (ls_is_among(column->type, "enum set")) {
         ls_ctl_buf_sql(b, "CAST(`%s` AS UNSIGNED)", name);
     } else {
         ls_ctl_buf_sql(b, "`%s`", name);
@@ -71,18 +79,17 @@ static void add_exact_value(struct ls_ctl_buf *b, const struct ls_table_column *
 static void add_numbering(struct keyless *t, const char *id)
 {
     LS_AUTO_BUF struct ls_ctl_buf values = {0};
-    const struct ls_table_column *column;
-    size_t i;
 
-    for (i = 0; (column = ls_column_at(&t->columns, i)) != NULL; i++) {
+    LS_EACH_COLUMN(column, &t->columns)
+    {
         if (!column->generated) {
             ls_ctl_buf_add(&values, ", IFNULL(SHA2(");
             add_exact_value(&values, column);
             ls_ctl_buf_add(&values, ", 256), '-')");
         }
     }
-    column = find_column(t, DIGEST);
-    if (column != NULL && column->generated) { /* of an interrupted run */
+    const struct ls_table_column *digest = find_column(t, DIGEST);
+    if (digest != NULL && digest->generated) { /* of an interrupted run */
         add_alter(t, "DROP COLUMN " DIGEST);
     }
     add_alter(t,
@@ -97,11 +104,11 @@ static void add_numbering(struct keyless *t, const char *id)
 
 static void add_statements(struct keyless *t, const char *id)
 {
-    const struct ls_table_column *counter = NULL, *column;
+    const struct ls_table_column *counter = NULL;
     LS_AUTO_BUF struct ls_ctl_buf key = {0};
-    size_t i;
 
-    for (i = 0; (column = ls_column_at(&t->columns, i)) != NULL; i++) {
+    LS_EACH_COLUMN(column, &t->columns)
+    {
         counter = column->counter ? column : counter;
     }
     t->clauses = json_array();
@@ -109,7 +116,8 @@ static void add_statements(struct keyless *t, const char *id)
         add_numbering(t, id);
     }
     ls_ctl_buf_sql(&key, "`%s`", counter != NULL ? counter->name : id);
-    for (i = 0; (column = ls_column_at(&t->columns, i)) != NULL; i++) {
+    LS_EACH_COLUMN(column, &t->columns)
+    {
         if (column != counter && partitions_by(t, column)) {
             ls_ctl_buf_sql(&key, ", `%s`", column->name);
         }
@@ -120,11 +128,9 @@ static void add_statements(struct keyless *t, const char *id)
 /* Why the table cannot get a key in this way, for free(); NULL if it can. */
 static char *find_obstacle(const struct keyless *t)
 {
-    const struct ls_table_column *column;
-    size_t i;
-
-    for (i = 0; i < t->columns.count; i++) {
-        if (t->columns.at[i].in_key) {
+    LS_EACH_COLUMN(c, &t->columns)
+    {
+        if (c->in_key) {
             return ls_ctl_format("%s.%s has a key already", t->db, t->name);
         }
     }
@@ -139,7 +145,8 @@ static char *find_obstacle(const struct keyless *t)
         return ls_ctl_format("%s.%s is no InnoDB table, but %s", t->db, t->name,
                              ls_ctl_json_get(t->facts, "kind"));
     }
-    for (i = 0; (column = ls_column_at(&t->columns, i)) != NULL; i++) {
+    LS_EACH_COLUMN(column, &t->columns)
+    {
         if (partitions_by(t, column) && column->nullable) {
             return ls_ctl_format("The key of %s.%s must include %s, by which the table is "
                                  "partitioned. Make that a plain NOT NULL column first",
@@ -167,30 +174,25 @@ static bool read_table(struct ls_ctl_node *n, struct keyless *t)
 json_t *ls_add_key_clauses(struct ls_ctl_node *n, const char *db, const char *table, const char *id,
                            char **why)
 {
-    struct keyless t = {0};
+    LS_AUTO_BY(free_keyless) struct keyless t = {.db = db, .name = table};
 
-    snprintf(t.db, sizeof(t.db), "%s", db);
-    snprintf(t.name, sizeof(t.name), "%s", table);
     *why = NULL;
     if (read_table(n, &t) && (*why = find_obstacle(&t)) == NULL) {
         add_statements(&t, id);
     }
-    json_decref(t.answer);
-    ls_columns_free(&t.columns);
-    return t.clauses;
+    return json_incref(t.clauses);
 }
 
 static enum ls_ctl_exit print_statements(struct keyless *t)
 {
-    char id[32] = "row_id", *why;
+    char id[32] = "row_id";
 
     if (t->facts == NULL || t->columns.count == 0) {
         return ls_ctl_fail(LS_CTL_USAGE, "There is no table %s.%s", t->db, t->name);
     }
-    if ((why = find_obstacle(t)) != NULL) {
-        ls_ctl_fail(LS_CTL_REFUSED, "%s", why);
-        free(why);
-        return LS_CTL_REFUSED;
+    LS_AUTO char *why = find_obstacle(t);
+    if (why != NULL) {
+        return ls_ctl_fail(LS_CTL_REFUSED, "%s", why);
     }
     for (int suffix = 2; find_column(t, id) != NULL; suffix++) {
         snprintf(id, sizeof(id), "row_id_%d", suffix);
@@ -214,9 +216,10 @@ static enum ls_ctl_exit print_statements(struct keyless *t)
 
 enum ls_ctl_exit ls_doctor_print_key_sql(struct ls_ctl_node *n, const char *table)
 {
-    struct keyless t = {0};
+    char db[LS_TABLE_NAME_SIZE], name[LS_TABLE_NAME_SIZE];
+    LS_AUTO_BY(free_keyless) struct keyless t = {.db = db, .name = name};
 
-    ls_tables_split(table, t.db, t.name);
+    ls_tables_split(table, db, name);
     if (t.db[0] == '\0') {
         return ls_ctl_fail(LS_CTL_USAGE, "'%s' names no database. Write DB.TABLE", table);
     }
@@ -228,11 +231,6 @@ enum ls_ctl_exit ls_doctor_print_key_sql(struct ls_ctl_node *n, const char *tabl
         return ls_ctl_fail(LS_CTL_FAILED,
                            "This account may not see all columns. Grant it REFERENCES ON *.*");
     }
-    enum ls_ctl_exit code = read_table(n, &t)
-                                ? print_statements(&t)
-                                : ls_ctl_fail(LS_CTL_FAILED, "%s: %s", n->name, n->error);
-    json_decref(t.clauses);
-    json_decref(t.answer);
-    ls_columns_free(&t.columns);
-    return code;
+    return read_table(n, &t) ? print_statements(&t)
+                             : ls_ctl_fail(LS_CTL_FAILED, "%s: %s", n->name, n->error);
 }

@@ -1,8 +1,10 @@
-/* The checks of a schema, for the commands that are about to put it under another provider. */
+/* Checks of tables that replicate badly or not at all. */
 #ifndef LS_CTL_SCHEMA_CHECKS_H
 #define LS_CTL_SCHEMA_CHECKS_H
 
-#include "plugin/ctl/cluster/cluster.h"
+#include "plugin/ctl/cluster/check.h"
+
+extern const struct ls_doctor_check ls_doctor_tables_checks[];
 
 /* The findings of `doctor` as they will be under `target`, for json_decref(). The cluster may be
  * one connected server without a provider. */

@@ -9,14 +9,6 @@
 /* The end of a current version; from MariaDB 11.5 on it is in 2106. */
 #define CURRENT_END "'2038-01-19 03:14:07.999999'"
 
-static bool type_is(const struct ls_table_column *c, const char *types)
-{
-    char word[80];
-
-    snprintf(word, sizeof(word), " %s ", c->type);
-    return strstr(types, word) != NULL;
-}
-
 #define FLOATS " float double "
 #define NUMBERS " tinyint smallint mediumint int bigint decimal "
 #define ORDINALS " year bit enum set " /* an index sorts them by their number */
@@ -30,11 +22,6 @@ bool ls_ctl_chunks_session(struct ls_ctl_node *n)
 
 /* ---- layout ---- */
 
-static char *copy_of(const json_t *row, const char *name)
-{
-    return ls_ctl_format("%s", ls_ctl_json_get(row, name));
-}
-
 static bool read_columns(struct ls_ctl_node *n, struct ls_ctl_layout *t)
 {
     if (!ls_columns_read(n, t->db, t->name, &t->columns)) {
@@ -47,22 +34,12 @@ static bool read_columns(struct ls_ctl_node *n, struct ls_ctl_layout *t)
     return t->columns.count > 0;
 }
 
-static size_t find_column(const struct ls_ctl_layout *t, const char *name)
-{
-    size_t i = 0;
-
-    while (i < t->columns.count && strcmp(t->columns.at[i].name, name) != 0) {
-        i++;
-    }
-    return i;
-}
-
 /* Takes the index in the rows [from, to) of SHOW INDEX as the key, if it is unique and walkable. */
 static void take_index(struct ls_ctl_layout *t, const json_t *parts, size_t from, size_t to)
 {
     const json_t *first = json_array_get(parts, from);
 
-    if (!ls_ctl_json_is(first, "Non_unique", "0") ||
+    if (!ls_ctl_json_is(first, "Non_unique", "0") || !ls_ctl_json_is(first, "Sub_part", "") ||
         !ls_ctl_json_is(first, "Index_type", "BTREE") || ls_ctl_json_is(first, "Ignored", "YES")) {
         return;
     }
@@ -71,24 +48,22 @@ static void take_index(struct ls_ctl_layout *t, const json_t *parts, size_t from
             return;
         }
     }
-    if (!ls_ctl_json_is(first, "Sub_part", "")) {
-        return;
-    }
     t->fine_count = 0;
     for (size_t i = from; i < to; i++) {
         const json_t *part = json_array_get(parts, i);
-        size_t column = find_column(t, ls_ctl_json_get(part, "Column_name"));
-        if (column == t->columns.count || !ls_ctl_json_is(part, "Sub_part", "") ||
+        const struct ls_table_column *column =
+            ls_column_named(&t->columns, ls_ctl_json_get(part, "Column_name"));
+        if (column == NULL || !ls_ctl_json_is(part, "Sub_part", "") ||
             !ls_ctl_json_is(part, "Collation", ls_ctl_json_get(first, "Collation"))) {
             break;
         }
-        if (t->key_count == t->fine_count && !t->columns.at[column].by_bytes) {
+        if (t->key_count == t->fine_count && !column->by_bytes) {
             t->key_count++;
         }
         t->key[t->fine_count++] = column;
     }
     if (t->key_count > 0) {
-        t->index = copy_of(first, "Key_name");
+        t->index = ls_ctl_format("%s", ls_ctl_json_get(first, "Key_name"));
     }
     t->key_unique = t->key_count == to - from;
     t->fine_unique = t->fine_count == to - from;
@@ -140,15 +115,15 @@ void ls_ctl_layout_add_history(struct ls_ctl_layout *t, bool periods)
     const char *start = "row_start"; /* the implicit ones, which information_schema does not list */
 
     t->row_end = "row_end";
-    for (const struct ls_table_column *c = t->columns.at; c < t->columns.at + t->columns.count;
-         c++) {
+    LS_EACH_COLUMN(c, &t->columns)
+    {
         start = c->starts_period ? c->name : start;
         if (c->ends_period) {
-            t->row_end = type_is(c, " timestamp ") ? c->name : NULL;
+            t->row_end = c->is_timestamp ? c->name : NULL;
         }
     }
     t->row_start = periods && t->row_end != NULL ? start : NULL;
-    if (t->fine_count > 0 && t->columns.at[t->key[t->fine_count - 1]].ends_period) {
+    if (t->fine_count > 0 && t->key[t->fine_count - 1]->ends_period) {
         t->fine_count--;
         t->key_count = t->key_count < t->fine_count ? t->key_count : t->fine_count;
     }
@@ -169,21 +144,22 @@ static void add_key_column(struct ls_ctl_buf *sql, const struct ls_table_column 
 /* Selects a key column twice: as an exact SQL literal, and for people. */
 static void select_key_column(struct ls_ctl_buf *sql, const struct ls_table_column *c)
 {
-    if (type_is(c, FLOATS)) { /* a FLOAT prints with six digits; without 'e' it would be DECIMAL */
+    if (ls_is_among(c->type, FLOATS)) {
+        /* A FLOAT prints with six digits; without 'e' it would be DECIMAL. */
         ls_ctl_buf_sql(sql,
                        "CONCAT(CAST(`%s` AS DOUBLE), IF(LOCATE('e', CAST(`%s` AS DOUBLE)), '', "
                        "'e0')), `%s`",
                        c->name, c->name, c->name);
-    } else if (type_is(c, NUMBERS)) {
+    } else if (ls_is_among(c->type, NUMBERS)) {
         ls_ctl_buf_sql(sql, "`%s` + 0, `%s` + 0", c->name, c->name);
-    } else if (type_is(c, ORDINALS)) {
+    } else if (ls_is_among(c->type, ORDINALS)) {
         ls_ctl_buf_sql(sql, "CAST(`%s` AS UNSIGNED), ", c->name);
         if (c->charset[0] != '\0') {
             ls_ctl_buf_sql(sql, "QUOTE(CONVERT(`%s` USING utf8mb4))", c->name);
         } else {
             ls_ctl_buf_sql(sql, "CAST(`%s` AS UNSIGNED)", c->name);
         }
-    } else if (type_is(c, SPELT)) {
+    } else if (ls_is_among(c->type, SPELT)) {
         ls_ctl_buf_sql(sql, "QUOTE(CAST(`%s` AS CHAR)), QUOTE(CAST(`%s` AS CHAR))", c->name,
                        c->name);
     } else if (c->by_bytes) {
@@ -204,7 +180,7 @@ void ls_ctl_key_select(struct ls_ctl_buf *sql, const struct ls_ctl_layout *t)
 {
     for (size_t i = 0; i < t->key_count; i++) {
         ls_ctl_buf_add(sql, "%s", i > 0 ? ", " : "");
-        select_key_column(sql, &t->columns.at[t->key[i]]);
+        select_key_column(sql, t->key[i]);
     }
 }
 
@@ -228,7 +204,7 @@ bool ls_ctl_chunk_end(struct ls_ctl_node *n, const struct ls_ctl_layout *t,
                       const struct ls_ctl_bound *after, const struct ls_ctl_bound *through,
                       int64_t rows, struct ls_ctl_bound *end)
 {
-    struct ls_ctl_buf sql = {0};
+    LS_AUTO_BUF struct ls_ctl_buf sql = {0};
 
     *end = (struct ls_ctl_bound){0};
     if (t->key_count == 0) {
@@ -236,39 +212,18 @@ bool ls_ctl_chunk_end(struct ls_ctl_node *n, const struct ls_ctl_layout *t,
     }
     ls_ctl_buf_add(&sql, "SELECT ");
     ls_ctl_key_select(&sql, t);
-    ls_ctl_buf_add(&sql, " FROM ");
-    ls_ctl_chunk_from(&sql, t);
-    ls_ctl_buf_add(&sql, " WHERE ");
-    ls_ctl_chunk_where(&sql, t, after, through);
+    ls_ctl_chunk_rows(&sql, t, after, through);
     for (size_t i = 0; i < t->key_count; i++) {
         ls_ctl_buf_add(&sql, "%s", i == 0 ? " ORDER BY " : ", ");
-        add_key_column(&sql, &t->columns.at[t->key[i]]);
+        add_key_column(&sql, t->key[i]);
     }
     LS_AUTO_RESULT MYSQL_RES *result =
         ls_ctl_query(n, "%s LIMIT %lld, 1", sql.text, (long long)(rows > 0 ? rows - 1 : 0));
-    ls_ctl_buf_free(&sql);
-    if (result == NULL) {
-        return false;
-    }
-    MYSQL_ROW row = mysql_fetch_row(result);
+    MYSQL_ROW row = result != NULL ? mysql_fetch_row(result) : NULL;
     if (row != NULL) {
         ls_ctl_bound_take(t, row, end);
     }
-    return true;
-}
-
-struct ls_ctl_bound ls_ctl_bound_copy(const struct ls_ctl_bound *b)
-{
-    struct ls_ctl_bound copy = {.count = b->count};
-
-    if (b->count > 0) {
-        copy.literals = ls_ctl_alloc(b->count * sizeof(*copy.literals));
-        copy.text = ls_ctl_format("%s", b->text);
-    }
-    for (size_t i = 0; i < b->count; i++) {
-        copy.literals[i] = ls_ctl_format("%s", b->literals[i]);
-    }
-    return copy;
+    return result != NULL;
 }
 
 bool ls_ctl_bound_same(const struct ls_ctl_bound *a, const struct ls_ctl_bound *b)
@@ -289,6 +244,13 @@ void ls_ctl_bound_free(struct ls_ctl_bound *b)
     free(b->literals);
     free(b->text);
     *b = (struct ls_ctl_bound){0};
+}
+
+void ls_ctl_bound_move(struct ls_ctl_bound *to, struct ls_ctl_bound *from)
+{
+    ls_ctl_bound_free(to);
+    *to = *from;
+    *from = (struct ls_ctl_bound){0};
 }
 
 /* ---- ranges ---- */
@@ -330,11 +292,10 @@ static void add_bound(struct ls_ctl_buf *sql, const struct ls_ctl_layout *t,
     for (size_t last = 0; last < b->count; last++) {
         ls_ctl_buf_add(sql, "%s", last > 0 ? " OR " : "");
         for (size_t i = 0; i < last; i++) {
-            add_key_column(sql, &t->columns.at[t->key[i]]);
+            add_key_column(sql, t->key[i]);
             ls_ctl_buf_sql(sql, " = %s AND ", b->literals[i]);
         }
-        add_comparison(sql, &t->columns.at[t->key[last]], last + 1 == b->count ? last_op : op,
-                       b->literals[last]);
+        add_comparison(sql, t->key[last], last + 1 == b->count ? last_op : op, b->literals[last]);
     }
     ls_ctl_buf_add(sql, ")");
 }
@@ -360,12 +321,21 @@ void ls_ctl_chunk_where(struct ls_ctl_buf *sql, const struct ls_ctl_layout *t,
     }
 }
 
+void ls_ctl_chunk_rows(struct ls_ctl_buf *sql, const struct ls_ctl_layout *t,
+                       const struct ls_ctl_bound *after, const struct ls_ctl_bound *through)
+{
+    ls_ctl_buf_add(sql, " FROM ");
+    ls_ctl_chunk_from(sql, t);
+    ls_ctl_buf_add(sql, " WHERE ");
+    ls_ctl_chunk_where(sql, t, after, through);
+}
+
 void ls_ctl_key_where(struct ls_ctl_buf *sql, const struct ls_ctl_layout *t,
                       const struct ls_ctl_bound *key)
 {
     for (size_t i = 0; i < key->count; i++) {
         ls_ctl_buf_add(sql, "%s", i > 0 ? " AND " : "");
-        add_key_column(sql, &t->columns.at[t->key[i]]);
+        add_key_column(sql, t->key[i]);
         ls_ctl_buf_sql(sql, " = %s", key->literals[i]);
     }
     ls_ctl_buf_add(sql, "%s", key->count == 0 ? "TRUE" : "");
@@ -375,25 +345,18 @@ void ls_ctl_key_where(struct ls_ctl_buf *sql, const struct ls_ctl_layout *t,
 
 void ls_ctl_column_image(struct ls_ctl_buf *sql, const struct ls_table_column *c)
 {
-    const char *before = "";
-    const char *behind = "";
-
-    if (type_is(c, FLOATS)) {
-        before = "CAST(";
-        behind = " AS DOUBLE)";
-    } else if (type_is(c, BLOBS)) { /* a copy above max_allowed_packet would be NULL */
-        before = "MD5(";
-        behind = ")";
-    } else if (type_is(c, LS_CTL_SHAPES)) {
-        before = "MD5(CAST(";
-        behind = " AS BINARY))";
-    }
     if (c->compared != NULL) {
         ls_ctl_buf_sql(sql, "QUOTE(MD5(%s))", c->compared);
-    } else if (type_is(c, " enum set ")) { /* the number 0 reads like a member that is empty */
+    } else if (ls_is_among(c->type, "enum set")) { /* the number 0 reads like an empty member */
         ls_ctl_buf_sql(sql, "QUOTE(CONCAT(`%s` + 0, ' ', CAST(`%s` AS BINARY)))", c->name, c->name);
+    } else if (ls_is_among(c->type, FLOATS)) {
+        ls_ctl_buf_sql(sql, "QUOTE(CAST(CAST(`%s` AS DOUBLE) AS BINARY))", c->name);
+    } else if (ls_is_among(c->type, BLOBS)) { /* a copy above max_allowed_packet would be NULL */
+        ls_ctl_buf_sql(sql, "QUOTE(CAST(MD5(`%s`) AS BINARY))", c->name);
+    } else if (ls_is_among(c->type, LS_CTL_SHAPES)) {
+        ls_ctl_buf_sql(sql, "QUOTE(CAST(MD5(CAST(`%s` AS BINARY)) AS BINARY))", c->name);
     } else {
-        ls_ctl_buf_sql(sql, "QUOTE(CAST(%s`%s`%s AS BINARY))", before, c->name, behind);
+        ls_ctl_buf_sql(sql, "QUOTE(CAST(`%s` AS BINARY))", c->name);
     }
 }
 
@@ -401,10 +364,11 @@ void ls_ctl_row_images(struct ls_ctl_buf *sql, const struct ls_ctl_layout *t)
 {
     size_t start = sql->size;
 
-    for (size_t i = 0; i < t->columns.count; i++) {
-        if (t->columns.at[i].stored) {
+    LS_EACH_COLUMN(c, &t->columns)
+    {
+        if (c->stored) {
             ls_ctl_buf_add(sql, "%s", sql->size > start ? ", " : "");
-            ls_ctl_column_image(sql, &t->columns.at[i]);
+            ls_ctl_column_image(sql, c);
         }
     }
     if (t->row_start != NULL) {
@@ -415,14 +379,6 @@ void ls_ctl_row_images(struct ls_ctl_buf *sql, const struct ls_ctl_layout *t)
     }
 }
 
-void ls_ctl_sum_select(struct ls_ctl_buf *sql, const char *images)
-{
-    ls_ctl_buf_add(sql,
-                   "COUNT(*), COALESCE(SUM(CAST(CONV(LEFT(MD5(CONCAT_WS(',', %s)), 16), 16, 10) "
-                   "AS UNSIGNED)), 0)",
-                   images[0] != '\0' ? images : "0");
-}
-
 bool ls_ctl_chunk_sum(struct ls_ctl_node *n, const struct ls_ctl_layout *t,
                       const struct ls_ctl_bound *after, const struct ls_ctl_bound *through,
                       struct ls_ctl_sum *sum)
@@ -430,12 +386,11 @@ bool ls_ctl_chunk_sum(struct ls_ctl_node *n, const struct ls_ctl_layout *t,
     LS_AUTO_BUF struct ls_ctl_buf images = {0}, sql = {0};
 
     ls_ctl_row_images(&images, t);
-    ls_ctl_buf_add(&sql, "SELECT SQL_NO_CACHE ");
-    ls_ctl_sum_select(&sql, ls_ctl_buf_text(&images));
-    ls_ctl_buf_add(&sql, " FROM ");
-    ls_ctl_chunk_from(&sql, t);
-    ls_ctl_buf_add(&sql, " WHERE ");
-    ls_ctl_chunk_where(&sql, t, after, through);
+    ls_ctl_buf_add(&sql,
+                   "SELECT SQL_NO_CACHE COUNT(*), COALESCE(SUM(CAST(CONV(LEFT(MD5("
+                   "CONCAT_WS(',', %s)), 16), 16, 10) AS UNSIGNED)), 0)",
+                   images.size > 0 ? images.text : "0");
+    ls_ctl_chunk_rows(&sql, t, after, through);
 
     LS_AUTO_RESULT MYSQL_RES *result = ls_ctl_query(n, "%s", sql.text);
     MYSQL_ROW row = result != NULL ? mysql_fetch_row(result) : NULL;

@@ -21,7 +21,7 @@ struct ls_ctl_layout {
      * up to the first that is indexed by a prefix or in another direction, or is `by_bytes`, since
      * no index order serves a walk beyond that. key_count 0: the table is one chunk. */
     char *index;
-    size_t *key; /* places in columns */
+    const struct ls_table_column **key;
     size_t key_count;
     bool key_unique; /* no column was left out, so a bound names one row */
     /* The same two if `by_bytes` columns count too. See ls_ctl_layout_fine(). */
@@ -63,9 +63,10 @@ bool ls_ctl_chunk_end(struct ls_ctl_node *n, const struct ls_ctl_layout *t,
 /* Adds two expressions for each key column to a select list, and makes a bound of their values. */
 void ls_ctl_key_select(struct ls_ctl_buf *sql, const struct ls_ctl_layout *t);
 void ls_ctl_bound_take(const struct ls_ctl_layout *t, MYSQL_ROW row, struct ls_ctl_bound *b);
-struct ls_ctl_bound ls_ctl_bound_copy(const struct ls_ctl_bound *b);
 bool ls_ctl_bound_same(const struct ls_ctl_bound *a, const struct ls_ctl_bound *b);
 void ls_ctl_bound_free(struct ls_ctl_bound *b); /* it is no bound afterwards */
+void ls_ctl_bound_move(struct ls_ctl_bound *to, struct ls_ctl_bound *from); /* so is `from` */
+#define LS_AUTO_BOUND LS_AUTO_BY(ls_ctl_bound_free)
 
 /* Adds "`db`.`name` FORCE INDEX (`PRIMARY`)". */
 void ls_ctl_chunk_from(struct ls_ctl_buf *sql, const struct ls_ctl_layout *t);
@@ -74,6 +75,9 @@ void ls_ctl_chunk_from(struct ls_ctl_buf *sql, const struct ls_ctl_layout *t);
 void ls_ctl_chunk_where(struct ls_ctl_buf *sql, const struct ls_ctl_layout *t,
                         const struct ls_ctl_bound *after, const struct ls_ctl_bound *through);
 
+/* Adds both, as " FROM ... WHERE ...". */
+void ls_ctl_chunk_rows(struct ls_ctl_buf *sql, const struct ls_ctl_layout *t,
+                       const struct ls_ctl_bound *after, const struct ls_ctl_bound *through);
 /* Adds the condition for the rows with this key; "TRUE" for no bound. */
 void ls_ctl_key_where(struct ls_ctl_buf *sql, const struct ls_ctl_layout *t,
                       const struct ls_ctl_bound *key);
@@ -83,8 +87,6 @@ void ls_ctl_key_where(struct ls_ctl_buf *sql, const struct ls_ctl_layout *t,
 void ls_ctl_column_image(struct ls_ctl_buf *sql, const struct ls_table_column *c);
 /* Adds the images of all stored columns, separated by commas. */
 void ls_ctl_row_images(struct ls_ctl_buf *sql, const struct ls_ctl_layout *t);
-/* Adds the two aggregates of a checksum, for a select list, over images separated by commas. */
-void ls_ctl_sum_select(struct ls_ctl_buf *sql, const char *images);
 
 struct ls_ctl_sum {
     int64_t rows;

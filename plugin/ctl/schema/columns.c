@@ -24,6 +24,7 @@ static struct ls_table_column parse(const json_t *row)
         .generated = ls_ctl_json_is(row, "IS_GENERATED", "ALWAYS"),
         .starts_period = ls_ctl_json_is(row, "GENERATION_EXPRESSION", "ROW START"),
         .ends_period = ls_ctl_json_is(row, "GENERATION_EXPRESSION", "ROW END"),
+        .is_timestamp = ls_ctl_json_is(row, "DATA_TYPE", "timestamp"),
         .in_key = ls_ctl_json_is(row, "COLUMN_KEY", "PRI"),
         .counter = strcasestr(extra, "auto_increment") != NULL,
         .invisible = strcasestr(extra, "INVISIBLE") != NULL,
@@ -94,4 +95,16 @@ const struct ls_table_column *ls_column_named(const struct ls_columns *c, const 
         }
     }
     return NULL;
+}
+
+bool ls_is_among(const char *word, const char *list)
+{
+    size_t size = strlen(word);
+
+    for (const char *at = list; size > 0 && (at = strstr(at, word)) != NULL; at++) {
+        if ((at == list || at[-1] == ' ') && strcspn(at, " ") == size) {
+            return true;
+        }
+    }
+    return false;
 }

@@ -14,7 +14,7 @@ struct ls_table_column {
     const char *stored_expression;   /* the same, but only of a STORED one */
     int64_t characters, bytes;       /* limits of a string */
     int64_t digits, scale, fraction; /* of a number; its decimal places; those of a time */
-    bool nullable, generated, counter, invisible, is_unsigned;
+    bool nullable, generated, counter, invisible, is_unsigned, is_timestamp;
     bool stored;                     /* false for a VIRTUAL column, and for ROW START and ROW END */
     bool starts_period, ends_period; /* ROW START, ROW END */
     bool in_key;                     /* the primary one, or the unique one that stands for it */
@@ -37,6 +37,10 @@ struct ls_columns {
     json_t *rows; /* owns the strings */
 };
 
+#define LS_EACH_COLUMN(c, columns)                                                                 \
+    for (struct ls_table_column * (c) = (columns)->at;                                             \
+         (c) != NULL && (c) < (columns)->at + (columns)->count; (c)++)
+
 /* False: see n->error. */
 bool ls_columns_read(struct ls_ctl_node *n, const char *db, const char *table,
                      struct ls_columns *out);
@@ -54,5 +58,8 @@ void ls_columns_add_implicit_period(struct ls_columns *c);
 /* NULL if there is none, or c is NULL. */
 const struct ls_table_column *ls_column_at(const struct ls_columns *c, size_t place);
 const struct ls_table_column *ls_column_named(const struct ls_columns *c, const char *name);
+
+/* Whether the word, such as a column's type, is in the list, which blanks separate. */
+bool ls_is_among(const char *word, const char *list);
 
 #endif

@@ -1,7 +1,7 @@
 /* See ddl_effect.h. */
 #include "plugin/ctl/schema/ddl_effect.h"
 
-#include "wsrep/base/sql.h"
+#include "plugin/ctl/schema/sql_tokens.h"
 
 #include <string.h>
 #include <strings.h>
@@ -11,25 +11,14 @@
     "VIEW ALGORITHM DEFINER SQL TRIGGER PROCEDURE FUNCTION AGGREGATE PACKAGE EVENT USER ROLE "     \
     "SERVER "
 
-struct scan {
-    const char *at, *end;
-    struct ls_sql_token token; /* the one at `at`; neither blank nor a comment */
-};
-
-static void advance(struct scan *s)
-{
-    s->at += s->token.size;
-    s->token = ls_sql_next(&s->at, s->end, LS_SQL_BACKSLASH_PLAIN, LS_SQL_EXECUTABLE_IS_TOKEN);
-}
-
 /* Passes the token if it is one of these, which blanks separate. */
-static bool take(struct scan *s, const char *words)
+static bool take(struct ls_tokens *s, const char *words)
 {
     while (*words != '\0') {
         size_t size = strcspn(words, " ");
 
-        if (size == s->token.size && strncasecmp(s->at, words, size) == 0) {
-            advance(s);
+        if (size == s->size && strncasecmp(s->at, words, size) == 0) {
+            ls_tokens_advance(s);
             return true;
         }
         words += size + (words[size] != '\0');
@@ -38,7 +27,7 @@ static bool take(struct scan *s, const char *words)
 }
 
 /* Passes [IF [NOT] EXISTS] [DB.]TABLE, and returns the name's text. */
-static struct ls_sql_text take_table(struct scan *s, const char *default_db)
+static struct ls_sql_text take_table(struct ls_tokens *s, const char *default_db)
 {
     if (take(s, "IF")) {
         take(s, "NOT");
@@ -46,18 +35,18 @@ static struct ls_sql_text take_table(struct scan *s, const char *default_db)
     }
     const char *start = s->at;
     if (!take(s, ".")) {
-        advance(s);
+        ls_tokens_advance(s);
         if (!take(s, ".")) {
             return (struct ls_sql_text){start, (size_t)(s->at - start), default_db};
         }
         default_db = "";
     }
-    advance(s);
+    ls_tokens_advance(s);
     return (struct ls_sql_text){start, (size_t)(s->at - start), default_db};
 }
 
 /* INDEX, KEY and the others that may follow a verb here are reserved, so they name no column. */
-static bool begins_harmless_clause(struct scan *s)
+static bool begins_harmless_clause(struct ls_tokens *s)
 {
     if (take(s, "ADD")) {
         return take(s, INDEXES "FOREIGN CONSTRAINT PARTITION");
@@ -72,11 +61,11 @@ static bool begins_harmless_clause(struct scan *s)
                    "PARTITION REORGANIZE COALESCE REBUILD REMOVE");
 }
 
-static bool has_only_harmless_clauses(struct scan *s)
+static bool has_only_harmless_clauses(struct ls_tokens *s)
 {
     bool harmless = begins_harmless_clause(s);
 
-    for (int depth = 0; harmless && s->token.kind != LS_SQL_END;) {
+    for (int depth = 0; harmless && s->size > 0;) {
         if (take(s, "(")) {
             depth++;
         } else if (take(s, ")")) {
@@ -86,7 +75,7 @@ static bool has_only_harmless_clauses(struct scan *s)
         } else if (take(s, "CHECK PRIMARY VERSIONING SEQUENCE")) {
             harmless = false;
         } else {
-            advance(s);
+            ls_tokens_advance(s);
         }
     }
     return harmless;
@@ -98,9 +87,10 @@ bool ls_ddl_may_change_columns(const struct ls_sql_text *s, const char *db, cons
         return false;
     }
     struct ls_sql_text text = ls_words_skip_settings(s);
-    struct scan scan = {.at = text.text, .end = text.text + text.size};
+    struct ls_tokens scan = {
+        .at = text.text, .end = text.text + text.size, .plain_backslash = true};
 
-    advance(&scan);
+    ls_tokens_advance(&scan);
     if (take(&scan, "SET")) {
         return !take(&scan, "PASSWORD DEFAULT");
     }

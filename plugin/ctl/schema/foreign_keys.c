@@ -17,7 +17,8 @@
 #define OWN QUOTED("COLUMN_NAME")
 #define PARENTS QUOTED("REFERENCED_COLUMN_NAME")
 
-json_t *ls_foreign_keys_of(struct ls_ctl_node *n, const char *db, const char *child)
+json_t *ls_foreign_keys_read(struct ls_ctl_node *n, enum ls_keys_wanted wanted, const char *db,
+                             const char *table)
 {
     static const char all[] =
         "SELECT CONSTRAINT_NAME AS name, CONSTRAINT_SCHEMA AS db, TABLE_NAME AS child,"
@@ -28,29 +29,26 @@ json_t *ls_foreign_keys_of(struct ls_ctl_node *n, const char *db, const char *ch
         " BINARY REFERENCED_TABLE_NAME = TABLE_NAME AS to_itself"
         " FROM information_schema.REFERENTIAL_CONSTRAINTS";
 
-    return db == NULL ? ls_ctl_rows(n, "%s", all)
-                      : ls_ctl_rows(n, "%s WHERE CONSTRAINT_SCHEMA = '%s' AND TABLE_NAME = '%s'",
-                                    all, db, child);
-}
-
-json_t *ls_foreign_keys_all(struct ls_ctl_node *n)
-{
-    return ls_ctl_rows(n, INNODB_FIELDS
-                       " FROM information_schema.INNODB_SYS_FOREIGN f"
-                       " WHERE FOR_NAME NOT LIKE '%%/#sql%%' AND REF_NAME NOT LIKE '%%/#sql%%'");
-}
-
-json_t *ls_foreign_keys_cascading(struct ls_ctl_node *n)
-{
-    return ls_ctl_rows(n, INNODB_FIELDS
-                       ", REF_COL_NAME col, FOR_COL_NAME child_col, N_COLS size"
-                       " FROM information_schema.INNODB_SYS_FOREIGN f"
-                       " JOIN information_schema.INNODB_SYS_FOREIGN_COLS c USING (ID)"
-                       " WHERE TYPE & 15 AND BINARY f.ID = BINARY c.ID ORDER BY BINARY f.ID, POS");
-}
-
-json_t *ls_foreign_keys_around(struct ls_ctl_node *n, const char *db, const char *table)
-{
+    if (wanted == LS_KEYS_OF) {
+        return db == NULL
+                   ? ls_ctl_rows(n, "%s", all)
+                   : ls_ctl_rows(n, "%s WHERE CONSTRAINT_SCHEMA = '%s' AND TABLE_NAME = '%s'", all,
+                                 db, table);
+    }
+    if (wanted == LS_KEYS_ALL) {
+        return ls_ctl_rows(
+            n,
+            INNODB_FIELDS " FROM information_schema.INNODB_SYS_FOREIGN f"
+                          " WHERE FOR_NAME NOT LIKE '%%/#sql%%' AND REF_NAME NOT LIKE '%%/#sql%%'");
+    }
+    if (wanted == LS_KEYS_CASCADING) {
+        return ls_ctl_rows(
+            n, INNODB_FIELDS
+            ", REF_COL_NAME col, FOR_COL_NAME child_col, N_COLS size"
+            " FROM information_schema.INNODB_SYS_FOREIGN f"
+            " JOIN information_schema.INNODB_SYS_FOREIGN_COLS c USING (ID)"
+            " WHERE TYPE & 15 AND BINARY f.ID = BINARY c.ID ORDER BY BINARY f.ID, POS");
+    }
     static const char parts[] =
         "GROUP_CONCAT(" OWN " ORDER BY ORDINAL_POSITION) AS own,"
         " GROUP_CONCAT(" PARENTS " ORDER BY ORDINAL_POSITION) AS parents,"
@@ -66,4 +64,20 @@ json_t *ls_foreign_keys_around(struct ls_ctl_node *n, const char *db, const char
         " GROUP BY BINARY TABLE_SCHEMA, BINARY TABLE_NAME, CONSTRAINT_NAME"
         " HAVING NOT is_incoming OR BINARY parent_db = '%s' AND BINARY parent = '%s'",
         parts, db, table, db, table);
+}
+
+const char *ls_foreign_key_db(const json_t *key, enum ls_key_end end)
+{
+    return ls_ctl_json_get(key, end == LS_KEY_CHILD ? "db" : "parent_db");
+}
+
+const char *ls_foreign_key_table(const json_t *key, enum ls_key_end end)
+{
+    return ls_ctl_json_get(key, end == LS_KEY_CHILD ? "child" : "parent");
+}
+
+bool ls_foreign_key_has(const json_t *key, enum ls_key_end end, const char *db, const char *table)
+{
+    return strcmp(ls_foreign_key_db(key, end), db) == 0 &&
+           strcmp(ls_foreign_key_table(key, end), table) == 0;
 }

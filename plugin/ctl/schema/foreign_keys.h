@@ -1,5 +1,5 @@
-/* Reads foreign keys. Each function returns rows for json_decref(), or NULL with n->error. A row
- * has the key's `name`, its table as `db` and `child`, and `parent_db` and `parent`. */
+/* Reads foreign keys. A row has the key's `name`, its table as `db` and `child`, and
+ * `parent_db` and `parent`. */
 #ifndef LS_CTL_SCHEMA_FOREIGN_KEYS_H
 #define LS_CTL_SCHEMA_FOREIGN_KEYS_H
 
@@ -10,16 +10,31 @@
 #define LS_KEY_ON_UPDATE 12
 #define LS_KEY_ON_UPDATE_SET_NULL 8
 
-/* The keys of one table, with `rule`, and `to_itself`. If db is NULL, those of all tables that the
- * account may see, which opens each of them. */
-json_t *ls_foreign_keys_of(struct ls_ctl_node *n, const char *db, const char *child);
-/* All keys with `rule`, from InnoDB's dictionary. That opens no table, but needs PROCESS. */
-json_t *ls_foreign_keys_all(struct ls_ctl_node *n);
-/* Of those the ones with a rule: `size` rows for each, one for every `child_col` and its `col`. */
-json_t *ls_foreign_keys_cascading(struct ls_ctl_node *n);
-/* The keys from and to a table, which need not exist, with `is_incoming` for one of another table.
- * `own` and `parents` are lists of columns; `is_set` and `matches` are conditions, in which the
- * child is c and the parent p. */
-json_t *ls_foreign_keys_around(struct ls_ctl_node *n, const char *db, const char *table);
+/* The server has them in three places, which differ in cost, privileges and detail. */
+enum ls_keys_wanted {
+    /* The keys of one table, with `rule`, and `to_itself`. If db is NULL, those of all tables that
+     * the account may see, which opens each of them. */
+    LS_KEYS_OF,
+    /* All keys with `rule`, from InnoDB's dictionary. That opens no table, but needs PROCESS. */
+    LS_KEYS_ALL,
+    /* Of those the ones with a rule: `size` rows for each, for every `child_col` and its `col`. */
+    LS_KEYS_CASCADING,
+    /* The keys from and to a table, which need not exist, with `is_incoming` for one of another
+     * table. `own` and `parents` are lists of columns; `is_set` and `matches` are conditions, in
+     * which the child is c and the parent p. */
+    LS_KEYS_AROUND,
+};
+/* Rows for json_decref(), or NULL with n->error. */
+json_t *ls_foreign_keys_read(struct ls_ctl_node *n, enum ls_keys_wanted wanted, const char *db,
+                             const char *table);
+#define ls_foreign_keys_of(n, db, table) ls_foreign_keys_read(n, LS_KEYS_OF, db, table)
+#define ls_foreign_keys_cascading(n) ls_foreign_keys_read(n, LS_KEYS_CASCADING, NULL, NULL)
+#define ls_foreign_keys_around(n, db, table) ls_foreign_keys_read(n, LS_KEYS_AROUND, db, table)
+
+/* The two tables of a key. */
+enum ls_key_end { LS_KEY_CHILD, LS_KEY_PARENT };
+const char *ls_foreign_key_db(const json_t *key, enum ls_key_end end);
+const char *ls_foreign_key_table(const json_t *key, enum ls_key_end end);
+bool ls_foreign_key_has(const json_t *key, enum ls_key_end end, const char *db, const char *table);
 
 #endif

@@ -50,11 +50,8 @@ static const struct type {
 
 static const struct type *type_of(const struct ls_table_column *column)
 {
-    char word[80];
-
-    snprintf(word, sizeof(word), " %s ", column->type);
     for (size_t i = 0; i < sizeof(types) / sizeof(types[0]); i++) {
-        if (strstr(types[i].names, word) != NULL) {
+        if (ls_is_among(column->type, types[i].names)) {
             return &types[i];
         }
     }
@@ -241,8 +238,9 @@ bool ls_repair_shape_read(struct ls_ctl_node *n, const struct ls_ctl_layout *t,
     if (!ls_columns_read(n, t->db, t->name, &out->columns)) {
         return false;
     }
-    for (size_t i = 0; i < t->columns.count; i++) {
-        implicit_period = implicit_period && !t->columns.at[i].ends_period;
+    LS_EACH_COLUMN(c, &t->columns)
+    {
+        implicit_period = implicit_period && !c->ends_period;
     }
     if (implicit_period) {
         ls_columns_add_implicit_period(&out->columns);
@@ -347,7 +345,7 @@ bool ls_repair_send_images(struct ls_ctl_node *n, const struct ls_repair_shape *
 static void add_literal(struct ls_ctl_buf *sql, const struct ls_column *c,
                         const struct ls_table_column *column, const char *value, size_t size)
 {
-    struct ls_ctl_buf text = {0};
+    LS_AUTO_BUF struct ls_ctl_buf text = {0};
 
     if (value == NULL) {
         ls_ctl_buf_add(sql, "NULL");
@@ -362,7 +360,6 @@ static void add_literal(struct ls_ctl_buf *sql, const struct ls_column *c,
         } else {
             ls_ctl_buf_hex(sql, value, size);
         }
-        ls_ctl_buf_free(&text);
     }
 }
 

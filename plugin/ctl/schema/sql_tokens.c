@@ -9,13 +9,15 @@
 void ls_tokens_advance(struct ls_tokens *s)
 {
     s->at += s->size;
-    s->size =
-        ls_sql_next(&s->at, s->end, LS_SQL_BACKSLASH_ESCAPES, LS_SQL_EXECUTABLE_IS_TOKEN).size;
+    s->size = ls_sql_next(&s->at, s->end,
+                          s->plain_backslash ? LS_SQL_BACKSLASH_PLAIN : LS_SQL_BACKSLASH_ESCAPES,
+                          LS_SQL_EXECUTABLE_IS_TOKEN)
+                  .size;
 }
 
 struct ls_tokens ls_tokens_of(const char *text, size_t size)
 {
-    struct ls_tokens s = {text, text + size, 0};
+    struct ls_tokens s = {text, text + size, 0, false};
 
     ls_tokens_advance(&s);
     return s;

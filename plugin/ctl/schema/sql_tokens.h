@@ -7,7 +7,8 @@
 
 struct ls_tokens {
     const char *at, *end;
-    size_t size; /* of the token at hand; 0 at the end */
+    size_t size;          /* of the token at hand; 0 at the end */
+    bool plain_backslash; /* it escapes nothing */
 };
 
 struct ls_tokens ls_tokens_of(const char *text, size_t size);

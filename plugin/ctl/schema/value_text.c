@@ -6,11 +6,6 @@
 
 #define INET6_GROUPS 8
 
-static bool has_type(const struct ls_table_column *column, const char *type)
-{
-    return column != NULL && strcmp(column->type, type) == 0;
-}
-
 static bool is_printable(const struct ls_ctl_buf *b, bool utf8)
 {
     const unsigned char *bytes = (const unsigned char *)b->text;
@@ -106,14 +101,15 @@ static void add_uuid(struct ls_ctl_buf *out, const uint8_t *bytes)
 bool ls_make_readable(struct ls_ctl_buf *bytes, const struct ls_table_column *column)
 {
     const char *charset = column != NULL ? column->charset : "";
+    const char *type = column != NULL ? column->type : "";
     const uint8_t *raw = (const uint8_t *)bytes->text;
     struct ls_ctl_buf text = {0};
 
-    if (has_type(column, "inet4") && bytes->size == 4) {
+    if (ls_is_among(type, "inet4") && bytes->size == 4) {
         add_inet4(&text, raw);
-    } else if (has_type(column, "inet6") && bytes->size == 16) {
+    } else if (ls_is_among(type, "inet6") && bytes->size == 16) {
         add_inet6(&text, raw);
-    } else if (has_type(column, "uuid") && bytes->size == 16) {
+    } else if (ls_is_among(type, "uuid") && bytes->size == 16) {
         add_uuid(&text, raw);
     } else if (strncmp(charset, "utf16", 5) == 0 || strcmp(charset, "ucs2") == 0) {
         add_wide(&text, raw, bytes->size, 2, strcmp(charset, "utf16le") == 0);

@@ -1,6 +1,5 @@
 /* The thresholds of doctor's checks on counters, which take too long to reach on a real server. */
-#include "plugin/ctl/cmd/doctor/nodes.h"
-#include "plugin/ctl/cmd/doctor/speed.h"
+#include "plugin/ctl/cmd/doctor/checks.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

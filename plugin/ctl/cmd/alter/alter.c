@@ -101,10 +101,12 @@ static bool take_over(struct alter *a)
 
 static void print_columns(const struct ls_alter_plan *p)
 {
-    for (size_t i = 0; i < p->original.columns.count; i++) {
-        const struct ls_table_column *from = &p->original.columns.at[i], *to = NULL;
-        for (size_t k = 0; k < p->changed.columns.count; k++) {
-            to = p->changed.columns.at[k].source == from ? &p->changed.columns.at[k] : to;
+    LS_EACH_COLUMN(from, &p->original.columns)
+    {
+        const struct ls_table_column *to = NULL;
+        LS_EACH_COLUMN(c, &p->changed.columns)
+        {
+            to = c->source == from ? c : to;
         }
         if (to == NULL && !from->generated) {
             ls_ctl_say(LS_CTL_WARN, "  %s: its values are not kept", from->name);
@@ -178,12 +180,10 @@ static bool can_resume(struct alter *a, bool *can)
 static bool check(struct alter *a)
 {
     struct ls_alter_run *r = &a->run;
-    struct ls_alter_table shadow = {0};
-    bool ok = !a->job.owned || ls_alter_table_read(r, r->names.shadow, &shadow);
+    LS_AUTO_TABLE struct ls_alter_table shadow = {0};
 
-    ok = ok && ls_alter_check_before(r, &a->plan, ls_alter_space_needed(&a->plan) - shadow.bytes);
-    ls_alter_table_free(&shadow);
-    return ok;
+    return (!a->job.owned || ls_alter_table_read(r, r->names.shadow, &shadow)) &&
+           ls_alter_check_before(r, &a->plan, ls_alter_space_needed(&a->plan) - shadow.bytes);
 }
 
 /* Another run may have begun, or even ended, while this one made its plan. */
@@ -340,12 +340,13 @@ static bool take_over_local(struct alter *a, const struct ls_alter_open *open)
 
 static bool would_strand_node(const struct ls_alter_run *r)
 {
-    json_auto_t *missing = ls_ctl_missing(&r->cluster);
+    LS_AUTO_MEMBERS missing = ls_ctl_members_take(json_array(), ls_ctl_missing(&r->cluster));
     int64_t format = ls_alter_format(r->node);
     bool found = false;
 
-    for (size_t i = 0; i < json_array_size(missing); i++) {
-        found = found || !ls_ctl_member_is(json_array_get(missing, i), "arbitrator");
+    LS_EACH_MEMBER(m, &missing)
+    {
+        found = found || !m->arbitrator;
     }
     return found && format > 0 && format < LS_ALTER_FORMAT_SETTLES;
 }
@@ -358,9 +359,8 @@ static bool run_slow(struct alter *a)
                       (a->job.owned && is_same_change(a)) || would_strand_node(&a->run);
 
     if (a->only == LS_ALTER_BY_INSTANT) {
-        return ls_alter_stop(
-            &a->run, LS_ALTER_REFUSED,
-            "the change cannot be made instantly. Run it without --method=instant");
+        return REFUSE(&a->run,
+                      "the change cannot be made instantly. Run it without --method=instant");
     }
     enum ls_alter_method only = a->run.change.step_of != NULL ? LS_ALTER_BY_FENCE : a->only;
     return ls_alter_method_choose(&a->run, &a->plan, only, copy_first) &&
@@ -370,19 +370,14 @@ static bool run_slow(struct alter *a)
            (a->plan.method == LS_ALTER_BY_COPY ? run_copy(a) : run_local(a));
 }
 
-static void forget_local(struct alter *a)
-{
-    ls_alter_local_free(&a->local);
-    a->local = (struct ls_alter_local){.run = &a->run};
-}
-
 /* Makes the run's change, which may be one of several steps. */
 static bool make(void *alter)
 {
     struct alter *a = alter;
     struct ls_alter_run *r = &a->run;
 
-    forget_local(a);
+    ls_alter_local_free(&a->local);
+    a->local = (struct ls_alter_local){.run = r};
     ls_alter_plan_free(&a->plan);
     json_decref(a->instant.not_compared);
     a->instant = (struct ls_alter_instant){0};
@@ -454,17 +449,13 @@ static bool work(struct alter *a)
 static void find_cause(struct alter *a)
 {
     struct ls_alter_run *r = &a->run;
-    struct ls_ctl_buf first = r->why;
+    LS_AUTO char *first = ls_ctl_format("%s", r->why.text);
 
-    r->why = (struct ls_ctl_buf){0};
     r->end = LS_ALTER_GOING;
-    if (!ls_alter_check_copy(&a->copy) && r->end != LS_ALTER_CUT_OFF) {
-        ls_ctl_buf_free(&first);
-        return;
+    if (ls_alter_check_copy(&a->copy) || r->end == LS_ALTER_CUT_OFF) {
+        r->end = LS_ALTER_GOING;
+        ls_alter_stop(r, LS_ALTER_IMPOSSIBLE, "%s", first);
     }
-    ls_ctl_buf_free(&r->why);
-    r->why = first;
-    r->end = LS_ALTER_IMPOSSIBLE;
 }
 
 /* Ctrl-C breaks the connection of a long statement, which would run on in the server. Behind a load
@@ -480,7 +471,7 @@ static void end_statement(struct ls_alter_run *r)
     if (!ls_ctl_connect(n)) {
         return;
     }
-    if (strcmp(ls_ctl_status(n, "wsrep_gcomm_uuid"), r->node_uuid) == 0) {
+    if (ls_ctl_status_is(n, "wsrep_gcomm_uuid", r->node_uuid)) {
         (void)ls_ctl_exec(n, "KILL %lu", r->session);
     }
     if (!ls_alter_prepare_session(r)) {
@@ -661,7 +652,7 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
         r->node = r->cluster.nodes[0];
         if (r->node->mysql == NULL) {
             code = ls_ctl_fail(LS_CTL_FAILED, "%s: %s", r->node->name, r->node->error);
-        } else if (ls_ctl_status_is(r->node, "lockstep_role", "replica")) {
+        } else if (ls_ctl_is_replica(r->node)) {
             code = ls_ctl_fail(LS_CTL_REFUSED, "%s is a replica. Run this command on a voter",
                                r->node->name);
         } else {

@@ -54,15 +54,17 @@ static const char *tokenize(const char *s, struct token *tokens, size_t *count)
     return depth == 0 ? NULL : "its parentheses do not match";
 }
 
-/* The span begins with these words, separated by blanks. If so, they are consumed. */
+/* The span begins with one of these phrases, as in "DROP KEY|DROP INDEX". If so, it is consumed. */
 static bool take(struct span *s, const char *words)
 {
+    const char *other = strchr(words, '|');
     const struct token *t = s->at;
 
-    for (; *words != '\0'; t++) {
-        size_t size = strcspn(words, " ");
+    for (; *words != '\0' && words != other; t++) {
+        size_t size = strcspn(words, " |");
+
         if (t == s->end || t->size != size || strncasecmp(t->at, words, size) != 0) {
-            return false;
+            return other != NULL && take(s, other + 1);
         }
         words += size + (words[size] == ' ');
     }
@@ -84,13 +86,12 @@ static const struct token *find(struct span s, const char *words, bool nested)
     return s.at;
 }
 
-/* For free(). */
-static char *name_of(const struct token *t)
+static json_t *name_of(const struct token *t)
 {
-    char *name = ls_ctl_alloc(t->size + 1);
+    LS_AUTO char *name = ls_ctl_alloc(t->size + 1);
 
     (void)ls_sql_unquote(t->at, t->size, LS_SQL_BACKSLASH_PLAIN, name, t->size + 1);
-    return name;
+    return ls_ctl_json_text(name);
 }
 
 /* Adds a column's name, which may be qualified, to the array. */
@@ -102,24 +103,13 @@ static void take_name(struct span *s, json_t *names)
     while (s->at < s->end && (last == NULL || take(s, ".")) && s->at < s->end) {
         last = s->at++;
     }
-    LS_AUTO char *name = last != NULL ? name_of(last) : NULL;
-    json_array_append_new(names, ls_ctl_json_text(name != NULL ? name : ""));
+    json_array_append_new(names, last != NULL ? name_of(last) : json_string(""));
 }
 
 static bool drops_column(struct span *s)
 {
-    static const char *const others[] = {"PRIMARY",    "INDEX", "KEY",        "FOREIGN",
-                                         "CONSTRAINT", "CHECK", "PERIOD FOR", "PERIOD IF"};
-
-    if (!take(s, "DROP")) {
-        return false;
-    }
-    for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++) {
-        if (begins(*s, others[i])) {
-            return false;
-        }
-    }
-    return true;
+    return take(s, "DROP") &&
+           !begins(*s, "PRIMARY|INDEX|KEY|FOREIGN|CONSTRAINT|CHECK|PERIOD FOR|PERIOD IF");
 }
 
 static void note_column(struct span s, struct ls_alter_change *c)
@@ -151,9 +141,7 @@ static void note_parent(struct span s, struct ls_alter_change *c)
 
     s.at = find(s, "REFERENCES", false);
     for (bool more = take(&s, "REFERENCES"); more && s.at < s.end; more = take(&s, ".")) {
-        LS_AUTO char *name = name_of(s.at);
-        json_array_append_new(names, ls_ctl_json_text(name));
-        s.at++;
+        json_array_append_new(names, name_of(s.at++));
     }
     if (json_array_size(names) > 0) {
         json_array_append(c->parents, names);
@@ -180,24 +168,20 @@ static void note_foreign_key(struct span s, struct ls_alter_change *c)
  */
 static const char *unsupported(struct span s)
 {
-    static const char *const verbs[] = {"ADD",      "DROP",    "TRUNCATE", "COALESCE", "REORGANIZE",
-                                        "EXCHANGE", "CONVERT", "ANALYZE",  "CHECK",    "OPTIMIZE",
-                                        "REBUILD",  "REPAIR",  "DISCARD",  "IMPORT"};
+    struct span rest = s;
 
-    for (size_t i = 0; i < sizeof(verbs) / sizeof(verbs[0]); i++) {
-        struct span rest = s;
-        if (take(&rest, verbs[i]) && begins(rest, "PARTITION") && !begins(rest, "PARTITION BY")) {
-            return "it works on single partitions. " PLAIN;
-        }
+    if (take(&rest, "ADD|DROP|TRUNCATE|COALESCE|REORGANIZE|EXCHANGE|CONVERT|ANALYZE|CHECK|OPTIMIZE|"
+                    "REBUILD|REPAIR|DISCARD|IMPORT") &&
+        begins(rest, "PARTITION") && !begins(rest, "PARTITION BY")) {
+        return "it works on single partitions. " PLAIN;
     }
-    if (begins(s, "CONVERT TABLE") || begins(s, "DISCARD") || begins(s, "IMPORT")) {
+    if (begins(s, "CONVERT TABLE|DISCARD|IMPORT")) {
         return "it moves a table or tablespace. " PLAIN;
     }
-    if (begins(s, "RENAME") && !begins(s, "RENAME COLUMN") && !begins(s, "RENAME INDEX") &&
-        !begins(s, "RENAME KEY")) {
+    if (begins(s, "RENAME") && !begins(s, "RENAME COLUMN|RENAME INDEX|RENAME KEY")) {
         return "it renames the table. Use RENAME TABLE, which is instant";
     }
-    if (begins(s, "ALGORITHM") || begins(s, "LOCK")) {
+    if (begins(s, "ALGORITHM|LOCK")) {
         return "it has an ALGORITHM or LOCK clause. Leave that out: this command chooses the "
                "method";
     }
@@ -237,7 +221,7 @@ static bool only_rebuilds(struct span s)
     if (begins(s, "FORCE")) {
         return true;
     }
-    while (take(&s, "ENGINE") || take(&s, "ROW_FORMAT") || take(&s, "KEY_BLOCK_SIZE")) {
+    while (take(&s, "ENGINE|ROW_FORMAT|KEY_BLOCK_SIZE")) {
         take(&s, "=");
         s.at += s.at < s.end;
     }
@@ -262,7 +246,7 @@ static void add_clause(struct span s, struct ls_alter_change *c)
         }
     } else {
         c->foreign = c->foreign || begins(s, "DROP CONSTRAINT");
-        bool drops_index = begins(s, "DROP INDEX") || begins(s, "DROP KEY");
+        bool drops_index = begins(s, "DROP INDEX|DROP KEY");
         append(&c->for_copy, ", ", s);
         append(drops_index ? &c->index_drops : &c->rest, ", ", s);
     }
@@ -308,8 +292,7 @@ static const char *check_whole(struct span s)
     if (find(s, ";", true) != s.end) {
         return "it has more than one statement. Separate the clauses with commas";
     }
-    if (begins(s, "ALTER TABLE") || begins(s, "ALTER ONLINE TABLE") || begins(s, "ALTER IGNORE") ||
-        begins(s, "WAIT") || begins(s, "NOWAIT")) {
+    if (begins(s, "ALTER TABLE|ALTER ONLINE TABLE|ALTER IGNORE|WAIT|NOWAIT")) {
         return "give only the clauses that follow ALTER TABLE and the table's name";
     }
     return NULL;
@@ -320,7 +303,6 @@ enum ls_alter_reading ls_alter_change_read(const char *text, struct ls_alter_cha
 {
     LS_AUTO char *copy = ls_ctl_format("%s", text);
     LS_AUTO struct token *tokens = ls_ctl_alloc((strlen(text) + 1) * sizeof(*tokens));
-    enum ls_alter_reading reading = LS_ALTER_INVALID;
     size_t count = 0;
 
     *c = (struct ls_alter_change){
@@ -330,10 +312,8 @@ enum ls_alter_reading ls_alter_change_read(const char *text, struct ls_alter_cha
         count--;
     }
     struct span all = {tokens, tokens + count};
-    if (*why == NULL && (*why = check_whole(all)) == NULL) {
-        reading = read_clauses(all, c, why);
-    }
-    return reading;
+    *why = *why != NULL ? *why : check_whole(all);
+    return *why == NULL ? read_clauses(all, c, why) : LS_ALTER_INVALID;
 }
 
 void ls_alter_change_free(struct ls_alter_change *c)

@@ -22,14 +22,13 @@ int64_t ls_alter_space_needed(const struct ls_alter_plan *p)
 static int64_t free_bytes(struct ls_ctl_node *n)
 {
     uint64_t bytes;
-    int64_t found = -1;
 
     if (n->mysql == NULL) {
         return -1;
     }
     json_auto_t *rows =
         ls_ctl_rows(n, "SHOW GLOBAL STATUS LIKE 'lockstep\\_data\\_disk\\_free\\_bytes'");
-    found = ls_ctl_json_number(json_array_get(rows, 0), "Value", -1);
+    int64_t found = ls_ctl_json_number(json_array_get(rows, 0), "Value", -1);
     if (found < 0 && n->address[0] == '/' &&
         ls_file_free_bytes(ls_ctl_variable(n, "datadir"), &bytes, NULL) == LS_OK) {
         found = (int64_t)bytes;
@@ -59,11 +58,10 @@ static bool check_space(struct ls_alter_run *r, struct ls_ctl_node *n, int64_t n
                     ls_ctl_bytes(needed).text);
     }
     return bytes < 0 || bytes >= needed ||
-           ls_alter_stop(
-               r, LS_ALTER_REFUSED,
-               "the change needs %s of disk space, and %s has %s. Free more space there; a "
-               "plain ALTER TABLE that rebuilds the table needs about as much",
-               ls_ctl_bytes(needed).text, n->name, ls_ctl_bytes(bytes).text);
+           REFUSE(r,
+                  "the change needs %s of disk space, and %s has %s. Free more space there; a "
+                  "plain ALTER TABLE that rebuilds the table needs about as much",
+                  ls_ctl_bytes(needed).text, n->name, ls_ctl_bytes(bytes).text);
 }
 
 static bool check_replica(struct ls_alter_run *r, struct ls_ctl_node *n)
@@ -75,24 +73,22 @@ static bool check_replica(struct ls_alter_run *r, struct ls_ctl_node *n)
     if (running == NULL) {
         return ls_alter_failed_on(r, n, "look for running replicas");
     }
-    bool replicates = strcmp(running, "0") != 0;
-    return !replicates ||
-           ls_alter_stop(r, LS_ALTER_REFUSED,
-                         "%s is a replica of another server, whose writes could be neither copied "
-                         "nor held back. Change the table on that server, or STOP SLAVE until this "
-                         "command has ended",
-                         n->name);
+    return strcmp(running, "0") == 0 ||
+           REFUSE(r,
+                  "%s is a replica of another server, whose writes could be neither copied "
+                  "nor held back. Change the table on that server, or STOP SLAVE until this "
+                  "command has ended",
+                  n->name);
 }
 
 static bool check_unseen(struct ls_alter_run *r, int64_t needed)
 {
     LS_AUTO char *replica = ls_alter_nodes_unseen_replica(r);
-    bool ok =
-        replica == NULL ||
-        ls_alter_stop(r, LS_ALTER_REFUSED,
-                      "%s cannot be asked, and may be a replica of another server, whose "
-                      "writes would not be copied. STOP SLAVE there until this command has ended",
-                      replica);
+    bool ok = replica == NULL ||
+              REFUSE(r,
+                     "%s cannot be asked, and may be a replica of another server, whose "
+                     "writes would not be copied. STOP SLAVE there until this command has ended",
+                     replica);
 
     if (ok && !ls_alter_nodes_has_all(r)) {
         ls_ctl_warn("not all nodes accept this account: check yourself that each has %s of free "
@@ -100,32 +96,6 @@ static bool check_unseen(struct ls_alter_run *r, int64_t needed)
                     ls_ctl_bytes(needed).text);
     }
     return ok;
-}
-
-/* The original has a unique key that this one cannot be stricter than. */
-static bool is_implied(const struct ls_alter_key *key, const struct ls_alter_key *original)
-{
-    size_t found = 0;
-
-    for (size_t i = 0; i < original->count; i++) {
-        for (size_t k = 0; k < key->count; k++) {
-            const struct ls_table_column *c = key->parts[k].column;
-            found += c->source == original->parts[i].column &&
-                     key->parts[k].length == original->parts[i].length &&
-                     strcmp(c->collation, c->source->collation) == 0;
-        }
-    }
-    return found == original->count;
-}
-
-static bool is_new(const struct ls_alter_plan *p, const struct ls_alter_key *key)
-{
-    for (size_t i = 0; i < p->original.key_count; i++) {
-        if (is_implied(key, &p->original.keys[i])) {
-            return false;
-        }
-    }
-    return true;
 }
 
 /* Adds the part's value as the new key would compare it. False if only the change can tell. */
@@ -159,7 +129,7 @@ static bool add_part(struct ls_ctl_buf *sql, const struct ls_alter_part *part)
 static bool check_unique(struct ls_alter_run *r, const struct ls_alter_key *key)
 {
     LS_AUTO_BUF struct ls_ctl_buf shown = {0}, group = {0}, known = {0};
-    bool decidable = true, ok = true;
+    bool decidable = true;
 
     for (size_t i = 0; i < key->count; i++) {
         LS_AUTO_BUF struct ls_ctl_buf value = {0};
@@ -168,25 +138,24 @@ static bool check_unique(struct ls_alter_run *r, const struct ls_alter_key *key)
         ls_ctl_buf_add(&group, "%s%s", i > 0 ? ", " : "", value.text);
         ls_ctl_buf_add(&known, "%s%s IS NOT NULL", i > 0 ? " AND " : "", value.text);
     }
-    if (decidable) {
-        ls_ctl_say(LS_CTL_PLAIN, "Looking for duplicates under the unique key %s", key->name);
-        json_auto_t *rows =
-            ls_alter_rows(r, "look for duplicates",
-                          "SELECT COUNT(*) AS lockstep_n, LEFT(CONCAT_WS('-'%s), 100) AS "
-                          "lockstep_value FROM `%s`.`%s` WHERE %s GROUP BY %s "
-                          "HAVING COUNT(*) > 1 ORDER BY NULL LIMIT 1",
-                          shown.text, r->db, r->table, known.text, group.text);
-        const json_t *row = json_array_get(rows, 0);
-        ok = rows != NULL &&
-             (row == NULL ||
-              ls_alter_stop(
-                  r, LS_ALTER_REFUSED,
-                  "%s rows have the value '%s' in the unique key %s. Remove the duplicates "
-                  "first, or add a key that is not unique",
-                  ls_ctl_json_get(row, "lockstep_n"), ls_ctl_json_get(row, "lockstep_value"),
-                  key->name));
+    if (!decidable) {
+        return true;
     }
-    return ok;
+    ls_ctl_say(LS_CTL_PLAIN, "Looking for duplicates under the unique key %s", key->name);
+    json_auto_t *rows =
+        ls_alter_rows(r, "look for duplicates",
+                      "SELECT COUNT(*) AS lockstep_n, LEFT(CONCAT_WS('-'%s), 100) AS "
+                      "lockstep_value FROM `%s`.`%s` WHERE %s GROUP BY %s "
+                      "HAVING COUNT(*) > 1 ORDER BY NULL LIMIT 1",
+                      shown.text, r->db, r->table, known.text, group.text);
+    const json_t *row = json_array_get(rows, 0);
+    return rows != NULL &&
+           (row == NULL ||
+            REFUSE(r,
+                   "%s rows have the value '%s' in the unique key %s. Remove the duplicates "
+                   "first, or add a key that is not unique",
+                   ls_ctl_json_get(row, "lockstep_n"), ls_ctl_json_get(row, "lockstep_value"),
+                   key->name));
 }
 
 bool ls_alter_check_before(struct ls_alter_run *r, const struct ls_alter_plan *p, int64_t bytes)
@@ -208,7 +177,8 @@ bool ls_alter_check_before(struct ls_alter_run *r, const struct ls_alter_plan *p
         return false;
     }
     for (size_t i = 0; i < p->changed.key_count; i++) {
-        if (is_new(p, &p->changed.keys[i]) && !check_unique(r, &p->changed.keys[i])) {
+        if (!ls_alter_key_covers(p, &p->changed.keys[i], true) &&
+            !check_unique(r, &p->changed.keys[i])) {
             return false;
         }
     }

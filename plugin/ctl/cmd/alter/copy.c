@@ -1,4 +1,4 @@
-/* Copies the rows that the triggers have not, and watches over the copy; see copy.h.
+/* Copies the rows that the triggers have not, watches over and compares the copy; see copy.h.
  *
  * A chunk is one statement that holds shared locks on its rows, so no write on this node comes
  * between its reading and its commit. A write on another node conflicts with it in the shadow table
@@ -11,6 +11,7 @@
 #include "plugin/ctl/cmd/alter/triggers.h"
 #include "wsrep/os/clock.h"
 
+#include <inttypes.h>
 #include <string.h>
 
 #define FIRST_ROWS 64
@@ -72,19 +73,26 @@ static bool watch(struct ls_alter_copy *c)
     return ok;
 }
 
-void ls_alter_walk_begin(const struct ls_alter_copy *c, struct ls_alter_walk *w)
+struct walk {
+    struct ls_ctl_bound after, end;
+    int64_t rows, most; /* in a chunk */
+    int64_t done;
+};
+
+static void walk_begin(const struct ls_alter_copy *c, struct walk *w)
 {
     const struct ls_alter_table *t = &c->plan->original;
     int64_t row_bytes = t->rows > 0 ? t->bytes / t->rows : 0;
 
-    *w = (struct ls_alter_walk){.most = c->chunk_rows, .rows = c->chunk_rows};
+    *w = (struct walk){.most = c->chunk_rows, .rows = c->chunk_rows};
     if (c->chunk_rows == 0) {
         w->most = CHUNK_BYTES / (row_bytes > 32 ? row_bytes : 32) + 1;
         w->rows = w->most < FIRST_ROWS ? w->most : FIRST_ROWS;
     }
 }
 
-bool ls_alter_walk_bound(struct ls_alter_copy *c, struct ls_alter_walk *w)
+/* Finds the end of the next chunk, and checks the copy about once a second. */
+static bool walk_bound(struct ls_alter_copy *c, struct walk *w)
 {
     struct ls_alter_run *r = c->run;
 
@@ -103,8 +111,9 @@ bool ls_alter_walk_bound(struct ls_alter_copy *c, struct ls_alter_walk *w)
     return false;
 }
 
-bool ls_alter_walk_next(const struct ls_alter_copy *c, struct ls_alter_walk *w, int64_t took_us,
-                        const char *label)
+/* Moves behind the chunk, and sizes the next by the time of this one. False at the table's end. */
+static bool walk_next(const struct ls_alter_copy *c, struct walk *w, int64_t took_us,
+                      const char *label)
 {
     int64_t total = c->plan->original.rows;
 
@@ -113,9 +122,7 @@ bool ls_alter_walk_next(const struct ls_alter_copy *c, struct ls_alter_walk *w, 
     }
     w->done += w->rows;
     ls_ctl_progress(w->done, total > w->done ? total : w->done, "rows", "%s", label);
-    ls_ctl_bound_free(&w->after);
-    w->after = w->end;
-    w->end = (struct ls_ctl_bound){0};
+    ls_ctl_bound_move(&w->after, &w->end);
 
     /* Half of the way, because a chunk's time also has the commit's latency, and the odd stall. */
     int64_t fitting = c->chunk_rows > 0 ? w->most : w->rows * c->chunk_us / (took_us + 1);
@@ -127,51 +134,43 @@ bool ls_alter_walk_next(const struct ls_alter_copy *c, struct ls_alter_walk *w, 
     return true;
 }
 
-void ls_alter_walk_end(struct ls_alter_walk *w)
+static void walk_end(struct walk *w)
 {
     ls_ctl_progress_end();
     ls_ctl_bound_free(&w->after);
     ls_ctl_bound_free(&w->end);
 }
 
-void ls_alter_add_uncopied(struct ls_ctl_buf *sql, const struct ls_alter_copy *c,
-                           const struct ls_alter_walk *w)
+/* Adds "FROM original WHERE in the chunk AND NOT EXISTS (its copy", which the caller closes. */
+static void add_uncopied(struct ls_ctl_buf *sql, const struct ls_alter_copy *c,
+                         const struct walk *w)
 {
     const struct ls_alter_run *r = c->run;
 
-    ls_ctl_buf_add(sql, " FROM ");
-    ls_ctl_chunk_from(sql, &c->plan->layout);
-    ls_ctl_buf_add(sql, " WHERE ");
-    ls_ctl_chunk_where(sql, &c->plan->layout, &w->after, &w->end);
+    ls_ctl_chunk_rows(sql, &c->plan->layout, &w->after, &w->end);
     ls_ctl_buf_sql(sql, " AND NOT EXISTS (SELECT 1 FROM `%s`.`%s` FORCE INDEX (`%s`) WHERE ", r->db,
                    r->names.shadow, c->plan->identity->name);
     ls_alter_add_match(sql, c->plan, r->names.shadow, r->quoted.text);
 }
 
 /* Takes no locks. A row that has a copy keeps one, and a row that is inserted later gets one. */
-static bool lacks_rows(struct ls_alter_copy *c, const struct ls_alter_walk *w, bool *lacks)
+static bool lacks_rows(struct ls_alter_copy *c, const struct walk *w, int64_t *lacks)
 {
     LS_AUTO_BUF struct ls_ctl_buf sql = {0};
-    int64_t found;
 
-    ls_alter_add_uncopied(&sql, c, w);
-    bool ok =
-        ls_alter_number(c->run, &found, "read the table", "SELECT 1 AS n%s) LIMIT 1", sql.text);
-    *lacks = found != 0;
-    return ok;
+    add_uncopied(&sql, c, w);
+    return ls_alter_number(c->run, lacks, "read the table", "SELECT 1 AS n%s) LIMIT 1", sql.text);
 }
 
-static bool insert_chunk(struct ls_alter_copy *c, const struct ls_alter_walk *w)
+static bool insert_chunk(struct ls_alter_copy *c, const struct walk *w)
 {
     struct ls_alter_run *r = c->run;
     LS_AUTO_BUF struct ls_ctl_buf sql = {0};
 
     ls_ctl_buf_sql(&sql, "SET STATEMENT innodb_lock_wait_timeout = 0 FOR INSERT INTO `%s`.`%s` (",
                    r->db, r->names.shadow);
-    ls_alter_add_targets(&sql, c->plan);
-    ls_ctl_buf_add(&sql, ") SELECT ");
-    ls_alter_add_values(&sql, c->plan, r->quoted.text);
-    ls_alter_add_uncopied(&sql, c, w);
+    ls_alter_add_insert(&sql, c->plan, ") SELECT ", r->quoted.text);
+    add_uncopied(&sql, c, w);
     bool ok = ls_ctl_exec(r->node, "%s LOCK IN SHARE MODE) LOCK IN SHARE MODE", sql.text);
     c->copied += ok ? (int64_t)mysql_affected_rows(r->node->mysql) : 0;
     return ok;
@@ -203,7 +202,7 @@ struct setback {
     bool reported;
 };
 
-static bool explain_failure(struct ls_alter_copy *c, const struct ls_alter_walk *w)
+static bool explain_failure(struct ls_alter_copy *c, const struct walk *w)
 {
     struct ls_alter_run *r = c->run;
     const char *state = r->node->mysql != NULL ? mysql_sqlstate(r->node->mysql) : "";
@@ -220,7 +219,7 @@ static bool explain_failure(struct ls_alter_copy *c, const struct ls_alter_walk 
         w->after.count > 0 ? w->after.text : "");
 }
 
-static bool back_off(struct ls_alter_copy *c, struct ls_alter_walk *w, struct setback *s)
+static bool back_off(struct ls_alter_copy *c, struct walk *w, struct setback *s)
 {
     struct ls_alter_run *r = c->run;
     int64_t now_us = ls_clock_us();
@@ -247,18 +246,17 @@ static bool back_off(struct ls_alter_copy *c, struct ls_alter_walk *w, struct se
 
 /* Rows that are written all the time could fail every chunk. They have their copies from the
  * triggers, so after a failure the chunk is only looked at first. */
-static bool copy_chunk(struct ls_alter_copy *c, struct ls_alter_walk *w, bool *looks,
-                       int64_t *took_us)
+static bool copy_chunk(struct ls_alter_copy *c, struct walk *w, bool *looks, int64_t *took_us)
 {
     struct setback s = {0};
 
-    while (ls_alter_walk_bound(c, w)) {
+    while (walk_bound(c, w)) {
         int64_t began_us = ls_clock_us();
-        bool lacks = true;
+        int64_t lacks = 1;
         if ((*looks || s.since_us != 0) && !lacks_rows(c, w, &lacks)) {
             return false;
         }
-        if (!lacks) {
+        if (lacks == 0) {
             *took_us = ls_clock_us() - began_us;
             return true;
         }
@@ -283,18 +281,102 @@ static bool copy_chunk(struct ls_alter_copy *c, struct ls_alter_walk *w, bool *l
 
 bool ls_alter_copy_rows(struct ls_alter_copy *c, bool resumed)
 {
-    struct ls_alter_walk w;
+    struct walk w;
     int64_t took_us = 0;
     bool looks = resumed, ok;
 
-    ls_alter_walk_begin(c, &w);
+    walk_begin(c, &w);
     do {
         bool skipped = looks;
         ok = copy_chunk(c, &w, &looks, &took_us);
         if (skipped && !looks) {
             ls_ctl_progress_end(); /* skipping is no measure of the time left */
         }
-    } while (ok && ls_alter_walk_next(c, &w, took_us, looks ? "Skipping copied rows" : "Copying"));
-    ls_alter_walk_end(&w);
+    } while (ok && walk_next(c, &w, took_us, looks ? "Skipping copied rows" : "Copying"));
+    walk_end(&w);
     return ok;
+}
+
+/* ---- the comparison ---- */
+
+/* Each statement reads both tables in one snapshot and without locks. Every transaction changes
+ * both or neither, so they are equal in any snapshot, and a difference is never a matter of timing.
+ * It means that a write has passed the triggers by. */
+
+#define WHAT "compare the copy"
+#define CAUSES "TRUNCATE, DROP PARTITION and the row events of a replica fire no triggers"
+#define ROWS_PER_COPIED_ROW 8 /* a comparison writes nothing, so its chunks may be larger */
+
+/* Between text types the server adds and removes trailing blanks. */
+static void add_equality(struct ls_ctl_buf *sql, const struct ls_alter_run *r,
+                         const struct ls_table_column *c)
+{
+    const char *cast = c->charset[0] != '\0' ? "BINARY " : "";
+
+    if (ls_alter_conversion(c) == LS_ALTER_STRING && c->charset[0] != '\0') {
+        ls_ctl_buf_sql(sql,
+                       " AND BINARY RTRIM(`%s`.`%s`) <=> BINARY RTRIM(CONVERT(%s.`%s` USING `%s`))",
+                       r->names.shadow, c->name, r->quoted.text, c->source->name, c->charset);
+    } else {
+        ls_ctl_buf_sql(sql, " AND %s`%s`.`%s` <=> %s%s.`%s`", cast, r->names.shadow, c->name, cast,
+                       r->quoted.text, c->source->name);
+    }
+}
+
+static bool compare_chunk(struct ls_alter_copy *c, const struct walk *w)
+{
+    const struct ls_alter_table *t = &c->plan->changed;
+    LS_AUTO_BUF struct ls_ctl_buf sql = {0};
+    int64_t count;
+
+    add_uncopied(&sql, c, w);
+    LS_EACH_COLUMN(column, &t->columns)
+    {
+        if (column->source != NULL) {
+            add_equality(&sql, c->run, column);
+        }
+    }
+    if (!ls_alter_number(c->run, &count, WHAT, "SELECT COUNT(*) AS n%s)", sql.text)) {
+        return false;
+    }
+    return count == 0 || ls_alter_stop(c->run, LS_ALTER_IMPOSSIBLE,
+                                       "%" PRId64 " rows between the key %s and %s differ from "
+                                       "their copies. A write was missed: " CAUSES,
+                                       count, w->after.count > 0 ? w->after.text : "at the start",
+                                       w->end.count > 0 ? w->end.text : "the end");
+}
+
+bool ls_alter_compare_rows(struct ls_alter_copy *c)
+{
+    struct walk w;
+    int64_t began_us;
+    bool ok;
+
+    walk_begin(c, &w);
+    w.most *= ROWS_PER_COPIED_ROW;
+    do {
+        ok = walk_bound(c, &w);
+        began_us = ls_clock_us();
+        ok = ok && compare_chunk(c, &w);
+    } while (ok && walk_next(c, &w, ls_clock_us() - began_us, "Comparing"));
+    walk_end(&w);
+    return ok;
+}
+
+bool ls_alter_compare_counts(struct ls_alter_copy *c)
+{
+    struct ls_alter_run *r = c->run;
+    json_auto_t *rows = ls_alter_rows(r, WHAT,
+                                      "SELECT (SELECT COUNT(*) FROM `%s`.`%s`) AS original, "
+                                      "(SELECT COUNT(*) FROM `%s`.`%s`) AS shadow",
+                                      r->db, r->table, r->db, r->names.shadow);
+    const json_t *row = json_array_get(rows, 0);
+    int64_t copies = ls_ctl_json_number(row, "shadow", -1);
+
+    c->compared = ls_ctl_json_number(row, "original", 0);
+    return rows != NULL &&
+           (copies == c->compared ||
+            ls_alter_stop(r, LS_ALTER_IMPOSSIBLE,
+                          "the table has %" PRId64 " rows, and its copy %" PRId64 ". " CAUSES,
+                          c->compared, copies));
 }

@@ -31,22 +31,4 @@ bool ls_alter_is_unchanged(struct ls_alter_copy *c, const char *name);
 /* That, and the shadow table is defined as planned, and the job is in order. */
 bool ls_alter_check_copy(struct ls_alter_copy *c);
 
-/* ---- between copy.c and compare.c ---- */
-
-struct ls_alter_walk {
-    struct ls_ctl_bound after, end;
-    int64_t rows, most; /* in a chunk */
-    int64_t done;
-};
-void ls_alter_walk_begin(const struct ls_alter_copy *c, struct ls_alter_walk *w);
-/* Finds the end of the next chunk, and checks the copy about once a second. */
-bool ls_alter_walk_bound(struct ls_alter_copy *c, struct ls_alter_walk *w);
-/* Moves behind the chunk, and sizes the next by the time of this one. False at the table's end. */
-bool ls_alter_walk_next(const struct ls_alter_copy *c, struct ls_alter_walk *w, int64_t took_us,
-                        const char *label);
-void ls_alter_walk_end(struct ls_alter_walk *w);
-/* Adds "FROM original WHERE in the chunk AND NOT EXISTS (its copy", which the caller closes. */
-void ls_alter_add_uncopied(struct ls_ctl_buf *sql, const struct ls_alter_copy *c,
-                           const struct ls_alter_walk *w);
-
 #endif

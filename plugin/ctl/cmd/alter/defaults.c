@@ -71,7 +71,7 @@ static unsigned traits_of_call(const char *name, const char *arguments)
         return SESSION;
     }
     for (size_t i = 0; i < sizeof(functions) / sizeof(functions[0]); i++) {
-        if (ls_alter_is_among(name, functions[i].names)) {
+        if (ls_is_among(name, functions[i].names)) {
             bool precise = (functions[i].traits & TIME) != 0 && has_arguments;
             return functions[i].traits | (precise ? FRACTION : 0);
         }
@@ -84,11 +84,6 @@ static unsigned traits_of_call(const char *name, const char *arguments)
     return UNREPEATABLE;
 }
 
-static bool is_timestamp(const struct ls_table_column *c)
-{
-    return strcmp(c->type, "timestamp") == 0;
-}
-
 /* `name` has its backticks. */
 static bool names_timestamp(const struct ls_columns *all, const char *name, size_t size)
 {
@@ -97,8 +92,8 @@ static bool names_timestamp(const struct ls_columns *all, const char *name, size
     for (size_t i = 0; !found && i < all->count; i++) {
         LS_AUTO_BUF struct ls_ctl_buf quoted = {0};
         ls_ctl_buf_sql(&quoted, "`%s`", all->at[i].name);
-        found = is_timestamp(&all->at[i]) && quoted.size == size &&
-                memcmp(quoted.text, name, size) == 0;
+        found =
+            all->at[i].is_timestamp && quoted.size == size && memcmp(quoted.text, name, size) == 0;
     }
     return found;
 }
@@ -164,7 +159,7 @@ static unsigned traits_of(const struct ls_table_column *c)
     if ((traits & CLOCK) != 0 && strcmp(c->type, "time") != 0) {
         traits |= ZONE;
     }
-    if (is_timestamp(c)) {
+    if (c->is_timestamp) {
         traits = is_local_time(c->fallback) ? traits | ZONE : traits & ~(unsigned)ZONE;
     }
     return traits;
@@ -187,7 +182,7 @@ bool ls_alter_takes_fraction(const struct ls_table_column *c)
 
 bool ls_alter_has_local_literal(const struct ls_table_column *c)
 {
-    return is_timestamp(c) && c->fallback[0] == '\'' && is_local_time(c->fallback);
+    return c->is_timestamp && c->fallback[0] == '\'' && is_local_time(c->fallback);
 }
 
 bool ls_alter_stores_session(const struct ls_table_column *c)
@@ -201,7 +196,7 @@ bool ls_alter_takes_zone(const struct ls_table_column *c)
         return (traits_of(c) & ZONE) != 0;
     }
     return ls_alter_has_local_literal(c) &&
-           (!is_timestamp(c->source) || strcmp(c->fallback, c->source->fallback) != 0);
+           (!c->source->is_timestamp || strcmp(c->fallback, c->source->fallback) != 0);
 }
 
 bool ls_alter_takes_session(const struct ls_table_column *c)

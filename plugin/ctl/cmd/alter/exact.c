@@ -11,24 +11,12 @@
 #define BLOBS "tinyblob blob mediumblob longblob"
 #define UTF8MB4_BYTES 4
 
-bool ls_alter_is_among(const char *type, const char *types)
-{
-    size_t size = strlen(type);
-
-    for (const char *at = types; size > 0 && (at = strstr(at, type)) != NULL; at++) {
-        if ((at == types || at[-1] == ' ') && (at[size] == ' ' || at[size] == '\0')) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static bool keeps_number(const struct ls_table_column *from, const struct ls_table_column *to)
 {
     if (strcmp(to->type, "decimal") == 0) {
-        return ls_alter_is_among(from->type, INTEGERS " decimal") && to->scale >= from->scale;
+        return ls_is_among(from->type, INTEGERS " decimal") && to->scale >= from->scale;
     }
-    return ls_alter_is_among(from->type, INTEGERS) && ls_alter_is_among(to->type, INTEGERS);
+    return ls_is_among(from->type, INTEGERS) && ls_is_among(to->type, INTEGERS);
 }
 
 /* CHAR and VARCHAR limit characters, and the TEXT types bytes. No value exceeds LONGTEXT. */
@@ -36,12 +24,12 @@ static bool keeps_text(const struct ls_table_column *from, const struct ls_table
 {
     bool same = strcmp(from->charset, to->charset) == 0;
 
-    if (!ls_alter_is_among(from->type, "char varchar " TEXTS) ||
-        !(same || (ls_alter_is_among(from->charset, "latin1 utf8mb3") &&
-                   strcmp(to->charset, "utf8mb4") == 0))) {
+    if (!ls_is_among(from->type, "char varchar " TEXTS) ||
+        !(same ||
+          (ls_is_among(from->charset, "latin1 utf8mb3") && strcmp(to->charset, "utf8mb4") == 0))) {
         return false;
     }
-    if (ls_alter_is_among(to->type, TEXTS)) {
+    if (ls_is_among(to->type, TEXTS)) {
         return strcmp(to->type, "longtext") == 0 ||
                to->bytes >= (same ? from->bytes : from->characters * UTF8MB4_BYTES);
     }
@@ -51,8 +39,8 @@ static bool keeps_text(const struct ls_table_column *from, const struct ls_table
 
 static bool keeps_bytes(const struct ls_table_column *from, const struct ls_table_column *to)
 {
-    return ls_alter_is_among(from->type, "varbinary " BLOBS) &&
-           ls_alter_is_among(to->type, "varbinary " BLOBS) && to->bytes >= from->bytes;
+    return ls_is_among(from->type, "varbinary " BLOBS) &&
+           ls_is_among(to->type, "varbinary " BLOBS) && to->bytes >= from->bytes;
 }
 
 enum ls_alter_conversion ls_alter_conversion(const struct ls_table_column *c)
@@ -73,7 +61,7 @@ static const char *inexact_if_new(const struct ls_table_column *c)
     bool json = strcmp(c->type, "longtext") == 0 && strcmp(c->collation, "utf8mb4_bin") == 0;
 
     if (!c->nullable && !c->generated && c->fallback[0] == '\0' &&
-        (json || ls_alter_is_among(c->type, LS_CTL_SHAPES))) {
+        (json || ls_is_among(c->type, LS_CTL_SHAPES))) {
         return "only ALTER TABLE can leave it empty";
     }
     if (ls_alter_takes_time(c)) {
@@ -85,12 +73,11 @@ static const char *inexact_if_new(const struct ls_table_column *c)
 const char *ls_alter_inexact(const struct ls_table_column *c)
 {
     const struct ls_table_column *from = c->source;
-    bool timestamp = strcmp(c->type, "timestamp") == 0;
 
     if (c->counter && (from == NULL || !from->counter)) {
         return "a copy would leave gaps in its AUTO_INCREMENT values";
     }
-    if (timestamp && c->fallback[0] == '\'' && ls_alter_takes_zone(c)) {
+    if (c->is_timestamp && c->fallback[0] == '\'' && ls_alter_takes_zone(c)) {
         return "other nodes may read its default in another time zone";
     }
     if (ls_alter_stores_session(c)) {
@@ -99,7 +86,7 @@ const char *ls_alter_inexact(const struct ls_table_column *c)
     if (from == NULL) {
         return inexact_if_new(c);
     }
-    if (timestamp && from->nullable && !c->nullable) {
+    if (c->is_timestamp && from->nullable && !c->nullable) {
         return "a copy would replace NULL with the time of each chunk";
     }
     return ls_alter_conversion(c) == LS_ALTER_OTHER
@@ -109,9 +96,9 @@ const char *ls_alter_inexact(const struct ls_table_column *c)
 
 bool ls_alter_prints_inexactly(const struct ls_table_column *c)
 {
-    bool has_value = c->fallback[0] != '\0' && !ls_alter_is_among(c->fallback, "NULL 0 ''");
+    bool has_value = c->fallback[0] != '\0' && !ls_is_among(c->fallback, "NULL 0 ''");
 
     return strchr(c->full_type, '?') != NULL || strchr(c->fallback, '?') != NULL ||
            strcmp(c->charset, "binary") == 0 ||
-           (has_value && ls_alter_is_among(c->type, "float binary varbinary " BLOBS));
+           (has_value && ls_is_among(c->type, "float binary varbinary " BLOBS));
 }

@@ -23,7 +23,4 @@ const char *ls_alter_inexact(const struct ls_table_column *c);
  * text, and six digits of a FLOAT. */
 bool ls_alter_prints_inexactly(const struct ls_table_column *c);
 
-/* `types` are separated by blanks. */
-bool ls_alter_is_among(const char *type, const char *types);
-
 #endif

@@ -45,12 +45,6 @@ bool ls_alter_instant_check(struct ls_alter_run *r, struct ls_alter_plan *p)
     return r->end == LS_ALTER_GOING;
 }
 
-/* The run's own node must answer: it leaves the cluster if the statement fails on most nodes. */
-static char *own_definition(struct ls_alter_run *r)
-{
-    return ls_alter_comparable_definition(r, r->table);
-}
-
 /* This method does not need the other nodes to accept the account, or to be Synced. */
 static char *other_definition(const struct ls_alter_run *r, size_t index)
 {
@@ -99,12 +93,12 @@ static void report_not_compared(const char *name, struct ls_alter_instant *out)
 static void report_unasked(const struct ls_alter_run *r, const struct ls_alter_plan *p,
                            struct ls_alter_instant *out)
 {
-    json_auto_t *missing = ls_ctl_missing(&r->cluster);
+    LS_AUTO_MEMBERS missing = ls_ctl_members_take(json_array(), ls_ctl_missing(&r->cluster));
 
-    for (size_t i = 0; i < json_array_size(missing); i++) {
-        const json_t *row = json_array_get(missing, i);
-        if (!ls_ctl_member_is(row, "arbitrator") && !ls_row_is_replica(row)) {
-            report_not_compared(ls_ctl_json_get(row, "name"), out);
+    LS_EACH_MEMBER(m, &missing)
+    {
+        if (!m->arbitrator && !m->replica) {
+            report_not_compared(m->name, out);
         }
     }
     if (json_array_size(out->not_compared) > 0 && ls_alter_plan_reads_zone(r, p) &&
@@ -115,14 +109,15 @@ static void report_unasked(const struct ls_alter_run *r, const struct ls_alter_p
 }
 
 /* The own node is read twice, so that other DDL in between is not taken for a difference. `old` is
- * the node's entry of read_other_versions(), and `own_old` the own node's earlier definition. */
+ * the node's entry of read_other_versions(), and `own_old` the own node's earlier definition.
+ * That node must answer: it leaves the cluster if the statement fails on most nodes. */
 static bool compare_with(struct ls_alter_run *r, size_t index, const char *old, const char *own_old,
                          struct ls_alter_instant *out)
 {
     const struct ls_ctl_node *n = r->cluster.nodes[index];
-    LS_AUTO char *before = own_definition(r);
+    LS_AUTO char *before = ls_alter_comparable_definition(r, r->table);
     LS_AUTO char *other = before != NULL ? other_definition(r, index) : NULL;
-    LS_AUTO char *after = before != NULL ? own_definition(r) : NULL;
+    LS_AUTO char *after = before != NULL ? ls_alter_comparable_definition(r, r->table) : NULL;
     bool equal = is_same(other, before) || is_same(other, after);
     bool unchanged = is_same(other, old) && !is_same(after, own_old);
 
@@ -188,7 +183,8 @@ bool ls_alter_instant_make(struct ls_alter_run *r, struct ls_alter_plan *p,
                            struct ls_alter_instant *out)
 {
     LS_AUTO_BUF struct ls_ctl_buf sql = {0};
-    LS_AUTO char *own_old = own_definition(r), **old = read_other_versions(r);
+    LS_AUTO char *own_old = ls_alter_comparable_definition(r, r->table);
+    LS_AUTO char **old = read_other_versions(r);
     bool ok = own_old != NULL && write_statement(r, p, &sql) && execute(r, p, sql.text, out);
 
     if (out->changed) {

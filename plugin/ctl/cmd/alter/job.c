@@ -25,48 +25,34 @@ static void *beat(void *arg)
 {
     struct ls_alter_job *j = arg;
     LS_AUTO_NODE struct ls_ctl_node *n = ls_ctl_first_node();
+    int64_t pause_us = 0;
 
-    ls_mutex_lock(&j->lock);
-    while (j->beating) {
-        ls_mutex_unlock(&j->lock);
+    while (!ls_latch_wait(&j->stops, pause_us)) {
         if (n->mysql != NULL || ls_ctl_connect(n)) {
             (void)ls_ctl_exec(
                 n, "UPDATE `%s`.`%s` SET beat = beat + 1 WHERE id = 1 AND owner = %" PRId64,
                 j->run->db, j->run->job, j->owner);
         }
-        ls_mutex_lock(&j->lock);
-        if (j->beating) {
-            ls_cond_wait_until(&j->changed, &j->lock, ls_clock_us() + BEAT_US);
-        }
+        pause_us = BEAT_US;
     }
-    ls_mutex_unlock(&j->lock);
     return NULL;
 }
 
 static bool start_beating(struct ls_alter_job *j)
 {
-    ls_mutex_init(&j->lock);
-    ls_cond_init(&j->changed);
-    j->beating = true;
-    if (!ls_thread_start(&j->thread, "ls-alter-beat", beat, j)) {
-        j->beating = false;
-        return ls_alter_stop(j->run, LS_ALTER_CUT_OFF, "cannot start a thread");
-    }
-    return true;
+    ls_latch_init(&j->stops);
+    j->beating = ls_thread_start(&j->thread, "ls-alter-beat", beat, j);
+    return j->beating || ls_alter_stop(j->run, LS_ALTER_CUT_OFF, "cannot start a thread");
 }
 
 static void stop_beating(struct ls_alter_job *j)
 {
-    if (!j->beating) {
-        return;
+    if (j->beating) {
+        j->beating = false;
+        ls_latch_open(&j->stops);
+        ls_thread_join(j->thread);
+        ls_latch_destroy(&j->stops);
     }
-    ls_mutex_lock(&j->lock);
-    j->beating = false;
-    ls_cond_signal(&j->changed);
-    ls_mutex_unlock(&j->lock);
-    ls_thread_join(j->thread);
-    ls_cond_destroy(&j->changed);
-    ls_mutex_destroy(&j->lock);
 }
 
 /* Triggers come first, in the order in which they can be dropped: the reverse of their creation. */
@@ -117,7 +103,7 @@ static bool is_gone(const struct ls_alter_run *r, const json_t *row)
     for (size_t i = 0; !gone && i < r->cluster.count; i++) {
         struct ls_ctl_node *n = r->cluster.nodes[i];
         if (n->mysql == NULL ||
-            strcmp(ls_ctl_status(n, "wsrep_gcomm_uuid"), ls_ctl_json_get(row, "node_uuid")) != 0) {
+            !ls_ctl_status_is(n, "wsrep_gcomm_uuid", ls_ctl_json_get(row, "node_uuid"))) {
             continue;
         }
         LS_AUTO char *answer = ls_ctl_value(
@@ -171,12 +157,11 @@ static bool contend(struct ls_alter_job *j, const json_t *row, struct watch *w)
     if (owner != w->owner) {
         *w = (struct watch){owner, count, ls_clock_us(), w->reported};
     } else if (count != w->beat) {
-        return ls_alter_stop(
-            r, LS_ALTER_REFUSED,
-            "another lockstepctl alter is working on it, as %s in connection %s of "
-            "%s. Wait for it, or stop it",
-            ls_ctl_json_get(row, "account"), ls_ctl_json_get(row, "session"),
-            ls_ctl_json_get(row, "node"));
+        return REFUSE(r,
+                      "another lockstepctl alter is working on it, as %s in connection %s of "
+                      "%s. Wait for it, or stop it",
+                      ls_ctl_json_get(row, "account"), ls_ctl_json_get(row, "session"),
+                      ls_ctl_json_get(row, "node"));
     }
     int64_t silent_us = ls_clock_us() - w->since_us;
     if (silent_us > LEASE_US / 4 && !w->reported) {
@@ -196,7 +181,7 @@ static bool take_record(struct ls_alter_job *j, const json_t *row)
     j->change = ls_ctl_format("%s", ls_ctl_json_get(row, "clauses"));
     j->inherited = j->change[0] != '\0';
     for (size_t i = 0; i < sizeof(phases) / sizeof(phases[0]); i++) {
-        if (strcmp(ls_ctl_json_get(row, "phase"), phases[i]) == 0) {
+        if (ls_ctl_json_is(row, "phase", phases[i])) {
             j->phase = (enum ls_alter_phase)i;
         }
     }
@@ -228,14 +213,13 @@ bool ls_alter_job_claim(struct ls_alter_run *r, struct ls_alter_job *j)
     }
     if (!ok && !j->owned && r->node->error_number == ER_NO_SUCH_TABLE) {
         r->end = LS_ALTER_GOING;
-        ls_alter_stop(r, LS_ALTER_REFUSED,
-                      "another lockstepctl alter has just ended. Check the table, and try again");
+        REFUSE(r, "another lockstepctl alter has just ended. Check the table, and try again");
     }
     return ok;
 }
 
-/* Reads both rows. `fault` may be NULL. */
-static bool still_owned(struct ls_alter_job *j, char **fault)
+/* Reads both rows. checks_fault: a trigger's fault fails it too. */
+static bool still_owned(struct ls_alter_job *j, bool checks_fault)
 {
     struct ls_alter_run *r = j->run;
     bool exists;
@@ -250,35 +234,28 @@ static bool still_owned(struct ls_alter_job *j, char **fault)
     if (rows == NULL) {
         return false;
     }
-    const char *text = json_string_value(json_object_get(json_array_get(rows, 1), "fault"));
-    if (fault != NULL && text != NULL) {
-        *fault = ls_ctl_format("%s", text);
-    }
+    const char *fault = json_string_value(json_object_get(json_array_get(rows, 1), "fault"));
     j->owned = ls_ctl_json_number(json_array_get(rows, 0), "owner", 0) == j->owner;
     if (!j->owned) {
         r->end = LS_ALTER_GOING; /* this explains any earlier failure */
+        return ls_alter_stop(r, LS_ALTER_REPLACED,
+                             "another run has taken over or cancelled the copy, or its job "
+                             "table was dropped");
     }
-    return j->owned || ls_alter_stop(r, LS_ALTER_REPLACED,
-                                     "another run has taken over or cancelled the copy, or its job "
-                                     "table was dropped");
+    return !checks_fault || fault == NULL ||
+           ls_alter_stop(r, LS_ALTER_IMPOSSIBLE,
+                         "a row that was written meanwhile does not fit the changed table: %s",
+                         fault);
 }
 
 bool ls_alter_job_is_ours(struct ls_alter_job *j)
 {
-    return still_owned(j, NULL);
+    return still_owned(j, false);
 }
 
 bool ls_alter_job_check(struct ls_alter_job *j)
 {
-    LS_AUTO char *fault = NULL;
-    bool ok = still_owned(j, &fault);
-
-    if (ok && fault != NULL) {
-        ok = ls_alter_stop(j->run, LS_ALTER_IMPOSSIBLE,
-                           "a row that was written meanwhile does not fit the changed table: %s",
-                           fault);
-    }
-    return ok;
+    return still_owned(j, true);
 }
 
 bool ls_alter_job_renew(struct ls_alter_job *j, const char *definition)
@@ -292,7 +269,7 @@ bool ls_alter_job_renew(struct ls_alter_job *j, const char *definition)
                          "UPDATE `%s`.`%s` SET copy = %u, phase = 'setup', clauses = '%s', "
                          "definition = SHA2('%s', 256) WHERE id = 1 AND owner = %" PRId64,
                          r->db, r->job, id, r->change.text.text, definition, j->owner) &&
-           still_owned(j, NULL) &&
+           ls_alter_job_is_ours(j) &&
            ls_alter_exec(r, WHAT,
                          "REPLACE INTO `%s`.`%s` (id, owner) VALUES (" LS_ALTER_FAULT_ROW ", 0)",
                          r->db, r->job);
@@ -317,7 +294,7 @@ bool ls_alter_job_enter(struct ls_alter_job *j, enum ls_alter_phase phase)
 {
     bool ok = set_phase(j, phase, "");
 
-    return still_owned(j, NULL) && ok;
+    return ls_alter_job_is_ours(j) && ok;
 }
 
 bool ls_alter_job_seal(struct ls_alter_job *j)
@@ -336,7 +313,7 @@ static bool sweep_node(struct ls_alter_run *r, void *ctx)
     struct sweep *s = ctx;
     json_auto_t *objects = list_objects(r);
     /* In this order, so that no object of a later owner is on the list. */
-    bool ok = objects != NULL && still_owned(s->job, NULL);
+    bool ok = objects != NULL && ls_alter_job_is_ours(s->job);
 
     for (size_t i = 0; ok && i < json_array_size(objects); i++) {
         const json_t *object = json_array_get(objects, i);
@@ -390,7 +367,7 @@ bool ls_alter_job_sweep(struct ls_alter_job *j, bool all)
               (j->phase != LS_ALTER_DONE || ls_alter_nodes_each(r, empty_old_table, NULL)) &&
               sweep_node(r, &(struct sweep){j, "TABLE", 0});
 
-    if (ok && all && (ok = still_owned(j, NULL))) {
+    if (ok && all && (ok = ls_alter_job_is_ours(j))) {
         stop_beating(j);
         ok = ls_alter_exec(r, REMOVE, "DROP TABLE IF EXISTS `%s`.`%s`", r->db, r->job);
         j->owned = !ok;

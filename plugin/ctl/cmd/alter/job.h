@@ -8,6 +8,7 @@
 #define LS_CTL_CMD_ALTER_JOB_H
 
 #include "plugin/ctl/cmd/alter/run.h"
+#include "plugin/ctl/compare/latch.h"
 #include "wsrep/os/thread.h"
 
 #define LS_ALTER_FAULT_ROW "2"
@@ -29,8 +30,7 @@ struct ls_alter_job {
 
     struct ls_alter_run *run;
     int64_t owner;
-    ls_mutex lock;
-    ls_cond changed;
+    struct ls_latch stops;
     ls_thread thread;
     bool beating;
 };

@@ -119,16 +119,15 @@ static bool prepare_workers(struct ls_alter_local *l)
             return lost(l, w, LS_ALTER_REFUSED);
         }
         if (!got) {
-            return ls_alter_stop(
-                l->run, LS_ALTER_REFUSED,
-                "another lockstepctl alter is working on %s. Wait for it, or stop it",
-                w->node->name);
+            return REFUSE(l->run,
+                          "another lockstepctl alter is working on %s. Wait for it, or stop it",
+                          w->node->name);
         }
         if (w->definition != l->before) {
-            return ls_alter_stop(l->run, LS_ALTER_REFUSED,
-                                 "the table has another definition on %s than the plan was made "
-                                 "for. Compare the nodes with lockstepctl verify",
-                                 w->node->name);
+            return REFUSE(l->run,
+                          "the table has another definition on %s than the plan was made "
+                          "for. Compare the nodes with lockstepctl verify",
+                          w->node->name);
         }
     }
     return true;
@@ -151,11 +150,10 @@ static bool takes_long_requests(const struct ls_alter_run *r)
 static bool check_request(struct ls_alter_run *r, size_t size)
 {
     return size <= SHORT_REQUEST || takes_long_requests(r) ||
-           ls_alter_stop(
-               r, LS_ALTER_REFUSED,
-               "with plugin-wsrep-provider=OFF, the statement and the names of its tables can "
-               "have only about 1600 bytes. Make the change in several steps, or turn that "
-               "plugin on");
+           REFUSE(r,
+                  "with plugin-wsrep-provider=OFF, the statement and the names of its tables can "
+                  "have only about 1600 bytes. Make the change in several steps, or turn that "
+                  "plugin on");
 }
 
 /* Writes as many of the first tables as fit `most` bytes, and returns their number. */
@@ -184,9 +182,8 @@ static bool write_fence(struct ls_alter_local *l, struct ls_ctl_buf *request)
 {
     return write_names(l->related.tables, l->related.fenced, NAMES_MOST, request) ==
                l->related.fenced ||
-           ls_alter_stop(l->run, LS_ALTER_REFUSED,
-                         "foreign keys tie it to %zu tables, whose names exceed %d bytes. %s",
-                         l->related.fenced - 1, NAMES_MOST, LS_ALTER_ALTERNATIVE);
+           REFUSE(l->run, "foreign keys tie it to %zu tables, whose names exceed %d bytes. %s",
+                  l->related.fenced - 1, NAMES_MOST, LS_ALTER_ALTERNATIVE);
 }
 
 /* For free(). */
@@ -245,10 +242,10 @@ static bool open_change(struct ls_alter_local *l, const char *note, const char *
             if (ls_ctl_set_provider_option(w->node, "ddl.change", request)) {
                 l->began = l->open = true;
             } else if (!l->open && is_alive(w)) {
-                return ls_alter_stop(l->run, LS_ALTER_REFUSED,
-                                     "%s does not begin the change, as when a node is not Synced. "
-                                     "Its error log has the reason",
-                                     w->node->name);
+                return REFUSE(l->run,
+                              "%s does not begin the change, as when a node is not Synced. "
+                              "Its error log has the reason",
+                              w->node->name);
             }
         }
         ls_thread_sleep(POLL_US);
@@ -641,8 +638,7 @@ static bool renew(struct ls_alter_local *l)
         if (behind == 0) {
             l->began = l->open = renewed > 0;
             return l->open || l->settles ||
-                   ls_alter_stop(l->run, LS_ALTER_REFUSED,
-                                 "another lockstepctl alter has just ended. Check the table");
+                   REFUSE(l->run, "another lockstepctl alter has just ended. Check the table");
         }
         ls_thread_sleep(POLL_US);
     }
@@ -653,9 +649,8 @@ bool ls_alter_local_resume(struct ls_alter_local *l)
 {
     adopt(l);
     if ((l->settles ? l->asked : l->change) != hash_of(l->run->change.text.text)) {
-        return ls_alter_stop(l->run, LS_ALTER_REFUSED,
-                             "an earlier run has begun another change of it. Finish that with the "
-                             "same command, or end it with --cancel");
+        return REFUSE(l->run, "an earlier run has begun another change of it. Finish that with the "
+                              "same command, or end it with --cancel");
     }
     if (l->settles) {
         l->began = true;
@@ -664,11 +659,11 @@ bool ls_alter_local_resume(struct ls_alter_local *l)
     }
     /* Nodes that have run the statement and nodes that still have to would get other values. */
     if (l->settings != hash_settings(l->run)) {
-        return ls_alter_stop(l->run, LS_ALTER_REFUSED,
-                             "the change began with another time_zone, div_precision_increment or "
-                             "similar setting than %s has. Finish it on a node that has the "
-                             "settings of the first one, or end it with --cancel",
-                             l->run->node->name);
+        return REFUSE(l->run,
+                      "the change began with another time_zone, div_precision_increment or "
+                      "similar setting than %s has. Finish it on a node that has the "
+                      "settings of the first one, or end it with --cancel",
+                      l->run->node->name);
     }
     add_workers(l);
     stay(l);

@@ -7,11 +7,11 @@
 #include "plugin/ctl/cmd/alter/nodes.h"
 #include "plugin/ctl/cmd/alter/settings.h"
 #include "plugin/ctl/cmd/alter/steps.h"
+#include "plugin/ctl/compare/definitions.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-#define REFUSE(r, ...) ls_alter_stop(r, LS_ALTER_REFUSED, __VA_ARGS__)
 #define PLAIN_KEY "  KEY `"
 
 const char *ls_alter_method_name(enum ls_alter_method method)
@@ -26,17 +26,8 @@ const char *ls_alter_method_name(enum ls_alter_method method)
 
 /* ---- the server's own ALTER TABLE on each node ---- */
 
-static size_t series_size(const char *version)
-{
-    size_t major = strcspn(version, ".");
-
-    return version[major] == '\0' ? major : major + 2 + strcspn(version + major + 1, ".");
-}
-
 static bool check_node(struct ls_alter_run *r, const struct ls_ctl_node *n)
 {
-    const char *version = ls_ctl_variable(r->node, "version");
-
     if (!ls_alter_has_format_4(n)) {
         return REFUSE(r, "it needs cluster format 4 (lockstepctl upgrade-format)");
     }
@@ -46,7 +37,7 @@ static bool check_node(struct ls_alter_run *r, const struct ls_ctl_node *n)
     if (!ls_ctl_is_synced(n)) {
         return REFUSE(r, "%s is not Synced", n->name);
     }
-    return strncmp(version, ls_ctl_variable(n, "version"), series_size(version)) == 0 ||
+    return ls_verify_same_series(r->node, n) ||
            REFUSE(r, "%s and %s run different series of MariaDB", r->node->name, n->name);
 }
 
@@ -136,41 +127,28 @@ static bool indexes_generated(const struct ls_alter_table *t, const char *keys)
     return found;
 }
 
-static bool has_children(struct ls_alter_run *r, bool *found)
-{
-    char *key;
-    bool ok = ls_alter_foreign_key(r, r->table, true, &key);
-
-    *found = key != NULL;
-    free(key);
-    return ok;
-}
-
 /* Nodes finish at different times, so both definitions must accept the same writes, and give them
  * the same certification keys. Those contain an index's number; an index that is not unique has
  * them in a parent table, and in one without a primary key. */
 static bool check_online(struct ls_alter_run *r, struct ls_alter_plan *p)
 {
-    struct ls_ctl_buf keys[2] = {{0}}, rest[2] = {{0}};
-    bool parent = false, ok = has_children(r, &parent);
+    LS_AUTO_BUF struct ls_ctl_buf old_keys = {0}, new_keys = {0}, old_rest = {0}, new_rest = {0};
+    LS_AUTO char *child_key = NULL;
+    bool ok = ls_alter_foreign_key(r, r->table, true, &child_key);
 
-    split_definition(p->empty_definition, &keys[0], &rest[0]);
-    split_definition(p->changed.definition, &keys[1], &rest[1]);
-    const char *before = ls_ctl_buf_text(&keys[0]), *after = ls_ctl_buf_text(&keys[1]);
-    bool appends = strncmp(before, after, keys[0].size) == 0;
+    split_definition(p->empty_definition, &old_keys, &old_rest);
+    split_definition(p->changed.definition, &new_keys, &new_rest);
+    const char *before = ls_ctl_buf_text(&old_keys), *after = ls_ctl_buf_text(&new_keys);
+    bool appends = strncmp(before, after, old_keys.size) == 0;
     if (ok && (r->change.foreign || json_array_size(r->change.columns) > 0 ||
-               strcmp(ls_ctl_buf_text(&rest[0]), ls_ctl_buf_text(&rest[1])) != 0)) {
+               strcmp(ls_ctl_buf_text(&old_rest), ls_ctl_buf_text(&new_rest)) != 0)) {
         ok = REFUSE(r, "it changes more than indexes that are not unique");
-    } else if (ok && !appends && (parent || !ls_alter_has_primary_key(&p->original))) {
+    } else if (ok && !appends && (child_key != NULL || !ls_alter_has_primary_key(&p->original))) {
         ok = REFUSE(r, "it renumbers indexes that certification uses");
-    } else if (ok && indexes_generated(&p->changed, after + (appends ? keys[0].size : 0))) {
+    } else if (ok && indexes_generated(&p->changed, after + (appends ? old_keys.size : 0))) {
         ok = REFUSE(r, "it indexes a generated column");
     } else if (ok && !p->without_lock) {
         ok = REFUSE(r, "InnoDB cannot make it under writes");
-    }
-    for (size_t i = 0; i < 2; i++) {
-        ls_ctl_buf_free(&keys[i]);
-        ls_ctl_buf_free(&rest[i]);
     }
     /* The nodes' definitions are compared as text. */
     return ok && check_outcome(r, p, true) &&
@@ -184,8 +162,8 @@ static bool moves_counter(const struct ls_alter_plan *p)
 {
     bool gives = false, takes = false;
 
-    for (size_t i = 0; i < p->changed.columns.count; i++) {
-        const struct ls_table_column *c = &p->changed.columns.at[i];
+    LS_EACH_COLUMN(c, &p->changed.columns)
+    {
         bool had = c->source != NULL && c->source->counter;
         gives = gives || (had && !c->counter);
         takes = takes || (!had && c->counter);
@@ -258,10 +236,9 @@ bool ls_alter_method_choose(struct ls_alter_run *r, struct ls_alter_plan *p,
     const enum ls_alter_method order[] = {copy_first ? LS_ALTER_BY_COPY : LS_ALTER_BY_ONLINE,
                                           copy_first ? LS_ALTER_BY_ONLINE : LS_ALTER_BY_COPY,
                                           LS_ALTER_BY_FENCE};
-    int64_t view;
 
     if (!check_table(r, p) || !ls_alter_plan_columns(r, p) ||
-        !ls_alter_nodes_reach(r, LS_ALTER_REFUSED, &view)) {
+        !ls_alter_nodes_reach(r, LS_ALTER_REFUSED)) {
         return false;
     }
     for (size_t i = 0; i < sizeof(order) / sizeof(order[0]); i++) {

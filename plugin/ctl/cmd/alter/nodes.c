@@ -4,6 +4,8 @@
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/jobs.h"
 #include "plugin/ctl/cluster/members.h"
+#include "plugin/ctl/cluster/wait.h"
+#include "plugin/ctl/compare/known_differences.h"
 #include "wsrep/os/thread.h"
 
 #include <stdlib.h>
@@ -11,7 +13,7 @@
 
 #define POLL_US 100000
 #define REPORT_POLLS 100
-#define REPLICA_POLLS 25 /* members report once a second */
+#define REPLICA_US 2500000 /* members report once a second */
 
 #define ADVICE                                                                                     \
     "Use an account that all nodes accept over TCP, and --node if their addresses are not those "  \
@@ -105,13 +107,10 @@ static int64_t compared_upto(const struct ls_ctl_node *n)
     return ls_ctl_status_number(n, "lockstep_ddl_compared", 0);
 }
 
-bool ls_alter_nodes_reach(struct ls_alter_run *r, enum ls_alter_end end, int64_t *view)
+bool ls_alter_nodes_reach(struct ls_alter_run *r, enum ls_alter_end end)
 {
-    if (!ls_alter_nodes_refresh(r)) {
-        return false;
-    }
-    *view = ls_ctl_status_number(r->node, "wsrep_cluster_conf_id", -1);
-    return compared_upto(r->node) > 0 || ls_alter_nodes_need_all(r, end);
+    return ls_alter_nodes_refresh(r) &&
+           (compared_upto(r->node) > 0 || ls_alter_nodes_need_all(r, end));
 }
 
 static bool is_ours(const struct ls_alter_run *r, const json_t *difference, bool only_triggers)
@@ -136,30 +135,19 @@ static bool check_differences(struct ls_alter_run *r, enum ls_alter_end end, boo
              ls_alter_stop(r, end, "the nodes differ: %s on %s. See that node's error log",
                            ls_ctl_json_get(d, "object"), ls_ctl_json_get(d, "node"));
     }
-    ok = ok && (count == (int64_t)json_array_size(all) ||
-                ls_alter_stop(r, end,
-                              "the nodes differ in too many definitions to tell whether the "
-                              "table's is among them; see lockstepctl status"));
-    return ok;
+    return ok && (count == (int64_t)json_array_size(all) ||
+                  ls_alter_stop(r, end,
+                                "the nodes differ in too many definitions to tell whether the "
+                                "table's is among them; see lockstepctl status"));
 }
 
 bool ls_alter_nodes_may_copy(struct ls_alter_run *r)
 {
     json_auto_t *known = ls_ctl_job(r->node, "differences");
-    const json_t *objects = json_object_get(known, "objects");
-    bool differs = false;
 
-    for (size_t i = 0; i < json_array_size(objects); i++) {
-        const json_t *o = json_array_get(objects, i);
-
-        differs =
-            differs || (ls_ctl_json_is(o, "differs", "rows") && ls_ctl_json_is(o, "db", r->db) &&
-                        ls_ctl_json_is(o, "name", r->table));
-    }
-    return !differs ||
-           ls_alter_stop(r, LS_ALTER_REFUSED,
-                         "the table's rows are known to differ between the nodes, and a copy would "
-                         "keep only this node's. Run 'lockstepctl repair' on it first");
+    return !ls_ctl_json_is(ls_verify_known_table(known, r->db, r->table), "differs", "rows") ||
+           REFUSE(r, "the table's rows are known to differ between the nodes, and a copy would "
+                     "keep only this node's. Run 'lockstepctl repair' on it first");
 }
 
 static bool await_comparison(struct ls_alter_run *r, enum ls_alter_end end, bool only_triggers)
@@ -200,7 +188,7 @@ bool ls_alter_nodes_agree_on_triggers(struct ls_alter_run *r)
     return await_comparison(r, LS_ALTER_CUT_OFF, true);
 }
 
-static bool is_connected(const struct ls_ctl_cluster *c, const char *uuid)
+bool ls_alter_nodes_is_connected(const struct ls_ctl_cluster *c, const char *uuid)
 {
     for (size_t i = 0; i < c->count; i++) {
         if (c->nodes[i]->mysql != NULL && ls_ctl_status_is(c->nodes[i], "wsrep_gcomm_uuid", uuid)) {
@@ -213,27 +201,28 @@ static bool is_connected(const struct ls_ctl_cluster *c, const char *uuid)
 static char *find_unseen_replica(const struct ls_alter_run *r)
 {
     LS_AUTO_MEMBERS members = ls_ctl_members_of(r->node);
-    char *name = NULL;
 
     LS_EACH_MEMBER(m, &members)
     {
-        if (name == NULL && !m->arbitrator && !m->replica && !is_connected(&r->cluster, m->uuid) &&
+        if (!m->arbitrator && !m->replica && !ls_alter_nodes_is_connected(&r->cluster, m->uuid) &&
             (!m->no_replica || m->stale)) {
-            name = ls_ctl_format("%s", m->name);
+            return ls_ctl_format("%s", m->name);
         }
     }
-    return name;
+    return NULL;
 }
 
 char *ls_alter_nodes_unseen_replica(struct ls_alter_run *r)
 {
     char *name = ls_alter_nodes_has_all(r) ? NULL : find_unseen_replica(r);
+    struct ls_wait wait = ls_wait_begin(REPLICA_US, POLL_US);
 
-    for (int polls = 0; name != NULL && polls < REPLICA_POLLS && ls_alter_sleep(r, POLL_US) &&
-                        ls_ctl_refresh(r->node);
-         polls++) {
+    while (name != NULL && ls_wait_for_node(&wait, r->node)) {
         free(name);
         name = find_unseen_replica(r);
+    }
+    if (wait.end == LS_E_INTERRUPTED) {
+        ls_alter_stop(r, LS_ALTER_STOPPED, "interrupted");
     }
     return name;
 }

@@ -8,9 +8,9 @@
 
 /* Makes the run's cluster current. */
 bool ls_alter_nodes_refresh(struct ls_alter_run *r);
-/* The same, and sets *view to the number of the first node's view. Ends the run with `end` unless
- * every data node of that view is connected, or the cluster compares definitions. */
-bool ls_alter_nodes_reach(struct ls_alter_run *r, enum ls_alter_end end, int64_t *view);
+/* The same, and ends the run with `end` unless every data node of the first node's view is
+ * connected, or the cluster compares definitions. */
+bool ls_alter_nodes_reach(struct ls_alter_run *r, enum ls_alter_end end);
 /* Ends the run with `end` unless all were connected at the last refresh. */
 bool ls_alter_nodes_need_all(struct ls_alter_run *r, enum ls_alter_end end);
 bool ls_alter_nodes_has_all(const struct ls_alter_run *r);
@@ -22,6 +22,7 @@ bool ls_alter_nodes_agree_on_triggers(struct ls_alter_run *r);
 /* The member's name, for free(), if one that is not connected may run a replica; else NULL. */
 char *ls_alter_nodes_unseen_replica(struct ls_alter_run *r);
 
+bool ls_alter_nodes_is_connected(const struct ls_ctl_cluster *c, const char *uuid);
 /* It is connected, in the primary component, and not in the list twice. */
 bool ls_alter_nodes_is_member(const struct ls_ctl_cluster *c, size_t index);
 

@@ -8,7 +8,7 @@
 #include "plugin/ctl/cmd/alter/pace.h"
 
 #include "plugin/ctl/cluster/members.h"
-
+#include "plugin/ctl/cmd/alter/nodes.h"
 #include "wsrep/os/clock.h"
 
 #include <stdio.h>
@@ -56,27 +56,15 @@ static bool is_behind(const struct ls_alter_pace *p, struct ls_ctl_node *n)
                           INT64_MAX) > ASKED_LAG_CHUNKS;
 }
 
-static bool is_asked(const struct ls_alter_run *r, const char *uuid)
-{
-    for (size_t i = 0; i < r->cluster.count; i++) {
-        const struct ls_ctl_node *n = r->cluster.nodes[i];
-        if (n->mysql != NULL && strcmp(ls_ctl_status(n, "wsrep_gcomm_uuid"), uuid) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static bool reports_backlog(const struct ls_alter_run *r, const struct ls_alter_pace *p,
-                            const json_t *member)
+                            const struct ls_ctl_member *m)
 {
-    int64_t applied = ls_ctl_json_number(member, "applied", -1);
+    int64_t applied = ls_ctl_json_number(m->row, "applied", -1);
 
-    return applied >= 0 && !json_is_true(json_object_get(member, "stale")) &&
-           !json_is_true(json_object_get(member, "self")) && !ls_row_is_replica(member) &&
-           is_waited_for(ls_ctl_json_get(member, "state")) &&
-           !is_asked(r, ls_ctl_json_get(member, "uuid")) &&
-           chunks_between(p, applied, applied + ls_ctl_json_number(member, "lag", 0)) >
+    return applied >= 0 && !m->stale && !m->self && !m->replica &&
+           is_waited_for(ls_ctl_json_get(m->row, "state")) &&
+           !ls_alter_nodes_is_connected(&r->cluster, m->uuid) &&
+           chunks_between(p, applied, applied + ls_ctl_json_number(m->row, "lag", 0)) >
                REPORTED_LAG_CHUNKS;
 }
 
@@ -84,17 +72,21 @@ static bool read_reports(struct ls_alter_run *r, struct ls_alter_pace *p)
 {
     json_auto_t *rows =
         ls_ctl_rows(r->node, "SHOW GLOBAL STATUS LIKE 'lockstep\\_member\\_row\\_%%'");
-    bool behind = false;
+    json_t *reports = json_array();
 
-    for (size_t i = 0; !behind && i < json_array_size(rows); i++) {
-        json_auto_t *member =
-            json_loads(ls_ctl_json_get(json_array_get(rows, i), "Value"), 0, NULL);
-        behind = reports_backlog(r, p, member);
-        if (behind) {
-            snprintf(p->slow, sizeof(p->slow), "%s", ls_ctl_json_get(member, "name"));
+    for (size_t i = 0; i < json_array_size(rows); i++) {
+        json_array_append_new(
+            reports, json_loads(ls_ctl_json_get(json_array_get(rows, i), "Value"), 0, NULL));
+    }
+    LS_AUTO_MEMBERS members = ls_ctl_members_take(reports, NULL);
+    LS_EACH_MEMBER(m, &members)
+    {
+        if (reports_backlog(r, p, m)) {
+            snprintf(p->slow, sizeof(p->slow), "%s", m->name);
+            return true;
         }
     }
-    return behind;
+    return false;
 }
 
 bool ls_alter_pace_is_ahead(struct ls_alter_run *r, struct ls_alter_pace *p)

@@ -4,11 +4,10 @@
 
 #include "plugin/ctl/cmd/alter/defaults.h"
 #include "plugin/ctl/cmd/alter/settings.h"
+#include "plugin/ctl/compare/time_zone.h"
 
 #include <stdlib.h>
 #include <string.h>
-
-#define REFUSE(r, ...) ls_alter_stop(r, LS_ALTER_REFUSED, __VA_ARGS__)
 
 /* What ALTER TABLE stores in a new NOT NULL column that has no default; NULL if the server needs no
  * value from us. */
@@ -28,41 +27,32 @@ static const char *implicit_value(const struct ls_table_column *c)
         return NULL;
     }
     for (size_t i = 0; i < sizeof(values) / sizeof(values[0]); i++) {
-        if (ls_alter_is_among(c->type, values[i][0])) {
+        if (ls_is_among(c->type, values[i][0])) {
             return values[i][1];
         }
     }
     return "''";
 }
 
-void ls_alter_add_targets(struct ls_ctl_buf *sql, const struct ls_alter_plan *p)
+void ls_alter_add_insert(struct ls_ctl_buf *sql, const struct ls_alter_plan *p, const char *between,
+                         const char *row)
 {
+    LS_AUTO_BUF struct ls_ctl_buf values = {0};
     const char *comma = "";
 
-    for (size_t i = 0; i < p->changed.columns.count; i++) {
-        const struct ls_table_column *c = &p->changed.columns.at[i];
-        if (c->source != NULL || implicit_value(c) != NULL) {
-            ls_ctl_buf_sql(sql, "%s`%s`", comma, c->name);
-            comma = ", ";
-        }
-    }
-}
-
-void ls_alter_add_values(struct ls_ctl_buf *sql, const struct ls_alter_plan *p, const char *row)
-{
-    const char *comma = "";
-
-    for (size_t i = 0; i < p->changed.columns.count; i++) {
-        const struct ls_table_column *c = &p->changed.columns.at[i];
+    LS_EACH_COLUMN(c, &p->changed.columns)
+    {
         if (c->source != NULL) {
-            ls_ctl_buf_sql(sql, "%s%s.`%s`", comma, row, c->source->name);
+            ls_ctl_buf_sql(&values, "%s%s.`%s`", comma, row, c->source->name);
         } else if (implicit_value(c) != NULL) {
-            ls_ctl_buf_add(sql, "%s%s", comma, implicit_value(c));
+            ls_ctl_buf_add(&values, "%s%s", comma, implicit_value(c));
         } else {
             continue;
         }
+        ls_ctl_buf_sql(sql, "%s`%s`", comma, c->name);
         comma = ", ";
     }
+    ls_ctl_buf_add(sql, "%s%s", between, ls_ctl_buf_text(&values));
 }
 
 /* With a new collation, the first comparison uses the index, and the second tells the row's own
@@ -112,8 +102,8 @@ static json_t *fold_names(struct ls_alter_run *r)
 static bool map_column(struct ls_alter_run *r, struct ls_alter_plan *p,
                        const struct ls_table_column *from, const char *name)
 {
-    for (size_t i = 0; i < p->changed.columns.count; i++) {
-        struct ls_table_column *c = &p->changed.columns.at[i];
+    LS_EACH_COLUMN(c, &p->changed.columns)
+    {
         if (strcmp(c->folded, name) == 0 && c->source == NULL) {
             c->source = c->generated ? NULL : from;
             return true;
@@ -130,8 +120,9 @@ bool ls_alter_plan_columns(struct ls_alter_run *r, struct ls_alter_plan *p)
     json_auto_t *fates = fold_names(r);
     bool ok = fates != NULL;
 
-    for (size_t i = 0; i < p->changed.columns.count; i++) {
-        p->changed.columns.at[i].source = NULL;
+    LS_EACH_COLUMN(c, &p->changed.columns)
+    {
+        c->source = NULL;
     }
     for (size_t i = 0; ok && i < p->original.columns.count; i++) {
         const struct ls_table_column *from = &p->original.columns.at[i];
@@ -150,16 +141,25 @@ bool ls_alter_plan_reads_zone(const struct ls_alter_run *r, const struct ls_alte
             strcasestr(r->change.text.text, "timestamp") != NULL);
 }
 
-static bool covers(const struct ls_alter_key *key, const struct ls_alter_key *original)
+bool ls_alter_key_covers(const struct ls_alter_plan *p, const struct ls_alter_key *key, bool alike)
 {
-    size_t found = 0;
+    for (size_t n = 0; n < p->original.key_count; n++) {
+        const struct ls_alter_key *original = &p->original.keys[n];
+        size_t found = 0;
 
-    for (size_t i = 0; i < original->count; i++) {
-        for (size_t k = 0; k < key->count; k++) {
-            found += key->parts[k].column->source == original->parts[i].column;
+        for (size_t i = 0; i < original->count; i++) {
+            for (size_t k = 0; k < key->count; k++) {
+                const struct ls_table_column *c = key->parts[k].column;
+                found += c->source == original->parts[i].column &&
+                         (!alike || (key->parts[k].length == original->parts[i].length &&
+                                     strcmp(c->collation, c->source->collation) == 0));
+            }
+        }
+        if (found == original->count) {
+            return true;
         }
     }
-    return found == original->count;
+    return false;
 }
 
 /* Its values come unchanged from columns that are unique and never NULL in the original. */
@@ -171,12 +171,7 @@ static bool identifies(const struct ls_alter_plan *p, const struct ls_alter_key 
             return false;
         }
     }
-    for (size_t i = 0; i < p->original.key_count; i++) {
-        if (covers(key, &p->original.keys[i])) {
-            return true;
-        }
-    }
-    return false;
+    return ls_alter_key_covers(p, key, false);
 }
 
 static bool find_identity(struct ls_alter_run *r, struct ls_alter_plan *p)
@@ -259,11 +254,11 @@ static bool check_columns(struct ls_alter_run *r, const struct ls_alter_plan *p)
     LS_AUTO_BUF struct ls_ctl_buf names = {0};
     const char *first = NULL;
 
-    for (size_t i = 0; i < p->changed.columns.count; i++) {
-        const char *why = ls_alter_inexact(&p->changed.columns.at[i]);
+    LS_EACH_COLUMN(c, &p->changed.columns)
+    {
+        const char *why = ls_alter_inexact(c);
         if (why != NULL) {
-            ls_ctl_buf_add(&names, "%s%s", first != NULL ? ", " : "",
-                           p->changed.columns.at[i].name);
+            ls_ctl_buf_add(&names, "%s%s", first != NULL ? ", " : "", c->name);
             first = first != NULL ? first : why;
         }
     }
@@ -288,14 +283,8 @@ static bool check_text(struct ls_alter_run *r, struct ls_alter_plan *p)
  * follow the server's zone. */
 static bool check_time_zone(struct ls_alter_run *r, const struct ls_alter_plan *p)
 {
-    const char *zone = ls_ctl_variable(r->node, "time_zone");
-
-    if (strcmp(zone, "SYSTEM") == 0) {
-        zone = ls_ctl_variable(r->node, "system_time_zone");
-    }
     for (size_t i = 0; i < p->layout.key_count; i++) {
-        if (strcmp(p->layout.columns.at[p->layout.key[i]].type, "timestamp") == 0 &&
-            !ls_alter_is_among(zone, "UTC +00:00")) {
+        if (p->layout.key[i]->is_timestamp && strcmp(ls_zone_of(r->node), "UTC") != 0) {
             return REFUSE(r, "its primary key has a TIMESTAMP, and the server's zone is not UTC");
         }
     }

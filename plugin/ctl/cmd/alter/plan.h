@@ -42,15 +42,18 @@ bool ls_alter_plan_tidy(struct ls_alter_run *r);
 bool ls_alter_plan_columns(struct ls_alter_run *r, struct ls_alter_plan *p);
 /* Whether the server reads a default of the change in the session's time zone. After that. */
 bool ls_alter_plan_reads_zone(const struct ls_alter_run *r, const struct ls_alter_plan *p);
+/* This key of the changed table has all columns of a unique key of the original. `alike`: with
+ * the same prefixes and collations, so that it cannot be stricter. */
+bool ls_alter_key_covers(const struct ls_alter_plan *p, const struct ls_alter_key *key, bool alike);
 /* Fills in what a copy needs, or refuses a change that a copy cannot make exactly. */
 bool ls_alter_plan_copy(struct ls_alter_run *r, struct ls_alter_plan *p);
 void ls_alter_plan_free(struct ls_alter_plan *p);
 
 /* Pieces of SQL. `row` is what qualifies the original's columns: NEW, OLD, or a table. */
 
-/* The shadow table's columns that are written, and the values for them. */
-void ls_alter_add_targets(struct ls_ctl_buf *sql, const struct ls_alter_plan *p);
-void ls_alter_add_values(struct ls_ctl_buf *sql, const struct ls_alter_plan *p, const char *row);
+/* The shadow table's columns that are written, then `between`, then the values for them. */
+void ls_alter_add_insert(struct ls_ctl_buf *sql, const struct ls_alter_plan *p, const char *between,
+                         const char *row);
 /* The condition that finds the copy of `row` in the table `shadow`. */
 void ls_alter_add_match(struct ls_ctl_buf *sql, const struct ls_alter_plan *p, const char *shadow,
                         const char *row);

@@ -13,17 +13,10 @@
 
 #define WHAT "try the change on an empty copy"
 
-struct probe {
-    struct ls_alter_run *run;
-    char name[LS_ALTER_NAME_SIZE + 8];
-};
-
-static bool create(const struct probe *p)
+static bool create(struct ls_alter_run *r, const char *name)
 {
-    struct ls_alter_run *r = p->run;
-
-    return ls_alter_exec(r, WHAT, "CREATE OR REPLACE TABLE `%s`.`%s` LIKE `%s`.`%s`", r->db,
-                         p->name, r->db, r->table);
+    return ls_alter_exec(r, WHAT, "CREATE OR REPLACE TABLE `%s`.`%s` LIKE `%s`.`%s`", r->db, name,
+                         r->db, r->table);
 }
 
 /* A run that was killed here has left its copy, whose name ends with its connection id. */
@@ -58,62 +51,61 @@ bool ls_alter_plan_tidy(struct ls_alter_run *r)
     return ls_alter_nodes_each(r, tidy_node, NULL);
 }
 
-static bool accepts(const struct probe *p, const char *algorithm, const struct ls_ctl_buf *clauses)
+static bool accepts(struct ls_alter_run *r, const char *name, const char *algorithm,
+                    const struct ls_ctl_buf *clauses)
 {
-    return clauses->size == 0 || ls_ctl_exec(p->run->node, "ALTER TABLE `%s`.`%s` ALGORITHM=%s, %s",
-                                             p->run->db, p->name, algorithm, clauses->text);
+    return clauses->size == 0 || ls_ctl_exec(r->node, "ALTER TABLE `%s`.`%s` ALGORITHM=%s, %s",
+                                             r->db, name, algorithm, clauses->text);
 }
 
 /* Dropping an index is as quick as an instant change, but the server calls it NOCOPY, like building
  * one. So those clauses are tried apart. */
-static const char *quick_algorithm(const struct probe *p)
+static const char *quick_algorithm(struct ls_alter_run *r, const char *name)
 {
-    const struct ls_alter_change *c = &p->run->change;
+    const struct ls_alter_change *c = &r->change;
 
     if (c->partitions || json_array_size(c->parents) > 0 ||
-        !accepts(p, "NOCOPY", &c->index_drops) || !accepts(p, "INSTANT", &c->rest)) {
+        !accepts(r, name, "NOCOPY", &c->index_drops) || !accepts(r, name, "INSTANT", &c->rest)) {
         return NULL;
     }
     return c->index_drops.size > 0 ? "NOCOPY" : "INSTANT";
 }
 
-static bool apply(const struct probe *p)
+static bool apply(struct ls_alter_run *r, const char *name)
 {
-    struct ls_alter_run *r = p->run;
     const struct ls_alter_change *c = &r->change;
     struct ls_ctl_node *n = r->node;
 
-    if (ls_ctl_exec(n, "ALTER TABLE `%s`.`%s` %s", r->db, p->name, ls_ctl_buf_text(&c->for_copy))) {
+    if (ls_ctl_exec(n, "ALTER TABLE `%s`.`%s` %s", r->db, name, ls_ctl_buf_text(&c->for_copy))) {
         return true;
     }
     if (n->mysql == NULL || ls_alter_conflicted(n) || ls_alter_undecided(n)) {
         return ls_alter_failed(r, WHAT);
     }
-    return ls_alter_stop(r, LS_ALTER_REFUSED, "the server rejects the change: %s", n->error);
+    return REFUSE(r, "the server rejects the change: %s", n->error);
 }
 
-static bool try_change(const struct probe *p, struct ls_alter_plan *plan)
+static bool try_change(struct ls_alter_run *r, const char *name, struct ls_alter_plan *plan)
 {
-    if (!create(p) || (plan->empty_definition = ls_alter_definition(p->run, p->name)) == NULL) {
+    if (!create(r, name) || (plan->empty_definition = ls_alter_definition(r, name)) == NULL) {
         return false;
     }
-    plan->algorithm = quick_algorithm(p);
+    plan->algorithm = quick_algorithm(r, name);
     if (plan->algorithm == NULL) {
-        if (!create(p)) {
+        if (!create(r, name)) {
             return false;
         }
-        plan->without_lock = !p->run->change.partitions &&
-                             accepts(p, "INPLACE, LOCK=NONE", &p->run->change.for_copy);
-        if (!plan->without_lock && !apply(p)) {
+        plan->without_lock =
+            !r->change.partitions && accepts(r, name, "INPLACE, LOCK=NONE", &r->change.for_copy);
+        if (!plan->without_lock && !apply(r, name)) {
             return false;
         }
     }
-    if (!ls_alter_table_read(p->run, p->name, &plan->changed)) {
+    if (!ls_alter_table_read(r, name, &plan->changed)) {
         return false;
     }
     if (!plan->changed.exists) {
-        return ls_alter_stop(p->run, LS_ALTER_REFUSED,
-                             "another run has removed this one's empty copy. Try again");
+        return REFUSE(r, "another run has removed this one's empty copy. Try again");
     }
     /* For a new storage engine the server copies the table, whatever ALGORITHM says. */
     if (strcmp(plan->original.engine, plan->changed.engine) != 0) {
@@ -128,11 +120,10 @@ static bool read_original(struct ls_alter_run *r, struct ls_alter_table *t)
         return false;
     }
     if (!t->exists) {
-        return ls_alter_stop(r, LS_ALTER_REFUSED,
-                             "there is no such table, or this account has no privilege on it");
+        return REFUSE(r, "there is no such table, or this account has no privilege on it");
     }
     if (strcmp(t->kind, "BASE TABLE") != 0 && strcmp(t->kind, "SYSTEM VERSIONED") != 0) {
-        return ls_alter_stop(r, LS_ALTER_REFUSED, "it is a %s, not a table", t->kind);
+        return REFUSE(r, "it is a %s, not a table", t->kind);
     }
     return true;
 }
@@ -140,19 +131,18 @@ static bool read_original(struct ls_alter_run *r, struct ls_alter_table *t)
 bool ls_alter_plan_try(struct ls_alter_run *r, struct ls_alter_plan *plan)
 {
     struct ls_ctl_node *n = r->node;
-    struct probe p = {.run = r};
+    char name[LS_ALTER_NAME_SIZE + 8];
 
     *plan = (struct ls_alter_plan){0};
     if (!read_original(r, &plan->original)) {
         return false;
     }
-    snprintf(p.name, sizeof(p.name), "%s_try%lu", r->prefix, r->session);
-    bool local = ls_ctl_exec(n, "SET SESSION wsrep_on=OFF, sql_log_bin=OFF");
-    if (!local && n->error_number != ER_SPECIFIC_ACCESS_DENIED_ERROR) {
+    snprintf(name, sizeof(name), "%s_try%lu", r->prefix, r->session);
+    plan->super = ls_ctl_exec(n, "SET SESSION wsrep_on=OFF, sql_log_bin=OFF");
+    if (!plan->super && n->error_number != ER_SPECIFIC_ACCESS_DENIED_ERROR) {
         return ls_alter_failed(r, WHAT);
     }
-    plan->super = local;
-    bool ok = (!local || drop_abandoned(r)) && try_change(&p, plan);
-    ok = ls_alter_exec(r, WHAT, "DROP TABLE IF EXISTS `%s`.`%s`", r->db, p.name) && ok;
-    return (!local || ls_alter_replicate_again(r, WHAT)) && ok;
+    bool ok = (!plan->super || drop_abandoned(r)) && try_change(r, name, plan);
+    ok = ls_alter_exec(r, WHAT, "DROP TABLE IF EXISTS `%s`.`%s`", r->db, name) && ok;
+    return (!plan->super || ls_alter_replicate_again(r, WHAT)) && ok;
 }

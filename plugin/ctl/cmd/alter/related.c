@@ -2,6 +2,7 @@
 #include "plugin/ctl/cmd/alter/related.h"
 
 #include "plugin/ctl/cmd/alter/table.h"
+#include "plugin/ctl/schema/foreign_keys.h"
 
 #include <string.h>
 
@@ -21,39 +22,23 @@ static void add(json_t *tables, const char *db, const char *table)
     json_array_append_new(tables, json_pack("[oo]", ls_ctl_json_text(db), ls_ctl_json_text(table)));
 }
 
-static bool is_child(const json_t *pair, const json_t *key)
+static bool is_end(const json_t *pair, const json_t *key, enum ls_key_end end)
 {
-    return is_table(pair, ls_ctl_json_get(key, "db"), ls_ctl_json_get(key, "child"));
+    return is_table(pair, ls_foreign_key_db(key, end), ls_foreign_key_table(key, end));
 }
 
-static void add_parents(json_t *tables, const json_t *keys, size_t at, bool only_cascading)
+enum relatives { CHILDREN, PARENTS, CASCADING_PARENTS };
+
+static void add_relatives(json_t *tables, const json_t *keys, size_t at, enum relatives which)
 {
-    const json_t *key;
-    size_t i;
+    enum ls_key_end far = which == CHILDREN ? LS_KEY_CHILD : LS_KEY_PARENT;
 
-    json_array_foreach(keys, i, key)
-    {
-        if (is_child(json_array_get(tables, at), key) &&
-            (!only_cascading || ls_ctl_json_number(key, "rule", 1) != 0)) {
-            add(tables, ls_ctl_json_get(key, "parent_db"), ls_ctl_json_get(key, "parent"));
-        }
-    }
-}
+    for (size_t i = 0; i < json_array_size(keys); i++) {
+        const json_t *key = json_array_get(keys, i);
 
-static bool is_parent(const json_t *pair, const json_t *key)
-{
-    return is_table(pair, ls_ctl_json_get(key, "parent_db"), ls_ctl_json_get(key, "parent"));
-}
-
-static void add_children(json_t *tables, const json_t *keys, size_t at)
-{
-    const json_t *key;
-    size_t i;
-
-    json_array_foreach(keys, i, key)
-    {
-        if (is_parent(json_array_get(tables, at), key)) {
-            add(tables, ls_ctl_json_get(key, "db"), ls_ctl_json_get(key, "child"));
+        if (is_end(json_array_get(tables, at), key, !far) &&
+            (which != CASCADING_PARENTS || ls_ctl_json_number(key, "rule", 1) != 0)) {
+            add(tables, ls_foreign_key_db(key, far), ls_foreign_key_table(key, far));
         }
     }
 }
@@ -61,7 +46,7 @@ static void add_children(json_t *tables, const json_t *keys, size_t at)
 static void add_cascades(json_t *tables, const json_t *keys)
 {
     for (size_t at = 0; at < json_array_size(tables); at++) { /* it grows */
-        add_parents(tables, keys, at, true);
+        add_relatives(tables, keys, at, CASCADING_PARENTS);
     }
 }
 
@@ -72,10 +57,11 @@ static void add_neighbours_of_children(json_t *tables, const json_t *keys, size_
 
     json_array_foreach(keys, i, key)
     {
-        for (size_t at = 1; is_parent(json_array_get(tables, 0), key) && at < count; at++) {
-            if (is_child(json_array_get(tables, at), key)) {
-                add_parents(tables, keys, at, false);
-                add_children(tables, keys, at);
+        for (size_t at = 1; is_end(json_array_get(tables, 0), key, LS_KEY_PARENT) && at < count;
+             at++) {
+            if (is_end(json_array_get(tables, at), key, LS_KEY_CHILD)) {
+                add_relatives(tables, keys, at, PARENTS);
+                add_relatives(tables, keys, at, CHILDREN);
             }
         }
     }
@@ -87,8 +73,8 @@ static json_t *find_affected(json_t *fenced, const json_t *keys)
     json_t *tables = json_copy(fenced);
 
     for (size_t at = 0; at < json_array_size(fenced); at++) {
-        add_parents(tables, keys, at, false);
-        add_children(tables, keys, at);
+        add_relatives(tables, keys, at, PARENTS);
+        add_relatives(tables, keys, at, CHILDREN);
     }
     add_cascades(tables, keys);
     return tables;
@@ -111,9 +97,9 @@ bool ls_alter_related_find(struct ls_alter_run *r, struct ls_alter_related *out)
         const char *second = json_string_value(json_array_get(named, 1));
         add(tables, second != NULL ? first : r->db, second != NULL ? second : first);
     }
-    add_parents(tables, keys, 0, false);
+    add_relatives(tables, keys, 0, PARENTS);
     add_cascades(tables, keys);
-    add_children(tables, keys, 0);
+    add_relatives(tables, keys, 0, CHILDREN);
     out->fenced = json_array_size(tables);
     out->affected = find_affected(tables, keys);
     add_neighbours_of_children(tables, keys, out->fenced);

@@ -98,27 +98,22 @@ int64_t ls_alter_trigger_pause_us(const struct ls_alter_run *r)
 }
 
 /* rows is NULL for a statement without a result. */
-static bool repeat(struct ls_alter_run *r, json_t **rows, const char *what, const char *fmt,
-                   va_list args) LS_CTL_PRINTF(4, 0);
-
-static bool repeat(struct ls_alter_run *r, json_t **rows, const char *what, const char *fmt,
-                   va_list args)
+static LS_CTL_PRINTF(4, 0) bool repeat(struct ls_alter_run *r, json_t **rows, const char *what,
+                                       const char *fmt, va_list args)
 {
     LS_AUTO_BUF struct ls_ctl_buf sql = {0};
     struct ls_wait wait = ls_wait_begin(REPEAT_FOR_US, REPEAT_PAUSE_US);
-    bool ok;
 
     ls_ctl_buf_vsql(&sql, fmt, args);
     for (bool first = true;; first = false) {
-        ok = rows != NULL ? (*rows = ls_ctl_rows(r->node, "%s", sql.text)) != NULL
-                          : ls_ctl_exec(r->node, "%s", sql.text);
+        bool ok = rows != NULL ? (*rows = ls_ctl_rows(r->node, "%s", sql.text)) != NULL
+                               : ls_ctl_exec(r->node, "%s", sql.text);
         ls_wait_renew_if(&wait, first);
         if (ok || !(ls_alter_conflicted(r->node) || ls_alter_undecided(r->node)) ||
             !ls_wait_again(&wait)) {
-            break;
+            return ok || ls_alter_failed(r, what);
         }
     }
-    return ok || ls_alter_failed(r, what);
 }
 
 bool ls_alter_exec(struct ls_alter_run *r, const char *what, const char *fmt, ...)
@@ -233,16 +228,14 @@ bool ls_alter_begin(struct ls_alter_run *r)
     struct ls_ctl_node *n = r->node;
 
     if (n->provider == LS_CTL_NO_PROVIDER) {
-        return ls_alter_stop(r, LS_ALTER_REFUSED,
-                             "%s is not a node of a cluster. Use a plain ALTER TABLE", n->name);
+        return REFUSE(r, "%s is not a node of a cluster. Use a plain ALTER TABLE", n->name);
     }
     /* A donor waits for the end of an open change, and may be the only node that can end it. */
     if (!ls_ctl_is_synced(n) &&
         !(ls_ctl_has_quorum(n) && ls_ctl_status_is(n, "wsrep_ready", "ON") &&
           ls_ctl_status(n, "wsrep_schema_change")[0] == '{')) {
-        return ls_alter_stop(
-            r, LS_ALTER_REFUSED,
-            "%s is not a Synced node of a primary component. Connect to one that is", n->name);
+        return REFUSE(r, "%s is not a Synced node of a primary component. Connect to one that is",
+                      n->name);
     }
     return ls_alter_prepare_session(r) && name_objects(r) && ls_alter_catch_up(r);
 }

@@ -52,6 +52,7 @@ void ls_alter_name_copy(struct ls_alter_run *r, uint32_t id);
 /* Records why the run ends, unless that is known already. Returns false. */
 bool ls_alter_stop(struct ls_alter_run *r, enum ls_alter_end end, const char *fmt, ...)
     LS_CTL_PRINTF(3, 4);
+#define REFUSE(r, ...) ls_alter_stop(r, LS_ALTER_REFUSED, __VA_ARGS__)
 /* The same for the node's last error. `what` completes "cannot ...". */
 bool ls_alter_failed(struct ls_alter_run *r, const char *what);
 bool ls_alter_failed_on(struct ls_alter_run *r, const struct ls_ctl_node *n, const char *what);

@@ -103,14 +103,12 @@ static bool has_other_zone(struct ls_alter_run *r, struct ls_ctl_node *n, const 
     int64_t timeout_us = n->timeout_us;
 
     n->timeout_us += ZONE_QUERY_US;
-    char *times = ls_ctl_value(n, "%s", sql);
+    LS_AUTO char *times = ls_ctl_value(n, "%s", sql);
     n->timeout_us = timeout_us;
     if (times == NULL && n->error_number != ER_UNKNOWN_TIME_ZONE) {
         return ls_alter_failed_on(r, n, "read the server's time zone");
     }
-    bool differs = times == NULL || strcmp(times, own) != 0;
-    free(times);
-    return differs;
+    return times == NULL || strcmp(times, own) != 0;
 }
 
 bool ls_alter_settings_find_other_zone(struct ls_alter_run *r, const struct ls_ctl_node **found)
@@ -136,7 +134,6 @@ bool ls_alter_settings_check_zone(struct ls_alter_run *r)
 
     return ls_alter_settings_find_other_zone(r, &other) &&
            (other == NULL ||
-            ls_alter_stop(r, LS_ALTER_REFUSED,
-                          "%s does not show the local times that %s does for time_zone=%s",
-                          other->name, r->node->name, ls_ctl_variable(r->node, "time_zone")));
+            REFUSE(r, "%s does not show the local times that %s does for time_zone=%s", other->name,
+                   r->node->name, ls_ctl_variable(r->node, "time_zone")));
 }

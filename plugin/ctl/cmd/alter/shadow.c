@@ -39,48 +39,39 @@ struct definitions {
     char *original, *shadow;
 };
 
-static bool read_definitions(struct ls_alter_run *r, struct definitions *d)
-{
-    *d = (struct definitions){r->node, ls_alter_comparable_definition(r, r->table), NULL};
-    d->shadow = d->original != NULL ? ls_alter_comparable_definition(r, r->names.shadow) : NULL;
-    return d->shadow != NULL;
-}
-
 /* Two versions of the server may print one table differently. */
 static bool compare_node(struct ls_alter_run *r, void *ctx)
 {
     const struct definitions *own = ctx;
-    struct definitions other;
 
     if (r->node == own->node ||
         strcmp(ls_ctl_variable(r->node, "version"), ls_ctl_variable(own->node, "version")) != 0) {
         return true;
     }
-    bool ok = read_definitions(r, &other);
-    if (ok && strcmp(other.original, own->original) == 0 &&
-        strcmp(other.shadow, own->shadow) != 0) {
-        ok = ls_alter_stop(r, LS_ALTER_IMPOSSIBLE,
-                           "the change gives another definition on %s than on %s. Compare their "
-                           "settings, and see their error logs",
-                           r->node->name, own->node->name);
+    LS_AUTO char *original = ls_alter_comparable_definition(r, r->table);
+    LS_AUTO char *shadow =
+        original != NULL ? ls_alter_comparable_definition(r, r->names.shadow) : NULL;
+    if (shadow != NULL && strcmp(original, own->original) == 0 &&
+        strcmp(shadow, own->shadow) != 0) {
+        return ls_alter_stop(r, LS_ALTER_IMPOSSIBLE,
+                             "the change gives another definition on %s than on %s. Compare their "
+                             "settings, and see their error logs",
+                             r->node->name, own->node->name);
     }
-    free(other.original);
-    free(other.shadow);
-    return ok;
+    return shadow != NULL;
 }
 
 /* Each node has made its own shadow table, and some settings are beyond SET STATEMENT. Equal tables
  * must have given equal ones before a row is written: a node that cannot apply it would leave. */
 static bool compare_nodes(struct ls_alter_run *r)
 {
-    struct definitions own;
-    int64_t view;
-    bool ok = read_definitions(r, &own) && ls_alter_nodes_reach(r, LS_ALTER_IMPOSSIBLE, &view) &&
-              ls_alter_nodes_each(r, compare_node, &own) && ls_alter_nodes_agree(r);
+    LS_AUTO char *original = ls_alter_comparable_definition(r, r->table);
+    LS_AUTO char *shadow =
+        original != NULL ? ls_alter_comparable_definition(r, r->names.shadow) : NULL;
 
-    free(own.original);
-    free(own.shadow);
-    return ok;
+    return shadow != NULL && ls_alter_nodes_reach(r, LS_ALTER_IMPOSSIBLE) &&
+           ls_alter_nodes_each(r, compare_node, &(struct definitions){r->node, original, shadow}) &&
+           ls_alter_nodes_agree(r);
 }
 
 bool ls_alter_shadow_create(struct ls_alter_copy *c)
@@ -101,10 +92,9 @@ static bool read_counter(struct ls_alter_run *r, const char *name, uint64_t *cou
                       "SELECT AUTO_INCREMENT AS n FROM information_schema.TABLES WHERE "
                       "TABLE_SCHEMA = '%s' AND TABLE_NAME = '%s'",
                       r->db, name);
-    bool ok = rows != NULL;
 
     *counter = strtoull(ls_ctl_json_get(json_array_get(rows, 0), "n"), NULL, 10);
-    return ok;
+    return rows != NULL;
 }
 
 /* The ids of rows that were deleted before the copy must not be given out again. Later ids reach
@@ -131,22 +121,15 @@ static bool has_no_foreign_key(struct ls_alter_run *r, const char *name)
                           "another statement has added the foreign key %s meanwhile", key));
 }
 
-static bool was_renamed(struct ls_alter_run *r, bool *renamed)
-{
-    bool shadow = true, old = false;
-    bool ok = ls_alter_catch_up(r) && ls_alter_exists(r, r->names.old, &old) &&
-              ls_alter_exists(r, r->names.shadow, &shadow);
-
-    *renamed = ok && old && !shadow;
-    return ok;
-}
-
 bool ls_alter_shadow_settle(struct ls_alter_job *j)
 {
-    bool renamed = false;
+    struct ls_alter_run *r = j->run;
+    bool shadow, old;
 
     return j->phase != LS_ALTER_SWAP ||
-           (was_renamed(j->run, &renamed) && (!renamed || ls_alter_job_enter(j, LS_ALTER_DONE)));
+           (ls_alter_catch_up(r) && ls_alter_exists(r, r->names.old, &old) &&
+            ls_alter_exists(r, r->names.shadow, &shadow) &&
+            (!old || shadow || ls_alter_job_enter(j, LS_ALTER_DONE)));
 }
 
 /* No lock spans the last check and the rename. DDL in between has gone to the old table, which is
@@ -194,11 +177,8 @@ static bool try_rename(struct ls_alter_copy *c, bool last)
 bool ls_alter_shadow_swap(struct ls_alter_copy *c)
 {
     struct ls_alter_run *r = c->run;
-    json_auto_t *rows = carry_counter(r)
-                            ? ls_alter_rows(r, "update the index statistics",
-                                            "ANALYZE TABLE `%s`.`%s`", r->db, r->names.shadow)
-                            : NULL;
-    bool ok = rows != NULL;
+    bool ok = carry_counter(r) && ls_alter_exec(r, "update the index statistics",
+                                                "ANALYZE TABLE `%s`.`%s`", r->db, r->names.shadow);
 
     for (int i = 1; ok && c->job->phase != LS_ALTER_DONE; i++) {
         ok = try_rename(c, i == RENAME_ATTEMPTS);

@@ -9,7 +9,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#define REFUSE(r, ...) ls_alter_stop(r, LS_ALTER_REFUSED, __VA_ARGS__)
 #define NUMBER "lockstep_row_id"
 #define FILL "lockstep_fill_"
 #define BY_HAND "Add the column without its default, and fill it with UPDATE"
@@ -113,8 +112,8 @@ static json_t *key_clauses(struct ls_alter_run *r)
 
 bool ls_alter_steps_check(struct ls_alter_run *r, const struct ls_alter_plan *p)
 {
-    for (size_t i = 0; i < p->changed.columns.count; i++) {
-        const struct ls_table_column *c = &p->changed.columns.at[i];
+    LS_EACH_COLUMN(c, &p->changed.columns)
+    {
         if (ls_alter_is_unrepeatable(c) && !check_fill(r, p, c)) {
             return false;
         }
@@ -159,19 +158,18 @@ static void leave(struct ls_alter_run *r, const struct ls_alter_change *saved)
     r->change = *saved;
 }
 
-/* Frees the clauses. There may be none. */
-static bool step(struct ls_alter_steps *s, const char *title, struct ls_ctl_buf *clauses)
+/* clauses is NULL if there are none. */
+static bool step(struct ls_alter_steps *s, const char *title, const char *clauses)
 {
     struct ls_alter_change saved;
     bool ok = ls_alter_sleep(s->run, 0);
 
-    if (ok && clauses->size > 0) {
+    if (ok && clauses != NULL) {
         ls_ctl_say(LS_CTL_PLAIN, "%s", title);
         s->began = s->remains = true;
-        ok = enter(s->run, clauses->text, &saved) && s->make(s->ctx);
+        ok = enter(s->run, clauses, &saved) && s->make(s->ctx);
         leave(s->run, &saved);
     }
-    ls_ctl_buf_free(clauses);
     return ok;
 }
 
@@ -195,12 +193,13 @@ static void add_helper_type(struct ls_ctl_buf *sql, const struct ls_table_column
 static bool fill_chunks(struct ls_alter_run *r, const struct ls_ctl_layout *layout, int64_t total,
                         const char *set, const char *unfilled)
 {
-    struct ls_ctl_bound after = {0}, end = {0};
+    LS_AUTO_BOUND struct ls_ctl_bound after = {0};
     int64_t rows = FILL_ROWS, done = 0;
     bool more = true;
 
     while (more && ls_alter_sleep(r, 0)) {
         LS_AUTO_BUF struct ls_ctl_buf range = {0};
+        LS_AUTO_BOUND struct ls_ctl_bound end = {0};
         bool ok = ls_ctl_chunk_end(r->node, layout, &after, NULL, rows, &end);
         ls_ctl_chunk_where(&range, layout, &after, &end);
         ok = ok &&
@@ -212,18 +211,15 @@ static bool fill_chunks(struct ls_alter_run *r, const struct ls_ctl_layout *layo
             more = end.count > 0;
             done += rows;
             ls_ctl_progress(done, total > done ? total : done, "rows", "Filling");
-            ls_ctl_bound_free(&after);
-            after = ls_ctl_bound_copy(&end);
+            ls_ctl_bound_move(&after, &end);
             rows = rows < FILL_ROWS / 2 ? 2 * rows : FILL_ROWS;
         } else if (r->end == LS_ALTER_GOING && ls_alter_conflicted(r->node)) {
             rows = (rows + 1) / 2;
         } else {
             more = ls_alter_failed(r, "fill the rows");
         }
-        ls_ctl_bound_free(&end);
     }
     ls_ctl_progress_end();
-    ls_ctl_bound_free(&after);
     return r->end == LS_ALTER_GOING;
 }
 
@@ -232,20 +228,19 @@ static bool fill_chunks(struct ls_alter_run *r, const struct ls_ctl_layout *layo
 static bool fill(struct ls_alter_run *r, const struct ls_alter_table *t, struct ls_ctl_buf *set,
                  const char *unfilled)
 {
-    struct ls_ctl_layout layout = {0};
+    LS_AUTO_BY(ls_ctl_layout_free) struct ls_ctl_layout layout = {0};
 
-    for (size_t i = 0; i < t->columns.count; i++) {
-        if (t->columns.at[i].follows_update) {
-            ls_ctl_buf_sql(set, ", `%s` = `%s`", t->columns.at[i].name, t->columns.at[i].name);
+    LS_EACH_COLUMN(c, &t->columns)
+    {
+        if (c->follows_update) {
+            ls_ctl_buf_sql(set, ", `%s` = `%s`", c->name, c->name);
         }
     }
-    bool ok = (ls_ctl_layout_read(r->node, r->db, r->table, &layout) ||
-               ls_alter_failed(r, "read the table's definition")) &&
-              fill_chunks(r, &layout, t->rows, set->text, unfilled) && ls_alter_catch_up(r) &&
-              ls_alter_exec(r, "fill the rows", "UPDATE %s SET %s WHERE %s", r->quoted.text,
-                            set->text, unfilled);
-    ls_ctl_layout_free(&layout);
-    return ok;
+    return (ls_ctl_layout_read(r->node, r->db, r->table, &layout) ||
+            ls_alter_failed(r, "read the table's definition")) &&
+           fill_chunks(r, &layout, t->rows, set->text, unfilled) && ls_alter_catch_up(r) &&
+           ls_alter_exec(r, "fill the rows", "UPDATE %s SET %s WHERE %s", r->quoted.text, set->text,
+                         unfilled);
 }
 
 /* ---- the steps ---- */
@@ -256,12 +251,10 @@ static bool add_key(struct ls_alter_steps *s)
     bool ok = steps != NULL;
 
     for (size_t i = 0; ok && i < json_array_size(steps); i++) {
-        struct ls_ctl_buf clauses = {0};
         char title[96];
         snprintf(title, sizeof(title), "Giving the table a key of its own, step %zu of %zu", i + 1,
                  json_array_size(steps));
-        ls_ctl_buf_add(&clauses, "%s", json_string_value(json_array_get(steps, i)));
-        ok = step(s, title, &clauses);
+        ok = step(s, title, json_string_value(json_array_get(steps, i)));
     }
     return ok;
 }
@@ -273,8 +266,8 @@ static bool add_fills(struct ls_alter_steps *s, const struct ls_alter_plan *p)
     LS_AUTO_BUF struct ls_ctl_buf add = {0}, defaults = {0};
     LS_AUTO_BUF struct ls_ctl_buf set = {0}, unfilled = {0};
 
-    for (size_t i = 0; i < p->changed.columns.count; i++) {
-        const struct ls_table_column *c = &p->changed.columns.at[i];
+    LS_EACH_COLUMN(c, &p->changed.columns)
+    {
         const struct name h = helper_of(r->change.text.text, c->name);
         if (!ls_alter_is_unrepeatable(c)) {
             continue;
@@ -288,8 +281,8 @@ static bool add_fills(struct ls_alter_steps *s, const struct ls_alter_plan *p)
         ls_ctl_buf_add(&set, "%s%s = IFNULL(%s, %s)", comma(&set), h.text, h.text, c->fallback);
         ls_ctl_buf_add(&unfilled, "%s%s IS NULL", unfilled.size > 0 ? " OR " : "", h.text);
     }
-    return set.size == 0 || (step(s, "Adding a helper for each random column", &add) &&
-                             step(s, "Filling the helpers", &defaults) &&
+    return set.size == 0 || (step(s, "Adding a helper for each random column", add.text) &&
+                             step(s, "Filling the helpers", defaults.text) &&
                              fill(r, &p->original, &set, unfilled.text));
 }
 
@@ -297,8 +290,8 @@ static bool add_fills(struct ls_alter_steps *s, const struct ls_alter_plan *p)
 static void add_drops(struct ls_ctl_buf *sql, const struct ls_alter_table *t, const char *change,
                       const struct ls_alter_table *changed)
 {
-    for (size_t i = 0; i < t->columns.count; i++) {
-        const struct ls_table_column *c = &t->columns.at[i];
+    LS_EACH_COLUMN(c, &t->columns)
+    {
         bool stays = !is_helper(c);
         for (size_t k = 0; !stays && change != NULL && k < changed->columns.count; k++) {
             stays = strcmp(c->name, helper_of(change, changed->columns.at[k].name).text) == 0;
@@ -315,13 +308,13 @@ static bool make_change(struct ls_alter_steps *s, const struct ls_alter_plan *p)
 {
     const char *change = s->run->change.text.text;
     LS_AUTO_BUF struct ls_ctl_buf sql = {0};
-    struct ls_alter_table now;
+    LS_AUTO_TABLE struct ls_alter_table now = {0};
     bool ok = ls_alter_table_read(s->run, s->run->table, &now);
 
     add_drops(&sql, &now, change, &p->changed);
     ls_ctl_buf_add(&sql, "%s%s", comma(&sql), change);
-    for (size_t i = 0; i < p->changed.columns.count; i++) {
-        const struct ls_table_column *c = &p->changed.columns.at[i];
+    LS_EACH_COLUMN(c, &p->changed.columns)
+    {
         const struct name h = helper_of(change, c->name);
         if (ls_alter_is_unrepeatable(c)) {
             ls_ctl_buf_sql(&sql, ", ALTER COLUMN `%s` SET DEFAULT (%s), MODIFY COLUMN %s ", c->name,
@@ -330,8 +323,7 @@ static bool make_change(struct ls_alter_steps *s, const struct ls_alter_plan *p)
             ls_ctl_buf_add(&sql, " DEFAULT (%s) FIRST", c->fallback);
         }
     }
-    s->changed = ok && step(s, "Making the change", &sql);
-    ls_alter_table_free(&now);
+    s->changed = ok && step(s, "Making the change", sql.text);
     return s->changed;
 }
 
@@ -353,11 +345,12 @@ static bool finish(struct ls_alter_steps *s)
 {
     struct ls_alter_run *r = s->run;
     LS_AUTO_BUF struct ls_ctl_buf sql = {0};
-    struct ls_alter_table t;
+    LS_AUTO_TABLE struct ls_alter_table t = {0};
     bool ok = ls_alter_table_read(r, r->table, &t);
 
-    for (size_t i = 0; i < t.columns.count; i++) {
-        const struct ls_table_column *c = &t.columns.at[i], *h = fill_of(c);
+    LS_EACH_COLUMN(c, &t.columns)
+    {
+        const struct ls_table_column *h = fill_of(c);
         if (h != NULL) {
             ls_ctl_buf_sql(&sql, "%sALTER COLUMN `%s` SET DEFAULT (%s), DROP COLUMN `%s`",
                            comma(&sql), c->name, h->fallback, h->name);
@@ -366,9 +359,7 @@ static bool finish(struct ls_alter_steps *s)
                 strcmp(h->name, helper_of(ls_ctl_buf_text(&r->change.text), c->name).text) == 0;
         }
     }
-    ok = ok && step(s, "Removing the helpers", &sql) && ls_alter_steps_find(s);
-    ls_alter_table_free(&t);
-    return ok;
+    return ok && step(s, "Removing the helpers", sql.text) && ls_alter_steps_find(s);
 }
 
 bool ls_alter_steps_find(struct ls_alter_steps *s)
@@ -392,7 +383,7 @@ static bool plan(struct ls_alter_steps *s, struct ls_alter_plan *p)
     struct ls_alter_run *r = s->run;
     LS_AUTO_BUF struct ls_ctl_buf sql = {0};
     struct ls_alter_change saved;
-    struct ls_alter_table t;
+    LS_AUTO_TABLE struct ls_alter_table t = {0};
     bool ok = ls_alter_table_read(r, r->table, &t);
 
     add_drops(&sql, &t, NULL, NULL);
@@ -401,14 +392,13 @@ static bool plan(struct ls_alter_steps *s, struct ls_alter_plan *p)
         ok = enter(r, sql.text, &saved) && ls_alter_plan_try(r, p) && ls_alter_plan_columns(r, p);
         leave(r, &saved);
     }
-    ls_alter_table_free(&t);
     return ok;
 }
 
 bool ls_alter_steps_make(struct ls_alter_steps *s)
 {
     struct ls_alter_run *r = s->run;
-    struct ls_alter_plan p = {0};
+    LS_AUTO_BY(ls_alter_plan_free) struct ls_alter_plan p = {0};
 
     if (!finish(s) || s->changed) {
         return r->end == LS_ALTER_GOING;
@@ -419,20 +409,16 @@ bool ls_alter_steps_make(struct ls_alter_steps *s)
         ok = REFUSE(r, "an earlier run has begun another change of it. Finish that with the same "
                        "command, or end it with --cancel");
     }
-    ok = ok && ls_alter_steps_check(r, &p) && (!ls_alter_steps_add_key(&p) || add_key(s)) &&
-         add_fills(s, &p) && make_change(s, &p) && finish(s);
-    ls_alter_plan_free(&p);
-    return ok;
+    return ok && ls_alter_steps_check(r, &p) && (!ls_alter_steps_add_key(&p) || add_key(s)) &&
+           add_fills(s, &p) && make_change(s, &p) && finish(s);
 }
 
 bool ls_alter_steps_cancel(struct ls_alter_steps *s)
 {
     LS_AUTO_BUF struct ls_ctl_buf sql = {0};
-    struct ls_alter_table t = {0};
+    LS_AUTO_TABLE struct ls_alter_table t = {0};
     bool ok = finish(s) && ls_alter_table_read(s->run, s->run->table, &t);
 
     add_drops(&sql, &t, NULL, NULL);
-    ok = ok && step(s, "Removing the helpers", &sql) && ls_alter_steps_find(s);
-    ls_alter_table_free(&t);
-    return ok;
+    return ok && step(s, "Removing the helpers", sql.text) && ls_alter_steps_find(s);
 }

@@ -33,26 +33,16 @@ static void take_keys(struct ls_alter_table *t, const json_t *rows)
     }
 }
 
-static const json_t *keep(struct ls_alter_table *t, json_t *rows)
-{
-    if (rows != NULL) {
-        json_array_append_new(t->answers, rows);
-    }
-    return rows;
-}
-
 bool ls_alter_table_read(struct ls_alter_run *r, const char *name, struct ls_alter_table *t)
 {
-    *t = (struct ls_alter_table){.answers = json_array()};
-    const json_t *rows = keep(
-        t, ls_alter_rows(r, WHAT,
-                         "SELECT TABLE_TYPE, ENGINE, TABLE_ROWS, DATA_LENGTH + INDEX_LENGTH AS "
-                         "bytes FROM information_schema.TABLES" OF_TABLE,
-                         r->db, name));
-    const json_t *row = json_array_get(rows, 0);
-
+    *t = (struct ls_alter_table){0};
+    t->facts = ls_alter_rows(r, WHAT,
+                             "SELECT TABLE_TYPE, ENGINE, TABLE_ROWS, DATA_LENGTH + INDEX_LENGTH AS "
+                             "bytes FROM information_schema.TABLES" OF_TABLE,
+                             r->db, name);
+    const json_t *row = json_array_get(t->facts, 0);
     if (row == NULL) {
-        return rows != NULL;
+        return t->facts != NULL;
     }
     t->exists = true;
     t->kind = ls_ctl_json_get(row, "TABLE_TYPE");
@@ -65,14 +55,13 @@ bool ls_alter_table_read(struct ls_alter_run *r, const char *name, struct ls_alt
     if (!ls_columns_take(ls_alter_rows(r, WHAT, LS_COLUMNS_QUERY, r->db, name), &t->columns)) {
         return false;
     }
-    rows =
-        keep(t, ls_alter_rows(r, WHAT,
-                              "SELECT INDEX_NAME, COLUMN_NAME, SUB_PART FROM "
-                              "information_schema.STATISTICS" OF_TABLE " AND NON_UNIQUE = 0 "
-                              "ORDER BY INDEX_NAME <> 'PRIMARY', BINARY INDEX_NAME, SEQ_IN_INDEX",
-                              r->db, name));
-    take_keys(t, rows);
-    return rows != NULL;
+    t->indexes = ls_alter_rows(r, WHAT,
+                               "SELECT INDEX_NAME, COLUMN_NAME, SUB_PART FROM "
+                               "information_schema.STATISTICS" OF_TABLE " AND NON_UNIQUE = 0 "
+                               "ORDER BY INDEX_NAME <> 'PRIMARY', BINARY INDEX_NAME, SEQ_IN_INDEX",
+                               r->db, name);
+    take_keys(t, t->indexes);
+    return t->indexes != NULL;
 }
 
 void ls_alter_table_free(struct ls_alter_table *t)
@@ -81,15 +70,17 @@ void ls_alter_table_free(struct ls_alter_table *t)
     ls_columns_free(&t->columns);
     free(t->keys);
     free(t->parts);
-    json_decref(t->answers);
+    json_decref(t->facts);
+    json_decref(t->indexes);
     *t = (struct ls_alter_table){0};
 }
 
 bool ls_alter_has_column(const struct ls_alter_table *t,
                          bool (*is)(const struct ls_table_column *c))
 {
-    for (size_t i = 0; i < t->columns.count; i++) {
-        if (is(&t->columns.at[i])) {
+    LS_EACH_COLUMN(c, &t->columns)
+    {
+        if (is(c)) {
             return true;
         }
     }
@@ -181,37 +172,29 @@ bool ls_alter_triggers(struct ls_alter_run *r, const char *name, int *ours, char
 
 json_t *ls_alter_foreign_keys(struct ls_alter_run *r)
 {
-    json_t *keys = ls_foreign_keys_all(r->node);
+    json_t *keys = ls_foreign_keys_read(r->node, LS_KEYS_ALL, NULL, NULL);
 
     /* The account may lack PROCESS. Catching up waits for a node that has lost quorum. */
     if (keys == NULL && ls_alter_catch_up(r) &&
-        (keys = ls_foreign_keys_of(r->node, NULL, NULL)) == NULL) {
+        (keys = ls_foreign_keys_read(r->node, LS_KEYS_OF, NULL, NULL)) == NULL) {
         ls_alter_failed(r, "look for foreign keys");
     }
     return keys;
 }
 
-static bool names(const json_t *key, const char *db_field, const char *db, const char *field,
-                  const char *name)
-{
-    return strcmp(ls_ctl_json_get(key, db_field), db) == 0 &&
-           strcmp(ls_ctl_json_get(key, field), name) == 0;
-}
-
 bool ls_alter_foreign_key(struct ls_alter_run *r, const char *name, bool only_to, char **found)
 {
     json_auto_t *keys = ls_alter_foreign_keys(r);
-    bool ok = keys != NULL;
 
     *found = NULL;
     for (size_t i = 0; *found == NULL && i < json_array_size(keys); i++) {
         const json_t *k = json_array_get(keys, i);
-        if (names(k, "parent_db", r->db, "parent", name) ||
-            (!only_to && names(k, "db", r->db, "child", name))) {
+        if (ls_foreign_key_has(k, LS_KEY_PARENT, r->db, name) ||
+            (!only_to && ls_foreign_key_has(k, LS_KEY_CHILD, r->db, name))) {
             *found = ls_ctl_format("%s from %s.%s to %s.%s", ls_ctl_json_get(k, "name"),
                                    ls_ctl_json_get(k, "db"), ls_ctl_json_get(k, "child"),
                                    ls_ctl_json_get(k, "parent_db"), ls_ctl_json_get(k, "parent"));
         }
     }
-    return ok;
+    return keys != NULL;
 }

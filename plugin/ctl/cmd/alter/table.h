@@ -26,12 +26,13 @@ struct ls_alter_table {
     size_t key_count;
 
     struct ls_alter_part *parts;
-    json_t *answers; /* owns the strings */
+    json_t *facts, *indexes; /* own the strings */
 };
 
 /* The table `name` of the run's database. A missing one is no failure. Free it in any case. */
 bool ls_alter_table_read(struct ls_alter_run *r, const char *name, struct ls_alter_table *t);
 void ls_alter_table_free(struct ls_alter_table *t);
+#define LS_AUTO_TABLE LS_AUTO_BY(ls_alter_table_free)
 bool ls_alter_has_column(const struct ls_alter_table *t,
                          bool (*is)(const struct ls_table_column *c));
 bool ls_alter_has_primary_key(const struct ls_alter_table *t);

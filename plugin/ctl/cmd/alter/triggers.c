@@ -96,9 +96,7 @@ static void write_where(struct writer *w, const char *row)
 static void write_insert(struct writer *w, const char *row)
 {
     ls_ctl_buf_sql(&w->sql, "%s INSERT INTO `%s` (", w->with.text, w->run->names.shadow);
-    ls_alter_add_targets(&w->sql, w->plan);
-    ls_ctl_buf_add(&w->sql, ") VALUES (");
-    ls_alter_add_values(&w->sql, w->plan, row);
+    ls_alter_add_insert(&w->sql, w->plan, ") VALUES (", row);
     ls_ctl_buf_add(&w->sql, ");\n");
 }
 
@@ -108,19 +106,19 @@ static void write_update(struct writer *w)
     const char *comma = "";
 
     ls_ctl_buf_sql(&w->sql, "  %s UPDATE `%s` SET ", w->with.text, w->run->names.shadow);
-    for (size_t i = 0; i < t->columns.count; i++) {
-        if (t->columns.at[i].source != NULL) {
-            ls_ctl_buf_sql(&w->sql, "%s`%s` = NEW.`%s`", comma, t->columns.at[i].name,
-                           t->columns.at[i].source->name);
+    LS_EACH_COLUMN(c, &t->columns)
+    {
+        if (c->source != NULL) {
+            ls_ctl_buf_sql(&w->sql, "%s`%s` = NEW.`%s`", comma, c->name, c->source->name);
             comma = ", ";
         }
     }
-    for (size_t i = 0; i < t->columns.count; i++) {
-        const struct ls_table_column *c = &t->columns.at[i];
+    LS_EACH_COLUMN(c, &t->columns)
+    {
         if (c->source == NULL && strchr(c->fallback, '`') != NULL) { /* it names other columns */
             ls_ctl_buf_sql(&w->sql, ", `%s` = DEFAULT", c->name);
         } else if (c->source == NULL && !c->generated &&
-                   ls_alter_is_among(c->type, "datetime timestamp")) {
+                   ls_is_among(c->type, "datetime timestamp")) {
             /* Its ON UPDATE does not count for a write before the change. */
             ls_ctl_buf_sql(&w->sql, ", `%s` = `%s`.`%s`", c->name, w->run->names.shadow, c->name);
         }
@@ -204,11 +202,10 @@ static bool count_on_node(struct ls_alter_run *r, void *ctx)
     return ok;
 }
 
-static bool take_census(struct ls_alter_run *r, struct census *c, int wanted, int64_t *view)
+static bool take_census(struct ls_alter_run *r, struct census *c, int wanted)
 {
     *c = (struct census){.wanted = wanted};
-    return ls_alter_nodes_reach(r, LS_ALTER_IMPOSSIBLE, view) &&
-           ls_alter_nodes_each(r, count_on_node, c);
+    return ls_alter_nodes_reach(r, LS_ALTER_IMPOSSIBLE) && ls_alter_nodes_each(r, count_on_node, c);
 }
 
 static bool stop_lacking(struct ls_alter_run *r, const struct census *c)
@@ -222,10 +219,9 @@ static bool stop_lacking(struct ls_alter_run *r, const struct census *c)
 bool ls_alter_triggers_check(struct ls_alter_run *r)
 {
     struct census c;
-    int64_t view;
 
-    return take_census(r, &c, LS_ALTER_TRIGGERS, &view) &&
-           (c.lacks[0] == '\0' || stop_lacking(r, &c)) && ls_alter_nodes_agree(r);
+    return take_census(r, &c, LS_ALTER_TRIGGERS) && (c.lacks[0] == '\0' || stop_lacking(r, &c)) &&
+           ls_alter_nodes_agree(r);
 }
 
 /* DDL can fail on one node without an error here, so every node is read. */
@@ -234,11 +230,11 @@ static bool create_everywhere(struct ls_alter_run *r, size_t i, const char *body
     struct census c = {0};
 
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-        int64_t before, after;
         if (!ls_alter_sleep(r, i > 0 ? ls_alter_trigger_pause_us(r) : 0) ||
-            !ls_alter_nodes_reach(r, LS_ALTER_IMPOSSIBLE, &before)) {
+            !ls_alter_nodes_reach(r, LS_ALTER_IMPOSSIBLE)) {
             return false;
         }
+        int64_t view = ls_ctl_status_number(r->node, "wsrep_cluster_conf_id", -1);
         if (!ls_ctl_exec(r->node,
                          "CREATE TRIGGER IF NOT EXISTS `%s`.`%s_%s` AFTER %s ON `%s`.`%s` "
                          "FOR EACH ROW BEGIN\n%sEND",
@@ -248,14 +244,16 @@ static bool create_everywhere(struct ls_alter_run *r, size_t i, const char *body
             !ls_alter_undecided(r->node)) {
             return ls_alter_failed(r, "create a trigger");
         }
-        if (!take_census(r, &c, (int)i + 1, &after) ||
-            (c.lacks[0] == '\0' && !ls_alter_nodes_agree(r))) {
+        if (!take_census(r, &c, (int)i + 1)) {
             return false;
         }
-        if (after != before ||
-            before != ls_ctl_status_number(
-                          r->node, "wsrep_cluster_conf_id",
-                          -1)) { /* a node that has left cannot be asked, and may come back */
+        int64_t counted_in = ls_ctl_status_number(r->node, "wsrep_cluster_conf_id", -1);
+        if (c.lacks[0] == '\0' && !ls_alter_nodes_agree(r)) {
+            return false;
+        }
+        /* A node that has left cannot be asked, and may come back. */
+        if (counted_in != view ||
+            ls_ctl_status_number(r->node, "wsrep_cluster_conf_id", -1) != view) {
             return ls_alter_stop(r, LS_ALTER_IMPOSSIBLE,
                                  "a node has left or joined while a trigger was created, and may "
                                  "lack it. Start again");

@@ -62,7 +62,7 @@ struct ls_alter_open ls_alter_open_of(const struct ls_alter_run *r, const struct
 static bool read_defaults(struct ls_alter_run *r, const char *what, uint16_t pairs[UINT8_MAX][2],
                           uint8_t *count)
 {
-    json_t *rows =
+    json_auto_t *rows =
         ls_alter_rows(r, what,
                       "SET STATEMENT " COLLATIONS " = '' FOR SELECT p.ID AS charset, d.ID AS id "
                       "FROM " APPLICABILITY " d JOIN " APPLICABILITY
@@ -75,7 +75,6 @@ static bool read_defaults(struct ls_alter_run *r, const char *what, uint16_t pai
         pairs[*count][0] = (uint16_t)ls_ctl_json_number(json_array_get(rows, *count), "charset", 0);
         pairs[*count][1] = (uint16_t)ls_ctl_json_number(json_array_get(rows, *count), "id", 0);
     }
-    json_decref(rows);
     return rows != NULL;
 }
 
@@ -113,10 +112,10 @@ bool ls_alter_worker_describe(struct ls_alter_run *r, const char *statement, int
     for (size_t i = 0; i < size; i++) {
         ls_ctl_buf_add(hex, "%02x", event[i]);
     }
-    return size > 0 || ls_alter_stop(r, LS_ALTER_REFUSED,
-                                     "the statement does not fit the %d bytes that the log has for "
-                                     "it. Make the change in several steps",
-                                     LS_CHANGE_STATEMENT_SIZE);
+    return size > 0 || REFUSE(r,
+                              "the statement does not fit the %d bytes that the log has for "
+                              "it. Make the change in several steps",
+                              LS_CHANGE_STATEMENT_SIZE);
 }
 
 static bool keep(struct ls_alter_worker *w, bool ok)

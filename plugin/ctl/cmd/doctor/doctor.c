@@ -2,13 +2,10 @@
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/commit_cost.h"
-#include "plugin/ctl/cmd/doctor/nodes.h"
-#include "plugin/ctl/cmd/doctor/safety.h"
-#include "plugin/ctl/cmd/doctor/security.h"
-#include "plugin/ctl/cmd/doctor/speed.h"
+#include "plugin/ctl/cmd/doctor/checks.h"
 #include "plugin/ctl/host/tls_use.h"
 #include "plugin/ctl/schema/add_key.h"
-#include "plugin/ctl/schema/table_checks.h"
+#include "plugin/ctl/schema/checks.h"
 
 #include <string.h>
 
@@ -33,18 +30,16 @@ static const struct ls_doctor_check *const groups[] = {
 static enum ls_ctl_exit check_name(const char *name)
 {
     LS_AUTO_BUF struct ls_ctl_buf all = {0};
-    bool known = false;
 
     for (const struct ls_doctor_check *const *g = groups; *g != NULL; g++) {
         for (const struct ls_doctor_check *c = *g; c->name != NULL; c++) {
-            known = known || strcmp(c->name, name) == 0;
+            if (strcmp(c->name, name) == 0) {
+                return LS_CTL_OK;
+            }
             ls_ctl_buf_add(&all, "%s%s", all.size > 0 ? ", " : "", c->name);
         }
     }
-    if (!known) {
-        ls_ctl_fail(LS_CTL_USAGE, "there is no check '%s'. The checks are: %s", name, all.text);
-    }
-    return known ? LS_CTL_OK : LS_CTL_USAGE;
+    return ls_ctl_fail(LS_CTL_USAGE, "there is no check '%s'. The checks are: %s", name, all.text);
 }
 
 static void read_server_status(struct ls_ctl_node *n, size_t index, void *ctx)
@@ -131,7 +126,7 @@ static enum ls_ctl_exit print(const struct ls_doctor *d)
     for (enum ls_doctor_severity s = LS_DOCTOR_ERROR; s <= LS_DOCTOR_NOTE; s++) {
         for (size_t i = 0; i < json_array_size(d->findings); i++) {
             json_t *f = json_array_get(d->findings, i);
-            if (strcmp(ls_ctl_json_get(f, "severity"), ls_doctor_severity_name(s)) == 0) {
+            if (ls_ctl_json_is(f, "severity", ls_doctor_severity_name(s))) {
                 ls_doctor_print_finding(f);
                 json_array_append(sorted, f);
                 counts[s]++;
@@ -151,8 +146,7 @@ static enum ls_ctl_exit print(const struct ls_doctor *d)
 
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
-    struct ls_ctl_cluster c;
-    enum ls_ctl_exit code = LS_CTL_FAILED;
+    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {0};
 
     for (size_t i = 0; i < ignored.count; i++) {
         if (check_name(ignored.items[i]) != LS_CTL_OK) {
@@ -162,22 +156,19 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     if (key_table != NULL) {
         LS_AUTO_NODE struct ls_ctl_node *n = ls_ctl_node_new(NULL);
 
-        code = ls_doctor_print_key_sql(n, key_table);
-        return code;
+        return ls_doctor_print_key_sql(n, key_table);
     }
-    if (ls_ctl_cluster_open(&c)) {
-        struct ls_doctor d = {.cluster = &c, .timeout_us = timeout_us, .findings = json_array()};
-        ls_ctl_cluster_each(&c, read_server_status, NULL);
-        for (size_t i = 0; groups[i] != NULL && !ls_ctl_interrupted(); i++) {
-            ls_doctor_run(&d, groups[i], &ignored);
-        }
-        code = ls_ctl_interrupted() ? ls_ctl_fail(LS_CTL_STOPPED, "Interrupted") : print(&d);
-        json_decref(d.findings);
-    } else {
+    if (!ls_ctl_cluster_open(&c)) {
         ls_ctl_cluster_warn(&c);
+        return LS_CTL_FAILED;
     }
-    ls_ctl_cluster_close(&c);
-    return code;
+    json_auto_t *findings = json_array();
+    struct ls_doctor d = {.cluster = &c, .timeout_us = timeout_us, .findings = findings};
+    ls_ctl_cluster_each(&c, read_server_status, NULL);
+    for (size_t i = 0; groups[i] != NULL && !ls_ctl_interrupted(); i++) {
+        ls_doctor_run(&d, groups[i], &ignored);
+    }
+    return ls_ctl_interrupted() ? ls_ctl_fail(LS_CTL_STOPPED, "Interrupted") : print(&d);
 }
 
 const struct ls_ctl_command ls_ctl_doctor_command = {

@@ -1,5 +1,5 @@
 /* Checks of the nodes' state, quorum and software, and of the differences between them. */
-#include "plugin/ctl/cmd/doctor/nodes.h"
+#include "plugin/ctl/cmd/doctor/checks.h"
 
 #include "plugin/ctl/cluster/facts.h"
 #include "plugin/ctl/cluster/fenced.h"
@@ -72,19 +72,17 @@ static void check_missing(struct ls_doctor *d)
         return;
     }
     struct ls_facts f = ls_ctl_facts(witness);
-    json_auto_t *missing = ls_ctl_missing_explained(d->cluster);
-    json_t *row;
-    size_t i;
+    LS_AUTO_MEMBERS missing =
+        ls_ctl_members_take(json_array(), ls_ctl_missing_explained(d->cluster));
 
     ls_ctl_warn_of_unmatched(d->cluster);
-    json_array_foreach(missing, i, row)
+    LS_EACH_MEMBER(m, &missing)
     {
-        bool error = strcmp(ls_ctl_json_get(row, "level"), "error") == 0;
+        bool error = strcmp(ls_ctl_json_get(m->row, "level"), "error") == 0;
 
         ls_doctor_report(d, NULL, error ? LS_DOCTOR_ERROR : LS_DOCTOR_WARNING,
                          "Read its error log before you start it. It was not checked.",
-                         "%s is missing: %s.", ls_ctl_json_get(row, "name"),
-                         ls_ctl_json_get(row, "detail"));
+                         "%s is missing: %s.", m->name, ls_ctl_json_get(m->row, "detail"));
     }
     if (!ls_facts_is_fenced(&f)) {
         check_arbitrators(d, witness);
@@ -104,9 +102,11 @@ static void check_quorum(struct ls_doctor *d)
     }
     int64_t size = ls_ctl_status_number(first, "wsrep_cluster_size", 0);
     int64_t total = ls_ctl_status_number(first, "wsrep_cluster_weight", 0);
-    json_auto_t *members = ls_ctl_members(first);
-    for (size_t i = 0; i < json_array_size(members); i++) {
-        size -= ls_row_is_replica(json_array_get(members, i));
+    LS_AUTO_MEMBERS members = ls_ctl_members_of(first);
+
+    LS_EACH_MEMBER(m, &members)
+    {
+        size -= m->replica;
     }
     const char *fix = size < 3 ? "Run three members. One of them can be an arbitrator (garbd)."
                                : "Give each member less than half of the total pc.weight.";

@@ -1,5 +1,5 @@
 /* Checks of settings that can lose data, or make nodes diverge or leave. */
-#include "plugin/ctl/cmd/doctor/safety.h"
+#include "plugin/ctl/cmd/doctor/checks.h"
 
 #include "plugin/ctl/archive/health/health.h"
 

@@ -1,5 +1,5 @@
 /* Checks of TLS, certificates, and what leaves a node or reaches its disk in clear text. */
-#include "plugin/ctl/cmd/doctor/security.h"
+#include "plugin/ctl/cmd/doctor/checks.h"
 
 #include "plugin/ctl/cli/option_file.h"
 #include "plugin/ctl/host/tls_use.h"
@@ -60,29 +60,23 @@ static void check_certificate(struct ls_doctor *d, const struct ls_ctl_node *n)
 }
 
 /* The groups of the option files that the SST scripts read, as my_print_defaults prints them. */
+enum { SERVER, SST, XTRABACKUP, MARIABACKUP, GROUPS };
 struct groups {
-    struct ls_ctl_buf server, sst, xtrabackup, mariabackup;
+    struct ls_ctl_buf at[GROUPS];
     bool has_provider;
 };
 
 static void collect(const struct ls_ctl_setting *s, void *ctx)
 {
+    static const char *const names[GROUPS] = {NULL, "sst", "xtrabackup", "mariabackup"};
     struct groups *g = ctx;
-    struct ls_ctl_buf *to = NULL;
 
-    if (ls_ctl_is_server_group(s->group)) {
-        to = &g->server;
-        g->has_provider = g->has_provider || strcmp(s->name, "wsrep-provider") == 0;
-    } else if (strcmp(s->group, "sst") == 0) {
-        to = &g->sst;
-    } else if (strcmp(s->group, "xtrabackup") == 0) {
-        to = &g->xtrabackup;
-    } else if (strcmp(s->group, "mariabackup") == 0) {
-        to = &g->mariabackup;
-    }
-    if (to != NULL) {
-        ls_ctl_buf_add(to, "--%s%s%s\n", s->name, s->value != NULL ? "=" : "",
-                       s->value != NULL ? s->value : "");
+    for (int i = 0; i < GROUPS; i++) {
+        if (i == SERVER ? ls_ctl_is_server_group(s->group) : strcmp(s->group, names[i]) == 0) {
+            g->has_provider |= i == SERVER && strcmp(s->name, "wsrep-provider") == 0;
+            ls_ctl_buf_add(&g->at[i], "--%s%s%s\n", s->name, s->value != NULL ? "=" : "",
+                           s->value != NULL ? s->value : "");
+        }
     }
 }
 
@@ -95,14 +89,13 @@ static bool read_script_tls(const struct ls_ctl_node *n, enum ls_script_method m
                  g.has_provider;
 
     *out = ls_script_tls(
-        &(struct ls_script_options){ls_ctl_buf_text(&g.server), ls_ctl_buf_text(&g.sst),
-                                    ls_ctl_buf_text(&g.xtrabackup), ls_ctl_buf_text(&g.mariabackup),
-                                    ls_script_finds_stunnel()},
+        &(struct ls_script_options){ls_ctl_buf_text(&g.at[SERVER]), ls_ctl_buf_text(&g.at[SST]),
+                                    ls_ctl_buf_text(&g.at[XTRABACKUP]),
+                                    ls_ctl_buf_text(&g.at[MARIABACKUP]), ls_script_finds_stunnel()},
         method);
-    ls_ctl_buf_free(&g.server);
-    ls_ctl_buf_free(&g.sst);
-    ls_ctl_buf_free(&g.xtrabackup);
-    ls_ctl_buf_free(&g.mariabackup);
+    for (int i = 0; i < GROUPS; i++) {
+        ls_ctl_buf_free(&g.at[i]);
+    }
     return known;
 }
 

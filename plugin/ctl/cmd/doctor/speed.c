@@ -1,6 +1,6 @@
 /* Checks of settings and measurements that show a slow cluster. Counters are means since the
  * server's start, so each needs a minimum count before it says anything. */
-#include "plugin/ctl/cmd/doctor/speed.h"
+#include "plugin/ctl/cmd/doctor/checks.h"
 
 #include "plugin/ctl/cluster/members.h"
 
@@ -29,13 +29,13 @@ static double status_number(const struct ls_ctl_node *n, const char *name)
 /* As it does in releases before cluster format 5. */
 static bool binlog_forces_sync(const struct ls_ctl_node *n)
 {
-    json_auto_t *members = ls_doctor_members(n);
+    LS_AUTO_MEMBERS members = ls_ctl_members_of(n);
     bool old = true;
 
-    for (size_t i = 0; i < json_array_size(members); i++) {
-        const json_t *m = json_array_get(members, i);
-        if (ls_ctl_member_is(m, "self")) {
-            old = ls_doctor_number(m, "format_supported", 0) < FREE_BINLOG_FORMAT;
+    LS_EACH_MEMBER(m, &members)
+    {
+        if (m->self) {
+            old = ls_doctor_number(m->row, "format_supported", 0) < FREE_BINLOG_FORMAT;
         }
     }
     return ls_doctor_variable_is(n, "log_bin", "ON") &&
@@ -164,17 +164,15 @@ static double replication_ms(const struct ls_ctl_node *n)
 
 double ls_doctor_round_trip_ms(const struct ls_ctl_node *n)
 {
-    json_auto_t *members = ls_doctor_members(n);
+    LS_AUTO_MEMBERS members = ls_ctl_members_of(n);
     double longest = -1;
 
-    for (size_t i = 0; i < json_array_size(members); i++) {
-        double ms = ls_doctor_number(json_array_get(members, i), "rtt_ms", -1);
-        longest = ms > longest && !ls_row_is_replica(json_array_get(members, i)) ? ms : longest;
+    LS_EACH_MEMBER(m, &members)
+    {
+        double ms = ls_doctor_number(m->row, "rtt_ms", -1);
+        longest = ms > longest && !m->replica ? ms : longest;
     }
-    if (json_array_size(members) == 0) {
-        longest = replication_ms(n);
-    }
-    return longest;
+    return ls_ctl_status(n, "lockstep_member_row_00")[0] != '\0' ? longest : replication_ms(n);
 }
 
 static bool has_segments(const struct ls_doctor *d)
@@ -213,7 +211,7 @@ static void check_round_trip(struct ls_doctor *d, const struct ls_ctl_node *n)
 static void check_sync_time(struct ls_doctor *d, const struct ls_ctl_node *n)
 {
     double ms = status_number(n, "lockstep_log_sync_ms");
-    json_auto_t *members = n == d->cluster->nodes[0] ? ls_doctor_members(n) : NULL;
+    LS_AUTO_MEMBERS members = ls_ctl_members_of(n);
 
     if (ms >= SLOW_SYNC_MS && !ls_ctl_is_replica(n)) {
         ls_doctor_report(d, n, LS_DOCTOR_WARNING, SYNC_FIX,
@@ -221,15 +219,15 @@ static void check_sync_time(struct ls_doctor *d, const struct ls_ctl_node *n)
                          "on a quorum.",
                          ms);
     }
-    for (size_t i = 0; i < json_array_size(members); i++) {
-        const json_t *m = json_array_get(members, i);
-        if (strcmp(ls_ctl_json_get(m, "role"), "arbitrator") == 0 &&
-            ls_doctor_number(m, "sync_ms", 0) >= SLOW_SYNC_MS) {
+    LS_EACH_MEMBER(m, &members)
+    {
+        if (n == d->cluster->nodes[0] && m->arbitrator &&
+            ls_doctor_number(m->row, "sync_ms", 0) >= SLOW_SYNC_MS) {
             ls_doctor_report(d, NULL, LS_DOCTOR_WARNING,
                              "Stop it, move its directory to a faster disk, and start it.",
                              "A sync takes %.0f ms on the arbitrator %s. Commits wait for that "
                              "while a node is down.",
-                             ls_doctor_number(m, "sync_ms", 0), ls_ctl_json_get(m, "name"));
+                             ls_doctor_number(m->row, "sync_ms", 0), m->name);
         }
     }
 }

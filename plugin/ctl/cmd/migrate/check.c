@@ -69,21 +69,18 @@ static enum ls_ctl_exit report(const struct ls_ctl_cluster *c, enum ls_ctl_provi
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
     enum ls_ctl_provider target = ls_migrate_to != NULL ? ls_migrate_target() : LS_CTL_LOCKSTEP;
-    enum ls_ctl_exit code = LS_CTL_FAILED;
-    struct ls_ctl_cluster c;
+    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {0};
 
     if (target == LS_CTL_NO_PROVIDER) {
         return LS_CTL_USAGE;
     }
-    if (ls_migrate_cluster_open(&c)) {
-        bool back = ls_migrate_to == NULL && c.nodes[0]->provider == LS_CTL_LOCKSTEP;
-
-        code = report(&c, back ? LS_CTL_GALERA : target);
-    } else {
+    if (!ls_migrate_cluster_open(&c)) {
         ls_ctl_cluster_warn(&c);
+        return LS_CTL_FAILED;
     }
-    ls_ctl_cluster_close(&c);
-    return code;
+    bool back = ls_migrate_to == NULL && c.nodes[0]->provider == LS_CTL_LOCKSTEP;
+
+    return report(&c, back ? LS_CTL_GALERA : target);
 }
 
 const struct ls_ctl_command ls_ctl_migrate_check_command = {

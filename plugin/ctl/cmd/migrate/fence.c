@@ -92,8 +92,7 @@ static enum ls_ctl_exit fail_wait(const struct ls_ctl_cluster *c, const char *wh
                        ls_ctl_status(n, "wsrep_cluster_status"), ls_migrate_position(n).seqno,
                        n->error_number != 0 ? ", " : "", n->error_number != 0 ? n->error : "");
     }
-    ls_ctl_fail(LS_CTL_PROBLEM, "The nodes did not %s (%s). " WAY_OUT, what, states.text);
-    return LS_CTL_PROBLEM;
+    return ls_ctl_fail(LS_CTL_PROBLEM, "The nodes did not %s (%s). " WAY_OUT, what, states.text);
 }
 
 static enum ls_ctl_exit await(struct ls_ctl_cluster *c, condition *holds, const char *what)
@@ -118,49 +117,53 @@ static enum ls_ctl_exit await(struct ls_ctl_cluster *c, condition *holds, const 
 
 /* ---- on all nodes at once ---- */
 
+typedef bool setter(struct ls_ctl_node *n, const char *value);
+
 struct change {
+    setter *set;
     const char *value;
     bool *failed; /* for each node */
 };
 
 /* A client that is refused cannot roll back, so an open streaming transaction needs the kill. */
-static void set_reject(struct ls_ctl_node *n, size_t index, void *ctx)
+static bool set_reject(struct ls_ctl_node *n, const char *value)
 {
-    struct change *change = ctx;
-    bool on = strcmp(change->value, "NONE") != 0;
+    bool on = strcmp(value, "NONE") != 0;
     bool ok = ls_ctl_exec(n, "SET SESSION wsrep_on = OFF") && ls_ctl_mark_fence(n, on) &&
-              ls_ctl_exec(n, "SET GLOBAL wsrep_reject_queries = %s", change->value);
+              ls_ctl_exec(n, "SET GLOBAL wsrep_reject_queries = %s", value);
 
     if (ok && on && ls_migrate_open_fragments(n) > 0) {
         ok = ls_ctl_exec(n, "SET GLOBAL wsrep_reject_queries = ALL_KILL");
     }
-    change->failed[index] = !ok;
+    return ok;
 }
 
-static void set_isolate(struct ls_ctl_node *n, size_t index, void *ctx)
+static bool set_isolate(struct ls_ctl_node *n, const char *value)
 {
-    struct change *change = ctx;
-
-    change->failed[index] = !ls_ctl_set_provider_option(n, "gmcast.isolate", change->value);
+    return ls_ctl_set_provider_option(n, "gmcast.isolate", value);
 }
 
-static void drop_fence(struct ls_ctl_node *n, size_t index, void *ctx)
+static bool drop_fence(struct ls_ctl_node *n, const char *value)
 {
-    struct change *change = ctx;
     struct ls_fence fence;
 
-    change->failed[index] = ls_ctl_stored_fence(n, &fence) &&
-                            !ls_ctl_set_provider_option(n, LS_FENCE_OPTION, change->value);
+    return !ls_ctl_stored_fence(n, &fence) || ls_ctl_set_provider_option(n, LS_FENCE_OPTION, value);
+}
+
+static void change_node(struct ls_ctl_node *n, size_t index, void *ctx)
+{
+    struct change *change = ctx;
+
+    change->failed[index] = !change->set(n, change->value);
 }
 
 /* Returns the number of nodes that failed, each of which gets a line. */
-static size_t change_all(struct ls_ctl_cluster *c, void (*fn)(struct ls_ctl_node *, size_t, void *),
-                         const char *value)
+static size_t change_all(struct ls_ctl_cluster *c, setter *set, const char *value)
 {
-    struct change change = {value, ls_ctl_alloc(c->count * sizeof(bool))};
+    struct change change = {set, value, ls_ctl_alloc(c->count * sizeof(bool))};
     size_t failures = 0;
 
-    ls_ctl_cluster_each(c, fn, &change);
+    ls_ctl_cluster_each(c, change_node, &change);
     for (size_t i = 0; i < c->count; i++) {
         if (change.failed[i]) {
             ls_ctl_warn("%s: %s", c->nodes[i]->name, c->nodes[i]->error);
@@ -255,7 +258,7 @@ static enum ls_ctl_exit put_up(struct ls_ctl_cluster *c, struct ls_migrate_plan 
     bool in_turn = ls_migrate_stops_in_turn(c, plan->members);
 
     plan->position.seqno = LS_SEQNO_UNDEFINED;
-    if (!ls_migrate_plan_save(plan)) {
+    if (ls_migrate_plan_save(plan) != LS_CTL_OK) {
         return LS_CTL_FAILED;
     }
     store_fence(c, plan, false);
@@ -269,7 +272,7 @@ static enum ls_ctl_exit put_up(struct ls_ctl_cluster *c, struct ls_migrate_plan 
     plan->position = ls_migrate_position(c->nodes[0]);
     store_fence(c, plan, !in_turn);
     note_stamps(c, plan);
-    if (!ls_migrate_plan_save(plan)) {
+    if (ls_migrate_plan_save(plan) != LS_CTL_OK) {
         return LS_CTL_FAILED;
     }
     ls_migrate_print_steps(c, plan, in_turn);
@@ -280,16 +283,12 @@ static enum ls_ctl_exit begin(struct ls_ctl_cluster *c, struct ls_migrate_plan *
                               enum ls_ctl_provider target)
 {
     json_auto_t *findings = ls_migrate_findings(c, target, false);
-    size_t blockers = ls_migrate_count(findings, "blocker");
     enum ls_ctl_exit code;
 
     ls_migrate_print(findings, false);
-    if (blockers > 0) {
-        code = ls_ctl_fail(LS_CTL_REFUSED, "Nothing was changed, because of a blocker: %s",
+    if (ls_migrate_count(findings, "blocker") > 0) {
+        return ls_ctl_fail(LS_CTL_REFUSED, "Nothing was changed, because of a blocker: %s",
                            ls_ctl_json_get(json_array_get(findings, 0), "text"));
-    }
-    if (blockers > 0) {
-        return code;
     }
     ls_ctl_say(LS_CTL_PLAIN,
                "All clients get error 1047 from now on, until the nodes have been "
@@ -346,10 +345,9 @@ static bool is_fenced_by(const struct ls_ctl_node *n, const struct ls_migrate_pl
 static enum ls_ctl_exit run_fence(const struct ls_ctl_list *arguments)
 {
     enum ls_ctl_provider target = ls_migrate_target();
-    struct ls_migrate_plan plan;
+    LS_AUTO_BY(ls_migrate_plan_free) struct ls_migrate_plan plan = {0};
     struct ls_error err = {0};
-    struct ls_ctl_cluster c;
-    enum ls_ctl_exit code;
+    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {0};
 
     if (target == LS_CTL_NO_PROVIDER) {
         return LS_CTL_USAGE;
@@ -360,18 +358,15 @@ static enum ls_ctl_exit run_fence(const struct ls_ctl_list *arguments)
     }
     if (!ls_migrate_cluster_open(&c)) {
         ls_ctl_cluster_warn(&c);
-        code = LS_CTL_FAILED;
-    } else if (rc == LS_OK && plan.target == target && is_fenced_by(c.nodes[0], &plan)) {
-        code = reopen(&c, &plan);
-        if (code == LS_CTL_OK && ls_ctl_confirm(&code, "Complete the fence that is in place?")) {
-            code = put_up(&c, &plan);
-        }
-    } else {
-        code = begin(&c, &plan, target);
+        return LS_CTL_FAILED;
     }
-    ls_ctl_cluster_close(&c);
-    ls_migrate_plan_free(&plan);
-    return code;
+    if (rc != LS_OK || plan.target != target || !is_fenced_by(c.nodes[0], &plan)) {
+        return begin(&c, &plan, target);
+    }
+    enum ls_ctl_exit code = reopen(&c, &plan);
+    return code == LS_CTL_OK && ls_ctl_confirm(&code, "Complete the fence that is in place?")
+               ? put_up(&c, &plan)
+               : code;
 }
 
 /* ---- unfence ---- */
@@ -401,20 +396,15 @@ static enum ls_ctl_exit take_down(struct ls_ctl_cluster *c)
 
 static enum ls_ctl_exit run_unfence(const struct ls_ctl_list *arguments)
 {
-    struct ls_ctl_cluster c = {0};
-    struct ls_migrate_plan plan;
+    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {0};
+    LS_AUTO_BY(ls_migrate_plan_free) struct ls_migrate_plan plan = {0};
     struct ls_error err = {0};
 
     if (ls_migrate_plan_load(&plan, &err) != LS_OK) {
         return ls_ctl_fail(LS_CTL_USAGE, "%s", err.text);
     }
     enum ls_ctl_exit code = reopen(&c, &plan);
-    if (code == LS_CTL_OK) {
-        code = take_down(&c);
-    }
-    ls_ctl_cluster_close(&c);
-    ls_migrate_plan_free(&plan);
-    return code;
+    return code == LS_CTL_OK ? take_down(&c) : code;
 }
 
 const struct ls_ctl_command ls_ctl_migrate_fence_command = {

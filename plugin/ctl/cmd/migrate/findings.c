@@ -4,6 +4,7 @@
 #include "gcomm/core/config.h"
 #include "gcomm/options/option_table.h"
 #include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cluster/check.h"
 #include "plugin/ctl/cluster/facts.h"
 #include "plugin/ctl/cluster/members.h"
 #include "plugin/ctl/cmd/migrate/plan.h"
@@ -12,6 +13,7 @@
 #include "plugin/ctl/host/tls_files.h"
 #include "plugin/ctl/host/tls_trust.h"
 #include "plugin/ctl/os/pinned.h"
+#include "plugin/ctl/schema/columns.h"
 #include "sst/state/fence.h"
 
 #include <inttypes.h>
@@ -53,27 +55,12 @@ LS_CTL_PRINTF(3, 4) static void add(struct report *r, enum level level, const ch
     }
 }
 
-static bool is(const struct ls_ctl_node *n, const char *variable, const char *value)
-{
-    return strcasecmp(ls_ctl_variable(n, variable), value) == 0;
-}
-
-static bool option_is_on(const struct ls_ctl_node *n, const char *name)
-{
-    LS_AUTO char *text = ls_ctl_provider_option(n, name);
-    bool on = false;
-
-    on = text != NULL && ls_option_parse_bool(text, &on) && on;
-    return on;
-}
-
 static int64_t option_number(const struct ls_ctl_node *n, const char *name, int64_t fallback)
 {
     LS_AUTO char *text = ls_ctl_provider_option(n, name);
     int64_t number;
 
-    number = text != NULL && ls_option_parse_int(text, &number) ? number : fallback;
-    return number;
+    return text != NULL && ls_option_parse_int(text, &number) ? number : fallback;
 }
 
 static bool option_has_text(const struct ls_ctl_node *n, const char *name)
@@ -91,8 +78,8 @@ static bool survives_isolation(const struct ls_ctl_cluster *c)
     for (size_t i = 0; i < c->count && c->count > 1; i++) {
         const struct ls_ctl_node *n = c->nodes[i];
 
-        survives = survives || option_is_on(n, "pc.ignore_sb") ||
-                   option_is_on(n, "pc.ignore_quorum") ||
+        survives = survives || ls_doctor_flag_is(n, "pc.ignore_sb", true) ||
+                   ls_doctor_flag_is(n, "pc.ignore_quorum", true) ||
                    (ls_ctl_status_is(n, "wsrep_cluster_status", "Primary") &&
                     2 * option_number(n, "pc.weight", 1) >
                         ls_ctl_status_number(n, "wsrep_cluster_weight", INT64_MAX));
@@ -155,15 +142,8 @@ static bool has_default(const struct ls_option_def *def, const char *value)
 /* Galera derives some defaults from other options, or changes them between its releases. */
 static bool is_derived(const char *name)
 {
-    static const char *const names[] = {"gcache.name",         "evs.version",
-                                        "repl.proto_max",      "evs.causal_keepalive_period",
-                                        "evs.install_timeout", "gcache.keep_plaintext_size"};
-    bool found = false;
-
-    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
-        found = found || strcmp(name, names[i]) == 0;
-    }
-    return found;
+    return ls_is_among(name, "gcache.name evs.version repl.proto_max evs.causal_keepalive_period "
+                             "evs.install_timeout gcache.keep_plaintext_size");
 }
 
 /* The options of this node that the target ignores (Lockstep) or refuses (Galera). */
@@ -197,15 +177,15 @@ static void check_commits(struct report *r)
 {
     const struct ls_ctl_node *n = r->node;
 
-    if (is(n, "log_bin", "ON")) {
+    if (ls_doctor_variable_is(n, "log_bin", "ON")) {
         add(r, NOTE,
             "With innodb_flush_log_at_trx_commit 0 or 2, an Xid in the binary log is the seqno "
             "plus 10^18");
     }
-    if (!is(n, "wsrep_trx_fragment_size", "0")) {
+    if (!ls_doctor_variable_is(n, "wsrep_trx_fragment_size", "0")) {
         add(r, NOTE, "Streaming replication is on: a COMMIT waits through a network partition");
     }
-    if (option_is_on(n, "cert.log_conflicts")) {
+    if (ls_doctor_flag_is(n, "cert.log_conflicts", true)) {
         add(r, NOTE, "cert.log_conflicts logs seqnos and connections, but not the key");
     }
 }
@@ -222,7 +202,7 @@ static void check_network(struct report *r, const struct ls_ctl_node *first)
             "Traffic between segments is not relayed: all nodes must reach each other, "
             "and a write-set crosses the link once for each node");
     }
-    if (option_is_on(n, "socket.ssl") && option_has_text(n, "socket.ssl_cipher")) {
+    if (ls_doctor_flag_is(n, "socket.ssl", true) && option_has_text(n, "socket.ssl_cipher")) {
         add(r, NOTE, "Lockstep uses TLS 1.3, so older ciphers in socket.ssl_cipher have no effect");
     }
 }
@@ -233,7 +213,8 @@ static void check_to_lockstep(struct report *r, const struct ls_ctl_node *first)
     const char *version = ls_ctl_variable(n, "version");
     json_auto_t *replicas = ls_ctl_rows(n, "SHOW ALL SLAVES STATUS");
 
-    if (is(n, "wsrep_sst_method", "mysqldump") || is(n, "wsrep_sst_method", "skip")) {
+    if (ls_doctor_variable_is(n, "wsrep_sst_method", "mysqldump") ||
+        ls_doctor_variable_is(n, "wsrep_sst_method", "skip")) {
         add(r, WARNING,
             "With wsrep_sst_method=%s a node cannot prove that its data is equal, and "
             "needs an SST. Set rsync or mariabackup in the option file first",
@@ -245,7 +226,7 @@ static void check_to_lockstep(struct report *r, const struct ls_ctl_node *first)
     if (json_array_size(replicas) > 0) {
         add(r, NOTE, "An asynchronous replica always runs with innodb_flush_log_at_trx_commit=1");
     }
-    if (json_array_size(replicas) > 0 && is(n, "wsrep_restart_slave", "OFF")) {
+    if (json_array_size(replicas) > 0 && ls_doctor_variable_is(n, "wsrep_restart_slave", "OFF")) {
         add(r, WARNING,
             "This node is an asynchronous replica, which a network outage of a second "
             "can stop with error 1047. Set wsrep_restart_slave=ON");
@@ -266,15 +247,14 @@ static void check_to_lockstep(struct report *r, const struct ls_ctl_node *first)
 /* ---- back to Galera ---- */
 
 /* False only if the member has shown a certificate that none of these CAs has signed. */
-static bool may_be_signed(const json_t *member, const struct ls_x509_list *cas)
+static bool may_be_signed(const struct ls_ctl_member *m, const struct ls_x509_list *cas)
 {
     uint8_t fingerprint[LS_X509_DIGEST_SIZE];
     struct ls_address address;
     struct ls_pinned *connection = NULL;
     enum ls_rc rc = LS_E_NOTFOUND;
 
-    if (ls_address_parse_setting(ls_ctl_json_get(member, "group_address"), LS_SETUP_PORT, &address,
-                                 NULL) != LS_OK) {
+    if (ls_address_parse_setting(m->group_address, LS_SETUP_PORT, &address, NULL) != LS_OK) {
         return true;
     }
     for (size_t i = 0; i < cas->count && rc == LS_E_NOTFOUND; i++) {
@@ -292,15 +272,15 @@ static void check_own_cas(struct report *r)
     LS_AUTO char *path = ls_ctl_is_local(n) ? ls_ctl_provider_option(n, "socket.ssl_ca") : NULL;
     LS_AUTO char *text = path != NULL ? ls_ctl_tls_read(NULL, path, NULL) : NULL;
     struct ls_x509_list cas = ls_x509_split(text != NULL ? text : "");
-    json_auto_t *members = ls_ctl_members(n);
+    LS_AUTO_MEMBERS members = ls_ctl_members_of(n);
     bool trusted = true;
 
-    for (size_t i = 0; cas.count > 0 && trusted && i < json_array_size(members); i++) {
-        const json_t *member = json_array_get(members, i);
-        struct ls_key_id key = ls_tls_trust_key_of(n, ls_ctl_json_get(member, "uuid"));
+    LS_EACH_MEMBER(m, &members)
+    {
+        struct ls_key_id key = ls_tls_trust_key_of(n, m->uuid);
 
-        trusted = ls_ctl_member_is(member, "self") || !ls_key_id_is_ca(&key) ||
-                  may_be_signed(member, &cas);
+        trusted = trusted &&
+                  (cas.count == 0 || m->self || !ls_key_id_is_ca(&key) || may_be_signed(m, &cas));
     }
     if (!trusted) {
         add(r, BLOCKER,
@@ -315,7 +295,7 @@ static void check_to_galera(struct report *r)
 {
     const struct ls_ctl_node *n = r->node;
 
-    if (!is(n, "innodb_flush_log_at_trx_commit", "1")) {
+    if (!ls_doctor_variable_is(n, "innodb_flush_log_at_trx_commit", "1")) {
         add(r, WARNING,
             "With innodb_flush_log_at_trx_commit=%s, Galera loses acknowledged commits "
             "if all nodes go down. `migrate switch` sets it to 1 in the option files",
@@ -324,7 +304,7 @@ static void check_to_galera(struct report *r)
     if (option_has_text(n, "log.key_file")) {
         add(r, WARNING, "galera.cache will hold rows unencrypted");
     }
-    if (option_is_on(n, "socket.ssl") || option_has_text(n, "socket.ssl_key")) {
+    if (ls_doctor_flag_is(n, "socket.ssl", true) || option_has_text(n, "socket.ssl_key")) {
         add(r, WARNING, "Under Galera an SST is encrypted only if the [sst] group sets that up");
         check_own_cas(r);
     }
@@ -378,16 +358,14 @@ static int64_t count_data_members(const struct ls_ctl_node *n)
 /* With --node, the operator has said which nodes take part. */
 static void check_missing(struct report *r, const struct ls_ctl_cluster *c)
 {
-    json_auto_t *missing = ls_ctl_missing_explained(c);
-    json_t *row;
-    size_t i;
+    LS_AUTO_MEMBERS missing = ls_ctl_members_take(json_array(), ls_ctl_missing_explained(c));
 
     ls_ctl_warn_of_unmatched(c);
-    json_array_foreach(missing, i, row)
+    LS_EACH_MEMBER(m, &missing)
     {
-        add(r, c->listed || ls_ctl_member_is(row, "arbitrator") ? WARNING : BLOCKER,
-            "%s is missing, and would not be switched: %s%s", ls_ctl_json_get(row, "name"),
-            ls_ctl_json_get(row, "detail"),
+        add(r, c->listed || m->arbitrator ? WARNING : BLOCKER,
+            "%s is missing, and would not be switched: %s%s", m->name,
+            ls_ctl_json_get(m->row, "detail"),
             c->listed ? "" : ". To go on without it, name the other nodes with --node");
     }
 }

@@ -78,7 +78,7 @@ static bool take_fields(const json_t *j, struct ls_migrate_plan *plan)
 
 enum ls_rc ls_migrate_plan_load(struct ls_migrate_plan *plan, struct ls_error *err)
 {
-    char *text = NULL;
+    LS_AUTO char *text = NULL;
     size_t size;
     enum ls_rc rc = ls_file_read_small(state_path(), STATE_MAX, &text, &size, err);
 
@@ -94,7 +94,6 @@ enum ls_rc ls_migrate_plan_load(struct ls_migrate_plan *plan, struct ls_error *e
     }
     json_auto_t *j = json_loadb(text, size, 0, NULL);
     bool valid = take_fields(j, plan);
-    free(text);
     return valid ? LS_OK
                  : ls_error_set(err, LS_E_CORRUPT,
                                 "%.300s is not the state file of a migration. Remove it, or name "
@@ -102,7 +101,7 @@ enum ls_rc ls_migrate_plan_load(struct ls_migrate_plan *plan, struct ls_error *e
                                 state_path());
 }
 
-bool ls_migrate_plan_save(const struct ls_migrate_plan *plan)
+enum ls_ctl_exit ls_migrate_plan_save(const struct ls_migrate_plan *plan)
 {
     json_auto_t *j = json_pack(
         "{s:s, s:s, s:I, s:I, s:I, s:b, s:I, s:O, s:O*}", "to", ls_migrate_word(plan->target),
@@ -112,13 +111,12 @@ bool ls_migrate_plan_save(const struct ls_migrate_plan *plan)
         plan->addresses, "stamps", plan->stamps);
     LS_AUTO char *text = json_dumps(j, JSON_INDENT(2));
     struct ls_error err = {.text = "out of memory"};
-    bool saved = text != NULL && ls_file_replace(state_path(), text, strlen(text), &err) == LS_OK;
 
-    if (!saved) {
-        ls_ctl_fail(LS_CTL_FAILED, "Cannot write the state file: %s. Name another with --state",
-                    err.text);
+    if (text == NULL || ls_file_replace(state_path(), text, strlen(text), &err) != LS_OK) {
+        return ls_ctl_fail(LS_CTL_FAILED,
+                           "Cannot write the state file: %s. Name another with --state", err.text);
     }
-    return saved;
+    return LS_CTL_OK;
 }
 
 void ls_migrate_plan_remove(void)

@@ -34,8 +34,7 @@ const char *ls_migrate_word(enum ls_ctl_provider p);
 
 /* LS_E_NOTFOUND: there is no file. */
 enum ls_rc ls_migrate_plan_load(struct ls_migrate_plan *plan, struct ls_error *err);
-/* False after printing why not. */
-bool ls_migrate_plan_save(const struct ls_migrate_plan *plan);
+enum ls_ctl_exit ls_migrate_plan_save(const struct ls_migrate_plan *plan);
 void ls_migrate_plan_remove(void);
 void ls_migrate_plan_free(struct ls_migrate_plan *plan);
 

@@ -40,18 +40,20 @@ static json_t *make_steps(const struct ls_ctl_cluster *c, enum ls_ctl_provider t
     return steps;
 }
 
-static void print_step(const json_t *step, size_t number)
+static void print_steps(const json_t *steps)
 {
-    const json_t *nodes = json_object_get(step, "nodes");
-    size_t count = json_array_size(nodes);
+    for (size_t k = 0; k < json_array_size(steps); k++) {
+        const json_t *step = json_array_get(steps, k), *nodes = json_object_get(step, "nodes");
+        size_t count = json_array_size(nodes);
 
-    ls_ctl_put(LS_CTL_BOLD, "%zu. On", number);
-    for (size_t i = 0; i < count; i++) {
-        ls_ctl_put(LS_CTL_BOLD, "%s %s", i > 0 ? "," : "",
-                   json_string_value(json_array_get(nodes, i)));
+        ls_ctl_put(LS_CTL_BOLD, "%zu. On", k + 1);
+        for (size_t i = 0; i < count; i++) {
+            ls_ctl_put(LS_CTL_BOLD, "%s %s", i > 0 ? "," : "",
+                       json_string_value(json_array_get(nodes, i)));
+        }
+        ls_ctl_say(LS_CTL_BOLD, "%s:", count > 1 ? ", at the same time" : "");
+        ls_ctl_say(LS_CTL_PLAIN, "       %s", ls_ctl_json_get(step, "command"));
     }
-    ls_ctl_say(LS_CTL_BOLD, "%s:", count > 1 ? ", at the same time" : "");
-    ls_ctl_say(LS_CTL_PLAIN, "       %s", ls_ctl_json_get(step, "command"));
 }
 
 json_t *ls_migrate_predict_steps(const struct ls_ctl_cluster *c, enum ls_ctl_provider target,
@@ -60,9 +62,7 @@ json_t *ls_migrate_predict_steps(const struct ls_ctl_cluster *c, enum ls_ctl_pro
     json_t *steps = make_steps(c, target, "UUID:SEQNO", in_turn);
 
     ls_ctl_say(LS_CTL_PLAIN, "Do not run these yet. After the fence, the steps will be:");
-    for (size_t i = 0; i < json_array_size(steps); i++) {
-        print_step(json_array_get(steps, i), i + 1);
-    }
+    print_steps(steps);
     return steps;
 }
 
@@ -83,9 +83,7 @@ void ls_migrate_print_steps(const struct ls_ctl_cluster *c, const struct ls_migr
                "Start `lockstepctl migrate verify` here, which waits for the cluster. "
                "Meanwhile run these steps as root%s:",
                arbitrator ? ", after `systemctl stop garb` on the arbitrator" : "");
-    for (size_t i = 0; i < json_array_size(steps); i++) {
-        print_step(json_array_get(steps, i), i + 1);
-    }
+    print_steps(steps);
     if (arbitrator) {
         ls_ctl_say(LS_CTL_PLAIN,
                    "Then install %s's arbitrator in place of the old one, and start it.",

@@ -122,32 +122,27 @@ static enum ls_ctl_exit await_cluster(struct ls_ctl_cluster *c, struct ls_migrat
 {
     struct ls_wait wait = ls_wait_begin(timeout_us, POLL_US);
     int64_t committed = LS_SEQNO_UNDEFINED;
-    enum ls_ctl_exit code = LS_CTL_OK;
     LS_AUTO char *reported = NULL;
 
-    for (bool first = true; code == LS_CTL_OK; first = false) {
-        char *reason = NULL;
+    for (bool first = true;; first = false) {
+        LS_AUTO char *reason = NULL;
+        enum ls_ctl_exit code = look(c, plan, first, &committed, &reason);
 
-        code = look(c, plan, first, &committed, &reason);
-        if (code == LS_CTL_OK && reason != NULL &&
-            (reported == NULL || strcmp(reported, reason) != 0)) {
-            ls_ctl_say(LS_CTL_DIM, "Waiting: %s", reason);
-        }
-        free(reported);
-        reported = reason;
         if (code != LS_CTL_OK || reason == NULL) {
-            break;
+            return code;
         }
-        if (ls_wait_again(&wait)) {
-            ls_migrate_refresh(c);
-        } else if (wait.end == LS_E_TIMEOUT) {
-            code = ls_ctl_fail(LS_CTL_PROBLEM, "Timed out after %s: %s",
-                               ls_ctl_duration(timeout_us).text, reason);
-        } else {
-            code = ls_ctl_fail(LS_CTL_STOPPED, "Interrupted");
+        if (reported == NULL || strcmp(reported, reason) != 0) {
+            ls_ctl_say(LS_CTL_DIM, "Waiting: %s", reason);
+            free(reported);
+            reported = ls_ctl_format("%s", reason);
         }
+        if (!ls_wait_again(&wait)) {
+            return wait.end == LS_E_TIMEOUT ? ls_ctl_fail(LS_CTL_PROBLEM, "Timed out after %s: %s",
+                                                          ls_ctl_duration(timeout_us).text, reason)
+                                            : ls_ctl_fail(LS_CTL_STOPPED, "Interrupted");
+        }
+        ls_migrate_refresh(c);
     }
-    return code;
 }
 
 /* Says which nodes have received an SST, and returns their names. */
@@ -224,28 +219,24 @@ static void report(const struct ls_ctl_cluster *c, const struct ls_migrate_plan 
 
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
-    struct ls_migrate_plan plan;
+    LS_AUTO_BY(ls_migrate_plan_free) struct ls_migrate_plan plan = {0};
     struct ls_error err = {0};
-    struct ls_ctl_cluster c = {0};
-    enum ls_ctl_exit code;
+    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {0};
 
     if (ls_migrate_plan_load(&plan, &err) != LS_OK) {
         return ls_ctl_fail(LS_CTL_USAGE, "%s", err.text);
     }
     if (plan.position.seqno < 0) {
-        code = ls_ctl_fail(LS_CTL_REFUSED,
+        return ls_ctl_fail(LS_CTL_REFUSED,
                            "The fence was interrupted. Repeat `lockstepctl migrate "
                            "fence --to %s` first",
                            ls_migrate_word(plan.target));
-    } else {
-        ls_migrate_plan_open(&plan, &c);
-        code = await_cluster(&c, &plan);
-        if (code == LS_CTL_OK) {
-            report(&c, &plan);
-        }
     }
-    ls_ctl_cluster_close(&c);
-    ls_migrate_plan_free(&plan);
+    ls_migrate_plan_open(&plan, &c);
+    enum ls_ctl_exit code = await_cluster(&c, &plan);
+    if (code == LS_CTL_OK) {
+        report(&c, &plan);
+    }
     return code;
 }
 

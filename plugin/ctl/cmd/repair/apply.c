@@ -197,12 +197,6 @@ static void repair_family(struct ls_repair *r, size_t family, struct ls_repair_p
     free(w.shares);
 }
 
-/* The server has its accounts in memory too. */
-static bool reload_accounts(struct ls_verify_peer *p, void *ctx)
-{
-    return ls_ctl_exec(p->reader, "FLUSH LOCAL PRIVILEGES");
-}
-
 void ls_repair_apply(struct ls_repair *r, struct ls_repair_progress *progress)
 {
     struct ls_verify *v = &r->v;
@@ -218,7 +212,8 @@ void ls_repair_apply(struct ls_repair *r, struct ls_repair_progress *progress)
             repair_family(r, i, progress);
         }
     }
-    if (accounts && !ls_verify_each(v, reload_accounts, NULL)) {
+    /* The server has its accounts in memory too. */
+    if (accounts && !ls_verify_each(v, ls_verify_exec, "FLUSH LOCAL PRIVILEGES")) {
         ls_ctl_warn("Run FLUSH LOCAL PRIVILEGES on the repaired nodes: %s", v->error);
         r->stale_accounts = true;
     }

@@ -42,20 +42,6 @@ struct work {
     const char *fault; /* that the cases have shown */
 };
 
-static bool fail(struct work *w, const char *why)
-{
-    w->r->v.error_number = 0;
-    snprintf(w->r->v.error, sizeof(w->r->v.error), "%s", why);
-    return false;
-}
-
-static bool node_fails(struct ls_ctl_node *n, const char *why)
-{
-    n->error_number = 0;
-    snprintf(n->error, sizeof(n->error), "%s", why);
-    return false;
-}
-
 static size_t place_of(const struct work *w, const struct ls_verify_peer *p)
 {
     return (size_t)(p - w->r->v.peers);
@@ -135,11 +121,8 @@ static bool lock_rows(const struct work *w, struct ls_verify_peer *p)
         ls_ctl_chunk_from(&from, &part->form->layout);
         ok = ok && enter_zone(w, part, n);
         for (size_t i = 0; ok && changes && i < part->conditions.count; i++) {
-            LS_AUTO_RESULT MYSQL_RES *result =
-                ls_ctl_query(n, "SELECT COUNT(*) FROM %s WHERE %s FOR UPDATE WAIT 1", from.text,
+            ok = ls_ctl_exec(n, "SELECT COUNT(*) FROM %s WHERE %s FOR UPDATE WAIT 1", from.text,
                              part->conditions.at[i].text);
-
-            ok = result != NULL;
         }
     }
     return ok;
@@ -188,7 +171,7 @@ static bool is_unchanged(struct ls_verify_peer *p, const struct ls_repair_table 
     json_auto_t *definition = ls_verify_definition(p->reader, &object);
     bool read = definition != NULL, same = json_equal(definition, t->definition);
 
-    return read && (same || node_fails(p->reader, "DDL has changed the table")) &&
+    return read && (same || ls_verify_fail_node(p->reader, 0, "DDL has changed the table")) &&
            ls_verify_is_at_rest(p, &object);
 }
 
@@ -298,14 +281,12 @@ static bool send_pieces(const struct work *w, struct ls_verify_peer *p, const st
 static bool has_source_rows(const struct work *w, struct ls_ctl_node *n, const struct part *part)
 {
     const struct ls_repair_rows *source = &part->changes[w->source].rows;
-    struct ls_repair_rows after = {0};
-    bool read = ls_repair_rows_read(n, &part->form->layout, NULL, &part->conditions, &after);
-    bool right =
-        read && ls_repair_copies_agree(&(struct ls_repair_copy){after.at, after.count},
-                                       &(struct ls_repair_copy){source->at, source->count});
+    LS_AUTO_BY(ls_repair_rows_free) struct ls_repair_rows after = {0};
 
-    ls_repair_rows_free(&after);
-    return right || (read && node_fails(n, "it stores other values than it is given"));
+    return ls_repair_rows_read(n, &part->form->layout, NULL, &part->conditions, &after) &&
+           (ls_repair_copies_agree(&(struct ls_repair_copy){after.at, after.count},
+                                   &(struct ls_repair_copy){source->at, source->count}) ||
+            ls_verify_fail_node(n, 0, "it stores other values than it is given"));
 }
 
 /* A storage engine without transactions has the changes as soon as they are sent. */
@@ -382,9 +363,9 @@ static bool repair_in_pause(void *ctx)
     for (size_t i = 0; i < w->batch->count; i++) {
         take_cases(w, &w->parts[i]);
     }
-    bool ok = (w->fault == NULL || fail(w, w->fault)) &&
+    bool ok = (w->fault == NULL || ls_verify_fail(v, 0, w->fault)) &&
               (ls_repair_saved_write(w->progress->saved, &w->old_rows, &err) == LS_OK ||
-               fail(w, err.text)) &&
+               ls_verify_fail(v, 0, err.text)) &&
               ls_verify_each(v, write_rows, w) && ls_verify_each(v, commit, w);
     if (!ok) {
         ls_verify_each(v, roll_back, NULL);
@@ -415,11 +396,11 @@ static void send_record(struct work *w, const char *id, bool changed)
     LS_AUTO_NODE struct ls_ctl_node *n = connect_recorder(&w->r->v);
 
     n->timeout_us = w->r->v.timeout_us;
-    bool sent =
-        n->mysql != NULL &&
-        (!changed || make_record(w) || node_fails(n, "a value is invalid for its column")) &&
-        ls_ctl_exec(n, "SET SESSION wsrep_OSU_method = TOI") &&
-        ls_repair_record_send(n, id, &w->record);
+    bool sent = n->mysql != NULL &&
+                (!changed || make_record(w) ||
+                 ls_verify_fail_node(n, 0, "a value is invalid for its column")) &&
+                ls_ctl_exec(n, "SET SESSION wsrep_OSU_method = TOI") &&
+                ls_repair_record_send(n, id, &w->record);
     if (!sent) {
         snprintf(w->progress->unrecorded, sizeof(w->progress->unrecorded), "%s", n->error);
     }
@@ -469,6 +450,7 @@ static enum ls_verify_alignment pause_and_repair(struct work *w)
 enum ls_verify_alignment ls_repair_batch_run(struct ls_repair *r, const struct ls_repair_batch *b,
                                              struct ls_repair_progress *progress)
 {
+    LS_AUTO_BY(free_work)
     struct work w = {.r = r,
                      .batch = b,
                      .progress = progress,
@@ -479,10 +461,7 @@ enum ls_verify_alignment ls_repair_batch_run(struct ls_repair *r, const struct l
     for (size_t i = 0; i < b->count; i++) {
         w.parts[i] = make_part(&b->shares[i], r->voters.peers);
     }
-    enum ls_verify_alignment result =
-        ls_verify_each(&r->v, warm_up, &w) && ls_verify_each(&r->v, lock_first, &w)
-            ? pause_and_repair(&w)
-            : LS_VERIFY_FAILED;
-    free_work(&w);
-    return result;
+    return ls_verify_each(&r->v, warm_up, &w) && ls_verify_each(&r->v, lock_first, &w)
+               ? pause_and_repair(&w)
+               : LS_VERIFY_FAILED;
 }

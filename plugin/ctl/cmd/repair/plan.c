@@ -120,33 +120,49 @@ static bool examine(void *ctx, const json_t *table, const struct ls_ctl_layout *
     return ok;
 }
 
+bool ls_repair_covers(void *repair, const json_t *object)
+{
+    const struct ls_repair *r = repair;
+    const char *db = ls_ctl_json_get(object, "db");
+
+    return r->targets.count > 0
+               ? ls_verify_targets_have(&r->targets, object)
+               : !ls_is_among(db, "mysql sys") ||
+                     ls_verify_is_system_table(db, ls_ctl_json_get(object, "name"));
+}
+
+/* Only a name as exact as the scrub's overrules an exclusion. */
 static bool wants(void *ctx, const json_t *object)
 {
-    return !ls_repair_scope_excludes(&((struct ls_repair *)ctx)->scope, object);
+    struct ls_repair *r = ctx;
+
+    for (struct ls_verify_target *e = r->excluded.at; e < r->excluded.at + r->excluded.count; e++) {
+        if (ls_verify_targets_have(&(struct ls_verify_targets){e, 1}, object) &&
+            !ls_verify_targets_name(&r->targets, e->db, e->table)) {
+            ls_verify_add_name(r->left_out, e->argument);
+            return false;
+        }
+    }
+    return true;
 }
 
 /* ---- families ---- */
 
-/* The two tables of a foreign key. */
-static const struct {
-    const char *db, *name;
-} ends[] = {{"db", "child"}, {"parent_db", "parent"}};
-
-static size_t find_end(const struct ls_repair *r, const json_t *key, size_t end)
+static size_t find_end(const struct ls_repair *r, const json_t *key, enum ls_key_end end)
 {
-    return ls_repair_plan_find(r, ls_ctl_json_get(key, ends[end].db),
-                               ls_ctl_json_get(key, ends[end].name));
+    return ls_repair_plan_find(r, ls_foreign_key_db(key, end), ls_foreign_key_table(key, end));
 }
 
 /* Compares the table at that end, unless that has been done. True: it has now. */
-static bool compare_relative(struct ls_repair *r, const json_t *key, size_t end, json_t *seen)
+static bool compare_relative(struct ls_repair *r, const json_t *key, enum ls_key_end end,
+                             json_t *seen)
 {
-    struct ls_verify_target target = {.db = (char *)ls_ctl_json_get(key, ends[end].db),
-                                      .table = (char *)ls_ctl_json_get(key, ends[end].name)};
+    struct ls_verify_target target = {.db = (char *)ls_foreign_key_db(key, end),
+                                      .table = (char *)ls_foreign_key_table(key, end)};
     json_t *object =
         json_pack("{s:s, s:s, s:s}", "kind", "table", "db", target.db, "name", target.table);
     LS_AUTO char *id = json_dumps(object, 0);
-    bool is_new = !ls_repair_scope_covers(&r->scope, object) && json_object_get(seen, id) == NULL;
+    bool is_new = !ls_repair_covers(r, object) && json_object_get(seen, id) == NULL;
 
     json_object_set_new(seen, id, object);
     if (is_new) {
@@ -187,15 +203,15 @@ static void tie(struct ls_repair *r, size_t child, size_t parent)
 static bool find_families(struct ls_repair *r)
 {
     struct ls_verify_peer *p = &r->v.peers[0];
-    json_auto_t *keys = ls_foreign_keys_of(p->reader, NULL, NULL);
+    json_auto_t *keys = ls_foreign_keys_read(p->reader, LS_KEYS_OF, NULL, NULL);
 
     if (keys == NULL) {
         return ls_verify_failed(&r->v, p, p->reader);
     }
     compare_relatives(r, keys);
     for (size_t i = 0; i < json_array_size(keys); i++) {
-        size_t child = find_end(r, json_array_get(keys, i), 0);
-        size_t parent = find_end(r, json_array_get(keys, i), 1);
+        size_t child = find_end(r, json_array_get(keys, i), LS_KEY_CHILD);
+        size_t parent = find_end(r, json_array_get(keys, i), LS_KEY_PARENT);
 
         if (child < r->count && parent < r->count) {
             tie(r, child, parent);
@@ -293,12 +309,9 @@ static void find_unfinished(struct ls_repair *r, struct ls_repair_table *t)
     t->begun_peer = LS_REPAIR_NO_PEER;
     t->facts.is_mixed = t->begun_from != NULL;
     for (size_t i = 0; t->begun_from != NULL && i < r->voters.peers; i++) {
-        const struct ls_repair_tally *own = &t->tallies[i];
-
         if (strcmp(r->v.peers[i].label, t->begun_from) == 0) {
             t->begun_peer = i;
-            t->facts.is_mixed =
-                t->facts.undecided > 0 || own->inserted + own->updated + own->deleted > 0;
+            t->facts.is_mixed = !ls_repair_is_right(&t->facts, i);
         }
     }
 }
@@ -315,9 +328,9 @@ static bool gather_facts(struct ls_repair *r, struct ls_repair_table *t)
         ls_repair_form_read(&r->v, t->object, definition != NULL ? definition : "", &t->form);
     f->is_writable = t->obstacle == NULL;
     f->is_replicated = t->form.is_transactional || ls_verify_has_accounts(t->db, t->name);
-    f->is_asked = ls_repair_scope_covers(&r->scope, t->object);
-    f->needs_name = (!f->is_replicated || r->scope.excludes_more) &&
-                    !ls_repair_scope_names(&r->scope, t->object);
+    f->is_asked = ls_repair_covers(r, t->object);
+    f->needs_name = (!f->is_replicated || r->excludes_more) &&
+                    !ls_verify_targets_name(&r->targets, t->db, t->name);
     /* Beside writes, a table without snapshots is compared only up to its first difference. */
     f->is_compared = is_compared(&r->v, t) || (!f->is_replicated && t->form.has_separate_rows);
     return count_right_rows(r, t);
@@ -346,7 +359,7 @@ static void choose(struct ls_repair *r, size_t family)
 bool ls_repair_plan_make(struct ls_repair *r)
 {
     r->v.guide = (struct ls_verify_guide){.ctx = r, .wants = wants, .examine = examine};
-    ls_verify_compare(&r->v, &r->scope.targets);
+    ls_verify_compare(&r->v, &r->targets);
     bool ok = ls_verify_goes_on(&r->v) && (r->count == 0 || find_families(r));
     r->v.guide = (struct ls_verify_guide){0};
     for (size_t i = 0; ok && i < r->count; i++) {
@@ -385,4 +398,8 @@ void ls_repair_plan_free(struct ls_repair *r)
         json_decref(t->definition);
     }
     free(r->tables);
+    ls_verify_targets_free(&r->targets);
+    ls_verify_targets_free(&r->excluded);
+    json_decref(r->scrub);
+    json_decref(r->left_out);
 }

@@ -4,9 +4,9 @@
 #ifndef LS_CTL_CMD_REPAIR_PLAN_H
 #define LS_CTL_CMD_REPAIR_PLAN_H
 
-#include "plugin/ctl/cmd/repair/scope.h"
 #include "plugin/ctl/cmd/repair/table.h"
 #include "plugin/ctl/compare/row_vote.h"
+#include "plugin/ctl/compare/targets.h"
 
 enum ls_repair_action {
     LS_REPAIR_KEEP,
@@ -50,7 +50,11 @@ struct ls_repair_table {
 
 struct ls_repair {
     struct ls_verify v;
-    struct ls_repair_scope scope;
+    /* It may touch what its command line covers, less what is meant to differ. */
+    struct ls_verify_targets targets, excluded; /* the second by the scrub */
+    bool excludes_more;                         /* than the scrub could post */
+    json_t *scrub;                              /* its state */
+    json_t *left_out;                           /* the arguments of --exclude that have applied */
     struct ls_repair_voters voters;
     struct ls_repair_table *tables;
     size_t count;
@@ -59,6 +63,8 @@ struct ls_repair {
 
 /* Compares the nodes, and decides. False: a node was lost or a query has failed; see v.error. */
 bool ls_repair_plan_make(struct ls_repair *r);
+/* The command line of this struct ls_repair covers the object, with "kind", "db" and "name". */
+bool ls_repair_covers(void *repair, const json_t *object);
 /* The number of rows that it repairs. */
 size_t ls_repair_plan_rows(const struct ls_repair *r);
 /* The place of that table; r->count if it does not differ. */

@@ -85,22 +85,12 @@ static enum ls_ctl_exit check_nodes(const struct ls_verify *v)
 
 /* ---- the result ---- */
 
-static bool is_covered(void *ctx, const json_t *object)
-{
-    return ls_repair_scope_covers(ctx, object);
-}
-
 static bool is_planned(void *ctx, const json_t *object)
 {
     const struct ls_repair *r = ctx;
 
     return ls_repair_plan_find(r, ls_ctl_json_get(object, "db"), ls_ctl_json_get(object, "name")) <
            r->count;
-}
-
-static bool is_of_rows(const json_t *finding)
-{
-    return strcmp(ls_ctl_json_get(finding, "differs"), "rows") == 0;
 }
 
 /* Compares the tables of the plan again. */
@@ -112,7 +102,7 @@ static void verify_again(struct ls_repair *r)
         json_array_append(tables, r->tables[i].object);
     }
     for (size_t i = json_array_size(r->v.differences); i-- > 0;) {
-        if (is_of_rows(json_array_get(r->v.differences, i))) {
+        if (ls_ctl_json_is(json_array_get(r->v.differences, i), "differs", "rows")) {
             json_array_remove(r->v.differences, i);
         }
     }
@@ -127,8 +117,8 @@ static enum ls_ctl_exit conclude(struct command *c)
     bool differs = json_array_size(v->differences) > 0;
     bool complete = ls_verify_goes_on(v) && json_array_size(v->not_compared) == 0 &&
                     json_array_size(v->left_out) == 0 && !c->r.stale_accounts;
-    bool named = c->r.scope.targets.count > 0;
-    const char *verified = json_array_size(c->r.scope.left_out) > 0
+    bool named = c->r.targets.count > 0;
+    const char *verified = json_array_size(c->r.left_out) > 0
                                ? "Verified: the nodes are equal in what was not left out."
                            : named ? "Verified: the nodes are equal in what was named."
                                    : "Verified: the nodes are equal.";
@@ -214,9 +204,10 @@ static enum ls_ctl_exit plan_and_apply(struct command *c)
     struct ls_repair *r = &c->r;
     enum ls_ctl_exit code = LS_CTL_OK;
 
-    ls_repair_scope_read(&r->scope, &r->v);
-    c->scope =
-        (struct ls_verify_scope){ls_verify_known_serial(&r->v), is_covered, &r->scope, false};
+    r->scrub = ls_verify_job(&r->v, "scrub");
+    r->excludes_more = !ls_verify_excluded_get(r->scrub, &r->excluded);
+    r->left_out = json_array();
+    c->scope = (struct ls_verify_scope){ls_verify_known_serial(&r->v), ls_repair_covers, r, false};
     if (!ls_repair_plan_make(r)) {
         return ls_ctl_interrupted() ? LS_CTL_STOPPED
                : ls_verify_goes_on(&r->v)
@@ -225,7 +216,7 @@ static enum ls_ctl_exit plan_and_apply(struct command *c)
     }
     size_t rows = ls_repair_plan_rows(r);
     c->result = json_pack("{s:o, s:i, s:O}", "plan", ls_repair_show(r), "repaired", 0, "excluded",
-                          r->scope.left_out);
+                          r->left_out);
     if (json_array_size(r->v.differences) == 0) {
         ls_ctl_say(LS_CTL_PLAIN, "There is nothing to repair.");
         return conclude(c);
@@ -283,7 +274,6 @@ static enum ls_ctl_exit repair(struct command *c)
     if (c->result != NULL) {
         ls_ctl_print_json(c->result);
     }
-    ls_repair_plan_free(r);
     ls_verify_close(&r->v);
     return code;
 }
@@ -295,9 +285,9 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     if (max_pause_us == 0) {
         return ls_ctl_fail(LS_CTL_USAGE, "--max-pause must be above 0");
     }
-    enum ls_ctl_exit code = ls_verify_targets_parse(arguments, &c.r.scope.targets);
+    enum ls_ctl_exit code = ls_verify_targets_parse(arguments, &c.r.targets);
     code = code == LS_CTL_OK ? repair(&c) : code;
-    ls_repair_scope_free(&c.r.scope);
+    ls_repair_plan_free(&c.r);
     return code;
 }
 

@@ -234,16 +234,6 @@ static json_t *show_table(const struct ls_repair *r, const struct ls_repair_tabl
 
 /* ---- the rebuild ---- */
 
-static bool has_name(const json_t *names, const char *name)
-{
-    for (size_t i = 0; i < json_array_size(names); i++) {
-        if (strcmp(json_string_value(json_array_get(names, i)), name) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* Adds the nodes that are wrong in a definition, and returns whether any differs. */
 static bool add_wrong_in_definitions(const struct ls_repair *r, json_t *names)
 {
@@ -270,9 +260,8 @@ static bool add_wrong_in_rows(const struct ls_repair *r, json_t *names)
              i++) {
             const struct ls_repair_tally *own = &t->tallies[i];
 
-            if (own->inserted + own->updated + own->deleted > 0 &&
-                !has_name(names, r->v.peers[i].label)) {
-                json_array_append_new(names, ls_ctl_json_text(r->v.peers[i].label));
+            if (own->inserted + own->updated + own->deleted > 0) {
+                ls_verify_add_name(names, r->v.peers[i].label);
             }
             any = true;
         }
@@ -293,7 +282,7 @@ static void advise_rebuild(const struct ls_repair *r)
     }
     bool rows = add_wrong_in_rows(r, names);
     for (size_t i = 0; i < r->voters.peers; i++) {
-        if (has_name(names, r->v.peers[i].label)) {
+        if (ls_verify_has_name(names, r->v.peers[i].label)) {
             ls_ctl_buf_add(&wrong, "%s%s", wrong.size > 0 ? ", " : "", r->v.peers[i].label);
         } else if (donor == LS_REPAIR_NO_PEER && json_array_size(names) > 0) {
             donor = i;
@@ -318,9 +307,9 @@ json_t *ls_repair_show(const struct ls_repair *r)
 {
     json_t *plan = json_array();
 
-    for (size_t i = 0; i < json_array_size(r->scope.left_out); i++) {
+    for (size_t i = 0; i < json_array_size(r->left_out); i++) {
         ls_ctl_say(LS_CTL_PLAIN, "%s is left out, because the scrub excludes it.",
-                   json_string_value(json_array_get(r->scope.left_out, i)));
+                   json_string_value(json_array_get(r->left_out, i)));
     }
     for (size_t i = 0; i < r->count; i++) {
         json_array_append_new(plan, show_table(r, &r->tables[i]));

@@ -13,7 +13,7 @@ static const char *obstacle_of_history(const struct ls_verify *v, const struct l
     for (size_t i = 0; i < v->count; i++) {
         const char *level = ls_ctl_variable(v->peers[i].reader, "secure_timestamp");
 
-        if (strcmp(level, "YES") == 0 || strcmp(level, "REPLICATION") == 0) {
+        if (ls_is_among(level, "YES REPLICATION")) {
             return "secure_timestamp forbids writing its history";
         }
     }
@@ -28,14 +28,11 @@ static const char *obstacle_of(const struct ls_verify *v, const json_t *object,
         strstr(definition, " COMPRESSED*/") != NULL) {
         return "it has a compressed column and no primary key";
     }
-    if (!ls_ctl_json_is(object, "engine", "InnoDB") && !ls_ctl_json_is(object, "engine", "Aria") &&
-        !ls_ctl_json_is(object, "engine", "MyISAM")) {
+    if (!ls_is_among(ls_ctl_json_get(object, "engine"), "InnoDB Aria MyISAM")) {
         return "its storage engine cannot replace single rows";
     }
-    for (size_t i = 0; i < t->columns.count; i++) {
-        if (strcmp(t->columns.at[i].name, "FTS_DOC_ID") == 0) {
-            return "InnoDB takes no value of its FTS_DOC_ID twice";
-        }
+    if (ls_column_named(&t->columns, "FTS_DOC_ID") != NULL) {
+        return "InnoDB takes no value of its FTS_DOC_ID twice";
     }
     return ls_ctl_json_is(object, "type", "SYSTEM VERSIONED") ? obstacle_of_history(v, t) : NULL;
 }

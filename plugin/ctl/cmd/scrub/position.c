@@ -58,7 +58,7 @@ static json_t *place_of(int64_t id, const struct ls_ctl_layout *t)
     ls_ctl_buf_add(&text, "%" PRId64, id);
     ls_ctl_buf_sql(&text, " `%s`.`%s`", t->db, t->name);
     for (size_t i = 0; i < t->key_count; i++) {
-        const struct ls_table_column *c = &t->columns.at[t->key[i]];
+        const struct ls_table_column *c = t->key[i];
 
         ls_ctl_buf_sql(&text, " `%s` %s %s", c->name, c->type, c->charset);
     }

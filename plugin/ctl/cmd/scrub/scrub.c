@@ -1,22 +1,25 @@
 /* lockstepctl scrub: watches the local node, and runs the walk that is due. */
+#include "plugin/problems/scrub.h"
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/moment.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/jobs.h"
 #include "plugin/ctl/cluster/members.h"
 #include "plugin/ctl/cluster/privileges.h"
-#include "plugin/ctl/cmd/scrub/beat.h"
 #include "plugin/ctl/cmd/scrub/walk.h"
-#include "plugin/ctl/compare/excluded.h"
 #include "plugin/ctl/compare/known_differences.h"
+#include "plugin/problems/jobs.h"
 #include "wsrep/os/clock.h"
+#include "wsrep/os/thread.h"
 
 #include <inttypes.h>
+#include <stdatomic.h>
 #include <stdlib.h>
 #include <string.h>
 
 #define SECOND_US INT64_C(1000000)
 #define TICK_US (5 * SECOND_US)
+#define BEAT_LOOK_US (3 * SECOND_US)
 #define RETRY_TICKS 12
 #define ABSENCE_US (3600 * SECOND_US) /* a voter is awaited, so that a restart leaves no gap */
 #define ONCE_TRIES 20                 /* walks that end early */
@@ -48,10 +51,18 @@ static const struct ls_ctl_option options[] = {
      .duration_us = &timeout_us},
     {0}};
 
+/* The service's sign of life: the job "scrub_beat", which a thread posts while the service is able
+ * to work. `status` warns when it gets old. It is a job of its own because any service posts it,
+ * and only the holder of the lock may post the state of the scrub. */
+struct beat {
+    struct ls_ctl_node *node;
+    atomic_bool able;
+};
+
 struct daemon {
     struct ls_scrub scrub; /* first: is_triggered() gets only this */
     struct ls_ctl_node *local;
-    struct ls_scrub_beat *beat;
+    struct beat beat;
     bool warned;              /* of the privilege */
     int64_t changes, handled; /* read_changes() now, and before the last recent walk */
     int64_t absent_since_us;  /* 0: all nodes took part */
@@ -89,7 +100,7 @@ static enum round complain(struct daemon *d, char *text)
 static bool read_changes(struct daemon *d)
 {
     const int64_t alter_is_open = INT64_C(1) << 40;
-    json_t *rows = ls_ctl_rows(
+    json_auto_t *rows = ls_ctl_rows(
         d->local, "SHOW GLOBAL STATUS WHERE Variable_name REGEXP '^(Com_(alter|create|drop|rename|"
                   "grant|revoke)|wsrep_(cluster_conf_id|schema_change)$)' AND "
                   "Variable_name NOT REGEXP 'temporary|drop_table'");
@@ -103,7 +114,6 @@ static bool read_changes(struct daemon *d)
         d->changes += ls_ctl_json_get(row, "Value")[0] == '{' ? alter_is_open
                                                               : ls_ctl_json_number(row, "Value", 0);
     }
-    json_decref(rows);
     return rows != NULL;
 }
 
@@ -195,7 +205,7 @@ static enum round lock_and_walk(struct daemon *d)
         ls_ctl_warn("The scrub cannot see which statements wait for it. Grant its account PROCESS");
         d->warned = true;
     }
-    ls_scrub_beat_set(d->beat, true);
+    atomic_store(&d->beat.able, true);
     return walk_next(d);
 }
 
@@ -220,7 +230,7 @@ static enum round on_all_nodes(struct daemon *d)
     } else {
         round = lock_and_walk(d);
     }
-    ls_scrub_beat_set(d->beat, round != ROUND_FAILED || awaits || ls_verify_cluster_size(v) == 1);
+    atomic_store(&d->beat.able, round != ROUND_FAILED || awaits || ls_verify_cluster_size(v) == 1);
     ls_verify_close(v);
     return round;
 }
@@ -242,13 +252,12 @@ static enum round one_round(struct daemon *d)
         return complain(d, ls_ctl_format("%s is not in a cluster with quorum", n->name));
     }
     if (!once && ls_ctl_is_replica(n)) {
-        ls_scrub_beat_set(d->beat, false);
+        atomic_store(&d->beat.able, false);
         return ROUND_IDLE; /* from here, each pause of the voters would last round trips to them */
     }
     LS_AUTO char *holder = ls_ctl_value(n, "SELECT IS_USED_LOCK('" LS_SCRUB_LOCK "')");
-    bool busy = holder != NULL;
-    if (busy) {
-        ls_scrub_beat_set(d->beat, true);
+    if (holder != NULL) {
+        atomic_store(&d->beat.able, true);
         return ROUND_BUSY;
     }
     if (!once && !read_changes(d)) {
@@ -257,18 +266,50 @@ static enum round one_round(struct daemon *d)
     if (once || may_be_due(d)) {
         return on_all_nodes(d);
     }
-    ls_scrub_beat_set(d->beat, true);
+    atomic_store(&d->beat.able, true);
     return ROUND_IDLE;
 }
 
 /* ---- the command ---- */
 
+static void beat_if_due(struct ls_ctl_node *n)
+{
+    json_auto_t *last = ls_ctl_job(n, LS_JOB_SCRUB_BEAT);
+
+    if (last == NULL || ls_job_age(last, "posted") >= LS_SCRUB_BEAT_S) {
+        json_auto_t *beat = json_pack("{s:i}", "interval", LS_SCRUB_BEAT_S);
+
+        (void)ls_ctl_job_post(n, LS_JOB_SCRUB_BEAT, beat);
+    }
+}
+
+/* After an interruption it removes the job, since a service that was stopped has not fallen silent;
+ * any other posts it again. */
+static void *keep_beating(void *arg)
+{
+    struct beat *b = arg;
+    struct ls_ctl_node *n = b->node;
+
+    do {
+        if (atomic_load(&b->able) && (ls_ctl_refresh(n) || ls_ctl_connect(n))) {
+            beat_if_due(n);
+        }
+    } while (ls_ctl_sleep(BEAT_LOOK_US));
+    if (n->mysql != NULL) {
+        n->timeout_us = SECOND_US;
+        (void)ls_ctl_job_post(n, LS_JOB_SCRUB_BEAT, NULL);
+    }
+    return NULL;
+}
+
 /* After a failure it logs in to all nodes less often, unless the membership changes. */
 static enum ls_ctl_exit keep_scrubbing(struct daemon *d)
 {
     int64_t tick_us = interval_us < TICK_US ? interval_us : TICK_US;
+    ls_thread thread;
 
-    d->beat = ls_scrub_beat_start(d->local->address);
+    d->beat.node = ls_ctl_node_new(d->local->address);
+    bool beats = ls_thread_start(&thread, "ls-scrub-beat", keep_beating, &d->beat);
     while (!ls_ctl_interrupted()) {
         enum round round = one_round(d);
         int64_t changes = d->changes;
@@ -282,7 +323,10 @@ static enum ls_ctl_exit keep_scrubbing(struct daemon *d)
         while (ticks-- > 0 && ls_ctl_sleep(tick_us) && read_changes(d) && d->changes == changes) {
         }
     }
-    ls_scrub_beat_stop(d->beat);
+    if (beats) {
+        ls_thread_join(thread);
+    }
+    ls_ctl_node_free(d->beat.node);
     return LS_CTL_OK;
 }
 

@@ -44,11 +44,6 @@ static int64_t number_of(const json_t *o, const char *key)
     return ls_ctl_json_number(o, key, 0);
 }
 
-static bool is_kind(const json_t *object, const char *kind)
-{
-    return ls_ctl_json_is(object, "kind", kind);
-}
-
 /* The order of the tables. A walk that has not reached them is before all. */
 static int order(const json_t *a, const json_t *b)
 {
@@ -80,10 +75,10 @@ static bool wants(void *ctx, const json_t *object)
     if (ls_verify_targets_have(&w->s->excluded, object)) {
         return false;
     }
-    if (is_kind(object, "database")) {
+    if (ls_ctl_json_is(object, "kind", "database")) {
         return strcmp(db, ls_ctl_json_get(w->began, "db")) >= 0;
     }
-    if (!is_kind(object, "table")) {
+    if (!ls_ctl_json_is(object, "kind", "table")) {
         return json_object_get(w->began, "db") == NULL;
     }
     return order(object, w->began) >= 0 &&
@@ -96,7 +91,7 @@ static bool covers(void *ctx, const json_t *object)
 {
     const struct walk *w = ctx;
 
-    if (!is_kind(object, "table")) {
+    if (!ls_ctl_json_is(object, "kind", "table")) {
         return json_object_get(w->began, "db") == NULL;
     }
     return order(object, w->began) >= 0 && (w->finished || order(object, w->now) < 0);

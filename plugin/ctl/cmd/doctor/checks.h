@@ -1,10 +1,11 @@
-/* Checks of settings and measurements that show a slow cluster. */
-#ifndef LS_CTL_CMD_DOCTOR_SPEED_H
-#define LS_CTL_CMD_DOCTOR_SPEED_H
+/* The checks of `doctor`, in a table for each file, and the measurements that it prints too. */
+#ifndef LS_CTL_CMD_DOCTOR_CHECKS_H
+#define LS_CTL_CMD_DOCTOR_CHECKS_H
 
 #include "plugin/ctl/cluster/check.h"
 
-extern const struct ls_doctor_check ls_doctor_speed_checks[];
+extern const struct ls_doctor_check ls_doctor_nodes_checks[], ls_doctor_safety_checks[],
+    ls_doctor_security_checks[], ls_doctor_speed_checks[];
 
 /* The longest round trip from the node to another member, in ms; negative if it is unknown. For a
  * node without member rows it is the mean time until a write-set is ordered. */
