@@ -3,8 +3,8 @@
 #include "plugin/ctl/cmd/alter/method.h"
 
 #include "plugin/ctl/cmd/alter/defaults.h"
-#include "plugin/ctl/cmd/alter/local.h"
 #include "plugin/ctl/cmd/alter/nodes.h"
+#include "plugin/ctl/cmd/alter/on_each_node.h"
 #include "plugin/ctl/cmd/alter/settings.h"
 #include "plugin/ctl/cmd/alter/steps.h"
 #include "plugin/ctl/compare/definitions.h"

@@ -3,7 +3,7 @@
 #ifndef LS_CTL_CMD_ALTER_PLAN_H
 #define LS_CTL_CMD_ALTER_PLAN_H
 
-#include "plugin/ctl/cmd/alter/exact.h"
+#include "plugin/ctl/cmd/alter/exact_conversions.h"
 #include "plugin/ctl/cmd/alter/table.h"
 #include "plugin/ctl/schema/chunks.h"
 

@@ -3,7 +3,7 @@
 #ifndef LS_CTL_CMD_ALTER_SETTLE_H
 #define LS_CTL_CMD_ALTER_SETTLE_H
 
-#include "plugin/ctl/cmd/alter/local.h"
+#include "plugin/ctl/cmd/alter/on_each_node.h"
 
 /* Call it in any long wait. It keeps the idle workers' sessions from timing out. If a node is lost,
  * it releases their locks instead, and gives up on the other workers once the change has ended. */

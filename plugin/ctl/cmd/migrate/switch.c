@@ -4,7 +4,7 @@
 #include "plugin/ctl/cli/option_file.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cmd/migrate/plan.h"
-#include "plugin/ctl/cmd/migrate/removed.h"
+#include "plugin/ctl/cmd/migrate/removed_settings.h"
 #include "plugin/ctl/cmd/migrate/stopped.h"
 #include "plugin/ctl/host/open_invitations.h"
 #include "plugin/ctl/host/provider_edits.h"

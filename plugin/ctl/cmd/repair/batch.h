@@ -15,7 +15,7 @@
 #define LS_CTL_CMD_REPAIR_BATCH_H
 
 #include "plugin/ctl/cmd/repair/plan.h"
-#include "plugin/ctl/cmd/repair/saved.h"
+#include "plugin/ctl/cmd/repair/saved_rows.h"
 #include "plugin/ctl/compare/align.h"
 
 #define LS_REPAIR_BATCH_ROWS 1024

@@ -4,7 +4,7 @@
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/privileges.h"
 #include "plugin/ctl/cmd/repair/apply.h"
-#include "plugin/ctl/cmd/repair/show.h"
+#include "plugin/ctl/cmd/repair/show_plan.h"
 #include "plugin/ctl/compare/known_differences.h"
 #include "plugin/ctl/compare/rows.h"
 

@@ -9,9 +9,9 @@
  *   started, ended, result, gap, tables, rows, nodes, view
  *                  of the last pass. gap names the first thing that it could not compare
  *   altered        DDL from this time on has not been followed by a walk
- *   pass, recent   a walk that has not ended: "id", "started", "serial" (known.h), "tables",
- * "rows", "differs", "gap", "nodes", the "db" and "name" of the table that is next, and for the
- * recent walk "since" */
+ *   pass, recent   a walk that has not ended: "id", "started", "serial" (known_differences.h),
+ * "tables", "rows", "differs", "gap", "nodes", the "db" and "name" of the table that is next, and
+ * for the recent walk "since" */
 #ifndef LS_CTL_CMD_SCRUB_WALK_H
 #define LS_CTL_CMD_SCRUB_WALK_H
 

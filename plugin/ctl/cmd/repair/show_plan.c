@@ -1,6 +1,6 @@
-/* See show.h. An advised command names the tables of one family, because --from holds for all that
- * a command covers. */
-#include "plugin/ctl/cmd/repair/show.h"
+/* See show_plan.h. An advised command names the tables of one family, because --from holds for all
+ * that a command covers. */
+#include "plugin/ctl/cmd/repair/show_plan.h"
 
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/compare/known_differences.h"

@@ -1,6 +1,6 @@
 /* Prints the plan of a repair, and what to do about the parts that it leaves. */
-#ifndef LS_CTL_CMD_REPAIR_SHOW_H
-#define LS_CTL_CMD_REPAIR_SHOW_H
+#ifndef LS_CTL_CMD_REPAIR_SHOW_PLAN_H
+#define LS_CTL_CMD_REPAIR_SHOW_PLAN_H
 
 #include "plugin/ctl/cmd/repair/plan.h"
 

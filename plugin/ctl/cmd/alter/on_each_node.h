@@ -1,11 +1,11 @@
 /* The methods online and fenced: the server's own ALTER TABLE on every node at once, between two
  * records that the provider orders (rule 39). The provider decides which nodes keep their data, so
  * this command may be killed at any point. */
-#ifndef LS_CTL_CMD_ALTER_LOCAL_H
-#define LS_CTL_CMD_ALTER_LOCAL_H
+#ifndef LS_CTL_CMD_ALTER_ON_EACH_NODE_H
+#define LS_CTL_CMD_ALTER_ON_EACH_NODE_H
 
 #include "plugin/ctl/cmd/alter/plan.h"
-#include "plugin/ctl/cmd/alter/related.h"
+#include "plugin/ctl/cmd/alter/related_tables.h"
 #include "plugin/ctl/cmd/alter/worker.h"
 
 struct ls_alter_local {

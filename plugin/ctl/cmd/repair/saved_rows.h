@@ -1,6 +1,6 @@
 /* The file with the rows that a repair has replaced or deleted. */
-#ifndef LS_CTL_CMD_REPAIR_SAVED_H
-#define LS_CTL_CMD_REPAIR_SAVED_H
+#ifndef LS_CTL_CMD_REPAIR_SAVED_ROWS_H
+#define LS_CTL_CMD_REPAIR_SAVED_ROWS_H
 
 #include "plugin/ctl/cli/text.h"
 #include "wsrep/base/error.h"

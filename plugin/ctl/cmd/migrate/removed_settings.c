@@ -1,5 +1,5 @@
-/* See removed.h. The switch has kept each old line as a comment. */
-#include "plugin/ctl/cmd/migrate/removed.h"
+/* See removed_settings.h. The switch has kept each old line as a comment. */
+#include "plugin/ctl/cmd/migrate/removed_settings.h"
 
 #include "gcomm/options/option_table.h"
 #include "plugin/ctl/cli/output.h"

@@ -1,5 +1,5 @@
-/* The list of conversions that a copy may make; see exact.h. */
-#include "plugin/ctl/cmd/alter/exact.h"
+/* The list of conversions that a copy may make; see exact_conversions.h. */
+#include "plugin/ctl/cmd/alter/exact_conversions.h"
 
 #include "plugin/ctl/cmd/alter/defaults.h"
 #include "plugin/ctl/schema/chunks.h"

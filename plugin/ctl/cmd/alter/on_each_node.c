@@ -1,6 +1,6 @@
 /* Opens a change, runs the workers, and ends it with the definition that most nodes have; see
- * local.h. The end names only nodes whose definition was read under the worker's lock. */
-#include "plugin/ctl/cmd/alter/local.h"
+ * on_each_node.h. The end names only nodes whose definition was read under the worker's lock. */
+#include "plugin/ctl/cmd/alter/on_each_node.h"
 
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/output.h"

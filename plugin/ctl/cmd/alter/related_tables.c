@@ -1,5 +1,5 @@
-/* Follows foreign keys from the altered table; see related.h. */
-#include "plugin/ctl/cmd/alter/related.h"
+/* Follows foreign keys from the altered table; see related_tables.h. */
+#include "plugin/ctl/cmd/alter/related_tables.h"
 
 #include "plugin/ctl/cmd/alter/table.h"
 #include "plugin/ctl/schema/foreign_keys.h"

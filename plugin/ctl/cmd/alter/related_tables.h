@@ -1,8 +1,8 @@
 /* The tables that foreign keys tie to the altered one. ALTER TABLE locks its parents and children,
  * and a write locks every table that its cascades can reach, so all of these belong to the fence.
  */
-#ifndef LS_CTL_CMD_ALTER_RELATED_H
-#define LS_CTL_CMD_ALTER_RELATED_H
+#ifndef LS_CTL_CMD_ALTER_RELATED_TABLES_H
+#define LS_CTL_CMD_ALTER_RELATED_TABLES_H
 
 #include "plugin/ctl/cmd/alter/run.h"
 

@@ -1,8 +1,8 @@
 /* Which changes a copy makes exactly as ALTER TABLE does. The copy converts values with INSERT,
  * whose rules are others: it turns the FLOAT 1.1 into '1.100000023841858', and accepts '19.99' for
  * an INT. The cluster test alter_types compares both for all pairs of types. */
-#ifndef LS_CTL_CMD_ALTER_EXACT_H
-#define LS_CTL_CMD_ALTER_EXACT_H
+#ifndef LS_CTL_CMD_ALTER_EXACT_CONVERSIONS_H
+#define LS_CTL_CMD_ALTER_EXACT_CONVERSIONS_H
 
 #include "plugin/ctl/cmd/alter/table.h"
 

@@ -1,5 +1,5 @@
-/* See saved.h. */
-#include "plugin/ctl/cmd/repair/saved.h"
+/* See saved_rows.h. */
+#include "plugin/ctl/cmd/repair/saved_rows.h"
 
 #include "plugin/ctl/os/folder.h"
 #include "wsrep/os/file.h"
