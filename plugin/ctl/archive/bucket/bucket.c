@@ -15,7 +15,6 @@
 #include <strings.h>
 
 #define DEFAULT_RETRY_US 120000000
-#define DEFAULT_STREAMS 4
 #define SILENCE_US 30000000
 #define BRIEF_SILENCE_US 5000000 /* without retries */
 #define FIRST_PAUSE_US 100000
@@ -81,18 +80,14 @@ static enum ls_rc set_up(struct ls_bucket *b, struct ls_error *err)
 {
     static const struct ls_ctl_option options[] = {LS_BUCKET_OPTIONS, {0}};
     const struct ls_bucket_choice *c = &ls_bucket_choice;
-    enum ls_rc rc = ls_ctl_options_from_files(options, err) == LS_OK ? LS_OK : LS_E_INVAL;
 
-    if (rc == LS_OK && (c->streams == 0 || c->streams > LS_BUCKET_STREAMS_MAX)) {
+    LS_TRY(ls_ctl_options_from_files(options, err) == LS_OK ? LS_OK : LS_E_INVAL);
+    if (c->streams == 0 || c->streams > LS_BUCKET_STREAMS_MAX) {
         return ls_error_set(err, LS_E_INVAL, "archive-streams must be from 1 to %d",
                             LS_BUCKET_STREAMS_MAX);
     }
-    rc = rc != LS_OK || c->key_file == NULL || c->key_file[0] == '\0'
-             ? rc
-             : read_keys(c->key_file, &b->keys, err);
-    if (rc != LS_OK) {
-        return rc;
-    }
+    LS_TRY(c->key_file == NULL || c->key_file[0] == '\0' ? LS_OK
+                                                         : read_keys(c->key_file, &b->keys, err));
     if (strncasecmp(b->url, "s3://", strlen("s3://")) == 0) {
         return ls_s3_open(b->url + strlen("s3://"), c, &b->driver, err);
     }
@@ -161,11 +156,6 @@ const char *ls_bucket_url(const struct ls_bucket *b)
 const char *ls_bucket_key_file(const struct ls_bucket *b)
 {
     return b->keys.count > 0 ? ls_bucket_choice.key_file : NULL;
-}
-
-size_t ls_bucket_streams(const struct ls_bucket *b)
-{
-    return ls_bucket_choice.streams > 0 ? (size_t)ls_bucket_choice.streams : DEFAULT_STREAMS;
 }
 
 void ls_bucket_limit_retries(struct ls_bucket *b, int64_t us)
@@ -304,16 +294,14 @@ enum ls_rc ls_bucket_list(struct ls_bucket *b, const char *folder, const char *a
     return name_error(b, rc, "list", folder, err);
 }
 
-json_t *ls_bucket_get_json(struct ls_bucket *b, const char *name, struct ls_error *err)
+enum ls_rc ls_bucket_get_json(struct ls_bucket *b, const char *name, json_t **out,
+                              struct ls_error *err)
 {
     LS_AUTO_BUF struct ls_ctl_buf text = {0};
-    json_t *value = NULL;
 
-    if (ls_bucket_get(b, name, &text, err) == LS_OK &&
-        (value = json_loadb(text.text, text.size, 0, NULL)) == NULL) {
-        ls_error_set(err, LS_E_CORRUPT, "%s/%s is corrupt", b->url, name);
-    }
-    return value;
+    LS_TRY(ls_bucket_get(b, name, &text, err));
+    *out = json_loadb(text.text, text.size, 0, NULL);
+    return *out != NULL ? LS_OK : ls_error_set(err, LS_E_CORRUPT, "%s/%s is corrupt", b->url, name);
 }
 
 enum ls_rc ls_bucket_put_json(struct ls_bucket *b, const char *name, const json_t *value,

@@ -2,9 +2,8 @@
 #ifndef LS_CTL_ARCHIVE_BUCKET_BUCKET_H
 #define LS_CTL_ARCHIVE_BUCKET_BUCKET_H
 
+#include "plugin/ctl/archive/bucket/try.h"
 #include "plugin/ctl/cli/command.h"
-#include "plugin/ctl/cli/text.h"
-#include "wsrep/base/error.h"
 
 #define LS_BUCKET_OBJECT_MAX ((size_t)256 << 20) /* before compression */
 #define LS_BUCKET_STREAMS_MAX 32
@@ -50,7 +49,6 @@ void ls_bucket_close(struct ls_bucket *b); /* b may be NULL */
 const char *ls_bucket_url(const struct ls_bucket *b);
 /* NULL: objects are not encrypted. */
 const char *ls_bucket_key_file(const struct ls_bucket *b);
-size_t ls_bucket_streams(const struct ls_bucket *b);
 /* For a caller that repeats its work anyway: no request is repeated for longer than this. */
 void ls_bucket_limit_retries(struct ls_bucket *b, int64_t us);
 /* Makes the handle's request fail soon, and all later ones. Any thread. */
@@ -77,8 +75,9 @@ typedef bool ls_bucket_each_fn(void *ctx, const char *name, uint64_t size);
 enum ls_rc ls_bucket_list(struct ls_bucket *b, const char *folder, const char *after,
                           ls_bucket_each_fn *fn, void *ctx, struct ls_error *err);
 
-/* For json_decref(); NULL on an error. */
-json_t *ls_bucket_get_json(struct ls_bucket *b, const char *name, struct ls_error *err);
+/* *out is NULL before, and stays so on an error. */
+enum ls_rc ls_bucket_get_json(struct ls_bucket *b, const char *name, json_t **out,
+                              struct ls_error *err);
 enum ls_rc ls_bucket_put_json(struct ls_bucket *b, const char *name, const json_t *value,
                               struct ls_error *err);
 

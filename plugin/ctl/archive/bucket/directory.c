@@ -64,7 +64,7 @@ static enum ls_rc directory_put(struct ls_driver *d, const char *name, const voi
     LS_AUTO char *path = path_of(d, name);
     LS_AUTO char *temporary = ls_ctl_format("%s%c%016" PRIx64, path, UNFINISHED, ls_os_random());
     enum ls_rc rc = check_top(d, err);
-    int fd = -1;
+    LS_AUTO_FD int fd = -1;
 
     rc = rc != LS_OK ? rc : ls_disk_check_space(top, size, err);
     rc = rc != LS_OK ? rc : make_parents(d, path, err);
@@ -81,7 +81,6 @@ static enum ls_rc directory_put(struct ls_driver *d, const char *name, const voi
     } else {
         (void)ls_file_unlink(temporary, NULL);
     }
-    ls_file_close(fd);
     return rc == LS_E_NOTFOUND ? LS_E_BUSY : rc; /* a deletion has removed the empty folder */
 }
 
@@ -104,13 +103,13 @@ static enum ls_rc directory_remove(struct ls_driver *d, const char *name, struct
     LS_AUTO char *path = path_of(d, name);
     char *slash;
     char *relative = path + strlen(path) - strlen(name);
-    enum ls_rc rc = ls_file_unlink(path, err);
 
-    while (rc == LS_OK && (slash = strrchr(relative, '/')) != NULL) {
+    LS_TRY(ls_file_unlink(path, err));
+    while ((slash = strrchr(relative, '/')) != NULL) {
         *slash = '\0';
         ls_service_remove_dir(path);
     }
-    return rc;
+    return LS_OK;
 }
 
 /* A file that is gone by now is left out. */
@@ -118,11 +117,10 @@ static enum ls_rc add_file(const char *path, const char *name, struct ls_listing
                            struct ls_error *err)
 {
     uint64_t size = 0;
-    int fd;
+    LS_AUTO_FD int fd = -1;
     enum ls_rc rc = ls_file_open(path, LS_FILE_READ, &fd, err);
 
     rc = rc != LS_OK ? rc : ls_file_size(fd, &size, path, err);
-    ls_file_close(fd);
     if (rc == LS_OK) {
         ls_listing_add(out, ls_ctl_format("%s", name), size);
     }
@@ -136,7 +134,7 @@ static enum ls_rc add_folder(struct ls_driver *d, const char *folder, const char
                              struct ls_listing *out, struct ls_error *err)
 {
     LS_AUTO char *dir = path_of(d, folder);
-    struct ls_file_list list = {0};
+    LS_AUTO_BY(ls_file_list_free) struct ls_file_list list = {0};
     enum ls_rc rc = ls_file_list_dir(dir, "", "", &list, err);
 
     for (size_t i = 0; rc == LS_OK && i < list.count && out->count < PAGE_NAMES; i++) {
@@ -154,7 +152,6 @@ static enum ls_rc add_folder(struct ls_driver *d, const char *folder, const char
                                            : LS_OK;
         }
     }
-    ls_file_list_free(&list);
     return rc == LS_E_NOTFOUND ? check_top(d, err) : rc;
 }
 

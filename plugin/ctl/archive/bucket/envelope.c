@@ -34,7 +34,7 @@ static bool run_cipher(const struct ls_log_key *key, bool encrypts, const char *
 {
     struct ls_cipher *cipher = ls_cipher_create(key->bytes);
     uint8_t *frame = head + HEAD_BYTES;
-    struct ls_ctl_buf clear = {0};
+    LS_AUTO_BUF struct ls_ctl_buf clear = {0};
 
     if (cipher == NULL) {
         return false;
@@ -46,7 +46,6 @@ static bool run_cipher(const struct ls_log_key *key, bool encrypts, const char *
     ls_cipher_update(&run, frame, frame, frame_size);
     bool done = ls_cipher_end(&run, frame + frame_size);
     ls_cipher_destroy(cipher);
-    ls_ctl_buf_free(&clear);
     return done;
 }
 

@@ -8,6 +8,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define DEFAULT_STREAMS 4
+
 struct request {
     struct ls_relay *relay;
     struct ls_bucket *bucket;
@@ -37,7 +39,7 @@ struct ls_relay *ls_relay_create(const struct ls_bucket *b)
 
     ls_mutex_init(&r->mutex);
     ls_cond_init(&r->ended);
-    r->size = ls_bucket_streams(b);
+    r->size = ls_bucket_choice.streams > 0 ? (size_t)ls_bucket_choice.streams : DEFAULT_STREAMS;
     for (size_t i = 0; i < r->size; i++) {
         r->ring[i].relay = r;
         r->ring[i].bucket = ls_bucket_clone(b);
@@ -157,12 +159,10 @@ enum ls_rc ls_relay_finish(struct ls_relay *r, struct ls_ctl_buf *data, struct l
 
 enum ls_rc ls_relay_drain(struct ls_relay *r, struct ls_error *err)
 {
-    enum ls_rc rc = LS_OK;
-
-    while (rc == LS_OK && r->in_flight > 0) {
-        rc = ls_relay_finish(r, NULL, err);
+    while (r->in_flight > 0) {
+        LS_TRY(ls_relay_finish(r, NULL, err));
     }
-    return rc;
+    return LS_OK;
 }
 
 struct deletion {

@@ -98,8 +98,7 @@ static struct curl_slist *add_header(struct curl_slist *headers, const char *nam
 {
     LS_AUTO char *line = ls_ctl_format("%s: %s", name, value);
 
-    headers = curl_slist_append(headers, line);
-    return headers;
+    return curl_slist_append(headers, line);
 }
 
 /* The signature covers Content-MD5, by which the store refuses a body that was damaged on its way.
@@ -304,9 +303,7 @@ static enum ls_rc s3_put(struct ls_driver *d, const char *name, const void *data
 static enum ls_rc s3_get(struct ls_driver *d, const char *name, struct ls_ctl_buf *out,
                          struct ls_error *err)
 {
-    struct s3 *s = (struct s3 *)d;
-
-    return request(s, "GET", name, "", out, err);
+    return request((struct s3 *)d, "GET", name, "", out, err);
 }
 
 static enum ls_rc s3_remove(struct ls_driver *d, const char *name, struct ls_error *err)
@@ -461,6 +458,6 @@ enum ls_rc ls_s3_open(const char *place, const struct ls_bucket_choice *choice,
                                    .close = s3_close};
     s->choice = choice;
     *out = &s->driver;
-    enum ls_rc rc = take_place(s, place, err);
-    return rc != LS_OK ? rc : ls_credentials_read(choice->credentials_file, &s->credentials, err);
+    LS_TRY(take_place(s, place, err));
+    return ls_credentials_read(choice->credentials_file, &s->credentials, err);
 }

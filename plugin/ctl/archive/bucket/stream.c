@@ -50,32 +50,27 @@ static enum ls_rc send_spilled(struct ls_stream_writer *w, struct ls_error *err)
     LS_AUTO_BUF struct ls_ctl_buf part = {.text = ls_ctl_alloc(LS_STREAM_PART_BYTES + 1),
                                           .capacity = LS_STREAM_PART_BYTES + 1};
     size_t last = --w->spilled_count;
-    enum ls_rc rc = ls_file_read_at(w->spill, part.text, LS_STREAM_PART_BYTES,
-                                    last * LS_STREAM_PART_BYTES, &part.size, SPILL, err);
 
-    if (rc == LS_OK && part.size < LS_STREAM_PART_BYTES) {
-        rc = ls_error_set(err, LS_E_IO, SPILL " was cut short");
+    LS_TRY(ls_file_read_at(w->spill, part.text, LS_STREAM_PART_BYTES, last * LS_STREAM_PART_BYTES,
+                           &part.size, SPILL, err));
+    if (part.size < LS_STREAM_PART_BYTES) {
+        return ls_error_set(err, LS_E_IO, SPILL " was cut short");
     }
-    if (rc == LS_OK) {
-        ls_relay_start(w->relay, LS_RELAY_PUT, ls_stream_part_name(w->stem, w->spilled[last]),
-                       &part);
-    }
-    return rc;
+    ls_relay_start(w->relay, LS_RELAY_PUT, ls_stream_part_name(w->stem, w->spilled[last]), &part);
+    return LS_OK;
 }
 
 /* Sends the spilled parts first, and then the one at hand unless it is empty. */
 static enum ls_rc send_part(struct ls_stream_writer *w, struct ls_error *err)
 {
-    enum ls_rc rc = LS_OK;
-
-    while (rc == LS_OK && (w->part.size > 0 || w->spilled_count > 0)) {
+    while (w->part.size > 0 || w->spilled_count > 0) {
         bool full = ls_relay_is_full(w->relay);
         bool ended = full && (w->must_not_wait == NULL || ls_relay_await(w->relay, 0));
 
         if (ended) {
-            rc = ls_relay_finish(w->relay, NULL, err);
+            LS_TRY(ls_relay_finish(w->relay, NULL, err));
         } else if (!full && w->spilled_count > 0) {
-            rc = send_spilled(w, err);
+            LS_TRY(send_spilled(w, err));
         } else if (!full) {
             ls_relay_start(w->relay, LS_RELAY_PUT, ls_stream_part_name(w->stem, w->parts++),
                            &w->part);
@@ -85,23 +80,21 @@ static enum ls_rc send_part(struct ls_stream_writer *w, struct ls_error *err)
             (void)ls_relay_await(w->relay, ASK_US);
         }
     }
-    return rc;
+    return LS_OK;
 }
 
 enum ls_rc ls_stream_write(struct ls_stream_writer *w, const void *data, size_t size,
                            struct ls_error *err)
 {
-    enum ls_rc rc = LS_OK;
-
-    for (size_t done = 0; rc == LS_OK && done < size;) {
+    for (size_t done = 0; done < size;) {
         size_t room = LS_STREAM_PART_BYTES - w->part.size;
         size_t piece = size - done < room ? size - done : room;
 
         ls_ctl_buf_bytes(&w->part, (const char *)data + done, piece);
         done += piece;
-        rc = piece == room ? send_part(w, err) : LS_OK;
+        LS_TRY(piece == room ? send_part(w, err) : LS_OK);
     }
-    return rc;
+    return LS_OK;
 }
 
 enum ls_rc ls_stream_finish(struct ls_stream_writer *w, struct ls_error *err)

@@ -140,12 +140,10 @@ struct ls_audit ls_audit_judge(const struct ls_backups *backups, const json_t *d
 
 enum ls_rc ls_audit_read(const struct ls_archive *a, struct ls_audit *out, struct ls_error *err)
 {
-    json_auto_t *described = ls_inventory_describe(a, err);
+    json_auto_t *described = json_object();
 
     *out = (struct ls_audit){.reached = -1};
-    if (described == NULL) {
-        return err->code;
-    }
+    LS_TRY(ls_inventory_describe(a, described, err));
     *out = ls_audit_judge(&a->backups, described, &a->policy, ls_moment_now());
     return LS_OK;
 }

@@ -55,25 +55,12 @@ static bool is_stalled(const json_t *state, int64_t seqno)
     return ls_ctl_json_number(state, "seqno", 0) < seqno && age_s(state, "grew") > LATE_S;
 }
 
-/* The first commit after a quiet time looks like a stall until the archiver's next round. */
-static json_t *read_state(const char *store, int64_t seqno, struct ls_error *err)
-{
-    json_t *state = ls_store_read_json(store, "log/state.json", err);
-    struct ls_wait wait = ls_wait_begin(POLLS * POLL_US, POLL_US);
-
-    while (is_stalled(state, seqno) && age_s(state, "updated") <= LATE_S && ls_wait_again(&wait)) {
-        json_decref(state);
-        state = ls_store_read_json(store, "log/state.json", err);
-    }
-    return state;
-}
-
 /* By the names of the files, which is quick for any size and needs no key. */
 static void check_segments(json_t *findings, const char *store, int timeline)
 {
     LS_AUTO char *dir = ls_timeline_dir(store, timeline);
     uint64_t lowest = UINT64_MAX, highest = 0, count = 0, number;
-    struct ls_file_list list = {0};
+    LS_AUTO_BY(ls_file_list_free) struct ls_file_list list = {0};
 
     (void)ls_file_list_dir(dir, LS_LOG_PREFIX, LS_LOG_COPY_SUFFIX, &list, NULL);
     for (size_t i = 0; i < list.count; i++) {
@@ -89,7 +76,6 @@ static void check_segments(json_t *findings, const char *store, int timeline)
             "backup list' shows what can be restored",
             dir);
     }
-    ls_file_list_free(&list);
 }
 
 static void check_state(json_t *findings, const char *store, const json_t *state, int64_t seqno)
@@ -155,7 +141,7 @@ static enum ls_rc check_content(json_t *findings, const struct ls_archive *a,
             "A restore would end at seqno %" PRId64 ", but the cluster is at %" PRId64
             ". Check that lockstep-archive.service runs, and see its journal",
             audit.reached, seqno);
-    } else if (claimed >= 0 && ls_ctl_is_local(n) && ls_ancestry_has_forked(a, n)) {
+    } else if (claimed >= 0 && ls_ctl_is_local(n) && ls_ancestry_has_forked(a, n, NULL)) {
         add(findings, true,
             "The archive has stopped, since there is a fork: it has commits that this cluster "
             "lacks. If this cluster is right, take a new backup");
@@ -170,16 +156,25 @@ static enum ls_rc check_content(json_t *findings, const struct ls_archive *a,
     return rc;
 }
 
+/* The first commit after a quiet time looks like a stall until the archiver's next round. */
 static void check_directory(json_t *findings, const char *store, const struct ls_ctl_node *n)
 {
     int64_t seqno = ls_ctl_status_number(n, "wsrep_last_committed", 0);
+    struct ls_wait wait = ls_wait_begin(POLLS * POLL_US, POLL_US);
     struct ls_error err = {0};
-    json_auto_t *state = read_state(store, seqno, &err);
 
-    if (state != NULL) {
-        check_state(findings, store, state, seqno);
-    } else {
-        add(findings, true, "The state of the archive is unknown: %s", err.text);
+    for (;;) {
+        json_auto_t *state = NULL;
+
+        if (ls_store_read_json(store, "log/state.json", &state, &err) != LS_OK) {
+            add(findings, true, "The state of the archive is unknown: %s", err.text);
+            return;
+        }
+        if (!is_stalled(state, seqno) || age_s(state, "updated") > LATE_S ||
+            !ls_wait_again(&wait)) {
+            check_state(findings, store, state, seqno);
+            return;
+        }
     }
 }
 
@@ -191,7 +186,7 @@ static void check_archive(json_t *findings, const char *store, const struct ls_c
         ls_ctl_json_get(job, "problem")[0] != '\0' || ls_job_age(job, "caught_up") > LATE_S;
     bool is_bucket = ls_bucket_is_url(store);
     struct ls_error err = {0};
-    struct ls_archive a;
+    LS_AUTO_BY(ls_archive_close) struct ls_archive a = {0};
     enum ls_rc rc = ls_archive_open(&a, store, 0, &err);
 
     if (rc == LS_OK && ls_archive_admit(&a, n, !ls_posts_expect_archive(n, store), &err) != LS_OK) {
@@ -213,7 +208,6 @@ static void check_archive(json_t *findings, const char *store, const struct ls_c
             (a.bucket != NULL || !is_bucket) && strstr(err.text, "Permission denied") == NULL,
             "The archive cannot be read back from here: %s", err.text);
     }
-    ls_archive_close(&a);
 }
 
 json_t *ls_archive_findings(const struct ls_ctl_node *n)

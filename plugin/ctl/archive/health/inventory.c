@@ -2,7 +2,7 @@
 #include "plugin/ctl/archive/health/inventory.h"
 
 #include "plugin/ctl/archive/history/source.h"
-#include "plugin/ctl/archive/rebuild/omissions.h"
+#include "plugin/ctl/archive/rebuild/mariabackup.h"
 #include "plugin/ctl/archive/store/bucket_listing.h"
 #include "plugin/ctl/archive/store/catalog.h"
 #include "plugin/ctl/archive/store/store.h"
@@ -27,7 +27,7 @@ static enum ls_rc open_timelines(struct ls_inventory *v, struct ls_error *err)
     if (v->bucket != NULL) {
         return ls_bucket_listing_open(&v->stock, v->bucket, &v->backups, !v->brief, err);
     }
-    struct ls_source source = ls_source_find(NULL);
+    LS_AUTO_BY(ls_source_free) struct ls_source source = ls_source_find(NULL);
     int newest = ls_timeline_newest(v->store);
     enum ls_rc rc = LS_OK;
 
@@ -46,20 +46,14 @@ static enum ls_rc open_timelines(struct ls_inventory *v, struct ls_error *err)
             rc = err->code == LS_E_NOTFOUND ? LS_OK : ls_inventory_pass_damage(t, rc, err);
         }
     }
-    ls_source_free(&source);
     return rc;
 }
 
 enum ls_rc ls_inventory_open(struct ls_inventory *v, struct ls_error *err)
 {
-    enum ls_rc rc = v->bucket != NULL ? ls_catalog_list(v->bucket, &v->backups, err)
-                                      : ls_backups_list(v->store, true, &v->backups, err);
-
-    if (rc == LS_OK && v->bucket != NULL && v->backups.count == 0) {
-        return ls_error_set(err, LS_E_IO, "%s has no backups", v->store);
-    }
-    v->newest_is_damaged = rc == LS_OK && ls_backups_warn(&v->backups);
-    return rc != LS_OK ? rc : open_timelines(v, err);
+    LS_TRY(ls_catalog_need_backups(v->store, v->bucket, &v->backups, err));
+    v->newest_is_damaged = ls_backups_warn(&v->backups);
+    return open_timelines(v, err);
 }
 
 static void close_timelines(struct ls_inventory *v)
@@ -98,8 +92,8 @@ static enum ls_rc read_end(struct ls_inventory_timeline *t, size_t first, size_t
     return rc == LS_E_NOTFOUND ? LS_OK : ls_inventory_pass_damage(t, rc, err);
 }
 
-static json_t *find_reach(struct ls_inventory_timeline *t, const struct ls_backup *b,
-                          struct ls_error *err)
+static enum ls_rc add_reach(struct ls_inventory_timeline *t, const struct ls_backup *b,
+                            json_t *reaches, struct ls_error *err)
 {
     const struct ls_log_files *files = &t->history.files;
     size_t first = ls_log_files_find_index(files, b->pos.index), parts = first + 1;
@@ -108,40 +102,37 @@ static json_t *find_reach(struct ls_inventory_timeline *t, const struct ls_backu
            files->parts[parts].number == files->parts[parts - 1].number + 1) {
         parts++;
     }
-    if ((t->end.parts != parts || t->end.damaged) && read_end(t, first, parts, err) != LS_OK) {
-        return NULL;
-    }
-    return json_pack(
+    LS_TRY(t->end.parts != parts || t->end.damaged ? read_end(t, first, parts, err) : LS_OK);
+    json_t *reach = json_pack(
         "{s:i, s:I, s:s, s:b, s:b}", "timeline", t->number, "seqno", (json_int_t)t->end.seqno,
         "time", ls_moment_text(t->end.time_s > b->finished_s ? t->end.time_s : b->finished_s).text,
         "segment_missing", parts < files->count, "damaged", t->end.damaged);
+    json_array_append_new(reaches, reach);
+    return LS_OK;
 }
 
-json_t *ls_inventory_describe_one(struct ls_inventory *v, const struct ls_backup *b,
-                                  struct ls_error *err)
+static enum ls_rc describe_one(struct ls_inventory *v, const struct ls_backup *b, json_t *all,
+                               struct ls_error *err)
 {
-    json_auto_t *reaches =
-        v->bucket != NULL ? ls_bucket_listing_reaches(&v->stock, b, err) : json_array();
-    enum ls_rc objects =
-        reaches != NULL && v->bucket != NULL ? ls_bucket_listing_check(&v->stock, b, err) : LS_OK;
+    json_auto_t *reaches = json_array();
     enum ls_relation relation;
 
+    LS_TRY(v->bucket != NULL ? ls_bucket_listing_reaches(&v->stock, b, reaches, err) : LS_OK);
+    enum ls_rc objects = v->bucket != NULL ? ls_bucket_listing_check(&v->stock, b, err) : LS_OK;
+    LS_TRY(objects == LS_E_CORRUPT ? LS_OK : objects);
     if (objects == LS_E_CORRUPT && !v->quiet) {
         ls_ctl_warn("Backup %s cannot be used: %s", b->name, err->text);
-    } else if (reaches == NULL || (objects != LS_OK && objects != LS_E_CORRUPT)) {
-        return NULL;
     }
     for (size_t i = 0; i < v->count; i++) {
         struct ls_inventory_timeline *t = &v->timelines[i];
         enum ls_rc rc = ls_timeline_relate(&t->history.files, &b->pos, &relation, err);
 
-        if (ls_inventory_pass_damage(t, rc, err) != LS_OK ||
-            (rc == LS_OK && relation == LS_RELATION_CONTAINS &&
-             json_array_append_new(reaches, find_reach(t, b, err)) != 0)) {
-            return NULL;
+        LS_TRY(ls_inventory_pass_damage(t, rc, err));
+        if (rc == LS_OK && relation == LS_RELATION_CONTAINS) {
+            LS_TRY(add_reach(t, b, reaches, err));
         }
     }
-    return json_pack(
+    json_t *description = json_pack(
         "{s:o, s:O?, s:O?, s:I, s:s, s:O, s:b, s:b, s:b, s:O?, s:O?}", "name",
         ls_ctl_json_text(b->name), "node", json_object_get(b->record, "node"), "bytes",
         json_object_get(b->record, "bytes"), "seqno", (json_int_t)b->exact_from, "time",
@@ -149,28 +140,32 @@ json_t *ls_inventory_describe_one(struct ls_inventory *v, const struct ls_backup
         !v->quiet && ls_omissions_warn(b), "objects_missing", objects != LS_OK, "objects_checked",
         v->bucket != NULL && ls_bucket_listing_is_checked(&v->stock, b), "stored",
         json_object_get(b->record, "stored"), "base", json_object_get(b->record, "base"));
+    return json_object_set_new_nocheck(all, b->name, description) == 0
+               ? LS_OK
+               : ls_error_set(err, LS_E_NOMEM, "no memory for the list of backups");
 }
 
-json_t *ls_inventory_describe(const struct ls_archive *a, struct ls_error *err)
+enum ls_rc ls_inventory_describe_all(struct ls_inventory *v, json_t *all, struct ls_error *err)
 {
+    for (size_t i = 0; i < v->backups.count; i++) {
+        if (v->backups.items[i].record != NULL) {
+            LS_TRY(describe_one(v, &v->backups.items[i], all, err));
+        }
+    }
+    return LS_OK;
+}
+
+enum ls_rc ls_inventory_describe(const struct ls_archive *a, json_t *all, struct ls_error *err)
+{
+    LS_AUTO_BY(close_timelines)
     struct ls_inventory v = {.store = a->store,
                              .backups = a->backups,
                              .bucket = a->bucket,
                              .brief = true,
                              .quiet = true};
-    enum ls_rc rc = a->backups.count > 0 ? open_timelines(&v, err) : LS_OK;
-    json_auto_t *all = json_object();
 
-    for (size_t i = 0; rc == LS_OK && i < v.backups.count; i++) {
-        const struct ls_backup *b = &v.backups.items[i];
-
-        if (b->record != NULL &&
-            json_object_set_new(all, b->name, ls_inventory_describe_one(&v, b, err)) != 0) {
-            rc = err->code;
-        }
-    }
-    close_timelines(&v);
-    return rc == LS_OK ? json_incref(all) : NULL;
+    LS_TRY(a->backups.count > 0 ? open_timelines(&v, err) : LS_OK);
+    return ls_inventory_describe_all(&v, all, err);
 }
 
 enum ls_ctl_exit ls_inventory_run(struct ls_inventory *v, const char *store,

@@ -43,10 +43,9 @@ enum ls_rc ls_inventory_open(struct ls_inventory *v, struct ls_error *err);
 enum ls_rc ls_inventory_pass_damage(const struct ls_inventory_timeline *t, enum ls_rc rc,
                                     const struct ls_error *err);
 
-/* What `backup list` shows of a backup, for json_decref(); NULL on an error. */
-json_t *ls_inventory_describe_one(struct ls_inventory *v, const struct ls_backup *b,
-                                  struct ls_error *err);
-/* The same for each backup's name. */
-json_t *ls_inventory_describe(const struct ls_archive *a, struct ls_error *err);
+/* Adds to that object what `backup list` shows, by each backup's name and in their order. */
+enum ls_rc ls_inventory_describe_all(struct ls_inventory *v, json_t *all, struct ls_error *err);
+/* The same without warnings, and with few requests. */
+enum ls_rc ls_inventory_describe(const struct ls_archive *a, json_t *all, struct ls_error *err);
 
 #endif

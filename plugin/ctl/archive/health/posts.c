@@ -32,12 +32,6 @@ json_t *ls_posts_text(const char *text)
     return ls_ctl_json_text(part[0] != '\0' ? part : NULL);
 }
 
-static bool is_current(struct ls_ctl_node *n)
-{
-    return (n->mysql != NULL && ls_ctl_refresh(n)) || ls_ctl_connect(n);
-}
-
-/* Takes the fields. */
 static bool merge(struct ls_ctl_node *n, const char *name, json_t *fields)
 {
     json_auto_t *job = ls_ctl_job(n, name);
@@ -49,18 +43,14 @@ static bool merge(struct ls_ctl_node *n, const char *name, json_t *fields)
     {
         (void)(json_is_null(value) ? json_object_del(job, key) : json_object_set(job, key, value));
     }
-    bool posted = ls_ctl_job_post(n, name, job);
-    json_decref(fields);
-    return posted;
+    return ls_ctl_job_post(n, name, job);
 }
 
 bool ls_posts_update(struct ls_ctl_node *n, const char *job, json_t *fields)
 {
-    if (!is_current(n)) {
-        json_decref(fields);
-        return false;
-    }
-    return merge(n, job, fields);
+    json_auto_t *taken = fields;
+
+    return ((n->mysql != NULL && ls_ctl_refresh(n)) || ls_ctl_connect(n)) && merge(n, job, taken);
 }
 
 void ls_posts_outcome(const char *store, const char *job, const char *problem, json_t *fields)
@@ -68,8 +58,9 @@ void ls_posts_outcome(const char *store, const char *job, const char *problem, j
     LS_AUTO_NODE struct ls_ctl_node *n = ls_ctl_node_new(NULL);
 
     if (ls_store_is_configured(store) && ls_ctl_connect(n) && ls_ctl_has_jobs(n)) {
-        json_t *all = json_pack("{s:I, s:o}", problem != NULL ? "failed" : "succeeded",
-                                (json_int_t)ls_moment_now(), "problem", ls_posts_text(problem));
+        json_auto_t *all =
+            json_pack("{s:I, s:o}", problem != NULL ? "failed" : "succeeded",
+                      (json_int_t)ls_moment_now(), "problem", ls_posts_text(problem));
 
         json_object_set_new(all, "failing", json_integer(problem != NULL));
         json_object_set_new(all, "by", ls_ctl_json_text(n->name));
@@ -190,7 +181,7 @@ static void post_obstacle(struct ls_archive_poster *p)
     if (after == 0 || ls_clock_us() < p->lookout_due_us) {
         return;
     }
-    struct ls_source log = ls_source_find(n);
+    LS_AUTO_BY(ls_source_free) struct ls_source log = ls_source_find(n);
     enum ls_rc rc = ls_lookout_advance(&p->lookout, &log, after, &why);
     (void)ls_ctl_obstacle_keep(n, after, INT64_MAX);
     (void)ls_ctl_obstacle_post(n, p->lookout.found.seqno != 0 ? p->lookout.found
@@ -201,7 +192,6 @@ static void post_obstacle(struct ls_archive_poster *p)
         ls_lookout_clear(&p->lookout);
         p->lookout_due_us = ls_clock_us() + LOOKOUT_RETRY_US;
     }
-    ls_source_free(&log);
 }
 
 void ls_archive_post(struct ls_archive_poster *p, const struct ls_archive_progress *progress)
@@ -224,7 +214,7 @@ void ls_archive_post(struct ls_archive_poster *p, const struct ls_archive_progre
 
         checked.problem = stuck != NULL ? stuck : checked.problem;
         json_auto_t *job = ls_ctl_job(n, LS_JOB_ARCHIVE);
-        json_t *fields = news(job, &checked);
+        json_auto_t *fields = news(job, &checked);
         refused = fields != NULL && !merge(n, LS_JOB_ARCHIVE, fields) && n->mysql != NULL;
         if (!refused) {
             post_obstacle(p);
@@ -240,7 +230,5 @@ void ls_archive_post(struct ls_archive_poster *p, const struct ls_archive_progre
 void ls_archive_poster_close(struct ls_archive_poster *p)
 {
     ls_lookout_clear(&p->lookout);
-    if (p->node != NULL) {
-        ls_ctl_node_free(p->node);
-    }
+    ls_ctl_node_free(p->node);
 }

@@ -1,7 +1,6 @@
 /* See ancestry.h. */
 #include "plugin/ctl/archive/history/ancestry.h"
 
-#include "plugin/ctl/archive/history/source.h"
 #include "plugin/ctl/archive/store/piece_index.h"
 #include "plugin/ctl/archive/store/timelines.h"
 #include "plugin/ctl/cli/interrupt.h"
@@ -11,11 +10,12 @@
 
 #define WATCH_US 6000000 /* three rounds of an archiver */
 
-/* The first segment of a cluster has no configuration before its first entry. */
-void ls_ancestry_cluster(const char *log_dir, const char *key_file, char out[LS_UUID_STR_SIZE])
+/* The cluster state UUID of a log; "" if that cannot be read. The first segment of a cluster has no
+ * configuration before its first entry. */
+static void read_cluster(const char *log_dir, const char *key_file, char out[LS_UUID_STR_SIZE])
 {
     struct ls_error ignored;
-    struct ls_history h;
+    LS_AUTO_BY(ls_history_close) struct ls_history h = {0};
 
     out[0] = '\0';
     if (ls_history_open(&h, log_dir, key_file, &ignored) == LS_OK &&
@@ -28,24 +28,30 @@ void ls_ancestry_cluster(const char *log_dir, const char *key_file, char out[LS_
             ls_uuid_format(&h.config.group, out);
         }
     }
-    ls_history_close(&h);
+}
+
+enum ls_rc ls_ancestry_admit(const struct ls_source *log, const struct ls_policy *p,
+                             const char *store, struct ls_error *err)
+{
+    char cluster[LS_UUID_STR_SIZE];
+
+    read_cluster(log->dir, log->key_file, cluster);
+    return ls_policy_admit(p, store, cluster, err);
 }
 
 enum ls_rc ls_ancestry_open(struct ls_ancestry *own, const char *log_dir, const char *key_file,
                             struct ls_error *err)
 {
     *own = (struct ls_ancestry){0};
-    enum ls_rc rc = ls_log_files_list(log_dir, key_file, &own->files, err);
-
-    rc = rc != LS_OK ? rc : ls_timeline_begin(&own->files, &own->first, err);
-    rc = rc != LS_OK ? rc : ls_timeline_end(&own->files, &own->last, err);
-    if (rc == LS_OK && own->last.index == 0) {
-        rc = ls_error_set(err, LS_E_NOTFOUND, "the log in %s is empty", log_dir);
+    LS_TRY(ls_log_files_list(log_dir, key_file, &own->files, err));
+    LS_TRY(ls_timeline_position(&own->files, own->files.parts[0].index, &own->first, err));
+    LS_TRY(ls_timeline_end(&own->files, &own->last, err));
+    if (own->last.index == 0) {
+        return ls_error_set(err, LS_E_NOTFOUND, "the log in %s is empty", log_dir);
     }
-    if ((own->has_log = rc == LS_OK)) {
-        ls_ancestry_cluster(log_dir, key_file, own->cluster);
-    }
-    return rc;
+    own->has_log = true;
+    read_cluster(log_dir, key_file, own->cluster);
+    return LS_OK;
 }
 
 void ls_ancestry_close(struct ls_ancestry *own)
@@ -72,19 +78,18 @@ static enum ls_rc open_timeline(struct timeline *t, const struct ls_timelines *a
     *t = (struct timeline){.bucket = archive->bucket, .number = number};
     if (t->bucket == NULL) {
         LS_AUTO char *dir = ls_timeline_dir(archive->dir, number);
-        enum ls_rc rc = ls_log_files_list(dir, archive->key_file, &t->files, err);
 
-        return rc != LS_OK ? rc : ls_timeline_begin(&t->files, &t->first, err);
+        LS_TRY(ls_log_files_list(dir, archive->key_file, &t->files, err));
+        return ls_timeline_position(&t->files, t->files.parts[0].index, &t->first, err);
     }
     const struct ls_mirror *m = archive->mirror;
-    enum ls_rc rc = LS_OK;
     if ((t->is_borrowed = m != NULL && m->timeline == number && m->pieces.items != NULL)) {
         t->pieces = m->pieces;
     } else {
-        rc = ls_chapters_outline(t->bucket, number, &t->pieces, err);
+        LS_TRY(ls_chapters_outline(t->bucket, number, &t->pieces, err));
     }
-    if (rc != LS_OK || t->pieces.count == 0) {
-        return rc != LS_OK ? rc : LS_E_NOTFOUND;
+    if (t->pieces.count == 0) {
+        return LS_E_NOTFOUND;
     }
     t->first.index = t->pieces.items[0].base_index;
     t->first.chain = t->pieces.items[0].base_chain;
@@ -116,18 +121,6 @@ static enum ls_rc unless_damage(enum ls_rc rc)
     return rc == LS_E_NOTFOUND || rc == LS_E_CORRUPT ? LS_OK : rc;
 }
 
-static enum ls_rc is_in_timeline(const struct ls_timelines *archive, int number,
-                                 const struct ls_log_pos *pos, bool *out, struct ls_error *err)
-{
-    struct timeline t;
-    enum ls_rc rc = open_timeline(&t, archive, number, err);
-
-    *out = false;
-    rc = rc != LS_OK ? rc : contains(&t, pos, out, err);
-    close_timeline(&t);
-    return unless_damage(rc);
-}
-
 /* ---- the proof ---- */
 
 /* pos precedes the node's log. Each timeline that has the oldest proven position proves its own
@@ -142,7 +135,7 @@ static enum ls_rc trace_back(const struct ls_ancestry *own, const struct ls_time
     for (int number = archive->newest; rc == LS_OK && *out == LS_KIN_UNPROVEN && number > 0;
          number--) {
         bool joins = false, has = number == timeline;
-        struct timeline t;
+        LS_AUTO_BY(close_timeline) struct timeline t = {0};
 
         rc = open_timeline(&t, archive, number, err);
         rc = rc != LS_OK ? rc : contains(&t, &proven, &joins, err);
@@ -152,7 +145,6 @@ static enum ls_rc trace_back(const struct ls_ancestry *own, const struct ls_time
             rc = has ? LS_OK : contains(&t, pos, &has, err);
             *out = has ? LS_KIN_OWN : LS_KIN_UNPROVEN;
         }
-        close_timeline(&t);
         rc = unless_damage(rc);
     }
     return rc;
@@ -162,30 +154,23 @@ enum ls_rc ls_ancestry_relate(const struct ls_ancestry *own, const struct ls_tim
                               int timeline, const struct ls_log_pos *pos, enum ls_kinship *out,
                               struct ls_error *err)
 {
+    LS_AUTO_BY(close_timeline) struct timeline t = {0};
     enum ls_relation relation;
-    enum ls_rc rc = ls_timeline_relate(&own->files, pos, &relation, err);
     bool continues = false;
 
     *out = LS_KIN_UNPROVEN;
-    if (rc != LS_OK) {
-        return rc;
+    LS_TRY(ls_timeline_relate(&own->files, pos, &relation, err));
+    if (relation == LS_RELATION_BEGINS_AFTER) {
+        return trace_back(own, archive, timeline, pos, out, err);
     }
-    switch (relation) {
-    case LS_RELATION_CONTAINS:
-        *out = LS_KIN_OWN;
-        break;
-    case LS_RELATION_DIFFERS:
-        *out = LS_KIN_OTHER;
-        break;
-    case LS_RELATION_ENDS_BEFORE:
-        rc = timeline != 0 ? is_in_timeline(archive, timeline, &own->last, &continues, err) : LS_OK;
-        *out = continues ? LS_KIN_OWN : LS_KIN_UNPROVEN;
-        break;
-    case LS_RELATION_BEGINS_AFTER:
-        rc = trace_back(own, archive, timeline, pos, out, err);
-        break;
+    if (relation != LS_RELATION_ENDS_BEFORE) {
+        *out = relation == LS_RELATION_CONTAINS ? LS_KIN_OWN : LS_KIN_OTHER;
+        return LS_OK;
     }
-    return rc;
+    enum ls_rc rc = timeline != 0 ? open_timeline(&t, archive, timeline, err) : LS_E_NOTFOUND;
+    rc = rc != LS_OK ? rc : contains(&t, &own->last, &continues, err);
+    *out = continues ? LS_KIN_OWN : LS_KIN_UNPROVEN;
+    return unless_damage(rc);
 }
 
 /* ---- the archive's end ---- */
@@ -195,7 +180,7 @@ static enum ls_rc find_end(const struct ls_timelines *archive, struct ls_log_pos
                            struct ls_error *err)
 {
     struct ls_piece_id last = {0};
-    struct timeline t;
+    LS_AUTO_BY(close_timeline) struct timeline t = {0};
     enum ls_rc rc;
 
     if (archive->bucket != NULL) {
@@ -206,19 +191,18 @@ static enum ls_rc find_end(const struct ls_timelines *archive, struct ls_log_pos
     }
     rc = open_timeline(&t, archive, archive->newest, err);
     rc = rc != LS_OK ? rc : ls_timeline_end(&t.files, end, err);
-    close_timeline(&t);
     return unless_damage(rc);
 }
 
-/* A log that cannot be read shows no fork, and must not keep a backup from being taken. Unless
- * grown_to is NULL, it is set to the archive's seqno if that rises after a fork. */
-static bool find_fork(const struct ls_archive *a, const struct ls_ctl_node *n, int64_t *grown_to)
+/* A log that cannot be read shows no fork, and must not keep a backup from being taken. */
+bool ls_ancestry_has_forked(const struct ls_archive *a, const struct ls_ctl_node *n,
+                            int64_t *grown_to)
 {
-    struct ls_source source = ls_source_find(n);
+    LS_AUTO_BY(ls_source_free) struct ls_source source = ls_source_find(n);
     struct ls_timelines archive = {a->store, source.key_file, a->bucket, 0, NULL};
     enum ls_kinship kinship = LS_KIN_OWN;
     struct ls_log_pos end = {0};
-    struct ls_ancestry own;
+    LS_AUTO_BY(ls_ancestry_close) struct ls_ancestry own = {0};
     struct ls_error why;
 
     if (a->bucket == NULL) {
@@ -236,14 +220,7 @@ static bool find_fork(const struct ls_archive *a, const struct ls_ctl_node *n, i
         find_end(&archive, &later, &why) == LS_OK && later.seqno > end.seqno) {
         *grown_to = later.seqno;
     }
-    ls_ancestry_close(&own);
-    ls_source_free(&source);
     return forked;
-}
-
-bool ls_ancestry_has_forked(const struct ls_archive *a, const struct ls_ctl_node *n)
-{
-    return find_fork(a, n, NULL);
 }
 
 enum ls_rc ls_ancestry_check_rival(const struct ls_archive *a, const struct ls_ctl_node *n,
@@ -251,7 +228,7 @@ enum ls_rc ls_ancestry_check_rival(const struct ls_archive *a, const struct ls_c
 {
     int64_t seqno = 0;
 
-    if (!find_fork(a, n, &seqno) || seqno == 0) {
+    if (!ls_ancestry_has_forked(a, n, &seqno) || seqno == 0) {
         return LS_OK;
     }
     return ls_error_set(err, LS_E_EXISTS,

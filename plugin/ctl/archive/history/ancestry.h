@@ -4,8 +4,7 @@
 #ifndef LS_CTL_ARCHIVE_HISTORY_ANCESTRY_H
 #define LS_CTL_ARCHIVE_HISTORY_ANCESTRY_H
 
-#include "plugin/ctl/archive/log/history.h"
-#include "plugin/ctl/archive/store/mirror.h"
+#include "plugin/ctl/archive/history/source.h"
 #include "plugin/ctl/archive/store/policy.h"
 
 struct ls_ancestry {
@@ -19,8 +18,9 @@ struct ls_ancestry {
 enum ls_rc ls_ancestry_open(struct ls_ancestry *own, const char *log_dir, const char *key_file,
                             struct ls_error *err);
 void ls_ancestry_close(struct ls_ancestry *own);
-/* The cluster state UUID of the log in that directory; "" if that cannot be read. */
-void ls_ancestry_cluster(const char *log_dir, const char *key_file, char out[LS_UUID_STR_SIZE]);
+/* ls_policy_admit() for the cluster of that log, which is unknown if it cannot be read. */
+enum ls_rc ls_ancestry_admit(const struct ls_source *log, const struct ls_policy *p,
+                             const char *store, struct ls_error *err);
 
 /* The timelines of a plain directory, or with `bucket` of that. */
 struct ls_timelines {
@@ -41,8 +41,10 @@ enum ls_rc ls_ancestry_relate(const struct ls_ancestry *own, const struct ls_tim
                               int timeline, const struct ls_log_pos *pos, enum ls_kinship *out,
                               struct ls_error *err);
 
-/* Whether the archive's log has forked from that of n, which is local. */
-bool ls_ancestry_has_forked(const struct ls_archive *a, const struct ls_ctl_node *n);
+/* Whether the archive's log has forked from that of n, which is local. Unless grown_to is NULL, it
+ * is set to the archive's seqno if that rises after a fork. */
+bool ls_ancestry_has_forked(const struct ls_archive *a, const struct ls_ctl_node *n,
+                            int64_t *grown_to);
 /* LS_E_EXISTS if it has, and still grows, as when n is of a copy of a cluster's disks. After a fork
  * it watches for some seconds. */
 enum ls_rc ls_ancestry_check_rival(const struct ls_archive *a, const struct ls_ctl_node *n,

@@ -89,15 +89,15 @@ static enum ls_rc tally_change(void *ctx, const struct ls_change *c, struct ls_e
     return LS_OK;
 }
 
-json_t *ls_describe_transaction(struct ls_history *h, const struct ls_ctl_list *tables,
-                                bool *matches, struct ls_error *err)
+enum ls_rc ls_describe_transaction(struct ls_history *h, const struct ls_ctl_list *tables,
+                                   json_t **out, bool *matches, struct ls_error *err)
 {
     const struct ls_transaction *trx = &h->transaction;
     struct tally t = {tables, json_array(), json_array(), 0, 0, false};
     bool uncertain = trx->orphaned || trx->unconfirmed ||
                      (trx->fate != LS_FATE_FAILED && trx->ending.other_error != 0);
     enum ls_rc rc = ls_changes_each(h, tally_change, &t, err);
-    json_t *out = json_pack(
+    json_auto_t *description = json_pack(
         "{s:I, s:s, s:I, s:s, s:o, s:b, s:b, s:b, s:I, s:o, s:I, s:o}", "seqno",
         (json_int_t)trx->seqno, "time", ls_moment_text(trx->time_s).text, "unix_time",
         (json_int_t)trx->time_s, "cluster_uuid", LS_UUID_STR(&h->config.group), "node",
@@ -106,11 +106,8 @@ json_t *ls_describe_transaction(struct ls_history *h, const struct ls_ctl_list *
         t.tables, "statement_count", (json_int_t)t.statement_count, "statements", t.statements);
 
     *matches = t.matches;
-    if (rc != LS_OK) {
-        json_decref(out);
-        return NULL;
-    }
-    return out;
+    *out = rc == LS_OK ? json_incref(description) : NULL;
+    return rc;
 }
 
 static void add_table(struct ls_ctl_buf *b, const json_t *table)
@@ -185,14 +182,13 @@ bool ls_describe_bytes(struct ls_ctl_buf *b, const struct ls_column *type, struc
                        const struct ls_table_column *column)
 {
     bool padded = type->type == LS_TYPE_CHAR && column != NULL && column->charset[0] == '\0';
-    void *inflated;
+    LS_AUTO void *inflated = NULL;
     bool valid = ls_value_inflate(type, &v, &inflated);
 
     ls_ctl_buf_bytes(b, v.bytes, valid ? v.size : 0);
     for (size_t size = v.size; padded && size < type->size; size++) {
         ls_ctl_buf_bytes(b, "", 1);
     }
-    free(inflated);
     return valid;
 }
 
@@ -261,17 +257,15 @@ static json_t *bytes_json(const struct ls_column *type, struct ls_value v,
                           const struct ls_table_column *column)
 {
     LS_AUTO_BUF struct ls_ctl_buf bytes = {0}, hex = {0};
-    json_t *out;
 
     if (!ls_describe_bytes(&bytes, type, v, column)) {
-        out = json_pack("{s:b}", "corrupt", true);
-    } else if (ls_make_readable(&bytes, column)) {
-        out = json_stringn(bytes.text, bytes.size);
-    } else {
-        ls_ctl_buf_hex(&hex, bytes.text, bytes.size);
-        out = json_pack("{s:s%}", "hex", hex.text + 2, hex.size - 3);
+        return json_pack("{s:b}", "corrupt", true);
     }
-    return out;
+    if (ls_make_readable(&bytes, column)) {
+        return json_stringn(bytes.text, bytes.size);
+    }
+    ls_ctl_buf_hex(&hex, bytes.text, bytes.size);
+    return json_pack("{s:s%}", "hex", hex.text + 2, hex.size - 3);
 }
 
 /* Text and integers as they are, bytes as {"hex": ...}, anything else as its SQL without quotes. */
@@ -279,7 +273,7 @@ static json_t *value_json(const struct ls_column *type, struct ls_value v,
                           const struct ls_table_column *column)
 {
     enum ls_value_class class = ls_column_class(type);
-    struct ls_ctl_buf b = {0};
+    LS_AUTO_BUF struct ls_ctl_buf b = {0};
     size_t size = 0;
     char *end;
 
@@ -294,9 +288,7 @@ static json_t *value_json(const struct ls_column *type, struct ls_value v,
         i += b.text[i] == '\''; /* it is doubled */
         b.text[size++] = b.text[i];
     }
-    json_t *out = integer ? json_integer(number) : json_stringn(b.text, size);
-    ls_ctl_buf_free(&b);
-    return out;
+    return integer ? json_integer(number) : json_stringn(b.text, size);
 }
 
 struct listing {
@@ -361,14 +353,14 @@ static const struct ls_columns *find_columns(const struct listing *l,
 {
     static struct ls_error reported;
     struct ls_error why = {.text = "no server is connected"};
-    const struct ls_columns *columns =
-        l->schema != NULL ? ls_schema_columns(l->schema, l->seqno, map->db, map->name, &why) : NULL;
+    bool known = l->schema != NULL &&
+                 ls_schema_columns(l->schema, l->seqno, map->db, map->name, &why) == LS_OK;
 
-    if (columns == NULL && strcmp(why.text, reported.text) != 0) {
+    if (!known && strcmp(why.text, reported.text) != 0) {
         ls_ctl_warn("Columns are numbered, since their names are unknown: %s", why.text);
         reported = why;
     }
-    return columns;
+    return known ? &l->schema->last : NULL;
 }
 
 static enum ls_rc print_rows(void *ctx, const struct ls_change *c, struct ls_error *err)

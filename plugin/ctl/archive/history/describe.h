@@ -7,8 +7,8 @@
 
 /* What `log --json` prints for h->transaction, for json_decref(); NULL on an error. Only the tables
  * that match count. *matches: it changes one of them, or its statement names one. */
-json_t *ls_describe_transaction(struct ls_history *h, const struct ls_ctl_list *tables,
-                                bool *matches, struct ls_error *err);
+enum ls_rc ls_describe_transaction(struct ls_history *h, const struct ls_ctl_list *tables,
+                                   json_t **out, bool *matches, struct ls_error *err);
 /* That description in a few lines of text. */
 void ls_describe_print(const json_t *description);
 

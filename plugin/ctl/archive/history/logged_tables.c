@@ -13,9 +13,9 @@ enum ls_rc ls_schema_open(struct ls_schema *s, struct ls_ctl_node *n,
                           const struct ls_source *source, int64_t seqno, struct ls_error *err)
 {
     *s = (struct ls_schema){.node = n, .tables = json_object()};
-    enum ls_rc rc = ls_history_open(&s->history, source->dir, source->key_file, err);
 
-    return rc != LS_OK ? rc : ls_history_seek(&s->history, seqno - 1, err);
+    LS_TRY(ls_history_open(&s->history, source->dir, source->key_file, err));
+    return ls_history_seek(&s->history, seqno - 1, err);
 }
 
 void ls_schema_close(struct ls_schema *s)
@@ -87,19 +87,6 @@ enum ls_rc ls_schema_catch_up(struct ls_schema *s, struct ls_error *err)
     return LS_OK;
 }
 
-/* The first collected statement from this seqno on that may have changed the columns; or NULL. */
-static const struct ls_later_statement *find_change(const struct ls_schema *s, int64_t seqno,
-                                                    const char *db, const char *table)
-{
-    for (size_t i = 0; i < s->count; i++) {
-        if (s->statements[i].seqno >= seqno &&
-            ls_ddl_may_change_columns(&s->statements[i].sql, db, table)) {
-            return &s->statements[i];
-        }
-    }
-    return NULL;
-}
-
 /* During a fenced change, a node can have the new columns before the log has the change's end. */
 static enum ls_rc check_not_fenced(const struct ls_ctl_node *n, const char *db, const char *table,
                                    struct ls_error *err)
@@ -114,25 +101,21 @@ static enum ls_rc check_not_fenced(const struct ls_ctl_node *n, const char *db, 
 }
 
 /* An object with the columns, and the positions `from` and `to` between which they were read. */
-static json_t *read_table(struct ls_schema *s, const char *db, const char *table,
-                          struct ls_error *err)
+static enum ls_rc read_table(struct ls_schema *s, const char *db, const char *table, json_t **out,
+                             struct ls_error *err)
 {
     int64_t from;
 
-    if (read_position(s->node, &from, err) != LS_OK) {
-        return NULL;
-    }
-    json_t *columns = ls_ctl_rows(s->node, LS_COLUMNS_QUERY, db, table);
+    LS_TRY(read_position(s->node, &from, err));
+    json_auto_t *columns = ls_ctl_rows(s->node, LS_COLUMNS_QUERY, db, table);
     if (columns == NULL) {
-        ls_error_set(err, LS_E_IO, "%s: %.300s", s->node->name, s->node->error);
+        return ls_error_set(err, LS_E_IO, "%s: %.300s", s->node->name, s->node->error);
     }
-    if (columns == NULL || ls_schema_catch_up(s, err) != LS_OK ||
-        check_not_fenced(s->node, db, table, err) != LS_OK) {
-        json_decref(columns);
-        return NULL;
-    }
-    return json_pack("{s:o, s:I, s:I}", "columns", columns, "from", (json_int_t)from, "to",
+    LS_TRY(ls_schema_catch_up(s, err));
+    LS_TRY(check_not_fenced(s->node, db, table, err));
+    *out = json_pack("{s:O, s:I, s:I}", "columns", columns, "from", (json_int_t)from, "to",
                      (json_int_t)s->history.upto);
+    return LS_OK;
 }
 
 /* The statement that lies between this seqno and the reading of the definition; or NULL. */
@@ -141,49 +124,47 @@ static const struct ls_later_statement *find_between(const struct ls_schema *s, 
                                                      const char *table)
 {
     int64_t from = ls_ctl_json_number(known, "from", 0), to = ls_ctl_json_number(known, "to", 0);
-    const struct ls_later_statement *change =
-        find_change(s, (seqno < from ? seqno : from) + 1, db, table);
 
-    return change != NULL && change->seqno <= (seqno > to ? seqno : to) ? change : NULL;
+    for (size_t i = 0; i < s->count; i++) {
+        const struct ls_later_statement *c = &s->statements[i];
+
+        if (c->seqno > (seqno < from ? seqno : from) &&
+            ls_ddl_may_change_columns(&c->sql, db, table)) {
+            return c->seqno <= (seqno > to ? seqno : to) ? c : NULL;
+        }
+    }
+    return NULL;
 }
 
-const struct ls_columns *ls_schema_columns(struct ls_schema *s, int64_t seqno, const char *db,
-                                           const char *table, struct ls_error *err)
+enum ls_rc ls_schema_columns(struct ls_schema *s, int64_t seqno, const char *db, const char *table,
+                             struct ls_error *err)
 {
-    struct ls_ctl_buf key = {0};
+    LS_AUTO_BUF struct ls_ctl_buf key = {0};
 
-    if (seqno > s->history.seqno && ls_schema_catch_up(s, err) != LS_OK) {
-        return NULL;
-    }
+    LS_TRY(seqno > s->history.seqno ? ls_schema_catch_up(s, err) : LS_OK);
     ls_ctl_buf_sql(&key, "`%s`.`%s`", db, table);
     json_t *known = json_object_get(s->tables, key.text);
     if (known == NULL || (seqno > ls_ctl_json_number(known, "from", 0) &&
                           find_between(s, known, seqno, db, table) != NULL)) {
-        known = read_table(s, db, table, err);
+        LS_TRY(read_table(s, db, table, &known, err));
         json_object_set_new_nocheck(s->tables, key.text, known);
-    }
-    ls_ctl_buf_free(&key);
-    if (known == NULL) {
-        return NULL;
     }
     const struct ls_later_statement *change = find_between(s, known, seqno, db, table);
     if (change != NULL) {
         LS_AUTO_BUF struct ls_ctl_buf text = {0};
 
         ls_words_add_excerpt(&text, &change->sql, 120);
-        ls_error_set(err, LS_E_VERSION,
-                     "%s.%s may have been altered since, at seqno %" PRId64 ": %s", db, table,
-                     change->seqno, text.text);
-        return NULL;
+        return ls_error_set(err, LS_E_VERSION,
+                            "%s.%s may have been altered since, at seqno %" PRId64 ": %s", db,
+                            table, change->seqno, text.text);
     }
     if (json_array_size(json_object_get(known, "columns")) == 0) {
-        ls_error_set(err, LS_E_VERSION, "%s has no table %s.%s that this account may read",
-                     s->node->name, db, table);
-        return NULL;
+        return ls_error_set(err, LS_E_VERSION, "%s has no table %s.%s that this account may read",
+                            s->node->name, db, table);
     }
     if (s->last.rows != json_object_get(known, "columns")) {
         ls_columns_free(&s->last);
         ls_columns_take(json_incref(json_object_get(known, "columns")), &s->last);
     }
-    return &s->last;
+    return LS_OK;
 }

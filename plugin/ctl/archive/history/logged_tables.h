@@ -18,7 +18,7 @@ struct ls_schema {
     struct ls_later_statement *statements;
     size_t count;
     json_t *tables;
-    struct ls_columns last; /* that ls_schema_columns() has returned */
+    struct ls_columns last; /* that ls_schema_columns() has found */
 };
 
 /* For the transactions from this seqno on. The node must be connected, and outlive it. Close it in
@@ -30,9 +30,8 @@ void ls_schema_close(struct ls_schema *s);
 /* Collects the statements up to everything that the cluster has committed by now. */
 enum ls_rc ls_schema_catch_up(struct ls_schema *s, struct ls_error *err);
 
-/* The table's columns as they were at this seqno. Valid until the next call. NULL: not known, and
- * err says why. */
-const struct ls_columns *ls_schema_columns(struct ls_schema *s, int64_t seqno, const char *db,
-                                           const char *table, struct ls_error *err);
+/* Sets s->last to the table's columns at this seqno. LS_E_VERSION: they may have changed. */
+enum ls_rc ls_schema_columns(struct ls_schema *s, int64_t seqno, const char *db, const char *table,
+                             struct ls_error *err);
 
 #endif

@@ -48,7 +48,7 @@ bool ls_repair_record_add(struct ls_ctl_buf *record, const json_t *table, bool i
                                   "name", json_object_get(table, "name"), "type",
                                   json_object_get(table, "type"), "local_zone", in_local_zone);
     LS_AUTO char *text = json_dumps(head, JSON_COMPACT);
-    struct ls_repair_pieces images = {0};
+    LS_AUTO_BY(ls_repair_pieces_free) struct ls_repair_pieces images = {0};
     bool valid = text != NULL && ls_repair_add_images(&images, shape, rows->at, rows->count);
 
     if (valid) {
@@ -57,7 +57,6 @@ bool ls_repair_record_add(struct ls_ctl_buf *record, const json_t *table, bool i
         add_fields(record, FIELD_IMAGES, &images);
         add_field(record, FIELD_END, "", 0);
     }
-    ls_repair_pieces_free(&images);
     return valid;
 }
 
@@ -116,46 +115,24 @@ static enum ls_rc take_part(void *ctx, const struct ls_change *c, struct ls_erro
     return LS_OK;
 }
 
-static enum ls_rc read_on(struct ls_history *h, struct search *s, struct ls_error *err)
+/* A seek reads a segment from its start, so one reader serves the batches of a repair in turn. */
+enum ls_rc ls_repair_record_find(struct ls_history *h, const char *dir, const char *key_file,
+                                 int64_t seqno, const char *id, struct ls_ctl_buf *record,
+                                 struct ls_error *err)
 {
-    enum ls_rc rc = LS_OK;
+    struct search s = {id, record, false};
+    bool is_open = h->reader != NULL;
 
-    s->record->size = 0;
-    while (rc == LS_OK && !s->complete && (rc = ls_history_next(h, err)) == LS_OK) {
+    LS_TRY(is_open ? LS_OK : ls_history_open(h, dir, key_file, err));
+    LS_TRY(is_open && h->seqno <= seqno ? LS_OK : ls_history_seek(h, seqno, err));
+    record->size = 0;
+    while (!s.complete) {
+        LS_TRY(ls_history_next(h, err));
         if ((h->transaction.flags & LS_WS_ISOLATION) != 0) {
-            rc = ls_changes_each(h, take_part, s, err);
+            LS_TRY(ls_changes_each(h, take_part, &s, err));
         }
     }
-    return rc;
-}
-
-/* A seek reads a segment from its start, so one reader serves the batches of a repair in turn. */
-enum ls_rc ls_repair_record_find(struct ls_history *ahead, const struct ls_history *at,
-                                 const char *id, struct ls_ctl_buf *record, struct ls_error *err)
-{
-    struct search s = {id, record, false};
-    int64_t seqno = at->transaction.seqno;
-    bool is_open = ahead->reader != NULL;
-    enum ls_rc rc =
-        is_open ? LS_OK : ls_history_open(ahead, at->files.dir, at->files.key_file, err);
-
-    if (rc == LS_OK && (!is_open || ahead->seqno > seqno)) {
-        rc = ls_history_seek(ahead, seqno, err);
-    }
-    return rc != LS_OK ? rc : read_on(ahead, &s, err);
-}
-
-bool ls_repair_record_find_in(const struct ls_source *log, int64_t seqno, const char *id,
-                              struct ls_ctl_buf *record)
-{
-    struct search s = {id, record, false};
-    struct ls_error unread;
-    struct ls_history h;
-    bool found = ls_history_open(&h, log->dir, log->key_file, &unread) == LS_OK &&
-                 ls_history_seek(&h, seqno, &unread) == LS_OK && read_on(&h, &s, &unread) == LS_OK;
-
-    ls_history_close(&h);
-    return found;
+    return LS_OK;
 }
 
 /* ---- applying ---- */
@@ -192,22 +169,18 @@ static bool send_all(struct ls_ctl_node *n, const struct ls_repair_shape *shape,
 
 static bool replace_rows(struct ls_ctl_node *n, const struct table *t)
 {
-    struct ls_ctl_layout layout;
-    struct ls_repair_shape shape = {0};
-    struct ls_repair_rows own = {0};
-    struct ls_repair_pieces old = {0};
+    LS_AUTO_BY(ls_ctl_layout_free) struct ls_ctl_layout layout = {0};
+    LS_AUTO_BY(ls_repair_shape_free) struct ls_repair_shape shape = {0};
+    LS_AUTO_BY(ls_repair_rows_free) struct ls_repair_rows own = {0};
+    LS_AUTO_BY(ls_repair_pieces_free) struct ls_repair_pieces old = {0};
     bool ok = ls_verify_layout(n, t->head, &layout) && ls_repair_shape_read(n, &layout, &shape);
     struct ls_ctl_layout fine = ls_ctl_layout_fine(&layout);
 
-    ok = ok && ls_repair_zone_enter(n, json_is_true(json_object_get(t->head, "local_zone"))) &&
-         ls_repair_rows_read(n, &fine, &shape, &t->conditions, &own) &&
-         (ls_repair_add_images(&old, &shape, own.at, own.count) || is_malformed(n)) &&
-         send_all(n, &shape, LS_ROW_DELETE, &old) && send_all(n, &shape, LS_ROW_INSERT, &t->images);
-    ls_repair_pieces_free(&old);
-    ls_repair_rows_free(&own);
-    ls_repair_shape_free(&shape);
-    ls_ctl_layout_free(&layout);
-    return ok;
+    return ok && ls_repair_zone_enter(n, json_is_true(json_object_get(t->head, "local_zone"))) &&
+           ls_repair_rows_read(n, &fine, &shape, &t->conditions, &own) &&
+           (ls_repair_add_images(&old, &shape, own.at, own.count) || is_malformed(n)) &&
+           send_all(n, &shape, LS_ROW_DELETE, &old) &&
+           send_all(n, &shape, LS_ROW_INSERT, &t->images);
 }
 
 static bool take_field(struct ls_ctl_node *n, struct ls_reader *r, struct table *t)
@@ -242,13 +215,11 @@ static bool take_field(struct ls_ctl_node *n, struct ls_reader *r, struct table 
 bool ls_repair_record_apply(struct ls_ctl_node *n, const struct ls_ctl_buf *record)
 {
     struct ls_reader r = ls_reader_init(record->text, record->size);
-    struct table t = {0};
+    LS_AUTO_BY(free_table) struct table t = {0};
     bool ok = ls_ctl_exec(n, "START TRANSACTION");
 
     while (ok && ls_reader_left(&r) > 0) {
         ok = take_field(n, &r, &t);
     }
-    ok = ok && (t.head == NULL || is_malformed(n)) && ls_ctl_exec(n, "COMMIT");
-    free_table(&t);
-    return ok;
+    return ok && (t.head == NULL || is_malformed(n)) && ls_ctl_exec(n, "COMMIT");
 }

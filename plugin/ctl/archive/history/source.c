@@ -38,9 +38,8 @@ static struct ls_source of_server(const struct ls_ctl_node *n)
 static struct ls_source of_option_files(void)
 {
     LS_AUTO char *datadir = ls_ctl_default_datadir();
-    struct ls_source s = {.dir = ls_ctl_log_dir(datadir), .key_file = ls_ctl_log_key_file(datadir)};
 
-    return s;
+    return (struct ls_source){ls_ctl_log_dir(datadir), .key_file = ls_ctl_log_key_file(datadir)};
 }
 
 struct ls_source ls_source_find(const struct ls_ctl_node *n)

@@ -147,14 +147,13 @@ static enum ls_rc load_record(struct ls_log_reader *r, int64_t seqno, size_t siz
                                                  : malformed(seqno, err);
 
     *out = ls_ctl_alloc(sizeof(**out));
-    rc = rc != LS_OK || ls_change_decode(bytes, size, *out) ? rc : malformed(seqno, err);
-    return rc;
+    return rc != LS_OK || ls_change_decode(bytes, size, *out) ? rc : malformed(seqno, err);
 }
 
 enum ls_rc ls_changes_read_record(struct ls_log_reader *r, const struct ls_entry *e,
                                   struct ls_record_summary *out, struct ls_error *err)
 {
-    struct ls_change_record *record;
+    LS_AUTO struct ls_change_record *record = NULL;
     struct ls_ws_header header;
     uint32_t size;
     enum ls_rc rc = ls_changes_read_header(r, e, &header, &size, err);
@@ -167,7 +166,6 @@ enum ls_rc ls_changes_read_record(struct ls_log_reader *r, const struct ls_entry
     *out = (struct ls_record_summary){record->kind,
                                       record->kind == LS_CHANGE_BEGIN ? e->seqno : record->seqno,
                                       record->statement_size > 0};
-    free(record);
     return rc != LS_OK ? rc : ls_log_reader_finish(r, err);
 }
 
@@ -176,8 +174,9 @@ enum ls_rc ls_changes_read_record(struct ls_log_reader *r, const struct ls_entry
 static enum ls_rc walk_record(struct walk *w, size_t size, struct ls_error *err)
 {
     static const char unknown[] = LS_WORDS_ALTER_ENDS ", and may drop a constraint";
-    struct ls_change_record *record;
-    enum ls_rc rc = load_record(w->reader, w->transaction->seqno, size, &record, err);
+    LS_AUTO struct ls_change_record *record = NULL;
+
+    LS_TRY(load_record(w->reader, w->transaction->seqno, size, &record, err));
     uint8_t *bytes = (uint8_t *)record->statement;
     struct ls_binlog_event e;
 
@@ -185,16 +184,11 @@ static enum ls_rc walk_record(struct walk *w, size_t size, struct ls_error *err)
         record->statement_size = ls_event_make_query(
             &(struct ls_query_plan){.text = unknown, .time_zone = ""}, bytes, LS_EVENT_MADE_MAX);
     }
-    if (rc == LS_OK) {
-        struct ls_reader r = ls_reader_init(bytes, record->statement_size);
-
-        w->number++;
-        rc = ls_events_next(&r, &e) && e.type == LS_EVENT_QUERY
-                 ? w->visit(w, &e, err)
-                 : malformed(w->transaction->seqno, err);
-    }
-    free(record);
-    return rc;
+    struct ls_reader r = ls_reader_init(bytes, record->statement_size);
+    w->number++;
+    return ls_events_next(&r, &e) && e.type == LS_EVENT_QUERY
+               ? w->visit(w, &e, err)
+               : malformed(w->transaction->seqno, err);
 }
 
 static enum ls_rc walk_parts(struct walk *w, struct ls_error *err)
@@ -365,10 +359,9 @@ static enum ls_rc deliver(struct walk *w, const struct ls_binlog_event *e, struc
         c.text = (const char *)e->bytes + LS_EVENT_HEADER;
         c.text_size = e->size - LS_EVENT_HEADER;
     } else if (ls_events_query(e, &q)) {
-        char *savepoint = savepoint_name(w->transaction, &q, "SAVEPOINT ");
+        LS_AUTO char *savepoint = savepoint_name(w->transaction, &q, "SAVEPOINT ");
 
         if (savepoint != NULL) {
-            free(savepoint);
             return LS_OK;
         }
         memcpy(db, q.db, q.db_len);

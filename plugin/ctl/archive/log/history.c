@@ -79,12 +79,8 @@ void ls_history_close(struct ls_history *h)
 
 static enum ls_rc start_at(struct ls_history *h, size_t part, int64_t after, struct ls_error *err)
 {
-    enum ls_rc rc = ls_log_reader_seek(h->reader, part, err);
-
-    rc = rc != LS_OK ? rc : ls_log_reader_seek(h->scout, part, err);
-    if (rc != LS_OK) {
-        return rc;
-    }
+    LS_TRY(ls_log_reader_seek(h->reader, part, err));
+    LS_TRY(ls_log_reader_seek(h->scout, part, err));
     if (!ls_log_reader_config(h->reader, &h->config)) {
         h->config = (struct ls_config){0};
     }
@@ -305,7 +301,6 @@ static struct ls_transaction *begin_transaction(struct ls_history *h, enum ls_fa
     struct ls_transaction *t = &h->transaction;
 
     *t = (struct ls_transaction){.seqno = e->seqno,
-                                 .origin = e->sub.origin,
                                  .flags = h->held->header.flags,
                                  .fate = fate,
                                  .unconfirmed = h->held->unconfirmed};
@@ -337,8 +332,8 @@ static enum ls_rc make_transaction(struct ls_history *h, struct ls_history_strea
     if ((t->flags & LS_WS_ISOLATION) != 0) {
         t->ending = ls_fates_ending(&h->fates, &h->held->entry);
     }
-    enum ls_rc rc = fate == LS_FATE_DROPPED || t->ending.view != 0 ? read_note(h, err) : LS_OK;
-    return rc != LS_OK ? rc : survey(h, err);
+    LS_TRY(fate == LS_FATE_DROPPED || t->ending.view != 0 ? read_note(h, err) : LS_OK);
+    return survey(h, err);
 }
 
 /* For a transaction whose beginning was not seen: starts again from twice as far back. */
@@ -356,12 +351,10 @@ static enum ls_rc take_record(struct ls_history *h, struct ls_error *err)
     struct ls_history_held *held = h->held;
     struct ls_record_summary record;
     struct ls_entry e;
-    enum ls_rc rc = ls_log_reader_revisit(h->payloads, &held->place, &e, err);
 
-    rc = rc != LS_OK ? rc : ls_changes_read_record(h->payloads, &e, &record, err);
-    if (rc != LS_OK) {
-        return rc;
-    }
+    LS_TRY(ls_log_reader_revisit(h->payloads, &held->place, &e, err));
+    LS_TRY(ls_changes_read_record(h->payloads, &e, &record, err));
+    enum ls_rc rc = LS_OK;
     bool ends = ls_change_is_end(record.kind);
     bool wanted = ends && record.kind != LS_CHANGE_NOT_MADE && e.seqno > h->seqno;
     if (wanted && h->change_begun == 0 && h->first_part > 0) {
@@ -389,16 +382,12 @@ static enum ls_rc take_held(struct ls_history *h, struct ls_error *err)
     struct ls_history_held *held = h->held;
     uint32_t flags = held->header.flags;
     enum ls_fate fate = LS_FATE_REFUSED;
-    enum ls_rc rc = LS_OK;
 
     if (held->entry.verdict == LS_VERDICT_PASS && (flags & LS_WS_CHANGE) != 0) {
         return take_record(h, err);
     }
     if (held->entry.verdict == LS_VERDICT_PASS && (flags & LS_WS_ROLLBACK) == 0) {
-        rc = find_fate(h, &fate, err);
-    }
-    if (rc != LS_OK) {
-        return rc;
+        LS_TRY(find_fate(h, &fate, err));
     }
     bool counts =
         fate != LS_FATE_REFUSED && (fate != LS_FATE_FAILED || (flags & LS_WS_ISOLATION) != 0);
@@ -414,7 +403,7 @@ static enum ls_rc take_held(struct ls_history *h, struct ls_error *err)
         s->parts = ls_ctl_grow(s->parts, s->count + 1, sizeof(*s->parts));
         s->parts[s->count++] = held->place;
     }
-    rc = wanted ? make_transaction(h, s, fate, err) : LS_OK;
+    enum ls_rc rc = wanted ? make_transaction(h, s, fate, err) : LS_OK;
     if (s != NULL && (ends || !counts)) {
         drop_stream(h, s);
     }
@@ -427,9 +416,7 @@ enum ls_rc ls_history_next(struct ls_history *h, struct ls_error *err)
 
     clear_transaction(&h->transaction);
     while (rc == LS_OK && h->transaction.seqno == 0) {
-        if (ls_ctl_interrupted()) {
-            return ls_error_set(err, LS_E_INTERRUPTED, "interrupted");
-        }
+        LS_TRY(ls_check_interrupt(err));
         if (h->seqno >= h->upto) {
             return LS_E_NOTFOUND;
         }

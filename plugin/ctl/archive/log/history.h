@@ -4,6 +4,7 @@
 
 #include "gcomm/core/config.h"
 #include "gcomm/log/reader.h"
+#include "plugin/ctl/archive/bucket/try.h"
 #include "plugin/ctl/archive/log/outcome.h"
 
 /* Events that a ROLLBACK TO SAVEPOINT has taken back, by their numbers in the transaction. */
@@ -14,7 +15,6 @@ struct ls_event_span {
 struct ls_transaction {
     int64_t seqno;  /* of its commit */
     int64_t time_s; /* when its last statement began, by its origin's clock */
-    struct ls_uuid origin;
     char node[LS_NAME_SIZE];
     uint64_t connection; /* the id of its session on that node */
     uint32_t flags;      /* of its last write-set */

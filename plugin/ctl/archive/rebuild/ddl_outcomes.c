@@ -175,8 +175,7 @@ enum ls_rc ls_endings_compare(const struct ls_rulings *r, const struct ls_transa
                               const struct ls_sql_text *sql, struct ls_ctl_node *n, bool succeeded,
                               struct ls_error *err)
 {
-    struct ls_ctl_buf text = {0};
-    enum ls_rc rc = LS_OK;
+    LS_AUTO_BUF struct ls_ctl_buf text = {0};
 
     if (succeeded && !has_error(&t->ending)) {
         return LS_OK;
@@ -190,18 +189,16 @@ enum ls_rc ls_endings_compare(const struct ls_rulings *r, const struct ls_transa
     }
     if (!succeeded && is_logged_error(&t->ending, n)) {
         ls_ctl_warn("Seqno %" PRId64 " %s, as it did in the cluster", t->seqno, text.text);
-        ls_ctl_buf_free(&text);
         return LS_OK;
     }
     ls_ctl_buf_add(&text, ", but ");
     describe_ending(&text, &t->ending);
     if (n->mysql == NULL || (t->flags & LS_WS_ISOLATION) == 0) {
-        rc = ls_error_set(err, LS_E_IO, "seqno %" PRId64 " %s", t->seqno, text.text);
-    } else if (is_listed(&r->accepted, t)) {
-        ls_ctl_warn("Seqno %" PRId64 " %s. It is accepted", t->seqno, text.text);
-    } else {
-        rc = ask_user(t->seqno, text.text, err);
+        return ls_error_set(err, LS_E_IO, "seqno %" PRId64 " %s", t->seqno, text.text);
     }
-    ls_ctl_buf_free(&text);
-    return rc;
+    if (!ls_rulings_accept(r, t)) {
+        return ask_user(t->seqno, text.text, err);
+    }
+    ls_ctl_warn("Seqno %" PRId64 " %s. It is accepted", t->seqno, text.text);
+    return LS_OK;
 }

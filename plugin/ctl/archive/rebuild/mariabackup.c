@@ -3,13 +3,14 @@
  * where the files are. */
 #include "plugin/ctl/archive/rebuild/mariabackup.h"
 
-#include "plugin/ctl/archive/rebuild/omissions.h"
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/option_file.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/host/argv.h"
 #include "plugin/ctl/host/disk_space.h"
 #include "plugin/ctl/os/child.h"
+#include "plugin/ctl/schema/columns.h"
+#include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
 
@@ -43,13 +44,6 @@
 /* We supply these ourselves. */
 #define REPLACED " user password host port socket protocol backup galera-info target-dir datadir "
 
-static bool is_among(const char *names, const char *name)
-{
-    LS_AUTO char *word = ls_ctl_format(" %s ", name);
-
-    return strstr(names, word) != NULL;
-}
-
 struct selection {
     struct ls_argv *argv;
     bool copies;
@@ -69,12 +63,12 @@ static void select_option(const struct ls_ctl_setting *s, void *ctx)
     if (own != c->own_groups) {
         return;
     }
-    if ((is_among(c->copies ? FOR_COPY : FOR_BOTH_STEPS, s->name) &&
+    if ((ls_is_among(s->name, c->copies ? FOR_COPY : FOR_BOTH_STEPS) &&
          (own || ls_ctl_is_server_group(s->group))) ||
-        (c->copies && (own || client) && is_among(FOR_LOGIN, s->name))) {
+        (c->copies && (own || client) && ls_is_among(s->name, FOR_LOGIN))) {
         ls_argv_add(c->argv, "--loose-%s%s%s", s->name, s->value != NULL ? "=" : "",
                     s->value != NULL ? s->value : "");
-    } else if (own && c->copies && !is_among(REPLACED, s->name)) {
+    } else if (own && c->copies && !ls_is_among(s->name, REPLACED)) {
         ls_ctl_warn("%s:%d: ignoring %s in [%s], because a restore needs a whole, plain copy",
                     s->path, s->line, s->name, s->group);
     }
@@ -83,22 +77,27 @@ static void select_option(const struct ls_ctl_setting *s, void *ctx)
 static enum ls_rc add_configured(struct ls_argv *argv, bool copies, struct ls_error *err)
 {
     struct selection others = {argv, copies, false}, own = {argv, copies, true};
-    enum ls_rc rc = ls_ctl_option_files_read(select_option, &others, err);
 
-    return rc != LS_OK ? rc : ls_ctl_option_files_read(select_option, &own, err);
+    LS_TRY(ls_ctl_option_files_read(select_option, &others, err));
+    return ls_ctl_option_files_read(select_option, &own, err);
 }
 
-/* Frees argv. dir is where the files grow. expected_bytes is -1 for the prepare step. */
+static enum ls_rc report_failure(const char *output, struct ls_error *err)
+{
+    ls_store_show_output(output);
+    return ls_error_set(err, LS_E_IO, "mariabackup has failed");
+}
+
+/* dir is where the files grow. expected_bytes is -1 for the prepare step. */
 static enum ls_rc run(const char *dir, const char *output, struct ls_argv *argv,
                       const char *setting, int64_t expected_bytes, struct ls_error *err)
 {
     bool copies = expected_bytes >= 0, succeeded = false;
     int pid = 0;
-    enum ls_rc rc = add_configured(argv, copies, err);
 
-    if (rc == LS_OK) {
-        rc = ls_child_start(&(struct ls_child_plan){argv->items, output, setting, NULL}, &pid, err);
-    }
+    LS_TRY(add_configured(argv, copies, err));
+    enum ls_rc rc =
+        ls_child_start(&(struct ls_child_plan){argv->items, output, setting, NULL}, &pid, err);
     while (rc == LS_OK && !ls_child_has_ended(pid, &succeeded)) {
         int64_t size = copies ? ls_backup_size(dir) : 0;
 
@@ -111,42 +110,35 @@ static enum ls_rc run(const char *dir, const char *output, struct ls_argv *argv,
         }
     }
     ls_ctl_progress_end();
-    if (rc == LS_OK && !succeeded) {
-        ls_store_show_output(output);
-        rc = ls_error_set(err, LS_E_IO, "mariabackup has failed");
-    }
-    ls_argv_free(argv);
-    return rc;
+    return rc != LS_OK || succeeded ? rc : report_failure(output, err);
 }
 
-/* Returns the setting with the password, for free(), or NULL after an error. The password goes
- * through the environment, which other users cannot read. */
-static char *begin_copy(struct ls_argv *argv, const char *dir, struct ls_ctl_node *n,
-                        struct ls_error *err)
+/* *password is a setting for its environment, which other users cannot read. For free(). */
+static enum ls_rc begin_copy(struct ls_argv *argv, const char *dir, struct ls_ctl_node *n,
+                             char **password, struct ls_error *err)
 {
     /* The connection does not record the login name that it has used by default. */
     LS_AUTO char *user = ls_ctl_value(n, "SELECT REGEXP_REPLACE(USER(), '@[^@]*$', '')");
 
-    if (user == NULL) {
-        ls_error_set(err, LS_E_IO, "%.400s", n->error);
-        return NULL;
-    }
+    LS_TRY(ls_check_query(user != NULL, n, err));
     ls_argv_add_all(argv, (const char *[]){"mariabackup", "--no-defaults", "--backup",
                                            "--galera-info", "--host=localhost", NULL});
     ls_argv_add(argv, "--datadir=%s", ls_ctl_variable(n, "datadir"));
     ls_argv_add(argv, "--socket=%s", n->address);
     ls_argv_add(argv, "--user=%s", user);
     ls_argv_add(argv, "--target-dir=%s/data", dir);
-    return ls_ctl_format("MYSQL_PWD=%s", n->mysql->passwd);
+    *password = ls_ctl_format("MYSQL_PWD=%s", n->mysql->passwd);
+    return LS_OK;
 }
 
 enum ls_rc ls_mariabackup_copy(const char *dir, const char *output, struct ls_ctl_node *n,
                                int64_t expected_bytes, struct ls_error *err)
 {
-    struct ls_argv argv = {0};
-    LS_AUTO char *password = begin_copy(&argv, dir, n, err);
+    LS_AUTO_BY(ls_argv_free) struct ls_argv argv = {0};
+    LS_AUTO char *password = NULL;
 
-    return password != NULL ? run(dir, output, &argv, password, expected_bytes, err) : LS_E_IO;
+    LS_TRY(begin_copy(&argv, dir, n, &password, err));
+    return run(dir, output, &argv, password, expected_bytes, err);
 }
 
 struct piped {
@@ -168,10 +160,9 @@ static enum ls_rc read_pipe(void *ctx, void *out, size_t size, size_t *got, stru
     size_t more = 0;
 
     for (*got = 0; *got < size; *got += more) {
-        enum ls_rc rc = ls_ctl_interrupted() ? ls_error_set(err, LS_E_INTERRUPTED, "interrupted")
-                                             : ls_child_read(p->fd, (char *)out + *got, size - *got,
-                                                             POLL_US / 1000, &more, err);
-
+        LS_TRY(ls_check_interrupt(err));
+        enum ls_rc rc =
+            ls_child_read(p->fd, (char *)out + *got, size - *got, POLL_US / 1000, &more, err);
         if (rc != LS_E_TIMEOUT && (rc != LS_OK || more == 0)) {
             return rc;
         }
@@ -189,7 +180,7 @@ static bool holds_locks(struct piped *p)
     static const char mark[] = "BACKUP STAGE FLUSH";
     char text[1 << 14];
     size_t got = sizeof(text);
-    int fd = -1;
+    LS_AUTO_FD int fd = -1;
 
     p->locks = p->locks || ls_file_open(p->output, LS_FILE_READ, &fd, NULL) != LS_OK;
     while (!p->locks && got == sizeof(text)) {
@@ -198,7 +189,6 @@ static bool holds_locks(struct piped *p)
             memmem(text, got, mark, strlen(mark)) != NULL;
         p->output_at += got > sizeof(mark) ? got - sizeof(mark) : 0;
     }
-    ls_file_close(fd);
     return p->locks;
 }
 
@@ -240,11 +230,7 @@ static enum ls_rc await_end(const struct piped *p, enum ls_rc rc, struct ls_erro
             return rc != LS_OK ? rc : ls_error_set(err, LS_E_INTERRUPTED, "interrupted");
         }
     }
-    if (!succeeded && (rc == LS_OK || rc == LS_E_CORRUPT)) {
-        ls_store_show_output(p->output);
-        return ls_error_set(err, LS_E_IO, "mariabackup has failed");
-    }
-    return rc;
+    return !succeeded && (rc == LS_OK || rc == LS_E_CORRUPT) ? report_failure(p->output, err) : rc;
 }
 
 enum ls_rc ls_mariabackup_stream(const char *dir, const char *output, struct ls_ctl_node *n,
@@ -256,22 +242,20 @@ enum ls_rc ls_mariabackup_stream(const char *dir, const char *output, struct ls_
                       .node = n,
                       .pack = pack,
                       .least_lead = INT64_MAX};
-    struct ls_argv argv = {0};
-    LS_AUTO char *password = begin_copy(&argv, dir, n, err);
+    LS_AUTO_BY(ls_argv_free) struct ls_argv argv = {0};
+    LS_AUTO char *password = NULL;
 
+    LS_TRY(begin_copy(&argv, dir, n, &password, err));
     ls_argv_add(&argv, "--stream=xbstream");
-    enum ls_rc rc = password != NULL ? add_configured(&argv, true, err) : LS_E_IO;
-    if (rc == LS_OK) {
-        rc = ls_child_start_piped(&(struct ls_child_plan){argv.items, output, password, NULL},
-                                  &p.pid, &p.fd, err);
-    }
+    LS_TRY(add_configured(&argv, true, err));
+    enum ls_rc rc = ls_child_start_piped(
+        &(struct ls_child_plan){argv.items, output, password, NULL}, &p.pid, &p.fd, err);
     if (rc == LS_OK) {
         rc = ls_pack_take(pack, &(struct ls_xb_source){read_pipe, &p}, must_not_wait, err);
         ls_ctl_progress_end();
         rc = await_end(&p, rc, err);
     }
     ls_file_close(p.fd);
-    ls_argv_free(&argv);
     return rc != LS_OK ? rc : ls_omissions_check_info(ls_ctl_buf_text(&pack->info), err);
 }
 
@@ -283,7 +267,7 @@ enum ls_rc ls_mariabackup_stream(const char *dir, const char *output, struct ls_
 enum ls_rc ls_mariabackup_prepare(const char *copy, const char *output, struct ls_error *err)
 {
     static const char *const prefixes[] = {"xtrabackup", "mariadb_backup"};
-    struct ls_argv argv = {0};
+    LS_AUTO_BY(ls_argv_free) struct ls_argv argv = {0};
 
     for (size_t i = 0; i < sizeof(prefixes) / sizeof(prefixes[0]); i++) {
         LS_AUTO char *path = ls_ctl_format("%s/%s_galera_info", copy, prefixes[i]);
@@ -295,26 +279,121 @@ enum ls_rc ls_mariabackup_prepare(const char *copy, const char *output, struct l
     return run(copy, output, &argv, NULL, -1, err);
 }
 
-enum ls_rc ls_mariabackup_parse_position(const char *text, const char *cluster_uuid, int64_t *seqno,
-                                         struct ls_error *err)
+enum ls_rc ls_mariabackup_parse_position(const char *text, const struct ls_backup *b,
+                                         int64_t *seqno, struct ls_error *err)
 {
     LS_AUTO char *word = ls_ctl_format("%.*s", (int)strcspn(text, " ,\n"), text);
     struct ls_gtid position = {.seqno = -1};
     bool valid = ls_gtid_parse(word, &position) && position.seqno >= 0 &&
-                 strcmp(cluster_uuid, LS_UUID_STR(&position.uuid)) == 0;
+                 ls_ctl_json_is(b->record, "cluster_uuid", LS_UUID_STR(&position.uuid));
 
     *seqno = position.seqno;
     return valid ? LS_OK
                  : ls_error_set(err, LS_E_CORRUPT, "the copy has no position in this cluster");
 }
 
-enum ls_rc ls_mariabackup_read_position(const char *output, const char *cluster_uuid,
+enum ls_rc ls_mariabackup_read_position(const char *output, const struct ls_backup *b,
                                         int64_t *seqno, struct ls_error *err)
 {
     static const char mark[] = "Recovered WSREP position: ";
     LS_AUTO char *tail = ls_store_read_tail(output, OUTPUT_BYTES);
     const char *text = strstr(tail, mark);
 
-    return ls_mariabackup_parse_position(text != NULL ? text + strlen(mark) : "", cluster_uuid,
-                                         seqno, err);
+    return ls_mariabackup_parse_position(text != NULL ? text + strlen(mark) : "", b, seqno, err);
+}
+
+/* ---- what a copy may lack ---- */
+
+#define TEXT_BYTES_MAX ((size_t)1 << 30)
+#define STEP_END "completed OK!"
+
+static enum ls_rc read_text(const struct ls_backup *b, const char *name, char **text,
+                            struct ls_error *err)
+{
+    LS_AUTO char *path = ls_ctl_format("%s/%s", b->dir, name);
+    size_t size;
+
+    return ls_file_read_small(path, TEXT_BYTES_MAX, text, &size, err);
+}
+
+enum ls_rc ls_omissions_check_info(const char *info, struct ls_error *err)
+{
+    return strstr(info, "\npartial = N") != NULL
+               ? LS_OK
+               : ls_error_set(err, LS_E_CORRUPT,
+                              "it is a partial copy, made with an option of mariabackup such as "
+                              "databases-exclude or tables");
+}
+
+/* The other warnings are about the machine, such as a kernel without io_uring. */
+static bool is_about_data(const char *line)
+{
+    static const char *const subjects[] = {".ibd",       "ibdata",  "tablespace", "page id",
+                                           "log record", "corrupt", "decrypt",    "compress"};
+
+    for (size_t i = 0; i < sizeof(subjects) / sizeof(subjects[0]); i++) {
+        if (strcasestr(line, subjects[i]) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* cursor is where the output of the prepare step begins; NULL if that is unknown. */
+static enum ls_rc check_redo(char *cursor, struct ls_error *err)
+{
+    char *line;
+
+    if (cursor == NULL || strstr(cursor + 1, STEP_END) == NULL) {
+        return ls_error_set(err, LS_E_CORRUPT,
+                            LS_BACKUP_OUTPUT " does not show that the redo log was applied");
+    }
+    while ((line = ls_text_next_line(&cursor)) != NULL) {
+        const char *error = strstr(line, "[ERROR] InnoDB"), *warning = strstr(line, "[Warning] ");
+
+        if (error != NULL || (warning != NULL && is_about_data(warning))) {
+            return ls_error_set(err, LS_E_CORRUPT,
+                                "mariabackup has not applied all of the redo log: %.350s",
+                                error != NULL ? error : warning);
+        }
+    }
+    return LS_OK;
+}
+
+enum ls_rc ls_omissions_check(const struct ls_backup *b, struct ls_error *err)
+{
+    LS_AUTO char *output = NULL;
+    LS_AUTO char *info = NULL;
+
+    if (json_is_true(json_object_get(b->record, "whole"))) {
+        return LS_OK;
+    }
+    enum ls_rc rc = read_text(b, "data/mariadb_backup_info", &info, err);
+    if (rc == LS_E_NOTFOUND) { /* its name before MariaDB 11 */
+        rc = read_text(b, "data/xtrabackup_info", &info, err);
+    }
+    LS_TRY(rc);
+    LS_TRY(ls_omissions_check_info(info, err));
+    LS_TRY(read_text(b, LS_BACKUP_OUTPUT, &output, err));
+    return check_redo(strstr(output, STEP_END), err);
+}
+
+enum ls_rc ls_omissions_check_prepare(const char *output_path, struct ls_error *err)
+{
+    LS_AUTO char *output = NULL;
+    size_t size = 0;
+
+    LS_TRY(ls_file_read_small(output_path, TEXT_BYTES_MAX, &output, &size, err));
+    return check_redo(size > 0 ? output : NULL, err);
+}
+
+bool ls_omissions_warn(const struct ls_backup *b)
+{
+    struct ls_error why;
+
+    if (ls_omissions_check(b, &why) == LS_OK) {
+        return false;
+    }
+    ls_ctl_warn("Backup %s may have lost commits: %s. Take a new backup", b->name, why.text);
+    return true;
 }

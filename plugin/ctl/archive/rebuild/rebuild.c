@@ -3,9 +3,7 @@
 
 #include "plugin/ctl/archive/history/describe.h"
 #include "plugin/ctl/archive/rebuild/mariabackup.h"
-#include "plugin/ctl/archive/rebuild/omissions.h"
 #include "plugin/ctl/archive/rebuild/replay.h"
-#include "plugin/ctl/archive/rebuild/table_check.h"
 #include "plugin/ctl/archive/store/catalog.h"
 #include "plugin/ctl/archive/store/checksums.h"
 #include "plugin/ctl/archive/store/timelines.h"
@@ -52,11 +50,11 @@ static enum ls_rc make_temporary(char **path, struct ls_error *err)
     }
     LS_AUTO char *name =
         ls_ctl_format("%s/lockstep-%016" PRIx64, ls_rebuild_choice.scratch, ls_os_random());
-    enum ls_rc rc = ls_tree_make_dir(name, LS_TREE_PRIVATE, err);
-    if (rc == LS_OK && (*path = ls_service_absolute(name)) == NULL) {
-        rc = ls_error_set(err, LS_E_INVAL, "give --scratch as an absolute path");
+    LS_TRY(ls_tree_make_dir(name, LS_TREE_PRIVATE, err));
+    if ((*path = ls_service_absolute(name)) == NULL) {
+        return ls_error_set(err, LS_E_INVAL, "give --scratch as an absolute path");
     }
-    return rc;
+    return LS_OK;
 }
 
 static enum ls_ctl_exit open_mirror(struct ls_rebuild *r)
@@ -65,12 +63,12 @@ static enum ls_ctl_exit open_mirror(struct ls_rebuild *r)
     struct ls_error err = {0};
     char *dir = NULL;
 
-    if (ls_catalog_open(r->store, &bucket) == LS_CTL_OK && make_temporary(&dir, &err) != LS_OK) {
-        ls_ctl_fail(LS_CTL_USAGE, "There is no place for the archived log: %s", err.text);
-    }
-    if (dir == NULL) {
-        ls_bucket_close(bucket);
+    if (ls_catalog_open(r->store, &bucket) != LS_CTL_OK) {
         return LS_CTL_USAGE;
+    }
+    if (make_temporary(&dir, &err) != LS_OK) {
+        ls_bucket_close(bucket);
+        return ls_ctl_fail(LS_CTL_USAGE, "There is no place for the archived log: %s", err.text);
     }
     r->goal.mirror = ls_mirror_create(bucket, dir);
     r->goal.store = dir;
@@ -119,11 +117,6 @@ void ls_rebuild_close(struct ls_rebuild *r)
 
 /* ---- the plan ---- */
 
-static bool is_latest(const struct ls_restore_goal *goal)
-{
-    return goal->seqno == INT64_MAX && goal->time_s == INT64_MAX;
-}
-
 /* A new data directory at the latest point is still made if the log cannot be read, and extend()
  * says what it may lack. */
 enum ls_rc ls_rebuild_bind(struct ls_rebuild *r, const struct ls_ctl_node *n, struct ls_error *err)
@@ -144,7 +137,8 @@ enum ls_rc ls_rebuild_bind(struct ls_rebuild *r, const struct ls_ctl_node *n, st
         ls_text_copy(r->ancestry.cluster, sizeof(r->ancestry.cluster), cluster);
         r->committed = ls_ctl_status_number(n, "wsrep_last_committed", 0);
     }
-    if (rc == LS_OK || (n != NULL ? !is_local : rc == LS_E_NOTFOUND || is_latest(&r->goal))) {
+    if (rc == LS_OK ||
+        (n != NULL ? !is_local : rc == LS_E_NOTFOUND || ls_goal_is_latest(&r->goal))) {
         return LS_OK;
     }
     return ls_error_wrap(err, rc,
@@ -202,7 +196,7 @@ static char *find_later_commits(const struct ls_rebuild *r)
             return ls_ctl_format("backup %s is at seqno %" PRId64, b->name, b->pos.seqno);
         }
     }
-    json_auto_t *state = ls_store_read_json(r->goal.store, "log/state.json", NULL);
+    json_auto_t *state = ls_store_archiver_state(r->goal.store);
     bool has_stopped = ls_ctl_json_get(state, "problem")[0] != '\0' && route->timeline != 0 &&
                        !(r->ancestry.has_log && r->ancestry.last.index >= route->mark.index);
     return has_stopped
@@ -219,7 +213,7 @@ static void extend(struct ls_rebuild *r)
     struct ls_error why;
     enum ls_rc rc;
 
-    if (!is_latest(g) || g->timeline != 0) {
+    if (!ls_goal_is_latest(g) || g->timeline != 0) {
         return;
     }
     do {
@@ -244,34 +238,21 @@ enum ls_rc ls_rebuild_refresh(struct ls_rebuild *r, struct ls_error *err)
     return r->goal.mirror != NULL ? ls_mirror_refresh(r->goal.mirror, err) : LS_OK;
 }
 
-static enum ls_rc list_backups(struct ls_rebuild *r, struct ls_error *err)
-{
-    if (r->goal.mirror == NULL) {
-        return ls_backups_list(r->store, true, &r->backups, err);
-    }
-    enum ls_rc rc = ls_catalog_list(r->goal.mirror->bucket, &r->backups, err);
-    if (rc != LS_OK) {
-        ls_backups_free(&r->backups);
-    }
-    return rc == LS_OK && r->backups.count == 0
-               ? ls_error_set(err, LS_E_IO, "%s has no backups", r->store)
-               : rc;
-}
-
 static enum ls_rc plan_from_archive(struct ls_rebuild *r, struct ls_error *err)
 {
     enum ls_rc rc = LS_OK;
 
     if (r->backups.items == NULL) {
-        rc = list_backups(r, err);
+        struct ls_bucket *bucket = r->goal.mirror != NULL ? r->goal.mirror->bucket : NULL;
+
+        if ((rc = ls_catalog_need_backups(r->store, bucket, &r->backups, err)) != LS_OK) {
+            ls_backups_free(&r->backups);
+        }
         r->fell_back = ls_backups_warn(&r->backups) && r->goal.backup == NULL;
     }
     ls_route_free(&r->route);
-    rc = rc != LS_OK || r->refreshed ? rc : ls_rebuild_refresh(r, err);
-    rc = rc != LS_OK ? rc : ls_route_find(&r->goal, &r->backups, &r->route, err);
-    if (rc != LS_OK) {
-        return rc;
-    }
+    LS_TRY(rc != LS_OK || r->refreshed ? rc : ls_rebuild_refresh(r, err));
+    LS_TRY(ls_route_find(&r->goal, &r->backups, &r->route, err));
     rc = check_backup(r->route.backup, err);
     r->suspect = rc == LS_OK && ls_omissions_warn(r->route.backup);
     if ((rc == LS_OK && !r->suspect) || rc == LS_E_INTERRUPTED || !fall_back(r)) {
@@ -292,7 +273,7 @@ static bool is_on_its_way(const struct ls_rebuild *r)
     const struct ls_ancestry *own = &r->ancestry;
     int64_t now_s = ls_moment_now();
 
-    if (!r->waits || r->route.seqno == 0 || is_latest(&r->goal)) {
+    if (!r->waits || r->route.seqno == 0 || ls_goal_is_latest(&r->goal)) {
         return false;
     }
     return own->has_log ? own->last.seqno > r->route.seqno &&
@@ -328,28 +309,27 @@ enum ls_rc ls_rebuild_plan(struct ls_rebuild *r, struct ls_error *err)
         r->refreshed = false;
         rc = plan_from_archive(r, err);
     }
-    if (rc == LS_OK) {
-        extend(r);
-    }
-    if (rc == LS_OK && r->route.misdated) {
+    LS_TRY(rc);
+    extend(r);
+    if (r->route.misdated) {
         ls_ctl_warn("The restore may lack commits from before that time: it stops at seqno %" PRId64
                     ", whose time other clocks contradict. Find the point with 'lockstepctl log', "
                     "and name it with --before",
                     r->route.seqno + 1);
         r->incomplete = true;
     }
-    if (rc == LS_OK && r->route.open != 0) {
+    if (r->route.open != 0) {
         ls_ctl_warn("The log ends before the outcome of seqno %" PRId64
                     ", so the restore ends before that seqno",
                     r->route.open);
     }
-    return rc;
+    return LS_OK;
 }
 
 /* The end of the archive is then not the end of the cluster's history. */
 static void warn_if_stopped(const char *store)
 {
-    json_auto_t *state = ls_store_read_json(store, "log/state.json", NULL);
+    json_auto_t *state = ls_store_archiver_state(store);
 
     if (ls_ctl_json_get(state, "problem")[0] != '\0') {
         ls_ctl_warn("The archiver on %s has stopped: %s", ls_ctl_json_get(state, "host"),
@@ -397,21 +377,17 @@ json_t *ls_rebuild_json(const struct ls_rebuild *r)
 
 /* ---- the work ---- */
 
-static bool ends_with(const char *text, const char *end)
-{
-    return strlen(text) >= strlen(end) && strcmp(text + strlen(text) - strlen(end), end) == 0;
-}
-
 /* Removes what ties the directory to a node. An .isl file leads to a table outside of the data
  * directory, which may be the running server's; the backup has that table beside it. */
 static enum ls_rc remove_ties(void *ctx, const struct ls_folder_entry *e, struct ls_error *err)
 {
     const char *name = e->relative;
     const struct ls_state_file *file = ls_state_file_find(name);
-    bool ties = ends_with(name, ".isl") || (file != NULL && file->at_restore == LS_FATE_REMOVED) ||
+    bool ties = ls_name_ends_with(name, ".isl") ||
+                (file != NULL && file->at_restore == LS_FATE_REMOVED) ||
                 (strchr(name, '/') == NULL && strstr(name, "_galera_info") != NULL);
 
-    if (*(const bool *)ctx && ends_with(name, ".isl")) {
+    if (*(const bool *)ctx && ls_name_ends_with(name, ".isl")) {
         ls_ctl_warn(
             "The table %.*s is restored into the data directory, not into its DATA DIRECTORY",
             (int)(strlen(name) - strlen(".isl")), name);
@@ -419,19 +395,14 @@ static enum ls_rc remove_ties(void *ctx, const struct ls_folder_entry *e, struct
     return ties && !e->is_dir ? ls_file_unlink(e->path, err) : LS_OK;
 }
 
-/* Closes the history. */
-static enum ls_rc replay_range(const struct ls_rebuild *r, struct ls_history *h, enum ls_rc rc,
-                               int64_t after, int64_t upto, struct ls_error *err)
+static enum ls_rc replay_range(const struct ls_rebuild *r, struct ls_history *h, int64_t after,
+                               int64_t upto, struct ls_error *err)
 {
     const struct ls_source *sequel = upto < r->route.seqno ? &r->source : NULL;
 
-    rc = rc != LS_OK ? rc : ls_history_seek(h, after, err);
+    LS_TRY(ls_history_seek(h, after, err));
     h->upto = upto;
-    rc = rc != LS_OK ? rc
-                     : ls_replay(h, sequel, r->server.node, r->goal.rulings,
-                                 r->route.backup->exact_from, err);
-    ls_history_close(h);
-    return rc;
+    return ls_replay(h, sequel, r->server.node, r->goal.rulings, r->route.backup->exact_from, err);
 }
 
 /* The database has everything up to this seqno. */
@@ -440,8 +411,7 @@ static enum ls_rc replay(const struct ls_rebuild *r, int64_t has, struct ls_erro
     const struct ls_route *route = &r->route;
     bool extended = route->archived < route->seqno;
     int64_t turn = extended ? route->log_from : route->seqno;
-    struct ls_history h;
-    enum ls_rc rc = LS_OK;
+    LS_AUTO_BY(ls_history_close) struct ls_history archived = {0}, local = {0};
 
     if (has == route->backup->pos.seqno && route->count == 0) {
         return LS_OK;
@@ -453,15 +423,15 @@ static enum ls_rc replay(const struct ls_rebuild *r, int64_t has, struct ls_erro
                             route->backup->name, has, route->seqno);
     }
     if (route->timeline != 0 && has < turn) {
-        rc = ls_route_open(&r->goal, route->timeline, route->backup, &h, err);
-        rc = replay_range(r, &h, rc, has, turn, err);
+        LS_TRY(ls_route_open(&r->goal, route->timeline, route->backup, &archived, err));
+        LS_TRY(replay_range(r, &archived, has, turn, err));
         has = turn;
     }
-    if (rc == LS_OK && extended) {
-        rc = ls_history_open(&h, r->source.dir, r->source.key_file, err);
-        rc = replay_range(r, &h, rc, has, route->seqno, err);
+    if (extended) {
+        LS_TRY(ls_history_open(&local, r->source.dir, r->source.key_file, err));
+        LS_TRY(replay_range(r, &local, has, route->seqno, err));
     }
-    return rc;
+    return LS_OK;
 }
 
 enum ls_rc ls_rebuild_untie(const char *datadir, bool tells, struct ls_error *err)
@@ -476,10 +446,9 @@ static enum ls_rc give_to_server(const struct ls_backup *b, const char *datadir,
     LS_AUTO char *data = ls_ctl_format("%s/data", b->bucket == NULL ? b->dir : "");
     enum ls_rc rc = ls_folder_give_to(datadir, ls_ctl_json_get(b->record, "owner"), err);
 
-    rc = rc != LS_E_NOTFOUND ? rc
-         : b->bucket == NULL ? ls_folder_give(datadir, data, err)
-                             : ls_folder_give_to(datadir, "mysql", err);
-    return rc;
+    return rc != LS_E_NOTFOUND ? rc
+           : b->bucket == NULL ? ls_folder_give(datadir, data, err)
+                               : ls_folder_give_to(datadir, "mysql", err);
 }
 
 /* Applies the redo log, and finds how far the copy is: see find_last_rows() in cmd/backup/backup.c.
@@ -492,35 +461,32 @@ static enum ls_rc prepare(const struct ls_rebuild *r, const char *datadir, int64
     int64_t stored = -1, began = ls_ctl_json_number(b->record, "began_at", 0);
 
     (void)ls_file_unlink(output, NULL);
-    enum ls_rc rc = ls_rebuild_untie(datadir, r->temporary == NULL, err);
-    rc = rc != LS_OK ? rc : ls_mariabackup_prepare(datadir, output, err);
-    rc = rc != LS_OK ? rc : ls_omissions_check_prepare(output, err);
-    rc = rc != LS_OK ? rc
-                     : ls_mariabackup_read_position(
-                           output, ls_ctl_json_get(b->record, "cluster_uuid"), &stored, err);
+    LS_TRY(ls_rebuild_untie(datadir, r->temporary == NULL, err));
+    LS_TRY(ls_mariabackup_prepare(datadir, output, err));
+    LS_TRY(ls_omissions_check_prepare(output, err));
+    LS_TRY(ls_mariabackup_read_position(output, b, &stored, err));
     stored = stored > began ? stored : began;
     *has = stored >= ls_ctl_json_number(b->record, "rows_until", 0) && stored <= b->pos.seqno
                ? b->pos.seqno
                : stored;
-    return rc;
+    return LS_OK;
 }
 
 static enum ls_rc remove_files(const char *datadir, struct ls_error *err)
 {
-    struct ls_file_list list = {0};
-    enum ls_rc rc = ls_file_list_dir(datadir, "", "", &list, err);
+    LS_AUTO_BY(ls_file_list_free) struct ls_file_list list = {0};
 
-    for (size_t i = 0; rc == LS_OK && i < list.count; i++) {
+    LS_TRY(ls_file_list_dir(datadir, "", "", &list, err));
+    for (size_t i = 0; i < list.count; i++) {
         const char *name = list.names[i];
         LS_AUTO char *path = ls_ctl_format("%s/%s", datadir, name);
 
         if (name[0] != '.' && strcmp(name, LS_REBUILD_UNFINISHED) != 0 &&
             strcmp(name, LS_FOLDER_LOST) != 0) {
-            rc = ls_folder_remove(path, false, err);
+            LS_TRY(ls_folder_remove(path, false, err));
         }
     }
-    ls_file_list_free(&list);
-    return rc;
+    return LS_OK;
 }
 
 /* A bucket is read only once, so this is where its damage shows. */
@@ -537,9 +503,7 @@ static enum ls_rc fetch(struct ls_rebuild *r, const char *datadir, int64_t *has,
         ls_ctl_warn("The reason: %s", err->text);
         r->fell_back = true;
         extend(r);
-        if ((rc = remove_files(datadir, err)) != LS_OK) {
-            return rc;
-        }
+        LS_TRY(remove_files(datadir, err));
     }
 }
 
@@ -559,16 +523,15 @@ enum ls_rc ls_rebuild_run(struct ls_rebuild *r, const char *datadir, struct ls_e
             "the disk of %s is too small for a copy of the database. Name another with --scratch",
             datadir);
     }
-    if (rc == LS_OK) {
-        rc = b->bucket != NULL ? fetch(r, datadir, &has, err) : ls_digest_check(b, datadir, err);
-    }
+    LS_TRY(rc);
+    LS_TRY(b->bucket != NULL ? fetch(r, datadir, &has, err) : ls_digest_check(b, datadir, err));
     b = r->route.backup;
     r->server = (struct ls_scratch){
         .datadir = datadir, .backup = b, .options = &ls_rebuild_choice.server_options};
-    rc = rc != LS_OK ? rc : ls_rebuild_untie(datadir, r->temporary == NULL, err);
-    rc = rc != LS_OK ? rc : give_to_server(b, datadir, err);
-    rc = rc != LS_OK ? rc : ls_scratch_start(&r->server, err);
-    rc = rc != LS_OK ? rc : ls_readable_check(r->server.node, r->unreadable, err);
-    rc = rc != LS_OK ? rc : replay(r, has, err);
-    return rc != LS_OK ? rc : ls_scratch_log_in(&r->server, err);
+    LS_TRY(ls_rebuild_untie(datadir, r->temporary == NULL, err));
+    LS_TRY(give_to_server(b, datadir, err));
+    LS_TRY(ls_scratch_start(&r->server, err));
+    LS_TRY(ls_readable_check(r->server.node, r->unreadable, err));
+    LS_TRY(replay(r, has, err));
+    return ls_scratch_log_in(&r->server, err);
 }

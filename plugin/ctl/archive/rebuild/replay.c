@@ -3,19 +3,128 @@
 #include "plugin/ctl/archive/rebuild/replay.h"
 
 #include "plugin/binlog/ctas.h"
+#include "plugin/binlog/values.h"
 #include "plugin/ctl/archive/history/repair_record.h"
 #include "plugin/ctl/archive/log/changes.h"
-#include "plugin/ctl/archive/rebuild/delete_history.h"
 #include "plugin/ctl/archive/rebuild/scratch_server.h"
 #include "plugin/ctl/archive/rebuild/statement_context.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/binlog_statement.h"
+#include "plugin/ctl/cluster/node.h"
+#include "plugin/ctl/schema/sql_tokens.h"
 #include "plugin/ctl/schema/sql_words.h"
 #include "plugin/records/barrier.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 
 #define BATCH_BYTES ((size_t)1 << 20)
+
+/* ---- DELETE HISTORY ----
+ * Replays DELETE HISTORY on a table that is partitioned by SYSTEM_TIME. With LIMIT, the server
+ * looks for the rows of an event in only one partition. The statement removes all versions that
+ * ended before some time, so it is executed again with the time that its rows show. */
+
+struct delete_history {
+    bool active;        /* the events at hand are of such a statement, and are not to be sent */
+    int64_t end_column; /* ROW END, from 1; 0: it is implicit */
+    uint64_t rows;
+    char newest[LS_VALUE_TEXT_SIZE];
+};
+
+/* The event is the annotation of a DELETE HISTORY. */
+static bool delete_history_begins(const struct ls_change *c)
+{
+    return c->event.type == LS_EVENT_ANNOTATE &&
+           ls_tokens_is_at(ls_tokens_of(c->text, c->text_size), "DELETE HISTORY FROM");
+}
+
+static enum ls_rc check_partitions(struct delete_history *x, const struct ls_binlog_event *e,
+                                   struct ls_ctl_node *n, struct ls_error *err)
+{
+    struct ls_table_map map;
+
+    if (!ls_table_map_read(e, &map)) {
+        return ls_error_set(err, LS_E_PROTO, "a DELETE HISTORY has an invalid table map");
+    }
+    LS_AUTO char *column = ls_ctl_value(
+        n,
+        "SELECT COALESCE((SELECT ORDINAL_POSITION FROM information_schema.COLUMNS WHERE "
+        "TABLE_SCHEMA = '%s' AND TABLE_NAME = '%s'"
+        " AND GENERATION_EXPRESSION = 'ROW END'), 0) FROM information_schema.PARTITIONS"
+        " WHERE TABLE_SCHEMA = '%s' AND TABLE_NAME = '%s' AND PARTITION_METHOD = 'SYSTEM_TIME' AND "
+        "PARTITION_DESCRIPTION IS NULL",
+        map.db, map.name, map.db, map.name);
+    x->active = column != NULL;
+    x->end_column = column != NULL ? strtoll(column, NULL, 10) : 0;
+    return ls_check_query(n->error_number == 0, n, err);
+}
+
+/* An implicit ROW END is the last TIMESTAMP. */
+static bool read_rows(struct delete_history *x, const struct ls_change *c)
+{
+    LS_AUTO struct ls_value *values = ls_ctl_alloc((c->map->count + 1) * sizeof(*values));
+    struct ls_rows rows = c->rows;
+    char text[LS_VALUE_TEXT_SIZE];
+    bool valid = false;
+    uint32_t end = 0;
+
+    for (uint32_t i = 0; i < c->map->count; i++) {
+        if (c->map->columns[i].type == LS_TYPE_TIMESTAMP &&
+            (x->end_column == 0 || x->end_column == i + 1)) {
+            end = i;
+            valid = rows.kind == LS_ROW_DELETE;
+        }
+    }
+    while (valid && ls_reader_left(&rows.rest) > 0) {
+        valid = ls_rows_next_image(&rows, c->map, 0, values) && values[end].state == LS_VALUE_SET;
+        if (valid) {
+            ls_value_format(&c->map->columns[end], &values[end], false, text);
+            if (strcmp(text, x->newest) > 0) {
+                memcpy(x->newest, text, sizeof(text));
+            }
+            x->rows++;
+        }
+    }
+    return valid;
+}
+
+static enum ls_rc repeat_deletion(const struct delete_history *x, const struct ls_table_map *map,
+                                  struct ls_ctl_node *n, struct ls_error *err)
+{
+    if (!ls_ctl_exec(n,
+                     "SET STATEMENT time_zone = '+00:00' FOR DELETE HISTORY FROM `%s`.`%s`"
+                     " BEFORE SYSTEM_TIME TIMESTAMP ADDTIME(TIMESTAMP'%s', '0.000001')",
+                     map->db, map->name, x->newest)) {
+        return ls_error_set(err, LS_E_IO, "cannot delete the history of %s.%s: %.300s", map->db,
+                            map->name, n->error);
+    }
+    uint64_t deleted = mysql_affected_rows(n->mysql);
+    if (deleted !=
+        x->rows) { /* appliers skip the rows that they do not find, so nodes can differ */
+        ls_ctl_warn("DELETE HISTORY on %s.%s up to %s UTC has removed %" PRIu64
+                    " versions here, and %" PRIu64 " on the node that ran it",
+                    map->db, map->name, x->newest, deleted, x->rows);
+    }
+    return LS_OK;
+}
+
+/* Takes the next event while x->active. It clears that at the statement's end, or at the table map
+ * if the table has no such partitions. */
+static enum ls_rc delete_history_take(struct delete_history *x, const struct ls_change *c,
+                                      struct ls_ctl_node *n, struct ls_error *err)
+{
+    if (c->event.type == LS_EVENT_TABLE_MAP) {
+        return check_partitions(x, &c->event, n, err);
+    }
+    if (c->map == NULL || !read_rows(x, c)) {
+        return ls_error_set(err, LS_E_PROTO, "a DELETE HISTORY has rows of an unknown form");
+    }
+    x->active = (c->rows.flags & LS_ROWS_STATEMENT_END) == 0;
+    return x->active ? LS_OK : repeat_deletion(x, c->map, n, err);
+}
+
+/* ---- the replay ---- */
 
 struct replay {
     struct ls_ctl_node *node;
@@ -30,7 +139,7 @@ struct replay {
     struct ls_ctl_buf maps;      /* the table map events of the statement at hand */
     struct ls_ctl_buf variables; /* for the next statement; see statement_context.h */
     bool has_user_variables;     /* among them */
-    struct ls_delete_history expiry;
+    struct delete_history expiry;
     bool has_temporary; /* the session has a temporary table for the next statement */
 };
 
@@ -164,18 +273,14 @@ static enum ls_rc execute(struct replay *r, const struct ls_change *c, struct ls
     struct ls_sql_text sql = {c->text, c->text_size, c->db};
     struct ls_query_session session;
     bool continues = r->has_temporary;
-    enum ls_rc rc = flush(r, err);
     size_t size;
 
-    if (rc != LS_OK) {
-        return rc;
-    }
+    LS_TRY(flush(r, err));
     ls_events_session(&c->event, &session);
     bool renewed = continues || renew_session(r->node);
     if (renewed && !r->has_user_variables && ls_variables_are_due(r->transaction, r->rulings) &&
-        !ls_words_begin_with(&sql, "CREATE") &&
-        (rc = ls_variables_check_programs(r->node, r->transaction, &sql, err)) != LS_OK) {
-        return rc;
+        !ls_words_begin_with(&sql, "CREATE")) {
+        LS_TRY(ls_variables_check_programs(r->node, r->transaction, &sql, err));
     }
     r->has_user_variables = false;
     if (!renewed || !set_variables(r) ||
@@ -189,42 +294,32 @@ static enum ls_rc execute(struct replay *r, const struct ls_change *c, struct ls
     r->node->leaves_rows = false;
     /* ANALYZE, OPTIMIZE and REPAIR send a report, whose end BINLOG omits. They change no rows. */
     if (succeeded && mysql_field_count(r->node->mysql) > 0) {
-        return renew_session(r->node) ? LS_OK
-                                      : ls_error_set(err, LS_E_IO, "%.400s", r->node->error);
+        return ls_check_query(renew_session(r->node), r->node, err);
     }
     r->has_temporary = succeeded && ls_changes_temporary_table(r->transaction, c, &size) != NULL;
     if (r->has_temporary) {
         return LS_OK;
     }
-    rc = ls_endings_compare(r->rulings, r->transaction, &sql, r->node, succeeded, err);
-    if (rc == LS_OK && continues && !renew_session(r->node)) {
-        rc = ls_error_set(err, LS_E_IO, "%.400s", r->node->error);
-    }
-    return rc == LS_OK && session.user[0] != '\0' && ls_words_has(&sql, "ROLE")
-               ? pass_roles_on(r, &session, err)
-               : rc;
-}
-
-/* The new session has the settings that our quoting needs. */
-static enum ls_rc begin_expiry(struct replay *r, struct ls_error *err)
-{
-    enum ls_rc rc = flush(r, err);
-
-    r->expiry = (struct ls_delete_history){.active = true};
-    return rc != LS_OK || renew_session(r->node)
-               ? rc
-               : ls_error_set(err, LS_E_IO, "%.400s", r->node->error);
+    LS_TRY(ls_endings_compare(r->rulings, r->transaction, &sql, r->node, succeeded, err));
+    LS_TRY(ls_check_query(!continues || renew_session(r->node), r->node, err));
+    return session.user[0] != '\0' && ls_words_has(&sql, "ROLE") ? pass_roles_on(r, &session, err)
+                                                                 : LS_OK;
 }
 
 /* The nodes have written a repair at its barrier, and its rows follow later in the log. */
 static enum ls_rc repeat_repair(struct replay *r, const char *id, struct ls_error *err)
 {
     LS_AUTO_BUF struct ls_ctl_buf record = {0};
-    enum ls_rc rc = flush(r, err);
+    LS_AUTO_BY(ls_history_close) struct ls_history sequel = {0};
+    const struct ls_log_files *log = &r->history->files;
+    int64_t seqno = r->transaction->seqno;
 
-    rc = rc != LS_OK ? rc : ls_repair_record_find(&r->ahead, r->history, id, &record, err);
+    LS_TRY(flush(r, err));
+    enum ls_rc rc =
+        ls_repair_record_find(&r->ahead, log->dir, log->key_file, seqno, id, &record, err);
     if (rc == LS_E_NOTFOUND && r->sequel != NULL &&
-        ls_repair_record_find_in(r->sequel, r->transaction->seqno, id, &record)) {
+        ls_repair_record_find(&sequel, r->sequel->dir, r->sequel->key_file, seqno, id, &record,
+                              err) == LS_OK) {
         rc = LS_OK; /* the archive ends between the two */
     }
     if (rc == LS_E_NOTFOUND) {
@@ -235,12 +330,12 @@ static enum ls_rc repeat_repair(struct replay *r, const char *id, struct ls_erro
                        "the log lacks the rows of the 'lockstepctl repair' at seqno %" PRId64
                        ". Use a later backup, or restore with --accept %" PRId64
                        " to keep the rows of this one",
-                       r->transaction->seqno, r->transaction->seqno);
+                       seqno, seqno);
     } else if (rc == LS_OK && record.size > 0 &&
                !(renew_session(r->node) && ls_repair_record_apply(r->node, &record) &&
                  renew_session(r->node))) {
         rc = ls_error_set(err, LS_E_IO, "cannot repeat the repair at seqno %" PRId64 ": %.400s",
-                          r->transaction->seqno, r->node->error);
+                          seqno, r->node->error);
     }
     return rc;
 }
@@ -253,14 +348,16 @@ static enum ls_rc replay_change(void *ctx, const struct ls_change *c, struct ls_
     if (c->event.type == LS_EVENT_QUERY && ls_barrier_read(c->text, c->text_size, &barrier)) {
         return barrier.kind == LS_BARRIER_REPAIR ? repeat_repair(r, barrier.id, err) : LS_OK;
     }
-    if (ls_delete_history_begins(c)) {
-        return begin_expiry(r, err);
+    if (delete_history_begins(c)) {
+        LS_TRY(flush(r, err));
+        r->expiry = (struct delete_history){.active = true};
+        /* The new session has the settings that our quoting needs. */
+        return ls_check_query(renew_session(r->node), r->node, err);
     }
     if (r->expiry.active) {
-        enum ls_rc rc = ls_delete_history_take(&r->expiry, c, r->node, err);
-
-        if (rc != LS_OK || r->expiry.active || c->map != NULL) {
-            return rc;
+        LS_TRY(delete_history_take(&r->expiry, c, r->node, err));
+        if (r->expiry.active || c->map != NULL) {
+            return LS_OK;
         }
     }
     r->has_user_variables |= c->event.type == LS_EVENT_USER_VAR;
@@ -285,7 +382,7 @@ enum ls_rc ls_replay(struct ls_history *h, const struct ls_source *sequel, struc
                        .history = h,
                        .sequel = sequel,
                        .transaction = &h->transaction};
-    enum ls_rc rc = ls_send_format(n) ? LS_OK : ls_error_set(err, LS_E_IO, "%.400s", n->error);
+    enum ls_rc rc = ls_check_query(ls_send_format(n), n, err);
     int64_t start = h->seqno;
 
     while (rc == LS_OK && (rc = ls_history_next(h, err)) == LS_OK) {

@@ -20,7 +20,7 @@ void ls_route_free(struct ls_route *route)
     *route = (struct ls_route){0};
 }
 
-static bool is_latest(const struct ls_restore_goal *goal)
+bool ls_goal_is_latest(const struct ls_restore_goal *goal)
 {
     return goal->seqno == INT64_MAX && goal->time_s == INT64_MAX;
 }
@@ -75,30 +75,28 @@ static enum ls_rc check_transaction(const struct ls_restore_goal *goal, const st
             ", and may or may not have its change. Name an older one with --backup",
             b->name, t->seqno);
     }
-    enum ls_rc rc = ls_changes_check_replayable(t, err);
-    rc = rc != LS_OK ? rc : ls_endings_take(endings, goal->rulings, t, err);
-    return rc != LS_OK
-               ? rc
-               : ls_changes_each(h, check_change, &(struct check){t, goal->rulings, false}, err);
+    LS_TRY(ls_changes_check_replayable(t, err));
+    LS_TRY(ls_endings_take(endings, goal->rulings, t, err));
+    return ls_changes_each(h, check_change, &(struct check){t, goal->rulings, false}, err);
 }
 
-static enum ls_rc describe(struct ls_history *h, json_t **out, struct ls_error *err)
+/* Reads the first transaction after this seqno, if the log has one. */
+static bool read_next(struct ls_history *h, int64_t after)
 {
-    bool matches;
+    struct ls_error ignored;
 
-    *out = ls_describe_transaction(h, &(struct ls_ctl_list){0}, &matches, err);
-    return *out != NULL ? LS_OK : err->code;
+    return ls_history_seek(h, after, &ignored) == LS_OK && ls_history_next(h, &ignored) == LS_OK;
 }
 
-/* Describes the first transaction after this seqno, if the log has one. */
 static json_t *describe_next(struct ls_history *h, int64_t after)
 {
     struct ls_error ignored;
     json_t *out = NULL;
+    bool matches;
 
     h->upto = INT64_MAX;
-    if (ls_history_seek(h, after, &ignored) == LS_OK && ls_history_next(h, &ignored) == LS_OK) {
-        describe(h, &out, &ignored);
+    if (read_next(h, after)) {
+        (void)ls_describe_transaction(h, &(struct ls_ctl_list){0}, &out, &matches, &ignored);
     }
     return out;
 }
@@ -114,8 +112,7 @@ static bool is_misdated(const struct ls_restore_goal *goal, struct ls_history *h
     struct ls_error ignored;
     bool lacks = false;
 
-    if (goal->time_s == INT64_MAX || ls_history_seek(h, after, &ignored) != LS_OK ||
-        ls_history_next(h, &ignored) != LS_OK) {
+    if (goal->time_s == INT64_MAX || !read_next(h, after)) {
         return false;
     }
     int64_t limit_s = t->time_s - SKEW_S;
@@ -136,10 +133,8 @@ static enum ls_rc check_end(const struct ls_restore_goal *goal, const struct ls_
         *err = goal->mirror->shortfall;
         return err->code;
     }
-    if (ls_timeline_check_end(h, reported, err) != LS_OK) {
-        return err->code;
-    }
-    if (!is_latest(goal)) {
+    LS_TRY(ls_timeline_check_end(h, reported, err));
+    if (!ls_goal_is_latest(goal)) {
         return ls_error_set(err, LS_E_NOTFOUND,
                             "timeline %d ends at seqno %" PRId64
                             ", before that point. Use --to latest for all that it has",
@@ -163,23 +158,13 @@ static enum ls_rc check_exact(const struct ls_route *route, struct ls_error *err
         b->name, b->exact_from);
 }
 
-/* How DDL has ended may be told long after it. */
-static enum ls_rc check_endings(const struct ls_restore_goal *goal,
-                                const struct ls_endings *endings, struct ls_history *h,
-                                struct ls_error *err)
-{
-    return endings->count > 0 && ls_mirror_is_narrow(goal->mirror)
-               ? ls_error_set(err, LS_E_BUSY, "%s", goal->mirror->shortfall.text)
-               : ls_endings_check(endings, h, err);
-}
-
 /* From route->mark on. LS_E_NOTFOUND: the timeline ends before the goal. */
 static enum ls_rc walk(const struct ls_restore_goal *goal, struct ls_history *h, int64_t reported,
                        struct ls_route *route, struct ls_error *err)
 {
     const struct ls_transaction *t = &h->transaction;
     int64_t start = route->mark.seqno, last = 0;
-    struct ls_endings endings = {0};
+    LS_AUTO_BY(ls_endings_free) struct ls_endings endings = {0};
     enum ls_rc rc = ls_history_seek(h, start, err);
 
     h->upto = goal->seqno;
@@ -196,32 +181,30 @@ static enum ls_rc walk(const struct ls_restore_goal *goal, struct ls_history *h,
     route->end = ls_log_reader_pos(h->reader).seqno == goal->seqno ? ls_log_reader_pos(h->reader)
                                                                    : route->mark;
     if (rc == LS_E_NOTFOUND) {
-        route->open = is_latest(goal) ? h->open : 0;
+        route->open = ls_goal_is_latest(goal) ? h->open : 0;
         rc = h->seqno >= goal->seqno ? LS_OK : check_end(goal, route, h, reported, err);
     }
-    rc = rc != LS_OK ? rc : check_endings(goal, &endings, h, err);
-    ls_endings_free(&endings);
-    if (rc == LS_OK) {
-        route->last = last > 0 ? describe_next(h, last - 1) : NULL;
-        route->next = is_latest(goal) ? NULL : describe_next(h, route->seqno);
-        route->misdated = route->next != NULL && is_misdated(goal, h, route->seqno);
+    LS_TRY(rc);
+    /* How DDL has ended may be told long after it. */
+    if (endings.count > 0 && ls_mirror_is_narrow(goal->mirror)) {
+        return ls_error_set(err, LS_E_BUSY, "%s", goal->mirror->shortfall.text);
     }
-    return rc;
+    LS_TRY(ls_endings_check(&endings, h, err));
+    route->last = last > 0 ? describe_next(h, last - 1) : NULL;
+    route->next = ls_goal_is_latest(goal) ? NULL : describe_next(h, route->seqno);
+    route->misdated = route->next != NULL && is_misdated(goal, h, route->seqno);
+    return LS_OK;
 }
 
 enum ls_rc ls_route_open(const struct ls_restore_goal *goal, int timeline,
                          const struct ls_backup *b, struct ls_history *h, struct ls_error *err)
 {
     struct ls_mirror_wish wish = {.backup = b, .last_seqno = goal->seqno, .until_s = goal->time_s};
-    enum ls_rc rc =
-        goal->mirror != NULL ? ls_mirror_fetch(goal->mirror, timeline, &wish, err) : LS_OK;
     LS_AUTO char *dir = ls_timeline_dir(goal->store, timeline);
 
     *h = (struct ls_history){0};
-    if (rc == LS_OK && ls_history_open(h, dir, goal->key_file, err) != LS_OK) {
-        rc = err->code;
-    }
-    return rc;
+    LS_TRY(goal->mirror != NULL ? ls_mirror_fetch(goal->mirror, timeline, &wish, err) : LS_OK);
+    return ls_history_open(h, dir, goal->key_file, err) == LS_OK ? LS_OK : err->code;
 }
 
 /* The backup's own time is by one clock. If that was behind, the commits around the backup's
@@ -290,7 +273,7 @@ static enum ls_rc try_timeline(const struct ls_restore_goal *goal, const struct 
     enum ls_rc rc;
 
     do {
-        struct ls_history h = {0};
+        LS_AUTO_BY(ls_history_close) struct ls_history h = {0};
 
         ls_route_free(route);
         route->timeline = timeline;
@@ -299,7 +282,6 @@ static enum ls_rc try_timeline(const struct ls_restore_goal *goal, const struct 
             route->mark = route->backup->pos;
             rc = walk(goal, &h, ls_timeline_reported_end(goal->store, timeline), route, err);
         }
-        ls_history_close(&h);
     } while (rc == LS_E_BUSY && ls_mirror_widen(goal->mirror));
     return rc;
 }
@@ -322,7 +304,7 @@ static bool is_reused(const struct ls_restore_goal *goal, const struct ls_backup
                       const struct ls_route *route)
 {
     const char *cluster = ls_ctl_json_get(route->backup->record, "cluster_uuid");
-    json_auto_t *state = ls_store_read_json(goal->store, "log/state.json", NULL);
+    json_auto_t *state = ls_store_archiver_state(goal->store);
     bool reused = strstr(ls_ctl_json_get(state, "problem"), "there is a fork") != NULL &&
                   goal->seqno > route->backup->pos.seqno;
 
@@ -406,7 +388,7 @@ static enum ls_rc try_timelines(const struct ls_restore_goal *goal,
         if (rc == LS_OK && out->backup == NULL &&
             (rc = check_history(goal, backups, &route, err)) == LS_OK) {
             *out = route;
-            oldest = is_latest(goal) || is_on_node(goal) ? timeline : oldest;
+            oldest = ls_goal_is_latest(goal) || is_on_node(goal) ? timeline : oldest;
             continue;
         }
         if (rc == LS_OK && !is_same_point(&route, out)) {
@@ -437,11 +419,6 @@ static enum ls_rc try_timelines(const struct ls_restore_goal *goal,
                                 reasons.size > 0 ? reasons.text : "no log has been archived");
     }
     return rc;
-}
-
-static struct ls_route without_log(const struct ls_backup *b)
-{
-    return (struct ls_route){.backup = b, .seqno = b->pos.seqno, .mark = b->pos, .end = b->pos};
 }
 
 /* The newest before the goal that may be of the history; else the newest of any. */
@@ -478,7 +455,7 @@ static bool needs_no_log(const struct ls_restore_goal *goal, const struct ls_bac
     if (rc != LS_OK && rc != LS_E_NOTFOUND && rc != LS_E_EXISTS) {
         return false;
     }
-    if (!is_latest(goal) || goal->timeline != 0) {
+    if (!ls_goal_is_latest(goal) || goal->timeline != 0) {
         return rc != LS_OK && newest->pos.seqno == goal->seqno;
     }
     return rc == LS_OK
@@ -498,14 +475,15 @@ enum ls_rc ls_route_find(const struct ls_restore_goal *goal, const struct ls_bac
         return ls_error_set(err, LS_E_NOTFOUND, "there is no %sbackup from before that point",
                             goal->backup != NULL ? "such " : "");
     }
-    if (is_latest(goal) && goal->timeline == 0 &&
+    if (ls_goal_is_latest(goal) && goal->timeline == 0 &&
         ls_timeline_check_newest(goal->store, err) != LS_OK) {
         return ls_error_wrap(err, err->code, "only --before %" PRId64 " or earlier can be restored",
                              newest->pos.seqno + 1);
     }
     enum ls_rc rc = try_timelines(goal, backups, out, err);
     if (needs_no_log(goal, newest, rc, out)) {
-        struct ls_route bare = without_log(newest);
+        struct ls_route bare = {
+            .backup = newest, .seqno = newest->pos.seqno, .mark = newest->pos, .end = newest->pos};
         struct ls_error why;
 
         if (check_history(goal, backups, &bare, &why) == LS_OK) {
@@ -545,21 +523,17 @@ enum ls_rc ls_route_extend(const struct ls_restore_goal *goal, const char *log_d
     struct ls_route rest = {.backup = route->backup, .mark = route->mark};
     struct ls_restore_goal local = *goal;
     enum ls_relation relation = LS_RELATION_DIFFERS;
-    struct ls_history h;
+    LS_AUTO_BY(ls_history_close) struct ls_history h = {0};
 
     if (!ls_identity_is_in(log_dir)) {
         return LS_E_NOTFOUND;
     }
     local.mirror = NULL;
-    enum ls_rc rc = ls_history_open(&h, log_dir, key_file, err) == LS_OK
-                        ? ls_timeline_relate(&h.files, &route->mark, &relation, err)
-                        : err->code;
-    if (rc == LS_OK) {
-        rc = relation == LS_RELATION_CONTAINS       ? walk(&local, &h, 0, &rest, err)
-             : relation == LS_RELATION_BEGINS_AFTER ? check_gap(route, &h, err)
-                                                    : LS_E_NOTFOUND;
-    }
-    ls_history_close(&h);
+    LS_TRY(ls_history_open(&h, log_dir, key_file, err) == LS_OK ? LS_OK : err->code);
+    LS_TRY(ls_timeline_relate(&h.files, &route->mark, &relation, err));
+    enum ls_rc rc = relation == LS_RELATION_CONTAINS       ? walk(&local, &h, 0, &rest, err)
+                    : relation == LS_RELATION_BEGINS_AFTER ? check_gap(route, &h, err)
+                                                           : LS_E_NOTFOUND;
     if (rc != LS_OK || (rest.seqno <= route->seqno && rest.count == 0)) {
         /* The log may go on with just one statement, whose outcome it does not show yet. */
         route->open = rc == LS_OK && rest.open != 0 ? rest.open : route->open;

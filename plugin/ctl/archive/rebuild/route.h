@@ -19,6 +19,7 @@ struct ls_restore_goal {
      * archive has last. */
     const struct ls_ancestry *ancestry;
 };
+bool ls_goal_is_latest(const struct ls_restore_goal *goal);
 
 struct ls_route {
     const struct ls_backup *backup;

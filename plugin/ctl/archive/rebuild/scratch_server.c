@@ -3,14 +3,13 @@
 
 #include "plugin/ctl/archive/rebuild/event_status.h"
 #include "plugin/ctl/archive/rebuild/server_settings.h"
-#include "plugin/ctl/archive/rebuild/system_zone.h"
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/option_file.h"
+#include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cli/server_version.h"
 #include "plugin/ctl/cluster/login.h"
 #include "plugin/ctl/cluster/wait.h"
 #include "plugin/ctl/host/argv.h"
-#include "plugin/ctl/os/child.h"
 #include "plugin/ctl/os/folder.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
@@ -28,7 +27,7 @@
 
 /* The machine's option files are not read: their paths may be those of a running server. For the
  * same reason a statement's DATA DIRECTORY is ignored. */
-static enum ls_rc launch(struct ls_scratch *s, struct ls_argv *purpose, struct ls_error *err)
+static enum ls_rc launch(struct ls_scratch *s, const char *const *purpose, struct ls_error *err)
 {
     static const char *const fixed[] = {"--user=root",
                                         "--skip-networking",
@@ -45,26 +44,23 @@ static enum ls_rc launch(struct ls_scratch *s, struct ls_argv *purpose, struct l
                                         NULL};
     LS_AUTO_BY(ls_argv_free) struct ls_argv a = {0};
     LS_AUTO char *server_id = ls_ctl_server_setting("server-id"); /* see ls_scheduled_adopt() */
+    LS_AUTO char *file = ls_ctl_format("%s/backup-my.cnf", s->datadir);
+    struct ls_child_plan plan = {(const char *[]){"mariadbd", NULL}, s->output, s->zone,
+                                 s->datadir};
 
-    ls_argv_add(&a, "mariadbd");
-    ls_argv_add(&a, "--defaults-file=%s/backup-my.cnf", s->datadir);
     ls_argv_add(&a, "--datadir=%s", s->datadir);
     ls_argv_add(&a, "--socket=%s/socket", s->dir);
     ls_argv_add(&a, "--pid-file=%s/pid", s->dir);
     ls_argv_add(&a, "--tmpdir=%s", s->dir);
     ls_argv_add_all(&a, fixed);
     ls_argv_add(&a, "--server-id=%s", server_id != NULL ? server_id : "1");
-    ls_argv_add_all(&a, purpose->items);
-    ls_argv_free(purpose);
+    ls_argv_add_all(&a, purpose);
     for (size_t i = 0; i < s->options->count; i++) {
         const char *option = s->options->items[i];
 
         ls_argv_add(&a, "--%s", option + strspn(option, "-"));
     }
-    enum ls_rc rc = ls_child_start(&(struct ls_child_plan){a.items, s->output, s->zone, s->datadir},
-                                   &s->pid, err);
-    s->pid = rc == LS_OK ? s->pid : 0;
-    return rc;
+    return ls_temp_server_start(&s->process, plan, file, a.items, err);
 }
 
 static enum ls_rc report_exit(struct ls_scratch *s, struct ls_error *err)
@@ -75,19 +71,12 @@ static enum ls_rc report_exit(struct ls_scratch *s, struct ls_error *err)
 
 enum ls_rc ls_scratch_log_in(struct ls_scratch *s, struct ls_error *err)
 {
-    bool succeeded;
-
     while (!ls_ctl_connect(s->node)) {
-        if (ls_ctl_login_refused(s->node)) {
-            return ls_error_set(err, LS_E_IO, "%.400s", s->node->error);
-        }
-        if (ls_child_has_ended(s->pid, &succeeded)) {
-            s->pid = 0;
+        LS_TRY(ls_check_query(!ls_ctl_login_refused(s->node), s->node, err));
+        if (!ls_temp_server_runs(&s->process)) {
             return report_exit(s, err);
         }
-        if (!ls_ctl_sleep(POLL_US)) {
-            return ls_error_set(err, LS_E_INTERRUPTED, "interrupted");
-        }
+        LS_TRY(ls_wait_pause(POLL_US, err));
     }
     s->node->timeout_us = 0;
     return LS_OK;
@@ -110,14 +99,12 @@ static enum ls_rc check_version(const struct ls_scratch *s, struct ls_error *err
 enum ls_rc ls_scratch_start(struct ls_scratch *s, struct ls_error *err)
 {
     static char password[64], socket[sizeof(s->node->address)]; /* a login may outlive s */
-    enum ls_rc rc = ls_service_temp_dir(&s->dir, err);
 
-    if (rc != LS_OK) {
-        return rc;
-    }
+    LS_TRY(ls_service_temp_dir(&s->dir, err));
     snprintf(password, sizeof(password), "abcdABCD-+-+%016" PRIx64 "%016" PRIx64, ls_os_random(),
              ls_os_random());
     LS_AUTO char *init = ls_ctl_format("%s/init.sql", s->dir);
+    LS_AUTO char *runs_init = ls_ctl_format("--init-file=%s", init);
     LS_AUTO char *address = ls_ctl_format("%s/socket", s->dir);
     LS_AUTO char *sql = ls_ctl_format("SET old_passwords = 0;\nCREATE OR REPLACE USER " ACCOUNT
                                       " IDENTIFIED BY '%s';\n"
@@ -129,35 +116,17 @@ enum ls_rc ls_scratch_start(struct ls_scratch *s, struct ls_error *err)
     ls_ctl_login.scratch_socket = socket;
     ls_ctl_login.scratch_user = LS_SCRATCH_USER;
     ls_ctl_login.scratch_password = password;
-    rc = ls_file_replace(init, sql, strlen(sql), err);
-    rc = rc != LS_OK ? rc : ls_zone_write(s->backup->record, s->dir, &s->zone, err);
-    rc = rc != LS_OK ? rc : ls_settings_write(s->backup->record, s->options, s->datadir, err);
-    rc = rc != LS_OK ? rc : ls_folder_give(s->dir, s->datadir, err);
-    if (rc == LS_OK) {
-        struct ls_argv purpose = {0};
-
-        ls_argv_add(&purpose, "--init-file=%s", init);
-        rc = launch(s, &purpose, err);
-    }
-    rc = rc != LS_OK ? rc : ls_scratch_log_in(s, err);
-    rc = rc != LS_OK ? rc : check_version(s, err);
-    rc = rc != LS_OK ? rc : ls_zone_check(s->backup->record, s->node, err);
-    rc = rc != LS_OK ? rc : ls_settings_apply(s->backup->record, s->options, s->node, err);
-    rc = rc != LS_OK ? rc : ls_scheduled_apply(s->backup->record, s->node, err);
-    return rc != LS_OK ? rc : ls_scratch_log_in(s, err);
-}
-
-static enum ls_rc await_exit(struct ls_scratch *s, struct ls_error *err)
-{
-    bool succeeded;
-
-    while (!ls_child_has_ended(s->pid, &succeeded)) {
-        if (!ls_ctl_sleep(POLL_US)) {
-            return ls_error_set(err, LS_E_INTERRUPTED, "interrupted");
-        }
-    }
-    s->pid = 0;
-    return succeeded ? LS_OK : report_exit(s, err);
+    LS_TRY(ls_file_replace(init, sql, strlen(sql), err));
+    LS_TRY(ls_zone_write(s->backup->record, s->dir, &s->zone, err));
+    LS_TRY(ls_settings_write(s->backup->record, s->options, s->datadir, err));
+    LS_TRY(ls_folder_give(s->dir, s->datadir, err));
+    LS_TRY(launch(s, (const char *[]){runs_init, NULL}, err));
+    LS_TRY(ls_scratch_log_in(s, err));
+    LS_TRY(check_version(s, err));
+    LS_TRY(ls_zone_check(s->backup->record, s->node, err));
+    LS_TRY(ls_settings_apply(s->backup->record, s->options, s->node, err));
+    LS_TRY(ls_scheduled_apply(s->backup->record, s->node, err));
+    return ls_scratch_log_in(s, err);
 }
 
 /* InnoDB takes a position only from a provider. Without grastate.dat, a bootstrap draws a new
@@ -173,14 +142,11 @@ static enum ls_rc bootstrap(struct ls_scratch *s, struct ls_error *err)
                                         "--innodb-autoinc-lock-mode=2",
                                         NULL};
     const char *provider = ls_ctl_json_get(s->backup->record, "provider");
-    struct ls_argv purpose = {0};
+    LS_AUTO_BY(ls_argv_free) struct ls_argv purpose = {0};
     uint16_t port;
     int fd;
-    enum ls_rc rc = ls_listen_open("127.0.0.1", 0, 1, &fd, &port, err); /* finds a free port */
 
-    if (rc != LS_OK) {
-        return rc;
-    }
+    LS_TRY(ls_listen_open("127.0.0.1", 0, 1, &fd, &port, err)); /* finds a free port */
     ls_listen_close(fd);
     ls_argv_add_all(&purpose, fixed);
     ls_argv_add(&purpose, "--wsrep-provider=%s",
@@ -191,7 +157,7 @@ static enum ls_rc bootstrap(struct ls_scratch *s, struct ls_error *err)
                 "--wsrep-provider-options=base_port=%u;gcache.size=8M;"
                 "gmcast.listen_addr=tcp://127.0.0.1:%u",
                 port, port);
-    rc = launch(s, &purpose, err);
+    enum ls_rc rc = launch(s, purpose.items, err);
     while (rc == LS_OK && (rc = ls_scratch_log_in(s, err)) == LS_OK && !ls_ctl_is_synced(s->node)) {
         rc = ls_wait_pause(POLL_US, err);
     }
@@ -208,8 +174,11 @@ static enum ls_rc stop_after(struct ls_scratch *s, const char *const *statements
         }
     }
     ls_ctl_disconnect(s->node);
-    ls_child_terminate(s->pid);
-    return await_exit(s, err);
+    ls_child_terminate(s->process.pid);
+    while (ls_temp_server_runs(&s->process)) {
+        LS_TRY(ls_wait_pause(POLL_US, err));
+    }
+    return s->process.succeeded ? LS_OK : report_exit(s, err);
 }
 
 static enum ls_rc keep_grastate(const struct ls_scratch *s, struct ls_error *err)
@@ -217,9 +186,9 @@ static enum ls_rc keep_grastate(const struct ls_scratch *s, struct ls_error *err
     LS_AUTO char *from = ls_ctl_format("%s/grastate.dat", s->dir), *text = NULL;
     LS_AUTO char *to = ls_ctl_format("%s/grastate.dat", s->datadir);
     size_t size;
-    enum ls_rc rc = ls_file_read_small(from, GRASTATE_BYTES_MAX, &text, &size, err);
 
-    return rc != LS_OK ? rc : ls_file_replace(to, text, size, err);
+    LS_TRY(ls_file_read_small(from, GRASTATE_BYTES_MAX, &text, &size, err));
+    return ls_file_replace(to, text, size, err);
 }
 
 enum ls_rc ls_scratch_finish(struct ls_scratch *s, struct ls_uuid *uuid, struct ls_error *err)
@@ -228,30 +197,23 @@ enum ls_rc ls_scratch_finish(struct ls_scratch *s, struct ls_uuid *uuid, struct 
                                          "DELETE FROM mysql.wsrep_cluster_members",
                                          "DELETE FROM mysql.wsrep_cluster", NULL};
     static const char *const leave[] = {"DROP USER " ACCOUNT, NULL};
-    enum ls_rc rc = ls_scheduled_adopt(s->node, err);
 
-    rc = rc != LS_OK ? rc : stop_after(s, forget, err);
-    rc = rc != LS_OK ? rc : bootstrap(s, err);
-    if (rc != LS_OK) {
-        return rc;
-    }
+    LS_TRY(ls_scheduled_adopt(s->node, err));
+    LS_TRY(stop_after(s, forget, err));
+    LS_TRY(bootstrap(s, err));
     const char *found = ls_ctl_status(s->node, "wsrep_cluster_state_uuid");
     if (strcmp(found, ls_ctl_json_get(s->backup->record, "cluster_uuid")) == 0 ||
         !ls_uuid_parse(found, uuid)) {
         return ls_error_set(err, LS_E_IO, "the database has not taken a new cluster state UUID");
     }
-    rc = stop_after(s, leave, err);
-    return rc != LS_OK ? rc : keep_grastate(s, err);
+    LS_TRY(stop_after(s, leave, err));
+    return keep_grastate(s, err);
 }
 
 void ls_scratch_close(struct ls_scratch *s)
 {
-    if (s->node != NULL) {
-        ls_ctl_node_free(s->node);
-    }
-    if (s->pid != 0) {
-        ls_child_kill(s->pid);
-    }
+    ls_ctl_node_free(s->node);
+    ls_temp_server_kill(&s->process);
     if (s->dir != NULL) {
         (void)ls_folder_remove(s->dir, false, NULL);
     }
@@ -259,4 +221,34 @@ void ls_scratch_close(struct ls_scratch *s)
     free(s->output);
     free(s->zone);
     *s = (struct ls_scratch){0};
+}
+
+/* ---- its tables ---- */
+
+/* A table whose engine is missing has none here. Other engines may read from another server. */
+enum ls_rc ls_readable_check(struct ls_ctl_node *n, json_t *unreadable, struct ls_error *err)
+{
+    json_auto_t *tables = ls_ctl_rows(
+        n, "SELECT TABLE_SCHEMA AS db, TABLE_NAME AS name FROM information_schema.TABLES"
+           " WHERE TABLE_TYPE NOT IN ('VIEW', 'SYSTEM VIEW')"
+           " AND (ENGINE IS NULL OR ENGINE IN ('InnoDB', 'Aria', 'MyISAM'))");
+    size_t count = json_array_size(tables);
+
+    for (size_t i = 0; i < count && n->mysql != NULL; i++) {
+        const char *db = ls_ctl_json_get(json_array_get(tables, i), "db");
+        const char *name = ls_ctl_json_get(json_array_get(tables, i), "name");
+
+        if (!ls_ctl_exec(n, "SELECT 1 FROM `%s`.`%s` LIMIT 1", db, name) && n->mysql != NULL) {
+            LS_AUTO char *table = ls_ctl_format("%s.%s", db, name);
+
+            ls_ctl_warn("The restored table %s cannot be read: %s", table, n->error);
+            json_array_append_new(unreadable, ls_ctl_json_text(table));
+        }
+        ls_ctl_progress((int64_t)i, (int64_t)count, "tables", "Opening the tables");
+    }
+    ls_ctl_progress_end();
+    bool checked = tables != NULL && n->mysql != NULL;
+    return checked
+               ? LS_OK
+               : ls_error_set(err, LS_E_IO, "cannot open the restored tables: %.400s", n->error);
 }

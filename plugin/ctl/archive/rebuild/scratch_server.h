@@ -5,6 +5,8 @@
 
 #include "plugin/ctl/archive/store/store.h"
 #include "plugin/ctl/cluster/node.h"
+#include "plugin/ctl/host/temp_server.h"
+#include "wsrep/base/error.h"
 
 #define LS_SCRATCH_USER "lockstep_restore"
 
@@ -16,7 +18,7 @@ struct ls_scratch {
 
     char *dir, *output; /* temporary */
     char *zone;         /* for its environment */
-    int pid;            /* 0: it does not run */
+    struct ls_temp_server process;
 };
 
 /* With the settings and the time zone that the backup has recorded. */
@@ -27,5 +29,10 @@ enum ls_rc ls_scratch_log_in(struct ls_scratch *s, struct ls_error *err);
 enum ls_rc ls_scratch_finish(struct ls_scratch *s, struct ls_uuid *uuid, struct ls_error *err);
 /* Kills the server if it still runs. May be repeated. */
 void ls_scratch_close(struct ls_scratch *s);
+
+/* Checks that a restored server can read its tables. A server starts without the plugin or the key
+ * that a table needs, and fails only when a client opens that table.
+ * Warns of each table that cannot be read, and appends its name to the array. */
+enum ls_rc ls_readable_check(struct ls_ctl_node *n, json_t *unreadable, struct ls_error *err);
 
 #endif

@@ -156,7 +156,7 @@ enum ls_rc ls_variables_check_programs(struct ls_ctl_node *n, const struct ls_tr
         " ACTION_STATEMENT AS body FROM information_schema.TRIGGERS WHERE TRIGGER_SCHEMA <> 'sys'"
         " UNION ALL SELECT CONCAT('the routine ', name), name, CONVERT(body_utf8 USING utf8mb4)"
         " FROM mysql.proc WHERE db <> 'sys'");
-    enum ls_rc rc = programs != NULL ? LS_OK : ls_error_set(err, LS_E_IO, "%.400s", n->error);
+    enum ls_rc rc = ls_check_query(programs != NULL, n, err);
     json_auto_t *reached = json_array();
 
     for (size_t i = 0; rc == LS_OK && i < json_array_size(programs);) {

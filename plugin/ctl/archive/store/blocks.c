@@ -11,15 +11,12 @@
 
 #define WHAT "the temporary file of hashes"
 
-json_t *ls_blocks_read_files(const struct ls_backup *b, struct ls_error *err)
+enum ls_rc ls_blocks_read_files(const struct ls_backup *b, json_t **out, struct ls_error *err)
 {
     LS_AUTO char *name = ls_catalog_name(b, ls_catalog_layers(b) - 1, "files");
-    json_t *files = ls_bucket_get_json(b->bucket, name, err);
+    enum ls_rc rc = ls_bucket_get_json(b->bucket, name, out, err);
 
-    if (files == NULL && err->code == LS_E_NOTFOUND) {
-        err->code = LS_E_CORRUPT;
-    }
-    return files;
+    return rc == LS_E_NOTFOUND ? (err->code = LS_E_CORRUPT) : rc;
 }
 
 static int64_t blocks_of(const json_t *file)
@@ -33,6 +30,7 @@ static enum ls_rc place_hashes(const struct ls_backup *b, const struct ls_blocks
 {
     size_t last = ls_catalog_layers(b) - 1, got = 0;
     LS_AUTO char *stem = ls_catalog_name(b, last, "blocks");
+    LS_AUTO_BY(ls_stream_close)
     struct ls_stream_reader r =
         ls_stream_open(b->bucket, stem, ls_catalog_parts(b, last, "blocks"));
     struct ls_block block;
@@ -43,18 +41,13 @@ static enum ls_rc place_hashes(const struct ls_backup *b, const struct ls_blocks
 
         if (got < sizeof(block) || ls_ctl_json_number(file, "number", -1) != block.file ||
             block.number >= blocks_of(file)) {
-            rc =
-                ls_error_set(err, LS_E_CORRUPT, "%s/%s is corrupt", ls_bucket_url(b->bucket), stem);
-            break;
+            return ls_error_set(err, LS_E_CORRUPT, "%s/%s is corrupt", ls_bucket_url(b->bucket),
+                                stem);
         }
         uint64_t at = (uint64_t)ls_ctl_json_number(file, "first", 0) + block.number;
-        rc = ls_file_write_at(all->fd, &block.hash, sizeof(block.hash), at * sizeof(block.hash),
-                              WHAT, err);
-        if (rc != LS_OK) {
-            break;
-        }
+        LS_TRY(ls_file_write_at(all->fd, &block.hash, sizeof(block.hash), at * sizeof(block.hash),
+                                WHAT, err));
     }
-    ls_stream_close(&r);
     return rc;
 }
 
@@ -64,10 +57,8 @@ enum ls_rc ls_blocks_fetch(const struct ls_backup *b, struct ls_blocks *out, str
     const char *name;
     int64_t first = 0;
 
-    *out = (struct ls_blocks){.files = ls_blocks_read_files(b, err), .fd = -1};
-    if (out->files == NULL) {
-        return err->code;
-    }
+    *out = (struct ls_blocks){.fd = -1};
+    LS_TRY(ls_blocks_read_files(b, &out->files, err));
     json_auto_t *by_number = json_array();
     json_object_foreach(out->files, name, file)
     {
@@ -75,10 +66,9 @@ enum ls_rc ls_blocks_fetch(const struct ls_backup *b, struct ls_blocks *out, str
         json_array_append(by_number, file);
         first += blocks_of(file);
     }
-    enum ls_rc rc = ls_service_temp_dir(&out->dir, err);
-    rc = rc != LS_OK ? rc : ls_scratch_open(out->dir, &out->fd, err);
-    rc = rc != LS_OK ? rc : place_hashes(b, out, by_number, err);
-    return rc;
+    LS_TRY(ls_service_temp_dir(&out->dir, err));
+    LS_TRY(ls_scratch_open(out->dir, &out->fd, err));
+    return place_hashes(b, out, by_number, err);
 }
 
 void ls_blocks_free(struct ls_blocks *all)

@@ -28,7 +28,7 @@ void ls_blocks_free(struct ls_blocks *all);
 bool ls_blocks_have(const struct ls_blocks *all, const char *path, const struct ls_block *block);
 
 /* The object `files` of its last layer, for json_decref(): `number`, `size`, `crc` and `sparse` by
- * the file's name. NULL on an error, which is LS_E_CORRUPT if the object is missing. */
-json_t *ls_blocks_read_files(const struct ls_backup *b, struct ls_error *err);
+ * the file's name. LS_E_CORRUPT if the object is missing. */
+enum ls_rc ls_blocks_read_files(const struct ls_backup *b, json_t **out, struct ls_error *err);
 
 #endif

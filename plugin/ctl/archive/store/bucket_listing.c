@@ -3,7 +3,6 @@
 
 #include "plugin/ctl/archive/bucket/driver.h"
 #include "plugin/ctl/archive/store/catalog.h"
-#include "plugin/ctl/archive/store/layers.h"
 #include "plugin/ctl/archive/store/piece_index.h"
 #include "plugin/ctl/archive/store/retention.h"
 #include "plugin/ctl/cli/moment.h"
@@ -12,15 +11,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define DATA "data/"
-
 enum ls_rc ls_bucket_listing_open(struct ls_bucket_listing *s, struct ls_bucket *b,
                                   const struct ls_backups *backups, bool thorough,
                                   struct ls_error *err)
 {
-    *s = (struct ls_bucket_listing){
-        .bucket = b, .backups = backups, .state = ls_bucket_get_json(b, "log/state", err)};
-    enum ls_rc rc = s->state == NULL && err->code == LS_E_IO
+    *s = (struct ls_bucket_listing){.bucket = b, .backups = backups};
+    enum ls_rc rc = ls_bucket_get_json(b, "log/state", &s->state, err) == LS_E_IO
                         ? LS_E_IO
                         : ls_pieces_newest_timeline(b, &s->newest, err);
 
@@ -61,31 +57,26 @@ static json_t *reach_from(const struct ls_bucket_listing *s, int timeline, size_
         "segment_missing", broken, "damaged", false);
 }
 
-json_t *ls_bucket_listing_reaches(const struct ls_bucket_listing *s, const struct ls_backup *b,
-                                  struct ls_error *err)
+enum ls_rc ls_bucket_listing_reaches(const struct ls_bucket_listing *s, const struct ls_backup *b,
+                                     json_t *reaches, struct ls_error *err)
 {
-    json_auto_t *reaches = json_array();
-
     for (int t = 1; t <= s->newest; t++) {
         size_t piece = ls_pieces_find(&s->timelines[t], b->pos.index);
         bool contains = false;
 
-        if (ls_chapters_contain(s->bucket, t, &s->timelines[t], &b->pos, &contains, err) != LS_OK) {
-            return NULL;
-        }
+        LS_TRY(ls_chapters_contain(s->bucket, t, &s->timelines[t], &b->pos, &contains, err));
         if (contains) {
             json_array_append_new(reaches, reach_from(s, t, piece, b));
         }
     }
-    return json_incref(reaches);
+    return LS_OK;
 }
 
 static bool is_layer_of(const struct ls_backup *below, const struct ls_backup *b)
 {
     size_t own = ls_catalog_layers(below) - 1;
 
-    return json_equal(json_array_get(json_object_get(below->record, "layers"), own),
-                      json_array_get(json_object_get(b->record, "layers"), own));
+    return json_equal(ls_catalog_layer(below, own), ls_catalog_layer(b, own));
 }
 
 bool ls_bucket_listing_is_checked(const struct ls_bucket_listing *s, const struct ls_backup *b)
@@ -101,20 +92,16 @@ enum ls_rc ls_bucket_listing_check(struct ls_bucket_listing *s, const struct ls_
     if (!ls_bucket_listing_is_checked(s, b)) {
         return LS_OK;
     }
-    if (s->survey == NULL &&
-        (s->survey = ls_layers_survey(first, s->backups->count - s->first_surveyed, err)) == NULL) {
-        return err->code;
+    if (s->survey == NULL) {
+        LS_TRY(ls_layers_survey(first, s->backups->count - s->first_surveyed, &s->survey, err));
     }
-    enum ls_rc rc = ls_layers_check(s->survey, b, err);
-    for (const struct ls_backup *below = b; rc == LS_OK; below--) {
-        if (below->record != NULL && is_layer_of(below, b)) {
-            rc = ls_layers_check_sum(s->survey, below, err);
-        }
-        if (below == first) {
-            break;
+    LS_TRY(ls_layers_check(s->survey, b, err));
+    for (size_t i = (size_t)(b - first) + 1; i-- > 0;) {
+        if (first[i].record != NULL && is_layer_of(&first[i], b)) {
+            LS_TRY(ls_layers_check_sum(s->survey, &first[i], err));
         }
     }
-    return rc;
+    return LS_OK;
 }
 
 /* ---- prune ---- */
@@ -149,7 +136,7 @@ static enum ls_rc prune_timeline(const struct ls_bucket_listing *s, int timeline
 static bool note_folder(void *ctx, const char *name, uint64_t size)
 {
     struct ls_listing *folders = ctx;
-    const char *start = name + strlen(DATA);
+    const char *start = name + strlen(LS_CATALOG_DATA);
     char *folder = ls_ctl_format("%.*s", (int)strcspn(start, "/"), start);
 
     if (ls_backup_name_time(folder) >= 0 &&
@@ -165,9 +152,9 @@ enum ls_rc ls_bucket_listing_unfinished(const struct ls_bucket_listing *s, size_
                                         json_t *names, struct ls_error *err)
 {
     LS_AUTO_BY(ls_listing_free) struct ls_listing folders = {0};
-    enum ls_rc rc = ls_bucket_list(s->bucket, DATA, NULL, note_folder, &folders, err);
 
-    for (size_t i = 0; rc == LS_OK && i < folders.count; i++) {
+    LS_TRY(ls_bucket_list(s->bucket, LS_CATALOG_DATA, NULL, note_folder, &folders, err));
+    for (size_t i = 0; i < folders.count; i++) {
         const char *folder = folders.items[i].name;
 
         if (ls_prune_removes_folder(s->backups, first_kept, folder) &&
@@ -175,7 +162,7 @@ enum ls_rc ls_bucket_listing_unfinished(const struct ls_bucket_listing *s, size_
             json_array_append_new(names, json_stringn(folder, LS_BACKUP_NAME_BYTES));
         }
     }
-    return rc;
+    return LS_OK;
 }
 
 /* Records go first, and the newest of them first, so that every record that is left has its layers.
@@ -184,7 +171,7 @@ enum ls_rc ls_bucket_listing_prune(const struct ls_bucket_listing *s, size_t fir
                                    struct ls_error *err)
 {
     LS_AUTO_BY(ls_listing_free) struct ls_listing folders = {0};
-    enum ls_rc rc = ls_bucket_list(s->bucket, DATA, NULL, note_folder, &folders, err);
+    enum ls_rc rc = ls_bucket_list(s->bucket, LS_CATALOG_DATA, NULL, note_folder, &folders, err);
 
     for (size_t i = first_kept; rc == LS_OK && i-- > 0;) {
         LS_AUTO char *name = ls_ctl_format("backups/%s", s->backups->items[i].name);
@@ -192,7 +179,7 @@ enum ls_rc ls_bucket_listing_prune(const struct ls_bucket_listing *s, size_t fir
         rc = ls_bucket_delete(s->bucket, name, err);
     }
     for (size_t i = 0; rc == LS_OK && i < folders.count; i++) {
-        LS_AUTO char *folder = ls_ctl_format(DATA "%s/", folders.items[i].name);
+        LS_AUTO char *folder = ls_ctl_format(LS_CATALOG_DATA "%s/", folders.items[i].name);
 
         if (ls_prune_removes_folder(s->backups, first_kept, folders.items[i].name)) {
             rc = ls_relay_delete_all(s->bucket, folder, NULL, err);

@@ -12,7 +12,7 @@ struct ls_bucket_listing {
     json_t *state;               /* the archiver's report; may be NULL */
     struct ls_pieces *timelines; /* by number, from 1 */
     int newest;
-    json_t *survey;        /* layers.h; NULL until it is needed */
+    json_t *survey;        /* catalog.h; NULL until it is needed */
     size_t first_surveyed; /* of the backups */
 };
 
@@ -24,9 +24,9 @@ enum ls_rc ls_bucket_listing_open(struct ls_bucket_listing *s, struct ls_bucket 
                                   struct ls_error *err);
 void ls_bucket_listing_close(struct ls_bucket_listing *s);
 
-/* The `reaches` of `backup list`; NULL on an error. */
-json_t *ls_bucket_listing_reaches(const struct ls_bucket_listing *s, const struct ls_backup *b,
-                                  struct ls_error *err);
+/* Adds the `reaches` of `backup list` to that array. */
+enum ls_rc ls_bucket_listing_reaches(const struct ls_bucket_listing *s, const struct ls_backup *b,
+                                     json_t *reaches, struct ls_error *err);
 /* LS_E_CORRUPT: an object of this backup of the stock is missing, or has another size. */
 enum ls_rc ls_bucket_listing_check(struct ls_bucket_listing *s, const struct ls_backup *b,
                                    struct ls_error *err);

@@ -2,9 +2,10 @@
 #include "plugin/ctl/archive/store/catalog.h"
 
 #include "plugin/ctl/archive/bucket/driver.h"
-#include "plugin/ctl/archive/store/layers.h"
+#include "plugin/ctl/archive/bucket/stream.h"
 #include "plugin/ctl/cli/output.h"
 
+#include <inttypes.h>
 #include <string.h>
 
 #define RECORDS "backups/"
@@ -29,9 +30,14 @@ enum ls_rc ls_catalog_check_secrecy(const struct ls_bucket *b, const char *log_k
                               "It may name the same file as log.key_file");
 }
 
-static const json_t *layer_of(const struct ls_backup *b, size_t layer)
+json_t *ls_catalog_layer(const struct ls_backup *b, size_t layer)
 {
     return json_array_get(json_object_get(b->record, "layers"), layer);
+}
+
+const char *ls_catalog_folder(const struct ls_backup *b, size_t layer)
+{
+    return ls_ctl_json_get(ls_catalog_layer(b, layer), "folder");
 }
 
 size_t ls_catalog_layers(const struct ls_backup *b)
@@ -41,12 +47,12 @@ size_t ls_catalog_layers(const struct ls_backup *b)
 
 char *ls_catalog_name(const struct ls_backup *b, size_t layer, const char *object)
 {
-    return ls_ctl_format("data/%s/%s", ls_ctl_json_get(layer_of(b, layer), "folder"), object);
+    return ls_ctl_format(LS_CATALOG_DATA "%s/%s", ls_catalog_folder(b, layer), object);
 }
 
 uint64_t ls_catalog_parts(const struct ls_backup *b, size_t layer, const char *stream)
 {
-    return (uint64_t)ls_ctl_json_number(layer_of(b, layer), stream, 0);
+    return (uint64_t)ls_ctl_json_number(ls_catalog_layer(b, layer), stream, 0);
 }
 
 struct records {
@@ -92,7 +98,7 @@ static enum ls_rc list_records(struct ls_bucket *b, struct ls_listing *out, stru
 static bool has_valid_layers(const struct ls_backup *b)
 {
     for (size_t i = 0; i < ls_catalog_layers(b); i++) {
-        const char *folder = ls_ctl_json_get(layer_of(b, i), "folder");
+        const char *folder = ls_catalog_folder(b, i);
 
         if (folder[0] == '\0' || folder[strspn(folder, "0123456789abcdefTZ-")] != '\0') {
             return false;
@@ -103,9 +109,7 @@ static bool has_valid_layers(const struct ls_backup *b)
 
 static enum ls_rc read_record(struct ls_backup *b, const char *name, struct ls_error *err)
 {
-    if ((b->record = ls_bucket_get_json(b->bucket, name, err)) == NULL) {
-        return err->code;
-    }
+    LS_TRY(ls_bucket_get_json(b->bucket, name, &b->record, err));
     if (ls_backup_read_position(b) && has_valid_layers(b)) {
         return LS_OK;
     }
@@ -136,12 +140,9 @@ static enum ls_rc read_mark(struct ls_bucket *b, struct ls_error *err)
 enum ls_rc ls_catalog_is_used(struct ls_bucket *b, bool *used, struct ls_error *err)
 {
     LS_AUTO_BY(ls_listing_free) struct ls_listing names = {0};
-    enum ls_rc rc = list_records(b, &names, err);
 
-    if (rc != LS_OK) {
-        return rc;
-    }
-    rc = read_mark(b, err);
+    LS_TRY(list_records(b, &names, err));
+    enum ls_rc rc = read_mark(b, err);
     *used = names.count > 0 || rc == LS_OK || rc == LS_E_INVAL || rc == LS_E_CORRUPT;
     return *used || rc == LS_E_NOTFOUND ? LS_OK : rc;
 }
@@ -182,6 +183,14 @@ enum ls_rc ls_catalog_list(struct ls_bucket *bucket, struct ls_backups *out, str
                : rc;
 }
 
+enum ls_rc ls_catalog_need_backups(const char *store, struct ls_bucket *b, struct ls_backups *out,
+                                   struct ls_error *err)
+{
+    LS_TRY(b != NULL ? ls_catalog_list(b, out, err) : ls_backups_list(store, true, out, err));
+    return b != NULL && out->count == 0 ? ls_error_set(err, LS_E_IO, "%s has no backups", store)
+                                        : LS_OK;
+}
+
 enum ls_rc ls_catalog_add(const struct ls_backup *b, struct ls_error *err)
 {
     LS_AUTO char *name = ls_ctl_format(RECORDS "%s", b->name);
@@ -192,7 +201,155 @@ enum ls_rc ls_catalog_add(const struct ls_backup *b, struct ls_error *err)
 
 enum ls_rc ls_catalog_check(const struct ls_backup *b, struct ls_error *err)
 {
-    json_auto_t *survey = ls_layers_survey(b, 1, err);
+    json_auto_t *survey = NULL;
 
-    return survey != NULL ? ls_layers_check(survey, b, err) : err->code;
+    LS_TRY(ls_layers_survey(b, 1, &survey, err));
+    return ls_layers_check(survey, b, err);
+}
+
+/* ---- checking the layers ----
+ * A survey has an entry for each folder: `stream`, the number of parts up to the first missing one;
+ * `stream_bytes`; and `stored`, which includes the blocks. */
+
+#define CHEAP_OBJECTS 5000
+
+static void add(json_t *entry, const char *key, uint64_t amount)
+{
+    uint64_t sum = (uint64_t)ls_ctl_json_number(entry, key, 0) + amount;
+
+    json_object_set_new(entry, key, json_integer((json_int_t)sum));
+}
+
+struct census {
+    json_t *survey;
+    const char *last;
+};
+
+static bool count_object(void *ctx, const char *name, uint64_t size)
+{
+    const struct census *c = ctx;
+    const char *start = name + strlen(LS_CATALOG_DATA), *object = start + strcspn(start, "/");
+    LS_AUTO char *folder = ls_ctl_format("%.*s", (int)(object - start), start);
+    json_t *entry = json_object_get(c->survey, folder);
+    LS_AUTO char *part =
+        ls_stream_part_name("/stream", (uint64_t)ls_ctl_json_number(entry, "stream", 0));
+    LS_AUTO char *blocks =
+        ls_stream_part_name("/blocks", (uint64_t)ls_ctl_json_number(entry, "blocks", 0));
+
+    if (entry != NULL && strcmp(object, part) == 0) {
+        add(entry, "stream", 1);
+        add(entry, "stream_bytes", size);
+        add(entry, "stored", size);
+    } else if (entry != NULL && strcmp(object, blocks) == 0) {
+        add(entry, "blocks", 1);
+        add(entry, "stored", size);
+    }
+    return strncmp(start, c->last, strlen(c->last)) <= 0;
+}
+
+enum ls_rc ls_layers_survey(const struct ls_backup *backups, size_t count, json_t **out,
+                            struct ls_error *err)
+{
+    json_auto_t *survey = json_object();
+    struct census c = {survey, ""};
+    const char *first = NULL;
+
+    for (const struct ls_backup *b = backups; b < backups + count; b++) {
+        for (size_t i = 0; i < ls_catalog_layers(b); i++) {
+            const char *folder = ls_catalog_folder(b, i);
+
+            json_object_set_new(c.survey, folder, json_object());
+            first = first == NULL || strcmp(folder, first) < 0 ? folder : first;
+            c.last = strcmp(folder, c.last) > 0 ? folder : c.last;
+        }
+    }
+    /* SeaweedFS skips a whole folder if a listing starts after its name. */
+    LS_AUTO char *after = ls_ctl_format(LS_CATALOG_DATA "%s/blocks", first != NULL ? first : "");
+    if (first != NULL) {
+        LS_TRY(ls_bucket_list(backups->bucket, LS_CATALOG_DATA, after, count_object, &c, err));
+    }
+    *out = json_incref(survey);
+    return LS_OK;
+}
+
+/* A survey begins with a full backup, since those above it need its objects too. */
+size_t ls_layers_first_cheap(const struct ls_backups *backups)
+{
+    size_t first = backups->count;
+    uint64_t objects = 0;
+
+    for (size_t i = backups->count; i-- > 0;) {
+        const struct ls_backup *b = &backups->items[i];
+        size_t layers = ls_catalog_layers(b);
+
+        if (layers > 0) {
+            objects += ls_catalog_parts(b, layers - 1, "stream") +
+                       ls_catalog_parts(b, layers - 1, "blocks") + 1;
+        }
+        if (layers == 1 && objects > CHEAP_OBJECTS && first < backups->count) {
+            return first;
+        }
+        first = layers == 1 ? i : first;
+    }
+    return 0;
+}
+
+static enum ls_rc compare(const struct ls_backup *b, size_t layer, int64_t found, int64_t stored,
+                          struct ls_error *err)
+{
+    return stored < 0 || found == stored
+               ? LS_OK
+               : ls_error_set(err, LS_E_CORRUPT,
+                              "an object in %s/" LS_CATALOG_DATA
+                              "%s is damaged: together they have %" PRId64
+                              " bytes instead of %" PRId64,
+                              ls_bucket_url(b->bucket), ls_catalog_folder(b, layer), found, stored);
+}
+
+enum ls_rc ls_layers_check(const json_t *survey, const struct ls_backup *b, struct ls_error *err)
+{
+    for (size_t i = 0; i < ls_catalog_layers(b); i++) {
+        const json_t *entry = json_object_get(survey, ls_catalog_folder(b, i));
+        uint64_t found = (uint64_t)ls_ctl_json_number(entry, "stream", 0);
+
+        if (found < ls_catalog_parts(b, i, "stream")) {
+            LS_AUTO char *stem = ls_catalog_name(b, i, "stream");
+            LS_AUTO char *name = ls_stream_part_name(stem, found);
+
+            return ls_error_set(err, LS_E_CORRUPT, "%s/%s is missing", ls_bucket_url(b->bucket),
+                                name);
+        }
+        LS_TRY(compare(b, i, ls_ctl_json_number(entry, "stream_bytes", 0),
+                       ls_ctl_json_number(ls_catalog_layer(b, i), "stream_bytes", -1), err));
+    }
+    return LS_OK;
+}
+
+/* A missing object with hashes of blocks harms no restore, and leaves the sum unknown. */
+enum ls_rc ls_layers_check_sum(const json_t *survey, const struct ls_backup *b,
+                               struct ls_error *err)
+{
+    size_t own = ls_catalog_layers(b) - 1;
+    const json_t *entry = json_object_get(survey, ls_catalog_folder(b, own));
+
+    return json_object_get(ls_catalog_layer(b, own), "stream_bytes") != NULL ||
+                   (uint64_t)ls_ctl_json_number(entry, "blocks", 0) <
+                       ls_catalog_parts(b, own, "blocks")
+               ? LS_OK
+               : compare(b, own, ls_ctl_json_number(entry, "stored", 0),
+                         ls_ctl_json_number(b->record, "stored", -1), err);
+}
+
+enum ls_rc ls_layers_record(struct ls_backup *b, struct ls_error *err)
+{
+    json_auto_t *survey = NULL;
+    size_t own = ls_catalog_layers(b) - 1;
+
+    LS_TRY(ls_layers_survey(b, 1, &survey, err));
+    LS_TRY(ls_layers_check(survey, b, err));
+    LS_TRY(ls_layers_check_sum(survey, b, err));
+    json_object_set(
+        ls_catalog_layer(b, own), "stream_bytes",
+        json_object_get(json_object_get(survey, ls_catalog_folder(b, own)), "stream_bytes"));
+    return LS_OK;
 }

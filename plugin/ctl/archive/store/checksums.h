@@ -14,5 +14,8 @@ enum ls_rc ls_digest_check(const struct ls_backup *b, const char *copy, struct l
 /* By the start of the file. Such a table saves its space by holes. Other files keep their blocks,
  * so that a write within them cannot meet a full disk. */
 bool ls_digest_is_page_compressed(const char *name, const uint8_t *start, size_t size);
+/* Writes a part of such a file. overwrites: the file may have data there already. */
+enum ls_rc ls_write_with_holes(int fd, const uint8_t *data, size_t size, uint64_t at,
+                               bool overwrites, const char *what, struct ls_error *err);
 
 #endif

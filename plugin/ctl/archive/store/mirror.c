@@ -22,9 +22,7 @@ struct ls_mirror *ls_mirror_create(struct ls_bucket *b, char *dir)
 {
     struct ls_mirror *m = ls_ctl_alloc(sizeof(*m));
 
-    m->bucket = b;
-    m->dir = dir;
-    m->margin = MARGIN_PIECES;
+    *m = (struct ls_mirror){.bucket = b, .dir = dir, .margin = MARGIN_PIECES};
     return m;
 }
 
@@ -53,29 +51,22 @@ static enum ls_rc make_folder(char *path, struct ls_error *err)
     return rc == LS_E_EXISTS ? LS_OK : rc;
 }
 
-static void forget_pieces(struct ls_mirror *m)
-{
-    free(m->pieces.items);
-    m->pieces = (struct ls_pieces){0};
-}
-
 /* The report is read first, so that no listing can end before it. */
 enum ls_rc ls_mirror_refresh(struct ls_mirror *m, struct ls_error *err)
 {
-    json_auto_t *state = ls_bucket_get_json(m->bucket, "log/state", err);
-    enum ls_rc rc = state != NULL || err->code == LS_E_NOTFOUND ? LS_OK : err->code;
+    json_auto_t *state = NULL;
+    enum ls_rc rc = ls_bucket_get_json(m->bucket, "log/state", &state, err);
     int newest = 0;
 
     if (rc == LS_E_CORRUPT) {
         ls_ctl_warn("It is unknown how far the log was archived: %s", err->text);
-        rc = LS_OK;
     }
-    forget_pieces(m);
-    rc = rc != LS_OK ? rc : make_folder(ls_ctl_format("%s/log", m->dir), err);
-    rc = rc != LS_OK || state == NULL ? rc
-                                      : ls_store_write_json(m->dir, "log/state.json", state, err);
-    rc = rc != LS_OK ? rc : ls_pieces_newest_timeline(m->bucket, &newest, err);
-    return rc != LS_OK || newest == 0 ? rc : make_folder(ls_timeline_dir(m->dir, newest), err);
+    ls_pieces_free(&m->pieces);
+    LS_TRY(rc == LS_E_NOTFOUND || rc == LS_E_CORRUPT ? LS_OK : rc);
+    LS_TRY(make_folder(ls_ctl_format("%s/log", m->dir), err));
+    LS_TRY(state != NULL ? ls_store_write_json(m->dir, "log/state.json", state, err) : LS_OK);
+    LS_TRY(ls_pieces_newest_timeline(m->bucket, &newest, err));
+    return newest != 0 ? make_folder(ls_timeline_dir(m->dir, newest), err) : LS_OK;
 }
 
 /* ---- pieces into segments ---- */
@@ -90,10 +81,9 @@ static enum ls_rc read_large(void *ctx, void *out, size_t size, struct ls_error 
 {
     struct ls_stream_reader *r = ctx;
     size_t got = 0;
-    enum ls_rc rc = ls_stream_read(r, out, size, &got, err);
 
-    return rc == LS_OK && got < size ? ls_error_set(err, LS_E_CORRUPT, "%s is cut short", r->stem)
-                                     : rc;
+    LS_TRY(ls_stream_read(r, out, size, &got, err));
+    return got < size ? ls_error_set(err, LS_E_CORRUPT, "%s is cut short", r->stem) : LS_OK;
 }
 
 static enum ls_rc copy_entry(struct ls_mirror *m, struct ls_log_copy *copy,
@@ -101,7 +91,6 @@ static enum ls_rc copy_entry(struct ls_mirror *m, struct ls_log_copy *copy,
                              struct ls_error *err)
 {
     struct ls_log_origin origin = {.segment = &r->segment, .context = r->context};
-    enum ls_rc rc;
 
     if (e->payload != NULL) {
         struct ls_reader payload = ls_reader_init(e->payload, e->size);
@@ -110,19 +99,16 @@ static enum ls_rc copy_entry(struct ls_mirror *m, struct ls_log_copy *copy,
         origin.ctx = &payload;
         return ls_log_copy_put(copy, &origin, e, err);
     }
-    if ((rc = ls_disk_check_space(m->dir, e->size, err)) != LS_OK) {
-        return rc;
-    }
+    LS_TRY(ls_disk_check_space(m->dir, e->size, err));
     LS_AUTO char *stem = ls_piece_payload_stem(m->timeline, e);
+    LS_AUTO_BY(ls_stream_close)
     struct ls_stream_reader large = ls_stream_open(
         m->bucket, stem, (e->size + LS_STREAM_PART_BYTES - 1) / LS_STREAM_PART_BYTES);
     origin.read = read_large;
     origin.ctx = &large;
     /* A failure must not take the earlier entries along. */
-    rc = ls_log_copy_commit(copy, err);
-    rc = rc != LS_OK ? rc : ls_log_copy_put(copy, &origin, e, err);
-    ls_stream_close(&large);
-    return rc;
+    LS_TRY(ls_log_copy_commit(copy, err));
+    return ls_log_copy_put(copy, &origin, e, err);
 }
 
 /* *intact: the copy can still be committed. */
@@ -247,20 +233,17 @@ static size_t find_end(struct ls_mirror *m, size_t first, const struct ls_mirror
 static enum ls_rc find_range(struct ls_mirror *m, const struct ls_mirror_wish *wish, size_t *first,
                              size_t *end, struct ls_error *err)
 {
-    enum ls_rc rc = LS_OK;
-
-    while (rc == LS_OK) {
+    for (;;) {
         if ((*first = find_first(&m->pieces, wish)) >= m->pieces.count) {
             return ls_error_set(err, LS_E_NOTFOUND, "timeline %d of %s has no log from there",
                                 m->timeline, ls_bucket_url(m->bucket));
         }
         *end = is_chapter(m, *first) ? *first : find_end(m, *first, wish);
         if (!is_chapter(m, *end)) {
-            break;
+            return LS_OK;
         }
-        rc = ls_chapters_open(m->bucket, m->timeline, &m->pieces, *end, err);
+        LS_TRY(ls_chapters_open(m->bucket, m->timeline, &m->pieces, *end, err));
     }
-    return rc;
 }
 
 static enum ls_rc empty_directory(struct ls_mirror *m, struct ls_error *err)
@@ -311,16 +294,15 @@ enum ls_rc ls_mirror_fetch(struct ls_mirror *m, int timeline, const struct ls_mi
 
     if (timeline != m->timeline) {
         rc = empty_directory(m, err);
-        forget_pieces(m);
+        ls_pieces_free(&m->pieces);
         m->timeline = timeline;
     }
     if (rc == LS_OK && m->pieces.items == NULL &&
         (rc = ls_chapters_outline(m->bucket, timeline, &m->pieces, err)) != LS_OK) {
-        forget_pieces(m);
+        ls_pieces_free(&m->pieces);
     }
-    if (rc != LS_OK || (rc = find_range(m, wish, &first, &end, err)) != LS_OK) {
-        return rc;
-    }
+    LS_TRY(rc);
+    LS_TRY(find_range(m, wish, &first, &end, err));
     size_t next = find_next(m, first);
     LS_AUTO char *dir = ls_timeline_dir(m->dir, timeline);
     rc = next == first ? empty_directory(m, err) : LS_OK;

@@ -3,7 +3,6 @@
 
 #include "plugin/ctl/archive/store/catalog.h"
 #include "plugin/ctl/archive/store/checksums.h"
-#include "plugin/ctl/archive/store/layers.h"
 #include "plugin/ctl/cli/output.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
@@ -49,11 +48,6 @@ enum ls_rc ls_pack_open(struct ls_pack *p, struct ls_backup *b, const struct ls_
     return base != NULL ? take_base(p, base, err) : LS_OK;
 }
 
-static bool ends_with(const char *text, const char *end)
-{
-    return strlen(text) >= strlen(end) && strcmp(text + strlen(text) - strlen(end), end) == 0;
-}
-
 static bool is_numbered(const char *path, const char *stem)
 {
     size_t size = strlen(stem);
@@ -65,7 +59,8 @@ static bool is_numbered(const char *path, const char *stem)
 static json_t *track(struct ls_pack *p, const char *path)
 {
     if (json_object_get(p->files, path) == NULL &&
-        (ends_with(path, ".ibd") || is_numbered(path, "ibdata") || is_numbered(path, "undo"))) {
+        (ls_name_ends_with(path, ".ibd") || is_numbered(path, "ibdata") ||
+         is_numbered(path, "undo"))) {
         json_object_set_new(p->files, path,
                             json_pack("{s:I}", "number", (json_int_t)json_object_size(p->files)));
     }
@@ -82,8 +77,6 @@ static enum ls_rc write_head(struct ls_pack *p, const struct ls_xb_chunk *c, str
 static enum ls_rc take_block(struct ls_pack *p, json_t *file, const struct ls_xb_chunk *c,
                              uint64_t offset, size_t size, struct ls_error *err)
 {
-    enum ls_rc rc = LS_OK;
-
     if (offset == 0 && ls_digest_is_page_compressed(c->path, p->block, size)) {
         json_object_set_new(file, "sparse", json_true());
     }
@@ -92,20 +85,20 @@ static enum ls_rc take_block(struct ls_pack *p, json_t *file, const struct ls_xb
                                  (uint32_t)(offset / LS_BLOCK_BYTES),
                                  ls_hash128_of(p->block, size)};
 
-        rc = ls_stream_write(&p->blocks, &block, sizeof(block), err);
+        LS_TRY(ls_stream_write(&p->blocks, &block, sizeof(block), err));
         if (ls_blocks_have(&p->base, c->path, &block)) {
-            return rc;
+            return LS_OK;
         }
     }
-    if (rc == LS_OK && p->base.files != NULL) {
+    if (p->base.files != NULL) {
         struct ls_xb_chunk piece = *c;
 
         piece.offset = offset;
         piece.size = size;
         piece.crc = (uint32_t)crc32_z(0, p->block, size);
-        rc = write_head(p, &piece, err);
+        LS_TRY(write_head(p, &piece, err));
     }
-    return rc != LS_OK ? rc : ls_stream_write(&p->stream, p->block, size, err);
+    return ls_stream_write(&p->stream, p->block, size, err);
 }
 
 static struct ls_ctl_buf *note_for(struct ls_pack *p, const char *path)
@@ -122,19 +115,18 @@ static struct ls_ctl_buf *note_for(struct ls_pack *p, const char *path)
 static enum ls_rc take_payload(struct ls_pack *p, const struct ls_xb_source *source, json_t *file,
                                const struct ls_xb_chunk *c, struct ls_error *err)
 {
-    enum ls_rc rc = file == NULL || p->base.files == NULL ? write_head(p, c, err) : LS_OK;
     struct ls_ctl_buf *note = c->offset + c->size <= NOTE_BYTES_MAX ? note_for(p, c->path) : NULL;
     uint64_t end = c->offset + c->size;
 
+    LS_TRY(file == NULL || p->base.files == NULL ? write_head(p, c, err) : LS_OK);
     p->redo_bytes += strcmp(c->path, "ib_logfile0") == 0 ? (int64_t)c->size : 0;
-    for (uint64_t at = c->offset; rc == LS_OK && at < end;) {
+    for (uint64_t at = c->offset; at < end;) {
         size_t size = LS_BLOCK_BYTES - at % LS_BLOCK_BYTES;
 
         size = end - at < size ? (size_t)(end - at) : size;
-        if ((rc = ls_xb_read(source, p->block, size, err)) == LS_OK) {
-            rc = file != NULL ? take_block(p, file, c, at, size, err)
-                              : ls_stream_write(&p->stream, p->block, size, err);
-        }
+        LS_TRY(ls_xb_read(source, p->block, size, err));
+        LS_TRY(file != NULL ? take_block(p, file, c, at, size, err)
+                            : ls_stream_write(&p->stream, p->block, size, err));
         if (note != NULL) {
             ls_ctl_buf_bytes(note, p->block, size);
         }
@@ -148,7 +140,7 @@ static enum ls_rc take_payload(struct ls_pack *p, const struct ls_xb_source *sou
         json_object_set_new(file, "crc", json_integer((json_int_t)crc));
         json_object_set_new(file, "size", json_integer((json_int_t)end));
     }
-    return rc;
+    return LS_OK;
 }
 
 static enum ls_rc take_chunk(struct ls_pack *p, const struct ls_xb_source *source,
@@ -175,22 +167,9 @@ enum ls_rc ls_pack_take(struct ls_pack *p, const struct ls_xb_source *source,
     p->stream.must_not_wait = p->blocks.must_not_wait = must_not_wait;
     p->stream.ctx = p->blocks.ctx = source->ctx;
     while ((rc = ls_xb_next(source, &chunk, err)) == LS_OK) {
-        if ((rc = take_chunk(p, source, &chunk, err)) != LS_OK) {
-            return rc;
-        }
+        LS_TRY(take_chunk(p, source, &chunk, err));
     }
     return rc == LS_E_NOTFOUND ? LS_OK : rc;
-}
-
-/* This also finds what a prune on another node has removed meanwhile. */
-static enum ls_rc check_stored(struct ls_backup *b, struct ls_error *err)
-{
-    json_auto_t *survey = ls_layers_survey(b, 1, err);
-    enum ls_rc rc = survey != NULL ? ls_layers_check(survey, b, err) : err->code;
-
-    rc = rc != LS_OK ? rc : ls_layers_check_sum(survey, b, err);
-    ls_layers_record(survey, b);
-    return rc;
 }
 
 enum ls_rc ls_pack_finish(struct ls_pack *p, struct ls_error *err)
@@ -208,7 +187,7 @@ enum ls_rc ls_pack_finish(struct ls_pack *p, struct ls_error *err)
                            json_pack("{s:O, s:I, s:I}", "layers", p->layers, "bytes",
                                      (json_int_t)p->bytes, "stored",
                                      (json_int_t)ls_relay_stored_bytes(p->relay)));
-    return rc != LS_OK ? rc : check_stored(p->backup, err);
+    return rc != LS_OK ? rc : ls_layers_record(p->backup, err);
 }
 
 void ls_pack_close(struct ls_pack *p, bool discard)

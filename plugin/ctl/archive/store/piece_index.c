@@ -28,23 +28,13 @@ static enum ls_rc list_chapters(struct ls_bucket *b, int timeline, struct ls_pie
     return ls_pieces_gather(b, timeline, &(struct ls_piece_search){.chapters = true}, out, err);
 }
 
-static enum ls_rc find_last(struct ls_bucket *b, int timeline, struct ls_piece_id *out,
-                            struct ls_error *err)
+enum ls_rc ls_chapters_find_last(struct ls_bucket *b, int timeline, struct ls_piece_id *out,
+                                 struct ls_error *err)
 {
-    struct ls_pieces chapters;
+    LS_AUTO_BY(ls_pieces_free) struct ls_pieces chapters = {0};
     enum ls_rc rc = list_chapters(b, timeline, &chapters, err);
 
     *out = chapters.count > 0 ? chapters.items[chapters.count - 1] : (struct ls_piece_id){0};
-    free(chapters.items);
-    return rc;
-}
-
-enum ls_rc ls_chapters_end(struct ls_bucket *b, int timeline, uint64_t *out, struct ls_error *err)
-{
-    struct ls_piece_id last;
-    enum ls_rc rc = find_last(b, timeline, &last, err);
-
-    *out = last.end_index;
     return rc;
 }
 
@@ -80,7 +70,7 @@ static enum ls_rc add_rest(struct ls_bucket *b, int timeline, const struct ls_pi
     uint64_t begin = p->items[0].base_index;
     uint64_t known = p->items[p->count - 1].end_index - 1; /* p has all that end up to here */
     const struct ls_piece_id *last = NULL;
-    struct ls_pieces tail = {0};
+    LS_AUTO_BY(ls_pieces_free) struct ls_pieces tail = {0};
     enum ls_rc rc = LS_OK;
 
     for (size_t i = 0; rc == LS_OK && i < chapters->count; i++) {
@@ -106,7 +96,6 @@ static enum ls_rc add_rest(struct ls_bucket *b, int timeline, const struct ls_pi
     rc = rc != LS_OK ? rc : ls_pieces_gather(b, timeline, &rest, &tail, err);
     *fits = last == NULL || cut_anchor(&tail, last);
     append(p, tail.items, tail.count);
-    free(tail.items);
     return rc;
 }
 
@@ -129,7 +118,7 @@ static bool hides_branch(const struct ls_pieces *chapters, const struct ls_piece
 enum ls_rc ls_chapters_outline(struct ls_bucket *b, int timeline, struct ls_pieces *out,
                                struct ls_error *err)
 {
-    struct ls_pieces chapters = {0}, used = {0};
+    LS_AUTO_BY(ls_pieces_free) struct ls_pieces chapters = {0}, used = {0};
     bool fits = true;
 
     *out = (struct ls_pieces){0};
@@ -150,8 +139,6 @@ enum ls_rc ls_chapters_outline(struct ls_bucket *b, int timeline, struct ls_piec
         free(out->items);
         rc = ls_pieces_list(b, timeline, out, err);
     }
-    free(chapters.items);
-    free(used.items);
     return rc;
 }
 
@@ -199,16 +186,13 @@ static enum ls_rc read_chapter(struct ls_bucket *b, int timeline, const struct l
 enum ls_rc ls_chapters_open(struct ls_bucket *b, int timeline, struct ls_pieces *outline,
                             size_t item, struct ls_error *err)
 {
-    struct ls_pieces run;
-    enum ls_rc rc = read_chapter(b, timeline, &outline->items[item], &run, err);
+    LS_AUTO_BY(ls_pieces_free) struct ls_pieces run = {0};
 
-    if (rc == LS_OK) {
-        append(&run, outline->items + item + 1, outline->count - item - 1);
-        outline->count = item;
-        append(outline, run.items, run.count);
-    }
-    free(run.items);
-    return rc;
+    LS_TRY(read_chapter(b, timeline, &outline->items[item], &run, err));
+    append(&run, outline->items + item + 1, outline->count - item - 1);
+    outline->count = item;
+    append(outline, run.items, run.count);
+    return LS_OK;
 }
 
 enum ls_rc ls_chapters_contain(struct ls_bucket *b, int timeline, const struct ls_pieces *outline,
@@ -216,20 +200,15 @@ enum ls_rc ls_chapters_contain(struct ls_bucket *b, int timeline, const struct l
 {
     size_t item = ls_pieces_find(outline, pos->index);
     const struct ls_pieces *p = outline;
-    struct ls_pieces run = {0};
-    enum ls_rc rc = LS_OK;
+    LS_AUTO_BY(ls_pieces_free) struct ls_pieces run = {0};
 
     *out = false;
     if (item < p->count && p->items[item].pieces > 0) {
-        rc = read_chapter(b, timeline, &p->items[item], &run, err);
+        LS_TRY(read_chapter(b, timeline, &p->items[item], &run, err));
         p = &run;
         item = ls_pieces_find(p, pos->index);
     }
-    if (rc == LS_OK && item < p->count) {
-        rc = ls_piece_search(b, timeline, &p->items[item], pos, out, err);
-    }
-    free(run.items);
-    return rc;
+    return item < p->count ? ls_piece_search(b, timeline, &p->items[item], pos, out, err) : LS_OK;
 }
 
 /* ---- writing ---- */
@@ -260,9 +239,9 @@ static enum ls_rc write_chapter(struct ls_bucket *b, int timeline, const struct 
 
 enum ls_rc ls_chapters_extend(struct ls_bucket *b, int timeline, bool *wrote, struct ls_error *err)
 {
-    struct ls_pieces p = {0};
+    LS_AUTO_BY(ls_pieces_free) struct ls_pieces p = {0};
     struct ls_piece_id last;
-    enum ls_rc rc = find_last(b, timeline, &last, err);
+    enum ls_rc rc = ls_chapters_find_last(b, timeline, &last, err);
     struct ls_piece_search search = {.from_index = last.end_index,
                                      .most = CHAPTER_PIECES + UNSETTLED_PIECES};
 
@@ -270,11 +249,7 @@ enum ls_rc ls_chapters_extend(struct ls_bucket *b, int timeline, bool *wrote, st
     *wrote = rc == LS_OK && p.count == search.most && (last.pieces == 0 || cut_anchor(&p, &last));
     ls_pieces_choose(&p);
     *wrote = *wrote && p.count > UNSETTLED_PIECES;
-    if (*wrote) {
-        rc = write_chapter(b, timeline, p.items, p.count - UNSETTLED_PIECES, err);
-    }
-    free(p.items);
-    return rc;
+    return *wrote ? write_chapter(b, timeline, p.items, p.count - UNSETTLED_PIECES, err) : rc;
 }
 
 static bool is_run_of(const struct ls_piece_id *chapter, const struct ls_piece_id *ids,
@@ -294,10 +269,9 @@ static bool is_run_of(const struct ls_piece_id *chapter, const struct ls_piece_i
 static enum ls_rc audit(struct ls_bucket *b, int timeline, const struct ls_pieces *chapters,
                         size_t from, const struct ls_pieces *pieces, struct ls_error *err)
 {
-    enum ls_rc rc = LS_OK;
     size_t first = 0;
 
-    for (size_t i = from; rc == LS_OK && i < chapters->count; i++) {
+    for (size_t i = from; i < chapters->count; i++) {
         const struct ls_piece_id *c = &chapters->items[i];
 
         while (first > 0 && pieces->items[first - 1].base_index >= c->base_index) {
@@ -309,27 +283,25 @@ static enum ls_rc audit(struct ls_bucket *b, int timeline, const struct ls_piece
         if (first == pieces->count || !is_run_of(c, pieces->items + first, pieces->count - first)) {
             LS_AUTO char *name = ls_piece_name(timeline, c);
 
-            rc = ls_bucket_delete(b, name, err);
+            LS_TRY(ls_bucket_delete(b, name, err));
         }
     }
-    return rc;
+    return LS_OK;
 }
 
 enum ls_rc ls_chapters_audit(struct ls_bucket *b, int timeline, const struct ls_pieces *pieces,
                              struct ls_error *err)
 {
-    struct ls_pieces chapters;
-    enum ls_rc rc = list_chapters(b, timeline, &chapters, err);
+    LS_AUTO_BY(ls_pieces_free) struct ls_pieces chapters = {0};
 
-    rc = rc != LS_OK ? rc : audit(b, timeline, &chapters, 0, pieces, err);
-    free(chapters.items);
-    return rc;
+    LS_TRY(list_chapters(b, timeline, &chapters, err));
+    return audit(b, timeline, &chapters, 0, pieces, err);
 }
 
 enum ls_rc ls_chapters_audit_from(struct ls_bucket *b, int timeline, uint64_t index,
                                   struct ls_error *err)
 {
-    struct ls_pieces chapters, pieces = {0};
+    LS_AUTO_BY(ls_pieces_free) struct ls_pieces chapters = {0}, pieces = {0};
     enum ls_rc rc = list_chapters(b, timeline, &chapters, err);
     size_t from = 0;
 
@@ -343,7 +315,5 @@ enum ls_rc ls_chapters_audit_from(struct ls_bucket *b, int timeline, uint64_t in
         ls_pieces_choose(&pieces);
         rc = rc != LS_OK ? rc : audit(b, timeline, &chapters, from, &pieces, err);
     }
-    free(pieces.items);
-    free(chapters.items);
     return rc;
 }

@@ -19,8 +19,9 @@ enum ls_rc ls_chapters_open(struct ls_bucket *b, int timeline, struct ls_pieces 
 /* As ls_pieces_contain(), without a listing. */
 enum ls_rc ls_chapters_contain(struct ls_bucket *b, int timeline, const struct ls_pieces *outline,
                                const struct ls_log_pos *pos, bool *out, struct ls_error *err);
-/* The index at which the farthest chapter ends; 0: there is none. */
-enum ls_rc ls_chapters_end(struct ls_bucket *b, int timeline, uint64_t *out, struct ls_error *err);
+/* The farthest chapter. Its end_index is 0 if there is none. */
+enum ls_rc ls_chapters_find_last(struct ls_bucket *b, int timeline, struct ls_piece_id *out,
+                                 struct ls_error *err);
 
 /* Writes the next chapter if there are enough pieces for it, and then sets *wrote. Any number of
  * archivers may do so at once. */

@@ -246,22 +246,26 @@ enum ls_rc ls_pieces_gather(struct ls_bucket *b, int timeline, const struct ls_p
     return ls_bucket_list(b, folder, after, collect, &c, err);
 }
 
+void ls_pieces_free(struct ls_pieces *p)
+{
+    free(p->items);
+    *p = (struct ls_pieces){0};
+}
+
 enum ls_rc ls_pieces_find_last(struct ls_bucket *b, int timeline, uint64_t from_index,
                                struct ls_piece_id *out, struct ls_error *err)
 {
-    struct ls_piece_search search = {.from_index = from_index};
-    struct ls_pieces p = {0};
-    enum ls_rc rc = from_index == 0 ? ls_chapters_end(b, timeline, &search.from_index, err) : LS_OK;
+    struct ls_piece_id start = {.end_index = from_index};
+    LS_AUTO_BY(ls_pieces_free) struct ls_pieces p = {0};
 
-    rc = rc != LS_OK ? rc : ls_pieces_gather(b, timeline, &search, &p, err);
-    if (rc == LS_OK && p.count == 0 && search.from_index > from_index) {
-        rc = ls_pieces_gather(b, timeline, &(struct ls_piece_search){0}, &p, err);
+    LS_TRY(from_index == 0 ? ls_chapters_find_last(b, timeline, &start, err) : LS_OK);
+    struct ls_piece_search search = {.from_index = start.end_index};
+    LS_TRY(ls_pieces_gather(b, timeline, &search, &p, err));
+    if (p.count == 0 && search.from_index > from_index) {
+        LS_TRY(ls_pieces_gather(b, timeline, &(struct ls_piece_search){0}, &p, err));
     }
-    if (rc == LS_OK) {
-        *out = p.count > 0 ? p.items[p.count - 1] : (struct ls_piece_id){0};
-    }
-    free(p.items);
-    return rc;
+    *out = p.count > 0 ? p.items[p.count - 1] : (struct ls_piece_id){0};
+    return LS_OK;
 }
 
 enum ls_rc ls_piece_search(struct ls_bucket *b, int timeline, const struct ls_piece_id *id,
@@ -285,7 +289,7 @@ enum ls_rc ls_pieces_contain(struct ls_bucket *b, int timeline, const struct ls_
                              bool *out, struct ls_error *err)
 {
     struct ls_piece_search search = {.from_index = pos->index, .most = CANDIDATES};
-    struct ls_pieces p = {0};
+    LS_AUTO_BY(ls_pieces_free) struct ls_pieces p = {0};
     enum ls_rc rc = ls_pieces_gather(b, timeline, &search, &p, err);
 
     *out = false;
@@ -294,7 +298,6 @@ enum ls_rc ls_pieces_contain(struct ls_bucket *b, int timeline, const struct ls_
             rc = ls_piece_search(b, timeline, &p.items[i], pos, out, err);
         }
     }
-    free(p.items);
     return rc;
 }
 

@@ -81,6 +81,7 @@ struct ls_pieces {
     struct ls_piece_id *items;
     size_t count;
 };
+void ls_pieces_free(struct ls_pieces *p);
 
 /* By the index at which they end. A 0 sets no bound. */
 struct ls_piece_search {
@@ -95,7 +96,7 @@ enum ls_rc ls_pieces_gather(struct ls_bucket *b, int timeline, const struct ls_p
 /* Keeps those on the way from the farthest back. */
 void ls_pieces_choose(struct ls_pieces *p);
 /* Both for the whole timeline, at a request for each 1,000 pieces; ls_chapters_outline() takes few.
- * For free(out->items), in any case. */
+ * Free them in any case. */
 enum ls_rc ls_pieces_list(struct ls_bucket *b, int timeline, struct ls_pieces *out,
                           struct ls_error *err);
 bool ls_piece_follows(const struct ls_piece_id *earlier, const struct ls_piece_id *later);

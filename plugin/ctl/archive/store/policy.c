@@ -10,17 +10,13 @@
 #include "wsrep/os/file.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 #define VERSION 1
 #define OBJECT "policy"
 #define FILE_NAME "policy.json"
 #define DAY_S INT64_C(86400)
 #define GRACE_S (7 * DAY_S) /* for the other nodes' upgrade */
-
-static int64_t longer(int64_t a, int64_t b)
-{
-    return a > b ? a : b;
-}
 
 /* The whole days that the backups cover, also if this clock is behind. */
 static int64_t find_span(const struct ls_backups *backups, int64_t now_s)
@@ -32,7 +28,7 @@ static int64_t find_span(const struct ls_backups *backups, int64_t now_s)
         int64_t time_s = b->record != NULL ? b->finished_s : now_s;
 
         first_s = time_s < first_s ? time_s : first_s;
-        last_s = longer(last_s, time_s);
+        last_s = MAX(last_s, time_s);
     }
     return (last_s - first_s + DAY_S - 1) / DAY_S * DAY_S;
 }
@@ -58,8 +54,8 @@ void ls_policy_free(struct ls_policy *p)
 
 int64_t ls_policy_retention(const struct ls_policy *p)
 {
-    return p->keep_s > 0 ? longer(p->keep_s, p->held_s)
-           : p->set_up   ? longer(LS_PLAN_KEEP_S, p->held_s)
+    return p->keep_s > 0 ? MAX(p->keep_s, p->held_s)
+           : p->set_up   ? MAX(LS_PLAN_KEEP_S, p->held_s)
                          : -1;
 }
 
@@ -69,7 +65,7 @@ void ls_policy_hear(struct ls_policy *p, const char *node, int64_t wish_s)
     int64_t known_s = ls_ctl_json_number(p->wishes, node, -1);
 
     if (known_s != wish_s && (known_s >= 0 || !p->chosen)) {
-        p->keep_s = longer(p->keep_s, wish_s);
+        p->keep_s = MAX(p->keep_s, wish_s);
     }
     json_object_set_new(p->wishes, node, json_integer(wish_s));
 }
@@ -93,9 +89,9 @@ void ls_policy_set_up(struct ls_policy *p, int64_t chosen_s, const struct ls_bac
         p->chosen = true;
         p->held_s = 0;
     } else if (p->keep_s == 0 && p->held_s == 0) {
-        p->keep_s = longer(LS_PLAN_KEEP_S, find_span(backups, now_s));
+        p->keep_s = MAX(LS_PLAN_KEEP_S, find_span(backups, now_s));
     } else if (p->keep_s == 0) {
-        p->held_s = longer(p->held_s, find_span(backups, now_s));
+        p->held_s = MAX(p->held_s, find_span(backups, now_s));
     }
 }
 
@@ -123,7 +119,7 @@ void ls_policy_begin_at(struct ls_policy *p, const struct ls_backups *backups, s
 {
     const struct ls_backup *b = find_oldest(backups, item);
 
-    p->first = b != NULL ? longer(p->first, b->order) : p->first;
+    p->first = b != NULL ? MAX(p->first, b->order) : p->first;
 }
 
 enum ls_rc ls_policy_admit(const struct ls_policy *p, const char *store, const char *cluster,
@@ -157,17 +153,15 @@ enum ls_rc ls_policy_read(const char *store, struct ls_bucket *bucket,
                           const struct ls_backups *backups, struct ls_policy *out,
                           struct ls_error *err)
 {
-    json_t *stored = bucket != NULL ? ls_bucket_get_json(bucket, OBJECT, err)
-                                    : ls_store_read_json(store, FILE_NAME, err);
+    json_auto_t *stored = NULL;
+    enum ls_rc rc = bucket != NULL ? ls_bucket_get_json(bucket, OBJECT, &stored, err)
+                                   : ls_store_read_json(store, FILE_NAME, &stored, err);
 
     *out = (struct ls_policy){0};
-    if (stored == NULL && err->code != LS_E_NOTFOUND && err->code != LS_E_CORRUPT) {
-        return err->code;
-    }
+    LS_TRY(rc == LS_E_NOTFOUND || rc == LS_E_CORRUPT ? LS_OK : rc);
     if (!is_valid(stored)) {
         bool newer = ls_ctl_json_number(stored, "version", 0) > VERSION;
 
-        json_decref(stored);
         if (newer || backups == NULL) {
             return ls_error_set(err, newer ? LS_E_VERSION : LS_E_NOTFOUND,
                                 "%s has no policy that this release can read", store);
@@ -182,7 +176,7 @@ enum ls_rc ls_policy_read(const char *store, struct ls_bucket *bucket,
                               .wishes = json_deep_copy(json_object_get(stored, "nodes")),
                               .accepted = ls_ctl_json_number(stored, "gaps_accepted", 0),
                               .first = ls_ctl_json_number(stored, "first", 0),
-                              .stored = stored};
+                              .stored = json_incref(stored)};
     ls_text_copy(out->owner, sizeof(out->owner), ls_ctl_json_get(stored, "owner"));
     return LS_OK;
 }
@@ -218,10 +212,9 @@ enum ls_rc ls_policy_write(const char *store, struct ls_bucket *bucket, struct l
 static enum ls_rc list_backups(struct ls_archive *a, bool *used, struct ls_error *err)
 {
     if (a->bucket != NULL) {
-        enum ls_rc rc = ls_catalog_list(a->bucket, &a->backups, err);
-
+        LS_TRY(ls_catalog_list(a->bucket, &a->backups, err));
         *used = a->backups.count > 0;
-        return rc != LS_OK || *used ? rc : ls_catalog_is_used(a->bucket, used, err);
+        return *used ? LS_OK : ls_catalog_is_used(a->bucket, used, err);
     }
     LS_AUTO char *dir = ls_ctl_format("%s/backups", a->store);
     bool is_dir = false;

@@ -4,6 +4,7 @@
  * usual pauses cannot be seen, and it advances a prune by at most one. */
 #include "plugin/ctl/archive/store/retention.h"
 
+#include "plugin/ctl/archive/store/catalog.h"
 #include "wsrep/base/assert.h"
 
 #include <stdlib.h>
@@ -192,12 +193,11 @@ bool ls_backups_use_folder(const struct ls_backups *backups, size_t first, const
 {
     for (size_t i = first; i < backups->count; i++) {
         const struct ls_backup *b = &backups->items[i];
-        const json_t *layers = json_object_get(b->record, "layers");
 
         /* The layers of a damaged record are unknown. */
         bool used = b->record == NULL && strncmp(folder, b->name, strlen(b->name)) <= 0;
-        for (size_t k = 0; !used && k < json_array_size(layers); k++) {
-            used = strcmp(ls_ctl_json_get(json_array_get(layers, k), "folder"), folder) == 0;
+        for (size_t k = 0; !used && k < ls_catalog_layers(b); k++) {
+            used = strcmp(ls_catalog_folder(b, k), folder) == 0;
         }
         if (used) {
             return true;

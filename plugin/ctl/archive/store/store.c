@@ -93,17 +93,22 @@ enum ls_ctl_exit ls_store_choose(const struct ls_ctl_list *arguments, char **sto
         "Name a directory, or set archive-dir in the option files' [lockstepctl] group");
 }
 
-json_t *ls_store_read_json(const char *dir, const char *name, struct ls_error *err)
+enum ls_rc ls_store_read_json(const char *dir, const char *name, json_t **out, struct ls_error *err)
 {
     LS_AUTO char *path = ls_ctl_format("%s/%s", dir, name), *text = NULL;
-    json_t *value = NULL;
     size_t size;
 
-    if (ls_file_read_small(path, JSON_BYTES_MAX, &text, &size, err) == LS_OK &&
-        (value = json_loadb(text, size, 0, NULL)) == NULL) {
-        ls_error_set(err, LS_E_CORRUPT, "%s is corrupt", path);
-    }
-    return value;
+    LS_TRY(ls_file_read_small(path, JSON_BYTES_MAX, &text, &size, err));
+    *out = json_loadb(text, size, 0, NULL);
+    return *out != NULL ? LS_OK : ls_error_set(err, LS_E_CORRUPT, "%s is corrupt", path);
+}
+
+json_t *ls_store_archiver_state(const char *store)
+{
+    json_t *state = NULL;
+
+    (void)ls_store_read_json(store, "log/state.json", &state, NULL);
+    return state;
 }
 
 enum ls_rc ls_store_write_json(const char *dir, const char *name, const json_t *value,
@@ -143,9 +148,7 @@ bool ls_backup_read_position(struct ls_backup *b)
 
 static enum ls_rc read_record(struct ls_backup *b, struct ls_error *err)
 {
-    if ((b->record = ls_store_read_json(b->dir, RECORD, err)) == NULL) {
-        return err->code == LS_E_NOTFOUND ? LS_OK : err->code;
-    }
+    LS_TRY(ls_store_read_json(b->dir, RECORD, &b->record, err));
     if (!ls_backup_read_position(b)) {
         return ls_error_set(err, LS_E_CORRUPT, "%s/" RECORD " is corrupt, or of a newer release",
                             b->dir);
@@ -164,14 +167,6 @@ void ls_backup_write_position(const struct ls_backup *b)
                              "chain", chain, "log_after", (json_int_t)b->log_after, "exact_from",
                              (json_int_t)b->exact_from, "finished", (json_int_t)b->finished_s));
     json_object_set_new(b->record, "order", json_integer(b->order));
-}
-
-static char *name_of(int64_t began_s)
-{
-    struct ls_date d = ls_date_utc(began_s);
-
-    return ls_ctl_format("%04d%02d%02dT%02d%02d%02dZ", d.year, d.month, d.day, d.hour, d.minute,
-                         d.second);
 }
 
 static int digits_at(const char *text, size_t count)
@@ -218,8 +213,13 @@ size_t ls_backup_first_part(const struct ls_backup *b, const struct ls_log_files
 enum ls_rc ls_backup_finish(const struct ls_backup *b, struct ls_error *err)
 {
     ls_backup_write_position(b);
-    enum ls_rc rc = ls_file_sync_all(b->dir, err);
-    return rc != LS_OK ? rc : ls_store_write_json(b->dir, RECORD, b->record, err);
+    LS_TRY(ls_file_sync_all(b->dir, err));
+    return ls_store_write_json(b->dir, RECORD, b->record, err);
+}
+
+bool ls_name_ends_with(const char *name, const char *end)
+{
+    return strlen(name) >= strlen(end) && strcmp(name + strlen(name) - strlen(end), end) == 0;
 }
 
 static void free_backup(struct ls_backup *b)
@@ -267,7 +267,9 @@ void ls_backups_name_next(const struct ls_backups *list, struct ls_backup *b)
         ls_ctl_sleep(SECOND_US);
         began_s++;
     }
-    b->name = name_of(began_s);
+    struct ls_date d = ls_date_utc(began_s);
+    b->name = ls_ctl_format("%04d%02d%02dT%02d%02d%02dZ", d.year, d.month, d.day, d.hour, d.minute,
+                            d.second);
     b->order = began_s > last ? began_s : last + 1;
 }
 
@@ -297,7 +299,7 @@ enum ls_rc ls_backups_list(const char *store, bool unusable_too, struct ls_backu
             free_backup(b);
             continue;
         }
-        if (read_record(b, &why) != LS_OK) {
+        if (read_record(b, &why) != LS_OK && why.code != LS_E_NOTFOUND) {
             json_decref(b->record);
             b->record = NULL;
             b->damage = ls_ctl_format("%s", why.text);
@@ -390,13 +392,12 @@ char *ls_store_read_tail(const char *path, size_t most)
     char *text = ls_ctl_alloc(most + 1);
     uint64_t size = 0;
     size_t got;
-    int fd;
+    LS_AUTO_FD int fd = -1;
 
     if (ls_file_open(path, LS_FILE_READ, &fd, NULL) == LS_OK &&
         ls_file_size(fd, &size, path, NULL) == LS_OK) {
         (void)ls_file_read_at(fd, text, most, size > most ? size - most : 0, &got, path, NULL);
     }
-    ls_file_close(fd);
     return text;
 }
 

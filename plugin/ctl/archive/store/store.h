@@ -12,9 +12,8 @@
 #define LS_CTL_ARCHIVE_STORE_STORE_H
 
 #include "gcomm/log/reader.h"
+#include "plugin/ctl/archive/bucket/try.h"
 #include "plugin/ctl/cli/command.h"
-#include "plugin/ctl/cli/text.h"
-#include "wsrep/base/error.h"
 
 #define LS_BACKUP_VERSION 1
 #define LS_BACKUP_NAME_BYTES 16
@@ -78,6 +77,7 @@ int64_t ls_backup_log_start(const struct ls_backup *b);
 size_t ls_backup_first_part(const struct ls_backup *b, const struct ls_log_files *log);
 
 int64_t ls_backup_size(const char *dir);
+bool ls_name_ends_with(const char *name, const char *end);
 
 /* Creates the directory if it is missing. One that is new or empty goes to the owner of the data
  * directory, as whom the archiver runs, if the file system allows that. */
@@ -85,8 +85,11 @@ enum ls_rc ls_store_make_folder(const char *path, const char *datadir, struct ls
 /* Waits a second at most. LS_E_BUSY: another process has it. part: "backups" or "log". */
 enum ls_rc ls_store_lock(const char *store, const char *part, int *fd, struct ls_error *err);
 
-/* For json_decref(); NULL on an error. */
-json_t *ls_store_read_json(const char *dir, const char *name, struct ls_error *err);
+/* log/state.json, for json_decref(); NULL if it cannot be read. */
+json_t *ls_store_archiver_state(const char *store);
+/* *out is NULL before, and stays so on an error. */
+enum ls_rc ls_store_read_json(const char *dir, const char *name, json_t **out,
+                              struct ls_error *err);
 enum ls_rc ls_store_write_json(const char *dir, const char *name, const json_t *value,
                                struct ls_error *err);
 /* The end of a program's output, for free(); "" if it cannot be read. */

@@ -33,7 +33,7 @@ char *ls_timeline_dir(const char *dir, int number)
 
 int64_t ls_timeline_reported_end(const char *dir, int number)
 {
-    json_auto_t *state = ls_store_read_json(dir, "log/state.json", NULL);
+    json_auto_t *state = ls_store_archiver_state(dir);
 
     return ls_ctl_json_number(state, "timeline", 0) == number
                ? ls_ctl_json_number(state, "seqno", 0)
@@ -42,7 +42,7 @@ int64_t ls_timeline_reported_end(const char *dir, int number)
 
 enum ls_rc ls_timeline_check_newest(const char *dir, struct ls_error *err)
 {
-    json_auto_t *state = ls_store_read_json(dir, "log/state.json", NULL);
+    json_auto_t *state = ls_store_archiver_state(dir);
     int64_t number = ls_ctl_json_number(state, "timeline", 0);
 
     return number <= ls_timeline_newest(dir)
@@ -62,8 +62,7 @@ enum ls_rc ls_timeline_check_end(const struct ls_history *h, int64_t reported, s
     return LS_OK;
 }
 
-/* The position of this index, or the nearest that the log has. */
-static enum ls_rc find_position(const struct ls_log_files *log, uint64_t index,
+enum ls_rc ls_timeline_position(const struct ls_log_files *log, uint64_t index,
                                 struct ls_log_pos *out, struct ls_error *err)
 {
     struct ls_log_reader *r = ls_log_reader_create(log);
@@ -77,16 +76,10 @@ static enum ls_rc find_position(const struct ls_log_files *log, uint64_t index,
     return rc == LS_E_NOTFOUND ? LS_OK : rc;
 }
 
-enum ls_rc ls_timeline_begin(const struct ls_log_files *log, struct ls_log_pos *out,
-                             struct ls_error *err)
-{
-    return find_position(log, log->parts[0].index, out, err);
-}
-
 enum ls_rc ls_timeline_end(const struct ls_log_files *log, struct ls_log_pos *out,
                            struct ls_error *err)
 {
-    return find_position(log, UINT64_MAX, out, err);
+    return ls_timeline_position(log, UINT64_MAX, out, err);
 }
 
 enum ls_rc ls_timeline_relate(const struct ls_log_files *log, const struct ls_log_pos *pos,
@@ -98,7 +91,7 @@ enum ls_rc ls_timeline_relate(const struct ls_log_files *log, const struct ls_lo
     if (log->parts[0].index > pos->index) {
         return LS_OK;
     }
-    enum ls_rc rc = find_position(log, pos->index, &found, err);
+    enum ls_rc rc = ls_timeline_position(log, pos->index, &found, err);
     *out = found.index < pos->index                    ? LS_RELATION_ENDS_BEFORE
            : ls_hash128_equal(found.chain, pos->chain) ? LS_RELATION_CONTAINS
                                                        : LS_RELATION_DIFFERS;

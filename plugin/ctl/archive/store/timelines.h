@@ -20,9 +20,9 @@ enum ls_rc ls_timeline_check_newest(const char *dir, struct ls_error *err);
 enum ls_rc ls_timeline_check_end(const struct ls_history *h, int64_t reported,
                                  struct ls_error *err);
 
-/* The position before its first entry. */
-enum ls_rc ls_timeline_begin(const struct ls_log_files *log, struct ls_log_pos *out,
-                             struct ls_error *err);
+/* The position of this index, or the nearest that the log has. */
+enum ls_rc ls_timeline_position(const struct ls_log_files *log, uint64_t index,
+                                struct ls_log_pos *out, struct ls_error *err);
 /* Where the committed log ends. */
 enum ls_rc ls_timeline_end(const struct ls_log_files *log, struct ls_log_pos *out,
                            struct ls_error *err);

@@ -5,12 +5,12 @@
 #include "plugin/ctl/archive/bucket/stream.h"
 #include "plugin/ctl/archive/store/blocks.h"
 #include "plugin/ctl/archive/store/catalog.h"
+#include "plugin/ctl/archive/store/checksums.h"
 #include "plugin/ctl/archive/store/xbstream.h"
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/os/folder.h"
 #include "wsrep/os/file.h"
-#include "wsrep/os/scratch.h"
 #include "wsrep/os/tree.h"
 
 #include <stdlib.h>
@@ -18,7 +18,6 @@
 #include <zlib.h>
 
 #define BUFFER_BYTES ((size_t)1 << 20)
-#define HOLE_BYTES 4096
 
 struct unpack {
     const struct ls_backup *backup;
@@ -36,9 +35,7 @@ static enum ls_rc read_stream(void *ctx, void *out, size_t size, size_t *got, st
 {
     struct unpack *u = ctx;
 
-    if (ls_ctl_interrupted()) {
-        return ls_error_set(err, LS_E_INTERRUPTED, "interrupted");
-    }
+    LS_TRY(ls_check_interrupt(err));
     u->done += (int64_t)size;
     ls_ctl_progress(u->done, u->total, "bytes", "%s the backup",
                     u->dir != NULL ? "Fetching" : "Checking");
@@ -80,52 +77,32 @@ static enum ls_rc open_file(struct unpack *u, const char *name, struct ls_error 
     return rc;
 }
 
-/* A page-compressed table saves its space by holes. A lower layer may have data there. */
-static enum ls_rc write_with_holes(const struct unpack *u, size_t size, uint64_t at,
-                                   struct ls_error *err)
-{
-    static const uint8_t zeros[HOLE_BYTES];
-    enum ls_rc rc = LS_OK;
-
-    for (size_t i = 0; rc == LS_OK && i < size; i += HOLE_BYTES) {
-        size_t piece = size - i < HOLE_BYTES ? size - i : HOLE_BYTES;
-        bool empty = memcmp(u->buffer + i, zeros, piece) == 0;
-
-        if (!empty || u->layer > 0) {
-            rc = ls_file_write_at(u->fd, u->buffer + i, piece, at + i, u->path, err);
-        }
-        if (empty && u->layer > 0) {
-            ls_scratch_release(u->fd, at + i, piece);
-        }
-    }
-    return rc;
-}
-
 static enum ls_rc take_payload(struct unpack *u, const struct ls_xb_chunk *c, bool writes,
                                struct ls_error *err)
 {
     const json_t *file = json_object_get(u->files, c->path);
     bool sparse = json_is_true(json_object_get(file, "sparse"));
-    enum ls_rc rc = writes ? open_file(u, c->path, err) : LS_OK;
     uLong crc = 0;
 
-    if (rc == LS_OK && writes && file == NULL && c->offset == 0 && (c->flags & LS_XB_REWRITES)) {
-        rc = ls_file_set_size(u->fd, 0, u->path, err);
+    LS_TRY(writes ? open_file(u, c->path, err) : LS_OK);
+    if (writes && file == NULL && c->offset == 0 && (c->flags & LS_XB_REWRITES)) {
+        LS_TRY(ls_file_set_size(u->fd, 0, u->path, err));
     }
-    for (uint64_t done = 0; rc == LS_OK && done < c->size; done += BUFFER_BYTES) {
+    for (uint64_t done = 0; done < c->size; done += BUFFER_BYTES) {
         size_t size = c->size - done < BUFFER_BYTES ? (size_t)(c->size - done) : BUFFER_BYTES;
+        uint64_t at = c->offset + done;
 
-        rc = ls_xb_read(&(struct ls_xb_source){read_stream, u}, u->buffer, size, err);
+        LS_TRY(ls_xb_read(&(struct ls_xb_source){read_stream, u}, u->buffer, size, err));
         crc = crc32_z(crc, u->buffer, size);
-        if (rc == LS_OK && writes) {
-            rc = sparse ? write_with_holes(u, size, c->offset + done, err)
-                        : ls_file_write_at(u->fd, u->buffer, size, c->offset + done, u->path, err);
+        if (writes) {
+            LS_TRY(sparse
+                       ? ls_write_with_holes(u->fd, u->buffer, size, at, u->layer > 0, u->path, err)
+                       : ls_file_write_at(u->fd, u->buffer, size, at, u->path, err));
         }
     }
-    return rc == LS_OK && crc != c->crc
-               ? ls_error_set(err, LS_E_CORRUPT, "the file %s is corrupt in %s", c->path,
-                              u->stream.stem)
-               : rc;
+    return crc == c->crc ? LS_OK
+                         : ls_error_set(err, LS_E_CORRUPT, "the file %s is corrupt in %s", c->path,
+                                        u->stream.stem);
 }
 
 static enum ls_rc move_file(struct unpack *u, const struct ls_xb_chunk *c, struct ls_error *err)
@@ -194,9 +171,8 @@ static enum ls_rc finish_file(struct unpack *u, const char *name, const json_t *
         return rc;
     }
     for (uint64_t at = 0; rc == LS_OK && got == BUFFER_BYTES; at += got) {
-        rc = ls_ctl_interrupted()
-                 ? ls_error_set(err, LS_E_INTERRUPTED, "interrupted")
-                 : ls_file_read_at(u->fd, u->buffer, BUFFER_BYTES, at, &got, u->path, err);
+        LS_TRY(ls_check_interrupt(err));
+        rc = ls_file_read_at(u->fd, u->buffer, BUFFER_BYTES, at, &got, u->path, err);
         crc = crc32_z(crc, u->buffer, got);
     }
     return rc == LS_OK && (int64_t)crc != ls_ctl_json_number(file, "crc", 0)
@@ -215,11 +191,10 @@ enum ls_rc ls_unpack(const struct ls_backup *b, const char *dir, struct ls_error
     u->backup = b;
     u->dir = dir;
     u->fd = -1;
-    u->files = ls_blocks_read_files(b, err);
     for (size_t i = 0; i < ls_catalog_layers(b); i++) {
         u->total += (int64_t)(ls_catalog_parts(b, i, "stream") * LS_STREAM_PART_BYTES);
     }
-    enum ls_rc rc = u->files != NULL ? LS_OK : err->code;
+    enum ls_rc rc = ls_blocks_read_files(b, &u->files, err);
     for (; rc == LS_OK && u->layer < ls_catalog_layers(b); u->layer++) {
         rc = take_layer(u, err);
     }

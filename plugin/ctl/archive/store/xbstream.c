@@ -10,11 +10,10 @@
 enum ls_rc ls_xb_read(const struct ls_xb_source *s, void *out, size_t size, struct ls_error *err)
 {
     size_t got = 0;
-    enum ls_rc rc = s->read(s->ctx, out, size, &got, err);
 
-    return rc == LS_OK && got < size
-               ? ls_error_set(err, LS_E_CORRUPT, "the stream of mariabackup is cut short")
-               : rc;
+    LS_TRY(s->read(s->ctx, out, size, &got, err));
+    return got < size ? ls_error_set(err, LS_E_CORRUPT, "the stream of mariabackup is cut short")
+                      : LS_OK;
 }
 
 static bool stays_inside(const char *path)
@@ -35,19 +34,17 @@ static enum ls_rc read_path(const struct ls_xb_source *s, char path[LS_XB_PATH_S
                             struct ls_error *err)
 {
     uint32_t size = 0;
-    enum ls_rc rc = ls_xb_read(s, &size, sizeof(size), err);
 
-    if (rc == LS_OK && size < LS_XB_PATH_SIZE) {
-        rc = ls_xb_read(s, path, size, err);
-    }
-    if (rc == LS_OK && (strlen(path) != size || !stays_inside(path))) {
+    LS_TRY(ls_xb_read(s, &size, sizeof(size), err));
+    LS_TRY(size < LS_XB_PATH_SIZE ? ls_xb_read(s, path, size, err) : LS_OK);
+    if (strlen(path) != size || !stays_inside(path)) {
         return ls_error_set(err, LS_E_CORRUPT,
                             "the stream of mariabackup has an invalid file name");
     }
     while (strncmp(path, "./", 2) == 0) {
         memmove(path, path + 2, strlen(path) - 1);
     }
-    return rc;
+    return LS_OK;
 }
 
 enum ls_rc ls_xb_next(const struct ls_xb_source *s, struct ls_xb_chunk *out, struct ls_error *err)
@@ -65,9 +62,7 @@ enum ls_rc ls_xb_next(const struct ls_xb_source *s, struct ls_xb_chunk *out, str
     }
     out->flags = head[MAGIC_BYTES];
     out->type = head[MAGIC_BYTES + 1];
-    if ((rc = read_path(s, out->path, err)) != LS_OK) {
-        return rc;
-    }
+    LS_TRY(read_path(s, out->path, err));
     switch (out->type) {
     case LS_XB_PAYLOAD:
         rc = ls_xb_read(s, &out->size, sizeof(out->size), err);

@@ -2,8 +2,7 @@
 #ifndef LS_CTL_ARCHIVE_STORE_XBSTREAM_H
 #define LS_CTL_ARCHIVE_STORE_XBSTREAM_H
 
-#include "plugin/ctl/cli/text.h"
-#include "wsrep/base/error.h"
+#include "plugin/ctl/archive/bucket/try.h"
 
 #include <stdbool.h>
 

@@ -70,62 +70,40 @@ static enum ls_rc write_state(struct archiver *a, struct ls_error *err)
     return ls_store_write_json(a->logs, "state.json", a->state, err);
 }
 
-/* A new timeline would be useless without a backup in it. Until one is taken, another node may
- * still have what this one lacks. */
-static enum ls_rc has_backup_for_new_timeline(const struct archiver *a,
-                                              const struct ls_log_files *timeline, bool *has,
-                                              struct ls_error *err)
-{
-    const struct ls_log_pos *pos = &a->backups.items[a->backups.count - 1].pos;
-    enum ls_relation here, there;
-    enum ls_rc rc = ls_timeline_relate(&a->files, pos, &here, err);
-
-    rc = rc != LS_OK ? rc : ls_timeline_relate(timeline, pos, &there, err);
-    *has = rc == LS_OK && here == LS_RELATION_CONTAINS && there != LS_RELATION_CONTAINS;
-    return rc;
-}
-
 /* LS_E_BUSY: this node's log is only behind the archive. */
 static enum ls_rc relate(struct archiver *a, const struct ls_log_files *timeline,
                          struct ls_error *err)
 {
-    enum ls_relation relation = LS_RELATION_CONTAINS, reverse = LS_RELATION_DIFFERS;
-    enum ls_rc rc = ls_timeline_relate(&a->files, &a->end, &relation, err);
+    const struct ls_log_pos *backup = &a->backups.items[a->backups.count - 1].pos;
+    enum ls_relation relation, reverse = LS_RELATION_DIFFERS, here, there;
     struct ls_log_pos own;
-    bool begins = false;
 
-    if (rc == LS_OK && relation == LS_RELATION_ENDS_BEFORE) {
-        rc = ls_timeline_end(&a->files, &own, err);
-        rc = rc != LS_OK ? rc : ls_timeline_relate(timeline, &own, &reverse, err);
+    LS_TRY(ls_timeline_relate(&a->files, &a->end, &relation, err));
+    if (relation == LS_RELATION_CONTAINS) {
+        return LS_OK;
     }
-    if (rc != LS_OK || relation == LS_RELATION_CONTAINS) {
-        return rc;
+    if (relation == LS_RELATION_ENDS_BEFORE) {
+        LS_TRY(ls_timeline_end(&a->files, &own, err));
+        LS_TRY(ls_timeline_relate(timeline, &own, &reverse, err));
     }
-    if (reverse != LS_RELATION_CONTAINS &&
-        ((rc = has_backup_for_new_timeline(a, timeline, &begins, err)) != LS_OK || begins)) {
-        a->timeline += begins;
+    if (reverse == LS_RELATION_CONTAINS) {
+        return ls_error_set(err, LS_E_BUSY, "this node's log is behind the archive");
+    }
+    /* A new timeline would be useless without a backup in it. Until one is taken, another node may
+     * still have what this one lacks. */
+    LS_TRY(ls_timeline_relate(&a->files, backup, &here, err));
+    LS_TRY(ls_timeline_relate(timeline, backup, &there, err));
+    if (here == LS_RELATION_CONTAINS && there != LS_RELATION_CONTAINS) {
+        a->timeline++;
         a->end = (struct ls_log_pos){0};
-        return rc;
-    }
-    if (relation == LS_RELATION_BEGINS_AFTER) {
-        return ls_error_set(err, LS_E_CLOSED,
-                            "there is a gap: the archive ends at seqno %" PRId64
-                            ", and this node's log begins after %" PRId64
-                            ". Run the archiver on a node with a longer log, or take a new backup",
-                            a->end.seqno, a->files.parts[0].seqno);
+        return LS_OK;
     }
     if (reverse == LS_RELATION_BEGINS_AFTER) {
         return ls_error_set(err, LS_E_CLOSED,
                             "this node's log ends before the archive's begins: the node is far "
                             "behind, or there is a fork. If this node is right, take a new backup");
     }
-    if (reverse != LS_RELATION_CONTAINS) {
-        return ls_error_set(err, LS_E_CLOSED,
-                            "there is a fork: this node's log is not part of the archive's, which "
-                            "ends at seqno %" PRId64 ". If this node is right, take a new backup",
-                            a->end.seqno);
-    }
-    return ls_error_set(err, LS_E_BUSY, "this node's log is behind the archive");
+    return ls_archiver_explain_break(relation, a->end.seqno, &a->files, err);
 }
 
 /* LS_E_CORRUPT: the timeline is of no use, since it has lost its beginning or its end. */
@@ -150,12 +128,7 @@ static enum ls_rc begin_timeline(struct archiver *a, const char *damage, struct 
     enum ls_rc rc = ls_timeline_relate(&a->files, &b->pos, &relation, err);
 
     if (rc == LS_OK && relation != LS_RELATION_CONTAINS) {
-        return ls_error_set(err, LS_E_CLOSED,
-                            "there is a gap: %.250s%sthis node's log lacks seqno %" PRId64
-                            " of backup %s. Run the archiver on a node that has it, or take a new "
-                            "backup",
-                            damage != NULL ? damage : "", damage != NULL ? ", and " : "",
-                            b->pos.seqno, b->name);
+        return ls_archiver_lacks_backup(b, damage, err);
     }
     if (rc == LS_OK && damage != NULL) {
         ls_ctl_warn("Timeline %d begins, since %s", ++a->timeline, damage);
@@ -167,7 +140,7 @@ static enum ls_rc begin_timeline(struct archiver *a, const char *damage, struct 
 /* Sets a->timeline and a->end. */
 static enum ls_rc choose_timeline(struct archiver *a, struct ls_error *err)
 {
-    struct ls_log_files timeline;
+    LS_AUTO_BY(ls_log_files_free) struct ls_log_files timeline = {0};
 
     a->timeline = ls_timeline_newest(a->store);
     a->timeline += a->timeline == 0;
@@ -182,7 +155,6 @@ static enum ls_rc choose_timeline(struct archiver *a, struct ls_error *err)
 
         rc = begin_timeline(a, rc == LS_E_CORRUPT ? damage.text : NULL, err);
     }
-    ls_log_files_free(&timeline);
     return rc;
 }
 
@@ -201,10 +173,8 @@ static enum ls_rc copy_batch(struct archiver *a, struct ls_log_reader *r, struct
         rc = e.size > BATCH_BYTES ? ls_disk_check_space(a->logs, e.size, err) : LS_OK;
         rc = rc != LS_OK ? rc : ls_log_copy_append(copy, r, &e, err);
     }
-    rc = rc != LS_OK ? rc : ls_log_copy_commit(copy, err);
-    if (rc != LS_OK) {
-        return rc;
-    }
+    LS_TRY(rc);
+    LS_TRY(ls_log_copy_commit(copy, err));
     if (ls_log_reader_pos(r).index != a->end.index) {
         a->end = ls_log_reader_pos(r);
         set_number(a, "grew", began_s);
@@ -228,23 +198,11 @@ static enum ls_rc copy_batch(struct archiver *a, struct ls_log_reader *r, struct
 /* LS_E_EXISTS: the archive is another cluster's. */
 static enum ls_rc check_owner(struct archiver *a, struct ls_error *err)
 {
-    char cluster[LS_UUID_STR_SIZE];
-    struct ls_policy policy;
-    enum ls_rc rc = ls_policy_read(a->store, NULL, &a->backups, &policy, err);
+    LS_AUTO_BY(ls_policy_free) struct ls_policy policy = {0};
 
-    ls_ancestry_cluster(a->source.dir, a->source.key_file, cluster);
-    rc = rc != LS_OK ? rc : ls_policy_admit(&policy, a->store, cluster, err);
-    ls_policy_free(&policy);
     a->admitted_us = ls_clock_us();
-    return rc;
-}
-
-static void note_recovery(struct archiver *a)
-{
-    if (a->reported.code != LS_OK) {
-        ls_ctl_warn("Archiving continues, at seqno %" PRId64, a->end.seqno);
-    }
-    a->reported = (struct ls_error){0};
+    LS_TRY(ls_policy_read(a->store, NULL, &a->backups, &policy, err));
+    return ls_ancestry_admit(&a->source, &policy, a->store, err);
 }
 
 /* The archive's owner may be unable to read the login. */
@@ -258,23 +216,24 @@ static void post_as_self(struct archiver *a)
 static enum ls_rc copy_while_growing(struct archiver *a, struct ls_log_reader *r,
                                      struct ls_log_copy *copy, struct ls_error *err)
 {
-    enum ls_rc rc = LS_OK;
     bool more = true;
 
-    for (int idle = 0; rc == LS_OK && idle < IDLE_ROUNDS && (more || !once);) {
+    for (int idle = 0; idle < IDLE_ROUNDS && (more || !once);) {
         uint64_t index = a->end.index;
 
         if (!ls_ctl_sleep(more ? 0 : ROUND_US) || ls_ctl_interrupted()) {
             return LS_OK;
         }
-        rc = ls_clock_us() - a->admitted_us > OWNER_US ? check_owner(a, err) : LS_OK;
-        if (rc == LS_OK && (rc = copy_batch(a, r, copy, &more, err)) == LS_OK) {
-            note_recovery(a);
-            post_as_self(a);
+        LS_TRY(ls_clock_us() - a->admitted_us > OWNER_US ? check_owner(a, err) : LS_OK);
+        LS_TRY(copy_batch(a, r, copy, &more, err));
+        if (a->reported.code != LS_OK) {
+            ls_ctl_warn("Archiving continues, at seqno %" PRId64, a->end.seqno);
         }
+        a->reported = (struct ls_error){0};
+        post_as_self(a);
         idle = a->end.index == index ? idle + 1 : 0;
     }
-    return rc == LS_OK ? ls_log_reader_check_end(r, err) : rc;
+    return ls_log_reader_check_end(r, err);
 }
 
 static enum ls_rc continue_timeline(struct archiver *a, struct ls_error *err)
@@ -298,7 +257,7 @@ static enum ls_rc continue_timeline(struct archiver *a, struct ls_error *err)
 
 static enum ls_rc archive_locked(struct archiver *a, struct ls_error *err)
 {
-    a->state = ls_store_read_json(a->logs, "state.json", NULL);
+    a->state = ls_store_archiver_state(a->store);
     if (!json_is_object(a->state)) {
         json_decref(a->state);
         a->state = json_object();
@@ -355,16 +314,8 @@ static enum ls_ctl_exit archive(struct archiver *a)
             return LS_CTL_OK;
         }
     }
-    if (rc != LS_OK || ls_ctl_interrupted()) {
-        return ls_ctl_fail(rc == LS_E_CLOSED || rc == LS_E_BUSY || rc == LS_E_EXISTS
-                               ? LS_CTL_PROBLEM
-                               : LS_CTL_FAILED,
-                           "Not archiving: %s", rc != LS_OK ? err.text : "interrupted");
-    }
-    ls_ctl_say(LS_CTL_PLAIN, "The archive is at seqno %" PRId64 ".", a->end.seqno);
-    ls_ctl_print_json(
-        json_pack("{s:I, s:i}", "seqno", (json_int_t)a->end.seqno, "timeline", a->timeline));
-    return LS_CTL_OK;
+    return ls_archiver_report(rc != LS_OK ? rc : ls_check_interrupt(&err), &err, a->end.seqno,
+                              a->timeline);
 }
 
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)

@@ -81,23 +81,23 @@ static enum ls_rc survey(struct shipper *s, struct ls_error *err)
 /* Lists from the last known piece on, or everything if that is gone. */
 static enum ls_rc look(struct shipper *s, struct ls_error *err)
 {
-    enum ls_rc rc =
-        s->reader == NULL || ls_clock_us() - s->surveyed_us > SURVEY_US ? survey(s, err) : LS_OK;
     struct ls_piece_id found = {0};
 
-    if (rc == LS_OK && s->timeline != 0) {
-        rc = ls_pieces_find_last(s->bucket, s->timeline, s->last.end_index, &found, err);
+    LS_TRY(s->reader == NULL || ls_clock_us() - s->surveyed_us > SURVEY_US ? survey(s, err)
+                                                                           : LS_OK);
+    if (s->timeline != 0) {
+        LS_TRY(ls_pieces_find_last(s->bucket, s->timeline, s->last.end_index, &found, err));
     }
-    if (rc == LS_OK && found.end_index == 0 && s->last.end_index != 0) {
+    if (found.end_index == 0 && s->last.end_index != 0) {
         detach(s);
-        rc = ls_pieces_find_last(s->bucket, s->timeline, 0, &found, err);
+        LS_TRY(ls_pieces_find_last(s->bucket, s->timeline, 0, &found, err));
     }
-    if (rc == LS_OK && found.end_index != s->last.end_index) {
+    if (found.end_index != s->last.end_index) {
         s->moved_us = ls_clock_us();
         s->waiting_us = 0;
     }
-    s->last = rc == LS_OK ? found : s->last;
-    return rc;
+    s->last = found;
+    return LS_OK;
 }
 
 /* ---- the place in the node's log ---- */
@@ -108,83 +108,83 @@ static enum ls_rc begin_timeline(struct shipper *s, const struct ls_backups *bac
 {
     enum ls_relation relation = LS_RELATION_DIFFERS;
     const struct ls_backup *b = backups->items;
-    enum ls_rc rc = LS_OK;
 
-    while (b->record == NULL ||
-           ((rc = ls_timeline_relate(&s->files, &b->pos, &relation, err)) == LS_OK &&
-            relation != LS_RELATION_CONTAINS && b != ls_catalog_newest(backups))) {
-        b++;
+    for (; b != ls_catalog_newest(backups); b++) {
+        LS_TRY(b->record != NULL ? ls_timeline_relate(&s->files, &b->pos, &relation, err) : LS_OK);
+        if (relation == LS_RELATION_CONTAINS) {
+            break;
+        }
     }
     int timeline = s->timeline + (s->timeline == 0 || s->last.end_index != 0);
-    rc = rc != LS_OK ? rc : ls_log_reader_seek(s->reader, ls_backup_first_part(b, &s->files), err);
-    rc = rc != LS_OK ? rc : ls_pieces_add_timeline(s->bucket, timeline, err);
-    if (rc == LS_OK) {
-        s->timeline = timeline;
-        s->last = (struct ls_piece_id){0};
-    }
-    return rc;
+    LS_TRY(ls_log_reader_seek(s->reader, ls_backup_first_part(b, &s->files), err));
+    LS_TRY(ls_pieces_add_timeline(s->bucket, timeline, err));
+    s->timeline = timeline;
+    s->last = (struct ls_piece_id){0};
+    return LS_OK;
 }
 
-static enum ls_rc explain_break(const struct shipper *s, enum ls_relation relation,
-                                const struct ls_backup *newest, struct ls_error *err)
+enum ls_rc ls_archiver_lacks_backup(const struct ls_backup *b, const char *damage,
+                                    struct ls_error *err)
 {
-    if (s->last.end_index == 0) {
-        return ls_error_set(err, LS_E_CLOSED,
-                            "there is a gap: this node's log lacks seqno %" PRId64
-                            " of backup %s. Run the archiver on a node that has it, or take a new "
-                            "backup",
-                            newest->pos.seqno, newest->name);
-    }
+    return ls_error_set(err, LS_E_CLOSED,
+                        "there is a gap: %.250s%sthis node's log lacks seqno %" PRId64
+                        " of backup %s. Run the archiver on a node that has it, or take a new "
+                        "backup",
+                        damage != NULL ? damage : "", damage != NULL ? ", and " : "", b->pos.seqno,
+                        b->name);
+}
+
+enum ls_rc ls_archiver_explain_break(enum ls_relation relation, int64_t end,
+                                     const struct ls_log_files *log, struct ls_error *err)
+{
     if (relation == LS_RELATION_BEGINS_AFTER) {
         return ls_error_set(err, LS_E_CLOSED,
                             "there is a gap: the archive ends at seqno %" PRId64
                             ", and this node's log begins after %" PRId64
                             ". Run the archiver on a node with a longer log, or take a new backup",
-                            s->last.end_seqno, s->files.parts[0].seqno);
+                            end, log->parts[0].seqno);
     }
     return ls_error_set(err, LS_E_CLOSED,
                         "there is a fork: this node's log is not part of the archive's, which ends "
                         "at seqno %" PRId64 ". If this node is right, take a new backup",
-                        s->last.end_seqno);
+                        end);
 }
 
 /* The log does not continue the timeline. A new one needs a backup that only this log has. */
 static enum ls_rc mend_break(struct shipper *s, enum ls_relation relation, struct ls_error *err)
 {
-    struct ls_backups backups;
+    LS_AUTO_BY(ls_backups_free) struct ls_backups backups = {0};
     enum ls_relation here = LS_RELATION_DIFFERS;
-    enum ls_rc rc = ls_catalog_list(s->bucket, &backups, err);
-    const struct ls_backup *newest = ls_catalog_newest(&backups);
     bool there = false;
 
-    if (rc == LS_OK && newest == NULL) {
-        rc = ls_error_set(err, LS_E_IO, "%s has no finished backup yet", ls_bucket_url(s->bucket));
+    LS_TRY(ls_catalog_list(s->bucket, &backups, err));
+    const struct ls_backup *newest = ls_catalog_newest(&backups);
+    if (newest == NULL) {
+        return ls_error_set(err, LS_E_IO, "%s has no finished backup yet",
+                            ls_bucket_url(s->bucket));
     }
-    rc = rc != LS_OK ? rc : ls_timeline_relate(&s->files, &newest->pos, &here, err);
-    if (rc == LS_OK && s->last.end_index != 0) {
-        rc = ls_pieces_contain(s->bucket, s->timeline, &newest->pos, &there, err);
+    LS_TRY(ls_timeline_relate(&s->files, &newest->pos, &here, err));
+    if (s->last.end_index == 0) {
+        return here == LS_RELATION_CONTAINS ? begin_timeline(s, &backups, err)
+                                            : ls_archiver_lacks_backup(newest, NULL, err);
     }
-    if (rc == LS_OK && (here != LS_RELATION_CONTAINS || there)) {
-        rc = explain_break(s, relation, newest, err);
-    } else if (rc == LS_OK && s->last.end_index != 0 && !s->once &&
-               ls_clock_us() - s->moved_us < GIVE_UP_US) {
-        rc = ls_error_set(err, LS_E_BUSY, "another archiver may continue the timeline");
-    } else if (rc == LS_OK) {
-        rc = begin_timeline(s, &backups, err);
+    LS_TRY(ls_pieces_contain(s->bucket, s->timeline, &newest->pos, &there, err));
+    if (here != LS_RELATION_CONTAINS || there) {
+        return ls_archiver_explain_break(relation, s->last.end_seqno, &s->files, err);
     }
-    ls_backups_free(&backups);
-    return rc;
+    return !s->once && ls_clock_us() - s->moved_us < GIVE_UP_US
+               ? ls_error_set(err, LS_E_BUSY, "another archiver may continue the timeline")
+               : begin_timeline(s, &backups, err);
 }
 
 /* No piece is written with keys that open no backup. */
 static enum ls_rc check_keys(struct shipper *s, struct ls_error *err)
 {
-    struct ls_backups backups = {0};
+    LS_AUTO_BY(ls_backups_free) struct ls_backups backups = {0};
     enum ls_rc rc = ls_catalog_check_secrecy(s->bucket, s->source->key_file, err);
 
     rc = rc != LS_OK || s->has_seen_backup ? rc : ls_catalog_list(s->bucket, &backups, err);
     s->has_seen_backup |= rc == LS_OK && backups.count > 0;
-    ls_backups_free(&backups);
     return rc == LS_OK && !s->has_seen_backup
                ? ls_error_set(err, LS_E_IO, "%s has no finished backup yet",
                               ls_bucket_url(s->bucket))
@@ -196,20 +196,16 @@ static enum ls_rc check_keys(struct shipper *s, struct ls_error *err)
 static enum ls_rc check_owner(struct shipper *s, struct ls_error *err)
 {
     const char *url = ls_bucket_url(s->bucket);
-    char cluster[LS_UUID_STR_SIZE];
-    struct ls_backups backups = {0};
-    struct ls_policy policy;
+    LS_AUTO_BY(ls_backups_free) struct ls_backups backups = {0};
+    LS_AUTO_BY(ls_policy_free) struct ls_policy policy = {0};
     enum ls_rc rc = ls_policy_read(url, s->bucket, NULL, &policy, err);
 
     if (rc == LS_E_NOTFOUND) {
         rc = s->admitted_us != 0 ? LS_OK : ls_catalog_list(s->bucket, &backups, err);
         policy = ls_policy_derive(&backups, 0);
     }
-    ls_ancestry_cluster(s->source->dir, s->source->key_file, cluster);
-    rc = rc != LS_OK ? rc : ls_policy_admit(&policy, url, cluster, err);
+    rc = rc != LS_OK ? rc : ls_ancestry_admit(s->source, &policy, url, err);
     s->admitted_us = rc == LS_OK ? ls_clock_us() : 0;
-    ls_policy_free(&policy);
-    ls_backups_free(&backups);
     return rc;
 }
 
@@ -218,27 +214,23 @@ static enum ls_rc attach(struct shipper *s, struct ls_error *err)
 {
     struct ls_log_pos end = {.index = s->last.end_index, .chain = s->last.end_chain}, own;
     enum ls_relation relation = LS_RELATION_BEGINS_AFTER;
-    enum ls_rc rc = ls_log_files_list(s->source->dir, s->source->key_file, &s->files, err);
     bool behind = false;
 
-    if (rc == LS_OK && (s->reader = ls_log_reader_create(&s->files)) == NULL) {
-        rc = ls_error_set(err, LS_E_NOMEM, "no memory to read the log");
+    LS_TRY(ls_log_files_list(s->source->dir, s->source->key_file, &s->files, err));
+    if ((s->reader = ls_log_reader_create(&s->files)) == NULL) {
+        return ls_error_set(err, LS_E_NOMEM, "no memory to read the log");
     }
-    rc = rc != LS_OK || end.index == 0 ? rc : ls_timeline_relate(&s->files, &end, &relation, err);
-    if (rc == LS_OK && relation == LS_RELATION_ENDS_BEFORE) {
-        rc = ls_timeline_end(&s->files, &own, err);
-        rc = rc != LS_OK ? rc : ls_pieces_contain(s->bucket, s->timeline, &own, &behind, err);
+    LS_TRY(end.index == 0 ? LS_OK : ls_timeline_relate(&s->files, &end, &relation, err));
+    if (relation == LS_RELATION_ENDS_BEFORE) {
+        LS_TRY(ls_timeline_end(&s->files, &own, err));
+        LS_TRY(ls_pieces_contain(s->bucket, s->timeline, &own, &behind, err));
     }
-    if (rc == LS_OK) {
-        rc = behind ? ls_error_set(err, LS_E_BUSY, "this node's log is behind the archive")
-             : relation == LS_RELATION_CONTAINS
-                 ? ls_log_reader_seek(s->reader, ls_log_files_find_index(&s->files, end.index), err)
-                 : mend_break(s, relation, err);
-    }
-    if (rc == LS_OK) {
-        s->pos = ls_log_reader_pos(s->reader);
-    }
-    return rc;
+    LS_TRY(behind ? ls_error_set(err, LS_E_BUSY, "this node's log is behind the archive")
+           : relation == LS_RELATION_CONTAINS
+               ? ls_log_reader_seek(s->reader, ls_log_files_find_index(&s->files, end.index), err)
+               : mend_break(s, relation, err));
+    s->pos = ls_log_reader_pos(s->reader);
+    return LS_OK;
 }
 
 /* Into the buffer, or else into the stream. */
@@ -289,16 +281,15 @@ static enum ls_rc pass(struct shipper *s, struct ls_error *err)
 /* Passes what other archivers have written. LS_E_BUSY: the log does not lead there. */
 static enum ls_rc follow(struct shipper *s, struct ls_error *err)
 {
-    enum ls_rc rc = peek(s, err);
-
-    while (rc == LS_OK && s->next.index != 0 && s->pos.index < s->last.end_index) {
-        rc = pass(s, err);
+    LS_TRY(peek(s, err));
+    while (s->next.index != 0 && s->pos.index < s->last.end_index) {
+        LS_TRY(pass(s, err));
     }
-    if (rc == LS_OK && s->last.end_index != 0 &&
+    if (s->last.end_index != 0 &&
         (s->pos.index != s->last.end_index || !ls_hash128_equal(s->pos.chain, s->last.end_chain))) {
         return ls_error_set(err, LS_E_BUSY, "this node's log is behind the archive");
     }
-    return rc;
+    return LS_OK;
 }
 
 /* ---- writing ---- */
@@ -349,20 +340,17 @@ static enum ls_rc store_piece(struct shipper *s, struct ls_error *err)
         s->piece.size = read == LS_OK ? s->piece.size : whole;
         read = read != LS_OK ? read : pass(s, &why);
     } while (read == LS_OK && !large && next_fits(s));
-    enum ls_rc rc = LS_OK;
     if (s->pos.index > id.base_index) {
         id.end_index = s->pos.index;
         id.end_seqno = s->pos.seqno;
         id.end_chain = s->pos.chain;
         id.written_s = (uint32_t)ls_moment_now();
         LS_AUTO char *name = ls_piece_name(s->timeline, &id);
-        if ((rc = ls_bucket_put(s->bucket, name, s->piece.text, s->piece.size, NULL, err)) ==
-            LS_OK) {
-            s->last = id;
-            s->moved_us = ls_clock_us();
-        }
+        LS_TRY(ls_bucket_put(s->bucket, name, s->piece.text, s->piece.size, NULL, err));
+        s->last = id;
+        s->moved_us = ls_clock_us();
     }
-    return rc != LS_OK || read == LS_OK ? rc : ls_error_set(err, read, "%s", why.text);
+    return read == LS_OK ? LS_OK : ls_error_set(err, read, "%s", why.text);
 }
 
 /* By this report a restore sees that pieces are missing at the end. Unlike a piece it follows no
@@ -372,9 +360,7 @@ static enum ls_rc report(struct shipper *s, const char *problem, struct ls_error
     const char *url = ls_bucket_url(s->bucket);
     bool used = true;
 
-    if (ls_store_path(url) != NULL && ls_catalog_is_used(s->bucket, &used, err) != LS_OK) {
-        return err->code;
-    }
+    LS_TRY(ls_store_path(url) != NULL ? ls_catalog_is_used(s->bucket, &used, err) : LS_OK);
     if (!used) {
         return ls_error_set(err, LS_E_IO, "there is no archive in %s. Mount its disk", url);
     }
@@ -382,13 +368,11 @@ static enum ls_rc report(struct shipper *s, const char *problem, struct ls_error
         json_pack("{s:i, s:I, s:I, s:o, s:o}", "timeline", s->timeline, "seqno",
                   (json_int_t)s->last.end_seqno, "updated", (json_int_t)ls_moment_now(), "host",
                   ls_ctl_json_text(s->host), "problem", ls_ctl_json_text(problem));
-    enum ls_rc rc = ls_bucket_put_json(s->bucket, "log/state", state, err);
 
-    if (rc == LS_OK) {
-        s->reported_us = ls_clock_us();
-        s->reported_seqno = problem == NULL ? s->last.end_seqno : -1;
-    }
-    return rc;
+    LS_TRY(ls_bucket_put_json(s->bucket, "log/state", state, err));
+    s->reported_us = ls_clock_us();
+    s->reported_seqno = problem == NULL ? s->last.end_seqno : -1;
+    return LS_OK;
 }
 
 static bool is_writer(const struct shipper *s)
@@ -459,6 +443,20 @@ static void extend_index(struct shipper *s, int64_t us)
     }
 }
 
+enum ls_ctl_exit ls_archiver_report(enum ls_rc rc, const struct ls_error *err, int64_t seqno,
+                                    int timeline)
+{
+    if (rc != LS_OK) {
+        return ls_ctl_fail(rc == LS_E_CLOSED || rc == LS_E_BUSY || rc == LS_E_EXISTS
+                               ? LS_CTL_PROBLEM
+                               : LS_CTL_FAILED,
+                           "Not archiving: %s", err->text);
+    }
+    ls_ctl_say(LS_CTL_PLAIN, "The archive is at seqno %" PRId64 ".", seqno);
+    ls_ctl_print_json(json_pack("{s:I, s:i}", "seqno", (json_int_t)seqno, "timeline", timeline));
+    return LS_CTL_OK;
+}
+
 static enum ls_ctl_exit ship_once(struct shipper *s, struct ls_archive_poster *poster)
 {
     struct ls_error err = {0};
@@ -468,19 +466,12 @@ static enum ls_ctl_exit ship_once(struct shipper *s, struct ls_archive_poster *p
         rc = ls_ctl_interrupted() ? ls_error_set(&err, LS_E_INTERRUPTED, "interrupted")
                                   : run_round(s, &more, &err);
     }
-    if (rc != LS_OK) {
-        return ls_ctl_fail(rc == LS_E_CLOSED || rc == LS_E_BUSY || rc == LS_E_EXISTS
-                               ? LS_CTL_PROBLEM
-                               : LS_CTL_FAILED,
-                           "Not archiving: %s", err.text);
+    if (rc == LS_OK) {
+        extend_index(s, INT64_MAX);
+        ls_archive_post(poster, &(struct ls_archive_progress){.caught_up_s = s->caught_up_s,
+                                                              .seqno = s->last.end_seqno});
     }
-    extend_index(s, INT64_MAX);
-    ls_archive_post(poster, &(struct ls_archive_progress){.caught_up_s = s->caught_up_s,
-                                                          .seqno = s->last.end_seqno});
-    ls_ctl_say(LS_CTL_PLAIN, "The archive is at seqno %" PRId64 ".", s->last.end_seqno);
-    ls_ctl_print_json(
-        json_pack("{s:I, s:i}", "seqno", (json_int_t)s->last.end_seqno, "timeline", s->timeline));
-    return LS_CTL_OK;
+    return ls_archiver_report(rc, &err, s->last.end_seqno, s->timeline);
 }
 
 /* The name of an object differs each time, so the cause, which follows it, decides what is news. */
@@ -535,6 +526,7 @@ static void ship(struct shipper *s, struct ls_archive_poster *poster)
  * does not restart it after an error of usage. */
 static void await_files(const char *url)
 {
+    LS_AUTO_BY(ls_archive_poster_close)
     struct ls_archive_poster poster = ls_archive_poster_open(url);
     struct ls_error err = {0}, known = {0};
     struct ls_bucket *b = NULL;
@@ -550,7 +542,6 @@ static void await_files(const char *url)
         }
     }
     ls_bucket_close(b);
-    ls_archive_poster_close(&poster);
 }
 
 enum ls_ctl_exit ls_shipper_run(const char *url, struct ls_source *source, const char *host,
@@ -572,13 +563,13 @@ enum ls_ctl_exit ls_shipper_run(const char *url, struct ls_source *source, const
     if (ls_catalog_open(url, &s.bucket) != LS_CTL_OK) {
         return LS_CTL_USAGE;
     }
+    LS_AUTO_BY(ls_archive_poster_close)
     struct ls_archive_poster poster = ls_archive_poster_open(url);
     if (once) {
         code = ship_once(&s, &poster);
     } else {
         ship(&s, &poster);
     }
-    ls_archive_poster_close(&poster);
     detach(&s);
     ls_ctl_buf_free(&s.piece);
     ls_ctl_buf_free(&s.config);

@@ -7,9 +7,7 @@
 #include "plugin/ctl/archive/log/changes.h"
 #include "plugin/ctl/archive/rebuild/event_status.h"
 #include "plugin/ctl/archive/rebuild/mariabackup.h"
-#include "plugin/ctl/archive/rebuild/omissions.h"
 #include "plugin/ctl/archive/rebuild/server_settings.h"
-#include "plugin/ctl/archive/rebuild/system_zone.h"
 #include "plugin/ctl/archive/store/catalog.h"
 #include "plugin/ctl/archive/store/checksums.h"
 #include "plugin/ctl/archive/store/policy.h"
@@ -38,6 +36,7 @@ static struct ls_backup_choice opt;
 
 struct job {
     struct ls_ctl_node *node;
+    struct ls_source source;
     const char *store, *datadir;
     struct ls_backup backup;
     struct ls_archive archive;
@@ -57,9 +56,7 @@ static enum ls_rc find_log_start(struct job *j, struct ls_error *err)
                      ") FROM mysql.wsrep_streaming_log WHERE seqno > 0",
                      j->before, j->before);
 
-    if (after == NULL) {
-        return ls_error_set(err, LS_E_IO, "%.400s", j->node->error);
-    }
+    LS_TRY(ls_check_query(after != NULL, j->node, err));
     j->backup.log_after = strtoll(after, NULL, 10);
     return LS_OK;
 }
@@ -70,13 +67,11 @@ static enum ls_rc read_state_after(struct job *j, struct ls_error *err)
     LS_AUTO_NODE struct ls_ctl_node *n = ls_ctl_node_new(j->node->address);
 
     j->after = ls_ctl_connect(n) ? ls_ctl_status_number(n, "wsrep_last_committed", -1) : -1;
-    enum ls_rc rc =
-        j->after >= j->before
-            ? LS_OK
-            : ls_error_set(err, LS_E_IO, "cannot read the node's position after the copy: %.300s",
-                           n->mysql == NULL ? n->error : "it has left the cluster");
-    rc = rc != LS_OK ? rc : ls_scheduled_record(n, j->backup.record, err);
-    return rc;
+    if (j->after < j->before) {
+        return ls_error_set(err, LS_E_IO, "cannot read the node's position after the copy: %.300s",
+                            n->mysql == NULL ? n->error : "it has left the cluster");
+    }
+    return ls_scheduled_record(n, j->backup.record, err);
 }
 
 /* A copy from between the records of rule 39 may have either definition of the table. */
@@ -134,24 +129,15 @@ static enum ls_rc find_created_tables(struct job *j, struct ls_history *h, struc
 
 static enum ls_rc find_in_log(struct job *j, struct ls_error *err)
 {
-    struct ls_source source = ls_source_find(j->node);
-    struct ls_history h;
-    enum ls_rc rc = ls_history_open(&h, source.dir, source.key_file, err);
+    LS_AUTO_BY(ls_history_close) struct ls_history h = {0};
 
-    rc = rc != LS_OK ? rc : find_created_tables(j, &h, err);
-    int64_t seqno = j->backup.pos.seqno;
+    LS_TRY(ls_history_open(&h, j->source.dir, j->source.key_file, err));
+    LS_TRY(find_created_tables(j, &h, err));
     int64_t from = ls_backup_log_start(&j->backup);
-
-    rc = rc != LS_OK
-             ? rc
-             : ls_log_reader_seek(h.reader, ls_log_files_find_seqno(&h.files, from - 1), err);
-    rc = rc != LS_OK ? rc : advance_to(h.reader, seqno, err);
-    if (rc == LS_OK) {
-        j->backup.pos = ls_log_reader_pos(h.reader);
-    }
-    ls_history_close(&h);
-    ls_source_free(&source);
-    return rc;
+    LS_TRY(ls_log_reader_seek(h.reader, ls_log_files_find_seqno(&h.files, from - 1), err));
+    LS_TRY(advance_to(h.reader, j->backup.pos.seqno, err));
+    j->backup.pos = ls_log_reader_pos(h.reader);
+    return LS_OK;
 }
 
 /* What a backup creates belongs to the server's user, as whom the archiver runs. NFS may forbid
@@ -180,18 +166,8 @@ static enum ls_rc describe_server(struct job *j, struct ls_error *err)
                   "owner", ls_ctl_json_text(owner));
 
     n->timeout_us += DESCRIBE_US;
-    enum ls_rc rc = ls_settings_record(n, record, err);
-    return rc != LS_OK ? rc : ls_zone_record(n, record, err);
-}
-
-static enum ls_rc finish(struct job *j, struct ls_error *err)
-{
-    enum ls_rc rc = ls_digest_record(&j->backup, err);
-
-    json_object_set_new(j->backup.record, "whole",
-                        json_true()); /* see archive/rebuild/omissions.h */
-    give(j, j->backup.dir);
-    return rc != LS_OK ? rc : ls_backup_finish(&j->backup, err);
+    LS_TRY(ls_settings_record(n, record, err));
+    return ls_zone_record(n, record, err);
 }
 
 static enum ls_rc begin(struct job *j, struct ls_error *err)
@@ -199,8 +175,8 @@ static enum ls_rc begin(struct job *j, struct ls_error *err)
     ls_backups_name_next(&j->archive.backups, &j->backup);
     j->before = ls_ctl_status_number(j->node, "wsrep_last_committed", 0);
     j->expected_bytes = (int64_t)ls_data_size_to_send(j->datadir, "mariabackup");
-    enum ls_rc rc = find_log_start(j, err);
-    return rc != LS_OK ? rc : describe_server(j, err);
+    LS_TRY(find_log_start(j, err));
+    return describe_server(j, err);
 }
 
 static enum ls_rc copy(struct job *j, struct ls_error *err)
@@ -208,32 +184,45 @@ static enum ls_rc copy(struct job *j, struct ls_error *err)
     struct ls_backup *b = &j->backup;
     LS_AUTO char *output = ls_ctl_format("%s/" LS_BACKUP_OUTPUT, b->dir);
     LS_AUTO char *data = ls_ctl_format("%s/data", b->dir);
-    enum ls_rc rc = ls_mariabackup_copy(b->dir, output, j->node, j->expected_bytes, err);
 
-    rc = rc != LS_OK ? rc : read_state_after(j, err);
-    rc = rc != LS_OK ? rc : ls_mariabackup_prepare(data, output, err);
-    rc = rc != LS_OK ? rc : ls_omissions_check(b, err);
+    LS_TRY(ls_mariabackup_copy(b->dir, output, j->node, j->expected_bytes, err));
+    LS_TRY(read_state_after(j, err));
+    LS_TRY(ls_mariabackup_prepare(data, output, err));
+    LS_TRY(ls_omissions_check(b, err));
     b->finished_s = ls_moment_now();
-    rc = rc != LS_OK ? rc
-                     : ls_mariabackup_read_position(
-                           output, ls_ctl_json_get(b->record, "cluster_uuid"), &b->pos.seqno, err);
-    return rc;
+    LS_TRY(ls_mariabackup_read_position(output, b, &b->pos.seqno, err));
+    LS_TRY(find_in_log(j, err));
+    LS_TRY(ls_digest_record(b, err));
+    json_object_set_new(b->record, "whole", json_true()); /* see archive/rebuild/mariabackup.h */
+    give(j, b->dir);
+    return ls_backup_finish(b, err);
 }
 
-static enum ls_rc take(struct job *j, struct ls_error *err)
+static enum ls_rc make_folder(struct job *j, const char *name, struct ls_error *err)
+{
+    LS_AUTO char *path = ls_ctl_format("%s%s", j->store, name);
+    enum ls_rc rc = ls_tree_make_dir(path, LS_TREE_PRIVATE, err);
+
+    if (rc == LS_OK) {
+        give(j, path);
+    }
+    return rc == LS_E_EXISTS ? LS_OK : rc;
+}
+
+static enum ls_rc take_into_directory(struct job *j, struct ls_error *err)
 {
     struct ls_backup *b = &j->backup;
-    enum ls_rc rc = begin(j, err);
+    LS_AUTO_FD int lock = -1;
 
+    LS_TRY(make_folder(j, "", err));
+    LS_TRY(make_folder(j, "/log", err));
+    LS_TRY(make_folder(j, "/backups", err));
+    LS_TRY(ls_store_lock(j->store, "backups", &lock, err));
+    LS_TRY(begin(j, err));
     b->dir = ls_ctl_format("%s/backups/%s", j->store, b->name);
-    rc = rc != LS_OK ? rc : ls_disk_check_space(j->store, (uint64_t)j->expected_bytes, err);
-    rc = rc != LS_OK ? rc : ls_tree_make_dir(b->dir, LS_TREE_PRIVATE, err);
-    if (rc != LS_OK) {
-        return rc;
-    }
-    rc = copy(j, err);
-    rc = rc != LS_OK ? rc : find_in_log(j, err);
-    rc = rc != LS_OK ? rc : finish(j, err);
+    LS_TRY(ls_disk_check_space(j->store, (uint64_t)j->expected_bytes, err));
+    LS_TRY(ls_tree_make_dir(b->dir, LS_TREE_PRIVATE, err));
+    enum ls_rc rc = copy(j, err);
     if (rc != LS_OK) {
         (void)ls_folder_remove(b->dir, false, NULL);
     }
@@ -263,10 +252,9 @@ static const struct ls_backup *choose_base(const struct job *j, const struct ls_
  * compares it with `rows_until`, and replays from there if it is lower still. */
 static enum ls_rc find_last_rows(struct job *j, struct ls_error *err)
 {
-    struct ls_source source = ls_source_find(j->node);
     int64_t last = j->before, reported = j->backup.pos.seqno;
-    struct ls_history h;
-    enum ls_rc rc = ls_history_open(&h, source.dir, source.key_file, err);
+    LS_AUTO_BY(ls_history_close) struct ls_history h = {0};
+    enum ls_rc rc = ls_history_open(&h, j->source.dir, j->source.key_file, err);
 
     if (rc == LS_OK && reported > last) {
         int64_t from = h.files.parts[ls_log_files_find_seqno(&h.files, reported - 1)].seqno;
@@ -285,8 +273,6 @@ static enum ls_rc find_last_rows(struct job *j, struct ls_error *err)
     json_object_update_new(
         j->backup.record,
         json_pack("{s:I, s:I}", "began_at", (json_int_t)j->before, "rows_until", (json_int_t)last));
-    ls_history_close(&h);
-    ls_source_free(&source);
     return rc;
 }
 
@@ -302,58 +288,33 @@ static enum ls_rc stream(struct job *j, const char *dir, const struct ls_backup 
                      : ls_mariabackup_stream(dir, output, j->node, j->expected_bytes, pack, err);
     b->finished_s = ls_moment_now();
     rc = rc != LS_OK ? rc : read_state_after(j, err);
-    rc = rc != LS_OK ? rc
-                     : ls_mariabackup_parse_position(ls_ctl_buf_text(&pack->galera),
-                                                     ls_ctl_json_get(b->record, "cluster_uuid"),
-                                                     &b->pos.seqno, err);
+    rc = rc != LS_OK
+             ? rc
+             : ls_mariabackup_parse_position(ls_ctl_buf_text(&pack->galera), b, &b->pos.seqno, err);
     rc = rc != LS_OK ? rc : find_in_log(j, err);
     rc = rc != LS_OK ? rc : find_last_rows(j, err);
     rc = rc != LS_OK ? rc : ls_pack_finish(pack, err);
     ls_pack_close(pack, rc != LS_OK);
-    json_object_set_new(b->record, "whole", json_true()); /* see archive/rebuild/omissions.h */
+    json_object_set_new(b->record, "whole", json_true()); /* see archive/rebuild/mariabackup.h */
     return rc != LS_OK ? rc : ls_catalog_add(b, err);
 }
 
 static enum ls_rc take_into_bucket(struct job *j, struct ls_error *err)
 {
-    struct ls_source source = ls_source_find(j->node);
     LS_AUTO char *dir = NULL;
-    enum ls_rc rc = ls_catalog_check_secrecy(j->backup.bucket, source.key_file, err);
 
-    ls_source_free(&source);
-    if (rc == LS_OK && ls_store_path(j->store) != NULL) {
-        rc = ls_store_make_folder(ls_store_path(j->store), j->datadir, err);
+    LS_TRY(ls_catalog_check_secrecy(j->backup.bucket, j->source.key_file, err));
+    if (ls_store_path(j->store) != NULL) {
+        LS_TRY(ls_store_make_folder(ls_store_path(j->store), j->datadir, err));
     }
-    rc = rc != LS_OK ? rc : begin(j, err);
-    rc = rc != LS_OK ? rc : ls_service_temp_dir(&dir, err);
-    rc = rc != LS_OK ? rc : stream(j, dir, choose_base(j, &j->archive.backups), err);
-    if (dir != NULL) {
-        (void)ls_folder_remove(dir, false, NULL);
-    }
+    LS_TRY(begin(j, err));
+    LS_TRY(ls_service_temp_dir(&dir, err));
+    enum ls_rc rc = stream(j, dir, choose_base(j, &j->archive.backups), err);
+    (void)ls_folder_remove(dir, false, NULL);
     return rc;
 }
 
 /* ---- the command ---- */
-
-static enum ls_rc make_folder(struct job *j, const char *name, struct ls_error *err)
-{
-    LS_AUTO char *path = ls_ctl_format("%s%s", j->store, name);
-    enum ls_rc rc = ls_tree_make_dir(path, LS_TREE_PRIVATE, err);
-
-    if (rc == LS_OK) {
-        give(j, path);
-    }
-    return rc == LS_E_EXISTS ? LS_OK : rc;
-}
-
-static enum ls_rc lock_store(struct job *j, int *lock, struct ls_error *err)
-{
-    enum ls_rc rc = make_folder(j, "", err);
-
-    rc = rc != LS_OK ? rc : make_folder(j, "/log", err);
-    rc = rc != LS_OK ? rc : make_folder(j, "/backups", err);
-    return rc != LS_OK ? rc : ls_store_lock(j->store, "backups", lock, err);
-}
 
 static void report(struct job *j)
 {
@@ -414,18 +375,15 @@ static enum ls_rc claim(struct job *j, struct ls_error *err)
     struct ls_archive *a = &j->archive;
 
     ls_policy_free(&a->policy);
-    enum ls_rc rc = ls_policy_read(j->store, a->bucket, &a->backups, &a->policy, err);
-    if (rc == LS_OK && (a->policy.stored == NULL || j->choice.take_over)) {
-        rc = ls_archive_claim(a, j->node, err);
-    }
-    return rc;
+    LS_TRY(ls_policy_read(j->store, a->bucket, &a->backups, &a->policy, err));
+    return a->policy.stored == NULL || j->choice.take_over ? ls_archive_claim(a, j->node, err)
+                                                           : LS_OK;
 }
 
 static enum ls_ctl_exit back_up(struct job *j)
 {
     struct ls_ctl_node *n = j->node;
     struct ls_error err = {0};
-    int lock = -1;
 
     if (!ls_ctl_connect(n)) {
         return ls_ctl_fail(LS_CTL_FAILED, "%s: %s", n->name, n->error);
@@ -438,6 +396,7 @@ static enum ls_ctl_exit back_up(struct job *j)
         return ls_ctl_fail(LS_CTL_REFUSED, "No backup was taken: " ALTERING);
     }
     j->datadir = ls_ctl_variable(n, "datadir");
+    j->source = ls_source_find(n);
     if (ls_store_is_inside(j->store, j->datadir)) {
         return ls_ctl_fail(LS_CTL_REFUSED, "%s is in the data directory, which an SST replaces",
                            j->store);
@@ -455,10 +414,8 @@ static enum ls_ctl_exit back_up(struct job *j)
         return ls_ctl_fail(LS_CTL_REFUSED, "No backup was taken: %s", err.text);
     }
     if (rc == LS_OK) {
-        rc = j->backup.bucket != NULL ? take_into_bucket(j, &err) : lock_store(j, &lock, &err);
+        rc = j->backup.bucket != NULL ? take_into_bucket(j, &err) : take_into_directory(j, &err);
     }
-    rc = rc != LS_OK || j->backup.bucket != NULL ? rc : take(j, &err);
-    ls_file_close(lock);
     if (rc != LS_OK) {
         if (rc != LS_E_BUSY && !ls_ctl_interrupted()) {
             ls_posts_outcome(j->store, LS_JOB_BACKUP, err.text, NULL);
@@ -489,6 +446,7 @@ enum ls_ctl_exit ls_backup_take(const char *store, struct ls_backup_choice choic
     enum ls_ctl_exit code = back_up(&j);
     *result = j.result;
     ls_archive_close(&j.archive);
+    ls_source_free(&j.source);
     json_decref(j.backup.record);
     free(j.backup.name);
     free(j.backup.dir);

@@ -50,30 +50,25 @@ static enum ls_ctl_exit list(struct ls_inventory *v)
 {
     json_auto_t *all = json_array();
     struct ls_error err = {0};
-    enum ls_rc rc = ls_inventory_open(v, &err);
+    json_auto_t *described = json_object();
     bool sound = false;
 
-    for (size_t i = 0; rc == LS_OK && i < v->backups.count; i++) {
-        const struct ls_backup *b = &v->backups.items[i];
-
-        if (b->record != NULL &&
-            json_array_append_new(all, ls_inventory_describe_one(v, b, &err)) != 0) {
-            rc = err.code;
-        }
-    }
-    if (rc != LS_OK) {
+    if (ls_inventory_open(v, &err) != LS_OK ||
+        ls_inventory_describe_all(v, described, &err) != LS_OK) {
         return ls_ctl_fail(LS_CTL_FAILED, "Cannot read the archive: %s", err.text);
     }
     struct ls_ctl_table *table = ls_ctl_table_new("BACKUP|>SIZE|RESTORES FROM|TO");
-    for (size_t i = 0; i < json_array_size(all); i++) {
-        sound = add_row(table, json_array_get(all, i));
+    for (void *at = json_object_iter(described); at != NULL;
+         at = json_object_iter_next(described, at)) {
+        sound = add_row(table, json_object_iter_value(at));
+        json_array_append(all, json_object_iter_value(at));
     }
     ls_ctl_table_print(table);
     if (v->stock.first_surveyed > 0) {
         ls_ctl_say(LS_CTL_PLAIN, "Only --thorough checks the objects of the backups before %s.",
                    v->backups.items[v->stock.first_surveyed].name);
     }
-    struct ls_policy policy;
+    LS_AUTO_BY(ls_policy_free) struct ls_policy policy = {0};
     (void)ls_policy_read(v->store, v->bucket, &v->backups, &policy, &err);
     int64_t keep_s = ls_policy_retention(&policy);
     if (keep_s >= 0) {
@@ -82,7 +77,6 @@ static enum ls_ctl_exit list(struct ls_inventory *v)
     }
     ls_ctl_print_json(json_pack("{s:O, s:s, s:o}", "backups", all, "owner", policy.owner,
                                 "keep_for", keep_s >= 0 ? json_integer(keep_s) : json_null()));
-    ls_policy_free(&policy);
     return sound && !v->newest_is_damaged ? LS_CTL_OK : LS_CTL_PROBLEM;
 }
 

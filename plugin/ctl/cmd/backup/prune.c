@@ -1,6 +1,4 @@
 /* lockstepctl backup prune. archive/store/retention.h decides what stays. */
-#include "plugin/ctl/cmd/backup/prune.h"
-
 #include "plugin/ctl/archive/health/inventory.h"
 #include "plugin/ctl/archive/history/ancestry.h"
 #include "plugin/ctl/archive/history/source.h"
@@ -12,6 +10,7 @@
 #include "plugin/ctl/cli/arguments.h"
 #include "plugin/ctl/cli/moment.h"
 #include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cmd/backup/backup.h"
 #include "plugin/ctl/os/folder.h"
 #include "plugin/problems/jobs.h"
 #include "wsrep/os/file.h"
@@ -53,9 +52,7 @@ static enum ls_rc plan_timeline(const struct ls_inventory *v, struct ls_inventor
         enum ls_rc rc =
             b->record != NULL ? ls_timeline_relate(log, &b->pos, &links[i].relation, err) : LS_OK;
 
-        if (ls_inventory_pass_damage(t, rc, err) != LS_OK) {
-            return rc;
-        }
+        LS_TRY(ls_inventory_pass_damage(t, rc, err));
         links[i].damaged = rc == LS_E_CORRUPT;
         links[i].continued_later = links[i].damaged && is_continued_later(v, t, b);
     }
@@ -67,25 +64,23 @@ static enum ls_rc plan_timeline(const struct ls_inventory *v, struct ls_inventor
 static enum ls_rc remove_backup(const struct ls_backup *b, struct ls_error *err)
 {
     LS_AUTO char *record = ls_ctl_format("%s/backup.json", b->dir);
-    enum ls_rc rc = b->record != NULL ? ls_file_unlink(record, err) : LS_OK;
 
-    rc = rc != LS_OK ? rc : ls_file_sync_dir(b->dir, err);
-    return rc != LS_OK ? rc : ls_folder_remove(b->dir, false, err);
+    LS_TRY(b->record != NULL ? ls_file_unlink(record, err) : LS_OK);
+    LS_TRY(ls_file_sync_dir(b->dir, err));
+    return ls_folder_remove(b->dir, false, err);
 }
 
 static enum ls_rc remove_parts(const struct ls_inventory_timeline *t, struct ls_error *err)
 {
     const struct ls_log_files *files = &t->history.files;
-    enum ls_rc rc = LS_OK;
 
-    for (size_t i = 0; rc == LS_OK && i < t->first_needed; i++) {
+    for (size_t i = 0; i < t->first_needed; i++) {
         LS_AUTO char *path = ls_log_files_path(files, files->parts[i].number);
 
-        rc = path != NULL ? ls_file_unlink(path, err)
-                          : ls_error_set(err, LS_E_NOMEM, "no memory for a path");
+        LS_TRY(path != NULL ? ls_file_unlink(path, err)
+                            : ls_error_set(err, LS_E_NOMEM, "no memory for a path"));
     }
-    return rc == LS_OK && t->first_needed == files->count ? ls_folder_remove(files->dir, false, err)
-                                                          : rc;
+    return t->first_needed == files->count ? ls_folder_remove(files->dir, false, err) : LS_OK;
 }
 
 /* Adds to `names` the unfinished backups that a bucket loses. */
@@ -161,7 +156,7 @@ static enum ls_rc execute(const struct ls_inventory *v, struct ls_error *err)
 /* Stores in the policy where the archive now begins, or the removed backups would count as lost. */
 static bool record_oldest_backup(const struct ls_inventory *v)
 {
-    struct ls_policy p = {0};
+    LS_AUTO_BY(ls_policy_free) struct ls_policy p = {0};
     struct ls_error ignored;
     bool noted = true;
 
@@ -170,7 +165,6 @@ static bool record_oldest_backup(const struct ls_inventory *v)
         ls_policy_begin_at(&p, &v->backups, v->plan.first_kept);
         noted = ls_policy_write(v->store, v->bucket, &p, &ignored) == LS_OK;
     }
-    ls_policy_free(&p);
     return noted;
 }
 
@@ -233,15 +227,12 @@ static enum ls_ctl_exit read_period(int64_t *keep_s)
 /* What the schedule keeps must not go by a prune without options. */
 static enum ls_ctl_exit prune_by_policy(struct ls_archive *a, int64_t keep_s, json_t **result)
 {
-    struct ls_source source = ls_source_find(NULL);
+    LS_AUTO_BY(ls_source_free) struct ls_source source = ls_source_find(NULL);
     struct ls_policy *p = &a->policy;
-    char cluster[LS_UUID_STR_SIZE];
     struct ls_error err = {0};
     bool is_plain = opt.keep < 0 && keep_s < 0;
 
-    ls_ancestry_cluster(source.dir, source.key_file, cluster);
-    ls_source_free(&source);
-    if (ls_policy_admit(p, a->store, cluster, &err) != LS_OK) {
+    if (ls_ancestry_admit(&source, p, a->store, &err) != LS_OK) {
         return ls_ctl_fail(LS_CTL_REFUSED, "Nothing was pruned: %s", err.text);
     }
     if (ls_store_is_configured(a->store) && ls_plan_read(&err) != LS_OK && is_plain) {

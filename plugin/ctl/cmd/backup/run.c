@@ -1,7 +1,6 @@
-/* See run.h. Every node runs it every few minutes, and any may be down or lack the timer. So no
- * node is appointed: a less suitable one waits longer, and does the work if it is still due. */
-#include "plugin/ctl/cmd/backup/run.h"
-
+/* lockstepctl backup run: does what the plan (archive/store/schedule.h) has due. Every node runs it
+ * every few minutes, and any may be down or lack the timer. So no node is appointed: a less
+ * suitable one waits longer, and does the work if it is still due. */
 #include "plugin/ctl/archive/health/audit.h"
 #include "plugin/ctl/archive/health/posts.h"
 #include "plugin/ctl/archive/rebuild/rebuild.h"
@@ -14,8 +13,6 @@
 #include "plugin/ctl/cluster/jobs.h"
 #include "plugin/ctl/cluster/members.h"
 #include "plugin/ctl/cmd/backup/backup.h"
-#include "plugin/ctl/cmd/backup/prune.h"
-#include "plugin/ctl/cmd/backup/test.h"
 #include "plugin/ctl/cmd/backup/turn.h"
 #include "plugin/problems/backup.h"
 #include "plugin/problems/missing.h"
@@ -23,6 +20,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
+#include <sys/param.h>
 
 #define SECOND_US 1000000
 #define WRITER_WAITS_S 900 /* three rounds of the timer */
@@ -63,18 +61,10 @@ void ls_routine_hear(struct ls_policy *policy, const struct ls_ctl_node *n, int6
     ls_policy_settle(policy, names);
 }
 
-/* Whether another Synced node has this name; with NULL, any name. */
-static bool has_peer(const struct ls_ctl_node *n, const char *name)
+/* Another Synced node. */
+static bool is_peer(const struct ls_ctl_member *m)
 {
-    LS_AUTO_MEMBERS members = ls_ctl_members_of(n);
-    bool found = false;
-
-    LS_EACH_MEMBER(m, &members)
-    {
-        found |= !m->self && !m->arbitrator && m->state == LS_CTL_SYNCED &&
-                 (name == NULL || strcmp(name, m->name) == 0);
-    }
-    return found;
+    return !m->self && !m->arbitrator && m->state == LS_CTL_SYNCED;
 }
 
 static bool is_current_replica(const struct ls_ctl_member *member)
@@ -85,22 +75,23 @@ static bool is_current_replica(const struct ls_ctl_member *member)
            json_number_value(lag) < REPLICA_LAG_S;
 }
 
-/* Whether a member with this name is a current replica; with NULL, any member. */
-static bool has_replica(const struct ls_ctl_node *n, const char *name)
+/* Whether a member with this name is of that kind; with NULL, any member. */
+static bool has_member(const struct ls_ctl_node *n, const char *name,
+                       bool (*is_of_kind)(const struct ls_ctl_member *m))
 {
     LS_AUTO_MEMBERS members = ls_ctl_members_of(n);
     bool found = false;
 
     LS_EACH_MEMBER(m, &members)
     {
-        found |= is_current_replica(m) && (name == NULL || strcmp(name, m->name) == 0);
+        found |= is_of_kind(m) && (name == NULL || strcmp(name, m->name) == 0);
     }
     return found;
 }
 
 bool ls_routine_spares(const struct ls_ctl_node *n)
 {
-    return ls_ctl_status_is(n, "lockstep_writer", "ON") && has_peer(n, NULL);
+    return ls_ctl_status_is(n, "lockstep_writer", "ON") && has_member(n, NULL, is_peer);
 }
 
 /* Posts the period if it is new. A time of success may be 0. */
@@ -133,11 +124,10 @@ bool ls_routine_announce(struct ls_ctl_node *n, const struct ls_backups *backups
 {
     const struct ls_backup *newest = ls_routine_latest(backups, n);
     json_auto_t *archive = ls_ctl_job(n, LS_JOB_ARCHIVE);
-    bool has_archive = archive != NULL;
 
     return announce(n, LS_JOB_BACKUP, ls_plan.every_us, newest != NULL ? newest->finished_s : 0) &&
            announce_seqno(n, newest) && announce(n, LS_JOB_TEST, ls_plan.test_every_us, 0) &&
-           (has_archive || newest == NULL ||
+           (archive != NULL || newest == NULL ||
             ls_posts_update(n, LS_JOB_ARCHIVE,
                             json_pack("{s:I}", "caught_up", (json_int_t)newest->finished_s)));
 }
@@ -162,7 +152,7 @@ static void post_refusal(const struct routine *r, const char *why)
                               json_pack("{s:o, s:o, s:I}", "refusal", ls_posts_text(why),
                                         "refused_by", ls_ctl_json_text(r->node->name), "refused",
                                         (json_int_t)ls_moment_now()));
-    } else if (strcmp(ls_ctl_json_get(r->backup_job, "refused_by"), r->node->name) == 0) {
+    } else if (ls_ctl_json_is(r->backup_job, "refused_by", r->node->name)) {
         (void)ls_posts_update(r->node, LS_JOB_BACKUP,
                               json_pack("{s:n, s:n, s:n}", "refusal", "refused_by", "refused"));
     }
@@ -251,16 +241,6 @@ static void post_audit(const struct routine *r)
     }
 }
 
-static int64_t at_most(int64_t seconds, int64_t limit)
-{
-    return seconds < limit ? seconds : limit;
-}
-
-static int64_t later(int64_t a, int64_t b)
-{
-    return a > b ? a : b;
-}
-
 static bool is_failing(const json_t *job)
 {
     return ls_ctl_json_number(job, "failing", 0) != 0;
@@ -270,8 +250,7 @@ static bool is_failing(const json_t *job)
 static bool may_be_incremental(const struct routine *r)
 {
     const struct ls_backup *base = ls_catalog_newest(&r->archive.backups);
-    const json_t *layers = base != NULL ? json_object_get(base->record, "layers") : NULL;
-    int64_t full_s = ls_backup_name_time(ls_ctl_json_get(json_array_get(layers, 0), "folder"));
+    int64_t full_s = base != NULL ? ls_backup_name_time(ls_catalog_folder(base, 0)) : -1;
 
     return full_s >= 0 && full_s <= r->now_s + LS_BACKUP_SKEW_S && !is_failing(r->test_job) &&
            r->now_s - full_s + r->every_s / 2 < ls_plan.full_every_us / SECOND_US;
@@ -283,15 +262,13 @@ static int64_t backup_due_s(const struct routine *r)
     if (r->newest == NULL) {
         return past(r->backup_job, "since");
     }
-    int64_t began_s = at_most(ls_backup_name_time(r->newest->name), r->newest->finished_s);
+    int64_t began_s = MIN(ls_backup_name_time(r->newest->name), r->newest->finished_s);
     int64_t due_s = ls_plan_last_due(began_s) + r->every_s;
     if (json_is_true(json_object_get(r->archive_job, "needs_backup"))) {
-        due_s = at_most(due_s,
-                        later(r->newest->finished_s + RETRY_S, past(r->archive_job, "caught_up")));
+        due_s = MIN(due_s, MAX(r->newest->finished_s + RETRY_S, past(r->archive_job, "caught_up")));
     }
     if (r->restore_job != NULL) {
-        due_s =
-            at_most(due_s, later(r->newest->finished_s + RETRY_S, past(r->restore_job, "posted")));
+        due_s = MIN(due_s, MAX(r->newest->finished_s + RETRY_S, past(r->restore_job, "posted")));
     }
     return due_s <= r->now_s ? due_s : INT64_MAX;
 }
@@ -305,21 +282,21 @@ static int64_t test_due_s(const struct routine *r)
     if (r->newest == NULL || every_s == 0) {
         return INT64_MAX;
     }
-    int64_t due_s = !is_failing(r->test_job) ? later(passed_s + every_s, past(r->test_job, "since"))
+    int64_t due_s = !is_failing(r->test_job) ? MAX(passed_s + every_s, past(r->test_job, "since"))
                     : r->newest->finished_s > failed_s ? r->newest->finished_s
-                                                       : failed_s + at_most(every_s, RETEST_S);
+                                                       : failed_s + MIN(every_s, RETEST_S);
     return due_s <= r->now_s ? due_s : INT64_MAX;
 }
 
 static int64_t writer_waits_s(const struct routine *r)
 {
-    return at_most(r->every_s / 4, WRITER_WAITS_S);
+    return MIN(r->every_s / 4, WRITER_WAITS_S);
 }
 
 /* Shorter than the writer's wait, in case the replica has no timer. */
 static bool waits_for_replica(const struct routine *r, int64_t due_s)
 {
-    return !ls_ctl_is_replica(r->node) && has_replica(r->node, NULL) &&
+    return !ls_ctl_is_replica(r->node) && has_member(r->node, NULL, is_current_replica) &&
            r->now_s - due_s < writer_waits_s(r) * 2 / 3;
 }
 
@@ -332,8 +309,8 @@ static bool is_our_backup(const struct routine *r)
     if (due_s == INT64_MAX) {
         return false;
     }
-    if (is_failing(r->backup_job) && r->now_s - failed_s < at_most(r->every_s / 4, RETRY_S) &&
-        strcmp(ls_ctl_json_get(r->backup_job, "by"), r->node->name) == 0) {
+    if (is_failing(r->backup_job) && r->now_s - failed_s < MIN(r->every_s / 4, RETRY_S) &&
+        ls_ctl_json_is(r->backup_job, "by", r->node->name)) {
         ls_ctl_say(LS_CTL_PLAIN,
                    "A backup is due, but has just failed here. It is repeated later.");
     } else if (ls_routine_spares(r->node) && r->now_s - due_s < writer_waits_s(r)) {
@@ -341,8 +318,8 @@ static bool is_our_backup(const struct routine *r)
                    "A backup is due. This node is the writer, and leaves it to another.");
     } else if (waits_for_replica(r, due_s)) {
         ls_ctl_say(LS_CTL_PLAIN, "A backup is due. It is left to a replica.");
-    } else if (may_be_incremental(r) && has_peer(r->node, last) &&
-               (!ls_ctl_is_replica(r->node) || has_replica(r->node, last)) &&
+    } else if (may_be_incremental(r) && has_member(r->node, last, is_peer) &&
+               (!ls_ctl_is_replica(r->node) || has_member(r->node, last, is_current_replica)) &&
                r->now_s - due_s < writer_waits_s(r) / 2) {
         ls_ctl_say(LS_CTL_PLAIN, "A backup is due. It is left to %s, where it is incremental.",
                    last);
@@ -357,12 +334,12 @@ static bool is_our_test(const struct routine *r)
     int64_t due_s = test_due_s(r);
 
     if (due_s != INT64_MAX && ls_routine_spares(r->node) &&
-        r->now_s - later(due_s, r->newest->finished_s) < writer_waits_s(r)) {
+        r->now_s - MAX(due_s, r->newest->finished_s) < writer_waits_s(r)) {
         ls_ctl_say(LS_CTL_PLAIN,
                    "A test is due. This node is the writer, and leaves it to another.");
         return false;
     }
-    if (due_s != INT64_MAX && waits_for_replica(r, later(due_s, r->newest->finished_s))) {
+    if (due_s != INT64_MAX && waits_for_replica(r, MAX(due_s, r->newest->finished_s))) {
         ls_ctl_say(LS_CTL_PLAIN, "A test is due. It is left to a replica.");
         return false;
     }
@@ -446,7 +423,7 @@ static enum ls_ctl_exit attend(struct routine *r)
         ls_ctl_say(LS_CTL_PLAIN, "This node is not Synced, and leaves the backups to the others.");
         return LS_CTL_OK;
     }
-    if (ls_ctl_is_replica(r->node) && !has_replica(r->node, r->node->name)) {
+    if (ls_ctl_is_replica(r->node) && !has_member(r->node, r->node->name, is_current_replica)) {
         ls_ctl_say(LS_CTL_PLAIN, "This replica lags, and leaves the backups to the other nodes.");
         return LS_CTL_OK;
     }

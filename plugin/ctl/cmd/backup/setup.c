@@ -11,7 +11,6 @@
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/jobs.h"
 #include "plugin/ctl/cmd/backup/backup.h"
-#include "plugin/ctl/cmd/backup/run.h"
 #include "plugin/ctl/cmd/backup/turn.h"
 #include "plugin/ctl/host/node_options.h"
 #include "plugin/ctl/host/option_edits.h"
@@ -140,15 +139,13 @@ static enum ls_rc survey_for_key(struct setup *s, struct ls_error *err)
 
 static enum ls_rc open_archive(struct setup *s, struct ls_error *err)
 {
-    struct ls_source source = ls_source_find(s->node);
+    LS_AUTO_BY(ls_source_free) struct ls_source source = ls_source_find(s->node);
 
     ls_archive_close(&s->archive);
-    enum ls_rc rc = ls_archive_open(&s->archive, s->store, TRY_US, err);
-    if (rc == LS_OK && s->archive.bucket != NULL) {
-        rc = ls_catalog_check_secrecy(s->archive.bucket, source.key_file, err);
-    }
-    ls_source_free(&source);
-    return rc;
+    LS_TRY(ls_archive_open(&s->archive, s->store, TRY_US, err));
+    return s->archive.bucket != NULL
+               ? ls_catalog_check_secrecy(s->archive.bucket, source.key_file, err)
+               : LS_OK;
 }
 
 /* Makes the policy that the archive gets. The option file repeats a retention that is settled. */
@@ -183,15 +180,14 @@ static enum ls_rc decide(struct setup *s, struct ls_error *err)
 
 static enum ls_rc survey(struct setup *s, struct ls_error *err)
 {
-    enum ls_rc rc = check_own_file(s, err);
-
-    rc = rc != LS_OK ? rc : s->makes_key ? survey_for_key(s, err) : open_archive(s, err);
-    rc = rc != LS_OK ? rc : decide(s, err);
     LS_AUTO char *program = ls_host_find_program("mariabackup");
-    if (rc == LS_OK && program == NULL) {
-        rc = ls_error_set(err, LS_E_NOTFOUND, "mariabackup is missing. Install mariadb-backup");
-    }
-    return rc;
+
+    LS_TRY(check_own_file(s, err));
+    LS_TRY(s->makes_key ? survey_for_key(s, err) : open_archive(s, err));
+    LS_TRY(decide(s, err));
+    return program != NULL
+               ? LS_OK
+               : ls_error_set(err, LS_E_NOTFOUND, "mariabackup is missing. Install mariadb-backup");
 }
 
 static struct ls_ctl_short span(int64_t us)
@@ -266,9 +262,9 @@ static enum ls_rc put_secret(const struct setup *s, const char *path, const char
                              struct ls_error *err)
 {
     LS_AUTO char *dir = dir_of(path);
-    enum ls_rc rc = ls_host_make_dir(dir, 0755, NULL, err);
 
-    return rc != LS_OK ? rc : ls_host_put_file(path, 0600, s->owner, text, err);
+    LS_TRY(ls_host_make_dir(dir, 0755, NULL, err));
+    return ls_host_put_file(path, 0600, s->owner, text, err);
 }
 
 static enum ls_rc make_key(const struct setup *s, struct ls_error *err)
@@ -294,12 +290,11 @@ static enum ls_rc make_key(const struct setup *s, struct ls_error *err)
 
 static bool archiver_can_read(const struct setup *s, const char *path)
 {
-    int fd = -1;
+    LS_AUTO_FD int fd = -1;
     bool opened = ls_service_act_as_owner(s->datadir, NULL) == LS_OK &&
                   ls_file_open(path, LS_FILE_READ, &fd, NULL) == LS_OK;
 
     ls_service_act_as_self();
-    ls_file_close(fd);
     return opened;
 }
 
@@ -342,19 +337,16 @@ static enum ls_rc prepare_archive(const struct setup *s, struct ls_error *err)
     struct ls_bucket *b = NULL;
 
     if (!ls_bucket_is_url(s->store)) {
-        enum ls_rc rc = make_directory(s, "", err);
-
-        return rc != LS_OK ? rc : make_directory(s, "/backups", err);
+        LS_TRY(make_directory(s, "", err));
+        return make_directory(s, "/backups", err);
     }
-    enum ls_rc rc = s->makes_key ? make_key(s, err) : LS_OK;
-    rc = rc != LS_OK ? rc : hand_over(s, &c->key_file, "archive.key", err);
-    rc = rc != LS_OK ? rc : hand_over(s, &c->credentials_file, "archive-credentials", err);
-    rc = rc != LS_OK ? rc : hand_over(s, &c->ca_file, "archive-ca.pem", err);
-    if (rc == LS_OK && ls_store_path(s->store) != NULL) {
-        rc = make_directory(s, "", err);
-    }
-    rc = rc != LS_OK ? rc : ls_bucket_open(s->store, &b, err);
-    rc = rc != LS_OK ? rc : ls_catalog_begin(b, err);
+    LS_TRY(s->makes_key ? make_key(s, err) : LS_OK);
+    LS_TRY(hand_over(s, &c->key_file, "archive.key", err));
+    LS_TRY(hand_over(s, &c->credentials_file, "archive-credentials", err));
+    LS_TRY(hand_over(s, &c->ca_file, "archive-ca.pem", err));
+    LS_TRY(ls_store_path(s->store) != NULL ? make_directory(s, "", err) : LS_OK);
+    LS_TRY(ls_bucket_open(s->store, &b, err));
+    enum ls_rc rc = ls_catalog_begin(b, err);
     ls_bucket_close(b);
     return rc;
 }
@@ -397,13 +389,13 @@ static enum ls_rc write_options(const struct setup *s, struct ls_error *err)
     add_text(&file, "archive-dir", s->store);
     add_options(&file, bucket_options);
     add_options(&file, plan_options);
-    enum ls_rc rc = ls_host_put_file(s->path, 0644, NULL, file.text, err);
-    return rc == LS_OK && !ls_store_is_configured(s->store)
+    LS_TRY(ls_host_put_file(s->path, 0644, NULL, file.text, err));
+    return !ls_store_is_configured(s->store)
                ? ls_error_set(err, LS_E_INVAL,
                               "%s is not among the option files, or a later one sets another "
                               "archive-dir",
                               s->path)
-               : rc;
+               : LS_OK;
 }
 
 static enum ls_rc start_units(struct ls_error *err)
@@ -414,8 +406,8 @@ static enum ls_rc start_units(struct ls_error *err)
                    "run 'lockstepctl backup run' every five minutes.");
         return LS_OK;
     }
-    enum ls_rc rc = ls_setup_systemctl("enable", ARCHIVER, TIMER, err);
-    return rc != LS_OK ? rc : ls_setup_systemctl("restart", ARCHIVER, TIMER, err);
+    LS_TRY(ls_setup_systemctl("enable", ARCHIVER, TIMER, err));
+    return ls_setup_systemctl("restart", ARCHIVER, TIMER, err);
 }
 
 static enum ls_ctl_exit take_first(struct setup *s, json_t **result)

@@ -1,22 +1,176 @@
 /* lockstepctl backup test: restores to the cluster's present seqno, and compares the two. */
-#include "plugin/ctl/cmd/backup/test.h"
-
 #include "plugin/ctl/archive/health/posts.h"
 #include "plugin/ctl/archive/rebuild/rebuild.h"
 #include "plugin/ctl/archive/store/timelines.h"
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/privileges.h"
-#include "plugin/ctl/cmd/backup/census.h"
+#include "plugin/ctl/cmd/backup/backup.h"
+#include "plugin/ctl/compare/align.h"
+#include "plugin/ctl/compare/definitions.h"
+#include "plugin/ctl/compare/peers.h"
+#include "plugin/ctl/schema/sql_tokens.h"
+#include "wsrep/base/error.h"
 #include "wsrep/os/clock.h"
 
 #include <inttypes.h>
+#include <mysqld_error.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #define POLL_US 1000000
 
 static int64_t wait_us = 60000000, max_pause_us = 1000000;
+
+/* ---- the census ----
+ * What `backup test` compares: the definitions of all databases, tables, views, triggers, routines
+ * and events, and a checksum of each InnoDB table. A census is a JSON object. Its keys, such as
+ * "table `shop`.`orders`", lead to objects with `definition`, and for such a table `rows` and
+ * `hash`. */
+
+#define TRIES 5
+
+/* Each node writes the system databases, and the work tables of `alter`, for itself. It also takes
+ * its own block of a sequence's values. */
+static json_t *list_objects(struct ls_ctl_node *n)
+{
+    return ls_ctl_rows(
+        n, "SELECT * FROM (SELECT 'database' AS kind, SCHEMA_NAME AS db, '' AS name, 0 AS has_rows"
+           " FROM information_schema.SCHEMATA"
+           " UNION ALL SELECT IF(TABLE_TYPE = 'VIEW', 'view', 'table'), TABLE_SCHEMA, TABLE_NAME,"
+           " ENGINE <=> 'InnoDB' AND TABLE_TYPE <> 'SEQUENCE' FROM information_schema.TABLES"
+           " UNION ALL SELECT 'trigger', TRIGGER_SCHEMA, TRIGGER_NAME, 0"
+           " FROM information_schema.TRIGGERS"
+           " UNION ALL SELECT 'routine', ROUTINE_SCHEMA, ROUTINE_NAME, 0"
+           " FROM information_schema.ROUTINES"
+           " UNION ALL SELECT 'event', db, CONVERT(name USING utf8mb3), 0 FROM mysql.event) objects"
+           " WHERE db NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')"
+           " AND LEFT(db, 9) <> '#mysql50#' AND LEFT(name, 10) <> '_lockstep_'");
+}
+
+/* A restore puts every table into its data directory. Takes the reference, which may be NULL. */
+static json_t *without_directories(json_t *definition)
+{
+    const char *text = json_string_value(definition);
+    LS_AUTO_BUF struct ls_ctl_buf rest = {0};
+
+    if (text == NULL || strstr(text, " DIRECTORY") == NULL) {
+        return definition;
+    }
+    for (struct ls_tokens s = ls_tokens_of(text, strlen(text)); s.size > 0;) {
+        const char *to = ls_tokens_seek(&s, "DATA DIRECTORY = ?", "INDEX DIRECTORY = ?");
+
+        ls_ctl_buf_bytes(&rest, text,
+                         (size_t)(to - text) - (s.size > 0 && to > text && to[-1] == ' '));
+        for (int tokens = 0; tokens < 4; tokens++) {
+            text = s.at + s.size;
+            ls_tokens_advance(&s);
+        }
+    }
+    ls_ctl_buf_add(&rest, "%s", text);
+    json_decref(definition);
+    return ls_ctl_json_text(rest.text);
+}
+
+static json_t *read_definitions(struct ls_ctl_node *n)
+{
+    json_auto_t *objects = list_objects(n);
+    json_auto_t *census = objects != NULL ? json_object() : NULL;
+
+    for (size_t i = 0; census != NULL && i < json_array_size(objects); i++) {
+        json_t *row = json_array_get(objects, i);
+        struct ls_verify_object o = {ls_ctl_json_get(row, "kind"), ls_ctl_json_get(row, "db"),
+                                     ls_ctl_json_get(row, "name")};
+        LS_AUTO_BUF struct ls_ctl_buf key = {0};
+
+        ls_ctl_buf_sql(&key, "%s `%s`", o.kind, o.db);
+        if (o.name[0] != '\0') {
+            ls_ctl_buf_sql(&key, ".`%s`", o.name);
+        }
+        json_object_set(census, key.text, row);
+        if (json_object_set_new(row, "definition",
+                                without_directories(ls_verify_definition(n, &o))) != 0) {
+            return NULL;
+        }
+    }
+    return json_incref(census);
+}
+
+static bool add_checksums(struct ls_ctl_node *n, json_t *census, const char *whose)
+{
+    int64_t done = 0;
+    const char *key;
+    bool read = true;
+    json_t *o;
+
+    json_object_foreach(census, key, o)
+    {
+        struct ls_ctl_layout layout = {0};
+        struct ls_ctl_sum sum = {0};
+
+        ls_ctl_progress(done++, (int64_t)json_object_size(census), "objects", "Reading %s", whose);
+        if (read && ls_ctl_json_number(o, "has_rows", 0) != 0) {
+            read = ls_ctl_layout_read(n, ls_ctl_json_get(o, "db"), ls_ctl_json_get(o, "name"),
+                                      &layout) &&
+                   ls_ctl_chunk_sum(n, &layout, NULL, NULL, &sum);
+            json_object_set_new(o, "rows", json_integer(sum.rows));
+            json_object_set_new(o, "hash", json_string(sum.hash));
+            ls_ctl_layout_free(&layout);
+        }
+    }
+    ls_ctl_progress_end();
+    return read;
+}
+
+static bool start_snapshot(struct ls_verify_peer *p, void *ctx)
+{
+    return ls_ctl_exec(p->reader, "START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY");
+}
+
+/* No snapshot has definitions. They count for its seqno if they are equal before it and at the end.
+ */
+static bool read_snapshot(struct ls_ctl_node *n, json_t *census)
+{
+    json_auto_t *before = json_deep_copy(census);
+    json_auto_t *after = add_checksums(n, census, "the cluster") && ls_ctl_exec(n, "COMMIT")
+                             ? read_definitions(n)
+                             : NULL;
+    bool same = json_equal(before, after);
+
+    if (after != NULL && !same) {
+        n->error_number = ER_TABLE_DEF_CHANGED;
+        snprintf(n->error, sizeof(n->error), "DDL keeps changing the definitions");
+    }
+    return same;
+}
+
+/* Of the one node of v, as it is at v->seqno. Clients may write meanwhile. */
+static enum ls_rc census_of_cluster(struct ls_verify *v, json_t **out, struct ls_error *err)
+{
+    enum ls_verify_alignment alignment;
+    int tries = 0;
+
+    do {
+        struct ls_verify_peer *p = &v->peers[0];
+        json_auto_t *census = read_definitions(p->reader);
+
+        alignment =
+            census != NULL ? ls_verify_aligned(v, start_snapshot, NULL, true) : LS_VERIFY_FAILED;
+        if (alignment == LS_VERIFY_ALIGNED && read_snapshot(p->reader, census)) {
+            *out = json_incref(census);
+            return LS_OK;
+        }
+        if (census == NULL || alignment == LS_VERIFY_ALIGNED) {
+            ls_verify_failed(v, p, p->reader);
+        }
+    } while (alignment != LS_VERIFY_BUSY && ++tries < TRIES && ls_verify_may_retry(v) &&
+             ls_verify_recover(v));
+    return ls_error_set(err, LS_E_IO, "%.450s",
+                        alignment == LS_VERIFY_BUSY ? v->no_barrier : v->error);
+}
+
+/* ---- the test ---- */
 
 struct trial {
     struct ls_rebuild rebuild;
@@ -40,23 +194,18 @@ static enum ls_rc check_node(struct ls_ctl_node *n, struct ls_error *err)
 
 static enum ls_rc read_cluster(struct trial *t, struct ls_error *err)
 {
-    struct ls_verify v = {.alone = true, .max_pause_us = max_pause_us};
+    LS_AUTO_BY(ls_verify_close) struct ls_verify v = {.alone = true, .max_pause_us = max_pause_us};
 
     if (max_pause_us == 0) {
         snprintf(v.no_barrier, sizeof(v.no_barrier), "clients are writing, and --max-pause is 0");
     }
     ls_verify_open(&v);
-    enum ls_rc rc = ls_verify_goes_on(&v)
-                        ? check_node(v.peers[0].reader, err)
-                        : ls_error_set(err, LS_E_IO, "there is no node to compare with");
-    if (rc == LS_OK) {
-        t->uuid = ls_ctl_format("%s", ls_ctl_status(v.peers[0].reader, "wsrep_cluster_state_uuid"));
-        t->cluster = ls_census_of_cluster(&v, err);
-        t->rebuild.goal.seqno = v.seqno;
-        rc = t->cluster != NULL ? LS_OK : err->code;
-    }
-    ls_verify_close(&v);
-    return rc;
+    LS_TRY(ls_verify_goes_on(&v) ? check_node(v.peers[0].reader, err)
+                                 : ls_error_set(err, LS_E_IO, "there is no node to compare with"));
+    t->uuid = ls_ctl_format("%s", ls_ctl_status(v.peers[0].reader, "wsrep_cluster_state_uuid"));
+    LS_TRY(census_of_cluster(&v, &t->cluster, err));
+    t->rebuild.goal.seqno = v.seqno;
+    return LS_OK;
 }
 
 static enum ls_rc await_route(struct ls_rebuild *r, struct ls_error *err)
@@ -84,16 +233,18 @@ static enum ls_rc await_route(struct ls_rebuild *r, struct ls_error *err)
 static enum ls_rc read_copy(struct trial *t, struct ls_error *err)
 {
     struct ls_rebuild *r = &t->rebuild;
-    enum ls_rc rc = await_route(r, err);
 
-    if (rc == LS_OK &&
-        strcmp(t->uuid, ls_ctl_json_get(r->route.backup->record, "cluster_uuid")) != 0) {
+    LS_TRY(await_route(r, err));
+    if (!ls_ctl_json_is(r->route.backup->record, "cluster_uuid", t->uuid)) {
         return ls_error_set(err, LS_E_INVAL, "backup %s is of another cluster",
                             r->route.backup->name);
     }
-    rc = rc != LS_OK ? rc : ls_rebuild_run(r, NULL, err);
-    return rc != LS_OK || (t->copy = ls_census_of_copy(r->server.node, err)) != NULL ? rc
-                                                                                     : err->code;
+    LS_TRY(ls_rebuild_run(r, NULL, err));
+    struct ls_ctl_node *n = r->server.node;
+    t->copy = ls_ctl_chunks_session(n) ? read_definitions(n) : NULL;
+    return t->copy != NULL && add_checksums(n, t->copy, "the copy")
+               ? LS_OK
+               : ls_error_set(err, LS_E_IO, "cannot read the copy: %.400s", n->error);
 }
 
 static void note_difference(json_t *differences, const char *key, const json_t *cluster,

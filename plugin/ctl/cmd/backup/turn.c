@@ -59,13 +59,6 @@ static bool is_anothers(const struct ls_turn *t)
     return taken;
 }
 
-static void destroy(struct ls_turn *t)
-{
-    ls_ctl_node_free(t->node);
-    json_decref(t->claim);
-    free(t);
-}
-
 /* Where no status can be posted, every node has the turn. */
 struct ls_turn *ls_turn_take(struct ls_ctl_node *n)
 {
@@ -81,7 +74,7 @@ struct ls_turn *ls_turn_take(struct ls_ctl_node *n)
         t->renews = !taken && ls_thread_start(&t->thread, "ls_turn", renew, t);
     }
     if (taken) {
-        destroy(t);
+        ls_turn_end(t);
         return NULL;
     }
     return t;
@@ -94,5 +87,7 @@ void ls_turn_end(struct ls_turn *t)
         ls_thread_join(t->thread);
         (void)post(t, NULL);
     }
-    destroy(t);
+    ls_ctl_node_free(t->node);
+    json_decref(t->claim);
+    free(t);
 }

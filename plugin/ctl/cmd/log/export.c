@@ -167,7 +167,7 @@ static enum ls_ctl_exit export_to(struct ls_range *range, const char *path)
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
     struct ls_ctl_node *n = ls_ctl_node_new(NULL);
-    struct ls_range range;
+    LS_AUTO_BY(ls_range_close) struct ls_range range = {0};
 
     if (ls_source_choice.from == NULL) {
         ls_ctl_connect(n); /* only to ask where the log is */
@@ -175,9 +175,7 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     enum ls_ctl_exit code = ls_range_open(&range, n, false);
     ls_ctl_node_free(n);
     range.history.files.unconfirmed = unconfirmed;
-    code = code != LS_CTL_OK ? code : export_to(&range, arguments->items[0]);
-    ls_range_close(&range);
-    return code;
+    return code != LS_CTL_OK ? code : export_to(&range, arguments->items[0]);
 }
 
 static const struct ls_ctl_option options[] = {

@@ -27,32 +27,28 @@ static enum ls_rc print_rows(struct lister *l, struct ls_error *err)
     struct ls_history *h = &l->range.history;
     bool named = l->node->mysql != NULL && l->node->provider == LS_CTL_LOCKSTEP &&
                  l->range.source.mirror == NULL; /* which lacks the DDL up to now */
-    enum ls_rc rc = LS_OK;
 
     if (named && l->schema.node == NULL) {
-        rc = ls_schema_open(&l->schema, l->node, &l->range.source, h->transaction.seqno, err);
+        LS_TRY(ls_schema_open(&l->schema, l->node, &l->range.source, h->transaction.seqno, err));
     }
-    return rc != LS_OK ? rc : ls_describe_rows(h, &l->tables, named ? &l->schema : NULL, err);
+    return ls_describe_rows(h, &l->tables, named ? &l->schema : NULL, err);
 }
 
 static enum ls_rc print_transaction(struct lister *l, struct ls_error *err)
 {
     struct ls_history *h = &l->range.history;
     bool matches;
-    json_t *description = ls_describe_transaction(h, &l->tables, &matches, err);
+    json_auto_t *description = NULL;
 
-    if (description == NULL) {
-        return err->code;
-    }
+    LS_TRY(ls_describe_transaction(h, &l->tables, &description, &matches, err));
     matches = matches && ls_ctl_json_number(description, "rows", 0) >= opt.min_rows;
     if (!matches || (h->transaction.fate == LS_FATE_FAILED && !opt.failed)) {
         l->failed += matches;
-        json_decref(description);
         return LS_OK;
     }
     l->listed++;
     ls_describe_print(description);
-    ls_ctl_print_json(description);
+    ls_ctl_print_json(json_incref(description));
     return opt.rows ? print_rows(l, err) : LS_OK;
 }
 

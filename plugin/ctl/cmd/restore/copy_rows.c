@@ -16,23 +16,17 @@ struct form {
     const char *cast, *opening, *closing;
 };
 
-static bool is_among(const char *types, const struct ls_table_column *c)
-{
-    LS_AUTO char *word = ls_ctl_format(" %s ", c->type);
-
-    return strstr(types, word) != NULL;
-}
-
 static struct form form_of(const struct ls_table_column *c)
 {
-    if (is_among(" enum set bit ", c)) {
+    if (ls_is_among(c->type, "enum set bit")) {
         return (struct form){"UNSIGNED", "", ""};
     }
     if (c->charset[0] != '\0' ||
-        is_among(" binary varbinary tinyblob blob mediumblob longblob vector" LS_CTL_SHAPES, c)) {
+        ls_is_among(c->type,
+                    "binary varbinary tinyblob blob mediumblob longblob vector" LS_CTL_SHAPES)) {
         return (struct form){"BINARY", "_binary'", "'"};
     }
-    return (struct form){is_among(" float double ", c) ? "DOUBLE" : "CHAR", "'", "'"};
+    return (struct form){ls_is_among(c->type, "float double") ? "DOUBLE" : "CHAR", "'", "'"};
 }
 
 struct transfer {
@@ -171,7 +165,7 @@ enum ls_rc ls_transfer_rows(struct ls_ctl_node *from, const struct ls_ctl_layout
                             struct ls_ctl_node *to, const char *db, const char *name, int64_t *rows,
                             struct ls_error *err)
 {
-    struct ls_ctl_layout copy = {0};
+    LS_AUTO_BY(ls_ctl_layout_free) struct ls_ctl_layout copy = {0};
     struct ls_ctl_sum wanted, found;
     struct transfer t = {.to = to};
 
@@ -193,7 +187,6 @@ enum ls_rc ls_transfer_rows(struct ls_ctl_node *from, const struct ls_ctl_layout
             "the time zone, or an ENUM has a character of four bytes. Restore with --datadir",
             table->name);
     }
-    ls_ctl_layout_free(&copy);
     ls_ctl_buf_free(&t.select);
     ls_ctl_buf_free(&t.insert);
     ls_ctl_buf_free(&t.batch);

@@ -127,8 +127,6 @@ static bool read_parts(struct ls_ctl_node *n, struct ls_blueprint *b, const char
 enum ls_rc ls_blueprint_read(struct ls_ctl_node *n, const char *db, const char *name,
                              struct ls_blueprint *out, struct ls_error *err)
 {
-    enum ls_rc rc = LS_OK;
-
     *out = (struct ls_blueprint){0};
     LS_AUTO char *kind =
         !ls_ctl_layout_read(n, db, name, &out->layout)
@@ -139,17 +137,18 @@ enum ls_rc ls_blueprint_read(struct ls_ctl_node *n, const char *db, const char *
                            " WHERE TABLE_SCHEMA = '%s' AND TABLE_NAME = '%s'",
                            db, name);
     if (kind == NULL && n->error_number == ER_NO_SUCH_TABLE) {
-        rc = ls_error_set(err, LS_E_INVAL, "there was no table %s.%s at that point", db, name);
-    } else if (kind != NULL && strcmp(kind, "InnoDB") != 0) {
-        rc = ls_error_set(
+        return ls_error_set(err, LS_E_INVAL, "there was no table %s.%s at that point", db, name);
+    }
+    if (kind != NULL && strcmp(kind, "InnoDB") != 0) {
+        return ls_error_set(
             err, LS_E_INVAL,
             "%s.%s is no plain InnoDB table (%s). Restore with --datadir, and dump it from there",
             db, name, kind);
-    } else if (kind == NULL || !read_parts(n, out, db, name)) {
-        rc = ls_error_set(err, LS_E_IO, "cannot read the restored %s.%s: %.300s", db, name,
-                          n->error);
     }
-    return rc;
+    return kind != NULL && read_parts(n, out, db, name)
+               ? LS_OK
+               : ls_error_set(err, LS_E_IO, "cannot read the restored %s.%s: %.300s", db, name,
+                              n->error);
 }
 
 void ls_blueprint_free(struct ls_blueprint *b)
@@ -387,7 +386,7 @@ static bool yield_trigger(const struct ls_blueprint *b, struct ls_ctl_node *n, j
 static bool reclaim_trigger(const struct ls_blueprint *b, struct ls_ctl_node *n, json_t *t)
 {
     const char *alias = ls_ctl_json_get(t, "alias");
-    struct ls_ctl_buf rest = {0};
+    LS_AUTO_BUF struct ls_ctl_buf rest = {0};
 
     if (alias[0] == '\0') {
         return true;
@@ -399,11 +398,9 @@ static bool reclaim_trigger(const struct ls_blueprint *b, struct ls_ctl_node *n,
         b->layout.db, b->layout.name, ls_ctl_json_get(t, "name"));
     json_object_set(t, "new_name", json_object_get(t, "name"));
     ls_ctl_buf_sql(&rest, " PRECEDES `%s` %s", alias, ls_ctl_json_get(t, "body"));
-    bool done = exists != NULL &&
-                (strcmp(exists, "0") != 0 || add_trigger(n, b->layout.name, t, rest.text)) &&
-                ls_ctl_exec(n, "DROP TRIGGER `%s`", alias);
-    ls_ctl_buf_free(&rest);
-    return done;
+    return exists != NULL &&
+           (strcmp(exists, "0") != 0 || add_trigger(n, b->layout.name, t, rest.text)) &&
+           ls_ctl_exec(n, "DROP TRIGGER `%s`", alias);
 }
 
 bool ls_blueprint_yield_names(struct ls_blueprint *b, struct ls_ctl_node *n)

@@ -9,13 +9,13 @@
 
 json_t *ls_dependents_triggers(struct ls_ctl_node *n, const char *db, const char *table)
 {
-    json_t *trigger,
-        *triggers = ls_ctl_rows(
-            n,
-            "SELECT TRIGGER_NAME AS name, CONCAT(ACTION_TIMING, EVENT_MANIPULATION) AS moment,"
-            " ACTION_STATEMENT AS body FROM information_schema.TRIGGERS"
-            " WHERE EVENT_OBJECT_SCHEMA = '%s' AND EVENT_OBJECT_TABLE = '%s' ORDER BY ACTION_ORDER",
-            db, table);
+    json_t *trigger;
+    json_auto_t *triggers = ls_ctl_rows(
+        n,
+        "SELECT TRIGGER_NAME AS name, CONCAT(ACTION_TIMING, EVENT_MANIPULATION) AS moment,"
+        " ACTION_STATEMENT AS body FROM information_schema.TRIGGERS"
+        " WHERE EVENT_OBJECT_SCHEMA = '%s' AND EVENT_OBJECT_TABLE = '%s' ORDER BY ACTION_ORDER",
+        db, table);
     size_t i;
 
     json_array_foreach(triggers, i, trigger)
@@ -24,13 +24,12 @@ json_t *ls_dependents_triggers(struct ls_ctl_node *n, const char *db, const char
             ls_ctl_rows(n, "SHOW CREATE TRIGGER `%s`.`%s`", db, ls_ctl_json_get(trigger, "name"));
 
         if (shown == NULL) {
-            json_decref(triggers);
             return NULL;
         }
         json_object_set(trigger, "definition",
                         json_object_get(json_array_get(shown, 0), "SQL Original Statement"));
     }
-    return triggers;
+    return json_incref(triggers);
 }
 
 /* A stand-in, which an interrupted restore has left, has the body within its own. */
@@ -106,4 +105,41 @@ void ls_dependents_warn_of_views(struct ls_ctl_node *n, const json_t *views, jso
             json_array_append_new(broken, json_pack("s++", db, ".", name));
         }
     }
+}
+
+/* ---- foreign keys ---- */
+
+/* Tries it on an empty table with the child's definition. */
+bool ls_restore_key_fits(struct ls_ctl_node *n, const json_t *key, const char *db,
+                         const char *candidate)
+{
+    return ls_ctl_exec(n, "CREATE TABLE `%s`.`%s" LS_RESTORE_KEY_PROBE "` LIKE `%s`.`%s`", db,
+                       candidate, ls_ctl_json_get(key, "db"), ls_ctl_json_get(key, "child")) &&
+           ls_ctl_exec(n,
+                       "ALTER TABLE `%s`.`%s" LS_RESTORE_KEY_PROBE
+                       "` ADD FOREIGN KEY (%s) REFERENCES `%s`.`%s` (%s)",
+                       db, candidate, ls_ctl_json_get(key, "own"), db, candidate,
+                       ls_ctl_json_get(key, "parents")) &&
+           ls_ctl_exec(n, "DROP TABLE `%s`.`%s" LS_RESTORE_KEY_PROBE "`", db, candidate);
+}
+
+bool ls_restore_key_holds(struct ls_ctl_node *n, const json_t *key)
+{
+    const char *db = ls_ctl_json_get(key, "db"), *child = ls_ctl_json_get(key, "child");
+    LS_AUTO_BUF struct ls_ctl_buf orphans = {0};
+
+    ls_ctl_buf_sql(&orphans,
+                   "FROM `%s`.`%s` c WHERE %s AND NOT EXISTS (SELECT 1 FROM `%s`.`%s` p WHERE %s)",
+                   db, child, ls_ctl_json_get(key, "is_set"), ls_ctl_json_get(key, "parent_db"),
+                   ls_ctl_json_get(key, "parent"), ls_ctl_json_get(key, "matches"));
+    LS_AUTO char *count = ls_ctl_value(n, "SELECT COUNT(*) %s", orphans.text);
+    bool holds = count != NULL && strcmp(count, "0") == 0;
+    if (count == NULL) {
+        ls_ctl_warn("The foreign key %s of %s.%s cannot be checked: %s",
+                    ls_ctl_json_get(key, "name"), db, child, n->error);
+    } else if (!holds) {
+        ls_ctl_warn("%s rows of %s.%s lack their parent. To list them: SELECT * %s", count, db,
+                    child, orphans.text);
+    }
+    return holds;
 }

@@ -1,6 +1,7 @@
 /* See external_dirs.h. */
 #include "plugin/ctl/cmd/restore/external_dirs.h"
 
+#include "plugin/ctl/archive/bucket/try.h"
 #include "plugin/ctl/cli/option_file.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/host/argv.h"
@@ -79,16 +80,16 @@ static enum ls_rc each_home(const char *datadir, home_fn *fn, void *ctx, struct 
         {"innodb-undo-directory", "innodb_undo_directory", "undo"},
         {"aria-log-dir-path", "aria_log_dir_path", "aria_log"},
     };
-    enum ls_rc rc = each_system_file(datadir, fn, ctx, err);
 
-    for (size_t i = 0; rc == LS_OK && i < sizeof(homes) / sizeof(homes[0]); i++) {
+    LS_TRY(each_system_file(datadir, fn, ctx, err));
+    for (size_t i = 0; i < sizeof(homes) / sizeof(homes[0]); i++) {
         LS_AUTO char *dir = ls_ctl_server_setting(homes[i].setting);
 
-        rc = dir != NULL
-                 ? visit_if_external(datadir, homes[i].option, dir, homes[i].prefix, fn, ctx, err)
-                 : LS_OK;
+        LS_TRY(dir != NULL
+                   ? visit_if_external(datadir, homes[i].option, dir, homes[i].prefix, fn, ctx, err)
+                   : LS_OK);
     }
-    return rc;
+    return LS_OK;
 }
 
 static bool is_configured(const char *datadir)
@@ -143,38 +144,27 @@ enum ls_rc ls_external_dirs_warn(const char *datadir, struct ls_error *err)
     return is_configured(datadir) ? LS_OK : each_home(datadir, warn, NULL, err);
 }
 
-static enum ls_rc copy_bytes(int from, int to, const char *path, struct ls_error *err)
-{
-    LS_AUTO uint8_t *block = ls_ctl_alloc(BLOCK_BYTES);
-    size_t got = BLOCK_BYTES;
-    enum ls_rc rc = LS_OK;
-
-    for (uint64_t at = 0; rc == LS_OK && got == BLOCK_BYTES; at += got) {
-        rc = ls_file_read_at(from, block, BLOCK_BYTES, at, &got, path, err);
-        rc = rc != LS_OK ? rc : ls_file_write_at(to, block, got, at, path, err);
-    }
-    return rc != LS_OK ? rc : ls_file_sync_data(to, path, err);
-}
-
 /* By a copy, since it may lead to another disk. It replaces no file. */
 static enum ls_rc move_file(const char *datadir, const char *home, const char *name,
                             struct ls_argv *made, struct ls_error *err)
 {
     LS_AUTO char *source = ls_ctl_format("%s/%s", datadir, name);
     LS_AUTO char *target = ls_ctl_format("%s/%s", home, name);
-    int from = -1, to = -1;
-    enum ls_rc rc = ls_file_open(source, LS_FILE_READ, &from, err);
+    LS_AUTO_FD int from = -1, to = -1;
+    LS_AUTO uint8_t *block = ls_ctl_alloc(BLOCK_BYTES);
+    size_t got = BLOCK_BYTES;
 
-    if (rc == LS_OK && (rc = ls_folder_create_file(target, &to, err)) == LS_OK) {
-        ls_argv_add(made, "%s", target);
-        rc = copy_bytes(from, to, target, err);
+    LS_TRY(ls_file_open(source, LS_FILE_READ, &from, err));
+    LS_TRY(ls_folder_create_file(target, &to, err));
+    ls_argv_add(made, "%s", target);
+    for (uint64_t at = 0; got == BLOCK_BYTES; at += got) {
+        LS_TRY(ls_file_read_at(from, block, BLOCK_BYTES, at, &got, target, err));
+        LS_TRY(ls_file_write_at(to, block, got, at, target, err));
     }
-    rc = rc != LS_OK ? rc : ls_folder_give(target, datadir, err);
-    rc = rc != LS_OK ? rc : ls_file_sync_dir(home, err);
-    rc = rc != LS_OK ? rc : ls_file_unlink(source, err);
-    ls_file_close(from);
-    ls_file_close(to);
-    return rc;
+    LS_TRY(ls_file_sync_data(to, target, err));
+    LS_TRY(ls_folder_give(target, datadir, err));
+    LS_TRY(ls_file_sync_dir(home, err));
+    return ls_file_unlink(source, err);
 }
 
 static enum ls_rc move_files(const char *datadir, const char *option, const char *home,
@@ -195,12 +185,11 @@ static enum ls_rc move_files(const char *datadir, const char *option, const char
 
 enum ls_rc ls_external_dirs_fill(const char *datadir, struct ls_error *err)
 {
-    struct ls_argv made = {0};
+    LS_AUTO_BY(ls_argv_free) struct ls_argv made = {0};
     enum ls_rc rc = is_configured(datadir) ? each_home(datadir, move_files, &made, err) : LS_OK;
 
     for (size_t i = 0; rc != LS_OK && i < made.count; i++) {
         (void)ls_file_unlink(made.items[i], NULL);
     }
-    ls_argv_free(&made);
     return rc;
 }

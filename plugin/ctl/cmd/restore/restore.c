@@ -100,8 +100,8 @@ static enum ls_rc mark_restored(const struct restore *r, struct ls_error *err)
         return ls_error_set(err, LS_E_CORRUPT, "backup %s names no cluster",
                             r->rebuild->route.backup->name);
     }
-    enum ls_rc rc = ls_recovery_mark_set(r->datadir, LS_MARK_RESTORED, &from, err);
-    return rc != LS_OK ? rc : ls_folder_give(r->datadir, r->datadir, err);
+    LS_TRY(ls_recovery_mark_set(r->datadir, LS_MARK_RESTORED, &from, err));
+    return ls_folder_give(r->datadir, r->datadir, err);
 }
 
 static enum ls_rc fill_directory(struct restore *r, struct ls_error *err)
@@ -193,7 +193,7 @@ static enum ls_ctl_exit choose_history(struct ls_rebuild *rebuild)
 
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
-    struct ls_rebuild rebuild;
+    LS_AUTO_BY(ls_rebuild_close) struct ls_rebuild rebuild = {0};
     enum ls_ctl_exit code = ls_rebuild_open(&rebuild, arguments);
 
     code = code != LS_CTL_OK ? code : read_goal(&rebuild.goal);
@@ -207,7 +207,6 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
                                  : ls_ctl_fail(LS_CTL_USAGE, "Give --datadir as an absolute path");
         free(r.datadir);
     }
-    ls_rebuild_close(&rebuild);
     return code;
 }
 

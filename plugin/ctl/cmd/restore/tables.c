@@ -10,7 +10,6 @@
 #include "plugin/ctl/cmd/restore/copy_rows.h"
 #include "plugin/ctl/cmd/restore/definition.h"
 #include "plugin/ctl/cmd/restore/dependents.h"
-#include "plugin/ctl/cmd/restore/foreign_keys.h"
 #include "plugin/ctl/cmd/restore/plan.h"
 #include "wsrep/os/clock.h"
 
@@ -48,12 +47,10 @@ typedef enum ls_rc step_fn(struct job *j, struct table *t, struct ls_error *err)
 
 static enum ls_rc for_each(struct job *j, step_fn *step, struct ls_error *err)
 {
-    enum ls_rc rc = LS_OK;
-
-    for (size_t i = 0; rc == LS_OK && i < j->count; i++) {
-        rc = step(j, &j->tables[i], err);
+    for (size_t i = 0; i < j->count; i++) {
+        LS_TRY(step(j, &j->tables[i], err));
     }
-    return rc;
+    return LS_OK;
 }
 
 static enum ls_rc query_result(bool done, const struct job *j, const struct table *t,
@@ -202,16 +199,14 @@ static enum ls_rc plan_tables(struct job *j, struct ls_error *err)
                             "%s must be Synced, with wsrep_on=ON and wsrep_OSU_method=TOI",
                             j->node->name);
     }
-    enum ls_rc rc = for_each(j, gather_facts, err);
+    LS_TRY(for_each(j, gather_facts, err));
     /* Decides twice: only reading the backup shows whether it is suspect, and that takes long. */
-    rc = rc != LS_OK ? rc : for_each(j, decide, err);
-    rc = rc != LS_OK ? rc : ls_rebuild_plan(j->rebuild, err);
-    rc = rc != LS_OK ? rc : for_each(j, decide, err);
-    if (rc == LS_OK) {
-        ls_rebuild_print_plan(j->rebuild, "a temporary directory");
-        rc = open_session(j->node, err);
-    }
-    return rc != LS_OK ? rc : for_each(j, print_step, err);
+    LS_TRY(for_each(j, decide, err));
+    LS_TRY(ls_rebuild_plan(j->rebuild, err));
+    LS_TRY(for_each(j, decide, err));
+    ls_rebuild_print_plan(j->rebuild, "a temporary directory");
+    LS_TRY(open_session(j->node, err));
+    return for_each(j, print_step, err);
 }
 
 /* ---- staging ---- */
@@ -255,23 +250,20 @@ static enum ls_rc stage_table(struct job *j, struct table *t, struct ls_error *e
         ls_ctl_exec(n, "CREATE TABLE `%s` %s", t->staged, b->body.text) &&
         ls_blueprint_mend_defaults(b, j->rebuild->server.node, n, t->staged) &&
         ls_blueprint_attach(b, n, t->staged, t->staged) && ls_blueprint_detach(b, n, t->staged);
-    enum ls_rc rc = query_result(created, j, t, err);
-    rc = rc != LS_OK ? rc : check_children(j, t, err);
-    return rc != LS_OK ? rc
-                       : ls_transfer_rows(j->rebuild->server.node, &b->layout, n, t->db, t->staged,
-                                          &t->rows, err);
+    LS_TRY(query_result(created, j, t, err));
+    LS_TRY(check_children(j, t, err));
+    return ls_transfer_rows(j->rebuild->server.node, &b->layout, n, t->db, t->staged, &t->rows,
+                            err);
 }
 
 static enum ls_rc stage_all(struct job *j, struct ls_error *err)
 {
-    enum ls_rc rc = ls_rebuild_run(j->rebuild, NULL, err);
-
-    rc = rc != LS_OK ? rc : open_session(j->rebuild->server.node, err);
-    rc = rc != LS_OK ? rc : for_each(j, read_blueprint, err);
-    rc = rc != LS_OK ? rc : open_session(j->node, err);
-    rc = rc != LS_OK ? rc : for_each(j, stage_table, err);
-    return rc == LS_OK && ls_ctl_interrupted() ? ls_error_set(err, LS_E_INTERRUPTED, "interrupted")
-                                               : rc;
+    LS_TRY(ls_rebuild_run(j->rebuild, NULL, err));
+    LS_TRY(open_session(j->rebuild->server.node, err));
+    LS_TRY(for_each(j, read_blueprint, err));
+    LS_TRY(open_session(j->node, err));
+    LS_TRY(for_each(j, stage_table, err));
+    return ls_check_interrupt(err);
 }
 
 static void drop_staged(struct job *j, const struct table *t)
@@ -392,20 +384,19 @@ static enum ls_rc drop_replaced(struct job *j, struct table *t, struct ls_error 
                   ls_ctl_exec(n, "RENAME TABLE `%s` TO `%s`, `%s` TO `%s`", t->name, t->aside,
                               t->aside, t->name)));
 
-    if (done) {
-        size_t keys = json_array_size(t->blueprint.keys);
-        size_t triggers = json_array_size(t->blueprint.triggers);
+    LS_TRY(query_result(done, j, t, err));
+    size_t keys = json_array_size(t->blueprint.keys);
+    size_t triggers = json_array_size(t->blueprint.triggers);
 
-        warn_of_keys_and_triggers(t);
-        ls_ctl_say(LS_CTL_GOOD,
-                   "Restored %s.%s as of seqno %" PRId64 ": %" PRId64
-                   " row%s, %zu foreign key%s, %zu trigger%s.",
-                   t->db, t->name, j->rebuild->route.seqno, t->rows, t->rows == 1 ? "" : "s", keys,
-                   keys == 1 ? "" : "s", triggers, triggers == 1 ? "" : "s");
-        json_array_append_new(j->restored, json_pack("{s:s++, s:I}", "name", t->db, ".", t->name,
-                                                     "rows", (json_int_t)t->rows));
-    }
-    return query_result(done, j, t, err);
+    warn_of_keys_and_triggers(t);
+    ls_ctl_say(LS_CTL_GOOD,
+               "Restored %s.%s as of seqno %" PRId64 ": %" PRId64
+               " row%s, %zu foreign key%s, %zu trigger%s.",
+               t->db, t->name, j->rebuild->route.seqno, t->rows, t->rows == 1 ? "" : "s", keys,
+               keys == 1 ? "" : "s", triggers, triggers == 1 ? "" : "s");
+    json_array_append_new(j->restored, json_pack("{s:s++, s:I}", "name", t->db, ".", t->name,
+                                                 "rows", (json_int_t)t->rows));
+    return LS_OK;
 }
 
 static enum ls_rc check_keys(struct job *j, struct table *t, struct ls_error *err)

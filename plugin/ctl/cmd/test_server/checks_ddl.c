@@ -41,8 +41,7 @@ void ls_lab_check_replace(struct ls_lab *l)
     ls_lab_expect(s, "CREATE OR REPLACE TABLE b SELECT 1 id, 2 id", ER_DUP_FIELDNAME,
                   "a duplicate column");
     /* A later server may keep the old tables. */
-    LS_AUTO char *own = ls_ctl_format("%s", ls_lab_do(s, TABLES));
-    ls_lab_all_have(l, TABLES, own, "the nodes have different tables");
+    ls_lab_all_have(l, TABLES, ls_lab_do(s, TABLES), "the nodes have different tables");
 }
 
 void ls_lab_check_equal_ddl(struct ls_lab *l)
@@ -62,8 +61,7 @@ void ls_lab_check_equal_ddl(struct ls_lab *l)
     ls_lab_do(s, "/*M!110200 SET character_set_collations = 'utf8mb4=utf8mb4_bin' */\n"
                  "CREATE TABLE c (id CHAR(1) CHARACTER SET utf8mb4 PRIMARY KEY)");
     static const char collation[] = "SELECT COLLATION(MAX(id)) FROM c";
-    LS_AUTO char *own = ls_ctl_format("%s", ls_lab_do(s, collation));
-    ls_lab_all_have(l, collation, own, "the nodes choose different collations");
+    ls_lab_all_have(l, collation, ls_lab_do(s, collation), "the nodes choose different collations");
 }
 
 void ls_lab_check_kill(struct ls_lab *l)

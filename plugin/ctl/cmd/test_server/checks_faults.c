@@ -206,6 +206,5 @@ void ls_lab_check_gtid(struct ls_lab *l)
     ls_lab_all_have(l, "SELECT @@wsrep_gtid_domain_id", "100", "an outage changes the domain");
     struct ls_lab_session *s = ls_lab_open(l, 1);
     ls_lab_do(s, "CREATE TABLE t (id SERIAL)\nINSERT INTO t VALUES ()");
-    LS_AUTO char *own = ls_ctl_format("%s", ls_lab_do(s, last));
-    ls_lab_all_have(l, last, own, "the nodes give a transaction different GTIDs");
+    ls_lab_all_have(l, last, ls_lab_do(s, last), "the nodes give a transaction different GTIDs");
 }

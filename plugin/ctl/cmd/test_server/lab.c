@@ -3,7 +3,6 @@
 #include "plugin/ctl/cmd/test_server/lab.h"
 
 #include "plugin/ctl/cli/interrupt.h"
-#include "plugin/ctl/os/child.h"
 #include "plugin/ctl/os/folder.h"
 #include "plugin/ctl/os/offspring.h"
 #include "wsrep/os/clock.h"
@@ -55,12 +54,9 @@ void ls_lab_end(struct ls_lab *l, enum ls_lab_verdict verdict, const char *fmt, 
 
 static void watch(struct ls_lab *l, int node)
 {
-    int pid = l->nodes[node].pid;
-    bool succeeded;
+    int pid = l->nodes[node].process.pid;
 
-    if (pid != 0 && ls_child_has_ended(pid, &succeeded)) {
-        ls_offspring_kill(pid);
-        l->nodes[node].pid = 0;
+    if (pid != 0 && !ls_temp_server_runs(&l->nodes[node].process)) {
         LS_AUTO char *line = ls_place_complaint(&l->place, log_name(l, node).text);
         ls_lab_end(l, LS_LAB_FAILS, "node%d has exited: %s", node, line);
     } else if (pid != 0 && ls_offspring_memory(pid) > MEMORY_MAX) {
@@ -168,12 +164,10 @@ static void configure(struct ls_lab *l, int node, const char *settings, uint64_t
 
 static void run(struct ls_lab *l, const char *const *words)
 {
-    struct ls_argv a = {0};
     struct ls_error err;
 
     if (ls_lab_goes_on(l)) {
-        ls_argv_add_all(&a, words);
-        check(l, ls_place_run(&l->place, &a, "tools.log", &err), &err);
+        check(l, ls_place_run(&l->place, words, "tools.log", &err), &err);
     }
 }
 
@@ -214,25 +208,16 @@ bool ls_lab_has_logged(struct ls_lab *l, int node, const char *phrase)
 
 /* ---- servers ---- */
 
-static struct ls_argv server_command(const struct ls_lab *l, int node, const char *option)
-{
-    struct ls_argv a = {0};
-
-    ls_argv_add(&a, "%s", l->place.server);
-    ls_argv_add(&a, "--defaults-file=%s", path_of(l, node, "/my.cnf").text);
-    ls_argv_add_all(&a, (const char *const[]){option, NULL});
-    return a;
-}
-
 void ls_lab_launch(struct ls_lab *l, int node, const char *option)
 {
     struct ls_lab_node *n = &l->nodes[node];
     struct ls_error err;
 
     if (ls_lab_goes_on(l)) {
-        struct ls_argv a = server_command(l, node, option);
-
-        check(l, ls_place_start(&l->place, &a, log_name(l, node).text, &n->pid, &err), &err);
+        check(l,
+              ls_place_start_server(&l->place, &n->process, path_of(l, node, "/my.cnf").text,
+                                    option, log_name(l, node).text, &err),
+              &err);
         ls_ctl_node_free(n->control);
         n->control = ls_ctl_node_new(path_of(l, node, "/sock").text);
         n->control->timeout_us = l->wait_us;
@@ -241,10 +226,7 @@ void ls_lab_launch(struct ls_lab *l, int node, const char *option)
 
 void ls_lab_kill(struct ls_lab *l, int node)
 {
-    if (l->nodes[node].pid != 0) {
-        ls_place_kill(l->nodes[node].pid);
-        l->nodes[node].pid = 0;
-    }
+    ls_temp_server_kill(&l->nodes[node].process);
 }
 
 void ls_lab_kill_cluster(struct ls_lab *l)
@@ -262,27 +244,25 @@ int64_t ls_lab_stored_seqno(struct ls_lab *l, int node)
 {
     static const char mark[] = "Recovered position: ";
     struct ls_error err;
-    int64_t seqno = -1;
 
     if (!ls_lab_goes_on(l)) {
-        return seqno;
+        return -1;
     }
-    struct ls_argv a = server_command(l, node, "--wsrep-recover");
+    LS_AUTO char *file = ls_ctl_format("--defaults-file=%s", path_of(l, node, "/my.cnf").text);
     LS_AUTO char *name = ls_ctl_format("cluster%d-position%d.log", l->clusters, node);
-    check(l, ls_place_run(&l->place, &a, name, &err), &err);
+    const char *const command[] = {l->place.server, file, "--wsrep-recover", NULL};
+    check(l, ls_place_run(&l->place, command, name, &err), &err);
     LS_AUTO char *text = ls_place_read(&l->place, name);
     const char *at = strstr(text, mark);
-    if (at != NULL && (at = strchr(at + strlen(mark), ':')) != NULL) {
-        seqno = strtoll(at + 1, NULL, 10);
-    }
-    return seqno;
+    at = at != NULL ? strchr(at + strlen(mark), ':') : NULL;
+    return at != NULL ? strtoll(at + 1, NULL, 10) : -1;
 }
 
 const char *ls_lab_status(struct ls_lab *l, int node, const char *name)
 {
     struct ls_ctl_node *n = l->nodes[node].control;
 
-    if (l->nodes[node].pid == 0 || !ls_lab_goes_on(l) ||
+    if (l->nodes[node].process.pid == 0 || !ls_lab_goes_on(l) ||
         !(n->mysql != NULL ? ls_ctl_refresh(n) : ls_ctl_connect(n))) {
         return "";
     }
@@ -301,11 +281,11 @@ void ls_lab_await_synced(struct ls_lab *l, const char *why)
 
     LS_LAB_EACH_NODE(i)
     {
-        running += l->nodes[i].pid != 0;
+        running += l->nodes[i].process.pid != 0;
     }
     LS_LAB_EACH_NODE(i)
     {
-        while (l->nodes[i].pid != 0 &&
+        while (l->nodes[i].process.pid != 0 &&
                (ls_lab_number(l, i, "wsrep_cluster_size") != running ||
                 !ls_ctl_is_synced(l->nodes[i].control)) &&
                ls_lab_waits(l, &w)) {
@@ -317,8 +297,7 @@ void ls_lab_await_synced(struct ls_lab *l, const char *why)
 static void make_seed(struct ls_lab *l, const char *settings, uint64_t name)
 {
     struct ls_lab_wait w = {.verdict = LS_LAB_FAILS, .why = "node1 does not stop"};
-    struct ls_file_list own = {0};
-    bool succeeded;
+    LS_AUTO_BY(ls_file_list_free) struct ls_file_list own = {0};
 
     prepare(l, 1, "template", settings, name);
     ls_lab_launch(l, 1, "--wsrep-new-cluster");
@@ -326,13 +305,13 @@ static void make_seed(struct ls_lab *l, const char *settings, uint64_t name)
     if (!ls_lab_goes_on(l)) {
         return;
     }
-    int pid = l->nodes[1].pid;
-    l->nodes[1].pid = 0;
+    struct ls_temp_server seed = l->nodes[1].process; /* so that its exit fails no check */
+    l->nodes[1].process.pid = 0;
     ls_ctl_disconnect(l->nodes[1].control);
-    ls_child_terminate(pid);
-    while (!ls_child_has_ended(pid, &succeeded)) {
+    ls_child_terminate(seed.pid);
+    while (ls_temp_server_runs(&seed)) {
         if (!ls_lab_waits(l, &w)) {
-            ls_place_kill(pid);
+            ls_temp_server_kill(&seed);
             return;
         }
     }
@@ -341,7 +320,6 @@ static void make_seed(struct ls_lab *l, const char *settings, uint64_t name)
         LS_AUTO char *path = ls_ctl_format("%s/%s", path_of(l, 1, "/data").text, own.names[i]);
         (void)ls_file_unlink(path, NULL);
     }
-    ls_file_list_free(&own);
     run(l, (const char *const[]){"mv", path_of(l, 1, "/data").text, "seed", NULL});
 }
 

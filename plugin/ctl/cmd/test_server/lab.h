@@ -13,7 +13,7 @@
 enum ls_lab_verdict { LS_LAB_HOLDS, LS_LAB_FAILS, LS_LAB_UNTESTED };
 
 struct ls_lab_node {
-    int pid; /* 0: it does not run */
+    struct ls_temp_server process;
     uint16_t group_port, sst_port;
     struct ls_ctl_node *control; /* for status variables */
 };

@@ -4,7 +4,6 @@
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/server_version.h"
 #include "plugin/ctl/cluster/wait.h"
-#include "plugin/ctl/os/child.h"
 #include "plugin/ctl/os/folder.h"
 #include "plugin/ctl/os/offspring.h"
 #include "wsrep/os/file.h"
@@ -68,22 +67,22 @@ static enum ls_rc find_program(struct ls_place *p, const char *given, struct ls_
 static enum ls_rc make_dir(struct ls_place *p, struct ls_error *err)
 {
     uint64_t space = 0;
-    enum ls_rc rc = ls_service_temp_dir(&p->dir, err);
 
-    if (rc == LS_OK && (strlen(p->dir) > DIR_LENGTH_MAX || p->dir[strspn(p->dir, PLAIN)] != '\0')) {
+    LS_TRY(ls_service_temp_dir(&p->dir, err));
+    if (strlen(p->dir) > DIR_LENGTH_MAX || p->dir[strspn(p->dir, PLAIN)] != '\0') {
         return ls_error_set(err, LS_E_INVAL,
                             "MariaDB's sockets and scripts cannot work in %.300s. Set TMPDIR to a "
                             "short path without blanks or special characters",
                             p->dir);
     }
-    rc = rc != LS_OK ? rc : ls_file_free_bytes(p->dir, &space, err);
-    if (rc == LS_OK && space < SPACE_NEEDED) {
+    LS_TRY(ls_file_free_bytes(p->dir, &space, err));
+    if (space < SPACE_NEEDED) {
         return ls_error_set(err, LS_E_NOSPC,
                             "the nodes need 1 GiB, and the disk of %s has %s. Set TMPDIR to "
                             "another directory",
                             p->dir, ls_ctl_bytes((int64_t)space).text);
     }
-    return rc;
+    return LS_OK;
 }
 
 static enum ls_rc link_entries(const char *from, const char *to, struct ls_error *err)
@@ -128,9 +127,9 @@ static enum ls_rc copy(const char *from, const char *to, struct ls_error *err)
 {
     LS_AUTO char *bytes = NULL;
     size_t size;
-    enum ls_rc rc = ls_file_read_small(from, (size_t)1 << 30, &bytes, &size, err);
 
-    return rc != LS_OK ? rc : ls_file_replace(to, bytes, size, err);
+    LS_TRY(ls_file_read_small(from, (size_t)1 << 30, &bytes, &size, err));
+    return ls_file_replace(to, bytes, size, err);
 }
 
 /* They are beside lockstepctl in a build directory. The nodes' user may not be let in there. */
@@ -156,28 +155,33 @@ static enum ls_rc copy_libraries(struct ls_place *p, const char *given, struct l
     return rc;
 }
 
-enum ls_rc ls_place_start(const struct ls_place *p, struct ls_argv *command, const char *output,
-                          int *pid, struct ls_error *err)
+/* The plan for a command in the directory's environment. It points into a. */
+static struct ls_child_plan isolate(const struct ls_place *p, const char *const *command,
+                                    const char *output, struct ls_argv *a)
 {
     const char *libraries = getenv("LD_LIBRARY_PATH");
+
+    ls_argv_add_all(a, (const char *const[]){"env", "-i", "-C", p->dir, "LC_ALL=C", NULL});
+    ls_argv_add(a, "PATH=%s/base/bin:" SYSTEM_PATH, p->dir);
+    ls_argv_add(a, "HOME=%s", p->dir);
+    ls_argv_add(a, "TMPDIR=%s", p->dir);
+    ls_argv_add(a, "MYSQL_UNIX_PORT=%s/no.sock", p->dir);
+    if (libraries != NULL) {
+        ls_argv_add(a, "LD_LIBRARY_PATH=%s", libraries);
+    }
+    ls_argv_add_all(a, command);
+    return (struct ls_child_plan){a->items, output, .owner_of = p->as_root ? NULL : p->dir};
+}
+
+enum ls_rc ls_place_start_server(const struct ls_place *p, struct ls_temp_server *s,
+                                 const char *option_file, const char *option, const char *output,
+                                 struct ls_error *err)
+{
     LS_AUTO char *path = ls_ctl_format("%s/%s", p->dir, output);
     LS_AUTO_BY(ls_argv_free) struct ls_argv a = {0};
+    struct ls_child_plan plan = isolate(p, (const char *[]){p->server, NULL}, path, &a);
 
-    ls_argv_add_all(&a, (const char *const[]){"env", "-i", "-C", p->dir, "LC_ALL=C", NULL});
-    ls_argv_add(&a, "PATH=%s/base/bin:" SYSTEM_PATH, p->dir);
-    ls_argv_add(&a, "HOME=%s", p->dir);
-    ls_argv_add(&a, "TMPDIR=%s", p->dir);
-    ls_argv_add(&a, "MYSQL_UNIX_PORT=%s/no.sock", p->dir);
-    if (libraries != NULL) {
-        ls_argv_add(&a, "LD_LIBRARY_PATH=%s", libraries);
-    }
-    ls_argv_add_all(&a, command->items);
-    struct ls_child_plan plan = {
-        .argv = a.items, .output = path, .owner_of = p->as_root ? NULL : p->dir};
-    enum ls_rc rc = ls_child_start(&plan, pid, err);
-    ls_argv_free(command);
-    *pid = rc == LS_OK ? *pid : 0;
-    return rc;
+    return ls_temp_server_start(s, plan, option_file, (const char *[]){option, NULL}, err);
 }
 
 void ls_place_kill(int pid)
@@ -186,14 +190,17 @@ void ls_place_kill(int pid)
     ls_child_kill(pid);
 }
 
-enum ls_rc ls_place_run(const struct ls_place *p, struct ls_argv *command, const char *output,
+enum ls_rc ls_place_run(const struct ls_place *p, const char *const *command, const char *output,
                         struct ls_error *err)
 {
+    LS_AUTO char *path = ls_ctl_format("%s/%s", p->dir, output);
+    LS_AUTO_BY(ls_argv_free) struct ls_argv a = {0};
+    struct ls_child_plan plan = isolate(p, command, path, &a);
     struct ls_wait wait = ls_wait_begin(PROGRAM_US, POLL_US);
     int pid = 0;
     bool succeeded = false;
 
-    if (ls_place_start(p, command, output, &pid, err) != LS_OK) {
+    if (ls_child_start(&plan, &pid, err) != LS_OK) {
         return LS_E_IO;
     }
     while (!ls_child_has_ended(pid, &succeeded)) {
@@ -203,11 +210,8 @@ enum ls_rc ls_place_run(const struct ls_place *p, struct ls_argv *command, const
                                 ls_ctl_interrupted() ? "interrupted" : "it does not end");
         }
     }
-    if (succeeded) {
-        return LS_OK;
-    }
-    LS_AUTO char *line = ls_place_complaint(p, output);
-    return ls_error_set(err, LS_E_IO, "%.300s", line);
+    LS_AUTO char *line = succeeded ? NULL : ls_place_complaint(p, output);
+    return succeeded ? LS_OK : ls_error_set(err, LS_E_IO, "%.300s", line);
 }
 
 char *ls_place_read(const struct ls_place *p, const char *name)
@@ -239,15 +243,11 @@ char *ls_place_complaint(const struct ls_place *p, const char *name)
 
 static enum ls_rc read_version(struct ls_place *p, struct ls_error *err)
 {
-    struct ls_argv a = {0};
+    const char *const command[] = {p->server, "--no-defaults", "--version", NULL};
+    const char *output = p->as_root ? "version-root.log" : "version.log";
 
-    ls_argv_add_all(&a, (const char *const[]){p->server, "--no-defaults", "--version", NULL});
-    enum ls_rc rc = ls_place_run(p, &a, p->as_root ? "version-root.log" : "version.log", err);
-    LS_AUTO char *text = ls_place_read(p, p->as_root ? "version-root.log" : "version.log");
-
-    if (rc != LS_OK) {
-        return rc;
-    }
+    LS_TRY(ls_place_run(p, command, output, err));
+    LS_AUTO char *text = ls_place_read(p, output);
     p->version = strstr(text, "MariaDB") != NULL ? ls_server_version_in(text) : NULL;
     return p->version != NULL
                ? LS_OK
@@ -275,7 +275,7 @@ static enum ls_rc make_template(const struct ls_place *p, struct ls_error *err)
 {
     LS_AUTO char *script = find_below(
         p->dir, "base/bin/mariadb-install-db base/scripts/mariadb-install-db", ls_file_is_program);
-    struct ls_argv a = {0};
+    LS_AUTO_BY(ls_argv_free) struct ls_argv a = {0};
 
     if (script == NULL) {
         return ls_error_set(err, LS_E_INVAL,
@@ -289,20 +289,19 @@ static enum ls_rc make_template(const struct ls_place *p, struct ls_error *err)
                                               "--auth-root-authentication-method=normal", NULL});
     ls_argv_add(&a, "--basedir=%s/base", p->dir);
     ls_argv_add(&a, "--datadir=%s/template", p->dir);
-    enum ls_rc rc = ls_place_run(p, &a, "install.log", err);
+    enum ls_rc rc = ls_place_run(p, a.items, "install.log", err);
     return rc == LS_OK ? rc : ls_error_wrap(err, rc, "mariadb-install-db has failed");
 }
 
 enum ls_rc ls_place_open(struct ls_place *p, const char *server, const char *provider,
                          struct ls_error *err)
 {
-    enum ls_rc rc = find_program(p, server, err);
-
-    rc = rc != LS_OK ? rc : make_dir(p, err);
-    rc = rc != LS_OK ? rc : link_base(p, err);
-    rc = rc != LS_OK ? rc : copy_libraries(p, provider, err);
-    rc = rc != LS_OK ? rc : choose_user(p, err);
-    return rc != LS_OK ? rc : make_template(p, err);
+    LS_TRY(find_program(p, server, err));
+    LS_TRY(make_dir(p, err));
+    LS_TRY(link_base(p, err));
+    LS_TRY(copy_libraries(p, provider, err));
+    LS_TRY(choose_user(p, err));
+    return make_template(p, err);
 }
 
 void ls_place_close(struct ls_place *p, bool keep)

@@ -6,10 +6,9 @@
 #ifndef LS_CTL_CMD_TEST_SERVER_PLACE_H
 #define LS_CTL_CMD_TEST_SERVER_PLACE_H
 
+#include "plugin/ctl/archive/bucket/try.h"
 #include "plugin/ctl/host/argv.h"
-#include "wsrep/base/error.h"
-
-#include <stdbool.h>
+#include "plugin/ctl/host/temp_server.h"
 
 struct ls_place {
     char *dir;         /* needs no quoting; `base` in it has links to the server's directories */
@@ -27,11 +26,12 @@ enum ls_rc ls_place_open(struct ls_place *p, const char *server, const char *pro
                          struct ls_error *err);
 void ls_place_close(struct ls_place *p, bool keep);
 
-/* Frees the command. output: a file name in the directory. *pid is 0 after a failure. */
-enum ls_rc ls_place_start(const struct ls_place *p, struct ls_argv *command, const char *output,
-                          int *pid, struct ls_error *err);
-/* The same, and waits for its end. The error quotes the output. */
-enum ls_rc ls_place_run(const struct ls_place *p, struct ls_argv *command, const char *output,
+/* option may be NULL. output: a file name in the directory. */
+enum ls_rc ls_place_start_server(const struct ls_place *p, struct ls_temp_server *s,
+                                 const char *option_file, const char *option, const char *output,
+                                 struct ls_error *err);
+/* Runs any program, and waits for its end. The error quotes the output. */
+enum ls_rc ls_place_run(const struct ls_place *p, const char *const *command, const char *output,
                         struct ls_error *err);
 /* Kills a program with all that it has started. */
 void ls_place_kill(int pid);

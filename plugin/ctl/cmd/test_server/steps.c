@@ -88,12 +88,6 @@ static void finish(struct ls_lab_session *s, unsigned error, enum ls_lab_verdict
     }
 }
 
-static void prepare(struct ls_lab_session *s, const char *statement, size_t size)
-{
-    start(s, statement, size);
-    finish(s, 0, LS_LAB_UNTESTED, "cannot prepare the check");
-}
-
 static const char *value_of(const struct ls_lab_session *s)
 {
     if (s->lab->verdict != LS_LAB_HOLDS) {
@@ -115,7 +109,8 @@ const char *ls_lab_do(struct ls_lab_session *s, const char *fmt, ...)
     for (const char *at = text.text; *at != '\0' && s->lab->verdict == LS_LAB_HOLDS;) {
         size_t size = strcspn(at, "\n");
 
-        prepare(s, at, size);
+        start(s, at, size);
+        finish(s, 0, LS_LAB_UNTESTED, "cannot prepare the check");
         at += size + (at[size] == '\n');
     }
     return value_of(s);

@@ -45,25 +45,22 @@ static bool is_chosen(const struct ls_lab_check *c)
 
 static enum ls_ctl_exit check_options(void)
 {
-    struct ls_ctl_buf names = {0};
-    enum ls_ctl_exit code = LS_CTL_OK;
-
     if (wait_us < WAIT_MIN_US || wait_us > WAIT_MAX_US) {
         return ls_ctl_fail(LS_CTL_USAGE, "--wait must be between 5s and 1h");
     }
-    for (size_t i = 0; i < only.count && code == LS_CTL_OK; i++) {
+    for (size_t i = 0; i < only.count; i++) {
+        LS_AUTO_BUF struct ls_ctl_buf names = {0};
         const struct ls_lab_check *c = ls_lab_checks;
 
         for (; c->name != NULL && strcmp(c->name, only.items[i]) != 0; c++) {
             ls_ctl_buf_add(&names, " %s", c->name);
         }
         if (c->name == NULL) {
-            code = ls_ctl_fail(LS_CTL_USAGE, "--only: there is no guarantee '%s'. Choose from:%s",
+            return ls_ctl_fail(LS_CTL_USAGE, "--only: there is no guarantee '%s'. Choose from:%s",
                                only.items[i], names.text);
         }
-        ls_ctl_buf_free(&names);
     }
-    return code;
+    return LS_CTL_OK;
 }
 
 /* The list is "NAME: loss (missing: symbols); ...". For free(); NULL if nothing is missing. */

@@ -1,11 +1,176 @@
 /* See checks.h. */
 #include "plugin/ctl/cmd/undo/checks.h"
 
-#include "plugin/ctl/cmd/undo/cascades.h"
+#include "plugin/ctl/cmd/undo/plan.h"
 #include "plugin/ctl/cmd/undo/scope.h"
+#include "plugin/ctl/schema/ddl_effect.h"
+#include "plugin/ctl/schema/foreign_keys.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 #include <strings.h>
+
+/* ---- cascades ----
+ * Foreign keys with CASCADE or SET NULL. The log lacks the rows that such a key has changed, and
+ * the undo must not set one off itself. */
+
+/* True also if the column is unknown. */
+static bool was_updated(const struct ls_undo_table *t, const char *column)
+{
+    for (size_t i = 0; i < t->columns.count; i++) {
+        if (strcasecmp(t->columns.at[i].name, column) == 0) {
+            return t->updated[i];
+        }
+    }
+    return t->rows[LS_ROW_UPDATE] > 0;
+}
+
+/* The key's child is a named table, or passes a cascade on. */
+static bool may_reach_named(const struct ls_undo_plan *p, const json_t *keys, const json_t *key)
+{
+    const char *db = ls_ctl_json_get(key, "db"), *child = ls_ctl_json_get(key, "child");
+
+    for (size_t i = 0; i < json_array_size(keys); i++) {
+        if (ls_ctl_json_is(json_array_get(keys, i), "parent_db", db) &&
+            ls_ctl_json_is(json_array_get(keys, i), "parent", child)) {
+            return true;
+        }
+    }
+    return ls_tables_match(p->patterns, db, child);
+}
+
+static void doubt(struct ls_undo_plan *p, char *text)
+{
+    if (p->ignores_cascades) {
+        ls_undo_warn(p, "%s. Rows that a cascade has deleted or set to NULL do not come back",
+                     text);
+    } else {
+        ls_undo_refuse(p,
+                       "%s. --ignore-cascades goes on without the rows that a cascade has deleted "
+                       "or set to NULL",
+                       text);
+    }
+    free(text);
+}
+
+/* The table had no cascading key when its rows were changed, and DDL has added one since. */
+static bool has_only_newer_keys(const struct ls_undo_table *t, const struct ls_schema *schema)
+{
+    for (size_t i = 0; !t->opened_others && i < schema->count; i++) {
+        const struct ls_sql_text *sql = &schema->statements[i].sql;
+
+        if (ls_words_has(sql, "REFERENCES") && ls_words_may_change(sql, t->db, t->name)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void add_guard(struct ls_ctl_buf *b, const json_t *keys, size_t first, size_t end)
+{
+    const json_t *key = json_array_get(keys, first);
+
+    ls_ctl_buf_sql(b, " AND (SELECT 1 FROM `%s`.`%s` child WHERE 1", ls_ctl_json_get(key, "db"),
+                   ls_ctl_json_get(key, "child"));
+    for (size_t i = first; i < end; i++) {
+        key = json_array_get(keys, i);
+        ls_ctl_buf_sql(b, " AND child.`%s` = parent.`%s`", ls_ctl_json_get(key, "child_col"),
+                       ls_ctl_json_get(key, "col"));
+    }
+    ls_ctl_buf_add(b, " LIMIT 1 LOCK IN SHARE MODE) IS NULL");
+}
+
+/* The key whose columns are the rows from `first` to before `end`. */
+static void check_key(struct ls_undo_plan *p, const struct ls_schema *schema, const json_t *keys,
+                      size_t first, size_t end)
+{
+    const json_t *key = json_array_get(keys, first);
+    struct ls_undo_table *t =
+        ls_undo_find_table(p, ls_ctl_json_get(key, "parent_db"), ls_ctl_json_get(key, "parent"));
+    int64_t rule = ls_ctl_json_number(key, "rule", LS_KEY_ON_DELETE | LS_KEY_ON_UPDATE);
+    bool updated = false;
+
+    if (t == NULL || (!t->taken && !may_reach_named(p, keys, key))) {
+        return;
+    }
+    for (size_t i = first; i < end; i++) {
+        updated |= was_updated(t, ls_ctl_json_get(json_array_get(keys, i), "col"));
+    }
+    bool older = !has_only_newer_keys(t, schema);
+    bool on_delete = (rule & LS_KEY_ON_DELETE) != 0,
+         on_update = (rule & LS_KEY_ON_UPDATE) != 0 && updated;
+    bool update_ran = on_update && older && t->checked[LS_ROW_UPDATE];
+    if (update_ran || (on_delete && older && t->checked[LS_ROW_DELETE])) {
+        doubt(p, ls_ctl_format("A foreign key cascades from %s.%s to %s.%s, and the log cannot "
+                               "show whether it has changed rows there",
+                               t->db, t->name, ls_ctl_json_get(key, "db"),
+                               ls_ctl_json_get(key, "child")));
+    }
+    if (on_delete) {
+        add_guard(&t->guards[LS_ROW_INSERT], keys, first, end);
+    }
+    /* Children that have followed an UPDATE follow its undo too. */
+    if (on_update && (!update_ran || (rule & LS_KEY_ON_UPDATE_SET_NULL) != 0)) {
+        add_guard(&t->guards[LS_ROW_UPDATE], keys, first, end);
+    }
+}
+
+/* A table loses a key also when it is dropped, or swapped for a copy. None of these statements
+ * names the key's parent. */
+static bool may_lose_key(const struct ls_sql_text *sql, const char *db, const char *table)
+{
+    return ls_ddl_may_change_columns(sql, db, table) ||
+           (ls_words_may_change(sql, db, table) && ls_words_has(sql, "DROP") &&
+            (ls_words_has(sql, "FOREIGN") || ls_words_has(sql, "CONSTRAINT")));
+}
+
+/* The keys that the server has now say nothing of a possible child that DDL has changed since. */
+static void check_lost_keys(struct ls_undo_plan *p, const struct ls_schema *schema)
+{
+    const char *db, *table;
+    json_t *tables, *unused;
+
+    json_object_foreach(p->opened, db, tables)
+    {
+        json_object_foreach(tables, table, unused)
+        {
+            size_t i = 0;
+
+            while (i < schema->count && !may_lose_key(&schema->statements[i].sql, db, table)) {
+                i++;
+            }
+            if (i < schema->count) {
+                doubt(p, ls_ctl_format("Seqno %" PRId64
+                                       " may have dropped a foreign key of %s%s%s since, so it "
+                                       "is unknown whether the transaction cascaded",
+                                       schema->statements[i].seqno, db, db[0] != '\0' ? "." : "",
+                                       db[0] != '\0' ? table : "a table"));
+            }
+        }
+    }
+}
+
+/* Adds a refusal, or with --ignore-cascades a warning, for each cascade that can have run. Sets the
+ * tables' guards. */
+static enum ls_rc check_cascades(struct ls_undo_plan *p, struct ls_schema *schema,
+                                 struct ls_error *err)
+{
+    json_auto_t *keys = ls_foreign_keys_cascading(schema->node);
+
+    if (keys == NULL) {
+        return ls_error_set(err, LS_E_IO, "cannot read the foreign keys: %.300s",
+                            schema->node->error);
+    }
+    enum ls_rc rc = ls_schema_catch_up(schema, err);
+    for (size_t first = 0, end; rc == LS_OK && first < json_array_size(keys); first = end) {
+        end = first + (size_t)ls_ctl_json_number(json_array_get(keys, first), "size", 1);
+        check_key(p, schema, keys, first, end);
+    }
+    check_lost_keys(p, schema);
+    return rc;
+}
+
+/* ---- the server and the tables ---- */
 
 /* These settings govern the BINLOG statement too. */
 static void check_server(struct ls_undo_plan *p, const struct ls_ctl_node *n)
@@ -51,9 +216,8 @@ static bool uses_time_zone(const struct ls_columns *columns,
 
     for (size_t i = 0; !uses && i < columns->count; i++) {
         const struct ls_table_column *column = ls_column_at(columns, i);
-        const char *name = column->name;
 
-        uses = is_timestamp(column) && ls_words_may_name(&sql, name);
+        uses = is_timestamp(column) && ls_words_may_name(&sql, column->name);
     }
     return uses;
 }
@@ -117,17 +281,15 @@ static enum ls_rc prepare_table(struct ls_undo_plan *p, struct ls_undo_table *t,
 static enum ls_rc check_table(struct ls_undo_plan *p, struct ls_undo_table *t,
                               struct ls_schema *schema, struct ls_error *err)
 {
-    const struct ls_columns *columns =
-        ls_schema_columns(schema, t->first_seqno, t->db, t->name, err);
+    const struct ls_columns *columns = &schema->last;
+    enum ls_rc rc = ls_schema_columns(schema, t->first_seqno, t->db, t->name, err);
     struct ls_ctl_node *n = schema->node;
 
-    if (columns == NULL && err->code == LS_E_VERSION) {
+    if (rc == LS_E_VERSION) {
         ls_undo_refuse(p, "%s", err->text);
         return LS_OK;
     }
-    if (columns == NULL) {
-        return err->code;
-    }
+    LS_TRY(rc);
     LS_AUTO char *kind =
         ls_ctl_value(n,
                      "SELECT CONCAT(TABLE_TYPE, ' in ', ENGINE) FROM"
@@ -175,16 +337,15 @@ enum ls_rc ls_undo_check(struct ls_undo_plan *p, struct ls_schema *schema, struc
                            t->db, t->name);
         }
     }
-    return rc != LS_OK ? rc : ls_undo_check_cascades(p, schema, err);
+    return rc != LS_OK ? rc : check_cascades(p, schema, err);
 }
 
 /* Even a new index or foreign key counts here, since the plan rests on the keys that it has read.
  */
 enum ls_rc ls_undo_check_ddl(struct ls_undo_plan *p, struct ls_schema *schema, struct ls_error *err)
 {
-    enum ls_rc rc = ls_schema_catch_up(schema, err);
-
-    for (size_t k = 0; rc == LS_OK && k < schema->count; k++) {
+    LS_TRY(ls_schema_catch_up(schema, err));
+    for (size_t k = 0; k < schema->count; k++) {
         const struct ls_later_statement *s = &schema->statements[k];
 
         for (size_t i = 0; s->seqno > p->checked_seqno && i < p->table_count; i++) {
@@ -198,5 +359,5 @@ enum ls_rc ls_undo_check_ddl(struct ls_undo_plan *p, struct ls_schema *schema, s
             }
         }
     }
-    return rc;
+    return LS_OK;
 }

@@ -20,9 +20,8 @@ static void name_row(struct ls_undo_plan *p, const struct ls_undo_conflict *c)
     const struct ls_undo_table *t = c->table;
     LS_AUTO_BUF struct ls_ctl_buf key = {0};
     const struct ls_table_column *column;
-    size_t i;
 
-    for (i = 0; (column = ls_column_at(&t->columns, i)) != NULL; i++) {
+    for (size_t i = 0; (column = ls_column_at(&t->columns, i)) != NULL; i++) {
         if (t->traits[i] == (t->has[LS_UNDO_KEY] ? LS_UNDO_KEY : LS_UNDO_PLAIN)) {
             ls_ctl_buf_add(&key, "%s%s=", key.size > 0 ? ", " : "", column->name);
             ls_describe_value(&key, &c->map->columns[i], c->after[i], column);
@@ -32,27 +31,21 @@ static void name_row(struct ls_undo_plan *p, const struct ls_undo_conflict *c)
                    ls_ctl_buf_text(&key), key.size > NAME_BYTES ? "..." : "", c->reason);
 }
 
-static int add_to_line(const char *bytes, size_t size, void *line)
-{
-    ls_ctl_buf_bytes(line, bytes, size);
-    return 0;
-}
-
 static enum ls_rc list_row(struct ls_undo_conflicts *list, const struct ls_undo_conflict *c,
                            struct ls_error *err)
 {
     json_auto_t *row =
         ls_describe_row(c->seqno, c->kind, c->map, c->before, c->after, &c->table->columns);
-    LS_AUTO_BUF struct ls_ctl_buf line = {0};
 
     json_object_set_new(row, "reason", ls_ctl_json_text(c->reason));
-    bool made = json_dump_callback(row, add_to_line, &line, 0) == 0;
-    ls_ctl_buf_add(&line, "\n");
-    enum ls_rc rc =
-        made ? ls_file_write_at(list->fd, line.text, line.size, list->size, list->path, err)
-             : ls_error_set(err, LS_E_NOMEM, "no memory for a row");
-    list->size += line.size;
-    return rc;
+    LS_AUTO char *line = json_dumps(row, 0);
+    if (line == NULL) {
+        return ls_error_set(err, LS_E_NOMEM, "no memory for a row");
+    }
+    size_t size = strlen(line) + 1;
+    line[size - 1] = '\n';
+    list->size += size;
+    return ls_file_write_at(list->fd, line, size, list->size - size, list->path, err);
 }
 
 bool ls_undo_conflicts_add(struct ls_undo_plan *p, const struct ls_undo_conflict *c)

@@ -233,9 +233,10 @@ static enum ls_rc take_transaction(struct ls_undo_plan *p, struct ls_history *h,
     ls_ctl_buf_free(&r.record);
     p->splits |= r.takes && r.leaves;
     if (rc == LS_OK && r.takes && p->count++ < TRANSACTIONS_SHOWN) {
-        json_t *description = ls_describe_transaction(h, p->patterns, &matches, err);
+        json_t *description = NULL;
 
-        rc = json_array_append_new(p->transactions, description) == 0 ? LS_OK : err->code;
+        LS_TRY(ls_describe_transaction(h, p->patterns, &description, &matches, err));
+        json_array_append_new(p->transactions, description);
     }
     return rc;
 }
@@ -262,7 +263,7 @@ static void check_patterns(struct ls_undo_plan *p)
 enum ls_rc ls_undo_plan_read(struct ls_undo_plan *p, const struct ls_source *source,
                              struct ls_error *err)
 {
-    struct ls_history h;
+    LS_AUTO_BY(ls_history_close) struct ls_history h = {0};
     enum ls_rc rc = ls_history_open(&h, source->dir, source->key_file, err);
 
     p->transactions = json_array();
@@ -284,7 +285,6 @@ enum ls_rc ls_undo_plan_read(struct ls_undo_plan *p, const struct ls_source *sou
     } else if (rc == LS_E_NOTFOUND && !ls_undo_is_refused(p)) {
         check_patterns(p);
     }
-    ls_history_close(&h);
     return rc == LS_E_NOTFOUND ? LS_OK : rc;
 }
 

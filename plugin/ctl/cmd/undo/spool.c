@@ -18,17 +18,13 @@ struct trailer {
 enum ls_rc ls_spool_open(struct ls_spool *s, struct ls_error *err)
 {
     uint8_t key[LS_CIPHER_KEY_BYTES];
-    char *dir;
-    enum ls_rc rc = ls_service_temp_dir(&dir, err);
+    LS_AUTO char *dir = NULL;
 
     *s = (struct ls_spool){.fd = -1};
-    if (rc != LS_OK) {
-        return rc;
-    }
+    LS_TRY(ls_service_temp_dir(&dir, err));
     LS_AUTO char *path = ls_ctl_format("%s/rows", dir);
-    rc = ls_folder_create_file(path, &s->fd, err);
+    enum ls_rc rc = ls_folder_create_file(path, &s->fd, err);
     (void)ls_folder_remove(dir, false, NULL);
-    free(dir);
     ls_cipher_random(key, sizeof(key));
     if (rc == LS_OK && (s->cipher = ls_cipher_create(key)) == NULL) {
         ls_file_close(s->fd);
@@ -85,6 +81,6 @@ enum ls_rc ls_spool_pop(struct ls_spool *s, struct ls_ctl_buf *record, struct ls
     s->size -= t.size;
     ls_ctl_buf_free(record);
     *record = (struct ls_ctl_buf){ls_ctl_alloc(t.size + 1), t.size, t.size + 1};
-    rc = ls_file_read_at(s->fd, record->text, t.size, s->size, &got, WHAT, err);
-    return rc != LS_OK ? rc : crypt_record(s, false, record, &t, err);
+    LS_TRY(ls_file_read_at(s->fd, record->text, t.size, s->size, &got, WHAT, err));
+    return crypt_record(s, false, record, &t, err);
 }
