@@ -56,7 +56,7 @@ static enum ls_rc send_spilled(struct ls_stream_writer *w, struct ls_error *err)
     if (part.size < LS_STREAM_PART_BYTES) {
         return ls_error_set(err, LS_E_IO, SPILL " was cut short");
     }
-    ls_relay_start(w->relay, LS_RELAY_PUT, ls_stream_part_name(w->stem, w->spilled[last]), &part);
+    ls_pool_start(w->pool, LS_POOL_PUT, ls_stream_part_name(w->stem, w->spilled[last]), &part);
     return LS_OK;
 }
 
@@ -64,20 +64,19 @@ static enum ls_rc send_spilled(struct ls_stream_writer *w, struct ls_error *err)
 static enum ls_rc send_part(struct ls_stream_writer *w, struct ls_error *err)
 {
     while (w->part.size > 0 || w->spilled_count > 0) {
-        bool full = ls_relay_is_full(w->relay);
-        bool ended = full && (w->must_not_wait == NULL || ls_relay_await(w->relay, 0));
+        bool full = ls_pool_is_full(w->pool);
+        bool ended = full && (w->must_not_wait == NULL || ls_pool_await(w->pool, 0));
 
         if (ended) {
-            LS_TRY(ls_relay_finish(w->relay, NULL, err));
+            LS_TRY(ls_pool_finish(w->pool, NULL, err));
         } else if (!full && w->spilled_count > 0) {
             LS_TRY(send_spilled(w, err));
         } else if (!full) {
-            ls_relay_start(w->relay, LS_RELAY_PUT, ls_stream_part_name(w->stem, w->parts++),
-                           &w->part);
+            ls_pool_start(w->pool, LS_POOL_PUT, ls_stream_part_name(w->stem, w->parts++), &w->part);
         } else if (w->must_not_wait(w->ctx)) {
             return spill(w, err);
         } else {
-            (void)ls_relay_await(w->relay, ASK_US);
+            (void)ls_pool_await(w->pool, ASK_US);
         }
     }
     return LS_OK;
@@ -119,13 +118,13 @@ void ls_stream_writer_free(struct ls_stream_writer *w)
 struct ls_stream_reader ls_stream_open(const struct ls_bucket *b, const char *stem, uint64_t parts)
 {
     return (struct ls_stream_reader){
-        .relay = ls_relay_create(b), .stem = ls_ctl_format("%s", stem), .parts = parts};
+        .pool = ls_pool_create(b), .stem = ls_ctl_format("%s", stem), .parts = parts};
 }
 
 static void read_ahead(struct ls_stream_reader *r)
 {
-    while (r->requested < r->parts && !ls_relay_is_full(r->relay)) {
-        ls_relay_start(r->relay, LS_RELAY_GET, ls_stream_part_name(r->stem, r->requested++), NULL);
+    while (r->requested < r->parts && !ls_pool_is_full(r->pool)) {
+        ls_pool_start(r->pool, LS_POOL_GET, ls_stream_part_name(r->stem, r->requested++), NULL);
     }
 }
 
@@ -142,11 +141,11 @@ enum ls_rc ls_stream_read(struct ls_stream_reader *r, void *out, size_t size, si
             continue;
         }
         read_ahead(r);
-        if (ls_relay_in_flight(r->relay) == 0) {
+        if (ls_pool_in_flight(r->pool) == 0) {
             break;
         }
         r->at = 0;
-        enum ls_rc rc = ls_relay_finish(r->relay, &r->part, err);
+        enum ls_rc rc = ls_pool_finish(r->pool, &r->part, err);
         if (rc != LS_OK) {
             return err->code = rc == LS_E_NOTFOUND ? LS_E_CORRUPT : rc;
         }
@@ -157,7 +156,7 @@ enum ls_rc ls_stream_read(struct ls_stream_reader *r, void *out, size_t size, si
 
 void ls_stream_close(struct ls_stream_reader *r)
 {
-    ls_relay_destroy(r->relay);
+    ls_pool_destroy(r->pool);
     ls_ctl_buf_free(&r->part);
     free(r->stem);
 }

@@ -2,16 +2,16 @@
 #ifndef LS_CTL_ARCHIVE_BUCKET_STREAM_H
 #define LS_CTL_ARCHIVE_BUCKET_STREAM_H
 
-#include "plugin/ctl/archive/bucket/relay.h"
+#include "plugin/ctl/archive/bucket/request_pool.h"
 
 #define LS_STREAM_PART_BYTES ((size_t)8 << 20)
 
 /* For free(). */
 char *ls_stream_part_name(const char *stem, uint64_t number);
 
-/* The caller sets the first three, and the rest to zero. Writers may share a relay. */
+/* The caller sets the first three, and the rest to zero. Writers may share a pool. */
 struct ls_stream_writer {
-    struct ls_relay *relay;
+    struct ls_pool *pool;
     const char *stem;
     /* Asked while the store keeps the writer waiting; may be NULL. With a true, the part goes into
      * a temporary file, and from there to the store once the writer may wait again. */
@@ -28,12 +28,12 @@ struct ls_stream_writer {
 
 enum ls_rc ls_stream_write(struct ls_stream_writer *w, const void *data, size_t size,
                            struct ls_error *err);
-/* Starts the last requests; the stream is stored once the relay is drained. */
+/* Starts the last requests; the stream is stored once the pool is drained. */
 enum ls_rc ls_stream_finish(struct ls_stream_writer *w, struct ls_error *err);
 void ls_stream_writer_free(struct ls_stream_writer *w);
 
 struct ls_stream_reader {
-    struct ls_relay *relay;
+    struct ls_pool *pool;
     char *stem;
     uint64_t parts, requested;
     struct ls_ctl_buf part;

@@ -6,7 +6,7 @@
 #include "gcomm/log/reader.h"
 #include "plugin/ctl/archive/bucket/bucket.h"
 #include "plugin/ctl/archive/health/audit.h"
-#include "plugin/ctl/archive/health/posts.h"
+#include "plugin/ctl/archive/health/job_status.h"
 #include "plugin/ctl/archive/history/ancestry.h"
 #include "plugin/ctl/archive/store/timelines.h"
 #include "plugin/ctl/cli/interrupt.h"

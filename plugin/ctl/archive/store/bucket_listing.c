@@ -127,7 +127,7 @@ static enum ls_rc prune_timeline(const struct ls_bucket_listing *s, int timeline
     LS_AUTO char *folder = ls_piece_folder(timeline);
     LS_AUTO char *last =
         first < p->count ? ls_piece_bound(timeline, p->items[first].base_index + 1) : NULL;
-    enum ls_rc rc = first > 0 ? ls_relay_delete_all(s->bucket, folder, last, err) : LS_OK;
+    enum ls_rc rc = first > 0 ? ls_pool_delete_all(s->bucket, folder, last, err) : LS_OK;
     struct ls_pieces kept = {first < p->count ? p->items + first : NULL, p->count - first};
 
     return rc != LS_OK ? rc : ls_chapters_audit(s->bucket, timeline, &kept, err);
@@ -182,7 +182,7 @@ enum ls_rc ls_bucket_listing_prune(const struct ls_bucket_listing *s, size_t fir
         LS_AUTO char *folder = ls_ctl_format(LS_CATALOG_DATA "%s/", folders.items[i].name);
 
         if (ls_prune_removes_folder(s->backups, first_kept, folders.items[i].name)) {
-            rc = ls_relay_delete_all(s->bucket, folder, NULL, err);
+            rc = ls_pool_delete_all(s->bucket, folder, NULL, err);
         }
     }
     for (int t = 1; rc == LS_OK && t <= s->newest; t++) {

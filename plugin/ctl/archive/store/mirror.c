@@ -140,19 +140,18 @@ static enum ls_rc copy_pieces(struct ls_mirror *m, const char *dir, size_t from,
                               struct ls_error *err)
 {
     const struct ls_piece_id *ids = m->pieces.items;
-    struct ls_relay *relay = ls_relay_create(m->bucket);
+    struct ls_pool *pool = ls_pool_create(m->bucket);
     struct ls_log_copy *copy = NULL;
     LS_AUTO_BUF struct ls_ctl_buf piece = {0};
     enum ls_rc rc = ls_log_copy_open(dir, ls_bucket_key_file(m->bucket), &copy, err);
     bool intact = rc == LS_OK;
 
     for (size_t i = from, requested = from; rc == LS_OK && i < end; i++) {
-        while (requested < end && !ls_relay_is_full(relay)) {
-            ls_relay_start(relay, LS_RELAY_GET, ls_piece_name(m->timeline, &ids[requested++]),
-                           NULL);
+        while (requested < end && !ls_pool_is_full(pool)) {
+            ls_pool_start(pool, LS_POOL_GET, ls_piece_name(m->timeline, &ids[requested++]), NULL);
         }
         rc = ls_ctl_interrupted() ? ls_error_set(err, LS_E_INTERRUPTED, "interrupted")
-                                  : ls_relay_finish(relay, &piece, err);
+                                  : ls_pool_finish(pool, &piece, err);
         rc = rc != LS_OK ? rc : copy_piece(m, copy, &ids[i], &piece, &intact, err);
         m->last = rc == LS_OK ? ids[i] : m->last;
         ls_ctl_progress((int64_t)(i - from), (int64_t)(end - from), "objects", "Fetching the log");
@@ -166,7 +165,7 @@ static enum ls_rc copy_pieces(struct ls_mirror *m, const char *dir, size_t from,
     }
     rc = rc != LS_OK || !intact ? rc : ls_log_copy_commit(copy, err);
     ls_log_copy_close(copy);
-    ls_relay_destroy(relay);
+    ls_pool_destroy(pool);
     return rc;
 }
 

@@ -37,14 +37,14 @@ enum ls_rc ls_pack_open(struct ls_pack *p, struct ls_backup *b, const struct ls_
                         struct ls_error *err)
 {
     *p = (struct ls_pack){.backup = b,
-                          .relay = ls_relay_create(b->bucket),
+                          .pool = ls_pool_create(b->bucket),
                           .folder = ls_ctl_format("%s-%016" PRIx64, b->name, ls_os_random()),
                           .layers = json_array(),
                           .files = json_object()};
     p->stream_stem = ls_ctl_format("data/%s/stream", p->folder);
     p->blocks_stem = ls_ctl_format("data/%s/blocks", p->folder);
-    p->stream = (struct ls_stream_writer){.relay = p->relay, .stem = p->stream_stem};
-    p->blocks = (struct ls_stream_writer){.relay = p->relay, .stem = p->blocks_stem};
+    p->stream = (struct ls_stream_writer){.pool = p->pool, .stem = p->stream_stem};
+    p->blocks = (struct ls_stream_writer){.pool = p->pool, .stem = p->blocks_stem};
     return base != NULL ? take_base(p, base, err) : LS_OK;
 }
 
@@ -178,15 +178,14 @@ enum ls_rc ls_pack_finish(struct ls_pack *p, struct ls_error *err)
     enum ls_rc rc = ls_stream_finish(&p->stream, err);
 
     rc = rc != LS_OK ? rc : ls_stream_finish(&p->blocks, err);
-    rc = rc != LS_OK ? rc : ls_relay_drain(p->relay, err);
+    rc = rc != LS_OK ? rc : ls_pool_drain(p->pool, err);
     rc = rc != LS_OK ? rc : ls_bucket_put_json(p->backup->bucket, files, p->files, err);
     json_array_append_new(p->layers, json_pack("{s:s, s:I, s:I}", "folder", p->folder, "stream",
                                                (json_int_t)p->stream.parts, "blocks",
                                                (json_int_t)p->blocks.parts));
-    json_object_update_new(p->backup->record,
-                           json_pack("{s:O, s:I, s:I}", "layers", p->layers, "bytes",
-                                     (json_int_t)p->bytes, "stored",
-                                     (json_int_t)ls_relay_stored_bytes(p->relay)));
+    json_object_update_new(p->backup->record, json_pack("{s:O, s:I, s:I}", "layers", p->layers,
+                                                        "bytes", (json_int_t)p->bytes, "stored",
+                                                        (json_int_t)ls_pool_stored_bytes(p->pool)));
     return rc != LS_OK ? rc : ls_layers_record(p->backup, err);
 }
 
@@ -194,13 +193,13 @@ void ls_pack_close(struct ls_pack *p, bool discard)
 {
     struct ls_error ignored;
 
-    ls_relay_destroy(p->relay);
+    ls_pool_destroy(p->pool);
     if (discard && p->stream.parts > 0) {
         LS_AUTO char *folder = ls_ctl_format("data/%s/", p->folder);
         struct ls_bucket *brief = ls_bucket_clone(p->backup->bucket);
 
         ls_bucket_limit_retries(brief, 0);
-        (void)ls_relay_delete_all(brief, folder, NULL, &ignored);
+        (void)ls_pool_delete_all(brief, folder, NULL, &ignored);
         ls_bucket_close(brief);
     }
     ls_stream_writer_free(&p->stream);

@@ -11,7 +11,7 @@
 struct ls_pack {
     struct ls_backup *backup;
     struct ls_blocks base;
-    struct ls_relay *relay;
+    struct ls_pool *pool;
     struct ls_stream_writer stream, blocks;
     char *folder, *stream_stem, *blocks_stem;
     json_t *layers, *files;

@@ -5,7 +5,7 @@
  * with the same chain hash. It gives the lock up when its log stops growing. */
 #include "gcomm/log/copy.h"
 #include "plugin/ctl/archive/bucket/bucket.h"
-#include "plugin/ctl/archive/health/posts.h"
+#include "plugin/ctl/archive/health/job_status.h"
 #include "plugin/ctl/archive/history/ancestry.h"
 #include "plugin/ctl/archive/history/source.h"
 #include "plugin/ctl/archive/store/policy.h"
@@ -14,7 +14,7 @@
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/moment.h"
 #include "plugin/ctl/cli/output.h"
-#include "plugin/ctl/cmd/archive/shipper.h"
+#include "plugin/ctl/cmd/archive/bucket_archiver.h"
 #include "plugin/ctl/host/disk_space.h"
 #include "plugin/ctl/os/admin.h"
 #include "wsrep/base/text.h"

@@ -1,7 +1,7 @@
 /* lockstepctl backup: runs mariabackup, and records where in the log the copy is. */
 #include "plugin/ctl/cmd/backup/backup.h"
 
-#include "plugin/ctl/archive/health/posts.h"
+#include "plugin/ctl/archive/health/job_status.h"
 #include "plugin/ctl/archive/history/ancestry.h"
 #include "plugin/ctl/archive/history/source.h"
 #include "plugin/ctl/archive/log/changes.h"

@@ -2,7 +2,7 @@
  * every few minutes, and any may be down or lack the timer. So no node is appointed: a less
  * suitable one waits longer, and does the work if it is still due. */
 #include "plugin/ctl/archive/health/audit.h"
-#include "plugin/ctl/archive/health/posts.h"
+#include "plugin/ctl/archive/health/job_status.h"
 #include "plugin/ctl/archive/rebuild/rebuild.h"
 #include "plugin/ctl/archive/store/catalog.h"
 #include "plugin/ctl/archive/store/piece_index.h"

@@ -1,7 +1,7 @@
 /* lockstepctl backup setup: tries the archive, writes its option file and starts the units. It can
  * be repeated, and then keeps the options that it is not given. */
 #include "plugin/ctl/archive/health/audit.h"
-#include "plugin/ctl/archive/health/posts.h"
+#include "plugin/ctl/archive/health/job_status.h"
 #include "plugin/ctl/archive/history/source.h"
 #include "plugin/ctl/archive/store/catalog.h"
 #include "plugin/ctl/archive/store/retention.h"

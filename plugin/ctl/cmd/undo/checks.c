@@ -1,8 +1,8 @@
 /* See checks.h. */
 #include "plugin/ctl/cmd/undo/checks.h"
 
+#include "plugin/ctl/cmd/undo/column_scope.h"
 #include "plugin/ctl/cmd/undo/plan.h"
-#include "plugin/ctl/cmd/undo/scope.h"
 #include "plugin/ctl/schema/ddl_effect.h"
 #include "plugin/ctl/schema/foreign_keys.h"
 

@@ -8,9 +8,9 @@
 #include "plugin/ctl/cli/moment.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/binlog_statement.h"
+#include "plugin/ctl/cmd/undo/column_scope.h"
 #include "plugin/ctl/cmd/undo/conflicts.h"
 #include "plugin/ctl/cmd/undo/plan.h"
-#include "plugin/ctl/cmd/undo/scope.h"
 #include "plugin/ctl/os/x509.h"
 
 #include <inttypes.h>

@@ -1,10 +1,10 @@
-/* See shipper.h and archive/store/pieces.h. The archiver that wrote the farthest piece writes the
- * next. The others follow along in their own logs, and one steps in when it has had more for a
- * while and no piece has come. That time only saves requests: any number of archivers may write at
- * once. */
-#include "plugin/ctl/cmd/archive/shipper.h"
+/* See bucket_archiver.h and archive/store/pieces.h. The archiver that wrote the farthest piece
+ * writes the next. The others follow along in their own logs, and one steps in when it has had more
+ * for a while and no piece has come. That time only saves requests: any number of archivers may
+ * write at once. */
+#include "plugin/ctl/cmd/archive/bucket_archiver.h"
 
-#include "plugin/ctl/archive/health/posts.h"
+#include "plugin/ctl/archive/health/job_status.h"
 #include "plugin/ctl/archive/history/ancestry.h"
 #include "plugin/ctl/archive/store/catalog.h"
 #include "plugin/ctl/archive/store/piece_index.h"
@@ -297,12 +297,12 @@ static enum ls_rc follow(struct shipper *s, struct ls_error *err)
 static enum ls_rc store_payload(struct shipper *s, struct ls_error *err)
 {
     LS_AUTO char *stem = ls_piece_payload_stem(s->timeline, &s->next);
-    struct ls_stream_writer stream = {.relay = ls_relay_create(s->bucket), .stem = stem};
+    struct ls_stream_writer stream = {.pool = ls_pool_create(s->bucket), .stem = stem};
     enum ls_rc rc = read_payload(s, NULL, &stream, err);
 
     rc = rc != LS_OK ? rc : ls_stream_finish(&stream, err);
-    rc = rc != LS_OK ? rc : ls_relay_drain(stream.relay, err);
-    ls_relay_destroy(stream.relay);
+    rc = rc != LS_OK ? rc : ls_pool_drain(stream.pool, err);
+    ls_pool_destroy(stream.pool);
     ls_stream_writer_free(&stream);
     return rc;
 }

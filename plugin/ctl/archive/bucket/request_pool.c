@@ -1,5 +1,5 @@
-/* See relay.h. */
-#include "plugin/ctl/archive/bucket/relay.h"
+/* See request_pool.h. */
+#include "plugin/ctl/archive/bucket/request_pool.h"
 
 #include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
@@ -11,13 +11,13 @@
 #define DEFAULT_STREAMS 4
 
 struct request {
-    struct ls_relay *relay;
+    struct ls_pool *pool;
     struct ls_bucket *bucket;
     ls_thread thread;
     bool has_thread;
     bool ended; /* under the mutex */
 
-    enum ls_relay_verb verb;
+    enum ls_pool_verb verb;
     char *name;
     struct ls_ctl_buf data;
     size_t stored;
@@ -25,7 +25,7 @@ struct request {
     struct ls_error error;
 };
 
-struct ls_relay {
+struct ls_pool {
     ls_mutex mutex;
     ls_cond ended;
     struct request ring[LS_BUCKET_STREAMS_MAX];
@@ -33,21 +33,21 @@ struct ls_relay {
     uint64_t stored;
 };
 
-struct ls_relay *ls_relay_create(const struct ls_bucket *b)
+struct ls_pool *ls_pool_create(const struct ls_bucket *b)
 {
-    struct ls_relay *r = ls_ctl_alloc(sizeof(*r));
+    struct ls_pool *r = ls_ctl_alloc(sizeof(*r));
 
     ls_mutex_init(&r->mutex);
     ls_cond_init(&r->ended);
     r->size = ls_bucket_choice.streams > 0 ? (size_t)ls_bucket_choice.streams : DEFAULT_STREAMS;
     for (size_t i = 0; i < r->size; i++) {
-        r->ring[i].relay = r;
+        r->ring[i].pool = r;
         r->ring[i].bucket = ls_bucket_clone(b);
     }
     return r;
 }
 
-void ls_relay_destroy(struct ls_relay *r)
+void ls_pool_destroy(struct ls_pool *r)
 {
     struct ls_error ignored;
 
@@ -58,7 +58,7 @@ void ls_relay_destroy(struct ls_relay *r)
         ls_bucket_cancel(r->ring[i].bucket);
     }
     while (r->in_flight > 0) {
-        (void)ls_relay_finish(r, NULL, &ignored);
+        (void)ls_pool_finish(r, NULL, &ignored);
     }
     for (size_t i = 0; i < r->size; i++) {
         ls_bucket_close(r->ring[i].bucket);
@@ -69,17 +69,17 @@ void ls_relay_destroy(struct ls_relay *r)
     free(r);
 }
 
-size_t ls_relay_in_flight(const struct ls_relay *r)
+size_t ls_pool_in_flight(const struct ls_pool *r)
 {
     return r->in_flight;
 }
 
-bool ls_relay_is_full(const struct ls_relay *r)
+bool ls_pool_is_full(const struct ls_pool *r)
 {
     return r->in_flight == r->size;
 }
 
-uint64_t ls_relay_stored_bytes(const struct ls_relay *r)
+uint64_t ls_pool_stored_bytes(const struct ls_pool *r)
 {
     return r->stored;
 }
@@ -96,19 +96,18 @@ static void *perform(void *ctx)
 {
     struct request *q = ctx;
 
-    q->rc = q->verb == LS_RELAY_PUT ? ls_bucket_put(q->bucket, q->name, q->data.text, q->data.size,
-                                                    &q->stored, &q->error)
-            : q->verb == LS_RELAY_GET ? ls_bucket_get(q->bucket, q->name, &q->data, &q->error)
-                                      : ls_bucket_delete(q->bucket, q->name, &q->error);
-    ls_mutex_lock(&q->relay->mutex);
+    q->rc = q->verb == LS_POOL_PUT   ? ls_bucket_put(q->bucket, q->name, q->data.text, q->data.size,
+                                                     &q->stored, &q->error)
+            : q->verb == LS_POOL_GET ? ls_bucket_get(q->bucket, q->name, &q->data, &q->error)
+                                     : ls_bucket_delete(q->bucket, q->name, &q->error);
+    ls_mutex_lock(&q->pool->mutex);
     q->ended = true;
-    ls_cond_broadcast(&q->relay->ended);
-    ls_mutex_unlock(&q->relay->mutex);
+    ls_cond_broadcast(&q->pool->ended);
+    ls_mutex_unlock(&q->pool->mutex);
     return NULL;
 }
 
-void ls_relay_start(struct ls_relay *r, enum ls_relay_verb verb, char *name,
-                    struct ls_ctl_buf *data)
+void ls_pool_start(struct ls_pool *r, enum ls_pool_verb verb, char *name, struct ls_ctl_buf *data)
 {
     struct request *q = &r->ring[(r->oldest + r->in_flight++) % r->size];
 
@@ -126,7 +125,7 @@ void ls_relay_start(struct ls_relay *r, enum ls_relay_verb verb, char *name,
     }
 }
 
-bool ls_relay_await(struct ls_relay *r, int64_t us)
+bool ls_pool_await(struct ls_pool *r, int64_t us)
 {
     const struct request *q = &r->ring[r->oldest];
     int64_t deadline_us = ls_clock_us() + us;
@@ -139,7 +138,7 @@ bool ls_relay_await(struct ls_relay *r, int64_t us)
     return ended;
 }
 
-enum ls_rc ls_relay_finish(struct ls_relay *r, struct ls_ctl_buf *data, struct ls_error *err)
+enum ls_rc ls_pool_finish(struct ls_pool *r, struct ls_ctl_buf *data, struct ls_error *err)
 {
     struct request *q = &r->ring[r->oldest];
 
@@ -157,16 +156,16 @@ enum ls_rc ls_relay_finish(struct ls_relay *r, struct ls_ctl_buf *data, struct l
     return q->rc == LS_OK ? LS_OK : ls_error_set(err, q->rc, "%s", q->error.text);
 }
 
-enum ls_rc ls_relay_drain(struct ls_relay *r, struct ls_error *err)
+enum ls_rc ls_pool_drain(struct ls_pool *r, struct ls_error *err)
 {
     while (r->in_flight > 0) {
-        LS_TRY(ls_relay_finish(r, NULL, err));
+        LS_TRY(ls_pool_finish(r, NULL, err));
     }
     return LS_OK;
 }
 
 struct deletion {
-    struct ls_relay *relay;
+    struct ls_pool *pool;
     const char *last;
     enum ls_rc rc;
     struct ls_error *err;
@@ -190,21 +189,21 @@ static bool delete_one(void *ctx, const char *name, uint64_t size)
     if (d->last != NULL && strcmp(name, d->last) > 0) {
         return false;
     }
-    d->rc = ls_relay_is_full(d->relay) ? ls_relay_finish(d->relay, NULL, d->err) : LS_OK;
+    d->rc = ls_pool_is_full(d->pool) ? ls_pool_finish(d->pool, NULL, d->err) : LS_OK;
     if (d->rc == LS_OK && is_plain(name)) {
-        ls_relay_start(d->relay, LS_RELAY_DELETE, ls_ctl_format("%s", name), NULL);
+        ls_pool_start(d->pool, LS_POOL_DELETE, ls_ctl_format("%s", name), NULL);
     }
     return d->rc == LS_OK;
 }
 
-enum ls_rc ls_relay_delete_all(struct ls_bucket *b, const char *folder, const char *last,
-                               struct ls_error *err)
+enum ls_rc ls_pool_delete_all(struct ls_bucket *b, const char *folder, const char *last,
+                              struct ls_error *err)
 {
-    struct deletion d = {ls_relay_create(b), last, LS_OK, err};
+    struct deletion d = {ls_pool_create(b), last, LS_OK, err};
     enum ls_rc rc = ls_bucket_list(b, folder, NULL, delete_one, &d, err);
 
     rc = rc != LS_OK ? rc : d.rc;
-    rc = rc != LS_OK ? rc : ls_relay_drain(d.relay, err);
-    ls_relay_destroy(d.relay);
+    rc = rc != LS_OK ? rc : ls_pool_drain(d.pool, err);
+    ls_pool_destroy(d.pool);
     return rc;
 }

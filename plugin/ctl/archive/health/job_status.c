@@ -1,5 +1,5 @@
-/* See posts.h. */
-#include "plugin/ctl/archive/health/posts.h"
+/* See job_status.h. */
+#include "plugin/ctl/archive/health/job_status.h"
 
 #include "gcomm/log/identity.h"
 #include "plugin/ctl/archive/store/store.h"
@@ -20,7 +20,7 @@
 #define POST_US 3000000
 #define RECONNECT_US 10000000
 #define REFUSED_US 600000000
-#define LOOKOUT_RETRY_US 30000000
+#define OBSTACLES_RETRY_US 30000000
 #define TIMEOUT_US 1000000
 #define OTHERS_COPE_S 20
 
@@ -178,19 +178,19 @@ static void post_obstacle(struct ls_archive_poster *p)
     int64_t after = ls_ctl_job_number(n, LS_JOB_BACKUP, "seqno");
     struct ls_error why;
 
-    if (after == 0 || ls_clock_us() < p->lookout_due_us) {
+    if (after == 0 || ls_clock_us() < p->obstacles_due_us) {
         return;
     }
     LS_AUTO_BY(ls_source_free) struct ls_source log = ls_source_find(n);
-    enum ls_rc rc = ls_lookout_advance(&p->lookout, &log, after, &why);
+    enum ls_rc rc = ls_obstacles_advance(&p->obstacles, &log, after, &why);
     (void)ls_ctl_obstacle_keep(n, after, INT64_MAX);
-    (void)ls_ctl_obstacle_post(n, p->lookout.found.seqno != 0 ? p->lookout.found
-                                                              : find_ended_doubt(n, after));
+    (void)ls_ctl_obstacle_post(n, p->obstacles.found.seqno != 0 ? p->obstacles.found
+                                                                : find_ended_doubt(n, after));
     if (rc != LS_OK && rc != LS_E_INTERRUPTED) {
         ls_ctl_warn("Cannot check yet whether the log since the newest backup would restore: %s",
                     why.text);
-        ls_lookout_clear(&p->lookout);
-        p->lookout_due_us = ls_clock_us() + LOOKOUT_RETRY_US;
+        ls_obstacles_clear(&p->obstacles);
+        p->obstacles_due_us = ls_clock_us() + OBSTACLES_RETRY_US;
     }
 }
 
@@ -206,7 +206,7 @@ void ls_archive_post(struct ls_archive_poster *p, const struct ls_archive_progre
     bool connected = was_connected || ls_ctl_connect(n);
     bool refused = !connected && ls_ctl_login_refused(n);
     if (!was_connected || !ls_ctl_has_quorum(n)) {
-        ls_lookout_clear(&p->lookout);
+        ls_obstacles_clear(&p->obstacles);
     }
     if (connected && ls_ctl_has_jobs(n) && ls_ctl_has_quorum(n)) {
         struct ls_archive_progress checked = *progress;
@@ -229,6 +229,6 @@ void ls_archive_post(struct ls_archive_poster *p, const struct ls_archive_progre
 
 void ls_archive_poster_close(struct ls_archive_poster *p)
 {
-    ls_lookout_clear(&p->lookout);
+    ls_obstacles_clear(&p->obstacles);
     ls_ctl_node_free(p->node);
 }

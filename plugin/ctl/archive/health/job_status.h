@@ -1,10 +1,10 @@
 /* Tells the cluster how its backups are doing, as the status of jobs (cluster/jobs.h). The rules of
  * plugin/problems/backup.c read them. Only work on the archive of the option files is posted, and a
  * post that fails changes nothing else. */
-#ifndef LS_CTL_ARCHIVE_HEALTH_POSTS_H
-#define LS_CTL_ARCHIVE_HEALTH_POSTS_H
+#ifndef LS_CTL_ARCHIVE_HEALTH_JOB_STATUS_H
+#define LS_CTL_ARCHIVE_HEALTH_JOB_STATUS_H
 
-#include "plugin/ctl/archive/health/lookout.h"
+#include "plugin/ctl/archive/health/obstacles.h"
 #include "plugin/ctl/archive/history/source.h"
 #include "plugin/ctl/cluster/node.h"
 #include "plugin/problems/backup.h"
@@ -30,8 +30,8 @@ struct ls_archive_poster {
     int64_t next_us;
     bool warned;
     int64_t awaited, awaited_us; /* a seqno of the server, and when it was there; 0: none */
-    struct ls_lookout lookout;
-    int64_t lookout_due_us;
+    struct ls_obstacles obstacles;
+    int64_t obstacles_due_us;
 };
 
 struct ls_archive_progress {
@@ -45,7 +45,7 @@ struct ls_archive_poster ls_archive_poster_open(const char *store);
 /* Finds the node's log again, since its directory may have moved. */
 void ls_archive_poster_locate(const struct ls_archive_poster *p, struct ls_source *source);
 /* Call it as often as convenient. The progress counts only while the archive keeps up with the
- * server's seqno. It also posts what would stop a restore (lookout.h). */
+ * server's seqno. It also posts what would stop a restore (obstacles.h). */
 void ls_archive_post(struct ls_archive_poster *p, const struct ls_archive_progress *progress);
 void ls_archive_poster_close(struct ls_archive_poster *p);
 

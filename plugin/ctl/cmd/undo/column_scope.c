@@ -1,5 +1,5 @@
-/* See scope.h. */
-#include "plugin/ctl/cmd/undo/scope.h"
+/* See column_scope.h. */
+#include "plugin/ctl/cmd/undo/column_scope.h"
 
 static void add_tie(struct ls_undo_table *t, const char *text, size_t result)
 {

@@ -1,6 +1,6 @@
 /* lockstepctl archive for a bucket. */
-#ifndef LS_CTL_CMD_ARCHIVE_SHIPPER_H
-#define LS_CTL_CMD_ARCHIVE_SHIPPER_H
+#ifndef LS_CTL_CMD_ARCHIVE_BUCKET_ARCHIVER_H
+#define LS_CTL_CMD_ARCHIVE_BUCKET_ARCHIVER_H
 
 #include "plugin/ctl/archive/history/source.h"
 #include "plugin/ctl/archive/store/timelines.h"

@@ -5,8 +5,8 @@
  * CHECK constraint ties to them. A row event need not compute the one or check the other, so an
  * expression must get back all the inputs that it had. A row is taken whole if no key identifies
  * it. */
-#ifndef LS_CTL_CMD_UNDO_SCOPE_H
-#define LS_CTL_CMD_UNDO_SCOPE_H
+#ifndef LS_CTL_CMD_UNDO_COLUMN_SCOPE_H
+#define LS_CTL_CMD_UNDO_COLUMN_SCOPE_H
 
 #include "plugin/ctl/cmd/undo/plan.h"
 

@@ -1,8 +1,8 @@
 /* Follows a node's log from the newest backup on, and finds what would stop a restore, so that
  * `status` says it while a new backup can still be taken. It reads no rows and executes nothing:
  * only `backup test` shows how a replay ends. */
-#ifndef LS_CTL_ARCHIVE_HEALTH_LOOKOUT_H
-#define LS_CTL_ARCHIVE_HEALTH_LOOKOUT_H
+#ifndef LS_CTL_ARCHIVE_HEALTH_OBSTACLES_H
+#define LS_CTL_ARCHIVE_HEALTH_OBSTACLES_H
 
 #include "plugin/ctl/archive/history/source.h"
 #include "plugin/ctl/archive/rebuild/ddl_outcomes.h"
@@ -10,7 +10,7 @@
 #include "plugin/records/barrier.h"
 
 /* All zero: it has read nothing. */
-struct ls_lookout {
+struct ls_obstacles {
     int64_t after; /* the backup's seqno */
     struct ls_history history;
     struct ls_endings endings;
@@ -22,9 +22,9 @@ struct ls_lookout {
 };
 
 /* Reads on for a moment, and updates l->found. It begins again for another backup. */
-enum ls_rc ls_lookout_advance(struct ls_lookout *l, const struct ls_source *log, int64_t after,
-                              struct ls_error *err);
+enum ls_rc ls_obstacles_advance(struct ls_obstacles *l, const struct ls_source *log, int64_t after,
+                                struct ls_error *err);
 /* Call it also after an error, and when an SST may have replaced the log. */
-void ls_lookout_clear(struct ls_lookout *l);
+void ls_obstacles_clear(struct ls_obstacles *l);
 
 #endif

@@ -1,5 +1,5 @@
-/* See lookout.h. */
-#include "plugin/ctl/archive/health/lookout.h"
+/* See obstacles.h. */
+#include "plugin/ctl/archive/health/obstacles.h"
 
 #include "plugin/ctl/archive/history/repair_record.h"
 #include "plugin/ctl/archive/log/changes.h"
@@ -11,21 +11,21 @@
 #define STEP_SEQNOS 64
 #define REPAIR_SILENT_US 15000000
 
-void ls_lookout_clear(struct ls_lookout *l)
+void ls_obstacles_clear(struct ls_obstacles *l)
 {
     ls_history_close(&l->history);
     ls_endings_free(&l->endings);
-    *l = (struct ls_lookout){0};
+    *l = (struct ls_obstacles){0};
 }
 
-static void note(struct ls_lookout *l, int64_t seqno, const char *cause)
+static void note(struct ls_obstacles *l, int64_t seqno, const char *cause)
 {
     if (seqno > l->after && seqno > l->found.seqno) {
         l->found = (struct ls_ctl_obstacle){seqno, cause};
     }
 }
 
-static void note_open_repair(struct ls_lookout *l)
+static void note_open_repair(struct ls_obstacles *l)
 {
     note(l, l->repair_seqno, "the log lacks the rows of an interrupted repair");
 }
@@ -33,7 +33,7 @@ static void note_open_repair(struct ls_lookout *l)
 /* One repair runs at a time, and records each pause before the next. */
 static enum ls_rc follow_repair(void *ctx, const struct ls_change *c, struct ls_error *err)
 {
-    struct ls_lookout *l = ctx;
+    struct ls_obstacles *l = ctx;
     struct ls_barrier b;
 
     if (c->event.type != LS_EVENT_QUERY || !ls_barrier_read(c->text, c->text_size, &b)) {
@@ -51,7 +51,7 @@ static enum ls_rc follow_repair(void *ctx, const struct ls_change *c, struct ls_
     return LS_OK;
 }
 
-static enum ls_rc take_statement(struct ls_lookout *l, struct ls_error *err)
+static enum ls_rc take_statement(struct ls_obstacles *l, struct ls_error *err)
 {
     const struct ls_transaction *t = &l->history.transaction;
     static const struct ls_rulings none;
@@ -66,12 +66,12 @@ static enum ls_rc take_statement(struct ls_lookout *l, struct ls_error *err)
 }
 
 /* What precedes this node's log is left to the archivers that have archived it. */
-static enum ls_rc begin(struct ls_lookout *l, const struct ls_source *log, int64_t after,
+static enum ls_rc begin(struct ls_obstacles *l, const struct ls_source *log, int64_t after,
                         struct ls_error *err)
 {
     struct ls_history *h = &l->history;
 
-    ls_lookout_clear(l);
+    ls_obstacles_clear(l);
     l->after = after;
     enum ls_rc rc = ls_history_open(h, log->dir, log->key_file, err);
     h->waits = h->skips_rows = true;
@@ -79,7 +79,7 @@ static enum ls_rc begin(struct ls_lookout *l, const struct ls_source *log, int64
 }
 
 /* LS_E_NOTFOUND: it has reached the end. */
-static enum ls_rc read_on(struct ls_lookout *l, struct ls_error *err)
+static enum ls_rc read_on(struct ls_obstacles *l, struct ls_error *err)
 {
     struct ls_history *h = &l->history;
     int64_t end_us = ls_clock_us() + TURN_US;
@@ -97,8 +97,8 @@ static enum ls_rc read_on(struct ls_lookout *l, struct ls_error *err)
     return rc;
 }
 
-enum ls_rc ls_lookout_advance(struct ls_lookout *l, const struct ls_source *log, int64_t after,
-                              struct ls_error *err)
+enum ls_rc ls_obstacles_advance(struct ls_obstacles *l, const struct ls_source *log, int64_t after,
+                                struct ls_error *err)
 {
     struct ls_history *h = &l->history;
     enum ls_rc rc = h->reader != NULL && l->after == after ? LS_OK : begin(l, log, after, err);
