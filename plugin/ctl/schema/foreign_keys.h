@@ -27,9 +27,6 @@ enum ls_keys_wanted {
 /* Rows for json_decref(), or NULL with n->error. */
 json_t *ls_foreign_keys_read(struct ls_ctl_node *n, enum ls_keys_wanted wanted, const char *db,
                              const char *table);
-#define ls_foreign_keys_of(n, db, table) ls_foreign_keys_read(n, LS_KEYS_OF, db, table)
-#define ls_foreign_keys_cascading(n) ls_foreign_keys_read(n, LS_KEYS_CASCADING, NULL, NULL)
-#define ls_foreign_keys_around(n, db, table) ls_foreign_keys_read(n, LS_KEYS_AROUND, db, table)
 
 /* The two tables of a key. */
 enum ls_key_end { LS_KEY_CHILD, LS_KEY_PARENT };

@@ -105,7 +105,7 @@ static bool read_parts(struct ls_ctl_node *n, struct ls_blueprint *b, const char
         n,
         "SELECT DEFAULT_COLLATION_NAME FROM information_schema.SCHEMATA WHERE SCHEMA_NAME = '%s'",
         db);
-    b->keys = b->db_collation == NULL ? NULL : ls_foreign_keys_of(n, db, name);
+    b->keys = b->db_collation == NULL ? NULL : ls_foreign_keys_read(n, LS_KEYS_OF, db, name);
     b->triggers =
         b->keys == NULL
             ? NULL

@@ -163,7 +163,7 @@ static enum ls_rc decide(struct job *j, struct table *t, struct ls_error *err)
 
 static enum ls_rc print_step(struct job *j, struct table *t, struct ls_error *err)
 {
-    json_auto_t *keys = ls_foreign_keys_around(j->node, t->db, t->name);
+    json_auto_t *keys = ls_foreign_keys_read(j->node, LS_KEYS_AROUND, t->db, t->name);
     json_t *key;
     enum ls_rc rc = query_result(keys != NULL, j, t, err);
     bool replaces = t->action == LS_RESTORE_REPLACE;
@@ -218,7 +218,7 @@ static enum ls_rc read_blueprint(struct job *j, struct table *t, struct ls_error
 
 static enum ls_rc check_children(struct job *j, struct table *t, struct ls_error *err)
 {
-    json_auto_t *keys = ls_foreign_keys_around(j->node, t->db, t->name);
+    json_auto_t *keys = ls_foreign_keys_read(j->node, LS_KEYS_AROUND, t->db, t->name);
     json_t *key;
     enum ls_rc rc = query_result(keys != NULL, j, t, err);
     size_t i;
@@ -401,7 +401,7 @@ static enum ls_rc drop_replaced(struct job *j, struct table *t, struct ls_error 
 
 static enum ls_rc check_keys(struct job *j, struct table *t, struct ls_error *err)
 {
-    json_auto_t *keys = ls_foreign_keys_around(j->node, t->db, t->name);
+    json_auto_t *keys = ls_foreign_keys_read(j->node, LS_KEYS_AROUND, t->db, t->name);
     json_t *key;
     enum ls_rc rc = query_result(keys != NULL, j, t, err);
     size_t i;

@@ -155,7 +155,7 @@ static void check_lost_keys(struct ls_undo_plan *p, const struct ls_schema *sche
 static enum ls_rc check_cascades(struct ls_undo_plan *p, struct ls_schema *schema,
                                  struct ls_error *err)
 {
-    json_auto_t *keys = ls_foreign_keys_cascading(schema->node);
+    json_auto_t *keys = ls_foreign_keys_read(schema->node, LS_KEYS_CASCADING, NULL, NULL);
 
     if (keys == NULL) {
         return ls_error_set(err, LS_E_IO, "cannot read the foreign keys: %.300s",
