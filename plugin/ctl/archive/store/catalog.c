@@ -157,16 +157,40 @@ enum ls_rc ls_catalog_begin(struct ls_bucket *b, struct ls_error *err)
     return rc != LS_OK ? rc : read_mark(b, err);
 }
 
+static enum ls_rc check_any_readable(const struct ls_backups *list, struct ls_error *err)
+{
+    return list->count > 0 && ls_catalog_newest(list) == NULL
+               ? ls_error_set(err, LS_E_INVAL, "%s", list->items[list->count - 1].damage)
+               : LS_OK;
+}
+
+/* Under a wrong key every record looks corrupt, so another object has to tell the two apart. */
+static bool are_keys_proven(struct ls_bucket *b)
+{
+    static const char *const witnesses[] = {"policy", MARK, "log/state", NULL};
+    enum ls_rc rc = LS_E_NOTFOUND;
+    struct ls_error ignored;
+
+    for (size_t i = 0; witnesses[i] != NULL && (rc == LS_E_NOTFOUND || rc == LS_E_CORRUPT); i++) {
+        LS_AUTO_BUF struct ls_ctl_buf text = {0};
+
+        rc = ls_bucket_get(b, witnesses[i], &text, &ignored);
+    }
+    return rc == LS_OK;
+}
+
 enum ls_rc ls_catalog_list(struct ls_bucket *bucket, struct ls_backups *out, struct ls_error *err)
 {
     LS_AUTO_BY(ls_listing_free) struct ls_listing names = {0};
     enum ls_rc rc = list_records(bucket, &names, err);
+    bool lacks_key = false;
 
     *out = (struct ls_backups){.items = ls_ctl_alloc((names.count + 1) * sizeof(*out->items))};
     for (size_t i = 0; rc == LS_OK && i < names.count; i++) {
         struct ls_backup b = {.bucket = bucket};
 
         rc = read_record(&b, names.items[i].name, err);
+        lacks_key |= rc == LS_E_INVAL;
         b.damage = rc == LS_E_CORRUPT || rc == LS_E_INVAL ? ls_ctl_format("%s", err->text) : NULL;
         if (rc == LS_OK || b.damage != NULL) {
             b.name = ls_ctl_format("%s", names.items[i].name + strlen(RECORDS));
@@ -178,17 +202,20 @@ enum ls_rc ls_catalog_list(struct ls_bucket *bucket, struct ls_backups *out, str
         rc = LS_OK;
     }
     ls_backups_sort(out);
-    return rc == LS_OK && out->count > 0 && ls_catalog_newest(out) == NULL
-               ? ls_error_set(err, LS_E_INVAL, "%s", out->items[out->count - 1].damage)
-               : rc;
+    LS_TRY(rc);
+    rc = check_any_readable(out, err);
+    return rc != LS_OK && !lacks_key && are_keys_proven(bucket) ? LS_OK : rc;
 }
 
 enum ls_rc ls_catalog_need_backups(const char *store, struct ls_bucket *b, struct ls_backups *out,
                                    struct ls_error *err)
 {
-    LS_TRY(b != NULL ? ls_catalog_list(b, out, err) : ls_backups_list(store, true, out, err));
-    return b != NULL && out->count == 0 ? ls_error_set(err, LS_E_IO, "%s has no backups", store)
-                                        : LS_OK;
+    if (b == NULL) {
+        return ls_backups_list(store, true, out, err);
+    }
+    LS_TRY(ls_catalog_list(b, out, err));
+    return out->count == 0 ? ls_error_set(err, LS_E_IO, "%s has no backups", store)
+                           : check_any_readable(out, err);
 }
 
 enum ls_rc ls_catalog_add(const struct ls_backup *b, struct ls_error *err)

@@ -26,10 +26,10 @@ enum ls_ctl_exit ls_catalog_open(const char *url, struct ls_bucket **out);
 enum ls_rc ls_catalog_check_secrecy(const struct ls_bucket *b, const char *log_key_file,
                                     struct ls_error *err);
 
-/* Also those with a damaged record. It is an error if no record can be read, which shows a wrong
- * key, but not if there is none. Free the list in any case. */
+/* Also those with a damaged record. It is an error if all are damaged and a wrong key may be the
+ * cause, but not if there is none. Free the list in any case. */
 enum ls_rc ls_catalog_list(struct ls_bucket *b, struct ls_backups *out, struct ls_error *err);
-/* For a command that reads backups, to which none is an error. b is NULL for a directory. */
+/* To read or prune backups: a bucket must have a readable record. b is NULL for a directory. */
 enum ls_rc ls_catalog_need_backups(const char *store, struct ls_bucket *b, struct ls_backups *out,
                                    struct ls_error *err);
 /* Whether a node has been set up for it, or has taken a backup. It needs no key. */
