@@ -203,26 +203,26 @@ refused() { sql "$2" "$3" 2>&1 | grep -q "^ERROR $1 "; }
 
 # load_start NAME NODE TABLE: inserts one row after the other until load_stop, and writes down the
 # key of each row that the server acknowledged, with LOAD_GTIDS set the place of its write-set in the
-# order behind it. The table has a primary key k VARCHAR(40). Errors are kept, too; a load whose server
-# is gone ends by itself after a thousand of them. With LOAD_RECONNECTS set it opens a new connection
-# now and then: a node that loses quorum closes those whose early commit has an unknown outcome.
+# order behind it. The table has a primary key k VARCHAR(40). Errors are kept, too. It reconnects
+# for as long as that server runs.
 load_start() {
-    local name=$1 node=$2 table=$3 gtid=${LOAD_GTIDS:+SELECT WSREP_LAST_WRITTEN_GTID();}
-    : >"$LS_WORK/load.$name"
-    # shellcheck disable=SC2016 # for the shell below
-    setsid bash -c 'i=0; while :; do i=$((i + 1)); echo "INSERT INTO $1 (k) VALUES ('"'"'$0-$i'"'"') RETURNING k;$4"
-        ((i % 200)) || echo "$5"; done |
-        exec mariadb --no-defaults -u root --socket="$2" --unbuffered --batch --skip-column-names --skip-reconnect \
-            --force 2> >(grep --line-buffered "^ERROR" | head -n 1000 >"$3")' \
-        "$name" "$table" "$(node_dir "$node")/sock" "$LS_WORK/load.$name.errors" "$gtid" "${LOAD_RECONNECTS:+connect;}" \
-        >"$LS_WORK/load.$name" 9>&- &
+    local name=$1 node=$2 table=$3
+    : >"$LS_WORK/load.$name" 2>"$LS_WORK/load.$name.errors"
+    setsid "$LS_ROOT/test/cluster/load.py" "$name" "$table" "$(node_dir "$node")/sock" ${LOAD_GTIDS:+gtids} \
+        >"$LS_WORK/load.$name" 2>"$LS_WORK/load.$name.errors" 9>&- &
     LS_PID[load_$name]=$!
     disown $!
     production_load_start "$name" "$node"
 }
 
+# load_stop NAME: waits up to 2 s for the row in flight, which could otherwise commit between two reads of a comparison.
 load_stop() {
+    kill -TERM "${LS_PID[load_$1]}" 2>/dev/null
     production_load_stop "$1"
+    for _ in {1..100}; do
+        pid_alive "${LS_PID[load_$1]}" || break
+        sleep 0.02
+    done
     server_end_session "${LS_PID[load_$1]}"
     unset "LS_PID[load_$1]"
 }
@@ -279,8 +279,7 @@ only_conflicts() {
     [ -n "$clean" ]
 }
 
-# nothing_lost NAME NODE TABLE: every acknowledged row is on that node. A statement that the server
-# repeats by itself after a conflict gives its row twice.
+# nothing_lost NAME NODE TABLE: every acknowledged row is on that node.
 nothing_lost() {
     local lost acknowledged
     # The lines of LOAD_GTIDS are no keys, nor is the last one when its write was cut short.

@@ -1,7 +1,6 @@
 # Links that are neither up nor down: one that carries packets one way only, one that loses a fifth of
 # them, one that comes and goes. The others go on; when all is well again nothing is missing anywhere.
 . "$(dirname "$0")/lib.sh"
-LOAD_RECONNECTS=yes
 test_begin
 must spaces_make 3
 must cluster_start 3

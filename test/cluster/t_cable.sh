@@ -1,7 +1,6 @@
 # A node whose cable is pulled shows non-primary and refuses writes while the others go on, and comes
 # back through the log without a restart: with nothing missed, and with much.
 . "$(dirname "$0")/lib.sh"
-LOAD_RECONNECTS=yes
 test_begin
 NODE_OPTIONS="evs.suspect_timeout=PT2S;evs.inactive_timeout=PT4S;"
 must spaces_make 3

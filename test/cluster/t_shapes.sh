@@ -3,7 +3,6 @@
 # writes go on somewhere; nowhere do two sides take them. When all hear each other again nothing is
 # missing, and no server had to be restarted.
 . "$(dirname "$0")/lib.sh"
-LOAD_RECONNECTS=yes
 test_begin
 NODE_OPTIONS="evs.suspect_timeout=PT2S;evs.inactive_timeout=PT4S;"
 must spaces_make 5

@@ -2,7 +2,6 @@
 # lost. Who stands still is no place for clients and says why, although nothing of it moves; thawed it comes back
 # by itself with what it missed. Who has lost its disk leaves and says why.
 . "$(dirname "$0")/lib.sh"
-LOAD_RECONNECTS=yes
 test_begin
 must with_plugin
 must cluster_start_on_disks 3 700

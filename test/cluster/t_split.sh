@@ -1,7 +1,6 @@
 # Four servers in two halves: neither takes writes, and when they meet again all go on without a
 # restart. Then again, and somebody makes one half primary by hand: the other half joins it.
 . "$(dirname "$0")/lib.sh"
-LOAD_RECONNECTS=yes
 test_begin
 NODE_OPTIONS="evs.suspect_timeout=PT3S;evs.inactive_timeout=PT5S;"
 must spaces_make 4

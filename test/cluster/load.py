@@ -1,0 +1,43 @@
+#!/usr/bin/python3 -S
+"""load.py NAME TABLE SOCKET [gtids]: the writer of load_start in lib.sh. Acknowledged keys go to stdout, errors to stderr.
+
+A node that loses quorum closes a connection whose early commit has an unknown outcome, so the writer reconnects.
+It ends when its server is gone, and after the current statement on SIGTERM."""
+
+import itertools
+import os
+import signal
+import sys
+import time
+
+sys.dont_write_bytecode = True
+sys.path.append(os.path.join(os.path.dirname(os.path.realpath(__file__)), "../bench"))
+from sqlclient import Connection, SqlError  # noqa: E402
+
+NO_SERVER = 2002
+CLIENT_ERRORS = range(2000, 3000)
+
+
+def main(name, table, socket, gtids=False):
+    connection = None
+    signal.pthread_sigmask(signal.SIG_BLOCK, {signal.SIGTERM})
+    for number in itertools.count(1):
+        if signal.SIGTERM in signal.sigpending():
+            return
+        try:
+            connection = connection or Connection(socket, seconds=0)
+            connection.execute(f"INSERT INTO {table} (k) VALUES ('{name}-{number}') RETURNING k")
+            os.write(1, f"{name}-{number}\n".encode())
+            if gtids:
+                os.write(1, f"{connection.execute('SELECT WSREP_LAST_WRITTEN_GTID()')[0][0]}\n".encode())
+        except SqlError as error:
+            os.write(2, f"ERROR {error.number} at row {number}:{str(error).partition(':')[2]}\n".encode())
+            if error.number == NO_SERVER:
+                return
+            if connection and error.number in CLIENT_ERRORS:
+                connection.close()
+                connection = None
+            time.sleep(0.01)
+
+
+main(*sys.argv[1:])
