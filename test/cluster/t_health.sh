@@ -65,6 +65,7 @@ late = {"lockstep_differences", "lockstep_member_inconsistent", "lockstep_scrub_
         "lockstep_member_missing", "lockstep_transfer_done", "lockstep_transfer_total", "lockstep_flow_control_asked_seconds_total",
         "lockstep_replica_lag_seconds", "lockstep_certificate_days"} # on a replica; with TLS
 late |= {name for name in used if re.match("lockstep_(backup|archive)_", name)} # t_backup_setup.sh has them
+late.add("lockstep_restore_obstacle_seqno") # while a new backup is needed
 assert used and served
 print(" ".join(sorted(used - served - late)))
 PY
