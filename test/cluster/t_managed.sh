@@ -24,6 +24,15 @@ highest() {
     for i in 1 2 3; do echo "$(node_recovered_position "$i" | cut -d : -f 2) $i"; done | sort -n | awk 'END {print $2}'
 }
 
+# The bootstrap node can lack a commit that was not acknowledged yet. A node that has it refuses, and names the way out.
+joins() {
+    local discard
+    node_wait "$1" 90 && return
+    log_adds "$1" "Not joining the cluster.*These commits would be lost" || return 1
+    discard=$(grep -o 'log.discard=[^ ]*' "$(node_log "$1")" | tail -n 1)
+    NODE_OPTIONS=$NODE_OPTIONS$discard node_configure "$1" && node_start "$1" && node_configure "$1"
+}
+
 # outage NAME [COMMAND...]: the command runs when node3 has the highest position on disk.
 outage() {
     local i chosen
@@ -36,11 +45,12 @@ outage() {
     must power_cut 1 2 3
     for i in 1 2; do load_stop "$1$i"; done
     chosen=$(highest)
+    log_mark 1 2 3
     sed -i 's/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/' "$(node_dir "$chosen")/data/grastate.dat"
     must node_start "$chosen" --wsrep-new-cluster
     for i in 1 2; do expect "node$chosen has all that node$i has acknowledged" nothing_lost "$1$i" "$chosen" t.k; done
     for i in 1 2 3; do [ "$i" = "$chosen" ] || node_launch "$i"; done
-    for i in 1 2 3; do must node_wait "$i" 90; done
+    for i in 1 2 3; do must joins "$i"; done
     expect "all nodes have the same rows" tables_equal "1 2 3" t.k
 }
 outage together
