@@ -319,14 +319,20 @@ order_kept() {
     ! uniq -d "$LS_WORK/places" | sed 's/$/ is the place of two write-sets/' | grep .
 }
 
-# keys_table NODE TABLE...: tables for loads.
+# keys_table NODE TABLE...: tables for loads. DDL does not wait for the other nodes, so this gives each running server
+# a moment to create them. A causal read would take a lease, and hang on a stalled node.
 keys_table() {
-    local node=$1 table
+    local node=$1 table i
     shift
     sql "$node" "CREATE DATABASE IF NOT EXISTS t" || return 1
     for table in "$@"; do
         sql "$node" "CREATE TABLE $table (k VARCHAR(40) PRIMARY KEY) ENGINE=InnoDB" || return 1
     done
+    for i in 1 2 3 4 5; do
+        [ $# -gt 0 ] && [ -S "$LS_WORK/n$i/sock" ] && node_alive "$i" || continue
+        wait_until 4 test -e "$LS_WORK/n$i/data/${table/./\/}.frm"
+    done
+    return 0
 }
 
 # make_slow NODE TABLE: its appliers get a moment now and then, until the process `holder` is ended: slow, and not stuck. Its

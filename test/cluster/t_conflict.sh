@@ -24,6 +24,7 @@ expect_silent "and succeeds when it tries again" session b "COMMIT"
 expect_same "both changes are there" 101 "$(sql 3 "SET SESSION wsrep_sync_wait=1; SELECT n FROM t.c WHERE id = 1")"
 
 # Different rows never conflict.
+must tables_equal "1 2" t.c
 session a "BEGIN"
 session b "BEGIN"
 session a "UPDATE t.c SET n = n + 1 WHERE id = 1"

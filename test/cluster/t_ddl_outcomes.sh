@@ -84,6 +84,7 @@ done
 expect_same "a view is on the other nodes when its client has the answer" 0 "$missed"
 # The origin is held up before it begins; the other nodes do not wait for it.
 must sql 1 "CREATE TABLE t.gate (id INT PRIMARY KEY); CREATE TABLE t.full (id INT PRIMARY KEY); INSERT INTO t.full VALUES (1)"
+must tables_equal "2 3" t.full
 session_open blocker 1
 must answers blocker "LOCK TABLES t.gate READ"
 must sql 2 "INSERT INTO t.gate VALUES (1)"
