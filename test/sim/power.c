@@ -120,13 +120,39 @@ void ls_power_reset(struct ls_node *n, const struct ls_action *reset)
     n->unproven = false;
 }
 
-bool ls_power_needs_operator(const struct ls_world *w)
+/* The node that the error logs advise to recover from; NULL if some database can lead. */
+static struct ls_node *advised_source(struct ls_world *w)
 {
-    int databases = 0, unproven = 0;
+    struct ls_node *best = NULL;
 
     for (int i = 0; i < w->count; i++) {
-        databases += w->nodes[i].unproven || (w->nodes[i].disk.db.valid && !w->nodes[i].arbiter);
-        unproven += w->nodes[i].unproven;
+        struct ls_node *n = &w->nodes[i];
+
+        if (!n->unproven && n->disk.db.valid && !n->arbiter) {
+            return NULL;
+        }
+        if (n->unproven &&
+            (best == NULL || ls_disk_last(&n->disk).seqno > ls_disk_last(&best->disk).seqno)) {
+            best = n;
+        }
     }
-    return databases == 1 && unproven == 1;
+    return best;
+}
+
+bool ls_power_check_recovery(struct ls_world *w)
+{
+    const struct ls_node *source = advised_source(w);
+    struct ls_oracle *o = &w->oracle;
+
+    if (source != NULL && o->acked_index != 0) {
+        const struct ls_order_record *r = &o->order[o->acked_index - 1];
+        const struct ls_database *db = &source->disk.db;
+
+        if (db->seqno < r->seqno || db->term < r->term || !is_true(o, db)) {
+            ls_oracle_fail(
+                o, "advice: node %d at seqno %" PRId64 " lacks the acknowledged seqno %" PRId64,
+                source->slot, db->seqno, r->seqno);
+        }
+    }
+    return source != NULL;
 }

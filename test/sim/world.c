@@ -304,7 +304,7 @@ bool ls_world_run(struct ls_world *w, int64_t duration_us)
     w->workload_on = false;
     while (!w->oracle.failed && !ls_oracle_settled_world(w, why, sizeof(why))) {
         if (w->now > healed + SETTLE_LIMIT_US) {
-            if (ls_power_needs_operator(w)) {
+            if (ls_power_check_recovery(w)) {
                 break;
             }
             ls_oracle_fail(&w->oracle, "live: %lld s after all was healed: %s",
