@@ -300,8 +300,11 @@ static void log_advice(const struct ls_engine *e, const struct line *missing,
                 "permanently down, run 'lockstepctl recover', or set pc.bootstrap=yes, on one "
                 "remaining node; transactions that only the missing nodes have will be lost");
         }
-    } else if (!e->plan.log_usable && (e->plan.ahead.term == 0 || missing->len == 0) &&
-               !e->opt.no_data) {
+    } else if (e->plan.ahead.term != 0 && missing->len == 0) {
+        ls_info("This node cannot be the recovery source: its database is ahead of its write-set "
+                "log. If all nodes with data report this, stop the one with the highest seqno "
+                "('lockstepctl position' shows it) and run 'lockstepctl recover' there");
+    } else if (!e->plan.log_usable && e->plan.ahead.term == 0 && !e->opt.no_data) {
         ls_info("This node cannot be the recovery source: the position of its database is unknown "
                 "or does not fit its write-set log. If all nodes report this, restart them with "
                 "systemd or mariadbd-safe, which recover the position. If they still do, bootstrap "
