@@ -329,7 +329,7 @@ keys_table() {
         sql "$node" "CREATE TABLE $table (k VARCHAR(40) PRIMARY KEY) ENGINE=InnoDB" || return 1
     done
     for i in 1 2 3 4 5; do
-        [ $# -gt 0 ] && [ -S "$LS_WORK/n$i/sock" ] && node_alive "$i" || continue
+        if [[ $# = 0 || ! -S $LS_WORK/n$i/sock ]] || ! node_alive "$i"; then continue; fi
         wait_until 4 test -e "$LS_WORK/n$i/data/${table/./\/}.frm"
     done
     return 0

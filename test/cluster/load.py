@@ -1,5 +1,5 @@
 #!/usr/bin/python3 -S
-"""load.py NAME TABLE SOCKET [gtids]: the writer of load_start in lib.sh. Acknowledged keys go to stdout, errors to stderr.
+"""load.py NAME TABLE SOCKET [gtids]: the writer of load_start. Acknowledged keys go to stdout, errors to stderr.
 
 A node that loses quorum closes a connection whose early commit has an unknown outcome, so the writer reconnects.
 It ends when its server is gone, and after the current statement on SIGTERM."""
