@@ -37,4 +37,9 @@ void ls_ctl_guard_expire(const void *owner);
 /* LS_OK, or why the socket was shut down: LS_E_TIMEOUT or LS_E_INTERRUPTED. */
 enum ls_rc ls_ctl_guard_end(struct ls_ctl_guard *g);
 
+static inline enum ls_rc ls_check_interrupt(struct ls_error *err)
+{
+    return ls_ctl_interrupted() ? ls_error_set(err, LS_E_INTERRUPTED, "interrupted") : LS_OK;
+}
+
 #endif

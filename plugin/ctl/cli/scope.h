@@ -7,6 +7,8 @@
 #ifndef LS_CTL_CLI_SCOPE_H
 #define LS_CTL_CLI_SCOPE_H
 
+#include "wsrep/os/file.h"
+
 #include <stdlib.h>
 #include <string.h>
 
@@ -21,5 +23,22 @@ static inline void ls_scope_free(const void *variable)
     memcpy(&memory, variable, sizeof(memory));
     free(memory);
 }
+
+#define LS_AUTO_FD LS_AUTO_BY(ls_scope_close_file) /* initialise it with -1 */
+
+static inline void ls_scope_close_file(const int *fd)
+{
+    ls_file_close(*fd);
+}
+
+/* Returns the failure of a call, which gives the same type as the caller: enum ls_rc or enum
+ * ls_ctl_exit. */
+#define LS_TRY(call)                                                                               \
+    do {                                                                                           \
+        __typeof__(call) ls_try_result = (call);                                                   \
+        if (ls_try_result != 0) {                                                                  \
+            return ls_try_result;                                                                  \
+        }                                                                                          \
+    } while (0)
 
 #endif

@@ -193,21 +193,6 @@ double ls_doctor_option_number(const struct ls_ctl_node *n, const char *name, do
     return value;
 }
 
-json_t *ls_doctor_members(const struct ls_ctl_node *n)
-{
-    json_t *members = json_array();
-
-    for (;;) {
-        char name[48];
-        snprintf(name, sizeof(name), "lockstep_member_row_%02zu", json_array_size(members));
-        json_t *row = ls_ctl_status_json(n, name);
-        if (row == NULL) {
-            return members;
-        }
-        json_array_append_new(members, row);
-    }
-}
-
 bool ls_doctor_encrypts_log(const struct ls_ctl_node *n)
 {
     LS_AUTO char *key_file = ls_ctl_provider_option(n, "log.key_file");

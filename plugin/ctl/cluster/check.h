@@ -58,9 +58,6 @@ double ls_doctor_number(const json_t *object, const char *name, double fallback)
 /* A provider option that is a number or a size, or a period in seconds. */
 double ls_doctor_option_number(const struct ls_ctl_node *n, const char *name, double fallback);
 
-/* The node's lockstep_member_row_* variables, for json_decref(); empty if it has none. */
-json_t *ls_doctor_members(const struct ls_ctl_node *n);
-
 /* Whether the write-set log is encrypted, and how to get that. */
 bool ls_doctor_encrypts_log(const struct ls_ctl_node *n);
 const char *ls_doctor_log_encryption_fix(enum ls_ctl_provider provider);

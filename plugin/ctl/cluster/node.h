@@ -86,6 +86,13 @@ json_t *ls_ctl_rows(struct ls_ctl_node *n, const char *fmt, ...) LS_CTL_PRINTF(2
  * or the value is NULL. */
 char *ls_ctl_value(struct ls_ctl_node *n, const char *fmt, ...) LS_CTL_PRINTF(2, 3);
 
+/* The outcome of such a statement, for a caller that returns enum ls_rc. */
+static inline enum ls_rc ls_check_query(bool done, const struct ls_ctl_node *n,
+                                        struct ls_error *err)
+{
+    return done ? LS_OK : ls_error_set(err, LS_E_IO, "%.400s", n->error);
+}
+
 /* For locals; see cli/scope.h. */
 #define LS_AUTO_NODE LS_AUTO_BY(ls_scope_free_node)
 #define LS_AUTO_RESULT LS_AUTO_BY(ls_scope_free_result)

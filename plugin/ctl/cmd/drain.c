@@ -139,11 +139,7 @@ static enum ls_ctl_exit drain(struct ls_ctl_node *n, const json_t *files)
 
 static enum ls_ctl_exit undrain(struct ls_ctl_node *n, const json_t *files)
 {
-    enum ls_ctl_exit code = ls_drain_end(n, files);
-
-    if (code != LS_CTL_OK) {
-        return code;
-    }
+    LS_TRY(ls_drain_end(n, files));
     if (n->mysql != NULL && !ls_ctl_common.dry_run && ls_restart_turn(n, NULL) >= LS_TURN_OURS) {
         if (!ls_restart_end_turn(n)) {
             return ls_ctl_fail(LS_CTL_FAILED, "%s still has the turn to restart: %s", n->name,

@@ -164,12 +164,12 @@ static enum ls_rc carry_out(struct ls_ctl_node *n, const struct ls_setup_ca *ca,
                             struct ls_error *err)
 {
     LS_AUTO_BUF struct ls_ctl_buf peers = {0};
-    enum ls_rc rc = ls_local_server_stop(err);
 
-    rc = rc != LS_OK ? rc : collect_peers(old, &m->address, &peers, err);
-    rc = rc != LS_OK ? rc : reissue(ca, old->host, m->address.host, err);
-    rc = rc != LS_OK ? rc : ls_setup_settings_move(&m->address, peers.text, err);
-    return rc != LS_OK ? rc : ls_local_server_start(n, err);
+    LS_TRY(ls_local_server_stop(err));
+    LS_TRY(collect_peers(old, &m->address, &peers, err));
+    LS_TRY(reissue(ca, old->host, m->address.host, err));
+    LS_TRY(ls_setup_settings_move(&m->address, peers.text, err));
+    return ls_local_server_start(n, err);
 }
 
 static enum ls_ctl_exit show_plan(const struct ls_address *old, const struct ls_setup_member *m)

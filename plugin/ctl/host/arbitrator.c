@@ -149,9 +149,9 @@ enum ls_rc ls_local_arbitrator_start(struct ls_setup_start *s, struct ls_error *
     const char *argv[] = {"garb-systemd", NULL};
 
     ls_ctl_say(LS_CTL_PLAIN, "Starting the arbitrator");
-    enum ls_rc rc =
-        ls_host_has_systemd() ? ls_setup_systemctl("daemon-reload", NULL, NULL, err) : LS_OK;
-    return rc != LS_OK ? rc : ls_setup_start(s, "garb", argv, "/", err);
+
+    LS_TRY(ls_host_has_systemd() ? ls_setup_systemctl("daemon-reload", NULL, NULL, err) : LS_OK);
+    return ls_setup_start(s, "garb", argv, "/", err);
 }
 
 enum ls_rc ls_local_arbitrator_wait(struct ls_wait *wait, const char *what, struct ls_error *err)

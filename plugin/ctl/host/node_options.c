@@ -340,9 +340,9 @@ static enum ls_rc add_url(struct ls_ctl_buf *peers, const char *text, struct ls_
 enum ls_rc ls_setup_peers_add_listed(struct ls_ctl_buf *peers, struct ls_error *err)
 {
     LS_AUTO_BY(free_found) struct found f = {0};
-    enum ls_rc rc = find(&f, err);
 
-    return rc != LS_OK ? rc : add_url(peers, f.cluster_address, err);
+    LS_TRY(find(&f, err));
+    return add_url(peers, f.cluster_address, err);
 }
 
 enum ls_rc ls_setup_settings_add_peers(const char *peers, bool *changed, struct ls_error *err)
@@ -366,7 +366,7 @@ enum ls_rc ls_setup_settings_move(const struct ls_address *to, const char *peers
                                   struct ls_error *err)
 {
     LS_AUTO_BY(free_found) struct found f = {.new_peers = peers, .new_address = to};
-    enum ls_rc rc = find(&f, err);
 
-    return rc != LS_OK ? rc : ls_option_file_rewrite(ls_setup_settings_path(), edit_line, &f, err);
+    LS_TRY(find(&f, err));
+    return ls_option_file_rewrite(ls_setup_settings_path(), edit_line, &f, err);
 }

@@ -69,11 +69,8 @@ enum ls_rc ls_option_file_rewrite(const char *path, ls_option_line_fn *fn, void 
     LS_AUTO char *text = NULL;
     bool changed = false;
     size_t size;
-    enum ls_rc rc = ls_file_read_small(path, FILE_MAX, &text, &size, err);
 
-    if (rc != LS_OK) {
-        return rc;
-    }
+    LS_TRY(ls_file_read_small(path, FILE_MAX, &text, &size, err));
     const char *at = text;
     for (int number = 1; *at != '\0'; number++) {
         const char *end = at + strcspn(at, "\r\n");

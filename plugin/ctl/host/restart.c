@@ -93,11 +93,8 @@ bool ls_restart_is_unfinished(const struct ls_ctl_node *n)
 static enum ls_ctl_exit finish(struct ls_ctl_node *n)
 {
     json_auto_t *marked = marked_files(n);
-    enum ls_ctl_exit code = json_array_size(marked) > 0 ? ls_drain_end(n, marked) : LS_CTL_OK;
 
-    if (code != LS_CTL_OK) {
-        return code;
-    }
+    LS_TRY(json_array_size(marked) > 0 ? ls_drain_end(n, marked) : LS_CTL_OK);
     for (int tries = 0; tries < END_TRIES; tries++) {
         if ((ls_ctl_refresh(n) || ls_ctl_connect(n)) &&
             (ls_restart_turn(n, NULL) <= LS_TURN_OTHERS || ls_restart_end_turn(n))) {

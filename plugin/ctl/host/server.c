@@ -91,13 +91,10 @@ static enum ls_ctl_exit check_running(struct ls_ctl_node *n)
 
 enum ls_ctl_exit ls_local_server_check(struct ls_ctl_node *n, const struct ls_setup_member *m)
 {
-    enum ls_ctl_exit code = check_installed();
-
-    code = code != LS_CTL_OK ? code : check_running(n);
-    if (code == LS_CTL_OK) {
-        code = ls_setup_check_port(m->address.port, "Give --address with another port");
-    }
-    return code != LS_CTL_OK ? code : ls_local_server_check_health_ports();
+    LS_TRY(check_installed());
+    LS_TRY(check_running(n));
+    LS_TRY(ls_setup_check_port(m->address.port, "Give --address with another port"));
+    return ls_local_server_check_health_ports();
 }
 
 enum ls_ctl_exit ls_local_server_check_health_ports(void)

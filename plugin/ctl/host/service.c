@@ -258,9 +258,9 @@ static enum ls_rc launch_server(struct ls_setup_start *s, struct ls_error *err)
     LS_AUTO char *user = ls_local_server_user(), *option = ls_ctl_format("--user=%s", user);
     LS_AUTO char *datadir = ls_ctl_default_datadir();
     const char *argv[] = {"mariadbd", option, NULL};
-    enum ls_rc rc = uses_systemd() ? LS_OK : ls_host_make_dir("/run/mysqld", 0755, user, err);
 
-    return rc != LS_OK ? rc : ls_setup_start(s, "mariadb", argv, datadir, err);
+    LS_TRY(uses_systemd() ? LS_OK : ls_host_make_dir("/run/mysqld", 0755, user, err));
+    return ls_setup_start(s, "mariadb", argv, datadir, err);
 }
 
 static bool is_synced_voter(const struct ls_ctl_node *n)

@@ -183,18 +183,17 @@ static enum ls_rc sign_ca(struct ls_x509_request request, char **cert, struct ls
 
 static enum ls_rc keep_chain(struct ls_setup_ca *ca, const char *text, struct ls_error *err)
 {
-    enum ls_rc rc = take_chain(ca, text, err);
-
-    return rc != LS_OK ? rc : ls_setup_put(LS_SETUP_CA_DIR, LS_TLS_CA, 0644, NULL, text, err);
+    LS_TRY(take_chain(ca, text, err));
+    return ls_setup_put(LS_SETUP_CA_DIR, LS_TLS_CA, 0644, NULL, text, err);
 }
 
 enum ls_rc ls_setup_ca_new_root(struct ls_setup_ca *ca, struct ls_error *err)
 {
     LS_AUTO char *root = NULL;
-    enum ls_rc rc = ls_setup_ca_new_key(ca, err);
 
-    rc = rc != LS_OK ? rc : sign_ca((struct ls_x509_request){.key = ca->key}, &root, err);
-    return rc != LS_OK ? rc : keep_chain(ca, root, err);
+    LS_TRY(ls_setup_ca_new_key(ca, err));
+    LS_TRY(sign_ca((struct ls_x509_request){.key = ca->key}, &root, err));
+    return keep_chain(ca, root, err);
 }
 
 enum ls_rc ls_setup_ca_adopt(struct ls_setup_ca *ca, const char *chain,
@@ -302,9 +301,8 @@ enum ls_rc ls_setup_ca_read_next(struct ls_setup_ca *out, struct ls_error *err)
 
 enum ls_rc ls_setup_ca_store(const struct ls_setup_ca *ca, struct ls_error *err)
 {
-    enum ls_rc rc = ls_setup_put(LS_SETUP_CA_DIR, LS_TLS_CA_KEY, 0600, NULL, ca->key, err);
-
-    return rc != LS_OK ? rc : ls_setup_put(LS_SETUP_CA_DIR, LS_TLS_CA, 0644, NULL, ca->chain, err);
+    LS_TRY(ls_setup_put(LS_SETUP_CA_DIR, LS_TLS_CA_KEY, 0600, NULL, ca->key, err));
+    return ls_setup_put(LS_SETUP_CA_DIR, LS_TLS_CA, 0644, NULL, ca->chain, err);
 }
 
 /* Takes the certificate. */
@@ -397,14 +395,14 @@ enum ls_rc ls_setup_tls_create(const struct ls_setup_ca *ca, const char *dir, co
     LS_AUTO char *key = NULL, *cert = NULL;
     LS_AUTO char *root = NULL, *hosts = ls_ctl_format("%s,%s", name, host);
     uint8_t fingerprint[LS_X509_DIGEST_SIZE];
-    enum ls_rc rc = ls_x509_new_key(&key, err);
 
-    rc = rc != LS_OK ? rc : ls_setup_ca_issue(ca, key, name, hosts, &cert, err);
-    rc = rc != LS_OK ? rc : ls_x509_root(ca->chain, &root, fingerprint, err);
-    rc = rc != LS_OK ? rc : ls_host_make_dir(dir, 0755, NULL, err);
-    rc = rc != LS_OK ? rc : ls_setup_put(dir, LS_TLS_KEY, 0400, owner, key, err);
-    rc = rc != LS_OK ? rc : put_ca_file(ca, dir, root, err);
-    return rc != LS_OK ? rc : ls_setup_put(dir, LS_TLS_CERT, 0644, NULL, cert, err);
+    LS_TRY(ls_x509_new_key(&key, err));
+    LS_TRY(ls_setup_ca_issue(ca, key, name, hosts, &cert, err));
+    LS_TRY(ls_x509_root(ca->chain, &root, fingerprint, err));
+    LS_TRY(ls_host_make_dir(dir, 0755, NULL, err));
+    LS_TRY(ls_setup_put(dir, LS_TLS_KEY, 0400, owner, key, err));
+    LS_TRY(put_ca_file(ca, dir, root, err));
+    return ls_setup_put(dir, LS_TLS_CERT, 0644, NULL, cert, err);
 }
 
 enum ls_rc ls_setup_tls_renew(const struct ls_setup_ca *ca, const char *dir,

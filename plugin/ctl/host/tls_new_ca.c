@@ -93,11 +93,8 @@ static enum ls_rc find_retired(const struct ls_setup_local *l, const struct ls_s
 {
     struct ls_key_lines lines;
     char *text = NULL;
-    enum ls_rc rc = ls_setup_ca_file_read(l->dir, &text, &lines, err);
 
-    if (rc != LS_OK) {
-        return rc;
-    }
+    LS_TRY(ls_setup_ca_file_read(l->dir, &text, &lines, err));
     for (uint32_t i = 0; i < lines.trusted.count; i++) {
         add_unused(out, &l->trust, &lines.trusted.keys[i]);
     }

@@ -2,8 +2,8 @@
 #ifndef LS_CTL_ARCHIVE_BUCKET_BUCKET_H
 #define LS_CTL_ARCHIVE_BUCKET_BUCKET_H
 
-#include "plugin/ctl/archive/bucket/try.h"
 #include "plugin/ctl/cli/command.h"
+#include "plugin/ctl/cli/text.h"
 
 #define LS_BUCKET_OBJECT_MAX ((size_t)256 << 20) /* before compression */
 #define LS_BUCKET_STREAMS_MAX 32

@@ -4,8 +4,8 @@
 
 #include "gcomm/core/config.h"
 #include "gcomm/log/reader.h"
-#include "plugin/ctl/archive/bucket/try.h"
 #include "plugin/ctl/archive/log/outcome.h"
+#include "plugin/ctl/cli/text.h"
 
 /* Events that a ROLLBACK TO SAVEPOINT has taken back, by their numbers in the transaction. */
 struct ls_event_span {

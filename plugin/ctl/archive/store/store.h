@@ -12,8 +12,8 @@
 #define LS_CTL_ARCHIVE_STORE_STORE_H
 
 #include "gcomm/log/reader.h"
-#include "plugin/ctl/archive/bucket/try.h"
 #include "plugin/ctl/cli/command.h"
+#include "plugin/ctl/cli/text.h"
 
 #define LS_BACKUP_VERSION 1
 #define LS_BACKUP_NAME_BYTES 16

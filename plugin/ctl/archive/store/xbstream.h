@@ -2,7 +2,7 @@
 #ifndef LS_CTL_ARCHIVE_STORE_XBSTREAM_H
 #define LS_CTL_ARCHIVE_STORE_XBSTREAM_H
 
-#include "plugin/ctl/archive/bucket/try.h"
+#include "plugin/ctl/cli/text.h"
 
 #include <stdbool.h>
 

@@ -125,10 +125,8 @@ static enum ls_ctl_exit describe(const struct ls_ctl_node *n, struct ls_setup_me
     const char *cluster = ls_ctl_variable(n, "wsrep_cluster_name");
 
     ls_setup_options.name = ls_setup_options.name != NULL ? ls_setup_options.name : n->name;
-    enum ls_ctl_exit code = ls_setup_choose(m);
-    if (code != LS_CTL_OK) {
-        return code;
-    }
+
+    LS_TRY(ls_setup_choose(m));
     if (!ls_setup_is_cluster_name(cluster)) {
         return ls_ctl_fail(
             LS_CTL_REFUSED,

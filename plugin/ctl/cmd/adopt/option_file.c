@@ -183,9 +183,9 @@ void ls_adopt_file_show_plan(const struct ls_adopt_file *f, const struct ls_ctl_
 enum ls_rc ls_adopt_file_write(const struct ls_adopt_file *f, struct ls_error *err)
 {
     const char *path = ls_setup_settings_path();
-    enum ls_rc rc = ls_file_exists(path) ? LS_OK : ls_host_put_file(path, 0644, NULL, f->text, err);
 
-    return rc != LS_OK ? rc : ls_option_edits_apply(&f->overrides, err);
+    LS_TRY(ls_file_exists(path) ? LS_OK : ls_host_put_file(path, 0644, NULL, f->text, err));
+    return ls_option_edits_apply(&f->overrides, err);
 }
 
 void ls_adopt_file_free(struct ls_adopt_file *f)

@@ -83,11 +83,9 @@ static enum ls_ctl_exit list(struct ls_inventory *v)
 static enum ls_ctl_exit run_list(const struct ls_ctl_list *arguments)
 {
     LS_AUTO char *store = NULL;
-    enum ls_ctl_exit code = ls_store_choose(arguments, &store);
 
-    return code != LS_CTL_OK
-               ? code
-               : ls_inventory_run(&(struct ls_inventory){.brief = !thorough}, store, list);
+    LS_TRY(ls_store_choose(arguments, &store));
+    return ls_inventory_run(&(struct ls_inventory){.brief = !thorough}, store, list);
 }
 
 static const struct ls_ctl_option list_options[] = {

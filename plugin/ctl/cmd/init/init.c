@@ -204,11 +204,9 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
                            "'.', '_' and '-'",
                            cluster, LS_SETUP_NAME_SIZE - 1);
     }
-    enum ls_ctl_exit code = ls_setup_need_voter("The first node");
-    code = code != LS_CTL_OK ? code : ls_setup_begin();
-    if (code != LS_CTL_OK) {
-        return code;
-    }
+
+    LS_TRY(ls_setup_need_voter("The first node"));
+    LS_TRY(ls_setup_begin());
     if (ls_setup_settings_read(&s, &err) != LS_OK) {
         return ls_ctl_fail(LS_CTL_FAILED, "%s", err.text);
     }

@@ -102,10 +102,9 @@ static enum ls_rc write_files(const struct ls_setup_ca *ca, const struct ls_setu
                               const char *peers, struct ls_error *err)
 {
     LS_AUTO char *settings = settings_text(m, peers);
-    enum ls_rc rc =
-        ls_setup_tls_create(ca, LS_SETUP_GARB_TLS_DIR, NULL, m->name, m->address.host, err);
 
-    return rc != LS_OK ? rc : ls_local_arbitrator_write(settings, err);
+    LS_TRY(ls_setup_tls_create(ca, LS_SETUP_GARB_TLS_DIR, NULL, m->name, m->address.host, err));
+    return ls_local_arbitrator_write(settings, err);
 }
 
 static void show_plan(const struct ls_setup_member *m, const char *peers)

@@ -354,10 +354,8 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     if (arguments->count > 0 && read_invitation(arguments, &in, &err) != LS_OK) {
         return ls_ctl_fail(LS_CTL_USAGE, "%s", err.text);
     }
-    enum ls_ctl_exit code = ls_setup_begin();
-    if (code != LS_CTL_OK) {
-        return code;
-    }
+
+    LS_TRY(ls_setup_begin());
     if (ls_setup_settings_read(&s, &err) != LS_OK || ls_setup_ca_read(&ca, &err) != LS_OK) {
         return ls_ctl_fail(LS_CTL_FAILED, "%s", err.text);
     }

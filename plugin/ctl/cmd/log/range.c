@@ -93,10 +93,8 @@ enum ls_ctl_exit ls_range_open(struct ls_range *r, const struct ls_ctl_node *n, 
         return ls_ctl_fail(LS_CTL_USAGE, "'%s' is no seqno or range. Write N, FIRST-LAST or FIRST-",
                            c->seqnos);
     }
-    enum ls_ctl_exit code = find_source(r, n, first, last);
-    if (code != LS_CTL_OK) {
-        return code;
-    }
+
+    LS_TRY(find_source(r, n, first, last));
     enum ls_rc rc = r->source.timeline > 0 && r->source.mirror == NULL
                         ? check_timelines(&r->source, &err)
                         : LS_OK;

@@ -265,10 +265,8 @@ static enum ls_ctl_exit put_up(struct ls_ctl_cluster *c, struct ls_migrate_plan 
     if (change_all(c, set_reject, "ALL") > 0) {
         return ls_ctl_fail(LS_CTL_FAILED, "Not all nodes are fenced. " WAY_OUT);
     }
-    enum ls_ctl_exit code = level_and_isolate(c, &in_turn);
-    if (code != LS_CTL_OK) {
-        return code;
-    }
+
+    LS_TRY(level_and_isolate(c, &in_turn));
     plan->position = ls_migrate_position(c->nodes[0]);
     store_fence(c, plan, !in_turn);
     note_stamps(c, plan);

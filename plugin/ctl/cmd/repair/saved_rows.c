@@ -46,6 +46,7 @@ enum ls_rc ls_repair_saved_write(const struct ls_repair_saved *s, const struct l
     if (rows->size == 0) {
         return LS_OK;
     }
-    enum ls_rc rc = ls_file_write_at(s->fd, rows->text, rows->size, s->size, s->path, err);
-    return rc != LS_OK ? rc : ls_file_sync_data(s->fd, s->path, err);
+
+    LS_TRY(ls_file_write_at(s->fd, rows->text, rows->size, s->size, s->path, err));
+    return ls_file_sync_data(s->fd, s->path, err);
 }

@@ -1,7 +1,6 @@
 /* See external_dirs.h. */
 #include "plugin/ctl/cmd/restore/external_dirs.h"
 
-#include "plugin/ctl/archive/bucket/try.h"
 #include "plugin/ctl/cli/option_file.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/host/argv.h"

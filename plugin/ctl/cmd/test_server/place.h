@@ -6,7 +6,7 @@
 #ifndef LS_CTL_CMD_TEST_SERVER_PLACE_H
 #define LS_CTL_CMD_TEST_SERVER_PLACE_H
 
-#include "plugin/ctl/archive/bucket/try.h"
+#include "plugin/ctl/cli/text.h"
 #include "plugin/ctl/host/argv.h"
 #include "plugin/ctl/host/temp_server.h"
 

@@ -3,7 +3,7 @@
 #ifndef LS_CTL_CMD_UNDO_SPOOL_H
 #define LS_CTL_CMD_UNDO_SPOOL_H
 
-#include "plugin/ctl/archive/bucket/try.h"
+#include "plugin/ctl/cli/text.h"
 #include "wsrep/os/cipher.h"
 
 struct ls_spool {
