@@ -7,8 +7,6 @@
 #include "plugin/ctl/cluster/login.h"
 
 #include <locale.h>
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 static enum ls_ctl_exit run(int argc, char **argv)

@@ -275,6 +275,11 @@ const char *ls_ctl_json_get(const json_t *object, const char *key)
     return text != NULL ? text : "";
 }
 
+bool ls_ctl_json_true(const json_t *object, const char *key)
+{
+    return json_is_true(json_object_get(object, key));
+}
+
 bool ls_ctl_json_is(const json_t *object, const char *key, const char *value)
 {
     return strcmp(ls_ctl_json_get(object, key), value) == 0;

@@ -51,8 +51,16 @@ json_t *ls_ctl_json_text(const char *text);
 /* A member of an object; "" if it is missing or no string. */
 const char *ls_ctl_json_get(const json_t *object, const char *key);
 bool ls_ctl_json_is(const json_t *object, const char *key, const char *value);
+bool ls_ctl_json_true(const json_t *object, const char *key);
 /* A member that is a number or a string of digits; otherwise the fallback. */
 int64_t ls_ctl_json_number(const json_t *object, const char *key, int64_t fallback);
+
+/* A loop over an array, which may be NULL. It declares ITEM and ITEM_index; the outer loop runs
+ * once, and is only the scope of that index. */
+#define LS_EACH_JSON(item, array)                                                                  \
+    for (size_t item##_index = 0, item##_once = 1; item##_once; item##_once = 0)                   \
+        for (json_t * (item); ((item) = json_array_get(array, item##_index)) != NULL;              \
+             item##_index++)
 
 /* For people: "1.5 GiB"; "250 ms", "42 s", "3 min 5 s". Use as ls_ctl_bytes(n).text. */
 struct ls_ctl_short {

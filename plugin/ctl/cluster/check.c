@@ -4,7 +4,6 @@
 #include "plugin/ctl/cli/output.h"
 #include "wsrep/base/options.h"
 
-#include <stdio.h>
 #include <string.h>
 #include <strings.h>
 
@@ -17,9 +16,9 @@ bool ls_doctor_examines(const struct ls_ctl_node *n)
 
 struct ls_ctl_node *ls_doctor_first_synced(const struct ls_doctor *d)
 {
-    for (size_t i = 0; i < d->cluster->count; i++) {
-        if (ls_ctl_is_synced(d->cluster->nodes[i])) {
-            return d->cluster->nodes[i];
+    LS_EACH_NODE (n, d->cluster) {
+        if (ls_ctl_is_synced(n)) {
+            return n;
         }
     }
     return NULL;
@@ -63,8 +62,8 @@ const char *ls_doctor_severity_name(enum ls_doctor_severity severity)
 
 char *ls_doctor_label(const struct ls_doctor *d, const struct ls_ctl_node *n)
 {
-    for (size_t i = 0; i < d->cluster->count; i++) {
-        if (d->cluster->nodes[i] != n && strcmp(d->cluster->nodes[i]->name, n->name) == 0) {
+    LS_EACH_NODE (other, d->cluster) {
+        if (other != n && strcmp(other->name, n->name) == 0) {
             return ls_ctl_format("%s (%s)", n->name, n->address);
         }
     }
@@ -85,8 +84,7 @@ json_t *ls_doctor_report(struct ls_doctor *d, const struct ls_ctl_node *n,
     json_auto_t *fresh = json_pack(
         "{s:s,s:s,s:[],s:o,s:o}", "check", d->check, "severity", ls_doctor_severity_name(severity),
         "nodes", "problem", ls_ctl_json_text(ls_ctl_buf_text(&text)), "fix", ls_ctl_json_text(fix));
-    for (size_t i = 0; i < json_array_size(d->findings); i++) {
-        json_t *other = json_array_get(d->findings, i);
+    LS_EACH_JSON (other, d->findings) {
         if (json_equal(json_object_get(other, "problem"), json_object_get(fresh, "problem")) &&
             json_equal(json_object_get(other, "fix"), json_object_get(fresh, "fix"))) {
             finding = other;
@@ -137,8 +135,8 @@ void ls_doctor_print_finding(const json_t *f)
     ls_ctl_say(LS_CTL_BOLD, ": %s%s", ls_ctl_json_get(f, "check"), ls_ctl_buf_text(&on));
     say_indented("", ls_ctl_json_get(f, "problem"));
     say_indented("Fix: ", ls_ctl_json_get(f, "fix"));
-    for (size_t i = 0; i < json_array_size(sql); i++) {
-        ls_ctl_say(LS_CTL_PLAIN, "         %s;", json_string_value(json_array_get(sql, i)));
+    LS_EACH_JSON (item, sql) {
+        ls_ctl_say(LS_CTL_PLAIN, "         %s;", json_string_value(item));
     }
 }
 

@@ -65,13 +65,10 @@ static bool close_idle(struct ls_ctl_node *n, int64_t timeout_us, struct ls_clie
     while (ok && left->connected > 0 && ls_wait_again(&wait)) {
         json_auto_t *rows =
             ls_ctl_rows(n, "SELECT p.ID AS id, " IS_BUSY " AS busy, " CLIENTS, true);
-        json_t *row;
-        size_t i;
 
         ok = rows != NULL;
         *left = (struct ls_clients){0};
-        json_array_foreach(rows, i, row)
-        {
+        LS_EACH_JSON (row, rows) {
             int64_t id = ls_ctl_json_number(row, "id", 0);
 
             newest = first && id > newest ? id : newest;

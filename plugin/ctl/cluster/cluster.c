@@ -165,8 +165,8 @@ static void add_configured(struct ls_ctl_cluster *c)
                                            : ls_process_host_is(a.host))) {
             continue; /* the local server itself */
         }
-        for (size_t k = 0; k < c->count; k++) {
-            known = known || strcmp(c->nodes[k]->address, address) == 0;
+        LS_EACH_NODE (n, c) {
+            known = known || strcmp(n->address, address) == 0;
         }
         if (!known) {
             append(c, ls_ctl_node_new(address));
@@ -242,8 +242,8 @@ static void complete(struct ls_ctl_cluster *c)
         (!first->without_sql || first->member_index < 0)) {
         add_configured(c);
     }
-    for (size_t i = 0; i < c->count; i++) {
-        if (never_tried(c->nodes[i])) {
+    LS_EACH_NODE (n, c) {
+        if (never_tried(n)) {
             in_parallel(c, false, connect_new, NULL);
             break;
         }
@@ -284,8 +284,8 @@ static size_t count_connected(const struct ls_ctl_cluster *c)
 {
     size_t count = 0;
 
-    for (size_t i = 0; i < c->count; i++) {
-        count += c->nodes[i]->mysql != NULL;
+    LS_EACH_NODE (n, c) {
+        count += n->mysql != NULL;
     }
     return count;
 }
@@ -353,12 +353,12 @@ size_t ls_ctl_cluster_warn(const struct ls_ctl_cluster *c)
 {
     size_t connected = count_connected(c);
 
-    for (size_t i = 0; i < c->count; i++) {
-        LS_AUTO char *line = ls_ctl_failure_line(c->nodes[i]);
+    LS_EACH_NODE (n, c) {
+        LS_AUTO char *line = ls_ctl_failure_line(n);
 
         if (connected == 0) {
             ls_ctl_fail(LS_CTL_FAILED, "%s", line);
-        } else if (c->nodes[i]->mysql == NULL) {
+        } else if (n->mysql == NULL) {
             ls_ctl_warn("%s", line);
         }
     }
@@ -367,8 +367,8 @@ size_t ls_ctl_cluster_warn(const struct ls_ctl_cluster *c)
 
 void ls_ctl_cluster_close(struct ls_ctl_cluster *c)
 {
-    for (size_t i = 0; i < c->count; i++) {
-        ls_ctl_node_free(c->nodes[i]);
+    LS_EACH_NODE (n, c) {
+        ls_ctl_node_free(n);
     }
     free(c->nodes);
     *c = (struct ls_ctl_cluster){0};

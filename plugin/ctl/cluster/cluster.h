@@ -15,6 +15,12 @@ struct ls_ctl_cluster {
     bool without_replicas; /* but for nodes[0] */
 };
 
+/* A loop over all nodes, connected or not, like LS_EACH_JSON(). */
+#define LS_EACH_NODE(n, c)                                                                         \
+    for (size_t n##_index = 0, n##_once = 1; n##_once; n##_once = 0)                               \
+        for (struct ls_ctl_node * (n);                                                             \
+             n##_index < (c)->count && ((n) = (c)->nodes[n##_index], true); n##_index++)
+
 /* Connects to the server that the options name, and to the other members at the addresses in its
  * wsrep_incoming_addresses, with the same account. With --node, connects to exactly those. A node
  * that fails stays in the list, with mysql NULL and its error. Prints nothing. False: no node is

@@ -103,8 +103,7 @@ static double measured_round_trip(const struct ls_ctl_node *n)
     double ms[LS_MAX_MEMBERS];
     size_t count = 0, all = 0;
 
-    LS_EACH_MEMBER(m, &members)
-    {
+    LS_EACH_MEMBER (m, &members) {
         const json_t *time = json_object_get(m->row, "rtt_ms");
         all += !m->replica;
         if (json_is_number(time) && !m->replica && !m->self && count < LS_MAX_MEMBERS) {

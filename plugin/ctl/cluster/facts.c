@@ -41,8 +41,7 @@ const struct ls_ctl_node *ls_ctl_missing_witness(const struct ls_ctl_cluster *c)
     const struct ls_ctl_node *best = NULL;
     int best_rank = -1;
 
-    for (size_t i = 0; i < c->count; i++) {
-        const struct ls_ctl_node *n = c->nodes[i];
+    LS_EACH_NODE (n, c) {
         int rank = 4 * ls_ctl_has_quorum(n) +
                    2 * (ls_ctl_status(n, "lockstep_expected_size")[0] != '\0') +
                    !ls_ctl_status_is(n, "lockstep_members_stale", "ON");
@@ -78,9 +77,7 @@ static json_t *known_members(const struct ls_ctl_cluster *c, const struct ls_ctl
 {
     json_t *members = ls_ctl_members(witness);
 
-    for (size_t i = 0; i < c->count; i++) {
-        const struct ls_ctl_node *n = c->nodes[i];
-
+    LS_EACH_NODE (n, c) {
         if (n->mysql != NULL && ls_ctl_has_quorum(n)) {
             add_own_address(
                 json_array_get(members, (size_t)ls_ctl_status_number(n, "wsrep_local_index", -1)),
@@ -156,16 +153,14 @@ static void add_absent(json_t *absent, const char *name, char *problem)
 json_t *ls_ctl_absent(const struct ls_ctl_cluster *c, bool with_arbitrators)
 {
     const struct ls_ctl_node *witness = c->listed ? NULL : ls_ctl_missing_witness(c);
-    json_t *absent = json_array(), *row;
-    size_t i;
+    json_t *absent = json_array();
 
     if (witness == NULL) {
         return absent;
     }
     json_auto_t *missing = ls_ctl_missing_explained(c);
-    json_array_foreach(missing, i, row)
-    {
-        if (with_arbitrators || !ls_ctl_member_is(row, "arbitrator")) {
+    LS_EACH_JSON (row, missing) {
+        if (with_arbitrators || !ls_ctl_json_true(row, "arbitrator")) {
             add_absent(absent, ls_ctl_json_get(row, "name"),
                        ls_ctl_format("is missing: %s", ls_ctl_json_get(row, "detail")));
         }

@@ -43,9 +43,7 @@ void ls_ctl_refresh_fence(struct ls_ctl_node *n, size_t index, void *ctx)
                                        "'wsrep_reject_queries', 'wsrep_provider_options', "
                                        "'wsrep_cluster_address', '" LS_FENCE_VARIABLE "')");
 
-    for (size_t i = 0; i < json_array_size(rows); i++) {
-        const json_t *row = json_array_get(rows, i);
-
+    LS_EACH_JSON (row, rows) {
         json_object_set(n->variables, ls_ctl_json_get(row, "Variable_name"),
                         json_object_get(row, "Value"));
     }

@@ -2,7 +2,7 @@
  * the password itself goes only to a server that a CA or a fingerprint has identified. */
 #include "plugin/ctl/cluster/login_tls.h"
 
-#include "plugin/ctl/cluster/login.h"
+#include "plugin/ctl/cli/login_options.h"
 #include "wsrep/os/address.h"
 #include "wsrep/service/sql_login.h"
 

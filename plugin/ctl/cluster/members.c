@@ -9,11 +9,6 @@
 #include <string.h>
 #include <strings.h>
 
-bool ls_ctl_member_is(const json_t *member, const char *flag)
-{
-    return json_is_true(json_object_get(member, flag));
-}
-
 bool ls_ctl_member_is_arbitrator(const json_t *member)
 {
     return ls_ctl_json_is(member, "role", "arbitrator");
@@ -61,14 +56,12 @@ static void add_from_table(json_t *member, const json_t *entry, const struct ls_
 static json_t *find_self(const struct ls_ctl_node *n, const json_t *members)
 {
     const char *own = ls_ctl_variable(n, "wsrep_node_incoming_address");
-    json_t *member, *by_name = NULL;
-    size_t i;
+    json_t *by_name = NULL;
 
     if (ls_ctl_status_number(n, "wsrep_cluster_size", 0) == (int64_t)json_array_size(members)) {
         return json_array_get(members, (size_t)ls_ctl_status_number(n, "wsrep_local_index", -1));
     }
-    json_array_foreach(members, i, member)
-    {
+    LS_EACH_JSON (member, members) {
         if (own[0] != '\0' && ls_ctl_json_is(member, "sql_address", own)) {
             return member;
         }
@@ -83,16 +76,13 @@ static void add_from_addresses(json_t *members, const struct ls_ctl_node *n)
 {
     LS_AUTO char *list = ls_ctl_format("%s", ls_ctl_status(n, "wsrep_incoming_addresses"));
     json_auto_t *table = ls_ctl_status_json(n, "lockstep_member_table");
-    json_t *member;
-    size_t i;
 
     for (char *rest = list[0] != '\0' ? list : NULL, *item; (item = strsep(&rest, ",")) != NULL;) {
         json_array_append_new(members, json_pack("{s:o}", "sql_address", ls_ctl_json_text(item)));
     }
-    json_array_foreach(members, i, member)
-    {
+    LS_EACH_JSON (member, members) {
         if (json_array_size(table) == json_array_size(members)) {
-            add_from_table(member, json_array_get(table, i), n);
+            add_from_table(member, json_array_get(table, member_index), n);
         } else if (ls_ctl_json_get(member, "sql_address")[0] == '\0') {
             json_object_set_new(member, "role", json_string("arbitrator"));
         }
@@ -155,15 +145,15 @@ static struct ls_ctl_member parse(const json_t *row, bool missing)
                                                                   : LS_CTL_NOT_SYNCED,
         .weight = ls_ctl_json_number(row, "weight", 1),
         .missing = missing,
-        .arbitrator = ls_ctl_member_is_arbitrator(row) || ls_ctl_member_is(row, "arbitrator"),
+        .arbitrator = ls_ctl_member_is_arbitrator(row) || ls_ctl_json_true(row, "arbitrator"),
         .replica = ls_row_is_replica(row),
-        .self = ls_ctl_member_is(row, "self"),
-        .stays_replica = ls_ctl_member_is(row, "stays_replica"),
-        .no_replica = ls_ctl_member_is(row, "no_replica"),
-        .reachable = ls_ctl_member_is(row, "reachable"),
-        .stale = ls_ctl_member_is(row, "stale"),
-        .drained = ls_ctl_member_is(row, "drained"),
-        .preferred_writer = ls_ctl_member_is(row, "preferred_writer"),
+        .self = ls_ctl_json_true(row, "self"),
+        .stays_replica = ls_ctl_json_true(row, "stays_replica"),
+        .no_replica = ls_ctl_json_true(row, "no_replica"),
+        .reachable = ls_ctl_json_true(row, "reachable"),
+        .stale = ls_ctl_json_true(row, "stale"),
+        .drained = ls_ctl_json_true(row, "drained"),
+        .preferred_writer = ls_ctl_json_true(row, "preferred_writer"),
         .row = row,
     };
 }
@@ -203,8 +193,7 @@ bool ls_ctl_is_learner(const struct ls_ctl_node *n)
     LS_AUTO_MEMBERS all = ls_ctl_members_of(n);
     bool learner = false;
 
-    LS_EACH_MEMBER(member, &all)
-    {
+    LS_EACH_MEMBER (member, &all) {
         learner = learner || (member->self && member->role == LS_CTL_LEARNER);
     }
     return learner;

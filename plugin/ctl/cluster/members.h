@@ -44,7 +44,6 @@ void ls_ctl_members_free(struct ls_ctl_members *all);
  * node's own, and the "role" of an arbitrator. */
 json_t *ls_ctl_members(const struct ls_ctl_node *n);
 
-bool ls_ctl_member_is(const json_t *member, const char *flag);
 bool ls_ctl_member_is_arbitrator(const json_t *member);
 bool ls_ctl_is_replica(const struct ls_ctl_node *n);
 /* Whether the node lists itself as a member that does not vote yet. */

@@ -5,8 +5,8 @@
 
 static bool contains(const json_t *list, const json_t *wanted)
 {
-    for (size_t i = 0; i < json_array_size(list); i++) {
-        if (json_equal(json_array_get(list, i), wanted)) {
+    LS_EACH_JSON (item, list) {
+        if (json_equal(item, wanted)) {
             return true;
         }
     }
@@ -17,12 +17,12 @@ static json_t *collect(const struct ls_ctl_cluster *c, const char *variable)
 {
     json_t *all = json_array();
 
-    for (size_t i = 0; i < c->count; i++) {
-        json_auto_t *shown = ls_ctl_status_json(c->nodes[i], variable);
+    LS_EACH_NODE (n, c) {
+        json_auto_t *shown = ls_ctl_status_json(n, variable);
 
-        for (size_t k = 0; k < json_array_size(shown); k++) {
-            if (!contains(all, json_array_get(shown, k))) {
-                json_array_append(all, json_array_get(shown, k));
+        LS_EACH_JSON (item, shown) {
+            if (!contains(all, item)) {
+                json_array_append(all, item);
             }
         }
     }

@@ -5,8 +5,6 @@
 #include "plugin/ctl/cluster/facts.h"
 #include "plugin/ctl/cluster/members.h"
 
-#include <string.h>
-
 #define REQUEST_US 10000000 /* the provider itself waits up to 5 s for the cluster */
 
 static struct ls_ctl_members expected_by(const struct ls_ctl_node *n)
@@ -27,8 +25,7 @@ enum ls_restart_turn ls_restart_turn(const struct ls_ctl_node *n, char **why)
     LS_AUTO_MEMBERS all = expected_by(n);
     enum ls_restart_turn turn = LS_TURN_FREE;
 
-    LS_EACH_MEMBER(m, &all)
-    {
+    LS_EACH_MEMBER (m, &all) {
         if (json_object_get(m->row, "turn") == NULL || turn != LS_TURN_FREE) {
             continue;
         }
@@ -66,8 +63,7 @@ bool ls_restart_another_serves(const struct ls_ctl_node *n)
     LS_AUTO_MEMBERS members = ls_ctl_members_of(n);
     bool found = false;
 
-    LS_EACH_MEMBER(m, &members)
-    {
+    LS_EACH_MEMBER (m, &members) {
         found = found || (!m->self && !m->arbitrator && !m->replica && !m->drained && is_well(m));
     }
     return found;
@@ -82,8 +78,7 @@ static char *why_too_few(struct ls_ctl_node *n)
     char *why = NULL;
     const struct ls_ctl_member *out = NULL;
 
-    LS_EACH_MEMBER(m, &all)
-    {
+    LS_EACH_MEMBER (m, &all) {
         int64_t weight = m->weight;
         bool votes = !m->missing && !m->stale && (is_well(m) || m->state == LS_CTL_DONOR);
 

@@ -113,8 +113,8 @@ json_t *ls_doctor_event_findings(const struct ls_ctl_cluster *c)
 
     ls_ctl_cluster_each(&nodes, read_events, (void *)rows);
     for (size_t i = 0; i < c->count; i++) {
-        for (size_t k = 0; k < json_array_size(rows[i]); k++) {
-            merge(events, c->nodes[i], json_array_get(rows[i], k));
+        LS_EACH_JSON (row, rows[i]) {
+            merge(events, c->nodes[i], row);
         }
         json_decref(rows[i]);
     }

@@ -11,8 +11,6 @@
 static json_t *with_place(json_t *survivor, const struct ls_ctl_node *n)
 {
     const char *lag = ls_ctl_status(n, "lockstep_replica_lag_seconds");
-    const json_t *m;
-    size_t i;
 
     json_object_set_new(survivor, "site", ls_ctl_json_text(ls_ctl_status(n, "lockstep_site")));
     json_object_set_new(survivor, "replica", json_boolean(ls_ctl_is_replica(n)));
@@ -20,16 +18,15 @@ static json_t *with_place(json_t *survivor, const struct ls_ctl_node *n)
                         json_boolean(ls_ctl_status_is(n, "lockstep_superseded", "ON")));
     json_object_set_new(survivor, "switching",
                         json_boolean(ls_ctl_status(n, "lockstep_switching_to")[0] != '\0'));
-    json_array_foreach(json_object_get(survivor, "members"), i, m)
-    {
-        if (ls_ctl_member_is(m, "self") && ls_ctl_member_is(m, "stays_replica")) {
+    LS_EACH_JSON (m, json_object_get(survivor, "members")) {
+        if (ls_ctl_json_true(m, "self") && ls_ctl_json_true(m, "stays_replica")) {
             json_object_set_new(survivor, "stays_replica", json_true());
         }
     }
     json_object_set_new(survivor, "left", json_boolean(ls_ctl_has_left(n)));
     /* The node measured its lag after it was asked, so this errs on the early side. A superseded
      * node knows nothing of the other site's commits. */
-    if (lag[0] != '\0' && !ls_ctl_member_is(survivor, "superseded")) {
+    if (lag[0] != '\0' && !ls_ctl_json_true(survivor, "superseded")) {
         double until_s = floor((double)n->asked_ms / 1000 - strtod(lag, NULL));
 
         json_object_set_new(survivor, "complete_until", json_integer((json_int_t)until_s));
@@ -63,11 +60,7 @@ json_t *ls_ctl_survivor_of(const struct ls_ctl_node *n)
 
 static const json_t *find_member(const json_t *survivors, const char *uuid)
 {
-    const json_t *s;
-    size_t i;
-
-    json_array_foreach(survivors, i, s)
-    {
+    LS_EACH_JSON (s, survivors) {
         if (uuid[strspn(uuid, "0-")] != '\0' && ls_ctl_json_is(s, "member", uuid)) {
             return s;
         }
@@ -100,7 +93,7 @@ int ls_ctl_survivor_compare(const json_t *a, const json_t *b)
     static const char *const keys[] = {"epoch", "term", "index"};
     int order = 0;
 
-    if (!ls_ctl_member_is(a, "by_log") || !ls_ctl_member_is(b, "by_log")) {
+    if (!ls_ctl_json_true(a, "by_log") || !ls_ctl_json_true(b, "by_log")) {
         return compare_field(a, b, "seqno");
     }
     for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]) && order == 0; i++) {
@@ -136,9 +129,9 @@ static json_t *name_of(const json_t *member)
  * leaves the voters behind in either case. */
 static bool is_left_behind(const json_t *member, const json_t *source)
 {
-    return !ls_ctl_member_is(member, "self") &&
-           (!ls_ctl_member_is(member, "reachable") ||
-            (ls_ctl_member_is(source, "replica") && ls_row_votes(member)));
+    return !ls_ctl_json_true(member, "self") &&
+           (!ls_ctl_json_true(member, "reachable") ||
+            (ls_ctl_json_true(source, "replica") && ls_row_votes(member)));
 }
 
 /* As in gcomm/core/config.c: if all weights are zero, each voter counts as one. */
@@ -147,13 +140,10 @@ static void add_membership(json_t *o, const json_t *survivors, const json_t *sou
 {
     int64_t weight[2] = {0}, voters[2] = {0}; /* of the absent and of the present */
     json_t *missing = json_array(), *arbitrators = json_array();
-    const json_t *m;
-    size_t i;
 
-    json_array_foreach(members, i, m)
-    {
+    LS_EACH_JSON (m, members) {
         const json_t *s = find_member(survivors, ls_ctl_json_get(m, "uuid"));
-        bool present = ls_ctl_member_is(s, "can_vote");
+        bool present = ls_ctl_json_true(s, "can_vote");
 
         /* Only a running node knows whether it reaches an arbitrator. */
         if (ls_ctl_member_is_arbitrator(m) && !json_is_false(json_object_get(m, "reachable")) &&
@@ -162,7 +152,7 @@ static void add_membership(json_t *o, const json_t *survivors, const json_t *sou
         } else if (s == NULL && is_left_behind(m, source)) {
             json_array_append_new(missing, name_of(m));
         }
-        if (ls_row_votes(m) && !ls_ctl_member_is(m, "replica")) {
+        if (ls_row_votes(m) && !ls_ctl_json_true(m, "replica")) {
             weight[present] += ls_ctl_json_number(m, "weight", 1) & 0xff;
             voters[present]++;
         }
@@ -176,35 +166,33 @@ static void add_membership(json_t *o, const json_t *survivors, const json_t *sou
 
 bool ls_ctl_takes_over(const json_t *source)
 {
-    return ls_ctl_member_is(source, "replica") || ls_ctl_member_is(source, "superseded") ||
-           ls_ctl_member_is(source, "switching");
+    return ls_ctl_json_true(source, "replica") || ls_ctl_json_true(source, "superseded") ||
+           ls_ctl_json_true(source, "switching");
 }
 
 bool ls_ctl_survivor_stands_for(const json_t *s, const json_t *first)
 {
     if (!ls_ctl_takes_over(first)) {
-        return !ls_ctl_member_is(s, "replica");
+        return !ls_ctl_json_true(s, "replica");
     }
     return json_equal(json_object_get(s, "site"), json_object_get(first, "site")) &&
-           (!ls_ctl_member_is(s, "stays_replica") || ls_ctl_member_is(first, "stays_replica"));
+           (!ls_ctl_json_true(s, "stays_replica") || ls_ctl_json_true(first, "stays_replica"));
 }
 
 /* A running source fetches the log of a running node that is not to lead, or else refuses. */
 static bool is_fetched(const json_t *s, const json_t *source)
 {
-    return ls_ctl_member_is(s, "sql") && ls_ctl_member_is(source, "sql") &&
-           ls_ctl_member_is(s, "by_log") && ls_ctl_member_is(s, "usable") &&
+    return ls_ctl_json_true(s, "sql") && ls_ctl_json_true(source, "sql") &&
+           ls_ctl_json_true(s, "by_log") && ls_ctl_json_true(s, "usable") &&
            !ls_ctl_survivor_stands_for(s, source);
 }
 
 json_t *ls_ctl_survivors_assess(const json_t *survivors, const json_t *source)
 {
-    const json_t *s, *best = source, *newest = source, *fetched = source;
+    const json_t *best = source, *newest = source, *fetched = source;
     json_t *lost = json_array(), *o = json_pack("{s:o}", "lost", lost), *loss;
-    size_t i;
 
-    json_array_foreach(survivors, i, s)
-    {
+    LS_EACH_JSON (s, survivors) {
         if (s == source || !ls_ctl_same_cluster(s, source)) {
             continue;
         }
@@ -212,8 +200,8 @@ json_t *ls_ctl_survivors_assess(const json_t *survivors, const json_t *source)
             fetched = ls_ctl_survivor_compare(s, fetched) > 0 ? s : fetched;
             continue;
         }
-        if (ls_ctl_member_is(s, "usable") &&
-            (!ls_ctl_member_is(best, "usable") || ls_ctl_survivor_compare(s, best) > 0)) {
+        if (ls_ctl_json_true(s, "usable") &&
+            (!ls_ctl_json_true(best, "usable") || ls_ctl_survivor_compare(s, best) > 0)) {
             best = s;
         }
         if (json_array_size(json_object_get(s, "members")) > 0 &&
@@ -230,7 +218,7 @@ json_t *ls_ctl_survivors_assess(const json_t *survivors, const json_t *source)
     }
     add_membership(o, survivors, source, json_object_get(newest, "members"));
     /* In the middle of a switchover, a quorum of one site is none. */
-    if (ls_ctl_member_is(newest, "switching") &&
+    if (ls_ctl_json_true(newest, "switching") &&
         json_array_size(json_object_get(o, "missing")) > 0) {
         json_object_set_new(o, "quorum", json_false());
     }

@@ -31,11 +31,9 @@ static const struct ls_ctl_option options[] = {
 static size_t add_absent(json_t *rows, const struct ls_ctl_cluster *c)
 {
     json_auto_t *absent = ls_ctl_absent(c, false);
-    json_t *node;
-    size_t count = json_array_size(absent), i;
+    size_t count = json_array_size(absent);
 
-    json_array_foreach(absent, i, node)
-    {
+    LS_EACH_JSON (node, absent) {
         ls_ctl_warn("%s: %s. It gets the login when it rejoins", ls_ctl_json_get(node, "name"),
                     ls_ctl_json_get(node, "problem"));
         json_array_append_new(rows, json_pack("{s:O,s:O}", "node", json_object_get(node, "name"),
@@ -53,9 +51,7 @@ static enum ls_ctl_exit try_nodes(void)
     ls_ctl_login.accounts = LS_CTL_ADMIN_OVER_TCP;
     ls_ctl_cluster_open(&c);
     struct ls_wait wait = ls_wait_begin(ls_ctl_common.timeout_us, RETRY_US);
-    for (size_t i = 0; i < c.count; i++) {
-        struct ls_ctl_node *n = c.nodes[i];
-
+    LS_EACH_NODE (n, &c) {
         /* Another node refuses the login until it has applied the statements. */
         while (n->mysql == NULL && ls_ctl_login_refused(n) && ls_wait_again(&wait)) {
             ls_ctl_connect(n);

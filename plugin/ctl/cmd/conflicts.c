@@ -7,7 +7,6 @@
 #include "wsrep/os/clock.h"
 
 #include <inttypes.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -87,7 +86,7 @@ static void add_conflict(struct summary *s, json_t *conflict)
         return;
     }
     json_array_append(s->latest, conflict);
-    s->keys_hidden |= ls_ctl_member_is(conflict, "key_hidden");
+    s->keys_hidden |= ls_ctl_json_true(conflict, "key_hidden");
     if (since_us > 0) {
         tally(s->tables, table_named(ls_ctl_json_get(conflict, "table")), 1);
         s->total++;
@@ -185,8 +184,6 @@ static void print_list(const char *title, const json_t *rows, const char *headin
                        const char *const *keys)
 {
     struct ls_ctl_table *t;
-    const json_t *row;
-    size_t i;
 
     if (json_array_size(rows) == 0) {
         return;
@@ -194,8 +191,7 @@ static void print_list(const char *title, const json_t *rows, const char *headin
     ls_ctl_blank_line();
     ls_ctl_say(LS_CTL_PLAIN, "%s:", title);
     t = ls_ctl_table_new(headings);
-    json_array_foreach(rows, i, row)
-    {
+    LS_EACH_JSON (row, rows) {
         for (const char *const *key = keys; *key != NULL; key++) {
             add_field(t, row, *key);
         }
@@ -229,11 +225,8 @@ static void print_summary(struct summary *s)
 static void skip_absent(struct summary *s, const struct ls_ctl_cluster *c)
 {
     json_auto_t *absent = ls_ctl_absent(c, false);
-    json_t *node;
-    size_t i;
 
-    json_array_foreach(absent, i, node)
-    {
+    LS_EACH_JSON (node, absent) {
         LS_AUTO char *why = ls_ctl_format("%s: %s", ls_ctl_json_get(node, "name"),
                                           ls_ctl_json_get(node, "problem"));
 

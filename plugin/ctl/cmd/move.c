@@ -12,7 +12,6 @@
 #include "plugin/ctl/host/server.h"
 #include "plugin/ctl/host/service.h"
 #include "plugin/ctl/host/tls_files.h"
-#include "plugin/ctl/os/host.h"
 #include "plugin/ctl/os/pinned.h"
 
 #include <stdlib.h>

@@ -30,7 +30,7 @@ static void print_grastate(const json_t *g)
     }
     ls_ctl_say(LS_CTL_PLAIN, "grastate.dat:   %s:%" PRId64 ", safe_to_bootstrap: %d",
                uuid[0] != '\0' ? uuid : "no UUID", ls_ctl_json_number(g, "seqno", -1),
-               ls_ctl_member_is(g, "safe_to_bootstrap"));
+               ls_ctl_json_true(g, "safe_to_bootstrap"));
 }
 
 static void print_position(const json_t *p)
@@ -40,7 +40,7 @@ static void print_position(const json_t *p)
     size_t i;
 
     ls_ctl_say(LS_CTL_PLAIN, "Node:           %s (%s)", ls_ctl_json_get(p, "node"),
-               ls_ctl_member_is(p, "running") ? "running" : "stopped");
+               ls_ctl_json_true(p, "running") ? "running" : "stopped");
     ls_ctl_put(LS_CTL_PLAIN, "Position:       ");
     if (seqno >= 0) {
         ls_ctl_say(LS_CTL_BOLD, "%s:%" PRId64, ls_ctl_json_get(p, "cluster_uuid"), seqno);
@@ -72,7 +72,7 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
         arguments->count > 0 ? ls_ctl_format("%s", arguments->items[0]) : ls_ctl_default_datadir();
     struct ls_error err = {0};
     json_t *position = ls_ctl_position_read(datadir, &err);
-    bool usable = ls_ctl_member_is(position, "usable");
+    bool usable = ls_ctl_json_true(position, "usable");
 
     if (position == NULL) {
         return ls_ctl_fail(LS_CTL_FAILED, "Cannot read the position: %s", err.text);

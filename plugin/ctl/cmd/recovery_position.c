@@ -24,8 +24,8 @@ static const struct ls_ctl_option options[] = {
 
 static void warn_of(const json_t *lines)
 {
-    for (size_t i = 0; i < json_array_size(lines); i++) {
-        ls_ctl_warn("%s", json_string_value(json_array_get(lines, i)));
+    LS_EACH_JSON (line, lines) {
+        ls_ctl_warn("%s", json_string_value(line));
     }
 }
 
@@ -34,8 +34,7 @@ static bool log_counts(const json_t *files, const struct ls_gtid *stored)
 {
     const json_t *log = json_object_get(files, "log");
 
-    return json_is_true(json_object_get(files, "usable")) &&
-           json_is_true(json_object_get(files, "by_log")) &&
+    return ls_ctl_json_true(files, "usable") && ls_ctl_json_true(files, "by_log") &&
            strcmp(ls_ctl_json_get(log, "uuid"), LS_UUID_STR(&stored->uuid)) == 0 &&
            stored->seqno >= ls_ctl_json_number(log, "base_seqno", 0) && stored->seqno >= 0;
 }

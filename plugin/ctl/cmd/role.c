@@ -6,7 +6,6 @@
 #include "plugin/ctl/cluster/members.h"
 #include "plugin/ctl/cluster/wait.h"
 
-#include <mysqld_error.h>
 #include <string.h>
 
 #define CHANGE_US 15000000 /* the provider itself waits up to 8 s for the cluster */
@@ -31,8 +30,7 @@ static enum ls_ctl_exit check_names(const struct ls_ctl_members *members,
     for (size_t i = 0; i < names->count; i++) {
         size_t count = 0, times = 0;
 
-        LS_EACH_MEMBER(m, members)
-        {
+        LS_EACH_MEMBER (m, members) {
             if (times_named(&(struct ls_ctl_list){&names->items[i], 1}, m) > 0) {
                 count++;
                 times = times_named(&voters, m) + times_named(&replicas, m);
@@ -75,8 +73,7 @@ static enum ls_ctl_exit check_plan(const struct ls_ctl_members *members)
 {
     size_t votes = 0, writers = 0;
 
-    LS_EACH_MEMBER(m, members)
-    {
+    LS_EACH_MEMBER (m, members) {
         if (m->replica && changes(m) && !works(m)) {
             return ls_ctl_fail(LS_CTL_REFUSED,
                                "%s cannot become a voter until it is reachable and Synced",
@@ -99,10 +96,9 @@ static enum ls_ctl_exit check_plan(const struct ls_ctl_members *members)
 static struct ls_ctl_node *node_of(const struct ls_ctl_cluster *c,
                                    const struct ls_ctl_member *member)
 {
-    for (size_t i = 0; i < c->count; i++) {
-        if (c->nodes[i]->mysql != NULL &&
-            ls_ctl_status_is(c->nodes[i], "wsrep_gcomm_uuid", member->uuid)) {
-            return c->nodes[i];
+    LS_EACH_NODE (n, c) {
+        if (n->mysql != NULL && ls_ctl_status_is(n, "wsrep_gcomm_uuid", member->uuid)) {
+            return n;
         }
     }
     return NULL;
@@ -129,8 +125,7 @@ static bool change_all(const struct ls_ctl_cluster *c, const struct ls_ctl_membe
 {
     struct ls_ctl_node *n = c->nodes[0];
 
-    LS_EACH_MEMBER(m, members)
-    {
+    LS_EACH_MEMBER (m, members) {
         const char *name = m->name;
 
         if (strcmp(wanted(m), role) != 0 || !changes(m)) {
@@ -163,8 +158,7 @@ static enum ls_ctl_exit carry_out(const struct ls_ctl_cluster *c,
     enum ls_ctl_exit code = LS_CTL_OK;
     size_t count = 0;
 
-    LS_EACH_MEMBER(m, members)
-    {
+    LS_EACH_MEMBER (m, members) {
         if (wanted(m)[0] != '\0') {
             ls_ctl_say(LS_CTL_PLAIN, changes(m) ? "%s is to become a %s." : "%s is already a %s.",
                        m->name, wanted(m));

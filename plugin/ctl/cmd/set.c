@@ -6,7 +6,6 @@
 #include "plugin/ctl/cluster/cluster.h"
 #include "plugin/ctl/cluster/facts.h"
 
-#include <mysqld_error.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -136,11 +135,8 @@ static enum ls_ctl_exit set_on_each(struct ls_ctl_node **nodes, size_t count,
 static void warn_of_missing(const struct ls_ctl_cluster *c)
 {
     json_auto_t *missing = ls_ctl_missing(c);
-    json_t *row;
-    size_t i;
 
-    json_array_foreach(missing, i, row)
-    {
+    LS_EACH_JSON (row, missing) {
         ls_ctl_warn("%s is missing from the cluster, and is not changed",
                     ls_ctl_json_get(row, "name"));
     }

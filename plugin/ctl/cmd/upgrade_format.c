@@ -6,7 +6,6 @@
 #include "plugin/ctl/cluster/members.h"
 
 #include <inttypes.h>
-#include <mysqld_error.h>
 #include <stdio.h>
 
 #define RAISE_US 10000000 /* the provider itself waits up to 5 s for the cluster */
@@ -16,8 +15,7 @@ static void print_members(const struct ls_ctl_node *n)
     struct ls_ctl_table *t = ls_ctl_table_new("NODE|VERSION|>SUPPORTS");
     LS_AUTO_MEMBERS members = ls_ctl_members_of(n);
 
-    LS_EACH_MEMBER(m, &members)
-    {
+    LS_EACH_MEMBER (m, &members) {
         const char *version = m->version;
         int64_t supported = ls_ctl_json_number(m->row, "format_supported", 0);
 
@@ -70,11 +68,8 @@ static enum ls_ctl_exit check_node(const struct ls_ctl_node *n)
 static void warn_of_absent(struct ls_ctl_node *n, json_t *unchecked)
 {
     json_auto_t *absent = ls_ctl_absent(&(struct ls_ctl_cluster){.nodes = &n, .count = 1}, true);
-    json_t *node;
-    size_t i;
 
-    json_array_foreach(absent, i, node)
-    {
+    LS_EACH_JSON (node, absent) {
         ls_ctl_warn("%s is missing, so its release is not checked. Start it first: once the format "
                     "is raised, it is no longer reported as missing, and must be upgraded to join",
                     ls_ctl_json_get(node, "name"));

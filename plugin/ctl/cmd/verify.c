@@ -4,8 +4,6 @@
 #include "plugin/ctl/compare/known_differences.h"
 #include "plugin/ctl/compare/report.h"
 
-#include <string.h>
-
 static int64_t chunk_rows = 10000;
 static int64_t max_pause_us = 1000000;
 static int64_t timeout_us = 60000000;

@@ -215,13 +215,12 @@ static bool read_definitions(struct ls_verify_peer *p, void *ctx)
     }
     json_decref(p->found);
     p->found = json_array();
-    for (size_t i = 0; i < json_array_size(objects); i++) {
-        struct ls_verify_object o = object_of(json_array_get(objects, i));
+    LS_EACH_JSON (object, objects) {
+        struct ls_verify_object o = object_of(object);
         json_t *definition =
             is_changed_by(change, &o)
                 ? json_pack("{s:s}", "error", BEING_ALTERED)
-                : read_definition(p->reader, &o,
-                                  ls_ctl_json_get(json_array_get(objects, i), "on_table"));
+                : read_definition(p->reader, &o, ls_ctl_json_get(object, "on_table"));
         unsigned error = p->reader->error_number;
         if (definition == NULL &&
             (p->reader->mysql == NULL || error == ER_LOCK_DEADLOCK ||
@@ -359,8 +358,7 @@ static LS_CTL_PRINTF(3, 4) json_t *list(struct ls_verify *v, const char *db, con
                                       v->error);
     }
     for (size_t i = 0; listed && i < v->count; i++) {
-        for (size_t j = 0; j < json_array_size(v->peers[i].found); j++) {
-            json_t *row = json_array_get(v->peers[i].found, j);
+        LS_EACH_JSON (row, v->peers[i].found) {
             const char *name = ls_ctl_json_get(row, db[0] == '\0' ? "db" : "name");
             if (json_object_get(seen, name) == NULL) {
                 json_object_set(seen, name, row);
@@ -464,17 +462,16 @@ static void compare_tables(struct ls_verify *v, const struct ls_verify_targets *
              "UNIX_TIMESTAMP(CREATE_TIME) AS created "
              "FROM information_schema.TABLES WHERE TABLE_SCHEMA = '%s' ORDER BY TABLE_NAME",
              db);
-    for (size_t i = 0; i < json_array_size(all); i++) {
-        const char *name = ls_ctl_json_get(json_array_get(all, i), "name");
+    LS_EACH_JSON (item, all) {
+        const char *name = ls_ctl_json_get(item, "name");
         if ((is_named(s, db, name) || (whole && !is_local(db, name)) ||
              (s->count == 0 && ls_verify_is_system_table(db, name))) &&
-            is_wanted(v, json_array_get(all, i))) {
-            json_array_append(wanted, json_array_get(all, i));
+            is_wanted(v, item)) {
+            json_array_append(wanted, item);
         }
     }
     compare(v, wanted);
-    for (size_t i = 0; i < json_array_size(wanted); i++) {
-        json_t *table = json_array_get(wanted, i);
+    LS_EACH_JSON (table, wanted) {
         const char *type = ls_ctl_json_get(table, "type");
         /* Each node takes its own block of a sequence's values. */
         if (json_object_get(table, "equal") != NULL && strcmp(type, "VIEW") != 0 &&
@@ -501,9 +498,7 @@ static void compare_programs(struct ls_verify *v, const char *db, const struct p
              strcmp(k->kind, "trigger") == 0 ? "EVENT_OBJECT_TABLE" : "''", k->show != NULL,
              k->columns, k->columns, k->table, k->db_column, db, k->db_column, db);
     json_auto_t *unproven = json_array();
-    for (size_t i = 0; i < json_array_size(objects); i++) {
-        json_t *o = json_array_get(objects, i);
-
+    LS_EACH_JSON (o, objects) {
         if ((ls_ctl_json_get(o, "digest")[0] == '\0' ||
              ls_ctl_json_number(o, "copies", 1) != (int64_t)v->count) &&
             is_wanted(v, o)) {

@@ -2,7 +2,6 @@
  * same node, and only if they are still what it has read. */
 #include "plugin/ctl/compare/known_differences.h"
 
-#include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/jobs.h"
 #include "plugin/ctl/cluster/obstacle.h"
@@ -140,8 +139,8 @@ static const struct ls_verify_peer *find_peer(const struct ls_verify *v, const c
 
 bool ls_verify_has_name(const json_t *names, const char *name)
 {
-    for (size_t i = 0; i < json_array_size(names); i++) {
-        const char *listed = json_string_value(json_array_get(names, i));
+    LS_EACH_JSON (item, names) {
+        const char *listed = json_string_value(item);
         if (listed != NULL && strcmp(listed, name) == 0) {
             return true;
         }
@@ -161,16 +160,15 @@ void ls_verify_add_minority(json_t *names, const json_t *finding, const struct l
     size_t voting_size = ls_verify_voting_size(v);
     const json_t *nodes = json_object_get(finding, "nodes"), *usual = NULL;
 
-    for (size_t i = 0; i < json_array_size(nodes); i++) {
+    LS_EACH_JSON (node, nodes) {
         size_t alike = 0;
 
-        for (size_t k = 0; k < json_array_size(nodes); k++) {
-            const json_t *other = json_array_get(nodes, k);
+        LS_EACH_JSON (other, nodes) {
             const struct ls_verify_peer *p = find_peer(v, ls_ctl_json_get(other, "node"));
 
-            alike += (p == NULL || !p->replica) && agree(json_array_get(nodes, i), other);
+            alike += (p == NULL || !p->replica) && agree(node, other);
         }
-        usual = 2 * alike > voting_size ? json_array_get(nodes, i) : usual;
+        usual = 2 * alike > voting_size ? node : usual;
     }
     for (size_t i = 0; usual != NULL && i < json_array_size(nodes); i++) {
         if (!agree(usual, json_array_get(nodes, i))) {
@@ -189,8 +187,7 @@ static bool is_about(const json_t *finding, const json_t *object)
 /* A finding on a database, or on the list of databases, leaves all in it unproven. */
 static bool is_unproven(const json_t *findings, const json_t *object)
 {
-    for (size_t i = 0; i < json_array_size(findings); i++) {
-        const json_t *f = json_array_get(findings, i);
+    LS_EACH_JSON (f, findings) {
         const char *db = ls_ctl_json_get(f, "database");
 
         if (json_object_get(f, "absent") != NULL) { /* what no node has cannot differ */
@@ -213,8 +210,8 @@ static bool has_nodes_of(const struct ls_verify *v, const json_t *object)
     const json_t *nodes = json_object_get(object, "nodes");
     bool all = json_array_size(nodes) > 0;
 
-    for (size_t i = 0; i < json_array_size(nodes); i++) {
-        all = all && find_peer(v, json_string_value(json_array_get(nodes, i))) != NULL;
+    LS_EACH_JSON (node, nodes) {
+        all = all && find_peer(v, json_string_value(node)) != NULL;
     }
     return all;
 }
@@ -305,8 +302,8 @@ static size_t count_in_backup(const struct ls_verify *v, const json_t *known)
     const json_t *objects = json_object_get(known, "objects");
     size_t count = 0;
 
-    for (size_t i = 0; i < json_array_size(objects); i++) {
-        const json_t *nodes = json_object_get(json_array_get(objects, i), "nodes");
+    LS_EACH_JSON (object, objects) {
+        const json_t *nodes = json_object_get(object, "nodes");
 
         count += by != NULL && ls_verify_has_name(nodes, by);
     }
@@ -385,9 +382,7 @@ json_t *ls_verify_known_table(const json_t *known, const char *db, const char *n
 {
     const json_t *objects = json_object_get(known, "objects");
 
-    for (size_t i = 0; i < json_array_size(objects); i++) {
-        json_t *o = json_array_get(objects, i);
-
+    LS_EACH_JSON (o, objects) {
         if (ls_ctl_json_is(o, "kind", "table") && ls_ctl_json_is(o, "db", db) &&
             ls_ctl_json_is(o, "name", name)) {
             return o;

@@ -139,8 +139,7 @@ static size_t count_nodes(const struct ls_verify *v, bool with_replicas)
     LS_AUTO_MEMBERS all = ls_ctl_members_take(present, ls_ctl_missing(&v->cluster));
     size_t size = 0, replicas = 0, named = v->count + json_array_size(v->left_out);
 
-    LS_EACH_MEMBER(m, &all)
-    {
+    LS_EACH_MEMBER (m, &all) {
         size += !m->arbitrator;
         replicas += m->replica;
     }
@@ -377,8 +376,7 @@ static void leave_out_missing(struct ls_verify *v)
         json_array(), v->cluster.listed ? NULL : ls_ctl_missing_explained(&v->cluster));
 
     ls_ctl_warn_of_unmatched(&v->cluster);
-    LS_EACH_MEMBER(m, &missing)
-    {
+    LS_EACH_MEMBER (m, &missing) {
         struct ls_ctl_node n = {0};
         LS_AUTO char *reason =
             ls_ctl_format("it is missing: %s", ls_ctl_json_get(m->row, "detail"));
@@ -409,8 +407,7 @@ void ls_verify_open(struct ls_verify *v)
         leave_out_missing(v);
     }
     v->peers = ls_ctl_alloc((v->cluster.count + 1) * sizeof(*v->peers));
-    for (size_t i = 0; i < v->cluster.count; i++) {
-        struct ls_ctl_node *n = v->cluster.nodes[i];
+    LS_EACH_NODE (n, &v->cluster) {
         char *label = ls_doctor_label(&(struct ls_doctor){.cluster = &v->cluster}, n);
         LS_AUTO char *reason = obstacle(v, n);
         if (reason != NULL) {

@@ -62,8 +62,8 @@ static size_t excerpt_start(const json_t *definitions)
     const char *first = NULL;
     size_t common = SIZE_MAX;
 
-    for (size_t i = 0; i < json_array_size(definitions); i++) {
-        const char *text = json_string_value(json_array_get(definitions, i));
+    LS_EACH_JSON (definition, definitions) {
+        const char *text = json_string_value(definition);
         size_t same = 0;
         if (text == NULL) {
             continue;

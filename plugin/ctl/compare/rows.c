@@ -365,8 +365,8 @@ bool ls_verify_layout(struct ls_ctl_node *n, const json_t *table, struct ls_ctl_
     json_auto_t *keys = ls_foreign_keys_read(n, LS_KEYS_OF, t->db, t->name);
     bool cascades = false;
 
-    for (size_t i = 0; i < json_array_size(keys); i++) {
-        cascades |= ls_ctl_json_number(json_array_get(keys, i), "rule", 0) != 0;
+    LS_EACH_JSON (key, keys) {
+        cascades |= ls_ctl_json_number(key, "rule", 0) != 0;
     }
     ls_ctl_layout_add_history(t, !cascades);
     return keys != NULL;
@@ -520,8 +520,8 @@ void ls_verify_rows(struct ls_verify *v, const json_t *tables)
 {
     struct walk w = {.v = v, .watch = ls_verify_watch_start(v), .tables = tables};
 
-    for (size_t i = 0; i < json_array_size(tables); i++) {
-        v->rows_expected += ls_ctl_json_number(json_array_get(tables, i), "rows", 0);
+    LS_EACH_JSON (table, tables) {
+        v->rows_expected += ls_ctl_json_number(table, "rows", 0);
     }
     for (; w.place < json_array_size(tables) && ls_verify_goes_on(v); w.place++) {
         if (!ls_is_among(ls_ctl_json_get(json_array_get(tables, w.place), "engine"),

@@ -86,10 +86,10 @@ bool ls_verify_excluded_get(const json_t *state, struct ls_verify_targets *out)
 
     *out =
         (struct ls_verify_targets){ls_ctl_alloc((json_array_size(list) + 1) * sizeof(*out->at)), 0};
-    for (size_t i = 0; i < json_array_size(list); i++) {
+    LS_EACH_JSON (item, list) {
         struct ls_verify_target *t = &out->at[out->count];
 
-        t->argument = json_string_value(json_array_get(list, i));
+        t->argument = json_string_value(item);
         out->count += t->argument != NULL && ls_ctl_split_name(t->argument, &t->db, &t->table);
     }
     return out->count == json_array_size(list) && json_object_get(state, "excluded_more") == NULL;

@@ -48,9 +48,9 @@ static bool has_zoneless_ids(const struct ls_ctl_layout *t)
 
 static char *check_virtual_indexes(const struct ls_ctl_layout *t, const json_t *parts)
 {
-    for (size_t i = 0; i < json_array_size(parts); i++) {
+    LS_EACH_JSON (part, parts) {
         const struct ls_table_column *c =
-            ls_column_named(&t->columns, ls_ctl_json_get(json_array_get(parts, i), "Column_name"));
+            ls_column_named(&t->columns, ls_ctl_json_get(part, "Column_name"));
 
         if (c != NULL && !c->stored && !c->starts_period && !c->ends_period) {
             return ls_ctl_format("the index on its virtual column %s may depend on the time zone",

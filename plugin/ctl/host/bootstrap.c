@@ -14,8 +14,6 @@
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 
-#include <mysqld_error.h>
-
 #define POLL_US 200000
 #define FORCE_US 30000000
 #define FORCE_AGAIN_US 6000000
@@ -26,8 +24,7 @@ size_t ls_ctl_reached_arbitrators(const struct ls_ctl_node *n)
     LS_AUTO_MEMBERS members = ls_ctl_members_of(n);
     size_t count = 0;
 
-    LS_EACH_MEMBER(m, &members)
-    {
+    LS_EACH_MEMBER (m, &members) {
         count += m->arbitrator && m->reachable;
     }
     return count;
@@ -137,7 +134,7 @@ static void unmark(const struct ls_ctl_bootstrap *b, struct ls_saved_state *save
     struct ls_error err;
     json_auto_t *now = ls_ctl_position_read(b->datadir, &err);
 
-    if (now != NULL && !ls_ctl_member_is(now, "running") &&
+    if (now != NULL && !ls_ctl_json_true(now, "running") &&
         json_equal(json_object_get(now, "grastate"), json_object_get(marked, "grastate"))) {
         if (ls_service_act_as_owner(ls_saved_state_dir(saved), &err) != LS_OK ||
             ls_saved_state_restore(saved, &err) != LS_OK ||

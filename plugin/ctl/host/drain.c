@@ -18,11 +18,7 @@
 
 void ls_drain_add_file(json_t *files, const char *path)
 {
-    const json_t *known;
-    size_t i;
-
-    json_array_foreach(files, i, known)
-    {
+    LS_EACH_JSON (known, files) {
         if (strcmp(json_string_value(known), path) == 0) {
             return;
         }
@@ -55,11 +51,8 @@ json_t *ls_drain_files(const struct ls_ctl_node *n)
 static enum ls_ctl_exit change_files(const json_t *files, const char *text)
 {
     bool create = text != NULL;
-    const json_t *file;
-    size_t i;
 
-    json_array_foreach(files, i, file)
-    {
+    LS_EACH_JSON (file, files) {
         const char *path = json_string_value(file);
         struct ls_error err;
         enum ls_rc rc;
@@ -94,9 +87,8 @@ bool ls_drain_is_heeded(const struct ls_ctl_node *n, const json_t *files)
     bool found = ls_ctl_json_number(n->variables, "lockstep_health_port", 0) > 0 ||
                  !ls_listen_is_unused("0.0.0.0", HEALTH_PORT);
 
-    for (size_t i = 0; i < json_array_size(files); i++) {
-        found = found || ls_listen_is_claimed(LS_DISABLED_CLAIM,
-                                              json_string_value(json_array_get(files, i)));
+    LS_EACH_JSON (file, files) {
+        found = found || ls_listen_is_claimed(LS_DISABLED_CLAIM, json_string_value(file));
     }
     if (!found) {
         ls_ctl_warn("No health endpoint runs for %s, so load balancers do not learn of the drain. "
@@ -111,8 +103,7 @@ static bool shows_otherwise(const struct ls_ctl_node *n, bool drained)
     LS_AUTO_MEMBERS members = ls_ctl_members_of(n);
     bool otherwise = false;
 
-    LS_EACH_MEMBER(m, &members)
-    {
+    LS_EACH_MEMBER (m, &members) {
         const json_t *shown = json_object_get(m->row, "drained");
 
         otherwise = otherwise || (m->self && shown != NULL && json_is_true(shown) != drained);

@@ -109,9 +109,9 @@ static void describe_series(struct ls_ctl_buf *b)
     char newest[16] = "", series[sizeof(newest)];
 
     (void)ls_ctl_cluster_open(&c);
-    for (size_t i = 0; i < c.count; i++) {
-        ls_server_series_of(c.nodes[i]->mysql != NULL ? ls_ctl_variable(c.nodes[i], "version") : "",
-                            series, sizeof(series));
+    LS_EACH_NODE (n, &c) {
+        ls_server_series_of(n->mysql != NULL ? ls_ctl_variable(n, "version") : "", series,
+                            sizeof(series));
         if (ls_server_series_number(series) > ls_server_series_number(newest)) {
             memcpy(newest, series, sizeof(newest));
         }

@@ -4,7 +4,6 @@
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/cluster.h"
-#include "plugin/ctl/cluster/login.h"
 #include "plugin/ctl/cluster/wait.h"
 #include "plugin/ctl/host/arbitrator.h"
 #include "plugin/ctl/host/server.h"

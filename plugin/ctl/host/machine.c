@@ -9,7 +9,6 @@
 #include "wsrep/os/file.h"
 #include "wsrep/os/listen.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #define ADDRESSES_SHOWN 8

@@ -3,7 +3,6 @@
 
 #include "gcomm/options/cluster_url.h"
 #include "plugin/ctl/cli/option_file.h"
-#include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/members.h"
 #include "plugin/ctl/host/address_options.h"
 #include "plugin/ctl/host/option_edits.h"
@@ -318,8 +317,7 @@ void ls_setup_peers_add_members(struct ls_ctl_buf *peers, const struct ls_ctl_no
 {
     LS_AUTO_MEMBERS members = ls_ctl_members_of(n);
 
-    LS_EACH_MEMBER(member, &members)
-    {
+    LS_EACH_MEMBER (member, &members) {
         if (!member->arbitrator) {
             ls_setup_peers_add(peers, member->group_address);
         }

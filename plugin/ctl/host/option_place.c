@@ -49,8 +49,8 @@ static void find(void)
     json_auto_t *files = ls_setup_ask_files();
     const char *first = NULL;
 
-    for (size_t i = 0; i < json_array_size(files); i++) {
-        const char *file = json_string_value(json_array_get(files, i));
+    LS_EACH_JSON (item, files) {
+        const char *file = json_string_value(item);
 
         first = first == NULL || (!ls_file_exists(first) && ls_file_exists(file)) ? file : first;
         ls_ctl_option_file_dirs(file, note_dir, NULL);

@@ -64,11 +64,10 @@ enum ls_ctl_exit ls_restart_check_control(const struct ls_ctl_node *n)
 static json_t *marked_files(const struct ls_ctl_node *n)
 {
     json_auto_t *files = ls_drain_files(n);
-    json_t *marked = json_array(), *file;
-    size_t i, size;
+    json_t *marked = json_array();
+    size_t size;
 
-    json_array_foreach(files, i, file)
-    {
+    LS_EACH_JSON (file, files) {
         const char *path = json_string_value(file);
         LS_AUTO char *text = NULL;
 

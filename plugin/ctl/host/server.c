@@ -3,16 +3,14 @@
 
 #include "plugin/ctl/cli/option_file.h"
 #include "plugin/ctl/cli/output.h"
-#include "plugin/ctl/cluster/cluster.h"
 #include "plugin/ctl/host/node_files.h"
-#include "plugin/ctl/host/node_options.h"
+#include "plugin/ctl/host/option_place.h"
 #include "plugin/ctl/host/service.h"
 #include "plugin/ctl/host/tls_use.h"
 #include "plugin/ctl/os/host.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/file.h"
 
-#include <stdio.h>
 #include <string.h>
 #include <strings.h>
 

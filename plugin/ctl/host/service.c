@@ -14,7 +14,6 @@
 #include "plugin/ctl/os/input.h"
 #include "wsrep/os/clock.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #define POLL_US 200000

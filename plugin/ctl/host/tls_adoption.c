@@ -11,7 +11,6 @@
 #include "plugin/ctl/host/tls_new_ca.h"
 #include "plugin/ctl/host/tls_use.h"
 #include "plugin/ctl/os/host.h"
-#include "plugin/problems/missing.h"
 #include "wsrep/base/options.h"
 #include "wsrep/os/file.h"
 
@@ -214,8 +213,7 @@ char *ls_adopt_tls_remaining(const struct ls_ctl_node *n)
     struct ls_ctl_buf names = {0};
 
     ls_ctl_buf_add(&names, "%s", "");
-    LS_EACH_MEMBER(node, &nodes)
-    {
+    LS_EACH_MEMBER (node, &nodes) {
         struct ls_key_id key = ls_tls_trust_key_of(n, node->uuid);
 
         if (!ls_key_id_is_ca(&key)) {

@@ -4,7 +4,6 @@
 #include "plugin/ctl/cluster/facts.h"
 #include "plugin/ctl/cluster/members.h"
 #include "plugin/ctl/host/arbitrator.h"
-#include "plugin/problems/missing.h"
 #include "plugin/records/arbitrator_keys.h"
 
 #include <stdio.h>
@@ -42,12 +41,10 @@ struct ls_key_id ls_tls_trust_key_of(const struct ls_ctl_node *n, const char *uu
 
 static void read_revoked(const struct ls_ctl_node *n, struct ls_key_list *out)
 {
-    json_t *row, *text;
-    size_t k;
+    json_t *row;
 
     for (unsigned i = 0; (row = key_row(n, i)) != NULL; i++) {
-        json_array_foreach(json_object_get(row, "revoked"), k, text)
-        {
+        LS_EACH_JSON (text, json_object_get(row, "revoked")) {
             struct ls_key_id key = key_in(json_string_value(text));
 
             ls_key_list_add(out, &key);
@@ -67,8 +64,7 @@ void ls_tls_trust_read(const struct ls_ctl_node *n, struct ls_tls_trust *out)
     LS_AUTO_MEMBERS nodes = ls_ctl_expected(n);
 
     out->complete = true;
-    LS_EACH_MEMBER(node, &nodes)
-    {
+    LS_EACH_MEMBER (node, &nodes) {
         struct ls_key_id key = ls_tls_trust_key_of(n, node->uuid);
 
         out->missing += node->missing;

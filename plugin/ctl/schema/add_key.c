@@ -201,14 +201,13 @@ static enum ls_ctl_exit print_statements(struct keyless *t)
     json_t *statements = json_pack("[s]", "SET NAMES utf8mb4, sql_mode = 'STRICT_ALL_TABLES', "
                                           "wsrep_OSU_method = TOI, auto_increment_increment = 1, "
                                           "auto_increment_offset = 1");
-    for (size_t i = 0; i < json_array_size(t->clauses); i++) {
+    LS_EACH_JSON (item, t->clauses) {
         LS_AUTO_BUF struct ls_ctl_buf b = {0};
-        ls_ctl_buf_sql(&b, "ALTER TABLE `%s`.`%s` %s", t->db, t->name,
-                       json_string_value(json_array_get(t->clauses, i)));
+        ls_ctl_buf_sql(&b, "ALTER TABLE `%s`.`%s` %s", t->db, t->name, json_string_value(item));
         json_array_append_new(statements, ls_ctl_json_text(b.text));
     }
-    for (size_t i = 0; i < json_array_size(statements); i++) {
-        ls_ctl_say(LS_CTL_PLAIN, "%s;", json_string_value(json_array_get(statements, i)));
+    LS_EACH_JSON (statement, statements) {
+        ls_ctl_say(LS_CTL_PLAIN, "%s;", json_string_value(statement));
     }
     ls_ctl_print_json(json_pack("{s:o}", "statements", statements));
     return LS_CTL_OK;

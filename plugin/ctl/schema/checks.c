@@ -61,8 +61,8 @@ static json_t *find_tables(struct ls_doctor *d, const char *query, const char *k
         return NULL;
     }
     json_t *names = json_array();
-    for (size_t i = 0; i < json_array_size(rows); i++) {
-        json_array_append(names, json_object_get(json_array_get(rows, i), "name"));
+    LS_EACH_JSON (row, rows) {
+        json_array_append(names, json_object_get(row, "name"));
     }
     return names;
 }
@@ -106,9 +106,8 @@ static void offer(json_t *finding, const char *kind, const char *change)
     const json_t *names = json_object_get(finding, "tables");
     json_t *sql = json_array();
 
-    for (size_t i = 0; i < json_array_size(names); i++) {
-        LS_AUTO char *text = ls_ctl_format("ALTER %s %s %s", kind,
-                                           json_string_value(json_array_get(names, i)), change);
+    LS_EACH_JSON (name, names) {
+        LS_AUTO char *text = ls_ctl_format("ALTER %s %s %s", kind, json_string_value(name), change);
         json_array_append_new(sql, ls_ctl_json_text(text));
     }
     json_object_set_new(finding, "sql", sql);
@@ -274,12 +273,9 @@ static void check_events(struct ls_doctor *d)
         return;
     }
     json_auto_t *findings = ls_doctor_event_findings(d->cluster);
-    json_t *f;
-    size_t i;
 
-    json_array_foreach(findings, i, f)
-    {
-        bool warning = json_is_true(json_object_get(f, "warning"));
+    LS_EACH_JSON (f, findings) {
+        bool warning = ls_ctl_json_true(f, "warning");
         json_object_set(ls_doctor_report(d, NULL, warning ? LS_DOCTOR_WARNING : LS_DOCTOR_NOTE,
                                          ls_ctl_json_get(f, "fix"), "%s.",
                                          ls_ctl_json_get(f, "text")),
@@ -294,8 +290,7 @@ static void check_encrypted_tables(struct ls_doctor *d)
     const struct ls_ctl_node *n = witness(d);
     bool in_clear = d->target == LS_CTL_GALERA;
 
-    for (size_t i = 0; i < d->cluster->count; i++) {
-        const struct ls_ctl_node *other = d->cluster->nodes[i];
+    LS_EACH_NODE (other, d->cluster) {
         in_clear = in_clear || (other->mysql != NULL && !ls_doctor_encrypts_log(other));
     }
     if (n == NULL || !in_clear) {

@@ -5,7 +5,6 @@
 #include "wsrep/os/cipher.h"
 
 #include <inttypes.h>
-#include <stdlib.h>
 #include <string.h>
 #include <zstd.h>
 

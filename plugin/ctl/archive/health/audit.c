@@ -6,16 +6,14 @@
 #include "plugin/ctl/cli/moment.h"
 #include "plugin/problems/backup.h"
 
-#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 #define FRESH_S 60 /* in which the archivers reach a new backup */
 
 static bool is_set(const json_t *object, const char *flag)
 {
-    return json_is_true(json_object_get(object, flag));
+    return ls_ctl_json_true(object, flag);
 }
 
 static bool is_owners(const struct ls_backup *b, const struct ls_policy *policy)

@@ -113,8 +113,8 @@ static bool has_warning(const json_t *findings)
 {
     bool has = false;
 
-    for (size_t i = 0; i < json_array_size(findings); i++) {
-        has |= json_is_true(json_object_get(json_array_get(findings, i), "warning"));
+    LS_EACH_JSON (finding, findings) {
+        has |= ls_ctl_json_true(finding, "warning");
     }
     return has;
 }

@@ -14,7 +14,6 @@
 
 #include <inttypes.h>
 #include <stdlib.h>
-#include <string.h>
 
 #define PROBLEM_BYTES 400
 #define POST_US 3000000

@@ -155,10 +155,9 @@ void ls_describe_print(const json_t *d)
     LS_AUTO_BUF struct ls_ctl_buf what = {0};
     size_t i;
 
-    if (json_is_true(json_object_get(d, "ddl"))) {
-        ls_ctl_buf_add(&what, "DDL%s%s",
-                       json_is_true(json_object_get(d, "failed")) ? ", failed" : "",
-                       json_is_true(json_object_get(d, "uncertain")) ? ", outcome uncertain" : "");
+    if (ls_ctl_json_true(d, "ddl")) {
+        ls_ctl_buf_add(&what, "DDL%s%s", ls_ctl_json_true(d, "failed") ? ", failed" : "",
+                       ls_ctl_json_true(d, "uncertain") ? ", outcome uncertain" : "");
     }
     json_array_foreach(json_object_get(d, "tables"), i, table)
     {

@@ -176,7 +176,7 @@ static bool replace_rows(struct ls_ctl_node *n, const struct table *t)
     bool ok = ls_verify_layout(n, t->head, &layout) && ls_repair_shape_read(n, &layout, &shape);
     struct ls_ctl_layout fine = ls_ctl_layout_fine(&layout);
 
-    return ok && ls_repair_zone_enter(n, json_is_true(json_object_get(t->head, "local_zone"))) &&
+    return ok && ls_repair_zone_enter(n, ls_ctl_json_true(t->head, "local_zone")) &&
            ls_repair_rows_read(n, &fine, &shape, &t->conditions, &own) &&
            (ls_repair_add_images(&old, &shape, own.at, own.count) || is_malformed(n)) &&
            send_all(n, &shape, LS_ROW_DELETE, &old) &&

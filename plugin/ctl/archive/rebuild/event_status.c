@@ -20,8 +20,7 @@ static json_t *ask_cluster(const char *uuid)
     json_t *known = json_array();
 
     ls_ctl_cluster_open(&cluster);
-    for (size_t i = 0; i < cluster.count; i++) {
-        struct ls_ctl_node *n = cluster.nodes[i];
+    LS_EACH_NODE (n, &cluster) {
         json_auto_t *rows = n->mysql != NULL ? ls_ctl_rows(n, EVENTS " WHERE NOT " UNKNOWN) : NULL;
 
         if (rows == NULL) {
@@ -52,11 +51,7 @@ enum ls_rc ls_scheduled_record(struct ls_ctl_node *n, json_t *record, struct ls_
 /* ALTER EVENT would make our account the definer. */
 enum ls_rc ls_scheduled_apply(const json_t *record, struct ls_ctl_node *n, struct ls_error *err)
 {
-    const json_t *event;
-    size_t i;
-
-    json_array_foreach(json_object_get(record, "events"), i, event)
-    {
+    LS_EACH_JSON (event, json_object_get(record, "events")) {
         if (!ls_ctl_exec(n,
                          "UPDATE mysql.event SET status = '%s', created = created"
                          " WHERE db = '%s' AND name = '%s' AND " UNKNOWN,
@@ -74,14 +69,11 @@ enum ls_rc ls_scheduled_adopt(struct ls_ctl_node *n, struct ls_error *err)
                                   " created = created WHERE NOT " UNKNOWN);
     json_auto_t *unknown =
         adopted ? ls_ctl_rows(n, "SELECT db, name FROM mysql.event WHERE " UNKNOWN) : NULL;
-    json_t *event;
-    size_t i;
 
     if (unknown == NULL) {
         return fail(n, err);
     }
-    json_array_foreach(unknown, i, event)
-    {
+    LS_EACH_JSON (event, unknown) {
         ls_ctl_warn("The event %s.%s stays disabled: the backup knows no node on which it ran",
                     ls_ctl_json_get(event, "db"), ls_ctl_json_get(event, "name"));
     }

@@ -365,7 +365,7 @@ enum ls_rc ls_omissions_check(const struct ls_backup *b, struct ls_error *err)
     LS_AUTO char *output = NULL;
     LS_AUTO char *info = NULL;
 
-    if (json_is_true(json_object_get(b->record, "whole"))) {
+    if (ls_ctl_json_true(b->record, "whole")) {
         return LS_OK;
     }
     enum ls_rc rc = read_text(b, "data/mariadb_backup_info", &info, err);

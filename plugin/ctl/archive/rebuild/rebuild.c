@@ -6,7 +6,6 @@
 #include "plugin/ctl/archive/rebuild/replay.h"
 #include "plugin/ctl/archive/store/catalog.h"
 #include "plugin/ctl/archive/store/checksums.h"
-#include "plugin/ctl/archive/store/timelines.h"
 #include "plugin/ctl/archive/store/unpack.h"
 #include "plugin/ctl/cli/moment.h"
 #include "plugin/ctl/cli/output.h"

@@ -166,8 +166,7 @@ static enum ls_rc compare(const json_t *variables, const struct ls_ctl_list *opt
     json_auto_t *rows = read_variables(n);
 
     LS_TRY(ls_check_query(rows != NULL, n, err));
-    for (size_t i = 0; i < json_array_size(rows); i++) {
-        const json_t *row = json_array_get(rows, i);
+    LS_EACH_JSON (row, rows) {
         const char *name = ls_ctl_json_get(row, "name"), *found = ls_ctl_json_get(row, "value");
         const char *wanted = ls_ctl_json_get(variables, name);
 

@@ -7,7 +7,7 @@
 #define LS_CTL_ARCHIVE_REBUILD_SERVER_SETTINGS_H
 
 #include "plugin/ctl/cli/command.h"
-#include "plugin/ctl/cli/text.h"
+#include "plugin/ctl/cluster/node.h"
 
 enum ls_rc ls_settings_record(struct ls_ctl_node *n, json_t *record, struct ls_error *err);
 

@@ -6,7 +6,6 @@
 #include "plugin/ctl/archive/store/piece_index.h"
 #include "plugin/ctl/archive/store/retention.h"
 #include "plugin/ctl/cli/moment.h"
-#include "plugin/ctl/cli/output.h"
 
 #include <stdlib.h>
 #include <string.h>

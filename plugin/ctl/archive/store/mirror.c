@@ -12,7 +12,6 @@
 
 #include <inttypes.h>
 #include <stdlib.h>
-#include <string.h>
 
 #define MARGIN_PIECES 32
 #define PIECE_WORTH_BYTES ((size_t)256 << 10)

@@ -4,7 +4,6 @@
 #include "plugin/ctl/archive/store/catalog.h"
 #include "plugin/ctl/archive/store/checksums.h"
 #include "plugin/ctl/cli/output.h"
-#include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
 
 #include <inttypes.h>

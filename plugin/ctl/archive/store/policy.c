@@ -170,8 +170,8 @@ enum ls_rc ls_policy_read(const char *store, struct ls_bucket *bucket,
         return LS_OK;
     }
     *out = (struct ls_policy){.keep_s = ls_ctl_json_number(stored, "keep_for", 0),
-                              .chosen = json_is_true(json_object_get(stored, "chosen")),
-                              .set_up = json_is_true(json_object_get(stored, "set_up")),
+                              .chosen = ls_ctl_json_true(stored, "chosen"),
+                              .set_up = ls_ctl_json_true(stored, "set_up"),
                               .held_s = ls_ctl_json_number(stored, "held_for", 0),
                               .wishes = json_deep_copy(json_object_get(stored, "nodes")),
                               .accepted = ls_ctl_json_number(stored, "gaps_accepted", 0),

@@ -81,7 +81,7 @@ static enum ls_rc take_payload(struct unpack *u, const struct ls_xb_chunk *c, bo
                                struct ls_error *err)
 {
     const json_t *file = json_object_get(u->files, c->path);
-    bool sparse = json_is_true(json_object_get(file, "sparse"));
+    bool sparse = ls_ctl_json_true(file, "sparse");
     uLong crc = 0;
 
     LS_TRY(writes ? open_file(u, c->path, err) : LS_OK);

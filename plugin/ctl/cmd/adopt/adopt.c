@@ -111,8 +111,7 @@ static void find_address(const struct ls_ctl_node *n, struct ls_address *out)
 {
     LS_AUTO_MEMBERS members = ls_ctl_members_of(n);
 
-    LS_EACH_MEMBER(member, &members)
-    {
+    LS_EACH_MEMBER (member, &members) {
         if (member->self) {
             (void)ls_address_parse_setting(member->group_address, LS_SETUP_PORT, out, NULL);
         }

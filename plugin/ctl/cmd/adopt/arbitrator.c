@@ -2,7 +2,6 @@
  * the running arbitrator. They are written again in the form that `join` gives them. */
 #include "plugin/ctl/cmd/adopt/arbitrator.h"
 
-#include "gcomm/options/cluster_url.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/wait.h"
 #include "plugin/ctl/host/node_options.h"
@@ -15,7 +14,6 @@
 #include "plugin/ctl/os/child.h"
 #include "plugin/ctl/os/host.h"
 #include "wsrep/base/text.h"
-#include "wsrep/os/file.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -108,14 +108,11 @@ static void note_tls_variable(const struct ls_ctl_setting *s, void *ctx)
 static enum ls_ctl_exit find_overrides(struct ls_adopt_file *f)
 {
     json_auto_t *lines = json_array();
-    json_t *line;
     enum ls_ctl_exit code = ls_setup_effect_find_overrides(f->text, lines);
-    size_t i;
 
     ls_option_edits_free(&f->overrides);
     f->overrides.command = "adopt";
-    json_array_foreach(lines, i, line)
-    {
+    LS_EACH_JSON (line, lines) {
         struct ls_ctl_setting s = {.path = ls_ctl_json_get(line, "path"),
                                    .line = (int)ls_ctl_json_number(line, "line", 0),
                                    .name = ls_ctl_json_get(line, "name")};

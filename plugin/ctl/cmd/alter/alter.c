@@ -344,8 +344,7 @@ static bool would_strand_node(const struct ls_alter_run *r)
     int64_t format = ls_alter_format(r->node);
     bool found = false;
 
-    LS_EACH_MEMBER(m, &missing)
-    {
+    LS_EACH_MEMBER (m, &missing) {
         found = found || !m->arbitrator;
     }
     return found && format > 0 && format < LS_ALTER_FORMAT_SETTLES;

@@ -1,7 +1,6 @@
 /* The few rules of ALTER TABLE that change.h needs, in MariaDB's default sql_mode. */
 #include "plugin/ctl/cmd/alter/change.h"
 
-#include "plugin/ctl/cli/names.h"
 #include "wsrep/base/sql.h"
 #include "wsrep/base/text.h"
 

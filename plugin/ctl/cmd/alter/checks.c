@@ -38,12 +38,12 @@ static int64_t free_bytes(struct ls_ctl_node *n)
 
 bool ls_alter_check_disks(struct ls_alter_run *r)
 {
-    for (size_t i = 0; i < r->cluster.count; i++) {
-        int64_t bytes = free_bytes(r->cluster.nodes[i]);
+    LS_EACH_NODE (n, &r->cluster) {
+        int64_t bytes = free_bytes(n);
         if (bytes >= 0 && bytes < RESERVE_BYTES) {
             return ls_alter_stop(r, LS_ALTER_IMPOSSIBLE,
                                  "the data disk of %s has only %s left. Free more space there",
-                                 r->cluster.nodes[i]->name, ls_ctl_bytes(bytes).text);
+                                 n->name, ls_ctl_bytes(bytes).text);
         }
     }
     return true;
@@ -166,8 +166,7 @@ bool ls_alter_check_before(struct ls_alter_run *r, const struct ls_alter_plan *p
         ls_ctl_warn("check yourself that no foreign key of another database refers to the table: "
                     "this account sees only those of tables on which it has privileges");
     }
-    for (size_t i = 0; i < r->cluster.count; i++) {
-        struct ls_ctl_node *n = r->cluster.nodes[i];
+    LS_EACH_NODE (n, &r->cluster) {
         if (n->mysql != NULL && (!check_space(r, n, needed) ||
                                  (p->method != LS_ALTER_BY_ONLINE && !check_replica(r, n)))) {
             return false;

@@ -1,7 +1,6 @@
 /* Finds the functions and variables in a default, as the server prints it; see defaults.h. */
 #include "plugin/ctl/cmd/alter/defaults.h"
 
-#include "plugin/ctl/cmd/alter/exact_conversions.h"
 #include "wsrep/base/sql.h"
 
 #include <stdio.h>

@@ -19,9 +19,8 @@
 /* With that setting the server copies the table, whatever ALGORITHM says. */
 static bool always_copies(const struct ls_ctl_cluster *c)
 {
-    for (size_t i = 0; i < c->count; i++) {
-        if (c->nodes[i]->mysql != NULL &&
-            strcmp(ls_ctl_variable(c->nodes[i], "alter_algorithm"), "COPY") == 0) {
+    LS_EACH_NODE (n, c) {
+        if (n->mysql != NULL && strcmp(ls_ctl_variable(n, "alter_algorithm"), "COPY") == 0) {
             return true;
         }
     }
@@ -95,8 +94,7 @@ static void report_unasked(const struct ls_alter_run *r, const struct ls_alter_p
 {
     LS_AUTO_MEMBERS missing = ls_ctl_members_take(json_array(), ls_ctl_missing(&r->cluster));
 
-    LS_EACH_MEMBER(m, &missing)
-    {
+    LS_EACH_MEMBER (m, &missing) {
         if (!m->arbitrator && !m->replica) {
             report_not_compared(m->name, out);
         }

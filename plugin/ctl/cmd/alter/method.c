@@ -9,7 +9,6 @@
 #include "plugin/ctl/cmd/alter/steps.h"
 #include "plugin/ctl/compare/definitions.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #define PLAIN_KEY "  KEY `"
@@ -43,8 +42,8 @@ static bool check_node(struct ls_alter_run *r, const struct ls_ctl_node *n)
 
 static bool check_cluster(struct ls_alter_run *r, const struct ls_alter_plan *p)
 {
-    for (size_t i = 0; i < r->cluster.count; i++) {
-        if (r->cluster.nodes[i]->mysql != NULL && !check_node(r, r->cluster.nodes[i])) {
+    LS_EACH_NODE (n, &r->cluster) {
+        if (n->mysql != NULL && !check_node(r, n)) {
             return false;
         }
     }

@@ -25,8 +25,7 @@ static size_t count_data_nodes(const struct ls_ctl_node *n)
     LS_AUTO_MEMBERS members = ls_ctl_members_of(n);
     size_t count = 0;
 
-    LS_EACH_MEMBER(m, &members)
-    {
+    LS_EACH_MEMBER (m, &members) {
         count += !m->arbitrator && !m->replica;
     }
     return count;
@@ -37,8 +36,7 @@ static bool names_replica(const struct ls_ctl_node *n, const char *name)
     LS_AUTO_MEMBERS members = ls_ctl_members_of(n);
     bool found = false;
 
-    LS_EACH_MEMBER(m, &members)
-    {
+    LS_EACH_MEMBER (m, &members) {
         found = found || (m->replica && strcmp(m->name, name) == 0);
     }
     return found;
@@ -190,8 +188,8 @@ bool ls_alter_nodes_agree_on_triggers(struct ls_alter_run *r)
 
 bool ls_alter_nodes_is_connected(const struct ls_ctl_cluster *c, const char *uuid)
 {
-    for (size_t i = 0; i < c->count; i++) {
-        if (c->nodes[i]->mysql != NULL && ls_ctl_status_is(c->nodes[i], "wsrep_gcomm_uuid", uuid)) {
+    LS_EACH_NODE (n, c) {
+        if (n->mysql != NULL && ls_ctl_status_is(n, "wsrep_gcomm_uuid", uuid)) {
             return true;
         }
     }
@@ -202,8 +200,7 @@ static char *find_unseen_replica(const struct ls_alter_run *r)
 {
     LS_AUTO_MEMBERS members = ls_ctl_members_of(r->node);
 
-    LS_EACH_MEMBER(m, &members)
-    {
+    LS_EACH_MEMBER (m, &members) {
         if (!m->arbitrator && !m->replica && !ls_alter_nodes_is_connected(&r->cluster, m->uuid) &&
             (!m->no_replica || m->stale)) {
             return ls_ctl_format("%s", m->name);

@@ -2,7 +2,6 @@
  * on_each_node.h. The end names only nodes whose definition was read under the worker's lock. */
 #include "plugin/ctl/cmd/alter/on_each_node.h"
 
-#include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cmd/alter/nodes.h"
 #include "plugin/ctl/cmd/alter/settings.h"
@@ -137,8 +136,7 @@ static bool prepare_workers(struct ls_alter_local *l)
  * wsrep-provider has for each option. */
 static bool takes_long_requests(const struct ls_alter_run *r)
 {
-    for (size_t i = 0; i < r->cluster.count; i++) {
-        const struct ls_ctl_node *n = r->cluster.nodes[i];
+    LS_EACH_NODE (n, &r->cluster) {
         if (n->mysql != NULL && strtol(ls_ctl_variable(n, "version"), NULL, 10) >= 11 &&
             json_object_get(n->variables, "wsrep_provider_ddl_change") == NULL) {
             return false;

@@ -74,13 +74,11 @@ static bool read_reports(struct ls_alter_run *r, struct ls_alter_pace *p)
         ls_ctl_rows(r->node, "SHOW GLOBAL STATUS LIKE 'lockstep\\_member\\_row\\_%%'");
     json_t *reports = json_array();
 
-    for (size_t i = 0; i < json_array_size(rows); i++) {
-        json_array_append_new(
-            reports, json_loads(ls_ctl_json_get(json_array_get(rows, i), "Value"), 0, NULL));
+    LS_EACH_JSON (row, rows) {
+        json_array_append_new(reports, json_loads(ls_ctl_json_get(row, "Value"), 0, NULL));
     }
     LS_AUTO_MEMBERS members = ls_ctl_members_take(reports, NULL);
-    LS_EACH_MEMBER(m, &members)
-    {
+    LS_EACH_MEMBER (m, &members) {
         if (reports_backlog(r, p, m)) {
             snprintf(p->slow, sizeof(p->slow), "%s", m->name);
             return true;

@@ -81,8 +81,7 @@ static json_t *fold_names(struct ls_alter_run *r)
 {
     json_t *fates = json_object();
 
-    for (size_t i = 0; i < json_array_size(r->change.columns); i++) {
-        const json_t *pair = json_array_get(r->change.columns, i);
+    LS_EACH_JSON (pair, r->change.columns) {
         const char *to = json_string_value(json_array_get(pair, 1));
         json_auto_t *rows = ls_alter_rows(
             r, "compare column names",

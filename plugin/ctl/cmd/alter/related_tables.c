@@ -14,8 +14,8 @@ static bool is_table(const json_t *pair, const char *db, const char *table)
 
 static void add(json_t *tables, const char *db, const char *table)
 {
-    for (size_t i = 0; i < json_array_size(tables); i++) {
-        if (is_table(json_array_get(tables, i), db, table)) {
+    LS_EACH_JSON (item, tables) {
+        if (is_table(item, db, table)) {
             return;
         }
     }
@@ -33,9 +33,7 @@ static void add_relatives(json_t *tables, const json_t *keys, size_t at, enum re
 {
     enum ls_key_end far = which == CHILDREN ? LS_KEY_CHILD : LS_KEY_PARENT;
 
-    for (size_t i = 0; i < json_array_size(keys); i++) {
-        const json_t *key = json_array_get(keys, i);
-
+    LS_EACH_JSON (key, keys) {
         if (is_end(json_array_get(tables, at), key, !far) &&
             (which != CASCADING_PARENTS || ls_ctl_json_number(key, "rule", 1) != 0)) {
             add(tables, ls_foreign_key_db(key, far), ls_foreign_key_table(key, far));
@@ -52,11 +50,7 @@ static void add_cascades(json_t *tables, const json_t *keys)
 
 static void add_neighbours_of_children(json_t *tables, const json_t *keys, size_t count)
 {
-    const json_t *key;
-    size_t i;
-
-    json_array_foreach(keys, i, key)
-    {
+    LS_EACH_JSON (key, keys) {
         for (size_t at = 1; is_end(json_array_get(tables, 0), key, LS_KEY_PARENT) && at < count;
              at++) {
             if (is_end(json_array_get(tables, at), key, LS_KEY_CHILD)) {
@@ -83,16 +77,13 @@ static json_t *find_affected(json_t *fenced, const json_t *keys)
 bool ls_alter_related_find(struct ls_alter_run *r, struct ls_alter_related *out)
 {
     json_auto_t *keys = ls_alter_foreign_keys(r);
-    const json_t *named;
-    size_t i;
 
     if (keys == NULL) {
         return false;
     }
     json_t *tables = out->tables = json_array();
     add(tables, r->db, r->table);
-    json_array_foreach(r->change.parents, i, named)
-    {
+    LS_EACH_JSON (named, r->change.parents) {
         const char *first = json_string_value(json_array_get(named, 0));
         const char *second = json_string_value(json_array_get(named, 1));
         add(tables, second != NULL ? first : r->db, second != NULL ? second : first);

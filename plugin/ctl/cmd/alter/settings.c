@@ -5,7 +5,6 @@
 #include "plugin/ctl/cmd/alter/utf8.h"
 
 #include <mysqld_error.h>
-#include <stdlib.h>
 #include <string.h>
 
 #define ZONE_QUERY_US 60000000 /* beyond the usual limit: it converts 25,600 times */

@@ -159,8 +159,8 @@ bool ls_alter_triggers(struct ls_alter_run *r, const char *name, int *ours, char
 
     *ours = 0;
     *other = NULL;
-    for (size_t i = 0; i < json_array_size(rows); i++) {
-        const char *trigger = ls_ctl_json_get(json_array_get(rows, i), "TRIGGER_NAME");
+    LS_EACH_JSON (row, rows) {
+        const char *trigger = ls_ctl_json_get(row, "TRIGGER_NAME");
         if (strncmp(trigger, r->prefix, strlen(r->prefix)) == 0) {
             *ours += strncmp(trigger, r->names.stem, strlen(r->names.stem)) == 0;
         } else if (*other == NULL) {

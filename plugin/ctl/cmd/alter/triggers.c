@@ -28,9 +28,8 @@ struct writer {
 /* MariaDB 11 warns of sql_notes, and the handler would take that warning for the error. */
 static const char *without_notes(const struct ls_ctl_cluster *c)
 {
-    for (size_t i = 0; i < c->count; i++) {
-        if (c->nodes[i]->mysql != NULL &&
-            json_object_get(c->nodes[i]->variables, "note_verbosity") == NULL) {
+    LS_EACH_NODE (n, c) {
+        if (n->mysql != NULL && json_object_get(n->variables, "note_verbosity") == NULL) {
             return "sql_notes = 0";
         }
     }

@@ -42,9 +42,9 @@ struct ls_alter_open ls_alter_open_of(const struct ls_alter_run *r, const struct
         .seqno = ls_ctl_json_number(o, "seqno", 0),
         .ours = ls_ctl_json_is(o, "schema", r->db) && ls_ctl_json_is(o, "table", r->table),
         .fenced = ls_ctl_json_is(o, "method", "fenced"),
-        .settles = json_is_true(json_object_get(o, "settles")),
-        .member = json_is_true(json_object_get(o, "member")),
-        .started = json_is_true(json_object_get(o, "started")),
+        .settles = ls_ctl_json_true(o, "settles"),
+        .member = ls_ctl_json_true(o, "member"),
+        .started = ls_ctl_json_true(o, "started"),
         .last_record = ls_ctl_json_number(o, "last_record", 0),
         .members = ls_ctl_json_number(o, "members", 0),
     };

@@ -19,7 +19,6 @@
 #include "plugin/ctl/host/disk_space.h"
 #include "plugin/ctl/os/folder.h"
 #include "sst/transport/data_size.h"
-#include "wsrep/os/file.h"
 #include "wsrep/os/tree.h"
 #include "wsrep/service/service.h"
 

@@ -14,16 +14,16 @@ static bool add_row(struct ls_ctl_table *table, const json_t *backup)
 {
     const json_t *reaches = json_object_get(backup, "reaches"), *reach;
     LS_AUTO_BUF struct ls_ctl_buf to = {0};
-    bool sound = false, suspect = json_is_true(json_object_get(backup, "suspect"));
-    bool lacks = json_is_true(json_object_get(backup, "objects_missing"));
+    bool sound = false, suspect = ls_ctl_json_true(backup, "suspect");
+    bool lacks = ls_ctl_json_true(backup, "objects_missing");
     int64_t bytes = ls_ctl_json_number(backup, "bytes", 0);
     size_t i;
 
     json_array_foreach(reaches, i, reach)
     {
-        bool damaged = json_is_true(json_object_get(reach, "damaged"));
+        bool damaged = ls_ctl_json_true(reach, "damaged");
 
-        sound = !damaged && !json_is_true(json_object_get(reach, "segment_missing"));
+        sound = !damaged && !ls_ctl_json_true(reach, "segment_missing");
         ls_ctl_buf_add(&to, "%s%s (seqno %" PRId64 ", timeline %" PRId64 ")%s", i > 0 ? "; " : "",
                        ls_ctl_json_get(reach, "time"), ls_ctl_json_number(reach, "seqno", 0),
                        ls_ctl_json_number(reach, "timeline", 0),

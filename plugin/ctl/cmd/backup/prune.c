@@ -103,9 +103,8 @@ static json_t *print_plan(const struct ls_inventory *v, json_t *names)
     uint64_t bytes =
         v->bucket != NULL ? ls_bucket_listing_spare_log(&v->stock, v->plan.first_kept) : 0;
 
-    for (size_t i = 0; i < json_array_size(names); i++) {
-        ls_ctl_say(LS_CTL_PLAIN, "Remove the unfinished backup %s.",
-                   json_string_value(json_array_get(names, i)));
+    LS_EACH_JSON (name, names) {
+        ls_ctl_say(LS_CTL_PLAIN, "Remove the unfinished backup %s.", json_string_value(name));
     }
     for (size_t i = 0; i < v->count; i++) {
         for (size_t part = 0; part < v->timelines[i].first_needed; part++) {

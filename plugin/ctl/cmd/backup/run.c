@@ -15,7 +15,6 @@
 #include "plugin/ctl/cmd/backup/backup.h"
 #include "plugin/ctl/cmd/backup/turn.h"
 #include "plugin/problems/backup.h"
-#include "plugin/problems/missing.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -51,8 +50,7 @@ void ls_routine_hear(struct ls_policy *policy, const struct ls_ctl_node *n, int6
     LS_AUTO_MEMBERS nodes = ls_ctl_expected(n);
     json_auto_t *names = json_array();
 
-    LS_EACH_MEMBER(m, &nodes)
-    {
+    LS_EACH_MEMBER (m, &nodes) {
         if (!m->arbitrator) {
             json_array_append_new(names, ls_ctl_json_text(m->name));
         }
@@ -82,8 +80,7 @@ static bool has_member(const struct ls_ctl_node *n, const char *name,
     LS_AUTO_MEMBERS members = ls_ctl_members_of(n);
     bool found = false;
 
-    LS_EACH_MEMBER(m, &members)
-    {
+    LS_EACH_MEMBER (m, &members) {
         found |= is_of_kind(m) && (name == NULL || strcmp(name, m->name) == 0);
     }
     return found;
@@ -264,7 +261,7 @@ static int64_t backup_due_s(const struct routine *r)
     }
     int64_t began_s = MIN(ls_backup_name_time(r->newest->name), r->newest->finished_s);
     int64_t due_s = ls_plan_last_due(began_s) + r->every_s;
-    if (json_is_true(json_object_get(r->archive_job, "needs_backup"))) {
+    if (ls_ctl_json_true(r->archive_job, "needs_backup")) {
         due_s = MIN(due_s, MAX(r->newest->finished_s + RETRY_S, past(r->archive_job, "caught_up")));
     }
     if (r->restore_job != NULL) {

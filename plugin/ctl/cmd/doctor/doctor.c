@@ -119,13 +119,12 @@ static enum ls_ctl_exit print(const struct ls_doctor *d)
     json_t *sorted = json_array();
     int counts[LS_DOCTOR_NOTE + 1] = {0};
 
-    for (size_t i = 0; i < d->cluster->count; i++) {
-        json_array_append_new(nodes, add_node(t, d, d->cluster->nodes[i]));
+    LS_EACH_NODE (n, d->cluster) {
+        json_array_append_new(nodes, add_node(t, d, n));
     }
     ls_ctl_table_print(t);
     for (enum ls_doctor_severity s = LS_DOCTOR_ERROR; s <= LS_DOCTOR_NOTE; s++) {
-        for (size_t i = 0; i < json_array_size(d->findings); i++) {
-            json_t *f = json_array_get(d->findings, i);
+        LS_EACH_JSON (f, d->findings) {
             if (ls_ctl_json_is(f, "severity", ls_doctor_severity_name(s))) {
                 ls_doctor_print_finding(f);
                 json_array_append(sorted, f);

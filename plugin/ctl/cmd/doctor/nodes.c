@@ -15,8 +15,7 @@
 
 static void check_state(struct ls_doctor *d)
 {
-    for (size_t i = 0; i < d->cluster->count; i++) {
-        const struct ls_ctl_node *n = d->cluster->nodes[i];
+    LS_EACH_NODE (n, d->cluster) {
         if (n->mysql == NULL) {
             ls_doctor_report(d, n, LS_DOCTOR_ERROR,
                              "Check that its server runs, and that it accepts this account from "
@@ -55,8 +54,7 @@ static void check_arbitrators(struct ls_doctor *d, const struct ls_ctl_node *wit
 {
     LS_AUTO_MEMBERS members = ls_ctl_members_of(witness);
 
-    LS_EACH_MEMBER(m, &members)
-    {
+    LS_EACH_MEMBER (m, &members) {
         if (m->arbitrator && json_is_false(json_object_get(m->row, "reachable"))) {
             ls_doctor_report(d, NULL, LS_DOCTOR_ERROR, "Check that it runs, and its network.",
                              "The arbitrator %s is unreachable.", m->name);
@@ -76,8 +74,7 @@ static void check_missing(struct ls_doctor *d)
         ls_ctl_members_take(json_array(), ls_ctl_missing_explained(d->cluster));
 
     ls_ctl_warn_of_unmatched(d->cluster);
-    LS_EACH_MEMBER(m, &missing)
-    {
+    LS_EACH_MEMBER (m, &missing) {
         bool error = strcmp(ls_ctl_json_get(m->row, "level"), "error") == 0;
 
         ls_doctor_report(d, NULL, error ? LS_DOCTOR_ERROR : LS_DOCTOR_WARNING,
@@ -104,8 +101,7 @@ static void check_quorum(struct ls_doctor *d)
     int64_t total = ls_ctl_status_number(first, "wsrep_cluster_weight", 0);
     LS_AUTO_MEMBERS members = ls_ctl_members_of(first);
 
-    LS_EACH_MEMBER(m, &members)
-    {
+    LS_EACH_MEMBER (m, &members) {
         size -= m->replica;
     }
     const char *fix = size < 3 ? "Run three members. One of them can be an arbitrator (garbd)."
@@ -124,8 +120,8 @@ static void check_quorum(struct ls_doctor *d)
 
 static void check_names(struct ls_doctor *d, const struct ls_ctl_node *n)
 {
-    for (size_t i = 0; i < d->cluster->count; i++) {
-        if (d->cluster->nodes[i] != n && strcmp(d->cluster->nodes[i]->name, n->name) == 0) {
+    LS_EACH_NODE (other, d->cluster) {
+        if (other != n && strcmp(other->name, n->name) == 0) {
             ls_doctor_report(d, n, LS_DOCTOR_WARNING, "Give each node its own wsrep_node_name.",
                              "Several nodes are named '%s'. Logs, metrics and wsrep_sst_donor "
                              "cannot tell them apart.",
@@ -185,9 +181,9 @@ static void check_mismatches(struct ls_doctor *d)
 {
     json_auto_t *all = ls_ctl_mismatches(d->cluster);
 
-    for (size_t i = 0; i < json_array_size(all); i++) {
-        LS_AUTO char *text = ls_ctl_mismatch_text(json_array_get(all, i));
-        LS_AUTO char *fix = ls_ctl_mismatch_fix(json_array_get(all, i));
+    LS_EACH_JSON (item, all) {
+        LS_AUTO char *text = ls_ctl_mismatch_text(item);
+        LS_AUTO char *fix = ls_ctl_mismatch_fix(item);
 
         ls_doctor_report(d, NULL, LS_DOCTOR_ERROR, fix, "%s", text);
     }

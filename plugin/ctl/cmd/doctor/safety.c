@@ -232,12 +232,9 @@ static void check_archive(struct ls_doctor *d)
 {
     const struct ls_ctl_node *n = ls_doctor_first_synced(d);
     json_auto_t *findings = n != NULL ? ls_archive_findings(n) : NULL;
-    json_t *finding;
-    size_t i;
 
-    json_array_foreach(findings, i, finding)
-    {
-        bool warning = json_is_true(json_object_get(finding, "warning"));
+    LS_EACH_JSON (finding, findings) {
+        bool warning = ls_ctl_json_true(finding, "warning");
 
         ls_doctor_report(
             d, NULL, warning ? LS_DOCTOR_WARNING : LS_DOCTOR_NOTE,

@@ -5,7 +5,6 @@
 #include "plugin/ctl/host/tls_use.h"
 #include "sst/transport/script.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #define URGENT_DAYS 7

@@ -32,8 +32,7 @@ static bool binlog_forces_sync(const struct ls_ctl_node *n)
     LS_AUTO_MEMBERS members = ls_ctl_members_of(n);
     bool old = true;
 
-    LS_EACH_MEMBER(m, &members)
-    {
+    LS_EACH_MEMBER (m, &members) {
         if (m->self) {
             old = ls_doctor_number(m->row, "format_supported", 0) < FREE_BINLOG_FORMAT;
         }
@@ -167,8 +166,7 @@ double ls_doctor_round_trip_ms(const struct ls_ctl_node *n)
     LS_AUTO_MEMBERS members = ls_ctl_members_of(n);
     double longest = -1;
 
-    LS_EACH_MEMBER(m, &members)
-    {
+    LS_EACH_MEMBER (m, &members) {
         double ms = ls_doctor_number(m->row, "rtt_ms", -1);
         longest = ms > longest && !m->replica ? ms : longest;
     }
@@ -177,8 +175,8 @@ double ls_doctor_round_trip_ms(const struct ls_ctl_node *n)
 
 static bool has_segments(const struct ls_doctor *d)
 {
-    for (size_t i = 0; i < d->cluster->count; i++) {
-        if (status_number(d->cluster->nodes[i], "wsrep_gmcast_segment") != 0) {
+    LS_EACH_NODE (n, d->cluster) {
+        if (status_number(n, "wsrep_gmcast_segment") != 0) {
             return true;
         }
     }
@@ -219,8 +217,7 @@ static void check_sync_time(struct ls_doctor *d, const struct ls_ctl_node *n)
                          "on a quorum.",
                          ms);
     }
-    LS_EACH_MEMBER(m, &members)
-    {
+    LS_EACH_MEMBER (m, &members) {
         if (n == d->cluster->nodes[0] && m->arbitrator &&
             ls_doctor_number(m->row, "sync_ms", 0) >= SLOW_SYNC_MS) {
             ls_doctor_report(d, NULL, LS_DOCTOR_WARNING,

@@ -7,8 +7,6 @@
 #include "plugin/ctl/os/terminal.h"
 #include "plugin/ctl/schema/checks.h"
 
-#include <string.h>
-
 static json_t *examine(struct ls_ctl_node *n)
 {
     return ls_doctor_schema_findings(&(struct ls_ctl_cluster){.nodes = &n, .count = 1},
@@ -18,11 +16,11 @@ static json_t *examine(struct ls_ctl_node *n)
 static enum ls_ctl_exit run_fixes(struct ls_ctl_node *n, const json_t *findings)
 {
     n->timeout_us = 0;
-    for (size_t i = 0; i < json_array_size(findings); i++) {
-        const json_t *sql = json_object_get(json_array_get(findings, i), "sql");
+    LS_EACH_JSON (finding, findings) {
+        const json_t *sql = json_object_get(finding, "sql");
 
-        for (size_t k = 0; k < json_array_size(sql); k++) {
-            const char *statement = json_string_value(json_array_get(sql, k));
+        LS_EACH_JSON (item, sql) {
+            const char *statement = json_string_value(item);
 
             ls_ctl_say(LS_CTL_PLAIN, "%s;", statement);
             if (!ls_ctl_exec(n, "%s", statement)) {
@@ -39,9 +37,7 @@ static enum ls_ctl_exit report(const json_t *findings)
     enum ls_ctl_exit code = LS_CTL_OK;
     bool harmful = false, fixable = false;
 
-    for (size_t i = 0; i < json_array_size(findings); i++) {
-        const json_t *f = json_array_get(findings, i);
-
+    LS_EACH_JSON (f, findings) {
         ls_doctor_print_finding(f);
         harmful = harmful || !ls_ctl_json_is(f, "severity", "note");
         fixable = fixable || json_array_size(json_object_get(f, "sql")) > 0;

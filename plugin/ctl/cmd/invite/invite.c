@@ -7,7 +7,6 @@
 #include "plugin/ctl/host/enrol.h"
 #include "plugin/ctl/host/node_options.h"
 #include "plugin/ctl/host/open_invitations.h"
-#include "plugin/ctl/host/server.h"
 #include "plugin/ctl/host/tls_adoption.h"
 #include "plugin/ctl/host/tls_trust.h"
 #include "plugin/ctl/os/child.h"

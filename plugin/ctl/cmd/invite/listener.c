@@ -11,7 +11,6 @@
 #include "plugin/ctl/host/join_requirements.h"
 #include "plugin/ctl/host/node_options.h"
 #include "plugin/ctl/host/open_invitations.h"
-#include "plugin/ctl/host/server.h"
 #include "plugin/ctl/host/tls_trust.h"
 #include "plugin/ctl/os/pinned.h"
 #include "wsrep/base/logger.h"
@@ -23,7 +22,6 @@
 #include "wsrep/service/service.h"
 
 #include <stdatomic.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -56,8 +54,7 @@ static enum ls_rc check_members(const struct ls_ctl_node *n, const struct ls_enr
     LS_AUTO_MEMBERS members = ls_ctl_members_of(n);
     enum ls_rc rc = LS_OK;
 
-    LS_EACH_MEMBER(member, &members)
-    {
+    LS_EACH_MEMBER (member, &members) {
         const char *name = member->name;
         struct ls_address at = {0};
 

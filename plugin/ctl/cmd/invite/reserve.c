@@ -44,9 +44,7 @@ static bool is_taken(struct ls_ctl_node *n, const char *name, const char *addres
 static bool lock_all(struct ls_ctl_cluster *c, const char *name, const char *address)
 {
     for (int place = -1; place < (int)LS_MAX_MEMBERS; place++) {
-        for (size_t i = 0; i < c->count; i++) {
-            struct ls_ctl_node *n = c->nodes[i];
-
+        LS_EACH_NODE (n, c) {
             if (n->member_index == place && ls_ctl_lease(n) && ls_ctl_job_mark(n) &&
                 is_taken(n, name, address)) {
                 return false;
@@ -87,8 +85,7 @@ static bool has_joined(const struct reservation *r)
     bool current = n->mysql != NULL && ls_ctl_refresh(n), found = false;
     LS_AUTO_MEMBERS members = ls_ctl_members_of(n);
 
-    LS_EACH_MEMBER(m, &members)
-    {
+    LS_EACH_MEMBER (m, &members) {
         found = found || strcmp(m->name, r->name) == 0;
     }
     return current && found;

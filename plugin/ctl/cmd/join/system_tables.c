@@ -11,9 +11,6 @@
 #include "wsrep/base/cursor.h"
 #include "wsrep/os/file.h"
 
-#include <stdlib.h>
-#include <string.h>
-
 #define LOG_FILE "/var/log/lockstep-upgrade.log"
 #define POLL_US 200000
 #define FRM_VERSION_OFFSET 51 /* of the server that has written the definition, as in 101119 */

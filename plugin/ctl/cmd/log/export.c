@@ -7,7 +7,6 @@
 #include "wsrep/os/file.h"
 
 #include <inttypes.h>
-#include <stdlib.h>
 #include <zlib.h>
 
 #define FLUSH_BYTES ((size_t)1 << 20)

@@ -5,8 +5,6 @@
 #include "plugin/ctl/cmd/migrate/steps.h"
 #include "plugin/ctl/schema/checks.h"
 
-#include <string.h>
-
 static const struct ls_ctl_option options[] = {
     {"to", "PROVIDER", "`lockstep` or `galera`. Default: the one that the cluster does not run.",
      .text = &ls_migrate_to},
@@ -17,17 +15,13 @@ static void add_schema(json_t *findings, const struct ls_ctl_cluster *c,
                        enum ls_ctl_provider target)
 {
     json_auto_t *found = ls_doctor_schema_findings(c, target);
-    json_t *f, *statement;
-    size_t i, k;
 
-    json_array_foreach(found, i, f)
-    {
+    LS_EACH_JSON (f, found) {
         bool note = ls_ctl_json_is(f, "severity", "note");
         LS_AUTO_BUF struct ls_ctl_buf text = {0};
 
         ls_ctl_buf_add(&text, "%s %s", ls_ctl_json_get(f, "problem"), ls_ctl_json_get(f, "fix"));
-        json_array_foreach(json_object_get(f, "sql"), k, statement)
-        {
+        LS_EACH_JSON (statement, json_object_get(f, "sql")) {
             ls_ctl_buf_add(&text, " %s;", json_string_value(statement));
         }
         text.text[text.size - 1] = '\0'; /* the full stop is added when it is printed */

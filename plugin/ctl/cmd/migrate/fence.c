@@ -44,8 +44,8 @@ static size_t count_primary(const struct ls_ctl_cluster *c)
 {
     size_t count = 0;
 
-    for (size_t i = 0; i < c->count; i++) {
-        count += ls_ctl_status_is(c->nodes[i], "wsrep_cluster_status", "Primary");
+    LS_EACH_NODE (n, c) {
+        count += ls_ctl_status_is(n, "wsrep_cluster_status", "Primary");
     }
     return count;
 }
@@ -59,9 +59,9 @@ static bool is_together(const struct ls_ctl_cluster *c)
 {
     bool together = true;
 
-    for (size_t i = 0; i < c->count; i++) {
-        together = together && ls_ctl_is_synced(c->nodes[i]) &&
-                   ls_ctl_status_number(c->nodes[i], "wsrep_cluster_size", 0) >= (int64_t)c->count;
+    LS_EACH_NODE (n, c) {
+        together = together && ls_ctl_is_synced(n) &&
+                   ls_ctl_status_number(n, "wsrep_cluster_size", 0) >= (int64_t)c->count;
     }
     return together;
 }
@@ -248,8 +248,8 @@ static void note_stamps(struct ls_ctl_cluster *c, struct ls_migrate_plan *plan)
 {
     json_decref(plan->stamps);
     plan->stamps = json_array();
-    for (size_t i = 0; i < c->count; i++) {
-        json_array_append_new(plan->stamps, json_integer(ls_migrate_stamps(c->nodes[i]).newest));
+    LS_EACH_NODE (n, c) {
+        json_array_append_new(plan->stamps, json_integer(ls_migrate_stamps(n).newest));
     }
 }
 
@@ -304,8 +304,8 @@ static enum ls_ctl_exit begin(struct ls_ctl_cluster *c, struct ls_migrate_plan *
         .members = ls_ctl_status_number(c->nodes[0], "wsrep_cluster_size", 0),
         .addresses = json_array(),
     };
-    for (size_t i = 0; i < c->count; i++) {
-        json_array_append_new(plan->addresses, ls_ctl_json_text(c->nodes[i]->address));
+    LS_EACH_NODE (n, c) {
+        json_array_append_new(plan->addresses, ls_ctl_json_text(n->address));
     }
     return put_up(c, plan);
 }
@@ -321,12 +321,12 @@ static enum ls_ctl_exit reopen(struct ls_ctl_cluster *c, const struct ls_migrate
                            "the rest too. Then run `lockstepctl migrate switch` on each, towards "
                            "either provider");
     }
-    for (size_t i = 0; i < c->count; i++) {
-        if (c->nodes[i]->provider == plan->target) {
+    LS_EACH_NODE (n, c) {
+        if (n->provider == plan->target) {
             return ls_ctl_fail(LS_CTL_REFUSED,
                                "%s runs %s already, so the old cluster must not accept writes "
                                "again. Switch the remaining nodes",
-                               c->nodes[i]->name, ls_migrate_name(plan->target));
+                               n->name, ls_migrate_name(plan->target));
         }
     }
     return LS_CTL_OK;

@@ -42,8 +42,7 @@ LS_CTL_PRINTF(3, 4) static void add(struct report *r, enum level level, const ch
     ls_ctl_buf_vadd(&b, fmt, args);
     va_end(args);
     json_auto_t *text = ls_ctl_json_text(b.text);
-    for (size_t i = 0; i < json_array_size(r->by_level[level]); i++) {
-        json_t *known = json_array_get(r->by_level[level], i);
+    LS_EACH_JSON (known, r->by_level[level]) {
         finding = json_equal(json_object_get(known, "text"), text) ? known : finding;
     }
     if (finding == NULL) {
@@ -92,9 +91,7 @@ bool ls_migrate_can_isolate(const struct ls_ctl_cluster *c)
 {
     bool can = true;
 
-    for (size_t i = 0; i < c->count; i++) {
-        const struct ls_ctl_node *n = c->nodes[i];
-
+    LS_EACH_NODE (n, c) {
         can = can && (ls_ctl_variable(n, "wsrep_provider_pc_weight")[0] == '\0' ||
                       ls_ctl_variable(n, "wsrep_provider_gmcast_isolate")[0] != '\0');
     }
@@ -275,8 +272,7 @@ static void check_own_cas(struct report *r)
     LS_AUTO_MEMBERS members = ls_ctl_members_of(n);
     bool trusted = true;
 
-    LS_EACH_MEMBER(m, &members)
-    {
+    LS_EACH_MEMBER (m, &members) {
         struct ls_key_id key = ls_tls_trust_key_of(n, m->uuid);
 
         trusted = trusted &&
@@ -361,8 +357,7 @@ static void check_missing(struct report *r, const struct ls_ctl_cluster *c)
     LS_AUTO_MEMBERS missing = ls_ctl_members_take(json_array(), ls_ctl_missing_explained(c));
 
     ls_ctl_warn_of_unmatched(c);
-    LS_EACH_MEMBER(m, &missing)
-    {
+    LS_EACH_MEMBER (m, &missing) {
         add(r, c->listed || m->arbitrator ? WARNING : BLOCKER,
             "%s is missing, and would not be switched: %s%s", m->name,
             ls_ctl_json_get(m->row, "detail"),
@@ -417,8 +412,8 @@ json_t *ls_migrate_findings(const struct ls_ctl_cluster *c, enum ls_ctl_provider
 {
     struct report r = {{json_array(), json_array(), json_array()}, NULL};
 
-    for (size_t i = 0; i < c->count; i++) {
-        r.node = c->nodes[i];
+    LS_EACH_NODE (n, c) {
+        r.node = n;
         if (!check_ready(&r, c->nodes[0], target)) {
             continue;
         }
@@ -451,16 +446,15 @@ size_t ls_migrate_count(const json_t *findings, const char *level)
 {
     size_t count = 0;
 
-    for (size_t i = 0; i < json_array_size(findings); i++) {
-        count += strcmp(ls_ctl_json_get(json_array_get(findings, i), "level"), level) == 0;
+    LS_EACH_JSON (finding, findings) {
+        count += strcmp(ls_ctl_json_get(finding, "level"), level) == 0;
     }
     return count;
 }
 
 void ls_migrate_print(const json_t *findings, bool with_notes)
 {
-    for (size_t i = 0; i < json_array_size(findings); i++) {
-        const json_t *finding = json_array_get(findings, i);
+    LS_EACH_JSON (finding, findings) {
         const json_t *nodes = json_object_get(finding, "nodes");
         const char *level = ls_ctl_json_get(finding, "level");
         bool note = strcmp(level, "note") == 0;

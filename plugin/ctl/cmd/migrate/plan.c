@@ -59,11 +59,11 @@ static bool take_fields(const json_t *j, struct ls_migrate_plan *plan)
         .position.seqno = ls_ctl_json_number(j, "seqno", -1),
         .fenced_ms = ls_ctl_json_number(j, "fenced_ms", 0),
         .pause_ms = ls_ctl_json_number(j, "pause_ms", 0),
-        .pause_is_bound = json_is_true(json_object_get(j, "pause_is_bound")),
+        .pause_is_bound = ls_ctl_json_true(j, "pause_is_bound"),
         .members = ls_ctl_json_number(j, "members", 0),
     };
-    for (size_t i = 0; i < json_array_size(addresses); i++) {
-        if (!json_is_string(json_array_get(addresses, i))) {
+    LS_EACH_JSON (item, addresses) {
+        if (!json_is_string(item)) {
             return false;
         }
     }
@@ -158,9 +158,9 @@ void ls_migrate_plan_open(const struct ls_migrate_plan *plan, struct ls_ctl_clus
 
 void ls_migrate_refresh(struct ls_ctl_cluster *c)
 {
-    for (size_t i = 0; i < c->count; i++) {
-        if (c->nodes[i]->mysql == NULL || !ls_ctl_refresh(c->nodes[i])) {
-            ls_ctl_connect(c->nodes[i]);
+    LS_EACH_NODE (n, c) {
+        if (n->mysql == NULL || !ls_ctl_refresh(n)) {
+            ls_ctl_connect(n);
         }
     }
 }
@@ -203,12 +203,9 @@ struct ls_migrate_stamps ls_migrate_stamps(struct ls_ctl_node *n)
                        "FROM information_schema.tables WHERE table_schema NOT IN "
                        "('mysql', 'sys', 'information_schema', 'performance_schema') "
                        "ORDER BY 1, 2 LIMIT 10");
-    json_t *table;
-    size_t i;
 
     add_stamp(&s, n, "mysql", "innodb_table_stats");
-    json_array_foreach(tables, i, table)
-    {
+    LS_EACH_JSON (table, tables) {
         add_stamp(&s, n, ls_ctl_json_get(table, "s"), ls_ctl_json_get(table, "t"));
     }
     return s;

@@ -75,8 +75,7 @@ void ls_migrate_speed_notes(const struct ls_ctl_cluster *c,
     ls_cost_probe(c, &sync_ms, &round_trip_ms);
     describe_times(&times, sync_ms, round_trip_ms);
     note(ctx, NULL, times.text);
-    for (size_t i = 0; i < c->count; i++) {
-        struct ls_ctl_node *n = c->nodes[i];
+    LS_EACH_NODE (n, c) {
         struct ls_ctl_buf commit = {0}, read = {0};
 
         if (n->mysql == NULL || n->provider != LS_CTL_GALERA) {

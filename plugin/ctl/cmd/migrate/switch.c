@@ -199,8 +199,8 @@ static void add_stale(struct job *job, const char *dir, const char *name)
     json_auto_t *text = json_string_nocheck(path);
     bool wanted = ls_file_exists(path);
 
-    for (size_t i = 0; i < json_array_size(job->stale); i++) {
-        const char *listed = json_string_value(json_array_get(job->stale, i));
+    LS_EACH_JSON (item, job->stale) {
+        const char *listed = json_string_value(item);
 
         /* A directory may be listed twice. A link and its file are two names, and both must go. */
         wanted = wanted && !(strcmp(strrchr(path, '/'), strrchr(listed, '/')) == 0 &&

@@ -100,8 +100,7 @@ static void note_first_commit(struct ls_migrate_plan *plan, bool at_first_look)
 static enum ls_ctl_exit look(struct ls_ctl_cluster *c, struct ls_migrate_plan *plan, bool first,
                              int64_t *committed, char **reason)
 {
-    for (size_t i = 0; i < c->count; i++) {
-        struct ls_ctl_node *n = c->nodes[i];
+    LS_EACH_NODE (n, c) {
         enum ls_ctl_exit code = check_history(n, plan);
 
         if (code != LS_CTL_OK) {
@@ -202,8 +201,8 @@ static void report(const struct ls_ctl_cluster *c, const struct ls_migrate_plan 
     ls_ctl_say(LS_CTL_PLAIN,
                "This proves their positions, not that their rows are equal. To compare "
                "the rows, run: lockstepctl verify");
-    for (size_t i = 0; i < c->count; i++) {
-        warn_of_settings(c->nodes[i]);
+    LS_EACH_NODE (n, c) {
+        warn_of_settings(n);
     }
     if (size < plan->members) {
         ls_ctl_warn("The cluster had %" PRId64 " members and has %" PRId64

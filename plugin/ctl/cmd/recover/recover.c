@@ -4,7 +4,6 @@
 #include "plugin/ctl/cluster/cluster.h"
 #include "plugin/ctl/cluster/lease.h"
 #include "plugin/ctl/cluster/login.h"
-#include "plugin/ctl/cluster/members.h"
 #include "plugin/ctl/cluster/survivors.h"
 #include "plugin/ctl/cmd/recover/plan.h"
 #include "plugin/ctl/cmd/recover/takeover.h"
@@ -83,9 +82,7 @@ static enum ls_ctl_exit add_file(struct recovery *r, const char *path)
 /* Adds the nodes that take SQL. With `choose`, the one with the newest data becomes the source. */
 static enum ls_ctl_exit add_running(struct recovery *r, const struct ls_ctl_cluster *c, bool choose)
 {
-    for (size_t i = 0; i < c->count; i++) {
-        struct ls_ctl_node *n = c->nodes[i];
-
+    LS_EACH_NODE (n, c) {
         if (ls_ctl_login_refused(n)) {
             ls_ctl_warn("%s is running, but its position is unknown: %s", n->name, n->error);
         }
@@ -94,7 +91,7 @@ static enum ls_ctl_exit add_running(struct recovery *r, const struct ls_ctl_clus
         }
         json_auto_t *s = ls_ctl_survivor_of(n);
         if (ls_ctl_has_quorum(n) && (r->source == NULL || ls_ctl_same_cluster(s, r->source) ||
-                                     !ls_ctl_member_is(r->source, "usable"))) {
+                                     !ls_ctl_json_true(r->source, "usable"))) {
             return ls_ctl_fail(
                 LS_CTL_REFUSED,
                 "Nothing to recover: %s is in a primary component. Other nodes join it "
@@ -103,9 +100,9 @@ static enum ls_ctl_exit add_running(struct recovery *r, const struct ls_ctl_clus
         }
         ls_ctl_survivors_add(r->survivors, json_incref(s));
         if (choose && (r->source == NULL ||
-                       (ls_ctl_member_is(s, "usable") && ls_ctl_same_cluster(s, r->source) &&
+                       (ls_ctl_json_true(s, "usable") && ls_ctl_same_cluster(s, r->source) &&
                         ls_ctl_survivor_stands_for(s, json_array_get(r->survivors, 0)) &&
-                        (!ls_ctl_member_is(r->source, "usable") ||
+                        (!ls_ctl_json_true(r->source, "usable") ||
                          ls_ctl_survivor_compare(s, r->source) > 0)))) {
             r->source = s;
             r->node = n;
@@ -132,12 +129,10 @@ static enum ls_ctl_exit adopt_log(json_t *position)
 
 static void connect_to_last_members(struct recovery *r)
 {
-    const json_t *members = json_object_get(r->source, "members"), *m;
+    const json_t *members = json_object_get(r->source, "members");
     struct ls_ctl_list addresses = {ls_ctl_alloc(json_array_size(members) * sizeof(char *)), 0};
-    size_t i;
 
-    json_array_foreach(members, i, m)
-    {
+    LS_EACH_JSON (m, members) {
         const char *address = ls_ctl_json_get(m, "sql_address");
 
         if (address[0] != '\0' && strchr(address, '/') == NULL && strcmp(address, "AUTO") != 0 &&
@@ -206,20 +201,17 @@ static const char *first_line(const json_t *survivor, const char *list)
 static void print_survivors(const struct recovery *r)
 {
     struct ls_ctl_table *t = ls_ctl_table_new("SURVIVOR|SERVER|>SEQNO|>EPOCH|>TERM|REMARK");
-    const json_t *s;
-    size_t i;
 
-    json_array_foreach(r->survivors, i, s)
-    {
+    LS_EACH_JSON (s, r->survivors) {
         const char *problem = first_line(s, "problems"), *note = first_line(s, "notes");
-        const json_t *log = ls_ctl_member_is(s, "by_log") ? json_object_get(s, "log") : NULL;
+        const json_t *log = ls_ctl_json_true(s, "by_log") ? json_object_get(s, "log") : NULL;
 
         ls_ctl_cell(t, s == r->source ? LS_CTL_BOLD : LS_CTL_PLAIN, "%s",
                     ls_ctl_json_get(s, "node"));
         ls_ctl_cell(t, LS_CTL_PLAIN, "%s",
-                    ls_ctl_member_is(s, "left")      ? "has left"
-                    : ls_ctl_member_is(s, "sql")     ? "no quorum"
-                    : ls_ctl_member_is(s, "running") ? "running"
+                    ls_ctl_json_true(s, "left")      ? "has left"
+                    : ls_ctl_json_true(s, "sql")     ? "no quorum"
+                    : ls_ctl_json_true(s, "running") ? "running"
                                                      : "stopped");
         ls_ctl_cell_number(t, ls_ctl_json_number(s, "seqno", -1));
         ls_ctl_cell_number(t, ls_ctl_json_number(log, "epoch", -1));
@@ -240,14 +232,13 @@ static void print_survivors(const struct recovery *r)
 
 static void print_losses(const struct recovery *r)
 {
-    const json_t *missing = json_object_get(r->report, "missing"), *item;
+    const json_t *missing = json_object_get(r->report, "missing");
     int64_t seqno = ls_ctl_json_number(r->report, "seqno", -1);
     bool takes_over = ls_ctl_takes_over(r->source);
-    size_t i;
 
     ls_ctl_put(LS_CTL_PLAIN, "The cluster would continue from %s",
                ls_ctl_json_get(r->source, "node"));
-    if (seqno >= 0 && ls_ctl_member_is(r->source, "usable")) {
+    if (seqno >= 0 && ls_ctl_json_true(r->source, "usable")) {
         ls_ctl_put(LS_CTL_PLAIN, " at seqno %" PRId64, seqno);
     }
     ls_ctl_say(LS_CTL_PLAIN, ".");
@@ -255,14 +246,12 @@ static void print_losses(const struct recovery *r)
         ls_ctl_takeover_explain(r->report, r->source, r->cluster.nodes[0],
                                 r->node == NULL ? datadir : NULL);
     }
-    json_array_foreach(json_object_get(r->report, "lost"), i, item)
-    {
+    LS_EACH_JSON (item, json_object_get(r->report, "lost")) {
         ls_ctl_say(LS_CTL_BAD, "Seqnos %" PRId64 " to %" PRId64 ", which %s has, would be lost.",
                    ls_ctl_json_number(item, "first_seqno", 0),
                    ls_ctl_json_number(item, "last_seqno", 0), ls_ctl_json_get(item, "node"));
     }
-    json_array_foreach(json_object_get(r->report, "arbitrators"), i, item)
-    {
+    LS_EACH_JSON (item, json_object_get(r->report, "arbitrators")) {
         ls_ctl_say(
             LS_CTL_PLAIN,
             without_arbitrator
@@ -276,9 +265,9 @@ static void print_losses(const struct recovery *r)
     if (json_array_size(missing) == 0) {
         return;
     }
-    json_array_foreach(missing, i, item)
-    {
-        ls_ctl_put(LS_CTL_WARN, "%s%s", i > 0 ? ", " : "Missing: ", json_string_value(item));
+    LS_EACH_JSON (item, missing) {
+        ls_ctl_put(LS_CTL_WARN, "%s%s",
+                   item_index > 0 ? ", " : "Missing: ", json_string_value(item));
     }
     ls_ctl_say(LS_CTL_WARN, ". Any later commits that only they have would be lost.");
     if (!takes_over) {
@@ -292,18 +281,14 @@ static void print_losses(const struct recovery *r)
  * join a running source without an SST, and keep theirs. */
 static bool only_doubtful_data(const struct recovery *r)
 {
-    const json_t *s;
-    size_t i;
-
-    json_array_foreach(r->survivors, i, s)
-    {
-        if (r->node != NULL && ls_ctl_member_is(s, "sql") && ls_ctl_member_is(s, "usable") &&
-            !ls_ctl_member_is(s, "left") && !ls_ctl_member_is(s, "may_differ") &&
+    LS_EACH_JSON (s, r->survivors) {
+        if (r->node != NULL && ls_ctl_json_true(s, "sql") && ls_ctl_json_true(s, "usable") &&
+            !ls_ctl_json_true(s, "left") && !ls_ctl_json_true(s, "may_differ") &&
             ls_ctl_same_cluster(s, r->source)) {
             return false;
         }
     }
-    return ls_ctl_member_is(r->source, "may_differ");
+    return ls_ctl_json_true(r->source, "may_differ");
 }
 
 static struct ls_recover_facts facts_of(const struct recovery *r)
@@ -315,16 +300,16 @@ static struct ls_recover_facts facts_of(const struct recovery *r)
         .name = ls_ctl_json_get(s, "node"),
         .problem = first_line(s, "problems"),
         .better = better[0] != '\0' ? better : NULL,
-        .usable = ls_ctl_member_is(s, "usable"),
-        .can_vote = ls_ctl_member_is(s, "can_vote"),
+        .usable = ls_ctl_json_true(s, "usable"),
+        .can_vote = ls_ctl_json_true(s, "can_vote"),
         .may_differ = only_doubtful_data(r),
-        .superseded = ls_ctl_member_is(s, "superseded"),
-        .sst_in_progress = ls_ctl_member_is(s, "sst_in_progress"),
-        .former_data_kept = ls_ctl_member_is(s, "former_data_kept"),
-        .running = ls_ctl_member_is(s, "running"),
+        .superseded = ls_ctl_json_true(s, "superseded"),
+        .sst_in_progress = ls_ctl_json_true(s, "sst_in_progress"),
+        .former_data_kept = ls_ctl_json_true(s, "former_data_kept"),
+        .running = ls_ctl_json_true(s, "running"),
         .takes_sql = r->node != NULL,
         .has_left = r->node != NULL && ls_ctl_has_left(r->node),
-        .quorum = ls_ctl_member_is(r->report, "quorum"),
+        .quorum = ls_ctl_json_true(r->report, "quorum"),
         .has_arbitrator = json_array_size(json_object_get(r->report, "arbitrators")) > 0,
         .force = force,
         .keep_commits = keep_commits,
@@ -339,7 +324,7 @@ static enum ls_ctl_exit check_unchanged(const struct recovery *r)
     struct ls_error err;
     json_auto_t *now = ls_ctl_position_read(datadir, &err);
     bool same =
-        now != NULL && !ls_ctl_member_is(now, "running") &&
+        now != NULL && !ls_ctl_json_true(now, "running") &&
         json_equal(json_object_get(now, "log"), json_object_get(r->source, "log")) &&
         json_equal(json_object_get(now, "grastate"), json_object_get(r->source, "grastate"));
 
@@ -357,9 +342,7 @@ static enum ls_ctl_exit lock_survivors(struct recovery *r, struct ls_ctl_lock **
     enum ls_ctl_exit code = LS_CTL_OK;
     size_t count = 0;
 
-    for (size_t i = 0; i < c->count; i++) {
-        struct ls_ctl_node *n = c->nodes[i];
-
+    LS_EACH_NODE (n, c) {
         if (n->mysql != NULL && n->provider != LS_CTL_NO_PROVIDER && !ls_ctl_has_quorum(n)) {
             running[count++] = n;
         }
@@ -383,16 +366,15 @@ static enum ls_ctl_exit lock_survivors(struct recovery *r, struct ls_ctl_lock **
 /* Missing nodes that start with their old data may have a quorum among themselves. */
 static void print_advice(const struct recovery *r)
 {
-    const json_t *missing = json_object_get(r->report, "missing"), *item;
-    size_t i;
+    const json_t *missing = json_object_get(r->report, "missing");
 
     if (json_array_size(r->survivors) > 1) {
         ls_ctl_say(LS_CTL_PLAIN, "Start the other survivors normally. Those that are running or "
                                  "waiting join by themselves.");
     }
-    json_array_foreach(missing, i, item)
-    {
-        ls_ctl_put(LS_CTL_WARN, "%s%s", i > 0 ? ", " : "Rebuild ", json_string_value(item));
+    LS_EACH_JSON (item, missing) {
+        ls_ctl_put(LS_CTL_WARN, "%s%s", item_index > 0 ? ", " : "Rebuild ",
+                   json_string_value(item));
     }
     if (json_array_size(missing) > 0) {
         ls_ctl_say(LS_CTL_WARN, ": move the data directory aside before the server starts again. "
@@ -404,12 +386,8 @@ static void print_advice(const struct recovery *r)
 /* Such a server never asks for admission again. */
 static void print_nodes_to_restart(const json_t *report)
 {
-    const json_t *s;
-    size_t i;
-
-    json_array_foreach(json_object_get(report, "survivors"), i, s)
-    {
-        if (ls_ctl_member_is(s, "left")) {
+    LS_EACH_JSON (s, json_object_get(report, "survivors")) {
+        if (ls_ctl_json_true(s, "left")) {
             ls_ctl_say(LS_CTL_WARN, "Then restart the server of %s, which has left the cluster.",
                        ls_ctl_json_get(s, "node"));
         }

@@ -77,12 +77,9 @@ static bool is_kept(const json_t *s, const json_t *source, const json_t *plan)
 /* 0: no survivor knows. */
 static int64_t complete_until(const json_t *plan, const json_t *source)
 {
-    const json_t *s;
     int64_t best = 0;
-    size_t i;
 
-    json_array_foreach(json_object_get(plan, "survivors"), i, s)
-    {
+    LS_EACH_JSON (s, json_object_get(plan, "survivors")) {
         int64_t time_s = ls_ctl_json_number(s, "complete_until", 0);
 
         best = time_s > best && is_kept(s, source, plan) ? time_s : best;
@@ -115,7 +112,7 @@ void ls_ctl_takeover_explain(json_t *plan, const json_t *source, const struct ls
     } else if (last.seqno == 0) {
         ls_ctl_say(LS_CTL_WARN, "The time of its last commit is unknown.");
     }
-    if (ls_ctl_member_is(source, "superseded")) {
+    if (ls_ctl_json_true(source, "superseded")) {
         ls_ctl_say(LS_CTL_BAD,
                    "It lacks all that the other site has committed since its takeover.");
     }
@@ -127,14 +124,12 @@ void ls_ctl_takeover_explain(json_t *plan, const json_t *source, const struct ls
 
 static size_t count_expected(const json_t *plan, const json_t *source)
 {
-    const json_t *s;
-    size_t i, count = 0;
+    size_t count = 0;
 
-    json_array_foreach(json_object_get(plan, "survivors"), i, s)
-    {
+    LS_EACH_JSON (s, json_object_get(plan, "survivors")) {
         count += s == source ||
-                 (ls_ctl_member_is(s, "sql") && !ls_ctl_member_is(s, "stays_replica") &&
-                  !ls_ctl_member_is(s, "left") && ls_ctl_member_is(s, "usable") &&
+                 (ls_ctl_json_true(s, "sql") && !ls_ctl_json_true(s, "stays_replica") &&
+                  !ls_ctl_json_true(s, "left") && ls_ctl_json_true(s, "usable") &&
                   json_equal(json_object_get(s, "site"), json_object_get(source, "site")));
     }
     return count;
@@ -145,8 +140,7 @@ static size_t count_voters(const struct ls_ctl_node *n)
     LS_AUTO_MEMBERS members = ls_ctl_members_of(n);
     size_t count = 0;
 
-    LS_EACH_MEMBER(m, &members)
-    {
+    LS_EACH_MEMBER (m, &members) {
         count += m->role == LS_CTL_VOTER || m->role == LS_CTL_LEADER;
     }
     return count;

@@ -6,7 +6,6 @@
 #include "plugin/ctl/cluster/admin_login.h"
 #include "plugin/ctl/cluster/members.h"
 #include "plugin/ctl/host/machine.h"
-#include "plugin/ctl/os/host.h"
 
 #include <mysqld_error.h>
 #include <stdlib.h>
@@ -47,8 +46,7 @@ static bool is_shared_host(const struct ls_ctl_node *agent, const char *host)
     LS_AUTO_MEMBERS members = ls_ctl_members_of(agent);
     bool shared = false;
 
-    LS_EACH_MEMBER(member, &members)
-    {
+    LS_EACH_MEMBER (member, &members) {
         shared = shared || strcmp(address_of(member).host, host) == 0;
     }
     return shared;
@@ -65,9 +63,8 @@ static void close_sessions(struct ls_ctl_node *n, const char *host, const char *
                     "SUBSTRING_INDEX(HOST, '.', 1) = '%s')",
                     host, name, name);
 
-    for (size_t i = 0; i < json_array_size(rows); i++) {
-        (void)ls_ctl_exec(n, "KILL CONNECTION %lld",
-                          strtoll(ls_ctl_json_get(json_array_get(rows, i), "id"), NULL, 10));
+    LS_EACH_JSON (row, rows) {
+        (void)ls_ctl_exec(n, "KILL CONNECTION %lld", strtoll(ls_ctl_json_get(row, "id"), NULL, 10));
     }
 }
 

@@ -18,8 +18,7 @@ static enum ls_remove_verdict judge_member(const struct ls_ctl_members *nodes,
     int64_t weight = 0, working_weight = 0;
     bool synced = false;
 
-    LS_EACH_MEMBER(m, nodes)
-    {
+    LS_EACH_MEMBER (m, nodes) {
         bool works = m->reachable && !m->stale;
 
         if (m != p->target && !m->replica && m->role != LS_CTL_LEARNER) {
@@ -38,8 +37,7 @@ static bool has_member_in(const struct ls_ctl_members *nodes, const char *site)
 {
     bool found = false;
 
-    LS_EACH_MEMBER(m, nodes)
-    {
+    LS_EACH_MEMBER (m, nodes) {
         found |= !m->missing && strcmp(m->site, site) == 0;
     }
     return found;
@@ -51,8 +49,7 @@ struct ls_remove_plan ls_remove_plan(const struct ls_ctl_members *nodes, const c
     struct ls_remove_plan p = {0};
     size_t matches = 0;
 
-    LS_EACH_MEMBER(m, nodes)
-    {
+    LS_EACH_MEMBER (m, nodes) {
         if (ls_remove_names(word, m)) {
             p.target = m;
             matches++;

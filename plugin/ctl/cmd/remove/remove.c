@@ -13,7 +13,6 @@
 #include "plugin/ctl/host/tls_use.h"
 #include "plugin/problems/missing.h"
 
-#include <mysqld_error.h>
 #include <string.h>
 
 #define POLL_US 100000
@@ -50,8 +49,7 @@ static enum ls_ctl_exit refuse_word(const struct ls_ctl_members *nodes, const ch
 {
     LS_AUTO_BUF struct ls_ctl_buf names = {0}, matches = {0};
 
-    LS_EACH_MEMBER(m, nodes)
-    {
+    LS_EACH_MEMBER (m, nodes) {
         ls_ctl_buf_add(&names, "%s%s", m > nodes->at ? ", " : "", m->name);
         if (ls_remove_names(word, m)) {
             ls_ctl_buf_add(&matches, "%s%s (%s, %s)", matches.size > 0 ? ", " : "", m->uuid,
@@ -93,9 +91,7 @@ static enum ls_ctl_exit check_plan(const struct ls_remove_plan *p)
 /* A node does not evict itself. */
 static struct ls_ctl_node *find_agent(const struct ls_ctl_cluster *c, const char *uuid)
 {
-    for (size_t i = 0; i < c->count; i++) {
-        struct ls_ctl_node *n = c->nodes[i];
-
+    LS_EACH_NODE (n, c) {
         if (ls_ctl_is_synced(n) && ls_ctl_has_quorum(n) &&
             ls_ctl_status(n, "lockstep_expected_size")[0] != '\0' &&
             !ls_ctl_status_is(n, "wsrep_gcomm_uuid", uuid)) {
@@ -112,8 +108,7 @@ static enum standing standing_of(const struct ls_ctl_node *n, const char *uuid)
     LS_AUTO_MEMBERS nodes = ls_ctl_expected(n);
     enum standing standing = GONE;
 
-    LS_EACH_MEMBER(m, &nodes)
-    {
+    LS_EACH_MEMBER (m, &nodes) {
         if (strcmp(m->uuid, uuid) == 0) {
             standing = !m->missing ? MEMBER : MISSING;
         }
@@ -242,8 +237,7 @@ static void warn_of_invitees(const struct ls_ctl_node *agent, const struct ls_ct
 {
     struct ls_key_id key = ls_tls_trust_key_of(agent, target->uuid);
 
-    LS_EACH_MEMBER(m, nodes)
-    {
+    LS_EACH_MEMBER (m, nodes) {
         struct ls_key_id other = ls_tls_trust_key_of(agent, m->uuid);
 
         if (ls_key_id_is_ca(&key) && ls_key_id_is_zero(&other)) {

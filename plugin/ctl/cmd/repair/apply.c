@@ -11,7 +11,6 @@
 #include <mysqld_error.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 #define FIRST_BATCH 32 /* of a table that is split */
 #define BATCH_BYTES (1 << 20)

@@ -209,9 +209,9 @@ static bool find_families(struct ls_repair *r)
         return ls_verify_failed(&r->v, p, p->reader);
     }
     compare_relatives(r, keys);
-    for (size_t i = 0; i < json_array_size(keys); i++) {
-        size_t child = find_end(r, json_array_get(keys, i), LS_KEY_CHILD);
-        size_t parent = find_end(r, json_array_get(keys, i), LS_KEY_PARENT);
+    LS_EACH_JSON (key, keys) {
+        size_t child = find_end(r, key, LS_KEY_CHILD);
+        size_t parent = find_end(r, key, LS_KEY_PARENT);
 
         if (child < r->count && parent < r->count) {
             tie(r, child, parent);
@@ -292,9 +292,7 @@ static bool count_right_rows(struct ls_repair *r, struct ls_repair_table *t)
 
 static bool is_compared(const struct ls_verify *v, const struct ls_repair_table *t)
 {
-    for (size_t i = 0; i < json_array_size(v->not_compared); i++) {
-        const json_t *gap = json_array_get(v->not_compared, i);
-
+    LS_EACH_JSON (gap, v->not_compared) {
         if (ls_ctl_json_is(gap, "database", t->db) && ls_ctl_json_is(gap, "name", t->name)) {
             return false;
         }

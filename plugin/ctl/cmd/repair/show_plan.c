@@ -239,9 +239,7 @@ static bool add_wrong_in_definitions(const struct ls_repair *r, json_t *names)
 {
     bool any = false;
 
-    for (size_t i = 0; i < json_array_size(r->v.differences); i++) {
-        const json_t *finding = json_array_get(r->v.differences, i);
-
+    LS_EACH_JSON (finding, r->v.differences) {
         if (!ls_ctl_json_is(finding, "differs", "rows")) {
             ls_verify_add_minority(names, finding, &r->v);
             any = true;
@@ -307,9 +305,9 @@ json_t *ls_repair_show(const struct ls_repair *r)
 {
     json_t *plan = json_array();
 
-    for (size_t i = 0; i < json_array_size(r->left_out); i++) {
+    LS_EACH_JSON (item, r->left_out) {
         ls_ctl_say(LS_CTL_PLAIN, "%s is left out, because the scrub excludes it.",
-                   json_string_value(json_array_get(r->left_out, i)));
+                   json_string_value(item));
     }
     for (size_t i = 0; i < r->count; i++) {
         json_array_append_new(plan, show_table(r, &r->tables[i]));

@@ -45,9 +45,7 @@ static bool has_separate_rows(const struct ls_ctl_layout *t, const json_t *parts
 {
     size_t unique = 0;
 
-    for (size_t i = 0; i < json_array_size(parts); i++) {
-        const json_t *part = json_array_get(parts, i);
-
+    LS_EACH_JSON (part, parts) {
         unique +=
             ls_ctl_json_is(part, "Non_unique", "0") && ls_ctl_json_is(part, "Seq_in_index", "1");
     }

@@ -25,11 +25,9 @@ static void set_span(json_t *object, const char *key, const char *from, const ch
 /* The listed key whose quoted name is at hand; or NULL. */
 static json_t *find_key(const struct ls_blueprint *b, const struct ls_tokens *s)
 {
-    json_t *key, *found = NULL;
-    size_t i;
+    json_t *found = NULL;
 
-    json_array_foreach(b->keys, i, key)
-    {
+    LS_EACH_JSON (key, b->keys) {
         LS_AUTO_BUF struct ls_ctl_buf quoted = {0};
 
         ls_ctl_buf_sql(&quoted, "`%s`", ls_ctl_json_get(key, "name"));
@@ -284,16 +282,12 @@ bool ls_blueprint_attach(struct ls_blueprint *b, struct ls_ctl_node *n, const ch
                          const char *named_for)
 {
     bool done = true;
-    json_t *part;
-    size_t i;
 
-    json_array_foreach(b->keys, i, part)
-    {
+    LS_EACH_JSON (part, b->keys) {
         done =
             done && choose_name(b, n, part, named_for, KEY_NAMES) && add_key(n, table, part, NULL);
     }
-    json_array_foreach(b->triggers, i, part)
-    {
+    LS_EACH_JSON (part, b->triggers) {
         done = done && choose_name(b, n, part, named_for, TRIGGER_NAMES) &&
                add_trigger(n, table, part, ls_ctl_json_get(part, "body"));
     }
@@ -302,17 +296,13 @@ bool ls_blueprint_attach(struct ls_blueprint *b, struct ls_ctl_node *n, const ch
 
 bool ls_blueprint_detach(const struct ls_blueprint *b, struct ls_ctl_node *n, const char *table)
 {
-    const json_t *part;
     bool done = true;
-    size_t i;
 
-    json_array_foreach(b->keys, i, part)
-    {
+    LS_EACH_JSON (part, b->keys) {
         done = done && ls_ctl_exec(n, "ALTER TABLE `%s` DROP FOREIGN KEY `%s`", table,
                                    ls_ctl_json_get(part, "new_name"));
     }
-    json_array_foreach(b->triggers, i, part)
-    {
+    LS_EACH_JSON (part, b->triggers) {
         done = done && ls_ctl_exec(n, "DROP TRIGGER `%s`", ls_ctl_json_get(part, "new_name"));
     }
     return done;

@@ -9,17 +9,14 @@
 
 json_t *ls_dependents_triggers(struct ls_ctl_node *n, const char *db, const char *table)
 {
-    json_t *trigger;
     json_auto_t *triggers = ls_ctl_rows(
         n,
         "SELECT TRIGGER_NAME AS name, CONCAT(ACTION_TIMING, EVENT_MANIPULATION) AS moment,"
         " ACTION_STATEMENT AS body FROM information_schema.TRIGGERS"
         " WHERE EVENT_OBJECT_SCHEMA = '%s' AND EVENT_OBJECT_TABLE = '%s' ORDER BY ACTION_ORDER",
         db, table);
-    size_t i;
 
-    json_array_foreach(triggers, i, trigger)
-    {
+    LS_EACH_JSON (trigger, triggers) {
         json_auto_t *shown =
             ls_ctl_rows(n, "SHOW CREATE TRIGGER `%s`.`%s`", db, ls_ctl_json_get(trigger, "name"));
 
@@ -44,11 +41,7 @@ static bool does_the_same(const json_t *before, const json_t *restored)
 
 void ls_dependents_warn_of_triggers(const json_t *before, const json_t *restored, json_t *lost)
 {
-    const json_t *trigger;
-    size_t i;
-
-    json_array_foreach(before, i, trigger)
-    {
+    LS_EACH_JSON (trigger, before) {
         bool stays = false;
 
         for (size_t k = 0; !stays && k < json_array_size(restored); k++) {
@@ -90,11 +83,7 @@ json_t *ls_dependents_views(struct ls_ctl_node *n)
 
 void ls_dependents_warn_of_views(struct ls_ctl_node *n, const json_t *views, json_t *broken)
 {
-    const json_t *view;
-    size_t i;
-
-    json_array_foreach(views, i, view)
-    {
+    LS_EACH_JSON (view, views) {
         const char *db = ls_ctl_json_get(view, "db"), *name = ls_ctl_json_get(view, "name");
 
         if (is_invalid(n, view)) {

@@ -126,7 +126,6 @@ static bool fold_case(struct ls_ctl_node *n, char **name)
 static enum ls_rc gather_facts(struct job *j, struct table *t, struct ls_error *err)
 {
     struct ls_ctl_node *n = j->node;
-    json_t *row;
     json_auto_t *rows = fold_case(n, &t->db) && fold_case(n, &t->name) &&
                                 fold_case(n, &t->old_db) && fold_case(n, &t->old_name)
                             ? ls_ctl_rows(n,
@@ -135,12 +134,10 @@ static enum ls_rc gather_facts(struct job *j, struct table *t, struct ls_error *
                                           t->db)
                             : NULL;
     enum ls_rc rc = query_result(rows != NULL, j, t, err);
-    size_t i;
 
     t->facts = (struct ls_restore_table_facts){t->db, t->name, .replace = j->choice->replace,
                                                .named_twice = find_table(j, t->db, t->name) != t};
-    json_array_foreach(rows, i, row)
-    {
+    LS_EACH_JSON (row, rows) {
         const char *name = ls_ctl_json_get(row, "name");
 
         if (strcmp(name, t->name) == 0) {
@@ -219,12 +216,9 @@ static enum ls_rc read_blueprint(struct job *j, struct table *t, struct ls_error
 static enum ls_rc check_children(struct job *j, struct table *t, struct ls_error *err)
 {
     json_auto_t *keys = ls_foreign_keys_read(j->node, LS_KEYS_AROUND, t->db, t->name);
-    json_t *key;
     enum ls_rc rc = query_result(keys != NULL, j, t, err);
-    size_t i;
 
-    json_array_foreach(keys, i, key)
-    {
+    LS_EACH_JSON (key, keys) {
         if (rc == LS_OK && is_from_outside(j, key) &&
             !ls_restore_key_fits(j->node, key, t->db, t->staged)) {
             rc = ls_error_set(err, LS_E_INVAL,
@@ -315,11 +309,7 @@ static enum ls_rc release_names(struct job *j, struct table *t, struct ls_error 
  * key must reference the parent's staged table, because RENAME TABLE updates the reference. */
 static enum ls_rc add_keys_and_triggers(struct job *j, struct table *t, struct ls_error *err)
 {
-    json_t *key;
-    size_t i;
-
-    json_array_foreach(t->blueprint.keys, i, key)
-    {
+    LS_EACH_JSON (key, t->blueprint.keys) {
         const struct table *parent =
             find_table(j, ls_ctl_json_get(key, "parent_db"), ls_ctl_json_get(key, "parent"));
 
@@ -348,12 +338,10 @@ static bool swap_tables(struct job *j)
 static void warn_of_keys_and_triggers(const struct table *t)
 {
     bool renamed = strcmp(t->db, t->old_db) != 0 || strcmp(t->name, t->old_name) != 0;
-    const json_t *lists[] = {t->blueprint.keys, t->blueprint.triggers}, *part;
-    size_t i;
+    const json_t *lists[] = {t->blueprint.keys, t->blueprint.triggers};
 
     for (size_t list = 0; list < 2; list++) {
-        json_array_foreach(lists[list], i, part)
-        {
+        LS_EACH_JSON (part, lists[list]) {
             const char *name = ls_ctl_json_get(part, "name"),
                        *given = ls_ctl_json_get(part, "new_name");
 
@@ -402,12 +390,9 @@ static enum ls_rc drop_replaced(struct job *j, struct table *t, struct ls_error 
 static enum ls_rc check_keys(struct job *j, struct table *t, struct ls_error *err)
 {
     json_auto_t *keys = ls_foreign_keys_read(j->node, LS_KEYS_AROUND, t->db, t->name);
-    json_t *key;
     enum ls_rc rc = query_result(keys != NULL, j, t, err);
-    size_t i;
 
-    json_array_foreach(keys, i, key)
-    {
+    LS_EACH_JSON (key, keys) {
         bool is_ours = ls_ctl_json_number(key, "is_incoming", 0) == 0 || is_from_outside(j, key);
 
         if (is_ours && !ls_restore_key_holds(j->node, key)) {

@@ -12,7 +12,6 @@
 #include "wsrep/os/clock.h"
 #include "wsrep/os/thread.h"
 
-#include <inttypes.h>
 #include <stdatomic.h>
 #include <stdlib.h>
 #include <string.h>
@@ -108,9 +107,7 @@ static bool read_changes(struct daemon *d)
     if (rows != NULL) {
         d->changes = 0;
     }
-    for (size_t i = 0; i < json_array_size(rows); i++) {
-        const json_t *row = json_array_get(rows, i);
-
+    LS_EACH_JSON (row, rows) {
         d->changes += ls_ctl_json_get(row, "Value")[0] == '{' ? alter_is_open
                                                               : ls_ctl_json_number(row, "Value", 0);
     }

@@ -58,8 +58,8 @@ static bool is_known(const struct walk *w, const json_t *table)
 {
     const json_t *objects = json_object_get(w->known, "objects");
 
-    for (size_t i = 0; i < json_array_size(objects); i++) {
-        if (order(json_array_get(objects, i), table) == 0) {
+    LS_EACH_JSON (object, objects) {
+        if (order(object, table) == 0) {
             return true;
         }
     }

@@ -21,8 +21,7 @@ char *ls_catch_up_others(const struct ls_ctl_node *n)
     struct ls_ctl_buf names = {0};
 
     ls_ctl_buf_add(&names, "%s", "");
-    LS_EACH_MEMBER(m, &members)
-    {
+    LS_EACH_MEMBER (m, &members) {
         if (!m->self && !m->arbitrator) {
             ls_ctl_buf_add(&names, "%s%s", names.size > 0 ? ", " : "", m->name);
         }
@@ -50,9 +49,9 @@ enum ls_ctl_exit ls_catch_up_check(const struct ls_catch_up *c, const struct ls_
         code = ls_ctl_fail(LS_CTL_REFUSED,
                            "This node cannot go on alone: %s. If the voters are lost for good, run "
                            "'lockstepctl recover' first. Then repeat this command",
-                           ls_ctl_member_is(position, "superseded") ? "another site has taken over"
+                           ls_ctl_json_true(position, "superseded") ? "another site has taken over"
                                                                     : "it has no vote");
-    } else if (problem != NULL || ls_ctl_member_is(position, "may_differ")) {
+    } else if (problem != NULL || ls_ctl_json_true(position, "may_differ")) {
         code = ls_ctl_fail(LS_CTL_REFUSED,
                            "Not going on from this node: %s. Choose another one, or see "
                            "'lockstepctl recover --help'",

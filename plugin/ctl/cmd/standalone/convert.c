@@ -5,7 +5,7 @@
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/host/machine.h"
 #include "plugin/ctl/host/node_files.h"
-#include "plugin/ctl/host/node_options.h"
+#include "plugin/ctl/host/option_place.h"
 #include "plugin/ctl/host/provider_edits.h"
 #include "plugin/ctl/os/admin.h"
 #include "plugin/ctl/os/host.h"

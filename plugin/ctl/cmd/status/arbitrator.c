@@ -2,7 +2,6 @@
 #include "plugin/ctl/cmd/status/arbitrator.h"
 
 #include "plugin/ctl/cli/output.h"
-#include "plugin/ctl/cluster/members.h"
 #include "plugin/ctl/os/host.h"
 #include "plugin/problems/members.h"
 #include "plugin/problems/missing.h"
@@ -53,7 +52,7 @@ char *ls_ctl_find_arbitrator(void)
 /* What the rules for members and missing nodes ask of the node whose list it is. */
 static const char *fact(const void *view, const char *name)
 {
-    bool quorum = ls_ctl_member_is(view, "quorum");
+    bool quorum = ls_ctl_json_true(view, "quorum");
 
     if (strcmp(name, "lockstep_expected_size") == 0) {
         return "known"; /* the missing nodes are those that the cluster remembers */
@@ -72,7 +71,7 @@ json_t *ls_ctl_arbitrator_overview(const char *dir, struct ls_error *err)
     if (o == NULL) {
         return NULL;
     }
-    if (!ls_ctl_member_is(o, "quorum")) {
+    if (!ls_ctl_json_true(o, "quorum")) {
         ls_problems_add(&p, LS_LEVEL_ERROR, LS_PROBLEM_NO_QUORUM, f.node, "has no quorum");
         ls_problems_detail(&p, "%s", ls_ctl_json_get(o, "waiting_for"));
     }

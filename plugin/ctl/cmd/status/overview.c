@@ -17,9 +17,7 @@ const struct ls_ctl_node *ls_ctl_witness(const struct ls_ctl_cluster *c)
 {
     const struct ls_ctl_node *found = NULL;
 
-    for (size_t i = 0; i < c->count; i++) {
-        const struct ls_ctl_node *n = c->nodes[i];
-
+    LS_EACH_NODE (n, c) {
         if (ls_ctl_has_quorum(n) && !ls_ctl_is_replica(n)) {
             return n;
         }
@@ -62,8 +60,8 @@ static bool is_member(const struct ls_ctl_node *n, const json_t *member, size_t 
 {
     const char *uuid = ls_ctl_json_get(member, "uuid");
 
-    if (n == witness || ls_ctl_member_is(member, "self")) {
-        return n == witness && ls_ctl_member_is(member, "self");
+    if (n == witness || ls_ctl_json_true(member, "self")) {
+        return n == witness && ls_ctl_json_true(member, "self");
     }
     if (ls_ctl_member_is_arbitrator(member)) {
         return false;
@@ -82,8 +80,7 @@ static void copy_drained(json_t *row, const struct ls_ctl_node *n)
 {
     LS_AUTO_MEMBERS members = ls_ctl_members_of(n);
 
-    LS_EACH_MEMBER(member, &members)
-    {
+    LS_EACH_MEMBER (member, &members) {
         if (member->self) {
             json_object_set(row, "drained", json_object_get(member->row, "drained"));
         }
@@ -244,10 +241,10 @@ static void add_fence(json_t *o, const struct ls_ctl_cluster *c)
 {
     size_t answering = 0, fenced = 0;
 
-    for (size_t i = 0; i < c->count; i++) {
-        struct ls_facts f = ls_ctl_facts(c->nodes[i]);
+    LS_EACH_NODE (n, c) {
+        struct ls_facts f = ls_ctl_facts(n);
 
-        if (!ls_ctl_has_status(c->nodes[i])) {
+        if (!ls_ctl_has_status(n)) {
             continue;
         }
         answering++;
@@ -273,9 +270,9 @@ json_t *ls_ctl_overview(const struct ls_ctl_cluster *c)
     if (witness != NULL) {
         add_cluster(o, witness);
     }
-    for (size_t i = 0; i < c->count; i++) {
-        if (ls_ctl_has_status(c->nodes[i])) {
-            copy_object(o, "long_ddl", c->nodes[i], "lockstep_long_ddl");
+    LS_EACH_NODE (n, c) {
+        if (ls_ctl_has_status(n)) {
+            copy_object(o, "long_ddl", n, "lockstep_long_ddl");
         }
     }
     add_missing(o, c);

@@ -6,7 +6,6 @@
 #include "plugin/ctl/cluster/facts.h"
 #include "plugin/ctl/cluster/jobs.h"
 #include "plugin/ctl/cluster/login.h"
-#include "plugin/ctl/cluster/members.h"
 #include "plugin/ctl/cluster/scheduled_events.h"
 #include "plugin/problems/jobs.h"
 #include "plugin/problems/members.h"
@@ -25,7 +24,7 @@ static bool has(const struct ls_ctl_node *n, const char *name)
 static void check_connection(struct ls_problems *p, const struct ls_ctl_node *n, const json_t *row)
 {
     const char *name = ls_ctl_json_get(row, "name");
-    bool member = ls_ctl_member_is(row, "member") && !ls_ctl_member_is(row, "stale");
+    bool member = ls_ctl_json_true(row, "member") && !ls_ctl_json_true(row, "stale");
     bool starting = n->without_sql && ls_ctl_status_is(n, LS_STATUS_STARTING, "ON");
 
     if (n->mysql != NULL || starting || json_is_false(json_object_get(row, "reachable"))) {
@@ -70,12 +69,9 @@ static void check_node(struct ls_problems *p, const struct ls_ctl_node *n,
 static void check_archive(struct ls_problems *p, const struct ls_ctl_node *witness)
 {
     json_auto_t *findings = ls_archive_findings(witness);
-    json_t *finding;
-    size_t i;
 
-    json_array_foreach(findings, i, finding)
-    {
-        ls_problems_add(p, ls_ctl_member_is(finding, "warning") ? LS_LEVEL_WARNING : LS_LEVEL_NOTE,
+    LS_EACH_JSON (finding, findings) {
+        ls_problems_add(p, ls_ctl_json_true(finding, "warning") ? LS_LEVEL_WARNING : LS_LEVEL_NOTE,
                         LS_PROBLEM_ARCHIVE, NULL, "%s", ls_ctl_json_get(finding, "text"));
     }
 }
@@ -83,12 +79,9 @@ static void check_archive(struct ls_problems *p, const struct ls_ctl_node *witne
 static void check_events(struct ls_problems *p, const struct ls_ctl_cluster *c)
 {
     json_auto_t *findings = ls_doctor_event_findings(c);
-    json_t *finding;
-    size_t i;
 
-    json_array_foreach(findings, i, finding)
-    {
-        ls_problems_add(p, ls_ctl_member_is(finding, "warning") ? LS_LEVEL_WARNING : LS_LEVEL_NOTE,
+    LS_EACH_JSON (finding, findings) {
+        ls_problems_add(p, ls_ctl_json_true(finding, "warning") ? LS_LEVEL_WARNING : LS_LEVEL_NOTE,
                         LS_PROBLEM_EVENT, NULL, "%s", ls_ctl_json_get(finding, "text"));
         ls_problems_detail(p, "'lockstepctl doctor' prints the fix");
     }
@@ -128,7 +121,7 @@ static void check_schema_change(struct ls_problems *p, const struct ls_ctl_node 
     bool fenced = ls_ctl_json_is(change, "method", "fenced");
     LS_AUTO_BUF struct ls_ctl_buf name = {0}, word = {0};
 
-    if (ls_ctl_has_quorum(n) && ls_ctl_member_is(change, "member") &&
+    if (ls_ctl_has_quorum(n) && ls_ctl_json_true(change, "member") &&
         !ls_problems_has(p, LS_PROBLEM_OPEN_ALTER)) {
         ls_ctl_buf_sql(&name, "`%s`.`%s`", ls_ctl_json_get(change, "schema"),
                        ls_ctl_json_get(change, "table"));
@@ -138,7 +131,7 @@ static void check_schema_change(struct ls_problems *p, const struct ls_ctl_node 
         ls_problems_detail(
             p, "%sSSTs wait. %s: lockstepctl alter %s --cancel",
             fenced ? "writes to the table are refused, and " : "",
-            ls_ctl_member_is(change, "settles")
+            ls_ctl_json_true(change, "settles")
                 ? "It ends with its statements, also without that command. To end it now"
                 : "If that command has ended, run it again, or",
             word.text);
@@ -150,14 +143,14 @@ json_t *ls_ctl_problems(const struct ls_ctl_cluster *c, const struct ls_ctl_node
 {
     struct ls_problems p = {0};
 
-    for (size_t i = 0; i < c->count; i++) {
-        struct ls_facts f = ls_ctl_facts(c->nodes[i]);
+    LS_EACH_NODE (n, c) {
+        struct ls_facts f = ls_ctl_facts(n);
 
-        if (ls_ctl_has_status(c->nodes[i])) {
+        if (ls_ctl_has_status(n)) {
             ls_problems_of_long_ddl(&p, &f);
             ls_problems_of_differences(&p, &f);
             ls_problems_of_mismatches(&p, &f);
-            check_schema_change(&p, c->nodes[i]);
+            check_schema_change(&p, n);
         }
     }
     for (size_t i = 0; i < c->count; i++) {

@@ -39,12 +39,12 @@ static const char *text_or(const json_t *o, const char *key, const char *otherwi
 
 static void print_headline(const json_t *o)
 {
-    bool healthy = ls_ctl_member_is(o, "healthy"), quorum = ls_ctl_member_is(o, "quorum");
+    bool healthy = ls_ctl_json_true(o, "healthy"), quorum = ls_ctl_json_true(o, "quorum");
     int64_t size = ls_ctl_json_number(o, "size", 0);
     const char *owner = ls_ctl_json_get(o, "fenced_by");
 
     ls_ctl_put(LS_CTL_BOLD, "Cluster %s: ", text_or(o, "cluster", "unknown"));
-    if (ls_ctl_member_is(o, "fenced")) {
+    if (ls_ctl_json_true(o, "fenced")) {
         ls_ctl_put(LS_CTL_BAD, "fenced%s%s", owner[0] != '\0' ? " by " : "", owner);
     } else if (quorum) {
         ls_ctl_put(healthy ? LS_CTL_GOOD : LS_CTL_WARN, "%s", healthy ? "healthy" : "degraded");
@@ -69,14 +69,10 @@ static void print_headline(const json_t *o)
 
 static void print_problems(const json_t *problems)
 {
-    const json_t *p;
-    size_t i;
-
-    json_array_foreach(problems, i, p)
-    {
+    LS_EACH_JSON (p, problems) {
         const char *level = ls_ctl_json_get(p, "level"), *node = ls_ctl_json_get(p, "node");
 
-        if (i == 0) {
+        if (p_index == 0) {
             ls_ctl_blank_line();
         }
         ls_ctl_put(strcmp(level, "error") == 0     ? LS_CTL_BAD
@@ -93,13 +89,13 @@ static void add_state(struct ls_ctl_table *t, const json_t *row)
 {
     const json_t *quorum = json_object_get(row, "quorum");
     const char *state = text_or(row, "state", ls_ctl_member_is_arbitrator(row) ? "-" : "unknown");
-    bool drained = ls_ctl_member_is(row, "drained");
+    bool drained = ls_ctl_json_true(row, "drained");
 
     if (json_is_false(quorum) && strcmp(state, "Inconsistent") != 0) {
         ls_ctl_cell(t, LS_CTL_BAD, "no quorum");
     } else if (quorum == NULL && json_is_false(json_object_get(row, "reachable"))) {
         ls_ctl_cell(t, LS_CTL_BAD, "unreachable");
-    } else if (quorum == NULL && ls_ctl_member_is(row, "stale")) {
+    } else if (quorum == NULL && ls_ctl_json_true(row, "stale")) {
         ls_ctl_cell(t, LS_CTL_BAD, "unknown");
     } else {
         ls_ctl_cell(t, strcmp(state, "Synced") == 0 && !drained ? LS_CTL_GOOD : LS_CTL_WARN, "%s%s",
@@ -114,9 +110,9 @@ struct columns {
 
 static void note_columns(struct columns *c, const json_t *rows)
 {
-    for (size_t i = 0; i < json_array_size(rows); i++) {
-        c->site = c->site || json_object_get(json_array_get(rows, i), "site") != NULL;
-        c->seconds = c->seconds || ls_row_is_replica(json_array_get(rows, i));
+    LS_EACH_JSON (row, rows) {
+        c->site = c->site || json_object_get(row, "site") != NULL;
+        c->seconds = c->seconds || ls_row_is_replica(row);
     }
 }
 
@@ -147,16 +143,14 @@ static void add_missing(struct ls_ctl_table *t, struct columns c, const json_t *
     const char *reason = ls_ctl_json_get(missing, "reason");
     bool known = strcmp(reason, "unknown") != 0;
 
-    for (size_t i = 0; i < json_array_size(rows); i++) {
-        const json_t *row = json_array_get(rows, i);
-
-        if (!ls_ctl_member_is(row, "member") && ls_ctl_json_is(row, "name", name)) {
+    LS_EACH_JSON (row, rows) {
+        if (!ls_ctl_json_true(row, "member") && ls_ctl_json_is(row, "name", name)) {
             return;
         }
     }
     ls_ctl_cell(t, LS_CTL_PLAIN, "%s", known ? name : "-");
     ls_ctl_cell(t, LS_CTL_PLAIN, "%s",
-                ls_ctl_member_is(missing, "arbitrator") ? "arbitrator"
+                ls_ctl_json_true(missing, "arbitrator") ? "arbitrator"
                 : ls_row_is_replica(missing)            ? "replica"
                                                         : "-");
     add_site(t, c, missing);
@@ -171,17 +165,14 @@ static void add_missing(struct ls_ctl_table *t, struct columns c, const json_t *
 static void print_nodes(const json_t *rows, const json_t *missing)
 {
     struct columns c = {0};
-    const json_t *row;
-    size_t i;
 
     note_columns(&c, rows);
     note_columns(&c, missing);
     LS_AUTO char *heads = ls_ctl_format("NODE|ROLE|%sSTATE|>SEQNO|>LAG|%sVERSION|ADDRESS",
                                         c.site ? "SITE|" : "", c.seconds ? ">SECONDS|" : "");
     struct ls_ctl_table *t = ls_ctl_table_new(heads);
-    json_array_foreach(rows, i, row)
-    {
-        bool stale = ls_ctl_member_is(row, "stale");
+    LS_EACH_JSON (row, rows) {
+        bool stale = ls_ctl_json_true(row, "stale");
         int64_t applied = stale ? -1 : ls_ctl_json_number(row, "applied", -1);
         int64_t lag = ls_ctl_json_number(
             row, "lag", ls_row_is_replica(row) ? -1 : ls_ctl_json_number(row, "receive_queue", -1));
@@ -200,8 +191,7 @@ static void print_nodes(const json_t *rows, const json_t *missing)
         ls_ctl_cell(t, LS_CTL_PLAIN, "%s",
                     text_or(row, "address", text_or(row, "group_address", "-")));
     }
-    json_array_foreach(missing, i, row)
-    {
+    LS_EACH_JSON (row, missing) {
         add_missing(t, c, rows, row);
     }
     ls_ctl_blank_line();
@@ -223,11 +213,9 @@ static void print_jobs(json_t *jobs)
 
 static void print_undo_window(const json_t *nodes)
 {
-    const json_t *node, *best = NULL;
-    size_t i;
+    const json_t *best = NULL;
 
-    json_array_foreach(nodes, i, node)
-    {
+    LS_EACH_JSON (node, nodes) {
         if (ls_ctl_json_number(node, "log_seconds", -1) >
             ls_ctl_json_number(best, "log_seconds", -1)) {
             best = node;
@@ -265,7 +253,7 @@ static void print_overview(const json_t *o)
 static bool show(const struct ls_ctl_cluster *c)
 {
     json_t *o = ls_ctl_overview(c);
-    bool healthy = ls_ctl_member_is(o, "healthy");
+    bool healthy = ls_ctl_json_true(o, "healthy");
 
     print_overview(o);
     ls_ctl_print_json(o);
@@ -274,8 +262,8 @@ static bool show(const struct ls_ctl_cluster *c)
 
 static bool any_status(const struct ls_ctl_cluster *c)
 {
-    for (size_t i = 0; i < c->count; i++) {
-        if (ls_ctl_has_status(c->nodes[i])) {
+    LS_EACH_NODE (n, c) {
+        if (ls_ctl_has_status(n)) {
             return true;
         }
     }
@@ -308,7 +296,7 @@ static enum ls_ctl_exit show_arbitrator(const char *dir)
         json_t *o = ls_ctl_arbitrator_overview(dir, &err);
 
         code = o == NULL                        ? LS_CTL_FAILED
-               : ls_ctl_member_is(o, "healthy") ? LS_CTL_OK
+               : ls_ctl_json_true(o, "healthy") ? LS_CTL_OK
                                                 : LS_CTL_PROBLEM;
         if (o == NULL && !watch) {
             return ls_ctl_fail(code, "No arbitrator answers: %s", err.text);

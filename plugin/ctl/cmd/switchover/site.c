@@ -14,7 +14,6 @@
 #include "plugin/ctl/cluster/wait.h"
 #include "wsrep/base/text.h"
 
-#include <mysqld_error.h>
 #include <string.h>
 
 #define POLL_US 100000
@@ -57,8 +56,7 @@ static void survey(struct switchover *s)
     ls_ctl_members_free(&s->members);
     s->members = ls_ctl_expected(s->node);
     memset(c, 0, sizeof(*c));
-    LS_EACH_MEMBER(m, &s->members)
-    {
+    LS_EACH_MEMBER (m, &s->members) {
         if (!m->missing && c->count < LS_MAX_MEMBERS) {
             struct ls_member *to = &c->members[c->count];
 
@@ -206,9 +204,9 @@ static bool is_read_only(const struct switchover *s)
     size_t seen = 0, read_only = 0;
 
     (void)ls_ctl_cluster_open(&c);
-    for (size_t i = 0; i < c.count; i++) {
-        if (c.nodes[i]->mysql != NULL && would_vote(s, c.nodes[i]->name)) {
-            struct ls_facts f = ls_ctl_facts(c.nodes[i]);
+    LS_EACH_NODE (n, &c) {
+        if (n->mysql != NULL && would_vote(s, n->name)) {
+            struct ls_facts f = ls_ctl_facts(n);
 
             seen++;
             read_only += ls_facts_is_on(&f, "read_only");

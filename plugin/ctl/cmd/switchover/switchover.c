@@ -7,7 +7,6 @@
 #include "plugin/ctl/cmd/switchover/site.h"
 #include "wsrep/os/clock.h"
 
-#include <mysqld_error.h>
 #include <string.h>
 #include <strings.h>
 
@@ -32,8 +31,7 @@ static const struct ls_ctl_member *member_named(const struct ls_ctl_members *all
 {
     const struct ls_ctl_member *found = NULL;
 
-    LS_EACH_MEMBER(m, all)
-    {
+    LS_EACH_MEMBER (m, all) {
         if (found == NULL ? strcasecmp(m->name, name) == 0 : strcmp(m->name, name) == 0) {
             found = m;
         }
@@ -70,8 +68,7 @@ static void await_undrained(struct ls_ctl_node *n, const char *name, struct ls_c
 static enum ls_ctl_exit check_target(const struct ls_ctl_members *all,
                                      const struct ls_ctl_member *target, const char *name)
 {
-    LS_EACH_MEMBER(m, all)
-    {
+    LS_EACH_MEMBER (m, all) {
         if (m != target && strcmp(m->name, target->name) == 0) {
             return ls_ctl_fail(LS_CTL_REFUSED,
                                "Several members are named %s. Give each its own wsrep_node_name",

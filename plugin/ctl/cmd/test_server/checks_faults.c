@@ -2,7 +2,6 @@
 #include "plugin/ctl/cmd/test_server/checks.h"
 
 #include <mysqld_error.h>
-#include <stdio.h>
 #include <string.h>
 
 #define COMMITS 20

@@ -4,7 +4,6 @@
 #include <inttypes.h>
 #include <mysqld_error.h>
 #include <stdlib.h>
-#include <string.h>
 
 #define IDS "SELECT GROUP_CONCAT(id ORDER BY id) FROM t"
 #define STREAM_TRIES 5

@@ -1,7 +1,6 @@
 /* Runs every statement on a thread of its own, so that the nodes are watched while it waits. */
 #include "plugin/ctl/cmd/test_server/steps.h"
 
-#include "wsrep/os/clock.h"
 #include "wsrep/os/thread.h"
 
 #include <mysqld_error.h>

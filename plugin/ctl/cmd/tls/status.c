@@ -1,18 +1,16 @@
 /* lockstepctl tls status: TLS on the running nodes, or the certificates in a directory. Each row
  * of the result is a JSON object with "days_left" and "problem". */
+#include "plugin/ctl/cli/login_options.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/cluster.h"
 #include "plugin/ctl/cluster/facts.h"
-#include "plugin/ctl/cluster/login.h"
 #include "plugin/ctl/host/arbitrator.h"
-#include "plugin/ctl/host/node_options.h"
+#include "plugin/ctl/host/option_place.h"
 #include "plugin/ctl/host/tls_files.h"
 #include "plugin/ctl/host/tls_use.h"
 #include "plugin/ctl/os/x509.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
-
-#include <string.h>
 
 static const char *dir;
 static int64_t warn_days = LS_CTL_TLS_WARN_DAYS;
@@ -59,8 +57,7 @@ static enum ls_ctl_exit print(json_t *rows, const char *list, const char *headin
     struct ls_ctl_table *table = ls_ctl_table_new(headings);
     bool ok = true;
 
-    for (size_t i = 0; i < json_array_size(rows); i++) {
-        const json_t *row = json_array_get(rows, i);
+    LS_EACH_JSON (row, rows) {
         const json_t *days = json_object_get(row, "days_left");
         const char *problem = ls_ctl_json_get(row, "problem");
         ls_ctl_cell(table, LS_CTL_PLAIN, "%s", ls_ctl_json_get(row, first));
@@ -191,11 +188,8 @@ static void check_node(json_t *row, const struct ls_ctl_node *n)
 static void add_absent(json_t *rows, const struct ls_ctl_cluster *c)
 {
     json_auto_t *absent = ls_ctl_absent(c, true);
-    json_t *node;
-    size_t i;
 
-    json_array_foreach(absent, i, node)
-    {
+    LS_EACH_JSON (node, absent) {
         json_t *row = add_row(rows);
 
         json_object_set(row, "node", json_object_get(node, "name"));
@@ -238,8 +232,8 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     }
     if (ls_ctl_cluster_open(&c)) {
         json_t *rows = json_array();
-        for (size_t i = 0; i < c.count; i++) {
-            check_node(add_row(rows), c.nodes[i]);
+        LS_EACH_NODE (n, &c) {
+            check_node(add_row(rows), n);
         }
         add_absent(rows, &c);
         code = print(rows, "nodes", "NODE|TLS|>DAYS LEFT|STATUS", "node", "tls");

@@ -30,9 +30,8 @@ static bool may_reach_named(const struct ls_undo_plan *p, const json_t *keys, co
 {
     const char *db = ls_ctl_json_get(key, "db"), *child = ls_ctl_json_get(key, "child");
 
-    for (size_t i = 0; i < json_array_size(keys); i++) {
-        if (ls_ctl_json_is(json_array_get(keys, i), "parent_db", db) &&
-            ls_ctl_json_is(json_array_get(keys, i), "parent", child)) {
+    LS_EACH_JSON (item, keys) {
+        if (ls_ctl_json_is(item, "parent_db", db) && ls_ctl_json_is(item, "parent", child)) {
             return true;
         }
     }

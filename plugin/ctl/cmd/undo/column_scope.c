@@ -30,8 +30,8 @@ void ls_undo_scope_prepare(struct ls_undo_table *t, const json_t *checks)
         }
         t->has[t->traits[i]] = true;
     }
-    for (size_t i = 0; i < json_array_size(checks); i++) {
-        add_tie(t, ls_ctl_json_get(json_array_get(checks, i), "expression"), SIZE_MAX);
+    LS_EACH_JSON (check, checks) {
+        add_tie(t, ls_ctl_json_get(check, "expression"), SIZE_MAX);
     }
 }
 

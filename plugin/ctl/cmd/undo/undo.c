@@ -28,15 +28,12 @@ struct undo {
 static void print_sessions(const struct ls_undo_plan *p)
 {
     int64_t left = p->count;
-    const json_t *s;
-    size_t i;
 
     ls_ctl_say(LS_CTL_WARN,
                "The range has changes of several sessions. All of them would be taken back:");
     struct ls_ctl_table *t =
         ls_ctl_table_new("NODE|>CONNECTION|>TRANSACTIONS|>FIRST SEQNO|FIRST STATEMENT");
-    json_array_foreach(p->sessions, i, s)
-    {
+    LS_EACH_JSON (s, p->sessions) {
         ls_ctl_cell(t, LS_CTL_PLAIN, "%s", ls_ctl_json_get(s, "node"));
         ls_ctl_cell(t, LS_CTL_PLAIN, "%" PRId64, ls_ctl_json_number(s, "connection", 0));
         ls_ctl_cell(t, LS_CTL_PLAIN, "%" PRId64, ls_ctl_json_number(s, "transaction_count", 0));
@@ -79,8 +76,8 @@ static void print_plan(const struct ls_undo_plan *p)
             ls_ctl_say(LS_CTL_WARN, "  leave %s.%s as it is", t->db, t->name);
         }
     }
-    for (size_t i = 0; i < json_array_size(p->warnings); i++) {
-        ls_ctl_warn("%s", json_string_value(json_array_get(p->warnings, i)));
+    LS_EACH_JSON (warning, p->warnings) {
+        ls_ctl_warn("%s", json_string_value(warning));
     }
 }
 
@@ -94,8 +91,8 @@ static enum ls_ctl_exit finish(const struct ls_undo_plan *p, bool done)
         ls_ctl_warn("Row changes that conflict, and are not taken back: %" PRId64 ". %s lists them",
                     p->conflicts.count, p->conflicts.path);
     }
-    for (size_t i = 0; i < json_array_size(p->refusals); i++) {
-        ls_ctl_warn("%s", json_string_value(json_array_get(p->refusals, i)));
+    LS_EACH_JSON (refusal, p->refusals) {
+        ls_ctl_warn("%s", json_string_value(refusal));
     }
     return !ls_undo_is_refused(p)
                ? LS_CTL_OK
