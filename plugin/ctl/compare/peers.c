@@ -141,7 +141,7 @@ static size_t count_nodes(const struct ls_verify *v, bool with_replicas)
 
     LS_EACH_MEMBER (m, &all) {
         size += !m->arbitrator;
-        replicas += m->replica;
+        replicas += m->replica && !m->arbitrator;
     }
     return (size > named ? size : named) - (with_replicas ? 0 : replicas);
 }

@@ -1,4 +1,5 @@
 /* What a repair decides from its facts, and which statements count as its own. */
+#include "plugin/ctl/compare/peers.h"
 #include "plugin/ctl/compare/source_choice.h"
 #include "plugin/records/barrier.h"
 
@@ -122,11 +123,28 @@ static void test_barriers(void **state)
     }
 }
 
+/* Otherwise one of two voters would be a majority. */
+static void test_a_standby_arbitrator_takes_no_vote_away(void **state)
+{
+    json_auto_t *status =
+        json_pack("{s:s, s:s, s:s, s:s}", "lockstep_member_row_00", "{\"role\":\"leader\"}",
+                  "lockstep_member_row_01", "{\"role\":\"voter\"}", "lockstep_member_row_02",
+                  "{\"role\":\"replica\"}", "lockstep_member_row_03",
+                  "{\"role\":\"arbitrator\",\"replica\":true}");
+    struct ls_ctl_node node = {.status = status};
+    struct ls_verify v = {.peers = &(struct ls_verify_peer){.reader = &node}, .count = 1};
+
+    assert_int_equal(ls_verify_cluster_size(&v), 3);
+    assert_int_equal(ls_verify_voting_size(&v), 2);
+}
+
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(test_source), cmocka_unit_test(test_family),
-                                       cmocka_unit_test(test_limits_of_a_vote),
-                                       cmocka_unit_test(test_barriers)};
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_source), cmocka_unit_test(test_family),
+        cmocka_unit_test(test_limits_of_a_vote),
+        cmocka_unit_test(test_a_standby_arbitrator_takes_no_vote_away),
+        cmocka_unit_test(test_barriers)};
 
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
