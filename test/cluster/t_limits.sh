@@ -1,0 +1,140 @@
+# The entries of docs/limits.md, and the diverging statements of docs/reference/ddl.md, that no other test shows. If a case fails
+# because the server has been fixed, remove its entry.
+# shellcheck shell=bash source=test/cluster/streams.sh
+. "$(dirname "$0")/streams.sh"
+THREADS=1 # so that one lock holds back all that a node applies
+NODE_CNF="secure-timestamp=YES
+thread-cache-size=0"
+profile_without schema "its DEFAULT CURRENT_TIMESTAMP column differs under secure_timestamp=YES"
+test_begin
+must cluster_start 3
+must sql 1 "CREATE DATABASE t; CREATE TABLE t.gate (id SERIAL); CREATE TABLE t.k (id SERIAL, n INT);
+    CREATE TABLE t.hot (id INT PRIMARY KEY, n INT) SELECT 1 AS id, 0 AS n"
+must session_open gate 1
+
+run() { client "$1" --delimiter=// t -e "$2"; }
+current() { sql "$1" "SET wsrep_sync_wait = 15; $2"; }
+is_above() { [ "$(status 1 "$1")" -gt "$2" ]; }
+# close_gate: node1 applies and commits nothing until open_gate.
+close_gate() {
+    tables_equal "1 2" t.gate && answers gate "LOCK TABLES t.gate READ" && sql 2 "INSERT INTO t.gate VALUES ()" &&
+        sent=$(status 1 wsrep_replicated)
+}
+has_sent() { wait_until 20 is_above wsrep_replicated "$sent"; }
+open_gate() { answers gate "UNLOCK TABLES"; }
+
+expect "XA is refused" refused 1235 1 "XA START 'x'"
+
+expect_same "two nodes grant one GET_LOCK()" "1 1" "$(session gate "SELECT GET_LOCK('a', 0)") $(sql 2 "SELECT GET_LOCK('a', 0)")"
+expect_same "  but one node does not" 0 "$(sql 1 "SELECT GET_LOCK('a', 0)")"
+expect "another node writes to a table under LOCK TABLES" close_gate
+must open_gate
+
+must sql 3 "SET GLOBAL wsrep_max_ws_size = 4096"
+expect "a write-set above the limit fails" refused 1105 3 "INSERT INTO t.k (n) SELECT seq FROM t.seq_1_to_2000"
+expect "  unless it is streamed" sql 3 "SET wsrep_trx_fragment_unit = 'rows', wsrep_trx_fragment_size = 20;
+    INSERT INTO t.k (n) SELECT seq FROM t.seq_1_to_2000"
+
+if [[ $(sql 1 "SELECT VERSION()") = 10.* ]]; then
+    must sql 1 "CREATE TABLE t.dated (id INT PRIMARY KEY, at TIMESTAMP DEFAULT CURRENT_TIMESTAMP); INSERT INTO t.dated VALUES (1, '2001-01-01')"
+    expect_different "secure_timestamp=YES replaces a given time on other nodes" 2001 "$(current 2 "SELECT YEAR(at) FROM t.dated")"
+fi
+
+comment() { current "$1" "SELECT HEX(comment) FROM mysql.proc WHERE name = '$2'"; }
+must client 1 --default-character-set=latin1 -e "CREATE PROCEDURE t.latin() COMMENT '"$'\xe9'"' DO 1"
+must sql 1 "SET sql_mode = NO_BACKSLASH_ESCAPES; CREATE PROCEDURE t.backslash() COMMENT 'a\\b' DO 1"
+for name in latin backslash; do
+    expect_different "a routine's comment arrives garbled: $name" "$(comment 1 $name)" "$(comment 2 $name)"
+done
+
+# replayed STATEMENTS: they read t.hot, and an earlier write to it aborts their commit. Succeeds if the client does.
+replayed() {
+    local replays writer status=0
+    replays=$(status 1 wsrep_local_replays)
+    must close_gate
+    must sql 2 "UPDATE t.hot SET n = n + 1"
+    sql_within 15 1 "$1" >/dev/null &
+    writer=$!
+    must has_sent
+    must open_gate
+    wait "$writer" || status=1
+    must is_above wsrep_local_replays "$replays"
+    return "$status"
+}
+returning="INSERT INTO t.k (n) SELECT n FROM t.hot LOCK IN SHARE MODE RETURNING id"
+expect "a replayed INSERT ... RETURNING fails its client" eval "! replayed '$returning'"
+expect "  but not between BEGIN and COMMIT" replayed "BEGIN; $returning; COMMIT"
+
+must run 1 "CREATE PROCEDURE thrice() FOR i IN 1..3 DO INSERT INTO k (n) VALUES (-1); END FOR"
+must session_open caller 1
+caller=$(session caller "SELECT CONNECTION_ID()")
+must close_gate
+session_send caller "CALL t.thrice()"
+must has_sent
+must sql 1 "KILL $caller"
+must open_gate
+expect "a procedure outlives a KILL that meets its commit" wait_until 20 counts 3 2 "t.k WHERE n = -1"
+
+must run 1 "CREATE TABLE spun (id INT PRIMARY KEY, n INT) SELECT 1 AS id, 0 AS n//
+    CREATE TRIGGER spin AFTER UPDATE ON spun FOR EACH ROW
+        IF @spins THEN DO GET_LOCK('spins', 0); LOOP SET @turned = 1; END LOOP; END IF"
+must session_open spinner 1
+is_spinning() { [ "$(sql "$1" "SELECT IS_FREE_LOCK('spins')")" = 0 ]; }
+# Only an abort between two instructions of the trigger has this effect, so it takes some tries.
+abort_sticks() {
+    must answers spinner "DO RELEASE_LOCK('spins'); SET @spins = 1, wsrep_retry_autocommit = 0"
+    session_send spinner "UPDATE t.spun SET n = n + 1; SET @a = 1; SET @a = 2"
+    must wait_until 20 is_spinning 1
+    must current 2 "UPDATE t.spun SET n = n + 1"
+    [ "$(session_answer spinner | grep -c '^ERROR 1213 ')" = 3 ]
+}
+expect "after an abort inside a trigger, SET fails" wait_until 60 abort_sticks
+expect_same "  until a SELECT" 1 "$(session spinner "SELECT 1; SET @a = 1")"
+
+ddl_hangs() {
+    local status=0
+    sql 3 "SET @spins = 1, wsrep_retry_autocommit = 0; UPDATE t.spun SET n = n + 1" 2>/dev/null &
+    must wait_until 20 is_spinning 3
+    sql_within 15 3 "ALTER TABLE t.spun FORCE" || status=$?
+    wait $!
+    must wait_until 20 eval "! is_spinning 3"
+    [ "$status" = 124 ] # timed out
+}
+must tables_equal "1 2 3" t.spun
+expect "DDL that causes such an abort does not end" wait_until 120 ddl_hangs
+node_kill 3
+must node_start 3
+expect "  until its node is restarted" tables_equal "1 2 3" t.spun
+
+must sql 1 "CREATE USER player; CREATE ROLE part; GRANT part TO player"
+must close_gate
+must sql 2 "REVOKE part FROM player"
+sql 1 "SET DEFAULT ROLE part FOR player" 2>/dev/null &
+is_waiting() { [ "$(sql 1 "SELECT COUNT(*) FROM information_schema.processlist WHERE info LIKE 'SET DEFAULT%' AND time > 0")" = 1 ]; }
+must wait_until 20 is_waiting
+must open_gate
+expect "a default role that is being revoked gets its node voted out" cluster_wait_size 2 2 3
+node_kill 1
+must node_start 1
+session_close gate
+must session_open gate 1
+
+must session_open stream 1
+session stream "SET wsrep_trx_fragment_unit = 'statements', wsrep_trx_fragment_size = 1, autocommit = 0;
+    INSERT INTO t.hot (id) VALUES (7), (1); SAVEPOINT early; UPDATE t.hot SET n = -1; ROLLBACK TO early; COMMIT" >/dev/null
+expect_different "a rollback to an early savepoint leaves fragments" 0 "$(current 2 "SELECT COUNT(*) FROM mysql.wsrep_streaming_log")"
+
+must sql 1 "CREATE EVENT t.daily ON SCHEDULE EVERY 1 DAY DO DO 1"
+must run 1 "CREATE PROCEDURE reschedule(days INT) ALTER EVENT daily ON SCHEDULE EVERY days DAY"
+current 3 "CALL t.reschedule(2)"
+expect "a procedure's variable in ALTER EVENT gets its node voted out" cluster_wait_size 2 1 2
+
+must sql 1 "CREATE SEQUENCE t.ids INCREMENT BY 0 NOCACHE; CREATE TABLE t.numbered (id BIGINT DEFAULT NEXTVAL(t.ids) PRIMARY KEY)"
+must session_open drawer 1
+must close_gate
+must current 2 "INSERT INTO t.numbered VALUES ()"
+session_send drawer "SET wsrep_trx_fragment_unit = 'rows', wsrep_trx_fragment_size = 1; INSERT INTO t.numbered VALUES ()"
+must has_sent
+must open_gate
+expect "a streamed NEXTVAL hangs its node" wait_until 30 log_says 1 "is stalled, and fails health checks.*t.ids"
+node_kill 1
