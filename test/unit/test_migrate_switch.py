@@ -114,9 +114,9 @@ class Switch(unittest.TestCase):
         self.assertEqual(self.files(), before)
 
     def test_removes_exactly_the_options_that_the_manual_calls_our_own(self):
-        page = OPTIONS_PAGE.read_text()
+        page = "\n".join(re.findall(r"^## .*|^\| `[^|]*", OPTIONS_PAGE.read_text(), re.MULTILINE))  # first cells
         own = page.split("## Lockstep's own options")[1].split("\n## ")[0]
-        row = re.compile(r"^\| `([a-z_.]+)` \|", re.MULTILINE)
+        row = re.compile(r"`([a-z_.]+)`")
         variables = {name: "wsrep_provider_" + name.replace(".", "_") for name in row.findall(page)}
         self.assertIn("log.sync", row.findall(own))
         self.configure("lockstep", "".join(f"{variable}=1\n" for variable in variables.values()))
