@@ -2,6 +2,7 @@
 # lockstepctl doctor is content with a sound cluster, and finds each mistake on the node that has it.
 # shellcheck source=test/cluster/doctor.sh
 . "$(dirname "$0")/doctor.sh"
+NODE_OPTIONS="read.mode=quorum" # for the check of causal reads
 test_begin
 must with_plugin
 must cluster_start 2
