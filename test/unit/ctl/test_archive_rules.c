@@ -13,17 +13,19 @@
 #define OWNER "11111111-1111-1111-1111-111111111111"
 
 /* In the order in which they were taken, each as its age in days by its own clock. A letter may
- * follow: "i" stands on the one before, "d" has a damaged record, "u" is unfinished. */
+ * follow: "i" stands on the one before, "d" has a damaged record, "x" damaged files, "u" is
+ * unfinished. */
 static struct ls_backups backups_of(const char *text)
 {
     struct ls_backups list = {.items = ls_ctl_alloc(strlen(text) * sizeof(*list.items) + 1)};
 
-    for (char *end; *text != '\0'; text = end + strspn(end, "idu ")) {
+    for (char *end; *text != '\0'; text = end + strspn(end, "idux ")) {
         struct ls_backup *b = &list.items[list.count];
 
         b->finished_s = NOW_S - (int64_t)(strtod(text, &end) * (double)DAY_S);
         b->name = ls_ctl_format("%zu", list.count);
         b->order = (int64_t)++list.count;
+        b->unsound = *end == 'x';
         b->damage = *end == 'd' ? ls_ctl_format("damaged") : NULL;
         if (*end != 'd' && *end != 'u') {
             b->record = json_pack("{s:s, s:s*}", "cluster_uuid", OWNER, "base",
@@ -50,6 +52,9 @@ static void test_prune(void **state)
         {"a chain below the newest", "3 2 1i 0i", 1, -1, 0, 1, 0},
         {"damaged and unfinished ones do not count", "3 2 1d 0u", 1, -1, 0, 1, 0},
         {"nor do they begin a period", "5 4 3d 2 1 0", -1, 2, 0, 1, 0},
+        {"the oldest that stays is sound", "4 3 2d 1x 0x", 1, -1, 0, 1, 0},
+        {"also below a chain", "4 3 2i 1x 0i", 1, -1, 0, 1, 0},
+        {"and before a period", "5.5 4.5 3.5x 2.5 1.5 0.5", -1, 3, 0, 1, 0},
         {"no record can be read", "9d 8d", 1, 1, 0, 0, 0},
         {"weekly backups under a daily plan", "35 28 21 14 7 0", -1, 10, 0, 3, 0},
         {"rare backups", "80 50 20 0", -1, 30, 0, 1, 0},

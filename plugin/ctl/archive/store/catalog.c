@@ -236,7 +236,7 @@ enum ls_rc ls_catalog_check(const struct ls_backup *b, struct ls_error *err)
 
 /* ---- checking the layers ----
  * A survey has an entry for each folder: `stream`, the number of parts up to the first missing one;
- * `stream_bytes`; and `stored`, which includes the blocks. */
+ * `stream_bytes`; `files`, if that object is there; and `stored`, which includes the blocks. */
 
 #define CHEAP_OBJECTS 5000
 
@@ -270,6 +270,8 @@ static bool count_object(void *ctx, const char *name, uint64_t size)
     } else if (entry != NULL && strcmp(object, blocks) == 0) {
         add(entry, "blocks", 1);
         add(entry, "stored", size);
+    } else if (entry != NULL && strcmp(object, "/files") == 0) {
+        add(entry, "files", 1);
     }
     return strncmp(start, c->last, strlen(c->last)) <= 0;
 }
@@ -345,6 +347,10 @@ enum ls_rc ls_layers_check(const json_t *survey, const struct ls_backup *b, stru
 
             return ls_error_set(err, LS_E_CORRUPT, "%s/%s is missing", ls_bucket_url(b->bucket),
                                 name);
+        }
+        if (i + 1 == ls_catalog_layers(b) && json_object_get(entry, "files") == NULL) {
+            return ls_error_set(err, LS_E_CORRUPT, "%s/" LS_CATALOG_DATA "%s/files is missing",
+                                ls_bucket_url(b->bucket), ls_catalog_folder(b, i));
         }
         LS_TRY(compare(b, i, ls_ctl_json_number(entry, "stream_bytes", 0),
                        ls_ctl_json_number(ls_catalog_layer(b, i), "stream_bytes", -1), err));

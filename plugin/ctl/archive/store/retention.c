@@ -108,8 +108,12 @@ static size_t find_first_kept(const struct ls_backups *backups, const struct ls_
     int64_t keep = rule->keep > 0 ? rule->keep : rule->keep_s >= 0 ? 1 : DEFAULT_KEEP;
     size_t by_count = find_oldest_of(backups, keep);
     size_t by_age = rule->keep_s >= 0 ? find_start(backups, rule, doubts) : by_count;
+    size_t first = add_bases(backups, by_age < by_count ? by_age : by_count);
 
-    return add_bases(backups, by_age < by_count ? by_age : by_count);
+    while (first > 0 && (backups->items[first].unsound || backups->items[first].record == NULL)) {
+        first = add_bases(backups, first - 1);
+    }
+    return first;
 }
 
 struct ls_prune_plan ls_prune_plan(const struct ls_backups *backups,
@@ -126,7 +130,7 @@ struct ls_prune_plan ls_prune_plan(const struct ls_backups *backups,
             LS_ASSERT(strcmp(backups->items[removed].name, base) != 0);
         }
     }
-    LS_ASSERT(first == 0 || (usable > 0 && usable >= rule->keep));
+    LS_ASSERT(first == 0 || (usable > 0 && usable >= rule->keep && !backups->items[first].unsound));
     return (struct ls_prune_plan){first, find_first_kept(backups, rule, false) - first};
 }
 

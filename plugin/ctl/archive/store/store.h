@@ -39,6 +39,7 @@ struct ls_backup {
     struct ls_bucket *bucket; /* not NULL: it is there, and has no dir */
     json_t *record;           /* backup.json; NULL: it is unfinished or damaged */
     char *damage;             /* not NULL: why backup.json cannot be read */
+    bool unsound;             /* a prune has checked its files, and cannot rely on them */
     struct ls_log_pos pos;    /* of its database in the log. The chain hash proves its history */
     int64_t log_after; /* streaming transactions that were open need the log after this seqno */
     /* Not below pos.seqno. The database may have a CREATE TABLE ... SELECT up to this seqno, so it

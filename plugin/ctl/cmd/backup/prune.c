@@ -2,11 +2,15 @@
 #include "plugin/ctl/archive/health/inventory.h"
 #include "plugin/ctl/archive/history/ancestry.h"
 #include "plugin/ctl/archive/history/source.h"
+#include "plugin/ctl/archive/store/blocks.h"
 #include "plugin/ctl/archive/store/bucket_listing.h"
+#include "plugin/ctl/archive/store/catalog.h"
+#include "plugin/ctl/archive/store/checksums.h"
 #include "plugin/ctl/archive/store/retention.h"
 #include "plugin/ctl/archive/store/schedule.h"
 #include "plugin/ctl/archive/store/store.h"
 #include "plugin/ctl/archive/store/timelines.h"
+#include "plugin/ctl/archive/store/unpack.h"
 #include "plugin/ctl/cli/arguments.h"
 #include "plugin/ctl/cli/moment.h"
 #include "plugin/ctl/cli/output.h"
@@ -83,18 +87,48 @@ static enum ls_rc remove_parts(const struct ls_inventory_timeline *t, struct ls_
     return t->first_needed == files->count ? ls_folder_remove(files->dir, false, err) : LS_OK;
 }
 
+/* Reads a backup. In S3, which has checksums of its own and may charge for a download, it reads
+ * only the list of files, and compares the sizes of the other objects. */
+static enum ls_rc check_backup(const struct ls_backup *b, struct ls_error *err)
+{
+    json_auto_t *files = NULL;
+
+    if (b->bucket == NULL) {
+        return ls_digest_check(b, NULL, err);
+    }
+    LS_TRY(ls_catalog_check(b, err));
+    return strncasecmp(ls_bucket_url(b->bucket), "s3:", strlen("s3:")) == 0
+               ? ls_blocks_read_files(b, &files, err)
+               : ls_unpack(b, NULL, err);
+}
+
+/* Sets v->plan. Backups go only if the oldest that stays is sound, because its log then leads to
+ * all later moments. */
+static enum ls_rc choose_backups(struct ls_inventory *v, struct ls_error *err)
+{
+    while ((v->plan = ls_prune_plan(&v->backups, &v->rule)).first_kept > 0) {
+        struct ls_backup *b = &v->backups.items[v->plan.first_kept];
+        enum ls_rc rc = check_backup(b, err);
+
+        if (rc != LS_E_CORRUPT && rc != LS_E_NOTFOUND) {
+            return rc;
+        }
+        ls_ctl_warn("Backup %s cannot be used, so an older one stays: %s", b->name, err->text);
+        b->unsound = true;
+    }
+    return LS_OK;
+}
+
 /* Adds to `names` the unfinished backups that a bucket loses. */
 static enum ls_rc plan_prune(struct ls_inventory *v, json_t *names, struct ls_error *err)
 {
-    enum ls_rc rc = LS_OK;
-
-    v->plan = ls_prune_plan(&v->backups, &v->rule);
-    for (size_t i = 0; rc == LS_OK && i < v->count; i++) {
-        rc = plan_timeline(v, &v->timelines[i], err);
+    LS_TRY(choose_backups(v, err));
+    for (size_t i = 0; i < v->count; i++) {
+        LS_TRY(plan_timeline(v, &v->timelines[i], err));
     }
     return v->bucket != NULL
                ? ls_bucket_listing_unfinished(&v->stock, v->plan.first_kept, names, err)
-               : rc;
+               : LS_OK;
 }
 
 /* Adds the other removed backups to those names, and returns the command's JSON. */
