@@ -221,9 +221,10 @@ static void print_survivors(const struct recovery *r)
                         ls_ctl_json_get(s, "cluster_uuid"));
         } else {
             ls_ctl_cell(t, problem != NULL ? LS_CTL_BAD : LS_CTL_WARN, "%s",
-                        problem != NULL ? problem
-                        : note != NULL  ? note
-                                        : "");
+                        problem != NULL                     ? problem
+                        : note != NULL                      ? note
+                        : ls_ctl_json_true(s, "may_differ") ? "it may differ from the other nodes"
+                                                            : "");
         }
     }
     ls_ctl_table_print(t);
