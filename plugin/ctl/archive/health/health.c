@@ -189,7 +189,8 @@ static void check_archive(json_t *findings, const char *store, const struct ls_c
     LS_AUTO_BY(ls_archive_close) struct ls_archive a = {0};
     enum ls_rc rc = ls_archive_open(&a, store, 0, &err);
 
-    if (rc == LS_OK && ls_archive_admit(&a, n, !ls_posts_expect_archive(n, store), &err) != LS_OK) {
+    if (rc == LS_OK &&
+        ls_archive_admit(&a, n, !ls_job_status_expect_archive(n, store), &err) != LS_OK) {
         add(findings, true, "This cluster is not backed up: %s", err.text);
     } else {
         if (!is_bucket) {

@@ -23,7 +23,7 @@
 #define TIMEOUT_US 1000000
 #define OTHERS_COPE_S 20
 
-json_t *ls_posts_text(const char *text)
+json_t *ls_job_status_text(const char *text)
 {
     char part[PROBLEM_BYTES];
 
@@ -45,21 +45,21 @@ static bool merge(struct ls_ctl_node *n, const char *name, json_t *fields)
     return ls_ctl_job_post(n, name, job);
 }
 
-bool ls_posts_update(struct ls_ctl_node *n, const char *job, json_t *fields)
+bool ls_job_status_update(struct ls_ctl_node *n, const char *job, json_t *fields)
 {
     json_auto_t *taken = fields;
 
     return ((n->mysql != NULL && ls_ctl_refresh(n)) || ls_ctl_connect(n)) && merge(n, job, taken);
 }
 
-void ls_posts_outcome(const char *store, const char *job, const char *problem, json_t *fields)
+void ls_job_status_outcome(const char *store, const char *job, const char *problem, json_t *fields)
 {
     LS_AUTO_NODE struct ls_ctl_node *n = ls_ctl_node_new(NULL);
 
     if (ls_store_is_configured(store) && ls_ctl_connect(n) && ls_ctl_has_jobs(n)) {
         json_auto_t *all =
             json_pack("{s:I, s:o}", problem != NULL ? "failed" : "succeeded",
-                      (json_int_t)ls_moment_now(), "problem", ls_posts_text(problem));
+                      (json_int_t)ls_moment_now(), "problem", ls_job_status_text(problem));
 
         json_object_set_new(all, "failing", json_integer(problem != NULL));
         json_object_set_new(all, "by", ls_ctl_json_text(n->name));
@@ -72,7 +72,7 @@ void ls_posts_outcome(const char *store, const char *job, const char *problem, j
 }
 
 /* One beyond the node's position is of a discarded history. */
-void ls_posts_clear_obstacle(const char *store, int64_t seqno)
+void ls_job_status_clear_obstacle(const char *store, int64_t seqno)
 {
     LS_AUTO_NODE struct ls_ctl_node *n = ls_ctl_node_new(NULL);
 
@@ -83,7 +83,7 @@ void ls_posts_clear_obstacle(const char *store, int64_t seqno)
     }
 }
 
-bool ls_posts_expect_archive(const struct ls_ctl_node *n, const char *store)
+bool ls_job_status_expect_archive(const struct ls_ctl_node *n, const char *store)
 {
     json_auto_t *job = ls_ctl_job(n, LS_JOB_BACKUP);
 
@@ -151,7 +151,8 @@ static json_t *news(const json_t *job, const struct ls_archive_progress *progres
         return json_pack(
             "{s:I, s:o, s:b}", "caught_up",
             (json_int_t)(known_s > 0 && known_s < now_s ? known_s : now_s - OTHERS_COPE_S - 1),
-            "problem", ls_posts_text(progress->problem), "needs_backup", progress->needs_backup);
+            "problem", ls_job_status_text(progress->problem), "needs_backup",
+            progress->needs_backup);
     }
     if (progress->caught_up_s > known_s || (progress->caught_up_s > 0 && known_s > now_s)) {
         return json_pack("{s:I, s:I, s:n, s:n}", "caught_up", (json_int_t)progress->caught_up_s,

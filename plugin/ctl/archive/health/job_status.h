@@ -11,18 +11,18 @@
 
 /* Sets these fields, removes those that are null, and keeps the others. Takes the reference. n is
  * connected again if need be. */
-bool ls_posts_update(struct ls_ctl_node *n, const char *job, json_t *fields);
+bool ls_job_status_update(struct ls_ctl_node *n, const char *job, json_t *fields);
 /* How a backup or a test of this archive has ended. problem is NULL after a success. Takes the
  * fields, which may be NULL. */
-void ls_posts_outcome(const char *store, const char *job, const char *problem, json_t *fields);
+void ls_job_status_outcome(const char *store, const char *job, const char *problem, json_t *fields);
 
 /* A backup into this archive has all up to that seqno, so no earlier obstacle counts. */
-void ls_posts_clear_obstacle(const char *store, int64_t seqno);
+void ls_job_status_clear_obstacle(const char *store, int64_t seqno);
 
 /* The text of a field, cut so that it fits; null for NULL or "". */
-json_t *ls_posts_text(const char *text);
+json_t *ls_job_status_text(const char *text);
 /* The cluster has a schedule, or has taken a backup into this archive of the option files. */
-bool ls_posts_expect_archive(const struct ls_ctl_node *n, const char *store);
+bool ls_job_status_expect_archive(const struct ls_ctl_node *n, const char *store);
 
 /* An archiver's connection for its posts. */
 struct ls_archive_poster {

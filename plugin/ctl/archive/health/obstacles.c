@@ -14,7 +14,7 @@
 void ls_obstacles_clear(struct ls_obstacles *l)
 {
     ls_history_close(&l->history);
-    ls_endings_free(&l->endings);
+    ls_ddl_outcomes_free(&l->endings);
     *l = (struct ls_obstacles){0};
 }
 
@@ -58,7 +58,7 @@ static enum ls_rc take_statement(struct ls_obstacles *l, struct ls_error *err)
     struct ls_error why;
 
     if (ls_changes_check_replayable(t, &why) != LS_OK ||
-        ls_endings_take(&l->endings, &none, t, &why) != LS_OK) {
+        ls_ddl_outcomes_take(&l->endings, &none, t, &why) != LS_OK) {
         note(l, t->seqno, "the log does not say what an online or fenced ALTER has done");
         return LS_OK;
     }
@@ -113,7 +113,7 @@ enum ls_rc ls_obstacles_advance(struct ls_obstacles *l, const struct ls_source *
             note_open_repair(l);
         }
     }
-    note(l, ls_endings_last_doubt(&l->endings, &h->fates),
+    note(l, ls_ddl_outcomes_last_doubt(&l->endings, &h->fates),
          "the log does not say which result of that DDL the cluster has kept");
     note(l, h->fates.disputed, "a node could not apply those rows, and the backup may be like it");
     return rc == LS_E_BUSY ? LS_OK : rc;

@@ -13,7 +13,7 @@
 struct ls_obstacles {
     int64_t after; /* the backup's seqno */
     struct ls_history history;
-    struct ls_endings endings;
+    struct ls_ddl_outcomes endings;
     struct ls_ctl_obstacle found;
 
     /* The pause of a repair whose rows have not all followed yet. */

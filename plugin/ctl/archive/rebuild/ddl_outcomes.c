@@ -54,8 +54,8 @@ static bool has_error(const struct ls_ending *e)
 
 /* ---- before the replay ---- */
 
-enum ls_rc ls_endings_take(struct ls_endings *all, const struct ls_rulings *r,
-                           const struct ls_transaction *t, struct ls_error *err)
+enum ls_rc ls_ddl_outcomes_take(struct ls_ddl_outcomes *all, const struct ls_rulings *r,
+                                const struct ls_transaction *t, struct ls_error *err)
 {
     if (is_listed(&r->accepted, t)) {
         return LS_OK;
@@ -85,8 +85,8 @@ static const char *find_doubt(const struct ls_open_ending *e, const struct ls_fa
     return NULL;
 }
 
-enum ls_rc ls_endings_check(const struct ls_endings *all, struct ls_history *h,
-                            struct ls_error *err)
+enum ls_rc ls_ddl_outcomes_check(const struct ls_ddl_outcomes *all, struct ls_history *h,
+                                 struct ls_error *err)
 {
     struct ls_error unread;
 
@@ -106,7 +106,7 @@ enum ls_rc ls_endings_check(const struct ls_endings *all, struct ls_history *h,
     return LS_OK;
 }
 
-int64_t ls_endings_last_doubt(const struct ls_endings *all, const struct ls_fates *fates)
+int64_t ls_ddl_outcomes_last_doubt(const struct ls_ddl_outcomes *all, const struct ls_fates *fates)
 {
     for (size_t i = all->count; i-- > 0;) {
         if (find_doubt(&all->items[i], fates) != NULL) {
@@ -116,7 +116,7 @@ int64_t ls_endings_last_doubt(const struct ls_endings *all, const struct ls_fate
     return 0;
 }
 
-void ls_endings_free(struct ls_endings *all)
+void ls_ddl_outcomes_free(struct ls_ddl_outcomes *all)
 {
     free(all->items);
 }
@@ -171,9 +171,9 @@ static void describe_ending(struct ls_ctl_buf *b, const struct ls_ending *e)
 }
 
 /* A statement that failed in the cluster is executed too, for the part of it that took effect. */
-enum ls_rc ls_endings_compare(const struct ls_rulings *r, const struct ls_transaction *t,
-                              const struct ls_sql_text *sql, struct ls_ctl_node *n, bool succeeded,
-                              struct ls_error *err)
+enum ls_rc ls_ddl_outcomes_compare(const struct ls_rulings *r, const struct ls_transaction *t,
+                                   const struct ls_sql_text *sql, struct ls_ctl_node *n,
+                                   bool succeeded, struct ls_error *err)
 {
     LS_AUTO_BUF struct ls_ctl_buf text = {0};
 

@@ -17,23 +17,23 @@ bool ls_rulings_skip(const struct ls_rulings *r, const struct ls_transaction *t)
 bool ls_rulings_accept(const struct ls_rulings *r, const struct ls_transaction *t);
 
 /* The statements that later entries may call into question. All zero: none. */
-struct ls_endings {
+struct ls_ddl_outcomes {
     struct ls_open_ending *items;
     size_t count;
 };
 
 /* Before the replay: takes each transaction, and then checks them all. */
-enum ls_rc ls_endings_take(struct ls_endings *all, const struct ls_rulings *r,
-                           const struct ls_transaction *t, struct ls_error *err);
-enum ls_rc ls_endings_check(const struct ls_endings *all, struct ls_history *h,
-                            struct ls_error *err);
+enum ls_rc ls_ddl_outcomes_take(struct ls_ddl_outcomes *all, const struct ls_rulings *r,
+                                const struct ls_transaction *t, struct ls_error *err);
+enum ls_rc ls_ddl_outcomes_check(const struct ls_ddl_outcomes *all, struct ls_history *h,
+                                 struct ls_error *err);
 /* The highest seqno that this check would ask the user about; 0: none. */
-int64_t ls_endings_last_doubt(const struct ls_endings *all, const struct ls_fates *fates);
-void ls_endings_free(struct ls_endings *all);
+int64_t ls_ddl_outcomes_last_doubt(const struct ls_ddl_outcomes *all, const struct ls_fates *fates);
+void ls_ddl_outcomes_free(struct ls_ddl_outcomes *all);
 
 /* Right after n has executed a statement of t. */
-enum ls_rc ls_endings_compare(const struct ls_rulings *r, const struct ls_transaction *t,
-                              const struct ls_sql_text *sql, struct ls_ctl_node *n, bool succeeded,
-                              struct ls_error *err);
+enum ls_rc ls_ddl_outcomes_compare(const struct ls_rulings *r, const struct ls_transaction *t,
+                                   const struct ls_sql_text *sql, struct ls_ctl_node *n,
+                                   bool succeeded, struct ls_error *err);
 
 #endif

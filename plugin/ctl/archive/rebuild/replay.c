@@ -300,7 +300,7 @@ static enum ls_rc execute(struct replay *r, const struct ls_change *c, struct ls
     if (r->has_temporary) {
         return LS_OK;
     }
-    LS_TRY(ls_endings_compare(r->rulings, r->transaction, &sql, r->node, succeeded, err));
+    LS_TRY(ls_ddl_outcomes_compare(r->rulings, r->transaction, &sql, r->node, succeeded, err));
     LS_TRY(ls_check_query(!continues || renew_session(r->node), r->node, err));
     return session.user[0] != '\0' && ls_words_has(&sql, "ROLE") ? pass_roles_on(r, &session, err)
                                                                  : LS_OK;

@@ -60,7 +60,7 @@ static enum ls_rc check_change(void *ctx, const struct ls_change *c, struct ls_e
 }
 
 static enum ls_rc check_transaction(const struct ls_restore_goal *goal, const struct ls_backup *b,
-                                    struct ls_history *h, struct ls_endings *endings,
+                                    struct ls_history *h, struct ls_ddl_outcomes *endings,
                                     struct ls_error *err)
 {
     const struct ls_transaction *t = &h->transaction;
@@ -76,7 +76,7 @@ static enum ls_rc check_transaction(const struct ls_restore_goal *goal, const st
             b->name, t->seqno);
     }
     LS_TRY(ls_changes_check_replayable(t, err));
-    LS_TRY(ls_endings_take(endings, goal->rulings, t, err));
+    LS_TRY(ls_ddl_outcomes_take(endings, goal->rulings, t, err));
     return ls_changes_each(h, check_change, &(struct check){t, goal->rulings, false}, err);
 }
 
@@ -164,7 +164,7 @@ static enum ls_rc walk(const struct ls_restore_goal *goal, struct ls_history *h,
 {
     const struct ls_transaction *t = &h->transaction;
     int64_t start = route->mark.seqno, last = 0;
-    LS_AUTO_BY(ls_endings_free) struct ls_endings endings = {0};
+    LS_AUTO_BY(ls_ddl_outcomes_free) struct ls_ddl_outcomes endings = {0};
     enum ls_rc rc = ls_history_seek(h, start, err);
 
     h->upto = goal->seqno;
@@ -189,7 +189,7 @@ static enum ls_rc walk(const struct ls_restore_goal *goal, struct ls_history *h,
     if (endings.count > 0 && ls_mirror_is_narrow(goal->mirror)) {
         return ls_error_set(err, LS_E_BUSY, "%s", goal->mirror->shortfall.text);
     }
-    LS_TRY(ls_endings_check(&endings, h, err));
+    LS_TRY(ls_ddl_outcomes_check(&endings, h, err));
     route->last = last > 0 ? describe_next(h, last - 1) : NULL;
     route->next = ls_goal_is_latest(goal) ? NULL : describe_next(h, route->seqno);
     route->misdated = route->next != NULL && is_misdated(goal, h, route->seqno);

@@ -334,7 +334,7 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     a.name = ls_ctl_format("%s:%s", a.host != NULL ? a.host : "", a.source.dir);
     enum ls_ctl_exit code;
     if (ls_bucket_is_url(a.store)) {
-        code = ls_shipper_run(a.store, &a.source, a.host, a.name, once);
+        code = ls_bucket_archiver_run(a.store, &a.source, a.host, a.name, once);
     } else {
         a.poster = ls_archive_poster_open(a.store);
         code = archive(&a);

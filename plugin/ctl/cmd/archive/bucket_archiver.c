@@ -544,8 +544,8 @@ static void await_files(const char *url)
     ls_bucket_close(b);
 }
 
-enum ls_ctl_exit ls_shipper_run(const char *url, struct ls_source *source, const char *host,
-                                const char *name, bool once)
+enum ls_ctl_exit ls_bucket_archiver_run(const char *url, struct ls_source *source, const char *host,
+                                        const char *name, bool once)
 {
     if (!once) {
         await_files(url);

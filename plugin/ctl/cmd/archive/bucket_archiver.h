@@ -6,8 +6,8 @@
 #include "plugin/ctl/archive/store/timelines.h"
 
 /* name tells the archivers apart. */
-enum ls_ctl_exit ls_shipper_run(const char *url, struct ls_source *source, const char *host,
-                                const char *name, bool once);
+enum ls_ctl_exit ls_bucket_archiver_run(const char *url, struct ls_source *source, const char *host,
+                                        const char *name, bool once);
 
 /* For both archivers: why the node's log cannot begin a timeline (damage may be NULL), or continue
  * one that ends at that seqno; and the result of --once. */

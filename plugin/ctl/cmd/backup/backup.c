@@ -344,8 +344,8 @@ static void report(struct job *j)
     }
     json_object_set_new(fields, "doubted", is_doubted ? json_integer(1) : json_null());
     json_object_update(fields, j->result);
-    ls_posts_outcome(j->store, LS_JOB_BACKUP, NULL, fields);
-    ls_posts_clear_obstacle(j->store, b->pos.seqno > j->before ? b->pos.seqno : j->before);
+    ls_job_status_outcome(j->store, LS_JOB_BACKUP, NULL, fields);
+    ls_job_status_clear_obstacle(j->store, b->pos.seqno > j->before ? b->pos.seqno : j->before);
 }
 
 /* A place that the option files do not name may be new at any time, as for a single copy. */
@@ -353,7 +353,7 @@ static enum ls_rc admit(const struct job *j, struct ls_error *err)
 {
     bool may_begin = j->choice.new_archive ||
                      (!j->choice.take_over && !(ls_store_is_configured(j->store) &&
-                                                ls_posts_expect_archive(j->node, j->store)));
+                                                ls_job_status_expect_archive(j->node, j->store)));
     enum ls_rc rc = ls_archive_admit(&j->archive, j->node, may_begin, err);
 
     if (rc == LS_E_EXISTS && j->choice.take_over) {
@@ -417,7 +417,7 @@ static enum ls_ctl_exit back_up(struct job *j)
     }
     if (rc != LS_OK) {
         if (rc != LS_E_BUSY && !ls_ctl_interrupted()) {
-            ls_posts_outcome(j->store, LS_JOB_BACKUP, err.text, NULL);
+            ls_job_status_outcome(j->store, LS_JOB_BACKUP, err.text, NULL);
         }
         return ls_ctl_fail(LS_CTL_FAILED, "No backup was taken: %s", err.text);
     }

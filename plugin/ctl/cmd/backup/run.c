@@ -105,7 +105,7 @@ static bool announce(struct ls_ctl_node *n, const char *name, int64_t every_us, 
         past(job, "succeeded") != ls_ctl_json_number(job, "succeeded", 0)) {
         json_object_set_new(fields, "succeeded", json_integer(succeeded_s));
     }
-    return json_object_size(fields) == 0 || ls_posts_update(n, name, json_incref(fields));
+    return json_object_size(fields) == 0 || ls_job_status_update(n, name, json_incref(fields));
 }
 
 /* The archivers check the log from there on. A backup posts it too, but only into the archive of
@@ -113,8 +113,8 @@ static bool announce(struct ls_ctl_node *n, const char *name, int64_t every_us, 
 static bool announce_seqno(struct ls_ctl_node *n, const struct ls_backup *newest)
 {
     return newest == NULL || ls_ctl_job_number(n, LS_JOB_BACKUP, "seqno") != 0 ||
-           ls_posts_update(n, LS_JOB_BACKUP,
-                           json_pack("{s:I}", "seqno", (json_int_t)newest->exact_from));
+           ls_job_status_update(n, LS_JOB_BACKUP,
+                                json_pack("{s:I}", "seqno", (json_int_t)newest->exact_from));
 }
 
 bool ls_routine_announce(struct ls_ctl_node *n, const struct ls_backups *backups)
@@ -125,8 +125,8 @@ bool ls_routine_announce(struct ls_ctl_node *n, const struct ls_backups *backups
     return announce(n, LS_JOB_BACKUP, ls_plan.every_us, newest != NULL ? newest->finished_s : 0) &&
            announce_seqno(n, newest) && announce(n, LS_JOB_TEST, ls_plan.test_every_us, 0) &&
            (archive != NULL || newest == NULL ||
-            ls_posts_update(n, LS_JOB_ARCHIVE,
-                            json_pack("{s:I}", "caught_up", (json_int_t)newest->finished_s)));
+            ls_job_status_update(n, LS_JOB_ARCHIVE,
+                                 json_pack("{s:I}", "caught_up", (json_int_t)newest->finished_s)));
 }
 
 /* ---- what is due ---- */
@@ -145,13 +145,14 @@ static void forget(struct routine *r)
 static void post_refusal(const struct routine *r, const char *why)
 {
     if (why != NULL) {
-        (void)ls_posts_update(r->node, LS_JOB_BACKUP,
-                              json_pack("{s:o, s:o, s:I}", "refusal", ls_posts_text(why),
-                                        "refused_by", ls_ctl_json_text(r->node->name), "refused",
-                                        (json_int_t)ls_moment_now()));
+        (void)ls_job_status_update(r->node, LS_JOB_BACKUP,
+                                   json_pack("{s:o, s:o, s:I}", "refusal", ls_job_status_text(why),
+                                             "refused_by", ls_ctl_json_text(r->node->name),
+                                             "refused", (json_int_t)ls_moment_now()));
     } else if (ls_ctl_json_is(r->backup_job, "refused_by", r->node->name)) {
-        (void)ls_posts_update(r->node, LS_JOB_BACKUP,
-                              json_pack("{s:n, s:n, s:n}", "refusal", "refused_by", "refused"));
+        (void)ls_job_status_update(
+            r->node, LS_JOB_BACKUP,
+            json_pack("{s:n, s:n, s:n}", "refusal", "refused_by", "refused"));
     }
 }
 
@@ -233,8 +234,8 @@ static void post_audit(const struct routine *r)
         ls_ctl_warn("%s", audit.flaw);
     }
     if (strcmp(audit.flaw, ls_ctl_json_get(r->backup_job, "flaw")) != 0) {
-        (void)ls_posts_update(r->node, LS_JOB_BACKUP,
-                              json_pack("{s:o}", "flaw", ls_posts_text(audit.flaw)));
+        (void)ls_job_status_update(r->node, LS_JOB_BACKUP,
+                                   json_pack("{s:o}", "flaw", ls_job_status_text(audit.flaw)));
     }
 }
 
@@ -349,7 +350,7 @@ static enum ls_ctl_exit fail(const struct routine *r, const struct ls_error *err
 {
     if (err->code != LS_E_INTERRUPTED && err->code != LS_E_CLOSED && err->code != LS_E_EXISTS &&
         backup_due_s(r) != INT64_MAX && r->now_s - past(r->backup_job, "succeeded") >= r->every_s) {
-        ls_posts_outcome(r->store, LS_JOB_BACKUP, err->text, NULL);
+        ls_job_status_outcome(r->store, LS_JOB_BACKUP, err->text, NULL);
     }
     return ls_ctl_fail(LS_CTL_FAILED, "Cannot look after the backups: %s", err->text);
 }
@@ -367,7 +368,7 @@ static enum ls_ctl_exit prune(struct routine *r)
     enum ls_ctl_exit code =
         ls_inventory_prune(r->store, -1, ls_policy_retention(&r->archive.policy), &result);
     json_object_set_new(r->result, "prune", result);
-    (void)ls_posts_update(
+    (void)ls_job_status_update(
         r->node, LS_JOB_BACKUP,
         json_pack("{s:o}", "prune_failed", code != LS_CTL_OK ? json_true() : json_null()));
     return code;

@@ -154,7 +154,7 @@ static enum ls_rc decide(struct setup *s, struct ls_error *err)
     struct ls_archive *a = &s->archive;
     struct ls_policy *p = &a->policy;
     enum ls_rc rc = ls_archive_admit(
-        a, s->node, opt.new_archive || !ls_posts_expect_archive(s->node, s->store), err);
+        a, s->node, opt.new_archive || !ls_job_status_expect_archive(s->node, s->store), err);
 
     s->takes_over = rc == LS_E_EXISTS;
     if (s->takes_over && !opt.take_over) {
@@ -453,7 +453,8 @@ static enum ls_ctl_exit turn_on(struct setup *s)
         return ls_ctl_fail(LS_CTL_FAILED, "The backups are not set up: %s", err.text);
     }
     if (!ls_ctl_connect(s->node) || !ls_routine_announce(s->node, &s->archive.backups) ||
-        (opt.accept_gaps && !ls_posts_update(s->node, LS_JOB_BACKUP, json_pack("{s:n}", "flaw")))) {
+        (opt.accept_gaps &&
+         !ls_job_status_update(s->node, LS_JOB_BACKUP, json_pack("{s:n}", "flaw")))) {
         ls_ctl_warn("The cluster's status does not show the backups: %s", s->node->error);
     }
     if ((code = take_first(s, &backup)) == LS_CTL_OK) {

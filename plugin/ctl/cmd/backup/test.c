@@ -323,7 +323,8 @@ enum ls_ctl_exit ls_trial_run(const struct ls_ctl_list *arguments, json_t **resu
     }
     if ((code == LS_CTL_OK || code == LS_CTL_PROBLEM) && !ls_ctl_interrupted() &&
         ls_rebuild_choice.backup == NULL) {
-        ls_posts_outcome(t.rebuild.store, LS_JOB_TEST, code == LS_CTL_OK ? NULL : err.text, NULL);
+        ls_job_status_outcome(t.rebuild.store, LS_JOB_TEST, code == LS_CTL_OK ? NULL : err.text,
+                              NULL);
     }
     ls_rebuild_close(&t.rebuild);
     json_decref(t.cluster);
