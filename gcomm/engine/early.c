@@ -1,6 +1,8 @@
 /* See early.h. */
 #include "gcomm/engine/early.h"
 
+#include "gcomm/engine/watchdog.h"
+
 void engine_early_init(struct ls_engine *e)
 {
     ls_mutex_init(&e->early.mutex);
@@ -13,13 +15,15 @@ void engine_early_destroy(struct ls_engine *e)
     ls_mutex_destroy(&e->early.mutex);
 }
 
-/* The mutex is held. */
+/* The mutex is held, so the loop waits for these writes on whichever thread they run. */
 static void store_committed(struct ls_engine *e)
 {
     struct early *y = &e->early;
 
     for (; y->count > 0 && y->first <= y->committed; y->first++, y->count--) {
+        engine_watchdog_disk_begin(e);
         ls_log_set_verdict(e->log, y->first, y->verdicts[y->first % LS_CORE_MAX_EARLY]);
+        engine_watchdog_disk_end(e);
         atomic_store_explicit(&e->delivered, y->first, memory_order_relaxed);
     }
 }

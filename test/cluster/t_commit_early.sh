@@ -26,6 +26,15 @@ others_go_on() {
     for i in 1 2 3 4; do must sql 2 "INSERT INTO t.k VALUES (UUID())"; done
 }
 
+# The next write to node1's log is the certification result of its early commit.
+begin_early 2 3
+must disk_freeze 1
+must rm "$(node_dir 2)/data/lag_sync" "$(node_dir 3)/data/lag_sync"
+expect "a node that cannot store it blames its disk" wait_until 10 log_adds 1 "log has not completed a write"
+must disk_thaw 1
+wait "$writer"
+must node_wait 1
+
 begin_early 1 2 3
 must power_cut 1 2 3
 expect "all nodes lose power, and the client gets no OK" got_no_ok
