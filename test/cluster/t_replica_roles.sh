@@ -44,7 +44,6 @@ expect "the other voter goes on" load_grows b
 load_stop a
 load_stop b
 expect_silent "without an error" cat "$LS_WORK/load.b.errors"
-sed -i '$d' "$LS_WORK/load.a.errors" # the client was stopped within that line
 expect "the leader's clients were only refused" only_lines "This node is a replica" "$LS_WORK/load.a.errors"
 expect_same "no view was needed" "$view" "$(status 2 wsrep_cluster_conf_id)"
 expect "nor an SST" came_back_by_ist 1 3
