@@ -25,6 +25,22 @@ others_go_on() {
     expect "the cluster skips every seqno that node1 can have" test "$(status 2 wsrep_last_committed)" -ge $((position + 64))
     for i in 1 2 3 4; do must sql 2 "INSERT INTO t.k VALUES (UUID())"; done
 }
+isolate() { ! node_alive 1 || must sql 1 "SET GLOBAL wsrep_provider_options='gmcast.isolate=$1'"; }
+
+# lose_early NODE...: these lose power, and nodes 2 and 3 go on without node1's early commit.
+# Fails if the kernel has written it to one of their logs without a sync.
+lose_early() {
+    begin_early "$@"
+    must power_cut "$@"
+    expect "nodes $* lose power, and the client gets no OK" got_no_ok
+    isolate 1
+    others_go_on
+    isolate 0
+    has_row 2 "$key" || return 0
+    node_alive 1 || node_launch 1
+    must node_wait 1
+    return 1
+}
 
 # The next write to node1's log is the certification result of its early commit.
 begin_early 2 3
@@ -35,32 +51,21 @@ must disk_thaw 1
 wait "$writer"
 must node_wait 1
 
-begin_early 1 2 3
-must power_cut 1 2 3
-expect "all nodes lose power, and the client gets no OK" got_no_ok
-others_go_on
+must wait_until 120 lose_early 1 2 3
 must node_start 1
 # The kernel may have written the log without a sync.
 expect "the origin finds that the cluster lacks its commit" log_adds 1 "has continued without its last transactions|may have committed early"
 expect "and gets the cluster's rows" tables_equal "1 2 3" t.k
 
-begin_early 2 3
-must power_cut 2 3
-expect "the other nodes lose power, and the client gets no OK" got_no_ok
-must sql 1 "SET GLOBAL wsrep_provider_options='gmcast.isolate=1'"
-others_go_on
-must sql 1 "SET GLOBAL wsrep_provider_options='gmcast.isolate=0'"
+must wait_until 120 lose_early 2 3
 expect "the running origin ends when it meets the cluster" ends_within 60 1
 expect "and says why" log_adds 1 "has not confirmed transactions that this node has committed early"
 must node_start 1
 expect "its next start takes an SST" log_adds 1 "may have committed early"
 expect "which makes it equal" tables_equal "1 2 3" t.k
 
-begin_early 1 2 3
-must power_cut 1 2 3
-must got_no_ok
+must wait_until 120 lose_early 1 2 3
 must rm "$(identity_file "$(node_dir 1)/data")"
-others_go_on
 must node_start 1
 expect "without its identity and log, the seqno shows it" log_adds 1 "the cluster has skipped that seqno"
 expect "and it gets the cluster's rows too" tables_equal "1 2 3" t.k
