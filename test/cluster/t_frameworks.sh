@@ -17,6 +17,8 @@ succeeds() { migrate "$1" || ! tail -n 20 "$LS_WORK/answer"; }
 names_alter() { { ! migrate "$1" && grep -q "no node has changed.*lockstepctl alter" "$LS_WORK/answer"; } || ! tail -n 20 "$LS_WORK/answer"; }
 # by_alter TABLE: the clauses of the statement that was refused.
 by_alter() { ctl_exits 0 1 alter "t.${framework}_$1" "$(sed -E 's/^ALTER TABLE [^ ]+ //I' "$LS_WORK/statement")"; }
+# It is refused if a write comes between the sort of the table and the statement.
+adds_key() { migrate key || { grep "lockstepctl alter" "$LS_WORK/answer" && by_alter link; }; }
 
 # The nodes compete for a few values of the long unique key. Errors, such as of conflicts, do not stop a writer.
 writes() {
@@ -48,8 +50,7 @@ for framework in django rails laravel; do
     expect "a time with microseconds is added" succeeds time
     expect "a default from UUID() is refused" names_alter uuid
     expect "  lockstepctl alter adds it" by_alter item
-    expect "numbers for a table without a key are refused" names_alter key
-    expect "  lockstepctl alter adds them" by_alter link
+    expect "a table without a key gets numbers" adds_key
     touch "$LS_WORK/$framework.stop"
     wait "${writers[@]}"
     # An UPDATE of all rows would lose its conflicts with the other nodes' writers.
