@@ -8,7 +8,9 @@ while read -r name symbol why; do
     [[ " ${GUARANTEES:-$name} " = *" $name "* ]] || continue
     # shellcheck disable=SC2086 # an argument for each
     must server_with hide ${symbol/,/ }
-    expect "$name fails without $symbol" tests 1 "$unpacked" --json --only="$name" --wait=10s
+    wait=10s
+    [ "$name" != recovery ] || wait=60s # without that symbol, the cluster starts with two SSTs
+    expect "$name fails without $symbol" tests 1 "$unpacked" --json --only="$name" --wait=$wait
     expect "  because $why" ctl_json "(g := j['guarantees'][0])['behaviour'] == 'fails' and '${symbol%,*}' in g['missing'] and
         __import__('re').search('$why', g['detail'])"
 done <<ROWS
