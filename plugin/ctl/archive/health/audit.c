@@ -11,11 +11,6 @@
 
 #define FRESH_S 60 /* in which the archivers reach a new backup */
 
-static bool is_set(const json_t *object, const char *flag)
-{
-    return ls_ctl_json_true(object, flag);
-}
-
 static bool is_owners(const struct ls_backup *b, const struct ls_policy *policy)
 {
     return ls_ctl_json_is(b->record, "cluster_uuid", policy->owner);
@@ -44,7 +39,7 @@ static bool leads_to(const json_t *earlier, const json_t *later)
                 ls_ctl_json_number(from, "seqno", 0) >= ls_ctl_json_number(later, "seqno", 0);
         }
     }
-    return leads && !is_set(earlier, "objects_missing");
+    return leads && !ls_ctl_json_true(earlier, "objects_missing");
 }
 
 /* Names what is wrong with the newest backup, or is NULL. */
@@ -52,13 +47,13 @@ static const char *find_fault(const struct ls_backup *b, const json_t *descripti
 {
     const json_t *reach = last_reach(description);
 
-    if (b->damage != NULL || is_set(description, "objects_missing")) {
+    if (b->damage != NULL || ls_ctl_json_true(description, "objects_missing")) {
         return "is damaged";
     }
     if (reach == NULL) {
         return "is continued by no archived log";
     }
-    return is_set(reach, "segment_missing") || is_set(reach, "damaged")
+    return ls_ctl_json_true(reach, "segment_missing") || ls_ctl_json_true(reach, "damaged")
                ? "is continued by a log with a missing or damaged part"
                : NULL;
 }
@@ -105,8 +100,9 @@ struct ls_audit ls_audit_judge(const struct ls_backups *backups, const json_t *d
         const char *fault = find_fault(b, description);
 
         if (b->damage == NULL &&
-            (!is_owners(b, policy) || (reach == NULL && !is_set(description, "objects_missing") &&
-                                       llabs(now_s - b->finished_s) < FRESH_S))) {
+            (!is_owners(b, policy) ||
+             (reach == NULL && !ls_ctl_json_true(description, "objects_missing") &&
+              llabs(now_s - b->finished_s) < FRESH_S))) {
             out.reached = is_owners(b, policy) ? b->pos.seqno : out.reached;
             out.reached_s = is_owners(b, policy) ? b->finished_s : out.reached_s;
             continue;
