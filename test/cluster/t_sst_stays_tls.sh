@@ -12,6 +12,9 @@ must certificate foreign other "$yesterday" "$next_month"
 must tls_nodes 2
 must node_start 1 --wsrep-new-cluster
 must fill_table 1 32
+# Until the commit cut has passed that write-set, a joiner receives it first, which takes minutes on the narrow link.
+is_cut() { sql 1 "REPLACE INTO t.big VALUES (0, RANDOM_BYTES(8))" && [ "$(status 1 wsrep_cert_index_size)" -lt 8000 ]; }
+must wait_until 60 is_cut
 must join_slowly 2 1 --wsrep-sst-method=mariabackup
 must log_says 2 "SST from node1 uses the replication port.* encrypted with TLS"
 

@@ -33,7 +33,7 @@
 #define RETRY_US 1000000
 #define PROGRESS_EVERY 10 /* retries per line in the log */
 #define FORMER_DONOR_US 125000000
-#define SCRIPT_POLL_US 50000
+#define POLL_US 50000
 #define DISCONNECT_US 2000000 /* from the interrupted sst_received to the disconnect */
 #define ONLY_MISMATCHED                                                                            \
     "every available donor has a DDL mismatch. Start another node, or repair a donor and set "     \
@@ -104,9 +104,9 @@ static bool wait_answer(struct ls_provider *p, uint64_t component)
 }
 
 /* `lock` is held. */
-static void pause_before_retry(struct ls_provider *p)
+static void pause_before_retry(struct ls_provider *p, int64_t pause_us)
 {
-    int64_t deadline_us = ls_clock_us() + RETRY_US;
+    int64_t deadline_us = ls_clock_us() + pause_us;
     while (!over(p) && ls_cond_wait_until(&p->changed, &p->lock, deadline_us)) {
     }
 }
@@ -137,7 +137,7 @@ static void find_donor(struct ls_provider *p, const struct ask *ask)
                             ? p->transfer->sst.why
                             : "quorum was lost during the request");
             }
-            pause_before_retry(p);
+            pause_before_retry(p, RETRY_US);
         }
         ls_mutex_unlock(&p->lock);
     }
@@ -145,10 +145,10 @@ static void find_donor(struct ls_provider *p, const struct ask *ask)
 
 /* Pauses between two checks before an SST. Such a wait may take hours, and the server handles no
  * signal until it has requested the SST, so a shutdown is checked here. False: stop waiting. */
-static bool wait_to_begin(struct ls_provider *p)
+static bool wait_to_begin(struct ls_provider *p, int64_t pause_us)
 {
     ls_mutex_lock(&p->lock);
-    pause_before_retry(p);
+    pause_before_retry(p, pause_us);
     bool stop = over(p);
     ls_mutex_unlock(&p->lock);
     if (!stop && !atomic_load(&p->state.storage_up) && ls_server_is_shutting_down()) {
@@ -170,7 +170,7 @@ static void wait_for_space(struct ls_provider *p)
                     "SST. Free some, or stop the server",
                     dir);
         }
-        go_on = wait_to_begin(p);
+        go_on = wait_to_begin(p, RETRY_US);
     }
 }
 
@@ -279,7 +279,7 @@ static void wait_received(struct ls_provider *p, const struct ls_join *join, str
             save_sst(p, join, ask);
             ls_mutex_lock(&p->lock);
         } else if (!last) {
-            ls_cond_wait_until(&p->changed, &p->lock, ls_clock_us() + SCRIPT_POLL_US);
+            ls_cond_wait_until(&p->changed, &p->lock, ls_clock_us() + POLL_US);
         }
     }
     ls_mutex_unlock(&p->lock);
@@ -564,7 +564,7 @@ static void wait_for_former_donor(struct ls_provider *p)
             ls_info("The last SST was interrupted, and its donor may still be sending: waiting for "
                     "it to stop, for two minutes at most");
         }
-        go_on = wait_to_begin(p);
+        go_on = wait_to_begin(p, RETRY_US);
     }
 }
 
@@ -593,8 +593,30 @@ static void wait_for_donor(struct ls_provider *p)
         if (n % PROGRESS_EVERY == 1) {
             ls_info("Waiting for a donor: %s. Trying again every second.", choice.line);
         }
-        go_on = wait_to_begin(p);
+        go_on = wait_to_begin(p, RETRY_US);
     }
+}
+
+/* The tunnel takes a donor only when the request is delivered here, after all earlier entries. A
+ * donor would give up during a long wait for those, and with rsync it blocks writes meanwhile. */
+static void wait_for_log(struct ls_provider *p)
+{
+    int64_t log_us = ls_clock_us() + RETRY_US;
+
+    do {
+        ls_mutex_lock(&p->lock);
+        bool tunnelled = p->transfer->transport.methods != 0;
+        int64_t admitted = p->cluster.joined_seqno;
+        ls_mutex_unlock(&p->lock);
+        if (!tunnelled || atomic_load(&p->delivered_seqno) >= admitted) {
+            return;
+        }
+        if (ls_clock_us() >= log_us) {
+            log_us += PROGRESS_EVERY * (int64_t)RETRY_US;
+            ls_info("Receiving the write-sets up to seqno %lld before asking for a donor",
+                    (long long)admitted);
+        }
+    } while (wait_to_begin(p, POLL_US));
 }
 
 static void end_wait(struct ls_provider *p)
@@ -645,6 +667,7 @@ bool ls_joiner_fetch(struct ls_provider *p, const struct ls_join *join, int64_t 
     ls_watch_begin_joiner(p);
     wait_for_space(p);
     if (!atomic_load(&p->state.storage_up)) { /* a running server does not wait for a donor here */
+        wait_for_log(p);
         wait_for_former_donor(p);
         wait_for_donor(p);
     }
@@ -699,6 +722,9 @@ bool ls_joiner_greet(struct ls_provider *p, const struct ls_join *join, int64_t 
 
     if (atomic_load(&p->state.storage_up) || !ls_server_gtid_mode()) {
         return true;
+    }
+    if (predict_donor(p, &choice) == LS_OK) {
+        wait_for_log(p);
     }
     /* Once it has made a request, the server does not start without an answer. So ask only if a
      * donor is available. */
