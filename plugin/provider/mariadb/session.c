@@ -132,6 +132,18 @@ bool ls_session_creates_table(void)
     return ls_session_command() == LS_COMMAND_CREATE_TABLE;
 }
 
+bool ls_session_writes_join(void)
+{
+    uintptr_t number = (uintptr_t)ls_symbols.command_kind(ls_server_connection());
+
+    for (size_t i = 0; i < COMMAND_COUNT; i++) {
+        if (numbers[i] == number) {
+            return strstr(commands[i].name, "_multi") != NULL;
+        }
+    }
+    return true;
+}
+
 unsigned ls_session_error(void)
 {
     void *connection = ls_symbols.status != NULL ? ls_server_connection() : NULL;

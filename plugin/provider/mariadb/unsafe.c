@@ -10,6 +10,7 @@
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/mariadb/session.h"
 #include "plugin/provider/mariadb/table_facts.h"
+#include "plugin/provider/mariadb/temporary.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -172,11 +173,15 @@ static enum ls_unsafety examine(const struct ls_sql_text *text, const wsrep_key_
                  "For accounts, see \"Dump and restore with SQL\" in the manual");
         return LS_UNSAFE;
     }
-    if (ls_portable_needs_session(text)) {
+    if (ls_portable_needs_session(text) && ls_temporary_use_of(keys, count) != LS_TEMPORARY_ONLY) {
+        const bool loads_zones = count > 0 && ls_refuse_name_of(&keys[0], &table) &&
+                                 strcmp(table.db, "mysql") == 0 &&
+                                 strstr(table.table, "time_zone") == table.table;
         snprintf(reason, LS_UNSAFE_REASON_SIZE,
                  "The other nodes get only this statement's text, and would have other values for "
-                 "a variable, a parameter or a function such as UUID() in it. Write its value into "
-                 "the text");
+                 "a variable, a parameter or a function such as UUID() in it. %s",
+                 loads_zones ? "Run mariadb-tzinfo-to-sql with --skip-write-binlog, on each node"
+                             : "Write its value into the text");
         return LS_UNSAFE;
     }
     if ((command == LS_COMMAND_CREATE_TABLE || command == LS_COMMAND_ALTER_TABLE) &&
