@@ -5,6 +5,7 @@
 
 #include <stdio.h>
 
+#define SERVER_ERROR_MAX 4999
 #define VERSION 1
 
 bool ls_vote_encode(const struct ls_vote *v, struct ls_writer *w)
@@ -45,4 +46,35 @@ uint64_t ls_vote_of_error(const void *text, size_t size)
 size_t ls_vote_hidden_text(unsigned error, char out[LS_VOTE_HIDDEN_SIZE])
 {
     return (size_t)snprintf(out, LS_VOTE_HIDDEN_SIZE, "Killed, Error_code: %u;", error);
+}
+
+/* 0: it is no hidden error. */
+static unsigned hidden_error_of(uint64_t value)
+{
+    char text[LS_VOTE_HIDDEN_SIZE];
+    unsigned error = value != LS_VOTE_SUCCESS ? SERVER_ERROR_MAX : 0;
+
+    while (error > 0 && ls_vote_of_error(text, ls_vote_hidden_text(error, text)) != value) {
+        error--;
+    }
+    return error;
+}
+
+bool ls_vote_is_hidden(uint64_t value)
+{
+    return hidden_error_of(value) != 0;
+}
+
+/* The server's text for a statement includes its NUL. */
+static bool is_passed(uint64_t value, unsigned error)
+{
+    char text[LS_VOTE_HIDDEN_SIZE];
+    const size_t len = (size_t)snprintf(text, sizeof(text), " Error_code: %u;", error);
+
+    return error != 0 && ls_vote_of_error(text, len + 1) == value;
+}
+
+bool ls_vote_is_alike(uint64_t a, uint64_t b)
+{
+    return a == b || is_passed(a, hidden_error_of(b)) || is_passed(b, hidden_error_of(a));
 }

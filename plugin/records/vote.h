@@ -26,5 +26,10 @@ uint64_t ls_vote_of_error(const void *text, size_t size);
 /* The text of a statement's error that the server has not passed to the provider. Returns its
  * length. */
 size_t ls_vote_hidden_text(unsigned error, char out[LS_VOTE_HIDDEN_SIZE]);
+/* Whether the value stands for such a text. These two try all error numbers, so they are slow. */
+bool ls_vote_is_hidden(uint64_t value);
+/* Whether the values are equal, or stand for one error that one server has hidden and the other has
+ * passed on, as with different values of wsrep_ignore_apply_errors. */
+bool ls_vote_is_alike(uint64_t a, uint64_t b);
 
 #endif

@@ -121,8 +121,8 @@ static uint64_t own_value(const struct ls_provider *p, const struct ls_voting *v
     if (v->ballot.seqno <= p->apply->votes.before) {
         ls_ballot_get(&v->ballot, &p->apply->votes.by, &value);
     } else if (!v->decided || v->result != LS_VOTE_SUCCESS) {
-        value = ls_ballot_hidden_answer(&v->ballot,
-                                        ls_outcomes_error(&p->apply->outcomes, v->ballot.seqno));
+        const struct ls_own_failure f = ls_outcomes_failure(&p->apply->outcomes, v->ballot.seqno);
+        value = ls_ballot_hidden_answer(&v->ballot, f.error, &f.origin);
     }
     return value;
 }
@@ -132,7 +132,8 @@ static bool is_outvoted(const struct ls_provider *p, const struct ls_voting *v)
     bool known = !v->failed && v->ballot.seqno <= p->apply->votes.before &&
                  v->result_index <= p->apply->votes.known_upto;
 
-    return !known && v->ballot.seqno > p->apply->votes.excused_upto && own_value(p, v) != v->result;
+    return !known && v->ballot.seqno > p->apply->votes.excused_upto &&
+           !ls_vote_is_alike(own_value(p, v), v->result);
 }
 
 /* A node asks and answers in seqno order, and not past an open question of its own. Otherwise two
@@ -548,8 +549,8 @@ static bool vote_on(struct ls_provider *p, const struct ls_failure *f, bool *dec
     *decided = await_result(p, f->seqno);
     v = find(p, f->seqno);
     /* At a shutdown it stays open: ls_votes_left_open(). */
-    bool accepted =
-        *decided ? v->result == v->own : f->statement || ls_link_is_closing(p->link.state);
+    bool accepted = *decided ? ls_vote_is_alike(v->result, v->own)
+                             : f->statement || ls_link_is_closing(p->link.state);
     v->awaited = false;
     v->compared = *decided;
     v->marks = f->statement && !*decided;

@@ -319,7 +319,7 @@ enum ls_ddl_next ls_ddl_run_end(struct ls_provider *p, struct ls_ddl_run *r,
     } else if (next == LS_NEXT_UNKNOWN || e->error == 0) {
         ls_outcome_unknown(p, r->seqno);
     } else {
-        ls_outcome_failed(p, r->seqno, e->error, next == LS_NEXT_REPORT);
+        ls_outcome_failed(p, r->seqno, &r->origin, e->error, next == LS_NEXT_REPORT);
     }
     return next;
 }

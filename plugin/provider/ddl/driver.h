@@ -35,6 +35,7 @@ void ls_ddl_vote_hidden(struct ls_provider *p, int64_t seqno, unsigned error);
 /* A statement whose turn has come on this node. */
 struct ls_ddl_run {
     int64_t seqno;
+    struct ls_uuid origin;    /* only for an applier */
     wsrep_buf_t events, note; /* as they are in its write-set */
     struct ls_definitions before;
     bool marked;     /* the caller ends the mark when the seqno has passed */

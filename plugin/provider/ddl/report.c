@@ -143,14 +143,15 @@ static struct ls_outcome own_outcome(const struct ls_provider *p, enum ls_outcom
     return o;
 }
 
-void ls_outcome_failed(struct ls_provider *p, int64_t seqno, unsigned error, bool hidden)
+void ls_outcome_failed(struct ls_provider *p, int64_t seqno, const struct ls_uuid *origin,
+                       unsigned error, bool hidden)
 {
     ls_mutex_lock(&p->lock);
     struct ls_outcome o = own_outcome(p, LS_OUTCOME_FAILED, seqno, error);
     /* DROP TABLE misses a table that a local replacement has dropped first (rule 42). It drops the
      * rest all the same, so no node has any of them. */
     hidden = hidden && (error != ER_BAD_TABLE_ERROR || p->data.replacements == NULL);
-    ls_outcomes_note(&p->apply->outcomes, seqno, error);
+    ls_outcomes_note(&p->apply->outcomes, (struct ls_own_failure){seqno, error, *origin});
     if (hidden && p->cluster.config.format >= LS_FORMAT_OUTCOMES) {
         ls_outcomes_say(&p->apply->outcomes, &o);
         atomic_store(&p->apply->unlogged_error, ls_outcomes_first_unlogged(&p->apply->outcomes));
@@ -193,7 +194,7 @@ void ls_outcome_failed_late(struct ls_provider *p, int64_t seqno, const void *ev
 
 void ls_outcome_unknown(struct ls_provider *p, int64_t seqno)
 {
-    ls_outcome_failed(p, seqno, ER_UNKNOWN_ERROR, false);
+    ls_outcome_failed(p, seqno, &ls_uuid_zero, ER_UNKNOWN_ERROR, false);
 }
 
 static void log_mismatch(struct ls_provider *p, const struct ls_outcome *o)

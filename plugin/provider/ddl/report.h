@@ -25,7 +25,8 @@ void ls_outcome_copied(struct ls_provider *p, const struct ls_uuid *donor);
 const struct ls_mismatches *ls_outcome_mismatches(const struct ls_provider *p);
 
 /* A statement has failed on this node; before its seqno passes. hidden: no vote follows. */
-void ls_outcome_failed(struct ls_provider *p, int64_t seqno, unsigned error, bool hidden);
+void ls_outcome_failed(struct ls_provider *p, int64_t seqno, const struct ls_uuid *origin,
+                       unsigned error, bool hidden);
 /* After that on an applier, for a hidden error. */
 void ls_outcome_failed_late(struct ls_provider *p, int64_t seqno, const void *events, size_t size);
 /* As ls_outcome_failed() if it was skipped, or this node cannot say that it has succeeded. */

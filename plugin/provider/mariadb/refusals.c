@@ -76,6 +76,7 @@ bool ls_refusal_is_of_existence(unsigned error)
         1290,                   /* all accounts, under skip-grant-tables */
         1476, 1477,             /* server */
         1125, 1968,             /* loadable function, plugin */
+        4165,                   /* a table that is not replicated, under STRICT_REPLICATION */
     };
 
     for (size_t i = 0; i < sizeof(errors) / sizeof(errors[0]); i++) {

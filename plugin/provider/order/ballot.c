@@ -1,7 +1,8 @@
 /* Counts votes. */
 #include "plugin/provider/order/ballot.h"
 
-uint64_t ls_ballot_hidden_answer(const struct ls_ballot *b, unsigned error)
+uint64_t ls_ballot_hidden_answer(const struct ls_ballot *b, unsigned error,
+                                 const struct ls_uuid *origin)
 {
     char text[LS_VOTE_HIDDEN_SIZE];
     uint64_t value = ls_vote_of_error(text, ls_vote_hidden_text(error, text));
@@ -11,7 +12,9 @@ uint64_t ls_ballot_hidden_answer(const struct ls_ballot *b, unsigned error)
             return value;
         }
     }
-    return LS_VOTE_SUCCESS;
+    return error != 0 && ls_ballot_get(b, origin, &value) && ls_vote_is_hidden(value)
+               ? value
+               : LS_VOTE_SUCCESS;
 }
 
 bool ls_ballot_get(const struct ls_ballot *b, const struct ls_uuid *voter, uint64_t *value)

@@ -27,8 +27,10 @@ void ls_ballot_retract(struct ls_ballot *b, const struct ls_uuid *voter);
 /* Whether it has voted, and how (value may be NULL). */
 bool ls_ballot_get(const struct ls_ballot *b, const struct ls_uuid *voter, uint64_t *value);
 /* What a node answers whose own statement failed with a hidden error: that, if another node has put
- * it to the vote, and else success. error 0: it has succeeded. */
-uint64_t ls_ballot_hidden_answer(const struct ls_ballot *b, unsigned error);
+ * it to the vote; else the origin's hidden error, since the client was rightly told of a failure;
+ * else success. error 0: it has succeeded. */
+uint64_t ls_ballot_hidden_answer(const struct ls_ballot *b, unsigned error,
+                                 const struct ls_uuid *origin);
 
 /* Decides a vote. Members with complete data are asked; a node that has voted and left counts too.
  * A replica never does. The value with the most votes wins. Success wins a tie with any error, and

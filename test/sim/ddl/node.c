@@ -343,7 +343,9 @@ static void conclude(struct world *w, struct node *n, int64_t seqno)
     if (next == LS_NEXT_SUCCEEDED) {
         ls_streams_statement_succeeded(&n->p.streams, seqno);
     } else {
-        ls_outcomes_note(&n->p.outcomes, seqno, error != 0 ? error : ERROR_LOCAL);
+        ls_outcomes_note(
+            &n->p.outcomes,
+            (struct ls_own_failure){.seqno = seqno, .error = error != 0 ? error : ERROR_LOCAL});
     }
     if (next == LS_NEXT_VOTE && w->plant != PLANT_NO_VOTE) {
         hold(n, seqno);

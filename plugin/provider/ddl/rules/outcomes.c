@@ -49,25 +49,24 @@ void ls_outcomes_inherit(struct ls_outcomes *all, int64_t seqno)
     all->own_count = 0;
 }
 
-void ls_outcomes_note(struct ls_outcomes *all, int64_t seqno, uint32_t error)
+void ls_outcomes_note(struct ls_outcomes *all, struct ls_own_failure f)
 {
     size_t i = all->own_count % LS_OUTCOMES_KEPT;
 
     if (all->own_count++ >= LS_OUTCOMES_KEPT && all->own[i].seqno > all->known_above) {
         all->known_above = all->own[i].seqno;
     }
-    all->own[i].seqno = seqno;
-    all->own[i].error = error;
+    all->own[i] = f;
 }
 
-uint32_t ls_outcomes_error(const struct ls_outcomes *all, int64_t seqno)
+struct ls_own_failure ls_outcomes_failure(const struct ls_outcomes *all, int64_t seqno)
 {
     for (size_t i = 0; i < LS_OUTCOMES_KEPT && i < all->own_count; i++) {
         if (all->own[i].seqno == seqno) {
-            return all->own[i].error;
+            return all->own[i];
         }
     }
-    return 0;
+    return (struct ls_own_failure){0};
 }
 
 void ls_outcomes_say(struct ls_outcomes *all, const struct ls_outcome *o)
@@ -100,8 +99,9 @@ static struct ls_mismatch mismatch_of(const struct ls_outcome *o)
 
 void ls_outcomes_note_late(struct ls_outcomes *all, int64_t seqno)
 {
-    struct ls_outcome o = {
-        .kind = LS_OUTCOME_MISMATCH, .seqno = seqno, .error = ls_outcomes_error(all, seqno)};
+    struct ls_outcome o = {.kind = LS_OUTCOME_MISMATCH,
+                           .seqno = seqno,
+                           .error = ls_outcomes_failure(all, seqno).error};
 
     memcpy(o.node, all->self, sizeof(o.node));
     append(&all->lone, &o);
@@ -133,7 +133,8 @@ static void check_applied(struct ls_outcomes *all, int64_t applied)
         o.kind = LS_OUTCOME_MISMATCH;
         const struct ls_mismatch m = mismatch_of(&o);
         if (!all->is_replica && o.seqno > all->known_above &&
-            ls_outcomes_error(all, o.seqno) == 0 && !ls_mismatches_is_known(&all->mismatches, &m)) {
+            ls_outcomes_failure(all, o.seqno).error == 0 &&
+            !ls_mismatches_is_known(&all->mismatches, &m)) {
             ls_outcomes_say(all, &o);
         }
     }

@@ -27,14 +27,17 @@ struct ls_outcome_list {
     size_t count, capacity;
 };
 
+struct ls_own_failure {
+    int64_t seqno;
+    uint32_t error;
+    struct ls_uuid origin; /* of the statement; zero: it ran for a client of this node */
+};
+
 /* All zero: empty. */
 struct ls_outcomes {
     /* Above this seqno, `own` has every statement that did not succeed on this node. */
     int64_t known_above;
-    struct {
-        int64_t seqno;
-        uint32_t error;
-    } own[LS_OUTCOMES_KEPT]; /* a ring */
+    struct ls_own_failure own[LS_OUTCOMES_KEPT]; /* a ring */
     uint64_t own_count;
     struct ls_outcome_list unchecked; /* FAILED entries of statements not yet applied here */
     struct ls_outcome_list lone;   /* late failures of this node that no other is known to share */
@@ -56,7 +59,7 @@ void ls_outcomes_clear(struct ls_outcomes *all);
 void ls_outcomes_inherit(struct ls_outcomes *all, int64_t seqno);
 
 /* The statement did not succeed on this node; before its seqno counts as applied. */
-void ls_outcomes_note(struct ls_outcomes *all, int64_t seqno, uint32_t error);
+void ls_outcomes_note(struct ls_outcomes *all, struct ls_own_failure f);
 /* After that, for a hidden error of a statement that was ordered while this node was away. */
 void ls_outcomes_note_late(struct ls_outcomes *all, int64_t seqno);
 /* cut: the last commit cut that was delivered. */
@@ -68,8 +71,8 @@ void ls_outcomes_copied(struct ls_outcomes *all, const char *donor, int64_t upto
                         const struct ls_config *config);
 /* At each view: sends the mismatches again, for a member whose log begins after them. */
 void ls_outcomes_repeat(struct ls_outcomes *all);
-/* Its error; 0: it has none, or that is not known. */
-uint32_t ls_outcomes_error(const struct ls_outcomes *all, int64_t seqno);
+/* All zero: it has no error, or that is not known. */
+struct ls_own_failure ls_outcomes_failure(const struct ls_outcomes *all, int64_t seqno);
 /* Sends o until the log has it. */
 void ls_outcomes_say(struct ls_outcomes *all, const struct ls_outcome *o);
 /* The lowest seqno whose FAILED the log still lacks; 0: none. */

@@ -1,0 +1,55 @@
+# Statements that end differently on the nodes, or depend on one node, and yet need no refusal and cost no node its data.
+# shellcheck shell=bash source=test/cluster/prevent.sh
+. "$(dirname "$0")/prevent.sh"
+test_begin
+must with_plugin
+must cluster_start 3
+must sql 1 "CREATE DATABASE t"
+
+current() { run "$1" "SET wsrep_sync_wait = 15; $2" 2>&1; }
+everywhere() { expect_same "$1" "$2 $2 $2" "$(for i in 1 2 3; do current "$i" "$3"; done | paste -sd ' ')"; }
+all_stay() {
+    must run 2 "UPDATE twice SET k = k + 1"
+    everywhere "  and all nodes stay" 2 "SELECT COUNT(*) FROM twice"
+}
+must run 1 "CREATE TABLE twice (id INT PRIMARY KEY, k INT); INSERT INTO twice VALUES (1, 1), (2, 1)"
+
+for node in 1 2 3; do must sql $node "SET GLOBAL wsrep_mode = 'REPLICATE_MYISAM,REPLICATE_ARIA'"; done
+must run 1 "CREATE TABLE own (id INT) ENGINE=MyISAM; CREATE TABLE calls (id INT PRIMARY KEY); CREATE SEQUENCE s INCREMENT 0;
+DELIMITER //
+CREATE FUNCTION f() RETURNS INT DETERMINISTIC BEGIN INSERT INTO calls VALUES (1); RETURN 1; END //
+DELIMITER ;
+DO 1"
+hide="CREATE TEMPORARY TABLE own (id INT) ENGINE=MyISAM"
+expect_same "a temporary MyISAM table is filled from others" 7 "$(run 1 "$hide; SET @k = 1;
+    INSERT INTO own SELECT id FROM twice WHERE k = @k; INSERT INTO own SELECT * FROM (SELECT 4) d; SELECT SUM(id) FROM own")"
+everywhere "  and the table that it hides stays empty" 0 "SELECT COUNT(*) FROM own"
+for writes in "INSERT INTO own SELECT f() FROM twice LIMIT 1" "INSERT INTO own SELECT NEXTVAL(s)" "UPDATE own, twice SET k = 0"; do
+    expect "  but $writes writes more" is_refused 1 "$hide; $writes" "ordinary table"
+done
+
+zones=$LS_WORK/zones
+must mkdir "$zones"
+must cp /usr/share/zoneinfo/Europe/Berlin "$zones"
+expect "time zones would reach one node only" is_refused 1 "USE mysql; $(mariadb-tzinfo-to-sql "$zones") DO 1" "skip-write-binlog, on each node"
+for node in 1 2 3; do must current $node "USE mysql; $(mariadb-tzinfo-to-sql --skip-write-binlog "$zones") DO 1"; done
+everywhere "  and the advice loads them on all" 13 "SELECT HOUR(CONVERT_TZ('2020-01-01 12:00', '+00:00', 'Berlin'))"
+for node in 1 2 3; do must sql $node "SET GLOBAL wsrep_mode = ''"; done
+
+for ignored in "0 7 7" "7 0 0" "7 7 0" "7 7 7"; do
+    node=0
+    for value in $ignored; do must sql $((++node)) "SET GLOBAL wsrep_ignore_apply_errors = $value"; done
+    expect "one error under wsrep_ignore_apply_errors of $ignored" refused 1062 1 "ALTER TABLE t.twice ADD UNIQUE (k)"
+    all_stay
+done
+
+must run 1 "SET wsrep_on = OFF, sql_log_bin = 0; CREATE TABLE lone AS SELECT * FROM twice"
+expect "DDL fails on a table that only its node has" refused 1062 1 "ALTER TABLE t.lone ADD UNIQUE (k)"
+all_stay
+must run 1 "DROP TABLE IF EXISTS lone"
+
+must sql 1 "SET GLOBAL wsrep_mode = STRICT_REPLICATION"
+must run 2 "ALTER TABLE own ADD x INT"
+is_reported() { status 2 lockstep_ddl_mismatches | grep -q 4165; }
+expect "a node that refuses DDL on an unreplicated table is reported" wait_until 30 is_reported
+all_stay
