@@ -28,6 +28,10 @@ for writes in "INSERT INTO own SELECT f() FROM twice LIMIT 1" "INSERT INTO own S
     expect "  but $writes writes more" is_refused 1 "$hide; $writes" "ordinary table"
 done
 
+must run 1 "PREPARE adds FROM 'INSERT INTO own VALUES (1)'; PREPARE unused FROM 'INSERT INTO own VALUES (100)'; EXECUTE adds;
+    EXECUTE IMMEDIATE 'INSERT INTO own VALUES (10)'; FLUSH TABLES; EXECUTE adds"
+everywhere "PREPARE of such DML executes it on no node" 12 "SELECT SUM(id) FROM own"
+
 zones=$LS_WORK/zones
 must mkdir "$zones"
 must cp /usr/share/zoneinfo/Europe/Berlin "$zones"

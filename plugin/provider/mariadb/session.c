@@ -91,6 +91,11 @@ static uintptr_t counter_offset(const char *name)
     return s->name != NULL ? s->offset : 0;
 }
 
+static uintptr_t number_of(const char *command)
+{
+    return (counter_offset(command) - counter_offset("select")) / COUNTER_SIZE;
+}
+
 void ls_session_find(void)
 {
     alter_algorithm = find_variable("alter_algorithm");
@@ -106,7 +111,7 @@ void ls_session_find(void)
         settings[i].variable = find_variable(settings[i].name);
     }
     for (size_t i = 0; ls_symbols.counters != NULL && i < COMMAND_COUNT; i++) {
-        numbers[i] = (counter_offset(commands[i].name) - counter_offset("select")) / COUNTER_SIZE;
+        numbers[i] = number_of(commands[i].name);
     }
 }
 
@@ -132,16 +137,19 @@ bool ls_session_creates_table(void)
     return ls_session_command() == LS_COMMAND_CREATE_TABLE;
 }
 
+static bool is_command(const char *name)
+{
+    return (uintptr_t)ls_symbols.command_kind(ls_server_connection()) == number_of(name);
+}
+
 bool ls_session_writes_join(void)
 {
-    uintptr_t number = (uintptr_t)ls_symbols.command_kind(ls_server_connection());
+    return is_command("update_multi") || is_command("delete_multi");
+}
 
-    for (size_t i = 0; i < COMMAND_COUNT; i++) {
-        if (numbers[i] == number) {
-            return strstr(commands[i].name, "_multi") != NULL;
-        }
-    }
-    return true;
+bool ls_session_has_only_prepared(void)
+{
+    return is_command("prepare_sql");
 }
 
 unsigned ls_session_error(void)

@@ -98,6 +98,11 @@ struct ls_ddl_ending ls_evidence_after(struct ls_provider *p, const struct ls_lo
     enum ls_refusal refusal = ls_refusal_of(e.error);
     bool held = (t->flags & LS_WS_HELD) != 0;
 
+    if (held && t->facts.command == LS_COMMAND_ROWS && ls_session_has_only_prepared()) {
+        e.refused = true;
+        e.change = LS_CHANGE_NOTHING;
+        return e;
+    }
     e.refused = refusal == LS_REFUSAL_SESSION || (refusal == LS_REFUSAL_METHOD && held);
     if (ls_refusal_is_of_function_body(e.error) && ls_accounts_may_have_changed()) {
         e.refused = false; /* OR REPLACE has dropped the old function, and does so on all nodes */

@@ -461,7 +461,8 @@ wsrep_status_t ls_toi_end(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_buf_t
     ls_running_set_statement(false);
     ls_running_local_end(&p->running);
     const struct ls_ddl_ending ending = ls_evidence_after(p, &local, error);
-    if (ending.error != 0 && !ls_equalize_follows_primary()) { /* a replica may retry it */
+    const bool unlogged = ending.error != 0 || ending.refused || local.is_private;
+    if (unlogged && !ls_equalize_follows_primary()) { /* a replica may retry it */
         ls_binlog_drop_gtid();
     }
     struct ls_engine *e = is_held() && ending.error == 0 ? ls_node_use_engine(p) : NULL;
