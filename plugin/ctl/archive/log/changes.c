@@ -308,7 +308,9 @@ struct delivery {
     void *ctx;
     size_t span;            /* the first dropped one that does not end before the event at hand */
     struct ls_ctl_buf maps; /* the table map events of the statement at hand */
-    bool statement_ended;
+    bool statement_ended;   /* in the write-set, so the next table map begins another */
+    bool maps_passed;       /* the caller has them, and no end of a statement since */
+    struct ls_ctl_buf held; /* a row event that ends its statement unless another follows */
 };
 
 static bool is_dropped(struct delivery *d)
@@ -335,27 +337,75 @@ static bool find_map(const struct delivery *d, struct ls_change *c, struct ls_ta
     return c->map_event.bytes != NULL && ls_table_map_read(&c->map_event, map);
 }
 
+/* Table maps wait for the first rows, which may never come: NEXTVAL() leaves a map of its sequence
+ * at the end of the write-set even if the value was cached. */
+static enum ls_rc pass_rows(struct delivery *d, const struct ls_binlog_event *e,
+                            struct ls_error *err)
+{
+    struct ls_reader maps = ls_reader_init(d->maps.text, d->maps.size);
+    struct ls_change c = {.event = *e, .db = ""}, before = {.db = ""};
+    struct ls_table_map map;
+
+    if (!ls_rows_read(e, &c.rows) || !find_map(d, &c, &map)) {
+        return malformed(d->walk.transaction->seqno, err);
+    }
+    while (!d->maps_passed && ls_events_next(&maps, &before.event)) {
+        LS_TRY(d->fn(d->ctx, &before, err));
+    }
+    d->maps_passed = (c.rows.flags & LS_ROWS_STATEMENT_END) == 0;
+    return d->fn(d->ctx, &c, err);
+}
+
+static enum ls_rc pass_held(struct delivery *d, bool ends_statement, struct ls_error *err)
+{
+    uint8_t *bytes = (uint8_t *)d->held.text;
+    size_t size = d->held.size;
+
+    if (size == 0) {
+        return LS_OK;
+    }
+    d->held.size = 0;
+    bytes[LS_ROWS_FLAGS_AT] |= ends_statement ? LS_ROWS_STATEMENT_END : 0;
+    return pass_rows(d, &(struct ls_binlog_event){bytes, size, bytes[LS_EVENT_TYPE_AT]}, err);
+}
+
+static enum ls_rc take_rows(struct delivery *d, const struct ls_binlog_event *e,
+                            struct ls_error *err)
+{
+    struct ls_rows rows;
+
+    if (!ls_rows_read(e, &rows)) {
+        return malformed(d->walk.transaction->seqno, err);
+    }
+    d->statement_ended = (rows.flags & LS_ROWS_STATEMENT_END) != 0;
+    if (d->statement_ended) {
+        return pass_rows(d, e, err);
+    }
+    ls_ctl_buf_bytes(&d->held, e->bytes, e->size);
+    return LS_OK;
+}
+
 static enum ls_rc deliver(struct walk *w, const struct ls_binlog_event *e, struct ls_error *err)
 {
     struct delivery *d = (struct delivery *)w;
     struct ls_change c = {.event = *e, .db = ""};
-    struct ls_table_map map;
     struct ls_query q;
     char db[256];
 
     if (is_dropped(d)) {
         return LS_OK;
     }
+    LS_TRY(pass_held(d, !ls_event_has_rows(e->type), err));
     if (e->type == LS_EVENT_TABLE_MAP) {
         d->maps.size = d->statement_ended ? 0 : d->maps.size;
         d->statement_ended = false;
         ls_ctl_buf_bytes(&d->maps, e->bytes, e->size);
-    } else if (ls_event_has_rows(e->type)) {
-        if (!ls_rows_read(e, &c.rows) || !find_map(d, &c, &map)) {
-            return malformed(w->transaction->seqno, err);
-        }
-        d->statement_ended = (c.rows.flags & LS_ROWS_STATEMENT_END) != 0;
-    } else if (e->type == LS_EVENT_ANNOTATE) {
+        return LS_OK;
+    }
+    if (ls_event_has_rows(e->type)) {
+        return take_rows(d, e, err);
+    }
+    if (e->type == LS_EVENT_ANNOTATE) {
         c.text = (const char *)e->bytes + LS_EVENT_HEADER;
         c.text_size = e->size - LS_EVENT_HEADER;
     } else if (ls_events_query(e, &q)) {
@@ -364,6 +414,7 @@ static enum ls_rc deliver(struct walk *w, const struct ls_binlog_event *e, struc
         if (savepoint != NULL) {
             return LS_OK;
         }
+        d->statement_ended = true;
         memcpy(db, q.db, q.db_len);
         db[q.db_len] = '\0';
         c = (struct ls_change){.event = *e, .text = q.text, .text_size = q.len, .db = db};
@@ -391,7 +442,9 @@ enum ls_rc ls_changes_each(struct ls_history *h, ls_change_fn *fn, void *ctx, st
                             h->transaction.seqno, h->files.dir);
     }
     enum ls_rc rc = walk_parts(&d.walk, err);
+    rc = rc != LS_OK ? rc : pass_held(&d, true, err);
     ls_ctl_buf_free(&d.maps);
+    ls_ctl_buf_free(&d.held);
     return rc;
 }
 

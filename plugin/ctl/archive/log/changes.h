@@ -1,6 +1,10 @@
 /* The binary log events of a transaction, one at a time, in one plain form whatever their origin's
  * settings were: without checksums, compression, format descriptions and GTIDs, and without
- * savepoints and what was rolled back to them. */
+ * savepoints and what was rolled back to them.
+ *
+ * Rows come as whole statements: table maps, then row events of which the last has
+ * LS_ROWS_STATEMENT_END, and nothing in between. A server keeps the maps until that flag, and the
+ * next transaction may use their ids for other tables. An annotation need not have rows. */
 #ifndef LS_CTL_ARCHIVE_LOG_CHANGES_H
 #define LS_CTL_ARCHIVE_LOG_CHANGES_H
 

@@ -373,6 +373,15 @@ static enum ls_rc replay_change(void *ctx, const struct ls_change *c, struct ls_
                                              : LS_OK;
 }
 
+/* An annotation or a variable that no statement has followed is not for this transaction. */
+static enum ls_rc replay_transaction(struct replay *r, struct ls_history *h, struct ls_error *err)
+{
+    r->expiry.active = false;
+    r->variables.size = 0;
+    r->has_user_variables = false;
+    return ls_changes_each(h, replay_change, r, err);
+}
+
 enum ls_rc ls_replay(struct ls_history *h, const struct ls_source *sequel, struct ls_ctl_node *n,
                      const struct ls_rulings *rulings, int64_t exact_from, struct ls_error *err)
 {
@@ -389,7 +398,7 @@ enum ls_rc ls_replay(struct ls_history *h, const struct ls_source *sequel, struc
         if (ls_rulings_skip(rulings, r.transaction)) {
             ls_ctl_warn("Seqno %" PRId64 " is skipped", r.transaction->seqno);
         } else {
-            rc = ls_changes_each(h, replay_change, &r, err);
+            rc = replay_transaction(&r, h, err);
         }
         ls_ctl_progress(h->seqno - start, h->upto - start, "seqnos", "Replaying");
     }

@@ -22,6 +22,8 @@ struct exporter {
     uint32_t server_id;
     bool begun;             /* the transaction has its GTID event */
     struct ls_ctl_buf drop; /* an event that ends its temporary table, if it has one */
+    /* Waits for a table map. mariadb-binlog would show one without rows in the next transaction. */
+    struct ls_ctl_buf annotation;
     int64_t count, first, last;
 };
 
@@ -74,7 +76,15 @@ static enum ls_rc put_change(void *ctx, const struct ls_change *c, struct ls_err
             ls_event_make_gtid((uint32_t)t->time_s, x->server_id, (uint64_t)t->seqno,
                                (t->flags & LS_WS_ISOLATION) != 0, t->has_statement, gtid));
     }
-    put(x, c->event.bytes, c->event.size);
+    if (c->event.type == LS_EVENT_TABLE_MAP && x->annotation.size > 0) {
+        put(x, (const uint8_t *)x->annotation.text, x->annotation.size);
+    }
+    x->annotation.size = 0;
+    if (c->event.type == LS_EVENT_ANNOTATE) {
+        ls_ctl_buf_bytes(&x->annotation, c->event.bytes, c->event.size);
+    } else {
+        put(x, c->event.bytes, c->event.size);
+    }
     note_temporary_table(x, c);
     return x->waiting.size >= FLUSH_BYTES ? flush(x, err) : LS_OK;
 }
@@ -103,6 +113,7 @@ static enum ls_rc put_transaction(struct exporter *x, struct ls_history *h, stru
                     t->seqno);
     }
     x->begun = false;
+    x->annotation.size = 0;
     enum ls_rc rc = ls_changes_check_replayable(t, err);
     rc = rc != LS_OK ? rc : ls_changes_each(h, put_change, x, err);
     if (x->drop.size > 0) {
@@ -151,6 +162,7 @@ static enum ls_ctl_exit export_to(struct ls_range *range, const char *path)
     ls_file_close(x.fd);
     ls_ctl_buf_free(&x.waiting);
     ls_ctl_buf_free(&x.drop);
+    ls_ctl_buf_free(&x.annotation);
     if (code != LS_CTL_OK) {
         (void)ls_file_unlink(path, NULL);
         return code;
