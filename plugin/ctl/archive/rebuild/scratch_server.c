@@ -131,7 +131,10 @@ enum ls_rc ls_scratch_start(struct ls_scratch *s, struct ls_error *err)
 
 /* InnoDB takes a position only from a provider. Without grastate.dat, a bootstrap draws a new
  * cluster state UUID. This cluster has a name of its own, and listens only on the loopback. The
- * provider's files are elsewhere, so the data directory can stay marked as unfinished. */
+ * provider's files are elsewhere, so the data directory can stay marked as unfinished.
+ *
+ * The position includes a GTID, with which servers with MDEV-38147 begin a new binary log. In
+ * another domain than the cluster's, only the first node would have it. */
 static enum ls_rc bootstrap(struct ls_scratch *s, struct ls_error *err)
 {
     static const char *const fixed[] = {"--wsrep-on=ON",
@@ -143,6 +146,7 @@ static enum ls_rc bootstrap(struct ls_scratch *s, struct ls_error *err)
                                         NULL};
     const char *provider = ls_ctl_json_get(s->backup->record, "provider");
     LS_AUTO_BY(ls_argv_free) struct ls_argv purpose = {0};
+    LS_AUTO char *domain = ls_settings_gtid_domain(s->backup->record);
     uint16_t port;
     int fd;
 
@@ -151,6 +155,7 @@ static enum ls_rc bootstrap(struct ls_scratch *s, struct ls_error *err)
     ls_argv_add_all(&purpose, fixed);
     ls_argv_add(&purpose, "--wsrep-provider=%s",
                 ls_file_exists(provider) ? provider : PACKAGED_PROVIDER);
+    ls_argv_add(&purpose, "--wsrep-gtid-domain-id=%s", domain);
     ls_argv_add(&purpose, "--wsrep-data-home-dir=%s", s->dir);
     ls_argv_add(&purpose, "--wsrep-cluster-name=restore-%016" PRIx64, ls_os_random());
     ls_argv_add(&purpose,

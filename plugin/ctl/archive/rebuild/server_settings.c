@@ -1,9 +1,11 @@
 /* See server_settings.h. */
 #include "plugin/ctl/archive/rebuild/server_settings.h"
 
+#include "plugin/ctl/cli/option_file.h"
 #include "wsrep/os/file.h"
 
 #include <ctype.h>
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -80,7 +82,18 @@ enum ls_rc ls_settings_record(struct ls_ctl_node *n, json_t *record, struct ls_e
     json_object_set(settings, "default_time_zone", json_object_get(variables, "time_zone"));
     json_object_update_new(record, json_pack("{s:o, s:o, s:o}", "variables", variables, "settings",
                                              settings, "plugins", plugins));
+    json_object_set_new(record, "gtid_domain",
+                        json_integer(ls_ctl_json_number(n->variables, "wsrep_gtid_domain_id", 0)));
     return LS_OK;
+}
+
+char *ls_settings_gtid_domain(const json_t *record)
+{
+    LS_AUTO char *mode = ls_ctl_server_setting("wsrep-gtid-mode");
+    char *domain = ls_ctl_server_setting("wsrep-gtid-domain-id");
+    int64_t otherwise = mode != NULL ? 0 : ls_ctl_json_number(record, "gtid_domain", 0);
+
+    return domain != NULL ? domain : ls_ctl_format("%" PRId64, otherwise);
 }
 
 static bool option_names(const char *option, const char *variable)

@@ -10,6 +10,9 @@
 #include "plugin/ctl/cluster/node.h"
 
 enum ls_rc ls_settings_record(struct ls_ctl_node *n, json_t *record, struct ls_error *err);
+/* The wsrep_gtid_domain_id of the new cluster, for free(): that of this machine's option files, or
+ * the backup's `gtid_domain` (since 0.4.0) if they do not set GTIDs up yet. */
+char *ls_settings_gtid_domain(const json_t *record);
 
 /* These two leave alone what one of the user's options, NAME=VALUE, names. */
 
