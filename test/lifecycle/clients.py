@@ -14,6 +14,8 @@ from .base import CLIENT_BOUND, Finding
 # These hang the server by themselves, or block other sessions for as long as the paced load holds them.
 WITHOUT = ("kill", "locks", "flush", "streaming", "next_values")
 MAX_COLUMNS = 900
+# wsrep_last_committed stays below a client's own commit while an earlier one is still ending.
+SEQNOS = "SHOW STATUS WHERE Variable_name IN ('wsrep_last_committed', 'lockstep_ordered_seqno')"
 
 
 class PacedLoad(load.Load):
@@ -43,7 +45,7 @@ class Clients:
                 write = self.world.ledger.begin(name, is_ddl)
                 query(connection, write.statement())
                 write.acknowledged, write.exists = time.time(), True
-                seqno = int(query(connection, "SHOW STATUS LIKE 'wsrep_last_committed'")[0][1])
+                seqno = max(int(value or 0) for _, value in query(connection, SEQNOS))
                 write.seqno = seqno if seqno > 0 else write.seqno
         return bool(write and write.exists)
 

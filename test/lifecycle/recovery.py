@@ -11,17 +11,22 @@ REPEAT = 20  # between two attempts at the same advice
 NOTES = re.compile("'lockstepctl (undrain|recover|admin-login)")  # the notes that ask for something
 # A node that has missed a recovery takes an SST with the same words, although nothing differs (rule 22).
 VOTED_OUT = re.compile("Inconsistent by consensus(?!.*recovered from interrupted DDL without this node)")
+# A replica refuses this statement only after the server has dropped the table (docs/reference/replicas.md).
+REPLACED = "may have dropped its table on this node only"
 CRASH = re.compile(r"got signal (11|6|7|8|4)\b|[Aa]ssertion")
 
 
 def check_logs(world):
     for host in world.hosts:
         for log in host.folder.glob("var/log/lockstep-*.log"):
+            is_replica = False
             for line in log.read_text(errors="replace").splitlines():
+                if re.search("This node is a (replica:|voter now)|Starting MariaDB", line):
+                    is_replica = "a replica:" in line
                 if CRASH.search(line):
                     raise Finding("crash", f"{host.name}, {log.name}: {line}")
                 # The SST that the advice leads to would hide this difference.
-                if VOTED_OUT.search(line) and not world.may_fail_to_apply:
+                if VOTED_OUT.search(line) and not world.may_fail_to_apply and not (is_replica and REPLACED in line):
                     raise Finding("diverged", f"{host.name} was voted out without damage: {line}")
 
 
