@@ -6,7 +6,7 @@
 #include "plugin/binlog/values.h"
 #include "plugin/ctl/archive/history/repair_record.h"
 #include "plugin/ctl/archive/log/changes.h"
-#include "plugin/ctl/archive/rebuild/scratch_server.h"
+#include "plugin/ctl/archive/rebuild/accounts.h"
 #include "plugin/ctl/archive/rebuild/statement_context.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/binlog_statement.h"
@@ -16,6 +16,7 @@
 #include "plugin/records/barrier.h"
 
 #include <inttypes.h>
+#include <mysqld_error.h>
 #include <stdlib.h>
 
 #define BATCH_BYTES ((size_t)1 << 20)
@@ -178,31 +179,6 @@ static enum ls_rc add_rows(struct replay *r, const struct ls_change *c, struct l
     return rc;
 }
 
-/* The server ignores an event's invoker outside of replication, and has made our account the admin
- * of a new role. The second connection has the settings that our quoting needs. */
-static enum ls_rc pass_roles_on(struct replay *r, const struct ls_query_session *to,
-                                struct ls_error *err)
-{
-    LS_AUTO_NODE struct ls_ctl_node *n = ls_ctl_node_new(r->node->address);
-    json_auto_t *roles = ls_ctl_connect(n) ? ls_ctl_rows(n, "SELECT Role FROM mysql.roles_mapping"
-                                                            " WHERE User = '" LS_SCRATCH_USER "'")
-                                           : NULL;
-    bool passed = roles != NULL;
-
-    n->timeout_us = 0;
-    for (size_t i = 0; passed && i < json_array_size(roles); i++) {
-        const char *role = ls_ctl_json_get(json_array_get(roles, i), "Role");
-
-        passed = (to->host[0] != '\0'
-                      ? ls_ctl_exec(n, "GRANT `%s` TO `%s`@`%s` WITH ADMIN OPTION", role, to->user,
-                                    to->host)
-                      : ls_ctl_exec(n, "GRANT `%s` TO `%s` WITH ADMIN OPTION", role, to->user)) &&
-                 ls_ctl_exec(n, "REVOKE `%s` FROM CURRENT_USER", role);
-    }
-    return passed ? LS_OK
-                  : ls_error_set(err, LS_E_IO, "cannot set the admin of a role: %.400s", n->error);
-}
-
 static bool set_default_collations(struct ls_ctl_node *n, const struct ls_query_session *s)
 {
     LS_AUTO_BUF struct ls_ctl_buf ids = {0};
@@ -255,7 +231,7 @@ static bool set_variables(struct replay *r)
     return set;
 }
 
-static void add_statement(struct replay *r, const struct ls_binlog_event *e)
+static bool send_statement(struct replay *r, const struct ls_binlog_event *e)
 {
     const struct ls_transaction *t = r->transaction;
     size_t size = e->size;
@@ -263,7 +239,19 @@ static void add_statement(struct replay *r, const struct ls_binlog_event *e)
                                   ? ls_ctas_replacing(e->bytes, e->size, &size)
                                   : NULL;
 
-    ls_ctl_buf_bytes(&r->batch, replacing != NULL ? replacing : e->bytes, size);
+    if (!ls_accounts_reword(e, &r->batch)) {
+        ls_ctl_buf_bytes(&r->batch, replacing != NULL ? replacing : e->bytes, size);
+    }
+    r->node->leaves_rows = true;
+    bool succeeded = ls_send_events(r->node, &r->batch);
+    r->node->leaves_rows = false;
+    return succeeded;
+}
+
+static bool may_grant(const struct ls_transaction *t, const struct ls_sql_text *sql)
+{
+    return (t->flags & LS_WS_ISOLATION) != 0 &&
+           (ls_words_has(sql, "GRANT") || ls_words_has(sql, "REVOKE") || ls_words_has(sql, "ROLE"));
 }
 
 /* Each statement gets a new session, so that none inherits a setting or a temporary table that was
@@ -288,10 +276,12 @@ static enum ls_rc execute(struct replay *r, const struct ls_change *c, struct ls
         return ls_error_set(err, LS_E_IO, "cannot set the session up for seqno %" PRId64 ": %.400s",
                             r->transaction->seqno, r->node->error);
     }
-    add_statement(r, &c->event);
-    r->node->leaves_rows = true;
-    bool succeeded = ls_send_events(r->node, &r->batch);
-    r->node->leaves_rows = false;
+    bool succeeded = send_statement(r, &c->event), grants = may_grant(r->transaction, &sql);
+    /* The server checks the right to grant a role or PROXY before it changes anything. */
+    if (!succeeded && grants && r->node->error_number == ER_ACCESS_DENIED_NO_PASSWORD_ERROR) {
+        LS_TRY(ls_accounts_borrow_rights(r->node->address, err));
+        succeeded = send_statement(r, &c->event);
+    }
     /* ANALYZE, OPTIMIZE and REPAIR send a report, whose end BINLOG omits. They change no rows. */
     if (succeeded && mysql_field_count(r->node->mysql) > 0) {
         return ls_check_query(renew_session(r->node), r->node, err);
@@ -302,8 +292,9 @@ static enum ls_rc execute(struct replay *r, const struct ls_change *c, struct ls
     }
     LS_TRY(ls_ddl_outcomes_compare(r->rulings, r->transaction, &sql, r->node, succeeded, err));
     LS_TRY(ls_check_query(!continues || renew_session(r->node), r->node, err));
-    return session.user[0] != '\0' && ls_words_has(&sql, "ROLE") ? pass_roles_on(r, &session, err)
-                                                                 : LS_OK;
+    return grants && session.user[0] != '\0'
+               ? ls_accounts_name_invoker(r->node->address, &session, err)
+               : LS_OK;
 }
 
 /* The nodes have written a repair at its barrier, and its rows follow later in the log. */
