@@ -71,7 +71,7 @@ static void add_table(void *ctx, const char *schema, const char *table)
         out->first_exists = add_file(r->data_dir, schema, table, ".frm", &out->first, out);
         add_file(r->data_dir, schema, table, ".TRG", &out->first, out);
     } else if (strcmp(schema, r->schema) != 0 || strcmp(table, r->table) != 0) {
-        add_file(r->data_dir, schema, table, ".frm", &out->others, out);
+        out->lacks_other |= !add_file(r->data_dir, schema, table, ".frm", &out->others, out);
         add_file(r->data_dir, schema, table, ".TRG", &out->others, out);
     }
 }

@@ -13,6 +13,7 @@
 struct ls_definitions {
     bool known;          /* each file was read, or does not exist */
     bool first_exists;   /* the first table */
+    bool lacks_other;    /* one of the other tables does not exist */
     bool uses_sequences; /* a column's default may */
     uint64_t first, others;
 };

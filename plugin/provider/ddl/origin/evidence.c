@@ -78,11 +78,13 @@ static enum ls_ddl_change change_of(const struct ls_provider *p, const struct ls
                : LS_CHANGE_UNKNOWN;
 }
 
-/* An applier sees some errors that the server clears (mariadb/hidden_error.h). */
+/* An applier sees some errors that the server clears (mariadb/hidden_error.h). With RENAME TO, the
+ * first table is the new name. */
 static bool may_have_cleared_error(const struct ls_provider *p, const struct ls_local_toi *t)
 {
     return t->facts.command == LS_COMMAND_MAINTAIN ||
-           (t->facts.command == LS_COMMAND_ALTER_TABLE && !t->run.before.first_exists &&
+           (t->facts.command == LS_COMMAND_ALTER_TABLE &&
+            (!t->run.before.first_exists || t->run.before.lacks_other) &&
             change_of(p, t) == LS_CHANGE_NOTHING);
 }
 
