@@ -158,6 +158,21 @@ static bool is_logged_error(const struct ls_ending *e, struct ls_ctl_node *n)
                                        : error == e->origin_error || error == e->other_error);
 }
 
+/* An applier also reports an error that the server clears, as it does for ALTER TABLE IF EXISTS
+ * without a table. The statement then succeeds on its origin, and here with the same condition. */
+static bool has_cleared_error(const struct ls_ending *e, struct ls_ctl_node *n)
+{
+    json_auto_t *errors =
+        e->origin_error == 0 && e->vote == LS_VOTE_SUCCESS ? ls_ctl_rows(n, "SHOW ERRORS") : NULL;
+
+    LS_EACH_JSON (error, errors) {
+        if (ls_ctl_json_number(error, "Code", 0) == e->other_error) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void describe_ending(struct ls_ctl_buf *b, const struct ls_ending *e)
 {
     if (e->vote != LS_VOTE_SUCCESS) {
@@ -177,7 +192,7 @@ enum ls_rc ls_ddl_outcomes_compare(const struct ls_rulings *r, const struct ls_t
 {
     LS_AUTO_BUF struct ls_ctl_buf text = {0};
 
-    if (succeeded && !has_error(&t->ending)) {
+    if (succeeded && (!has_error(&t->ending) || has_cleared_error(&t->ending, n))) {
         return LS_OK;
     }
     ls_ctl_buf_add(&text, "(");
