@@ -1,0 +1,52 @@
+"""The halves of the cluster test restore_sqlgen: `load SEED DIR...` and `compare DIR...`, for nodes' directories."""
+import os
+import sys
+from pathlib import Path
+
+from . import generate, load
+from .node import Node, query
+from .oracle import Oracle, differences
+from .snapshot import Snapshot
+
+TIMEOUT = 60
+STEPS = 300
+
+
+def run_case(nodes, seed):
+    case = generate.generate(seed, nodes=len(nodes), steps=STEPS)
+    if "streaming" in case.features:  # the server's faults in known.py would end the run
+        case = generate.generate(seed, nodes=len(nodes), steps=STEPS, without=["savepoints", "next_values", "sequence"])
+    load.clear(nodes, TIMEOUT)
+    oracle = Oracle(nodes, TIMEOUT)
+    load.set_up(nodes, case, TIMEOUT)
+    work = load.Load(nodes, case)
+    has_ended = work.run(TIMEOUT, oracle.is_broken)
+    return oracle.check(work.history(), has_ended)
+
+
+def read(node):
+    with node.connect(TIMEOUT) as connection:
+        query(connection, "SET wsrep_sync_wait = 15, time_zone = '+00:00'")
+        return Snapshot(connection)
+
+
+def compare(nodes):
+    snapshots = [read(node) for node in nodes]
+    return [finding for kind in ("definitions", "accounts", "rows")
+            for finding in differences(kind, nodes, [getattr(snapshot, kind) for snapshot in snapshots])]
+
+
+def nodes_in(directories):
+    return [Node(Path(path).name, {"unix_socket": f"{path}/sock"}, password=os.environ.get("MYSQL_PWD", ""),
+                 error_log=f"{path}/error.log") for path in directories]
+
+
+def main(action, *rest):
+    findings = run_case(nodes_in(rest[1:]), int(rest[0])) if action == "load" else compare(nodes_in(rest))
+    for finding in findings:
+        print(finding, finding.details, sep="\n")
+    return 1 if findings else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main(*sys.argv[1:]))
