@@ -117,6 +117,21 @@ def recover_without_logs(world, host, _):
 
 # ---- a node ----
 
+def serving(world: World) -> list[Host]:
+    """The voters with quorum. Each is asked itself, because one that is locked out knows nothing of the others."""
+    return [host for host in world.nodes() for row in host.ask("status").get("nodes", [])
+            if row["name"] == host.name and row.get("quorum") and row.get("role") != "replica"]
+
+
+@rule(r"If this node cannot rejoin its cluster, run a new invitation on it")
+def invite_again(world: World, host: Host, _: re.Match) -> bool:
+    inviters = serving(world)
+    if host not in world.nodes() or host in inviters or not inviters:
+        return False
+    invited = world.ctl(inviters[0], "invite --json")
+    return invited.ok and world.ctl(host, f"join --yes {invited.json['invitation']}").ok
+
+
 def with_option(text, option):
     return re.sub(r'(?m)^(wsrep_provider_options *= *"?)', rf"\g<1>{option};", text)
 
@@ -182,7 +197,7 @@ def dismiss(world, host, match):
 def doctor(world, host, _):
     for finding in host.ask("doctor").get("findings", []):
         for statement in finding.get("sql", []) if "event" in finding["check"] else []:
-            for voter in world.voters()[:1]:
+            for voter in serving(world)[:1]:
                 world.say(f"{voter.name}: {statement}")
                 with contextlib.suppress(pymysql.Error):
                     voter.sql(statement)
