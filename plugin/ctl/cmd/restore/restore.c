@@ -157,6 +157,16 @@ static enum ls_ctl_exit print_result(const struct restore *r, bool done)
     return flaw[0] == '\0' ? LS_CTL_OK : LS_CTL_PROBLEM;
 }
 
+/* The node's log has chosen the history, and a restore in place runs without that log. */
+static void name_timeline(const struct ls_rebuild *r)
+{
+    if (r->ancestry.has_log && r->route.timeline != 0 && !ls_goal_is_latest(&r->goal)) {
+        ls_ctl_say(LS_CTL_PLAIN,
+                   "To restore this point without the node's data, add --timeline %d.",
+                   r->route.timeline);
+    }
+}
+
 static enum ls_ctl_exit restore(struct restore *r)
 {
     struct ls_error err = {0};
@@ -169,6 +179,9 @@ static enum ls_ctl_exit restore(struct restore *r)
         return ls_ctl_fail(LS_CTL_REFUSED, "Nothing was written: %s", err.text);
     }
     ls_rebuild_print_plan(r->rebuild, r->datadir);
+    if (ls_ctl_common.dry_run) {
+        name_timeline(r->rebuild);
+    }
     bool confirmed = ls_ctl_confirm(&code, "Restore?");
     if (confirmed && make_directory(r, &err) != LS_OK) {
         return ls_ctl_fail(LS_CTL_FAILED, "The restore has failed, and its files are removed: %s",
