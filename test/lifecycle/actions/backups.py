@@ -1,4 +1,5 @@
 """Backups, and restores of a table or of the whole cluster."""
+import re
 import time
 
 from .. import oracle, stock
@@ -73,18 +74,22 @@ def restore_cluster(world, host, step):
     host = voter(world, host)
     for node in world.nodes():
         world.ctl(node, "join --yes")  # a node without data depends on its list of nodes
+    for member in world.members:
+        world.ctl(member, "tls renew --if-due")
     seqno, before = make_mistake(world, host, step.mistake)
     mistaken = time.time()
     trial = f"restore --before {seqno} --datadir /var/tmp/trial --dry-run"
-    if not wait_until(CLIENT_BOUND, lambda: oracle.is_archived(host, seqno), 1) or not world.ctl(host, trial).ok:
+    is_archived = wait_until(CLIENT_BOUND, lambda: oracle.is_archived(host, seqno), 1)
+    if not is_archived or not (plan := world.ctl(host, trial)).ok:
         oracle.check_all(world, 1)
         return
+    timeline = "".join(re.findall(r"add( --timeline \d+)", plan.out))
     world.clients.stop()
     world.disturb()
     for member in world.members:
         world.stop(member)
         member.move_data_aside()
-    require(world.ctl(host, f"restore --before {seqno} --datadir {host.datadir} --yes"), "restore")
+    require(world.ctl(host, f"restore --before {seqno}{timeline} --datadir {host.datadir} --yes"), "restore")
     world.shell(host, "galera_new_cluster")
     for member in sorted(world.members, key=lambda member: member.is_arbitrator):
         world.shell(member, f"systemctl start {member.unit}")
