@@ -13,10 +13,11 @@ sqlgen() { PYTHONPATH=$LS_ROOT/test /usr/bin/python3 -B -m sqlgen.restore "$@"; 
 restored_equals() {
     restores_to 0 4 --to latest && node_start 4 --wsrep-new-cluster && sqlgen compare "$(node_dir 1)" "$(node_dir 4)"
 }
-for seed in ${SEEDS:-1798782255 1798782260 1798782262}; do
+for seed in ${SEEDS:-1798782255 1798782262 5012}; do
     must backs_up 0 1
     must sqlgen load "$seed" "$(node_dir 1)" "$(node_dir 2)" "$(node_dir 3)"
-    must sql 1 "CREATE OR REPLACE DATABASE last" # archive_all needs a commit at the end
+    # An admin that did not exist at CREATE ROLE gets the role only when the server reads the tables again, as node4 does.
+    must sql 1 "FLUSH PRIVILEGES"
     must archive_all 1
     expect "seed $seed: a restore equals the cluster" restored_equals
     node_kill 4
