@@ -10,4 +10,3 @@ step 1 log.retention=P3D
 expect "the limit of another node has grown by more than half" until_true limit_exceeds 3 $((limit * 3 / 2))
 shell 3 "mariadb -Ne 'SELECT @@wsrep_provider_options'"
 says 'log.retention = (P3D|PT259200[.0]*S);'
-untested "IST is not possible" "it takes a log that has expired"

@@ -70,6 +70,8 @@ diverge() {
     shell 3 "systemctl stop mariadb"
     must space_mend 3
     must all_synced 1 2
+    # The only member of a component resumes it, unless the other one's leader answers at once.
+    must until_true on 3 sh -c 'ssh -nq db1 true && ssh -nq db2 true'
     EXIT=1 shell 3 "systemctl start mariadb"
     shell 3 "systemctl stop mariadb"
 }

@@ -50,7 +50,8 @@ for i in 1 2 3; do
     step $i journalctl
     ANY_NUMBER=1 EDIT='s/^/.../' prints "Not joining"
     discard=$(grep -oE 'log\.discard=[0-9a-f-]+:[0-9]+' "$LS_WORK/output" | tail -n 1)
-    EDIT="s/10483/$(sed -n 's/.*commits of seqnos \([0-9]*\).*/\1/p' "$LS_WORK/output" | tail -n 1)/" step $i "lockstepctl log"
+    EDIT="s/10483/$(sed -n 's/.*commits of seqnos \([0-9]*\).*/\1/p' "$LS_WORK/output" | tail -n 1)/" \
+        borrow $SITE "Merge the commits of two sites" $i "lockstepctl log --rows"
     says 4444
     shell $i "options=\$(my_print_defaults --mysqld | sed -n 's/^--wsrep.provider.options=//p' | tail -n 1)
         printf '[mysqld]\nwsrep_provider_options=\"%s\"\n' \"\$options;$discard\" >/etc/mysql/mariadb.conf.d/99-zz-discard.cnf"
