@@ -9,6 +9,7 @@ steer_key() { steer "key/$1/a%2Fb+c/$1+%2F="; }
 
 strict_store_start() {
     setsid python3 "$LS_ROOT/test/cluster/strict_store.py" "$(port_of 5 6)" 9>&- 2>>"$LS_WORK/store.log" &
+    # shellcheck disable=SC2034 # for scripts/lib
     LS_PID["store"]=$!
     disown $!
     echo "1;$(openssl rand -hex 32)" >"$LS_WORK/archive.key"

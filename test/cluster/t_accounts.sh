@@ -21,9 +21,9 @@ holds() { expect_same "  $1" "1 1 1" "$(for i in 1 2 3; do run $i "SET wsrep_syn
 must run 1 "DROP USER IF EXISTS root@'$(sql 1 "SELECT @@hostname")'"
 must run 1 "CREATE DATABASE d; CREATE TABLE d.t (id INT PRIMARY KEY); CREATE PROCEDURE d.p() DO 1;
     CREATE USER importer@localhost$IDENTIFIED; GRANT ALL ON *.* TO importer@localhost WITH GRANT OPTION"
-names="ann@'%', \`o'brien\`@localhost, \`dom\\\\jörg\`@localhost"
-must run 1 "CREATE ROLE reader; CREATE ROLE boss; CREATE ROLE junior WITH ADMIN boss; CREATE USER $names;
-    ALTER USER ann IDENTIFIED BY 'secret' WITH MAX_USER_CONNECTIONS 3; GRANT reader TO $names, boss; GRANT SELECT ON d.* TO reader;
+users="ann@'%', \`o'brien\`@localhost, \`dom\\\\jörg\`@localhost"
+must run 1 "CREATE ROLE reader; CREATE ROLE boss; CREATE ROLE junior WITH ADMIN boss; CREATE USER $users;
+    ALTER USER ann IDENTIFIED BY 'secret' WITH MAX_USER_CONNECTIONS 3; GRANT reader TO $users, boss; GRANT SELECT ON d.* TO reader;
     GRANT UPDATE (id) ON d.t TO junior; GRANT EXECUTE ON PROCEDURE d.p TO ann; GRANT boss TO ann;
     SET DEFAULT ROLE reader FOR ann; SET DEFAULT ROLE reader FOR \`o'brien\`@localhost;
     SET DEFAULT ROLE reader FOR \`dom\\\\jörg\`@localhost; GRANT PROXY ON ann TO \`o'brien\`@localhost;
@@ -37,7 +37,7 @@ must dump 1 --system=users --replace >"$LS_WORK/replace.sql"
 must dump 1 --system=all --insert-ignore >"$LS_WORK/all.sql"
 # restore DUMP ERROR [OPTION]. A single server has these errors too: for accounts that exist, and for the dump's INSTALL PLUGIN.
 restore() {
-    must run 1 "DROP USER IF EXISTS $names; DROP ROLE IF EXISTS reader, boss, junior"
+    must run 1 "DROP USER IF EXISTS $users; DROP ROLE IF EXISTS reader, boss, junior"
     client 2 "${@:3}" <"$LS_WORK/$1.sql" 2>&1 | grep ^ERROR >"$LS_WORK/errors"
     expect "$1.sql is restored" only_errors "$2" "$LS_WORK/errors"
     all_have "  with the accounts of the dump" "$wanted"

@@ -11,7 +11,7 @@ must mkdir "$unpacked"
 for package in "$unpacked"/*.deb; do must dpkg-deb --extract "$package" "$unpacked"; done
 LD_LIBRARY_PATH=$(dirname "$unpacked"/usr/lib/*/libodbc.so.2)
 export LD_LIBRARY_PATH
-NODE_CNF=plugin-load-add=ha_connect
+NODE_CNF="plugin-load-add=ha_connect"
 must with_plugin
 must cp "$unpacked/usr/lib/mysql/plugin/ha_connect.so" "$LS_WORK/plugins"
 must cluster_start 3
