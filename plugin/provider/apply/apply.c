@@ -149,7 +149,9 @@ static bool call_server(struct ls_provider *p, void *recv_ctx, const struct ls_i
     meta.stid.trx = view.header.trx_id;
     meta.stid.conn = view.header.conn_id;
     meta.depends_on = item->depends_on;
-    r->toi.run.origin = item->origin;
+    if (isolated) {
+        r->toi.run.origin = item->origin;
+    }
     if (isolated && !ls_remote_toi_decide(p, recv_ctx, &view, &r->toi, &data)) {
         return false;
     }
