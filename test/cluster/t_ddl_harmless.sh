@@ -21,12 +21,14 @@ CREATE FUNCTION f() RETURNS INT DETERMINISTIC BEGIN INSERT INTO calls VALUES (1)
 DELIMITER ;
 DO 1"
 hide="CREATE TEMPORARY TABLE own (id INT) ENGINE=MyISAM"
-expect_same "a temporary MyISAM table is filled from others" 7 "$(run 1 "$hide; SET @k = 1;
-    INSERT INTO own SELECT id FROM twice WHERE k = @k; INSERT INTO own SELECT * FROM (SELECT 4) d; SELECT SUM(id) FROM own")"
+expect_same "a temporary MyISAM table is filled from derived ones" 7 "$(run 1 "$hide; SET @k = 1;
+    INSERT INTO own SELECT id + @k FROM (SELECT 2 AS id) d; INSERT INTO own SELECT * FROM (SELECT 4) d; SELECT SUM(id) FROM own")"
 everywhere "  and the table that it hides stays empty" 0 "SELECT COUNT(*) FROM own"
-for writes in "INSERT INTO own SELECT f() FROM twice LIMIT 1" "INSERT INTO own SELECT NEXTVAL(s)" "UPDATE own, twice SET k = 0"; do
+for writes in "INSERT INTO own SELECT f() FROM twice LIMIT 1" "INSERT INTO own SELECT NEXTVAL(s)" "UPDATE own, twice SET k = 0" \
+    "INSERT INTO own SELECT f() AS calls FROM twice LIMIT 1"; do
     expect "  but $writes writes more" is_refused 1 "$hide; $writes" "ordinary table"
 done
+everywhere "  and has changed no node" 0 "SELECT COUNT(*) FROM calls"
 
 must run 1 "PREPARE adds FROM 'INSERT INTO own VALUES (1)'; PREPARE unused FROM 'INSERT INTO own VALUES (100)'; EXECUTE adds;
     EXECUTE IMMEDIATE 'INSERT INTO own VALUES (10)'; FLUSH TABLES; EXECUTE adds"

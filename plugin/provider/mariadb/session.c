@@ -137,19 +137,9 @@ bool ls_session_creates_table(void)
     return ls_session_command() == LS_COMMAND_CREATE_TABLE;
 }
 
-static bool is_command(const char *name)
-{
-    return (uintptr_t)ls_symbols.command_kind(ls_server_connection()) == number_of(name);
-}
-
-bool ls_session_writes_join(void)
-{
-    return is_command("update_multi") || is_command("delete_multi");
-}
-
 bool ls_session_has_only_prepared(void)
 {
-    return is_command("prepare_sql");
+    return (uintptr_t)ls_symbols.command_kind(ls_server_connection()) == number_of("prepare_sql");
 }
 
 unsigned ls_session_error(void)

@@ -18,10 +18,8 @@ void ls_session_find(void);
 enum ls_command ls_session_command(void);
 /* Whether that is CREATE TABLE. False if it cannot be read from this server. */
 bool ls_session_creates_table(void);
-/* Whether it is an UPDATE or DELETE of several tables. Only for LS_COMMAND_ROWS. */
-bool ls_session_writes_join(void);
-/* At the end of such DML: whether it was the text of a PREPARE, which the server replicates as if
- * it were executed. */
+/* At the end of LS_COMMAND_ROWS: whether it was the text of a PREPARE, which the server replicates
+ * as if it were executed. */
 bool ls_session_has_only_prepared(void);
 /* The error with which the server has ended it; 0: none. The error that the server passes to the
  * provider is empty under wsrep_ignore_apply_errors. */

@@ -1,7 +1,6 @@
 /* The keys name the statement's tables in the order of its text. */
 #include "plugin/provider/mariadb/temporary.h"
 
-#include "plugin/provider/mariadb/lexer.h"
 #include "plugin/provider/mariadb/rewrite.h"
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/mariadb/session.h"
@@ -95,31 +94,17 @@ static bool alters_with_temporary(const wsrep_key_t *keys, size_t count,
              !ls_statement_names_parent(text->str, text->length)));
 }
 
-static bool is_in_text(const wsrep_key_t *key, const struct ls_sql_text *text)
+/* The keys of DML include its functions' tables, and do not show which ones are written. That of a
+ * derived table names none. */
+static bool has_only_temporary(const wsrep_key_t *keys, size_t count)
 {
-    char names[NAMES_SIZE], token[LS_TABLE_NAME_SIZE];
-    bool found = names_of(key, names) == 0; /* a derived table */
+    char names[NAMES_SIZE];
 
-    for (struct ls_lexer s = ls_lexer_begin(text); !found && s.kind != LS_SQL_END;
-         ls_lexer_next(&s)) {
-        ls_sql_unquote(s.at, s.size, LS_SQL_BACKSLASH_PLAIN, token, sizeof(token));
-        found = s.at[0] != '\'' && strcmp(token, names + strlen(names) + 1) == 0;
+    while (count > 0 &&
+           (names_of(&keys[count - 1], names) == 0 || is_temporary(&keys[count - 1]))) {
+        count--;
     }
-    return found;
-}
-
-/* Such DML writes its first table. Its functions can write others, but none that it names. */
-static bool writes_only_temporary(const wsrep_key_t *keys, size_t count,
-                                  const struct ls_server_text *sent)
-{
-    const struct ls_sql_text text = {sent->str, sent->length, 0};
-    bool only = !ls_session_writes_join() && is_temporary(&keys[0]) &&
-                !ls_statement_names_sequence(text.at, text.len);
-
-    for (size_t i = 1; only && i < count; i++) {
-        only = is_temporary(&keys[i]) || is_in_text(&keys[i], &text);
-    }
-    return only;
+    return count == 0;
 }
 
 enum ls_temporary_use ls_temporary_use_of(const wsrep_key_t *keys, size_t count)
@@ -133,7 +118,7 @@ enum ls_temporary_use ls_temporary_use_of(const wsrep_key_t *keys, size_t count)
     if (command == LS_COMMAND_RENAME_TABLE) {
         return use_of_rename(keys, count / 2);
     }
-    if (command == LS_COMMAND_ROWS && writes_only_temporary(keys, count, text)) {
+    if (command == LS_COMMAND_ROWS && has_only_temporary(keys, count)) {
         return LS_TEMPORARY_ONLY;
     }
     /* The server leaves them out of DROP TABLE, but not of DROP SEQUENCE. */
