@@ -16,6 +16,7 @@
 #include "plugin/provider/mariadb/binlog.h"
 #include "plugin/provider/mariadb/innodb.h"
 #include "plugin/provider/mariadb/server.h"
+#include "plugin/provider/mariadb/session.h"
 #include "plugin/provider/node/backup_hold.h"
 #include "plugin/provider/node/binlog.h"
 #include "plugin/provider/node/fatal.h"
@@ -170,6 +171,7 @@ static bool call_server(struct ls_provider *p, void *recv_ctx, const struct ls_i
     ls_node_binlog_apply_begin(p, item->seqno);
     bool ok = p->server.apply(recv_ctx, &handle, flags & LS_WS_SERVER_FLAGS, &data, &meta,
                               exit_loop) == WSREP_CB_SUCCESS;
+    ls_session_release_text(data.ptr, data.len);
     ls_node_binlog_apply_end();
     if (isolated) {
         ls_remote_toi_end(p, &r->toi, r->voted);

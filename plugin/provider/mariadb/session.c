@@ -157,6 +157,19 @@ const struct ls_server_text *ls_session_text(void)
     return text != NULL && text->str != NULL ? text : NULL;
 }
 
+/* The process list copies the text under the connection's lock. */
+void ls_session_release_text(const void *events, size_t size)
+{
+    const struct ls_server_text *text = ls_session_text();
+
+    if (text != NULL && (uintptr_t)text->str - (uintptr_t)events <= size &&
+        ls_symbols.lock != NULL && ls_symbols.unlock != NULL) {
+        ls_symbols.lock(ls_server_connection());
+        *(struct ls_server_text *)text = (struct ls_server_text){NULL, 0};
+        ls_symbols.unlock(ls_server_connection());
+    }
+}
+
 const void *ls_session_statement(void)
 {
     const struct ls_server_text *text = ls_session_text();

@@ -26,6 +26,8 @@ bool ls_session_has_only_prepared(void);
 unsigned ls_session_error(void);
 /* As its client has sent it. NULL: it cannot be read from this server. */
 const struct ls_server_text *ls_session_text(void);
+/* Ends that text if it lies in these events, which the server has applied (trap 43). */
+void ls_session_release_text(const void *events, size_t size);
 /* Identifies the statement, as against those of the triggers and functions that it calls. NULL:
  * unknown. */
 const void *ls_session_statement(void);
