@@ -16,6 +16,7 @@ expect "recover refuses it" exits_with 4 ctl_recover "$odd" --dry-run
 for i in 1 2 3; do node_launch $i; done
 for i in 1 2 3; do must node_wait $i 180; done
 for i in 1 2 3; do expect_same "node$i has both rows" 2 "$(sql $i "SELECT COUNT(*) FROM d.t")"; done
+expect "the finding has outlasted the crash" wait_until 30 eval "status $good lockstep_job_differences | grep -q node$odd"
 # The first run may only end a pass from before the crash.
 scrubs() { ctl "$good" scrub --once --duty=100 --connect-timeout=60s --max-pause=30s >/dev/null; }
 must eval "scrubs || scrubs"

@@ -43,6 +43,7 @@ struct ls_jobs {
     ls_cond changed;
     struct job at[JOBS_MAX];
     size_t turn;
+    int64_t save_us; /* the file is not written again before */
     bool unsaved, stopping;
 };
 
@@ -98,7 +99,8 @@ static struct job *slot_for(struct ls_jobs *all, const char *name, const struct 
     return free_slot;
 }
 
-/* Of two with one version, every node keeps the same. */
+/* Of two with one version, every node keeps the same. Differences are saved at once: only their
+ * list can end the doubt that a node has stored. */
 static void merge(struct ls_jobs *all, const struct job *next)
 {
     struct job *j = slot_for(all, next->name, &next->cluster);
@@ -107,6 +109,7 @@ static void merge(struct ls_jobs *all, const struct job *next)
                       (next->version == j->version && strcmp(next->text, j->text) > 0))) {
         *j = *next;
         all->unsaved = true;
+        all->save_us = strcmp(j->name, DIFFERENCES) == 0 ? 0 : all->save_us;
         ls_cond_signal(&all->changed);
     }
 }
@@ -166,17 +169,16 @@ static void *keep_saving(void *arg)
 {
     struct ls_provider *p = arg;
     struct ls_jobs *all = p->jobs;
-    int64_t due_us = 0;
 
     ls_mutex_lock(&all->lock);
     while (!all->stopping) {
         if (!all->unsaved) {
             ls_cond_wait(&all->changed, &all->lock);
-        } else if (ls_clock_us() < due_us || !atomic_load(&p->state.storage_up)) {
+        } else if (ls_clock_us() < all->save_us || !atomic_load(&p->state.storage_up)) {
             ls_cond_wait_until(&all->changed, &all->lock, ls_clock_us() + WAIT_US);
         } else {
+            all->save_us = ls_clock_us() + SAVE_US;
             save(all);
-            due_us = ls_clock_us() + SAVE_US;
         }
     }
     if (all->unsaved && atomic_load(&p->state.storage_up)) {
