@@ -106,7 +106,8 @@ static bool repair_in_batches(struct work *w)
     const struct ls_repair_table *t = w->shares[0].table;
     size_t done = 0, limit = t->count <= LS_REPAIR_BATCH_ROWS ? t->count : FIRST_BATCH;
     struct ls_verify *v = &w->r->v;
-    const char *source = v->peers[t->choice.source].label;
+    /* A copy, because a peer that is lost is freed. */
+    LS_AUTO char *source = ls_ctl_format("%s", v->peers[t->choice.source].label);
     bool noted = false; /* so that a later vote does not finish it from another node */
 
     while (done < t->count && ls_verify_goes_on(v)) {
