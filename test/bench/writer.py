@@ -4,6 +4,7 @@ Every third statement counts one of the writer's own rows up, the others insert 
 server acknowledged must be there at the end; of a statement that ended with an error either the
 old or the new value may be there, and nothing else."""
 
+import contextlib
 import threading
 import time
 
@@ -11,6 +12,7 @@ from sqlclient import Connection, SqlError
 
 TABLE = "t.failover"
 CONFLICT = 1213
+SERVER_LOST = 2013
 NOT_PREPARED = 1047
 # Errors that say for certain that nothing was written.
 DEFINITE = (CONFLICT, NOT_PREPARED)
@@ -86,19 +88,24 @@ class Writer(threading.Thread):
 
 
 def first_refusal(socket, until):
-    """When a write that is begun anew gets 1047; None: not before `until`. It changes no row, so it waits for nobody."""
-    connection = Connection(socket)
-    try:
-        while time.monotonic() < until:
-            connection.execute(f"UPDATE {TABLE} SET v = 0 WHERE k = ''")
-            time.sleep(0.01)
-    except SqlError as error:
-        if error.number == NOT_PREPARED:
-            return time.monotonic()
-        raise
-    finally:
-        connection.close()
-    return None
+    """When a write that is begun anew gets 1047; None: not before `until`. Each try has its own connection: though it
+    changes no row, it may wait for an early commit that was in flight."""
+    refusals = []
+
+    def try_write():
+        try:
+            with contextlib.closing(Connection(socket)) as connection:
+                connection.execute(f"UPDATE {TABLE} SET v = 0 WHERE k = ''")
+        except SqlError as error:
+            if error.number == NOT_PREPARED:
+                refusals.append(time.monotonic())
+            elif error.number != SERVER_LOST:  # as that commit's own client gets
+                raise
+
+    while not refusals and time.monotonic() < until:
+        threading.Thread(target=try_write, daemon=True).start()
+        time.sleep(0.02)
+    return min(refusals, default=None)
 
 
 def prepare(sockets):
