@@ -7,10 +7,12 @@ import time
 from typing import NamedTuple
 
 import pairs
-from child import cpu_seconds
+from child import Failure, cpu_seconds
 from forms import DriverForm, Side, SysbenchForm
 from pairs import Result, Setup
 from sqlclient import Connection
+
+CATCH_UP_SECONDS = 60
 
 
 class InsertForm(SysbenchForm):
@@ -24,10 +26,13 @@ class InsertForm(SysbenchForm):
         self.ids = itertools.count()
 
     def catch_up(self) -> None:
-        for node in (self.writer, *self.followers):
-            node.execute("SET wsrep_sync_wait=1")
-            node.execute("SELECT 1 FROM bench.small LIMIT 1")
-            node.execute("SET wsrep_sync_wait=0")
+        """Without wsrep_sync_wait: the nodes would take read leases, for which the measured commits would wait."""
+        nodes = (self.writer, *self.followers)
+        end = time.monotonic() + CATCH_UP_SECONDS
+        while len({node.execute("SHOW STATUS LIKE 'wsrep_last_committed'")[0][1] for node in nodes}) > 1:
+            if time.monotonic() > end:
+                raise Failure(f"a server did not catch up within {CATCH_UP_SECONDS} s")
+            time.sleep(0.005)
 
     def measure(self, cell: tuple, seconds: int) -> Result:
         self.catch_up()
