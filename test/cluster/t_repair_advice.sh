@@ -84,12 +84,13 @@ longer=$(sed -n 's/.*with a larger --max-pause, such as \([0-9]*s\).*/\1/p' "$LS
 expect "the advised pause is enough" repairs 0 t.bare --from node3 --max-pause="$longer"
 expect_same "... for all rows" "300 300 300" "$(count "bare WHERE v < 0")"
 
-must alone 1 "UPDATE t.big SET v = REPEAT('x', 3000000)"
+# More than a socket buffers, so that the server hangs up while the row is being sent.
+must alone 1 "UPDATE t.big SET v = REPEAT('x', 8000000)"
 must sql 3 "SET GLOBAL max_allowed_packet = 1048576"
 expect "a row is too large for a node" repairs 1 t.big --from node1
-expect_same "... so no node gets it" "3000000 0 0" "$(on_all "SELECT LENGTH(v) FROM t.big")"
+expect_same "... so no node gets it" "8000000 0 0" "$(on_all "SELECT LENGTH(v) FROM t.big")"
 expect "... and the setting is named" ctl_said "node3: .*Raise that node's max_allowed_packet to twice the size"
-must sql 3 "SET GLOBAL max_allowed_packet = 6000640"
+must sql 3 "SET GLOBAL max_allowed_packet = 16000000"
 expect "twice its size is enough" repairs 0 t.big --from node1
 
 must spell 3 zzzzzzzzz

@@ -56,7 +56,14 @@ void ls_ctl_node_free(struct ls_ctl_node *n)
     }
 }
 
-static void note_failure(struct ls_ctl_node *n, enum ls_rc broken)
+/* A server hangs up on such a statement, often before the client can read why. */
+static bool was_too_large(const struct ls_ctl_node *n, size_t sql_size)
+{
+    return (n->error_number == CR_SERVER_GONE_ERROR || n->error_number == CR_SERVER_LOST) &&
+           (int64_t)sql_size >= ls_ctl_json_number(n->variables, "max_allowed_packet", INT64_MAX);
+}
+
+static void note_failure(struct ls_ctl_node *n, enum ls_rc broken, size_t sql_size)
 {
     n->error_number = broken != LS_OK ? CR_SERVER_LOST : mysql_errno(n->mysql);
     if (broken == LS_E_TIMEOUT) {
@@ -64,6 +71,10 @@ static void note_failure(struct ls_ctl_node *n, enum ls_rc broken)
                  ls_ctl_duration(n->timeout_us).text);
     } else if (broken == LS_E_INTERRUPTED) {
         snprintf(n->error, sizeof(n->error), "interrupted");
+    } else if (was_too_large(n, sql_size)) {
+        n->error_number = ER_NET_PACKET_TOO_LARGE;
+        snprintf(n->error, sizeof(n->error), "a statement of %zu bytes exceeds max_allowed_packet",
+                 sql_size);
     } else {
         snprintf(n->error, sizeof(n->error), "%s (error %u)", mysql_error(n->mysql),
                  n->error_number);
@@ -73,14 +84,15 @@ static void note_failure(struct ls_ctl_node *n, enum ls_rc broken)
 static bool ends_connection(unsigned error_number)
 {
     return (error_number >= CR_MIN_ERROR && error_number <= CR_MAX_ERROR) ||
-           error_number == ER_CONNECTION_KILLED || error_number == ER_SERVER_SHUTDOWN;
+           error_number == ER_CONNECTION_KILLED || error_number == ER_SERVER_SHUTDOWN ||
+           error_number == ER_NET_PACKET_TOO_LARGE;
 }
 
 /* *result stays NULL for a statement without one. */
 static LS_CTL_PRINTF(3, 0) bool run(struct ls_ctl_node *n, MYSQL_RES **result, const char *fmt,
                                     va_list args)
 {
-    struct ls_ctl_buf sql = {0};
+    LS_AUTO_BUF struct ls_ctl_buf sql = {0};
     struct ls_ctl_guard guard;
     enum ls_rc broken;
     bool ok;
@@ -102,13 +114,12 @@ static LS_CTL_PRINTF(3, 0) bool run(struct ls_ctl_node *n, MYSQL_RES **result, c
         ok = *result != NULL;
     }
     broken = ls_ctl_guard_end(&guard);
-    ls_ctl_buf_free(&sql);
     n->error_number = 0;
     n->error[0] = '\0';
     if (!ok || broken != LS_OK) {
         mysql_free_result(*result);
         *result = NULL;
-        note_failure(n, broken);
+        note_failure(n, broken, sql.size);
         ok = false;
     }
     ls_ctl_lease_leave(n);

@@ -75,9 +75,7 @@ static void refuse_for_error(struct reversal *r, const struct ls_ctl_node *n)
                    number == ER_LOCK_DEADLOCK
                        ? ". Another transaction has just changed them" LS_UNDO_DEADLOCK_HINT
                    : number == ER_NET_PACKET_TOO_LARGE ? ". Raise max_allowed_packet"
-                   : n->mysql == NULL
-                       ? ". The node has gone, or they are larger than max_allowed_packet"
-                       : "");
+                                                       : "");
     r->stopped = true;
 }
 
