@@ -14,6 +14,7 @@ sys.dont_write_bytecode = True
 sys.path.append(os.path.join(os.path.dirname(os.path.realpath(__file__)), "../bench"))
 from sqlclient import Connection, SqlError  # noqa: E402
 
+DUPLICATE_KEY = 1062
 NO_SERVER = 2002
 CLIENT_ERRORS = range(2000, 3000)
 
@@ -37,7 +38,8 @@ def main(name, table, socket, gtids=False):
             if connection and error.number in CLIENT_ERRORS:
                 connection.close()
                 connection = None
-            time.sleep(0.01)
+            if error.number != DUPLICATE_KEY:  # a load that is started again must first pass its own rows
+                time.sleep(0.01)
 
 
 main(*sys.argv[1:])
