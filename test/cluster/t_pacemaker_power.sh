@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # A power cut of all nodes under Pacemaker's unmodified agent `galera`, with innodb_flush_log_at_trx_commit=0 and
 # lockstep-mariadbd-safe as its binary. The node whose InnoDB is the most advanced lacks the last commits.
-# AGENT_BINARY=/usr/bin/mariadbd-safe shows that the agent alone would bootstrap it, unless MANAGED=yes.
+# AGENT_PROGRAM=safe_program shows that the agent alone would bootstrap it, unless MANAGED=yes.
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/reported.sh"
 . "$(dirname "$0")/../../scripts/lib/pacemaker.sh"
@@ -12,7 +12,7 @@ NODE_OPTIONS="cluster.managed=${MANAGED:-no};evs.suspect_timeout=PT30S;evs.inact
 test_begin
 trap 'pacemaker_end; test_end' EXIT
 must wrapper_install
-binary=${AGENT_BINARY:-$(wrapper_program)}
+binary=$("${AGENT_PROGRAM:-wrapper_program}")
 must spaces_make 3
 must cluster_prepare 3
 for i in 1 2 3; do must disk_make "$i" 700; done
