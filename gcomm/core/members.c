@@ -440,9 +440,9 @@ void core_members_on_join(struct ls_core *c, struct peer *p, const struct ls_msg
     }
     if (core_member_requests_is_evicted(c, &p->id)) {
         core_members_refuse(c, p, LS_REFUSE_EVICTED,
-                            "this node was evicted (evs.evict). To admit it again, set evs.evict "
-                            "to an empty value on a member and restart this node. After "
-                            "'lockstepctl remove', it needs a new invitation");
+                            "this node was evicted (evs.evict) or removed. After 'lockstepctl "
+                            "remove', it needs a new invitation. Otherwise set evs.evict to an "
+                            "empty value on a member and restart this node");
         return;
     }
     /* Withdraw here and not at the admission. The request may be outdated, and then the origin
