@@ -222,6 +222,24 @@ static void seek_kind(struct scan *s, const char *kind, bool grants)
     }
 }
 
+/* A rename moves the triggers too. The note of an ALTER TABLE lacks the new name. */
+static void take_renamed(struct scan *s)
+{
+    if (skip(s, WORDS("RENAME"))) {
+        take_noted(s, LS_OBJECT_TRIGGERS);
+    }
+    while (seek(s, WORDS("RENAME"))) {
+        if (!is_one_of(s, WORDS("COLUMN", "INDEX", "KEY"))) {
+            (void)skip(s, WORDS("TO", "AS", "="));
+            struct scan again = *s;
+
+            take_qualified(s, LS_OBJECT_TABLE);
+            take_qualified(&again, LS_OBJECT_TRIGGERS);
+            take_noted(s, LS_OBJECT_TRIGGERS);
+        }
+    }
+}
+
 static void take_definition(struct scan *s, const struct ls_statement_subject *subject)
 {
     const char *kind = subject->kind;
@@ -230,6 +248,7 @@ static void take_definition(struct scan *s, const struct ls_statement_subject *s
     if (strncmp(kind, "TABLE", strlen("TABLE")) == 0 || strcmp(kind, "INDEX ON") == 0 ||
         strcmp(kind, "SEQUENCE") == 0) {
         take_noted(s, LS_OBJECT_TABLE);
+        take_renamed(s);
         return;
     }
     if (strcmp(kind, "TRIGGER") == 0) {

@@ -42,7 +42,12 @@ static void test_tables_come_from_the_note(void **state)
     check("CREATE TABLE x (user INT)", "table n.t");
     check("/*!40000 ALTER TABLE x DISABLE KEYS */", "table n.t");
     check("create unique index i on x (a)", "table n.t");
-    check("RENAME TABLES a TO b", "table n.t");
+    check("RENAME TABLES a TO b", "table n.t; triggers of n.t");
+    check("ALTER TABLE a ADD (c INT), RENAME b",
+          "table n.t; table d.b; triggers of d.b; triggers of n.t");
+    check("ALTER TABLE a RENAME KEY i TO j, RENAME TO e.b",
+          "table n.t; table e.b; triggers of e.b; triggers of n.t");
+    check("ALTER TABLE `rename` COMMENT 'rename'", "table n.t");
     check("SET STATEMENT a=1 FOR SET STATEMENT b='FOR' FOR DROP SEQUENCE s", "table n.t");
     check("CREATE DEFINER=`view`@`table` TRIGGER g BEFORE INSERT ON x", "triggers of n.t");
 }

@@ -141,17 +141,33 @@ static void note_statement(struct ls_comparisons *all, struct ls_comparison *c, 
 
 /* The range of an earlier reading ends here, or a table that is created and dropped in turns would
  * seem to be missing all the time. */
-void ls_comparisons_touch(struct ls_comparisons *all, const struct ls_object *o, int64_t seqno,
-                          int64_t now_us)
+static void touch(struct ls_comparisons *all, struct ls_comparison *c, int64_t seqno,
+                  int64_t now_us)
 {
-    struct ls_comparison *c = find_or_add(all, o);
-
     note_statement(all, c, seqno);
     c->open_from = seqno < c->open_from ? seqno : c->open_from;
     c->has_own = c->unsent = c->reading = c->settled = false;
     c->busy_us = now_us >= c->due_us ? now_us + LS_COMPARE_BUSY_US : c->busy_us;
     c->due_us = now_us + LS_COMPARE_QUIET_US;
     c->news_us = now_us;
+}
+
+/* A DROP TRIGGER that has waited behind a rename names the former table. The new one is among those
+ * whose triggers that rename has touched too. */
+void ls_comparisons_touch(struct ls_comparisons *all, const struct ls_object *o, int64_t seqno,
+                          int64_t now_us)
+{
+    struct ls_comparison *c = find_or_add(all, o);
+    const int64_t last = c->seqno;
+
+    if (o->kind == LS_OBJECT_TRIGGERS && last > 0 && last < seqno) {
+        for (struct ls_comparison *other = all->first; other != NULL; other = other->next) {
+            if (other != c && other->object.kind == LS_OBJECT_TRIGGERS && other->seqno == last) {
+                touch(all, other, seqno, now_us);
+            }
+        }
+    }
+    touch(all, c, seqno, now_us);
 }
 
 static bool is_same(const struct ls_reading *a, const struct ls_reading *b)
