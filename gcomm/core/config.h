@@ -15,7 +15,7 @@
 
 /* The cluster format (rule 27): the newest that this release supports, and the oldest. Read
  * docs/internals/formats.md before you add one. */
-#define LS_RECORD_FORMAT 6
+#define LS_RECORD_FORMAT 7
 #define LS_RECORD_FORMAT_LOWEST 2
 #define LS_FORMAT_EARLY_VOTE 4   /* the first with ls_member.early_vote */
 #define LS_FORMAT_INCONSISTENT 5 /* the first with LS_ABSENCE_INCONSISTENT */
@@ -25,6 +25,7 @@
 #define LS_FORMAT_PLAN 5         /* the first with ls_config.plan */
 #define LS_FORMAT_READERS 6      /* the first in which ls_member.reader follows the reads */
 #define LS_FORMAT_EARLY_COMMIT 6 /* the first with rule 57 */
+#define LS_FORMAT_SURVEYS 7      /* the first in which nodes compare a table before DDL */
 
 #define LS_MAX_MEMBERS 32
 #define LS_MAX_REMOVED 128

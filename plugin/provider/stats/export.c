@@ -364,7 +364,10 @@ static void add_format(struct text *t, const struct ls_members *all)
         more(t, "checks of DDL, replicas and sites, switchover, refusal of removed nodes, ");
     }
     if (format > 0 && format < LS_FORMAT_READERS) {
-        more(t, "read leases on demand, early commits");
+        more(t, "read leases on demand, early commits, ");
+    }
+    if (format > 0 && format < LS_FORMAT_SURVEYS) {
+        more(t, "comparison of a table before ALTER TABLE");
     }
     begin(t, "format_obstacle");
     more(t, "%s", all->stats.format_obstacle);
