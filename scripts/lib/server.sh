@@ -9,7 +9,7 @@
 #
 # Settings: PROVIDER (library under test), SST (rsync), THREADS (appliers), CLUSTER (name),
 # NODE_OPTIONS (added to wsrep_provider_options), NODE_CNF (lines for [mysqld]), NODE_PRELOAD (a library
-# to load first), NODES (addresses named in the cluster address), PROFILE (profile.sh).
+# to load first), NODES (addresses named in the cluster address), PROFILE (profile.sh), LS_WORK_PARENT (/var/tmp).
 
 : "${PROVIDER:=$LS_ROOT/build/liblockstep.so}"
 : "${SST:=rsync}"
@@ -100,7 +100,7 @@ SQL
 work_begin() {
     need mariadbd mariadb mariadb-install-db setpriv flock
     [ -r "$PROVIDER" ] || die "no provider at $PROVIDER (scripts/build makes build/liblockstep.so)"
-    LS_WORK=$(mktemp -d /var/tmp/lockstep.XXXXXX) || return 1
+    LS_WORK=$(mktemp -d "${LS_WORK_PARENT:-/var/tmp}/lockstep.XXXXXX") || return 1
     trap 'work_end' EXIT
     trap 'exit 130' INT
     trap 'exit 143' TERM
