@@ -26,7 +26,7 @@ ONE_WAY_US = 250
 WARM_SECONDS = 0.5
 BINLOG = ("log-bin=binlog", "log-slave-updates")
 GALERAS = "cluster.guarantees=galera"
-LATE = "commit.early=no"
+EARLY = "commit.early=yes"
 MANAGED = "cluster.managed=yes"
 
 LOADS = {"insert": "One client inserts", "hot": "8 clients update one row", "many": "16 clients insert",
@@ -48,7 +48,7 @@ SETTINGS = {
     "safe": Setting("Equal safety: galera-4 with flush=1, Lockstep with flush=2", False, 1, 2),
     "flush1-galera": Setting(f"flush=1, `{GALERAS}`", False, 1, 1, GALERAS),
     "flush2-galera": Setting(f"flush=2, `{GALERAS}`", False, 2, 2, GALERAS),
-    "flush1-late": Setting(f"flush=1, `{LATE}`", False, 1, 1, LATE),
+    "flush1-early": Setting(f"flush=1, `{EARLY}`", False, 1, 1, EARLY),
     "safe-managed": Setting(f"Equal safety, `{MANAGED}`", False, 1, 2, MANAGED),
     "binlog1": Setting("`log_bin`, flush=1", True, 1, 1),
     "binlog2": Setting("`log_bin`, flush=2", True, 2, 2),

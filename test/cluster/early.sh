@@ -3,6 +3,7 @@
 
 # early_prepare: before the servers start.
 early_prepare() {
+    NODE_OPTIONS="commit.early=yes;$NODE_OPTIONS"
     # shellcheck disable=SC2034 # for scripts/lib
     gcc -shared -fPIC -o "$LS_WORK/lag_sync.so" lag_sync.c && with_plugin && NODE_PRELOAD=$LS_WORK/lag_sync.so
 }

@@ -3,7 +3,7 @@
 # MANAGED=no shows the loss.
 . "$(dirname "$0")/lib.sh"
 NODE_CNF="innodb-flush-log-at-timeout=2700"
-NODE_OPTIONS="cluster.managed=${MANAGED:-yes};evs.suspect_timeout=PT30S;evs.inactive_timeout=PT60S;" # a view would flush InnoDB
+NODE_OPTIONS="commit.early=yes;cluster.managed=${MANAGED:-yes};evs.suspect_timeout=PT30S;evs.inactive_timeout=PT60S;" # a view would flush InnoDB
 test_begin
 must with_plugin
 must cluster_start_on_disks 3 700

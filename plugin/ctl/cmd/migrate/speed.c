@@ -37,9 +37,6 @@ static void describe_commit(struct ls_ctl_buf *b, struct ls_cost cost)
     ls_ctl_buf_add(b, ", one sync more than with Galera");
     if (cost.innodb_syncs) {
         cost.innodb_syncs = false;
-        if (!cost.binlog_syncs) {
-            ls_ctl_buf_add(b, ". They overlap while one of three or more nodes takes the writes");
-        }
         ls_ctl_buf_add(b, ". `migrate switch --tune safe` saves that sync");
         add_time(b, ls_cost_commit_ms(&cost));
         ls_ctl_buf_add(b, " and loses no commit");
