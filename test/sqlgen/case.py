@@ -30,7 +30,7 @@ class Step:
 
 @dataclass
 class Case:
-    seed: int
+    seed: int | str  # or the name of the file that it was read from
     features: list
     binlog: bool
     setup: list
@@ -40,6 +40,9 @@ class Case:
 
     def families(self):
         return {step.family for step in self.steps}
+
+    def statements(self) -> list[str]:
+        return self.setup + [step.sql for step in self.steps]
 
     def save(self, path):
         blank = asdict(Step(-1, ""))

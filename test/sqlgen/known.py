@@ -20,7 +20,7 @@ KNOWN = [
 
 
 def recognise(finding, case, is_shrunk):
-    text = "\n".join(case.setup + [step.sql for step in case.steps])
+    text = "\n".join(case.statements())
     for known in KNOWN:
         if ((is_shrunk or known.is_telling) and re.search(known.pattern, f"{finding}\n{finding.details}", re.DOTALL)
                 and all(re.search(statement, text) for statement in known.statements)):
