@@ -14,7 +14,7 @@ FAMILIES = []
 
 
 def family(group, feature=None, weight=1):
-    """Registers a family of the group dml, ddl or session. It is used only if the seed has its feature."""
+    """Registers a family of the group dml, ddl, session or migration. It is used only if the seed has its feature."""
     def register(function):
         FAMILIES.append((group, feature, weight, function))
         return function

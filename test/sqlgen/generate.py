@@ -1,12 +1,14 @@
 """Makes a case from a seed. Each seed takes a random subset of the features, so that rare pairs meet often."""
 import itertools
 import random
+from collections.abc import Iterable
+from dataclasses import replace
 
-from . import accounts, ddl, dml, schema, sessions
+from . import accounts, ddl, dml, migrations, schema, sessions
 from .actor import FAMILIES, HOT, PERMANENT, Actor
-from .case import Case
+from .case import DATABASE, Case
 
-FAMILY_MODULES = (accounts, ddl, dml, sessions)  # importing them fills FAMILIES
+FAMILY_MODULES = (accounts, ddl, dml, migrations, sessions)  # importing them fills FAMILIES
 MODIFIERS = ("savepoints", "prepared", "set_statement", "ddl_waits", "ddl_options", "shadowing", "account_limits")
 FEATURES = sorted({*schema.FEATURES, *MODIFIERS, *sessions.SETTINGS, *filter(None, (entry[1] for entry in FAMILIES))})
 COMMON = ("transactions", "streaming", "auto_increment")  # most other features need one of these to show a fault
@@ -25,14 +27,38 @@ def script(actor, ddl_share):
         yield from actor.play("ddl" if actor.chance(ddl_share) else actor.pick("dml", "session"))
 
 
-def generate(seed, nodes=3, steps=150, add=(), without=()):
-    rng = random.Random(seed)
-    features = (choose_features(rng) | set(add)) - set(without)
+def prepare(rng: random.Random, features: set[str]) -> tuple[schema.Schema, list[str]]:
+    """A schema, and the statements that create and fill it."""
     model = schema.generate(rng, features, rng.randint(1, 3))
     setup = model.create()
     for table in model.tables:
         setup.append(table.insert(rng, range(1, HOT.stop), parents=PERMANENT))
-    setup += [*dml.setup(model, features), *accounts.setup(features)]
+    return model, [*setup, *dml.setup(model, features), *accounts.setup(features)]
+
+
+def generate_alone(seed: int, steps: int = 150, add: Iterable[str] = (), without: Iterable[str] = ()) -> Case:
+    """A case of one session whose results do not depend on timing, for the comparison with a single server."""
+    rng = random.Random(seed)
+    features = (choose_features(rng) | set(add)) - set(without)
+    model, setup = prepare(rng, features)
+    places = [{"node": 0, "user": None}]
+    actor = Actor(rng, 0, places, model, features, itertools.count(1))
+    chosen = []
+    for share, end in ((1, steps // 3), (0.05, steps)):  # first under the default settings, then under the seed's
+        while len(chosen) < end:
+            is_migration = not actor.streams and actor.chance(share)  # a stream must not meet LOCK TABLES
+            chosen += filter(None, actor.play("migration" if is_migration else actor.pick("ddl", "dml", "session")))
+        if end < steps:
+            chosen += sessions.prologue(actor)
+    chosen = [replace(step, wait=True) for step in chosen if "max_statement_time" not in step.sql]
+    setup = [f"CREATE DATABASE {DATABASE}", f"USE {DATABASE}", *setup]
+    return Case(seed, sorted(features), seed // BINLOG_RUN % 2 == 1, setup, places, chosen)
+
+
+def generate(seed, nodes=3, steps=150, add=(), without=()):
+    rng = random.Random(seed)
+    features = (choose_features(rng) | set(add)) - set(without)
+    model, setup = prepare(rng, features)
 
     first = rng.randrange(nodes)
     places = [{"node": (first + i if i < 2 else rng.choice([first, rng.randrange(nodes)])) % nodes, "user": None}
