@@ -7,7 +7,8 @@ from .node import Node
 
 
 class Cluster:
-    def __init__(self, provider):
+    def __init__(self, provider, script=Path(__file__).with_name("cluster.sh")):
+        self.script = script
         self.environment = {**os.environ, **({"PROVIDER": str(provider.resolve())} if provider else {})}
         self.process = self.binlog = None
         self.nodes = []
@@ -18,7 +19,7 @@ class Cluster:
         if self.process and (binlog == self.binlog or os.environ.get("PROFILE") == "production"):
             return self.nodes
         self.end()
-        self.process = subprocess.Popen(["bash", Path(__file__).with_name("cluster.sh"), "binlog" if binlog else ""],
+        self.process = subprocess.Popen(["bash", self.script, "binlog" if binlog else ""],
                                         stdin=subprocess.PIPE, stdout=subprocess.PIPE, env=self.environment, text=True)
         work, password, pids = (self.process.stdout.readline().rstrip("\n") for _ in range(3))
         if not work:

@@ -1,0 +1,72 @@
+"""The permitted differences between a cluster and a single server. The manual has the same list, word for word."""
+import re
+from pathlib import Path
+
+from .trace import NODES, Point, Trace
+
+MANUAL = Path(__file__).resolve().parents[3] / "docs/reference/single-server.md"
+PERMITTED = {
+    # servers.sh turns these off, so that all other uses of the numbers can be compared.
+    "Gaps": "`AUTO_INCREMENT` and sequences count in steps of the cluster's size, unless "
+            "`wsrep_auto_increment_control` is off.",
+    "Other engines": "Rows of other storage engines than InnoDB stay on the node that wrote them. So does such a table "
+                     "from `CREATE TABLE ... SELECT`.",
+    "Unsafe statements": "A statement that would leave the nodes different gets error 1180 with the reason, and "
+                         "changes nothing.",
+    "Random defaults": "A new column with a default from `RAND()` copies the table, so the statement counts its rows "
+                       "as affected, and can warn about replicas.",
+    "Unsupported statements": "The server refuses XA transactions, and sequences that have a cache without "
+                              "`INCREMENT BY 0` or are not in InnoDB, with error 1235.",
+    "The server's own state": "Variables, counters, statistics, plans, logs and the lists of sessions, plugins and "
+                              "system tables describe the node.",
+}
+OWN_STATE = re.compile(r"""
+    ^(SET\s+STATEMENT\b.*?\bFOR\s+)?(EXPLAIN|DESC(RIBE)?\s+(EXTENDED|SELECT)|ANALYZE\s+(?!TABLE))
+  | ^SHOW\s+(\w+\s+){0,2}(STATUS|VARIABLES|PROCESSLIST|PLUGINS|ENGINES|BINLOG|LOGS|PROFILES?|\w+_STATISTICS)\b
+  | ^SHOW\s+OPEN\b | \bmysql\.(innodb_\w+_stats|transaction_registry|wsrep_) | \bCONNECTION_ID\b
+  | \binformation_schema`?\.`?(innodb_|\w+_(status|variables|statistics)|processlist|\w*plugins|engines|optimizer_trace
+                               |key_caches|profiling)
+  | \b(table_rows|data_length|index_length|data_free|cardinality)\b
+  | @@(\w+\.)?(port|socket|\w*dir|\w*gtid\w*|pseudo_thread_id|wsrep_\w+)\b
+""", re.I | re.S | re.X)
+# Each refusal counts only for a statement of the kind that the manual names: (error's text, statement).
+UNSAFE = [
+    (r"^Refused", r"\bALTER\b.*\b(DEFAULT|AS)\b.*(UUID|GUID|SYSDATE|USER|_ROLE|CONNECTION_ID|VAL(UE)?\b|RAND|@|\?)"),
+    (r"^Refused", r"\bALTER\b.*\bENGINE\W*InnoDB"),
+    (r"temporary", r"\b(RENAME|SEQUENCE|EXCHANGE|LIKE)\b"),
+    (r"parameter", r"\bEXECUTE\b"),
+    (r"autocommit", r"\bEXCHANGE\b"),
+]
+
+
+def refusal(sql: str, at: int, trace: Trace) -> str | None:
+    """The name under which the cluster may refuse that statement, if it has done so."""
+    error, message = trace.get(Point(at, "error")), trace.messages.get(at, "")
+    if error == ["1180"] and any(re.search(text, message) and re.search(kind, sql, re.I | re.S)
+                                 for text, kind in UNSAFE):
+        return "Unsafe statements"
+    if error == ["1235"] and re.search(r"(XA|INCREMENT BY 0|sequences).* Galera", message):
+        return "Unsupported statements"
+    return None
+
+
+def difference(sql: str, point: Point, lines: list[str]) -> str | None:
+    """The name under which the cluster may differ at that point."""
+    is_local_table = point.aspect == NODES + "non-InnoDB table" and "node2: (missing)" in lines
+    if is_local_table or point.aspect == NODES + "non-InnoDB rows":
+        return "Other engines"
+    if point.aspect in ("affected rows", "warnings") and re.search(r"\bALTER\b.*\bRAND\s*\(", sql, re.I | re.S):
+        return "Random defaults"
+    if point.aspect == "result" and OWN_STATE.search(sql):
+        return "The server's own state"
+    return None
+
+
+def in_manual() -> dict[str, str]:
+    section = MANUAL.read_text().partition("## Permitted differences")[2].partition("\n## ")[0]
+    return dict(re.findall(r"^\| (.+?) \| (.+) \|$", re.sub(r"\[(.*?)\]\(.*?\)", r"\1", section), re.M)[1:])
+
+
+def stand_in(sql: str) -> str:
+    """A statement with the only effect that a refused one may have: DDL commits the open transaction."""
+    return "DO 0" if re.match(r"XA\b|CREATE\s+(OR\s+REPLACE\s+)?TEMPORARY", sql, re.I) else "COMMIT"

@@ -1,0 +1,33 @@
+#!/bin/bash
+# Like ../cluster.sh, for one SIDE of the comparison: single, lockstep or galera. All have the same settings.
+# READABLE is the only directory whose files SQL may use.
+set -u
+# shellcheck source=scripts/lib/cluster.sh
+. "$(dirname "$0")/../../../scripts/lib/cluster.sh"
+
+start_single() {
+    NODE_CNF+=$'\nwsrep-on=OFF\nwsrep-provider=none'
+    cluster_prepare 1 && node_launch 1 && wait_until "$START_TIMEOUT" sql 1 "DO 0" 2>/dev/null
+}
+
+# The nodes begin as copies of one directory, so none needs an SST. With this method galera-4 would wait for ever.
+start_lockstep() { SST=skip && with_plugin && cluster_start 3; }
+
+start_galera() { cluster_start 3; }
+
+start() {
+    profile_without schema "a single server would lack it" >/dev/null
+    profile_without events "an event would write at another moment on each side" >/dev/null
+    work_begin && "start_$SIDE"
+}
+
+# Statistics that change in the background would change plans, and with them the order of rows.
+NODE_CNF=$(
+    printf '%s\n' thread-cache-size=0 skip-core-file log-bin-trust-function-creators wsrep-auto-increment-control=OFF \
+        innodb-stats-auto-recalc=OFF innodb-use-native-aio=OFF skip-symbolic-links "secure-file-priv=$READABLE"
+    [ "${1:-}" != binlog ] || profile_has binlog || printf '%s\n' log-bin=bin log-slave-updates server-id=1
+    echo "$NODE_CNF"
+)
+start 2> >(grep -v 'failed to retrieve the MAC address' >&2) >&2 </dev/null || exit 1
+printf '%s\n' "$LS_WORK" "${MYSQL_PWD:-}" "$(node_pid 1) $(node_pid 2) $(node_pid 3)"
+read -r _
