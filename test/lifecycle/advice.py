@@ -12,6 +12,7 @@ import time
 import pymysql
 
 from . import repairs
+from .excuses import Excuse
 from .host import NODE_FILE, Host
 from .world import World
 
@@ -64,7 +65,8 @@ def remove(world, host, _):
 def confirm_loss(world, plan):
     """The plan of recover names a seqno, the missing nodes, and for a takeover a time."""
     now, complete = time.time(), plan.get("complete_until", -math.inf)
-    world.has_taken_over |= "site" in plan
+    if "site" in plan:
+        world.excuses.open(Excuse.TAKEOVER, (host.name for host in world.members))
     missing = json.dumps(plan.get("missing"))
     world.ledger.losses.append(lambda write: write.seqno > plan["seqno"] and write.acknowledged >= complete
                                and (write.sent < now or write.node in missing))
@@ -225,7 +227,7 @@ def run(world, host, match):
 @rule(r"After a takeover, .* take a (backup)")
 def back_up_after_takeover(world: World, host: Host, match: re.Match) -> bool:
     """Otherwise a new backup would spare the restore the log across an outage."""
-    return world.has_taken_over and run(world, host, match)
+    return world.excuses.cover(host.name, Excuse.TAKEOVER) and run(world, host, match)
 
 
 @rule(r"(?:heck that|Start) (lockstep-(?:archive|scrub))\.service")

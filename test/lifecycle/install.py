@@ -2,7 +2,7 @@
 import shutil
 
 from . import advice, ledger, stock
-from .base import DAY, ROOT
+from .base import DAY, ROOT, Finding
 from .edge import PASSWORD
 from .host import OPTIONS, PACKAGE, Host
 from .world import World, require
@@ -28,14 +28,27 @@ def set_environment(world: World, host: Host) -> None:
         host.node.password = world.lab.call("REPLY=$MYSQL_PWD")
 
 
+def provider_options(world: World) -> list[str]:
+    return [f"{name}={value}" for name, value in world.settings.items() if "." in name and value]
+
+
+def check_options(world: World, host: Host) -> None:
+    """init, join and adopt write wsrep_provider_options anew, and must keep what the machine had."""
+    in_effect = host.sql("SELECT @@wsrep_provider_options")[0][0].replace(" ", "").split(";")
+    if lost := set(provider_options(world)) - set(in_effect):
+        raise Finding("model", f"{host.name} runs without the provider options {sorted(lost)}")
+
+
 def new_machine(world, host):
     profile = world.settings["profile"].split(",")
     host.replace(world.lab.work / "new.img")
     # A cached thread can pass error 1213 on to a new connection (docs/limits.md).
     lines = ["[mysqld]", "skip-name-resolve", "thread-cache-size=0", "log-bin-trust-function-creators",
              *world.lab.profile(f"settings {host.number}", profile).split()]
-    if "log_key" in profile:
-        lines.append("wsrep_provider_options=log.key_file=/srv/profile/log.keys")
+    if options := provider_options(world) + ["log.key_file=/srv/profile/log.keys"] * ("log_key" in profile):
+        lines.append(f'wsrep_provider_options="{";".join(options)}"')
+    if world.settings["cluster.guarantees"] == "galera":
+        lines.append("sync_binlog=1")
     if host.path(f"{OPTIONS}/provider_lz4.cnf").exists():
         lines = [line for line in lines if "provider_lz4" not in line]
     if world.settings["sst"] == "rsync":  # the replication port has TLS, and the script would add stunnel
@@ -49,6 +62,7 @@ def enrol(world, host):
     world.members = sorted({*world.members, host}, key=lambda member: member.number)
     if host.is_arbitrator:
         return
+    check_options(world, host)
     for name, setting in (("innodb_flush_log_at_trx_commit", "flush"), ("wsrep_sst_method", "sst")):
         host.must(f"sed -i 's/^{name}.*/{name} = {world.settings[setting]}/' {OPTIONS}/6*.cnf")
         host.sql(f"SET GLOBAL {name} = {world.settings[setting]}")

@@ -11,6 +11,7 @@ class Journal:
         self.began = time.monotonic()
         self.taken = Counter()  # by action
         self.succeeded = Counter()  # by the first words of a command
+        self.excused = {}  # how often each excuse was used
         self.reached = self.writes = 0
 
     def say(self, text, indent=4):

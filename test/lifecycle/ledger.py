@@ -52,11 +52,14 @@ class Ledger:
     def count(self):
         return sum(write.acknowledged < math.inf for write in self.writes)
 
+    def missing(self, found: set[int]) -> list[Write]:
+        return [write for write in self.writes if write.exists and write.key not in found]
+
     def check(self, where, rows, columns, bookings, until=math.inf):
         """A database must have the writes that were acknowledged until that time."""
         found = rows | columns
-        lost = [write for write in self.writes if write.exists and write.key not in found
-                and (write.acknowledged <= until or write.seqno == 0) and not any(loss(write) for loss in self.losses)]
+        lost = [write for write in self.missing(found)
+                if (write.acknowledged <= until or write.seqno == 0) and not any(loss(write) for loss in self.losses)]
         if lost:
             raise Finding("lost", f"{where} lacks {len(lost)} acknowledged writes, from {lost[0]} to {lost[-1]}")
         if extra := found - {write.key for write in self.writes if write.exists is not False}:

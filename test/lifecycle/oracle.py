@@ -11,6 +11,7 @@ from sqlgen.snapshot import Snapshot
 
 from . import ledger, recovery, stock
 from .base import CLIENT_BOUND, COMMAND_BOUND, SCRUB_BOUND, Finding, wait_until
+from .excuses import Excuse
 from .host import Host
 from .world import World
 
@@ -127,6 +128,7 @@ def restore_fault(world: World, host: Host) -> str:
 def check_restore(world: World, host: Host) -> None:
     if world.unseen:  # only the backup may still have that damage, so the timer's test must find it
         world.ctl(host, "backup test")
+        world.excuses.used[Excuse.UNSEEN_DAMAGE] += 1
         world.unseen.clear()
         recovery.heal(world)
     fault = restore_fault(world, host)
@@ -142,10 +144,11 @@ def backup_names(host: Host) -> list[str]:
 
 
 def check_retention(world: World, host: Host) -> None:
-    if world.kept_backup:
-        names = backup_names(host)
-        if world.kept_backup not in names:
+    if world.kept_backup and world.kept_backup not in (names := backup_names(host)):
+        if not names or not world.excuses.cover(world.kept_backup, Excuse.PRUNE):
             raise Finding("lost", f"backup {world.kept_backup} is gone within the retention; these are left: {names}")
+        world.kept_backup = names[0]
+    world.excuses.close(Excuse.PRUNE)
 
 
 def check_archivers(world: World) -> None:
@@ -160,6 +163,7 @@ def check_writes(world):
         with reading(host) as sql:
             rows, columns, bookings = ledger.read(sql)
             world.ledger.check(host.name, rows, columns, bookings)
+            world.excuses.used[Excuse.CONFIRMED_LOSS] += len(world.ledger.missing(rows | columns))
             world.ledger.settle(rows | columns)
             tables = [table for table in stock.TABLES if table not in world.damaged]
             world.stock.settle(world.stock.check(host.name, sql, tables))
@@ -173,12 +177,14 @@ def settle(world):
     recovery.heal(world)
     check_writes(world)
     check_dates(world)
-    recovery.check_logs(world)
+    world.check_logs()
 
 
 def check_all(world, number):
     settle(world)
     check_equal(world)
+    world.check_logs()
+    world.excuses.close(Excuse.DAMAGE)
     if world.damaged:
         world.damaged.clear()
         check_writes(world)
@@ -186,3 +192,4 @@ def check_all(world, number):
     check_archivers(world)
     check_retention(world, host)
     check_restore(world, host)
+    world.excuses.close(Excuse.REPORTED_DAMAGE, Excuse.TAKEOVER)

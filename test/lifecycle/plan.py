@@ -7,8 +7,12 @@ from .actions import ACTIONS
 
 INGREDIENTS = ("binlog", "encryption", "log_key", "compression", "time_zone", "events", "schema")
 MACHINE_INGREDIENTS = ("password", "mariabackup", "slow_syncs")
+# Provider options. Without a value, the option is not set.
+PROVIDER_OPTIONS = {"cluster.managed": ["", "", "yes", "no"], "cluster.guarantees": ["", "", "", "full", "galera"],
+                    "commit.early": ["", "yes", "no"]}
 SETTINGS = {"seed": 0, "voters": 3, "arbitrators": 0, "replicas": 0, "standbys": 0, "origin": "init", "flush": 0,
-            "sst": "rsync", "archive": "file", "aged": 0, "load": "rows", "profile": ""}
+            "sst": "rsync", "archive": "file", "aged": 0, "load": "rows", "profile": "",
+            **dict.fromkeys(PROVIDER_OPTIONS, "")}
 SETTING_CHOICES = {"origin": ["init"] * 6 + ["release", "hand"], "flush": [0, 0, 1, 2], "sst": ["rsync", "mariabackup"],
                    "archive": ["file", "s3", "directory"], "load": ["rows", "ddl", "sqlgen", "sqlgen"]}
 # Voters, arbitrators, replicas, and nodes of the standby site.
@@ -36,7 +40,7 @@ def is_valid(name: str, key: str, value: str) -> bool:
         return value.removeprefix("-").isdecimal()
     if key == "profile":
         return set(value.split(",")) <= {"", *INGREDIENTS, *MACHINE_INGREDIENTS}
-    choices = SETTING_CHOICES if name == "settings" else ACTIONS[name].choices
+    choices = SETTING_CHOICES | PROVIDER_OPTIONS if name == "settings" else ACTIONS[name].choices
     return key in ("command", "flags", "option") or value in choices[key]
 
 
@@ -78,7 +82,10 @@ def draw_extras(settings: dict) -> dict:
     def has(name: str) -> bool:
         return random.Random(f"{name} {settings['seed']}").random() < 0.3
     profile = [settings["profile"], *filter(has, MACHINE_INGREDIENTS)]
-    return {"profile": ",".join(filter(None, profile)),
+    options = {name: random.Random(f"{name} {settings['seed']}").choice(values)
+               for name, values in PROVIDER_OPTIONS.items()}
+    return {"profile": ",".join(filter(None, profile)), **options,
+            "flush": 1 if options["cluster.guarantees"] == "galera" else settings["flush"],  # as the manual demands
             "aged": int(has("aged") and settings["archive"] != "s3")}  # a bucket refuses a wrong clock
 
 

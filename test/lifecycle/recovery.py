@@ -4,36 +4,23 @@ import time
 
 from . import advice
 from .base import RECOVERY_BOUND, STANDSTILL_BOUND, Finding
+from .excuses import Excuse
 from .world import World
 
 GRACE = 4  # seconds for which a problem may go away by itself
 REPEAT = 20  # between two attempts at the same advice
 NOTES = re.compile("'lockstepctl (undrain|recover|admin-login)")  # the notes that ask for something
-# A node that has missed a recovery takes an SST with the same words, although nothing differs (rule 22).
-VOTED_OUT = re.compile("Inconsistent by consensus(?!.*recovered from interrupted DDL without this node)")
-# A replica refuses this statement only after the server has dropped the table (docs/reference/replicas.md).
-REPLACED = "may have dropped its table on this node only"
-CRASH = re.compile(r"got signal (11|6|7|8|4)\b|[Aa]ssertion")
-
-
-def check_logs(world):
-    for host in world.hosts:
-        for log in host.folder.glob("var/log/lockstep-*.log"):
-            is_replica = False
-            for line in log.read_text(errors="replace").splitlines():
-                if re.search("This node is a (replica:|voter now)|Starting MariaDB", line):
-                    is_replica = "a replica:" in line
-                if CRASH.search(line):
-                    raise Finding("crash", f"{host.name}, {log.name}: {line}")
-                # The SST that the advice leads to would hide this difference.
-                if VOTED_OUT.search(line) and not world.may_fail_to_apply and not (is_replica and REPLACED in line):
-                    raise Finding("diverged", f"{host.name} was voted out without damage: {line}")
 
 
 def last_words(host):
     """The warnings and errors since the server was last started or Synced, the newest first."""
     text = re.split(r"Starting MariaDB|Synchronized with group", host.log())[-1]
     return re.findall(r"\[(?:ERROR|Warning)\] WSREP: (.*)", text)[:-9:-1]
+
+
+def is_damage(world: World, report: str) -> bool:
+    tables = set(re.findall(r"shop\.(\w+)", report))
+    return bool(tables) and all(world.excuses.cover(table, Excuse.REPORTED_DAMAGE) for table in tables)
 
 
 def problems_of(world, host):
@@ -43,8 +30,7 @@ def problems_of(world, host):
     if not any(row["name"] == host.name and row.get("quorum") for row in status.get("nodes", [])):
         yield from (("log", host, line) for line in last_words(host))
     for problem in status.get("problems", []):
-        if problem["code"] in ("difference", "ddl_difference") and not re.search(r"shop\.(note|price|own)",
-                                                                                 problem["text"]):
+        if problem["code"] in ("difference", "ddl_difference") and not is_damage(world, problem["text"]):
             raise Finding("diverged", f"without damage to it: {problem['text']}")
         if problem["code"] == "difference":
             world.unseen -= set(re.findall(r"shop\.(\w+)", problem["text"]))
@@ -72,7 +58,7 @@ def heal(world):
     world.end_faults()
     began, due, first_seen = time.monotonic(), {}, {}
     while found := problems(world):
-        check_logs(world)
+        world.check_logs()
         now = time.monotonic()
         current = {(code, host, re.sub(r"[\da-f]*\d[\da-f]*", "", text)): text for code, host, text in found}
         first_seen = {**dict.fromkeys(current, now), **first_seen}
@@ -91,5 +77,7 @@ def heal(world):
             if code in ("backup", "archive"):
                 world.ctl(host, "backup run")  # the timer's next round
         time.sleep(1)
+    world.check_logs()
+    world.excuses.close(Excuse.FULL_DISK, Excuse.MISSED_RECOVERY)
     world.lost = []
     world.calm_since = min(world.calm_since, time.monotonic())

@@ -20,6 +20,7 @@ def take(world, name, values):
         oracle.settle(world)
     if not world.nodes():
         world.end_faults()
+    world.check_logs()  # before this step opens an excuse
     world.clients.start()
     time.sleep(1)
     nodes = world.nodes()
@@ -72,6 +73,7 @@ def run(plan, build, release, folder, is_quiet=False):
         return finding, journal
     finally:
         journal.writes = world.ledger.count()
+        journal.excused = {excuse.value: count for excuse, count in world.excuses.used.items()}
         world.clients.cancel()
         world.lab.end()
         journal.file.close()

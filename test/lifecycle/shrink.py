@@ -16,7 +16,8 @@ def smaller(plan):
             yield Plan(plan.settings, steps[:start] + steps[start + size:])
         size = 0 if size == 1 else size
     for key, value in SETTINGS.items():
-        if key != "seed" and plan.settings[key] != value:
+        is_needed = key == "seed" or (key == "flush" and plan.settings["cluster.guarantees"] == "galera")
+        if not is_needed and plan.settings[key] != value:
             yield Plan({**plan.settings, key: value}, steps)
     for index, (name, values) in enumerate(steps):
         for key, value in defaults(name).items():

@@ -1,10 +1,14 @@
 """The parts that need no server: the ledger and the stock find what they should, and plans replay and shrink."""
+import tempfile
 import unittest
 from collections import Counter
+from pathlib import Path
 
 from .actions import ACTIONS
 from .base import ROOT, Finding
+from .excuses import Excuse, Excuses
 from .ledger import Ledger
+from .logs import Logs
 from .plan import Plan, generate
 from .shrink import shrink
 from .stock import Stock
@@ -36,6 +40,22 @@ class LedgerTest(unittest.TestCase):
         self.ledger.losses.append(lambda write: True)
         self.ledger.settle({1, 3})
         self.assertEqual([self.verdict(1, 3), self.verdict(1), self.verdict(1, 2, 3)], [None, "lost", "phantom"])
+
+
+class ExcuseTest(unittest.TestCase):
+    def test_one_fault_on_its_hosts(self) -> None:
+        excuses = Excuses()
+        logs, log = Logs(excuses), Path(self.enterContext(tempfile.TemporaryDirectory())) / "log"
+        log.write_text("Inconsistent by consensus on uuid:7\n")
+        self.assertRaises(Finding, logs.check, "db1", log)
+        excuses.open(Excuse.FULL_DISK, ["db1"])
+        logs.check("db1", log)
+        self.assertRaises(Finding, logs.check, "db2", log)
+        excuses.close(Excuse.FULL_DISK)
+        logs.check("db1", log)
+        log.write_text(log.read_text() + "Inconsistent by consensus on uuid:9\n")
+        self.assertRaises(Finding, logs.check, "db1", log)
+        self.assertEqual(excuses.used, {Excuse.FULL_DISK: 1})
 
 
 class StockTest(unittest.TestCase):

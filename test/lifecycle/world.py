@@ -6,9 +6,11 @@ import signal
 from .base import COMMAND_BOUND, Finding
 from .clients import Clients
 from .edge import Edge
+from .excuses import Excuse, Excuses
 from .host import Host
 from .lab import HOSTS
 from .ledger import Ledger
+from .logs import Logs
 from .stock import Stock
 
 IMPATIENCE = 25  # seconds after which the operator interrupts a command during a fault
@@ -25,10 +27,10 @@ class World:
         self.archive = ""  # the arguments of `backup setup`
         self.endings = []  # a function for each open fault
         self.calm_since = math.inf  # infinite from a fault or a planned outage until the cluster is healthy
-        self.may_fail_to_apply = False  # a node has had damage or a full disk
+        self.excuses = Excuses()
+        self.logs = Logs(self.excuses)
         self.damaged = set()  # the tables that may differ
         self.unseen = set()  # those whose damage no comparison has reported
-        self.has_taken_over = False
         self.kept_backup = ""  # the name of one that the retention needs
         self.ledger, self.stock, self.clients = Ledger(), Stock(), Clients(self)
 
@@ -55,6 +57,11 @@ class World:
     def voters(self):
         return [host for host, row in self.rows().items() if row.get("role") != "replica" and not host.is_arbitrator]
 
+    def check_logs(self) -> None:
+        for host in self.hosts:
+            for log in host.folder.glob("var/log/lockstep-*.log"):
+                self.logs.check(host.name, log)
+
     # ---- faults ----
 
     @property
@@ -63,6 +70,7 @@ class World:
 
     def disturb(self, ending=None):
         self.calm_since = math.inf
+        self.excuses.open(Excuse.MISSED_RECOVERY, (host.name for host in self.members))
         if ending:
             self.endings.append(ending)
 

@@ -5,6 +5,7 @@ import time
 from .. import oracle, stock
 from ..action import MANNERS, action, complete, need, operate
 from ..base import CLIENT_BOUND, Finding, wait_until
+from ..excuses import Excuse
 from ..world import require
 from .data import MISTAKES, as_client, expect, make_mistake, voter
 
@@ -24,7 +25,7 @@ def backup(world, host, step):
                  "backup setup --yes --backup-keep-for 90d", "archive --once", *SLIPS), **MANNERS)
 def upkeep(world, host, step):
     if "prune" in step.command and step.command not in SLIPS:
-        world.kept_backup = ""
+        world.excuses.open(Excuse.PRUNE, [world.kept_backup])
     operate(world, host, step, step.command)
 
 

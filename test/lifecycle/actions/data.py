@@ -7,6 +7,7 @@ import pymysql
 from .. import ledger, oracle, repairs, stock
 from ..action import MANNERS, Step, action, complete, need
 from ..base import CLIENT_BOUND, Finding, wait_until
+from ..excuses import Excuse
 from ..host import Host
 from ..world import World
 
@@ -114,11 +115,21 @@ def alter(world, host, step):
         world.ledger.check(f"after {line}, {node.name}", *ledger.read(as_client(node)), until=began)
 
 
+def excuse_outvoted(world: World) -> None:
+    """A node can lose a vote unless most voters have its rows. An SST can have passed damage on, so this reads them."""
+    voters = [host.name for host in world.voters()]
+    for table in world.damaged:
+        copies = repairs.versions(world, table)
+        votes = [copies.get(name) for name in voters]
+        world.excuses.open(Excuse.DAMAGE, (name for name, rows in copies.items()
+                                           if 2 * votes.count(rows) <= len(votes)))
+
+
 @action(is_fault=True, needs_health=True, table=stock.FRAGILE, kind=tuple(DAMAGE), count=(1, 1, 1, 2, 3))
 def damage(world, host, step):
     """Changes rows on single nodes. These also get rows of their own in the table that the scrub excludes."""
     need(len(world.nodes()) > 1)
-    world.may_fail_to_apply = True
+    world.excuses.open(Excuse.REPORTED_DAMAGE, [step.table, "own"])
     world.damaged.add(step.table)
     world.unseen.add(step.table)
     for node in [host, *world.after(host)][:step.count]:
@@ -127,6 +138,7 @@ def damage(world, host, step):
         node.sql("SET wsrep_on = OFF, sql_log_bin = OFF", statement,
                  f"REPLACE INTO shop.own (id, v) VALUES ({node.number}, 1)", "FLUSH LOCAL ENGINE LOGS")
         world.stock.versions[step.table].append(stock.read(node.sql, step.table))
+    excuse_outvoted(world)
 
 
 @action(needs_health=True)
@@ -135,6 +147,7 @@ def touch(world, host, _):
     host = voter(world, host)
     if world.damaged:
         world.disturb()
+        excuse_outvoted(world)
     for table in stock.FRAGILE:
         with contextlib.suppress(pymysql.Error):
             host.sql(f"UPDATE shop.{table} SET touched = touched + 1")

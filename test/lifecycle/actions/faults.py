@@ -6,6 +6,7 @@ import time
 from ..action import Step, action, need
 from ..base import DAY, Finding
 from ..edge import STORE_PORT
+from ..excuses import Excuse
 from ..host import Host
 from ..world import World, names
 
@@ -79,8 +80,8 @@ def split(world, side, rest, way="both"):
 
 @action(is_fault=True, mib=(30, 0, 2, 100), **SOME)
 def full_disk(world, _, step):
-    world.may_fail_to_apply = True
     for host in victims(world, step):
+        world.excuses.open(Excuse.FULL_DISK, [host.name])
         disk = os.statvfs(host.path("/var/lib"))
         world.disturb(lambda host=host: host.must("rm -f /var/lib/filler.* && sync"))
         world.say(f"{host.name} has {step.mib} MiB left")
