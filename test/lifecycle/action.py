@@ -5,6 +5,7 @@ from types import SimpleNamespace
 
 from . import advice, recovery
 from .base import Finding
+from .excuses import Excuse
 
 FAILED = 3  # the exit code; a refusal has 4
 ACTIONS = {}
@@ -40,6 +41,8 @@ def operate(world, host, step, line):
     """Runs the command in the step's manner. Of two runs, the result is that of one that has succeeded."""
     command, peers = host.spawn_ctl(line), world.after(host)
     results = []
+    if line.startswith("drain") or (line.startswith("restart") and step.how in ("kill", "power")):
+        world.excuses.open(Excuse.DRAIN, (node.name for node in [host, *peers[:step.how == "together"]]))
     if step.how == "together" and peers:
         results.append(world.ctl(peers[0], line))
     elif step.how in ("ctrl_c", "kill", "power", "peer") and not command.ends_within(step.ms / 1000):

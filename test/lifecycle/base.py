@@ -7,6 +7,9 @@ DAY = 86400
 
 # In seconds. They tell a hang from a slow machine, and measure nothing.
 CLIENT_BOUND = 60  # for a write while there is no fault
+WRITER_BOUND = 3  # for HAProxy to have a writer, while a node commits
+FAILOVER_BOUND = 6  # the same during a fault
+HANDOVER_BOUND = 16  # for a commit through HAProxy, while a node commits and there is no fault
 SCRUB_BOUND = 150  # until status shows a difference
 COMMAND_BOUND = 240  # for a command while there is no fault
 RECOVERY_BOUND = 480  # from the end of the faults to a healthy cluster

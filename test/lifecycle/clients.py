@@ -10,6 +10,7 @@ from sqlgen import generate, load
 from sqlgen.node import query
 
 from .base import CLIENT_BOUND, Finding
+from .proxy import ProxyWatch
 
 # These hang the server by themselves, or block other sessions for as long as the paced load holds them.
 WITHOUT = ("kill", "locks", "flush", "streaming", "next_values")
@@ -30,6 +31,7 @@ class Clients:
         self.world = world
         self.threads = []
         self.stopping = threading.Event()
+        self.proxy = ProxyWatch(world, self.stopping)
         self.case = self.load = self.failure = None
 
     def generate(self, seed, host):
@@ -45,6 +47,8 @@ class Clients:
                 write = self.world.ledger.begin(name, is_ddl)
                 query(connection, write.statement())
                 write.acknowledged, write.exists = time.time(), True
+                if node is self.world.edge.node:
+                    self.proxy.last_commit = write.acknowledged
                 seqno = max(int(value or 0) for _, value in query(connection, SEQNOS))
                 write.seqno = seqno if seqno > 0 else write.seqno
         return bool(write and write.exists)
@@ -78,6 +82,8 @@ class Clients:
         if self.threads:
             return
         self.stopping.clear()
+        for watch in (self.proxy.watch_servers, self.proxy.watch_commits, self.proxy.watch_sessions):
+            self.launch(watch)
         self.launch(self.keep_writing, self.world.edge.node, 0.15, True)
         for host in self.world.nodes():
             self.launch(self.keep_writing, host.node, 0.5, False)

@@ -1,6 +1,9 @@
 """The host in front of the cluster: HAProxy as in scripts/examples, and the S3 store of the cluster tests."""
+import csv
 import re
 import signal
+import socket
+from typing import Optional
 
 from sqlgen.node import Node
 
@@ -20,11 +23,23 @@ class Edge(Host):
     def balance(self, hosts):
         example = (ROOT / "scripts/examples/haproxy-writer-follows.cfg").read_text().split("listen readers")[0]
         text = re.sub(r" +server db.*\n", "", example).replace("bind :3306", "bind /run/writer.sock")
+        text = text.replace("\nglobal\n", "\nglobal\n    stats socket /run/stats.sock\n")
         text += "".join(f"    server {host.name} {host.address}:3306\n" for host in hosts)
         text += f"listen store\n    bind :{STORE_PORT}\n    server store 127.0.0.1:9001 no-check\n"
         self.path("/run/haproxy.cfg").write_text(text)
         self.send(signal.SIGKILL, "haproxy")
         self.must("haproxy -D -f /run/haproxy.cfg")
+
+    def writers(self) -> Optional[list[str]]:
+        """The servers that get new connections. None while balance() restarts HAProxy."""
+        try:
+            with socket.socket(socket.AF_UNIX) as stats:
+                stats.connect(str(self.path("/run/stats.sock")))
+                stats.sendall(b"show stat writer 4 -1\n")
+                with stats.makefile() as lines:
+                    return [row["svname"] for row in csv.DictReader(lines) if (row["status"] or "").startswith("UP")]
+        except (ConnectionError, FileNotFoundError):
+            return None
 
     def open_store(self, kind, has_log_key):
         """The arguments of `backup setup` for an archive of this kind."""

@@ -13,6 +13,7 @@ class Excuse(Enum):
     MISSED_RECOVERY = "missed recovery"
     REPLACE_ON_REPLICA = "replace on a replica"
     TAKEOVER = "takeover"
+    DRAIN = "drain"
     PRUNE = "prune"
     CONFIRMED_LOSS = "confirmed loss"
 

@@ -19,6 +19,7 @@ def make_disk(world):
 
 def set_environment(world: World, host: Host) -> None:
     profile = world.settings["profile"]
+    host.preloads.append("/srv/slow_alter.so")
     if "time_zone" in profile:
         host.environment.append("TZ=" + world.lab.call("REPLY=$TZ"))
     if "slow_syncs" in profile:
@@ -92,7 +93,8 @@ def join_line(world, inviter, host, role):
 
 def create_schema(world, host):
     host.sql("CREATE DATABASE shop", *ledger.SCHEMA, f"CREATE TABLE shop.own ({stock.COLUMNS})",
-             f"CREATE USER app IDENTIFIED BY '{PASSWORD}'", "GRANT ALL ON shop.* TO app")
+             f"CREATE USER app IDENTIFIED BY '{PASSWORD}'", "GRANT ALL ON shop.* TO app",
+             "CREATE DATABASE day", "GRANT ALL ON day.* TO app")
     world.stock.fill(host.sql, *stock.TABLES)
     if "mariabackup" in world.settings["profile"]:
         host.sql(*world.lab.profile("accounts", ["mariabackup"]).split(";")[:-1])

@@ -11,7 +11,8 @@ lab_make() {
         spaces_make "$1" && write_boot_script && install_package "$(dirname "$PROVIDER")" "$LS_WORK/installed" &&
         install "$LS_ROOT/test/lifecycle/systemctl" "$LS_WORK/installed/usr/bin" &&
         cp -a "$LS_WORK/profile" "$LS_ROOT/test/cluster/strict_store.py" "$LS_WORK/srv" &&
-        gcc -shared -fPIC -o "$LS_WORK/srv/machine_clock.so" "$LS_ROOT/test/lifecycle/machine_clock.c" || return 1
+        gcc -shared -fPIC -o "$LS_WORK/srv/machine_clock.so" "$LS_ROOT/test/lifecycle/machine_clock.c" &&
+        gcc -shared -fPIC -o "$LS_WORK/srv/slow_alter.so" "$LS_ROOT/test/lifecycle/slow_alter.c" || return 1
     # An rsync donor runs sync, which would save the unsynced files of all hosts from a power cut.
     cp /bin/sync "$LS_WORK/srv/sync" &&
         printf '#!/bin/sh\nexec /srv/sync -f /var/lib\n' | install /dev/stdin "$LS_WORK/installed/usr/bin/sync"

@@ -18,6 +18,7 @@ SETTING_CHOICES = {"origin": ["init"] * 6 + ["release", "hand"], "flush": [0, 0,
 # Voters, arbitrators, replicas, and nodes of the standby site.
 SHAPES = ((3, 0, 0, 0), (3, 0, 0, 0), (3, 0, 0, 0), (2, 1, 0, 0), (3, 0, 1, 0), (2, 1, 0, 1), (3, 0, 0, 2))
 SITE_ACTIONS = ("switch_site", "take_over")
+DAY_ACTIONS = ("migration", "dump", "purge_job", "nightly_backup", "report")
 
 
 def defaults(name):
@@ -97,9 +98,10 @@ def draw_step(rng, name):
 
 
 def draw_actions(rng, settings):
-    usable = sorted(set(ACTIONS) - {"upgrade", *SITE_ACTIONS})
+    usable = sorted(set(ACTIONS) - {"upgrade", *SITE_ACTIONS, *DAY_ACTIONS})
     chosen = rng.sample([name for name in usable if ACTIONS[name].is_fault], 3)
     chosen += rng.sample([name for name in usable if not ACTIONS[name].is_fault], 5)
+    chosen += rng.sample(DAY_ACTIONS, 2)
     if settings["standbys"]:
         chosen += SITE_ACTIONS
     if {"remove", "standalone", "lose_machines"} & set(chosen):

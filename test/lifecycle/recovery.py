@@ -78,6 +78,6 @@ def heal(world):
                 world.ctl(host, "backup run")  # the timer's next round
         time.sleep(1)
     world.check_logs()
-    world.excuses.close(Excuse.FULL_DISK, Excuse.MISSED_RECOVERY)
+    world.excuses.close(Excuse.FULL_DISK, Excuse.MISSED_RECOVERY, Excuse.DRAIN)
     world.lost = []
     world.calm_since = min(world.calm_since, time.monotonic())

@@ -7,9 +7,10 @@ from pathlib import Path
 from .actions import ACTIONS
 from .base import ROOT, Finding
 from .excuses import Excuse, Excuses
-from .ledger import Ledger
+from .ledger import Ledger, Write
 from .logs import Logs
 from .plan import Plan, generate
+from .proxy import steady_nodes
 from .shrink import shrink
 from .stock import Stock
 
@@ -56,6 +57,13 @@ class ExcuseTest(unittest.TestCase):
         log.write_text(log.read_text() + "Inconsistent by consensus on uuid:9\n")
         self.assertRaises(Finding, logs.check, "db1", log)
         self.assertEqual(excuses.used, {Excuse.FULL_DISK: 1})
+
+
+class ProxyTest(unittest.TestCase):
+    def test_only_steady_commits_show_that_a_node_can_commit(self) -> None:
+        times = {"steady": range(9, 16), "late": range(11, 16), "ended": range(9, 12), "paused": (9, 10, 14, 15)}
+        writes = [Write(0, node, False, at, at) for node, moments in times.items() for at in moments]
+        self.assertEqual(steady_nodes([*writes, Write(0, "waiting", False, 9)], 10, 15), ["steady"])
 
 
 class StockTest(unittest.TestCase):

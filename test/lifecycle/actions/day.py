@@ -1,0 +1,124 @@
+"""The long work of an ordinary day, on the writer or elsewhere. None of it is a fault, so rule 6 holds in full."""
+import contextlib
+import threading
+from collections.abc import Iterator
+
+import pymysql
+from sqlgen.node import Node, error_of, query
+
+from ..action import Step, action, need
+from ..base import CLIENT_BOUND, COMMAND_BOUND, Finding, wait_until
+from ..host import Host
+from ..world import World
+from .data import DEADLOCK, as_client
+
+PLACES = ("writer", "writer", "other")
+BATCH = 20000  # rows of a transaction that fills a table
+DEFINITION_CHANGED = 1412
+CHANGES = {"index": "ADD INDEX added (v)", "copy": "ADD added INT, ALGORITHM=COPY"}
+
+
+def writer(world: World) -> Host:
+    return need(world.member(need(wait_until(CLIENT_BOUND, world.edge.writers))[0]))
+
+
+def place(world: World, step: Step, hosts: list[Host]) -> Host:
+    """The writer, or another of these hosts."""
+    current = writer(world)
+    chosen = [current] if step.on == "writer" else need([host for host in hosts if host != current])
+    return chosen[step.node % len(chosen)]
+
+
+def entrance(world: World, step: Step, hosts: list[Host]) -> Node:
+    """A job reaches the writer through HAProxy, and any other node directly."""
+    return world.edge.node if step.on == "writer" else place(world, step, hosts).node
+
+
+def run_job(world: World, node: Node, *statements: str, may_conflict: bool = False) -> None:
+    """The client must get its answers, also if the writer moves meanwhile."""
+    world.say(f"{node.name}: {'; '.join(statements)}")
+    try:
+        with node.connect(COMMAND_BOUND) as connection:
+            for statement in statements:
+                query(connection, statement)
+    except pymysql.Error as error:
+        if not may_conflict or error_of(error)[0] not in (DEADLOCK, DEFINITION_CHANGED):
+            raise Finding("writer", f"without a fault, a client of {node.name} gets {error}: {statements}") from error
+
+
+@contextlib.contextmanager
+def large_table(world: World, table: str, rows: int) -> Iterator[None]:
+    sql = as_client(writer(world))
+    sql(f"CREATE OR REPLACE TABLE {table} (id INT PRIMARY KEY, v INT NOT NULL, t CHAR(32) NOT NULL, KEY (t))")
+    for first in range(0, rows, BATCH):
+        sql(f"INSERT INTO {table} SELECT seq, seq, MD5(seq) FROM shop.seq_{first + 1}_to_{min(first + BATCH, rows)}")
+    yield
+    sql(f"DROP TABLE {table}")
+
+
+def expect_everywhere(world: World, statement: str, wanted: str) -> None:
+    for node in world.nodes():
+        if wanted not in (found := repr(as_client(node)(statement))):
+            raise Finding("model", f"on {node.name}, {statement} gives {found}, without {wanted}")
+
+
+@action(needs_health=True, on=PLACES, slow=PLACES, seconds=(10, 3), change=tuple(CHANGES))
+def migration(world: World, _: Host, step: Step) -> None:
+    """A plain ALTER TABLE that takes longer on one node (slow_alter.c), by less than HANDOVER_BOUND."""
+    with large_table(world, "day.orders", 2000):
+        node = entrance(world, step, world.voters())
+        marker = place(world, Step(on=step.slow, node=step.node), world.nodes()).path("/run/slow_alter")
+        marker.touch()
+        timer = threading.Timer(step.seconds, marker.unlink)
+        timer.start()
+        try:
+            run_job(world, node, f"ALTER TABLE day.orders {CHANGES[step.change]}")
+        finally:
+            timer.join()
+        expect_everywhere(world, "SHOW CREATE TABLE day.orders", "`added`")
+
+
+@action(needs_health=True, on=PLACES, seconds=(25, 8), flags=("", "", "--single-transaction", "--lock-all-tables"))
+def dump(world: World, _: Host, step: Step) -> None:
+    """Its reader is slow, so it keeps its locks. DDL may fail it, as on a single server."""
+    host = place(world, step, world.nodes())
+    with large_table(world, "shop.history", 5000):
+        script = f"mariadb-dump {step.flags} shop | (sleep {step.seconds}; tail -1)"
+        world.say(f"{host.name} begins a dump")
+        result = world.finish(host, script, host.spawn("bash", "-o", "pipefail", "-c", script))
+        if not result.ok and not any(str(code) in result.err for code in (DEADLOCK, DEFINITION_CHANGED)):
+            raise Finding("stuck", f"without a fault, a dump of {host.name} fails: {result.text}")
+
+
+@action(needs_health=True, on=PLACES, rows=(100000, 20000), fragment=(0, 0, 5000))
+def purge_job(world: World, _: Host, step: Step) -> None:
+    """One transaction deletes all rows but ten."""
+    with large_table(world, "day.events", step.rows):
+        run_job(world, entrance(world, step, world.voters()), "SET wsrep_sync_wait = 7",
+                f"SET wsrep_trx_fragment_unit = 'rows', wsrep_trx_fragment_size = {step.fragment}",
+                "DELETE FROM day.events WHERE id > 10")
+        expect_everywhere(world, "SELECT COUNT(*) FROM day.events", "'10'")
+
+
+@action("backup", needs_health=True, on=PLACES, tool=("lockstepctl", "mariabackup", "snapshot"))
+def nightly_backup(world: World, _: Host, step: Step) -> None:
+    """With our command, with MariaDB's, or as a snapshot of the volume under the server's backup lock."""
+    host = place(world, step, world.nodes())
+    if step.tool == "lockstepctl":
+        world.ctl(host, "backup")
+    elif step.tool == "mariabackup":
+        script = "mariabackup --backup --stream=xbstream --target-dir=/var/tmp >/dev/null"
+        world.finish(host, script, host.spawn("bash", "-c", script))
+    else:
+        run_job(world, host.node, "BACKUP STAGE START", "BACKUP STAGE BLOCK_COMMIT", "DO SLEEP(10)", "BACKUP STAGE END",
+                may_conflict=True)
+
+
+@action(needs_health=True, on=PLACES, seconds=(12, 4), locks=("none", "rows", "tables"))
+def report(world: World, _: Host, step: Step) -> None:
+    """A long read of the table that all clients write to. A write from another node may abort it."""
+    read = "SELECT COUNT(*) FROM shop.entry"
+    begin = {"none": ["START TRANSACTION WITH CONSISTENT SNAPSHOT", read],
+             "rows": ["BEGIN", f"{read} LOCK IN SHARE MODE"], "tables": ["LOCK TABLES shop.entry READ"]}[step.locks]
+    run_job(world, entrance(world, step, world.nodes()), *begin, f"DO SLEEP({step.seconds})", read,
+            may_conflict=step.locks != "none")
