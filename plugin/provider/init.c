@@ -9,8 +9,9 @@
 #include "plugin/provider/context.h"
 #include "plugin/provider/ddl/change.h"
 #include "plugin/provider/ddl/compare.h"
+#include "plugin/provider/ddl/origin/prepare.h"
 #include "plugin/provider/ddl/origin/replace.h"
-#include "plugin/provider/ddl/origin/unsafe.h"
+#include "plugin/provider/ddl/surveys.h"
 #include "plugin/provider/delivery/context.h"
 #include "plugin/provider/mariadb/exempt.h"
 #include "plugin/provider/mariadb/innodb.h"
@@ -81,11 +82,13 @@ static void init_parts(struct ls_provider *p, int64_t position)
     ls_stall_start(p);
     ls_stored_start(p);
     ls_compare_start(p);
+    ls_surveys_start(p);
 }
 
 static void destroy_parts(struct ls_provider *p)
 {
     ls_taken_back_stop();
+    ls_surveys_stop(p);
     ls_compare_stop(p);
     ls_stored_stop(p);
     ls_stall_stop(p);
@@ -96,7 +99,7 @@ static void destroy_parts(struct ls_provider *p)
     ls_transfer_context_destroy(p->transfer);
     ls_apply_context_destroy(p->apply);
     ls_client_replace_destroy(p);
-    ls_unsafe_serve(NULL);
+    ls_prepare_serve(NULL);
     ls_change_destroy(p);
     ls_node_destroy(p);
 }
@@ -129,7 +132,7 @@ wsrep_status_t ls_init_provider(wsrep_t *self, const struct wsrep_init_args *arg
     ls_innodb_find(&p->innodb);
     ls_session_find();
     ls_exempt_find();
-    ls_unsafe_serve(p);
+    ls_prepare_serve(p);
     ls_client_replace_init(p, ls_commit_release_forgotten);
     atomic_store(&server_logger, args->logger_cb);
     ls_logger_set_sink(log_to_server);

@@ -13,6 +13,8 @@ bool ls_result_decode(const void *data, size_t size, struct ls_result *out)
         return ls_outcome_decode(data, size, &out->outcome);
     case LS_RESULT_DIGESTS:
         return ls_digest_report_decode(data, size, &out->digests);
+    case LS_RESULT_SURVEY:
+        return ls_survey_decode(data, size, &out->survey);
     }
     return false;
 }

@@ -5,6 +5,7 @@
 #include "plugin/records/clearances.h"
 #include "plugin/records/digest_report.h"
 #include "plugin/records/outcome.h"
+#include "plugin/records/survey.h"
 #include "plugin/records/vote.h"
 
 /* The numbers are those of the payload's first byte. */
@@ -13,6 +14,7 @@ enum ls_result_kind {
     LS_RESULT_CLEARANCE = LS_CLEARANCE_VERSION,
     LS_RESULT_OUTCOME = LS_OUTCOME_VERSION,
     LS_RESULT_DIGESTS = LS_DIGEST_REPORT_VERSION,
+    LS_RESULT_SURVEY = LS_SURVEY_VERSION,
 };
 
 struct ls_result {
@@ -22,6 +24,7 @@ struct ls_result {
         struct ls_clearance clearance;
         struct ls_outcome outcome;
         struct ls_digest_report digests;
+        struct ls_survey survey;
     };
 };
 

@@ -79,6 +79,12 @@ static struct ls_reader names_of(const void *note, size_t size)
     return ls_reader_init((const uint8_t *)note + HEAD_SIZE, size - HEAD_SIZE);
 }
 
+/* No schema has an empty name. */
+static bool has_name(const struct ls_reader *r)
+{
+    return ls_reader_left(r) > 0 && *r->pos != '\0';
+}
+
 static bool is_plain(const char *name)
 {
     for (const char *c = name; *c != '\0'; c++) {
@@ -112,13 +118,30 @@ bool ls_note_each(const void *note, size_t size,
     if (!is_note(note, size)) {
         return false;
     }
-    for (struct ls_reader r = names_of(note, size); ls_reader_left(&r) > 0;) {
+    for (struct ls_reader r = names_of(note, size); has_name(&r);) {
         if (!next_name(&r, &n)) {
             return false;
         }
         fn(ctx, n.schema, n.table);
     }
     return true;
+}
+
+bool ls_note_premise(const void *note, size_t size, struct ls_survey *out)
+{
+    struct name n;
+
+    if (!is_note(note, size)) {
+        return false;
+    }
+    struct ls_reader r = names_of(note, size);
+    while (has_name(&r)) {
+        if (!next_name(&r, &n)) {
+            return false;
+        }
+    }
+    return ls_reader_left(&r) > 0 && ls_survey_decode(r.pos + 1, ls_reader_left(&r) - 1, out) &&
+           out->kind == LS_SURVEY_PREMISE;
 }
 
 struct ls_note_names ls_note_names(const void *note, size_t size, const char *schema,
@@ -132,7 +155,7 @@ struct ls_note_names ls_note_names(const void *note, size_t size, const char *sc
         return any;
     }
     struct ls_reader r = names_of(note, size);
-    while (ls_reader_left(&r) > 0) {
+    while (has_name(&r)) {
         if (!next_name(&r, &n)) {
             return any;
         }

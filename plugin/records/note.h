@@ -2,10 +2,12 @@
  *
  * A write-set has only hashes of its keys. The note, its unordered data, gives every node the
  * names: u8 version (1), u8 enum ls_ddl_repeat, then "schema\0table\0" for each. Older releases
- * write none, and ignore it. */
+ * write none, and ignore it. From cluster format 7 on, a NUL and a premise (survey.h) may follow
+ * the names. */
 #ifndef LS_RECORDS_NOTE_H
 #define LS_RECORDS_NOTE_H
 
+#include "plugin/records/survey.h"
 #include "wsrep/api/wsrep_api.h"
 
 #include <stdbool.h>
@@ -24,6 +26,8 @@ bool ls_note_drop_text(const void *note, size_t size, char out[LS_DROP_TEXT_SIZE
 /* False: the bytes are no note, or it does not end after a name. */
 bool ls_note_each(const void *note, size_t size,
                   void (*fn)(void *ctx, const char *schema, const char *table), void *ctx);
+/* False: it has none. */
+bool ls_note_premise(const void *note, size_t size, struct ls_survey *out);
 /* Which tables a statement names, seen from one. Bytes that are no note may name any. */
 struct ls_note_names {
     bool table, others;

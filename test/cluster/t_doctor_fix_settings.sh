@@ -84,10 +84,7 @@ must set_on 2 log.retention=PT10M
 follow log-retention log.retention "Raise log.retention" set_on 2 log.retention=PT8H
 
 # ---- tables ----
-convert() {
-    sql 1 "ALTER TABLE d.$1 ENGINE=InnoDB" && sql 2 "SET wsrep_sync_wait=1; SELECT 1" >/dev/null &&
-        mariadb-dump --no-defaults --user=app --socket="$(node_dir 2)/sock" d "$1" >"$LS_WORK/dump" && client 1 d <"$LS_WORK/dump"
-}
+convert() { sql 1 "ALTER TABLE d.$1 ENGINE=InnoDB" 2>"$LS_WORK/answer" || converts_as_advised 2 d "$1"; }
 must sql 1 "CREATE TABLE d.m (a INT PRIMARY KEY) ENGINE=MyISAM; INSERT INTO d.m VALUES (1)"
 must sql 2 "SET wsrep_sync_wait=15; INSERT INTO d.m VALUES (2), (3)"
 follow storage-engine "not in InnoDB" "save them with mariadb-dump on each node, and load the right dump on one" convert m

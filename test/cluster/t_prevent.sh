@@ -36,13 +36,13 @@ expect_same "  also with OR REPLACE" 3 "$(run 2 "SET wsrep_sync_wait = 1; SELECT
 say "  refused"
 must filled keyed
 must filled keyless "n INT"
-must filled history "n INT"
-must run 1 "ALTER TABLE history ADD SYSTEM VERSIONING"
+must session_open first 1
+must crossed history "(n INT) WITH SYSTEM VERSIONING" "(1)" "(2)"
 sent=$(status 1 wsrep_replicated)
 expect "a default from UUID()" is_refused 1 "ALTER TABLE keyed ADD u CHAR(36) DEFAULT (UUID())" "column u of t.keyed .* UUID"
 expect "from SYSDATE(), in a list" is_refused 1 "ALTER TABLE keyed RENAME moved, ADD (a INT, r DOUBLE DEFAULT (rand() + sysdate()))" SYSDATE
 expect "set in the statement that adds it" is_refused 1 "ALTER TABLE keyed ADD u UUID, ALTER u SET DEFAULT UUID()" UUID
-expect "numbers for a history without a key" is_refused 1 \
+expect "numbers for a history that the nodes hold in different orders" is_refused 1 \
     "SET system_versioning_alter_history = KEEP; ALTER TABLE history ADD id INT AUTO_INCREMENT PRIMARY KEY" "no primary key"
 # With a binary log, the server writes the value into the text.
 [ "$(sql 1 "SELECT @@log_bin")" = 1 ] ||

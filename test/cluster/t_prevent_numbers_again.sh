@@ -7,6 +7,8 @@
 test_begin
 NODE_CNF=$(printf '%s\n' log-bin=bin log-slave-updates wsrep-gtid-mode=ON wsrep-gtid-domain-id=7 server-id=1)
 must cluster_start 2
+must node_prepare 4
+must node_start 4 # it shows that the orders differ while node2 is down
 must node_prepare 3
 node_launch 3 --wsrep-on=OFF --wsrep-provider=none --wsrep-gtid-mode=OFF --server-id=33 --gtid-strict-mode
 answers() { sql 3 "DO 0" 2>/dev/null; }
@@ -36,13 +38,15 @@ expect_same "  and GTIDs" "$(sql 1 "SELECT @@gtid_binlog_pos")" "$(sql 2 "SELECT
 has_numbers() { [ "$(rows 3 "w, id")" = "$(rows 1 "w, id")" ]; }
 expect "the replica has the same numbers" wait_until 30 has_numbers
 
+must node_stop 4
 must archive_all 1
 must restores_to 0 3 --to latest
 must node_start 3 --wsrep-new-cluster
 expect "a restore has the same rows" has_them 3
 node_kill 3
 
-must run 1 "CREATE TABLE large (w CHAR(32)); INSERT INTO large SELECT MD5(seq) FROM seq_1_to_100000"
+must crossed large "(w CHAR(32))" "('a')" "('b')"
+must run 1 "INSERT INTO large SELECT MD5(seq) FROM seq_1_to_100000"
 must tables_equal "1 2" t.large
 run 1 "ALTER TABLE large ADD id SERIAL" 2>/dev/null &
 migration=$!

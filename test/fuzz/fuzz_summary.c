@@ -7,6 +7,7 @@
 #include "plugin/provider/mariadb/statement.h"
 #include "plugin/provider/mariadb/summary.h"
 #include "plugin/records/digest_report.h"
+#include "plugin/records/note.h"
 #include "wsrep/base/assert.h"
 
 #include <jansson.h>
@@ -64,8 +65,12 @@ static void check_objects(const uint8_t *data, size_t size)
     const struct ls_object_source source = {(const char *)data, size, "d", "u", "h", data, size};
     struct ls_digest_report report;
     struct ls_reading reading;
+    struct ls_survey survey;
     struct ls_object o;
 
+    if (ls_survey_decode(data, size, &survey) || ls_note_premise(data, size, &survey)) {
+        LS_ASSERT(strlen(survey.query) < size);
+    }
     (void)ls_shown_hash(source.text, size, &(bool){false});
     ls_objects_of_text(&source, check_object, NULL);
     ls_objects_of_events(data, size, NULL, 0, check_object, NULL);

@@ -116,6 +116,7 @@ ls_test(test_change_rule SOURCES provider/test_change_rule.c LINK ls_provider Pk
 ls_test(test_objects SOURCES provider/test_objects.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_comparisons SOURCES provider/test_comparisons.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_statement SOURCES provider/test_statement.c LINK ls_provider PkgConfig::CMOCKA)
+ls_test(test_copies SOURCES provider/test_copies.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_fills SOURCES provider/test_fills.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_clauses SOURCES provider/test_clauses.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_portable SOURCES provider/test_portable.c LINK ls_provider PkgConfig::CMOCKA)

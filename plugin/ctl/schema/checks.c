@@ -165,9 +165,10 @@ static void check_storage_engines(struct ls_doctor *d)
     }
     const struct ls_ctl_node *n = witness(d);
     const char *mode = n != NULL ? ls_ctl_variable(n, "wsrep_mode") : "";
-    const char *fix = "Stop the writes to it, and run ALTER TABLE ... ENGINE=InnoDB. Each node "
-                      "still has its own rows: save them with mariadb-dump on each node, and load "
-                      "the right dump on one, which replaces the table on all.";
+    const char *fix =
+        "Stop the writes to it, and run ALTER TABLE ... ENGINE=InnoDB. If the nodes "
+        "have different rows, that is refused: save them with mariadb-dump on each "
+        "node, and load the right dump on one, with the command in the error message.";
     LS_AUTO char *replicated =
         ls_ctl_format("ENGINE IN ('%s', '%s')", strstr(mode, "REPLICATE_MYISAM") ? "MyISAM" : "-",
                       strstr(mode, "REPLICATE_ARIA") ? "Aria" : "-");

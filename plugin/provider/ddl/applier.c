@@ -4,6 +4,7 @@
 
 #include "plugin/provider/ddl/mark.h"
 #include "plugin/provider/ddl/report.h"
+#include "plugin/provider/ddl/surveys.h"
 #include "plugin/provider/mariadb/carried.h"
 #include "plugin/provider/mariadb/exempt.h"
 #include "plugin/provider/mariadb/rewrite.h"
@@ -15,6 +16,7 @@
 #include "plugin/provider/mariadb/session.h"
 #include "wsrep/base/logger.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 
 static struct ls_ddl_turn turn_of(struct ls_provider *p, const struct ls_ddl_run *r)
@@ -59,6 +61,24 @@ static void log_decision(long long seqno, enum ls_ddl_next next, const struct ls
     }
 }
 
+/* False: this node has left the cluster, with the table as it was. */
+static bool check_premise(struct ls_provider *p, const struct ls_ddl_run *r)
+{
+    struct ls_survey premise;
+    char why[256];
+
+    if (!ls_note_premise(r->note.ptr, r->note.len, &premise) ||
+        ls_surveys_premise_holds(p, &premise)) {
+        return true;
+    }
+    snprintf(why, sizeof(why),
+             "the ALTER TABLE with seqno %lld would give other rows here, because this node holds "
+             "its table in another order or with other rows than the nodes that compared it",
+             (long long)r->seqno);
+    ls_fatal_diverge(p, why);
+    return false;
+}
+
 bool ls_remote_toi_decide(struct ls_provider *p, void *recv_ctx, const struct ls_ws_view *view,
                           struct ls_remote_toi *t, wsrep_buf_t *data)
 {
@@ -74,6 +94,9 @@ bool ls_remote_toi_decide(struct ls_provider *p, void *recv_ctx, const struct ls
     }
     if (next == LS_NEXT_DROP && !ls_note_drop_text(view->unordered, view->unordered_size, drop)) {
         ls_fatal_diverge(p, "a DDL statement does not name the table that it has dropped");
+        return false;
+    }
+    if (next == LS_NEXT_EXECUTE && !ev.turn.again && !check_premise(p, &t->run)) {
         return false;
     }
     log_decision(t->run.seqno, next, &ev.turn);

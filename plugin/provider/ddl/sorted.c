@@ -13,9 +13,10 @@
 
 #define FENCE_MIN_US 2000000
 
-static struct ls_hash128 hash_of(const char *db, size_t db_len, const char *table, size_t table_len)
+struct ls_hash128 ls_sorted_key(const char *db, const char *table)
 {
-    return ls_key_hash_next(ls_key_hash_next(ls_key_hash_root(), db, db_len), table, table_len);
+    return ls_key_hash_next(ls_key_hash_next(ls_key_hash_root(), db, strlen(db)), table,
+                            strlen(table));
 }
 
 static bool is_equal(const struct ls_hash128 *a, const struct ls_hash128 *b)
@@ -64,17 +65,15 @@ static struct ls_last_use search(struct ls_log *log, const struct ls_hash128 *ta
     return use;
 }
 
-struct ls_last_use ls_sorted_last_use(struct ls_provider *p, const wsrep_key_t *table,
+struct ls_last_use ls_sorted_last_use(struct ls_provider *p, const struct ls_hash128 *table,
                                       int64_t after, int64_t upto)
 {
-    const wsrep_buf_t *parts = table->key_parts;
-    const struct ls_hash128 hash = hash_of(parts[0].ptr, parts[0].len, parts[1].ptr, parts[1].len);
     struct ls_last_use use = {.is_found = true};
     struct ls_engine *e = ls_node_use_engine(p);
 
     if (e != NULL) {
         if (ls_log_last(ls_engine_log(e)).seqno >= upto) {
-            use = search(ls_engine_log(e), &hash, after, upto);
+            use = search(ls_engine_log(e), table, after, upto);
         }
         ls_node_drop_engine(p);
     }
@@ -95,7 +94,7 @@ static struct {
 static void raise_fence(void *ctx, const char *db, const char *table)
 {
     if (fence.began_us == 0) { /* the later names are parents */
-        fence.table = hash_of(db, strlen(db), table, strlen(table));
+        fence.table = ls_sorted_key(db, table);
         fence.began_us = ls_clock_us();
         atomic_store(&fence.until_us, INT64_MAX);
     }
@@ -103,7 +102,7 @@ static void raise_fence(void *ctx, const char *db, const char *table)
 
 static void lift_fence(void *ctx, const char *db, const char *table)
 {
-    const struct ls_hash128 hash = hash_of(db, strlen(db), table, strlen(table));
+    const struct ls_hash128 hash = ls_sorted_key(db, table);
 
     if (is_equal(&hash, &fence.table)) {
         atomic_store(&fence.until_us, 0);

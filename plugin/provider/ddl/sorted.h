@@ -7,6 +7,7 @@
 #define LS_PROVIDER_DDL_SORTED_H
 
 #include "wsrep/api/wsrep_api.h"
+#include "wsrep/base/hash.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -20,8 +21,10 @@ struct ls_last_use {
     int64_t seqno;
 };
 
+/* The hash by which write-sets name the table. */
+struct ls_hash128 ls_sorted_key(const char *db, const char *table);
 /* The last write-set with this table among its keys, above `after` and up to `upto`. */
-struct ls_last_use ls_sorted_last_use(struct ls_provider *p, const wsrep_key_t *table,
+struct ls_last_use ls_sorted_last_use(struct ls_provider *p, const struct ls_hash128 *table,
                                       int64_t after, int64_t upto);
 
 /* Around each TOI statement, on origin and applier. */

@@ -8,6 +8,7 @@
 #include "plugin/provider/ddl/compare.h"
 #include "plugin/provider/ddl/driver.h"
 #include "plugin/provider/ddl/report.h"
+#include "plugin/provider/ddl/surveys.h"
 #include "plugin/provider/delivery/context.h"
 #include "plugin/provider/delivery/membership.h"
 #include "plugin/provider/node/gate.h"
@@ -281,6 +282,9 @@ static void deliver_result(struct ls_provider *p, const struct ls_entry *e)
         break;
     case LS_RESULT_DIGESTS:
         ls_compare_deliver(p, e, &r.digests);
+        break;
+    case LS_RESULT_SURVEY:
+        ls_surveys_deliver(p, e, &r.survey);
         break;
     }
 }

@@ -6,6 +6,7 @@
 #include "plugin/provider/ddl/compare.h"
 #include "plugin/provider/ddl/driver.h"
 #include "plugin/provider/ddl/report.h"
+#include "plugin/provider/ddl/surveys.h"
 #include "plugin/provider/delivery/context.h"
 #include "plugin/provider/delivery/member_events.h"
 #include "plugin/provider/node/fatal.h"
@@ -285,6 +286,7 @@ void ls_membership_connected(struct ls_provider *p, struct ls_stream_event *ev)
     ls_mutex_unlock(&p->lock);
     ls_outcome_connected(p);
     ls_compare_connected(p);
+    ls_surveys_connected(p);
     ls_queue_put(&p->queue, &(struct ls_item){.type = LS_ITEM_CONNECTED,
                                               .seqno = atomic_load(&p->delivered_seqno),
                                               .join = join});

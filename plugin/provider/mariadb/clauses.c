@@ -341,11 +341,16 @@ bool ls_clauses_read_alter(const struct ls_sql_text *text, struct ls_alter *out)
     while (s.kind != LS_SQL_END) {
         const bool option = s.depth == 0 && is(&s, "AUTO_INCREMENT");
         const bool algorithm = s.depth == 0 && is(&s, "ALGORITHM");
+        const bool engine = is(&s, "ENGINE"); /* of the table, or of a partition */
         next(&s);
+        const struct scan value = is_mark(&s, '=') ? peek(&s) : s;
         out->sets_counter = out->sets_counter || (option && (is_mark(&s, '=') || is_number(&s)));
         if (algorithm) {
-            const struct scan value = is_mark(&s, '=') ? peek(&s) : s;
             out->copies = names(&value, "COPY");
+        } else if (engine) {
+            out->names_engine = true;
+            out->names_innodb = out->names_innodb || names(&value, "InnoDB") ||
+                                names(&value, "innobase") || names(&value, "DEFAULT");
         }
     }
     return has_table;

@@ -43,6 +43,8 @@ struct ls_alter {
     size_t db_len, table_len;
     bool ignores;      /* ALTER IGNORE, which keeps the first of the rows with one key */
     bool sets_counter; /* it has the table option AUTO_INCREMENT */
+    bool names_engine;
+    bool names_innodb; /* or the default engine, which may be that */
     bool copies;       /* its last ALGORITHM is COPY */
     bool sets_seeds;   /* SET STATEMENT gives rand_seed1 and rand_seed2 a number */
     uint64_t seeds[2];

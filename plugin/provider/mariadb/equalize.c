@@ -12,6 +12,7 @@
 #include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
 
+#include <ctype.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -20,10 +21,12 @@
 #define COM_SLAVE_WORKER 251
 #define COM_SLAVE_SQL 253
 #define SCOPE_SESSION 1
+#define WARNING_SIZE 512
 
-static void (*catch_up_fn)(void);
+static const struct ls_equalize_cluster *cluster;
 static const void *sql_mode, *insert_id, *osu_method;
-static _Thread_local bool is_prepared, is_seeded; /* the statement that comes next */
+static _Thread_local bool is_prepared, is_seeded;     /* the statement that comes next */
+static _Thread_local char sort_warning[WARNING_SIZE]; /* for that statement; "": none */
 
 bool ls_equalize_follows_primary(void)
 {
@@ -62,6 +65,13 @@ static bool is_temporary(const struct ls_table_name *n)
            ls_symbols.find_temporary(ls_server_connection(), key, (unsigned)(end - key)) != NULL;
 }
 
+static void lower_case(char *name)
+{
+    for (; *name != '\0'; name++) {
+        *name = isascii(*name) ? (char)tolower(*name) : *name;
+    }
+}
+
 /* False also for a temporary table, which is not replicated. */
 static bool find_table(const struct ls_sql_text *text, struct ls_table_name *out)
 {
@@ -79,27 +89,44 @@ static bool find_table(const struct ls_sql_text *text, struct ls_table_name *out
     }
     (void)ls_sql_unquote(alter.table, alter.table_len, LS_SQL_BACKSLASH_PLAIN, out->table,
                          sizeof(out->table));
+    if (ls_symbols.lower_case_names != NULL && *ls_symbols.lower_case_names != 0) {
+        lower_case(out->db);
+        lower_case(out->table);
+    }
     return !is_temporary(out);
 }
 
-/* A table that is empty now is sorted too, since its first rows may be on their way. */
-static bool must_sort(const struct ls_table_facts *t, const struct ls_needs *needs)
+/* Only a crash in a sort leaves that column behind. */
+static bool drop_sort_column(const struct ls_table_facts *t)
 {
-    bool has_gaps = false;
+    const struct ls_column_facts *column = ls_fills_column(t, LS_FILLS_SORT_COLUMN);
+    char *undo = ls_fills_sort_undo(&t->name);
+    const bool ok = column == NULL || !column->generated || ls_nested_execute_utf8(undo);
 
-    return needs->order && needs->source == NULL && !t->is_versioned &&
-           (needs->gaps[0] == '\0' ||
-            (ls_table_facts_has_rows(t, needs->gaps, LS_PATIENT, &has_gaps) == 0 && has_gaps));
+    free(undo);
+    return ok;
 }
 
-static bool sort(const struct ls_table_facts *t)
+/* A first statement that is killed may be executed all the same, once it is ordered. */
+static bool sort(const struct ls_table_facts *t, const struct ls_needs *needs, const char *cause)
 {
-    char *begin = ls_fills_sort_begin(t), *end = ls_fills_sort_end(t);
+    char *begin = ls_fills_sort_begin(t), *end = ls_fills_sort_end(t, needs);
+    const unsigned long ordered = cluster->count_ordered();
 
-    ls_info("Sorting table %s.%s for the ALTER TABLE of connection %lu: it has no primary key, and "
-            "all nodes must read its rows in the same order",
-            t->name.db, t->name.table, ls_server_connection_id());
+    ls_info("Sorting table %s.%s for the ALTER TABLE of connection %lu, because %s", t->name.db,
+            t->name.table, ls_server_connection_id(), cause);
     const bool ok = ls_nested_execute_utf8(begin) && ls_nested_execute_utf8(end);
+    const struct ls_column_facts *namesake = ls_fills_column(t, LS_FILLS_SORT_COLUMN);
+    if (ok) {
+        snprintf(sort_warning, sizeof(sort_warning),
+                 "Table %.64s.%.64s was sorted first, because %s. The rows were numbered, and "
+                 "duplicates chosen, by their values and not in the order of their insertion",
+                 t->name.db, t->name.table, cause);
+    } else if (cluster->count_ordered() != ordered && (namesake == NULL || namesake->generated)) {
+        char *undo = ls_fills_sort_undo(&t->name);
+        cluster->clean_up(&t->name, undo);
+        free(undo);
+    }
     free(begin);
     free(end);
     return ok;
@@ -109,11 +136,49 @@ static bool sort(const struct ls_table_facts *t)
 static bool read_locked(const struct ls_table_facts *t, const struct ls_needs *needs)
 {
     if (!ls_server_holds_table_locks() ||
-        (!needs->order && !needs->seeds && needs->source == NULL)) {
+        (!needs->rows && !needs->order && !needs->seeds && needs->source == NULL)) {
         return true;
     }
-    ls_table_facts_read_locked(t, needs->gaps);
+    ls_table_facts_read_locked(t, needs);
     return ls_nested_execute_utf8("COMMIT AND NO CHAIN NO RELEASE");
+}
+
+/* A table that is empty now is compared too, since its first rows may be on their way. The server
+ * has not checked the account yet, and a stranger to the table must not hold up its writers. */
+static bool depends_on_order(const struct ls_table_facts *t, const struct ls_needs *needs)
+{
+    bool has_gaps = false;
+
+    return needs->order && needs->source == NULL && !t->is_versioned &&
+           !ls_table_facts_lacks_lock() && ls_table_facts_is_visible(&t->name) &&
+           (needs->gaps[0] == '\0' ||
+            (ls_table_facts_has_rows(t, needs->gaps, LS_PATIENT, &has_gaps) == 0 && has_gaps));
+}
+
+/* A sort changes which rows get which numbers, so it is the last resort. It does not help a table
+ * that is refused for its rows. */
+static bool equalize_order(const struct ls_table_facts *t, const struct ls_needs *needs)
+{
+    const char *cause = "";
+
+    if (!depends_on_order(t, needs)) {
+        return true;
+    }
+    if (!drop_sort_column(t)) {
+        return false;
+    }
+    const struct ls_copies_question q = ls_fills_question(t, needs);
+    const enum ls_copies copies = cluster->compare(&q, &cause);
+    free(q.query);
+    if (ls_server_is_killed()) {
+        return false;
+    }
+    if (copies == LS_COPIES_OTHER_ORDER) {
+        cause = "the nodes held its rows in different orders";
+    } else if (copies == LS_COPIES_EQUAL || needs->rows) {
+        return true;
+    }
+    return sort(t, needs, cause) && (!needs->rows || read_locked(t, needs));
 }
 
 /* SET insert_id would number the rows on this node only. It becomes the statement's start. */
@@ -169,9 +234,12 @@ static bool run(struct ls_parsed_alter *statement, const struct ls_sql_text *tex
         needs.seeds = needs.order = false;
         ok = ok && adopt_seeds(text);
     }
-    ok = ok && read_locked(t, &needs) && (!must_sort(t, &needs) || sort(t)) &&
-         (needs.counter || needs.seeds || needs.order ? run_completed(text, &needs, start)
-                                                      : ls_nested_proceed(statement));
+    ok = ok && read_locked(t, &needs) && equalize_order(t, &needs) &&
+         (needs.counter || needs.seeds || sort_warning[0] != '\0'
+              ? run_completed(text, &needs, start)
+              : ls_nested_proceed(statement));
+    sort_warning[0] = '\0';
+    cluster->finish();
     ls_table_facts_forget_locked();
     return ok;
 }
@@ -186,6 +254,9 @@ static bool alter_table(struct ls_parsed_alter *statement)
 {
     void *connection = ls_server_connection();
 
+    if (is_prepared && sort_warning[0] != '\0') {
+        ls_server_warn_client(sort_warning);
+    }
     if (is_prepared && is_seeded && ls_server_has_binlog()) {
         ls_server_warn_client("An asynchronous replica without Lockstep ignores the seeds of this "
                               "statement, and gets other values from RAND()");
@@ -203,7 +274,7 @@ static bool alter_table(struct ls_parsed_alter *statement)
     bool known = ls_fills_may_need(&utf8, ls_session_shares_time()) &&
                  !ls_clauses_have_parameter(&utf8) && find_table(&utf8, &name);
     if (known) {
-        catch_up_fn();
+        cluster->catch_up();
         known = ls_table_facts_read(&name, LS_PATIENT, &t) == 0;
     }
     const struct ls_needs needs = ls_fills_needs(&utf8, &t, ls_session_shares_time());
@@ -213,7 +284,7 @@ static bool alter_table(struct ls_parsed_alter *statement)
     return ok;
 }
 
-void ls_equalize_start(void (*catch_up)(void))
+void ls_equalize_start(const struct ls_equalize_cluster *calls)
 {
     const struct ls_symbols *s = &ls_symbols;
 
@@ -222,7 +293,7 @@ void ls_equalize_start(void (*catch_up)(void))
         insert_id = s->find_variable("insert_id", strlen("insert_id"));
         osu_method = s->find_variable("wsrep_osu_method", strlen("wsrep_osu_method"));
     }
-    catch_up_fn = catch_up;
+    cluster = calls;
     if (sql_mode != NULL && insert_id != NULL && osu_method != NULL && s->variable_value != NULL &&
         s->query != NULL && s->current_db != NULL && s->replicates != NULL && s->is_local != NULL &&
         s->command != NULL) {

@@ -1,15 +1,26 @@
 /* Makes a client's ALTER TABLE give the same rows on all nodes (fills.h), in plain SQL that is
- * replicated and logged: it completes the statement's text, and sorts its table first. So older
- * members, a restore and an asynchronous replica get the same rows too.
+ * replicated and logged: it completes the statement's text, and sorts its table first if the nodes
+ * hold that in different orders.
  *
  * Nothing depends on its success, because unsafe.h examines the statement that is then ordered. */
 #ifndef LS_PROVIDER_MARIADB_EQUALIZE_H
 #define LS_PROVIDER_MARIADB_EQUALIZE_H
 
-#include <stdbool.h>
+#include "plugin/provider/mariadb/fills.h"
 
-/* catch_up is called on the client's thread before a table is read. */
-void ls_equalize_start(void (*catch_up)(void));
+/* What it needs of the cluster. Each is called on the client's thread. */
+struct ls_equalize_cluster {
+    void (*catch_up)(void); /* before a table is read */
+    /* *cause explains LS_COPIES_UNKNOWN and LS_COPIES_OTHER_ROWS. */
+    enum ls_copies (*compare)(const struct ls_copies_question *q, const char **cause);
+    unsigned long (*count_ordered)(void); /* this thread's statements that have got a seqno */
+    /* Has all nodes execute this statement, although the client's has failed or was killed. */
+    void (*clean_up)(const struct ls_table_name *table, const char *statement);
+    void (*finish)(void); /* the statement is over */
+};
+
+/* The argument must stay valid. */
+void ls_equalize_start(const struct ls_equalize_cluster *calls);
 
 /* Whether this thread applies the binary log of an asynchronous primary. No table is sorted for it:
  * that would take its statement's GTID, and give other numbers than the primary has. */

@@ -12,7 +12,6 @@
 
 #define DB_TYPE_INNODB 12
 #define FIRST_FUNCTION 2 /* close_connection, after three numbers */
-#define KILL_QUERY_HARD 5
 #define OPTION_BINLOG_THIS_TRX (1LL << 23)
 #define WORDS_MAX 12
 /* After savepoint_set come savepoint_rollback, its can_release_mdl, savepoint_release, commit. */
@@ -175,18 +174,10 @@ void ls_failed_statement_guard(void)
  * sent at the end of a routine's statement, when the server has already looked for a kill. */
 void ls_failed_statement_end_transaction(void *connection)
 {
-    const struct ls_symbols *s = &ls_symbols;
-
-    if (connection == NULL || s->request_rollback == NULL || s->interrupt == NULL ||
-        s->lock_kill == NULL || s->unlock_kill == NULL || s->lock == NULL || s->unlock == NULL) {
-        return;
+    if (connection != NULL && ls_symbols.request_rollback != NULL) {
+        ls_symbols.request_rollback(connection, true);
+        ls_server_interrupt(connection);
     }
-    s->request_rollback(connection, true);
-    s->lock_kill(connection);
-    s->lock(connection);
-    s->interrupt(connection, KILL_QUERY_HARD);
-    s->unlock(connection);
-    s->unlock_kill(connection);
 }
 
 bool ls_failed_statement_cache_size(void *connection, uint64_t *size)

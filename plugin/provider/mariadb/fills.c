@@ -13,6 +13,10 @@
 #define DOCTOR_COLUMN "lockstep_row_order" /* `lockstepctl doctor --key-sql` sorts by it */
 #define SEED_MAX 0x3fffffff                /* the modulus of the server's generator */
 #define SORT_COLUMNS_MAX 8
+/* A sort keeps the rows as they are, also those that the session could not insert. */
+#define ALTER_UNCHECKED                                                                            \
+    "SET STATEMENT sql_mode='ALLOW_INVALID_DATES', check_constraint_checks=0, "                    \
+    "foreign_key_checks=0 FOR ALTER TABLE"
 
 const struct ls_column_facts *ls_fills_column(const struct ls_table_facts *t, const char *name)
 {
@@ -50,6 +54,7 @@ static bool note_fill(void *ctx, const struct ls_fill *fill)
     if (fill->kind == LS_FILL_GAPS && old != NULL) {
         q->numbers = true;
         memcpy(q->needs.gaps, name, sizeof(name));
+        memcpy(q->needs.numbered, name, sizeof(name));
     } else if (fill->kind == LS_FILL_GAPS || fill->kind == LS_FILL_NUMBERS) {
         q->numbers = q->all_rows = true;
     } else if (fill->kind == LS_FILL_RANDOM) {
@@ -75,20 +80,31 @@ static bool keeps_counter(const struct ls_sql_text *text, const struct ls_table_
     return false;
 }
 
+/* The script of mariadb-tzinfo-to-sql converts these tables, and then replaces all their rows. */
+static bool is_time_zone_table(const struct ls_table_name *n)
+{
+    return strcmp(n->db, "mysql") == 0 && strncmp(n->table, "time_zone", strlen("time_zone")) == 0;
+}
+
 struct ls_needs ls_fills_needs(const struct ls_sql_text *text, const struct ls_table_facts *t,
                                bool shares_time)
 {
     struct inquiry q = {.text = text, .table = t, .shares_time = shares_time};
     struct ls_alter alter;
 
-    if (!t->is_innodb || !ls_clauses_read_alter(text, &alter)) {
+    if (!ls_clauses_read_alter(text, &alter)) {
+        return q.needs;
+    }
+    q.needs.rows = t->is_local && !is_time_zone_table(&t->name) &&
+                   (alter.names_innodb || (alter.names_engine && t->enforces_innodb));
+    if (!t->is_innodb && !q.needs.rows) {
         return q.needs;
     }
     ls_clauses_each_fill(text, note_fill, &q);
     q.needs.takes_start = q.numbers && !alter.sets_counter;
     q.needs.counter = q.needs.takes_start && keeps_counter(text, t);
     q.needs.seeds = q.random && !(alter.sets_seeds && alter.copies);
-    q.needs.order = (q.numbers || q.random || alter.ignores) && !t->has_key &&
+    q.needs.order = (q.numbers || q.random || alter.ignores) && (!t->has_key || t->is_local) &&
                     !ls_clauses_order_by(text, DOCTOR_COLUMN);
     if (q.all_rows || alter.ignores) {
         q.needs.gaps[0] = '\0';
@@ -110,7 +126,8 @@ bool ls_fills_may_need(const struct ls_sql_text *text, bool shares_time)
     struct ls_alter alter;
 
     ls_clauses_each_fill(text, note_any, &q);
-    return ls_clauses_read_alter(text, &alter) && (q.all_rows || alter.ignores);
+    return ls_clauses_read_alter(text, &alter) &&
+           (q.all_rows || alter.ignores || alter.names_engine);
 }
 
 /* Replaces the text, which is for free(). */
@@ -205,6 +222,14 @@ static bool has_type(const struct ls_column_facts *c, const char *const *types)
     return *types != NULL;
 }
 
+static bool is_ordinal(const struct ls_column_facts *c)
+{
+    static const char *const types[] = {"tinyint", "smallint", "mediumint", "int",       "bigint",
+                                        "decimal", "date",     "datetime",  "timestamp", NULL};
+
+    return has_type(c, types);
+}
+
 /* The text of a FLOAT is rounded and hides the sign of a zero, that of a TIMESTAMP repeats when
  * daylight saving time ends, and two values of an ENUM can have one name. */
 static const char *exact_value(const struct ls_column_facts *c)
@@ -223,11 +248,8 @@ static const char *exact_value(const struct ls_column_facts *c)
  * of the row decides. Rows with equal digests are interchangeable. */
 char *ls_fills_sort_begin(const struct ls_table_facts *t)
 {
-    struct sql s = begin("ALTER TABLE", &t->name);
+    struct sql s = begin(ALTER_UNCHECKED, &t->name);
 
-    if (ls_fills_column(t, LS_FILLS_SORT_COLUMN) != NULL) { /* of an interrupted sort */
-        put(&s, " DROP COLUMN " LS_FILLS_SORT_COLUMN ",", NULL);
-    }
     put(&s, " ADD COLUMN " LS_FILLS_SORT_COLUMN " BINARY(32) AS (UNHEX(SHA2(CONCAT('-'", NULL);
     for (size_t i = 0; i < t->column_count; i++) {
         if (!t->columns[i].generated) {
@@ -240,24 +262,88 @@ char *ls_fills_sort_begin(const struct ls_table_facts *t)
     return s.text;
 }
 
-/* Numbers and times come before the digest, so that a log is numbered by its time and a table that
- * has lost its key mostly by that. Every server sorts these alike. */
-char *ls_fills_sort_end(const struct ls_table_facts *t)
+/* Times and then numbers come before the digest, so that a log is numbered by its time and a table
+ * that has lost its key mostly by that. Every server sorts these alike. The zeros and NULLs of a
+ * column that is numbered come last, or they would get numbers that later rows have. */
+char *ls_fills_sort_end(const struct ls_table_facts *t, const struct ls_needs *needs)
 {
-    static const char *const ordinal[] = {"tinyint", "smallint", "mediumint", "int",       "bigint",
-                                          "decimal", "date",     "datetime",  "timestamp", NULL};
-    struct sql s = begin("ALTER TABLE", &t->name);
+    static const char *const times[] = {"date", "datetime", "timestamp", NULL};
+    const struct ls_column_facts *numbered = ls_fills_column(t, needs->numbered);
+    struct sql s = begin(ALTER_UNCHECKED, &t->name);
     size_t count = 0;
 
     put(&s, " DROP COLUMN " LS_FILLS_SORT_COLUMN ", ALGORITHM=COPY, ORDER BY ", NULL);
-    for (size_t i = 0; i < t->column_count && count < SORT_COLUMNS_MAX; i++) {
-        if (!t->columns[i].generated && has_type(&t->columns[i], ordinal)) {
-            put(&s, "%, ", t->columns[i].name);
-            count++;
+    if (numbered != NULL && is_ordinal(numbered)) {
+        put(&s, "% DESC, ", numbered->name);
+    }
+    for (int pass = 0; pass < 2; pass++) {
+        for (size_t i = 0; i < t->column_count && count < SORT_COLUMNS_MAX; i++) {
+            const struct ls_column_facts *c = &t->columns[i];
+
+            if (!c->generated && c != numbered && is_ordinal(c) &&
+                has_type(c, times) == (pass == 0)) {
+                put(&s, "%, ", c->name);
+                count++;
+            }
         }
     }
     put(&s, LS_FILLS_SORT_COLUMN, NULL);
     return s.text;
+}
+
+char *ls_fills_sort_undo(const struct ls_table_name *n)
+{
+    struct sql s = begin(ALTER_UNCHECKED " IF EXISTS", n);
+
+    put(&s, " DROP COLUMN IF EXISTS " LS_FILLS_SORT_COLUMN, NULL);
+    return s.text;
+}
+
+/* The sum of a hash of each row, to which the expression `salt` is added. */
+static void put_digest(struct sql *s, const struct ls_table_facts *t, const char *salt)
+{
+    put(s, "SUM(CAST(CONV(LEFT(MD5(CONCAT_WS(',', ", NULL);
+    put(s, salt, NULL);
+    for (size_t i = 0; i < t->column_count; i++) {
+        const struct ls_column_facts *c = &t->columns[i];
+
+        if (!c->generated || (t->is_versioned && strcmp(c->type, "timestamp") == 0)) {
+            put(s, is_ordinal(c) ? ", IFNULL(CONCAT(" : ", IFNULL(MD5(", NULL);
+            put(s, exact_value(c), c->name);
+            put(s, "), '-')", NULL);
+        }
+    }
+    put(s, t->hides_period ? ", UNIX_TIMESTAMP(row_start), UNIX_TIMESTAMP(row_end)" : "", NULL);
+    put(s, ")), 16), 16, 10) AS UNSIGNED))", NULL);
+}
+
+/* Without an index, the query reads the rows in the order in which ALTER TABLE does. */
+struct ls_copies_question ls_fills_question(const struct ls_table_facts *t,
+                                            const struct ls_needs *needs)
+{
+    struct sql s = {0};
+
+    put(&s, LS_FILLS_SETTINGS "SELECT CONCAT_WS(':', CONCAT_WS('/', COUNT(*)", NULL);
+    if (needs->rows) {
+        put(&s, ", ", NULL);
+        put_digest(&s, t, "0");
+    }
+    put(&s, ")", NULL);
+    if (needs->order) {
+        put(&s, ", ", NULL);
+        put_digest(&s, t, "ROWNUM()");
+    }
+    put(&s, ") FROM %", t->name.db);
+    put(&s, ".%", t->name.table);
+    put(&s, t->is_versioned ? " FOR SYSTEM_TIME ALL USE INDEX ()" : " USE INDEX ()", NULL);
+    return (struct ls_copies_question){t->name, !needs->rows, s.text};
+}
+
+enum ls_copies ls_fills_compare(const char *a, const char *b)
+{
+    return strcmp(a, b) == 0                         ? LS_COPIES_EQUAL
+           : strncmp(a, b, strcspn(a, ":") + 1) == 0 ? LS_COPIES_OTHER_ORDER
+                                                     : LS_COPIES_OTHER_ROWS;
 }
 
 bool ls_fills_is_sort(const char *text, size_t len)

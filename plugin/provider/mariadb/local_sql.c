@@ -44,7 +44,7 @@ static void *run(void *arg)
 }
 
 /* Replicated DDL kills a query that is in its way. */
-static bool has_met_lock(unsigned error)
+bool ls_local_sql_has_met_lock(unsigned error)
 {
     return error == LS_ER_LOCK_WAIT_TIMEOUT || error == ER_LOCK_DEADLOCK ||
            error == LS_ER_QUERY_INTERRUPTED;
@@ -62,10 +62,11 @@ unsigned ls_local_sql_ask(const char *query, enum ls_patience patience, ls_own_r
         if (ls_own_session_known() && ls_thread_start(&thread, "ls-sql", run, &q)) {
             ls_thread_join(thread);
         }
-    } while (has_met_lock(q.error) && patience == LS_PATIENT && !ls_server_is_killed());
+    } while (ls_local_sql_has_met_lock(q.error) && patience == LS_PATIENT &&
+             !ls_server_is_killed());
     ls_server_wait_end();
     if (q.error == ER_NO_SUCH_TABLE || q.error == ER_BAD_DB_ERROR) {
         return 0;
     }
-    return has_met_lock(q.error) ? LS_ER_LOCK_WAIT_TIMEOUT : q.error;
+    return ls_local_sql_has_met_lock(q.error) ? LS_ER_LOCK_WAIT_TIMEOUT : q.error;
 }

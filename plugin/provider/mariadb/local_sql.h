@@ -14,6 +14,9 @@ enum ls_patience {
     LS_HURRIED, /* for no lock, and for half a second */
 };
 
+/* Whether a query with this error may succeed when it is repeated. */
+bool ls_local_sql_has_met_lock(unsigned error);
+
 /* The query is UTF-8. Calls fn for each row, and returns the server's error number; 0: none. A
  * table that does not exist has no rows. The caller's session must not hold a lock that the query
  * needs.

@@ -17,7 +17,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define ER_SUBQUERY_NO_1_ROW 1242
+#define ER_TRUNCATED_WRONG_VALUE 1292
+#define VALUE_MARK "<=>"
 #define LEVEL_ERROR 2
 #define CHARACTER_MAX 4      /* bytes */
 #define STATEMENT_SIZE 65536 /* for a Prepared_statement, which has under 2 KiB */
@@ -138,12 +139,24 @@ struct catcher {
     const void *functions;
     void *previous;
     unsigned error;
+    bool has_value;
+    char *value;
+    size_t size;
 };
 
 static bool catch_condition(struct catcher *c, void *thd, unsigned code, const char *state,
                             const int *level, const char *text, void **condition)
 {
-    c->error = c->error == 0 && *level == LEVEL_ERROR ? code : c->error;
+    const char *at = code == ER_TRUNCATED_WRONG_VALUE ? strstr(text, VALUE_MARK) : NULL;
+    const char *end = at != NULL ? strstr(at + 1, VALUE_MARK) : NULL;
+
+    if (end != NULL) {
+        at += strlen(VALUE_MARK);
+        snprintf(c->value, c->size, "%.*s", (int)(end - at), at);
+        c->has_value = true;
+    } else if (c->error == 0 && *level == LEVEL_ERROR) {
+        c->error = code;
+    }
     return true;
 }
 
@@ -151,19 +164,21 @@ static bool catch_condition(struct catcher *c, void *thd, unsigned code, const c
 static __typeof__(catch_condition) *const catching[] = {catch_condition, catch_condition,
                                                         catch_condition};
 
-/* A result set would go to the client. So the answer is whether a subquery has one row too many. */
-unsigned ls_nested_has_row(const char *query, bool *has)
+/* A result set would go to the client. So the value comes in the warning that it is no number. */
+unsigned ls_nested_select(const char *settings, const char *query, char *value, size_t size)
 {
-    struct catcher c = {.functions = (const void *)catching};
+    struct catcher c = {.functions = (const void *)catching, .value = value, .size = size};
     void *connection = ls_server_connection();
     char *text = NULL;
 
-    const int len = asprintf(&text, "DO (SELECT 1 UNION ALL (%s))", query);
+    const int len = asprintf(
+        &text, "%sDO CAST(CONCAT_WS(SPACE(0), '" VALUE_MARK "', (%s), '" VALUE_MARK "') AS SIGNED)",
+        settings, query);
     LS_ASSERT(len > 0);
+    value[0] = '\0';
     ls_symbols.push_handler(connection, &c);
     const bool ok = ls_nested_execute_utf8(text);
     ls_symbols.pop_handler(connection);
     free(text);
-    *has = c.error == ER_SUBQUERY_NO_1_ROW;
-    return *has ? 0 : c.error != 0 || ok ? c.error : LS_ER_QUERY_INTERRUPTED;
+    return c.error != 0 || (ok && c.has_value) ? c.error : LS_ER_QUERY_INTERRUPTED;
 }

@@ -22,9 +22,10 @@ bool ls_nested_execute(const char *text, size_t len);
 
 /* The same for a text in UTF-8. */
 bool ls_nested_execute_utf8(const char *text);
-/* Whether the SELECT, in UTF-8, returns a row. Returns the server's error number, or 0, and shows
+/* Copies the one value of the SELECT, or "" if it has no row. The value must be ASCII, and under
+ * 120 bytes. settings: "SET STATEMENT ... FOR ". Returns the server's error number, or 0, and shows
  * the client none. It may begin a transaction. */
-unsigned ls_nested_has_row(const char *query, bool *has);
+unsigned ls_nested_select(const char *settings, const char *query, char *value, size_t size);
 
 /* A copy in UTF-8 of a text in the client's character set, for free(). It works anywhere. */
 char *ls_nested_to_utf8(const char *text, size_t len, size_t *copy_len);

@@ -36,6 +36,7 @@ static const char settings[] =
     "lock_wait_timeout = 1, max_statement_time = 0, sql_big_selects = 1, "
     "system_versioning_asof = DEFAULT, "
     "sql_select_limit = 18446744073709551615";
+static const char isolation[] = "SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ";
 
 bool ls_own_session_known(void)
 {
@@ -51,7 +52,8 @@ bool ls_own_session_open(struct ls_own_session *s)
     s->saved = ls_symbols.attach_connection(s->connection);
     s->client = ls_symbols.sql->init(NULL);
     return s->client != NULL && ls_symbols.sql->connect_local(s->client) != NULL &&
-           ls_own_session_query(s, settings, NULL, NULL) == 0;
+           ls_own_session_query(s, settings, NULL, NULL) == 0 &&
+           ls_own_session_query(s, isolation, NULL, NULL) == 0;
 }
 
 void ls_own_session_close(struct ls_own_session *s)

@@ -241,9 +241,9 @@ static void put_session(struct ls_writer *w)
     ls_put_u8(w, 0); /* ends the default database */
 }
 
-void *ls_replace_drop_event(const struct ls_table_name *table, size_t *size)
+void *ls_replace_query_event(const char *text, size_t *size)
 {
-    const size_t room = QUERY_HEAD + VARIABLES_SIZE + sizeof(DROP) + 2 * sizeof(*table) + 2;
+    const size_t room = QUERY_HEAD + VARIABLES_SIZE + 1 + strlen(text);
     uint8_t *event = malloc(room);
 
     LS_ASSERT(event != NULL);
@@ -255,13 +255,24 @@ void *ls_replace_drop_event(const struct ls_table_name *table, size_t *size)
     ls_put_u32(&w, 0); /* its end in a file */
     ls_put_u16(&w, 0); /* flags */
     put_session(&w);
-    ls_put_bytes(&w, DROP, strlen(DROP));
-    put_name(&w, table->db);
-    ls_put_u8(&w, '.');
-    put_name(&w, table->table);
+    ls_put_bytes(&w, text, strlen(text));
     LS_ASSERT(!w.failed);
     *size = (size_t)(w.pos - event);
     w = ls_writer_init(event + LS_EVENT_SIZE_AT, sizeof(uint32_t));
     ls_put_u32(&w, (uint32_t)*size);
     return event;
+}
+
+void *ls_replace_drop_event(const struct ls_table_name *table, size_t *size)
+{
+    char text[sizeof(DROP) + 2 * sizeof(*table) + 2];
+    struct ls_writer w = ls_writer_init(text, sizeof(text));
+
+    ls_put_bytes(&w, DROP, strlen(DROP));
+    put_name(&w, table->db);
+    ls_put_u8(&w, '.');
+    put_name(&w, table->table);
+    ls_put_u8(&w, 0);
+    LS_ASSERT(!w.failed);
+    return ls_replace_query_event(text, size);
 }

@@ -30,7 +30,9 @@ void ls_replace_guard(void);
 /* After the server has raised an error on this thread. */
 void ls_replace_note_error(void);
 
-/* A query event with DROP TABLE IF EXISTS, for free(). */
+/* A query event with this text in UTF-8, for free(). It checks no foreign keys. */
+void *ls_replace_query_event(const char *text, size_t *size);
+/* The same with DROP TABLE IF EXISTS, for free(). */
 void *ls_replace_drop_event(const struct ls_table_name *table, size_t *size);
 
 #endif

@@ -12,6 +12,7 @@
 #include <string.h>
 
 /* The server's: a session is in a transaction of several statements, or holds LOCK TABLES. */
+#define KILL_QUERY_HARD 5
 #define OPTION_NOT_AUTOCOMMIT (1LL << 19)
 #define OPTION_BEGIN (1LL << 20)
 #define OPTION_TABLE_LOCK (1LL << 21)
@@ -321,6 +322,21 @@ unsigned ls_server_kill_error(void)
         }
     }
     return 0;
+}
+
+void ls_server_interrupt(void *connection)
+{
+    const struct ls_symbols *s = &ls_symbols;
+
+    if (s->interrupt == NULL || s->lock_kill == NULL || s->unlock_kill == NULL || s->lock == NULL ||
+        s->unlock == NULL) {
+        return;
+    }
+    s->lock_kill(connection);
+    s->lock(connection);
+    s->interrupt(connection, KILL_QUERY_HARD);
+    s->unlock(connection);
+    s->unlock_kill(connection);
 }
 
 bool ls_server_revive(void *connection)

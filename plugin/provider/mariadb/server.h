@@ -71,6 +71,8 @@ void ls_server_explain_failure(const char *reason);
 const char *ls_server_error_text(unsigned code, const char *text);
 /* Adds a warning with that number to the statement's result. */
 void ls_server_warn_client(const char *text);
+/* Does to the connection what KILL QUERY does. It must not end meanwhile. */
+void ls_server_interrupt(void *connection);
 /* Clears the kill flag of this thread's connection. False: it was not killed. */
 bool ls_server_forget_kill(void);
 /* The same for another connection, whose thread must not exit meanwhile. Also false during a

@@ -340,6 +340,13 @@ bool ls_session_creates_in_vain(void)
            strcmp(engine, NO_TABLES) == 0;
 }
 
+bool ls_session_enforces_innodb(void)
+{
+    char engine[VALUE_SIZE];
+
+    return read_setting(&settings[1], SCOPE_SESSION, engine) && strcmp(engine, "'InnoDB'") == 0;
+}
+
 bool ls_session_takes_utf8_for_mb4(void)
 {
     const char *value = value_of(old_mode, SCOPE_SESSION);

@@ -59,6 +59,8 @@ const char *ls_session_collations(void);
 void ls_session_unusual_settings(bool of_accounts, char *out, size_t size);
 /* CREATE TABLE, with a default engine that creates none and is not among those settings. */
 bool ls_session_creates_in_vain(void);
+/* enforce_storage_engine is InnoDB. */
+bool ls_session_enforces_innodb(void);
 /* old_mode lacks UTF8_IS_UTF8MB3. */
 bool ls_session_takes_utf8_for_mb4(void);
 

@@ -17,7 +17,9 @@
 #include <string.h>
 
 #define TABLE "%.64s.%.64s"
-#define NO_KEY "Table " TABLE " has no primary key, so each node reads its rows in another order"
+#define NO_KEY                                                                                     \
+    "Table " TABLE                                                                                 \
+    " has no primary key in InnoDB, and the nodes may read its rows in different orders"
 
 /* ---- the server's own tables ---- */
 
@@ -85,15 +87,26 @@ static enum ls_unsafety explain_order(const struct ls_table_facts *t,
         t->is_versioned
             ? ", and Lockstep sorts no system-versioned table. Make existing columns its key first"
         : ls_equalize_follows_primary()
-            ? " than the asynchronous primary. Skip the statement here, and copy the table from "
-              "that server"
-            : ", and it is not freshly sorted: it may have been written meanwhile. Repeat the "
+            ? ". Skip the statement here, and copy the table from the asynchronous primary"
+            : ", as it was written meanwhile. Repeat the "
               "statement, or make the change with `lockstepctl alter`";
 
     snprintf(reason, LS_UNSAFE_REASON_SIZE, NO_KEY "%s", t->name.db, t->name.table, rest);
     /* A sort that has run has dropped its column. */
-    return t->is_versioned || ls_fills_column(t, LS_FILLS_SORT_COLUMN) != NULL ? LS_UNSAFE
+    return t->is_versioned || ls_fills_column(t, LS_FILLS_SORT_COLUMN) != NULL ? LS_SAFE_IF_EQUAL
                                                                                : LS_SAFE_IF_SORTED;
+}
+
+void ls_unsafe_explain_copies(struct ls_unsafe_finding *f, const char *cause)
+{
+    snprintf(
+        f->reason, sizeof(f->reason),
+        "The rows of %.40s.%.40s are not replicated like InnoDB's, and %s. Stop its writers, and "
+        "save each node's copy: mariadb-dump DB TABLE >FILE. Then replace all copies with "
+        "the right one: "
+        "sed -E '/^(\\)| *.PARTITION)/s/ENGINE ?= ?\\w+/ENGINE=InnoDB/' FILE | "
+        "mariadb --init-command='SET innodb_strict_mode=0' DB",
+        f->question.table.db, f->question.table.table, cause);
 }
 
 static enum ls_unsafety explain_unread(const struct ls_table_name *n, unsigned error,
@@ -116,29 +129,35 @@ static enum ls_unsafety explain_unread(const struct ls_table_name *n, unsigned e
 
 static enum ls_unsafety examine_table(const struct ls_sql_text *text,
                                       const struct ls_table_facts *t, enum ls_patience patience,
-                                      char reason[LS_UNSAFE_REASON_SIZE])
+                                      struct ls_unsafe_finding *out)
 {
-    const struct ls_needs needs = ls_fills_needs(text, t, ls_session_shares_time());
+    struct ls_needs needs = ls_fills_needs(text, t, ls_session_shares_time());
     const bool own_values = needs.source != NULL || needs.seeds || needs.counter;
     bool has_rows = false;
 
-    if (!own_values && !needs.order) {
+    if ((!own_values && !needs.order && !needs.rows) || ls_table_facts_lacks_lock()) {
         return LS_SAFE_NOW;
     }
     const unsigned error =
         ls_table_facts_has_rows(t, needs.source != NULL ? "" : needs.gaps, patience, &has_rows);
     if (error != 0) {
-        return explain_unread(&t->name, error, reason);
+        return explain_unread(&t->name, error, out->reason);
     }
     if (has_rows && own_values) {
-        explain_values(&t->name, &needs, reason);
+        explain_values(&t->name, &needs, out->reason);
         return LS_UNSAFE;
     }
-    return has_rows ? explain_order(t, reason) : LS_SAFE_NOW;
+    if (!has_rows && !needs.rows) {
+        return LS_SAFE_NOW;
+    }
+    needs.order = needs.order && has_rows;
+    out->question = ls_fills_question(t, &needs);
+    const enum ls_unsafety of_order = explain_order(t, out->reason);
+    return needs.rows ? LS_SAFE_IF_EQUAL : of_order;
 }
 
 static enum ls_unsafety examine_alter(const struct ls_sql_text *text, const struct ls_table_name *n,
-                                      enum ls_patience patience, char reason[LS_UNSAFE_REASON_SIZE])
+                                      enum ls_patience patience, struct ls_unsafe_finding *out)
 {
     struct ls_sql_text utf8 = *text;
     char *copy = ls_nested_to_utf8(text->at, text->len, &utf8.len);
@@ -148,8 +167,8 @@ static enum ls_unsafety examine_alter(const struct ls_sql_text *text, const stru
     utf8.at = copy;
     if (ls_fills_may_need(&utf8, ls_session_shares_time())) {
         const unsigned error = ls_table_facts_read(n, patience, &t);
-        result = error != 0 ? explain_unread(n, error, reason)
-                            : examine_table(&utf8, &t, patience, reason);
+        result = error != 0 ? explain_unread(n, error, out->reason)
+                            : examine_table(&utf8, &t, patience, out);
     }
     free(t.columns);
     free(copy);
@@ -158,8 +177,9 @@ static enum ls_unsafety examine_alter(const struct ls_sql_text *text, const stru
 
 static enum ls_unsafety examine(const struct ls_sql_text *text, const wsrep_key_t *keys,
                                 size_t count, enum ls_patience patience,
-                                char reason[LS_UNSAFE_REASON_SIZE])
+                                struct ls_unsafe_finding *out)
 {
+    char *reason = out->reason;
     const enum ls_command command = ls_session_command();
     struct ls_table_name table;
 
@@ -193,20 +213,20 @@ static enum ls_unsafety examine(const struct ls_sql_text *text, const wsrep_key_
     }
     if (command == LS_COMMAND_ALTER_TABLE && count > 0 &&
         ls_refuse_name_of(ls_unsafe_table_key(keys, count), &table)) {
-        return examine_alter(text, &table, patience, reason);
+        return examine_alter(text, &table, patience, out);
     }
     return LS_SAFE;
 }
 
 enum ls_unsafety ls_unsafe_examine(const wsrep_key_t *keys, size_t count, const wsrep_buf_t *events,
-                                   enum ls_patience patience, char reason[LS_UNSAFE_REASON_SIZE])
+                                   enum ls_patience patience, struct ls_unsafe_finding *out)
 {
     struct ls_rewrite_query query;
 
     if (!ls_rewrite_read(events->ptr, events->len, &query)) {
         return LS_SAFE;
     }
-    enum ls_unsafety result = examine(&query.text, keys, count, patience, reason);
+    enum ls_unsafety result = examine(&query.text, keys, count, patience, out);
     free(query.memory);
     return result;
 }

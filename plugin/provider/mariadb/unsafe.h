@@ -3,6 +3,7 @@
 #ifndef LS_PROVIDER_MARIADB_UNSAFE_H
 #define LS_PROVIDER_MARIADB_UNSAFE_H
 
+#include "plugin/provider/mariadb/fills.h"
 #include "plugin/provider/mariadb/local_sql.h"
 #include "wsrep/api/wsrep_api.h"
 
@@ -13,7 +14,9 @@
 enum ls_unsafety {
     LS_SAFE,
     LS_SAFE_NOW,        /* by its table as it is at the moment */
-    LS_SAFE_IF_SORTED,  /* if the last write-set on its table has sorted that (fills.h) */
+    LS_SAFE_IF_EQUAL,   /* if the nodes' copies of its table are */
+    LS_SAFE_IF_SORTED,  /* likewise, or if the last write-set on its table has sorted that (fills.h)
+                         */
     LS_UNSAFE_IF_STUCK, /* its table was locked or slow to read */
     LS_UNSAFE,
 };
@@ -24,9 +27,17 @@ static inline const wsrep_key_t *ls_unsafe_table_key(const wsrep_key_t *keys, si
     return &keys[count > 1 ? 1 : 0];
 }
 
-/* keys, events: as the server has passed them. For the last three results, `reason` says what would
- * differ and names a way that works. */
+struct ls_unsafe_finding {
+    /* For the last four results: what would differ, and a way that works. */
+    char reason[LS_UNSAFE_REASON_SIZE];
+    /* For the two that depend on the copies. The caller frees its query. */
+    struct ls_copies_question question;
+};
+
+/* keys, events: as the server has passed them. */
 enum ls_unsafety ls_unsafe_examine(const wsrep_key_t *keys, size_t count, const wsrep_buf_t *events,
-                                   enum ls_patience patience, char reason[LS_UNSAFE_REASON_SIZE]);
+                                   enum ls_patience patience, struct ls_unsafe_finding *out);
+/* Gives the reason for a table that is not replicated, and is not known to be equal. */
+void ls_unsafe_explain_copies(struct ls_unsafe_finding *f, const char *cause);
 
 #endif

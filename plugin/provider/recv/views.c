@@ -11,6 +11,7 @@
 #include "plugin/provider/ddl/dropped_tables.h"
 #include "plugin/provider/ddl/mark.h"
 #include "plugin/provider/ddl/report.h"
+#include "plugin/provider/ddl/surveys.h"
 #include "plugin/provider/mariadb/binlog.h"
 #include "plugin/provider/mariadb/ready.h"
 #include "plugin/provider/mariadb/recover.h"
@@ -625,6 +626,7 @@ void ls_views_final(struct ls_provider *p, void *recv_ctx, struct ls_item *item)
         drain_for_final(p, recv_ctx, p->recv->left_at > 0 ? p->recv->left_at - 1 : item->seqno);
     }
     ls_compare_halt(p);
+    ls_surveys_halt(p);
     ls_ddl_mark_disconnected(p);
     if (!p->recv->no_state && !atomic_load(&p->state.inconsistent)) {
         /* Without save_final() the next start is as after a crash, and takes the position from the

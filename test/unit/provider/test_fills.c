@@ -23,7 +23,8 @@ static const struct ls_table_facts keyed = {
     .is_innodb = true, .has_key = true, .columns = columns, .column_count = 4};
 static const struct ls_table_facts keyless = {
     .name = {"d", "t"}, .is_innodb = true, .columns = columns + 1, .column_count = 3};
-static const struct ls_table_facts other_engine = {.columns = columns, .column_count = 4};
+static const struct ls_table_facts other_engine = {
+    .is_local = true, .has_key = true, .columns = columns, .column_count = 4};
 
 static struct ls_sql_text text_of(const char *text)
 {
@@ -64,6 +65,13 @@ static void test_needs(void **state)
         {&keyless, ALTER "ADD r INT DEFAULT RAND()", "seeds order() "},
         {&keyless, ALTER "ADD PRIMARY KEY (n)", ""},
         {&other_engine, ALTER "ADD u UUID DEFAULT UUID()", ""},
+        {&other_engine, ALTER "ENGINE=InnoDB", "rows "},
+        {&other_engine, ALTER "COMMENT 'x' engine 'INNOBASE'", "rows "},
+        {&other_engine, ALTER "ENGINE=Aria, COMMENT 'ENGINE=InnoDB'", ""},
+        {&other_engine, ALTER "PARTITION BY KEY () (PARTITION p ENGINE = InnoDB)", "rows "},
+        {&other_engine, ALTER "ENGINE=InnoDB, ADD u UUID DEFAULT UUID()", "rows UUID"},
+        {&other_engine, "ALTER IGNORE TABLE t ENGINE=InnoDB, ADD UNIQUE (n)", "rows order() "},
+        {&keyed, ALTER "ENGINE=InnoDB", ""},
     };
 
     (void)state;
@@ -73,8 +81,9 @@ static void test_needs(void **state)
         char found[512], order[256];
 
         snprintf(order, sizeof(order), "order(%s) ", n.gaps);
-        snprintf(found, sizeof(found), "%s%s%s%s", n.counter ? "counter " : "",
-                 n.seeds ? "seeds " : "", n.order ? order : "", n.source != NULL ? n.source : "");
+        snprintf(found, sizeof(found), "%s%s%s%s%s", n.rows ? "rows " : "",
+                 n.counter ? "counter " : "", n.seeds ? "seeds " : "", n.order ? order : "",
+                 n.source != NULL ? n.source : "");
         if (strcmp(found, cases[i].wanted) != 0) {
             fail_msg("%s needs '%s'", cases[i].statement, found);
         }
@@ -109,13 +118,15 @@ static void test_complete(void **state)
 
 static void test_sort(void **state)
 {
-    char *begin = ls_fills_sort_begin(&keyless), *end = ls_fills_sort_end(&keyless);
+    char *begin = ls_fills_sort_begin(&keyless),
+         *end = ls_fills_sort_end(&keyless, &(struct ls_needs){0});
 
     (void)state;
     assert_non_null(strstr(begin, "CAST(`a``%` AS DOUBLE)"));
     assert_null(strstr(begin, "`v`"));
-    assert_string_equal(end, "ALTER TABLE `d`.`t` DROP COLUMN lockstep_sort, ALGORITHM=COPY, "
-                             "ORDER BY `n`, lockstep_sort");
+    assert_string_equal(strstr(end, "ALTER"),
+                        "ALTER TABLE `d`.`t` DROP COLUMN lockstep_sort, ALGORITHM=COPY, "
+                        "ORDER BY `n`, lockstep_sort");
     assert_false(ls_fills_is_sort(begin, strlen(begin)));
     assert_true(ls_fills_is_sort(end, strlen(end)));
     free(begin);

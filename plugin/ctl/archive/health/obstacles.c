@@ -62,6 +62,10 @@ static enum ls_rc take_statement(struct ls_obstacles *l, struct ls_error *err)
         note(l, t->seqno, "the log does not say what an online or fenced ALTER has done");
         return LS_OK;
     }
+    if (t->premise_is_unsure && t->fate != LS_FATE_FAILED) {
+        note(l, t->seqno,
+             "that ALTER TABLE has used rows, or an order of rows, that the log lacks");
+    }
     return ls_changes_each(&l->history, follow_repair, l, err);
 }
 

@@ -52,6 +52,8 @@ static void clear_transaction(struct ls_transaction *t)
     free(t->parts);
     free(t->dropped);
     free(t->replacement);
+    free(t->premise_query);
+    free(t->premise_value);
     *t = (struct ls_transaction){0};
 }
 
@@ -267,13 +269,14 @@ static struct ls_history_stream *stream_of_held(struct ls_history *h)
     return s;
 }
 
-/* A TOI statement's unordered data name the table that it may only have dropped, and say whether a
- * recovery source executes it again. */
+/* A TOI statement's unordered data name the table that it may only have dropped, say whether a
+ * recovery source executes it again, and have its premise. */
 static enum ls_rc read_note(struct ls_history *h, struct ls_error *err)
 {
     struct ls_transaction *t = &h->transaction;
     LS_AUTO uint8_t *payload = ls_ctl_alloc(h->held->entry.size);
     struct ls_ws_view view;
+    struct ls_survey premise;
     struct ls_entry e;
     enum ls_rc rc = ls_log_reader_revisit(h->payloads, &h->held->place, &e, err);
 
@@ -282,6 +285,11 @@ static enum ls_rc read_note(struct ls_history *h, struct ls_error *err)
     rc = rc != LS_OK ? rc : ls_ws_view_init(&view, payload, e.size, err);
     if (rc == LS_OK && ls_note_repeat(view.unordered, view.unordered_size) == LS_REPEAT_ALWAYS) {
         t->ending.view = 0;
+    }
+    if (rc == LS_OK && ls_note_premise(view.unordered, view.unordered_size, &premise)) {
+        t->premise_query = ls_ctl_format("%s", premise.query);
+        t->premise_value = ls_ctl_format("%s", premise.reading.value);
+        t->premise_is_unsure = premise.needs_backup;
     }
     if (rc == LS_OK && t->fate == LS_FATE_DROPPED) {
         t->fate = LS_FATE_EXECUTED;
@@ -332,7 +340,7 @@ static enum ls_rc make_transaction(struct ls_history *h, struct ls_history_strea
     if ((t->flags & LS_WS_ISOLATION) != 0) {
         t->ending = ls_fates_ending(&h->fates, &h->held->entry);
     }
-    LS_TRY(fate == LS_FATE_DROPPED || t->ending.view != 0 ? read_note(h, err) : LS_OK);
+    LS_TRY((t->flags & LS_WS_HELD) != 0 || t->ending.view != 0 ? read_note(h, err) : LS_OK);
     return survey(h, err);
 }
 

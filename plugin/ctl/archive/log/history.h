@@ -19,8 +19,10 @@ struct ls_transaction {
     uint64_t connection; /* the id of its session on that node */
     uint32_t flags;      /* of its last write-set */
     char *replacement;   /* not NULL: the statement that took effect in place of the ordered one */
-    enum ls_fate fate;   /* COMMITTED; for a TOI statement also EXECUTED or FAILED */
-    bool has_statement;  /* it is a TOI statement, or CREATE TABLE ... SELECT */
+    char *premise_query, *premise_value; /* not NULL: the statement needs this result first */
+    bool premise_is_unsure;              /* the log may not suffice to give it */
+    enum ls_fate fate;       /* COMMITTED; for a TOI statement also EXECUTED or FAILED */
+    bool has_statement;      /* it is a TOI statement, or CREATE TABLE ... SELECT */
     struct ls_ending ending; /* of a TOI statement; its view is 0 if a recovery would repeat it */
     /* For an online or fenced change (rule 39), which counts as a TOI statement at its end: */
     int64_t begun;    /* the seqno of its beginning; 0: the log lacks that, or its statement */

@@ -87,6 +87,7 @@ static enum ls_rc note_vote(struct ls_fates *f, const struct ls_entry *e, struct
         note_outcome(f, &r.outcome, &e->sub.origin);
         break;
     case LS_RESULT_DIGESTS: /* they decide no statement's fate */
+    case LS_RESULT_SURVEY:
         break;
     case LS_RESULT_VOTE:
         note = find_or_add(f, r.vote.seqno);

@@ -8,6 +8,7 @@
 
 #include <inttypes.h>
 #include <stdlib.h>
+#include <string.h>
 
 struct ls_open_ending {
     int64_t seqno;
@@ -122,6 +123,29 @@ void ls_ddl_outcomes_free(struct ls_ddl_outcomes *all)
 }
 
 /* ---- in the replay ---- */
+
+enum ls_rc ls_ddl_outcomes_check_premise(const struct ls_rulings *r, const struct ls_transaction *t,
+                                         struct ls_ctl_node *n, struct ls_error *err)
+{
+    static const char why[] =
+        "is an ALTER TABLE that would give other rows here than in the cluster, because its table "
+        "has another order, or had rows that were not replicated. A later backup has the right "
+        "ones";
+
+    if (t->premise_query == NULL || t->fate == LS_FATE_FAILED) {
+        return LS_OK;
+    }
+    LS_AUTO_RESULT MYSQL_RES *result = ls_ctl_query(n, "%s", t->premise_query);
+    MYSQL_ROW row = result != NULL ? mysql_fetch_row(result) : NULL;
+    if (row != NULL && row[0] != NULL && strcmp(row[0], t->premise_value) == 0) {
+        return LS_OK;
+    }
+    if (!ls_rulings_accept(r, t)) {
+        return ask_user(t->seqno, why, err);
+    }
+    ls_ctl_warn("Seqno %" PRId64 " %s. It is accepted", t->seqno, why);
+    return LS_OK;
+}
 
 /* The server's text for a vote ends with a NUL. */
 static bool is_voted_text(const struct ls_ctl_buf *text, uint64_t vote)

@@ -271,6 +271,8 @@ static enum ls_rc execute(struct replay *r, const struct ls_change *c, struct ls
         LS_TRY(ls_variables_check_programs(r->node, r->transaction, &sql, err));
     }
     r->has_user_variables = false;
+    LS_TRY(renewed ? ls_ddl_outcomes_check_premise(r->rulings, r->transaction, r->node, err)
+                   : LS_OK);
     if (!renewed || !set_variables(r) ||
         !set_up_session(r->node, r->transaction->flags, &session)) {
         return ls_error_set(err, LS_E_IO, "cannot set the session up for seqno %" PRId64 ": %.400s",

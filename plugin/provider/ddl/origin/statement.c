@@ -46,6 +46,12 @@ struct request {
 /* The server calls start and end on one thread, with no other TOI statement between them. */
 static _Thread_local struct ls_local_toi local;
 static _Thread_local bool delays_pause;
+static _Thread_local unsigned long ordered_count;
+
+unsigned long ls_toi_count_ordered(void)
+{
+    return ordered_count;
+}
 
 /* An applier keeps a statement's time zone until another one names its own. Older releases name
  * none, so while they may be members, a session's zone would leak into their statements. */
@@ -74,6 +80,17 @@ static enum ls_rc add_action(struct ls_provider *p, struct ls_trx *toi, const ws
     return rc;
 }
 
+static enum ls_rc add_premise(struct ls_trx *toi, const struct ls_survey *premise)
+{
+    size_t size = 0;
+    void *bytes = ls_survey_encode(premise, &size);
+    enum ls_rc rc = ls_ws_add_data(toi->builder, "", 1, false); /* ends the note's names */
+
+    rc = rc == LS_OK ? ls_ws_add_data(toi->builder, bytes, size, false) : rc;
+    free(bytes);
+    return rc;
+}
+
 static enum ls_rc build(struct ls_provider *p, struct ls_trx *toi, const struct request *r)
 {
     ls_ws_set_max_size(toi->builder, atomic_load(&p->client->max_ws_size));
@@ -84,7 +101,7 @@ static enum ls_rc build(struct ls_provider *p, struct ls_trx *toi, const struct 
     if (rc == LS_OK && local.note != NULL) {
         rc = ls_ws_add_data(toi->builder, local.note, local.note_size, false);
     }
-    return rc;
+    return rc == LS_OK && ls_unsafe_premise() != NULL ? add_premise(toi, ls_unsafe_premise()) : rc;
 }
 
 static void pass(struct ls_provider *p, int64_t seqno)
@@ -260,6 +277,7 @@ static wsrep_status_t enter(struct ls_provider *p, struct ls_trx *toi, const str
 {
     const struct ls_ddl_turn turn = {.repeat = ls_ddl_repeat_of(&local.facts), .sent_us = sent_us};
 
+    ordered_count++;
     if (!await_earlier(p, toi->seqno - 1, toi)) {
         return WSREP_NOT_ALLOWED;
     }
@@ -337,6 +355,7 @@ static wsrep_status_t order(struct ls_provider *p, const struct request *r, wsre
 
 static void forget_local(struct ls_provider *p)
 {
+    ls_unsafe_end(p);
     free(local.note);
     free(local.shared_text);
     local = (struct ls_local_toi){0};

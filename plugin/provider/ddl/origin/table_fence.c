@@ -3,6 +3,7 @@
 
 #include "plugin/provider/ddl/change.h"
 #include "plugin/provider/ddl/sorted.h"
+#include "plugin/provider/ddl/surveys.h"
 #include "plugin/provider/mariadb/refuse.h"
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/mariadb/statement.h"
@@ -58,8 +59,8 @@ bool ls_table_fence_refuses_commit(struct ls_provider *p, struct ls_trx *trx, bo
 {
     struct ls_open_change *c = &p->change;
 
+    trx->fenced = ls_surveys_refuse_commit(p, trx) || ls_sorted_refuses_commit(trx->builder);
     trx->fence_seen = atomic_load(&c->begun_at);
-    trx->fenced = ls_sorted_refuses_commit(trx->builder);
     if (trx->fenced || !atomic_load(&c->open)) {
         return trx->fenced;
     }

@@ -1,18 +1,19 @@
 /* See unsafe.h. */
 #include "plugin/provider/ddl/origin/unsafe.h"
 
-#include "plugin/provider/client/locked.h"
+#include "plugin/provider/ddl/origin/survey.h"
 #include "plugin/provider/ddl/sorted.h"
-#include "plugin/provider/mariadb/equalize.h"
+#include "plugin/provider/ddl/surveys.h"
+#include "plugin/provider/mariadb/refuse.h"
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/mariadb/unsafe.h"
 #include "plugin/provider/node/node.h"
-#include "plugin/provider/node/state.h"
 
 #include "wsrep/base/logger.h"
-#include "wsrep/os/clock.h"
 
 #include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
 
 #define REFUSED "Refused, and no node has changed. "
 #define REORDERS_MAX 10
@@ -25,41 +26,43 @@ static _Thread_local struct {
     bool is_stale;   /* that is not known of any seqno */
     bool is_reported;
     unsigned reorders;
-    char reason[LS_UNSAFE_REASON_SIZE];
+    const struct ls_survey *premise; /* NULL: it does not rest on a survey */
+    struct ls_unsafe_finding finding;
 } statement;
-
-/* The server ends its connections before the provider. */
-static struct ls_provider *_Atomic served;
-
-/* So that a table is seen as the statement will find it. An applier may be waiting for a session
- * with table locks. */
-static void catch_up(void)
-{
-    struct ls_provider *p = atomic_load(&served);
-
-    if (p == NULL || ls_server_holds_table_locks()) {
-        return;
-    }
-    const int64_t seqno = atomic_load(&p->delivered_seqno);
-    ls_server_wait_begin();
-    while (ls_state_accepts_commits(p) && !ls_server_is_killed() &&
-           ls_monitor_wait(&p->apply_order, seqno, ls_clock_us() + LS_LOCKED_CHECK_US, NULL,
-                           NULL) == LS_E_TIMEOUT) {
-    }
-    ls_server_wait_end();
-}
-
-void ls_unsafe_serve(struct ls_provider *p)
-{
-    atomic_store(&served, p);
-    if (p != NULL) {
-        ls_equalize_start(catch_up);
-    }
-}
 
 static struct ls_last_use last_use(struct ls_provider *p, int64_t after, int64_t upto)
 {
-    return ls_sorted_last_use(p, ls_unsafe_table_key(statement.keys, statement.count), after, upto);
+    struct ls_table_name n;
+
+    (void)ls_refuse_name_of(ls_unsafe_table_key(statement.keys, statement.count), &n);
+    const struct ls_hash128 table = ls_sorted_key(n.db, n.table);
+    return ls_sorted_last_use(p, &table, after, upto);
+}
+
+/* No survey can run at the statement's turn, when all nodes wait. */
+static enum ls_unsafety examine_copies(struct ls_provider *p, bool sort_suffices,
+                                       enum ls_patience patience)
+{
+    const struct ls_copies_question *q = &statement.finding.question;
+
+    if (sort_suffices && ls_survey_recall(p, q) == NULL &&
+        last_use(p, 0, statement.safe_at).is_sort) {
+        return LS_SAFE_NOW;
+    }
+    if (patience == LS_HURRIED) {
+        return LS_UNSAFE_IF_STUCK;
+    }
+    const struct ls_survey_result *r = ls_survey_run(p, q);
+    if (r->verdict.copies == LS_COPIES_EQUAL) {
+        statement.premise = &r->premise;
+        statement.safe_at =
+            r->premise.seqno < statement.safe_at ? r->premise.seqno : statement.safe_at;
+        return LS_SAFE_NOW;
+    }
+    if (!q->is_replicated && r->verdict.copies != LS_COPIES_OTHER_ORDER) {
+        ls_unsafe_explain_copies(&statement.finding, r->verdict.cause);
+    }
+    return ls_server_is_killed() ? LS_UNSAFE_IF_STUCK : LS_UNSAFE;
 }
 
 /* The table may be read in a later state than `applied`. The write-sets that made it are then found
@@ -67,12 +70,14 @@ static struct ls_last_use last_use(struct ls_provider *p, int64_t after, int64_t
 static enum ls_unsafety examine(struct ls_provider *p, int64_t applied, enum ls_patience patience)
 {
     enum ls_unsafety result = ls_unsafe_examine(statement.keys, statement.count, statement.events,
-                                                patience, statement.reason);
+                                                patience, &statement.finding);
 
-    if (result == LS_SAFE_IF_SORTED) {
-        result = last_use(p, 0, applied).is_sort ? LS_SAFE_NOW : LS_UNSAFE;
-    }
     statement.safe_at = applied;
+    statement.premise = NULL;
+    if (result == LS_SAFE_IF_EQUAL || result == LS_SAFE_IF_SORTED) {
+        result = examine_copies(p, result == LS_SAFE_IF_SORTED, patience);
+        free(statement.finding.question.query);
+    }
     statement.is_stale = result == LS_UNSAFE_IF_STUCK;
     return result;
 }
@@ -84,15 +89,15 @@ static bool refuses(struct ls_provider *p)
     ls_mutex_lock(&p->lock);
     const bool reports = p->settings.ddl_reports_unsafe;
     ls_mutex_unlock(&p->lock);
-    if (!reports || (statement.is_stale && ls_server_is_killed())) {
-        snprintf(text, sizeof(text), REFUSED "%s", statement.reason);
+    if (!reports || statement.premise != NULL || (statement.is_stale && ls_server_is_killed())) {
+        snprintf(text, sizeof(text), REFUSED "%s", statement.finding.reason);
         return ls_server_fail_statement(text);
     }
     ls_warn(
         "Executing an unsafe statement of connection %lu, because of ddl.unsafe=report. Compare "
         "the nodes with lockstepctl verify. %s",
-        ls_server_connection_id(), statement.reason);
-    snprintf(text, sizeof(text), "The nodes may differ now. %s", statement.reason);
+        ls_server_connection_id(), statement.finding.reason);
+    snprintf(text, sizeof(text), "The nodes may differ now. %s", statement.finding.reason);
     ls_server_warn_client(text);
     statement.is_reported = true;
     return false;
@@ -116,12 +121,36 @@ bool ls_unsafe_refuses_now(struct ls_provider *p)
            examine(p, ls_monitor_position(&p->apply_order), LS_PATIENT) > LS_SAFE_NOW && refuses(p);
 }
 
+const struct ls_survey *ls_unsafe_premise(void)
+{
+    return statement.premise;
+}
+
+void ls_unsafe_end(struct ls_provider *p)
+{
+    statement.premise = NULL;
+    ls_survey_end(p);
+}
+
+/* The log does not show writes to a table that is not replicated. So this node's copy is read
+ * again, if that is quick. */
+static bool has_local_write(void)
+{
+    if (statement.premise == NULL || statement.finding.question.is_replicated) {
+        return false;
+    }
+    const struct ls_survey_reading now = ls_surveys_read(statement.premise->query, LS_HURRIED);
+    return now.error == 0 && strcmp(now.value, statement.premise->reading.value) != 0;
+}
+
 enum ls_unsafe_turn ls_unsafe_at_turn(struct ls_provider *p, int64_t seqno)
 {
     enum ls_unsafety result = LS_SAFE_NOW;
 
-    if (!statement.is_reported && last_use(p, statement.safe_at, seqno - 1).is_found) {
-        result = examine(p, seqno - 1, LS_HURRIED);
+    if (!statement.is_reported &&
+        (last_use(p, statement.safe_at, seqno - 1).is_found || has_local_write())) {
+        statement.is_stale = true; /* and so is a premise, which is in the write-set */
+        result = statement.premise != NULL ? LS_UNSAFE_IF_STUCK : examine(p, seqno - 1, LS_HURRIED);
     }
     statement.safe_at = seqno; /* if it is withdrawn, it has not changed the table */
     if (result == LS_UNSAFE_IF_STUCK && statement.reorders++ < REORDERS_MAX) {

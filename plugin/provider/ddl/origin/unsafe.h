@@ -13,10 +13,7 @@
 #include <stddef.h>
 
 struct ls_provider;
-
-/* Has the server's ALTER TABLE statements made equal where they can be (mariadb/equalize.h). NULL:
- * the provider ends. */
-void ls_unsafe_serve(struct ls_provider *p);
+struct ls_survey;
 
 /* True: it is refused, and the client's error is set. *hold: it must be held, for the two calls
  * below. NULL: it cannot be held. The arguments must stay valid for those. */
@@ -24,6 +21,10 @@ bool ls_unsafe_refuses(struct ls_provider *p, const wsrep_key_t *keys, size_t co
                        const wsrep_buf_t *events, bool *hold);
 /* Each time before it is ordered. */
 bool ls_unsafe_refuses_now(struct ls_provider *p);
+/* After that: what nodes must check before they execute it. NULL: nothing. */
+const struct ls_survey *ls_unsafe_premise(void);
+/* When it has ended, or was refused. */
+void ls_unsafe_end(struct ls_provider *p);
 
 enum ls_unsafe_turn {
     LS_UNSAFE_EXECUTE,

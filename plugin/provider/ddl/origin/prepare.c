@@ -1,0 +1,82 @@
+/* See prepare.h. */
+#include "plugin/provider/ddl/origin/prepare.h"
+
+#include "plugin/provider/client/locked.h"
+#include "plugin/provider/ddl/origin/statement.h"
+#include "plugin/provider/ddl/origin/survey.h"
+#include "plugin/provider/mariadb/equalize.h"
+#include "plugin/provider/mariadb/replace.h"
+#include "plugin/provider/mariadb/server.h"
+#include "plugin/provider/node/node.h"
+#include "plugin/provider/node/state.h"
+
+#include "plugin/records/facts.h"
+#include "plugin/records/note.h"
+#include "wsrep/os/clock.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* The server ends its connections before the provider. */
+static struct ls_provider *_Atomic served;
+
+/* So that a table is seen as the statement will find it. An applier may be waiting for a session
+ * with table locks. */
+static void catch_up(void)
+{
+    struct ls_provider *p = atomic_load(&served);
+
+    if (p == NULL || ls_server_holds_table_locks()) {
+        return;
+    }
+    const int64_t seqno = atomic_load(&p->delivered_seqno);
+    ls_server_wait_begin();
+    while (ls_state_accepts_commits(p) && !ls_server_is_killed() &&
+           ls_monitor_wait(&p->apply_order, seqno, ls_clock_us() + LS_LOCKED_CHECK_US, NULL,
+                           NULL) == LS_E_TIMEOUT) {
+    }
+    ls_server_wait_end();
+}
+
+static enum ls_copies compare(const struct ls_copies_question *q, const char **cause)
+{
+    struct ls_provider *p = atomic_load(&served);
+
+    if (p == NULL) {
+        return LS_COPIES_EQUAL;
+    }
+    const struct ls_copies_verdict *v = &ls_survey_run(p, q)->verdict;
+    *cause = v->cause;
+    return v->copies;
+}
+
+static void clean_up(const struct ls_table_name *t, const char *statement)
+{
+    const wsrep_buf_t parts[] = {{t->db, strlen(t->db)}, {t->table, strlen(t->table)}};
+    const wsrep_key_t key = {parts, 2};
+    size_t event_size = 0, note_size = 0;
+    void *event = ls_replace_query_event(statement, &event_size);
+    void *note = ls_note_make(&key, 1, LS_REPEAT_ALWAYS, &note_size);
+
+    (void)ls_toi_order_for_appliers(atomic_load(&served), &key, &(wsrep_buf_t){event, event_size},
+                                    &(wsrep_buf_t){note, note_size}, true);
+    free(note);
+    free(event);
+    catch_up();
+}
+
+static void finish(void)
+{
+    ls_survey_end(atomic_load(&served));
+}
+
+void ls_prepare_serve(struct ls_provider *p)
+{
+    static const struct ls_equalize_cluster calls = {catch_up, compare, ls_toi_count_ordered,
+                                                     clean_up, finish};
+
+    atomic_store(&served, p);
+    if (p != NULL) {
+        ls_equalize_start(&calls);
+    }
+}

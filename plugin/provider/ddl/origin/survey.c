@@ -1,0 +1,146 @@
+/* The nodes read at different moments, so their answers count only while the log has no write-set
+ * on the table since the question's seqno. Writes that were in flight make the origin ask again. */
+#include "plugin/provider/ddl/origin/survey.h"
+
+#include "plugin/provider/ddl/sorted.h"
+#include "plugin/provider/ddl/surveys.h"
+#include "plugin/provider/mariadb/server.h"
+#include "plugin/provider/mariadb/table_facts.h"
+#include "plugin/provider/node/node.h"
+#include "plugin/provider/node/replica.h"
+#include "plugin/provider/node/state.h"
+
+#include "wsrep/base/assert.h"
+#include "wsrep/base/text.h"
+#include "wsrep/os/clock.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define CHECK_US 50000
+#define QUESTIONS_MAX 100
+/* The other nodes get this long after the origin has read its copy, and twice its time for that. */
+#define PATIENCE_US 10000000
+
+static _Thread_local struct {
+    struct ls_survey question; /* its query is for free(); NULL: there is no survey */
+    int64_t unwritten_upto;
+    struct ls_survey_result result;
+} current;
+
+static bool is_written(struct ls_provider *p)
+{
+    const int64_t upto = atomic_load(&p->delivered_seqno);
+
+    if (ls_sorted_last_use(p, &current.question.table, current.unwritten_upto, upto).is_found) {
+        return true;
+    }
+    current.unwritten_upto = upto;
+    return false;
+}
+
+static void give_up(const char *cause)
+{
+    struct ls_copies_verdict *v = &current.result.verdict;
+
+    v->copies = LS_COPIES_UNKNOWN;
+    ls_text_copy(v->cause, sizeof(v->cause), cause);
+}
+
+/* False: this node's own answer is not in the log yet. */
+static bool judge(struct ls_provider *p, const struct ls_answers *answers, bool is_replicated)
+{
+    ls_mutex_lock(&p->lock);
+    const struct ls_survey_reading *own = ls_answers_find(answers, &p->cluster.self);
+    if (own != NULL) {
+        current.result.verdict = ls_copies_judge(own, answers, &p->cluster.config, is_replicated);
+        current.result.premise = current.question;
+        current.result.premise.kind = LS_SURVEY_PREMISE;
+        current.result.premise.reading = *own;
+        current.result.premise.needs_backup = current.result.verdict.needs_backup;
+    }
+    ls_mutex_unlock(&p->lock);
+    return own != NULL;
+}
+
+/* False: the table was written meanwhile. Under LOCK TABLES the session's own reading stands for
+ * the applied seqno, since later write-sets may be waiting for its locks. */
+static bool ask(struct ls_provider *p, bool is_replicated)
+{
+    const bool is_locked = ls_server_holds_table_locks();
+    const int64_t began_us = ls_clock_us();
+    int64_t repeat_us = 0, until_us = 0;
+    struct ls_answers answers = {.count = 0};
+
+    current.unwritten_upto = current.question.seqno =
+        is_locked ? ls_monitor_position(&p->apply_order) : atomic_load(&p->delivered_seqno);
+    while (ls_state_accepts_commits(p) && !ls_server_is_killed()) {
+        const int64_t now_us = ls_clock_us();
+
+        if (now_us >= repeat_us) {
+            if (is_locked) {
+                ls_surveys_supply(p, &current.question, ls_table_facts_locked_copy());
+            }
+            ls_surveys_send(p, &current.question);
+            repeat_us = now_us + LS_SURVEY_REPEAT_US;
+        }
+        ls_surveys_await(p, &current.question, now_us + CHECK_US, &answers);
+        if (is_written(p)) {
+            return false;
+        }
+        if (judge(p, &answers, is_replicated)) {
+            until_us = until_us != 0 ? until_us : now_us + PATIENCE_US + 2 * (now_us - began_us);
+            const struct ls_copies_verdict *v = &current.result.verdict;
+if (!v->needs_answers && (!v->awaits_answer || now_us >= until_us)) {
+                return true;
+            }
+        }
+    }
+    give_up("the comparison was interrupted");
+    return true;
+}
+
+const struct ls_survey_result *ls_survey_recall(struct ls_provider *p,
+                                                const struct ls_copies_question *q)
+{
+    return current.question.query != NULL && strcmp(current.question.query, q->query) == 0 &&
+                   !is_written(p)
+               ? &current.result
+               : NULL;
+}
+
+const struct ls_survey_result *ls_survey_run(struct ls_provider *p,
+                                             const struct ls_copies_question *q)
+{
+    if (ls_survey_recall(p, q) != NULL) {
+        return &current.result;
+    }
+    ls_survey_end(p);
+    if (ls_node_format(p) < LS_FORMAT_SURVEYS || ls_replica_is(p)) {
+        give_up("comparing the nodes' copies needs lockstepctl upgrade-format");
+        return &current.result;
+    }
+    current.question = (struct ls_survey){.kind = LS_SURVEY_ASK,
+                                          .id = ls_os_random(),
+                                          .table = ls_sorted_key(q->table.db, q->table.table),
+                                          .query = strdup(q->query)};
+    LS_ASSERT(current.question.query != NULL);
+    ls_server_wait_begin();
+    for (int i = 0; i < QUESTIONS_MAX && !ask(p, q->is_replicated); i++) {
+        give_up("it is written whenever the nodes compare it");
+    }
+    ls_server_wait_end();
+    return &current.result;
+}
+
+void ls_survey_end(struct ls_provider *p)
+{
+    struct ls_survey *question = &current.question;
+
+    if (question->query != NULL) {
+        free((char *)question->query);
+        question->query = NULL;
+        question->kind = LS_SURVEY_CLOSE;
+        ls_surveys_send(p, question);
+    }
+}

@@ -1,0 +1,51 @@
+/* See survey.h. */
+#include "plugin/records/survey.h"
+
+#include "wsrep/base/assert.h"
+#include "wsrep/base/cursor.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+void *ls_survey_encode(const struct ls_survey *s, size_t *size)
+{
+    const char *query = s->query != NULL ? s->query : "";
+    const size_t capacity = sizeof(*s) + strlen(query) + 1;
+    uint8_t *bytes = malloc(capacity);
+
+    LS_ASSERT(bytes != NULL);
+    struct ls_writer w = ls_writer_init(bytes, capacity);
+    ls_put_u8(&w, LS_SURVEY_VERSION);
+    ls_put_u8(&w, (uint8_t)s->kind);
+    ls_put_u64(&w, s->id);
+    ls_put_i64(&w, s->seqno);
+    ls_put_bytes(&w, &s->table, sizeof(s->table));
+    ls_put_u8(&w, s->needs_backup);
+    ls_put_u32(&w, s->reading.error);
+    ls_put_str(&w, s->reading.value);
+    ls_put_bytes(&w, query, strlen(query) + 1);
+    LS_ASSERT(!w.failed);
+    *size = (size_t)(w.pos - bytes);
+    return bytes;
+}
+
+bool ls_survey_decode(const void *data, size_t size, struct ls_survey *out)
+{
+    struct ls_reader r = ls_reader_init(data, size);
+    const uint8_t version = ls_get_u8(&r);
+    const uint8_t kind = ls_get_u8(&r);
+
+    *out = (struct ls_survey){.id = ls_get_u64(&r)};
+    out->seqno = ls_get_i64(&r);
+    ls_get_bytes(&r, &out->table, sizeof(out->table));
+    out->needs_backup = ls_get_u8(&r) != 0;
+    out->reading.error = ls_get_u32(&r);
+    ls_get_str(&r, out->reading.value, sizeof(out->reading.value));
+    if (r.failed || version != LS_SURVEY_VERSION || kind >= LS_SURVEY_KINDS || out->seqno <= 0 ||
+        strnlen((const char *)r.pos, ls_reader_left(&r)) + 1 != ls_reader_left(&r)) {
+        return false;
+    }
+    out->kind = (enum ls_survey_kind)kind;
+    out->query = (const char *)r.pos;
+    return true;
+}

@@ -1,0 +1,65 @@
+# An ALTER TABLE that numbers, chooses or converts rows gives those of a single server, or the client is told why not.
+# shellcheck shell=bash source=test/cluster/prevent.sh
+. "$(dirname "$0")/prevent.sh"
+test_begin
+NODE_CNF="wsrep-auto-increment-control=OFF"
+must cluster_start 2
+must sql 1 "CREATE DATABASE t"
+must session_open first 1
+rows() { run "$1" "SET wsrep_sync_wait = 15; SELECT $2" | xargs; }
+both_have() { expect_same "$1" "$2, $2" "$(rows 1 "$3"), $(rows 2 "$3")"; }
+quietly() { is_silent run 1 "$1; SHOW WARNINGS"; }
+sorts() { grep -q "^Warning.*was sorted first, because the nodes held its rows in different orders" <<<"$(run 1 "$1; SHOW WARNINGS")"; }
+number="ADD id INT AUTO_INCREMENT PRIMARY KEY"
+
+say "  the nodes have one order"
+expect "ALTER IGNORE" quietly "CREATE TABLE credits (email VARCHAR(9), credit INT); INSERT INTO credits VALUES ('a', 500), ('a', 0);
+    ALTER IGNORE TABLE credits ADD UNIQUE (email)"
+both_have "  keeps the first row" 500 "credit FROM credits"
+expect "a column with zeros becomes the key" quietly "CREATE TABLE posts (id BIGINT NOT NULL, title TEXT);
+    INSERT INTO posts VALUES (1, 'a'), (2, 'b'), (0, 'd'), (0, 'c'); ALTER TABLE posts MODIFY id BIGINT NOT NULL AUTO_INCREMENT PRIMARY KEY"
+both_have "  and they get the next ids" "1 a 2 b 3 d 4 c" "* FROM posts"
+for before in "DO 0" "SET sql_mode = 'ORACLE,PAD_CHAR_TO_FULL_LENGTH', time_zone = '+03:00', lc_messages = de_DE; LOCK TABLES ledger WRITE" \
+    "ALTER TABLE ledger ADD SYSTEM VERSIONING; SET system_versioning_alter_history = KEEP"; do
+    must run 1 "CREATE OR REPLACE TABLE ledger (amount INT, c CHAR(9) DEFAULT 'c', f FLOAT, at TIMESTAMP DEFAULT NOW());
+        INSERT INTO ledger (amount) VALUES (30), (20), (10)"
+    expect "a new key after $before" quietly "$before; ALTER TABLE ledger $number"
+    both_have "  numbers the rows as they arrived" "1 30 2 20 3 10" "id, amount FROM ledger"
+done
+
+say "  their orders differ"
+must crossed indexed "(n INT, KEY (n))" "(1)" "(2)"
+expect "the client is warned, also if an index hides the difference" sorts "ALTER TABLE indexed $number"
+both_have "  and the nodes are equal" "1 1 2 2" "* FROM indexed"
+must crossed zeros "(id INT NOT NULL)" "(1), (0)" "(3), (0)"
+expect "zeros get numbers that no row has" sorts "ALTER TABLE zeros MODIFY id INT AUTO_INCREMENT PRIMARY KEY"
+both_have "  on both nodes" "1 3 4 5" "* FROM zeros"
+must crossed legacy "(d DATE, n INT CHECK (n > 0))" "('0000-00-00', 1)" "('2020-01-01', 1)"
+expect "the sort accepts rows that the statement does" sorts "SET check_constraint_checks = 0; UPDATE legacy SET n = 0;
+    SET check_constraint_checks = 1, sql_mode = 'TRADITIONAL'; ALTER TABLE legacy $number"
+must crossed wide "(n INT)" "(1)" "(2)"
+must run 1 "SET innodb_strict_mode = 0; ALTER TABLE wide ROW_FORMAT=FIXED"
+expect "a sort that fails" refused "1[0-9]*" 1 "ALTER TABLE t.wide $number"
+both_have "  leaves no column" n "column_name FROM information_schema.columns WHERE table_name = 'wide'"
+
+say "  ENGINE=InnoDB"
+engine_of="engine FROM information_schema.tables WHERE table_schema = 't' AND table_name ="
+for kind in "MyISAM ROW_FORMAT=FIXED" "Aria TRANSACTIONAL=1" MEMORY "MyISAM PARTITION BY RANGE (id) (PARTITION p VALUES LESS THAN (9), PARTITION q VALUES LESS THAN (999))"; do
+    must run 2 "CREATE OR REPLACE TABLE own (id INT PRIMARY KEY, v INT) ENGINE=$kind; INSERT INTO own SELECT seq, 1 FROM seq_1_to_100"
+    expect "$kind with rows on another node is refused" is_refused 1 "SET wsrep_sync_wait = 15; DO (SELECT 1 FROM own); ALTER TABLE own ENGINE=InnoDB" \
+        "node2 has other rows (100) than this node (0)"
+    expect "  and its advice works" converts_as_advised 2 t own
+    must run 2 "UPDATE own SET v = 2 WHERE id = 1"
+    both_have "  with all rows" "101 InnoDB" "SUM(v), (SELECT $engine_of 'own') FROM own"
+done
+must run 1 "CREATE TABLE alike (n INT PRIMARY KEY) ENGINE=MyISAM; INSERT INTO alike VALUES (1), (2)"
+must run 2 "SET wsrep_sync_wait = 15; INSERT INTO alike VALUES (3), (1)"
+expect "as many rows with other values are refused" is_refused 1 "LOCK TABLES alike WRITE; ALTER TABLE alike ENGINE innobase" "other rows (2)"
+expect "  also if the engine is enforced" is_refused 1 "SET sql_mode = '', enforce_storage_engine = InnoDB; ALTER TABLE alike ENGINE=Aria" "other rows"
+must run 2 "UPDATE alike SET n = 2 WHERE n = 3; CREATE TABLE numbered LIKE alike; INSERT INTO numbered VALUES (2), (1)"
+expect "equal rows are converted, in whatever order" quietly "ALTER TABLE alike ENGINE=InnoDB"
+both_have "  on both nodes" InnoDB "$engine_of 'alike'"
+expect "  and sorted if they get numbers" sorts "INSERT INTO numbered VALUES (1), (2); ALTER TABLE numbered ENGINE=InnoDB, ADD id SERIAL"
+expect "a table that one node lacks is refused" is_refused 1 "CREATE TABLE lone ENGINE=MyISAM SELECT 1 n; ALTER TABLE lone ENGINE=InnoDB" "node2 cannot read it"
+expect "  and the advice works" converts_as_advised 1 t lone
+expect "all tables are equal" ctl_exits 0 1 verify t
