@@ -5,6 +5,7 @@
 #include "gcomm/core/config.h"
 
 #define LS_OUTCOME_VERSION 3
+#define LS_FORMAT_ABSENT 7 /* the first with LS_OUTCOME_ABSENT */
 #define LS_OUTCOME_SIZE_MAX (16 + LS_NAME_SIZE)
 
 enum ls_outcome_kind {
@@ -12,6 +13,7 @@ enum ls_outcome_kind {
     LS_OUTCOME_MISMATCH,  /* the same, and it succeeded on another node; may be repeated */
     LS_OUTCOME_DISMISSED, /* the mismatches up to seqno are settled */
     LS_OUTCOME_RECOVERED, /* its origin was admitted by the view with this seqno */
+    LS_OUTCOME_ABSENT,    /* as FAILED, on a node that now has none of the tables named */
     LS_OUTCOME_KINDS,
 };
 
@@ -22,6 +24,11 @@ struct ls_outcome {
     uint32_t error;
     char node[LS_NAME_SIZE];
 };
+
+static inline bool ls_outcome_is_failure(enum ls_outcome_kind kind)
+{
+    return kind == LS_OUTCOME_FAILED || kind == LS_OUTCOME_ABSENT;
+}
 
 /* Returns the size. */
 size_t ls_outcome_encode(const struct ls_outcome *o, uint8_t out[LS_OUTCOME_SIZE_MAX]);

@@ -2,8 +2,8 @@
  * origin has all nodes run one query on that copy (docs/internals/ddl.md). Cluster format 7.
  *
  * Payload of an LS_ENTRY_VOTE: u8 version (5), u8 kind, u64 id, i64 seqno, the table's key hash of
- * 16 bytes, u8 needs_backup, u32 error, string value, and the query with its NUL. A statement's note may end with
- * the same bytes (note.h). */
+ * 16 bytes, u8 needs_backup, u32 error, string value, and the query with its NUL. A statement's
+ * note may end with the same bytes (note.h). */
 #ifndef LS_RECORDS_SURVEY_H
 #define LS_RECORDS_SURVEY_H
 

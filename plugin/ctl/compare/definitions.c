@@ -5,6 +5,7 @@
 #include "plugin/ctl/cluster/privileges.h"
 #include "plugin/ctl/compare/align.h"
 #include "plugin/ctl/compare/report.h"
+#include "plugin/records/null_defaults.h"
 
 #include <mysqld_error.h>
 #include <stdio.h>
@@ -194,6 +195,7 @@ static json_t *read_definition(struct ls_ctl_node *n, const struct ls_verify_obj
         text.text == NULL || (k == NULL ? add_sequence(n, o, &text)
                                         : k->show == NULL || add_wide_characters(n, k, o, &text));
     if (text.text != NULL && k == NULL) {
+        (void)ls_null_defaults_remove(text.text, text.size);
         remove_counter(text.text);
     }
     return read ? ls_ctl_json_text(text.text) : missing_or_failed(n);

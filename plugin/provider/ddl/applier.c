@@ -138,7 +138,7 @@ void ls_remote_toi_end(struct ls_provider *p, struct ls_remote_toi *t, bool vote
     e.incidental = ls_ddl_is_incidental(p, e.error) &&
                    !ls_summary_is(t->run.events.ptr, t->run.events.len, ls_statement_maintains);
     const enum ls_ddl_next next = ls_ddl_run_end(p, &t->run, &e);
-    if (next == LS_NEXT_REPORT) {
+    if (t->run.report == LS_DDL_REPORT_FAILED) {
         ls_outcome_failed_late(p, t->run.seqno, t->run.events.ptr, t->run.events.len);
     } else if (next == LS_NEXT_VOTE && !voted) {
         ls_ddl_vote_hidden(p, t->run.seqno, e.error);

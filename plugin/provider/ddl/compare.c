@@ -8,6 +8,7 @@
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/node/node.h"
 
+#include "plugin/records/note.h"
 #include "sst/state/recovery_marks.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
@@ -76,7 +77,8 @@ static bool read_one(struct ls_provider *p, struct reader *reader, const struct 
         reader->opened = true;
         reader->usable = ls_own_session_open(&reader->session);
     }
-    bool read = reader->usable && ls_digest_read(&reader->session, o, &out->digest);
+    bool read =
+        reader->usable && ls_digest_read(&reader->session, o, ls_node_format(p), &out->digest);
     out->from = atomic_load(&p->delivered_seqno);
     return read && !is_being_changed(p, o);
 }
@@ -364,13 +366,26 @@ void ls_compare_statement(struct ls_provider *p, int64_t seqno, const void *even
     }
 }
 
-void ls_compare_table(struct ls_provider *p, int64_t seqno, const char *schema, const char *table)
+static void touch_table(void *ctx, const char *schema, const char *table)
 {
     struct ls_object o;
 
-    if (schema[0] != '\0' && compares(p) && ls_object_init(&o, LS_OBJECT_TABLE, schema, table)) {
-        touch(&(struct touch){p->apply->compare, seqno}, &o);
+    if (schema[0] != '\0' && ls_object_init(&o, LS_OBJECT_TABLE, schema, table)) {
+        touch(ctx, &o);
     }
+}
+
+void ls_compare_table(struct ls_provider *p, int64_t seqno, const char *schema, const char *table)
+{
+    if (compares(p)) {
+        touch_table(&(struct touch){p->apply->compare, seqno}, schema, table);
+    }
+}
+
+bool ls_compare_noted(struct ls_provider *p, int64_t seqno, const void *note, size_t size)
+{
+    return compares(p) &&
+           ls_note_each(note, size, touch_table, &(struct touch){p->apply->compare, seqno});
 }
 
 void ls_compare_deliver(struct ls_provider *p, const struct ls_entry *e,

@@ -28,6 +28,8 @@ void ls_compare_statement(struct ls_provider *p, int64_t seqno, const void *even
                           const void *note, size_t note_size);
 /* The same for a table that each node has changed by itself. */
 void ls_compare_table(struct ls_provider *p, int64_t seqno, const char *schema, const char *table);
+/* The same for the tables in a note. False: this node does not compare. */
+bool ls_compare_noted(struct ls_provider *p, int64_t seqno, const void *note, size_t size);
 /* [D] */
 void ls_compare_deliver(struct ls_provider *p, const struct ls_entry *e,
                         const struct ls_digest_report *report);

@@ -24,6 +24,7 @@
 #include "wsrep/os/clock.h"
 
 #include <stdio.h>
+#include <string.h>
 
 #define LOOK_US 20000
 
@@ -267,6 +268,14 @@ static bool is_barrier(const char *text, size_t len)
            (len > LS_EVENT_CHECKSUM_SIZE && ls_barrier_is(text, len - LS_EVENT_CHECKSUM_SIZE));
 }
 
+static bool is_drop(const char *text, size_t len)
+{
+    struct ls_statement_subject subject;
+
+    ls_statement_subject(text, len, &subject);
+    return strcmp(subject.verb, "DROP") == 0;
+}
+
 /* CREATE TABLE IF NOT EXISTS leaves nothing half done if the table exists, so it needs no mark.
  * But a binary log must not get it twice. Nor does the barrier of lockstepctl need one: the SST
  * after a crash would replace the rows that a repair is copying from this node. */
@@ -280,6 +289,7 @@ void ls_ddl_run_prepare(struct ls_provider *p, struct ls_ddl_run *r, bool compar
         ls_note_repeat(r->note.ptr, r->note.len) == LS_REPEAT_IF_UNCHANGED) {
         r->before = read_definitions(p, r);
     }
+    r->drops = ls_summary_is(r->events.ptr, r->events.len, is_drop);
     r->uses_table = !ls_summary_is(r->events.ptr, r->events.len, ls_statement_drops_tables);
     bool changes_nothing =
         r->before.first_exists ? idle : barrier && r->before.known && r->before.others == 0;
@@ -297,6 +307,17 @@ void ls_ddl_run_begin(struct ls_provider *p, const struct ls_ddl_run *r)
     }
     ls_table_cache_begin_statement(r->events.ptr, r->events.len, r->note.ptr, r->note.len);
     ls_compare_statement(p, r->seqno, r->events.ptr, r->events.len, r->note.ptr, r->note.len);
+}
+
+/* Whether the comparison of definitions shows all that the statement's failure can mean. It then
+ * compares the tables, also for a statement that defines none, such as TRUNCATE. */
+static bool leave_to_comparison(struct ls_provider *p, const struct ls_ddl_run *r)
+{
+    const struct ls_definitions d = read_definitions(p, r);
+    const bool names_table = d.first != 0;
+
+    return ls_node_format(p) >= LS_FORMAT_ABSENT && d.known && !d.any_exists &&
+           (names_table || r->drops) && ls_compare_noted(p, r->seqno, r->note.ptr, r->note.len);
 }
 
 enum ls_ddl_next ls_ddl_run_end(struct ls_provider *p, struct ls_ddl_run *r,
@@ -319,7 +340,10 @@ enum ls_ddl_next ls_ddl_run_end(struct ls_provider *p, struct ls_ddl_run *r,
     } else if (next == LS_NEXT_UNKNOWN || e->error == 0) {
         ls_outcome_unknown(p, r->seqno);
     } else {
-        ls_outcome_failed(p, r->seqno, &r->origin, e->error, next == LS_NEXT_REPORT);
+        r->report = next != LS_NEXT_REPORT      ? LS_DDL_REPORT_NONE
+                    : leave_to_comparison(p, r) ? LS_DDL_REPORT_ABSENT
+                                                : LS_DDL_REPORT_FAILED;
+        ls_outcome_failed(p, r->seqno, &r->origin, e->error, r->report);
     }
     return next;
 }

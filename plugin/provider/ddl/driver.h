@@ -3,6 +3,7 @@
 #ifndef LS_PROVIDER_DDL_DRIVER_H
 #define LS_PROVIDER_DDL_DRIVER_H
 
+#include "plugin/provider/ddl/report.h"
 #include "plugin/provider/mariadb/definitions.h"
 #include "plugin/records/step.h"
 
@@ -38,8 +39,10 @@ struct ls_ddl_run {
     struct ls_uuid origin;    /* only for an applier */
     wsrep_buf_t events, note; /* as they are in its write-set */
     struct ls_definitions before;
-    bool marked;     /* the caller ends the mark when the seqno has passed */
-    bool uses_table; /* it would miss one that a replacement has dropped (rule 42) */
+    bool marked;               /* the caller ends the mark when the seqno has passed */
+    enum ls_ddl_report report; /* of its error, once it has ended */
+    bool drops;                /* its verb is DROP */
+    bool uses_table;           /* it would miss one that a replacement has dropped (rule 42) */
 };
 
 /* Sets the mark of rule 22. compares: the caller needs `before`. */

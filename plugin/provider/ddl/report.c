@@ -144,13 +144,15 @@ static struct ls_outcome own_outcome(const struct ls_provider *p, enum ls_outcom
 }
 
 void ls_outcome_failed(struct ls_provider *p, int64_t seqno, const struct ls_uuid *origin,
-                       unsigned error, bool hidden)
+                       unsigned error, enum ls_ddl_report report)
 {
     ls_mutex_lock(&p->lock);
-    struct ls_outcome o = own_outcome(p, LS_OUTCOME_FAILED, seqno, error);
+    struct ls_outcome o = own_outcome(
+        p, report == LS_DDL_REPORT_ABSENT ? LS_OUTCOME_ABSENT : LS_OUTCOME_FAILED, seqno, error);
     /* DROP TABLE misses a table that a local replacement has dropped first (rule 42). It drops the
      * rest all the same, so no node has any of them. */
-    hidden = hidden && (error != ER_BAD_TABLE_ERROR || p->data.replacements == NULL);
+    const bool hidden = report != LS_DDL_REPORT_NONE &&
+                        (error != ER_BAD_TABLE_ERROR || p->data.replacements == NULL);
     ls_outcomes_note(&p->apply->outcomes, (struct ls_own_failure){seqno, error, *origin});
     if (hidden && p->cluster.config.format >= LS_FORMAT_OUTCOMES) {
         ls_outcomes_say(&p->apply->outcomes, &o);
@@ -194,7 +196,7 @@ void ls_outcome_failed_late(struct ls_provider *p, int64_t seqno, const void *ev
 
 void ls_outcome_unknown(struct ls_provider *p, int64_t seqno)
 {
-    ls_outcome_failed(p, seqno, &ls_uuid_zero, ER_UNKNOWN_ERROR, false);
+    ls_outcome_failed(p, seqno, &ls_uuid_zero, ER_UNKNOWN_ERROR, LS_DDL_REPORT_NONE);
 }
 
 static void log_mismatch(struct ls_provider *p, const struct ls_outcome *o)

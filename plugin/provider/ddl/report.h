@@ -24,10 +24,13 @@ void ls_outcome_copied(struct ls_provider *p, const struct ls_uuid *donor);
 /* `lock` is held while the result is used. */
 const struct ls_mismatches *ls_outcome_mismatches(const struct ls_provider *p);
 
-/* A statement has failed on this node; before its seqno passes. hidden: no vote follows. */
+/* How the other nodes learn of an error. A vote needs no report. */
+enum ls_ddl_report { LS_DDL_REPORT_NONE, LS_DDL_REPORT_FAILED, LS_DDL_REPORT_ABSENT };
+
+/* A statement has failed on this node; before its seqno passes. */
 void ls_outcome_failed(struct ls_provider *p, int64_t seqno, const struct ls_uuid *origin,
-                       unsigned error, bool hidden);
-/* After that on an applier, for a hidden error. */
+                       unsigned error, enum ls_ddl_report report);
+/* After that on an applier, for LS_DDL_REPORT_FAILED. */
 void ls_outcome_failed_late(struct ls_provider *p, int64_t seqno, const void *events, size_t size);
 /* As ls_outcome_failed() if it was skipped, or this node cannot say that it has succeeded. */
 void ls_outcome_unknown(struct ls_provider *p, int64_t seqno);

@@ -45,6 +45,7 @@ static bool add_file(const char *data_dir, const char *schema, const char *table
     out->known = out->known && (rc == LS_OK || rc == LS_E_NOTFOUND);
     *hash = rc == LS_OK ? ls_hash64_seeded(bytes, size, *hash) : ls_hash64_seeded("", 1, *hash);
     if (rc == LS_OK) {
+        out->any_exists = true;
         out->uses_sequences = out->uses_sequences || mentions_sequence(bytes, size);
         free(bytes);
     }

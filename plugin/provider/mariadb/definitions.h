@@ -11,8 +11,9 @@
 /* Every CREATE and ALTER writes a new random id into the .frm file, so equal hashes mean that no
  * such statement came between. */
 struct ls_definitions {
-    bool known;          /* each file was read, or does not exist */
-    bool first_exists;   /* the first table */
+    bool known;        /* each file was read, or does not exist */
+    bool first_exists; /* the first table */
+    bool any_exists;
     bool lacks_other;    /* one of the other tables does not exist */
     bool uses_sequences; /* a column's default may */
     uint64_t first, others;

@@ -4,6 +4,7 @@
 
 #include "plugin/provider/mariadb/shown.h"
 
+#include "plugin/records/null_defaults.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/base/cursor.h"
 #include "wsrep/base/hash.h"
@@ -113,6 +114,7 @@ static void fill(const char *query, const struct ls_object *o, char out[QUERY_SI
 struct sum {
     uint64_t value;
     uint64_t query; /* its number, so that equal rows of two tables differ */
+    unsigned format;
     bool any, sequence;
 };
 
@@ -135,7 +137,10 @@ static void add_definition(void *ctx, const struct ls_own_row *row)
     struct sum *sum = ctx;
 
     if (row->count >= 2 && row->values[1] != NULL) {
-        sum->value += ls_shown_hash(row->values[1], row->lengths[1], &sum->sequence);
+        const size_t len = sum->format >= LS_FORMAT_NULL_DEFAULTS
+                               ? ls_null_defaults_remove(row->values[1], row->lengths[1])
+                               : row->lengths[1];
+        sum->value += ls_shown_hash(row->values[1], len, &sum->sequence);
         sum->any = true;
     }
 }
@@ -176,10 +181,11 @@ static enum answer ask(struct ls_own_session *s, const char *query, const struct
     return answer_of(ls_own_session_query(s, text, shows ? add_definition : add_row, sum), o->kind);
 }
 
-bool ls_digest_read(struct ls_own_session *s, const struct ls_object *o, uint64_t *out)
+bool ls_digest_read(struct ls_own_session *s, const struct ls_object *o, unsigned format,
+                    uint64_t *out)
 {
     enum answer answer = ANSWERED;
-    struct sum sum = {0};
+    struct sum sum = {.format = format};
 
     for (size_t i = 0; answer == ANSWERED && i < QUERIES_MAX && queries[o->kind][i] != NULL; i++) {
         answer = ask(s, queries[o->kind][i], o, &sum);

@@ -59,7 +59,7 @@ static void note_outcome(struct ls_fates *f, const struct ls_outcome *o, const s
 {
     const struct ls_fate_report report = {o->kind, o->seqno, o->error, *node};
 
-    if (o->kind == LS_OUTCOME_FAILED && o->seqno > f->cut) {
+    if (ls_outcome_is_failure(o->kind) && o->seqno > f->cut) {
         f->errors = ls_ctl_grow(f->errors, f->error_count + 1, sizeof(report));
         f->errors[f->error_count++] = report;
     } else if (o->kind == LS_OUTCOME_MISMATCH || o->kind == LS_OUTCOME_RECOVERED) {
@@ -149,6 +149,7 @@ struct ls_ending ls_fates_ending(const struct ls_fates *f, const struct ls_entry
         if (r->seqno == e->seqno) {
             *(ls_uuid_equal(&r->node, &e->sub.origin) ? &ending.origin_error
                                                       : &ending.other_error) = r->error;
+            ending.had_tables = ending.had_tables || r->kind == LS_OUTCOME_FAILED;
         }
     }
     return ending;

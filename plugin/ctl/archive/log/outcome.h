@@ -21,7 +21,8 @@ enum ls_fate {
 struct ls_ending {
     uint32_t origin_error, other_error; /* hidden ones: its origin's, and another node's first */
     uint64_t vote;                      /* the hash of an error that has won a vote */
-    int64_t view; /* the last view between it and its commit cut: an outage may have hit it */
+    int64_t view;    /* the last view between it and its commit cut: an outage may have hit it */
+    bool had_tables; /* a node with a hidden error may have had some of its tables */
 };
 
 /* All zero: no entry was seen. */

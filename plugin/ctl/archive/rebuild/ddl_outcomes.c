@@ -197,6 +197,12 @@ static bool has_cleared_error(const struct ls_ending *e, struct ls_ctl_node *n)
     return false;
 }
 
+/* It succeeded for its client, and failed only on nodes that never had its table. */
+static bool failed_only_without_table(const struct ls_ending *e)
+{
+    return e->origin_error == 0 && e->vote == LS_VOTE_SUCCESS && !e->had_tables;
+}
+
 static void describe_ending(struct ls_ctl_buf *b, const struct ls_ending *e)
 {
     if (e->vote != LS_VOTE_SUCCESS) {
@@ -216,7 +222,8 @@ enum ls_rc ls_ddl_outcomes_compare(const struct ls_rulings *r, const struct ls_t
 {
     LS_AUTO_BUF struct ls_ctl_buf text = {0};
 
-    if (succeeded && (!has_error(&t->ending) || has_cleared_error(&t->ending, n))) {
+    if (succeeded && (!has_error(&t->ending) || failed_only_without_table(&t->ending) ||
+                      has_cleared_error(&t->ending, n))) {
         return LS_OK;
     }
     ls_ctl_buf_add(&text, "(");

@@ -53,7 +53,7 @@ static char *other_definition(const struct ls_alter_run *r, size_t index)
         return NULL;
     }
     char *text =
-        ls_alter_take_definition(ls_ctl_rows(n, LS_ALTER_SHOW_COMPARABLE, r->db, r->table));
+        ls_alter_take_comparable(ls_ctl_rows(n, LS_ALTER_SHOW_COMPARABLE, r->db, r->table));
     return text == NULL && n->error_number == ER_NO_SUCH_TABLE ? ls_ctl_alloc(1) : text;
 }
 

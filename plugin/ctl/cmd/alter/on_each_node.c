@@ -576,7 +576,7 @@ bool ls_alter_local_make(struct ls_alter_local *l, const struct ls_alter_plan *p
     l->fenced = p->method == LS_ALTER_BY_FENCE;
     l->change = hash_of(l->run->change.text.text);
     l->asked = l->run->change.step_of != NULL ? hash_of(l->run->change.step_of) : l->change;
-    l->before = hash_of(p->original.definition);
+    l->before = ls_alter_hash_definition(l->run->node, p->original.definition);
     l->timestamp = ls_clock_wall_ms() / 1000;
     l->settings = hash_settings(l->run);
     LS_AUTO char *note = ls_ctl_format(

@@ -2,6 +2,8 @@
 #include "plugin/ctl/cmd/alter/table.h"
 
 #include "plugin/ctl/schema/foreign_keys.h"
+#include "plugin/records/null_defaults.h"
+#include "wsrep/base/hash.h"
 #include "wsrep/base/sql.h"
 
 #include <stdlib.h>
@@ -131,6 +133,26 @@ char *ls_alter_take_definition(json_t *rows)
     return text;
 }
 
+char *ls_alter_take_comparable(json_t *rows)
+{
+    char *text = ls_alter_take_definition(rows);
+
+    if (text != NULL) {
+        (void)ls_null_defaults_remove(text, strlen(text));
+    }
+    return text;
+}
+
+uint64_t ls_alter_hash_definition(const struct ls_ctl_node *n, const char *definition)
+{
+    LS_AUTO char *text = ls_ctl_format("%s", definition);
+    const size_t len = strlen(text);
+
+    return ls_hash64(text, ls_alter_format(n) >= LS_FORMAT_NULL_DEFAULTS
+                               ? ls_null_defaults_remove(text, len)
+                               : len);
+}
+
 char *ls_alter_definition(struct ls_alter_run *r, const char *name)
 {
     bool exists;
@@ -147,7 +169,7 @@ char *ls_alter_definition(struct ls_alter_run *r, const char *name)
 
 char *ls_alter_comparable_definition(struct ls_alter_run *r, const char *name)
 {
-    return ls_alter_take_definition(ls_alter_rows(r, WHAT, LS_ALTER_SHOW_COMPARABLE, r->db, name));
+    return ls_alter_take_comparable(ls_alter_rows(r, WHAT, LS_ALTER_SHOW_COMPARABLE, r->db, name));
 }
 
 bool ls_alter_triggers(struct ls_alter_run *r, const char *name, int *ours, char **other)

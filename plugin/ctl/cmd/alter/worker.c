@@ -7,7 +7,6 @@
 #include "plugin/ctl/cmd/alter/settings.h"
 #include "plugin/ctl/cmd/alter/table.h"
 #include "plugin/records/change_rule.h"
-#include "wsrep/base/hash.h"
 #include "wsrep/os/listen.h"
 
 #include <inttypes.h>
@@ -191,7 +190,7 @@ bool ls_alter_worker_inspect(struct ls_alter_worker *w)
         return keep(w, w->node->mysql != NULL && w->node->error_number == ER_NO_SUCH_TABLE);
     }
     LS_AUTO char *text = ls_alter_take_definition(rows);
-    w->definition = ls_hash64(text, strlen(text));
+    w->definition = ls_alter_hash_definition(w->run->node, text);
     return true;
 }
 

@@ -91,7 +91,7 @@ static bool ask(struct ls_provider *p, bool is_replicated)
         if (judge(p, &answers, is_replicated)) {
             until_us = until_us != 0 ? until_us : now_us + PATIENCE_US + 2 * (now_us - began_us);
             const struct ls_copies_verdict *v = &current.result.verdict;
-if (!v->needs_answers && (!v->awaits_answer || now_us >= until_us)) {
+            if (!v->needs_answers && (!v->awaits_answer || now_us >= until_us)) {
                 return true;
             }
         }

@@ -55,8 +55,7 @@ struct ls_copies_verdict ls_copies_judge(const struct ls_survey_reading *own,
     }
     for (uint32_t i = 0; i < config->missing_count; i++) {
         if (!config->missing[i].no_data) {
-            find(&v, silence, "%.32s, which may have other rows, is down",
-                 config->missing[i].name);
+            find(&v, silence, "%.32s, which may have other rows, is down", config->missing[i].name);
         }
     }
     for (const struct ls_member *m = config->members; m < config->members + config->count; m++) {
@@ -77,8 +76,8 @@ struct ls_copies_verdict ls_copies_judge(const struct ls_survey_reading *own,
         }
     }
     v.needs_answers = v.copies == LS_COPIES_EQUAL && unchecked > 0 && 2 * unchecked >= weight;
-    /* Only the origin of a row can store it out of the log's order. So two nodes that agree have the
-     * order that a restore gets, unless one is a copy of the other. */
+    /* Only the origin of a row can store it out of the log's order. So two nodes that agree have
+     * the order that a restore gets, unless one is a copy of the other. */
     v.needs_backup = is_replicated ? rows > 1 && all->count < 2 : rows > 0;
     return v;
 }

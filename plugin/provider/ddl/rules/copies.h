@@ -19,7 +19,7 @@ struct ls_answers {
 
 struct ls_copies_verdict {
     enum ls_copies copies;
-    bool awaits_answer;               /* a member that should answer has not done so yet */
+    bool awaits_answer; /* a member that should answer has not done so yet */
     bool needs_answers; /* no majority of the voters has, so the verdict could cost the quorum */
     bool needs_backup;  /* see struct ls_survey */
     char cause[LS_COPIES_CAUSE_SIZE]; /* a clause, for LS_COPIES_OTHER_ROWS and _UNKNOWN */

@@ -82,7 +82,7 @@ int64_t ls_outcomes_first_unlogged(const struct ls_outcomes *all)
 
     for (size_t i = 0; i < all->unsent.count; i++) {
         const struct ls_outcome *o = &all->unsent.at[i];
-        if (o->kind == LS_OUTCOME_FAILED && (first == 0 || o->seqno < first)) {
+        if (ls_outcome_is_failure(o->kind) && (first == 0 || o->seqno < first)) {
             first = o->seqno;
         }
     }
@@ -130,6 +130,9 @@ static void check_applied(struct ls_outcomes *all, int64_t applied)
             continue;
         }
         note_shared(all, &o);
+        if (o.kind == LS_OUTCOME_ABSENT) {
+            continue;
+        }
         o.kind = LS_OUTCOME_MISMATCH;
         const struct ls_mismatch m = mismatch_of(&o);
         if (!all->is_replica && o.seqno > all->known_above &&
@@ -256,6 +259,7 @@ bool ls_outcomes_take(struct ls_outcomes *all, const struct ls_outcome *o, int64
     }
     switch (o->kind) {
     case LS_OUTCOME_FAILED:
+    case LS_OUTCOME_ABSENT:
         append(&all->unchecked, o);
         return false;
     case LS_OUTCOME_MISMATCH:

@@ -6,6 +6,10 @@
  * every node shows until an operator orders DISMISSED. No node waits for any of this, but the
  * commit cut waits for FAILED, so that a reader of the log knows where those end.
  *
+ * A node that is left with none of the statement's tables orders ABSENT instead, which is not
+ * answered. It has no rows that could differ unseen: if another node has one of those tables, the
+ * comparison of definitions shows that for as long as it is so (comparisons.h).
+ *
  * The nodes may have restarted, and forgotten their outcomes, before one that was away fails. That
  * node orders MISMATCH itself if the commit cut passes the statement without another FAILED.
  *
