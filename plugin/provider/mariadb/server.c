@@ -374,6 +374,11 @@ void ls_server_follow_rollback(void)
         ls_symbols.test_options == NULL) {
         return; /* compat.c has warned */
     }
+    /* Inside a COMMIT the server writes mysql.transaction_registry, with wsrep_on off. That row has
+     * no event, and joining now would leave the session in a transaction. */
+    if (ls_symbols.replicates != NULL && !ls_symbols.replicates(connection)) {
+        return;
+    }
     ls_symbols.begin_events(connection);
     join(connection, false, binlog, 0);
     if (ls_symbols.test_options(connection, OPTION_NOT_AUTOCOMMIT | OPTION_BEGIN) != 0) {
