@@ -20,6 +20,21 @@ static const char *obstacle_of_history(const struct ls_verify *v, const struct l
     return NULL;
 }
 
+/* The server would look for a row by the hidden column of that index, which no query shows. */
+static bool has_only_hash_key(const struct ls_ctl_layout *t, const json_t *parts)
+{
+    bool has_hash = false, has_key = false;
+
+    LS_EACH_JSON (part, parts) {
+        has_hash = has_hash || ls_ctl_json_is(part, "Index_type", "HASH");
+    }
+    LS_EACH_COLUMN(column, &t->columns)
+    {
+        has_key = has_key || column->in_key;
+    }
+    return has_hash && !has_key;
+}
+
 static const char *obstacle_of(const struct ls_verify *v, const json_t *object,
                                const struct ls_ctl_layout *t, const char *definition)
 {
@@ -70,6 +85,9 @@ char *ls_repair_form_read(struct ls_verify *v, const json_t *object, const char 
     out->layout = ls_ctl_layout_fine(&out->coarse);
     out->has_separate_rows = has_separate_rows(&out->coarse, parts, definition);
     const char *obstacle = obstacle_of(v, object, &out->layout, definition);
+    if (obstacle == NULL && has_only_hash_key(&out->layout, parts)) {
+        obstacle = "it has a unique key USING HASH and no primary key";
+    }
     return obstacle != NULL ? ls_ctl_format("%s", obstacle)
                             : ls_repair_zone_choose(v, &out->layout, definition, parts, &out->zone);
 }
