@@ -50,7 +50,7 @@ must run 1 "INSERT INTO large SELECT MD5(seq) FROM seq_1_to_100000"
 must tables_equal "1 2" t.large
 run 1 "ALTER TABLE large ADD id SERIAL" 2>/dev/null &
 migration=$!
-sorts() { [ "$(sql 1 "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE INFO LIKE 'ALTER%ORDER BY%' AND STAGE > 0")" = 1 ]; }
+sorts() { [ "$(sql 1 "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE INFO LIKE 'SET%ALTER%ORDER BY%' AND STAGE > 0")" = 1 ]; }
 until sorts; do must kill -0 "$migration"; done
 node_kill 1
 node_kill 2
