@@ -7,6 +7,7 @@
  * both cases the log first shrinks as far as it can. */
 #include "gcomm/engine/disk_full.h"
 
+#include "gcomm/engine/disks.h"
 #include "gcomm/engine/internal.h"
 #include "gcomm/engine/peers.h"
 #include "gcomm/engine/purge.h"
@@ -14,8 +15,6 @@
 #include "wsrep/os/file.h"
 
 #define MEBIBYTE (UINT64_C(1) << 20)
-/* Threshold for the database's disk: what a fast writer uses until every node has had its turn. */
-#define LEAST_BYTES (64 * MEBIBYTE)
 #define REJOIN_BYTES (96 * MEBIBYTE)
 #define HUGE_BYTES (16 * MEBIBYTE)    /* more than the log has preallocated */
 #define AMPLE_BYTES (2048 * MEBIBYTE) /* more than a disk writes */
@@ -35,7 +34,7 @@ bool ls_engine_disk_is_low(const char *database_dir)
 {
     uint64_t free_bytes;
 
-    return !has_space(database_dir, LEAST_BYTES, &free_bytes);
+    return !has_space(database_dir, DISK_LEAST_BYTES, &free_bytes);
 }
 
 /* A failed write to the log stops the node, and would stop every node that receives this
@@ -45,7 +44,7 @@ bool engine_disk_full_log_fits(const struct ls_engine *e, uint64_t bytes)
     uint64_t free_bytes;
 
     return bytes < HUGE_BYTES ||
-           has_space(e->opt.data_dir, bytes + ls_log_unallocated_bytes(e->log) + LEAST_BYTES,
+           has_space(e->opt.data_dir, bytes + ls_log_unallocated_bytes(e->log) + DISK_LEAST_BYTES,
                      &free_bytes);
 }
 
@@ -87,6 +86,7 @@ static bool is_own_turn(struct ls_engine *e)
 
     if (e->disk.low_since_us == 0) {
         e->disk.low_since_us = e->now_us;
+        engine_disks_announce(e);
     }
     ls_core_get_status(e->core, &st);
     index = st.config != NULL ? ls_config_index_of(st.config, &e->identity.id) : -1;
@@ -94,14 +94,20 @@ static bool is_own_turn(struct ls_engine *e)
            engine_disk_full_others_have_quorum(e, false);
 }
 
-static void disconnect(struct ls_engine *e, const char *whose, uint64_t free_bytes)
+const char *engine_disk_full_name(const struct ls_engine *e)
 {
-    e->disk.full = whose;
+    return e->disk.full == LS_DISK_LOG ? "write-set log" : "database";
+}
+
+static void disconnect(struct ls_engine *e, uint8_t disk, uint64_t free_bytes)
+{
+    e->disk.full = disk;
     e->disk.recheck_us = e->now_us + RECHECK_US;
     ls_warn("The disk of the %s is full (%llu KiB free). Disconnecting from the cluster. Free at "
             "least %llu MiB; the node rejoins automatically once there is enough space",
-            whose, (unsigned long long)(free_bytes >> 10),
+            engine_disk_full_name(e), (unsigned long long)(free_bytes >> 10),
             (unsigned long long)(REJOIN_BYTES / MEBIBYTE));
+    engine_disks_announce(e);
 }
 
 /* Removes old segments, which serve only IST, until a write-set of this size fits. */
@@ -126,13 +132,13 @@ bool engine_disk_full_entries_fit(struct ls_engine *e, const struct ls_msg *appe
         if (engine_disk_full_log_fits(e, size) || archive_makes_space(e, size)) {
             continue;
         }
-        if (e->disk.full == NULL) {
+        if (e->disk.full == 0) {
             (void)ls_file_free_bytes(e->opt.data_dir, &free_bytes, NULL);
             e->disk.needed_bytes = size;
             ls_warn("A write-set of %llu MiB does not fit on the disk of the write-set log (%s). "
                     "This node needs that much more free space to rejoin",
                     (unsigned long long)(size >> 20), e->opt.data_dir);
-            disconnect(e, "write-set log", free_bytes);
+            disconnect(e, LS_DISK_LOG, free_bytes);
         }
         return false;
     }
@@ -150,9 +156,10 @@ static void check_reconnect(struct ls_engine *e)
     if (has_space(e->opt.database_dir, REJOIN_BYTES, &free_bytes) &&
         engine_disk_full_log_fits(e, e->disk.needed_bytes) &&
         ls_log_reserve_next(e->log, true, NULL) != LS_E_NOSPC) {
-        e->disk.full = NULL;
+        e->disk.full = 0;
         e->disk.needed_bytes = 0;
         e->disk.low_since_us = 0;
+        e->disk.measure_us = 0;
         ls_info("There is enough disk space again. Rejoining the cluster");
     }
 }
@@ -162,10 +169,10 @@ void engine_disk_full_check_log(struct ls_engine *e)
 {
     uint64_t free_bytes = 0;
 
-    if (e->open && e->disk.full == NULL && ls_log_reserve_next(e->log, false, NULL) == LS_E_NOSPC &&
+    if (e->open && e->disk.full == 0 && ls_log_reserve_next(e->log, false, NULL) == LS_E_NOSPC &&
         !engine_purge_all(e) && ls_log_reserve_next(e->log, false, NULL) == LS_E_NOSPC) {
         (void)ls_file_free_bytes(e->opt.data_dir, &free_bytes, NULL);
-        disconnect(e, "write-set log", free_bytes);
+        disconnect(e, LS_DISK_LOG, free_bytes);
     }
 }
 
@@ -173,26 +180,27 @@ void engine_disk_full_check_log(struct ls_engine *e)
  * while this node triggers flow control for it, unless the disk keeps filling. */
 static bool log_makes_space(struct ls_engine *e, uint64_t *free_bytes)
 {
-    if (engine_purge_all(e) || has_space(e->opt.database_dir, LEAST_BYTES, free_bytes)) {
+    if (engine_purge_all(e) || has_space(e->opt.database_dir, DISK_LEAST_BYTES, free_bytes)) {
         return true;
     }
     return atomic_load(&e->purge.log_full) && atomic_load(&e->flow.requested) &&
-           *free_bytes >= LEAST_BYTES / 2 &&
-           *free_bytes + engine_purge_excess_bytes(e) >= LEAST_BYTES;
+           *free_bytes >= DISK_LEAST_BYTES / 2 &&
+           *free_bytes + engine_purge_excess_bytes(e) >= DISK_LEAST_BYTES;
 }
 
 void engine_disk_full_tick(struct ls_engine *e)
 {
     uint64_t free_bytes = 0;
 
-    if (e->disk.full != NULL) {
+    engine_disks_tick(e);
+    if (e->disk.full != 0) {
         check_reconnect(e);
     } else if (!e->open || e->now_us < e->disk.ample_until_us) {
         return;
-    } else if (has_space(e->opt.database_dir, LEAST_BYTES, &free_bytes)) {
+    } else if (has_space(e->opt.database_dir, DISK_LEAST_BYTES, &free_bytes)) {
         e->disk.low_since_us = 0;
         e->disk.ample_until_us = free_bytes >= AMPLE_BYTES ? e->now_us + AMPLE_US : 0;
     } else if (is_own_turn(e) && !log_makes_space(e, &free_bytes)) {
-        disconnect(e, "database", free_bytes);
+        disconnect(e, LS_DISK_DATA, free_bytes);
     }
 }

@@ -4,6 +4,11 @@
 
 #include "gcomm/engine/internal.h"
 
+/* Threshold for the database's disk: what a fast writer uses until every node has had its turn. */
+#define DISK_LEAST_BYTES (UINT64_C(64) << 20)
+
+/* What is on the disk for which the node has disconnected. */
+const char *engine_disk_full_name(const struct ls_engine *e);
 void engine_disk_full_check_log(struct ls_engine *e); /* at the end of each turn */
 void engine_disk_full_tick(struct ls_engine *e);
 /* Whether the log's disk has space for a write-set of this size. */

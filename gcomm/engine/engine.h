@@ -88,6 +88,8 @@ struct ls_engine_options {
     void (*tick)(void *ctx, bool minority);
     /* As the chore: adds to this node's report what only the caller knows. May be NULL. */
     void (*report)(void *ctx, struct ls_report *out);
+    /* As the chore: the directory of the binary log; false if there is none. May be NULL. */
+    bool (*binlog_dir)(void *ctx, char *out, size_t size);
     /* As the chore: the status of a job for the next report, if that is due or the status cannot
      * wait; and one from another node's report. Both may be NULL. */
     bool (*next_job)(void *ctx, bool due, char out[LS_REPORT_JOB_SIZE]);
@@ -489,7 +491,7 @@ struct ls_member_report {
 struct ls_member_reports {
     struct ls_report own;
     uint32_t count;
-    struct ls_member_report others[LS_MAX_MEMBERS];
+    struct ls_member_report others[LS_MAX_MEMBERS]; /* members, then missing nodes */
 };
 /* At most a quarter of a second old, while the loop runs. */
 void ls_engine_get_reports(struct ls_engine *e, struct ls_member_reports *out);

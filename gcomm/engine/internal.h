@@ -12,6 +12,7 @@
 
 #include "gcomm/core/restart.h"
 #include "gcomm/core/start_peers.h"
+#include "gcomm/engine/disk_trend.h"
 #include "gcomm/engine/engine.h"
 #include "gcomm/engine/lag.h"
 #include "gcomm/log/identity.h"
@@ -272,13 +273,16 @@ struct joining {
     int64_t started_us;
 };
 
-/* disk_full.c; loop thread */
+/* disk_full.c and disks.c; loop thread */
 struct disk {
-    const char *full;       /* disconnected because the disk of this is full; else NULL */
+    uint8_t full;           /* disconnected for this disk: LS_DISK_DATA or LS_DISK_LOG; else 0 */
     uint64_t needed_bytes;  /* an entry of this size did not fit on the log's disk */
     int64_t recheck_us;     /* when to check the free space again */
     int64_t ample_until_us; /* writes cannot fill the database's disk before then */
     int64_t low_since_us;   /* the database's disk is full; 0: it is not */
+    int64_t measure_us;
+    struct ls_report_disks measured;
+    struct disk_trend trends[LS_REPORT_DISKS];
 };
 
 /* flow.c */

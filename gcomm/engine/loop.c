@@ -15,6 +15,7 @@
 #include "gcomm/engine/bulk_send.h"
 #include "gcomm/engine/corruption.h"
 #include "gcomm/engine/disk_full.h"
+#include "gcomm/engine/disks.h"
 #include "gcomm/engine/early.h"
 #include "gcomm/engine/eviction.h"
 #include "gcomm/engine/flow.h"
@@ -211,7 +212,7 @@ static void take_requests(struct ls_engine *e)
         ev.u.params = e->params;
         ev.u.params.isolated = e->isolated;
         ev.u.params.low_on_space = e->purge.low_on_disk;
-        if (e->disk.full != NULL) {
+        if (e->disk.full != 0) {
             /* These options may be wanted after a manual isolation. With a full disk they must not
              * apply: the other nodes continue without this one. */
             ev.u.params.ignore_quorum = ev.u.params.ignore_sb = 0;
@@ -229,6 +230,9 @@ static void take_requests(struct ls_engine *e)
     if (leave && !e->left) {
         struct ls_event go = {.type = LS_EV_LEAVE, .u.inconsistent = atomic_load(&e->inconsistent)};
         e->leave_due_us = e->now_us + LEAVE_LIMIT_US;
+        if (go.u.inconsistent) {
+            engine_disks_announce(e);
+        }
         engine_step(e, &go);
     }
 }
@@ -238,7 +242,7 @@ static void take_requests(struct ls_engine *e)
  * writes here must find this node non-primary. */
 static void follow_isolation(struct ls_engine *e)
 {
-    bool isolate = atomic_load(&e->isolate) || e->disk.full != NULL;
+    bool isolate = atomic_load(&e->isolate) || e->disk.full != 0;
 
     if (isolate != e->isolated) {
         e->isolated = isolate;
@@ -290,7 +294,7 @@ void engine_loop_turn_end(void *ctx)
         engine_disk_full_check_log(e);
         engine_watchdog_disk_end(e);
     }
-    if (e->disk.full != NULL && !e->isolated) {
+    if (e->disk.full != 0 && !e->isolated) {
         follow_isolation(e);
         take_requests(e); /* the next turn may bring more than fits on the disk */
     }

@@ -388,10 +388,10 @@ static void describe_wait(const struct ls_engine *e, const struct line *here, ui
 /* The other nodes may be healthy: it is this node that has disconnected itself. */
 static void describe_isolation(const struct ls_engine *e, char text[LS_WAITING_TEXT_SIZE])
 {
-    if (e->disk.full != NULL) {
+    if (e->disk.full != 0) {
         (void)snprintf(text, LS_WAITING_TEXT_SIZE,
                        "this node is disconnected until there is free space on the disk of the %s",
-                       e->disk.full);
+                       engine_disk_full_name(e));
     } else {
         (void)snprintf(text, LS_WAITING_TEXT_SIZE,
                        "this node is isolated by its provider option gmcast.isolate");

@@ -2,6 +2,7 @@
  * variables. Nothing here is ordered. */
 #include "gcomm/engine/reports.h"
 
+#include "gcomm/core/expected.h"
 #include "gcomm/engine/internal.h"
 
 #include <string.h>
@@ -47,7 +48,8 @@ static struct ls_report own_report(struct ls_engine *e)
     struct ls_report r = {.applied = LS_SEQNO_UNDEFINED,
                           .sync_us = e->sync_on ? atomic_load(&e->sync.mean_us) : 0,
                           .format = LS_RECORD_FORMAT,
-                          .version = LS_VERSION};
+                          .version = LS_VERSION,
+                          .disks = e->disk.measured};
 
     if (e->lag.marks.current_us != 0) {
         r.has_lag = true;
@@ -91,6 +93,21 @@ static void send_statement(struct ls_engine *e, struct engine_peer *p, const str
     p->has_own_statement = has;
 }
 
+/* The last report of a missing node may say why it is. */
+static void add_missing(const struct ls_engine *e, const struct ls_core_status *st,
+                        struct ls_member_reports *out)
+{
+    for (size_t i = 0; st->config != NULL && i < e->peer_count; i++) {
+        const struct engine_peer *p = &e->peers[i];
+
+        if (out->count < LS_MAX_MEMBERS && !is_shown(st, &p->id) &&
+            ls_expected_find(st->config, &p->id) != NULL) {
+            out->others[out->count++] = (struct ls_member_report){
+                .id = p->id, .round_trip_us = -1, .lag = -1, .report.disks = p->known.report.disks};
+        }
+    }
+}
+
 void engine_reports_tick(struct ls_engine *e)
 {
     struct reports *r = &e->reports;
@@ -130,6 +147,7 @@ void engine_reports_tick(struct ls_engine *e)
         }
         now.others[now.count++] = p->known;
     }
+    add_missing(e, &st, &now);
     ls_mutex_lock(&e->mutex);
     r->published = now;
     ls_mutex_unlock(&e->mutex);

@@ -73,6 +73,36 @@ static struct ls_restart_statement get_statement(struct ls_reader *r)
     return valid ? s : (struct ls_restart_statement){0};
 }
 
+static void put_disks(struct ls_writer *w, const struct ls_report_disks *disks)
+{
+    ls_put_u8(w, disks->count);
+    for (const struct ls_report_disk *d = disks->at; d < disks->at + disks->count; d++) {
+        ls_put_u64(w, d->free_bytes);
+        ls_put_u64(w, d->size_bytes);
+        ls_put_u32(w, d->full_in_s);
+        ls_put_u8(w, d->holds);
+        ls_put_u8(w, d->full);
+        ls_put_str(w, d->path);
+    }
+}
+
+static struct ls_report_disks get_disks(struct ls_reader *r)
+{
+    struct ls_report_disks disks = {.count = ls_get_u8(r)};
+    bool valid = disks.count <= LS_REPORT_DISKS;
+
+    for (struct ls_report_disk *d = disks.at; valid && d < disks.at + disks.count; d++) {
+        d->free_bytes = ls_get_u64(r);
+        d->size_bytes = ls_get_u64(r);
+        d->full_in_s = ls_get_u32(r);
+        d->holds = ls_get_u8(r);
+        d->full = ls_get_u8(r) != 0;
+        ls_get_str(r, d->path, sizeof(d->path));
+        valid = (d->free_bytes | d->size_bytes) <= INT64_MAX;
+    }
+    return valid && !r->failed ? disks : (struct ls_report_disks){0};
+}
+
 size_t ls_report_encode(const struct ls_report *r, uint8_t out[LS_REPORT_FRAME_MAX])
 {
     struct ls_writer w =
@@ -87,7 +117,8 @@ size_t ls_report_encode(const struct ls_report *r, uint8_t out[LS_REPORT_FRAME_M
                       (r->transfer.sst_faster ? SST_FASTER : 0));
     ls_put_str(&w, r->version);
     ls_put_i64(&w, r->calm_at);
-    bool with_statement = !ls_uuid_is_zero(&r->restart.id), with_lag = r->has_lag || with_statement;
+    bool with_statement = !ls_uuid_is_zero(&r->restart.id) || r->disks.count > 0;
+    bool with_lag = r->has_lag || with_statement;
     if (r->transfer.phase != 0 || r->job_size > 0 || with_lag) {
         put_transfer(&w, &r->transfer);
     }
@@ -100,6 +131,9 @@ size_t ls_report_encode(const struct ls_report *r, uint8_t out[LS_REPORT_FRAME_M
     }
     if (with_statement) {
         put_statement(&w, &r->restart);
+    }
+    if (r->disks.count > 0) {
+        put_disks(&w, &r->disks);
     }
     LS_ASSERT(!w.failed);
     size_t size = (size_t)(w.pos - out);
@@ -136,6 +170,7 @@ bool ls_report_decode(const uint8_t *body, size_t size, struct ls_report *out)
     out->has_lag = !later.failed && lag_us >= 0 && lag_us <= LS_COUNT_MAX;
     out->lag_us = out->has_lag ? lag_us : 0;
     out->restart = get_statement(&later);
+    out->disks = get_disks(&later);
     for (const char *c = out->version; *c != '\0'; c++) {
         if (ls_text_is_control(*c)) {
             return false;

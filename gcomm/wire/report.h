@@ -25,6 +25,9 @@
  * A statement of rule 55 may follow; it is unknown to 0.3.0. The lag is then -1 if there is none.
  * It has the fields of struct ls_restart_statement in their order, with one byte for the count.
  *
+ * The node's disks may follow; they are unknown to 0.4.0. The statement is then all zeros if there
+ * is none. After their count (1), each has the fields of struct ls_report_disk in their order.
+ *
  * A later release may append fields; a reader ignores them. */
 #ifndef LS_WIRE_REPORT_H
 #define LS_WIRE_REPORT_H
@@ -35,9 +38,29 @@
 #define LS_REPORT_WIRE_VERSION 3
 #define LS_REPORT_VERSION_SIZE 48
 #define LS_REPORT_JOB_SIZE 2000
+#define LS_REPORT_DISKS 3
+#define LS_REPORT_PATH_SIZE 96
 #define LS_REPORT_FRAME_MAX                                                                        \
     (LS_FRAME_HEADER_SIZE + 29 + LS_REPORT_VERSION_SIZE + 32 + LS_NAME_SIZE + 2 +                  \
-     LS_REPORT_JOB_SIZE + 8 + sizeof(struct ls_restart_statement))
+     LS_REPORT_JOB_SIZE + 8 + sizeof(struct ls_restart_statement) +                                \
+     sizeof(struct ls_report_disks))
+
+enum { LS_DISK_DATA = 1, LS_DISK_LOG = 2, LS_DISK_BINLOG = 4 };
+
+/* A file system on which the node has files. */
+struct ls_report_disk {
+    uint64_t free_bytes, size_bytes;
+    uint32_t full_in_s; /* at the rate of the last hour; 0: it is not filling */
+    uint8_t holds;      /* LS_DISK_* */
+    bool full;          /* the node disconnects for it, unless quorum depends on the node */
+    char path[LS_REPORT_PATH_SIZE];
+};
+
+struct ls_report_disks {
+    uint8_t count;
+    bool disconnected; /* for lack of space; not sent */
+    struct ls_report_disk at[LS_REPORT_DISKS];
+};
 
 struct ls_report_transfer {
     uint8_t phase; /* enum ls_meter_phase; 0: there is none */
@@ -61,6 +84,7 @@ struct ls_report {
     size_t job_size;
     bool has_lag;
     int64_t lag_us;
+    struct ls_report_disks disks;
 };
 
 /* Writes the whole frame, and returns its size. */

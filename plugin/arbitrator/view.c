@@ -2,6 +2,7 @@
 #include "plugin/arbitrator/view.h"
 
 #include "gcomm/core/expected.h"
+#include "plugin/problems/disk_rows.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/base/status_socket.h"
 #include "wsrep/os/clock.h"
@@ -46,10 +47,10 @@ static json_t *text(const char *value)
 }
 
 static const struct ls_member_report *report_of(const struct ls_arbitrator_view *v,
-                                                const struct ls_member *m)
+                                                const struct ls_uuid *id)
 {
     for (uint32_t i = 0; i < v->reports.count; i++) {
-        if (ls_uuid_equal(&v->reports.others[i].id, &m->id)) {
+        if (ls_uuid_equal(&v->reports.others[i].id, id)) {
             return &v->reports.others[i];
         }
     }
@@ -59,7 +60,7 @@ static const struct ls_member_report *report_of(const struct ls_arbitrator_view 
 static json_t *member_row(const struct ls_arbitrator_view *v, const struct ls_member *m,
                           bool quorum)
 {
-    const struct ls_member_report *r = report_of(v, m);
+    const struct ls_member_report *r = report_of(v, &m->id);
     bool self = ls_uuid_equal(&m->id, &v->stats.id);
     bool reachable = self || (r != NULL && r->connected && ls_clock_us() - r->heard_us < SILENT_US);
     const char *role = m->no_data                                ? "arbitrator"
@@ -76,9 +77,11 @@ static json_t *member_row(const struct ls_arbitrator_view *v, const struct ls_me
     if (self) {
         json_object_set_new(row, "version", json_string(LS_VERSION));
         json_object_set_new(row, "quorum", json_boolean(quorum));
+        ls_disk_rows_set(row, &v->reports.own.disks);
     } else if (r != NULL && r->reported_us != 0) {
         json_object_set_new(row, "version", text(r->report.version));
         json_object_set_new(row, "drained", json_boolean(r->report.drained));
+        ls_disk_rows_set(row, &r->report.disks);
         if (!m->no_data && r->report.applied >= 0) {
             json_object_set_new(row, "applied", json_integer(r->report.applied));
         }
@@ -100,12 +103,16 @@ static json_t *describe(struct ls_arbitrator_view *v)
     }
     for (uint32_t i = 0; i < c->missing_count; i++) {
         const struct ls_missing *m = &c->missing[i];
+        const struct ls_member_report *r = report_of(v, &m->id);
 
         json_array_append_new(
             missing, json_pack("{s:o, s:s, s:s, s:b, s:b, s:i, s:o}", "name", text(m->name), "uuid",
                                LS_UUID_STR(&m->id), "reason", ls_absence_name(m->absence),
                                "arbitrator", m->no_data, "replica", m->replica, "weight", m->weight,
                                "group_address", text(m->addr)));
+        if (r != NULL) {
+            ls_disk_rows_set(json_array_get(missing, i), &r->report.disks);
+        }
     }
     ls_mutex_unlock(&v->lock);
     return json_pack("{s:o, s:o, s:b, s:o, s:I, s:o, s:o}", "cluster",

@@ -2,6 +2,7 @@
 #include "plugin/health/metrics.h"
 
 #include "plugin/health/job_metrics.h"
+#include "plugin/problems/disks.h"
 #include "plugin/problems/missing.h"
 
 #include <jansson.h>
@@ -314,6 +315,49 @@ static void put_missing(FILE *f, const struct ls_health_sample *s)
     json_decref(members);
 }
 
+static void disk_series(FILE *f, const json_t *disks, const char *name, const char *field,
+                        const char *help)
+{
+    if (json_array_size(disks) > 0) {
+        head(f, name, "gauge", help);
+    }
+    for (size_t i = 0; i < json_array_size(disks) && i < LS_METRICS_LABELS_MAX; i++) {
+        const json_t *disk = json_array_get(disks, i);
+
+        fprintf(f, "%s{path=\"", name);
+        label(f, ls_problems_field(disk, "path"));
+        fprintf(f, "\"} %.0f\n", json_number_value(json_object_get(disk, field)));
+    }
+}
+
+static void put_disks(FILE *f, const struct ls_health_sample *s)
+{
+    json_t *nodes = ls_health_sample_rows(s, "lockstep_member_row");
+    json_t *missing = ls_health_sample_rows(s, "lockstep_missing_row");
+    const json_t *own = NULL;
+
+    json_array_extend(nodes, missing);
+    for (size_t i = 0; i < json_array_size(nodes); i++) {
+        json_t *row = json_array_get(nodes, i);
+        const json_t *disk = ls_disks_worst(row);
+
+        if (json_is_true(json_object_get(row, "self"))) {
+            own = json_object_get(row, "disks");
+        }
+        if (disk != NULL &&
+            (json_is_true(json_object_get(row, "reachable")) || ls_disks_explain_absence(row))) {
+            json_object_set_new(row, "disk_state", json_integer(ls_disk_level(disk)));
+        }
+    }
+    disk_series(f, own, "lockstep_disk_free_bytes", "free_bytes",
+                "Free space on each disk with this node's data, write-set log or binary log.");
+    disk_series(f, own, "lockstep_disk_size_bytes", "size_bytes", "Size of each of those disks.");
+    member_series(f, nodes, "lockstep_member_disk_state", "disk_state", 1,
+                  "The worst disk of each node: 0 has enough space, 1 is low on space, 2 is full.");
+    json_decref(missing);
+    json_decref(nodes);
+}
+
 static void put_flow_culprit(FILE *f, const struct ls_health_sample *s)
 {
     json_t *culprits = json_of(s, "lockstep_flow_control_table");
@@ -505,6 +549,7 @@ void ls_metrics_render(const struct ls_health_sample *s, const struct ls_health_
         }
         put_members(f, s);
         put_missing(f, s);
+        put_disks(f, s);
         put_flow_culprit(f, s);
         put_conflicts(f, s);
         put_histogram(f, s, "lockstep_commit_histogram", "lockstep_commit_order_seconds",

@@ -1,6 +1,7 @@
 /* The rules for the members as one node sees them. */
 #include "plugin/problems/members.h"
 
+#include "plugin/problems/disks.h"
 #include "plugin/problems/missing.h"
 #include "plugin/problems/node.h"
 
@@ -19,15 +20,29 @@ static long long number_in(const json_t *row, const char *key)
     return json_integer_value(json_object_get(row, key));
 }
 
+/* The row has the node's own word, and its variables are checked too. */
+static bool is_checked(const json_t *row)
+{
+    return is(row, "self") || json_object_get(row, "quorum") != NULL;
+}
+
+/* A node that restarts can be listed twice: as the member that it was, and as it is now. */
+static bool is_present(const json_t *row)
+{
+    return !is(row, "stale") && !json_is_false(json_object_get(row, "member"));
+}
+
 static void check_state(struct ls_problems *p, const json_t *row)
 {
     const char *name = ls_problems_field(row, "name"), *state = ls_problems_field(row, "state");
-    bool checked = is(row, "self") || json_object_get(row, "quorum") != NULL;
+    bool checked = is_checked(row);
 
     if (json_is_false(json_object_get(row, "reachable"))) {
         ls_problems_add(p, ls_row_is_replica(row) ? LS_LEVEL_WARNING : LS_LEVEL_ERROR,
                         LS_PROBLEM_UNREACHABLE, name, "is unreachable");
-        if (json_object_get(row, "silent_seconds") != NULL) {
+        if (!checked && ls_disks_explain_absence(row)) {
+            ls_disks_detail_absence(p, row);
+        } else if (json_object_get(row, "silent_seconds") != NULL) {
             ls_problems_detail(p, "silent for %lld s", number_in(row, "silent_seconds"));
         }
     } else if (is(row, "stale") || state[0] == '\0') {
@@ -61,8 +76,9 @@ static void check_member(struct ls_problems *p, const json_t *rows, size_t place
         ls_problems_detail(p, "load balancers send it no traffic. Run 'lockstepctl undrain' there, "
                               "or reset its wsrep_reject_queries");
     }
-    for (size_t i = 0; i < place && name[0] != '\0'; i++) {
-        if (strcmp(name, ls_problems_field(json_array_get(rows, i), "name")) == 0) {
+    for (size_t i = 0; i < place && name[0] != '\0' && is_present(row); i++) {
+        if (is_present(json_array_get(rows, i)) &&
+            strcmp(name, ls_problems_field(json_array_get(rows, i), "name")) == 0) {
             ls_problems_add(p, LS_LEVEL_WARNING, LS_PROBLEM_SAME_NAME, name,
                             "is the name of several nodes");
             ls_problems_detail(p, "give each its own wsrep_node_name");
@@ -111,11 +127,31 @@ static struct voters count_voters(const json_t *rows)
     return v;
 }
 
+bool ls_members_cut_off_by_disk(const struct ls_facts *f, const json_t *rows)
+{
+    for (size_t i = 0; i < json_array_size(rows); i++) {
+        const json_t *row = json_array_get(rows, i);
+
+        if (ls_disks_keep_out(row) &&
+            (is(row, "self") || strcmp(ls_problems_field(row, "name"), f->node) == 0)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void ls_problems_of_members(struct ls_problems *p, const struct ls_facts *f, const json_t *rows)
 {
     struct voters voters = count_voters(rows);
 
-    if (ls_facts_is_fenced(f) && !ls_facts_has_quorum(f)) {
+    for (size_t i = 0; i < json_array_size(rows); i++) {
+        const json_t *row = json_array_get(rows, i);
+
+        if (is_checked(row) || is(row, "reachable")) {
+            ls_problems_of_disks(p, row);
+        }
+    }
+    if ((ls_facts_is_fenced(f) || ls_members_cut_off_by_disk(f, rows)) && !ls_facts_has_quorum(f)) {
         return; /* it is isolated on purpose */
     }
     for (size_t i = 0; i < json_array_size(rows); i++) {

@@ -8,6 +8,8 @@
 
 /* f is the node whose list it is. */
 void ls_problems_of_members(struct ls_problems *p, const struct ls_facts *f, const json_t *rows);
+/* That node has disconnected for lack of space, so its list says nothing of the other nodes. */
+bool ls_members_cut_off_by_disk(const struct ls_facts *f, const json_t *rows);
 /* {"title", "detail"} for a cluster without problems; for json_decref(). */
 json_t *ls_problems_all_well(const struct ls_facts *f, const json_t *rows);
 

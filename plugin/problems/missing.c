@@ -2,6 +2,7 @@
 #include "plugin/problems/missing.h"
 
 #include "gcomm/options/cluster_url.h"
+#include "plugin/problems/disks.h"
 #include "wsrep/os/address.h"
 
 #include <stdio.h>
@@ -326,6 +327,10 @@ static void add_remembered(struct ls_problems *p, const struct ls_facts *f, cons
                     ls_problems_field(row, "name"), "is missing");
     if (ls_facts_is_on(f, "lockstep_superseded")) {
         ls_problems_detail(p, "this node knows nothing of it since the takeover");
+        return;
+    }
+    if (ls_disks_explain_absence(row)) {
+        ls_disks_detail_absence(p, row);
         return;
     }
     /* Its site may be a former primary one, which takes writes until it reaches this one. Or it may

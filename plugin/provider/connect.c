@@ -11,6 +11,7 @@
 #include "plugin/provider/ddl/report.h"
 #include "plugin/provider/delivery/context.h"
 #include "plugin/provider/delivery/delivery.h"
+#include "plugin/provider/disk_space.h"
 #include "plugin/provider/expect.h"
 #include "plugin/provider/fence.h"
 #include "plugin/provider/mariadb/recover.h"
@@ -112,6 +113,7 @@ static void fill_engine_options(struct ls_provider *p, const struct ls_provider_
     o->watch = ls_timers_often;
     o->tick = ls_timers_tick;
     o->report = ls_timers_report;
+    o->binlog_dir = ls_disk_space_binlog_dir;
     o->next_job = ls_jobs_next;
     o->job_received = ls_jobs_received;
     o->chore_ctx = p;

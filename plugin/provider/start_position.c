@@ -1,6 +1,7 @@
 /* Reconciles grastate.dat, --wsrep_start_position and the storage engine at start. */
 #include "plugin/provider/start_position.h"
 
+#include "plugin/provider/disk_space.h"
 #include "plugin/provider/mariadb/recover.h"
 #include "plugin/provider/mariadb/stored_view.h"
 #include "plugin/provider/node/node.h"
@@ -178,6 +179,9 @@ enum ls_rc ls_start_position_open(struct ls_provider *p, const struct ls_provide
     enum ls_rc rc = ls_saved_state_open(s->base_dir, &p->data.saved, &found, err);
     bool sst_interrupted;
 
+    if (rc == LS_OK && !found.missing && found.state.position.seqno < 0) {
+        rc = ls_disk_space_await(p->server.data_dir, err);
+    }
     if (rc != LS_OK) {
         return rc;
     }

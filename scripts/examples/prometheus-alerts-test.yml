@@ -69,7 +69,7 @@ tests:
           - exp_labels: {severity: warning, cluster: remembers, member: r2}
             exp_annotations:
               summary: "r2 is missing from cluster remembers"
-              description: "Start it, or take it out with lockstepctl remove."
+              description: "lockstepctl status says why, and what to do."
       - {eval_time: 5m, alertname: LockstepMemberMissing, exp_alerts: []}
       - eval_time: 12m
         alertname: LockstepMemberMissing
@@ -287,3 +287,33 @@ tests:
             exp_annotations:
               summary: "The data of the replica s:9200 is 3m 0s old"
               description: "It is cut off from the voters, or its link or its applying is too slow. lockstepctl status says which."
+  - interval: 1m # /data fills, and /steady is only large and mostly full
+    input_series:
+      - {series: 'lockstep_info{instance="a:9200",cluster="c"}', values: '1x30'}
+      - {series: 'lockstep_disk_free_bytes{instance="a:9200",path="/data"}', values: '1500-1x30'}
+      - {series: 'lockstep_disk_size_bytes{instance="a:9200",path="/data"}', values: '10000x30'}
+      - {series: 'lockstep_disk_free_bytes{instance="a:9200",path="/steady"}', values: '300x30'}
+      - {series: 'lockstep_disk_size_bytes{instance="a:9200",path="/steady"}', values: '10000x30'}
+      - {series: 'lockstep_member_disk_state{instance="a:9200",member="a"}', values: '0x30'}
+      - {series: 'lockstep_member_disk_state{instance="a:9200",member="b"}', values: '1x10 2x20'}
+    alert_rule_test:
+      - eval_time: 25m
+        alertname: LockstepDiskFilling
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: "a:9200", path: /data}
+            exp_annotations:
+              summary: "The disk of /data on a:9200 will be full within two days"
+      - eval_time: 5m
+        alertname: LockstepDiskLow
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: c, member: b}
+            exp_annotations:
+              summary: "b of cluster c is low on disk space"
+              description: "lockstepctl status names the volume. Free space on it, or enlarge it."
+      - eval_time: 15m
+        alertname: LockstepDiskFull
+        exp_alerts:
+          - exp_labels: {severity: critical, cluster: c, member: b}
+            exp_annotations:
+              summary: "b of cluster c has a full disk"
+              description: "lockstepctl status names the volume. A node that has left returns by itself once there is space."

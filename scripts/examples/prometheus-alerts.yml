@@ -57,7 +57,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.member }} is missing from cluster {{ $labels.cluster }}"
-          description: "Start it, or take it out with lockstepctl remove."
+          description: "lockstepctl status says why, and what to do."
       - alert: LockstepMemberMissing # the same below format 4; garbd --sst never votes and is not reported
         expr: max by (cluster, member) (max_over_time(lockstep_member_votes[1d]) * on (instance) group_left (cluster) lockstep:cluster) == 1 unless on (cluster, member) ((lockstep_member_votes and on (instance) lockstep_primary == 1) * on (instance) group_left (cluster) lockstep:cluster) and on (cluster) ((lockstep_member_votes and on (instance) lockstep_primary == 1) * on (instance) group_left (cluster) lockstep:cluster) unless on (cluster) (lockstep_expected_size * on (instance) group_left (cluster) lockstep:cluster)
         for: 5m
@@ -98,6 +98,26 @@ groups:
         annotations:
           summary: "More than one in twenty transactions on {{ $labels.instance }} fails certification (error 1213)"
           description: "lockstep_conflicts_total names the tables."
+      - alert: LockstepDiskFilling
+        expr: predict_linear(lockstep_disk_free_bytes[6h], 2 * 86400) < 0 and lockstep_disk_free_bytes / lockstep_disk_size_bytes < 0.2
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The disk of {{ $labels.path }} on {{ $labels.instance }} will be full within two days"
+      - alert: LockstepDiskLow # covers arbitrators
+        expr: max by (cluster, member) (lockstep_member_disk_state * on (instance) group_left (cluster) lockstep:cluster) == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.member }} of cluster {{ $labels.cluster }} is low on disk space"
+          description: "lockstepctl status names the volume. Free space on it, or enlarge it."
+      - alert: LockstepDiskFull
+        expr: max by (cluster, member) (lockstep_member_disk_state * on (instance) group_left (cluster) lockstep:cluster) == 2
+        for: 10s
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.member }} of cluster {{ $labels.cluster }} has a full disk"
+          description: "lockstepctl status names the volume. A node that has left returns by itself once there is space."
       - alert: LockstepLogDiskFull
         expr: lockstep_log_disk_full == 1
         for: 10s

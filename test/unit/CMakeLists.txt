@@ -125,6 +125,7 @@ ls_test(test_stall SOURCES provider/test_stall.c LINK ls_provider PkgConfig::CMO
 ls_test(test_symbols SOURCES provider/test_symbols.c LINK ls_provider PkgConfig::CMOCKA)
 target_link_options(test_symbols PRIVATE -Wl,--export-dynamic-symbol=read_only)
 add_test(NAME symbols_in_table COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/provider/check-symbols $<TARGET_FILE:ls_provider>)
+ls_test(test_disks SOURCES health/test_disks.c LINK ls_problems ls_engine PkgConfig::CMOCKA)
 ls_test(test_problems SOURCES health/test_problems.c LINK ls_health PkgConfig::CMOCKA)
 ls_test(test_verdict SOURCES health/test_verdict.c LINK ls_health PkgConfig::CMOCKA)
 find_program(NODE NAMES node nodejs DOC "Node.js, for the tests of the live page")

@@ -257,6 +257,13 @@ enum ls_rc ls_file_space(const char *dir, uint64_t *free_bytes, uint64_t *total_
     return LS_OK;
 }
 
+bool ls_file_on_same_disk(const char *a, const char *b)
+{
+    struct stat first, second;
+
+    return stat(a, &first) == 0 && stat(b, &second) == 0 && first.st_dev == second.st_dev;
+}
+
 enum ls_rc ls_file_sync_all(const char *dir, struct ls_error *err)
 {
     int fd;

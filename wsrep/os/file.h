@@ -55,6 +55,9 @@ enum ls_rc ls_file_free_bytes(const char *dir, uint64_t *bytes, struct ls_error 
 enum ls_rc ls_file_space(const char *dir, uint64_t *free_bytes, uint64_t *total_bytes,
                          struct ls_error *err);
 
+/* False also if that is unknown. */
+bool ls_file_on_same_disk(const char *a, const char *b);
+
 /* Syncs the whole file system of this directory, including other processes' writes. */
 enum ls_rc ls_file_sync_all(const char *dir, struct ls_error *err);
 enum ls_rc ls_file_sync_data(int fd, const char *what, struct ls_error *err);

@@ -87,6 +87,22 @@ static json_t *known_members(const struct ls_ctl_cluster *c, const struct ls_ctl
     return members;
 }
 
+/* A witness that has restarted lacks the last report of a node that went missing before. */
+static void add_known_disks(json_t *missing, const struct ls_ctl_node *n)
+{
+    struct ls_facts f = ls_ctl_facts(n);
+    json_auto_t *known = ls_missing_limit(&f) == NULL ? ls_missing_nodes(&f, NULL) : NULL;
+
+    LS_EACH_JSON (row, missing) {
+        LS_EACH_JSON (other, known) {
+            if (json_object_get(row, "disks") == NULL &&
+                json_equal(json_object_get(row, "uuid"), json_object_get(other, "uuid"))) {
+                json_object_set(row, "disks", json_object_get(other, "disks"));
+            }
+        }
+    }
+}
+
 json_t *ls_ctl_missing(const struct ls_ctl_cluster *c)
 {
     const struct ls_ctl_node *witness = ls_ctl_missing_witness(c);
@@ -96,8 +112,14 @@ json_t *ls_ctl_missing(const struct ls_ctl_cluster *c)
     }
     struct ls_facts f = ls_ctl_facts(witness);
     json_auto_t *members = known_members(c, witness);
+    json_t *missing = ls_missing_nodes(&f, members);
 
-    return ls_missing_nodes(&f, members);
+    LS_EACH_NODE (n, c) {
+        if (ls_ctl_has_quorum(n)) {
+            add_known_disks(missing, n);
+        }
+    }
+    return missing;
 }
 
 void ls_ctl_check_unmatched(struct ls_problems *p, const struct ls_ctl_cluster *c)

@@ -1,7 +1,7 @@
 // Draws the members as a picture and as a table. A value that is not current is left out, or marked as last known.
 import { SYMBOLS, byId, html, svg, update } from "./dom.js";
 import { nodeName } from "./findings.js";
-import { UNKNOWN, count, duration, milliseconds } from "./format.js";
+import { UNKNOWN, bytes, count, duration, milliseconds } from "./format.js";
 
 /**
  * @typedef {object} Shown
@@ -27,7 +27,8 @@ const ABSENCES = new Map([["failed", "Crashed or unreachable"], ["stopped", "Lef
 function describe(member, view) {
     const answers = view.contact === "live" || view.contact === "cut-off";
     if (member.self && view.contact !== "live") {
-        return { member, level: "bad", state: answers ? "Cut off" : "No answer", current: false,
+        const why = member.waits_for_space ? "Disk full" : "Cut off";
+        return { member, level: "bad", state: answers ? why : "No answer", current: false,
             link: answers ? "down" : "none" };
     }
     if (!answers) {
@@ -55,14 +56,15 @@ function describe(member, view) {
  * @param {View} view
  * @returns {Shown}
  */
-function describeMissing({ name, reason, arbitrator, replica, site }, view) {
+function describeMissing({ name, reason, arbitrator, replica, site, disks = [] }, view) {
     const member = { name, uuid: "", role: arbitrator ? "arbitrator" : replica ? "replica" : "", state: "",
         reachable: false, stale: true, weight: 0, site };
     if (view.contact !== "live") {
         return { member, level: "unknown", state: "Unknown", current: false, link: "none" };
     }
+    const full = reason !== "stopped" && reason !== "evicted" && disks.some((disk) => disk.full);
     return { member, level: reason === "failed" && !replica ? "bad" : "warning",
-        state: ABSENCES.get(reason) || "Missing", current: false, link: "none" };
+        state: full ? "Disk full" : ABSENCES.get(reason) || "Missing", current: false, link: "none" };
 }
 
 /**
@@ -174,6 +176,7 @@ function lag({ member, current }, view) {
  */
 function row(shown, view, hasSites) {
     const { member, level, state, current } = shown;
+    const free = current && member.disks ? bytes(Math.min(...member.disks.map((disk) => disk.free_bytes))) : UNKNOWN;
     return html("tr", {},
         html("th", { scope: "row" }, nameOrLink(member), member.self ? html("small", {}, " this node") : null),
         html("td", {}, html("span", { class: `state ${level}` }, state)),
@@ -181,6 +184,7 @@ function row(shown, view, hasSites) {
         hasSites ? html("td", {}, member.site || "default") : null,
         html("td", { class: "number" }, lag(shown, view)),
         html("td", { class: "number wide" }, milliseconds(current ? member.rtt_ms : null)),
+        html("td", { class: "number wide" }, free),
         html("td", { class: "wide" }, (current && member.version) || UNKNOWN));
 }
 
@@ -191,7 +195,7 @@ function row(shown, view, hasSites) {
 function table(all, view) {
     const hasSites = all.some(({ member }) => member.site);
     const headings = [["Node", ""], ["State", ""], ["Role", ""], ...(hasSites ? [["Site", ""]] : []), ["Lag", "number"],
-        ["Round trip", "number wide"], ["Version", "wide"]];
+        ["Round trip", "number wide"], ["Free disk", "number wide"], ["Version", "wide"]];
     return html("table", {},
         html("thead", {}, html("tr", {},
             ...headings.map(([text, kind]) => html("th", { scope: "col", class: kind }, text)))),

@@ -2,6 +2,11 @@
 
 type Level = "good" | "warning" | "bad" | "unknown";
 
+interface Disk {
+    free_bytes: number;
+    full: boolean;
+}
+
 interface MemberRow {
     name: string;
     uuid: string;
@@ -20,12 +25,15 @@ interface MemberRow {
     sql_address?: string;
     health_port?: number;
     rtt_ms?: number;
+    disks?: Disk[];
+    waits_for_space?: boolean;
     transfer?: Transfer;
 }
 
 interface MissingRow {
     name: string;
     reason: string;
+    disks?: Disk[];
     arbitrator?: boolean;
     replica?: boolean;
     site?: string;

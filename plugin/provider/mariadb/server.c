@@ -121,6 +121,15 @@ bool ls_server_has_binlog(void)
     return ls_symbols.has_binlog == NULL || *ls_symbols.has_binlog;
 }
 
+bool ls_server_binlog_dir(char *out, size_t size)
+{
+    const char *index = ls_symbols.binlog_index != NULL ? *ls_symbols.binlog_index : NULL;
+    const char *slash = index != NULL && ls_server_has_binlog() ? strrchr(index, '/') : NULL;
+
+    return slash != NULL &&
+           (size_t)snprintf(out, size, "%.*s/", (int)(slash - index), index) < size;
+}
+
 bool ls_server_rejects_queries(void)
 {
     return ls_symbols.reject_queries != NULL && *ls_symbols.reject_queries != 0;

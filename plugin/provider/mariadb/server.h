@@ -4,6 +4,7 @@
 #define LS_PROVIDER_MARIADB_SERVER_H
 
 #include <stdbool.h>
+#include <stddef.h>
 #include <stdint.h>
 
 /* Sets wsrep_ready: while it is off, statements get error 1047. False: it had that value already,
@@ -28,6 +29,8 @@ bool ls_server_is_read_only(void);
 const char *ls_server_sst_method(void);
 /* log_bin; true also if that is unknown. */
 bool ls_server_has_binlog(void);
+/* The directory of its index, once the storage engines are up. False: none, or unknown. */
+bool ls_server_binlog_dir(char *out, size_t size);
 /* wsrep_reject_queries is anything but NONE. */
 bool ls_server_rejects_queries(void);
 unsigned ls_server_port(void); /* for SQL clients; 0: none, or unknown */

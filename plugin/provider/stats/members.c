@@ -1,6 +1,7 @@
 /* Joins the ordered configuration with the members' own reports into lockstep_member_row_%. */
 #include "plugin/provider/stats/members.h"
 
+#include "plugin/problems/disk_rows.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/stats/transfer.h"
 
@@ -83,10 +84,10 @@ static bool is_self(const struct ls_members *all, const struct ls_member *m)
 
 /* NULL: this node was never connected to it. */
 static const struct ls_member_report *known_of(const struct ls_members *all,
-                                               const struct ls_member *m)
+                                               const struct ls_uuid *id)
 {
     for (uint32_t i = 0; i < all->reports.count; i++) {
-        if (ls_uuid_equal(&all->reports.others[i].id, &m->id)) {
+        if (ls_uuid_equal(&all->reports.others[i].id, id)) {
             return &all->reports.others[i];
         }
     }
@@ -95,7 +96,7 @@ static const struct ls_member_report *known_of(const struct ls_members *all,
 
 bool ls_members_reaches(const struct ls_members *all, const struct ls_member *m)
 {
-    const struct ls_member_report *k = known_of(all, m);
+    const struct ls_member_report *k = known_of(all, &m->id);
 
     return is_self(all, m) || (k != NULL && k->connected && all->now_us - k->heard_us < SILENT_US);
 }
@@ -237,7 +238,7 @@ static void set_plan(json_t *row, const struct ls_cluster_plan *plan, const stru
 
 static json_t *row_of(const struct ls_members *all, const struct ls_member *m, bool is_member)
 {
-    const struct ls_member_report *k = known_of(all, m);
+    const struct ls_member_report *k = known_of(all, &m->id);
     const struct ls_report *report = k != NULL && k->reported_us != 0 ? &k->report : NULL;
     bool self = is_self(all, m);
     json_t *row = json_object();
@@ -262,6 +263,7 @@ static json_t *row_of(const struct ls_members *all, const struct ls_member *m, b
     }
     if (report != NULL) {
         set_report(row, m, report);
+        ls_disk_rows_set(row, &report->disks);
     }
     if (is_member) {
         ls_rows_set_number(row, "weight", m->weight);
@@ -289,6 +291,7 @@ void ls_members_add_missing_rows(const struct ls_members *all, struct ls_status_
 {
     for (uint32_t i = 0; i < all->config.missing_count; i++) {
         const struct ls_missing *m = &all->config.missing[i];
+        const struct ls_member_report *k = known_of(all, &m->id);
         json_t *row = json_object();
 
         json_object_set_new(row, "name", ls_rows_string(m->name));
@@ -305,6 +308,9 @@ void ls_members_add_missing_rows(const struct ls_members *all, struct ls_status_
         ls_rows_set_number(row, "weight", m->weight);
         ls_rows_set_text(row, "group_address", m->addr);
         set_plan(row, &all->config.plan, &m->id, m->name, 0);
+        if (k != NULL) {
+            ls_disk_rows_set(row, &k->report.disks);
+        }
         ls_rows_add(rows, row);
     }
 }

@@ -71,6 +71,8 @@ static void test_members(void **state)
     check(ROW(2, "c", ",\"role\":\"learner\"") THREE,
           "note single-failure: One failure can stop the cluster");
     check(ROW(2, "b", "") THREE, "warning same-name: b is the name of several nodes");
+    check(THREE ROW(3, "b", ",\"stale\":true,\"reachable\":false,\"weight\":0"),
+          "error unreachable: b is unreachable");
     check(ROW(2, "c", ",\"lag\":9000") THREE, "note lagging: c lags behind");
     check("lockstep_members_stale=ON" THREE,
           "note members-stale: a does not know the state of every member");

@@ -140,16 +140,29 @@ static void test_lag(void **state)
     assert_false(got.has_lag);
 }
 
+static void test_disks(void **state)
+{
+    uint8_t frame[LS_REPORT_FRAME_MAX], *body = frame + LS_FRAME_HEADER_SIZE;
+    struct ls_report r = {.disks.count = LS_REPORT_DISKS}, got;
+
+    r.disks.at[2] = (struct ls_report_disk){5, 9, 7, LS_DISK_LOG, true, "/log"};
+    size_t size = ls_report_encode(&r, frame) - LS_FRAME_HEADER_SIZE;
+    const struct ls_report_disk *d = &got.disks.at[2];
+    assert_true(ls_report_decode(body, size, &got));
+    assert_true(d->free_bytes == 5 && d->size_bytes == 9 && d->full_in_s == 7 && d->full &&
+                d->holds == LS_DISK_LOG && !got.has_lag && ls_uuid_is_zero(&got.restart.id));
+    assert_string_equal(d->path, "/log");
+    assert_true(ls_report_decode(body, size - 1, &got));
+    assert_int_equal(got.disks.count, 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_transfer),
-        cmocka_unit_test(test_round_trip_with_later_fields),
-        cmocka_unit_test(test_job),
-        cmocka_unit_test(test_lag),
-        cmocka_unit_test(test_statement),
-        cmocka_unit_test(test_invalid),
-        cmocka_unit_test(test_longest_version),
+        cmocka_unit_test(test_transfer), cmocka_unit_test(test_round_trip_with_later_fields),
+        cmocka_unit_test(test_job),      cmocka_unit_test(test_lag),
+        cmocka_unit_test(test_disks),    cmocka_unit_test(test_statement),
+        cmocka_unit_test(test_invalid),  cmocka_unit_test(test_longest_version),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

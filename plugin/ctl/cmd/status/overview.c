@@ -76,13 +76,16 @@ static bool is_member(const struct ls_ctl_node *n, const json_t *member, size_t 
     return strcmp(n->address, ls_ctl_json_get(member, "address")) == 0;
 }
 
-static void copy_drained(json_t *row, const struct ls_ctl_node *n)
+static void copy_own_row(json_t *row, const struct ls_ctl_node *n)
 {
     LS_AUTO_MEMBERS members = ls_ctl_members_of(n);
 
     LS_EACH_MEMBER (member, &members) {
         if (member->self) {
             json_object_set(row, "drained", json_object_get(member->row, "drained"));
+            json_object_set(row, "disks", json_object_get(member->row, "disks"));
+            json_object_set(row, "waits_for_space",
+                            json_object_get(member->row, "waits_for_space"));
         }
     }
 }
@@ -126,7 +129,7 @@ static void add_own_word(json_t *row, const struct ls_ctl_node *n)
     json_object_set_new(row, "state", json_stringn(state, strcspn(state, ":")));
     copy_text(row, "version", n,
               n->provider == LS_CTL_GALERA ? "wsrep_provider_version" : "lockstep_version");
-    copy_drained(row, n);
+    copy_own_row(row, n);
     copy_number(row, "seqno", n, "wsrep_last_committed");
     copy_number(row, "receive_queue", n, "wsrep_local_recv_queue");
     copy_number(row, "log_bytes", n, "lockstep_log_bytes");

@@ -97,7 +97,7 @@ static void check_cluster(struct ls_problems *p, const struct ls_ctl_cluster *c,
     ls_problems_of_members(p, &f, rows);
     if (!ls_ctl_has_quorum(witness)) {
         if (!ls_facts_is_fenced(&f) && !ls_ctl_has_left(witness) &&
-            !ls_facts_is_on(&f, "lockstep_superseded")) {
+            !ls_members_cut_off_by_disk(&f, rows) && !ls_facts_is_on(&f, "lockstep_superseded")) {
             ls_problems_add(p, LS_LEVEL_NOTE, LS_PROBLEM_RECOVER, NULL,
                             "Start the missing nodes. If they are lost for good, see 'lockstepctl "
                             "recover --help'");

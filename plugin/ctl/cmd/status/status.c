@@ -7,6 +7,7 @@
 #include "plugin/ctl/cmd/status/arbitrator.h"
 #include "plugin/ctl/cmd/status/overview.h"
 #include "plugin/ctl/os/terminal.h"
+#include "plugin/problems/disks.h"
 #include "plugin/problems/jobs.h"
 
 #include <inttypes.h>
@@ -91,7 +92,9 @@ static void add_state(struct ls_ctl_table *t, const json_t *row)
     const char *state = text_or(row, "state", ls_ctl_member_is_arbitrator(row) ? "-" : "unknown");
     bool drained = ls_ctl_json_true(row, "drained");
 
-    if (json_is_false(quorum) && strcmp(state, "Inconsistent") != 0) {
+    if (ls_disks_keep_out(row)) {
+        ls_ctl_cell(t, LS_CTL_BAD, "disk full");
+    } else if (json_is_false(quorum) && strcmp(state, "Inconsistent") != 0) {
         ls_ctl_cell(t, LS_CTL_BAD, "no quorum");
     } else if (quorum == NULL && json_is_false(json_object_get(row, "reachable"))) {
         ls_ctl_cell(t, LS_CTL_BAD, "unreachable");
@@ -140,7 +143,8 @@ static void add_missing(struct ls_ctl_table *t, struct columns c, const json_t *
                         const json_t *missing)
 {
     const char *name = ls_ctl_json_get(missing, "name");
-    const char *reason = ls_ctl_json_get(missing, "reason");
+    const char *reason =
+        ls_disks_explain_absence(missing) ? "disk full" : ls_ctl_json_get(missing, "reason");
     bool known = strcmp(reason, "unknown") != 0;
 
     LS_EACH_JSON (row, rows) {
@@ -228,6 +232,23 @@ static void print_undo_window(const json_t *nodes)
     }
 }
 
+static void print_fullest_disk(const json_t *nodes)
+{
+    const json_t *fullest = NULL;
+
+    LS_EACH_JSON (node, nodes) {
+        if (ls_ctl_json_true(node, "reachable") &&
+            ls_disk_is_worse(ls_disks_worst(node), ls_disks_worst(fullest))) {
+            fullest = node;
+        }
+    }
+    if (fullest != NULL) {
+        ls_ctl_say(LS_CTL_PLAIN, "The fullest disk of a member is on %s: %s.",
+                   ls_ctl_json_get(fullest, "name"),
+                   ls_disk_describe(ls_disks_worst(fullest)).text);
+    }
+}
+
 static void print_overview(const json_t *o)
 {
     int64_t window = ls_ctl_json_number(o, "ist_window_seconds", -1);
@@ -242,6 +263,7 @@ static void print_overview(const json_t *o)
                    window > 0 ? ls_ctl_duration(window * 1000000).text : "0 s");
     }
     print_undo_window(json_object_get(o, "nodes"));
+    print_fullest_disk(json_object_get(o, "nodes"));
     print_jobs(json_object_get(o, "jobs"));
     if (ls_ctl_json_number(o, "format", 0) >= FORMAT_WITH_SCRUB &&
         ls_ctl_json_number(o, "size", 0) > 1 &&
