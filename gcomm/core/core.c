@@ -47,7 +47,7 @@ void ls_core_params_default(struct ls_core_params *p)
         .quiet_us = 1500000,
         .suspect_us = LS_CORE_SUSPECT_US,
         .inactive_us = 15000000,
-        .big_bytes = 64 * 1024,
+        .big_bytes = LS_CORE_BIG_BYTES,
         .window_bytes = 8 * 1024 * 1024,
         .window_entries = 8192,
         .fetch_entries = 512,

@@ -35,6 +35,7 @@ struct ls_core;
  * they have a window of their own, with ids from LS_CORE_BIG_ID on, and delay no small one. */
 #define LS_CORE_MAX_PENDING 32768
 #define LS_CORE_MAX_BIG 2048
+#define LS_CORE_BIG_BYTES 65536 /* big_bytes, except in tests */
 #define LS_CORE_BIG_ID (UINT64_C(1) << 62)
 
 #define LS_CORE_MAX_EARLY 64 /* the early_window of cluster format 6 */

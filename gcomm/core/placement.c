@@ -15,7 +15,7 @@
  * (LS_EV_RETRANSMITTED): a busy machine, or a huge write-set ahead of the answer, would delay any
  * leader.
  *
- * The leader is a donor, desynced or read-only. Load balancers send writes to the leader
+ * The leader is a donor, desynced or unwilling (rule 14). Load balancers send writes to the leader
  * (plugin/health), so it transfers to a member that is none of these. */
 #include "gcomm/core/placement.h"
 
@@ -225,14 +225,22 @@ static void next_sample(struct ls_core *c)
     }
 }
 
-/* The Synced peer that could lead and holds most of the log. */
+/* A peer of 0.4.0 is willing even if it is stalled, so what it has applied counts first. */
+static bool is_further(const struct peer *p, const struct peer *than)
+{
+    return p->progress.applied != than->progress.applied
+               ? p->progress.applied > than->progress.applied
+               : p->progress.match > than->progress.match;
+}
+
+/* The Synced peer that could lead and is furthest. */
 static struct peer *find_synced(struct ls_core *c)
 {
     struct peer *best = NULL;
 
     for (uint32_t i = 0; i < c->peer_count; i++) {
         struct peer *p = &c->peers[i];
-        if (could_lead(c, p) && (best == NULL || p->progress.match > best->progress.match)) {
+        if (could_lead(c, p) && (best == NULL || is_further(p, best))) {
             best = p;
         }
     }
@@ -261,7 +269,7 @@ static void transfer_if_unfit(struct ls_core *c)
         c->placement.unfit_us = c->now_us + SAMPLE_US - UNFIT_US;
         core_log(c, LS_LOGGER_INFO,
                  "Transferring leadership to node %s: this node is desynced, read-only or out of "
-                 "rotation",
+                 "rotation, or cannot commit",
                  LS_UUID_STR(&p->id));
         core_lease_transfer(c, &p->id);
     }

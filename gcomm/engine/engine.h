@@ -222,6 +222,10 @@ void ls_engine_recv_queue(struct ls_engine *e, uint32_t length);
 bool ls_engine_asks_pause(struct ls_engine *e);
 /* The effective limit (the options hold the first one): UINT32_MAX leaves flow control. */
 void ls_engine_set_flow_limit(struct ls_engine *e, uint32_t limit, double factor);
+uint32_t ls_engine_flow_limit(struct ls_engine *e);
+/* Lets the queue grow to this length if it is above the limit. With holds_big, new write-sets above
+ * params.big_bytes wait all the same, on the other nodes. [loop] callbacks only. */
+void ls_engine_allow_backlog(struct ls_engine *e, uint32_t length, bool holds_big);
 struct ls_log *ls_engine_log(struct ls_engine *e);
 /* Before it connects: the last entry that is known to have been delivered before. */
 uint64_t ls_engine_known_index(struct ls_engine *e);

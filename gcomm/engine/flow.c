@@ -2,7 +2,7 @@
  * long, or when its log's disk is nearly full. While a Synced member does so, new local write-sets
  * wait in ls_engine_submit(). The pause ends when that member releases it, goes down, ceases to be
  * Synced, or fails to repeat its request in time, so a stalled member cannot block the cluster for
- * long. */
+ * long. A member with a backlog (rule 14) may trigger it for big write-sets alone. */
 #include "gcomm/engine/flow.h"
 
 #include "gcomm/engine/internal.h"
@@ -33,11 +33,23 @@ void ls_engine_set_flow_limit(struct ls_engine *e, uint32_t limit, double factor
     engine_wake_loop(e);
 }
 
+uint32_t ls_engine_flow_limit(struct ls_engine *e)
+{
+    return atomic_load(&e->flow.limit);
+}
+
+void ls_engine_allow_backlog(struct ls_engine *e, uint32_t length, bool holds_big)
+{
+    atomic_store(&e->flow.backlog, length);
+    e->flow.holds_big = holds_big;
+}
+
 /* Whether this node has to trigger or to release flow control. */
 static bool request_is_due(struct ls_engine *e)
 {
     uint32_t length = atomic_load_explicit(&e->flow.recv_queue, memory_order_relaxed);
     uint32_t limit = atomic_load_explicit(&e->flow.limit, memory_order_relaxed);
+    uint32_t backlog = atomic_load_explicit(&e->flow.backlog, memory_order_relaxed);
 
     bool requested = atomic_load_explicit(&e->flow.requested, memory_order_relaxed);
     bool full = atomic_load_explicit(&e->purge.log_full, memory_order_relaxed);
@@ -47,6 +59,9 @@ static bool request_is_due(struct ls_engine *e)
     }
     if (full) {
         return !requested;
+    }
+    if (backlog > limit) {
+        return requested != (length > backlog);
     }
     return requested ? length <= atomic_load_explicit(&e->flow.low, memory_order_relaxed)
                      : length > limit;
@@ -68,6 +83,7 @@ bool ls_engine_asks_pause(struct ls_engine *e)
 static void signal_peers(struct ls_engine *e, enum ls_flow why)
 {
     e->flow.request_sent_us = e->now_us;
+    e->flow.sent = why;
     for (size_t i = 0; i < e->peer_count; i++) {
         if (e->peers[i].up) {
             ls_net_send_signal(e->net, &e->peers[i].id, LS_SIGNAL_FLOW, why);
@@ -80,19 +96,26 @@ static enum ls_flow own_reason(struct ls_engine *e)
     return atomic_load(&e->purge.log_full) ? LS_FLOW_DISK : LS_FLOW_SLOW;
 }
 
+static void send_request(struct ls_engine *e)
+{
+    enum ls_flow why = atomic_load(&e->flow.requested) ? own_reason(e)
+                       : e->flow.holds_big             ? LS_FLOW_BIG
+                                                       : LS_FLOW_GO;
+
+    if (why != e->flow.sent ||
+        (why != LS_FLOW_GO && e->now_us - e->flow.request_sent_us >= FLOW_REPEAT_US)) {
+        signal_peers(e, why);
+    }
+}
+
 static void update_request(struct ls_engine *e)
 {
-    bool pause = atomic_load(&e->flow.requested);
+    bool pause = !atomic_load(&e->flow.requested);
 
     if (!request_is_due(e)) {
-        if (pause && e->now_us - e->flow.request_sent_us >= FLOW_REPEAT_US) {
-            signal_peers(e, own_reason(e));
-        }
         return;
     }
-    pause = !pause;
     atomic_store(&e->flow.requested, pause);
-    signal_peers(e, pause ? own_reason(e) : LS_FLOW_GO);
     ls_mutex_lock(&e->mutex);
     if (pause) {
         e->stats.fc_sent++;
@@ -109,11 +132,37 @@ static const char *reason_text(enum ls_flow why)
                                : "it applies too slowly";
 }
 
-/* Finds a node that triggers flow control; false if there is none. */
-static bool find_culprit(struct ls_engine *e, char out[LS_FLOW_TEXT_SIZE], char name[LS_NAME_SIZE])
+/* The peer as a member, if it has a request that counts. */
+static const struct ls_member *requester(struct ls_engine *e, const struct engine_peer *p)
 {
     struct ls_core_status st;
 
+    if (p->pause == LS_FLOW_GO || e->now_us - p->pause_us > FLOW_VALID_US) {
+        return NULL;
+    }
+    ls_core_get_status(e->core, &st);
+    const struct ls_member *m = st.config != NULL ? ls_config_find(st.config, &p->id) : NULL;
+    return m != NULL && m->state == LS_NODE_SYNCED && !m->replica ? m : NULL;
+}
+
+static void update_big(struct ls_engine *e)
+{
+    bool active = false;
+
+    for (size_t i = 0; i < e->peer_count; i++) {
+        active |= e->peers[i].pause == LS_FLOW_BIG && requester(e, &e->peers[i]) != NULL;
+    }
+    if (active != e->flow.big_active) {
+        ls_mutex_lock(&e->mutex);
+        e->flow.big_active = active;
+        engine_submit_capacity_changed(e);
+        ls_mutex_unlock(&e->mutex);
+    }
+}
+
+/* Finds a node that triggers flow control; false if there is none. */
+static bool find_culprit(struct ls_engine *e, char out[LS_FLOW_TEXT_SIZE], char name[LS_NAME_SIZE])
+{
     /* Local write-sets wait for the local disk, even if this node may not trigger flow control. */
     if (atomic_load(&e->flow.requested) || atomic_load(&e->purge.log_full)) {
         snprintf(out, LS_FLOW_TEXT_SIZE, "%s (this node): %s", e->opt.node_name,
@@ -121,17 +170,11 @@ static bool find_culprit(struct ls_engine *e, char out[LS_FLOW_TEXT_SIZE], char 
         snprintf(name, LS_NAME_SIZE, "%s", e->opt.node_name);
         return true;
     }
-    ls_core_get_status(e->core, &st);
     for (size_t i = 0; i < e->peer_count; i++) {
         const struct engine_peer *p = &e->peers[i];
-        const struct ls_member *m;
+        const struct ls_member *m = requester(e, p);
 
-        if (p->pause == LS_FLOW_GO || e->now_us - p->pause_us > FLOW_VALID_US ||
-            st.config == NULL) {
-            continue;
-        }
-        m = ls_config_find(st.config, &p->id);
-        if (m != NULL && m->state == LS_NODE_SYNCED && !m->replica) {
+        if (m != NULL && p->pause != LS_FLOW_BIG) {
             snprintf(out, LS_FLOW_TEXT_SIZE, "%s: %s", m->name, reason_text(p->pause));
             memcpy(name, m->name, LS_NAME_SIZE);
             return true;
@@ -197,6 +240,8 @@ void engine_flow_update(struct ls_engine *e)
         return;
     }
     update_request(e);
+    send_request(e);
+    update_big(e);
     bool active = find_culprit(e, by, name);
     if (active) {
         memcpy(e->flow.culprit, name, sizeof(name));
@@ -218,7 +263,7 @@ void engine_flow_update(struct ls_engine *e)
 
 void engine_flow_peer_up(struct ls_engine *e, const struct ls_uuid *peer)
 {
-    if (atomic_load(&e->flow.requested)) {
-        ls_net_send_signal(e->net, peer, LS_SIGNAL_FLOW, own_reason(e));
+    if (e->flow.sent != LS_FLOW_GO) {
+        ls_net_send_signal(e->net, peer, LS_SIGNAL_FLOW, e->flow.sent);
     }
 }

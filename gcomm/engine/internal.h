@@ -291,8 +291,11 @@ struct flow {
     int64_t request_sent_us;    /* when this node's request was last sent */
     char culprit[LS_NAME_SIZE]; /* the node that triggered this pause */
     bool logged;                /* this pause */
+    bool holds_big;             /* see ls_engine_allow_backlog() */
+    enum ls_flow sent;          /* the last request */
     /* under mutex */
-    bool active; /* some node triggers flow control */
+    bool active;     /* some node triggers flow control */
+    bool big_active; /* some node does for big write-sets */
     int64_t since_us;
     uint64_t paused_at_reset_ns;
     int64_t requested_us; /* since when this node triggers it */
@@ -300,6 +303,7 @@ struct flow {
     _Atomic uint32_t recv_queue;
     _Atomic uint32_t limit;
     _Atomic uint32_t low;
+    _Atomic uint32_t backlog; /* replaces both if it is above the limit */
     atomic_bool requested;
 };
 

@@ -177,15 +177,15 @@ static void on_chunk(void *ctx, const struct ls_uuid *peer, const struct ls_sub_
 
 static void on_flow(struct ls_engine *e, struct engine_peer *p, enum ls_flow why)
 {
-    bool asks = why != LS_FLOW_GO;
-    bool asked = p->pause != LS_FLOW_GO;
+    bool asks = why != LS_FLOW_GO && why != LS_FLOW_BIG;
+    enum ls_flow before = p->pause;
 
     p->pause_us = e->now_us;
     p->pause = why;
-    if (asks == asked) {
+    if (why == before) {
         return;
     }
-    if (asks) {
+    if (asks && (before == LS_FLOW_GO || before == LS_FLOW_BIG)) {
         ls_mutex_lock(&e->mutex);
         e->stats.fc_recv++;
         ls_mutex_unlock(&e->mutex);
@@ -203,8 +203,7 @@ static void on_signal(void *ctx, const struct ls_uuid *peer, enum ls_signal sign
     }
     switch (signal) {
     case LS_SIGNAL_FLOW:
-        on_flow(e, p,
-                value == LS_FLOW_GO || value == LS_FLOW_DISK ? (enum ls_flow)value : LS_FLOW_SLOW);
+        on_flow(e, p, value <= LS_FLOW_BIG ? (enum ls_flow)value : LS_FLOW_SLOW);
         break;
     case LS_SIGNAL_EMPTY:
         p->statement = value;

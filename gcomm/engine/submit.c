@@ -93,7 +93,8 @@ static bool is_huge(const struct ls_engine *e, uint64_t size)
  * their bytes, and huge ones go one at a time. */
 static bool has_capacity(const struct ls_engine *e, uint64_t size)
 {
-    if (e->flow.active || e->submit.pending >= e->opt.max_pending) {
+    if (e->flow.active || (e->flow.big_active && is_big(e, size)) ||
+        e->submit.pending >= e->opt.max_pending) {
         return false;
     }
     if (is_huge(e, size)) {

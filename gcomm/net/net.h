@@ -73,6 +73,7 @@ enum ls_flow {
     LS_FLOW_GO = 0, /* no flow control */
     LS_FLOW_SLOW,   /* its receive queue is too long */
     LS_FLOW_DISK,   /* the disk of its write-set log is nearly full */
+    LS_FLOW_BIG,    /* it has a backlog, and only big write-sets must wait; unknown to 0.4.0 */
 };
 
 struct ls_net_callbacks {

@@ -155,6 +155,7 @@ const struct ls_option_def ls_provider_option_defs[] = {
     {"log.discard", LS_OPT_STRING, QUIET, "", ANY},
     {"recovery.vote_upto", LS_OPT_INT, QUIET, "0", AT_LEAST(0)},
     {"fc.time_limit", LS_OPT_PERIOD, DYN | QUIET, "PT5S", RANGE(0, 3600)},
+    {"fc.backlog_limit", LS_OPT_INT, DYN | QUIET, "1000000", RANGE(0, INT32_MAX)},
     {"socket.compression", LS_OPT_BOOL, QUIET, "yes", ANY},
     {"socket.transition", LS_OPT_BOOL, QUIET, "no", ANY},
     {"writer.disabled_file", LS_OPT_STRING, QUIET, LS_DISABLED_FILE, ANY},

@@ -72,6 +72,7 @@ struct ls_provider_settings {
     int64_t rejoin_apply_rate, rejoin_copy_rate;
 
     uint32_t fc_limit;
+    uint32_t fc_backlog_limit;
     double fc_factor;
     int64_t fc_time_limit_us; /* 0: none */
     bool fc_single_primary;

@@ -55,6 +55,8 @@ static const struct row {
      "Seqnos that this replica has not applied; absent while it does not hear the leader."},
     {"lockstep_apply_stalled", "gauge", "lockstep_apply_stalled", ON_OFF,
      "1 if the next write-set has not finished for 5 s, for a cause on this node."},
+    {"lockstep_apply_lag_seconds", "gauge", "lockstep_apply_lag_seconds", NUMBER,
+     "Seconds by which this node applies write-sets later than another Synced node."},
     {"lockstep_ddl_differences", "gauge", "lockstep_ddl_difference_count", NUMBER,
      "Definitions that differ after DDL, counted for each node on which they do."},
     {"lockstep_term", "gauge", "lockstep_term", NUMBER, "Current leader election term."},

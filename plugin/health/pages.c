@@ -52,8 +52,8 @@ static bool has_preferred_writer(const struct ls_health_sample *s)
 
 /* With `http-check disable-on-404`, HAProxy sends a server that answers 404 no new sessions, and
  * leaves it the open ones. That is for a node that works, and fails the check only by an operator's
- * wish. A writer that has moved for another reason takes its sessions along, so that they meet no
- * conflicts. */
+ * wish or for a while. A writer that has moved for another reason takes its sessions along, so that
+ * they meet no conflicts. */
 static bool keeps_sessions(const struct ls_health_policy *policy, enum ls_health_page page,
                            const struct ls_health_sample *s, bool disabled)
 {
@@ -66,10 +66,12 @@ static bool keeps_sessions(const struct ls_health_policy *policy, enum ls_health
                                     ls_health_sample_number(s, "wsrep_desync_count", 1) == 0;
     ls_health_judge(s, &lenient, false, &as_if);
     if (page == LS_HEALTH_WRITER) {
-        return as_if.up && !ls_health_sample_is_on(s, "read_only") &&
-               (disabled || has_preferred_writer(s));
+        return as_if.leads || as_if.busy ||
+               (as_if.up && !ls_health_sample_is_on(s, "read_only") &&
+                (disabled || has_preferred_writer(s)));
     }
-    return is_good(page, &as_if) || (page == LS_HEALTH_REPLICA && as_if.writer);
+    return is_good(page, &as_if) ||
+           (page == LS_HEALTH_REPLICA ? as_if.writer || as_if.catches_up : as_if.busy);
 }
 
 static void check_page(const struct ls_health_verdict *v, const char *what, bool good,

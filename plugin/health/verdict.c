@@ -13,13 +13,16 @@
 #include <string.h>
 
 #define BIT(code) LS_PROBLEM_BIT(LS_PROBLEM_##code)
-/* The problems that take a node out of rotation under any policy. */
-#define DOWN                                                                                       \
+/* With these a node cannot serve at all. */
+#define BROKEN                                                                                     \
     (BIT(NO_ANSWER) | BIT(NO_PROVIDER) | BIT(INCONSISTENT) | BIT(STARTING) | BIT(DISCONNECTED) |   \
-     BIT(FENCED) | BIT(NO_QUORUM) | BIT(NOT_SYNCED) | BIT(NOT_READY) | BIT(STALLED) |              \
-     BIT(REJECTS_QUERIES) | BIT(DISABLED) | BIT(MAX_LAG))
+     BIT(FENCED) | BIT(NO_QUORUM) | BIT(NOT_READY) | BIT(REJECTS_QUERIES))
+/* The problems that take a node out of rotation under any policy, unless it is the writer. */
+#define DOWN (BROKEN | BIT(NOT_SYNCED) | BIT(STALLED) | BIT(DISABLED) | BIT(MAX_LAG))
 /* So do these, unless the check has its own limit. */
 #define LAGS (BIT(BEHIND) | BIT(REPLICA_LAG))
+/* A node that lags by less lets its readers finish. The limit is for pools, which never do. */
+#define READERS_STAY_S 60
 
 static const char *text(const struct ls_health_sample *s, const char *name)
 {
@@ -122,6 +125,55 @@ static void add_reasons(struct ls_health_verdict *v, const json_t *problems)
     }
 }
 
+/* Whether the provider knows of the drain, and has a node to transfer leadership to. */
+static bool awaits_successor(const struct ls_health_sample *s)
+{
+    json_t *rows = ls_health_sample_rows(s, "lockstep_member_row");
+    bool known = false, successor = false;
+
+    for (size_t i = 0; i < json_array_size(rows); i++) {
+        const json_t *row = json_array_get(rows, i), *drained = json_object_get(row, "drained");
+
+        known |= json_is_true(json_object_get(row, "self")) && json_is_true(drained);
+        successor |= json_is_false(drained) &&
+                     strcmp(ls_problems_field(row, "role"), "voter") == 0 &&
+                     strcmp(ls_problems_field(row, "state"), "Synced") == 0;
+    }
+    json_decref(rows);
+    return known && successor;
+}
+
+static bool leads(const struct ls_health_sample *s)
+{
+    json_t *rows = ls_health_sample_rows(s, "lockstep_member_row");
+    bool found = false;
+
+    for (size_t i = 0; i < json_array_size(rows); i++) {
+        const json_t *row = json_array_get(rows, i);
+
+        found |= json_is_true(json_object_get(row, "self")) &&
+                 strcmp(ls_problems_field(row, "role"), "leader") == 0;
+    }
+    json_decref(rows);
+    return found;
+}
+
+/* No other node can be the writer while this one leads. So a slow leader stays the writer, and its
+ * provider transfers leadership once another node can commit (rule 14). */
+static void judge_writer(const struct ls_health_sample *s, const struct ls_problems *p,
+                         struct ls_health_verdict *out)
+{
+    bool takes_writes = (p->found & (BROKEN | BIT(READ_ONLY))) == 0 &&
+                        ls_health_sample_is_on(s, "wsrep_ready") &&
+                        !ls_health_sample_is_on(s, "wsrep_reject_queries");
+
+    out->writer = takes_writes && ls_health_sample_is_on(s, "lockstep_writer") &&
+                  !ls_problems_has(p, LS_PROBLEM_LATE_ANSWER) &&
+                  (!ls_problems_has(p, LS_PROBLEM_DISABLED) || awaits_successor(s));
+    out->busy = takes_writes && ls_health_sample_is_on(s, "lockstep_apply_busy");
+    out->leads = takes_writes && (out->writer || leads(s));
+}
+
 void ls_health_judge(const struct ls_health_sample *s, const struct ls_health_policy *policy,
                      bool disabled, struct ls_health_verdict *out)
 {
@@ -149,12 +201,15 @@ void ls_health_judge(const struct ls_health_sample *s, const struct ls_health_po
     bool well = serves && ((p.found & (BIT(DONOR) | BIT(SLOW))) == 0 ||
                            find_able(s, out->donor ? policy : &strict).donors);
     bool read_only = ls_problems_has(&p, LS_PROBLEM_READ_ONLY);
+    bool lags = policy->max_lag_s <= 0 && ls_problems_has(&p, LS_PROBLEM_LAGGING);
 
-    out->up = well && (!read_only || policy->available_when_read_only);
-    out->writer = well && !read_only && ls_health_sample_is_on(s, "lockstep_writer") &&
-                  !ls_problems_has(&p, LS_PROBLEM_LATE_ANSWER);
+    judge_writer(s, &p, out);
+    out->up = well && (!lags || out->busy) && (!read_only || policy->available_when_read_only);
     /* The writer takes the reads, too, where no other server could. */
-    out->replica = well && (!out->writer || find_able(s, policy).servers == 1);
+    out->replica = well && !lags && (!out->writer || find_able(s, policy).servers == 1);
+    out->catches_up = (p.found & (BIT(LAGGING) | BIT(STALLED) | BIT(SLOW))) != 0 &&
+                      (p.found & (BROKEN | LAGS | BIT(NOT_SYNCED) | BIT(MAX_LAG))) == 0 &&
+                      (out->busy || ls_facts_lag_s(&f) < READERS_STAY_S);
 }
 
 void ls_health_add_problems(json_t *o, const struct ls_health_sample *s,

@@ -19,9 +19,13 @@ struct ls_health_verdict {
     bool answers; /* the server does at all */
     bool up;      /* send traffic, writes too: what clustercheck answers */
     bool donor;   /* is the donor of an SST, or was desynced */
-    bool writer;  /* up, and the one that a cluster with a single writer should write to */
+    bool writer;  /* the one that a cluster with a single writer should write to */
     bool replica; /* up but for read_only, and not the writer, unless no other could be one */
-    size_t count; /* why it is not up, or only partly; for people */
+    /* Reasons to keep open sessions, whatever the above say. */
+    bool leads;      /* it takes writes, and the writer has not moved to another node */
+    bool busy;       /* it takes writes, and executes DDL or a long commit of its own client */
+    bool catches_up; /* its only fault is that it applies late, within limits */
+    size_t count;    /* why it is not up, or only partly; for people */
     char reasons[LS_HEALTH_REASONS][LS_HEALTH_REASON_SIZE];
 };
 

@@ -57,7 +57,8 @@ double ls_facts_lag_s(const struct ls_facts *f)
     double seconds;
 
     if (!ls_facts_is_replica(f)) {
-        return (double)ls_facts_number(f, "lockstep_behind_seconds", 0);
+        return (double)ls_facts_number(f, "lockstep_behind_seconds", 0) +
+               (double)ls_facts_number(f, "lockstep_apply_lag_seconds", 0);
     }
     return ls_option_parse_double(ls_facts_text(f, "lockstep_replica_lag_seconds"), &seconds) &&
                    seconds >= 0

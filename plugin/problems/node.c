@@ -174,6 +174,10 @@ static void check_progress(struct ls_problems *p, const struct ls_facts *f)
                            "it lacks write-sets that the cluster committed %" PRId64
                            " s ago. Check its network link and the disk of its write-set log",
                            behind_s);
+    } else if (ls_facts_lag_s(f) >= LS_LAG_LIMIT_S) {
+        ls_problems_add(p, LS_LEVEL_WARNING, LS_PROBLEM_LAGGING, f->node, "lags by %.0f s",
+                        ls_facts_lag_s(f));
+        ls_problems_detail(p, "it fails read checks until it has applied its backlog");
     }
 }
 

@@ -3,6 +3,7 @@
 #define LS_PROVIDER_CONTEXT_H
 
 #include "plugin/provider/engine_events.h"
+#include "plugin/provider/node/fitness_rule.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -10,7 +11,7 @@
 struct ls_root_context {
     bool was_primary; /* at some time since the start */
     bool may_differ;  /* as the replication engine was last told (rule 33). Under `lock`. */
-    bool unwilling;   /* to lead: the server is read-only or drained. Written under `lock`. */
+    bool unwilling;   /* to lead (rule 14). Written under `lock`. */
     bool disabled;    /* the disabled file exists; the replication engine's thread only */
     /* The delivered seqno one to two minutes ago, and at the last sample, for the index's watch. */
     int64_t delivered_then, delivered_now, delivered_then_us;
@@ -20,6 +21,7 @@ struct ls_root_context {
     int64_t causal_reads_us;
     bool lease_recommended;
     struct ls_engine_events events;
+    struct ls_fitness_memory fitness;
 };
 
 struct ls_root_context *ls_root_context_create(void);

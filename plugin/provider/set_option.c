@@ -4,12 +4,10 @@
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/context.h"
 #include "plugin/provider/ddl/change.h"
-#include "plugin/provider/ddl/compare.h"
 #include "plugin/provider/ddl/report.h"
 #include "plugin/provider/delivery/context.h"
 #include "plugin/provider/fence.h"
 #include "plugin/provider/forget.h"
-#include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
 #include "plugin/provider/plan.h"
@@ -23,7 +21,6 @@
 #include "wsrep/base/logger.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
-#include "wsrep/os/file.h"
 
 #include <string.h>
 
@@ -172,45 +169,13 @@ static enum ls_rc pass_to_engine(struct ls_provider *p, struct ls_engine *e, con
     }
     struct ls_retention retention = ls_settings_retention(&p->settings);
     ls_engine_set_retention(e, &retention);
-    /* Under the lock, or these parameters could overwrite newer ones from
-     * ls_set_option_watch_willing(). */
+    /* Under the lock, or these parameters could overwrite newer ones from ls_fitness_tick(). */
     ls_mutex_lock(&p->lock);
     ls_set_option_fill_params(p, &params);
     ls_engine_set_params(e, &params);
     ls_mutex_unlock(&p->lock);
     ls_engine_want_applied(e, p->settings.ack_applied);
     return LS_OK;
-}
-
-void ls_set_option_watch_willing(struct ls_provider *p)
-{
-    char file[LS_SETTING_PATH_SIZE];
-    struct ls_core_params params;
-    struct ls_engine *e;
-    bool now;
-
-    ls_mutex_lock(&p->lock);
-    memcpy(file, p->settings.disabled_file, sizeof(file));
-    bool may_differ = ls_compare_is_in_doubt(p);
-    bool changed = may_differ != p->root->may_differ;
-    ls_mutex_unlock(&p->lock);
-    p->root->disabled = file[0] != '\0' && ls_file_exists(file);
-    now = ls_server_is_read_only() || p->root->disabled;
-    if (now == p->root->unwilling && !changed) {
-        return;
-    }
-    e = ls_node_use_engine(p);
-    ls_mutex_lock(&p->lock);
-    p->root->unwilling = now;
-    p->root->may_differ = may_differ;
-    if (e != NULL) {
-        ls_set_option_fill_params(p, &params);
-        ls_engine_set_params(e, &params);
-    }
-    ls_mutex_unlock(&p->lock);
-    if (e != NULL) {
-        ls_node_drop_engine(p);
-    }
 }
 
 static void note_fence(struct ls_provider *p, const char *value)

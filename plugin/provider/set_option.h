@@ -8,8 +8,6 @@ struct ls_provider;
 
 /* The core's current parameters. `lock` is held, or no thread runs yet. */
 void ls_set_option_fill_params(const struct ls_provider *p, struct ls_core_params *params);
-/* Five times a second: a node that is read-only or drained is unwilling to lead. */
-void ls_set_option_watch_willing(struct ls_provider *p);
 /* Called for each option that SET GLOBAL wsrep_provider_options changes. */
 enum ls_rc ls_set_option_hook(void *ctx, const char *name, const char *value, struct ls_error *err);
 void ls_set_option_take_settings(struct ls_provider *p);

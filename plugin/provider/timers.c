@@ -6,15 +6,14 @@
 #include "plugin/provider/ddl/change.h"
 #include "plugin/provider/ddl/driver.h"
 #include "plugin/provider/ddl/report.h"
+#include "plugin/provider/fitness.h"
 #include "plugin/provider/mariadb/ready.h"
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/node/ist.h"
-#include "plugin/provider/node/lag.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
 #include "plugin/provider/node/storage.h"
 #include "plugin/provider/recv/context.h"
-#include "plugin/provider/set_option.h"
 #include "plugin/provider/stats/export.h"
 #include "plugin/provider/stats/transfer.h"
 #include "plugin/provider/transfer/context.h"
@@ -123,7 +122,6 @@ void ls_timers_once_a_second(void *ctx)
 {
     report_wait(ctx);
     extend_start(ctx);
-    ls_lag_check(ctx);
     ls_ist_log_progress(ctx);
     ls_ist_sender_once_a_second(ctx);
     ls_watch_once_a_second(ctx);
@@ -146,8 +144,6 @@ void ls_timers_often(void *ctx)
     struct ls_provider *p = ctx;
 
     ls_engine_events_watch(p, &p->root->events);
-    ls_set_option_watch_willing(ctx);
-    ls_lag_watch(ctx);
     ls_votes_ask_again(ctx);
     ls_ddl_tick(ctx);
     ls_outcome_send_due(ctx);
@@ -176,6 +172,7 @@ void ls_timers_tick(void *ctx, bool minority)
 
     ls_queue_look_again(&p->queue);
     ls_transport_tick(p);
+    ls_fitness_tick(p);
     if (ls_change_watch(p)) {
         ls_state_check_sync(p);
     }

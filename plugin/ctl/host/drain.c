@@ -111,8 +111,8 @@ static bool shows_otherwise(const struct ls_ctl_node *n, bool drained)
     return otherwise;
 }
 
-/* The provider checks the file five times a second. Waiting for that makes the next command see the
- * change. */
+/* The provider reports the file five times a second. Waiting for that makes the next command see
+ * the change. */
 static void await_provider(struct ls_ctl_node *n, bool drained)
 {
     struct ls_wait wait = ls_wait_begin(REPORT_US, POLL_US / 4);

@@ -109,7 +109,7 @@ static void revoke_desync(struct ls_provider *p)
         p->state.desyncs--;
     }
     bool back = atomic_load(&p->state.phase) >= LS_PHASE_JOINED && p->state.desyncs == 0 &&
-                p->state.donations == 0 && !p->state.lag.out;
+                p->state.donations == 0 && !p->state.left_flow;
     ls_mutex_unlock(&p->lock);
     if (back) {
         ls_state_announce(p, LS_NODE_JOINED, false, ls_monitor_position(&p->apply_order));

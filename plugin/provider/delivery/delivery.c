@@ -13,6 +13,7 @@
 #include "plugin/provider/delivery/membership.h"
 #include "plugin/provider/node/gate.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/node/stall.h"
 #include "plugin/provider/recv/stream_views.h"
 #include "plugin/provider/transfer/deferred.h"
 #include "plugin/provider/transfer/requests.h"
@@ -188,6 +189,7 @@ static void queue_foreign(struct ls_provider *p, struct ls_stream_event *ev, uin
     }
     atomic_fetch_add(&p->counters.received, 1);
     atomic_fetch_add(&p->counters.received_bytes, e->size);
+    ls_stall_note_queued(p, e->seqno, e->size);
     ls_queue_put(&p->queue, &item);
 }
 

@@ -162,7 +162,7 @@ static bool follow_own_state(struct ls_provider *p, const struct ls_member_state
             atomic_store(&p->apply->tables_upto, atomic_load(&p->delivered_seqno));
         }
         p->state.sync_asked = false;
-        p->state.lag.out = false;
+        p->state.left_flow = false;
         ls_state_shift(p, LS_PHASE_ON_JOINED);
         return false;
     case LS_NODE_SYNCED:

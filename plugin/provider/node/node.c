@@ -99,8 +99,7 @@ void ls_node_reset(struct ls_provider *p, int64_t position)
     p->state.donations = 0;
     drop_donations(&p->change);
     p->state.unreported_sst_error = 0;
-    p->state.lag.out = false;
-    ls_lag_forget(&p->state.lag);
+    p->state.left_flow = false;
     p->state.sync_asked = false;
     p->cluster.joined_seqno = 0;
     p->cluster.transfer_count = 0;

@@ -18,7 +18,7 @@
 #include "plugin/provider/mariadb/compat.h"
 #include "plugin/provider/mariadb/innodb.h"
 #include "plugin/provider/mariadb/summary.h"
-#include "plugin/provider/node/lag_rule.h"
+#include "plugin/provider/node/fitness_rule.h"
 #include "plugin/provider/node/link.h"
 #include "plugin/provider/node/pause_state.h"
 #include "plugin/provider/node/phase.h"
@@ -141,7 +141,7 @@ struct ls_state {
     int desyncs;                  /* nested */
     _Atomic int donations;        /* in flight */
     int64_t unreported_sst_error; /* of an ended donation, until it is ordered; 0: none */
-    struct ls_lag lag;
+    bool left_flow;               /* it has left flow control (rule 14) */
     struct ls_ist ist;
     _Atomic bool storage_up; /* the server was shown a primary view or has received an SST */
     _Atomic bool inconsistent;
@@ -217,15 +217,21 @@ struct ls_node_binlog {
 /* See stall.h. Guarded by `lock`, except the atomics. */
 struct ls_stall {
     ls_thread thread;
-    ls_cond stop;
+    ls_cond wake;
     bool watching;
+    /* Written by that thread. */
     bool stalled;                  /* lockstep_apply_stalled */
     char text[LS_APPLY_WAIT_SIZE]; /* lockstep_apply_wait */
-    atomic_bool stands;            /* the apply order has not moved for a while */
     atomic_bool locked_out;        /* the next seqno waits for a metadata lock */
-    /* What only the replication engine's thread can see (lag.c). */
-    atomic_bool triggers;        /* this node triggers flow control */
-    _Atomic int64_t others_past; /* the next seqno, if a Synced node has finished it; else 0 */
+    struct ls_fitness_head head;
+    int64_t head_seqno;
+    /* The rule's last result, with the head and the count of components at that time. */
+    struct ls_fitness fitness;
+    int64_t seqno;
+    uint64_t component;
+    /* The seqnos of the latest big write-sets of other nodes, a ring. */
+    _Atomic int64_t big[LS_FITNESS_BIG_MAX];
+    size_t big_count; /* [D] */
 };
 
 /* See long_ddl.h. Guarded by `lock`; the thread of stall.h writes it. */

@@ -1,4 +1,4 @@
-/* Samples the apply order, and writes the log lines and lockstep_apply_wait. */
+/* Examines the next seqno to finish, and writes the log lines and lockstep_apply_wait. */
 #include "plugin/provider/node/stall.h"
 
 #include "plugin/provider/mariadb/data_files.h"
@@ -6,7 +6,6 @@
 #include "plugin/provider/node/long_ddl.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/ordered.h"
-#include "plugin/provider/node/stall_rule.h"
 
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
@@ -14,11 +13,18 @@
 #include <stdio.h>
 #include <string.h>
 
+#define SAMPLE_US 250000
 #define LOG_AGAIN_US 60000000
+
+struct wait {
+    int64_t now_us, seqno;
+    struct ls_fitness fitness;
+    struct ls_fitness_head head;
+    unsigned long holder; /* of the metadata lock */
+};
 
 /* The watching thread's own. */
 struct watch {
-    struct ls_stall_rule rule;
     int64_t summarised; /* the seqno that `summary` is of */
     char summary[LS_SUMMARY_SIZE];
     int64_t logged; /* the seqno whose wait was logged; 0: none */
@@ -47,24 +53,24 @@ static const char *summary_of(struct ls_provider *p, struct watch *w, int64_t se
 }
 
 /* The cause comes before the summary, because health reasons are cut off. */
-static void describe(const struct ls_stall_sample *s, int64_t waited_us, unsigned long holder,
-                     const char *summary, char out[LS_APPLY_WAIT_SIZE])
+static void describe(const struct wait *s, const char *summary, char out[LS_APPLY_WAIT_SIZE])
 {
     char cause[80] = "has been running";
 
-    if (s->locked_out && holder != 0) {
-        snprintf(cause, sizeof(cause), "has waited for a metadata lock of connection %lu", holder);
-    } else if (s->locked_out) {
+    if (s->head.locked && s->holder != 0) {
+        snprintf(cause, sizeof(cause), "has waited for a metadata lock of connection %lu",
+                 s->holder);
+    } else if (s->head.locked) {
         snprintf(cause, sizeof(cause), "has waited for a metadata lock of a background thread");
     }
-    snprintf(out, LS_APPLY_WAIT_SIZE, "seqno %lld %s for %lld s%s: %s", (long long)s->applied + 1,
-             cause, (long long)(waited_us / 1000000),
-             s->behind ? ", and other nodes have finished it" : "", summary);
+    snprintf(out, LS_APPLY_WAIT_SIZE, "seqno %lld %s for %lld s%s: %s", (long long)s->seqno, cause,
+             (long long)(s->fitness.waited_us / 1000000),
+             s->fitness.behind ? ", and other nodes have finished it" : "", summary);
 }
 
-static const char *advice(const struct ls_stall_sample *s)
+static const char *advice(const struct wait *s)
 {
-    if (s->locked_out) {
+    if (s->head.locked) {
         return "End that lock (UNLOCK TABLES), or KILL its connection";
     }
     return "Check SHOW PROCESSLIST. A slow DELETE or UPDATE usually means that the table has no "
@@ -72,10 +78,9 @@ static const char *advice(const struct ls_stall_sample *s)
 }
 
 /* At note level: ordinary long DDL gets here too. */
-static void log_wait(struct watch *w, const struct ls_stall_sample *s, const char *text,
-                     bool stalled)
+static void log_wait(struct watch *w, const struct wait *s, const char *text, bool stalled)
 {
-    int64_t seqno = s->applied + 1;
+    int64_t seqno = s->seqno;
 
     if (w->logged != 0 && (w->logged != seqno || text[0] == '\0')) {
         ls_info("This node no longer waits for seqno %lld", (long long)w->logged);
@@ -104,43 +109,67 @@ static void publish_lock_wait(struct ls_provider *p, bool locked_out)
     }
 }
 
+static struct ls_fitness_head read_head(struct ls_provider *p, int64_t seqno,
+                                        const struct ls_uuid *self)
+{
+    struct ls_fitness_head head = {0};
+    struct ls_ordered o;
+
+    if (ls_ordered_open(p, seqno, &o)) {
+        if (o.is_writeset) {
+            head.big = o.entry.size > LS_CORE_BIG_BYTES;
+            head.ddl = (o.view.header.flags & LS_WS_ISOLATION) != 0;
+            head.own = ls_uuid_equal(&o.entry.sub.origin, self);
+        }
+        ls_ordered_close(p, &o);
+    }
+    return head;
+}
+
+static struct wait examine(struct ls_provider *p)
+{
+    ls_mutex_lock(&p->lock);
+    struct wait s = {.now_us = ls_clock_us(), .seqno = p->stall.seqno, .fitness = p->stall.fitness};
+    struct ls_fitness_head head = p->stall.head;
+    bool known = p->stall.head_seqno == s.seqno;
+    struct ls_uuid self = p->cluster.self;
+    ls_mutex_unlock(&p->lock);
+
+    if (atomic_load(&p->state.phase) < LS_PHASE_JOINED) { /* the rule may have stopped running */
+        s.fitness = (struct ls_fitness){0};
+    }
+    if (s.fitness.waited_us > 0) {
+        s.head = known ? head : read_head(p, s.seqno, &self);
+        s.head.locked = ls_running_waits_for_lock(&p->running, s.seqno, &s.holder);
+    }
+    return s;
+}
+
 static void sample(struct ls_provider *p, struct watch *w)
 {
-    int phase = atomic_load(&p->state.phase);
-    struct ls_stall_sample s = {.now_us = ls_clock_us(),
-                                .applied = ls_monitor_position(&p->apply_order),
-                                .triggers = atomic_load(&p->stall.triggers)};
+    struct wait s = examine(p);
     char text[LS_APPLY_WAIT_SIZE] = "";
-    unsigned long holder = 0;
 
-    /* A joiner's queue waits for the SST. */
-    s.delivered = phase >= LS_PHASE_JOINED ? atomic_load(&p->delivered_seqno) : s.applied;
-    bool stands = s.delivered > s.applied && s.applied == w->rule.applied;
-    s.locked_out = stands && ls_running_waits_for_lock(&p->running, s.applied + 1, &holder);
-    s.behind = atomic_load(&p->stall.others_past) == s.applied + 1;
-    struct ls_stall_verdict v = ls_stall_rule_step(&w->rule, &s);
-    atomic_store(&p->stall.stands, v.waited_us >= LS_STALL_CAUSE_US);
-    publish_lock_wait(p, s.locked_out);
-    if (v.waiting) {
-        describe(&s, v.waited_us, holder, summary_of(p, w, s.applied + 1), text);
+    publish_lock_wait(p, s.head.locked);
+    if (s.fitness.waiting) {
+        describe(&s, summary_of(p, w, s.seqno), text);
     }
 
     ls_mutex_lock(&p->lock);
-    /* A donor or a desynced node is expected to lag; the health policy decides about those. */
-    bool exempt = p->state.desyncs > 0 || p->state.donations > 0;
-    bool stalled = v.stalled && !exempt;
-    p->stall.stalled = stalled;
+    p->stall.head = s.head;
+    p->stall.head_seqno = s.fitness.waited_us > 0 ? s.seqno : 0;
+    p->stall.stalled = s.fitness.stalled;
     memcpy(p->stall.text, text, sizeof(text));
     ls_mutex_unlock(&p->lock);
 
-    ls_long_ddl_sample(p, s.applied + 1, v.waited_us);
-    log_wait(w, &s, text, stalled);
-    if (v.throttling && s.now_us >= w->throttle_log_us) {
+    ls_long_ddl_sample(p, s.seqno, s.fitness.waited_us);
+    log_wait(w, &s, text, s.fitness.stalled);
+    if (s.fitness.throttling && s.now_us >= w->throttle_log_us) {
         w->throttle_log_us = s.now_us + LOG_AGAIN_US;
         ls_info("This node triggers flow control, which throttles writes on all nodes. It is "
                 "applying seqno %lld: %s. %s",
-                (long long)s.applied + 1, summary_of(p, w, s.applied + 1),
-                s.locked_out ? "That waits for a client's metadata lock" : advice(&s));
+                (long long)s.seqno, summary_of(p, w, s.seqno),
+                s.head.locked ? "That waits for a client's metadata lock" : advice(&s));
     }
 }
 
@@ -151,7 +180,8 @@ static void *run(void *arg)
 
     ls_mutex_lock(&p->lock);
     while (p->stall.watching) {
-        if (!ls_cond_wait_until(&p->stall.stop, &p->lock, ls_clock_us() + LS_STALL_SAMPLE_US)) {
+        ls_cond_wait_until(&p->stall.wake, &p->lock, ls_clock_us() + SAMPLE_US);
+        if (p->stall.watching) {
             ls_mutex_unlock(&p->lock);
             sample(p, &w);
             ls_data_files_collect();
@@ -162,10 +192,38 @@ static void *run(void *arg)
     return NULL;
 }
 
+void ls_stall_publish(struct ls_provider *p, int64_t seqno, const struct ls_fitness *v)
+{
+    p->stall.seqno = seqno;
+    p->stall.fitness = *v;
+    if (v->waited_us > 0 && p->stall.head_seqno != seqno) {
+        ls_cond_signal(&p->stall.wake);
+    }
+}
+
+void ls_stall_note_queued(struct ls_provider *p, int64_t seqno, uint64_t size)
+{
+    if (size > LS_CORE_BIG_BYTES) {
+        atomic_store(&p->stall.big[p->stall.big_count++ % LS_FITNESS_BIG_MAX], seqno);
+    }
+}
+
+uint32_t ls_stall_count_big(struct ls_provider *p, int64_t after, int64_t upto)
+{
+    uint32_t count = 0;
+
+    for (size_t i = 0; i < LS_FITNESS_BIG_MAX; i++) {
+        int64_t seqno = atomic_load(&p->stall.big[i]);
+
+        count += seqno > after && seqno <= upto;
+    }
+    return count;
+}
+
 void ls_stall_start(struct ls_provider *p)
 {
     ls_running_init(&p->running);
-    ls_cond_init(&p->stall.stop);
+    ls_cond_init(&p->stall.wake);
     p->stall.watching = true;
     if (!ls_thread_start(&p->stall.thread, "ls-stall", run, p)) {
         p->stall.watching = false;
@@ -179,11 +237,11 @@ void ls_stall_stop(struct ls_provider *p)
     ls_mutex_lock(&p->lock);
     bool started = p->stall.watching;
     p->stall.watching = false;
-    ls_cond_signal(&p->stall.stop);
+    ls_cond_signal(&p->stall.wake);
     ls_mutex_unlock(&p->lock);
     if (started) {
         ls_thread_join(p->stall.thread);
     }
-    ls_cond_destroy(&p->stall.stop);
+    ls_cond_destroy(&p->stall.wake);
     ls_running_destroy(&p->running);
 }

@@ -1,13 +1,25 @@
-/* Reports what a node waits for when its apply order does not move (stall_rule.h), and which tables
- * it applies when it throttles the cluster. A thread of its own does that, because it reads large
- * write-sets and takes locks of the server, for which the replication engine must not wait. */
+/* Finds out and reports what a node waits for when its apply order does not move, and which tables
+ * it applies when it throttles the cluster. fitness_rule.h decides what follows. A thread of its
+ * own does the work, because it reads large write-sets and takes locks of the server, for which the
+ * replication engine must not wait. */
 #ifndef LS_PROVIDER_NODE_STALL_H
 #define LS_PROVIDER_NODE_STALL_H
 
+#include <stdint.h>
+
+struct ls_fitness;
 struct ls_provider;
 
 /* After the shared state was set up, and before it is torn down. */
 void ls_stall_start(struct ls_provider *p);
 void ls_stall_stop(struct ls_provider *p);
+
+/* The rule's result, while this seqno is the next to finish. `lock` is held. */
+void ls_stall_publish(struct ls_provider *p, int64_t seqno, const struct ls_fitness *v);
+
+/* The delivery thread queues a write-set for the appliers. */
+void ls_stall_note_queued(struct ls_provider *p, int64_t seqno, uint64_t size);
+/* How many big ones lie in this range, up to LS_FITNESS_BIG_MAX. */
+uint32_t ls_stall_count_big(struct ls_provider *p, int64_t after, int64_t upto);
 
 #endif

@@ -122,27 +122,24 @@ static void add_members(struct text *t, const struct ls_members *all)
     }
 }
 
-/* Synced, or a donor that no other data node could replace. */
-static bool may_be_written(const struct ls_config *c, const struct ls_member *me)
+/* A leader that has ceased to be Synced stays the writer until it has transferred leadership. */
+static bool may_be_written(struct ls_provider *p, const struct ls_member *me)
 {
-    bool alone = me->state == LS_NODE_DONOR;
-
-    for (uint32_t i = 0; i < c->count; i++) {
-        alone = alone && (c->members[i].no_data || c->members[i].replica ||
-                          c->members[i].state != LS_NODE_SYNCED);
-    }
-    return alone || me->state == LS_NODE_SYNCED;
+    ls_mutex_lock(&p->lock);
+    bool was_synced = p->stall.fitness.may_write && p->stall.component == p->cluster.components;
+    ls_mutex_unlock(&p->lock);
+    return was_synced || me->state == LS_NODE_SYNCED;
 }
 
 /* True on at most one node of a primary component at a time: its leader, if that has a majority
  * now, has led for a while, and accepts writes. */
-static bool is_writer(const struct ls_engine_stats *s, const struct ls_config *c,
-                      const struct ls_uuid *self)
+static bool is_writer(struct ls_provider *p, const struct ls_engine_stats *s,
+                      const struct ls_config *c, const struct ls_uuid *self)
 {
     const struct ls_member *me = ls_config_find(c, self);
     int64_t now_us = ls_clock_us();
 
-    return s->role == LS_ROLE_LEADER && s->primary && me != NULL && may_be_written(c, me) &&
+    return s->role == LS_ROLE_LEADER && s->primary && me != NULL && may_be_written(p, me) &&
            now_us <= s->sure_until_us && now_us - s->leader_since_us >= WRITER_HOLD_US;
 }
 
@@ -290,7 +287,7 @@ static void fill(struct ls_provider *p, struct text *t)
     const char *ack = p->settings.ack_all       ? "all"
                       : p->settings.ack_applied ? "applied"
                                                 : "majority";
-    bool lagging = p->state.lag.out;
+    bool lagging = p->state.left_flow;
     ls_mutex_unlock(&p->lock);
 
     const struct ls_member *leader = ls_config_find(config, &stats->leader);
@@ -334,7 +331,7 @@ static void fill(struct ls_provider *p, struct text *t)
     begin(t, "log_disk_full");
     more(t, "%s", stats->log_full ? "ON" : "OFF");
     begin(t, "writer");
-    more(t, "%s", is_writer(stats, config, &all->self.id) ? "ON" : "OFF");
+    more(t, "%s", is_writer(p, stats, config, &all->self.id) ? "ON" : "OFF");
     add_stall(p, t);
     add_log(t, e);
     add_certificate(t, e);
@@ -577,6 +574,18 @@ static void add_commits(struct ls_provider *p, struct text *t)
     more(t, "%" PRIu64, atomic_load(&p->counters.managed_syncs));
 }
 
+static void add_fitness(struct ls_provider *p, struct text *t)
+{
+    ls_mutex_lock(&p->lock);
+    struct ls_fitness v =
+        atomic_load(&p->state.phase) >= LS_PHASE_JOINED ? p->stall.fitness : (struct ls_fitness){0};
+    ls_mutex_unlock(&p->lock);
+    begin(t, "apply_lag_seconds");
+    more(t, "%" PRId64, v.lag_us / 1000000);
+    begin(t, "apply_busy");
+    more(t, "%s", v.busy ? "ON" : "OFF");
+}
+
 /* They travel with the rows, which every release of the plugin shows whatever their names. */
 static void add_newest(struct ls_provider *p, const struct ls_members *all,
                        const struct ls_status_rows *rows)
@@ -589,6 +598,7 @@ static void add_newest(struct ls_provider *p, const struct ls_members *all,
     t.out->count = 0;
     fill_newest(&t, all);
     add_commits(p, &t);
+    add_fitness(p, &t);
     for (size_t i = 0; i < t.out->count; i++) {
         rows->fn(rows->ctx, t.out->vars[i].name, t.out->vars[i].value);
     }

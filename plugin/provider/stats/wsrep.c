@@ -117,7 +117,7 @@ static void take_snapshot(struct ls_provider *p, struct snapshot *s)
     s->phase = (enum ls_phase)atomic_load(&p->state.phase);
     s->sst_granted = !ls_uuid_is_zero(&p->transfer->sst.donor);
     s->desyncs = p->state.desyncs;
-    s->lags = p->state.lag.out && p->state.desyncs == 0 && p->state.donations == 0;
+    s->lags = p->state.left_flow && p->state.desyncs == 0 && p->state.donations == 0;
     s->segment = p->settings.segment;
     ls_mutex_unlock(&p->lock);
     if (s->engine.stalled && s->phase > LS_PHASE_OPEN) {

@@ -172,6 +172,45 @@ static void test_planned_work_keeps_sessions(void **state)
                      503);
 }
 
+#define SELF "lockstep_member_row_00={\"self\":true,\"role\":\"leader\",\"drained\":true} "
+#define OTHER "lockstep_member_row_01={\"role\":\"voter\",\"state\":\"Synced\",\"drained\":"
+
+static void test_slow_nodes(void **state)
+{
+    static const struct {
+        const char *changes;
+        bool disabled;
+        unsigned check, writer, replica;
+    } cases[] = {
+        {"lockstep_apply_lag_seconds=4", false, 200, 503, 200},
+        {"lockstep_apply_lag_seconds=5", false, 503, 503, 404},
+        {"lockstep_apply_lag_seconds=60", false, 503, 503, 503},
+        {"lockstep_apply_lag_seconds=60 lockstep_apply_busy=ON", false, 200, 404, 404},
+        {"lockstep_apply_busy=ON lockstep_majority_heard=OFF", false, 503, 503, 503},
+        {"lockstep_apply_stalled=ON", false, 503, 503, 404},
+        {"lockstep_apply_stalled=ON lockstep_apply_busy=ON", false, 404, 404, 404},
+        {"lockstep_apply_stalled=ON lockstep_writer=ON", false, 503, 200, 404},
+        {"wsrep_local_state=2 lockstep_writer=ON", false, 503, 200, 404},
+        {"wsrep_local_state=3 lockstep_writer=ON", false, 503, 200, 404},
+        {"wsrep_local_state=3 lockstep_writer=ON wsrep_ready=OFF", false, 503, 503, 503},
+        {SELF "lockstep_writer=ON late=ON", false, 200, 404, 200},
+        {SELF "lockstep_majority_heard=OFF", false, 503, 503, 503},
+        {SELF OTHER "false} lockstep_writer=ON", true, 404, 200, 404},
+        {SELF OTHER "true} lockstep_writer=ON", true, 404, 404, 404},
+        {OTHER "false} lockstep_writer=ON", true, 404, 404, 404},
+    };
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        unsigned check = draining(cases[i].changes, LS_HEALTH_CHECK, cases[i].disabled);
+        unsigned writer = draining(cases[i].changes, LS_HEALTH_WRITER, cases[i].disabled);
+        unsigned replica = draining(cases[i].changes, LS_HEALTH_REPLICA, cases[i].disabled);
+
+        if (check != cases[i].check || writer != cases[i].writer || replica != cases[i].replica) {
+            fail_msg("%s: %u %u %u", cases[i].changes, check, writer, replica);
+        }
+    }
+}
+
 static void test_donor_warns(void **state)
 {
     assert_int_equal(warned("", LS_HEALTH_CHECK, false), 200);
@@ -318,7 +357,8 @@ int main(void)
         cmocka_unit_test(test_verdicts),        cmocka_unit_test(test_no_answer),
         cmocka_unit_test(test_metrics_of_none), cmocka_unit_test(test_metrics),
         cmocka_unit_test(test_odd_metrics),     cmocka_unit_test(test_planned_work_keeps_sessions),
-        cmocka_unit_test(test_donor_warns),     cmocka_unit_test(test_replicas),
+        cmocka_unit_test(test_donor_warns),     cmocka_unit_test(test_slow_nodes),
+        cmocka_unit_test(test_replicas),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,0 +1,221 @@
+/* Evaluates the samples of the apply order; see fitness_rule.h. */
+#include "plugin/provider/node/fitness_rule.h"
+
+#define SECOND_US 1000000
+#define ASK_PEERS_US 500000
+#define CURRENT_US 1000000   /* a node that applies within this time can commit */
+#define HAND_OVER_US 3000000 /* a shorter wait costs clients less than losing their sessions */
+#define STALL_US 5000000
+#define STALL_CAUSE_US 2000000
+#define THROTTLING_US 2000000
+#define REPAY_EVERY 4 /* a backlog must shrink by one for so many applied write-sets */
+
+/* What the three decisions share. */
+struct facts {
+    int64_t passed_us; /* since the last sample */
+    int64_t age_us;    /* since the head arrived */
+    bool stands;       /* the last sample had the same head */
+    bool slow;
+    bool any_ahead;
+    uint32_t synced, ahead, current; /* of the Synced peers */
+};
+
+static int64_t least(int64_t a, int64_t b)
+{
+    return a < b ? a : b;
+}
+
+static int64_t lasted(int64_t so_far_us, bool holds, const struct facts *f)
+{
+    return holds ? so_far_us + f->passed_us : 0;
+}
+
+/* Once a second. True: the node has triggered flow control for half of its time limit. */
+static bool sample_second(struct ls_fitness_memory *m, const struct ls_fitness_sample *s)
+{
+    int64_t window_s = least(s->time_limit_us / SECOND_US + s->place, LS_FITNESS_SECONDS - 1);
+    uint64_t back = window_s > 0 ? (uint64_t)window_s : 1;
+    int64_t asked_us = s->triggered_us + m->held_us;
+
+    m->second_us = s->now_us;
+    m->delivered_then = m->delivered_last;
+    m->delivered_last = s->delivered;
+    if (s->left || s->disk_drains) {
+        m->seconds = 0;
+    }
+    m->asked_us[m->seconds++ % LS_FITNESS_SECONDS] = asked_us;
+    return m->seconds > back &&
+           asked_us - m->asked_us[(m->seconds - 1 - back) % LS_FITNESS_SECONDS] >=
+               (int64_t)back * SECOND_US / 2;
+}
+
+static struct facts observe(struct ls_fitness_memory *m, const struct ls_fitness_sample *s)
+{
+    /* A joiner's queue waits for the SST. */
+    bool pending = s->phase >= LS_PHASE_JOINED && s->delivered > s->applied;
+    struct facts f = {.passed_us = m->now_us != 0 ? s->now_us - m->now_us : 0,
+                      .stands = pending && m->pending && s->applied == m->applied};
+
+    if (!pending || !m->pending) {
+        m->delivered.count = 0;
+        m->delivered.current_us = s->now_us;
+    }
+    m->pending = pending;
+    ls_lag_marks_add(&m->delivered, (struct ls_lag_mark){s->now_us, s->delivered});
+    ls_lag_marks_applied(&m->delivered, s->applied);
+    f.age_us = s->now_us - m->delivered.current_us;
+    f.slow = s->now_us - m->second_us >= SECOND_US && sample_second(m, s);
+    for (uint32_t i = 0; i < s->peer_count; i++) {
+        const struct ls_fitness_peer *peer = &s->peers[i];
+        bool ahead = peer->applied > s->applied;
+
+        f.any_ahead |= ahead;
+        f.synced += peer->synced;
+        f.ahead += peer->synced && ahead;
+        f.current += peer->synced && ahead && peer->applied >= m->delivered_then;
+    }
+    return f;
+}
+
+/* Every node executes DDL, so finishing it last is no fault. Nor is a client's own long commit. */
+static bool works(const struct ls_fitness_head *head)
+{
+    return (head->ddl || head->own) && !head->locked;
+}
+
+static void decide_health(struct ls_fitness_memory *m, const struct ls_fitness_sample *s,
+                          const struct facts *f, struct ls_fitness *v)
+{
+    v->behind = f->ahead > 0;
+    v->waited_us = lasted(m->last.waited_us, f->stands, f);
+    v->waiting = v->waited_us >= STALL_US;
+    m->behind_us = lasted(m->behind_us, v->behind, f);
+    m->cause_us =
+        lasted(m->cause_us, f->stands && (s->head.locked || (v->behind && !works(&s->head))), f);
+    if (s->desynced) {
+        return; /* the health policy decides about those */
+    }
+    v->lag_us = least(f->age_us, m->behind_us);
+    v->stalled = v->waiting && m->cause_us >= STALL_CAUSE_US;
+
+    /* A node that already lags does not get its clients back for a statement in its backlog. */
+    bool begins = works(&s->head) && v->lag_us - v->waited_us < HAND_OVER_US;
+    bool goes_on = m->last.busy && f->age_us >= CURRENT_US && m->cause_us < HAND_OVER_US;
+    /* The other nodes execute a client's DDL in any case, so that client must get its answer. */
+    v->busy = (s->head.ddl && s->head.own) || (!s->left && (begins || goes_on));
+}
+
+static void decide_leadership(const struct ls_fitness_memory *m, const struct ls_fitness_sample *s,
+                              const struct facts *f, struct ls_fitness *v)
+{
+    bool late = v->waited_us >= CURRENT_US || f->age_us >= HAND_OVER_US;
+    bool blocked = m->cause_us >= HAND_OVER_US || (v->lag_us >= HAND_OVER_US && !v->busy);
+    /* A node that was elected against its will has no sessions to keep. */
+    bool yields = f->current > 0 && (blocked || (late && m->last.unwilling));
+
+    v->unwilling = s->refuses_writes || (s->leader ? yields : late);
+    v->may_write =
+        s->phase >= LS_PHASE_SYNCED || (m->last.may_write && s->phase == LS_PHASE_JOINED);
+}
+
+/* Whether the queue grows because of the head alone, so that a pause would not shorten the wait. */
+static bool head_excuses(const struct ls_fitness_memory *m, const struct ls_fitness_sample *s,
+                         const struct facts *f, const struct ls_fitness *v)
+{
+    bool stuck = v->waited_us >= LS_FITNESS_STUCK_US && f->any_ahead;
+
+    if (s->head.locked) { /* a node that alone is locked leaves instead */
+        return stuck && (2 * f->ahead <= f->synced || v->busy);
+    }
+    if (s->head.ddl) {
+        return f->any_ahead;
+    }
+    if (s->head.big) {
+        return s->big_waiting < LS_FITNESS_BIG_MAX;
+    }
+    /* A series of small write-sets that are slow to apply is an overload: only the first counts. */
+    return stuck && (m->lifted == s->applied + 1 ||
+                     (m->last.backlog == 0 && f->age_us - v->waited_us < CURRENT_US));
+}
+
+/* The backlog may grow while the head excuses it. Afterwards it must shrink, but gradually: the
+ * ordinary limit would stop all commits until the whole of it is applied. */
+static uint32_t allow_backlog(struct ls_fitness_memory *m, const struct ls_fitness_sample *s,
+                              const struct facts *f, const struct ls_fitness *v)
+{
+    if (s->queue <= s->queue_limit || s->disk_full) {
+        return 0;
+    }
+    int64_t allowed = s->backlog_limit;
+
+    if (f->stands && head_excuses(m, s, f, v)) {
+        m->lifted = s->applied + 1;
+    } else if (m->lifted != 0) {
+        m->lifted = 0;
+        allowed = least(allowed, (int64_t)(s->queue + s->queue / REPAY_EVERY) + s->queue_limit);
+    } else {
+        allowed = least(allowed, (int64_t)m->last.backlog -
+                                     (s->applied / REPAY_EVERY - m->applied / REPAY_EVERY));
+    }
+    return allowed > s->queue_limit ? (uint32_t)allowed : 0;
+}
+
+/* A node that leaves is behind one that stays, so they never all leave. If a majority is slow, that
+ * is the cluster's speed. With a full disk all nodes are stalled and none is ahead. */
+static enum ls_fitness_move choose_move(const struct ls_fitness_memory *m,
+                                        const struct ls_fitness_sample *s, const struct facts *f,
+                                        const struct ls_fitness *v)
+{
+    bool excused = m->lifted != 0 && s->queue <= v->backlog && !v->holds_big;
+
+    if (s->disk_drains || excused) {
+        return LS_FITNESS_STAY;
+    }
+    if (m->stuck_us >= LS_FITNESS_STUCK_US) {
+        return LS_FITNESS_LEAVE_STUCK;
+    }
+    return f->slow && 2 * (s->disk_full ? f->synced : f->ahead) > s->peer_count &&
+                   (s->disk_full || !v->busy)
+               ? LS_FITNESS_LEAVE_SLOW
+               : LS_FITNESS_STAY;
+}
+
+static void decide_flow(struct ls_fitness_memory *m, const struct ls_fitness_sample *s,
+                        const struct facts *f, struct ls_fitness *v)
+{
+    m->stuck_us = lasted(m->stuck_us, f->stands && s->triggers && 2 * f->ahead > f->synced, f);
+    m->throttled_us = s->triggers ? least(m->throttled_us + f->passed_us, THROTTLING_US)
+                                  : m->throttled_us - least(m->throttled_us, f->passed_us);
+    v->throttling = m->pending && m->throttled_us == THROTTLING_US;
+    if (s->left) {
+        bool back = s->phase == LS_PHASE_DONOR && !s->desynced && !s->disk_full &&
+                    s->queue <= s->fc_limit / 2 && m->second_us == s->now_us;
+        v->move = back ? LS_FITNESS_RETURN : LS_FITNESS_STAY;
+    } else if (s->phase == LS_PHASE_SYNCED && s->time_limit_us > 0) {
+        v->backlog = allow_backlog(m, s, f, v);
+        /* This paces a job of many big transactions, and none of the clients beside it. */
+        v->holds_big = v->backlog > 0 && s->big_waiting > 1 && !v->busy && !s->head.locked;
+        v->move = choose_move(m, s, f, v);
+    }
+    if (v->backlog == 0) {
+        m->lifted = 0;
+    }
+    if (v->holds_big && !s->triggers && 2 * f->current > s->peer_count) {
+        m->held_us += f->passed_us;
+    }
+}
+
+struct ls_fitness ls_fitness_step(struct ls_fitness_memory *m, const struct ls_fitness_sample *s)
+{
+    struct facts f = observe(m, s);
+    struct ls_fitness v = {0};
+
+    decide_health(m, s, &f, &v);
+    decide_leadership(m, s, &f, &v);
+    decide_flow(m, s, &f, &v);
+    v.needs_peers = s->triggers || v.backlog > 0 || f.age_us >= ASK_PEERS_US;
+    m->now_us = s->now_us;
+    m->applied = s->applied;
+    m->last = v;
+    return v;
+}
