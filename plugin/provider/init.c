@@ -4,6 +4,7 @@
 #include "plugin/provider/apply/context.h"
 #include "plugin/provider/client/commit.h"
 #include "plugin/provider/client/context.h"
+#include "plugin/provider/client/deadlocks.h"
 #include "plugin/provider/client/taken_back.h"
 #include "plugin/provider/connect.h"
 #include "plugin/provider/context.h"
@@ -83,12 +84,14 @@ static void init_parts(struct ls_provider *p, int64_t position)
     ls_stored_start(p);
     ls_compare_start(p);
     ls_surveys_start(p);
+    p->client->deadlocks = ls_deadlocks_start(p);
 }
 
 static void destroy_parts(struct ls_provider *p)
 {
     ls_taken_back_stop();
     ls_surveys_stop(p);
+    ls_deadlocks_stop(p->client->deadlocks);
     ls_compare_stop(p);
     ls_stored_stop(p);
     ls_stall_stop(p);

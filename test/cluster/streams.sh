@@ -10,10 +10,15 @@ streams_table() {
 # answers SESSION STATEMENT: it gives neither rows nor an error.
 answers() { is_silent session "$1" "$2"; }
 
+# gets_deadlock SESSION: the statement that it has sent ends with error 1213.
+gets_deadlock() { [[ $(session_answer "$1") == "ERROR 1213 "* ]]; }
+
+STREAM_ROWS="SET wsrep_trx_fragment_unit='rows', wsrep_trx_fragment_size=1"
+
 # stream_open NAME NODE: a session of that name whose transaction has streamed three rows.
 stream_open() {
     session_open "$1" "$2" &&
-        answers "$1" "SET wsrep_trx_fragment_unit='rows', wsrep_trx_fragment_size=1; BEGIN;
+        answers "$1" "$STREAM_ROWS; BEGIN;
             INSERT INTO t.s (trx, n) VALUES ('$1', 1), ('$1', 2), ('$1', 3)"
 }
 

@@ -1,28 +1,59 @@
-# Two streams on a table without a key hang the other nodes' appliers, which is the server's fault. Those nodes report it, and the
-# manual's remedy brings them back with both commits.
+# An applier that scans a table without a key for one stream would wait for ever for the rows of another. One of the two gets error 1213
+# instead, wherever they run. Streams that do not meet in that way commit.
 # shellcheck shell=bash source=test/cluster/streams.sh
 . "$(dirname "$0")/streams.sh"
 test_begin
-must with_plugin
 must cluster_start 3
-must sql 1 "CREATE DATABASE t; CREATE TABLE t.keyless (n INT)"
-for n in 1 2; do
-    must session_open s$n 1
-    must answers s$n "SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED; SET wsrep_trx_fragment_unit = 'rows', wsrep_trx_fragment_size = 1;
-        SET innodb_snapshot_isolation = 0; BEGIN; INSERT INTO t.keyless VALUES ($n)"
+must streams_table
+must session_open same 1
+must session_open other 2
+must session_open scanner 1
+must session_open gate 1
+for name in same other scanner; do
+    must answers $name "SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED; $STREAM_ROWS, innodb_snapshot_isolation = 0, wsrep_sync_wait = 7"
 done
-must answers s2 "UPDATE t.keyless SET n = 3 WHERE n = 2"
-for n in 1 2; do
-    must answers s$n COMMIT
-    session_close s$n
+
+# both_insert SESSION COLUMNS: that session and the scanner each stream a row into a new table.
+both_insert() {
+    sql 1 "CREATE OR REPLACE TABLE t.k ($2)" && answers "$1" "BEGIN; INSERT INTO t.k (n) VALUES (1)" &&
+        answers scanner "BEGIN; INSERT INTO t.k (n) VALUES (2)"
+}
+
+for first in same other; do
+    for columns in "n INT" "n INT, u INT UNIQUE"; do
+        must both_insert $first "$columns"
+        session_send scanner "UPDATE t.k SET n = 3 WHERE n = 2"
+        expect "$first node, ($columns): the update gets 1213" gets_deadlock scanner
+        expect "a transaction that is not streamed commits" sql 3 "INSERT INTO t.k (n) VALUES (5)"
+        must answers $first COMMIT
+        expect "it can be repeated after the other stream" answers scanner "BEGIN; INSERT INTO t.k (n) VALUES (2); UPDATE t.k SET n = 3 WHERE n = 2; COMMIT"
+        must counts 3 "1 2 3" "t.k WHERE n IN (1, 3, 5)"
+    done
+
+    must both_insert $first "n INT"
+    expect "$first node: two streams may insert" answers scanner "INSERT INTO t.k VALUES (4); COMMIT"
+    must answers $first ROLLBACK
+    expect "a rollback frees the table" answers scanner "DELETE FROM t.k"
+
+    must both_insert $first "n INT, KEY (n)"
+    session_send scanner "SET wsrep_trx_fragment_size = 100; DELETE FROM t.k WHERE n = 2; COMMIT; $STREAM_ROWS"
+    expect "$first node: a delete in the commit fragment gets 1213" gets_deadlock scanner
+    must answers $first COMMIT
+
+    must both_insert $first "n INT NOT NULL UNIQUE"
+    expect "$first node: a unique key without NULL is enough" answers scanner "UPDATE t.k SET n = 3 WHERE n = 2; COMMIT"
+    must answers $first COMMIT
 done
-for i in 2 3; do
-    expect "node$i reports the stall" wait_until 60 log_says $i "is stalled, and fails health checks.*UPDATE on t.keyless"
-done
-for i in 2 3; do
-    node_kill $i
-    must node_wipe $i
-    must node_start $i --wsrep-sst-donor=node1
-done
-expect "the table gets a key" sql 2 "ALTER TABLE t.keyless ADD PRIMARY KEY (n)"
-expect "all nodes have both commits" counts 2 "1 2 3" "t.keyless WHERE n IN (1, 3)"
+expect "the log names the table" log_says 1 "another open stream writes table t.k"
+
+# The other stream's fragment is ordered, but waits on node1 before it has locked t.k.
+must sql 1 "CREATE OR REPLACE TABLE t.k (n INT)"
+must answers scanner "SET wsrep_trx_fragment_size = 2, wsrep_sync_wait = 0; BEGIN; INSERT INTO t.k VALUES (2)"
+must answers gate "LOCK TABLES t.s WRITE"
+must answers other "SET wsrep_trx_fragment_size = 2; BEGIN; INSERT INTO t.s (trx, n) VALUES ('other', 1); INSERT INTO t.k VALUES (1)"
+session_send scanner "UPDATE t.k SET n = 3 WHERE n = 2"
+expect "certification finds a stream that is not applied yet" gets_deadlock scanner
+must answers gate "UNLOCK TABLES"
+must answers other COMMIT
+expect "all nodes have that stream's row only" counts 1 "1 2 3" t.k
+streams_are_over "1 2 3"

@@ -9,10 +9,6 @@ SHRUNK = 20  # a case of at most so many steps has little in it but the cause
 Known = namedtuple("Known", "name pattern statements is_telling", defaults=[False])
 KNOWN = [
     Known("savepoint_stream", "keep fragments of a stream", ["ROLLBACK TO", "wsrep_trx_fragment_size"]),
-    Known("sequence_stream", "^hang.*SEQUENCE::write_lock < SEQUENCE::set_value",
-          ["NEXTVAL", "wsrep_trx_fragment_size"], is_telling=True),
-    Known("keyless_streams", r"^hang.*cond_timedwait\w* < handler::ha_(rnd|index)_next < Rows_log_event::find_row",
-          ["wsrep_trx_fragment_size"], is_telling=True),
     Known("prepared_sequence", "^crash.* in _ZN17Item_func_nextval", ["DEFAULT NEXTVAL", "EXECUTE"], is_telling=True),
     Known("default_role", "^left: a node has left after error 1959", ["SET DEFAULT ROLE"], is_telling=True),
     Known("savepoint_replay", "replaying a local transaction failed", ["ROLLBACK TO", "wsrep_trx_fragment_size"]),

@@ -136,6 +136,9 @@ static bool call_server(struct ls_provider *p, void *recv_ctx, const struct ls_i
         r->commits_stream = (flags & (LS_WS_TRX_END | LS_WS_ROLLBACK)) == LS_WS_TRX_END;
         r->applier = ls_server_connection();
         ls_binlog_forget_gtid();
+        if ((flags & LS_WS_ROLLBACK) == 0) {
+            ls_stream_tables_note_remote(&p->streams.tables, item->seqno, &view);
+        }
     }
     r->after_crash =
         (flags & (LS_WS_ISOLATION | LS_WS_ROLLBACK)) == 0 && ls_reapply_covers(p, item->seqno);

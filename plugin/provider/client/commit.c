@@ -9,8 +9,10 @@
 #include "plugin/provider/client/answer.h"
 #include "plugin/provider/client/backoff.h"
 #include "plugin/provider/client/context.h"
+#include "plugin/provider/client/deadlocks.h"
 #include "plugin/provider/client/early.h"
 #include "plugin/provider/client/fragment.h"
+#include "plugin/provider/client/keyless.h"
 #include "plugin/provider/client/locked.h"
 #include "plugin/provider/client/loser.h"
 #include "plugin/provider/client/row_keys.h"
@@ -121,6 +123,7 @@ wsrep_status_t ls_commit_append_key(wsrep_t *self, wsrep_ws_handle_t *handle,
     size_t position = ls_ws_key_count(trx->builder);
     enum ls_rc rc = ls_submit_add_keys(trx->builder, keys, count, (enum ls_key_type)type);
     for (size_t i = 0; i < count && rc == LS_OK; i++) {
+        ls_deadlocks_note_key(trx, &keys[i], type);
         rc = ls_row_keys_add(ls_node_of(self), trx, &keys[i], (enum ls_key_type)type);
     }
     if (ls_ws_key_count(trx->builder) > position) {
@@ -219,6 +222,9 @@ static wsrep_status_t certify(struct ls_provider *p, struct ls_trx *trx, wsrep_c
     }
     if (fragment && (flags & LS_WS_ROLLBACK) == 0 && trx->append_rc == LS_OK) {
         trx->append_rc = ls_fragment_add_locked(trx);
+        if (!ls_keyless_may_send(p, trx, (flags & LS_WS_TRX_END) != 0)) {
+            return WSREP_TRX_FAIL;
+        }
     }
     if (trx->append_rc != LS_OK) {
         ls_info("Transaction rolled back: its write-set could not be built (%s).",
@@ -277,6 +283,9 @@ wsrep_status_t ls_commit_certify(wsrep_t *self, wsrep_conn_id_t conn, wsrep_ws_h
         return WSREP_TRX_MISSING;
     }
     wsrep_status_t rc = certify(p, trx, conn, flags, meta);
+    if (rc == WSREP_OK ? (flags & LS_WS_TRX_END) != 0 : !ls_trx_is_streaming(trx)) {
+        ls_stream_tables_release(&p->streams.tables, trx->id); /* before its rows are unlocked */
+    }
     if (rc != WSREP_OK && (flags & (LS_WS_TRX_END | LS_WS_TRX_PREPARE)) == 0) {
         ls_taken_back_fragment_failed(trx);
     }
@@ -571,6 +580,7 @@ static wsrep_status_t release(struct ls_provider *p, wsrep_ws_handle_t *handle)
     }
     if (streaming) {
         ls_fragment_end(p, trx, committed);
+        ls_stream_tables_release(&p->streams.tables, trx->id);
     }
     if (!may_commit) {
         ls_loser_record(p, trx->id, trx);

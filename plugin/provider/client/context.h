@@ -19,6 +19,7 @@ struct ls_client_context {
     struct ls_victims victims;
     struct ls_backoff backoff;
     struct ls_replays replays;
+    struct ls_deadlocks *deadlocks;
     struct ls_causal causal;
     _Atomic uint64_t max_ws_size;
     _Atomic int64_t fragment_log_us; /* when the refusal of streaming may be logged again */

@@ -54,6 +54,7 @@ static void before_send(struct ls_submission *s)
     if (!trx->fragment && ls_trx_is_streaming(trx)) {
         seen = ls_streams_last_seen(&p->streams, trx, seen);
     }
+    seen = ls_stream_tables_last_seen(&p->streams.tables, trx->scan_seen, seen);
     seen = ls_table_fence_limit_seen(p, trx, seen);
     if (atomic_load(&p->state.inconsistent)) { /* seqnos advance, but nothing is applied */
         seen = LS_WS_NOTHING_SEEN;             /* so it fails on all nodes */

@@ -36,6 +36,7 @@ struct ls_key_shape {
     bool hashed;         /* the index is unique USING HASH */
     /* Set by shape_cache.h: any index of the table is; the table has no index of this number. */
     bool table_hashed, absent;
+    bool primary; /* also set there: the index is the primary key, or serves as one */
 };
 
 struct ls_key_shape ls_key_shape_of(const struct ls_index *index);

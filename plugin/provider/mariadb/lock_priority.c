@@ -3,6 +3,7 @@
 #include "plugin/provider/mariadb/lock_priority.h"
 
 #include "plugin/provider/mariadb/symbols.h"
+#include "plugin/provider/mariadb/table_locks.h"
 
 #include "wsrep/os/protection.h"
 
@@ -12,6 +13,7 @@
 #define TABLE_WORDS 6
 #define OWNER_WITHIN 9   /* words from the start of a ticket */
 #define HEAVIEST 1000000 /* DDL has 100, and a victim gains 1 each time */
+#define APPLIER_WEIGHT (HEAVIEST / 2)
 
 static void *_Atomic favoured; /* a connection's lock context */
 
@@ -24,7 +26,9 @@ static unsigned weigh(void *const *ticket)
             return HEAVIEST;
         }
     }
-    return ls_symbols.weigh_lock(ticket);
+    const void *owner = ls_table_locks_owner(ticket);
+    const bool is_ordered = owner != NULL && ls_symbols.has_priority(owner, 0);
+    return ls_symbols.weigh_lock(ticket) + (is_ordered ? APPLIER_WEIGHT : 0);
 }
 
 /* The provider is never unloaded, so the replacement stays. */

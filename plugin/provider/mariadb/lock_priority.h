@@ -1,7 +1,8 @@
-/* Keeps the server from choosing a TOI statement as the victim of a deadlock of metadata locks.
+/* Keeps the server from choosing a TOI statement, an applier or a replay as the victim of a
+ * deadlock of metadata locks.
  *
- * Such a statement aborts most sessions in its way, but not one whose LOCK TABLES is still waiting.
- * The server weighs the two alike, and would fail the statement on this node alone. */
+ * These abort most sessions in their way, but not one whose LOCK TABLES is still waiting. The
+ * server gives them no more weight than that session, and would fail them on this node alone. */
 #ifndef LS_PROVIDER_MARIADB_LOCK_PRIORITY_H
 #define LS_PROVIDER_MARIADB_LOCK_PRIORITY_H
 

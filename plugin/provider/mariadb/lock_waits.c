@@ -6,6 +6,8 @@
 
 #define DEPTH_MAX 32     /* ends the search in a cycle that the server has not broken yet */
 #define FIRST_FUNCTION 2 /* a virtual table begins with an offset and the type */
+#define BLOCKER_DEPTH 2  /* the waiter has 1 */
+#define WAIT_VICTIM 2    /* of MDL_wait::enum_wait_status */
 
 struct visitor;
 
@@ -24,12 +26,17 @@ struct visitor {
     unsigned depth;
     bool found;
     unsigned long found_id;
+    char *blocker; /* the lock context at BLOCKER_DEPTH of the current path */
+    ls_lock_must_yield *must_yield;
+    void *ctx;
 };
 
 static bool enter_node(struct visitor *v, void *context)
 {
-    (void)context;
-    return ++v->depth > DEPTH_MAX;
+    if (++v->depth == BLOCKER_DEPTH) {
+        v->blocker = context;
+    }
+    return v->depth > DEPTH_MAX;
 }
 
 static void leave_node(struct visitor *v, void *context)
@@ -85,4 +92,37 @@ bool ls_lock_waits_for(void *waiter, void *holder)
 bool ls_lock_waits_holder(void *waiter, unsigned long *holder_id)
 {
     return search(waiter, NULL, holder_id);
+}
+
+/* The server holds the latch of the lock that the blocker awaits, so that wait cannot be replaced
+ * by another. A lock context begins with its MDL_wait. */
+static bool break_edge(struct visitor *v, void *context)
+{
+    if (v->depth < BLOCKER_DEPTH) {
+        return false;
+    }
+    void *blocker = v->blocker - v->context_offset;
+    v->found_id = ls_symbols.thread_id(blocker);
+    v->found = v->found_id != 0 &&
+               v->must_yield(v->ctx, blocker, (char *)context - v->context_offset) &&
+               !ls_symbols.end_wait(v->blocker, WAIT_VICTIM);
+    return v->found;
+}
+
+bool ls_lock_waits_break(void *waiter, ls_lock_must_yield *must_yield, void *ctx,
+                         unsigned long *blocker_id)
+{
+    static const struct visitor_calls calls = {enter_node, leave_node, break_edge};
+
+    if (!ls_lock_waits_known() || ls_symbols.end_wait == NULL) {
+        return false;
+    }
+    char *context = ls_symbols.lock_context(waiter);
+    struct visitor v = {.calls = &calls,
+                        .context_offset = context - (char *)waiter,
+                        .must_yield = must_yield,
+                        .ctx = ctx};
+    ls_symbols.visit_waits(context, &v);
+    *blocker_id = v.found_id;
+    return v.found;
 }

@@ -25,16 +25,16 @@ struct answer {
 static uint64_t pack(const struct answer *a)
 {
     return a->shape.head | (uint64_t)a->shape.tail << 16 | (uint64_t)a->shape.spaces << 32 |
-           (uint64_t)a->shape.trim << 48 | (uint64_t)a->shape.absent << 53 |
-           (uint64_t)a->shape.hashed << 54 | (uint64_t)a->shape.table_hashed << 55 |
-           (uint64_t)a->index_count << 56;
+           (uint64_t)a->shape.trim << 48 | (uint64_t)a->shape.primary << 52 |
+           (uint64_t)a->shape.absent << 53 | (uint64_t)a->shape.hashed << 54 |
+           (uint64_t)a->shape.table_hashed << 55 | (uint64_t)a->index_count << 56;
 }
 
 static struct answer unpack(uint64_t value)
 {
     return (struct answer){{(uint16_t)value, (uint16_t)(value >> 16), (uint16_t)(value >> 32),
-                            (uint8_t)(value >> 48 & 0x1f), .absent = (value >> 53 & 1) != 0,
-                            .hashed = (value >> 54 & 1) != 0,
+                            (uint8_t)(value >> 48 & 0xf), .primary = (value >> 52 & 1) != 0,
+                            .absent = (value >> 53 & 1) != 0, .hashed = (value >> 54 & 1) != 0,
                             .table_hashed = (value >> 55 & 1) != 0},
                            (uint8_t)(value >> 56)};
 }
@@ -78,6 +78,17 @@ static bool copy_name(char out[LS_IDENTIFIER_SIZE], struct ls_piece name)
     return true;
 }
 
+/* The server puts unique indexes first, and among them those without NULL values. */
+static bool is_primary(const struct ls_frm *first)
+{
+    bool yes = first->has_index && first->has_unique && !first->index.hashed;
+
+    for (size_t i = 0; yes && i < first->index.part_count; i++) {
+        yes = !first->index.parts[i].nullable;
+    }
+    return yes;
+}
+
 static bool read_file(struct ls_piece schema, struct ls_piece table, uint8_t index_number,
                       struct answer *out)
 {
@@ -94,6 +105,7 @@ static bool read_file(struct ls_piece schema, struct ls_piece table, uint8_t ind
         out->shape = ls_key_shape_of(&frm.index);
     }
     out->shape.table_hashed = frm.has_hashed;
+    out->shape.primary = index_number == 0 && is_primary(&frm);
     out->shape.absent = !frm.has_index;
     return true;
 }

@@ -212,6 +212,8 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
         "_ZN26Deadlock_detection_visitor10leave_nodeEP11MDL_context", const void)                  \
     VAR(LS_FOR_DEADLOCK, visitor_edge,                                                             \
         "_ZN26Deadlock_detection_visitor12inspect_edgeEP11MDL_context", const void)                \
+    FN(LS_FOR_DEADLOCK, end_wait, "_ZN8MDL_wait10set_statusENS_16enum_wait_statusE", bool,         \
+       void *wait, int status)                                                                     \
     FN(LS_FOR_DEADLOCK, release_locks, "_ZN11MDL_context27release_transactional_locksEP3THD",      \
        void, void *context, void *thd)                                                             \
     FN(LS_FOR_DEADLOCK, close_connection, "_Z16close_connectionP3THDj", void, void *thd,           \

@@ -6,6 +6,7 @@
 #include "plugin/provider/mariadb/session.h"
 #include "plugin/provider/mariadb/symbols.h"
 
+#include <stdatomic.h>
 #include <string.h>
 
 /* Values of the server's enums. */
@@ -37,6 +38,10 @@ static _Thread_local struct {
     size_t name_offset;       /* in its key: the namespace, then both names, each with a NUL */
     ptrdiff_t context_offset; /* in a connection */
 } layout;
+
+/* A copy for threads that cannot take a lock of their own. The offset is 0 until both are known. */
+static _Atomic size_t owner_word;
+static _Atomic ptrdiff_t owner_offset;
 
 static void note_missing(void *missing, const char *symbol, unsigned guarantees)
 {
@@ -222,11 +227,41 @@ static bool learn_layout_as_client(void)
     return learn_layout();
 }
 
+static bool client_knows_layout(void)
+{
+    return ls_server_connection() != NULL &&
+           (layout.context_offset != 0 || (ls_table_locks_known() && learn_layout_as_client()));
+}
+
+void ls_table_locks_find_owners(void)
+{
+    bool missing = false;
+
+    ls_symbols_each_missing(note_missing, &missing);
+    if (!missing && owner_offset == 0 && ls_server_connection() != NULL &&
+        learn_layout_as_client()) {
+        owner_word = layout.context_word;
+        owner_offset = layout.context_offset;
+    }
+}
+
+void *ls_table_locks_owner(void *const *ticket)
+{
+    return owner_offset != 0 ? (char *)ticket[owner_word] - owner_offset : NULL;
+}
+
+void ls_table_locks_each_as_client(void (*fn)(void *ctx, const struct ls_table_lock *lock),
+                                   void *ctx)
+{
+    if (client_knows_layout()) {
+        ls_table_locks_each(fn, ctx);
+    }
+}
+
 void ls_table_locks_each_of(void *connection,
                             void (*fn)(void *ctx, const char *db, const char *table), void *ctx)
 {
-    if (connection != NULL && ls_server_connection() != NULL &&
-        (layout.context_offset != 0 || (ls_table_locks_known() && learn_layout_as_client()))) {
+    if (connection != NULL && client_knows_layout()) {
         (void)ls_symbols.each_lock(
             visit_own, &(struct own_walk){fn, ctx, ls_symbols.lock_context(connection)});
     }

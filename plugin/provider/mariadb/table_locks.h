@@ -53,5 +53,13 @@ bool ls_table_locks_is_aborted(const struct ls_table_lock *lock);
  * mysql.proc. It may be called on any server, and finds none where the locks cannot be read. */
 void ls_table_locks_each_of(void *connection,
                             void (*fn)(void *ctx, const char *db, const char *table), void *ctx);
+/* As ls_table_locks_each(), on a client's thread and on any server. */
+void ls_table_locks_each_as_client(void (*fn)(void *ctx, const struct ls_table_lock *lock),
+                                   void *ctx);
+
+/* Call it on an applier before its first write-set, on any server. */
+void ls_table_locks_find_owners(void);
+/* After that, on any thread: the connection of this MDL_ticket. NULL: it cannot be read. */
+void *ls_table_locks_owner(void *const *ticket);
 
 #endif

@@ -109,6 +109,18 @@ void ls_running_local_end(struct ls_running *r)
     ls_mutex_unlock(&r->lock);
 }
 
+bool ls_running_has_begun(struct ls_running *r, int64_t seqno)
+{
+    bool found = false;
+
+    ls_mutex_lock(&r->lock);
+    for (const struct ls_runner *o = r->runners; o != NULL && !found; o = o->next) {
+        found = seqno > 0 && o->connection != NULL && atomic_load(&o->seqno) == seqno;
+    }
+    ls_mutex_unlock(&r->lock);
+    return found;
+}
+
 bool ls_running_waits_for_me(struct ls_running *r, int64_t before, int64_t *seqno)
 {
     void *me = ls_server_connection();

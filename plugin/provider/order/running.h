@@ -49,6 +49,8 @@ bool ls_running_is_statement(void);
 /* The seqno of that statement; 0: there is none. */
 int64_t ls_running_statement(struct ls_running *r);
 
+/* Whether a connection of the server has begun this seqno, and no later one. */
+bool ls_running_has_begun(struct ls_running *r, int64_t seqno);
 /* Whether a seqno below `before` waits for a metadata lock of this thread's connection; it is then
  * in *seqno. */
 bool ls_running_waits_for_me(struct ls_running *r, int64_t before, int64_t *seqno);

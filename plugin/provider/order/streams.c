@@ -10,12 +10,14 @@ void ls_streams_init(struct ls_streams *s)
     *s = (struct ls_streams){0};
     ls_mutex_init(&s->lock);
     ls_cond_init(&s->changed);
+    ls_stream_tables_init(&s->tables);
 }
 
 void ls_streams_destroy(struct ls_streams *s)
 {
     free(s->rollbacks);
     free(s->keys);
+    ls_stream_tables_destroy(&s->tables);
     ls_cond_destroy(&s->changed);
     ls_mutex_destroy(&s->lock);
 }
@@ -36,6 +38,7 @@ void ls_streams_rollback_sent(struct ls_streams *s, uint64_t trx_id)
     }
     s->rollbacks[s->rollback_count++] = trx_id;
     ls_mutex_unlock(&s->lock);
+    ls_stream_tables_release(&s->tables, trx_id);
 }
 
 void ls_streams_rollback_settled(struct ls_streams *s, uint64_t trx_id)

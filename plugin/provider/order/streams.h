@@ -22,6 +22,7 @@
 #ifndef LS_PROVIDER_ORDER_STREAMS_H
 #define LS_PROVIDER_ORDER_STREAMS_H
 
+#include "plugin/provider/order/stream_tables.h"
 #include "plugin/provider/order/trx.h"
 
 #include <stdatomic.h>
@@ -40,6 +41,7 @@ struct ls_streams {
     struct ls_trx *undecided;
     struct ls_statement_key *keys; /* of statements since the oldest open stream began */
     size_t key_count, key_capacity;
+    struct ls_stream_tables tables;
     uint32_t stranded;
     _Atomic uint32_t open; /* transactions whose `streaming` is set */
 };

@@ -230,6 +230,8 @@ static void trx_renew(struct ls_trx *trx, uint64_t id)
     trx->fenced = false;
     trx->has_hashed = false;
     trx->hashed_rows = 0;
+    trx->sequence = 0;
+    trx->scan_seen = INT64_MAX;
     trx->session = NULL;
     trx->lost_fragments = false;
     trx->sent_size = 0;

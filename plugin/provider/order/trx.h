@@ -96,6 +96,9 @@ struct ls_trx {
     struct ls_key_names key_names;
     bool has_hashed; /* owned by client/row_keys.c, like the next */
     uint64_t hashed_rows;
+    uint64_t sequence; /* a hash of the one that its last key names; 0: none (client/deadlocks.c) */
+    int64_t
+        scan_seen; /* where it has looked for other streams (client/keyless.c); else INT64_MAX */
     uint64_t sent_size; /* owned by client/taken_back.c, like the next */
     bool taken_back;
     bool rejected;                  /* by certification */

@@ -5,6 +5,7 @@
 #include "plugin/provider/apply/context.h"
 #include "plugin/provider/apply/progress.h"
 #include "plugin/provider/ddl/report.h"
+#include "plugin/provider/mariadb/table_locks.h"
 #include "plugin/provider/mariadb/victim.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
@@ -156,6 +157,7 @@ wsrep_status_t ls_recv_loop(wsrep_t *self, void *recv_ctx)
         return WSREP_FATAL;
     }
     ls_victim_find_layout();
+    ls_table_locks_find_owners();
     ls_running_join(&p->running, &me);
     while (ls_queue_take(&p->queue, &item)) {
         wsrep_bool_t exit_loop = false;

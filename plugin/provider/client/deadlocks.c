@@ -1,0 +1,225 @@
+/* Reads the server's metadata locks on a thread of its own, and ends one wait of each cycle. */
+#include "plugin/provider/client/deadlocks.h"
+
+#include "plugin/provider/client/context.h"
+#include "plugin/provider/mariadb/lock_holders.h"
+#include "plugin/provider/mariadb/lock_waits.h"
+#include "plugin/provider/mariadb/server.h"
+#include "plugin/provider/mariadb/table_locks.h"
+#include "plugin/provider/node/node.h"
+
+#include "wsrep/base/assert.h"
+#include "wsrep/base/logger.h"
+#include "wsrep/os/clock.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define CHECK_US 200000
+/* The holder at the end of a chain can wait for the applier in ways that cannot be read: for a row
+ * lock, in a causal read, or through its application. After this time that is assumed. */
+#define PATIENCE_US 10000000
+
+struct ls_deadlocks {
+    struct ls_provider *p;
+    ls_mutex lock;
+    ls_cond stop;
+    ls_thread thread;
+    bool watching;
+};
+
+struct search {
+    struct ls_provider *p;
+    int64_t seqno; /* the first one that is not applied */
+    bool is_overdue;
+    const struct ls_table_lock *sender; /* a lock of the stream that is being checked */
+    bool found;
+};
+
+static uint64_t name_hash(struct ls_piece db, struct ls_piece table)
+{
+    return ls_hash128_seeded(table.data, table.len, ls_hash128_seeded(db.data, db.len, 0).lo).lo;
+}
+
+static uint64_t table_of(const struct ls_table_lock *lock)
+{
+    return name_hash((struct ls_piece){lock->db, strlen(lock->db)},
+                     (struct ls_piece){lock->table, strlen(lock->table)});
+}
+
+/* A sequence's key has no row. That of a bulk insert has none either, but is exclusive. */
+void ls_deadlocks_note_key(struct ls_trx *trx, const wsrep_key_t *key, wsrep_key_type_t type)
+{
+    const wsrep_buf_t *part = key->key_parts;
+
+    trx->sequence = key->key_parts_num == 2 && type != WSREP_KEY_EXCLUSIVE
+                        ? name_hash((struct ls_piece){part[0].ptr, part[0].len},
+                                    (struct ls_piece){part[1].ptr, part[1].len})
+                        : 0;
+}
+
+struct fragment {
+    const void *connection;
+    bool waits; /* to be sent, or for its turn in the commit order */
+    uint64_t sequence;
+};
+
+static void read_fragment(struct ls_trx *trx, void *arg)
+{
+    struct fragment *f = arg;
+
+    ls_mutex_lock(&trx->lock);
+    f->waits = (trx->state == LS_TRX_SUBMITTING || trx->state == LS_TRX_SENT ||
+                trx->state == LS_TRX_CERTIFIED) &&
+               trx->fragment && !trx->aborted && trx->session == f->connection;
+    f->sequence = f->waits ? trx->sequence : 0;
+    ls_mutex_unlock(&trx->lock);
+}
+
+/* A thread that waits for a sequence's latch has its metadata lock. It holds the order up if it is
+ * an applier, or if an applier cannot get its other locks by aborting it. */
+static void find_sequence_user(void *arg, const struct ls_table_lock *lock)
+{
+    struct search *s = arg;
+
+    if (lock->granted && lock->db != NULL && lock->connection != s->sender->connection &&
+        table_of(lock) == table_of(s->sender)) {
+        s->found |= ls_lock_holder_has_priority(lock->connection) ||
+                    ls_table_locks_is_aborted(lock) ||
+                    ls_lock_holder_is_killed(lock->connection) ||
+                    ls_server_has_locked_tables(lock->connection);
+    }
+}
+
+static void find_blocked_applier(void *arg, const struct ls_table_lock *lock)
+{
+    struct search *s = arg;
+
+    s->found |= !lock->granted && ls_lock_holder_has_priority(lock->connection) &&
+                ls_lock_waits_for(lock->connection, s->sender->connection);
+}
+
+static bool finds(struct search *s, void (*fn)(void *arg, const struct ls_table_lock *lock))
+{
+    s->found = false;
+    ls_table_locks_each(fn, s);
+    return s->found;
+}
+
+static void check_stream(struct search *s, const struct ls_table_lock *lock)
+{
+    struct fragment f = {.connection = lock->connection};
+
+    ls_trx_with(&s->p->client->trxs, ls_lock_holder_transaction(lock->connection), read_fragment,
+                &f);
+    if (!f.waits) {
+        return;
+    }
+    s->sender = lock;
+    if (ls_server_has_locked_tables(lock->connection) && finds(s, find_blocked_applier)) {
+        ls_warn("Deadlock with LOCK TABLES: replication waits at seqno %lld for the locks of "
+                "connection %lu, whose fragment waits for that seqno. Closing the connection. Its "
+                "transaction is rolled back. Do not stream under LOCK TABLES",
+                (long long)s->seqno, lock->connection_id);
+        ls_lock_holder_abort_stream(lock->connection);
+    } else if (f.sequence == table_of(lock) && finds(s, find_sequence_user)) {
+        ls_info("Deadlock on sequence %s.%s: connection %lu holds it while its fragment waits for "
+                "seqno %lld, and replication needs it. The streamed transaction is rolled back. "
+                "Repeat it with wsrep_trx_fragment_unit=statements, or without streaming",
+                lock->db, lock->table, lock->connection_id, (long long)s->seqno);
+        ls_lock_holder_abort_stream(lock->connection);
+    }
+}
+
+/* The statement of lockstepctl alter has its own guard (ddl/change_guard.h). */
+static bool must_yield(void *arg, void *blocker, void *holder)
+{
+    const struct search *s = arg;
+
+    return !ls_lock_holder_has_priority(blocker) &&
+           (ls_server_has_locked_tables(blocker) || !atomic_load(&s->p->change.open)) &&
+           (s->is_overdue || ls_lock_holder_awaits_order(holder));
+}
+
+static void check_lock(void *arg, const struct ls_table_lock *lock)
+{
+    struct search *s = arg;
+    unsigned long id;
+
+    if (!ls_lock_holder_has_priority(lock->connection)) {
+        if (lock->granted && lock->db != NULL) {
+            check_stream(s, lock);
+        }
+    } else if (!lock->granted && ls_lock_waits_break(lock->connection, must_yield, s, &id)) {
+        ls_info("Replication waits at seqno %lld for connection %lu, whose statement (such as LOCK "
+                "TABLES) is itself still waiting for a metadata lock. That statement starts again, "
+                "or gets error 1213 and can be repeated",
+                (long long)s->seqno, id);
+    }
+}
+
+static void check(struct ls_provider *p, int64_t seqno, int64_t waited_us)
+{
+    struct search s = {.p = p, .seqno = seqno, .is_overdue = waited_us >= PATIENCE_US};
+    struct ls_own_connection c;
+
+    /* A connection can be made only while the server is up, which a running seqno proves. */
+    if (!ls_running_has_begun(&p->running, seqno) || !ls_lock_holders_known()) {
+        return;
+    }
+    if (ls_table_locks_attach(&c)) {
+        ls_table_locks_each(check_lock, &s);
+    }
+    ls_table_locks_detach(&c);
+}
+
+static void *run(void *arg)
+{
+    struct ls_deadlocks *d = arg;
+    int64_t awaited = LS_SEQNO_UNDEFINED, since_us = 0;
+
+    ls_mutex_lock(&d->lock);
+    while (d->watching) {
+        int64_t next = ls_monitor_position(&d->p->apply_order) + 1;
+        if (next == awaited) {
+            check(d->p, next, ls_clock_us() - since_us);
+        } else if (next <= atomic_load(&d->p->delivered_seqno)) {
+            awaited = next;
+            since_us = ls_clock_us();
+        }
+        ls_cond_wait_until(&d->stop, &d->lock, ls_clock_us() + CHECK_US);
+    }
+    ls_mutex_unlock(&d->lock);
+    return NULL;
+}
+
+struct ls_deadlocks *ls_deadlocks_start(struct ls_provider *p)
+{
+    struct ls_deadlocks *d = malloc(sizeof(*d));
+
+    LS_ASSERT(d != NULL);
+    *d = (struct ls_deadlocks){.p = p, .watching = true};
+    ls_mutex_init(&d->lock);
+    ls_cond_init(&d->stop);
+    if (!ls_thread_start(&d->thread, "ls-deadlocks", run, d)) {
+        d->watching = false;
+        ls_warn("Cannot start a thread: LOCK TABLES or a streamed NEXTVAL can hang this node. "
+                "Raise the limit on threads, and restart the server");
+    }
+    return d;
+}
+
+void ls_deadlocks_stop(struct ls_deadlocks *d)
+{
+    ls_mutex_lock(&d->lock);
+    bool started = d->watching;
+    d->watching = false;
+    ls_cond_signal(&d->stop);
+    ls_mutex_unlock(&d->lock);
+    if (started) {
+        ls_thread_join(d->thread);
+    }
+    ls_cond_destroy(&d->stop);
+    ls_mutex_destroy(&d->lock);
+    free(d);
+}
