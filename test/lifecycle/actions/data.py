@@ -164,14 +164,14 @@ def repair(world, host, step):
     repairs.repair(world, host, f"repair {step.what}{source}", lambda on, line: complete(world, on, step, line, False))
 
 
-@action(needs_health=True, seconds=(5, 25), wait=(10,))
+@action(needs_health=True, seconds=(5, 25))
 def lock_tables(world, host, step):
-    """A client keeps locking the table that the other clients write to, briefly each time.
-
-    It limits its wait, as docs/reference/ddl.md advises; see replays/waiting_lock.steps.
-    """
+    """A client keeps locking the table that the other clients write to, briefly each time."""
     end = time.monotonic() + step.seconds
     while time.monotonic() < end:
-        with contextlib.suppress(pymysql.Error):
-            host.sql(f"LOCK TABLES shop.entry WRITE WAIT {step.wait}", "DO SLEEP(0.05)", "UNLOCK TABLES")
+        try:
+            host.sql("LOCK TABLES shop.entry WRITE", "DO SLEEP(0.05)", "UNLOCK TABLES")
+        except pymysql.Error as error:
+            if error.args[0] != DEADLOCK:
+                raise Finding("wait", f"without a fault, LOCK TABLES on {host.name} ends with {error}") from error
         time.sleep(0.05)
