@@ -39,6 +39,9 @@ struct ls_core;
 #define LS_CORE_BIG_ID (UINT64_C(1) << 62)
 
 #define LS_CORE_MAX_EARLY 64 /* the early_window of cluster format 6 */
+/* A leader leads this long before a planned transfer. HAProxy holds a connection that arrives
+ * between two writers for a fixed time, and closes it if the next transfer is in progress then. */
+#define LS_CORE_SETTLE_US 3000000
 #define LS_CORE_MAX_EVICTED 32
 #define LS_CORE_SUSPECT_US 5000000 /* the default of suspect_us, which is Galera's */
 

@@ -397,6 +397,7 @@ static void transfer_to_preferred(struct ls_core *c)
 
     if (c->old.plan.writer[0] == '\0' || is_preferred(c, &c->me.id) || core_is_leaving(c) ||
         c->pending_index != 0 || c->commit < c->term_first ||
+        c->now_us - c->leader.since_us < LS_CORE_SETTLE_US ||
         (again && since_us < s->preferred_wait_us) || !core_lease_is_followed(c)) {
         return;
     }

@@ -125,22 +125,21 @@ static void add_reasons(struct ls_health_verdict *v, const json_t *problems)
     }
 }
 
-/* Whether the provider knows of the drain, and has a node to transfer leadership to. */
+/* Whether there is a node to transfer leadership to. */
 static bool awaits_successor(const struct ls_health_sample *s)
 {
     json_t *rows = ls_health_sample_rows(s, "lockstep_member_row");
-    bool known = false, successor = false;
+    bool successor = false;
 
     for (size_t i = 0; i < json_array_size(rows); i++) {
         const json_t *row = json_array_get(rows, i), *drained = json_object_get(row, "drained");
 
-        known |= json_is_true(json_object_get(row, "self")) && json_is_true(drained);
         successor |= json_is_false(drained) &&
                      strcmp(ls_problems_field(row, "role"), "voter") == 0 &&
                      strcmp(ls_problems_field(row, "state"), "Synced") == 0;
     }
     json_decref(rows);
-    return known && successor;
+    return successor;
 }
 
 static bool leads(const struct ls_health_sample *s)

@@ -73,7 +73,7 @@ static void sample_engine(struct ls_engine *e, struct ls_fitness_sample *s)
     s->queue_limit = ls_engine_flow_limit(e);
 }
 
-static bool refuses_writes(struct ls_provider *p)
+static bool is_drained(struct ls_provider *p)
 {
     char file[LS_SETTING_PATH_SIZE];
 
@@ -81,7 +81,7 @@ static bool refuses_writes(struct ls_provider *p)
     memcpy(file, p->settings.disabled_file, sizeof(file));
     ls_mutex_unlock(&p->lock);
     p->root->disabled = file[0] != '\0' && ls_file_exists(file);
-    return p->root->disabled || ls_server_is_read_only() || ls_server_rejects_queries();
+    return p->root->disabled;
 }
 
 /* `lock` is held. */
@@ -151,7 +151,9 @@ void ls_fitness_tick(struct ls_provider *p)
         return;
     }
     struct ls_fitness_sample s = {.now_us = now_us,
-                                  .refuses_writes = refuses_writes(p),
+                                  .drained = is_drained(p),
+                                  .refuses_writes =
+                                      ls_server_is_read_only() || ls_server_rejects_queries(),
                                   .applied = ls_monitor_position(&p->apply_order),
                                   .delivered = atomic_load(&p->delivered_seqno),
                                   .queue = ls_queue_length(&p->queue)};

@@ -12,7 +12,8 @@ size_t ls_null_defaults_remove(char *text, size_t len)
     size_t kept = 0;
 
     for (const char *at = text, *end = text + len; at < end;) {
-        if (strncmp(at, CLAUSE, strlen(CLAUSE)) == 0 && strchr(" ,\n", at[strlen(CLAUSE)]) != NULL) {
+        if (strncmp(at, CLAUSE, strlen(CLAUSE)) == 0 &&
+            strchr(" ,\n", at[strlen(CLAUSE)]) != NULL) {
             at += strlen(CLAUSE);
             continue;
         }

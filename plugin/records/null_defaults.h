@@ -1,12 +1,13 @@
 /* CREATE TABLE ... SELECT can give a column that may be NULL no default on its origin. The other
- * nodes and a restore create the table from its text, and get DEFAULT NULL. No row differs for that,
- * so comparisons of definitions leave those words out. */
+ * nodes and a restore create the table from its text, and get DEFAULT NULL. No row differs for
+ * that, so comparisons of definitions leave those words out. */
 #ifndef LS_RECORDS_NULL_DEFAULTS_H
 #define LS_RECORDS_NULL_DEFAULTS_H
 
 #include <stddef.h>
 
-#define LS_FORMAT_NULL_DEFAULTS 7 /* the first in which the hashes that nodes exchange do so too */
+#define LS_FORMAT_NULL_DEFAULTS 7 /* the first in which the hashes that nodes exchange do so too   \
+                                   */
 
 /* Shortens a text of SHOW CREATE TABLE, which has a NUL behind it, and returns its new length. */
 size_t ls_null_defaults_remove(char *text, size_t len);

@@ -1,6 +1,8 @@
 /* Evaluates the samples of the apply order; see fitness_rule.h. */
 #include "plugin/provider/node/fitness_rule.h"
 
+#include "gcomm/core/core.h"
+
 #define SECOND_US 1000000
 #define ASK_PEERS_US 500000
 #define CURRENT_US 1000000   /* a node that applies within this time can commit */
@@ -105,7 +107,7 @@ static void decide_health(struct ls_fitness_memory *m, const struct ls_fitness_s
     v->busy = (s->head.ddl && s->head.own) || (!s->left && (begins || goes_on));
 }
 
-static void decide_leadership(const struct ls_fitness_memory *m, const struct ls_fitness_sample *s,
+static void decide_leadership(struct ls_fitness_memory *m, const struct ls_fitness_sample *s,
                               const struct facts *f, struct ls_fitness *v)
 {
     bool late = v->waited_us >= CURRENT_US || f->age_us >= HAND_OVER_US;
@@ -113,7 +115,10 @@ static void decide_leadership(const struct ls_fitness_memory *m, const struct ls
     /* A node that was elected against its will has no sessions to keep. */
     bool yields = f->current > 0 && (blocked || (late && m->last.unwilling));
 
-    v->unwilling = s->refuses_writes || (s->leader ? yields : late);
+    m->led_us = lasted(m->led_us, s->leader, f);
+    bool settles = s->leader && !m->last.unwilling && m->led_us < LS_CORE_SETTLE_US;
+
+    v->unwilling = s->refuses_writes || (s->drained && !settles) || (s->leader ? yields : late);
     v->may_write =
         s->phase >= LS_PHASE_SYNCED || (m->last.may_write && s->phase == LS_PHASE_JOINED);
 }

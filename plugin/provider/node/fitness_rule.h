@@ -41,7 +41,8 @@ struct ls_fitness_sample {
     int64_t now_us;
     enum ls_phase phase;
     bool leader;
-    bool refuses_writes; /* it is read-only or drained, or rejects queries */
+    bool drained;
+    bool refuses_writes; /* it is read-only, or rejects queries */
     bool desynced;       /* by an operator or as a donor, so it is expected to lag */
     bool left;           /* it has left flow control by this rule */
 
@@ -101,7 +102,7 @@ struct ls_fitness_memory {
     struct ls_fitness last;
     int64_t now_us, applied;
     bool pending;
-    int64_t behind_us, cause_us, stuck_us;  /* for how long each has lasted */
+    int64_t behind_us, cause_us, stuck_us, led_us; /* for how long each has lasted */
     int64_t throttled_us;                   /* time with flow control less that without, bounded */
     int64_t held_us;                        /* total time for which only it held big write-sets */
     int64_t lifted;                         /* the last head for which the backlog could grow */

@@ -172,7 +172,7 @@ static void test_planned_work_keeps_sessions(void **state)
                      503);
 }
 
-#define SELF "lockstep_member_row_00={\"self\":true,\"role\":\"leader\",\"drained\":true} "
+#define SELF "lockstep_member_row_00={\"self\":true,\"role\":\"leader\"} "
 #define OTHER "lockstep_member_row_01={\"role\":\"voter\",\"state\":\"Synced\",\"drained\":"
 
 static void test_slow_nodes(void **state)
@@ -197,7 +197,6 @@ static void test_slow_nodes(void **state)
         {SELF "lockstep_majority_heard=OFF", false, 503, 503, 503},
         {SELF OTHER "false} lockstep_writer=ON", true, 404, 200, 404},
         {SELF OTHER "true} lockstep_writer=ON", true, 404, 404, 404},
-        {OTHER "false} lockstep_writer=ON", true, 404, 404, 404},
     };
 
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {

@@ -57,6 +57,7 @@ static void set_facts(const struct row *r)
         (struct ls_fitness_head){has(r, "big"), has(r, "ddl"), has(r, "own"), has(r, "locked")};
     s->big_waiting = has(r, "flood") ? LS_FITNESS_BIG_MAX : has(r, "series") ? 2 : s->head.big;
     s->leader = has(r, "leader");
+    s->drained = has(r, "drained");
     s->refuses_writes = has(r, "read-only");
     s->desynced = has(r, "desynced");
     s->disk_full = has(r, "full");
@@ -139,6 +140,10 @@ static const struct row table[] = {
     {"then a commit arrives", "CC", "", 1, 0, 500, ""},
     {"keeps up", "CC", "leader", 10, 10, 9000, ""},
     {"read-only", "CC", "leader read-only", 0, 1, 50, "unwilling"},
+    {"a new writer is drained", "CC", "leader drained", 0, 1, 2900, ""},
+    {"then it has settled", "CC", "leader drained", 0, 1, 200, "unwilling"},
+    {"a follower is drained", "CC", "drained", 0, 1, 50, "unwilling"},
+    {"then it is elected", "CC", "leader drained", 0, 1, 50, "unwilling"},
     {"a joiner waits for its SST", "CC", "joiner", 10, 0, 9000, ""},
     {"a desynced node may lag", "CC", "desynced locked", 10, 0, 9000, "waiting unwilling"},
 
