@@ -7,6 +7,7 @@
 #include "gcomm/core/members.h"
 #include "gcomm/core/peers.h"
 #include "gcomm/core/quorum.h"
+#include "gcomm/core/read_grant.h"
 #include "gcomm/core/submit.h"
 
 #define SYNCED_MIN 3 /* two databases remain if this one is lost */
@@ -104,10 +105,12 @@ static bool may_commit_early(const struct ls_core *c)
 }
 
 /* The last ordered write-set that only our own and commit cuts separate from the commit index. No
- * other node can have one at the same time. */
+ * other node can have one at the same time. A client may read it here, and then under a lease
+ * elsewhere. */
 static uint64_t find_early(struct ls_core *c)
 {
     uint64_t found = c->commit;
+    uint64_t last = core_read_grant_covered(c, c->commit + c->params.early_window);
     size_t cuts = 0;
 
     for (uint32_t i = 0; i < c->submit.own_count; i++) {
@@ -120,7 +123,7 @@ static uint64_t find_early(struct ls_core *c)
             next++;
         }
         c->early.counted = next;
-        if (own->index != next || !own->early || next - c->commit > c->params.early_window ||
+        if (own->index != next || !own->early || next > last ||
             (next > c->early.index && !core_quorum_majority(c, has_written))) {
             break;
         }

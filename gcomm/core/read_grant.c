@@ -133,22 +133,27 @@ static uint64_t acked_by_readers(const struct ls_core *c, const struct ls_config
     return index;
 }
 
-uint64_t core_read_grant_limit(struct ls_core *c, uint64_t index)
+uint64_t core_read_grant_covered(const struct ls_core *c, uint64_t index)
 {
     uint64_t limit;
 
-    if (c->role != LS_ROLE_LEADER) {
+    if (c->role == LS_ROLE_LEADER) {
+        limit = core_read_grant_acked(c, NULL);
+    } else {
         limit = acked_by_readers(c, &c->latest, acked_by_readers(c, &c->old, index));
         limit = limit > c->follower.unleased ? limit : c->follower.unleased;
-        return limit < index ? limit : index;
     }
-    for (uint32_t i = 0; i < c->old.count; i++) {
+    return limit < index ? limit : index;
+}
+
+uint64_t core_read_grant_limit(struct ls_core *c, uint64_t index)
+{
+    for (uint32_t i = 0; c->role == LS_ROLE_LEADER && i < c->old.count; i++) {
         struct peer *p =
             c->old.members[i].reader ? core_peers_find(c, &c->old.members[i].id) : NULL;
         if (p != NULL) {
             note_lateness(c, p, index);
         }
     }
-    limit = core_read_grant_acked(c, NULL);
-    return limit < index ? limit : index;
+    return core_read_grant_covered(c, index);
 }

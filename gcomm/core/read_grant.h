@@ -18,6 +18,8 @@ void core_read_grant_elected(struct ls_core *c);
 uint64_t core_read_grant_acked(const struct ls_core *c, const struct peer *but);
 /* Leader: whether this peer must honour the lease of another node, this one included. */
 bool core_read_grant_binds(const struct ls_core *c, const struct peer *p);
+/* How much of the log, up to `index`, every read under another node's lease waits for. */
+uint64_t core_read_grant_covered(const struct ls_core *c, uint64_t index);
 /* How much of what a quorum holds, up to `index`, may be committed. */
 uint64_t core_read_grant_limit(struct ls_core *c, uint64_t index);
 
