@@ -18,11 +18,12 @@ WW, WR, RW = 1, 2, 4
 class Transaction:
     """ops: ("r", key, [values]) or ("a", key, value), in their order; times of one monotonic clock."""
 
-    __slots__ = ("number", "node", "begin", "end", "status", "ops", "error")
+    __slots__ = ("number", "node", "begin", "end", "status", "ops", "error", "causal")
 
-    def __init__(self, number, node, begin, end, status, ops, error=None):
+    def __init__(self, number, node, begin, end, status, ops, error=None, causal=True):
         self.number, self.node, self.begin, self.end = number, node, begin, end
         self.status, self.ops, self.error = status, ops, error
+        self.causal = causal  # False: its session has no wsrep_sync_wait, whatever the others have
 
     def __repr__(self):
         return f"T{self.number} node{self.node} {self.status} {self.ops}"
@@ -126,7 +127,7 @@ def check_stale(transactions, orders, found):
         high = 0
         heights[key] = [high := max(high, i) for _, i in list_of]
     for t in transactions:
-        if t.status != OK:
+        if t.status != OK or not t.causal:
             continue
         for op in t.ops:
             if op[0] != "r" or op[1] not in ends:
@@ -135,6 +136,34 @@ def check_stale(transactions, orders, found):
             if at > 0 and len(op[2]) < heights[op[1]][at - 1]:
                 found.add("stale", f"{t} read {len(op[2])} values of key {op[1]}, "
                                    f"{heights[op[1]][at - 1]} were acknowledged before it began")
+
+
+def foreign_reads(t: Transaction) -> list[tuple[int, list[int]]]:
+    """What a transaction has read of other transactions' appends. Its client has seen that, whatever the outcome."""
+    own = {op[2] for op in t.ops if op[0] == "a"}
+    return [(op[1], [value for value in op[2] if value not in own]) for op in t.ops if op[0] == "r"]
+
+
+def check_seen_kept(transactions: list[Transaction], final: dict[int, list[int]], found: Findings) -> None:
+    """What any client has read is never lost."""
+    kept = {key: set(values) for key, values in final.items()}
+    for t in transactions:
+        for key, values in foreign_reads(t):
+            if gone := set(values) - kept.get(key, set()):
+                found.add("seen lost", f"{sorted(gone)} of key {key}, read in {t}")
+
+
+def check_seen_stale(transactions: list[Transaction], found: Findings) -> None:
+    """A causal read on any node shows what any client had read before it began."""
+    ended = sorted(transactions, key=lambda t: t.end, reverse=True)
+    seen: dict[int, int] = defaultdict(int)
+    for t in sorted(transactions, key=lambda t: t.begin):
+        while ended and ended[-1].end < t.begin:
+            for key, values in foreign_reads(ended.pop()):
+                seen[key] = max(seen[key], len(values))
+        for key, values in foreign_reads(t) if t.causal and t.status == OK else ():
+            if len(values) < seen[key]:
+                found.add("seen stale", f"{len(values)} values of key {key}, after a client had read {seen[key]}: {t}")
 
 
 def dependencies(transactions, writers, orders):
@@ -269,6 +298,9 @@ def check(transactions, final=None, stale=False):
     check_reads(transactions, writers, found)
     check_cycles(transactions, writers, orders, found)
     check_lost_updates(transactions, orders, found)
+    if final:
+        check_seen_kept(transactions, final, found)
     if stale:
+        check_seen_stale(transactions, found)
         check_stale(transactions, orders, found)
     return found

@@ -74,6 +74,21 @@ class Checker(unittest.TestCase):
         overlapping = [Transaction(0, 1, 0, 2, OK, [("a", 1, 1)]), Transaction(1, 2, 1, 3, OK, [("r", 1, [])])]
         self.assertEqual(names(overlapping, {1: [1]}, stale=True), set())
 
+    def test_seen_lost(self) -> None:
+        h = history((INFO, [("a", 1, 1)]), (FAIL, [("r", 1, [1])]))
+        self.assertEqual(names(h, {1: []}), {"seen lost"})
+        h = history((FAIL, [("a", 1, 1), ("r", 1, [1])]))
+        self.assertEqual(names(h, {1: []}), set())
+
+    def test_seen_stale(self) -> None:
+        h = history((INFO, [("a", 1, 1)]), (OK, [("r", 1, [1])]), (OK, [("r", 1, [])]))
+        h[1].causal = False
+        self.assertEqual(names(h, {1: [1]}, stale=True), {"seen stale"})
+        h[2].causal = False
+        self.assertEqual(names(h, {1: [1]}, stale=True), set())
+        h[2].causal, h[2].begin = True, h[1].begin
+        self.assertEqual(names(h, {1: [1]}, stale=True), set())
+
     def test_long_chain(self):
         """No recursion limit, and time in proportion."""
         h = history(*[(OK, [("r", 1, list(range(i))), ("a", 1, i)]) for i in range(1, 2000)])

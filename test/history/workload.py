@@ -112,6 +112,7 @@ class ListClient(Client):
     def __init__(self, *args):
         super().__init__(*args)
         self.transactions = []
+        self.causal = True
 
     def step(self):
         shared, rng = self.shared, self.rng
@@ -132,7 +133,31 @@ class ListClient(Client):
         status, error = self.transaction(body)
         end = time.monotonic()
         shared.appends += sum(op[0] == "a" for op in ops) if status == OK else 0
-        self.transactions.append(Transaction(next(shared.numbers), self.node, begin, end, status, ops, error))
+        self.transactions.append(Transaction(next(shared.numbers), self.node, begin, end, status, ops, error,
+                                             self.causal))
+
+
+class Watcher(ListClient):
+    """Reads a list on the writer's node without wsrep_sync_wait, and at once on its own node."""
+
+    def __init__(self, at_writer: ListClient, *args: object) -> None:
+        super().__init__(*args)
+        self.at_writer = at_writer  # lends its connection, and is never started
+
+    def step(self) -> None:
+        key = self.shared.key(self.rng)
+        for client in (self.at_writer, self):
+            if client.connection is None and not client.connect():
+                continue
+            begin = time.monotonic()
+            try:
+                values = parse(client.connection.execute(f"SELECT v FROM h.lists WHERE k = {key}"))
+            except SqlError:
+                client.drop()
+                time.sleep(0.05)
+                continue
+            self.transactions.append(Transaction(next(self.shared.numbers), client.node, begin, time.monotonic(), OK,
+                                                 [("r", key, values)], causal=client.causal))
 
 
 class BankClient(Client):

@@ -6,6 +6,7 @@
 #include "test/sim/host.h"
 #include "test/sim/power.h"
 #include "test/sim/releases.h"
+#include "test/sim/seen.h"
 #include "test/sim/server.h"
 #include "test/sim/sites.h"
 #include "test/sim/slow_reads.h"
@@ -74,10 +75,7 @@ static void do_append(struct ls_node *n, const struct ls_entry *e)
     }
     ls_disk_append(d, e, blob);
     ls_background_appended(n, e);
-    if (n->world->plant == LS_PLANT_EARLY_FOREIGN && e->type == LS_ENTRY_WRITESET &&
-        e->index == n->srv.commit + 1 && ls_server_ready(n)) {
-        ls_early_offer(n, e->index);
-    }
+    ls_early_plant(n, e);
 }
 
 static void do_truncate(struct ls_node *n, uint64_t index)
@@ -202,7 +200,7 @@ static void do_read(struct ls_node *n, const struct ls_action *a)
             continue;
         }
         if (a->type == LS_ACT_READ_READY) {
-            ls_oracle_read(&n->world->oracle, n->slot, n->reads[i].floor, a->u.read.index);
+            ls_seen_end_read(n, &n->reads[i], a->u.read.index);
             ls_early_check_read(n);
             n->world->stats.reads_leased += a->u.read.leased;
         } else {

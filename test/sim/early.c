@@ -1,12 +1,19 @@
 /* See early.h. */
 #include "test/sim/early.h"
 
+#include "test/sim/host.h"
 #include "test/sim/server.h"
 
 #include <inttypes.h>
 
 void ls_early_create(struct ls_world *w)
 {
+    if (w->profile.defaults) {
+        w->params.managed = 1;
+        w->params.early_window = LS_CORE_MAX_EARLY;
+        w->params.reader_idle_us = 5000000;
+        return;
+    }
     w->params.managed = w->profile.syncing && w->seed / 2 % 2 == 0;
     if (w->profile.syncing && w->seed % 5 != 0) {
         w->params.commit_early = 1;
@@ -38,6 +45,29 @@ void ls_early_offer(struct ls_node *n, uint64_t index)
     n->world->stats.early++;
     check_alone(n);
     ls_server_commit(n, n->srv.commit); /* wakes the delivery */
+}
+
+static bool is_planted(const struct ls_node *n, const struct ls_entry *e)
+{
+    switch (n->world->plant) {
+    case LS_PLANT_EARLY_FOREIGN:
+        return true;
+    case LS_PLANT_APPLY_ORDERED:
+        return n->slot == 1 && n->role == LS_ROLE_FOLLOWER && !ls_host_is_own(n, &e->sub);
+    case LS_PLANT_EARLY_LEASED: /* of three nodes, a quorum has written it */
+        return n->params.commit_early && n->params.reader_idle_us != 0 &&
+               n->role == LS_ROLE_FOLLOWER && ls_host_is_own(n, &e->sub);
+    default:
+        return false;
+    }
+}
+
+void ls_early_plant(struct ls_node *n, const struct ls_entry *e)
+{
+    if (is_planted(n, e) && e->type == LS_ENTRY_WRITESET && e->index == n->srv.commit + 1 &&
+        ls_server_ready(n)) {
+        ls_early_offer(n, e->index);
+    }
 }
 
 void ls_early_persist(struct ls_node *n)

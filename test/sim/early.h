@@ -9,6 +9,8 @@
 void ls_early_create(struct ls_world *w);
 /* LS_ACT_EARLY. */
 void ls_early_offer(struct ls_node *n, uint64_t index);
+/* The planted bugs that offer an entry as soon as it is appended. */
+void ls_early_plant(struct ls_node *n, const struct ls_entry *e);
 /* Before a term is stored. */
 void ls_early_persist(struct ls_node *n);
 /* Before an entry becomes part of the one order. */

@@ -7,6 +7,7 @@
 #include "test/sim/power.h"
 #include "test/sim/releases.h"
 #include "test/sim/replicas.h"
+#include "test/sim/seen.h"
 #include "test/sim/server.h"
 #include "test/sim/sites.h"
 #include "test/sim/slow_reads.h"
@@ -229,6 +230,7 @@ void ls_host_crash(struct ls_node *n, bool power)
     drop_process(n, power);
     ls_background_crash(n);
     if (power) {
+        ls_seen_power_cut(n);
         ls_disk_lose_unsynced(&n->disk, &w->rng);
     }
 }
@@ -354,21 +356,21 @@ void ls_host_read(struct ls_node *n)
     if (n->read_count == sizeof(n->reads) / sizeof(n->reads[0])) {
         return;
     }
-    uint64_t floor = ls_oracle_read_floor(&n->world->oracle);
+    struct ls_sim_read read = ls_seen_begin_read(n->world);
     n->world->stats.reads++;
     if (n->world->plant == LS_PLANT_READ_LOCAL) {
-        ls_oracle_read(&n->world->oracle, n->slot, floor, n->srv.commit);
+        ls_seen_end_read(n, &read, n->srv.commit);
         return;
     }
     struct ls_leased_read leased = ls_core_leased_read(n->core);
     if (ls_node_clock_us(n) < leased.until_us) {
-        ls_oracle_read(&n->world->oracle, n->slot, floor, leased.index);
+        ls_seen_end_read(n, &read, leased.index);
         ls_early_check_read(n);
         n->world->stats.reads_leased++;
         return;
     }
-    ev.u.token = ++n->next_token;
-    n->reads[n->read_count++] = (struct ls_sim_read){.token = ev.u.token, .floor = floor};
+    ev.u.token = read.token = ++n->next_token;
+    n->reads[n->read_count++] = read;
     ls_host_step(n, &ev);
 }
 

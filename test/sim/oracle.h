@@ -99,6 +99,9 @@ struct ls_oracle {
     uint32_t stream_count, stream_capacity;
     /* read */
     uint64_t acked_index;
+    /* seen: the last index that a database has shown after its commit, and before it */
+    uint64_t seen_index, seen_early;
+    uint64_t exposed_index; /* the highest end of a log at a power cut */
     /* manager */
     uint64_t answered_index;
 };

@@ -156,6 +156,7 @@ void ls_oracle_rewind(struct ls_oracle *o, uint64_t index)
         o->order[i].known_in_term = 0; /* the new epoch's terms may be lower */
     }
     o->order_count = index;
+    o->seen_index = o->seen_index < index ? o->seen_index : index;
     o->acked_index = o->acked_index < index ? o->acked_index : index;
     o->view_index = index;
     o->view = 0;

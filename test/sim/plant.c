@@ -49,6 +49,8 @@ static const char *const names[LS_PLANT__COUNT] = {
     [LS_PLANT_TERM_UNSYNCED] = "term-unsynced",
     [LS_PLANT_NO_GAP] = "no-gap",
     [LS_PLANT_ANSWER_QUORUM] = "answer-quorum",
+    [LS_PLANT_APPLY_ORDERED] = "apply-ordered",
+    [LS_PLANT_EARLY_LEASED] = "early-leased",
 };
 
 const char *ls_plant_name(enum ls_plant p)

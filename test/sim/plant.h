@@ -51,6 +51,8 @@ enum ls_plant {
     LS_PLANT_TERM_UNSYNCED,    /* a new term is stored before the early entries are synced */
     LS_PLANT_NO_GAP,           /* most leaders skip no seqnos */
     LS_PLANT_ANSWER_QUORUM,    /* under a manager, a client is answered at the commit */
+    LS_PLANT_APPLY_ORDERED,    /* an applier commits what its log has only written */
+    LS_PLANT_EARLY_LEASED,     /* an origin commits early beside a read lease */
     LS_PLANT__COUNT
 };
 

@@ -328,6 +328,7 @@ static const struct ls_profile profiles[] = {
      .nodes_min = 3,
      .nodes_max = 5,
      .sync_majority = 1.0},
+    {.name = "defaults", .defaults = true},
 };
 
 #define COUNT ((int)(sizeof(profiles) / sizeof(profiles[0])))
@@ -353,6 +354,9 @@ const struct ls_profile *ls_profile_of_seed(const struct ls_profile *p, uint64_t
                                              "churn", "disk",      "archives"};
     struct ls_prng rng;
 
+    if (p->defaults) {
+        return ls_profile_find("power");
+    }
     if (p->sites) {
         return ls_profile_find(with_sites[seed % (sizeof(with_sites) / sizeof(with_sites[0]))]);
     }

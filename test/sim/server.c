@@ -7,6 +7,7 @@
 #include "test/sim/manager.h"
 #include "test/sim/power.h"
 #include "test/sim/replicas.h"
+#include "test/sim/seen.h"
 #include "test/sim/sites.h"
 #include "test/sim/streams.h"
 #include "wsrep/base/assert.h"
@@ -242,6 +243,7 @@ void ls_server_apply(struct ls_node *n)
             ls_stream_apply(n, a);
         }
         s->db.term = a->term;
+        ls_seen_applied(n, a);
         ls_power_applied(n, a);
         s->queue_head++;
         s->queue_len--;

@@ -133,6 +133,7 @@ void ls_world_create(struct ls_world *w, uint64_t seed, const struct ls_profile 
     w->seed = seed;
     w->profile = *ls_profile_of_seed(profile, seed);
     w->profile.streams = profile->streams;
+    w->profile.defaults = profile->defaults;
     w->profile.slow_reads = profile->slow_reads;
     if (profile->leases) { /* clocks at the bound that leases assume, and more stalls */
         w->profile.leases = true;

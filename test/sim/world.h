@@ -42,7 +42,8 @@ struct ls_sim_staged {
 
 struct ls_sim_read {
     uint64_t token;
-    uint64_t floor; /* highest index acknowledged anywhere when it was asked */
+    uint64_t floor;            /* highest index acknowledged anywhere when it was asked */
+    uint64_t seen, seen_early; /* the same for what clients had read (seen.h) */
 };
 
 /* One seqno on its way into the database. */
