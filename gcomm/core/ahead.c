@@ -6,6 +6,30 @@
  * has begun in a higher one. */
 #include "gcomm/core/ahead.h"
 
+#include "gcomm/core/internal.h"
+
+static bool has_voter_without_data(const struct ls_config *config)
+{
+    for (uint32_t i = 0; i < config->count; i++) {
+        const struct ls_member *m = &config->members[i];
+
+        if (m->role == LS_MEMBER_VOTER && (m->no_data || !ls_node_is_full(m->state))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* In any quorum, some log has the last commit of all its databases. That node is not ahead, and can
+ * lead if it has a database. */
+uint64_t ls_core_delivery_limit(const struct ls_core *core)
+{
+    bool limited = core->params.sync_majority && !core->params.commit_early && !core->me.no_data &&
+                   (has_voter_without_data(&core->old) || has_voter_without_data(&core->latest));
+
+    return limited ? core->log_held : UINT64_MAX;
+}
+
 static enum ls_lineage_result check_term(uint64_t term, int64_t seqno,
                                          const struct ls_core_log *log,
                                          const struct ls_log_pos *base)

@@ -480,6 +480,10 @@ struct ls_leased_read {
 };
 struct ls_leased_read ls_core_leased_read(const struct ls_core *core);
 
+/* No later entry may reach the database yet, even if it is committed (rule 60). UINT64_MAX: there
+ * is no such limit. */
+uint64_t ls_core_delivery_limit(const struct ls_core *core);
+
 /* The committed index that every node which a cluster manager could bootstrap has on disk (rule
  * 59). It can fall: it is 0 while such a node is missing or has no complete data. */
 uint64_t ls_core_held_everywhere(const struct ls_core *core);

@@ -444,7 +444,7 @@ struct ls_engine_stats {
     char fc_by[LS_FLOW_TEXT_SIZE];          /* the node that triggers it, and why; or empty */
     char fc_last[LS_FLOW_TEXT_SIZE];        /* the last one, and for how long */
     char waiting_for[LS_WAITING_TEXT_SIZE]; /* without a primary component: what for; else empty */
-    char stuck[LS_STUCK_TEXT_SIZE]; /* why the loop has been stalled for a second; or empty */
+    char stuck[LS_STUCK_TEXT_SIZE]; /* why this node has been stalled for a second; or empty */
     /* Stalled for suspect_us: the other nodes have removed this one, which has not noticed yet. */
     bool stalled;
     bool log_full;               /* triggers flow control: the log's disk is nearly full */

@@ -87,8 +87,10 @@ struct taken {
 struct stream {
     ls_mutex mutex;
     ls_cond cond;
-    uint64_t committed; /* entries up to here may be taken */
-    uint64_t early;     /* and those up to here as early ones */
+    uint64_t committed;   /* entries up to here may be taken */
+    uint64_t early;       /* and those up to here as early ones */
+    uint64_t limit;       /* but none beyond this one (rule 60) */
+    _Atomic bool limited; /* a committed entry is beyond it */
     struct taken at;
     struct mark *head;
     struct mark **tail;
@@ -131,6 +133,7 @@ struct sync {
 };
 
 struct watchdog {
+    _Atomic bool sync_stalled;
     ls_mutex mutex;
     ls_cond cond;
     ls_thread thread;

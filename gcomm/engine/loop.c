@@ -271,6 +271,7 @@ void engine_loop_turn_end(void *ctx)
     engine_admin_take(e);
     engine_written_collect(e);
     engine_sync_collect(e);
+    engine_stream_limit(e);
     engine_read_index_issue(e);
     if (atomic_load_explicit(&e->flow.requested, memory_order_relaxed)) {
         engine_flow_update(e); /* a pause begins at a tick and ends at once */

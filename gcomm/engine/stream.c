@@ -16,6 +16,7 @@ void engine_stream_init(struct ls_engine *e)
     ls_mutex_init(&s->mutex);
     ls_cond_init(&s->cond);
     s->tail = &s->head;
+    s->limit = UINT64_MAX;
 }
 
 void engine_stream_destroy(struct ls_engine *e)
@@ -46,11 +47,30 @@ void engine_stream_early(struct ls_engine *e, uint64_t index)
     ls_cond_signal(&e->stream.cond);
 }
 
+void engine_stream_limit(struct ls_engine *e)
+{
+    struct stream *s = &e->stream;
+    uint64_t limit = e->left ? UINT64_MAX : ls_core_delivery_limit(e->core);
+    bool was_limited = s->limit < s->committed; /* only this thread writes them */
+
+    atomic_store_explicit(&s->limited, limit < s->committed, memory_order_relaxed);
+    if (limit == s->limit) {
+        return;
+    }
+    ls_mutex_lock(&s->mutex);
+    s->limit = limit;
+    ls_mutex_unlock(&s->mutex);
+    if (was_limited) {
+        ls_cond_signal(&s->cond);
+    }
+}
+
 void engine_stream_commit(struct ls_engine *e, uint64_t index)
 {
     struct stream *s = &e->stream;
     bool signal;
 
+    engine_stream_limit(e);
     ls_mutex_lock(&s->mutex);
     s->committed = index;
     signal = s->waiting && index > s->early;
@@ -76,6 +96,7 @@ void engine_stream_put(struct ls_engine *e, const struct ls_stream_event *ev,
     ls_mutex_lock(&s->mutex);
     /* a snapshot's CONNECTED moves the cursor: no entry comes between it and what was taken */
     m->after = ev->type == LS_STREAM_CONNECTED && !ev->from_log ? 0 : last_offered(s);
+    s->limit = ev->type == LS_STREAM_LEFT ? UINT64_MAX : s->limit; /* no sync follows */
     *s->tail = m;
     s->tail = &m->next;
     ls_mutex_unlock(&s->mutex);
@@ -120,7 +141,7 @@ static bool entry_is_next(const struct stream *s)
 {
     uint64_t limit = s->head != NULL ? s->head->after : last_offered(s);
 
-    return s->at.cursor != 0 && s->at.cursor <= limit;
+    return s->at.cursor != 0 && s->at.cursor <= limit && s->at.cursor <= s->limit;
 }
 
 /* Where the stream goes on after a CONNECTED. */

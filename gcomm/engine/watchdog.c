@@ -46,6 +46,11 @@ void engine_watchdog_check(struct ls_engine *e, struct ls_engine_stats *out)
     int64_t stalled_us = turn_us != 0 ? ls_clock_us() - turn_us : 0;
 
     if (stalled_us < STALL_US) {
+        if (atomic_load(&e->watchdog.sync_stalled) && atomic_load(&e->stream.limited)) {
+            snprintf(out->stuck, sizeof(out->stuck),
+                     "the disk of the write-set log has not completed a sync, so this node applies "
+                     "nothing");
+        }
         return;
     }
     out->majority = false;
@@ -105,7 +110,8 @@ static void check_sync(struct ls_engine *e, int64_t since_us, int64_t now_us)
 {
     struct watchdog *w = &e->watchdog;
 
-    if (since_us == 0 || now_us - since_us < STALL_US) {
+    atomic_store(&w->sync_stalled, since_us != 0 && now_us - since_us >= STALL_US);
+    if (!atomic_load(&w->sync_stalled)) {
         if (w->sync_logged_us != 0) {
             w->sync_logged_us = 0;
             ls_info("The disk of the write-set log completes syncs again");

@@ -1,9 +1,9 @@
 # shellcheck shell=bash
 # Early commits on node1, while a test holds the syncs of the logs. Source it after lib.sh.
 
-# early_prepare: before the servers start.
-early_prepare() {
-    NODE_OPTIONS="commit.early=yes;$NODE_OPTIONS"
+# One of these two comes before the servers start. hold_prepare leaves commit.early at its default.
+early_prepare() { NODE_OPTIONS="commit.early=yes;$NODE_OPTIONS" && hold_prepare; }
+hold_prepare() {
     # shellcheck disable=SC2034 # for scripts/lib
     gcc -shared -fPIC -o "$LS_WORK/lag_sync.so" lag_sync.c && with_plugin && NODE_PRELOAD=$LS_WORK/lag_sync.so
 }

@@ -51,6 +51,7 @@ static const char *const names[LS_PLANT__COUNT] = {
     [LS_PLANT_ANSWER_QUORUM] = "answer-quorum",
     [LS_PLANT_APPLY_ORDERED] = "apply-ordered",
     [LS_PLANT_EARLY_LEASED] = "early-leased",
+    [LS_PLANT_OUTRUN_LOG] = "outrun-log",
 };
 
 const char *ls_plant_name(enum ls_plant p)

@@ -57,10 +57,49 @@ static void strike(struct ls_node *n)
     }
 }
 
+uint64_t ls_power_delivery_limit(const struct ls_node *n)
+{
+    return n->world->profile.syncing && n->world->plant != LS_PLANT_OUTRUN_LOG
+               ? ls_core_delivery_limit(n->core)
+               : UINT64_MAX;
+}
+
+static bool is_ahead(const struct ls_node *n)
+{
+    const struct ls_disk_entry *synced = ls_disk_find(&n->disk, n->disk.synced);
+
+    return synced != NULL && synced->e.seqno < n->disk.db.seqno;
+}
+
+/* The oracle "return": if all nodes lost power now, each quorum with this node would have one that
+ * can lead. */
+static void check_return(struct ls_node *n)
+{
+    struct ls_world *w = n->world;
+    const struct ls_config *config = &w->oracle.members;
+    const struct ls_member *me = ls_config_find(config, &n->disk.id);
+    uint32_t votes = 0;
+
+    if (w->params.commit_early || !is_ahead(n) || me == NULL || me->role != LS_MEMBER_VOTER) {
+        return;
+    }
+    for (uint32_t i = 0; i < config->count; i++) {
+        const struct ls_node *other = ls_world_find(w, &config->members[i].id);
+
+        if (other != NULL && (other->arbiter || !other->disk.db.valid || is_ahead(other))) {
+            votes += ls_member_votes(&config->members[i], ls_config_weight(config));
+        }
+    }
+    if (2 * votes > ls_config_votes(config)) {
+        ls_oracle_fail(&w->oracle,
+                       "return: node %d is ahead of its log, in a quorum of which no node can lead",
+                       n->slot);
+    }
+}
+
 void ls_power_applied(struct ls_node *n, const struct ls_sim_apply *a)
 {
     struct ls_world *w = n->world;
-    const struct ls_disk_entry *synced = ls_disk_find(&n->disk, n->disk.synced);
     /* Under a manager, some databases are far behind on disk. */
     bool lazy = n->params.managed && (w->seed >> (2 + n->slot) & 1) != 0;
 
@@ -71,8 +110,8 @@ void ls_power_applied(struct ls_node *n, const struct ls_sim_apply *a)
         return;
     }
     n->disk.db = n->srv.db;
-    if (w->faults_on && synced != NULL && synced->e.seqno < n->disk.db.seqno &&
-        ls_fault_undo_room(w, 2 * (uint32_t)w->count) &&
+    check_return(n);
+    if (w->faults_on && is_ahead(n) && ls_fault_undo_room(w, 2 * (uint32_t)w->count) &&
         ls_world_chance(w, n->srv.early > w->oracle.order_count ? 0.1 : 0.02)) {
         strike(n);
     }
@@ -141,7 +180,7 @@ static struct ls_node *advised_source(struct ls_world *w)
 
 bool ls_power_check_recovery(struct ls_world *w)
 {
-    const struct ls_node *source = advised_source(w);
+    const struct ls_node *source = w->params.commit_early ? advised_source(w) : NULL;
     struct ls_oracle *o = &w->oracle;
 
     if (source != NULL && o->acked_index != 0) {

@@ -505,7 +505,13 @@ static void deliver(struct ls_node *n)
     if (!n->arbiter && s->fed < from) {
         from = s->fed;
     }
+    uint64_t limit = ls_power_delivery_limit(n);
+
     for (uint64_t i = from + 1; i <= s->commit && !n->world->oracle.failed; i++) {
+        if (i > limit) {
+            s->deliver_at = n->sync_target != 0 ? n->sync_done_at : n->next_tick;
+            return;
+        }
         deliver_one(n, i);
     }
     while (s->fed < s->early && !n->world->oracle.failed) {
