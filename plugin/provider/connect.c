@@ -121,6 +121,7 @@ static void fill_engine_options(struct ls_provider *p, const struct ls_provider_
     o->unproven = discard_unproven;
     o->diverged_ctx = p;
     o->reads_causally = &p->client->causal.any;
+    atomic_store(&p->commits_early, s->commit_early);
     atomic_store(&p->managed, s->managed);
     o->sst = ls_transport_configure(p, s);
 }

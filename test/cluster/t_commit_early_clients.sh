@@ -59,14 +59,18 @@ isolate 0
 must node_wait 1 60
 expect "and rejoins with the cluster's rows" tables_equal "1 2 3" t.k t.r
 
+must sql 1 $'DELIMITER //\nCREATE FUNCTION t.put(v TEXT) RETURNS INT BEGIN INSERT IGNORE INTO t.k VALUES (v); RETURN 1; END'
 must wait_until 60 try_early is_visible 2 3
 declare -A retries
-for verb in "INSERT IGNORE" REPLACE; do
-    sql 1 "$verb INTO t.k VALUES ('$key')" 2>/dev/null &
+again="INSERT IGNORE INTO t.k VALUES ('$key')"
+for verb in "$again" "REPLACE INTO t.k VALUES ('$key')" "SELECT t.put('$key')" "SET autocommit=0, wsrep_sync_wait=1; $again; COMMIT" \
+    "BEGIN; UPDATE t.k SET k = k WHERE k = '$key'; BEGIN" "SET autocommit=0; $again; SET autocommit=1"; do
+    sql 1 "$verb" >/dev/null 2>&1 &
     retries[$verb]=$!
 done
-all_wait() { [ "$(sql 1 "SELECT COUNT(*) FROM information_schema.processlist WHERE info RLIKE '^(INSERT IGNORE|REPLACE) '")" = 2 ]; }
-expect "retries that find the early row wait too" wait_until 5 all_wait
+all_wait() { [ "$(sql 1 "SELECT COUNT(*) FROM information_schema.processlist WHERE command = 'Query' AND time_ms > 300")" -gt ${#retries[@]} ]; }
+expect "retries that find the early row wait too" wait_until 10 all_wait
+expect_same "a transaction that only reads does not" "$key" "$(sql 1 "BEGIN; SELECT k FROM t.k WHERE k = '$key'; COMMIT")"
 isolate 1
 for verb in "${!retries[@]}"; do writer=${retries[$verb]} expect "$verb gets no OK for it" got_no_ok; done
 expect "nor does the first writer" got_no_ok

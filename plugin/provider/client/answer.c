@@ -4,6 +4,7 @@
 
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/mariadb/session.h"
+#include "plugin/provider/mariadb/table_locks.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/storage.h"
 
@@ -69,20 +70,24 @@ void ls_answer_pass_and_await(struct ls_provider *p, struct ls_trx *trx)
     }
 }
 
-/* A COMMIT does not wait: nothing shows whether its transaction has tried to write. Nor does a
- * statement that was refused for lack of quorum: it has read no row. */
+/* A statement that has failed has released its locks by now. One that was refused for lack of
+ * quorum has read no row. */
+static bool has_tried_to_write(void)
+{
+    return ls_server_can_withhold_answer() && !ls_server_said_not_ready() &&
+           (ls_session_command() == LS_COMMAND_ROWS || ls_table_locks_may_have_written());
+}
+
 void ls_answer_await_unchanged(struct ls_provider *p)
 {
-    bool writes = !ls_server_has_binlog() && ls_session_command() == LS_COMMAND_ROWS &&
-                  ls_server_can_withhold_answer() && !ls_server_said_not_ready();
-    struct ls_engine *e = writes ? ls_node_use_engine(p) : NULL;
+    struct ls_engine *e = atomic_load(&p->commits_early) ? ls_node_use_engine(p) : NULL;
     bool committed = true;
 
     if (e == NULL) {
         return;
     }
     uint64_t index = ls_engine_last_early(e);
-    if (index != 0) {
+    if (index != 0 && has_tried_to_write()) {
         ls_server_wait_begin();
         committed = ls_engine_await_committed(e, index);
         ls_server_wait_end();

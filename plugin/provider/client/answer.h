@@ -11,7 +11,7 @@ void ls_answer_await_replayed(struct ls_provider *p, struct ls_trx *trx);
 /* At the release: passes its seqno in the apply order, and then waits. */
 void ls_answer_pass_and_await(struct ls_provider *p, struct ls_trx *trx);
 /* At the release of a transaction without a write-set. A statement such as INSERT IGNORE may have
- * changed nothing only because of an early commit, so its OK waits for those. */
+ * changed nothing only because of an early commit, so the OK of its transaction waits for those. */
 void ls_answer_await_unchanged(struct ls_provider *p);
 
 #endif

@@ -26,7 +26,8 @@ static bool suits_manager(const struct ls_provider *p)
 
 bool ls_early_is_allowed(struct ls_provider *p, uint32_t flags)
 {
-    return !ls_ws_is_fragment(flags) && (flags & (LS_WS_ISOLATION | LS_WS_CHANGE)) == 0 &&
+    return atomic_load(&p->commits_early) && !ls_ws_is_fragment(flags) &&
+           (flags & (LS_WS_ISOLATION | LS_WS_CHANGE)) == 0 &&
            !atomic_load(&p->client->causal.any) && ls_server_can_withhold_answer() &&
            suits_binlog(p) && suits_manager(p) && !ls_session_creates_table();
 }

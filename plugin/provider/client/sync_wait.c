@@ -62,9 +62,8 @@ static wsrep_status_t wait_causal(struct ls_provider *p, int timeout_s)
     }
     ls_mutex_lock(&p->lock);
     timeout_us = p->settings.causal_read_timeout_us;
-    bool early = p->settings.commit_early;
     ls_mutex_unlock(&p->lock);
-    if (early) {
+    if (atomic_load(&p->commits_early)) {
         ls_causal_begin(&p->client->causal);
     }
     if (timeout_s >= 0) {

@@ -4,6 +4,7 @@
 
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/mariadb/symbols.h"
+#include "plugin/provider/mariadb/table_locks.h"
 
 #include "wsrep/base/logger.h"
 
@@ -44,6 +45,7 @@ static int commit(uintptr_t a, uintptr_t b, uintptr_t c)
     if (split != NULL && split == ls_server_connection()) {
         split = NULL;
     }
+    ls_table_locks_note_write();
     return innodb_commit(a, b, c);
 }
 

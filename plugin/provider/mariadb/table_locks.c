@@ -10,10 +10,13 @@
 #include <string.h>
 
 /* Values of the server's enums. */
+#define NAMESPACE_BACKUP 0
 #define NAMESPACE_TABLE 2
 #define NAMESPACE_FUNCTION 3
 #define NAMESPACE_PACKAGE_BODY 5 /* procedures are in between */
 #define DURATION_EXPLICIT 2
+#define BACKUP_TRANS_DML 8
+#define SQLCOM_SELECT 0
 
 #define TICKET_WORDS 10
 #define KEY_HEADER_MOST 32
@@ -265,6 +268,54 @@ void ls_table_locks_each_of(void *connection,
         (void)ls_symbols.each_lock(
             visit_own, &(struct own_walk){fn, ctx, ls_symbols.lock_context(connection)});
     }
+}
+
+static atomic_bool notes_writes;
+static _Thread_local unsigned long long noted_transaction;
+
+void ls_table_locks_watch_writes(void)
+{
+    const struct ls_symbols *s = &ls_symbols;
+
+    atomic_store(&notes_writes, ls_table_locks_known() && s->command_kind != NULL &&
+                                    s->owns_lock != NULL && s->transaction_id != NULL);
+}
+
+void ls_table_locks_note_write(void)
+{
+    void *connection = atomic_load(&notes_writes) ? ls_server_connection() : NULL;
+
+    if (connection != NULL &&
+        ls_symbols.owns_lock(own_context(), NAMESPACE_BACKUP, "", "", BACKUP_TRANS_DML)) {
+        noted_transaction = ls_symbols.transaction_id(connection);
+    }
+}
+
+static int find_own_write(void *ticket, void *found, bool granted)
+{
+    *(bool *)found |= granted && ((void **)ticket)[layout.context_word] == own_context() &&
+                      type_of(ticket) == LS_TABLE_LOCK_WRITE;
+    return 0;
+}
+
+/* A single statement has released its locks by now, and was noted on this thread. A longer
+ * transaction may have changed threads, but still has its locks. No SELECT ends one. */
+bool ls_table_locks_may_have_written(void)
+{
+    void *connection = ls_server_connection();
+
+    if (!atomic_load(&notes_writes) || noted_transaction == ls_symbols.transaction_id(connection)) {
+        return true;
+    }
+    if (ls_symbols.command_kind(connection) == SQLCOM_SELECT) {
+        return false;
+    }
+    bool found = (ls_server_holds_table_locks() && ls_server_autocommit_is_off()) ||
+                 (layout.context_offset == 0 && !learn_layout_as_client());
+    if (!found) {
+        (void)ls_symbols.each_lock(find_own_write, &found);
+    }
+    return found;
 }
 
 /* The server takes the same mutexes in the same order when an applier meets a holder. It reads only

@@ -62,4 +62,12 @@ void ls_table_locks_find_owners(void);
 /* After that, on any thread: the connection of this MDL_ticket. NULL: it cannot be read. */
 void *ls_table_locks_owner(void *const *ticket);
 
+/* These three may be called on any server. The first turns the other two on. */
+void ls_table_locks_watch_writes(void);
+/* When InnoDB commits a statement. */
+void ls_table_locks_note_write(void);
+/* At the release of a client's transaction: whether that has opened a table for writing. True
+ * where the locks cannot be read. */
+bool ls_table_locks_may_have_written(void);
+
 #endif

@@ -271,8 +271,9 @@ struct ls_provider {
     struct ls_server_args server;
     struct ls_innodb innodb;
     struct ls_compat compat;
-    _Atomic bool managed;     /* cluster.managed */
-    unsigned flush_timeout_s; /* as last seen by the replication engine's thread */
+    _Atomic bool commits_early; /* commit.early */
+    _Atomic bool managed;       /* cluster.managed */
+    unsigned flush_timeout_s;   /* as last seen by the replication engine's thread */
     struct ls_provider_options *options;
     bool initialized;
 

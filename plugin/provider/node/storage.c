@@ -8,6 +8,7 @@
 #include "plugin/provider/mariadb/innodb_purge.h"
 #include "plugin/provider/mariadb/replace.h"
 #include "plugin/provider/mariadb/server.h"
+#include "plugin/provider/mariadb/table_locks.h"
 #include "plugin/provider/node/binlog.h"
 #include "plugin/provider/node/node.h"
 
@@ -40,6 +41,9 @@ void ls_node_storage_up(struct ls_provider *p)
     ls_innodb_purge_guard();
     ls_replace_guard();
     ls_failed_statement_guard();
+    if (atomic_load(&p->commits_early)) {
+        ls_table_locks_watch_writes();
+    }
     if (!atomic_exchange(&p->state.storage_up, true)) {
         ls_data_files_watch(p->server.data_dir);
         ls_innodb_check_order(&p->innodb);
