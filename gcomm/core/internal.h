@@ -105,14 +105,21 @@ struct peer_placement {
     bool late;
 };
 
+/* How much later than a quorum a reader acknowledges, by one entry at a time (read_grant.c). */
+struct reader_pace {
+    uint64_t index; /* that entry; 0: none */
+    int64_t ordered_us;
+    int64_t held_us;  /* when a quorum had it; 0: not yet */
+    int64_t late_us;  /* the recent mean */
+    uint32_t strikes; /* rises with each entry that it has delayed much, and falls with any other */
+    int64_t sampled_us;
+};
+
 /* Read leases (rule 32). `round` on the holder, the rest on the leader. */
 struct peer_read_lease {
     uint64_t round;   /* the last of ours that it answered */
     int64_t until_us; /* its lease is honoured until then */
-    uint64_t owed;    /* a quorum has acknowledged this entry, and it has not; 0: none */
-    int64_t owed_us;
-    int64_t late_us; /* recent mean of how long that took */
-    int64_t sampled_us;
+    struct reader_pace pace;
 };
 
 /* Where a node's log starts (rule 30). */
@@ -507,12 +514,13 @@ struct read_lease_state {
     uint64_t round;
     bool open;
     int64_t asked_us;
-    struct read_view view;    /* of that round, and of the lease */
-    uint64_t granted;         /* the leader's last entry, by its answer; 0: no grant yet */
-    uint64_t floor;           /* the same, of the lease that is held */
-    int64_t until_us;         /* 0: none is */
-    int64_t granted_until_us; /* leader: when the last lease of a peer ends */
-    int64_t compared_us;      /* leader: the round trip of the peer that asks */
+    struct read_view view;       /* of that round, and of the lease */
+    uint64_t granted;            /* the leader's last entry, by its answer; 0: no grant yet */
+    uint64_t floor;              /* the same, of the lease that is held */
+    int64_t until_us;            /* 0: none is */
+    int64_t granted_until_us;    /* leader: when the last lease of a peer ends */
+    struct reader_pace own_pace; /* leader */
+    int64_t compared_us;         /* leader: the round trip of the peer that asks */
 };
 
 /* early_commit.c (rule 57) */

@@ -3,10 +3,13 @@
 
 #include "gcomm/core/peers.h"
 #include "gcomm/core/quorum.h"
+#include "gcomm/core/store.h"
 
 #define NEAR_US 1000      /* a round trip that is longer by less hardly delays commits */
 #define LATE_US 10000     /* mean time by which a holder may acknowledge later than a quorum */
 #define STALLED_US 200000 /* and the longest; with READ_LEASE_US, what it can cost a commit */
+#define STRIKES_SLOW 8    /* a hiccup of a disk costs no lease */
+#define STRIKES_MAX 16
 #define FORGIVEN_US 5000000
 
 bool core_read_grant_is_reader(const struct ls_config *config, const struct ls_uuid *id)
@@ -35,16 +38,26 @@ static bool is_much_nearer(struct ls_core *c, const struct ls_uuid *id)
     return 2 * lease_rtt_us + NEAR_US < c->read_lease.compared_us;
 }
 
+static bool is_slow(const struct ls_core *c, struct reader_pace *pace)
+{
+    if (c->now_us - pace->sampled_us > FORGIVEN_US) {
+        pace->late_us = 0;
+        pace->strikes = 0;
+    }
+    return pace->strikes >= STRIKES_SLOW || pace->late_us > LATE_US ||
+           (pace->held_us != 0 && c->now_us - pace->held_us > STALLED_US);
+}
+
 static bool would_slow_commits(struct ls_core *c, struct peer *p)
 {
-    struct peer_read_lease *l = &p->read_lease;
-
-    if (c->now_us - l->sampled_us > FORGIVEN_US) {
-        l->late_us = 0;
-    }
     c->read_lease.compared_us = p->placement.lease_rtt_us;
     return p->placement.lease_rtt_us == 0 || core_quorum_majority(c, is_much_nearer) ||
-           l->late_us > LATE_US || (l->owed != 0 && c->now_us - l->owed_us > STALLED_US);
+           is_slow(c, &p->read_lease.pace);
+}
+
+bool core_read_grant_suits_leader(struct ls_core *c)
+{
+    return !is_slow(c, &c->read_lease.own_pace);
 }
 
 bool core_read_grant_give(struct ls_core *c, struct peer *p)
@@ -63,6 +76,7 @@ void core_read_grant_elected(struct ls_core *c)
 {
     const struct ls_config *configs[] = {&c->old, &c->latest};
 
+    c->read_lease.own_pace = (struct reader_pace){0};
     for (uint32_t i = 0; i < c->peer_count; i++) {
         c->peers[i].read_lease = (struct peer_read_lease){0};
     }
@@ -100,19 +114,36 @@ bool core_read_grant_binds(const struct ls_core *c, const struct peer *p)
     return c->now_us < c->read_lease.own_until_us || core_read_grant_acked(c, p) != UINT64_MAX;
 }
 
-/* Measures how much later than a quorum this reader acknowledges, one entry at a time. */
-static void note_lateness(const struct ls_core *c, struct peer *p, uint64_t index)
+/* Equal disks under load end their syncs up to one sync apart, and an entry waits for one and a
+ * half on average. So a reader may take half as long again as the quorum. */
+static void end_sample(const struct ls_core *c, struct reader_pace *pace)
 {
-    struct peer_read_lease *l = &p->read_lease;
+    int64_t late_us = c->now_us - pace->held_us;
 
-    if (l->owed != 0 && p->acked >= l->owed) {
-        l->late_us += (c->now_us - l->owed_us - l->late_us) / 8;
-        l->sampled_us = c->now_us;
-        l->owed = 0;
+    if (late_us > NEAR_US + (pace->held_us - pace->ordered_us) / 2) {
+        pace->strikes += pace->strikes < STRIKES_MAX;
+    } else {
+        pace->strikes -= pace->strikes > 0;
     }
-    if (l->owed == 0 && p->acked < index) {
-        l->owed = index;
-        l->owed_us = c->now_us;
+    pace->late_us += (late_us - pace->late_us) / 8;
+    pace->sampled_us = c->now_us;
+    pace->index = 0;
+    pace->held_us = 0;
+}
+
+/* The reader has acknowledged the log up to `acked`, and a quorum up to `held`. */
+static void note_pace(const struct ls_core *c, struct reader_pace *pace, uint64_t acked,
+                      uint64_t held)
+{
+    if (pace->index != 0 && pace->held_us == 0 && held >= pace->index) {
+        pace->held_us = c->now_us;
+    }
+    if (pace->held_us != 0 && acked >= pace->index) {
+        end_sample(c, pace);
+    }
+    if (pace->index == 0 && acked < c->last.index) {
+        pace->index = c->last.index;
+        pace->ordered_us = c->now_us;
     }
 }
 
@@ -149,10 +180,13 @@ uint64_t core_read_grant_covered(const struct ls_core *c, uint64_t index)
 uint64_t core_read_grant_limit(struct ls_core *c, uint64_t index)
 {
     for (uint32_t i = 0; c->role == LS_ROLE_LEADER && i < c->old.count; i++) {
-        struct peer *p =
-            c->old.members[i].reader ? core_peers_find(c, &c->old.members[i].id) : NULL;
-        if (p != NULL) {
-            note_lateness(c, p, index);
+        const struct ls_member *m = &c->old.members[i];
+        struct peer *p = m->reader ? core_peers_find(c, &m->id) : NULL;
+
+        if (m->reader && ls_uuid_equal(&m->id, &c->me.id)) {
+            note_pace(c, &c->read_lease.own_pace, core_store_self_held(c), index);
+        } else if (p != NULL) {
+            note_pace(c, &p->read_lease.pace, p->acked, index);
         }
     }
     return core_read_grant_covered(c, index);

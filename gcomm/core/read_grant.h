@@ -13,6 +13,8 @@
 bool core_read_grant_is_reader(const struct ls_config *config, const struct ls_uuid *id);
 /* Grants the peer a lease, if this node leads and commits would not suffer. */
 bool core_read_grant_give(struct ls_core *c, struct peer *p);
+/* The same test for a lease of the leader itself. */
+bool core_read_grant_suits_leader(struct ls_core *c);
 void core_read_grant_elected(struct ls_core *c);
 /* Leader: what the holders other than `but` have acknowledged; UINT64_MAX: there is none. */
 uint64_t core_read_grant_acked(const struct ls_core *c, const struct peer *but);

@@ -77,6 +77,9 @@ static void renew(struct ls_core *c)
         (current && c->now_us - l->asked_us < (l->open ? 2 * RENEW_US : RENEW_US))) {
         return;
     }
+    if (c->role == LS_ROLE_LEADER && is_awaited(c) && !core_read_grant_suits_leader(c)) {
+        return;
+    }
     if (!current) {
         l->until_us = 0;
         l->view = core_read_lease_view(c);

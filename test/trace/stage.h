@@ -7,6 +7,7 @@
 #include "test/sim/disk.h"
 
 #define NODES 6
+#define OWN_MAX 512 /* submissions of a node */
 #define QUEUE 16384
 
 struct message {
@@ -41,7 +42,7 @@ struct node {
     bool old;                    /* tells its peers that it supports only the oldest format */
     bool slow[NODES];            /* big payloads to this one stay under way, */
     struct message *late[NODES]; /* the first of them */
-    struct own own[64];
+    struct own own[OWN_MAX];
     uint32_t own_count;
     struct own staged[64]; /* id: origin * 1000 + submission */
     uint32_t staged_count;

@@ -20,7 +20,7 @@ static void submit(struct stage *s, int i, uint8_t type, const void *data, size_
     struct ls_event ev = {.type = LS_EV_SUBMIT};
     struct ls_blob *b = ls_blob_create(data, size);
 
-    LS_ASSERT(n->own_count < 64);
+    LS_ASSERT(n->own_count < OWN_MAX);
     ev.u.submit.id = ls_core_next_id(n->core, type, b->size);
     n->own[n->own_count++] = (struct own){.id = ev.u.submit.id, .blob = b};
     ev.u.submit.entry_type = type;
@@ -205,6 +205,24 @@ static void log_held(struct stage *s, int i)
     stage_turn(s, i, &ev);
 }
 
+/* For a second, n1 writes and this node reads. Its syncs end so much later than all others. */
+static void slow_disk(struct stage *s, int slow, int64_t late_ms)
+{
+    for (int round = 0; round < 50; round++) {
+        submit(s, 1, LS_ENTRY_WRITESET, "write-set", 10);
+        for (int64_t ms = 0; ms < 20; ms++) {
+            for (int i = 0; i < NODES; i++) {
+                if (s->nodes[i].running && ms == 2 + (i == slow ? late_ms : 0)) {
+                    log_held(s, i);
+                }
+            }
+            stage_hop(s);
+        }
+        stage_turn(s, slow, &(struct ls_event){.type = LS_EV_READ, .u.token = 1});
+        tick(s, -1);
+    }
+}
+
 /* What nodes that join or change their state need to come to rest: disks, messages, time. */
 static void settle(struct stage *s)
 {
@@ -384,6 +402,8 @@ static bool command(struct stage *s, const char *line)
         arriving(s, a, b, n);
     } else if (sscanf(line, "log-held n%d", &a) == 1) {
         log_held(s, a);
+    } else if (sscanf(line, "slow-disk n%d %" SCNd64, &a, &n) == 2) {
+        slow_disk(s, a, n);
     } else if (sscanf(line, "flood n%d %" SCNd64, &a, &n) == 2) {
         for (int64_t i = 0; i < n; i++) {
             submit(s, a, LS_ENTRY_WRITESET, zeros, 10);
