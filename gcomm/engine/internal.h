@@ -114,8 +114,10 @@ struct early {
 struct managed {
     ls_mutex mutex;
     ls_cond cond;
-    uint64_t everywhere; /* ls_core_held_everywhere() */
-    uint64_t late;       /* the last entry that was waited for in vain */
+    uint64_t everywhere;  /* ls_core_held_everywhere() */
+    uint32_t probes_owed; /* so many must be on time before a commit waits for the logs again */
+    uint64_t probe;       /* the entry that is being timed; 0: none */
+    int64_t probe_due_us;
 };
 
 struct sync {

@@ -692,7 +692,9 @@ void ls_provider_options_get(struct ls_provider_options *po, struct ls_provider_
     (void)ls_gtid_parse(ls_options_get_text(o, "log.discard"), &out->log_discard);
     out->read_lease = strcasecmp(ls_options_get_text(o, "read.mode"), "lease") == 0;
     out->read_auto = strcasecmp(ls_options_get_text(o, "read.mode"), "auto") == 0;
-    out->managed = ls_options_get_bool(o, "cluster.managed");
+    /* With log.sync=none the rule would add a sync of InnoDB to every commit. */
+    out->managed = ls_options_get_bool(o, "cluster.managed") &&
+                   (out->log_sync_majority || ls_options_is_set(o, "cluster.managed"));
     out->commit_early = ls_options_get_bool(o, "commit.early");
     out->ack_all = strcasecmp(ls_options_get_text(o, "ack.level"), "all") == 0;
     out->ack_applied = strcasecmp(ls_options_get_text(o, "ack.level"), "applied") == 0;

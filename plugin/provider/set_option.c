@@ -171,6 +171,7 @@ static enum ls_rc pass_to_engine(struct ls_provider *p, struct ls_engine *e, con
     ls_engine_set_retention(e, &retention);
     /* Under the lock, or these parameters could overwrite newer ones from ls_fitness_tick(). */
     ls_mutex_lock(&p->lock);
+    atomic_store(&p->managed, p->settings.managed); /* it follows log.sync */
     ls_set_option_fill_params(p, &params);
     ls_engine_set_params(e, &params);
     ls_mutex_unlock(&p->lock);

@@ -27,7 +27,7 @@ WARM_SECONDS = 0.5
 BINLOG = ("log-bin=binlog", "log-slave-updates")
 GALERAS = "cluster.guarantees=galera"
 EARLY = "commit.early=yes"
-MANAGED = "cluster.managed=yes"
+UNMANAGED = "cluster.managed=no"
 
 LOADS = {"insert": "One client inserts", "hot": "8 clients update one row", "many": "16 clients insert",
          "read": "One client reads with `wsrep_sync_wait=1`"}
@@ -49,7 +49,7 @@ SETTINGS = {
     "flush1-galera": Setting(f"flush=1, `{GALERAS}`", False, 1, 1, GALERAS),
     "flush2-galera": Setting(f"flush=2, `{GALERAS}`", False, 2, 2, GALERAS),
     "flush1-early": Setting(f"flush=1, `{EARLY}`", False, 1, 1, EARLY),
-    "safe-managed": Setting(f"Equal safety, `{MANAGED}`", False, 1, 2, MANAGED),
+    "safe-unmanaged": Setting(f"Equal safety, `{UNMANAGED}`", False, 1, 2, UNMANAGED),
     "binlog1": Setting("`log_bin`, flush=1", True, 1, 1),
     "binlog2": Setting("`log_bin`, flush=2", True, 2, 2),
     "binlog-safe": Setting("`log_bin`, equal safety", True, 1, 2),

@@ -2,6 +2,7 @@
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/binlog.sh"
+NODE_OPTIONS="cluster.managed=no" # no commit may sync InnoDB
 test_begin
 NODE_CNF="$BINLOG_CNF
 wsrep-slave-threads=1"

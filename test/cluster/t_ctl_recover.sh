@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # lockstepctl position and recover on stopped nodes, and status while a server waits for quorum.
-NODE_OPTIONS="evs.suspect_timeout=PT60S"
+NODE_OPTIONS="evs.suspect_timeout=PT60S;cluster.managed=no" # no commit may sync InnoDB
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/ctl.sh"
 test_begin

@@ -3,6 +3,7 @@
 # be left to re-apply: it would fail, and with it its rows in other tables.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
+NODE_OPTIONS="cluster.managed=no" # no commit may sync InnoDB
 test_begin
 must gcc -shared -fPIC -o "$LS_WORK/stop_at.so" stop_at.c
 NODE_PRELOAD=$LS_WORK/stop_at.so

@@ -3,6 +3,7 @@
 # needs no SST: on all nodes or one, after a clean stop or a crash, joining or bootstrapping.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
+NODE_OPTIONS="cluster.managed=no" # no commit may sync InnoDB
 test_begin
 must cluster_prepare 2
 typo=--innodb-bufer-pool-size=64M

@@ -14,7 +14,7 @@ for n in 1 2 3; do
     must mkdir "$(logs $n)"
     must mount -t tmpfs -o size=520m lockstep-log "$(logs $n)"
     server_owns "$(logs $n)"
-    NODE_OPTIONS="gcache.size=16M;gcache.dir=$(logs $n)" must node_prepare $n
+    NODE_OPTIONS="cluster.managed=no;gcache.size=16M;gcache.dir=$(logs $n)" must node_prepare $n
 done
 must cluster_launch
 must wait_until 10 log_says 1 'innodb_flush_log_at_timeout is 100: .* keeps the last 1000 s'

@@ -2,6 +2,7 @@
 # Another program removes or shortens the files of running nodes. They notice it, say so, and no server crashes.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
+NODE_OPTIONS="cluster.managed=no" # no commit may sync InnoDB
 test_begin
 NODE_CNF="innodb-flush-log-at-timeout=2700"
 must cluster_start 3

@@ -1,9 +1,9 @@
-# With cluster.managed, the node with the highest --wsrep-recover position has every acknowledged commit at
+# By default, the node with the highest --wsrep-recover position has every acknowledged commit at
 # innodb_flush_log_at_trx_commit=0: after a power cut of all nodes, and if the one that flushed last has stopped before.
 # MANAGED=no shows the loss.
 . "$(dirname "$0")/lib.sh"
 NODE_CNF="innodb-flush-log-at-timeout=2700"
-NODE_OPTIONS="commit.early=yes;cluster.managed=${MANAGED:-yes};evs.suspect_timeout=PT30S;evs.inactive_timeout=PT60S;" # a view would flush InnoDB
+NODE_OPTIONS="${MANAGED:+cluster.managed=$MANAGED;}evs.suspect_timeout=PT30S;evs.inactive_timeout=PT60S;" # a view would flush InnoDB
 test_begin
 must with_plugin
 must cluster_start_on_disks 3 700
@@ -15,9 +15,6 @@ needs_no_sync() {
     sql "$1" "INSERT INTO t.k VALUES (UUID())" && [ "$(status "$1" lockstep_managed_syncs)" -eq "$before" ]
 }
 for i in 1 2 3; do expect "the logs alone can answer a client of node$i" wait_until 30 needs_no_sync "$i"; done
-early=$(status 1 lockstep_early_commits)
-must sql 1 "SET GLOBAL innodb_flush_log_at_trx_commit=1; $(seq -f "INSERT INTO t.k VALUES ('%g');" 20) SET GLOBAL innodb_flush_log_at_trx_commit=0"
-expect_same "a database that syncs each commit does not run ahead of the logs" "$early" "$(status 1 lockstep_early_commits)"
 
 highest() {
     local i

@@ -4,6 +4,7 @@
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/reported.sh"
 NODE_CNF="innodb-flush-log-at-timeout=2700"
+NODE_OPTIONS="cluster.managed=no" # no commit may sync InnoDB
 test_begin
 must wrapper_install
 must cluster_start 1

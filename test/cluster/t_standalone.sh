@@ -6,6 +6,7 @@
 NODE_CNF="log-bin=binlog
 log-slave-updates
 loose-lockstep-health-timeout=2"
+NODE_OPTIONS="cluster.managed=no" # no commit may sync InnoDB
 test_begin
 must with_plugin
 must cluster_start 5

@@ -13,6 +13,7 @@ typedef pthread_cond_t ls_cond;
 typedef pthread_t ls_thread;
 
 #define LS_MUTEX_STATIC PTHREAD_MUTEX_INITIALIZER
+#define LS_COND_STATIC PTHREAD_COND_INITIALIZER /* not for waits with a time limit */
 void ls_mutex_init(ls_mutex *m);
 void ls_mutex_destroy(ls_mutex *m);
 void ls_mutex_lock(ls_mutex *m);

@@ -16,20 +16,12 @@ static bool suits_binlog(const struct ls_provider *p)
            (ls_innodb_syncs_prepares(&p->innodb) && !ls_session_syncs_binlog());
 }
 
-/* A database that syncs each early commit can be ahead of all logs after a power cut. A manager
- * would bootstrap it, and every other node would need an SST. */
-static bool suits_manager(const struct ls_provider *p)
-{
-    return !atomic_load(&p->managed) || ls_server_has_binlog() ||
-           !ls_innodb_syncs_prepares(&p->innodb);
-}
-
 bool ls_early_is_allowed(struct ls_provider *p, uint32_t flags)
 {
     return atomic_load(&p->commits_early) && !ls_ws_is_fragment(flags) &&
            (flags & (LS_WS_ISOLATION | LS_WS_CHANGE)) == 0 &&
            !atomic_load(&p->client->causal.any) && ls_server_can_withhold_answer() &&
-           suits_binlog(p) && suits_manager(p) && !ls_session_creates_table();
+           suits_binlog(p) && !ls_session_creates_table();
 }
 
 void ls_early_hold_binlog(struct ls_provider *p, const struct ls_trx *trx)

@@ -238,41 +238,69 @@ void ls_innodb_keep_order(const struct ls_innodb *innodb)
 }
 
 /* FLUSH ENGINE LOGS. InnoDB ignores it with innodb_flush_log_at_trx_commit=0, so that is 2 for
- * the moment. A SET GLOBAL to 1 in between stands. */
-static void write_redo(volatile unsigned long *flush_at_commit)
+ * the moment. A SET GLOBAL to 1 in between stands. Returns whether the server has synced too. */
+static bool write_redo(volatile unsigned long *flush_at_commit)
 {
-    static ls_mutex lock = LS_MUTEX_STATIC;
+    unsigned long before = __sync_val_compare_and_swap(flush_at_commit, 0, WRITTEN_ONLY);
 
-    ls_mutex_lock(&lock);
-    bool raised = __sync_bool_compare_and_swap(flush_at_commit, 0, WRITTEN_ONLY);
     (void)ls_symbols.flush_logs(); /* InnoDB aborts if it cannot write */
-    if (raised) {
+    if (before == 0) {
         __sync_bool_compare_and_swap(flush_at_commit, WRITTEN_ONLY, 0);
     }
-    ls_mutex_unlock(&lock);
+    return before == AT_PREPARE && *flush_at_commit == AT_PREPARE;
 }
 
-/* The server syncs only at innodb_flush_log_at_trx_commit=1. Its working directory is the data
- * directory. */
-enum ls_rc ls_innodb_sync(const struct ls_innodb *innodb, struct ls_error *err)
+/* One thread at a time. The file stays open, so that a server which has run out of descriptors
+ * still commits. Its working directory is the data directory. */
+static enum ls_rc sync_redo(const struct ls_innodb *innodb, struct ls_error *err)
 {
+    static int fd = -1;
     char path[PATH_MAX];
-    int fd;
 
-    if (ls_symbols.flush_logs != NULL && innodb->flush_at_commit != NULL) {
-        write_redo(innodb->flush_at_commit);
-    }
-    if (innodb->log_dir == NULL ||
-        (innodb->flush_at_commit != NULL && *innodb->flush_at_commit == AT_PREPARE)) {
+    if ((ls_symbols.flush_logs != NULL && innodb->flush_at_commit != NULL &&
+         write_redo(innodb->flush_at_commit)) ||
+        innodb->log_dir == NULL) {
         return LS_OK;
     }
     snprintf(path, sizeof(path), "%s/ib_logfile0",
              *innodb->log_dir != NULL ? *innodb->log_dir : ".");
-    enum ls_rc rc = ls_file_open(path, LS_FILE_READ, &fd, err);
-    if (rc == LS_OK) {
-        rc = ls_file_sync_data(fd, path, err);
+    if (fd >= 0 && !ls_file_is_at(fd, path)) { /* it was resized */
         ls_file_close(fd);
+        fd = -1;
     }
+    enum ls_rc rc = fd < 0 ? ls_file_open(path, LS_FILE_READ, &fd, err) : LS_OK;
+    return rc == LS_OK ? ls_file_sync_data(fd, path, err) : rc;
+}
+
+/* The threads that arrive during one sync share the next. */
+enum ls_rc ls_innodb_sync(const struct ls_innodb *innodb, struct ls_error *err)
+{
+    static ls_mutex lock = LS_MUTEX_STATIC;
+    static ls_cond changed = LS_COND_STATIC;
+    static uint64_t begun, ended, failed; /* numbers of syncs */
+    static struct ls_error failure;
+
+    ls_mutex_lock(&lock);
+    const uint64_t needed = begun + 1;
+    while (ended < needed && begun > ended) {
+        ls_cond_wait(&changed, &lock);
+    }
+    if (ended < needed) {
+        struct ls_error own = {0};
+
+        begun = needed;
+        ls_mutex_unlock(&lock);
+        bool synced = sync_redo(innodb, &own) == LS_OK;
+        ls_mutex_lock(&lock);
+        ended = needed;
+        if (!synced) {
+            failed = needed;
+            failure = own;
+        }
+        ls_cond_broadcast(&changed);
+    }
+    enum ls_rc rc = failed < needed ? LS_OK : ls_error_set(err, LS_E_IO, "%s", failure.text);
+    ls_mutex_unlock(&lock);
     return rc;
 }
 

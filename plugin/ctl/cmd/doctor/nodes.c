@@ -231,7 +231,7 @@ static const struct shared {
     {VARIABLE, LS_DOCTOR_WARNING, "innodb_snapshot_isolation", NULL, FAILOVER_DIFFERS},
     {OPTION, LS_DOCTOR_WARNING, "log.sync", "majority",
      "A commit may be on fewer disks than a quorum when it returns"},
-    {OPTION, LS_DOCTOR_WARNING, "cluster.managed", "no",
+    {OPTION, LS_DOCTOR_WARNING, "cluster.managed", "yes",
      "A cluster manager may bootstrap a node that lacks acknowledged commits"},
     {OPTION, LS_DOCTOR_WARNING, "evs.suspect_timeout", NULL, TIMING_DIFFERS},
     {OPTION, LS_DOCTOR_NOTE, "evs.inactive_timeout", NULL, TIMING_DIFFERS},

@@ -49,7 +49,7 @@ static void check_double_sync(struct ls_doctor *d, const struct ls_ctl_node *n)
         ls_doctor_report(d, n, LS_DOCTOR_NOTE,
                          "Set innodb_flush_log_at_trx_commit=0. If a cluster manager (Pacemaker, "
                          "kolla-ansible, a Kubernetes operator) picks the bootstrap node, all "
-                         "nodes need cluster.managed=yes in wsrep_provider_options first.",
+                         "nodes need cluster.managed=yes, which is the default after 0.4.0.",
                          "innodb_flush_log_at_trx_commit is 1, so each commit makes two syncs. "
                          "That of the write-set log already makes it durable.");
     }

@@ -44,8 +44,6 @@ static void describe_commit(struct ls_ctl_buf *b, struct ls_cost cost)
         ls_ctl_buf_add(b, ", and survive a power cut of all nodes. `migrate switch --tune galera` "
                           "keeps Galera's speed and its risk");
     }
-    ls_ctl_buf_add(b, ". If a cluster manager picks the bootstrap node, add cluster.managed=yes to "
-                      "wsrep_provider_options after the switch");
 }
 
 static bool reads_causally(const struct ls_ctl_node *n)

@@ -43,8 +43,7 @@ static const struct ls_ctl_option options[] = {
      .flag = &rebuild},
     {"tune", "WAY",
      "Towards Lockstep, also write the setting that saves a sync in each commit. `safe`: "
-     "`innodb_flush_log_at_trx_commit=0`, which loses no commit; a cluster manager also needs "
-     "`cluster.managed=yes`. "
+     "`innodb_flush_log_at_trx_commit=0`, which loses no commit. "
      "`galera`: `cluster.guarantees=galera`, for Galera's guarantees at its speed. Use the same on "
      "every node.",
      .text = &tune_text},
@@ -278,7 +277,7 @@ static void offer_tuning(const struct job *job)
         ls_ctl_say(
             LS_CTL_PLAIN,
             "With these settings each commit syncs both the write-set log and InnoDB. To save one "
-            "sync, run this with --tune safe. A cluster manager then needs cluster.managed=yes.");
+            "sync, run this with --tune safe.");
     }
     if (job->tune == LS_PROVIDER_TUNE_GALERA && lazy) {
         ls_ctl_warn(
