@@ -2,6 +2,8 @@
  * as everywhere in this folder, and a refusal of one method leads to the next. */
 #include "plugin/ctl/cmd/alter/method.h"
 
+#include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cluster/members.h"
 #include "plugin/ctl/cmd/alter/defaults.h"
 #include "plugin/ctl/cmd/alter/nodes.h"
 #include "plugin/ctl/cmd/alter/on_each_node.h"
@@ -11,6 +13,8 @@
 
 #include <string.h>
 
+#define POLL_US 500000
+#define CATCH_UP_POLLS 60
 #define PLAIN_KEY "  KEY `"
 
 const char *ls_alter_method_name(enum ls_alter_method method)
@@ -25,25 +29,68 @@ const char *ls_alter_method_name(enum ls_alter_method method)
 
 /* ---- the server's own ALTER TABLE on each node ---- */
 
-static bool check_node(struct ls_alter_run *r, const struct ls_ctl_node *n)
+static bool check_node(struct ls_alter_run *r, struct ls_alter_plan *p, const struct ls_ctl_node *n)
 {
     if (!ls_alter_has_format_4(n)) {
         return REFUSE(r, "it needs cluster format 4 (lockstepctl upgrade-format)");
     }
     if (ls_ctl_status(n, "wsrep_schema_change")[0] == '{') {
+        p->too_early = true;
         return REFUSE(r, "another table is being altered; see lockstepctl status");
     }
     if (!ls_ctl_is_synced(n)) {
+        p->too_early = true;
         return REFUSE(r, "%s is not Synced", n->name);
     }
     return ls_verify_same_series(r->node, n) ||
            REFUSE(r, "%s and %s run different series of MariaDB", r->node->name, n->name);
 }
 
-static bool check_cluster(struct ls_alter_run *r, const struct ls_alter_plan *p)
+/* A member that is not Synced, for free(); NULL if there is none. A joiner takes no SQL. */
+static char *find_unsynced(const struct ls_alter_run *r)
 {
+    LS_AUTO_MEMBERS members = ls_ctl_members_of(r->node);
+
+    LS_EACH_MEMBER (m, &members) {
+        if (!m->arbitrator && !m->replica && m->state != LS_CTL_SYNCED &&
+            m->state != LS_CTL_NOT_REPORTED) {
+            return ls_ctl_format("%s", m->name);
+        }
+    }
     LS_EACH_NODE (n, &r->cluster) {
-        if (n->mysql != NULL && !check_node(r, n)) {
+        if (n->mysql != NULL && !ls_ctl_is_synced(n)) {
+            return ls_ctl_format("%s", n->name);
+        }
+    }
+    return NULL;
+}
+
+static bool await_synced(struct ls_alter_run *r, struct ls_alter_plan *p)
+{
+    for (int polls = 0;; polls++) {
+        LS_AUTO char *name = find_unsynced(r);
+
+        p->too_early = name != NULL;
+        if (name == NULL || polls == CATCH_UP_POLLS) {
+            return name == NULL || REFUSE(r, "%s is not Synced", name);
+        }
+        if (polls == 0) {
+            ls_ctl_say(LS_CTL_PLAIN, "Waiting until %s is Synced", name);
+        }
+        if (!ls_alter_sleep(r, POLL_US) || !ls_alter_nodes_refresh(r)) {
+            return false;
+        }
+    }
+}
+
+static bool check_cluster(struct ls_alter_run *r, struct ls_alter_plan *p)
+{
+    if (ls_alter_has_format_4(r->node) && !p->too_early && p->super &&
+        ls_ctl_status(r->node, "wsrep_schema_change")[0] != '{' && !await_synced(r, p)) {
+        return false;
+    }
+    LS_EACH_NODE (n, &r->cluster) {
+        if (n->mysql != NULL && !check_node(r, p, n)) {
             return false;
         }
     }
@@ -255,5 +302,9 @@ bool ls_alter_method_choose(struct ls_alter_run *r, struct ls_alter_plan *p,
                        r->why.text);
         r->end = LS_ALTER_GOING;
     }
-    return refuse_all(r, p);
+    return p->too_early ? REFUSE(r,
+                                 "no method can make the change now. %sWait until all nodes are "
+                                 "Synced and no other change is open, then repeat this command",
+                                 p->passed_over.text)
+                        : refuse_all(r, p);
 }

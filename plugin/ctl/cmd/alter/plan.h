@@ -19,6 +19,7 @@ enum ls_alter_method {
 };
 
 struct ls_alter_plan {
+    bool too_early; /* a method was passed over for a state of the cluster that will end */
     struct ls_alter_table original, changed;
     char *empty_definition; /* of the empty copy before the change; it has no foreign keys */
     const char *algorithm;  /* "INSTANT" or "NOCOPY"; NULL: the change reads the rows */
