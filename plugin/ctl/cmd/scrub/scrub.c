@@ -64,6 +64,7 @@ struct daemon {
     struct beat beat;
     bool warned;              /* of the privilege */
     int64_t changes, handled; /* read_changes() now, and before the last recent walk */
+    int64_t handled_small;    /* and before the last small walk */
     int64_t absent_since_us;  /* 0: all nodes took part */
     bool pass_wanted;         /* by --once */
     bool unsettled;           /* what is due has not been decided with all nodes since a walk */
@@ -114,11 +115,12 @@ static bool read_changes(struct daemon *d)
     return rows != NULL;
 }
 
-static bool is_triggered(struct ls_scrub *s)
+static bool is_triggered(struct ls_scrub *s, bool in_pass)
 {
     struct daemon *d = (struct daemon *)s;
 
-    return !once && (read_changes(d) || ls_ctl_connect(d->local)) && d->changes != d->handled;
+    return !once && (read_changes(d) || ls_ctl_connect(d->local)) &&
+           d->changes != (in_pass ? d->handled : d->handled_small);
 }
 
 /* Besides the interval, what has changed may allow a proof that the last pass could not give. */
@@ -158,14 +160,15 @@ static enum round walk_next(struct daemon *d)
     json_object_set_new(s->state, "interval", json_integer(interval_us / SECOND_US));
     ls_verify_excluded_put(s->state, &s->excluded);
     if (json_object_get(s->state, "recent") != NULL) {
-        name = "recent";
+        name = !once && d->changes != d->handled_small ? "small" : "recent";
+        d->handled_small = d->changes;
     } else if (d->changes != d->handled) {
         name = "recent";
         d->handled = d->changes;
     } else if (once ? d->pass_wanted : is_pass_due(d, s->state, known, s->v.count)) {
         name = "pass";
     }
-    d->unsettled = name != NULL && strcmp(name, "recent") == 0;
+    d->unsettled = name != NULL && strcmp(name, "pass") != 0;
     if (name == NULL) {
         return ROUND_IDLE;
     }

@@ -18,13 +18,14 @@
 #define CHECKPOINT_US 5000000
 #define FIRST_RECENT_S 3600
 #define CLOCKS_APART_S 5
+#define SMALL_ROWS 10000
 #define GAP_SIZE 100
 #define LAST_POST_US 2000000
 
 struct walk {
     struct ls_scrub *s;
     const char *name;
-    bool is_pass;
+    bool is_pass, is_small;
     json_t *now;   /* its part of the state */
     json_t *began; /* a copy from when this process took it up */
     json_t *known; /* the differences at that time */
@@ -78,6 +79,10 @@ static bool wants(void *ctx, const json_t *object)
     if (ls_ctl_json_is(object, "kind", "database")) {
         return strcmp(db, ls_ctl_json_get(w->began, "db")) >= 0;
     }
+    if (w->is_small) {
+        return ls_ctl_json_is(object, "kind", "table") && number_of(object, "rows") < SMALL_ROWS &&
+               number_of(object, "created") >= number_of(w->now, "since");
+    }
     if (!ls_ctl_json_is(object, "kind", "table")) {
         return json_object_get(w->began, "db") == NULL;
     }
@@ -91,6 +96,9 @@ static bool covers(void *ctx, const json_t *object)
 {
     const struct walk *w = ctx;
 
+    if (w->is_small) {
+        return false;
+    }
     if (!ls_ctl_json_is(object, "kind", "table")) {
         return json_object_get(w->began, "db") == NULL;
     }
@@ -156,6 +164,7 @@ static void post(struct walk *w)
     struct ls_scrub *s = w->s;
     json_auto_t *state = json_deep_copy(s->state);
 
+    json_object_del(state, "small");
     if (!ls_ctl_job_fits(state)) { /* names that long cost only the resumption */
         json_object_del(json_object_get(state, "recent"), "db");
         json_object_del(json_object_get(state, "recent"), "name");
@@ -167,7 +176,7 @@ static void post(struct walk *w)
     ls_scrub_positions_save(&s->positions);
 }
 
-/* A finding is recorded at once. A pass makes way only after it has spent as long on rows as it
+/* A finding is recorded at once. A walk makes way only after it has spent as long on rows as it
  * needed to get there, so that constant DDL cannot starve it. */
 static void checkpoint(struct walk *w)
 {
@@ -183,8 +192,9 @@ static void checkpoint(struct walk *w)
     }
     record_findings(w);
     post(w);
-    if (w->is_pass && now_us - w->rows_began_us > w->rows_began_us - w->began_us &&
-        s->is_triggered(s)) {
+    bool may_yield = w->is_pass || (!w->is_small && now_us - w->rows_began_us >= CHECKPOINT_US);
+    if (may_yield && now_us - w->rows_began_us > w->rows_began_us - w->began_us &&
+        s->is_triggered(s, w->is_pass)) {
         s->v.stopped = true;
     }
 }
@@ -258,6 +268,11 @@ static void begin(struct walk *w)
     set_number(w->now, "serial", number_of(w->known, "serial"));
     if (w->is_pass) {
         ls_ctl_say(LS_CTL_PLAIN, "Scrubbing %zu nodes.", w->s->v.count);
+    } else if (w->is_small) {
+        int64_t since = number_of(json_object_get(state, "recent"), "since");
+
+        set_number(w->now, "since", since > w->s->small_since ? since : w->s->small_since);
+        w->s->small_since = now_s - CLOCKS_APART_S;
     } else {
         set_number(w->now, "since", ls_ctl_json_number(state, "altered", now_s - FIRST_RECENT_S));
         set_number(state, "altered", now_s - CLOCKS_APART_S);
@@ -333,6 +348,7 @@ enum ls_scrub_end ls_scrub_walk(struct ls_scrub *s, const char *name)
     struct walk w = {.s = s,
                      .name = name,
                      .is_pass = strcmp(name, "pass") == 0,
+                     .is_small = strcmp(name, "small") == 0,
                      .now = json_object_get(s->state, name),
                      .known = ls_verify_job(&s->v, "differences"),
                      .began_us = ls_clock_us(),

@@ -1,6 +1,8 @@
 /* A walk compares the definitions in its scope, then the rows of its tables in the order of their
- * names. There are two: the "pass" has everything, and "recent", which goes first, has what DDL may
- * have changed and what is known to differ.
+ * names. The "pass" has everything, and "recent", which goes first, has what DDL may
+ * have changed and what is known to differ. A recent walk that takes long makes way for a third,
+ * "small", which has only the small tables that DDL has changed. It is not resumed, since a recent
+ * walk compares those again.
  *
  * The scrub's state is the status of the job "scrub", so any node can go on with it:
  *
@@ -27,8 +29,9 @@ struct ls_scrub {
     json_t *state;
     struct ls_verify_targets excluded;
     struct ls_scrub_positions positions;
-    /* Whether a recent walk is due; a pass then makes way for it. */
-    bool (*is_triggered)(struct ls_scrub *s);
+    int64_t small_since; /* as "altered", for the small walks of this process */
+    /* Whether a walk is due for which a pass, or else a recent walk, makes way. */
+    bool (*is_triggered)(struct ls_scrub *s, bool in_pass);
 };
 
 enum ls_scrub_end {
