@@ -1,5 +1,6 @@
 /* lockstepctl status: draws the overview of the cluster, once or again and again. */
 #include "plugin/ctl/cli/interrupt.h"
+#include "plugin/ctl/cli/option_file.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/fenced.h"
 #include "plugin/ctl/cluster/login.h"
@@ -9,11 +10,13 @@
 #include "plugin/ctl/os/terminal.h"
 #include "plugin/problems/disks.h"
 #include "plugin/problems/jobs.h"
+#include "wsrep/os/file.h"
 
 #include <inttypes.h>
 #include <string.h>
 
 #define SHORTEST_INTERVAL_US 100000
+#define FULL_DISK_BYTES (64 << 20)
 #define FORMAT_WITH_SCRUB 5 /* every node of such a cluster can show one */
 
 static bool watch;
@@ -346,6 +349,20 @@ static bool finds_no_node(const struct ls_ctl_cluster *c)
            (!any_status(c) || (c->count == 1 && first->provider == LS_CTL_NO_PROVIDER));
 }
 
+/* A start that waits for space has no status socket yet, and no other node may be up to tell. */
+static void warn_of_local_disk(const struct ls_ctl_node *n)
+{
+    LS_AUTO char *setting = ls_ctl_server_setting("datadir");
+    const char *dir = setting != NULL ? setting : "/var/lib/mysql";
+    uint64_t bytes;
+
+    if (!ls_ctl_has_status(n) && ls_ctl_is_configured(n) &&
+        ls_file_free_bytes(dir, &bytes, NULL) == LS_OK && bytes < FULL_DISK_BYTES) {
+        ls_ctl_warn("This machine has a full disk: %s has %s free. Free space on it, or enlarge it",
+                    dir, ls_ctl_bytes((int64_t)bytes).text);
+    }
+}
+
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
     LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {0};
@@ -358,6 +375,7 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     if (found != NULL) {
         return show_arbitrator(found);
     }
+    warn_of_local_disk(c.nodes[0]);
     if (!any_status(&c) && (!watch || ls_ctl_login_refused(c.nodes[0]))) {
         ls_ctl_cluster_warn(&c);
         return LS_CTL_FAILED;
