@@ -33,6 +33,7 @@ enum {
     KEY_LAG,
     KEY_LOG,
     KEY_SKIP_TLS,
+    KEY_WRITER_AFTER,
 };
 
 static const struct argp_option options[] = {
@@ -62,6 +63,10 @@ static const struct argp_option options[] = {
     {"max-lag", KEY_LAG, "N", 0,
      "Report the node as down with more than N write-sets in the receive queue (default: 0, no "
      "limit)",
+     0},
+    {"writer-after", KEY_WRITER_AFTER, "LIST", 0,
+     "Under Galera, be the writer unless one of these endpoints (HOST:PORT,... or none) takes "
+     "writes (default: no writer)",
      0},
     {"log", KEY_LOG, "FILE", 0, "Log file, reopened on SIGHUP (default: stderr)", 0},
     {"version", 'V', NULL, 0, "Print the version and exit", 0},
@@ -153,6 +158,9 @@ static enum ls_rc take(struct ls_health_command *c, int key, const char *name, c
         return LS_OK;
     case KEY_DISABLED:
         keep(&c->disabled_file, value);
+        return LS_OK;
+    case KEY_WRITER_AFTER:
+        keep(&c->writer_after, value);
         return LS_OK;
     case KEY_LOG:
         keep(&c->log, value);
@@ -285,8 +293,8 @@ enum ls_rc ls_health_command_read(struct ls_health_command *c, int argc, char **
 
 void ls_health_command_free(struct ls_health_command *c)
 {
-    char *texts[] = {c->listen, c->disabled_file, c->socket, c->host,
-                     c->user,   c->password_file, c->config, c->log};
+    char *texts[] = {c->listen,        c->disabled_file, c->socket, c->host,        c->user,
+                     c->password_file, c->config,        c->log,    c->writer_after};
 
     for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
         free(texts[i]);

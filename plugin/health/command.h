@@ -12,6 +12,7 @@ struct ls_health_command {
     bool skip_tls;
     char *user;
     char *password_file; /* NULL: no password */
+    char *writer_after;  /* NULL: no writer under Galera */
     char *config, *log;
 };
 

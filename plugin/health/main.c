@@ -2,6 +2,7 @@
  *
  * Exit status: 0 after TERM or INT, 1 when it could not start. */
 #include "plugin/health/command.h"
+#include "plugin/health/galera_writer.h"
 #include "plugin/health/password.h"
 #include "plugin/health/sql_source.h"
 #include "wsrep/base/logger.h"
@@ -67,10 +68,14 @@ static enum ls_rc run(struct ls_health_command *c, struct ls_error *err)
 {
     struct ls_sql_source *source = NULL;
     struct ls_health *health = NULL;
+    struct ls_galera_writer *writer = NULL;
     enum ls_rc rc = ls_sql_source_create(c, &source, err);
+    struct ls_health_source asked = {.ask = ls_sql_source_ask, .ctx = source};
 
+    if (rc == LS_OK && c->writer_after != NULL) {
+        rc = ls_galera_writer_start(c->writer_after, &asked, &writer, err);
+    }
     if (rc == LS_OK) {
-        struct ls_health_source asked = {.ask = ls_sql_source_ask, .ctx = source};
         ls_process_raise_files();
         rc = ls_health_start(&c->health, &asked, &health, err);
     }
@@ -83,6 +88,7 @@ static enum ls_rc run(struct ls_health_command *c, struct ls_error *err)
         ls_service_notify("STOPPING=1");
     }
     ls_health_stop(health);
+    ls_galera_writer_stop(writer);
     ls_sql_source_destroy(source);
     return rc;
 }

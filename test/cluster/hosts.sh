@@ -17,6 +17,7 @@ install_package() {
     local built=$1 files=$2
     install -D -t "$files/usr/bin" "$built/lockstepctl" "$LS_ROOT/scripts/service/garb-systemd" &&
         install -D "$built/lockstep-arbitrator" "$files/usr/bin/garbd" &&
+        { [ ! -e "$built/lockstep-health" ] || install -t "$files/usr/bin" "$built/lockstep-health"; } &&
         install -D -t "$files/usr/lib/lockstep" "$built/liblockstep.so" &&
         install -D -t "$files/usr/lib/mysql/plugin" "$built/lockstep_status.so" &&
         install -D -m 644 "$LS_ROOT/scripts/service/garb.default" "$files/etc/default/garb" &&

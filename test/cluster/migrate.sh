@@ -30,19 +30,30 @@ run_printed() {
     esac
 }
 
-# follow_steps PROVIDER: runs the steps of the last `migrate fence --json` beside `migrate verify --json`, whose output is the last then.
-follow_steps() {
-    local nodes command i verify
+# save_steps: those of the last `migrate fence --json` go to $LS_WORK/steps, as NODES|COMMAND.
+save_steps() {
     python3 -c 'import json, sys
 for step in json.load(sys.stdin)["steps"]: print(" ".join(n[4:] for n in step["nodes"]) + "|" + step["command"])' \
-        <"$LS_WORK/ctl.out" >"$LS_WORK/steps" || return 1
+        <"$LS_WORK/ctl.out" >"$LS_WORK/steps"
+}
+
+# run_step PROVIDER NODES COMMAND: returns when those nodes have stopped or started.
+run_step() {
+    local i
+    for i in $2; do run_printed "$i" "$1" "$3" || return 1; done
+    for i in $2; do
+        if [ "$3" = "systemctl stop mariadb" ]; then node_stop "$i"; else node_wait "$i"; fi || return 1
+    done
+}
+
+# follow_steps PROVIDER: runs the steps of the last `migrate fence --json` beside `migrate verify --json`, whose output is the last then.
+follow_steps() {
+    local nodes command verify
+    save_steps || return 1
     migrate 0 verify --json --timeout=150 &
     verify=$!
     while IFS='|' read -r nodes command <&3; do
-        for i in $nodes; do run_printed "$i" "$1" "$command" 3<&- || { kill "$verify"; return 1; }; done
-        for i in $nodes; do
-            if [ "$command" = "systemctl stop mariadb" ]; then node_stop "$i"; else node_wait "$i"; fi || { kill "$verify"; return 1; }
-        done
+        run_step "$1" "$nodes" "$command" 3<&- || { kill "$verify"; return 1; }
     done 3<"$LS_WORK/steps"
     wait "$verify"
 }

@@ -29,6 +29,21 @@ CNF
     must [ "$(sst_counts 1 2 3)" = "0 1 1" ]
 }
 
+# proxy_start: the recommended HAProxy configuration, at the address of db6.
+proxy_start() {
+    ask 1 "CREATE USER app IDENTIFIED BY 'secret'; GRANT ALL ON shop.* TO app" || return 1
+    into_space 6 setsid haproxy -db -f "$LS_ROOT/scripts/examples/haproxy-writer-follows.cfg" >"$LS_WORK/haproxy.log" 2>&1 &
+    LS_PID[haproxy]=$!
+    disown $!
+    until_true proxy_writes_to "db[123]"
+}
+
+# proxy_writes_to REGEX: a client commits through that proxy, on such a node.
+proxy_writes_to() {
+    in_space 6 mariadb --no-defaults --host=127.0.0.1 --user=app --password=secret --connect-timeout=5 \
+        -Ne "REPLACE INTO shop.item VALUES (1); SELECT @@wsrep_node_name" 2>/dev/null | grep -qx "$1"
+}
+
 # printed_steps FILE: the numbered steps in that output of `check` or `fence`, as HOSTS|COMMAND.
 printed_steps() { sed -nE '/^[0-9]+\. On / { s/^[0-9]+\. On //; s/(, at the same time)?:$//; s/db|,//g; N; s/\n +/|/; p }' "$1"; }
 

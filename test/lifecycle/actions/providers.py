@@ -33,11 +33,15 @@ def run_printed_steps(world, host, plan, crashes):
                 node.power_off()
                 node.boot()
             for command in printed["command"].split(" && "):
-                advice.put_settings_back(node, world.shell(node, command).text)
+                said = world.shell(node, command).text
+                if "first run 'systemctl disable --now lockstep-health'" in said:
+                    node.must("systemctl stop lockstep-health")
+                advice.put_settings_back(node, said)
     require(world.ctl(host, "migrate verify"), "migrate verify")
 
 
-@action("migrate fence", "migrate switch", "migrate verify", "adopt", needs_health=True, crashes=(0, 1))
+@action("migrate fence", "migrate switch", "migrate health", "migrate verify", "adopt", needs_health=True,
+        crashes=(0, 1))
 def migrate(world, host, step):
     """Galera's SST is not safe beside DDL, so it gets single writes in place of the load."""
     need(len(world.voters()) == len(world.members) and not world.damaged)

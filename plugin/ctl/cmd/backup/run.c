@@ -417,6 +417,10 @@ static enum ls_ctl_exit attend(struct routine *r)
     if (!ls_ctl_connect(r->node)) {
         return ls_ctl_fail(LS_CTL_FAILED, "%s: %s", r->node->name, r->node->error);
     }
+    if (r->node->provider == LS_CTL_GALERA) {
+        return ls_ctl_fail(LS_CTL_REFUSED, "This node runs Galera, so no backup is taken. Set up "
+                                           "other backups, such as with mariadb-backup");
+    }
     if (!ls_ctl_is_synced(r->node)) {
         ls_ctl_say(LS_CTL_PLAIN, "This node is not Synced, and leaves the backups to the others.");
         return LS_CTL_OK;

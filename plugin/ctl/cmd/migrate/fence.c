@@ -8,6 +8,7 @@
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/fenced.h"
 #include "plugin/ctl/cluster/wait.h"
+#include "plugin/ctl/cmd/migrate/endpoints.h"
 #include "plugin/ctl/cmd/migrate/findings.h"
 #include "plugin/ctl/cmd/migrate/plan.h"
 #include "plugin/ctl/cmd/migrate/steps.h"
@@ -303,6 +304,8 @@ static enum ls_ctl_exit begin(struct ls_ctl_cluster *c, struct ls_migrate_plan *
         .fenced_ms = ls_clock_wall_ms(),
         .members = ls_ctl_status_number(c->nodes[0], "wsrep_cluster_size", 0),
         .addresses = json_array(),
+        .endpoints = ls_migrate_endpoints(c, target),
+        .ends_backups = ls_migrate_has_backups(c),
     };
     LS_EACH_NODE (n, c) {
         json_array_append_new(plan->addresses, ls_ctl_json_text(n->address));

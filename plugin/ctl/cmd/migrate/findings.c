@@ -6,7 +6,9 @@
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/check.h"
 #include "plugin/ctl/cluster/facts.h"
+#include "plugin/ctl/cluster/jobs.h"
 #include "plugin/ctl/cluster/members.h"
+#include "plugin/ctl/cmd/migrate/endpoints.h"
 #include "plugin/ctl/cmd/migrate/plan.h"
 #include "plugin/ctl/cmd/migrate/speed.h"
 #include "plugin/ctl/host/machine.h"
@@ -14,6 +16,7 @@
 #include "plugin/ctl/host/tls_trust.h"
 #include "plugin/ctl/os/pinned.h"
 #include "plugin/ctl/schema/columns.h"
+#include "plugin/problems/backup.h"
 #include "sst/state/fence.h"
 
 #include <inttypes.h>
@@ -302,16 +305,68 @@ static void check_to_galera(struct report *r)
     }
     if (ls_doctor_flag_is(n, "socket.ssl", true) || option_has_text(n, "socket.ssl_key")) {
         add(r, WARNING, "Under Galera an SST is encrypted only if the [sst] group sets that up");
+        add(r, NOTE,
+            "Galera trusts only socket.ssl_ca: copy new or renewed CAs there yourself. A removed "
+            "node's key is no longer revoked");
         check_own_cas(r);
     }
-    if (ls_ctl_json_number(n->variables, "lockstep_health_port", 0) > 0 ||
-        ls_ctl_json_number(n->variables, "lockstep_health_agent_port", 0) > 0) {
+    if (ls_ctl_is_replica(n)) {
         add(r, WARNING,
-            "The health endpoint goes with the status plugin, so load balancers will take the "
-            "node for dead. Start lockstep-health.service after the switch");
+            "Galera has no replicas: this node will vote, take writes and delay commits");
     }
     add(r, NOTE, "Galera needs its ports for IST (4568) and SST (4444) open between the nodes");
     add(r, NOTE, "After an outage of all nodes you may have to bootstrap Galera by hand");
+}
+
+static bool has_job(const struct ls_ctl_cluster *c, const char *name)
+{
+    json_auto_t *jobs = ls_ctl_jobs(c, c->nodes[0]);
+
+    return json_object_get(jobs, name) != NULL;
+}
+
+bool ls_migrate_has_backups(const struct ls_ctl_cluster *c)
+{
+    return has_job(c, LS_JOB_BACKUP) || has_job(c, LS_JOB_ARCHIVE);
+}
+
+static void check_endpoints(struct report *r, const struct ls_ctl_cluster *c)
+{
+    json_auto_t *endpoints = ls_migrate_endpoints(c, LS_CTL_GALERA);
+
+    if (json_array_size(endpoints) > 0) {
+        add(r, WARNING,
+            "Load balancers will find no writer until the steps have set lockstep-health up. Keep "
+            "Lockstep's package for it, and open the health port between the nodes. The writer is "
+            "then %s whenever that node is up",
+            ls_ctl_json_get(json_array_get(endpoints, 0), "node"));
+    }
+    if (json_array_size(endpoints) < c->count) {
+        add(r, WARNING,
+            "A health endpoint was found on %zu of %zu nodes. If lockstep-health runs on another, "
+            "set its writer-after, or it will never answer /writer",
+            json_array_size(endpoints), c->count);
+    }
+}
+
+/* What stops working with the provider. */
+static void check_losses(struct report *r, const struct ls_ctl_cluster *c)
+{
+    check_endpoints(r, c);
+    if (ls_migrate_has_backups(c)) {
+        add(r, WARNING, LS_MIGRATE_BACKUPS_END);
+    }
+    if (has_job(c, "scrub")) {
+        add(r, WARNING,
+            "The scrub ends, so only `lockstepctl verify` will find rows that differ. After the "
+            "switch, run `systemctl disable --now lockstep-scrub` on each node");
+    }
+    add(r, NOTE,
+        "These commands need Lockstep: backup, archive, log, undo, scrub, conflicts, restart, "
+        "switchover, role, invite, join, remove and recover. The write-set log is deleted");
+    add(r, NOTE,
+        "The lockstep_* status variables end, and with them their views, metrics and alerts, the "
+        "warnings of full disks and most of the live page");
 }
 
 /* ---- both directions ---- */
@@ -431,6 +486,9 @@ json_t *ls_migrate_findings(const struct ls_ctl_cluster *c, enum ls_ctl_provider
     if (ls_ctl_is_synced(c->nodes[0])) {
         check_missing(&r, c);
         check_cluster(&r, c, target);
+        if (target == LS_CTL_GALERA && c->nodes[0]->provider == LS_CTL_LOCKSTEP) {
+            check_losses(&r, c);
+        }
     }
     if (with_speed && target == LS_CTL_LOCKSTEP && c->nodes[0]->provider == LS_CTL_GALERA) {
         ls_migrate_speed_notes(c, add_note, &r);

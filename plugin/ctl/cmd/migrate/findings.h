@@ -12,6 +12,13 @@ json_t *ls_migrate_findings(const struct ls_ctl_cluster *c, enum ls_ctl_provider
 size_t ls_migrate_count(const json_t *findings, const char *level);
 void ls_migrate_print(const json_t *findings, bool with_notes);
 
+/* The cluster runs Lockstep, and shows backups or an archive. */
+bool ls_migrate_has_backups(const struct ls_ctl_cluster *c);
+#define LS_MIGRATE_BACKUPS_END                                                                     \
+    "Backups end under Galera: no backup is taken, tested or pruned, and no commit is archived. "  \
+    "Set up other backups, such as with mariadb-backup. After the switch, run "                    \
+    "`systemctl disable --now lockstep-backup.timer lockstep-archive` on each node"
+
 /* The fence will not isolate the nodes, so they stop one after the other. members: with
  * arbitrators. */
 bool ls_migrate_stops_in_turn(const struct ls_ctl_cluster *c, int64_t members);

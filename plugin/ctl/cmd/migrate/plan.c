@@ -61,6 +61,7 @@ static bool take_fields(const json_t *j, struct ls_migrate_plan *plan)
         .pause_ms = ls_ctl_json_number(j, "pause_ms", 0),
         .pause_is_bound = ls_ctl_json_true(j, "pause_is_bound"),
         .members = ls_ctl_json_number(j, "members", 0),
+        .ends_backups = ls_ctl_json_true(j, "ends_backups"),
     };
     LS_EACH_JSON (item, addresses) {
         if (!json_is_string(item)) {
@@ -72,6 +73,7 @@ static bool take_fields(const json_t *j, struct ls_migrate_plan *plan)
         return false;
     }
     plan->addresses = json_incref(addresses);
+    plan->endpoints = json_incref(json_object_get(j, "endpoints"));
     plan->stamps = json_incref(json_object_get(j, "stamps"));
     return true;
 }
@@ -103,12 +105,13 @@ enum ls_rc ls_migrate_plan_load(struct ls_migrate_plan *plan, struct ls_error *e
 
 enum ls_ctl_exit ls_migrate_plan_save(const struct ls_migrate_plan *plan)
 {
-    json_auto_t *j = json_pack(
-        "{s:s, s:s, s:I, s:I, s:I, s:b, s:I, s:O, s:O*}", "to", ls_migrate_word(plan->target),
-        "uuid", LS_UUID_STR(&plan->position.uuid), "seqno", (json_int_t)plan->position.seqno,
-        "fenced_ms", (json_int_t)plan->fenced_ms, "pause_ms", (json_int_t)plan->pause_ms,
-        "pause_is_bound", plan->pause_is_bound, "members", (json_int_t)plan->members, "nodes",
-        plan->addresses, "stamps", plan->stamps);
+    json_auto_t *j =
+        json_pack("{s:s, s:s, s:I, s:I, s:I, s:b, s:I, s:O, s:O*, s:O*, s:b}", "to",
+                  ls_migrate_word(plan->target), "uuid", LS_UUID_STR(&plan->position.uuid), "seqno",
+                  (json_int_t)plan->position.seqno, "fenced_ms", (json_int_t)plan->fenced_ms,
+                  "pause_ms", (json_int_t)plan->pause_ms, "pause_is_bound", plan->pause_is_bound,
+                  "members", (json_int_t)plan->members, "nodes", plan->addresses, "stamps",
+                  plan->stamps, "endpoints", plan->endpoints, "ends_backups", plan->ends_backups);
     LS_AUTO char *text = json_dumps(j, JSON_INDENT(2));
     struct ls_error err = {.text = "out of memory"};
 
@@ -128,7 +131,8 @@ void ls_migrate_plan_free(struct ls_migrate_plan *plan)
 {
     json_decref(plan->addresses);
     json_decref(plan->stamps);
-    plan->addresses = plan->stamps = NULL;
+    json_decref(plan->endpoints);
+    plan->addresses = plan->stamps = plan->endpoints = NULL;
 }
 
 static int compare_names(const void *a, const void *b)

@@ -15,6 +15,8 @@ struct ls_migrate_plan {
     bool pause_is_bound;     /* the cluster was up before `verify` looked */
     int64_t members;         /* with arbitrators */
     json_t *addresses;
+    json_t *endpoints; /* see endpoints.h; NULL: none */
+    bool ends_backups;
     json_t *stamps; /* the newest stamp of each node at the fence; NULL or too short: unknown */
 };
 

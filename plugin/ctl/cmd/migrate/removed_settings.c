@@ -63,8 +63,12 @@ static void check_line(const char *path, const char *line)
         check_options(path, value, present);
     } else if (present == NULL && ls_option_is_own_variable(name)) {
         ls_ctl_warn("The switch to Galera removed a setting. To have it again, add '%.*s' to "
-                    "[mysqld] in %s, and restart the server",
-                    (int)strcspn(line, "\r\n"), line, path);
+                    "[mysqld] in %s, and restart the server%s",
+                    (int)strcspn(line, "\r\n"), line, path,
+                    strcmp(name, "lockstep-health-port") == 0
+                        ? ". If lockstep-health has taken that port over, keep the daemon instead, "
+                          "or first run 'systemctl disable --now lockstep-health'"
+                        : "");
     }
 }
 

@@ -2,6 +2,7 @@
 #include "plugin/ctl/cmd/migrate/steps.h"
 
 #include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cmd/migrate/endpoints.h"
 
 #include <inttypes.h>
 
@@ -16,8 +17,21 @@ static void add_step(json_t *steps, const struct ls_ctl_cluster *c, size_t from,
     json_array_append_new(steps, json_pack("{s:o, s:s}", "nodes", nodes, "command", command));
 }
 
+/* Those of the bootstrap node, or those of the other nodes. */
+static void add_health_steps(json_t *steps, const struct ls_ctl_cluster *c, const json_t *endpoints,
+                             bool of_first)
+{
+    LS_EACH_JSON (e, endpoints) {
+        if (ls_ctl_json_is(e, "node", c->nodes[0]->name) == of_first) {
+            json_array_append_new(steps,
+                                  json_pack("{s:[s], s:s}", "nodes", ls_ctl_json_get(e, "node"),
+                                            "command", ls_ctl_json_get(e, "command")));
+        }
+    }
+}
+
 static json_t *make_steps(const struct ls_ctl_cluster *c, enum ls_ctl_provider target,
-                          const char *position, bool in_turn)
+                          const char *position, bool in_turn, const json_t *endpoints)
 {
     json_t *steps = json_array();
     LS_AUTO_BUF struct ls_ctl_buf change = {0};
@@ -33,10 +47,12 @@ static json_t *make_steps(const struct ls_ctl_cluster *c, enum ls_ctl_provider t
     }
     LS_AUTO char *first = ls_ctl_format("%s --bootstrap && galera_new_cluster", change.text);
     add_step(steps, c, 0, 1, first);
+    add_health_steps(steps, c, endpoints, true);
     ls_ctl_buf_add(&change, " && systemctl start mariadb");
     if (c->count > 1) {
         add_step(steps, c, 1, c->count, change.text);
     }
+    add_health_steps(steps, c, endpoints, false);
     return steps;
 }
 
@@ -59,7 +75,8 @@ static void print_steps(const json_t *steps)
 json_t *ls_migrate_predict_steps(const struct ls_ctl_cluster *c, enum ls_ctl_provider target,
                                  bool in_turn)
 {
-    json_t *steps = make_steps(c, target, "UUID:SEQNO", in_turn);
+    json_auto_t *endpoints = ls_migrate_endpoints(c, target);
+    json_t *steps = make_steps(c, target, "UUID:SEQNO", in_turn, endpoints);
 
     ls_ctl_say(LS_CTL_PLAIN, "Do not run these yet. After the fence, the steps will be:");
     print_steps(steps);
@@ -72,7 +89,7 @@ void ls_migrate_print_steps(const struct ls_ctl_cluster *c, const struct ls_migr
     bool arbitrator = plan->members > (int64_t)c->count;
     LS_AUTO char *position =
         ls_ctl_format("%s:%" PRId64, LS_UUID_STR(&plan->position.uuid), plan->position.seqno);
-    json_t *steps = make_steps(c, plan->target, position, in_turn);
+    json_t *steps = make_steps(c, plan->target, position, in_turn, plan->endpoints);
 
     ls_ctl_say(LS_CTL_GOOD, "Writes are fenced, and every node is at %s.", position);
     if (in_turn && c->count > 1 && plan->target == LS_CTL_GALERA) {

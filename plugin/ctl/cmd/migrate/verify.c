@@ -3,6 +3,8 @@
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/login.h"
 #include "plugin/ctl/cluster/wait.h"
+#include "plugin/ctl/cmd/migrate/endpoints.h"
+#include "plugin/ctl/cmd/migrate/findings.h"
 #include "plugin/ctl/cmd/migrate/plan.h"
 #include "wsrep/os/clock.h"
 
@@ -13,11 +15,13 @@
 #define POLL_US 100000
 
 static int64_t timeout_us = 600000000;
+static bool skip_health;
 
 static const struct ls_ctl_option options[] = {
     LS_MIGRATE_STATE_OPTION,
     {"timeout", "TIME", "Give up after this time, with exit code 1. Default: 10m.",
      .duration_us = &timeout_us},
+    {"skip-health", NULL, "Do not wait for the health endpoints.", .flag = &skip_health},
     {0}};
 
 static bool is_switched(const struct ls_ctl_node *n, const struct ls_migrate_plan *plan)
@@ -117,7 +121,8 @@ static enum ls_ctl_exit look(struct ls_ctl_cluster *c, struct ls_migrate_plan *p
     return LS_CTL_OK;
 }
 
-static enum ls_ctl_exit await_cluster(struct ls_ctl_cluster *c, struct ls_migrate_plan *plan)
+static enum ls_ctl_exit await_cluster(struct ls_ctl_cluster *c, struct ls_migrate_plan *plan,
+                                      const char **writer)
 {
     struct ls_wait wait = ls_wait_begin(timeout_us, POLL_US);
     int64_t committed = LS_SEQNO_UNDEFINED;
@@ -127,6 +132,9 @@ static enum ls_ctl_exit await_cluster(struct ls_ctl_cluster *c, struct ls_migrat
         LS_AUTO char *reason = NULL;
         enum ls_ctl_exit code = look(c, plan, first, &committed, &reason);
 
+        if (code == LS_CTL_OK && reason == NULL && !skip_health) {
+            reason = ls_migrate_endpoints_obstacle(plan->endpoints, writer);
+        }
         if (code != LS_CTL_OK || reason == NULL) {
             return code;
         }
@@ -189,7 +197,8 @@ static void warn_of_settings(const struct ls_ctl_node *n)
     }
 }
 
-static void report(const struct ls_ctl_cluster *c, const struct ls_migrate_plan *plan)
+static void report(const struct ls_ctl_cluster *c, const struct ls_migrate_plan *plan,
+                   const char *writer)
 {
     int64_t size = ls_ctl_status_number(c->nodes[0], "wsrep_cluster_size", 0);
 
@@ -201,6 +210,12 @@ static void report(const struct ls_ctl_cluster *c, const struct ls_migrate_plan 
     ls_ctl_say(LS_CTL_PLAIN,
                "This proves their positions, not that their rows are equal. To compare "
                "the rows, run: lockstepctl verify");
+    if (writer != NULL) {
+        ls_ctl_say(LS_CTL_PLAIN, "The health endpoints answer, and name %s as the writer.", writer);
+    }
+    if (plan->ends_backups) {
+        ls_ctl_say(LS_CTL_WARN, LS_MIGRATE_BACKUPS_END ".");
+    }
     LS_EACH_NODE (n, c) {
         warn_of_settings(n);
     }
@@ -209,11 +224,11 @@ static void report(const struct ls_ctl_cluster *c, const struct ls_migrate_plan 
                     ". Start %s's arbitrator",
                     plan->members, size, ls_migrate_name(plan->target));
     }
-    ls_ctl_print_json(json_pack("{s:s, s:I, s:I, s:f, s:b, s:o, s:b}", "to",
-                                ls_migrate_word(plan->target), "nodes", (json_int_t)c->count,
-                                "members", (json_int_t)size, "pause_seconds",
-                                (double)plan->pause_ms / 1000, "pause_is_upper_bound",
-                                plan->pause_is_bound, "sst", copied, "rows_compared", false));
+    ls_ctl_print_json(json_pack(
+        "{s:s, s:I, s:I, s:f, s:b, s:o, s:b, s:s*, s:b}", "to", ls_migrate_word(plan->target),
+        "nodes", (json_int_t)c->count, "members", (json_int_t)size, "pause_seconds",
+        (double)plan->pause_ms / 1000, "pause_is_upper_bound", plan->pause_is_bound, "sst", copied,
+        "rows_compared", false, "writer", writer, "backups_ended", plan->ends_backups));
 }
 
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
@@ -232,9 +247,10 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
                            ls_migrate_word(plan.target));
     }
     ls_migrate_plan_open(&plan, &c);
-    enum ls_ctl_exit code = await_cluster(&c, &plan);
+    const char *writer = NULL;
+    enum ls_ctl_exit code = await_cluster(&c, &plan, &writer);
     if (code == LS_CTL_OK) {
-        report(&c, &plan);
+        report(&c, &plan, writer);
     }
     return code;
 }
@@ -246,7 +262,8 @@ const struct ls_ctl_command ls_ctl_migrate_verify_command = {
         "Waits until every fenced node runs the new provider, is `Synced`, continues the "
         "fenced position and has applied a new commit. That commit is a `DROP DATABASE IF "
         "EXISTS` of a random name, so the account needs `DROP`. It names the nodes that have "
-        "received an SST. It compares no rows: `lockstepctl verify` does.\n\n"
+        "received an SST. It compares no rows: `lockstepctl verify` does. Towards Galera it also "
+        "waits until the nodes' health endpoints answer, and name one writer.\n\n"
         "Start it right after `migrate fence`: it then measures the time from the fence to "
         "the first commit. Started later, it reports an upper bound. It can be repeated.",
     .options = options,
