@@ -7,7 +7,7 @@ for i in 1 2 3; do
 done
 leave_mib() { shell "$1" "head -c \$((\$(df --output=avail $DATA | tail -n 1) - $2 * 1024))K /dev/zero >>$DATA/filler || true"; }
 status_has() { typed "$1" "lockstepctl status"; cp "$LS_WORK/output.$1" "$LS_WORK/output" && output_has "$2"; }
-waits_for_space() { on "$1" systemctl status mariadb | grep "Status: .Waiting for free space" >/dev/null; }
+waits_for_space() { on "$1" systemctl status mariadb | grep "Waiting for free space" >/dev/null; }
 must ask 1 "CREATE TABLE shop.bulk (id SERIAL, b BLOB)"
 shell 3 "fallocate --keep-size -l 100M $DATA/binlog.000001; mariadb -e 'FLUSH LOCAL BINARY LOGS'"
 
