@@ -1,4 +1,4 @@
-# HAProxy keeps a writer and its sessions during a migration, a dump, a purge job, a backup and a report on the writer.
+# HAProxy keeps a writer during a migration, a dump, a purge job, a backup and a report on the writer.
 # shellcheck source=test/cluster/lifecycle.sh
 . "$(dirname "$0")/lifecycle.sh"
 test_begin

@@ -1,13 +1,15 @@
 """The long work of an ordinary day, on the writer or elsewhere. None of it is a fault, so rule 6 holds in full."""
 import contextlib
 import threading
+import time
 from collections.abc import Iterator
 
 import pymysql
 from sqlgen.node import Node, error_of, query
 
 from ..action import Step, action, need
-from ..base import CLIENT_BOUND, COMMAND_BOUND, Finding, wait_until
+from ..base import CLIENT_BOUND, COMMAND_BOUND, WRITER_BOUND, Finding, wait_until
+from ..excuses import Excuse
 from ..host import Host
 from ..world import World
 from .data import DEADLOCK, as_client
@@ -15,6 +17,7 @@ from .data import DEADLOCK, as_client
 PLACES = ("writer", "writer", "other")
 BATCH = 20000  # rows of a transaction that fills a table
 DEFINITION_CHANGED = 1412
+CONNECTION_LOST = 2013
 CHANGES = {"index": "ADD INDEX added (v)", "copy": "ADD added INT, ALGORITHM=COPY"}
 
 
@@ -34,14 +37,25 @@ def entrance(world: World, step: Step, hosts: list[Host]) -> Node:
     return world.edge.node if step.on == "writer" else place(world, step, hosts).node
 
 
+def has_moved_writer(world: World, former: Host, since: float) -> bool:
+    """A table lock makes the writer hand over, and HAProxy then closes its sessions (docs/operating/failures.md)."""
+    has_moved = wait_until(WRITER_BOUND, lambda: world.clients.proxy.has_moved(former.name, since))
+    world.excuses.used[Excuse.LOCKED_WRITER] += has_moved
+    return has_moved
+
+
 def run_job(world: World, node: Node, *statements: str, may_conflict: bool = False) -> None:
-    """The client must get its answers, also if the writer moves meanwhile."""
+    """The client must get its answers, unless its own table lock moves the writer."""
     world.say(f"{node.name}: {'; '.join(statements)}")
+    locks_writer = node is world.edge.node and statements[0].startswith("LOCK TABLES")
+    former, began = writer(world), time.time()
     try:
         with node.connect(COMMAND_BOUND) as connection:
             for statement in statements:
                 query(connection, statement)
     except pymysql.Error as error:
+        if locks_writer and error_of(error)[0] == CONNECTION_LOST and has_moved_writer(world, former, began):
+            return
         if not may_conflict or error_of(error)[0] not in (DEADLOCK, DEFINITION_CHANGED):
             raise Finding("writer", f"without a fault, a client of {node.name} gets {error}: {statements}") from error
 
