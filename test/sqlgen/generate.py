@@ -39,7 +39,7 @@ def prepare(rng: random.Random, features: set[str]) -> tuple[schema.Schema, list
 def generate_alone(seed: int, steps: int = 150, add: Iterable[str] = (), without: Iterable[str] = ()) -> Case:
     """A case of one session whose results do not depend on timing, for the comparison with a single server."""
     rng = random.Random(seed)
-    features = (choose_features(rng) | set(add)) - set(without)
+    features = (choose_features(rng) - {"streaming"} | set(add)) - set(without)  # a single server has no streams
     model, setup = prepare(rng, features)
     places = [{"node": 0, "user": None}]
     actor = Actor(rng, 0, places, model, features, itertools.count(1))

@@ -9,6 +9,7 @@ from .trace import ALARM, FAILURE, NODES, Point, Trace, play
 
 OURS, ROWS, SHARED, UNDECIDED, UNSTEADY = "only Lockstep", "rows at risk", "galera-4 too", "undecided", "unsteady"
 FAULTS = (OURS, ROWS, UNDECIDED)
+RETRIES = 2
 ANSWER = ("error", "result", "affected rows", "warnings")
 
 
@@ -65,7 +66,7 @@ def verdict(point: Point, lockstep: Trace, galera: Trace) -> str:
     if point.aspect == ALARM:
         return OURS
     if point.aspect == FAILURE:  # a session notices at no fixed statement that a node has left
-        return SHARED if galera.failure() == point.name else OURS
+        return OURS if galera.failure() != point.name else ROWS if point.name == "left" else SHARED
     if not covers(galera, point):
         return UNDECIDED
     if point.aspect.startswith(NODES):
@@ -102,6 +103,19 @@ class Judge:
             statements = statements[:trace.reached if trace.reached < len(statements) else len(statements) // 2]
         return statements[:trace.reached], trace
 
+    def settle(self, differences: list[Difference], statements: list[str], binlog: bool, lockstep: Trace,
+               galera: Trace) -> None:
+        """Asks galera-4 again, without the statements at which it has failed."""
+        for _ in range(RETRIES):
+            undecided = [each for each in differences if each.verdict == UNDECIDED]
+            if not undecided or galera.is_complete or lockstep.failure() == galera.failure():
+                return
+            statements = ["DO 0" if at == galera.reached else sql for at, sql in enumerate(statements)]
+            galera = play(self.galera, statements, binlog)
+            for each in undecided:
+                if (found := verdict(each.point, lockstep, galera)) != OURS:  # or the missing statement is the cause
+                    each.verdict = found
+
     def judge(self, case: Case, with_alarms: bool = True) -> Judgement:
         statements, single = self.expectation(case)
         lockstep = play(self.lockstep, statements, case.binlog, with_alarms)
@@ -135,6 +149,7 @@ class Judge:
             result.of_galera = len(set(unexplained(galera, Counter())) - random)
         result.differences = [Difference(point, texts[point.at], verdict(point, lockstep, galera),
                                          describe(point, traces)) for point in points]
+        self.settle(result.differences, accepted, case.binlog, lockstep, galera)
         doubtful = [each for each in result.faults() if not is_about_cluster(each.point)]
         if doubtful:
             again = play(self.lockstep, statements, case.binlog, with_alarms=False)

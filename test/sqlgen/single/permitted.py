@@ -32,9 +32,9 @@ OWN_STATE = re.compile(r"""
 # Each refusal counts only for a statement of the kind that the manual names: (error's text, statement).
 UNSAFE = [
     (r"^Refused", r"\bALTER\b.*\b(DEFAULT|AS)\b.*(UUID|GUID|SYSDATE|USER|_ROLE|CONNECTION_ID|VAL(UE)?\b|RAND|@|\?)"),
-    (r"^Refused", r"\bALTER\b.*\bENGINE\W*InnoDB"),
+    (r"are not replicated like InnoDB", r"\b(ALTER|EXECUTE)\b"),
     (r"temporary", r"\b(RENAME|SEQUENCE|EXCHANGE|LIKE)\b"),
-    (r"parameter", r"\bEXECUTE\b"),
+    (r"parameter", r"\b(EXECUTE|EVENT|CALL)\b"),
     (r"autocommit", r"\bEXCHANGE\b"),
 ]
 
