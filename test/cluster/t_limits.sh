@@ -124,11 +124,7 @@ session stream "SET wsrep_trx_fragment_unit = 'statements', wsrep_trx_fragment_s
     INSERT INTO t.hot (id) VALUES (7), (1); SAVEPOINT early; UPDATE t.hot SET n = -1; ROLLBACK TO early; COMMIT" >/dev/null
 expect_different "a rollback to an early savepoint leaves fragments" 0 "$(current 2 "SELECT COUNT(*) FROM mysql.wsrep_streaming_log")"
 
-must sql 1 "CREATE EVENT t.daily ON SCHEDULE EVERY 1 DAY DO DO 1"
-must run 1 "CREATE PROCEDURE reschedule(days INT) ALTER EVENT daily ON SCHEDULE EVERY days DAY"
-current 3 "CALL t.reschedule(2)"
-expect "a procedure's variable in ALTER EVENT gets its node voted out" cluster_wait_size 2 1 2
-
+must node_stop 3
 must sql 1 "CREATE SEQUENCE t.ids INCREMENT BY 0 NOCACHE; CREATE TABLE t.numbered (id BIGINT DEFAULT NEXTVAL(t.ids) PRIMARY KEY)"
 must session_open drawer 1
 must close_gate

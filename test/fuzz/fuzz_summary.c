@@ -44,6 +44,7 @@ static void read_clauses(const uint8_t *data, size_t size)
                           &len));
     free(ls_portable_default_role(&text, &len));
     free(ls_portable_view(&text, &text, &len));
+    free(ls_portable_event(&text, &text, &len));
     (void)ls_portable_needs_session(&text);
     (void)ls_portable_is_on_proxies(&text);
     if (ls_rewrite_read(data, size, &query)) {

@@ -156,8 +156,9 @@ static char *restore_clauses(const struct ls_sql_text *text, size_t *len)
         return NULL;
     }
     const struct ls_sql_text own = {sent->str, sent->length, text->sql_mode};
-    char *view = ls_portable_view(text, &own, len);
-    return view != NULL ? view : ls_portable_drop(text, &own, len);
+    char *copy = ls_portable_event(text, &own, len);
+    copy = copy != NULL ? copy : ls_portable_view(text, &own, len);
+    return copy != NULL ? copy : ls_portable_drop(text, &own, len);
 }
 
 static char *reword(const struct ls_sql_text *text, size_t *len)

@@ -367,6 +367,47 @@ char *ls_portable_view(const struct ls_sql_text *text, const struct ls_sql_text 
     return c.text;
 }
 
+/* ---- ALTER EVENT ---- */
+
+/* The end of the server's "ALTER DEFINER=`user`@`host`", which has no host for a role. */
+static const char *end_of_definer(const struct ls_sql_text *text)
+{
+    struct ls_lexer s = ls_lexer_begin(text);
+
+    if (!ls_lexer_skip(&s, "ALTER") || !ls_lexer_skip(&s, "DEFINER") || !skip_mark(&s, '=')) {
+        return NULL;
+    }
+    const char *end = s.at + s.size;
+    while (ls_lexer_next(&s) && s.at == end) {
+        end += s.size;
+    }
+    return end;
+}
+
+char *ls_portable_event(const struct ls_sql_text *text, const struct ls_sql_text *sent, size_t *len)
+{
+    const char *head_end = end_of_definer(text);
+    struct ls_lexer own = find_verb(sent);
+    struct copy c = {.upto = sent->at};
+
+    if (head_end == NULL || !ls_lexer_is(&own, "ALTER")) {
+        return NULL;
+    }
+    for (bool is_name = false; is_name || !ls_lexer_is(&own, "EVENT"); drop(&c, &own)) {
+        if (own.kind == LS_SQL_END || (!is_name && ls_lexer_is(&own, "VIEW"))) {
+            free(c.text);
+            return NULL;
+        }
+        is_name = ls_lexer_is_mark(&own, '=') || ls_lexer_is_mark(&own, '@');
+    }
+    replace(&c, own.at, 0, "");
+    append(&c, text->at, (size_t)(head_end - text->at));
+    append(&c, " ", 1);
+    append(&c, c.upto, (size_t)(sent->at + sent->len - c.upto));
+    *len = c.len;
+    return c.text;
+}
+
 /* ---- DROP TABLE ---- */
 
 static bool skip_drop_table(struct ls_lexer *s)

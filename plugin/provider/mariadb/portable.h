@@ -30,6 +30,10 @@ char *ls_portable_default_role(const struct ls_sql_text *text, size_t *len);
  * for what ALTER VIEW would keep: definer, algorithm and SQL SECURITY. sent: the client's text.
  * Returns a correct one for free(), or NULL. */
 char *ls_portable_view(const struct ls_sql_text *text, const struct ls_sql_text *sent, size_t *len);
+/* The same for ALTER EVENT. In a stored procedure, the server takes all that follows the definer
+ * from memory that it has freed. */
+char *ls_portable_event(const struct ls_sql_text *text, const struct ls_sql_text *sent,
+                        size_t *len);
 /* The same for a DROP TABLE that also names a temporary table. The server leaves out IF EXISTS. */
 char *ls_portable_drop(const struct ls_sql_text *text, const struct ls_sql_text *sent, size_t *len);
 

@@ -321,7 +321,11 @@ void ls_session_unusual_settings(bool of_accounts, char *out, size_t size)
             read_setting(s, SCOPE_GLOBAL, global) && strcmp(own, NO_TABLES) != 0 &&
             (strcmp(own, s->stock) != 0 || strcmp(own, global) != 0)) {
             size_t used = strlen(out);
-            snprintf(out + used, size - used, "%s%s=%s", used > 0 ? ", " : "", s->name, own);
+            /* A bare string has the connection's character set, and the server looks a storage
+             * engine up without converting it, as from UTF-16. */
+            const bool is_engine = strstr(s->name, "_engine") != NULL && own[0] == '\'';
+            snprintf(out + used, size - used, "%s%s=%s%s", used > 0 ? ", " : "", s->name,
+                     is_engine ? "_latin1" : "", own);
         }
     }
     /* COPY overrides a statement's own ALGORITHM. The other values can only make it fail. */

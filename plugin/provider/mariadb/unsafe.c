@@ -9,6 +9,7 @@
 #include "plugin/provider/mariadb/rewrite.h"
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/mariadb/session.h"
+#include "plugin/provider/mariadb/symbols.h"
 #include "plugin/provider/mariadb/table_facts.h"
 #include "plugin/provider/mariadb/temporary.h"
 
@@ -175,6 +176,22 @@ static enum ls_unsafety examine_alter(const struct ls_sql_text *text, const stru
     return result;
 }
 
+/* Judges the text that the other nodes will get. */
+static bool needs_session(const struct ls_sql_text *text)
+{
+    const struct ls_server_text *sent = ls_session_text();
+    struct ls_sql_text event = {.sql_mode = text->sql_mode};
+    char *memory = NULL;
+
+    if (sent != NULL) {
+        const struct ls_sql_text own = {sent->str, sent->length, text->sql_mode};
+        event.at = memory = ls_portable_event(text, &own, &event.len);
+    }
+    const bool needs = ls_portable_needs_session(memory != NULL ? &event : text);
+    free(memory);
+    return needs;
+}
+
 static enum ls_unsafety examine(const struct ls_sql_text *text, const wsrep_key_t *keys,
                                 size_t count, enum ls_patience patience,
                                 struct ls_unsafe_finding *out)
@@ -193,7 +210,7 @@ static enum ls_unsafety examine(const struct ls_sql_text *text, const wsrep_key_
                  "For accounts, see \"Dump and restore with SQL\" in the manual");
         return LS_UNSAFE;
     }
-    if (ls_portable_needs_session(text) && ls_temporary_use_of(keys, count) != LS_TEMPORARY_ONLY) {
+    if (needs_session(text) && ls_temporary_use_of(keys, count) != LS_TEMPORARY_ONLY) {
         const bool loads_zones = count > 0 && ls_refuse_name_of(&keys[0], &table) &&
                                  strcmp(table.db, "mysql") == 0 &&
                                  strstr(table.table, "time_zone") == table.table;
