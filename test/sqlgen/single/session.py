@@ -1,5 +1,6 @@
 """The session under test: sends a statement, and notes all that a client can see of its result."""
 import re
+import time
 
 import pymysql
 from pymysql.constants import CLIENT, COMMAND
@@ -14,6 +15,7 @@ class Session:
     def __init__(self, node: Node, timeout: float) -> None:
         self.connection = node.connect(timeout, database="test", client_flag=CLIENT.MULTI_STATEMENTS)
         self.connection.encoding = "latin1"  # names of columns come in any character set
+        self.timeout = timeout
         self.message = ""  # of the last statement's error or warnings. It can name paths, so it is not compared
 
     def close(self) -> None:
@@ -28,7 +30,7 @@ class Session:
 
     def results(self, sql: str, answer: Answer) -> None:
         is_ordered = re.search(r"\bORDER\s+BY\b", sql, re.I)
-        cursor = self.connection.cursor()
+        cursor, deadline = self.connection.cursor(), time.monotonic() + self.timeout
         cursor.execute(sql.encode("utf-8", "surrogateescape"))
         while True:
             if cursor.description:
@@ -39,6 +41,9 @@ class Session:
                 answer["affected rows"].append(f"{cursor.rowcount}, insert id {cursor.lastrowid}")
             if not cursor.nextset():
                 break
+            if time.monotonic() > deadline:
+                self.close()
+                raise pymysql.OperationalError(2013, "a procedure that goes on sending results has timed out")
         if cursor._result.warning_count:
             warnings = self.connection.show_warnings() or ()
             answer["warnings"] = sorted({code.decode("latin1") for _, code, _ in warnings})
