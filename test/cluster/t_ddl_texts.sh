@@ -6,7 +6,7 @@ must cluster_start 2
 must sql 1 "CREATE DATABASE t"
 
 # both_say WANTED QUERY
-both_say() { values_are = "$1" "$(run 1 "$2")" && values_are = "$1" "$(run 2 "SET wsrep_sync_wait = 15; $2")"; }
+both_say() { values_are '=' "$1" "$(run 1 "$2")" && values_are '=' "$1" "$(run 2 "SET wsrep_sync_wait = 15; $2")"; }
 
 event="SELECT CONCAT_WS(' ', interval_value, definer, comment) FROM mysql.event WHERE db = 't'"
 must run 1 "CREATE EVENT e ON SCHEDULE EVERY 1 DAY DISABLE DO DO 1;
