@@ -27,7 +27,7 @@ OWN_STATE = re.compile(r"""
   | \binformation_schema`?\.`?(innodb_|\w+_(status|variables|statistics)|processlist|\w*plugins|engines|optimizer_trace
                                |key_caches|profiling)
   | \b(table_rows|data_length|index_length|data_free|cardinality)\b
-  | @@(\w+\.)?(port|socket|\w*dir|\w*gtid\w*|pseudo_thread_id|wsrep_\w+)\b
+  | @@(\w+\.)?(port|socket|log_error|\w+_(file|basename|index)|\w*dir|\w*gtid\w*|pseudo_thread_id|wsrep_\w+)\b
 """, re.I | re.S | re.X)
 # Each refusal counts only for a statement of the kind that the manual names: (error's text, statement).
 UNSAFE = [
