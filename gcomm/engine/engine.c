@@ -5,6 +5,7 @@
 #include "gcomm/engine/early.h"
 #include "gcomm/engine/flow.h"
 #include "gcomm/engine/forming.h"
+#include "gcomm/engine/head_start.h"
 #include "gcomm/engine/internal.h"
 #include "gcomm/engine/joining.h"
 #include "gcomm/engine/loop.h"
@@ -116,6 +117,7 @@ enum ls_rc ls_engine_create(const struct ls_engine_options *opt,
     engine_stream_init(e);
     engine_early_init(e);
     engine_managed_init(e);
+    engine_head_start_init(e);
     engine_flow_init(e);
     engine_batching_init(e);
     rc = opt->tls ? ls_tls_create(&opt->tls_files, &e->tls, err) : LS_OK;
@@ -358,6 +360,7 @@ void ls_engine_destroy(struct ls_engine *e)
     engine_stream_destroy(e);
     engine_early_destroy(e);
     engine_managed_destroy(e);
+    engine_head_start_destroy(e);
     engine_forming_destroy(e);
     engine_restart_destroy(e);
     ls_cond_destroy(&e->submit.capacity);

@@ -4,9 +4,10 @@
  * Threads: the loop thread owns everything that no lock below is said to guard. The sync thread
  * only touches `sync` and, under its lock, the identity. The watchdog thread only reads `watchdog`
  * and `sync`. All other threads come in through engine.h. Locks: `mutex`, `stream.mutex`,
- * `early.mutex`, `managed.mutex`, `sync.mutex`, `watchdog.mutex`, `identity_mutex`. None is taken
- * while another is held, no callback of the provider is made with one held, and no system call that
- * can block is made under `mutex`, `stream.mutex` or `sync.mutex`. */
+ * `early.mutex`, `managed.mutex`, `head_start.mutex`, `sync.mutex`, `watchdog.mutex`,
+ * `identity_mutex`. None is taken while another is held, no callback of the provider is made with
+ * one held, and no system call that can block is made under `mutex`, `stream.mutex` or
+ * `sync.mutex`. */
 #ifndef LS_ENGINE_INTERNAL_H
 #define LS_ENGINE_INTERNAL_H
 
@@ -108,6 +109,14 @@ struct early {
     uint64_t unknown;      /* `offered` when quorum was last lost */
     uint64_t first, count; /* the entries whose results wait for their commit */
     uint8_t verdicts[LS_CORE_MAX_EARLY];
+};
+
+/* head_start.c */
+struct head_start {
+    _Atomic int64_t used_until_us;
+    ls_mutex mutex;
+    ls_cond cond;
+    int64_t applied; /* by every other Synced node */
 };
 
 /* managed.c */
@@ -550,6 +559,7 @@ struct ls_engine {
     struct stream stream;
     struct early early;
     struct managed managed;
+    struct head_start head_start;
     struct sync sync;
     struct watchdog watchdog;
 };

@@ -3,6 +3,7 @@
 
 #include "gcomm/engine/peers.h"
 
+#define LONGEST_US 100000 /* a sync that has stalled raises the mean for a while */
 #define PROBES 3
 #define SLACK_US 1000 /* for the acknowledgement's way */
 
@@ -77,7 +78,8 @@ void engine_managed_turn(struct ls_engine *e)
 bool ls_engine_await_everywhere(struct ls_engine *e, uint64_t index)
 {
     struct managed *m = &e->managed;
-    int64_t due_us = ls_clock_us() + atomic_load(&e->sync.mean_us) + SLACK_US;
+    int64_t sync_us = atomic_load(&e->sync.mean_us);
+    int64_t due_us = ls_clock_us() + (sync_us < LONGEST_US ? sync_us : LONGEST_US) + SLACK_US;
 
     ls_mutex_lock(&m->mutex);
     if (m->probes_owed > 0 && m->probe == 0) {

@@ -5,6 +5,7 @@
  * has applied it. A member that stalls is not waited for until it has caught up. */
 #include "gcomm/engine/peer_applied.h"
 
+#include "gcomm/engine/head_start.h"
 #include "gcomm/engine/internal.h"
 #include "gcomm/engine/loop.h"
 #include "gcomm/engine/peers.h"
@@ -154,7 +155,7 @@ static bool is_report_due(struct ls_engine *e, struct engine_peer *p)
 void engine_peer_applied_turn(struct ls_engine *e)
 {
     bool awaited = is_awaited(e), begins = awaited && !e->applied_counted;
-    bool want = awaited || e->watch_applied;
+    bool want = engine_head_start_turn(e) || awaited || e->watch_applied;
 
     e->applied_counted = awaited;
     for (size_t i = 0; begins && i < e->peer_count; i++) {

@@ -19,6 +19,7 @@
 #include "plugin/provider/mariadb/services.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
+#include "plugin/provider/node/storage.h"
 #include "plugin/provider/recv/context.h"
 #include "plugin/provider/set_option.h"
 #include "plugin/provider/start_position.h"
@@ -121,8 +122,7 @@ static void fill_engine_options(struct ls_provider *p, const struct ls_provider_
     o->unproven = discard_unproven;
     o->diverged_ctx = p;
     o->reads_causally = &p->client->causal.any;
-    atomic_store(&p->commits_early, s->commit_early);
-    atomic_store(&p->managed, s->managed);
+    ls_node_storage_configure(p, s);
     o->sst = ls_transport_configure(p, s);
 }
 

@@ -10,6 +10,7 @@
 #include "plugin/provider/forget.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
+#include "plugin/provider/node/storage.h"
 #include "plugin/provider/plan.h"
 #include "plugin/provider/raise_format.h"
 #include "plugin/provider/role.h"
@@ -171,10 +172,10 @@ static enum ls_rc pass_to_engine(struct ls_provider *p, struct ls_engine *e, con
     ls_engine_set_retention(e, &retention);
     /* Under the lock, or these parameters could overwrite newer ones from ls_fitness_tick(). */
     ls_mutex_lock(&p->lock);
-    atomic_store(&p->managed, p->settings.managed); /* it follows log.sync */
     ls_set_option_fill_params(p, &params);
     ls_engine_set_params(e, &params);
     ls_mutex_unlock(&p->lock);
+    ls_node_storage_configure(p, &p->settings);
     ls_engine_want_applied(e, p->settings.ack_applied);
     return LS_OK;
 }

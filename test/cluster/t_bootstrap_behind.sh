@@ -3,7 +3,7 @@
 # logs do not know of, and give it up once it is named.
 . "$(dirname "$0")/start.sh"
 test_begin
-NODE_CNF="innodb-flush-log-at-trx-commit=1"
+NODE_CNF="innodb-flush-log-at-trx-commit=3"
 must cluster_start_on_disks 3 700
 must keys_table 1 t.k
 must sql 1 "INSERT INTO t.k VALUES ('all have')"

@@ -36,7 +36,7 @@ SQL
 must sql 2 "SET GLOBAL wsrep_provider_options='log.sync=none;pc.ignore_sb=yes;evs.suspect_timeout=PT7S;log.retention=PT10M';
     SET GLOBAL max_statement_time=600, lock_wait_timeout=60, wsrep_sst_method=skip, default_storage_engine=Aria,
         wsrep_trx_fragment_size=1000, wsrep_slave_threads=1, sql_mode='ANSI_QUOTES'"
-must sql 1 "SET GLOBAL innodb_flush_log_at_trx_commit=1, wsrep_provider_options='evs.inactive_timeout=PT15.0S'"
+must sql 1 "SET GLOBAL innodb_flush_log_at_trx_commit=1, innodb_flush_log_at_timeout=2, wsrep_provider_options='evs.inactive_timeout=PT15.0S'"
 must client 1 -e "SET wsrep_sync_wait=1; $(yes 'SELECT 1;' | head -n 2000)" >/dev/null
 must examine 1
 expect "commits that no disk has" finding durability error node2 "are lost"

@@ -57,7 +57,7 @@ must sql 1 "CREATE DATABASE d; CREATE TABLE d.defaults (v CHAR(1) PRIMARY KEY) C
 expect "DDL then has one result" stay_equal 1 2
 
 # ---- without one ----
-must sql 1 "SET GLOBAL innodb_flush_log_at_trx_commit=1"
+must sql 1 "SET GLOBAL innodb_flush_log_at_trx_commit=1, innodb_flush_log_at_timeout=2"
 as_printed double-sync "" 1
 as_printed apply-errors "" 1 2
 must sql 2 "SET GLOBAL innodb_snapshot_isolation=OFF"

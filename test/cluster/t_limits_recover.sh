@@ -9,7 +9,7 @@ must sql 1 "CREATE DATABASE t; CREATE TABLE t.v (id INT PRIMARY KEY, n INT, twic
 version=$(sql 1 "SELECT VERSION()")
 must session_open reader 1
 must session reader "START TRANSACTION WITH CONSISTENT SNAPSHOT" # leaves all old row versions to the next start
-must sql 1 "SET GLOBAL innodb_flush_log_at_trx_commit = 1"
+must sql 1 "SET GLOBAL innodb_flush_log_at_trx_commit = 3"
 for _ in {1..30}; do must sql 1 "UPDATE t.v SET n = n + 1"; done
 node_kill 1
 

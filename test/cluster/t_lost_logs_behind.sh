@@ -3,7 +3,7 @@
 # rows do not, and they take a copy once their commits are named.
 . "$(dirname "$0")/lib.sh"
 test_begin
-NODE_CNF="innodb-flush-log-at-trx-commit=1"
+NODE_CNF="innodb-flush-log-at-trx-commit=3"
 must cluster_start 3
 must keys_table 1 t.k
 must sql 1 "INSERT INTO t.k VALUES ('all have')"

@@ -2,7 +2,7 @@
 # innodb_flush_log_at_trx_commit=0: after a power cut of all nodes, and if the one that flushed last has stopped before.
 # MANAGED=no shows the loss.
 . "$(dirname "$0")/lib.sh"
-NODE_CNF="innodb-flush-log-at-timeout=2700"
+NODE_CNF=${FLUSH_CNF:-innodb-flush-log-at-timeout=2700}
 NODE_OPTIONS="${MANAGED:+cluster.managed=$MANAGED;}evs.suspect_timeout=PT30S;evs.inactive_timeout=PT60S;" # a view would flush InnoDB
 test_begin
 must with_plugin
@@ -35,8 +35,8 @@ outage() {
     local i chosen
     for i in 1 2; do load_start "$1$i" "$i" t.k; done
     must load_grows "${1}1"
-    must sql 3 "SET wsrep_sync_wait=1; SELECT 1 FROM t.k LIMIT 0; SET GLOBAL innodb_flush_log_at_trx_commit=1; FLUSH LOCAL ENGINE LOGS;
-        SET GLOBAL innodb_flush_log_at_trx_commit=0"
+    must sql 3 "SET wsrep_sync_wait=1; SELECT 1 FROM t.k LIMIT 0; SET @flush = @@innodb_flush_log_at_trx_commit;
+        SET GLOBAL innodb_flush_log_at_trx_commit=1; FLUSH LOCAL ENGINE LOGS; SET GLOBAL innodb_flush_log_at_trx_commit=@flush"
     "${@:2}"
     for i in 1 2; do must load_grows "$1$i"; done
     must power_cut 1 2 3

@@ -1,13 +1,14 @@
 # shellcheck shell=bash
 # A power cut of all nodes under Pacemaker's unmodified agent `galera`, with innodb_flush_log_at_trx_commit=0 and
 # lockstep-mariadbd-safe as its binary. The node whose InnoDB is the most advanced lacks the last commits.
-# AGENT_PROGRAM=safe_program shows that the agent alone would bootstrap it, unless MANAGED=yes.
+# AGENT_PROGRAM=safe_program shows that the agent alone would bootstrap it, unless MANAGED=yes. FLUSH=1 changes that setting.
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/reported.sh"
 . "$(dirname "$0")/../../scripts/lib/pacemaker.sh"
 LS_OWN_PORTS=yes
 LS_NET=10.0.0
 NODE_CNF="innodb-flush-log-at-timeout=2700"
+[ -z "${FLUSH:-}" ] || NODE_CNF="innodb-flush-log-at-trx-commit=$FLUSH"
 NODE_OPTIONS="cluster.managed=${MANAGED:-no};evs.suspect_timeout=PT30S;evs.inactive_timeout=PT60S" # a view would flush InnoDB
 test_begin
 trap 'pacemaker_end; test_end' EXIT
@@ -39,4 +40,4 @@ boot
 for i in 1 2; do expect "nothing acknowledged by node$i is lost" nothing_lost "w$i" 3 t.k; done
 expect "the same rows everywhere" tables_equal "1 2 3" t.k
 expect_same "in the same cluster" "$uuid" "$(status 3 wsrep_cluster_state_uuid)"
-expect_same "without a flush at each commit" 0 "$(sql 1 "SELECT @@innodb_flush_log_at_trx_commit")"
+expect_same "with the flush setting unchanged" "${FLUSH:-0}" "$(sql 1 "SELECT @@innodb_flush_log_at_trx_commit")"

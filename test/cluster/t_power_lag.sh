@@ -5,7 +5,7 @@
 . "$(dirname "$0")/lib.sh"
 test_begin
 must gcc -shared -fPIC -o "$LS_WORK/lag_sync.so" lag_sync.c
-NODE_CNF="innodb-flush-log-at-trx-commit=1"
+NODE_CNF="innodb-flush-log-at-trx-commit=3"
 must with_plugin
 NODE_PRELOAD=$LS_WORK/lag_sync.so
 must cluster_start_on_disks 3 700

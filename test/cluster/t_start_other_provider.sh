@@ -10,7 +10,7 @@ must cluster_start 2
 must keys_table 1 t.k
 must write 1 flushed 1
 # The database as it was before 20 commits, beside the log of after them: what a crash leaves, without its timing.
-must sql 1 "SET GLOBAL innodb_flush_log_at_trx_commit=1"
+must sql 1 "SET GLOBAL innodb_flush_log_at_trx_commit=3"
 must write 1 synced 1
 kill -STOP "$(node_pid 1)"
 must cp -a "$(data_of 1)" "$LS_WORK/crashed"

@@ -46,7 +46,7 @@ for i in 1 2; do
     must session_open s$i $i
     session s$i "LOCK TABLES t.r WRITE"
 done
-must sql 3 "SET GLOBAL innodb_flush_log_at_trx_commit=1; INSERT INTO t.r VALUES (4, 4)"
+must sql 3 "SET GLOBAL innodb_flush_log_at_trx_commit=3; INSERT INTO t.r VALUES (4, 4)"
 must node_kill 3
 for i in 1 2; do session_close s$i; done
 expect "both that it fails on stay" wait_until 20 log_says 1 'a majority has the same error'

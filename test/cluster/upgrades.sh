@@ -5,13 +5,14 @@
 # shellcheck source=test/cluster/ctl.sh
 . "$(dirname "${BASH_SOURCE[0]}")/ctl.sh"
 
-# cluster_of_release COMMIT: three nodes with the tables t.k and t.s. Sets `old` to the argument that starts a node on that release.
+# cluster_of_release COMMIT [DISK_MB]: three nodes with the tables t.k and t.s. Sets `old` to the argument that starts a node on that release.
 cluster_of_release() {
     local i
     must "$LS_ROOT/scripts/build-release" "$1"
     must install -m 644 "$LS_ROOT/build/releases/$1/liblockstep.so" "$LS_WORK/old.so"
     old=--wsrep-provider=$LS_WORK/old.so
     must cluster_prepare 3
+    for i in 1 2 3; do [ -z "${2:-}" ] || must disk_make "$i" "$2"; done
     must node_start 1 "$old" --wsrep-new-cluster
     for i in 2 3; do node_launch "$i" "$old"; done
     for i in 2 3; do must node_wait "$i"; done

@@ -22,12 +22,25 @@ void ls_manager_committed(struct ls_node *n, uint64_t index)
     }
 }
 
+static bool is_synced_elsewhere(const struct ls_node *n, uint64_t index)
+{
+    for (int i = 0; i < n->world->count; i++) {
+        if (i != n->slot && n->world->nodes[i].disk.synced < index) {
+            return false;
+        }
+    }
+    return ls_core_held_everywhere(n->core) != 0;
+}
+
 static bool may_answer(struct ls_node *n, uint64_t index)
 {
     struct ls_world *w = n->world;
 
     if (!n->srv.data || n->srv.db.seqno < w->oracle.order[index - 1].seqno) {
         return false;
+    }
+    if (w->plant == LS_PLANT_ANSWER_UNSYNCED && is_synced_elsewhere(n, index)) {
+        return true;
     }
     if (n->params.managed &&
         (w->plant == LS_PLANT_ANSWER_QUORUM || ls_core_held_everywhere(n->core) >= index)) {

@@ -52,6 +52,7 @@ static const char *const names[LS_PLANT__COUNT] = {
     [LS_PLANT_APPLY_ORDERED] = "apply-ordered",
     [LS_PLANT_EARLY_LEASED] = "early-leased",
     [LS_PLANT_OUTRUN_LOG] = "outrun-log",
+    [LS_PLANT_ANSWER_UNSYNCED] = "answer-unsynced",
 };
 
 const char *ls_plant_name(enum ls_plant p)

@@ -54,6 +54,7 @@ enum ls_plant {
     LS_PLANT_APPLY_ORDERED,    /* an applier commits what its log has only written */
     LS_PLANT_EARLY_LEASED,     /* an origin commits early beside a read lease */
     LS_PLANT_OUTRUN_LOG,       /* a database runs ahead of its log beside an arbitrator */
+    LS_PLANT_ANSWER_UNSYNCED,  /* a client is answered before its own node's log is synced */
     LS_PLANT__COUNT
 };
 

@@ -132,6 +132,7 @@ struct ls_cost ls_cost_of_lockstep(const struct ls_ctl_node *n)
     struct ls_cost cost = ls_cost_after_switch(n);
 
     cost.log_syncs = !ls_doctor_option_is(n, "log.sync", "none");
+    cost.innodb_syncs = cost.innodb_syncs && !ls_ctl_status_is(n, "lockstep_single_sync", "ON");
     cost.lease =
         ls_doctor_option_is(n, "read.mode", "lease") ||
         (!ls_doctor_option_is(n, "read.mode", "quorum") &&

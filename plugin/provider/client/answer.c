@@ -5,10 +5,12 @@
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/mariadb/session.h"
 #include "plugin/provider/mariadb/table_locks.h"
+#include "plugin/provider/mariadb/unsynced_commit.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/storage.h"
 
 #include "wsrep/base/logger.h"
+#include "wsrep/os/clock.h"
 
 /* With log_bin InnoDB syncs only the prepare, and the binary log decides whether that commits. */
 static bool may_be_hidden_from_manager(const struct ls_provider *p)
@@ -19,7 +21,29 @@ static bool may_be_hidden_from_manager(const struct ls_provider *p)
 
 static bool must_wait(const struct ls_provider *p, const struct ls_trx *trx)
 {
-    return !trx->waited && (trx->early || may_be_hidden_from_manager(p));
+    return !trx->waited && (trx->early || trx->unsynced || may_be_hidden_from_manager(p));
+}
+
+/* Only for a client's transaction. A replica's position must be in InnoDB when the server starts.
+ */
+void ls_answer_choose_sync(struct ls_provider *p, struct ls_trx *trx)
+{
+    trx->unsynced = ls_node_storage_syncs_once(p) && !ls_ws_is_fragment(trx->flags) &&
+                    ls_server_can_withhold_answer() && !ls_session_creates_table();
+    ls_unsynced_commit_ask(trx->unsynced);
+}
+
+/* This node's log is one of those that must have the entry. */
+static void await_disks(struct ls_provider *p, struct ls_engine *e, const struct ls_trx *trx)
+{
+    int64_t since_us = ls_clock_us();
+
+    if (e == NULL || !ls_engine_await_everywhere(e, trx->index)) {
+        atomic_fetch_add(&p->counters.managed_syncs, 1);
+        ls_node_storage_sync(p);
+    } else if (trx->unsynced) {
+        ls_engine_give_head_start(e, trx->seqno, since_us);
+    }
 }
 
 /* Drops the replication engine, which may be NULL. */
@@ -30,10 +54,8 @@ static void await(struct ls_provider *p, struct ls_engine *e, struct ls_trx *trx
     }
     ls_server_wait_begin();
     bool committed = !trx->early || (e != NULL && ls_engine_await_committed(e, trx->index));
-    if (committed && may_be_hidden_from_manager(p) &&
-        (e == NULL || !ls_engine_await_everywhere(e, trx->index))) {
-        atomic_fetch_add(&p->counters.managed_syncs, 1);
-        ls_node_storage_sync_for_manager(p);
+    if (committed && (trx->unsynced || may_be_hidden_from_manager(p))) {
+        await_disks(p, e, trx);
     }
     ls_server_wait_end();
     if (e != NULL) {

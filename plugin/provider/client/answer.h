@@ -6,6 +6,8 @@
 struct ls_provider;
 struct ls_trx;
 
+/* In the commit order: decides whether the logs' sync replaces InnoDB's (rule 61). */
+void ls_answer_choose_sync(struct ls_provider *p, struct ls_trx *trx);
 /* At the end of a replay, because the release that follows holds the connection's lock. */
 void ls_answer_await_replayed(struct ls_provider *p, struct ls_trx *trx);
 /* At the release: passes its seqno in the apply order, and then waits. */

@@ -25,12 +25,14 @@
 #include "plugin/provider/mariadb/innodb.h"
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/mariadb/session.h"
+#include "plugin/provider/mariadb/unsynced_commit.h"
 #include "plugin/provider/mariadb/victim.h"
 #include "plugin/provider/node/binlog.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/replica.h"
 #include "plugin/provider/node/state.h"
+#include "plugin/provider/node/storage.h"
 
 #include "gcomm/log/segment.h"
 #include "plugin/provider/mariadb/binlog.h"
@@ -446,6 +448,7 @@ wsrep_status_t ls_commit_order_enter(wsrep_t *self, const wsrep_ws_handle_t *han
         wsrep_status_t rc = enter_local(p, handle->opaque);
         if (rc == WSREP_OK) {
             ls_node_binlog_commits(p, seqno);
+            ls_answer_choose_sync(p, handle->opaque);
         }
         return rc;
     }
@@ -462,6 +465,7 @@ wsrep_status_t ls_commit_order_enter(wsrep_t *self, const wsrep_ws_handle_t *han
     }
     if (!r->left) {
         ls_node_binlog_commits(p, r->seqno);
+        ls_unsynced_commit_ask(!r->statement && !r->fragment && ls_node_storage_syncs_once(p));
     }
     return WSREP_OK;
 }
@@ -475,6 +479,7 @@ wsrep_status_t ls_commit_order_leave(wsrep_t *self, const wsrep_ws_handle_t *han
     if (kind == NULL) {
         return WSREP_TRX_MISSING;
     }
+    ls_unsynced_commit_ask(false);
     if (error != NULL && error->len > 0) {
         ls_binlog_commit_has_error();
     } else if (meta != NULL) {

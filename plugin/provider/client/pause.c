@@ -8,6 +8,7 @@
 #include "plugin/provider/node/binlog.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
+#include "plugin/provider/node/storage.h"
 
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
@@ -75,6 +76,9 @@ wsrep_seqno_t ls_pause_begin(wsrep_t *self)
     } while (!is_drained(p));
     int64_t seqno = ls_monitor_position(&p->apply_order);
     ls_node_binlog_sync(p);
+    if (ls_node_storage_syncs_once(p)) {
+        ls_node_storage_sync(p); /* a snapshot must not need the log */
+    }
     ls_flush_timer_shorten(&p->innodb);
     mark_paused(p, seqno);
     ls_info("Provider paused at seqno %lld", (long long)seqno);

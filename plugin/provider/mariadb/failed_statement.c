@@ -5,6 +5,7 @@
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/mariadb/symbols.h"
 #include "plugin/provider/mariadb/table_locks.h"
+#include "plugin/provider/mariadb/unsynced_commit.h"
 
 #include "wsrep/base/logger.h"
 
@@ -19,10 +20,7 @@
 #define TO_RELEASE 3
 #define TO_COMMIT 4
 
-/* They have three arguments in MariaDB 10.11, and lack the first in 11.8. */
-typedef int engine_call(uintptr_t a, uintptr_t b, uintptr_t c);
-
-static engine_call *innodb_savepoint, *innodb_commit, *innodb_rollback, *binlog_rollback;
+static ls_storage_call *innodb_savepoint, *innodb_commit, *innodb_rollback, *binlog_rollback;
 static ls_has_lost_rows *_Atomic has_lost;
 static void *has_lost_ctx;
 
@@ -46,6 +44,7 @@ static int commit(uintptr_t a, uintptr_t b, uintptr_t c)
         split = NULL;
     }
     ls_table_locks_note_write();
+    ls_unsynced_commit_before(a, b, c);
     return innodb_commit(a, b, c);
 }
 
@@ -108,7 +107,7 @@ static void note_missing(void *missing, const char *symbol, unsigned guarantees)
     *(bool *)missing = *(bool *)missing || (guarantees & LS_FOR_ROLLBACK) != 0;
 }
 
-static bool find_slots(engine_call *const *binlog, size_t *savepoint, size_t *rollback)
+static bool find_slots(ls_storage_call *const *binlog, size_t *savepoint, size_t *rollback)
 {
     const void *known =
         ls_symbols.roll_back != NULL ? ls_symbols.roll_back : ls_symbols.roll_back_11;
@@ -123,7 +122,7 @@ static bool find_slots(engine_call *const *binlog, size_t *savepoint, size_t *ro
            binlog[*savepoint + TO_RELEASE] == NULL && binlog[*savepoint + TO_COMMIT] != NULL;
 }
 
-static void wrap(engine_call **slot, engine_call **original, engine_call *wrapper)
+static void wrap(ls_storage_call **slot, ls_storage_call **original, ls_storage_call *wrapper)
 {
     *original = *slot;
     __atomic_store_n(slot, wrapper, __ATOMIC_RELEASE);
@@ -132,9 +131,9 @@ static void wrap(engine_call **slot, engine_call **original, engine_call *wrappe
 /* The provider is never unloaded, so the wrappers stay. */
 static void wrap_engines(void)
 {
-    engine_call **binlog =
-        (engine_call **)(ls_symbols.binlog != NULL ? *ls_symbols.binlog : ls_symbols.binlog_11);
-    engine_call **innodb = (engine_call **)ls_symbols.find_engine(NULL, DB_TYPE_INNODB);
+    ls_storage_call **binlog =
+        (ls_storage_call **)(ls_symbols.binlog != NULL ? *ls_symbols.binlog : ls_symbols.binlog_11);
+    ls_storage_call **innodb = (ls_storage_call **)ls_symbols.find_engine(NULL, DB_TYPE_INNODB);
     size_t savepoint, rollback;
 
     if (innodb == NULL) {
@@ -151,6 +150,7 @@ static void wrap_engines(void)
     wrap(&innodb[rollback], &innodb_rollback, roll_back);
     wrap(&innodb[savepoint + TO_COMMIT], &innodb_commit, commit);
     wrap(&innodb[savepoint], &innodb_savepoint, set_savepoint);
+    ls_unsynced_commit_find(&innodb[savepoint + TO_COMMIT], rollback - savepoint - TO_COMMIT);
 }
 
 void ls_failed_statement_ask(ls_has_lost_rows *has_lost_rows, void *ctx)

@@ -325,6 +325,9 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     VAR(LS_FOR_STREAMS, next_query_id, "global_query_id", const volatile unsigned long long)       \
     /* early commits resume after a causal read */                                                 \
     FN(0, find_connection, "_Z17find_thread_by_idxb", void *, long long id, bool of_query)         \
+    /* a commit does without InnoDB's sync */                                                      \
+    VAR(0, binlog_filter, "binlog_filter", void *const)                                            \
+    FN(0, filters_no_db, "_ZN10Rpl_filter11is_db_emptyEv", bool, void *filter)                     \
     /* shown to the other members */                                                               \
     VAR(0, port, "mysqld_port", const volatile unsigned)                                           \
     VAR(0, reject_queries, "wsrep_reject_queries", const volatile unsigned long)                   \

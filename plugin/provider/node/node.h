@@ -271,6 +271,7 @@ struct ls_provider {
     struct ls_server_args server;
     struct ls_innodb innodb;
     struct ls_compat compat;
+    _Atomic bool log_stands_in; /* for InnoDB's sync, as far as the options go (rule 61) */
     _Atomic bool commits_early; /* commit.early */
     _Atomic bool managed;       /* cluster.managed */
     unsigned flush_timeout_s;   /* as last seen by the replication engine's thread */

@@ -9,10 +9,12 @@
 #include "plugin/provider/mariadb/replace.h"
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/mariadb/table_locks.h"
+#include "plugin/provider/mariadb/unsynced_commit.h"
 #include "plugin/provider/node/binlog.h"
 #include "plugin/provider/node/node.h"
 
 #include "wsrep/base/logger.h"
+#include "wsrep/os/file.h"
 #include "wsrep/os/process.h"
 
 #define KEEP_TIMES 10
@@ -75,17 +77,39 @@ void ls_node_storage_watch(struct ls_provider *p)
     }
 }
 
+/* A log on another file system may be in memory, or missing from a snapshot. */
+void ls_node_storage_configure(struct ls_provider *p, const struct ls_provider_settings *s)
+{
+    const char *log_dir = s->gcache_dir[0] != '\0' ? s->gcache_dir : s->base_dir;
+
+    atomic_store(&p->commits_early, s->commit_early);
+    atomic_store(&p->managed, s->managed);
+    atomic_store(&p->log_stands_in, s->managed && s->log_sync_majority &&
+                                        ls_file_on_same_disk(log_dir, p->server.data_dir));
+}
+
+bool ls_node_storage_syncs_once(const struct ls_provider *p)
+{
+    return atomic_load(&p->log_stands_in) && ls_unsynced_commit_is_possible(&p->innodb);
+}
+
 /* As InnoDB does: after a failed sync the kernel may have dropped the pages. */
-void ls_node_storage_sync_for_manager(struct ls_provider *p)
+void ls_node_storage_sync(struct ls_provider *p)
 {
     struct ls_error err = {0};
 
-    if (atomic_load(&p->managed) && atomic_load(&p->state.storage_up) &&
-        ls_innodb_sync(&p->innodb, &err) != LS_OK) {
+    if (atomic_load(&p->state.storage_up) && ls_innodb_sync(&p->innodb, &err) != LS_OK) {
         ls_logger_write(LS_LOGGER_FATAL,
                         "Cannot sync InnoDB's redo log (cluster.managed): %s. The server aborts. "
                         "Check the disk, and start it again",
                         err.text);
         ls_process_abort();
+    }
+}
+
+void ls_node_storage_sync_for_manager(struct ls_provider *p)
+{
+    if (atomic_load(&p->managed)) {
+        ls_node_storage_sync(p);
     }
 }

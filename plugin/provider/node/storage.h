@@ -2,14 +2,23 @@
 #ifndef LS_PROVIDER_NODE_STORAGE_H
 #define LS_PROVIDER_NODE_STORAGE_H
 
+#include <stdbool.h>
+
 struct ls_provider;
+struct ls_provider_settings;
 
 /* The storage engine is up: from here on the server commits. */
 void ls_node_storage_up(struct ls_provider *p);
 /* Once a second: enforces InnoDB's settings again, and makes the write-set log reach back to what
  * the storage engine has flushed (rule 20). */
 void ls_node_storage_watch(struct ls_provider *p);
-/* With cluster.managed, puts all commits so far on the disk, and the position (rule 59). */
+/* Takes over the options that decide what a commit waits for. */
+void ls_node_storage_configure(struct ls_provider *p, const struct ls_provider_settings *s);
+/* Whether the write-set log's sync replaces InnoDB's at present (rule 61). */
+bool ls_node_storage_syncs_once(const struct ls_provider *p);
+/* Puts all commits so far on the disk, and the position, or aborts. */
+void ls_node_storage_sync(struct ls_provider *p);
+/* The same, with cluster.managed (rule 59). */
 void ls_node_storage_sync_for_manager(struct ls_provider *p);
 
 #endif

@@ -81,6 +81,7 @@ struct ls_trx {
     bool aborted;   /* by an ordered write-set, see abort in the drawing */
     bool sent;      /* it has left the send queue */
     bool early;     /* it was certified before its entry was committed (rule 57) */
+    bool unsynced;  /* it commits without InnoDB's sync (rule 61) */
     bool waited;    /* for its commit to be durable (client/answer.h) */
     bool retired;   /* its seqno passed both orders */
     bool awaited;   /* the next one slept until it had left the commit order */

@@ -6,6 +6,7 @@
 #include "plugin/provider/ddl/compare.h"
 #include "plugin/provider/mariadb/services.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/node/storage.h"
 #include "plugin/provider/stats/conflicts.h"
 #include "plugin/provider/stats/events.h"
 #include "plugin/provider/stats/jobs.h"
@@ -570,6 +571,8 @@ static void add_commits(struct ls_provider *p, struct text *t)
 {
     begin(t, "early_commits");
     more(t, "%" PRIu64, atomic_load(&p->counters.early_commits));
+    begin(t, "single_sync");
+    more(t, "%s", ls_node_storage_syncs_once(p) ? "ON" : "OFF");
     begin(t, "managed_syncs");
     more(t, "%" PRIu64, atomic_load(&p->counters.managed_syncs));
 }

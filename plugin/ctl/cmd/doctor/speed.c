@@ -45,6 +45,7 @@ static void check_double_sync(struct ls_doctor *d, const struct ls_ctl_node *n)
 {
     if (n->provider == LS_CTL_LOCKSTEP && !ls_doctor_option_is(n, "log.sync", "none") &&
         ls_doctor_variable_is(n, "innodb_flush_log_at_trx_commit", "1") &&
+        !ls_ctl_status_is(n, "lockstep_single_sync", "ON") &&
         status_number(n, "slaves_running") == 0 && !binlog_forces_sync(n)) {
         ls_doctor_report(d, n, LS_DOCTOR_NOTE,
                          "Set innodb_flush_log_at_trx_commit=0. If a cluster manager (Pacemaker, "

@@ -27,13 +27,21 @@ static void describe_times(struct ls_ctl_buf *b, double sync_ms, double round_tr
     }
 }
 
-static void describe_commit(struct ls_ctl_buf *b, struct ls_cost cost)
+static void describe_commit(struct ls_ctl_buf *b, const struct ls_ctl_node *n, struct ls_cost cost)
 {
+    bool replaced = strcmp(ls_ctl_variable(n, "innodb_flush_log_at_trx_commit"), "1") == 0 &&
+                    strcmp(ls_ctl_variable(n, "log_bin"), "OFF") == 0;
+
+    cost.innodb_syncs = cost.innodb_syncs && !replaced;
     unsigned syncs = ls_cost_syncs(&cost);
 
     ls_ctl_buf_add(b, "A commit will wait for a round trip and %u sync%s", syncs,
                    syncs == 1 ? "" : "s");
     add_time(b, ls_cost_commit_ms(&cost));
+    if (replaced) {
+        ls_ctl_buf_add(b, ", as with Galera: the write-set log's sync normally replaces InnoDB's");
+        return;
+    }
     ls_ctl_buf_add(b, ", one sync more than with Galera");
     if (cost.innodb_syncs) {
         cost.innodb_syncs = false;
@@ -79,7 +87,7 @@ void ls_migrate_speed_notes(const struct ls_ctl_cluster *c,
         struct ls_cost cost = ls_cost_after_switch(n);
         cost.sync_ms = sync_ms;
         cost.round_trip_ms = round_trip_ms;
-        describe_commit(&commit, cost);
+        describe_commit(&commit, n, cost);
         note(ctx, n, commit.text);
         if (reads_causally(n)) {
             describe_read(&read, cost);

@@ -276,7 +276,7 @@ static void offer_tuning(const struct job *job)
         job->settings.log_sync_majority) {
         ls_ctl_say(
             LS_CTL_PLAIN,
-            "With these settings each commit syncs both the write-set log and InnoDB. To save one "
+            "With a binary log, each commit syncs both the write-set log and InnoDB. To save one "
             "sync, run this with --tune safe.");
     }
     if (job->tune == LS_PROVIDER_TUNE_GALERA && lazy) {

@@ -1,0 +1,66 @@
+/* See head_start.h. The wait promises nothing, so a clock may end it. */
+#include "gcomm/engine/head_start.h"
+
+#define LONGEST_US 20000 /* a sync that has stalled raises the mean for a while */
+#define REPORTED_US 500  /* no report would end a shorter wait in time */
+#define IDLE_US 5000000
+
+void engine_head_start_init(struct ls_engine *e)
+{
+    ls_mutex_init(&e->head_start.mutex);
+    ls_cond_init(&e->head_start.cond);
+}
+
+void engine_head_start_destroy(struct ls_engine *e)
+{
+    ls_cond_destroy(&e->head_start.cond);
+    ls_mutex_destroy(&e->head_start.mutex);
+}
+
+/* By the nodes to which a load balancer sends reads. INT64_MAX: there is no other. */
+static int64_t applied_by_all(struct ls_engine *e)
+{
+    struct ls_core_status st;
+    int64_t all = INT64_MAX;
+
+    ls_core_get_status(e->core, &st);
+    for (size_t i = 0; i < e->peer_count; i++) {
+        const struct engine_peer *p = &e->peers[i];
+        const struct ls_member *m = ls_config_find(st.config, &p->id);
+
+        if (m != NULL && !m->no_data && !m->replica && m->state == LS_NODE_SYNCED &&
+            p->applied < all) {
+            all = p->applied;
+        }
+    }
+    return all;
+}
+
+bool engine_head_start_turn(struct ls_engine *e)
+{
+    struct head_start *h = &e->head_start;
+    bool used = !e->left && e->now_us < atomic_load(&h->used_until_us);
+    int64_t applied = used ? applied_by_all(e) : LS_SEQNO_UNDEFINED;
+
+    if (applied != h->applied) { /* only this thread writes it */
+        ls_mutex_lock(&h->mutex);
+        h->applied = applied;
+        ls_mutex_unlock(&h->mutex);
+        ls_cond_broadcast(&h->cond);
+    }
+    return used && atomic_load(&e->sync.mean_us) > REPORTED_US;
+}
+
+void ls_engine_give_head_start(struct ls_engine *e, int64_t seqno, int64_t since_us)
+{
+    struct head_start *h = &e->head_start;
+    int64_t sync_us = atomic_load(&e->sync.mean_us);
+    int64_t due_us = since_us + (sync_us < LONGEST_US ? sync_us : LONGEST_US);
+
+    atomic_store(&h->used_until_us, since_us + IDLE_US);
+    ls_mutex_lock(&h->mutex);
+    while (h->applied < seqno && ls_clock_us() < due_us) {
+        (void)ls_cond_wait_until(&h->cond, &h->mutex, due_us);
+    }
+    ls_mutex_unlock(&h->mutex);
+}

@@ -1,0 +1,19 @@
+# All nodes lose power in the middle of a rolling upgrade from 0.4.0, whose nodes commit early and sync InnoDB, while the new ones do neither.
+# shellcheck shell=bash source=test/cluster/upgrades.sh
+. "$(dirname "$0")/upgrades.sh"
+NODE_CNF="innodb-flush-log-at-trx-commit=1"
+test_begin
+cluster_of_release 8ca7683f 700
+swap stop 1 2
+
+for i in 1 2; do load_start "cut$i" "$i" t.k; done
+for i in 1 2; do must load_grows "cut$i"; done
+must power_cut 1 2 3
+for i in 1 2; do load_stop "cut$i"; done
+for i in 1 2; do node_launch "$i"; done # node2 finds what the old release has left
+node_launch 3 "$old"
+for i in 1 2 3; do must node_wait "$i" 120; done
+for i in 1 2; do expect "nothing that node$i has acknowledged is lost" nothing_lost "cut$i" 3 t.k; done
+
+swap stop 3 2
+expect "all nodes have the same rows" tables_equal "1 2 3" t.k
