@@ -70,8 +70,17 @@ void ls_early_plant(struct ls_node *n, const struct ls_entry *e)
     }
 }
 
+bool ls_early_aims_at_term(const struct ls_world *w)
+{
+    return w->params.commit_early && w->faults_on && w->seed % 31 == 0;
+}
+
 void ls_early_persist(struct ls_node *n)
 {
+    if (ls_early_aims_at_term(n->world) && n->srv.early > n->srv.commit && n->disk.marked) {
+        n->crash_after = 0;
+        n->crash_power = n->crash_soon_back = true;
+    }
     if (n->srv.early > n->srv.commit && n->srv.early > n->disk.synced &&
         n->world->plant != LS_PLANT_TERM_UNSYNCED) {
         ls_disk_sync(&n->disk, n->srv.early);

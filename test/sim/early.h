@@ -17,5 +17,8 @@ void ls_early_persist(struct ls_node *n);
 void ls_early_check_decided(struct ls_world *w, const struct ls_entry *e);
 /* A causal read goes ahead. */
 void ls_early_check_read(struct ls_node *n);
+/* Some seeds aim at a rare order of events: an origin's sync hangs until it has stored a new term,
+ * and then it loses power. */
+bool ls_early_aims_at_term(const struct ls_world *w);
 
 #endif

@@ -6,6 +6,7 @@
 #include "test/sim/host.h"
 #include "test/sim/releases.h"
 #include "test/sim/replicas.h"
+#include "test/sim/seen.h"
 #include "test/sim/server.h"
 #include "test/sim/sites.h"
 
@@ -92,6 +93,7 @@ static void undo(struct ls_world *w, const struct ls_undo *u)
             ls_host_crash(n, true);
             restart_in(n, 10000, u->b != 0 ? 4000000 : 500000);
         } else if (n->disk.marked) {
+            ls_seen_power_cut(n);
             ls_disk_lose_unsynced(&n->disk, &w->rng);
         }
         break;

@@ -2,6 +2,7 @@
 #include "test/sim/power.h"
 
 #include "gcomm/core/ahead.h"
+#include "test/sim/early.h"
 #include "test/sim/fault.h"
 #include "test/sim/server.h"
 
@@ -11,6 +12,38 @@
 static const struct ls_uuid *epoch_of(const struct ls_node *n)
 {
     return &n->world->oracle.members.epoch_id;
+}
+
+/* Whether the database has the write-sets of the order; also true while that is not known. */
+static bool is_true(const struct ls_oracle *o, const struct ls_database *db)
+{
+    struct ls_database truth = {0};
+
+    for (uint64_t i = 0; i < o->order_count && truth.seqno < db->seqno; i++) {
+        const struct ls_order_record *r = &o->order[i];
+
+        if (r->type == LS_ENTRY_WRITESET && r->verdict == LS_VERDICT_UNKNOWN) {
+            return true;
+        }
+        if ((r->flags & LS_EF_SEQNO) != 0) {
+            ls_server_apply_to(&truth, r->seqno,
+                               r->verdict == LS_VERDICT_FAIL ? 0 : r->payload_hash);
+        }
+    }
+    return truth.seqno < db->seqno || truth.hash == db->hash;
+}
+
+/* Rule 56 takes the stored term for that of the entries which the log has lost. Fillers nearly
+ * always hide it if that is wrong. */
+static void check_term(struct ls_node *n)
+{
+    const struct ls_disk *d = &n->disk;
+
+    if (d->term > d->db.term && !d->half && !is_true(&n->world->oracle, &d->db)) {
+        ls_oracle_fail(&n->world->oracle,
+                       "history: term %" PRIu64 " vouches for dropped rows of node %d", d->term,
+                       n->slot);
+    }
 }
 
 void ls_power_start(struct ls_node *n)
@@ -26,6 +59,7 @@ void ls_power_start(struct ls_node *n)
     }
     if (d->ahead.term == 0 && d->db.seqno > last.seqno) {
         d->ahead = (struct ls_ahead){d->term, *epoch_of(n), last};
+        check_term(n);
     }
     n->unproven = d->ahead.term != 0 && ls_ahead_check(&d->ahead, d->db.seqno, &log, &base,
                                                        epoch_of(n)) != LS_LINEAGE_PROVEN;
@@ -35,8 +69,9 @@ void ls_power_start(struct ls_node *n)
 static void strike(struct ls_node *n)
 {
     struct ls_world *w = n->world;
-    double share = (double)ls_world_between(w, 0, 2) / 2;
-    int64_t fate = ls_world_between(w, 0, 3);
+    bool aimed = ls_early_aims_at_term(w);
+    double share = aimed ? 1 : (double)ls_world_between(w, 0, 2) / 2;
+    int64_t fate = aimed ? 1 : ls_world_between(w, 0, 3);
 
     for (int i = 0; i < w->count; i++) {
         if (i != n->slot && ls_world_chance(w, share)) {
@@ -48,7 +83,7 @@ static void strike(struct ls_node *n)
         }
     }
     if (fate == 1 && n->sync_target != 0) { /* with a sync that never ends */
-        int64_t in_us = ls_world_between(w, 0, 3000000);
+        int64_t in_us = aimed ? 10000000 : ls_world_between(w, 0, 3000000);
 
         n->sync_done_at = w->now + in_us + 1;
         ls_fault_undo_at(w, LS_UNDO_POWER, n->slot, 1, in_us);
@@ -111,29 +146,11 @@ void ls_power_applied(struct ls_node *n, const struct ls_sim_apply *a)
     }
     n->disk.db = n->srv.db;
     check_return(n);
+    double if_early = ls_early_aims_at_term(w) ? 1 : 0.1;
     if (w->faults_on && is_ahead(n) && ls_fault_undo_room(w, 2 * (uint32_t)w->count) &&
-        ls_world_chance(w, n->srv.early > w->oracle.order_count ? 0.1 : 0.02)) {
+        ls_world_chance(w, n->srv.early > w->oracle.order_count ? if_early : 0.02)) {
         strike(n);
     }
-}
-
-/* Whether the database has the write-sets of the order; also true while that is not known. */
-static bool is_true(const struct ls_oracle *o, const struct ls_database *db)
-{
-    struct ls_database truth = {0};
-
-    for (uint64_t i = 0; i < o->order_count && truth.seqno < db->seqno; i++) {
-        const struct ls_order_record *r = &o->order[i];
-
-        if (r->type == LS_ENTRY_WRITESET && r->verdict == LS_VERDICT_UNKNOWN) {
-            return true;
-        }
-        if ((r->flags & LS_EF_SEQNO) != 0) {
-            ls_server_apply_to(&truth, r->seqno,
-                               r->verdict == LS_VERDICT_FAIL ? 0 : r->payload_hash);
-        }
-    }
-    return truth.seqno < db->seqno || truth.hash == db->hash;
 }
 
 void ls_power_check(struct ls_node *n)
