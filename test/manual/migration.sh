@@ -33,7 +33,7 @@ CNF
 proxy_start() {
     ask 1 "CREATE USER app IDENTIFIED BY 'secret'; GRANT ALL ON shop.* TO app" || return 1
     into_space 6 setsid haproxy -db -f "$LS_ROOT/scripts/examples/haproxy-writer-follows.cfg" >"$LS_WORK/haproxy.log" 2>&1 &
-    LS_PID[haproxy]=$!
+    LS_PID["haproxy"]=$!
     disown $!
     until_true proxy_writes_to "db[123]"
 }
@@ -47,7 +47,7 @@ proxy_writes_to() {
 # printed_steps FILE: the numbered steps in that output of `check` or `fence`, as HOSTS|COMMAND.
 printed_steps() { sed -nE '/^[0-9]+\. On / { s/^[0-9]+\. On //; s/(, at the same time)?:$//; s/db|,//g; N; s/\n +/|/; p }' "$1"; }
 
-# migrate PROVIDER FRAGMENT: steps 3 to 7. The fragment names the commands that the page promises for this case.
+# migrate PROVIDER FRAGMENT [HEADING]: steps 3 to 7. The fragment names the commands that the page promises for this case.
 migrate() {
     local to="s/--to lockstep/--to ${1,}/; s/(to|run|Install) Lockstep/\\1 $1/" predicted hosts command verify ssts
     ssts=$(sst_counts 1 2 3)
@@ -57,7 +57,7 @@ migrate() {
     predicted=$(printed_steps "$LS_WORK/output")
     ANSWER=y EDIT=$to step 1 "lockstepctl migrate fence --to lockstep"
     never_says "lockstepctl:|[Ee]rror 1210"
-    EDIT="$to; s/UUID:SEQNO/.../" prints "$2"
+    HEADING=${3:-$HEADING} EDIT="$to; s/UUID:SEQNO/.../" prints "$2"
     printed_steps "$LS_WORK/output" >"$LS_WORK/steps"
     expect_same "check has predicted the steps" "$predicted" "$(sed -E 's/--position [^ ]+/--position UUID:SEQNO/' "$LS_WORK/steps")"
     EXIT=1 shell 2 "lockstepctl status"
@@ -82,7 +82,7 @@ to_lockstep() {
 }
 
 to_galera() {
-    NO_NOTE=1 migrate Galera "--position"
+    NO_NOTE=1 migrate Galera "--position" "The way back"
     for i in 1 2 3; do
         expect "db$i runs Galera" status_is $i wsrep_provider_name Galera
         expect "and flushes at each commit" answers $i "SELECT @@innodb_flush_log_at_trx_commit" 1
