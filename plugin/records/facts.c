@@ -23,6 +23,7 @@ bool ls_ddl_needs_holding(const struct ls_ddl_facts *f)
         f->command == LS_COMMAND_RENAME_USER || f->command == LS_COMMAND_OTHER) {
         return true;
     }
-    return f->command != LS_COMMAND_UNKNOWN && (f->under_lock_tables || f->may_use_sequence ||
-                                                f->limits_algorithm || f->names_second_table);
+    return f->command != LS_COMMAND_UNKNOWN &&
+           (f->under_lock_tables || f->may_use_sequence || f->limits_algorithm ||
+            f->names_second_table || f->alters_own_rows);
 }

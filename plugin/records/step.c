@@ -132,8 +132,8 @@ static enum ls_ddl_next applier_turn(struct ls_ddl *d, const struct ls_ddl_event
 /* "Execute" stands if it was said while the statement ran. */
 static void report(struct ls_ddl *d, const struct ls_ddl_ending *e)
 {
-    bool refused = e->refused && d->says != LS_WORD_EXECUTE && d->says != LS_WORD_LONG &&
-                   d->state < LS_CLEARANCE_EXECUTE;
+    bool refused = (e->refused || e->by_own_rows) && d->says != LS_WORD_EXECUTE &&
+                   d->says != LS_WORD_LONG && d->state < LS_CLEARANCE_EXECUTE;
     bool dropped = e->change == LS_CHANGE_DROPPED && has(d, LS_WS_CLAIMS);
     enum ls_clearance_word word = !refused  ? LS_WORD_EXECUTE
                                   : dropped ? LS_WORD_DROP

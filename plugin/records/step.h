@@ -67,12 +67,13 @@ enum ls_ddl_change {
 
 struct ls_ddl_ending {
     unsigned error;
-    bool passed;  /* the server has passed an error to the provider */
-    bool refused; /* by the session's locks, account or settings, which no applier has */
+    bool passed;      /* the server has passed an error to the provider */
+    bool refused;     /* by the session's locks, account or settings, which no applier has */
+    bool by_own_rows; /* rows that are not replicated have failed it, and nothing has changed */
     bool killed;
     bool incidental; /* the error may be of this node or this moment, and not repeat elsewhere */
     bool unsure;     /* it has succeeded, but an applier may take that for a failure */
-    enum ls_ddl_change change; /* if it was refused */
+    enum ls_ddl_change change; /* if it was refused, or failed by such rows */
 };
 
 /* After LS_NEXT_WAIT the caller repeats the event when there is news. */

@@ -26,6 +26,16 @@ expect_same "each call with a variable in the schedule is refused" 3 "$(printf '
 must run 1 "CREATE PROCEDURE every_so(days INT) ALTER EVENT e ON SCHEDULE EVERY days DAY; CALL every_so(2); CALL every_so(5)"
 expect "the procedure's own variable arrives as its value" both_say "5 root@localhost dumped" "$event"
 
+must run 1 "CREATE USER lender@localhost$IDENTIFIED; GRANT SELECT ON t.* TO lender@localhost WITH GRANT OPTION"
+for statement in "GRANT SELECT ON t.* TO" "REVOKE SELECT ON t.* FROM"; do
+    expect_same "$statement CURRENT_ROLE fails without a role" "ERROR 1446" \
+        "$(client 1 --user=lender -e "$statement CURRENT_ROLE" 2>&1 | grep -o '^ERROR [0-9]*')"
+done
+for statement in "GRANT SELECT ON *.* TO" "GRANT SELECT ON mysql.db TO" "REVOKE ALL, GRANT OPTION FROM"; do
+    expect "$statement CURRENT_ROLE too" eval "! run 1 '$statement CURRENT_ROLE' 2>/dev/null"
+done
+expect "and no node takes the account for the role" both_say Y "SELECT select_priv FROM mysql.db WHERE user = 'lender'"
+
 for charset in ucs2 utf16 utf32; do
     must run 1 "SET default_storage_engine = Aria, enforce_storage_engine = Aria, old_mode = 'ZERO_DATE_TIME_CAST',
         default_regex_flags = 'DOTALL', system_versioning_alter_history = KEEP, alter_algorithm = COPY;

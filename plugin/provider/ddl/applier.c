@@ -136,6 +136,7 @@ void ls_remote_toi_end(struct ls_provider *p, struct ls_remote_toi *t, bool vote
 
     ls_exempt_end();
     e.incidental = ls_ddl_is_incidental(p, e.error) &&
+                   !ls_ddl_has_failed_by_own_rows(&t->run, e.error) &&
                    !ls_summary_is(t->run.events.ptr, t->run.events.len, ls_statement_maintains);
     const enum ls_ddl_next next = ls_ddl_run_end(p, &t->run, &e);
     if (t->run.report == LS_DDL_REPORT_FAILED) {

@@ -244,6 +244,19 @@ bool ls_ddl_is_incidental(struct ls_provider *p, unsigned error)
            ls_node_format(p) >= LS_FORMAT_OUTCOMES;
 }
 
+static bool alters(const char *text, size_t len)
+{
+    struct ls_statement_subject s;
+
+    ls_statement_subject(text, len, &s);
+    return strcmp(s.verb, "ALTER") == 0 || strcmp(s.kind, "INDEX ON") == 0;
+}
+
+bool ls_ddl_has_failed_by_own_rows(const struct ls_ddl_run *r, unsigned error)
+{
+    return r->alters && r->before.has_own_rows && ls_refusal_is_of_rows(error);
+}
+
 void ls_ddl_vote_hidden(struct ls_provider *p, int64_t seqno, unsigned error)
 {
     char text[LS_VOTE_HIDDEN_SIZE];
@@ -290,6 +303,7 @@ void ls_ddl_run_prepare(struct ls_provider *p, struct ls_ddl_run *r, bool compar
         r->before = read_definitions(p, r);
     }
     r->drops = ls_summary_is(r->events.ptr, r->events.len, is_drop);
+    r->alters = ls_summary_is(r->events.ptr, r->events.len, alters);
     r->uses_table = !ls_summary_is(r->events.ptr, r->events.len, ls_statement_drops_tables);
     bool changes_nothing =
         r->before.first_exists ? idle : barrier && r->before.known && r->before.others == 0;

@@ -42,7 +42,8 @@ struct ls_ddl_run {
     bool marked;               /* the caller ends the mark when the seqno has passed */
     enum ls_ddl_report report; /* of its error, once it has ended */
     bool drops;                /* its verb is DROP */
-    bool uses_table;           /* it would miss one that a replacement has dropped (rule 42) */
+    bool alters;     /* it is ALTER, or on an index. The origin's events are freed before its end */
+    bool uses_table; /* it would miss one that a replacement has dropped (rule 42) */
 };
 
 /* Sets the mark of rule 22. compares: the caller needs `before`. */
@@ -51,5 +52,9 @@ void ls_ddl_run_prepare(struct ls_provider *p, struct ls_ddl_run *r, bool compar
 void ls_ddl_run_begin(struct ls_provider *p, const struct ls_ddl_run *r);
 enum ls_ddl_next ls_ddl_run_end(struct ls_provider *p, struct ls_ddl_run *r,
                                 const struct ls_ddl_ending *e);
+
+/* Whether it has failed to alter a table whose rows are not replicated, because of those rows. That
+ * is no reason for a vote: the loser's SST could erase their only copy. */
+bool ls_ddl_has_failed_by_own_rows(const struct ls_ddl_run *r, unsigned error);
 
 #endif

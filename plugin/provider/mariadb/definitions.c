@@ -1,6 +1,7 @@
 /* Hashes the .frm and .TRG files that a note names. */
 #include "plugin/provider/mariadb/definitions.h"
 
+#include "plugin/provider/mariadb/frm.h"
 #include "plugin/provider/mariadb/symbols.h"
 
 #include "wsrep/base/hash.h"
@@ -47,6 +48,7 @@ static bool add_file(const char *data_dir, const char *schema, const char *table
     if (rc == LS_OK) {
         out->any_exists = true;
         out->uses_sequences = out->uses_sequences || mentions_sequence(bytes, size);
+        out->has_own_rows = out->has_own_rows || ls_frm_is_of_other_engine(bytes, size);
         free(bytes);
     }
     return rc == LS_OK;

@@ -16,6 +16,7 @@ struct ls_definitions {
     bool any_exists;
     bool lacks_other;    /* one of the other tables does not exist */
     bool uses_sequences; /* a column's default may */
+    bool has_own_rows;   /* a table is not in InnoDB, so its rows may be on this node only */
     uint64_t first, others;
 };
 

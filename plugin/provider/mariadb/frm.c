@@ -23,6 +23,7 @@
 #define FILE_MAX ((size_t)1 << 20)
 #define MAGIC 0x01fe
 #define HEADER_SIZE 64
+#define ENGINE_AT 3
 #define PARTITIONS_ENGINE_AT 61
 #define ENGINE_INNODB 12
 #define ENGINE_PARTITION 20
@@ -231,6 +232,16 @@ static bool read_name(struct ls_reader *r, unsigned number, char out[LS_IDENTIFI
     }
     out[len] = '\0';
     return !r->failed;
+}
+
+bool ls_frm_is_of_other_engine(const void *bytes, size_t size)
+{
+    struct ls_reader header = ls_reader_init(bytes, size);
+    const uint8_t *at = bytes;
+
+    return size >= HEADER_SIZE && ls_get_u16(&header) == MAGIC &&
+           at[at[ENGINE_AT] == ENGINE_PARTITION ? PARTITIONS_ENGINE_AT : ENGINE_AT] !=
+               ENGINE_INNODB;
 }
 
 bool ls_frm_parse(const void *bytes, size_t size, unsigned index_number, struct ls_frm *out)

@@ -71,6 +71,8 @@ bool ls_index_part_is_char(const struct ls_index_part *part);
 /* Whether its length differs from key to key. */
 bool ls_index_part_varies(const struct ls_index_part *part);
 
+/* Whether the bytes define a table, partitioned or not, of another storage engine than InnoDB. */
+bool ls_frm_is_of_other_engine(const void *bytes, size_t size);
 /* False: these bytes are no table's definition. */
 bool ls_frm_parse(const void *bytes, size_t size, unsigned index_number, struct ls_frm *out);
 /* The same for the table's file; false also if that cannot be read. */

@@ -22,6 +22,7 @@ enum {
     ER_CANT_CREATE_USER_WITH_GRANT = 1410,
     ER_BINLOG_UNSAFE_ROUTINE = 1418,
     ER_BINLOG_CREATE_ROUTINE_NEED_SUPER = 1419,
+    ER_MALFORMED_DEFINER = 1446,
     ER_LOCK_ABORTED = 1689,
     ER_ACCESS_DENIED_NO_PASSWORD_ERROR = 1698,
     ER_CANT_EXECUTE_IN_READ_ONLY_TRANSACTION = 1792,
@@ -47,6 +48,7 @@ enum ls_refusal ls_refusal_of(unsigned error)
     case ER_ACCESS_DENIED_NO_PASSWORD_ERROR:
     case ER_CANT_EXECUTE_IN_READ_ONLY_TRANSACTION:
     case ER_LOCK_ABORTED: /* a KILL before the statement ends its first wait for a table lock */
+    case ER_MALFORMED_DEFINER: /* CURRENT_ROLE without a role; an applier takes the account */
     case ER_TOO_BIG_SELECT:
     case ER_UPDATE_WITHOUT_KEY_IN_SAFE_MODE:
         return LS_REFUSAL_SESSION;
@@ -58,6 +60,16 @@ enum ls_refusal ls_refusal_of(unsigned error)
     default:
         return LS_REFUSAL_NONE;
     }
+}
+
+static bool is_among(unsigned error, const unsigned *errors, size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        if (errors[i] == error) {
+            return true;
+        }
+    }
+    return false;
 }
 
 bool ls_refusal_is_of_existence(unsigned error)
@@ -79,12 +91,21 @@ bool ls_refusal_is_of_existence(unsigned error)
         4165,                   /* a table that is not replicated, under STRICT_REPLICATION */
     };
 
-    for (size_t i = 0; i < sizeof(errors) / sizeof(errors[0]); i++) {
-        if (errors[i] == error) {
-            return true;
-        }
-    }
-    return false;
+    return is_among(error, errors, sizeof(errors) / sizeof(errors[0]));
+}
+
+bool ls_refusal_is_of_rows(unsigned error)
+{
+    static const unsigned errors[] = {
+        1022, 1062, 1169, 1586, 1859,                   /* duplicates */
+        1048, 1138, 1263, 1364,                         /* NULL, or no value */
+        1264, 1265, 1292, 1366, 1367, 1406, 1416,       /* a value that its column cannot take */
+        1300, 1365, 1411, 1441, 1690, 1916, 1918, 1977, /* or that an expression cannot */
+        167,  1467,                                     /* AUTO_INCREMENT runs out */
+        1526, 1737, 4025,                               /* partitions, CHECK */
+    };
+
+    return is_among(error, errors, sizeof(errors) / sizeof(errors[0]));
 }
 
 bool ls_refusal_is_of_function_body(unsigned error)

@@ -15,12 +15,13 @@
 
 #include <string.h>
 
-static bool may_use_sequences(const struct ls_provider *p, const struct ls_local_toi *t)
+static void read_tables(const struct ls_provider *p, struct ls_local_toi *t)
 {
     struct ls_definitions d;
 
     ls_definitions_read(p->server.data_dir, t->note, t->note_size, &d);
-    return !d.known || d.uses_sequences || ls_refuse_names_sequence();
+    t->facts.may_use_sequence = !d.known || d.uses_sequences || ls_refuse_names_sequence();
+    t->facts.alters_own_rows = t->facts.command == LS_COMMAND_ALTER_TABLE && d.has_own_rows;
 }
 
 void ls_evidence_before(struct ls_provider *p, const wsrep_key_t *keys, size_t count,
@@ -48,10 +49,10 @@ void ls_evidence_before(struct ls_provider *p, const wsrep_key_t *keys, size_t c
     if (command != LS_COMMAND_UNKNOWN) {
         t->note = ls_note_make(keys, count, (uint8_t)ls_ddl_repeat_of(f), &t->note_size);
     }
-    f->may_use_sequence =
-        (command == LS_COMMAND_CREATE_TABLE || command == LS_COMMAND_ALTER_TABLE ||
-         command == LS_COMMAND_MAINTAIN || command == LS_COMMAND_TRUNCATE) &&
-        may_use_sequences(p, t);
+    if (command == LS_COMMAND_CREATE_TABLE || command == LS_COMMAND_ALTER_TABLE ||
+        command == LS_COMMAND_MAINTAIN || command == LS_COMMAND_TRUNCATE) {
+        read_tables(p, t);
+    }
     t->flags = ls_ddl_flags_of_format(format) & (ls_ddl_needs_holding(f) ? ~0U : LS_WS_PROMPT);
 }
 
@@ -109,8 +110,11 @@ struct ls_ddl_ending ls_evidence_after(struct ls_provider *p, const struct ls_lo
     if (ls_refusal_is_of_function_body(e.error) && ls_accounts_may_have_changed()) {
         e.refused = false; /* OR REPLACE has dropped the old function, and does so on all nodes */
     }
-    e.incidental = ls_ddl_is_incidental(p, e.error) && !ls_session_creates_in_vain();
-    e.change = e.refused && held ? change_of(p, t) : LS_CHANGE_UNKNOWN;
+    const bool by_own_rows = ls_ddl_has_failed_by_own_rows(&t->run, e.error);
+    e.incidental =
+        ls_ddl_is_incidental(p, e.error) && !by_own_rows && !ls_session_creates_in_vain();
+    e.change = (e.refused || by_own_rows) && held ? change_of(p, t) : LS_CHANGE_UNKNOWN;
+    e.by_own_rows = by_own_rows && e.change == LS_CHANGE_NOTHING;
     e.unsure = e.error == 0 && may_have_cleared_error(p, t);
     return e;
 }
