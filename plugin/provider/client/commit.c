@@ -131,6 +131,9 @@ wsrep_status_t ls_commit_append_key(wsrep_t *self, wsrep_ws_handle_t *handle,
     if (ls_ws_key_count(trx->builder) > position) {
         note_key(trx, position, keys, count);
     }
+    if (rc == LS_E_INTERRUPTED) { /* only the statement fails */
+        return WSREP_NOT_ALLOWED;
+    }
     if (rc != LS_OK && trx->append_rc == LS_OK) {
         trx->append_rc = rc;
     }

@@ -5,6 +5,7 @@
 #include "plugin/provider/client/pad_space.h"
 #include "plugin/provider/mariadb/row_hashes.h"
 #include "plugin/provider/mariadb/server.h"
+#include "plugin/provider/mariadb/session.h"
 #include "plugin/provider/mariadb/shape_cache.h"
 #include "plugin/provider/node/node.h"
 
@@ -61,6 +62,15 @@ static void log_unread(struct ls_provider *p, const struct ls_piece parts[PARTS]
     }
 }
 
+static bool refuses_unlogged(void)
+{
+    return ls_session_logs_only_rows() &&
+           ls_server_fail_statement(
+               "Refused, and no node has changed. The server does not replicate this kind of "
+               "statement for a table that is versioned by transaction ids. Use INSERT ... VALUES "
+               "or a statement on that table alone, or version it by timestamps");
+}
+
 enum ls_rc ls_row_keys_add(struct ls_provider *p, struct ls_trx *trx, const wsrep_key_t *key,
                            enum ls_key_type type)
 {
@@ -78,6 +88,9 @@ enum ls_rc ls_row_keys_add(struct ls_provider *p, struct ls_trx *trx, const wsre
     const uint8_t *row = parts[ROW].data;
     size_t len = parts[ROW].len;
     bool known = ls_shape_cache_get(parts[SCHEMA], parts[TABLE], row[0], &shape);
+    if (known && shape.table_by_transaction && type >= LS_KEY_UPDATE && refuses_unlogged()) {
+        return LS_E_INTERRUPTED;
+    }
     if (!known) {
         log_unread(p, parts);
     } else if (shape.table_hashed && type >= LS_KEY_UPDATE) {

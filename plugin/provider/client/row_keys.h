@@ -14,7 +14,8 @@
 struct ls_provider;
 struct ls_trx;
 
-/* Adds the further keys for one key of the server; none unless that is a row's. */
+/* Adds the further keys for one key of the server; none unless that is a row's. LS_E_INTERRUPTED:
+ * the server would not replicate this change, and the client's error is set. */
 enum ls_rc ls_row_keys_add(struct ls_provider *p, struct ls_trx *trx, const wsrep_key_t *key,
                            enum ls_key_type type);
 

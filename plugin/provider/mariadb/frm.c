@@ -31,6 +31,7 @@
 #define FORM_COLUMNS_AT 258
 #define FORM_NAMES_SIZE_AT 268
 #define COLUMN_SIZE 17
+#define COLUMN_TYPE_AT 13
 #define PART_SIZE 9
 #define COLUMN_NUMBER_MASK 0x3fff
 #define MANY_INDEXES 0x80
@@ -41,6 +42,7 @@
 #define COLUMN_SCALE_SHIFT 8
 #define COLUMN_SCALE_MASK 0x3f
 #define NAME_MARK 0xff
+#define EXTRA_SYSTEM_PERIOD 4
 #define EXTRA_PLUGIN_TYPES 130
 #define PACKED_TWO_BYTES 252
 
@@ -49,6 +51,7 @@ struct columns {
     size_t count;
     struct ls_reader plugin_types; /* for each such column its number, and its type's name */
     struct ls_reader labels;
+    bool by_transaction;
 };
 
 bool ls_index_part_is_char(const struct ls_index_part *part)
@@ -132,6 +135,10 @@ static bool find_columns(const void *bytes, size_t size, size_t extra_size, stru
     (void)ls_get_view(&list, ls_get_u16(&names));
     out->labels = list;
     out->plugin_types = find_extra(extra, extra_size, EXTRA_PLUGIN_TYPES);
+    struct ls_reader period = find_extra(extra, extra_size, EXTRA_SYSTEM_PERIOD);
+    const size_t row_start = ls_get_u16(&period);
+    out->by_transaction = !period.failed && row_start < out->count &&
+                          out->bytes[row_start * COLUMN_SIZE + COLUMN_TYPE_AT] == LS_TYPE_LONGLONG;
     return true;
 }
 
@@ -181,7 +188,7 @@ static bool read_part(struct ls_reader *r, const struct columns *columns, struct
     const uint8_t *column = columns->bytes + (number - 1) * COLUMN_SIZE;
     unsigned flags = column[8] | (unsigned)column[9] << 8;
     out->width = (uint16_t)(column[3] | column[4] << 8);
-    out->type = column[13];
+    out->type = column[COLUMN_TYPE_AT];
     if (out->type == LS_TYPE_CHAR && has_plugin_type(columns, number - 1)) {
         out->type = LS_TYPE_OF_PLUGIN;
     }
@@ -262,6 +269,7 @@ bool ls_frm_parse(const void *bytes, size_t size, unsigned index_number, struct 
         count = high << 7 | (count - MANY_INDEXES);
     }
     (void)ls_get_u32(&r);
+    out->by_transaction = columns.by_transaction;
     out->index_count = count;
     for (unsigned i = 0; ok && i < count; i++) {
         ok = read_index(&r, &columns, i == index_number, out);

@@ -36,7 +36,8 @@ struct ls_key_shape {
     bool hashed;         /* the index is unique USING HASH */
     /* Set by shape_cache.h: any index of the table is; the table has no index of this number. */
     bool table_hashed, absent;
-    bool primary; /* also set there: the index is the primary key, or serves as one */
+    bool primary;              /* also set there: the index is the primary key, or serves as one */
+    bool table_by_transaction; /* and: the table is versioned by transaction ids */
 };
 
 struct ls_key_shape ls_key_shape_of(const struct ls_index *index);

@@ -142,6 +142,20 @@ bool ls_session_has_only_prepared(void)
     return (uintptr_t)ls_symbols.command_kind(ls_server_connection()) == number_of("prepare_sql");
 }
 
+bool ls_session_logs_only_rows(void)
+{
+    static const char *const names[] = {"insert_select", "replace_select", "load", "delete_multi"};
+    bool found = false;
+
+    if (ls_session_command() == LS_COMMAND_ROWS) {
+        const uintptr_t number = (uintptr_t)ls_symbols.command_kind(ls_server_connection());
+        for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+            found = found || number == number_of(names[i]);
+        }
+    }
+    return found;
+}
+
 unsigned ls_session_error(void)
 {
     void *connection = ls_symbols.status != NULL ? ls_server_connection() : NULL;

@@ -21,6 +21,9 @@ bool ls_session_creates_table(void);
 /* At the end of LS_COMMAND_ROWS: whether it was the text of a PREPARE, which the server replicates
  * as if it were executed. */
 bool ls_session_has_only_prepared(void);
+/* The server logs no rows of a table that is versioned by transaction ids, but the statement. True
+ * for the DML for which it omits that too. */
+bool ls_session_logs_only_rows(void);
 /* The error with which the server has ended it; 0: none. The error that the server passes to the
  * provider is empty under wsrep_ignore_apply_errors. */
 unsigned ls_session_error(void);

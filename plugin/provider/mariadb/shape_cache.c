@@ -25,18 +25,20 @@ struct answer {
 static uint64_t pack(const struct answer *a)
 {
     return a->shape.head | (uint64_t)a->shape.tail << 16 | (uint64_t)a->shape.spaces << 32 |
-           (uint64_t)a->shape.trim << 48 | (uint64_t)a->shape.primary << 52 |
-           (uint64_t)a->shape.absent << 53 | (uint64_t)a->shape.hashed << 54 |
-           (uint64_t)a->shape.table_hashed << 55 | (uint64_t)a->index_count << 56;
+           (uint64_t)a->shape.trim << 48 | (uint64_t)a->shape.table_by_transaction << 51 |
+           (uint64_t)a->shape.primary << 52 | (uint64_t)a->shape.absent << 53 |
+           (uint64_t)a->shape.hashed << 54 | (uint64_t)a->shape.table_hashed << 55 |
+           (uint64_t)a->index_count << 56;
 }
 
 static struct answer unpack(uint64_t value)
 {
-    return (struct answer){{(uint16_t)value, (uint16_t)(value >> 16), (uint16_t)(value >> 32),
-                            (uint8_t)(value >> 48 & 0xf), .primary = (value >> 52 & 1) != 0,
-                            .absent = (value >> 53 & 1) != 0, .hashed = (value >> 54 & 1) != 0,
-                            .table_hashed = (value >> 55 & 1) != 0},
-                           (uint8_t)(value >> 56)};
+    return (struct answer){
+        {(uint16_t)value, (uint16_t)(value >> 16), (uint16_t)(value >> 32),
+         (uint8_t)(value >> 48 & 0x7), .table_by_transaction = (value >> 51 & 1) != 0,
+         .primary = (value >> 52 & 1) != 0, .absent = (value >> 53 & 1) != 0,
+         .hashed = (value >> 54 & 1) != 0, .table_hashed = (value >> 55 & 1) != 0},
+        (uint8_t)(value >> 56)};
 }
 
 static bool find(struct ls_hash128 hash, struct answer *out)
@@ -105,6 +107,7 @@ static bool read_file(struct ls_piece schema, struct ls_piece table, uint8_t ind
         out->shape = ls_key_shape_of(&frm.index);
     }
     out->shape.table_hashed = frm.has_hashed;
+    out->shape.table_by_transaction = frm.by_transaction;
     out->shape.primary = index_number == 0 && is_primary(&frm);
     out->shape.absent = !frm.has_index;
     return true;
@@ -130,7 +133,9 @@ bool ls_shape_cache_get(struct ls_piece schema, struct ls_piece table, uint8_t i
     }
     /* Digests begin with any of 256 bytes, which the entry of the first index answers for. */
     if (find(first, &answer) && index_number >= answer.index_count) {
-        *out = (struct ls_key_shape){.table_hashed = answer.shape.table_hashed, .absent = true};
+        *out = (struct ls_key_shape){.table_hashed = answer.shape.table_hashed,
+                                     .table_by_transaction = answer.shape.table_by_transaction,
+                                     .absent = true};
         return true;
     }
     if (!read_file(schema, table, index_number, &answer)) {

@@ -35,6 +35,7 @@ UNSAFE = [
     (r"are not replicated like InnoDB", r"\b(ALTER|EXECUTE)\b"),
     (r"temporary", r"\b(RENAME|SEQUENCE|EXCHANGE|LIKE)\b"),
     (r"parameter", r"\b(EXECUTE|EVENT|CALL)\b"),
+    (r"versioned by transaction ids", r"\b(SELECT|LOAD|DELETE|UPDATE|CALL|EXECUTE)\b"),
     (r"autocommit", r"\bEXCHANGE\b"),
 ]
 
@@ -69,4 +70,5 @@ def in_manual() -> dict[str, str]:
 
 def stand_in(sql: str) -> str:
     """A statement with the only effect that a refused one may have: DDL commits the open transaction."""
-    return "DO 0" if re.match(r"XA\b|CREATE\s+(OR\s+REPLACE\s+)?TEMPORARY", sql, re.I) else "COMMIT"
+    stays_open = re.match(r"XA|INSERT|REPLACE|LOAD|DELETE|UPDATE|CREATE\s+(OR\s+REPLACE\s+)?TEMPORARY", sql, re.I)
+    return "DO 0" if stays_open else "COMMIT"
