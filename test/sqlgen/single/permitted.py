@@ -15,8 +15,8 @@ PERMITTED = {
                          "changes nothing.",
     "Random defaults": "A new column with a default from `RAND()` copies the table, so the statement counts its rows "
                        "as affected, and can warn about replicas.",
-    "Unsupported statements": "The server refuses XA transactions, and sequences that have a cache without "
-                              "`INCREMENT BY 0` or are not in InnoDB, with error 1235.",
+    "Unsupported statements": "The server gives error 1235 for XA transactions, `CREATE TABLE ... SELECT` with system "
+                              "versioning, and sequences outside InnoDB or with a cache but no `INCREMENT BY 0`.",
     "The server's own state": "Variables, counters, statistics, plans, logs and the lists of sessions, plugins and "
                               "system tables describe the node.",
 }
@@ -46,7 +46,7 @@ def refusal(sql: str, at: int, trace: Trace) -> str | None:
     if error == ["1180"] and any(re.search(text, message) and re.search(kind, sql, re.I | re.S)
                                  for text, kind in UNSAFE):
         return "Unsafe statements"
-    if error == ["1235"] and re.search(r"(XA|INCREMENT BY 0|sequences).* Galera", message):
+    if error == ["1235"] and re.search(r"(XA|INCREMENT BY 0|sequences|VERSIONING AS SELECT).* Galera", message):
         return "Unsupported statements"
     return None
 

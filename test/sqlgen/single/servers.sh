@@ -10,9 +10,7 @@ start_single() {
     cluster_prepare 1 && node_launch 1 && wait_until "$START_TIMEOUT" sql 1 "DO 0" 2>/dev/null
 }
 
-# The nodes begin as copies of one directory, so none needs an SST. With this method galera-4 would wait for ever.
-start_lockstep() { SST=skip && with_plugin && cluster_start 3; }
-
+start_lockstep() { with_plugin && cluster_start 3; }
 start_galera() { cluster_start 3; }
 
 start() {
