@@ -36,6 +36,9 @@ for statement in "GRANT SELECT ON *.* TO" "GRANT SELECT ON mysql.db TO" "REVOKE 
 done
 expect "and no node takes the account for the role" both_say Y "SELECT select_priv FROM mysql.db WHERE user = 'lender'"
 
+must client 1 --user=lender -e "PREPARE s FROM 'SET PASSWORD=PASSWORD(''Other-pass.4'')'; EXECUTE s"
+expect "a prepared SET PASSWORD is for its own account" both_say lender "SELECT user FROM mysql.user WHERE password = PASSWORD('Other-pass.4')"
+
 for charset in ucs2 utf16 utf32; do
     must run 1 "SET default_storage_engine = Aria, enforce_storage_engine = Aria, old_mode = 'ZERO_DATE_TIME_CAST',
         default_regex_flags = 'DOTALL', system_versioning_alter_history = KEEP, alter_algorithm = COPY;

@@ -230,6 +230,17 @@ static void spell_utf8(struct copy *c, struct ls_lexer *s)
 
 /* ---- accounts ---- */
 
+/* The server sends the session's account only if it has just parsed the statement, and so not for
+ * one that is prepared or in a procedure. */
+static void name_owner_of_password(struct copy *c, struct ls_lexer s, const char *account)
+{
+    if (account != NULL && ls_lexer_skip(&s, "SET") && ls_lexer_skip(&s, "PASSWORD") &&
+        (ls_lexer_is_mark(&s, '=') || ls_lexer_is_mark(&s, ':'))) {
+        replace(c, s.at, 0, " FOR ");
+        append(c, account, strlen(account));
+    }
+}
+
 static void name_accounts(struct copy *c, struct ls_lexer *s,
                           const struct ls_portable_session *session)
 {
@@ -520,6 +531,7 @@ char *ls_portable_text(const struct ls_sql_text *text, const struct ls_portable_
         thin_settings(&c, &s, &first, session->ignores_settings);
     }
     if (ls_portable_is_on_accounts(text)) {
+        name_owner_of_password(&c, s, session->account);
         name_accounts(&c, &s, session);
     } else {
         reword_schema_change(&c, &s, session->utf8_is_mb4);
