@@ -9,6 +9,7 @@ from .trace import ALARM, FAILURE, NODES, Point, Trace, play
 
 OURS, ROWS, SHARED, UNDECIDED, UNSTEADY = "only Lockstep", "rows at risk", "galera-4 too", "undecided", "unsteady"
 FAULTS = (OURS, ROWS, UNDECIDED)
+NOTICED_WITHIN = 10  # statements that a session may go on for after a node has failed
 RETRIES = 2
 ANSWER = ("error", "result", "affected rows", "warnings")
 
@@ -62,11 +63,15 @@ def is_about_cluster(point: Point) -> bool:
     return point.aspect.startswith((NODES, ALARM, FAILURE))
 
 
+def fail_alike(lockstep: Trace, galera: Trace) -> bool:
+    return lockstep.failure() == galera.failure() and abs(lockstep.reached - galera.reached) <= NOTICED_WITHIN
+
+
 def verdict(point: Point, lockstep: Trace, galera: Trace) -> str:
     if point.aspect == ALARM:
         return OURS
-    if point.aspect == FAILURE:  # a session notices at no fixed statement that a node has left
-        return OURS if galera.failure() != point.name else ROWS if point.name == "left" else SHARED
+    if point.aspect == FAILURE and fail_alike(lockstep, galera):
+        return ROWS if point.name == "left" else SHARED
     if not covers(galera, point):
         return UNDECIDED
     if point.aspect.startswith(NODES):
@@ -108,7 +113,7 @@ class Judge:
         """Asks galera-4 again, without the statements at which it has failed."""
         for _ in range(RETRIES):
             undecided = [each for each in differences if each.verdict == UNDECIDED]
-            if not undecided or galera.is_complete or lockstep.failure() == galera.failure():
+            if not undecided or galera.is_complete or fail_alike(lockstep, galera):
                 return
             statements = ["DO 0" if at == galera.reached else sql for at, sql in enumerate(statements)]
             galera = play(self.galera, statements, binlog)

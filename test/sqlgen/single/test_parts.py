@@ -52,6 +52,13 @@ class Verdicts(unittest.TestCase):
         for at in (Point(3, ALARM, "ddl-mismatch"), Point(3, NODES + "rows", "test.t")):
             self.assertIn(judge.verdict(at, trace(at, "x"), trace(at, "x")), judge.FAULTS)
 
+    def test_a_crash_of_galera_elsewhere_is_no_excuse(self) -> None:
+        def crashed(at: int) -> Trace:
+            return Trace({Point(at, FAILURE, "crash"): ["signal 11"]}, reached=at)
+
+        for at, wanted in ((5, judge.UNDECIDED), (51, judge.SHARED), (90, judge.OURS)):
+            self.assertEqual(judge.verdict(Point(50, FAILURE, "crash"), crashed(50), crashed(at)), wanted)
+
     def test_a_failure_hides_only_what_follows(self) -> None:
         single = Trace({Point(1, "result"): ["1"], Point(5, "result"): ["5"]}, reached=9, is_complete=True)
         failed = Trace({Point(4, FAILURE, "crash"): ["signal 11"]}, reached=4)
