@@ -7,7 +7,8 @@ LS_NET=10.0.0
 
 # through PORT ARG...
 through() {
-    in_space 4 mariadb --no-defaults --user=app --host=127.0.0.1 --port="$1" --skip-ssl --batch --skip-column-names "${@:2}"
+    in_space 4 mariadb --no-defaults --user=app --host=127.0.0.1 --port="$1" --skip-ssl --connect-timeout=20 \
+        --batch --skip-column-names "${@:2}"
 }
 uses() { [ "$(through 3306 -e "SELECT @@wsrep_node_name" 2>/dev/null)" = "node$1" ]; }
 shows() { status "$1" "$2" | grep -qE "$3"; }
