@@ -282,6 +282,7 @@ enum ls_rc ls_innodb_sync(const struct ls_innodb *innodb, struct ls_error *err)
 
     ls_mutex_lock(&lock);
     const uint64_t needed = begun + 1;
+    /* NOLINTNEXTLINE(bugprone-infinite-loop): another thread ends its sync */
     while (ended < needed && begun > ended) {
         ls_cond_wait(&changed, &lock);
     }
