@@ -19,7 +19,9 @@ void *ls_survey_encode(const struct ls_survey *s, size_t *size)
     ls_put_u8(&w, (uint8_t)s->kind);
     ls_put_u64(&w, s->id);
     ls_put_i64(&w, s->seqno);
-    ls_put_bytes(&w, &s->table, sizeof(s->table));
+    ls_put_str(&w, s->table.db);
+    ls_put_str(&w, s->table.name);
+    ls_put_u8(&w, s->table.is_local);
     ls_put_u8(&w, s->needs_backup);
     ls_put_u32(&w, s->reading.error);
     ls_put_str(&w, s->reading.value);
@@ -37,7 +39,9 @@ bool ls_survey_decode(const void *data, size_t size, struct ls_survey *out)
 
     *out = (struct ls_survey){.id = ls_get_u64(&r)};
     out->seqno = ls_get_i64(&r);
-    ls_get_bytes(&r, &out->table, sizeof(out->table));
+    ls_get_str(&r, out->table.db, sizeof(out->table.db));
+    ls_get_str(&r, out->table.name, sizeof(out->table.name));
+    out->table.is_local = ls_get_u8(&r) != 0;
     out->needs_backup = ls_get_u8(&r) != 0;
     out->reading.error = ls_get_u32(&r);
     ls_get_str(&r, out->reading.value, sizeof(out->reading.value));

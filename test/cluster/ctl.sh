@@ -43,12 +43,3 @@ replay_on() {
     fi
     eval "$filter" | client "$1" --binary-mode
 }
-
-# converts_as_advised NODE DATABASE TABLE: runs the two commands of the refusal in $LS_WORK/answer.
-converts_as_advised() {
-    local login commands
-    login="--no-defaults --user=app --socket=$(node_dir "$1")/sock"
-    commands=$(sed -n 's/^ERROR.*: \(mariadb-dump .*FILE\)\. Then .*: \(sed .*\)$/\1 \&\& \2/p' "$LS_WORK/answer" |
-        sed -E "s|mariadb(-dump)? |&$login |g; s/ DB/ $2/g; s/ TABLE/ $3/; s|FILE|$LS_WORK/copy.sql|g")
-    [ -n "$commands" ] && bash -c "$commands"
-}

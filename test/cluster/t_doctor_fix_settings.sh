@@ -84,11 +84,12 @@ must set_on 2 log.retention=PT10M
 follow log-retention log.retention "Raise log.retention" set_on 2 log.retention=PT8H
 
 # ---- tables ----
-convert() { sql 1 "ALTER TABLE d.$1 ENGINE=InnoDB" 2>"$LS_WORK/answer" || converts_as_advised 2 d "$1"; }
+convert() { sql 1 "ALTER TABLE d.$1 ENGINE=InnoDB"; }
+copy_first() { ctl_exits 0 1 repair "d.$1" --from node2 --yes --max-pause=30s --save "$LS_WORK/saved.sql" && convert "$1"; }
 must sql 1 "CREATE TABLE d.m (a INT PRIMARY KEY) ENGINE=MyISAM; INSERT INTO d.m VALUES (1)"
 must sql 2 "SET wsrep_sync_wait=15; INSERT INTO d.m VALUES (2), (3)"
-follow storage-engine "not in InnoDB" "save them with mariadb-dump on each node, and load the right dump on one" convert m
-expect_same "the other node has the rows of the dump" 5 "$(sql 1 "SELECT SUM(a) FROM d.m")"
+follow storage-engine "not in InnoDB" "lockstepctl repair DB.TABLE --from NODE" copy_first m
+expect_same "the other node has those rows" 5 "$(sql 1 "SELECT SUM(a) FROM d.m")"
 for i in 1 2; do must sql $i "SET GLOBAL wsrep_mode=REPLICATE_MYISAM"; done
 must sql 1 "CREATE TABLE d.r (a CHAR(36) PRIMARY KEY) ENGINE=MyISAM; INSERT INTO d.r VALUES ('a')"
 follow storage-engine wsrep_mode "run ALTER TABLE ... ENGINE=InnoDB" convert r

@@ -17,12 +17,13 @@ must run 2 "SET wsrep_sync_wait = 15; INSERT INTO own VALUES (1)"
 ordered() { run "$1" "SET wsrep_sync_wait = 1; SELECT $2 ORDER BY id" | xargs; }
 
 must node_stop 2
-expect "no table is converted while a node is down" is_refused 1 "ALTER TABLE own ENGINE=InnoDB" "node2, which may have other rows, is down"
+expect "no table is converted while a node is down" is_refused 1 "ALTER TABLE own ENGINE=InnoDB" "node2, which may have other rows, is down. Start that node"
 must run 1 "ALTER TABLE alike ADD id SERIAL"
 log_mark 2
 must node_start 2
 expect "a node with the same order returns by IST" came_back_by_ist 2
 expect_same "  with the rows numbered as they arrived" "2 1" "$(ordered 2 "n FROM alike")"
+expect "  and the rows that only it has are found then" is_refused 1 "ALTER TABLE own ENGINE=InnoDB" "node2 has other rows (1)"
 
 must node_stop 2
 must run 1 "DROP TABLE own; ALTER TABLE words ADD id SERIAL"

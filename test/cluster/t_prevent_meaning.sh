@@ -3,6 +3,7 @@
 . "$(dirname "$0")/prevent.sh"
 test_begin
 NODE_CNF="wsrep-auto-increment-control=OFF"
+must with_plugin
 must cluster_start 2
 must sql 1 "CREATE DATABASE t"
 must session_open first 1
@@ -43,14 +44,19 @@ expect "a sort that fails" refused "1[0-9]*" 1 "ALTER TABLE t.wide $number"
 both_have "  leaves no column" n "column_name FROM information_schema.columns WHERE table_name = 'wide'"
 
 say "  ENGINE=InnoDB"
+copy_and_convert() {
+    ctl_exits 0 1 repair "t.$1" --from "$2" --yes --max-pause=30s --save "$(mktemp -u "$LS_WORK/saved.XXXXXX")" &&
+        run 1 "ALTER TABLE $1 ENGINE=InnoDB"
+}
 engine_of="engine FROM information_schema.tables WHERE table_schema = 't' AND table_name ="
-for kind in "MyISAM ROW_FORMAT=FIXED" "Aria TRANSACTIONAL=1" MEMORY "MyISAM PARTITION BY RANGE (id) (PARTITION p VALUES LESS THAN (9), PARTITION q VALUES LESS THAN (999))"; do
-    must run 2 "CREATE OR REPLACE TABLE own (id INT PRIMARY KEY, v INT) ENGINE=$kind; INSERT INTO own SELECT seq, 1 FROM seq_1_to_100"
+for kind in MyISAM Aria MEMORY "MyISAM PARTITION BY RANGE (id) (PARTITION p VALUES LESS THAN (9), PARTITION q VALUES LESS THAN (999))"; do
+    must run 2 "CREATE OR REPLACE TABLE own (id INT PRIMARY KEY, v FLOAT) ENGINE=$kind; INSERT INTO own SELECT seq, 1234567 FROM seq_1_to_100"
     expect "$kind with rows on another node is refused" is_refused 1 "SET wsrep_sync_wait = 15; DO (SELECT 1 FROM own); ALTER TABLE own ENGINE=InnoDB" \
-        "node2 has other rows (100) than this node (0)"
-    expect "  and its advice works" converts_as_advised 2 t own
-    must run 2 "UPDATE own SET v = 2 WHERE id = 1"
-    both_have "  with all rows" "101 InnoDB" "SUM(v), (SELECT $engine_of 'own') FROM own"
+        "node2 has other rows (100) than this node (0).*repair DB.TABLE --from NODE"
+    [ "$kind" != MEMORY ] || must run 1 "ALTER TABLE own ENGINE=MyISAM"
+    expect "  and its advice works" copy_and_convert own node2
+    must run 2 "UPDATE own SET v = v + 1 WHERE id = 1"
+    both_have "  with all rows" "123456701 InnoDB" "SUM(v), (SELECT $engine_of 'own') FROM own"
 done
 must run 1 "CREATE TABLE alike (n INT PRIMARY KEY) ENGINE=MyISAM; INSERT INTO alike VALUES (1), (2)"
 must run 2 "SET wsrep_sync_wait = 15; INSERT INTO alike VALUES (3), (1)"
@@ -60,6 +66,29 @@ must run 2 "UPDATE alike SET n = 2 WHERE n = 3; CREATE TABLE numbered LIKE alike
 expect "equal rows are converted, in whatever order" quietly "ALTER TABLE alike ENGINE=InnoDB"
 both_have "  on both nodes" InnoDB "$engine_of 'alike'"
 expect "  and sorted if they get numbers" sorts "INSERT INTO numbered VALUES (1), (2); ALTER TABLE numbered ENGINE=InnoDB, ADD id SERIAL"
-expect "a table that one node lacks is refused" is_refused 1 "CREATE TABLE lone ENGINE=MyISAM SELECT 1 n; ALTER TABLE lone ENGINE=InnoDB" "node2 cannot read it"
-expect "  and the advice works" converts_as_advised 1 t lone
+expect "a table that one node lacks is refused" is_refused 1 "CREATE TABLE lone ENGINE=MyISAM SELECT 1 n; ALTER TABLE lone ENGINE=InnoDB" "node2 cannot read it.*IF NOT EXISTS"
+must run 1 "$(definition 1 lone | cut -f 2 | sed 's/TABLE/& IF NOT EXISTS/; s/\\n/ /g')"
+expect "  and the advice works" copy_and_convert lone node1
+expect "a replica's position may differ" quietly "INSERT INTO mysql.gtid_slave_pos VALUES (9, 1, 1, 1); ALTER TABLE mysql.gtid_slave_pos ENGINE=InnoDB"
+
+# Two nodes have read their copies, and the third waits for a lock, when the table is written.
+is_inserting() { [ "$(sql "$1" "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE INFO LIKE 'INSERT%'")" = 1 ]; }
+is_locked() { ! run "$1" "SET lock_wait_timeout = 0; DELETE FROM late WHERE n = 0" 2>/dev/null; }
+must node_prepare 3
+must node_start 3
+must run 3 "CREATE TABLE late (n INT PRIMARY KEY) ENGINE=MyISAM"
+must tables_equal "1 2 3" t.late
+must session_open holder 3
+must is_silent session holder "LOCK TABLES t.late WRITE"
+run 1 "ALTER TABLE late ENGINE=InnoDB" &
+clients=($!)
+for node in 1 2; do
+    expect "node$node locks the table that it has compared" wait_until 8 is_locked "$node"
+    run "$node" "INSERT INTO late VALUES ($node)" &
+    clients+=($!)
+    wait_until 2 is_inserting "$node"
+done
+session_close holder
+for pid in "${clients[@]}"; do expect "  the conversion and each write succeed" wait "$pid"; done
+both_have "  and the writes are replicated" "1 2" "* FROM late"
 expect "all tables are equal" ctl_exits 0 1 verify t

@@ -166,9 +166,9 @@ static void check_storage_engines(struct ls_doctor *d)
     const struct ls_ctl_node *n = witness(d);
     const char *mode = n != NULL ? ls_ctl_variable(n, "wsrep_mode") : "";
     const char *fix =
-        "Stop the writes to it, and run ALTER TABLE ... ENGINE=InnoDB. If the nodes "
-        "have different rows, that is refused: save them with mariadb-dump on each "
-        "node, and load the right dump on one, with the command in the error message.";
+        "Stop the writes to it, and run ALTER TABLE ... ENGINE=InnoDB. That is refused "
+        "if the nodes have different rows. Then first copy those of the right node, with "
+        "`lockstepctl repair DB.TABLE --from NODE`.";
     LS_AUTO char *replicated =
         ls_ctl_format("ENGINE IN ('%s', '%s')", strstr(mode, "REPLICATE_MYISAM") ? "MyISAM" : "-",
                       strstr(mode, "REPLICATE_ARIA") ? "Aria" : "-");

@@ -2,7 +2,10 @@
 #include "plugin/provider/ddl/surveys.h"
 
 #include "plugin/provider/apply/context.h"
+#include "plugin/provider/ddl/sorted.h"
+#include "plugin/provider/mariadb/local_sql.h"
 #include "plugin/provider/mariadb/server.h"
+#include "plugin/provider/mariadb/table_locks.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/order/trx.h"
 
@@ -17,12 +20,15 @@
 #define OPEN_US (4 * (int64_t)LS_SURVEY_REPEAT_US) /* after a question, as its origin can crash */
 #define COMMIT_WAIT_US 10000000 /* the reader may be waiting for that transaction's locks */
 #define CHECK_US 20000
+#define LOCK_US 500000
+#define LOCK_ATTEMPTS 20
 
 struct survey {
     struct ls_provider *provider;
     uint64_t id;
     int64_t seqno; /* of the last question */
-    struct ls_hash128 table;
+    struct ls_survey_table table;
+    struct ls_hash128 key;
     char *query;
     int64_t open_until_us;
     bool has_reader, is_read;
@@ -70,6 +76,7 @@ static struct survey *add(struct ls_provider *p, const struct ls_survey *questio
         *oldest = (struct survey){.provider = p,
                                   .id = question->id,
                                   .table = question->table,
+                                  .key = ls_sorted_key(question->table.db, question->table.name),
                                   .query = strdup(question->query)};
         LS_ASSERT(oldest->query != NULL);
     }
@@ -78,7 +85,7 @@ static struct survey *add(struct ls_provider *p, const struct ls_survey *questio
 
 static void interrupt_reader(const struct survey *s)
 {
-    if (s->session != NULL) {
+    if (s->session != NULL && !s->is_read) {
         ls_server_interrupt(s->session->connection);
     }
 }
@@ -142,47 +149,90 @@ static void note_value(void *ctx, const struct ls_own_row *row)
     ls_text_copy(r->value, sizeof(r->value), row->values[0] != NULL ? row->values[0] : "");
 }
 
-struct ls_survey_reading ls_surveys_read(const char *query, enum ls_patience patience)
-{
-    struct ls_survey_reading reading = {0};
+/* A write to a table that is not replicated passes neither the provider nor the log. So the reader
+ * locks such a table, until the statement asks for it and thereby keeps the writers out itself. */
+struct reader {
+    struct survey *survey;
+    bool has_lock;
+    unsigned lock_attempts;
+    int64_t lock_upto; /* the last seqno that was delivered while the survey was open */
+};
 
-    reading.error = ls_local_sql_ask(query, patience, note_value, &reading);
-    return reading;
+static void unlock_table(struct reader *r)
+{
+    if (r->has_lock) {
+        ls_table_locks_release(r->survey->table.db, r->survey->table.name, LS_TABLE_LOCK_READ_ONLY);
+        r->has_lock = false;
+    }
 }
 
 /* False: it is to be tried again. */
-static bool try_reading(const struct survey *s, int64_t seqno, struct ls_survey_reading *out)
+static bool try_reading(struct reader *r, int64_t seqno, struct ls_survey_reading *out)
 {
+    const struct survey *s = r->survey;
+
     *out = (struct ls_survey_reading){.error = LS_ER_NOT_SUPPORTED_YET};
+    unlock_table(r);
     if (ls_monitor_position(&s->provider->apply_order) < seqno) {
         ls_thread_sleep(CHECK_US);
         return false;
     }
-    if (s->session != NULL) {
-        out->error = ls_own_session_query(s->session, s->query, note_value, out);
+    if (s->session == NULL) {
+        return true;
     }
+    if (s->table.is_local && ls_table_locks_known()) {
+        r->has_lock =
+            ls_table_locks_take(s->table.db, s->table.name, LS_TABLE_LOCK_READ_ONLY, LOCK_US);
+        if (!r->has_lock) {
+            out->error = LS_ER_LOCK_WAIT_TIMEOUT;
+            return ++r->lock_attempts >= LOCK_ATTEMPTS;
+        }
+    }
+    out->error = ls_own_session_query(s->session, s->query, note_value, out);
     return !ls_local_sql_has_met_lock(out->error);
+}
+
+/* The state's lock is held, and is released meanwhile. The table stays locked after the survey's
+ * end while this node has yet to come to the statement. */
+static void rest(struct reader *r)
+{
+    struct ls_provider *p = r->survey->provider;
+    struct ls_surveys *all = p->apply->surveys;
+    const bool was_open = is_open(r->survey);
+    int64_t waiter;
+
+    ls_cond_wait_until(&all->changed, &all->lock, ls_clock_us() + CHECK_US);
+    r->lock_upto = was_open ? atomic_load(&p->delivered_seqno) : r->lock_upto;
+    const bool is_over = all->halted || (!is_open(r->survey) &&
+                                         ls_monitor_position(&p->apply_order) >= r->lock_upto);
+    ls_mutex_unlock(&all->lock);
+    if (r->has_lock && (is_over || ls_server_is_killed() ||
+                        ls_running_waits_for_me(&p->running, INT64_MAX, &waiter))) {
+        unlock_table(r);
+    }
+    ls_mutex_lock(&all->lock);
 }
 
 static void *run_reader(void *arg)
 {
     struct survey *s = arg;
     struct ls_surveys *all = s->provider->apply->surveys;
+    struct reader reader = {.survey = s};
     struct ls_survey_reading reading;
     struct ls_own_session session;
     const bool is_usable = ls_own_session_known() && ls_own_session_open(&session);
 
     ls_mutex_lock(&all->lock);
     s->session = is_usable ? &session : NULL;
-    while (is_open(s)) {
+    while (is_open(s) || reader.has_lock) {
         const int64_t seqno = s->seqno;
 
-        if (s->is_read) { /* until it is asked again */
-            ls_cond_wait_until(&all->changed, &all->lock, s->open_until_us);
+        if (s->is_read || !is_open(s)) {
+            rest(&reader);
             continue;
         }
         ls_mutex_unlock(&all->lock);
-        const bool is_read = try_reading(s, seqno, &reading);
+        const bool is_read = try_reading(&reader, seqno, &reading);
         ls_mutex_lock(&all->lock);
         if (is_read && seqno == s->seqno) {
             s->reading = reading;
@@ -289,7 +339,7 @@ static bool writes_surveyed_table(struct ls_surveys *all, const struct ls_trx *t
     for (const struct survey *s = all->at; s < all->at + KEPT; s++) {
         if (s->open_until_us != 0 && is_open(s)) {
             any_open = true;
-            writes = writes || ls_ws_find_key(trx->builder, &s->table, &key) >= 0;
+            writes = writes || ls_ws_find_key(trx->builder, &s->key, &key) >= 0;
         }
     }
     atomic_store(&all->any_open, any_open);
@@ -337,7 +387,7 @@ bool ls_surveys_premise_holds(struct ls_provider *p, const struct ls_survey *pre
     }
     ls_mutex_unlock(&all->lock);
     if (reading.value[0] == '\0') {
-        reading = ls_surveys_read(premise->query, LS_PATIENT);
+        reading.error = ls_local_sql_ask(premise->query, LS_PATIENT, note_value, &reading);
     }
     return reading.error == 0 && strcmp(reading.value, premise->reading.value) == 0;
 }

@@ -1,4 +1,4 @@
-/* Each node's part in a survey (plugin/records/survey.h): it keeps its clients' commits off the
+/* Each node's part in a survey (plugin/records/survey.h): it keeps its clients' writes off the
  * table, reads its copy on a thread of its own, and orders the answer. origin/survey.h asks.
  *
  * The state has a lock of its own, which is taken inside the provider's. */
@@ -6,7 +6,6 @@
 #define LS_PROVIDER_DDL_SURVEYS_H
 
 #include "plugin/provider/ddl/rules/copies.h"
-#include "plugin/provider/mariadb/local_sql.h"
 
 #define LS_SURVEY_REPEAT_US 1000000 /* an entry can be lost with its leader */
 
@@ -38,8 +37,6 @@ void ls_surveys_await(struct ls_provider *p, const struct ls_survey *question, i
  * waited too long, and must fail with a deadlock error. */
 bool ls_surveys_refuse_commit(struct ls_provider *p, struct ls_trx *trx);
 
-/* Runs a survey's query on this node, now. */
-struct ls_survey_reading ls_surveys_read(const char *query, enum ls_patience patience);
 /* On an applier, before it executes the statement: whether this node's copy fits its premise. A
  * node that has not answered the survey reads the table now. */
 bool ls_surveys_premise_holds(struct ls_provider *p, const struct ls_survey *premise);

@@ -80,10 +80,12 @@ static bool keeps_counter(const struct ls_sql_text *text, const struct ls_table_
     return false;
 }
 
-/* The script of mariadb-tzinfo-to-sql converts these tables, and then replaces all their rows. */
-static bool is_time_zone_table(const struct ls_table_name *n)
+/* The script of mariadb-tzinfo-to-sql converts its tables, and then replaces all their rows. A
+ * replica's position stays on its node in any storage engine. */
+static bool may_differ(const struct ls_table_name *n)
 {
-    return strcmp(n->db, "mysql") == 0 && strncmp(n->table, "time_zone", strlen("time_zone")) == 0;
+    return strcmp(n->db, "mysql") == 0 && (strstr(n->table, "time_zone") == n->table ||
+                                           strstr(n->table, "gtid_slave_pos") == n->table);
 }
 
 struct ls_needs ls_fills_needs(const struct ls_sql_text *text, const struct ls_table_facts *t,
@@ -95,7 +97,7 @@ struct ls_needs ls_fills_needs(const struct ls_sql_text *text, const struct ls_t
     if (!ls_clauses_read_alter(text, &alter)) {
         return q.needs;
     }
-    q.needs.rows = t->is_local && !is_time_zone_table(&t->name) &&
+    q.needs.rows = t->is_local && !may_differ(&t->name) &&
                    (alter.names_innodb || (alter.names_engine && t->enforces_innodb));
     if (!t->is_innodb && !q.needs.rows) {
         return q.needs;

@@ -70,7 +70,7 @@ char *ls_fills_rows_query(const struct ls_table_facts *t, const char *gaps);
 char *ls_fills_columns_query(const struct ls_table_name *n);
 
 /* How the nodes' copies of a table compare, the gravest last. */
-enum ls_copies { LS_COPIES_EQUAL, LS_COPIES_OTHER_ORDER, LS_COPIES_UNKNOWN, LS_COPIES_OTHER_ROWS };
+enum ls_copies { LS_COPIES_EQUAL, LS_COPIES_OTHER_ORDER, LS_COPIES_OTHER_ROWS, LS_COPIES_UNKNOWN };
 
 /* The query below is this and a SELECT. */
 #define LS_FILLS_SETTINGS "SET STATEMENT sql_mode=0, sql_big_selects=1, sql_buffer_result=0 FOR "

@@ -28,6 +28,7 @@ static const struct {
 } types[] = {[LS_TABLE_LOCK_OTHER] = {-1, ""},
              [LS_TABLE_LOCK_DEFINITION] = {1, "MDL_SHARED"},
              [LS_TABLE_LOCK_WRITE] = {4, "MDL_SHARED_WRITE"},
+             [LS_TABLE_LOCK_READ_ONLY] = {6, "MDL_SHARED_READ_ONLY"},
              [LS_TABLE_LOCK_NO_WRITE] = {7, "MDL_SHARED_NO_WRITE"},
              [LS_TABLE_LOCK_EXCLUSIVE] = {9, "MDL_EXCLUSIVE"}};
 

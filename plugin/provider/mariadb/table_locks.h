@@ -11,6 +11,7 @@ enum ls_table_lock_type {
     LS_TABLE_LOCK_WRITE,
     LS_TABLE_LOCK_NO_WRITE,
     LS_TABLE_LOCK_EXCLUSIVE,
+    LS_TABLE_LOCK_READ_ONLY, /* keeps writers out, and lets ALTER TABLE copy the rows */
 };
 
 struct ls_table_lock {

@@ -98,18 +98,6 @@ static enum ls_unsafety explain_order(const struct ls_table_facts *t,
                                                                                : LS_SAFE_IF_SORTED;
 }
 
-void ls_unsafe_explain_copies(struct ls_unsafe_finding *f, const char *cause)
-{
-    snprintf(
-        f->reason, sizeof(f->reason),
-        "The rows of %.40s.%.40s are not replicated like InnoDB's, and %s. Stop its writers, and "
-        "save each node's copy: mariadb-dump DB TABLE >FILE. Then replace all copies with "
-        "the right one: "
-        "sed -E '/^(\\)| *.PARTITION)/s/ENGINE ?= ?\\w+/ENGINE=InnoDB/' FILE | "
-        "mariadb --init-command='SET innodb_strict_mode=0' DB",
-        f->question.table.db, f->question.table.table, cause);
-}
-
 static enum ls_unsafety explain_unread(const struct ls_table_name *n, unsigned error,
                                        char reason[LS_UNSAFE_REASON_SIZE])
 {

@@ -37,7 +37,5 @@ struct ls_unsafe_finding {
 /* keys, events: as the server has passed them. */
 enum ls_unsafety ls_unsafe_examine(const wsrep_key_t *keys, size_t count, const wsrep_buf_t *events,
                                    enum ls_patience patience, struct ls_unsafe_finding *out);
-/* Gives the reason for a table that is not replicated, and is not known to be equal. */
-void ls_unsafe_explain_copies(struct ls_unsafe_finding *f, const char *cause);
 
 #endif

@@ -42,7 +42,7 @@ static struct ls_copies_verdict judge(const char *nodes, bool is_replicated)
 
 static void assert_verdict(const char *nodes, bool is_replicated, const char *wanted)
 {
-    static const char *const names[] = {"equal", "order", "unknown", "rows"};
+    static const char *const names[] = {"equal", "order", "rows", "unknown"};
     const struct ls_copies_verdict v = judge(nodes, is_replicated);
     char found[64];
 
@@ -64,6 +64,7 @@ static void test_verdicts(void **state)
         {"=", "equal backup", "equal backup"},
         {"==o", "order", "order"},
         {"=ro", "rows", "rows"},
+        {"=rm", "rows", "unknown"},
         {"==e", "unknown", "unknown"},
         {"==m", "equal", "unknown"},
         {"==s", "equal awaits", "unknown awaits"},

@@ -31,19 +31,22 @@ static _Thread_local struct {
 static bool is_written(struct ls_provider *p)
 {
     const int64_t upto = atomic_load(&p->delivered_seqno);
+    const struct ls_hash128 table =
+        ls_sorted_key(current.question.table.db, current.question.table.name);
 
-    if (ls_sorted_last_use(p, &current.question.table, current.unwritten_upto, upto).is_found) {
+    if (ls_sorted_last_use(p, &table, current.unwritten_upto, upto).is_found) {
         return true;
     }
     current.unwritten_upto = upto;
     return false;
 }
 
-static void give_up(const char *cause)
+static void give_up(const char *cause, const char *advice)
 {
     struct ls_copies_verdict *v = &current.result.verdict;
 
     v->copies = LS_COPIES_UNKNOWN;
+    v->advice = advice;
     ls_text_copy(v->cause, sizeof(v->cause), cause);
 }
 
@@ -96,7 +99,7 @@ static bool ask(struct ls_provider *p, bool is_replicated)
             }
         }
     }
-    give_up("the comparison was interrupted");
+    give_up("the comparison was interrupted", "Check that this node is Synced");
     return true;
 }
 
@@ -117,17 +120,20 @@ const struct ls_survey_result *ls_survey_run(struct ls_provider *p,
     }
     ls_survey_end(p);
     if (ls_node_format(p) < LS_FORMAT_SURVEYS || ls_replica_is(p)) {
-        give_up("comparing the nodes' copies needs lockstepctl upgrade-format");
+        give_up("the nodes cannot compare it below cluster format 7",
+                "Run lockstepctl upgrade-format");
         return &current.result;
     }
     current.question = (struct ls_survey){.kind = LS_SURVEY_ASK,
                                           .id = ls_os_random(),
-                                          .table = ls_sorted_key(q->table.db, q->table.table),
+                                          .table.is_local = !q->is_replicated,
                                           .query = strdup(q->query)};
     LS_ASSERT(current.question.query != NULL);
+    ls_text_copy(current.question.table.db, LS_SURVEY_NAME_SIZE, q->table.db);
+    ls_text_copy(current.question.table.name, LS_SURVEY_NAME_SIZE, q->table.table);
     ls_server_wait_begin();
     for (int i = 0; i < QUESTIONS_MAX && !ask(p, q->is_replicated); i++) {
-        give_up("it is written whenever the nodes compare it");
+        give_up("it is written whenever the nodes compare it", "Stop its writers");
     }
     ls_server_wait_end();
     return &current.result;

@@ -3,7 +3,6 @@
 
 #include "plugin/provider/ddl/origin/survey.h"
 #include "plugin/provider/ddl/sorted.h"
-#include "plugin/provider/ddl/surveys.h"
 #include "plugin/provider/mariadb/refuse.h"
 #include "plugin/provider/mariadb/server.h"
 #include "plugin/provider/mariadb/unsafe.h"
@@ -13,7 +12,6 @@
 
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 #define REFUSED "Refused, and no node has changed. "
 #define REORDERS_MAX 10
@@ -60,7 +58,10 @@ static enum ls_unsafety examine_copies(struct ls_provider *p, bool sort_suffices
         return LS_SAFE_NOW;
     }
     if (!q->is_replicated && r->verdict.copies != LS_COPIES_OTHER_ORDER) {
-        ls_unsafe_explain_copies(&statement.finding, r->verdict.cause);
+        snprintf(statement.finding.reason, sizeof(statement.finding.reason),
+                 "The rows of %.48s.%.48s are not replicated like InnoDB's, and %s. %s. Then "
+                 "repeat the statement",
+                 q->table.db, q->table.table, r->verdict.cause, r->verdict.advice);
     }
     return ls_server_is_killed() ? LS_UNSAFE_IF_STUCK : LS_UNSAFE;
 }
@@ -132,23 +133,11 @@ void ls_unsafe_end(struct ls_provider *p)
     ls_survey_end(p);
 }
 
-/* The log does not show writes to a table that is not replicated. So this node's copy is read
- * again, if that is quick. */
-static bool has_local_write(void)
-{
-    if (statement.premise == NULL || statement.finding.question.is_replicated) {
-        return false;
-    }
-    const struct ls_survey_reading now = ls_surveys_read(statement.premise->query, LS_HURRIED);
-    return now.error == 0 && strcmp(now.value, statement.premise->reading.value) != 0;
-}
-
 enum ls_unsafe_turn ls_unsafe_at_turn(struct ls_provider *p, int64_t seqno)
 {
     enum ls_unsafety result = LS_SAFE_NOW;
 
-    if (!statement.is_reported &&
-        (last_use(p, statement.safe_at, seqno - 1).is_found || has_local_write())) {
+    if (!statement.is_reported && last_use(p, statement.safe_at, seqno - 1).is_found) {
         statement.is_stale = true; /* and so is a premise, which is in the write-set */
         result = statement.premise != NULL ? LS_UNSAFE_IF_STUCK : examine(p, seqno - 1, LS_HURRIED);
     }

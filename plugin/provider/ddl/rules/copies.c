@@ -6,6 +6,17 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define ER_NO_SUCH_TABLE 1146
+
+/* None of these steps deletes a row without saving it. */
+#define COPY_ROWS                                                                                  \
+    "Stop its writers, and copy the right node's rows: lockstepctl repair DB.TABLE --from NODE "   \
+    "(if it is not MyISAM or Aria, alter it to ENGINE=MyISAM first)"
+#define CREATE_IT "Run its text from SHOW CREATE TABLE again, as CREATE TABLE IF NOT EXISTS"
+#define CHECK_IT "Stop its writers, and run CHECK TABLE on that node"
+#define START_NODE "Start that node, or take it out with lockstepctl remove if it is gone for good"
+#define AWAIT_NODE "Wait until that node is Synced"
+
 void ls_answers_add(struct ls_answers *all, const struct ls_uuid *node,
                     const struct ls_survey_reading *reading)
 {
@@ -27,13 +38,14 @@ const struct ls_survey_reading *ls_answers_find(const struct ls_answers *all,
 }
 
 /* Keeps the gravest finding. */
-__attribute__((format(printf, 3, 4))) static void find(struct ls_copies_verdict *v,
-                                                       enum ls_copies copies, const char *fmt, ...)
+__attribute__((format(printf, 4, 5))) static void
+find(struct ls_copies_verdict *v, enum ls_copies copies, const char *advice, const char *fmt, ...)
 {
     va_list args;
 
     if (copies > v->copies) {
         v->copies = copies;
+        v->advice = advice;
         va_start(args, fmt);
         vsnprintf(v->cause, sizeof(v->cause), fmt, args);
         va_end(args);
@@ -50,12 +62,13 @@ struct ls_copies_verdict ls_copies_judge(const struct ls_survey_reading *own,
     unsigned weight = 0, unchecked = 0;
 
     if (own->error != 0) {
-        find(&v, LS_COPIES_UNKNOWN, "this node cannot read it (error %u)", own->error);
+        find(&v, LS_COPIES_UNKNOWN, CHECK_IT, "this node cannot read it (error %u)", own->error);
         return v;
     }
     for (uint32_t i = 0; i < config->missing_count; i++) {
         if (!config->missing[i].no_data) {
-            find(&v, silence, "%.32s, which may have other rows, is down", config->missing[i].name);
+            find(&v, silence, START_NODE, "%.32s, which may have other rows, is down",
+                 config->missing[i].name);
         }
     }
     for (const struct ls_member *m = config->members; m < config->members + config->count; m++) {
@@ -64,15 +77,17 @@ struct ls_copies_verdict ls_copies_judge(const struct ls_survey_reading *own,
 
         weight += votes;
         if (r != NULL && r->error != 0) {
-            find(&v, LS_COPIES_UNKNOWN, "%.32s cannot read it (error %u)", m->name, r->error);
+            find(&v, LS_COPIES_UNKNOWN, r->error == ER_NO_SUCH_TABLE ? CREATE_IT : CHECK_IT,
+                 "%.32s cannot read it (error %u)", m->name, r->error);
         } else if (r != NULL) {
-            find(&v, ls_fills_compare(own->value, r->value),
+            find(&v, ls_fills_compare(own->value, r->value), COPY_ROWS,
                  "%.32s has other rows (%llu) than this node (%llu)", m->name,
                  strtoull(r->value, NULL, 10), rows);
         } else if (!m->no_data) {
             unchecked += ls_node_is_full(m->state) ? votes : 0;
             v.awaits_answer = v.awaits_answer || !is_replicated || m->state == LS_NODE_SYNCED;
-            find(&v, silence, "%.32s, which may have other rows, does not answer", m->name);
+            find(&v, silence, AWAIT_NODE, "%.32s, which may have other rows, does not answer",
+                 m->name);
         }
     }
     v.needs_answers = v.copies == LS_COPIES_EQUAL && unchecked > 0 && 2 * unchecked >= weight;

@@ -23,6 +23,7 @@ struct ls_copies_verdict {
     bool needs_answers; /* no majority of the voters has, so the verdict could cost the quorum */
     bool needs_backup;  /* see struct ls_survey */
     char cause[LS_COPIES_CAUSE_SIZE]; /* a clause, for LS_COPIES_OTHER_ROWS and _UNKNOWN */
+    const char *advice;               /* a sentence for those, if the table is not replicated */
 };
 
 void ls_answers_add(struct ls_answers *all, const struct ls_uuid *node,
