@@ -23,7 +23,7 @@ log_mark 2
 must node_start 2
 expect "a node with the same order returns by IST" came_back_by_ist 2
 expect_same "  with the rows numbered as they arrived" "2 1" "$(ordered 2 "n FROM alike")"
-expect "  and the rows that only it has are found then" is_refused 1 "ALTER TABLE own ENGINE=InnoDB" "node2 has other rows (1)"
+expect "  and the rows that only it has are found then" is_refused 1 "ALTER TABLE own ENGINE=InnoDB" "node2 has other rows .1. than"
 
 must node_stop 2
 must run 1 "DROP TABLE own; ALTER TABLE words ADD id SERIAL"

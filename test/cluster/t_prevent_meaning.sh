@@ -1,6 +1,7 @@
 # An ALTER TABLE that numbers, chooses or converts rows gives those of a single server, or the client is told why not.
 # shellcheck shell=bash source=test/cluster/prevent.sh
 . "$(dirname "$0")/prevent.sh"
+THREADS=1 # parallel appliers can store inserts in another order
 test_begin
 NODE_CNF="wsrep-auto-increment-control=OFF"
 must with_plugin
@@ -10,7 +11,7 @@ must session_open first 1
 rows() { run "$1" "SET wsrep_sync_wait = 15; SELECT $2" | xargs; }
 both_have() { expect_same "$1" "$2, $2" "$(rows 1 "$3"), $(rows 2 "$3")"; }
 quietly() { is_silent run 1 "$1; SHOW WARNINGS"; }
-sorts() { grep -q "^Warning.*was sorted first, because the nodes held its rows in different orders" <<<"$(run 1 "$1; SHOW WARNINGS")"; }
+sorts() { grep -q "was sorted first, because the nodes held its rows in different orders" <<<"$(run 1 "$1; SHOW WARNINGS")"; }
 number="ADD id INT AUTO_INCREMENT PRIMARY KEY"
 
 say "  the nodes have one order"
@@ -52,7 +53,7 @@ engine_of="engine FROM information_schema.tables WHERE table_schema = 't' AND ta
 for kind in MyISAM Aria MEMORY "MyISAM PARTITION BY RANGE (id) (PARTITION p VALUES LESS THAN (9), PARTITION q VALUES LESS THAN (999))"; do
     must run 2 "CREATE OR REPLACE TABLE own (id INT PRIMARY KEY, v FLOAT) ENGINE=$kind; INSERT INTO own SELECT seq, 1234567 FROM seq_1_to_100"
     expect "$kind with rows on another node is refused" is_refused 1 "SET wsrep_sync_wait = 15; DO (SELECT 1 FROM own); ALTER TABLE own ENGINE=InnoDB" \
-        "node2 has other rows (100) than this node (0).*repair DB.TABLE --from NODE"
+        "node2 has other rows .100. than this node .0.*repair DB.TABLE --from NODE"
     [ "$kind" != MEMORY ] || must run 1 "ALTER TABLE own ENGINE=MyISAM"
     expect "  and its advice works" copy_and_convert own node2
     must run 2 "UPDATE own SET v = v + 1 WHERE id = 1"

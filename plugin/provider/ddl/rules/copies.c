@@ -91,8 +91,7 @@ struct ls_copies_verdict ls_copies_judge(const struct ls_survey_reading *own,
         }
     }
     v.needs_answers = v.copies == LS_COPIES_EQUAL && unchecked > 0 && 2 * unchecked >= weight;
-    /* Only the origin of a row can store it out of the log's order. So two nodes that agree have
-     * the order that a restore gets, unless one is a copy of the other. */
+    /* Two nodes rarely leave the log's order in the same way, so a restore should get theirs. */
     v.needs_backup = is_replicated ? rows > 1 && all->count < 2 : rows > 0;
     return v;
 }
