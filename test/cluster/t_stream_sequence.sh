@@ -34,10 +34,17 @@ for other in "$draw" "$STREAM_ROWS; $draw"; do
 done
 expect "the log names the sequence" log_says 1 "Deadlock on sequence t.ids"
 
+# An aborted NEXTVAL leaves its value in the sequence's row, so the next one changes nothing there.
+must draws_behind "ALTER TABLE t.s COMMENT 'aborts the stream'"
+must gets_deadlock stream
+must wait_until 30 has_fragments 0 "1 2"
+must draws_behind "$draw"
+must gets_deadlock stream
+
 must answers stream "SET wsrep_trx_fragment_unit = 'statements'"
 must draws_behind "$draw"
 expect_silent "with the advised unit it goes on" session_answer stream
 must answers stream COMMIT
 expect "both nodes have the stream's commits" has_rows stream 2 "1 2"
-expect "and the other node's" has_rows other 3 "1 2"
+expect "and the other node's" has_rows other 4 "1 2"
 streams_are_over "1 2"

@@ -2,6 +2,7 @@
 #include "plugin/provider/client/deadlocks.h"
 
 #include "plugin/provider/client/context.h"
+#include "plugin/provider/mariadb/frm.h"
 #include "plugin/provider/mariadb/lock_holders.h"
 #include "plugin/provider/mariadb/lock_waits.h"
 #include "plugin/provider/mariadb/server.h"
@@ -19,6 +20,7 @@
 /* The holder at the end of a chain can wait for the applier in ways that cannot be read: for a row
  * lock, in a causal read, or through its application. After this time that is assumed. */
 #define PATIENCE_US 10000000
+#define SEQUENCE_PATIENCE_US 2000000
 
 struct ls_deadlocks {
     struct ls_provider *p;
@@ -31,7 +33,7 @@ struct ls_deadlocks {
 struct search {
     struct ls_provider *p;
     int64_t seqno; /* the first one that is not applied */
-    bool is_overdue;
+    int64_t waited_us;
     const struct ls_table_lock *sender; /* a lock of the stream that is being checked */
     bool found;
 };
@@ -85,8 +87,7 @@ static void find_sequence_user(void *arg, const struct ls_table_lock *lock)
     if (lock->granted && lock->db != NULL && lock->connection != s->sender->connection &&
         table_of(lock) == table_of(s->sender)) {
         s->found |= ls_lock_holder_has_priority(lock->connection) ||
-                    ls_table_locks_is_aborted(lock) ||
-                    ls_lock_holder_is_killed(lock->connection) ||
+                    ls_table_locks_is_aborted(lock) || ls_lock_holder_is_killed(lock->connection) ||
                     ls_server_has_locked_tables(lock->connection);
     }
 }
@@ -106,6 +107,18 @@ static bool finds(struct search *s, void (*fn)(void *arg, const struct ls_table_
     return s->found;
 }
 
+/* NEXTVAL appends no key if the sequence's row has its value already, as after a NEXTVAL that was
+ * aborted. So after a while, any sequence that the stream has used counts. */
+static bool may_hold_latch(const struct search *s, const struct fragment *f,
+                           const struct ls_table_lock *lock)
+{
+    struct ls_frm frm;
+
+    return f->sequence == table_of(lock) ||
+           (s->waited_us >= SEQUENCE_PATIENCE_US && ls_frm_read(lock->db, lock->table, 0, &frm) &&
+            frm.is_sequence);
+}
+
 static void check_stream(struct search *s, const struct ls_table_lock *lock)
 {
     struct fragment f = {.connection = lock->connection};
@@ -122,7 +135,7 @@ static void check_stream(struct search *s, const struct ls_table_lock *lock)
                 "transaction is rolled back. Do not stream under LOCK TABLES",
                 (long long)s->seqno, lock->connection_id);
         ls_lock_holder_abort_stream(lock->connection);
-    } else if (f.sequence == table_of(lock) && finds(s, find_sequence_user)) {
+    } else if (may_hold_latch(s, &f, lock) && finds(s, find_sequence_user)) {
         ls_info("Deadlock on sequence %s.%s: connection %lu holds it while its fragment waits for "
                 "seqno %lld, and replication needs it. The streamed transaction is rolled back. "
                 "Repeat it with wsrep_trx_fragment_unit=statements, or without streaming",
@@ -138,7 +151,7 @@ static bool must_yield(void *arg, void *blocker, void *holder)
 
     return !ls_lock_holder_has_priority(blocker) &&
            (ls_server_has_locked_tables(blocker) || !atomic_load(&s->p->change.open)) &&
-           (s->is_overdue || ls_lock_holder_awaits_order(holder));
+           (s->waited_us >= PATIENCE_US || ls_lock_holder_awaits_order(holder));
 }
 
 static void check_lock(void *arg, const struct ls_table_lock *lock)
@@ -160,7 +173,7 @@ static void check_lock(void *arg, const struct ls_table_lock *lock)
 
 static void check(struct ls_provider *p, int64_t seqno, int64_t waited_us)
 {
-    struct search s = {.p = p, .seqno = seqno, .is_overdue = waited_us >= PATIENCE_US};
+    struct search s = {.p = p, .seqno = seqno, .waited_us = waited_us};
     struct ls_own_connection c;
 
     /* A connection can be made only while the server is up, which a running seqno proves. */

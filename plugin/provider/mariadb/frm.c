@@ -24,6 +24,9 @@
 #define MAGIC 0x01fe
 #define HEADER_SIZE 64
 #define ENGINE_AT 3
+#define CHOICES_AT 39 /* two bits for each table option */
+#define SEQUENCE_BITS 0x30
+#define SEQUENCE_YES 0x20
 #define PARTITIONS_ENGINE_AT 61
 #define ENGINE_INNODB 12
 #define ENGINE_PARTITION 20
@@ -262,6 +265,8 @@ bool ls_frm_parse(const void *bytes, size_t size, unsigned index_number, struct 
     struct ls_reader partitions = reader_at(bytes, size, PARTITIONS_ENGINE_AT);
     out->has_innodb_partitions =
         ls_get_u8(&header) == ENGINE_PARTITION && ls_get_u8(&partitions) == ENGINE_INNODB;
+    struct ls_reader choices = reader_at(bytes, size, CHOICES_AT);
+    out->is_sequence = (ls_get_u8(&choices) & SEQUENCE_BITS) == SEQUENCE_YES;
     ok = ok && find_columns(bytes, size, ls_get_u16(&header), &columns);
     struct ls_reader r = reader_at(bytes, size, ls_get_u16(&header));
     unsigned count = ls_get_u8(&r), high = ls_get_u8(&r);

@@ -60,6 +60,7 @@ struct ls_frm {
     bool has_index;  /* the one that was asked for, which is then `index` */
     bool has_hashed; /* any of its indexes */
     bool has_innodb_partitions;
+    bool is_sequence;
     bool by_transaction; /* it is system-versioned, with transaction ids for its periods */
     unsigned index_count;
     struct ls_index index;
