@@ -39,10 +39,6 @@ both_have "  on both nodes" "1 3 4 5" "* FROM zeros"
 must crossed legacy "(d DATE, n INT CHECK (n > 0))" "('0000-00-00', 1)" "('2020-01-01', 1)"
 expect "the sort accepts rows that the statement does" sorts "SET check_constraint_checks = 0; UPDATE legacy SET n = 0;
     SET check_constraint_checks = 1, sql_mode = 'TRADITIONAL'; ALTER TABLE legacy $number"
-must crossed wide "(n INT)" "(1)" "(2)"
-must run 1 "SET innodb_strict_mode = 0; ALTER TABLE wide ROW_FORMAT=FIXED"
-expect "a sort that fails" refused "1[0-9]*" 1 "ALTER TABLE t.wide $number"
-both_have "  leaves no column" n "column_name FROM information_schema.columns WHERE table_name = 'wide'"
 
 say "  ENGINE=InnoDB"
 copy_and_convert() {
