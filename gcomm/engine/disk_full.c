@@ -48,7 +48,21 @@ bool engine_disk_full_log_fits(const struct ls_engine *e, uint64_t bytes)
                      &free_bytes);
 }
 
-static bool have_quorum_in(struct ls_engine *e, const struct ls_config *config, bool smaller)
+static bool has_full_database_disk(const struct engine_peer *p)
+{
+    const struct ls_report_disks *disks = &p->known.report.disks;
+    bool full = false;
+
+    for (size_t i = 0; i < disks->count; i++) {
+        full |= disks->at[i].full && (disks->at[i].holds & LS_DISK_DATA) != 0;
+    }
+    return full;
+}
+
+/* yields: a member with a full disk whose turn comes earlier counts as gone. Otherwise two full
+ * nodes would leave together when a third one returns. */
+static bool have_quorum_in(struct ls_engine *e, const struct ls_config *config, bool smaller,
+                           bool yields)
 {
     uint32_t weight = ls_config_weight(config);
     uint32_t total = ls_config_votes(config);
@@ -58,7 +72,8 @@ static bool have_quorum_in(struct ls_engine *e, const struct ls_config *config, 
     for (uint32_t i = 0; i < config->count; i++) {
         const struct ls_member *m = &config->members[i];
         const struct engine_peer *p = engine_peers_find(e, &m->id);
-        if (m->role != LS_MEMBER_VOTER) {
+        yields = yields && !ls_uuid_equal(&m->id, &e->identity.id);
+        if (m->role != LS_MEMBER_VOTER || (yields && p != NULL && has_full_database_disk(p))) {
             continue;
         }
         if (p != NULL && p->up) {
@@ -76,7 +91,8 @@ bool engine_disk_full_others_have_quorum(struct ls_engine *e, bool smaller)
     struct ls_core_status st;
 
     ls_core_get_status(e->core, &st);
-    return have_quorum_in(e, st.config, smaller) && have_quorum_in(e, st.old, smaller);
+    return have_quorum_in(e, st.config, smaller, false) &&
+           have_quorum_in(e, st.old, smaller, false);
 }
 
 static bool is_own_turn(struct ls_engine *e)
@@ -91,7 +107,7 @@ static bool is_own_turn(struct ls_engine *e)
     ls_core_get_status(e->core, &st);
     index = st.config != NULL ? ls_config_index_of(st.config, &e->identity.id) : -1;
     return index >= 0 && e->now_us >= e->disk.low_since_us + index * TURN_US &&
-           engine_disk_full_others_have_quorum(e, false);
+           have_quorum_in(e, st.config, false, true) && have_quorum_in(e, st.old, false, true);
 }
 
 const char *engine_disk_full_name(const struct ls_engine *e)
