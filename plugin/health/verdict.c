@@ -204,6 +204,10 @@ void ls_health_judge(const struct ls_health_sample *s, const struct ls_health_po
 
     judge_writer(s, &p, out);
     out->up = well && (!lags || out->busy) && (!read_only || policy->available_when_read_only);
+    /* Galera transfers nothing: the next node is the writer as soon as this one is not up. */
+    if (!out->up && ls_facts_is(&f, "wsrep_provider_name", "Galera")) {
+        out->writer = out->leads = false;
+    }
     /* The writer takes the reads, too, where no other server could. */
     out->replica = well && !lags && (!out->writer || find_able(s, policy).servers == 1);
     out->catches_up = (p.found & (BIT(LAGGING) | BIT(STALLED) | BIT(SLOW))) != 0 &&

@@ -54,6 +54,10 @@ expect "a read-only node is passed over" eventually writer_is 3
 must sql 2 "SET GLOBAL read_only = OFF"
 must rm "$LS_WORK/disabled1"
 expect "the first node takes the writes back" eventually writer_is 1
+must sql 1 "SET GLOBAL wsrep_desync = ON"
+expect "and gives them up while it is desynced" eventually writer_is 2
+must sql 1 "SET GLOBAL wsrep_desync = OFF"
+must eventually writer_is 1
 must kill -STOP "${LS_PID[health1]}"
-expect "until it falls silent" eventually writer_is 2
+expect "or falls silent" eventually writer_is 2
 must kill -CONT "${LS_PID[health1]}"
