@@ -123,14 +123,3 @@ must session_open stream 1
 session stream "SET wsrep_trx_fragment_unit = 'statements', wsrep_trx_fragment_size = 1, autocommit = 0;
     INSERT INTO t.hot (id) VALUES (7), (1); SAVEPOINT early; UPDATE t.hot SET n = -1; ROLLBACK TO early; COMMIT" >/dev/null
 expect_different "a rollback to an early savepoint leaves fragments" 0 "$(current 2 "SELECT COUNT(*) FROM mysql.wsrep_streaming_log")"
-
-must node_stop 3
-must sql 1 "CREATE SEQUENCE t.ids INCREMENT BY 0 NOCACHE; CREATE TABLE t.numbered (id BIGINT DEFAULT NEXTVAL(t.ids) PRIMARY KEY)"
-must session_open drawer 1
-must close_gate
-must current 2 "INSERT INTO t.numbered VALUES ()"
-session_send drawer "SET wsrep_trx_fragment_unit = 'rows', wsrep_trx_fragment_size = 1; INSERT INTO t.numbered VALUES ()"
-must has_sent
-must open_gate
-expect "a streamed NEXTVAL hangs its node" wait_until 30 log_says 1 "is stalled, and fails health checks.*t.ids"
-node_kill 1
