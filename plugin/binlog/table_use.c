@@ -22,8 +22,7 @@ enum ls_table_use ls_table_use_of(struct ls_piece events, const char *db, const 
         struct ls_piece names[2];
         struct ls_rows rows;
 
-        if (ls_table_maps_next(&map, names) && is_text(names[0], db) &&
-            is_text(names[1], table)) {
+        if (ls_table_maps_next(&map, names) && is_text(names[0], db) && is_text(names[1], table)) {
             id = ls_event_table_id(&e);
         } else if (ls_rows_read(&e, &rows) && ls_event_table_id(&e) == id) {
             use = rows.kind == LS_ROW_INSERT ? LS_USE_WRITES : LS_USE_SCANS;

@@ -6,8 +6,9 @@
 
 #include <stddef.h>
 
-#define LS_FORMAT_NULL_DEFAULTS 7 /* the first in which the hashes that nodes exchange do so too   \
-                                   */
+#define LS_FORMAT_NULL_DEFAULTS                                                                    \
+    7 /* the first in which the hashes that nodes exchange do so too                               \
+       */
 
 /* Shortens a text of SHOW CREATE TABLE, which has a NUL behind it, and returns its new length. */
 size_t ls_null_defaults_remove(char *text, size_t len);

@@ -107,8 +107,8 @@ bool ls_keyless_may_send(struct ls_provider *p, struct ls_trx *trx, bool commits
         const struct ls_piece parts[LS_STREAM_KEY_DEPTH] = {
             {t->db, strlen(t->db)}, {t->name, strlen(t->name)}, {"", 0}, {"", 0}};
         enum ls_table_use use = t->is_remote || has_primary_key(parts)
-                           ? LS_USE_READS
-                           : use_of(ls_ws_ordered_data(trx->builder), t);
+                                    ? LS_USE_READS
+                                    : use_of(ls_ws_ordered_data(trx->builder), t);
 
         if (use == LS_USE_READS || (use == LS_USE_WRITES && commits)) {
             continue;
