@@ -7,7 +7,7 @@ test_begin
 must with_plugin
 must cluster_start 2
 run() { sql "$1" "SET wsrep_sync_wait = 15; USE d; $2"; }
-is_quiet() { values_are = "none [] []" "$(verdict 1) $(status 1 lockstep_ddl_mismatches) $(status 2 lockstep_ddl_mismatches)"; }
+is_quiet() { values_are '=' "none [] []" "$(verdict 1) $(status 1 lockstep_ddl_mismatches) $(status 2 lockstep_ddl_mismatches)"; }
 must sql 1 "CREATE DATABASE d"
 must run 1 "CREATE TABLE a (id INT PRIMARY KEY); CREATE TABLE b (id INT PRIMARY KEY, name VARCHAR(9) NOT NULL, at TIMESTAMP NOT NULL);
     INSERT INTO a VALUES (1), (2); INSERT INTO b VALUES (1, 'x', NOW()); CREATE TABLE backed_up ENGINE=MyISAM SELECT 1 AS a"
