@@ -361,8 +361,8 @@ static void test_other_version(void **state)
     int fd = raw_connect(p.a->port);
 
     (void)state;
-    h.version_min = 7;
-    h.version_max = 9;
+    h.version_min = LS_WIRE_VERSION_MAX + 1;
+    h.version_max = LS_WIRE_VERSION_MAX + 3;
     send_hello(fd, &h);
     assert_true(wait_closed(fd));
     close(fd);
