@@ -70,7 +70,6 @@ void engine_stream_commit(struct ls_engine *e, uint64_t index)
     struct stream *s = &e->stream;
     bool signal;
 
-    engine_stream_limit(e);
     ls_mutex_lock(&s->mutex);
     s->committed = index;
     signal = s->waiting && index > s->early;

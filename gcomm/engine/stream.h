@@ -7,7 +7,7 @@
 void engine_stream_init(struct ls_engine *e);
 void engine_stream_destroy(struct ls_engine *e);
 void engine_stream_commit(struct ls_engine *e, uint64_t index);
-/* In each turn: follows ls_core_delivery_limit(). */
+/* In each turn, and before each commit: follows ls_core_delivery_limit(). */
 void engine_stream_limit(struct ls_engine *e);
 void engine_stream_early(struct ls_engine *e, uint64_t index);
 /* Puts an event behind what is committed; config is copied, may be NULL. */

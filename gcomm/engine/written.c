@@ -20,6 +20,7 @@ void engine_written_commit(struct ls_engine *e, uint64_t index)
     index = index > written ? written : index;
     engine_actions_commit_own(e, index);
     engine_early_committed(e, index);
+    engine_stream_limit(e);
     engine_stream_commit(e, index);
 }
 
