@@ -1,6 +1,7 @@
 #!/usr/bin/python3
-"""read_after_write.py ROWS SOCKET...: inserts rows into t.k on each node in turn, and right after each OK reads the row on
-another node, without wsrep_sync_wait. Prints how many were missing, and the median time of an insert in milliseconds."""
+"""read_after_write.py ROWS SOCKET...: inserts rows into t.k on each node in turn, and right after each OK reads
+the row on another node, without wsrep_sync_wait. Prints how many were missing, and the median time of an insert in
+milliseconds."""
 
 import statistics
 import sys
