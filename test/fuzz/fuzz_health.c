@@ -147,7 +147,11 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
                                              .max_lag = data[0] >> 2};
     s = read_sample((const char *)data + 1, size - 1);
     ls_health_judge(s, &h.opt.policy, false, &v);
-    LS_ASSERT(!v.writer || v.up);
+    /* A slow leader is not up, and stays the writer until it has handed over. */
+    LS_ASSERT(!v.writer || (v.answers && ls_health_sample_is_on(s, "lockstep_writer") &&
+                            ls_health_sample_is_on(s, "wsrep_ready") &&
+                            !ls_health_sample_is_on(s, "wsrep_reject_queries")));
+    LS_ASSERT(!v.writer || v.up || v.count > 0);
     LS_ASSERT(v.answers || v.count > 0);
     check_agent(&v);
     for (enum ls_health_page page = LS_HEALTH_CHECK; page <= LS_HEALTH_METRICS; page++) {
