@@ -9,7 +9,7 @@
  * - A session sends a fragment under LOCK TABLES, for which an applier waits. Its connection is
  *   closed, for the reason that locked.h gives.
  *
- * A thread looks for them only while the apply order stands still. */
+ * A thread looks for them only while the apply order is stalled. */
 #ifndef LS_PROVIDER_CLIENT_DEADLOCKS_H
 #define LS_PROVIDER_CLIENT_DEADLOCKS_H
 
