@@ -2,6 +2,7 @@
  * replication engine and delivery thread. */
 #include "plugin/provider/connect.h"
 
+#include "plugin/provider/admin/fence.h"
 #include "plugin/provider/apply/apply.h"
 #include "plugin/provider/apply/votes.h"
 #include "plugin/provider/client/context.h"
@@ -13,10 +14,9 @@
 #include "plugin/provider/delivery/delivery.h"
 #include "plugin/provider/disk_space.h"
 #include "plugin/provider/expect.h"
-#include "plugin/provider/fence.h"
-#include "plugin/provider/mariadb/recover.h"
-#include "plugin/provider/mariadb/server.h"
-#include "plugin/provider/mariadb/services.h"
+#include "plugin/provider/mariadb/server/recover.h"
+#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/services.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
 #include "plugin/provider/node/storage.h"

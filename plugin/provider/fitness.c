@@ -4,7 +4,7 @@
 
 #include "plugin/provider/context.h"
 #include "plugin/provider/ddl/compare.h"
-#include "plugin/provider/mariadb/server.h"
+#include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/stall.h"
 #include "plugin/provider/node/state.h"

@@ -1,13 +1,13 @@
 /* Another node's binary log events, and a client's statement: whatever the bytes, the summary is
  * one line of valid UTF-8 that fits, and the statement's subject lies within its text. */
-#include "plugin/provider/mariadb/objects.h"
-#include "plugin/provider/mariadb/portable.h"
-#include "plugin/provider/mariadb/rewrite.h"
-#include "plugin/provider/mariadb/shown.h"
-#include "plugin/provider/mariadb/statement.h"
-#include "plugin/provider/mariadb/summary.h"
+#include "plugin/provider/mariadb/formats/rewrite.h"
+#include "plugin/provider/mariadb/formats/shown.h"
+#include "plugin/provider/mariadb/formats/summary.h"
+#include "plugin/provider/mariadb/server/objects.h"
 #include "plugin/records/digest_report.h"
 #include "plugin/records/note.h"
+#include "plugin/sql/rewrite.h"
+#include "plugin/sql/statement.h"
 #include "wsrep/base/assert.h"
 
 #include <jansson.h>

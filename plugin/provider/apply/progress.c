@@ -3,7 +3,7 @@
 
 #include "plugin/provider/apply/context.h"
 #include "plugin/provider/apply/votes.h"
-#include "plugin/provider/mariadb/server.h"
+#include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/node/node.h"
 
 /* Several threads report. A thread that stores an outdated position notices that, and stores

@@ -3,7 +3,7 @@
 
 #include "plugin/provider/apply/context.h"
 #include "plugin/provider/apply/votes.h"
-#include "plugin/provider/mariadb/summary.h"
+#include "plugin/provider/mariadb/formats/summary.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/gate.h"
 #include "plugin/provider/node/node.h"

@@ -2,10 +2,10 @@
  * thread may close its connection. The thread pool runs another one meanwhile. */
 #include "plugin/provider/client/answer.h"
 
-#include "plugin/provider/mariadb/server.h"
-#include "plugin/provider/mariadb/session.h"
-#include "plugin/provider/mariadb/table_locks.h"
-#include "plugin/provider/mariadb/unsynced_commit.h"
+#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/session.h"
+#include "plugin/provider/mariadb/server/table_locks.h"
+#include "plugin/provider/mariadb/server/unsynced_commit.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/storage.h"
 

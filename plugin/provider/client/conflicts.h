@@ -2,7 +2,7 @@
 #ifndef LS_PROVIDER_CLIENT_CONFLICTS_H
 #define LS_PROVIDER_CLIENT_CONFLICTS_H
 
-#include "plugin/provider/mariadb/key_text.h"
+#include "plugin/provider/mariadb/formats/key_text.h"
 
 #include "gcomm/core/config.h"
 #include "wsrep/os/thread.h"

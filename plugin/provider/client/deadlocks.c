@@ -2,11 +2,11 @@
 #include "plugin/provider/client/deadlocks.h"
 
 #include "plugin/provider/client/context.h"
-#include "plugin/provider/mariadb/frm.h"
-#include "plugin/provider/mariadb/lock_holders.h"
-#include "plugin/provider/mariadb/lock_waits.h"
-#include "plugin/provider/mariadb/server.h"
-#include "plugin/provider/mariadb/table_locks.h"
+#include "plugin/provider/mariadb/formats/frm.h"
+#include "plugin/provider/mariadb/server/lock_holders.h"
+#include "plugin/provider/mariadb/server/lock_waits.h"
+#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/table_locks.h"
 #include "plugin/provider/node/node.h"
 
 #include "wsrep/base/assert.h"

@@ -3,8 +3,8 @@
 #include "plugin/provider/client/early.h"
 
 #include "plugin/provider/client/context.h"
-#include "plugin/provider/mariadb/server.h"
-#include "plugin/provider/mariadb/session.h"
+#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/session.h"
 #include "plugin/provider/node/node.h"
 
 /* A prepared transaction must commit when quorum is lost, or no view could follow it. That is more

@@ -3,7 +3,7 @@
 
 #include "plugin/provider/apply/progress.h"
 #include "plugin/provider/client/context.h"
-#include "plugin/provider/mariadb/table_locks.h"
+#include "plugin/provider/mariadb/server/table_locks.h"
 #include "plugin/provider/node/node.h"
 
 #include "wsrep/base/assert.h"

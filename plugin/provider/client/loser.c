@@ -6,10 +6,10 @@
 #include "plugin/provider/client/loser.h"
 
 #include "plugin/provider/client/context.h"
-#include "plugin/provider/mariadb/frm.h"
-#include "plugin/provider/mariadb/key_text.h"
-#include "plugin/provider/mariadb/server.h"
-#include "plugin/provider/mariadb/summary.h"
+#include "plugin/provider/mariadb/formats/frm.h"
+#include "plugin/provider/mariadb/formats/key_text.h"
+#include "plugin/provider/mariadb/formats/summary.h"
+#include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/ordered.h"
 

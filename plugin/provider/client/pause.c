@@ -4,7 +4,7 @@
 
 #include "plugin/provider/apply/apply.h"
 #include "plugin/provider/delivery/context.h"
-#include "plugin/provider/mariadb/flush_timer.h"
+#include "plugin/provider/mariadb/server/flush_timer.h"
 #include "plugin/provider/node/binlog.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"

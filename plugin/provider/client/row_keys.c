@@ -3,10 +3,10 @@
 
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/client/pad_space.h"
-#include "plugin/provider/mariadb/row_hashes.h"
-#include "plugin/provider/mariadb/server.h"
-#include "plugin/provider/mariadb/session.h"
-#include "plugin/provider/mariadb/shape_cache.h"
+#include "plugin/provider/mariadb/formats/row_hashes.h"
+#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/session.h"
+#include "plugin/provider/mariadb/server/shape_cache.h"
 #include "plugin/provider/node/node.h"
 
 #include "wsrep/base/logger.h"

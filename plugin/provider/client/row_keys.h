@@ -1,8 +1,9 @@
 /* Makes row keys conflict that the server considers equal although their bytes are not.
  *
  * Beside the server's key, a write-set gets the same key without trailing spaces
- * (mariadb/key_shape.h). While nodes of older releases may write, it also gets the keys that those
- * look for (pad_space.h). If the table's definition cannot be read, it claims the whole table.
+ * (mariadb/formats/key_shape.h). While nodes of older releases may write, it also gets the keys
+ * that those look for (pad_space.h). If the table's definition cannot be read, it claims the whole
+ * table.
  *
  * The server passes no key at all for a unique index USING HASH. Those are taken from the rows. */
 #ifndef LS_PROVIDER_CLIENT_ROW_KEYS_H

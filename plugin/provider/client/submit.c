@@ -5,7 +5,7 @@
 #include "plugin/provider/client/early.h"
 #include "plugin/provider/client/locked.h"
 #include "plugin/provider/ddl/origin/table_fence.h"
-#include "plugin/provider/mariadb/server.h"
+#include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/node/gate.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/outcome.h"

@@ -2,8 +2,8 @@
 #include "plugin/provider/client/sync_wait.h"
 
 #include "plugin/provider/client/context.h"
-#include "plugin/provider/mariadb/binlog.h"
-#include "plugin/provider/mariadb/server.h"
+#include "plugin/provider/mariadb/hooks/binlog.h"
+#include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
 #include "plugin/provider/recv/context.h"

@@ -1,6 +1,6 @@
 /* Notices that the server has taken back rows which a streaming transaction has already sent: its
  * cache of row events is shorter than at the last fragment. The other nodes cannot undo part of a
- * stream, so the transaction must be rolled back (mariadb/failed_statement.h). */
+ * stream, so the transaction must be rolled back (mariadb/hooks/failed_statement.h). */
 #ifndef LS_PROVIDER_CLIENT_TAKEN_BACK_H
 #define LS_PROVIDER_CLIENT_TAKEN_BACK_H
 

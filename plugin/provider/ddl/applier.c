@@ -6,14 +6,14 @@
 #include "plugin/provider/ddl/report.h"
 #include "plugin/provider/ddl/surveys.h"
 #include "plugin/provider/mariadb/carried.h"
-#include "plugin/provider/mariadb/exempt.h"
-#include "plugin/provider/mariadb/rewrite.h"
-#include "plugin/provider/mariadb/statement.h"
-#include "plugin/provider/mariadb/summary.h"
+#include "plugin/provider/mariadb/formats/rewrite.h"
+#include "plugin/provider/mariadb/formats/summary.h"
+#include "plugin/provider/mariadb/server/exempt.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/sql/statement.h"
 
-#include "plugin/provider/mariadb/session.h"
+#include "plugin/provider/mariadb/server/session.h"
 #include "wsrep/base/logger.h"
 
 #include <stdio.h>

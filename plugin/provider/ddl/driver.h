@@ -4,7 +4,7 @@
 #define LS_PROVIDER_DDL_DRIVER_H
 
 #include "plugin/provider/ddl/report.h"
-#include "plugin/provider/mariadb/definitions.h"
+#include "plugin/provider/mariadb/server/definitions.h"
 #include "plugin/records/step.h"
 
 struct ls_provider;

@@ -4,7 +4,7 @@
 #ifndef LS_PROVIDER_DDL_DROPPED_TABLES_H
 #define LS_PROVIDER_DDL_DROPPED_TABLES_H
 
-#include "plugin/provider/mariadb/statement.h"
+#include "plugin/sql/statement.h"
 
 #include <stdbool.h>
 #include <stddef.h>

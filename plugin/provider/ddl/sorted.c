@@ -2,7 +2,7 @@
 #include "plugin/provider/ddl/sorted.h"
 
 #include "plugin/provider/mariadb/fills.h"
-#include "plugin/provider/mariadb/summary.h"
+#include "plugin/provider/mariadb/formats/summary.h"
 #include "plugin/provider/node/node.h"
 
 #include "plugin/records/note.h"

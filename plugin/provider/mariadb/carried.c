@@ -2,14 +2,14 @@
  * such form, and become a SET STATEMENT before its text, which portable.h rewords. */
 #include "plugin/provider/mariadb/carried.h"
 
-#include "plugin/provider/mariadb/exempt.h"
-#include "plugin/provider/mariadb/innodb.h"
-#include "plugin/provider/mariadb/portable.h"
-#include "plugin/provider/mariadb/rewrite.h"
-#include "plugin/provider/mariadb/server.h"
-#include "plugin/provider/mariadb/session.h"
-#include "plugin/provider/mariadb/statement.h"
-#include "plugin/provider/mariadb/symbols.h"
+#include "plugin/provider/mariadb/formats/rewrite.h"
+#include "plugin/provider/mariadb/server/exempt.h"
+#include "plugin/provider/mariadb/server/innodb.h"
+#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/session.h"
+#include "plugin/provider/mariadb/server/symbols.h"
+#include "plugin/sql/rewrite.h"
+#include "plugin/sql/statement.h"
 
 #include "wsrep/base/assert.h"
 

@@ -1,13 +1,13 @@
 /* Names the guarantees that are lost with the symbols and layouts that this server lacks. */
 #include "plugin/provider/mariadb/compat.h"
 
-#include "plugin/provider/mariadb/binlog.h"
-#include "plugin/provider/mariadb/innodb.h"
-#include "plugin/provider/mariadb/lock_waits.h"
-#include "plugin/provider/mariadb/nested.h"
-#include "plugin/provider/mariadb/replayers.h"
-#include "plugin/provider/mariadb/server.h"
-#include "plugin/provider/mariadb/symbols.h"
+#include "plugin/provider/mariadb/hooks/alter_table.h"
+#include "plugin/provider/mariadb/hooks/binlog.h"
+#include "plugin/provider/mariadb/server/innodb.h"
+#include "plugin/provider/mariadb/server/lock_waits.h"
+#include "plugin/provider/mariadb/server/replayers.h"
+#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/symbols.h"
 
 #include "wsrep/base/logger.h"
 

@@ -1,11 +1,11 @@
 /* See equalize.h. */
 #include "plugin/provider/mariadb/equalize.h"
 
-#include "plugin/provider/mariadb/nested.h"
-#include "plugin/provider/mariadb/server.h"
-#include "plugin/provider/mariadb/session.h"
-#include "plugin/provider/mariadb/symbols.h"
-#include "plugin/provider/mariadb/table_facts.h"
+#include "plugin/provider/mariadb/hooks/alter_table.h"
+#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/session.h"
+#include "plugin/provider/mariadb/server/symbols.h"
+#include "plugin/provider/mariadb/server/table_facts.h"
 
 #include "wsrep/base/logger.h"
 #include "wsrep/base/sql.h"

@@ -5,8 +5,8 @@
 #ifndef LS_PROVIDER_MARIADB_FILLS_H
 #define LS_PROVIDER_MARIADB_FILLS_H
 
-#include "plugin/provider/mariadb/clauses.h"
-#include "plugin/provider/mariadb/statement.h"
+#include "plugin/sql/clauses.h"
+#include "plugin/sql/statement.h"
 
 /* A virtual column that a table has while it is being sorted. */
 #define LS_FILLS_SORT_COLUMN "lockstep_sort"

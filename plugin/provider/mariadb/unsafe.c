@@ -3,15 +3,15 @@
 #include "plugin/provider/mariadb/unsafe.h"
 
 #include "plugin/provider/mariadb/equalize.h"
-#include "plugin/provider/mariadb/nested.h"
-#include "plugin/provider/mariadb/portable.h"
-#include "plugin/provider/mariadb/refuse.h"
-#include "plugin/provider/mariadb/rewrite.h"
-#include "plugin/provider/mariadb/server.h"
-#include "plugin/provider/mariadb/session.h"
-#include "plugin/provider/mariadb/symbols.h"
-#include "plugin/provider/mariadb/table_facts.h"
-#include "plugin/provider/mariadb/temporary.h"
+#include "plugin/provider/mariadb/formats/rewrite.h"
+#include "plugin/provider/mariadb/hooks/alter_table.h"
+#include "plugin/provider/mariadb/server/refuse.h"
+#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/session.h"
+#include "plugin/provider/mariadb/server/symbols.h"
+#include "plugin/provider/mariadb/server/table_facts.h"
+#include "plugin/provider/mariadb/server/temporary.h"
+#include "plugin/sql/rewrite.h"
 
 #include <stdio.h>
 #include <stdlib.h>

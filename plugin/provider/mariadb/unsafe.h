@@ -4,7 +4,7 @@
 #define LS_PROVIDER_MARIADB_UNSAFE_H
 
 #include "plugin/provider/mariadb/fills.h"
-#include "plugin/provider/mariadb/local_sql.h"
+#include "plugin/provider/mariadb/server/local_sql.h"
 #include "wsrep/api/wsrep_api.h"
 
 #include <stddef.h>

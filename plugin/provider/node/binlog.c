@@ -1,12 +1,12 @@
-/* While InnoDB does not sync its prepares, commits get tagged Xids (mariadb/binlog.h), and
+/* While InnoDB does not sync its prepares, commits get tagged Xids (mariadb/hooks/binlog.h), and
  * lockstep-binlog.dat names the first file that can be ahead of InnoDB. A start with that mark
  * finds the last tagged seqno, and applies the write-sets up to it without logging them. */
 #include "plugin/provider/node/binlog.h"
 
-#include "plugin/provider/mariadb/binlog.h"
-#include "plugin/provider/mariadb/binlog_files.h"
-#include "plugin/provider/mariadb/innodb.h"
-#include "plugin/provider/mariadb/recover.h"
+#include "plugin/provider/mariadb/hooks/binlog.h"
+#include "plugin/provider/mariadb/server/binlog_files.h"
+#include "plugin/provider/mariadb/server/innodb.h"
+#include "plugin/provider/mariadb/server/recover.h"
 #include "plugin/provider/node/node.h"
 
 #include "plugin/provider/node/fatal.h"

@@ -2,8 +2,8 @@
  * between cannot hide the fault. */
 #include "plugin/provider/node/fatal.h"
 
-#include "plugin/provider/mariadb/innodb.h"
-#include "plugin/provider/mariadb/server.h"
+#include "plugin/provider/mariadb/server/innodb.h"
+#include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/replica.h"
 

@@ -1,8 +1,8 @@
 /* Examines the next seqno to finish, and writes the log lines and lockstep_apply_wait. */
 #include "plugin/provider/node/stall.h"
 
-#include "plugin/provider/mariadb/data_files.h"
-#include "plugin/provider/mariadb/summary.h"
+#include "plugin/provider/mariadb/formats/summary.h"
+#include "plugin/provider/mariadb/server/data_files.h"
 #include "plugin/provider/node/long_ddl.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/ordered.h"

@@ -2,14 +2,14 @@
  * settings. */
 #include "plugin/provider/node/storage.h"
 
-#include "plugin/provider/mariadb/data_files.h"
-#include "plugin/provider/mariadb/failed_statement.h"
-#include "plugin/provider/mariadb/innodb.h"
-#include "plugin/provider/mariadb/innodb_purge.h"
-#include "plugin/provider/mariadb/replace.h"
-#include "plugin/provider/mariadb/server.h"
-#include "plugin/provider/mariadb/table_locks.h"
-#include "plugin/provider/mariadb/unsynced_commit.h"
+#include "plugin/provider/mariadb/hooks/failed_statement.h"
+#include "plugin/provider/mariadb/hooks/innodb_purge.h"
+#include "plugin/provider/mariadb/hooks/replace.h"
+#include "plugin/provider/mariadb/server/data_files.h"
+#include "plugin/provider/mariadb/server/innodb.h"
+#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/table_locks.h"
+#include "plugin/provider/mariadb/server/unsynced_commit.h"
 #include "plugin/provider/node/binlog.h"
 #include "plugin/provider/node/node.h"
 

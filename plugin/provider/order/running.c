@@ -1,9 +1,9 @@
 /* A list of the connections that execute ordered work. */
 #include "plugin/provider/order/running.h"
 
-#include "plugin/provider/mariadb/lock_waits.h"
-#include "plugin/provider/mariadb/server.h"
-#include "plugin/provider/mariadb/shape_cache.h"
+#include "plugin/provider/mariadb/server/lock_waits.h"
+#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/shape_cache.h"
 
 #include "wsrep/os/clock.h"
 

@@ -54,7 +54,7 @@ bool ls_running_has_begun(struct ls_running *r, int64_t seqno);
 /* Whether a seqno below `before` waits for a metadata lock of this thread's connection; it is then
  * in *seqno. */
 bool ls_running_waits_for_me(struct ls_running *r, int64_t before, int64_t *seqno);
-/* Whether this seqno waits for a metadata lock; *holder_id as in mariadb/lock_waits.h. */
+/* Whether this seqno waits for a metadata lock; *holder_id as in mariadb/server/lock_waits.h. */
 bool ls_running_waits_for_lock(struct ls_running *r, int64_t seqno, unsigned long *holder_id);
 
 #endif

@@ -3,7 +3,7 @@
 
 #include "plugin/provider/apply/context.h"
 #include "plugin/provider/ddl/compare.h"
-#include "plugin/provider/mariadb/digest.h"
+#include "plugin/provider/mariadb/server/digest.h"
 #include "plugin/provider/node/long_ddl.h"
 #include "plugin/provider/node/node.h"
 

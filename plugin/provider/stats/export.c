@@ -4,7 +4,7 @@
 #include "plugin/provider/client/conflicts.h"
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/ddl/compare.h"
-#include "plugin/provider/mariadb/services.h"
+#include "plugin/provider/mariadb/server/services.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/storage.h"
 #include "plugin/provider/stats/conflicts.h"

@@ -1,6 +1,6 @@
 /* What the clauses of a statement would fill, and the texts and events that appliers get. */
-#include "plugin/provider/mariadb/clauses.h"
-#include "plugin/provider/mariadb/rewrite.h"
+#include "plugin/provider/mariadb/formats/rewrite.h"
+#include "plugin/sql/clauses.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

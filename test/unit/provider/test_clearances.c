@@ -1,9 +1,9 @@
 /* The bytes around a TOI statement: clearances, outcomes, notes and rewritten events. */
 #include "plugin/binlog/events.h"
 #include "plugin/provider/ddl/rules/outcomes.h"
-#include "plugin/provider/mariadb/definitions.h"
-#include "plugin/provider/mariadb/refusals.h"
-#include "plugin/provider/mariadb/rewrite.h"
+#include "plugin/provider/mariadb/formats/refusals.h"
+#include "plugin/provider/mariadb/formats/rewrite.h"
+#include "plugin/provider/mariadb/server/definitions.h"
 #include "plugin/provider/order/ballot.h"
 #include "plugin/records/clearances.h"
 

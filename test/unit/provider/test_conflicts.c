@@ -2,7 +2,7 @@
  * keys and .frm files, and rows that stay valid JSON. */
 #include "plugin/provider/client/conflicts.h"
 #include "plugin/provider/client/victims.h"
-#include "plugin/provider/mariadb/summary.h"
+#include "plugin/provider/mariadb/formats/summary.h"
 #include "plugin/provider/order/key_names.h"
 #include "plugin/provider/stats/rows.h"
 #include "wsrep/base/cursor.h"

@@ -1,6 +1,6 @@
 /* What a write-set's summary shows and hides, and compressed query events. */
 #include "plugin/binlog/ctas.h"
-#include "plugin/provider/mariadb/summary.h"
+#include "plugin/provider/mariadb/formats/summary.h"
 #include "wsrep/base/cursor.h"
 
 #include <setjmp.h>

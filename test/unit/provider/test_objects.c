@@ -1,7 +1,7 @@
 /* Which definitions a statement touches, and which texts of SHOW CREATE count as equal. */
-#include "plugin/provider/mariadb/definitions.h"
-#include "plugin/provider/mariadb/objects.h"
-#include "plugin/provider/mariadb/shown.h"
+#include "plugin/provider/mariadb/formats/shown.h"
+#include "plugin/provider/mariadb/server/definitions.h"
+#include "plugin/provider/mariadb/server/objects.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

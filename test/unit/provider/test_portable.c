@@ -1,5 +1,5 @@
 /* The text that appliers get for a statement. */
-#include "plugin/provider/mariadb/portable.h"
+#include "plugin/sql/rewrite.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,5 +1,5 @@
 /* Which statements a server would refuse only after the others have executed them. */
-#include "plugin/provider/mariadb/statement.h"
+#include "plugin/sql/statement.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

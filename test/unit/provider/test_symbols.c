@@ -1,11 +1,11 @@
 /* The server adapter in situations that no installable server offers. Stand-ins are put into the
  * table of symbols; test/cluster/t_server_symbols.sh has the real server. */
 #include "plugin/provider/mariadb/compat.h"
-#include "plugin/provider/mariadb/innodb.h"
-#include "plugin/provider/mariadb/innodb_purge.h"
-#include "plugin/provider/mariadb/ready.h"
-#include "plugin/provider/mariadb/server.h"
-#include "plugin/provider/mariadb/symbols.h"
+#include "plugin/provider/mariadb/hooks/innodb_purge.h"
+#include "plugin/provider/mariadb/server/innodb.h"
+#include "plugin/provider/mariadb/server/ready.h"
+#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/symbols.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,13 +1,13 @@
 /* See evidence.h. */
 #include "plugin/provider/ddl/origin/evidence.h"
 
-#include "plugin/provider/mariadb/accounts.h"
-#include "plugin/provider/mariadb/refusals.h"
-#include "plugin/provider/mariadb/refuse.h"
-#include "plugin/provider/mariadb/rewrite.h"
-#include "plugin/provider/mariadb/server.h"
-#include "plugin/provider/mariadb/session.h"
-#include "plugin/provider/mariadb/temporary.h"
+#include "plugin/provider/mariadb/formats/refusals.h"
+#include "plugin/provider/mariadb/formats/rewrite.h"
+#include "plugin/provider/mariadb/server/accounts.h"
+#include "plugin/provider/mariadb/server/refuse.h"
+#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/session.h"
+#include "plugin/provider/mariadb/server/temporary.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/records/old_formats.h"
 
@@ -79,8 +79,8 @@ static enum ls_ddl_change change_of(const struct ls_provider *p, const struct ls
                : LS_CHANGE_UNKNOWN;
 }
 
-/* An applier sees some errors that the server clears (mariadb/hidden_error.h). With RENAME TO, the
- * first table is the new name. */
+/* An applier sees some errors that the server clears (mariadb/server/hidden_error.h). With RENAME
+ * TO, the first table is the new name. */
 static bool may_have_cleared_error(const struct ls_provider *p, const struct ls_local_toi *t)
 {
     return t->facts.command == LS_COMMAND_MAINTAIN ||

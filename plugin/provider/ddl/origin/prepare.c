@@ -5,8 +5,8 @@
 #include "plugin/provider/ddl/origin/statement.h"
 #include "plugin/provider/ddl/origin/survey.h"
 #include "plugin/provider/mariadb/equalize.h"
-#include "plugin/provider/mariadb/replace.h"
-#include "plugin/provider/mariadb/server.h"
+#include "plugin/provider/mariadb/hooks/replace.h"
+#include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
 

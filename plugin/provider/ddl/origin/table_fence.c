@@ -4,11 +4,11 @@
 #include "plugin/provider/ddl/change.h"
 #include "plugin/provider/ddl/sorted.h"
 #include "plugin/provider/ddl/surveys.h"
-#include "plugin/provider/mariadb/refuse.h"
-#include "plugin/provider/mariadb/server.h"
-#include "plugin/provider/mariadb/statement.h"
+#include "plugin/provider/mariadb/server/refuse.h"
+#include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/order/trx.h"
+#include "plugin/sql/statement.h"
 
 #include "wsrep/writeset/keyset.h"
 

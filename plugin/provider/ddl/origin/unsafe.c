@@ -3,8 +3,8 @@
 
 #include "plugin/provider/ddl/origin/survey.h"
 #include "plugin/provider/ddl/sorted.h"
-#include "plugin/provider/mariadb/refuse.h"
-#include "plugin/provider/mariadb/server.h"
+#include "plugin/provider/mariadb/server/refuse.h"
+#include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/unsafe.h"
 #include "plugin/provider/node/node.h"
 

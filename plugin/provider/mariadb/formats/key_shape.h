@@ -1,0 +1,59 @@
+/* Removes the trailing spaces of text columns from a row's certification key.
+ *
+ * In most collations 'a' and 'a ' are one key (PAD SPACE), but the server passes a text as its
+ * sorting weights, and those of 'a ' end in one more. Two such write-sets would both pass
+ * certification, and appliers could apply them in either order.
+ *
+ * A key is its columns' bytes in a row, with no mark where a text ends (key_text.h). The index's
+ * definition gives the columns of fixed length at both ends, which are never changed. If one column
+ * lies between them, the result is exact. If several do, their borders are unknown, and spaces are
+ * removed wherever they stand: ('a b', 'c') then conflicts with ('ab', 'c'). */
+#ifndef LS_PROVIDER_MARIADB_FORMATS_KEY_SHAPE_H
+#define LS_PROVIDER_MARIADB_FORMATS_KEY_SHAPE_H
+
+#include "plugin/provider/mariadb/formats/collation.h"
+#include "plugin/provider/mariadb/formats/frm.h"
+
+#include <stddef.h>
+#include <stdint.h>
+
+/* The longest key of a row that the server makes (WSREP_MAX_SUPPORTED_KEY_LENGTH), and its first
+ * byte. */
+#define LS_ROW_KEY_MAX 3501
+
+enum ls_trim {
+    LS_TRIM_NOTHING,  /* equal keys have equal bytes */
+    LS_TRIM_END,      /* only the last column that varies in length has trailing spaces */
+    LS_TRIM_LEVELS,   /* one text, with trailing spaces on each level */
+    LS_TRIM_ANYWHERE, /* several texts with one kind of space */
+    LS_TRIM_BYTES,    /* several kinds: each byte that occurs in one of them is removed */
+};
+
+struct ls_key_shape {
+    uint16_t head, tail; /* bytes of fixed length at both ends, with the index's number */
+    uint16_t spaces;     /* a bit for each enum ls_space that can trail a column */
+    uint8_t trim;        /* enum ls_trim */
+    bool hashed;         /* the index is unique USING HASH */
+    /* Set by shape_cache.h: any index of the table is; the table has no index of this number. */
+    bool table_hashed, absent;
+    bool primary;              /* also set there: the index is the primary key, or serves as one */
+    bool table_by_transaction; /* and: the table is versioned by transaction ids */
+};
+
+struct ls_key_shape ls_key_shape_of(const struct ls_index *index);
+
+static inline bool ls_key_shape_has(const struct ls_key_shape *shape, enum ls_space space)
+{
+    return (shape->spaces >> space & 1U) != 0;
+}
+
+/* Whether the server may have cut off a key of this length in such a way that trailing spaces have
+ * pushed out other bytes. Equal keys can then differ after trimming. */
+bool ls_key_shape_is_cut(const struct ls_key_shape *shape, size_t len);
+
+/* Writes the key, whose first byte is the number of its index, without trailing spaces to `out`,
+ * which holds `len` bytes. Returns the new length: `len` if there were none. */
+size_t ls_key_shape_trim(const struct ls_key_shape *shape, const uint8_t *key, size_t len,
+                         uint8_t *out);
+
+#endif

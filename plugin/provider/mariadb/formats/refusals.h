@@ -1,0 +1,26 @@
+/* Which of the server's errors a TOI statement can have on its origin alone. An error does not say
+ * what the statement has changed before (plugin/records/step.h). */
+#ifndef LS_PROVIDER_MARIADB_FORMATS_REFUSALS_H
+#define LS_PROVIDER_MARIADB_FORMATS_REFUSALS_H
+
+#include <stdbool.h>
+
+enum ls_refusal {
+    LS_REFUSAL_NONE,    /* success, or an error that all equal nodes get */
+    LS_REFUSAL_SESSION, /* by the session's locks or account: no applier gets this error */
+    LS_REFUSAL_METHOD,  /* by a setting that appliers may share, or the statement's own clause */
+};
+
+enum ls_refusal ls_refusal_of(unsigned error);
+/* Whether the error says that a table is missing, also one below a view. */
+bool ls_refusal_misses_table(unsigned error);
+
+/* Whether it says that an object is there already, or is not there. On one node only, that follows
+ * from a change without replication, which is what wsrep_ignore_apply_errors is for. */
+bool ls_refusal_is_of_existence(unsigned error);
+/* Whether it says that a table's rows do not fit a new definition. */
+bool ls_refusal_is_of_rows(unsigned error);
+/* The binary log forbids such a function, as it does on other nodes with the same settings. */
+bool ls_refusal_is_of_function_body(unsigned error);
+
+#endif

@@ -1,0 +1,229 @@
+/* Copies binary log events, with another text or other variables in each query event. */
+#include "plugin/provider/mariadb/formats/rewrite.h"
+
+#include "wsrep/base/assert.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <zlib.h>
+
+/* A TOI write-set begins with a format description, which ends with a byte for binlog_checksum and
+ * space for a checksum. */
+#define CHECKSUM_CRC32 1
+#define VARIABLES_SIZE_AT (LS_EVENT_HEADER + 11) /* u16; the status variables follow it */
+#define VARIABLES_AT (VARIABLES_SIZE_AT + 2)
+#define VARIABLE_TIME_ZONE 5 /* then a length of one byte, and the name */
+#define VARIABLE_HEAD 2
+
+/* Writes the event without its checksum; `body` is its size without that. */
+typedef void edit_fn(struct ls_writer *w, const struct ls_binlog_event *e, size_t head, size_t body,
+                     const void *arg);
+
+static void put_statement(struct ls_writer *w, const struct ls_binlog_event *e, size_t head,
+                          size_t body, const void *arg)
+{
+    const struct ls_piece *text = arg;
+    uint8_t *event = w->pos;
+
+    ls_put_bytes(w, e->bytes, head);
+    ls_put_bytes(w, text->data, text->len);
+    event[LS_EVENT_TYPE_AT] = LS_EVENT_QUERY;
+}
+
+/* In front of the other variables, because the server stops at one that it does not know. */
+static void put_time_zone(struct ls_writer *w, const struct ls_binlog_event *e, size_t head,
+                          size_t body, const void *name)
+{
+    struct ls_reader r = ls_reader_init(e->bytes + VARIABLES_SIZE_AT, sizeof(uint16_t));
+    size_t len = strlen(name);
+
+    ls_put_bytes(w, e->bytes, VARIABLES_SIZE_AT);
+    ls_put_u16(w, (uint16_t)(ls_get_u16(&r) + VARIABLE_HEAD + len));
+    ls_put_u8(w, VARIABLE_TIME_ZONE);
+    ls_put_u8(w, (uint8_t)len);
+    ls_put_bytes(w, name, len);
+    ls_put_bytes(w, e->bytes + VARIABLES_AT, body - VARIABLES_AT);
+}
+
+static void drop_time_zone(struct ls_writer *w, const struct ls_binlog_event *e, size_t head,
+                           size_t body, const void *name)
+{
+    struct ls_reader r = ls_reader_init(e->bytes + VARIABLES_SIZE_AT, head - VARIABLES_SIZE_AT);
+    size_t variables = ls_get_u16(&r), len = strlen(name);
+    bool first = variables >= VARIABLE_HEAD + len && ls_get_u8(&r) == VARIABLE_TIME_ZONE &&
+                 ls_get_u8(&r) == len && memcmp(r.pos, name, len) == 0;
+    size_t dropped = first ? VARIABLE_HEAD + len : 0;
+
+    ls_put_bytes(w, e->bytes, VARIABLES_SIZE_AT);
+    ls_put_u16(w, (uint16_t)(variables - dropped));
+    ls_put_bytes(w, e->bytes + VARIABLES_AT + dropped, body - VARIABLES_AT - dropped);
+}
+
+/* MariaDB 11 writes the collations before the character sets, where an older server stops. */
+static void put_variables(struct ls_writer *w, const struct ls_binlog_event *e, size_t head,
+                          size_t body, const void *arg)
+{
+    const struct ls_rewrite_variables *v = arg;
+    struct ls_reader r = ls_reader_init(e->bytes + VARIABLES_SIZE_AT, sizeof(uint16_t));
+    const size_t end = VARIABLES_AT + ls_get_u16(&r);
+    struct ls_piece collations = v->collations;
+    struct ls_query_session own;
+    size_t cut = end, cut_end = end;
+
+    ls_events_session(e, &own);
+    if (own.has_defaults && own.defaults_at + 2 + (size_t)4 * own.default_count <= end) {
+        cut = own.defaults_at;
+        collations = (struct ls_piece){e->bytes + cut + 1, 1 + (size_t)4 * own.default_count};
+        cut_end = cut + 1 + collations.len;
+    }
+    ls_put_bytes(w, e->bytes, VARIABLES_SIZE_AT);
+    struct ls_writer size_field = *w;
+    ls_put_u16(w, 0);
+    const uint8_t *start = w->pos;
+    if (v->has_microseconds) {
+        ls_put_u32(w, LS_QUERY_MICROSECONDS | v->microseconds << 8);
+    }
+    ls_put_bytes(w, e->bytes + VARIABLES_AT, cut - VARIABLES_AT);
+    ls_put_bytes(w, e->bytes + cut_end, end - cut_end);
+    if (collations.len > 0) {
+        ls_put_u8(w, LS_QUERY_COLLATIONS);
+        ls_put_bytes(w, collations.data, collations.len);
+    }
+    ls_put_u16(&size_field, (uint16_t)(w->pos - start));
+    ls_put_bytes(w, e->bytes + end, body - end);
+}
+
+static bool has_checksums(const struct ls_binlog_event *format)
+{
+    return format->bytes[format->size - LS_EVENT_CHECKSUM_SIZE - 1] == CHECKSUM_CRC32;
+}
+
+static void seal(struct ls_writer *w, uint8_t *event, bool checksum)
+{
+    size_t size = (size_t)(w->pos - event);
+    struct ls_writer size_field = ls_writer_init(event + LS_EVENT_SIZE_AT, sizeof(uint32_t));
+
+    ls_put_u32(&size_field, (uint32_t)(size + (checksum ? LS_EVENT_CHECKSUM_SIZE : 0)));
+    if (checksum) {
+        ls_put_u32(w, (uint32_t)crc32(0, event, (uInt)size));
+    }
+}
+
+static size_t count_events(const void *events, size_t size)
+{
+    struct ls_reader r = ls_reader_init(events, size);
+    struct ls_binlog_event e;
+    size_t count = 0;
+
+    while (ls_events_next(&r, &e)) {
+        count++;
+    }
+    return count;
+}
+
+enum reach { EVERY_QUERY, LAST_EVENT };
+
+/* added: at most how many bytes the edit adds to an event, beside a variable's head. */
+static void *rewrite(const void *events, size_t size, enum reach reach, edit_fn *edit,
+                     const void *arg, size_t added, size_t *copy_size)
+{
+    const size_t room =
+        1 + size + count_events(events, size) * (added + VARIABLE_HEAD + LS_EVENT_CHECKSUM_SIZE);
+    uint8_t *copy = malloc(room);
+    struct ls_reader r = ls_reader_init(events, size);
+    struct ls_binlog_event e;
+    struct ls_query q;
+    bool checksum = false;
+    size_t copied = 0;
+
+    LS_ASSERT(copy != NULL);
+    struct ls_writer w = ls_writer_init(copy, room);
+    while (ls_events_next(&r, &e)) {
+        if (e.type == LS_EVENT_FORMAT) {
+            checksum = has_checksums(&e);
+        }
+        size_t body = e.size - (checksum ? LS_EVENT_CHECKSUM_SIZE : 0);
+        if (ls_events_query(&e, &q) && q.head <= body &&
+            (reach == EVERY_QUERY || ls_reader_left(&r) == 0)) {
+            uint8_t *event = w.pos;
+            edit(&w, &e, q.head, body, arg);
+            seal(&w, event, checksum);
+        } else {
+            ls_put_bytes(&w, e.bytes, e.size);
+        }
+        free(q.inflated);
+        copied += e.size;
+    }
+    if (copied < size) { /* what is no event is not ours to drop */
+        ls_put_bytes(&w, (const uint8_t *)events + copied, size - copied);
+    }
+    *copy_size = (size_t)(w.pos - copy);
+    return copy;
+}
+
+bool ls_rewrite_read(const void *events, size_t size, struct ls_rewrite_query *out)
+{
+    struct ls_reader r = ls_reader_init(events, size);
+    struct ls_binlog_event e;
+    struct ls_query q;
+    size_t checksum = 0;
+
+    while (ls_events_next(&r, &e)) {
+        if (e.type == LS_EVENT_FORMAT) {
+            checksum = has_checksums(&e) ? LS_EVENT_CHECKSUM_SIZE : 0;
+        } else if (ls_reader_left(&r) == 0 && ls_events_query(&e, &q) &&
+                   (q.inflated != NULL || q.len >= checksum)) {
+            ls_events_session(&e, &out->session);
+            out->text = (struct ls_sql_text){q.text, q.len - (q.inflated != NULL ? 0 : checksum),
+                                             out->session.sql_mode};
+            out->memory = q.inflated;
+            return true;
+        }
+    }
+    return false;
+}
+
+bool ls_rewrite_has_prelude(const void *events, size_t size)
+{
+    struct ls_reader r = ls_reader_init(events, size);
+    struct ls_binlog_event e;
+    struct ls_query q;
+
+    while (ls_events_next(&r, &e) && ls_reader_left(&r) > 0) {
+        if (ls_events_query(&e, &q)) {
+            free(q.inflated);
+            return true;
+        }
+    }
+    return false;
+}
+
+void *ls_rewrite_text(const void *events, size_t size, struct ls_piece text, size_t *copy_size)
+{
+    return rewrite(events, size, LAST_EVENT, put_statement, &text, text.len, copy_size);
+}
+
+void *ls_rewrite_statement(const void *events, size_t size, const char *text, size_t *copy_size)
+{
+    const struct ls_piece piece = {text, strlen(text)};
+
+    return rewrite(events, size, EVERY_QUERY, put_statement, &piece, piece.len, copy_size);
+}
+
+void *ls_rewrite_variables(const void *events, size_t size, const struct ls_rewrite_variables *v,
+                           size_t *copy_size)
+{
+    return rewrite(events, size, EVERY_QUERY, put_variables, v,
+                   sizeof(uint32_t) + v->collations.len, copy_size);
+}
+
+void *ls_rewrite_time_zone(const void *events, size_t size, const char *name, size_t *copy_size)
+{
+    LS_ASSERT(strlen(name) <= UINT8_MAX);
+    return rewrite(events, size, EVERY_QUERY, put_time_zone, name, strlen(name), copy_size);
+}
+
+void *ls_rewrite_no_time_zone(const void *events, size_t size, const char *name, size_t *copy_size)
+{
+    return rewrite(events, size, EVERY_QUERY, drop_time_zone, name, 0, copy_size);
+}

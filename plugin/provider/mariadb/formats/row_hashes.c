@@ -1,0 +1,120 @@
+/* Each statement's table maps come before its rows, and are written again for each fragment. */
+#include "plugin/provider/mariadb/formats/row_hashes.h"
+
+#include "plugin/binlog/rows.h"
+
+#include "wsrep/base/assert.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+struct table {
+    uint64_t id;
+    struct ls_binlog_event map;
+    struct ls_piece names[2];
+    size_t keys;
+};
+
+struct walk {
+    const struct ls_row_hash_visitor *visitor;
+    struct ls_row_hash_totals totals;
+    struct table *tables; /* of the current statement, if they have such keys */
+    size_t table_count;
+    struct ls_table_map map;
+    struct ls_value images[2][LS_COLUMNS_MAX];
+};
+
+static void note_table(struct walk *w, const struct ls_binlog_event *e)
+{
+    struct ls_reader r = ls_reader_init(e->bytes, e->size);
+    struct table t = {.id = ls_event_table_id(e), .map = *e};
+
+    t.keys = ls_table_maps_next(&r, t.names) ? w->visitor->count(w->visitor->ctx, t.names) : 0;
+    if (t.keys > 0) {
+        w->tables = realloc(w->tables, (w->table_count + 1) * sizeof(t));
+        LS_ASSERT(w->tables != NULL);
+        w->tables[w->table_count++] = t;
+    }
+}
+
+static void report(struct walk *w, const struct table *t, size_t key, const struct ls_value *v,
+                   bool is_new)
+{
+    if (v->state == LS_VALUE_SET && v->size == LS_ROW_HASH_SIZE) {
+        w->visitor->found(w->visitor->ctx, t->names, key, v->bytes);
+    } else if (v->state != LS_VALUE_NULL && is_new) {
+        w->visitor->found(w->visitor->ctx, t->names, key, NULL);
+    } else if (v->state != LS_VALUE_NULL) {
+        w->totals.lacks_old = true;
+    }
+}
+
+static bool read_row(struct walk *w, const struct table *t, struct ls_rows *rows)
+{
+    const bool updates = rows->kind == LS_ROW_UPDATE;
+
+    if (!ls_rows_next_image(rows, &w->map, 0, w->images[0]) ||
+        (updates && !ls_rows_next_image(rows, &w->map, 1, w->images[1]))) {
+        return false;
+    }
+    for (size_t key = 0; key < t->keys; key++) {
+        const size_t column = w->map.count - t->keys + key;
+        const struct ls_value *first = &w->images[0][column], *second = &w->images[1][column];
+
+        if (!updates) {
+            report(w, t, key, first, rows->kind == LS_ROW_INSERT);
+        } else if (first->state == LS_VALUE_ABSENT || !ls_values_equal(first, second)) {
+            report(w, t, key, first, false);
+            report(w, t, key, second, true);
+        }
+    }
+    w->totals.rows++;
+    return true;
+}
+
+static bool read_rows(struct walk *w, const struct table *t, struct ls_rows *rows)
+{
+    size_t size = 0;
+    void *inflated = rows->compressed ? ls_events_inflate(&rows->rest, &size) : NULL;
+    bool ok = (inflated != NULL || !rows->compressed) && ls_table_map_read(&t->map, &w->map) &&
+              w->map.count > t->keys;
+
+    if (inflated != NULL) {
+        rows->rest = ls_reader_init(inflated, size);
+    }
+    while (ok && ls_reader_left(&rows->rest) > 0) {
+        ok = read_row(w, t, rows);
+    }
+    free(inflated);
+    return ok;
+}
+
+struct ls_row_hash_totals ls_row_hashes_each(struct ls_piece events,
+                                             const struct ls_row_hash_visitor *v)
+{
+    struct ls_reader r = ls_reader_init(events.data, events.len);
+    struct walk *w = malloc(sizeof(*w));
+    struct ls_binlog_event e;
+    struct ls_rows rows;
+
+    LS_ASSERT(w != NULL);
+    memset(w, 0, offsetof(struct walk, map));
+    w->visitor = v;
+    while (ls_events_next(&r, &e)) {
+        if (e.type == LS_EVENT_TABLE_MAP) {
+            note_table(w, &e);
+        } else if (ls_rows_read(&e, &rows)) {
+            for (size_t i = 0; i < w->table_count; i++) {
+                const struct table *t = &w->tables[i];
+                if (t->id == ls_event_table_id(&e) && !read_rows(w, t, &rows)) {
+                    v->found(v->ctx, t->names, 0, NULL);
+                }
+            }
+            w->table_count = (rows.flags & LS_ROWS_STATEMENT_END) != 0 ? 0 : w->table_count;
+        }
+    }
+    struct ls_row_hash_totals totals = w->totals;
+    free(w->tables);
+    free(w);
+    return totals;
+}

@@ -1,0 +1,34 @@
+/* Finds the values of unique keys USING HASH in a write-set's row events.
+ *
+ * The server implements such a key as a hidden column with a hash, in the collation of the indexed
+ * columns, and passes no certification key for it. These columns come last in a row, in the order
+ * of their indexes. */
+#ifndef LS_PROVIDER_MARIADB_FORMATS_ROW_HASHES_H
+#define LS_PROVIDER_MARIADB_FORMATS_ROW_HASHES_H
+
+#include "wsrep/base/hash.h"
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#define LS_ROW_HASH_SIZE 8
+
+/* `table` is its database and its name. */
+struct ls_row_hash_visitor {
+    /* How many such keys the table has. */
+    size_t (*count)(void *ctx, const struct ls_piece table[2]);
+    /* A row takes this value of the key, or gives it up. hash NULL: the events do not say which
+     * values the rows take. */
+    void (*found)(void *ctx, const struct ls_piece table[2], size_t key, const uint8_t *hash);
+    void *ctx;
+};
+
+struct ls_row_hash_totals {
+    uint64_t rows;  /* of tables with such keys */
+    bool lacks_old; /* a row may give up a value that is not known (binlog_row_image=MINIMAL) */
+};
+
+struct ls_row_hash_totals ls_row_hashes_each(struct ls_piece events,
+                                             const struct ls_row_hash_visitor *v);
+
+#endif

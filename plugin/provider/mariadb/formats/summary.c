@@ -1,0 +1,307 @@
+/* Sums up a write-set's row events by table, or takes the subject of its statement. */
+#include "plugin/provider/mariadb/formats/summary.h"
+
+#include "plugin/binlog/rows.h"
+#include "plugin/sql/statement.h"
+
+#include "wsrep/base/sql.h"
+#include "wsrep/base/text.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
+#include <zlib.h>
+
+#define MAPS_MAX 64 /* a statement joins at most 61 tables */
+#define CHANGES_MAX 64
+#define CHANGES_SHOWN 3
+#define EVENTS_MAX 200000 /* 1.6 GB of full row events */
+
+struct table {
+    uint64_t id;
+    struct ls_piece names[2]; /* database and table */
+};
+
+struct change {
+    struct table table;
+    const char *verb;
+    size_t bytes;
+};
+
+struct tally {
+    struct table maps[MAPS_MAX]; /* a ring of the latest ones */
+    size_t map_count;
+    struct change changes[CHANGES_MAX];
+    size_t change_count;
+};
+
+struct line {
+    char *text;
+    size_t used;
+    bool full;
+};
+
+/* The length of the printable UTF-8 character at s, of the three bytes that names allow; or 0. */
+static size_t character_length(const uint8_t *s, size_t left)
+{
+    uint32_t code = 0;
+    size_t len = ls_text_decode_utf8(s, left, &code);
+
+    return code < ' ' || (code >= 0x7f && code < 0xa0) || code > 0xffff ? 0 : len;
+}
+
+static void put_bytes(struct line *l, const void *bytes, size_t size)
+{
+    const uint8_t *s = bytes;
+
+    for (size_t i = 0; i < size && !l->full;) {
+        size_t len = character_length(s + i, size - i);
+        size_t step = len > 0 ? len : 1;
+        l->full = l->used + step >= LS_SUMMARY_SIZE;
+        if (!l->full) {
+            memcpy(l->text + l->used, len > 0 ? s + i : (const uint8_t *)"?", step);
+            l->used += step;
+        }
+        i += step;
+    }
+    l->text[l->used] = '\0';
+}
+
+static void put(struct line *l, const char *text)
+{
+    put_bytes(l, text, strlen(text));
+}
+
+/* Row events come in two versions, each also compressed. NULL: another event. */
+static const char *verb_of(uint8_t type)
+{
+    static const uint8_t first_types[] = {23, 30, 166, 169};
+    static const char *const verbs[] = {"INSERT", "UPDATE", "DELETE"};
+
+    for (size_t i = 0; i < sizeof(first_types); i++) {
+        if (type >= first_types[i] && type < first_types[i] + 3) {
+            return verbs[type - first_types[i]];
+        }
+    }
+    return NULL;
+}
+
+static const struct table *find_map(const struct tally *t, uint64_t id)
+{
+    for (size_t age = 1; id != UINT64_MAX && age <= t->map_count && age <= MAPS_MAX; age++) {
+        const struct table *table = &t->maps[(t->map_count - age) % MAPS_MAX];
+        if (table->id == id) {
+            return table;
+        }
+    }
+    return NULL;
+}
+
+static void note_rows(struct tally *t, const struct table *table, const char *verb, size_t bytes)
+{
+    size_t smallest = 0;
+
+    for (size_t i = 0; i < t->change_count; i++) {
+        struct change *c = &t->changes[i];
+        if (c->verb == verb && c->table.id == table->id) {
+            c->bytes += bytes;
+            return;
+        }
+        smallest = c->bytes < t->changes[smallest].bytes ? i : smallest;
+    }
+    size_t at = t->change_count < CHANGES_MAX ? t->change_count++ : smallest;
+    t->changes[at] = (struct change){*table, verb, bytes};
+}
+
+static int larger_first(const void *a, const void *b)
+{
+    size_t x = ((const struct change *)a)->bytes, y = ((const struct change *)b)->bytes;
+
+    return (x < y) - (x > y);
+}
+
+static void put_changes(struct line *l, struct tally *t)
+{
+    qsort(t->changes, t->change_count, sizeof(t->changes[0]), larger_first);
+    for (size_t i = 0; i < t->change_count && i < CHANGES_SHOWN; i++) {
+        const struct change *c = &t->changes[i];
+        put(l, i > 0 ? ", " : "");
+        put(l, c->verb);
+        put(l, " on ");
+        put_bytes(l, c->table.names[0].data, c->table.names[0].len);
+        put(l, ".");
+        put_bytes(l, c->table.names[1].data, c->table.names[1].len);
+    }
+    put(l, t->change_count > CHANGES_SHOWN ? " and more" : "");
+}
+
+static void put_keywords(struct line *l, const struct ls_statement_subject *s)
+{
+    put(l, s->verb[0] != '\0' ? s->verb : "a statement");
+    if (s->kind[0] != '\0') {
+        put(l, " ");
+        put(l, s->kind);
+    }
+}
+
+static void put_statement(struct line *l, const struct ls_query *q)
+{
+    struct ls_statement_subject s;
+
+    ls_statement_subject(q->text, q->len, &s);
+    put_keywords(l, &s);
+    if (s.name_len == 0) {
+        return;
+    }
+    put(l, " ");
+    bool is_database = strcmp(s.kind, "DATABASE") == 0 || strcmp(s.kind, "SCHEMA") == 0;
+    if (!is_database && q->db_len > 0 && memchr(s.name, '.', s.name_len) == NULL) {
+        put_bytes(l, q->db, q->db_len);
+        put(l, ".");
+    }
+    put_bytes(l, s.name, s.name_len);
+}
+
+/* Its bytes would pass for the end of a name, as in TRUNCATE t. */
+static void drop_checksum(const struct ls_binlog_event *e, struct ls_query *q)
+{
+    const size_t size = sizeof(uint32_t);
+
+    if (q->inflated == NULL && q->len >= size) {
+        struct ls_reader r = ls_reader_init(e->bytes + e->size - size, size);
+        q->len -= crc32_z(0, e->bytes, e->size - size) == ls_get_u32(&r) ? size : 0;
+    }
+}
+
+/* Tallies the row changes. If there are none, returns whether *query has a statement. */
+static bool read_events(const void *events, size_t size, struct tally *tally,
+                        struct ls_query *query)
+{
+    struct ls_reader r = ls_reader_init(events, size);
+    struct ls_binlog_event e, last = {0};
+
+    for (size_t n = 0; n < EVENTS_MAX && ls_events_next(&r, &e); n++) {
+        const char *verb = verb_of(e.type);
+        struct table map = {.id = ls_event_table_id(&e)};
+        const struct table *table = verb != NULL ? find_map(tally, map.id) : NULL;
+        if (table != NULL) {
+            note_rows(tally, table, verb, e.size);
+        } else if (ls_table_map_names(&e, map.names)) {
+            tally->maps[tally->map_count++ % MAPS_MAX] = map;
+        }
+        last = e;
+    }
+    if (tally->change_count > 0 || last.bytes == NULL || !ls_events_query(&last, query)) {
+        return false;
+    }
+    drop_checksum(&last, query);
+    return true;
+}
+
+void ls_summary_of(const void *events, size_t size, char out[LS_SUMMARY_SIZE])
+{
+    struct line line = {.text = out};
+    struct tally tally = {0};
+    struct ls_query query;
+
+    out[0] = '\0';
+    if (read_events(events, size, &tally, &query)) {
+        put_statement(&line, &query);
+        free(query.inflated);
+    } else if (tally.change_count > 0) {
+        put_changes(&line, &tally);
+    } else {
+        put(&line, "a write-set");
+    }
+}
+
+/* Copies the identifier at `at` without its quotes, and returns what follows it and its dot. */
+static const char *put_identifier(struct line *l, const char *at, const char *end)
+{
+    char name[LS_SUMMARY_SIZE];
+    struct ls_sql_token t = ls_sql_token_at(at, end, LS_SQL_BACKSLASH_PLAIN);
+    size_t len = ls_sql_unquote(at, t.size, LS_SQL_BACKSLASH_PLAIN, name, sizeof(name));
+
+    put_bytes(l, name, len < sizeof(name) ? len : sizeof(name) - 1);
+    at += t.size;
+    while (at < end && (*at == '.' || isspace((unsigned char)*at))) {
+        at++;
+    }
+    return at;
+}
+
+static void take_statement(const struct ls_query *q, struct ls_subject *out)
+{
+    struct line schema = {.text = out->schema}, table = {.text = out->table};
+    struct ls_statement_subject s;
+
+    ls_statement_subject(q->text, q->len, &s);
+    bool of_index = strcmp(s.kind, "INDEX ON") == 0;
+    bool of_table = of_index || strncmp(s.kind, "TABLE", strlen("TABLE")) == 0 ||
+                    strcmp(s.verb, "TRUNCATE") == 0;
+    if (of_index) {
+        s.kind[strlen("INDEX")] = '\0';
+    }
+    put_keywords(&(struct line){.text = out->statement}, &s);
+    if (!of_table || s.name_len == 0) {
+        return;
+    }
+    const char *end = s.name + s.name_len;
+    const char *second = put_identifier(&table, s.name, end);
+    if (second < end) {
+        put(&schema, out->table);
+        put_identifier(&(struct line){.text = out->table}, second, end);
+    } else {
+        put_bytes(&schema, q->db, q->db_len);
+    }
+}
+
+void ls_subject_of(const void *events, size_t size, struct ls_subject *out)
+{
+    struct tally tally = {0};
+    struct ls_query query;
+
+    *out = (struct ls_subject){0};
+    if (read_events(events, size, &tally, &query)) {
+        take_statement(&query, out);
+        free(query.inflated);
+    } else if (tally.change_count > 0) {
+        const struct table *t = &tally.changes[0].table;
+        put_bytes(&(struct line){.text = out->schema}, t->names[0].data, t->names[0].len);
+        put_bytes(&(struct line){.text = out->table}, t->names[1].data, t->names[1].len);
+    }
+}
+
+bool ls_summary_statement(const void *events, size_t size, struct ls_query *query,
+                          struct ls_query_session *session)
+{
+    struct ls_reader r = ls_reader_init(events, size);
+    struct ls_binlog_event e, last = {0};
+
+    while (ls_events_next(&r, &e)) {
+        last = e;
+    }
+    if (last.bytes == NULL || !ls_events_query(&last, query)) {
+        return false;
+    }
+    drop_checksum(&last, query);
+    ls_events_session(&last, session);
+    return true;
+}
+
+bool ls_summary_is(const void *events, size_t size, bool (*matches)(const char *text, size_t len))
+{
+    struct ls_reader r = ls_reader_init(events, size);
+    struct ls_binlog_event e;
+    struct ls_query q = {0};
+    bool found = false;
+
+    while (!found && ls_events_next(&r, &e)) {
+        if (ls_events_query(&e, &q)) {
+            drop_checksum(&e, &q);
+            found = matches(q.text, q.len);
+            free(q.inflated);
+        }
+    }
+    return found;
+}

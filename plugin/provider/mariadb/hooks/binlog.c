@@ -1,0 +1,216 @@
+/* Wraps the virtual function through which the server writes a prepared transaction to its binary
+ * log. The function's slot is found by its address, so no layout of the class is assumed. */
+#include "plugin/provider/mariadb/hooks/binlog.h"
+
+#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/symbols.h"
+
+#include <string.h>
+
+#define OPTION_BIN_LOG (1LL << 18)
+#define OTHER_DOMAIN 0xa5c3e197u /* an unlikely one */
+#define TABLE_WORDS_MAX 128
+#define TABLE_HEAD 2 /* words before the first function */
+
+static const void *logging_variable, *options_variable, *gtid_variable, *domain_variable;
+static ls_server_log_commit *table[TABLE_WORDS_MAX];
+static void (*on_failure)(void *ctx, int64_t seqno);
+static void *on_failure_ctx;
+
+static _Thread_local struct {
+    uint64_t seqno;
+    enum ls_binlog_way way;
+    bool has_xid;
+    bool must_commit;
+    bool omitted; /* by ls_binlog_omit() */
+} commit;
+
+static _Thread_local struct {
+    bool set;
+    uint32_t domain;
+} hidden;
+
+static void *session_slot(const void *variable, void *connection)
+{
+    return (void *)ls_symbols.session_slot(variable, connection, NULL);
+}
+
+/* The session's option bits are the storage of sql_log_off. */
+static bool set_logging(void *connection, bool on)
+{
+    long long *options = session_slot(options_variable, connection);
+    char *logging = session_slot(logging_variable, connection);
+
+    if ((*logging != 0) == on) {
+        return false;
+    }
+    *logging = (char)on;
+    *options = on ? *options | OPTION_BIN_LOG : *options & ~OPTION_BIN_LOG;
+    return true;
+}
+
+/* The Xid of a replicated transaction is its seqno. A stream commits on a connection of its own,
+ * which only this call shows. */
+static int log_commit(void *log, void *connection, unsigned long long xid, bool all,
+                      bool prepare_ordered, bool commit_ordered)
+{
+    bool ordered = xid == commit.seqno;
+    enum ls_binlog_way way = ordered ? commit.way : LS_BINLOG_PLAIN;
+    bool silenced = way == LS_BINLOG_OMITTED && set_logging(connection, false);
+
+    commit.way = LS_BINLOG_PLAIN;
+    commit.has_xid = true;
+    xid += way == LS_BINLOG_PLAIN ? 0 : LS_BINLOG_TAG;
+    int cookie = ls_symbols.log_commit(log, connection, xid, all, prepare_ordered, commit_ordered);
+    if (cookie == 0 && ordered && commit.must_commit) {
+        on_failure(on_failure_ctx, (int64_t)commit.seqno);
+    }
+    commit.must_commit = false;
+    if (silenced) {
+        set_logging(connection, true);
+    }
+    return cookie;
+}
+
+/* 0: not found. */
+static size_t find_slot(void)
+{
+    const struct ls_symbols *s = &ls_symbols;
+    size_t words = s->binlog_table_size / sizeof(table[0]);
+
+    if (s->binlog_object == NULL || s->log_commit == NULL || words > TABLE_WORDS_MAX) {
+        return 0;
+    }
+    for (size_t i = TABLE_HEAD; i < words; i++) {
+        if (s->binlog_table[i] == s->log_commit) {
+            return i;
+        }
+    }
+    return 0;
+}
+
+bool ls_binlog_layout_is_known(void)
+{
+    return find_slot() != 0 && (*ls_symbols.binlog_object == ls_symbols.binlog_table + TABLE_HEAD ||
+                                *ls_symbols.binlog_object == table + TABLE_HEAD);
+}
+
+static void note_missing(void *ctx, const char *symbol, unsigned guarantees)
+{
+    *(bool *)ctx |= (guarantees & LS_FOR_BINLOG) != 0;
+}
+
+static const void *find_variable(const char *name)
+{
+    return ls_symbols.find_variable(name, strlen(name));
+}
+
+bool ls_binlog_hook(void (*failed)(void *ctx, int64_t seqno), void *ctx)
+{
+    bool missing = false;
+
+    ls_symbols_each_missing(note_missing, &missing);
+    if (missing || !*ls_symbols.has_binlog || !ls_binlog_layout_is_known()) {
+        return false;
+    }
+    logging_variable = find_variable("sql_log_bin");
+    options_variable = find_variable("sql_log_off");
+    gtid_variable = find_variable("gtid_seq_no");
+    domain_variable = find_variable("gtid_domain_id");
+    if (domain_variable == NULL || logging_variable == NULL || options_variable == NULL ||
+        gtid_variable == NULL) {
+        return false;
+    }
+    on_failure = failed;
+    on_failure_ctx = ctx;
+    if (*ls_symbols.binlog_object != table + TABLE_HEAD) {
+        /* The server's table is read-only. The provider is never unloaded. */
+        memcpy((void *)table, (const void *)ls_symbols.binlog_table, ls_symbols.binlog_table_size);
+        table[find_slot()] = log_commit;
+        __atomic_store_n(ls_symbols.binlog_object, table + TABLE_HEAD, __ATOMIC_RELEASE);
+    }
+    return true;
+}
+
+void ls_binlog_commit_as(int64_t seqno, enum ls_binlog_way way)
+{
+    commit.seqno = (uint64_t)seqno;
+    commit.way = way;
+    commit.has_xid = false;
+    commit.must_commit = true;
+}
+
+void ls_binlog_commit_has_error(void)
+{
+    commit.must_commit = false;
+}
+
+void ls_binlog_omit(void)
+{
+    void *connection = ls_server_connection();
+
+    commit.omitted |= connection != NULL && set_logging(connection, false);
+}
+
+void ls_binlog_omit_by_gtid(int64_t seqno)
+{
+    void *connection = ls_server_connection();
+    struct ls_server_gtid last;
+
+    if (connection == NULL || commit.seqno != (uint64_t)seqno || commit.has_xid) {
+        return;
+    }
+    uint64_t number = *(uint64_t *)session_slot(gtid_variable, connection);
+    uint32_t domain = *(uint32_t *)session_slot(domain_variable, connection);
+    if (number != 0 && ls_symbols.last_gtid((void *)ls_symbols.binlog_object, domain, &last) &&
+        number <= last.number) {
+        ls_binlog_omit();
+    }
+}
+
+void ls_binlog_resume(void)
+{
+    void *connection = commit.omitted ? ls_server_connection() : NULL;
+
+    commit.omitted = false;
+    if (connection != NULL) {
+        set_logging(connection, true);
+    }
+}
+
+void ls_binlog_forget_gtid(void)
+{
+    void *connection = gtid_variable != NULL ? ls_server_connection() : NULL;
+
+    if (connection != NULL) {
+        *(uint64_t *)session_slot(gtid_variable, connection) = 0;
+    }
+}
+
+void ls_binlog_drop_gtid(void)
+{
+    void *connection = gtid_variable != NULL ? ls_server_connection() : NULL;
+
+    if (connection != NULL && domain_variable != NULL && ls_symbols.global_slot != NULL &&
+        ls_server_gtid_mode()) {
+        ls_binlog_forget_gtid();
+        *(uint32_t *)session_slot(domain_variable, connection) =
+            *(const uint32_t *)ls_symbols.global_slot(domain_variable, connection, NULL);
+    }
+}
+
+void ls_binlog_hide_domain(void)
+{
+    hidden.set = ls_symbols.gtid_domain_changed != NULL && ls_server_gtid_domain(&hidden.domain);
+    if (hidden.set) {
+        *ls_symbols.gtid_domain = hidden.domain ^ OTHER_DOMAIN;
+    }
+}
+
+void ls_binlog_show_domain(void)
+{
+    if (hidden.set) {
+        hidden.set = false;
+        (void)ls_server_set_gtid_domain(hidden.domain);
+    }
+}

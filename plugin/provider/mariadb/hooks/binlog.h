@@ -1,0 +1,57 @@
+/* Lets a server with log_bin commit without a sync of InnoDB's redo log (rule 46).
+ *
+ * Transactions are prepared in any order. After a crash the server commits each prepared one whose
+ * Xid it finds in the binary log, and takes the highest as its position, even if the redo log ends
+ * before an earlier one was prepared. That recovery can run without the provider, as under
+ * galera_recovery. So the adapter writes another Xid than InnoDB has: every recovery then rolls the
+ * prepared transactions back, and the write-set log brings them again. */
+#ifndef LS_PROVIDER_MARIADB_HOOKS_BINLOG_H
+#define LS_PROVIDER_MARIADB_HOOKS_BINLOG_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+/* A tagged Xid is the seqno plus this. The server's own are seqnos and query ids. */
+#define LS_BINLOG_TAG UINT64_C(1000000000000000000)
+
+enum ls_binlog_way {
+    LS_BINLOG_PLAIN,
+    LS_BINLOG_TAGGED,
+    LS_BINLOG_OMITTED, /* the binary log has it already */
+};
+
+/* Whether this server has the layout that ls_binlog_hook() needs. */
+bool ls_binlog_layout_is_known(void);
+/* Call it once, when the storage engines are up. False: the server has no binary log or lacks what
+ * is needed, and the next three functions must not be called.
+ *
+ * The server leaves the commit order before it writes a commit. If that write fails, it rolls the
+ * transaction back and tells the provider nothing. `failed` is called before that rollback. */
+bool ls_binlog_hook(void (*failed)(void *ctx, int64_t seqno), void *ctx);
+
+/* How the commit for which this thread has just entered the commit order is written. */
+void ls_binlog_commit_as(int64_t seqno, enum ls_binlog_way way);
+/* That commit has an error which the provider knows of, so `failed` is not called for it. */
+void ls_binlog_commit_has_error(void);
+/* SET sql_log_bin=0 for the connection of this thread, until ls_binlog_resume(). */
+void ls_binlog_omit(void);
+/* The same if this thread is leaving the commit order with a commit that has no Xid, and whose GTID
+ * the binary log has reached. The server writes the commit after that call. */
+void ls_binlog_omit_by_gtid(int64_t seqno);
+/* Does nothing unless one of these has taken effect. */
+void ls_binlog_resume(void);
+/* Before an applier gets a fragment. The server clears gtid_seq_no when it logs a commit, so that
+ * stays set after one that it has not logged. It would then store the fragment with an event in the
+ * binary log that has no valid checksum. Does nothing without ls_binlog_hook(). */
+void ls_binlog_forget_gtid(void);
+/* Returns a client's session to the node's own GTID domain after a TOI statement has failed. The
+ * server does that only when it logs one. The session's next unreplicated event would otherwise get
+ * the statement's GTID, behind later ones. Does nothing without ls_binlog_hook(). */
+void ls_binlog_drop_gtid(void);
+/* A server that bootstraps continues the GTIDs that its binary log has in wsrep_gtid_domain_id.
+ * While this thread hides that domain, it finds none and continues those of InnoDB's position, as
+ * every other starting server does. The second call does nothing without the first. */
+void ls_binlog_hide_domain(void);
+void ls_binlog_show_domain(void);
+
+#endif

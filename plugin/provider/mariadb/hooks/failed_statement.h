@@ -1,0 +1,33 @@
+/* Rolls back the whole transaction when the server cannot take a failed statement back alike on all
+ * nodes. Its client gets error 1213. There are two such statements:
+ *
+ * - One whose rows were sent in a fragment. The server notices that only if no trigger or function
+ *   has run since. ROLLBACK TO a savepoint from before the first row event is the same.
+ * - One in which a trigger or function has set a savepoint after the first row. InnoDB then keeps
+ *   the rows before that savepoint, and the row events keep others. */
+#ifndef LS_PROVIDER_MARIADB_HOOKS_FAILED_STATEMENT_H
+#define LS_PROVIDER_MARIADB_HOOKS_FAILED_STATEMENT_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+/* Whether the transaction with this id, on this thread's connection, has sent rows that the server
+ * has taken back. */
+typedef bool ls_has_lost_rows(void *ctx, uint64_t trx_id);
+
+/* Call it with NULL before ctx ends. */
+void ls_failed_statement_ask(ls_has_lost_rows *has_lost_rows, void *ctx);
+/* Call it when the storage engines are up. Only the first call does anything. It warns if this
+ * server's layout is unknown. */
+void ls_failed_statement_guard(void);
+
+/* For a transaction that fails while a trigger or function may be running. The server cannot roll
+ * it back there, and would forget that it must: its rows would stay on this node only. Call it on
+ * the thread that runs the connection, without the connection's locks. */
+void ls_failed_statement_end_transaction(void *connection);
+
+/* How many bytes of row events the server has for this connection's transaction. Call it on the
+ * thread that runs the connection. False: this server does not show that. */
+bool ls_failed_statement_cache_size(void *connection, uint64_t *size);
+
+#endif

@@ -1,0 +1,74 @@
+/* Hooks the server's error handler to notice a killed purge thread, and revives it. The
+ * hook also serves replace.h and apply_failure.h. */
+#include "plugin/provider/mariadb/hooks/innodb_purge.h"
+
+#include "plugin/provider/mariadb/hooks/replace.h"
+#include "plugin/provider/mariadb/server/apply_failure.h"
+#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/symbols.h"
+
+#include "wsrep/base/logger.h"
+#include "wsrep/os/thread.h"
+
+#include <stdatomic.h>
+#include <stddef.h>
+
+#define ER_QUERY_INTERRUPTED 1317
+#define THREAD_OF_NO_CLIENT 0
+#define COM_DAEMON 29
+
+static ls_server_error_handler *usual_handler;
+static atomic_bool reviving; /* for good where it cannot be done */
+
+static void *revive(void *connection)
+{
+    static atomic_flag warned = ATOMIC_FLAG_INIT;
+
+    if (ls_server_revive(connection)) {
+        atomic_store(&reviving, false);
+        if (!atomic_flag_test_and_set(&warned)) {
+            ls_info("DDL has killed InnoDB's purge thread, which was using its table. Purge was "
+                    "restarted, and no action is needed. This is logged only once");
+        }
+    }
+    return NULL;
+}
+
+/* InnoDB's background connections live until the server shuts down, so another thread may use them.
+ * Those of the allow list and of SIGHUP have thread id 0 too, but are freed at once; they are no
+ * daemons. */
+static bool is_background(void *connection)
+{
+    return connection != NULL && ls_symbols.thread_id(connection) == THREAD_OF_NO_CLIENT &&
+           ls_symbols.command(connection) == COM_DAEMON;
+}
+
+/* Every error of the server passes here. The server holds the lock that is needed to revive the
+ * connection, so another thread does that. Until then the purge thread reports the error in a loop.
+ */
+static void handle_error(unsigned code, const char *text, unsigned long flags)
+{
+    void *connection = code == ER_QUERY_INTERRUPTED ? ls_server_connection() : NULL;
+    ls_thread thread;
+
+    if (!is_background(connection)) {
+        usual_handler(code, ls_server_error_text(code, text), flags);
+        ls_apply_failure_note(code);
+        ls_replace_note_error();
+    } else if (!atomic_exchange(&reviving, true)) {
+        if (ls_thread_start(&thread, "ls-revive", revive, connection)) {
+            ls_thread_detach(thread);
+        } else {
+            atomic_store(&reviving, false);
+        }
+    }
+}
+
+void ls_innodb_purge_guard(void)
+{
+    if (ls_symbols.error_handler != NULL && ls_symbols.thread_id != NULL &&
+        ls_symbols.command != NULL && *ls_symbols.error_handler != handle_error) {
+        usual_handler = *ls_symbols.error_handler;
+        *ls_symbols.error_handler = handle_error;
+    }
+}

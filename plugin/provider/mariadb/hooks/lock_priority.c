@@ -1,0 +1,51 @@
+/* Takes the place of MDL_ticket::get_deadlock_weight() in its virtual table. The server calls it
+ * for the awaited locks of a deadlock, and fails the lightest. */
+#include "plugin/provider/mariadb/hooks/lock_priority.h"
+
+#include "plugin/provider/mariadb/server/symbols.h"
+#include "plugin/provider/mariadb/server/table_locks.h"
+
+#include "wsrep/os/protection.h"
+
+#include <stdatomic.h>
+#include <stddef.h>
+
+#define TABLE_WORDS 6
+#define OWNER_WITHIN 9   /* words from the start of a ticket */
+#define HEAVIEST 1000000 /* DDL has 100, and a victim gains 1 each time */
+#define APPLIER_WEIGHT (HEAVIEST / 2)
+
+static void *_Atomic favoured; /* a connection's lock context */
+
+static unsigned weigh(void *const *ticket)
+{
+    const void *context = atomic_load(&favoured);
+
+    for (size_t i = 0; context != NULL && i < OWNER_WITHIN; i++) {
+        if (ticket[i] == context) {
+            return HEAVIEST;
+        }
+    }
+    const void *owner = ls_table_locks_owner(ticket);
+    const bool is_ordered = owner != NULL && ls_symbols.has_priority(owner, 0);
+    return ls_symbols.weigh_lock(ticket) + (is_ordered ? APPLIER_WEIGHT : 0);
+}
+
+/* The provider is never unloaded, so the replacement stays. */
+void ls_lock_priority_start(void)
+{
+    ls_server_weigh **table = ls_symbols.weigh_lock != NULL ? ls_symbols.ticket_table : NULL;
+
+    for (size_t i = 0; table != NULL && i < TABLE_WORDS; i++) {
+        if (table[i] == ls_symbols.weigh_lock && ls_protection_allow_writes((void *)&table[i])) {
+            __atomic_store_n(&table[i], weigh, __ATOMIC_RELEASE);
+        }
+    }
+}
+
+void ls_lock_priority_give(void *connection)
+{
+    const bool known = connection != NULL && ls_symbols.lock_context != NULL;
+
+    atomic_store(&favoured, known ? ls_symbols.lock_context(connection) : NULL);
+}

@@ -1,0 +1,278 @@
+/* Takes the place of the server's callback for syncs, and does its job as well. The callback
+ * also serves data_files.h. */
+#include "plugin/provider/mariadb/hooks/replace.h"
+
+#include "plugin/provider/mariadb/formats/frm.h"
+#include "plugin/provider/mariadb/server/data_files.h"
+#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/session.h"
+#include "plugin/provider/mariadb/server/symbols.h"
+
+#include "plugin/binlog/events.h"
+#include "wsrep/api/wsrep_api.h"
+#include "wsrep/base/assert.h"
+#include "wsrep/base/text.h"
+#include "wsrep/os/clock.h"
+#include "wsrep/os/thread.h"
+
+#include <locale.h>
+#include <stdatomic.h>
+#include <stdlib.h>
+#include <string.h>
+#include <wctype.h>
+
+/* Values of the server's enums and flags. */
+#define THD_WAIT_SYNC 10
+#define NAMESPACE_TABLE 2
+#define TYPE_SHARED_NO_READ_WRITE 8 /* what LOCK TABLES ... WRITE holds; DDL holds more */
+#define KEY_EXCLUSIVE 3
+#define NO_TRANSACTION (~0ULL)
+#define VARIABLE_FLAGS 0
+#define VARIABLE_CHARSETS 4
+#define NO_FOREIGN_KEY_CHECKS (1U << 26)
+#define COLLATION_UTF8MB3 33
+
+#define VARIABLES_SIZE 12
+#define QUERY_HEAD (LS_EVENT_HEADER + 13)
+#define DROP "DROP TABLE IF EXISTS "
+#define POLL_US 1000
+#define HEAD_MAX 65536 /* of a statement: its table is named there */
+#define UTF8MB3_MAX 3
+
+static _Atomic(const struct ls_replace_watcher *) watcher;
+static _Atomic(void *) watcher_ctx;
+static atomic_int calls;
+
+static bool is_locked(void *connection, const struct ls_table_name *t)
+{
+    return ls_symbols.owns_lock(ls_symbols.lock_context(connection), NAMESPACE_TABLE, t->db,
+                                t->table, TYPE_SHARED_NO_READ_WRITE);
+}
+
+/* Only the lock proves that the server has folded the name alike. */
+static void to_lower(char name[LS_TABLE_NAME_SIZE])
+{
+    locale_t utf8 = newlocale(LC_CTYPE_MASK, "C.UTF-8", (locale_t)0);
+    locale_t usual = uselocale(utf8); /* without that locale, ASCII is folded */
+    wchar_t wide[LS_TABLE_NAME_SIZE];
+    size_t count = mbstowcs(wide, name, LS_TABLE_NAME_SIZE);
+
+    if (count < LS_TABLE_NAME_SIZE) {
+        for (size_t i = 0; i < count; i++) {
+            wide[i] = (wchar_t)towlower((wint_t)wide[i]);
+        }
+        (void)wcstombs(name, wide, LS_TABLE_NAME_SIZE);
+        name[LS_TABLE_NAME_SIZE - 1] = '\0';
+    }
+    uselocale(usual);
+    if (utf8 != (locale_t)0) {
+        freelocale(utf8);
+    }
+}
+
+static bool names_locked(void *connection, const char *text, size_t len, struct ls_table_name *t)
+{
+    const struct ls_server_text *db = ls_symbols.current_db(connection);
+
+    if (!ls_statement_created_name(text, len, t)) {
+        return false;
+    }
+    if (t->db[0] == '\0' && db->str != NULL) {
+        ls_text_copy(t->db, sizeof(t->db), db->str);
+    }
+    if (*ls_symbols.lower_case_names != 0) {
+        to_lower(t->db);
+        to_lower(t->table);
+    }
+    return is_locked(connection, t);
+}
+
+/* The text is in the client's character set and case; the lock has the name that the server uses.
+ * A client whose character set is `binary` sends names in UTF-8. */
+static bool find_table(void *connection, const struct ls_server_text *text, struct ls_table_name *t)
+{
+    const uint32_t len = text->length < HEAD_MAX ? (uint32_t)text->length : HEAD_MAX;
+    const uint32_t room = len * UTF8MB3_MAX;
+    char *head = malloc(room);
+    unsigned errors = 0;
+
+    LS_ASSERT(head != NULL);
+    uint32_t used = ls_symbols.convert(head, room, ls_symbols.utf8mb3, text->str, len,
+                                       ls_symbols.client_charset(connection), &errors);
+    bool found = names_locked(connection, head, used, t) ||
+                 names_locked(connection, text->str, text->length, t);
+    free(head);
+    return found;
+}
+
+static bool has_transaction(void *connection)
+{
+    return ls_symbols.transaction_id(connection) != NO_TRANSACTION;
+}
+
+/* The server syncs again when the statement has failed or committed. */
+static bool is_local_and_running(void *connection)
+{
+    return ls_symbols.replicates(connection) && ls_symbols.is_local(connection) &&
+           ls_session_error() == 0 &&
+           (!has_transaction(connection) ||
+            strcmp(ls_symbols.transaction_state(connection), "executing") == 0);
+}
+
+static void notice(void *connection)
+{
+    const struct ls_server_text *text = ls_symbols.query(connection);
+    struct ls_table_name t;
+
+    if (text->str == NULL || !ls_statement_replaces_table(text->str, text->length)) {
+        return;
+    }
+    bool ordered = ls_symbols.is_applying(connection) || ls_symbols.is_toi(connection);
+    atomic_fetch_add(&calls, 1);
+    const struct ls_replace_watcher *w = atomic_load(&watcher);
+    if (w != NULL && (ordered || is_local_and_running(connection))) {
+        w->syncs(atomic_load(&watcher_ctx), find_table(connection, text, &t) ? &t : NULL, ordered);
+    }
+    atomic_fetch_sub(&calls, 1);
+}
+
+/* The server gives CREATE TABLE ... SELECT its key only if the table's handler is InnoDB's own, and
+ * does not replicate a transaction without keys. It syncs its DDL log once more before it commits.
+ */
+static void replicate_partitioned(void *connection)
+{
+    const struct ls_server_text *text = ls_symbols.query(connection);
+    struct ls_table_name t;
+    struct ls_frm frm;
+
+    if (ls_symbols.append_key != NULL && text->str != NULL && has_transaction(connection) &&
+        is_local_and_running(connection) && find_table(connection, text, &t) &&
+        ls_frm_read(t.db, t.table, 0, &frm) && frm.has_innodb_partitions) {
+        const wsrep_buf_t parts[] = {{t.db, strlen(t.db)}, {t.table, strlen(t.table)}};
+        (void)ls_symbols.append_key(connection, &(wsrep_key_t){parts, 2}, 1, KEY_EXCLUSIVE);
+    }
+}
+
+void ls_replace_note_error(void)
+{
+    if (!ls_session_creates_table()) {
+        return;
+    }
+    atomic_fetch_add(&calls, 1);
+    const struct ls_replace_watcher *w = atomic_load(&watcher);
+    if (w != NULL && ls_session_error() != 0 && !has_transaction(ls_server_connection())) {
+        w->fails_early(atomic_load(&watcher_ctx));
+    }
+    atomic_fetch_sub(&calls, 1);
+}
+
+static void before_sync(void)
+{
+    ls_symbols.wait_begin(NULL, THD_WAIT_SYNC);
+    ls_data_files_before_server_sync();
+    if (ls_session_creates_table()) {
+        notice(ls_server_connection());
+        replicate_partitioned(ls_server_connection());
+    }
+}
+
+static void after_sync(void)
+{
+    ls_symbols.wait_end(NULL);
+}
+
+static bool has_symbols(void)
+{
+    const struct ls_symbols *s = &ls_symbols;
+
+    return s->watch_syncs != NULL && s->wait_begin != NULL && s->wait_end != NULL &&
+           s->query != NULL && s->current_db != NULL && s->lower_case_names != NULL &&
+           s->lock_context != NULL && s->owns_lock != NULL && s->is_applying != NULL &&
+           s->is_toi != NULL && s->is_local != NULL && s->transaction_id != NULL &&
+           s->replicates != NULL && s->transaction_state != NULL && s->status != NULL &&
+           s->error_handler != NULL && s->convert != NULL && s->utf8mb3 != NULL &&
+           s->client_charset != NULL;
+}
+
+void ls_replace_watch(const struct ls_replace_watcher *w, void *ctx)
+{
+    if (w == NULL) {
+        atomic_store(&watcher, NULL);
+        while (atomic_load(&calls) > 0) {
+            ls_thread_sleep(POLL_US);
+        }
+    } else if (has_symbols()) {
+        atomic_store(&watcher_ctx, ctx);
+        atomic_store(&watcher, w);
+        ls_replace_guard();
+    }
+}
+
+void ls_replace_guard(void)
+{
+    if (atomic_load(&watcher) != NULL) {
+        ls_symbols.watch_syncs(before_sync, after_sync);
+    }
+}
+
+static void put_name(struct ls_writer *w, const char *name)
+{
+    ls_put_u8(w, '`');
+    for (; *name != '\0'; name++) {
+        ls_put_bytes(w, *name == '`' ? "``" : name, *name == '`' ? 2 : 1);
+    }
+    ls_put_u8(w, '`');
+}
+
+/* The origin has dropped the table even if it is a parent, so foreign keys are not checked. */
+static void put_session(struct ls_writer *w)
+{
+    ls_put_u32(w, 0); /* thread */
+    ls_put_u32(w, 0); /* duration */
+    ls_put_u8(w, 0);  /* length of the default database */
+    ls_put_u16(w, 0); /* error */
+    ls_put_u16(w, VARIABLES_SIZE);
+    ls_put_u8(w, VARIABLE_FLAGS);
+    ls_put_u32(w, NO_FOREIGN_KEY_CHECKS);
+    ls_put_u8(w, VARIABLE_CHARSETS);
+    for (int i = 0; i < 3; i++) { /* client, connection, server */
+        ls_put_u16(w, COLLATION_UTF8MB3);
+    }
+    ls_put_u8(w, 0); /* ends the default database */
+}
+
+void *ls_replace_query_event(const char *text, size_t *size)
+{
+    const size_t room = QUERY_HEAD + VARIABLES_SIZE + 1 + strlen(text);
+    uint8_t *event = malloc(room);
+
+    LS_ASSERT(event != NULL);
+    struct ls_writer w = ls_writer_init(event, room);
+    ls_put_u32(&w, (uint32_t)(ls_clock_wall_ms() / 1000));
+    ls_put_u8(&w, LS_EVENT_QUERY);
+    ls_put_u32(&w, ls_symbols.server_id != NULL ? (uint32_t)*ls_symbols.server_id : 0);
+    ls_put_u32(&w, 0); /* the size, below */
+    ls_put_u32(&w, 0); /* its end in a file */
+    ls_put_u16(&w, 0); /* flags */
+    put_session(&w);
+    ls_put_bytes(&w, text, strlen(text));
+    LS_ASSERT(!w.failed);
+    *size = (size_t)(w.pos - event);
+    w = ls_writer_init(event + LS_EVENT_SIZE_AT, sizeof(uint32_t));
+    ls_put_u32(&w, (uint32_t)*size);
+    return event;
+}
+
+void *ls_replace_drop_event(const struct ls_table_name *table, size_t *size)
+{
+    char text[sizeof(DROP) + 2 * sizeof(*table) + 2];
+    struct ls_writer w = ls_writer_init(text, sizeof(text));
+
+    ls_put_bytes(&w, DROP, strlen(DROP));
+    put_name(&w, table->db);
+    ls_put_u8(&w, '.');
+    put_name(&w, table->table);
+    ls_put_u8(&w, 0);
+    LS_ASSERT(!w.failed);
+    return ls_replace_query_event(text, size);
+}

@@ -1,0 +1,38 @@
+/* Notices CREATE OR REPLACE TABLE before the server drops the old table, and writes the statement
+ * that drops a table on all nodes.
+ *
+ * With a SELECT the statement is a transaction, and the server first calls the provider after the
+ * drop. But it syncs its DDL log before, and reports each sync to a callback. That callback
+ * also has a partitioned CREATE TABLE ... SELECT replicated, which the server would not do. */
+#ifndef LS_PROVIDER_MARIADB_HOOKS_REPLACE_H
+#define LS_PROVIDER_MARIADB_HOOKS_REPLACE_H
+
+#include "plugin/sql/statement.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+
+/* Both are called on the statement's thread. */
+struct ls_replace_watcher {
+    /* At each sync of such a statement before its end, inside of a lock of the server. table: NULL
+     * unless the session is proven to hold the lock on that name. ordered: the statement is
+     * applied, replayed or TOI. Not for a session that does not replicate. */
+    void (*syncs)(void *ctx, const struct ls_table_name *table, bool ordered);
+    /* A CREATE TABLE fails before its transaction has begun, so the provider hears no more of it.
+     * The session still holds its locks. */
+    void (*fails_early)(void *ctx);
+};
+
+/* w NULL: ends the calls, and waits for those in progress. */
+void ls_replace_watch(const struct ls_replace_watcher *w, void *ctx);
+/* Once the server is up: the thread pool starts after the provider, and takes the callback back. */
+void ls_replace_guard(void);
+/* After the server has raised an error on this thread. */
+void ls_replace_note_error(void);
+
+/* A query event with this text in UTF-8, for free(). It checks no foreign keys. */
+void *ls_replace_query_event(const char *text, size_t *size);
+/* The same with DROP TABLE IF EXISTS, for free(). */
+void *ls_replace_drop_event(const struct ls_table_name *table, size_t *size);
+
+#endif

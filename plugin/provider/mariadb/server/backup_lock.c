@@ -1,0 +1,98 @@
+/* Takes and reads locks in the server's BACKUP namespace. */
+#include "plugin/provider/mariadb/server/backup_lock.h"
+
+#include "plugin/provider/mariadb/server/symbols.h"
+
+#include <string.h>
+
+/* Values of the server's enums. */
+#define NAMESPACE_BACKUP 0
+#define TYPE_BACKUP_DDL 10
+#define DURATION_EXPLICIT 2
+
+/* Space for an MDL_request, which has under 500 bytes. Only the server reads it. */
+struct request {
+    void *words[256];
+};
+
+bool ls_backup_lock_is_needed(void)
+{
+    const struct ls_symbols *s = &ls_symbols;
+
+    if (s->current == NULL || s->lock_context == NULL || s->init_request == NULL ||
+        s->try_lock == NULL || s->find_lock == NULL || s->release_lock == NULL ||
+        s->each_lock == NULL || s->lock_name == NULL || s->sst_method == NULL) {
+        return false;
+    }
+    const char *method = *s->sst_method;
+    return method != NULL && strcmp(method, "mariabackup") == 0 && s->current() != NULL;
+}
+
+static int note_blocker(void *lock, void *found, bool granted)
+{
+    const char *name = ls_symbols.lock_name(lock)->str;
+
+    if (granted &&
+        (strcmp(name, "MDL_BACKUP_WAIT_DDL") == 0 || strcmp(name, "MDL_BACKUP_WAIT_COMMIT") == 0)) {
+        *(bool *)found = true;
+    }
+    return 0;
+}
+
+bool ls_backup_lock_blocks_ddl(void)
+{
+    bool found = false;
+
+    /* Locks that cannot be read are not taken for absent. */
+    return ls_symbols.each_lock(note_blocker, &found) != 0 || found;
+}
+
+static void *describe(struct request *r)
+{
+    memset(r, 0, sizeof(*r));
+    ls_symbols.init_request(r, NAMESPACE_BACKUP, "", "", TYPE_BACKUP_DDL, DURATION_EXPLICIT,
+                            __FILE__, __LINE__);
+    return r;
+}
+
+/* The newest such lock that outlives the connection's statement and transaction. */
+static void *find(void *context)
+{
+    struct request r;
+    int duration = 0;
+    void *lock = ls_symbols.find_lock(context, describe(&r), &duration);
+
+    return duration == DURATION_EXPLICIT ? lock : NULL;
+}
+
+bool ls_backup_lock_is_held(void)
+{
+    const struct ls_symbols *s = &ls_symbols;
+    struct request r;
+    int duration = 0;
+
+    return s->current != NULL && s->lock_context != NULL && s->init_request != NULL &&
+           s->find_lock != NULL && s->current() != NULL &&
+           s->find_lock(s->lock_context(s->current()), describe(&r), &duration) != NULL;
+}
+
+void *ls_backup_lock_try(void)
+{
+    void *context = ls_symbols.lock_context(ls_symbols.current());
+    void *before = find(context);
+    struct request r;
+
+    ls_symbols.try_lock(context, describe(&r));
+    void *after = find(context);
+    return after != before ? after : NULL;
+}
+
+/* A statement that ends LOCK TABLES makes the lock the transaction's, which releases it. */
+void ls_backup_lock_release(void *lock)
+{
+    void *context = ls_symbols.lock_context(ls_symbols.current());
+
+    if (find(context) == lock) {
+        ls_symbols.release_lock(context, lock);
+    }
+}

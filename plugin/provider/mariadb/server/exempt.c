@@ -1,0 +1,224 @@
+/* Overwrites fields of the connection, and puts their values back. */
+#include "plugin/provider/mariadb/server/exempt.h"
+
+#include "plugin/provider/mariadb/formats/rewrite.h"
+#include "plugin/provider/mariadb/hooks/lock_priority.h"
+#include "plugin/provider/mariadb/server/innodb.h"
+#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/symbols.h"
+#include "plugin/sql/rewrite.h"
+#include "plugin/sql/statement.h"
+
+#include "wsrep/base/assert.h"
+
+#include <stdint.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define A_YEAR 31536000    /* the most that lock_wait_timeout takes */
+#define TIMER_WITHIN 4096  /* words from the start of the connection */
+#define TIMER_WORDS 16     /* more than one has */
+#define USER_BEFORE_NAME 2 /* words between `user` and `priv_user` of a Security_context */
+#define TRUST "log_bin_trust_function_creators"
+#define TRUSTED "/* lockstep: trusted */ "
+
+static const void *trust_variable;
+
+/* All are as wide as a long. */
+static struct limit {
+    const char *name;
+    unsigned long none;
+    bool of_appliers; /* only */
+    const void *variable;
+} limits[] = {
+    {"lock_wait_timeout", A_YEAR, true, NULL}, /* the server lifts a client's */
+    {"alter_algorithm", 0, true, NULL},        /* a client's makes it a held statement */
+    {"enforce_storage_engine", 0, true, NULL}, /* a client's is sent along */
+    {"max_session_mem_used", INT64_MAX, false, NULL},
+    {"max_tmp_session_space_usage", INT64_MAX, false, NULL},
+    {"tmp_disk_table_size", INT64_MAX, false, NULL},
+};
+
+#define LIMIT_COUNT (sizeof(limits) / sizeof(limits[0]))
+
+static _Thread_local struct {
+    struct {
+        volatile unsigned long *at, value;
+    } words[LIMIT_COUNT + 2];
+    size_t count;
+    unsigned *row_wait, row_wait_seconds;
+    volatile char *trust; /* it was off */
+} saved;
+
+void ls_exempt_find(void)
+{
+    ls_lock_priority_start();
+    for (size_t i = 0; ls_symbols.find_variable != NULL && i < LIMIT_COUNT; i++) {
+        limits[i].variable = ls_symbols.find_variable(limits[i].name, strlen(limits[i].name));
+    }
+    if (ls_symbols.find_variable != NULL) {
+        trust_variable = ls_symbols.find_variable(TRUST, strlen(TRUST));
+    }
+}
+
+static void overwrite(void *at, unsigned long value)
+{
+    volatile unsigned long *word = at;
+
+    saved.words[saved.count].at = word;
+    saved.words[saved.count++].value = *word;
+    *word = value;
+}
+
+static void ignore_timeout(void *connection)
+{
+}
+
+/* Waits for a callback that the timers' thread has already fetched. That thread holds their lock
+ * meanwhile, and ending an expired timer only takes that lock. */
+static void await_timeouts(void)
+{
+    unsigned long expired[TIMER_WORDS];
+
+    memset(expired, 1, sizeof(expired));
+    if (ls_symbols.end_timer != NULL) {
+        ls_symbols.end_timer(expired);
+    }
+}
+
+/* The timer of max_statement_time runs already. It is a part of the connection, and is recognised
+ * by its callback and that one's argument. */
+static void silence_timer(void *connection)
+{
+    unsigned long *words = connection;
+
+    for (size_t i = 0; ls_symbols.on_timeout != NULL && i < TIMER_WITHIN; i++) {
+        if (words[i] == (uintptr_t)ls_symbols.on_timeout && words[i + 1] == (uintptr_t)connection) {
+            overwrite(&words[i], (uintptr_t)ignore_timeout);
+            await_timeouts();
+            return;
+        }
+    }
+}
+
+static void lift_limits(void *connection, bool is_applier)
+{
+    for (const struct limit *l = limits; l < limits + LIMIT_COUNT; l++) {
+        if (l->variable != NULL && ls_symbols.session_slot != NULL &&
+            (is_applier || !l->of_appliers)) {
+            overwrite((void *)ls_symbols.session_slot(l->variable, connection, NULL), l->none);
+        }
+    }
+    silence_timer(connection);
+    ls_lock_priority_give(connection);
+}
+
+void ls_exempt_origin(const struct ls_innodb *innodb)
+{
+    void *connection = ls_server_connection();
+
+    if (connection == NULL) {
+        return;
+    }
+    lift_limits(connection, false);
+    saved.row_wait = ls_innodb_lock_wait(innodb);
+    if (saved.row_wait != NULL) {
+        saved.row_wait_seconds = *saved.row_wait;
+        ls_innodb_recheck(innodb);
+    }
+}
+
+/* The server spares only a connection without a user the check of GRANT PROXY, and gives its
+ * appliers one that has no proxy rights. */
+static void forget_user(void *connection)
+{
+    struct ls_server_account account;
+
+    if (ls_symbols.own_account != NULL && ls_symbols.applier_user != NULL) {
+        ls_symbols.own_account(connection, &account, false);
+        const char **user = (const char **)(void *)account.user.str - USER_BEFORE_NAME;
+        if (*user == *ls_symbols.applier_user) {
+            overwrite((void *)user, 0);
+        }
+    }
+}
+
+/* The server's own setting. NULL: it was not found, or does not count without a binary log. */
+static volatile char *trust_setting(void)
+{
+    void *connection = ls_server_connection();
+
+    return trust_variable != NULL && ls_symbols.global_slot != NULL && connection != NULL &&
+                   ls_server_has_binlog()
+               ? (volatile char *)ls_symbols.global_slot(trust_variable, connection, NULL)
+               : NULL;
+}
+
+static bool creates_function(const struct ls_sql_text *text)
+{
+    struct ls_statement_subject s;
+
+    ls_statement_subject(text->at, text->len, &s);
+    return strcmp(s.verb, "CREATE") == 0 && strcmp(s.kind, "FUNCTION") == 0;
+}
+
+char *ls_exempt_mark_trusted(const struct ls_sql_text *text, size_t *len)
+{
+    const volatile char *trust = trust_setting();
+
+    if (!creates_function(text) || (ls_server_has_binlog() && (trust == NULL || *trust == 0))) {
+        return NULL;
+    }
+    *len = strlen(TRUSTED) + text->len;
+    char *copy = calloc(1, *len + 1);
+    LS_ASSERT(copy != NULL);
+    memcpy(stpcpy(copy, TRUSTED), text->at, text->len);
+    return copy;
+}
+
+/* The setting has no value for one session. */
+static void trust_as_origin(const struct ls_sql_text *text)
+{
+    volatile char *trust = trust_setting();
+
+    if (trust != NULL && text->len > strlen(TRUSTED) &&
+        memcmp(text->at, TRUSTED, strlen(TRUSTED)) == 0 && creates_function(text) &&
+        __sync_bool_compare_and_swap(trust, 0, 1)) {
+        saved.trust = trust;
+    }
+}
+
+void ls_exempt_applier(const void *events, size_t size)
+{
+    void *connection = ls_server_connection();
+    struct ls_rewrite_query query;
+
+    if (connection == NULL) {
+        return;
+    }
+    lift_limits(connection, true);
+    if (ls_rewrite_read(events, size, &query)) {
+        if (ls_portable_is_on_proxies(&query.text)) {
+            forget_user(connection);
+        }
+        trust_as_origin(&query.text);
+        free(query.memory);
+    }
+}
+
+void ls_exempt_end(void)
+{
+    ls_lock_priority_give(NULL);
+    while (saved.count > 0) {
+        saved.count--;
+        *saved.words[saved.count].at = saved.words[saved.count].value;
+    }
+    if (saved.trust != NULL) {
+        *saved.trust = 0;
+        saved.trust = NULL;
+    }
+    if (saved.row_wait != NULL) {
+        *saved.row_wait = saved.row_wait_seconds;
+        saved.row_wait = NULL;
+    }
+}

@@ -1,0 +1,25 @@
+/* Exempts a TOI statement from the limits of this thread's connection, which come from its session,
+ * its account or this node's global variables. The other nodes execute the statement whatever
+ * happens here, so a limit could only make this node diverge. */
+#ifndef LS_PROVIDER_MARIADB_SERVER_EXEMPT_H
+#define LS_PROVIDER_MARIADB_SERVER_EXEMPT_H
+
+#include <stddef.h>
+
+struct ls_innodb;
+struct ls_sql_text;
+
+/* Looks the variables up; at init, while no plugin is being installed. */
+void ls_exempt_find(void);
+
+/* CREATE FUNCTION with a comment that lifts log_bin_trust_function_creators=OFF on the appliers,
+ * for free(). NULL: it is another statement, or this node makes that check itself. */
+char *ls_exempt_mark_trusted(const struct ls_sql_text *text, size_t *len);
+
+/* Around the execution. */
+void ls_exempt_origin(const struct ls_innodb *innodb);
+/* Also from the checks that only the client's session can pass, and has passed. */
+void ls_exempt_applier(const void *events, size_t size);
+void ls_exempt_end(void);
+
+#endif

@@ -1,0 +1,392 @@
+/* Finds InnoDB's variables through the server's exported list of built-in plugins. The plugin
+ * layout is declared here, and used only if the server reports the same size and version and a
+ * variable has the expected name and flags. */
+#include "plugin/provider/mariadb/server/innodb.h"
+
+#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/symbols.h"
+
+#include "wsrep/base/logger.h"
+#include "wsrep/os/file.h"
+#include "wsrep/os/thread.h"
+
+#include <limits.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <string.h>
+
+#define PLUGIN_VERSION_MAJOR 1 /* of the layout below */
+#define ENGINE "InnoDB"
+#define FLAGS_OF_TYPE 0x1ff
+#define FLAGS_UNSIGNED_INT 0x82   /* global, unsigned, int */
+#define FLAGS_UNSIGNED_LONG 0x83  /* global, unsigned, long */
+#define FLAGS_OF_CONNECTION 0x182 /* one for each connection, unsigned, int */
+#define FLAGS_OF_SWITCH 0x101     /* one for each connection, bool */
+#define FLAGS_STRING 0x05         /* global */
+#define SHOWN_NUMBER 4            /* unsigned long long */
+#define SHOWN_LIST 7
+#define SHOWN_FUNCTION 8
+#define SHOWN_BUFFER_BYTES 2048
+#define SCOPE_GLOBAL 2
+#define PLUGINS_MAX 100
+#define VARIABLES_MAX 1000
+
+#define ASSUMED_SECONDS 1 /* the default */
+
+/* Of innodb_flush_log_at_trx_commit: those with which a prepared transaction is on the disk. */
+#define AT_PREPARE 1
+#define AT_BOTH 3
+#define WRITTEN_ONLY 2 /* and the one with which a commit is written, but not synced */
+
+#define LOOK_AGAIN_SECONDS 2
+
+struct server_variable {
+    int flags;
+    const char *name;
+    const char *comment;
+    void *check, *update;
+};
+
+struct server_global {
+    struct server_variable variable;
+    volatile void *value; /* SET GLOBAL changes it at any time */
+};
+
+struct ls_server_setting {
+    struct server_variable variable;
+    int offset;
+    unsigned usual, least, most, step;
+    unsigned *(*of)(void *connection, int offset);
+};
+
+struct ls_server_switch {
+    struct server_variable variable;
+    int offset;
+    char usual;
+    char *(*of)(void *connection, int offset);
+};
+
+/* A status variable. A list ends with one that has no name. */
+struct ls_server_shown {
+    const char *name;
+    union {
+        const volatile unsigned long long *number;
+        const struct ls_server_shown *list;
+        int (*function)(void *connection, struct ls_server_shown *out, void *buffer, void *counters,
+                        int scope);
+    } value;
+    int type;
+};
+
+struct server_plugin {
+    int type;
+    void *info;
+    const char *name;
+    const char *author;
+    const char *description;
+    int license;
+    void *init, *deinit;
+    unsigned version;
+    const struct ls_server_shown *status_variables;
+    struct server_variable **variables;
+    const char *version_text;
+    unsigned maturity;
+};
+
+/* Checks the layout on the wsrep plugin, whose symbols every server with wsrep exports. */
+static bool layout_is_known(void)
+{
+    const int *size = ls_symbols.plugin_size;
+    const int *version = ls_symbols.plugin_version;
+
+    return size != NULL && version != NULL && *size == (int)sizeof(struct server_plugin) &&
+           *version >> 8 == PLUGIN_VERSION_MAJOR;
+}
+
+/* The server puts the engine's name in front when it has registered the variable. */
+static bool is_it(const struct server_variable *v, const char *name, int flags)
+{
+    const size_t len = strlen(name);
+    size_t n = v->name != NULL ? strlen(v->name) : 0;
+
+    return (v->flags & FLAGS_OF_TYPE) == flags && n >= len && strcmp(v->name + n - len, name) == 0;
+}
+
+static const void *find_variable(const struct server_plugin *plugin, const char *name, int flags)
+{
+    for (size_t i = 0; plugin->variables != NULL && i < VARIABLES_MAX; i++) {
+        const struct server_variable *v = plugin->variables[i];
+        if (v == NULL) {
+            break;
+        }
+        if (is_it(v, name, flags)) {
+            return v;
+        }
+    }
+    return NULL;
+}
+
+static volatile void *find_global(const struct server_plugin *plugin, const char *name, int flags)
+{
+    const struct server_global *v = find_variable(plugin, name, flags);
+
+    return v != NULL ? v->value : NULL;
+}
+
+/* Lists of libraries' plugins, each ended by one without a descriptor; NULL ends the list. */
+static const struct server_plugin *find_engine(const void *const *list)
+{
+    for (size_t i = 0; list != NULL && i < PLUGINS_MAX && list[i] != NULL; i++) {
+        for (const struct server_plugin *p = list[i]; p->info != NULL; p++) {
+            if (p->name != NULL && strcmp(p->name, ENGINE) == 0) {
+                return p;
+            }
+        }
+    }
+    return NULL;
+}
+
+static const struct ls_server_shown *find_shown(const struct ls_server_shown *list,
+                                                const char *name, int type)
+{
+    for (size_t i = 0; list != NULL && i < VARIABLES_MAX && list[i].name != NULL; i++) {
+        if (list[i].type == type && strcmp(list[i].name, name) == 0) {
+            return &list[i];
+        }
+    }
+    return NULL;
+}
+
+/* Does what SHOW GLOBAL STATUS does. InnoDB's function refreshes the values, and uses no
+ * connection. */
+bool ls_innodb_read_redo(const struct ls_innodb *innodb, struct ls_redo *out)
+{
+    uint64_t buffer[SHOWN_BUFFER_BYTES / sizeof(uint64_t)];
+    struct ls_server_shown all = {0};
+
+    if (innodb->status == NULL ||
+        innodb->status->value.function(NULL, &all, buffer, NULL, SCOPE_GLOBAL) != 0 ||
+        all.type != SHOWN_LIST) {
+        return false;
+    }
+    const struct ls_server_shown *current = find_shown(all.value.list, "lsn_current", SHOWN_NUMBER);
+    const struct ls_server_shown *flushed = find_shown(all.value.list, "lsn_flushed", SHOWN_NUMBER);
+    if (current == NULL || flushed == NULL) {
+        return false;
+    }
+    *out = (struct ls_redo){*current->value.number, *flushed->value.number};
+    return out->current != 0;
+}
+
+void ls_innodb_find(struct ls_innodb *innodb)
+{
+    const struct server_plugin *engine = NULL;
+
+    if (layout_is_known()) {
+        engine = find_engine(ls_symbols.mandatory_plugins);
+        if (engine == NULL) {
+            engine = find_engine(ls_symbols.optional_plugins);
+        }
+    }
+    if (engine != NULL) {
+        /* A storage engine's descriptor begins with the version of the server that it is for. */
+        innodb->server_version = *(const unsigned *)engine->info >> 8;
+        innodb->flush_timeout = find_global(engine, "flush_log_at_timeout", FLAGS_UNSIGNED_INT);
+        innodb->flush_at_commit =
+            find_global(engine, "flush_log_at_trx_commit", FLAGS_UNSIGNED_LONG);
+        innodb->log_dir = find_global(engine, "log_group_home_dir", FLAGS_STRING);
+        innodb->lock_wait_timeout = find_variable(engine, "lock_wait_timeout", FLAGS_OF_CONNECTION);
+        innodb->status = find_shown(engine->status_variables, "Innodb", SHOWN_FUNCTION);
+        innodb->strict_mode = find_variable(engine, "strict_mode", FLAGS_OF_SWITCH);
+        innodb->compresses = find_variable(engine, "compression_default", FLAGS_OF_SWITCH);
+        innodb->key_id = find_variable(engine, "default_encryption_key_id", FLAGS_OF_CONNECTION);
+    }
+}
+
+static bool has_binary_log(void)
+{
+    return ls_symbols.has_binlog != NULL && *ls_symbols.has_binlog;
+}
+
+bool ls_innodb_syncs_prepares(const struct ls_innodb *innodb)
+{
+    unsigned long now = innodb->flush_at_commit != NULL ? *innodb->flush_at_commit : 0;
+
+    return now == AT_PREPARE || now == AT_BOTH;
+}
+
+void ls_innodb_require_syncs(const struct ls_innodb *innodb, const char *why)
+{
+    if (innodb->flush_at_commit == NULL || ls_innodb_syncs_prepares(innodb)) {
+        return;
+    }
+    unsigned long now = *innodb->flush_at_commit;
+    *innodb->flush_at_commit = AT_PREPARE;
+    ls_warn("innodb_flush_log_at_trx_commit was %lu and is 1 now, because %s. Set it to 1 in this "
+            "node's configuration",
+            now, why);
+}
+
+/* If each transaction is prepared on disk before it is in the binary log, recovery misses none. */
+void ls_innodb_keep_order(const struct ls_innodb *innodb)
+{
+    if (has_binary_log()) {
+        ls_innodb_require_syncs(
+            innodb, "log_bin is on and this server lacks internals that Lockstep relies on "
+                    "(lockstep_server_missing): a crash would lose transactions on this node");
+    }
+}
+
+/* FLUSH ENGINE LOGS. InnoDB ignores it with innodb_flush_log_at_trx_commit=0, so that is 2 for
+ * the moment. A SET GLOBAL to 1 in between stands. Returns whether the server has synced too. */
+static bool write_redo(volatile unsigned long *flush_at_commit)
+{
+    unsigned long before = __sync_val_compare_and_swap(flush_at_commit, 0, WRITTEN_ONLY);
+
+    (void)ls_symbols.flush_logs(); /* InnoDB aborts if it cannot write */
+    if (before == 0) {
+        __sync_bool_compare_and_swap(flush_at_commit, WRITTEN_ONLY, 0);
+    }
+    return before == AT_PREPARE && *flush_at_commit == AT_PREPARE;
+}
+
+/* One thread at a time. The file stays open, so that a server which has run out of descriptors
+ * still commits. Its working directory is the data directory. */
+static enum ls_rc sync_redo(const struct ls_innodb *innodb, struct ls_error *err)
+{
+    static int fd = -1;
+    char path[PATH_MAX];
+
+    if ((ls_symbols.flush_logs != NULL && innodb->flush_at_commit != NULL &&
+         write_redo(innodb->flush_at_commit)) ||
+        innodb->log_dir == NULL) {
+        return LS_OK;
+    }
+    snprintf(path, sizeof(path), "%s/ib_logfile0",
+             *innodb->log_dir != NULL ? *innodb->log_dir : ".");
+    if (fd >= 0 && !ls_file_is_at(fd, path)) { /* it was resized */
+        ls_file_close(fd);
+        fd = -1;
+    }
+    enum ls_rc rc = fd < 0 ? ls_file_open(path, LS_FILE_READ, &fd, err) : LS_OK;
+    return rc == LS_OK ? ls_file_sync_data(fd, path, err) : rc;
+}
+
+/* The threads that arrive during one sync share the next. */
+enum ls_rc ls_innodb_sync(const struct ls_innodb *innodb, struct ls_error *err)
+{
+    static ls_mutex lock = LS_MUTEX_STATIC;
+    static ls_cond changed = LS_COND_STATIC;
+    static uint64_t begun, ended, failed; /* numbers of syncs */
+    static struct ls_error failure;
+
+    ls_mutex_lock(&lock);
+    const uint64_t needed = begun + 1;
+    /* NOLINTNEXTLINE(bugprone-infinite-loop): another thread ends its sync */
+    while (ended < needed && begun > ended) {
+        ls_cond_wait(&changed, &lock);
+    }
+    if (ended < needed) {
+        struct ls_error own = {0};
+
+        begun = needed;
+        ls_mutex_unlock(&lock);
+        bool synced = sync_redo(innodb, &own) == LS_OK;
+        ls_mutex_lock(&lock);
+        ended = needed;
+        if (!synced) {
+            failed = needed;
+            failure = own;
+        }
+        ls_cond_broadcast(&changed);
+    }
+    enum ls_rc rc = failed < needed ? LS_OK : ls_error_set(err, LS_E_IO, "%s", failure.text);
+    ls_mutex_unlock(&lock);
+    return rc;
+}
+
+unsigned *ls_innodb_lock_wait(const struct ls_innodb *innodb)
+{
+    const struct ls_server_setting *timeout = innodb->lock_wait_timeout;
+    void *connection = ls_server_connection();
+
+    return timeout != NULL && timeout->of != NULL && connection != NULL
+               ? timeout->of(connection, timeout->offset)
+               : NULL;
+}
+
+void ls_innodb_recheck(const struct ls_innodb *innodb)
+{
+    unsigned *seconds = ls_innodb_lock_wait(innodb);
+
+    if (seconds != NULL) {
+        *seconds = LOOK_AGAIN_SECONDS;
+    }
+}
+
+static void add_if_own(char *out, size_t size, const char *name, unsigned own, unsigned global)
+{
+    const size_t used = strlen(out);
+
+    if (own != global) {
+        snprintf(out + used, size - used, "%sinnodb_%s=%u", used > 0 ? ", " : "", name, own);
+    }
+}
+
+/* Without a connection, `of` finds the global value. */
+void ls_innodb_add_own_defaults(const struct ls_innodb *innodb, char *out, size_t size)
+{
+    const struct ls_server_switch *c = innodb->compresses;
+    const struct ls_server_setting *k = innodb->key_id;
+    void *connection = ls_server_connection();
+
+    if (c != NULL && c->of != NULL) {
+        add_if_own(out, size, "compression_default", *c->of(connection, c->offset) != 0,
+                   *c->of(NULL, c->offset) != 0);
+    }
+    if (k != NULL && k->of != NULL) {
+        add_if_own(out, size, "default_encryption_key_id", *k->of(connection, k->offset),
+                   *k->of(NULL, k->offset));
+    }
+}
+
+static char *strict_mode(const struct ls_innodb *innodb)
+{
+    const struct ls_server_switch *s = innodb->strict_mode;
+    void *connection = ls_server_connection();
+
+    return s != NULL && s->of != NULL && connection != NULL ? s->of(connection, s->offset) : NULL;
+}
+
+bool ls_innodb_get_strict(const struct ls_innodb *innodb, bool *on)
+{
+    const char *value = strict_mode(innodb);
+
+    *on = value != NULL && *value != 0;
+    return value != NULL;
+}
+
+bool ls_innodb_set_strict(const struct ls_innodb *innodb, bool on)
+{
+    char *value = strict_mode(innodb);
+    bool changes = value != NULL && (*value != 0) != on;
+
+    if (changes) {
+        *value = (char)on;
+    }
+    return changes;
+}
+
+unsigned ls_innodb_flush_timeout(const struct ls_innodb *innodb)
+{
+    return innodb->flush_timeout != NULL ? *innodb->flush_timeout : ASSUMED_SECONDS;
+}
+
+void ls_innodb_check_order(const struct ls_innodb *innodb)
+{
+    if (has_binary_log() && innodb->flush_at_commit == NULL) {
+        ls_warn("log_bin is on, and Lockstep cannot enforce innodb_flush_log_at_trx_commit in this "
+                "server. With a value other than 1, transactions may be lost on this node in a "
+                "crash: set it to 1 yourself, or disable log_bin");
+    }
+}

@@ -1,0 +1,27 @@
+/* Asks this server a question in SQL, through its service for plugins. The query has a connection
+ * and a thread of its own, with all privileges and without replication. */
+#ifndef LS_PROVIDER_MARIADB_SERVER_LOCAL_SQL_H
+#define LS_PROVIDER_MARIADB_SERVER_LOCAL_SQL_H
+
+#include "plugin/provider/mariadb/server/own_session.h"
+
+#define LS_ER_LOCK_WAIT_TIMEOUT 1205
+#define LS_ER_NOT_SUPPORTED_YET 1235 /* this server has no such service */
+#define LS_ER_STATEMENT_TIMEOUT 1969
+
+enum ls_patience {
+    LS_PATIENT, /* until this thread's connection is killed */
+    LS_HURRIED, /* for no lock, and for half a second */
+};
+
+/* Whether a query with this error may succeed when it is repeated. */
+bool ls_local_sql_has_met_lock(unsigned error);
+
+/* The query is UTF-8. Calls fn for each row, and returns the server's error number; 0: none. A
+ * table that does not exist has no rows. The caller's session must not hold a lock that the query
+ * needs.
+ */
+unsigned ls_local_sql_ask(const char *query, enum ls_patience patience, ls_own_row_fn *fn,
+                          void *ctx);
+
+#endif

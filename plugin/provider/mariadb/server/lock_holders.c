@@ -1,0 +1,80 @@
+/* Uses the server's wsrep service, as InnoDB does when it meets the holder of a row lock. */
+#include "plugin/provider/mariadb/server/lock_holders.h"
+
+#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/symbols.h"
+
+#include <string.h>
+
+#define KILL_CONNECTION_HARD 13
+
+static void note_missing(void *missing, const char *symbol, unsigned guarantees)
+{
+    (void)symbol;
+    *(bool *)missing |= (guarantees & (LS_FOR_ALTER | LS_FOR_DEADLOCK)) != 0;
+}
+
+bool ls_lock_holders_known(void)
+{
+    const struct ls_symbols *s = &ls_symbols;
+    bool missing = s->transaction_id == NULL || s->kill_level == NULL || s->interrupt == NULL;
+
+    ls_symbols_each_missing(note_missing, &missing);
+    return !missing;
+}
+
+uint64_t ls_lock_holder_transaction(const void *connection)
+{
+    return ls_symbols.transaction_id(connection);
+}
+
+bool ls_lock_holder_is_killed(const void *connection)
+{
+    return ls_symbols.kill_level(connection) != 0;
+}
+
+bool ls_lock_holder_has_priority(const void *connection)
+{
+    return ls_symbols.has_priority(connection, 0) != 0;
+}
+
+static bool is_in_state(const void *connection, const char *state)
+{
+    return strcmp(ls_symbols.transaction_state(connection), state) == 0;
+}
+
+bool ls_lock_holder_is_remote_stream(const void *connection)
+{
+    return ls_lock_holder_has_priority(connection) && ls_symbols.streams(connection) &&
+           is_in_state(connection, "executing");
+}
+
+/* A transaction that has failed certification takes its turn while it is aborting. */
+bool ls_lock_holder_awaits_order(const void *connection)
+{
+    static const char *const states[] = {"certifying", "preparing", "committing", "aborting",
+                                         "replaying"};
+    bool awaits = ls_lock_holder_has_priority(connection);
+
+    for (size_t i = 0; !awaits && i < sizeof(states) / sizeof(states[0]); i++) {
+        awaits = is_in_state(connection, states[i]);
+    }
+    return awaits;
+}
+
+/* The victim stands in for the aborter, as in ls_table_locks_abort(). */
+void ls_lock_holder_abort_stream(void *connection)
+{
+    const struct ls_symbols *s = &ls_symbols;
+
+    s->lock_kill(connection);
+    s->lock(connection);
+    if (is_in_state(connection, "certifying")) {
+        if (ls_server_has_locked_tables(connection)) {
+            s->interrupt(connection, KILL_CONNECTION_HARD);
+        }
+        s->abort_transaction(connection, connection, 1);
+    }
+    s->unlock(connection);
+    s->unlock_kill(connection);
+}

@@ -1,0 +1,24 @@
+/* Reads the state of another thread's connection, and aborts its stream. The connection must not
+ * end meanwhile, so call these from a callback of table_locks.h or lock_waits.h. */
+#ifndef LS_PROVIDER_MARIADB_SERVER_LOCK_HOLDERS_H
+#define LS_PROVIDER_MARIADB_SERVER_LOCK_HOLDERS_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+/* Whether this server has the symbols. Nothing below may be called otherwise. */
+bool ls_lock_holders_known(void);
+
+uint64_t ls_lock_holder_transaction(const void *connection);
+bool ls_lock_holder_is_killed(const void *connection);
+/* Whether it is an applier, a replay, a TOI statement, or a stream of another node. */
+bool ls_lock_holder_has_priority(const void *connection);
+/* Whether it is a stream of another node that has not begun its commit or rollback. */
+bool ls_lock_holder_is_remote_stream(const void *connection);
+/* Whether it keeps its locks until its turn in the commit order. */
+bool ls_lock_holder_awaits_order(const void *connection);
+
+/* BF-aborts a local stream. That ends LOCK TABLES unnoticed, so such a connection is closed too. */
+void ls_lock_holder_abort_stream(void *connection);
+
+#endif

@@ -1,0 +1,110 @@
+/* Attaches a background connection to the thread, which the SQL service then executes in. */
+#include "plugin/provider/mariadb/server/own_session.h"
+
+#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/symbols.h"
+
+#include "wsrep/os/thread.h"
+
+#include <string.h>
+
+#define ER_UNKNOWN_ERROR 1105
+
+/* The beginning of the table in mysql/service_sql.h. Later releases only append to it. */
+struct ls_sql_service {
+    void *(*init)(void *client);
+    void *(*connect_local)(void *client);
+    const void *connect_remote;
+    unsigned (*error_number)(void *client);
+    const void *error_text;
+    int (*query)(void *client, const char *text, unsigned long len);
+    const void *affected_rows, *row_count;
+    void *(*store_result)(void *client);
+    void (*free_result)(void *result);
+    char **(*fetch_row)(void *result);
+    void (*close)(void *client);
+    const void *options;
+    unsigned long *(*fetch_lengths)(void *result);
+    const void *set_character_set;
+    unsigned (*column_count)(void *result);
+};
+
+/* Without autocommit the session would keep its locks. */
+static const char settings[] =
+    "SET sql_log_off = 1, NAMES utf8mb3 COLLATE utf8mb3_general_ci, sql_mode = '', "
+    "old_mode = '', autocommit = 1, time_zone = '+00:00', sql_quote_show_create = 1, "
+    "lock_wait_timeout = 1, max_statement_time = 0, sql_big_selects = 1, "
+    "system_versioning_asof = DEFAULT, "
+    "sql_select_limit = 18446744073709551615";
+static const char isolation[] = "SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ";
+
+bool ls_own_session_known(void)
+{
+    const struct ls_symbols *s = &ls_symbols;
+
+    return s->sql != NULL && s->create_connection != NULL && s->destroy_connection != NULL &&
+           s->attach_connection != NULL && s->detach_connection != NULL;
+}
+
+bool ls_own_session_open(struct ls_own_session *s)
+{
+    s->connection = ls_symbols.create_connection();
+    s->saved = ls_symbols.attach_connection(s->connection);
+    s->client = ls_symbols.sql->init(NULL);
+    return s->client != NULL && ls_symbols.sql->connect_local(s->client) != NULL &&
+           ls_own_session_query(s, settings, NULL, NULL) == 0 &&
+           ls_own_session_query(s, isolation, NULL, NULL) == 0;
+}
+
+void ls_own_session_close(struct ls_own_session *s)
+{
+    if (s->client != NULL) {
+        ls_symbols.sql->close(s->client);
+    }
+    ls_symbols.detach_connection(s->saved);
+    ls_symbols.destroy_connection(s->connection);
+}
+
+/* The server names an internal temporary table by its session's id, which is 0 for all of these
+ * sessions, and crashes if the name is taken. The queries that can be slow make none. */
+static bool execute(const struct ls_own_session *s, const char *text)
+{
+    static const char *const plain[] = {"SET ", "SHOW CREATE ", "SELECT 1 FROM "};
+    static ls_mutex one_at_a_time = LS_MUTEX_STATIC;
+
+    for (size_t i = 0; i < sizeof(plain) / sizeof(plain[0]); i++) {
+        if (strncmp(text, plain[i], strlen(plain[i])) == 0) {
+            return ls_symbols.sql->query(s->client, text, strlen(text)) == 0;
+        }
+    }
+    ls_mutex_lock(&one_at_a_time);
+    bool done = ls_symbols.sql->query(s->client, text, strlen(text)) == 0;
+    ls_mutex_unlock(&one_at_a_time);
+    return done;
+}
+
+unsigned ls_own_session_query(struct ls_own_session *s, const char *text, ls_own_row_fn *fn,
+                              void *ctx)
+{
+    const struct ls_sql_service *sql = ls_symbols.sql;
+    struct ls_own_row row;
+
+    (void)ls_server_forget_kill();
+    bool failed = !execute(s, text);
+    void *result = failed ? NULL : sql->store_result(s->client);
+    unsigned error = sql->error_number(s->client);
+
+    if (result != NULL) {
+        row.count = sql->column_count(result);
+        while (fn != NULL && (row.values = sql->fetch_row(result)) != NULL) {
+            row.lengths = sql->fetch_lengths(result);
+            fn(ctx, &row);
+        }
+        sql->free_result(result);
+    }
+    /* A killed query on information_schema can end early, and without an error. */
+    if (ls_server_is_killed()) {
+        return LS_ER_QUERY_INTERRUPTED;
+    }
+    return error != 0 ? error : failed || (result == NULL && fn != NULL) ? ER_UNKNOWN_ERROR : 0;
+}

@@ -1,0 +1,37 @@
+/* Runs queries on a thread of the provider, through the SQL service that the server offers its
+ * plugins. The session has all privileges, replicates nothing, and is in no list of the server.
+ * Replicated DDL that needs one of its locks kills its query. */
+#ifndef LS_PROVIDER_MARIADB_SERVER_OWN_SESSION_H
+#define LS_PROVIDER_MARIADB_SERVER_OWN_SESSION_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+#define LS_ER_QUERY_INTERRUPTED 1317
+
+struct ls_own_session {
+    void *connection, *saved;
+    void *client; /* the service's MYSQL */
+};
+
+/* Whether this server has the symbols. Nothing below may be called otherwise. */
+bool ls_own_session_known(void);
+
+/* On a thread without a connection, and only while the server's storage engines are up. The
+ * session's settings do not depend on the server's. Close it even if this fails. */
+bool ls_own_session_open(struct ls_own_session *s);
+void ls_own_session_close(struct ls_own_session *s);
+
+struct ls_own_row {
+    size_t count;
+    char *const *values; /* NULL for a NULL */
+    const unsigned long *lengths;
+};
+
+typedef void ls_own_row_fn(void *ctx, const struct ls_own_row *row);
+
+/* The text is UTF-8. Calls fn for each row, and returns the server's error number; 0: none. */
+unsigned ls_own_session_query(struct ls_own_session *s, const char *text, ls_own_row_fn *fn,
+                              void *ctx);
+
+#endif

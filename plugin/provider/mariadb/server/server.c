@@ -1,0 +1,442 @@
+/* Small calls into mariadbd, through the table of symbols.h. */
+#include "plugin/provider/mariadb/server/server.h"
+
+#include "plugin/provider/mariadb/server/symbols.h"
+
+#include "gcomm/engine/engine.h"
+#include "wsrep/os/process.h"
+#include "wsrep/os/thread.h"
+
+#include <stddef.h>
+#include <stdio.h>
+#include <string.h>
+
+/* The server's: a session is in a transaction of several statements, or holds LOCK TABLES. */
+#define KILL_QUERY_HARD 5
+#define OPTION_NOT_AUTOCOMMIT (1LL << 19)
+#define OPTION_BEGIN (1LL << 20)
+#define OPTION_TABLE_LOCK (1LL << 21)
+/* After a TOI statement that was not ordered, the server replaces any error but this one and 1213
+ * by "lock wait timeout". */
+#define ER_ERROR_DURING_COMMIT 1180
+#define ER_CONNECTION_KILLED 1927
+#define COM_SLEEP 0
+#define COM_QUERY 3
+#define COM_STMT_EXECUTE 23
+#define COM_STMT_BULK_EXECUTE 250
+#define NO_TRANSACTION (~0ULL)
+#define ME_WARNING 2048
+#define THD_WAIT_GROUP_COMMIT 9
+/* wsrep_mode=APPLIER_SKIP_FK_CHECKS_IN_IST, the flag after the seven that 10.11 and 11.8 have. */
+#define MODE_SKIP_FK_CHECKS (1ULL << 7)
+
+bool ls_server_has_tables(void)
+{
+    return ls_symbols.version != NULL || ls_symbols.data_dir != NULL;
+}
+
+bool ls_server_gtid_mode(void)
+{
+    return ls_symbols.gtid_mode != NULL && *ls_symbols.gtid_mode != 0;
+}
+
+bool ls_server_gtid_domain(uint32_t *domain)
+{
+    if (!ls_server_gtid_mode() || ls_symbols.gtid_domain == NULL) {
+        return false;
+    }
+    *domain = *ls_symbols.gtid_domain;
+    return true;
+}
+
+bool ls_server_set_gtid_domain(uint32_t domain)
+{
+    if (ls_symbols.gtid_domain == NULL || ls_symbols.gtid_domain_changed == NULL) {
+        return false;
+    }
+    *ls_symbols.gtid_domain = domain;
+    (void)ls_symbols.gtid_domain_changed(NULL, NULL, 0); /* it reads no argument */
+    return true;
+}
+
+bool ls_server_restarts_replica(void)
+{
+    return ls_symbols.restart_slave != NULL && *ls_symbols.restart_slave != 0;
+}
+
+/* The server's mutex is a plain one, followed by a pointer for performance_schema. A debug build
+ * has a larger one. */
+bool ls_server_shows_replicas(void)
+{
+    return ls_symbols.running_replicas != NULL && ls_symbols.replicas_lock != NULL &&
+           ls_symbols.replicas_lock_size == sizeof(ls_mutex) + sizeof(void *);
+}
+
+static bool has_begun_shutdown(void)
+{
+    return ls_symbols.shutting_down != NULL && *ls_symbols.shutting_down != 0;
+}
+
+enum ls_replicas ls_server_replicas(void)
+{
+    bool starting =
+        ls_symbols.started != NULL && *ls_symbols.started == 0; /* it builds their list */
+
+    if (starting || !ls_server_shows_replicas() || !ls_mutex_try_lock(ls_symbols.replicas_lock)) {
+        return LS_REPLICAS_UNKNOWN;
+    }
+    unsigned running = ls_symbols.running_replicas(true);
+    ls_mutex_unlock(ls_symbols.replicas_lock);
+    if (running == 0) {
+        return LS_REPLICAS_NONE;
+    }
+    /* A server that shuts down answers 1, whatever runs. */
+    return has_begun_shutdown() ? LS_REPLICAS_UNKNOWN : LS_REPLICAS_RUN;
+}
+
+bool ls_server_skips_foreign_keys(void)
+{
+    return ls_symbols.mode != NULL && (*ls_symbols.mode & MODE_SKIP_FK_CHECKS) != 0;
+}
+
+bool ls_server_is_read_only(void)
+{
+    bool on = false;
+
+    for (size_t i = 0; ls_symbols.read_only != NULL && i < ls_symbols.read_only_size; i++) {
+        on = on || ls_symbols.read_only[i] != 0;
+    }
+    return on;
+}
+
+const char *ls_server_sst_method(void)
+{
+    const char *method = ls_symbols.sst_method != NULL ? *ls_symbols.sst_method : NULL;
+
+    return method != NULL ? method : "";
+}
+
+bool ls_server_has_binlog(void)
+{
+    return ls_symbols.has_binlog == NULL || *ls_symbols.has_binlog;
+}
+
+bool ls_server_binlog_dir(char *out, size_t size)
+{
+    const char *index = ls_symbols.binlog_index != NULL ? *ls_symbols.binlog_index : NULL;
+    const char *slash = index != NULL && ls_server_has_binlog() ? strrchr(index, '/') : NULL;
+
+    return slash != NULL &&
+           (size_t)snprintf(out, size, "%.*s/", (int)(slash - index), index) < size;
+}
+
+bool ls_server_rejects_queries(void)
+{
+    return ls_symbols.reject_queries != NULL && *ls_symbols.reject_queries != 0;
+}
+
+unsigned ls_server_port(void)
+{
+    return ls_symbols.port != NULL ? *ls_symbols.port : 0;
+}
+
+void ls_server_notify_manager(const char *status)
+{
+    char text[LS_WAITING_TEXT_SIZE + 16];
+
+    if (ls_symbols.sd_notify != NULL) {
+        snprintf(text, sizeof(text), "STATUS=%s", status);
+        ls_symbols.sd_notify(0, text);
+    }
+}
+
+void ls_server_extend_start(void)
+{
+    if (ls_symbols.sd_notify != NULL) {
+        ls_symbols.sd_notify(0, "EXTEND_TIMEOUT_USEC=60000000");
+    }
+}
+
+bool ls_server_set_ready(bool ready)
+{
+    if (ls_symbols.is_ready == NULL || ls_symbols.set_ready == NULL ||
+        ls_symbols.is_ready() == ready) {
+        return false;
+    }
+    ls_symbols.set_ready(ready);
+    return true;
+}
+
+void *ls_server_connection(void)
+{
+    return ls_symbols.current != NULL ? ls_symbols.current() : NULL;
+}
+
+unsigned long ls_server_connection_id(void)
+{
+    void *connection = ls_symbols.thread_id != NULL ? ls_server_connection() : NULL;
+
+    return connection != NULL ? ls_symbols.thread_id(connection) : 0;
+}
+
+/* This thread's connection if it was killed; else NULL. */
+static void *killed_connection(void)
+{
+    void *connection = ls_symbols.kill_level != NULL ? ls_server_connection() : NULL;
+
+    return connection != NULL && ls_symbols.kill_level(connection) != 0 ? connection : NULL;
+}
+
+static bool is_ending(void)
+{
+    return ls_process_term_pending() || has_begun_shutdown();
+}
+
+bool ls_server_is_shutting_down(void)
+{
+    return is_ending() || killed_connection() != NULL;
+}
+
+bool ls_server_is_killed(void)
+{
+    return killed_connection() != NULL;
+}
+
+static bool has_option(long long option)
+{
+    void *connection = ls_symbols.test_options != NULL ? ls_server_connection() : NULL;
+
+    return connection != NULL && ls_symbols.test_options(connection, option) != 0;
+}
+
+bool ls_server_holds_table_locks(void)
+{
+    return has_option(OPTION_TABLE_LOCK);
+}
+
+bool ls_server_has_locked_tables(const void *connection)
+{
+    return ls_symbols.test_options != NULL &&
+           ls_symbols.test_options(connection, OPTION_TABLE_LOCK) != 0;
+}
+
+bool ls_server_autocommit_is_off(void)
+{
+    return has_option(OPTION_NOT_AUTOCOMMIT);
+}
+
+bool ls_server_can_close_connection(void)
+{
+    return ls_symbols.close_connection != NULL && ls_symbols.release_locks != NULL;
+}
+
+void ls_server_close_connection(void)
+{
+    void *connection = ls_server_connection();
+
+    if (connection != NULL && ls_symbols.close_connection != NULL) {
+        ls_symbols.close_connection(connection, ER_CONNECTION_KILLED);
+    }
+}
+
+void ls_server_disconnect(void *connection)
+{
+    ls_symbols.close_connection(connection, 0);
+}
+
+bool ls_server_can_withhold_answer(void)
+{
+    const struct ls_symbols *s = &ls_symbols;
+    void *connection = ls_server_connection();
+
+    if (connection == NULL || s->command == NULL || s->close_connection == NULL ||
+        s->transaction_state == NULL || s->lock == NULL || s->unlock == NULL) {
+        return false;
+    }
+    int command = s->command(connection);
+    return command == COM_QUERY || command == COM_STMT_EXECUTE || command == COM_STMT_BULK_EXECUTE;
+}
+
+/* The connection is returned with the lock that keeps it from ending. Its command is read first:
+ * that may still begin a transaction. */
+bool ls_server_has_finished(unsigned long id)
+{
+    const struct ls_symbols *s = &ls_symbols;
+
+    if (id == 0 || s->find_connection == NULL || s->unlock_kill == NULL || s->command == NULL ||
+        s->test_options == NULL || s->transaction_id == NULL) {
+        return false;
+    }
+    void *connection = s->find_connection((long long)id, false);
+    if (connection == NULL) {
+        return true;
+    }
+    bool idle = s->command(connection) == COM_SLEEP &&
+                s->test_options(connection, OPTION_BEGIN) == 0 &&
+                s->transaction_id(connection) == NO_TRANSACTION;
+    s->unlock_kill(connection);
+    return idle;
+}
+
+void ls_server_release_locks(void *connection)
+{
+    if (connection != NULL && ls_symbols.release_locks != NULL && ls_symbols.lock_context != NULL) {
+        ls_symbols.release_locks(ls_symbols.lock_context(connection), connection);
+    }
+}
+
+bool ls_server_fail_statement(const char *reason)
+{
+    if (ls_symbols.report_error != NULL) {
+        ls_symbols.report_error(ER_ERROR_DURING_COMMIT, "%s", 0, reason);
+    }
+    return ls_symbols.report_error != NULL;
+}
+
+static _Thread_local const char *explanation;
+
+void ls_server_explain_failure(const char *reason)
+{
+    explanation = reason;
+}
+
+const char *ls_server_error_text(unsigned code, const char *text)
+{
+    if (code == ER_ERROR_DURING_COMMIT && explanation != NULL) {
+        text = explanation;
+        explanation = NULL;
+    }
+    return text;
+}
+
+void ls_server_warn_client(const char *text)
+{
+    if (ls_symbols.report_error != NULL) {
+        ls_symbols.report_error(ER_ERROR_DURING_COMMIT, "%s", ME_WARNING, text);
+    }
+}
+
+unsigned ls_server_kill_error(void)
+{
+    static const unsigned codes[] = {1053, 1317, 1927,
+                                     1969}; /* shutdown, query, connection, time */
+    void *connection = ls_server_connection();
+    unsigned code = connection != NULL && ls_symbols.error_number != NULL
+                        ? ls_symbols.error_number(connection)
+                        : 0;
+
+    for (size_t i = 0; i < sizeof(codes) / sizeof(codes[0]); i++) {
+        if (code == codes[i]) {
+            return code;
+        }
+    }
+    return 0;
+}
+
+void ls_server_interrupt(void *connection)
+{
+    const struct ls_symbols *s = &ls_symbols;
+
+    if (s->interrupt == NULL || s->lock_kill == NULL || s->unlock_kill == NULL || s->lock == NULL ||
+        s->unlock == NULL) {
+        return;
+    }
+    s->lock_kill(connection);
+    s->lock(connection);
+    s->interrupt(connection, KILL_QUERY_HARD);
+    s->unlock(connection);
+    s->unlock_kill(connection);
+}
+
+bool ls_server_revive(void *connection)
+{
+    if (ls_symbols.reset_killed == NULL || is_ending()) {
+        return false;
+    }
+    ls_symbols.reset_killed(connection);
+    return true;
+}
+
+bool ls_server_forget_kill(void)
+{
+    void *connection = killed_connection();
+
+    if (connection == NULL || ls_symbols.reset_killed == NULL) {
+        return false;
+    }
+    ls_symbols.reset_killed(connection);
+    return true;
+}
+
+void ls_server_follow_rollback(void)
+{
+    void *connection = ls_server_connection();
+    void *binlog = ls_symbols.binlog != NULL ? *ls_symbols.binlog : ls_symbols.binlog_11;
+    void (*join)(void *, bool, void *, unsigned long long) =
+        ls_symbols.binlog != NULL ? ls_symbols.join : ls_symbols.join_11;
+
+    if (connection == NULL || ls_symbols.emulates_binlog == NULL ||
+        *ls_symbols.emulates_binlog == 0) {
+        return;
+    }
+    if (binlog == NULL || join == NULL || ls_symbols.begin_events == NULL ||
+        ls_symbols.test_options == NULL) {
+        return; /* compat.c has warned */
+    }
+    /* Inside a COMMIT the server writes mysql.transaction_registry, with wsrep_on off. That row has
+     * no event, and joining now would leave the session in a transaction. */
+    if (ls_symbols.replicates != NULL && !ls_symbols.replicates(connection)) {
+        return;
+    }
+    ls_symbols.begin_events(connection);
+    join(connection, false, binlog, 0);
+    if (ls_symbols.test_options(connection, OPTION_NOT_AUTOCOMMIT | OPTION_BEGIN) != 0) {
+        join(connection, true, binlog, 0);
+    }
+}
+
+/* A transaction that is released in this state is in after_commit() of the server's wsrep-lib,
+ * which holds the lock. It can no longer be aborted, whatever happens while the lock is free. In
+ * other states it may be released without the lock. */
+void *ls_server_leave_connection(void)
+{
+    void *connection = ls_server_connection();
+
+    if (connection == NULL || ls_symbols.transaction_state == NULL || ls_symbols.lock == NULL ||
+        ls_symbols.unlock == NULL ||
+        strcmp(ls_symbols.transaction_state(connection), "ordered_commit") != 0) {
+        return NULL;
+    }
+    ls_symbols.unlock(connection);
+    return connection;
+}
+
+void ls_server_enter_connection(void *connection)
+{
+    if (connection != NULL) {
+        ls_symbols.lock(connection);
+    }
+}
+
+void ls_server_wait_begin(void)
+{
+    if (ls_symbols.wait_begin != NULL) {
+        ls_symbols.wait_begin(NULL, THD_WAIT_GROUP_COMMIT);
+    }
+}
+
+void ls_server_wait_end(void)
+{
+    if (ls_symbols.wait_end != NULL) {
+        ls_symbols.wait_end(NULL);
+    }
+}
+
+bool ls_server_said_not_ready(void)
+{
+    const unsigned er_unknown_com_error = 1047;
+    const void *connection = ls_server_connection();
+
+    return connection != NULL && ls_symbols.error_number != NULL &&
+           ls_symbols.error_number(connection) == er_unknown_com_error;
+}

@@ -1,0 +1,89 @@
+/* Looks up the symbols of symbols.h in the process that has loaded the provider. */
+#include "plugin/provider/mariadb/server/symbols.h"
+
+#include "wsrep/os/thread.h"
+
+#include <dlfcn.h>
+#include <link.h>
+#include <string.h>
+
+struct entry {
+    unsigned guarantees;
+    const char *field;
+    const char *symbol;
+    size_t offset;
+};
+
+#define ENTRY(guarantees, field, symbol, ...)                                                      \
+    {guarantees, #field, symbol, offsetof(struct ls_symbols, field)},
+
+static const struct entry entries[] = {LS_SYMBOLS(ENTRY, ENTRY)};
+#define ENTRIES (sizeof(entries) / sizeof(entries[0]))
+
+struct ls_symbols ls_symbols;
+
+static size_t size_of(const char *symbol)
+{
+    void *address = dlsym(RTLD_DEFAULT, symbol);
+    const ElfW(Sym) *found = NULL;
+    Dl_info info;
+
+    if (address == NULL || dladdr1(address, &info, (void **)&found, RTLD_DL_SYMENT) == 0 ||
+        found == NULL) {
+        return 0;
+    }
+    return found->st_size;
+}
+
+void ls_symbols_load(void)
+{
+    static ls_mutex lock = LS_MUTEX_STATIC;
+    static bool loaded;
+
+    ls_mutex_lock(&lock);
+    if (!loaded) {
+        for (size_t i = 0; i < ENTRIES; i++) {
+            void *address = dlsym(RTLD_DEFAULT, entries[i].symbol);
+            memcpy((char *)&ls_symbols + entries[i].offset, (void *)&address, sizeof(address));
+        }
+        size_t size = size_of("read_only");
+        ls_symbols.read_only_size = size > 0 && size <= sizeof(long long) ? size : 1;
+        ls_symbols.replicas_lock_size = size_of("LOCK_active_mi");
+        ls_symbols.replayers_lock_size = size_of("LOCK_wsrep_replaying");
+        ls_symbols.binlog_table_size = size_of("_ZTV13MYSQL_BIN_LOG");
+        ls_symbols.alter_table_size = size_of("_ZTV19Sql_cmd_alter_table");
+        loaded = true;
+    }
+    ls_mutex_unlock(&lock);
+}
+
+static bool is_found(const struct entry *e)
+{
+    void *address;
+
+    memcpy((void *)&address, (const char *)&ls_symbols + e->offset, sizeof(address));
+    return address != NULL;
+}
+
+/* Whether b is the name that a has since MariaDB 11. */
+static bool is_renamed(const struct entry *a, const struct entry *b)
+{
+    size_t len = strlen(a->field);
+
+    return strncmp(a->field, b->field, len) == 0 && strcmp(b->field + len, "_11") == 0;
+}
+
+void ls_symbols_each_missing(void (*fn)(void *ctx, const char *symbol, unsigned guarantees),
+                             void *ctx)
+{
+    for (size_t i = 0; i < ENTRIES; i++) {
+        const struct entry *e = &entries[i];
+        bool found = is_found(e);
+        if (i + 1 < ENTRIES && is_renamed(e, &entries[i + 1])) {
+            found = is_found(&entries[++i]) || found;
+        }
+        if (!found && e->guarantees != 0) {
+            fn(ctx, e->symbol, e->guarantees);
+        }
+    }
+}

@@ -1,0 +1,372 @@
+/* The table of all private symbols of mariadbd that the provider uses. Any of them may be missing,
+ * as in other programs that load a provider: its field is NULL then. No other file looks up a
+ * symbol of the server (test/unit/provider/check-symbols). See docs/internals/mariadb-adapter.md.
+ */
+#ifndef LS_PROVIDER_MARIADB_SERVER_SYMBOLS_H
+#define LS_PROVIDER_MARIADB_SERVER_SYMBOLS_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+/* What the symbols are needed for. compat.c has each one's name, and what is lost with it. */
+enum ls_guarantee {
+    LS_FOR_ROLLBACK = 1 << 0,
+    LS_FOR_REFUSED_DDL = 1 << 1,
+    LS_FOR_KILL = 1 << 2,
+    LS_FOR_DEADLOCK = 1 << 3,
+    LS_FOR_DURABILITY = 1 << 4,
+    LS_FOR_LOCK_RETRY = 1 << 5,
+    LS_FOR_RECOVERY = 1 << 6,
+    LS_FOR_PURGE = 1 << 7,
+    LS_FOR_EARLY_REFUSAL = 1 << 8,
+    LS_FOR_GTID = 1 << 9,
+    LS_FOR_READ_ONLY = 1 << 10,
+    LS_FOR_WAITS = 1 << 11,
+    LS_FOR_REPLACE = 1 << 12,
+    LS_FOR_BACKUP = 1 << 14,
+    LS_FOR_KEYS = 1 << 16,
+    LS_FOR_ALTER = 1 << 20,
+    LS_FOR_TRIGGERS = 1 << 21,
+    LS_FOR_STREAMS = 1 << 22,
+    LS_FOR_EQUAL_DDL = 1 << 23,
+    LS_FOR_DIGESTS = 1 << 27,
+    LS_FOR_BINLOG = 1 << 26,
+};
+
+#define LS_FOR_CONNECTION                                                                          \
+    (LS_FOR_ROLLBACK | LS_FOR_REFUSED_DDL | LS_FOR_KILL | LS_FOR_DEADLOCK | LS_FOR_LOCK_RETRY |    \
+     LS_FOR_PURGE | LS_FOR_WAITS | LS_FOR_BACKUP | LS_FOR_REPLACE | LS_FOR_ALTER | LS_FOR_STREAMS)
+#define LS_FOR_PLUGINS (LS_FOR_DURABILITY | LS_FOR_LOCK_RETRY)
+#define LS_FOR_OWN_SESSION (LS_FOR_DIGESTS | LS_FOR_EQUAL_DDL)
+
+struct ls_server_text {
+    const char *str;
+    size_t length;
+};
+
+/* A LEX_USER */
+struct ls_server_account {
+    struct ls_server_text user, host;
+    void *login;
+};
+
+/* A SHOW_VAR that names a counter of the session. */
+struct ls_server_status {
+    const char *name;
+    size_t offset;
+    int type;
+};
+
+struct ls_sql_service;
+
+/* The encryption service of the plugin interface. */
+struct ls_server_encryption {
+    unsigned (*latest_version)(unsigned id);
+    unsigned (*get_key)(unsigned id, unsigned version, unsigned char *key, unsigned *size);
+    unsigned (*context_size)(unsigned id, unsigned version);
+    int (*init)(void *context, const unsigned char *key, unsigned key_size, const unsigned char *iv,
+                unsigned iv_size, int flags, unsigned id, unsigned version);
+    int (*update)(void *context, const unsigned char *in, unsigned size, unsigned char *out,
+                  unsigned *out_size);
+    int (*finish)(void *context, unsigned char *out, unsigned *out_size);
+};
+
+struct ls_server_gtid {
+    unsigned domain, server;
+    unsigned long long number;
+};
+
+/* MYSQL_BIN_LOG::log_and_order() */
+typedef int ls_server_log_commit(void *log, void *thd, unsigned long long xid, bool all,
+                                 bool prepare_ordered, bool commit_ordered);
+/* A method that executes a statement. True: it has failed. */
+typedef bool ls_server_execute(void *object, void *thd);
+typedef unsigned ls_server_weigh(void *const *ticket);
+typedef void ls_server_error_handler(unsigned code, const char *text, unsigned long flags);
+
+/* FN(guarantees, field, symbol, result, parameters...) and VAR(guarantees, field, symbol, type).
+ * A `void *thd` is a connection. Guarantees 0: the server may lack it and nothing is lost. Of two
+ * fields that differ by the suffix _11, one is enough. */
+#define LS_SYMBOLS(FN, VAR)                                                                        \
+    /* shared by several guarantees */                                                             \
+    VAR(0, version, "server_version", const char)                                                  \
+    FN(LS_FOR_CONNECTION | LS_FOR_BINLOG, current, "_current_thd", void *, void)                   \
+    FN(LS_FOR_ROLLBACK | LS_FOR_REFUSED_DDL | LS_FOR_DEADLOCK | LS_FOR_ALTER, test_options,        \
+       "thd_test_options", long long, const void *thd, long long options)                          \
+    FN(LS_FOR_REFUSED_DDL | LS_FOR_KILL, report_error, "my_printf_error", void, unsigned code,     \
+       const char *format, unsigned long flags, ...)                                               \
+    FN(LS_FOR_DEADLOCK | LS_FOR_PURGE | LS_FOR_ALTER, thread_id, "thd_get_thread_id",              \
+       unsigned long, const void *thd)                                                             \
+    FN(LS_FOR_KILL | LS_FOR_PURGE, reset_killed, "_ZN3THD12reset_killedEv", void, void *thd)       \
+    VAR(LS_FOR_KILL | LS_FOR_PURGE | LS_FOR_EARLY_REFUSAL, shutting_down, "abort_loop",            \
+        const volatile char)                                                                       \
+    /* rolled-back rows leave the write-set */                                                     \
+    VAR(LS_FOR_ROLLBACK, emulates_binlog, "wsrep_emulate_bin_log", const volatile char)            \
+    FN(LS_FOR_ROLLBACK, begin_events, "_ZN3THD27binlog_start_trans_and_stmtEv", void, void *thd)   \
+    VAR(LS_FOR_ROLLBACK, binlog, "binlog_hton", void *const volatile)                              \
+    VAR(LS_FOR_ROLLBACK, binlog_11, "binlog_tp", char)                                             \
+    FN(LS_FOR_ROLLBACK, join, "_Z17trans_register_haP3THDbP10handlertony", void, void *thd,        \
+       bool all, void *engine, unsigned long long id)                                              \
+    FN(LS_FOR_ROLLBACK, join_11, "_Z17trans_register_haP3THDbP23transaction_participanty", void,   \
+       void *thd, bool all, void *engine, unsigned long long id)                                   \
+    FN(LS_FOR_ROLLBACK, row_cache, "_Z15wsrep_get_cacheP3THDb", void *, void *thd, bool of_trx)    \
+    FN(LS_FOR_ROLLBACK, cache_size, "my_b_safe_tell", unsigned long long, void *cache)             \
+    FN(LS_FOR_ROLLBACK, find_engine, "_Z25ha_resolve_by_legacy_typeP3THD14legacy_db_type", void *, \
+       void *thd, int type)                                                                        \
+    VAR(LS_FOR_ROLLBACK, roll_back, "_Z15binlog_rollbackP10handlertonP3THDb", const void)          \
+    VAR(LS_FOR_ROLLBACK, roll_back_11, "_Z15binlog_rollbackP3THDb", const void)                    \
+    FN(LS_FOR_ROLLBACK, has_rows, "_Z28stmt_has_updated_trans_tablePK3THD", bool, const void *thd) \
+    FN(LS_FOR_ROLLBACK, abort_self, "wsrep_thd_self_abort", void, void *thd)                       \
+    FN(LS_FOR_ROLLBACK, interrupt, "_ZN3THD14awake_no_mutexE12killed_state", void, void *thd,      \
+       int how)                                                                                    \
+    FN(LS_FOR_ROLLBACK, request_rollback, "_ZN3THD28mark_transaction_to_rollbackEb", void,         \
+       void *thd, bool all)                                                                        \
+    /* DDL that this server refuses changes no node */                                             \
+    FN(LS_FOR_REFUSED_DDL | LS_FOR_REPLACE, status, "thd_current_status", int, void *thd)          \
+    FN(LS_FOR_REFUSED_DDL | LS_FOR_REPLACE, command_kind, "thd_sql_command", int, const void *thd) \
+    FN(LS_FOR_REFUSED_DDL, changed_rows, "thd_non_transactional_update", int, const void *thd)     \
+    VAR(LS_FOR_REFUSED_DDL | LS_FOR_REPLACE, counters, "com_status_vars",                          \
+        const struct ls_server_status)                                                             \
+    FN(LS_FOR_REFUSED_DDL | LS_FOR_ALTER | LS_FOR_BINLOG, find_variable,                           \
+       "_Z19intern_find_sys_varPKcm", const void *, const char *name, size_t len)                  \
+    FN(LS_FOR_REFUSED_DDL | LS_FOR_ALTER, variable_value,                                          \
+       "_ZNK7sys_var9value_ptrEP3THD13enum_var_typePK25st_mysql_const_lex_string", const char *,   \
+       const void *variable, void *thd, int scope, const struct ls_server_text *base)              \
+    FN(LS_FOR_BINLOG, session_slot,                                                                \
+       "_ZNK7sys_var17session_value_ptrEP3THDPK25st_mysql_const_lex_string", const void *const *,  \
+       const void *variable, void *thd, const struct ls_server_text *base)                         \
+    FN(0, global_slot, "_ZNK7sys_var16global_value_ptrEP3THDPK25st_mysql_const_lex_string",        \
+       const void *const *, const void *variable, void *thd, const struct ls_server_text *base)    \
+    FN(LS_FOR_REFUSED_DDL, push_handler,                                                           \
+       "_ZN3THD21push_internal_handlerEP22Internal_error_handler", void, void *thd, void *handler) \
+    FN(LS_FOR_REFUSED_DDL, pop_handler, "_ZN3THD20pop_internal_handlerEv", void *, void *thd)      \
+    FN(LS_FOR_REFUSED_DDL | LS_FOR_REPLACE, query, "thd_query_string",                             \
+       const struct ls_server_text *, void *thd)                                                   \
+    FN(LS_FOR_REFUSED_DDL, refuses_definer, "_Z18sp_process_definerP3THD", bool, void *thd)        \
+    FN(LS_FOR_REFUSED_DDL, find_write_locked, "_Z26find_table_for_mdl_upgradeP3THDPKcS2_Pi",       \
+       void *, void *thd, const char *db, const char *table, int *error)                           \
+    FN(LS_FOR_REFUSED_DDL, find_locked, "_Z17find_locked_tableP5TABLEPKcS2_", void *, void *list,  \
+       const char *db, const char *table)                                                          \
+    VAR(LS_FOR_REFUSED_DDL, alias_charset, "table_alias_charset", const void *const)               \
+    /* CREATE OR REPLACE TABLE ... SELECT is noticed before it drops the old table */              \
+    FN(LS_FOR_REPLACE | LS_FOR_DURABILITY, watch_syncs, "thr_set_sync_wait_callback", void,        \
+       void (*before)(void), void (*after)(void))                                                  \
+    FN(LS_FOR_REPLACE, current_db, "thd_current_db", const struct ls_server_text *, void *thd)     \
+    FN(LS_FOR_REPLACE, client_charset, "thd_charset", const void *, void *thd)                     \
+    VAR(LS_FOR_REPLACE, utf8mb3, "my_charset_utf8mb3_general_ci", const void)                      \
+    FN(LS_FOR_REPLACE, convert, "my_convert", unsigned, char *to, unsigned room,                   \
+       const void *to_charset, const char *from, unsigned len, const void *from_charset,           \
+       unsigned *errors)                                                                           \
+    VAR(LS_FOR_REPLACE, lower_case_names, "lower_case_table_names", const unsigned)                \
+    FN(LS_FOR_REPLACE, owns_lock,                                                                  \
+       "_ZN11MDL_context13is_lock_ownerEN7MDL_key18enum_mdl_namespaceEPKcS3_13enum_mdl_type",      \
+       bool, void *context, int space, const char *db, const char *name, int type)                 \
+    FN(LS_FOR_REPLACE, is_applying, "wsrep_thd_is_applying", bool, const void *thd)                \
+    FN(LS_FOR_REPLACE | LS_FOR_ALTER, replicates, "wsrep_on", bool, const void *thd)               \
+    FN(LS_FOR_REPLACE, is_toi, "wsrep_thd_is_toi", bool, const void *thd)                          \
+    FN(LS_FOR_REPLACE | LS_FOR_ROLLBACK, is_local, "wsrep_thd_is_local", bool, const void *thd)    \
+    FN(LS_FOR_REPLACE | LS_FOR_STREAMS | LS_FOR_ROLLBACK, transaction_id,                          \
+       "wsrep_thd_transaction_id", unsigned long long, const void *thd)                            \
+    VAR(0, server_id, "server_id", const volatile unsigned long)                                   \
+    /* DDL gives all nodes the same result, or is refused */                                       \
+    FN(LS_FOR_EQUAL_DDL, charset_number, "get_charset_number", unsigned, const char *name,         \
+       unsigned state, unsigned long flags)                                                        \
+    FN(LS_FOR_EQUAL_DDL, collation_number, "get_collation_number", unsigned, const char *name,     \
+       unsigned long flags)                                                                        \
+    FN(LS_FOR_EQUAL_DDL, collation_name, "get_charset_name", const char *, unsigned number)        \
+    FN(LS_FOR_EQUAL_DDL, append_key, "wsrep_thd_append_key", int, void *thd, const void *keys,     \
+       int count, int type)                                                                        \
+    FN(LS_FOR_EQUAL_DDL, own_account, "_Z19get_default_definerP3THDP8LEX_USERb", void, void *thd,  \
+       struct ls_server_account *out, bool role)                                                   \
+    VAR(LS_FOR_EQUAL_DDL, applier_user, "wsrep_user", const char *const)                           \
+    FN(LS_FOR_EQUAL_DDL, end_timer, "thr_timer_end", void, void *timer)                            \
+    FN(LS_FOR_EQUAL_DDL, on_timeout, "thd_kill_timeout", void, void *thd)                          \
+    FN(LS_FOR_EQUAL_DDL, find_temporary, "_ZN3THD31find_tmp_table_share_w_base_keyEPKcj", void *,  \
+       void *thd, const char *key, unsigned len)                                                   \
+    VAR(LS_FOR_EQUAL_DDL, ticket_table, "_ZTV10MDL_ticket", ls_server_weigh *)                     \
+    VAR(LS_FOR_EQUAL_DDL, weigh_lock, "_ZNK10MDL_ticket19get_deadlock_weightEv", ls_server_weigh)  \
+    VAR(LS_FOR_EQUAL_DDL, alter_table, "_ZTV19Sql_cmd_alter_table", ls_server_execute *)           \
+    VAR(LS_FOR_EQUAL_DDL, execute_alter, "_ZN19Sql_cmd_alter_table7executeEP3THD",                 \
+        ls_server_execute)                                                                         \
+    VAR(LS_FOR_EQUAL_DDL, execute_text, "_ZN21Execute_sql_statement19execute_server_codeEP3THD",   \
+        ls_server_execute)                                                                         \
+    FN(LS_FOR_EQUAL_DDL, begin_statement, "_ZN18Prepared_statementC1EP3THD", void,                 \
+       void *statement, void *thd)                                                                 \
+    FN(LS_FOR_EQUAL_DDL, run_statement,                                                            \
+       "_ZN18Prepared_statement23execute_server_runnableEP15Server_runnable", bool,                \
+       void *statement, void *runnable)                                                            \
+    FN(LS_FOR_EQUAL_DDL, end_statement, "_ZN18Prepared_statementD1Ev", void, void *statement)      \
+    /* KILL and shutdown */                                                                        \
+    FN(LS_FOR_KILL, kill_level, "thd_kill_level", int, const void *thd)                            \
+    FN(LS_FOR_KILL, error_number, "thd_get_error_number", unsigned, const void *thd)               \
+    /* deadlocks between LOCK TABLES and the commit order */                                       \
+    FN(LS_FOR_DEADLOCK | LS_FOR_BACKUP | LS_FOR_REPLACE | LS_FOR_ALTER, lock_context,              \
+       "thd_mdl_context", void *, void *thd)                                                       \
+    FN(LS_FOR_DEADLOCK, visit_waits,                                                               \
+       "_ZN11MDL_context14visit_subgraphEP26MDL_wait_for_graph_visitor", bool, void *context,      \
+       void *visitor)                                                                              \
+    VAR(LS_FOR_DEADLOCK, visitor_table, "_ZTV26Deadlock_detection_visitor", const void *const)     \
+    VAR(LS_FOR_DEADLOCK, visitor_enter,                                                            \
+        "_ZN26Deadlock_detection_visitor10enter_nodeEP11MDL_context", const void)                  \
+    VAR(LS_FOR_DEADLOCK, visitor_leave,                                                            \
+        "_ZN26Deadlock_detection_visitor10leave_nodeEP11MDL_context", const void)                  \
+    VAR(LS_FOR_DEADLOCK, visitor_edge,                                                             \
+        "_ZN26Deadlock_detection_visitor12inspect_edgeEP11MDL_context", const void)                \
+    FN(LS_FOR_DEADLOCK, end_wait, "_ZN8MDL_wait10set_statusENS_16enum_wait_statusE", bool,         \
+       void *wait, int status)                                                                     \
+    FN(LS_FOR_DEADLOCK, release_locks, "_ZN11MDL_context27release_transactional_locksEP3THD",      \
+       void, void *context, void *thd)                                                             \
+    FN(LS_FOR_DEADLOCK, close_connection, "_Z16close_connectionP3THDj", void, void *thd,           \
+       unsigned error)                                                                             \
+    VAR(LS_FOR_DEADLOCK, replayers, "wsrep_replaying", int)                                        \
+    VAR(LS_FOR_DEADLOCK, replayers_lock, "LOCK_wsrep_replaying", void)                             \
+    /* DDL waits for a donor's backup */                                                           \
+    VAR(LS_FOR_BACKUP, sst_method, "wsrep_sst_method", const char *const volatile)                 \
+    FN(LS_FOR_BACKUP | LS_FOR_ALTER, init_request,                                                 \
+       "_ZN11MDL_request16init_with_sourceEN7MDL_key18enum_mdl_namespaceEPKcS3_13enum_mdl_"        \
+       "type17enum_"                                                                               \
+       "mdl_durationS3_j",                                                                         \
+       void, void *request, int space, const char *db, const char *name, int type, int duration,   \
+       const char *file, unsigned line)                                                            \
+    FN(LS_FOR_BACKUP | LS_FOR_ALTER, try_lock,                                                     \
+       "_ZN11MDL_context16try_acquire_lockEP11MDL_request", bool, void *context, void *request)    \
+    FN(LS_FOR_BACKUP | LS_FOR_ALTER, find_lock,                                                    \
+       "_ZN11MDL_context11find_ticketEP11MDL_requestP17enum_mdl_duration", void *, void *context,  \
+       void *request, int *duration)                                                               \
+    FN(LS_FOR_BACKUP | LS_FOR_ALTER, release_lock, "_ZN11MDL_context12release_lockEP10MDL_ticket", \
+       void, void *context, void *lock)                                                            \
+    FN(LS_FOR_BACKUP | LS_FOR_ALTER, each_lock, "_Z11mdl_iteratePFiP10MDL_ticketPvbES1_", int,     \
+       int (*fn)(void *lock, void *ctx, bool granted), void *ctx)                                  \
+    FN(LS_FOR_BACKUP | LS_FOR_ALTER, lock_name, "_ZNK10MDL_ticket13get_type_nameEv",               \
+       const struct ls_server_text *, const void *lock)                                            \
+    /* the locks of lockstepctl alter */                                                           \
+    FN(LS_FOR_ALTER | LS_FOR_OWN_SESSION, create_connection, "_Z21create_background_thdv", void *, \
+       void)                                                                                       \
+    FN(LS_FOR_ALTER | LS_FOR_OWN_SESSION, destroy_connection, "_Z22destroy_background_thdP3THD",   \
+       void, void *thd)                                                                            \
+    FN(LS_FOR_ALTER | LS_FOR_OWN_SESSION, attach_connection, "_Z14thd_attach_thdP3THD", void *,    \
+       void *thd)                                                                                  \
+    FN(LS_FOR_ALTER | LS_FOR_OWN_SESSION, detach_connection, "_Z14thd_detach_thdPv", void,         \
+       void *saved)                                                                                \
+    FN(LS_FOR_ALTER, take_lock, "_ZN11MDL_context12acquire_lockEP11MDL_requestd", bool,            \
+       void *context, void *request, double seconds)                                               \
+    FN(LS_FOR_ALTER, lock_key, "_ZNK10MDL_ticket7get_keyEv", const void *, const void *lock)       \
+    FN(LS_FOR_ALTER, lock_kill, "wsrep_thd_kill_LOCK", void, const void *thd)                      \
+    FN(LS_FOR_ALTER, unlock_kill, "wsrep_thd_kill_UNLOCK", void, const void *thd)                  \
+    FN(LS_FOR_ALTER, has_priority, "wsrep_thd_is_BF", char, const void *thd, char lock)            \
+    FN(LS_FOR_ALTER, streams, "wsrep_thd_is_SR", char, const void *thd)                            \
+    FN(LS_FOR_ALTER, abort_transaction, "_Z15wsrep_abort_thdP3THDS0_c", void, void *aborter,       \
+       void *victim, char signal)                                                                  \
+    /* DDL on triggers under writers */                                                            \
+    VAR(LS_FOR_TRIGGERS, table_cache_size, "tc_size", volatile unsigned long)                      \
+    FN(LS_FOR_TRIGGERS, purge_table_cache, "_Z8tc_purgev", void, void)                             \
+    FN(LS_FOR_TRIGGERS, lock_share, "_Z14tdc_lock_shareP3THDPKcS2_", void *, void *thd,            \
+       const char *db, const char *table)                                                          \
+    FN(LS_FOR_TRIGGERS, unlock_share, "_Z16tdc_unlock_shareP11TDC_element", void, void *share)     \
+    FN(LS_FOR_TRIGGERS, close_unused, "_ZN11TDC_element12flush_unusedEb", void, void *share,       \
+       bool outdates)                                                                              \
+    /* the server's SQL service for plugins */                                                     \
+    VAR(LS_FOR_OWN_SESSION, sql, "sql_service_handler", const struct ls_sql_service)               \
+    FN(LS_FOR_DIGESTS, charset, "get_charset", const void *, unsigned collation,                   \
+       unsigned long flags)                                                                        \
+    /* InnoDB's settings */                                                                        \
+    VAR(LS_FOR_PLUGINS, plugin_size, "builtin_maria_wsrep_sizeof_struct_st_plugin", const int)     \
+    VAR(LS_FOR_PLUGINS, plugin_version, "builtin_maria_wsrep_plugin_interface_version", const int) \
+    VAR(LS_FOR_PLUGINS, mandatory_plugins, "mysql_mandatory_plugins", const void *const)           \
+    VAR(LS_FOR_PLUGINS, optional_plugins, "mysql_optional_plugins", const void *const)             \
+    VAR(LS_FOR_DURABILITY | LS_FOR_BINLOG, has_binlog, "opt_bin_log", const bool)                  \
+    FN(LS_FOR_DURABILITY | LS_FOR_BINLOG, flush_logs, "_Z13ha_flush_logsv", bool, void)            \
+    /* log_bin without a sync of InnoDB */                                                         \
+    VAR(LS_FOR_BINLOG, binlog_object, "mysql_bin_log", ls_server_log_commit *const *)              \
+    VAR(LS_FOR_BINLOG, binlog_table, "_ZTV13MYSQL_BIN_LOG", ls_server_log_commit *const)           \
+    VAR(LS_FOR_BINLOG, log_commit, "_ZN13MYSQL_BIN_LOG13log_and_orderEP3THDybbb",                  \
+        ls_server_log_commit)                                                                      \
+    FN(LS_FOR_BINLOG, last_gtid, "_ZN13MYSQL_BIN_LOG29lookup_domain_in_binlog_stateEjP8rpl_gtid",  \
+       bool, void *log, unsigned domain, struct ls_server_gtid *out)                               \
+    VAR(LS_FOR_BINLOG, binlog_index, "log_bin_index", const char *const)                           \
+    VAR(LS_FOR_BINLOG, binlog_index_option, "opt_binlog_index_name", const char *const)            \
+    VAR(LS_FOR_BINLOG, encryption, "encryption_handler", const struct ls_server_encryption)        \
+    /* the position after a crash */                                                               \
+    VAR(LS_FOR_RECOVERY, engines_up, "plugins_are_initialized", const volatile bool)               \
+    VAR(LS_FOR_RECOVERY, started, "mysqld_server_started", const volatile int)                     \
+    VAR(LS_FOR_RECOVERY, defaults_file, "my_defaults_file", const char *const)                     \
+    VAR(LS_FOR_RECOVERY, extra_file, "my_defaults_extra_file", const char *const)                  \
+    VAR(LS_FOR_RECOVERY, base_dir, "mysql_home", const char)                                       \
+    VAR(LS_FOR_RECOVERY, plugin_dir, "opt_plugin_dir", const char)                                 \
+    /* InnoDB's purge */                                                                           \
+    VAR(LS_FOR_PURGE | LS_FOR_REPLACE, error_handler, "error_handler_hook",                        \
+        ls_server_error_handler *)                                                                 \
+    FN(LS_FOR_PURGE, command, "thd_current_command", int, void *thd)                               \
+    /* error 1047 as soon as quorum is lost; the lock of wsrep_ready is the server's innermost */  \
+    FN(LS_FOR_EARLY_REFUSAL, is_ready, "_Z15wsrep_ready_getv", bool, void)                         \
+    FN(LS_FOR_EARLY_REFUSAL, set_ready, "_Z15wsrep_ready_setb", void, bool ready)                  \
+    VAR(LS_FOR_EARLY_REFUSAL, restart_slave, "wsrep_restart_slave", const volatile char)           \
+    FN(LS_FOR_EARLY_REFUSAL, running_replicas, "_Z21any_slave_sql_runningb", unsigned,             \
+       bool locked)                                                                                \
+    VAR(LS_FOR_EARLY_REFUSAL, replicas_lock, "LOCK_active_mi", void)                               \
+    VAR(LS_FOR_EARLY_REFUSAL, mode, "wsrep_mode", const volatile unsigned long long)               \
+    /* settings that the provider follows */                                                       \
+    VAR(LS_FOR_GTID, gtid_domain, "wsrep_gtid_domain_id", volatile unsigned)                       \
+    FN(LS_FOR_GTID, gtid_domain_changed,                                                           \
+       "_Z27wsrep_gtid_domain_id_updateP7sys_varP3THD13enum_var_type", bool, void *variable,       \
+       void *thd, int scope)                                                                       \
+    VAR(LS_FOR_GTID, gtid_mode, "wsrep_gtid_mode", const volatile char)                            \
+    VAR(LS_FOR_READ_ONLY, read_only, "read_only", const volatile char)                             \
+    /* a waiting client does not hold up other connections */                                      \
+    FN(LS_FOR_WAITS | LS_FOR_REPLACE, wait_begin, "thd_wait_begin", void, void *thd, int what)     \
+    FN(LS_FOR_WAITS | LS_FOR_REPLACE, wait_end, "thd_wait_end", void, void *thd)                   \
+    FN(LS_FOR_WAITS | LS_FOR_REPLACE | LS_FOR_ALTER | LS_FOR_RECOVERY, transaction_state,          \
+       "wsrep_thd_transaction_state_str", const char *, const void *thd)                           \
+    FN(LS_FOR_WAITS | LS_FOR_ALTER | LS_FOR_STREAMS, lock, "wsrep_thd_LOCK", void,                 \
+       const void *thd)                                                                            \
+    FN(LS_FOR_WAITS | LS_FOR_ALTER | LS_FOR_STREAMS, unlock, "wsrep_thd_UNLOCK", void,             \
+       const void *thd)                                                                            \
+    /* a stream of another node is not taken for a local transaction */                            \
+    VAR(LS_FOR_STREAMS, next_query_id, "global_query_id", const volatile unsigned long long)       \
+    /* early commits resume after a causal read */                                                 \
+    FN(0, find_connection, "_Z17find_thread_by_idxb", void *, long long id, bool of_query)         \
+    /* a commit does without InnoDB's sync */                                                      \
+    VAR(0, binlog_filter, "binlog_filter", void *const)                                            \
+    FN(0, filters_no_db, "_ZN10Rpl_filter11is_db_emptyEv", bool, void *filter)                     \
+    /* shown to the other members */                                                               \
+    VAR(0, port, "mysqld_port", const volatile unsigned)                                           \
+    VAR(0, reject_queries, "wsrep_reject_queries", const volatile unsigned long)                   \
+    /* the definitions of indexes */                                                               \
+    FN(LS_FOR_KEYS | LS_FOR_REFUSED_DDL | LS_FOR_REPLACE, file_name,                               \
+       "_Z21tablename_to_filenamePKcPcm", unsigned, const char *name, char *out, size_t size)      \
+    VAR(LS_FOR_KEYS, data_dir, "mysql_real_data_home", const char)                                 \
+    VAR(LS_FOR_KEYS, opened_files, "my_file_total_opened", const unsigned long)                    \
+    /* the texts of keys in conflict reports */                                                    \
+    VAR(0, uca_400, "my_uca_v400", const void)                                                     \
+    VAR(0, uca_520, "my_uca_v520", const void)                                                     \
+    VAR(0, uca_1400, "my_uca_v1400", const void)                                                   \
+    /* the options of the SST scripts */                                                           \
+    VAR(0, group_suffix, "my_defaults_group_suffix", const char *const)                            \
+    /* the status socket is named after the server's */                                            \
+    VAR(0, socket_path, "mysqld_unix_port", const char *const)                                     \
+    /* libsystemd, if the server was built with it */                                              \
+    FN(0, sd_notify, "sd_notify", int, int unset_environment, const char *state)
+
+/* NOLINTBEGIN(bugprone-macro-parentheses): the arguments are types and field names */
+#define LS_SYMBOL_FN(guarantees, field, symbol, result, ...) result (*field)(__VA_ARGS__);
+#define LS_SYMBOL_VAR(guarantees, field, symbol, type) type *field;
+/* NOLINTEND(bugprone-macro-parentheses) */
+
+struct ls_symbols {
+    LS_SYMBOLS(LS_SYMBOL_FN, LS_SYMBOL_VAR)
+    size_t read_only_size; /* a bool up to MariaDB 11, an enum of a long's size since 12 */
+    size_t replicas_lock_size, replayers_lock_size;
+    size_t binlog_table_size, alter_table_size;
+};
+
+/* Constant after ls_symbols_load() and ls_compat_check(). */
+extern struct ls_symbols ls_symbols;
+
+/* Looks them all up in this process. Only the first call does anything. */
+void ls_symbols_load(void);
+
+/* Calls fn for each symbol that is needed and was not found. */
+void ls_symbols_each_missing(void (*fn)(void *ctx, const char *symbol, unsigned guarantees),
+                             void *ctx);
+
+#endif

@@ -1,0 +1,196 @@
+/* See table_facts.h. */
+#include "plugin/provider/mariadb/server/table_facts.h"
+
+#include "plugin/provider/mariadb/hooks/alter_table.h"
+#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/session.h"
+
+#include "wsrep/base/assert.h"
+#include "wsrep/base/text.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define ER_TABLE_NOT_LOCKED 1100
+#define ER_NO_SUCH_TABLE 1146
+#define QUERY_SIZE (4 * LS_TABLE_NAME_SIZE + 256)
+
+enum { FIELD, TYPE, NULLABLE, KEY, DEFAULT_VALUE, EXTRA }; /* of SHOW COLUMNS */
+enum { ENGINE, TABLE_TYPE, COUNTER };
+
+static const char *value(const struct ls_own_row *row, size_t i)
+{
+    return i < row->count && row->values[i] != NULL ? row->values[i] : "";
+}
+
+static void note_column(void *ctx, const struct ls_own_row *row)
+{
+    struct ls_table_facts *t = ctx;
+    const char *type = value(row, TYPE);
+
+    if (ls_fills_column(t, value(row, FIELD)) != NULL) { /* the query was repeated */
+        return;
+    }
+    t->columns = realloc(t->columns, (t->column_count + 1) * sizeof(*t->columns));
+    LS_ASSERT(t->columns != NULL);
+    struct ls_column_facts *c = &t->columns[t->column_count++];
+    ls_text_copy(c->name, sizeof(c->name), value(row, FIELD));
+    snprintf(c->type, sizeof(c->type), "%.*s", (int)strcspn(type, "( "), type);
+    c->generated = strstr(value(row, EXTRA), "GENERATED") != NULL;
+    c->counts = strstr(value(row, EXTRA), "auto_increment") != NULL;
+    t->has_key = t->has_key || strcmp(value(row, KEY), "PRI") == 0;
+}
+
+struct reading {
+    struct ls_table_facts *table;
+    bool unopened;
+};
+
+/* information_schema gives no error for a table that it cannot open, but a row without an engine.
+ */
+static void note_table(void *ctx, const struct ls_own_row *row)
+{
+    struct reading *r = ctx;
+
+    r->unopened = value(row, ENGINE)[0] == '\0' && strcmp(value(row, TABLE_TYPE), "VIEW") != 0;
+    r->table->is_innodb = strcmp(value(row, ENGINE), "InnoDB") == 0;
+    r->table->is_local = !r->table->is_innodb && value(row, ENGINE)[0] != '\0';
+    r->table->is_versioned = strcmp(value(row, TABLE_TYPE), "SYSTEM VERSIONED") == 0;
+    r->table->counter = strtoull(value(row, COUNTER), NULL, 10);
+}
+
+static void note_row(void *has, const struct ls_own_row *row)
+{
+    *(bool *)has = true;
+}
+
+static char *put_hex(char *at, const char *text)
+{
+    for (; *text != '\0'; text++) {
+        at += snprintf(at, sizeof("ff"), "%02x", (unsigned char)*text);
+    }
+    return at;
+}
+
+/* Ends a query on information_schema with the condition for this table, under any sql_mode. */
+static const char *about(const struct ls_table_name *n, const char *head, char out[QUERY_SIZE])
+{
+    char *at = put_hex(stpcpy(stpcpy(out, head), " TABLE_SCHEMA = _utf8mb3 x'"), n->db);
+
+    (void)stpcpy(put_hex(stpcpy(at, "' AND TABLE_NAME = _utf8mb3 x'"), n->table), "'");
+    return out;
+}
+
+static unsigned read_once(const struct ls_table_name *name, enum ls_patience patience,
+                          struct ls_table_facts *out)
+{
+    static const char table[] =
+        "SELECT ENGINE, TABLE_TYPE, AUTO_INCREMENT FROM information_schema.TABLES WHERE";
+    static const char period[] = "SELECT COLUMN_NAME FROM information_schema.COLUMNS"
+                                 " WHERE GENERATION_EXPRESSION = 'ROW END' AND";
+    char *columns = ls_fills_columns_query(name), query[QUERY_SIZE];
+    struct reading r = {.table = out};
+    bool shows_period = false;
+
+    *out = (struct ls_table_facts){.name = *name, .enforces_innodb = ls_session_enforces_innodb()};
+    unsigned error = ls_local_sql_ask(columns, patience, note_column, out);
+    free(columns);
+    if (error != 0 || out->column_count == 0) {
+        return error;
+    }
+    error = ls_local_sql_ask(about(name, table, query), patience, note_table, &r);
+    if (error == 0 && out->is_versioned) {
+        error = ls_local_sql_ask(about(name, period, query), patience, note_row, &shows_period);
+        out->hides_period = !shows_period;
+    }
+    return error == 0 && r.unopened ? LS_ER_LOCK_WAIT_TIMEOUT : error;
+}
+
+bool ls_table_facts_is_visible(const struct ls_table_name *name)
+{
+    static const char head[] = "SELECT MAX(1) FROM information_schema.TABLES WHERE";
+    char query[QUERY_SIZE], one[2];
+
+    return ls_nested_select(LS_FILLS_SETTINGS, about(name, head, query), one, sizeof(one)) != 0 ||
+           one[0] != '\0';
+}
+
+unsigned ls_table_facts_read(const struct ls_table_name *name, enum ls_patience patience,
+                             struct ls_table_facts *out)
+{
+    unsigned error = read_once(name, patience, out);
+
+    while (error == LS_ER_LOCK_WAIT_TIMEOUT && patience == LS_PATIENT && !ls_server_is_killed()) {
+        free(out->columns);
+        error = read_once(name, patience, out);
+    }
+    return error;
+}
+
+/* ---- rows ---- */
+
+static _Thread_local struct locked {
+    bool is_read, has, lacks_lock;
+    unsigned error;
+} locked_rows, locked_gaps;
+static _Thread_local struct ls_survey_reading locked_copy = {.error = LS_ER_NOT_SUPPORTED_YET};
+
+/* The statement fails by itself on a table that the session has not locked. */
+static struct locked read_locked(const struct ls_table_facts *t, const char *gaps)
+{
+    struct locked l = {.is_read = true};
+    char *query = ls_fills_rows_query(t, gaps), one[2];
+
+    l.error = ls_nested_select(LS_FILLS_SETTINGS, query, one, sizeof(one));
+    l.has = one[0] != '\0';
+    l.lacks_lock = l.error == ER_TABLE_NOT_LOCKED || l.error == ER_NO_SUCH_TABLE;
+    l.error = l.lacks_lock ? 0 : l.error;
+    free(query);
+    return l;
+}
+
+void ls_table_facts_read_locked(const struct ls_table_facts *t, const struct ls_needs *needs)
+{
+    locked_rows = read_locked(t, "");
+    locked_gaps = needs->gaps[0] != '\0' ? read_locked(t, needs->gaps) : locked_rows;
+    const struct ls_needs asked = {.rows = needs->rows, .order = needs->order && locked_gaps.has};
+    if (needs->rows || needs->order) {
+        char *query = ls_fills_question(t, &asked).query;
+        locked_copy.error = ls_nested_select(LS_FILLS_SETTINGS, query + strlen(LS_FILLS_SETTINGS),
+                                             locked_copy.value, sizeof(locked_copy.value));
+        free(query);
+    }
+}
+
+const struct ls_survey_reading *ls_table_facts_locked_copy(void)
+{
+    return &locked_copy;
+}
+
+bool ls_table_facts_lacks_lock(void)
+{
+    return locked_rows.lacks_lock;
+}
+
+void ls_table_facts_forget_locked(void)
+{
+    locked_rows = locked_gaps = (struct locked){0};
+    locked_copy.error = LS_ER_NOT_SUPPORTED_YET;
+}
+
+unsigned ls_table_facts_has_rows(const struct ls_table_facts *t, const char *gaps,
+                                 enum ls_patience patience, bool *has)
+{
+    const struct locked *l = gaps[0] != '\0' ? &locked_gaps : &locked_rows;
+
+    *has = l->has;
+    if (l->is_read) {
+        return l->error;
+    }
+    char *query = ls_fills_rows_query(t, gaps);
+    unsigned error = ls_local_sql_ask(query, ls_server_holds_table_locks() ? LS_HURRIED : patience,
+                                      note_row, has);
+    free(query);
+    return error;
+}

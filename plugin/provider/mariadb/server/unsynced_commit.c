@@ -1,0 +1,75 @@
+/* See unsynced_commit.h. The function is not exported, so it is called only in the series whose
+ * layout is known, and only if its neighbours are as expected. */
+#include "plugin/provider/mariadb/server/unsynced_commit.h"
+
+#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/symbols.h"
+
+#include <stdatomic.h>
+#include <string.h>
+
+#define OPTIONS_OF_TRANSACTION (3LL << 19) /* autocommit=0, BEGIN */
+
+/* Distances from commit. prepare_ordered is the first function that InnoDB lacks. */
+static const struct layout {
+    unsigned series;
+    size_t rollback, commit_ordered, prepare_ordered;
+} layouts[] = {{1011, 2, 1, 4}, {1108, 1, 9, 10}};
+
+static ls_storage_call *commit_ordered;
+static _Atomic unsigned series;
+static _Thread_local void *asked; /* a connection */
+
+void ls_unsynced_commit_find(ls_storage_call *const *commit, size_t to_rollback)
+{
+    for (size_t i = 0; i < sizeof(layouts) / sizeof(layouts[0]); i++) {
+        const struct layout *l = &layouts[i];
+        bool fits = l->rollback == to_rollback;
+
+        for (size_t k = 0; fits && k <= l->prepare_ordered + 1; k++) {
+            fits = (commit[k] == NULL) == (k == l->prepare_ordered);
+        }
+        if (fits) {
+            commit_ordered = commit[l->commit_ordered];
+            atomic_store(&series, l->series);
+        }
+    }
+}
+
+/* The end of a statement inside a transaction comes here too. */
+void ls_unsynced_commit_before(uintptr_t a, uintptr_t b, uintptr_t c)
+{
+    const struct ls_symbols *s = &ls_symbols;
+    bool all = (uint8_t)(s->binlog != NULL ? c : b) != 0;
+
+    if (asked != NULL && asked == ls_server_connection() &&
+        (all || s->test_options(asked, OPTIONS_OF_TRANSACTION) == 0) &&
+        strcmp(s->transaction_state(asked), "committing") == 0) {
+        asked = NULL;
+        (void)commit_ordered(a, b, c);
+    }
+}
+
+/* binlog-do-db and binlog-ignore-db keep rows out of a write-set, also without log_bin. */
+static bool replicates_all_rows(void)
+{
+    const struct ls_symbols *s = &ls_symbols;
+
+    return s->binlog_filter != NULL && s->filters_no_db != NULL &&
+           s->filters_no_db(*s->binlog_filter);
+}
+
+/* With log_bin the sync is that of the prepare, on which the server's recovery relies (rule 46).
+ * Without the sync, InnoDB's timer must follow within a second. */
+bool ls_unsynced_commit_is_possible(const struct ls_innodb *innodb)
+{
+    return innodb->flush_at_commit != NULL && *innodb->flush_at_commit == 1 &&
+           innodb->server_version / 100 == atomic_load(&series) && !ls_server_has_binlog() &&
+           ls_innodb_flush_timeout(innodb) <= 1 && ls_symbols.flush_logs != NULL &&
+           ls_symbols.transaction_state != NULL && replicates_all_rows();
+}
+
+void ls_unsynced_commit_ask(bool on)
+{
+    asked = on ? ls_server_connection() : NULL;
+}

@@ -1,0 +1,27 @@
+/* Lets one commit go without InnoDB's sync at innodb_flush_log_at_trx_commit=1, and leaves that
+ * variable alone. InnoDB omits the sync if its commit_ordered was called first, as the binary log
+ * does. */
+#ifndef LS_PROVIDER_MARIADB_SERVER_UNSYNCED_COMMIT_H
+#define LS_PROVIDER_MARIADB_SERVER_UNSYNCED_COMMIT_H
+
+#include "plugin/provider/mariadb/server/innodb.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+/* A function of a storage engine. It has three arguments in MariaDB 10.11, and lacks the first in
+ * 11.8. */
+typedef int ls_storage_call(uintptr_t a, uintptr_t b, uintptr_t c);
+
+/* Finds commit_ordered from the place of InnoDB's commit, and its distance to the rollback. */
+void ls_unsynced_commit_find(ls_storage_call *const *commit, size_t to_rollback);
+/* Before each call of InnoDB's commit, with its arguments. */
+void ls_unsynced_commit_before(uintptr_t a, uintptr_t b, uintptr_t c);
+
+/* Whether this server, with its present settings, has such a sync and may do without it. */
+bool ls_unsynced_commit_is_possible(const struct ls_innodb *innodb);
+/* For this thread's transaction, from its entry into the commit order until it leaves. */
+void ls_unsynced_commit_ask(bool on);
+
+#endif

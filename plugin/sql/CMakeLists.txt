@@ -1,0 +1,1 @@
+ls_library(sql LINK ls_base)
