@@ -1,6 +1,6 @@
 #!/bin/bash
 # Tests how scripts/service/garb-systemd reads /etc/default/garb, as people type and save it. In place of the
-# arbitrator it starts a script that prints its arguments; test/cluster/t_garbd.sh starts the real one.
+# arbitrator it starts a script that prints its arguments; test/cluster/arbitrator/t_garbd.sh starts the real one.
 set -u
 wrapper=${1:-$(dirname "$0")/../../../scripts/service/garb-systemd}
 work=$(mktemp -d)

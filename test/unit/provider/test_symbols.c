@@ -1,5 +1,5 @@
 /* The server adapter in situations that no installable server offers. Stand-ins are put into the
- * table of symbols; test/cluster/t_server_symbols.sh has the real server. */
+ * table of symbols; test/cluster/server/t_server_symbols.sh has the real server. */
 #include "plugin/provider/mariadb/compat.h"
 #include "plugin/provider/mariadb/hooks/innodb_purge.h"
 #include "plugin/provider/mariadb/server/innodb.h"

@@ -2,4 +2,4 @@
 # view of the return in it, and the state that it gets has that view already: it says once more that its
 # state is complete, or it would never be synced.
 AT_ONCE=yes
-. "$(dirname "$0")/t_one_donor.sh"
+. "$(dirname "$0")/joining/t_one_donor.sh"

@@ -1,7 +1,7 @@
 # Host names that have only IPv6 addresses, without gmcast.listen_addr, beside a node with an IPv4 address, and an
 # allow list of both families. The names are in a hosts file that only this test sees.
 . "$(dirname "$0")/lib.sh"
-[ -n "${LS_OWN_MOUNTS:-}" ] || LS_OWN_MOUNTS=yes exec unshare --mount --propagation "$(mounts_propagation)" bash "$0"
+[ -n "${LS_OWN_MOUNTS:-}" ] || LS_OWN_MOUNTS=yes exec unshare --mount --propagation "$(mounts_propagation)" bash -c "$BASH_EXECUTION_STRING" "$0"
 test_begin
 LS_OWN_PORTS=yes
 START_TIMEOUT=30

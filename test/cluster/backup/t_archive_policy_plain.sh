@@ -1,3 +1,3 @@
 # The same as archive_policy, in a plain directory.
 ARCHIVE_SCHEME=
-. "$(dirname "$0")/t_archive_policy.sh"
+. "$(dirname "$0")/backup/t_archive_policy.sh"
