@@ -1,8 +1,8 @@
 /* Walks over a statement's tokens, and counts its parentheses. The server has parsed it before. */
 #include "plugin/sql/clauses.h"
 
+#include "plugin/sql/token.h"
 #include "wsrep/base/assert.h"
-#include "wsrep/base/sql.h"
 
 #include <stdlib.h>
 #include <string.h>

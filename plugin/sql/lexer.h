@@ -3,7 +3,7 @@
 #define LS_SQL_LEXER_H
 
 #include "plugin/sql/clauses.h"
-#include "wsrep/base/sql.h"
+#include "plugin/sql/token.h"
 
 struct ls_lexer {
     const struct ls_sql_text *text;

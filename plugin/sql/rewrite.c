@@ -94,7 +94,7 @@ static bool is_limit(struct ls_lexer name)
 /* Moves to the comma or the FOR behind "name = value". Returns whether that is to stay. */
 static bool pass_setting(struct ls_lexer *s, bool ignored)
 {
-    /* A replica adopts the seeds all the same (equalize.h). */
+    /* A replica adopts the seeds all the same (complete_alter.h). */
     bool stays =
         ignored ? ls_lexer_is(s, "rand_seed1") || ls_lexer_is(s, "rand_seed2") : !is_limit(*s);
 
@@ -242,7 +242,7 @@ static void name_owner_of_password(struct copy *c, struct ls_lexer s, const char
 }
 
 static void name_accounts(struct copy *c, struct ls_lexer *s,
-                          const struct ls_portable_session *session)
+                          const struct ls_sql_rewrite_session *session)
 {
     /* The server refuses to create either, so they count only as the admin of a role. */
     if (ls_lexer_is(s, "CREATE")) {
@@ -278,7 +278,7 @@ static void skip_verb(struct ls_lexer *s)
     }
 }
 
-bool ls_portable_is_on_accounts(const struct ls_sql_text *text)
+bool ls_sql_is_on_accounts(const struct ls_sql_text *text)
 {
     static const char *const verbs[] = {"CREATE", "ALTER", "DROP", "RENAME", "SET", NULL};
     static const char *const kinds[] = {"USER", "ROLE", "PASSWORD", NULL};
@@ -291,7 +291,7 @@ bool ls_portable_is_on_accounts(const struct ls_sql_text *text)
     return ls_lexer_one_of(&s, kinds) != NULL;
 }
 
-bool ls_portable_is_on_proxies(const struct ls_sql_text *text)
+bool ls_sql_is_on_proxies(const struct ls_sql_text *text)
 {
     struct ls_lexer s = find_verb(text);
 
@@ -299,7 +299,7 @@ bool ls_portable_is_on_proxies(const struct ls_sql_text *text)
            ls_lexer_skip(&s, "PROXY") && ls_lexer_is(&s, "ON");
 }
 
-char *ls_portable_quote(char *out, const char *name, size_t len)
+char *ls_sql_quote(char *out, const char *name, size_t len)
 {
     *out++ = '`';
     for (size_t i = 0; i < len; i++) {
@@ -319,7 +319,7 @@ static bool is_plain(const char *name, const char *end)
     return name == end;
 }
 
-char *ls_portable_default_role(const struct ls_sql_text *text, size_t *len)
+char *ls_sql_rewrite_default_role(const struct ls_sql_text *text, size_t *len)
 {
     static const char head[] = "SET DEFAULT ROLE '", before_user[] = "' FOR '",
                       before_host[] = "'@'";
@@ -340,10 +340,9 @@ char *ls_portable_default_role(const struct ls_sql_text *text, size_t *len)
     }
     char *copy = malloc(2 * text->len);
     LS_ASSERT(copy != NULL);
-    char *at =
-        ls_portable_quote(stpcpy(copy, "SET DEFAULT ROLE "), role, (size_t)(role_end - role));
-    at = ls_portable_quote(stpcpy(at, " FOR "), user, (size_t)(user_end - user));
-    *len = (size_t)(ls_portable_quote(stpcpy(at, "@"), host, (size_t)(end - host)) - copy);
+    char *at = ls_sql_quote(stpcpy(copy, "SET DEFAULT ROLE "), role, (size_t)(role_end - role));
+    at = ls_sql_quote(stpcpy(at, " FOR "), user, (size_t)(user_end - user));
+    *len = (size_t)(ls_sql_quote(stpcpy(at, "@"), host, (size_t)(end - host)) - copy);
     return copy;
 }
 
@@ -357,7 +356,8 @@ static bool skip_to_view_name(struct ls_lexer *s)
     return ls_lexer_next(s);
 }
 
-char *ls_portable_view(const struct ls_sql_text *text, const struct ls_sql_text *sent, size_t *len)
+char *ls_sql_rewrite_view(const struct ls_sql_text *text, const struct ls_sql_text *sent,
+                          size_t *len)
 {
     struct ls_lexer s = ls_lexer_begin(text), own = find_verb(sent);
     struct ls_statement_subject subject;
@@ -395,7 +395,8 @@ static const char *end_of_definer(const struct ls_sql_text *text)
     return end;
 }
 
-char *ls_portable_event(const struct ls_sql_text *text, const struct ls_sql_text *sent, size_t *len)
+char *ls_sql_rewrite_event(const struct ls_sql_text *text, const struct ls_sql_text *sent,
+                           size_t *len)
 {
     const char *head_end = end_of_definer(text);
     struct ls_lexer own = find_verb(sent);
@@ -426,7 +427,8 @@ static bool skip_drop_table(struct ls_lexer *s)
     return ls_lexer_skip(s, "DROP") && (ls_lexer_skip(s, "TABLE") || ls_lexer_skip(s, "TABLES"));
 }
 
-char *ls_portable_drop(const struct ls_sql_text *text, const struct ls_sql_text *sent, size_t *len)
+char *ls_sql_rewrite_drop(const struct ls_sql_text *text, const struct ls_sql_text *sent,
+                          size_t *len)
 {
     struct ls_lexer s = ls_lexer_begin(text), own = find_verb(sent);
     struct copy c = {.upto = text->at};
@@ -467,7 +469,7 @@ static bool reads_session(const struct ls_lexer *s)
            (ls_lexer_is_mark(&ahead, '(') && ls_lexer_one_of(s, calls) != NULL);
 }
 
-bool ls_portable_needs_session(const struct ls_sql_text *text)
+bool ls_sql_needs_session(const struct ls_sql_text *text)
 {
     static const char *const writes[] = {"INSERT", "REPLACE", "UPDATE", "DELETE", NULL};
     struct ls_lexer s = find_verb(text);
@@ -521,8 +523,8 @@ static void reword_schema_change(struct copy *c, struct ls_lexer *s, bool utf8_i
     }
 }
 
-char *ls_portable_text(const struct ls_sql_text *text, const struct ls_portable_session *session,
-                       size_t *len)
+char *ls_sql_rewrite_text(const struct ls_sql_text *text,
+                          const struct ls_sql_rewrite_session *session, size_t *len)
 {
     struct copy c = {.upto = text->at};
     struct ls_lexer s = ls_lexer_begin(text);
@@ -530,7 +532,7 @@ char *ls_portable_text(const struct ls_sql_text *text, const struct ls_portable_
     for (struct ls_lexer first = s; skip_set_statement(&first); first = s) {
         thin_settings(&c, &s, &first, session->ignores_settings);
     }
-    if (ls_portable_is_on_accounts(text)) {
+    if (ls_sql_is_on_accounts(text)) {
         name_owner_of_password(&c, s, session->account);
         name_accounts(&c, &s, session);
     } else {

@@ -6,7 +6,7 @@
 #include "plugin/sql/clauses.h"
 
 /* The names are quoted, and in the statement's character set. NULL: there is none. */
-struct ls_portable_session {
+struct ls_sql_rewrite_session {
     const char *account, *role;
     bool utf8_is_mb4;      /* by old_mode */
     bool ignores_settings; /* of SET STATEMENT, as the thread of an asynchronous replica does */
@@ -15,38 +15,40 @@ struct ls_portable_session {
 /* A copy for free(), or NULL if nothing changes:
  * - NOWAIT and WAIT n are gone, and so are the limits in a SET STATEMENT. They would end the
  *   statement on the nodes where it has to wait, or takes longer.
- * - So is a setting there whose value is no literal. carried.h sends its result instead. So is one
- * that the session has ignored.
+ * - So is a setting there whose value is no literal. session_settings.h sends its result instead.
+ * So is one that the session has ignored.
  * - CURRENT_USER and CURRENT_ROLE in an account statement are names.
  * - The character set utf8 of a table or database is utf8mb4 if the session takes it so. */
-char *ls_portable_text(const struct ls_sql_text *text, const struct ls_portable_session *session,
-                       size_t *len);
+char *ls_sql_rewrite_text(const struct ls_sql_text *text,
+                          const struct ls_sql_rewrite_session *session, size_t *len);
 
 /* The server writes the text of SET DEFAULT ROLE itself, in UTF-8, and puts names between quotes
  * whatever they contain. Returns a correct text for free(), or NULL if this one needs none. */
-char *ls_portable_default_role(const struct ls_sql_text *text, size_t *len);
+char *ls_sql_rewrite_default_role(const struct ls_sql_text *text, size_t *len);
 
 /* The server writes the text for a view itself too. It leaves out IF NOT EXISTS, and has defaults
  * for what ALTER VIEW would keep: definer, algorithm and SQL SECURITY. sent: the client's text.
  * Returns a correct one for free(), or NULL. */
-char *ls_portable_view(const struct ls_sql_text *text, const struct ls_sql_text *sent, size_t *len);
+char *ls_sql_rewrite_view(const struct ls_sql_text *text, const struct ls_sql_text *sent,
+                          size_t *len);
 /* The same for ALTER EVENT. In a stored procedure, the server takes all that follows the definer
  * from memory that it has freed. */
-char *ls_portable_event(const struct ls_sql_text *text, const struct ls_sql_text *sent,
-                        size_t *len);
+char *ls_sql_rewrite_event(const struct ls_sql_text *text, const struct ls_sql_text *sent,
+                           size_t *len);
 /* The same for a DROP TABLE that also names a temporary table. The server leaves out IF EXISTS. */
-char *ls_portable_drop(const struct ls_sql_text *text, const struct ls_sql_text *sent, size_t *len);
+char *ls_sql_rewrite_drop(const struct ls_sql_text *text, const struct ls_sql_text *sent,
+                          size_t *len);
 
 /* Whether DML, or the schedule of an event, reads a variable or calls a function whose value an
  * applier cannot have. */
-bool ls_portable_needs_session(const struct ls_sql_text *text);
+bool ls_sql_needs_session(const struct ls_sql_text *text);
 
 /* Appends `name` as an identifier; `out` has room for twice its length and 3 bytes. */
-char *ls_portable_quote(char *out, const char *name, size_t len);
+char *ls_sql_quote(char *out, const char *name, size_t len);
 
 /* Whether it creates, changes or drops accounts, roles or privileges. */
-bool ls_portable_is_on_accounts(const struct ls_sql_text *text);
+bool ls_sql_is_on_accounts(const struct ls_sql_text *text);
 /* Whether it is GRANT PROXY or REVOKE PROXY. */
-bool ls_portable_is_on_proxies(const struct ls_sql_text *text);
+bool ls_sql_is_on_proxies(const struct ls_sql_text *text);
 
 #endif

@@ -1,7 +1,7 @@
 /* Classifies a statement by its leading words. */
 #include "plugin/sql/statement.h"
 
-#include "wsrep/base/sql.h"
+#include "plugin/sql/token.h"
 
 #include <ctype.h>
 #include <string.h>

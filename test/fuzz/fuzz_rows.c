@@ -63,7 +63,7 @@ static void check_shaped(const uint8_t *data, size_t size)
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-    struct ls_sql_text sql = {(const char *)data, size, "db"};
+    struct ls_logged_sql sql = {(const char *)data, size, "db"};
     struct ls_ctl_buf text = {0};
     struct ls_rows rows;
     int64_t first, last;

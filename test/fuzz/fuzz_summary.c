@@ -1,11 +1,11 @@
 /* Another node's binary log events, and a client's statement: whatever the bytes, the summary is
  * one line of valid UTF-8 that fits, and the statement's subject lies within its text. */
 #include "plugin/provider/mariadb/formats/rewrite.h"
-#include "plugin/provider/mariadb/formats/shown.h"
 #include "plugin/provider/mariadb/formats/summary.h"
 #include "plugin/provider/mariadb/server/objects.h"
 #include "plugin/records/digest_report.h"
 #include "plugin/records/note.h"
+#include "plugin/sql/definition_hash.h"
 #include "plugin/sql/rewrite.h"
 #include "plugin/sql/statement.h"
 #include "wsrep/base/assert.h"
@@ -40,13 +40,13 @@ static void read_clauses(const uint8_t *data, size_t size)
     free(ls_clauses_add_first(&text, "FORCE", &len));
     free(ls_clauses_add_collations(&text, collations, 1, &len));
     free(ls_clauses_add_settings(&text, "a=1", &len));
-    free(ls_portable_text(&text, &(struct ls_portable_session){"`u`@`h`", "`r`", true, false},
-                          &len));
-    free(ls_portable_default_role(&text, &len));
-    free(ls_portable_view(&text, &text, &len));
-    free(ls_portable_event(&text, &text, &len));
-    (void)ls_portable_needs_session(&text);
-    (void)ls_portable_is_on_proxies(&text);
+    free(ls_sql_rewrite_text(&text, &(struct ls_sql_rewrite_session){"`u`@`h`", "`r`", true, false},
+                             &len));
+    free(ls_sql_rewrite_default_role(&text, &len));
+    free(ls_sql_rewrite_view(&text, &text, &len));
+    free(ls_sql_rewrite_event(&text, &text, &len));
+    (void)ls_sql_needs_session(&text);
+    (void)ls_sql_is_on_proxies(&text);
     if (ls_rewrite_read(data, size, &query)) {
         free(query.memory);
     }
@@ -72,7 +72,7 @@ static void check_objects(const uint8_t *data, size_t size)
     if (ls_survey_decode(data, size, &survey) || ls_note_premise(data, size, &survey)) {
         LS_ASSERT(strlen(survey.query) < size);
     }
-    (void)ls_shown_hash(source.text, size, &(bool){false});
+    (void)ls_sql_definition_hash(source.text, size, &(bool){false});
     ls_objects_of_text(&source, check_object, NULL);
     ls_objects_of_events(data, size, NULL, 0, check_object, NULL);
     if (ls_digest_report_decode(data, size, &report)) {

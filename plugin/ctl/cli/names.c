@@ -3,7 +3,7 @@
 
 #include "plugin/ctl/cli/text.h"
 
-#include "wsrep/base/sql.h"
+#include "plugin/sql/token.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -5,7 +5,7 @@
 #include "plugin/ctl/cluster/privileges.h"
 #include "plugin/ctl/compare/align.h"
 #include "plugin/ctl/compare/report.h"
-#include "plugin/records/null_defaults.h"
+#include "plugin/sql/null_defaults.h"
 
 #include <mysqld_error.h>
 #include <stdio.h>

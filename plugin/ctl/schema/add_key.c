@@ -215,7 +215,7 @@ static enum ls_ctl_exit print_statements(struct keyless *t)
 
 enum ls_ctl_exit ls_doctor_print_key_sql(struct ls_ctl_node *n, const char *table)
 {
-    char db[LS_TABLE_NAME_SIZE], name[LS_TABLE_NAME_SIZE];
+    char db[LS_TABLE_PATTERN_SIZE], name[LS_TABLE_PATTERN_SIZE];
     LS_AUTO_BY(free_keyless) struct keyless t = {.db = db, .name = name};
 
     ls_tables_split(table, db, name);

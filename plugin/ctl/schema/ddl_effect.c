@@ -27,7 +27,7 @@ static bool take(struct ls_tokens *s, const char *words)
 }
 
 /* Passes [IF [NOT] EXISTS] [DB.]TABLE, and returns the name's text. */
-static struct ls_sql_text take_table(struct ls_tokens *s, const char *default_db)
+static struct ls_logged_sql take_table(struct ls_tokens *s, const char *default_db)
 {
     if (take(s, "IF")) {
         take(s, "NOT");
@@ -37,12 +37,12 @@ static struct ls_sql_text take_table(struct ls_tokens *s, const char *default_db
     if (!take(s, ".")) {
         ls_tokens_advance(s);
         if (!take(s, ".")) {
-            return (struct ls_sql_text){start, (size_t)(s->at - start), default_db};
+            return (struct ls_logged_sql){start, (size_t)(s->at - start), default_db};
         }
         default_db = "";
     }
     ls_tokens_advance(s);
-    return (struct ls_sql_text){start, (size_t)(s->at - start), default_db};
+    return (struct ls_logged_sql){start, (size_t)(s->at - start), default_db};
 }
 
 /* INDEX, KEY and the others that may follow a verb here are reserved, so they name no column. */
@@ -81,12 +81,12 @@ static bool has_only_harmless_clauses(struct ls_tokens *s)
     return harmless;
 }
 
-bool ls_ddl_may_change_columns(const struct ls_sql_text *s, const char *db, const char *table)
+bool ls_ddl_may_change_columns(const struct ls_logged_sql *s, const char *db, const char *table)
 {
     if (!ls_words_may_change(s, db, table)) {
         return false;
     }
-    struct ls_sql_text text = ls_words_skip_settings(s);
+    struct ls_logged_sql text = ls_words_skip_settings(s);
     struct ls_tokens scan = {
         .at = text.text, .end = text.text + text.size, .plain_backslash = true};
 
@@ -106,7 +106,7 @@ bool ls_ddl_may_change_columns(const struct ls_sql_text *s, const char *db, cons
     if (!(creates || alters) || !take(&scan, "TABLE") || !ls_words_are_unambiguous(&text)) {
         return true;
     }
-    struct ls_sql_text target = take_table(&scan, s->db);
+    struct ls_logged_sql target = take_table(&scan, s->db);
     bool reaches = ls_words_may_name_table(&target, db, table) ||
                    (alters && (ls_words_has(&text, "RENAME") || ls_words_has(&text, "EXCHANGE") ||
                                ls_words_has(&text, "CONVERT")));

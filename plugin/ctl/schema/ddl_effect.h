@@ -7,6 +7,6 @@
 
 /* False only if it cannot have changed the table's columns, added a CHECK constraint, or replaced
  * or emptied the table. */
-bool ls_ddl_may_change_columns(const struct ls_sql_text *s, const char *db, const char *table);
+bool ls_ddl_may_change_columns(const struct ls_logged_sql *s, const char *db, const char *table);
 
 #endif

@@ -1,7 +1,7 @@
 /* See sql_tokens.h. */
 #include "plugin/ctl/schema/sql_tokens.h"
 
-#include "wsrep/base/sql.h"
+#include "plugin/sql/token.h"
 
 #include <string.h>
 #include <strings.h>

@@ -2,7 +2,7 @@
 #include "plugin/ctl/schema/sql_words.h"
 
 #include "plugin/ctl/cli/names.h"
-#include "wsrep/base/sql.h"
+#include "plugin/sql/token.h"
 #include "wsrep/base/text.h"
 
 #include <ctype.h>
@@ -10,7 +10,7 @@
 #include <strings.h>
 
 /* A digit may come before a word, as the version of an executable comment. */
-static bool is_word_at(const struct ls_sql_text *s, size_t at, const char *word, size_t size)
+static bool is_word_at(const struct ls_logged_sql *s, size_t at, const char *word, size_t size)
 {
     const unsigned char *text = (const unsigned char *)s->text;
     size_t end = at + size;
@@ -22,7 +22,7 @@ static bool is_word_at(const struct ls_sql_text *s, size_t at, const char *word,
 }
 
 /* s->size: it is not there. */
-static size_t find_word(const struct ls_sql_text *s, const char *word)
+static size_t find_word(const struct ls_logged_sql *s, const char *word)
 {
     size_t at = 0, size = strlen(word);
 
@@ -32,12 +32,12 @@ static size_t find_word(const struct ls_sql_text *s, const char *word)
     return at;
 }
 
-bool ls_words_has(const struct ls_sql_text *s, const char *word)
+bool ls_words_has(const struct ls_logged_sql *s, const char *word)
 {
     return find_word(s, word) < s->size;
 }
 
-bool ls_words_begin_with(const struct ls_sql_text *s, const char *word)
+bool ls_words_begin_with(const struct ls_logged_sql *s, const char *word)
 {
     size_t at = 0;
 
@@ -57,7 +57,7 @@ static bool has_unusual_byte(const char *text, size_t size, const char *also)
     return false;
 }
 
-struct ls_sql_text ls_words_skip_settings(const struct ls_sql_text *s)
+struct ls_logged_sql ls_words_skip_settings(const struct ls_logged_sql *s)
 {
     size_t at = ls_words_begin_with(s, "SET STATEMENT") ? 0 : s->size;
 
@@ -73,23 +73,23 @@ struct ls_sql_text ls_words_skip_settings(const struct ls_sql_text *s)
         at += t.size;
         if (t.size == 3 && strncasecmp(token, "FOR", t.size) == 0) {
             at += at < s->size && s->text[at] == ' ';
-            return (struct ls_sql_text){s->text + at, s->size - at, s->db};
+            return (struct ls_logged_sql){s->text + at, s->size - at, s->db};
         }
     }
     return *s;
 }
 
 /* A name with a quote, or outside of ASCII, has several spellings. */
-bool ls_words_may_name(const struct ls_sql_text *s, const char *name)
+bool ls_words_may_name(const struct ls_logged_sql *s, const char *name)
 {
-    struct ls_sql_text statement = ls_words_skip_settings(s);
+    struct ls_logged_sql statement = ls_words_skip_settings(s);
 
     return ls_words_has(&statement, name) ||
            (has_unusual_byte(name, strlen(name), "`\"") &&
             has_unusual_byte(s->text, s->size, strpbrk(name, "`\"") != NULL ? "`\"" : ""));
 }
 
-bool ls_words_may_name_table(const struct ls_sql_text *s, const char *db, const char *table)
+bool ls_words_may_name_table(const struct ls_logged_sql *s, const char *db, const char *table)
 {
     bool in_db = db[0] == '\0' || strcasecmp(s->db, db) == 0 || ls_words_may_name(s, db);
     bool drops_db = (ls_words_has(s, "DROP") || ls_words_has(s, "REPLACE")) &&
@@ -99,7 +99,7 @@ bool ls_words_may_name_table(const struct ls_sql_text *s, const char *db, const 
            (drops_db && db[0] != '\0' && ls_words_may_name(s, db));
 }
 
-bool ls_words_may_change(const struct ls_sql_text *s, const char *db, const char *table)
+bool ls_words_may_change(const struct ls_logged_sql *s, const char *db, const char *table)
 {
     static const char *const harmless[] = {"ANALYZE", "OPTIMIZE", "GRANT", "REVOKE", "FLUSH"};
 
@@ -113,7 +113,7 @@ bool ls_words_may_change(const struct ls_sql_text *s, const char *db, const char
 
 /* A backslash may or may not escape, brackets may quote, a backtick may be the second byte of a
  * character, and a comment with a version may or may not be executed. */
-bool ls_words_are_unambiguous(const struct ls_sql_text *s)
+bool ls_words_are_unambiguous(const struct ls_logged_sql *s)
 {
     for (size_t at = 0; at < s->size; at++) {
         if (s->text[at] == '\\' ||
@@ -134,7 +134,7 @@ bool ls_words_are_unambiguous(const struct ls_sql_text *s)
 }
 
 /* Where the WHERE clause of an UPDATE begins, before `most`; 0 if that is not certain. */
-static size_t find_where(const struct ls_sql_text *s, size_t most)
+static size_t find_where(const struct ls_logged_sql *s, size_t most)
 {
     size_t at = ls_words_begin_with(s, "UPDATE") ? 0 : s->size;
 
@@ -144,7 +144,7 @@ static size_t find_where(const struct ls_sql_text *s, size_t most)
 
         if (depth == 0 && t.size == strlen("WHERE") && is_word_at(s, at, "WHERE", t.size) &&
             strchr("@.", s->text[at - 1]) == NULL) {
-            return ls_words_are_unambiguous(&(struct ls_sql_text){s->text, at, s->db}) ? at : 0;
+            return ls_words_are_unambiguous(&(struct ls_logged_sql){s->text, at, s->db}) ? at : 0;
         }
         depth += (s->text[at] == '(') - (s->text[at] == ')');
         at += t.size;
@@ -153,11 +153,11 @@ static size_t find_where(const struct ls_sql_text *s, size_t most)
 }
 
 /* True if it has masked something. */
-static bool add_up_to_secret(struct ls_ctl_buf *b, const struct ls_sql_text *s, size_t most)
+static bool add_up_to_secret(struct ls_ctl_buf *b, const struct ls_logged_sql *s, size_t most)
 {
     static const char *const secrets[] = {"IDENTIFIED",      "PASSWORD",   "OLD_PASSWORD",
                                           "MASTER_PASSWORD", "CONNECTION", "authentication_string"};
-    struct ls_sql_text shown = {s->text, s->size < most ? s->size : most, s->db};
+    struct ls_logged_sql shown = {s->text, s->size < most ? s->size : most, s->db};
 
     /* Not inside a UTF-8 character. */
     for (int back = 0; back < 3 && shown.size > 0 && shown.size < s->size &&
@@ -181,26 +181,26 @@ static bool add_up_to_secret(struct ls_ctl_buf *b, const struct ls_sql_text *s, 
     return end < shown.size;
 }
 
-void ls_words_add_masked(struct ls_ctl_buf *b, const struct ls_sql_text *s, size_t most)
+void ls_words_add_masked(struct ls_ctl_buf *b, const struct ls_logged_sql *s, size_t most)
 {
     size_t where = find_where(s, most);
 
-    if (where > 0 && add_up_to_secret(b, &(struct ls_sql_text){s->text, where, s->db}, most)) {
+    if (where > 0 && add_up_to_secret(b, &(struct ls_logged_sql){s->text, where, s->db}, most)) {
         ls_ctl_buf_add(b, " ");
     }
-    add_up_to_secret(b, &(struct ls_sql_text){s->text + where, s->size - where, s->db},
+    add_up_to_secret(b, &(struct ls_logged_sql){s->text + where, s->size - where, s->db},
                      most - where);
 }
 
-void ls_words_add_excerpt(struct ls_ctl_buf *b, const struct ls_sql_text *s, size_t most)
+void ls_words_add_excerpt(struct ls_ctl_buf *b, const struct ls_logged_sql *s, size_t most)
 {
-    struct ls_sql_text statement = ls_words_skip_settings(s);
+    struct ls_logged_sql statement = ls_words_skip_settings(s);
 
     ls_words_add_masked(b, &statement, most);
 }
 
-void ls_tables_split(const char *pattern, char db[LS_TABLE_NAME_SIZE],
-                     char table[LS_TABLE_NAME_SIZE])
+void ls_tables_split(const char *pattern, char db[LS_TABLE_PATTERN_SIZE],
+                     char table[LS_TABLE_PATTERN_SIZE])
 {
     const char *rest = pattern;
     LS_AUTO char *first = ls_ctl_take_name(&rest);
@@ -209,13 +209,13 @@ void ls_tables_split(const char *pattern, char db[LS_TABLE_NAME_SIZE],
     LS_AUTO char *second = qualified ? ls_ctl_take_name(&rest) : NULL;
     const char *last = qualified ? second : first;
 
-    ls_text_copy(db, LS_TABLE_NAME_SIZE, qualified && first != NULL ? first : "");
-    ls_text_copy(table, LS_TABLE_NAME_SIZE, last != NULL && *rest == '\0' ? last : name);
+    ls_text_copy(db, LS_TABLE_PATTERN_SIZE, qualified && first != NULL ? first : "");
+    ls_text_copy(table, LS_TABLE_PATTERN_SIZE, last != NULL && *rest == '\0' ? last : name);
 }
 
 const char *ls_tables_hint(const char *pattern)
 {
-    char db[LS_TABLE_NAME_SIZE], table[LS_TABLE_NAME_SIZE];
+    char db[LS_TABLE_PATTERN_SIZE], table[LS_TABLE_PATTERN_SIZE];
 
     ls_tables_split(pattern, db, table);
     if (strpbrk(db, "%*?,") != NULL ||
@@ -229,7 +229,7 @@ const char *ls_tables_hint(const char *pattern)
 
 bool ls_tables_match(const struct ls_ctl_list *patterns, const char *db, const char *table)
 {
-    char wanted_db[LS_TABLE_NAME_SIZE], wanted[LS_TABLE_NAME_SIZE];
+    char wanted_db[LS_TABLE_PATTERN_SIZE], wanted[LS_TABLE_PATTERN_SIZE];
 
     for (size_t i = 0; i < patterns->count; i++) {
         ls_tables_split(patterns->items[i], wanted_db, wanted);
@@ -241,9 +241,9 @@ bool ls_tables_match(const struct ls_ctl_list *patterns, const char *db, const c
     return patterns->count == 0;
 }
 
-bool ls_tables_are_named(const struct ls_ctl_list *patterns, const struct ls_sql_text *s)
+bool ls_tables_are_named(const struct ls_ctl_list *patterns, const struct ls_logged_sql *s)
 {
-    char db[LS_TABLE_NAME_SIZE] = "", table[LS_TABLE_NAME_SIZE] = "";
+    char db[LS_TABLE_PATTERN_SIZE] = "", table[LS_TABLE_PATTERN_SIZE] = "";
 
     for (size_t i = 0; i < patterns->count; i++) {
         ls_tables_split(patterns->items[i], db, table);

@@ -4,8 +4,8 @@
 
 #include "plugin/provider/ddl/mark.h"
 #include "plugin/provider/ddl/report.h"
+#include "plugin/provider/ddl/session_settings.h"
 #include "plugin/provider/ddl/surveys.h"
-#include "plugin/provider/mariadb/carried.h"
 #include "plugin/provider/mariadb/formats/rewrite.h"
 #include "plugin/provider/mariadb/formats/summary.h"
 #include "plugin/provider/mariadb/server/exempt.h"
@@ -111,7 +111,7 @@ bool ls_remote_toi_decide(struct ls_provider *p, void *recv_ctx, const struct ls
                                     : ls_rewrite_no_time_zone(data->ptr, data->len, zone, &size);
         *data = (wsrep_buf_t){t->rewritten, size};
     }
-    void *spelt = ls_carried_spell_out(data->ptr, data->len, &size);
+    void *spelt = ls_session_settings_spell_out(data->ptr, data->len, &size);
     if (spelt != NULL) {
         free(t->rewritten);
         t->rewritten = spelt;

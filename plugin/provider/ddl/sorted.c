@@ -1,7 +1,7 @@
 /* See sorted.h. */
 #include "plugin/provider/ddl/sorted.h"
 
-#include "plugin/provider/mariadb/fills.h"
+#include "plugin/provider/ddl/rules/existing_rows.h"
 #include "plugin/provider/mariadb/formats/summary.h"
 #include "plugin/provider/node/node.h"
 
@@ -41,7 +41,7 @@ static struct ls_last_use use_by(const struct ls_entry *e, const struct ls_hash1
         use.is_found = is_equal(&key.hash, table);
     }
     use.is_sort = use.is_found && (view.header.flags & LS_WS_ISOLATION) != 0 &&
-                  ls_summary_is(view.data, view.data_size, ls_fills_is_sort);
+                  ls_summary_is(view.data, view.data_size, ls_existing_rows_is_sort);
     return use;
 }
 
@@ -111,7 +111,7 @@ static void lift_fence(void *ctx, const char *db, const char *table)
 
 void ls_sorted_begin_statement(const wsrep_buf_t *events, const wsrep_buf_t *note)
 {
-    const bool sorts = ls_summary_is(events->ptr, events->len, ls_fills_is_sort);
+    const bool sorts = ls_summary_is(events->ptr, events->len, ls_existing_rows_is_sort);
 
     ls_mutex_lock(&fence.lock);
     (void)ls_note_each(note->ptr, note->len, sorts ? raise_fence : lift_fence, NULL);

@@ -1,5 +1,5 @@
-/* A table without a key stays sorted (mariadb/fills.h) only until its next write, because each node
- * stores new rows in an order of its own.
+/* A table without a key stays sorted (ddl/rules/existing_rows.h) only until its next write, because
+ * each node stores new rows in an order of its own.
  *
  * The log shows whether a write has come before the statement that needs the order. To make that
  * rare, each node refuses commits to a sorted table for a moment. */

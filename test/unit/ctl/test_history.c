@@ -168,7 +168,7 @@ static void times_are_read_as_people_type_them(void **state)
 
 static bool may_change(const char *db, const char *text, const char *table)
 {
-    return ls_words_may_change(&(struct ls_sql_text){text, strlen(text), db}, "shop", table);
+    return ls_words_may_change(&(struct ls_logged_sql){text, strlen(text), db}, "shop", table);
 }
 
 static void a_statement_counts_if_it_may_name_the_table(void **state)
@@ -224,7 +224,7 @@ static void only_known_statements_keep_the_columns(void **state)
     };
 
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        struct ls_sql_text sql = {cases[i].text, strlen(cases[i].text), "shop"};
+        struct ls_logged_sql sql = {cases[i].text, strlen(cases[i].text), "shop"};
 
         if (ls_ddl_may_change_columns(&sql, "shop", "user") != cases[i].changes) {
             fail_msg("%s", cases[i].text);
@@ -236,7 +236,7 @@ static void assert_masked(const char *text, const char *wanted)
 {
     struct ls_ctl_buf b = {0};
 
-    ls_words_add_masked(&b, &(struct ls_sql_text){text, strlen(text), ""}, 60);
+    ls_words_add_masked(&b, &(struct ls_logged_sql){text, strlen(text), ""}, 60);
     assert_string_equal(b.text, wanted);
     ls_ctl_buf_free(&b);
 }

@@ -1,7 +1,7 @@
 /* The bytes around a TOI statement: clearances, outcomes, notes and rewritten events. */
 #include "plugin/binlog/events.h"
+#include "plugin/provider/ddl/rules/error_classes.h"
 #include "plugin/provider/ddl/rules/outcomes.h"
-#include "plugin/provider/mariadb/formats/refusals.h"
 #include "plugin/provider/mariadb/formats/rewrite.h"
 #include "plugin/provider/mariadb/server/definitions.h"
 #include "plugin/provider/order/ballot.h"

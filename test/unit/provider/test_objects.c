@@ -1,7 +1,7 @@
 /* Which definitions a statement touches, and which texts of SHOW CREATE count as equal. */
-#include "plugin/provider/mariadb/formats/shown.h"
 #include "plugin/provider/mariadb/server/definitions.h"
 #include "plugin/provider/mariadb/server/objects.h"
+#include "plugin/sql/definition_hash.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -100,7 +100,7 @@ static uint64_t hash_of(const char *columns, const char *options)
     bool sequence;
 
     snprintf(text, sizeof(text), "CREATE TABLE `t` (\n  %s\n) ENGINE=InnoDB%s", columns, options);
-    uint64_t hash = ls_shown_hash(text, strlen(text), &sequence);
+    uint64_t hash = ls_sql_definition_hash(text, strlen(text), &sequence);
     assert_int_equal(sequence, strcmp(options, " SEQUENCE=1") == 0);
     return hash;
 }

@@ -71,7 +71,7 @@ static void tally_rows(struct tally *t, const struct ls_change *c)
 
 static enum ls_rc tally_change(void *ctx, const struct ls_change *c, struct ls_error *err)
 {
-    struct ls_sql_text sql = {c->text, c->text_size, c->db};
+    struct ls_logged_sql sql = {c->text, c->text_size, c->db};
     struct tally *t = ctx;
 
     if (c->map != NULL && ls_tables_match(t->patterns, c->map->db, c->map->name)) {
@@ -132,7 +132,7 @@ static void add_table(struct ls_ctl_buf *b, const json_t *table)
 /* A statement that does not fit loses its settings first. */
 static void print_statement(const char *text)
 {
-    struct ls_sql_text sql = {text, strlen(text), ""};
+    struct ls_logged_sql sql = {text, strlen(text), ""};
     LS_AUTO_BUF struct ls_ctl_buf line = {0};
 
     if (sql.size > STATEMENT_BYTES_PRINTED) {

@@ -9,7 +9,7 @@
 
 struct ls_later_statement {
     int64_t seqno;
-    struct ls_sql_text sql;
+    struct ls_logged_sql sql;
 };
 
 struct ls_schema {

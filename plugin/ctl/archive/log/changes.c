@@ -5,7 +5,7 @@
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/text.h"
 #include "plugin/ctl/schema/sql_words.h"
-#include "wsrep/base/sql.h"
+#include "plugin/sql/token.h"
 #include "wsrep/writeset/format.h"
 
 #include <inttypes.h>

@@ -3,7 +3,7 @@
 
 #include "plugin/ctl/archive/rebuild/scratch_server.h"
 #include "plugin/ctl/schema/sql_tokens.h"
-#include "wsrep/base/sql.h"
+#include "plugin/sql/token.h"
 
 #include <stdlib.h>
 

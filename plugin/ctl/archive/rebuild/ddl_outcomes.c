@@ -217,7 +217,7 @@ static void describe_ending(struct ls_ctl_buf *b, const struct ls_ending *e)
 
 /* A statement that failed in the cluster is executed too, for the part of it that took effect. */
 enum ls_rc ls_ddl_outcomes_compare(const struct ls_rulings *r, const struct ls_transaction *t,
-                                   const struct ls_sql_text *sql, struct ls_ctl_node *n,
+                                   const struct ls_logged_sql *sql, struct ls_ctl_node *n,
                                    bool succeeded, struct ls_error *err)
 {
     LS_AUTO_BUF struct ls_ctl_buf text = {0};

@@ -33,7 +33,7 @@ void ls_ddl_outcomes_free(struct ls_ddl_outcomes *all);
 
 /* Right after n has executed a statement of t. */
 enum ls_rc ls_ddl_outcomes_compare(const struct ls_rulings *r, const struct ls_transaction *t,
-                                   const struct ls_sql_text *sql, struct ls_ctl_node *n,
+                                   const struct ls_logged_sql *sql, struct ls_ctl_node *n,
                                    bool succeeded, struct ls_error *err);
 /* Before a statement is executed on n: checks that its table is as the cluster's nodes had it. */
 enum ls_rc ls_ddl_outcomes_check_premise(const struct ls_rulings *r, const struct ls_transaction *t,

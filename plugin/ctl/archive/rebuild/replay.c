@@ -248,7 +248,7 @@ static bool send_statement(struct replay *r, const struct ls_binlog_event *e)
     return succeeded;
 }
 
-static bool may_grant(const struct ls_transaction *t, const struct ls_sql_text *sql)
+static bool may_grant(const struct ls_transaction *t, const struct ls_logged_sql *sql)
 {
     return (t->flags & LS_WS_ISOLATION) != 0 &&
            (ls_words_has(sql, "GRANT") || ls_words_has(sql, "REVOKE") || ls_words_has(sql, "ROLE"));
@@ -258,7 +258,7 @@ static bool may_grant(const struct ls_transaction *t, const struct ls_sql_text *
  * not meant for it. */
 static enum ls_rc execute(struct replay *r, const struct ls_change *c, struct ls_error *err)
 {
-    struct ls_sql_text sql = {c->text, c->text_size, c->db};
+    struct ls_logged_sql sql = {c->text, c->text_size, c->db};
     struct ls_query_session session;
     bool continues = r->has_temporary;
     size_t size;

@@ -2,7 +2,7 @@
 #include "plugin/ctl/archive/rebuild/statement_context.h"
 
 #include "plugin/binlog/values.h"
-#include "wsrep/base/sql.h"
+#include "plugin/sql/token.h"
 #include "wsrep/writeset/writeset.h"
 
 #include <inttypes.h>
@@ -134,7 +134,7 @@ enum ls_rc ls_variables_refuse(const struct ls_transaction *t, const char *reade
         t->seqno, reader, t->seqno);
 }
 
-static bool is_named(const json_t *program, const json_t *reached, const struct ls_sql_text *sql)
+static bool is_named(const json_t *program, const json_t *reached, const struct ls_logged_sql *sql)
 {
     const char *called = ls_ctl_json_get(program, "called");
     bool named = ls_words_may_name(sql, called);
@@ -142,13 +142,13 @@ static bool is_named(const json_t *program, const json_t *reached, const struct 
     for (size_t i = 0; !named && i < json_array_size(reached); i++) {
         const char *body = ls_ctl_json_get(json_array_get(reached, i), "body");
 
-        named = ls_words_may_name(&(struct ls_sql_text){body, strlen(body), ""}, called);
+        named = ls_words_may_name(&(struct ls_logged_sql){body, strlen(body), ""}, called);
     }
     return named;
 }
 
 enum ls_rc ls_variables_check_programs(struct ls_ctl_node *n, const struct ls_transaction *t,
-                                       const struct ls_sql_text *sql, struct ls_error *err)
+                                       const struct ls_logged_sql *sql, struct ls_error *err)
 {
     json_auto_t *programs = ls_ctl_rows(
         n,

@@ -21,6 +21,6 @@ enum ls_rc ls_variables_refuse(const struct ls_transaction *t, const char *reade
                                struct ls_error *err);
 /* Refuses a statement that can reach a trigger or routine on n's server that may read one. */
 enum ls_rc ls_variables_check_programs(struct ls_ctl_node *n, const struct ls_transaction *t,
-                                       const struct ls_sql_text *sql, struct ls_error *err);
+                                       const struct ls_logged_sql *sql, struct ls_error *err);
 
 #endif

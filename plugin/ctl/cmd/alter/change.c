@@ -1,7 +1,7 @@
 /* The few rules of ALTER TABLE that change.h needs, in MariaDB's default sql_mode. */
 #include "plugin/ctl/cmd/alter/change.h"
 
-#include "wsrep/base/sql.h"
+#include "plugin/sql/token.h"
 #include "wsrep/base/text.h"
 
 #include <stdlib.h>

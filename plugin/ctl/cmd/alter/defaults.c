@@ -1,7 +1,7 @@
 /* Finds the functions and variables in a default, as the server prints it; see defaults.h. */
 #include "plugin/ctl/cmd/alter/defaults.h"
 
-#include "wsrep/base/sql.h"
+#include "plugin/sql/token.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -2,9 +2,9 @@
 #include "plugin/ctl/cmd/alter/table.h"
 
 #include "plugin/ctl/schema/foreign_keys.h"
-#include "plugin/records/null_defaults.h"
+#include "plugin/sql/null_defaults.h"
+#include "plugin/sql/token.h"
 #include "wsrep/base/hash.h"
-#include "wsrep/base/sql.h"
 
 #include <stdlib.h>
 #include <string.h>

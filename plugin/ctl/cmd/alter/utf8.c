@@ -1,7 +1,7 @@
 /* Finds "utf8" where the grammar of ALTER TABLE has a character set or a collation; see utf8.h. */
 #include "plugin/ctl/cmd/alter/utf8.h"
 
-#include "wsrep/base/sql.h"
+#include "plugin/sql/token.h"
 
 #include <string.h>
 #include <strings.h>

@@ -56,7 +56,7 @@ static void doubt(struct ls_undo_plan *p, char *text)
 static bool has_only_newer_keys(const struct ls_undo_table *t, const struct ls_schema *schema)
 {
     for (size_t i = 0; !t->opened_others && i < schema->count; i++) {
-        const struct ls_sql_text *sql = &schema->statements[i].sql;
+        const struct ls_logged_sql *sql = &schema->statements[i].sql;
 
         if (ls_words_has(sql, "REFERENCES") && ls_words_may_change(sql, t->db, t->name)) {
             return true;
@@ -116,7 +116,7 @@ static void check_key(struct ls_undo_plan *p, const struct ls_schema *schema, co
 
 /* A table loses a key also when it is dropped, or swapped for a copy. None of these statements
  * names the key's parent. */
-static bool may_lose_key(const struct ls_sql_text *sql, const char *db, const char *table)
+static bool may_lose_key(const struct ls_logged_sql *sql, const char *db, const char *table)
 {
     return ls_ddl_may_change_columns(sql, db, table) ||
            (ls_words_may_change(sql, db, table) && ls_words_has(sql, "DROP") &&
@@ -209,7 +209,7 @@ static bool uses_time_zone(const struct ls_columns *columns,
                            const struct ls_table_column *generated)
 {
     const char *text = generated->expression;
-    const struct ls_sql_text sql = {text, strlen(text), ""};
+    const struct ls_logged_sql sql = {text, strlen(text), ""};
     bool uses = is_timestamp(generated) || ls_words_has(&sql, "unix_timestamp") ||
                 ls_words_has(&sql, "from_unixtime") || ls_words_has(&sql, "convert_tz");
 
@@ -247,7 +247,7 @@ static json_t *read_checks(const struct ls_undo_table *t, struct ls_ctl_node *n)
 
     while (*line != '\0') {
         const char *next = strstr(line + 1, "\n  ");
-        struct ls_sql_text sql = {line, next != NULL ? (size_t)(next - line) : strlen(line), ""};
+        struct ls_logged_sql sql = {line, next != NULL ? (size_t)(next - line) : strlen(line), ""};
 
         if (ls_words_has(&sql, "CHECK") || ls_words_begin_with(&sql, "PERIOD FOR")) {
             json_array_append_new(checks, json_pack("{s:s%}", "expression", sql.text, sql.size));

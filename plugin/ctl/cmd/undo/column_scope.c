@@ -3,7 +3,7 @@
 
 static void add_tie(struct ls_undo_table *t, const char *text, size_t result)
 {
-    const struct ls_sql_text sql = {text, strlen(text), ""};
+    const struct ls_logged_sql sql = {text, strlen(text), ""};
     bool *inputs = ls_ctl_alloc(t->column_count * sizeof(*inputs));
 
     for (size_t i = 0; i < t->columns.count; i++) {

@@ -168,7 +168,7 @@ static enum ls_rc take_rows(struct reading *r, const struct ls_change *c, struct
 
 static enum ls_rc take_change(void *ctx, const struct ls_change *c, struct ls_error *err)
 {
-    struct ls_sql_text sql = {c->text, c->text_size, c->db};
+    struct ls_logged_sql sql = {c->text, c->text_size, c->db};
     struct reading *r = ctx;
     struct ls_piece names[2];
 

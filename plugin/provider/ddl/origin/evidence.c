@@ -1,7 +1,7 @@
 /* See evidence.h. */
 #include "plugin/provider/ddl/origin/evidence.h"
 
-#include "plugin/provider/mariadb/formats/refusals.h"
+#include "plugin/provider/ddl/rules/error_classes.h"
 #include "plugin/provider/mariadb/formats/rewrite.h"
 #include "plugin/provider/mariadb/server/accounts.h"
 #include "plugin/provider/mariadb/server/refuse.h"

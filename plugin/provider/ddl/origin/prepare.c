@@ -2,9 +2,9 @@
 #include "plugin/provider/ddl/origin/prepare.h"
 
 #include "plugin/provider/client/locked.h"
+#include "plugin/provider/ddl/origin/complete_alter.h"
 #include "plugin/provider/ddl/origin/statement.h"
 #include "plugin/provider/ddl/origin/survey.h"
-#include "plugin/provider/mariadb/equalize.h"
 #include "plugin/provider/mariadb/hooks/replace.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/node/node.h"
@@ -72,11 +72,11 @@ static void finish(void)
 
 void ls_prepare_serve(struct ls_provider *p)
 {
-    static const struct ls_equalize_cluster calls = {catch_up, compare, ls_toi_count_ordered,
-                                                     clean_up, finish};
+    static const struct ls_complete_alter_cluster calls = {catch_up, compare, ls_toi_count_ordered,
+                                                           clean_up, finish};
 
     atomic_store(&served, p);
     if (p != NULL) {
-        ls_equalize_start(&calls);
+        ls_complete_alter_start(&calls);
     }
 }

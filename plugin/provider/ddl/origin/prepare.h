@@ -1,4 +1,5 @@
-/* Gives mariadb/equalize.h what it needs of the cluster, before the server begins an ALTER TABLE.
+/* Gives ddl/origin/complete_alter.h what it needs of the cluster, before the server begins an ALTER
+ * TABLE.
  */
 #ifndef LS_PROVIDER_DDL_ORIGIN_PREPARE_H
 #define LS_PROVIDER_DDL_ORIGIN_PREPARE_H

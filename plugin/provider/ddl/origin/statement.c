@@ -7,12 +7,12 @@
 #include "plugin/provider/client/locked.h"
 #include "plugin/provider/client/submit.h"
 #include "plugin/provider/ddl/mark.h"
+#include "plugin/provider/ddl/origin/complete_alter.h"
 #include "plugin/provider/ddl/origin/evidence.h"
 #include "plugin/provider/ddl/origin/table_fence.h"
 #include "plugin/provider/ddl/origin/unsafe.h"
 #include "plugin/provider/ddl/report.h"
-#include "plugin/provider/mariadb/carried.h"
-#include "plugin/provider/mariadb/equalize.h"
+#include "plugin/provider/ddl/session_settings.h"
 #include "plugin/provider/mariadb/formats/rewrite.h"
 #include "plugin/provider/mariadb/hooks/binlog.h"
 #include "plugin/provider/mariadb/server/accounts.h"
@@ -61,7 +61,7 @@ static enum ls_rc add_with_session(struct ls_provider *p, struct ls_trx *toi,
     const char *zone = ls_session_time_zone(ls_node_format(p) >= LS_FORMAT_OUTCOMES);
     size_t size = 0;
 
-    void *events = ls_carried_attach(&p->innodb, action->ptr, action->len, zone, &size);
+    void *events = ls_session_settings_attach(&p->innodb, action->ptr, action->len, zone, &size);
     enum ls_rc rc = ls_ws_add_data(toi->builder, events, size, true);
     free(events);
     return rc;
@@ -481,7 +481,7 @@ wsrep_status_t ls_toi_end(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_buf_t
     ls_running_local_end(&p->running);
     const struct ls_ddl_ending ending = ls_evidence_after(p, &local, error);
     const bool unlogged = ending.error != 0 || ending.refused || local.is_private;
-    if (unlogged && !ls_equalize_follows_primary()) { /* a replica may retry it */
+    if (unlogged && !ls_complete_alter_follows_primary()) { /* a replica may retry it */
         ls_binlog_drop_gtid();
     }
     struct ls_engine *e = is_held() && ending.error == 0 ? ls_node_use_engine(p) : NULL;

@@ -1,11 +1,11 @@
 /* See unsafe.h. */
 #include "plugin/provider/ddl/origin/unsafe.h"
 
+#include "plugin/provider/ddl/origin/divergence.h"
 #include "plugin/provider/ddl/origin/survey.h"
 #include "plugin/provider/ddl/sorted.h"
 #include "plugin/provider/mariadb/server/refuse.h"
 #include "plugin/provider/mariadb/server/server.h"
-#include "plugin/provider/mariadb/unsafe.h"
 #include "plugin/provider/node/node.h"
 
 #include "wsrep/base/logger.h"
@@ -32,7 +32,7 @@ static struct ls_last_use last_use(struct ls_provider *p, int64_t after, int64_t
 {
     struct ls_table_name n;
 
-    (void)ls_refuse_name_of(ls_unsafe_table_key(statement.keys, statement.count), &n);
+    (void)ls_refuse_name_of(ls_divergence_table_key(statement.keys, statement.count), &n);
     const struct ls_hash128 table = ls_sorted_key(n.db, n.table);
     return ls_sorted_last_use(p, &table, after, upto);
 }
@@ -70,8 +70,8 @@ static enum ls_unsafety examine_copies(struct ls_provider *p, bool sort_suffices
  * at the statement's turn. */
 static enum ls_unsafety examine(struct ls_provider *p, int64_t applied, enum ls_patience patience)
 {
-    enum ls_unsafety result = ls_unsafe_examine(statement.keys, statement.count, statement.events,
-                                                patience, &statement.finding);
+    enum ls_unsafety result = ls_divergence_examine(statement.keys, statement.count,
+                                                    statement.events, patience, &statement.finding);
 
     statement.safe_at = applied;
     statement.premise = NULL;

@@ -1,5 +1,5 @@
-/* Refuses a TOI statement that would leave the nodes with different data (mariadb/unsafe.h), or
- * reports it, as the option ddl.unsafe says. For the statement of this thread's connection.
+/* Refuses a TOI statement that would leave the nodes with different data (ddl/origin/divergence.h),
+ * or reports it, as the option ddl.unsafe says. For the statement of this thread's connection.
  *
  * The answer can depend on the statement's table, which can change until the statement is ordered.
  * So such a one is held. Its table is read before, however long that takes, and at its turn the log

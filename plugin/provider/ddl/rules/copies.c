@@ -80,7 +80,7 @@ struct ls_copies_verdict ls_copies_judge(const struct ls_survey_reading *own,
             find(&v, LS_COPIES_UNKNOWN, r->error == ER_NO_SUCH_TABLE ? CREATE_IT : CHECK_IT,
                  "%.32s cannot read it (error %u)", m->name, r->error);
         } else if (r != NULL) {
-            find(&v, ls_fills_compare(own->value, r->value), COPY_ROWS,
+            find(&v, ls_existing_rows_compare(own->value, r->value), COPY_ROWS,
                  "%.32s has other rows (%llu) than this node (%llu)", m->name,
                  strtoull(r->value, NULL, 10), rows);
         } else if (!m->no_data) {

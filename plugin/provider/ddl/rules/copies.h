@@ -4,7 +4,7 @@
 #define LS_PROVIDER_DDL_RULES_COPIES_H
 
 #include "gcomm/core/config.h"
-#include "plugin/provider/mariadb/fills.h"
+#include "plugin/provider/ddl/rules/existing_rows.h"
 #include "plugin/records/survey.h"
 
 #define LS_COPIES_CAUSE_SIZE 112

@@ -4,7 +4,7 @@
 #include "plugin/binlog/rows.h"
 #include "plugin/sql/statement.h"
 
-#include "wsrep/base/sql.h"
+#include "plugin/sql/token.h"
 #include "wsrep/base/text.h"
 
 #include <ctype.h>

@@ -1,7 +1,7 @@
 /* Compares the digests of the accounts before the statement and after its refusal. */
 #include "plugin/provider/mariadb/server/accounts.h"
 
-#include "plugin/provider/mariadb/formats/refusals.h"
+#include "plugin/provider/ddl/rules/error_classes.h"
 #include "plugin/provider/mariadb/formats/summary.h"
 #include "plugin/provider/mariadb/server/digest.h"
 #include "plugin/provider/mariadb/server/hidden_error.h"

@@ -2,9 +2,9 @@
  * order of those does not count. */
 #include "plugin/provider/mariadb/server/digest.h"
 
-#include "plugin/provider/mariadb/formats/shown.h"
+#include "plugin/sql/definition_hash.h"
 
-#include "plugin/records/null_defaults.h"
+#include "plugin/sql/null_defaults.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/base/cursor.h"
 #include "wsrep/base/hash.h"
@@ -140,7 +140,7 @@ static void add_definition(void *ctx, const struct ls_own_row *row)
         const size_t len = sum->format >= LS_FORMAT_NULL_DEFAULTS
                                ? ls_null_defaults_remove(row->values[1], row->lengths[1])
                                : row->lengths[1];
-        sum->value += ls_shown_hash(row->values[1], len, &sum->sequence);
+        sum->value += ls_sql_definition_hash(row->values[1], len, &sum->sequence);
         sum->any = true;
     }
 }

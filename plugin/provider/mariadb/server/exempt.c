@@ -198,7 +198,7 @@ void ls_exempt_applier(const void *events, size_t size)
     }
     lift_limits(connection, true);
     if (ls_rewrite_read(events, size, &query)) {
-        if (ls_portable_is_on_proxies(&query.text)) {
+        if (ls_sql_is_on_proxies(&query.text)) {
             forget_user(connection);
         }
         trust_as_origin(&query.text);

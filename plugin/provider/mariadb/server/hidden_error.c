@@ -1,7 +1,7 @@
 /* Puts a handler below the server's own ones, which sees each error that those let pass. */
 #include "plugin/provider/mariadb/server/hidden_error.h"
 
-#include "plugin/provider/mariadb/formats/refusals.h"
+#include "plugin/provider/ddl/rules/error_classes.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 

@@ -9,7 +9,7 @@ struct ls_error_watch {
     void *outer;
     void *connection; /* NULL: this server cannot be watched */
     unsigned error;
-    unsigned refusal; /* the last error that was one of the session's (refusals.h); 0: none */
+    unsigned refusal; /* the last error that was one of the session's (error_classes.h); 0: none */
 };
 
 /* Around the apply callback, on its thread. The end returns the statement's error; 0: none.

@@ -7,8 +7,8 @@
 #include "plugin/provider/mariadb/server/symbols.h"
 #include "plugin/sql/statement.h"
 
+#include "plugin/sql/token.h"
 #include "wsrep/base/assert.h"
-#include "wsrep/base/sql.h"
 #include "wsrep/base/text.h"
 
 #include <ctype.h>

@@ -1,5 +1,5 @@
 /* Tests the SQL tokenizer against MariaDB's lexical rules. */
-#include "wsrep/base/sql.h"
+#include "plugin/sql/token.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,5 +1,5 @@
 /* See table_facts.h. */
-#include "plugin/provider/mariadb/server/table_facts.h"
+#include "plugin/provider/ddl/table_facts.h"
 
 #include "plugin/provider/mariadb/hooks/alter_table.h"
 #include "plugin/provider/mariadb/server/server.h"
@@ -29,7 +29,7 @@ static void note_column(void *ctx, const struct ls_own_row *row)
     struct ls_table_facts *t = ctx;
     const char *type = value(row, TYPE);
 
-    if (ls_fills_column(t, value(row, FIELD)) != NULL) { /* the query was repeated */
+    if (ls_existing_rows_column(t, value(row, FIELD)) != NULL) { /* the query was repeated */
         return;
     }
     t->columns = realloc(t->columns, (t->column_count + 1) * sizeof(*t->columns));
@@ -89,7 +89,7 @@ static unsigned read_once(const struct ls_table_name *name, enum ls_patience pat
         "SELECT ENGINE, TABLE_TYPE, AUTO_INCREMENT FROM information_schema.TABLES WHERE";
     static const char period[] = "SELECT COLUMN_NAME FROM information_schema.COLUMNS"
                                  " WHERE GENERATION_EXPRESSION = 'ROW END' AND";
-    char *columns = ls_fills_columns_query(name), query[QUERY_SIZE];
+    char *columns = ls_existing_rows_columns_query(name), query[QUERY_SIZE];
     struct reading r = {.table = out};
     bool shows_period = false;
 
@@ -112,7 +112,8 @@ bool ls_table_facts_is_visible(const struct ls_table_name *name)
     static const char head[] = "SELECT MAX(1) FROM information_schema.TABLES WHERE";
     char query[QUERY_SIZE], one[2];
 
-    return ls_nested_select(LS_FILLS_SETTINGS, about(name, head, query), one, sizeof(one)) != 0 ||
+    return ls_nested_select(LS_EXISTING_ROWS_SETTINGS, about(name, head, query), one,
+                            sizeof(one)) != 0 ||
            one[0] != '\0';
 }
 
@@ -140,9 +141,9 @@ static _Thread_local struct ls_survey_reading locked_copy = {.error = LS_ER_NOT_
 static struct locked read_locked(const struct ls_table_facts *t, const char *gaps)
 {
     struct locked l = {.is_read = true};
-    char *query = ls_fills_rows_query(t, gaps), one[2];
+    char *query = ls_existing_rows_rows_query(t, gaps), one[2];
 
-    l.error = ls_nested_select(LS_FILLS_SETTINGS, query, one, sizeof(one));
+    l.error = ls_nested_select(LS_EXISTING_ROWS_SETTINGS, query, one, sizeof(one));
     l.has = one[0] != '\0';
     l.lacks_lock = l.error == ER_TABLE_NOT_LOCKED || l.error == ER_NO_SUCH_TABLE;
     l.error = l.lacks_lock ? 0 : l.error;
@@ -156,9 +157,10 @@ void ls_table_facts_read_locked(const struct ls_table_facts *t, const struct ls_
     locked_gaps = needs->gaps[0] != '\0' ? read_locked(t, needs->gaps) : locked_rows;
     const struct ls_needs asked = {.rows = needs->rows, .order = needs->order && locked_gaps.has};
     if (needs->rows || needs->order) {
-        char *query = ls_fills_question(t, &asked).query;
-        locked_copy.error = ls_nested_select(LS_FILLS_SETTINGS, query + strlen(LS_FILLS_SETTINGS),
-                                             locked_copy.value, sizeof(locked_copy.value));
+        char *query = ls_existing_rows_question(t, &asked).query;
+        locked_copy.error =
+            ls_nested_select(LS_EXISTING_ROWS_SETTINGS, query + strlen(LS_EXISTING_ROWS_SETTINGS),
+                             locked_copy.value, sizeof(locked_copy.value));
         free(query);
     }
 }
@@ -188,7 +190,7 @@ unsigned ls_table_facts_has_rows(const struct ls_table_facts *t, const char *gap
     if (l->is_read) {
         return l->error;
     }
-    char *query = ls_fills_rows_query(t, gaps);
+    char *query = ls_existing_rows_rows_query(t, gaps);
     unsigned error = ls_local_sql_ask(query, ls_server_holds_table_locks() ? LS_HURRIED : patience,
                                       note_row, has);
     free(query);

@@ -1,7 +1,7 @@
 /* Which of the server's errors a TOI statement can have on its origin alone. An error does not say
  * what the statement has changed before (plugin/records/step.h). */
-#ifndef LS_PROVIDER_MARIADB_FORMATS_REFUSALS_H
-#define LS_PROVIDER_MARIADB_FORMATS_REFUSALS_H
+#ifndef LS_PROVIDER_DDL_RULES_ERROR_CLASSES_H
+#define LS_PROVIDER_DDL_RULES_ERROR_CLASSES_H
 
 #include <stdbool.h>
 

@@ -4,10 +4,10 @@
  * - 10.11 shows INVISIBLE before a column's default, and 11.8 after it.
  * - 11.8 shows a binary default in hexadecimal, and 10.11 as a string with a '?' for what is not
  *   UTF-8. Only its other ASCII bytes count. */
-#include "plugin/provider/mariadb/formats/shown.h"
+#include "plugin/sql/definition_hash.h"
 
+#include "plugin/sql/token.h"
 #include "wsrep/base/hash.h"
-#include "wsrep/base/sql.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -70,7 +70,7 @@ static void add_bytes(struct scan *s)
     }
 }
 
-uint64_t ls_shown_hash(const char *text, size_t len, bool *sequence)
+uint64_t ls_sql_definition_hash(const char *text, size_t len, bool *sequence)
 {
     struct scan s = {.at = text, .end = text + len};
     bool binary = false, after_default = false; /* of the present column */

@@ -1,5 +1,5 @@
 /* What an ALTER TABLE needs to give all nodes the same rows, and the statements that provide it. */
-#include "plugin/provider/mariadb/fills.h"
+#include "plugin/provider/ddl/rules/existing_rows.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -77,7 +77,7 @@ static void test_needs(void **state)
     (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         const struct ls_sql_text text = text_of(cases[i].statement);
-        const struct ls_needs n = ls_fills_needs(&text, cases[i].table, true);
+        const struct ls_needs n = ls_existing_rows_needs(&text, cases[i].table, true);
         char found[512], order[256];
 
         snprintf(order, sizeof(order), "order(%s) ", n.gaps);
@@ -87,20 +87,20 @@ static void test_needs(void **state)
         if (strcmp(found, cases[i].wanted) != 0) {
             fail_msg("%s needs '%s'", cases[i].statement, found);
         }
-        assert_true(found[0] == '\0' || ls_fills_may_need(&text, true));
+        assert_true(found[0] == '\0' || ls_existing_rows_may_need(&text, true));
     }
 }
 
 static void assert_completed(const char *statement, const char *wanted)
 {
     const struct ls_sql_text text = text_of(statement);
-    const struct ls_needs needs = ls_fills_needs(&text, &keyed, true);
+    const struct ls_needs needs = ls_existing_rows_needs(&text, &keyed, true);
     struct ls_sql_text complete = {0};
-    char *copy = ls_fills_complete(&text, &needs, 31, (uint64_t)2 << 32, &complete.len);
+    char *copy = ls_existing_rows_complete(&text, &needs, 31, (uint64_t)2 << 32, &complete.len);
 
     complete.at = copy;
     assert_string_equal(copy, wanted);
-    const struct ls_needs left = ls_fills_needs(&complete, &keyed, true);
+    const struct ls_needs left = ls_existing_rows_needs(&complete, &keyed, true);
     assert_false(left.counter || left.seeds);
     free(copy);
 }
@@ -118,8 +118,8 @@ static void test_complete(void **state)
 
 static void test_sort(void **state)
 {
-    char *begin = ls_fills_sort_begin(&keyless),
-         *end = ls_fills_sort_end(&keyless, &(struct ls_needs){0});
+    char *begin = ls_existing_rows_sort_begin(&keyless),
+         *end = ls_existing_rows_sort_end(&keyless, &(struct ls_needs){0});
 
     (void)state;
     assert_non_null(strstr(begin, "CAST(`a``%` AS DOUBLE)"));
@@ -127,8 +127,8 @@ static void test_sort(void **state)
     assert_string_equal(strstr(end, "ALTER"),
                         "ALTER TABLE `d`.`t` DROP COLUMN lockstep_sort, ALGORITHM=COPY, "
                         "ORDER BY `n`, lockstep_sort");
-    assert_false(ls_fills_is_sort(begin, strlen(begin)));
-    assert_true(ls_fills_is_sort(end, strlen(end)));
+    assert_false(ls_existing_rows_is_sort(begin, strlen(begin)));
+    assert_true(ls_existing_rows_is_sort(end, strlen(end)));
     free(begin);
     free(end);
 }

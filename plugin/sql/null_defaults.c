@@ -1,7 +1,7 @@
 /* See null_defaults.h. */
-#include "plugin/records/null_defaults.h"
+#include "plugin/sql/null_defaults.h"
 
-#include "wsrep/base/sql.h"
+#include "plugin/sql/token.h"
 
 #include <string.h>
 

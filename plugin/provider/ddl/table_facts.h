@@ -1,9 +1,9 @@
-/* Reads what fills.h needs to know of a table, for the statement of this thread's connection. The
- * functions return the server's error number; 0: none. */
-#ifndef LS_PROVIDER_MARIADB_SERVER_TABLE_FACTS_H
-#define LS_PROVIDER_MARIADB_SERVER_TABLE_FACTS_H
+/* Reads what existing_rows.h needs to know of a table, for the statement of this thread's
+ * connection. The functions return the server's error number; 0: none. */
+#ifndef LS_PROVIDER_DDL_TABLE_FACTS_H
+#define LS_PROVIDER_DDL_TABLE_FACTS_H
 
-#include "plugin/provider/mariadb/fills.h"
+#include "plugin/provider/ddl/rules/existing_rows.h"
 #include "plugin/provider/mariadb/server/local_sql.h"
 #include "plugin/records/survey.h"
 
@@ -11,7 +11,7 @@
 unsigned ls_table_facts_read(const struct ls_table_name *name, enum ls_patience patience,
                              struct ls_table_facts *out);
 
-/* gaps: as for ls_fills_rows_query(). */
+/* gaps: as for ls_existing_rows_rows_query(). */
 unsigned ls_table_facts_has_rows(const struct ls_table_facts *t, const char *gaps,
                                  enum ls_patience patience, bool *has);
 
@@ -22,7 +22,7 @@ bool ls_table_facts_is_visible(const struct ls_table_name *name);
  * statement (nested.h). This reads them for the function above and the two below, until they are
  * forgotten. The lock keeps the answers true. */
 void ls_table_facts_read_locked(const struct ls_table_facts *t, const struct ls_needs *needs);
-/* The result of ls_fills_question(), or an error if it was not read. */
+/* The result of ls_existing_rows_question(), or an error if it was not read. */
 const struct ls_survey_reading *ls_table_facts_locked_copy(void);
 /* The session has locked other tables only, so its statement fails by itself. */
 bool ls_table_facts_lacks_lock(void);

@@ -1,7 +1,7 @@
 /* Splits SQL text into tokens, by MariaDB's lexical rules. It knows no keywords, and the text may
  * be any bytes. */
-#ifndef LS_BASE_SQL_H
-#define LS_BASE_SQL_H
+#ifndef LS_SQL_TOKEN_H
+#define LS_SQL_TOKEN_H
 
 #include <stdbool.h>
 #include <stddef.h>

@@ -1,15 +1,15 @@
-/* The text says what a statement needs (fills.h), and a query whether its table has rows for which
- * that matters (table_facts.h). */
-#include "plugin/provider/mariadb/unsafe.h"
+/* The text says what a statement needs (existing_rows.h), and a query whether its table has rows
+ * for which that matters (table_facts.h). */
+#include "plugin/provider/ddl/origin/divergence.h"
 
-#include "plugin/provider/mariadb/equalize.h"
+#include "plugin/provider/ddl/origin/complete_alter.h"
+#include "plugin/provider/ddl/table_facts.h"
 #include "plugin/provider/mariadb/formats/rewrite.h"
 #include "plugin/provider/mariadb/hooks/alter_table.h"
 #include "plugin/provider/mariadb/server/refuse.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/session.h"
 #include "plugin/provider/mariadb/server/symbols.h"
-#include "plugin/provider/mariadb/server/table_facts.h"
 #include "plugin/provider/mariadb/server/temporary.h"
 #include "plugin/sql/rewrite.h"
 
@@ -87,15 +87,16 @@ static enum ls_unsafety explain_order(const struct ls_table_facts *t,
     const char *rest =
         t->is_versioned
             ? ", and Lockstep sorts no system-versioned table. Make existing columns its key first"
-        : ls_equalize_follows_primary()
+        : ls_complete_alter_follows_primary()
             ? ". Skip the statement here, and copy the table from the asynchronous primary"
             : ", as it was written meanwhile. Repeat the "
               "statement, or make the change with `lockstepctl alter`";
 
     snprintf(reason, LS_UNSAFE_REASON_SIZE, NO_KEY "%s", t->name.db, t->name.table, rest);
     /* A sort that has run has dropped its column. */
-    return t->is_versioned || ls_fills_column(t, LS_FILLS_SORT_COLUMN) != NULL ? LS_SAFE_IF_EQUAL
-                                                                               : LS_SAFE_IF_SORTED;
+    return t->is_versioned || ls_existing_rows_column(t, LS_EXISTING_ROWS_SORT_COLUMN) != NULL
+               ? LS_SAFE_IF_EQUAL
+               : LS_SAFE_IF_SORTED;
 }
 
 static enum ls_unsafety explain_unread(const struct ls_table_name *n, unsigned error,
@@ -120,7 +121,7 @@ static enum ls_unsafety examine_table(const struct ls_sql_text *text,
                                       const struct ls_table_facts *t, enum ls_patience patience,
                                       struct ls_unsafe_finding *out)
 {
-    struct ls_needs needs = ls_fills_needs(text, t, ls_session_shares_time());
+    struct ls_needs needs = ls_existing_rows_needs(text, t, ls_session_shares_time());
     const bool own_values = needs.source != NULL || needs.seeds || needs.counter;
     bool has_rows = false;
 
@@ -140,7 +141,7 @@ static enum ls_unsafety examine_table(const struct ls_sql_text *text,
         return LS_SAFE_NOW;
     }
     needs.order = needs.order && has_rows;
-    out->question = ls_fills_question(t, &needs);
+    out->question = ls_existing_rows_question(t, &needs);
     const enum ls_unsafety of_order = explain_order(t, out->reason);
     return needs.rows ? LS_SAFE_IF_EQUAL : of_order;
 }
@@ -154,7 +155,7 @@ static enum ls_unsafety examine_alter(const struct ls_sql_text *text, const stru
     enum ls_unsafety result = LS_SAFE;
 
     utf8.at = copy;
-    if (ls_fills_may_need(&utf8, ls_session_shares_time())) {
+    if (ls_existing_rows_may_need(&utf8, ls_session_shares_time())) {
         const unsigned error = ls_table_facts_read(n, patience, &t);
         result = error != 0 ? explain_unread(n, error, out->reason)
                             : examine_table(&utf8, &t, patience, out);
@@ -173,9 +174,9 @@ static bool needs_session(const struct ls_sql_text *text)
 
     if (sent != NULL) {
         const struct ls_sql_text own = {sent->str, sent->length, text->sql_mode};
-        event.at = memory = ls_portable_event(text, &own, &event.len);
+        event.at = memory = ls_sql_rewrite_event(text, &own, &event.len);
     }
-    const bool needs = ls_portable_needs_session(memory != NULL ? &event : text);
+    const bool needs = ls_sql_needs_session(memory != NULL ? &event : text);
     free(memory);
     return needs;
 }
@@ -217,14 +218,15 @@ static enum ls_unsafety examine(const struct ls_sql_text *text, const wsrep_key_
         return LS_UNSAFE;
     }
     if (command == LS_COMMAND_ALTER_TABLE && count > 0 &&
-        ls_refuse_name_of(ls_unsafe_table_key(keys, count), &table)) {
+        ls_refuse_name_of(ls_divergence_table_key(keys, count), &table)) {
         return examine_alter(text, &table, patience, out);
     }
     return LS_SAFE;
 }
 
-enum ls_unsafety ls_unsafe_examine(const wsrep_key_t *keys, size_t count, const wsrep_buf_t *events,
-                                   enum ls_patience patience, struct ls_unsafe_finding *out)
+enum ls_unsafety ls_divergence_examine(const wsrep_key_t *keys, size_t count,
+                                       const wsrep_buf_t *events, enum ls_patience patience,
+                                       struct ls_unsafe_finding *out)
 {
     struct ls_rewrite_query query;
 

@@ -1,14 +1,14 @@
-/* See equalize.h. */
-#include "plugin/provider/mariadb/equalize.h"
+/* See complete_alter.h. */
+#include "plugin/provider/ddl/origin/complete_alter.h"
 
+#include "plugin/provider/ddl/table_facts.h"
 #include "plugin/provider/mariadb/hooks/alter_table.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/session.h"
 #include "plugin/provider/mariadb/server/symbols.h"
-#include "plugin/provider/mariadb/server/table_facts.h"
 
+#include "plugin/sql/token.h"
 #include "wsrep/base/logger.h"
-#include "wsrep/base/sql.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
 
@@ -23,12 +23,12 @@
 #define SCOPE_SESSION 1
 #define WARNING_SIZE 512
 
-static const struct ls_equalize_cluster *cluster;
+static const struct ls_complete_alter_cluster *cluster;
 static const void *sql_mode, *insert_id, *osu_method;
 static _Thread_local bool is_prepared, is_seeded;     /* the statement that comes next */
 static _Thread_local char sort_warning[WARNING_SIZE]; /* for that statement; "": none */
 
-bool ls_equalize_follows_primary(void)
+bool ls_complete_alter_follows_primary(void)
 {
     void *connection = ls_symbols.command != NULL ? ls_server_connection() : NULL;
     const int command = connection != NULL ? ls_symbols.command(connection) : 0;
@@ -99,8 +99,8 @@ static bool find_table(const struct ls_sql_text *text, struct ls_table_name *out
 /* Only a crash in a sort leaves that column behind. */
 static bool drop_sort_column(const struct ls_table_facts *t)
 {
-    const struct ls_column_facts *column = ls_fills_column(t, LS_FILLS_SORT_COLUMN);
-    char *undo = ls_fills_sort_undo(&t->name);
+    const struct ls_column_facts *column = ls_existing_rows_column(t, LS_EXISTING_ROWS_SORT_COLUMN);
+    char *undo = ls_existing_rows_sort_undo(&t->name);
     const bool ok = column == NULL || !column->generated || ls_nested_execute_utf8(undo);
 
     free(undo);
@@ -110,20 +110,21 @@ static bool drop_sort_column(const struct ls_table_facts *t)
 /* A first statement that is killed may be executed all the same, once it is ordered. */
 static bool sort(const struct ls_table_facts *t, const struct ls_needs *needs, const char *cause)
 {
-    char *begin = ls_fills_sort_begin(t), *end = ls_fills_sort_end(t, needs);
+    char *begin = ls_existing_rows_sort_begin(t), *end = ls_existing_rows_sort_end(t, needs);
     const unsigned long ordered = cluster->count_ordered();
 
     ls_info("Sorting table %s.%s for the ALTER TABLE of connection %lu, because %s", t->name.db,
             t->name.table, ls_server_connection_id(), cause);
     const bool ok = ls_nested_execute_utf8(begin) && ls_nested_execute_utf8(end);
-    const struct ls_column_facts *namesake = ls_fills_column(t, LS_FILLS_SORT_COLUMN);
+    const struct ls_column_facts *namesake =
+        ls_existing_rows_column(t, LS_EXISTING_ROWS_SORT_COLUMN);
     if (ok) {
         snprintf(sort_warning, sizeof(sort_warning),
                  "Table %.64s.%.64s was sorted first, because %s. The rows were numbered, and "
                  "duplicates chosen, by their values and not in the order of their insertion",
                  t->name.db, t->name.table, cause);
     } else if (cluster->count_ordered() != ordered && (namesake == NULL || namesake->generated)) {
-        char *undo = ls_fills_sort_undo(&t->name);
+        char *undo = ls_existing_rows_sort_undo(&t->name);
         cluster->clean_up(&t->name, undo);
         free(undo);
     }
@@ -167,7 +168,7 @@ static bool equalize_order(const struct ls_table_facts *t, const struct ls_needs
     if (!drop_sort_column(t)) {
         return false;
     }
-    const struct ls_copies_question q = ls_fills_question(t, needs);
+    const struct ls_copies_question q = ls_existing_rows_question(t, needs);
     const enum ls_copies copies = cluster->compare(&q, &cause);
     free(q.query);
     if (ls_server_is_killed()) {
@@ -214,7 +215,7 @@ static bool run_completed(const struct ls_sql_text *text, const struct ls_needs 
                           uint64_t start)
 {
     size_t len = 0;
-    char *complete = ls_fills_complete(text, needs, start, ls_os_random(), &len);
+    char *complete = ls_existing_rows_complete(text, needs, start, ls_os_random(), &len);
 
     is_prepared = true;
     is_seeded = needs->seeds;
@@ -230,7 +231,7 @@ static bool run(struct ls_parsed_alter *statement, const struct ls_sql_text *tex
     uint64_t start = t->counter;
     bool ok = take_insert_id(&needs, &start);
 
-    if (ls_equalize_follows_primary()) {
+    if (ls_complete_alter_follows_primary()) {
         needs.seeds = needs.order = false;
         ok = ok && adopt_seeds(text);
     }
@@ -271,20 +272,20 @@ static bool alter_table(struct ls_parsed_alter *statement)
     struct ls_table_name name;
 
     utf8.at = copy;
-    bool known = ls_fills_may_need(&utf8, ls_session_shares_time()) &&
+    bool known = ls_existing_rows_may_need(&utf8, ls_session_shares_time()) &&
                  !ls_clauses_have_parameter(&utf8) && find_table(&utf8, &name);
     if (known) {
         cluster->catch_up();
         known = ls_table_facts_read(&name, LS_PATIENT, &t) == 0;
     }
-    const struct ls_needs needs = ls_fills_needs(&utf8, &t, ls_session_shares_time());
+    const struct ls_needs needs = ls_existing_rows_needs(&utf8, &t, ls_session_shares_time());
     const bool ok = known ? run(statement, &text, &t, needs) : ls_nested_proceed(statement);
     free(t.columns);
     free(copy);
     return ok;
 }
 
-void ls_equalize_start(const struct ls_equalize_cluster *calls)
+void ls_complete_alter_start(const struct ls_complete_alter_cluster *calls)
 {
     const struct ls_symbols *s = &ls_symbols;
 

@@ -37,7 +37,7 @@ static void assert_fills(const char *statement, const char *wanted)
     assert_string_equal(found, wanted);
 }
 
-static void test_fills(void **state)
+static void test_existing_rows(void **state)
 {
     (void)state;
     assert_fills("alter table t add c char(36) default (uuid ())", "c:other");
@@ -173,9 +173,9 @@ static void test_variables(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_fills),    cmocka_unit_test(test_harmless),
-        cmocka_unit_test(test_sql_mode), cmocka_unit_test(test_collations),
-        cmocka_unit_test(test_settings), cmocka_unit_test(test_variables),
+        cmocka_unit_test(test_existing_rows), cmocka_unit_test(test_harmless),
+        cmocka_unit_test(test_sql_mode),      cmocka_unit_test(test_collations),
+        cmocka_unit_test(test_settings),      cmocka_unit_test(test_variables),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,5 +1,5 @@
 /* Classes of the server's errors. */
-#include "plugin/provider/mariadb/formats/refusals.h"
+#include "plugin/provider/ddl/rules/error_classes.h"
 
 #include <stddef.h>
 

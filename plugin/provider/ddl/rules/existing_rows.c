@@ -1,8 +1,8 @@
-/* See fills.h. */
-#include "plugin/provider/mariadb/fills.h"
+/* See existing_rows.h. */
+#include "plugin/provider/ddl/rules/existing_rows.h"
 
+#include "plugin/sql/token.h"
 #include "wsrep/base/assert.h"
-#include "wsrep/base/sql.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -18,7 +18,8 @@
     "SET STATEMENT sql_mode='ALLOW_INVALID_DATES', check_constraint_checks=0, "                    \
     "foreign_key_checks=0 FOR ALTER TABLE"
 
-const struct ls_column_facts *ls_fills_column(const struct ls_table_facts *t, const char *name)
+const struct ls_column_facts *ls_existing_rows_column(const struct ls_table_facts *t,
+                                                      const char *name)
 {
     for (size_t i = 0; i < t->column_count; i++) {
         if (strcasecmp(t->columns[i].name, name) == 0) {
@@ -46,7 +47,7 @@ static bool note_fill(void *ctx, const struct ls_fill *fill)
     (void)ls_sql_unquote(fill->column, fill->column_len, LS_SQL_BACKSLASH_PLAIN, name,
                          sizeof(name));
     const struct ls_column_facts *old =
-        ls_clauses_drop(q->text, name) ? NULL : ls_fills_column(q->table, name);
+        ls_clauses_drop(q->text, name) ? NULL : ls_existing_rows_column(q->table, name);
     if ((fill->if_missing && old != NULL) || (fill->kind == LS_FILL_TIME && q->shares_time) ||
         (fill->kind == LS_FILL_GAPS && old != NULL && old->counts)) {
         return true;
@@ -88,8 +89,8 @@ static bool may_differ(const struct ls_table_name *n)
                                            strstr(n->table, "gtid_slave_pos") == n->table);
 }
 
-struct ls_needs ls_fills_needs(const struct ls_sql_text *text, const struct ls_table_facts *t,
-                               bool shares_time)
+struct ls_needs ls_existing_rows_needs(const struct ls_sql_text *text,
+                                       const struct ls_table_facts *t, bool shares_time)
 {
     struct inquiry q = {.text = text, .table = t, .shares_time = shares_time};
     struct ls_alter alter;
@@ -122,7 +123,7 @@ static bool note_any(void *ctx, const struct ls_fill *fill)
     return !q->all_rows;
 }
 
-bool ls_fills_may_need(const struct ls_sql_text *text, bool shares_time)
+bool ls_existing_rows_may_need(const struct ls_sql_text *text, bool shares_time)
 {
     struct inquiry q = {.shares_time = shares_time};
     struct ls_alter alter;
@@ -149,8 +150,8 @@ static void extend(struct ls_sql_text *text,
 
 /* A copy calls RAND() once for each row. Otherwise the number of calls depends on the algorithm
  * that each node can use. */
-char *ls_fills_complete(const struct ls_sql_text *text, const struct ls_needs *needs,
-                        uint64_t counter, uint64_t random, size_t *len)
+char *ls_existing_rows_complete(const struct ls_sql_text *text, const struct ls_needs *needs,
+                                uint64_t counter, uint64_t random, size_t *len)
 {
     char *copy = calloc(1, text->len + 1), words[64];
 
@@ -248,11 +249,12 @@ static const char *exact_value(const struct ls_column_facts *c)
 
 /* ORDER BY takes only columns, compares only their beginnings, and takes 'a' for 'A'. So a digest
  * of the row decides. Rows with equal digests are interchangeable. */
-char *ls_fills_sort_begin(const struct ls_table_facts *t)
+char *ls_existing_rows_sort_begin(const struct ls_table_facts *t)
 {
     struct sql s = begin(ALTER_UNCHECKED, &t->name);
 
-    put(&s, " ADD COLUMN " LS_FILLS_SORT_COLUMN " BINARY(32) AS (UNHEX(SHA2(CONCAT('-'", NULL);
+    put(&s, " ADD COLUMN " LS_EXISTING_ROWS_SORT_COLUMN " BINARY(32) AS (UNHEX(SHA2(CONCAT('-'",
+        NULL);
     for (size_t i = 0; i < t->column_count; i++) {
         if (!t->columns[i].generated) {
             put(&s, ", IFNULL(SHA2(", NULL);
@@ -267,14 +269,14 @@ char *ls_fills_sort_begin(const struct ls_table_facts *t)
 /* Times and then numbers come before the digest, so that a log is numbered by its time and a table
  * that has lost its key mostly by that. Every server sorts these alike. The zeros and NULLs of a
  * column that is numbered come last, or they would get numbers that later rows have. */
-char *ls_fills_sort_end(const struct ls_table_facts *t, const struct ls_needs *needs)
+char *ls_existing_rows_sort_end(const struct ls_table_facts *t, const struct ls_needs *needs)
 {
     static const char *const times[] = {"date", "datetime", "timestamp", NULL};
-    const struct ls_column_facts *numbered = ls_fills_column(t, needs->numbered);
+    const struct ls_column_facts *numbered = ls_existing_rows_column(t, needs->numbered);
     struct sql s = begin(ALTER_UNCHECKED, &t->name);
     size_t count = 0;
 
-    put(&s, " DROP COLUMN " LS_FILLS_SORT_COLUMN ", ALGORITHM=COPY, ORDER BY ", NULL);
+    put(&s, " DROP COLUMN " LS_EXISTING_ROWS_SORT_COLUMN ", ALGORITHM=COPY, ORDER BY ", NULL);
     if (numbered != NULL && is_ordinal(numbered)) {
         put(&s, "% DESC, ", numbered->name);
     }
@@ -289,15 +291,15 @@ char *ls_fills_sort_end(const struct ls_table_facts *t, const struct ls_needs *n
             }
         }
     }
-    put(&s, LS_FILLS_SORT_COLUMN, NULL);
+    put(&s, LS_EXISTING_ROWS_SORT_COLUMN, NULL);
     return s.text;
 }
 
-char *ls_fills_sort_undo(const struct ls_table_name *n)
+char *ls_existing_rows_sort_undo(const struct ls_table_name *n)
 {
     struct sql s = begin(ALTER_UNCHECKED " IF EXISTS", n);
 
-    put(&s, " DROP COLUMN IF EXISTS " LS_FILLS_SORT_COLUMN, NULL);
+    put(&s, " DROP COLUMN IF EXISTS " LS_EXISTING_ROWS_SORT_COLUMN, NULL);
     return s.text;
 }
 
@@ -320,12 +322,12 @@ static void put_digest(struct sql *s, const struct ls_table_facts *t, const char
 }
 
 /* Without an index, the query reads the rows in the order in which ALTER TABLE does. */
-struct ls_copies_question ls_fills_question(const struct ls_table_facts *t,
-                                            const struct ls_needs *needs)
+struct ls_copies_question ls_existing_rows_question(const struct ls_table_facts *t,
+                                                    const struct ls_needs *needs)
 {
     struct sql s = {0};
 
-    put(&s, LS_FILLS_SETTINGS "SELECT CONCAT_WS(':', CONCAT_WS('/', COUNT(*)", NULL);
+    put(&s, LS_EXISTING_ROWS_SETTINGS "SELECT CONCAT_WS(':', CONCAT_WS('/', COUNT(*)", NULL);
     if (needs->rows) {
         put(&s, ", ", NULL);
         put_digest(&s, t, "0");
@@ -341,24 +343,25 @@ struct ls_copies_question ls_fills_question(const struct ls_table_facts *t,
     return (struct ls_copies_question){t->name, !needs->rows, s.text};
 }
 
-enum ls_copies ls_fills_compare(const char *a, const char *b)
+enum ls_copies ls_existing_rows_compare(const char *a, const char *b)
 {
     return strcmp(a, b) == 0                         ? LS_COPIES_EQUAL
            : strncmp(a, b, strcspn(a, ":") + 1) == 0 ? LS_COPIES_OTHER_ORDER
                                                      : LS_COPIES_OTHER_ROWS;
 }
 
-bool ls_fills_is_sort(const char *text, size_t len)
+bool ls_existing_rows_is_sort(const char *text, size_t len)
 {
     const struct ls_sql_text t = {text, len, 0};
 
-    return memmem(text, len, LS_FILLS_SORT_COLUMN, strlen(LS_FILLS_SORT_COLUMN)) != NULL &&
-           ls_clauses_order_by(&t, LS_FILLS_SORT_COLUMN) &&
-           ls_clauses_drop(&t, LS_FILLS_SORT_COLUMN);
+    return memmem(text, len, LS_EXISTING_ROWS_SORT_COLUMN, strlen(LS_EXISTING_ROWS_SORT_COLUMN)) !=
+               NULL &&
+           ls_clauses_order_by(&t, LS_EXISTING_ROWS_SORT_COLUMN) &&
+           ls_clauses_drop(&t, LS_EXISTING_ROWS_SORT_COLUMN);
 }
 
 /* A fraction or a negative number can become a zero with the column's new type. */
-char *ls_fills_rows_query(const struct ls_table_facts *t, const char *gaps)
+char *ls_existing_rows_rows_query(const struct ls_table_facts *t, const char *gaps)
 {
     struct sql s = begin("SELECT 1 FROM", &t->name);
 
@@ -368,7 +371,7 @@ char *ls_fills_rows_query(const struct ls_table_facts *t, const char *gaps)
     return s.text;
 }
 
-char *ls_fills_columns_query(const struct ls_table_name *n)
+char *ls_existing_rows_columns_query(const struct ls_table_name *n)
 {
     return begin("SHOW COLUMNS FROM", n).text;
 }

@@ -25,13 +25,14 @@ static void squeeze(char *text)
     *to = '\0';
 }
 
-static void check(const struct row *rows, size_t count, const struct ls_portable_session *session)
+static void check(const struct row *rows, size_t count,
+                  const struct ls_sql_rewrite_session *session)
 {
     for (const struct row *r = rows; r < rows + count; r++) {
         const struct ls_sql_text text = {r->text, strlen(r->text), 0};
         size_t len = 0;
-        char *found = session != NULL ? ls_portable_text(&text, session, &len)
-                                      : ls_portable_default_role(&text, &len);
+        char *found = session != NULL ? ls_sql_rewrite_text(&text, session, &len)
+                                      : ls_sql_rewrite_default_role(&text, &len);
         if (found != NULL) {
             assert_int_equal(len, strlen(found));
             squeeze(found);
@@ -44,7 +45,7 @@ static void check(const struct row *rows, size_t count, const struct ls_portable
 
 #define CHECK(rows, session) check(rows, sizeof(rows) / sizeof((rows)[0]), session)
 
-static const struct ls_portable_session usual = {"`u`@`h`", "`r`", false, false};
+static const struct ls_sql_rewrite_session usual = {"`u`@`h`", "`r`", false, false};
 
 static void test_waits_are_left_out(void **state)
 {
@@ -90,7 +91,7 @@ static void test_only_literal_settings_stay(void **state)
         {"SET STATEMENT a=1, rand_seed1=2 FOR DO 1", "SET STATEMENT rand_seed1=2 FOR DO 1"}};
 
     (void)state;
-    CHECK(ignored, &(struct ls_portable_session){.ignores_settings = true});
+    CHECK(ignored, &(struct ls_sql_rewrite_session){.ignores_settings = true});
     CHECK(rows, &usual);
 }
 
@@ -111,7 +112,7 @@ static void test_accounts_are_named(void **state)
 
     (void)state;
     CHECK(rows, &usual);
-    CHECK(without_role, &(struct ls_portable_session){.account = "`u`@`h`"});
+    CHECK(without_role, &(struct ls_sql_rewrite_session){.account = "`u`@`h`"});
 }
 
 static void test_a_default_role_is_quoted(void **state)
@@ -130,8 +131,8 @@ static void test_a_default_role_is_quoted(void **state)
 static void assert_view(const char *written, const char *sent, const char *wanted)
 {
     size_t len = 0;
-    char *found = ls_portable_view(&(struct ls_sql_text){written, strlen(written), 0},
-                                   &(struct ls_sql_text){sent, strlen(sent), 0}, &len);
+    char *found = ls_sql_rewrite_view(&(struct ls_sql_text){written, strlen(written), 0},
+                                      &(struct ls_sql_text){sent, strlen(sent), 0}, &len);
 
     assert_string_equal(found != NULL ? found : "stays", wanted);
     free(found);
@@ -151,7 +152,7 @@ static void test_a_view_loses_no_clause(void **state)
 
 static bool needs_session(const char *text)
 {
-    return ls_portable_needs_session(&(struct ls_sql_text){text, strlen(text), 0});
+    return ls_sql_needs_session(&(struct ls_sql_text){text, strlen(text), 0});
 }
 
 static void test_what_needs_the_session(void **state)
@@ -179,7 +180,7 @@ static void test_utf8_is_spelt_out(void **state)
     };
 
     (void)state;
-    CHECK(rows, &(struct ls_portable_session){.utf8_is_mb4 = true});
+    CHECK(rows, &(struct ls_sql_rewrite_session){.utf8_is_mb4 = true});
 }
 
 int main(void)

@@ -1,6 +1,6 @@
 /* The time and the collations become status variables of the query event. Other settings have no
- * such form, and become a SET STATEMENT before its text, which portable.h rewords. */
-#include "plugin/provider/mariadb/carried.h"
+ * such form, and become a SET STATEMENT before its text, which plugin/sql/rewrite.h rewords. */
+#include "plugin/provider/ddl/session_settings.h"
 
 #include "plugin/provider/mariadb/formats/rewrite.h"
 #include "plugin/provider/mariadb/server/exempt.h"
@@ -127,9 +127,9 @@ static char *own_name(bool role)
     }
     char *name = malloc(2 * (a.user.length + a.host.length) + sizeof("``@``"));
     LS_ASSERT(name != NULL);
-    char *end = ls_portable_quote(name, a.user.str, a.user.length);
+    char *end = ls_sql_quote(name, a.user.str, a.user.length);
     if (!role) {
-        end = ls_portable_quote(stpcpy(end, "@"), a.host.str, a.host.length);
+        end = ls_sql_quote(stpcpy(end, "@"), a.host.str, a.host.length);
     }
     size_t len = (size_t)(end - name);
     char *converted = for_client(name, &len);
@@ -141,7 +141,7 @@ static char *own_name(bool role)
 
 static char *quote_default_role(const struct ls_sql_text *text, size_t *len)
 {
-    char *utf8 = ls_portable_default_role(text, len);
+    char *utf8 = ls_sql_rewrite_default_role(text, len);
     char *converted = utf8 != NULL ? for_client(utf8, len) : NULL;
 
     free(utf8);
@@ -156,17 +156,17 @@ static char *restore_clauses(const struct ls_sql_text *text, size_t *len)
         return NULL;
     }
     const struct ls_sql_text own = {sent->str, sent->length, text->sql_mode};
-    char *copy = ls_portable_event(text, &own, len);
-    copy = copy != NULL ? copy : ls_portable_view(text, &own, len);
-    return copy != NULL ? copy : ls_portable_drop(text, &own, len);
+    char *copy = ls_sql_rewrite_event(text, &own, len);
+    copy = copy != NULL ? copy : ls_sql_rewrite_view(text, &own, len);
+    return copy != NULL ? copy : ls_sql_rewrite_drop(text, &own, len);
 }
 
 static char *reword(const struct ls_sql_text *text, size_t *len)
 {
     char *account = own_name(false), *role = own_name(true);
-    const struct ls_portable_session session = {account, role, ls_session_takes_utf8_for_mb4(),
-                                                is_replica_thread()};
-    char *copy = ls_portable_text(text, &session, len);
+    const struct ls_sql_rewrite_session session = {account, role, ls_session_takes_utf8_for_mb4(),
+                                                   is_replica_thread()};
+    char *copy = ls_sql_rewrite_text(text, &session, len);
 
     free(account);
     free(role);
@@ -183,7 +183,7 @@ static char *add_settings(const struct ls_innodb *innodb, const struct ls_sql_te
         command == LS_COMMAND_ROWS) {
         ls_session_unusual_settings(false, settings, sizeof(settings));
         ls_innodb_add_own_defaults(innodb, settings, sizeof(settings));
-    } else if (ls_portable_is_on_accounts(text)) {
+    } else if (ls_sql_is_on_accounts(text)) {
         ls_session_unusual_settings(true, settings, sizeof(settings));
     }
     return settings[0] != '\0' ? ls_clauses_add_settings(text, settings, len) : NULL;
@@ -222,8 +222,8 @@ static void adapt_text(const struct ls_innodb *innodb, struct events *e, struct 
     }
 }
 
-void *ls_carried_attach(const struct ls_innodb *innodb, const void *events, size_t size,
-                        const char *zone, size_t *copy_size)
+void *ls_session_settings_attach(const struct ls_innodb *innodb, const void *events, size_t size,
+                                 const char *zone, size_t *copy_size)
 {
     struct ls_rewrite_query query = {.text = {"", 0, 0}};
     const bool has_text = ls_rewrite_read(events, size, &query);
@@ -251,7 +251,7 @@ static bool defines_table_or_database(const struct ls_sql_text *text)
            strcmp(s.kind, "SCHEMA") == 0;
 }
 
-void *ls_carried_spell_out(const void *events, size_t size, size_t *copy_size)
+void *ls_session_settings_spell_out(const void *events, size_t size, size_t *copy_size)
 {
     const char *names[COLLATIONS_MAX];
     struct ls_rewrite_query query;

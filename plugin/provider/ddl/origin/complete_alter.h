@@ -1,15 +1,16 @@
-/* Makes a client's ALTER TABLE give the same rows on all nodes (fills.h), in plain SQL that is
- * replicated and logged: it completes the statement's text, and sorts its table first if the nodes
- * hold that in different orders.
+/* Makes a client's ALTER TABLE give the same rows on all nodes (existing_rows.h), in plain SQL that
+ * is replicated and logged: it completes the statement's text, and sorts its table first if the
+ * nodes hold that in different orders.
  *
- * Nothing depends on its success, because unsafe.h examines the statement that is then ordered. */
-#ifndef LS_PROVIDER_MARIADB_EQUALIZE_H
-#define LS_PROVIDER_MARIADB_EQUALIZE_H
+ * Nothing depends on its success, because divergence.h examines the statement that is then ordered.
+ */
+#ifndef LS_PROVIDER_DDL_ORIGIN_COMPLETE_ALTER_H
+#define LS_PROVIDER_DDL_ORIGIN_COMPLETE_ALTER_H
 
-#include "plugin/provider/mariadb/fills.h"
+#include "plugin/provider/ddl/rules/existing_rows.h"
 
 /* What it needs of the cluster. Each is called on the client's thread. */
-struct ls_equalize_cluster {
+struct ls_complete_alter_cluster {
     void (*catch_up)(void); /* before a table is read */
     /* *cause explains LS_COPIES_UNKNOWN and LS_COPIES_OTHER_ROWS. */
     enum ls_copies (*compare)(const struct ls_copies_question *q, const char **cause);
@@ -20,10 +21,10 @@ struct ls_equalize_cluster {
 };
 
 /* The argument must stay valid. */
-void ls_equalize_start(const struct ls_equalize_cluster *calls);
+void ls_complete_alter_start(const struct ls_complete_alter_cluster *calls);
 
 /* Whether this thread applies the binary log of an asynchronous primary. No table is sorted for it:
  * that would take its statement's GTID, and give other numbers than the primary has. */
-bool ls_equalize_follows_primary(void);
+bool ls_complete_alter_follows_primary(void);
 
 #endif

@@ -1,5 +1,5 @@
-/* The SQL tokenizer: see sql.h. */
-#include "wsrep/base/sql.h"
+/* The SQL tokenizer: see token.h. */
+#include "plugin/sql/token.h"
 
 #include "wsrep/base/text.h"
 
