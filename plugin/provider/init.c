@@ -14,7 +14,7 @@
 #include "plugin/provider/ddl/origin/replace.h"
 #include "plugin/provider/ddl/surveys.h"
 #include "plugin/provider/delivery/context.h"
-#include "plugin/provider/mariadb/server/exempt.h"
+#include "plugin/provider/mariadb/hooks/exempt.h"
 #include "plugin/provider/mariadb/server/innodb.h"
 #include "plugin/provider/mariadb/server/session.h"
 #include "plugin/provider/mariadb/server/symbols.h"

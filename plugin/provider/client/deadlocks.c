@@ -3,6 +3,7 @@
 
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/mariadb/formats/frm.h"
+#include "plugin/provider/mariadb/server/frm_file.h"
 #include "plugin/provider/mariadb/server/lock_holders.h"
 #include "plugin/provider/mariadb/server/lock_waits.h"
 #include "plugin/provider/mariadb/server/server.h"

@@ -9,6 +9,7 @@
 #include "plugin/provider/mariadb/formats/frm.h"
 #include "plugin/provider/mariadb/formats/key_text.h"
 #include "plugin/provider/mariadb/formats/summary.h"
+#include "plugin/provider/mariadb/server/frm_file.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/ordered.h"
@@ -52,8 +53,8 @@ static void set_row(struct ls_conflict *c, struct ls_piece row)
             snprintf(c->index, sizeof(c->index), "#%u", bytes[0]);
         }
     }
-    ls_key_text(index, row, c->key);
-    ls_key_text(NULL, row, hex);
+    ls_key_text(ls_server_uca_tables(), index, row, c->key);
+    ls_key_text(ls_server_uca_tables(), NULL, row, hex);
     ls_text_copy(c->key_hex, sizeof(c->key_hex), hex + strlen("0x"));
 }
 

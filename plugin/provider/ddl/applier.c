@@ -8,7 +8,7 @@
 #include "plugin/provider/ddl/surveys.h"
 #include "plugin/provider/mariadb/formats/rewrite.h"
 #include "plugin/provider/mariadb/formats/summary.h"
-#include "plugin/provider/mariadb/server/exempt.h"
+#include "plugin/provider/mariadb/hooks/exempt.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/sql/statement.h"

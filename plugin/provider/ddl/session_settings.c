@@ -3,7 +3,7 @@
 #include "plugin/provider/ddl/session_settings.h"
 
 #include "plugin/provider/mariadb/formats/rewrite.h"
-#include "plugin/provider/mariadb/server/exempt.h"
+#include "plugin/provider/mariadb/hooks/exempt.h"
 #include "plugin/provider/mariadb/server/innodb.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/session.h"

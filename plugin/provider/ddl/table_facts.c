@@ -1,7 +1,7 @@
 /* See table_facts.h. */
 #include "plugin/provider/ddl/table_facts.h"
 
-#include "plugin/provider/mariadb/hooks/alter_table.h"
+#include "plugin/provider/mariadb/server/nested_sql.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/session.h"
 

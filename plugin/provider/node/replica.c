@@ -36,7 +36,7 @@ bool ls_replica_refuses_write(const struct ls_provider *p)
 }
 
 /* With a binary log the server forgets a failed CREATE TABLE ... SELECT, and only the error that it
- * raises afterwards ends that (mariadb/hooks/replace.h). It raises none if one is set. */
+ * raises afterwards ends that (mariadb/server/replace_table.h). It raises none if one is set. */
 bool ls_replica_refuses_commit(const struct ls_provider *p)
 {
     if (ls_replica_is(p) && ls_session_creates_table()) {

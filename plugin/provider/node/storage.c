@@ -2,11 +2,11 @@
  * settings. */
 #include "plugin/provider/node/storage.h"
 
+#include "plugin/provider/mariadb/hooks/error_handler.h"
 #include "plugin/provider/mariadb/hooks/failed_statement.h"
-#include "plugin/provider/mariadb/hooks/innodb_purge.h"
-#include "plugin/provider/mariadb/hooks/replace.h"
 #include "plugin/provider/mariadb/server/data_files.h"
 #include "plugin/provider/mariadb/server/innodb.h"
+#include "plugin/provider/mariadb/server/replace_table.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/table_locks.h"
 #include "plugin/provider/mariadb/server/unsynced_commit.h"
@@ -40,7 +40,7 @@ void ls_node_storage_up(struct ls_provider *p)
         ls_node_binlog_open(p);
     }
     keep_order(p);
-    ls_innodb_purge_guard();
+    ls_hook_error_handler();
     ls_replace_guard();
     ls_failed_statement_guard();
     if (atomic_load(&p->commits_early)) {

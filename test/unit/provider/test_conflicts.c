@@ -123,7 +123,8 @@ static const char *text_of(struct ls_index_part part, struct ls_piece key)
 {
     static char text[LS_KEY_TEXT_SIZE];
 
-    ls_key_text(&(struct ls_index){.part_count = 1, .parts = {part}}, key, text);
+    ls_key_text((struct ls_uca_tables){0}, &(struct ls_index){.part_count = 1, .parts = {part}},
+                key, text);
     return text;
 }
 
@@ -178,7 +179,7 @@ static void test_frm_of_any_bytes(void **state)
 
     assert_true(ls_frm_parse(good, size, 0, &frm) && frm.has_index && frm.has_unique);
     assert_string_equal(frm.index.name, "by");
-    ls_key_text(&frm.index, PIECE("\0\xfe\xff\xff\xff"), text);
+    ls_key_text((struct ls_uca_tables){0}, &frm.index, PIECE("\0\xfe\xff\xff\xff"), text);
     assert_string_equal(text, "-2");
     assert_true(ls_frm_parse(good, size, 1, &frm) && !frm.has_index);
     for (size_t cut = 0; cut < size; cut++) {
@@ -189,7 +190,7 @@ static void test_frm_of_any_bytes(void **state)
         memcpy(bad, good, size);
         bad[i / 256] = (uint8_t)i;
         if (ls_frm_parse(bad, size, 0, &frm) && frm.has_index) {
-            ls_key_text(&frm.index, PIECE("\0\xfe\xff\xff\xff"), text);
+            ls_key_text((struct ls_uca_tables){0}, &frm.index, PIECE("\0\xfe\xff\xff\xff"), text);
             assert_true(text[0] != '\0' && strchr(text, '\n') == NULL);
         }
     }

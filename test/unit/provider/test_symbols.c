@@ -1,7 +1,7 @@
 /* The server adapter in situations that no installable server offers. Stand-ins are put into the
  * table of symbols; test/cluster/server/t_server_symbols.sh has the real server. */
 #include "plugin/provider/mariadb/compat.h"
-#include "plugin/provider/mariadb/hooks/innodb_purge.h"
+#include "plugin/provider/mariadb/hooks/error_handler.h"
 #include "plugin/provider/mariadb/server/innodb.h"
 #include "plugin/provider/mariadb/server/ready.h"
 #include "plugin/provider/mariadb/server/server.h"
@@ -187,7 +187,7 @@ static void test_only_background_connections_are_revived(void **state)
     ls_symbols.command = command_of;
     ls_symbols.reset_killed = reset_killed;
     ls_symbols.error_handler = &hook;
-    ls_innodb_purge_guard();
+    ls_hook_error_handler();
     command = COM_CONNECT; /* of the allow list or of SIGHUP: freed as soon as this returns */
     hook(ER_QUERY_INTERRUPTED, "", 0);
     assert_int_equal(passed_on, 1);

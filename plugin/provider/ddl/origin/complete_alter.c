@@ -3,6 +3,7 @@
 
 #include "plugin/provider/ddl/table_facts.h"
 #include "plugin/provider/mariadb/hooks/alter_table.h"
+#include "plugin/provider/mariadb/server/nested_sql.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/session.h"
 #include "plugin/provider/mariadb/server/symbols.h"
@@ -238,7 +239,7 @@ static bool run(struct ls_parsed_alter *statement, const struct ls_sql_text *tex
     ok = ok && read_locked(t, &needs) && equalize_order(t, &needs) &&
          (needs.counter || needs.seeds || sort_warning[0] != '\0'
               ? run_completed(text, &needs, start)
-              : ls_nested_proceed(statement));
+              : ls_alter_table_proceed(statement));
     sort_warning[0] = '\0';
     cluster->finish();
     ls_table_facts_forget_locked();
@@ -263,7 +264,7 @@ static bool alter_table(struct ls_parsed_alter *statement)
                               "statement, and gets other values from RAND()");
     }
     if (is_prepared || !is_ordered(connection)) {
-        return ls_nested_proceed(statement);
+        return ls_alter_table_proceed(statement);
     }
     const struct ls_sql_text text = text_of(connection);
     struct ls_sql_text utf8 = text;
@@ -279,7 +280,7 @@ static bool alter_table(struct ls_parsed_alter *statement)
         known = ls_table_facts_read(&name, LS_PATIENT, &t) == 0;
     }
     const struct ls_needs needs = ls_existing_rows_needs(&utf8, &t, ls_session_shares_time());
-    const bool ok = known ? run(statement, &text, &t, needs) : ls_nested_proceed(statement);
+    const bool ok = known ? run(statement, &text, &t, needs) : ls_alter_table_proceed(statement);
     free(t.columns);
     free(copy);
     return ok;
@@ -298,6 +299,6 @@ void ls_complete_alter_start(const struct ls_complete_alter_cluster *calls)
     if (sql_mode != NULL && insert_id != NULL && osu_method != NULL && s->variable_value != NULL &&
         s->query != NULL && s->current_db != NULL && s->replicates != NULL && s->is_local != NULL &&
         s->command != NULL) {
-        (void)ls_nested_intercept(alter_table);
+        (void)ls_alter_table_intercept(alter_table);
     }
 }

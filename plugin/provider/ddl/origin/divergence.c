@@ -5,7 +5,7 @@
 #include "plugin/provider/ddl/origin/complete_alter.h"
 #include "plugin/provider/ddl/table_facts.h"
 #include "plugin/provider/mariadb/formats/rewrite.h"
-#include "plugin/provider/mariadb/hooks/alter_table.h"
+#include "plugin/provider/mariadb/server/nested_sql.h"
 #include "plugin/provider/mariadb/server/refuse.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/session.h"

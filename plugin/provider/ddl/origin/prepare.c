@@ -5,7 +5,7 @@
 #include "plugin/provider/ddl/origin/complete_alter.h"
 #include "plugin/provider/ddl/origin/statement.h"
 #include "plugin/provider/ddl/origin/survey.h"
-#include "plugin/provider/mariadb/hooks/replace.h"
+#include "plugin/provider/mariadb/server/query_event.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
@@ -55,7 +55,7 @@ static void clean_up(const struct ls_table_name *t, const char *statement)
     const wsrep_buf_t parts[] = {{t->db, strlen(t->db)}, {t->table, strlen(t->table)}};
     const wsrep_key_t key = {parts, 2};
     size_t event_size = 0, note_size = 0;
-    void *event = ls_replace_query_event(statement, &event_size);
+    void *event = ls_query_event_create(statement, &event_size);
     void *note = ls_note_make(&key, 1, LS_REPEAT_ALWAYS, &note_size);
 
     (void)ls_toi_order_for_appliers(atomic_load(&served), &key, &(wsrep_buf_t){event, event_size},

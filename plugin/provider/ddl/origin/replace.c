@@ -5,8 +5,9 @@
 #include "plugin/provider/ddl/mark.h"
 #include "plugin/provider/ddl/origin/statement.h"
 #include "plugin/provider/ddl/rules/replacement.h"
-#include "plugin/provider/mariadb/hooks/replace.h"
 #include "plugin/provider/mariadb/server/definitions.h"
+#include "plugin/provider/mariadb/server/query_event.h"
+#include "plugin/provider/mariadb/server/replace_table.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/session.h"
 #include "plugin/provider/node/fatal.h"
@@ -105,7 +106,7 @@ static bool drop_on_all_nodes(struct ls_provider *p, struct ls_replacement *r, b
     const struct ls_table_name *t = &r->name;
     struct subject s = {0};
     size_t size = 0;
-    void *event = ls_replace_drop_event(t, &size);
+    void *event = ls_query_event_drop_table(t, &size);
 
     describe(t, &s);
     int64_t seqno = ls_toi_order_for_appliers(p, &s.key, &(wsrep_buf_t){event, size},

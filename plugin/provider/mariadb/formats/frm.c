@@ -10,17 +10,12 @@
 #include "plugin/provider/mariadb/formats/frm.h"
 
 #include "plugin/provider/mariadb/formats/collation.h"
-#include "plugin/provider/mariadb/server/symbols.h"
 
 #include "wsrep/base/cursor.h"
-#include "wsrep/os/file.h"
 
-#include <limits.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
-#define FILE_MAX ((size_t)1 << 20)
 #define MAGIC 0x01fe
 #define HEADER_SIZE 64
 #define ENGINE_AT 3
@@ -280,24 +275,4 @@ bool ls_frm_parse(const void *bytes, size_t size, unsigned index_number, struct 
         ok = read_index(&r, &columns, i == index_number, out);
     }
     return ok && !r.failed && (!out->has_index || read_name(&r, index_number, out->index.name));
-}
-
-bool ls_frm_read(const char *schema, const char *table, unsigned index_number, struct ls_frm *out)
-{
-    const char *data_dir = ls_symbols.data_dir;
-    char folder[512], file[512], path[PATH_MAX];
-    struct ls_error err = {0};
-    char *bytes;
-    size_t size;
-
-    if (data_dir == NULL || ls_symbols.file_name == NULL ||
-        ls_symbols.file_name(schema, folder, sizeof(folder)) == 0 ||
-        ls_symbols.file_name(table, file, sizeof(file)) == 0 ||
-        snprintf(path, sizeof(path), "%s/%s/%s.frm", data_dir, folder, file) >= (int)sizeof(path) ||
-        ls_file_read_small(path, FILE_MAX, &bytes, &size, &err) != LS_OK) {
-        return false;
-    }
-    bool ok = ls_frm_parse(bytes, size, index_number, out);
-    free(bytes);
-    return ok;
 }

@@ -77,7 +77,5 @@ bool ls_index_part_varies(const struct ls_index_part *part);
 bool ls_frm_is_of_other_engine(const void *bytes, size_t size);
 /* False: these bytes are no table's definition. */
 bool ls_frm_parse(const void *bytes, size_t size, unsigned index_number, struct ls_frm *out);
-/* The same for the table's file; false also if that cannot be read. */
-bool ls_frm_read(const char *schema, const char *table, unsigned index_number, struct ls_frm *out);
 
 #endif

@@ -3,7 +3,7 @@
 #include "plugin/provider/mariadb/formats/key_text.h"
 
 #include "plugin/provider/mariadb/formats/collation.h"
-#include "plugin/provider/mariadb/server/uca.h"
+#include "plugin/provider/mariadb/formats/uca.h"
 
 #include "wsrep/base/cursor.h"
 #include "wsrep/base/text.h"
@@ -20,6 +20,7 @@
 struct line {
     char text[2 * LS_KEY_TEXT_SIZE];
     size_t used;
+    struct ls_uca_tables uca;
 };
 
 static void put(struct line *l, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
@@ -228,7 +229,7 @@ static bool put_text(struct line *l, const struct ls_index_part *part, const uin
 {
     size_t size = weight_size(part->collation);
     bool padded = part->type == LS_TYPE_CHAR && part->collation != LS_COLLATION_BINARY;
-    const struct ls_uca *uca = ls_uca_of(part->collation);
+    const struct ls_uca *uca = ls_uca_of(&l->uca, part->collation);
     bool ok = size > 0 && len % size == 0;
 
     if (uca != NULL) {
@@ -379,10 +380,11 @@ static bool put_columns(struct line *l, const struct ls_index *index, struct ls_
     return ok;
 }
 
-void ls_key_text(const struct ls_index *index, struct ls_piece key, char out[LS_KEY_TEXT_SIZE])
+void ls_key_text(struct ls_uca_tables uca, const struct ls_index *index, struct ls_piece key,
+                 char out[LS_KEY_TEXT_SIZE])
 {
     static const char more[] = "...";
-    struct line l = {.used = 0};
+    struct line l = {.uca = uca};
 
     if (index == NULL || !put_columns(&l, index, key)) {
         l.used = 0;

@@ -8,6 +8,7 @@
 #define LS_PROVIDER_MARIADB_FORMATS_KEY_TEXT_H
 
 #include "plugin/provider/mariadb/formats/frm.h"
+#include "plugin/provider/mariadb/formats/uca.h"
 
 #include "wsrep/base/hash.h"
 
@@ -16,6 +17,7 @@
 /* SQL literals: "42", or "(42, 'ABC')". What cannot be decoded is "0x" and hex: a column, or the
  * whole key, as it is with a NULL index. The result is printable UTF-8. key: without the byte that
  * numbers its index. */
-void ls_key_text(const struct ls_index *index, struct ls_piece key, char out[LS_KEY_TEXT_SIZE]);
+void ls_key_text(struct ls_uca_tables uca, const struct ls_index *index, struct ls_piece key,
+                 char out[LS_KEY_TEXT_SIZE]);
 
 #endif

@@ -2,6 +2,7 @@
  * log. The function's slot is found by its address, so no layout of the class is assumed. */
 #include "plugin/provider/mariadb/hooks/binlog.h"
 
+#include "plugin/provider/mariadb/server/binlog_files.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 

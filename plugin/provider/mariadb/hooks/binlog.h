@@ -11,9 +11,6 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* A tagged Xid is the seqno plus this. The server's own are seqnos and query ids. */
-#define LS_BINLOG_TAG UINT64_C(1000000000000000000)
-
 enum ls_binlog_way {
     LS_BINLOG_PLAIN,
     LS_BINLOG_TAGGED,

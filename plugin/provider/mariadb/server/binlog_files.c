@@ -3,7 +3,6 @@
 #include "plugin/provider/mariadb/server/binlog_files.h"
 
 #include "plugin/binlog/events.h"
-#include "plugin/provider/mariadb/hooks/binlog.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 

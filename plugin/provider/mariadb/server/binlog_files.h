@@ -6,6 +6,9 @@
 
 #include <stdint.h>
 
+/* A tagged Xid is the seqno plus this. The server's own are seqnos and query ids. */
+#define LS_BINLOG_TAG UINT64_C(1000000000000000000)
+
 /* The number in the name of the file that the server is writing. */
 enum ls_rc ls_binlog_current_file(int64_t *number, struct ls_error *err);
 /* The seqno of the last complete transaction with a tagged Xid (binlog.h), in the file with that

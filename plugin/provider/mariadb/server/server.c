@@ -140,6 +140,11 @@ unsigned ls_server_port(void)
     return ls_symbols.port != NULL ? *ls_symbols.port : 0;
 }
 
+struct ls_uca_tables ls_server_uca_tables(void)
+{
+    return (struct ls_uca_tables){ls_symbols.uca_400, ls_symbols.uca_520, ls_symbols.uca_1400};
+}
+
 void ls_server_notify_manager(const char *status)
 {
     char text[LS_WAITING_TEXT_SIZE + 16];

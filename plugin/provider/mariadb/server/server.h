@@ -3,6 +3,8 @@
 #ifndef LS_PROVIDER_MARIADB_SERVER_SERVER_H
 #define LS_PROVIDER_MARIADB_SERVER_SERVER_H
 
+#include "plugin/provider/mariadb/formats/uca.h"
+
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -34,6 +36,7 @@ bool ls_server_binlog_dir(char *out, size_t size);
 /* wsrep_reject_queries is anything but NONE. */
 bool ls_server_rejects_queries(void);
 unsigned ls_server_port(void); /* for SQL clients; 0: none, or unknown */
+struct ls_uca_tables ls_server_uca_tables(void);
 /* The connection whose thread this is; NULL: it has none. */
 void *ls_server_connection(void);
 unsigned long ls_server_connection_id(void); /* its CONNECTION_ID(); 0: none */

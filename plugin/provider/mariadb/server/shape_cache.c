@@ -2,6 +2,7 @@
  * reader that meets half of a write finds no match. */
 #include "plugin/provider/mariadb/server/shape_cache.h"
 
+#include "plugin/provider/mariadb/server/frm_file.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 
 #include <stdatomic.h>

@@ -1,7 +1,5 @@
 /* Reads the first level of the server's weight tables backwards. */
-#include "plugin/provider/mariadb/server/uca.h"
-
-#include "plugin/provider/mariadb/server/symbols.h"
+#include "plugin/provider/mariadb/formats/uca.h"
 
 #include <stdbool.h>
 
@@ -46,25 +44,25 @@ static const struct ls_uca *checked(const void *table, unsigned weight_of_a)
     return plausible && only_weight(uca, 'a') == weight_of_a ? uca : NULL;
 }
 
-const struct ls_uca *ls_uca_of(unsigned collation)
+const struct ls_uca *ls_uca_of(const struct ls_uca_tables *tables, unsigned collation)
 {
     switch (collation) {
     case 192:  /* utf8mb3_unicode_ci */
     case 224:  /* utf8mb4_unicode_ci */
     case 1216: /* and their NO PAD twins */
     case 1248:
-        return checked(ls_symbols.uca_400, 0x0e33);
+        return checked(tables->v400, 0x0e33);
     case 214: /* unicode_520_ci */
     case 246:
     case 1238:
     case 1270:
-        return checked(ls_symbols.uca_520, 0x120f);
+        return checked(tables->v520, 0x120f);
     case 255:  /* utf8mb4_0900_ai_ci */
     case 2048: /* uca1400_ai_ci */
     case 2304:
     case 2052:
     case 2308:
-        return checked(ls_symbols.uca_1400, 0x2075);
+        return checked(tables->v1400, 0x2075);
     default:
         return NULL;
     }

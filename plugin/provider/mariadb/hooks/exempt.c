@@ -1,5 +1,5 @@
 /* Overwrites fields of the connection, and puts their values back. */
-#include "plugin/provider/mariadb/server/exempt.h"
+#include "plugin/provider/mariadb/hooks/exempt.h"
 
 #include "plugin/provider/mariadb/formats/rewrite.h"
 #include "plugin/provider/mariadb/hooks/lock_priority.h"

@@ -1,9 +1,6 @@
-/* Hooks the server's error handler to notice a killed purge thread, and revives it. The
- * hook also serves replace.h and apply_failure.h. */
-#include "plugin/provider/mariadb/hooks/innodb_purge.h"
+/* Recognises a killed purge thread by its error, and revives it. */
+#include "plugin/provider/mariadb/server/innodb_purge.h"
 
-#include "plugin/provider/mariadb/hooks/replace.h"
-#include "plugin/provider/mariadb/server/apply_failure.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 
@@ -17,7 +14,6 @@
 #define THREAD_OF_NO_CLIENT 0
 #define COM_DAEMON 29
 
-static ls_server_error_handler *usual_handler;
 static atomic_bool reviving; /* for good where it cannot be done */
 
 static void *revive(void *connection)
@@ -39,36 +35,27 @@ static void *revive(void *connection)
  * daemons. */
 static bool is_background(void *connection)
 {
-    return connection != NULL && ls_symbols.thread_id(connection) == THREAD_OF_NO_CLIENT &&
+    return connection != NULL && ls_symbols.thread_id != NULL && ls_symbols.command != NULL &&
+           ls_symbols.thread_id(connection) == THREAD_OF_NO_CLIENT &&
            ls_symbols.command(connection) == COM_DAEMON;
 }
 
-/* Every error of the server passes here. The server holds the lock that is needed to revive the
- * connection, so another thread does that. Until then the purge thread reports the error in a loop.
- */
-static void handle_error(unsigned code, const char *text, unsigned long flags)
+/* The server holds the lock that is needed to revive the connection, so another thread does that.
+ * Until then the purge thread reports the error in a loop. */
+bool ls_innodb_purge_handle_error(unsigned code)
 {
     void *connection = code == ER_QUERY_INTERRUPTED ? ls_server_connection() : NULL;
     ls_thread thread;
 
     if (!is_background(connection)) {
-        usual_handler(code, ls_server_error_text(code, text), flags);
-        ls_apply_failure_note(code);
-        ls_replace_note_error();
-    } else if (!atomic_exchange(&reviving, true)) {
+        return false;
+    }
+    if (!atomic_exchange(&reviving, true)) {
         if (ls_thread_start(&thread, "ls-revive", revive, connection)) {
             ls_thread_detach(thread);
         } else {
             atomic_store(&reviving, false);
         }
     }
-}
-
-void ls_innodb_purge_guard(void)
-{
-    if (ls_symbols.error_handler != NULL && ls_symbols.thread_id != NULL &&
-        ls_symbols.command != NULL && *ls_symbols.error_handler != handle_error) {
-        usual_handler = *ls_symbols.error_handler;
-        *ls_symbols.error_handler = handle_error;
-    }
+    return true;
 }

@@ -1,11 +1,10 @@
-/* Notices CREATE OR REPLACE TABLE before the server drops the old table, and writes the statement
- * that drops a table on all nodes.
+/* Notices CREATE OR REPLACE TABLE before the server drops the old table.
  *
  * With a SELECT the statement is a transaction, and the server first calls the provider after the
  * drop. But it syncs its DDL log before, and reports each sync to a callback. That callback
  * also has a partitioned CREATE TABLE ... SELECT replicated, which the server would not do. */
-#ifndef LS_PROVIDER_MARIADB_HOOKS_REPLACE_H
-#define LS_PROVIDER_MARIADB_HOOKS_REPLACE_H
+#ifndef LS_PROVIDER_MARIADB_SERVER_REPLACE_TABLE_H
+#define LS_PROVIDER_MARIADB_SERVER_REPLACE_TABLE_H
 
 #include "plugin/sql/statement.h"
 
@@ -29,10 +28,5 @@ void ls_replace_watch(const struct ls_replace_watcher *w, void *ctx);
 void ls_replace_guard(void);
 /* After the server has raised an error on this thread. */
 void ls_replace_note_error(void);
-
-/* A query event with this text in UTF-8, for free(). It checks no foreign keys. */
-void *ls_replace_query_event(const char *text, size_t *size);
-/* The same with DROP TABLE IF EXISTS, for free(). */
-void *ls_replace_drop_event(const struct ls_table_name *table, size_t *size);
 
 #endif

@@ -5,11 +5,12 @@
  * can no longer open a table with an index on a virtual column, and retries without a pause. Old
  * row versions stay, the process grows by 150 MB/s until the kernel kills it, and a donor never
  * gets past "Stopping purge". */
-#ifndef LS_PROVIDER_MARIADB_HOOKS_INNODB_PURGE_H
-#define LS_PROVIDER_MARIADB_HOOKS_INNODB_PURGE_H
+#ifndef LS_PROVIDER_MARIADB_SERVER_INNODB_PURGE_H
+#define LS_PROVIDER_MARIADB_SERVER_INNODB_PURGE_H
 
-/* From now on, a purge thread that finds itself killed is revived. Call it once the storage engines
- * are up; it may be repeated, and does nothing in other programs. */
-void ls_innodb_purge_guard(void);
+#include <stdbool.h>
+
+/* Returns whether this error is that of a killed purge thread, which is then revived. */
+bool ls_innodb_purge_handle_error(unsigned code);
 
 #endif

@@ -1,18 +1,17 @@
 /* Takes the place of the server's callback for syncs, and does its job as well. The callback
  * also serves data_files.h. */
-#include "plugin/provider/mariadb/hooks/replace.h"
+#include "plugin/provider/mariadb/server/replace_table.h"
 
 #include "plugin/provider/mariadb/formats/frm.h"
 #include "plugin/provider/mariadb/server/data_files.h"
+#include "plugin/provider/mariadb/server/frm_file.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/session.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 
-#include "plugin/binlog/events.h"
 #include "wsrep/api/wsrep_api.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/base/text.h"
-#include "wsrep/os/clock.h"
 #include "wsrep/os/thread.h"
 
 #include <locale.h>
@@ -27,14 +26,7 @@
 #define TYPE_SHARED_NO_READ_WRITE 8 /* what LOCK TABLES ... WRITE holds; DDL holds more */
 #define KEY_EXCLUSIVE 3
 #define NO_TRANSACTION (~0ULL)
-#define VARIABLE_FLAGS 0
-#define VARIABLE_CHARSETS 4
-#define NO_FOREIGN_KEY_CHECKS (1U << 26)
-#define COLLATION_UTF8MB3 33
 
-#define VARIABLES_SIZE 12
-#define QUERY_HEAD (LS_EVENT_HEADER + 13)
-#define DROP "DROP TABLE IF EXISTS "
 #define POLL_US 1000
 #define HEAD_MAX 65536 /* of a statement: its table is named there */
 #define UTF8MB3_MAX 3
@@ -213,66 +205,4 @@ void ls_replace_guard(void)
     if (atomic_load(&watcher) != NULL) {
         ls_symbols.watch_syncs(before_sync, after_sync);
     }
-}
-
-static void put_name(struct ls_writer *w, const char *name)
-{
-    ls_put_u8(w, '`');
-    for (; *name != '\0'; name++) {
-        ls_put_bytes(w, *name == '`' ? "``" : name, *name == '`' ? 2 : 1);
-    }
-    ls_put_u8(w, '`');
-}
-
-/* The origin has dropped the table even if it is a parent, so foreign keys are not checked. */
-static void put_session(struct ls_writer *w)
-{
-    ls_put_u32(w, 0); /* thread */
-    ls_put_u32(w, 0); /* duration */
-    ls_put_u8(w, 0);  /* length of the default database */
-    ls_put_u16(w, 0); /* error */
-    ls_put_u16(w, VARIABLES_SIZE);
-    ls_put_u8(w, VARIABLE_FLAGS);
-    ls_put_u32(w, NO_FOREIGN_KEY_CHECKS);
-    ls_put_u8(w, VARIABLE_CHARSETS);
-    for (int i = 0; i < 3; i++) { /* client, connection, server */
-        ls_put_u16(w, COLLATION_UTF8MB3);
-    }
-    ls_put_u8(w, 0); /* ends the default database */
-}
-
-void *ls_replace_query_event(const char *text, size_t *size)
-{
-    const size_t room = QUERY_HEAD + VARIABLES_SIZE + 1 + strlen(text);
-    uint8_t *event = malloc(room);
-
-    LS_ASSERT(event != NULL);
-    struct ls_writer w = ls_writer_init(event, room);
-    ls_put_u32(&w, (uint32_t)(ls_clock_wall_ms() / 1000));
-    ls_put_u8(&w, LS_EVENT_QUERY);
-    ls_put_u32(&w, ls_symbols.server_id != NULL ? (uint32_t)*ls_symbols.server_id : 0);
-    ls_put_u32(&w, 0); /* the size, below */
-    ls_put_u32(&w, 0); /* its end in a file */
-    ls_put_u16(&w, 0); /* flags */
-    put_session(&w);
-    ls_put_bytes(&w, text, strlen(text));
-    LS_ASSERT(!w.failed);
-    *size = (size_t)(w.pos - event);
-    w = ls_writer_init(event + LS_EVENT_SIZE_AT, sizeof(uint32_t));
-    ls_put_u32(&w, (uint32_t)*size);
-    return event;
-}
-
-void *ls_replace_drop_event(const struct ls_table_name *table, size_t *size)
-{
-    char text[sizeof(DROP) + 2 * sizeof(*table) + 2];
-    struct ls_writer w = ls_writer_init(text, sizeof(text));
-
-    ls_put_bytes(&w, DROP, strlen(DROP));
-    put_name(&w, table->db);
-    ls_put_u8(&w, '.');
-    put_name(&w, table->table);
-    ls_put_u8(&w, 0);
-    LS_ASSERT(!w.failed);
-    return ls_replace_query_event(text, size);
 }

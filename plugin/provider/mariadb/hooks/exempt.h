@@ -1,8 +1,8 @@
 /* Exempts a TOI statement from the limits of this thread's connection, which come from its session,
  * its account or this node's global variables. The other nodes execute the statement whatever
  * happens here, so a limit could only make this node diverge. */
-#ifndef LS_PROVIDER_MARIADB_SERVER_EXEMPT_H
-#define LS_PROVIDER_MARIADB_SERVER_EXEMPT_H
+#ifndef LS_PROVIDER_MARIADB_HOOKS_EXEMPT_H
+#define LS_PROVIDER_MARIADB_HOOKS_EXEMPT_H
 
 #include <stddef.h>
 

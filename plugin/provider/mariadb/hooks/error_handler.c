@@ -1,0 +1,31 @@
+/* Wraps the function in the server's error_handler_hook. */
+#include "plugin/provider/mariadb/hooks/error_handler.h"
+
+#include "plugin/provider/mariadb/server/apply_failure.h"
+#include "plugin/provider/mariadb/server/innodb_purge.h"
+#include "plugin/provider/mariadb/server/replace_table.h"
+#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/symbols.h"
+
+static ls_server_error_handler *usual_handler;
+
+static void handle_error(unsigned code, const char *text, unsigned long flags)
+{
+    if (!ls_innodb_purge_handle_error(code)) {
+        usual_handler(code, ls_server_error_text(code, text), flags);
+        ls_apply_failure_note(code);
+        ls_replace_note_error();
+    }
+}
+
+bool ls_hook_error_handler(void)
+{
+    if (ls_symbols.error_handler == NULL) {
+        return false;
+    }
+    if (*ls_symbols.error_handler != handle_error) {
+        usual_handler = *ls_symbols.error_handler;
+        *ls_symbols.error_handler = handle_error;
+    }
+    return true;
+}

@@ -1,0 +1,82 @@
+/* Writes the event in the layout of the binary log, without a checksum. */
+#include "plugin/provider/mariadb/server/query_event.h"
+
+#include "plugin/provider/mariadb/server/symbols.h"
+
+#include "plugin/binlog/events.h"
+#include "wsrep/base/assert.h"
+#include "wsrep/os/clock.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define VARIABLE_FLAGS 0
+#define VARIABLE_CHARSETS 4
+#define NO_FOREIGN_KEY_CHECKS (1U << 26)
+#define COLLATION_UTF8MB3 33
+
+#define VARIABLES_SIZE 12
+#define QUERY_HEAD (LS_EVENT_HEADER + 13)
+#define DROP "DROP TABLE IF EXISTS "
+
+static void put_name(struct ls_writer *w, const char *name)
+{
+    ls_put_u8(w, '`');
+    for (; *name != '\0'; name++) {
+        ls_put_bytes(w, *name == '`' ? "``" : name, *name == '`' ? 2 : 1);
+    }
+    ls_put_u8(w, '`');
+}
+
+/* The origin has dropped the table even if it is a parent, so foreign keys are not checked. */
+static void put_session(struct ls_writer *w)
+{
+    ls_put_u32(w, 0); /* thread */
+    ls_put_u32(w, 0); /* duration */
+    ls_put_u8(w, 0);  /* length of the default database */
+    ls_put_u16(w, 0); /* error */
+    ls_put_u16(w, VARIABLES_SIZE);
+    ls_put_u8(w, VARIABLE_FLAGS);
+    ls_put_u32(w, NO_FOREIGN_KEY_CHECKS);
+    ls_put_u8(w, VARIABLE_CHARSETS);
+    for (int i = 0; i < 3; i++) { /* client, connection, server */
+        ls_put_u16(w, COLLATION_UTF8MB3);
+    }
+    ls_put_u8(w, 0); /* ends the default database */
+}
+
+void *ls_query_event_create(const char *text, size_t *size)
+{
+    const size_t room = QUERY_HEAD + VARIABLES_SIZE + 1 + strlen(text);
+    uint8_t *event = malloc(room);
+
+    LS_ASSERT(event != NULL);
+    struct ls_writer w = ls_writer_init(event, room);
+    ls_put_u32(&w, (uint32_t)(ls_clock_wall_ms() / 1000));
+    ls_put_u8(&w, LS_EVENT_QUERY);
+    ls_put_u32(&w, ls_symbols.server_id != NULL ? (uint32_t)*ls_symbols.server_id : 0);
+    ls_put_u32(&w, 0); /* the size, below */
+    ls_put_u32(&w, 0); /* its end in a file */
+    ls_put_u16(&w, 0); /* flags */
+    put_session(&w);
+    ls_put_bytes(&w, text, strlen(text));
+    LS_ASSERT(!w.failed);
+    *size = (size_t)(w.pos - event);
+    w = ls_writer_init(event + LS_EVENT_SIZE_AT, sizeof(uint32_t));
+    ls_put_u32(&w, (uint32_t)*size);
+    return event;
+}
+
+void *ls_query_event_drop_table(const struct ls_table_name *table, size_t *size)
+{
+    char text[sizeof(DROP) + 2 * sizeof(*table) + 2];
+    struct ls_writer w = ls_writer_init(text, sizeof(text));
+
+    ls_put_bytes(&w, DROP, strlen(DROP));
+    put_name(&w, table->db);
+    ls_put_u8(&w, '.');
+    put_name(&w, table->table);
+    ls_put_u8(&w, 0);
+    LS_ASSERT(!w.failed);
+    return ls_query_event_create(text, size);
+}
