@@ -15,6 +15,7 @@
 #include "plugin/provider/ddl/surveys.h"
 #include "plugin/provider/delivery/context.h"
 #include "plugin/provider/mariadb/hooks/exempt.h"
+#include "plugin/provider/mariadb/hooks/hooks.h"
 #include "plugin/provider/mariadb/server/innodb.h"
 #include "plugin/provider/mariadb/server/session.h"
 #include "plugin/provider/mariadb/server/symbols.h"
@@ -135,6 +136,7 @@ wsrep_status_t ls_init_provider(wsrep_t *self, const struct wsrep_init_args *arg
     ls_innodb_find(&p->innodb);
     ls_session_find();
     ls_exempt_find();
+    ls_hooks_install(LS_HOOKS_AT_INIT);
     ls_prepare_serve(p);
     ls_client_replace_init(p, ls_commit_release_forgotten);
     atomic_store(&server_logger, args->logger_cb);

@@ -1,8 +1,7 @@
 /* Names the guarantees that are lost with the symbols and layouts that this server lacks. */
 #include "plugin/provider/mariadb/compat.h"
 
-#include "plugin/provider/mariadb/hooks/alter_table.h"
-#include "plugin/provider/mariadb/hooks/binlog.h"
+#include "plugin/provider/mariadb/hooks/hooks.h"
 #include "plugin/provider/mariadb/server/innodb.h"
 #include "plugin/provider/mariadb/server/lock_waits.h"
 #include "plugin/provider/mariadb/server/replayers.h"
@@ -10,6 +9,7 @@
 #include "plugin/provider/mariadb/server/symbols.h"
 
 #include "wsrep/base/logger.h"
+#include "wsrep/os/thread.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -50,6 +50,8 @@ static const struct guarantee {
 static const unsigned tested[] = {101118, 110809};
 #define SERIES "10.11 or 11.8"
 
+static ls_mutex lock = LS_MUTEX_STATIC; /* for `missing` after init */
+
 /* What is missing for one guarantee. */
 struct list {
     unsigned bit;
@@ -77,12 +79,7 @@ static void add_layouts(struct list *l, const struct ls_innodb *innodb)
     if (!ls_server_shows_replicas()) {
         add(l, "layout of LOCK_active_mi", LS_FOR_EARLY_REFUSAL);
     }
-    if (!ls_binlog_layout_is_known()) {
-        add(l, "layout of MYSQL_BIN_LOG", LS_FOR_BINLOG);
-    }
-    if (!ls_nested_layout_is_known()) {
-        add(l, "layout of Sql_cmd_alter_table", LS_FOR_EQUAL_DDL);
-    }
+    ls_hooks_each_missing(add, l);
     if (innodb->strict_mode == NULL) {
         add(l, "innodb_strict_mode", LS_FOR_REFUSED_DDL);
     }
@@ -134,28 +131,71 @@ static void check_release(struct ls_compat *c, const struct ls_innodb *innodb)
     }
 }
 
-void ls_compat_check(struct ls_compat *c, const struct ls_innodb *innodb)
+static bool is_server(void)
 {
-    memset(c, 0, sizeof(*c));
-    if (ls_symbols.version == NULL && ls_symbols.current == NULL &&
-        ls_symbols.shutting_down == NULL) {
-        return;
-    }
-    check_release(c, innodb);
+    return ls_symbols.version != NULL || ls_symbols.current != NULL ||
+           ls_symbols.shutting_down != NULL;
+}
+
+static void list_missing(const struct ls_innodb *innodb, char out[LS_COMPAT_TEXT_SIZE])
+{
+    out[0] = '\0';
     for (size_t i = 0; i < sizeof(guarantees) / sizeof(guarantees[0]); i++) {
         const struct guarantee *g = &guarantees[i];
         struct list l = {.bit = g->bit};
-        size_t used = strlen(c->missing);
+        size_t used = strlen(out);
 
         ls_symbols_each_missing(add, &l);
         if (l.text[0] == '\0') { /* else a layout is unknown merely because its symbols are */
             add_layouts(&l, innodb);
         }
         if (l.text[0] != '\0') {
-            snprintf(c->missing + used, sizeof(c->missing) - used, "%s%s: %s (missing: %s)",
+            snprintf(out + used, LS_COMPAT_TEXT_SIZE - used, "%s%s: %s (missing: %s)",
                      used > 0 ? "; " : "", g->name, g->loss, l.text);
         }
     }
+}
+
+void ls_compat_check(struct ls_compat *c, const struct ls_innodb *innodb)
+{
+    memset(c, 0, sizeof(*c));
+    if (is_server()) {
+        check_release(c, innodb);
+        list_missing(innodb, c->missing);
+    }
+}
+
+static void warn_of_missing(const struct ls_compat *c)
+{
+    if (c->missing[0] != '\0') {
+        ls_warn("This server lacks internals that Lockstep relies on. Use a current, stock "
+                "MariaDB " SERIES
+                ". The node starts without these guarantees (lockstep_server_missing): %s",
+                c->missing);
+    }
+}
+
+void ls_compat_recheck(struct ls_compat *c, const struct ls_innodb *innodb)
+{
+    char now[LS_COMPAT_TEXT_SIZE] = "";
+
+    if (is_server()) {
+        list_missing(innodb, now);
+    }
+    ls_mutex_lock(&lock);
+    if (strcmp(now, c->missing) != 0) {
+        memcpy(c->missing, now, sizeof(now));
+        warn_of_missing(c);
+    }
+    ls_mutex_unlock(&lock);
+}
+
+const char *ls_compat_missing(const struct ls_compat *c, char out[LS_COMPAT_TEXT_SIZE])
+{
+    ls_mutex_lock(&lock);
+    memcpy(out, c->missing, strlen(c->missing) + 1);
+    ls_mutex_unlock(&lock);
+    return out;
 }
 
 void ls_compat_warn(const struct ls_compat *c)
@@ -173,10 +213,5 @@ void ls_compat_warn(const struct ls_compat *c)
                 "test-server' before production use",
                 major, minor, c->release % 100, major, minor, c->oldest % 100);
     }
-    if (c->missing[0] != '\0') {
-        ls_warn("This server lacks internals that Lockstep relies on. Use a current, stock "
-                "MariaDB " SERIES
-                ". The node starts without these guarantees (lockstep_server_missing): %s",
-                c->missing);
-    }
+    warn_of_missing(c);
 }

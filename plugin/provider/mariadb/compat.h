@@ -21,4 +21,10 @@ void ls_compat_check(struct ls_compat *c, const struct ls_innodb *innodb);
 /* One warning for all that is missing, and one for an untested release. */
 void ls_compat_warn(const struct ls_compat *c);
 
+/* Adds what can be verified only once the storage engines are up, and warns again if more is
+ * missing. */
+void ls_compat_recheck(struct ls_compat *c, const struct ls_innodb *innodb);
+/* Copies `missing` on any thread, and returns the copy. */
+const char *ls_compat_missing(const struct ls_compat *c, char out[LS_COMPAT_TEXT_SIZE]);
+
 #endif

@@ -73,7 +73,7 @@ static void write_has_failed(void *p, int64_t seqno)
 
 void ls_node_binlog_open(struct ls_provider *p)
 {
-    if (p->innodb.flush_at_commit != NULL && ls_binlog_hook(write_has_failed, p)) {
+    if (p->innodb.flush_at_commit != NULL && ls_binlog_watch(write_has_failed, p)) {
         p->binlog.after_crash = !p->data.ended_clean;
         atomic_store(&p->binlog.hooked, true);
         find_logged(p);

@@ -1,12 +1,11 @@
-/* Sets up the guards of the server adapter once the storage engine is up, and follows InnoDB's
+/* Installs the hooks of the server adapter once the storage engine is up, and follows InnoDB's
  * settings. */
 #include "plugin/provider/node/storage.h"
 
-#include "plugin/provider/mariadb/hooks/error_handler.h"
 #include "plugin/provider/mariadb/hooks/failed_statement.h"
+#include "plugin/provider/mariadb/hooks/hooks.h"
 #include "plugin/provider/mariadb/server/data_files.h"
 #include "plugin/provider/mariadb/server/innodb.h"
-#include "plugin/provider/mariadb/server/replace_table.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/table_locks.h"
 #include "plugin/provider/mariadb/server/unsynced_commit.h"
@@ -36,14 +35,13 @@ static void keep_order(struct ls_provider *p)
 
 void ls_node_storage_up(struct ls_provider *p)
 {
+    ls_hooks_install(LS_HOOKS_ENGINES_UP);
     if (!atomic_load(&p->state.storage_up)) {
+        ls_compat_recheck(&p->compat, &p->innodb);
         ls_node_binlog_open(p);
     }
     keep_order(p);
-    ls_hook_error_handler();
-    ls_replace_guard();
-    ls_failed_statement_guard();
-    if (atomic_load(&p->commits_early)) {
+    if (atomic_load(&p->commits_early) && ls_failed_statement_sees_commits()) {
         ls_table_locks_watch_writes();
     }
     if (!atomic_exchange(&p->state.storage_up, true)) {

@@ -552,7 +552,7 @@ static void fill_more(struct ls_provider *p, struct text *t)
     add_log_position(p, t);
     add_retention(p, t);
     begin(t, "server_missing");
-    more(t, "%s", p->compat.missing);
+    more(t, "%s", ls_compat_missing(&p->compat, (char[LS_COMPAT_TEXT_SIZE]){0}));
     begin(t, "server_tested");
     more(t, "%s", p->compat.untested ? "OFF" : "ON");
 }

@@ -299,6 +299,6 @@ void ls_complete_alter_start(const struct ls_complete_alter_cluster *calls)
     if (sql_mode != NULL && insert_id != NULL && osu_method != NULL && s->variable_value != NULL &&
         s->query != NULL && s->current_db != NULL && s->replicates != NULL && s->is_local != NULL &&
         s->command != NULL) {
-        (void)ls_alter_table_intercept(alter_table);
+        ls_alter_table_intercept(alter_table);
     }
 }

@@ -2,12 +2,11 @@
  * this takes the place of Sql_cmd_alter_table::execute() in its virtual table. */
 #include "plugin/provider/mariadb/hooks/alter_table.h"
 
+#include "plugin/provider/mariadb/hooks/slots.h"
 #include "plugin/provider/mariadb/server/local_sql.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/session.h"
 #include "plugin/provider/mariadb/server/symbols.h"
-
-#include "wsrep/os/protection.h"
 
 #include <stdatomic.h>
 
@@ -17,30 +16,16 @@ static bool (*_Atomic interceptor)(struct ls_parsed_alter *statement);
  * that has a result. */
 static bool execute_alter(void *statement, void *thd)
 {
-    const bool ok = atomic_load(&interceptor)(statement);
+    bool (*fn)(struct ls_parsed_alter *) = atomic_load(&interceptor);
 
+    if (fn == NULL) {
+        return ls_symbols.execute_alter(statement, thd);
+    }
+    const bool ok = fn(statement);
     if (!ok && ls_session_error() == 0 && ls_server_is_killed()) {
         ls_symbols.report_error(LS_ER_QUERY_INTERRUPTED, "Query execution was interrupted", 0);
     }
     return !ok;
-}
-
-static ls_server_execute **find_slot(void)
-{
-    const struct ls_symbols *s = &ls_symbols;
-
-    for (size_t i = 0; s->alter_table != NULL && i < s->alter_table_size / sizeof(void *); i++) {
-        if (s->alter_table[i] == execute_alter ||
-            (s->execute_alter != NULL && s->alter_table[i] == s->execute_alter)) {
-            return &s->alter_table[i];
-        }
-    }
-    return NULL;
-}
-
-bool ls_nested_layout_is_known(void)
-{
-    return find_slot() != NULL;
 }
 
 static bool has_symbols(void)
@@ -52,16 +37,18 @@ static bool has_symbols(void)
            s->status != NULL && s->push_handler != NULL && s->pop_handler != NULL;
 }
 
-bool ls_alter_table_intercept(bool (*fn)(struct ls_parsed_alter *statement))
+bool ls_hook_alter_table(void)
 {
-    ls_server_execute **slot = has_symbols() ? find_slot() : NULL;
+    const struct ls_symbols *s = &ls_symbols;
+    void *slot = ls_slot_find((void *)s->alter_table, s->alter_table_size,
+                              (ls_slot_function *)s->execute_alter);
 
-    if (slot == NULL || !ls_protection_allow_writes((void *)slot)) {
-        return false;
-    }
+    return has_symbols() && ls_slot_replace(slot, (ls_slot_function *)execute_alter);
+}
+
+void ls_alter_table_intercept(bool (*fn)(struct ls_parsed_alter *statement))
+{
     atomic_store(&interceptor, fn);
-    *slot = execute_alter;
-    return true;
 }
 
 bool ls_alter_table_proceed(struct ls_parsed_alter *statement)

@@ -2,6 +2,7 @@
  * log. The function's slot is found by its address, so no layout of the class is assumed. */
 #include "plugin/provider/mariadb/hooks/binlog.h"
 
+#include "plugin/provider/mariadb/hooks/slots.h"
 #include "plugin/provider/mariadb/server/binlog_files.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/symbols.h"
@@ -10,11 +11,10 @@
 
 #define OPTION_BIN_LOG (1LL << 18)
 #define OTHER_DOMAIN 0xa5c3e197u /* an unlikely one */
-#define TABLE_WORDS_MAX 128
-#define TABLE_HEAD 2 /* words before the first function */
+#define TABLE_HEAD 2             /* words before the first function */
 
 static const void *logging_variable, *options_variable, *gtid_variable, *domain_variable;
-static ls_server_log_commit *table[TABLE_WORDS_MAX];
+static bool is_hooked;
 static void (*on_failure)(void *ctx, int64_t seqno);
 static void *on_failure_ctx;
 
@@ -73,46 +73,23 @@ static int log_commit(void *log, void *connection, unsigned long long xid, bool 
     return cookie;
 }
 
-/* 0: not found. */
-static size_t find_slot(void)
-{
-    const struct ls_symbols *s = &ls_symbols;
-    size_t words = s->binlog_table_size / sizeof(table[0]);
-
-    if (s->binlog_object == NULL || s->log_commit == NULL || words > TABLE_WORDS_MAX) {
-        return 0;
-    }
-    for (size_t i = TABLE_HEAD; i < words; i++) {
-        if (s->binlog_table[i] == s->log_commit) {
-            return i;
-        }
-    }
-    return 0;
-}
-
-bool ls_binlog_layout_is_known(void)
-{
-    return find_slot() != 0 && (*ls_symbols.binlog_object == ls_symbols.binlog_table + TABLE_HEAD ||
-                                *ls_symbols.binlog_object == table + TABLE_HEAD);
-}
-
-static void note_missing(void *ctx, const char *symbol, unsigned guarantees)
-{
-    *(bool *)ctx |= (guarantees & LS_FOR_BINLOG) != 0;
-}
-
 static const void *find_variable(const char *name)
 {
     return ls_symbols.find_variable(name, strlen(name));
 }
 
-bool ls_binlog_hook(void (*failed)(void *ctx, int64_t seqno), void *ctx)
+bool ls_hook_binlog_commit(void)
 {
-    bool missing = false;
+    const struct ls_symbols *s = &ls_symbols;
+    void *slot = ls_slot_find((const void *)s->binlog_table, s->binlog_table_size,
+                              (ls_slot_function *)s->log_commit);
 
-    ls_symbols_each_missing(note_missing, &missing);
-    if (missing || !*ls_symbols.has_binlog || !ls_binlog_layout_is_known()) {
+    if (!ls_symbols_cover(LS_FOR_BINLOG) || slot == NULL ||
+        *s->binlog_object != s->binlog_table + TABLE_HEAD) {
         return false;
+    }
+    if (!*s->has_binlog) {
+        return true;
     }
     logging_variable = find_variable("sql_log_bin");
     options_variable = find_variable("sql_log_off");
@@ -122,15 +99,15 @@ bool ls_binlog_hook(void (*failed)(void *ctx, int64_t seqno), void *ctx)
         gtid_variable == NULL) {
         return false;
     }
+    is_hooked = ls_slot_replace(slot, (ls_slot_function *)log_commit);
+    return is_hooked;
+}
+
+bool ls_binlog_watch(void (*failed)(void *ctx, int64_t seqno), void *ctx)
+{
     on_failure = failed;
     on_failure_ctx = ctx;
-    if (*ls_symbols.binlog_object != table + TABLE_HEAD) {
-        /* The server's table is read-only. The provider is never unloaded. */
-        memcpy((void *)table, (const void *)ls_symbols.binlog_table, ls_symbols.binlog_table_size);
-        table[find_slot()] = log_commit;
-        __atomic_store_n(ls_symbols.binlog_object, table + TABLE_HEAD, __ATOMIC_RELEASE);
-    }
-    return true;
+    return is_hooked;
 }
 
 void ls_binlog_commit_as(int64_t seqno, enum ls_binlog_way way)

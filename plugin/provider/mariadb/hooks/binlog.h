@@ -17,14 +17,14 @@ enum ls_binlog_way {
     LS_BINLOG_OMITTED, /* the binary log has it already */
 };
 
-/* Whether this server has the layout that ls_binlog_hook() needs. */
-bool ls_binlog_layout_is_known(void);
-/* Call it once, when the storage engines are up. False: the server has no binary log or lacks what
+/* For hooks.c. Without log_bin it only verifies the place. */
+bool ls_hook_binlog_commit(void);
+/* Call it once, when the hooks are installed. False: the server has no binary log or lacks what
  * is needed, and the next three functions must not be called.
  *
  * The server leaves the commit order before it writes a commit. If that write fails, it rolls the
  * transaction back and tells the provider nothing. `failed` is called before that rollback. */
-bool ls_binlog_hook(void (*failed)(void *ctx, int64_t seqno), void *ctx);
+bool ls_binlog_watch(void (*failed)(void *ctx, int64_t seqno), void *ctx);
 
 /* How the commit for which this thread has just entered the commit order is written. */
 void ls_binlog_commit_as(int64_t seqno, enum ls_binlog_way way);
@@ -39,11 +39,11 @@ void ls_binlog_omit_by_gtid(int64_t seqno);
 void ls_binlog_resume(void);
 /* Before an applier gets a fragment. The server clears gtid_seq_no when it logs a commit, so that
  * stays set after one that it has not logged. It would then store the fragment with an event in the
- * binary log that has no valid checksum. Does nothing without ls_binlog_hook(). */
+ * binary log that has no valid checksum. Does nothing without the hook. */
 void ls_binlog_forget_gtid(void);
 /* Returns a client's session to the node's own GTID domain after a TOI statement has failed. The
  * server does that only when it logs one. The session's next unreplicated event would otherwise get
- * the statement's GTID, behind later ones. Does nothing without ls_binlog_hook(). */
+ * the statement's GTID, behind later ones. Does nothing without the hook. */
 void ls_binlog_drop_gtid(void);
 /* A server that bootstraps continues the GTIDs that its binary log has in wsrep_gtid_domain_id.
  * While this thread hides that domain, it finds none and continues those of InnoDB's position, as

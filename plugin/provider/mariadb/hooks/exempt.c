@@ -23,6 +23,7 @@
 #define TRUSTED "/* lockstep: trusted */ "
 
 static const void *trust_variable;
+static bool silences_timers;
 
 /* All are as wide as a long. */
 static struct limit {
@@ -52,7 +53,6 @@ static _Thread_local struct {
 
 void ls_exempt_find(void)
 {
-    ls_lock_priority_start();
     for (size_t i = 0; ls_symbols.find_variable != NULL && i < LIMIT_COUNT; i++) {
         limits[i].variable = ls_symbols.find_variable(limits[i].name, strlen(limits[i].name));
     }
@@ -92,13 +92,19 @@ static void silence_timer(void *connection)
 {
     unsigned long *words = connection;
 
-    for (size_t i = 0; ls_symbols.on_timeout != NULL && i < TIMER_WITHIN; i++) {
+    for (size_t i = 0; silences_timers && i < TIMER_WITHIN; i++) {
         if (words[i] == (uintptr_t)ls_symbols.on_timeout && words[i + 1] == (uintptr_t)connection) {
             overwrite(&words[i], (uintptr_t)ignore_timeout);
             await_timeouts();
             return;
         }
     }
+}
+
+bool ls_hook_statement_timer(void)
+{
+    silences_timers = ls_symbols.on_timeout != NULL;
+    return silences_timers;
 }
 
 static void lift_limits(void *connection, bool is_applier)

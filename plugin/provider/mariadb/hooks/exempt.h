@@ -4,6 +4,7 @@
 #ifndef LS_PROVIDER_MARIADB_HOOKS_EXEMPT_H
 #define LS_PROVIDER_MARIADB_HOOKS_EXEMPT_H
 
+#include <stdbool.h>
 #include <stddef.h>
 
 struct ls_innodb;
@@ -21,5 +22,8 @@ void ls_exempt_origin(const struct ls_innodb *innodb);
 /* Also from the checks that only the client's session can pass, and has passed. */
 void ls_exempt_applier(const void *events, size_t size);
 void ls_exempt_end(void);
+
+/* For hooks.c. From now on an exemption replaces the callback of the connection's timer. */
+bool ls_hook_statement_timer(void);
 
 #endif

@@ -2,12 +2,11 @@
  * from the latter, whose rollback function is exported. */
 #include "plugin/provider/mariadb/hooks/failed_statement.h"
 
+#include "plugin/provider/mariadb/hooks/slots.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 #include "plugin/provider/mariadb/server/table_locks.h"
 #include "plugin/provider/mariadb/server/unsynced_commit.h"
-
-#include "wsrep/base/logger.h"
 
 #include <stdatomic.h>
 #include <stddef.h>
@@ -101,12 +100,6 @@ static int roll_back_events(uintptr_t a, uintptr_t b, uintptr_t c)
     return result;
 }
 
-static void note_missing(void *missing, const char *symbol, unsigned guarantees)
-{
-    (void)symbol;
-    *(bool *)missing = *(bool *)missing || (guarantees & LS_FOR_ROLLBACK) != 0;
-}
-
 static bool find_slots(ls_storage_call *const *binlog, size_t *savepoint, size_t *rollback)
 {
     const void *known =
@@ -122,35 +115,69 @@ static bool find_slots(ls_storage_call *const *binlog, size_t *savepoint, size_t
            binlog[*savepoint + TO_RELEASE] == NULL && binlog[*savepoint + TO_COMMIT] != NULL;
 }
 
-static void wrap(ls_storage_call **slot, ls_storage_call **original, ls_storage_call *wrapper)
+/* The two handlertons, and the slots that they have in common. */
+static struct {
+    ls_storage_call **binlog, **innodb;
+    size_t savepoint, commit, rollback;
+    bool verified;
+} places;
+
+/* Verifies the places only once, because the hooks change what is there. */
+static bool find_places(void)
 {
-    *original = *slot;
-    __atomic_store_n(slot, wrapper, __ATOMIC_RELEASE);
+    const struct ls_symbols *s = &ls_symbols;
+
+    if (places.verified || !ls_symbols_cover(LS_FOR_ROLLBACK)) {
+        return places.verified;
+    }
+    places.binlog = (ls_storage_call **)(s->binlog != NULL ? *s->binlog : s->binlog_11);
+    places.innodb = (ls_storage_call **)s->find_engine(NULL, DB_TYPE_INNODB);
+    if (places.binlog == NULL || places.innodb == NULL ||
+        !find_slots(places.binlog, &places.savepoint, &places.rollback)) {
+        return false;
+    }
+    places.commit = places.savepoint + TO_COMMIT;
+    places.verified = places.innodb[places.savepoint] != NULL &&
+                      places.innodb[places.commit] != NULL &&
+                      places.innodb[places.rollback] != NULL;
+    return places.verified;
 }
 
-/* The provider is never unloaded, so the wrappers stay. */
-static void wrap_engines(void)
+static bool wrap(ls_storage_call **slot, ls_storage_call **original, ls_storage_call *wrapper)
 {
-    ls_storage_call **binlog =
-        (ls_storage_call **)(ls_symbols.binlog != NULL ? *ls_symbols.binlog : ls_symbols.binlog_11);
-    ls_storage_call **innodb = (ls_storage_call **)ls_symbols.find_engine(NULL, DB_TYPE_INNODB);
-    size_t savepoint, rollback;
+    *original = *slot;
+    return ls_slot_replace((void *)slot, (ls_slot_function *)wrapper);
+}
 
-    if (innodb == NULL) {
-        return;
+bool ls_hook_binlog_rollback(void)
+{
+    return find_places() &&
+           wrap(&places.binlog[places.rollback], &binlog_rollback, roll_back_events);
+}
+
+bool ls_hook_innodb_rollback(void)
+{
+    return find_places() && wrap(&places.innodb[places.rollback], &innodb_rollback, roll_back);
+}
+
+bool ls_hook_innodb_commit(void)
+{
+    if (!find_places() || !wrap(&places.innodb[places.commit], &innodb_commit, commit)) {
+        return false;
     }
-    if (binlog == NULL || !find_slots(binlog, &savepoint, &rollback) || innodb[savepoint] == NULL ||
-        innodb[savepoint + TO_COMMIT] == NULL || innodb[rollback] == NULL) {
-        ls_warn("The layout of this server's storage engines is unknown. Rows of a failed "
-                "statement with a trigger or function may stay on some nodes. Use a stock MariaDB "
-                "10.11 or 11.8");
-        return;
-    }
-    wrap(&binlog[rollback], &binlog_rollback, roll_back_events);
-    wrap(&innodb[rollback], &innodb_rollback, roll_back);
-    wrap(&innodb[savepoint + TO_COMMIT], &innodb_commit, commit);
-    wrap(&innodb[savepoint], &innodb_savepoint, set_savepoint);
-    ls_unsynced_commit_find(&innodb[savepoint + TO_COMMIT], rollback - savepoint - TO_COMMIT);
+    ls_unsynced_commit_find(&places.innodb[places.commit], places.rollback - places.commit);
+    return true;
+}
+
+bool ls_hook_innodb_savepoint(void)
+{
+    return find_places() &&
+           wrap(&places.innodb[places.savepoint], &innodb_savepoint, set_savepoint);
+}
+
+bool ls_failed_statement_sees_commits(void)
+{
+    return innodb_commit != NULL;
 }
 
 void ls_failed_statement_ask(ls_has_lost_rows *has_lost_rows, void *ctx)
@@ -159,17 +186,6 @@ void ls_failed_statement_ask(ls_has_lost_rows *has_lost_rows, void *ctx)
         has_lost_ctx = ctx;
     }
     atomic_store(&has_lost, has_lost_rows);
-}
-
-void ls_failed_statement_guard(void)
-{
-    static atomic_bool tried;
-    bool missing = false;
-
-    ls_symbols_each_missing(note_missing, &missing);
-    if (!missing && !atomic_exchange(&tried, true)) {
-        wrap_engines();
-    }
 }
 
 /* The kill keeps the server from forgetting the transaction. The request covers a fragment that is

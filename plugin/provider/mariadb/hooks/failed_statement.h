@@ -17,9 +17,14 @@ typedef bool ls_has_lost_rows(void *ctx, uint64_t trx_id);
 
 /* Call it with NULL before ctx ends. */
 void ls_failed_statement_ask(ls_has_lost_rows *has_lost_rows, void *ctx);
-/* Call it when the storage engines are up. Only the first call does anything. It warns if this
- * server's layout is unknown. */
-void ls_failed_statement_guard(void);
+
+/* For hooks.c. */
+bool ls_hook_binlog_rollback(void);
+bool ls_hook_innodb_rollback(void);
+bool ls_hook_innodb_commit(void);
+bool ls_hook_innodb_savepoint(void);
+/* Whether InnoDB's commit is wrapped, so that ls_table_locks_note_write() is called. */
+bool ls_failed_statement_sees_commits(void);
 
 /* For a transaction that fails while a trigger or function may be running. The server cannot roll
  * it back there, and would forget that it must: its rows would stay on this node only. Call it on

@@ -2,15 +2,13 @@
  * for the awaited locks of a deadlock, and fails the lightest. */
 #include "plugin/provider/mariadb/hooks/lock_priority.h"
 
+#include "plugin/provider/mariadb/hooks/slots.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 #include "plugin/provider/mariadb/server/table_locks.h"
-
-#include "wsrep/os/protection.h"
 
 #include <stdatomic.h>
 #include <stddef.h>
 
-#define TABLE_WORDS 6
 #define OWNER_WITHIN 9   /* words from the start of a ticket */
 #define HEAVIEST 1000000 /* DDL has 100, and a victim gains 1 each time */
 #define APPLIER_WEIGHT (HEAVIEST / 2)
@@ -31,16 +29,13 @@ static unsigned weigh(void *const *ticket)
     return ls_symbols.weigh_lock(ticket) + (is_ordered ? APPLIER_WEIGHT : 0);
 }
 
-/* The provider is never unloaded, so the replacement stays. */
-void ls_lock_priority_start(void)
+bool ls_hook_lock_priority(void)
 {
-    ls_server_weigh **table = ls_symbols.weigh_lock != NULL ? ls_symbols.ticket_table : NULL;
+    const struct ls_symbols *s = &ls_symbols;
+    void *slot = ls_slot_find((void *)s->ticket_table, s->ticket_table_size,
+                              (ls_slot_function *)s->weigh_lock);
 
-    for (size_t i = 0; table != NULL && i < TABLE_WORDS; i++) {
-        if (table[i] == ls_symbols.weigh_lock && ls_protection_allow_writes((void *)&table[i])) {
-            __atomic_store_n(&table[i], weigh, __ATOMIC_RELEASE);
-        }
-    }
+    return ls_slot_replace(slot, (ls_slot_function *)weigh);
 }
 
 void ls_lock_priority_give(void *connection)

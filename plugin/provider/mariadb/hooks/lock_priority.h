@@ -6,8 +6,10 @@
 #ifndef LS_PROVIDER_MARIADB_HOOKS_LOCK_PRIORITY_H
 #define LS_PROVIDER_MARIADB_HOOKS_LOCK_PRIORITY_H
 
-/* At init. Does nothing on a server that lacks the symbols. */
-void ls_lock_priority_start(void);
+#include <stdbool.h>
+
+/* For hooks.c. */
+bool ls_hook_lock_priority(void);
 /* This connection wins its deadlocks from now on; NULL: none does. TOI statements run one at a
  * time. */
 void ls_lock_priority_give(void *connection);

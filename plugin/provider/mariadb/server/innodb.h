@@ -63,7 +63,7 @@ bool ls_innodb_read_redo(const struct ls_innodb *innodb, struct ls_redo *out);
 bool ls_innodb_syncs_prepares(const struct ls_innodb *innodb);
 /* Otherwise sets it to 1, and logs why. The storage engine must be up. */
 void ls_innodb_require_syncs(const struct ls_innodb *innodb, const char *why);
-/* Does so if there is a binary log. For a server in which ls_binlog_hook() fails. */
+/* Does so if there is a binary log. For a server in which ls_binlog_watch() fails. */
 void ls_innodb_keep_order(const struct ls_innodb *innodb);
 /* Warns if that is needed and the setting was not found. */
 void ls_innodb_check_order(const struct ls_innodb *innodb);

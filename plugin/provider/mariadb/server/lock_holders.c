@@ -8,19 +8,12 @@
 
 #define KILL_CONNECTION_HARD 13
 
-static void note_missing(void *missing, const char *symbol, unsigned guarantees)
-{
-    (void)symbol;
-    *(bool *)missing |= (guarantees & (LS_FOR_ALTER | LS_FOR_DEADLOCK)) != 0;
-}
-
 bool ls_lock_holders_known(void)
 {
     const struct ls_symbols *s = &ls_symbols;
     bool missing = s->transaction_id == NULL || s->kill_level == NULL || s->interrupt == NULL;
 
-    ls_symbols_each_missing(note_missing, &missing);
-    return !missing;
+    return !missing && ls_symbols_cover(LS_FOR_ALTER | LS_FOR_DEADLOCK);
 }
 
 uint64_t ls_lock_holder_transaction(const void *connection)

@@ -1,9 +1,7 @@
-/* Takes the place of the server's callback for syncs, and does its job as well. The callback
- * also serves data_files.h. */
+/* Finds the statement's table among the session's locks, at each sync of the server. */
 #include "plugin/provider/mariadb/server/replace_table.h"
 
 #include "plugin/provider/mariadb/formats/frm.h"
-#include "plugin/provider/mariadb/server/data_files.h"
 #include "plugin/provider/mariadb/server/frm_file.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/session.h"
@@ -21,7 +19,6 @@
 #include <wctype.h>
 
 /* Values of the server's enums and flags. */
-#define THD_WAIT_SYNC 10
 #define NAMESPACE_TABLE 2
 #define TYPE_SHARED_NO_READ_WRITE 8 /* what LOCK TABLES ... WRITE holds; DDL holds more */
 #define KEY_EXCLUSIVE 3
@@ -158,32 +155,12 @@ void ls_replace_note_error(void)
     atomic_fetch_sub(&calls, 1);
 }
 
-static void before_sync(void)
+void ls_replace_note_sync(void)
 {
-    ls_symbols.wait_begin(NULL, THD_WAIT_SYNC);
-    ls_data_files_before_server_sync();
-    if (ls_session_creates_table()) {
+    if (atomic_load(&watcher) != NULL && ls_session_creates_table()) {
         notice(ls_server_connection());
         replicate_partitioned(ls_server_connection());
     }
-}
-
-static void after_sync(void)
-{
-    ls_symbols.wait_end(NULL);
-}
-
-static bool has_symbols(void)
-{
-    const struct ls_symbols *s = &ls_symbols;
-
-    return s->watch_syncs != NULL && s->wait_begin != NULL && s->wait_end != NULL &&
-           s->query != NULL && s->current_db != NULL && s->lower_case_names != NULL &&
-           s->lock_context != NULL && s->owns_lock != NULL && s->is_applying != NULL &&
-           s->is_toi != NULL && s->is_local != NULL && s->transaction_id != NULL &&
-           s->replicates != NULL && s->transaction_state != NULL && s->status != NULL &&
-           s->error_handler != NULL && s->convert != NULL && s->utf8mb3 != NULL &&
-           s->client_charset != NULL;
 }
 
 void ls_replace_watch(const struct ls_replace_watcher *w, void *ctx)
@@ -193,16 +170,8 @@ void ls_replace_watch(const struct ls_replace_watcher *w, void *ctx)
         while (atomic_load(&calls) > 0) {
             ls_thread_sleep(POLL_US);
         }
-    } else if (has_symbols()) {
+    } else if (ls_symbols_cover(LS_FOR_REPLACE)) {
         atomic_store(&watcher_ctx, ctx);
         atomic_store(&watcher, w);
-        ls_replace_guard();
-    }
-}
-
-void ls_replace_guard(void)
-{
-    if (atomic_load(&watcher) != NULL) {
-        ls_symbols.watch_syncs(before_sync, after_sync);
     }
 }

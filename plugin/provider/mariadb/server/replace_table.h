@@ -24,8 +24,8 @@ struct ls_replace_watcher {
 
 /* w NULL: ends the calls, and waits for those in progress. */
 void ls_replace_watch(const struct ls_replace_watcher *w, void *ctx);
-/* Once the server is up: the thread pool starts after the provider, and takes the callback back. */
-void ls_replace_guard(void);
+/* Before the server syncs a file on this thread. */
+void ls_replace_note_sync(void);
 /* After the server has raised an error on this thread. */
 void ls_replace_note_error(void);
 

@@ -52,6 +52,7 @@ void ls_symbols_load(void)
         ls_symbols.replayers_lock_size = size_of("LOCK_wsrep_replaying");
         ls_symbols.binlog_table_size = size_of("_ZTV13MYSQL_BIN_LOG");
         ls_symbols.alter_table_size = size_of("_ZTV19Sql_cmd_alter_table");
+        ls_symbols.ticket_table_size = size_of("_ZTV10MDL_ticket");
         loaded = true;
     }
     ls_mutex_unlock(&lock);
@@ -86,4 +87,17 @@ void ls_symbols_each_missing(void (*fn)(void *ctx, const char *symbol, unsigned 
             fn(ctx, e->symbol, e->guarantees);
         }
     }
+}
+
+static void note_lost(void *lost, const char *symbol, unsigned guarantees)
+{
+    *(unsigned *)lost |= guarantees;
+}
+
+bool ls_symbols_cover(unsigned guarantees)
+{
+    unsigned lost = 0;
+
+    ls_symbols_each_missing(note_lost, &lost);
+    return (lost & guarantees) == 0;
 }

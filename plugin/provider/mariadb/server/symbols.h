@@ -87,7 +87,30 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
 /* FN(guarantees, field, symbol, result, parameters...) and VAR(guarantees, field, symbol, type).
  * A `void *thd` is a connection. Guarantees 0: the server may lack it and nothing is lost. Of two
  * fields that differ by the suffix _11, one is enough. */
-#define LS_SYMBOLS(FN, VAR)                                                                        \
+#define LS_SYMBOLS(FN, VAR) LS_HOOK_SYMBOLS(FN, VAR) LS_CALL_SYMBOLS(FN, VAR)
+
+/* The places that are patched, and the functions that were there. Only hooks/ may use these. */
+#define LS_HOOK_SYMBOLS(FN, VAR)                                                                   \
+    FN(LS_FOR_ROLLBACK, find_engine, "_Z25ha_resolve_by_legacy_typeP3THD14legacy_db_type", void *, \
+       void *thd, int type)                                                                        \
+    VAR(LS_FOR_ROLLBACK, roll_back, "_Z15binlog_rollbackP10handlertonP3THDb", const void)          \
+    VAR(LS_FOR_ROLLBACK, roll_back_11, "_Z15binlog_rollbackP3THDb", const void)                    \
+    FN(LS_FOR_REPLACE | LS_FOR_DURABILITY, watch_syncs, "thr_set_sync_wait_callback", void,        \
+       void (*before)(void), void (*after)(void))                                                  \
+    VAR(LS_FOR_PURGE | LS_FOR_REPLACE, error_handler, "error_handler_hook",                        \
+        ls_server_error_handler *)                                                                 \
+    FN(LS_FOR_EQUAL_DDL, on_timeout, "thd_kill_timeout", void, void *thd)                          \
+    VAR(LS_FOR_EQUAL_DDL, ticket_table, "_ZTV10MDL_ticket", ls_server_weigh *)                     \
+    VAR(LS_FOR_EQUAL_DDL, weigh_lock, "_ZNK10MDL_ticket19get_deadlock_weightEv", ls_server_weigh)  \
+    VAR(LS_FOR_EQUAL_DDL, alter_table, "_ZTV19Sql_cmd_alter_table", ls_server_execute *)           \
+    VAR(LS_FOR_EQUAL_DDL, execute_alter, "_ZN19Sql_cmd_alter_table7executeEP3THD",                 \
+        ls_server_execute)                                                                         \
+    VAR(LS_FOR_BINLOG, binlog_object, "mysql_bin_log", ls_server_log_commit *const *)              \
+    VAR(LS_FOR_BINLOG, binlog_table, "_ZTV13MYSQL_BIN_LOG", ls_server_log_commit *const)           \
+    VAR(LS_FOR_BINLOG, log_commit, "_ZN13MYSQL_BIN_LOG13log_and_orderEP3THDybbb",                  \
+        ls_server_log_commit)
+
+#define LS_CALL_SYMBOLS(FN, VAR)                                                                   \
     /* shared by several guarantees */                                                             \
     VAR(0, version, "server_version", const char)                                                  \
     FN(LS_FOR_CONNECTION | LS_FOR_BINLOG, current, "_current_thd", void *, void)                   \
@@ -111,10 +134,6 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
        void *thd, bool all, void *engine, unsigned long long id)                                   \
     FN(LS_FOR_ROLLBACK, row_cache, "_Z15wsrep_get_cacheP3THDb", void *, void *thd, bool of_trx)    \
     FN(LS_FOR_ROLLBACK, cache_size, "my_b_safe_tell", unsigned long long, void *cache)             \
-    FN(LS_FOR_ROLLBACK, find_engine, "_Z25ha_resolve_by_legacy_typeP3THD14legacy_db_type", void *, \
-       void *thd, int type)                                                                        \
-    VAR(LS_FOR_ROLLBACK, roll_back, "_Z15binlog_rollbackP10handlertonP3THDb", const void)          \
-    VAR(LS_FOR_ROLLBACK, roll_back_11, "_Z15binlog_rollbackP3THDb", const void)                    \
     FN(LS_FOR_ROLLBACK, has_rows, "_Z28stmt_has_updated_trans_tablePK3THD", bool, const void *thd) \
     FN(LS_FOR_ROLLBACK, abort_self, "wsrep_thd_self_abort", void, void *thd)                       \
     FN(LS_FOR_ROLLBACK, interrupt, "_ZN3THD14awake_no_mutexE12killed_state", void, void *thd,      \
@@ -149,8 +168,6 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
        const char *db, const char *table)                                                          \
     VAR(LS_FOR_REFUSED_DDL, alias_charset, "table_alias_charset", const void *const)               \
     /* CREATE OR REPLACE TABLE ... SELECT is noticed before it drops the old table */              \
-    FN(LS_FOR_REPLACE | LS_FOR_DURABILITY, watch_syncs, "thr_set_sync_wait_callback", void,        \
-       void (*before)(void), void (*after)(void))                                                  \
     FN(LS_FOR_REPLACE, current_db, "thd_current_db", const struct ls_server_text *, void *thd)     \
     FN(LS_FOR_REPLACE, client_charset, "thd_charset", const void *, void *thd)                     \
     VAR(LS_FOR_REPLACE, utf8mb3, "my_charset_utf8mb3_general_ci", const void)                      \
@@ -180,14 +197,8 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
        struct ls_server_account *out, bool role)                                                   \
     VAR(LS_FOR_EQUAL_DDL, applier_user, "wsrep_user", const char *const)                           \
     FN(LS_FOR_EQUAL_DDL, end_timer, "thr_timer_end", void, void *timer)                            \
-    FN(LS_FOR_EQUAL_DDL, on_timeout, "thd_kill_timeout", void, void *thd)                          \
     FN(LS_FOR_EQUAL_DDL, find_temporary, "_ZN3THD31find_tmp_table_share_w_base_keyEPKcj", void *,  \
        void *thd, const char *key, unsigned len)                                                   \
-    VAR(LS_FOR_EQUAL_DDL, ticket_table, "_ZTV10MDL_ticket", ls_server_weigh *)                     \
-    VAR(LS_FOR_EQUAL_DDL, weigh_lock, "_ZNK10MDL_ticket19get_deadlock_weightEv", ls_server_weigh)  \
-    VAR(LS_FOR_EQUAL_DDL, alter_table, "_ZTV19Sql_cmd_alter_table", ls_server_execute *)           \
-    VAR(LS_FOR_EQUAL_DDL, execute_alter, "_ZN19Sql_cmd_alter_table7executeEP3THD",                 \
-        ls_server_execute)                                                                         \
     VAR(LS_FOR_EQUAL_DDL, execute_text, "_ZN21Execute_sql_statement19execute_server_codeEP3THD",   \
         ls_server_execute)                                                                         \
     FN(LS_FOR_EQUAL_DDL, begin_statement, "_ZN18Prepared_statementC1EP3THD", void,                 \
@@ -277,10 +288,6 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     VAR(LS_FOR_DURABILITY | LS_FOR_BINLOG, has_binlog, "opt_bin_log", const bool)                  \
     FN(LS_FOR_DURABILITY | LS_FOR_BINLOG, flush_logs, "_Z13ha_flush_logsv", bool, void)            \
     /* log_bin without a sync of InnoDB */                                                         \
-    VAR(LS_FOR_BINLOG, binlog_object, "mysql_bin_log", ls_server_log_commit *const *)              \
-    VAR(LS_FOR_BINLOG, binlog_table, "_ZTV13MYSQL_BIN_LOG", ls_server_log_commit *const)           \
-    VAR(LS_FOR_BINLOG, log_commit, "_ZN13MYSQL_BIN_LOG13log_and_orderEP3THDybbb",                  \
-        ls_server_log_commit)                                                                      \
     FN(LS_FOR_BINLOG, last_gtid, "_ZN13MYSQL_BIN_LOG29lookup_domain_in_binlog_stateEjP8rpl_gtid",  \
        bool, void *log, unsigned domain, struct ls_server_gtid *out)                               \
     VAR(LS_FOR_BINLOG, binlog_index, "log_bin_index", const char *const)                           \
@@ -294,8 +301,6 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     VAR(LS_FOR_RECOVERY, base_dir, "mysql_home", const char)                                       \
     VAR(LS_FOR_RECOVERY, plugin_dir, "opt_plugin_dir", const char)                                 \
     /* InnoDB's purge */                                                                           \
-    VAR(LS_FOR_PURGE | LS_FOR_REPLACE, error_handler, "error_handler_hook",                        \
-        ls_server_error_handler *)                                                                 \
     FN(LS_FOR_PURGE, command, "thd_current_command", int, void *thd)                               \
     /* error 1047 as soon as quorum is lost; the lock of wsrep_ready is the server's innermost */  \
     FN(LS_FOR_EARLY_REFUSAL, is_ready, "_Z15wsrep_ready_getv", bool, void)                         \
@@ -356,7 +361,7 @@ struct ls_symbols {
     LS_SYMBOLS(LS_SYMBOL_FN, LS_SYMBOL_VAR)
     size_t read_only_size; /* a bool up to MariaDB 11, an enum of a long's size since 12 */
     size_t replicas_lock_size, replayers_lock_size;
-    size_t binlog_table_size, alter_table_size;
+    size_t binlog_table_size, alter_table_size, ticket_table_size;
 };
 
 /* Constant after ls_symbols_load() and ls_compat_check(). */
@@ -368,5 +373,8 @@ void ls_symbols_load(void);
 /* Calls fn for each symbol that is needed and was not found. */
 void ls_symbols_each_missing(void (*fn)(void *ctx, const char *symbol, unsigned guarantees),
                              void *ctx);
+
+/* Whether all symbols of these guarantees were found. */
+bool ls_symbols_cover(unsigned guarantees);
 
 #endif

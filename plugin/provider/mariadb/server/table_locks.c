@@ -47,18 +47,9 @@ static _Thread_local struct {
 static _Atomic size_t owner_word;
 static _Atomic ptrdiff_t owner_offset;
 
-static void note_missing(void *missing, const char *symbol, unsigned guarantees)
-{
-    (void)symbol;
-    *(bool *)missing = *(bool *)missing || (guarantees & LS_FOR_ALTER) != 0;
-}
-
 bool ls_table_locks_known(void)
 {
-    bool missing = false;
-
-    ls_symbols_each_missing(note_missing, &missing);
-    return !missing && ls_session_replicates() != NULL;
+    return ls_symbols_cover(LS_FOR_ALTER) && ls_session_replicates() != NULL;
 }
 
 static void *own_context(void)
@@ -239,10 +230,7 @@ static bool client_knows_layout(void)
 
 void ls_table_locks_find_owners(void)
 {
-    bool missing = false;
-
-    ls_symbols_each_missing(note_missing, &missing);
-    if (!missing && owner_offset == 0 && ls_server_connection() != NULL &&
+    if (ls_symbols_cover(LS_FOR_ALTER) && owner_offset == 0 && ls_server_connection() != NULL &&
         learn_layout_as_client()) {
         owner_word = layout.context_word;
         owner_offset = layout.context_offset;

@@ -1,0 +1,158 @@
+/* The table of all hooks. scripts/check-hooks generates the table in
+ * docs/internals/mariadb-adapter.md from it. */
+#include "plugin/provider/mariadb/hooks/hooks.h"
+
+#include "plugin/provider/mariadb/hooks/alter_table.h"
+#include "plugin/provider/mariadb/hooks/binlog.h"
+#include "plugin/provider/mariadb/hooks/error_handler.h"
+#include "plugin/provider/mariadb/hooks/exempt.h"
+#include "plugin/provider/mariadb/hooks/failed_statement.h"
+#include "plugin/provider/mariadb/hooks/lock_priority.h"
+#include "plugin/provider/mariadb/hooks/sync_callback.h"
+#include "plugin/provider/mariadb/server/symbols.h"
+
+#include "wsrep/os/thread.h"
+
+#include <stdio.h>
+
+struct hook {
+    const char *name;
+    bool (*install)(void); /* verifies the place, and returns whether the hook is in it */
+    enum ls_hook_stage stage;
+    bool repeated;       /* a starting server takes the place back, so each call installs it */
+    unsigned guarantees; /* which are reported as lost without it */
+    const char *replaces, *purpose, *verified, *without;
+    const char *check; /* of lockstepctl test-server, which fails without it */
+};
+
+static const struct hook hooks[] = {
+    {.name = "alter-table",
+     .install = ls_hook_alter_table,
+     .stage = LS_HOOKS_AT_INIT,
+     .guarantees = LS_FOR_EQUAL_DDL,
+     .replaces = "`Sql_cmd_alter_table::execute`",
+     .purpose = "Completes an `ALTER TABLE`, or sorts its table, before it is replicated",
+     .verified = "Exactly one slot of the exported virtual table has the function's address",
+     .without = "An `ALTER TABLE` that numbers rows or calls `RAND()` is refused",
+     .check = "equal-ddl"},
+    {.name = "lock-priority",
+     .install = ls_hook_lock_priority,
+     .stage = LS_HOOKS_AT_INIT,
+     .guarantees = LS_FOR_EQUAL_DDL,
+     .replaces = "`MDL_ticket::get_deadlock_weight`",
+     .purpose = "Lets DDL and appliers win a deadlock of metadata locks",
+     .verified = "Exactly one slot of the exported virtual table has the function's address",
+     .without = "They can fail on one node, which is voted out",
+     .check = "equal-ddl"},
+    {.name = "statement-timer",
+     .install = ls_hook_statement_timer,
+     .stage = LS_HOOKS_AT_INIT,
+     .guarantees = LS_FOR_EQUAL_DDL,
+     .replaces = "The callback of a connection's timer, during DDL",
+     .purpose = "Keeps `max_statement_time` from ending DDL that the other nodes execute",
+     .verified = "The connection has the address of `thd_kill_timeout`, followed by its own",
+     .without = "DDL can time out on its origin alone",
+     .check = "equal-ddl"},
+    {.name = "sync-callback",
+     .install = ls_hook_sync_callback,
+     .stage = LS_HOOKS_AT_INIT,
+     .repeated = true,
+     .guarantees = LS_FOR_REPLACE | LS_FOR_DURABILITY,
+     .replaces = "The callbacks around a file's sync",
+     .purpose = "Notices `CREATE OR REPLACE TABLE` before it drops the table, and syncs new files "
+                "between the steps of DDL",
+     .verified = "The server's own function sets them",
+     .without =
+         "A failed replacement drops the table on one node, and a power cut can empty new files",
+     .check = "replace"},
+    {.name = "error-handler",
+     .install = ls_hook_error_handler,
+     .stage = LS_HOOKS_ENGINES_UP,
+     .repeated = true,
+     .guarantees = LS_FOR_REPLACE | LS_FOR_PURGE,
+     .replaces = "`error_handler_hook`",
+     .purpose = "Notices a failed replacement, a failed fragment and a killed purge thread",
+     .verified = "The variable is exported",
+     .without = "A replacement that fails early drops the table on one node, and DDL can stop "
+                "InnoDB's purge",
+     .check = "replace"},
+    {.name = "binlog-commit",
+     .install = ls_hook_binlog_commit,
+     .stage = LS_HOOKS_ENGINES_UP,
+     .guarantees = LS_FOR_BINLOG,
+     .replaces = "`MYSQL_BIN_LOG::log_and_order`",
+     .purpose = "Tags Xids, and keeps re-applied write-sets out of the binary log",
+     .verified = "Exactly one slot of the exported virtual table has the function's address, and "
+                 "`mysql_bin_log` points to that table",
+     .without = "`log_bin` forces `innodb_flush_log_at_trx_commit=1`",
+     .check = "binlog"},
+    {.name = "binlog-rollback",
+     .install = ls_hook_binlog_rollback,
+     .stage = LS_HOOKS_ENGINES_UP,
+     .guarantees = LS_FOR_ROLLBACK,
+     .replaces = "`rollback` of the binary log's `handlerton`",
+     .purpose = "Notices a `ROLLBACK TO` that takes back rows which a stream has sent",
+     .verified = "The filled and empty slots are as expected, and this one has `binlog_rollback`",
+     .without = "Those rows stay on the other nodes",
+     .check = "rollback"},
+    {.name = "innodb-rollback",
+     .install = ls_hook_innodb_rollback,
+     .stage = LS_HOOKS_ENGINES_UP,
+     .guarantees = LS_FOR_ROLLBACK,
+     .replaces = "`rollback` of InnoDB's `handlerton`",
+     .purpose =
+         "Aborts a transaction whose failed statement cannot be taken back alike on all nodes",
+     .verified = "It has the same place as in the binary log's",
+     .without = "Rows of that statement stay on some nodes",
+     .check = "rollback"},
+    {.name = "innodb-commit",
+     .install = ls_hook_innodb_commit,
+     .stage = LS_HOOKS_ENGINES_UP,
+     .guarantees = LS_FOR_ROLLBACK,
+     .replaces = "`commit` of InnoDB's `handlerton`",
+     .purpose = "Notices that a statement has succeeded or has written, and lets a commit do "
+                "without InnoDB's sync",
+     .verified = "It has the same place as in the binary log's",
+     .without = "A later failed statement aborts its transaction needlessly, and commits keep "
+                "InnoDB's sync",
+     .check = "rollback"},
+    {.name = "innodb-savepoint",
+     .install = ls_hook_innodb_savepoint,
+     .stage = LS_HOOKS_ENGINES_UP,
+     .guarantees = LS_FOR_ROLLBACK,
+     .replaces = "`savepoint_set` of InnoDB's `handlerton`",
+     .purpose =
+         "Notices a savepoint that a trigger or function sets after its statement's first row",
+     .verified = "It has the same place as in the binary log's",
+     .without = "If that statement fails, the nodes keep different rows",
+     .check = "rollback"},
+};
+#define HOOKS (sizeof(hooks) / sizeof(hooks[0]))
+
+static ls_mutex lock = LS_MUTEX_STATIC;
+static enum { UNTRIED, INSTALLED, MISSING } states[HOOKS];
+
+void ls_hooks_install(enum ls_hook_stage stage)
+{
+    ls_mutex_lock(&lock);
+    for (size_t i = 0; i < HOOKS; i++) {
+        if (hooks[i].stage <= stage && (states[i] == UNTRIED || hooks[i].repeated)) {
+            states[i] = hooks[i].install() ? INSTALLED : MISSING;
+        }
+    }
+    ls_mutex_unlock(&lock);
+}
+
+void ls_hooks_each_missing(void (*fn)(void *ctx, const char *what, unsigned guarantees), void *ctx)
+{
+    ls_mutex_lock(&lock);
+    for (size_t i = 0; i < HOOKS; i++) {
+        if (states[i] == MISSING) {
+            char what[64];
+
+            snprintf(what, sizeof(what), "hook %s", hooks[i].name);
+            fn(ctx, what, hooks[i].guarantees);
+        }
+    }
+    ls_mutex_unlock(&lock);
+}

@@ -1,0 +1,17 @@
+/* Installs every function of the provider that takes the place of one of the server. */
+#ifndef LS_PROVIDER_MARIADB_HOOKS_HOOKS_H
+#define LS_PROVIDER_MARIADB_HOOKS_HOOKS_H
+
+enum ls_hook_stage {
+    LS_HOOKS_AT_INIT,    /* the symbols are loaded */
+    LS_HOOKS_ENGINES_UP, /* the storage engines are up, and no write-set has been applied */
+};
+
+/* Installs the hooks that are due by this stage. It may be repeated. A hook whose place cannot be
+ * verified is left out. */
+void ls_hooks_install(enum ls_hook_stage stage);
+
+/* Calls fn for each hook that was left out, with the guarantees (symbols.h) that need it. */
+void ls_hooks_each_missing(void (*fn)(void *ctx, const char *what, unsigned guarantees), void *ctx);
+
+#endif

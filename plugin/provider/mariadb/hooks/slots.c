@@ -1,0 +1,29 @@
+/* See slots.h. */
+#include "plugin/provider/mariadb/hooks/slots.h"
+
+#include "wsrep/os/protection.h"
+
+void *ls_slot_find(const void *table, size_t size, ls_slot_function *function)
+{
+    ls_slot_function *const *slots = (ls_slot_function *const *)table;
+    void *found = NULL;
+
+    for (size_t i = 0; table != NULL && function != NULL && i < size / sizeof(*slots); i++) {
+        if (slots[i] == function) {
+            if (found != NULL) {
+                return NULL;
+            }
+            found = (void *)&slots[i];
+        }
+    }
+    return found;
+}
+
+bool ls_slot_replace(void *slot, ls_slot_function *function)
+{
+    if (slot == NULL || !ls_protection_allow_writes(slot)) {
+        return false;
+    }
+    __atomic_store_n((ls_slot_function **)slot, function, __ATOMIC_RELEASE);
+    return true;
+}

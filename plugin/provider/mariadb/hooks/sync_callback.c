@@ -1,0 +1,31 @@
+/* Takes the place of the server's callbacks around a sync, and does their job as well. */
+#include "plugin/provider/mariadb/hooks/sync_callback.h"
+
+#include "plugin/provider/mariadb/server/data_files.h"
+#include "plugin/provider/mariadb/server/replace_table.h"
+#include "plugin/provider/mariadb/server/symbols.h"
+
+#define THD_WAIT_SYNC 10
+
+static void before_sync(void)
+{
+    ls_symbols.wait_begin(NULL, THD_WAIT_SYNC);
+    ls_data_files_before_server_sync();
+    ls_replace_note_sync();
+}
+
+static void after_sync(void)
+{
+    ls_symbols.wait_end(NULL);
+}
+
+bool ls_hook_sync_callback(void)
+{
+    const struct ls_symbols *s = &ls_symbols;
+
+    if (s->watch_syncs == NULL || s->wait_begin == NULL || s->wait_end == NULL) {
+        return false;
+    }
+    s->watch_syncs(before_sync, after_sync);
+    return true;
+}
