@@ -72,9 +72,6 @@ static uint32_t present(const struct ls_item *item, struct ls_ws_view *view, wsr
     }
     data->ptr = view->data;
     data->len = view->data_size;
-    if (ls_ws_is_fragment(view->header.flags)) { /* the server matches a middle one's exactly */
-        return view->header.flags & ~(uint32_t)LS_WS_IMPLICIT_DEPS;
-    }
     return view->header.flags;
 }
 
@@ -115,6 +112,25 @@ static bool adopt_strict_mode(struct ls_provider *p, uint32_t flags)
 {
     return (flags & (LS_WS_STRICT_ON | LS_WS_STRICT_OFF)) != 0 &&
            ls_innodb_set_strict(&p->innodb, (flags & LS_WS_STRICT_ON) != 0);
+}
+
+bool ls_apply_present(struct ls_provider *p, void *recv_ctx, const wsrep_ws_handle_t *handle,
+                      uint32_t flags, const wsrep_buf_t *data, const wsrep_trx_meta_t *meta,
+                      wsrep_bool_t *exit_loop)
+{
+    uint32_t shown = flags & LS_WS_SERVER_FLAGS;
+
+    if (ls_ws_is_fragment(flags)) { /* the server matches a middle one's flags exactly */
+        shown &= ~(uint32_t)LS_WS_IMPLICIT_DEPS;
+    }
+    ls_innodb_recheck(&p->innodb);
+    bool adopted = adopt_strict_mode(p, flags);
+    bool ok = p->server.apply(recv_ctx, handle, shown, data, meta, exit_loop) == WSREP_CB_SUCCESS;
+    ls_session_release_text(data->ptr, data->len);
+    if (adopted) {
+        ls_innodb_set_strict(&p->innodb, (flags & LS_WS_STRICT_ON) == 0);
+    }
+    return ok;
 }
 
 static bool call_server(struct ls_provider *p, void *recv_ctx, const struct ls_item *item,
@@ -169,12 +185,8 @@ static bool call_server(struct ls_provider *p, void *recv_ctx, const struct ls_i
     ls_running_apply(item->seqno);
     ls_running_set_statement(isolated);
     ls_running_fragment(item->stream && (flags & LS_WS_ROLLBACK) == 0);
-    ls_innodb_recheck(&p->innodb);
-    bool adopted = adopt_strict_mode(p, flags);
     ls_node_binlog_apply_begin(p, item->seqno);
-    bool ok = p->server.apply(recv_ctx, &handle, flags & LS_WS_SERVER_FLAGS, &data, &meta,
-                              exit_loop) == WSREP_CB_SUCCESS;
-    ls_session_release_text(data.ptr, data.len);
+    bool ok = ls_apply_present(p, recv_ctx, &handle, flags, &data, &meta, exit_loop);
     ls_node_binlog_apply_end();
     if (isolated) {
         ls_remote_toi_end(p, &r->toi, r->voted);
@@ -182,9 +194,6 @@ static bool call_server(struct ls_provider *p, void *recv_ctx, const struct ls_i
     ls_backup_hold_end();
     ls_running_fragment(false);
     ls_running_set_statement(false);
-    if (adopted) {
-        ls_innodb_set_strict(&p->innodb, (flags & LS_WS_STRICT_ON) == 0);
-    }
     free(rewritten);
     return ok;
 }

@@ -31,6 +31,11 @@ struct ls_remote {
     bool left;    /* commit order was left */
 };
 
+/* Calls the server, on a node and in a restore alike: whatever decides the effect of rows belongs
+ * here. flags: the write-set's. It uses only p->server and p->innodb. */
+bool ls_apply_present(struct ls_provider *p, void *recv_ctx, const wsrep_ws_handle_t *handle,
+                      uint32_t flags, const wsrep_buf_t *data, const wsrep_trx_meta_t *meta,
+                      wsrep_bool_t *exit_loop);
 /* Releases what the item holds, also of the log. */
 void ls_apply_item_done(struct ls_provider *p, struct ls_item *item);
 /* Waits until everything up to seqno is applied, or until deadline_us (-1: none). Meanwhile this

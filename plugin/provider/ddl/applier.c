@@ -79,11 +79,44 @@ static bool check_premise(struct ls_provider *p, const struct ls_ddl_run *r)
     return false;
 }
 
+void ls_remote_toi_reword(struct ls_remote_toi *t, const char *text, wsrep_buf_t *data)
+{
+    size_t size = 0;
+
+    const char *zone = ls_session_time_zone(true);
+    if (text != NULL || zone != NULL) {
+        t->rewritten = text != NULL ? ls_rewrite_statement(data->ptr, data->len, text, &size)
+                                    : ls_rewrite_no_time_zone(data->ptr, data->len, zone, &size);
+        *data = (wsrep_buf_t){t->rewritten, size};
+    }
+    void *spelt = ls_session_settings_spell_out(data->ptr, data->len, &size);
+    if (spelt != NULL) {
+        free(t->rewritten);
+        t->rewritten = spelt;
+        *data = (wsrep_buf_t){spelt, size};
+    }
+}
+
+void ls_remote_toi_enter(struct ls_remote_toi *t)
+{
+    ls_exempt_applier(t->run.events.ptr, t->run.events.len);
+    ls_hidden_error_begin(&t->watch);
+}
+
+unsigned ls_remote_toi_leave(struct ls_remote_toi *t)
+{
+    const unsigned error = ls_hidden_error_end(&t->watch);
+
+    ls_exempt_end();
+    free(t->rewritten);
+    t->rewritten = NULL;
+    return error;
+}
+
 bool ls_remote_toi_decide(struct ls_provider *p, void *recv_ctx, const struct ls_ws_view *view,
                           struct ls_remote_toi *t, wsrep_buf_t *data)
 {
     char drop[LS_DROP_TEXT_SIZE];
-    size_t size = 0;
 
     t->run.events = *data;
     t->run.note = (wsrep_buf_t){view->unordered, view->unordered_size};
@@ -105,18 +138,7 @@ bool ls_remote_toi_decide(struct ls_provider *p, void *recv_ctx, const struct ls
     const char *text = next == LS_NEXT_EXECUTE ? NULL
                        : next == LS_NEXT_DROP  ? drop
                                                : LS_STATEMENT_NOTHING;
-    const char *zone = ls_session_time_zone(true);
-    if (text != NULL || zone != NULL) {
-        t->rewritten = text != NULL ? ls_rewrite_statement(data->ptr, data->len, text, &size)
-                                    : ls_rewrite_no_time_zone(data->ptr, data->len, zone, &size);
-        *data = (wsrep_buf_t){t->rewritten, size};
-    }
-    void *spelt = ls_session_settings_spell_out(data->ptr, data->len, &size);
-    if (spelt != NULL) {
-        free(t->rewritten);
-        t->rewritten = spelt;
-        *data = (wsrep_buf_t){spelt, size};
-    }
+    ls_remote_toi_reword(t, text, data);
     return true;
 }
 
@@ -126,15 +148,13 @@ void ls_remote_toi_begin(struct ls_provider *p, struct ls_remote_toi *t)
         ls_ddl_run_prepare(p, &t->run, false);
     }
     ls_ddl_run_begin(p, &t->run);
-    ls_exempt_applier(t->run.events.ptr, t->run.events.len);
-    ls_hidden_error_begin(&t->watch);
+    ls_remote_toi_enter(t);
 }
 
 void ls_remote_toi_end(struct ls_provider *p, struct ls_remote_toi *t, bool voted)
 {
-    struct ls_ddl_ending e = {.error = ls_hidden_error_end(&t->watch), .passed = voted};
+    struct ls_ddl_ending e = {.error = ls_remote_toi_leave(t), .passed = voted};
 
-    ls_exempt_end();
     e.incidental = ls_ddl_is_incidental(p, e.error) &&
                    !ls_ddl_has_failed_by_own_rows(&t->run, e.error) &&
                    !ls_summary_is(t->run.events.ptr, t->run.events.len, ls_statement_maintains);
@@ -144,6 +164,4 @@ void ls_remote_toi_end(struct ls_provider *p, struct ls_remote_toi *t, bool vote
     } else if (next == LS_NEXT_VOTE && !voted) {
         ls_ddl_vote_hidden(p, t->run.seqno, e.error);
     }
-    free(t->rewritten);
-    t->rewritten = NULL;
 }

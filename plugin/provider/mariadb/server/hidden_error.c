@@ -5,6 +5,8 @@
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 
+#include "wsrep/base/text.h"
+
 #include <stdbool.h>
 #include <stddef.h>
 
@@ -20,6 +22,7 @@ static bool see(struct ls_error_watch *w, void *thd, unsigned code, const char *
 {
     if (ls_symbols.status(thd) == 0) {
         w->error = *level == LEVEL_ERROR ? code : 0;
+        ls_text_copy(w->text, sizeof(w->text), text != NULL ? text : "");
     }
     if (*level == LEVEL_ERROR && ls_refusal_of(code) == LS_REFUSAL_SESSION) {
         w->refusal = code;
