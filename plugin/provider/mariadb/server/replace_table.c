@@ -116,7 +116,7 @@ static void notice(void *connection)
     if (text->str == NULL || !ls_statement_replaces_table(text->str, text->length)) {
         return;
     }
-    bool ordered = ls_symbols.is_applying(connection) || ls_symbols.is_toi(connection);
+    bool ordered = ls_symbols.has_priority(connection, 0) != 0;
     atomic_fetch_add(&calls, 1);
     const struct ls_replace_watcher *w = atomic_load(&watcher);
     if (w != NULL && (ordered || is_local_and_running(connection))) {

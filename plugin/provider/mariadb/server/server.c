@@ -326,8 +326,8 @@ unsigned ls_server_kill_error(void)
     static const unsigned codes[] = {1053, 1317, 1927,
                                      1969}; /* shutdown, query, connection, time */
     void *connection = ls_server_connection();
-    unsigned code = connection != NULL && ls_symbols.error_number != NULL
-                        ? ls_symbols.error_number(connection)
+    unsigned code = connection != NULL && ls_symbols.status != NULL
+                        ? (unsigned)ls_symbols.status(connection)
                         : 0;
 
     for (size_t i = 0; i < sizeof(codes) / sizeof(codes[0]); i++) {
@@ -440,8 +440,8 @@ void ls_server_wait_end(void)
 bool ls_server_said_not_ready(void)
 {
     const unsigned er_unknown_com_error = 1047;
-    const void *connection = ls_server_connection();
+    void *connection = ls_server_connection();
 
-    return connection != NULL && ls_symbols.error_number != NULL &&
-           ls_symbols.error_number(connection) == er_unknown_com_error;
+    return connection != NULL && ls_symbols.status != NULL &&
+           (unsigned)ls_symbols.status(connection) == er_unknown_com_error;
 }

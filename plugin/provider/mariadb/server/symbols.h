@@ -141,7 +141,8 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     FN(LS_FOR_ROLLBACK, request_rollback, "_ZN3THD28mark_transaction_to_rollbackEb", void,         \
        void *thd, bool all)                                                                        \
     /* DDL that this server refuses changes no node */                                             \
-    FN(LS_FOR_REFUSED_DDL | LS_FOR_REPLACE, status, "thd_current_status", int, void *thd)          \
+    FN(LS_FOR_REFUSED_DDL | LS_FOR_REPLACE | LS_FOR_KILL, status, "thd_current_status", int,       \
+       void *thd)                                                                                  \
     FN(LS_FOR_REFUSED_DDL | LS_FOR_REPLACE, command_kind, "thd_sql_command", int, const void *thd) \
     FN(LS_FOR_REFUSED_DDL, changed_rows, "thd_non_transactional_update", int, const void *thd)     \
     VAR(LS_FOR_REFUSED_DDL | LS_FOR_REPLACE, counters, "com_status_vars",                          \
@@ -178,9 +179,7 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     FN(LS_FOR_REPLACE, owns_lock,                                                                  \
        "_ZN11MDL_context13is_lock_ownerEN7MDL_key18enum_mdl_namespaceEPKcS3_13enum_mdl_type",      \
        bool, void *context, int space, const char *db, const char *name, int type)                 \
-    FN(LS_FOR_REPLACE, is_applying, "wsrep_thd_is_applying", bool, const void *thd)                \
     FN(LS_FOR_REPLACE | LS_FOR_ALTER, replicates, "wsrep_on", bool, const void *thd)               \
-    FN(LS_FOR_REPLACE, is_toi, "wsrep_thd_is_toi", bool, const void *thd)                          \
     FN(LS_FOR_REPLACE | LS_FOR_ROLLBACK, is_local, "wsrep_thd_is_local", bool, const void *thd)    \
     FN(LS_FOR_REPLACE | LS_FOR_STREAMS | LS_FOR_ROLLBACK, transaction_id,                          \
        "wsrep_thd_transaction_id", unsigned long long, const void *thd)                            \
@@ -209,7 +208,6 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     FN(LS_FOR_EQUAL_DDL, end_statement, "_ZN18Prepared_statementD1Ev", void, void *statement)      \
     /* KILL and shutdown */                                                                        \
     FN(LS_FOR_KILL, kill_level, "thd_kill_level", int, const void *thd)                            \
-    FN(LS_FOR_KILL, error_number, "thd_get_error_number", unsigned, const void *thd)               \
     /* deadlocks between LOCK TABLES and the commit order */                                       \
     FN(LS_FOR_DEADLOCK | LS_FOR_BACKUP | LS_FOR_REPLACE | LS_FOR_ALTER, lock_context,              \
        "thd_mdl_context", void *, void *thd)                                                       \
@@ -264,7 +262,8 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     FN(LS_FOR_ALTER, lock_key, "_ZNK10MDL_ticket7get_keyEv", const void *, const void *lock)       \
     FN(LS_FOR_ALTER, lock_kill, "wsrep_thd_kill_LOCK", void, const void *thd)                      \
     FN(LS_FOR_ALTER, unlock_kill, "wsrep_thd_kill_UNLOCK", void, const void *thd)                  \
-    FN(LS_FOR_ALTER, has_priority, "wsrep_thd_is_BF", char, const void *thd, char lock)            \
+    FN(LS_FOR_ALTER | LS_FOR_REPLACE, has_priority, "wsrep_thd_is_BF", char, const void *thd,      \
+       char lock)                                                                                  \
     FN(LS_FOR_ALTER, streams, "wsrep_thd_is_SR", char, const void *thd)                            \
     FN(LS_FOR_ALTER, abort_transaction, "_Z15wsrep_abort_thdP3THDS0_c", void, void *aborter,       \
        void *victim, char signal)                                                                  \
