@@ -1,5 +1,5 @@
 /* Wraps three functions of InnoDB's handlerton, and one of the binary log's. Their places are read
- * from the latter, whose rollback function is exported. */
+ * from the latter, by its empty slots and, if that is exported, its rollback function. */
 #include "plugin/provider/mariadb/hooks/failed_statement.h"
 
 #include "plugin/provider/mariadb/hooks/slots.h"
@@ -14,6 +14,8 @@
 #define DB_TYPE_INNODB 12
 #define FIRST_FUNCTION 2 /* close_connection, after three numbers */
 #define OPTION_BINLOG_THIS_TRX (1LL << 23)
+#define ROLLBACK_IN_HANDLERTON 10 /* the word, in 10.11 */
+#define ROLLBACK_IN_PARTICIPANT 8 /* in 11.8 */
 #define WORDS_MAX 12
 /* After savepoint_set come savepoint_rollback, its can_release_mdl, savepoint_release, commit. */
 #define TO_RELEASE 3
@@ -111,8 +113,12 @@ static bool find_slots(ls_storage_call *const *binlog, size_t *savepoint, size_t
     while (*rollback < WORDS_MAX && words[*rollback] == NULL) {
         ++*rollback;
     }
-    return words[*rollback] == known && binlog[*savepoint] != NULL &&
-           binlog[*savepoint + TO_RELEASE] == NULL && binlog[*savepoint + TO_COMMIT] != NULL;
+    const size_t usual =
+        ls_symbols.binlog != NULL ? ROLLBACK_IN_HANDLERTON : ROLLBACK_IN_PARTICIPANT;
+    return (known != NULL ? words[*rollback] == known : *rollback == usual) &&
+           binlog[*savepoint + 1] != NULL && binlog[*savepoint + 2] != NULL &&
+           binlog[*savepoint] != NULL && binlog[*savepoint + TO_RELEASE] == NULL &&
+           binlog[*savepoint + TO_COMMIT] != NULL;
 }
 
 /* The two handlertons, and the slots that they have in common. */
@@ -122,12 +128,23 @@ static struct {
     bool verified;
 } places;
 
+/* These suffice for a statement with a savepoint, so that a server which lacks the other symbols of
+ * the guarantee is still safe from that. */
+static bool has_symbols(void)
+{
+    const struct ls_symbols *s = &ls_symbols;
+
+    return (s->binlog != NULL || s->binlog_11 != NULL) && s->find_engine != NULL &&
+           s->is_local != NULL && s->has_rows != NULL && s->abort_self != NULL &&
+           s->transaction_id != NULL && s->test_options != NULL;
+}
+
 /* Verifies the places only once, because the hooks change what is there. */
 static bool find_places(void)
 {
     const struct ls_symbols *s = &ls_symbols;
 
-    if (places.verified || !ls_symbols_cover(LS_FOR_ROLLBACK)) {
+    if (places.verified || !has_symbols()) {
         return places.verified;
     }
     places.binlog = (ls_storage_call **)(s->binlog != NULL ? *s->binlog : s->binlog_11);
@@ -151,7 +168,7 @@ static bool wrap(ls_storage_call **slot, ls_storage_call **original, ls_storage_
 
 bool ls_hook_binlog_rollback(void)
 {
-    return find_places() &&
+    return ls_symbols_cover(LS_FOR_ROLLBACK) && find_places() &&
            wrap(&places.binlog[places.rollback], &binlog_rollback, roll_back_events);
 }
 

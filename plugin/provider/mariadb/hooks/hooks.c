@@ -92,9 +92,10 @@ static const struct hook hooks[] = {
      .guarantees = LS_FOR_ROLLBACK,
      .replaces = "`rollback` of the binary log's `handlerton`",
      .purpose = "Notices a `ROLLBACK TO` that takes back rows which a stream has sent",
-     .verified = "The filled and empty slots are as expected, and this one has `binlog_rollback`",
-     .without = "Those rows stay on the other nodes",
-     .check = "rollback"},
+     .verified = "The filled and empty slots are as expected. If `binlog_rollback` is exported, "
+                 "this slot has it",
+     .without = "With `log_bin`, the stream can stay open on the other nodes",
+     .check = "binlog"},
     {.name = "innodb-rollback",
      .install = ls_hook_innodb_rollback,
      .stage = LS_HOOKS_ENGINES_UP,

@@ -93,8 +93,8 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
 #define LS_HOOK_SYMBOLS(FN, VAR)                                                                   \
     FN(LS_FOR_ROLLBACK, find_engine, "_Z25ha_resolve_by_legacy_typeP3THD14legacy_db_type", void *, \
        void *thd, int type)                                                                        \
-    VAR(LS_FOR_ROLLBACK, roll_back, "_Z15binlog_rollbackP10handlertonP3THDb", const void)          \
-    VAR(LS_FOR_ROLLBACK, roll_back_11, "_Z15binlog_rollbackP3THDb", const void)                    \
+    VAR(0, roll_back, "_Z15binlog_rollbackP10handlertonP3THDb", const void)                        \
+    VAR(0, roll_back_11, "_Z15binlog_rollbackP3THDb", const void)                                  \
     FN(LS_FOR_REPLACE | LS_FOR_DURABILITY, watch_syncs, "thr_set_sync_wait_callback", void,        \
        void (*before)(void), void (*after)(void))                                                  \
     VAR(LS_FOR_PURGE | LS_FOR_REPLACE, error_handler, "error_handler_hook",                        \
