@@ -7,6 +7,7 @@
 #include "plugin/provider/mariadb/server/replayers.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/symbols.h"
+#include "plugin/provider/mariadb/server/victim.h"
 
 #include "wsrep/base/logger.h"
 #include "wsrep/os/thread.h"
@@ -78,6 +79,9 @@ static void add_layouts(struct list *l, const struct ls_innodb *innodb)
     }
     if (!ls_server_shows_replicas()) {
         add(l, "layout of LOCK_active_mi", LS_FOR_EARLY_REFUSAL);
+    }
+    if (ls_victim_layout_is_unknown()) {
+        add(l, "layout of THD", LS_FOR_STREAMS);
     }
     ls_hooks_each_missing(add, l);
     if (innodb->strict_mode == NULL) {

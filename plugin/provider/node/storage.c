@@ -6,6 +6,7 @@
 #include "plugin/provider/mariadb/hooks/hooks.h"
 #include "plugin/provider/mariadb/server/data_files.h"
 #include "plugin/provider/mariadb/server/innodb.h"
+#include "plugin/provider/mariadb/server/layouts.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/table_locks.h"
 #include "plugin/provider/mariadb/server/unsynced_commit.h"
@@ -35,8 +36,13 @@ static void keep_order(struct ls_provider *p)
 
 void ls_node_storage_up(struct ls_provider *p)
 {
+    const bool is_first = !atomic_load(&p->state.storage_up);
+
+    if (is_first) {
+        ls_layouts_verify();
+    }
     ls_hooks_install(LS_HOOKS_ENGINES_UP);
-    if (!atomic_load(&p->state.storage_up)) {
+    if (is_first) {
         ls_compat_recheck(&p->compat, &p->innodb);
         ls_node_binlog_open(p);
     }

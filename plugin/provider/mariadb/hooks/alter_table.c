@@ -33,7 +33,7 @@ static bool has_symbols(void)
     const struct ls_symbols *s = &ls_symbols;
 
     return s->begin_statement != NULL && s->run_statement != NULL && s->end_statement != NULL &&
-           s->execute_text != NULL && s->current != NULL && s->report_error != NULL &&
+           s->begin_runnable != NULL && s->current != NULL && s->report_error != NULL &&
            s->status != NULL && s->push_handler != NULL && s->pop_handler != NULL;
 }
 

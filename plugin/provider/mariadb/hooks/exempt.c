@@ -23,7 +23,7 @@
 #define TRUSTED "/* lockstep: trusted */ "
 
 static const void *trust_variable;
-static bool silences_timers;
+static _Atomic bool silences_timers;
 
 /* All are as wide as a long. */
 static struct limit {
@@ -86,24 +86,34 @@ static void await_timeouts(void)
     }
 }
 
-/* The timer of max_statement_time runs already. It is a part of the connection, and is recognised
- * by its callback and that one's argument. */
-static void silence_timer(void *connection)
+/* Returns the callback of the timer of max_statement_time, or NULL. The timer is a part of the
+ * connection, and is recognised by that callback and its argument. */
+static unsigned long *find_timer_callback(void *connection)
 {
     unsigned long *words = connection;
 
-    for (size_t i = 0; silences_timers && i < TIMER_WITHIN; i++) {
+    for (size_t i = 0; words != NULL && ls_symbols.on_timeout != NULL && i < TIMER_WITHIN; i++) {
         if (words[i] == (uintptr_t)ls_symbols.on_timeout && words[i + 1] == (uintptr_t)connection) {
-            overwrite(&words[i], (uintptr_t)ignore_timeout);
-            await_timeouts();
-            return;
+            return &words[i];
         }
+    }
+    return NULL;
+}
+
+/* The timer runs already. */
+static void silence_timer(void *connection)
+{
+    unsigned long *callback = silences_timers ? find_timer_callback(connection) : NULL;
+
+    if (callback != NULL) {
+        overwrite(callback, (uintptr_t)ignore_timeout);
+        await_timeouts();
     }
 }
 
 bool ls_hook_statement_timer(void)
 {
-    silences_timers = ls_symbols.on_timeout != NULL;
+    silences_timers = find_timer_callback(ls_server_connection()) != NULL;
     return silences_timers;
 }
 

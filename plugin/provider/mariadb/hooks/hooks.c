@@ -28,7 +28,7 @@ struct hook {
 static const struct hook hooks[] = {
     {.name = "alter-table",
      .install = ls_hook_alter_table,
-     .stage = LS_HOOKS_AT_INIT,
+     .stage = LS_HOOKS_ENGINES_UP,
      .guarantees = LS_FOR_EQUAL_DDL,
      .replaces = "`Sql_cmd_alter_table::execute`",
      .purpose = "Completes an `ALTER TABLE`, or sorts its table, before it is replicated",
@@ -46,7 +46,7 @@ static const struct hook hooks[] = {
      .check = "equal-ddl"},
     {.name = "statement-timer",
      .install = ls_hook_statement_timer,
-     .stage = LS_HOOKS_AT_INIT,
+     .stage = LS_HOOKS_ENGINES_UP,
      .guarantees = LS_FOR_EQUAL_DDL,
      .replaces = "The callback of a connection's timer, during DDL",
      .purpose = "Keeps `max_statement_time` from ending DDL that the other nodes execute",

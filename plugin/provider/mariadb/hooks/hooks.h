@@ -4,7 +4,7 @@
 
 enum ls_hook_stage {
     LS_HOOKS_AT_INIT,    /* the symbols are loaded */
-    LS_HOOKS_ENGINES_UP, /* the storage engines are up, and no write-set has been applied */
+    LS_HOOKS_ENGINES_UP, /* on an applier, before the first write-set */
 };
 
 /* Installs the hooks that are due by this stage. It may be repeated. A hook whose place cannot be

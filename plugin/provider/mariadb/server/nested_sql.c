@@ -15,21 +15,48 @@
 #define ER_TRUNCATED_WRONG_VALUE 1292
 #define VALUE_MARK "<=>"
 #define LEVEL_ERROR 2
+#define UNTOUCHED 0xa5
 #define CHARACTER_MAX 4      /* bytes */
-#define STATEMENT_SIZE 65536 /* for a Prepared_statement, which has under 2 KiB */
+#define STATEMENT_SIZE 65536 /* for a Prepared_statement or an Execute_sql_statement */
+
+/* Whether a constructor has written to the first quarter of its space, and only there. */
+static bool fits(const unsigned char *object)
+{
+    size_t used = STATEMENT_SIZE;
+
+    while (used > 0 && object[used - 1] == UNTOUCHED) {
+        used--;
+    }
+    return used > 0 && used <= STATEMENT_SIZE / 4;
+}
+
+bool ls_nested_objects_fit(void)
+{
+    unsigned char *object = malloc(STATEMENT_SIZE);
+
+    LS_ASSERT(object != NULL);
+    ls_symbols.begin_runnable(memset(object, UNTOUCHED, STATEMENT_SIZE),
+                              (struct ls_server_text){"", 0});
+    bool ok = fits(object);
+    ls_symbols.begin_statement(memset(object, UNTOUCHED, STATEMENT_SIZE), ls_server_connection());
+    if (fits(object)) {
+        ls_symbols.end_statement(object);
+    } else {
+        ok = false;
+    }
+    free(object);
+    return ok;
+}
 
 bool ls_nested_execute(const char *text, size_t len)
 {
-    /* An Execute_sql_statement, of whose virtual functions only the first is called. */
-    struct {
-        ls_server_execute *const *functions;
-        struct ls_server_text text;
-    } runnable = {&ls_symbols.execute_text, {text, len}};
-    void *statement = calloc(1, STATEMENT_SIZE);
+    void *statement = calloc(2, STATEMENT_SIZE);
 
     LS_ASSERT(statement != NULL);
+    void *runnable = (char *)statement + STATEMENT_SIZE;
+    ls_symbols.begin_runnable(runnable, (struct ls_server_text){text, len});
     ls_symbols.begin_statement(statement, ls_server_connection());
-    const bool failed = ls_symbols.run_statement(statement, &runnable);
+    const bool failed = ls_symbols.run_statement(statement, runnable);
     ls_symbols.end_statement(statement);
     free(statement);
     return !failed;

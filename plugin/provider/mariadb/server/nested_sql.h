@@ -20,4 +20,7 @@ unsigned ls_nested_select(const char *settings, const char *query, char *value, 
 /* A copy in UTF-8 of a text in the client's character set, for free(). It works anywhere. */
 char *ls_nested_to_utf8(const char *text, size_t len, size_t *copy_len);
 
+/* For layouts.c: whether the server's objects for such a statement fit the space that they get. */
+bool ls_nested_objects_fit(void);
+
 #endif

@@ -7,6 +7,8 @@
 #include <link.h>
 #include <string.h>
 
+#define COUNTER_OFFSET_MAX 65536 /* in a session's status; an address is larger */
+
 struct entry {
     unsigned guarantees;
     const char *field;
@@ -35,6 +37,20 @@ static size_t size_of(const char *symbol)
     return found->st_size;
 }
 
+/* Whether com_status_vars is a whole number of entries of one type, and an empty one. */
+static bool counters_have_layout(void)
+{
+    const struct ls_server_status *all = ls_symbols.counters;
+    const size_t size = size_of("com_status_vars"), count = size / sizeof(*all);
+    bool ok = all != NULL && count > 1 && size % sizeof(*all) == 0 && all[count - 1].name == NULL;
+
+    for (size_t i = 0; ok && i + 1 < count; i++) {
+        ok =
+            all[i].name != NULL && all[i].type == all[0].type && all[i].offset < COUNTER_OFFSET_MAX;
+    }
+    return ok;
+}
+
 void ls_symbols_load(void)
 {
     static ls_mutex lock = LS_MUTEX_STATIC;
@@ -53,6 +69,9 @@ void ls_symbols_load(void)
         ls_symbols.binlog_table_size = size_of("_ZTV13MYSQL_BIN_LOG");
         ls_symbols.alter_table_size = size_of("_ZTV19Sql_cmd_alter_table");
         ls_symbols.ticket_table_size = size_of("_ZTV10MDL_ticket");
+        if (!counters_have_layout()) {
+            ls_symbols.counters = NULL;
+        }
         loaded = true;
     }
     ls_mutex_unlock(&lock);

@@ -198,8 +198,8 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     FN(LS_FOR_EQUAL_DDL, end_timer, "thr_timer_end", void, void *timer)                            \
     FN(LS_FOR_EQUAL_DDL, find_temporary, "_ZN3THD31find_tmp_table_share_w_base_keyEPKcj", void *,  \
        void *thd, const char *key, unsigned len)                                                   \
-    VAR(LS_FOR_EQUAL_DDL, execute_text, "_ZN21Execute_sql_statement19execute_server_codeEP3THD",   \
-        ls_server_execute)                                                                         \
+    FN(LS_FOR_EQUAL_DDL, begin_runnable, "_ZN21Execute_sql_statementC1E19st_mysql_lex_string",     \
+       void, void *runnable, struct ls_server_text text)                                           \
     FN(LS_FOR_EQUAL_DDL, begin_statement, "_ZN18Prepared_statementC1EP3THD", void,                 \
        void *statement, void *thd)                                                                 \
     FN(LS_FOR_EQUAL_DDL, run_statement,                                                            \
@@ -363,7 +363,8 @@ struct ls_symbols {
     size_t binlog_table_size, alter_table_size, ticket_table_size;
 };
 
-/* Constant after ls_symbols_load() and ls_compat_check(). */
+/* Constant after ls_symbols_load(), except that compat.h and layouts.h take out what is unsafe to
+ * use. */
 extern struct ls_symbols ls_symbols;
 
 /* Looks them all up in this process. Only the first call does anything. */

@@ -5,7 +5,6 @@
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 
-#include "wsrep/base/logger.h"
 #include "wsrep/os/thread.h"
 
 #include <stdatomic.h>
@@ -15,6 +14,7 @@
 
 /* 0: unknown. A connection begins with a pointer. */
 static _Atomic size_t holder_word;
+static atomic_bool is_unknown; /* after the search */
 
 static bool names_thread(const void *connection, size_t word, int thread)
 {
@@ -52,11 +52,12 @@ void ls_victim_find_layout(void)
         return;
     }
     holder_word = find_holder_word(connection);
-    if (holder_word == 0) {
-        ls_warn("The locks of this server do not name their holders. DDL may hang on this node if "
-                "it meets a streaming transaction of another node. Use a stock MariaDB with glibc, "
-                "or set wsrep_trx_fragment_size=0 on all nodes");
-    }
+    is_unknown = holder_word == 0;
+}
+
+bool ls_victim_layout_is_unknown(void)
+{
+    return is_unknown;
 }
 
 void *ls_victim_connection(uint64_t trx_id)

@@ -12,6 +12,8 @@
 /* Finds where a connection's lock names its holder. Call it on a thread that has a connection and
  * none of the server's locks. Only the first such call does anything. */
 void ls_victim_find_layout(void);
+/* Whether that search has failed. */
+bool ls_victim_layout_is_unknown(void);
 
 /* This thread's connection, if it runs that transaction. NULL: it does not, or ls_victim_is() would
  * not work in this process. */
