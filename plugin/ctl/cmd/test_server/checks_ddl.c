@@ -44,6 +44,21 @@ void ls_lab_check_replace(struct ls_lab *l)
     ls_lab_all_have(l, TABLES, ls_lab_do(s, TABLES), "the nodes have different tables");
 }
 
+/* The limit passes while the statement is ordered, and waits for its table on its origin. */
+static void check_time_limit(struct ls_lab *l)
+{
+    static const char why[] = "max_statement_time ends DDL on one node";
+    struct ls_lab_session *s = ls_lab_open(l, 1), *holder = ls_lab_open(l, 1);
+
+    ls_lab_do(holder, "LOCK TABLES t READ");
+    ls_lab_do(s, "SET max_statement_time = 3");
+    ls_lab_begin(s, "RENAME TABLE t TO renamed");
+    ls_lab_await(holder, LS_LAB_LOCK_WAITERS);
+    ls_lab_do(holder, "DO SLEEP(3.5)\nUNLOCK TABLES");
+    ls_lab_finish(s, 0, why);
+    ls_lab_all_have(l, "SELECT COUNT(*) FROM renamed", "2", why);
+}
+
 void ls_lab_check_equal_ddl(struct ls_lab *l)
 {
     struct ls_lab_session *s = ls_lab_open(l, 1);
@@ -62,6 +77,10 @@ void ls_lab_check_equal_ddl(struct ls_lab *l)
                  "CREATE TABLE c (id CHAR(1) CHARACTER SET utf8mb4 PRIMARY KEY)");
     static const char collation[] = "SELECT COLLATION(MAX(id)) FROM c";
     ls_lab_all_have(l, collation, ls_lab_do(s, collation), "the nodes choose different collations");
+    ls_lab_expect(s, "ALTER TABLE t ADD r DOUBLE DEFAULT (RAND())", 0, "DDL is not completed");
+    static const char sum[] = "SELECT SUM(r) FROM t";
+    ls_lab_all_have(l, sum, ls_lab_do(s, sum), "DDL is not completed");
+    check_time_limit(l);
 }
 
 void ls_lab_check_kill(struct ls_lab *l)

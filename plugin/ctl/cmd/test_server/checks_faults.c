@@ -155,6 +155,23 @@ void ls_lab_check_durability(struct ls_lab *l)
     }
 }
 
+/* A rollback of all row events logs the sequence's change, which the server takes for a commit. */
+static void check_logged_rollback(struct ls_lab *l)
+{
+    static const char why[] = "a stream that was rolled back stays open";
+    struct ls_lab_session *s = ls_lab_open(l, 1);
+
+    ls_lab_do(s, "CREATE TABLE s (id INT PRIMARY KEY)\n"
+                 "CREATE SEQUENCE ids NOCACHE INCREMENT BY 0\n"
+                 "SET wsrep_trx_fragment_unit = 'rows', wsrep_trx_fragment_size = 1\n"
+                 "BEGIN\nSAVEPOINT a\nINSERT INTO s VALUES (NEXTVAL(ids))");
+    ls_lab_expect(s, "ROLLBACK TO a", 0, why);
+    ls_lab_expect(s, "INSERT INTO s VALUES (0)", 0, why);
+    ls_lab_expect(s, "COMMIT", 0, why);
+    ls_lab_all_have(l, "SELECT GROUP_CONCAT(id) FROM s", "0", why);
+    ls_lab_all_have(l, "SELECT COUNT(*) FROM mysql.wsrep_streaming_log", "0", why);
+}
+
 /* The crash takes the commits from InnoDB, and leaves them in the binary log. */
 void ls_lab_check_binlog(struct ls_lab *l)
 {
@@ -181,6 +198,7 @@ void ls_lab_check_binlog(struct ls_lab *l)
                        logged, COMMITS);
         }
     }
+    check_logged_rollback(l);
 }
 
 /* No option file names the domain, and after a full outage no donor does. */

@@ -9,6 +9,24 @@
 #define STREAM_TRIES 5
 #define IDS_AHEAD 100
 
+/* A statement whose function sets a savepoint may take its transaction with it, but only if it
+ * fails. */
+static void check_savepoint_in_statement(struct ls_lab *l)
+{
+    struct ls_lab_session *s = ls_lab_open(l, 1);
+
+    ls_lab_do(s, "CREATE FUNCTION saved(i INT) RETURNS INT BEGIN SAVEPOINT f; RETURN i; END\n"
+                 "BEGIN\nINSERT INTO t (id) VALUES (6), (saved(7))");
+    ls_lab_expect(s, "INSERT INTO t (id) VALUES (1)", ER_DUP_ENTRY,
+                  "a failed statement ends its transaction");
+    ls_lab_expect(s, "COMMIT", 0, "a failed statement ends its transaction");
+    ls_lab_do(s, "BEGIN\nUPDATE t SET b = 'changed'");
+    ls_lab_expect(s, "INSERT INTO t (id) VALUES (8), (saved(9)), (saved(1))", LS_LAB_ANY_ERROR,
+                  "a duplicate key");
+    ls_lab_do(s, "COMMIT");
+    ls_lab_all_have(l, IDS, "1,5,6,7", "rows of a failed statement stay");
+}
+
 /* The savepoint precedes the first change, and the failing statement has more than the 8 KiB of
  * events that the server holds back until its end. */
 void ls_lab_check_rollback(struct ls_lab *l)
@@ -25,6 +43,7 @@ void ls_lab_check_rollback(struct ls_lab *l)
                   ER_DUP_ENTRY, "a duplicate key");
     ls_lab_expect(s, "COMMIT", 0, "the rest of the transaction is lost");
     ls_lab_all_have(l, IDS, "1,5", "rolled-back rows are replicated");
+    check_savepoint_in_statement(l);
 }
 
 /* Node 1 has not applied `remote` when it replicates `local`, so certification decides. */
@@ -54,6 +73,27 @@ void ls_lab_check_keys(struct ls_lab *l)
     ls_lab_all_have(l, IDS, "a,b,c", "the rows are wrong");
 }
 
+/* The applier has b and waits at the gate. Then it needs a, which closes a cycle that the server
+ * itself finds. */
+static void check_deadlock_victim(struct ls_lab *l)
+{
+    static const char why[] = "an applier loses a deadlock";
+    struct ls_lab_session *writer = ls_lab_open(l, 2);
+
+    ls_lab_do(writer,
+              "CREATE TABLE a (id SERIAL)\nCREATE TABLE b LIKE a\nCREATE TABLE gate LIKE a");
+    struct ls_lab_session *holder = ls_lab_open(l, 1), *locker = ls_lab_open(l, 1);
+    ls_lab_do(holder, "LOCK TABLES gate WRITE");
+    ls_lab_do(writer, "BEGIN\nINSERT INTO b VALUES ()\nINSERT INTO gate VALUES ()\n"
+                      "INSERT INTO a VALUES ()\nCOMMIT");
+    ls_lab_await(holder, LS_LAB_LOCK_WAITERS);
+    ls_lab_begin(locker, "LOCK TABLES a WRITE, b WRITE");
+    ls_lab_await(holder, LS_LAB_LOCK_WAITERS " AND INFO LIKE 'LOCK%'");
+    ls_lab_do(holder, "UNLOCK TABLES");
+    ls_lab_finish(locker, ER_LOCK_DEADLOCK, why);
+    ls_lab_all_have(l, "SELECT COUNT(*) FROM a", "1", why);
+}
+
 void ls_lab_check_deadlock(struct ls_lab *l)
 {
     struct ls_lab_session *holder = ls_lab_open(l, 1);
@@ -66,6 +106,7 @@ void ls_lab_check_deadlock(struct ls_lab *l)
     ls_lab_expect(holder, "INSERT INTO t VALUES (2)", ER_CONNECTION_KILLED,
                   "the holder of the lock is not disconnected");
     ls_lab_all_have(l, "SELECT COUNT(*) FROM t WHERE id = 1", "1", "the write-set is not applied");
+    check_deadlock_victim(l);
 }
 
 /* The holder of the row is held back in its commit, with an earlier seqno than the applier's. It is
