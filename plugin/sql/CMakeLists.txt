@@ -1,1 +1,1 @@
-ls_library(sql LINK ls_base)
+ls_library(sql LINK ls_records ls_base)

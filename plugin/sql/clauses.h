@@ -1,19 +1,8 @@
-/* Reads the clauses of CREATE and ALTER statements. The text may be any bytes. Pure functions. */
+/* Reads and adds clauses of ALTER TABLE. The text may be any bytes. Pure functions. */
 #ifndef LS_SQL_CLAUSES_H
 #define LS_SQL_CLAUSES_H
 
-#include <stdbool.h>
-#include <stddef.h>
-#include <stdint.h>
-
-#define LS_MODE_ANSI_QUOTES (1ULL << 2)
-#define LS_MODE_NO_BACKSLASH_ESCAPES (1ULL << 20)
-
-struct ls_sql_text {
-    const char *at;
-    size_t len;
-    uint64_t sql_mode; /* the server's bits; they say where a quote ends */
-};
+#include "plugin/sql/lexer.h"
 
 /* How ALTER TABLE gives a column's value to the rows that exist. */
 enum ls_fill_kind {
@@ -36,11 +25,9 @@ struct ls_fill {
 void ls_clauses_each_fill(const struct ls_sql_text *text,
                           bool (*fn)(void *ctx, const struct ls_fill *fill), void *ctx);
 
-/* What else decides the rows that ALTER TABLE leaves. The names are in the text, with their quotes.
- */
+/* What else decides the rows that ALTER TABLE leaves. */
 struct ls_alter {
-    const char *db, *table; /* db: NULL if it names none */
-    size_t db_len, table_len;
+    struct ls_sql_name table;
     bool ignores;      /* ALTER IGNORE, which keeps the first of the rows with one key */
     bool sets_counter; /* it has the table option AUTO_INCREMENT */
     bool names_engine;
@@ -61,14 +48,6 @@ char *ls_clauses_add_first(const struct ls_sql_text *text, const char *clause, s
 
 /* Whether it has the placeholder of a prepared statement. */
 bool ls_clauses_have_parameter(const struct ls_sql_text *text);
-
-/* Whether it may leave the collation of a character set to character_set_collations. */
-bool ls_clauses_name_charset(const struct ls_sql_text *text);
-
-/* A copy for free() that names one of these collations wherever its character set stands without
- * one. For a table or a database. NULL: there is no such place. */
-char *ls_clauses_add_collations(const struct ls_sql_text *text, const char *const *collations,
-                                size_t count, size_t *len);
 
 /* A copy for free() that runs under SET STATEMENT with these "name=value, ...", and with its own if
  * it has any. */

@@ -2,7 +2,8 @@
  * or end in the middle of what is left out. */
 #include "plugin/sql/rewrite.h"
 
-#include "plugin/sql/lexer.h"
+#include "plugin/sql/charsets.h"
+#include "plugin/sql/edit.h"
 #include "plugin/sql/statement.h"
 
 #include "wsrep/base/assert.h"
@@ -10,93 +11,33 @@
 #include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
-#include <strings.h>
 
-#define UTF8 "utf8"
-
-struct copy {
-    char *text; /* NULL: nothing has changed so far */
-    size_t len;
-    const char *upto; /* in the original */
-};
-
-static void append(struct copy *c, const char *more, size_t len)
+static void drop(struct ls_edit *c, struct ls_lexer *s)
 {
-    c->text = realloc(c->text, c->len + len + 1);
-    LS_ASSERT(c->text != NULL);
-    memcpy(c->text + c->len, more, len);
-    c->len += len;
-    c->text[c->len] = '\0';
-}
-
-/* Calls come in the order of the text. */
-static void replace(struct copy *c, const char *at, size_t size, const char *with)
-{
-    append(c, c->upto, (size_t)(at - c->upto));
-    append(c, with, strlen(with));
-    c->upto = at + size;
-}
-
-static void drop(struct copy *c, struct ls_lexer *s)
-{
-    replace(c, s->at, s->size, " ");
+    ls_edit_replace(c, s->at, s->size, " ");
     ls_lexer_next(s);
 }
 
 /* ---- SET STATEMENT ---- */
-
-static bool skip_set_statement(struct ls_lexer *s)
-{
-    struct ls_lexer ahead = *s;
-
-    if (!ls_lexer_skip(&ahead, "SET") || !ls_lexer_skip(&ahead, "STATEMENT")) {
-        return false;
-    }
-    *s = ahead;
-    return true;
-}
 
 static bool ends_settings(const struct ls_lexer *s)
 {
     return s->kind == LS_SQL_END || (s->depth == 0 && ls_lexer_is(s, "FOR"));
 }
 
-static struct ls_lexer find_verb(const struct ls_sql_text *text)
-{
-    struct ls_lexer s = ls_lexer_begin(text);
-
-    while (skip_set_statement(&s)) {
-        while (!ends_settings(&s)) {
-            ls_lexer_next(&s);
-        }
-        ls_lexer_next(&s);
-    }
-    return s;
-}
-
 static bool is_limit(struct ls_lexer name)
 {
-    static const char *const limits[] = {"lock_wait_timeout",
-                                         "innodb_lock_wait_timeout",
-                                         "max_statement_time",
-                                         "max_session_mem_used",
-                                         "max_tmp_session_space_usage",
-                                         "tmp_disk_table_size",
-                                         "innodb_tmpdir",
-                                         NULL};
-
-    if (name.kind == LS_SQL_QUOTED && name.size >= 2) {
-        name = (struct ls_lexer){.at = name.at + 1, .size = name.size - 2, .kind = LS_SQL_WORD};
-    }
-    return ls_lexer_one_of(&name, limits) != NULL;
+    name = ls_lexer_bare(&name);
+    return ls_lexer_is(&name, "lock_wait_timeout|innodb_lock_wait_timeout|max_statement_time|"
+                              "max_session_mem_used|max_tmp_session_space_usage|"
+                              "tmp_disk_table_size|innodb_tmpdir");
 }
 
 /* Moves to the comma or the FOR behind "name = value". Returns whether that is to stay. */
 static bool pass_setting(struct ls_lexer *s, bool ignored)
 {
     /* A replica adopts the seeds all the same (complete_alter.h). */
-    bool stays =
-        ignored ? ls_lexer_is(s, "rand_seed1") || ls_lexer_is(s, "rand_seed2") : !is_limit(*s);
+    bool stays = ignored ? ls_lexer_is(s, "rand_seed1|rand_seed2") : !is_limit(*s);
 
     for (; !ends_settings(s) && !(s->depth == 0 && ls_lexer_is_mark(s, ',')); ls_lexer_next(s)) {
         stays = stays && s->depth == 0 && !ls_lexer_is_mark(s, '@') && !ls_lexer_is(s, "DEFAULT");
@@ -116,7 +57,7 @@ static size_t count_staying(struct ls_lexer s, bool ignored)
 }
 
 /* From SET to behind FOR. */
-static void thin_settings(struct copy *c, struct ls_lexer *s, const struct ls_lexer *first,
+static void thin_settings(struct ls_edit *c, struct ls_lexer *s, const struct ls_lexer *first,
                           bool ignored)
 {
     size_t left = count_staying(*first, ignored);
@@ -145,32 +86,25 @@ static void thin_settings(struct copy *c, struct ls_lexer *s, const struct ls_le
     ls_lexer_next(s);
 }
 
+/* An outer SET STATEMENT has no effect, but would have one if the inner one were left out. */
+static void reword_settings(struct ls_edit *c, const struct ls_sql_text *text,
+                            struct ls_lexer settings, bool ignored)
+{
+    const struct ls_sql_text outer = {text->at, (size_t)(settings.at - text->at), text->sql_mode};
+    struct ls_lexer first = settings;
+
+    for (struct ls_lexer s = ls_lexer_begin(&outer); s.size > 0;) {
+        drop(c, &s);
+    }
+    if (ls_lexer_skip(&first, "SET STATEMENT")) {
+        thin_settings(c, &settings, &first, ignored);
+    }
+}
+
 /* ---- NOWAIT and WAIT n ---- */
 
-static bool skip_mark(struct ls_lexer *s, char mark)
-{
-    return ls_lexer_is_mark(s, mark) && ls_lexer_next(s);
-}
-
-static void skip_identifier(struct ls_lexer *s)
-{
-    if (ls_lexer_is_mark(s, '[')) { /* sql_mode=MSSQL */
-        while (!ls_lexer_is_mark(s, ']') && ls_lexer_next(s)) {
-        }
-    }
-    ls_lexer_next(s);
-}
-
-static void skip_table(struct ls_lexer *s)
-{
-    skip_mark(s, '.');
-    do {
-        skip_identifier(s);
-    } while (skip_mark(s, '.'));
-}
-
 /* Both words are valid names too, so they count only where the grammar has them. */
-static void drop_wait(struct copy *c, struct ls_lexer *s)
+static void drop_wait(struct ls_edit *c, struct ls_lexer *s)
 {
     if (ls_lexer_is(s, "NOWAIT")) {
         drop(c, s);
@@ -183,48 +117,15 @@ static void drop_wait(struct copy *c, struct ls_lexer *s)
     }
 }
 
-static void drop_wait_of_index(struct copy *c, struct ls_lexer *s)
+/* `s` is behind the name of the first table. */
+static void drop_waits(struct ls_edit *c, struct ls_lexer *s, const struct ls_statement *st)
 {
-    while (!ls_lexer_skip(s, "ON") && ls_lexer_next(s)) {
-    }
-    skip_table(s);
-    while (s->depth > 0 && ls_lexer_next(s)) {
+    while (st->target == LS_ON_INDEX && s->depth > 0 && ls_lexer_next(s)) {
     }
     drop_wait(c, s);
-}
-
-static void drop_wait_of_tables(struct copy *c, struct ls_lexer *s, bool several)
-{
-    if (ls_lexer_skip(s, "IF")) {
-        ls_lexer_skip(s, "EXISTS");
-    }
-    do {
-        skip_table(s);
+    while (st->verb != LS_VERB_ALTER && ls_lexer_skip(s, ",|TO")) {
+        (void)ls_lexer_take_name(s);
         drop_wait(c, s);
-    } while (several && (skip_mark(s, ',') || ls_lexer_skip(s, "TO")));
-}
-
-/* ---- character sets ---- */
-
-static void spell_utf8(struct copy *c, struct ls_lexer *s)
-{
-    static const char *const before[] = {"CHARSET", "COLLATE", "USING", NULL};
-    static const char *const before_set[] = {"CHARACTER", "CHAR", NULL};
-    const size_t len = strlen(UTF8);
-
-    while (s->kind != LS_SQL_END) {
-        const bool names = ls_lexer_one_of(s, before) != NULL,
-                   needs_set = ls_lexer_one_of(s, before_set) != NULL;
-        ls_lexer_next(s);
-        if (!names && !(needs_set && ls_lexer_skip(s, "SET"))) {
-            continue;
-        }
-        skip_mark(s, '=');
-        const size_t quote = s->kind == LS_SQL_QUOTED;
-        if (s->size >= len + 2 * quote && strncasecmp(s->at + quote, UTF8, len) == 0 &&
-            (s->size == len + 2 * quote || s->at[quote + len] == '_')) {
-            replace(c, s->at + quote + len, 0, "mb4");
-        }
     }
 }
 
@@ -232,71 +133,33 @@ static void spell_utf8(struct copy *c, struct ls_lexer *s)
 
 /* The server sends the session's account only if it has just parsed the statement, and so not for
  * one that is prepared or in a procedure. */
-static void name_owner_of_password(struct copy *c, struct ls_lexer s, const char *account)
+static void name_owner_of_password(struct ls_edit *c, struct ls_lexer s, const char *account)
 {
-    if (account != NULL && ls_lexer_skip(&s, "SET") && ls_lexer_skip(&s, "PASSWORD") &&
-        (ls_lexer_is_mark(&s, '=') || ls_lexer_is_mark(&s, ':'))) {
-        replace(c, s.at, 0, " FOR ");
-        append(c, account, strlen(account));
+    if (account != NULL && ls_lexer_skip(&s, "SET PASSWORD") && ls_lexer_is(&s, "=|:")) {
+        ls_edit_replace(c, s.at, 0, " FOR ");
+        ls_edit_append(c, account, strlen(account));
     }
 }
 
-static void name_accounts(struct copy *c, struct ls_lexer *s,
+static void name_accounts(struct ls_edit *c, struct ls_lexer *s,
                           const struct ls_sql_rewrite_session *session)
 {
     /* The server refuses to create either, so they count only as the admin of a role. */
     if (ls_lexer_is(s, "CREATE")) {
-        for (bool with = false; !(with && ls_lexer_is(s, "ADMIN")) && s->kind != LS_SQL_END;
-             ls_lexer_next(s)) {
-            with = ls_lexer_is(s, "WITH");
-        }
+        ls_lexer_seek(s, "WITH ADMIN");
     }
-    for (bool is_host = false; s->kind != LS_SQL_END;) {
+    while (s->size > 0) {
         const char *name = ls_lexer_is(s, "CURRENT_USER")   ? session->account
                            : ls_lexer_is(s, "CURRENT_ROLE") ? session->role
                                                             : NULL;
-        const bool counts = name != NULL && !is_host;
-        is_host = ls_lexer_is_mark(s, '@');
-        if (counts) {
-            replace(c, s->at, s->size, name);
+        if (name != NULL) {
+            ls_edit_replace(c, s->at, s->size, name);
         }
         ls_lexer_next(s);
-        while (counts && s->depth > 0 && s->kind != LS_SQL_END) {
+        while (name != NULL && s->depth > 0 && s->kind != LS_SQL_END) {
             drop(c, s);
         }
     }
-}
-
-/* Moves from the verb to the word for what it works on. */
-static void skip_verb(struct ls_lexer *s)
-{
-    static const char *const between[] = {"OR",       "REPLACE", "ONLINE", "IGNORE",
-                                          "UNIQUE",   "SPATIAL", "VECTOR", "NO_WRITE_TO_BINLOG",
-                                          "FULLTEXT", "LOCAL",   NULL};
-
-    while (ls_lexer_next(s) && ls_lexer_one_of(s, between) != NULL) {
-    }
-}
-
-bool ls_sql_is_on_accounts(const struct ls_sql_text *text)
-{
-    static const char *const verbs[] = {"CREATE", "ALTER", "DROP", "RENAME", "SET", NULL};
-    static const char *const kinds[] = {"USER", "ROLE", "PASSWORD", NULL};
-    struct ls_lexer s = find_verb(text);
-
-    if (ls_lexer_one_of(&s, verbs) == NULL) {
-        return ls_lexer_is(&s, "GRANT") || ls_lexer_is(&s, "REVOKE");
-    }
-    skip_verb(&s);
-    return ls_lexer_one_of(&s, kinds) != NULL;
-}
-
-bool ls_sql_is_on_proxies(const struct ls_sql_text *text)
-{
-    struct ls_lexer s = find_verb(text);
-
-    return (ls_lexer_skip(&s, "GRANT") || ls_lexer_skip(&s, "REVOKE")) &&
-           ls_lexer_skip(&s, "PROXY") && ls_lexer_is(&s, "ON");
 }
 
 char *ls_sql_quote(char *out, const char *name, size_t len)
@@ -346,46 +209,53 @@ char *ls_sql_rewrite_default_role(const struct ls_sql_text *text, size_t *len)
     return copy;
 }
 
-/* ---- views ---- */
+/* ---- clauses that the server leaves out ---- */
 
-/* From the verb of the server's text, which has quotes around each name, or of a view's. */
-static bool skip_to_view_name(struct ls_lexer *s)
+static char *restore_condition(const struct ls_sql_text *text, const struct ls_sql_text *sent,
+                               const char *condition, size_t *len)
 {
-    while (!ls_lexer_is(s, "VIEW") && ls_lexer_next(s)) {
+    const struct ls_statement st = ls_statement_parse(text), own = ls_statement_parse(sent);
+    struct ls_edit c = {.upto = text->at};
+
+    if (own.verb == st.verb && own.target == st.target && !own.temporary && own.conditional &&
+        !st.conditional) {
+        ls_edit_replace(&c, st.at_name.at, 0, condition);
     }
-    return ls_lexer_next(s);
+    return ls_edit_finish(&c, text->at + text->len, len);
+}
+
+char *ls_sql_rewrite_drop(const struct ls_sql_text *text, const struct ls_sql_text *sent,
+                          size_t *len)
+{
+    const struct ls_statement st = ls_statement_parse(text);
+
+    return st.verb == LS_VERB_DROP && st.target == LS_ON_TABLE
+               ? restore_condition(text, sent, "IF EXISTS ", len)
+               : NULL;
 }
 
 char *ls_sql_rewrite_view(const struct ls_sql_text *text, const struct ls_sql_text *sent,
                           size_t *len)
 {
-    struct ls_lexer s = ls_lexer_begin(text), own = find_verb(sent);
-    struct ls_statement_subject subject;
-    struct copy c = {.upto = text->at};
+    const struct ls_statement st = ls_statement_parse(text);
+    struct ls_edit c = {0};
 
-    ls_statement_subject(text->at, text->len, &subject);
-    if (strcmp(subject.kind, "VIEW") != 0) {
-        return NULL;
+    if (st.target == LS_ON_VIEW && st.verb == LS_VERB_CREATE) {
+        return restore_condition(text, sent, "IF NOT EXISTS ", len);
     }
-    if (ls_lexer_is(&s, "ALTER")) {
-        append(&c, sent->at, sent->len);
-    } else if (ls_lexer_is(&s, "CREATE") && skip_to_view_name(&s) && skip_to_view_name(&own) &&
-               ls_lexer_is(&own, "IF")) {
-        replace(&c, s.at, 0, "IF NOT EXISTS ");
-        append(&c, c.upto, (size_t)(text->at + text->len - c.upto));
+    if (st.target == LS_ON_VIEW && st.verb == LS_VERB_ALTER) {
+        ls_edit_append(&c, sent->at, sent->len);
     }
     *len = c.len;
     return c.text;
 }
-
-/* ---- ALTER EVENT ---- */
 
 /* The end of the server's "ALTER DEFINER=`user`@`host`", which has no host for a role. */
 static const char *end_of_definer(const struct ls_sql_text *text)
 {
     struct ls_lexer s = ls_lexer_begin(text);
 
-    if (!ls_lexer_skip(&s, "ALTER") || !ls_lexer_skip(&s, "DEFINER") || !skip_mark(&s, '=')) {
+    if (!ls_lexer_skip(&s, "ALTER DEFINER =")) {
         return NULL;
     }
     const char *end = s.at + s.size;
@@ -399,148 +269,39 @@ char *ls_sql_rewrite_event(const struct ls_sql_text *text, const struct ls_sql_t
                            size_t *len)
 {
     const char *head_end = end_of_definer(text);
-    struct ls_lexer own = find_verb(sent);
-    struct copy c = {.upto = sent->at};
+    const struct ls_statement own = ls_statement_parse(sent);
+    struct ls_edit c = {.upto = sent->at};
 
-    if (head_end == NULL || !ls_lexer_is(&own, "ALTER")) {
+    if (head_end == NULL || own.verb != LS_VERB_ALTER || own.target != LS_ON_EVENT) {
         return NULL;
     }
-    for (bool is_name = false; is_name || !ls_lexer_is(&own, "EVENT"); drop(&c, &own)) {
-        if (own.kind == LS_SQL_END || (!is_name && ls_lexer_is(&own, "VIEW"))) {
-            free(c.text);
-            return NULL;
-        }
-        is_name = ls_lexer_is_mark(&own, '=') || ls_lexer_is_mark(&own, '@');
+    for (struct ls_lexer s = ls_lexer_until(&own.at_verb, own.at_target.at); s.size > 0;) {
+        drop(&c, &s);
     }
-    replace(&c, own.at, 0, "");
-    append(&c, text->at, (size_t)(head_end - text->at));
-    append(&c, " ", 1);
-    append(&c, c.upto, (size_t)(sent->at + sent->len - c.upto));
-    *len = c.len;
-    return c.text;
-}
-
-/* ---- DROP TABLE ---- */
-
-static bool skip_drop_table(struct ls_lexer *s)
-{
-    return ls_lexer_skip(s, "DROP") && (ls_lexer_skip(s, "TABLE") || ls_lexer_skip(s, "TABLES"));
-}
-
-char *ls_sql_rewrite_drop(const struct ls_sql_text *text, const struct ls_sql_text *sent,
-                          size_t *len)
-{
-    struct ls_lexer s = ls_lexer_begin(text), own = find_verb(sent);
-    struct copy c = {.upto = text->at};
-
-    if (skip_drop_table(&s) && skip_drop_table(&own) && !ls_lexer_is(&s, "IF") &&
-        ls_lexer_is(&own, "IF")) {
-        replace(&c, s.at, 0, "IF EXISTS ");
-        append(&c, c.upto, (size_t)(text->at + text->len - c.upto));
-    }
-    *len = c.len;
-    return c.text;
-}
-
-/* ---- what cannot be reworded ---- */
-
-static bool reads_session(const struct ls_lexer *s)
-{
-    static const char *const calls[] = {"RAND",
-                                        "RANDOM_BYTES",
-                                        "UUID",
-                                        "UUID_SHORT",
-                                        "UUID_V4",
-                                        "UUID_V7",
-                                        "SYS_GUID",
-                                        "SYSDATE",
-                                        "USER",
-                                        "SESSION_USER",
-                                        "SYSTEM_USER",
-                                        "CURRENT_USER",
-                                        "CONNECTION_ID",
-                                        "LAST_INSERT_ID",
-                                        "ROW_COUNT",
-                                        "FOUND_ROWS",
-                                        NULL};
-    const struct ls_lexer ahead = ls_lexer_peek(s);
-
-    return ls_lexer_is_mark(s, '@') || ls_lexer_is_mark(s, '?') ||
-           (ls_lexer_is_mark(&ahead, '(') && ls_lexer_one_of(s, calls) != NULL);
-}
-
-bool ls_sql_needs_session(const struct ls_sql_text *text)
-{
-    static const char *const writes[] = {"INSERT", "REPLACE", "UPDATE", "DELETE", NULL};
-    struct ls_lexer s = find_verb(text);
-    struct ls_statement_subject subject;
-
-    ls_statement_subject(text->at, text->len, &subject);
-    const bool is_event = strcmp(subject.kind, "EVENT") == 0;
-    if (!is_event && ls_lexer_one_of(&s, writes) == NULL) {
-        return false;
-    }
-    /* A table may be called "user", and have its columns behind it. */
-    for (bool counts = !is_event, is_name = false; s.kind != LS_SQL_END; ls_lexer_next(&s)) {
-        if (is_event && ls_lexer_is(&s, "DO") && !is_name) {
-            return false;
-        }
-        if (counts && !is_name && reads_session(&s)) {
-            return true;
-        }
-        counts = counts || ls_lexer_is(&s, "SCHEDULE");
-        is_name = ls_lexer_is(&s, "INTO") || ls_lexer_is(&s, "INSERT") || ls_lexer_is(&s, "EVENT");
-    }
-    return false;
+    ls_edit_replace(&c, own.at_target.at, 0, "");
+    ls_edit_append(&c, text->at, (size_t)(head_end - text->at));
+    ls_edit_append(&c, " ", 1);
+    return ls_edit_finish(&c, sent->at + sent->len, len);
 }
 
 /* ---- the statement ---- */
 
-static void reword_schema_change(struct copy *c, struct ls_lexer *s, bool utf8_is_mb4)
-{
-    static const char *const verbs[] = {"CREATE",   "ALTER",    "DROP", "RENAME",
-                                        "OPTIMIZE", "TRUNCATE", NULL};
-    static const char *const databases[] = {"DATABASE", "SCHEMA", NULL};
-    const bool creates = ls_lexer_is(s, "CREATE"), alters = ls_lexer_is(s, "ALTER"),
-               truncates = ls_lexer_is(s, "TRUNCATE");
-
-    if (ls_lexer_one_of(s, verbs) == NULL) {
-        return;
-    }
-    if (truncates) {
-        ls_lexer_next(s);
-    } else {
-        skip_verb(s);
-    }
-    const bool on_table = ls_lexer_skip(s, "TABLE") || truncates || ls_lexer_skip(s, "TABLES");
-    if (on_table && !creates) {
-        drop_wait_of_tables(c, s, !alters);
-    } else if (!on_table && ls_lexer_is(s, "INDEX")) {
-        drop_wait_of_index(c, s);
-    }
-    if (utf8_is_mb4 && (on_table || ls_lexer_one_of(s, databases) != NULL)) {
-        spell_utf8(c, s);
-    }
-}
-
 char *ls_sql_rewrite_text(const struct ls_sql_text *text,
                           const struct ls_sql_rewrite_session *session, size_t *len)
 {
-    struct copy c = {.upto = text->at};
-    struct ls_lexer s = ls_lexer_begin(text);
+    struct ls_statement st = ls_statement_parse(text);
+    struct ls_edit c = {.upto = text->at};
 
-    for (struct ls_lexer first = s; skip_set_statement(&first); first = s) {
-        thin_settings(&c, &s, &first, session->ignores_settings);
-    }
+    reword_settings(&c, text, st.settings, session->ignores_settings);
     if (ls_sql_is_on_accounts(text)) {
-        name_owner_of_password(&c, s, session->account);
-        name_accounts(&c, &s, session);
-    } else {
-        reword_schema_change(&c, &s, session->utf8_is_mb4);
+        name_owner_of_password(&c, st.at_verb, session->account);
+        name_accounts(&c, &st.at_verb, session);
+    } else if (st.target == LS_ON_INDEX ||
+               (st.target == LS_ON_TABLE && st.verb != LS_VERB_CREATE)) {
+        drop_waits(&c, &st.body, &st);
     }
-    if (c.text != NULL) {
-        append(&c, c.upto, (size_t)(text->at + text->len - c.upto));
+    if (session->utf8_is_mb4 && (st.target == LS_ON_TABLE || st.target == LS_ON_DATABASE)) {
+        ls_charsets_spell_utf8(&c, st.body, "utf8mb4");
     }
-    *len = c.len;
-    return c.text;
+    return ls_edit_finish(&c, text->at + text->len, len);
 }

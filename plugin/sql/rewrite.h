@@ -3,7 +3,7 @@
 #ifndef LS_SQL_REWRITE_H
 #define LS_SQL_REWRITE_H
 
-#include "plugin/sql/clauses.h"
+#include "plugin/sql/lexer.h"
 
 /* The names are quoted, and in the statement's character set. NULL: there is none. */
 struct ls_sql_rewrite_session {
@@ -15,8 +15,8 @@ struct ls_sql_rewrite_session {
 /* A copy for free(), or NULL if nothing changes:
  * - NOWAIT and WAIT n are gone, and so are the limits in a SET STATEMENT. They would end the
  *   statement on the nodes where it has to wait, or takes longer.
- * - So is a setting there whose value is no literal. session_settings.h sends its result instead.
- * So is one that the session has ignored.
+ * - So is a setting there that the session has ignored, or whose value is no literal.
+ *   session_settings.h sends the result of that instead.
  * - CURRENT_USER and CURRENT_ROLE in an account statement are names.
  * - The character set utf8 of a table or database is utf8mb4 if the session takes it so. */
 char *ls_sql_rewrite_text(const struct ls_sql_text *text,
@@ -39,16 +39,7 @@ char *ls_sql_rewrite_event(const struct ls_sql_text *text, const struct ls_sql_t
 char *ls_sql_rewrite_drop(const struct ls_sql_text *text, const struct ls_sql_text *sent,
                           size_t *len);
 
-/* Whether DML, or the schedule of an event, reads a variable or calls a function whose value an
- * applier cannot have. */
-bool ls_sql_needs_session(const struct ls_sql_text *text);
-
 /* Appends `name` as an identifier; `out` has room for twice its length and 3 bytes. */
 char *ls_sql_quote(char *out, const char *name, size_t len);
-
-/* Whether it creates, changes or drops accounts, roles or privileges. */
-bool ls_sql_is_on_accounts(const struct ls_sql_text *text);
-/* Whether it is GRANT PROXY or REVOKE PROXY. */
-bool ls_sql_is_on_proxies(const struct ls_sql_text *text);
 
 #endif

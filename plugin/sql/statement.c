@@ -1,181 +1,63 @@
-/* Classifies a statement by its leading words. */
+/* Classifies a statement by its head (head.h), or by words that it may have (search.h). */
 #include "plugin/sql/statement.h"
 
-#include "plugin/sql/token.h"
+#include "plugin/sql/functions.h"
+#include "plugin/sql/search.h"
 
 #include <ctype.h>
 #include <string.h>
-#include <strings.h>
 
-struct words {
-    const char *at, *end;
-    char
-        word[LS_STATEMENT_WORD_SIZE]; /* the last one; a longer one is cut off, and is no keyword */
-};
+/* ---- by the head ---- */
 
-static bool is_word(char c)
+static bool defines(const struct ls_statement *st)
 {
-    return isalnum((unsigned char)c) || c == '_';
+    return st->verb == LS_VERB_CREATE || st->verb == LS_VERB_ALTER;
 }
 
-static bool begins(const struct words *w, const char *mark)
+static enum ls_statement_locks locks_of_target(const struct ls_statement *st)
 {
-    size_t len = strlen(mark);
-
-    return (size_t)(w->end - w->at) >= len && memcmp(w->at, mark, len) == 0;
-}
-
-/* The session's sql_mode is not known, and the quotes among the leading words hold names. */
-static struct ls_sql_token peek(const struct words *w)
-{
-    return ls_sql_token_at(w->at, w->end, LS_SQL_BACKSLASH_PLAIN);
-}
-
-/* Moves to the next possible keyword, past quotes and comments. The content of an executable
- * comment counts. A byte beyond ASCII separates keywords, because latin1 has a blank there. */
-static bool next_word(struct words *w)
-{
-    size_t len = 0;
-
-    while (w->at < w->end && !is_word(*w->at)) {
-        w->at += *w->at == '$' || (*w->at & 0x80) != 0 ? 1 : peek(w).size;
-    }
-    for (; w->at < w->end && is_word(*w->at); w->at++) {
-        if (len < sizeof(w->word) - 1) {
-            w->word[len++] = *w->at;
+    switch (st->target) {
+    case LS_ON_TABLE:
+    case LS_ON_SEQUENCE:
+        if (st->verb == LS_VERB_CREATE) { /* the server has released the locks for a sequence */
+            return st->target == LS_ON_TABLE ? LS_LOCKS_CREATED_BY_NAME : LS_LOCKS_ANY;
         }
-    }
-    w->word[len] = '\0';
-    return len > 0;
-}
-
-static bool is_one_of(const char *word, const char *const *list)
-{
-    while (*list != NULL && strcasecmp(word, *list) != 0) {
-        list++;
-    }
-    return *list != NULL;
-}
-
-static bool is(const struct words *w, const char *word)
-{
-    return strcasecmp(w->word, word) == 0;
-}
-
-/* Moves to the verb, also after SET STATEMENT variable=value FOR. */
-static bool first_word(struct words *w)
-{
-    bool found = next_word(w);
-
-    if (found && is(w, "SET") && next_word(w) && is(w, "STATEMENT")) {
-        while (next_word(w) && !is(w, "FOR")) {
-        }
-        found = next_word(w);
-    }
-    return found;
-}
-
-/* One name, bare or in quotes. The end of an executable comment may come before it. */
-static bool next_name(struct words *w, const char **name, size_t *len)
-{
-    struct ls_sql_token t =
-        ls_sql_next(&w->at, w->end, LS_SQL_BACKSLASH_PLAIN, LS_SQL_EXECUTABLE_IS_CODE);
-
-    *name = w->at;
-    *len = t.kind == LS_SQL_WORD || t.kind == LS_SQL_QUOTED ? t.size : 0;
-    w->at += *len;
-    return *len > 0;
-}
-
-static bool skip_mark(struct words *w, const char *mark)
-{
-    struct words ahead = *w;
-
-    while (ahead.at < ahead.end && isspace((unsigned char)*ahead.at)) {
-        ahead.at++;
-    }
-    if (!begins(&ahead, mark)) {
-        return false;
-    }
-    w->at = ahead.at + strlen(mark);
-    return true;
-}
-
-/* After the word DEFINER: "= user@host", where both may be keywords. */
-static void skip_definer(struct words *w)
-{
-    const char *name;
-    size_t len;
-
-    if (!skip_mark(w, "=") || !next_name(w, &name, &len) || !skip_mark(w, "@")) {
-        return;
-    }
-    while (next_name(w, &name, &len) && begins(w, ".")) {
-        w->at++;
-    }
-}
-
-/* Moves on to the kind of object that CREATE, ALTER or DROP is about. */
-static bool find_kind(struct words *w)
-{
-    static const char *const kinds[] = {
-        "TABLE",     "TABLES", "INDEX",   "TRIGGER", "SEQUENCE", "DATABASE", "SCHEMA", "FUNCTION",
-        "PROCEDURE", "EVENT",  "PACKAGE", "VIEW",    "USER",     "ROLE",     "SERVER", NULL};
-
-    while (next_word(w)) {
-        if (is_one_of(w->word, kinds)) {
-            return true;
-        }
-        if (is(w, "DEFINER")) {
-            skip_definer(w);
-        }
-    }
-    return false;
-}
-
-static enum ls_statement_locks locks_of_kind(const struct words *w, bool creates, bool drops)
-{
-    if (is(w, "TABLE") && creates) {
-        return LS_LOCKS_CREATED_BY_NAME;
-    }
-    if (is(w, "TABLE") || is(w, "TABLES") || is(w, "SEQUENCE")) {
-        if (creates) {
-            return LS_LOCKS_ANY; /* the server has released the locks for CREATE SEQUENCE */
-        }
-        return drops ? LS_LOCKS_NONE_FOR_READ : LS_LOCKS_ALTERED_BY_NAME;
-    }
-    if (is(w, "INDEX")) {
+        return st->verb == LS_VERB_DROP ? LS_LOCKS_NONE_FOR_READ : LS_LOCKS_ALTERED_BY_NAME;
+    case LS_ON_INDEX:
         return LS_LOCKS_FIRST_BY_NAME;
-    }
-    if (is(w, "TRIGGER")) {
+    case LS_ON_TRIGGER:
         return LS_LOCKS_FIRST;
+    case LS_ON_SERVER:
+        return LS_LOCKS_SERVERS;
+    case LS_ON_OTHER:
+        return LS_LOCKS_ANY;
+    default:
+        return LS_LOCKS_FORBIDDEN;
     }
-    return is(w, "SERVER") ? LS_LOCKS_SERVERS : LS_LOCKS_FORBIDDEN;
 }
 
 enum ls_statement_locks ls_statement_locks(const char *text, size_t len)
 {
-    static const char *const forbidden[] = {"RENAME",   "GRANT",   "REVOKE",
-                                            "PASSWORD", "DEFAULT", NULL};
-    struct words w = {text, text + len, ""};
+    const struct ls_statement st = ls_statement_of(text, len);
 
-    if (!first_word(&w)) {
-        return LS_LOCKS_ANY;
-    }
-    if (is_one_of(w.word, forbidden)) {
+    switch (st.verb) {
+    case LS_VERB_RENAME:
+    case LS_VERB_GRANT:
+    case LS_VERB_REVOKE:
         return LS_LOCKS_FORBIDDEN;
-    }
-    if (is(&w, "INSTALL") || is(&w, "UNINSTALL")) {
+    case LS_VERB_INSTALL:
+    case LS_VERB_UNINSTALL:
         return LS_LOCKS_PLUGINS;
-    }
-    if (is(&w, "TRUNCATE")) {
+    case LS_VERB_TRUNCATE:
         return LS_LOCKS_FIRST_BY_NAME;
-    }
-    bool creates = is(&w, "CREATE"), drops = is(&w, "DROP");
-    if ((!creates && !drops && !is(&w, "ALTER")) || !find_kind(&w)) {
+    case LS_VERB_CREATE:
+    case LS_VERB_ALTER:
+    case LS_VERB_DROP:
+    case LS_VERB_SET:
+        return locks_of_target(&st);
+    default:
         return LS_LOCKS_ANY;
     }
-    return locks_of_kind(&w, creates, drops);
 }
 
 bool ls_statement_drops_tables(const char *text, size_t len)
@@ -183,323 +65,166 @@ bool ls_statement_drops_tables(const char *text, size_t len)
     return ls_statement_locks(text, len) == LS_LOCKS_NONE_FOR_READ;
 }
 
+static bool creates_table(const struct ls_statement *st)
+{
+    return st->verb == LS_VERB_CREATE && st->target == LS_ON_TABLE && !st->temporary;
+}
+
 bool ls_statement_creates_if_absent(const char *text, size_t len)
 {
-    struct words w = {text, text + len, ""};
+    const struct ls_statement st = ls_statement_of(text, len);
 
-    return first_word(&w) && is(&w, "CREATE") && next_word(&w) && is(&w, "TABLE") &&
-           next_word(&w) && is(&w, "IF") && next_word(&w) && is(&w, "NOT");
-}
-
-/* A keyword needs no blank after a number such as 1e1, or after \N. */
-static bool may_begin_keyword(const char *text, const char *at)
-{
-    return at == text || !is_word(at[-1]) || isdigit((unsigned char)at[-1]) ||
-           (at - text >= 2 && memcmp(at - 2, "\\N", 2) == 0);
-}
-
-/* Moves past one of the words, if it stands right here. */
-static bool skip_one_of(struct words *w, const char *const *words)
-{
-    const size_t left = (size_t)(w->end - w->at);
-
-    for (; *words != NULL; words++) {
-        size_t len = strlen(*words);
-        if (len <= left && strncasecmp(w->at, *words, len) == 0 &&
-            (len == left || !is_word(w->at[len]))) {
-            w->at += len;
-            return true;
-        }
-    }
-    return false;
-}
-
-/* Whether one of the keywords certainly comes next: "key.t" and "key$" are names. */
-static bool continues_with(struct words w, const char *const *words)
-{
-    while (w.at < w.end && isspace((unsigned char)*w.at)) {
-        w.at++;
-    }
-    return skip_one_of(&w, words) && peek(&w).kind == LS_SQL_BLANK;
-}
-
-/* Whether one of the words occurs without one of `unless` after it. Quotes and comments are
- * searched too: where they end depends on sql_mode. */
-static bool mentions_unless(const char *text, size_t len, const char *const *words,
-                            const char *const *unless)
-{
-    struct words w = {text, text + len, ""};
-
-    while (w.at < w.end) {
-        if (!may_begin_keyword(text, w.at) || !skip_one_of(&w, words)) {
-            w.at++;
-        } else if (!continues_with(w, unless)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static bool mentions(const char *text, size_t len, const char *const *words)
-{
-    static const char *const none[] = {NULL};
-
-    return mentions_unless(text, len, words, none);
-}
-
-bool ls_statement_names_sequence(const char *text, size_t len)
-{
-    static const char *const calls[] = {"NEXTVAL", "LASTVAL", "SETVAL", "CURRVAL", NULL};
-    static const char *const steps[] = {"NEXT", "PREVIOUS", NULL};
-    static const char *const value[] = {"VALUE", NULL};
-
-    return mentions(text, len, calls) || (mentions(text, len, steps) && mentions(text, len, value));
-}
-
-bool ls_statement_names_parent(const char *text, size_t len)
-{
-    static const char *const references[] = {"REFERENCES", NULL};
-
-    return mentions(text, len, references);
-}
-
-bool ls_statement_checks_other_table(const char *text, size_t len)
-{
-    static const char *const renames[] = {"RENAME", NULL};
-    static const char *const parts[] = {"COLUMN", "INDEX", "KEY", NULL};
-    static const char *const converts[] = {"CONVERT", NULL};
-    static const char *const charset[] = {"TO", NULL};
-
-    return ls_statement_names_parent(text, len) || mentions_unless(text, len, renames, parts) ||
-           mentions_unless(text, len, converts, charset);
-}
-
-bool ls_statement_opens_others(const char *text, size_t len)
-{
-    static const char *const always[] = {"UNION", "EXCHANGE", NULL};
-    static const char *const sources[] = {"LIKE", "SELECT", NULL}; /* of CREATE TABLE only */
-
-    return mentions(text, len, always) || ls_statement_names_sequence(text, len) ||
-           (ls_statement_locks(text, len) != LS_LOCKS_ALTERED_BY_NAME &&
-            mentions(text, len, sources));
-}
-
-/* Moves past the next word if it is this one. */
-static bool skip_word(struct words *w, const char *word)
-{
-    struct words ahead = *w;
-    const char *name;
-    size_t len;
-
-    if (!next_name(&ahead, &name, &len) || len != strlen(word) ||
-        strncasecmp(name, word, len) != 0) {
-        return false;
-    }
-    *w = ahead;
-    return true;
-}
-
-static bool skip_create_table(struct words *w, bool *replaces)
-{
-    if (!first_word(w) || !is(w, "CREATE") || !next_word(w)) {
-        return false;
-    }
-    *replaces = is(w, "OR") && next_word(w) && is(w, "REPLACE") && next_word(w);
-    return is(w, "TABLE");
+    return creates_table(&st) && st.conditional && !st.or_replace;
 }
 
 bool ls_statement_replaces_table(const char *text, size_t len)
 {
-    struct words w = {text, text + len, ""};
-    bool replaces = false;
+    const struct ls_statement st = ls_statement_of(text, len);
 
-    return skip_create_table(&w, &replaces) && replaces;
+    return creates_table(&st) && st.or_replace;
 }
 
-/* [name], as sql_mode=MSSQL has it. */
-static bool copy_bracketed(struct words *w, char out[LS_TABLE_NAME_SIZE])
+bool ls_statement_replaces(const char *text, size_t len)
 {
-    size_t used = 0;
+    const struct ls_statement st = ls_statement_of(text, len);
 
-    if (!begins(w, "[")) {
-        return false;
-    }
-    for (w->at++; w->at < w->end && used < LS_TABLE_NAME_SIZE; w->at++) {
-        if (*w->at == ']' && !begins(w, "]]")) {
-            w->at++;
-            out[used] = '\0';
-            return used > 0;
-        }
-        out[used++] = *w->at;
-        w->at += *w->at == ']';
-    }
-    return false;
-}
-
-static bool copy_name(struct words *w, char out[LS_TABLE_NAME_SIZE])
-{
-    const char *name;
-    size_t len;
-
-    if (!next_name(w, &name, &len)) {
-        return copy_bracketed(w, out);
-    }
-    if (ls_sql_unquote(name, len, LS_SQL_BACKSLASH_PLAIN, out, LS_TABLE_NAME_SIZE) >=
-        LS_TABLE_NAME_SIZE) {
-        out[0] = '\0';
-    }
-    return out[0] != '\0';
+    return st.verb == LS_VERB_CREATE && st.or_replace;
 }
 
 bool ls_statement_created_name(const char *text, size_t len, struct ls_table_name *out)
 {
-    struct words w = {text, text + len, ""};
-    bool replaces = false;
+    const struct ls_statement st = ls_statement_of(text, len);
 
     memset(out, 0, sizeof(*out));
-    if (!skip_create_table(&w, &replaces)) {
-        return false;
-    }
-    if (skip_word(&w, "IF")) {
-        skip_word(&w, "NOT");
-        skip_word(&w, "EXISTS");
-    }
-    (void)skip_mark(&w, "."); /* .name is in the default database */
-    if (!copy_name(&w, out->table)) {
-        return false;
-    }
-    if (!skip_mark(&w, ".")) {
-        return true;
-    }
-    memcpy(out->db, out->table, sizeof(out->db));
-    return copy_name(&w, out->table);
+    return creates_table(&st) &&
+           ls_lexer_unquote(&st.object.db, out->db, sizeof(out->db)) < sizeof(out->db) &&
+           ls_lexer_unquote(&st.object.name, out->table, sizeof(out->table)) < sizeof(out->table) &&
+           out->table[0] != '\0';
 }
 
 bool ls_statement_names_definer(const char *text, size_t len)
 {
-    static const char *const kinds[] = {"VIEW", "TRIGGER", NULL};
-    static const char *const others[] = {"TABLE",     "INDEX", "DATABASE", "SCHEMA", "FUNCTION",
-                                         "PROCEDURE", "EVENT", "PACKAGE",  NULL};
-    struct words w = {text, text + len, ""};
-    bool named = false;
+    const struct ls_statement st = ls_statement_of(text, len);
 
-    if (!first_word(&w) || (!is(&w, "CREATE") && !is(&w, "ALTER"))) {
-        return false;
-    }
-    while (next_word(&w) && !is_one_of(w.word, others)) {
-        if (is_one_of(w.word, kinds)) {
-            return named;
-        }
-        if (is(&w, "DEFINER")) {
-            named = true;
-            skip_definer(&w);
-        }
-    }
-    return false;
+    return defines(&st) && st.mentions_definer &&
+           (st.target == LS_ON_VIEW || st.target == LS_ON_TRIGGER);
 }
 
 bool ls_statement_exchanges(const char *text, size_t len)
 {
-    struct words w = {text, text + len, ""};
-    bool found = first_word(&w) && is(&w, "ALTER") && find_kind(&w) && is(&w, "TABLE");
+    struct ls_statement st = ls_statement_of(text, len);
 
-    while (found && next_word(&w)) {
-        if (is(&w, "EXCHANGE") && next_word(&w) && is(&w, "PARTITION")) {
+    st.at_target.expects_keywords = true;
+    return st.verb == LS_VERB_ALTER && st.target == LS_ON_TABLE &&
+           ls_lexer_seek(&st.at_target, "EXCHANGE PARTITION") &&
+           !ls_lexer_is(&st.at_target, "EXCHANGE PARTITION BY");
+}
+
+bool ls_statement_maintains(const char *text, size_t len)
+{
+    const struct ls_statement st = ls_statement_of(text, len);
+
+    return st.verb == LS_VERB_ANALYZE || st.verb == LS_VERB_OPTIMIZE || st.verb == LS_VERB_REPAIR;
+}
+
+bool ls_statement_tolerates_errors(const char *text, size_t len)
+{
+    const struct ls_statement st = ls_statement_of(text, len);
+
+    return ls_statement_maintains(text, len) || (st.verb == LS_VERB_ALTER && st.conditional);
+}
+
+bool ls_statement_reads_definitions(const char *text, size_t len)
+{
+    const struct ls_statement st = ls_statement_of(text, len);
+
+    return st.verb == LS_VERB_GRANT ? memchr(text, '(', len) != NULL
+                                    : defines(&st) && st.target == LS_ON_VIEW;
+}
+
+bool ls_sql_is_on_accounts(const struct ls_sql_text *text)
+{
+    const struct ls_statement st = ls_statement_parse(text);
+
+    return st.target == LS_ON_USER || st.target == LS_ON_ROLE ||
+           ls_lexer_is(&st.at_verb, "GRANT|REVOKE|SET PASSWORD");
+}
+
+bool ls_sql_is_on_proxies(const struct ls_sql_text *text)
+{
+    const struct ls_statement st = ls_statement_parse(text);
+
+    return ls_lexer_is(&st.at_verb, "GRANT PROXY ON|REVOKE PROXY ON");
+}
+
+bool ls_sql_needs_session(const struct ls_sql_text *text)
+{
+    const struct ls_statement st = ls_statement_parse(text);
+    const bool is_schedule = st.target == LS_ON_EVENT && ls_lexer_is(&st.body, "ON SCHEDULE");
+
+    if (!is_schedule && !ls_lexer_is(&st.at_verb, "INSERT|REPLACE|UPDATE|DELETE")) {
+        return false;
+    }
+    for (struct ls_lexer s = st.body; s.size > 0 && !(is_schedule && ls_lexer_is(&s, "DO"));
+         ls_lexer_next(&s)) {
+        if (ls_lexer_is_mark(&s, '?') ||
+            (ls_sql_call_at(&s).traits & (LS_FN_UNREPEATABLE | LS_FN_SEEDED)) != 0) {
             return true;
         }
     }
     return false;
 }
 
-bool ls_statement_maintains(const char *text, size_t len)
+/* ---- by words, also in quotes and comments: where those end depends on sql_mode ---- */
+
+/* Whether the word occurs without one of the keywords `unless` certainly after it. In "key.t" that
+ * is a name. */
+static bool has_unless(const struct ls_logged_sql *sql, const char *word, const char *unless)
 {
-    static const char *const maintains[] = {"ANALYZE", "OPTIMIZE", "REPAIR", NULL};
-    struct words w = {text, text + len, ""};
-
-    return first_word(&w) && is_one_of(w.word, maintains);
-}
-
-bool ls_statement_tolerates_errors(const char *text, size_t len)
-{
-    struct words w = {text, text + len, ""};
-
-    return ls_statement_maintains(text, len) ||
-           (first_word(&w) && is(&w, "ALTER") && find_kind(&w) && skip_word(&w, "IF"));
-}
-
-bool ls_statement_replaces(const char *text, size_t len)
-{
-    struct words w = {text, text + len, ""};
-
-    return first_word(&w) && is(&w, "CREATE") && next_word(&w) && is(&w, "OR");
-}
-
-static void copy_keyword(char out[LS_STATEMENT_WORD_SIZE], const struct words *w)
-{
-    for (size_t i = 0; i < LS_STATEMENT_WORD_SIZE; i++) {
-        out[i] = (char)toupper((unsigned char)w->word[i]);
-    }
-}
-
-static void find_object(struct words *w, struct ls_statement_subject *out)
-{
-    const char *second;
-    size_t len;
-
-    if (skip_word(w, "IF")) {
-        skip_word(w, "NOT");
-        skip_word(w, "EXISTS");
-    }
-    if (!next_name(w, &out->name, &out->name_len) || out->name[0] == '\'') {
-        out->name_len = 0;
-    } else if (begins(w, ".") && skip_mark(w, ".") && !begins(w, "/*") &&
-               next_name(w, &second, &len)) {
-        out->name_len = (size_t)(w->at - out->name);
-    }
-}
-
-void ls_statement_subject(const char *text, size_t len, struct ls_statement_subject *out)
-{
-    static const char *const with_object[] = {"CREATE",  "ALTER",    "DROP",   "RENAME",
-                                              "ANALYZE", "OPTIMIZE", "REPAIR", NULL};
-    static const char *const alone[] = {"TRUNCATE",  "GRANT",  "REVOKE", "INSTALL",
-                                        "UNINSTALL", "FLUSH",  "INSERT", "REPLACE",
-                                        "UPDATE",    "DELETE", "LOAD",   NULL};
-    static const char *const accounts[] = {"USER", "ROLE", "SERVER", NULL};
-    struct words w = {text, text + len, ""};
-
-    memset(out, 0, sizeof(*out));
-    if (!first_word(&w) || (!is_one_of(w.word, with_object) && !is_one_of(w.word, alone))) {
-        return;
-    }
-    copy_keyword(out->verb, &w);
-    if (is(&w, "TRUNCATE")) {
-        skip_word(&w, "TABLE");
-        find_object(&w, out);
-    } else if (is_one_of(w.word, with_object) && find_kind(&w)) {
-        copy_keyword(out->kind, &w);
-        if (is(&w, "INDEX")) { /* its table says more than its name */
-            while (next_word(&w) && !is(&w, "ON")) {
-            }
-            memcpy(out->kind, "INDEX ON", sizeof("INDEX ON"));
-            find_object(&w, out);
-        } else if (!is_one_of(w.word, accounts)) {
-            find_object(&w, out);
+    for (size_t at = ls_words_find(sql, 0, word); at < sql->size;
+         at = ls_words_find(sql, at, word)) {
+        at += strlen(word);
+        const struct ls_lexer s =
+            ls_lexer_begin(&(struct ls_sql_text){sql->text + at, sql->size - at, 0});
+        if (s.passed_comment || !ls_lexer_is(&s, unless) || s.at + s.size == s.end ||
+            !isspace((unsigned char)s.at[s.size])) {
+            return true;
         }
     }
+    return false;
 }
 
-bool ls_statement_reads_definitions(const char *text, size_t len)
+bool ls_statement_names_sequence(const char *text, size_t len)
 {
-    struct words w = {text, text + len, ""};
+    const struct ls_logged_sql s = {text, len, ""};
 
-    if (!first_word(&w)) {
-        return false;
-    }
-    if (is(&w, "GRANT")) {
-        return memchr(text, '(', len) != NULL;
-    }
-    return (is(&w, "CREATE") || is(&w, "ALTER")) && find_kind(&w) && is(&w, "VIEW");
+    return ls_words_has(&s, "NEXTVAL") || ls_words_has(&s, "LASTVAL") ||
+           ls_words_has(&s, "SETVAL") || ls_words_has(&s, "CURRVAL") ||
+           ((ls_words_has(&s, "NEXT") || ls_words_has(&s, "PREVIOUS")) &&
+            ls_words_has(&s, "VALUE"));
+}
+
+bool ls_statement_names_parent(const char *text, size_t len)
+{
+    return ls_words_has(&(struct ls_logged_sql){text, len, ""}, "REFERENCES");
+}
+
+bool ls_statement_checks_other_table(const char *text, size_t len)
+{
+    const struct ls_logged_sql s = {text, len, ""};
+
+    return ls_statement_names_parent(text, len) || has_unless(&s, "RENAME", "COLUMN|INDEX|KEY") ||
+           has_unless(&s, "CONVERT", "TO");
+}
+
+bool ls_statement_opens_others(const char *text, size_t len)
+{
+    const struct ls_logged_sql s = {text, len, ""};
+
+    return ls_words_has(&s, "UNION") || ls_words_has(&s, "EXCHANGE") ||
+           ls_statement_names_sequence(text, len) ||
+           (ls_statement_locks(text, len) != LS_LOCKS_ALTERED_BY_NAME &&
+            (ls_words_has(&s, "LIKE") || ls_words_has(&s, "SELECT")));
 }
 
 size_t ls_statement_shared_length(const char *text, size_t len)

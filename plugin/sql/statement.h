@@ -3,6 +3,7 @@
 #define LS_SQL_STATEMENT_H
 
 #include "plugin/records/facts.h"
+#include "plugin/sql/head.h"
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -78,17 +79,13 @@ bool ls_statement_reads_definitions(const char *text, size_t len);
 /* The length without an ending of LS_STATEMENT_OWN_ALGORITHM. */
 size_t ls_statement_shared_length(const char *text, size_t len);
 
-#define LS_STATEMENT_WORD_SIZE 16
+/* Whether it creates, changes or drops accounts, roles or privileges. */
+bool ls_sql_is_on_accounts(const struct ls_sql_text *text);
+/* Whether it is GRANT PROXY or REVOKE PROXY. */
+bool ls_sql_is_on_proxies(const struct ls_sql_text *text);
 
-/* What may be shown of a statement: keywords from fixed lists, and the name of a schema object.
- * Never an account or a literal. Each part may be empty. */
-struct ls_statement_subject {
-    char verb[LS_STATEMENT_WORD_SIZE]; /* "ALTER" */
-    char kind[LS_STATEMENT_WORD_SIZE]; /* "TABLE" */
-    const char *name;                  /* points into the text; with its quotes and database */
-    size_t name_len;
-};
-
-void ls_statement_subject(const char *text, size_t len, struct ls_statement_subject *out);
+/* Whether DML, or the schedule of an event, reads a variable or calls a function whose value an
+ * applier cannot have. */
+bool ls_sql_needs_session(const struct ls_sql_text *text);
 
 #endif

@@ -45,12 +45,27 @@ static struct ls_sql_token extend(enum ls_sql_kind kind, const char *at, size_t 
     return (struct ls_sql_token){.kind = kind, .size = size};
 }
 
-static struct ls_sql_token read_quoted(const char *at, size_t left, bool escapes)
+static char closing_quote(char opening)
 {
+    return (char)(opening == '[' ? ']' : opening);
+}
+
+static bool has_escapes(char opening, enum ls_sql_backslash backslash)
+{
+    return (opening == '\'' || opening == '"') && backslash == LS_SQL_BACKSLASH_ESCAPES;
+}
+
+struct ls_sql_token ls_sql_token_quoted(const char *at, const char *end,
+                                        enum ls_sql_backslash backslash)
+{
+    const size_t left = (size_t)(end - at);
+    const bool escapes = has_escapes(*at, backslash);
+    const char quote = closing_quote(*at);
+
     for (size_t i = 1; i < left; i++) {
         if (at[i] == '\\' && escapes) {
             i++;
-        } else if (at[i] == at[0] && (++i == left || at[i] != at[0])) {
+        } else if (at[i] == quote && (++i == left || at[i] != quote)) {
             return (struct ls_sql_token){.kind = LS_SQL_QUOTED, .size = i};
         }
     }
@@ -83,7 +98,7 @@ struct ls_sql_token ls_sql_token_at(const char *at, const char *end,
         return extend(LS_SQL_WORD, at, left, 1, is_word_byte);
     }
     if (is_quote(*at)) {
-        return read_quoted(at, left, *at != '`' && backslash == LS_SQL_BACKSLASH_ESCAPES);
+        return ls_sql_token_quoted(at, end, backslash);
     }
     if (begins(at, left, "/*")) {
         return read_block_comment(at, left);
@@ -95,37 +110,18 @@ struct ls_sql_token ls_sql_token_at(const char *at, const char *end,
     return (struct ls_sql_token){.kind = LS_SQL_MARK, .size = 1};
 }
 
-struct ls_sql_token ls_sql_next(const char **at, const char *end, enum ls_sql_backslash backslash,
-                                enum ls_sql_executable executable)
-{
-    const bool is_code = executable == LS_SQL_EXECUTABLE_IS_CODE;
-
-    while (true) {
-        struct ls_sql_token t = ls_sql_token_at(*at, end, backslash);
-
-        if (is_code && begins(*at, (size_t)(end - *at), "*/")) {
-            *at += 2;
-        } else if (t.kind == LS_SQL_BLANK || t.kind == LS_SQL_COMMENT ||
-                   (is_code && t.kind == LS_SQL_EXECUTABLE)) {
-            *at += t.size;
-        } else {
-            return t;
-        }
-    }
-}
-
 size_t ls_sql_unquote(const char *at, size_t size, enum ls_sql_backslash backslash, char *out,
                       size_t capacity)
 {
-    const size_t quoted = size > 0 && is_quote(*at);
-    const bool escapes = quoted && *at != '`' && backslash == LS_SQL_BACKSLASH_ESCAPES;
+    const size_t quoted = size > 0 && (is_quote(*at) || *at == '[');
+    const bool escapes = quoted && has_escapes(*at, backslash);
     size_t length = 0;
 
     for (size_t i = quoted; i + quoted < size; i++, length++) {
         if (escapes && at[i] == '\\' && i + 2 < size) {
             i += at[i + 1] != '%' && at[i + 1] != '_';
         } else {
-            i += quoted && at[i] == *at;
+            i += quoted && at[i] == closing_quote(*at);
         }
         if (length + 1 < capacity) {
             out[length] = at[i];

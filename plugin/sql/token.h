@@ -1,5 +1,6 @@
 /* Splits SQL text into tokens, by MariaDB's lexical rules. It knows no keywords, and the text may
- * be any bytes. */
+ * be any bytes. Read statements with lexer.h. The hashes that nodes exchange depend on where these
+ * tokens end (definition_hash.h), so that must not change. */
 #ifndef LS_SQL_TOKEN_H
 #define LS_SQL_TOKEN_H
 
@@ -30,13 +31,9 @@ struct ls_sql_token {
 struct ls_sql_token ls_sql_token_at(const char *at, const char *end,
                                     enum ls_sql_backslash backslash);
 
-/* Whether the content of an executable comment counts, whatever version it names. If so, its
- * opening and its end are passed like comments. */
-enum ls_sql_executable { LS_SQL_EXECUTABLE_IS_TOKEN, LS_SQL_EXECUTABLE_IS_CODE };
-
-/* Moves *at past blanks and comments, and returns the token there. */
-struct ls_sql_token ls_sql_next(const char **at, const char *end, enum ls_sql_backslash backslash,
-                                enum ls_sql_executable executable);
+/* The quoted token that begins at `at`, with a quote or with the bracket of sql_mode=MSSQL. */
+struct ls_sql_token ls_sql_token_quoted(const char *at, const char *end,
+                                        enum ls_sql_backslash backslash);
 
 /* Copies a token without its quotes, if it has any. Of an escape it keeps the second byte, and both
  * of \% and \_. Returns the whole length, as snprintf() does; `out` is cut to its capacity. */

@@ -5,6 +5,8 @@
 #include "plugin/provider/mariadb/server/objects.h"
 #include "plugin/records/digest_report.h"
 #include "plugin/records/note.h"
+#include "plugin/sql/charsets.h"
+#include "plugin/sql/ddl_effect.h"
 #include "plugin/sql/definition_hash.h"
 #include "plugin/sql/rewrite.h"
 #include "plugin/sql/statement.h"
@@ -28,23 +30,26 @@ static bool check_fill(void *ctx, const struct ls_fill *fill)
 static void read_clauses(const uint8_t *data, size_t size)
 {
     static const char *const collations[] = {"utf8mb4_bin"};
-    struct ls_sql_text text = {(const char *)data, size, 0};
+    struct ls_sql_text text = {(const char *)data, size,
+                               size % 2 == 0 ? 0 : LS_MODE_ORACLE | LS_MODE_ANSI_QUOTES};
     struct ls_rewrite_query query;
     size_t len = 0;
 
     ls_clauses_each_fill(&text, check_fill, &text);
-    (void)ls_clauses_name_charset(&text);
+    (void)ls_charsets_may_default(&text);
     (void)ls_clauses_read_alter(&text, &(struct ls_alter){0});
     (void)ls_clauses_drop(&text, "a");
     (void)ls_clauses_order_by(&text, "a");
     free(ls_clauses_add_first(&text, "FORCE", &len));
-    free(ls_clauses_add_collations(&text, collations, 1, &len));
+    free(ls_charsets_add_collations(&text, collations, 1, &len));
     free(ls_clauses_add_settings(&text, "a=1", &len));
     free(ls_sql_rewrite_text(&text, &(struct ls_sql_rewrite_session){"`u`@`h`", "`r`", true, false},
                              &len));
     free(ls_sql_rewrite_default_role(&text, &len));
     free(ls_sql_rewrite_view(&text, &text, &len));
     free(ls_sql_rewrite_event(&text, &text, &len));
+    free(ls_sql_rewrite_drop(&text, &text, &len));
+    (void)ls_ddl_may_change_columns(&(struct ls_logged_sql){text.at, size, "d"}, "d", "*");
     (void)ls_sql_needs_session(&text);
     (void)ls_sql_is_on_proxies(&text);
     if (ls_rewrite_read(data, size, &query)) {
@@ -85,7 +90,6 @@ static void check_objects(const uint8_t *data, size_t size)
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     const char *text = (const char *)data;
-    struct ls_statement_subject subject;
     struct ls_table_name name;
     char summary[LS_SUMMARY_SIZE];
 
@@ -107,8 +111,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     if (ls_statement_created_name(text, size, &name)) {
         LS_ASSERT(name.table[0] != '\0' && memchr(name.table, '\0', sizeof(name.table)) != NULL);
     }
-    ls_statement_subject(text, size, &subject);
-    LS_ASSERT(subject.name_len == 0 ||
-              (subject.name >= text && subject.name + subject.name_len <= text + size));
+    const struct ls_statement st = ls_statement_of(text, size);
+    LS_ASSERT(st.object.name.at >= text && st.object.name.at + st.object.name.size <= st.body.at);
+    LS_ASSERT(st.settings.end <= st.at_verb.at && st.body.at + st.body.size <= text + size);
     return 0;
 }

@@ -3,7 +3,7 @@
 
 #include "plugin/ctl/cli/text.h"
 
-#include "plugin/sql/token.h"
+#include "plugin/sql/lexer.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -18,12 +18,12 @@ char *ls_ctl_take_name(const char **cursor)
         *cursor += size;
         return size > 0 ? ls_ctl_format("%.*s", size, at) : NULL;
     }
-    struct ls_sql_token t = ls_sql_token_at(at, at + strlen(at), LS_SQL_BACKSLASH_PLAIN);
+    const struct ls_lexer t = ls_lexer_of(at);
     if (t.unclosed || t.size == strlen("``")) {
         return NULL;
     }
     char *name = ls_ctl_alloc(t.size);
-    (void)ls_sql_unquote(at, t.size, LS_SQL_BACKSLASH_PLAIN, name, t.size);
+    (void)ls_lexer_unquote(&t, name, t.size);
     *cursor += t.size;
     return name;
 }

@@ -1,34 +1,10 @@
-/* Searches the text of statements, which may be any bytes. It does not parse them: quoting depends
- * on the session's sql_mode and character set, so each function errs on its safe side instead. */
+/* Quotes statements without their passwords, and matches the patterns of --table. */
 #ifndef LS_CTL_SCHEMA_SQL_WORDS_H
 #define LS_CTL_SCHEMA_SQL_WORDS_H
 
 #include "plugin/ctl/cli/command.h"
 #include "plugin/ctl/cli/text.h"
-
-struct ls_logged_sql {
-    const char *text;
-    size_t size;
-    const char *db; /* the default database */
-};
-
-/* Stands for a schema change (rule 39) whose statement the log lacks, and so for any table. */
-#define LS_WORDS_ALTER_ENDS "-- lockstepctl alter ends"
-
-/* In any case, and also inside quotes and comments. */
-bool ls_words_has(const struct ls_logged_sql *s, const char *word);
-bool ls_words_begin_with(const struct ls_logged_sql *s, const char *word);
-bool ls_words_may_name(const struct ls_logged_sql *s, const char *name);
-/* db is "" for any. */
-bool ls_words_may_name_table(const struct ls_logged_sql *s, const char *db, const char *table);
-/* It splits into the same tokens in every sql_mode and character set. */
-bool ls_words_are_unambiguous(const struct ls_logged_sql *s);
-/* False only if it cannot have changed the table's definition, or removed its rows. */
-bool ls_words_may_change(const struct ls_logged_sql *s, const char *db, const char *table);
-
-/* What follows "SET STATEMENT ... FOR ". The whole text, unless the settings are plain values that
- * read alike in every sql_mode and character set. */
-struct ls_logged_sql ls_words_skip_settings(const struct ls_logged_sql *s);
+#include "plugin/sql/search.h"
 
 /* Adds the text, up to `most` bytes of it. It ends at the first quote after a word that can
  * introduce a password; an UPDATE goes on with its WHERE. */

@@ -246,10 +246,9 @@ bool ls_ddl_is_incidental(struct ls_provider *p, unsigned error)
 
 static bool alters(const char *text, size_t len)
 {
-    struct ls_statement_subject s;
+    const struct ls_statement st = ls_statement_of(text, len);
 
-    ls_statement_subject(text, len, &s);
-    return strcmp(s.verb, "ALTER") == 0 || strcmp(s.kind, "INDEX ON") == 0;
+    return st.verb == LS_VERB_ALTER || st.target == LS_ON_INDEX;
 }
 
 bool ls_ddl_has_failed_by_own_rows(const struct ls_ddl_run *r, unsigned error)
@@ -283,10 +282,7 @@ static bool is_barrier(const char *text, size_t len)
 
 static bool is_drop(const char *text, size_t len)
 {
-    struct ls_statement_subject subject;
-
-    ls_statement_subject(text, len, &subject);
-    return strcmp(subject.verb, "DROP") == 0;
+    return ls_statement_of(text, len).verb == LS_VERB_DROP;
 }
 
 /* CREATE TABLE IF NOT EXISTS leaves nothing half done if the table exists, so it needs no mark.

@@ -8,6 +8,7 @@
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/session.h"
 #include "plugin/provider/mariadb/server/symbols.h"
+#include "plugin/sql/charsets.h"
 #include "plugin/sql/rewrite.h"
 #include "plugin/sql/statement.h"
 
@@ -71,7 +72,7 @@ static void *add_variables(const void *events, size_t size, const struct ls_sql_
     if (command == LS_COMMAND_ALTER_TABLE || command == LS_COMMAND_ROWS) {
         v.has_microseconds = ls_session_microseconds(&v.microseconds);
     }
-    if (map != NULL && ls_clauses_name_charset(text)) {
+    if (map != NULL && ls_charsets_may_default(text)) {
         v.collations.len = encode_collations(map, collations);
     }
     return ls_rewrite_variables(events, size, &v, copy_size);
@@ -244,11 +245,9 @@ void *ls_session_settings_attach(const struct ls_innodb *innodb, const void *eve
 
 static bool defines_table_or_database(const struct ls_sql_text *text)
 {
-    struct ls_statement_subject s;
+    const struct ls_statement st = ls_statement_parse(text);
 
-    ls_statement_subject(text->at, text->len, &s);
-    return strcmp(s.kind, "TABLE") == 0 || strcmp(s.kind, "DATABASE") == 0 ||
-           strcmp(s.kind, "SCHEMA") == 0;
+    return st.target == LS_ON_TABLE || st.target == LS_ON_DATABASE;
 }
 
 void *ls_session_settings_spell_out(const void *events, size_t size, size_t *copy_size)
@@ -266,7 +265,7 @@ void *ls_session_settings_spell_out(const void *events, size_t size, size_t *cop
         names[count] = ls_symbols.collation_name(query.session.defaults[count]); /* or "?" */
     }
     char *text = count > 0 && defines_table_or_database(&query.text)
-                     ? ls_clauses_add_collations(&query.text, names, count, &len)
+                     ? ls_charsets_add_collations(&query.text, names, count, &len)
                      : NULL;
     if (text != NULL) {
         copy = ls_rewrite_text(events, size, (struct ls_piece){text, len}, copy_size);

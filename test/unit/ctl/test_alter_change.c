@@ -1,7 +1,7 @@
 /* How lockstepctl alter reads a change and a table's name. */
 #include "plugin/ctl/cli/names.h"
 #include "plugin/ctl/cmd/alter/change.h"
-#include "plugin/ctl/cmd/alter/utf8.h"
+#include "plugin/sql/charsets.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -155,11 +155,13 @@ static void spells_out_utf8(void **state)
     };
 
     for (size_t i = 0; i < COUNT(cases); i++) {
-        struct ls_ctl_buf out = {0};
+        const struct ls_lexer s = ls_lexer_of(cases[i][0]);
+        struct ls_edit c = {.upto = cases[i][0]};
 
-        ls_alter_utf8_spell_out(cases[i][0], "@", &out);
-        assert_string_equal(out.text, cases[i][cases[i][1] != NULL]);
-        ls_ctl_buf_free(&out);
+        ls_charsets_spell_utf8(&c, s, "@");
+        char *changed = ls_edit_finish(&c, s.end, &(size_t){0});
+        assert_string_equal(changed != NULL ? changed : cases[i][0], cases[i][cases[i][1] != NULL]);
+        free(changed);
     }
 }
 

@@ -1,11 +1,11 @@
 /* The pure parts of reading the log: outcomes, times, and what a statement may have changed. */
 #include "plugin/ctl/archive/log/outcome.h"
 #include "plugin/ctl/cli/moment.h"
-#include "plugin/ctl/schema/ddl_effect.h"
 #include "plugin/ctl/schema/sql_words.h"
 #include "plugin/provider/ddl/rules/outcomes.h"
 #include "plugin/provider/order/ballot.h"
 #include "plugin/records/clearances.h"
+#include "plugin/sql/ddl_effect.h"
 #include "wsrep/writeset/writeset.h"
 
 #include <setjmp.h>

@@ -1,5 +1,6 @@
 /* What the clauses of a statement would fill, and the texts and events that appliers get. */
 #include "plugin/provider/mariadb/formats/rewrite.h"
+#include "plugin/sql/charsets.h"
 #include "plugin/sql/clauses.h"
 
 #include <setjmp.h>
@@ -28,13 +29,33 @@ static bool note(void *ctx, const struct ls_fill *f)
     return true;
 }
 
-static void assert_fills(const char *statement, const char *wanted)
+static void assert_fills_in(uint64_t sql_mode, const char *statement, const char *wanted)
 {
-    const struct ls_sql_text text = text_of(statement);
+    const struct ls_sql_text text = {statement, strlen(statement), sql_mode};
     char found[FOUND_SIZE] = "";
 
     ls_clauses_each_fill(&text, note, found);
     assert_string_equal(found, wanted);
+}
+
+static void assert_fills(const char *statement, const char *wanted)
+{
+    assert_fills_in(0, statement, wanted);
+}
+
+static void test_spellings_of_a_call(void **state)
+{
+    (void)state;
+    assert_fills("ALTER TABLE t ADD a TEXT DEFAULT `uuid`()", "a:other");
+    assert_fills("ALTER TABLE t ADD [a b] TEXT DEFAULT [rand] ()", "[a b]:random");
+    assert_fills("ALTER TABLE t ADD a TEXT DEFAULT `mariadb_schema`.uuid()", "a:other");
+    assert_fills("ALTER TABLE t ADD a TEXT DEFAULT (2*/*'*/UUID())", "a:other");
+    assert_fills("ALTER TABLE t ADD a TEXT DEFAULT ENCRYPT(LEFT(b, 1))", "a:other");
+    assert_fills("ALTER TABLE t ADD a TEXT DEFAULT ENCRYPT(b, 'salt')", "");
+    assert_fills("ALTER TABLE t ADD a INT DEFAULT UNIX_TIMESTAMP(b)", "");
+    assert_fills("ALTER TABLE t ADD a INT DEFAULT (sysdate + t.nextval + `current_user`)", "");
+    assert_fills_in(LS_MODE_ORACLE, "ALTER TABLE t ADD a DATE DEFAULT sysdate", "a:other");
+    assert_fills_in(LS_MODE_ORACLE, "ALTER TABLE t ADD a INT DEFAULT s.\"nextval\"", "a:other");
 }
 
 static void test_existing_rows(void **state)
@@ -46,8 +67,9 @@ static void test_existing_rows(void **state)
     assert_fills("ALTER TABLE t ADD (a DECIMAL(9, 2), b TEXT DEFAULT @v, c SERIAL), ADD d INT "
                  "AUTO_INCREMENT",
                  "b:other c:numbers d:numbers");
-    assert_fills("ALTER TABLE t ADD a INT DEFAULT NEXT VALUE FOR s, ADD b INT DEFAULT s.nextval",
-                 "a:other b:other");
+    assert_fills_in(LS_MODE_ORACLE,
+                    "ALTER TABLE t ADD a INT DEFAULT NEXT VALUE FOR s, ADD b INT DEFAULT s.nextval",
+                    "a:other b:other");
     assert_fills("ALTER TABLE t ADD a TEXT /*!100200 DEFAULT*/ CURRENT_USER", "a:other");
     assert_fills("ALTER TABLE t ADD a DATETIME DEFAULT CURRENT_TIMESTAMP ON UPDATE NOW()",
                  "a:time");
@@ -97,11 +119,11 @@ static void assert_collated(const char *statement, const char *wanted)
     static const char *const collations[] = {"utf16le_x", "utf8mb3_y", "utf8mb4_z"};
     const struct ls_sql_text text = text_of(statement);
     size_t len = 0;
-    char *copy = ls_clauses_add_collations(&text, collations, 3, &len);
+    char *copy = ls_charsets_add_collations(&text, collations, 3, &len);
 
     assert_string_equal(copy != NULL ? copy : "", wanted);
     assert_int_equal(len, strlen(wanted));
-    assert_true(copy == NULL || ls_clauses_name_charset(&text));
+    assert_true(copy == NULL || ls_charsets_may_default(&text));
     free(copy);
 }
 
@@ -124,6 +146,7 @@ static void test_collations(void **state)
     assert_collated(
         "CREATE TABLE t (a TEXT BINARY CHARSET utf8mb4, b TEXT CHARSET utf8 NOT NULL COLLATE x)",
         "");
+    assert_collated("ALTER TABLE t CHANGE charset utf8 TEXT, ADD CHECK (charset = 'utf8')", "");
     assert_collated("CREATE TABLE t (charset TEXT COMMENT 'CHARSET utf8mb4') CHARSET utf16", "");
 }
 
@@ -140,6 +163,8 @@ static void assert_set(const char *statement, const char *wanted)
 static void test_settings(void **state)
 {
     (void)state;
+    assert_set("SET STATEMENT b=2 FOR SET STATEMENT c=3 FOR ALTER",
+               "SET STATEMENT b=2 FOR SET STATEMENT a=1, c=3 FOR ALTER");
     assert_set("/* x */ CREATE TABLE t", "SET STATEMENT a=1 FOR /* x */ CREATE TABLE t");
     assert_set("/* x */ set statement b=2 FOR ALTER", "/* x */ set statement a=1, b=2 FOR ALTER");
 }
@@ -173,9 +198,10 @@ static void test_variables(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_existing_rows), cmocka_unit_test(test_harmless),
-        cmocka_unit_test(test_sql_mode),      cmocka_unit_test(test_collations),
-        cmocka_unit_test(test_settings),      cmocka_unit_test(test_variables),
+        cmocka_unit_test(test_existing_rows),       cmocka_unit_test(test_harmless),
+        cmocka_unit_test(test_spellings_of_a_call), cmocka_unit_test(test_sql_mode),
+        cmocka_unit_test(test_collations),          cmocka_unit_test(test_settings),
+        cmocka_unit_test(test_variables),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,5 +1,6 @@
 /* The text that appliers get for a statement. */
 #include "plugin/sql/rewrite.h"
+#include "plugin/sql/statement.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -86,6 +87,9 @@ static void test_only_literal_settings_stay(void **state)
         {"SET STATEMENT a=@a FOR SET STATEMENT b=@b FOR DO 1", "DO 1"},
         {"/*M!100102 SET STATEMENT a=@a FOR */ DO 1", "/*M!100102 */ DO 1"},
         {"SET STATEMENT a=@", ""},
+        {"SET STATEMENT a=1 FOR SET STATEMENT lock_wait_timeout=1 FOR DO 1", "DO 1"},
+        {"SET STATEMENT max_statement_time=1.5FOR DO 1", "DO 1"},
+        {"SET STATEMENT a=@for, b=@\xc3\xa0 FOR DO 1", "DO 1"},
     };
     static const struct row ignored[] = {
         {"SET STATEMENT a=1, rand_seed1=2 FOR DO 1", "SET STATEMENT rand_seed1=2 FOR DO 1"}};
@@ -162,6 +166,15 @@ static void test_what_needs_the_session(void **state)
     assert_true(needs_session("UPDATE t SET a = uuid ()"));
     assert_true(needs_session("CREATE DEFINER=`u`@`h` EVENT do ON SCHEDULE AT @t DO DO 1"));
     assert_true(needs_session("ALTER EVENT e ON SCHEDULE EVERY ? DAY"));
+    assert_true(needs_session("INSERT t VALUES (ENCRYPT('a'))"));
+    assert_true(needs_session("INSERT t VALUES (NEXTVAL(s))"));
+    assert_true(needs_session("INSERT t VALUES (NEXT VALUE FOR s)"));
+    assert_true(needs_session("INSERT t VALUES (LOAD_FILE('f'))"));
+    assert_true(needs_session("INSERT t VALUES (CURRENT_USER)"));
+    assert_true(needs_session("INSERT t VALUES (`rand`())"));
+    assert_false(needs_session("REPLACE user (a) VALUES (1)"));
+    assert_false(needs_session("INSERT IGNORE version (a) VALUES (NOW())"));
+    assert_false(needs_session("INSERT next VALUE (`user`(), d.uuid())"));
     assert_false(needs_session("UPDATE t SET a = '?' /* ? */"));
     assert_false(needs_session("INSERT INTO user (rand) VALUES ('a@b')"));
     assert_false(needs_session("CREATE DEFINER=`u`@`h` EVENT e ON SCHEDULE EVERY 1 DAY DO DO @a"));
@@ -174,7 +187,12 @@ static void test_utf8_is_spelt_out(void **state)
     static const struct row rows[] = {
         {"CREATE TABLE utf8 (a TEXT CHARACTER SET 'utf8') COLLATE=utf8_bin",
          "CREATE TABLE utf8 (a TEXT CHARACTER SET 'utf8mb4') COLLATE=utf8mb4_bin"},
-        {"ALTER DATABASE d CHARSET UTF8", "ALTER DATABASE d CHARSET UTF8mb4"},
+        {"ALTER DATABASE d CHARSET UTF8", "ALTER DATABASE d CHARSET utf8mb4"},
+        {"ALTER DATABASE CHARSET utf8", "ALTER DATABASE CHARSET utf8mb4"},
+        {"ALTER TABLE t CHANGE charset utf8_name TEXT, CHANGE COLUMN charset utf8 TEXT", NULL},
+        {"CREATE TABLE t (charset TEXT CHECK (charset = 'utf8'))", NULL},
+        {"ALTER TABLE t ADD a TEXT DEFAULT _utf8'a'",
+         "ALTER TABLE t ADD a TEXT DEFAULT _utf8mb4'a'"},
         {"ALTER TABLE t CHARSET utf8mb3", NULL},
         {"CREATE PROCEDURE p(a TEXT CHARSET utf8) DO 1", NULL},
     };

@@ -85,24 +85,11 @@ static void quotes_are_removed(void **state)
     assert_string_equal(out, "a\\");
 }
 
-static void the_next_token_follows_comments(void **state)
-{
-    const char *text = " /* a */ # b\n/*!50001 */ c", *end = text + strlen(text), *at = text;
-
-    (void)state;
-    assert_int_equal(ls_sql_next(&at, end, LS_SQL_BACKSLASH_PLAIN, LS_SQL_EXECUTABLE_IS_TOKEN).kind,
-                     LS_SQL_EXECUTABLE);
-    assert_int_equal(ls_sql_next(&at, end, LS_SQL_BACKSLASH_PLAIN, LS_SQL_EXECUTABLE_IS_CODE).kind,
-                     LS_SQL_WORD);
-    assert_string_equal(at, "c");
-}
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(text_is_split),
         cmocka_unit_test(quotes_are_removed),
-        cmocka_unit_test(the_next_token_follows_comments),
         cmocka_unit_test(nothing_past_the_end_counts),
     };
 

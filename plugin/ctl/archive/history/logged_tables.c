@@ -2,7 +2,7 @@
 #include "plugin/ctl/archive/history/logged_tables.h"
 
 #include "plugin/ctl/archive/log/changes.h"
-#include "plugin/ctl/schema/ddl_effect.h"
+#include "plugin/sql/ddl_effect.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

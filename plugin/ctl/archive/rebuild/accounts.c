@@ -2,52 +2,30 @@
 #include "plugin/ctl/archive/rebuild/accounts.h"
 
 #include "plugin/ctl/archive/rebuild/scratch_server.h"
-#include "plugin/ctl/schema/sql_tokens.h"
-#include "plugin/sql/token.h"
+#include "plugin/sql/head.h"
 
 #include <stdlib.h>
 
 #define IS_OURS "User = '" LS_SCRATCH_USER "' AND Host = 'localhost'"
-#define MODE_NO_BACKSLASH_ESCAPES ((uint64_t)1 << 20)
-
-/* Unlike ls_tokens_advance(), it passes the delimiters of executable comments. */
-static void advance(struct ls_tokens *s)
-{
-    s->at += s->size;
-    s->size = ls_sql_next(&s->at, s->end,
-                          s->plain_backslash ? LS_SQL_BACKSLASH_PLAIN : LS_SQL_BACKSLASH_ESCAPES,
-                          LS_SQL_EXECUTABLE_IS_CODE)
-                  .size;
-}
-
-static struct ls_tokens find_verb(const struct ls_query *q, uint64_t sql_mode)
-{
-    struct ls_tokens s = {q->text, q->text + q->len, 0,
-                          (sql_mode & MODE_NO_BACKSLASH_ESCAPES) != 0};
-
-    for (advance(&s); ls_tokens_is_at(s, "SET STATEMENT"); advance(&s)) {
-        ls_tokens_seek(&s, "FOR", NULL);
-    }
-    return s;
-}
 
 /* An invoker without a host is a role. `text` stays empty if nothing changes. */
 static void reword(const struct ls_query *q, const struct ls_query_session *invoker,
                    struct ls_ctl_buf *text)
 {
-    struct ls_tokens s = find_verb(q, invoker->sql_mode);
-    bool is_role = invoker->host[0] == '\0', sets = ls_tokens_is_at(s, "SET");
+    struct ls_lexer s =
+        ls_statement_parse(&(struct ls_sql_text){q->text, q->len, invoker->sql_mode}).at_verb;
+    bool is_role = invoker->host[0] == '\0', sets = ls_lexer_is(&s, "SET");
     const char *copied = q->text;
 
-    if (!sets && !ls_tokens_is_at(s, "GRANT") && !ls_tokens_is_at(s, "REVOKE")) {
+    if (!sets && !ls_lexer_is(&s, "GRANT") && !ls_lexer_is(&s, "REVOKE")) {
         return;
     }
-    for (char before = ' '; s.size > 0; before = s.at[0], advance(&s)) {
+    for (char before = ' '; s.size > 0; before = s.at[0], ls_lexer_next(&s)) {
         bool is_password =
-            sets && (ls_tokens_is_at(s, "PASSWORD =") || ls_tokens_is_at(s, "PASSWORD :="));
+            sets && (ls_lexer_is(&s, "PASSWORD =") || ls_lexer_is(&s, "PASSWORD : ="));
 
         if (before == '@' || before == '.' ||
-            !(is_password || ls_tokens_is_at(s, is_role ? "CURRENT_ROLE" : "CURRENT_USER"))) {
+            !(is_password || ls_lexer_is(&s, is_role ? "CURRENT_ROLE" : "CURRENT_USER"))) {
             continue;
         }
         ls_ctl_buf_bytes(text, copied, (size_t)(s.at - copied));
@@ -55,8 +33,8 @@ static void reword(const struct ls_query *q, const struct ls_query_session *invo
         if (!is_role) {
             ls_ctl_buf_sql(text, "@`%s`", invoker->host);
         }
-        if (ls_tokens_is_at(s, "? ( )")) {
-            ls_tokens_seek(&s, ")", NULL);
+        if (ls_lexer_is(&s, "? ( )")) {
+            ls_lexer_seek(&s, ")");
         }
         copied = s.at + s.size;
     }

@@ -11,9 +11,9 @@
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/binlog_statement.h"
 #include "plugin/ctl/cluster/node.h"
-#include "plugin/ctl/schema/sql_tokens.h"
 #include "plugin/ctl/schema/sql_words.h"
 #include "plugin/records/barrier.h"
+#include "plugin/sql/head.h"
 
 #include <inttypes.h>
 #include <mysqld_error.h>
@@ -36,8 +36,11 @@ struct delete_history {
 /* The event is the annotation of a DELETE HISTORY. */
 static bool delete_history_begins(const struct ls_change *c)
 {
-    return c->event.type == LS_EVENT_ANNOTATE &&
-           ls_tokens_is_at(ls_tokens_of(c->text, c->text_size), "DELETE HISTORY FROM");
+    if (c->event.type != LS_EVENT_ANNOTATE) {
+        return false;
+    }
+    const struct ls_statement st = ls_statement_of(c->text, c->text_size);
+    return ls_lexer_is(&st.at_verb, "DELETE HISTORY FROM");
 }
 
 static enum ls_rc check_partitions(struct delete_history *x, const struct ls_binlog_event *e,

@@ -2,7 +2,7 @@
 #include "plugin/ctl/archive/rebuild/statement_context.h"
 
 #include "plugin/binlog/values.h"
-#include "plugin/sql/token.h"
+#include "plugin/sql/lexer.h"
 #include "wsrep/writeset/writeset.h"
 
 #include <inttypes.h>
@@ -98,29 +98,24 @@ bool ls_variables_are_due(const struct ls_transaction *t, const struct ls_ruling
 }
 
 /* *whole: no quote is left open. */
-static bool find_variable(const char *at, const char *end, enum ls_sql_backslash backslash,
-                          bool *whole)
+static bool find_variable(const struct ls_sql_text *text, bool *whole)
 {
     bool found = false;
 
-    for (struct ls_sql_token t = {0}; at < end; at += t.size) {
-        t = ls_sql_token_at(at, end, backslash);
-        *whole = !t.unclosed;
-        if (t.kind == LS_SQL_MARK && *at == '@') {
-            bool is_system = at + 1 < end && at[1] == '@';
-
-            found |= !is_system;
-            t.size += is_system;
-        }
+    for (struct ls_lexer s = ls_lexer_begin(text); s.size > 0; ls_lexer_next(&s)) {
+        found |= !ls_lexer_skip(&s, "@ @") && ls_lexer_is_mark(&s, '@');
+        *whole = !s.unclosed;
     }
     return found;
 }
 
 bool ls_variables_are_in(const char *text, size_t size)
 {
-    bool whole = true, found = find_variable(text, text + size, LS_SQL_BACKSLASH_ESCAPES, &whole);
+    bool whole = true, found = find_variable(&(struct ls_sql_text){text, size, 0}, &whole);
 
-    return whole ? found : find_variable(text, text + size, LS_SQL_BACKSLASH_PLAIN, &whole);
+    return whole ? found
+                 : find_variable(&(struct ls_sql_text){text, size, LS_MODE_NO_BACKSLASH_ESCAPES},
+                                 &whole);
 }
 
 enum ls_rc ls_variables_refuse(const struct ls_transaction *t, const char *reader,

@@ -1,162 +1,116 @@
 /* The few rules of ALTER TABLE that change.h needs, in MariaDB's default sql_mode. */
 #include "plugin/ctl/cmd/alter/change.h"
 
-#include "plugin/sql/token.h"
+#include "plugin/sql/lexer.h"
 #include "wsrep/base/text.h"
 
 #include <stdlib.h>
 #include <string.h>
-#include <strings.h>
 
 #define PLAIN "Run it as a plain ALTER TABLE, which pauses commits on all nodes while it runs"
 
-struct token {
-    const char *at;
-    size_t size;
-    int depth; /* of parentheses */
-    bool spaced;
-};
-
-/* The tokens [at, end). */
-struct span {
-    const struct token *at, *end;
-};
-
-/* Drops blanks and comments. Returns what is wrong, or NULL. */
-static const char *tokenize(const char *s, struct token *tokens, size_t *count)
+/* Returns why the text cannot be split into tokens, or NULL. *end: where it ends without final
+ * semicolons. */
+static const char *check_tokens(struct ls_lexer s, const char **end)
 {
-    const char *end = s + strlen(s);
-    bool spaced = false;
-    int depth = 0;
+    size_t open = 0;
 
-    while (s < end) {
-        struct ls_sql_token t = ls_sql_token_at(s, end, LS_SQL_BACKSLASH_ESCAPES);
-        bool dropped = t.kind == LS_SQL_BLANK || t.kind == LS_SQL_COMMENT;
-
-        if (t.kind == LS_SQL_EXECUTABLE || (t.kind == LS_SQL_COMMENT && t.unclosed)) {
-            return "a comment is not closed, or is an executable one (/*! ... */). Write it "
-                   "without";
-        }
-        if (t.unclosed) {
+    for (*end = s.at; s.size > 0 && !s.passed_executable; ls_lexer_next(&s)) {
+        if (s.unclosed) {
             return "a quote is not closed";
         }
-        if (*s == ')' && --depth < 0) {
-            break;
+        if (ls_lexer_is_mark(&s, ')') && s.depth == 0) {
+            return "its parentheses do not match";
         }
-        if (!dropped) {
-            tokens[(*count)++] = (struct token){s, t.size, depth, spaced};
-        }
-        spaced = dropped;
-        depth += *s == '(';
-        s += t.size;
+        open = s.depth - ls_lexer_is_mark(&s, ')');
+        *end = ls_lexer_is_mark(&s, ';') ? *end : s.at + s.size;
     }
-    return depth == 0 ? NULL : "its parentheses do not match";
-}
-
-/* The span begins with one of these phrases, as in "DROP KEY|DROP INDEX". If so, it is consumed. */
-static bool take(struct span *s, const char *words)
-{
-    const char *other = strchr(words, '|');
-    const struct token *t = s->at;
-
-    for (; *words != '\0' && words != other; t++) {
-        size_t size = strcspn(words, " |");
-
-        if (t == s->end || t->size != size || strncasecmp(t->at, words, size) != 0) {
-            return other != NULL && take(s, other + 1);
-        }
-        words += size + (words[size] == ' ');
+    if (s.passed_executable || s.unclosed) {
+        return "a comment is not closed, or is an executable one (/*! ... */). Write it without";
     }
-    s->at = t;
-    return true;
+    return open == 0 ? NULL : "its parentheses do not match";
 }
 
-static bool begins(struct span s, const char *words)
+static bool has(struct ls_lexer s, const char *pattern)
 {
-    return take(&s, words);
+    return ls_lexer_seek(&s, pattern);
 }
 
-/* The first place outside parentheses where the words stand; the end if there is none. */
-static const struct token *find(struct span s, const char *words, bool nested)
+static bool has_outer(struct ls_lexer s, const char *pattern)
 {
-    while (s.at < s.end && !((nested || s.at->depth == 0) && begins(s, words))) {
-        s.at++;
-    }
-    return s.at;
+    return ls_lexer_seek_outer(&s, pattern);
 }
 
-static json_t *name_of(const struct token *t)
+static json_t *name_of(struct ls_lexer s)
 {
-    LS_AUTO char *name = ls_ctl_alloc(t->size + 1);
+    LS_AUTO char *name = ls_ctl_alloc(s.size + 1);
 
-    (void)ls_sql_unquote(t->at, t->size, LS_SQL_BACKSLASH_PLAIN, name, t->size + 1);
+    (void)ls_sql_unquote(s.at, s.size, LS_SQL_BACKSLASH_PLAIN, name, s.size + 1);
     return ls_ctl_json_text(name);
 }
 
 /* Adds a column's name, which may be qualified, to the array. */
-static void take_name(struct span *s, json_t *names)
+static void take_name(struct ls_lexer *s, json_t *names)
 {
-    const struct token *last = NULL;
+    const struct ls_sql_name n = ls_lexer_take_name(s);
 
-    take(s, ".");
-    while (s->at < s->end && (last == NULL || take(s, ".")) && s->at < s->end) {
-        last = s->at++;
-    }
-    json_array_append_new(names, last != NULL ? name_of(last) : json_string(""));
+    json_array_append_new(names, name_of(n.name.size > 0 ? n.name : n.db));
 }
 
-static bool drops_column(struct span *s)
+static bool drops_column(struct ls_lexer *s)
 {
-    return take(s, "DROP") &&
-           !begins(*s, "PRIMARY|INDEX|KEY|FOREIGN|CONSTRAINT|CHECK|PERIOD FOR|PERIOD IF");
+    return ls_lexer_skip(s, "DROP") &&
+           !ls_lexer_is(s, "PRIMARY|INDEX|KEY|FOREIGN|CONSTRAINT|CHECK|PERIOD FOR|PERIOD IF");
 }
 
-static void note_column(struct span s, struct ls_alter_change *c)
+static void note_column(struct ls_lexer s, struct ls_alter_change *c)
 {
-    bool changes = take(&s, "CHANGE");
-    bool renames = !changes && take(&s, "RENAME COLUMN");
+    bool changes = ls_lexer_skip(&s, "CHANGE");
+    bool renames = !changes && ls_lexer_skip(&s, "RENAME COLUMN");
 
     if (!changes && !renames && !drops_column(&s)) {
         return;
     }
     json_t *names = json_array();
-    take(&s, "COLUMN");
-    take(&s, "IF EXISTS");
+    ls_lexer_skip(&s, "COLUMN");
+    ls_lexer_skip(&s, "IF EXISTS");
     take_name(&s, names);
-    if (changes || (renames && take(&s, "TO"))) {
+    if (changes || (renames && ls_lexer_skip(&s, "TO"))) {
         take_name(&s, names);
     }
     json_array_append_new(c->columns, names);
 }
 
-static bool adds_foreign_key(struct span s)
+static bool adds_foreign_key(struct ls_lexer s)
 {
-    return begins(s, "ADD") && find(s, "FOREIGN KEY", false) != s.end;
+    return ls_lexer_is(&s, "ADD") && has_outer(s, "FOREIGN KEY");
 }
 
-static void note_parent(struct span s, struct ls_alter_change *c)
+static void note_parent(struct ls_lexer s, struct ls_alter_change *c)
 {
-    json_auto_t *names = json_array();
-
-    s.at = find(s, "REFERENCES", false);
-    for (bool more = take(&s, "REFERENCES"); more && s.at < s.end; more = take(&s, ".")) {
-        json_array_append_new(names, name_of(s.at++));
-    }
-    if (json_array_size(names) > 0) {
-        json_array_append(c->parents, names);
-    }
-}
-
-static void note_foreign_key(struct span s, struct ls_alter_change *c)
-{
-    bool drops = take(&s, "DROP FOREIGN KEY");
-
-    c->drops_foreign = c->drops_foreign || (drops && !begins(s, "IF EXISTS"));
-    c->may_drop_foreign = c->may_drop_foreign || drops || begins(s, "DROP CONSTRAINT");
-    if (!adds_foreign_key(s) || find(s, "IF NOT EXISTS", false) != s.end) {
+    if (!ls_lexer_seek_outer(&s, "REFERENCES") || !ls_lexer_next(&s)) {
         return;
     }
-    if (take(&s, "ADD CONSTRAINT") && !begins(s, "FOREIGN KEY")) {
+    const struct ls_sql_name parent = ls_lexer_take_name(&s);
+    json_t *names = json_array();
+
+    if (parent.db.size > 0) {
+        json_array_append_new(names, name_of(parent.db));
+    }
+    json_array_append_new(names, name_of(parent.name));
+    json_array_append_new(c->parents, names);
+}
+
+static void note_foreign_key(struct ls_lexer s, struct ls_alter_change *c)
+{
+    bool drops = ls_lexer_skip(&s, "DROP FOREIGN KEY");
+
+    c->drops_foreign = c->drops_foreign || (drops && !ls_lexer_is(&s, "IF EXISTS"));
+    c->may_drop_foreign = c->may_drop_foreign || drops || ls_lexer_is(&s, "DROP CONSTRAINT");
+    if (!adds_foreign_key(s) || has_outer(s, "IF NOT EXISTS")) {
+        return;
+    }
+    if (ls_lexer_skip(&s, "ADD CONSTRAINT") && !ls_lexer_is(&s, "FOREIGN KEY")) {
         take_name(&s, c->adds_foreign);
     } else {
         json_array_append_new(c->adds_foreign, ls_ctl_json_text(""));
@@ -165,78 +119,78 @@ static void note_foreign_key(struct span s, struct ls_alter_change *c)
 
 /* Clauses that remove or move rows, reach other tables, or copy the table whatever ALGORITHM says.
  */
-static const char *unsupported(struct span s)
+static const char *unsupported(struct ls_lexer s)
 {
-    struct span rest = s;
+    struct ls_lexer rest = s;
 
-    if (take(&rest, "ADD|DROP|TRUNCATE|COALESCE|REORGANIZE|EXCHANGE|CONVERT|ANALYZE|CHECK|OPTIMIZE|"
-                    "REBUILD|REPAIR|DISCARD|IMPORT") &&
-        begins(rest, "PARTITION") && !begins(rest, "PARTITION BY")) {
+    if (ls_lexer_skip(&rest, "ADD|DROP|TRUNCATE|COALESCE|REORGANIZE|EXCHANGE|CONVERT|ANALYZE|"
+                             "CHECK|OPTIMIZE|REBUILD|REPAIR|DISCARD|IMPORT") &&
+        ls_lexer_is(&rest, "PARTITION") && !ls_lexer_is(&rest, "PARTITION BY")) {
         return "it works on single partitions. " PLAIN;
     }
-    if (begins(s, "CONVERT TABLE|DISCARD|IMPORT")) {
+    if (ls_lexer_is(&s, "CONVERT TABLE|DISCARD|IMPORT")) {
         return "it moves a table or tablespace. " PLAIN;
     }
-    if (begins(s, "RENAME") && !begins(s, "RENAME COLUMN|RENAME INDEX|RENAME KEY")) {
+    if (ls_lexer_is(&s, "RENAME") && !ls_lexer_is(&s, "RENAME COLUMN|RENAME INDEX|RENAME KEY")) {
         return "it renames the table. Use RENAME TABLE, which is instant";
     }
-    if (begins(s, "ALGORITHM|LOCK")) {
+    if (ls_lexer_is(&s, "ALGORITHM|LOCK")) {
         return "it has an ALGORITHM or LOCK clause. Leave that out: this command chooses the "
                "method";
     }
-    if (begins(s, "ORDER BY")) {
+    if (ls_lexer_is(&s, "ORDER BY")) {
         return "InnoDB keeps rows in the order of the primary key. Leave ORDER BY out";
     }
-    if (find(s, "REFERENCES", true) != s.end && !adds_foreign_key(s)) {
+    if (has(s, "REFERENCES") && !adds_foreign_key(s)) {
         return "a column has REFERENCES. Write ADD FOREIGN KEY as a clause of its own";
     }
-    if (find(s, "SYSTEM VERSIONING", true) != s.end) {
+    if (has(s, "SYSTEM VERSIONING")) {
         return "it changes system versioning. " PLAIN;
     }
-    if (find(s, "DATA DIRECTORY", true) != s.end || find(s, "INDEX DIRECTORY", true) != s.end) {
+    if (has(s, "DATA DIRECTORY") || has(s, "INDEX DIRECTORY")) {
         return "it names a directory. " PLAIN;
     }
     return NULL;
 }
 
-static void append(struct ls_ctl_buf *b, const char *separator, struct span s)
+static void append(struct ls_ctl_buf *b, const char *separator, struct ls_lexer s)
 {
-    for (const struct token *t = s.at; t < s.end; t++) {
-        const char *before = t->spaced ? " " : "";
-        ls_ctl_buf_add(b, "%s", t != s.at ? before : b->size > 0 ? separator : "");
-        ls_ctl_buf_bytes(b, t->at, t->size);
+    for (struct ls_lexer t = s; t.size > 0; ls_lexer_next(&t)) {
+        const char *before = t.spaced ? " " : "";
+        ls_ctl_buf_add(b, "%s", t.at != s.at ? before : b->size > 0 ? separator : "");
+        ls_ctl_buf_bytes(b, t.at, t.size);
     }
 }
 
-static bool sets_counter(struct span s)
+static bool sets_counter(struct ls_lexer s)
 {
-    s.at = find(s, "AUTO_INCREMENT", false);
-    return take(&s, "AUTO_INCREMENT") && s.at < s.end && strchr("=0123456789", *s.at->at) != NULL;
+    return ls_lexer_seek_outer(&s, "AUTO_INCREMENT") && ls_lexer_next(&s) &&
+           strchr("=0123456789", *s.at) != NULL;
 }
 
 /* Table options need no comma between them, so each one is read. */
-static bool only_rebuilds(struct span s)
+static bool only_rebuilds(struct ls_lexer s)
 {
-    if (begins(s, "FORCE")) {
+    if (ls_lexer_is(&s, "FORCE")) {
         return true;
     }
-    while (take(&s, "ENGINE|ROW_FORMAT|KEY_BLOCK_SIZE")) {
-        take(&s, "=");
-        s.at += s.at < s.end;
+    while (ls_lexer_skip(&s, "ENGINE|ROW_FORMAT|KEY_BLOCK_SIZE")) {
+        ls_lexer_skip(&s, "=");
+        ls_lexer_next(&s);
     }
-    return s.at == s.end;
+    return s.size == 0;
 }
 
-static void add_clause(struct span s, struct ls_alter_change *c)
+static void add_clause(struct ls_lexer s, struct ls_alter_change *c)
 {
     append(&c->text, ", ", s);
-    struct span name = s;
+    struct ls_lexer name = s;
     if (adds_foreign_key(s)) {
         c->foreign = true;
         note_parent(s, c);
-    } else if (begins(s, "DROP FOREIGN KEY")) {
+    } else if (ls_lexer_is(&s, "DROP FOREIGN KEY")) {
         c->foreign = true;
-    } else if (take(&name, "DROP CONSTRAINT") && !begins(name, "IF EXISTS")) {
+    } else if (ls_lexer_skip(&name, "DROP CONSTRAINT") && !ls_lexer_is(&name, "IF EXISTS")) {
         struct ls_ctl_buf *const parts[] = {&c->for_copy, &c->rest};
         c->foreign = true;
         for (size_t i = 0; i < 2; i++) {
@@ -244,8 +198,8 @@ static void add_clause(struct span s, struct ls_alter_change *c)
             append(parts[i], " ", name);
         }
     } else {
-        c->foreign = c->foreign || begins(s, "DROP CONSTRAINT");
-        bool drops_index = begins(s, "DROP INDEX|DROP KEY");
+        c->foreign = c->foreign || ls_lexer_is(&s, "DROP CONSTRAINT");
+        bool drops_index = ls_lexer_is(&s, "DROP INDEX|DROP KEY");
         append(&c->for_copy, ", ", s);
         append(drops_index ? &c->index_drops : &c->rest, ", ", s);
     }
@@ -255,19 +209,19 @@ static void add_clause(struct span s, struct ls_alter_change *c)
     note_foreign_key(s, c);
 }
 
-static enum ls_alter_reading read_clauses(struct span all, struct ls_alter_change *c,
+static enum ls_alter_reading read_clauses(struct ls_lexer all, struct ls_alter_change *c,
                                           const char **why)
 {
-    struct span tail = {find(all, "PARTITION BY", false), all.end};
+    struct ls_lexer tail = all;
 
-    if (tail.at == tail.end) {
-        tail.at = find(all, "REMOVE PARTITIONING", false);
-    }
-    c->partitions = tail.at < tail.end;
+    c->partitions = ls_lexer_seek_outer(&tail, "PARTITION BY|REMOVE PARTITIONING");
     c->only_rebuilds = !c->partitions;
-    for (struct span rest = {all.at, tail.at}; rest.at < rest.end;) {
-        struct span clause = {rest.at, find(rest, ",", false)};
-        if (clause.at == clause.end || clause.end + 1 == rest.end) {
+    for (struct ls_lexer rest = ls_lexer_until(&all, tail.at); rest.size > 0;) {
+        const struct ls_lexer start = rest;
+        const bool has_comma = ls_lexer_seek_outer(&rest, ",");
+        const struct ls_lexer clause = ls_lexer_until(&start, rest.at);
+
+        if (clause.size == 0 || (has_comma && !ls_lexer_next(&rest))) {
             *why = "a comma has no clause beside it";
             return LS_ALTER_INVALID;
         }
@@ -275,7 +229,6 @@ static enum ls_alter_reading read_clauses(struct span all, struct ls_alter_chang
             return LS_ALTER_UNSUPPORTED;
         }
         add_clause(clause, c);
-        rest.at = clause.end + (clause.end < rest.end);
     }
     append(&c->text, " ", tail);
     append(&c->for_copy, " ", tail);
@@ -283,15 +236,15 @@ static enum ls_alter_reading read_clauses(struct span all, struct ls_alter_chang
     return *why == NULL ? LS_ALTER_READ : LS_ALTER_UNSUPPORTED;
 }
 
-static const char *check_whole(struct span s)
+static const char *check_whole(struct ls_lexer s)
 {
-    if (s.at == s.end) {
+    if (s.size == 0) {
         return "it is empty";
     }
-    if (find(s, ";", true) != s.end) {
+    if (has(s, ";")) {
         return "it has more than one statement. Separate the clauses with commas";
     }
-    if (begins(s, "ALTER TABLE|ALTER ONLINE TABLE|ALTER IGNORE|WAIT|NOWAIT")) {
+    if (ls_lexer_is(&s, "ALTER TABLE|ALTER ONLINE TABLE|ALTER IGNORE|WAIT|NOWAIT")) {
         return "give only the clauses that follow ALTER TABLE and the table's name";
     }
     return NULL;
@@ -301,16 +254,13 @@ enum ls_alter_reading ls_alter_change_read(const char *text, struct ls_alter_cha
                                            const char **why)
 {
     LS_AUTO char *copy = ls_ctl_format("%s", text);
-    LS_AUTO struct token *tokens = ls_ctl_alloc((strlen(text) + 1) * sizeof(*tokens));
-    size_t count = 0;
+    struct ls_lexer all = ls_lexer_of(ls_text_trim(copy));
+    const char *end = NULL;
 
     *c = (struct ls_alter_change){
         .columns = json_array(), .parents = json_array(), .adds_foreign = json_array()};
-    *why = tokenize(ls_text_trim(copy), tokens, &count);
-    while (count > 0 && *tokens[count - 1].at == ';') {
-        count--;
-    }
-    struct span all = {tokens, tokens + count};
+    *why = check_tokens(all, &end);
+    all = ls_lexer_until(&all, end);
     *why = *why != NULL ? *why : check_whole(all);
     return *why == NULL ? read_clauses(all, c, why) : LS_ALTER_INVALID;
 }

@@ -2,7 +2,7 @@
 #include "plugin/ctl/cmd/alter/settings.h"
 
 #include "plugin/ctl/cmd/alter/nodes.h"
-#include "plugin/ctl/cmd/alter/utf8.h"
+#include "plugin/sql/charsets.h"
 
 #include <mysqld_error.h>
 #include <string.h>
@@ -67,8 +67,12 @@ void ls_alter_settings_add_for_log(const struct ls_alter_run *r, struct ls_ctl_b
 
 void ls_alter_settings_add_clauses(const struct ls_alter_run *r, struct ls_ctl_buf *sql)
 {
-    ls_alter_utf8_spell_out(r->change.text.text,
-                            has_old_mode(r, "UTF8_IS_UTF8MB3") ? "utf8mb3" : "utf8mb4", sql);
+    struct ls_edit c = {.upto = r->change.text.text};
+
+    ls_charsets_spell_utf8(&c, ls_lexer_of(c.upto),
+                           has_old_mode(r, "UTF8_IS_UTF8MB3") ? "utf8mb3" : "utf8mb4");
+    LS_AUTO char *changed = c.text;
+    ls_ctl_buf_add(sql, "%s%s", changed != NULL ? changed : "", c.upto);
 }
 
 void ls_alter_settings_add_all(const struct ls_alter_run *r, struct ls_ctl_buf *sql)

@@ -2,8 +2,8 @@
 #include "plugin/ctl/cmd/alter/table.h"
 
 #include "plugin/ctl/schema/foreign_keys.h"
+#include "plugin/sql/lexer.h"
 #include "plugin/sql/null_defaults.h"
-#include "plugin/sql/token.h"
 #include "wsrep/base/hash.h"
 
 #include <stdlib.h>
@@ -110,7 +110,7 @@ static char *definition_in(const char *create)
     static const char options[] = "\n) ENGINE=", counter[] = " AUTO_INCREMENT=";
     const char *at = create + strcspn(create, "`");
 
-    at += ls_sql_token_at(at, at + strlen(at), LS_SQL_BACKSLASH_PLAIN).size; /* the table's name */
+    at += ls_lexer_of(at).size; /* the table's name */
     char *text = ls_ctl_format("%s", at);
     char *cut = NULL;
     for (char *next = text; (next = strstr(next, options)) != NULL; next++) {

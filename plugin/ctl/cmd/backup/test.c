@@ -9,7 +9,7 @@
 #include "plugin/ctl/compare/align.h"
 #include "plugin/ctl/compare/definitions.h"
 #include "plugin/ctl/compare/peers.h"
-#include "plugin/ctl/schema/sql_tokens.h"
+#include "plugin/sql/lexer.h"
 #include "wsrep/base/error.h"
 #include "wsrep/os/clock.h"
 
@@ -58,14 +58,15 @@ static json_t *without_directories(json_t *definition)
     if (text == NULL || strstr(text, " DIRECTORY") == NULL) {
         return definition;
     }
-    for (struct ls_tokens s = ls_tokens_of(text, strlen(text)); s.size > 0;) {
-        const char *to = ls_tokens_seek(&s, "DATA DIRECTORY = ?", "INDEX DIRECTORY = ?");
+    for (struct ls_lexer s = ls_lexer_of(text); s.size > 0;) {
+        ls_lexer_seek(&s, "DATA DIRECTORY = ?|INDEX DIRECTORY = ?");
+        const char *to = s.at;
 
         ls_ctl_buf_bytes(&rest, text,
                          (size_t)(to - text) - (s.size > 0 && to > text && to[-1] == ' '));
         for (int tokens = 0; tokens < 4; tokens++) {
             text = s.at + s.size;
-            ls_tokens_advance(&s);
+            ls_lexer_next(&s);
         }
     }
     ls_ctl_buf_add(&rest, "%s", text);

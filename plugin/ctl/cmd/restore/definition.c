@@ -2,7 +2,7 @@
 #include "plugin/ctl/cmd/restore/definition.h"
 
 #include "plugin/ctl/schema/foreign_keys.h"
-#include "plugin/ctl/schema/sql_tokens.h"
+#include "plugin/sql/lexer.h"
 #include "wsrep/base/hash.h"
 #include "wsrep/os/clock.h"
 
@@ -17,13 +17,20 @@
 
 /* ---- reading ---- */
 
+/* Moves to the pattern or to the end, and returns that place. */
+static const char *seek(struct ls_lexer *s, const char *pattern)
+{
+    ls_lexer_seek(s, pattern);
+    return s->at;
+}
+
 static void set_span(json_t *object, const char *key, const char *from, const char *to)
 {
     json_object_set_new(object, key, json_stringn_nocheck(from, (size_t)(to - from)));
 }
 
 /* The listed key whose quoted name is at hand; or NULL. */
-static json_t *find_key(const struct ls_blueprint *b, const struct ls_tokens *s)
+static json_t *find_key(const struct ls_blueprint *b, const struct ls_lexer *s)
 {
     json_t *found = NULL;
 
@@ -39,43 +46,42 @@ static json_t *find_key(const struct ls_blueprint *b, const struct ls_tokens *s)
 /* Cuts out each ", CONSTRAINT name FOREIGN KEY (columns) REFERENCES parent (columns) rules". */
 static bool split_table(struct ls_blueprint *b, const char *text)
 {
-    struct ls_tokens s = ls_tokens_of(text, strlen(text));
+    struct ls_lexer s = ls_lexer_of(text);
 
-    ls_tokens_seek(&s, "(", NULL);
+    ls_lexer_seek(&s, "(");
     for (size_t count = 0;; count++) {
         const char *from = s.at;
 
-        ls_ctl_buf_bytes(&b->body, from,
-                         (size_t)(ls_tokens_seek(&s, ", CONSTRAINT ? FOREIGN KEY", NULL) - from));
+        ls_ctl_buf_bytes(&b->body, from, (size_t)(seek(&s, ", CONSTRAINT ? FOREIGN KEY") - from));
         if (s.size == 0) {
             return count == json_array_size(b->keys);
         }
-        ls_tokens_advance(&s);
-        ls_tokens_advance(&s);
+        ls_lexer_next(&s);
+        ls_lexer_next(&s);
         json_t *key = find_key(b, &s);
         if (key == NULL) {
             return false;
         }
-        from = ls_tokens_seek(&s, "(", NULL);
-        set_span(key, "columns", from, ls_tokens_seek(&s, "REFERENCES", NULL));
-        from = ls_tokens_seek(&s, "(", NULL);
-        ls_tokens_seek(&s, ")", NULL);
-        ls_tokens_advance(&s);
-        set_span(key, "rest", from, ls_tokens_seek(&s, ",", ")"));
+        from = seek(&s, "(");
+        set_span(key, "columns", from, seek(&s, "REFERENCES"));
+        from = seek(&s, "(");
+        ls_lexer_seek(&s, ")");
+        ls_lexer_next(&s);
+        set_span(key, "rest", from, seek(&s, ",|)"));
     }
 }
 
 /* Leaves the names out of "head TRIGGER name when ON table FOR EACH ROW body". */
 static bool split_trigger(json_t *trigger, const char *text)
 {
-    struct ls_tokens s = ls_tokens_of(text, strlen(text));
+    struct ls_lexer s = ls_lexer_of(text);
 
-    set_span(trigger, "head", text, ls_tokens_seek(&s, "TRIGGER", NULL));
-    const char *from = ls_tokens_seek(&s, ls_ctl_json_get(trigger, "begins"), NULL);
-    set_span(trigger, "when", from, ls_tokens_seek(&s, "ON", NULL));
-    ls_tokens_seek(&s, "FOR EACH ROW", NULL);
-    ls_tokens_advance(&s);
-    ls_tokens_advance(&s);
+    set_span(trigger, "head", text, seek(&s, "TRIGGER"));
+    const char *from = seek(&s, ls_ctl_json_get(trigger, "begins"));
+    set_span(trigger, "when", from, seek(&s, "ON"));
+    ls_lexer_seek(&s, "FOR EACH ROW");
+    ls_lexer_next(&s);
+    ls_lexer_next(&s);
     set_span(trigger, "body", s.at + s.size, s.end);
     return s.size > 0;
 }

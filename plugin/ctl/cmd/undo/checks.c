@@ -3,8 +3,9 @@
 
 #include "plugin/ctl/cmd/undo/column_scope.h"
 #include "plugin/ctl/cmd/undo/plan.h"
-#include "plugin/ctl/schema/ddl_effect.h"
 #include "plugin/ctl/schema/foreign_keys.h"
+#include "plugin/sql/ddl_effect.h"
+#include "plugin/sql/functions.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -210,9 +211,11 @@ static bool uses_time_zone(const struct ls_columns *columns,
 {
     const char *text = generated->expression;
     const struct ls_logged_sql sql = {text, strlen(text), ""};
-    bool uses = is_timestamp(generated) || ls_words_has(&sql, "unix_timestamp") ||
-                ls_words_has(&sql, "from_unixtime") || ls_words_has(&sql, "convert_tz");
+    bool uses = is_timestamp(generated);
 
+    for (struct ls_lexer s = ls_lexer_of(text); !uses && s.size > 0; ls_lexer_next(&s)) {
+        uses = ls_sql_call_at(&s).traits == LS_FN_ZONE;
+    }
     for (size_t i = 0; !uses && i < columns->count; i++) {
         const struct ls_table_column *column = ls_column_at(columns, i);
 

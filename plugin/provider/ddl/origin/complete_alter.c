@@ -8,7 +8,6 @@
 #include "plugin/provider/mariadb/server/session.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 
-#include "plugin/sql/token.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
@@ -52,6 +51,7 @@ static struct ls_sql_text text_of(void *connection)
 
     if (mode != NULL) {
         text.sql_mode = (strstr(mode, "ANSI_QUOTES") != NULL ? LS_MODE_ANSI_QUOTES : 0) |
+                        (strstr(mode, "ORACLE") != NULL ? LS_MODE_ORACLE : 0) |
                         (strstr(mode, "NO_BACKSLASH") != NULL ? LS_MODE_NO_BACKSLASH_ESCAPES : 0);
     }
     return text;
@@ -79,17 +79,15 @@ static bool find_table(const struct ls_sql_text *text, struct ls_table_name *out
     const struct ls_server_text *db = ls_symbols.current_db(ls_server_connection());
     struct ls_alter alter;
 
-    if (!ls_clauses_read_alter(text, &alter) || (alter.db == NULL && db->str == NULL)) {
+    if (!ls_clauses_read_alter(text, &alter) || (alter.table.db.size == 0 && db->str == NULL)) {
         return false;
     }
-    if (alter.db != NULL) {
-        (void)ls_sql_unquote(alter.db, alter.db_len, LS_SQL_BACKSLASH_PLAIN, out->db,
-                             sizeof(out->db));
+    if (alter.table.db.size > 0) {
+        (void)ls_lexer_unquote(&alter.table.db, out->db, sizeof(out->db));
     } else {
         ls_text_copy(out->db, sizeof(out->db), db->str);
     }
-    (void)ls_sql_unquote(alter.table, alter.table_len, LS_SQL_BACKSLASH_PLAIN, out->table,
-                         sizeof(out->table));
+    (void)ls_lexer_unquote(&alter.table.name, out->table, sizeof(out->table));
     if (ls_symbols.lower_case_names != NULL && *ls_symbols.lower_case_names != 0) {
         lower_case(out->db);
         lower_case(out->table);

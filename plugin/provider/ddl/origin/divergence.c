@@ -47,12 +47,11 @@ static bool is_system_table(const struct ls_table_name *n)
 static bool drops_system_tables(const struct ls_sql_text *text, const wsrep_key_t *keys,
                                 size_t count)
 {
-    struct ls_statement_subject subject;
+    const struct ls_statement st = ls_statement_parse(text);
+    const bool database = st.target == LS_ON_DATABASE;
     struct ls_table_name n;
 
-    ls_statement_subject(text->at, text->len, &subject);
-    bool database = strcmp(subject.kind, "DATABASE") == 0 || strcmp(subject.kind, "SCHEMA") == 0;
-    for (size_t i = 0; strcmp(subject.verb, "DROP") == 0 && i < count; i++) {
+    for (size_t i = 0; st.verb == LS_VERB_DROP && i < count; i++) {
         bool is_table = ls_refuse_name_of(&keys[i], &n);
         if (strcmp(n.db, "mysql") == 0 && (is_table ? is_system_table(&n) : database)) {
             return true;

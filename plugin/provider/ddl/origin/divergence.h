@@ -15,9 +15,7 @@ enum ls_unsafety {
     LS_SAFE,
     LS_SAFE_NOW,        /* by its table as it is at the moment */
     LS_SAFE_IF_EQUAL,   /* if the nodes' copies of its table are */
-    LS_SAFE_IF_SORTED,  /* likewise, or if the last write-set on its table has sorted that
-                         * (existing_rows.h)
-                         */
+    LS_SAFE_IF_SORTED,  /* likewise, or if the last write-set on its table has sorted that */
     LS_UNSAFE_IF_STUCK, /* its table was locked or slow to read */
     LS_UNSAFE,
 };

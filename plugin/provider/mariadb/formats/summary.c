@@ -4,7 +4,6 @@
 #include "plugin/binlog/rows.h"
 #include "plugin/sql/statement.h"
 
-#include "plugin/sql/token.h"
 #include "wsrep/base/text.h"
 
 #include <ctype.h>
@@ -135,31 +134,40 @@ static void put_changes(struct line *l, struct tally *t)
     put(l, t->change_count > CHANGES_SHOWN ? " and more" : "");
 }
 
-static void put_keywords(struct line *l, const struct ls_statement_subject *s)
+/* What may be shown of a statement: keywords from fixed lists, and the name of a schema object.
+ * Never an account or a literal. */
+static void put_keywords(struct line *l, const struct ls_statement *st)
 {
-    put(l, s->verb[0] != '\0' ? s->verb : "a statement");
-    if (s->kind[0] != '\0') {
+    put(l, st->verb != LS_VERB_OTHER && st->verb != LS_VERB_SET ? st->verb_word : "a statement");
+    if (st->target_word[0] != '\0') {
         put(l, " ");
-        put(l, s->kind);
+        put(l, st->target_word);
     }
+}
+
+static bool shows_name(const struct ls_statement *st)
+{
+    return st->target != LS_ON_OTHER && st->object.name.size > 0 && *st->at_name.at != '\'' &&
+           *st->object.name.at != '\'';
 }
 
 static void put_statement(struct line *l, const struct ls_query *q)
 {
-    struct ls_statement_subject s;
+    const struct ls_statement st = ls_statement_of(q->text, q->len);
 
-    ls_statement_subject(q->text, q->len, &s);
-    put_keywords(l, &s);
-    if (s.name_len == 0) {
+    put_keywords(l, &st);
+    if (!shows_name(&st)) {
         return;
     }
-    put(l, " ");
-    bool is_database = strcmp(s.kind, "DATABASE") == 0 || strcmp(s.kind, "SCHEMA") == 0;
-    if (!is_database && q->db_len > 0 && memchr(s.name, '.', s.name_len) == NULL) {
+    put(l, st.target == LS_ON_INDEX ? " ON " : " ");
+    if (st.object.db.size > 0) {
+        put_bytes(l, st.object.db.at, st.object.db.size);
+        put(l, ".");
+    } else if (st.target != LS_ON_DATABASE && q->db_len > 0) {
         put_bytes(l, q->db, q->db_len);
         put(l, ".");
     }
-    put_bytes(l, s.name, s.name_len);
+    put_bytes(l, st.object.name.at, st.object.name.size);
 }
 
 /* Its bytes would pass for the end of a name, as in TRUNCATE t. */
@@ -215,42 +223,26 @@ void ls_summary_of(const void *events, size_t size, char out[LS_SUMMARY_SIZE])
     }
 }
 
-/* Copies the identifier at `at` without its quotes, and returns what follows it and its dot. */
-static const char *put_identifier(struct line *l, const char *at, const char *end)
+static void put_unquoted(struct line *l, const struct ls_lexer *s)
 {
     char name[LS_SUMMARY_SIZE];
-    struct ls_sql_token t = ls_sql_token_at(at, end, LS_SQL_BACKSLASH_PLAIN);
-    size_t len = ls_sql_unquote(at, t.size, LS_SQL_BACKSLASH_PLAIN, name, sizeof(name));
+    const size_t len = ls_lexer_unquote(s, name, sizeof(name));
 
     put_bytes(l, name, len < sizeof(name) ? len : sizeof(name) - 1);
-    at += t.size;
-    while (at < end && (*at == '.' || isspace((unsigned char)*at))) {
-        at++;
-    }
-    return at;
 }
 
 static void take_statement(const struct ls_query *q, struct ls_subject *out)
 {
-    struct line schema = {.text = out->schema}, table = {.text = out->table};
-    struct ls_statement_subject s;
+    const struct ls_statement st = ls_statement_of(q->text, q->len);
+    struct line schema = {.text = out->schema};
 
-    ls_statement_subject(q->text, q->len, &s);
-    bool of_index = strcmp(s.kind, "INDEX ON") == 0;
-    bool of_table = of_index || strncmp(s.kind, "TABLE", strlen("TABLE")) == 0 ||
-                    strcmp(s.verb, "TRUNCATE") == 0;
-    if (of_index) {
-        s.kind[strlen("INDEX")] = '\0';
-    }
-    put_keywords(&(struct line){.text = out->statement}, &s);
-    if (!of_table || s.name_len == 0) {
+    put_keywords(&(struct line){.text = out->statement}, &st);
+    if ((st.target != LS_ON_TABLE && st.target != LS_ON_INDEX) || !shows_name(&st)) {
         return;
     }
-    const char *end = s.name + s.name_len;
-    const char *second = put_identifier(&table, s.name, end);
-    if (second < end) {
-        put(&schema, out->table);
-        put_identifier(&(struct line){.text = out->table}, second, end);
+    put_unquoted(&(struct line){.text = out->table}, &st.object.name);
+    if (st.object.db.size > 0) {
+        put_unquoted(&schema, &st.object.db);
     } else {
         put_bytes(&schema, q->db, q->db_len);
     }

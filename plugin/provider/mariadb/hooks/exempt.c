@@ -172,10 +172,9 @@ static volatile char *trust_setting(void)
 
 static bool creates_function(const struct ls_sql_text *text)
 {
-    struct ls_statement_subject s;
+    const struct ls_statement st = ls_statement_parse(text);
 
-    ls_statement_subject(text->at, text->len, &s);
-    return strcmp(s.verb, "CREATE") == 0 && strcmp(s.kind, "FUNCTION") == 0;
+    return st.verb == LS_VERB_CREATE && st.target == LS_ON_FUNCTION;
 }
 
 char *ls_exempt_mark_trusted(const struct ls_sql_text *text, size_t *len)

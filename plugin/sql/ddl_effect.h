@@ -1,9 +1,9 @@
 /* Decides whether a statement leaves a table's logged rows readable and valid. Only forms that are
  * recognised count as harmless. */
-#ifndef LS_CTL_SCHEMA_DDL_EFFECT_H
-#define LS_CTL_SCHEMA_DDL_EFFECT_H
+#ifndef LS_SQL_DDL_EFFECT_H
+#define LS_SQL_DDL_EFFECT_H
 
-#include "plugin/ctl/schema/sql_words.h"
+#include "plugin/sql/search.h"
 
 /* False only if it cannot have changed the table's columns, added a CHECK constraint, or replaced
  * or emptied the table. */

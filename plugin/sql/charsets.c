@@ -1,0 +1,140 @@
+/* See charsets.h. */
+#include "plugin/sql/charsets.h"
+
+#include "wsrep/base/assert.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#define UTF8 "utf8"
+
+enum place {
+    PLACE_NONE,
+    PLACE_CHARSET,    /* CHARACTER SET name */
+    PLACE_EXPRESSION, /* USING name, or _name before a string */
+    PLACE_COLLATION,
+};
+
+/* Finds the next name of a character set or a collation. CHARSET is not reserved, so it may also be
+ * a column, as in "CHANGE charset utf8 TEXT" and "CHECK (charset = 'utf8')". */
+static enum place next_place(struct ls_lexer *s, struct ls_lexer *name)
+{
+    for (; s->size > 0; ls_lexer_next(s)) {
+        const enum place place = ls_lexer_is(s, "COLLATE") ? PLACE_COLLATION
+                                 : ls_lexer_is(s, "USING") ? PLACE_EXPRESSION
+                                                           : PLACE_CHARSET;
+
+        if (ls_lexer_skip(s, "CHANGE COLUMN|CHANGE")) {
+            ls_lexer_skip(s, "IF EXISTS");
+        } else if (ls_lexer_skip(s, "CHARSET|CHARACTER SET|CHAR SET|COLLATE|USING")) {
+            *name = s->depth == 0 && ls_lexer_is_mark(s, '=') ? ls_lexer_peek(s) : *s;
+            return place;
+        } else if (ls_lexer_is(s, "_" UTF8)) {
+            *name = *s;
+            name->at++;
+            name->size--;
+            ls_lexer_next(s);
+            return PLACE_EXPRESSION;
+        }
+    }
+    return PLACE_NONE;
+}
+
+void ls_charsets_spell_utf8(struct ls_edit *c, struct ls_lexer s, const char *meaning)
+{
+    const size_t len = strlen(UTF8);
+    struct ls_lexer name;
+
+    for (enum place p = next_place(&s, &name); p != PLACE_NONE; p = next_place(&s, &name)) {
+        name = ls_lexer_bare(&name);
+        if (p == PLACE_COLLATION ? name.size > len && strncasecmp(name.at, UTF8 "_", len + 1) == 0
+                                 : ls_lexer_is(&name, UTF8)) {
+            ls_edit_replace(c, name.at, len, meaning);
+        }
+    }
+}
+
+bool ls_charsets_may_default(const struct ls_sql_text *text)
+{
+    struct ls_lexer s = ls_lexer_begin(text);
+
+    return ls_lexer_seek(&s, "CHARSET|CHARACTER|CHAR SET|COLLATE|NATIONAL|NCHAR|NVARCHAR|"
+                             "UNICODE|ASCII|CONVERT");
+}
+
+/* A column's definition is a scope. So are all options of the table together, which is scope 0:
+ * commas may stand between them. A scope is named by its distance from the text's end. */
+struct scopes {
+    struct ls_lexer scan;
+    size_t *open; /* for each depth */
+};
+
+static size_t scope_of(struct scopes *c)
+{
+    static const char of_column[] = "ADD|MODIFY|CHANGE";
+    const struct ls_lexer *s = &c->scan;
+    const size_t here = (size_t)(s->end - s->at);
+
+    if (ls_lexer_is_mark(s, '(') || (s->depth == 0 && ls_lexer_is(s, of_column))) {
+        c->open[s->depth] = here;
+    } else if (ls_lexer_is_mark(s, ',')) {
+        c->open[s->depth] = s->depth == 0 ? 0 : here;
+    }
+    return c->open[s->depth];
+}
+
+/* A collation's name begins with that of its character set. */
+static const char *collation_for(const struct ls_lexer *s, const char *const *collations,
+                                 size_t count)
+{
+    const size_t quote = s->kind == LS_SQL_QUOTED && s->size >= 2;
+    const char *name = s->at + quote;
+    size_t len = s->size - 2 * quote;
+
+    if (len == strlen("utf8") && strncasecmp(name, "utf8", len) == 0) {
+        name = "utf8mb3";
+        len = strlen(name);
+    }
+    for (size_t i = 0; i < count; i++) {
+        if (strlen(collations[i]) > len && strncasecmp(collations[i], name, len) == 0 &&
+            collations[i][len] == '_') {
+            return collations[i];
+        }
+    }
+    return NULL;
+}
+
+char *ls_charsets_add_collations(const struct ls_sql_text *text, const char *const *collations,
+                                 size_t count, size_t *len)
+{
+    bool *collated = calloc(text->len + 1, sizeof(*collated));
+    struct scopes c = {ls_lexer_begin(text), calloc(text->len + 1, sizeof(*c.open))};
+    struct ls_lexer s = c.scan, name;
+    struct ls_edit copy = {.upto = text->at};
+
+    LS_ASSERT(collated != NULL && c.open != NULL);
+    for (; c.scan.kind != LS_SQL_END; ls_lexer_next(&c.scan)) {
+        size_t scope = scope_of(&c);
+        collated[scope] |=
+            ls_lexer_is(&c.scan, "COLLATE") || (scope != 0 && ls_lexer_is(&c.scan, "BINARY"));
+    }
+    c.open[0] = 0;
+    c.scan = s;
+    for (enum place p = next_place(&s, &name); p != PLACE_NONE; p = next_place(&s, &name)) {
+        const char *collation = p == PLACE_CHARSET ? collation_for(&name, collations, count) : NULL;
+        size_t scope = 0;
+
+        for (; c.scan.at < name.at; ls_lexer_next(&c.scan)) {
+            scope = scope_of(&c);
+        }
+        if (collation != NULL && !collated[scope]) {
+            ls_edit_replace(&copy, name.at + name.size, 0, " COLLATE ");
+            ls_edit_append(&copy, collation, strlen(collation));
+            ls_edit_append(&copy, " ", 1);
+        }
+    }
+    free(collated);
+    free(c.open);
+    return ls_edit_finish(&copy, text->at + text->len, len);
+}
