@@ -6,94 +6,21 @@
 #include "plugin/provider/mariadb/server/nested_sql.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/session.h"
-#include "plugin/provider/mariadb/server/symbols.h"
+#include "plugin/provider/mariadb/server/statement_session.h"
 
 #include "wsrep/base/logger.h"
-#include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
 
-#include <ctype.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#define COM_SLAVE_WORKER 251
-#define COM_SLAVE_SQL 253
-#define SCOPE_SESSION 1
 #define WARNING_SIZE 512
 
 static const struct ls_complete_alter_cluster *cluster;
-static const void *sql_mode, *insert_id, *osu_method;
 static _Thread_local bool is_prepared, is_seeded;     /* the statement that comes next */
 static _Thread_local char sort_warning[WARNING_SIZE]; /* for that statement; "": none */
-
-bool ls_complete_alter_follows_primary(void)
-{
-    void *connection = ls_symbols.command != NULL ? ls_server_connection() : NULL;
-    const int command = connection != NULL ? ls_symbols.command(connection) : 0;
-
-    return command == COM_SLAVE_SQL || command == COM_SLAVE_WORKER;
-}
-
-static const char *value_of(const void *variable)
-{
-    static const struct ls_server_text no_base = {"", 0};
-
-    return ls_symbols.variable_value(variable, ls_server_connection(), SCOPE_SESSION, &no_base);
-}
-
-static struct ls_sql_text text_of(void *connection)
-{
-    const struct ls_server_text *query = ls_symbols.query(connection);
-    const char *mode = value_of(sql_mode);
-    struct ls_sql_text text = {query->str != NULL ? query->str : "", query->length, 0};
-
-    if (mode != NULL) {
-        text.sql_mode = (strstr(mode, "ANSI_QUOTES") != NULL ? LS_MODE_ANSI_QUOTES : 0) |
-                        (strstr(mode, "ORACLE") != NULL ? LS_MODE_ORACLE : 0) |
-                        (strstr(mode, "NO_BACKSLASH") != NULL ? LS_MODE_NO_BACKSLASH_ESCAPES : 0);
-    }
-    return text;
-}
-
-static bool is_temporary(const struct ls_table_name *n)
-{
-    char key[sizeof(*n)];
-    const char *end = stpcpy(stpcpy(key, n->db) + 1, n->table) + 1;
-
-    return ls_symbols.find_temporary != NULL &&
-           ls_symbols.find_temporary(ls_server_connection(), key, (unsigned)(end - key)) != NULL;
-}
-
-static void lower_case(char *name)
-{
-    for (; *name != '\0'; name++) {
-        *name = isascii(*name) ? (char)tolower(*name) : *name;
-    }
-}
-
-/* False also for a temporary table, which is not replicated. */
-static bool find_table(const struct ls_sql_text *text, struct ls_table_name *out)
-{
-    const struct ls_server_text *db = ls_symbols.current_db(ls_server_connection());
-    struct ls_alter alter;
-
-    if (!ls_clauses_read_alter(text, &alter) || (alter.table.db.size == 0 && db->str == NULL)) {
-        return false;
-    }
-    if (alter.table.db.size > 0) {
-        (void)ls_lexer_unquote(&alter.table.db, out->db, sizeof(out->db));
-    } else {
-        ls_text_copy(out->db, sizeof(out->db), db->str);
-    }
-    (void)ls_lexer_unquote(&alter.table.name, out->table, sizeof(out->table));
-    if (ls_symbols.lower_case_names != NULL && *ls_symbols.lower_case_names != 0) {
-        lower_case(out->db);
-        lower_case(out->table);
-    }
-    return !is_temporary(out);
-}
 
 /* Only a crash in a sort leaves that column behind. */
 static bool drop_sort_column(const struct ls_table_facts *t)
@@ -184,9 +111,8 @@ static bool equalize_order(const struct ls_table_facts *t, const struct ls_needs
 /* SET insert_id would number the rows on this node only. It becomes the statement's start. */
 static bool take_insert_id(struct ls_needs *needs, uint64_t *start)
 {
-    uint64_t id = 0;
+    const uint64_t id = ls_statement_session_insert_id();
 
-    memcpy(&id, value_of(insert_id), sizeof(id));
     if (id != 0 && needs->takes_start) {
         needs->counter = true;
         *start = id;
@@ -230,7 +156,9 @@ static bool run(struct ls_parsed_alter *statement, const struct ls_sql_text *tex
     uint64_t start = t->counter;
     bool ok = take_insert_id(&needs, &start);
 
-    if (ls_complete_alter_follows_primary()) {
+    /* A sort would take the GTID of the primary's statement, and give other numbers than the
+     * primary has. */
+    if (ls_statement_session_follows_primary()) {
         needs.seeds = needs.order = false;
         ok = ok && adopt_seeds(text);
     }
@@ -244,16 +172,8 @@ static bool run(struct ls_parsed_alter *statement, const struct ls_sql_text *tex
     return ok;
 }
 
-static bool is_ordered(void *connection)
-{
-    return ls_symbols.replicates(connection) && ls_symbols.is_local(connection) &&
-           strcmp(value_of(osu_method), "TOI") == 0;
-}
-
 static bool alter_table(struct ls_parsed_alter *statement)
 {
-    void *connection = ls_server_connection();
-
     if (is_prepared && sort_warning[0] != '\0') {
         ls_server_warn_client(sort_warning);
     }
@@ -261,10 +181,10 @@ static bool alter_table(struct ls_parsed_alter *statement)
         ls_server_warn_client("An asynchronous replica without Lockstep ignores the seeds of this "
                               "statement, and gets other values from RAND()");
     }
-    if (is_prepared || !is_ordered(connection)) {
+    if (is_prepared || !ls_statement_session_uses_toi()) {
         return ls_alter_table_proceed(statement);
     }
-    const struct ls_sql_text text = text_of(connection);
+    const struct ls_sql_text text = ls_statement_session_text();
     struct ls_sql_text utf8 = text;
     char *copy = ls_nested_to_utf8(text.at, text.len, &utf8.len);
     struct ls_table_facts t = {0};
@@ -272,7 +192,8 @@ static bool alter_table(struct ls_parsed_alter *statement)
 
     utf8.at = copy;
     bool known = ls_existing_rows_may_need(&utf8, ls_session_shares_time()) &&
-                 !ls_clauses_have_parameter(&utf8) && find_table(&utf8, &name);
+                 !ls_clauses_have_parameter(&utf8) &&
+                 ls_statement_session_altered_table(&utf8, &name);
     if (known) {
         cluster->catch_up();
         known = ls_table_facts_read(&name, LS_PATIENT, &t) == 0;
@@ -286,17 +207,8 @@ static bool alter_table(struct ls_parsed_alter *statement)
 
 void ls_complete_alter_start(const struct ls_complete_alter_cluster *calls)
 {
-    const struct ls_symbols *s = &ls_symbols;
-
-    if (s->find_variable != NULL) {
-        sql_mode = s->find_variable("sql_mode", strlen("sql_mode"));
-        insert_id = s->find_variable("insert_id", strlen("insert_id"));
-        osu_method = s->find_variable("wsrep_osu_method", strlen("wsrep_osu_method"));
-    }
     cluster = calls;
-    if (sql_mode != NULL && insert_id != NULL && osu_method != NULL && s->variable_value != NULL &&
-        s->query != NULL && s->current_db != NULL && s->replicates != NULL && s->is_local != NULL &&
-        s->command != NULL) {
+    if (ls_statement_session_init()) {
         ls_alter_table_intercept(alter_table);
     }
 }

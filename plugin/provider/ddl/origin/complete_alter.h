@@ -23,8 +23,4 @@ struct ls_complete_alter_cluster {
 /* The argument must stay valid. */
 void ls_complete_alter_start(const struct ls_complete_alter_cluster *calls);
 
-/* Whether this thread applies the binary log of an asynchronous primary. No table is sorted for it:
- * that would take its statement's GTID, and give other numbers than the primary has. */
-bool ls_complete_alter_follows_primary(void);
-
 #endif

@@ -2,13 +2,13 @@
  * for which that matters (table_facts.h). */
 #include "plugin/provider/ddl/origin/divergence.h"
 
-#include "plugin/provider/ddl/origin/complete_alter.h"
 #include "plugin/provider/ddl/table_facts.h"
 #include "plugin/provider/mariadb/formats/rewrite.h"
 #include "plugin/provider/mariadb/server/nested_sql.h"
 #include "plugin/provider/mariadb/server/refuse.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/session.h"
+#include "plugin/provider/mariadb/server/statement_session.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 #include "plugin/provider/mariadb/server/temporary.h"
 #include "plugin/sql/rewrite.h"
@@ -86,7 +86,7 @@ static enum ls_unsafety explain_order(const struct ls_table_facts *t,
     const char *rest =
         t->is_versioned
             ? ", and Lockstep sorts no system-versioned table. Make existing columns its key first"
-        : ls_complete_alter_follows_primary()
+        : ls_statement_session_follows_primary()
             ? ". Skip the statement here, and copy the table from the asynchronous primary"
             : ", as it was written meanwhile. Repeat the "
               "statement, or make the change with `lockstepctl alter`";

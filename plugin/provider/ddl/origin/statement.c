@@ -7,7 +7,6 @@
 #include "plugin/provider/client/locked.h"
 #include "plugin/provider/client/submit.h"
 #include "plugin/provider/ddl/mark.h"
-#include "plugin/provider/ddl/origin/complete_alter.h"
 #include "plugin/provider/ddl/origin/evidence.h"
 #include "plugin/provider/ddl/origin/table_fence.h"
 #include "plugin/provider/ddl/origin/unsafe.h"
@@ -20,6 +19,7 @@
 #include "plugin/provider/mariadb/server/backup_lock.h"
 #include "plugin/provider/mariadb/server/refuse.h"
 #include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/statement_session.h"
 #include "plugin/provider/node/backup_hold.h"
 #include "plugin/provider/node/gate.h"
 #include "plugin/provider/node/node.h"
@@ -481,7 +481,7 @@ wsrep_status_t ls_toi_end(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_buf_t
     ls_running_local_end(&p->running);
     const struct ls_ddl_ending ending = ls_evidence_after(p, &local, error);
     const bool unlogged = ending.error != 0 || ending.refused || local.is_private;
-    if (unlogged && !ls_complete_alter_follows_primary()) { /* a replica may retry it */
+    if (unlogged && !ls_statement_session_follows_primary()) { /* a replica may retry it */
         ls_binlog_drop_gtid();
     }
     struct ls_engine *e = is_held() && ending.error == 0 ? ls_node_use_engine(p) : NULL;
