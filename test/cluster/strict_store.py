@@ -1,7 +1,8 @@
 """An S3 store in memory, on the loopback, with the bucket `backups`. It checks signatures as AWS does.
 
-    strict_store.py PORT
+    strict_store.py PORT [ADDRESS]
 
+A POST exchanges a web identity token for the present key, as STS does.
 A test steers it by unsigned requests to /_/COMMAND/ARGUMENT/...; see the methods `steer_COMMAND` of Store.
 """
 import base64
@@ -11,10 +12,11 @@ import heapq
 import hmac
 import http.server
 import itertools
+import json
 import re
 import sys
 import threading
-from urllib.parse import quote, unquote, unquote_plus
+from urllib.parse import parse_qsl, quote, unquote, unquote_plus
 
 REGION = "us-east-1"
 AUTHORIZATION = re.compile(r"AWS4-HMAC-SHA256 Credential=([^/]+)/([^,]+), ?SignedHeaders=([^,]+), ?Signature=(\w+)")
@@ -33,6 +35,9 @@ class Store:
         self.expired = set()
         self.page, self.listings, self.tokens, self.refusals = 1000, 0, 0, 0
         self.throttled = self.versioned = False
+        self.trusted = None  # a role, and the subject of the tokens that may assume it
+        self.encryption = (None, None)  # the method and the key that each upload must ask for
+        self.exchanges = 0
         self.origin = None  # the last real piece's folder and end
         self.aged = 0  # the pieces after it, which are only names
         self.lost = None  # the number of one of those
@@ -40,6 +45,12 @@ class Store:
     def steer_key(self, name, secret, token=None):
         self.expired.add(self.key)
         self.key = (name, secret, token)
+
+    def steer_trust(self, role: str, subject: str) -> None:
+        self.trusted = (role, subject)
+
+    def steer_encryption(self, method: str | None = None, key: str | None = None) -> None:
+        self.encryption = (method, key)
 
     def steer_page(self, names):
         self.page = int(names)
@@ -137,18 +148,41 @@ class Store:
         if digest.hex() != signature:
             raise RefusalError(403, "SignatureDoesNotMatch")
 
+    def exchange(self, form: dict[str, str]) -> bytes:
+        """Reads the token's claims, and does not verify its signature."""
+        if (form.get("Action"), form.get("Version")) != ("AssumeRoleWithWebIdentity", "2011-06-15"):
+            raise RefusalError(400, "InvalidAction")
+        token = re.fullmatch(r"[\w-]+\.([\w-]+)\.[\w-]+", form.get("WebIdentityToken", ""))
+        if not token or "RoleSessionName" not in form:
+            raise RefusalError(400, "InvalidIdentityToken")
+        if (form.get("RoleArn"), json.loads(base64.urlsafe_b64decode(token[1] + "=="))["sub"]) != self.trusted:
+            raise RefusalError(403, "AccessDenied")
+        self.exchanges += 1
+        reply = "".join(f"\n  <{tag}>{value}</{tag}>"
+                        for tag, value in zip(("AccessKeyId", "SecretAccessKey", "SessionToken"), self.key))
+        for tag in ("Credentials", "AssumeRoleWithWebIdentityResult", "AssumeRoleWithWebIdentityResponse"):
+            reply = f"<{tag}>{reply}</{tag}>"
+        return reply.encode()
+
     def answer(self, method, target, headers, body):
         path, _, text = target.partition("?")
         if path.startswith("/_/"):
             command, *arguments = map(unquote, path[3:].split("/"))
             result = getattr(self, "steer_" + command)(*arguments)
             return b"" if result is None else str(result).encode()
+        if method == "POST":
+            return self.exchange(dict(parse_qsl(body.decode())))
         query = {k: unquote_plus(v) for k, _, v in (pair.partition("=") for pair in text.split("&") if pair)}
         self.check_signature(method, unquote(path), query, headers)
         bucket, _, name = unquote(path)[1:].partition("/")
         if bucket != "backups":
             raise RefusalError(404, "NoSuchBucket")
+        encryption = tuple(headers.get("x-amz-server-side-encryption" + end) for end in ("", "-aws-kms-key-id"))
+        if method != "PUT" and any(encryption):
+            raise RefusalError(400, "InvalidArgument")
         if method == "PUT":
+            if encryption != self.encryption:
+                raise RefusalError(403, "AccessDenied")
             if self.throttled:
                 raise RefusalError(503, "SlowDown")
             if headers.get("Content-MD5") != base64.b64encode(hashlib.md5(body).digest()).decode():
@@ -183,10 +217,11 @@ class Handler(http.server.BaseHTTPRequestHandler):
         self.end_headers()
         self.wfile.write(reply)
 
-    do_GET = do_PUT = do_DELETE = serve
+    do_GET = do_PUT = do_POST = do_DELETE = serve
 
     def log_message(self, *args):
         pass
 
 
-http.server.ThreadingHTTPServer(("127.0.0.1", int(sys.argv[1])), Handler).serve_forever()
+ADDRESS = sys.argv[2] if len(sys.argv) > 2 else "127.0.0.1"
+http.server.ThreadingHTTPServer((ADDRESS, int(sys.argv[1])), Handler).serve_forever()

@@ -11,9 +11,16 @@
 /* From the command line, or else from [lockstepctl]. NULL or -1: not set. */
 struct ls_bucket_choice {
     const char *endpoint, *region, *credentials_file, *ca_file, *url_style, *key_file;
+    const char *token_file, *role, *sts_endpoint, *sse, *sse_key;
     int64_t retry_us, streams;
 };
 extern struct ls_bucket_choice ls_bucket_choice;
+
+/* An empty value takes back that of an option file. */
+static inline bool ls_bucket_is_set(const char *value)
+{
+    return value != NULL && value[0] != '\0';
+}
 
 /* clang-format off */
 #define LS_BUCKET_OPTIONS                                                                          \
@@ -22,6 +29,21 @@ extern struct ls_bucket_choice ls_bucket_choice;
     {"s3-region", "NAME", "Its region. Default: `us-east-1`.", .text = &ls_bucket_choice.region},  \
     {"s3-credentials-file", "FILE", "Has `aws_access_key_id` and `aws_secret_access_key`.",        \
      .text = &ls_bucket_choice.credentials_file},                                                  \
+    {"s3-web-identity-token-file", "FILE",                                                         \
+     "In place of a key: a token, such as a service account's, that is exchanged for one.",        \
+     .text = &ls_bucket_choice.token_file},                                                        \
+    {"s3-role-arn", "ARN",                                                                         \
+     "The role that the token assumes.",                                                           \
+     .text = &ls_bucket_choice.role},                                                              \
+    {"s3-sts-endpoint", "URL",                                                                     \
+     "The server that exchanges the token. It has no default.",                                    \
+     .text = &ls_bucket_choice.sts_endpoint},                                                      \
+    {"s3-sse", "METHOD",                                                                           \
+     "Server-side encryption: `AES256`, `aws:kms` or `aws:kms:dsse`. Default: the bucket's.",      \
+     .text = &ls_bucket_choice.sse},                                                               \
+    {"s3-sse-kms-key-id", "KEY",                                                                   \
+     "The key for the last two methods. Default: the store's.",                                    \
+     .text = &ls_bucket_choice.sse_key},                                                           \
     {"s3-ca-file", "FILE", "The CA of the endpoint. Default: the machine's.",                      \
      .text = &ls_bucket_choice.ca_file},                                                           \
     {"s3-url-style", "STYLE", "Where a URL names the bucket: `path` (default) or `host`.",         \

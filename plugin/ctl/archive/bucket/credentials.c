@@ -11,8 +11,7 @@
 
 #define FILE_BYTES_MAX (1 << 20)
 
-/* The value goes into a header, so it has only visible ASCII characters. */
-static bool take(char *to, size_t size, const char *value)
+bool ls_credentials_take(char *to, size_t size, const char *value)
 {
     for (const char *c = value; *c != '\0'; c++) {
         if (*c <= ' ' || *c > '~') {
@@ -34,12 +33,13 @@ static bool take_line(char *line, struct ls_credentials *c)
     const char *value = ls_text_unquote(ls_text_trim(equals + 1));
     const char *name = ls_text_trim(strncmp(line, "export ", 7) == 0 ? line + 7 : line);
     if (strcasecmp(name, "aws_access_key_id") == 0) {
-        return take(c->id, sizeof(c->id), value);
+        return ls_credentials_take(c->id, sizeof(c->id), value);
     }
     if (strcasecmp(name, "aws_secret_access_key") == 0) {
-        return take(c->secret, sizeof(c->secret), value);
+        return ls_credentials_take(c->secret, sizeof(c->secret), value);
     }
-    return strcasecmp(name, "aws_session_token") != 0 || take(c->token, sizeof(c->token), value);
+    return strcasecmp(name, "aws_session_token") != 0 ||
+           ls_credentials_take(c->token, sizeof(c->token), value);
 }
 
 static enum ls_rc parse(char *text, struct ls_credentials *out, struct ls_error *err)

@@ -4,11 +4,16 @@
 
 #include "wsrep/base/error.h"
 
+#include <stdbool.h>
+#include <stddef.h>
+
 struct ls_credentials {
     char id[256], secret[256];
-    char token[4096]; /* "" unless the key is temporary */
+    char token[8192]; /* "" unless the key is temporary */
 };
 
+/* Copies a part of a key. It goes into a header, so it must fit and be visible ASCII. */
+bool ls_credentials_take(char *to, size_t size, const char *value);
 /* Takes the profile `default`, or the only one. The error is LS_E_IO, and never quotes the file. */
 enum ls_rc ls_credentials_read(const char *path, struct ls_credentials *out, struct ls_error *err);
 

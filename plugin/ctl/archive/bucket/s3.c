@@ -4,6 +4,7 @@
 #include "plugin/ctl/archive/bucket/driver.h"
 #include "plugin/ctl/archive/bucket/s3_reply.h"
 #include "plugin/ctl/archive/bucket/signature.h"
+#include "plugin/ctl/archive/bucket/web_identity.h"
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/moment.h"
 #include "plugin/ctl/os/date.h"
@@ -19,7 +20,12 @@
 
 #define UNSIGNED "UNSIGNED-PAYLOAD"
 #define PREFIX_BYTES_MAX 700 /* a key has at most 1,024 */
-#define CREDENTIALS_LAST_US 10000000
+#define REREAD_US 10000000
+#define EXCHANGE_US 600000000 /* a temporary key lasts for at least 15 minutes */
+
+struct endpoint {
+    const char *option, *url;
+};
 
 struct s3 {
     struct ls_driver driver;
@@ -29,7 +35,7 @@ struct s3 {
     char *path;   /* of the bucket: "/" or "/name/" */
     char *prefix; /* "" or "a/b/" */
     struct ls_credentials credentials;
-    int64_t credentials_us;
+    int64_t renew_us;
     CURL *curl;
 
     /* The request at hand. */
@@ -101,6 +107,12 @@ static struct curl_slist *add_header(struct curl_slist *headers, const char *nam
     return curl_slist_append(headers, line);
 }
 
+/* S3 refuses the headers of server-side encryption in other requests. */
+static const char *for_upload(const struct s3 *s, const char *value)
+{
+    return s->body != NULL && ls_bucket_is_set(value) ? value : NULL;
+}
+
 /* The signature covers Content-MD5, by which the store refuses a body that was damaged on its way.
  * A bucket with Object Lock demands it. */
 static struct curl_slist *make_headers(const struct s3 *s, const char *method, const char *path,
@@ -116,6 +128,8 @@ static struct curl_slist *make_headers(const struct s3 *s, const char *method, c
         {"x-amz-content-sha256", UNSIGNED},
         {"x-amz-date", now},
         {"x-amz-security-token", s->credentials.token[0] != '\0' ? s->credentials.token : NULL},
+        {"x-amz-server-side-encryption", for_upload(s, s->choice->sse)},
+        {"x-amz-server-side-encryption-aws-kms-key-id", for_upload(s, s->choice->sse_key)},
     };
     struct ls_signed_request r = {.method = method,
                                   .path = path,
@@ -138,7 +152,7 @@ static struct curl_slist *make_headers(const struct s3 *s, const char *method, c
     return headers;
 }
 
-static void set_options(struct s3 *s, const char *method, const char *url)
+static void set_options(struct s3 *s, const char *url)
 {
     CURL *c = s->curl;
 
@@ -158,6 +172,12 @@ static void set_options(struct s3 *s, const char *method, const char *url)
         curl_easy_setopt(c, CURLOPT_CAINFO, s->choice->ca_file);
         curl_easy_setopt(c, CURLOPT_CAPATH, NULL);
     }
+}
+
+static void set_method(struct s3 *s, const char *method)
+{
+    CURL *c = s->curl;
+
     if (s->body != NULL) {
         curl_easy_setopt(c, CURLOPT_UPLOAD, 1L);
         curl_easy_setopt(c, CURLOPT_INFILESIZE_LARGE, (curl_off_t)s->body_size);
@@ -171,22 +191,22 @@ static void set_options(struct s3 *s, const char *method, const char *url)
     }
 }
 
-static enum ls_rc judge_transfer(const struct s3 *s, CURLcode code, const char *detail,
+static enum ls_rc judge_transfer(const struct endpoint *to, CURLcode code, const char *detail,
                                  struct ls_error *err)
 {
     const char *text = detail[0] != '\0' ? detail : curl_easy_strerror(code);
 
     switch (code) {
     case CURLE_ABORTED_BY_CALLBACK:
-        return ls_error_set(err, LS_E_BUSY, "%s does not answer", s->choice->endpoint);
+        return ls_error_set(err, LS_E_BUSY, "%s does not answer", to->url);
     case CURLE_WRITE_ERROR:
         return ls_error_set(err, LS_E_CORRUPT, "it is larger than any object of an archive");
     case CURLE_PEER_FAILED_VERIFICATION:
     case CURLE_SSL_CACERT_BADFILE:
-        return ls_error_set(err, LS_E_IO, "%s. Check s3-endpoint and s3-ca-file", text);
+        return ls_error_set(err, LS_E_IO, "%s. Check %s and s3-ca-file", text, to->option);
     case CURLE_URL_MALFORMAT:
     case CURLE_UNSUPPORTED_PROTOCOL:
-        return ls_error_set(err, LS_E_IO, "%s. Check s3-endpoint", text);
+        return ls_error_set(err, LS_E_IO, "%s. Check %s", text, to->option);
     default:
         return ls_error_set(err, LS_E_BUSY, "%s", text);
     }
@@ -213,6 +233,8 @@ static enum ls_rc judge_status(const struct s3 *s, long status, struct ls_error 
     const char *hint = e.region[0] != '\0' || status / 100 == 3 ? "Check s3-endpoint and s3-region"
                        : strcmp(e.code, "RequestTimeTooSkewed") == 0 ? "Set this machine's clock"
                        : strcmp(e.code, "NoSuchBucket") == 0         ? "Create the bucket"
+                       : ls_bucket_is_set(s->choice->token_file) && (expired || status == 403)
+                           ? "Check s3-region and the permissions of s3-role-arn"
                        : expired ? "Renew the key in s3-credentials-file"
                        : status == 401 || status == 403
                            ? "Check s3-credentials-file, s3-region and the key's permissions"
@@ -225,7 +247,7 @@ static enum ls_rc judge_status(const struct s3 *s, long status, struct ls_error 
 
 /* Another program may renew temporary credentials. While it writes the file, the old ones stay.
  * Returns whether they have changed. */
-static bool renew_credentials(struct s3 *s)
+static bool reread_credentials(struct s3 *s)
 {
     struct ls_credentials found;
     struct ls_error ignored;
@@ -237,34 +259,68 @@ static bool renew_credentials(struct s3 *s)
     if (changed) {
         s->credentials = found;
     }
-    s->credentials_us = ls_clock_us();
     ls_cipher_wipe(&found, sizeof(found));
     return changed;
+}
+
+static enum ls_rc perform(struct s3 *s, const char *url, const struct endpoint *to, long *status,
+                          struct ls_error *err)
+{
+    char detail[CURL_ERROR_SIZE] = "";
+
+    s->reply->size = 0;
+    s->body_at = 0;
+    s->moved = 0;
+    s->moved_us = ls_clock_us();
+    set_options(s, url);
+    curl_easy_setopt(s->curl, CURLOPT_ERRORBUFFER, detail);
+    CURLcode code = curl_easy_perform(s->curl);
+    curl_easy_getinfo(s->curl, CURLINFO_RESPONSE_CODE, status);
+    curl_easy_reset(s->curl); /* which keeps the connection */
+    return code != CURLE_OK ? judge_transfer(to, code, detail, err) : LS_OK;
+}
+
+static enum ls_rc exchange_token(struct s3 *s, struct ls_error *err)
+{
+    const struct endpoint sts = {"s3-sts-endpoint", s->choice->sts_endpoint};
+    LS_AUTO_BUF struct ls_ctl_buf form = {0};
+    long status = 0;
+
+    LS_TRY(ls_web_identity_form(s->choice, &form, err));
+    curl_easy_setopt(s->curl, CURLOPT_POSTFIELDS, form.text);
+    enum ls_rc rc = perform(s, sts.url, &sts, &status, err);
+    ls_cipher_wipe(form.text, form.size);
+    rc = rc != LS_OK ? rc : ls_web_identity_take_reply(status, s->reply, &s->credentials, err);
+    return rc == LS_E_CORRUPT ? LS_E_IO : rc; /* it says nothing about an object */
+}
+
+/* After a failure the old key stays. `refused`: the store has not taken that one. */
+static enum ls_rc renew_credentials(struct s3 *s, bool refused, bool *changed, struct ls_error *err)
+{
+    bool by_token = ls_bucket_is_set(s->choice->token_file);
+    enum ls_rc rc = by_token ? exchange_token(s, err) : LS_OK;
+
+    *changed = by_token ? rc == LS_OK : reread_credentials(s);
+    s->renew_us = ls_clock_us() + (by_token && rc == LS_OK ? EXCHANGE_US : REREAD_US);
+    return refused || s->credentials.id[0] == '\0' ? rc : LS_OK;
 }
 
 static enum ls_rc send_once(struct s3 *s, const char *method, const char *path, const char *query,
                             long *status, struct ls_error *err)
 {
+    const struct endpoint store = {"s3-endpoint", s->choice->endpoint};
     struct curl_slist *headers = make_headers(s, method, path, query);
-    char detail[CURL_ERROR_SIZE] = "";
 
     if (headers == NULL) {
         return ls_error_set(err, LS_E_IO, "OpenSSL cannot sign the request");
     }
     LS_AUTO char *url = ls_ctl_format("%s://%s%s%s%s", s->scheme, s->host, path,
                                       query[0] != '\0' ? "?" : "", query);
-    s->reply->size = 0;
-    s->body_at = 0;
-    s->moved = 0;
-    s->moved_us = ls_clock_us();
-    set_options(s, method, url);
+    set_method(s, method);
     curl_easy_setopt(s->curl, CURLOPT_HTTPHEADER, headers);
-    curl_easy_setopt(s->curl, CURLOPT_ERRORBUFFER, detail);
-    CURLcode code = curl_easy_perform(s->curl);
-    curl_easy_getinfo(s->curl, CURLINFO_RESPONSE_CODE, status);
-    curl_easy_reset(s->curl); /* which keeps the connection */
+    enum ls_rc rc = perform(s, url, &store, status, err);
     curl_slist_free_all(headers);
-    return code != CURLE_OK ? judge_transfer(s, code, detail, err) : judge_status(s, *status, err);
+    return rc != LS_OK ? rc : judge_status(s, *status, err);
 }
 
 /* For an object, or for the bucket if name is NULL. */
@@ -273,20 +329,22 @@ static enum ls_rc request(struct s3 *s, const char *method, const char *name, co
 {
     LS_AUTO char *path =
         ls_ctl_format("%s%s%s", s->path, name != NULL ? s->prefix : "", name != NULL ? name : "");
+    bool changed = false;
     long status = 0;
 
-    if (ls_clock_us() - s->credentials_us > CREDENTIALS_LAST_US) {
-        (void)renew_credentials(s);
-    }
     s->reply = reply;
-    enum ls_rc rc = s->curl != NULL || (s->curl = curl_easy_init()) != NULL
-                        ? send_once(s, method, path, query, &status, err)
-                        : ls_error_set(err, LS_E_NOMEM, "no memory for a request");
-    if ((status == 400 || status == 401 || status == 403) && renew_credentials(s)) {
-        rc = send_once(s, method, path, query, &status, err);
+    if (s->curl == NULL && (s->curl = curl_easy_init()) == NULL) {
+        return ls_error_set(err, LS_E_NOMEM, "no memory for a request");
     }
-    s->body = NULL;
-    return rc;
+    if (s->credentials.id[0] == '\0' || ls_clock_us() >= s->renew_us) {
+        LS_TRY(renew_credentials(s, false, &changed, err));
+    }
+    enum ls_rc rc = send_once(s, method, path, query, &status, err);
+    if (status != 400 && status != 401 && status != 403) {
+        return rc;
+    }
+    LS_TRY(renew_credentials(s, true, &changed, err));
+    return changed ? send_once(s, method, path, query, &status, err) : rc;
 }
 
 static enum ls_rc s3_put(struct ls_driver *d, const char *name, const void *data, size_t size,
@@ -297,7 +355,9 @@ static enum ls_rc s3_put(struct ls_driver *d, const char *name, const void *data
 
     s->body = data;
     s->body_size = size;
-    return request(s, "PUT", name, "", &reply, err);
+    enum ls_rc rc = request(s, "PUT", name, "", &reply, err);
+    s->body = NULL;
+    return rc;
 }
 
 static enum ls_rc s3_get(struct ls_driver *d, const char *name, struct ls_ctl_buf *out,
@@ -351,7 +411,8 @@ static struct ls_driver *s3_clone(const struct ls_driver *d)
                         .host = ls_ctl_format("%s", s->host),
                         .path = ls_ctl_format("%s", s->path),
                         .prefix = ls_ctl_format("%s", s->prefix),
-                        .credentials = s->credentials};
+                        .credentials = s->credentials,
+                        .renew_us = s->renew_us};
     return &copy->driver;
 }
 
@@ -434,15 +495,40 @@ static enum ls_rc take_place(struct s3 *s, const char *place, struct ls_error *e
     return take_prefix(s, place + bucket_size, err);
 }
 
+static enum ls_rc check_encryption(const struct ls_bucket_choice *c, struct ls_error *err)
+{
+    const char *method = c->sse != NULL ? c->sse : "";
+    bool by_kms = strcmp(method, "aws:kms") == 0 || strcmp(method, "aws:kms:dsse") == 0;
+
+    if (!by_kms && method[0] != '\0' && strcmp(method, "AES256") != 0) {
+        return ls_error_set(err, LS_E_INVAL, "s3-sse must be AES256, aws:kms or aws:kms:dsse");
+    }
+    if (ls_bucket_is_set(c->sse_key) && !by_kms) {
+        return ls_error_set(err, LS_E_INVAL, "s3-sse-kms-key-id needs s3-sse=aws:kms");
+    }
+    return !ls_bucket_is_set(c->sse_key) || is_made_of(c->sse_key, strlen(c->sse_key), "-_.:/")
+               ? LS_OK
+               : ls_error_set(err, LS_E_INVAL,
+                              "s3-sse-kms-key-id must be a key's ID, alias or ARN");
+}
+
 enum ls_rc ls_s3_open(const char *place, const struct ls_bucket_choice *choice,
                       struct ls_driver **out, struct ls_error *err)
 {
-    if (choice->endpoint == NULL || choice->credentials_file == NULL) {
+    bool by_token = ls_bucket_is_set(choice->token_file);
+
+    if (choice->endpoint == NULL || (!by_token && !ls_bucket_is_set(choice->credentials_file))) {
         return ls_error_set(
             err, LS_E_INVAL,
-            "an s3:// archive needs s3-endpoint and s3-credentials-file, as options "
-            "or in the option files' [lockstepctl] group");
+            "an s3:// archive needs s3-endpoint and s3-credentials-file or "
+            "s3-web-identity-token-file, as options or in the option files' [lockstepctl] group");
     }
+    if (by_token && ls_bucket_is_set(choice->credentials_file)) {
+        return ls_error_set(err, LS_E_INVAL,
+                            "s3-credentials-file and s3-web-identity-token-file are both set. Give "
+                            "one of them an empty value");
+    }
+    LS_TRY(check_encryption(choice, err));
     if (choice->region != NULL && !is_made_of(choice->region, strlen(choice->region), "-_.")) {
         return ls_error_set(err, LS_E_INVAL, "s3-region must be a name such as us-east-1");
     }
@@ -459,5 +545,6 @@ enum ls_rc ls_s3_open(const char *place, const struct ls_bucket_choice *choice,
     s->choice = choice;
     *out = &s->driver;
     LS_TRY(take_place(s, place, err));
-    return ls_credentials_read(choice->credentials_file, &s->credentials, err);
+    return by_token ? ls_web_identity_check(choice, err)
+                    : ls_credentials_read(choice->credentials_file, &s->credentials, err);
 }

@@ -2,6 +2,7 @@
 #include "plugin/ctl/archive/bucket/s3_reply.h"
 
 #include "wsrep/base/text.h"
+#include "wsrep/os/cipher.h"
 
 #include <expat.h>
 #include <stdlib.h>
@@ -11,10 +12,11 @@ struct reply {
     struct ls_ctl_buf text; /* of the element at hand */
     struct ls_s3_error *error;
     struct ls_listing *listing;
+    struct ls_credentials *credentials;
     const char *prefix;
     char *key;
     uint64_t size;
-    bool is_listing, truncated;
+    bool is_listing, truncated, invalid;
 };
 
 static void on_start(void *ctx, const char *name, const char **attributes)
@@ -57,6 +59,19 @@ static void end_of_listing(struct reply *r, const char *name, const char *text)
     r->is_listing = strcmp(name, "ListBucketResult") == 0;
 }
 
+static void end_of_credentials(struct reply *r, const char *name, const char *text)
+{
+    struct ls_credentials *c = r->credentials;
+
+    if (strcmp(name, "AccessKeyId") == 0) {
+        r->invalid |= !ls_credentials_take(c->id, sizeof(c->id), text);
+    } else if (strcmp(name, "SecretAccessKey") == 0) {
+        r->invalid |= !ls_credentials_take(c->secret, sizeof(c->secret), text);
+    } else if (strcmp(name, "SessionToken") == 0) {
+        r->invalid |= !ls_credentials_take(c->token, sizeof(c->token), text);
+    }
+}
+
 static void on_end(void *ctx, const char *name)
 {
     struct reply *r = ctx;
@@ -64,6 +79,8 @@ static void on_end(void *ctx, const char *name)
 
     if (r->error != NULL) {
         end_of_error(r->error, name, text);
+    } else if (r->credentials != NULL) {
+        end_of_credentials(r, name, text);
     } else {
         end_of_listing(r, name, text);
     }
@@ -90,6 +107,20 @@ void ls_s3_read_error(const char *xml, size_t size, struct ls_s3_error *out)
 {
     memset(out, 0, sizeof(*out));
     (void)parse(xml, size, &(struct reply){.error = out});
+}
+
+bool ls_s3_read_credentials(const char *xml, size_t size, struct ls_credentials *out)
+{
+    struct ls_credentials found = {0};
+    struct reply r = {.credentials = &found};
+    bool whole =
+        parse(xml, size, &r) && !r.invalid && found.id[0] != '\0' && found.secret[0] != '\0';
+
+    if (whole) {
+        *out = found;
+    }
+    ls_cipher_wipe(&found, sizeof(found));
+    return whole;
 }
 
 bool ls_s3_read_listing(const char *xml, size_t size, const char *prefix, struct ls_listing *out)
