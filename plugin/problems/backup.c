@@ -2,6 +2,7 @@
 #include "plugin/problems/backup.h"
 
 #include "plugin/problems/jobs.h"
+#include "plugin/problems/units.h"
 
 #define ARCHIVE_LATE_S 30
 #define REFUSAL_LAPSES_S 900 /* three rounds of the timer */
@@ -39,9 +40,9 @@ void ls_problems_of_archive(struct ls_problems *p, const json_t *job)
     } else if (lag_s > ARCHIVE_LATE_S) {
         ls_problems_add(p, LS_LEVEL_WARNING, LS_PROBLEM_ARCHIVE, NULL, "The archive is %s behind",
                         ls_job_span(lag_s).text);
-        ls_problems_detail(p,
-                           "check that lockstep-archive.service runs, and see its journal. After "
-                           "a takeover, stop it in the former site, and take a backup");
+        ls_problems_detail(
+            p, "check %s. After a takeover, stop it in the former site, and take a backup",
+            ls_advice_on_archiver());
     } else if (ahead_s(job, "caught_up") > 0) {
         add_wrong_clock(p, LS_PROBLEM_ARCHIVE, "report of the archiver", ahead_s(job, "caught_up"));
     }
@@ -70,8 +71,7 @@ static void check_job(struct ls_problems *p, const json_t *job, enum ls_problem_
     } else if (is_overdue(job)) {
         ls_problems_add(p, LS_LEVEL_WARNING, code, NULL, "A %s is overdue: one is planned every %s",
                         what, ls_job_span(number(job, "every")).text);
-        ls_problems_detail(p, "check that lockstep-backup.timer runs, and see the journal of "
-                              "lockstep-backup.service");
+        ls_problems_detail(p, "check %s", ls_advice_on_backup_timer());
     }
 }
 

@@ -2,6 +2,7 @@
 #include "plugin/problems/scrub.h"
 
 #include "plugin/problems/jobs.h"
+#include "plugin/problems/units.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -61,8 +62,9 @@ void ls_problems_of_scrub(struct ls_problems *p, const json_t *job)
     if (silent > LATE_S && (silent - LATE_S) / 2 > interval) {
         ls_problems_add(p, LS_LEVEL_NOTE, LS_PROBLEM_SCRUB, NULL, "No scrub has run for %s",
                         ls_job_span(silent).text);
-        ls_problems_detail(p, "a difference would go unnoticed. Start lockstep-scrub.service, or "
-                              "run 'lockstepctl scrub'");
+        ls_problems_detail(p,
+                           "a difference would go unnoticed. Check %s, or run 'lockstepctl scrub'",
+                           ls_advice_on_scrub());
     } else if (strcmp(ls_problems_field(job, "result"), "incomplete") == 0) {
         ls_problems_add(p, LS_LEVEL_NOTE, LS_PROBLEM_SCRUB, NULL,
                         "The last scrub could not compare %s", ls_problems_field(job, "gap"));
@@ -77,8 +79,10 @@ void ls_problems_of_scrub_beat(struct ls_problems *p, const json_t *job)
     if (silent > SILENT_S) {
         ls_problems_add(p, LS_LEVEL_WARNING, LS_PROBLEM_SCRUB, NULL,
                         "The scrub has been silent for %s", ls_job_span(silent).text);
-        ls_problems_detail(p, "a difference would go unnoticed. Start lockstep-scrub.service, or "
-                              "'lockstepctl scrub', beside a voter. If it runs, its log says why");
+        ls_problems_detail(
+            p,
+            "a difference would go unnoticed. Beside a voter, check %s, or run 'lockstepctl scrub'",
+            ls_advice_on_scrub());
     }
 }
 

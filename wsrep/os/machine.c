@@ -8,6 +8,12 @@
 #include <ifaddrs.h>
 #include <netpacket/packet.h>
 #include <string.h>
+#include <unistd.h>
+
+bool ls_machine_is_container(void)
+{
+    return access(LS_CONTAINER_RUN_DIR, F_OK) == 0;
+}
 
 /* False: it is no IP address, or one that says nothing of the machine. */
 static bool text_of(const struct ifaddrs *a, char out[INET6_ADDRSTRLEN])

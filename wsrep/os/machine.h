@@ -1,12 +1,18 @@
-/* Tells this machine from a clone of its disks. */
+/* Tells this machine from a clone of its disks, and from a container. */
 #ifndef LS_OS_MACHINE_H
 #define LS_OS_MACHINE_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
 /* A hash of an IP address of this machine, and of the hardware address of its interface. That is
  * `host` if the machine has it, and otherwise its first one: `host` may be a name, which is not
  * resolved, or a gateway's address. 0: unknown. */
 uint64_t ls_machine_fingerprint(const char *host);
+
+#define LS_CONTAINER_RUN_DIR "/run/lockstep-container/services"
+
+/* This is a container of our image, whose first process supervises the server. */
+bool ls_machine_is_container(void);
 
 #endif

@@ -11,6 +11,7 @@
 #include "wsrep/os/address.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/listen.h"
+#include "wsrep/os/machine.h"
 #include "wsrep/os/thread.h"
 #include "wsrep/service/service.h"
 #include "wsrep/service/sql_login.h"
@@ -157,6 +158,12 @@ static size_t list_accounts(bool by_socket, struct ls_ctl_admin *admin,
                                 : configured && starts_over_tcp());
     size_t count = 0;
 
+    /* In our image root has a password, and mysql has only the privileges for an SST. */
+    if (has_admin && by_socket && !configured && ls_machine_is_container()) {
+        out[count++] = (struct ls_ctl_account){LS_CTL_ADMIN_USER, admin->password, admin};
+        out[count++] = own;
+        return count;
+    }
     if (own_first && !admin_only) {
         out[count++] = own;
     }

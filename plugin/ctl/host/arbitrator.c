@@ -108,9 +108,9 @@ enum ls_rc ls_local_arbitrator_reload(bool *runs, struct ls_error *err)
     uint32_t pid = keys.pid, reloads = keys.reloads;
     enum ls_rc rc = ls_file_exists(KEY_COPY) ? ls_service_run_shell(COPY_KEY, err) : LS_OK;
 
-    *runs = ls_host_has_systemd() && ls_setup_systemctl("is-active", "garb", NULL, NULL) == LS_OK;
+    *runs = ls_supervisor_says(LS_UNIT_IS_ACTIVE, "garb");
     if (rc == LS_OK && *runs) {
-        rc = ls_setup_systemctl("reload", "garb", NULL, err);
+        rc = ls_supervisor_do(LS_UNIT_RELOAD, "garb", err);
     } else if (rc == LS_OK) {
         int found =
             ls_host_is_process((int)pid, "garbd") ? (int)pid : ls_host_find_process("garbd", NULL);
@@ -131,9 +131,7 @@ enum ls_rc ls_local_arbitrator_reload(bool *runs, struct ls_error *err)
 enum ls_rc ls_local_arbitrator_forget(const struct ls_setup_member *m, struct ls_error *err)
 {
     LS_AUTO char *dir = state_dir(m->cluster);
-    enum ls_rc rc = ls_host_has_systemd() && ls_identity_is_in(dir)
-                        ? ls_setup_systemctl("stop", "garb", NULL, err)
-                        : LS_OK;
+    enum ls_rc rc = ls_identity_is_in(dir) ? ls_supervisor_do(LS_UNIT_STOP, "garb", err) : LS_OK;
 
     if (rc == LS_OK && is_running(dir)) {
         rc = ls_error_set(err, LS_E_BUSY, "An arbitrator uses %.300s. Stop it", dir);
@@ -150,7 +148,7 @@ enum ls_rc ls_local_arbitrator_start(struct ls_setup_start *s, struct ls_error *
 
     ls_ctl_say(LS_CTL_PLAIN, "Starting the arbitrator");
 
-    LS_TRY(ls_host_has_systemd() ? ls_setup_systemctl("daemon-reload", NULL, NULL, err) : LS_OK);
+    LS_TRY(ls_supervisor_do(LS_UNIT_RESCAN, "", err));
     return ls_setup_start(s, "garb", argv, "/", err);
 }
 

@@ -38,9 +38,7 @@ enum ls_ctl_exit ls_setup_local_open(struct ls_setup_local *l)
 
     *l = (struct ls_setup_local){.dir = arbitrates ? LS_SETUP_GARB_TLS_DIR : LS_SETUP_NODE_TLS_DIR,
                                  .lock = -1};
-    if (ls_setup_need_root() != LS_CTL_OK) {
-        return LS_CTL_FAILED;
-    }
+    LS_TRY(ls_setup_need_root());
     if (!ls_ctl_tls_exists(l->dir, LS_TLS_CERT)) {
         return ls_ctl_fail(LS_CTL_FAILED,
                            "This machine has no %s/" LS_TLS_CERT ". For certificates that 'init' "

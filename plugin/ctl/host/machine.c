@@ -3,6 +3,7 @@
 
 #include "gcomm/core/config.h"
 #include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/host/supervisor.h"
 #include "plugin/ctl/host/tls_identity.h"
 #include "plugin/ctl/os/host.h"
 #include "wsrep/base/text.h"
@@ -72,6 +73,7 @@ const char *ls_setup_sst_method(const struct ls_setup_member *m)
 
 enum ls_ctl_exit ls_setup_need_root(void)
 {
+    LS_TRY(ls_supervisor_need_machine());
     return ls_host_is_root() ? LS_CTL_OK : ls_ctl_fail(LS_CTL_FAILED, "Run this command as root");
 }
 
@@ -80,9 +82,7 @@ enum ls_ctl_exit ls_setup_begin(void)
     struct ls_error err;
     int fd;
 
-    if (ls_setup_need_root() != LS_CTL_OK) {
-        return LS_CTL_FAILED;
-    }
+    LS_TRY(ls_setup_need_root());
     if (O.health_port >= UINT16_MAX) {
         return ls_ctl_fail(LS_CTL_USAGE, "--health-port must be at most 65534");
     }

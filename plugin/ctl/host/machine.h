@@ -34,6 +34,7 @@ struct ls_setup_address_text {
 };
 struct ls_setup_address_text ls_setup_address(const struct ls_address *a);
 
+/* Root of a machine, and not of a container. */
 enum ls_ctl_exit ls_setup_need_root(void);
 /* Needs root, and keeps a second `init` or `join` from running until this process exits. */
 enum ls_ctl_exit ls_setup_begin(void);

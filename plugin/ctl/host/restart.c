@@ -56,7 +56,8 @@ enum ls_ctl_exit ls_restart_check_control(const struct ls_ctl_node *n)
         return ls_ctl_fail(LS_CTL_USAGE, "With other option files than the default ones, give "
                                          "--start-command, and under systemd --stop-command");
     }
-    return ls_setup_need_root();
+    const struct ls_supervisor *host = ls_supervisor();
+    return host == NULL || host->needs_root ? ls_setup_need_root() : LS_CTL_OK;
 }
 
 /* The disabled files that a restart has created; for json_decref(). An operator's drain outlasts

@@ -22,18 +22,9 @@
 #define GONE_US 30000000       /* a supervisor may take a while to run the server */
 #define NO_CLUSTER_US 60000000 /* with an open status socket, so after InnoDB's recovery */
 
-static bool uses_systemd(void)
+static bool is_supervised(void)
 {
-    return ls_setup_options.start_command == NULL && ls_host_has_systemd();
-}
-
-enum ls_rc ls_setup_systemctl(const char *verb, const char *first, const char *second,
-                              struct ls_error *err)
-{
-    LS_AUTO char *command = ls_ctl_format("systemctl --quiet %s %s %s", verb,
-                                          first != NULL ? first : "", second != NULL ? second : "");
-
-    return ls_service_run_shell(command, err);
+    return ls_setup_options.start_command == NULL && ls_supervisor() != NULL;
 }
 
 static char *log_file(const char *unit)
@@ -46,9 +37,15 @@ char *ls_setup_log_advice(const char *unit)
     LS_AUTO char *own = strcmp(unit, "mariadb") == 0 ? ls_ctl_server_setting("log-error") : NULL;
     LS_AUTO char *file = log_file(unit);
 
-    return own != NULL      ? ls_ctl_format("Read the error log %s", own)
-           : uses_systemd() ? ls_ctl_format("Read 'journalctl -u %s'", unit)
-                            : ls_ctl_format("Read %s", file);
+    if (own != NULL) {
+        return ls_ctl_format("Read the error log %s", own);
+    }
+    if (!is_supervised()) {
+        return ls_ctl_format("Read %s", file);
+    }
+    const char *journal = ls_supervisor()->journal;
+    return journal != NULL ? ls_ctl_format("Read '%s %s'", journal, unit)
+                           : ls_ctl_format("Read the container's log");
 }
 
 static enum ls_rc fail_with_log(const char *unit, enum ls_rc rc, const char *what,
@@ -64,17 +61,19 @@ enum ls_rc ls_setup_start(struct ls_setup_start *s, const char *unit, const char
                           const char *dir, struct ls_error *err)
 {
     const char *by_shell[] = {"sh", "-c", ls_setup_options.start_command, NULL};
-    const char *by_systemd[] = {"systemctl", "start", unit, NULL};
+    const char *by_supervisor[] = {NULL, NULL, unit, NULL};
     enum ls_rc rc = LS_OK;
 
     *s = (struct ls_setup_start){.unit = unit};
-    LS_AUTO char *log = uses_systemd() ? ls_ctl_format("/dev/null") : log_file(unit);
+    LS_AUTO char *log = is_supervised() ? ls_ctl_format("/dev/null") : log_file(unit);
     if (ls_setup_options.start_command != NULL) {
         argv = by_shell;
-    } else if (uses_systemd()) {
-        argv = by_systemd;
-        if (ls_setup_systemctl("is-enabled", unit, NULL, NULL) != LS_OK) {
-            rc = ls_setup_systemctl("enable", unit, NULL, err);
+    } else if (is_supervised()) {
+        by_supervisor[0] = ls_supervisor()->program;
+        by_supervisor[1] = ls_supervisor()->verbs[LS_UNIT_START];
+        argv = by_supervisor;
+        if (!ls_supervisor_says(LS_UNIT_IS_ENABLED, unit)) {
+            rc = ls_supervisor_do(LS_UNIT_ENABLE, unit, err);
         }
     } else {
         s->is_daemon = true;
@@ -149,7 +148,7 @@ json_t *ls_setup_arguments_of(int pid)
 
 char *ls_local_server_own_files(void)
 {
-    bool supervised = uses_systemd() || ls_setup_options.start_command != NULL;
+    bool supervised = is_supervised() || ls_setup_options.start_command != NULL;
     json_auto_t *arguments = ls_setup_arguments_of(supervised ? server_pid() : 0);
     char *found = NULL;
 
@@ -169,12 +168,12 @@ static enum ls_rc stop_unit(struct ls_error *err)
 {
     enum ls_rc rc = LS_OK;
 
-    if (ls_setup_systemctl("is-enabled", "mariadb.socket", "2>/dev/null", NULL) == LS_OK ||
-        ls_setup_systemctl("is-active", "mariadb.socket", NULL, NULL) == LS_OK) {
+    if (ls_supervisor_says(LS_UNIT_IS_ENABLED, "mariadb.socket") ||
+        ls_supervisor_says(LS_UNIT_IS_ACTIVE, "mariadb.socket")) {
         ls_ctl_say(LS_CTL_PLAIN, "Disabling mariadb.socket, with which a node cannot start");
-        rc = ls_setup_systemctl("disable --now", "mariadb.socket", NULL, err);
+        rc = ls_supervisor_do(LS_UNIT_TURN_OFF, "mariadb.socket", err);
     }
-    return rc != LS_OK ? rc : ls_setup_systemctl("stop", "mariadb", NULL, err);
+    return rc != LS_OK ? rc : ls_supervisor_do(LS_UNIT_STOP, "mariadb", err);
 }
 
 enum ls_rc ls_local_server_stop(struct ls_error *err)
@@ -189,7 +188,7 @@ enum ls_rc ls_local_server_stop(struct ls_error *err)
     }
     if (command != NULL) {
         rc = runs ? ls_service_run_shell(command, err) : LS_OK;
-    } else if (ls_host_has_systemd()) {
+    } else if (ls_supervisor() != NULL) {
         rc = stop_unit(err);
     }
     for (int pid; rc == LS_OK && (pid = server_pid()) != 0;) {
@@ -250,15 +249,15 @@ static enum ls_rc watch_server(struct watch *w, const struct ls_ctl_node *n, str
     return ls_wait_pause(POLL_US, err);
 }
 
-/* Without systemd, nothing else makes the directory of Debian's socket and pid file. The server
- * starts in its data directory, so that a repeated command finds it at once. */
+/* Without a supervisor, nothing else makes the directory of Debian's socket and pid file. The
+ * server starts in its data directory, so that a repeated command finds it at once. */
 static enum ls_rc launch_server(struct ls_setup_start *s, struct ls_error *err)
 {
     LS_AUTO char *user = ls_local_server_user(), *option = ls_ctl_format("--user=%s", user);
     LS_AUTO char *datadir = ls_ctl_default_datadir();
     const char *argv[] = {"mariadbd", option, NULL};
 
-    LS_TRY(uses_systemd() ? LS_OK : ls_host_make_dir("/run/mysqld", 0755, user, err));
+    LS_TRY(is_supervised() ? LS_OK : ls_host_make_dir("/run/mysqld", 0755, user, err));
     return ls_setup_start(s, "mariadb", argv, datadir, err);
 }
 
@@ -279,7 +278,7 @@ static enum ls_rc start_server(struct ls_ctl_node *n, bool as_node, struct ls_er
         rc = launch_server(&s, err);
     }
     while (rc == LS_OK && !(ls_ctl_connect(n) && (!as_node || is_synced_voter(n)) &&
-                            (s.pid == 0 || !uses_systemd()))) {
+                            (s.pid == 0 || !is_supervised()))) {
         rc = ls_setup_start_check(&s, err);
         rc = rc != LS_OK ? rc : watch_server(&w, n, err);
     }
@@ -302,12 +301,14 @@ void ls_setup_start_scrub(void)
 {
     struct ls_error err;
 
-    if (!uses_systemd()) {
+    if (!is_supervised()) {
         ls_ctl_say(LS_CTL_PLAIN, "Keep 'lockstepctl scrub' running here, so that the cluster "
                                  "notices a difference between its nodes.");
-    } else if (ls_setup_systemctl("enable --now", "lockstep-scrub", NULL, &err) != LS_OK) {
+    } else if (ls_supervisor_do(LS_UNIT_TURN_ON, "lockstep-scrub", &err) != LS_OK) {
+        LS_AUTO char *command = ls_supervisor_command(LS_UNIT_TURN_ON, "lockstep-scrub");
+
         ls_ctl_warn("Cannot start the scrub, so a difference between the nodes may go unnoticed: "
-                    "%s. Run 'systemctl enable --now lockstep-scrub'",
-                    err.text);
+                    "%s. Run '%s'",
+                    err.text, command);
     }
 }

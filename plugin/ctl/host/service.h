@@ -1,10 +1,11 @@
-/* Starts and stops the local server and the arbitrator, with or without systemd. What is started
- * goes on if this process is interrupted or killed. */
+/* Starts and stops the local server and the arbitrator, with or without a supervisor. What is
+ * started goes on if this process is interrupted or killed. */
 #ifndef LS_CTL_HOST_SERVICE_H
 #define LS_CTL_HOST_SERVICE_H
 
 #include "plugin/ctl/cluster/node.h"
 #include "plugin/ctl/host/machine.h"
+#include "plugin/ctl/host/supervisor.h"
 
 /* A start in progress. */
 struct ls_setup_start {
@@ -21,9 +22,6 @@ enum ls_rc ls_setup_start(struct ls_setup_start *s, const char *unit, const char
 enum ls_rc ls_setup_start_check(struct ls_setup_start *s, struct ls_error *err);
 /* How to read the log of that unit's program, for free(). */
 char *ls_setup_log_advice(const char *unit);
-/* Runs systemctl with up to three arguments, which NULL ends. */
-enum ls_rc ls_setup_systemctl(const char *verb, const char *first, const char *second,
-                              struct ls_error *err);
 
 /* The command line of a process, as an array for json_decref(); empty if there is none. */
 json_t *ls_setup_arguments_of(int pid);

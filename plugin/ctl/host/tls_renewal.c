@@ -7,7 +7,6 @@
 #include "plugin/ctl/host/tls_adoption.h"
 #include "plugin/ctl/host/tls_files.h"
 #include "plugin/ctl/host/tls_new_ca.h"
-#include "plugin/ctl/os/host.h"
 
 #define DUE_DAYS (LS_SETUP_CERT_DAYS * 2 / 3) /* so a machine can be off for that long */
 
@@ -131,10 +130,10 @@ void ls_setup_start_upkeep(void)
     struct ls_error err;
 
     (void)renew_if_due();
-    if (!ls_host_has_systemd()) {
+    if (ls_supervisor() == NULL) {
         ls_ctl_say(LS_CTL_PLAIN, "Have cron run 'lockstepctl tls renew --if-due' here each hour, "
                                  "so that the certificate renews itself.");
-    } else if (ls_setup_systemctl("start", "lockstep-renew.timer", NULL, &err) != LS_OK) {
+    } else if (ls_supervisor_do(LS_UNIT_START, "lockstep-renew.timer", &err) != LS_OK) {
         ls_ctl_warn("Cannot start the timer that renews the certificate: %s. Run 'systemctl start "
                     "lockstep-renew.timer'",
                     err.text);

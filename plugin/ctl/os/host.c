@@ -23,11 +23,6 @@ bool ls_host_is_root(void)
     return geteuid() == 0;
 }
 
-bool ls_host_has_systemd(void)
-{
-    return ls_file_exists("/run/systemd/system");
-}
-
 void ls_host_name(char *out, size_t size)
 {
     char name[HOST_NAME_MAX + 1] = "";

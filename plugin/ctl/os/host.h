@@ -9,7 +9,6 @@
 #include <stddef.h>
 
 bool ls_host_is_root(void);
-bool ls_host_has_systemd(void);
 /* Up to the first dot. */
 void ls_host_name(char *out, size_t size);
 /* The IPv4 addresses of the interfaces that are up, or without any those of IPv6; neither loopback

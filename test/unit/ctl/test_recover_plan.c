@@ -42,6 +42,9 @@ static const struct {
     {{.usable = true, .has_arbitrator = true, .takes_sql = true}, LS_RECOVER_FORCE_PRIMARY, ""},
     {{.usable = true, .running = true, .force = true}, LS_RECOVER_REFUSE, "takes no SQL"},
     {{.usable = true, .running = true, .dry_run = true}, LS_RECOVER_BOOTSTRAP, ""},
+    {{.usable = true, .running = true}, LS_RECOVER_REFUSE, "Stop it (halt)"},
+    {{.usable = true, .running = true, .stops_server = true}, LS_RECOVER_BOOTSTRAP, ""},
+    {{.problem = "p", .running = true, .stops_server = true}, LS_RECOVER_REFUSE, "Not recovering"},
 };
 
 static void test_plan(void **state)
@@ -51,6 +54,7 @@ static void test_plan(void **state)
         LS_AUTO char *refusal = NULL;
 
         facts.name = "a";
+        facts.stop_command = "halt";
         enum ls_recover_action action = ls_recover_plan(&facts, &refusal);
         const char *text = refusal != NULL ? refusal : "";
         if (action != rows[i].action || strstr(text, rows[i].says) == NULL) {

@@ -5,6 +5,7 @@
 #include "plugin/ctl/archive/store/schedule.h"
 #include "plugin/ctl/cli/moment.h"
 #include "plugin/problems/backup.h"
+#include "plugin/problems/units.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -109,9 +110,8 @@ struct ls_audit ls_audit_judge(const struct ls_backups *backups, const json_t *d
         }
         if (fault != NULL && out.reached < 0) {
             snprintf(out.flaw, sizeof(out.flaw),
-                     "The newest backup, %s, %s. Run 'lockstepctl backup', and check that "
-                     "lockstep-archive.service runs",
-                     b->name, fault);
+                     "The newest backup, %s, %s. Run 'lockstepctl backup', and check %s", b->name,
+                     fault, ls_advice_on_archiver());
         } else if (fault == NULL) {
             find_gap(backups, b, described, policy, now_s, &out);
         }

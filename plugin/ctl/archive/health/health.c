@@ -15,6 +15,7 @@
 #include "plugin/ctl/cluster/wait.h"
 #include "plugin/problems/backup.h"
 #include "plugin/problems/jobs.h"
+#include "plugin/problems/units.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
 
@@ -92,9 +93,9 @@ static void check_state(json_t *findings, const char *store, const json_t *state
             ls_ctl_json_get(state, "host"), archived, ls_ctl_json_get(state, "problem"));
     } else if (age_s(state, "updated") > LATE_S) {
         add(findings, true,
-            "No archiver has run for %s, and the archive is %" PRId64
-            " seqno%s behind. Start lockstep-archive.service",
-            ls_ctl_duration(age_s(state, "updated") * 1000000).text, behind, plural);
+            "No archiver has run for %s, and the archive is %" PRId64 " seqno%s behind. Check %s",
+            ls_ctl_duration(age_s(state, "updated") * 1000000).text, behind, plural,
+            ls_advice_on_archiver());
     } else {
         add(findings, lag_s > LATE_S,
             "The archive is at seqno %" PRId64 ", %" PRId64 " seqno%s and %s behind", archived,
@@ -138,9 +139,8 @@ static enum ls_rc check_content(json_t *findings, const struct ls_archive *a,
     } while (is_short && polls++ < AUDIT_POLLS && ls_ctl_sleep(AUDIT_POLL_US));
     if (is_short) {
         add(findings, true,
-            "A restore would end at seqno %" PRId64 ", but the cluster is at %" PRId64
-            ". Check that lockstep-archive.service runs, and see its journal",
-            audit.reached, seqno);
+            "A restore would end at seqno %" PRId64 ", but the cluster is at %" PRId64 ". Check %s",
+            audit.reached, seqno, ls_advice_on_archiver());
     } else if (claimed >= 0 && ls_ctl_is_local(n) && ls_ancestry_has_forked(a, n, NULL)) {
         add(findings, true,
             "The archive has stopped, since there is a fork: it has commits that this cluster "

@@ -97,8 +97,8 @@ static enum ls_ctl_exit check_member(struct adoption *a)
 
 static enum ls_ctl_exit check_control(const struct ls_ctl_node *n)
 {
-    if (ls_setup_options.start_command == NULL && ls_host_has_systemd() &&
-        ls_setup_systemctl("is-active", "mariadb", NULL, NULL) != LS_OK) {
+    if (ls_setup_options.start_command == NULL && ls_supervisor() != NULL &&
+        !ls_supervisor_says(LS_UNIT_IS_ACTIVE, "mariadb")) {
         return ls_ctl_fail(
             LS_CTL_REFUSED,
             "The server does not run as mariadb.service, and nothing was changed. Give "

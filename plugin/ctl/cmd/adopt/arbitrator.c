@@ -118,8 +118,8 @@ static enum ls_rc stop(int pid, struct ls_error *err)
     ls_ctl_say(LS_CTL_PLAIN, "Stopping the arbitrator");
     if (ls_setup_options.stop_command != NULL) {
         rc = ls_service_run_shell(ls_setup_options.stop_command, err);
-    } else if (ls_host_has_systemd()) {
-        rc = ls_setup_systemctl("stop", "garb", NULL, err);
+    } else if (ls_supervisor() != NULL) {
+        rc = ls_supervisor_do(LS_UNIT_STOP, "garb", err);
     } else {
         ls_child_terminate(pid);
     }

@@ -58,12 +58,21 @@ static char *dir_of(const char *path)
     return ls_ctl_format("%.*s", (int)(strrchr(path, '/') - path), path);
 }
 
+/* `usual`, unless this host loses its /etc. For free(). */
+static char *lasting_dir(const char *usual)
+{
+    const struct ls_supervisor *host = ls_supervisor();
+
+    return ls_ctl_format("%s",
+                         host != NULL && host->settings_dir != NULL ? host->settings_dir : usual);
+}
+
 /* ---- before the question ---- */
 
 /* The services run elsewhere. The paths last as long as the process. */
 static void make_absolute(const char **path)
 {
-    const char *absolute = *path != NULL ? ls_service_absolute(*path) : NULL;
+    const char *absolute = ls_bucket_is_set(*path) ? ls_service_absolute(*path) : NULL;
 
     *path = absolute != NULL ? absolute : *path;
 }
@@ -84,10 +93,11 @@ static enum ls_rc read_options(struct setup *s, struct ls_error *err)
              ? rc
              : ls_ctl_options_from_files(bucket_options, err);
     make_absolute(&c->credentials_file);
+    make_absolute(&c->token_file);
     make_absolute(&c->ca_file);
     make_absolute(&c->key_file);
     make_absolute(&ls_plan.scratch);
-    s->makes_key = c->key_file != NULL && !ls_file_exists(c->key_file);
+    s->makes_key = ls_bucket_is_set(c->key_file) && !ls_file_exists(c->key_file);
     if (rc == LS_OK && ls_plan.scratch != NULL &&
         (ls_file_is_dir(ls_plan.scratch, &is_dir, NULL) != LS_OK || !is_dir)) {
         return ls_error_set(err, LS_E_INVAL, "backup-scratch needs a directory, not '%s'",
@@ -231,9 +241,9 @@ static void print_plan(const struct setup *s)
     const char *key_file = ls_bucket_choice.key_file;
 
     ls_ctl_say(LS_CTL_BOLD, "Archive the log in %s%s.", s->store,
-               !ls_bucket_is_url(s->store) ? ""
-               : key_file != NULL          ? ", encrypted"
-                                           : ", not encrypted");
+               !ls_bucket_is_url(s->store)  ? ""
+               : ls_bucket_is_set(key_file) ? ", encrypted"
+                                            : ", not encrypted");
     ls_ctl_say(LS_CTL_PLAIN, "Take a backup every %s, at %s, and keep what restores the last %s.",
                span(ls_plan.every_us).text, ls_plan.at,
                span(ls_policy_retention(&s->archive.policy) * SECOND_US).text);
@@ -253,7 +263,7 @@ static void print_plan(const struct setup *s)
         ls_ctl_say(LS_CTL_PLAIN, "Create the key file %s.", key_file);
     }
     ls_ctl_say(LS_CTL_PLAIN, "Write %s%s.", s->path,
-               ls_host_has_systemd() ? ", and start " ARCHIVER " and " TIMER : "");
+               ls_supervisor() != NULL ? ", and start " ARCHIVER " and " TIMER : "");
 }
 
 /* ---- the changes ---- */
@@ -302,10 +312,10 @@ static bool archiver_can_read(const struct setup *s, const char *path)
 static enum ls_rc hand_over(const struct setup *s, const char **path, const char *name,
                             struct ls_error *err)
 {
-    if (*path == NULL || archiver_can_read(s, *path)) {
+    if (!ls_bucket_is_set(*path) || archiver_can_read(s, *path)) {
         return LS_OK;
     }
-    LS_AUTO char *dir = opt.option_file != NULL ? dir_of(s->path) : ls_ctl_format(SECRETS_DIR);
+    LS_AUTO char *dir = opt.option_file != NULL ? dir_of(s->path) : lasting_dir(SECRETS_DIR);
     char *copy = ls_ctl_format("%s/%s", dir, name);
     LS_AUTO char *text = NULL;
     size_t size = 0;
@@ -339,6 +349,10 @@ static enum ls_rc prepare_archive(const struct setup *s, struct ls_error *err)
     if (!ls_bucket_is_url(s->store)) {
         LS_TRY(make_directory(s, "", err));
         return make_directory(s, "/backups", err);
+    }
+    /* A copy of a token would expire. */
+    if (ls_bucket_is_set(c->token_file) && !archiver_can_read(s, c->token_file)) {
+        return ls_error_set(err, LS_E_IO, "the server's user cannot read %s", c->token_file);
     }
     LS_TRY(s->makes_key ? make_key(s, err) : LS_OK);
     LS_TRY(hand_over(s, &c->key_file, "archive.key", err));
@@ -400,14 +414,14 @@ static enum ls_rc write_options(const struct setup *s, struct ls_error *err)
 
 static enum ls_rc start_units(struct ls_error *err)
 {
-    if (!ls_host_has_systemd()) {
+    if (ls_supervisor() == NULL) {
         ls_ctl_say(LS_CTL_WARN,
                    "This machine has no systemd. Keep 'lockstepctl archive' running, and "
                    "run 'lockstepctl backup run' every five minutes.");
         return LS_OK;
     }
-    LS_TRY(ls_setup_systemctl("enable", ARCHIVER, TIMER, err));
-    return ls_setup_systemctl("restart", ARCHIVER, TIMER, err);
+    LS_TRY(ls_supervisor_do(LS_UNIT_ENABLE, ARCHIVER " " TIMER, err));
+    return ls_supervisor_do(LS_UNIT_RESTART, ARCHIVER " " TIMER, err);
 }
 
 static enum ls_ctl_exit take_first(struct setup *s, json_t **result)
@@ -445,6 +459,9 @@ static enum ls_ctl_exit turn_on(struct setup *s)
         return ls_ctl_fail(LS_CTL_REFUSED, "Nothing was set up: %s", err.text);
     }
     print_plan(s);
+    if (opt.option_file == NULL) {
+        ls_supervisor_warn_of_lost_settings();
+    }
     if (!ls_ctl_confirm(&code, "Set it up?")) {
         return code;
     }
@@ -478,8 +495,7 @@ static enum ls_ctl_exit turn_off(const struct setup *s)
     if (!ls_ctl_confirm(&code, "Turn them off?")) {
         return code;
     }
-    if ((ls_host_has_systemd() &&
-         ls_setup_systemctl("disable --now", ARCHIVER, TIMER, &err) != LS_OK) ||
+    if (ls_supervisor_do(LS_UNIT_TURN_OFF, ARCHIVER " " TIMER, &err) != LS_OK ||
         (ls_file_exists(s->path) && ls_file_unlink(s->path, &err) != LS_OK)) {
         return ls_ctl_fail(LS_CTL_FAILED, "%s", err.text);
     }
@@ -520,7 +536,7 @@ static enum ls_ctl_exit set_up(struct setup *s, const struct ls_ctl_list *argume
 
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
-    LS_AUTO char *dir = dir_of(ls_setup_settings_path());
+    LS_AUTO char *usual = dir_of(ls_setup_settings_path()), *dir = lasting_dir(usual);
     struct setup s = {.path = opt.option_file != NULL ? ls_service_absolute(opt.option_file)
                                                       : ls_ctl_format("%s/" FILE_NAME, dir),
                       .node = ls_ctl_node_new(NULL)};

@@ -4,6 +4,7 @@
 #include "plugin/ctl/archive/health/health.h"
 
 #include "plugin/ctl/cli/option_file.h"
+#include "plugin/problems/units.h"
 
 #include <string.h>
 #include <strings.h>
@@ -236,10 +237,12 @@ static void check_archive(struct ls_doctor *d)
     LS_EACH_JSON (finding, findings) {
         bool warning = ls_ctl_json_true(finding, "warning");
 
+        LS_AUTO char *fix = ls_ctl_format("Take a backup with `lockstepctl backup` if there is "
+                                          "none or the archive has a gap. On each node, check %s.",
+                                          ls_advice_on_archiver());
         ls_doctor_report(
             d, NULL, warning ? LS_DOCTOR_WARNING : LS_DOCTOR_NOTE,
-            warning ? "Take a backup with `lockstepctl backup` if there is none or the archive has "
-                      "a gap. Start lockstep-archive.service on each node, and see its journal."
+            warning ? fix
                     : "'lockstepctl restore --to latest --datadir NEW_DIR --dry-run' checks the "
                       "archive.",
             "%s.", ls_ctl_json_get(finding, "text"));

@@ -2,6 +2,7 @@
 #include "plugin/ctl/cmd/doctor/checks.h"
 
 #include "plugin/ctl/cli/option_file.h"
+#include "plugin/ctl/host/supervisor.h"
 #include "plugin/ctl/host/tls_use.h"
 #include "sst/transport/script.h"
 
@@ -16,10 +17,14 @@ static void check_tls(struct ls_doctor *d, const struct ls_ctl_node *n)
     if (!tls.on) {
         ls_doctor_report(
             d, n, LS_DOCTOR_WARNING,
-            "Run `lockstepctl adopt` on each member. Or by hand: create certificates with "
-            "`lockstepctl tls init`. Set socket.ssl_key, socket.ssl_cert, "
-            "socket.ssl_ca and socket.dynamic=yes on all members, in a rolling restart. If a "
-            "firewall admits only the members to the replication port, use --ignore tls instead.",
+            ls_supervisor_is_container()
+                ? "Move the volumes to the Helm chart, which sets TLS up. If a network policy "
+                  "admits only the members to the replication port, use --ignore tls instead."
+                : "Run `lockstepctl adopt` on each member. Or by hand: create certificates with "
+                  "`lockstepctl tls init`. Set socket.ssl_key, socket.ssl_cert, "
+                  "socket.ssl_ca and socket.dynamic=yes on all members, in a rolling restart. If a "
+                  "firewall admits only the members to the replication port, use --ignore tls "
+                  "instead.",
             "Replication does not use TLS. A host that reaches its port needs only "
             "the cluster's name, which the health port shows, to join, and then to "
             "read and change all data. Write-sets and SSTs travel in clear text.");
@@ -38,9 +43,12 @@ static void check_tls(struct ls_doctor *d, const struct ls_ctl_node *n)
 
 static void check_certificate(struct ls_doctor *d, const struct ls_ctl_node *n)
 {
-    const char *fix =
-        "Run `lockstepctl tls renew` on a node that init or join has set up. Otherwise renew it "
-        "(`lockstepctl tls issue --renew`), install it, and run FLUSH SSL.";
+    const char *fix = ls_supervisor_is_container()
+                          ? "Put a new certificate into the Secret or the files that the container "
+                            "mounts, and run FLUSH SSL."
+                          : "Run `lockstepctl tls renew` on a node that init or join has set up. "
+                            "Otherwise renew it "
+                            "(`lockstepctl tls issue --renew`), install it, and run FLUSH SSL.";
     struct ls_ctl_node_tls tls = ls_ctl_node_tls(n);
 
     if (tls.on && !tls.days_known) {

@@ -192,9 +192,7 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     if (listen_port < 1 || listen_port > UINT16_MAX) {
         return ls_ctl_fail(LS_CTL_USAGE, "--listen-port must be between 1 and 65535");
     }
-    if (ls_setup_need_root() != LS_CTL_OK) {
-        return LS_CTL_FAILED;
-    }
+    LS_TRY(ls_setup_need_root());
     if (cancel || serve) {
         return cancel ? cancel_all() : ls_setup_listen((uint16_t)listen_port);
     }

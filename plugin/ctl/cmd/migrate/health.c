@@ -178,8 +178,8 @@ static enum ls_ctl_exit set_up(struct ls_ctl_node *n, json_t *settings)
     if (rc == LS_OK && needs_account) {
         rc = create_account(n, ls_ctl_json_get(settings, "user"), file, &err);
     }
-    if (rc == LS_OK && config == NULL && ls_host_has_systemd()) {
-        rc = ls_setup_systemctl("enable", "lockstep-health", NULL, &err);
+    if (rc == LS_OK && config == NULL) {
+        rc = ls_supervisor_do(LS_UNIT_ENABLE, "lockstep-health", &err);
     }
     if (rc != LS_OK) {
         return ls_ctl_fail(LS_CTL_FAILED,

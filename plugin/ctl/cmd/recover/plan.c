@@ -44,9 +44,9 @@ static char *find_refusal(const struct ls_recover_facts *f)
     }
     if (f->has_left) {
         return ls_ctl_format("%s has left the cluster, so its running server can form no primary "
-                             "component. Stop that server (systemctl stop mariadb), leave the "
+                             "component. Stop that server (%s), leave the "
                              "other ones running, and repeat this command on %s",
-                             f->name, f->name);
+                             f->name, f->stop_command, f->name);
     }
     if (!f->force && f->quorum) {
         return ls_ctl_format(
@@ -60,10 +60,10 @@ static char *find_refusal(const struct ls_recover_facts *f)
                              "arbitrator and add --without-arbitrator",
                              f->name);
     }
-    if (!f->takes_sql && f->running && !f->dry_run) {
-        return ls_ctl_format("The server of %s is running but takes no SQL. Stop it (systemctl "
-                             "stop mariadb), and repeat this command",
-                             f->name);
+    if (!f->takes_sql && f->running && !f->stops_server && !f->dry_run) {
+        return ls_ctl_format(
+            "The server of %s is running but takes no SQL. Stop it (%s), and repeat this command",
+            f->name, f->stop_command);
     }
     return NULL;
 }
@@ -78,7 +78,7 @@ enum ls_recover_action ls_recover_plan(const struct ls_recover_facts *f, char **
     LS_ASSERT(f->force ||
               (f->usable && f->better == NULL && !f->may_differ && !f->superseded && !f->quorum));
     LS_ASSERT(!f->former_data_kept && !(f->sst_in_progress && f->problem != NULL));
-    LS_ASSERT(f->takes_sql || !f->running || f->dry_run);
+    LS_ASSERT(f->takes_sql || !f->running || f->stops_server || f->dry_run);
     return f->takes_sql   ? LS_RECOVER_FORCE_PRIMARY
            : f->only_mark ? LS_RECOVER_MARK
                           : LS_RECOVER_BOOTSTRAP;

@@ -13,6 +13,9 @@ struct ls_recover_facts {
     /* The survivors, by ls_ctl_survivors_assess(). */
     const char *better; /* the one with newer data; NULL: there is none */
     bool quorum, has_arbitrator;
+    /* The host. */
+    const char *stop_command;
+    bool stops_server; /* the command itself stops one that takes no SQL */
     /* The command line. */
     bool force, keep_commits, without_arbitrator, only_mark, dry_run;
 };

@@ -9,6 +9,7 @@
 #include "plugin/ctl/cmd/recover/takeover.h"
 #include "plugin/ctl/host/bootstrap.h"
 #include "plugin/ctl/host/node_files.h"
+#include "plugin/ctl/host/service.h"
 #include "plugin/ctl/os/input.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/file.h"
@@ -20,7 +21,7 @@
 #define MAX_POSITION_BYTES (1 << 20)
 #define LOCK "lockstep-recover"
 
-static const char *datadir, *start_command = "galera_new_cluster";
+static const char *datadir, *start_command;
 static bool force, keep_commits, without_arbitrator;
 
 static const struct ls_ctl_option options[] = {
@@ -28,7 +29,8 @@ static const struct ls_ctl_option options[] = {
      .text = &datadir},
     {"start-command", "COMMAND",
      "The shell command that starts the server with `--wsrep-new-cluster`. Default: "
-     "`galera_new_cluster`. If it is empty, the node is only marked as safe to bootstrap.",
+     "`galera_new_cluster`, or in a container `lockstep-service bootstrap`. If it is empty, the "
+     "node is only marked as safe to bootstrap.",
      .text = &start_command},
     {"keep-commits", NULL,
      "Where `grastate.dat` is missing or names no or another cluster, continue the cluster of the "
@@ -53,6 +55,7 @@ struct recovery {
     json_t *source;           /* one of them */
     struct ls_ctl_node *node; /* the source, if it takes SQL */
     json_t *report;           /* the command's JSON */
+    bool stops_server;        /* in a container, where it runs unless it is told not to */
 };
 
 static enum ls_ctl_exit add_file(struct recovery *r, const char *path)
@@ -312,6 +315,7 @@ static struct ls_recover_facts facts_of(const struct recovery *r)
         .has_left = r->node != NULL && ls_ctl_has_left(r->node),
         .quorum = ls_ctl_json_true(r->report, "quorum"),
         .has_arbitrator = json_array_size(json_object_get(r->report, "arbitrators")) > 0,
+        .stops_server = r->stops_server,
         .force = force,
         .keep_commits = keep_commits,
         .without_arbitrator = without_arbitrator,
@@ -332,6 +336,29 @@ static enum ls_ctl_exit check_unchanged(const struct recovery *r)
     return same ? LS_CTL_OK
                 : ls_ctl_fail(LS_CTL_REFUSED, "A server has used %s meanwhile. Repeat the command",
                               datadir);
+}
+
+/* A container's server gets a normal start again if the bootstrap fails. It may have found its
+ * cluster during the question, and is then left alone. */
+static enum ls_ctl_exit bootstrap(const struct recovery *r, const struct ls_ctl_bootstrap *b)
+{
+    struct ls_ctl_node *n = r->cluster.nodes[0];
+    struct ls_error err;
+
+    if (r->stops_server && (ls_ctl_connect(n) || (ls_ctl_has_status(n) && ls_ctl_has_quorum(n)))) {
+        return ls_ctl_fail(
+            LS_CTL_REFUSED,
+            "Nothing to recover: the server has found its cluster. See 'lockstepctl status'");
+    }
+    enum ls_ctl_exit code = r->stops_server && ls_local_server_stop(&err) != LS_OK
+                                ? ls_ctl_fail(LS_CTL_FAILED, "Cannot stop the server: %s", err.text)
+                                : check_unchanged(r);
+    code = code != LS_CTL_OK ? code : ls_ctl_bootstrap(b, n);
+    if (code != LS_CTL_OK && r->stops_server && ls_ctl_json_true(r->source, "running") &&
+        ls_supervisor_do(LS_UNIT_START, "mariadb", &err) != LS_OK) {
+        ls_ctl_warn("The server stays stopped: %s", err.text);
+    }
+    return code;
 }
 
 /* Keeps another `recover` off the running survivors, and then looks at them once more, because the
@@ -377,7 +404,11 @@ static void print_advice(const struct recovery *r)
         ls_ctl_put(LS_CTL_WARN, "%s%s", item_index > 0 ? ", " : "Rebuild ",
                    json_string_value(item));
     }
-    if (json_array_size(missing) > 0) {
+    if (json_array_size(missing) > 0 && ls_supervisor_is_container()) {
+        ls_ctl_say(LS_CTL_WARN, ": a container with an empty volume joins by itself. Delete an old "
+                                "volume before its container starts again, because missing nodes "
+                                "can form a second primary component with their old data.");
+    } else if (json_array_size(missing) > 0) {
         ls_ctl_say(LS_CTL_WARN, ": move the data directory aside before the server starts again. "
                                 "With their old data, missing nodes can form a second primary "
                                 "component.");
@@ -410,7 +441,8 @@ static enum ls_ctl_exit execute(struct recovery *r, enum ls_recover_action actio
         ls_ctl_say(LS_CTL_PLAIN, "Plan: set %s on %s.",
                    site != NULL ? "cluster.take_over" : "pc.bootstrap", name);
     } else {
-        ls_ctl_say(LS_CTL_PLAIN, "Plan: mark %s as safe to bootstrap%s%s", datadir,
+        ls_ctl_say(LS_CTL_PLAIN, "Plan: %smark %s as safe to bootstrap%s%s",
+                   r->stops_server ? "stop the server, " : "", datadir,
                    only_mark ? "." : ", and run: ", start_command);
     }
     if (!ls_ctl_confirm(&code, "Continue the cluster from %s?", name)) {
@@ -424,8 +456,8 @@ static enum ls_ctl_exit execute(struct recovery *r, enum ls_recover_action actio
     if (action == LS_RECOVER_FORCE_PRIMARY) {
         code = ls_ctl_force_primary(
             r->node, without_arbitrator ? 0 : ls_ctl_reached_arbitrators(r->node), site);
-    } else if ((code = check_unchanged(r)) == LS_CTL_OK) {
-        code = ls_ctl_bootstrap(&b, r->cluster.nodes[0]);
+    } else {
+        code = bootstrap(r, &b);
     }
     ls_ctl_lock_release(lock);
     if (code == LS_CTL_OK && site != NULL && r->node != NULL) {
@@ -450,8 +482,11 @@ static enum ls_ctl_exit execute(struct recovery *r, enum ls_recover_action actio
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
     struct recovery r = {.survivors = json_array()};
-    enum ls_ctl_exit code = gather(&r);
+    LS_AUTO char *stop_command = ls_supervisor_command(LS_UNIT_STOP, "mariadb");
 
+    r.stops_server = ls_supervisor_is_container() && start_command == NULL && datadir == NULL;
+    start_command = start_command != NULL ? start_command : ls_supervisor_bootstrap_command();
+    enum ls_ctl_exit code = gather(&r);
     for (size_t i = 0; i < arguments->count && code == LS_CTL_OK; i++) {
         code = add_file(&r, arguments->items[i]);
     }
@@ -466,6 +501,7 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
         print_losses(&r);
 
         struct ls_recover_facts facts = facts_of(&r);
+        facts.stop_command = stop_command;
         LS_AUTO char *refusal = NULL;
         enum ls_recover_action action = ls_recover_plan(&facts, &refusal);
         code = action == LS_RECOVER_REFUSE ? ls_ctl_fail(LS_CTL_REFUSED, "%s", refusal)
@@ -493,7 +529,8 @@ const struct ls_ctl_command ls_ctl_recover_command = {
         "data, "
         "which needs the `SUPER` privilege. If this node is stopped, it marks `grastate.dat` and "
         "starts "
-        "the server. Either way the node first fetches the commits that only a running arbitrator "
+        "the server; in a container it first stops a server that waits for quorum. Either way the "
+        "node first fetches the commits that only a running arbitrator "
         "has, and a stopped node fails to start if its arbitrator does not answer. It refuses if a "
         "primary component exists, if another survivor has newer data, "
         "if "

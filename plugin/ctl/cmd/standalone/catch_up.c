@@ -68,9 +68,10 @@ static char *bootstrap_command(const struct ls_catch_up *c)
 {
     struct ls_ctl_buf b = {0};
 
-    if (c->bootstrap_command != NULL || ls_host_has_systemd()) {
-        return ls_ctl_format("%s", c->bootstrap_command != NULL ? c->bootstrap_command
-                                                                : "galera_new_cluster");
+    if (c->bootstrap_command != NULL || ls_supervisor() != NULL) {
+        return ls_ctl_format("%s", c->bootstrap_command != NULL
+                                       ? c->bootstrap_command
+                                       : ls_supervisor_bootstrap_command());
     }
     LS_AUTO char *user = ls_local_server_user();
 

@@ -7,8 +7,8 @@
 #include "plugin/ctl/host/node_files.h"
 #include "plugin/ctl/host/option_place.h"
 #include "plugin/ctl/host/provider_edits.h"
+#include "plugin/ctl/host/supervisor.h"
 #include "plugin/ctl/os/admin.h"
-#include "plugin/ctl/os/host.h"
 #include "wsrep/os/file.h"
 
 #include <inttypes.h>
@@ -175,7 +175,7 @@ void ls_convert_units(void)
 {
     struct ls_error err;
 
-    if (ls_setup_options.start_command != NULL || !ls_host_has_systemd()) {
+    if (ls_setup_options.start_command != NULL || ls_supervisor() == NULL) {
         ls_ctl_say(LS_CTL_PLAIN, "Stop what runs 'lockstepctl scrub', 'archive' or 'backup', and "
                                  "lockstep-health, on this machine.");
     } else if (ls_service_run_shell(DISABLE_UNITS, &err) != LS_OK) {

@@ -245,6 +245,7 @@ static enum ls_ctl_exit convert(struct ls_ctl_node *n)
 
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
+    LS_TRY(ls_supervisor_need_machine());
     LS_AUTO_NODE struct ls_ctl_node *n = ls_ctl_first_node();
     LS_AUTO char *datadir = ls_ctl_default_datadir();
     enum ls_ctl_exit code = !ls_ctl_connect(n) && ls_ctl_login_refused(n)
