@@ -25,6 +25,7 @@
 #define LS_FORMAT_PLAN 5         /* the first with ls_config.plan */
 #define LS_FORMAT_READERS 6      /* the first in which ls_member.reader follows the reads */
 #define LS_FORMAT_EARLY_COMMIT 6 /* the first with rule 57 */
+#define LS_FORMAT_BUILDS 7       /* the first in which tables are built ahead of the order */
 #define LS_FORMAT_SURVEYS 7      /* the first in which nodes compare a table before DDL */
 
 #define LS_MAX_MEMBERS 32

@@ -39,5 +39,6 @@ enum ls_clearance_state ls_clearance_next(enum ls_clearance_state from, enum ls_
         [LS_CLEARANCE_LONG] = {[LS_WORD_FINISH] = LS_CLEARANCE_FINISHED, LS_CLEARANCE_ABANDONED},
     };
 
+    word = word == LS_WORD_BUILD ? LS_WORD_SKIP : word;
     return next[from][word] != LS_CLEARANCE_OPEN ? next[from][word] : from;
 }

@@ -5,6 +5,8 @@
  *     |                 +-----execute-----> EXECUTE           any other at EXECUTE.
  *     +--execute, skip, drop; withdraw (as skip)--^
  *
+ *   "Build" counts as "skip".
+ *
  *   EXECUTE --long--> LONG --abandon--> ABANDONED
  *     |                 +----finish---> FINISHED
  *     +--finish, abandon-------------------^ */
@@ -25,6 +27,8 @@ enum ls_clearance_word {
     LS_WORD_LONG = 5,     /* from here on: format 5. No client is answered before FINISHED */
     LS_WORD_FINISH = 6,
     LS_WORD_ABANDON = 7, /* a recovery source would rather not begin it again */
+    LS_WORD_BUILD = 8,   /* from here on: format 7. Skip it here, and build its table (step.h) */
+    LS_WORD_CANCEL = 9,  /* ends that build */
     LS_WORD_NONE,
 };
 

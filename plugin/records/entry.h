@@ -2,6 +2,7 @@
 #ifndef LS_RECORDS_ENTRY_H
 #define LS_RECORDS_ENTRY_H
 
+#include "plugin/records/build_report.h"
 #include "plugin/records/clearances.h"
 #include "plugin/records/digest_report.h"
 #include "plugin/records/outcome.h"
@@ -15,6 +16,7 @@ enum ls_result_kind {
     LS_RESULT_OUTCOME = LS_OUTCOME_VERSION,
     LS_RESULT_DIGESTS = LS_DIGEST_REPORT_VERSION,
     LS_RESULT_SURVEY = LS_SURVEY_VERSION,
+    LS_RESULT_BUILD = LS_BUILD_REPORT_VERSION,
 };
 
 struct ls_result {
@@ -25,6 +27,7 @@ struct ls_result {
         struct ls_outcome outcome;
         struct ls_digest_report digests;
         struct ls_survey survey;
+        struct ls_build_report build;
     };
 };
 

@@ -60,12 +60,18 @@ static enum ls_ddl_next origin_turn(struct ls_ddl *d, const struct ls_ddl_event 
     bool prompt = d->state == LS_CLEARANCE_OPEN && d->says == LS_WORD_NONE && ev->members != NULL &&
                   ev->now_us - ev->turn.sent_us < LS_DDL_LATE_US;
 
+    if (has(d, LS_WS_BUILT) && d->twin == 0) { /* a "cancel" has come first */
+        say(d, LS_WORD_SKIP);
+        return LS_NEXT_SKIP;
+    }
     if (!has(d, LS_WS_HELD) || d->state == LS_CLEARANCE_CLAIMED ||
         (has(d, LS_WS_PROMPT) ? prompt : ls_ddl_old_begins_unclaimed(d->flags))) {
         d->stage = LS_STAGE_RUNNING;
         d->since_us = ev->now_us;
         d->for_client = d->executes = true;
         d->may_be_long = has(d, LS_WS_PROMPT) && ev->turn.repeat == LS_REPEAT_IF_UNCHANGED;
+        d->may_build = has(d, LS_WS_HELD) && ev->turn.can_build;
+        d->ends_first = has(d, LS_WS_BUILT);
         return LS_NEXT_EXECUTE;
     }
     d->stage = LS_STAGE_CLAIMING;
@@ -124,7 +130,16 @@ static enum ls_ddl_next applier_turn(struct ls_ddl *d, const struct ls_ddl_event
     next = next == LS_NEXT_EXECUTE && ev->turn.again ? resume(d, &ev->turn) : next;
     d->stage = next == LS_NEXT_WAIT ? LS_STAGE_AWAITING : LS_STAGE_RUNNING;
     d->executes = next == LS_NEXT_EXECUTE && !ev->turn.again;
-    return next;
+    return d->build == LS_BUILD_OPEN && ev->turn.can_build ? LS_NEXT_BUILD : next;
+}
+
+/* The statement can leave the order only while no other node may have begun it. */
+static enum ls_ddl_next long_work(struct ls_ddl *d, const struct ls_ddl_event *ev)
+{
+    d->ends_first =
+        d->may_build && ev->turn.can_build && !is_decided(d) && d->says != LS_WORD_EXECUTE;
+    d->may_build = false;
+    return d->ends_first ? LS_NEXT_BUILD : LS_NEXT_EXECUTE;
 }
 
 /* ---- its end ---- */
@@ -132,12 +147,15 @@ static enum ls_ddl_next applier_turn(struct ls_ddl *d, const struct ls_ddl_event
 /* "Execute" stands if it was said while the statement ran. */
 static void report(struct ls_ddl *d, const struct ls_ddl_ending *e)
 {
-    bool refused = (e->refused || e->by_own_rows) && d->says != LS_WORD_EXECUTE &&
+    /* What a build has met on its way may not fail the statement at its seqno. */
+    bool in_vain = d->ends_first && e->error != 0 && e->change == LS_CHANGE_NOTHING;
+    bool refused = (e->refused || e->by_own_rows || in_vain) && d->says != LS_WORD_EXECUTE &&
                    d->says != LS_WORD_LONG && d->state < LS_CLEARANCE_EXECUTE;
     bool dropped = e->change == LS_CHANGE_DROPPED && has(d, LS_WS_CLAIMS);
-    enum ls_clearance_word word = !refused  ? LS_WORD_EXECUTE
-                                  : dropped ? LS_WORD_DROP
-                                            : LS_WORD_SKIP;
+    enum ls_clearance_word word = e->builds  ? LS_WORD_BUILD
+                                  : !refused ? LS_WORD_EXECUTE
+                                  : dropped  ? LS_WORD_DROP
+                                             : LS_WORD_SKIP;
 
     d->matches = ls_clearance_next(LS_CLEARANCE_OPEN, word);
     say(d, d->says == LS_WORD_LONG ? LS_WORD_FINISH : word);
@@ -191,8 +209,13 @@ static void take_word(struct ls_ddl *d, const struct ls_ddl_event *ev, struct ls
 {
     enum ls_clearance_state next = ls_clearance_next(d->state, ev->word);
 
-    if (next != d->state && d->stage != LS_STAGE_RUNNING) {
+    if ((next != d->state || ev->word == LS_WORD_CLAIM) && d->stage != LS_STAGE_RUNNING) {
         d->since_us = ev->now_us;
+    }
+    if (ev->word == LS_WORD_BUILD && !is_decided(d)) {
+        d->build = LS_BUILD_OPEN;
+    } else if (ev->word == LS_WORD_CANCEL && d->build == LS_BUILD_OPEN) {
+        d->build = LS_BUILD_CANCELLED;
     }
     d->state = next;
     out->leaves = is_abandoned(d) && d->stage == LS_STAGE_RUNNING && d->executes;
@@ -203,14 +226,19 @@ static void take_word(struct ls_ddl *d, const struct ls_ddl_event *ev, struct ls
     }
 }
 
+static bool is_origin_gone(const struct ls_ddl *d, const struct ls_config *members)
+{
+    const struct ls_member *m = ls_config_find(members, &d->origin);
+
+    return m == NULL || m->incarnation != d->incarnation;
+}
+
 /* What a node says of a statement that it has not begun. Only the origin knows that nothing has
  * begun there either. So another node that ends the wait may cost the origin an SST, and does that
  * only when the origin is gone, or has been silent for much longer than any hiccup. */
 static enum ls_clearance_word impatient_word(const struct ls_ddl *d, const struct ls_ddl_event *ev)
 {
-    const struct ls_member *m = ls_config_find(ev->members, &d->origin);
-    bool gone = m == NULL || m->incarnation != d->incarnation;
-    int64_t waited_us = gone ? INT64_MAX : ev->now_us - d->since_us;
+    int64_t waited_us = is_origin_gone(d, ev->members) ? INT64_MAX : ev->now_us - d->since_us;
 
     if (d->state != LS_CLEARANCE_OPEN) {
         return waited_us >= LS_DDL_PATIENCE_US ? LS_WORD_SKIP : LS_WORD_NONE;
@@ -227,9 +255,15 @@ static enum ls_clearance_word due_word(struct ls_ddl *d, const struct ls_ddl_eve
     int64_t running_us =
         d->for_client && d->stage == LS_STAGE_RUNNING ? ev->now_us - d->since_us : 0;
     bool late = d->stage == LS_STAGE_QUEUED && d->own && ev->members->count > 1;
+    bool repeats = false; /* although the word does not change the state */
 
-    if (!is_decided(d) && running_us >= LS_DDL_RUNNING_US) {
-        say(d, LS_WORD_EXECUTE);
+    if (d->build == LS_BUILD_OPEN && (d->cancels || is_origin_gone(d, ev->members))) {
+        say(d, LS_WORD_CANCEL);
+        repeats = true;
+    } else if (!is_decided(d) && running_us >= LS_DDL_RUNNING_US) {
+        repeats = d->ends_first || (d->may_build && running_us < LS_DDL_PREPARING_US);
+        d->may_build &= repeats;
+        say(d, repeats ? LS_WORD_CLAIM : LS_WORD_EXECUTE);
     } else if (d->state == LS_CLEARANCE_EXECUTE && d->may_be_long && running_us >= LS_DDL_LONG_US) {
         say(d, LS_WORD_LONG);
     } else if (d->state == LS_CLEARANCE_LONG && d->executes && d->stage > LS_STAGE_RUNNING) {
@@ -240,7 +274,7 @@ static enum ls_clearance_word due_word(struct ls_ddl *d, const struct ls_ddl_eve
         /* The origin must remember that it has withdrawn a statement. */
         say(d, word == LS_WORD_NONE && late ? d->says : word);
     }
-    if (d->due_us > ev->now_us || ls_clearance_next(d->state, d->says) == d->state) {
+    if (d->due_us > ev->now_us || (!repeats && ls_clearance_next(d->state, d->says) == d->state)) {
         return LS_WORD_NONE;
     }
     d->due_us = ev->now_us + LS_DDL_REPEAT_US;
@@ -269,6 +303,13 @@ struct ls_ddl_actions ls_ddl_step(struct ls_ddl *d, const struct ls_ddl_event *e
         break;
     case LS_DDL_END:
         end(d, ev, &out);
+        break;
+    case LS_DDL_LONG_WORK:
+        out.next = long_work(d, ev);
+        break;
+    case LS_DDL_CANCEL:
+        d->cancels = true;
+        out.next = LS_NEXT_SKIP;
         break;
     }
     if (ev->members != NULL) {
@@ -307,12 +348,45 @@ struct ls_ddl *ls_ddls_find(const struct ls_ddls *all, int64_t seqno)
     return i < all->count && all->at[i].seqno == seqno ? &all->at[i] : NULL;
 }
 
+bool ls_ddl_is_building(const struct ls_ddl *d, int64_t applied)
+{
+    return d->build == LS_BUILD_OPEN || (d->build == LS_BUILD_ORDERED && d->twin > applied);
+}
+
+void ls_ddls_pair(struct ls_ddls *all, struct ls_ddl *second, int64_t first)
+{
+    struct ls_ddl *d = ls_ddls_find(all, first);
+
+    if (d != NULL && d->build == LS_BUILD_OPEN && ls_uuid_equal(&d->origin, &second->origin) &&
+        d->incarnation == second->incarnation) {
+        d->build = LS_BUILD_ORDERED;
+        d->twin = second->seqno;
+        second->twin = first;
+    }
+}
+
+struct ls_ddl_actions ls_ddls_step(struct ls_ddls *all, struct ls_ddl *d,
+                                   const struct ls_ddl_event *ev)
+{
+    const struct ls_ddl_actions out = ls_ddl_step(d, ev);
+    struct ls_ddl *first = has(d, LS_WS_BUILT) && d->state == LS_CLEARANCE_SKIP && d->twin != 0
+                               ? ls_ddls_find(all, d->twin)
+                               : NULL;
+
+    if (first != NULL) {
+        first->build = LS_BUILD_OPEN;
+        first->twin = d->twin = 0;
+    }
+    return out;
+}
+
 static void make_room(struct ls_ddls *all, int64_t applied)
 {
     size_t kept = 0;
 
     for (size_t i = 0; i < all->count; i++) {
-        if (all->at[i].seqno >= applied - LS_DDL_KEPT || all->at[i].left_open) {
+        if (all->at[i].seqno >= applied - LS_DDL_KEPT || all->at[i].left_open ||
+            ls_ddl_is_building(&all->at[i], applied - LS_DDL_KEPT)) {
             all->at[kept++] = all->at[i];
         }
     }

@@ -14,6 +14,7 @@
 #define LS_DDL_RUNNING_US 800000    /* then the origin says "execute", and goes on */
 #define LS_DDL_LATE_US 1000000      /* a held statement that has not begun is withdrawn */
 #define LS_DDL_LONG_US 2000000      /* then the origin says "long" */
+#define LS_DDL_PREPARING_US 5000000 /* in place of RUNNING_US, for one that may be built ahead */
 #define LS_DDL_PATIENCE_US 10000000 /* with an origin that is a member, and says nothing */
 #define LS_DDL_KEPT 1024            /* seqnos; a word may come after the statement's end */
 #define LS_FINGERPRINT_NONE 0
@@ -26,6 +27,14 @@ enum ls_ddl_stage {
     LS_STAGE_REPORTED, /* it has ended, and waits for the log */
     LS_STAGE_ENDED,
 };
+
+/* A statement that is built ahead has two seqnos (rule 62). The record of the first has this:
+ *
+ *   NONE --build--> OPEN --cancel--> CANCELLED
+ *                   |  ^
+ *        the second v  | the second is skipped
+ *                  ORDERED */
+enum ls_build_state { LS_BUILD_NONE, LS_BUILD_OPEN, LS_BUILD_ORDERED, LS_BUILD_CANCELLED };
 
 /* The record of one seqno. */
 struct ls_ddl {
@@ -47,10 +56,16 @@ struct ls_ddl {
      * primary component, and has gone on before the log had decided. */
     enum ls_clearance_state matches;
     bool left_open;
+    enum ls_build_state build;
+    int64_t twin;    /* a build's other seqno, while it is ORDERED; else 0 */
+    bool may_build;  /* on its origin, until its long work begins */
+    bool ends_first; /* its origin says no "execute" before its end, and repeats its claim */
+    bool cancels;    /* this node says "cancel" whenever the build is OPEN */
 };
 
 struct ls_ddl_turn {
     enum ls_ddl_repeat repeat;
+    bool can_build;  /* this node could build it ahead */
     int64_t sent_us; /* on its origin: a time before it was submitted */
     /* On the recovery source, which may have begun it before a crash (rule 22). */
     bool again;
@@ -71,6 +86,7 @@ struct ls_ddl_ending {
     bool refused;     /* by the session's locks, account or settings, which no applier has */
     bool by_own_rows; /* rows that are not replicated have failed it, and nothing has changed */
     bool killed;
+    bool builds;     /* it has not ended, but goes on outside the order */
     bool incidental; /* the error may be of this node or this moment, and not repeat elsewhere */
     bool unsure;     /* it has succeeded, but an applier may take that for a failure */
     enum ls_ddl_change change; /* if it was refused, or failed by such rows */
@@ -85,6 +101,8 @@ struct ls_ddl_event {
         LS_DDL_YIELD,        /* its client gives up before it begins; an applier takes it */
         LS_DDL_APPLIER_TURN, /* all earlier seqnos are applied */
         LS_DDL_END,          /* the origin of a held statement holds the mark until `releases` */
+        LS_DDL_LONG_WORK,    /* its origin is about to read the table's rows */
+        LS_DDL_CANCEL,       /* this node wants its build to end on all nodes */
     } type;
     int64_t now_us;
     const struct ls_config *members; /* NULL: this node is in no primary component */
@@ -100,6 +118,7 @@ enum ls_ddl_next {
     LS_NEXT_DROP,    /* only the table that it names is dropped */
     LS_NEXT_OMIT,    /* the recovery source must not execute it a second time */
     LS_NEXT_ABANDON, /* nor need it: no client has seen it succeed */
+    LS_NEXT_BUILD,   /* it is skipped at this seqno, and this node builds its table */
     LS_NEXT_CUT_OFF, /* the client cannot wait for the decision */
     /* After the end: what this node can say of its outcome (rule 33). */
     LS_NEXT_SUCCEEDED,
@@ -133,6 +152,13 @@ void ls_ddls_clear(struct ls_ddls *all);
 /* Also forgets the records far below `applied`. The result is valid until the next call. */
 struct ls_ddl *ls_ddls_add(struct ls_ddls *all, struct ls_ddl d, int64_t applied);
 struct ls_ddl *ls_ddls_find(const struct ls_ddls *all, int64_t seqno);
+/* A statement with LS_WS_BUILT was added, and names `first` as its build. */
+void ls_ddls_pair(struct ls_ddls *all, struct ls_ddl *second, int64_t first);
+/* Steps one of the records, and lets its twin follow. */
+struct ls_ddl_actions ls_ddls_step(struct ls_ddls *all, struct ls_ddl *d,
+                                   const struct ls_ddl_event *ev);
+/* Whether this record's build may still be finished on a node that has applied that seqno. */
+bool ls_ddl_is_building(const struct ls_ddl *d, int64_t applied);
 /* Before the events of a tick, and with is_tick false before any other. After a stall of this node
  * all timers begin again: a word may be unread, or a statement may have had no time to run. */
 void ls_ddls_note_time(struct ls_ddls *all, int64_t now_us, bool is_tick);

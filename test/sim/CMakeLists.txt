@@ -33,7 +33,7 @@ target_link_libraries(ls-forming PRIVATE ls_core ls_base)
 add_test(NAME sim_forming COMMAND ls-forming 1 2000)
 add_test(NAME sim_forming_plants COMMAND ls-forming plants)
 # TOI statements above the log.
-add_executable(ls-sim-ddl ddl/main.c ddl/node.c ddl/oracle.c ddl/replace.c ddl/server.c ddl/world.c)
+add_executable(ls-sim-ddl ddl/build.c ddl/main.c ddl/node.c ddl/oracle.c ddl/replace.c ddl/server.c ddl/world.c)
 target_link_libraries(ls-sim-ddl PRIVATE ls_provider)
 add_test(NAME sim_ddl COMMAND ls-sim-ddl 1 3000)
 add_test(NAME sim_ddl_plants COMMAND ls-sim-ddl --plants)

@@ -288,6 +288,8 @@ static void deliver_result(struct ls_provider *p, const struct ls_entry *e)
     case LS_RESULT_SURVEY:
         ls_surveys_deliver(p, e, &r.survey);
         break;
+    case LS_RESULT_BUILD:
+        break;
     }
 }
 

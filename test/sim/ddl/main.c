@@ -27,6 +27,10 @@ static const struct {
     [PLANT_HASTY] = {"hasty", "hiccup"},
     [PLANT_EARLY_ANSWER] = {"early-answer", "abandoned"},
     [PLANT_NEVER_LONG] = {"never-long", "runaway"},
+    [PLANT_HASTY_FINISH] = {"hasty-finish", "built"},
+    [PLANT_LATE_CANCEL] = {"late-cancel", "cancelled"},
+    [PLANT_ORPHAN_BUILD] = {"orphan-build", "orphan"},
+    [PLANT_STALE_POSITION] = {"stale-position", "once"},
 };
 
 static struct world world;

@@ -34,6 +34,10 @@ enum plant {
     PLANT_HASTY,           /* the other nodes skip a statement after a second of silence */
     PLANT_EARLY_ANSWER,    /* a long statement's client is answered before "finish" is ordered */
     PLANT_NEVER_LONG,      /* the origin does not say "long" */
+    PLANT_HASTY_FINISH,    /* the other nodes finish a build before its origin has */
+    PLANT_LATE_CANCEL,     /* the origin finishes a build that the log has cancelled */
+    PLANT_ORPHAN_BUILD,    /* no other node cancels the build of an origin that is gone */
+    PLANT_STALE_POSITION,  /* a builder that gives up stores its first seqno */
     PLANTS,
 };
 
@@ -47,6 +51,7 @@ enum behaviour {
     REFUSES_AFTER_DROP,
     REFUSES_HALF_WAY,
     BEHAVIOURS,
+    FAILS_IF_BUILT, /* on a row that was written during its build, and is gone again */
 };
 
 /* What a database has of a statement, or of a stream's commit. */
@@ -88,7 +93,10 @@ struct entry {
     int ticks;                /* of one execution */
     bool ran_long;            /* its origin said "execute" before it had ended */
     bool acknowledged;
-    bool runaway; /* it does not end, and an operator kills all nodes */
+    bool may_build;
+    bool cancelled; /* a client or an operator was told so */
+    int64_t first;  /* the build that it finishes; 0: none */
+    bool runaway;   /* it does not end, and an operator kills all nodes */
     int64_t sent_us;
     struct ls_ballot ballot;
     int64_t asked_us; /* first */
@@ -112,6 +120,12 @@ struct disk {
 /* Where the statement behind `position` is. */
 enum step { IDLE, MARKING, DECIDING, RUNNING, ENDING, VOTING, UNMARKING };
 
+/* A table that a node builds outside the order. */
+struct build {
+    bool lives, own, sent; /* sent: the second statement is on its way, or has its turn */
+    int ticks;
+};
+
 /* What a crash takes. */
 struct process {
     bool up, left, needs_sst, interrupted, synced;
@@ -128,6 +142,7 @@ struct process {
     bool superseded;
     uint64_t vote[ENTRIES_MAX];
     bool voting[ENTRIES_MAX], judged[ENTRIES_MAX], recovery[ENTRIES_MAX];
+    struct build builds[ENTRIES_MAX]; /* by the first seqno */
     struct ls_ddls ddls;
     struct ls_outcomes outcomes;
     struct ls_streams streams;
@@ -150,7 +165,7 @@ struct world {
     uint64_t seed, random;
     enum plant plant;
     const char *failed; /* the oracle that has found something */
-    bool verbose, claims, recovered, faulted;
+    bool verbose, claims, builds, recovered, faulted;
     bool hiccups;   /* the only faults are short freezes */
     uint32_t flags; /* for DDL, of the cluster format */
     int64_t now_us;
@@ -177,6 +192,14 @@ void node_take_sst(struct world *w, struct node *n, const struct node *donor);
 void node_tick(struct world *w, struct node *n);
 
 void node_leave(struct world *w, struct node *n, int64_t seqno);
+
+enum ls_ddl_next node_drive(struct world *w, struct node *n, int64_t seqno, struct ls_ddl_event ev);
+
+/* build.c */
+void build_begin(struct world *w, struct node *n, int64_t seqno);
+void build_tick(struct world *w, struct node *n);
+void build_end(struct world *w, struct node *n, int64_t first);
+bool build_any_lives(const struct world *w, const struct node *n);
 
 /* replace.c */
 void replace_begin(struct world *w, struct node *n);

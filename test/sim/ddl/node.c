@@ -156,8 +156,7 @@ static void commit_stream(struct world *w, struct node *n, int64_t seqno)
 /* ---- delivery and timers ---- */
 
 /* What the provider's driver does with the step function. */
-static enum ls_ddl_next drive(struct world *w, struct node *n, int64_t seqno,
-                              struct ls_ddl_event ev)
+enum ls_ddl_next node_drive(struct world *w, struct node *n, int64_t seqno, struct ls_ddl_event ev)
 {
     struct ls_ddl *d = ls_ddls_find(&n->p.ddls, seqno);
     struct entry *s = &w->log[seqno];
@@ -173,7 +172,14 @@ static enum ls_ddl_next drive(struct world *w, struct node *n, int64_t seqno,
         d->since_us -= LS_DDL_PATIENCE_US;
     }
     d->may_be_long &= w->plant != PLANT_NEVER_LONG;
-    struct ls_ddl_actions a = ls_ddl_step(d, &ev);
+    d->ends_first &= w->plant != PLANT_HASTY_FINISH;
+    if (w->plant == PLANT_LATE_CANCEL && ev.type == LS_DDL_ORIGIN_TURN) {
+        d->twin = s->first;
+    }
+    struct ls_ddl_actions a = ls_ddls_step(&n->p.ddls, d, &ev);
+    if (w->plant == PLANT_ORPHAN_BUILD && a.says == LS_WORD_CANCEL && !d->own) {
+        a.says = LS_WORD_NONE;
+    }
     s->ran_long |= a.says == LS_WORD_EXECUTE && d->stage == LS_STAGE_RUNNING && n->p.own;
     if (a.says < LS_WORD_LONG && w->plant == PLANT_IMPATIENT && s->origin != n->index) {
         a.says = LS_WORD_EXECUTE;
@@ -187,7 +193,7 @@ static enum ls_ddl_next drive(struct world *w, struct node *n, int64_t seqno,
     if (a.releases) {
         release(n);
     }
-    if (ev.type == LS_DDL_END && n->p.own && ev.ending.error == 0) {
+    if (ev.type == LS_DDL_END && n->p.own && ev.ending.error == 0 && !ev.ending.builds) {
         s->acknowledged |= (a.next != LS_NEXT_WAIT && !a.closes) ||
                            (w->plant == PLANT_EARLY_ANSWER && d->says == LS_WORD_FINISH);
     }
@@ -202,13 +208,16 @@ static void deliver(struct world *w, struct node *n, int64_t seqno)
     if (e->type == E_STATEMENT) {
         const struct ls_entry at = {.seqno = seqno, .sub = {id_of(e->origin), e->incarnation, 0}};
         bool own = e->origin == n->index && e->incarnation == n->incarnation;
-        ls_ddls_add(&p->ddls,
-                    ls_ddl_of(&at, w->flags & (e->held ? ~0U : LS_WS_PROMPT), own, w->now_us),
-                    p->passed);
+        uint32_t flags =
+            (w->flags & (e->held ? ~0U : LS_WS_PROMPT)) | (e->first != 0 ? LS_WS_BUILT : 0);
+        struct ls_ddl *d = ls_ddls_add(&p->ddls, ls_ddl_of(&at, flags, own, w->now_us), p->passed);
+        if (e->first != 0) {
+            ls_ddls_pair(&p->ddls, d, e->first);
+        }
         note_statement(n, seqno);
     } else if (e->type == E_CLEARANCE) {
-        drive(w, n, e->clearance.seqno,
-              (struct ls_ddl_event){.type = LS_DDL_WORD, .word = e->clearance.word});
+        node_drive(w, n, e->clearance.seqno,
+                   (struct ls_ddl_event){.type = LS_DDL_WORD, .word = e->clearance.word});
     } else if (e->type == E_OUTCOME &&
                ls_outcomes_take(&p->outcomes, &e->outcome, seqno, &w->members) &&
                e->outcome.kind == LS_OUTCOME_RECOVERED) {
@@ -310,7 +319,7 @@ static void send_due(struct world *w, struct node *n)
 
     ls_ddls_note_time(&n->p.ddls, w->now_us, true);
     for (size_t i = 0; i < n->p.ddls.count; i++) {
-        drive(w, n, n->p.ddls.at[i].seqno, (struct ls_ddl_event){.type = LS_DDL_TICK});
+        node_drive(w, n, n->p.ddls.at[i].seqno, (struct ls_ddl_event){.type = LS_DDL_TICK});
     }
     while (primary && ls_outcomes_next_due(&n->p.outcomes, n->p.passed, w->now_us, &e.outcome)) {
         submit(w, n, e);
@@ -335,10 +344,15 @@ static void conclude(struct world *w, struct node *n, int64_t seqno)
     const unsigned error = n->p.ending.error;
     struct ls_outcome o = {.kind = LS_OUTCOME_FAILED, .seqno = seqno, .error = error};
     enum ls_ddl_next next =
-        drive(w, n, seqno, (struct ls_ddl_event){.type = LS_DDL_END, .ending = n->p.ending});
+        node_drive(w, n, seqno, (struct ls_ddl_event){.type = LS_DDL_END, .ending = n->p.ending});
 
     if (next == LS_NEXT_WAIT) {
         return;
+    }
+    if (n->p.ending.builds) {
+        build_begin(w, n, seqno);
+    } else if (w->log[seqno].first != 0 && n->p.next == LS_NEXT_EXECUTE) {
+        build_end(w, n, w->log[seqno].first);
     }
     if (next == LS_NEXT_SUCCEEDED) {
         ls_streams_statement_succeeded(&n->p.streams, seqno);
@@ -381,6 +395,21 @@ static void finish(struct world *w, struct node *n, int64_t seqno)
     n->p.step = ENDING;
 }
 
+/* Returns whether the origin's statement goes on outside the order. */
+static bool step_out(struct world *w, struct node *n, int64_t seqno)
+{
+    const struct ls_ddl_event ev = {.type = LS_DDL_LONG_WORK, .turn.can_build = true};
+
+    if (!n->p.own || !w->log[seqno].may_build || node_drive(w, n, seqno, ev) != LS_NEXT_BUILD) {
+        return false;
+    }
+    n->disk.stream_gone[seqno] = true;
+    n->p.ending = (struct ls_ddl_ending){.builds = true, .change = LS_CHANGE_NOTHING};
+    hold(n, seqno);
+    n->p.step = ENDING;
+    return true;
+}
+
 /* A stream's commit is the only write-set here that depends on a statement. */
 static int64_t seen_upto(const struct world *w, const struct node *n)
 {
@@ -414,20 +443,27 @@ static void decide(struct world *w, struct node *n, int64_t seqno)
     const struct ls_ddl_event ev = {
         .type = p->own ? LS_DDL_ORIGIN_TURN : LS_DDL_APPLIER_TURN,
         .turn = {.repeat = w->plant == PLANT_REPEAT ? LS_REPEAT_ALWAYS : e->repeat,
+                 .can_build = e->may_build && p->synced,
                  .sent_us = e->sent_us,
                  .again = p->interrupted && seqno <= p->excused,
                  .before = seqno == n->disk.marked ? n->disk.fingerprint : LS_FINGERPRINT_NONE,
                  .now = fingerprint(n, seqno),
                  .seen_upto = seen_upto(w, n)}};
 
-    p->next = drive(w, n, seqno, ev);
+    const bool yields = p->own && e->first != 0 && !p->builds[e->first].lives;
+    p->next = node_drive(w, n, seqno, yields ? (struct ls_ddl_event){.type = LS_DDL_YIELD} : ev);
     if (p->next == LS_NEXT_WAIT && w->plant == PLANT_GUESS && !p->own && !is_primary(w, n)) {
         p->next = LS_NEXT_EXECUTE;
     }
     if (p->next == LS_NEXT_WAIT) {
         return;
     }
+    if (p->next == LS_NEXT_BUILD) {
+        build_begin(w, n, seqno);
+        p->next = LS_NEXT_SKIP;
+    }
     if (!p->own) {
+        p->builds[e->first].sent = false;
         oracle_acts(w, n, seqno, p->next);
     }
     if (p->own && p->next != LS_NEXT_EXECUTE) { /* an applier takes it over */
@@ -530,7 +566,7 @@ static void step(struct world *w, struct node *n)
         decide(w, n, seqno);
         break;
     case RUNNING:
-        if (n->p.ticks-- == 0) {
+        if (n->p.ticks-- == 0 && !step_out(w, n, seqno)) {
             finish(w, n, seqno);
         }
         break;
@@ -562,6 +598,7 @@ void node_tick(struct world *w, struct node *n)
     follow_votes(w, n);
     if (w->now_us >= n->stalled_until_us && !p->left) {
         replace_tick(w, n);
+        build_tick(w, n);
         step(w, n);
     }
     if (draw(w, 20) == 0) {

@@ -24,7 +24,7 @@ static enum ls_clearance_word decision(const struct world *w, int64_t seqno, int
         }
         claimed = claimed || c->word == LS_WORD_CLAIM;
         if (c->word != LS_WORD_CLAIM && !(claimed && c->word == LS_WORD_WITHDRAW)) {
-            return c->word == LS_WORD_WITHDRAW ? LS_WORD_SKIP : c->word;
+            return c->word == LS_WORD_WITHDRAW || c->word == LS_WORD_BUILD ? LS_WORD_SKIP : c->word;
         }
     }
     return LS_WORD_NONE;
@@ -53,6 +53,9 @@ void oracle_acts(struct world *w, const struct node *n, int64_t seqno, enum ls_d
     }
     if (as == LS_NEXT_ABANDON && (e->acknowledged || !has_word(w, seqno, LS_WORD_LONG))) {
         oracle_fail(w, "abandoned", "a client may have seen an abandoned statement succeed", seqno);
+    }
+    if (word == LS_WORD_EXECUTE && e->behaviour == FAILS_IF_BUILT) {
+        oracle_fail(w, "built", "a statement whose build has failed is executed", seqno);
     }
     if (e->held && decision(w, seqno, n->p.delivered) != word) {
         oracle_fail(w, "guess", "a node acts on a statement that its log has not decided so",
@@ -116,6 +119,15 @@ void oracle_end(struct world *w)
 
         if (!is_settled(n) || n->p.passed != w->last || n->disk.marks > 0) {
             oracle_fail(w, "live", "a node is not Synced after the faults", n->p.passed + 1);
+        }
+        if (build_any_lives(w, n)) {
+            oracle_fail(w, "orphan", "a build never ends", n->p.passed);
+        }
+        for (int64_t seqno = 1; seqno <= w->last; seqno++) {
+            if (w->log[w->log[seqno].first].cancelled && n->disk.effect[seqno] != ABSENT &&
+                !w->recovered) {
+                oracle_fail(w, "cancelled", "a cancelled statement has taken effect", seqno);
+            }
         }
         for (int64_t seqno = 1; seqno <= w->last && w->recovered && w->claims; seqno++) {
             const struct entry *e = &w->log[seqno];

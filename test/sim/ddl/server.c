@@ -31,7 +31,7 @@ unsigned server_finish(struct node *n, const struct entry *e, int64_t seqno, boo
 {
     enum behaviour b = e->behaviour >= REFUSES && !own ? SUCCEEDS : e->behaviour;
 
-    if (b == FAILS_ON_ONE && n->index == e->victim) {
+    if (b == FAILS_IF_BUILT || (b == FAILS_ON_ONE && n->index == e->victim)) {
         return ERROR_LOCAL;
     }
     n->disk.stream_gone[seqno] |= b != REFUSES;

@@ -235,6 +235,11 @@ static void send_statement(struct world *w, const struct node *n)
         e.behaviour != FAILS_ON_ONE && !server_has_changed_nothing(&e)) {
         e.repeat = LS_REPEAT_NEVER; /* it is not atomic */
     }
+    if (w->builds && e.behaviour == SUCCEEDS) {
+        e.may_build = e.held = true;
+        e.repeat = LS_REPEAT_IF_UNCHANGED;
+        e.ticks *= 2; /* some are too late to leave the order */
+    }
     submit(w, n, e);
 }
 
@@ -320,7 +325,7 @@ static bool is_quiet(const struct world *w)
         const struct process *p = &w->nodes[i].p;
         if (!p->synced || p->step != IDLE || p->passed != w->last || p->unconfirmed > 0 ||
             p->replacing != NOT_REPLACING || p->outcomes.unsent.count > 0 ||
-            p->outcomes.unchecked.count > 0) {
+            p->outcomes.unchecked.count > 0 || build_any_lives(w, &w->nodes[i])) {
             return false;
         }
     }
@@ -333,6 +338,7 @@ void world_run(struct world *w)
     w->count = 2 + (int)draw(w, NODES_MAX - 1);
     const unsigned format = draw(w, 2) == 0 ? 5 : 3 + draw(w, 2);
     w->flags = ls_ddl_flags_of_format(format);
+    w->builds = format == 5 && w->seed % 2 == 1; /* format 7 adds only these */
     w->claims = (w->flags & LS_WS_CLAIMS) != 0;
     const uint32_t fault_one_in = draw(w, 4) == 0 ? 0 : 20 + draw(w, 100);
     w->hiccups = fault_one_in == 0 && w->claims && draw(w, 2) == 0;

@@ -1,0 +1,41 @@
+/* Decides from the members' reports when the origin of a build orders its last step. A wrong answer
+ * costs time, never data: a node that is not ready finishes later. Pure functions. */
+#ifndef LS_PROVIDER_DDL_RULES_BUILDERS_H
+#define LS_PROVIDER_DDL_RULES_BUILDERS_H
+
+#include "gcomm/core/config.h"
+#include "plugin/records/build_report.h"
+
+#define LS_BUILD_SILENCE_US 10000000 /* then a member is not waited for */
+
+struct ls_builder_seen {
+    struct ls_uuid id;
+    uint64_t incarnation;
+    struct ls_build_progress progress;
+    int64_t heard_us;
+};
+
+struct ls_builders {
+    int64_t since_us; /* from when this node could hear reports */
+    size_t count;
+    struct ls_builder_seen at[LS_MAX_MEMBERS];
+};
+
+/* Replaces that member's last report, or the oldest one if there is no room. */
+void ls_builders_note(struct ls_builders *all, const struct ls_builder_seen *seen);
+/* Returns NULL if the member's present process has not reported. */
+const struct ls_builder_seen *ls_builders_find(const struct ls_builders *all,
+                                               const struct ls_member *m);
+
+struct ls_builders_verdict {
+    bool waits;
+    const struct ls_member *failed; /* NULL: none has */
+    uint32_t error;
+};
+
+/* Replicas, arbitrators and the origin itself do not count. */
+struct ls_builders_verdict ls_builders_judge(const struct ls_builders *all,
+                                             const struct ls_config *members,
+                                             const struct ls_uuid *origin, int64_t now_us);
+
+#endif
