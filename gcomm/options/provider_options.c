@@ -718,6 +718,8 @@ void ls_provider_options_get(struct ls_provider_options *po, struct ls_provider_
     out->causal_read_timeout_us = ls_options_get_period_us(o, "repl.causal_read_timeout");
     out->vote_policy = get_at_most(o, "gcs.vote_policy", UINT8_MAX);
     out->vote_upto = ls_options_get_int(o, "recovery.vote_upto");
+    out->ddl_build_ahead = ls_options_get_bool(o, "ddl.build_ahead");
+    out->ddl_build_min_size = ls_options_get_int(o, "ddl.build_min_size");
     out->ddl_reports_unsafe = strcasecmp(ls_options_get_text(o, "ddl.unsafe"), "report") == 0;
     out->cert_log_conflicts = ls_options_get_bool(o, "cert.log_conflicts");
     out->cert_optimistic_pa = ls_options_get_bool(o, "cert.optimistic_pa");

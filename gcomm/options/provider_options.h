@@ -62,7 +62,9 @@ struct ls_provider_settings {
     bool read_auto;             /* read.mode=auto */
     bool managed;               /* cluster.managed */
     bool commit_early;
-    bool ack_all;            /* ack.level=all */
+    bool ack_all; /* ack.level=all */
+    int64_t ddl_build_min_size;
+    bool ddl_build_ahead;
     bool ddl_reports_unsafe; /* ddl.unsafe=report */
     bool ack_applied;        /* ack.level=applied */
 

@@ -8,6 +8,7 @@
 #include "plugin/provider/client/taken_back.h"
 #include "plugin/provider/connect.h"
 #include "plugin/provider/context.h"
+#include "plugin/provider/ddl/build/builds.h"
 #include "plugin/provider/ddl/change.h"
 #include "plugin/provider/ddl/compare.h"
 #include "plugin/provider/ddl/origin/prepare.h"
@@ -85,6 +86,7 @@ static void init_parts(struct ls_provider *p, int64_t position)
     ls_stored_start(p);
     ls_compare_start(p);
     ls_surveys_start(p);
+    ls_builds_start(p);
     p->client->deadlocks = ls_deadlocks_start(p);
 }
 
@@ -92,6 +94,7 @@ static void destroy_parts(struct ls_provider *p)
 {
     ls_taken_back_stop();
     ls_surveys_stop(p);
+    ls_builds_stop(p);
     ls_deadlocks_stop(p->client->deadlocks);
     ls_compare_stop(p);
     ls_stored_stop(p);

@@ -9,6 +9,7 @@
 #include "plugin/provider/admin/site.h"
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/context.h"
+#include "plugin/provider/ddl/build/builds.h"
 #include "plugin/provider/ddl/change.h"
 #include "plugin/provider/ddl/report.h"
 #include "plugin/provider/delivery/context.h"
@@ -148,6 +149,9 @@ static enum ls_rc pass_to_engine(struct ls_provider *p, struct ls_engine *e, con
     }
     if (strcmp(name, "ddl.dismiss") == 0) {
         return ls_outcome_dismiss(p, value, err);
+    }
+    if (strcmp(name, "ddl.cancel") == 0) {
+        return ls_builds_cancel(p, value, err);
     }
     if (strcmp(name, "ddl.change") == 0) {
         return ls_change_request(p, value, err);

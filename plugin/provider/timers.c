@@ -3,6 +3,7 @@
 
 #include "plugin/provider/apply/votes.h"
 #include "plugin/provider/context.h"
+#include "plugin/provider/ddl/build/builds.h"
 #include "plugin/provider/ddl/change.h"
 #include "plugin/provider/ddl/driver.h"
 #include "plugin/provider/ddl/report.h"
@@ -146,6 +147,7 @@ void ls_timers_often(void *ctx)
     ls_engine_events_watch(p, &p->root->events);
     ls_votes_ask_again(ctx);
     ls_ddl_tick(ctx);
+    ls_builds_tick(ctx);
     ls_outcome_send_due(ctx);
 }
 

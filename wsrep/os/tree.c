@@ -83,6 +83,13 @@ enum ls_rc ls_tree_make_dir(const char *path, unsigned mode, struct ls_error *er
                            : ls_error_errno(err, errno, "cannot create %s", path);
 }
 
+int64_t ls_tree_file_size(const char *path)
+{
+    struct stat st;
+
+    return stat(path, &st) == 0 ? st.st_size : -1;
+}
+
 enum ls_rc ls_tree_mode(const char *path, unsigned *mode, struct ls_error *err)
 {
     struct stat st;

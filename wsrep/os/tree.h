@@ -30,6 +30,9 @@ enum ls_rc ls_tree_make_dir(const char *path, unsigned mode, struct ls_error *er
 #define LS_TREE_PRIVATE 0700U /* a mode: for its owner alone */
 /* The permissions of a file or directory, as a mode. */
 enum ls_rc ls_tree_mode(const char *path, unsigned *mode, struct ls_error *err);
+/* The size of a file; -1 if it is missing or cannot be read. The file is not opened, because
+ * closing it would release the locks that this process has on it. */
+int64_t ls_tree_file_size(const char *path);
 /* Removes a file, or a directory with all that it holds on its file system. Follows no link. LS_OK
  * also if it is missing. */
 enum ls_rc ls_tree_remove(const char *path, struct ls_error *err);

@@ -7,6 +7,8 @@
 #include "plugin/provider/apply/progress.h"
 #include "plugin/provider/apply/reapply.h"
 #include "plugin/provider/apply/votes.h"
+#include "plugin/provider/ddl/build/builder.h"
+#include "plugin/provider/ddl/build/fence.h"
 #include "plugin/provider/ddl/change.h"
 #include "plugin/provider/ddl/change_guard.h"
 #include "plugin/provider/ddl/change_statement.h"
@@ -133,6 +135,21 @@ bool ls_apply_present(struct ls_provider *p, void *recv_ctx, const wsrep_ws_hand
     return ok;
 }
 
+static bool present_or_build(struct ls_provider *p, const struct ls_builder_call *c,
+                             struct ls_remote *r)
+{
+    if (r->toi.builds) {
+        return ls_builder_start(p, c, &r->toi);
+    }
+    if (r->toi.finishes) {
+        return ls_builder_finish(p, c, &r->toi);
+    }
+    if (!r->statement) {
+        ls_build_fence_yield_to_rows(p, c->data);
+    }
+    return ls_apply_present(p, c->recv_ctx, c->handle, c->flags, &c->data, &c->meta, c->exit_loop);
+}
+
 static bool call_server(struct ls_provider *p, void *recv_ctx, const struct ls_item *item,
                         struct ls_remote *r, wsrep_bool_t *exit_loop)
 {
@@ -186,7 +203,9 @@ static bool call_server(struct ls_provider *p, void *recv_ctx, const struct ls_i
     ls_running_set_statement(isolated);
     ls_running_fragment(item->stream && (flags & LS_WS_ROLLBACK) == 0);
     ls_node_binlog_apply_begin(p, item->seqno);
-    bool ok = ls_apply_present(p, recv_ctx, &handle, flags, &data, &meta, exit_loop);
+    const struct ls_builder_call call = {ls_apply_present, recv_ctx, &handle, flags, data, meta,
+                                         exit_loop};
+    bool ok = present_or_build(p, &call, r);
     ls_node_binlog_apply_end();
     if (isolated) {
         ls_remote_toi_end(p, &r->toi, r->voted);

@@ -62,6 +62,7 @@ struct ls_apply_context {
     _Atomic int64_t unlogged_error; /* ls_outcomes_first_unlogged(), for threads without the lock */
     struct ls_compare *compare;     /* ddl/compare.h */
     struct ls_surveys *surveys;     /* ddl/surveys.h */
+    struct ls_builds *builds;       /* ddl/build/builds.h */
     /* Shows the server a non-primary view ahead of its place in the queue (ddl/driver.h). */
     void (*show_cut_off)(struct ls_provider *p, void *recv_ctx);
     /* Write-sets up to it may have been applied before a crash. Written by the applier that holds

@@ -441,6 +441,9 @@ wsrep_status_t ls_commit_order_enter(wsrep_t *self, const wsrep_ws_handle_t *han
     if (kind == NULL) {
         return WSREP_TRX_MISSING;
     }
+    if (*kind == LS_HANDLE_UNORDERED) {
+        return WSREP_OK;
+    }
     int64_t seqno = meta->gtid.seqno;
     int64_t at = ls_monitor_position(&p->commit_order);
     atomic_fetch_add(&p->counters.commit_enters, 1);
@@ -481,6 +484,9 @@ wsrep_status_t ls_commit_order_leave(wsrep_t *self, const wsrep_ws_handle_t *han
 
     if (kind == NULL) {
         return WSREP_TRX_MISSING;
+    }
+    if (*kind == LS_HANDLE_UNORDERED) {
+        return WSREP_OK;
     }
     ls_unsynced_commit_ask(false);
     if (error != NULL && error->len > 0) {

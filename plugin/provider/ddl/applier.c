@@ -2,6 +2,7 @@
  * as one that does nothing. */
 #include "plugin/provider/ddl/applier.h"
 
+#include "plugin/provider/ddl/build/fence.h"
 #include "plugin/provider/ddl/mark.h"
 #include "plugin/provider/ddl/report.h"
 #include "plugin/provider/ddl/session_settings.h"
@@ -24,6 +25,7 @@ static struct ls_ddl_turn turn_of(struct ls_provider *p, const struct ls_ddl_run
     const struct ls_ddl_files saved = ls_saved_state_ddl_files(p->data.saved);
     struct ls_ddl_turn turn = {.repeat =
                                    (enum ls_ddl_repeat)ls_note_repeat(r->note.ptr, r->note.len),
+                               .can_build = atomic_load(&p->state.phase) >= LS_PHASE_JOINED,
                                .again = r->seqno <= ls_ddl_mark_interrupted(p)};
     struct ls_definitions now;
 
@@ -38,7 +40,8 @@ static struct ls_ddl_turn turn_of(struct ls_provider *p, const struct ls_ddl_run
 static void log_decision(long long seqno, enum ls_ddl_next next, const struct ls_ddl_turn *turn)
 {
     if (next == LS_NEXT_SKIP) {
-        ls_info("Skipping the DDL statement with seqno %lld: its origin has refused it, or has not "
+        ls_info("Skipping the DDL statement with seqno %lld: its origin has refused it, has put it "
+                "off, or has not "
                 "answered in time",
                 seqno);
     } else if (next == LS_NEXT_ABANDON) {
@@ -134,10 +137,15 @@ bool ls_remote_toi_decide(struct ls_provider *p, void *recv_ctx, const struct ls
     }
     log_decision(t->run.seqno, next, &ev.turn);
     t->again = ev.turn.again;
-    t->skipped = next == LS_NEXT_SKIP;
-    const char *text = next == LS_NEXT_EXECUTE ? NULL
-                       : next == LS_NEXT_DROP  ? drop
-                                               : LS_STATEMENT_NOTHING;
+    t->builds = next == LS_NEXT_BUILD;
+    t->finishes = next == LS_NEXT_EXECUTE && (view->header.flags & LS_WS_BUILT) != 0;
+    t->skipped = next == LS_NEXT_SKIP || t->builds;
+    if (next != LS_NEXT_SKIP && !t->finishes) {
+        ls_build_fence_yield_to_statement(p, t->run.note, t->run.events);
+    }
+    const char *text = next == LS_NEXT_EXECUTE || t->builds ? NULL
+                       : next == LS_NEXT_DROP               ? drop
+                                                            : LS_STATEMENT_NOTHING;
     ls_remote_toi_reword(t, text, data);
     return true;
 }

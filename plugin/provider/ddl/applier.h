@@ -14,7 +14,9 @@ struct ls_remote_toi {
     struct ls_ddl_run run;
     void *rewritten; /* the events that are applied; NULL: the write-set's own */
     bool skipped;
-    bool again; /* the recovery source may have executed it before */
+    bool builds;   /* it is skipped, and *data has the statement for build/builder.h */
+    bool finishes; /* it is executed, and a builder may have its table */
+    bool again;    /* the recovery source may have executed it before */
     struct ls_error_watch watch;
 };
 

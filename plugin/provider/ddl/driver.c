@@ -36,12 +36,17 @@ void ls_ddl_connect(struct ls_provider *p)
     ls_mutex_unlock(&p->lock);
 }
 
-void ls_ddl_ordered(struct ls_provider *p, const struct ls_entry *e, uint32_t flags, bool own)
+void ls_ddl_ordered(struct ls_provider *p, const struct ls_entry *e, const struct ls_ws_header *h,
+                    bool own)
 {
     int64_t applied = ls_monitor_position(&p->apply_order);
 
     ls_mutex_lock(&p->lock);
-    ls_ddls_add(&p->apply->ddls, ls_ddl_of(e, flags, own, ls_clock_us()), applied);
+    struct ls_ddl *d =
+        ls_ddls_add(&p->apply->ddls, ls_ddl_of(e, h->flags, own, ls_clock_us()), applied);
+    if ((h->flags & LS_WS_BUILT) != 0) {
+        ls_ddls_pair(&p->apply->ddls, d, (int64_t)h->trx_id);
+    }
     ls_mutex_unlock(&p->lock);
 }
 
@@ -88,7 +93,7 @@ static enum ls_ddl_next step(struct ls_provider *p, struct ls_ddl *d, struct ls_
 
     ev->members = is_primary(p) ? &p->cluster.config : NULL;
     ev->turn.seen_upto = atomic_load(&p->apply->seen_upto);
-    struct ls_ddl_actions a = ls_ddl_step(d, ev);
+    struct ls_ddl_actions a = ls_ddls_step(&p->apply->ddls, d, ev);
     if (ls_replica_is(p) && !d->own) { /* its slow link must not end a voter's statement */
         a.says = LS_WORD_NONE;
     }
@@ -142,7 +147,8 @@ void ls_ddl_gap(struct ls_provider *p)
 
     ls_mutex_lock(&p->lock);
     for (size_t i = 0; i < p->apply->ddls.count; i++) {
-        const struct ls_ddl *d = &p->apply->ddls.at[i];
+        struct ls_ddl *d = &p->apply->ddls.at[i];
+        d->build = LS_BUILD_NONE; /* its end may be in the gap */
         needed = needed || d->left_open ||
                  (d->state <= LS_CLEARANCE_CLAIMED && applied >= 0 && d->seqno > applied);
     }

@@ -8,11 +8,13 @@
 #include "plugin/records/step.h"
 
 struct ls_provider;
+struct ls_ws_header;
 
 /* At each connection. */
 void ls_ddl_connect(struct ls_provider *p);
 /* [D] A TOI statement has passed certification. */
-void ls_ddl_ordered(struct ls_provider *p, const struct ls_entry *e, uint32_t flags, bool own);
+void ls_ddl_ordered(struct ls_provider *p, const struct ls_entry *e, const struct ls_ws_header *h,
+                    bool own);
 /* [D] */
 void ls_ddl_deliver(struct ls_provider *p, const struct ls_clearance *c);
 /* [D] The stream does not continue where it ended, and may lack a word that this node needs. If so,

@@ -5,6 +5,7 @@
 #include "plugin/provider/apply/context.h"
 #include "plugin/provider/apply/progress.h"
 #include "plugin/provider/apply/votes.h"
+#include "plugin/provider/ddl/build/builds.h"
 #include "plugin/provider/ddl/compare.h"
 #include "plugin/provider/ddl/driver.h"
 #include "plugin/provider/ddl/report.h"
@@ -227,11 +228,13 @@ static struct certified read_writeset(struct ls_provider *p, const struct ls_str
     }
     ws.passed_keys = view.key_count;
     if ((ws.header.flags & LS_WS_ISOLATION) != 0) {
-        ls_ddl_ordered(p, e, ws.header.flags, is_of_this_connection(p, e));
+        ls_ddl_ordered(p, e, &ws.header, is_of_this_connection(p, e));
         ls_streams_statement(&p->streams, e->seqno, &view);
     }
     if ((ws.header.flags & LS_WS_CHANGE) != 0) {
         ls_deferred_follow(p, &view);
+    } else {
+        ls_builds_deliver_writeset(p, e->seqno, &view);
     }
     return ws;
 }
@@ -278,6 +281,8 @@ static void deliver_result(struct ls_provider *p, const struct ls_entry *e)
         break;
     case LS_RESULT_CLEARANCE:
         ls_ddl_deliver(p, &r.clearance);
+        ls_builds_deliver_word(p, &r.clearance);
+        ls_deferred_release(p, atomic_load(&p->delivered_seqno));
         break;
     case LS_RESULT_OUTCOME:
         ls_outcome_deliver(p, e, &r.outcome);
@@ -289,6 +294,7 @@ static void deliver_result(struct ls_provider *p, const struct ls_entry *e)
         ls_surveys_deliver(p, e, &r.survey);
         break;
     case LS_RESULT_BUILD:
+        ls_builds_deliver_report(p, e, &r.build);
         break;
     }
 }

@@ -38,6 +38,7 @@ static const struct guarantee {
     {LS_FOR_PURGE, "purge", "DDL may stop InnoDB's purge, and memory then grows"},
     {LS_FOR_TRIGGERS, "triggers", "CREATE TRIGGER under writers may fail on this node only"},
     {LS_FOR_ALTER, "alter", "lockstepctl alter may hold up commits for seconds, again and again"},
+    {LS_FOR_BUILD, "build-ahead", "a long ALTER TABLE stops all writes, and KILL does not end it"},
     {LS_FOR_RECOVERY, "recovery", "a crash costs an SST unless --wsrep_start_position is given"},
     {LS_FOR_LOCK_RETRY, "lock-retry", "an applier may wait for innodb_lock_wait_timeout"},
     {LS_FOR_EARLY_REFUSAL, "early-refusal",

@@ -27,6 +27,13 @@ static bool read_statement(struct ls_provider *p, int64_t seqno, struct ls_long_
         snprintf(d->table, sizeof(d->table), "%s%s%s", subject.schema,
                  subject.schema[0] != '\0' ? "." : "", subject.table);
         ls_ordered_origin(p, &o, d->node);
+        ls_mutex_lock(&p->lock);
+        snprintf(d->reason, sizeof(d->reason), "%s",
+                 (o.view.header.flags & LS_WS_BUILT) != 0
+                     ? "this node had not finished its table in time"
+                 : p->alter.blocker == seqno ? p->alter.reason
+                                             : "");
+        ls_mutex_unlock(&p->lock);
     }
     ls_ordered_close(p, &o);
     return is_ddl;
@@ -45,8 +52,9 @@ static void report_begin(struct ls_provider *p, const struct ls_long_ddl *d)
     char what[WHAT_SIZE];
 
     ls_info("Long DDL: %s has been running for %d s. Commits to all tables wait until it "
-            "ends. " LS_LONG_DDL_ADVICE,
-            describe(d, what), LS_LONG_DDL_US / 1000000);
+            "ends%s%s. " LS_LONG_DDL_ADVICE,
+            describe(d, what), LS_LONG_DDL_US / 1000000, d->reason[0] != '\0' ? ", because " : "",
+            d->reason);
     ls_timeline_add(&p->timeline, "ddl", LS_TIMELINE_WARNING,
                     "%s is holding all commits. " LS_LONG_DDL_ADVICE, what);
 }
@@ -66,6 +74,8 @@ void ls_long_ddl_sample(struct ls_provider *p, int64_t seqno, int64_t waited_us)
 {
     struct ls_long_ddl d = p->long_ddl;
 
+    atomic_store(&p->alter.percent,
+                 atomic_load(&p->alter.is_in_place) ? ls_innodb_alter_percent(&p->innodb) : 0);
     if (d.seqno != 0 && (d.seqno != seqno || waited_us == 0)) {
         report_end(p, &d);
         d.seqno = 0;

@@ -234,6 +234,15 @@ struct ls_stall {
     size_t big_count; /* [D] */
 };
 
+/* What ddl/build/builds.h and long_ddl.h tell each other. */
+struct ls_alter_news {
+    atomic_bool is_in_place; /* a build works in place here, so `percent` is sampled */
+    atomic_uint percent;
+    int64_t
+        blocker; /* the last long statement that was not built ahead; under `lock`, like the next */
+    char reason[LS_SUMMARY_SIZE];
+};
+
 /* See long_ddl.h. Guarded by `lock`; the thread of stall.h writes it. */
 struct ls_long_ddl {
     int64_t seqno; /* 0: there is none */
@@ -242,6 +251,7 @@ struct ls_long_ddl {
     char statement[LS_SUMMARY_SIZE];
     char table[2 * LS_SUMMARY_SIZE]; /* "schema.table"; empty if it names none */
     char node[LS_NAME_SIZE];         /* its origin */
+    char reason[LS_SUMMARY_SIZE];    /* why it is not built ahead; may be empty */
 };
 
 /* See change.h. Guarded by its own `lock`, which is taken before the provider's; except the
@@ -303,6 +313,7 @@ struct ls_provider {
     struct ls_stored_watch stored;
     struct ls_node_binlog binlog;
     struct ls_long_ddl long_ddl;
+    struct ls_alter_news alter;
     struct ls_open_change change;
 
     /* Each upper folder defines its own state in its context.h, out of reach of the ones below. */

@@ -66,7 +66,11 @@ enum ls_trx_state {
 
 /* What the server's opaque handle points to; the first field of struct ls_trx and of a remote
  * event, so that commit_order_* can tell them apart. */
-enum ls_handle_kind { LS_HANDLE_LOCAL = 0x10ca1, LS_HANDLE_REMOTE = 0x4e307e };
+enum ls_handle_kind {
+    LS_HANDLE_LOCAL = 0x10ca1,
+    LS_HANDLE_REMOTE = 0x4e307e,
+    LS_HANDLE_UNORDERED = 0xb011d, /* of a call that takes no turn (ddl/build/builder.h) */
+};
 
 struct ls_trx {
     enum ls_handle_kind kind;

@@ -4,7 +4,9 @@
 #include "plugin/provider/apply/apply.h"
 #include "plugin/provider/apply/context.h"
 #include "plugin/provider/apply/progress.h"
+#include "plugin/provider/ddl/build/builder.h"
 #include "plugin/provider/ddl/report.h"
+#include "plugin/provider/mariadb/server/isolation.h"
 #include "plugin/provider/mariadb/server/table_locks.h"
 #include "plugin/provider/mariadb/server/victim.h"
 #include "plugin/provider/node/fatal.h"
@@ -146,6 +148,22 @@ static bool is_exit_owed(struct ls_provider *p)
     return owed > 0;
 }
 
+/* Returns true if this thread was started to build a table, and has nothing more to do. A change of
+ * wsrep_slave_threads counts a builder as an applier, so it may have to stay. */
+static bool was_only_builder(struct ls_provider *p, void *recv_ctx)
+{
+    wsrep_bool_t exit_loop = false;
+
+    if (!ls_builder_serve(p, recv_ctx, &exit_loop)) {
+        return false;
+    }
+    ls_mutex_lock(&p->lock);
+    const bool is_spare =
+        !p->link.connected || p->recv->receivers >= ls_isolation_wanted_appliers();
+    ls_mutex_unlock(&p->lock);
+    return exit_loop || is_spare;
+}
+
 wsrep_status_t ls_recv_loop(wsrep_t *self, void *recv_ctx)
 {
     struct ls_provider *p = ls_node_of(self);
@@ -153,6 +171,9 @@ wsrep_status_t ls_recv_loop(wsrep_t *self, void *recv_ctx)
     struct ls_item item;
     bool final = false;
 
+    if (was_only_builder(p, recv_ctx)) {
+        return WSREP_OK;
+    }
     if (!enter(p)) {
         return WSREP_FATAL;
     }

@@ -6,6 +6,7 @@
 #include "plugin/provider/apply/context.h"
 #include "plugin/provider/apply/progress.h"
 #include "plugin/provider/apply/votes.h"
+#include "plugin/provider/ddl/build/builds.h"
 #include "plugin/provider/ddl/change.h"
 #include "plugin/provider/ddl/compare.h"
 #include "plugin/provider/ddl/dropped_tables.h"
@@ -627,6 +628,7 @@ void ls_views_final(struct ls_provider *p, void *recv_ctx, struct ls_item *item)
     }
     ls_compare_halt(p);
     ls_surveys_halt(p);
+    ls_builds_halt(p);
     ls_ddl_mark_disconnected(p);
     if (!p->recv->no_state && !atomic_load(&p->state.inconsistent)) {
         /* Without save_final() the next start is as after a crash, and takes the position from the

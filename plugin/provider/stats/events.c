@@ -43,6 +43,7 @@ json_t *ls_event_long_ddl(struct ls_provider *p)
         ls_rows_set_number(o, "seconds", (ls_clock_us() - d.since_us) / 1000000);
         ls_rows_set_number(o, "seqno", d.seqno);
         ls_rows_set_text(o, "node", d.node);
+        ls_rows_set_text(o, "reason", d.reason);
         ls_rows_set_text(o, "advice", LS_LONG_DDL_ADVICE);
     }
     return o;

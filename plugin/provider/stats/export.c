@@ -7,6 +7,7 @@
 #include "plugin/provider/mariadb/server/services.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/storage.h"
+#include "plugin/provider/stats/builds.h"
 #include "plugin/provider/stats/conflicts.h"
 #include "plugin/provider/stats/events.h"
 #include "plugin/provider/stats/jobs.h"
@@ -433,6 +434,7 @@ static void add_events(struct ls_provider *p, struct text *t)
     if (ddl == NULL) {
         more(t, "null");
     }
+    add_json(t, "ddl_builds", ls_stats_builds(p));
     add_json(t, "ddl_mismatches", ls_event_ddl_mismatches(p));
     int64_t compared = ls_compare_upto(p); /* first, so that the list has its results */
     size_t differences = 0;

@@ -1,6 +1,7 @@
 /* Keeps DONATE items out of the apply queue until a schema change has ended; see deferred.h. */
 #include "plugin/provider/transfer/deferred.h"
 
+#include "plugin/provider/ddl/build/builds.h"
 #include "plugin/provider/node/gate.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/transfer/donation.h"
@@ -9,6 +10,7 @@
 #include "wsrep/base/logger.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 static void queue(struct ls_provider *p, const struct ls_item *item)
 {
@@ -18,14 +20,26 @@ static void queue(struct ls_provider *p, const struct ls_item *item)
     ls_queue_put(&p->queue, item);
 }
 
+/* Any other method than mariabackup takes a global read lock. That would wait for a build, and all
+ * writers of this node behind it. */
+static bool must_wait(struct ls_provider *p, const struct ls_donation *d)
+{
+    static const char online[] = "mariabackup";
+
+    return atomic_load(&p->change.delivering) ||
+           ((d->size < sizeof(online) || memcmp(d->request, online, sizeof(online)) != 0) &&
+            ls_builds_outlast_delivery(p));
+}
+
 void ls_deferred_donate(struct ls_provider *p, const struct ls_item *item)
 {
     struct ls_open_change *c = &p->change;
 
-    if (!atomic_load(&c->delivering) || item->donation->bypass_at != LS_SEQNO_UNDEFINED) {
+    if (!must_wait(p, item->donation) || item->donation->bypass_at != LS_SEQNO_UNDEFINED) {
         queue(p, item);
     } else if (c->donation_count < LS_MAX_MEMBERS) {
-        ls_info("The SST waits for the end of the schema change in wsrep_schema_change");
+        ls_info("The SST waits for the end of the schema change in wsrep_schema_change or "
+                "lockstep_ddl_builds");
         c->donations[c->donation_count++] = *item;
     } else { /* a donor is not chosen again, so no cluster comes here */
         free(item->donation);
@@ -62,7 +76,7 @@ void ls_deferred_release(struct ls_provider *p, int64_t seqno)
 {
     struct ls_open_change *c = &p->change;
 
-    while (!atomic_load(&c->delivering) && c->donation_count > 0) {
+    while (c->donation_count > 0 && !must_wait(p, c->donations[c->donation_count - 1].donation)) {
         struct ls_item *item = &c->donations[--c->donation_count];
         item->seqno = seqno;
         queue(p, item);

@@ -15,7 +15,8 @@ void ls_deferred_donate(struct ls_provider *p, const struct ls_item *item);
 void ls_deferred_check_joiners(struct ls_provider *p);
 /* A record has passed certification, and is not queued yet. */
 void ls_deferred_follow(struct ls_provider *p, const struct ls_ws_view *view);
-/* That record is queued. If it ends the change, the donations follow it. */
+/* That record is queued, or a word is delivered. If it ends the change or a build (rule 62), the
+ * donations follow it. */
 void ls_deferred_release(struct ls_provider *p, int64_t seqno);
 
 #endif

@@ -124,7 +124,8 @@ static enum ls_unsafety examine_table(const struct ls_sql_text *text,
     const bool own_values = needs.source != NULL || needs.seeds || needs.counter;
     bool has_rows = false;
 
-    if ((!own_values && !needs.order && !needs.rows) || ls_table_facts_lacks_lock()) {
+    out->rests_on_rows = own_values || needs.order || needs.rows;
+    if (!out->rests_on_rows || ls_table_facts_lacks_lock()) {
         return LS_SAFE_NOW;
     }
     const unsigned error =

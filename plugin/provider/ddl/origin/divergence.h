@@ -31,6 +31,7 @@ struct ls_unsafe_finding {
     char reason[LS_UNSAFE_REASON_SIZE];
     /* For the two that depend on the copies. The caller frees its query. */
     struct ls_copies_question question;
+    bool rests_on_rows; /* the result may change with a write to the table */
 };
 
 /* keys, events: as the server has passed them. */

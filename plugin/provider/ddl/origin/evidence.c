@@ -113,7 +113,9 @@ struct ls_ddl_ending ls_evidence_after(struct ls_provider *p, const struct ls_lo
     const bool by_own_rows = ls_ddl_has_failed_by_own_rows(&t->run, e.error);
     e.incidental =
         ls_ddl_is_incidental(p, e.error) && !by_own_rows && !ls_session_creates_in_vain();
-    e.change = (e.refused || by_own_rows) && held ? change_of(p, t) : LS_CHANGE_UNKNOWN;
+    e.change = (e.refused || by_own_rows || (t->flags & LS_WS_BUILT) != 0) && held
+                   ? change_of(p, t)
+                   : LS_CHANGE_UNKNOWN;
     e.by_own_rows = by_own_rows && e.change == LS_CHANGE_NOTHING;
     e.unsure = e.error == 0 && may_have_cleared_error(p, t);
     return e;

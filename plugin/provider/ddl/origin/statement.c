@@ -6,7 +6,9 @@
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/client/locked.h"
 #include "plugin/provider/client/submit.h"
+#include "plugin/provider/ddl/build/fence.h"
 #include "plugin/provider/ddl/mark.h"
+#include "plugin/provider/ddl/origin/ahead.h"
 #include "plugin/provider/ddl/origin/evidence.h"
 #include "plugin/provider/ddl/origin/table_fence.h"
 #include "plugin/provider/ddl/origin/unsafe.h"
@@ -25,6 +27,8 @@
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/replica.h"
 #include "plugin/provider/node/state.h"
+#include "plugin/records/old_formats.h"
+#include "wsrep/base/assert.h"
 
 #include "gcomm/log/segment.h"
 #include "plugin/provider/mariadb/server/session.h"
@@ -32,6 +36,7 @@
 #include "wsrep/os/clock.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 /* What the server has passed to to_execute_start. */
 struct request {
@@ -41,6 +46,7 @@ struct request {
     const wsrep_buf_t *action;
     size_t action_count;
     uint32_t flags;
+    int64_t first; /* the build that it finishes; 0: none */
 };
 
 /* The server calls start and end on one thread, with no other TOI statement between them. */
@@ -96,7 +102,8 @@ static enum ls_rc build(struct ls_provider *p, struct ls_trx *toi, const struct 
     ls_ws_set_max_size(toi->builder, atomic_load(&p->client->max_ws_size));
     enum ls_rc rc = ls_submit_add_keys(toi->builder, r->keys, r->key_count, LS_KEY_EXCLUSIVE);
     for (size_t i = 0; i < r->action_count && rc == LS_OK; i++) {
-        rc = add_action(p, toi, &r->action[i]);
+        rc = r->first != 0 ? ls_ws_add_data(toi->builder, r->action[i].ptr, r->action[i].len, true)
+                           : add_action(p, toi, &r->action[i]);
     }
     if (rc == LS_OK && local.note != NULL) {
         rc = ls_ws_add_data(toi->builder, local.note, local.note_size, false);
@@ -271,24 +278,37 @@ static bool await_earlier(struct ls_provider *p, int64_t upto, const struct ls_t
     return false;
 }
 
+/* A build may have begun since the statement was sent. A held one can still wait for that. */
+static enum ls_unsafe_turn examine_at_turn(struct ls_provider *p, const struct request *r,
+                                           int64_t seqno)
+{
+    if (r->first != 0) {
+        return ls_ahead_may_finish(true) ? LS_UNSAFE_EXECUTE : LS_UNSAFE_REFUSE;
+    }
+    if (is_held() && ls_build_fence_holds(p, r->keys, r->key_count, local.run.events)) {
+        return LS_UNSAFE_REORDER;
+    }
+    return local.facts.may_become_unsafe ? ls_unsafe_at_turn(p, seqno) : LS_UNSAFE_EXECUTE;
+}
+
 /* WSREP_WARNING: it was withdrawn, and is to be ordered again. */
 static wsrep_status_t enter(struct ls_provider *p, struct ls_trx *toi, const struct request *r,
                             int64_t sent_us, wsrep_trx_meta_t *meta)
 {
-    const struct ls_ddl_turn turn = {.repeat = ls_ddl_repeat_of(&local.facts), .sent_us = sent_us};
+    struct ls_ddl_turn turn = {.repeat = ls_ddl_repeat_of(&local.facts), .sent_us = sent_us};
 
     ordered_count++;
     if (!await_earlier(p, toi->seqno - 1, toi)) {
         return WSREP_NOT_ALLOWED;
     }
-    const enum ls_unsafe_turn safety =
-        local.facts.may_become_unsafe ? ls_unsafe_at_turn(p, toi->seqno) : LS_UNSAFE_EXECUTE;
+    const enum ls_unsafe_turn safety = examine_at_turn(p, r, toi->seqno);
     if (safety != LS_UNSAFE_EXECUTE) {
         drive(p, toi->seqno, (struct ls_ddl_event){.type = LS_DDL_YIELD});
         return leave_to_applier(p, toi) && safety == LS_UNSAFE_REORDER ? WSREP_WARNING
                                                                        : WSREP_NOT_ALLOWED;
     }
     local.run.seqno = toi->seqno;
+    turn.can_build = r->first == 0 && ls_ahead_consider(p, &local);
     ls_ddl_run_prepare(p, &local.run, is_held());
     enum ls_ddl_next next =
         drive(p, toi->seqno, (struct ls_ddl_event){.type = LS_DDL_ORIGIN_TURN, .turn = turn});
@@ -303,6 +323,10 @@ static wsrep_status_t enter(struct ls_provider *p, struct ls_trx *toi, const str
     ls_mutex_lock(&toi->lock);
     ls_trx_move(toi, LS_TRX_COMMITTING);
     ls_mutex_unlock(&toi->lock);
+    if (r->first == 0) {
+        ls_build_fence_yield_to_statement(p, local.run.note, local.run.events);
+        ls_ahead_begin(p, &local, r->keys, r->key_count);
+    }
     ls_ddl_run_begin(p, &local.run);
     ls_accounts_begin_statement(local.run.events.ptr, local.run.events.len);
     ls_running_local_begin(&p->running, toi->seqno);
@@ -322,6 +346,10 @@ static wsrep_status_t enter(struct ls_provider *p, struct ls_trx *toi, const str
 
 static wsrep_status_t order(struct ls_provider *p, const struct request *r, wsrep_trx_meta_t *meta)
 {
+    if (r->first != 0 ? !ls_ahead_may_finish(false)
+                      : !ls_build_fence_await(p, r->keys, r->key_count, local.run.events)) {
+        return WSREP_NOT_ALLOWED;
+    }
     /* The other nodes would wait for that too. */
     if (is_held() && !await_earlier(p, atomic_load(&p->delivered_seqno), NULL)) {
         return WSREP_NOT_ALLOWED;
@@ -340,9 +368,13 @@ static wsrep_status_t order(struct ls_provider *p, const struct request *r, wsre
     toi->conn = r->conn;
     const int64_t sent_us = ls_clock_us();
     enum ls_rc rc = build(p, toi, r);
+    if (r->first == 0) {
+        ls_ahead_keep_events(ls_ws_ordered_data(toi->builder));
+    }
     if (rc == LS_OK) {
         rc = ls_submit_and_wait(p, toi, r->flags | LS_WS_ISOLATION | local.flags,
-                                WSREP_UNDEFINED_TRX_ID, LS_SUBMIT_UNTIL_SENT);
+                                r->first != 0 ? (uint64_t)r->first : WSREP_UNDEFINED_TRX_ID,
+                                LS_SUBMIT_UNTIL_SENT);
     }
     wsrep_status_t status = rc == LS_OK && toi->state == LS_TRX_CERTIFIED
                                 ? enter(p, toi, r, sent_us, meta)
@@ -384,9 +416,48 @@ static bool await_backup(struct ls_provider *p)
     return true;
 }
 
+static wsrep_buf_t events_of(const struct request *r)
+{
+    return r->action_count > 0 ? r->action[0] : (wsrep_buf_t){"", 0};
+}
+
+/* Fills `local` for a new statement. Returns false, with the client's error set, if it is refused.
+ */
+static bool examine(struct ls_provider *p, const struct request *r)
+{
+    bool again = false;
+
+    if (r->action_count > 0 &&
+        ls_unsafe_refuses(p, r->keys, r->key_count, r->action,
+                          ls_node_format(p) >= LS_FORMAT_OUTCOMES ? &again : NULL)) {
+        return false;
+    }
+    ls_evidence_before(p, r->keys, r->key_count, again, &local);
+    local.run.note = (wsrep_buf_t){local.note, local.note_size};
+    local.run.events = events_of(r);
+    if (ls_ahead_consider(p, &local)) {
+        local.flags = ls_ddl_flags_of_format(LS_FORMAT_BUILDS);
+    }
+    return !ls_refuse_statement(r->keys, r->key_count, local.run.events, is_held());
+}
+
+/* Fills `local` for one that has built its table. The server has changed its session meanwhile. */
+static void recall(const struct ls_ahead_statement *s)
+{
+    local = (struct ls_local_toi){.facts = s->facts,
+                                  .flags = s->flags,
+                                  .note = malloc(s->note.len),
+                                  .note_size = s->note.len};
+    LS_ASSERT(local.note != NULL);
+    local.run.note = (wsrep_buf_t){memcpy(local.note, s->note.ptr, s->note.len), s->note.len};
+    local.run.events = s->events;
+}
+
 static wsrep_status_t start(struct ls_provider *p, const struct request *r, wsrep_trx_meta_t *meta)
 {
-    if (ls_replica_refuses_write(p) || !await_backup(p)) {
+    if (ls_replica_refuses_write(p) ||
+        (r->first == 0 && !ls_build_fence_await(p, r->keys, r->key_count, events_of(r))) ||
+        !await_backup(p)) {
         return WSREP_NOT_ALLOWED;
     }
     if (atomic_load(&p->state.inconsistent)) {
@@ -395,18 +466,10 @@ static wsrep_status_t start(struct ls_provider *p, const struct request *r, wsre
     if (!ls_state_accepts_commits(p)) {
         return WSREP_CONN_FAIL;
     }
-    bool again = false;
-    if (r->action_count > 0 &&
-        ls_unsafe_refuses(p, r->keys, r->key_count, r->action,
-                          ls_node_format(p) >= LS_FORMAT_OUTCOMES ? &again : NULL)) {
-        return WSREP_NOT_ALLOWED;
+    if (r->first != 0) {
+        recall(ls_ahead_returning());
     }
-    ls_evidence_before(p, r->keys, r->key_count, again, &local);
-    local.run.note = (wsrep_buf_t){local.note, local.note_size};
-    local.run.events = r->action_count > 0 ? r->action[0] : (wsrep_buf_t){"", 0};
-    wsrep_status_t status = ls_refuse_statement(r->keys, r->key_count, local.run.events, is_held())
-                                ? WSREP_NOT_ALLOWED
-                                : WSREP_WARNING;
+    wsrep_status_t status = r->first != 0 || examine(p, r) ? WSREP_WARNING : WSREP_NOT_ALLOWED;
     while (status == WSREP_WARNING) {
         status = order(p, r, meta);
     }
@@ -428,14 +491,21 @@ wsrep_status_t ls_toi_start(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_key
     if (ls_trx_find(&p->client->tois, conn) != NULL) {
         return WSREP_NOT_ALLOWED; /* one connection runs one statement at a time */
     }
-    wsrep_status_t status =
-        start(p, &(struct request){conn, keys, keys_num, action, count, flags}, meta);
+    const struct ls_ahead_statement *built = ls_ahead_returning();
+    const struct request r =
+        built != NULL ? (struct request){conn, built->keys, built->key_count, &built->events,
+                                         1,    flags,       built->first}
+                      : (struct request){conn, keys, keys_num, action, count, flags, 0};
+    wsrep_status_t status = start(p, &r, meta);
     local.run.events = (wsrep_buf_t){"", 0}; /* the server frees them */
     if (status == WSREP_OK) {                /* the node may have become a donor meanwhile */
         ls_backup_hold_ordered(p, meta->gtid.seqno);
     } else {
         ls_backup_hold_end();
         forget_local(p);
+        if (built == NULL) {
+            ls_ahead_end(p);
+        }
     }
     return status;
 }
@@ -479,12 +549,17 @@ wsrep_status_t ls_toi_end(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_buf_t
     ls_exempt_end();
     ls_running_set_statement(false);
     ls_running_local_end(&p->running);
-    const struct ls_ddl_ending ending = ls_evidence_after(p, &local, error);
+    struct ls_ddl_ending ending = ls_evidence_after(p, &local, error);
+    if (ls_ahead_is_leaving()) {
+        ending =
+            (struct ls_ddl_ending){.builds = true, .refused = true, .change = LS_CHANGE_NOTHING};
+    }
     const bool unlogged = ending.error != 0 || ending.refused || local.is_private;
     if (unlogged && !ls_statement_session_follows_primary()) { /* a replica may retry it */
         ls_binlog_drop_gtid();
     }
-    struct ls_engine *e = is_held() && ending.error == 0 ? ls_node_use_engine(p) : NULL;
+    struct ls_engine *e =
+        is_held() && ending.error == 0 && !ending.builds ? ls_node_use_engine(p) : NULL;
     if (e != NULL) {
         ls_engine_ask_applied_once(e, toi->seqno);
     }
@@ -513,5 +588,8 @@ wsrep_status_t ls_toi_end(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_buf_t
     }
     ls_trx_remove(&p->client->tois, toi);
     forget_local(p);
+    if (!ending.builds) {
+        ls_ahead_end(p);
+    }
     return WSREP_OK;
 }

@@ -127,6 +127,11 @@ const struct ls_survey *ls_unsafe_premise(void)
     return statement.premise;
 }
 
+bool ls_unsafe_rests_on_rows(void)
+{
+    return statement.finding.rests_on_rows;
+}
+
 void ls_unsafe_end(struct ls_provider *p)
 {
     statement.premise = NULL;

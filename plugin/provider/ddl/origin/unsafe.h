@@ -23,6 +23,8 @@ bool ls_unsafe_refuses(struct ls_provider *p, const wsrep_key_t *keys, size_t co
 bool ls_unsafe_refuses_now(struct ls_provider *p);
 /* After that: what nodes must check before they execute it. NULL: nothing. */
 const struct ls_survey *ls_unsafe_premise(void);
+/* Whether a write to its table could make it unsafe. */
+bool ls_unsafe_rests_on_rows(void);
 /* When it has ended, or was refused. */
 void ls_unsafe_end(struct ls_provider *p);
 

@@ -3,6 +3,7 @@
 
 #include "plugin/provider/mariadb/server/apply_failure.h"
 #include "plugin/provider/mariadb/server/innodb_purge.h"
+#include "plugin/provider/mariadb/server/isolation.h"
 #include "plugin/provider/mariadb/server/replace_table.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/symbols.h"
@@ -12,7 +13,7 @@ static ls_server_error_handler *usual_handler;
 static void handle_error(unsigned code, const char *text, unsigned long flags)
 {
     if (!ls_innodb_purge_handle_error(code)) {
-        usual_handler(code, ls_server_error_text(code, text), flags);
+        usual_handler(code, ls_server_error_text(code, ls_isolation_error_text(code, text)), flags);
         ls_apply_failure_note(code);
         ls_replace_note_error();
     }

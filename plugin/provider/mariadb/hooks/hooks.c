@@ -8,7 +8,9 @@
 #include "plugin/provider/mariadb/hooks/exempt.h"
 #include "plugin/provider/mariadb/hooks/failed_statement.h"
 #include "plugin/provider/mariadb/hooks/lock_priority.h"
+#include "plugin/provider/mariadb/hooks/stored_position.h"
 #include "plugin/provider/mariadb/hooks/sync_callback.h"
+#include "plugin/provider/mariadb/hooks/table_build.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 
 #include "wsrep/os/thread.h"
@@ -127,6 +129,28 @@ static const struct hook hooks[] = {
      .verified = "It has the same place as in the binary log's",
      .without = "If that statement fails, the nodes keep different rows",
      .check = "rollback"},
+    {.name = "table-build",
+     .install = ls_hook_table_build,
+     .stage = LS_HOOKS_ENGINES_UP,
+     .guarantees = LS_FOR_BUILD,
+     .replaces = "`inplace_alter_table`, `extra`, `write_row`, `update_row` and `delete_row` of "
+                 "InnoDB's `handler`",
+     .purpose = "Lets an `ALTER TABLE` leave the order for its long work, and holds it before its "
+                "last step",
+     .verified = "Four inherited functions stand at known distances from these slots, and the "
+                 "statement's lock must fit at each call",
+     .without = "A long `ALTER TABLE` stops all writes",
+     .check = "build-ahead"},
+    {.name = "stored-position",
+     .install = ls_hook_stored_position,
+     .stage = LS_HOOKS_ENGINES_UP,
+     .guarantees = LS_FOR_BUILD,
+     .replaces = "`set_checkpoint` of InnoDB's `handlerton`",
+     .purpose = "Keeps the applier that has built a table from storing its old seqno",
+     .verified = "The filled and empty slots are as expected, and the server has passed a position "
+                 "through this one",
+     .without = "A long `ALTER TABLE` stops all writes",
+     .check = "build-ahead"},
 };
 #define HOOKS (sizeof(hooks) / sizeof(hooks[0]))
 

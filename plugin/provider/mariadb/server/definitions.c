@@ -6,6 +6,7 @@
 
 #include "wsrep/base/hash.h"
 #include "wsrep/os/file.h"
+#include "wsrep/os/tree.h"
 
 #include <limits.h>
 #include <stdio.h>
@@ -28,19 +29,35 @@ static bool mentions_sequence(const char *bytes, size_t size)
     return false;
 }
 
+static bool path_of(const char *data_dir, const char *schema, const char *table,
+                    const char *extension, char path[PATH_MAX])
+{
+    char folder[FILE_NAME_SIZE], file[FILE_NAME_SIZE];
+
+    return ls_symbols.file_name != NULL &&
+           ls_symbols.file_name(schema, folder, sizeof(folder)) > 0 &&
+           ls_symbols.file_name(table, file, sizeof(file)) > 0 &&
+           snprintf(path, PATH_MAX, "%s/%s/%s%s", data_dir, folder, file, extension) < PATH_MAX;
+}
+
+int64_t ls_definitions_file_size(const char *data_dir, const char *schema, const char *table,
+                                 const char *extension)
+{
+    char path[PATH_MAX];
+
+    return path_of(data_dir, schema, table, extension, path) ? ls_tree_file_size(path) : -1;
+}
+
 /* Adds the file to *hash. Returns whether it exists. */
 static bool add_file(const char *data_dir, const char *schema, const char *table,
                      const char *extension, uint64_t *hash, struct ls_definitions *out)
 {
-    char folder[FILE_NAME_SIZE], file[FILE_NAME_SIZE], path[PATH_MAX];
+    char path[PATH_MAX];
     char *bytes = NULL;
     size_t size = 0;
     enum ls_rc rc = LS_E_INVAL;
 
-    if (ls_symbols.file_name != NULL && ls_symbols.file_name(schema, folder, sizeof(folder)) > 0 &&
-        ls_symbols.file_name(table, file, sizeof(file)) > 0 &&
-        snprintf(path, sizeof(path), "%s/%s/%s%s", data_dir, folder, file, extension) <
-            (int)sizeof(path)) {
+    if (path_of(data_dir, schema, table, extension, path)) {
         rc = ls_file_read_small(path, FILE_MAX, &bytes, &size, NULL);
     }
     out->known = out->known && (rc == LS_OK || rc == LS_E_NOTFOUND);

@@ -22,6 +22,10 @@ struct ls_definitions {
 
 void ls_definitions_read(const char *data_dir, const void *note, size_t size,
                          struct ls_definitions *out);
+/* Returns the size of the table's file with this extension; -1 if it has none, or that is unknown.
+ */
+int64_t ls_definitions_file_size(const char *data_dir, const char *schema, const char *table,
+                                 const char *extension);
 /* Never 0, unless they are not known. */
 uint64_t ls_definitions_fingerprint(const struct ls_definitions *d);
 

@@ -27,7 +27,7 @@ static bool see(struct ls_error_watch *w, void *thd, unsigned code, const char *
     if (*level == LEVEL_ERROR && ls_refusal_of(code) == LS_REFUSAL_SESSION) {
         w->refusal = code;
     }
-    return false;
+    return w->swallows != NULL && atomic_load(w->swallows);
 }
 
 /* Two destructors, which are never called, and handle_condition(). */

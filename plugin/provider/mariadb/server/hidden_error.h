@@ -3,6 +3,8 @@
 #ifndef LS_PROVIDER_MARIADB_SERVER_HIDDEN_ERROR_H
 #define LS_PROVIDER_MARIADB_SERVER_HIDDEN_ERROR_H
 
+#include <stdatomic.h>
+
 /* The server's Internal_error_handler, and what it has seen. */
 struct ls_error_watch {
     const void *functions;
@@ -11,6 +13,7 @@ struct ls_error_watch {
     unsigned error;
     char text[128];   /* the beginning of its message */
     unsigned refusal; /* the last error that was one of the session's (error_classes.h); 0: none */
+    const atomic_bool *swallows; /* may be set after the begin: whether the server sees no error */
 };
 
 /* Around the apply callback, on its thread. The end returns the statement's error; 0: none.

@@ -26,6 +26,7 @@
 #define SHOWN_NUMBER 4            /* unsigned long long */
 #define SHOWN_LIST 7
 #define SHOWN_FUNCTION 8
+#define SHOWN_SIZE 13
 #define SHOWN_BUFFER_BYTES 2048
 #define SCOPE_GLOBAL 2
 #define PLUGINS_MAX 100
@@ -159,7 +160,7 @@ static const struct ls_server_shown *find_shown(const struct ls_server_shown *li
 
 /* Does what SHOW GLOBAL STATUS does. InnoDB's function refreshes the values, and uses no
  * connection. */
-bool ls_innodb_read_redo(const struct ls_innodb *innodb, struct ls_redo *out)
+static const struct ls_server_shown *read_status(const struct ls_innodb *innodb)
 {
     uint64_t buffer[SHOWN_BUFFER_BYTES / sizeof(uint64_t)];
     struct ls_server_shown all = {0};
@@ -167,10 +168,25 @@ bool ls_innodb_read_redo(const struct ls_innodb *innodb, struct ls_redo *out)
     if (innodb->status == NULL ||
         innodb->status->value.function(NULL, &all, buffer, NULL, SCOPE_GLOBAL) != 0 ||
         all.type != SHOWN_LIST) {
-        return false;
+        return NULL;
     }
-    const struct ls_server_shown *current = find_shown(all.value.list, "lsn_current", SHOWN_NUMBER);
-    const struct ls_server_shown *flushed = find_shown(all.value.list, "lsn_flushed", SHOWN_NUMBER);
+    return all.value.list;
+}
+
+unsigned ls_innodb_alter_percent(const struct ls_innodb *innodb)
+{
+    const struct ls_server_shown *hundredths =
+        find_shown(read_status(innodb), "onlineddl_pct_progress", SHOWN_SIZE);
+
+    return hundredths != NULL ? (unsigned)(*(const size_t *)hundredths->value.number / 100) : 0;
+}
+
+bool ls_innodb_read_redo(const struct ls_innodb *innodb, struct ls_redo *out)
+{
+    const struct ls_server_shown *all = read_status(innodb);
+    const struct ls_server_shown *current = find_shown(all, "lsn_current", SHOWN_NUMBER);
+    const struct ls_server_shown *flushed = find_shown(all, "lsn_flushed", SHOWN_NUMBER);
+
     if (current == NULL || flushed == NULL) {
         return false;
     }

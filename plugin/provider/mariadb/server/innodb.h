@@ -58,6 +58,8 @@ struct ls_redo {
 /* False: this server does not show them. The storage engine must be up. It can wait for the disk.
  */
 bool ls_innodb_read_redo(const struct ls_innodb *innodb, struct ls_redo *out);
+/* Returns how far the latest ALTER TABLE in place is, in percent; 0 if that is unknown. */
+unsigned ls_innodb_alter_percent(const struct ls_innodb *innodb);
 
 /* Whether innodb_flush_log_at_trx_commit is 1 or 3. */
 bool ls_innodb_syncs_prepares(const struct ls_innodb *innodb);

@@ -1,7 +1,6 @@
 /* Replaces the text of a running statement; see log_only.h. */
 #include "plugin/provider/mariadb/server/log_only.h"
 
-#include "plugin/binlog/events.h"
 #include "plugin/provider/mariadb/formats/rewrite.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/symbols.h"
@@ -46,25 +45,24 @@ static char *padded(const char *text, size_t size, size_t length)
 void ls_log_only_begin(struct ls_log_only *l, const void *event, size_t size)
 {
     const struct ls_symbols *s = &ls_symbols;
-    struct ls_reader r = ls_reader_init(event, size);
-    struct ls_binlog_event e;
-    struct ls_query q = {0};
+    struct ls_rewrite_query q = {0};
     bool can = s->push_handler != NULL && s->pop_handler != NULL && s->query != NULL &&
-               ls_events_next(&r, &e) && ls_events_query(&e, &q);
+               ls_rewrite_read(event, size, &q);
 
     *l = (struct ls_log_only){.functions = (const void *)functions,
                               .connection = can ? ls_server_connection() : NULL,
-                              .length = q.len > strlen(stand_in) ? q.len : strlen(stand_in)};
+                              .length =
+                                  q.text.len > strlen(stand_in) ? q.text.len : strlen(stand_in)};
     if (!can || l->connection == NULL) {
         l->events = ls_rewrite_statement(event, size, LS_STATEMENT_NOTHING, &l->size);
     } else {
         char *text = padded(stand_in, strlen(stand_in), l->length);
         l->events = ls_rewrite_statement(event, size, text, &l->size);
-        l->text = padded(q.text, q.len, l->length);
+        l->text = padded(q.text.at, q.text.len, l->length);
         free(text);
         s->push_handler(l->connection, l);
     }
-    free(q.inflated);
+    free(q.memory);
 }
 
 bool ls_log_only_end(struct ls_log_only *l)

@@ -19,7 +19,7 @@ struct ls_log_only {
     size_t size;
 };
 
-/* Around the apply callback, on its thread. event: one query event without a checksum. The end
+/* Around the apply callback, on its thread. event: the data of a TOI write-set. The end
  * returns whether the server has had the real text to log. */
 void ls_log_only_begin(struct ls_log_only *l, const void *event, size_t size);
 bool ls_log_only_end(struct ls_log_only *l);

@@ -51,6 +51,14 @@ static bool counters_have_layout(void)
     return ok;
 }
 
+bool ls_symbols_is_named(const void *address, const char *prefix)
+{
+    Dl_info info;
+
+    return dladdr(address, &info) != 0 && info.dli_saddr == address && info.dli_sname != NULL &&
+           strncmp(info.dli_sname, prefix, strlen(prefix)) == 0;
+}
+
 void ls_symbols_load(void)
 {
     static ls_mutex lock = LS_MUTEX_STATIC;

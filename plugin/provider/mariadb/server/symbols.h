@@ -30,6 +30,7 @@ enum ls_guarantee {
     LS_FOR_STREAMS = 1 << 22,
     LS_FOR_EQUAL_DDL = 1 << 23,
     LS_FOR_DIGESTS = 1 << 27,
+    LS_FOR_BUILD = 1 << 24,
     LS_FOR_BINLOG = 1 << 26,
 };
 
@@ -105,6 +106,10 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     VAR(LS_FOR_EQUAL_DDL, alter_table, "_ZTV19Sql_cmd_alter_table", ls_server_execute *)           \
     VAR(LS_FOR_EQUAL_DDL, execute_alter, "_ZN19Sql_cmd_alter_table7executeEP3THD",                 \
         ls_server_execute)                                                                         \
+    FN(LS_FOR_BUILD, new_handler, "_Z15get_new_handlerP11TABLE_SHAREP11st_mem_rootP10handlerton",  \
+       void *, void *share, void *memory, void *engine)                                            \
+    FN(LS_FOR_BUILD, before_extra, "_ZNK7handler28check_if_updates_are_ignoredEPKc", void, void)   \
+    FN(LS_FOR_BUILD, among_writes, "_ZN7handler16update_first_rowEPKh", void, void)                \
     VAR(LS_FOR_BINLOG, binlog_object, "mysql_bin_log", ls_server_log_commit *const *)              \
     VAR(LS_FOR_BINLOG, binlog_table, "_ZTV13MYSQL_BIN_LOG", ls_server_log_commit *const)           \
     VAR(LS_FOR_BINLOG, log_commit, "_ZN13MYSQL_BIN_LOG13log_and_orderEP3THDybbb",                  \
@@ -292,6 +297,15 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     VAR(LS_FOR_BINLOG, binlog_index, "log_bin_index", const char *const)                           \
     VAR(LS_FOR_BINLOG, binlog_index_option, "opt_binlog_index_name", const char *const)            \
     VAR(LS_FOR_BINLOG, encryption, "encryption_handler", const struct ls_server_encryption)        \
+    /* a table is built outside the order */                                                       \
+    FN(LS_FOR_BUILD, leave_order, "_Z22wsrep_to_isolation_endP3THD", void, void *thd)              \
+    FN(LS_FOR_BUILD, enter_order,                                                                  \
+       "_Z24wsrep_to_isolation_beginP3THDPKcS2_PK10TABLE_LISTPK10Alter_"                           \
+       "infoPKSt6vectorIN5wsrep3keyE"                                                              \
+       "SaISB_EEPK14HA_CREATE_INFO",                                                               \
+       int, void *thd, const char *db, const char *table, const void *tables, const void *change,  \
+       const void *parents, const void *definition)                                                \
+    FN(LS_FOR_BUILD, start_appliers, "_Z21wsrep_create_applierslb", bool, long count, bool locked) \
     /* the position after a crash */                                                               \
     VAR(LS_FOR_RECOVERY, engines_up, "plugins_are_initialized", const volatile bool)               \
     VAR(LS_FOR_RECOVERY, started, "mysqld_server_started", const volatile int)                     \
@@ -373,6 +387,9 @@ void ls_symbols_load(void);
 /* Calls fn for each symbol that is needed and was not found. */
 void ls_symbols_each_missing(void (*fn)(void *ctx, const char *symbol, unsigned guarantees),
                              void *ctx);
+
+/* Whether the server exports this address under a name that begins so. */
+bool ls_symbols_is_named(const void *address, const char *prefix);
 
 /* Whether all symbols of these guarantees were found. */
 bool ls_symbols_cover(unsigned guarantees);

@@ -34,7 +34,7 @@ struct ls_own_connection {
 bool ls_table_locks_attach(struct ls_own_connection *c);
 void ls_table_locks_detach(struct ls_own_connection *c);
 
-/* A lock of an attached thread. It waits for less than a second. */
+/* A lock of a TOI statement, or of an attached thread, which waits for less than a second. */
 bool ls_table_locks_take(const char *db, const char *table, enum ls_table_lock_type type,
                          int64_t timeout_us);
 /* A lock of an applier or a replay. It neither waits nor aborts the holders. */

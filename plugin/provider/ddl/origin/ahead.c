@@ -1,0 +1,303 @@
+/* See ahead.h. */
+#include "plugin/provider/ddl/origin/ahead.h"
+
+#include "plugin/provider/ddl/build/work.h"
+#include "plugin/provider/ddl/origin/unsafe.h"
+#include "plugin/provider/ddl/rules/buildable.h"
+#include "plugin/provider/mariadb/formats/rewrite.h"
+#include "plugin/provider/mariadb/formats/summary.h"
+#include "plugin/provider/mariadb/server/backup_lock.h"
+#include "plugin/provider/mariadb/server/isolation.h"
+#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/session.h"
+#include "plugin/provider/mariadb/server/statement_session.h"
+#include "plugin/provider/node/node.h"
+
+#include "wsrep/base/assert.h"
+#include "wsrep/base/logger.h"
+#include "wsrep/os/clock.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+static _Thread_local struct {
+    struct ls_provider *provider;
+    enum { ORDERED, LEAVING, RETURNING } phase;
+    struct ls_buildable kind;
+    struct ls_table_name name;
+    struct ls_ahead_statement statement; /* its memory is this file's */
+    struct ls_build *build;              /* from its long work on */
+} own;
+
+/* ---- which statements ---- */
+
+/* A table without a file of its own counts as large. */
+static const char *obstacle(struct ls_provider *p, const struct ls_local_toi *t)
+{
+    ls_mutex_lock(&p->lock);
+    const bool is_on = p->settings.ddl_build_ahead;
+    const int64_t least = p->settings.ddl_build_min_size;
+    ls_mutex_unlock(&p->lock);
+    const int64_t size =
+        ls_definitions_file_size(p->server.data_dir, own.name.db, own.name.table, ".ibd");
+
+    if (!is_on) {
+        return "ddl.build_ahead is off on its node";
+    }
+    if (ls_node_format(p) < LS_FORMAT_BUILDS) {
+        return "the cluster format is below 7";
+    }
+    if (size >= 0 && size < least) {
+        return "its table is smaller than ddl.build_min_size";
+    }
+    if (t->facts.under_lock_tables) {
+        return "its session holds LOCK TABLES";
+    }
+    if (ls_statement_session_follows_primary()) {
+        return "it comes from an asynchronous primary";
+    }
+    if (t->facts.may_become_unsafe && ls_unsafe_rests_on_rows()) {
+        return "its result depends on each node's copy of the rows";
+    }
+    return ls_build_work_obstacle(p, t->run.note);
+}
+
+static bool may_build(void)
+{
+    return own.kind.is_of_kind && own.kind.obstacle == NULL;
+}
+
+bool ls_ahead_consider(struct ls_provider *p, const struct ls_local_toi *t)
+{
+    struct ls_rewrite_query query;
+
+    own.kind = (struct ls_buildable){0};
+    if ((t->facts.command == LS_COMMAND_ALTER_TABLE || t->facts.command == LS_COMMAND_MAINTAIN) &&
+        !t->is_private && ls_builds_table_of(t->run.note, &own.name) &&
+        ls_rewrite_read(t->run.events.ptr, t->run.events.len, &query)) {
+        own.kind = ls_buildable_of(&query.text);
+        free(query.memory);
+    }
+    if (may_build()) {
+        own.kind.obstacle = obstacle(p, t);
+    }
+    return may_build();
+}
+
+/* ---- the copy of the statement ---- */
+
+static void *copy_of(const void *bytes, size_t size)
+{
+    void *copy = malloc(size + 1);
+
+    LS_ASSERT(copy != NULL);
+    return size > 0 ? memcpy(copy, bytes, size) : copy;
+}
+
+static wsrep_key_t *copy_keys(const wsrep_key_t *keys, size_t count)
+{
+    wsrep_key_t *copy = copy_of(keys, count * sizeof(*keys));
+
+    for (size_t i = 0; i < count; i++) {
+        wsrep_buf_t *parts = copy_of(keys[i].key_parts, keys[i].key_parts_num * sizeof(*parts));
+
+        for (size_t k = 0; k < keys[i].key_parts_num; k++) {
+            parts[k].ptr = copy_of(keys[i].key_parts[k].ptr, keys[i].key_parts[k].len);
+        }
+        copy[i].key_parts = parts;
+    }
+    return copy;
+}
+
+static void free_statement(struct ls_ahead_statement *s)
+{
+    for (size_t i = 0; i < s->key_count; i++) {
+        for (size_t k = 0; k < s->keys[i].key_parts_num; k++) {
+            free((void *)s->keys[i].key_parts[k].ptr);
+        }
+        free((void *)s->keys[i].key_parts);
+    }
+    free(s->keys);
+    free((void *)s->events.ptr);
+    free((void *)s->note.ptr);
+    *s = (struct ls_ahead_statement){0};
+}
+
+/* ---- inside the statement ---- */
+
+static void count_own_name(void *count, const char *db, const char *table)
+{
+    *(unsigned *)count += strcmp(db, own.name.db) == 0 && strcmp(table, own.name.table) == 0;
+}
+
+static bool is_own_parent(void)
+{
+    unsigned count = 0;
+
+    (void)ls_note_each(own.statement.note.ptr, own.statement.note.len, count_own_name, &count);
+    return count > own.kind.own_keys;
+}
+
+static _Atomic uint64_t *begin(enum ls_build_way way)
+{
+    struct ls_provider *p = own.provider;
+    const struct ls_ahead_statement *s = &own.statement;
+    const char *why = way == LS_BUILD_EXCLUSIVE ? "the server locks its table exclusively"
+                      : way == LS_BUILD_COPY && own.kind.own_keys == 0
+                          ? "it copies its table, and is not written as ALTER TABLE"
+                          : NULL;
+    const struct ls_ddl_event ev = {.type = LS_DDL_LONG_WORK, .turn.can_build = why == NULL};
+    struct ls_subject subject;
+
+    if (ls_ddl_drive(p, s->first, ev, NULL) != LS_NEXT_BUILD) {
+        ls_builds_note_blocker(p, s->first,
+                               why != NULL ? why : "it has waited too long for its table");
+        return NULL;
+    }
+    ls_builds_note_blocker(p, 0, NULL);
+    ls_subject_of(s->events.ptr, s->events.len, &subject);
+    own.build = ls_builds_use(p, s->first, &p->cluster.self, s->note);
+    ls_mutex_lock(&p->lock);
+    own.build->own = true;
+    snprintf(own.build->statement, sizeof(own.build->statement), "%s", subject.statement);
+    ls_mutex_unlock(&p->lock);
+    ls_build_work_begin(p, own.build, way,
+                        own.kind.locks_table || (way == LS_BUILD_COPY && is_own_parent()));
+    return &own.build->rows;
+}
+
+/* The report precedes the word, so that the other nodes know the locks when they begin. */
+static void leave(bool stops_writers)
+{
+    ls_isolation_explain(&own.build->dropped, own.build->reason);
+    ls_build_work_leave(own.provider, own.build, stops_writers);
+    own.phase = LEAVING;
+    ls_isolation_leave();
+    own.phase = ORDERED;
+    ls_info(
+        "All nodes build the table of the DDL statement with seqno %lld ahead, while commits go on",
+        (long long)own.statement.first);
+}
+
+static uint64_t backlog(void)
+{
+    return ls_build_work_backlog(own.provider, own.build);
+}
+
+/* Waits for the other builders. The server orders no statement during a backup or a pause. */
+static bool await_ready(struct ls_provider *p, struct ls_build *b)
+{
+    bool goes_on = true;
+
+    ls_builds_report(p, b, LS_PART_READY);
+    ls_server_wait_begin();
+    for (bool waits = true; goes_on && waits; goes_on = goes_on && !ls_server_is_killed()) {
+        waits = ls_backup_lock_blocks_ddl();
+        ls_mutex_lock(&p->lock);
+        goes_on = ls_builds_review(p, b);
+        waits =
+            waits || p->gate.pause != LS_PAUSE_OFF ||
+            ls_builders_judge(&b->builders, &p->cluster.config, &b->origin, ls_clock_us()).waits;
+        if (goes_on && waits) {
+            ls_cond_wait_until(&p->changed, &p->lock, ls_clock_us() + LS_BUILD_LOOK_US);
+        }
+        ls_mutex_unlock(&p->lock);
+    }
+    ls_server_wait_end();
+    return goes_on;
+}
+
+static bool finish(bool built)
+{
+    struct ls_provider *p = own.provider;
+    bool goes_on = built && await_ready(p, own.build);
+
+    *ls_session_replicates() = 1;
+    own.phase = RETURNING;
+    goes_on = goes_on && ls_isolation_enter(own.name.db);
+    own.phase = ORDERED;
+    ls_build_work_end(p, own.build);
+    if (!goes_on && (built || ls_server_is_killed())) { /* else the server names the cause */
+        ls_isolation_fail();
+    }
+    if (!goes_on) {
+        ls_ahead_end(p);
+    }
+    return goes_on;
+}
+
+/* ---- for statement.c ---- */
+
+void ls_ahead_keep_events(struct ls_piece events)
+{
+    if (own.kind.is_of_kind) {
+        free((void *)own.statement.events.ptr);
+        own.statement.events = (wsrep_buf_t){copy_of(events.data, events.len), events.len};
+    }
+}
+
+void ls_ahead_begin(struct ls_provider *p, const struct ls_local_toi *t, const wsrep_key_t *keys,
+                    size_t count)
+{
+    static const struct ls_table_build_calls calls = {begin, leave, backlog, finish, false};
+
+    if (own.kind.is_of_kind) {
+        ls_builds_note_blocker(p, t->run.seqno,
+                               may_build() ? "it waits for its table, or moves it out of InnoDB"
+                                           : own.kind.obstacle);
+    }
+    if (may_build()) {
+        own.provider = p;
+        own.statement =
+            (struct ls_ahead_statement){.first = t->run.seqno,
+                                        .keys = copy_keys(keys, count),
+                                        .key_count = count,
+                                        .events = own.statement.events,
+                                        .note = {copy_of(t->note, t->note_size), t->note_size},
+                                        .facts = t->facts,
+                                        .flags = t->flags | LS_WS_BUILT};
+        own.statement.facts.may_become_unsafe = false; /* the build's lock keeps the definition */
+        ls_table_build_watch(&calls, own.name.db, own.name.table);
+    }
+}
+
+bool ls_ahead_is_leaving(void)
+{
+    return own.phase == LEAVING;
+}
+
+const struct ls_ahead_statement *ls_ahead_returning(void)
+{
+    return own.phase == RETURNING ? &own.statement : NULL;
+}
+
+bool ls_ahead_may_finish(bool has_turn)
+{
+    struct ls_provider *p = own.provider;
+    const bool is_killed = ls_server_is_killed();
+
+    ls_mutex_lock(&p->lock);
+    own.build->part = LS_PART_READY;
+    const bool may = ls_builds_review(p, own.build) && !is_killed;
+    own.build->part = may && has_turn ? LS_PART_FINISHING : LS_PART_READY;
+    ls_mutex_unlock(&p->lock);
+    if (!may) {
+        ls_isolation_fail();
+    }
+    return may;
+}
+
+/* "Cancel" is said only while the build is open, and so never after its statement was executed. */
+void ls_ahead_end(struct ls_provider *p)
+{
+    if (own.build != NULL) {
+        (void)ls_ddl_drive(p, own.statement.first, (struct ls_ddl_event){.type = LS_DDL_CANCEL},
+                           NULL);
+        ls_isolation_explain(NULL, NULL);
+        ls_builds_release(p, own.build);
+        own.build = NULL;
+    }
+    ls_table_build_unwatch();
+    free_statement(&own.statement);
+}

@@ -1,0 +1,18 @@
+/* Which statements may be built ahead (rule 62), as far as their text tells. A pure function. */
+#ifndef LS_PROVIDER_DDL_RULES_BUILDABLE_H
+#define LS_PROVIDER_DDL_RULES_BUILDABLE_H
+
+#include "plugin/sql/lexer.h"
+
+struct ls_buildable {
+    bool is_of_kind;      /* ALTER TABLE, OPTIMIZE TABLE, or a statement on an index */
+    const char *obstacle; /* why it must stay in the order, as a static text; NULL: it need not */
+    /* How often the server names the table itself among its keys, before all its parents. 0: the
+     * keys lack the parents, so the table must not be copied. */
+    unsigned own_keys;
+    bool locks_table; /* a row that is written meanwhile would get other values than at its end */
+};
+
+struct ls_buildable ls_buildable_of(const struct ls_sql_text *text);
+
+#endif

@@ -1,0 +1,69 @@
+/* Wraps set_checkpoint of InnoDB's handlerton. */
+#include "plugin/provider/mariadb/hooks/stored_position.h"
+
+#include "plugin/provider/mariadb/hooks/slots.h"
+#include "plugin/provider/mariadb/server/symbols.h"
+
+#include <stdatomic.h>
+#include <string.h>
+
+#define DB_TYPE_INNODB 12
+#define SLOT 35
+#define SLOT_11 53 /* where a handlerton begins with a transaction_participant */
+#define PREFIX "WSREPXi"
+
+struct xid {
+    long format, lengths[2];
+    char data[sizeof(PREFIX)];
+};
+
+typedef int store_call(void *engine, const struct xid *xid);
+
+static store_call *usual;
+static atomic_bool hooked, proven;
+static _Thread_local bool discards;
+
+static int store(void *engine, const struct xid *xid)
+{
+    if (discards) {
+        return 0;
+    }
+    if (xid->format == 1 && memcmp(xid->data, PREFIX, strlen(PREFIX)) == 0) {
+        atomic_store(&proven, true);
+    }
+    return usual(engine, xid);
+}
+
+/* It is the middle one of three functions for wsrep, behind two that InnoDB lacks. */
+bool ls_hook_stored_position(void)
+{
+    store_call **engine = ls_symbols.find_engine != NULL
+                              ? (store_call **)ls_symbols.find_engine(NULL, DB_TYPE_INNODB)
+                              : NULL;
+
+    if (engine == NULL) {
+        return false;
+    }
+    store_call **at = engine + (ls_symbols.binlog_11 != NULL ? SLOT_11 : SLOT);
+    if (at[-3] != NULL || at[-2] != NULL || at[-1] == NULL || at[0] == NULL || at[1] == NULL) {
+        return false;
+    }
+    usual = *at;
+    atomic_store(&hooked, ls_slot_replace((void *)at, (ls_slot_function *)store));
+    return atomic_load(&hooked);
+}
+
+bool ls_stored_position_is_hooked(void)
+{
+    return atomic_load(&hooked);
+}
+
+bool ls_stored_position_is_proven(void)
+{
+    return atomic_load(&proven);
+}
+
+void ls_stored_position_discard(bool on)
+{
+    discards = on;
+}

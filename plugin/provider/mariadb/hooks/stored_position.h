@@ -1,0 +1,16 @@
+/* Keeps one thread from storing a position in InnoDB. The server stores a TOI statement's seqno at
+ * its end, when an applier that has built a table ahead is far behind the database. */
+#ifndef LS_PROVIDER_MARIADB_HOOKS_STORED_POSITION_H
+#define LS_PROVIDER_MARIADB_HOOKS_STORED_POSITION_H
+
+#include <stdbool.h>
+
+/* For hooks.c. */
+bool ls_hook_stored_position(void);
+bool ls_stored_position_is_hooked(void);
+/* Whether the server has passed a position through the hook. Only that proves its place. */
+bool ls_stored_position_is_proven(void);
+/* While this is on, the positions of this thread are discarded. */
+void ls_stored_position_discard(bool on);
+
+#endif

@@ -1,0 +1,265 @@
+/* Wraps five slots of the virtual table of InnoDB's handler. A change in place is one call. A copy
+ * runs from one call of extra() to another. MariaDB 11 lets writers in at its first row, and
+ * afterwards applies their rows to the new table. */
+#include "plugin/provider/mariadb/hooks/table_build.h"
+
+#include "plugin/provider/mariadb/hooks/slots.h"
+#include "plugin/provider/mariadb/server/isolation.h"
+#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/session.h"
+#include "plugin/provider/mariadb/server/symbols.h"
+
+#include <stdatomic.h>
+
+/* Values of the server's enums. */
+#define DB_TYPE_INNODB 12
+#define NAMESPACE_TABLE 2
+#define LOCK_UPGRADABLE 5
+#define LOCK_NO_WRITE 7
+#define LOCK_NO_READ_WRITE 8
+#define EXTRA_NO_IGNORE_DUP_KEY 26 /* follows every copy */
+#define EXTRA_PREPARE_FOR_RENAME 42
+#define EXTRA_BEGIN_COPY 51 /* the higher numbers end or abort one, and differ between releases */
+#define HA_ERR_ABORTED_BY_USER 188
+
+/* Distances in the virtual table. */
+#define SEARCHED_SLOTS 180
+#define TO_EXTRA 2 /* from before_extra; the others from among_writes */
+#define TO_ALTER (-15)
+#define TO_INHERITED (-13) /* and two further */
+#define TO_WRITE (-2)
+#define TO_UPDATE (-1)
+#define TO_DELETE 1
+#define INHERITED "_ZN7handler"
+
+static struct {
+    bool (*alter)(void *handler, void *table, void *change);
+    int (*extra)(void *handler, int what);
+    int (*write)(void *handler, const void *row);
+    int (*update)(void *handler, const void *before, const void *after);
+    int (*remove)(void *handler, const void *row);
+} usual;
+
+static atomic_bool hooked;
+
+static _Thread_local struct {
+    enum { UNWATCHED, WATCHED, BEGUN, WORKING, CATCHING_UP, REFUSED } phase;
+    const struct ls_table_build_calls *calls;
+    const char *db, *table;
+    _Atomic uint64_t *rows;
+    const void *copy; /* the handler of the new table */
+    bool is_online;
+    uint64_t backlog;
+    unsigned long lock_wait_s;
+} own;
+
+static bool has_lock(int at_least)
+{
+    return ls_symbols.owns_lock(ls_symbols.lock_context(ls_server_connection()), NAMESPACE_TABLE,
+                                own.db, own.table, at_least);
+}
+
+/* InnoDB reads wsrep_on once, when the transaction of a copy starts at its first read. */
+static void begin(enum ls_build_way way)
+{
+    const bool has_readers = has_lock(LOCK_UPGRADABLE) && !has_lock(LOCK_NO_READ_WRITE);
+
+    own.rows = own.calls->begin(has_readers ? way : LS_BUILD_EXCLUSIVE);
+    if (own.rows != NULL) {
+        *ls_session_replicates() = 0;
+        own.phase = BEGUN;
+    } else {
+        own.phase = own.calls->only_ahead ? REFUSED : UNWATCHED;
+    }
+}
+
+static void leave(void)
+{
+    own.phase = WORKING;
+    own.is_online = !has_lock(LOCK_NO_WRITE);
+    own.calls->leave(!own.is_online);
+}
+
+/* After a failed catch-up the server still waits for an exclusive lock, unless it is killed. */
+static bool finish(bool built)
+{
+    const bool catches_up = own.phase == CATCHING_UP;
+
+    if (catches_up) {
+        ls_isolation_swap_lock_wait(own.lock_wait_s);
+    }
+    own.phase = UNWATCHED;
+    if (own.calls->finish(built)) {
+        return true;
+    }
+    if (catches_up) {
+        ls_server_interrupt(ls_server_connection());
+    }
+    own.phase = REFUSED;
+    return false;
+}
+
+/* Nothing tells this file when a client's failed statement has ended, but its error ends with it.
+ */
+static bool is_refused(void)
+{
+    if (own.phase == REFUSED && !own.calls->only_ahead && ls_session_error() == 0) {
+        own.phase = UNWATCHED;
+    }
+    return own.phase == REFUSED;
+}
+
+static bool is_sound(void)
+{
+    return ls_session_error() == 0 && !ls_server_is_killed();
+}
+
+static bool alter_in_place(void *handler, void *table, void *change)
+{
+    if (own.phase == WATCHED) {
+        begin(LS_BUILD_IN_PLACE);
+    }
+    if (own.phase != BEGUN) {
+        return is_refused() || usual.alter(handler, table, change);
+    }
+    leave();
+    return !finish(!usual.alter(handler, table, change) && is_sound());
+}
+
+/* The server makes no call between the rows that writers have left and its request for a stronger
+ * lock. So the statement returns to the order at the last row that is certain to come. Should it
+ * make that request first, it must not wait: appliers would queue behind it. */
+static bool end_copy(bool built)
+{
+    if (own.phase == BEGUN) {
+        leave();
+    }
+    own.backlog = built && own.is_online ? own.calls->backlog() : 0;
+    if (own.backlog == 0) {
+        return finish(built);
+    }
+    own.phase = CATCHING_UP;
+    own.lock_wait_s = ls_isolation_swap_lock_wait(0);
+    return true;
+}
+
+/* Whichever way an ALTER TABLE takes, it announces the rename, and heeds an error there. */
+static int extra(void *handler, int what)
+{
+    if (own.phase == UNWATCHED) {
+        return usual.extra(handler, what);
+    }
+    const bool renames = what == EXTRA_PREPARE_FOR_RENAME, ends = what > EXTRA_BEGIN_COPY;
+    if (own.phase == WATCHED && (what >= EXTRA_BEGIN_COPY || renames)) {
+        own.copy = handler;
+        begin(what == EXTRA_BEGIN_COPY ? LS_BUILD_COPY : LS_BUILD_EXCLUSIVE);
+    }
+    const int rc = usual.extra(handler, what);
+    bool goes_on = !renames || !is_refused();
+    if (handler == own.copy && (own.phase == BEGUN || own.phase == WORKING) &&
+        (ends || what == EXTRA_NO_IGNORE_DUP_KEY)) {
+        goes_on = end_copy(ends && rc == 0 && is_sound());
+    } else if (handler == own.copy && own.phase == CATCHING_UP && (ends || renames)) {
+        goes_on = finish(renames && is_sound());
+    }
+    return rc != 0 || goes_on ? rc : HA_ERR_ABORTED_BY_USER;
+}
+
+static bool may_change_row(const void *handler)
+{
+    if (own.phase == UNWATCHED || handler != own.copy) {
+        return true;
+    }
+    if (own.phase == BEGUN) {
+        leave();
+    }
+    if (own.phase == WORKING) {
+        atomic_fetch_add_explicit(own.rows, 1, memory_order_relaxed);
+    } else if (own.phase == CATCHING_UP && (--own.backlog == 0 || ls_server_is_killed())) {
+        return finish(is_sound());
+    }
+    return !is_refused();
+}
+
+static int write_row(void *handler, const void *row)
+{
+    return may_change_row(handler) ? usual.write(handler, row) : HA_ERR_ABORTED_BY_USER;
+}
+
+static int update_row(void *handler, const void *before, const void *after)
+{
+    return may_change_row(handler) ? usual.update(handler, before, after) : HA_ERR_ABORTED_BY_USER;
+}
+
+static int delete_row(void *handler, const void *row)
+{
+    return may_change_row(handler) ? usual.remove(handler, row) : HA_ERR_ABORTED_BY_USER;
+}
+
+/* InnoDB's table is not exported, so it is taken from a handler that is made for this and kept. */
+static const void *find_table(void)
+{
+    /* A MEM_ROOT of the public my_alloc.h, with one free block. A handler has under 2 KiB. */
+    static struct {
+        void *next;
+        size_t left, size;
+        char bytes[16384];
+    } block;
+    static void *memory[32] = {&block};
+
+    block.left = sizeof(block.bytes);
+    block.size = sizeof(block);
+    void *engine = ls_symbols.find_engine(NULL, DB_TYPE_INNODB);
+    const void *const *handler =
+        engine != NULL ? (const void *const *)ls_symbols.new_handler(NULL, (void *)memory, engine)
+                       : NULL;
+
+    return handler != NULL ? *handler : NULL;
+}
+
+static bool is_inherited(ls_slot_function *const *slot)
+{
+    return ls_symbols_is_named(*(void *const *)slot, INHERITED);
+}
+
+#define WRAP(slot, field, function)                                                                \
+    (usual.field = (__typeof__(usual.field))*(slot),                                               \
+     ls_slot_replace((void *)(slot), (ls_slot_function *)(function)))
+
+bool ls_hook_table_build(void)
+{
+    const size_t size = SEARCHED_SLOTS * sizeof(void *);
+    const void *table = ls_symbols.find_engine != NULL && ls_isolation_find() ? find_table() : NULL;
+    ls_slot_function **early =
+        (ls_slot_function **)ls_slot_find(table, size, ls_symbols.before_extra);
+    ls_slot_function **late =
+        (ls_slot_function **)ls_slot_find(table, size, ls_symbols.among_writes);
+
+    if (early == NULL || late == NULL || late + TO_ALTER <= early + TO_EXTRA ||
+        !is_inherited(late + TO_INHERITED) || !is_inherited(late + TO_INHERITED + 2) ||
+        is_inherited(late + TO_ALTER) || is_inherited(early + TO_EXTRA)) {
+        return false;
+    }
+    atomic_store(&hooked, WRAP(late + TO_ALTER, alter, alter_in_place) &&
+                              WRAP(early + TO_EXTRA, extra, extra) &&
+                              WRAP(late + TO_WRITE, write, write_row) &&
+                              WRAP(late + TO_UPDATE, update, update_row) &&
+                              WRAP(late + TO_DELETE, remove, delete_row));
+    return atomic_load(&hooked);
+}
+
+bool ls_table_build_is_hooked(void)
+{
+    return atomic_load(&hooked);
+}
+
+void ls_table_build_watch(const struct ls_table_build_calls *calls, const char *db,
+                          const char *table)
+{
+    own = (__typeof__(own)){.phase = WATCHED, .calls = calls, .db = db, .table = table};
+}
+
+void ls_table_build_unwatch(void)
+{
+    own.phase = UNWATCHED;
+}

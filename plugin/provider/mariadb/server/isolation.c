@@ -1,0 +1,92 @@
+/* See isolation.h. */
+#include "plugin/provider/mariadb/server/isolation.h"
+
+#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/session.h"
+#include "plugin/provider/mariadb/server/symbols.h"
+
+#include <string.h>
+
+#define ER_QUERY_INTERRUPTED 1317
+
+static const void *lock_wait, *appliers;
+
+static _Thread_local struct {
+    const atomic_bool *is_due;
+    const char *text;
+} explanation;
+
+static const void *find_variable(const char *name)
+{
+    return ls_symbols.find_variable(name, strlen(name));
+}
+
+bool ls_isolation_find(void)
+{
+    const struct ls_symbols *s = &ls_symbols;
+
+    if (!ls_symbols_cover(LS_FOR_BUILD | LS_FOR_ALTER | LS_FOR_KILL | LS_FOR_REFUSED_DDL) ||
+        s->owns_lock == NULL || s->is_local == NULL || s->interrupt == NULL ||
+        s->session_slot == NULL || s->global_slot == NULL) {
+        return false;
+    }
+    lock_wait = find_variable("lock_wait_timeout");
+    appliers = find_variable("wsrep_slave_threads");
+    return lock_wait != NULL && appliers != NULL;
+}
+
+void ls_isolation_leave(void)
+{
+    ls_symbols.leave_order(ls_server_connection());
+}
+
+/* During a copy the server takes the table's name for that of a temporary table. It would report
+ * success, and order nothing. */
+bool ls_isolation_enter(const char *db)
+{
+    void *connection = ls_server_connection();
+
+    return ls_symbols.enter_order(connection, db, NULL, NULL, NULL, NULL, NULL) == 0 &&
+           !ls_symbols.is_local(connection);
+}
+
+void ls_isolation_explain(const atomic_bool *is_due, const char *text)
+{
+    explanation.is_due = is_due;
+    explanation.text = text;
+}
+
+const char *ls_isolation_error_text(unsigned code, const char *text)
+{
+    return code == ER_QUERY_INTERRUPTED && explanation.is_due != NULL &&
+                   atomic_load(explanation.is_due)
+               ? explanation.text
+               : text;
+}
+
+void ls_isolation_fail(void)
+{
+    if (ls_session_error() == 0) {
+        ls_symbols.report_error(ER_QUERY_INTERRUPTED, "Query execution was interrupted", 0);
+    }
+}
+
+unsigned long ls_isolation_swap_lock_wait(unsigned long seconds)
+{
+    unsigned long *slot =
+        (unsigned long *)ls_symbols.session_slot(lock_wait, ls_server_connection(), NULL);
+    const unsigned long before = *slot;
+
+    *slot = seconds;
+    return before;
+}
+
+bool ls_isolation_start_applier(void)
+{
+    return !ls_symbols.start_appliers(1, false);
+}
+
+long ls_isolation_wanted_appliers(void)
+{
+    return *(const volatile long *)ls_symbols.global_slot(appliers, ls_server_connection(), NULL);
+}

@@ -1,0 +1,32 @@
+/* Takes a running statement out of the order and back, and starts an applier for one. */
+#ifndef LS_PROVIDER_MARIADB_SERVER_ISOLATION_H
+#define LS_PROVIDER_MARIADB_SERVER_ISOLATION_H
+
+#include <stdatomic.h>
+#include <stdbool.h>
+
+/* Call it once, when the storage engines are up. If it returns false, this server lacks something,
+ * and only ls_isolation_error_text() may be called. */
+bool ls_isolation_find(void);
+
+/* These make the server call to_execute_end and to_execute_start for this thread's client. The
+ * second returns whether the statement is in the order again. */
+void ls_isolation_leave(void);
+bool ls_isolation_enter(const char *db);
+
+/* Whenever *is_due, error 1317 of this thread gets this text. Both live until a call with NULL. */
+void ls_isolation_explain(const atomic_bool *is_due, const char *text);
+/* For the error hook. */
+const char *ls_isolation_error_text(unsigned code, const char *text);
+/* Gives this thread's statement error 1317, unless it has an error. */
+void ls_isolation_fail(void);
+
+/* Sets the session's lock_wait_timeout, and returns its earlier value. */
+unsigned long ls_isolation_swap_lock_wait(unsigned long seconds);
+
+/* Starts a thread that will call recv. Returns false if it cannot. */
+bool ls_isolation_start_applier(void);
+/* Returns wsrep_slave_threads. */
+long ls_isolation_wanted_appliers(void);
+
+#endif

@@ -1,0 +1,33 @@
+# A long ALTER TABLE stops no writes to other tables, and KILL ends it with no node changed.
+# shellcheck shell=bash source=test/cluster/lib.sh
+. "$(dirname "$0")/lib.sh"
+# shellcheck source=test/cluster/ahead.sh
+. "$(dirname "$0")/ahead.sh"
+ahead_begin
+must cluster_start 3
+must ahead_table
+log_mark 1 2 3
+
+for change in "ADD INDEX wanted (v)" "COMMENT 'copied', $BY_COPY"; do
+    word=$(grep -oE 'wanted|copied' <<<"$change")
+    slow 1 2 3
+    must ahead_launch 1 "ALTER TABLE t.m $change"
+    must takes_writes 1 2 3
+    expect "$change: all nodes build" all_build 2 1 3
+    must sql 1 "KILL QUERY $(statement_id 1)"
+    expect "  KILL ends it" ahead_fails "^ERROR 1317"
+    expect "  and leaves nothing" is_tidy 1 2 3
+    expect "  no node has changed" lacks "$word" 1 2 3
+
+    fast
+    slow 3
+    must ahead_launch 2 "ALTER TABLE t.m $change"
+    expect "  the origin waits for a slow node" wait_until 60 part_is 1 2 ready
+    expect "  while writes go on" takes_writes 1 2 3
+    fast
+    expect "  and then succeeds" ahead_succeeds
+    expect "  on all nodes" has "$word" 1 2 3
+done
+expect "no node has done the work in the order" all_were_built 1 2 3
+expect "the rows are equal" rows_alike "1 2 3"
+expect "nothing is left" is_tidy 1 2 3
