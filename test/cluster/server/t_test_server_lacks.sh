@@ -26,6 +26,7 @@ lock-retry     mysql_optional_plugins          the applier still waits
 purge          thd_current_command             old row versions stay|has grown beyond
 triggers       tc_size                         trigger
 alter          _Z15wsrep_abort_thdP3THDS0_c    the change waits for a writer
+build-ahead    _Z21wsrep_create_applierslb     was not built ahead
 digests        sql_service_handler             is not reported
 read-only      read_only                       it stays the leader
 recovery       plugins_are_initialized         has received an SST

@@ -26,6 +26,8 @@ const struct ls_lab_check ls_lab_checks[] = {
      .run = ls_lab_check_lock_retry},
     {"purge", "InnoDB's purge survives DDL", "", .run = ls_lab_check_purge},
     {"triggers", "DDL on triggers succeeds under writers", "", .run = ls_lab_check_triggers},
+    {"build-ahead", "A long ALTER TABLE stops no other writes, and KILL ends it", "",
+     .run = ls_lab_check_build_ahead},
     {"alter", "lockstepctl alter gets its locks under writers", "", .run = ls_lab_check_alter},
     {"digests", "Definitions that differ after DDL are reported", "", .run = ls_lab_check_digests},
     {"read-only", "A read-only node transfers leadership", "", .run = ls_lab_check_read_only},
