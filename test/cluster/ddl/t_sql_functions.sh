@@ -29,7 +29,7 @@ expect "so is a quoted name" is_refused 1 "ALTER TABLE a ADD d TEXT DEFAULT \`uu
 expect "and a qualified one" is_refused 1 "ALTER TABLE a ADD e TEXT DEFAULT (mariadb_schema.uuid())" UUID
 must run 1 "ALTER TABLE a ADD f DOUBLE DEFAULT \`rand\`()"
 must run 1 "SET old_mode = ''; ALTER TABLE a CHANGE charset utf8_name TEXT"
-must run 1 "CREATE TABLE n (id INT PRIMARY KEY); INSERT INTO n VALUES (1); SET div_precision_increment = 9;
+must run 1 "CREATE TABLE n (id INT PRIMARY KEY); INSERT INTO n VALUES (1); SET div_precision_increment = 20;
     SET STATEMENT sort_buffer_size = 99999 FOR SET STATEMENT join_buffer_size = 99999 FOR
     ALTER TABLE n ADD third TEXT DEFAULT (id / 3)"
 expect_same "a column called charset is renamed alike" "$(definition 1 a)" "$(definition 2 a)"
