@@ -7,7 +7,7 @@ pkg_check_modules(EXPAT REQUIRED IMPORTED_TARGET expat)
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.c)
 list(REMOVE_ITEM sources ${CMAKE_CURRENT_SOURCE_DIR}/main.c)
 add_library(ls_ctl STATIC ${sources})
-target_link_libraries(ls_ctl PUBLIC ls_sql ls_binlog ls_health_probe ls_problems ls_records ls_state ls_transport ls_log ls_options ls_service ls_os ls_base
+target_link_libraries(ls_ctl PUBLIC ls_sql ls_binlog ls_health_probe ls_index ls_problems ls_records ls_state ls_transport ls_log ls_options ls_service ls_os ls_base
                       PkgConfig::JANSSON PkgConfig::MARIADB_CLIENT PkgConfig::CURL PkgConfig::EXPAT m)
 
 add_executable(lockstepctl main.c)

@@ -25,6 +25,7 @@
 #include "plugin/provider/node/stored.h"
 #include "plugin/provider/recv/context.h"
 #include "plugin/provider/recv/views.h"
+#include "plugin/provider/restore/mode.h"
 #include "plugin/provider/set_option.h"
 #include "plugin/provider/start_position.h"
 #include "plugin/provider/stats/export.h"
@@ -127,6 +128,21 @@ static enum ls_rc check_discard(struct ls_provider *p, const struct ls_provider_
                         text);
 }
 
+/* The server reads the options back, so they exist with their defaults. */
+static wsrep_status_t init_restore(wsrep_t *self, const struct wsrep_init_args *args)
+{
+    struct ls_provider *p = ls_node_of(self);
+    struct ls_error err = {0};
+
+    if (ls_provider_options_create(p->server.data_dir, args->node_address, &p->options, &err) !=
+            LS_OK ||
+        ls_restore_open(self, &err) != LS_OK) {
+        ls_error_log("The provider cannot start: %s", err.text);
+        return WSREP_NODE_FAIL;
+    }
+    return WSREP_OK;
+}
+
 wsrep_status_t ls_init_provider(wsrep_t *self, const struct wsrep_init_args *args)
 {
     struct ls_provider *p = ls_node_of(self);
@@ -140,11 +156,14 @@ wsrep_status_t ls_init_provider(wsrep_t *self, const struct wsrep_init_args *arg
     ls_session_find();
     ls_exempt_find();
     ls_hooks_install(LS_HOOKS_AT_INIT);
-    ls_prepare_serve(p);
-    ls_client_replace_init(p, ls_commit_release_forgotten);
     atomic_store(&server_logger, args->logger_cb);
     ls_logger_set_sink(log_to_server);
     ls_info("Lockstep %s, interface version %s", LS_VERSION, WSREP_INTERFACE_VERSION);
+    if (ls_restore_is_asked(args->options)) {
+        return init_restore(self, args);
+    }
+    ls_prepare_serve(p);
+    ls_client_replace_init(p, ls_commit_release_forgotten);
     ls_compat_check(&p->compat, &p->innodb);
     ls_compat_warn(&p->compat);
     enum ls_rc rc =

@@ -8,6 +8,9 @@ wsrep_status_t wsrep_certify_v1(wsrep_t *self, wsrep_conn_id_t conn, wsrep_ws_ha
                                 uint32_t flags, wsrep_trx_meta_t *meta,
                                 const wsrep_seq_cb_t *seq_cb)
 {
+    if (ls_node_of(self)->restore != NULL) {
+        return self->certify(self, conn, handle, flags, meta);
+    }
     return ls_commit_certify_v1(self, conn, handle, flags, meta, seq_cb);
 }
 

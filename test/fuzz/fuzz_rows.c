@@ -2,8 +2,8 @@
  * value lies within its event, and its text fits. The first bytes also shape a valid table map. */
 #include "plugin/binlog/values.h"
 #include "plugin/ctl/cli/moment.h"
-#include "plugin/records/change_rule.h"
 #include "plugin/ctl/schema/sql_words.h"
+#include "plugin/records/change_rule.h"
 #include "plugin/sql/ddl_effect.h"
 #include "wsrep/base/assert.h"
 

@@ -153,3 +153,27 @@ enum ls_rc ls_unix_fetch(const char *path, size_t cap, int64_t timeout_us, char 
     }
     return rc;
 }
+
+enum ls_rc ls_unix_connect(const char *path, int *connection, struct ls_error *err)
+{
+    *connection = dial(path);
+    return *connection >= 0 ? LS_OK : ls_error_errno(err, errno, "cannot connect to %.200s", path);
+}
+
+static bool count_moved(ssize_t moved, size_t *count)
+{
+    *count = moved > 0 ? (size_t)moved : 0;
+    return moved > 0 || (moved < 0 && (errno == EAGAIN || errno == EINTR));
+}
+
+bool ls_unix_send(int connection, const void *bytes, size_t size, int64_t timeout_us, size_t *count)
+{
+    (void)await(connection, POLLOUT, ls_clock_us() + timeout_us);
+    return count_moved(send(connection, bytes, size, MSG_NOSIGNAL | MSG_DONTWAIT), count);
+}
+
+bool ls_unix_receive(int connection, void *bytes, size_t size, int64_t timeout_us, size_t *count)
+{
+    (void)await(connection, POLLIN, ls_clock_us() + timeout_us);
+    return count_moved(recv(connection, bytes, size, MSG_DONTWAIT), count);
+}

@@ -1,9 +1,10 @@
-/* Unix sockets on which a server sends one answer to each connection, and reads nothing. */
+/* Unix sockets: for one answer to each connection, or for a stream in both directions. */
 #ifndef LS_OS_UNIX_SOCKET_H
 #define LS_OS_UNIX_SOCKET_H
 
 #include "wsrep/base/error.h"
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -19,5 +20,13 @@ void ls_unix_answer(int connection, const char *text, size_t size, int64_t timeo
  * process listens there. */
 enum ls_rc ls_unix_fetch(const char *path, size_t cap, int64_t timeout_us, char **text,
                          struct ls_error *err);
+
+/* A connection for ls_listen_close(). */
+enum ls_rc ls_unix_connect(const char *path, int *connection, struct ls_error *err);
+/* These two move as many bytes as are ready, and wait only while that is none; *count is 0 if the
+ * time has passed. False: the connection has ended. */
+bool ls_unix_send(int connection, const void *bytes, size_t size, int64_t timeout_us,
+                  size_t *count);
+bool ls_unix_receive(int connection, void *bytes, size_t size, int64_t timeout_us, size_t *count);
 
 #endif

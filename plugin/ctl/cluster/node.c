@@ -109,7 +109,7 @@ static LS_CTL_PRINTF(3, 0) bool run(struct ls_ctl_node *n, MYSQL_RES **result, c
     ls_ctl_lease_enter(n);
     ls_ctl_guard_begin(&guard, n, (int)mysql_get_socket(n->mysql), n->timeout_us);
     ok = mysql_real_query(n->mysql, sql.text, sql.size) == 0;
-    if (ok && !n->leaves_rows && mysql_field_count(n->mysql) > 0) {
+    if (ok && mysql_field_count(n->mysql) > 0) {
         *result = mysql_store_result(n->mysql);
         ok = *result != NULL;
     }

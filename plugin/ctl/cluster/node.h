@@ -32,7 +32,6 @@ struct ls_ctl_node {
     /* Not connected, but status is current: it is from the status socket of a local server. That
      * socket also supplies the lockstep_% variables of a local server without the plugin. */
     bool without_sql;
-    bool leaves_rows; /* a result set is not read, so the connection is of no use after one */
     struct ls_ctl_lease *lease; /* see lease.h */
 
     int member_index; /* its place in the first node's list of members; -1 if it has none */

@@ -324,6 +324,7 @@ struct ls_provider {
     struct ls_client_context *client;
     struct ls_root_context *root;
     struct ls_jobs *jobs;
+    struct ls_restore_context *restore; /* NULL on a node */
 };
 
 /* Set up and tear down the shared state. position: the seqno that the database is at. */

@@ -5,6 +5,7 @@
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/text.h"
 #include "plugin/ctl/schema/sql_words.h"
+#include "plugin/sql/head.h"
 #include "plugin/sql/token.h"
 #include "wsrep/writeset/format.h"
 
@@ -242,7 +243,7 @@ struct survey {
     size_t count;
 };
 
-static enum ls_rc roll_back(struct survey *s, const char *name, struct ls_error *err)
+static void roll_back(struct survey *s, const char *name)
 {
     struct ls_transaction *t = s->t;
 
@@ -250,7 +251,8 @@ static enum ls_rc roll_back(struct survey *s, const char *name, struct ls_error 
         free(s->savepoints[--s->count].name);
     }
     if (s->count == 0) {
-        return malformed(t->seqno, err);
+        t->is_opaque = true;
+        return;
     }
     struct ls_event_span span = {s->savepoints[s->count - 1].number, s->walk.number};
     while (t->dropped_count > 0 && t->dropped[t->dropped_count - 1].first >= span.first) {
@@ -258,7 +260,21 @@ static enum ls_rc roll_back(struct survey *s, const char *name, struct ls_error 
     }
     t->dropped = ls_ctl_grow(t->dropped, t->dropped_count + 1, sizeof(*t->dropped));
     t->dropped[t->dropped_count++] = span;
-    return LS_OK;
+}
+
+bool ls_changes_deletes_history(const struct ls_binlog_event *e)
+{
+    if (e->type != LS_EVENT_ANNOTATE) {
+        return false;
+    }
+    const struct ls_sql_text text = {(const char *)e->bytes + LS_EVENT_HEADER,
+                                     e->size - LS_EVENT_HEADER, 0};
+    const struct ls_lexer first = ls_lexer_begin(&text);
+    if (!ls_lexer_is(&first, "DELETE|SET")) { /* most transactions need no parsing */
+        return false;
+    }
+    const struct ls_statement st = ls_statement_parse(&text);
+    return ls_lexer_is(&st.at_verb, "DELETE HISTORY FROM");
 }
 
 static enum ls_rc survey_event(struct walk *w, const struct ls_binlog_event *e,
@@ -266,11 +282,11 @@ static enum ls_rc survey_event(struct walk *w, const struct ls_binlog_event *e,
 {
     struct survey *s = (struct survey *)w;
     int64_t time_s = ls_event_get(e->bytes, 0);
-    enum ls_rc rc = LS_OK;
     struct ls_query q;
     char *name;
 
     s->t->time_s = time_s > s->t->time_s ? time_s : s->t->time_s;
+    s->t->deletes_history |= ls_changes_deletes_history(e);
     if (!ls_events_query(e, &q)) {
         return e->type == LS_EVENT_QUERY ? malformed(s->t->seqno, err) : LS_OK;
     }
@@ -278,12 +294,12 @@ static enum ls_rc survey_event(struct walk *w, const struct ls_binlog_event *e,
         s->savepoints = ls_ctl_grow(s->savepoints, s->count + 1, sizeof(*s->savepoints));
         s->savepoints[s->count++] = (struct savepoint){name, w->number};
     } else if ((name = savepoint_name(s->t, &q, "ROLLBACK TO ")) != NULL) {
-        rc = roll_back(s, name, err);
+        roll_back(s, name);
         free(name);
     } else {
         s->t->has_statement = true;
     }
-    return rc;
+    return LS_OK;
 }
 
 enum ls_rc ls_changes_survey(struct ls_log_reader *r, struct ls_transaction *t,
@@ -428,6 +444,17 @@ static enum ls_rc deliver(struct walk *w, const struct ls_binlog_event *e, struc
     return d->fn(d->ctx, &c, err);
 }
 
+enum ls_rc ls_changes_check_whole(const struct ls_history *h, struct ls_error *err)
+{
+    if (h->transaction.incomplete) {
+        return ls_error_set(err, LS_E_CLOSED,
+                            "the transaction at seqno %" PRId64
+                            " was streamed, and began before the log in %s does",
+                            h->transaction.seqno, h->files.dir);
+    }
+    return LS_OK;
+}
+
 enum ls_rc ls_changes_each(struct ls_history *h, ls_change_fn *fn, void *ctx, struct ls_error *err)
 {
     struct delivery d = {
@@ -435,11 +462,9 @@ enum ls_rc ls_changes_each(struct ls_history *h, ls_change_fn *fn, void *ctx, st
         .fn = fn,
         .ctx = ctx};
 
-    if (h->transaction.incomplete) {
-        return ls_error_set(err, LS_E_CLOSED,
-                            "the transaction at seqno %" PRId64
-                            " was streamed, and began before the log in %s does",
-                            h->transaction.seqno, h->files.dir);
+    LS_TRY(ls_changes_check_whole(h, err));
+    if (h->transaction.is_opaque) {
+        return malformed(h->transaction.seqno, err);
     }
     enum ls_rc rc = walk_parts(&d.walk, err);
     rc = rc != LS_OK ? rc : pass_held(&d, true, err);

@@ -26,6 +26,11 @@ struct ls_change {
 };
 typedef enum ls_rc ls_change_fn(void *ctx, const struct ls_change *c, struct ls_error *err);
 
+/* An error if the log lacks the beginning of h->transaction. */
+enum ls_rc ls_changes_check_whole(const struct ls_history *h, struct ls_error *err);
+/* The event is the annotation of a DELETE HISTORY. */
+bool ls_changes_deletes_history(const struct ls_binlog_event *e);
+
 /* Calls fn for each event of h->transaction, until an error. */
 enum ls_rc ls_changes_each(struct ls_history *h, ls_change_fn *fn, void *ctx, struct ls_error *err);
 

@@ -23,6 +23,8 @@ struct ls_transaction {
     bool premise_is_unsure;              /* the log may not suffice to give it */
     enum ls_fate fate;       /* COMMITTED; for a TOI statement also EXECUTED or FAILED */
     bool has_statement;      /* it is a TOI statement, or CREATE TABLE ... SELECT */
+    bool deletes_history;    /* one of its statements is DELETE HISTORY */
+    bool is_opaque;          /* only a server can tell which savepoint it rolls back to */
     struct ls_ending ending; /* of a TOI statement; its view is 0 if a recovery would repeat it */
     /* For an online or fenced change (rule 39), which counts as a TOI statement at its end: */
     int64_t begun;    /* the seqno of its beginning; 0: the log lacks that, or its statement */

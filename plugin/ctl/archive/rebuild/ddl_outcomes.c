@@ -147,54 +147,23 @@ enum ls_rc ls_ddl_outcomes_check_premise(const struct ls_rulings *r, const struc
     return LS_OK;
 }
 
-/* The server's text for a vote ends with a NUL. */
-static bool is_voted_text(const struct ls_ctl_buf *text, uint64_t vote)
-{
-    return ls_vote_of_error(text->text, text->size + 1) == vote;
-}
-
-/* A vote has the hash of a text: ours for a hidden error, or the server's, which lists the
- * statement's conditions with or without their messages. BINLOG may add more of them. */
-static bool is_voted_error(struct ls_ctl_node *n, unsigned error, uint64_t vote)
+/* A vote has the hash of a text: the server's, or ours for an error that the server has hidden. */
+static bool is_logged_error(const struct ls_ending *e, const struct ls_feed_answer *a)
 {
     char hidden[LS_VOTE_HIDDEN_SIZE];
-    LS_AUTO_BUF struct ls_ctl_buf codes = {0}, messages = {0};
-    bool same = ls_vote_of_error(hidden, ls_vote_hidden_text(error, hidden)) == vote;
-    json_auto_t *conditions = ls_ctl_rows(n, "SHOW WARNINGS");
 
-    for (size_t i = 0; !same && i < json_array_size(conditions); i++) {
-        const json_t *c = json_array_get(conditions, i);
-
-        ls_ctl_buf_add(&codes, " Error_code: %s;", ls_ctl_json_get(c, "Code"));
-        ls_ctl_buf_add(&messages, " %s, Error_code: %s;", ls_ctl_json_get(c, "Message"),
-                       ls_ctl_json_get(c, "Code"));
-        same = is_voted_text(&codes, vote) || is_voted_text(&messages, vote);
+    if (e->vote != LS_VOTE_SUCCESS) {
+        return e->vote == a->vote ||
+               e->vote == ls_vote_of_error(hidden, ls_vote_hidden_text(a->error, hidden));
     }
-    return same;
-}
-
-static bool is_logged_error(const struct ls_ending *e, struct ls_ctl_node *n)
-{
-    unsigned error = n->error_number;
-
-    return error != 0 &&
-           (e->vote != LS_VOTE_SUCCESS ? is_voted_error(n, error, e->vote)
-                                       : error == e->origin_error || error == e->other_error);
+    return a->error != 0 && (a->error == e->origin_error || a->error == e->other_error);
 }
 
 /* An applier also reports an error that the server clears, as it does for ALTER TABLE IF EXISTS
  * without a table. The statement then succeeds on its origin, and here with the same condition. */
-static bool has_cleared_error(const struct ls_ending *e, struct ls_ctl_node *n)
+static bool has_cleared_error(const struct ls_ending *e, const struct ls_feed_answer *a)
 {
-    json_auto_t *errors =
-        e->origin_error == 0 && e->vote == LS_VOTE_SUCCESS ? ls_ctl_rows(n, "SHOW ERRORS") : NULL;
-
-    LS_EACH_JSON (error, errors) {
-        if (ls_ctl_json_number(error, "Code", 0) == e->other_error) {
-            return true;
-        }
-    }
-    return false;
+    return e->origin_error == 0 && is_logged_error(e, a);
 }
 
 /* It succeeded for its client, and failed only on nodes that never had its table. */
@@ -217,31 +186,28 @@ static void describe_ending(struct ls_ctl_buf *b, const struct ls_ending *e)
 
 /* A statement that failed in the cluster is executed too, for the part of it that took effect. */
 enum ls_rc ls_ddl_outcomes_compare(const struct ls_rulings *r, const struct ls_transaction *t,
-                                   const struct ls_logged_sql *sql, struct ls_ctl_node *n,
-                                   bool succeeded, struct ls_error *err)
+                                   const char *excerpt, const struct ls_feed_answer *a,
+                                   struct ls_error *err)
 {
+    const bool succeeded = a->vote == LS_VOTE_SUCCESS;
     LS_AUTO_BUF struct ls_ctl_buf text = {0};
 
     if (succeeded && (!has_error(&t->ending) || failed_only_without_table(&t->ending) ||
-                      has_cleared_error(&t->ending, n))) {
+                      has_cleared_error(&t->ending, a))) {
         return LS_OK;
     }
-    ls_ctl_buf_add(&text, "(");
-    ls_words_add_excerpt(&text, sql, 80);
+    ls_ctl_buf_add(&text, "(%s", excerpt);
     if (succeeded) {
         ls_ctl_buf_add(&text, ") succeeds here");
     } else {
-        ls_ctl_buf_add(&text, ") fails here with error %u (%.120s)", n->error_number, n->error);
+        ls_ctl_buf_add(&text, ") fails here with error %u (%.120s)", a->error, a->text);
     }
-    if (!succeeded && is_logged_error(&t->ending, n)) {
+    if (!succeeded && is_logged_error(&t->ending, a)) {
         ls_ctl_warn("Seqno %" PRId64 " %s, as it did in the cluster", t->seqno, text.text);
         return LS_OK;
     }
     ls_ctl_buf_add(&text, ", but ");
     describe_ending(&text, &t->ending);
-    if (n->mysql == NULL || (t->flags & LS_WS_ISOLATION) == 0) {
-        return ls_error_set(err, LS_E_IO, "seqno %" PRId64 " %s", t->seqno, text.text);
-    }
     if (!ls_rulings_accept(r, t)) {
         return ask_user(t->seqno, text.text, err);
     }

@@ -6,6 +6,7 @@
 #include "plugin/ctl/archive/log/history.h"
 #include "plugin/ctl/cluster/node.h"
 #include "plugin/ctl/schema/sql_words.h"
+#include "plugin/records/feed.h"
 
 /* The user's decisions: seqnos and ranges, as typed. */
 struct ls_rulings {
@@ -31,10 +32,10 @@ enum ls_rc ls_ddl_outcomes_check(const struct ls_ddl_outcomes *all, struct ls_hi
 int64_t ls_ddl_outcomes_last_doubt(const struct ls_ddl_outcomes *all, const struct ls_fates *fates);
 void ls_ddl_outcomes_free(struct ls_ddl_outcomes *all);
 
-/* Right after n has executed a statement of t. */
+/* For the answer to a TOI statement. */
 enum ls_rc ls_ddl_outcomes_compare(const struct ls_rulings *r, const struct ls_transaction *t,
-                                   const struct ls_logged_sql *sql, struct ls_ctl_node *n,
-                                   bool succeeded, struct ls_error *err);
+                                   const char *excerpt, const struct ls_feed_answer *a,
+                                   struct ls_error *err);
 /* Before a statement is executed on n: checks that its table is as the cluster's nodes had it. */
 enum ls_rc ls_ddl_outcomes_check_premise(const struct ls_rulings *r, const struct ls_transaction *t,
                                          struct ls_ctl_node *n, struct ls_error *err);

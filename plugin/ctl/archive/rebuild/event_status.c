@@ -4,6 +4,9 @@
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/cluster.h"
 
+#include <inttypes.h>
+#include <stdlib.h>
+
 #define EVENTS                                                                                     \
     "SELECT EVENT_SCHEMA AS db, EVENT_NAME AS name, STATUS AS status FROM "                        \
     "information_schema.EVENTS"
@@ -48,6 +51,13 @@ enum ls_rc ls_scheduled_record(struct ls_ctl_node *n, json_t *record, struct ls_
     return LS_OK;
 }
 
+/* A server with a provider disables the events of another server_id when it starts. */
+static bool adopt(struct ls_ctl_node *n)
+{
+    return ls_ctl_exec(n, "UPDATE mysql.event SET originator = @@GLOBAL.server_id,"
+                          " created = created WHERE NOT " UNKNOWN);
+}
+
 /* ALTER EVENT would make our account the definer. */
 enum ls_rc ls_scheduled_apply(const json_t *record, struct ls_ctl_node *n, struct ls_error *err)
 {
@@ -60,15 +70,13 @@ enum ls_rc ls_scheduled_apply(const json_t *record, struct ls_ctl_node *n, struc
             return fail(n, err);
         }
     }
-    return LS_OK;
+    return adopt(n) ? LS_OK : fail(n, err);
 }
 
 enum ls_rc ls_scheduled_adopt(struct ls_ctl_node *n, struct ls_error *err)
 {
-    bool adopted = ls_ctl_exec(n, "UPDATE mysql.event SET originator = @@GLOBAL.server_id,"
-                                  " created = created WHERE NOT " UNKNOWN);
     json_auto_t *unknown =
-        adopted ? ls_ctl_rows(n, "SELECT db, name FROM mysql.event WHERE " UNKNOWN) : NULL;
+        adopt(n) ? ls_ctl_rows(n, "SELECT db, name FROM mysql.event WHERE " UNKNOWN) : NULL;
 
     if (unknown == NULL) {
         return fail(n, err);
@@ -78,4 +86,60 @@ enum ls_rc ls_scheduled_adopt(struct ls_ctl_node *n, struct ls_error *err)
                     ls_ctl_json_get(event, "db"), ls_ctl_json_get(event, "name"));
     }
     return LS_OK;
+}
+
+/* ---- statements on events ---- */
+
+enum { STAYS, ENABLED, DISABLED, SLAVESIDE_DISABLED };
+
+bool ls_scheduled_read(const struct ls_statement *st, struct ls_event_change *out)
+{
+    struct ls_lexer s = st->body;
+
+    if (st->target != LS_ON_EVENT || (st->verb != LS_VERB_CREATE && st->verb != LS_VERB_ALTER)) {
+        return false;
+    }
+    while (ls_lexer_seek_outer(&s, "RENAME TO|ENABLE|DISABLE|DO") &&
+           ls_lexer_skip(&s, "RENAME TO")) {
+        (void)ls_lexer_take_name(&s);
+    }
+    out->status = ls_lexer_is(&s, "DISABLE ON")                             ? SLAVESIDE_DISABLED
+                  : ls_lexer_is(&s, "DISABLE")                              ? DISABLED
+                  : ls_lexer_is(&s, "ENABLE") || st->verb == LS_VERB_CREATE ? ENABLED
+                                                                            : STAYS;
+    return true;
+}
+
+/* The statement gives its event an originator, whatever it names or renames. The sums before and
+ * after it then differ by that event's former status. */
+static enum ls_rc sum_untouched(struct ls_ctl_node *n, int64_t *sum, struct ls_error *err)
+{
+    LS_AUTO char *text = ls_ctl_value(
+        n, "SELECT COALESCE(SUM(status + 0), 0) FROM mysql.event WHERE originator = 0");
+
+    *sum = text != NULL ? strtoll(text, NULL, 10) : 0;
+    return text != NULL ? LS_OK : fail(n, err);
+}
+
+enum ls_rc ls_scheduled_begin(struct ls_event_change *c, struct ls_ctl_node *n,
+                              struct ls_error *err)
+{
+    return ls_ctl_exec(n, "UPDATE mysql.event SET originator = 0, created = created")
+               ? sum_untouched(n, &c->status_sum, err)
+               : fail(n, err);
+}
+
+/* The origin disables an event whose schedule is over. */
+enum ls_rc ls_scheduled_end(const struct ls_event_change *c, int64_t time_s, struct ls_ctl_node *n,
+                            struct ls_error *err)
+{
+    int64_t others;
+
+    LS_TRY(sum_untouched(n, &others, err));
+    bool is_set = ls_ctl_exec(
+        n,
+        "UPDATE mysql.event SET created = created, status = IF(COALESCE(execute_at, ends)"
+        " < '1970-01-01' + INTERVAL %" PRId64 " SECOND, %d, %" PRId64 ") WHERE originator <> 0",
+        time_s, DISABLED, c->status != STAYS ? c->status : c->status_sum - others);
+    return is_set ? LS_OK : fail(n, err);
 }

@@ -394,18 +394,18 @@ static enum ls_rc remove_ties(void *ctx, const struct ls_folder_entry *e, struct
     return ties && !e->is_dir ? ls_file_unlink(e->path, err) : LS_OK;
 }
 
-static enum ls_rc replay_range(const struct ls_rebuild *r, struct ls_history *h, int64_t after,
+static enum ls_rc replay_range(struct ls_rebuild *r, struct ls_history *h, int64_t after,
                                int64_t upto, struct ls_error *err)
 {
     const struct ls_source *sequel = upto < r->route.seqno ? &r->source : NULL;
 
     LS_TRY(ls_history_seek(h, after, err));
     h->upto = upto;
-    return ls_replay(h, sequel, r->server.node, r->goal.rulings, r->route.backup->exact_from, err);
+    return ls_replay(h, sequel, &r->server, r->goal.rulings, err);
 }
 
 /* The database has everything up to this seqno. */
-static enum ls_rc replay(const struct ls_rebuild *r, int64_t has, struct ls_error *err)
+static enum ls_rc replay(struct ls_rebuild *r, int64_t has, struct ls_error *err)
 {
     const struct ls_route *route = &r->route;
     bool extended = route->archived < route->seqno;

@@ -3,7 +3,7 @@
 
 #include "gcomm/log/identity.h"
 #include "plugin/ctl/archive/history/describe.h"
-#include "plugin/ctl/archive/rebuild/statement_context.h"
+#include "plugin/ctl/archive/rebuild/user_variables.h"
 #include "plugin/ctl/archive/store/timelines.h"
 #include "plugin/ctl/cli/moment.h"
 #include "plugin/ctl/cli/output.h"
@@ -31,34 +31,6 @@ static bool is_before_goal(const struct ls_restore_goal *goal, const struct ls_b
            (goal->backup == NULL || strcmp(goal->backup, b->name) == 0);
 }
 
-struct check {
-    const struct ls_transaction *transaction;
-    const struct ls_rulings *rulings;
-    bool has_variables; /* user variables precede the next statement */
-};
-
-static enum ls_rc check_change(void *ctx, const struct ls_change *c, struct ls_error *err)
-{
-    struct check *k = ctx;
-    const struct ls_transaction *t = k->transaction;
-    LS_AUTO_BUF struct ls_ctl_buf sql = {0};
-    bool known = c->map != NULL || c->text != NULL || c->event.type == LS_EVENT_TABLE_MAP ||
-                 ls_variables_add(&sql, &c->event);
-
-    if (!known) {
-        return ls_error_set(err, LS_E_PROTO,
-                            "seqno %" PRId64 " has an event of type %u, which cannot be replayed",
-                            t->seqno, c->event.type);
-    }
-    if (c->event.type == LS_EVENT_QUERY && !k->has_variables &&
-        ls_variables_are_due(t, k->rulings) && ls_variables_are_in(c->text, c->text_size)) {
-        return ls_variables_refuse(t, "it", err);
-    }
-    k->has_variables =
-        c->event.type == LS_EVENT_USER_VAR || (k->has_variables && c->event.type != LS_EVENT_QUERY);
-    return LS_OK;
-}
-
 static enum ls_rc check_transaction(const struct ls_restore_goal *goal, const struct ls_backup *b,
                                     struct ls_history *h, struct ls_ddl_outcomes *endings,
                                     struct ls_error *err)
@@ -77,7 +49,8 @@ static enum ls_rc check_transaction(const struct ls_restore_goal *goal, const st
     }
     LS_TRY(ls_changes_check_replayable(t, err));
     LS_TRY(ls_ddl_outcomes_take(endings, goal->rulings, t, err));
-    return ls_changes_each(h, check_change, &(struct check){t, goal->rulings, false}, err);
+    LS_TRY(ls_changes_check_whole(h, err));
+    return ls_variables_check(h, goal->rulings, NULL, err);
 }
 
 /* Reads the first transaction after this seqno, if the log has one. */

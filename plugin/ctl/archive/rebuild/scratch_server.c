@@ -2,6 +2,7 @@
 #include "plugin/ctl/archive/rebuild/scratch_server.h"
 
 #include "plugin/ctl/archive/rebuild/event_status.h"
+#include "plugin/ctl/archive/rebuild/own_provider.h"
 #include "plugin/ctl/archive/rebuild/server_settings.h"
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/option_file.h"
@@ -11,9 +12,11 @@
 #include "plugin/ctl/cluster/wait.h"
 #include "plugin/ctl/host/argv.h"
 #include "plugin/ctl/os/folder.h"
+#include "sst/state/grastate.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
 #include "wsrep/os/listen.h"
+#include "wsrep/os/unix_socket.h"
 #include "wsrep/service/service.h"
 
 #include <inttypes.h>
@@ -21,9 +24,12 @@
 #include <string.h>
 
 #define POLL_US 50000
-#define GRASTATE_BYTES_MAX 4096
+#define APPLIERS 4 /* if the backup has not recorded their number */
+#define APPLIERS_MAX 64
+#define IGNORES_MISSING_ROWS                                                                       \
+    2 /* of wsrep_ignore_apply_errors; the other bits hide errors of DDL                           \
+       */
 #define ACCOUNT LS_SCRATCH_USER "@localhost"
-#define PACKAGED_PROVIDER "/usr/lib/lockstep/liblockstep.so"
 
 /* The machine's option files are not read: their paths may be those of a running server. For the
  * same reason a statement's DATA DIRECTORY is ignored. */
@@ -54,12 +60,14 @@ static enum ls_rc launch(struct ls_scratch *s, const char *const *purpose, struc
     ls_argv_add(&a, "--tmpdir=%s", s->dir);
     ls_argv_add_all(&a, fixed);
     ls_argv_add(&a, "--server-id=%s", server_id != NULL ? server_id : "1");
-    ls_argv_add_all(&a, purpose);
+    ls_argv_add(&a, "--wsrep-slave-threads=%" PRId64,
+                ls_ctl_json_number(s->backup->record, "appliers", APPLIERS));
     for (size_t i = 0; i < s->options->count; i++) {
         const char *option = s->options->items[i];
 
         ls_argv_add(&a, "--%s", option + strspn(option, "-"));
     }
+    ls_argv_add_all(&a, purpose);
     return ls_temp_server_start(&s->process, plan, file, a.items, err);
 }
 
@@ -79,7 +87,8 @@ enum ls_rc ls_scratch_log_in(struct ls_scratch *s, struct ls_error *err)
         LS_TRY(ls_wait_pause(POLL_US, err));
     }
     s->node->timeout_us = 0;
-    return LS_OK;
+    return ls_check_query(ls_ctl_exec(s->node, "SET wsrep_on = OFF, wait_timeout = 31536000"),
+                          s->node, err);
 }
 
 static enum ls_rc check_version(const struct ls_scratch *s, struct ls_error *err)
@@ -95,8 +104,25 @@ static enum ls_rc check_version(const struct ls_scratch *s, struct ls_error *err
                         wanted, found);
 }
 
+/* Runs the statements, which NULL ends, and shuts the server down. */
+static enum ls_rc stop_after(struct ls_scratch *s, const char *const *statements,
+                             struct ls_error *err)
+{
+    for (; *statements != NULL; statements++) {
+        if (!ls_ctl_exec(s->node, "%s", *statements)) {
+            return ls_error_set(err, LS_E_IO, "%s: %.400s", *statements, s->node->error);
+        }
+    }
+    ls_ctl_disconnect(s->node);
+    ls_child_terminate(s->process.pid);
+    while (ls_temp_server_runs(&s->process)) {
+        LS_TRY(ls_wait_pause(POLL_US, err));
+    }
+    return s->process.succeeded ? LS_OK : report_exit(s, err);
+}
+
 /* The password suits the plugins that check its strength. */
-enum ls_rc ls_scratch_start(struct ls_scratch *s, struct ls_error *err)
+static enum ls_rc start_plain(struct ls_scratch *s, struct ls_error *err)
 {
     static char password[64], socket[sizeof(s->node->address)]; /* a login may outlive s */
 
@@ -123,102 +149,121 @@ enum ls_rc ls_scratch_start(struct ls_scratch *s, struct ls_error *err)
     LS_TRY(launch(s, (const char *[]){runs_init, NULL}, err));
     LS_TRY(ls_scratch_log_in(s, err));
     LS_TRY(check_version(s, err));
-    LS_TRY(ls_zone_check(s->backup->record, s->node, err));
-    LS_TRY(ls_settings_apply(s->backup->record, s->options, s->node, err));
-    LS_TRY(ls_scheduled_apply(s->backup->record, s->node, err));
-    return ls_scratch_log_in(s, err);
+    return ls_zone_check(s->backup->record, s->node, err);
 }
 
-/* InnoDB takes a position only from a provider. Without grastate.dat, a bootstrap draws a new
- * cluster state UUID. This cluster has a name of its own, and listens only on the loopback. The
- * provider's files are elsewhere, so the data directory can stay marked as unfinished.
+/* No provider without the restore mode accepts these options, or this address.
  *
- * The position includes a GTID, with which servers with MDEV-38147 begin a new binary log. In
+ * InnoDB's position includes a GTID, with which servers with MDEV-38147 begin a new binary log. In
  * another domain than the cluster's, only the first node would have it. */
-static enum ls_rc bootstrap(struct ls_scratch *s, struct ls_error *err)
+static enum ls_rc launch_with_provider(struct ls_scratch *s, struct ls_error *err)
 {
     static const char *const fixed[] = {"--wsrep-on=ON",
                                         "--wsrep-new-cluster",
-                                        "--wsrep-cluster-address=gcomm://",
+                                        "--wsrep-cluster-address=restore://",
                                         "--wsrep-node-address=127.0.0.1",
+                                        "--wsrep-slave-threads=1",
                                         "--binlog-format=ROW",
-                                        "--innodb-autoinc-lock-mode=2",
                                         NULL};
-    const char *provider = ls_ctl_json_get(s->backup->record, "provider");
     LS_AUTO_BY(ls_argv_free) struct ls_argv purpose = {0};
-    LS_AUTO char *domain = ls_settings_gtid_domain(s->backup->record);
-    uint16_t port;
-    int fd;
+    LS_AUTO char *domain = ls_settings_gtid_domain(s->backup->record), *provider = NULL;
 
-    LS_TRY(ls_listen_open("127.0.0.1", 0, 1, &fd, &port, err)); /* finds a free port */
-    ls_listen_close(fd);
+    LS_TRY(ls_own_provider_find(s->dir, ls_ctl_json_get(s->backup->record, "provider"), &provider,
+                                err));
+    LS_TRY(ls_folder_give(s->dir, s->datadir, err));
     ls_argv_add_all(&purpose, fixed);
-    ls_argv_add(&purpose, "--wsrep-provider=%s",
-                ls_file_exists(provider) ? provider : PACKAGED_PROVIDER);
+    ls_argv_add(&purpose, "--wsrep-provider=%s", provider);
+    ls_argv_add(&purpose, "--wsrep-provider-options=" LS_FEED_OPTION);
     ls_argv_add(&purpose, "--wsrep-gtid-domain-id=%s", domain);
     ls_argv_add(&purpose, "--wsrep-data-home-dir=%s", s->dir);
-    ls_argv_add(&purpose, "--wsrep-cluster-name=restore-%016" PRIx64, ls_os_random());
-    ls_argv_add(&purpose,
-                "--wsrep-provider-options=base_port=%u;gcache.size=8M;"
-                "gmcast.listen_addr=tcp://127.0.0.1:%u",
-                port, port);
-    enum ls_rc rc = launch(s, purpose.items, err);
-    while (rc == LS_OK && (rc = ls_scratch_log_in(s, err)) == LS_OK && !ls_ctl_is_synced(s->node)) {
-        rc = ls_wait_pause(POLL_US, err);
+    return launch(s, purpose.items, err);
+}
+
+static enum ls_rc start_with_provider(struct ls_scratch *s, struct ls_error *err)
+{
+    LS_AUTO char *path = ls_ctl_format("%s/" LS_FEED_SOCKET, s->dir);
+    int listener;
+
+    LS_TRY(ls_unix_listen(path, &listener, err));
+    enum ls_rc rc = launch_with_provider(s, err);
+    bool is_launched = rc == LS_OK;
+    rc = rc != LS_OK ? rc : ls_scratch_log_in(s, err);
+    int connection = ls_listen_accept(listener, 0);
+    ls_listen_close(listener);
+    if (connection >= 0) {
+        s->feeder = ls_feeder_create(connection, s->node,
+                                     ls_ctl_json_true(s->backup->record, "optimistic_pa"));
+    } else if (is_launched && rc != LS_E_INTERRUPTED) {
+        rc = ls_error_set(err, LS_E_IO,
+                          "mariadbd has not loaded a provider that can restore. Install the "
+                          "liblockstep.so of this lockstepctl's release");
     }
     return rc;
 }
 
-/* Runs the statements, which NULL ends, and shuts the server down. */
-static enum ls_rc stop_after(struct ls_scratch *s, const char *const *statements,
-                             struct ls_error *err)
+/* An applier's session takes the global settings when it starts. The server's first one applies
+ * nothing. */
+static enum ls_rc start_appliers(struct ls_scratch *s, int64_t count, struct ls_error *err)
 {
-    for (; *statements != NULL; statements++) {
-        if (!ls_ctl_exec(s->node, "%s", *statements)) {
-            return ls_error_set(err, LS_E_IO, "%s: %.400s", *statements, s->node->error);
-        }
-    }
-    ls_ctl_disconnect(s->node);
-    ls_child_terminate(s->process.pid);
-    while (ls_temp_server_runs(&s->process)) {
-        LS_TRY(ls_wait_pause(POLL_US, err));
-    }
-    return s->process.succeeded ? LS_OK : report_exit(s, err);
+    LS_TRY(ls_settings_apply(s->backup->record, s->options, s->node, err));
+    bool started =
+        ls_ctl_exec(s->node,
+                    "SET GLOBAL wsrep_ignore_apply_errors = @@wsrep_ignore_apply_errors & %d",
+                    IGNORES_MISSING_ROWS) &&
+        ls_ctl_exec(s->node, "SET GLOBAL wsrep_slave_threads = %" PRId64,
+                    1 + (count < APPLIERS_MAX ? count : APPLIERS_MAX));
+    LS_TRY(ls_check_query(started, s->node, err));
+    return ls_feeder_drain(s->feeder, err);
 }
 
-static enum ls_rc keep_grastate(const struct ls_scratch *s, struct ls_error *err)
-{
-    LS_AUTO char *from = ls_ctl_format("%s/grastate.dat", s->dir), *text = NULL;
-    LS_AUTO char *to = ls_ctl_format("%s/grastate.dat", s->datadir);
-    size_t size;
-
-    LS_TRY(ls_file_read_small(from, GRASTATE_BYTES_MAX, &text, &size, err));
-    return ls_file_replace(to, text, size, err);
-}
-
-enum ls_rc ls_scratch_finish(struct ls_scratch *s, struct ls_uuid *uuid, struct ls_error *err)
+/* A server with a provider would disable events and resume the old cluster's streaming
+ * transactions, so one without it prepares their tables. */
+enum ls_rc ls_scratch_start(struct ls_scratch *s, struct ls_error *err)
 {
     static const char *const forget[] = {"DELETE FROM mysql.wsrep_streaming_log",
                                          "DELETE FROM mysql.wsrep_cluster_members",
                                          "DELETE FROM mysql.wsrep_cluster", NULL};
-    static const char *const leave[] = {"DROP USER " ACCOUNT, NULL};
+
+    LS_TRY(start_plain(s, err));
+    int64_t appliers = ls_ctl_json_number(s->node->variables, "innodb_autoinc_lock_mode", 0) == 2
+                           ? ls_ctl_json_number(s->node->variables, "wsrep_slave_threads", 1)
+                           : 1; /* as the server demands */
+    LS_TRY(ls_scheduled_apply(s->backup->record, s->node, err));
+    LS_TRY(stop_after(s, forget, err));
+    LS_TRY(start_with_provider(s, err));
+    LS_TRY(start_appliers(s, appliers, err));
+    return ls_scratch_log_in(s, err);
+}
+
+static enum ls_rc write_grastate(const char *datadir, const struct ls_grastate *state,
+                                 struct ls_error *err)
+{
+    struct ls_saved_state *saved = NULL;
+    struct ls_saved_state_found found;
+
+    LS_TRY(ls_saved_state_open(datadir, &saved, &found, err));
+    enum ls_rc rc = ls_saved_state_set(saved, state, err);
+    ls_saved_state_close(saved);
+    return rc;
+}
+
+enum ls_rc ls_scratch_finish(struct ls_scratch *s, struct ls_uuid *uuid, struct ls_error *err)
+{
+    static const char *const leave[] = {"DROP USER IF EXISTS " ACCOUNT, NULL};
+    struct ls_grastate state = {.safe_to_bootstrap = true};
 
     LS_TRY(ls_scheduled_adopt(s->node, err));
-    LS_TRY(stop_after(s, forget, err));
-    LS_TRY(bootstrap(s, err));
-    const char *found = ls_ctl_status(s->node, "wsrep_cluster_state_uuid");
-    if (strcmp(found, ls_ctl_json_get(s->backup->record, "cluster_uuid")) == 0 ||
-        !ls_uuid_parse(found, uuid)) {
-        return ls_error_set(err, LS_E_IO, "the database has not taken a new cluster state UUID");
-    }
+    LS_TRY(ls_feeder_finish(s->feeder, &state.position, err));
+    *uuid = state.position.uuid;
     LS_TRY(stop_after(s, leave, err));
-    return keep_grastate(s, err);
+    return write_grastate(s->datadir, &state, err);
 }
 
 void ls_scratch_close(struct ls_scratch *s)
 {
     ls_ctl_node_free(s->node);
     ls_temp_server_kill(&s->process);
+    ls_feeder_destroy(s->feeder);
     if (s->dir != NULL) {
         (void)ls_folder_remove(s->dir, false, NULL);
     }

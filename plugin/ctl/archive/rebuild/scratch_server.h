@@ -1,8 +1,9 @@
-/* A server on the directory that is being restored. It takes no clients from the network, and the
- * account that this process uses is gone at the end. */
+/* A server on the directory that is being restored. It has no network socket and runs no events.
+ * The account that this process uses is gone at the end. */
 #ifndef LS_CTL_ARCHIVE_REBUILD_SCRATCH_SERVER_H
 #define LS_CTL_ARCHIVE_REBUILD_SCRATCH_SERVER_H
 
+#include "plugin/ctl/archive/rebuild/feeder.h"
 #include "plugin/ctl/archive/store/store.h"
 #include "plugin/ctl/cluster/node.h"
 #include "plugin/ctl/host/temp_server.h"
@@ -15,6 +16,7 @@ struct ls_scratch {
     const struct ls_backup *backup;
     const struct ls_ctl_list *options; /* the user's */
     struct ls_ctl_node *node;
+    struct ls_feeder *feeder;
 
     char *dir, *output; /* temporary */
     char *zone;         /* for its environment */
@@ -23,7 +25,7 @@ struct ls_scratch {
 
 /* With the settings and the time zone that the backup has recorded. */
 enum ls_rc ls_scratch_start(struct ls_scratch *s, struct ls_error *err);
-/* Gives s->node a new session. */
+/* Gives s->node a new session, which does not replicate. */
 enum ls_rc ls_scratch_log_in(struct ls_scratch *s, struct ls_error *err);
 /* Makes the database the only node of a new cluster, whose state UUID it returns, and stops it. */
 enum ls_rc ls_scratch_finish(struct ls_scratch *s, struct ls_uuid *uuid, struct ls_error *err);

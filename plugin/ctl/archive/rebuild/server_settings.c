@@ -2,6 +2,7 @@
 #include "plugin/ctl/archive/rebuild/server_settings.h"
 
 #include "plugin/ctl/cli/option_file.h"
+#include "wsrep/base/options.h"
 #include "wsrep/os/file.h"
 
 #include <ctype.h>
@@ -27,7 +28,9 @@
     "key_management"
 /* These count although they match, or are global text, which can be a path, a host or a secret. */
 #define KEPT                                                                                       \
-    "token_size$|^aria_block_size$|^slave_type_conversions$|stopword_table$|^ft_boolean_syntax$"
+    "token_size$|^aria_block_size$|stopword_table$|^ft_boolean_syntax$|"                           \
+    "^slave_(type_conversions|(ddl_)?exec_mode|run_triggers_for_rbr|skip_errors)$|"                \
+    "^wsrep_(mode|gtid_mode|ignore_apply_errors|slave_[fu]k_checks)$"
 
 static json_t *read_variables(struct ls_ctl_node *n)
 {
@@ -41,6 +44,20 @@ static json_t *read_variables(struct ls_ctl_node *n)
         " AND (LOWER(VARIABLE_NAME) REGEXP '%s' OR LOWER(VARIABLE_NAME) NOT REGEXP '%s'"
         " AND (VARIABLE_TYPE <> 'VARCHAR' OR VARIABLE_SCOPE = 'SESSION')) ORDER BY 1",
         KEPT, RESOURCES "|" REPLICATION "|" CLIENTS "|" LIMITS "|" OPERATION);
+}
+
+/* A node with one applier has never relied on keys alone to order its write-sets. */
+static void record_appliers(const struct ls_ctl_node *n, json_t *record)
+{
+    LS_AUTO char *option = ls_ctl_provider_option(n, "cert.optimistic_pa");
+    json_int_t threads = ls_ctl_json_number(n->variables, "wsrep_slave_threads", 1);
+    bool optimistic = false;
+
+    if (threads > 1 && option != NULL) {
+        (void)ls_option_parse_bool(option, &optimistic);
+    }
+    json_object_update_new(
+        record, json_pack("{s:I, s:b}", "appliers", threads, "optimistic_pa", optimistic));
 }
 
 /* mariabackup records the plugins for encryption and compression. */
@@ -84,6 +101,7 @@ enum ls_rc ls_settings_record(struct ls_ctl_node *n, json_t *record, struct ls_e
                                              settings, "plugins", plugins));
     json_object_set_new(record, "gtid_domain",
                         json_integer(ls_ctl_json_number(n->variables, "wsrep_gtid_domain_id", 0)));
+    record_appliers(n, record);
     return LS_OK;
 }
 

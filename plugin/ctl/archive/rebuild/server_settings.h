@@ -2,7 +2,8 @@
  * setting may decide what a statement does, so all count that do not describe the machine.
  *
  * In backup.json, `variables` has them all, `settings` the options to start a server with, and
- * `plugins` their libraries. Release 0.2.0 writes and reads only `settings`. */
+ * `plugins` their libraries. Release 0.2.0 writes and reads only `settings`. `appliers` and
+ * `optimistic_pa` say how the node applied in parallel; releases up to 0.4.0 lack them. */
 #ifndef LS_CTL_ARCHIVE_REBUILD_SERVER_SETTINGS_H
 #define LS_CTL_ARCHIVE_REBUILD_SERVER_SETTINGS_H
 

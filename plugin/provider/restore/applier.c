@@ -1,0 +1,228 @@
+/* See applier.h. There is no queue: each applier holds one item, and the socket holds up
+ * lockstepctl. */
+#include "plugin/provider/restore/applier.h"
+
+#include "plugin/binlog/ctas.h"
+#include "plugin/provider/apply/apply.h"
+#include "plugin/provider/node/node.h"
+#include "plugin/provider/restore/context.h"
+#include "plugin/provider/restore/view.h"
+#include "plugin/records/feed.h"
+#include "plugin/records/vote.h"
+
+#include "wsrep/base/logger.h"
+#include "wsrep/base/text.h"
+#include "wsrep/os/listen.h"
+#include "wsrep/os/unix_socket.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define POLL_US 60000000
+
+struct turn {
+    struct ls_feed_item item;
+    int64_t seqno, depends_on; /* as the server sees them */
+    void *events;
+    bool left; /* the commit order */
+    struct ls_feed_answer answer;
+};
+
+/* ---- the feed ---- */
+
+static bool read_bytes(struct ls_restore_context *c, uint8_t *out, size_t size)
+{
+    while (size > 0) {
+        if (c->at == c->size) {
+            c->at = 0;
+            if (!ls_unix_receive(c->feed, c->buffer, sizeof(c->buffer), POLL_US, &c->size)) {
+                return false;
+            }
+        }
+        size_t part = size < c->size - c->at ? size : c->size - c->at;
+        memcpy(out, c->buffer + c->at, part);
+        c->at += part;
+        out += part;
+        size -= part;
+    }
+    return true;
+}
+
+/* An item that overlaps no other is read only at its turn, because it may be very large. */
+static bool read_item(struct ls_provider *p, struct turn *t)
+{
+    struct ls_restore_context *c = p->restore;
+    uint8_t head[LS_FEED_ITEM_SIZE];
+
+    if (!read_bytes(c, head, sizeof(head)) || !ls_feed_item_decode(head, &t->item)) {
+        return false;
+    }
+    t->depends_on = c->taken - t->item.overlap;
+    t->answer.seqno = t->item.seqno;
+    if (t->item.overlap == 0 && t->item.size > sizeof(c->buffer)) {
+        ls_monitor_wait(&p->apply_order, t->depends_on, -1, NULL, NULL);
+    }
+    if ((t->events = malloc((size_t)t->item.size + 1)) == NULL) {
+        ls_error_log("The restore ends: there is no memory for the %u bytes of seqno %lld",
+                     t->item.size, (long long)t->item.seqno);
+        return false;
+    }
+    if (!read_bytes(c, t->events, t->item.size)) {
+        free(t->events);
+        return false;
+    }
+    t->seqno = ++c->taken;
+    return true;
+}
+
+static bool take(struct ls_provider *p, struct turn *t)
+{
+    struct ls_restore_context *c = p->restore;
+
+    *t = (struct turn){0};
+    ls_mutex_lock(&c->reading);
+    bool taken = !c->ended && read_item(p, t);
+    c->ended = !taken;
+    ls_mutex_unlock(&c->reading);
+    return taken;
+}
+
+/* lockstepctl awaits each answer, so the socket has space for it. */
+static void answer(const struct ls_restore_context *c, const struct turn *t)
+{
+    uint8_t bytes[LS_FEED_ANSWER_SIZE];
+    size_t sent;
+
+    ls_feed_answer_encode(&t->answer, bytes);
+    if (!ls_unix_send(c->feed, bytes, sizeof(bytes), POLL_US, &sent) || sent < sizeof(bytes)) {
+        ls_listen_break(c->feed);
+    }
+}
+
+static bool is_statement(const struct turn *t)
+{
+    return (t->item.flags & LS_WS_ISOLATION) != 0;
+}
+
+/* lockstepctl compares a statement's error with the log. Any other one ends the restore. */
+static void note_failure(struct ls_restore_context *c, struct turn *t, const void *text,
+                         size_t size)
+{
+    t->answer.vote = ls_vote_of_error(text, size);
+    snprintf(t->answer.text, sizeof(t->answer.text), "%.*s", (int)size, (const char *)text);
+    if (!is_statement(t) && !atomic_exchange(&c->failed, true)) {
+        answer(c, t);
+        ls_listen_break(c->feed);
+    }
+}
+
+/* ---- the commit order ---- */
+
+wsrep_status_t ls_restore_order_enter(wsrep_t *self, const wsrep_ws_handle_t *handle,
+                                      const wsrep_trx_meta_t *meta)
+{
+    const struct turn *t = handle->opaque;
+
+    if (t == NULL) {
+        return WSREP_TRX_MISSING;
+    }
+    ls_monitor_wait(&ls_node_of(self)->commit_order, t->seqno - 1, -1, NULL, NULL);
+    return WSREP_OK;
+}
+
+static void leave(struct ls_provider *p, struct turn *t)
+{
+    if (!t->left) {
+        t->left = true;
+        ls_monitor_pass(&p->commit_order, t->seqno);
+    }
+}
+
+wsrep_status_t ls_restore_order_leave(wsrep_t *self, const wsrep_ws_handle_t *handle,
+                                      const wsrep_trx_meta_t *meta, const wsrep_buf_t *error)
+{
+    struct ls_provider *p = ls_node_of(self);
+
+    if (handle->opaque == NULL) {
+        return WSREP_TRX_MISSING;
+    }
+    if (error != NULL && error->len > 0) {
+        note_failure(p->restore, handle->opaque, error->ptr, error->len);
+    }
+    leave(p, handle->opaque);
+    return WSREP_OK;
+}
+
+/* ---- applying ---- */
+
+static bool present(struct ls_provider *p, void *recv_ctx, struct turn *t, wsrep_buf_t data)
+{
+    const struct ls_restore_context *c = p->restore;
+    const wsrep_ws_handle_t handle = {.trx_id = (uint64_t)t->item.seqno, .opaque = t};
+    const wsrep_trx_meta_t meta = {.gtid = {ls_uuid_to_wsrep(&c->group), t->seqno},
+                                   .stid = {ls_uuid_to_wsrep(&c->origin), handle.trx_id, 1},
+                                   .depends_on = t->depends_on};
+    wsrep_bool_t exit_loop = false;
+
+    return ls_apply_present(p, recv_ctx, &handle, t->item.flags, &data, &meta, &exit_loop);
+}
+
+static bool apply_rows(struct ls_provider *p, void *recv_ctx, struct turn *t)
+{
+    wsrep_buf_t data = {t->events, t->item.size};
+    size_t size = 0;
+    void *copy = t->item.replaces ? ls_ctas_replacing(data.ptr, data.len, &size) : NULL;
+    bool ok = present(p, recv_ctx, t, copy != NULL ? (wsrep_buf_t){copy, size} : data);
+
+    free(copy);
+    return ok;
+}
+
+static bool apply_statement(struct ls_provider *p, void *recv_ctx, struct turn *t)
+{
+    wsrep_buf_t data = {t->events, t->item.size};
+    struct ls_remote_toi toi = {.run.events = data};
+
+    ls_remote_toi_reword(&toi, NULL, &data);
+    ls_remote_toi_enter(&toi);
+    bool ok = present(p, recv_ctx, t, data);
+    if ((t->answer.error = ls_remote_toi_leave(&toi)) != 0) {
+        ls_text_copy(t->answer.text, sizeof(t->answer.text), toi.watch.text);
+    }
+    return ok;
+}
+
+static void perform(struct ls_provider *p, void *recv_ctx, struct turn *t)
+{
+    static const char refused[] = "the server has refused it";
+    bool ok = true;
+
+    if (t->item.kind == LS_FEED_APPLY) {
+        ok = is_statement(t) ? apply_statement(p, recv_ctx, t) : apply_rows(p, recv_ctx, t);
+    } else if (t->item.kind == LS_FEED_FINISH) {
+        ok = ls_restore_view_of(p, recv_ctx, &(struct ls_gtid){t->item.uuid, LS_FEED_NEW_SEQNO});
+    }
+    if (!ok && t->answer.vote == LS_VOTE_SUCCESS) {
+        note_failure(p->restore, t, refused, sizeof(refused));
+    }
+    if (t->item.kind != LS_FEED_APPLY || is_statement(t)) {
+        answer(p->restore, t);
+    }
+}
+
+void ls_restore_apply(struct ls_provider *p, void *recv_ctx)
+{
+    struct turn t;
+
+    while (take(p, &t)) {
+        ls_monitor_wait(&p->apply_order, t.depends_on, -1, NULL, NULL);
+        if (!atomic_load(&p->restore->failed)) {
+            perform(p, recv_ctx, &t);
+        }
+        free(t.events);
+        leave(p, &t);
+        ls_monitor_pass(&p->apply_order, t.seqno);
+    }
+    ls_listen_break(p->restore->feed);
+}

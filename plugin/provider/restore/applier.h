@@ -1,0 +1,17 @@
+/* An applier in a restore: takes items from the feed (plugin/records/feed.h) and answers them. */
+#ifndef LS_PROVIDER_RESTORE_APPLIER_H
+#define LS_PROVIDER_RESTORE_APPLIER_H
+
+#include "wsrep/api/wsrep_api.h"
+
+struct ls_provider;
+
+/* Returns when the feed has ended. */
+void ls_restore_apply(struct ls_provider *p, void *recv_ctx);
+
+wsrep_status_t ls_restore_order_enter(wsrep_t *self, const wsrep_ws_handle_t *handle,
+                                      const wsrep_trx_meta_t *meta);
+wsrep_status_t ls_restore_order_leave(wsrep_t *self, const wsrep_ws_handle_t *handle,
+                                      const wsrep_trx_meta_t *meta, const wsrep_buf_t *error);
+
+#endif

@@ -1,0 +1,48 @@
+/* What lockstepctl sends to the provider of a restore's temporary server, and the answers
+ * (docs/internals/restore.md). Nothing of it is stored, and both sides are of one release. */
+#ifndef LS_RECORDS_FEED_H
+#define LS_RECORDS_FEED_H
+
+#include "wsrep/base/uuid.h"
+
+/* The whole of wsrep_provider_options. The number changes with this format. */
+#define LS_FEED_OPTION "restore.feed=1"
+/* lockstepctl listens there, in wsrep_data_home_dir. */
+#define LS_FEED_SOCKET "feed"
+/* The seqno of the new cluster after LS_FEED_FINISH. */
+#define LS_FEED_NEW_SEQNO 2
+
+#define LS_FEED_ITEM_SIZE 38
+#define LS_FEED_TEXT_SIZE 400
+#define LS_FEED_ANSWER_SIZE (20 + LS_FEED_TEXT_SIZE)
+
+enum ls_feed_kind {
+    LS_FEED_APPLY = 1, /* the events of a write-set follow. A TOI statement is answered */
+    LS_FEED_DRAIN,     /* it is answered when all earlier items are applied */
+    LS_FEED_FINISH,    /* the same, and the database then belongs to the cluster `uuid` */
+};
+
+struct ls_feed_item {
+    enum ls_feed_kind kind;
+    bool replaces;    /* the database may have the table of this CREATE TABLE ... SELECT */
+    uint32_t flags;   /* of the write-set */
+    uint32_t overlap; /* how many of the items just before it may still be in flight */
+    uint32_t size;    /* of the events */
+    int64_t seqno;    /* in the log; all fragments have that of their commit */
+    struct ls_uuid uuid;
+};
+
+/* Rows are answered only if they fail. That ends the feed. */
+struct ls_feed_answer {
+    int64_t seqno;
+    uint64_t vote;  /* the failure, as a node would vote on it; LS_VOTE_SUCCESS: none */
+    uint32_t error; /* of a statement, which may have cleared it and succeeded; 0: none was seen */
+    char text[LS_FEED_TEXT_SIZE];
+};
+
+void ls_feed_item_encode(const struct ls_feed_item *item, uint8_t out[LS_FEED_ITEM_SIZE]);
+bool ls_feed_item_decode(const uint8_t bytes[LS_FEED_ITEM_SIZE], struct ls_feed_item *out);
+void ls_feed_answer_encode(const struct ls_feed_answer *a, uint8_t out[LS_FEED_ANSWER_SIZE]);
+void ls_feed_answer_decode(const uint8_t bytes[LS_FEED_ANSWER_SIZE], struct ls_feed_answer *out);
+
+#endif
