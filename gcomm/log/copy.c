@@ -2,6 +2,7 @@
  * reader or a crash finds whole batches only. */
 #include "gcomm/log/copy.h"
 
+#include "gcomm/log/found.h"
 #include "gcomm/log/seal.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
@@ -294,4 +295,18 @@ enum ls_rc ls_log_copy_append(struct ls_log_copy *c, struct ls_log_reader *from,
     origin.segment = ls_log_reader_segment(from, &origin.context, &end);
     enum ls_rc rc = ls_log_copy_put(c, &origin, e, err);
     return rc != LS_OK ? rc : ls_log_reader_finish(from, err);
+}
+
+enum ls_rc ls_log_copy_header(const char *from, const char *to, struct ls_error *err)
+{
+    struct ls_segment_header header;
+    uint8_t *start = NULL;
+    int fd = -1;
+    enum ls_rc rc = ls_file_open(from, LS_FILE_READ, &fd, err);
+
+    rc = rc != LS_OK ? rc : ls_found_read_header(fd, from, &header, &start, err);
+    rc = rc != LS_OK ? rc : ls_file_replace(to, start, header.data_start, err);
+    ls_file_close(fd);
+    free(start);
+    return rc;
 }

@@ -34,4 +34,8 @@ enum ls_rc ls_log_copy_put(struct ls_log_copy *c, const struct ls_log_origin *fr
 /* Makes what was appended durable and visible to readers, as a whole. */
 enum ls_rc ls_log_copy_commit(struct ls_log_copy *c, struct ls_error *err);
 
+/* Puts the segment `from` without its entries at `to`, which may be the same path. A reader that
+ * has the former file open keeps it. */
+enum ls_rc ls_log_copy_header(const char *from, const char *to, struct ls_error *err);
+
 #endif

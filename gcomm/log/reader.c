@@ -105,8 +105,12 @@ static enum ls_rc unwrap(const struct ls_log_files *files, struct segment *s, st
 static enum ls_rc open_segment(const struct ls_log_files *files, uint64_t number, struct segment *s,
                                struct ls_error *err)
 {
-    enum ls_rc rc = open_header(files, number, s, err);
+    enum ls_rc rc = files->supply != NULL ? files->supply(files->supply_ctx, number, err) : LS_OK;
 
+    *s = (struct segment){.fd = -1};
+    if (rc == LS_OK) {
+        rc = open_header(files, number, s, err);
+    }
     if (rc == LS_OK) {
         rc = unwrap(files, s, err);
     }

@@ -27,6 +27,9 @@ struct ls_log_files {
     struct ls_log_keys keys;
     struct ls_log_part *parts;
     size_t count;
+    /* NULL, or called before a reader opens a segment, which until then needs only its header. */
+    enum ls_rc (*supply)(void *ctx, uint64_t number, struct ls_error *err);
+    void *supply_ctx;
 };
 
 /* LS_E_NOTFOUND: the directory has no segment, and *out is valid all the same. Free it in any

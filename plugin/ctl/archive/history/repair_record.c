@@ -116,14 +116,16 @@ static enum ls_rc take_part(void *ctx, const struct ls_change *c, struct ls_erro
 }
 
 /* A seek reads a segment from its start, so one reader serves the batches of a repair in turn. */
-enum ls_rc ls_repair_record_find(struct ls_history *h, const char *dir, const char *key_file,
+enum ls_rc ls_repair_record_find(struct ls_history *h, const struct ls_log_files *log,
                                  int64_t seqno, const char *id, struct ls_ctl_buf *record,
                                  struct ls_error *err)
 {
     struct search s = {id, record, false};
     bool is_open = h->reader != NULL;
 
-    LS_TRY(is_open ? LS_OK : ls_history_open(h, dir, key_file, err));
+    LS_TRY(is_open ? LS_OK : ls_history_open(h, log->dir, log->key_file, err));
+    h->files.supply = log->supply;
+    h->files.supply_ctx = log->supply_ctx;
     LS_TRY(is_open && h->seqno <= seqno ? LS_OK : ls_history_seek(h, seqno, err));
     record->size = 0;
     while (!s.complete) {

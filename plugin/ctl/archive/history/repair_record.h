@@ -25,9 +25,9 @@ bool ls_repair_record_send(struct ls_ctl_node *n, const char *id, const struct l
 
 /* Whether this statement with rows is the last of its record. */
 bool ls_repair_record_ends(const struct ls_barrier *part);
-/* Finds the record of the barrier at this seqno in the log in dir. *h is {0} at first, and is for
- * ls_history_close(). LS_E_NOTFOUND: the log has none. */
-enum ls_rc ls_repair_record_find(struct ls_history *h, const char *dir, const char *key_file,
+/* Finds the record of the barrier at this seqno in a log, which need not be listed. *h is {0} at
+ * first, and is for ls_history_close(). LS_E_NOTFOUND: the log has none. */
+enum ls_rc ls_repair_record_find(struct ls_history *h, const struct ls_log_files *log,
                                  int64_t seqno, const char *id, struct ls_ctl_buf *record,
                                  struct ls_error *err);
 /* Changes the session's time zone. It has had ls_send_format(). False: see n->error. */

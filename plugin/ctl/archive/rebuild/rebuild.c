@@ -6,6 +6,7 @@
 #include "plugin/ctl/archive/rebuild/replay.h"
 #include "plugin/ctl/archive/store/catalog.h"
 #include "plugin/ctl/archive/store/checksums.h"
+#include "plugin/ctl/archive/store/timelines.h"
 #include "plugin/ctl/archive/store/unpack.h"
 #include "plugin/ctl/cli/moment.h"
 #include "plugin/ctl/cli/output.h"
@@ -196,6 +197,11 @@ static char *find_later_commits(const struct ls_rebuild *r)
         }
     }
     json_auto_t *state = ls_store_archiver_state(r->goal.store);
+    int newest = ls_timeline_newest(r->goal.store);
+    if (r->goal.mirror != NULL && state == NULL && route->timeline < newest &&
+        !r->ancestry.has_log) {
+        return ls_ctl_format("the archive had a log in timeline %d, which is missing", newest);
+    }
     bool has_stopped = ls_ctl_json_get(state, "problem")[0] != '\0' && route->timeline != 0 &&
                        !(r->ancestry.has_log && r->ancestry.last.index >= route->mark.index);
     return has_stopped

@@ -44,11 +44,11 @@ static enum ls_rc repeat_repair(struct replay *r, const char *id, struct ls_erro
     int64_t seqno = r->transaction->seqno;
 
     LS_TRY(ls_feeder_drain(r->server->feeder, err));
-    enum ls_rc rc =
-        ls_repair_record_find(&r->ahead, log->dir, log->key_file, seqno, id, &record, err);
+    enum ls_rc rc = ls_repair_record_find(&r->ahead, log, seqno, id, &record, err);
     if (rc == LS_E_NOTFOUND && r->sequel != NULL &&
-        ls_repair_record_find(&sequel, r->sequel->dir, r->sequel->key_file, seqno, id, &record,
-                              err) == LS_OK) {
+        ls_repair_record_find(
+            &sequel, &(struct ls_log_files){.dir = r->sequel->dir, .key_file = r->sequel->key_file},
+            seqno, id, &record, err) == LS_OK) {
         rc = LS_OK; /* the archive ends between the two */
     }
     if (rc == LS_E_NOTFOUND) {

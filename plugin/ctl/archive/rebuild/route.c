@@ -177,7 +177,10 @@ enum ls_rc ls_route_open(const struct ls_restore_goal *goal, int timeline,
 
     *h = (struct ls_history){0};
     LS_TRY(goal->mirror != NULL ? ls_mirror_fetch(goal->mirror, timeline, &wish, err) : LS_OK);
-    return ls_history_open(h, dir, goal->key_file, err) == LS_OK ? LS_OK : err->code;
+    LS_TRY(ls_history_open(h, dir, goal->key_file, err) == LS_OK ? LS_OK : err->code);
+    h->files.supply = goal->mirror != NULL ? ls_mirror_supply : NULL;
+    h->files.supply_ctx = goal->mirror;
+    return LS_OK;
 }
 
 /* The backup's own time is by one clock. If that was behind, the commits around the backup's
@@ -342,6 +345,28 @@ static bool is_same_point(const struct ls_route *a, const struct ls_route *b)
                                          : a->backup == b->backup);
 }
 
+static char *describe_end(const struct ls_route *route)
+{
+    return route->last == NULL
+               ? ls_ctl_format("backup %s", route->backup->name)
+               : ls_ctl_format("a commit of %s on %s", ls_ctl_json_get(route->last, "time"),
+                               ls_ctl_json_get(route->last, "node"));
+}
+
+static enum ls_rc report_fork(const struct ls_route *older, const struct ls_route *newer,
+                              struct ls_error *err)
+{
+    LS_AUTO char *old_end = describe_end(older), *new_end = describe_end(newer);
+
+    return ls_error_set(err, LS_E_INVAL,
+                        "the cluster's history has forked, and timelines %d and %d both have that "
+                        "point. For the history that the cluster went on with, add --timeline %d: "
+                        "the restore ends with %s. For the one that it left behind, add --timeline "
+                        "%d: it ends with %s. --dry-run shows those transactions",
+                        older->timeline, newer->timeline, newer->timeline, new_end, older->timeline,
+                        old_end);
+}
+
 /* A seqno can be in several timelines, and so can a time if clocks differ. LS_E_EXISTS: only
  * another history has the point. */
 static enum ls_rc try_timelines(const struct ls_restore_goal *goal,
@@ -365,10 +390,7 @@ static enum ls_rc try_timelines(const struct ls_restore_goal *goal,
             continue;
         }
         if (rc == LS_OK && !is_same_point(&route, out)) {
-            rc = ls_error_set(err, LS_E_INVAL,
-                              "the cluster's history has forked, and timelines %d and %d both have "
-                              "that point. Choose one with --timeline",
-                              timeline, out->timeline);
+            rc = report_fork(&route, out, err);
         } else if (rc == LS_E_EXISTS) {
             other = other.code != LS_OK ? other : *err;
             rc = LS_OK;

@@ -36,6 +36,7 @@ void ls_mirror_destroy(struct ls_mirror *m)
         ls_ctl_warn("The temporary copy of the log stays: %s", why.text);
     }
     ls_bucket_close(m->bucket);
+    ls_segment_cache_clear(&m->cache);
     free(m->pieces.items);
     free(m->dir);
     free(m);
@@ -135,6 +136,18 @@ static enum ls_rc copy_piece(struct ls_mirror *m, struct ls_log_copy *copy,
     return rc;
 }
 
+/* The next one in order. It keeps the pool busy with those from *requested up to end. */
+static enum ls_rc await_piece(const struct ls_mirror *m, struct ls_pool *pool,
+                              const struct ls_piece_id *ids, size_t *requested, size_t end,
+                              struct ls_ctl_buf *piece, struct ls_error *err)
+{
+    while (*requested < end && !ls_pool_is_full(pool)) {
+        ls_pool_start(pool, LS_POOL_GET, ls_piece_name(m->timeline, &ids[(*requested)++]), NULL);
+    }
+    LS_TRY(ls_check_interrupt(err));
+    return ls_pool_finish(pool, piece, err);
+}
+
 static enum ls_rc copy_pieces(struct ls_mirror *m, const char *dir, size_t from, size_t end,
                               struct ls_error *err)
 {
@@ -146,12 +159,9 @@ static enum ls_rc copy_pieces(struct ls_mirror *m, const char *dir, size_t from,
     bool intact = rc == LS_OK;
 
     for (size_t i = from, requested = from; rc == LS_OK && i < end; i++) {
-        while (requested < end && !ls_pool_is_full(pool)) {
-            ls_pool_start(pool, LS_POOL_GET, ls_piece_name(m->timeline, &ids[requested++]), NULL);
-        }
-        rc = ls_ctl_interrupted() ? ls_error_set(err, LS_E_INTERRUPTED, "interrupted")
-                                  : ls_pool_finish(pool, &piece, err);
+        rc = await_piece(m, pool, ids, &requested, end, &piece, err);
         rc = rc != LS_OK ? rc : copy_piece(m, copy, &ids[i], &piece, &intact, err);
+        rc = rc != LS_OK ? rc : ls_segment_cache_add(&m->cache, &ids[i], err);
         m->last = rc == LS_OK ? ids[i] : m->last;
         ls_ctl_progress((int64_t)(i - from), (int64_t)(end - from), "objects", "Fetching the log");
     }
@@ -166,6 +176,47 @@ static enum ls_rc copy_pieces(struct ls_mirror *m, const char *dir, size_t from,
     ls_log_copy_close(copy);
     ls_pool_destroy(pool);
     return rc;
+}
+
+static enum ls_rc report_full_disk(const struct ls_mirror *m, struct ls_error *err)
+{
+    return ls_error_set(err, LS_E_NOSPC,
+                        "the disk of %s is too small for the archived log. Name another with "
+                        "--scratch or TMPDIR",
+                        m->dir);
+}
+
+static enum ls_rc fill_segment(void *ctx, const char *dir, const struct ls_pieces *pieces,
+                               struct ls_error *err)
+{
+    struct ls_mirror *m = ctx;
+    struct ls_pool *pool = ls_pool_create(m->bucket);
+    struct ls_log_copy *copy = NULL;
+    LS_AUTO_BUF struct ls_ctl_buf piece = {0};
+    enum ls_rc rc = ls_log_copy_open(dir, ls_bucket_key_file(m->bucket), &copy, err);
+    bool intact;
+
+    for (size_t i = 0, requested = 0; rc == LS_OK && i < pieces->count; i++) {
+        rc = await_piece(m, pool, pieces->items, &requested, pieces->count, &piece, err);
+        rc = rc != LS_OK ? rc : copy_piece(m, copy, &pieces->items[i], &piece, &intact, err);
+    }
+    rc = rc != LS_OK ? rc : ls_log_copy_commit(copy, err);
+    ls_log_copy_close(copy);
+    ls_pool_destroy(pool);
+    return rc;
+}
+
+/* No error may pass for the end of the log. */
+enum ls_rc ls_mirror_supply(void *mirror, uint64_t number, struct ls_error *err)
+{
+    struct ls_mirror *m = mirror;
+    enum ls_rc rc = ls_segment_cache_supply(&m->cache, number, fill_segment, m, err);
+
+    if (rc == LS_OK || rc == LS_E_INTERRUPTED) {
+        return rc;
+    }
+    return rc == LS_E_NOSPC ? report_full_disk(m, err)
+                            : ls_error_wrap(err, LS_E_IO, "cannot fetch the archived log again");
 }
 
 /* ---- which pieces ---- */
@@ -249,6 +300,7 @@ static enum ls_rc empty_directory(struct ls_mirror *m, struct ls_error *err)
     LS_AUTO char *dir = ls_timeline_dir(m->dir, m->timeline);
     enum ls_rc rc = m->first.end_index != 0 ? ls_folder_remove(dir, true, err) : LS_OK;
 
+    ls_segment_cache_clear(&m->cache);
     m->first = m->last = (struct ls_piece_id){0};
     return rc;
 }
@@ -306,12 +358,13 @@ enum ls_rc ls_mirror_fetch(struct ls_mirror *m, int timeline, const struct ls_mi
     rc = next == first ? empty_directory(m, err) : LS_OK;
     m->first = m->pieces.items[first];
     rc = rc != LS_OK ? rc : make_folder(ls_timeline_dir(m->dir, timeline), err);
+    if (rc == LS_OK && next == first && wish->backup != NULL) {
+        rc = ls_segment_cache_begin(
+            &m->cache, dir, (uint64_t)ls_ctl_json_number(wish->backup->record, "bytes", 0), err);
+    }
     rc = rc != LS_OK || next >= end ? rc : copy_pieces(m, dir, next, end, err);
     if (rc == LS_E_NOSPC) {
-        return ls_error_set(err, rc,
-                            "the disk of %s is too small for the archived log. Name another with "
-                            "--scratch or TMPDIR",
-                            m->dir);
+        return report_full_disk(m, err);
     }
     return rc == LS_OK && m->last.end_index == 0
                ? ls_error_set(err, LS_E_CORRUPT, "%s", m->shortfall.text)

@@ -3,7 +3,7 @@
 #ifndef LS_CTL_ARCHIVE_STORE_MIRROR_H
 #define LS_CTL_ARCHIVE_STORE_MIRROR_H
 
-#include "plugin/ctl/archive/store/pieces.h"
+#include "plugin/ctl/archive/store/segment_cache.h"
 #include "plugin/ctl/archive/store/store.h"
 
 struct ls_mirror {
@@ -17,6 +17,7 @@ struct ls_mirror {
     int timeline;                   /* that of the pieces; 0: none */
     struct ls_pieces pieces;        /* an outline (piece_index.h) */
     struct ls_piece_id first, last; /* in the directory; end_index 0: none */
+    struct ls_segment_cache cache;
 };
 
 /* Takes the bucket, and the directory, which is empty and is removed in the end. */
@@ -38,6 +39,9 @@ struct ls_mirror_wish {
  * LS_E_NOTFOUND: the timeline has nothing there. */
 enum ls_rc ls_mirror_fetch(struct ls_mirror *m, int timeline, const struct ls_mirror_wish *wish,
                            struct ls_error *err);
+/* For ls_log_files.supply, with the mirror as its context. Readers need it after a wish with a
+ * backup, whose log may be larger than the disk. */
+enum ls_rc ls_mirror_supply(void *mirror, uint64_t number, struct ls_error *err);
 /* If the last fetch has left later pieces out, the next gets many more of them. m may be NULL. */
 bool ls_mirror_widen(struct ls_mirror *m);
 /* It has left some out, and was never widened. m may be NULL. */
