@@ -91,7 +91,7 @@ expect "so is a minimal row image" refuses t.k "binlog_row_image was not FULL" "
 commit 1 "ALTER TABLE t.k MODIFY n INT UNSIGNED"
 expect "and an altered table" refuses t.k "altered since, at seqno $seqno" "$mistake"
 commit 1 "TRUNCATE t.k"
-expect "TRUNCATE points to restore" refuses t.k "lockstepctl restore DIR --before $seqno" "$seqno"
+expect "TRUNCATE points to restore" refuses t.k "lockstepctl restore DIR --before $seqno --table t.k" "$seqno"
 
 commit 1 'USE t; CREATE TABLE `p-1` (id INT PRIMARY KEY, n INT); INSERT INTO `p-1` VALUES (1, 1), (2, 2);
     CREATE TABLE child (id INT PRIMARY KEY, p INT, CONSTRAINT fk FOREIGN KEY (p) REFERENCES `p-1` (id) ON DELETE CASCADE ON UPDATE CASCADE);

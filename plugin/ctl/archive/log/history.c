@@ -52,6 +52,7 @@ static void clear_transaction(struct ls_transaction *t)
     free(t->parts);
     free(t->dropped);
     free(t->replacement);
+    ls_ctl_buf_free(&t->note);
     free(t->premise_query);
     free(t->premise_value);
     *t = (struct ls_transaction){0};
@@ -283,6 +284,9 @@ static enum ls_rc read_note(struct ls_history *h, struct ls_error *err)
     rc = rc != LS_OK ? rc : ls_log_reader_read(h->payloads, payload, e.size, err);
     rc = rc != LS_OK ? rc : ls_log_reader_finish(h->payloads, err);
     rc = rc != LS_OK ? rc : ls_ws_view_init(&view, payload, e.size, err);
+    if (rc == LS_OK && view.unordered_size > 0) {
+        ls_ctl_buf_bytes(&t->note, view.unordered, view.unordered_size);
+    }
     if (rc == LS_OK && ls_note_repeat(view.unordered, view.unordered_size) == LS_REPEAT_ALWAYS) {
         t->ending.view = 0;
     }
@@ -339,8 +343,8 @@ static enum ls_rc make_transaction(struct ls_history *h, struct ls_history_strea
     }
     if ((t->flags & LS_WS_ISOLATION) != 0) {
         t->ending = ls_fates_ending(&h->fates, &h->held->entry);
+        LS_TRY(read_note(h, err));
     }
-    LS_TRY((t->flags & LS_WS_HELD) != 0 || t->ending.view != 0 ? read_note(h, err) : LS_OK);
     return survey(h, err);
 }
 

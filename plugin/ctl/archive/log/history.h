@@ -19,6 +19,7 @@ struct ls_transaction {
     uint64_t connection; /* the id of its session on that node */
     uint32_t flags;      /* of its last write-set */
     char *replacement;   /* not NULL: the statement that took effect in place of the ordered one */
+    struct ls_ctl_buf note;              /* of a TOI statement (plugin/records/note.h) */
     char *premise_query, *premise_value; /* not NULL: the statement needs this result first */
     bool premise_is_unsure;              /* the log may not suffice to give it */
     enum ls_fate fate;       /* COMMITTED; for a TOI statement also EXECUTED or FAILED */

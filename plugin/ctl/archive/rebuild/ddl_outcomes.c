@@ -64,7 +64,8 @@ enum ls_rc ls_ddl_outcomes_take(struct ls_ddl_outcomes *all, const struct ls_rul
     if (t->orphaned) {
         return ask_user(t->seqno,
                         "ends a 'lockstepctl alter' that none of its nodes has survived, and the "
-                        "log does not say whether the table was changed",
+                        "log does not say whether the table was changed. Skip it unless later "
+                        "commits have used its change",
                         err);
     }
     if (has_error(&t->ending) || t->ending.view != 0) {
@@ -77,11 +78,16 @@ enum ls_rc ls_ddl_outcomes_take(struct ls_ddl_outcomes *all, const struct ls_rul
 static const char *find_doubt(const struct ls_open_ending *e, const struct ls_fates *fates)
 {
     if (ls_fates_have_mismatch(fates, e->seqno, &e->ending)) {
-        return "is DDL that failed on some nodes and succeeded on others";
+        return e->ending.origin_error == 0
+                   ? "is DDL that failed on some nodes and succeeded on others. Its client saw it "
+                     "succeed, so accept it unless you have taken it back on each node"
+                   : "is DDL that failed on some nodes and succeeded on others. Its client got an "
+                     "error, so skip it unless later commits have used its change";
     }
     if (ls_fates_have_recovery(fates, e->seqno, e->ending.view)) {
         return "is DDL that an outage of all nodes may have interrupted, and the log does not say "
-               "how much of it took effect";
+               "how much of it took effect. Accept it unless you know that the cluster went on "
+               "without it";
     }
     return NULL;
 }
