@@ -306,6 +306,14 @@ static void add_figures(struct ls_ctl_buf *b, int64_t done, int64_t total, const
     }
 }
 
+static void add_bar(struct ls_ctl_buf *b, double share)
+{
+    static const char full[] = "################";
+    const int width = (int)strlen(full);
+
+    ls_ctl_buf_add(b, " [%-*.*s]", width, (int)(share * width), full);
+}
+
 void ls_ctl_progress(int64_t done, int64_t total, const char *unit, const char *label, ...)
 {
     int64_t now = ls_clock_us();
@@ -329,6 +337,9 @@ void ls_ctl_progress(int64_t done, int64_t total, const char *unit, const char *
     ls_ctl_buf_add(&line, "%s: ", text);
     free(text);
     add_figures(&line, done, total, unit);
+    if (redraw && total > 0 && done >= 0 && done <= total) {
+        add_bar(&line, (double)done / (double)total);
+    }
     if (redraw) { /* with line wrap off, since only one row can be erased */
         fprintf(stderr, "\r\033[?7l%s" ERASE_TO_LINE_END "\033[?7h", line.text);
         state.progress_drawn = true;
