@@ -3,6 +3,7 @@ import datetime
 import re
 import time
 from collections import Counter
+from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
@@ -12,7 +13,7 @@ from ..node import error_of, query
 from ..oracle import Oracle
 from .contents import LOCKED, Contents
 from .session import Session
-from .side import Side
+from .side import Side, status
 
 # What these statements remove is read before them, because MariaDB's files leave nothing at their end.
 DROPS_TABLES = re.compile(r"(DROP|CREATE\s+OR\s+REPLACE)\s+(TABLES?|VIEW|SEQUENCE)\b|TRUNCATE\b", re.I)
@@ -27,12 +28,24 @@ class Point(NamedTuple):
     name: str = ""  # of an object
 
 
+class Checkpoint(NamedTuple):
+    seqno: int
+    tables: set[str] | None  # that were read; None: everything
+    nodes: list[Contents]
+
+    def weight(self) -> int:
+        """Each object counts, and its lines only up to a limit."""
+        return sum(min(len(lines), 20) for lines in self.nodes[0].values())
+
+
 @dataclass
 class Trace:
     seen: dict[Point, list[str]] = field(default_factory=dict)  # without the points that have no lines
     messages: dict[int, str] = field(default_factory=dict)
     reached: int = 0  # the number of statements that were answered
     is_complete: bool = False
+    fullest: Checkpoint | None = None  # these two only on Lockstep; the first is from before the end
+    last: Checkpoint | None = None
 
     def get(self, point: Point) -> list[str]:
         return self.seen.get(point, [])
@@ -76,6 +89,10 @@ class Player:
 
     def look(self, tables: set[str] | None = None) -> Contents:
         nodes = self.side.read(tables)
+        if self.side.name == "lockstep":
+            trace = self.trace
+            trace.fullest = max(filter(None, (trace.last, trace.fullest)), key=Checkpoint.weight, default=None)
+            trace.last = Checkpoint(int(status(self.side.observers[1], "wsrep_last_committed")), tables, nodes)
         for (kind, name), lines in nodes[0].items():
             self.note(kind, lines, name)
         differing = disagreements(nodes)
@@ -118,9 +135,12 @@ class Player:
         self.trace.is_complete = True
 
 
-def play(side: Side, statements: list[str], binlog: bool, with_alarms: bool = True, seconds: float = 0) -> Trace:
+def play(side: Side, statements: list[str], binlog: bool, with_alarms: bool = True, seconds: float = 0,
+         prepared: Callable[[], None] | None = None) -> Trace:
     """Stops early after that many seconds, if any. After a complete trace the side's servers still have the data."""
     side.prepare(binlog)
+    if prepared:
+        prepared()
     player = Player(side, with_alarms)
     session = Session(side.nodes[0], seconds or side.timeout)
     started, failure = time.monotonic(), None
