@@ -290,6 +290,7 @@ enum ls_ctl_exit ls_setup_enrol_refuse_stranger(const char *path)
 {
     return ls_ctl_fail(LS_CTL_REFUSED,
                        "The invitation is another cluster's: this machine is a member of the one "
-                       "in %s. Nothing was changed",
+                       "in %s. Nothing was changed. If that cluster is lost, stop a node's server "
+                       "and move its data aside, or remove an arbitrator's file, and repeat this",
                        path);
 }

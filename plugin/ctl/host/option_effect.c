@@ -88,11 +88,13 @@ enum ls_ctl_exit ls_setup_effect_check_others(bool is_node)
     } else if (ls_ctl_option_files_read(look_for_conflict, &c, &err) != LS_OK) {
         code = ls_ctl_fail(LS_CTL_USAGE, "%s", err.text);
     } else if (c.node != NULL && !is_node) {
-        code =
-            ls_ctl_fail(LS_CTL_REFUSED,
-                        "This server is a cluster node already (%s), and nothing was changed. "
-                        "See 'lockstepctl adopt', or first 'lockstepctl migrate' if it runs Galera",
-                        c.node);
+        code = ls_ctl_fail(
+            LS_CTL_REFUSED,
+            "This server is a cluster node already (%s), and nothing was changed. "
+            "See 'lockstepctl adopt', or first 'lockstepctl migrate' if it runs Galera. "
+            "If that cluster is lost, stop the server, and restore or empty its data directory "
+            "first",
+            c.node);
     } else if (c.no_network != NULL) {
         code = ls_ctl_fail(LS_CTL_REFUSED,
                            "%s conflicts with the cluster's settings, and nothing was changed. "

@@ -4,7 +4,7 @@ RECOVERY=operating/disaster-recovery.md
 # rebuild I: steps 2 to 4 of "Rebuild one node".
 rebuild() {
     local fragment
-    for fragment in "mv /var/lib/mysql" "systemctl start mariadb" "lockstepctl wait"; do
+    for fragment in "mv -t /var/lib/mysql.old" "systemctl start mariadb" "lockstepctl wait"; do
         borrow $RECOVERY "Rebuild one node" "$1" "$fragment"
     done
     shell "$1" "rm -r /var/lib/mysql.old"
@@ -19,7 +19,7 @@ bring_back() { must host_boot "$1" && rebuild "$1"; }
 
 section $RECOVERY "Rebuild one node"
 step 1 "lockstepctl status"
-USED+=("mv /var/lib/mysql" "systemctl start mariadb" "lockstepctl wait")
+USED+=("mv -t /var/lib/mysql.old" "systemctl start mariadb" "lockstepctl wait")
 rebuild 3
 expect "db3 has the row again" has_items 3 1
 
@@ -100,7 +100,7 @@ borrow operating/backup.md "Take a physical backup" 1 "mariabackup --backup"
 says "completed OK!"
 must ask 2 "INSERT INTO shop.item VALUES (6)"
 TOGETHER=1 step "1 2 3" "systemctl stop mariadb"
-step "1 2 3" "mv /var/lib/mysql"
+step "1 2 3" "mv -t /var/lib/mysql.old"
 step 1 --copy-back
 step "2 3" "systemctl start mariadb"
 must all_synced 1 2 3

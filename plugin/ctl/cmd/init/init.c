@@ -8,6 +8,7 @@
 #include "plugin/ctl/cluster/login.h"
 #include "plugin/ctl/cmd/init/schema.h"
 #include "plugin/ctl/host/arbitrator.h"
+#include "plugin/ctl/host/former_cluster.h"
 #include "plugin/ctl/host/node_files.h"
 #include "plugin/ctl/host/node_options.h"
 #include "plugin/ctl/host/option_effect.h"
@@ -219,6 +220,14 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     if (ls_local_server_need_local(n) != LS_CTL_OK) {
         return LS_CTL_USAGE;
     }
+    if (!s.bootstraps && ls_former_data_is_restored() && !ls_local_server_runs()) {
+        enum ls_ctl_exit code;
+
+        if (!ls_former_retire("init", &code)) {
+            return code;
+        }
+        s = (struct ls_setup_settings){0};
+    }
     if (!s.exists) {
         ls_text_copy(s.member.cluster, sizeof(s.member.cluster), cluster);
     }
@@ -239,6 +248,8 @@ const struct ls_ctl_command ls_ctl_init_command = {
         "no other one overrides it. It also prints what `doctor` would find in the schema, with "
         "the "
         "fixes. On a terminal it then asks whether to go on.\n\n"
+        "On data that `restore` has just made, it first takes the former cluster's settings out of "
+        "the option files.\n\n"
         "After an interruption, repeat it. On a node of that cluster it changes nothing and never "
         "bootstraps again; it then exits with 1 unless the node is `Synced`. It exits with 4 if "
         "the server belongs to another cluster, or if a cluster still dials this machine.",

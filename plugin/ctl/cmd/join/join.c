@@ -8,6 +8,7 @@
 #include "plugin/ctl/cmd/join/arbitrator.h"
 #include "plugin/ctl/cmd/join/system_tables.h"
 #include "plugin/ctl/host/enrol.h"
+#include "plugin/ctl/host/former_cluster.h"
 #include "plugin/ctl/host/join_requirements.h"
 #include "plugin/ctl/host/node_files.h"
 #include "plugin/ctl/host/node_options.h"
@@ -289,6 +290,25 @@ static enum ls_ctl_exit repeat(struct ls_ctl_node *n, const struct ls_invitation
     return finish(n, m);
 }
 
+/* The option files are those of another cluster's node, whose data this machine does not have. */
+static bool has_lost_cluster(const struct ls_invitation *in, struct ls_setup_ca *ca,
+                             struct ls_setup_settings *s)
+{
+    LS_AUTO char *datadir = ls_ctl_default_datadir(), *state = saved_state_path();
+    struct databases d = {.datadir = datadir};
+    struct ls_error ignored;
+    bool is_empty = ls_host_each_dir(datadir, note_database, &d, &ignored) == LS_OK && d.count == 0;
+
+    ls_ctl_buf_free(&d.names);
+    if (in == NULL || !is_empty || ls_file_exists(state) || ls_local_server_runs()) {
+        return false;
+    }
+    if (!s->exists || !ls_file_exists(LS_SETUP_NODE_TLS_DIR "/cert.pem")) {
+        return ls_setup_effect_is_node();
+    }
+    return ls_setup_enrol_standing(in, ca, LS_SETUP_NODE_TLS_DIR, &s->member) == LS_ENROL_STRANGER;
+}
+
 static enum ls_ctl_exit join_node(const struct ls_invitation *in, struct ls_setup_ca *ca,
                                   struct ls_setup_settings *s)
 {
@@ -296,6 +316,14 @@ static enum ls_ctl_exit join_node(const struct ls_invitation *in, struct ls_setu
 
     if (ls_local_server_need_local(n) != LS_CTL_OK) {
         return LS_CTL_USAGE;
+    }
+    if (has_lost_cluster(in, ca, s)) {
+        enum ls_ctl_exit code;
+
+        if (!ls_former_retire("join", &code)) {
+            return code;
+        }
+        s->exists = false;
     }
     LS_AUTO struct ls_enrol_answer *answer = ls_ctl_alloc(sizeof(*answer));
     return s->exists ? repeat(n, in, ca, &s->member, answer) : begin(n, in, ca, answer);
@@ -378,6 +406,8 @@ const struct ls_ctl_command ls_ctl_join_command = {
         "encryption keys.\n\n"
         "An SST replaces the server's databases and accounts. If it has databases of its own, the "
         "command names them and asks first. `--dry-run` leaves the invitation unused.\n\n"
+        "If the server is stopped and has no data, but its option files are of another cluster, "
+        "the command offers to take those settings out.\n\n"
         "After an interruption, repeat it. On a machine that is set up, it needs no invitation: it "
         "starts the server if need be, or else adds the current members to "
         "`wsrep_cluster_address`.\n\n"

@@ -9,9 +9,12 @@ enum ls_rc ls_restore_plan_dir(const struct ls_restore_dir_facts *f, enum ls_res
                                struct ls_error *err)
 {
     if (f->has_files) {
-        return ls_error_set(err, LS_E_EXISTS, "%s is not empty%s", f->path,
-                            f->unfinished ? ": it has the files of an unfinished restore or SST"
-                                          : "");
+        return ls_error_set(
+            err, LS_E_EXISTS, "%s is not empty%s%s", f->path,
+            f->unfinished ? ": it has the files of an unfinished restore or SST" : "",
+            f->is_configured
+                ? ". To keep its files elsewhere, stop the server and add --move-aside DIR"
+                : "");
     }
     if (f->external_option != NULL) {
         return ls_error_set(err, LS_E_EXISTS,

@@ -16,6 +16,7 @@ enum ls_restore_action {
 struct ls_restore_dir_facts {
     const char *path;
     bool exists;
+    bool is_configured;          /* it is the datadir of the option files */
     bool has_files;              /* other than an empty lost+found */
     bool unfinished;             /* they are of an interrupted restore or SST */
     const char *external_option; /* not NULL: it puts a file outside, where this one exists: */

@@ -4,7 +4,9 @@
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/cluster.h"
 #include "plugin/ctl/cmd/restore/external_dirs.h"
+#include "plugin/ctl/cmd/restore/move_aside.h"
 #include "plugin/ctl/cmd/restore/tables.h"
+#include "plugin/ctl/host/option_effect.h"
 #include "plugin/ctl/os/folder.h"
 #include "sst/state/recovery_marks.h"
 #include "wsrep/base/assert.h"
@@ -17,7 +19,7 @@
 #include <strings.h>
 
 static struct {
-    const char *datadir, *to, *before;
+    const char *datadir, *to, *before, *aside;
     int64_t timeline;
     struct ls_tables_choice tables;
 } opt = {.timeline = -1};
@@ -26,6 +28,7 @@ struct restore {
     struct ls_rebuild *rebuild;
     char *datadir;
     enum ls_restore_action action;
+    bool moves;          /* its files go aside first */
     struct ls_uuid uuid; /* of the new cluster */
 };
 
@@ -46,6 +49,9 @@ static enum ls_ctl_exit read_goal(struct ls_restore_goal *goal)
         (opt.tables.as != NULL || opt.tables.replace ||
          (ls_rebuild_choice.scratch != NULL && goal->mirror == NULL))) {
         return ls_ctl_fail(LS_CTL_USAGE, "--as, --replace and --scratch need --table");
+    }
+    if (opt.aside != NULL && opt.tables.names.count > 0) {
+        return ls_ctl_fail(LS_CTL_USAGE, "--move-aside needs --datadir");
     }
     if (opt.before != NULL) {
         if (!ls_seqnos_parse(opt.before, &first, &last) || first != last) {
@@ -90,6 +96,37 @@ static enum ls_rc plan_directory(struct restore *r, struct ls_error *err)
     return rc;
 }
 
+/* Before the question. */
+static enum ls_rc plan_target(struct restore *r, struct ls_error *err)
+{
+    struct ls_restore_dir_facts facts = {.path = r->datadir};
+
+    LS_TRY(gather_facts(&facts, err));
+    if (facts.has_files && opt.aside != NULL) {
+        LS_TRY(ls_aside_check(r->datadir, opt.aside, err));
+        LS_TRY(ls_external_dirs_find_file(&facts, err));
+        facts.has_files = false;
+        r->moves = true;
+    }
+    facts.is_configured = ls_aside_is_possible(r->datadir);
+    return ls_restore_plan_dir(&facts, &r->action, err);
+}
+
+/* The route may end in the node's own log, which moves along. */
+static enum ls_rc move_aside(struct restore *r, struct ls_error *err)
+{
+    struct ls_source *log = &r->rebuild->source;
+
+    LS_TRY(ls_aside_check(r->datadir, opt.aside, err));
+    LS_TRY(ls_aside_move(r->datadir, opt.aside, err));
+    ls_ctl_say(LS_CTL_PLAIN, "The former files are in %s.", opt.aside);
+    if (ls_file_is_same(log->dir, r->datadir)) {
+        free(log->dir);
+        log->dir = ls_ctl_format("%s", opt.aside);
+    }
+    return LS_OK;
+}
+
 /* Keeps the database out of the cluster that it is from. */
 static enum ls_rc mark_restored(const struct restore *r, struct ls_error *err)
 {
@@ -132,6 +169,16 @@ static enum ls_rc make_directory(struct restore *r, struct ls_error *err)
     return rc;
 }
 
+static void print_next_step(void)
+{
+    ls_ctl_say(LS_CTL_PLAIN,
+               "To make it the first node of a cluster, run 'lockstepctl init NAME'.");
+    if (ls_setup_effect_is_node()) {
+        ls_ctl_say(LS_CTL_PLAIN, "If all machines keep their addresses, option files and "
+                                 "certificates, run 'galera_new_cluster' instead.");
+    }
+}
+
 static enum ls_ctl_exit print_result(const struct restore *r, bool done)
 {
     json_t *result = ls_rebuild_json(r->rebuild);
@@ -149,6 +196,9 @@ static enum ls_ctl_exit print_result(const struct restore *r, bool done)
         ls_ctl_say(flaw[0] == '\0' ? LS_CTL_GOOD : LS_CTL_BAD,
                    "Restored %s to seqno %" PRId64 ", as the new cluster %s%s.", r->datadir,
                    r->rebuild->route.seqno, LS_UUID_STR(&r->uuid), flaw);
+    }
+    if (done && ls_aside_is_possible(r->datadir)) {
+        print_next_step();
     }
     if (done && ls_store_is_configured(r->rebuild->store)) {
         ls_ctl_say(LS_CTL_PLAIN, "If it replaces the old cluster, run 'lockstepctl backup "
@@ -171,18 +221,24 @@ static enum ls_ctl_exit restore(struct restore *r)
 {
     struct ls_error err = {0};
     enum ls_ctl_exit code = LS_CTL_OK;
-    enum ls_rc rc = plan_directory(r, &err);
+    enum ls_rc rc = plan_target(r, &err);
 
     rc = rc != LS_OK ? rc : ls_external_dirs_warn(r->datadir, &err);
     rc = rc != LS_OK ? rc : ls_rebuild_plan(r->rebuild, &err);
     if (rc != LS_OK) {
         return ls_ctl_fail(LS_CTL_REFUSED, "Nothing was written: %s", err.text);
     }
+    if (r->moves) {
+        ls_ctl_say(LS_CTL_BOLD, "Move the files of %s to %s.", r->datadir, opt.aside);
+    }
     ls_rebuild_print_plan(r->rebuild, r->datadir);
     if (ls_ctl_common.dry_run) {
         name_timeline(r->rebuild);
     }
     bool confirmed = ls_ctl_confirm(&code, "Restore?");
+    if (confirmed && r->moves && move_aside(r, &err) != LS_OK) {
+        return ls_ctl_fail(LS_CTL_FAILED, "Nothing was restored: %s", err.text);
+    }
     if (confirmed && make_directory(r, &err) != LS_OK) {
         return ls_ctl_fail(LS_CTL_FAILED, "The restore has failed, and its files are removed: %s",
                            err.text);
@@ -227,6 +283,10 @@ static const struct ls_ctl_option options[] = {
     {"datadir", "PATH",
      "The directory to make. If it exists, it must be empty but for `lost+found`.",
      .text = &opt.datadir},
+    {"move-aside", "DIR",
+     "If `--datadir` is that of the stopped server and has files, first move them into this new "
+     "directory.",
+     .text = &opt.aside},
     {"table", "DB.TABLE",
      "Bring this table into the running cluster, in place of `--datadir`. May be repeated.",
      .list = &opt.tables.names},
