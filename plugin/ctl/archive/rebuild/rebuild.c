@@ -13,6 +13,7 @@
 #include "plugin/ctl/cluster/wait.h"
 #include "plugin/ctl/host/disk_space.h"
 #include "plugin/ctl/os/folder.h"
+#include "plugin/problems/units.h"
 #include "sst/state/files.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
@@ -303,10 +304,9 @@ enum ls_rc ls_rebuild_plan(struct ls_rebuild *r, struct ls_error *err)
         if (wait.end != LS_OK && r->ancestry.has_log) {
             return ls_error_set(err, rc,
                                 "the archive stays at seqno %" PRId64
-                                ", and this node is at %" PRId64
-                                ". Check that lockstep-archive.service runs, or run 'lockstepctl "
+                                ", and this node is at %" PRId64 ". Check %s, or run 'lockstepctl "
                                 "archive --once'",
-                                r->route.seqno, r->ancestry.last.seqno);
+                                r->route.seqno, r->ancestry.last.seqno, ls_advice_on_archiver());
         }
         if (wait.end != LS_OK) {
             break;

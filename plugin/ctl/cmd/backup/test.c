@@ -9,6 +9,7 @@
 #include "plugin/ctl/compare/align.h"
 #include "plugin/ctl/compare/definitions.h"
 #include "plugin/ctl/compare/peers.h"
+#include "plugin/problems/units.h"
 #include "plugin/sql/lexer.h"
 #include "wsrep/base/error.h"
 #include "wsrep/os/clock.h"
@@ -224,9 +225,8 @@ static enum ls_rc await_route(struct ls_rebuild *r, struct ls_error *err)
     if (rc == LS_E_NOTFOUND &&
         ls_timeline_reported_end(r->goal.store, r->goal.timeline) < r->goal.seqno) {
         return ls_error_set(err, rc,
-                            "the archive does not reach the cluster's seqno %" PRId64
-                            ". Check that lockstep-archive.service runs",
-                            r->goal.seqno);
+                            "the archive does not reach the cluster's seqno %" PRId64 ". Check %s",
+                            r->goal.seqno, ls_advice_on_archiver());
     }
     return rc;
 }
