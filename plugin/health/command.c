@@ -5,6 +5,7 @@
 #include "wsrep/base/assert.h"
 #include "wsrep/base/disabled.h"
 #include "wsrep/base/logger.h"
+#include "wsrep/os/file.h"
 #include "wsrep/service/config.h"
 
 #include <argp.h>
@@ -14,6 +15,7 @@
 #include <string.h>
 
 #define DEFAULT_SOCKET "/run/mysqld/mysqld.sock"
+#define NEWER_RUN_DIR "/run/mariadbd" /* of Debian's packages after Debian 13 */
 #define DEFAULT_USER "lockstep_health"
 #define CONNECTIONS 1024
 
@@ -285,6 +287,9 @@ enum ls_rc ls_health_command_read(struct ls_health_command *c, int argc, char **
     }
     if (c->socket == NULL && c->host == NULL) {
         keep(&c->socket, DEFAULT_SOCKET);
+        if (!ls_file_exists("/run/mysqld") && ls_file_exists(NEWER_RUN_DIR)) {
+            keep(&c->socket, NEWER_RUN_DIR "/mysqld.sock");
+        }
     }
     c->health.listen = c->listen;
     c->health.disabled_file = c->disabled_file;

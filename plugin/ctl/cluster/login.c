@@ -4,6 +4,7 @@
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/option_file.h"
 #include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cli/server_paths.h"
 #include "plugin/ctl/cluster/admin_login.h"
 #include "plugin/ctl/cluster/login_tls.h"
 #include "plugin/ctl/os/terminal.h"
@@ -24,7 +25,6 @@
 #include <strings.h>
 
 #define INTERRUPT_CHECK_US 100000
-#define DEFAULT_DATADIR "/var/lib/mysql"
 #define MAX_ACCOUNTS 3
 
 #define L ls_ctl_login
@@ -97,9 +97,9 @@ enum ls_ctl_exit ls_ctl_login_prepare(void)
     }
     L.host = L.host != NULL ? L.host : getenv("MYSQL_HOST");
     if (L.accounts != LS_CTL_OWN_ONLY && !ls_ctl_file_choice.none) {
-        LS_AUTO char *datadir = ls_ctl_server_setting("datadir");
+        LS_AUTO char *datadir = ls_server_likely_datadir();
 
-        ls_ctl_admin_set_datadir(datadir != NULL ? datadir : DEFAULT_DATADIR);
+        ls_ctl_admin_set_datadir(datadir);
     }
     ls_ctl_login_tls_prepare();
     if (mysql_library_init(0, NULL, NULL) != 0) {

@@ -12,6 +12,7 @@
 #include "gcomm/log/identity.h"
 #include "gcomm/log/log.h"
 #include "plugin/ctl/cli/option_file.h"
+#include "plugin/ctl/cli/server_paths.h"
 #include "plugin/ctl/cli/text.h"
 #include "sst/state/grastate.h"
 #include "sst/state/kept.h"
@@ -23,7 +24,6 @@
 #include <string.h>
 #include <strings.h>
 
-#define DEFAULT_DATADIR "/var/lib/mysql"
 #define LOG_BYTES (128 << 20)
 
 struct files {
@@ -47,9 +47,7 @@ static void keep_warning(enum ls_logger_level level, const char *text)
 
 char *ls_ctl_default_datadir(void)
 {
-    char *dir = ls_ctl_server_setting("datadir");
-
-    return dir != NULL ? dir : ls_ctl_format(DEFAULT_DATADIR);
+    return ls_server_datadir();
 }
 
 /* Takes the setting, which may be NULL. The server runs in its data directory. */

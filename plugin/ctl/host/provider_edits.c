@@ -1,6 +1,7 @@
 /* Every line that names a provider or its options is changed, not only the last one, so that none
  * is left behind when another is removed. */
 #include "plugin/ctl/host/provider_edits.h"
+#include "plugin/ctl/cli/server_paths.h"
 
 #include "gcomm/options/option_table.h"
 #include "wsrep/os/file.h"
@@ -244,7 +245,7 @@ void ls_provider_edits_find_replication(struct ls_option_edits *edits)
 
 static bool is_plugin_installed(void)
 {
-    LS_AUTO char *dir = ls_ctl_server_setting("plugin-dir");
+    LS_AUTO char *dir = ls_server_path("plugin-dir");
     LS_AUTO char *path =
         ls_ctl_format("%s/" STATUS_PLUGIN ".so", dir != NULL ? dir : DEFAULT_PLUGIN_DIR);
 

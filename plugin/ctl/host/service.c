@@ -4,6 +4,7 @@
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/option_file.h"
 #include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cli/server_paths.h"
 #include "plugin/ctl/cluster/login.h"
 #include "plugin/ctl/cluster/members.h"
 #include "plugin/ctl/cluster/wait.h"
@@ -13,6 +14,7 @@
 #include "plugin/ctl/os/host.h"
 #include "plugin/ctl/os/input.h"
 #include "wsrep/os/clock.h"
+#include "wsrep/os/file.h"
 
 #include <string.h>
 
@@ -257,7 +259,7 @@ static enum ls_rc launch_server(struct ls_setup_start *s, struct ls_error *err)
     LS_AUTO char *datadir = ls_ctl_default_datadir();
     const char *argv[] = {"mariadbd", option, NULL};
 
-    LS_TRY(is_supervised() ? LS_OK : ls_host_make_dir("/run/mysqld", 0755, user, err));
+    LS_TRY(is_supervised() ? LS_OK : ls_local_server_make_run_dirs(user, err));
     return ls_setup_start(s, "mariadb", argv, datadir, err);
 }
 
@@ -311,4 +313,19 @@ void ls_setup_start_scrub(void)
                     "%s. Run '%s'",
                     err.text, command);
     }
+}
+
+enum ls_rc ls_local_server_make_run_dirs(const char *user, struct ls_error *err)
+{
+    static const char *const names[] = {"socket", "pid-file"};
+
+    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+        LS_AUTO char *path = ls_server_path(names[i]);
+
+        if (path != NULL && (strstr(path, "/run/") == path || strstr(path, "/var/run/") == path)) {
+            *strrchr(path, '/') = '\0';
+            LS_TRY(ls_file_exists(path) ? LS_OK : ls_host_make_dir(path, 0755, user, err));
+        }
+    }
+    return LS_OK;
 }

@@ -43,4 +43,7 @@ enum ls_rc ls_local_server_start_plain(struct ls_ctl_node *n, struct ls_error *e
 /* Enables and starts the scrub's unit, or says how to run it. A failure is only a warning. */
 void ls_setup_start_scrub(void);
 
+/* Makes the directories below /run for the server's socket and pid file, which a boot removes. */
+enum ls_rc ls_local_server_make_run_dirs(const char *user, struct ls_error *err);
+
 #endif

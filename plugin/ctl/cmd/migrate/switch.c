@@ -3,6 +3,7 @@
 #include "gcomm/options/provider_options.h"
 #include "plugin/ctl/cli/option_file.h"
 #include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cli/server_paths.h"
 #include "plugin/ctl/cmd/migrate/plan.h"
 #include "plugin/ctl/cmd/migrate/removed_settings.h"
 #include "plugin/ctl/cmd/migrate/stopped.h"
@@ -50,7 +51,7 @@ static const struct ls_ctl_option options[] = {
     {"provider", "FILE",
      "The provider's library. Default: `" LOCKSTEP_LIBRARY "` or `" GALERA_LIBRARY "`.",
      .text = &library},
-    {"datadir", "DIR", "The data directory. Default: from the option files, else `/var/lib/mysql`.",
+    {"datadir", "DIR", "The data directory. Default: from the option files, else the server's own.",
      .text = &datadir},
     {0}};
 
@@ -78,16 +79,13 @@ static void discard_line(enum ls_logger_level level, const char *text)
 /* Also shows whether Lockstep starts with these options. */
 static enum ls_ctl_exit read_settings(struct job *job)
 {
-    LS_AUTO char *data = ls_ctl_server_setting("datadir");
+    LS_AUTO char *data = datadir != NULL ? ls_ctl_format("%s", datadir) : ls_server_datadir();
     LS_AUTO char *home = ls_ctl_server_setting("wsrep_data_home_dir");
     LS_AUTO char *text = ls_ctl_server_setting("wsrep_provider_options");
     struct ls_provider_options *parsed = NULL;
     struct ls_error err = {0};
 
-    snprintf(job->data_dir, sizeof(job->data_dir), "%s",
-             datadir != NULL ? datadir
-             : data != NULL  ? data
-                             : "/var/lib/mysql");
+    snprintf(job->data_dir, sizeof(job->data_dir), "%s", data);
     ls_logger_set_sink(discard_line);
     enum ls_rc rc = ls_provider_options_create(
         home != NULL && home[0] == '/' ? home : job->data_dir, NULL, &parsed, &err);

@@ -75,7 +75,7 @@ static char *bootstrap_command(const struct ls_catch_up *c)
     }
     LS_AUTO char *user = ls_local_server_user();
 
-    (void)ls_host_make_dir("/run/mysqld", 0755, user, NULL);
+    (void)ls_local_server_make_run_dirs(user, NULL);
     ls_ctl_buf_add(&b, "PATH=$PATH:/usr/sbin setsid -f mariadbd --wsrep-new-cluster --user=");
     ls_ctl_buf_shell(&b, user);
     ls_ctl_buf_add(&b, " </dev/null >>/var/log/lockstep-mariadb.log 2>&1");

@@ -2,6 +2,7 @@
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/option_file.h"
 #include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cli/server_paths.h"
 #include "plugin/ctl/cluster/fenced.h"
 #include "plugin/ctl/cluster/login.h"
 #include "plugin/ctl/cluster/members.h"
@@ -352,8 +353,7 @@ static bool finds_no_node(const struct ls_ctl_cluster *c)
 /* A start that waits for space has no status socket yet, and no other node may be up to tell. */
 static void warn_of_local_disk(const struct ls_ctl_node *n)
 {
-    LS_AUTO char *setting = ls_ctl_server_setting("datadir");
-    const char *dir = setting != NULL ? setting : "/var/lib/mysql";
+    LS_AUTO char *dir = ls_server_likely_datadir();
     uint64_t bytes;
 
     if (!ls_ctl_has_status(n) && ls_ctl_is_configured(n) &&
