@@ -9,6 +9,7 @@
 test_server_begin() {
     test_begin
     [ -z "$(sanitizer_preload)" ] || test_skip "the command starts servers without the sanitizer's runtime"
+    export XDG_STATE_HOME=$LS_WORK/state
     unpacked="$LS_WORK/unpacked server"
     must mkdir -p "$unpacked"/usr/{sbin,bin} "$LS_WORK/lab"
     must cp /usr/bin/{wsrep_sst_*,mariadb-install-db} "$unpacked/usr/bin"

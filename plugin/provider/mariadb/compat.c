@@ -48,8 +48,12 @@ static const struct guarantee {
     {LS_FOR_WAITS, "waits", "a waiting commit holds up the thread pool and KILL"},
 };
 
-/* The oldest release that was tested of each series. */
-static const unsigned tested[] = {101118, 110809};
+/* The builds that were tested, in ascending order. The first of a series is its oldest supported
+ * release. */
+static const struct {
+    unsigned release;
+    const char *packager; /* a part of the server's version */
+} tested[] = {{101118, "+deb12u"}, {101119, "+deb12u"}, {110809, "+deb13u"}, {110810, "+deb13u"}};
 #define SERIES "10.11 or 11.8"
 
 static ls_mutex lock = LS_MUTEX_STATIC; /* for `missing` after init */
@@ -99,15 +103,12 @@ static void add_layouts(struct list *l, const struct ls_innodb *innodb)
     }
 }
 
-/* server_version is the second choice, because the option --version overwrites it. */
-static unsigned find_release(const struct ls_innodb *innodb)
+/* The release in server_version, which the option --version overwrites. */
+static unsigned announced_release(void)
 {
-    const char *at = ls_symbols.version;
+    const char *at = ls_symbols.version != NULL ? ls_symbols.version : "";
     unsigned release = 0;
 
-    if (innodb->server_version != 0 || at == NULL) {
-        return innodb->server_version;
-    }
     for (int part = 0; part < 3; part++) {
         char *end;
         release = release * 100 + (unsigned)(strtoul(at, &end, 10) % 100);
@@ -126,11 +127,19 @@ static bool abort_locks_victim(unsigned release)
 
 static void check_release(struct ls_compat *c, const struct ls_innodb *innodb)
 {
-    c->release = find_release(innodb);
+    c->release = innodb->server_version != 0 ? innodb->server_version : announced_release();
+    const bool names_packager = ls_symbols.version != NULL && announced_release() == c->release;
+
+    c->untested = true;
     for (size_t i = 0; i < sizeof(tested) / sizeof(tested[0]); i++) {
-        c->oldest = c->release / 100 == tested[i] / 100 ? tested[i] : c->oldest;
+        if (c->oldest == 0 && c->release / 100 == tested[i].release / 100) {
+            c->oldest = tested[i].release;
+        }
+        if (c->release == tested[i].release &&
+            (!names_packager || strstr(ls_symbols.version, tested[i].packager) != NULL)) {
+            c->untested = false;
+        }
     }
-    c->untested = c->oldest == 0 || c->release < c->oldest;
     if (abort_locks_victim(c->release)) {
         ls_symbols.abort_transaction = NULL;
     }
@@ -166,6 +175,7 @@ void ls_compat_check(struct ls_compat *c, const struct ls_innodb *innodb)
     memset(c, 0, sizeof(*c));
     if (is_server()) {
         check_release(c, innodb);
+        ls_build_id_read(c->build);
         list_missing(innodb, c->missing);
     }
 }
@@ -212,11 +222,15 @@ void ls_compat_warn(const struct ls_compat *c)
                 "internals. Use MariaDB " SERIES ", or run 'lockstepctl test-server' before "
                 "production use",
                 major, minor);
-    } else if (c->untested) {
+    } else if (c->release < c->oldest) {
         ls_warn("Lockstep was never tested with a server as old as %u.%u.%u, and relies on the "
                 "server's internals. Update to MariaDB %u.%u.%u or later, or run 'lockstepctl "
                 "test-server' before production use",
                 major, minor, c->release % 100, major, minor, c->oldest % 100);
+    } else if (c->untested) { /* no warning, because MariaDB's suites fail on one */
+        ls_info("This build of MariaDB %u.%u.%u is unknown to Lockstep, which relies on the "
+                "server's internals. Run 'lockstepctl test-server' once before production use",
+                major, minor, c->release % 100);
     }
     warn_of_missing(c);
 }

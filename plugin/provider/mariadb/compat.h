@@ -2,6 +2,8 @@
 #ifndef LS_PROVIDER_MARIADB_COMPAT_H
 #define LS_PROVIDER_MARIADB_COMPAT_H
 
+#include "wsrep/os/build_id.h"
+
 #include <stdbool.h>
 
 struct ls_innodb;
@@ -14,11 +16,12 @@ struct ls_compat {
     unsigned release;                  /* 101119 for 10.11.19 */
     unsigned oldest;                   /* tested release of its series; 0: there is none */
     bool untested;
+    char build[LS_BUILD_ID_SIZE];
 };
 
 /* It also takes a symbol out of the table that this release is known to implement differently. */
 void ls_compat_check(struct ls_compat *c, const struct ls_innodb *innodb);
-/* One warning for all that is missing, and one for an untested release. */
+/* Logs one warning for all that is missing, and one message for an untested build. */
 void ls_compat_warn(const struct ls_compat *c);
 
 /* Adds what can be verified only once the storage engines are up, and warns again if more is

@@ -555,6 +555,8 @@ static void fill_more(struct ls_provider *p, struct text *t)
     add_retention(p, t);
     begin(t, "server_missing");
     more(t, "%s", ls_compat_missing(&p->compat, (char[LS_COMPAT_TEXT_SIZE]){0}));
+    begin(t, "server_build");
+    more(t, "%s", p->compat.build);
     begin(t, "server_tested");
     more(t, "%s", p->compat.untested ? "OFF" : "ON");
 }

@@ -58,6 +58,14 @@ static void test_series(void **state)
     assert_false(c.untested);
     ls_compat_check(&c, &(struct ls_innodb){.server_version = 110408});
     assert_true(c.untested);
+    ls_compat_check(&c, &(struct ls_innodb){.server_version = 110899});
+    assert_true(c.untested);
+    ls_symbols.version = "10.11.19-MariaDB-0+deb12u1-log";
+    ls_compat_check(&c, &(struct ls_innodb){.server_version = 101119});
+    assert_false(c.untested);
+    ls_symbols.version = "10.11.19-MariaDB-ubu2204";
+    ls_compat_check(&c, &(struct ls_innodb){.server_version = 101119});
+    assert_true(c.untested);
 }
 
 static bool ready = true;

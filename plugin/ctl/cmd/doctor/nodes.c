@@ -4,6 +4,7 @@
 #include "plugin/ctl/cluster/facts.h"
 #include "plugin/ctl/cluster/fenced.h"
 #include "plugin/ctl/cluster/members.h"
+#include "plugin/ctl/host/tested_servers.h"
 #include "plugin/problems/missing.h"
 #include "wsrep/base/options.h"
 
@@ -142,6 +143,39 @@ static void check_status_plugin(struct ls_doctor *d, const struct ls_ctl_node *n
     }
 }
 
+static void check_unknown_server(struct ls_doctor *d, const struct ls_ctl_node *n)
+{
+    LS_AUTO char *path = ls_tested_server_path(n);
+    LS_AUTO_BUF struct ls_ctl_buf failed = {0};
+    json_t *results = ls_tested_server_read(path), *result;
+    bool all_hold = json_object_size(results) > 0;
+    const char *name;
+
+    json_object_foreach(results, name, result)
+    {
+        const char *word = json_is_string(result) ? json_string_value(result) : "";
+
+        all_hold = all_hold && strcmp(word, "holds") == 0;
+        if (strcmp(word, "fails") == 0) {
+            ls_ctl_buf_add(&failed, " %s", name);
+        }
+    }
+    if (failed.size > 0) {
+        ls_doctor_report(
+            d, n, LS_DOCTOR_ERROR,
+            "Use another build of MariaDB. `lockstepctl test-server --only=NAME` repeats a check.",
+            "These guarantees have failed with this build of MariaDB %s:%s.",
+            ls_ctl_variable(n, "version"), failed.text);
+    } else if (!all_hold) {
+        ls_doctor_report(
+            d, n, LS_DOCTOR_WARNING,
+            "Run `lockstepctl test-server` with that build, on this machine and as this user.",
+            "This build of MariaDB %s is unknown: Lockstep was never tested with it%s.",
+            ls_ctl_variable(n, "version"), json_object_size(results) > 0 ? " in full" : "");
+    }
+    json_decref(results);
+}
+
 static void check_server_features(struct ls_doctor *d, const struct ls_ctl_node *n)
 {
     const char *fix = "Use a stock MariaDB 10.11 or 11.8 in its current release, or see what holds "
@@ -153,10 +187,7 @@ static void check_server_features(struct ls_doctor *d, const struct ls_ctl_node 
                          ls_ctl_status(n, "lockstep_server_missing"));
     }
     if (ls_ctl_status_is(n, "lockstep_server_tested", "OFF")) {
-        ls_doctor_report(
-            d, n, LS_DOCTOR_WARNING, fix,
-            "Lockstep was never tested with MariaDB %s, or with an older release of its series.",
-            ls_ctl_variable(n, "version"));
+        check_unknown_server(d, n);
     }
 }
 

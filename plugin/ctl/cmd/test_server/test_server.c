@@ -4,6 +4,7 @@
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/login.h"
 #include "plugin/ctl/cmd/test_server/checks.h"
+#include "plugin/ctl/host/tested_servers.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -149,6 +150,32 @@ static void run_check(struct ls_lab *l, const struct ls_lab_check *c)
     }
 }
 
+/* A guarantee that this run has not tested keeps its earlier result. */
+static void remember(const struct run *r, const char *path)
+{
+    json_t *all = ls_tested_server_read(path);
+    struct ls_error err;
+
+    for (const struct ls_lab_check *c = ls_lab_checks; c->name != NULL; c++) {
+        if (json_object_get(all, c->name) == NULL) {
+            json_object_set_new(all, c->name, json_string("untested"));
+        }
+    }
+    for (size_t i = 0; i < json_array_size(r->results); i++) {
+        json_t *one = json_array_get(r->results, i), *result = json_object_get(one, "result");
+
+        if (strcmp(json_string_value(result), "untested") != 0) {
+            json_object_set(all, json_string_value(json_object_get(one, "name")), result);
+        }
+    }
+    if (ls_tested_server_write(path, all, &err) != LS_OK) {
+        ls_ctl_warn("Cannot keep the results for 'lockstepctl doctor': %s. Set XDG_STATE_HOME to a "
+                    "writable directory for both commands",
+                    err.text);
+    }
+    json_decref(all);
+}
+
 static enum ls_ctl_exit summarize(const struct run *r)
 {
     const struct ls_place *p = &r->lab.place;
@@ -194,6 +221,7 @@ static enum ls_ctl_exit run_all(struct run *r)
     if (ls_lab_status(l, 1, "lockstep_server_tested")[0] == '\0') {
         return ls_ctl_fail(LS_CTL_FAILED, "The nodes do not show Lockstep's status variables");
     }
+    LS_AUTO char *record = ls_tested_server_path(l->nodes[1].control);
     for (; c->name != NULL; c++) {
         if (is_chosen(c)) {
             run_check(l, c);
@@ -203,6 +231,7 @@ static enum ls_ctl_exit run_all(struct run *r)
             report(r, c);
         }
     }
+    remember(r, record);
     return summarize(r);
 }
 
@@ -256,6 +285,8 @@ const struct ls_ctl_command ls_ctl_test_server_command = {
         "127.0.0.1. They need about 1 GiB of memory, and as much in `$TMPDIR` or `/var/tmp`, which "
         "is freed at the end, also after Ctrl-C. Under root they run as `nobody` if that user can "
         "run the server.\n"
+        "\n"
+        "The results are kept in `~/.local/state/lockstep`, where `doctor` finds them.\n"
         "\n"
         "The exit code is 0 if all guarantees hold, 1 if one fails or no cluster starts, and "
         "otherwise 3 if one could not be tested.",

@@ -1,0 +1,62 @@
+/* One JSON file for each build, in the user's state directory. */
+#include "plugin/ctl/host/tested_servers.h"
+
+#include "wsrep/base/hash.h"
+#include "wsrep/os/file.h"
+#include "wsrep/os/tree.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define FILE_MAX 65536
+
+/* The name is a hash, because the node's texts may be anything. */
+char *ls_tested_server_path(const struct ls_ctl_node *n)
+{
+    const char *state = getenv("XDG_STATE_HOME"),
+               *build = ls_ctl_status(n, "lockstep_server_build");
+    const bool has_state = state != NULL && state[0] == '/';
+    const char *base = has_state ? state : getenv("HOME");
+    LS_AUTO char *key =
+        ls_ctl_format("%s\n%s", build[0] != '\0' ? build : ls_ctl_variable(n, "version"),
+                      ls_ctl_status(n, "wsrep_provider_version"));
+
+    if (base == NULL || base[0] != '/') {
+        return NULL;
+    }
+    return ls_ctl_format("%s%s/lockstep/tested-servers/%016" PRIx64 ".json", base,
+                         has_state ? "" : "/.local/state", ls_hash64_seeded(key, strlen(key), 0));
+}
+
+json_t *ls_tested_server_read(const char *path)
+{
+    LS_AUTO char *text = NULL;
+    size_t size;
+    json_t *results =
+        path != NULL && ls_file_read_small(path, FILE_MAX, &text, &size, NULL) == LS_OK
+            ? json_loadb(text, size, 0, NULL)
+            : NULL;
+
+    if (json_is_object(results)) {
+        return results;
+    }
+    json_decref(results);
+    return json_object();
+}
+
+enum ls_rc ls_tested_server_write(const char *path, const json_t *results, struct ls_error *err)
+{
+    LS_AUTO char *text = json_dumps(results, JSON_INDENT(2));
+
+    if (path == NULL || text == NULL) {
+        return ls_error_set(err, LS_E_INVAL, "%s",
+                            path == NULL ? "HOME is not set" : "out of memory");
+    }
+    for (const char *end = strchr(path + 1, '/'); end != NULL; end = strchr(end + 1, '/')) {
+        LS_AUTO char *dir = ls_ctl_format("%.*s", (int)(end - path), path);
+
+        LS_TRY(ls_file_exists(dir) ? LS_OK : ls_tree_make_dir(dir, LS_TREE_PRIVATE, err));
+    }
+    return ls_file_replace(path, text, strlen(text), err);
+}

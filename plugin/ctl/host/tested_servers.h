@@ -1,0 +1,16 @@
+/* Keeps the results of `test-server` on this machine, for `doctor`. They hold for one build of the
+ * server with one version of the provider. */
+#ifndef LS_CTL_HOST_TESTED_SERVERS_H
+#define LS_CTL_HOST_TESTED_SERVERS_H
+
+#include "plugin/ctl/cluster/node.h"
+
+/* The file for the server and provider that this node runs, for free(). NULL: the user has no home.
+ */
+char *ls_tested_server_path(const struct ls_ctl_node *n);
+/* An object that has "holds", "fails" or "untested" for each guarantee. It is empty if the file is
+ * missing or invalid. path may be NULL. */
+json_t *ls_tested_server_read(const char *path);
+enum ls_rc ls_tested_server_write(const char *path, const json_t *results, struct ls_error *err);
+
+#endif
