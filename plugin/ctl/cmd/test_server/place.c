@@ -123,17 +123,22 @@ static enum ls_rc link_base(struct ls_place *p, struct ls_error *err)
     return rc;
 }
 
-static enum ls_rc copy(const char *from, const char *to, struct ls_error *err)
+/* An installed library gets a link, because AppArmor lets the server map it only in its own place.
+ * Any other is copied. */
+static enum ls_rc provide(const char *from, const char *to, struct ls_error *err)
 {
-    LS_AUTO char *bytes = NULL;
+    LS_AUTO char *bytes = NULL, *real = realpath(from, NULL);
     size_t size;
 
+    if (real != NULL && strstr(real, "/usr/lib") == real) {
+        return ls_link_set(to, real, err);
+    }
     LS_TRY(ls_file_read_small(from, (size_t)1 << 30, &bytes, &size, err));
     return ls_file_replace(to, bytes, size, err);
 }
 
 /* They are beside lockstepctl in a build directory. The nodes' user may not be let in there. */
-static enum ls_rc copy_libraries(struct ls_place *p, const char *given, struct ls_error *err)
+static enum ls_rc provide_libraries(struct ls_place *p, const char *given, struct ls_error *err)
 {
     LS_AUTO char *own = realpath("/proc/self/exe", NULL);
 
@@ -147,11 +152,11 @@ static enum ls_rc copy_libraries(struct ls_place *p, const char *given, struct l
     LS_AUTO char *to_provider = ls_ctl_format("%s/liblockstep.so", p->dir);
     LS_AUTO char *to_plugin = ls_ctl_format("%s/lockstep_status.so", p->dir);
     const char *from = given != NULL ? given : provider;
-    enum ls_rc rc = from != NULL ? copy(from, to_provider, err)
+    enum ls_rc rc = from != NULL ? provide(from, to_provider, err)
                                  : ls_error_set(err, LS_E_NOTFOUND,
                                                 "liblockstep.so is not installed. Give --provider");
 
-    p->has_plugin = copy(plugin != NULL ? plugin : LS_PLUGIN_PATH, to_plugin, NULL) == LS_OK;
+    p->has_plugin = provide(plugin != NULL ? plugin : LS_PLUGIN_PATH, to_plugin, NULL) == LS_OK;
     return rc;
 }
 
@@ -170,6 +175,9 @@ static struct ls_child_plan isolate(const struct ls_place *p, const char *const 
         ls_argv_add(a, "LD_LIBRARY_PATH=%s", libraries);
     }
     ls_argv_add_all(a, command);
+    if (!ls_file_exists(output)) { /* AppArmor lets the server write only to its user's files */
+        (void)ls_file_replace(output, "", 0, NULL);
+    }
     return (struct ls_child_plan){a->items, output, .owner_of = p->as_root ? NULL : p->dir};
 }
 
@@ -299,7 +307,7 @@ enum ls_rc ls_place_open(struct ls_place *p, const char *server, const char *pro
     LS_TRY(find_program(p, server, err));
     LS_TRY(make_dir(p, err));
     LS_TRY(link_base(p, err));
-    LS_TRY(copy_libraries(p, provider, err));
+    LS_TRY(provide_libraries(p, provider, err));
     LS_TRY(choose_user(p, err));
     return make_template(p, err);
 }
