@@ -15,6 +15,7 @@
 #include "plugin/provider/ddl/origin/replace.h"
 #include "plugin/provider/ddl/surveys.h"
 #include "plugin/provider/delivery/context.h"
+#include "plugin/provider/mariadb/formats/key_shape.h"
 #include "plugin/provider/mariadb/hooks/exempt.h"
 #include "plugin/provider/mariadb/hooks/hooks.h"
 #include "plugin/provider/mariadb/server/innodb.h"
@@ -64,7 +65,7 @@ static void copy_server(struct ls_server_args *s, const struct wsrep_init_args *
     s->incoming = strdup(args->node_incoming != NULL ? args->node_incoming : "");
     s->data_dir = strdup(args->data_dir != NULL ? args->data_dir : ".");
     LS_ASSERT(s->node_name != NULL && s->incoming != NULL && s->data_dir != NULL);
-    s->proto_ver = args->proto_ver;
+    s->proto_ver = args->proto_ver < LS_KEY_PROTOCOL_MAX ? args->proto_ver : LS_KEY_PROTOCOL_MAX;
     s->start_position = (struct ls_gtid){.seqno = LS_SEQNO_UNDEFINED};
     if (args->state_id != NULL) {
         s->start_position.uuid = ls_uuid_from_wsrep(&args->state_id->uuid);

@@ -3,7 +3,8 @@
 second exactly if the server's own index takes the two for duplicates. Prints each pair for which that does not hold.
 
 Suites: `collations` (each one that the server has), `shapes` (types, composite and prefix keys, partitions), `foreign`,
-`ranges` (of integers), `changed` (definitions), `unread` (a definition), `older` (what older releases detect too).
+`ranges` (of integers), `changed` (definitions), `unread` (a definition), `older` (what older releases detect too),
+`protocols` (keys that servers make differently), `opaque` (foreign keys of UUID and the like).
 KEYS_SEED=N repeats the random choices."""
 
 import os
@@ -243,6 +244,39 @@ def foreign(cluster):
     cluster.race([Pair(*two, equal=False) for two in children])
 
 
+def protocols(cluster: Cluster) -> None:
+    """The keys that differ between the server's releases, or between wsrep protocols 4 and 5."""
+    cluster.run(
+        "CREATE OR REPLACE TABLE prefix (a CHAR(8) COLLATE utf8mb4_general_ci, PRIMARY KEY (a(2)))",
+        "CREATE OR REPLACE TABLE heavy (a VARCHAR(600) COLLATE utf8mb4_unicode_ci PRIMARY KEY)",
+        "CREATE OR REPLACE TABLE address (a INET4 PRIMARY KEY)",
+    )
+    ligatures = "REPEAT('\ufb03', 550)"  # three weights each
+    rows = [("prefix", "'abc'", "'abd'"), ("heavy", ligatures, ligatures), ("address", "'10.0.0.97'", "'10.0.0.97'")]
+    cluster.race([Pair(*(f"INSERT INTO {table} VALUES ({value})" for value in values)) for table, *values in rows])
+
+
+def opaque(cluster: Cluster) -> None:
+    """As `foreign`, for the types whose bytes the server takes for latin1 text in some keys only."""
+    uuid, text = ("UUID", "'61e4ff7a-0000-1000-8000-0000000000c5'"), ("VARCHAR(8) COLLATE latin1_bin", "'a'")
+    inet, number = ("INET4", "'10.97.229.1'"), ("INT", "97")
+    keys = [[uuid], [number, inet], [uuid, text, inet, number], [text, uuid, text], [inet] * 5]
+    keys += [[("INET6", f"x'{bytes(range(first, first + 16)).hex()}'")] for first in range(0x60, 0x100, 16)]
+    pairs = []
+    for i, key in enumerate(keys):
+        columns = ", ".join(f"c{n} {kind}" for n, (kind, _) in enumerate(key))
+        names, row = ", ".join(f"c{n}" for n in range(len(key))), ", ".join(value for _, value in key)
+        cluster.run(
+            f"DROP TABLE IF EXISTS owned{i}, owner{i}",
+            f"CREATE TABLE owner{i} ({columns}, PRIMARY KEY ({names}))",
+            f"CREATE TABLE owned{i} (id SERIAL, {columns}, FOREIGN KEY ({names}) REFERENCES owner{i} ({names}))",
+            f"INSERT INTO owner{i} VALUES ({row})",
+        )
+        pairs.append(Pair(f"DELETE FROM owner{i}", f"INSERT INTO owned{i} VALUES (NULL, {row})", True))
+    cluster.race(pairs)
+    cluster.race([Pair(*(f"INSERT INTO owner1 VALUES ({n}, {inet[1]})" for n in (65, 97)))])
+
+
 def ranges(cluster):
     cluster.run(
         "CREATE OR REPLACE TABLE ids (id INT PRIMARY KEY)",
@@ -279,8 +313,9 @@ def unread(cluster):
 
 def main():
     cluster = Cluster()
+    suites = (collations, shapes, foreign, protocols, opaque, ranges, changed, older, unread)
     for suite in sys.argv[3:]:
-        {f.__name__: f for f in (collations, shapes, foreign, ranges, changed, older, unread)}[suite](cluster)
+        {f.__name__: f for f in suites}[suite](cluster)
     print(f"{cluster.pairs} pairs, {cluster.equal} of them equal, {cluster.wrong} wrong (KEYS_SEED={SEED})")
     sys.exit(cluster.wrong > 0)
 

@@ -100,12 +100,16 @@ enum ls_rc ls_row_keys_add(struct ls_provider *p, struct ls_trx *trx, const wsre
     if (!known || ls_key_shape_is_cut(&shape, len)) {
         return ls_ws_add_key(b, parts, ROW, LS_KEY_EXCLUSIVE);
     }
-    if (shape.trim == LS_TRIM_NOTHING) {
+    if ((shape.trim == LS_TRIM_NOTHING && shape.opaque == 0) || len > sizeof(shorter)) {
         return LS_OK;
     }
     struct ls_piece trimmed = {shorter, ls_key_shape_trim(&shape, row, len, shorter)};
     enum ls_rc rc = add_shorter(b, parts, trimmed, type);
-    int kinds = may_meet_older_nodes(p) ? LS_PAD_SPACE_KINDS : 0;
+    if (rc == LS_OK && ls_key_shape_fold(&shape, shorter, trimmed.len)) {
+        rc = ls_ws_add_key(b, (struct ls_piece[]){parts[SCHEMA], parts[TABLE], trimmed}, PARTS,
+                           type);
+    }
+    int kinds = shape.trim != LS_TRIM_NOTHING && may_meet_older_nodes(p) ? LS_PAD_SPACE_KINDS : 0;
     for (int kind = 0; kind < kinds && rc == LS_OK; kind++) {
         if (older_nodes_need(&shape, (enum ls_pad_space)kind)) {
             trimmed.len = ls_pad_space_drop((enum ls_pad_space)kind, row, len, shorter);

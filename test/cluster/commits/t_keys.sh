@@ -9,6 +9,8 @@ pairs() { "$LS_ROOT/test/cluster/key_pairs.py" "$(node_dir 1)/sock" "$(node_dir 
 expect "ranges of integers do not conflict" pairs ranges
 expect "types, composite keys, prefixes and partitions" pairs shapes
 expect "foreign keys" pairs foreign
+expect "foreign keys of UUID, INET4 and INET6" pairs opaque
+expect "keys that depend on the wsrep protocol" pairs protocols
 expect "a definition that changes, also without replication" pairs changed
 expect "all collations" pairs collations
 must sql 1 "CREATE DATABASE odd; USE odd; CREATE TABLE selected (k VARCHAR(8) PRIMARY KEY) SELECT 'a ' AS k;

@@ -3,28 +3,18 @@
 # The newer server comes from the root of scripts/test-debian13.
 # shellcheck source=test/cluster/digests.sh
 . "$(dirname "$0")/digests.sh"
-root=${LS_DEBIAN13_ROOT:-/var/tmp/lockstep-trixie}
+# shellcheck source=test/cluster/newer_series.sh
+. "$(dirname "$0")/newer_series.sh"
 profile_without slow_syncs "the newer server runs on its own C library"
 test_begin
-[[ $(mariadbd --version) = *" 10.11."* && -x $root/usr/sbin/mariadbd ]] || test_skip "it needs MariaDB 10.11, and scripts/test-debian13 before"
-[ -z "$(sanitizer_preload)" ] || test_skip "the newer server runs on its own C library, without the sanitizer's runtime"
+newer_prepare
 must with_plugin
 must prepare_ordinary
 must cluster_start 2
 must sql 1 "CREATE DATABASE old CHARACTER SET utf8mb4; CREATE TABLE old.t (id INT PRIMARY KEY, word VARCHAR(9) DEFAULT 'a');
     CREATE USER super@localhost; GRANT SUPER ON *.* TO super@localhost; GRANT ALL ON old.* TO super@localhost"
 
-libraries=$(echo "$root"/usr/lib/*-linux-gnu)
-must mkdir "$LS_WORK/newer" "$LS_WORK/newer/plugins"
-must cp "$root/usr/lib/mysql/plugin/"{ha_blackhole,file_key_management,provider_lz4}.so "$LS_WORK/plugins/udf.so" "$LS_WORK/newer/plugins"
-# newer PATH [OPTION...]: puts that program of the root into $LS_WORK/newer.
-newer() {
-    printf '#!/bin/sh\nexec %s --library-path %s --argv0 %s %s "$@" %s\n' "$(echo "$libraries"/ld-linux*)" "$libraries" \
-        "$LS_WORK/newer/${1##*/}" "$root/$1" "${*:2}" >"$LS_WORK/newer/${1##*/}"
-}
-must newer usr/sbin/mariadbd "--lc-messages-dir=$root/usr/share/mariadb" "--plugin-dir=$LS_WORK/newer/plugins"
-for tool in mariadb mariadb-check mariadb-upgrade; do must newer usr/bin/$tool; done
-must chmod -R a+rx "$LS_WORK/newer"
+must cp -p "$LS_WORK/plugins/udf.so" "$LS_WORK/newer/plugins"
 must node_stop 2
 must sed -i '/^plugin-load-add=lockstep_status/d' "$(node_dir 2)/my.cnf"
 PATH=$LS_WORK/newer:$PATH must node_start 2

@@ -10,7 +10,7 @@ while read -r name function check; do
     [[ " ${HOOKS:-$name} " = *" $name "* ]] || continue
     must "$LS_ROOT/test/cluster/other_server.py" "$PROVIDER" "$LS_WORK/without.so" feign "$function"
     expect "$check fails without $name" tests 1 --provider="$LS_WORK/without.so" --json --only="$check" --wait=15s </dev/null
-    expect "  $(grep -o '"detail": .*' "$LS_WORK/ctl.out")" ctl_json "j['guarantees'][0]['behaviour'] == 'fails'"
+    expect "  $(grep -o '"detail": "[^"]*"' "$LS_WORK/ctl.out")" ctl_json "j['guarantees'][0]['behaviour'] == 'fails'"
 done <"$LS_WORK/hooks"
 
 if [ -z "${HOOKS:-}" ]; then

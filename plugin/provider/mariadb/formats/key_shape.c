@@ -3,10 +3,19 @@
 
 #include <string.h>
 
-#define COLUMN_WEIGHTS_MAX 3072 /* the server cuts one column's weights here */
+#define COLUMN_WEIGHTS_MAX 3072 /* before 11.8.10 a column's weights are cut here */
 #define ACCENT_OF_SPACE 0x0020u /* also the lowest weight of an accent */
 #define CASE_OF_SPACE 0x0002u
 #define LOWEST_FIRST_LEVEL 0x0200u
+
+/* `opaque` has up to four places of 16 bits: one of these kinds, and an offset. */
+#define PLACE_BITS 16
+#define PLACE_FROM_START 0x1000u
+#define PLACE_FROM_END 0x2000u
+#define PLACE_MIDDLE 0x4000u  /* somewhere between head and tail */
+#define PLACE_IS_LONG 0x8000u /* 16 bytes, and not 4 */
+#define PLACE_OFFSET 0x0fffu
+#define EVERYWHERE UINT64_MAX
 
 /* A space on all levels. Of an unknown collation, the usual ones. */
 static const struct weight {
@@ -64,9 +73,45 @@ static enum ls_trim choose_trim(const struct ls_key_shape *shape, size_t varying
     return only_last ? LS_TRIM_END : LS_TRIM_ANYWHERE;
 }
 
+/* Adds the bytes of the parts [first, end) to *size. Returns false if they vary. */
+static bool add_fixed(const struct ls_index *index, size_t first, size_t end, unsigned *size)
+{
+    for (size_t i = first; i < end; i++) {
+        if (ls_index_part_varies(&index->parts[i])) {
+            return false;
+        }
+        *size += index->parts[i].nullable + index->parts[i].bytes;
+    }
+    return true;
+}
+
+static uint64_t find_opaque(const struct ls_index *index)
+{
+    uint64_t places = 0;
+
+    for (size_t i = 0; !index->hashed && i < index->part_count; i++) {
+        const struct ls_index_part *part = &index->parts[i];
+        unsigned before = 1U + part->nullable, after = part->bytes, place = PLACE_MIDDLE;
+
+        if (part->type != LS_TYPE_OF_PLUGIN || (part->bytes != 4 && part->bytes != 16)) {
+            continue;
+        }
+        if (places >> 3 * PLACE_BITS != 0) {
+            return EVERYWHERE;
+        }
+        if (add_fixed(index, 0, i, &before)) {
+            place = PLACE_FROM_START | (before & PLACE_OFFSET);
+        } else if (add_fixed(index, i + 1, index->part_count, &after)) {
+            place = PLACE_FROM_END | (after & PLACE_OFFSET);
+        }
+        places = places << PLACE_BITS | place | (part->bytes == 16 ? PLACE_IS_LONG : 0);
+    }
+    return places;
+}
+
 struct ls_key_shape ls_key_shape_of(const struct ls_index *index)
 {
-    struct ls_key_shape shape = {.hashed = index->hashed};
+    struct ls_key_shape shape = {.hashed = index->hashed, .opaque = find_opaque(index)};
     size_t varying = 0;
     uint16_t fixed = 1; /* since the last column that varies */
     bool only_last = true;
@@ -96,9 +141,7 @@ struct ls_key_shape ls_key_shape_of(const struct ls_index *index)
 
 bool ls_key_shape_is_cut(const struct ls_key_shape *shape, size_t len)
 {
-    bool has_levels = shape->spaces >= 1U << LS_SPACE_0209_LEVELS;
-
-    return shape->spaces != 0 && len >= (has_levels ? COLUMN_WEIGHTS_MAX : LS_ROW_KEY_MAX);
+    return shape->head != 0 && len >= COLUMN_WEIGHTS_MAX;
 }
 
 /* ---- trimming: each function shortens text[0, len) in place, and returns the new length ---- */
@@ -212,4 +255,49 @@ size_t ls_key_shape_trim(const struct ls_key_shape *shape, const uint8_t *key, s
     }
     memcpy(text + kept, key + len - shape->tail, shape->tail);
     return fixed + kept;
+}
+
+/* ---- folding ---- */
+
+/* WEIGHT_STRING() in latin1_swedish_ci. A weight is its own weight. */
+static uint8_t latin1_weight(uint8_t c)
+{
+    static const uint8_t accented[] = "AAAA\\[\\CEEEEIIIIDNOOOO]\327\330UUUYY\336\337";
+
+    if (c >= 'a' && c <= 'z') {
+        return (uint8_t)(c - 'a' + 'A');
+    }
+    return c < 0xc0 || c == 0xf7 || c == 0xff ? c : accented[c % 32];
+}
+
+static bool fold(uint8_t *key, size_t len, size_t at, size_t count)
+{
+    bool changed = false;
+
+    for (size_t i = at; i < len && i - at < count; i++) {
+        changed |= key[i] != latin1_weight(key[i]);
+        key[i] = latin1_weight(key[i]);
+    }
+    return changed;
+}
+
+bool ls_key_shape_fold(const struct ls_key_shape *shape, uint8_t *key, size_t len)
+{
+    bool changed = false;
+
+    if (shape->opaque == EVERYWHERE) {
+        return fold(key, len, 1, len);
+    }
+    for (uint64_t place = shape->opaque; place != 0; place >>= PLACE_BITS) {
+        const size_t offset = place & PLACE_OFFSET, count = (place & PLACE_IS_LONG) != 0 ? 16 : 4;
+
+        if ((place & PLACE_FROM_START) != 0) {
+            changed |= fold(key, len, offset, count);
+        } else if ((place & PLACE_FROM_END) != 0 && offset < len) {
+            changed |= fold(key, len, len - offset, count);
+        } else if (shape->tail < len) {
+            changed |= fold(key, len - shape->tail, shape->head, len);
+        }
+    }
+    return changed;
 }

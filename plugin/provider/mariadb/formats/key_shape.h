@@ -21,6 +21,11 @@
  * byte. */
 #define LS_ROW_KEY_MAX 3501
 
+/* The highest wsrep protocol that the provider lets a server use. The protocol decides the bytes of
+ * keys, and changes with a view. Before you raise this, make sure that a key from before such a
+ * view still conflicts with one from after it, as ls_key_shape_fold() does between 4 and 5. */
+#define LS_KEY_PROTOCOL_MAX 5
+
 enum ls_trim {
     LS_TRIM_NOTHING,  /* equal keys have equal bytes */
     LS_TRIM_END,      /* only the last column that varies in length has trailing spaces */
@@ -32,6 +37,7 @@ enum ls_trim {
 struct ls_key_shape {
     uint16_t head, tail; /* bytes of fixed length at both ends, with the index's number */
     uint16_t spaces;     /* a bit for each enum ls_space that can trail a column */
+    uint64_t opaque;     /* where its UUID, INET4 and INET6 columns are; 0: it has none */
     uint8_t trim;        /* enum ls_trim */
     bool hashed;         /* the index is unique USING HASH */
     /* Set by shape_cache.h: any index of the table is; the table has no index of this number. */
@@ -47,13 +53,18 @@ static inline bool ls_key_shape_has(const struct ls_key_shape *shape, enum ls_sp
     return (shape->spaces >> space & 1U) != 0;
 }
 
-/* Whether the server may have cut off a key of this length in such a way that trailing spaces have
- * pushed out other bytes. Equal keys can then differ after trimming. */
+/* Whether the server may have cut off a key of this length. Equal keys can then differ: trailing
+ * spaces push out other bytes, and releases cut in different places. */
 bool ls_key_shape_is_cut(const struct ls_key_shape *shape, size_t len);
 
 /* Writes the key, whose first byte is the number of its index, without trailing spaces to `out`,
  * which holds `len` bytes. Returns the new length: `len` if there were none. */
 size_t ls_key_shape_trim(const struct ls_key_shape *shape, const uint8_t *key, size_t len,
                          uint8_t *out);
+
+/* Replaces the bytes of UUID, INET4 and INET6 columns by their weights as latin1 text, as the
+ * server does under wsrep protocol 4. It omits that under 5, and before 11.8.10 also in a foreign
+ * key's reference to a row. Returns whether the key, which may be trimmed, has changed. */
+bool ls_key_shape_fold(const struct ls_key_shape *shape, uint8_t *key, size_t len);
 
 #endif

@@ -1,4 +1,4 @@
-/* A set-associative table of atomic words. A slot's check is its key's hash XOR its value, so a
+/* A set-associative table of atomic words. A slot's check is its key's hash XOR its values, so a
  * reader that meets half of a write finds no match. */
 #include "plugin/provider/mariadb/server/shape_cache.h"
 
@@ -10,9 +10,10 @@
 
 #define SETS 4096
 #define WAYS 4
+#define SPREAD UINT64_C(0x9e3779b97f4a7c15) /* so that changes of two words do not cancel out */
 
 static struct slot {
-    _Atomic uint64_t check, value;
+    _Atomic uint64_t check, value, opaque;
     _Atomic uint64_t generation; /* only for choosing the slot to replace */
 } slots[SETS][WAYS];
 
@@ -36,7 +37,7 @@ static struct answer unpack(uint64_t value)
 {
     return (struct answer){
         {(uint16_t)value, (uint16_t)(value >> 16), (uint16_t)(value >> 32),
-         (uint8_t)(value >> 48 & 0x7), .table_by_transaction = (value >> 51 & 1) != 0,
+         .trim = (uint8_t)(value >> 48 & 0x7), .table_by_transaction = (value >> 51 & 1) != 0,
          .primary = (value >> 52 & 1) != 0, .absent = (value >> 53 & 1) != 0,
          .hashed = (value >> 54 & 1) != 0, .table_hashed = (value >> 55 & 1) != 0},
         (uint8_t)(value >> 56)};
@@ -48,8 +49,11 @@ static bool find(struct ls_hash128 hash, struct answer *out)
 
     for (size_t i = 0; i < WAYS; i++) {
         uint64_t value = atomic_load_explicit(&set[i].value, memory_order_relaxed);
-        if ((atomic_load_explicit(&set[i].check, memory_order_relaxed) ^ value) == hash.lo) {
+        uint64_t opaque = atomic_load_explicit(&set[i].opaque, memory_order_relaxed);
+        if ((atomic_load_explicit(&set[i].check, memory_order_relaxed) ^ value ^ opaque * SPREAD) ==
+            hash.lo) {
             *out = unpack(value);
+            out->shape.opaque = opaque;
             return true;
         }
     }
@@ -68,7 +72,8 @@ static void keep(struct ls_hash128 hash, uint64_t generation, const struct answe
     }
     atomic_store(&slot->generation, generation);
     atomic_store(&slot->value, value);
-    atomic_store(&slot->check, hash.lo ^ value);
+    atomic_store(&slot->opaque, answer->shape.opaque);
+    atomic_store(&slot->check, hash.lo ^ value ^ answer->shape.opaque * SPREAD);
 }
 
 static bool copy_name(char out[LS_IDENTIFIER_SIZE], struct ls_piece name)
