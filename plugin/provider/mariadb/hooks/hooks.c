@@ -75,9 +75,8 @@ static const struct hook hooks[] = {
      .replaces = "`error_handler_hook`",
      .purpose = "Notices a failed replacement, a failed fragment and a killed purge thread",
      .verified = "The variable is exported",
-     .without = "A replacement that fails early drops the table on one node, and DDL can stop "
-                "InnoDB's purge",
-     .check = "replace"},
+     .without = "DDL can stop InnoDB's purge, and a failed replacement can go unnoticed",
+     .check = "purge"},
     {.name = "binlog-commit",
      .install = ls_hook_binlog_commit,
      .stage = LS_HOOKS_ENGINES_UP,
