@@ -41,4 +41,5 @@ must node_start 1 --wsrep-new-cluster --version=5.7.99
 expect_same "the plugin loads into an older release with another name, which is not a tested one" OFF "$(status 1 lockstep_server_tested)"
 expect "a warning names the release" log_says 1 "never tested with a server as old as $major.$minor.4, .* Update to MariaDB $major.$minor"
 [ "$series" != 101100 ] ||
-    expect "wsrep_abort_thd of 10.11.4 is not used" grep -q "^alter: .*wsrep_abort_thd[^;]*$" <<<"$(status 1 lockstep_server_missing)"
+    expect "wsrep_abort_thd of 10.11.4 is not used" \
+        grep -q "^alter: [^;]*wsrep_abort_thd[^;]*; build-ahead: [^;]*$" <<<"$(status 1 lockstep_server_missing)"
