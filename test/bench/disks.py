@@ -24,14 +24,16 @@ from sqlclient import Connection, SqlError
 NAME = "disks"
 ONE_WAY_US = 250
 WARM_SECONDS = 0.5
+CATCH_UP_SECONDS = 30
 BINLOG = ("log-bin=binlog", "log-slave-updates")
 GALERAS = "cluster.guarantees=galera"
 EARLY = "commit.early=yes"
 UNMANAGED = "cluster.managed=no"
 
 LOADS = {"insert": "One client inserts", "hot": "8 clients update one row", "many": "16 clients insert",
+         "each": "One client on each node inserts",
          "read": "One client reads with `wsrep_sync_wait=1`"}
-CLIENTS = {"insert": 1, "hot": 8, "many": 16, "read": 1}
+CLIENTS = {"insert": 1, "hot": 8, "many": 16, "each": 3, "read": 1}
 
 
 class Setting(NamedTuple):
@@ -94,15 +96,16 @@ def expand(patterns: list[str]) -> list[str]:
     return list(dict.fromkeys(row for pattern in patterns for row in fnmatch.filter(rows, pattern)))
 
 
-# The most important first. Rows with log_bin come together, because they need no further cluster.
-DEFAULT_ROWS = ["cloud/binlog[12]/insert", "cloud/binlog2-galera/insert", "cloud/*/read", "cloud/flush[12]/insert",
+# The most important first.
+DEFAULT_ROWS = ["cloud/flush[12]/insert", "cloud/*1/each", "cloud/flush1/hot", "cloud/flush1-early/hot",
+                "cloud/binlog[12]/insert", "cloud/binlog2-galera/insert", "cloud/*/read",
                 "local/binlog[12]/insert", "cloud/binlog[12]/hot", "cloud/binlog2-galera/hot",
                 "cloud/binlog1-galera/insert", "cloud/flush[12]/hot", "*/binlog-safe/many", "local/binlog2-galera/*",
                 "*/binlog*/*", "*"]
 
 
 class Servers(SysbenchForm):
-    """Clients write to node 1, which leads a Lockstep cluster, and read on node 2."""
+    """Clients write to node 1, which leads a Lockstep cluster, or to each node. They read on node 2."""
 
     def __init__(self, side: Side) -> None:
         super().__init__(side)
@@ -111,8 +114,17 @@ class Servers(SysbenchForm):
         self.nodes[0].execute("CREATE TABLE bench.small (id INT PRIMARY KEY, n INT NOT NULL DEFAULT 0)")
         self.nodes[0].execute("INSERT INTO bench.small (id) VALUES (0)")
         for node in self.nodes:
-            # The writer needs no causal read, which would pause its early commits.
-            node.execute(f"SET GLOBAL wsrep_slave_threads=4, SESSION wsrep_sync_wait={int(node is not self.nodes[0])}")
+            node.execute("SET wsrep_sync_wait=1")
+            node.execute("SELECT 1 FROM bench.small")
+            node.execute("SET GLOBAL wsrep_slave_threads=4, SESSION wsrep_sync_wait=0")
+
+    def await_equal(self) -> None:
+        """Without wsrep_sync_wait: a read lease would stop the early commits of the next measurement."""
+        end = time.monotonic() + CATCH_UP_SECONDS
+        while len({str(node.execute("SELECT COUNT(*), SUM(n) FROM bench.small")) for node in self.nodes}) != 1:
+            if time.monotonic() > end:
+                raise Failure("the tables of the servers differ")
+            time.sleep(0.02)
 
     def statement(self, load: str) -> str:
         if load == "read":
@@ -132,15 +144,15 @@ class Servers(SysbenchForm):
 
         for node in self.nodes:
             node.execute(f"SET GLOBAL innodb_flush_log_at_trx_commit={run.flush}")
-        connections = [Connection(self.sockets[run.load == "read"]) for _ in range(CLIENTS[run.load])]
+        connections = [Connection(self.sockets[i if run.load == "each" else run.load == "read"])
+                       for i in range(CLIENTS[run.load])]
         for connection in connections:
             connection.execute(f"SET wsrep_sync_wait={int(run.load == 'read')}")
         begin = time.monotonic() + WARM_SECONDS
         end = begin + seconds
         with ThreadPoolExecutor(len(connections)) as pool:
             done = sum(pool.map(client, connections))
-        if len({str(node.execute("SELECT COUNT(*), SUM(n) FROM bench.small")) for node in self.nodes}) != 1:
-            raise Failure("the tables of the servers differ")
+        self.await_equal()
         if done == 0:
             raise Failure("no statement has ended")
         return done / seconds
