@@ -277,6 +277,19 @@ static const struct shared {
      "That is meant for a rolling upgrade only"},
 };
 
+/* NULL: unknown. cluster.managed has been on by default since lockstep_single_sync exists. */
+static const char *option_default(const struct ls_ctl_node *n, const struct shared *s)
+{
+    if (n->provider != LS_CTL_LOCKSTEP) {
+        return NULL;
+    }
+    if (strcmp(s->name, "cluster.managed") == 0 &&
+        json_object_get(n->status, "lockstep_single_sync") == NULL) {
+        return n->has_plugin ? "no" : NULL;
+    }
+    return s->unset;
+}
+
 /* For free(); NULL if the node has no such value. */
 static char *shared_value(const struct ls_ctl_node *n, const struct shared *s)
 {
@@ -285,8 +298,8 @@ static char *shared_value(const struct ls_ctl_node *n, const struct shared *s)
     }
     if (s->source == OPTION) {
         char *value = ls_ctl_provider_option(n, s->name);
-        bool unset = value == NULL && s->unset != NULL && n->provider == LS_CTL_LOCKSTEP;
-        return unset ? ls_ctl_format("%s", s->unset) : value;
+        const char *unset = value == NULL ? option_default(n, s) : NULL;
+        return unset != NULL ? ls_ctl_format("%s", unset) : value;
     }
     const char *value =
         json_string_value(json_object_get(s->source == STATUS ? n->status : n->variables, s->name));
@@ -337,6 +350,9 @@ static const char *fix_of(const struct shared *s)
 {
     if (strstr(s->name, "version") != NULL) {
         return "Finish the upgrade.";
+    }
+    if (strcmp(s->name, "cluster.managed") == 0) {
+        return "Use cluster.managed=yes on all nodes, which is the default after 0.4.0.";
     }
     if (s->source == STATUS) {
         return "Check --node, and each node's wsrep_cluster_address.";
