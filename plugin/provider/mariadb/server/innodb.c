@@ -45,7 +45,8 @@ struct server_variable {
     int flags;
     const char *name;
     const char *comment;
-    void *check, *update;
+    void *check;
+    void (*update)(void *connection, void *variable, void *storage, const void *value);
 };
 
 struct server_global {
@@ -93,6 +94,15 @@ struct server_plugin {
     const char *version_text;
     unsigned maturity;
 };
+
+/* innodb_flush_log_at_trx_commit. */
+static struct {
+    ls_mutex lock; /* for changes */
+    struct server_global *variable;
+    volatile unsigned long *used; /* by InnoDB */
+    volatile unsigned long shown; /* to SQL */
+    bool writing;                 /* InnoDB must not see 0 */
+} flush = {.lock = LS_MUTEX_STATIC};
 
 /* Checks the layout on the wsrep plugin, whose symbols every server with wsrep exports. */
 static bool layout_is_known(void)
@@ -194,6 +204,44 @@ bool ls_innodb_read_redo(const struct ls_innodb *innodb, struct ls_redo *out)
     return out->current != 0;
 }
 
+/* Only once, because the hook redirects the variable. */
+static volatile unsigned long *find_flush_setting(const struct server_plugin *engine)
+{
+    if (flush.variable == NULL) {
+        flush.variable = (struct server_global *)find_variable(engine, "flush_log_at_trx_commit",
+                                                               FLAGS_UNSIGNED_LONG);
+        flush.used = flush.variable != NULL ? flush.variable->value : NULL;
+    }
+    return flush.used;
+}
+
+static void set_flush(unsigned long value)
+{
+    ls_mutex_lock(&flush.lock);
+    flush.shown = value;
+    *flush.used = flush.writing && value == 0 ? WRITTEN_ONLY : value;
+    ls_mutex_unlock(&flush.lock);
+}
+
+static void update_flush(void *connection, void *variable, void *storage, const void *value)
+{
+    set_flush(*(const unsigned long *)value);
+}
+
+/* InnoDB has no update function of its own for it, and the server's only stores the value. */
+bool ls_hook_flush_setting(void)
+{
+    if (flush.used == NULL) {
+        return false;
+    }
+    ls_mutex_lock(&flush.lock);
+    flush.variable->variable.update = update_flush;
+    flush.shown = flush.writing ? flush.shown : *flush.used;
+    flush.variable->value = &flush.shown;
+    ls_mutex_unlock(&flush.lock);
+    return true;
+}
+
 void ls_innodb_find(struct ls_innodb *innodb)
 {
     const struct server_plugin *engine = NULL;
@@ -208,8 +256,7 @@ void ls_innodb_find(struct ls_innodb *innodb)
         /* A storage engine's descriptor begins with the version of the server that it is for. */
         innodb->server_version = *(const unsigned *)engine->info >> 8;
         innodb->flush_timeout = find_global(engine, "flush_log_at_timeout", FLAGS_UNSIGNED_INT);
-        innodb->flush_at_commit =
-            find_global(engine, "flush_log_at_trx_commit", FLAGS_UNSIGNED_LONG);
+        innodb->flush_at_commit = find_flush_setting(engine);
         innodb->log_dir = find_global(engine, "log_group_home_dir", FLAGS_STRING);
         innodb->lock_wait_timeout = find_variable(engine, "lock_wait_timeout", FLAGS_OF_CONNECTION);
         innodb->status = find_shown(engine->status_variables, "Innodb", SHOWN_FUNCTION);
@@ -236,8 +283,8 @@ void ls_innodb_require_syncs(const struct ls_innodb *innodb, const char *why)
     if (innodb->flush_at_commit == NULL || ls_innodb_syncs_prepares(innodb)) {
         return;
     }
-    unsigned long now = *innodb->flush_at_commit;
-    *innodb->flush_at_commit = AT_PREPARE;
+    unsigned long now = *(volatile unsigned long *)flush.variable->value;
+    set_flush(AT_PREPARE);
     ls_warn("innodb_flush_log_at_trx_commit was %lu and is 1 now, because %s. Set it to 1 in this "
             "node's configuration",
             now, why);
@@ -253,17 +300,27 @@ void ls_innodb_keep_order(const struct ls_innodb *innodb)
     }
 }
 
-/* FLUSH ENGINE LOGS. InnoDB ignores it with innodb_flush_log_at_trx_commit=0, so that is 2 for
- * the moment. A SET GLOBAL to 1 in between stands. Returns whether the server has synced too. */
-static bool write_redo(volatile unsigned long *flush_at_commit)
+/* Returns the value that InnoDB has had. */
+static unsigned long set_writing(bool on)
 {
-    unsigned long before = __sync_val_compare_and_swap(flush_at_commit, 0, WRITTEN_ONLY);
+    ls_mutex_lock(&flush.lock);
+    unsigned long before = *flush.used;
+
+    flush.writing = on;
+    flush.shown = on ? before : flush.shown;
+    *flush.used = on && before == 0 ? WRITTEN_ONLY : flush.shown;
+    ls_mutex_unlock(&flush.lock);
+    return before;
+}
+
+/* FLUSH ENGINE LOGS. InnoDB ignores it with innodb_flush_log_at_trx_commit=0, so it sees 2 for
+ * the moment. Returns whether the server has synced too. */
+static bool write_redo(void)
+{
+    unsigned long before = set_writing(true);
 
     (void)ls_symbols.flush_logs(); /* InnoDB aborts if it cannot write */
-    if (before == 0) {
-        __sync_bool_compare_and_swap(flush_at_commit, WRITTEN_ONLY, 0);
-    }
-    return before == AT_PREPARE && *flush_at_commit == AT_PREPARE;
+    return set_writing(false) == AT_PREPARE && before == AT_PREPARE;
 }
 
 /* One thread at a time. The file stays open, so that a server which has run out of descriptors
@@ -273,8 +330,7 @@ static enum ls_rc sync_redo(const struct ls_innodb *innodb, struct ls_error *err
     static int fd = -1;
     char path[PATH_MAX];
 
-    if ((ls_symbols.flush_logs != NULL && innodb->flush_at_commit != NULL &&
-         write_redo(innodb->flush_at_commit)) ||
+    if ((ls_symbols.flush_logs != NULL && innodb->flush_at_commit != NULL && write_redo()) ||
         innodb->log_dir == NULL) {
         return LS_OK;
     }

@@ -48,6 +48,8 @@ bool ls_innodb_set_strict(const struct ls_innodb *innodb, bool on);
  * without a flush at commit. 1 s is assumed if the setting was not found. */
 unsigned ls_innodb_flush_timeout(const struct ls_innodb *innodb);
 
+/* Gives SQL a copy of innodb_flush_log_at_trx_commit, which ls_innodb_sync() does not change. */
+bool ls_hook_flush_setting(void);
 /* Puts all commits so far on the disk, and the position. The storage engine must be up. */
 enum ls_rc ls_innodb_sync(const struct ls_innodb *innodb, struct ls_error *err);
 
