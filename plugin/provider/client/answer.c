@@ -21,15 +21,17 @@ static bool may_be_hidden_from_manager(const struct ls_provider *p)
 
 static bool must_wait(const struct ls_provider *p, const struct ls_trx *trx)
 {
-    return !trx->waited && (trx->early || trx->unsynced || may_be_hidden_from_manager(p));
+    return !trx->waited &&
+           (trx->early || trx->unsynced || trx->owes_sync || may_be_hidden_from_manager(p));
 }
 
 /* Only for a client's transaction. A replica's position must be in InnoDB when the server starts.
  */
-void ls_answer_choose_sync(struct ls_provider *p, struct ls_trx *trx)
+void ls_answer_choose_sync(struct ls_provider *p, struct ls_trx *trx, bool tagged)
 {
     trx->unsynced = ls_node_storage_syncs_once(p) && !ls_ws_is_fragment(trx->flags) &&
                     ls_server_can_withhold_answer() && !ls_session_creates_table();
+    trx->owes_sync = tagged && !trx->unsynced && ls_innodb_syncs_prepares(&p->innodb);
     ls_unsynced_commit_ask(trx->unsynced);
 }
 
@@ -54,7 +56,9 @@ static void await(struct ls_provider *p, struct ls_engine *e, struct ls_trx *trx
     }
     ls_server_wait_begin();
     bool committed = !trx->early || (e != NULL && ls_engine_await_committed(e, trx->index));
-    if (committed && (trx->unsynced || may_be_hidden_from_manager(p))) {
+    if (trx->owes_sync) {
+        ls_node_storage_sync(p);
+    } else if (committed && (trx->unsynced || may_be_hidden_from_manager(p))) {
         await_disks(p, e, trx);
     }
     ls_server_wait_end();

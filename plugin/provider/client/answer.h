@@ -3,11 +3,14 @@
 #ifndef LS_PROVIDER_CLIENT_ANSWER_H
 #define LS_PROVIDER_CLIENT_ANSWER_H
 
+#include <stdbool.h>
+
 struct ls_provider;
 struct ls_trx;
 
-/* In the commit order: decides whether the logs' sync replaces InnoDB's (rule 61). */
-void ls_answer_choose_sync(struct ls_provider *p, struct ls_trx *trx);
+/* In the commit order: decides whether the logs' sync replaces InnoDB's (rule 61). tagged: its Xid
+ * in the binary log is. */
+void ls_answer_choose_sync(struct ls_provider *p, struct ls_trx *trx, bool tagged);
 /* At the end of a replay, because the release that follows holds the connection's lock. */
 void ls_answer_await_replayed(struct ls_provider *p, struct ls_trx *trx);
 /* At the release: passes its seqno in the apply order, and then waits. */

@@ -355,7 +355,6 @@ static wsrep_status_t enter_local(struct ls_provider *p, struct ls_trx *trx)
     bool its_turn = ls_monitor_position(&p->commit_order) >= trx->seqno - 1;
 
     ls_server_wait_begin();
-    ls_early_hold_binlog(p, trx);
     if (!its_turn && ls_server_holds_table_locks()) {
         its_turn = wait_with_locks(p, trx);
     } else {
@@ -453,8 +452,7 @@ wsrep_status_t ls_commit_order_enter(wsrep_t *self, const wsrep_ws_handle_t *han
     if (*kind == LS_HANDLE_LOCAL) {
         wsrep_status_t rc = enter_local(p, handle->opaque);
         if (rc == WSREP_OK) {
-            ls_node_binlog_commits(p, seqno);
-            ls_answer_choose_sync(p, handle->opaque);
+            ls_answer_choose_sync(p, handle->opaque, ls_node_binlog_commits(p, seqno));
         }
         return rc;
     }
@@ -470,7 +468,7 @@ wsrep_status_t ls_commit_order_enter(wsrep_t *self, const wsrep_ws_handle_t *han
         r->after_crash = !ls_reapply_failed(p, r->seqno, false);
     }
     if (!r->left) {
-        ls_node_binlog_commits(p, r->seqno);
+        (void)ls_node_binlog_commits(p, r->seqno);
         ls_unsynced_commit_ask(!r->statement && !r->fragment && ls_node_storage_syncs_once(p));
     }
     return WSREP_OK;

@@ -7,6 +7,7 @@
 #include "plugin/provider/mariadb/server/binlog_files.h"
 #include "plugin/provider/mariadb/server/innodb.h"
 #include "plugin/provider/mariadb/server/recover.h"
+#include "plugin/provider/mariadb/server/unsynced_commit.h"
 #include "plugin/provider/node/node.h"
 
 #include "plugin/provider/node/fatal.h"
@@ -147,21 +148,32 @@ void ls_node_binlog_leaves(struct ls_provider *p, int64_t seqno)
     }
 }
 
-void ls_node_binlog_commits(struct ls_provider *p, int64_t seqno)
+/* Rule 61. */
+static bool omits_prepares(const struct ls_provider *p)
+{
+    return atomic_load(&p->log_stands_in) && ls_unsynced_commit_is_possible(&p->innodb);
+}
+
+bool ls_node_binlog_commits(struct ls_provider *p, int64_t seqno)
 {
     if (!atomic_load(&p->binlog.hooked)) {
-        return;
+        return false;
     }
+    bool once = omits_prepares(p);
+    /* A setting may have changed since this transaction went unprepared. */
+    bool unprepared = ls_unsynced_commit_omit_prepares(once);
+
     if (seqno <= atomic_load(&p->binlog.logged)) {
         ls_binlog_commit_as(seqno, LS_BINLOG_OMITTED);
-        return;
+        return true;
     }
-    bool tagging = !ls_innodb_syncs_prepares(&p->innodb);
+    bool tagging = once || unprepared || !ls_innodb_syncs_prepares(&p->innodb);
     if (!p->binlog.settled || tagging != p->binlog.tagging) {
         ls_monitor_wait(&p->apply_order, seqno - 1, -1, NULL, NULL);
         settle(p, tagging);
     }
     ls_binlog_commit_as(seqno, tagging ? LS_BINLOG_TAGGED : LS_BINLOG_PLAIN);
+    return tagging;
 }
 
 /* Each view is synced before the binary log has a later seqno. So a view that the database lacks
@@ -180,7 +192,7 @@ void ls_node_binlog_view_begin(struct ls_provider *p, int64_t seqno)
                 "take a new backup",
                 (long long)logged, (long long)seqno - 1);
     }
-    settle(p, !ls_innodb_syncs_prepares(&p->innodb));
+    settle(p, omits_prepares(p) || !ls_innodb_syncs_prepares(&p->innodb));
 }
 
 void ls_node_binlog_view_end(struct ls_provider *p, int64_t seqno)

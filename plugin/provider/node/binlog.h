@@ -20,8 +20,8 @@ void ls_node_binlog_bootstraps(struct ls_provider *p);
 /* Around the applying of a write-set. */
 void ls_node_binlog_apply_begin(struct ls_provider *p, int64_t seqno);
 void ls_node_binlog_apply_end(void);
-/* This thread has entered the commit order. */
-void ls_node_binlog_commits(struct ls_provider *p, int64_t seqno);
+/* This thread has entered the commit order. Returns whether the commit's Xid is tagged. */
+bool ls_node_binlog_commits(struct ls_provider *p, int64_t seqno);
 /* This applier is leaving the commit order. */
 void ls_node_binlog_leaves(struct ls_provider *p, int64_t seqno);
 /* Around the storing of a new view. All earlier seqnos are applied. */

@@ -94,7 +94,8 @@ void ls_node_storage_configure(struct ls_provider *p, const struct ls_provider_s
 
 bool ls_node_storage_syncs_once(const struct ls_provider *p)
 {
-    return atomic_load(&p->log_stands_in) && ls_unsynced_commit_is_possible(&p->innodb);
+    return atomic_load(&p->log_stands_in) && ls_unsynced_commit_is_possible(&p->innodb) &&
+           (!ls_server_has_binlog() || atomic_load(&p->binlog.hooked));
 }
 
 /* As InnoDB does: after a failed sync the kernel may have dropped the pages. */

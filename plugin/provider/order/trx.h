@@ -86,6 +86,7 @@ struct ls_trx {
     bool sent;      /* it has left the send queue */
     bool early;     /* it was certified before its entry was committed (rule 57) */
     bool unsynced;  /* it commits without InnoDB's sync (rule 61) */
+    bool owes_sync; /* it needs that sync, and with a tagged Xid the server makes none */
     bool waited;    /* for its commit to be durable (client/answer.h) */
     bool retired;   /* its seqno passed both orders */
     bool awaited;   /* the next one slept until it had left the commit order */

@@ -2,7 +2,8 @@
 # EARLY_CUTS rounds.
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/early.sh"
-NODE_CNF=$'innodb-flush-log-at-trx-commit=1\nsync-binlog=0'
+profile_without binlog "nothing is visible early with it"
+NODE_CNF="innodb-flush-log-at-trx-commit=1"
 test_begin
 must early_prepare
 must cluster_start_on_disks 3 700

@@ -4,8 +4,8 @@
 . "$(dirname "$0")/lib.sh"
 # shellcheck source=test/cluster/early.sh
 . "$(dirname "$0")/early.sh"
-profile_without binlog "InnoDB syncs each prepare with it"
-NODE_CNF="innodb-flush-log-at-trx-commit=1"
+NODE_CNF="innodb-flush-log-at-trx-commit=1
+${MORE_CNF:-}"
 test_begin
 must hold_prepare
 must cluster_start 3
@@ -28,10 +28,13 @@ expect "a statement does without InnoDB's sync" wait_until 10 is_spared 1 "$inse
 expect "so does a transaction" wait_until 10 is_spared 1 "BEGIN; $insert; $insert; COMMIT"
 expect "and an applier" wait_until 10 is_spared 2 "$insert"
 expect "a write that is not replicated keeps it" is_kept "SET wsrep_on=OFF; INSERT INTO t.own VALUES (UUID())"
+stream_is_kept() { [ "$(syncs_of 1 "SET wsrep_trx_fragment_size=1; $insert")" -ge 70 ]; }
+expect "so do a stream's fragment and its commit" stream_is_kept
 for setting in innodb_flush_log_at_trx_commit=3 innodb_flush_log_at_timeout=5 "wsrep_provider_options='log.sync=none'"; do
     must sql 1 "SET GLOBAL $setting"
     expect "so does $setting" is_kept "$insert"
     must sql 1 "SET GLOBAL innodb_flush_log_at_trx_commit=1, innodb_flush_log_at_timeout=1, wsrep_provider_options='log.sync=majority'"
+    expect "  until it is taken back" wait_until 10 is_spared 1 "$insert"
 done
 
 falls_back() {
@@ -44,6 +47,17 @@ for i in 1 3; do
     expect "while the log of node$i is not synced, InnoDB is" falls_back
     let_go
 done
+
+values_seen() { yes "SELECT @@innodb_flush_log_at_trx_commit;" | head -n 3000 | client 1 --skip-column-names | sort -u | xargs; }
+must sql 1 "SET GLOBAL innodb_flush_log_at_trx_commit=0"
+hold 3
+load_start late 1 t.k
+must load_grows late
+expect_same "such syncs do not show in a setting of 0" 0 "$(values_seen)"
+load_stop late
+let_go
+must sql 1 "SET GLOBAL innodb_flush_log_at_trx_commit=DEFAULT"
+expect_same "which can be set to its default" "1 ON" "$(sql 1 "SELECT @@innodb_flush_log_at_trx_commit") $(status 1 lockstep_single_sync)"
 
 is_shown() { has_row 1 held || has_row 2 held || has_row 3 held; }
 stays_hidden() { ! wait_until 1 is_shown; }

@@ -35,6 +35,7 @@ early-refusal  _Z15wsrep_ready_setb            until evs.suspect_timeout
 waits          thd_wait_begin                  keeps its place in the pool
 durability     _Z13ha_flush_logsv              has taken commits from InnoDB
 binlog         _ZTV13MYSQL_BIN_LOG             log_bin changes
+single-sync    binlog_filter                   InnoDB syncs each commit
 gtid           wsrep_gtid_mode                 does not learn the domain
 ROWS
 expect "nothing is left" left_nothing

@@ -42,6 +42,8 @@ const struct ls_lab_check ls_lab_checks[] = {
      .ends_cluster = true, .run = ls_lab_check_durability},
     {"binlog", "After a crash the binary log has each commit once", LAZY_REDO BINLOG,
      .run = ls_lab_check_binlog},
+    {"single-sync", "The write-set log's sync replaces InnoDB's", BINLOG LS_LAB_FLUSH,
+     .ends_cluster = true, .run = ls_lab_check_single_sync},
     {"gtid", "The GTID domain outlasts a full outage", BINLOG "wsrep-gtid-mode=ON\n",
      .needs_scripts = true, .run = ls_lab_check_gtid},
     {0},

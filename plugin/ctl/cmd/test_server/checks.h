@@ -45,6 +45,7 @@ void ls_lab_check_backup(struct ls_lab *l);
 void ls_lab_check_early_refusal(struct ls_lab *l);
 void ls_lab_check_durability(struct ls_lab *l);
 void ls_lab_check_binlog(struct ls_lab *l);
+void ls_lab_check_single_sync(struct ls_lab *l);
 void ls_lab_check_gtid(struct ls_lab *l);
 
 #endif

@@ -2,8 +2,10 @@
 #include "plugin/ctl/cmd/test_server/checks.h"
 
 #include <mysqld_error.h>
+#include <stdlib.h>
 #include <string.h>
 
+#define READS 2000
 #define COMMITS 20
 #define COMMITS_TEXT "20"
 
@@ -172,22 +174,15 @@ static void check_logged_rollback(struct ls_lab *l)
     ls_lab_all_have(l, "SELECT COUNT(*) FROM mysql.wsrep_streaming_log", "0", why);
 }
 
-/* The crash takes the commits from InnoDB, and leaves them in the binary log. */
-void ls_lab_check_binlog(struct ls_lab *l)
+static void crash_and_count_logged(struct ls_lab *l)
 {
-    struct ls_lab_session *s = open_after_first_write(l);
-
-    ls_lab_do(s, "CREATE TABLE t (id SERIAL)");
-    commit_rows(s);
-    ls_lab_all_have(l, "SELECT @@innodb_flush_log_at_trx_commit", "0",
-                    "log_bin changes innodb_flush_log_at_trx_commit");
     crash_all(l);
     ls_lab_all_have(l, "SELECT COUNT(*) FROM t", COMMITS_TEXT, "commits are lost");
     LS_LAB_EACH_NODE(i)
     {
+        struct ls_lab_session *s = ls_lab_open(l, i);
         int logged = 0;
 
-        s = ls_lab_open(l, i);
         ls_lab_do(s, "SHOW BINARY LOGS");
         for (int file = ls_lab_rows_with(s, "bin."); file > 0; file--) {
             ls_lab_do(s, "SHOW BINLOG EVENTS IN 'bin.%06d'", file);
@@ -198,7 +193,65 @@ void ls_lab_check_binlog(struct ls_lab *l)
                        logged, COMMITS);
         }
     }
+}
+
+/* The crash takes the commits from InnoDB, and leaves them in the binary log. */
+void ls_lab_check_binlog(struct ls_lab *l)
+{
+    struct ls_lab_session *s = open_after_first_write(l);
+
+    ls_lab_do(s, "CREATE TABLE t (id SERIAL)");
+    commit_rows(s);
+    ls_lab_all_have(l, "SELECT @@innodb_flush_log_at_trx_commit", "0",
+                    "log_bin changes innodb_flush_log_at_trx_commit");
+    crash_and_count_logged(l);
     check_logged_rollback(l);
+}
+
+static long long innodb_syncs(struct ls_lab_session *s)
+{
+    return strtoll(ls_lab_do(s, "SELECT VARIABLE_VALUE FROM information_schema.GLOBAL_STATUS "
+                                "WHERE VARIABLE_NAME = 'Innodb_data_fsyncs'"),
+                   NULL, 10);
+}
+
+/* An origin also syncs for a node that is late, so this counts on another one. */
+static bool applier_syncs(struct ls_lab_session *origin, struct ls_lab_session *applier)
+{
+    long long before = innodb_syncs(applier);
+
+    for (int i = 0; i < COMMITS; i++) {
+        ls_lab_do(origin, "INSERT INTO counted VALUES ()");
+        ls_lab_do(applier, "SET wsrep_sync_wait = 1\nSELECT COUNT(*) FROM counted");
+    }
+    return innodb_syncs(applier) - before >= COMMITS / 2;
+}
+
+/* Other series keep InnoDB's sync. Without node 3, each commit falls back to it. */
+void ls_lab_check_single_sync(struct ls_lab *l)
+{
+    struct ls_lab_wait w = {.verdict = LS_LAB_FAILS, .why = "InnoDB syncs each commit"};
+    struct ls_lab_session *s = ls_lab_open(l, 1), *other = ls_lab_open(l, 2);
+    bool known = strcmp(ls_lab_do(s, "SELECT @@version RLIKE '^(10.11|11.8)[.]'"), "1") == 0;
+
+    ls_lab_do(s, "CREATE TABLE t (id SERIAL)\nCREATE TABLE counted (id SERIAL)");
+    while (known && applier_syncs(s, other) && ls_lab_waits(l, &w)) {
+    }
+    commit_rows(s);
+    crash_and_count_logged(l);
+
+    s = ls_lab_open(l, 1);
+    other = ls_lab_open(l, 1);
+    ls_lab_do(s, "SET GLOBAL innodb_flush_log_at_trx_commit = 0");
+    ls_lab_kill(l, 3);
+    commit_rows(s);
+    ls_lab_repeat(other, "INSERT INTO t VALUES ()");
+    for (int i = 0; i < READS; i++) {
+        if (strcmp(ls_lab_do(s, "SELECT @@innodb_flush_log_at_trx_commit"), "0") != 0) {
+            ls_lab_end(l, LS_LAB_FAILS, "a sync changes innodb_flush_log_at_trx_commit");
+        }
+    }
+    ls_lab_finish(other, 0, "a commit fails while a node is missing");
 }
 
 /* No option file names the domain, and after a full outage no donor does. */

@@ -157,9 +157,11 @@ static void configure(struct ls_lab *l, int node, const char *settings, uint64_t
                    n->group_port, n->sst_port);
     ls_ctl_buf_add(&b,
                    "wsrep-provider-options=\"base_port=%u;gmcast.listen_addr=tcp://127.0.0.1:%u;"
-                   "cluster.managed=no;" /* its syncs would hide what a crash takes */
+                   "cluster.managed=%s;"
                    "gcache.size=16M;evs.suspect_timeout=PT15S;writer.disabled_file=%s\"\n",
-                   n->group_port, n->group_port, path_of(l, node, "/disabled").text);
+                   n->group_port, n->group_port,
+                   strstr(settings, LS_LAB_FLUSH) != NULL ? "yes" : "no",
+                   path_of(l, node, "/disabled").text);
     check(l, ls_file_replace(path_of(l, node, "/my.cnf").text, b.text, b.size, &err), &err);
 }
 

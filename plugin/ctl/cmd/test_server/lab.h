@@ -7,6 +7,9 @@
 
 #define LS_LAB_NODES 3
 #define LS_LAB_POLL_US 20000
+/* Only a cluster with this setting has cluster.managed, whose syncs would hide what a crash takes.
+ */
+#define LS_LAB_FLUSH "innodb-flush-log-at-trx-commit=1\n"
 /* NOLINTNEXTLINE(bugprone-macro-parentheses): the argument is declared */
 #define LS_LAB_EACH_NODE(i) for (int i = 1; (i) <= LS_LAB_NODES; (i)++)
 

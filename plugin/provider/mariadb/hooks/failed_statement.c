@@ -1,4 +1,4 @@
-/* Wraps three functions of InnoDB's handlerton, and one of the binary log's. Their places are read
+/* Wraps four functions of InnoDB's handlerton, and one of the binary log's. Their places are read
  * from the latter, by its empty slots and, if that is exported, its rollback function. */
 #include "plugin/provider/mariadb/hooks/failed_statement.h"
 
@@ -21,7 +21,8 @@
 #define TO_RELEASE 3
 #define TO_COMMIT 4
 
-static ls_storage_call *innodb_savepoint, *innodb_commit, *innodb_rollback, *binlog_rollback;
+static ls_storage_call *innodb_savepoint, *innodb_prepare, *innodb_commit, *innodb_rollback,
+    *binlog_rollback;
 static ls_has_lost_rows *_Atomic has_lost;
 static void *has_lost_ctx;
 
@@ -47,6 +48,11 @@ static int commit(uintptr_t a, uintptr_t b, uintptr_t c)
     ls_table_locks_note_write();
     ls_unsynced_commit_before(a, b, c);
     return innodb_commit(a, b, c);
+}
+
+static int prepare(uintptr_t a, uintptr_t b, uintptr_t c)
+{
+    return ls_unsynced_commit_omits_prepare(a, b, c) ? 0 : innodb_prepare(a, b, c);
 }
 
 static bool has_lost_sent_rows(void *connection)
@@ -184,6 +190,12 @@ bool ls_hook_innodb_commit(void)
     }
     ls_unsynced_commit_find(&places.innodb[places.commit], places.rollback - places.commit);
     return true;
+}
+
+bool ls_hook_innodb_prepare(void)
+{
+    return ls_unsynced_commit_knows_layout() &&
+           wrap(&places.innodb[places.rollback + 1], &innodb_prepare, prepare);
 }
 
 bool ls_hook_innodb_savepoint(void)

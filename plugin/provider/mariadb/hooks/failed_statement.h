@@ -22,6 +22,7 @@ void ls_failed_statement_ask(ls_has_lost_rows *has_lost_rows, void *ctx);
 bool ls_hook_binlog_rollback(void);
 bool ls_hook_innodb_rollback(void);
 bool ls_hook_innodb_commit(void);
+bool ls_hook_innodb_prepare(void); /* after the commit's */
 bool ls_hook_innodb_savepoint(void);
 /* Whether InnoDB's commit is wrapped, so that ls_table_locks_note_write() is called. */
 bool ls_failed_statement_sees_commits(void);

@@ -11,6 +11,7 @@
 #include "plugin/provider/mariadb/hooks/stored_position.h"
 #include "plugin/provider/mariadb/hooks/sync_callback.h"
 #include "plugin/provider/mariadb/hooks/table_build.h"
+#include "plugin/provider/mariadb/server/innodb.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 
 #include "wsrep/os/thread.h"
@@ -150,6 +151,24 @@ static const struct hook hooks[] = {
                  "through this one",
      .without = "A long `ALTER TABLE` stops all writes",
      .check = "build-ahead"},
+    {.name = "innodb-prepare",
+     .install = ls_hook_innodb_prepare,
+     .stage = LS_HOOKS_ENGINES_UP,
+     .guarantees = LS_FOR_SINGLE_SYNC,
+     .replaces = "`prepare` of InnoDB's `handlerton`",
+     .purpose = "Leaves out the prepare of a certified transaction, and so its sync",
+     .verified = "The filled and empty slots are those of the server's series",
+     .without = "With `log_bin`, commits keep InnoDB's sync",
+     .check = "single-sync"},
+    {.name = "flush-setting",
+     .install = ls_hook_flush_setting,
+     .stage = LS_HOOKS_ENGINES_UP,
+     .guarantees = LS_FOR_SINGLE_SYNC,
+     .replaces = "The storage and the update function of `innodb_flush_log_at_trx_commit`",
+     .purpose = "Shows the user's value while InnoDB needs another one to write its redo log",
+     .verified = "The plugin's layout has the known version, and the variable its name and type",
+     .without = "The value 0 reads as 2 during such a write",
+     .check = "single-sync"},
 };
 #define HOOKS (sizeof(hooks) / sizeof(hooks[0]))
 

@@ -23,6 +23,7 @@ enum ls_guarantee {
     LS_FOR_READ_ONLY = 1 << 10,
     LS_FOR_WAITS = 1 << 11,
     LS_FOR_REPLACE = 1 << 12,
+    LS_FOR_SINGLE_SYNC = 1 << 13,
     LS_FOR_BACKUP = 1 << 14,
     LS_FOR_KEYS = 1 << 16,
     LS_FOR_ALTER = 1 << 20,
@@ -344,8 +345,8 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     /* early commits resume after a causal read */                                                 \
     FN(0, find_connection, "_Z17find_thread_by_idxb", void *, long long id, bool of_query)         \
     /* a commit does without InnoDB's sync */                                                      \
-    VAR(0, binlog_filter, "binlog_filter", void *const)                                            \
-    FN(0, filters_no_db, "_ZN10Rpl_filter11is_db_emptyEv", bool, void *filter)                     \
+    VAR(LS_FOR_SINGLE_SYNC, binlog_filter, "binlog_filter", void *const)                           \
+    FN(LS_FOR_SINGLE_SYNC, filters_no_db, "_ZN10Rpl_filter11is_db_emptyEv", bool, void *filter)    \
     /* shown to the other members */                                                               \
     VAR(0, port, "mysqld_port", const volatile unsigned)                                           \
     VAR(0, reject_queries, "wsrep_reject_queries", const volatile unsigned long)                   \

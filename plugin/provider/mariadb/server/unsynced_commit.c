@@ -19,6 +19,8 @@ static const struct layout {
 static ls_storage_call *commit_ordered;
 static _Atomic unsigned series;
 static _Thread_local void *asked; /* a connection */
+static atomic_bool omits_prepares;
+static _Thread_local bool unprepared;
 
 void ls_unsynced_commit_find(ls_storage_call *const *commit, size_t to_rollback)
 {
@@ -36,18 +38,50 @@ void ls_unsynced_commit_find(ls_storage_call *const *commit, size_t to_rollback)
     }
 }
 
-/* The end of a statement inside a transaction comes here too. */
-void ls_unsynced_commit_before(uintptr_t a, uintptr_t b, uintptr_t c)
+bool ls_unsynced_commit_knows_layout(void)
+{
+    return atomic_load(&series) != 0;
+}
+
+/* The server also commits and prepares each statement inside a transaction. */
+static bool ends_transaction(void *connection, uintptr_t b, uintptr_t c, const char *state)
 {
     const struct ls_symbols *s = &ls_symbols;
     bool all = (uint8_t)(s->binlog != NULL ? c : b) != 0;
 
+    return (all || s->test_options(connection, OPTIONS_OF_TRANSACTION) == 0) &&
+           strcmp(s->transaction_state(connection), state) == 0;
+}
+
+void ls_unsynced_commit_before(uintptr_t a, uintptr_t b, uintptr_t c)
+{
     if (asked != NULL && asked == ls_server_connection() &&
-        (all || s->test_options(asked, OPTIONS_OF_TRANSACTION) == 0) &&
-        strcmp(s->transaction_state(asked), "committing") == 0) {
+        ends_transaction(asked, b, c, "committing")) {
         asked = NULL;
         (void)commit_ordered(a, b, c);
     }
+}
+
+/* A transaction is "preparing" only once it is certified. InnoDB commits an active transaction as
+ * it does a prepared one, and a recovery rolls it back as it does one with a tagged Xid. */
+bool ls_unsynced_commit_omits_prepare(uintptr_t a, uintptr_t b, uintptr_t c)
+{
+    const struct ls_symbols *s = &ls_symbols;
+    void *connection = atomic_load(&omits_prepares) ? ls_server_connection() : NULL;
+    bool omits = connection != NULL && (uintptr_t)connection == (s->binlog != NULL ? b : a) &&
+                 ends_transaction(connection, b, c, "preparing");
+
+    unprepared |= omits;
+    return omits;
+}
+
+bool ls_unsynced_commit_omit_prepares(bool on)
+{
+    bool was_omitted = unprepared;
+
+    unprepared = false;
+    atomic_store(&omits_prepares, on);
+    return was_omitted;
 }
 
 /* binlog-do-db and binlog-ignore-db keep rows out of a write-set, also without log_bin. */
@@ -59,12 +93,11 @@ static bool replicates_all_rows(void)
            s->filters_no_db(*s->binlog_filter);
 }
 
-/* With log_bin the sync is that of the prepare, on which the server's recovery relies (rule 46).
- * Without the sync, InnoDB's timer must follow within a second. */
+/* Without the sync, InnoDB's timer must follow within a second. */
 bool ls_unsynced_commit_is_possible(const struct ls_innodb *innodb)
 {
     return innodb->flush_at_commit != NULL && *innodb->flush_at_commit == 1 &&
-           innodb->server_version / 100 == atomic_load(&series) && !ls_server_has_binlog() &&
+           innodb->server_version / 100 == atomic_load(&series) &&
            ls_innodb_flush_timeout(innodb) <= 1 && ls_symbols.flush_logs != NULL &&
            ls_symbols.transaction_state != NULL && replicates_all_rows();
 }

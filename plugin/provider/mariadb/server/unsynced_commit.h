@@ -1,6 +1,6 @@
 /* Lets one commit go without InnoDB's sync at innodb_flush_log_at_trx_commit=1, and leaves that
  * variable alone. InnoDB omits the sync if its commit_ordered was called first, as the binary log
- * does. */
+ * does. With log_bin the sync is that of the prepare, so the prepare is left out. */
 #ifndef LS_PROVIDER_MARIADB_SERVER_UNSYNCED_COMMIT_H
 #define LS_PROVIDER_MARIADB_SERVER_UNSYNCED_COMMIT_H
 
@@ -16,12 +16,19 @@ typedef int ls_storage_call(uintptr_t a, uintptr_t b, uintptr_t c);
 
 /* Finds commit_ordered from the place of InnoDB's commit, and its distance to the rollback. */
 void ls_unsynced_commit_find(ls_storage_call *const *commit, size_t to_rollback);
+/* Whether that has succeeded. The prepare then follows the rollback. */
+bool ls_unsynced_commit_knows_layout(void);
 /* Before each call of InnoDB's commit, with its arguments. */
 void ls_unsynced_commit_before(uintptr_t a, uintptr_t b, uintptr_t c);
+/* In place of each call of InnoDB's prepare. False: that must be called. */
+bool ls_unsynced_commit_omits_prepare(uintptr_t a, uintptr_t b, uintptr_t c);
 
 /* Whether this server, with its present settings, has such a sync and may do without it. */
 bool ls_unsynced_commit_is_possible(const struct ls_innodb *innodb);
 /* For this thread's transaction, from its entry into the commit order until it leaves. */
 void ls_unsynced_commit_ask(bool on);
+/* In the commit order: sets whether certified transactions go unprepared from now on. Returns
+ * whether this thread's has, so that the server's recovery cannot commit it. */
+bool ls_unsynced_commit_omit_prepares(bool on);
 
 #endif
