@@ -18,8 +18,8 @@ AHEAD_ROWS=40000
 BY_COPY="ALGORITHM=COPY"
 ahead_column() { sql 1 "ALTER TABLE t.m ADD v DOUBLE AS (ATAN(n)) VIRTUAL INVISIBLE"; }
 ahead_table() { rows_table m "$AHEAD_ROWS" && ahead_column && keys_table 1 t.k; }
-slow() { local i && for i; do touch "$(node_dir "$i")/slow"; done; }
-fast() { rm -f "$LS_WORK"/n*/slow; }
+slow() { local i && for i; do touch "$(node_dir "$i")/data/../slow"; done; }
+fast() { rm -f "$LS_WORK"/n*/data/../slow; }
 
 # ahead_launch NODE STATEMENT: in the background, and returns when it works on that node.
 ahead_launch() {
@@ -44,7 +44,7 @@ ahead_fails() {
 }
 
 # takes_writes NODE...: to t.k.
-takes_writes() { local i && for i; do sql_within 20 "$i" "INSERT INTO t.k VALUES (UUID_SHORT())" || return 1; done; }
+takes_writes() { local i && for i; do sql_within 20 "$i" "INSERT INTO t.k VALUES ('$i.$EPOCHREALTIME')" || return 1; done; }
 # has REGEX NODE..., lacks REGEX NODE...: the definition of t.m.
 has() { local i && for i in "${@:2}"; do defined "$i" t.m "$1" || return 1; done; }
 lacks() { local i && for i in "${@:2}"; do { defined "$i" t.m CREATE && ! defined "$i" t.m "$1"; } || return 1; done; }

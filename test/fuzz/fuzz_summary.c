@@ -1,8 +1,11 @@
 /* Another node's binary log events, and a client's statement: whatever the bytes, the summary is
  * one line of valid UTF-8 that fits, and the statement's subject lies within its text. */
+#include "plugin/provider/ddl/rules/buildable.h"
 #include "plugin/provider/mariadb/formats/rewrite.h"
+#include "plugin/provider/mariadb/formats/row_count.h"
 #include "plugin/provider/mariadb/formats/summary.h"
 #include "plugin/provider/mariadb/server/objects.h"
+#include "plugin/records/build_report.h"
 #include "plugin/records/digest_report.h"
 #include "plugin/records/note.h"
 #include "plugin/sql/charsets.h"
@@ -51,6 +54,9 @@ static void read_clauses(const uint8_t *data, size_t size)
     free(ls_sql_rewrite_drop(&text, &text, &len));
     (void)ls_ddl_may_change_columns(&(struct ls_logged_sql){text.at, size, "d"}, "d", "*");
     (void)ls_sql_needs_session(&text);
+    (void)ls_buildable_of(&text);
+    (void)ls_build_report_decode(data, size, &(struct ls_build_report){0});
+    LS_ASSERT(ls_row_count((struct ls_piece){data, size}, "shop", "orders") <= size);
     (void)ls_sql_is_on_proxies(&text);
     if (ls_rewrite_read(data, size, &query)) {
         free(query.memory);

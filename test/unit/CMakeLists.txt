@@ -111,6 +111,7 @@ ls_test(test_backoff SOURCES provider/test_backoff.c LINK ls_provider PkgConfig:
 ls_test(test_fitness SOURCES provider/test_fitness.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_ballot SOURCES provider/test_ballot.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_clearances SOURCES provider/test_clearances.c LINK ls_provider PkgConfig::CMOCKA)
+ls_test(test_builds SOURCES provider/test_builds.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_ddl_step SOURCES provider/test_ddl_step.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_change_rule SOURCES provider/test_change_rule.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_objects SOURCES provider/test_objects.c LINK ls_provider PkgConfig::CMOCKA)

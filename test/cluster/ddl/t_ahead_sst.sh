@@ -11,7 +11,9 @@
 . "$(dirname "$0")/roles.sh"
 AHEAD_ROWS=100000
 ahead_begin
-must replicas_start 2 3
+must cluster_prepare 3
+must set_role 3 replica
+must cluster_launch
 must ahead_table
 must rows_alike "1 2 3"
 

@@ -8,6 +8,17 @@ static bool has(struct ls_lexer from, const char *pattern)
     return ls_lexer_seek(&from, pattern);
 }
 
+/* With a seed it is a sequence, which a row that is written meanwhile would advance. */
+static bool calls_rand(struct ls_lexer at)
+{
+    for (struct ls_lexer name = ls_lexer_bare(&at); ls_lexer_next(&at); name = ls_lexer_bare(&at)) {
+        if (ls_lexer_is_mark(&at, '(') && ls_lexer_is(&name, "RAND")) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static const char *obstacle_of_alter(const struct ls_statement *s)
 {
     if (s->ignores) {
@@ -16,7 +27,9 @@ static const char *obstacle_of_alter(const struct ls_statement *s)
     if (has(s->body, "PARTITION")) {
         return "it works on partitions";
     }
-    return has(s->body, "ORDER BY|RAND (") ? "its result depends on the order of the rows" : NULL;
+    return has(s->body, "ORDER BY") || calls_rand(s->body)
+               ? "its result depends on the order of the rows"
+               : NULL;
 }
 
 struct ls_buildable ls_buildable_of(const struct ls_sql_text *text)
