@@ -53,6 +53,7 @@ SETTINGS = {
     "flush1-early": Setting(f"flush=1, `{EARLY}`", False, 1, 1, EARLY),
     "safe-unmanaged": Setting(f"Equal safety, `{UNMANAGED}`", False, 1, 2, UNMANAGED),
     "binlog1": Setting("`log_bin`, flush=1", True, 1, 1),
+    "tagged-binlog1": Setting("`log_bin`, flush=1, `commit.tag_xids=yes`", True, 1, 1, "commit.tag_xids=yes"),
     "binlog2": Setting("`log_bin`, flush=2", True, 2, 2),
     "binlog-safe": Setting("`log_bin`, equal safety", True, 1, 2),
     "binlog1-galera": Setting(f"`log_bin`, flush=1, `{GALERAS}`", True, 1, 1, GALERAS),

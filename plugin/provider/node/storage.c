@@ -89,6 +89,7 @@ void ls_node_storage_configure(struct ls_provider *p, const struct ls_provider_s
     atomic_store(&p->commits_early, s->commit_early);
     atomic_store(&p->managed, s->managed);
     atomic_store(&p->log_stands_in, s->managed && s->log_sync_majority &&
+                                        (s->commit_tag_xids || !ls_server_has_binlog()) &&
                                         ls_file_on_same_disk(log_dir, p->server.data_dir));
 }
 

@@ -1,8 +1,9 @@
-# At innodb_flush_log_at_trx_commit=1 with log_bin, InnoDB prepares nothing. Power cuts lose no commit and log none twice, also beside
+# At innodb_flush_log_at_trx_commit=1 with commit.tag_xids, InnoDB prepares nothing. Power cuts lose no commit and log none twice, also beside
 # conflicts, streams and unreplicated writes, and while the setting changes. BESIDE names some rounds.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/binlog.sh"
+NODE_OPTIONS="commit.tag_xids=yes;"
 test_begin
 NODE_CNF="$BINLOG_CNF
 sync-binlog=1

@@ -20,10 +20,7 @@ at_least() { echo "([$1-9]\\d|\\d{3,})\\.\\d+ ms"; } # tens of milliseconds
 
 must on_slow_disk ctl_exits 0 1 migrate check --json
 expect "check has timed the disk and the network" note "data disk takes $(at_least 2)\\. A round trip to a quorum takes \\d"
-expect "and counts one sync at flush=1" note "1 sync \\(about $(at_least 2)\\), as with Galera"
-must sql 1 "SET GLOBAL innodb_flush_log_at_trx_commit = 3"
-must on_slow_disk ctl_exits 0 1 migrate check --json
-expect "at flush=3 it adds up two syncs, or one" note "2 syncs \\(about $(at_least 4)\\).*--tune safe. saves that sync \\(about $(at_least 2)"
+expect "and adds up two syncs, or one" note "2 syncs \\(about $(at_least 4)\\).*--tune safe. saves that sync \\(about $(at_least 2)"
 expect "no read is causal so far" eval "! note 'Reads use wsrep_sync_wait' >/dev/null"
 expect_silent "it leaves no file" find "$(node_dir 1)/data" -user root -newer "$LS_WORK/slow.so"
 yes "SELECT 1 FROM t.k;" | head -n 1100 | must client 2 --init-command="SET wsrep_sync_wait = 1"
@@ -52,9 +49,7 @@ expect "doctor counts one sync and a round trip" eventually costs \
     "n['commit_syncs'] == 1 and n['causal_read_ms'] == 0 and n['commit_ms'] > n['sync_ms']"
 expect "and finds no fault with it" no_finding durability double-sync
 must sql 1 "SET GLOBAL innodb_flush_log_at_trx_commit = 1"
-expect "with flush=1 it counts one too" costs "n['commit_syncs'] == 1"
-must sql 1 "SET GLOBAL innodb_flush_log_at_timeout = 2"
-expect "and two where InnoDB keeps its sync" costs "n['commit_syncs'] == 2"
+expect "with flush=1 it counts two" costs "n['commit_syncs'] == 2"
 as_printed double-sync "" 1
 
 switch_with galera

@@ -1,6 +1,7 @@
 # On slow disks at innodb_flush_log_at_trx_commit=1, the other nodes nearly always have a row when its client gets the OK, as with Galera.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
+profile_without binlog "InnoDB's sync comes before the commit with it"
 profile_without slow_syncs "the test slows them itself"
 NODE_CNF="innodb-flush-log-at-trx-commit=1"
 test_begin

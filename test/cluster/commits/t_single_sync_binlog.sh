@@ -1,6 +1,11 @@
 # The checks of `single_sync` with log_bin, where InnoDB would sync each prepare. commit.early has no effect with it.
 # shellcheck shell=bash source=test/cluster/commits/t_single_sync.sh
 MORE_CNF=$'log-bin=bin\nlog-slave-updates'
-NODE_OPTIONS="commit.early=yes"
+NODE_OPTIONS="commit.early=yes;"
 . "$(dirname "$0")/commits/t_single_sync.sh"
 expect_same "no commit was early" 0 "$(status 1 lockstep_early_commits)"
+
+must sql 1 "SET GLOBAL innodb_flush_log_at_trx_commit=1, wsrep_provider_options='commit.tag_xids=no'"
+expect "without commit.tag_xids, InnoDB keeps its sync" is_kept "$insert"
+expect_same "  and an Xid is the seqno" "xid=$(status 1 wsrep_last_committed)" \
+    "$(sql 1 "SHOW BINLOG EVENTS IN '$(sql 1 "SHOW MASTER STATUS" | cut -f 1)'" | grep -oE 'xid=[0-9]+' | tail -n 1)"
