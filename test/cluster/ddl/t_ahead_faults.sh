@@ -83,6 +83,6 @@ end lacks never
 begin "A disk is full" "ADD never CHAR(255) CHARACTER SET latin1 NOT NULL DEFAULT 'x', ADD INDEX (never, s), ADD INDEX (s, never), $BY_COPY"
 must disk_fill "${LS_DISK[3]}" 0
 fast
-expect "  the client is told where" ahead_fails "^ERROR 1317.*failed on node node3"
+expect "  the client is told where" ahead_fails "^ERROR 1317.*failed on node.*node3"
 must disk_clear "${LS_DISK[3]}"
 end lacks never

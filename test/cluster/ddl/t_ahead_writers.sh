@@ -43,7 +43,7 @@ slow 1 2 3
 must ahead_launch 1 "ALTER TABLE t.m COMMENT 'never', $BY_COPY"
 must all_build 3 1 2
 expect "ddl.cancel works on any node" sql 3 "SET GLOBAL wsrep_provider_options = 'ddl.cancel=$(build_seqno 3)'"
-expect "  and the client is told" ahead_fails "^ERROR 1317.*cancelled. No node has changed"
+expect "  and the client is told" ahead_fails "^ERROR 1317.*it was cancelled.*No node has changed"
 expect "max_statement_time ends a build" refused 1969 1 "SET max_statement_time = 5; ALTER TABLE t.m COMMENT 'never', $BY_COPY"
 
 fast
@@ -58,11 +58,13 @@ expect "an old duplicate gets the server's own error" refused 1062 2 "ALTER TABL
 expect "no node has any of these changes" lacks never 1 2 3
 
 must sql 1 "CREATE TABLE t.parent (id BIGINT PRIMARY KEY, x INT) SELECT DISTINCT n AS id FROM t.m"
+must sql 1 "CREATE TABLE t.child (id SERIAL, m INT, FOREIGN KEY (m) REFERENCES t.m (id) ON DELETE CASCADE)"
 slow 1 2 3
 must ahead_launch 1 "ALTER TABLE t.m ADD CONSTRAINT up FOREIGN KEY (n) REFERENCES t.parent (id)"
 must all_build 1 2 3
 expect "writers of a new parent wait" refused 1205 2 "SET lock_wait_timeout = 1; DELETE FROM t.parent"
 expect "  and no others" takes_writes 1 2 3
+for i in 1 2 3; do expect "  nor those of a child" sql_within 20 $i "INSERT INTO t.child (m) VALUES (-1)"; done
 fast
 expect "  until the foreign key is there" ahead_succeeds
 expect "  and holds" refused 1451 3 "DELETE FROM t.parent"

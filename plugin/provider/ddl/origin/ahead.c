@@ -1,6 +1,7 @@
 /* See ahead.h. */
 #include "plugin/provider/ddl/origin/ahead.h"
 
+#include "plugin/provider/ddl/build/parents.h"
 #include "plugin/provider/ddl/build/work.h"
 #include "plugin/provider/ddl/origin/unsafe.h"
 #include "plugin/provider/ddl/rules/buildable.h"
@@ -139,6 +140,20 @@ static bool is_own_parent(void)
     return count > own.kind.own_keys;
 }
 
+static struct ls_build *add_build(struct ls_provider *p, enum ls_build_way way)
+{
+    const struct ls_ahead_statement *s = &own.statement;
+    size_t size = 0;
+    void *note = way == LS_BUILD_COPY && s->key_count > own.kind.own_keys
+                     ? ls_build_parents_note(&own.name, s->keys, s->key_count, &size)
+                     : NULL;
+    struct ls_build *b = ls_builds_use(p, s->first, &p->cluster.self,
+                                       note != NULL ? (wsrep_buf_t){note, size} : s->note);
+
+    free(note);
+    return b;
+}
+
 static _Atomic uint64_t *begin(enum ls_build_way way)
 {
     struct ls_provider *p = own.provider;
@@ -157,7 +172,7 @@ static _Atomic uint64_t *begin(enum ls_build_way way)
     }
     ls_builds_note_blocker(p, 0, NULL);
     ls_subject_of(s->events.ptr, s->events.len, &subject);
-    own.build = ls_builds_use(p, s->first, &p->cluster.self, s->note);
+    own.build = add_build(p, way);
     ls_mutex_lock(&p->lock);
     own.build->own = true;
     snprintf(own.build->statement, sizeof(own.build->statement), "%s", subject.statement);
