@@ -259,7 +259,8 @@ void ls_problems_of_long_ddl(struct ls_problems *p, const struct ls_facts *f)
     json_t *ddl = ls_facts_json(f, "lockstep_long_ddl");
     const char *statement = ls_problems_field(ddl, "statement");
     const char *table = ls_problems_field(ddl, "table"), *node = ls_problems_field(ddl, "node");
-    const char *advice = ls_problems_field(ddl, "advice");
+    const char *advice = ls_problems_field(ddl, "advice"),
+               *reason = ls_problems_field(ddl, "reason");
 
     if (json_is_object(ddl) && !ls_problems_has(p, LS_PROBLEM_LONG_DDL)) {
         /* It is the likely cause of a stall, and then comes before it. */
@@ -268,7 +269,8 @@ void ls_problems_of_long_ddl(struct ls_problems *p, const struct ls_facts *f)
             LS_PROBLEM_LONG_DDL, NULL, "%s%s%s%s%s blocks writes",
             statement[0] != '\0' ? statement : "DDL", table[0] != '\0' ? " " : "", table,
             node[0] != '\0' ? " from " : "", node);
-        ls_problems_detail(p, "it has run for %lld s%s%s", number_in(ddl, "seconds"),
+        ls_problems_detail(p, "it has run for %lld s%s%s%s%s", number_in(ddl, "seconds"),
+                           reason[0] != '\0' ? ", and was not built ahead because " : "", reason,
                            advice[0] != '\0' ? ". " : "", advice);
     }
     json_decref(ddl);

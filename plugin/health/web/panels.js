@@ -50,10 +50,37 @@ function task(title, figures, share) {
         share === null ? null : html("progress", { "aria-label": title, max: 1, value: share.toFixed(3) }));
 }
 
-/** @param {LongDdl} ddl */
-function ddlTask(ddl) {
+/**
+ * @param {LongDdl | Build} ddl
+ * @param {string} effect on writers
+ */
+function ddlTask(ddl, effect) {
     const name = `${ddl.statement || "DDL"}${ddl.table ? ` on ${ddl.table}` : ""}`;
-    return task(name, `running for ${duration(ddl.seconds)}${ddl.node ? ` · from ${ddl.node}` : ""}`, null);
+    const parts = [`running for ${duration(ddl.seconds)}`, ddl.node && `from ${ddl.node}`, effect];
+    return task(name, parts.filter(Boolean).join(" · "), null);
+}
+
+/** @param {LongDdl} ddl */
+function blockingTask(ddl) {
+    return ddlTask(ddl, `all writes wait${ddl.reason ? `, because ${ddl.reason}` : ""}`);
+}
+
+/** @param {BuildPart} part */
+function partTask({ node, state, rows, percent: done }) {
+    if (rows) {
+        return task(node, `${count(rows)} rows copied`, null);
+    }
+    if (done) {
+        return task(node, percent(done), done / 100);
+    }
+    return task(node, state === "later" ? "will execute it afterwards" : state,
+        state === "ready" || state === "finishing" ? 1 : null);
+}
+
+/** @param {Build} build */
+function buildTask(build) {
+    return html("div", {}, ddlTask(build, `writes to this table ${build.writers_wait ? "wait" : "go on"}`),
+        html("div", { class: "subtasks" }, ...build.nodes.map(partTask)));
 }
 
 /**
@@ -84,12 +111,14 @@ function transferTask(transfer, joiner) {
 /** @param {View} view */
 export function showWork(view) {
     /** @type {Partial<Report>} */
-    const { transfer, long_ddl: ddl, member_rows: members = [] } = answered(view) || {};
+    const { transfer, long_ddl: ddl, ddl_builds: builds, member_rows: members = [] } = answered(view) || {};
     const others = members.flatMap((m) => (
         m.transfer && m.transfer.role === "joiner" && !(transfer && transfer.peer === m.name) ?
             [transferTask(m.transfer, m.name)] : []));
-    byId("running").hidden = !transfer && !ddl && others.length === 0;
-    update(byId("work"), ddl ? ddlTask(ddl) : null, transfer ? transferTask(transfer) : null, ...others);
+    const tasks = [ddl ? blockingTask(ddl) : null, ...(builds || []).map(buildTask),
+        transfer ? transferTask(transfer) : null, ...others];
+    byId("running").hidden = !tasks.some(Boolean);
+    update(byId("work"), ...tasks);
 }
 
 /** @param {View} view */

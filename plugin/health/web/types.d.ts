@@ -63,7 +63,24 @@ interface LongDdl {
     statement?: string;
     seconds: number;
     node?: string;
+    reason?: string;
     advice?: string;
+}
+
+interface BuildPart {
+    node: string;
+    state: string;
+    percent?: number;
+    rows?: number;
+}
+
+interface Build {
+    table: string;
+    statement?: string;
+    seconds: number;
+    node?: string;
+    writers_wait: boolean;
+    nodes: BuildPart[];
 }
 
 interface ClusterEvent {
@@ -111,6 +128,7 @@ interface Report {
     events?: ClusterEvent[];
     transfer?: Transfer | null;
     long_ddl?: LongDdl | null;
+    ddl_builds?: Build[] | null;
 }
 
 /** How much of the page is current: all; only what the node knows of itself; or nothing, for one of two causes. */

@@ -6,7 +6,7 @@
 #include <stdint.h>
 
 #define LS_LONG_DDL_US 3000000
-#define LS_LONG_DDL_ADVICE "To change a large table while writes go on, use lockstepctl alter"
+#define LS_LONG_DDL_ADVICE "For a large table that is not built ahead, try lockstepctl alter"
 
 struct ls_provider;
 

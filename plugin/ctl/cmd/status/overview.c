@@ -1,6 +1,7 @@
 /* Joins one node's list of members with what each node says of itself. */
 #include "plugin/ctl/cmd/status/overview.h"
 
+#include "plugin/ctl/cluster/builds.h"
 #include "plugin/ctl/cluster/facts.h"
 #include "plugin/ctl/cluster/jobs.h"
 #include "plugin/ctl/cluster/members.h"
@@ -259,6 +260,18 @@ static void add_fence(json_t *o, const struct ls_ctl_cluster *c)
     json_object_set_new(o, "fenced", json_boolean(fenced > 0 && fenced == answering));
 }
 
+static json_t *find_builds(const struct ls_ctl_cluster *c)
+{
+    LS_EACH_NODE (n, c) {
+        json_auto_t *builds = ls_ctl_builds(n);
+
+        if (json_array_size(builds) > 0) {
+            return json_incref(builds);
+        }
+    }
+    return json_array();
+}
+
 json_t *ls_ctl_overview(const struct ls_ctl_cluster *c)
 {
     const struct ls_ctl_node *witness = ls_ctl_witness(c);
@@ -280,6 +293,7 @@ json_t *ls_ctl_overview(const struct ls_ctl_cluster *c)
     }
     add_missing(o, c);
     add_fence(o, c);
+    json_object_set_new(o, "ddl_builds", find_builds(c));
     json_object_set_new(o, "ddl_mismatches", ls_ctl_mismatches(c));
     json_object_set_new(o, "ddl_differences", ls_ctl_differences(c));
     json_object_set_new(o, "jobs", ls_ctl_jobs(c, witness));

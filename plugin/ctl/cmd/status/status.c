@@ -3,6 +3,7 @@
 #include "plugin/ctl/cli/option_file.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cli/server_paths.h"
+#include "plugin/ctl/cluster/builds.h"
 #include "plugin/ctl/cluster/fenced.h"
 #include "plugin/ctl/cluster/login.h"
 #include "plugin/ctl/cluster/members.h"
@@ -206,6 +207,22 @@ static void print_nodes(const json_t *rows, const json_t *missing)
     ls_ctl_table_print(t);
 }
 
+static void print_builds(const json_t *builds)
+{
+    LS_EACH_JSON (build, builds) {
+        LS_AUTO char *progress = ls_ctl_build_progress(build);
+
+        ls_ctl_blank_line();
+        ls_ctl_say(LS_CTL_PLAIN, "%s on %s from %s has been building for %s. Writes to %s.",
+                   text_or(build, "statement", "DDL"), ls_ctl_json_get(build, "table"),
+                   text_or(build, "node", "a node that has left"),
+                   ls_job_span(ls_ctl_json_number(build, "seconds", 0)).text,
+                   ls_ctl_json_true(build, "writers_wait") ? "this table wait"
+                                                           : "this table go on");
+        ls_ctl_say(LS_CTL_PLAIN, "  %s", progress);
+    }
+}
+
 static void print_jobs(json_t *jobs)
 {
     const char *name;
@@ -260,6 +277,7 @@ static void print_overview(const json_t *o)
     print_headline(o);
     print_problems(json_object_get(o, "problems"));
     print_nodes(json_object_get(o, "nodes"), json_object_get(o, "missing"));
+    print_builds(json_object_get(o, "ddl_builds"));
     if (window >= 0) {
         ls_ctl_blank_line();
         ls_ctl_say(LS_CTL_PLAIN,
@@ -399,7 +417,8 @@ const struct ls_ctl_command ls_ctl_status_command = {
         "On an arbitrator's machine it shows that arbitrator's view of the members, as root.\n\n"
         "The JSON has `healthy`, `quorum`, `fenced`, `problems` (each with `code`, `level`, `node` "
         "and `text`), "
-        "`missing`, `jobs` and `nodes`. In a node with `stale`, the role and lag are the last "
+        "`missing`, `ddl_builds`, `jobs` and `nodes`. In a node with `stale`, the role and lag are "
+        "the last "
         "known ones, "
         "and so is the "
         "state unless `quorum` is present. An unknown value is left out.",
