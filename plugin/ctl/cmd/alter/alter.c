@@ -5,11 +5,12 @@
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/facts.h"
 #include "plugin/ctl/cluster/members.h"
+#include "plugin/ctl/cmd/alter/building.h"
 #include "plugin/ctl/cmd/alter/checks.h"
-#include "plugin/ctl/cmd/alter/instant.h"
 #include "plugin/ctl/cmd/alter/method.h"
 #include "plugin/ctl/cmd/alter/nodes.h"
 #include "plugin/ctl/cmd/alter/on_each_node.h"
+#include "plugin/ctl/cmd/alter/plain.h"
 #include "plugin/ctl/cmd/alter/shadow.h"
 #include "plugin/ctl/cmd/alter/steps.h"
 #include "plugin/ctl/cmd/alter/triggers.h"
@@ -20,13 +21,18 @@
 #include <strings.h>
 
 #define CHUNK_US 40000
+#define ONLINE_PLAN                                                                                \
+    "Method: online. Applications go on writing, with a short wait at the start and at the end"
 
 static bool cancel;
 static const char *method;
 static int64_t chunk_us = CHUNK_US, chunk_rows, pause_us;
 
 static const struct ls_ctl_option options[] = {
-    {"cancel", NULL, "End the unfinished change of the table. Takes no CHANGE.", .flag = &cancel},
+    {"cancel", NULL,
+     "End the unfinished change of the table, or a plain statement for which it is being built. "
+     "Takes no CHANGE.",
+     .flag = &cancel},
     {"method", "NAME",
      "For a change that is not instant, use this method or none: online, copy or fenced. With "
      "instant, refuse such a change.",
@@ -45,7 +51,7 @@ struct alter {
     struct ls_alter_run run;
     struct ls_alter_plan plan;
     struct ls_alter_job job;
-    struct ls_alter_instant instant;
+    struct ls_alter_plain plain;
     struct ls_alter_copy copy;
     struct ls_alter_local local;
     struct ls_alter_steps steps;
@@ -55,6 +61,7 @@ struct alter {
     bool resumed;              /* an earlier run's */
     bool changed;              /* the table has the new definition */
     bool in_doubt;             /* or may have */
+    bool met_build;            /* --cancel has found a plain statement */
     int64_t began_us;
 };
 
@@ -140,6 +147,17 @@ static void print_plan(const struct alter *a)
     ls_ctl_say(LS_CTL_PLAIN, "5. Swap them in one rename, and drop the old one");
 }
 
+static bool run_plain(struct alter *a)
+{
+    if ((a->remains && !remove_earlier(a, true)) || !ls_alter_sleep(&a->run, 0)) {
+        return false;
+    }
+    bool ok = ls_alter_plain_make(&a->run, &a->plan, &a->plain);
+    a->changed = a->plain.changed;
+    a->in_doubt = a->plain.in_doubt;
+    return ok;
+}
+
 static bool run_instant(struct alter *a)
 {
     struct ls_alter_run *r = &a->run;
@@ -154,13 +172,7 @@ static bool run_instant(struct alter *a)
                        : "another method follows. --method=instant prevents that");
         return true;
     }
-    if ((a->remains && !remove_earlier(a, true)) || !ls_alter_sleep(r, 0)) {
-        return false;
-    }
-    bool ok = ls_alter_instant_make(r, &a->plan, &a->instant);
-    a->changed = a->instant.changed;
-    a->in_doubt = a->instant.in_doubt;
-    return ok;
+    return run_plain(a);
 }
 
 /* An earlier copy that has failed meanwhile is no reason to fail this run. */
@@ -271,8 +283,7 @@ static void print_local_plan(const struct alter *a)
                a->run.db, a->run.table, p->original.rows, ls_ctl_bytes(p->original.bytes).text);
     print_columns(p);
     if (p->method == LS_ALTER_BY_ONLINE) {
-        ls_ctl_say(LS_CTL_PLAIN, "Method: online. Applications go on writing, with a short wait at "
-                                 "the start and at the end");
+        ls_ctl_say(LS_CTL_PLAIN, ONLINE_PLAN);
     } else {
         print_fence(&a->local.related);
         ls_ctl_say(LS_CTL_PLAIN, "%s", ls_ctl_buf_text(&p->passed_over));
@@ -307,6 +318,39 @@ static bool run_local(struct alter *a)
     return ls_ctl_common.dry_run || ((!a->remains || remove_earlier(a, true)) &&
                                      (a->plan.in_steps ? ls_alter_steps_make(&a->steps)
                                                        : ls_alter_local_make(&a->local, &a->plan)));
+}
+
+static void print_ahead_plan(const struct alter *a)
+{
+    const struct ls_alter_plan *p = &a->plan;
+    LS_AUTO_BUF struct ls_ctl_buf names = {0};
+
+    ls_ctl_say(LS_CTL_BOLD,
+               "%s.%s is built ahead by a plain ALTER TABLE: about %" PRId64 " rows, %s", a->run.db,
+               a->run.table, p->original.rows, ls_ctl_bytes(p->original.bytes).text);
+    print_columns(p);
+    if (p->method == LS_ALTER_BY_ONLINE) {
+        ls_ctl_say(LS_CTL_PLAIN, ONLINE_PLAN);
+    } else {
+        add_names(&names, p->ahead.locked, 0, json_array_size(p->ahead.locked));
+        ls_ctl_say(
+            LS_CTL_WARN,
+            "Method: fenced. Until it ends, writes to %s may have to wait. So may those that reach "
+            "them through a foreign key or a trigger. Reads, and all other writes, go on",
+            names.text);
+        ls_ctl_say(LS_CTL_PLAIN, "%s", ls_ctl_buf_text(&p->passed_over));
+    }
+    ls_ctl_say(LS_CTL_PLAIN,
+               "A node that is down or restarts meanwhile executes the whole statement afterwards");
+}
+
+static bool run_ahead(struct alter *a)
+{
+    if (!ls_alter_check_before(&a->run, &a->plan, ls_alter_space_needed(&a->plan))) {
+        return false;
+    }
+    print_ahead_plan(a);
+    return ls_ctl_common.dry_run || run_plain(a);
 }
 
 /* The provider has an open change of this table. */
@@ -366,10 +410,13 @@ static bool run_slow(struct alter *a)
            (a->plan.method != LS_ALTER_BY_COPY || (a->job.owned && is_resumable(&a->job)) ||
             ls_alter_nodes_may_copy(&a->run)) &&
            (ls_ctl_common.dry_run || !a->plan.super || ls_alter_plan_tidy(&a->run)) &&
-           (a->plan.method == LS_ALTER_BY_COPY ? run_copy(a) : run_local(a));
+           (a->plan.ahead.is_chosen              ? run_ahead(a)
+            : a->plan.method == LS_ALTER_BY_COPY ? run_copy(a)
+                                                 : run_local(a));
 }
 
-/* Makes the run's change, which may be one of several steps. */
+/* Makes the run's change, which may be one of several steps. If the table refuses a plain statement
+ * that its empty copy took, the method is chosen again. */
 static bool make(void *alter)
 {
     struct alter *a = alter;
@@ -378,12 +425,13 @@ static bool make(void *alter)
     ls_alter_local_free(&a->local);
     a->local = (struct ls_alter_local){.run = r};
     ls_alter_plan_free(&a->plan);
-    json_decref(a->instant.not_compared);
-    a->instant = (struct ls_alter_instant){0};
+    json_decref(a->plain.not_compared);
+    a->plain = (struct ls_alter_plain){0};
     return ls_alter_plan_try(r, &a->plan) &&
            (a->plan.algorithm == NULL || ls_alter_instant_check(r, &a->plan)) &&
            (a->plan.algorithm == NULL || run_instant(a)) &&
-           (a->plan.algorithm != NULL || run_slow(a));
+           (a->plan.algorithm != NULL || run_slow(a)) &&
+           (a->plan.method != LS_ALTER_UNDECIDED || run_slow(a));
 }
 
 static bool take_over_steps(struct alter *a)
@@ -399,11 +447,21 @@ static bool take_over_steps(struct alter *a)
     return cancel ? ls_alter_steps_cancel(&a->steps) : ls_alter_steps_make(&a->steps);
 }
 
+/* The provider may be building the table for any client's statement. */
+static bool meet_build(struct alter *a)
+{
+    if (!cancel) {
+        return ls_alter_building_check_none(&a->run);
+    }
+    a->in_doubt = !ls_alter_building_cancel(&a->run, &a->met_build);
+    return !a->in_doubt;
+}
+
 static bool work(struct alter *a)
 {
     struct ls_alter_run *r = &a->run;
 
-    if (!ls_alter_begin(r) || !ls_alter_nodes_refresh(r)) {
+    if (!ls_alter_begin(r) || !ls_alter_nodes_refresh(r) || !meet_build(a)) {
         return false;
     }
     struct ls_alter_open open = ls_alter_open_of(r, r->node);
@@ -438,7 +496,7 @@ static bool work(struct alter *a)
                    r->table, cancel ? "removed" : "resumed or removed");
     } else if (a->remains && !take_over(a)) {
         return false;
-    } else if (cancel && !a->job.run) {
+    } else if (cancel && !a->job.run && !a->met_build) {
         ls_ctl_say(LS_CTL_PLAIN, "%s.%s has no unfinished change", r->db, r->table);
     }
     return cancel || a->changed || make(a);
@@ -533,7 +591,11 @@ static const char *state_text(const struct alter *a)
                "again, on any node, to finish it, "
                "or with --cancel to end it";
     }
-    if (a->local.began && !a->changed) {
+    if (a->plain.began && a->in_doubt && !a->plain.unequal) {
+        return "The statement may still be running: see lockstepctl status, then check SHOW CREATE "
+               "TABLE";
+    }
+    if ((a->local.began || (a->plain.began && !a->in_doubt)) && !a->changed) {
         return "The table is unchanged";
     }
     if (a->changed) {
@@ -564,8 +626,9 @@ static enum ls_ctl_exit exit_code(const struct alter *a)
     case LS_ALTER_STOPPED:
         return LS_CTL_STOPPED;
     case LS_ALTER_IMPOSSIBLE:
-        return a->began || a->local.began || a->steps.began || a->instant.unequal ? LS_CTL_PROBLEM
-                                                                                  : LS_CTL_FAILED;
+        return a->began || a->local.began || a->steps.began || a->plain.began || a->plain.unequal
+                   ? LS_CTL_PROBLEM
+                   : LS_CTL_FAILED;
     default:
         return LS_CTL_FAILED;
     }
@@ -583,20 +646,21 @@ static enum ls_ctl_exit report(const struct alter *a)
     } else if (a->changed && a->began) {
         ls_ctl_say(LS_CTL_GOOD, "Changed %s.%s in %s: %" PRId64 " rows", r->db, r->table,
                    ls_ctl_duration(took_us).text, a->copy.compared);
-    } else if (a->changed && (a->local.began || a->steps.began)) {
+    } else if (a->changed && (a->local.began || a->steps.began || a->plain.began)) {
         ls_ctl_say(LS_CTL_GOOD, "Changed %s.%s in %s", r->db, r->table,
                    ls_ctl_duration(took_us).text);
     } else if (a->changed && a->plan.method == LS_ALTER_BY_INSTANT) {
         ls_ctl_say(LS_CTL_GOOD, "Changed %s.%s instantly", r->db, r->table);
     }
     ls_ctl_print_json(
-        json_pack("{s:o, s:o, s:o, s:o, s:b, s:b, s:I, s:f, s:O*, s:o*}", "schema",
+        json_pack("{s:o, s:o, s:o, s:o, s:b, s:b, s:b, s:I, s:f, s:O*, s:o*}", "schema",
                   ls_ctl_json_text(r->db), "table", ls_ctl_json_text(r->table), "method",
                   ls_ctl_json_text(ls_alter_method_name(a->plan.method)), "changed",
                   a->in_doubt ? json_null() : json_boolean(a->changed), "resumed", a->resumed,
-                  "unfinished", a->remains, "copied_rows", (json_int_t)a->copy.copied, "seconds",
-                  (double)(took_us - took_us % 1000) / 1e6, "not_compared", a->instant.not_compared,
-                  "error", r->end != LS_ALTER_GOING ? ls_ctl_json_text(r->why.text) : NULL));
+                  "unfinished", a->remains, "built_ahead", a->plan.ahead.is_chosen, "copied_rows",
+                  (json_int_t)a->copy.copied, "seconds", (double)(took_us - took_us % 1000) / 1e6,
+                  "not_compared", a->plain.not_compared, "error",
+                  r->end != LS_ALTER_GOING ? ls_ctl_json_text(r->why.text) : NULL));
     return exit_code(a);
 }
 
@@ -661,7 +725,7 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
         }
         ls_ctl_cluster_close(&r->cluster);
     }
-    json_decref(a->instant.not_compared);
+    json_decref(a->plain.not_compared);
     ls_alter_local_free(&a->local);
     ls_alter_plan_free(&a->plan);
     ls_alter_run_free(r);
@@ -677,23 +741,25 @@ const struct ls_ctl_command ls_ctl_alter_command = {
     .description =
         "CHANGE is what follows the table's name in `ALTER TABLE`. An instant change simply runs. "
         "For any other, the command takes the first method that gives what a plain `ALTER TABLE` "
-        "gives. `online`: InnoDB builds indexes on every node, while writes go on. `copy`: the "
-        "rows "
+        "gives. `online`: every node changes the table, while writes go on. `copy`: the rows "
         "are copied into a shadow table, while triggers repeat every write there. `fenced`: every "
         "node runs the statement, while only writes to this table and to those that foreign keys "
-        "tie to it wait or get error 1213. The options of a copy put that method first. The "
-        "command asks no question; `--dry-run` prints the method and what applications will "
-        "notice.\n"
+        "tie to it wait or get error 1213. The options of a copy put that method first. An online "
+        "or fenced change is a plain `ALTER TABLE` wherever the cluster builds its table ahead; "
+        "the JSON then has `built_ahead` true. The command asks no question; `--dry-run` prints "
+        "the "
+        "method and what applications will notice.\n"
         "\n"
         "    lockstepctl alter shop.item \"MODIFY price DECIMAL(12,2), ADD INDEX (price)\"\n"
         "\n"
-        "After Ctrl-C or a crash the table is whole, and the cluster lifts a fence by itself. The "
-        "same command, on any node, finishes the change, and `--cancel` ends it. Only one run at a "
+        "After Ctrl-C or a crash the table is whole, and the cluster lifts a fence by itself. "
+        "Ctrl-C cancels a plain statement. The same command, on any node, finishes any other "
+        "change. `--cancel` ends both kinds, also another client's statement. Only one run at a "
         "time works on a table.\n"
         "\n"
         "The exit code is 4 if the change was refused beforehand, and 1 if it failed and left the "
         "table unchanged, as for a value that does not fit. It is also 1 if the nodes differ after "
-        "an instant change.",
+        "a plain statement.",
     .options = options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run,

@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define PLAIN "Run it as a plain ALTER TABLE, which pauses commits on all nodes while it runs"
+#define PLAIN "Run it as a plain ALTER TABLE, which may pause commits on all nodes while it runs"
 
 /* Returns why the text cannot be split into tokens, or NULL. *end: where it ends without final
  * semicolons. */

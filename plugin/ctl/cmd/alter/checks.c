@@ -81,9 +81,9 @@ static bool check_replica(struct ls_alter_run *r, struct ls_ctl_node *n)
                   n->name);
 }
 
-static bool check_unseen(struct ls_alter_run *r, int64_t needed)
+static bool check_unseen(struct ls_alter_run *r, const struct ls_alter_plan *p, int64_t needed)
 {
-    LS_AUTO char *replica = ls_alter_nodes_unseen_replica(r);
+    LS_AUTO char *replica = p->ahead.is_chosen ? NULL : ls_alter_nodes_unseen_replica(r);
     bool ok = replica == NULL ||
               REFUSE(r,
                      "%s cannot be asked, and may be a replica of another server, whose "
@@ -167,12 +167,13 @@ bool ls_alter_check_before(struct ls_alter_run *r, const struct ls_alter_plan *p
                     "this account sees only those of tables on which it has privileges");
     }
     LS_EACH_NODE (n, &r->cluster) {
-        if (n->mysql != NULL && (!check_space(r, n, needed) ||
-                                 (p->method != LS_ALTER_BY_ONLINE && !check_replica(r, n)))) {
+        if (n->mysql != NULL &&
+            (!check_space(r, n, needed) ||
+             (p->method != LS_ALTER_BY_ONLINE && !p->ahead.is_chosen && !check_replica(r, n)))) {
             return false;
         }
     }
-    if (!check_unseen(r, needed)) {
+    if (!check_unseen(r, p, needed)) {
         return false;
     }
     for (size_t i = 0; i < p->changed.key_count; i++) {

@@ -4,6 +4,7 @@
 
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/members.h"
+#include "plugin/ctl/cmd/alter/ahead.h"
 #include "plugin/ctl/cmd/alter/defaults.h"
 #include "plugin/ctl/cmd/alter/nodes.h"
 #include "plugin/ctl/cmd/alter/on_each_node.h"
@@ -186,8 +187,10 @@ static bool check_online(struct ls_alter_run *r, struct ls_alter_plan *p)
     split_definition(p->changed.definition, &new_keys, &new_rest);
     const char *before = ls_ctl_buf_text(&old_keys), *after = ls_ctl_buf_text(&new_keys);
     bool appends = strncmp(before, after, old_keys.size) == 0;
-    if (ok && (r->change.foreign || json_array_size(r->change.columns) > 0 ||
-               strcmp(ls_ctl_buf_text(&old_rest), ls_ctl_buf_text(&new_rest)) != 0)) {
+    if (ok && p->ahead.method == LS_ALTER_BY_FENCE) {
+        ok = REFUSE(r, "the server cannot make it without a lock");
+    } else if (ok && (r->change.foreign || json_array_size(r->change.columns) > 0 ||
+                      strcmp(ls_ctl_buf_text(&old_rest), ls_ctl_buf_text(&new_rest)) != 0)) {
         ok = REFUSE(r, "it changes more than indexes that are not unique");
     } else if (ok && !appends && (child_key != NULL || !ls_alter_has_primary_key(&p->original))) {
         ok = REFUSE(r, "it renumbers indexes that certification uses");
@@ -240,6 +243,16 @@ static bool check_fenced(struct ls_alter_run *r, struct ls_alter_plan *p)
 
 /* ---- the choice ---- */
 
+/* A refusal leaves the method to the command's own means, which give the reason if they share it.
+ */
+static bool choose_ahead(struct ls_alter_run *r, struct ls_alter_plan *p,
+                         enum ls_alter_method method)
+{
+    p->ahead.is_chosen = p->ahead.method == method && check_values(r, p);
+    r->end = r->end == LS_ALTER_REFUSED ? LS_ALTER_GOING : r->end;
+    return p->ahead.is_chosen;
+}
+
 static bool check_table(struct ls_alter_run *r, const struct ls_alter_plan *p)
 {
     const char *engine =
@@ -284,14 +297,14 @@ bool ls_alter_method_choose(struct ls_alter_run *r, struct ls_alter_plan *p,
                                           LS_ALTER_BY_FENCE};
 
     if (!check_table(r, p) || !ls_alter_plan_columns(r, p) ||
-        !ls_alter_nodes_reach(r, LS_ALTER_REFUSED)) {
+        !ls_alter_nodes_reach(r, LS_ALTER_REFUSED) || !ls_alter_ahead_plan(r, p)) {
         return false;
     }
     for (size_t i = 0; i < sizeof(order) / sizeof(order[0]); i++) {
         if (only != LS_ALTER_UNDECIDED && only != order[i]) {
             continue;
         }
-        if (checks[order[i]](r, p)) {
+        if (choose_ahead(r, p, order[i]) || (r->end == LS_ALTER_GOING && checks[order[i]](r, p))) {
             p->method = order[i];
             return true;
         }

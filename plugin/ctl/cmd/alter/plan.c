@@ -319,5 +319,6 @@ void ls_alter_plan_free(struct ls_alter_plan *p)
     ls_ctl_layout_free(&p->layout);
     ls_ctl_buf_free(&p->passed_over);
     free(p->empty_definition);
+    json_decref(p->ahead.locked);
     *p = (struct ls_alter_plan){0};
 }

@@ -8,7 +8,7 @@
 #include "plugin/ctl/schema/chunks.h"
 
 #define LS_ALTER_ALTERNATIVE                                                                       \
-    "A plain ALTER TABLE can do it, and pauses commits on all nodes while it runs"
+    "A plain ALTER TABLE can do it, and may pause commits on all nodes while it runs"
 
 enum ls_alter_method {
     LS_ALTER_UNDECIDED,
@@ -16,6 +16,15 @@ enum ls_alter_method {
     LS_ALTER_BY_ONLINE,
     LS_ALTER_BY_COPY,
     LS_ALTER_BY_FENCE,
+};
+
+/* The change as a plain statement, whose table the provider builds ahead (ahead.h). */
+struct ls_alter_ahead {
+    bool may_build;
+    bool in_place, copies_online; /* how the server makes it */
+    enum ls_alter_method method;  /* the one whose promise it keeps; undecided: it does not serve */
+    json_t *locked; /* if that is fenced: [database, table] of those whose writers wait */
+    bool is_chosen;
 };
 
 struct ls_alter_plan {
@@ -28,6 +37,8 @@ struct ls_alter_plan {
     enum ls_alter_method method;
     bool in_steps;                 /* steps.h; the method is that of the slow ones */
     struct ls_ctl_buf passed_over; /* why the methods before it do not serve */
+
+    struct ls_alter_ahead ahead;
 
     /* For a copy: */
     bool from_text; /* the shadow table is made from SHOW CREATE TABLE */

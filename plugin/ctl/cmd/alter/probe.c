@@ -5,6 +5,7 @@
  * temporary table does not serve, because the server always alters one by copying. */
 #include "plugin/ctl/cmd/alter/plan.h"
 
+#include "plugin/ctl/cmd/alter/ahead.h"
 #include "plugin/ctl/cmd/alter/nodes.h"
 
 #include <mysqld_error.h>
@@ -85,21 +86,28 @@ static bool apply(struct ls_alter_run *r, const char *name)
     return REFUSE(r, "the server rejects the change: %s", n->error);
 }
 
+/* Takes the first way that the server would. Only MariaDB 11 copies without a lock, so that attempt
+ * must not be replicated. */
+static bool apply_slowly(struct ls_alter_run *r, const char *name, struct ls_alter_plan *plan)
+{
+    const struct ls_ctl_buf *clauses = &r->change.for_copy;
+    struct ls_alter_ahead *a = &plan->ahead;
+
+    plan->without_lock = !r->change.partitions && accepts(r, name, "INPLACE, LOCK=NONE", clauses);
+    a->in_place = plan->without_lock || (a->may_build && accepts(r, name, "INPLACE", clauses));
+    a->copies_online =
+        !a->in_place && a->may_build && plan->super && accepts(r, name, "COPY, LOCK=NONE", clauses);
+    return a->in_place || a->copies_online || apply(r, name);
+}
+
 static bool try_change(struct ls_alter_run *r, const char *name, struct ls_alter_plan *plan)
 {
     if (!create(r, name) || (plan->empty_definition = ls_alter_definition(r, name)) == NULL) {
         return false;
     }
     plan->algorithm = quick_algorithm(r, name);
-    if (plan->algorithm == NULL) {
-        if (!create(r, name)) {
-            return false;
-        }
-        plan->without_lock =
-            !r->change.partitions && accepts(r, name, "INPLACE, LOCK=NONE", &r->change.for_copy);
-        if (!plan->without_lock && !apply(r, name)) {
-            return false;
-        }
+    if (plan->algorithm == NULL && (!create(r, name) || !apply_slowly(r, name, plan))) {
+        return false;
     }
     if (!ls_alter_table_read(r, name, &plan->changed)) {
         return false;
@@ -137,6 +145,7 @@ bool ls_alter_plan_try(struct ls_alter_run *r, struct ls_alter_plan *plan)
     if (!read_original(r, &plan->original)) {
         return false;
     }
+    plan->ahead.may_build = ls_alter_ahead_may_build(r, &plan->original);
     snprintf(name, sizeof(name), "%s_try%lu", r->prefix, r->session);
     plan->super = ls_ctl_exec(n, "SET SESSION wsrep_on=OFF, sql_log_bin=OFF");
     if (!plan->super && n->error_number != ER_SPECIFIC_ACCESS_DENIED_ERROR) {

@@ -74,6 +74,31 @@ static json_t *find_affected(json_t *fenced, const json_t *keys)
     return tables;
 }
 
+static void add_parents(const struct ls_alter_run *r, json_t *tables, const json_t *keys)
+{
+    LS_EACH_JSON (named, r->change.parents) {
+        const char *first = json_string_value(json_array_get(named, 0));
+        const char *second = json_string_value(json_array_get(named, 1));
+        add(tables, second != NULL ? first : r->db, second != NULL ? second : first);
+    }
+    add_relatives(tables, keys, 0, PARENTS);
+}
+
+json_t *ls_alter_related_locked(struct ls_alter_run *r, bool copies)
+{
+    json_auto_t *keys = ls_alter_foreign_keys(r);
+
+    if (keys == NULL) {
+        return NULL;
+    }
+    json_t *tables = json_array();
+    add(tables, r->db, r->table);
+    if (copies) {
+        add_parents(r, tables, keys);
+    }
+    return tables;
+}
+
 bool ls_alter_related_find(struct ls_alter_run *r, struct ls_alter_related *out)
 {
     json_auto_t *keys = ls_alter_foreign_keys(r);
@@ -83,12 +108,7 @@ bool ls_alter_related_find(struct ls_alter_run *r, struct ls_alter_related *out)
     }
     json_t *tables = out->tables = json_array();
     add(tables, r->db, r->table);
-    LS_EACH_JSON (named, r->change.parents) {
-        const char *first = json_string_value(json_array_get(named, 0));
-        const char *second = json_string_value(json_array_get(named, 1));
-        add(tables, second != NULL ? first : r->db, second != NULL ? second : first);
-    }
-    add_relatives(tables, keys, 0, PARENTS);
+    add_parents(r, tables, keys);
     add_cascades(tables, keys);
     add_relatives(tables, keys, 0, CHILDREN);
     out->fenced = json_array_size(tables);

@@ -17,4 +17,8 @@ struct ls_alter_related {
  * provider holds their writers back while the statement locks the children. */
 bool ls_alter_related_find(struct ls_alter_run *r, struct ls_alter_related *out);
 
+/* The tables that a build locks: the altered one, and for a copy its old and new parents. As
+ * `tables` above, for json_decref(); NULL after a failure. */
+json_t *ls_alter_related_locked(struct ls_alter_run *r, bool copies);
+
 #endif

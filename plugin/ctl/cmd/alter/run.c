@@ -223,6 +223,17 @@ bool ls_alter_prepare_session(struct ls_alter_run *r)
             ls_alter_exec(r, what, "SET SESSION wsrep_OSU_method=TOI"));
 }
 
+bool ls_alter_use_plain_session(struct ls_alter_run *r)
+{
+    const char *what = "prepare the session";
+
+    return ls_alter_exec(
+               r, what,
+               "SET SESSION foreign_key_checks=1, "
+               "sql_mode='STRICT_ALL_TABLES,ERROR_FOR_DIVISION_BY_ZERO,NO_ENGINE_SUBSTITUTION'") &&
+           ls_alter_exec(r, what, "SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ");
+}
+
 bool ls_alter_begin(struct ls_alter_run *r)
 {
     struct ls_ctl_node *n = r->node;

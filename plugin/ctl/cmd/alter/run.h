@@ -9,6 +9,7 @@
 #define LS_ALTER_NAME_SIZE 65
 #define LS_ALTER_PREFIX_SIZE 44
 #define LS_ALTER_FORMAT_SETTLES 5 /* changes settle, and the nodes compare their definitions */
+#define LS_ALTER_FORMAT_BUILDS 7  /* the provider builds tables ahead */
 
 enum ls_alter_end {
     LS_ALTER_GOING,
@@ -46,6 +47,8 @@ struct ls_alter_run {
 /* Prepares the session and the names. */
 bool ls_alter_begin(struct ls_alter_run *r);
 bool ls_alter_prepare_session(struct ls_alter_run *r);
+/* Takes back the settings that only a copy needs, until the session is prepared again. */
+bool ls_alter_use_plain_session(struct ls_alter_run *r);
 void ls_alter_run_free(struct ls_alter_run *r);
 void ls_alter_name_copy(struct ls_alter_run *r, uint32_t id);
 

@@ -1,9 +1,10 @@
-/* Runs an instant change, and compares the nodes' definitions; see instant.h. */
-#include "plugin/ctl/cmd/alter/instant.h"
+/* Writes and runs the statement, and compares the nodes' definitions; see plain.h. */
+#include "plugin/ctl/cmd/alter/plain.h"
 
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/facts.h"
 #include "plugin/ctl/cluster/members.h"
+#include "plugin/ctl/cmd/alter/building.h"
 #include "plugin/ctl/cmd/alter/defaults.h"
 #include "plugin/ctl/cmd/alter/nodes.h"
 #include "plugin/ctl/cmd/alter/settings.h"
@@ -80,7 +81,7 @@ static char **read_other_versions(struct ls_alter_run *r)
     return old;
 }
 
-static void report_not_compared(const char *name, struct ls_alter_instant *out)
+static void report_not_compared(const char *name, struct ls_alter_plain *out)
 {
     json_array_append_new(out->not_compared, ls_ctl_json_text(name));
     ls_ctl_warn(
@@ -90,7 +91,7 @@ static void report_not_compared(const char *name, struct ls_alter_instant *out)
 
 /* A missing node is no member now, but executes the statement in its IST. */
 static void report_unasked(const struct ls_alter_run *r, const struct ls_alter_plan *p,
-                           struct ls_alter_instant *out)
+                           struct ls_alter_plain *out)
 {
     LS_AUTO_MEMBERS missing = ls_ctl_members_take(json_array(), ls_ctl_missing(&r->cluster));
 
@@ -110,7 +111,7 @@ static void report_unasked(const struct ls_alter_run *r, const struct ls_alter_p
  * the node's entry of read_other_versions(), and `own_old` the own node's earlier definition.
  * That node must answer: it leaves the cluster if the statement fails on most nodes. */
 static bool compare_with(struct ls_alter_run *r, size_t index, const char *old, const char *own_old,
-                         struct ls_alter_instant *out)
+                         struct ls_alter_plain *out)
 {
     const struct ls_ctl_node *n = r->cluster.nodes[index];
     LS_AUTO char *before = ls_alter_comparable_definition(r, r->table);
@@ -153,13 +154,46 @@ static bool write_statement(struct ls_alter_run *r, const struct ls_alter_plan *
     }
     ls_alter_settings_add_for_appliers(r, sql);
     ls_ctl_buf_add(sql, " FOR ALTER TABLE %s ", r->quoted.text);
+    if (p->method == LS_ALTER_BY_ONLINE && p->ahead.in_place) {
+        ls_ctl_buf_add(sql, "ALGORITHM=INPLACE, LOCK=NONE, ");
+    }
     ls_alter_settings_add_clauses(r, sql);
-    ls_ctl_buf_add(sql, LS_STATEMENT_OWN_ALGORITHM "%s", p->algorithm);
+    if (!p->ahead.is_chosen) {
+        ls_ctl_buf_add(sql, LS_STATEMENT_OWN_ALGORITHM "%s", p->algorithm);
+    }
     return ok;
 }
 
-static bool execute(struct ls_alter_run *r, struct ls_alter_plan *p, const char *sql,
-                    struct ls_alter_instant *out)
+static bool refuses_algorithm(const struct ls_ctl_node *n)
+{
+    return n->error_number == ER_ALTER_OPERATION_NOT_SUPPORTED ||
+           n->error_number == ER_ALTER_OPERATION_NOT_SUPPORTED_REASON;
+}
+
+static bool execute_ahead(struct ls_alter_run *r, struct ls_alter_plan *p, const char *sql,
+                          struct ls_alter_plain *out)
+{
+    if (!ls_alter_use_plain_session(r)) {
+        return false;
+    }
+    enum ls_alter_built result = ls_alter_building_run(r, sql);
+    if (result == LS_ALTER_NOT_BUILT && p->without_lock && refuses_algorithm(r->node)) {
+        ls_ctl_say(LS_CTL_PLAIN, "The table does not allow what its empty copy did: %s",
+                   r->node->error);
+        p->without_lock = false;
+        p->method = LS_ALTER_UNDECIDED;
+        json_decref(p->ahead.locked);
+        p->ahead = (struct ls_alter_ahead){.may_build = true};
+        return ls_alter_prepare_session(r);
+    }
+    out->began = true;
+    out->changed = result == LS_ALTER_BUILT;
+    out->in_doubt = result == LS_ALTER_MAYBE_BUILT;
+    return out->changed || ls_alter_failed(r, WHAT);
+}
+
+static bool execute_instant(struct ls_alter_run *r, struct ls_alter_plan *p, const char *sql,
+                            struct ls_alter_plain *out)
 {
     struct ls_ctl_node *n = r->node;
 
@@ -167,8 +201,7 @@ static bool execute(struct ls_alter_run *r, struct ls_alter_plan *p, const char 
     if (out->changed) {
         return true;
     }
-    if (n->error_number == ER_ALTER_OPERATION_NOT_SUPPORTED ||
-        n->error_number == ER_ALTER_OPERATION_NOT_SUPPORTED_REASON) {
+    if (refuses_algorithm(n)) {
         p->algorithm = NULL;
         p->method = LS_ALTER_UNDECIDED;
         return true;
@@ -177,13 +210,14 @@ static bool execute(struct ls_alter_run *r, struct ls_alter_plan *p, const char 
     return ls_alter_failed(r, WHAT);
 }
 
-bool ls_alter_instant_make(struct ls_alter_run *r, struct ls_alter_plan *p,
-                           struct ls_alter_instant *out)
+bool ls_alter_plain_make(struct ls_alter_run *r, struct ls_alter_plan *p,
+                         struct ls_alter_plain *out)
 {
     LS_AUTO_BUF struct ls_ctl_buf sql = {0};
     LS_AUTO char *own_old = ls_alter_comparable_definition(r, r->table);
     LS_AUTO char **old = read_other_versions(r);
-    bool ok = own_old != NULL && write_statement(r, p, &sql) && execute(r, p, sql.text, out);
+    bool ok = own_old != NULL && write_statement(r, p, &sql) &&
+              (p->ahead.is_chosen ? execute_ahead : execute_instant)(r, p, sql.text, out);
 
     if (out->changed) {
         out->not_compared = json_array();
