@@ -1,6 +1,7 @@
 # The only server of a cluster dies in the middle of a DDL statement. Nobody else has its data, so it is founded
 # anew on them, as its grastate.dat allows, and runs the statement again.
 . "$(dirname "$0")/lib.sh"
+NODE_OPTIONS+="ddl.build_ahead=no;" # the long statement must keep its turn
 test_begin
 NODES=1
 must cluster_start 1

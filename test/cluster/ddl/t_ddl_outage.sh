@@ -1,6 +1,7 @@
 # All servers die in the middle of a DDL statement, which no storage engine undoes everywhere alike: one of
 # them runs it again, the others copy its data, and nobody has to be called.
 . "$(dirname "$0")/lib.sh"
+NODE_OPTIONS+="ddl.build_ahead=no;" # the long statement must keep its turn
 test_begin
 must cluster_start 3
 must sql 1 "CREATE DATABASE d"

@@ -1,5 +1,6 @@
 # A statement that changes the schema is killed while it waits for its turn: all nodes execute it, or none.
 . "$(dirname "$0")/lib.sh"
+NODE_OPTIONS+="ddl.build_ahead=no;" # the long statement must keep its turn
 test_begin
 must cluster_start 3
 must sql 1 "CREATE DATABASE d"
