@@ -1,0 +1,20 @@
+# On a server that cannot build a table ahead, doctor names that guarantee, and lockstepctl alter uses its own means.
+# shellcheck shell=bash source=test/cluster/lib.sh
+. "$(dirname "$0")/lib.sh"
+# shellcheck source=test/cluster/ctl.sh
+. "$(dirname "$0")/ctl.sh"
+# shellcheck source=test/cluster/ahead.sh
+. "$(dirname "$0")/ahead.sh"
+ahead_begin
+mkdir "$LS_WORK/bin"
+LC_ALL=C sed 's/_Z21wsrep_create_applierslb/_Z21wsrep_create_applier_lb/' "$(command -v mariadbd)" >"$LS_WORK/bin/mariadbd"
+chmod -R 755 "$LS_WORK/bin"
+PATH=$LS_WORK/bin:$PATH
+must cluster_start 1
+must rows_table m 100
+
+must ctl_exits 1 1 doctor --json
+expect "doctor says what is lost" ctl_said "build-ahead: a long ALTER TABLE stops all writes"
+expect "alter adds an index" ctl_exits 0 1 alter t.m "ADD INDEX wanted (n)" --json
+expect "  online, and not by a plain statement" ctl_json "j['method'] == 'online' and not j['built_ahead']"
+expect "  which is there" has wanted 1
