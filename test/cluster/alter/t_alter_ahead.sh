@@ -97,7 +97,7 @@ say "  a statement that blocks"
 slow 1 2 3
 sql 1 "ALTER IGNORE TABLE t.m FORCE, $BY_COPY" &
 blocker=$!
-says_why() { ctl_exits 1 2 status && ctl_said "blocks writes: .*not built ahead because it is an ALTER IGNORE"; }
+says_why() { ctl_exits 1 2 status && ctl_said "blocks writes: .*not built ahead because .*it is an ALTER IGNORE"; }
 expect "status says why" eventually says_why
 fast
 expect "  and it ends" wait "$blocker"
