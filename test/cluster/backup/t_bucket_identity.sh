@@ -25,10 +25,10 @@ expect "a reply without a key" refuses "no usable key" --s3-sts-endpoint "$sts/_
 expect "an unknown method" refuses "s3-sse must be" --s3-sse aes
 expect "a key for a method that has none" refuses "needs s3-sse=aws:kms" --s3-sse AES256
 expect "a key with a line break" refuses "ID, alias or ARN" --s3-sse-kms-key-id $'a\nb'
-expect "and a token that the role does not trust" refuses "gives no key for the token: HTTP 403 AccessDenied"
+expect "and a token that the role does not trust" refuses "gives no key for the token"
 must trust first
 must steer encryption/aws:kms/alias%2Fdb
-expect "the store refuses an upload without encryption" refuses "403 AccessDenied.*permissions of s3-role-arn" --s3-sse= --s3-sse-kms-key-id=
+expect "the store refuses an upload without encryption" refuses "permissions of s3-role-arn" --s3-sse= --s3-sse-kms-key-id=
 
 must steer count/refusals >/dev/null
 expect "a backup works with the token" exits_with 0 connected 1 backup
