@@ -11,10 +11,13 @@ RUN apt-get update && apt-get install -y --no-install-recommends git && scripts/
 
 FROM mariadb:${MARIADB}
 COPY --from=build /src/build/lockstep_*.deb /tmp/
-RUN apt-get update && apt-get install -y --no-install-recommends /tmp/lockstep_*.deb && \
-    rm -rf /tmp/lockstep_*.deb /var/lib/apt/lists/*
+# The Helm chart runs its proxy and its upgrade jobs from this image too.
+RUN apt-get update && apt-get install -y --no-install-recommends /tmp/lockstep_*.deb ca-certificates curl haproxy jq && \
+    rm -rf /tmp/lockstep_*.deb /var/lib/apt/lists/* && \
+    install -d -m 1777 /run/lockstep-container && install -d -o mysql -g mysql /var/lib/lockstep
 COPY scripts/examples/container/container.cnf /etc/mysql/mariadb.conf.d/62-container.cnf
-COPY scripts/examples/container/lockstep-entrypoint /usr/local/bin/
+COPY scripts/examples/container/lockstep-entrypoint scripts/examples/container/lockstep-service /usr/local/bin/
+COPY scripts/examples/container/libexec /usr/local/libexec/lockstep
 # The official entrypoint creates this account for mariadb-backup, which makes the copy for an SST.
 ENV MARIADB_MYSQL_LOCALHOST_USER=1 \
     MARIADB_MYSQL_LOCALHOST_GRANTS="RELOAD, PROCESS, LOCK TABLES, BINLOG MONITOR"

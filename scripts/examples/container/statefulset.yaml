@@ -31,6 +31,7 @@ metadata:
   name: db
 spec:
   maxUnavailable: 1
+  unhealthyPodEvictionPolicy: AlwaysAllow # so that pods which all crash can be replaced
   selector:
     matchLabels: {app: db}
 ---
@@ -105,6 +106,7 @@ spec:
           volumeMounts:
             # A subdirectory, because the server would take the volume's lost+found for a database.
             - {name: data, mountPath: /var/lib/mysql, subPath: mysql}
+            - {name: data, mountPath: /var/lib/lockstep, subPath: lockstep}
   volumeClaimTemplates:
     - metadata:
         name: data
