@@ -1,0 +1,36 @@
+{{- /* What the database nodes and the arbitrator share. */}}
+{{- $hosts := list }}
+{{- range until (int .Values.nodes) }}{{ $hosts = append $hosts (printf "%s-%d.%s-nodes" $.Release.Name . $.Release.Name) }}{{ end }}
+# Not in the pods' template, so that another number of nodes restarts no pod.
+apiVersion: v1
+kind: ConfigMap
+metadata: {{- include "lockstep.metadata" (list . "node" "-cluster") | nindent 2 }}
+data:
+  LOCKSTEP_CLUSTER_NAME: {{ print .Release.Name "." .Release.Namespace | quote }}
+  LOCKSTEP_NODES: {{ join "," $hosts }}
+  LOCKSTEP_BOOTSTRAP_EXPECT: {{ len $hosts | quote }}
+  {{- if .Values.arbitrator.enabled }}
+  LOCKSTEP_ARBITRATOR: {{ .Release.Name }}-arbitrator-0.{{ .Release.Name }}-nodes
+  {{- end }}
+  LOCKSTEP_TLS_DIR: /run/tls
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata: {{- include "lockstep.metadata" (list . "node" "") | nindent 2 }}
+spec:
+  maxUnavailable: 1
+  unhealthyPodEvictionPolicy: AlwaysAllow # so that pods which all crash can be replaced
+  selector: {{ include "lockstep.members" . }}
+{{- if .Values.networkPolicy }}
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata: {{- include "lockstep.metadata" (list . "node" "") | nindent 2 }}
+spec:
+  podSelector: {{ include "lockstep.members" . }}
+  ingress:
+    - ports: [{port: 3306}, {port: 9200}]
+    - ports: [{port: 4567}]
+      from:
+        - podSelector: {{ include "lockstep.members" . }}
+{{- end }}

@@ -1,0 +1,134 @@
+{{- $labels := include "lockstep.labels" (list . "node") }}
+{{- $hasStore := or .Values.backup.url .Values.restore.url }}
+# It has no permissions. A role in S3 can trust it.
+apiVersion: v1
+kind: ServiceAccount
+metadata: {{- include "lockstep.metadata" (list . "node" "") | nindent 2 }}
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata: {{- include "lockstep.metadata" (list . "node" "") | nindent 2 }}
+spec:
+  serviceName: {{ .Release.Name }}-nodes
+  replicas: {{ .Values.nodes }}
+  podManagementPolicy: Parallel # a single pod has no quorum, and would never become ready
+  updateStrategy: {type: OnDelete} # the job of upgrade.yaml replaces the pods
+  selector:
+    matchLabels: {{ $labels }}
+  template:
+    metadata:
+      labels: {{ $labels }}
+      annotations:
+        kubectl.kubernetes.io/default-container: mariadb
+        # In a ConfigMap, a wrong setting would also reach the pods that have not been replaced.
+        lockstep/options: {{ include "lockstep.optionFile" . | quote }}
+        {{- with .Values.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
+    spec:
+      {{- include "lockstep.memberPod" . | nindent 6 }}
+      serviceAccountName: {{ quote .Release.Name }}
+      terminationGracePeriodSeconds: 120
+      initContainers:
+        # The kubelet would create these for root.
+        - name: directories
+          {{- include "lockstep.container" . | nindent 10 }}
+          command: [mkdir, -p, /mnt/mysql, /mnt/lockstep]
+          resources: {{ toJson .Values.resources }}
+          volumeMounts:
+            - {name: data, mountPath: /mnt}
+      containers:
+        - name: mariadb
+          {{- include "lockstep.container" . | nindent 10 }}
+          resources: {{ toJson .Values.resources }}
+          envFrom:
+            - configMapRef: {name: {{ .Release.Name }}-cluster}
+          env:
+            - name: LOCKSTEP_NODE_ADDRESS
+              valueFrom:
+                fieldRef: {fieldPath: status.podIP}
+            - {name: LOCKSTEP_LINGER, value: "15"}
+            {{- /* With a binary log, the server_id is part of each GTID. */}}
+            {{- if not (pick .Values.settings "log_bin" "log-bin") }}
+            - {name: LOCKSTEP_SERVER_ID, value: ordinal}
+            {{- end }}
+            - {name: LOCKSTEP_SCRUB, value: {{ ternary "yes" "no" .Values.scrub.enabled | quote }}}
+            {{- with .Values.scrub.options }}
+            - {name: LOCKSTEP_SCRUB_OPTIONS, value: {{ join "\n" . | quote }}}
+            {{- end }}
+            {{- if .Values.backup.url }}
+            - {name: LOCKSTEP_BACKUP, value: {{ include "lockstep.backupArguments" . | quote }}}
+            {{- end }}
+            {{- if .Values.restore.url }}
+            - {name: LOCKSTEP_RESTORE, value: {{ include "lockstep.restoreArguments" . | quote }}}
+            {{- end }}
+            - {name: MARIADB_AUTO_UPGRADE, value: "1"}
+            - name: MARIADB_ROOT_PASSWORD
+              valueFrom:
+                secretKeyRef: {name: {{ include "lockstep.authSecret" . }}, key: root-password}
+            {{- with .Values.auth.database }}
+            - {name: LOCKSTEP_CREATE_MISSING, value: "yes"}
+            - {name: MARIADB_DATABASE, value: {{ quote . }}}
+            {{- end }}
+            {{- with .Values.auth.user }}
+            - {name: MARIADB_USER, value: {{ quote . }}}
+            - name: MARIADB_PASSWORD
+              valueFrom:
+                secretKeyRef: {name: {{ include "lockstep.authSecret" $ }}, key: password}
+            {{- end }}
+            {{- with .Values.extraEnv }}{{ toYaml . | nindent 12 }}{{ end }}
+          ports:
+            - {name: sql, containerPort: 3306}
+            - {name: replication, containerPort: 4567}
+            - {name: health, containerPort: 9200}
+          # No liveness probe: it would kill a node that waits for quorum or receives an SST.
+          readinessProbe:
+            httpGet: {path: /, port: health}
+            periodSeconds: 2
+            timeoutSeconds: 2
+            failureThreshold: 2
+          lifecycle:
+            preStop:
+              exec:
+                command: [sh, -c, "timeout 30 lockstepctl drain --yes --close --timeout 5 || true"]
+          volumeMounts:
+            - {name: data, mountPath: /var/lib/mysql, subPath: mysql}
+            - {name: data, mountPath: /var/lib/lockstep, subPath: lockstep}
+            - {name: options, mountPath: /etc/mysql/conf.d}
+            - {name: tls, mountPath: /run/tls}
+            - {name: socket, mountPath: /run/mysqld}
+            - {name: supervisor, mountPath: /run/lockstep-container}
+            - {name: tmp, mountPath: /tmp}
+            - {name: scratch, mountPath: /var/tmp}
+            {{- if $hasStore }}
+            - {name: s3, mountPath: /run/s3}
+            {{- end }}
+            {{- with .Values.extraVolumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
+      volumes:
+        - name: options
+          downwardAPI:
+            items:
+              - path: chart.cnf
+                fieldRef: {fieldPath: "metadata.annotations['lockstep/options']"}
+        - name: tls
+          secret: {secretName: {{ include "lockstep.tlsSecret" . }}, defaultMode: 0440}
+        - {name: socket, emptyDir: {}}
+        - {name: supervisor, emptyDir: {medium: Memory}}
+        - {name: tmp, emptyDir: {}}
+        - name: scratch
+          {{- .Values.scratchVolume | default (dict "emptyDir" dict) | toYaml | nindent 10 }}
+        {{- if $hasStore }}
+        {{- $s3 := .Values.s3 }}
+        - name: s3
+          projected:
+            defaultMode: 0440
+            sources:
+              {{- range $file, $secret := dict "credentials" $s3.credentialsSecret "archive.key" $s3.keySecret "ca.crt" $s3.caSecret }}
+              {{- if $secret }}
+              - secret: {name: {{ quote $secret }}, items: [{key: {{ $file }}, path: {{ $file }}}]}
+              {{- end }}
+              {{- end }}
+              {{- if $s3.webIdentity.roleArn }}
+              - serviceAccountToken: {path: token, audience: {{ quote $s3.webIdentity.audience }}}
+              {{- end }}
+        {{- end }}
+        {{- with .Values.extraVolumes }}{{ toYaml . | nindent 8 }}{{ end }}
+  volumeClaimTemplates: {{- include "lockstep.claim" (list . .Values.storage.size) | nindent 4 }}

@@ -1,0 +1,37 @@
+# Gives each pod its DNS name.
+apiVersion: v1
+kind: Service
+metadata: {{- include "lockstep.metadata" (list . "discovery" "-nodes") | nindent 2 }}
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true # after a full outage no pod is ready, and they must find each other
+  selector: {lockstep/member-of: {{ quote .Release.Name }}}
+  ports:
+    - {name: replication, port: 4567}
+    - {name: health, port: 9200, targetPort: health} # by name, which leaves the arbitrator out
+{{- range $suffix, $port := dict "" "writer" "-read" "readers" }}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  {{- include "lockstep.metadata" (list $ "proxy" $suffix) | nindent 2 }}
+  annotations: {{ toJson $.Values.service.annotations }}
+spec:
+  type: {{ $.Values.service.type }}
+  selector: {{ include "lockstep.labels" (list $ "proxy") }}
+  ports:
+    - {name: sql, port: 3306, targetPort: {{ $port }}}
+{{- end }}
+{{- range until (int .Values.nodes) }}
+---
+# An address that outlasts the pod. With the pod's own, the proxy would depend on how long DNS answers are cached.
+apiVersion: v1
+kind: Service
+metadata: {{- include "lockstep.metadata" (list $ "node" (printf "-%d" .)) | nindent 2 }}
+spec:
+  publishNotReadyAddresses: true
+  selector: {statefulset.kubernetes.io/pod-name: {{ $.Release.Name }}-{{ . }}}
+  ports:
+    - {name: sql, port: 3306}
+    - {name: health, port: 9200}
+{{- end }}
