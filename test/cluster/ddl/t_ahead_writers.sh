@@ -48,6 +48,7 @@ expect "max_statement_time ends a build" refused 1969 1 "SET max_statement_time 
 
 fast
 must sql 1 "UPDATE t.m SET s = id"
+must rows_alike "1 2 3"
 slow 3
 must ahead_launch 1 "ALTER TABLE t.m ADD UNIQUE never (s), ADD INDEX (v)"
 must wait_until 60 part_is 1 1 ready
