@@ -12,10 +12,13 @@ must sql 1 "CREATE DATABASE t; CREATE TABLE t.a (id INT PRIMARY KEY, n INT, b LO
 must exits_with 0 connected 1 backup "${store[@]}"
 must sql 1 "SET GLOBAL innodb_flush_log_at_timeout = 180" # the log keeps ten times this
 
-# About 60 MB, with a stream whose commit needs many earlier segments again.
+# About 60 MB, with a stream whose commit needs many earlier segments again, and an ALTER TABLE that is built ahead.
 updates() { for _ in $(seq "$1"); do echo "UPDATE t.a SET n = n + 1;"; done; }
 must client 1 <<<"$(updates 120) SET wsrep_trx_fragment_size = 1; BEGIN; $(updates 60) COMMIT; SET wsrep_trx_fragment_size = 0; $(updates 120)"
-must exits_with 0 on 1 archive "${store[@]}" --once
+must sql 1 "SET GLOBAL wsrep_provider_options = 'ddl.build_min_size=0'; ALTER TABLE t.a ADD built INT DEFAULT 7, FORCE; UPDATE t.a SET built = 8"
+last=$(status 1 wsrep_last_committed)
+is_complete() { exits_with 0 on 1 archive "${store[@]}" --once && exits_with 0 on 1 log --from "${store[@]}" --seqno "$last"; }
+must eventually is_complete
 
 mkdir "$LS_WORK/scratch"
 cat >"$LS_WORK/small_disk" <<SCRIPT
