@@ -22,7 +22,7 @@ expect "  with the directory of its socket" on 1 test -S /run/mariadbd/mysqld.so
 
 must on 2 install -d -o mysql /run/mariadbd /var/lib/mysql
 must server_up 2
-own=mine
+own=$(mktemp -u mineXXX)
 must query 2 "CREATE DATABASE $own; CREATE TABLE $own.t (id INT PRIMARY KEY)"
 must server_down 2
 expect "join is not misled by an empty /var/lib/mysql" runs 4 2 join "$(invitation 1)"

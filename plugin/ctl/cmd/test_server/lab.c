@@ -122,7 +122,8 @@ static void choose_ports(struct ls_lab *l)
 /* The long timeouts keep a busy machine, or the end of a lock wait, from deciding a check. */
 static void configure(struct ls_lab *l, int node, const char *settings, uint64_t name)
 {
-    static const char fixed[] = "skip-networking\n"
+    static const char fixed[] = "skip-ssl\n" /* MariaDB 11 would generate a key at each start */
+                                "skip-networking\n"
                                 "loose-performance-schema=OFF\n"
                                 "innodb-buffer-pool-size=32M\n"
                                 "innodb-log-file-size=8M\n"
