@@ -269,7 +269,7 @@ bool ls_clauses_have_parameter(const struct ls_sql_text *text)
 {
     struct ls_lexer s = ls_lexer_begin(text);
 
-    while (!ls_lexer_is_mark(&s, '?') && ls_lexer_next(&s)) {
+    while (!ls_lexer_is_parameter(&s) && ls_lexer_next(&s)) {
     }
     return s.kind != LS_SQL_END;
 }

@@ -226,6 +226,14 @@ bool ls_lexer_is_mark(const struct ls_lexer *s, char mark)
     return s->kind == LS_SQL_MARK && *s->at == mark;
 }
 
+bool ls_lexer_is_parameter(const struct ls_lexer *s)
+{
+    if ((s->sql_mode & LS_MODE_ORACLE) != 0 && ls_lexer_is_mark(s, ':')) {
+        return !ls_lexer_is(s, ": =|: ? ."); /* an assignment, or a trigger's :NEW.a */
+    }
+    return ls_lexer_is_mark(s, '?');
+}
+
 /* ---- names ---- */
 
 bool ls_lexer_is_name(const struct ls_lexer *s)

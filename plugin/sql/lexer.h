@@ -57,6 +57,9 @@ bool ls_lexer_seek(struct ls_lexer *s, const char *pattern);
 bool ls_lexer_seek_outer(struct ls_lexer *s, const char *pattern);
 
 bool ls_lexer_is_mark(const struct ls_lexer *s, char mark);
+
+/* Whether a parameter begins here: a question mark, or :1 or :name under sql_mode=ORACLE. */
+bool ls_lexer_is_parameter(const struct ls_lexer *s);
 /* Whether the token is a word or is quoted. */
 bool ls_lexer_is_name(const struct ls_lexer *s);
 /* Returns the token as a word without its quotes, to match a name against a pattern. */

@@ -167,7 +167,7 @@ bool ls_sql_needs_session(const struct ls_sql_text *text)
     }
     for (struct ls_lexer s = st.body; s.size > 0 && !(is_schedule && ls_lexer_is(&s, "DO"));
          ls_lexer_next(&s)) {
-        if (ls_lexer_is_mark(&s, '?') ||
+        if (ls_lexer_is_parameter(&s) ||
             (ls_sql_call_at(&s).traits & (LS_FN_UNREPEATABLE | LS_FN_SEEDED)) != 0) {
             return true;
         }
