@@ -21,6 +21,8 @@ COPY scripts/examples/container/libexec /usr/local/libexec/lockstep
 # The official entrypoint creates this account for mariadb-backup, which makes the copy for an SST.
 ENV MARIADB_MYSQL_LOCALHOST_USER=1 \
     MARIADB_MYSQL_LOCALHOST_GRANTS="RELOAD, PROCESS, LOCK TABLES, BINLOG MONITOR"
+# For the results of lockstepctl test-server. The home of mysql is the data directory, where a folder counts as a database.
+ENV XDG_STATE_HOME=/var/lib/lockstep/.state
 EXPOSE 3306 4444 4567 9200
 ENTRYPOINT ["lockstep-entrypoint"]
 CMD ["mariadbd"]
