@@ -17,6 +17,6 @@ expect "so does a renaming that was done before" restores 0
 
 must sql 2 "SET wsrep_on = OFF; DROP TABLE t.b"
 must sql 1 "ALTER TABLE IF EXISTS t.b RENAME TO t.c"
-seqno=$(status 1 wsrep_last_committed)
-expect "a restore stops if only one node lacked the table" restores 4
-expect "  at that statement, and at no earlier one" ctl_said "skip $seqno "
+expect "a node that lacked the table stops no restore" restores 0
+must node_start 3 --wsrep-new-cluster
+expect_same "  which has the tables of the backup's node" "a c" "$(sql 3 "SHOW TABLES FROM t" | xargs)"
