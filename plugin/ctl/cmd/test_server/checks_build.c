@@ -34,15 +34,25 @@ static void check_change(struct ls_lab *l, const char *statement)
     ls_lab_do(client, "DROP INDEX n ON built");
 }
 
+/* MariaDB 11 has a variable for each option. */
+static void set_min_size(struct ls_lab_session *s, long bytes)
+{
+    if (ls_lab_do(s, "SHOW VARIABLES LIKE 'wsrep_provider_ddl_build_min_size'")[0] != '\0') {
+        ls_lab_do(s, "SET GLOBAL wsrep_provider_ddl_build_min_size = %ld", bytes);
+    } else {
+        ls_lab_do(s, "SET GLOBAL wsrep_provider_options = 'ddl.build_min_size=%ld'", bytes);
+    }
+}
+
 void ls_lab_check_build_ahead(struct ls_lab *l)
 {
     struct ls_lab_session *s = ls_lab_open(l, 1);
 
     ls_lab_do(s, "CREATE TABLE built (id INT PRIMARY KEY, n INT)\n"
                  "INSERT INTO built VALUES (1, 1), (2, 2)\n"
-                 "CREATE TABLE beside (id SERIAL)\n"
-                 "SET GLOBAL wsrep_provider_options = 'ddl.build_min_size=0'");
+                 "CREATE TABLE beside (id SERIAL)");
+    set_min_size(s, 0);
     check_change(l, "ALTER TABLE built ADD INDEX (n), ALGORITHM=INPLACE");
     check_change(l, "ALTER TABLE built ADD INDEX (n), ALGORITHM=COPY");
-    ls_lab_do(s, "SET GLOBAL wsrep_provider_options = 'ddl.build_min_size=16M'");
+    set_min_size(s, 16L << 20);
 }

@@ -142,6 +142,7 @@ static void configure(struct ls_lab *l, int node, const char *settings, uint64_t
     LS_AUTO_BUF struct ls_ctl_buf b = {0};
     struct ls_error err;
 
+    ls_ctl_buf_add(&b, "[mariabackup]\nloose-skip-ssl\nloose-skip-ssl-verify-server-cert\n");
     ls_ctl_buf_add(&b, "[sst]\nsockopt=\",bind=127.0.0.1\"\n[mysqld]\n%s%s%s%s", fixed, settings,
                    l->place.as_root ? "user=root\n" : "",
                    l->place.has_plugin ? "plugin-load-add=lockstep_status\n" : "");
