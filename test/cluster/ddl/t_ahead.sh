@@ -31,3 +31,7 @@ done
 expect "no node has done the work in the order" all_were_built 1 2 3
 expect "the rows are equal" rows_alike "1 2 3"
 expect "nothing is left" is_tidy 1 2 3
+
+must sql 2 "SET wsrep_on = OFF, sql_log_bin = OFF; CREATE INDEX early ON t.k (k)"
+expect "an index that one node has already is no reason to cancel" sql 1 "CREATE INDEX early ON t.k (k)"
+expect "  and the nodes are then equal" defined_alike t.k 1 2 3

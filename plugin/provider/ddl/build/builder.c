@@ -3,7 +3,9 @@
 
 #include "plugin/provider/apply/context.h"
 #include "plugin/provider/ddl/build/work.h"
+#include "plugin/provider/ddl/rules/error_classes.h"
 #include "plugin/provider/mariadb/formats/rewrite.h"
+#include "plugin/provider/mariadb/formats/summary.h"
 #include "plugin/provider/mariadb/hooks/binlog.h"
 #include "plugin/provider/mariadb/hooks/exempt.h"
 #include "plugin/provider/mariadb/hooks/stored_position.h"
@@ -30,6 +32,7 @@ struct ls_build_job {
     struct ls_provider *provider;
     struct ls_build *build;
     struct ls_builder_call call;
+    bool has_worked;
     bool is_taken;  /* by a thread; under the provider's `lock`, like the next */
     int64_t second; /* the seqno at which it finishes; 0: not yet */
 };
@@ -92,6 +95,7 @@ static _Atomic uint64_t *begin(enum ls_build_way way)
 static void leave(bool stops_writers)
 {
     end_turn();
+    job->has_worked = true;
     ls_build_work_leave(job->provider, job->build, stops_writers);
 }
 
@@ -173,10 +177,21 @@ static struct ls_build_job *take_job(struct ls_provider *p)
     return found;
 }
 
+/* Whether the origin should cancel for this error. A statement in the order may have two kinds
+ * without consequence: that an object exists or is missing, and any in OPTIMIZE. If those come
+ * before the work, they are left to the second seqno. */
+static bool is_failure(const struct ls_build *b, unsigned error)
+{
+    const wsrep_buf_t *data = &job->call.data;
+
+    return error != 0 && error != ER_QUERY_INTERRUPTED && !atomic_load(&b->dropped) &&
+           (job->has_worked || !(ls_refusal_is_of_existence(error) ||
+                                 ls_summary_is(data->ptr, data->len, ls_statement_maintains)));
+}
+
 static void conclude(struct ls_provider *p, struct ls_build *b, unsigned error)
 {
-    const bool has_failed =
-        error != 0 && error != ER_QUERY_INTERRUPTED && !atomic_load(&b->dropped);
+    const bool has_failed = is_failure(b, error);
 
     ls_mutex_lock(&p->lock);
     const bool was_finished = job->second != 0;
