@@ -35,3 +35,10 @@ expect "nothing is left" is_tidy 1 2 3
 must sql 2 "SET wsrep_on = OFF, sql_log_bin = OFF; CREATE INDEX early ON t.k (k)"
 expect "an index that one node has already is no reason to cancel" sql 1 "CREATE INDEX early ON t.k (k)"
 expect "  and the nodes are then equal" defined_alike t.k 1 2 3
+
+# The parent loses the index of a foreign key. A copy of the child then fails at its rename, and InnoDB forgets that key.
+must sql 1 "USE t; CREATE TABLE p (k INT PRIMARY KEY); CREATE TABLE c (i INT PRIMARY KEY, k INT, FOREIGN KEY (k) REFERENCES p (k));
+    INSERT INTO p VALUES (1); INSERT INTO c VALUES (1, NULL); ALTER TABLE p DROP PRIMARY KEY, ADD id INT AUTO_INCREMENT UNIQUE"
+expect "a copy can fail in its last step" refused 1025 1 "ALTER TABLE t.c DROP PRIMARY KEY"
+sql 1 "INSERT INTO t.c VALUES (2, 1)" 2>/dev/null
+expect "  and leaves the nodes alike" tables_equal "1 2 3" t.c

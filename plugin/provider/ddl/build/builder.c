@@ -47,6 +47,17 @@ static bool present(struct ls_provider *p, const struct ls_builder_call *c, wsre
     return c->present(p, c->recv_ctx, c->handle, c->flags, &data, &c->meta, c->exit_loop);
 }
 
+/* Takes the statement's GTID, and stores its position. */
+static bool present_nothing(struct ls_provider *p, const struct ls_builder_call *c)
+{
+    size_t size = 0;
+    void *nothing = ls_rewrite_statement(c->data.ptr, c->data.len, LS_STATEMENT_NOTHING, &size);
+    const bool ok = present(p, c, (wsrep_buf_t){nothing, size});
+
+    free(nothing);
+    return ok;
+}
+
 static void await_news(struct ls_provider *p)
 {
     ls_cond_wait_until(&p->changed, &p->lock, ls_clock_us() + LS_BUILD_LOOK_US);
@@ -288,7 +299,6 @@ bool ls_builder_start(struct ls_provider *p, const struct ls_builder_call *call,
     const uint64_t before = fingerprint(p, &t->run);
     const bool has_begun = ls_build_work_obstacle(p, t->run.note) == NULL && prove_hook(p, *call) &&
                            hand_over(p, b, call);
-    size_t size = 0;
 
     if (!has_begun) {
         ls_builds_report(p, b, LS_PART_PLAIN);
@@ -298,11 +308,7 @@ bool ls_builder_start(struct ls_provider *p, const struct ls_builder_call *call,
         ls_fatal_diverge(p, "the server has completed a DDL statement that it was only to prepare");
         return false;
     }
-    void *nothing =
-        ls_rewrite_statement(call->data.ptr, call->data.len, LS_STATEMENT_NOTHING, &size);
-    const bool ok = present(p, call, has_begun ? no_events : (wsrep_buf_t){nothing, size});
-    free(nothing);
-    return ok;
+    return has_begun ? present(p, call, no_events) : present_nothing(p, call);
 }
 
 /* Returns whether a builder has taken its last step, and then its error. */
@@ -343,6 +349,11 @@ bool ls_builder_finish(struct ls_provider *p, const struct ls_builder_call *call
     const uint64_t now = fingerprint(p, &t->run);
     const bool is_known = before != LS_FINGERPRINT_NONE && now != LS_FINGERPRINT_NONE;
     ls_running_apply(t->run.seqno);
+    if (has_finished && ls_refusal_is_of_swap(error)) { /* the vote compares it with the origin's */
+        const bool is_stored = present_nothing(p, call);
+        t->watch.error = error;
+        return is_stored;
+    }
     if (!has_finished || (is_known ? now == before : error != 0)) {
         ls_info("This node has not built the table of the DDL statement with seqno %lld ahead, and "
                 "executes the whole statement now",

@@ -110,12 +110,12 @@ struct ls_ddl_ending ls_evidence_after(struct ls_provider *p, const struct ls_lo
     if (ls_refusal_is_of_function_body(e.error) && ls_accounts_may_have_changed()) {
         e.refused = false; /* OR REPLACE has dropped the old function, and does so on all nodes */
     }
+    const bool may_be_of_build = (t->flags & LS_WS_BUILT) != 0 && !ls_refusal_is_of_swap(e.error);
     const bool by_own_rows = ls_ddl_has_failed_by_own_rows(&t->run, e.error);
     e.incidental =
         ls_ddl_is_incidental(p, e.error) && !by_own_rows && !ls_session_creates_in_vain();
-    e.change = (e.refused || by_own_rows || (t->flags & LS_WS_BUILT) != 0) && held
-                   ? change_of(p, t)
-                   : LS_CHANGE_UNKNOWN;
+    e.change =
+        (e.refused || by_own_rows || may_be_of_build) && held ? change_of(p, t) : LS_CHANGE_UNKNOWN;
     e.by_own_rows = by_own_rows && e.change == LS_CHANGE_NOTHING;
     e.unsure = e.error == 0 && may_have_cleared_error(p, t);
     return e;

@@ -117,3 +117,8 @@ bool ls_refusal_misses_table(unsigned error)
 {
     return error == ER_NO_SUCH_TABLE || error == ER_VIEW_INVALID;
 }
+
+bool ls_refusal_is_of_swap(unsigned error)
+{
+    return error == 1025; /* ER_ERROR_ON_RENAME */
+}

@@ -23,4 +23,8 @@ bool ls_refusal_is_of_rows(unsigned error);
 /* The binary log forbids such a function, as it does on other nodes with the same settings. */
 bool ls_refusal_is_of_function_body(unsigned error);
 
+/* Whether an ALTER TABLE has failed to put its copy in place. InnoDB may then have forgotten
+ * foreign keys of the old table until its next start, although no file shows a change. */
+bool ls_refusal_is_of_swap(unsigned error);
+
 #endif
