@@ -53,11 +53,14 @@ enum ls_rc ls_timeline_check_newest(const char *dir, struct ls_error *err)
 
 enum ls_rc ls_timeline_check_end(const struct ls_history *h, int64_t reported, struct ls_error *err)
 {
-    if (h->open == 0 && h->seqno < reported) {
+    /* While an outcome is open, only the scout has come to the end. */
+    int64_t end = h->open != 0 ? ls_log_reader_pos(h->scout).seqno : h->seqno;
+
+    if (end < reported) {
         return ls_error_set(err, LS_E_CORRUPT,
                             "the log in %s is corrupt: it ends at seqno %" PRId64
                             ", but was archived up to %" PRId64,
-                            h->files.dir, h->seqno, reported);
+                            h->files.dir, end, reported);
     }
     return LS_OK;
 }
