@@ -55,9 +55,28 @@ static bool has_error(const struct ls_ending *e)
 
 /* ---- before the replay ---- */
 
+/* A range may have rows between its statements. */
+static enum ls_rc check_skip(const struct ls_rulings *r, const struct ls_transaction *t,
+                             struct ls_error *err)
+{
+    int64_t first, last;
+
+    for (size_t i = 0; i < r->skipped.count && (t->flags & LS_WS_ISOLATION) == 0; i++) {
+        if (ls_seqnos_parse(r->skipped.items[i], &first, &last) && first == t->seqno &&
+            last == first) {
+            return ls_error_set(err, LS_E_PROTO,
+                                "seqno %" PRId64 " changes rows, and --skip leaves out only DDL. "
+                                                 "To end before it, restore with --before %" PRId64,
+                                t->seqno, t->seqno);
+        }
+    }
+    return LS_OK;
+}
+
 enum ls_rc ls_ddl_outcomes_take(struct ls_ddl_outcomes *all, const struct ls_rulings *r,
                                 const struct ls_transaction *t, struct ls_error *err)
 {
+    LS_TRY(check_skip(r, t, err));
     if (is_listed(&r->accepted, t)) {
         return LS_OK;
     }
