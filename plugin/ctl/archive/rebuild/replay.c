@@ -6,6 +6,7 @@
 #include "plugin/ctl/archive/rebuild/delete_history.h"
 #include "plugin/ctl/archive/rebuild/event_status.h"
 #include "plugin/ctl/archive/rebuild/grantors.h"
+#include "plugin/ctl/archive/rebuild/remote_tables.h"
 #include "plugin/ctl/archive/rebuild/user_variables.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/binlog_statement.h"
@@ -28,7 +29,8 @@ struct replay {
 
 /* What is needed of a TOI statement's text. */
 struct statement {
-    bool is_barrier, grants, changes_event;
+    struct ls_ctl_node *node;
+    bool is_barrier, grants, changes_event, truncates_remote;
     struct ls_event_change event;
     struct ls_barrier barrier; /* without its digits */
     struct ls_query_session invoker;
@@ -87,6 +89,8 @@ static enum ls_rc read_statement(void *ctx, const struct ls_change *c, struct ls
         s->changes_event = ls_scheduled_read(&st, &s->event);
         s->excerpt->size = 0;
         ls_words_add_excerpt(s->excerpt, &sql, EXCERPT_SIZE);
+        return ls_remote_table_is_truncated(s->node, &st, c->db, s->invoker.client,
+                                            &s->truncates_remote, err);
     }
     return LS_OK;
 }
@@ -105,13 +109,19 @@ static enum ls_rc apply_statement(struct replay *r, struct ls_error *err)
 {
     const struct ls_transaction *t = r->transaction;
     LS_AUTO_BUF struct ls_ctl_buf excerpt = {0};
-    struct statement s = {.excerpt = &excerpt};
+    struct statement s = {.node = r->node, .excerpt = &excerpt};
     struct ls_feed_answer answer;
 
     LS_TRY(ls_changes_each(r->history, read_statement, &s, err));
     LS_TRY(set_granting(r, s.grants, err));
     if (s.is_barrier) {
         return s.barrier.kind == LS_BARRIER_REPAIR ? repeat_repair(r, s.barrier.id, err) : LS_OK;
+    }
+    if (s.truncates_remote) {
+        ls_ctl_warn("Seqno %" PRId64
+                    " (%s) is left out: that table's rows are not in this database",
+                    t->seqno, ls_ctl_buf_text(&excerpt));
+        return LS_OK;
     }
     if (t->premise_query != NULL) {
         LS_TRY(ls_feeder_drain(r->server->feeder, err));
