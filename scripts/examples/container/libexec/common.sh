@@ -21,13 +21,15 @@ as_mysql() { if [ "$EUID" = 0 ]; then gosu mysql "$@"; else "$@"; fi; }
 # lines_into ARRAY TEXT: one element for each line that is not empty.
 lines_into() { mapfile -t "$1" < <(grep . <<<"$2"); }
 
-# official NAME: a variable of the official image, in any of its spellings.
+# official VARIABLE NAME: gives it the value of the official image's variable, in any of its spellings. As in the official entrypoint,
+# a final newline counts in the environment, but not in a file.
 official() {
     local variable file
-    for variable in "MARIADB_$1" "MYSQL_$1"; do
+    printf -v "$1" %s ''
+    for variable in "MARIADB_$2" "MYSQL_$2"; do
         file=${variable}_FILE
-        [ -z "${!variable:-}" ] || { printf %s "${!variable}" && return; }
-        [ -z "${!file:-}" ] || { cat "${!file}" && return; }
+        [ -z "${!variable:-}" ] || { printf -v "$1" %s "${!variable}" && return; }
+        [ -z "${!file:-}" ] || { printf -v "$1" %s "$(cat "${!file}")" && return; }
     done
 }
 
@@ -45,11 +47,4 @@ on_new_certificates() {
             loaded=$now
         fi
     done
-}
-
-# An SST does not copy this file. Where it is missing, MARIADB_AUTO_UPGRADE makes the official entrypoint give the account
-# `healthcheck` a new password with replication off, so that the nodes' accounts would differ.
-keep_health_check_account() {
-    [ ! -e "$1/mysql/wsrep_cluster.frm" ] || [ -e "$1/.my-healthcheck.cnf" ] ||
-        echo "# The password of the account healthcheck is only on the node that created it." >"$1/.my-healthcheck.cnf"
 }
