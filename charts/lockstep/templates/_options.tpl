@@ -17,7 +17,9 @@ wsrep_provider_options = {{ join ";" $options | quote }}
 ssl_key = /run/tls/tls.key
 ssl_cert = /run/tls/tls.crt
 ssl_ca = /run/tls/ca.crt
-{{- range $name, $value := .Values.settings }}
+{{- /* The last line counts, so the names of values.yaml come before a user's other spelling of them. */}}
+{{- range $name := keys .Values.settings | sortAlpha | concat (list "innodb_buffer_pool_size" "wsrep_slave_threads") | uniq }}
+{{- $value := index $.Values.settings $name }}
 {{- if kindIs "bool" $value }}
 {{ $name }} = {{ ternary "ON" "OFF" $value }}
 {{- else if not (kindIs "invalid" $value) }}

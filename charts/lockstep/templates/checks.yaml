@@ -2,6 +2,13 @@
 {{- if not (regexMatch "^[a-z][a-z0-9-]{0,39}$" .Release.Name) }}
 {{- fail "The release's name must begin with a letter, and have at most 40 letters, digits and hyphens" }}
 {{- end }}
+{{- /* Helm would adopt such an object and report success, and Kubernetes would then delete it. */}}
+{{- range $suffix, $kind := dict "" "StatefulSet" "-arbitrator" "StatefulSet" "-proxy" "Deployment" }}
+{{- $name := print $.Release.Name $suffix }}
+{{- if ((lookup "apps/v1" $kind $.Release.Namespace $name).metadata).deletionTimestamp }}
+{{- fail (printf "The former %s %s is still being deleted. Repeat this command when its pods are gone" $kind $name) }}
+{{- end }}
+{{- end }}
 {{- with .Values }}
 {{- if and (eq (int .nodes) 2) (not .arbitrator.enabled) }}
 {{- fail "Two nodes lose quorum when either fails. Set arbitrator.enabled=true, or nodes=3" }}
@@ -12,7 +19,10 @@
 {{- if and .auth.user (not .auth.database) }}
 {{- fail "auth.user needs auth.database" }}
 {{- end }}
-{{- range $name, $_ := .settings }}
+{{- range $name, $value := .settings }}
+{{- if and (regexMatch "^log.bin$" $name) (kindIs "bool" $value) }}
+{{- fail (printf "settings.%s is the name of a file, so even `false` would turn the binary log on. Give a name such as binlog, or null" $name) }}
+{{- end }}
 {{- if regexMatch "^(loose.)?(datadir|port|socket|wsrep.(on|new.cluster|provider.options|(cluster|node).(name|address)))$" (lower $name) }}
 {{- fail (printf "The chart itself sets %s. Remove it from settings; provider options go into providerOptions" $name) }}
 {{- end }}
