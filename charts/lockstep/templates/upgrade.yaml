@@ -15,9 +15,10 @@ kind: Role
 metadata: {{- $metadata }}
 rules:
   - {apiGroups: [apps], resources: [statefulsets], verbs: [list]}
-  - {apiGroups: [""], resources: [pods], verbs: [list]}
+  - {apiGroups: [""], resources: [pods, persistentvolumeclaims], verbs: [list]}
   - {apiGroups: [""], resources: [pods/eviction], verbs: [create], resourceNames: {{ toJson $pods }}}
-  - {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [delete], resourceNames: [data-{{ rest $pods | join ", data-" }}]}
+  - {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [patch], resourceNames: [data-{{ rest $pods | initial | join ", data-" }}]}
+  - {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [delete], resourceNames: [data-{{ last $pods }}]}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

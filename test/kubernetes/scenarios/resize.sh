@@ -22,6 +22,11 @@ expect "a node that returns at a new address and the arbitrator are a quorum" wr
 must in_pod db-1 lockstep-service start mariadb
 must is_healthy 2
 
+expect_same "the removed nodes' claims stay" "data-db-2 data-db-3" "$(field '{.items[*].metadata.name}' pvc --selector lockstep/removed)"
+expect "and db-2 cannot return with its own" fails upgrade --set nodes=3,arbitrator.enabled=false
+expect "the job's advice works" quietly client sh -c "$(kubectl logs job/db-upgrade | cut -d "'" -f 2)"
+must quietly guide lockstep/removed
+
 mark
 expect "the way back to three nodes ends" quietly upgrade --set nodes=3,arbitrator.enabled=false
 expect_same "with a new db-2" "db-0 db-1 db-2" "$(members)"
