@@ -66,7 +66,7 @@ static enum ls_rc check_skip(const struct ls_rulings *r, const struct ls_transac
             last == first) {
             return ls_error_set(err, LS_E_PROTO,
                                 "seqno %" PRId64 " changes rows, and --skip leaves out only DDL. "
-                                                 "To end before it, restore with --before %" PRId64,
+                                "To end before it, restore with --before %" PRId64,
                                 t->seqno, t->seqno);
         }
     }
