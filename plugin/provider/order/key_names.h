@@ -29,7 +29,7 @@ struct ls_key_name {
 void ls_key_names_add(struct ls_key_names *k, size_t position, const struct ls_key_name *name);
 /* The key that made the entry at this position; valid until k changes. */
 struct ls_key_name ls_key_names_find(const struct ls_key_names *k, size_t position);
-/* Keeps a little memory for the next transaction. */
+/* Keeps a little memory for the next fragment. */
 void ls_key_names_reset(struct ls_key_names *k);
 void ls_key_names_free(struct ls_key_names *k);
 

@@ -161,7 +161,6 @@ void ls_trx_table_destroy(struct ls_trx_table *t)
         for (int b = 0; b < LS_TRX_BUCKETS; b++) {
             chain_free(s->buckets[b]);
         }
-        chain_free(s->spare);
         ls_mutex_destroy(&s->lock);
     }
 }
@@ -184,23 +183,6 @@ struct ls_trx *ls_trx_find(struct ls_trx_table *t, uint64_t id)
     return trx;
 }
 
-static struct ls_trx *trx_alloc(void)
-{
-    struct ls_trx *trx = calloc(1, sizeof(*trx));
-    if (trx == NULL) {
-        return NULL;
-    }
-    trx->builder = ls_ws_builder_create();
-    if (trx->builder == NULL) {
-        free(trx);
-        return NULL;
-    }
-    ls_mutex_init(&trx->lock);
-    ls_cond_init(&trx->cond);
-    trx->kind = LS_HANDLE_LOCAL;
-    return trx;
-}
-
 static void forget_writeset(struct ls_trx *trx)
 {
     trx->fragment = false;
@@ -217,27 +199,27 @@ static void forget_writeset(struct ls_trx *trx)
     memset(&trx->sub, 0, sizeof(trx->sub));
 }
 
-static void trx_renew(struct ls_trx *trx, uint64_t id)
+static struct ls_trx *trx_alloc(uint64_t id)
 {
-    trx->id = id;
-    trx->conn = UINT64_MAX;
-    trx->connection = NULL;
-    trx->given_up = false;
-    trx->state = LS_TRX_EXECUTING;
-    trx->aborted = false;
-    trx->streaming = false;
-    trx->stranded = false;
-    trx->fenced = false;
-    trx->has_hashed = false;
-    trx->hashed_rows = 0;
-    trx->sequence = 0;
-    trx->scan_seen = INT64_MAX;
-    trx->session = NULL;
-    trx->lost_fragments = false;
-    trx->sent_size = 0;
-    trx->taken_back = false;
-    trx->append_rc = LS_OK;
+    struct ls_trx *trx = malloc(sizeof(*trx));
+    if (trx == NULL) {
+        return NULL;
+    }
+    *trx = (struct ls_trx){.kind = LS_HANDLE_LOCAL,
+                           .id = id,
+                           .conn = UINT64_MAX,
+                           .state = LS_TRX_EXECUTING,
+                           .append_rc = LS_OK,
+                           .scan_seen = INT64_MAX,
+                           .builder = ls_ws_builder_create()};
+    if (trx->builder == NULL) {
+        free(trx);
+        return NULL;
+    }
+    ls_mutex_init(&trx->lock);
+    ls_cond_init(&trx->cond);
     forget_writeset(trx);
+    return trx;
 }
 
 void ls_trx_run_on(struct ls_trx *trx, void *connection)
@@ -275,22 +257,16 @@ void ls_trx_next_fragment(struct ls_trx *trx)
 struct ls_trx *ls_trx_create(struct ls_trx_table *t, uint64_t id)
 {
     struct ls_trx_shard *s = shard_of(t, id);
+    struct ls_trx *trx = trx_alloc(id);
 
+    if (trx == NULL) {
+        return NULL;
+    }
     ls_mutex_lock(&s->lock);
-    struct ls_trx *trx = s->spare;
-    if (trx != NULL) {
-        s->spare = trx->hash_next;
-        s->spare_count--;
-    } else {
-        trx = trx_alloc();
-    }
-    if (trx != NULL) {
-        struct ls_trx **b = bucket_of(s, id);
-        trx_renew(trx, id);
-        trx->hash_next = *b;
-        *b = trx;
-        atomic_fetch_add(&t->count, 1);
-    }
+    struct ls_trx **bucket = bucket_of(s, id);
+    trx->hash_next = *bucket;
+    *bucket = trx;
+    atomic_fetch_add(&t->count, 1);
     ls_mutex_unlock(&s->lock);
     return trx;
 }
@@ -300,8 +276,6 @@ void ls_trx_remove(struct ls_trx_table *t, struct ls_trx *trx)
     struct ls_trx_shard *s = shard_of(t, trx->id);
 
     LS_ASSERT(!trx->is_pending);
-    ls_ws_builder_reset(trx->builder);
-    ls_key_names_reset(&trx->key_names);
     ls_mutex_lock(&s->lock);
     struct ls_trx **link = bucket_of(s, trx->id);
     while (*link != NULL && *link != trx) {
@@ -310,16 +284,8 @@ void ls_trx_remove(struct ls_trx_table *t, struct ls_trx *trx)
     LS_ASSERT(*link == trx);
     *link = trx->hash_next;
     atomic_fetch_sub(&t->count, 1);
-    bool keep = s->spare_count < LS_TRX_SPARE;
-    if (keep) {
-        trx->hash_next = s->spare;
-        s->spare = trx;
-        s->spare_count++;
-    }
     ls_mutex_unlock(&s->lock);
-    if (!keep) {
-        trx_free(trx);
-    }
+    trx_free(trx);
 }
 
 uint32_t ls_trx_count(struct ls_trx_table *t)

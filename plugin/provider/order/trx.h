@@ -156,13 +156,10 @@ void ls_trx_next_fragment(struct ls_trx *trx);
 
 #define LS_TRX_SHARDS 64
 #define LS_TRX_BUCKETS 64 /* per shard */
-#define LS_TRX_SPARE 16   /* contexts kept for reuse, per shard */
 
 struct ls_trx_shard {
     ls_mutex lock;
     struct ls_trx *buckets[LS_TRX_BUCKETS];
-    struct ls_trx *spare;
-    uint32_t spare_count;
 };
 
 struct ls_trx_table {
@@ -176,6 +173,7 @@ void ls_trx_table_destroy(struct ls_trx_table *t);
 struct ls_trx *ls_trx_find(struct ls_trx_table *t, uint64_t id);
 /* NULL when memory is short. */
 struct ls_trx *ls_trx_create(struct ls_trx_table *t, uint64_t id);
+/* Frees it. */
 void ls_trx_remove(struct ls_trx_table *t, struct ls_trx *trx);
 uint32_t ls_trx_count(struct ls_trx_table *t);
 /* Runs fn on the transaction with this id under the shard's lock, so that it cannot be removed

@@ -4,6 +4,7 @@
 #include "plugin/provider/order/pending.h"
 #include "plugin/provider/order/trx.h"
 
+#include <malloc.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -126,7 +127,7 @@ static void test_table(void **state)
         struct ls_trx *t = ls_trx_find(&f->table, id);
         assert_int_equal(t->id, id);
         assert_int_equal(t->state, LS_TRX_EXECUTING);
-        t->state = LS_TRX_COMMITTED; /* must not show through when the context is used again */
+        t->state = LS_TRX_COMMITTED; /* must not show through when the id is used again */
         ls_trx_remove(&f->table, t);
     }
     assert_null(ls_trx_find(&f->table, 1000));
@@ -136,6 +137,20 @@ static void test_table(void **state)
     struct ls_trx *again = ls_trx_create(&f->table, 1000);
     assert_int_equal(again->state, LS_TRX_EXECUTING);
     ls_trx_remove(&f->table, again);
+}
+
+static void test_ended_transactions_keep_no_memory(void **state)
+{
+    static const uint8_t rows[32 * 1024];
+    struct fixture *f = *state;
+    const size_t before = mallinfo2().uordblks;
+
+    for (uint64_t id = 1000; id < 1000 + LS_TRX_SHARDS; id++) {
+        struct ls_trx *t = ls_trx_create(&f->table, id);
+        assert_int_equal(ls_ws_add_data(t->builder, rows, sizeof(rows), true), LS_OK);
+        ls_trx_remove(&f->table, t);
+    }
+    assert_true(mallinfo2().uordblks < before + sizeof(rows));
 }
 
 static void test_pending_limit(void **state)
@@ -174,6 +189,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_abort_in_every_state, set_up, tear_down),
         cmocka_unit_test_setup_teardown(test_verdicts, set_up, tear_down),
         cmocka_unit_test_setup_teardown(test_table, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(test_ended_transactions_keep_no_memory, set_up, tear_down),
         cmocka_unit_test_setup_teardown(test_pending_limit, set_up, tear_down),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
