@@ -119,33 +119,21 @@ static void add_own(void *ctx, const char *name, const char *value)
     add_alias(ctx, name, value);
 }
 
-static void add_status(struct ls_health_sample *out, const struct lockstep_status *status)
-{
-    for (size_t i = 0; i < status->count; i++) {
-        add_own(out, status->vars[i].name, status->vars[i].value);
-    }
-}
-
 /* starting: not NULL for the early endpoint. */
 static void ask(void *starting, struct ls_health_sample *out)
 {
-    static __thread struct lockstep_status status;
-
-    if (status_read(&status) != 0 || status_each_variable(add_variable, out) != 0) {
+    if (status_each_variable(add_variable, out) != 0 || status_each_value(add_own, out) != 0) {
         ls_health_sample_fail(
             out,
             "the server has not loaded the Lockstep provider: check wsrep_provider and wsrep_on");
         return;
     }
-    add_status(out, &status);
     if (starting != NULL) {
         ls_health_sample_add(out, LS_STATUS_STARTING, "ON");
     } else {
         add_server(out);
     }
-    if (status_read_more(&status) == 0) {
-        add_status(out, &status);
-    }
+    status_each_further_value(add_own, out);
     status_each_row(LOCKSTEP_ROWS_MEMBERS, add_own, out);
     status_each_row(LOCKSTEP_ROWS_EVENTS, add_own, out);
     endpoint_announce();

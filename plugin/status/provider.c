@@ -3,6 +3,7 @@
 
 #include <dlfcn.h>
 #include <link.h>
+#include <stdlib.h>
 #include <string.h>
 
 /* Paths of what is loaded, one behind the other, each with its NUL. */
@@ -44,33 +45,19 @@ static int ask_one(const char *path, const char *symbol, int (*use)(void *fn, vo
 
 static int ask(const char *symbol, int (*use)(void *fn, void *ctx), void *ctx)
 {
-    static __thread struct paths paths;
+    struct paths *paths = malloc(sizeof(*paths));
     int rc = -1;
 
-    paths.used = 0;
-    dl_iterate_phdr(note_path, &paths);
-    for (size_t at = 0; at < paths.used && rc != 0; at += strlen(paths.text + at) + 1) {
-        rc = ask_one(paths.text + at, symbol, use, ctx);
+    if (paths == NULL) {
+        return -1;
     }
+    paths->used = 0;
+    dl_iterate_phdr(note_path, paths);
+    for (size_t at = 0; at < paths->used && rc != 0; at += strlen(paths->text + at) + 1) {
+        rc = ask_one(paths->text + at, symbol, use, ctx);
+    }
+    free(paths);
     return rc;
-}
-
-static int use_status(void *fn, void *ctx)
-{
-    lockstep_status_fn read = NULL;
-
-    memcpy(&read, &fn, sizeof(fn));
-    return read(ctx);
-}
-
-int status_read(struct lockstep_status *out)
-{
-    return ask(LOCKSTEP_STATUS_SYMBOL, use_status, out);
-}
-
-int status_read_more(struct lockstep_status *out)
-{
-    return ask(LOCKSTEP_MORE_STATUS_SYMBOL, use_status, out);
 }
 
 struct each {
@@ -78,6 +65,35 @@ struct each {
     void *ctx;
     enum lockstep_rows which;
 };
+
+static int use_status(void *fn, void *ctx)
+{
+    const struct each *each = ctx;
+    struct lockstep_status *status = calloc(1, sizeof(*status));
+    lockstep_status_fn read = NULL;
+
+    memcpy(&read, &fn, sizeof(fn));
+    const int rc = status != NULL ? read(status) : -1;
+    for (size_t i = 0; rc == 0 && i < status->count; i++) {
+        each->fn(each->ctx, status->vars[i].name, status->vars[i].value);
+    }
+    free(status);
+    return rc;
+}
+
+int status_each_value(void (*fn)(void *ctx, const char *name, const char *value), void *ctx)
+{
+    struct each each = {.fn = fn, .ctx = ctx};
+
+    return ask(LOCKSTEP_STATUS_SYMBOL, use_status, &each);
+}
+
+int status_each_further_value(void (*fn)(void *ctx, const char *name, const char *value), void *ctx)
+{
+    struct each each = {.fn = fn, .ctx = ctx};
+
+    return ask(LOCKSTEP_MORE_STATUS_SYMBOL, use_status, &each);
+}
 
 static int use_variables(void *fn, void *ctx)
 {

@@ -6,9 +6,11 @@
 #include "plugin/provider/stats/export.h"
 
 /* As lockstep_status_fn and lockstep_variables_fn; -1 also while no provider of ours is loaded. */
-int status_read(struct lockstep_status *out);
-int status_read_more(struct lockstep_status *out); /* the rest; -1 with an older provider too */
+int status_each_value(void (*fn)(void *ctx, const char *name, const char *value), void *ctx);
 int status_each_variable(void (*fn)(void *ctx, const char *name, const char *value), void *ctx);
+/* The values of LOCKSTEP_MORE_STATUS_SYMBOL; -1 with an older provider too. */
+int status_each_further_value(void (*fn)(void *ctx, const char *name, const char *value),
+                              void *ctx);
 /* As lockstep_rows_fn and lockstep_health_port_fn; -1 with an older provider too. */
 int status_each_row(enum lockstep_rows which,
                     void (*fn)(void *ctx, const char *name, const char *value), void *ctx);

@@ -12,29 +12,19 @@
 #include <mysql/plugin.h>
 #include <mysqld_error.h>
 #include <stdio.h>
-#include <string.h>
 
 /* The server exports these functions of its plugin interface. The headers would call them through
  * tables that only libmysqlservices.a declares, and not every distribution ships that. */
+#undef thd_calloc
 #undef thd_strdup
 #undef my_printf_error
+void *thd_calloc(MYSQL_THD thd, size_t size);
 char *thd_strdup(MYSQL_THD thd, const char *text);
 void my_printf_error(unsigned number, const char *format, unsigned long flags, ...);
 
 #define ROWS_MAX (2 * LOCKSTEP_STATUS_VARS + 3 * LOCKSTEP_ROWS_MAX)
 
-static struct st_mysql_show_var *add_rows(struct st_mysql_show_var *row,
-                                          const struct lockstep_status *status)
-{
-    for (size_t i = 0; i < status->count; i++, row++) {
-        row->name = status->vars[i].name;
-        row->value = (void *)status->vars[i].value;
-        row->type = SHOW_CHAR;
-    }
-    return row;
-}
-
-/* The rows that one statement shows. Their texts are in the statement's memory. */
+/* The rows that one statement shows. They and their texts are in the statement's memory. */
 struct list {
     MYSQL_THD thd;
     struct st_mysql_show_var *next, *end;
@@ -64,30 +54,27 @@ static void add_long_lists(struct list *l)
 static int show_all(MYSQL_THD thd, struct st_mysql_show_var *var, void *buf,
                     struct system_status_var *totals, enum enum_var_type scope)
 {
-    /* Read by the same thread before it asks again. */
-    static __thread struct lockstep_status status[2];
-    static __thread struct st_mysql_show_var rows[ROWS_MAX + 1];
-    struct st_mysql_show_var *next = rows;
+    static struct st_mysql_show_var no_rows[1];
+    MYSQL_THD reader = reader_connection();
+    MYSQL_THD owner = reader != NULL ? reader : thd;
+    struct st_mysql_show_var *rows =
+        owner != NULL ? thd_calloc(owner, (ROWS_MAX + 1) * sizeof(*rows)) : NULL;
 
     (void)buf;
     (void)totals;
-    memset(rows, 0, sizeof(rows));
-    if (status_read(&status[0]) == 0) {
-        next = add_rows(next, &status[0]);
-    }
-    if (status_read_more(&status[1]) == 0) {
-        next = add_rows(next, &status[1]);
-    }
-    struct list list = {reader_connection(), next, rows + ROWS_MAX};
-    if (list.thd != NULL) {
+    if (rows != NULL) {
+        struct list list = {owner, rows, rows + ROWS_MAX};
+
+        status_each_value(add_list_row, &list);
+        status_each_further_value(add_list_row, &list);
         status_each_row(LOCKSTEP_ROWS_MEMBERS, add_list_row, &list);
-        if (thd == list.thd && scope != SHOW_OPT_GLOBAL && !reader_shows_status(thd)) {
+        if (thd == reader && scope != SHOW_OPT_GLOBAL && !reader_shows_status(thd)) {
             add_long_lists(&list);
         }
     }
     endpoint_announce();
     var->type = SHOW_ARRAY;
-    var->value = (char *)rows;
+    var->value = rows != NULL ? rows : no_rows;
     return 0;
 }
 

@@ -19,7 +19,8 @@ static struct st_maria_plugin built_in = {.type = MYSQL_STORAGE_ENGINE_PLUGIN, .
 
 EXPORTED struct st_maria_plugin *mysql_mandatory_plugins[] = {&built_in, NULL};
 EXPORTED char server_version[] = "5.7.99"; /* as the option --version leaves it */
-/* The plugin is only loaded, so it calls neither. */
+/* The plugin is only loaded, so it calls none of these. */
+EXPORTED char unused[2] __asm__("thd_calloc");
 EXPORTED char never_called[2] __asm__("thd_strdup"), nor_this[2] __asm__("my_printf_error");
 
 static int version_in(int server)
