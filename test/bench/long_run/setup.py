@@ -1,13 +1,18 @@
 """Sets up the lifecycle test's cluster, bounds what MariaDB itself keeps, and starts every long-lived process."""
+import contextlib
 import ctypes
 import os
 from pathlib import Path
 
+import pymysql
+
 from lifecycle import install
+from lifecycle.base import CLIENT_BOUND
 from lifecycle.edge import PASSWORD, STORE_PORT
 from lifecycle.host import NODE_FILE, OPTIONS, Host
 from lifecycle.plan import SETTINGS as LIFECYCLE_SETTINGS
 from lifecycle.world import World
+from sqlgen.node import query
 
 LOG_SIZE = "12M"
 SETTINGS = {**LIFECYCLE_SETTINGS, "arbitrators": 1, "archive": "s3", "flush": 1, "profile": "log_key",
@@ -26,6 +31,8 @@ SCHEMA = ("USE shop",
           "CREATE TABLE bulk (id INT PRIMARY KEY, body MEDIUMBLOB)",
           f"CREATE USER lockstep_health@localhost IDENTIFIED BY '{PASSWORD}'")
 CLONE_NEWNET = 0x40000000
+POOL_SESSIONS = 60  # more than the run's clients, appliers and InnoDB's purge tasks
+POOL_LOOKUPS = 90  # at 100, a session gives its objects back
 
 
 def turn_off_malloc_caches(world: World) -> None:
@@ -33,6 +40,7 @@ def turn_off_malloc_caches(world: World) -> None:
     for host in world.hosts:
         host.environment.append("GLIBC_TUNABLES=glibc.malloc.tcache_count=0:glibc.malloc.arena_max=1"
                                 ":glibc.malloc.mmap_threshold=131072")
+        host.environment.append("LONG_RUN_EXACT_MEMORY=1")  # for heap.c
 
 
 def prepare_hosts(world: World) -> None:
@@ -61,6 +69,17 @@ def fill_buffer_pool(host: Host) -> None:
               "SELECT REPEAT(\"x\", 7000) x FROM seq_1_to_5000'")
 
 
+def fill_lock_pools(host: Host) -> None:
+    """Each of MariaDB's sessions holds back up to 100 freed metadata locks, and as many table cache entries.
+    A lookup of a missing table frees one of each, and the session's end puts them into the server's pools."""
+    with contextlib.ExitStack() as sessions:
+        for _ in range(POOL_SESSIONS):
+            connection = sessions.enter_context(host.node.connect(CLIENT_BOUND))
+            for _ in range(POOL_LOOKUPS):
+                with contextlib.suppress(pymysql.ProgrammingError):
+                    query(connection, "SELECT 1 FROM shop.missing")
+
+
 def start_health_daemon(host: Host) -> None:
     host.path("/etc/lockstep/health.password").write_text(PASSWORD + "\n")
     with host.path("/etc/lockstep/health.conf").open("a") as file:
@@ -84,6 +103,7 @@ def set_up(world: World, build: Path) -> None:
     first.sql(*SCHEMA)
     for host in world.nodes():
         fill_buffer_pool(host)
+        fill_lock_pools(host)
         start_health_daemon(host)
     for name, line in FOLLOWERS.items():
         first.must(f"setsid -f lockstepctl {line} >/root/{name}.out 2>/var/log/lockstep-{name}.log")
