@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/random.h>
 #include <unistd.h>
 
 #include <cmocka.h>
@@ -383,6 +384,9 @@ static void test_slow_reader(void **state)
     assert_connected(a, slow);
     assert_connected(a, fast);
     for (int i = 0; i < 200 && rc == LS_OK; i++) {
+        /* Between sites, zeros would be compressed and never fill the queue. */
+        assert_int_equal(getrandom(data, e.size, 0), e.size);
+        e = entry_of(1, data, e.size);
         rc = node_send(a, slow, &msg, &payload);
     }
     assert_int_equal(rc, LS_E_BUSY);
