@@ -198,11 +198,13 @@ node_prepare() {
     server_owns "$dir"
 }
 
-# An address or undefined-behaviour sanitizer in the provider wants its runtime loaded first.
+# An address or undefined-behaviour sanitizer in the provider wants its runtime loaded first. That also holds while a test
+# runs an earlier release, because a restore then loads PROVIDER.
 sanitizer_preload() {
-    local kind
+    local kind libraries
+    libraries=$(ldd "$LS_WORK/provider.so" "$PROVIDER" 2>/dev/null) || true
     for kind in asan tsan; do
-        if ldd "$LS_WORK/provider.so" 2>/dev/null | grep -q "lib$kind"; then
+        if [[ $libraries = *"lib$kind"* ]]; then
             gcc -print-file-name="lib$kind.so"
             [ -f "$LS_WORK/no_catalogs.so" ] ||
                 gcc -shared -fPIC -o "$LS_WORK/no_catalogs.so" "$LS_ROOT/test/cluster/no_catalogs.c"
