@@ -15,15 +15,17 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define A_YEAR 31536000    /* the most that lock_wait_timeout takes */
-#define TIMER_WITHIN 4096  /* words from the start of the connection */
-#define TIMER_WORDS 16     /* more than one has */
+#define A_YEAR 31536000   /* the most that lock_wait_timeout takes */
+#define TIMER_WITHIN 4096 /* words from the start of the connection */
+#define BLOCK_HEADER 24   /* bytes before a block of my_malloc(): a pointer, then the block's size \
+                           */
+#define TIMER_WORDS 16    /* more than one has */
 #define USER_BEFORE_NAME 2 /* words between `user` and `priv_user` of a Security_context */
 #define TRUST "log_bin_trust_function_creators"
 #define TRUSTED "/* lockstep: trusted */ "
 
 static const void *trust_variable;
-static _Atomic bool silences_timers;
+static _Atomic size_t timer_word; /* of its callback in a connection; 0: unknown */
 
 /* All are as wide as a long. */
 static struct limit {
@@ -86,35 +88,46 @@ static void await_timeouts(void)
     }
 }
 
-/* Returns the callback of the timer of max_statement_time, or NULL. The timer is a part of the
- * connection, and is recognised by that callback and its argument. */
-static unsigned long *find_timer_callback(void *connection)
+/* The timer of max_statement_time is a part of the connection, and is recognised by its callback
+ * and that one's argument. */
+static bool has_timer_at(const unsigned long *connection, size_t word)
 {
-    unsigned long *words = connection;
-
-    for (size_t i = 0; words != NULL && ls_symbols.on_timeout != NULL && i < TIMER_WITHIN; i++) {
-        if (words[i] == (uintptr_t)ls_symbols.on_timeout && words[i + 1] == (uintptr_t)connection) {
-            return &words[i];
-        }
-    }
-    return NULL;
+    return connection[word] == (uintptr_t)ls_symbols.on_timeout &&
+           connection[word + 1] == (uintptr_t)connection;
 }
 
 /* The timer runs already. */
-static void silence_timer(void *connection)
+static void silence_timer(unsigned long *connection)
 {
-    unsigned long *callback = silences_timers ? find_timer_callback(connection) : NULL;
+    const size_t word = timer_word;
 
-    if (callback != NULL) {
-        overwrite(callback, (uintptr_t)ignore_timeout);
+    if (word != 0 && connection != NULL && has_timer_at(connection, word)) {
+        overwrite(&connection[word], (uintptr_t)ignore_timeout);
         await_timeouts();
     }
 }
 
+static size_t words_in(const void *connection)
+{
+    size_t size;
+
+    memcpy(&size, (const char *)connection - BLOCK_HEADER + sizeof(void *), sizeof(size));
+    return size / sizeof(unsigned long);
+}
+
 bool ls_hook_statement_timer(void)
 {
-    silences_timers = find_timer_callback(ls_server_connection()) != NULL;
-    return silences_timers;
+    const unsigned long *connection = ls_server_connection();
+    const size_t words =
+        connection != NULL && ls_symbols.on_timeout != NULL ? words_in(connection) : 0;
+
+    for (size_t i = 1; i + 1 < words && i < TIMER_WITHIN; i++) {
+        if (has_timer_at(connection, i)) {
+            timer_word = i;
+            return true;
+        }
+    }
+    return false;
 }
 
 static void lift_limits(void *connection, bool is_applier)
