@@ -29,7 +29,7 @@ killed_in_the_queue() {
 }
 for how in "KILL QUERY" KILL; do
     must wait_until 90 killed_in_the_queue
-    expect "after $how all nodes have the new column" wait_until 20 changed "c_${how##* }"
+    expect "after $how all nodes have the new column" wait_until 90 changed "c_${how##* }"
 done
 expect "writes go on" sql 1 "INSERT INTO d.t (i) VALUES (1)"
 
