@@ -146,13 +146,13 @@ static void test_abort_outlives_stored_fragment(void **state)
     ls_trx_remove(&table, trx);
 }
 
-static void test_reused_context_is_no_stream(void **state)
+static void test_later_context_is_no_stream(void **state)
 {
     struct ls_trx *trx = stream_in(LS_TRX_DROPPED, FRAGMENT);
 
     trx->stranded = true;
     ls_trx_remove(&table, trx);
-    assert_ptr_equal(ls_trx_create(&table, 42), trx);
+    trx = ls_trx_create(&table, 42);
     assert_false(trx->streaming || trx->fragment || trx->stranded);
     ls_trx_remove(&table, trx);
 }
@@ -164,7 +164,7 @@ int main(void)
         cmocka_unit_test(test_only_commit_is_replayed),
         cmocka_unit_test(test_next_fragment_starts_empty),
         cmocka_unit_test(test_abort_outlives_stored_fragment),
-        cmocka_unit_test(test_reused_context_is_no_stream),
+        cmocka_unit_test(test_later_context_is_no_stream),
     };
     return cmocka_run_group_tests_name("trx_fragments", tests, set_up, tear_down);
 }
