@@ -15,11 +15,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define A_YEAR 31536000   /* the most that lock_wait_timeout takes */
-#define TIMER_WITHIN 4096 /* words from the start of the connection */
-#define BLOCK_HEADER 24   /* bytes before a block of my_malloc(): a pointer, then the block's size \
-                           */
-#define TIMER_WORDS 16    /* more than one has */
+#define A_YEAR 31536000    /* the most that lock_wait_timeout takes */
+#define TIMER_WITHIN 4096  /* words from the start of the connection */
+#define BLOCK_HEADER 24    /* bytes before a block of my_malloc(); word 1 is its size */
+#define TIMER_WORDS 16     /* more than one has */
 #define USER_BEFORE_NAME 2 /* words between `user` and `priv_user` of a Security_context */
 #define TRUST "log_bin_trust_function_creators"
 #define TRUSTED "/* lockstep: trusted */ "
