@@ -3,11 +3,7 @@
 #define LS_PROBLEMS_BACKUP_H
 
 #include "plugin/problems/list.h"
-
-#define LS_JOB_ARCHIVE "archive"
-#define LS_JOB_BACKUP "backup"
-#define LS_JOB_TEST "backup_test"
-#define LS_JOB_RESTORE "restore"
+#include "plugin/records/job.h"
 
 /* A job's time that is further in the future is by a wrong clock. */
 #define LS_BACKUP_SKEW_S 120

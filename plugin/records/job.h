@@ -7,4 +7,10 @@
 #define LS_JOB_OPTION "job.status"
 #define LS_JOB_DATA_MAX 1700
 
+/* The names of the jobs that report on backups. */
+#define LS_JOB_ARCHIVE "archive"
+#define LS_JOB_BACKUP "backup"
+#define LS_JOB_TEST "backup_test"
+#define LS_JOB_RESTORE "restore"
+
 #endif

@@ -99,8 +99,15 @@ static struct job *slot_for(struct ls_jobs *all, const char *name, const struct 
     return free_slot;
 }
 
-/* Of two with one version, every node keeps the same. Differences are saved at once: only their
- * list can end the doubt that a node has stored. */
+/* Whether a crash of all nodes must not lose it. Only the list of differences can end the doubt
+ * that a node has stored, and the others say whether the newest backup restores. */
+static bool is_saved_at_once(const char *name)
+{
+    return strcmp(name, DIFFERENCES) == 0 || strcmp(name, LS_JOB_BACKUP) == 0 ||
+           strcmp(name, LS_JOB_TEST) == 0 || strcmp(name, LS_JOB_RESTORE) == 0;
+}
+
+/* Of two with one version, every node keeps the same. */
 static void merge(struct ls_jobs *all, const struct job *next)
 {
     struct job *j = slot_for(all, next->name, &next->cluster);
@@ -109,7 +116,7 @@ static void merge(struct ls_jobs *all, const struct job *next)
                       (next->version == j->version && strcmp(next->text, j->text) > 0))) {
         *j = *next;
         all->unsaved = true;
-        all->save_us = strcmp(j->name, DIFFERENCES) == 0 ? 0 : all->save_us;
+        all->save_us = is_saved_at_once(j->name) ? 0 : all->save_us;
         ls_cond_signal(&all->changed);
     }
 }

@@ -44,3 +44,15 @@ must node_stop 2
 must node_stop 1
 must node_start 1 --wsrep-new-cluster
 expect "it outlasts a stop of all nodes" shows 1 scrub '"equal":2000'
+
+# Each of these posts follows a save, after which a job's progress would wait for half a minute.
+is_saved() { grep -q "\"name\":\"$1\".*\"seqno\":$2" "$(node_dir 1)/data/lockstep-jobs.dat"; }
+must post 1 differences -1 '{"seqno":76}'
+must wait_until 60 is_saved differences 76
+for job in backup backup_test restore; do
+    must post 1 $job -1 '{"seqno":77}'
+    expect "the status of $job is saved at once" wait_until 8 is_saved $job 77
+done
+node_kill 1
+must node_start 1
+expect "a request for a new backup outlasts a crash" shows 1 restore '"seqno":77'
