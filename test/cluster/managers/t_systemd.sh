@@ -26,6 +26,10 @@ for target in network default sysinit basic network-online shutdown; do
 done
 # There is no journal: what services say goes into a file. Looking for leaks is what the units forbid.
 printf '[Service]\nEnvironment=ASAN_OPTIONS=detect_leaks=0\nStandardOutput=append:%s\nStandardError=append:%s\n' "$dir/said" "$dir/said" >"$dir/units/service.d/said.conf"
+if [ -n "$(sanitizer_preload)" ]; then # a test restore starts a server that loads the provider
+    mkdir "$dir/units/lockstep-backup.service.d"
+    printf '[Service]\nEnvironment="PATH=%s"\n' "$(server_path)" >"$dir/units/lockstep-backup.service.d/path.conf"
+fi
 cat >"$dir/etc/lockstep/health.conf" <<CONF
 port = $(node_health_port 1)
 agent-port = $(node_agent_port 1)
