@@ -102,9 +102,10 @@ node_launch 1
 must node_start 2
 must node_start 3
 expect "also after a crash of all nodes" eventually is_writer 3
-load_start a 1 t.k
+# Between near nodes the writer moves only above 200 commits a second, which one client may not reach.
+for load in w x y z; do load_start $load 1 t.k; done
 sleep 18
 expect "and although another node takes all writes" is_writer 3
 expect "until the cluster may choose again" ctl_exits 0 2 switchover --any
 expect "which it does" eventually is_writer 1
-load_stop a
+for load in w x y z; do load_stop $load; done
