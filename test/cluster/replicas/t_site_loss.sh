@@ -41,12 +41,12 @@ done
 for i in 2 3; do expect "node$i remembers it after a restart" wait_until 60 log_adds $i "another site has taken over"; done
 expect_same "the old site has acknowledged nothing more" "$count" "$(load_count a)"
 writers_stop a
-node_kill 3
+for i in 2 3; do node_kill $i; done # node2's log may be longer, which is another reason to refuse
 mark_safe 3
 node_launch 3 --wsrep-new-cluster
 expect "nor can it be bootstrapped by habit" wait_until 60 log_adds 3 "not bootstrapping: another site has taken over"
 node_kill 3
-node_launch 3
+for i in 2 3; do node_launch $i; done
 
 for i in 2 3; do must space_heal $i; done
 for i in 2 3; do expect "node$i keeps its commits too" wait_until 60 refuses_to_join $i; done
