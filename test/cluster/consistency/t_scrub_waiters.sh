@@ -29,7 +29,7 @@ expect "the difference is found all the same" is_known a
 load_stop w
 
 say "the scrub falls silent without closing its connections"
-must is_locked
+must wait_until 20 is_locked # it lets go for 5 s between two walks, but for a minute after a failure
 kill -STOP "${LS_PID[scrub1]}"
 must alone 2 "UPDATE t.a SET n = 0; UPDATE t.z SET n = -1"
 expect "its lock lapses within a minute" wait_until 60 eval "is_free 1 && is_free 2"

@@ -159,11 +159,15 @@ static void record_findings(struct walk *w)
                                             w->is_pass && w->finished && found_nothing(w)});
 }
 
+/* The lock may have lapsed while the findings were recorded, and another scrub may have gone on. */
 static void post(struct walk *w)
 {
     struct ls_scrub *s = w->s;
     json_auto_t *state = json_deep_copy(s->state);
 
+    if (!ls_ctl_lock_is_held(s->v.lock)) {
+        return;
+    }
     json_object_del(state, "small");
     if (!ls_ctl_job_fits(state)) { /* names that long cost only the resumption */
         json_object_del(json_object_get(state, "recent"), "db");
