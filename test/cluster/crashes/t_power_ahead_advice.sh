@@ -30,8 +30,9 @@ run_ahead() {
     try_early is_visible 1 2 3 && flush 1
 }
 
-# outage NODE...: only node1 and these nodes return.
-outage() {
+# try_outage NODE...: only node1 and these nodes return. Fails, with all nodes back, if the kernel had written the log of node1
+# to disk without a sync.
+try_outage() {
     local i
     must wait_until 90 run_ahead "$@"
     must power_cut 1 2 3
@@ -39,8 +40,15 @@ outage() {
     let_go
     log_mark 1 2 3
     for i in 1 "$@"; do node_launch "$i"; done
-    for i in 1 "$@"; do must wait_until 60 log_adds "$i" "was on disk only up to"; done
+    must wait_until 60 log_adds 1 "Shifting CLOSED -> OPEN"
+    if ! log_adds 1 "was on disk only up to"; then
+        [ "$1" = 2 ] || node_launch 2
+        is_back
+        return 1
+    fi
+    for i; do must wait_until 60 log_adds "$i" "was on disk only up to"; done
 }
+outage() { try_outage "$@" || must try_outage "$@"; }
 
 stop_highest() {
     local i
