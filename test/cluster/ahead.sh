@@ -9,6 +9,7 @@ ahead_begin() {
     test_begin
     must with_plugin
     must gcc -shared -fPIC -o "$LS_WORK/slow_atan.so" slow_atan.c -lm
+    # shellcheck disable=SC2034 # for scripts/lib
     NODE_PRELOAD=$LS_WORK/slow_atan.so
 }
 
