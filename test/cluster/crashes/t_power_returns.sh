@@ -21,11 +21,30 @@ cut_under_load() {
     log_mark 1 2 3
 }
 
+# The summary of a run keeps only two lines before a failure. These tell a wrong SST from a wrong position.
+rows_are_equal() {
+    local i key rows='' ways=''
+    tables_equal "1 2 3" t.k && return 0
+    for i in 1 2 3; do
+        sql "$i" "SELECT k FROM t.k" >"$LS_WORK/rows.node$i"
+        ways+=" node$i: $(tail -n +$((LS_MARK[$i] + 1)) "$(node_log "$i")" | cat "$(node_dir "$i")/recover.log" - 2>/dev/null |
+            grep -oE 'Start position: .*|Rolled back recovered|Restarting the cluster|No SST|SST from node.: about' |
+            sed 's/Start position.*:/at /; s/: about//' | paste -s -d ,);"
+    done
+    for key in $(sort "$LS_WORK"/rows.node? | uniq -c | awk '$1 != 3 && ++n <= 5 { print $2 }'); do
+        rows+=" $key is in $(cd "$LS_WORK" && grep -lxF "$key" rows.node? load.?? | paste -s -d ' ')"
+        rows+=" (last acknowledged: $(tail -n 1 "$LS_WORK/load.${key%-*}"));"
+    done
+    say "   $ways"
+    say "   ${rows:- A second read finds the same keys on all nodes.}"
+    return 1
+}
+
 is_back() {
     local i
     for i in 1 2 3; do must wait_until 180 node_is_synced "$i"; done
     for i in 1 2; do expect "nothing acknowledged by node$i is lost" nothing_lost "$1$i" 3 t.k; done
-    expect "all nodes have the same rows" tables_equal "1 2 3" t.k
+    expect "all nodes have the same rows" rows_are_equal
     expect_same "the cluster state UUID is the same" "$uuid" "$(status 1 wsrep_cluster_state_uuid)"
     expect_same "one component has all nodes" 3 "$(status 3 wsrep_cluster_size)"
 }
