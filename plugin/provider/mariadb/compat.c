@@ -30,6 +30,7 @@ static const struct guarantee {
     {LS_FOR_BACKUP, "backup", "DDL during a mariabackup SST from this node may corrupt the joiner"},
     {LS_FOR_DURABILITY, "durability",
      "a crash may lose commits on this node unless innodb_flush_log_at_trx_commit=1"},
+    {LS_FOR_REDO, "redo", "a crash may, rarely, double or lose rows on this node"},
     {LS_FOR_GTID, "gtid", "with wsrep_gtid_mode, a restarted node may use another GTID domain"},
     {LS_FOR_DEADLOCK, "deadlock", "a LOCK TABLES session can hang this node until it is restarted"},
     {LS_FOR_STREAMS, "streams", "DDL may hang on a streaming transaction of another node"},

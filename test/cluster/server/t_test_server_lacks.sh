@@ -34,6 +34,7 @@ backup         wsrep_sst_method                in the middle of a backup
 early-refusal  _Z15wsrep_ready_setb            until evs.suspect_timeout
 waits          thd_wait_begin                  keeps its place in the pool
 durability     _Z13ha_flush_logsv              has taken commits from InnoDB
+redo           mysql_optional_plugins          old records follow
 binlog         _ZTV13MYSQL_BIN_LOG             log_bin changes
 single-sync    binlog_filter                   InnoDB syncs each commit
 gtid           wsrep_gtid_mode                 does not learn the domain

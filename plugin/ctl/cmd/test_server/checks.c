@@ -11,6 +11,7 @@
 
 const struct ls_lab_check ls_lab_checks[] = {
     {"rollback", "Rolled-back rows reach no other node", "", .run = ls_lab_check_rollback},
+    {"redo", "No old records follow the end of InnoDB's redo log", "", .run = ls_lab_check_redo},
     {"refused-ddl", "DDL that the server refuses runs on no node", "",
      .run = ls_lab_check_refused_ddl},
     {"replace", "A failed CREATE OR REPLACE TABLE leaves the nodes equal", "",

@@ -38,6 +38,9 @@ void ls_lab_check_alter(struct ls_lab *l);
 /* checks_build.c */
 void ls_lab_check_build_ahead(struct ls_lab *l);
 
+/* checks_redo.c */
+void ls_lab_check_redo(struct ls_lab *l);
+
 /* checks_faults.c */
 void ls_lab_check_read_only(struct ls_lab *l);
 void ls_lab_check_recovery(struct ls_lab *l);

@@ -8,6 +8,7 @@
 #include "plugin/provider/mariadb/hooks/exempt.h"
 #include "plugin/provider/mariadb/hooks/failed_statement.h"
 #include "plugin/provider/mariadb/hooks/lock_priority.h"
+#include "plugin/provider/mariadb/hooks/redo_write.h"
 #include "plugin/provider/mariadb/hooks/stored_position.h"
 #include "plugin/provider/mariadb/hooks/sync_callback.h"
 #include "plugin/provider/mariadb/hooks/table_build.h"
@@ -169,6 +170,16 @@ static const struct hook hooks[] = {
      .verified = "The plugin's layout has the known version, and the variable its name and type",
      .without = "The value 0 reads as 2 during such a write",
      .check = "single-sync"},
+    {.name = "redo-write",
+     .install = ls_hook_redo_write,
+     .stage = LS_HOOKS_ENGINES_UP,
+     .guarantees = LS_FOR_REDO,
+     .replaces = "The server's import of `pwrite64`",
+     .purpose = "Clears the first block of a redo log buffer once InnoDB has written it",
+     .verified = "Exactly one slot of the program's read-only tables has the function's address, "
+                 "and the series is from 10.11 to 11.8",
+     .without = "A crash recovery can apply old redo records again",
+     .check = "redo"},
 };
 #define HOOKS (sizeof(hooks) / sizeof(hooks[0]))
 

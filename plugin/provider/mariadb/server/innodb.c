@@ -41,6 +41,9 @@
 
 #define LOOK_AGAIN_SECONDS 2
 
+#define REDO_SERIES_FIRST 1011
+#define REDO_SERIES_LAST 1108
+
 struct server_variable {
     int flags;
     const char *name;
@@ -103,6 +106,8 @@ static struct {
     volatile unsigned long shown; /* to SQL */
     bool writing;                 /* InnoDB must not see 0 */
 } flush = {.lock = LS_MUTEX_STATIC};
+
+static const volatile unsigned *redo_block; /* innodb_log_write_ahead_size */
 
 /* Checks the layout on the wsrep plugin, whose symbols every server with wsrep exports. */
 static bool layout_is_known(void)
@@ -263,7 +268,16 @@ void ls_innodb_find(struct ls_innodb *innodb)
         innodb->strict_mode = find_variable(engine, "strict_mode", FLAGS_OF_SWITCH);
         innodb->compresses = find_variable(engine, "compression_default", FLAGS_OF_SWITCH);
         innodb->key_id = find_variable(engine, "default_encryption_key_id", FLAGS_OF_CONNECTION);
+        if (innodb->server_version / 100 >= REDO_SERIES_FIRST &&
+            innodb->server_version / 100 <= REDO_SERIES_LAST) {
+            redo_block = find_global(engine, "log_write_ahead_size", FLAGS_UNSIGNED_INT);
+        }
     }
+}
+
+size_t ls_innodb_redo_block(void)
+{
+    return redo_block != NULL ? *redo_block : 0;
 }
 
 static bool has_binary_log(void)

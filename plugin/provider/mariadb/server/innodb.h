@@ -53,6 +53,10 @@ bool ls_hook_flush_setting(void);
 /* Puts all commits so far on the disk, and the position. The storage engine must be up. */
 enum ls_rc ls_innodb_sync(const struct ls_innodb *innodb, struct ls_error *err);
 
+/* The size of the blocks in which the redo log is written. 0: it was not found, or this series may
+ * use its buffers otherwise than hooks/redo_write.h says. The storage engine must be up. */
+size_t ls_innodb_redo_block(void);
+
 /* Innodb_lsn_current and Innodb_lsn_flushed. */
 struct ls_redo {
     uint64_t current, flushed;

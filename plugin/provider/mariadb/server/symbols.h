@@ -33,12 +33,13 @@ enum ls_guarantee {
     LS_FOR_DIGESTS = 1 << 27,
     LS_FOR_BUILD = 1 << 24,
     LS_FOR_BINLOG = 1 << 26,
+    LS_FOR_REDO = 1 << 29,
 };
 
 #define LS_FOR_CONNECTION                                                                          \
     (LS_FOR_ROLLBACK | LS_FOR_REFUSED_DDL | LS_FOR_KILL | LS_FOR_DEADLOCK | LS_FOR_LOCK_RETRY |    \
      LS_FOR_PURGE | LS_FOR_WAITS | LS_FOR_BACKUP | LS_FOR_REPLACE | LS_FOR_ALTER | LS_FOR_STREAMS)
-#define LS_FOR_PLUGINS (LS_FOR_DURABILITY | LS_FOR_LOCK_RETRY)
+#define LS_FOR_PLUGINS (LS_FOR_DURABILITY | LS_FOR_LOCK_RETRY | LS_FOR_REDO)
 #define LS_FOR_OWN_SESSION (LS_FOR_DIGESTS | LS_FOR_EQUAL_DDL)
 
 struct ls_server_text {

@@ -1,0 +1,40 @@
+/* Wraps the server's calls of pwrite(); see redo_write.h. */
+#include "plugin/provider/mariadb/hooks/redo_write.h"
+
+#include "plugin/provider/mariadb/hooks/slots.h"
+#include "plugin/provider/mariadb/server/innodb.h"
+
+#include "wsrep/os/link.h"
+#include "wsrep/os/protection.h"
+
+#include <string.h>
+
+#define HEADER_SIZE 12288 /* of the file */
+
+/* Name and block size are read at each write, because InnoDB reopens and replaces the file. The
+ * blocks may then grow, and a table may get its descriptor or its inode. */
+static ptrdiff_t write_and_clear(int fd, void *buffer, size_t size, int64_t offset)
+{
+    const ptrdiff_t written = ls_imported_pwrite(fd, buffer, size, offset);
+    const size_t block = ls_innodb_redo_block();
+
+    if (written == (ptrdiff_t)size && size > block && offset >= HEADER_SIZE &&
+        (size | (size_t)offset | (uintptr_t)buffer) % block == 0 &&
+        ls_link_names_descriptor(fd, "ib_logfile0")) {
+        memset(buffer, 0, block);
+    }
+    return written;
+}
+
+bool ls_hook_redo_write(void)
+{
+    const struct ls_protected imports = ls_protection_of_program();
+    void *slot = ls_slot_find(imports.start, imports.size, (ls_slot_function *)ls_imported_pwrite);
+
+    if (ls_innodb_redo_block() == 0 ||
+        !ls_slot_replace(slot, (ls_slot_function *)write_and_clear)) {
+        return false;
+    }
+    ls_protection_forbid_writes(slot);
+    return true;
+}

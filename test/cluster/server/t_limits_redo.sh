@@ -1,0 +1,50 @@
+# InnoDB's recovery can apply a redo record twice, and so double or lose a row on one node (docs/limits.md).
+# verify and the scrub find both, and a rebuild mends the node.
+# shellcheck shell=bash source=test/cluster/scrub.sh
+. "$(dirname "$0")/scrub.sh"
+NODE_CNF="innodb-flush-log-at-trx-commit=3
+innodb-log-file-buffering=ON
+innodb-stats-persistent=OFF"
+UNDO_RECORD=1 ROW_RECORD=2
+test_begin
+must with_plugin
+must cluster_start 3
+must keys_table 1 t.k
+# Enough commits that every rollback segment has a page to reuse.
+fill() { sql 3 "$(printf "INSERT INTO t.k VALUES ('$1%d');" {1..130})"; }
+
+# crash_repeats RECORD KEY: node3 inserts the key, and crashes with that record twice in its redo log.
+crash_repeats() {
+    local lsn
+    must session_open "$2" 3
+    must session "$2" "START TRANSACTION WITH CONSISTENT SNAPSHOT" # keeps the purge away from the row
+    must fill "$1-"
+    lsn=$(status 3 innodb_lsn_current)
+    must sql 3 "INSERT INTO t.k VALUES ('$2')"
+    node_kill 3
+    must "$LS_ROOT/test/cluster/repeat_redo.py" "$(node_dir 3)/data/ib_logfile0" "$lsn" "$2" "$1"
+    must node_start 3
+}
+
+copies() { sql "$1" "SET SESSION wsrep_sync_wait = 1; SELECT SUM(k = '$2') FROM t.k"; }
+
+is_found_and_mended() {
+    expect_same "the other nodes have it once" "1 1" "$(copies 1 "$1") $(copies 2 "$1")"
+    expect "verify finds the difference" ctl_exits 1 1 verify t
+    expect "  and names the node" ctl_said '^ +node3: '
+    expect "so does the scrub" ctl_exits 1 1 scrub --once --duty=100
+    expect "  and the cluster is not healthy" is_known k
+    must node_stop 3
+    must node_wipe 3
+    must node_start 3
+    expect_same "the rebuilt node has it once" 1 "$(copies 3 "$1")"
+    expect "the scrub finds the nodes equal" ctl_exits 0 1 scrub --once --duty=100
+}
+
+crash_repeats "$ROW_RECORD" doubled
+expect_same "a repeated insert doubles the row" 2 "$(copies 3 doubled)"
+is_found_and_mended doubled
+
+crash_repeats "$UNDO_RECORD" vanished
+expect_same "a repeated undo record takes the committed row back" 0 "$(copies 3 vanished)"
+is_found_and_mended vanished
