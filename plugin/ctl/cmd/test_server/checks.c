@@ -11,7 +11,6 @@
 
 const struct ls_lab_check ls_lab_checks[] = {
     {"rollback", "Rolled-back rows reach no other node", "", .run = ls_lab_check_rollback},
-    {"redo", "No old records follow the end of InnoDB's redo log", "", .run = ls_lab_check_redo},
     {"refused-ddl", "DDL that the server refuses runs on no node", "",
      .run = ls_lab_check_refused_ddl},
     {"replace", "A failed CREATE OR REPLACE TABLE leaves the nodes equal", "",
@@ -47,5 +46,6 @@ const struct ls_lab_check ls_lab_checks[] = {
      .ends_cluster = true, .run = ls_lab_check_single_sync},
     {"gtid", "The GTID domain outlasts a full outage", BINLOG "wsrep-gtid-mode=ON\n",
      .needs_scripts = true, .run = ls_lab_check_gtid},
+    {"redo", "No old records follow the end of InnoDB's redo log", "", .run = ls_lab_check_redo},
     {0},
 };
