@@ -6,7 +6,6 @@
 #include <errno.h>
 #include <limits.h>
 #include <stdio.h>
-#include <string.h>
 #include <unistd.h>
 
 bool ls_link_read(const char *path, char *target, size_t size)
@@ -18,15 +17,6 @@ bool ls_link_read(const char *path, char *target, size_t size)
     }
     target[length] = '\0';
     return true;
-}
-
-bool ls_link_names_descriptor(int fd, const char *name)
-{
-    char path[32], target[PATH_MAX];
-
-    snprintf(path, sizeof(path), "/proc/self/fd/%d", fd);
-    const char *last = ls_link_read(path, target, sizeof(target)) ? strrchr(target, '/') : NULL;
-    return last != NULL && strcmp(last + 1, name) == 0;
 }
 
 enum ls_rc ls_link_set(const char *path, const char *target, struct ls_error *err)

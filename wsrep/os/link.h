@@ -9,8 +9,6 @@
 
 /* The target of a symbolic link. False if path is none, or the target does not fit. */
 bool ls_link_read(const char *path, char *target, size_t size);
-/* Whether the open file has this name now, in any directory. False if /proc does not tell. */
-bool ls_link_names_descriptor(int fd, const char *name);
 /* Makes path a symbolic link, in one step in place of the file that has this name. */
 enum ls_rc ls_link_set(const char *path, const char *target, struct ls_error *err);
 /* Gives the file `from` the second name `to`. */

@@ -4,14 +4,13 @@
 #include "plugin/provider/mariadb/hooks/slots.h"
 #include "plugin/provider/mariadb/server/innodb.h"
 
-#include "wsrep/os/link.h"
 #include "wsrep/os/protection.h"
 
 #include <string.h>
 
 #define HEADER_SIZE 12288 /* of the file */
 
-/* Name and block size are read at each write, because InnoDB reopens and replaces the file. The
+/* File and block size are checked at each write, because InnoDB reopens and replaces the log. The
  * blocks may then grow, and a table may get its descriptor or its inode. */
 static ptrdiff_t write_and_clear(int fd, void *buffer, size_t size, int64_t offset)
 {
@@ -19,8 +18,7 @@ static ptrdiff_t write_and_clear(int fd, void *buffer, size_t size, int64_t offs
     const size_t block = ls_innodb_redo_block();
 
     if (written == (ptrdiff_t)size && size > block && offset >= HEADER_SIZE &&
-        (size | (size_t)offset | (uintptr_t)buffer) % block == 0 &&
-        ls_link_names_descriptor(fd, "ib_logfile0")) {
+        (size | (size_t)offset | (uintptr_t)buffer) % block == 0 && ls_innodb_is_redo_file(fd)) {
         memset(buffer, 0, block);
     }
     return written;

@@ -6,7 +6,7 @@
  * crash recovery applies the old ones again, because their checksums do not cover the LSN. That
  * doubles rows, or rolls committed ones back.
  *
- * A write of more than one block is from a buffer that InnoDB has given up until the write returns.
+ * A write of more than one block is from a buffer that no thread uses until the write returns.
  * The hook then clears its first block, and a zero is an end mark. What is written stays as it is.
  * InnoDB also changes buffers when the records fill exactly one block. That write looks like one
  * from the buffer in use, so the block keeps its old records for one more turn. */

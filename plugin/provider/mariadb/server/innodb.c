@@ -108,6 +108,7 @@ static struct {
 } flush = {.lock = LS_MUTEX_STATIC};
 
 static const volatile unsigned *redo_block; /* innodb_log_write_ahead_size */
+static const char *const volatile *redo_dir;
 
 /* Checks the layout on the wsrep plugin, whose symbols every server with wsrep exports. */
 static bool layout_is_known(void)
@@ -270,6 +271,7 @@ void ls_innodb_find(struct ls_innodb *innodb)
         innodb->key_id = find_variable(engine, "default_encryption_key_id", FLAGS_OF_CONNECTION);
         if (innodb->server_version / 100 >= REDO_SERIES_FIRST &&
             innodb->server_version / 100 <= REDO_SERIES_LAST) {
+            redo_dir = innodb->log_dir;
             redo_block = find_global(engine, "log_write_ahead_size", FLAGS_UNSIGNED_INT);
         }
     }
@@ -277,7 +279,21 @@ void ls_innodb_find(struct ls_innodb *innodb)
 
 size_t ls_innodb_redo_block(void)
 {
-    return redo_block != NULL ? *redo_block : 0;
+    return redo_block != NULL && redo_dir != NULL ? *redo_block : 0;
+}
+
+/* The server's working directory is the data directory. */
+static void redo_path(const char *dir, char path[PATH_MAX])
+{
+    snprintf(path, PATH_MAX, "%s/ib_logfile0", dir != NULL ? dir : ".");
+}
+
+bool ls_innodb_is_redo_file(int fd)
+{
+    char path[PATH_MAX];
+
+    redo_path(*redo_dir, path);
+    return ls_file_is_at(fd, path);
 }
 
 static bool has_binary_log(void)
@@ -338,7 +354,7 @@ static bool write_redo(void)
 }
 
 /* One thread at a time. The file stays open, so that a server which has run out of descriptors
- * still commits. Its working directory is the data directory. */
+ * still commits. */
 static enum ls_rc sync_redo(const struct ls_innodb *innodb, struct ls_error *err)
 {
     static int fd = -1;
@@ -348,8 +364,7 @@ static enum ls_rc sync_redo(const struct ls_innodb *innodb, struct ls_error *err
         innodb->log_dir == NULL) {
         return LS_OK;
     }
-    snprintf(path, sizeof(path), "%s/ib_logfile0",
-             *innodb->log_dir != NULL ? *innodb->log_dir : ".");
+    redo_path(*innodb->log_dir, path);
     if (fd >= 0 && !ls_file_is_at(fd, path)) { /* it was resized */
         ls_file_close(fd);
         fd = -1;

@@ -56,6 +56,8 @@ enum ls_rc ls_innodb_sync(const struct ls_innodb *innodb, struct ls_error *err);
 /* The size of the blocks in which the redo log is written. 0: it was not found, or this series may
  * use its buffers otherwise than hooks/redo_write.h says. The storage engine must be up. */
 size_t ls_innodb_redo_block(void);
+/* Whether this open file is the redo log now. Only if that size is known. */
+bool ls_innodb_is_redo_file(int fd);
 
 /* Innodb_lsn_current and Innodb_lsn_flushed. */
 struct ls_redo {
