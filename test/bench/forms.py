@@ -216,7 +216,8 @@ class SysbenchForm:
     def measure(self, cell, seconds):
         workload, threads, writers, appliers = cell
         cpu = -cpu_seconds(self.pids)
-        self.servers.send(f"cell oltp_{workload} {threads} {writers} {appliers} {seconds}")
+        script = workload if workload == "orders" else f"oltp_{workload}"
+        self.servers.send(f"cell {script} {threads} {writers} {appliers} {seconds}")
         answer = self.answer(seconds + 300)
         cpu += cpu_seconds(self.pids)
         transactions = int(answer["transactions"])
@@ -238,7 +239,6 @@ class SysbenchForm:
 
     def end(self):
         self.servers.end(60)
-
 
 
 class ReadsForm(SysbenchForm):

@@ -1,4 +1,4 @@
-"""Two clusters that differ in their provider, measured in turn: what `settings` and `growth` share."""
+"""Clusters that differ in their provider, measured in turn: what `settings`, `growth` and `orders` share."""
 
 import argparse
 import contextlib
@@ -7,7 +7,7 @@ import signal
 import statistics
 import sys
 from concurrent.futures import ThreadPoolExecutor
-from typing import Callable, Iterator, NamedTuple
+from typing import Callable, ContextManager, Iterator, NamedTuple
 
 from child import Failure
 from forms import Side
@@ -47,10 +47,13 @@ def parser(description: str, names: list[str]) -> argparse.ArgumentParser:
     return found
 
 
-def run(arguments: argparse.ArgumentParser, main: Callable[[argparse.Namespace], int]) -> int:
+def run(arguments: argparse.ArgumentParser, main: Callable[[argparse.Namespace], int],
+        optional: tuple[str, ...] = ()) -> int:
+    """`optional` names the arguments for providers that may be empty."""
     args = arguments.parse_args()
-    for path in (args.a, args.b):
-        if not os.path.isfile(path):
+    for name in ("a", "b", *optional):
+        path = getattr(args, name)
+        if not os.path.isfile(path) and (path or name not in optional):
             arguments.error(f"there is no {path} (scripts/build builds Lockstep)")
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     try:
@@ -63,36 +66,42 @@ def run(arguments: argparse.ArgumentParser, main: Callable[[argparse.Namespace],
 
 
 @contextlib.contextmanager
-def clusters(args: argparse.Namespace, setup: Setup) -> Iterator[list]:
-    """A's and B's. In the end the nodes of each must hold the same data."""
-    def start(letter: str, path: str, options: str, cnf: tuple[str, ...]) -> object:
-        env = dict(setup.env, BENCH_CNF="\n".join(cnf + setup.cnf))
-        cluster = setup.form(Side(letter, os.path.abspath(path), options,
-                                  f"{ROOT}/build/test/node/driver/ls-driver", ["--rand-type=uniform"], env))
+def started(form: type, sides: list[Side]) -> Iterator[list]:
+    """A cluster for each side. In the end the nodes of each must hold the same data."""
+    def start(side: Side) -> object:
+        cluster = form(side)
         stack.callback(cluster.end)
         return cluster
 
     with contextlib.ExitStack() as stack:
         with ThreadPoolExecutor() as pool:  # a start mostly waits for the SST script
-            both = list(pool.map(start, "AB", (args.a, args.b), ("", setup.options), (setup.galera_cnf, ())))
-        yield both
-        for cluster in both:
+            running = list(pool.map(start, sides))
+        yield running
+        for cluster in running:
             cluster.check()
 
 
-def warm(both: list, cell: tuple) -> None:
-    """Runs a cell on both clusters at once, unmeasured."""
+def clusters(args: argparse.Namespace, setup: Setup) -> ContextManager[list]:
+    """A's and B's."""
+    def side(letter: str, path: str, options: str, cnf: tuple[str, ...]) -> Side:
+        return Side(letter, os.path.abspath(path), options, f"{ROOT}/build/test/node/driver/ls-driver",
+                    ["--rand-type=uniform"], dict(setup.env, BENCH_CNF="\n".join(cnf + setup.cnf)))
+
+    return started(setup.form, [side("A", args.a, "", setup.galera_cnf), side("B", args.b, setup.options, ())])
+
+
+def warm(running: list, cell: tuple, seconds: int = WARM_SECONDS) -> None:
+    """Runs a cell on all clusters at once, unmeasured."""
     with ThreadPoolExecutor() as pool:
-        list(pool.map(lambda cluster: cluster.measure(cell, WARM_SECONDS), both))
+        list(pool.map(lambda cluster: cluster.measure(cell, seconds), running))
 
 
-def in_turn(both: list, pairs: int, measure: Callable[..., Result]) -> list[tuple[Result, Result]]:
-    """A's and B's result for each pair. The provider that is measured first alternates."""
+def in_turn(running: list, pairs: int, measure: Callable[..., Result]) -> list[tuple[Result, ...]]:
+    """The result of each cluster, for each pair. Every second pair measures them in reverse order."""
     results = []
     for pair in range(pairs):
         step = 1 if pair % 2 == 0 else -1
-        a, b = [measure(cluster) for cluster in both[::step]][::step]
-        results.append((a, b))
+        results.append(tuple([measure(cluster) for cluster in running[::step]][::step]))
     return results
 
 

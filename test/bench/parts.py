@@ -38,6 +38,7 @@ def with_notes(text: str, report: str) -> str:
     """Adds the commands, which state the number of trials, without the paths that only this run had."""
     lines = re.findall(r"^    (test/.*)", report, re.M)
     commands = [re.sub(r" --(a|picture|results|minutes) ('[^']*'|\S+)| --rows '?\S+/.*", "", line) for line in lines]
+    commands = [re.sub(r"--baseline=\S+", "--baseline FILE", line).replace(" --baseline=", "") for line in commands]
     notes = [BUSY] * (BUSY in report) + ["; ".join(f"`{command}`" for command in commands if " " in command)]
     return f"{text}\n\n{' '.join(notes)}".strip()
 
@@ -147,8 +148,9 @@ PARTS = {
     "alter": Part(alter, ["alter --rows 500000 --pairs 1"]),
     "replicas": Part(as_printed, ["replicas"]),
     "disks": Part(disks, [HEADLINE_SETTINGS + "disks --results {directory}/disks.jsonl"]),
+    "orders": Part(as_printed, ["orders --a {peer} --baseline={baseline} --pairs 4 --seconds 4 --ist-pairs 4"]),
 }
-BY_NAME = ("disks",)  # it takes as long as it is given
+BY_NAME = ("disks", "orders")  # they do not fit into the time limit beside the others
 
 # These run only by name, and no page shows them.
 OTHERS = {
