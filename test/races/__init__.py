@@ -1,0 +1,1 @@
+"""Transactions whose order matters, raced on purpose. See README.md."""

@@ -1,0 +1,143 @@
+"""From a seed to the steps of a case. The steps are drawn while the case runs, since a server picks the races.
+
+What it draws depends only on the seed and the server's version, because each race starts from the same rows.
+"""
+import copy
+import re
+from collections import Counter
+from random import Random
+
+from . import claims
+from .case import GATES, Race, Statement, Transaction
+from .ddl import Changer
+from .schema import FEATURES, Schema
+from .statements import Writer
+
+RACES = 24
+ATTEMPTS = 25  # to draw a transaction that suits a race
+KINDS = {"one node": 8, "in turn": 2, "concurrent": 6, "disjoint": 4}
+# These also read rows that they leave as they are, so the rows that they have changed are not all that they share.
+READS_MORE = re.compile(r"INSERT IGNORE|ON DUPLICATE KEY|FOR PORTION OF")
+
+
+def has_binlog(seed):
+    return seed // 20 % 2 == 1
+
+
+class Generator:
+    def __init__(self, seed, stage, add=(), without=()):
+        self.random, self.stage = Random(seed), stage
+        drawn = {name for name, share in FEATURES.items() if self.random.random() < share}
+        self.features = (drawn | set(add)) - set(without)
+        self.writer = Writer(self.random, self.features)
+
+    def has(self, feature, share):
+        return feature in self.features and self.random.random() < share
+
+    def steps(self):
+        """The caller runs each step on the stage before it asks for the next."""
+        schema = Schema(self.random, self.features)
+        yield from map(Statement, self.set_up(schema))
+        changer = Changer(self.random, self.features, [key for draft in schema.drafts for key in draft.postponed])
+        for number in range(RACES):
+            if number and self.has("ddl", 0.25):
+                node = self.random.randint(1, 3)
+                for sql in changer.draw(self.stage.tables, self.stage.rows):
+                    yield Statement(sql, node, may_fail=True)
+            if race := self.race():
+                yield race
+
+    def set_up(self, schema):
+        creates_first = self.random.random() < 0.5  # otherwise a parent is written before its children exist
+        if creates_first:
+            yield from (draft.sql() for draft in schema.drafts)
+        for draft in schema.drafts:
+            if not creates_first:
+                yield draft.sql()
+            for count in (4, 3):  # the second batch can refer to the first
+                table = copy.copy(self.stage.tables[draft.name])
+                table.foreign_keys = table.foreign_keys + draft.postponed
+                self.writer.look_at(self.stage.tables, self.stage.rows)
+                yield from self.writer.fill(table, count)
+        yield from schema.triggers()
+
+    def race(self):
+        kind, = self.random.choices(list(KINDS), KINDS.values())
+        chain = []
+        for _ in range(3 if kind != "disjoint" and self.random.random() < 0.25 else 2):
+            following = self.follow(chain, kind)
+            if not following:
+                break
+            chain.append(following)
+        return self.place(chain, kind) if len(chain) > 1 else None
+
+    def follow(self, chain, kind):
+        """A transaction that changes rows where it will run, and that is related to the chain as the kind demands."""
+        single, tables = self.stage.single, self.stage.tables
+        seen = chain if kind in ("one node", "in turn") else chain[:len(chain) - 1]
+        before, earlier = single.run(seen), single.run(chain)
+        rows = sorted(before.rows, key=repr)
+        touched = [row for each in chain for row in single.run([each]).touched()] + earlier.touched()
+        taken = claims.of(tables, touched)
+        near = touched + [row for row in rows if claims.of(tables, [row]).all() & taken.all()]
+        self.writer.look_at(tables, before.rows)
+        for _ in range(ATTEMPTS if rows else 0):
+            anchors = near if near and self.random.random() < (0.5 if kind == "disjoint" else 0.9) else rows
+            statements = self.writer.draw(self.random.choice(anchors))
+            if self.random.random() < 0.2:
+                statements += self.writer.draw(self.random.choice(anchors))
+            new = Transaction(statements, settings={"foreign_key_checks": 0} if self.has("unchecked", 0.25) else {})
+            result = single.run([*seen, new])
+            if result.errors[-1] or result.rows == before.rows:
+                continue
+            if kind == "disjoint" and (not all(result.counts[-1]) or READS_MORE.search(" ".join(statements))):
+                continue
+            if not chain:
+                return new
+            is_related = self.order_matters(chain, new) or taken.meet(claims.of(tables, single.run([new]).touched()))
+            if is_related != (kind == "disjoint"):
+                return new
+        return None
+
+    def order_matters(self, chain, new):
+        last, first = self.stage.single.run([*chain, new]), self.stage.single.run([new, *chain])
+        return (last.rows != first.rows or last.errors != first.errors[1:] + first.errors[:1]
+                or last.counts != first.counts[1:] + first.counts[:1])
+
+    def place(self, chain, kind):
+        """Chooses the nodes, the gate and the settings."""
+        random = self.random
+        origin, second, third = random.sample([1, 2, 3], 3)
+        nodes, held = {
+            "one node": ([origin] * 3, random.choice([[second, third]] * 3 + [[second]])),
+            "in turn": ([origin, second, random.choice([origin, second])], [third]),
+        }.get(kind) or ([origin, second, random.choice([origin, second, third])],
+                        random.choice([[second, third], [third, second], [second]]))
+        gate = "first" if kind == "disjoint" else random.choice(["first"] * 4 + ["last", "ahead"])
+        new_second = kind != "disjoint" and self.cascade_into_one_history(chain)
+        if new_second:
+            gate = random.choice(GATES)
+        for transaction, node in zip(chain, nodes):
+            is_first = transaction is chain[0]
+            transaction.node = node
+            can_autocommit = len(transaction.statements) == 1 and (gate == "ahead" or not is_first)
+            transaction.autocommit = can_autocommit and random.random() < 0.5
+            transaction.commits_late = (kind == "concurrent" and node in held and not transaction.autocommit
+                                        and random.random() < 0.2)
+            if random.random() < 0.3:
+                transaction.settings["tx_isolation"] = "'READ-COMMITTED'"
+            if self.has("row_images", 0.7):
+                transaction.settings["binlog_row_image"] = random.choice(["'MINIMAL'", "'MINIMAL'", "'NOBLOB'"])
+            # A stream on a held node waits at its first fragment, so its later ones are not certified in time.
+            if self.has("streaming", 0.4) and (is_first or kind != "disjoint"):
+                transaction.settings.update(wsrep_trx_fragment_unit=random.choice(["'rows'", "'statements'"]),
+                                            wsrep_trx_fragment_size=random.randint(1, 2))
+        return Race(chain, held, gate, kind == "disjoint", new_second)
+
+    def cascade_into_one_history(self, chain):
+        """Whether several transactions change a versioned table that none of them names."""
+        counts = Counter()
+        for transaction in chain:
+            changed = {name for name, _ in self.stage.single.run([transaction]).touched()}
+            counts.update(changed - set(" ".join(transaction.statements).split()))
+        return any(count > 1 and self.stage.tables[name].is_versioned for name, count in counts.items())
