@@ -67,7 +67,8 @@ endfunction()
 
 foreach(dir wsrep/base wsrep/os wsrep/service wsrep/writeset
             gcomm/core gcomm/log gcomm/wire gcomm/net gcomm/engine gcomm/options
-            certification/index sst/state sst/donor sst/transport plugin/sql plugin/binlog plugin/records
+            certification/traits certification/keys certification/order certification/index
+            sst/state sst/donor sst/transport plugin/sql plugin/binlog plugin/records
             plugin/provider plugin/arbitrator plugin/problems plugin/health plugin/status)
   add_subdirectory(${dir})
 endforeach()

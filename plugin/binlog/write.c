@@ -104,3 +104,16 @@ size_t ls_event_make_query(const struct ls_query_plan *q, uint8_t *out, size_t m
     ls_put_bytes(&w, q->text, strlen(q->text));
     return w.failed ? 0 : end(out, (size_t)(w.pos - out));
 }
+
+size_t ls_event_make_timed_query(uint32_t time_s, uint32_t microseconds, uint32_t server_id,
+                                 const char *text, uint8_t *out)
+{
+    struct ls_writer w = begin(time_s, LS_EVENT_QUERY, server_id, out);
+
+    ls_put_bytes(&w, (uint8_t[11]){0}, 11); /* no thread id, duration, database or error */
+    ls_put_u16(&w, 4);
+    ls_put_u32(&w, LS_QUERY_MICROSECONDS | microseconds << 8); /* its code, and three bytes */
+    ls_put_u8(&w, 0);                                          /* ends the name of the database */
+    ls_put_bytes(&w, text, strlen(text));
+    return end(out, (size_t)(w.pos - out));
+}

@@ -1,6 +1,7 @@
 /* wsrep init and free: copies the server's arguments, loads the options and builds each layer. */
 #include "plugin/provider/init.h"
 
+#include "certification/keys/key_shape.h"
 #include "plugin/provider/apply/context.h"
 #include "plugin/provider/client/commit.h"
 #include "plugin/provider/client/context.h"
@@ -15,9 +16,9 @@
 #include "plugin/provider/ddl/origin/replace.h"
 #include "plugin/provider/ddl/surveys.h"
 #include "plugin/provider/delivery/context.h"
-#include "plugin/provider/mariadb/formats/key_shape.h"
 #include "plugin/provider/mariadb/hooks/exempt.h"
 #include "plugin/provider/mariadb/hooks/hooks.h"
+#include "plugin/provider/mariadb/server/foreign_keys.h"
 #include "plugin/provider/mariadb/server/innodb.h"
 #include "plugin/provider/mariadb/server/session.h"
 #include "plugin/provider/mariadb/server/symbols.h"
@@ -86,6 +87,7 @@ static void init_parts(struct ls_provider *p, int64_t position)
     p->root = ls_root_context_create();
     ls_stall_start(p);
     ls_stored_start(p);
+    ls_foreign_keys_start();
     ls_compare_start(p);
     ls_surveys_start(p);
     ls_builds_start(p);
@@ -99,6 +101,7 @@ static void destroy_parts(struct ls_provider *p)
     ls_deadlocks_stop(p->client->deadlocks);
     ls_builds_stop(p);
     ls_compare_stop(p);
+    ls_foreign_keys_stop();
     ls_stored_stop(p);
     ls_stall_stop(p);
     ls_root_context_destroy(p->root);

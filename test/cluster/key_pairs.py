@@ -75,8 +75,10 @@ class Cluster:
         assert number in (0, DUPLICATE), f"{pair.second}: error {number}"
         return number == DUPLICATE
 
-    def race(self, pairs):
-        """The applier of node2 waits for the gate, so only certification can find a conflict. One pair an index."""
+    def race(self, pairs, may_replay=False):
+        """The applier of node2 waits for the gate, so only certification can find a conflict. One pair an index.
+
+        With may_replay, a transaction may also pass certification and then fail alike on both nodes."""
         self.catch_up()
         for pair in pairs:
             pair.equal = self.are_duplicates(pair) if pair.equal is None else pair.equal
@@ -93,7 +95,7 @@ class Cluster:
         for pair, number in zip(pairs, errors, strict=True):
             if number not in ([DEADLOCK] if pair.equal else [0, DEADLOCK] if pair.may_conflict else [0]):
                 self.report(f"error {number}: {pair}")
-        if self.count("wsrep_local_cert_failures") - failed != errors.count(DEADLOCK):
+        if not may_replay and self.count("wsrep_local_cert_failures") - failed != errors.count(DEADLOCK):
             self.report(f"certification missed one of {[pair for pair in pairs if pair.equal]}")
         self.pairs += len(pairs)
         self.equal += sum(pair.equal for pair in pairs)
@@ -246,28 +248,28 @@ def foreign(cluster):
 
 
 def secondary(cluster):
-    """As `foreign`. A parent has its indexes, a later change, the referenced columns, and whether it is exact."""
+    """As `foreign`. A parent has its indexes, a later change, and the referenced columns."""
     parents = [
-        ("PRIMARY KEY (a), UNIQUE (n)", "", "n", True),
-        ("PRIMARY KEY (a), UNIQUE (s), KEY (t, a), UNIQUE (n)", "", "s", True),
-        ("PRIMARY KEY (a), KEY (n)", "", "n", True),
-        ("UNIQUE (n)", "", "n", True),
-        ("PRIMARY KEY (a), UNIQUE (n), FULLTEXT (t)", "", "n", True),
-        ("PRIMARY KEY (a), KEY (b)", "ADD UNIQUE (s)", "s", True),
-        ("PRIMARY KEY (a), KEY (u)", "ADD UNIQUE (b)", "u", True),
-        ("PRIMARY KEY (a), UNIQUE (n)", "ADD UNIQUE (b)", "n", True),
-        ("PRIMARY KEY (a), UNIQUE (n), UNIQUE (t) USING HASH, KEY (s)", "", "s", True),
-        ("PRIMARY KEY (a), UNIQUE (s), FULLTEXT (t)", "ADD SYSTEM VERSIONING", "s", True),
-        ("PRIMARY KEY (a, b), UNIQUE (n)", "", "n", True),
-        ("PRIMARY KEY (a, b, t), UNIQUE (s)", "", "s", True),
-        ("PRIMARY KEY (a, b), UNIQUE (b, u)", "", "b, u", True),
-        ("PRIMARY KEY (a, b), KEY (b)", "", "b", True),
-        ("PRIMARY KEY (t, a), UNIQUE (u)", "", "u", True),
-        ("PRIMARY KEY (t, a), UNIQUE (s)", "", "s", False),
-        ("PRIMARY KEY (a), UNIQUE (a, b)", "", "a, b", False),
-        ("PRIMARY KEY (a), KEY (n)", "ADD UNIQUE (s, a)", "s, a", False),
-        ("PRIMARY KEY (a), KEY (b, a)", "", "b, a", False),
-        ("PRIMARY KEY (a), KEY (n, z)", "", "n", False),
+        ("PRIMARY KEY (a), UNIQUE (n)", "", "n"),
+        ("PRIMARY KEY (a), UNIQUE (s), KEY (t, a), UNIQUE (n)", "", "s"),
+        ("PRIMARY KEY (a), KEY (n)", "", "n"),
+        ("UNIQUE (n)", "", "n"),
+        ("PRIMARY KEY (a), UNIQUE (n), FULLTEXT (t)", "", "n"),
+        ("PRIMARY KEY (a), KEY (b)", "ADD UNIQUE (s)", "s"),
+        ("PRIMARY KEY (a), KEY (u)", "ADD UNIQUE (b)", "u"),
+        ("PRIMARY KEY (a), UNIQUE (n)", "ADD UNIQUE (b)", "n"),
+        ("PRIMARY KEY (a), UNIQUE (n), UNIQUE (t) USING HASH, KEY (s)", "", "s"),
+        ("PRIMARY KEY (a), UNIQUE (s), FULLTEXT (t)", "ADD SYSTEM VERSIONING", "s"),
+        ("PRIMARY KEY (a, b), UNIQUE (n)", "", "n"),
+        ("PRIMARY KEY (a, b, t), UNIQUE (s)", "", "s"),
+        ("PRIMARY KEY (a, b), UNIQUE (b, u)", "", "b, u"),
+        ("PRIMARY KEY (a, b), KEY (b)", "", "b"),
+        ("PRIMARY KEY (t, a), UNIQUE (u)", "", "u"),
+        ("PRIMARY KEY (t, a), UNIQUE (s)", "", "s"),
+        ("PRIMARY KEY (a), UNIQUE (a, b)", "", "a, b"),
+        ("PRIMARY KEY (a), KEY (n)", "ADD UNIQUE (s, a)", "s, a"),
+        ("PRIMARY KEY (a), KEY (b, a)", "", "b, a"),
+        ("PRIMARY KEY (a), KEY (n, z)", "", "n"),
     ]
     columns = "a INT NOT NULL, b BIGINT NOT NULL, n INT, s VARCHAR(8), t VARCHAR(8) NOT NULL, u UUID, z INT"
 
@@ -275,10 +277,10 @@ def secondary(cluster):
         return f"({n}, 1{n}, 2{n}, 's{n} ', 't{n}', '61e4ff7a-0000-1000-8000-00000000000{n}', NULL)"
 
     def race(first, second, equal):
-        cluster.race([Pair(f"{first.format(i)} /* {parent} */", second.format(i), equal, may_conflict=not parent[3])
-                      for i, parent in enumerate(parents)])
+        cluster.race([Pair(f"{first.format(i)} /* {parent} */", second.format(i), equal)
+                      for i, parent in enumerate(parents)], may_replay=True)
 
-    for i, (indexes, change, names, _) in enumerate(parents):
+    for i, (indexes, change, names) in enumerate(parents):
         cluster.run(
             f"CREATE TABLE above{i} ({columns}, {indexes})",
             f"ALTER TABLE above{i} {change}",

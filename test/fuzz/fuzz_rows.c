@@ -1,5 +1,8 @@
 /* Row events from other nodes, statements from clients, times from users: whatever the bytes, each
  * value lies within its event, and its text fits. The first bytes also shape a valid table map. */
+#include "plugin/binlog/row_changes.h"
+#include "plugin/binlog/statement_time.h"
+#include "plugin/binlog/table_writes.h"
 #include "plugin/binlog/values.h"
 #include "plugin/ctl/cli/moment.h"
 #include "plugin/ctl/schema/sql_words.h"
@@ -62,6 +65,44 @@ static void check_shaped(const uint8_t *data, size_t size)
     }
 }
 
+static void check_write(void *ctx, const struct ls_row_event *e)
+{
+    LS_ASSERT(e->inserts + e->updates + e->deletes == 1);
+    (void)ls_update_may_change(&e->map, &e->event, UINT64_MAX);
+}
+
+static bool count_bytes(void *total, struct ls_piece bytes)
+{
+    *(size_t *)total += bytes.len;
+    return true;
+}
+
+/* The input as events, and as the body of a row event behind a valid table map. */
+static void check_events(const uint8_t *data, size_t size)
+{
+    static const uint8_t columns[] = {1, 'd', 0, 1, 't', 0, 2, 3, 15, 2, 9, 0, 3};
+    const size_t map_size = LS_EVENT_HEADER + 8 + sizeof(columns), head = LS_EVENT_HEADER + 6;
+    const uint32_t sizes[] = {(uint32_t)map_size, (uint32_t)(head + size)};
+    const struct ls_statement_time time = {0, 1};
+    uint8_t *events = calloc(1, map_size + head + size);
+
+    LS_ASSERT(events != NULL);
+    events[LS_EVENT_TYPE_AT] = LS_EVENT_TABLE_MAP;
+    memcpy(events + LS_EVENT_SIZE_AT, &sizes[0], sizeof(sizes[0]));
+    memcpy(events + LS_EVENT_HEADER + 8, columns, sizeof(columns));
+    events[map_size + LS_EVENT_TYPE_AT] = LS_EVENT_WRITE_ROWS + 1;
+    memcpy(events + map_size + LS_EVENT_SIZE_AT, &sizes[1], sizeof(sizes[1]));
+    memcpy(events + map_size + head, data, size);
+    const struct ls_piece inputs[] = {{data, size}, {events, map_size + head + size}};
+    for (size_t i = 0; i < 2; i++) {
+        size_t total = 0;
+        (void)ls_table_writes_each(inputs[i], check_write, NULL);
+        LS_ASSERT(ls_statement_times_insert(inputs[i], &time, 1, count_bytes, &total));
+        LS_ASSERT(total >= inputs[i].len);
+    }
+    free(events);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     struct ls_logged_sql sql = {(const char *)data, size, "db"};
@@ -80,6 +121,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     }
     if (size > SHAPE_BYTES) {
         check_shaped(data, size);
+        check_events(data, size);
     }
     LS_ASSERT(!ls_change_decode(data, size, &record) || record.statement_size < size);
     (void)ls_ddl_may_change_columns(&sql, "db", "t`\xc3\xa9");

@@ -133,6 +133,15 @@ struct ls_piece ls_ws_ordered_data(const struct ls_ws_builder *b)
     return (struct ls_piece){b->ordered.bytes, b->ordered.size};
 }
 
+void *ls_ws_take_ordered_data(struct ls_ws_builder *b, size_t *size)
+{
+    void *bytes = b->ordered.bytes;
+
+    *size = b->ordered.size;
+    b->ordered = (struct buffer){0};
+    return bytes;
+}
+
 size_t ls_ws_data_bytes(const struct ls_ws_builder *b)
 {
     return b->ordered.size + b->unordered.size;

@@ -109,6 +109,8 @@ int64_t ls_ws_find_key(const struct ls_ws_builder *b, const struct ls_hash128 *h
 size_t ls_ws_keys_bytes(const struct ls_ws_builder *b);
 size_t ls_ws_data_bytes(const struct ls_ws_builder *b);
 struct ls_piece ls_ws_ordered_data(const struct ls_ws_builder *b);
+/* Leaves the builder without ordered data, and returns them for free(). */
+void *ls_ws_take_ordered_data(struct ls_ws_builder *b, size_t *size);
 size_t ls_ws_size(const struct ls_ws_builder *b); /* of the whole encoding */
 
 /* Encodes into pieces that point into the builder (valid until it changes): at most LS_WS_PIECES,

@@ -361,7 +361,7 @@ bool ls_verify_layout(struct ls_ctl_node *n, const json_t *table, struct ls_ctl_
     if (!read || !ls_ctl_json_is(table, "type", "SYSTEM VERSIONED")) {
         return read;
     }
-    /* Each node runs a cascade for itself, and dates the versions that it makes. */
+    /* Up to 0.5.0 and with Galera, each node has dated the versions that its cascades made. */
     json_auto_t *keys = ls_foreign_keys_read(n, LS_KEYS_OF, t->db, t->name);
     bool cascades = false;
 

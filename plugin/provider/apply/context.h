@@ -33,6 +33,8 @@ struct ls_voting {
     bool compared;         /* this node's outcome was compared with the result */
 };
 
+#define LS_VOTES_DROPPED 1024
+
 /* Guarded by the provider's `lock`, but for `next`. */
 struct ls_votes {
     /* The lowest seqno that needs action once it is applied here, because a node asks about it or
@@ -50,6 +52,8 @@ struct ls_votes {
     int64_t forgotten_upto;  /* up to this seqno, this node may have forgotten its outcome */
     struct ls_voting *held;  /* in no order */
     size_t count, capacity;
+    int64_t dropped[LS_VOTES_DROPPED]; /* the last seqnos of ls_votes_note_dropped(); a ring */
+    size_t dropped_count;
 };
 
 struct ls_apply_context {

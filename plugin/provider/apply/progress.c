@@ -4,6 +4,7 @@
 #include "plugin/provider/apply/context.h"
 #include "plugin/provider/apply/votes.h"
 #include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/node/fills.h"
 #include "plugin/provider/node/node.h"
 
 /* Several threads report. A thread that stores an outdated position notices that, and stores
@@ -12,6 +13,7 @@ void ls_progress_report(struct ls_provider *p, struct ls_engine *e)
 {
     int64_t position, unlogged;
 
+    ls_node_fills_applied(p);
     do {
         if (atomic_load(&p->state.inconsistent)) {
             return; /* seqnos still advance, but nothing is applied */

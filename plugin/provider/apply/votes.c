@@ -36,6 +36,7 @@ void ls_votes_start(struct ls_provider *p, uint64_t known_upto)
     p->apply->votes.recovery_index = 0;
     p->apply->votes.excused_upto = ls_ddl_mark_interrupted(p);
     p->apply->votes.count = 0; /* votes that still matter are delivered again from the log */
+    p->apply->votes.dropped_count = 0;
     atomic_store(&p->apply->votes.next, INT64_MAX);
     ls_mutex_unlock(&p->lock);
 }
@@ -110,6 +111,25 @@ static struct ls_voting *find_or_begin(struct ls_provider *p, int64_t seqno)
     return v != NULL ? v : begin(p, seqno);
 }
 
+void ls_votes_note_dropped(struct ls_provider *p, int64_t seqno)
+{
+    struct ls_votes *all = &p->apply->votes;
+
+    ls_mutex_lock(&p->lock);
+    all->dropped[all->dropped_count++ % LS_VOTES_DROPPED] = seqno;
+    ls_mutex_unlock(&p->lock);
+}
+
+static bool was_dropped(const struct ls_votes *all, int64_t seqno)
+{
+    for (size_t i = 0; i < all->dropped_count && i < LS_VOTES_DROPPED; i++) {
+        if (all->dropped[i] == seqno) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* This node's outcome of the write-set, once it is applied. */
 static uint64_t own_value(const struct ls_provider *p, const struct ls_voting *v)
 {
@@ -120,6 +140,10 @@ static uint64_t own_value(const struct ls_provider *p, const struct ls_voting *v
     }
     if (v->ballot.seqno <= p->apply->votes.before) {
         ls_ballot_get(&v->ballot, &p->apply->votes.by, &value);
+    } else if (was_dropped(&p->apply->votes, v->ballot.seqno)) {
+        value = v->decided
+                    ? v->result
+                    : ls_ballot_dropped_answer(&v->ballot, &p->cluster.config, &p->cluster.self);
     } else if (!v->decided || v->result != LS_VOTE_SUCCESS) {
         const struct ls_own_failure f = ls_outcomes_failure(&p->apply->outcomes, v->ballot.seqno);
         value = ls_ballot_hidden_answer(&v->ballot, f.error, &f.origin);

@@ -43,6 +43,9 @@ bool ls_votes_disputed(struct ls_provider *p, int64_t seqno);
 /* A write-set that has failed for the cluster is not applied, and counts as having failed here too.
  */
 void ls_votes_skip(struct ls_provider *p, int64_t seqno);
+/* Before its seqno passes: a certified fragment of this node is rolled back with its stream. The
+ * other nodes apply it first, and may fail on the rows that have aborted it here. */
+void ls_votes_note_dropped(struct ls_provider *p, int64_t seqno);
 /* For a write-set that failed on this node and holds the commit order. Waits for the result. True:
  * it failed for the cluster too. Otherwise this node leaves. */
 bool ls_votes_accept(struct ls_provider *p, const struct ls_failure *f);

@@ -15,6 +15,7 @@
 #include "plugin/provider/client/keyless.h"
 #include "plugin/provider/client/locked.h"
 #include "plugin/provider/client/loser.h"
+#include "plugin/provider/client/ordering.h"
 #include "plugin/provider/client/row_keys.h"
 #include "plugin/provider/client/submit.h"
 #include "plugin/provider/client/table_keys.h"
@@ -124,7 +125,8 @@ wsrep_status_t ls_commit_append_key(wsrep_t *self, wsrep_ws_handle_t *handle,
         ls_taken_back_note_key(trx);
     }
     size_t position = ls_ws_key_count(trx->builder);
-    enum ls_rc rc = ls_submit_add_keys(trx->builder, keys, count, (enum ls_key_type)type);
+    enum ls_rc rc =
+        count == 0 ? ls_submit_add_keys(trx->builder, keys, 0, (enum ls_key_type)type) : LS_OK;
     for (size_t i = 0; i < count && rc == LS_OK; i++) {
         ls_deadlocks_note_key(trx, &keys[i], type);
         rc = ls_row_keys_add(ls_node_of(self), trx, &keys[i], (enum ls_key_type)type);
@@ -224,7 +226,10 @@ static wsrep_status_t certify(struct ls_provider *p, struct ls_trx *trx, wsrep_c
         return WSREP_TRX_FAIL;
     }
     if (trx->append_rc == LS_OK) {
-        trx->append_rc = ls_row_keys_add_hashes(trx, &flags);
+        trx->append_rc = ls_row_keys_add_hashes(trx);
+    }
+    if (trx->append_rc == LS_OK) {
+        trx->append_rc = ls_ordering_decide(trx, &flags);
     }
     if (!fragment && trx->append_rc == LS_OK) {
         trx->append_rc = ls_table_keys_add_mapped(trx);

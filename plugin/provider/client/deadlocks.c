@@ -118,7 +118,7 @@ static bool may_hold_latch(const struct search *s, const struct fragment *f,
 
     return f->sequence == table_of(lock) ||
            (s->waited_us >= SEQUENCE_PATIENCE_US && ls_frm_read(lock->db, lock->table, 0, &frm) &&
-            frm.is_sequence);
+            (frm.traits & LS_TRAIT_SEQUENCE) != 0);
 }
 
 static void check_stream(struct search *s, const struct ls_table_lock *lock)

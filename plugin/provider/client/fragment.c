@@ -2,6 +2,7 @@
 #include "plugin/provider/client/fragment.h"
 
 #include "plugin/provider/apply/progress.h"
+#include "plugin/provider/apply/votes.h"
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/client/table_keys.h"
 #include "plugin/provider/mariadb/server/table_locks.h"
@@ -73,6 +74,9 @@ void ls_fragment_pass(struct ls_provider *p, struct ls_trx *trx)
 {
     if (!trx->retired) {
         trx->retired = true;
+        if (!trx->rejected) {
+            ls_votes_note_dropped(p, trx->seqno);
+        }
         ls_monitor_pass(&p->commit_order, trx->seqno);
         ls_monitor_pass(&p->apply_order, trx->seqno);
         ls_progress_applied(p);

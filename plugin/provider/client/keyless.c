@@ -2,8 +2,8 @@
 #include "plugin/provider/client/keyless.h"
 
 #include "plugin/provider/mariadb/server/lock_holders.h"
-#include "plugin/provider/mariadb/server/shape_cache.h"
 #include "plugin/provider/mariadb/server/table_locks.h"
+#include "plugin/provider/mariadb/server/table_traits.h"
 #include "plugin/provider/node/node.h"
 
 #include "plugin/binlog/table_use.h"
@@ -66,9 +66,11 @@ static enum ls_table_use use_of(struct ls_piece events, const struct table *t)
 /* A table whose definition cannot be read may have no key. */
 static bool has_primary_key(const struct ls_piece names[2])
 {
+    struct ls_table_traits traits;
     struct ls_key_shape shape;
 
-    return ls_shape_cache_get(names[0], names[1], 0, &shape) && shape.primary;
+    return ls_table_traits_get_index(names[0], names[1], 0, &traits, &shape) &&
+           ls_table_has(&traits, LS_TRAIT_PRIMARY_KEY);
 }
 
 static void add_key(struct ls_trx *trx, const struct ls_piece parts[LS_STREAM_KEY_DEPTH],

@@ -12,6 +12,7 @@
 #include "plugin/provider/ddl/surveys.h"
 #include "plugin/provider/delivery/context.h"
 #include "plugin/provider/delivery/membership.h"
+#include "plugin/provider/node/fills.h"
 #include "plugin/provider/node/gate.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/stall.h"
@@ -127,8 +128,9 @@ static void warn_overtaken(struct ls_provider *p, const struct ls_entry *e,
             e->size >> 10, (long long)(e->seqno - view->header.last_seen));
 }
 
+/* A transaction that may have missed a row is treated as if that row's applier had aborted it. */
 static void decide_own(struct ls_provider *p, struct ls_trx *trx, const struct ls_entry *e,
-                       const struct ls_cert_result *res)
+                       const struct ls_cert_result *res, bool may_have_missed)
 {
     ls_pending_remove(&p->pending, trx);
     atomic_store_explicit(&p->delivered_own, e->seqno, memory_order_relaxed);
@@ -140,6 +142,7 @@ static void decide_own(struct ls_provider *p, struct ls_trx *trx, const struct l
     if (trx->aborted) {
         atomic_fetch_sub(&p->gate.victims, 1);
     }
+    trx->aborted = trx->aborted || may_have_missed;
     ls_trx_decide(trx, res->pass, e->seqno, res->depends_on, e->index);
     ls_mutex_unlock(&trx->lock);
 }
@@ -200,6 +203,7 @@ struct certified {
     struct ls_cert_result result;
     struct ls_ws_header header;
     uint64_t passed_keys;
+    uint64_t fills;
 };
 
 /* Certifies a write-set, and does all else that needs its payload. */
@@ -236,6 +240,9 @@ static struct certified read_writeset(struct ls_provider *p, const struct ls_str
     } else {
         ls_builds_deliver_writeset(p, e->seqno, &view);
     }
+    if ((ws.header.flags & (LS_WS_ISOLATION | LS_WS_CHANGE)) == 0) {
+        ws.fills = ls_fills_note_read(view.unordered, view.unordered_size);
+    }
     return ws;
 }
 
@@ -247,9 +254,11 @@ static enum ls_verdict deliver_writeset(struct ls_provider *p, struct ls_stream_
     atomic_store(&p->delivered_seqno, e->seqno);
     atomic_store(&p->delivered_writeset, e->seqno);
     struct ls_trx *own = waiting_for(p, ev, &ws.header);
+    const bool may_have_missed =
+        ws.result.pass && ls_node_fills_deliver(p, e->seqno, ws.fills, own);
     if (own != NULL) {
         own->early = ev->early;
-        decide_own(p, own, e, &ws.result);
+        decide_own(p, own, e, &ws.result, may_have_missed);
     } else if (e->seqno > p->delivery->unneeded_upto) {
         atomic_fetch_add_explicit(&p->counters.received_keys, ws.passed_keys, memory_order_relaxed);
         queue_foreign(p, ev, ws.header.flags, &ws.result);

@@ -65,6 +65,7 @@ void ls_node_init(struct ls_provider *p, int64_t position)
     ls_queue_init(&p->queue);
     ls_pending_init(&p->pending);
     ls_streams_init(&p->streams);
+    ls_mutex_init(&p->fills.lock);
     ls_timeline_init(&p->timeline);
     atomic_store(&p->delivered_seqno, position);
     atomic_store(&p->counters.reset_ns, ls_clock_ns());
@@ -83,6 +84,7 @@ void ls_node_destroy(struct ls_provider *p)
     ls_monitor_destroy(&p->commit_order);
     ls_monitor_destroy(&p->apply_order);
     ls_queue_destroy(&p->queue);
+    ls_mutex_destroy(&p->fills.lock);
     ls_pending_destroy(&p->pending);
     ls_streams_destroy(&p->streams);
     ls_timeline_destroy(&p->timeline);

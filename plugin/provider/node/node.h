@@ -13,6 +13,7 @@
 #ifndef LS_PROVIDER_NODE_NODE_H
 #define LS_PROVIDER_NODE_NODE_H
 
+#include "certification/order/fills.h"
 #include "gcomm/engine/engine.h"
 #include "gcomm/options/provider_options.h"
 #include "plugin/provider/mariadb/compat.h"
@@ -44,7 +45,7 @@
 
 #define LS_FORMAT_STREAMING 3  /* the lowest record format that has fragments */
 #define LS_FORMAT_CLEARANCES 3 /* and the flags that are not the server's */
-#define LS_FORMAT_EXACT_KEYS 4 /* no member needs the keys of client/pad_space.h */
+#define LS_FORMAT_EXACT_KEYS 4 /* no member needs the keys of certification/keys/pad_space.h */
 #define LS_FORMAT_OUTCOMES 4   /* outcomes of statements, and claims */
 #define LS_FORMAT_CHANGES 4
 #define LS_FORMAT_CHANGES_SETTLE 5
@@ -278,6 +279,13 @@ struct ls_open_change {
     size_t donation_count;
 };
 
+/* See fills.h. Its lock is taken inside no other. */
+struct ls_node_fills {
+    ls_mutex lock;
+    struct ls_fills tables;
+    atomic_bool has_unapplied;
+};
+
 struct ls_provider {
     struct ls_server_args server;
     struct ls_innodb innodb;
@@ -295,6 +303,7 @@ struct ls_provider {
     struct ls_pending pending;
     struct ls_running running;
     struct ls_streams streams;
+    struct ls_node_fills fills;
     struct ls_counters counters;
     struct ls_timeline timeline;
     _Atomic int64_t delivered_seqno;

@@ -54,6 +54,21 @@ static bool is_asked(const struct ls_member *m)
            (ls_node_is_full(m->state) || ls_member_votes_with_data(m));
 }
 
+uint64_t ls_ballot_dropped_answer(const struct ls_ballot *b, const struct ls_config *c,
+                                  const struct ls_uuid *self)
+{
+    uint64_t value = LS_VOTE_SUCCESS;
+    uint32_t others = 0;
+
+    for (uint32_t i = 0; i < c->count; i++) {
+        if (is_asked(&c->members[i]) && !ls_uuid_equal(&c->members[i].id, self)) {
+            others++;
+            ls_ballot_get(b, &c->members[i].id, &value);
+        }
+    }
+    return others == 1 ? value : LS_VOTE_SUCCESS;
+}
+
 static uint32_t count_value(const struct ls_ballot *b, const struct ls_config *c, uint64_t value)
 {
     uint32_t n = 0;

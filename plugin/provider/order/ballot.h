@@ -31,6 +31,11 @@ bool ls_ballot_get(const struct ls_ballot *b, const struct ls_uuid *voter, uint6
  * else success. error 0: it has succeeded. */
 uint64_t ls_ballot_hidden_answer(const struct ls_ballot *b, unsigned error,
                                  const struct ls_uuid *origin);
+/* What the origin of a fragment answers if it has rolled the stream back without storing it. Either
+ * result suits that node. It answers success, which leaves the decision to the other nodes if they
+ * agree. But a single other node would lose the tie, so that one's error is its answer too. */
+uint64_t ls_ballot_dropped_answer(const struct ls_ballot *b, const struct ls_config *c,
+                                  const struct ls_uuid *self);
 
 /* Decides a vote. Members with complete data are asked; a node that has voted and left counts too.
  * A replica never does. The value with the most votes wins. Success wins a tie with any error, and

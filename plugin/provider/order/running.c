@@ -3,7 +3,7 @@
 
 #include "plugin/provider/mariadb/server/lock_waits.h"
 #include "plugin/provider/mariadb/server/server.h"
-#include "plugin/provider/mariadb/server/shape_cache.h"
+#include "plugin/provider/mariadb/server/table_traits.h"
 
 #include "wsrep/os/clock.h"
 
@@ -75,7 +75,7 @@ static _Thread_local bool in_statement;
 void ls_running_set_statement(bool on)
 {
     if (in_statement && !on) {
-        ls_shape_cache_forget();
+        ls_table_traits_forget();
     }
     in_statement = on;
 }

@@ -140,6 +140,7 @@ static void trx_free(struct ls_trx *trx)
 {
     ls_ws_builder_destroy(trx->builder);
     ls_key_names_free(&trx->key_names);
+    free(trx->rows.times);
     ls_cond_destroy(&trx->cond);
     ls_mutex_destroy(&trx->lock);
     free(trx);
@@ -249,8 +250,11 @@ void ls_trx_next_fragment(struct ls_trx *trx)
 {
     LS_ASSERT(trx->fragment);
     ls_trx_move(trx, trx->aborted ? LS_TRX_ABORTED : LS_TRX_EXECUTING);
+    trx->stored_seqno = trx->seqno;
     ls_ws_builder_reset(trx->builder);
     ls_key_names_reset(&trx->key_names);
+    free(trx->rows.times);
+    trx->rows = (struct ls_trx_rows){0};
     forget_writeset(trx);
 }
 

@@ -38,6 +38,7 @@
 #include "plugin/provider/order/key_names.h"
 
 #include "gcomm/engine/engine.h"
+#include "plugin/binlog/statement_time.h"
 #include "wsrep/base/uuid.h"
 #include "wsrep/os/thread.h"
 #include "wsrep/writeset/writeset.h"
@@ -72,6 +73,15 @@ enum ls_handle_kind {
     LS_HANDLE_UNORDERED = 0xb011d, /* of a call that takes no turn (ddl/build/builder.h) */
 };
 
+/* What the keys of the current write-set have shown about its rows (client/row_keys.h). */
+struct ls_trx_rows {
+    uint64_t written, relies_on; /* sets of tables (certification/order/order.h) */
+    bool has_secondary_reference;
+    bool has_hashed;
+    struct ls_statement_time *times; /* owned by client/cascade_times.c */
+    size_t time_count, time_capacity;
+};
+
 struct ls_trx {
     enum ls_handle_kind kind;
     ls_mutex lock;
@@ -100,8 +110,7 @@ struct ls_trx {
     uint32_t flags;       /* enum ls_ws_flag, as sent */
     struct ls_ws_builder *builder;
     struct ls_key_names key_names;
-    bool has_hashed; /* owned by client/row_keys.c, like the next */
-    uint64_t hashed_rows;
+    struct ls_trx_rows rows;
     uint64_t sequence; /* a hash of the one that its last key names; 0: none (client/deadlocks.c) */
     int64_t
         scan_seen; /* where it has looked for other streams (client/keyless.c); else INT64_MAX */
@@ -113,8 +122,9 @@ struct ls_trx {
     struct ls_submission sub;
     int64_t seqno; /* LS_SEQNO_UNDEFINED until ordered */
     int64_t depends_on;
-    int64_t stream_seen; /* last_seen of its first fragment */
-    uint64_t index;      /* of its entry in the log */
+    int64_t stored_seqno; /* of its last stored fragment; 0: none */
+    int64_t stream_seen;  /* last_seen of its first fragment */
+    uint64_t index;       /* of its entry in the log */
     void *yielded;  /* its connection, if that was closed for its LOCK TABLES (client/locked.h) */
     void *provider; /* for the engine's callbacks */
     struct ls_trx *hash_next;

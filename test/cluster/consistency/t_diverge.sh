@@ -121,7 +121,9 @@ must run 1 "CREATE TABLE hashed (id INT PRIMARY KEY, k TEXT UNIQUE);
 conflicts "INSERT INTO hashed VALUES (1, 'a')" "INSERT INTO hashed VALUES (2, 'a')" t.hashed
 is_voted_down "INSERT INTO zero VALUES (1, 0e0)" "INSERT INTO zero VALUES (2, -1e-60)" t.zero # rounds to -0
 is_voted_down "INSERT INTO german VALUES (1, 'ß')" "INSERT INTO german VALUES (2, 'ss')" t.german
-conflicts "DELETE FROM parent WHERE a = 1" "INSERT INTO by_index VALUES (1, 1, 1)" t.parent t.by_index
+must run 1 "CREATE TABLE half (id INT PRIMARY KEY, k VARCHAR(9) COLLATE utf8mb4_unicode_ci UNIQUE)"
+is_voted_down "INSERT INTO half VALUES (1, '½')" "INSERT INTO half VALUES (2, '1⁄2')" t.half
+is_voted_down "DELETE FROM parent WHERE a = 1" "INSERT INTO by_index VALUES (1, 1, 1)" t.parent t.by_index
 conflicts "DELETE FROM parent WHERE a = 2" "INSERT INTO by_key VALUES (1, 2)" t.parent t.by_key
 must run 1 "CREATE TABLE middle (id INT PRIMARY KEY, code INT UNIQUE, a INT REFERENCES parent (a) ON DELETE CASCADE);
     CREATE TABLE by_code (id INT PRIMARY KEY, code INT REFERENCES middle (code));

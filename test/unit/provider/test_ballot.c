@@ -55,6 +55,17 @@ static void test_most_votes_win(void **state)
     assert_int_equal(RESULT(&c, 0, !LATE, 7, 7, 7), 7);
 }
 
+static void test_dropped_fragment_outvotes_no_node(void **state)
+{
+    const struct ls_config two = members(2), three = members(3);
+    const struct ls_uuid origin = id_of(1), other = id_of(2);
+    struct ls_ballot b = {.seqno = 1};
+
+    ls_ballot_add(&b, &other, 7);
+    assert_int_equal(ls_ballot_dropped_answer(&b, &two, &origin), 7);
+    assert_int_equal(ls_ballot_dropped_answer(&b, &three, &origin), OK);
+}
+
 static void test_success_wins_a_tie(void **state)
 {
     struct ls_config two = members(2), three = members(3);
@@ -202,6 +213,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_most_votes_win),
+        cmocka_unit_test(test_dropped_fragment_outvotes_no_node),
         cmocka_unit_test(test_success_wins_a_tie),
         cmocka_unit_test(test_of_errors_with_as_many_votes_one_is_taken),
         cmocka_unit_test(test_open_while_the_missing_could_change_it),

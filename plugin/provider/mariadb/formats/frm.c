@@ -6,18 +6,21 @@
  *            for each of its parts; then their names, each between two bytes 0xff
  *   form     288 bytes: at 258 the number of columns, at 260 the size of the screens that follow
  *   columns  17 bytes each; then their names, whose size is at 268 of the form
- *   labels   for each distinct ENUM or SET a separator, each label followed by it, and a 0 */
+ *   labels   for each distinct ENUM or SET a separator, each label followed by it, and a 0; their
+ *            size is at 274 of the form, and that of the comments behind them at 284
+ *   formulas their size is at 286: 16 bytes, then for each its kind (1), its column (2), the size
+ *            of its text (2) and of its name (1), the name and the text */
 #include "plugin/provider/mariadb/formats/frm.h"
-
-#include "plugin/provider/mariadb/formats/collation.h"
 
 #include "wsrep/base/cursor.h"
 
-#include <stdio.h>
 #include <string.h>
+#include <strings.h>
 
 #define MAGIC 0x01fe
 #define HEADER_SIZE 64
+#define VERSION_AT 2
+#define VERSION_FORMULAS 11 /* older files have another layout for generated columns */
 #define ENGINE_AT 3
 #define CHOICES_AT 39 /* two bits for each table option */
 #define SEQUENCE_BITS 0x30
@@ -28,48 +31,41 @@
 #define FORM_SIZE 288
 #define FORM_COLUMNS_AT 258
 #define FORM_NAMES_SIZE_AT 268
+#define FORM_LABELS_SIZE_AT 274
+#define FORM_COMMENTS_SIZE_AT 284
+#define FORM_FORMULAS_SIZE_AT 286
+#define FORMULAS_HEAD 16
+#define FORMULA_STORED 1 /* the last kind that is a generated column */
 #define COLUMN_SIZE 17
 #define COLUMN_TYPE_AT 13
 #define PART_SIZE 9
 #define COLUMN_NUMBER_MASK 0x3fff
 #define MANY_INDEXES 0x80
 #define INDEX_NOT_UNIQUE 0x0001
-#define ALGORITHM_LONG_HASH 5
+#define INDEX_FULLTEXT 0x0080
+#define ALGORITHM_FULLTEXT 4
+#define ALGORITHM_LONG_HASH 5 /* the last one that is known */
 #define COLUMN_SIGNED 0x0001
 #define COLUMN_NULLABLE 0x8000
 #define COLUMN_SCALE_SHIFT 8
 #define COLUMN_SCALE_MASK 0x3f
 #define NAME_MARK 0xff
+#define EXTRA_PERIOD 3
 #define EXTRA_SYSTEM_PERIOD 4
+#define EXTRA_INDEX_FLAGS 5 /* the last known one that a server may ignore */
+#define EXTRA_ENGINE_OPTIONS 128
 #define EXTRA_PLUGIN_TYPES 130
+#define EXTRA_WITHOUT_OVERLAPS 131
+#define DOC_ID_COLUMN "FTS_DOC_ID"
 #define PACKED_TWO_BYTES 252
 
 struct columns {
     const uint8_t *bytes;
     size_t count;
     struct ls_reader plugin_types; /* for each such column its number, and its type's name */
-    struct ls_reader labels;
-    bool by_transaction;
+    struct ls_reader names, labels, formulas;
+    uint32_t traits; /* those that follow from the extra data and the columns */
 };
-
-bool ls_index_part_is_char(const struct ls_index_part *part)
-{
-    return part->type == LS_TYPE_CHAR || part->type == LS_TYPE_OLD_VARCHAR;
-}
-
-bool ls_index_part_is_text(const struct ls_index_part *part)
-{
-    return part->type == LS_TYPE_VARCHAR || ls_index_part_is_char(part) ||
-           (part->type >= LS_TYPE_TINY_BLOB && part->type <= LS_TYPE_BLOB);
-}
-
-bool ls_index_part_varies(const struct ls_index_part *part)
-{
-    if (ls_index_part_is_char(part)) {
-        return part->collation != LS_COLLATION_BINARY;
-    }
-    return ls_index_part_is_text(part) || part->type == LS_TYPE_GEOMETRY;
-}
 
 static struct ls_reader reader_at(const void *bytes, size_t size, size_t offset)
 {
@@ -79,20 +75,107 @@ static struct ls_reader reader_at(const void *bytes, size_t size, size_t offset)
     return r;
 }
 
-static struct ls_reader find_extra(const uint8_t *extra, size_t size, unsigned wanted)
+/* False at the end. */
+static bool next_extra(struct ls_reader *r, unsigned *kind, struct ls_reader *item)
 {
-    struct ls_reader r = ls_reader_init(extra, size);
+    if (ls_reader_left(r) == 0) {
+        return false;
+    }
+    *kind = ls_get_u8(r);
+    size_t len = ls_get_u8(r);
+    len = len != 0 ? len : ls_get_u16(r);
+    const uint8_t *bytes = ls_get_view(r, len);
+    *item = ls_reader_init(bytes, bytes != NULL ? len : 0);
+    return !r->failed;
+}
 
-    while (!r.failed && ls_reader_left(&r) > 0) {
-        unsigned kind = ls_get_u8(&r);
-        size_t len = ls_get_u8(&r);
-        len = len != 0 ? len : ls_get_u16(&r);
-        const uint8_t *item = ls_get_view(&r, len);
-        if (item != NULL && kind == wanted) {
-            return ls_reader_init(item, len);
+static bool is_by_transaction(const struct columns *columns, struct ls_reader period)
+{
+    const size_t row_start = ls_get_u16(&period);
+
+    return !period.failed && row_start < columns->count &&
+           columns->bytes[row_start * COLUMN_SIZE + COLUMN_TYPE_AT] == LS_TYPE_LONGLONG;
+}
+
+static void read_extras(struct ls_reader r, struct columns *out)
+{
+    struct ls_reader item;
+    unsigned kind;
+
+    while (next_extra(&r, &kind, &item)) {
+        if (kind == EXTRA_PLUGIN_TYPES) {
+            out->plugin_types = item;
+        } else if (kind == EXTRA_SYSTEM_PERIOD) {
+            out->traits |= LS_TRAIT_VERSIONED;
+            out->traits |= is_by_transaction(out, item) ? LS_TRAIT_BY_TRANSACTION : 0;
+        } else if (kind == EXTRA_PERIOD || kind == EXTRA_WITHOUT_OVERLAPS) {
+            out->traits |= LS_TRAIT_PERIOD;
+        } else if (kind > EXTRA_WITHOUT_OVERLAPS ||
+                   (kind > EXTRA_INDEX_FLAGS && kind < EXTRA_ENGINE_OPTIONS)) {
+            out->traits |= LS_TRAIT_UNKNOWN;
         }
     }
-    return ls_reader_init(extra, 0);
+    out->traits |= r.failed ? LS_TRAIT_UNKNOWN : 0;
+}
+
+/* Returns the column's number from 1, or 0. The names begin with their separator. */
+static size_t find_column(const struct columns *columns, const char *name)
+{
+    struct ls_reader r = columns->names;
+    const int separator = ls_get_u8(&r);
+    const size_t len = strlen(name);
+
+    for (size_t number = 1; number <= columns->count && ls_reader_left(&r) > 0; number++) {
+        const uint8_t *end = memchr(r.pos, separator, ls_reader_left(&r));
+        if (end == NULL) {
+            break;
+        }
+        const size_t its_len = (size_t)(end - r.pos);
+        const char *its_name = (const char *)ls_get_view(&r, its_len + 1);
+        if (its_len == len && strncasecmp(its_name, name, len) == 0) {
+            return number;
+        }
+    }
+    return 0;
+}
+
+/* number: from 0. If the list is corrupt, every column may be. */
+static bool is_generated(const struct columns *columns, size_t number)
+{
+    struct ls_reader r = columns->formulas;
+
+    while (!r.failed && ls_reader_left(&r) > 0) {
+        const unsigned kind = ls_get_u8(&r);
+        const size_t column = ls_get_u16(&r), text = ls_get_u16(&r);
+        (void)ls_get_view(&r, text + ls_get_u8(&r));
+        if (kind <= FORMULA_STORED && column == number) {
+            return true;
+        }
+    }
+    return r.failed;
+}
+
+static size_t size_at(const void *bytes, size_t size, size_t offset)
+{
+    struct ls_reader r = reader_at(bytes, size, offset);
+
+    return ls_get_u16(&r);
+}
+
+/* r stands at the labels. */
+static void find_formulas(const uint8_t *bytes, size_t size, size_t form, struct ls_reader r,
+                          struct columns *out)
+{
+    const size_t len = size_at(bytes, size, form + FORM_FORMULAS_SIZE_AT);
+
+    (void)ls_get_view(&r, size_at(bytes, size, form + FORM_LABELS_SIZE_AT) +
+                              size_at(bytes, size, form + FORM_COMMENTS_SIZE_AT));
+    const uint8_t *formulas = ls_get_view(&r, len);
+    if (r.failed || (len > 0 && bytes[VERSION_AT] < VERSION_FORMULAS)) {
+        out->traits |= LS_TRAIT_UNKNOWN;
+    } else if (len > 0) {
+        out->formulas = reader_at(formulas, len, FORMULAS_HEAD);
+    }
 }
 
 static size_t get_packed(struct ls_reader *r)
@@ -129,14 +212,17 @@ static bool find_columns(const void *bytes, size_t size, size_t extra_size, stru
     if (r.failed || counts.failed || list.failed) {
         return false;
     }
-    struct ls_reader names = reader_at(bytes, size, form + FORM_NAMES_SIZE_AT);
-    (void)ls_get_view(&list, ls_get_u16(&names));
+    const size_t names_size = size_at(bytes, size, form + FORM_NAMES_SIZE_AT);
+    const uint8_t *names = ls_get_view(&list, names_size);
+    out->names = ls_reader_init(bytes, 0);
+    out->plugin_types = out->formulas = out->names;
+    if (names != NULL) {
+        out->names = ls_reader_init(names, names_size);
+    }
     out->labels = list;
-    out->plugin_types = find_extra(extra, extra_size, EXTRA_PLUGIN_TYPES);
-    struct ls_reader period = find_extra(extra, extra_size, EXTRA_SYSTEM_PERIOD);
-    const size_t row_start = ls_get_u16(&period);
-    out->by_transaction = !period.failed && row_start < out->count &&
-                          out->bytes[row_start * COLUMN_SIZE + COLUMN_TYPE_AT] == LS_TYPE_LONGLONG;
+    find_formulas(bytes, size, form, list, out);
+    read_extras(ls_reader_init(extra, extra_size), out);
+    out->traits |= find_column(out, DOC_ID_COLUMN) != 0 ? LS_TRAIT_OWN_DOC_ID : 0;
     return true;
 }
 
@@ -195,13 +281,14 @@ static bool read_part(struct ls_reader *r, const struct columns *columns, struct
     out->scale = (flags >> COLUMN_SCALE_SHIFT) & COLUMN_SCALE_MASK;
     out->is_signed = (flags & COLUMN_SIGNED) != 0;
     out->nullable = (flags & COLUMN_NULLABLE) != 0;
+    out->generated = is_generated(columns, number - 1);
     copy_labels(columns, column[12], index, out);
     return true;
 }
 
-/* index: NULL to skip its parts. */
+/* Adds to *traits what follows from the index. */
 static bool read_index(struct ls_reader *r, const struct columns *columns, struct ls_index *index,
-                       struct ls_frm *out)
+                       uint32_t *traits)
 {
     unsigned flags = ls_get_u16(r);
 
@@ -209,19 +296,20 @@ static bool read_index(struct ls_reader *r, const struct columns *columns, struc
     size_t parts = ls_get_u8(r);
     unsigned algorithm = ls_get_u8(r);
     (void)ls_get_u16(r); /* block size */
-    out->has_unique = out->has_unique || (flags & INDEX_NOT_UNIQUE) == 0;
-    out->has_hashed = out->has_hashed || algorithm == ALGORITHM_LONG_HASH;
-    if (index == NULL) {
-        (void)ls_get_view(r, parts * PART_SIZE);
-        return !r->failed;
-    }
     bool ok = parts > 0 && parts <= LS_INDEX_PARTS_MAX;
     index->hashed = algorithm == ALGORITHM_LONG_HASH;
     index->unique = (flags & INDEX_NOT_UNIQUE) == 0;
     index->part_count = parts;
+    index->labels_used = 0;
     for (size_t i = 0; ok && i < parts; i++) {
+        index->parts[i] = (struct ls_index_part){0};
         ok = read_part(r, columns, index, &index->parts[i]);
     }
+    if (algorithm == ALGORITHM_FULLTEXT || (flags & INDEX_FULLTEXT) != 0) {
+        *traits |= LS_TRAIT_FULLTEXT;
+    }
+    *traits |= algorithm > ALGORITHM_LONG_HASH ? LS_TRAIT_UNKNOWN : 0;
+    *traits |= ok ? ls_traits_of_index(index) : 0;
     return ok;
 }
 
@@ -252,33 +340,82 @@ bool ls_frm_is_of_other_engine(const void *bytes, size_t size)
                ENGINE_INNODB;
 }
 
-bool ls_frm_parse(const void *bytes, size_t size, unsigned index_number, struct ls_frm *out)
+/* Leaves *indexes at the first one. */
+static bool read_head(const void *bytes, size_t size, struct columns *columns,
+                      struct ls_reader *indexes, unsigned *index_count)
 {
     struct ls_reader header = ls_reader_init(bytes, size);
-    bool ok = ls_get_u16(&header) == MAGIC;
+
+    if (size < HEADER_SIZE || ls_get_u16(&header) != MAGIC) {
+        return false;
+    }
+    (void)ls_get_u16(&header); /* version, engine */
+    if (!find_columns(bytes, size, ls_get_u16(&header), columns)) {
+        return false;
+    }
+    *indexes = reader_at(bytes, size, ls_get_u16(&header));
+    const unsigned low = ls_get_u8(indexes), high = ls_get_u8(indexes);
+    *index_count = (low & MANY_INDEXES) != 0 ? high << 7 | (low - MANY_INDEXES) : low;
+    (void)ls_get_u32(indexes);
+    return !indexes->failed && *index_count <= LS_INDEXES_MAX;
+}
+
+bool ls_frm_parse(const void *bytes, size_t size, unsigned index_number, struct ls_frm *out)
+{
+    const uint8_t *header = bytes;
     struct columns columns = {0};
+    struct ls_index other;
+    struct ls_reader r;
 
     *out = (struct ls_frm){0};
-    (void)ls_get_u8(&header); /* version */
-    struct ls_reader partitions = reader_at(bytes, size, PARTITIONS_ENGINE_AT);
+    if (!read_head(bytes, size, &columns, &r, &out->index_count)) {
+        return false;
+    }
     out->has_innodb_partitions =
-        ls_get_u8(&header) == ENGINE_PARTITION && ls_get_u8(&partitions) == ENGINE_INNODB;
-    struct ls_reader choices = reader_at(bytes, size, CHOICES_AT);
-    out->is_sequence = (ls_get_u8(&choices) & SEQUENCE_BITS) == SEQUENCE_YES;
-    ok = ok && find_columns(bytes, size, ls_get_u16(&header), &columns);
-    struct ls_reader r = reader_at(bytes, size, ls_get_u16(&header));
-    unsigned count = ls_get_u8(&r), high = ls_get_u8(&r);
-    if ((count & MANY_INDEXES) != 0) {
-        count = high << 7 | (count - MANY_INDEXES);
+        header[ENGINE_AT] == ENGINE_PARTITION && header[PARTITIONS_ENGINE_AT] == ENGINE_INNODB;
+    out->traits = columns.traits | (ls_frm_is_of_other_engine(bytes, size) ? 0 : LS_TRAIT_INNODB);
+    out->traits |= (header[CHOICES_AT] & SEQUENCE_BITS) == SEQUENCE_YES ? LS_TRAIT_SEQUENCE : 0;
+    for (unsigned i = 0; i < out->index_count; i++) {
+        struct ls_index *index = i == index_number ? &out->index : &other;
+        if (!read_index(&r, &columns, index, &out->traits)) {
+            return false;
+        }
+        out->has_unique = out->has_unique || index->unique;
+        out->traits |= i == 0 && ls_index_serves_as_primary(index) ? LS_TRAIT_PRIMARY_KEY : 0;
     }
-    (void)ls_get_u32(&r);
-    out->by_transaction = columns.by_transaction;
-    out->index_count = count;
-    struct ls_reader first = r;
-    for (unsigned i = 0; ok && i < count; i++) {
-        ok = read_index(&r, &columns, i == index_number ? &out->index : NULL, out);
+    out->has_index = index_number < out->index_count;
+    return !r.failed && (!out->has_index || read_name(&r, index_number, out->index.name));
+}
+
+bool ls_frm_link(const void *bytes, size_t size, char *const *names, size_t count,
+                 struct ls_fk_link *out)
+{
+    struct ls_link_parent parent = {0};
+    struct ls_link_columns referenced = {.count = count};
+    struct columns columns = {0};
+    struct ls_index index;
+    struct ls_reader r;
+
+    if (count == 0 || count > LS_INDEX_PARTS_MAX ||
+        !read_head(bytes, size, &columns, &r, &parent.index_count)) {
+        return false;
     }
-    out->has_index = ok && index_number < count;
-    ok = ok && (!out->has_index || read_index(&first, &columns, &out->first, out));
-    return ok && !r.failed && (!out->has_index || read_name(&r, index_number, out->index.name));
+    parent.traits = columns.traits;
+    for (unsigned i = 0; i < parent.index_count; i++) {
+        if (!read_index(&r, &columns, &index, &parent.traits)) {
+            return false;
+        }
+        parent.traits |= i == 0 && ls_index_serves_as_primary(&index) ? LS_TRAIT_PRIMARY_KEY : 0;
+        parent.indexes[i] = ls_link_columns_of(&index);
+    }
+    for (size_t i = 0; i < count; i++) {
+        const size_t number = find_column(&columns, names[i]);
+        if (number == 0) {
+            return false;
+        }
+        referenced.numbers[i] = (uint16_t)number;
+        referenced.has_generated |= is_generated(&columns, number - 1);
+    }
+    *out = ls_fk_link_of(&parent, &referenced);
+    return true;
 }

@@ -1,84 +1,26 @@
-/* Reads an index's name and column types from a table's .frm file. The file needs no lock of the
- * server, and its layout is the same in every release. It may be any bytes. */
+/* Reads a table's traits, and an index's name and column types, from its .frm file. The file needs
+ * no lock of the server, and its layout is the same in every release. It may be any bytes. */
 #ifndef LS_PROVIDER_MARIADB_FORMATS_FRM_H
 #define LS_PROVIDER_MARIADB_FORMATS_FRM_H
 
-#include <stdbool.h>
-#include <stddef.h>
-#include <stdint.h>
-
-#define LS_IDENTIFIER_SIZE 193 /* 64 characters of three bytes, and a NUL */
-#define LS_INDEX_PARTS_MAX 32
-#define LS_INDEX_LABELS_SIZE 4096
-
-/* The server's numbers. */
-enum ls_frm_type {
-    LS_TYPE_TINY = 1,
-    LS_TYPE_SHORT = 2,
-    LS_TYPE_LONG = 3,
-    LS_TYPE_LONGLONG = 8,
-    LS_TYPE_INT24 = 9,
-    LS_TYPE_YEAR = 13,
-    LS_TYPE_DATE = 14,
-    LS_TYPE_VARCHAR = 15,
-    LS_TYPE_TIMESTAMP = 17,
-    LS_TYPE_DATETIME = 18,
-    LS_TYPE_OF_PLUGIN = 200, /* no number of the server's: UUID, INET4, INET6 */
-    LS_TYPE_DECIMAL = 246,
-    LS_TYPE_ENUM = 247,
-    LS_TYPE_SET = 248,
-    LS_TYPE_TINY_BLOB = 249,
-    LS_TYPE_BLOB = 252,
-    LS_TYPE_OLD_VARCHAR = 253, /* stored as a CHAR */
-    LS_TYPE_CHAR = 254,
-    LS_TYPE_GEOMETRY = 255,
-};
-
-struct ls_index_part {
-    uint8_t type;    /* enum ls_frm_type */
-    uint16_t column; /* its number in the table */
-    uint16_t collation;
-    uint16_t bytes; /* in the index; the most, for a text */
-    uint16_t width; /* of the column, as it is displayed */
-    uint8_t scale;  /* of a DECIMAL */
-    bool is_signed, nullable;
-    /* Of an ENUM or SET, in the index's `labels`: a separator, then each label followed by it. The
-     * length is 0 if they did not fit. */
-    uint16_t labels_at, labels_len;
-};
-
-struct ls_index {
-    char name[LS_IDENTIFIER_SIZE];
-    bool hashed; /* USING HASH: its keys are not the columns' values */
-    bool unique;
-    size_t part_count;
-    struct ls_index_part parts[LS_INDEX_PARTS_MAX];
-    uint8_t labels[LS_INDEX_LABELS_SIZE];
-    size_t labels_used;
-};
+#include "certification/traits/links.h"
+#include "certification/traits/traits.h"
 
 struct ls_frm {
     bool has_unique; /* without a unique index the server also makes a key of each row's digest */
     bool has_index;  /* the one that was asked for, which is then `index` */
-    bool has_hashed; /* any of its indexes */
     bool has_innodb_partitions;
-    bool is_sequence;
-    bool by_transaction; /* it is system-versioned, with transaction ids for its periods */
+    uint32_t traits; /* enum ls_trait */
     unsigned index_count;
     struct ls_index index;
-    struct ls_index first; /* index 0, which may be the primary key; set with `index` */
 };
-
-/* A string of characters or bytes. */
-bool ls_index_part_is_text(const struct ls_index_part *part);
-/* A string that is padded to the column's length. */
-bool ls_index_part_is_char(const struct ls_index_part *part);
-/* Whether its length differs from key to key. */
-bool ls_index_part_varies(const struct ls_index_part *part);
 
 /* Whether the bytes define a table, partitioned or not, of another storage engine than InnoDB. */
 bool ls_frm_is_of_other_engine(const void *bytes, size_t size);
 /* False: these bytes are no table's definition. */
 bool ls_frm_parse(const void *bytes, size_t size, unsigned index_number, struct ls_frm *out);
+/* Classifies a foreign key that refers to these columns of the table. False as above. */
+bool ls_frm_link(const void *bytes, size_t size, char *const *names, size_t count,
+                 struct ls_fk_link *out);
 
 #endif

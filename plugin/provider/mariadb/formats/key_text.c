@@ -2,7 +2,7 @@
  * collations. */
 #include "plugin/provider/mariadb/formats/key_text.h"
 
-#include "plugin/provider/mariadb/formats/collation.h"
+#include "certification/traits/collation.h"
 #include "plugin/provider/mariadb/formats/uca.h"
 
 #include "wsrep/base/cursor.h"

@@ -17,7 +17,6 @@ struct table {
 
 struct walk {
     const struct ls_row_hash_visitor *visitor;
-    struct ls_row_hash_totals totals;
     struct table *tables; /* of the current statement, if they have such keys */
     size_t table_count;
     struct ls_table_map map;
@@ -44,8 +43,6 @@ static void report(struct walk *w, const struct table *t, size_t key, const stru
         w->visitor->found(w->visitor->ctx, t->names, key, v->bytes);
     } else if (v->state != LS_VALUE_NULL && is_new) {
         w->visitor->found(w->visitor->ctx, t->names, key, NULL);
-    } else if (v->state != LS_VALUE_NULL) {
-        w->totals.lacks_old = true;
     }
 }
 
@@ -68,7 +65,6 @@ static bool read_row(struct walk *w, const struct table *t, struct ls_rows *rows
             report(w, t, key, second, true);
         }
     }
-    w->totals.rows++;
     return true;
 }
 
@@ -89,8 +85,7 @@ static bool read_rows(struct walk *w, const struct table *t, struct ls_rows *row
     return ok;
 }
 
-struct ls_row_hash_totals ls_row_hashes_each(struct ls_piece events,
-                                             const struct ls_row_hash_visitor *v)
+void ls_row_hashes_each(struct ls_piece events, const struct ls_row_hash_visitor *v)
 {
     struct ls_reader r = ls_reader_init(events.data, events.len);
     struct walk *w = malloc(sizeof(*w));
@@ -113,8 +108,6 @@ struct ls_row_hash_totals ls_row_hashes_each(struct ls_piece events,
             w->table_count = (rows.flags & LS_ROWS_STATEMENT_END) != 0 ? 0 : w->table_count;
         }
     }
-    struct ls_row_hash_totals totals = w->totals;
     free(w->tables);
     free(w);
-    return totals;
 }

@@ -23,12 +23,6 @@ struct ls_row_hash_visitor {
     void *ctx;
 };
 
-struct ls_row_hash_totals {
-    uint64_t rows;  /* of tables with such keys */
-    bool lacks_old; /* a row may give up a value that is not known (binlog_row_image=MINIMAL) */
-};
-
-struct ls_row_hash_totals ls_row_hashes_each(struct ls_piece events,
-                                             const struct ls_row_hash_visitor *v);
+void ls_row_hashes_each(struct ls_piece events, const struct ls_row_hash_visitor *v);
 
 #endif

@@ -63,7 +63,8 @@ static const struct hook hooks[] = {
      .repeated = true,
      .guarantees = LS_FOR_REPLACE | LS_FOR_DURABILITY,
      .replaces = "The callbacks around a file's sync",
-     .purpose = "Notices `CREATE OR REPLACE TABLE` before it drops the table, and syncs new files "
+     .purpose = "Notices `CREATE OR REPLACE TABLE` before it drops the table, and DDL that may "
+                "change a foreign key. Syncs new files "
                 "between the steps of DDL",
      .verified = "The server's own function sets them",
      .without =

@@ -2,6 +2,7 @@
 #include "plugin/provider/mariadb/hooks/sync_callback.h"
 
 #include "plugin/provider/mariadb/server/data_files.h"
+#include "plugin/provider/mariadb/server/foreign_keys.h"
 #include "plugin/provider/mariadb/server/replace_table.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 
@@ -16,6 +17,7 @@ static void before_sync(void)
 
 static void after_sync(void)
 {
+    ls_foreign_keys_note_sync();
     ls_symbols.wait_end(NULL);
 }
 
@@ -27,5 +29,6 @@ bool ls_hook_sync_callback(void)
         return false;
     }
     s->watch_syncs(before_sync, after_sync);
+    ls_foreign_keys_follow_syncs();
     return true;
 }

@@ -11,22 +11,54 @@
 
 #define FILE_MAX ((size_t)1 << 20)
 
-bool ls_frm_read(const char *schema, const char *table, unsigned index_number, struct ls_frm *out)
+bool ls_frm_path(const char *schema, const char *table, char out[LS_FRM_PATH_SIZE])
+{
+    char folder[LS_FRM_PATH_SIZE / 2], file[LS_FRM_PATH_SIZE / 2];
+
+    return ls_symbols.file_name != NULL &&
+           ls_symbols.file_name(schema, folder, sizeof(folder)) > 0 &&
+           ls_symbols.file_name(table, file, sizeof(file)) > 0 &&
+           snprintf(out, LS_FRM_PATH_SIZE, "%s/%s", folder, file) < LS_FRM_PATH_SIZE;
+}
+
+/* Returns the bytes for free(), or NULL. */
+static char *load(const char *path, size_t *size)
 {
     const char *data_dir = ls_symbols.data_dir;
-    char folder[512], file[512], path[PATH_MAX];
     struct ls_error err = {0};
-    char *bytes;
-    size_t size;
+    char whole[PATH_MAX], *bytes;
 
-    if (data_dir == NULL || ls_symbols.file_name == NULL ||
-        ls_symbols.file_name(schema, folder, sizeof(folder)) == 0 ||
-        ls_symbols.file_name(table, file, sizeof(file)) == 0 ||
-        snprintf(path, sizeof(path), "%s/%s/%s.frm", data_dir, folder, file) >= (int)sizeof(path) ||
-        ls_file_read_small(path, FILE_MAX, &bytes, &size, &err) != LS_OK) {
-        return false;
+    if (data_dir == NULL ||
+        snprintf(whole, sizeof(whole), "%s/%s.frm", data_dir, path) >= (int)sizeof(whole) ||
+        ls_file_read_small(whole, FILE_MAX, &bytes, size, &err) != LS_OK) {
+        return NULL;
     }
-    bool ok = ls_frm_parse(bytes, size, index_number, out);
+    return bytes;
+}
+
+bool ls_frm_read_path(const char *path, unsigned index_number, struct ls_frm *out)
+{
+    size_t size;
+    char *bytes = load(path, &size);
+    const bool ok = bytes != NULL && ls_frm_parse(bytes, size, index_number, out);
+
+    free(bytes);
+    return ok;
+}
+
+bool ls_frm_read(const char *schema, const char *table, unsigned index_number, struct ls_frm *out)
+{
+    char path[LS_FRM_PATH_SIZE];
+
+    return ls_frm_path(schema, table, path) && ls_frm_read_path(path, index_number, out);
+}
+
+bool ls_frm_read_link(const char *path, char *const *names, size_t count, struct ls_fk_link *out)
+{
+    size_t size;
+    char *bytes = load(path, &size);
+    const bool ok = bytes != NULL && ls_frm_link(bytes, size, names, count, out);
+
     free(bytes);
     return ok;
 }

@@ -77,3 +77,8 @@ bool ls_victim_may_be_local(uint64_t trx_id)
 {
     return ls_symbols.next_query_id == NULL || trx_id < *ls_symbols.next_query_id;
 }
+
+uint64_t ls_victim_next_transaction_id(void)
+{
+    return ls_symbols.next_query_id != NULL ? *ls_symbols.next_query_id : UINT64_MAX;
+}

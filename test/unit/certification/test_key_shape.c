@@ -1,6 +1,6 @@
 /* Keys that differ in trailing spaces are equal after trimming, and where an index has one text, no
  * others are. The cluster test `keys` takes the keys from a real server. */
-#include "plugin/provider/mariadb/formats/key_shape.h"
+#include "certification/keys/key_shape.h"
 #include "wsrep/base/prng.h"
 
 #include <setjmp.h>

@@ -1,5 +1,5 @@
 /* The collations of MariaDB 10.11 and 11.8, as ranges of their numbers. */
-#include "plugin/provider/mariadb/formats/collation.h"
+#include "certification/traits/collation.h"
 
 #include <stddef.h>
 #include <stdint.h>

@@ -1,5 +1,5 @@
 /* Removes the encodings of a space from a row key. */
-#include "plugin/provider/client/pad_space.h"
+#include "certification/keys/pad_space.h"
 
 #include <stdbool.h>
 #include <string.h>

@@ -2,9 +2,9 @@
  *
  * They do not know where a key's texts are. So they add each key again without any bytes that look
  * like a space, once for each way in which a character set encodes one. Nodes that may share a
- * cluster with them must derive the same keys from a text (row_keys.h). */
-#ifndef LS_PROVIDER_CLIENT_PAD_SPACE_H
-#define LS_PROVIDER_CLIENT_PAD_SPACE_H
+ * cluster with them must derive the same keys from a text (row_key.h). */
+#ifndef LS_CERT_KEYS_PAD_SPACE_H
+#define LS_CERT_KEYS_PAD_SPACE_H
 
 #include <stddef.h>
 #include <stdint.h>

@@ -8,12 +8,11 @@
  * definition gives the columns of fixed length at both ends, which are never changed. If one column
  * lies between them, the result is exact. If several do, their borders are unknown, and spaces are
  * removed wherever they stand: ('a b', 'c') then conflicts with ('ab', 'c'). */
-#ifndef LS_PROVIDER_MARIADB_FORMATS_KEY_SHAPE_H
-#define LS_PROVIDER_MARIADB_FORMATS_KEY_SHAPE_H
+#ifndef LS_CERT_KEYS_KEY_SHAPE_H
+#define LS_CERT_KEYS_KEY_SHAPE_H
 
-#include "plugin/provider/mariadb/formats/collation.h"
-#include "plugin/provider/mariadb/formats/frm.h"
-#include "plugin/provider/mariadb/formats/reference_shape.h"
+#include "certification/traits/collation.h"
+#include "certification/traits/index_definition.h"
 
 #include <stddef.h>
 #include <stdint.h>
@@ -41,11 +40,8 @@ struct ls_key_shape {
     uint64_t opaque;     /* where its UUID, INET4 and INET6 columns are; 0: it has none */
     uint8_t trim;        /* enum ls_trim */
     bool hashed;         /* the index is unique USING HASH */
-    /* Set by shape_cache.h: any index of the table is; the table has no index of this number. */
-    bool table_hashed, absent;
-    bool primary;              /* also set there: the index is the primary key, or serves as one */
-    bool table_by_transaction; /* and: the table is versioned by transaction ids */
-    struct ls_reference_shape reference; /* and: what a foreign key's reference to it is like */
+    bool unique;
+    bool absent; /* the table has no index of this number */
 };
 
 struct ls_key_shape ls_key_shape_of(const struct ls_index *index);

@@ -1,7 +1,7 @@
 /* What a space weighs in each collation of the server. A collation's number means the same in every
  * release. The cluster test `keys` compares this table with the installed server. */
-#ifndef LS_PROVIDER_MARIADB_FORMATS_COLLATION_H
-#define LS_PROVIDER_MARIADB_FORMATS_COLLATION_H
+#ifndef LS_CERT_TRAITS_COLLATION_H
+#define LS_CERT_TRAITS_COLLATION_H
 
 #include <stdbool.h>
 

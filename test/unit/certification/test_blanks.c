@@ -1,6 +1,6 @@
 /* Keys of rows as MariaDB 10.11 gives them (seen with a debugger; HEX(WEIGHT_STRING(...)) says the
  * same): what is equal to a collation must have a key in common. */
-#include "plugin/provider/client/pad_space.h"
+#include "certification/keys/pad_space.h"
 #include "wsrep/base/prng.h"
 
 #include <setjmp.h>

@@ -1,5 +1,5 @@
 /* Finds the texts in an index's keys, and trims them. Pure functions. */
-#include "plugin/provider/mariadb/formats/key_shape.h"
+#include "certification/keys/key_shape.h"
 
 #include <string.h>
 
@@ -111,7 +111,8 @@ static uint64_t find_opaque(const struct ls_index *index)
 
 struct ls_key_shape ls_key_shape_of(const struct ls_index *index)
 {
-    struct ls_key_shape shape = {.hashed = index->hashed, .opaque = find_opaque(index)};
+    struct ls_key_shape shape = {
+        .hashed = index->hashed, .unique = index->unique, .opaque = find_opaque(index)};
     size_t varying = 0;
     uint16_t fixed = 1; /* since the last column that varies */
     bool only_last = true;

@@ -1,0 +1,1 @@
+ls_library(keys LINK ls_traits ls_writeset)

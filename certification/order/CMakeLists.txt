@@ -1,0 +1,1 @@
+ls_library(order LINK ls_traits)

@@ -1,0 +1,1 @@
+ls_library(traits LINK ls_base)

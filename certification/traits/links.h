@@ -1,0 +1,73 @@
+/* Classifies a foreign key by what it refers to, and sums up those of a table in both directions.
+ */
+#ifndef LS_CERT_TRAITS_LINKS_H
+#define LS_CERT_TRAITS_LINKS_H
+
+#include "certification/traits/index_definition.h"
+
+/* From the most to the least that the server's keys tell. */
+enum ls_link_kind {
+    LS_LINK_NONE,
+    LS_LINK_TO_PRIMARY, /* the whole primary key: the child's key names its parent */
+    LS_LINK_TO_UNIQUE,  /* at most one row matches, so the child at least locks its parent */
+    LS_LINK_TO_MANY,    /* several rows may match, and the child locks only the first */
+};
+
+/* Sets of columns and of indexes have a bit for each, from 0. The last bit stands for all further
+ * ones. A set of tables has the bit of each one's hashed name, so it can seem to have others. */
+#define LS_SET_ALL UINT64_MAX
+
+static inline uint64_t ls_set_of_number(size_t number)
+{
+    return UINT64_C(1) << (number < 63 ? number : 63);
+}
+
+static inline uint64_t ls_set_of_table(uint64_t name)
+{
+    return UINT64_C(1) << name % 64;
+}
+
+struct ls_fk_link {
+    enum ls_link_kind kind;
+    uint64_t columns; /* of the parent: a change of one can concern the children */
+    uint64_t indexes; /* its secondary ones, among which InnoDB has chosen */
+    uint64_t exact;   /* those of them for which a reference has the bytes of the row's key */
+};
+
+/* A foreign key whose parent cannot be read. */
+#define LS_FK_LINK_UNKNOWN ((struct ls_fk_link){LS_LINK_TO_MANY, LS_SET_ALL, LS_SET_ALL, 0})
+
+struct ls_table_links {
+    bool known;
+    enum ls_link_kind to_parents, from_children; /* the highest kind of each direction */
+    uint64_t parents, parents_of_many;           /* sets of tables; those of LS_LINK_TO_MANY */
+    uint64_t columns, indexes, exact;            /* the sum of its children's links */
+};
+
+struct ls_link_columns {
+    size_t count;
+    uint16_t numbers[LS_INDEX_PARTS_MAX]; /* from 1 */
+    bool is_unique;                       /* an index, and not one USING HASH or on a prefix */
+    bool has_generated;                   /* the columns that a foreign key refers to */
+};
+
+struct ls_link_parent {
+    uint32_t traits; /* enum ls_trait */
+    unsigned index_count;
+    struct ls_link_columns indexes[LS_INDEXES_MAX];
+};
+
+struct ls_link_columns ls_link_columns_of(const struct ls_index *index);
+struct ls_fk_link ls_fk_link_of(const struct ls_link_parent *parent,
+                                const struct ls_link_columns *referenced);
+
+void ls_links_add_parent(struct ls_table_links *links, const struct ls_fk_link *link,
+                         uint64_t parent_name);
+void ls_links_add_child(struct ls_table_links *links, const struct ls_fk_link *link);
+
+/* Whether a reference to the table's secondary index of this number can only be the key of its own
+ * parent row. InnoDB numbers indexes in an order of its own, and makes a reference from all but the
+ * last column of an index record, so any other may equal the key of an unrelated row. */
+bool ls_links_name_parent(const struct ls_table_links *links, unsigned index_number);
+
+#endif

@@ -1,0 +1,44 @@
+/* Describes what a table has that matters to replication. Whatever decides between a fast and a
+ * slow path asks this description, and lists the traits with which the fast one is safe. */
+#ifndef LS_CERT_TRAITS_TRAITS_H
+#define LS_CERT_TRAITS_TRAITS_H
+
+#include "certification/traits/index_definition.h"
+#include "certification/traits/links.h"
+
+enum ls_trait {
+    LS_TRAIT_INNODB = 1 << 0,      /* partitioned or not */
+    LS_TRAIT_PRIMARY_KEY = 1 << 1, /* or a unique index that serves as one */
+    LS_TRAIT_FULLTEXT = 1 << 2,
+    LS_TRAIT_OWN_DOC_ID = 1 << 3, /* a column FTS_DOC_ID, whose values must arrive in order */
+    LS_TRAIT_HASH_KEY = 1 << 4,   /* a unique index USING HASH */
+    /* A unique index in which equal values may have different keys: on a prefix, a generated
+     * column, or a type or collation that is not known to be exact. */
+    LS_TRAIT_INEXACT_KEY = 1 << 5,
+    LS_TRAIT_PERIOD = 1 << 6, /* of application time */
+    LS_TRAIT_VERSIONED = 1 << 7,
+    LS_TRAIT_BY_TRANSACTION = 1 << 8, /* it is versioned, and by transaction ids */
+    LS_TRAIT_SEQUENCE = 1 << 9,
+    LS_TRAIT_UNKNOWN = 1 << 10, /* its definition cannot be read, or has something new */
+};
+
+/* All zero describes a table of which nothing is known. */
+struct ls_table_traits {
+    uint64_t name; /* a hash of it, the same on all nodes */
+    uint32_t has;  /* enum ls_trait */
+    struct ls_table_links links;
+};
+
+static inline bool ls_table_has(const struct ls_table_traits *t, uint32_t any_of)
+{
+    return (t->has & any_of) != 0;
+}
+
+/* The traits that a table has because of this index's columns. */
+uint32_t ls_traits_of_index(const struct ls_index *index);
+
+/* Whether the server's keys name every row that a write to this table can meet, apart from the
+ * children of a row that is removed (certification/order/order.h). */
+bool ls_table_is_plain(const struct ls_table_traits *t);
+
+#endif

@@ -1,0 +1,56 @@
+/* Compares the two images of each row. */
+#include "plugin/binlog/row_changes.h"
+
+#include "plugin/binlog/rows.h"
+
+#include <stdlib.h>
+
+static bool row_differs(const struct ls_value *before, const struct ls_value *after, uint32_t count,
+                        uint64_t columns)
+{
+    for (uint32_t i = 0; i < count; i++) {
+        if ((columns >> (i < 63 ? i : 63) & 1) != 0 && after[i].state != LS_VALUE_ABSENT &&
+            !ls_values_equal(&before[i], &after[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool any_row_differs(const struct ls_table_map *map, struct ls_rows *rows, uint64_t columns)
+{
+    struct ls_value *values = malloc((2 * (size_t)map->count + 1) * sizeof(*values));
+    bool differs = values == NULL;
+
+    for (size_t left; !differs && (left = ls_reader_left(&rows->rest)) > 0;) {
+        differs = !ls_rows_next_image(rows, map, 0, values) ||
+                  !ls_rows_next_image(rows, map, 1, values + map->count) ||
+                  ls_reader_left(&rows->rest) == left ||
+                  row_differs(values, values + map->count, map->count, columns);
+    }
+    free(values);
+    return differs;
+}
+
+bool ls_update_may_change(const struct ls_binlog_event *map, const struct ls_binlog_event *update,
+                          uint64_t columns)
+{
+    struct ls_table_map table;
+    struct ls_rows rows;
+    size_t size = 0;
+
+    if (!ls_rows_read(update, &rows) || !ls_table_map_read(map, &table)) {
+        return true;
+    }
+    if (!rows.compressed) {
+        return any_row_differs(&table, &rows, columns);
+    }
+    void *inflated = ls_events_inflate(&rows.rest, &size);
+    if (inflated == NULL) {
+        return true;
+    }
+    rows.rest = ls_reader_init(inflated, size);
+    const bool differs = any_row_differs(&table, &rows, columns);
+    free(inflated);
+    return differs;
+}

@@ -1,0 +1,65 @@
+/* Passes each row event, with its table's traits, to the rules. */
+#include "plugin/provider/client/ordering.h"
+
+#include "plugin/provider/client/cascade_times.h"
+#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/table_traits.h"
+#include "plugin/provider/order/trx.h"
+
+#include "certification/order/fills.h"
+#include "certification/order/order.h"
+#include "plugin/binlog/row_changes.h"
+#include "plugin/binlog/table_writes.h"
+
+struct walk {
+    struct ls_write_facts facts;
+    struct ls_order order;
+    const uint8_t *map; /* the last one, whose table has `traits` */
+    struct ls_table_traits traits;
+};
+
+static void add_event(void *ctx, const struct ls_row_event *e)
+{
+    struct walk *w = ctx;
+
+    if (w->map != e->map.bytes) {
+        w->map = e->map.bytes;
+        w->traits = ls_table_traits_get(e->schema, e->table);
+    }
+    const uint64_t referenced = w->traits.links.columns;
+    const struct ls_table_write write = {.inserts = e->inserts,
+                                         .updates = e->updates,
+                                         .deletes = e->deletes,
+                                         .changes_referenced =
+                                             e->updates && referenced != 0 &&
+                                             ls_update_may_change(&e->map, &e->event, referenced),
+                                         .skips_foreign_key_checks = e->skips_foreign_key_checks,
+                                         .skips_unique_checks = e->skips_unique_checks};
+    ls_order_add(&w->order, &w->facts, &w->traits, &write);
+}
+
+static enum ls_rc add_fills(struct ls_ws_builder *b, uint64_t tables)
+{
+    uint8_t note[LS_FILLS_NOTE_SIZE];
+
+    ls_fills_note_write(tables, note);
+    return ls_ws_add_data(b, note, sizeof(note), false);
+}
+
+enum ls_rc ls_ordering_decide(struct ls_trx *trx, uint32_t *flags)
+{
+    if (!ls_server_has_tables()) {
+        return LS_OK;
+    }
+    struct walk w = {.facts = {.locks_gaps = ls_server_locks_gaps(trx->session),
+                               .is_flagged = (*flags & LS_WS_PA_UNSAFE) != 0,
+                               .has_secondary_reference = trx->rows.has_secondary_reference,
+                               .written = trx->rows.written}};
+    w.order = ls_order_begin(&w.facts);
+    const bool only_rows = ls_table_writes_each(ls_ws_ordered_data(trx->builder), add_event, &w);
+
+    *flags |= w.order.alone || !only_rows ? LS_WS_PA_UNSAFE : 0;
+    trx->rows.relies_on = w.order.relies_on;
+    const enum ls_rc rc = w.order.removes ? ls_cascade_times_add(trx) : LS_OK;
+    return rc == LS_OK && w.order.fills != 0 ? add_fills(trx->builder, w.order.fills) : rc;
+}

@@ -1,0 +1,15 @@
+/* Finds out how a local write-set must be ordered (certification/order/order.h), and writes that
+ * into it. So appliers, later readers of the log and restores need no table's definition. */
+#ifndef LS_PROVIDER_CLIENT_ORDERING_H
+#define LS_PROVIDER_CLIENT_ORDERING_H
+
+#include "wsrep/base/error.h"
+
+#include <stdint.h>
+
+struct ls_trx;
+
+/* When the write-set has all its rows. *flags has the server's, and may get LS_WS_PA_UNSAFE. */
+enum ls_rc ls_ordering_decide(struct ls_trx *trx, uint32_t *flags);
+
+#endif

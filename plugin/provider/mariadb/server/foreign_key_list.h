@@ -1,0 +1,20 @@
+/* Reads InnoDB's list of all foreign keys, which needs no lock on a table, and searches it. */
+#ifndef LS_PROVIDER_MARIADB_SERVER_FOREIGN_KEY_LIST_H
+#define LS_PROVIDER_MARIADB_SERVER_FOREIGN_KEY_LIST_H
+
+#include "certification/traits/links.h"
+
+struct ls_foreign_key_list;
+
+/* The name by which a list knows the table with this path (frm_file.h). */
+uint64_t ls_foreign_keys_name(const char *path);
+
+/* On a thread without a connection. NULL: it has failed, with the server's error number in *error.
+ */
+struct ls_foreign_key_list *ls_foreign_key_list_read(unsigned *error);
+void ls_foreign_key_list_free(struct ls_foreign_key_list *list);
+
+/* Reads a parent's definition when a foreign key is first asked for, so the caller locks. */
+struct ls_table_links ls_foreign_key_list_links(struct ls_foreign_key_list *list, uint64_t name);
+
+#endif

@@ -1,0 +1,26 @@
+/* Keeps the list of foreign keys current.
+ *
+ * DDL on one end of a foreign key changes no file of the other end, so any DDL outdates the whole
+ * list. Replicated or not, such a statement syncs the server's DDL log after its change and before
+ * it unlocks its table. The next transaction that asks has the list read again, on another thread.
+ */
+#ifndef LS_PROVIDER_MARIADB_SERVER_FOREIGN_KEYS_H
+#define LS_PROVIDER_MARIADB_SERVER_FOREIGN_KEYS_H
+
+#include "plugin/provider/mariadb/server/foreign_key_list.h"
+
+void ls_foreign_keys_start(void);
+/* Before the storage engines end. */
+void ls_foreign_keys_stop(void);
+
+/* On a client's thread. name: from ls_foreign_keys_name(). Waits for a new list during the first
+ * second of its reading; the links are unknown if there is none by then. */
+struct ls_table_links ls_foreign_keys_of(uint64_t name);
+
+void ls_foreign_keys_forget(void);
+/* For hooks/sync_callback.c: once when it is installed, and after each sync. Without it, each file
+ * that the server opens outdates the list. */
+void ls_foreign_keys_follow_syncs(void);
+void ls_foreign_keys_note_sync(void);
+
+#endif
