@@ -7,10 +7,10 @@
 
 #include <cmocka.h>
 
-/* A digit for each column. An index begins with P (primary), U (unique) or K. */
+/* A digit for each column. An index begins with R (the primary key), U (unique) or K. */
 static struct ls_link_columns columns_of(const char *text)
 {
-    struct ls_link_columns c = {.is_unique = *text == 'P' || *text == 'U'};
+    struct ls_link_columns c = {.is_unique = *text == 'R' || *text == 'U'};
 
     for (text += *text > '9'; *text != '\0'; text++) {
         c.numbers[c.count++] = (uint16_t)(*text - '0');
@@ -23,17 +23,17 @@ static const struct row {
     enum ls_link_kind kind;
     int named; /* the secondary index whose references are kept; -1: none */
 } rows[] = {
-    {{"P1", "U2"}, "1", LS_LINK_TO_PRIMARY, -1},
-    {{"P12", "K1"}, "12", LS_LINK_TO_PRIMARY, -1},
-    {{"P12", "K1"}, "1", LS_LINK_TO_MANY, -1},
-    {{"P12", "U1"}, "1", LS_LINK_TO_UNIQUE, -1},
-    {{"P12", "K21"}, "21", LS_LINK_TO_UNIQUE, -1},
-    {{"P1", "U2", "U3"}, "3", LS_LINK_TO_UNIQUE, 2},
-    {{"P1", "U2", "K23"}, "2", LS_LINK_TO_UNIQUE, -1},
-    {{"P12", "U3"}, "3", LS_LINK_TO_UNIQUE, -1},
-    {{"P1", "U21"}, "21", LS_LINK_TO_UNIQUE, -1},
-    {{"P1", "U23"}, "2", LS_LINK_TO_MANY, 1},
-    {{"P1", "K2"}, "2", LS_LINK_TO_MANY, -1},
+    {{"R1", "U2"}, "1", LS_LINK_TO_PRIMARY, -1},
+    {{"R12", "K1"}, "12", LS_LINK_TO_PRIMARY, -1},
+    {{"R12", "K1"}, "1", LS_LINK_TO_MANY, -1},
+    {{"R12", "U1"}, "1", LS_LINK_TO_UNIQUE, -1},
+    {{"R12", "K21"}, "21", LS_LINK_TO_UNIQUE, -1},
+    {{"R1", "U2", "U3"}, "3", LS_LINK_TO_UNIQUE, 2},
+    {{"R1", "U2", "K23"}, "2", LS_LINK_TO_UNIQUE, -1},
+    {{"R12", "U3"}, "3", LS_LINK_TO_UNIQUE, -1},
+    {{"R1", "U21"}, "21", LS_LINK_TO_UNIQUE, -1},
+    {{"R1", "U23"}, "2", LS_LINK_TO_MANY, 1},
+    {{"R1", "K2"}, "2", LS_LINK_TO_MANY, -1},
     {{"U2"}, "2", LS_LINK_TO_UNIQUE, 0},
 };
 
@@ -42,7 +42,7 @@ static void test_kinds(void **state)
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
         const struct row *r = &rows[i];
         struct ls_link_parent parent = {.traits =
-                                            r->indexes[0][0] == 'P' ? LS_TRAIT_PRIMARY_KEY : 0};
+                                            r->indexes[0][0] == 'R' ? LS_TRAIT_PRIMARY_KEY : 0};
         const struct ls_link_columns referenced = columns_of(r->referenced);
         struct ls_table_links links = {.known = true};
 
