@@ -27,9 +27,10 @@ def current(connection, tables):
     return select(connection, {name: (tuple(table.columns), "") for name, table in tables.items()})
 
 
-def history(connection, tables):
-    """All versions of the rows of system-versioned tables, with their periods."""
-    return select(connection, {name: ((*table.columns, *SYSTEM_PERIOD), "FOR SYSTEM_TIME ALL")
+def history(connection, tables, since):
+    """The versions of the rows of system-versioned tables, with their periods, unless those lie before that time."""
+    clause = f"FOR SYSTEM_TIME ALL WHERE GREATEST(row_start, row_end) > '{since}'"
+    return select(connection, {name: ((*table.columns, *SYSTEM_PERIOD), clause)
                                for name, table in tables.items() if table.is_versioned})
 
 

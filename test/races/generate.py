@@ -5,23 +5,37 @@ What it draws depends only on the seed and the server's version, because each ra
 import copy
 import re
 from collections import Counter
+from itertools import islice
 from random import Random
 
 from . import claims
 from .case import GATES, Race, Statement, Transaction
 from .ddl import Changer
 from .schema import FEATURES, Schema
-from .statements import Writer
+from .statements import Writer, where
 
 RACES = 24
-ATTEMPTS = 25  # to draw a transaction that suits a race
+FIRSTS = 5  # first transactions that are tried for a race
+ATTEMPTS = 12  # to draw a transaction that suits the earlier ones
 KINDS = {"one node": 8, "in turn": 2, "concurrent": 6, "disjoint": 4}
+# Any provider orders two writes to one row. So in most races the transactions meet only through a constraint, a
+# cascade or a trigger, and in most of those their order changes the result.
+RELATIONS = {"indirect order": 6, "indirect": 2, "any": 2}
 # These also read rows that they leave as they are, so the rows that they have changed are not all that they share.
 READS_MORE = re.compile(r"INSERT IGNORE|ON DUPLICATE KEY|FOR PORTION OF")
 
 
 def has_binlog(seed):
     return seed // 20 % 2 == 1
+
+
+def named_words(transaction):
+    return set(" ".join(transaction.statements).split())
+
+
+def seen_by_next(chain, kind):
+    """The transactions that have been applied where the next one runs."""
+    return chain if kind in ("one node", "in turn") else chain[:-1]
 
 
 class Generator:
@@ -54,7 +68,7 @@ class Generator:
         for draft in schema.drafts:
             if not creates_first:
                 yield draft.sql()
-            for count in (4, 3):  # the second batch can refer to the first
+            for count in (4, 4):  # the second batch can refer to the first
                 table = copy.copy(self.stage.tables[draft.name])
                 table.foreign_keys = table.foreign_keys + draft.postponed
                 self.writer.look_at(self.stage.tables, self.stage.rows)
@@ -63,41 +77,56 @@ class Generator:
 
     def race(self):
         kind, = self.random.choices(list(KINDS), KINDS.values())
-        chain = []
-        for _ in range(3 if kind != "disjoint" and self.random.random() < 0.25 else 2):
-            following = self.follow(chain, kind)
-            if not following:
-                break
-            chain.append(following)
-        return self.place(chain, kind) if len(chain) > 1 else None
+        relation = "none" if kind == "disjoint" else self.random.choices(list(RELATIONS), RELATIONS.values())[0]
+        settings = {"tx_isolation": "'READ-COMMITTED'"} if self.random.random() < 0.3 else {}
+        for _ in range(FIRSTS):
+            chain = list(islice(self.candidates([], kind, settings), 1))
+            for _ in range(2 if kind != "disjoint" and self.random.random() < 0.25 else 1):
+                suitable = (new for new in self.candidates(chain, kind, settings)
+                            if self.is_related(chain, new, kind, relation))
+                chain = chain and chain + list(islice(suitable, 1))
+            if len(chain) > 1:
+                return self.place(chain, kind)
+        return None
 
-    def follow(self, chain, kind):
-        """A transaction that changes rows where it will run, and that is related to the chain as the kind demands."""
-        single, tables = self.stage.single, self.stage.tables
-        seen = chain if kind in ("one node", "in turn") else chain[:len(chain) - 1]
-        before, earlier = single.run(seen), single.run(chain)
-        rows = sorted(before.rows, key=repr)
-        touched = [row for each in chain for row in single.run([each]).touched()] + earlier.touched()
-        taken = claims.of(tables, touched)
-        near = touched + [row for row in rows if claims.of(tables, [row]).all() & taken.all()]
-        self.writer.look_at(tables, before.rows)
+    def touched(self, chain):
+        single = self.stage.single
+        return [row for each in chain for row in single.run([each]).touched()] + single.run(chain).touched()
+
+    def candidates(self, chain, kind, settings):
+        """Transactions that change rows where they would run, mostly near the rows of the chain."""
+        single, tables, seen = self.stage.single, self.stage.tables, seen_by_next(chain, kind)
+        before, touched = single.run(seen).rows, self.touched(chain)
+        rows, taken = sorted(before, key=repr), claims.of(tables, touched).all()
+        near = touched + [row for row in rows if claims.of(tables, [row]).all() & taken]
+        self.writer.look_at(tables, before)
         for _ in range(ATTEMPTS if rows else 0):
             anchors = near if near and self.random.random() < (0.5 if kind == "disjoint" else 0.9) else rows
-            statements = self.writer.draw(self.random.choice(anchors))
-            if self.random.random() < 0.2:
-                statements += self.writer.draw(self.random.choice(anchors))
-            new = Transaction(statements, settings={"foreign_key_checks": 0} if self.has("unchecked", 0.25) else {})
+            statements = [sql for _ in range(1 + (self.random.random() < 0.15)) for sql in self.writer.draw(anchors)]
+            new = Transaction(statements, settings=dict(settings))
+            if self.has("unchecked", 0.25):
+                new.settings["foreign_key_checks"] = 0
             result = single.run([*seen, new])
-            if result.errors[-1] or result.rows == before.rows:
+            if result.errors[-1] or result.rows == before:
                 continue
-            if kind == "disjoint" and (not all(result.counts[-1]) or READS_MORE.search(" ".join(statements))):
-                continue
-            if not chain:
-                return new
-            is_related = self.order_matters(chain, new) or taken.meet(claims.of(tables, single.run([new]).touched()))
-            if is_related != (kind == "disjoint"):
-                return new
-        return None
+            if kind != "disjoint" or (all(result.counts[-1]) and not READS_MORE.search(" ".join(statements))):
+                yield new
+
+    def is_related(self, chain, new, kind, relation):
+        tables, theirs = self.stage.tables, self.touched(chain)
+        own = self.stage.single.run([*seen_by_next(chain, kind), new]).touched(len(new.statements))
+        is_direct = any(self.named_rows(each, theirs) & self.named_rows(new, own) for each in chain)
+        if relation in ("none", "indirect order", "indirect") and is_direct:
+            return False
+        shares = claims.of(tables, theirs).meet(claims.of(tables, own))
+        if relation == "none":
+            return not shares and not self.order_matters(chain, new)
+        return (shares and relation != "indirect order") or self.order_matters(chain, new)
+
+    def named_rows(self, transaction, rows):
+        """Identifies those of the rows whose table the transaction names."""
+        names = named_words(transaction)
+        return {(name, where(self.stage.tables[name], dict(values)).lower()) for name, values in rows if name in names}
 
     def order_matters(self, chain, new):
         last, first = self.stage.single.run([*chain, new]), self.stage.single.run([new, *chain])
@@ -124,8 +153,6 @@ class Generator:
             transaction.autocommit = can_autocommit and random.random() < 0.5
             transaction.commits_late = (kind == "concurrent" and node in held and not transaction.autocommit
                                         and random.random() < 0.2)
-            if random.random() < 0.3:
-                transaction.settings["tx_isolation"] = "'READ-COMMITTED'"
             if self.has("row_images", 0.7):
                 transaction.settings["binlog_row_image"] = random.choice(["'MINIMAL'", "'MINIMAL'", "'NOBLOB'"])
             # A stream on a held node waits at its first fragment, so its later ones are not certified in time.
@@ -139,5 +166,5 @@ class Generator:
         counts = Counter()
         for transaction in chain:
             changed = {name for name, _ in self.stage.single.run([transaction]).touched()}
-            counts.update(changed - set(" ".join(transaction.statements).split()))
+            counts.update(changed - named_words(transaction))
         return any(count > 1 and self.stage.tables[name].is_versioned for name, count in counts.items())

@@ -36,13 +36,14 @@ class Verdict:
         self.acknowledged = [client.transaction for client in run.clients if not client.error]
         readers = {node: stage.connection(node, "reader") for node in stage.nodes}
         self.rows = {node: contents.current(reader, stage.tables) for node, reader in readers.items()}
-        self.history = {node: contents.history(reader, stage.tables) for node, reader in readers.items()}
+        self.history = {node: contents.history(reader, stage.tables, stage.history_since)
+                        for node, reader in readers.items()}
         marks = ", ".join(str(client.mark or 0) for client in run.clients)
         sql = " UNION ".join(f"SELECT id FROM {table} WHERE id IN ({marks})" for table in (GATE, MARK))
         self.marks = {node: {int(mark) for mark, in query(reader, sql)} for node, reader in readers.items()}
         self.violations = contents.violations(readers[1], stage.tables)
         unequal = list(self.differences())
-        if unequal or self.notes:
+        if unequal:
             stage.restore_unequal()
         else:
             stage.restore(self.rows[1])
@@ -60,6 +61,7 @@ class Verdict:
             histories = {node: known.without_old_blobs(self.stage.tables, each) for node, each in histories.items()}
             if differing(histories)[0].total() < differing(self.history)[0].total():
                 self.notes.append(known.OLD_BLOBS)
+                self.stage.forget_history()
         versions, details = differing(histories)
         if versions:
             is_cascade = all(any(key.cascades() for key in self.stage.tables[name].foreign_keys)

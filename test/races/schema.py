@@ -29,7 +29,7 @@ class Draft:
     types: dict = field(default_factory=dict)
     suffixes: dict = field(default_factory=dict)  # what follows the type of a column
     keys: list = field(default_factory=list)
-    targets: list = field(default_factory=list)  # the lists of columns that a foreign key can refer to
+    targets: list = field(default_factory=list)  # the columns that a foreign key can refer to
     foreign_keys: list = field(default_factory=list)
     postponed: list = field(default_factory=list)  # foreign keys that the rows obey, for later DDL to add
     options: str = ""
@@ -68,7 +68,8 @@ class Schema:
             self.partition(draft)
         else:
             parents = [each for each in self.drafts if each.targets] if "foreign_keys" in self.features else []
-            is_identified = parents and self.has("identifying", 0.55) and self.identify(draft, parents[-1])
+            is_identified = (parents and self.has("identifying", 0.7 if number == 1 else 0.3)
+                             and self.identify(draft, parents[-1]))
             self.primary_key(draft, is_identified)
             self.secondary_keys(draft)
             self.special_keys(draft)
@@ -76,7 +77,7 @@ class Schema:
         draft.add("v", "INT")
         if self.has("row_images", 0.5):
             draft.add("body", "TEXT")
-        if self.has("versioning", 0.55):
+        if self.has("versioning", 0.9 if len(draft.foreign_keys) > 1 else 0.5):
             draft.options = " WITH SYSTEM VERSIONING" + draft.options
         return draft
 
@@ -108,7 +109,7 @@ class Schema:
             draft.index("PRIMARY KEY", "a")
         elif is_identified or self.has("composite", 0.45):
             draft.add("a", self.type(), " NOT NULL")
-            draft.index("PRIMARY KEY", "a", "id", targets=[("a",)])
+            draft.index("PRIMARY KEY", "a", "id", targets=[("a", "id"), ("a",)])
         else:
             draft.index("PRIMARY KEY", "id")
 
@@ -174,8 +175,12 @@ class Schema:
     def refer(self, draft, columns, parent, target, can_be_null):
         actions = ""
         for event, share in (("DELETE", 0.8), ("UPDATE", 0.5)):
-            if self.has("cascades", share):
+            # The server refuses to cascade a NULL into a column that cannot have it.
+            is_allowed = can_be_null or event == "DELETE" or "NOT NULL" in parent.suffixes[target[0]]
+            if self.has("cascades", share) and is_allowed:
                 actions += f" ON {event} {self.random.choice(['CASCADE', 'SET NULL'][:1 + can_be_null])}"
+        if can_be_null and draft.foreign_keys and self.random.random() < 0.5:
+            actions = draft.foreign_keys[-1].actions
         name = f"{draft.name.rpartition('.')[2]}_f{len(draft.foreign_keys) + len(draft.postponed)}"
         key = ForeignKey(name, draft.name, columns, parent.name, target, actions)
         (draft.postponed if self.has("ddl", 0.3) else draft.foreign_keys).append(key)

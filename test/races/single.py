@@ -19,9 +19,10 @@ class Result:
     def rows(self):
         return self.states[-1]
 
-    def touched(self):
-        """The rows that a statement has added or removed, also by a cascade or a trigger."""
-        return [row for before, after in zip(self.states, self.states[1:]) for row in contents.changed(before, after)]
+    def touched(self, last=None):
+        """The rows that the statements, or so many last ones, have added or removed, also by cascades and triggers."""
+        states = self.states[-last - 1:] if last else self.states
+        return [row for before, after in zip(states, states[1:]) for row in contents.changed(before, after)]
 
 
 class Single:
@@ -34,8 +35,11 @@ class Single:
     def run(self, transactions, with_violations=False):
         """Runs them in turn. One that gets an error has no effect, since its client rolls it back."""
         inputs = [(each.settings.get("foreign_key_checks", 1), *each.statements) for each in transactions]
-        key = (with_violations, *inputs)
+        # They become one transaction here, so all get the first one's level. REPLACE on a hash key depends on it.
+        level = transactions[0].settings.get("tx_isolation", "DEFAULT") if transactions else "DEFAULT"
+        key = (with_violations, level, *inputs)
         if key not in self.results:
+            query(self.connection, f"SET tx_isolation = {level}")
             errors = [0] * len(inputs)
             while not (result := self.attempt(inputs, errors, with_violations)):
                 pass

@@ -29,6 +29,7 @@ class Stage:
         self.health = Oracle(nodes, timeout)
         self.connections = {}
         self.marks = 0
+        self.history_since = "1970-01-01"  # older versions may differ, and have been reported then
 
     def begin(self):
         with self.nodes[1].connect(self.timeout) as connection:
@@ -103,10 +104,14 @@ class Stage:
     def restore_unequal(self):
         """The same for nodes that differ, where a replicated DELETE could fail."""
         for node in self.nodes:
-            for name, table in self.tables.items():
-                for verb in ["DELETE"] + ["DELETE HISTORY"] * table.is_versioned:
-                    query(self.connection(node, "eraser"), f"{verb} FROM {name}")
+            for name in self.tables:
+                query(self.connection(node, "eraser"), f"DELETE FROM {name}")
+        self.forget_history()
         self.write(self.inserts(self.tables))
+
+    def forget_history(self):
+        """DELETE HISTORY would crash the server on some tables with a FULLTEXT index."""
+        self.history_since = query(self.connection(1, "status"), "SELECT NOW(6)")[0][0]
 
     def inserts(self, names):
         return [contents.insert(self.tables[name], rows)

@@ -1,9 +1,10 @@
 """Draws rows and statements. Each statement is about one row, its anchor, and values come from small domains."""
 from . import catalog, contents
+from .claims import values
 from .contents import insert, literal
 
 FEW_VALUES = ("a", "k", "room")  # columns in which rows often agree
-KINDS = {"delete": 6, "delete_family": 2, "delete_many": 1, "update": 2, "update_key": 3, "update_many": 1,
+KINDS = {"delete": 6, "delete_family": 4, "delete_many": 1, "update": 2, "update_key": 3, "update_many": 1,
          "insert_twin": 4, "take_key": 2, "insert_child": 5, "adopt": 2, "insert_many": 1, "portion": 4, "upsert": 4}
 
 
@@ -64,6 +65,16 @@ class Writer:
                 for column, target in zip(key.columns, key.targets)}
 
     def new_row(self, table):
+        """Mostly one whose unique keys are free."""
+        keys = [(table.writable(key.columns), key.prefixes) for key in table.keys
+                if key.is_unique and not key.has_period]
+        for _ in range(4):
+            row = self.any_row(table)
+            if not any(values(row, *key) == values(other, *key) for key in keys for other in self.rows[table.name]):
+                break
+        return {**row, "v": self.next_tag()}
+
+    def any_row(self, table):
         row = {name: self.value(name, table.columns[name]) for name in table.writable()}
         for key in table.foreign_keys:
             is_nullable = all(table.columns[column].is_nullable for column in key.columns)
@@ -71,15 +82,17 @@ class Writer:
                 row.update(self.reference(key, self.random.choice(self.rows[key.parent])))
             else:
                 row.update(dict.fromkeys(key.columns))
-        return {**row, **self.period(table), "v": self.next_tag()}
+        return {**row, **self.period(table)}
 
     def fill(self, table, count):
         rows = [self.new_row(table) for _ in range(count)]
         rows = [row for row in rows if all(row[name] or table.columns[name].is_nullable for name in row)]
         return [insert(table, rows, "INSERT IGNORE")] if rows else []
 
-    def draw(self, anchor):
-        table, row = self.tables[anchor[0]], dict(anchor[1])
+    def draw(self, anchors):
+        """Takes each table as often, however many of the anchors it has."""
+        name = self.random.choice(sorted({name for name, _ in anchors}))
+        table, row = self.tables[name], dict(self.random.choice([row for each, row in anchors if each == name]))
         while True:
             kind, = self.random.choices(list(KINDS), KINDS.values())
             if statements := getattr(self, kind)(table, row):
@@ -94,17 +107,17 @@ class Writer:
         key = self.some_key(table, unique=True)
         if not key:
             return {name: row[name] for name in table.writable()}
-        values = {name: self.respell(row[name], table.columns[name]) for name in table.writable(key.columns)}
+        chosen = {name: self.respell(row[name], table.columns[name]) for name in table.writable(key.columns)}
         for name, length in key.prefixes.items():
-            values[name] = values[name] and values[name][:length] + self.random.choice("xyz")
+            chosen[name] = chosen[name] and chosen[name][:length] + self.random.choice("xyz")
         if key.has_period:
             start, end = (int(row[column][-2:]) for column in table.period)
             start = self.random.randint(max(1, start - 1), end)
-            values.update(zip(table.period, (day(min(start, 27)), day(min(start + self.random.randint(1, 3), 28)))))
-        return values
+            chosen.update(zip(table.period, (day(min(start, 27)), day(min(start + self.random.randint(1, 3), 28)))))
+        return chosen
 
-    def set(self, table, values, condition, portion=""):
-        pairs = ", ".join(f"{name} = {literal(value)}" for name, value in {**values, "v": self.next_tag()}.items())
+    def set(self, table, chosen, condition, portion=""):
+        pairs = ", ".join(f"{name} = {literal(value)}" for name, value in {**chosen, "v": self.next_tag()}.items())
         return [f"UPDATE {table.name}{portion} SET {pairs} {condition}"]
 
     def like(self, table, row):
@@ -118,10 +131,18 @@ class Writer:
         return [f"DELETE FROM {table.name} {where(table, row)}"]
 
     def delete_family(self, table, row):
-        """Its children, and sometimes the row after them."""
-        children = [f"DELETE FROM {key.child} WHERE {equal(self.reference(key, row), key.columns)}"
-                    for key in catalog.references_to(self.tables, table.name)]
-        return children and children + self.delete(table, row) * self.random.randint(0, 1)
+        """Its descendants from the bottom, and sometimes the row after them."""
+        descendants = list(dict.fromkeys(self.delete_descendants(table, row, depth=2)))
+        return descendants and descendants + self.delete(table, row) * (self.random.random() < 0.3)
+
+    def delete_descendants(self, table, row, depth):
+        for key in catalog.references_to(self.tables, table.name) if depth else ():
+            children = [child for child in self.rows[key.child]
+                        if values(child, key.columns) == values(row, key.targets)]
+            for child in children:
+                yield from self.delete_descendants(self.tables[key.child], child, depth - 1)
+            if children and all(values(row, key.targets)):
+                yield f"DELETE FROM {key.child} WHERE {equal(children[0], key.columns)}"
 
     def delete_many(self, table, row):
         return [f"DELETE FROM {table.name} {self.like(table, row)}"]
