@@ -297,6 +297,80 @@ enum ls_rc ls_log_copy_append(struct ls_log_copy *c, struct ls_log_reader *from,
     return rc != LS_OK ? rc : ls_log_reader_finish(from, err);
 }
 
+/* ---- excerpts ---- */
+
+enum ls_rc ls_log_excerpt_open(const char *path, const char *key_file, struct ls_log_copy **out,
+                               struct ls_error *err)
+{
+    struct ls_log_copy *c = calloc(1, sizeof(*c));
+
+    *out = NULL;
+    if (c == NULL) {
+        return ls_error_set(err, LS_E_NOMEM, "no memory for an excerpt of the log");
+    }
+    c->fd = -1;
+    c->files = (struct ls_log_files){.dir = strdup(path), .excerpt = true};
+    enum ls_rc rc = c->files.dir != NULL ? ls_log_keys_read(key_file, &c->files.keys, err)
+                                         : ls_error_set(err, LS_E_NOMEM, "no memory for a path");
+    if (rc != LS_OK) {
+        ls_log_copy_close(c);
+        return rc;
+    }
+    *out = c;
+    return LS_OK;
+}
+
+static enum ls_rc put_renumbered(struct ls_log_copy *c, const struct ls_log_origin *from,
+                                 struct ls_entry e, struct ls_error *err)
+{
+    e.index = c->pos.index + 1;
+    e.chain = ls_entry_chain(c->pos.chain, &e);
+    c->pos = ls_entry_pos(&e);
+    return put_entry(c, from, e, err);
+}
+
+enum ls_rc ls_log_excerpt_append(struct ls_log_copy *c, struct ls_log_reader *from,
+                                 const struct ls_entry *e, struct ls_error *err)
+{
+    struct ls_log_origin origin = {.read = read_payload, .ctx = from};
+    enum ls_rc rc = LS_OK;
+    uint64_t end;
+
+    origin.segment = ls_log_reader_segment(from, &origin.context, &end);
+    if (c->fd < 0) {
+        c->pos = origin.segment->base;
+        rc = begin_segment(c, origin.segment, origin.context, err);
+    }
+    rc = rc != LS_OK ? rc : put_renumbered(c, &origin, *e, err);
+    return rc != LS_OK ? rc : ls_log_reader_finish(from, err);
+}
+
+static enum ls_rc read_memory(void *at, void *out, size_t size, struct ls_error *err)
+{
+    const uint8_t **next = at;
+
+    memcpy(out, *next, size);
+    *next += size;
+    return LS_OK;
+}
+
+enum ls_rc ls_log_excerpt_finish(struct ls_log_copy *c, struct ls_error *err)
+{
+    uint8_t payload[32];
+    const uint8_t *next = payload;
+    struct ls_writer w = ls_writer_init(payload, sizeof(payload));
+    struct ls_entry e = {.term = c->pos.term, .seqno = c->pos.seqno, .type = LS_ENTRY_CUT};
+
+    if (c->fd < 0 || !ls_cut_encode(c->pos.seqno, &w)) {
+        return ls_error_set(err, LS_E_INVAL, "the excerpt %s has no entry", c->files.dir);
+    }
+    e.size = (uint32_t)(w.pos - payload);
+    e.payload_hash = ls_hash64(payload, e.size);
+    enum ls_rc rc =
+        put_renumbered(c, &(struct ls_log_origin){.read = read_memory, .ctx = &next}, e, err);
+    return rc != LS_OK ? rc : ls_log_copy_commit(c, err);
+}
+
 enum ls_rc ls_log_copy_header(const char *from, const char *to, struct ls_error *err)
 {
     struct ls_segment_header header;

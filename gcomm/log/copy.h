@@ -34,6 +34,16 @@ enum ls_rc ls_log_copy_put(struct ls_log_copy *c, const struct ls_log_origin *fr
 /* Makes what was appended durable and visible to readers, as a whole. */
 enum ls_rc ls_log_copy_commit(struct ls_log_copy *c, struct ls_error *err);
 
+/* An *excerpt* is a copy of chosen entries, in one file. They keep their seqnos, and get indexes
+ * and a chain of their own. A file at that path is replaced. Close it like a copy. */
+enum ls_rc ls_log_excerpt_open(const char *path, const char *key_file, struct ls_log_copy **out,
+                               struct ls_error *err);
+/* Appends the entry that `from` has just returned, which follows the last one in that log. */
+enum ls_rc ls_log_excerpt_append(struct ls_log_copy *c, struct ls_log_reader *from,
+                                 const struct ls_entry *e, struct ls_error *err);
+/* Ends it with a commit cut that covers all entries, and commits. It needs an entry. */
+enum ls_rc ls_log_excerpt_finish(struct ls_log_copy *c, struct ls_error *err);
+
 /* Puts the segment `from` without its entries at `to`, which may be the same path. A reader that
  * has the former file open keeps it. */
 enum ls_rc ls_log_copy_header(const char *from, const char *to, struct ls_error *err);

@@ -53,6 +53,9 @@ char *ls_log_files_path(const struct ls_log_files *files, uint64_t number)
 {
     char *path;
 
+    if (files->excerpt) { /* no file has the empty name */
+        return strdup(number == 1 ? files->dir : "");
+    }
     return asprintf(&path, "%s/" LS_LOG_PREFIX "%08" PRIu64 "%s", files->dir, number,
                     files->suffix) < 0
                ? NULL
@@ -177,10 +180,22 @@ static enum ls_rc list_parts(struct ls_log_files *files, const char *suffix, str
                                 : ls_error_set(err, LS_E_NOMEM, "no memory for a list of files");
 }
 
+static enum ls_rc list_excerpt(struct ls_log_files *files, struct ls_error *err)
+{
+    files->excerpt = true;
+    files->parts = calloc(1, sizeof(*files->parts));
+    if (files->parts == NULL) {
+        return ls_error_set(err, LS_E_NOMEM, "no memory for a list of files");
+    }
+    files->parts[0].number = 1;
+    enum ls_rc rc = read_headers(files, 1, err);
+    return rc == LS_OK && files->count == 0 ? LS_E_NOTFOUND : rc;
+}
+
 enum ls_rc ls_log_files_list(const char *dir, const char *key_file, struct ls_log_files *out,
                              struct ls_error *err)
 {
-    bool old = false;
+    bool old = false, is_dir = true;
 
     *out = (struct ls_log_files){.dir = strdup(dir),
                                  .key_file = strdup(key_file != NULL ? key_file : ""),
@@ -189,6 +204,10 @@ enum ls_rc ls_log_files_list(const char *dir, const char *key_file, struct ls_lo
         return ls_error_set(err, LS_E_NOMEM, "no memory for a path");
     }
     enum ls_rc rc = ls_log_keys_read(key_file, &out->keys, err);
+    if (rc == LS_OK && ls_file_is_dir(dir, &is_dir, NULL) == LS_OK && !is_dir) {
+        rc = ls_file_refuse_pipe(dir, err);
+        return rc != LS_OK ? rc : list_excerpt(out, err);
+    }
     rc = rc != LS_OK ? rc : ls_names_are_old(dir, &old, err);
     rc = rc != LS_OK ? rc : list_parts(out, old ? LS_LOG_OLD_SUFFIX : LS_LOG_SUFFIX, err);
     if (rc == LS_OK && out->count == 0) {

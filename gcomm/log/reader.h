@@ -23,6 +23,7 @@ struct ls_log_part {
 struct ls_log_files {
     char *dir, *key_file;
     const char *suffix;
+    bool excerpt;     /* `dir` is the path of the only segment (copy.h) */
     bool unconfirmed; /* readers also return the entries that have no certification result */
     struct ls_log_keys keys;
     struct ls_log_part *parts;
@@ -33,7 +34,7 @@ struct ls_log_files {
 };
 
 /* LS_E_NOTFOUND: the directory has no segment, and *out is valid all the same. Free it in any
- * case. key_file may be NULL. */
+ * case. dir may also be the file of an excerpt. key_file may be NULL. */
 enum ls_rc ls_log_files_list(const char *dir, const char *key_file, struct ls_log_files *out,
                              struct ls_error *err);
 void ls_log_files_free(struct ls_log_files *files);

@@ -207,6 +207,48 @@ static void a_copy_that_is_cut_in_a_payload_resumes_before_it(void **state)
     fixture_teardown((void **)&to);
 }
 
+static void an_excerpt_is_read_like_a_log(void **state)
+{
+    static const char key[] =
+        "1;000102030405060708090a0b0c0d0e0f101112131415161718191a1b1c1d1e1f\n";
+    struct fixture *f = *state;
+    char key_file[128], path[128];
+    struct ls_log_copy *c;
+    struct ls_entry e;
+    struct view v;
+
+    fixture_write_file(f, "lockstep-keys", key, strlen(key));
+    fixture_path(f, "lockstep-keys", key_file);
+    fixture_path(f, "lockstep-excerpt", path);
+    f->segment_bytes = 1 << 20;
+    fixture_open(f);
+    append(f, 50, 1, true);
+    struct ls_log_reader *r = open_view(&v, f->dir, NULL);
+    assert_int_equal(ls_log_excerpt_open(path, key_file, &c, NULL), LS_OK);
+    assert_int_equal(ls_log_excerpt_finish(c, NULL), LS_E_INVAL);
+    while (ls_log_reader_next(r, &e, NULL) == LS_OK) {
+        assert_int_equal(e.index % 20 == 0 ? ls_log_excerpt_append(c, r, &e, NULL) : LS_OK, LS_OK);
+    }
+    assert_int_equal(ls_log_excerpt_finish(c, NULL), LS_OK);
+    ls_log_copy_close(c);
+    close_view(&v);
+
+    r = open_view(&v, path, key_file);
+    for (uint32_t i = 0; i < 3; i++) {
+        assert_int_equal(ls_log_reader_next(r, &e, NULL), LS_OK);
+        assert_int_equal(ls_log_reader_finish(r, NULL), LS_OK);
+        assert_true(i < 2 ? e.size == SIZE - 19 - 20 * i : e.type == LS_ENTRY_CUT);
+    }
+    assert_int_equal(ls_log_reader_next(r, &e, NULL), LS_E_NOTFOUND);
+    close_view(&v);
+    assert_int_equal(ls_log_files_list(path, NULL, &v.files, NULL), LS_OK);
+    v.reader = ls_log_reader_create(&v.files);
+    assert_int_equal(ls_log_reader_seek(v.reader, 0, NULL), LS_E_INVAL);
+    close_view(&v);
+    assert_int_equal(ls_log_files_list(key_file, NULL, &v.files, NULL), LS_E_CORRUPT);
+    ls_log_files_free(&v.files);
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, fixture_setup, fixture_teardown)
 
 int main(void)
@@ -218,6 +260,7 @@ int main(void)
         TEST(a_corrupt_head_is_not_the_end),
         TEST(a_copy_that_is_cut_in_a_payload_resumes_before_it),
         TEST(a_copy_resumes_and_can_become_encrypted),
+        TEST(an_excerpt_is_read_like_a_log),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
