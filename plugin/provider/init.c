@@ -2,6 +2,7 @@
 #include "plugin/provider/init.h"
 
 #include "plugin/provider/apply/context.h"
+#include "plugin/provider/apply/discarded.h"
 #include "plugin/provider/client/commit.h"
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/client/deadlocks.h"
@@ -188,10 +189,11 @@ wsrep_status_t ls_init_provider(wsrep_t *self, const struct wsrep_init_args *arg
     }
     init_parts(p, position.seqno);
     ls_taken_back_watch(p);
+    ls_set_option_take_settings(p);
+    ls_discarded_start(p, settings.base_dir);
     ls_jobs_start(p, settings.base_dir);
     p->initialized = true;
     ls_export_open(p);
-    ls_set_option_take_settings(p);
     ls_provider_options_set_hook(p->options, ls_set_option_hook, p);
     ls_status_socket_start();
     return WSREP_OK;
@@ -210,6 +212,7 @@ void ls_init_free(wsrep_t *self)
     if (p->initialized) {
         ls_connect_drop(p);
         ls_jobs_stop(p);
+        ls_discarded_stop(p);
         if (ls_monitor_has_waiters(&p->commit_order) || ls_monitor_has_waiters(&p->apply_order)) {
             return; /* a server that exits on an error does not end its threads first */
         }

@@ -13,4 +13,8 @@
 #define LS_JOB_TEST "backup_test"
 #define LS_JOB_RESTORE "restore"
 
+/* The job whose field has the seqno up to which discarded commits are dismissed. */
+#define LS_JOB_DISCARDED "discarded"
+#define LS_JOB_DISMISSED "dismissed"
+
 #endif

@@ -16,6 +16,11 @@
 /* The write-set log, and the node's identity (in `gcache.dir`) */
 static const struct ls_state_file log_file = ROW("lockstep-*.sst", NODE, STAYS, REMOVED, REMOVED);
 
+/* The [commits that a vote has discarded](../operating/failures.md#a-vote-has-discarded-a-commit):
+   their list, and a file for each, which is encrypted like the log. Only you delete those */
+static const struct ls_state_file discarded_file =
+    ROW("lockstep-discarded*.sst", CLUSTER, STAYS, STAYS, STAYS);
+
 static const struct ls_state_file files[] = {
     /* Position and `safe_to_bootstrap`, in Galera's format. The seqno is -1 while the node runs and
        after a crash. Removing the file makes the node discard its log and identity, and request an
@@ -109,6 +114,12 @@ static const struct ls_state_file marks[] = {
 static const struct ls_state_file unfinished =
     ROW("lockstep-*.new", NODE, REMOVED, REMOVED, REMOVED);
 
+static bool is_discarded(const char *name)
+{
+    return strncmp(name, LS_DISCARDED_STEM, strlen(LS_DISCARDED_STEM)) == 0 &&
+           strcmp(name + strcspn(name, "./"), ".sst") == 0;
+}
+
 static const struct ls_state_file *find_finished(const char *name)
 {
     for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++) {
@@ -120,6 +131,9 @@ static const struct ls_state_file *find_finished(const char *name)
         if (strcmp(name, marks[i].name) == 0) {
             return &marks[i];
         }
+    }
+    if (is_discarded(name)) {
+        return &discarded_file;
     }
     return ls_names_is_ours(name) ? &log_file : NULL;
 }

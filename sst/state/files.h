@@ -5,6 +5,9 @@
 
 #include "sst/state/recovery_marks.h"
 
+/* How the names of the list of discarded commits, and of their files, begin. */
+#define LS_DISCARDED_STEM "lockstep-discarded"
+
 enum ls_state_subject { LS_ABOUT_DATABASE, LS_ABOUT_NODE, LS_ABOUT_CLUSTER, LS_ABOUT_START };
 
 enum ls_state_fate {

@@ -109,6 +109,7 @@ ls_test(test_key_shape SOURCES provider/test_key_shape.c LINK ls_provider PkgCon
 ls_test(test_again SOURCES provider/test_again.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_backoff SOURCES provider/test_backoff.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_fitness SOURCES provider/test_fitness.c LINK ls_provider PkgConfig::CMOCKA)
+ls_test(test_discarded_list SOURCES provider/test_discarded_list.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_ballot SOURCES provider/test_ballot.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_clearances SOURCES provider/test_clearances.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_builds SOURCES provider/test_builds.c LINK ls_provider PkgConfig::CMOCKA)

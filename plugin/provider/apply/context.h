@@ -60,6 +60,7 @@ struct ls_apply_context {
     struct ls_uuid mismatch_group;  /* the cluster that the mismatches belong to; under `lock` */
     ls_mutex mismatch_files;        /* held while they are written; taken before `lock` */
     _Atomic int64_t unlogged_error; /* ls_outcomes_first_unlogged(), for threads without the lock */
+    struct ls_discarded *discarded; /* discarded.h */
     struct ls_compare *compare;     /* ddl/compare.h */
     struct ls_surveys *surveys;     /* ddl/surveys.h */
     struct ls_builds *builds;       /* ddl/build/builds.h */

@@ -4,6 +4,7 @@
 #include "plugin/provider/apply/votes.h"
 
 #include "plugin/provider/apply/context.h"
+#include "plugin/provider/apply/discarded.h"
 #include "plugin/provider/ddl/mark.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/gate.h"
@@ -239,6 +240,17 @@ void ls_votes_applied(struct ls_provider *p)
 
 /* ---- votes in the log ---- */
 
+/* A write-set that fails alike on all nodes is a conflict like any other, and no event. */
+static bool has_dissent(const struct ls_ballot *b, uint64_t result)
+{
+    for (uint32_t i = 0; i < b->count; i++) {
+        if (!ls_vote_is_alike(b->votes[i].value, result)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* `lock` is held. */
 static void log_vote(struct ls_provider *p, const struct ls_entry *e, const struct ls_vote *v,
                      bool first)
@@ -256,11 +268,13 @@ static void log_vote(struct ls_provider *p, const struct ls_entry *e, const stru
     if (v->is_result) {
         ls_info("Vote on %s: the result: %s. Winner: %016llx", ls_gtid_format(&at, gtid), value,
                 (unsigned long long)v->value);
-        ls_timeline_add(&p->timeline, "vote", LS_TIMELINE_WARNING,
-                        "Inconsistency vote on seqno %lld: nodes that %s it must leave",
-                        (long long)v->seqno,
-                        v->value == LS_VOTE_SUCCESS ? "could not apply"
-                                                    : "did not have the majority's error on");
+        if (has_dissent(&find(p, v->seqno)->ballot, v->value)) {
+            ls_timeline_add(&p->timeline, "vote", LS_TIMELINE_WARNING,
+                            "Inconsistency vote on seqno %lld: nodes that %s it must leave",
+                            (long long)v->seqno,
+                            v->value == LS_VOTE_SUCCESS ? "could not apply"
+                                                        : "did not have the majority's error on");
+        }
         return;
     }
     ls_info("Member %d(%s) %s vote on %s,%016llx: %s", at_index,
@@ -337,11 +351,23 @@ static bool take_vote(struct ls_provider *p, const struct ls_entry *e, struct ls
             (own_value(p, v) != LS_VOTE_SUCCESS && !writer_is_awaited(p, v) && may_overrule(p, v)));
 }
 
+static bool is_decided(struct ls_provider *p, int64_t seqno)
+{
+    ls_mutex_lock(&p->lock);
+    const struct ls_voting *v = find(p, seqno);
+    bool decided = v != NULL && v->decided;
+    ls_mutex_unlock(&p->lock);
+    return decided;
+}
+
 void ls_votes_deliver(struct ls_provider *p, const struct ls_entry *e, const struct ls_vote *vote)
 {
     struct ls_vote result;
     bool certain = false;
 
+    if (vote->is_result && vote->value != LS_VOTE_SUCCESS && !is_decided(p, vote->seqno)) {
+        ls_discarded_note_result(p, e, vote->seqno);
+    }
     ls_mutex_lock(&p->lock);
     struct ls_voting *v = find_or_begin(p, vote->seqno);
     if (!vote->is_result) {

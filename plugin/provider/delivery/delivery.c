@@ -3,6 +3,7 @@
 #include "plugin/provider/delivery/delivery.h"
 
 #include "plugin/provider/apply/context.h"
+#include "plugin/provider/apply/discarded.h"
 #include "plugin/provider/apply/progress.h"
 #include "plugin/provider/apply/votes.h"
 #include "plugin/provider/ddl/build/builds.h"
@@ -275,6 +276,7 @@ static void deliver_result(struct ls_provider *p, const struct ls_entry *e)
         log_malformed(e, "a vote on a write-set has impossible fields");
         return;
     }
+    ls_discarded_note_answer(p, e, &r);
     switch (r.kind) {
     case LS_RESULT_VOTE:
         ls_votes_deliver(p, e, &r.vote);

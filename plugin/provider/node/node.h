@@ -5,7 +5,8 @@
  * thread per connection to the cluster, which takes the ordered stream, certifies, and alone owns
  * what is marked [D]. The replication engine's thread calls back when it sends or refuses a
  * submission, and for the timers. Two more threads report stalls (stall.h) and what the database
- * has on disk (stored.h), and one follows causal readers (client/causal.h).
+ * has on disk (stored.h), one follows causal readers (client/causal.h), and one saves discarded
+ * commits (apply/discarded.h).
  *
  * Locks, from outer to inner: trx table shard, a monitor, trx->lock. `lock` guards the provider's
  * own state; it is taken inside no other lock, and only the SST tunnel's, the log's and the

@@ -2,6 +2,7 @@
 #include "plugin/provider/stats/events.h"
 
 #include "plugin/provider/apply/context.h"
+#include "plugin/provider/apply/discarded.h"
 #include "plugin/provider/ddl/compare.h"
 #include "plugin/provider/mariadb/server/digest.h"
 #include "plugin/provider/node/long_ddl.h"
@@ -10,6 +11,8 @@
 #include "wsrep/os/clock.h"
 
 #include <stdlib.h>
+
+#define DISCARDED_SHOWN 8
 
 void ls_event_rows_add(struct ls_provider *p, struct ls_status_rows *rows)
 {
@@ -68,7 +71,7 @@ json_t *ls_event_ddl_mismatches(struct ls_provider *p)
     return list;
 }
 
-struct differences {
+struct bounded_list {
     json_t *list;
     size_t count, bytes;
 };
@@ -76,7 +79,7 @@ struct differences {
 static void add_difference(void *ctx, const struct ls_comparison *c,
                            const struct ls_node_reading *n)
 {
-    struct differences *d = ctx;
+    struct bounded_list *d = ctx;
     char text[LS_OBJECT_TEXT_SIZE];
 
     if (d->count++ >= LS_MISMATCHES_SHOWN) {
@@ -102,9 +105,38 @@ static void add_difference(void *ctx, const struct ls_comparison *c,
 
 json_t *ls_event_ddl_differences(struct ls_provider *p, size_t *count)
 {
-    struct differences d = {.list = json_array()};
+    struct bounded_list d = {.list = json_array()};
 
     ls_compare_each_difference(p, add_difference, &d);
+    *count = d.count;
+    return d.list;
+}
+
+static void add_discarded(void *ctx, const struct ls_discarded_record *r, const char *path)
+{
+    struct bounded_list *d = ctx;
+
+    if (d->count++ >= DISCARDED_SHOWN) {
+        return;
+    }
+    json_t *o = json_object();
+    ls_rows_set_number(o, "seqno", r->commit.seqno);
+    ls_rows_set_text(o, "node", r->commit.node);
+    ls_rows_set_text(o, "what", r->commit.what);
+    ls_rows_set_number(o, "time", r->time_s);
+    ls_rows_set_text(o, "file", path);
+    d->bytes += json_dumpb(o, NULL, 0, JSON_COMPACT | JSON_ENSURE_ASCII) + 1;
+    if (d->bytes < LS_ROW_BYTES_MAX) {
+        json_array_append(d->list, o);
+    }
+    json_decref(o);
+}
+
+json_t *ls_event_discarded(struct ls_provider *p, size_t *count)
+{
+    struct bounded_list d = {.list = json_array()};
+
+    ls_discarded_each(p, add_discarded, &d);
     *count = d.count;
     return d.list;
 }

@@ -1,5 +1,5 @@
 /* The timeline as lockstep_event_row_%, and the values of lockstep_long_ddl and
- * lockstep_ddl_mismatches. */
+ * lockstep_ddl_mismatches, and the discarded commits. */
 #ifndef LS_PROVIDER_STATS_EVENTS_H
 #define LS_PROVIDER_STATS_EVENTS_H
 
@@ -14,5 +14,7 @@ json_t *ls_event_long_ddl(struct ls_provider *p);
 json_t *ls_event_ddl_mismatches(struct ls_provider *p);
 /* The first ones, as many as a status variable holds. *count: all. */
 json_t *ls_event_ddl_differences(struct ls_provider *p, size_t *count);
+/* The oldest commits that votes have discarded, as a new array. *count: all of them. */
+json_t *ls_event_discarded(struct ls_provider *p, size_t *count);
 
 #endif

@@ -594,6 +594,15 @@ static void add_fitness(struct ls_provider *p, struct text *t)
     more(t, "%s", v.busy ? "ON" : "OFF");
 }
 
+static void add_discarded(struct ls_provider *p, struct text *t)
+{
+    size_t count = 0;
+
+    add_json(t, "discarded_commits", ls_event_discarded(p, &count));
+    begin(t, "discarded_count");
+    more(t, "%zu", count);
+}
+
 /* They travel with the rows, which every release of the plugin shows whatever their names. */
 static void add_newest(struct ls_provider *p, const struct ls_members *all,
                        const struct ls_status_rows *rows)
@@ -607,6 +616,7 @@ static void add_newest(struct ls_provider *p, const struct ls_members *all,
     fill_newest(&t, all);
     add_commits(p, &t);
     add_fitness(p, &t);
+    add_discarded(p, &t);
     for (size_t i = 0; i < t.out->count; i++) {
         rows->fn(rows->ctx, t.out->vars[i].name, t.out->vars[i].value);
     }

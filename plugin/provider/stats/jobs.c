@@ -3,6 +3,7 @@
  */
 #include "plugin/provider/stats/jobs.h"
 
+#include "plugin/provider/apply/discarded.h"
 #include "plugin/provider/node/node.h"
 
 #include "sst/state/recovery_marks.h"
@@ -17,7 +18,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define JOBS_MAX 8
+#define JOBS_MAX 16
 #define DIFFERENCES "differences" /* plugin/ctl/compare/known_differences.h */
 #define NAME_SIZE 25
 #define NAME_LETTERS "abcdefghijklmnopqrstuvwxyz_"
@@ -43,6 +44,7 @@ struct ls_jobs {
     ls_cond changed;
     struct job at[JOBS_MAX];
     size_t turn;
+    uint64_t joined; /* the log index of the last admission that was seen */
     int64_t save_us; /* the file is not written again before */
     bool unsaved, stopping;
 };
@@ -100,11 +102,13 @@ static struct job *slot_for(struct ls_jobs *all, const char *name, const struct 
 }
 
 /* Whether a crash of all nodes must not lose it. Only the list of differences can end the doubt
- * that a node has stored, and the others say whether the newest backup restores. */
+ * that a node has stored, and the others say whether the newest backup restores, or dismiss a
+ * report. */
 static bool is_saved_at_once(const char *name)
 {
     return strcmp(name, DIFFERENCES) == 0 || strcmp(name, LS_JOB_BACKUP) == 0 ||
-           strcmp(name, LS_JOB_TEST) == 0 || strcmp(name, LS_JOB_RESTORE) == 0;
+           strcmp(name, LS_JOB_TEST) == 0 || strcmp(name, LS_JOB_RESTORE) == 0 ||
+           strcmp(name, LS_JOB_DISCARDED) == 0;
 }
 
 /* Of two with one version, every node keeps the same. */
@@ -119,6 +123,14 @@ static void merge(struct ls_jobs *all, const struct job *next)
         all->save_us = is_saved_at_once(j->name) ? 0 : all->save_us;
         ls_cond_signal(&all->changed);
     }
+}
+
+/* Called without the lock. */
+static void note_dismissal(struct ls_provider *p, const struct ls_uuid *cluster, const json_t *root)
+{
+    const json_t *upto = json_object_get(json_object_get(root, "data"), LS_JOB_DISMISSED);
+
+    ls_discarded_dismiss(p, &(struct ls_gtid){*cluster, json_integer_value(upto)});
 }
 
 /* ---- the file ---- */
@@ -302,6 +314,9 @@ enum ls_rc ls_jobs_post(struct ls_provider *p, const char *request, struct ls_er
     ls_mutex_lock(&p->jobs->lock);
     enum ls_rc rc = replace(p->jobs, name, &cluster, replaced, root, err);
     ls_mutex_unlock(&p->jobs->lock);
+    if (rc == LS_OK && strcmp(name, LS_JOB_DISCARDED) == 0) {
+        note_dismissal(p, &cluster, root);
+    }
     json_decref(root);
     return rc;
 }
@@ -371,6 +386,20 @@ static bool has_joiner(struct ls_provider *p)
     return found;
 }
 
+static uint64_t last_admission(struct ls_provider *p)
+{
+    uint64_t last = 0;
+
+    ls_mutex_lock(&p->lock);
+    for (uint32_t i = 0; i < p->cluster.config.count; i++) {
+        uint64_t index = p->cluster.config.members[i].joined_index;
+
+        last = index > last ? index : last;
+    }
+    ls_mutex_unlock(&p->lock);
+    return last;
+}
+
 /* ---- reports ---- */
 
 bool ls_jobs_next(void *ctx, bool due, char out[LS_REPORT_JOB_SIZE])
@@ -380,8 +409,14 @@ bool ls_jobs_next(void *ctx, bool due, char out[LS_REPORT_JOB_SIZE])
     struct ls_uuid cluster = cluster_of(p);
     struct job *next = NULL;
     bool joiner = !due && has_joiner(p);
+    uint64_t joined = last_admission(p);
 
     ls_mutex_lock(&all->lock);
+    /* A node that returns would report a dismissed commit until it hears of the dismissal. */
+    for (struct job *j = all->at; joined != all->joined && j < all->at + JOBS_MAX; j++) {
+        j->unsent |= is_current(j, &cluster) && strcmp(j->name, LS_JOB_DISCARDED) == 0;
+    }
+    all->joined = joined;
     /* A joiner must know of differences before it chooses its donor, so they go out between turns.
      */
     for (struct job *j = all->at; joiner && j < all->at + JOBS_MAX; j++) {
@@ -417,6 +452,11 @@ void ls_jobs_received(void *ctx, const char *text, size_t size)
         ls_mutex_unlock(&p->jobs->lock);
         if (strcmp(j.name, DIFFERENCES) == 0) {
             note_differences(p, j.text);
+        } else if (strcmp(j.name, LS_JOB_DISCARDED) == 0) {
+            json_t *root = json_loads(j.text, 0, NULL);
+
+            note_dismissal(p, &cluster, root);
+            json_decref(root);
         }
     }
 }

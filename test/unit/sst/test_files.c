@@ -50,11 +50,23 @@ static void log_and_unfinished_files_are_not_kept_with_the_database(void **state
     assert_int_equal(ls_state_file_find("lockstep-jobs.dat.new")->at_sst, LS_FATE_REMOVED);
 }
 
+static void nothing_removes_a_discarded_commit(void **state)
+{
+    const struct ls_state_file *file = ls_state_file_find("lockstep-discarded-0a1b2c3d-17.sst");
+
+    assert_ptr_equal(ls_state_file_find("lockstep-discarded.sst"), file);
+    assert_true(file->at_sst == LS_FATE_STAYS && file->at_restore == LS_FATE_STAYS &&
+                file->at_switch == LS_FATE_STAYS);
+    assert_int_equal(ls_state_file_find("lockstep-discarded.sst.new")->at_sst, LS_FATE_REMOVED);
+    assert_null(ls_state_file_find("lockstep-discarded/t.sst"));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(the_prefix_does_not_make_a_file_ours),
         cmocka_unit_test(only_the_mark_of_a_restore_outlasts_a_switch),
+        cmocka_unit_test(nothing_removes_a_discarded_commit),
         cmocka_unit_test(position_and_fence_are_not_removed_with_the_rest),
         cmocka_unit_test(log_and_unfinished_files_are_not_kept_with_the_database),
     };
