@@ -59,6 +59,8 @@ static const struct row {
      "Seconds by which this node applies write-sets later than another Synced node."},
     {"lockstep_ddl_differences", "gauge", "lockstep_ddl_difference_count", NUMBER,
      "Definitions that differ after DDL, counted for each node on which they do."},
+    {"lockstep_discarded_commits", "gauge", "lockstep_discarded_count", NUMBER,
+     "Commits that a vote has discarded, and that no operator has dismissed."},
     {"lockstep_term", "gauge", "lockstep_term", NUMBER, "Current leader election term."},
     {"lockstep_desyncs", "gauge", "wsrep_desync_count", NUMBER,
      "Operations that keep the node desynced."},
@@ -480,6 +482,25 @@ static void put_differences(FILE *f, const struct ls_health_sample *s)
     json_decref(list);
 }
 
+static void put_discarded(FILE *f, const struct ls_health_sample *s)
+{
+    json_t *list = json_of(s, "lockstep_discarded_commits");
+
+    if (json_array_size(list) > 0) {
+        head(f, "lockstep_discarded_commit_time_seconds", "gauge",
+             "For the oldest discarded commits: when this node learned of the loss.");
+    }
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        const json_t *c = json_array_get(list, i);
+
+        fprintf(f, "lockstep_discarded_commit_time_seconds{seqno=\"%.0f\",member=\"",
+                json_number_value(json_object_get(c, "seqno")));
+        label(f, ls_problems_field(c, "node"));
+        fprintf(f, "\"} %.0f\n", json_number_value(json_object_get(c, "time")));
+    }
+    json_decref(list);
+}
+
 static void put_long_ddl(FILE *f, const struct ls_health_sample *s)
 {
     json_t *ddl = json_of(s, "lockstep_long_ddl");
@@ -559,6 +580,7 @@ void ls_metrics_render(const struct ls_health_sample *s, const struct ls_health_
         put_transfer(f, s);
         put_long_ddl(f, s);
         put_mismatches(f, s);
+        put_discarded(f, s);
         put_differences(f, s);
         struct ls_facts facts = ls_health_facts(s);
         ls_job_metrics_put(f, &facts);

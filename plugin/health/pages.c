@@ -193,6 +193,7 @@ static void set_details(json_t *o, const struct ls_health_sample *s)
     set_rows(o, "events", s, "lockstep_event_row");
     set_json(o, "long_ddl", s, "lockstep_long_ddl");
     set_json(o, "ddl_builds", s, "lockstep_ddl_builds");
+    set_json(o, "discarded_commits", s, "lockstep_discarded_commits");
     set_json(o, "ddl_mismatches", s, "lockstep_ddl_mismatches");
     set_json(o, "ddl_differences", s, "lockstep_ddl_differences");
 }

@@ -3,6 +3,7 @@
 
 #include "plugin/health/sampler.h"
 #include "plugin/health/text.h"
+#include "plugin/problems/discarded.h"
 #include "plugin/problems/jobs.h"
 #include "plugin/problems/members.h"
 #include "plugin/problems/missing.h"
@@ -227,6 +228,7 @@ void ls_health_add_problems(json_t *o, const struct ls_health_sample *s,
     find_problems(&p, s, policy, disabled);
     ls_problems_of_missing(&p, &f, missing);
     ls_problems_of_unmatched(&p, &f, rows);
+    ls_problems_of_discarded(&p, &f);
     ls_problems_of_differences(&p, &f);
     ls_problems_of_mismatches(&p, &f);
     ls_problems_of_members(&p, &f, rows);

@@ -66,6 +66,7 @@ static const char *const code_names[LS_PROBLEM_CODES] = {
     [LS_PROBLEM_BACKUP_TEST] = "backup-test",
     [LS_PROBLEM_OLD_FORMAT] = "old-format",
     [LS_PROBLEM_OPEN_ALTER] = "open-alter",
+    [LS_PROBLEM_DISCARDED_COMMIT] = "discarded-commit",
 };
 
 const char *ls_problem_code_name(enum ls_problem_code code)

@@ -151,6 +151,19 @@ tests:
             exp_annotations:
               summary: "a:9200 reports that DDL has left the nodes with different definitions"
               description: "lockstepctl status names the object and the node."
+  - interval: 1m
+    input_series:
+      - {series: 'lockstep_discarded_commits{instance="a:9200"}', values: "0 2 2 0"}
+    alert_rule_test:
+      - {eval_time: 0m, alertname: LockstepCommitDiscarded, exp_alerts: []}
+      - eval_time: 1m
+        alertname: LockstepCommitDiscarded
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: "a:9200"}
+            exp_annotations:
+              summary: "a:9200 reports that a vote has discarded a commit, which is lost"
+              description: "lockstepctl discarded shows where its rows are saved, and how to put them back."
+      - {eval_time: 3m, alertname: LockstepCommitDiscarded, exp_alerts: []}
   - interval: 5m
     input_series:
       - {series: 'lockstep_info{instance="bad:9200",cluster="bad"}', values: "1x13"}

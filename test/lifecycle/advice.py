@@ -201,6 +201,12 @@ def dismiss(world: World, host: Host, match: re.Match) -> bool:
     return world.ctl(host, "verify").ok and world.ctl(host, match[1]).ok
 
 
+@rule(r"A vote has discarded the commit at seqno (\d+)")
+def dismiss_discarded(world: World, host: Host, match: re.Match) -> bool:
+    """This excuses no write: the ledger still expects each one that was acknowledged."""
+    return world.ctl(host, f"discarded dismiss {match[1]} --yes").ok
+
+
 @rule(r"'lockstepctl doctor' prints the fix")
 def doctor(world, host, _):
     for finding in host.ask("doctor").get("findings", []):

@@ -131,6 +131,12 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} reports that DDL has left the nodes with different definitions"
           description: "lockstepctl status names the object and the node."
+      - alert: LockstepCommitDiscarded
+        expr: lockstep_discarded_commits > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} reports that a vote has discarded a commit, which is lost"
+          description: "lockstepctl discarded shows where its rows are saved, and how to put them back."
       - alert: LockstepArchiveBehind
         expr: min by (cluster) (lockstep_archive_lag_seconds * on (instance) group_left (cluster) lockstep:cluster) > 60
         for: 2m

@@ -6,6 +6,7 @@
 #include "plugin/ctl/archive/store/timelines.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/host/node_files.h"
+#include "wsrep/os/file.h"
 #include "wsrep/service/service.h"
 
 #include <stdlib.h>
@@ -42,21 +43,39 @@ static struct ls_source of_option_files(void)
     return (struct ls_source){ls_ctl_log_dir(datadir), .key_file = ls_ctl_log_key_file(datadir)};
 }
 
-struct ls_source ls_source_find(const struct ls_ctl_node *n)
+struct ls_source ls_source_of_node(const struct ls_ctl_node *n)
 {
-    const char *from = ls_source_choice.from;
     struct ls_source s =
         n != NULL && n->mysql != NULL && ls_ctl_is_local(n) ? of_server(n) : of_option_files();
 
-    if (from != NULL) {
+    if (ls_source_choice.key_file != NULL) {
+        free(s.key_file);
+        s.key_file = ls_ctl_format("%s", ls_source_choice.key_file);
+    }
+    return s;
+}
+
+bool ls_source_is_excerpt(void)
+{
+    bool is_dir = true;
+
+    return ls_source_choice.from != NULL &&
+           ls_file_is_dir(ls_source_choice.from, &is_dir, NULL) == LS_OK && !is_dir;
+}
+
+struct ls_source ls_source_find(const struct ls_ctl_node *n)
+{
+    const char *from = ls_source_choice.from;
+    struct ls_source s = ls_source_of_node(n);
+
+    if (ls_source_is_excerpt()) {
+        free(s.dir);
+        s.dir = ls_ctl_format("%s", from);
+    } else if (from != NULL) {
         free(s.dir);
         s.timeline = ls_timeline_newest(from);
         s.reported = ls_timeline_reported_end(from, s.timeline);
         s.dir = s.timeline > 0 ? ls_timeline_dir(from, s.timeline) : ls_ctl_log_dir(from);
-    }
-    if (ls_source_choice.key_file != NULL) {
-        free(s.key_file);
-        s.key_file = ls_ctl_format("%s", ls_source_choice.key_file);
     }
     return s;
 }

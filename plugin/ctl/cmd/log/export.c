@@ -180,8 +180,8 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     struct ls_ctl_node *n = ls_ctl_node_new(NULL);
     LS_AUTO_BY(ls_range_close) struct ls_range range = {0};
 
-    if (ls_source_choice.from == NULL) {
-        ls_ctl_connect(n); /* only to ask where the log is */
+    if (ls_source_choice.from == NULL || ls_source_is_excerpt()) {
+        ls_ctl_connect(n); /* only to ask where the log and its keys are */
     }
     enum ls_ctl_exit code = ls_range_open(&range, n, false);
     ls_ctl_node_free(n);

@@ -22,13 +22,31 @@ struct lister {
     int64_t failed; /* matching statements that were left out */
 };
 
+/* An excerpt lacks the DDL up to now, so that comes from the node's own log. False: that log does
+ * not reach back to the transaction, or belongs to another cluster. */
+static bool open_schema_for_excerpt(struct lister *l)
+{
+    LS_AUTO_BY(ls_source_free) struct ls_source own = ls_source_of_node(l->node);
+    const struct ls_history *h = &l->range.history;
+
+    if (l->schema.node == NULL &&
+        (!ls_ctl_status_is(l->node, "wsrep_cluster_state_uuid", LS_UUID_STR(&h->config.group)) ||
+         ls_schema_open(&l->schema, l->node, &own, h->transaction.seqno, NULL) != LS_OK ||
+         ls_schema_catch_up(&l->schema, NULL) != LS_OK)) {
+        ls_schema_close(&l->schema);
+    }
+    return l->schema.node != NULL;
+}
+
 static enum ls_rc print_rows(struct lister *l, struct ls_error *err)
 {
     struct ls_history *h = &l->range.history;
     bool named = l->node->mysql != NULL && l->node->provider == LS_CTL_LOCKSTEP &&
                  l->range.source.mirror == NULL; /* which lacks the DDL up to now */
 
-    if (named && l->schema.node == NULL) {
+    if (named && h->files.excerpt) {
+        named = open_schema_for_excerpt(l);
+    } else if (named && l->schema.node == NULL) {
         LS_TRY(ls_schema_open(&l->schema, l->node, &l->range.source, h->transaction.seqno, err));
     }
     return ls_describe_rows(h, &l->tables, named ? &l->schema : NULL, err);
@@ -64,7 +82,7 @@ static enum ls_ctl_exit list(int64_t *listed)
             ls_ctl_warn("--table %s is taken literally%s", opt.tables.items[i], hint);
         }
     }
-    if (opt.rows || ls_source_choice.from == NULL) {
+    if (opt.rows || ls_source_choice.from == NULL || ls_source_is_excerpt()) {
         ls_ctl_connect(l.node); /* the files are enough */
     }
     l.tables = ls_name_case_fold(&opt.tables, l.node);

@@ -2,6 +2,7 @@
 #include "plugin/ctl/cmd/status/overview.h"
 
 #include "plugin/ctl/cluster/builds.h"
+#include "plugin/ctl/cluster/discarded.h"
 #include "plugin/ctl/cluster/facts.h"
 #include "plugin/ctl/cluster/jobs.h"
 #include "plugin/ctl/cluster/members.h"
@@ -296,6 +297,7 @@ json_t *ls_ctl_overview(const struct ls_ctl_cluster *c)
     json_object_set_new(o, "ddl_builds", find_builds(c));
     json_object_set_new(o, "ddl_mismatches", ls_ctl_mismatches(c));
     json_object_set_new(o, "ddl_differences", ls_ctl_differences(c));
+    json_object_set_new(o, "discarded_commits", ls_ctl_discarded(c, NULL));
     json_object_set_new(o, "jobs", ls_ctl_jobs(c, witness));
     json_object_set_new(o, "problems", problems);
     json_object_set_new(o, "nodes", rows);

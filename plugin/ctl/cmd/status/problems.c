@@ -7,6 +7,7 @@
 #include "plugin/ctl/cluster/jobs.h"
 #include "plugin/ctl/cluster/login.h"
 #include "plugin/ctl/cluster/scheduled_events.h"
+#include "plugin/problems/discarded.h"
 #include "plugin/problems/jobs.h"
 #include "plugin/problems/members.h"
 #include "plugin/problems/missing.h"
@@ -149,6 +150,7 @@ json_t *ls_ctl_problems(const struct ls_ctl_cluster *c, const struct ls_ctl_node
 
         if (ls_ctl_has_status(n)) {
             ls_problems_of_long_ddl(&p, &f);
+            ls_problems_of_discarded(&p, &f);
             ls_problems_of_differences(&p, &f);
             ls_problems_of_mismatches(&p, &f);
             check_schema_change(&p, n);
