@@ -105,3 +105,5 @@ launch_all
 for i in 1 2 3; do must node_wait "$i" 120; done
 repair
 all_have 1,2,3,5
+saved_two() { [ "$(find "$(node_dir "$1")/data" -name 'lockstep-discarded-*.sst' | wc -l)" = 2 ]; }
+for i in 1 2 3; do expect "node$i has saved the two commits that are lost" wait_until 20 saved_two "$i"; done
