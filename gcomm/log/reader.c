@@ -54,7 +54,7 @@ char *ls_log_files_path(const struct ls_log_files *files, uint64_t number)
     char *path;
 
     if (files->excerpt) { /* no file has the empty name */
-        return strdup(number == 1 ? files->dir : "");
+        return asprintf(&path, "%s", number == 1 ? files->dir : "") < 0 ? NULL : path;
     }
     return asprintf(&path, "%s/" LS_LOG_PREFIX "%08" PRIu64 "%s", files->dir, number,
                     files->suffix) < 0
