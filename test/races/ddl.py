@@ -81,7 +81,7 @@ class Changer:
         return [f"DROP TABLE {table.name}", definition, insert(table, rows)]
 
     def change_versioning(self, table):
-        if "versioning" not in self.features:
+        if "versioning" not in self.features or not any(key.kind == "PRIMARY" for key in table.keys):
             return None
         return [f"ALTER TABLE {table.name} {'DROP' if table.is_versioned else 'ADD'} SYSTEM VERSIONING"]
 

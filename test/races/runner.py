@@ -9,6 +9,7 @@ import pymysql
 from sqlgen.node import error_of
 from sqlgen.oracle import FATAL, Finding
 
+from . import known
 from .case import Case, Race
 from .oracle import DEADLOCK, Verdict
 from .race import Run
@@ -43,7 +44,11 @@ class Runner:
                 if findings and not run:
                     break
         except (Stuck, pymysql.Error) as exception:
-            self.record(stage, case, [self.diagnose(stage, exception)], run, story, titles)
+            finding = self.diagnose(stage, exception)
+            if run and known.is_virtual_history(finding, stage):
+                self.notes[f"{known.VIRTUAL_HISTORY}, which ended {name}"] += 1
+            else:
+                self.record(stage, case, [finding], run, story, titles)
             self.cluster.end()
         else:
             casualties = list(stage.health.casualties())

@@ -42,6 +42,11 @@ class Draft:
         self.keys.append(f"{kind} ({', '.join(columns)})")
         self.targets += [columns, *targets]
 
+    def can_be_versioned(self):
+        """Without a primary key, a DELETE that gets 1451 takes a versioned parent out of a non-unique index."""
+        kinds = {key.split()[0] for key in self.keys}
+        return "PRIMARY" in kinds or "KEY" not in kinds
+
     def sql(self):
         lines = [f"{column} {type}{self.suffixes[column]}" for column, type in self.types.items()]
         lines += self.keys + [key.clause() for key in self.foreign_keys]
@@ -77,7 +82,7 @@ class Schema:
         draft.add("v", "INT")
         if self.has("row_images", 0.5):
             draft.add("body", "TEXT")
-        if self.has("versioning", 0.9 if len(draft.foreign_keys) > 1 else 0.5):
+        if self.has("versioning", 0.9 if len(draft.foreign_keys) > 1 else 0.5) and draft.can_be_versioned():
             draft.options = " WITH SYSTEM VERSIONING" + draft.options
         return draft
 
