@@ -43,7 +43,7 @@ struct ls_index_part {
     uint16_t width; /* of the column, as it is displayed */
     uint8_t scale;  /* of a DECIMAL */
     bool is_signed, nullable;
-    bool generated; /* the column is computed from others */
+    bool generated, is_virtual; /* the column is computed from others; and it is not stored */
     /* Of an ENUM or SET, in the index's `labels`: a separator, then each label followed by it. The
      * length is 0 if they did not fit. */
     uint16_t labels_at, labels_len;

@@ -3,7 +3,8 @@
 
 #include "certification/traits/collation.h"
 
-#define PLAIN_TRAITS (LS_TRAIT_INNODB | LS_TRAIT_PRIMARY_KEY | LS_TRAIT_FULLTEXT)
+#define PLAIN_TRAITS                                                                               \
+    (LS_TRAIT_INNODB | LS_TRAIT_PRIMARY_KEY | LS_TRAIT_FULLTEXT | LS_TRAIT_VIRTUAL_INDEX)
 #define LATIN1_GERMAN2_CI 31 /* its letters can have more weights than a key has space for */
 
 /* FLOAT and DOUBLE are missing because of negative zero. */
@@ -36,15 +37,18 @@ static bool is_exact(const struct ls_index_part *part)
 
 uint32_t ls_traits_of_index(const struct ls_index *index)
 {
+    uint32_t traits = 0;
+
     if (index->hashed) {
         return LS_TRAIT_HASH_KEY;
     }
-    for (size_t i = 0; index->unique && i < index->part_count; i++) {
-        if (index->parts[i].generated || !is_exact(&index->parts[i])) {
-            return LS_TRAIT_INEXACT_KEY;
-        }
+    for (size_t i = 0; i < index->part_count; i++) {
+        const struct ls_index_part *part = &index->parts[i];
+
+        traits |= index->unique && (part->generated || !is_exact(part)) ? LS_TRAIT_INEXACT_KEY : 0;
+        traits |= part->is_virtual ? LS_TRAIT_VIRTUAL_INDEX : 0;
     }
-    return 0;
+    return traits;
 }
 
 bool ls_table_is_plain(const struct ls_table_traits *t)

@@ -19,7 +19,8 @@ enum ls_trait {
     LS_TRAIT_VERSIONED = 1 << 7,
     LS_TRAIT_BY_TRANSACTION = 1 << 8, /* it is versioned, and by transaction ids */
     LS_TRAIT_SEQUENCE = 1 << 9,
-    LS_TRAIT_UNKNOWN = 1 << 10, /* its definition cannot be read, or has something new */
+    LS_TRAIT_VIRTUAL_INDEX = 1 << 10, /* any index on a generated column that is not stored */
+    LS_TRAIT_UNKNOWN = 1 << 11,       /* its definition cannot be read, or has something new */
 };
 
 /* All zero describes a table of which nothing is known. */

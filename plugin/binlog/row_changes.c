@@ -54,3 +54,14 @@ bool ls_update_may_change(const struct ls_binlog_event *map, const struct ls_bin
     free(inflated);
     return differs;
 }
+
+bool ls_update_lacks_columns(const struct ls_binlog_event *update)
+{
+    struct ls_rows rows;
+    bool lacks = !ls_rows_read(update, &rows);
+
+    for (uint32_t i = 0; !lacks && i < rows.count; i++) {
+        lacks = (rows.present[1][i / 8] >> i % 8 & 1) == 0;
+    }
+    return lacks;
+}

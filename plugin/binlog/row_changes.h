@@ -8,5 +8,7 @@
  * all further ones. True also if the rows cannot be read, or lack the old value. */
 bool ls_update_may_change(const struct ls_binlog_event *map, const struct ls_binlog_event *update,
                           uint64_t columns);
+/* Whether the new rows of an UPDATE event come without some of their columns. */
+bool ls_update_lacks_columns(const struct ls_binlog_event *update);
 
 #endif

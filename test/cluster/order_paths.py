@@ -100,7 +100,7 @@ def path_of(statement):
     catch_up()
     lock.execute("LOCK TABLES gate WRITE")
     send("INSERT INTO gate VALUES ()")
-    two.execute("FLUSH LOCAL STATUS")
+    two.execute("FLUSH LOCAL /*M!110500 GLOBAL */ STATUS")
     send(statement)
     distance = status("wsrep_cert_deps_distance")
     lock.execute("UNLOCK TABLES")

@@ -229,7 +229,10 @@ static wsrep_status_t certify(struct ls_provider *p, struct ls_trx *trx, wsrep_c
         trx->append_rc = ls_row_keys_add_hashes(trx);
     }
     if (trx->append_rc == LS_OK) {
-        trx->append_rc = ls_ordering_decide(trx, &flags);
+        trx->append_rc = ls_ordering_decide(p, trx, &flags);
+        if (trx->append_rc == LS_E_INTERRUPTED) {
+            return WSREP_CONN_FAIL;
+        }
     }
     if (!fragment && trx->append_rc == LS_OK) {
         trx->append_rc = ls_table_keys_add_mapped(trx);

@@ -2,16 +2,21 @@
 #include "plugin/provider/client/ordering.h"
 
 #include "plugin/provider/client/cascade_times.h"
+#include "plugin/provider/mariadb/server/partial_rows.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/table_traits.h"
+#include "plugin/provider/node/node.h"
 #include "plugin/provider/order/trx.h"
 
 #include "certification/order/fills.h"
 #include "certification/order/order.h"
 #include "plugin/binlog/row_changes.h"
 #include "plugin/binlog/table_writes.h"
+#include "wsrep/base/logger.h"
 
 struct walk {
+    unsigned server_version;
+    bool corrupts;
     struct ls_write_facts facts;
     struct ls_order order;
     const uint8_t *map; /* the last one, whose table has `traits` */
@@ -26,6 +31,7 @@ static void add_event(void *ctx, const struct ls_row_event *e)
         w->map = e->map.bytes;
         w->traits = ls_table_traits_get(e->schema, e->table);
     }
+    w->corrupts = w->corrupts || ls_partial_rows_corrupt(w->server_version, &w->traits, e);
     const uint64_t referenced = w->traits.links.columns;
     const struct ls_table_write write = {.inserts = e->inserts,
                                          .updates = e->updates,
@@ -46,18 +52,34 @@ static enum ls_rc add_fills(struct ls_ws_builder *b, uint64_t tables)
     return ls_ws_add_data(b, note, sizeof(note), false);
 }
 
-enum ls_rc ls_ordering_decide(struct ls_trx *trx, uint32_t *flags)
+/* The server turns each failure of a fragment into a deadlock error. */
+static enum ls_rc refuse(uint32_t flags)
+{
+    if ((flags & LS_WS_TRX_END) != 0) {
+        ls_server_explain_failure(LS_PARTIAL_ROWS_REFUSAL);
+    } else {
+        ls_info("A streamed transaction gets error 1213. %s", LS_PARTIAL_ROWS_REFUSAL);
+    }
+    return LS_E_INTERRUPTED;
+}
+
+enum ls_rc ls_ordering_decide(struct ls_provider *p, struct ls_trx *trx, uint32_t *flags)
 {
     if (!ls_server_has_tables()) {
         return LS_OK;
     }
-    struct walk w = {.facts = {.locks_gaps = ls_server_locks_gaps(trx->session),
+    struct walk w = {.server_version = p->innodb.server_version,
+                     .facts = {.locks_gaps = ls_server_locks_gaps(trx->session),
                                .is_flagged = (*flags & LS_WS_PA_UNSAFE) != 0,
                                .has_secondary_reference = trx->rows.has_secondary_reference,
                                .written = trx->rows.written}};
     w.order = ls_order_begin(&w.facts);
     const bool only_rows = ls_table_writes_each(ls_ws_ordered_data(trx->builder), add_event, &w);
 
+    ls_server_explain_failure(NULL); /* a BF abort may have overtaken the last refusal */
+    if (w.corrupts) {
+        return refuse(*flags);
+    }
     *flags |= w.order.alone || !only_rows ? LS_WS_PA_UNSAFE : 0;
     trx->rows.relies_on = w.order.relies_on;
     const enum ls_rc rc = w.order.removes ? ls_cascade_times_add(trx) : LS_OK;

@@ -35,6 +35,7 @@
 #define FORM_COMMENTS_SIZE_AT 284
 #define FORM_FORMULAS_SIZE_AT 286
 #define FORMULAS_HEAD 16
+#define FORMULA_VIRTUAL 0
 #define FORMULA_STORED 1 /* the last kind that is a generated column */
 #define COLUMN_SIZE 17
 #define COLUMN_TYPE_AT 13
@@ -139,8 +140,9 @@ static size_t find_column(const struct columns *columns, const char *name)
     return 0;
 }
 
-/* number: from 0. If the list is corrupt, every column may be. */
-static bool is_generated(const struct columns *columns, size_t number)
+/* Whether the column has a formula of at most this kind. number: from 0. If the list is corrupt,
+ * every column may have one. */
+static bool has_formula(const struct columns *columns, size_t number, unsigned last_kind)
 {
     struct ls_reader r = columns->formulas;
 
@@ -148,7 +150,7 @@ static bool is_generated(const struct columns *columns, size_t number)
         const unsigned kind = ls_get_u8(&r);
         const size_t column = ls_get_u16(&r), text = ls_get_u16(&r);
         (void)ls_get_view(&r, text + ls_get_u8(&r));
-        if (kind <= FORMULA_STORED && column == number) {
+        if (kind <= last_kind && column == number) {
             return true;
         }
     }
@@ -281,7 +283,8 @@ static bool read_part(struct ls_reader *r, const struct columns *columns, struct
     out->scale = (flags >> COLUMN_SCALE_SHIFT) & COLUMN_SCALE_MASK;
     out->is_signed = (flags & COLUMN_SIGNED) != 0;
     out->nullable = (flags & COLUMN_NULLABLE) != 0;
-    out->generated = is_generated(columns, number - 1);
+    out->generated = has_formula(columns, number - 1, FORMULA_STORED);
+    out->is_virtual = has_formula(columns, number - 1, FORMULA_VIRTUAL);
     copy_labels(columns, column[12], index, out);
     return true;
 }
@@ -414,7 +417,7 @@ bool ls_frm_link(const void *bytes, size_t size, char *const *names, size_t coun
             return false;
         }
         referenced.numbers[i] = (uint16_t)number;
-        referenced.has_generated |= is_generated(&columns, number - 1);
+        referenced.has_generated |= has_formula(&columns, number - 1, FORMULA_STORED);
     }
     *out = ls_fk_link_of(&parent, &referenced);
     return true;
