@@ -53,17 +53,17 @@ static void lock_table(void *ctx, const char *db, const char *table)
         strcmp(db, l->build->name.db) == 0 && strcmp(table, l->build->name.table) == 0;
 
     if ((l->locks & (is_built ? LS_BUILD_LOCKS_TABLE : LS_BUILD_LOCKS_PARENTS)) != 0) {
-        (void)ls_table_locks_take(db, table, LS_TABLE_LOCK_READ_ONLY, A_YEAR_US);
+        (void)ls_server_forget_kill();
+        (void)ls_table_locks_take_for_statement(db, table, LS_TABLE_LOCK_READ_ONLY, A_YEAR_US);
     }
 }
 
-static void unlock_table(void *ctx, const char *db, const char *table)
-{
-    ls_table_locks_release(db, table, LS_TABLE_LOCK_READ_ONLY);
-}
-
 /* A copy locks each parent row that it has checked, at another time on each node. An applier would
- * wait for such a lock until the build ends, and the build for the applier. */
+ * wait for such a lock until the build ends, and the build for the applier.
+ *
+ * The locks must last as long as the statement. A parent's writer that came in while the tables are
+ * swapped would find no child to cascade into. After a failure it would meet the foreign keys of
+ * the unfinished copy, on this node only. */
 void ls_build_work_begin(struct ls_provider *p, struct ls_build *b, enum ls_build_way way,
                          bool locks_table)
 {
@@ -110,5 +110,4 @@ void ls_build_work_end(struct ls_provider *p, struct ls_build *b)
     b->connection = NULL;
     ls_mutex_unlock(&p->lock);
     ls_mutex_unlock(&p->apply->builds->interrupting);
-    (void)ls_note_each(b->note.ptr, b->note.len, unlock_table, NULL);
 }

@@ -14,6 +14,7 @@
 #define NAMESPACE_TABLE 2
 #define NAMESPACE_FUNCTION 3
 #define NAMESPACE_PACKAGE_BODY 5 /* procedures are in between */
+#define DURATION_STATEMENT 0
 #define DURATION_EXPLICIT 2
 #define BACKUP_TRANS_DML 8
 #define SQLCOM_SELECT 0
@@ -57,13 +58,19 @@ static void *own_context(void)
     return ls_symbols.lock_context(ls_symbols.current());
 }
 
+static void *describe_for(struct request *r, const char *db, const char *table,
+                          enum ls_table_lock_type type, int duration)
+{
+    memset(r, 0, sizeof(*r));
+    ls_symbols.init_request(r, NAMESPACE_TABLE, db, table, types[type].number, duration, __FILE__,
+                            __LINE__);
+    return r;
+}
+
 static void *describe(struct request *r, const char *db, const char *table,
                       enum ls_table_lock_type type)
 {
-    memset(r, 0, sizeof(*r));
-    ls_symbols.init_request(r, NAMESPACE_TABLE, db, table, types[type].number, DURATION_EXPLICIT,
-                            __FILE__, __LINE__);
-    return r;
+    return describe_for(r, db, table, type, DURATION_EXPLICIT);
 }
 
 /* A rollback on an applier has released the lock already. */
@@ -136,6 +143,18 @@ bool ls_table_locks_take(const char *db, const char *table, enum ls_table_lock_t
 
     (void)ls_server_forget_kill(); /* by DDL that an earlier lock has held up */
     return !ls_symbols.take_lock(own_context(), describe(&r, db, table, type),
+                                 (double)timeout_us / 1e6);
+}
+
+/* The statement's own locks have the transaction's duration. A request with that one would share
+ * their ticket, and be lowered with it. */
+bool ls_table_locks_take_for_statement(const char *db, const char *table,
+                                       enum ls_table_lock_type type, int64_t timeout_us)
+{
+    struct request r;
+
+    return !ls_symbols.take_lock(own_context(),
+                                 describe_for(&r, db, table, type, DURATION_STATEMENT),
                                  (double)timeout_us / 1e6);
 }
 

@@ -37,6 +37,10 @@ void ls_table_locks_detach(struct ls_own_connection *c);
 /* A lock of a TOI statement, or of an attached thread, which waits for less than a second. */
 bool ls_table_locks_take(const char *db, const char *table, enum ls_table_lock_type type,
                          int64_t timeout_us);
+/* A lock of a TOI statement that the server releases together with the statement's own, however
+ * that ends. */
+bool ls_table_locks_take_for_statement(const char *db, const char *table,
+                                       enum ls_table_lock_type type, int64_t timeout_us);
 /* A lock of an applier or a replay. It neither waits nor aborts the holders. */
 bool ls_table_locks_try(const char *db, const char *table, enum ls_table_lock_type type);
 /* Does nothing if this thread has no such lock. */
