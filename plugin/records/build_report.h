@@ -42,7 +42,8 @@ struct ls_build_progress {
 struct ls_build_report {
     int64_t seqno; /* the statement's first */
     struct ls_build_progress progress;
-    /* The rest is zero or empty, unless the origin sends it. */
+    /* The rest is zero or empty, unless the origin sends it. But with LS_PART_FAILED, `text` may
+     * have the error's message, which 0.5.0 neither sends nor reads. */
     uint8_t locks;
     uint32_t seconds;
     char text[LS_BUILD_TEXT_SIZE]; /* "ALTER TABLE" */

@@ -52,7 +52,7 @@ static struct ls_builders builders;
 static void hear(size_t member, enum ls_build_part part, int64_t now_us)
 {
     ls_builders_note(&builders, &(struct ls_builder_seen){
-                                    cluster.members[member].id, 0, {.part = part}, now_us});
+                                    cluster.members[member].id, 0, {.part = part}, now_us, ""});
 }
 
 static struct ls_builders_verdict judge(int64_t now_us)

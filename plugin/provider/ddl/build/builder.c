@@ -19,6 +19,7 @@
 
 #include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
+#include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
 
 #include <stdlib.h>
@@ -32,6 +33,7 @@ struct ls_build_job {
     struct ls_provider *provider;
     struct ls_build *build;
     struct ls_builder_call call;
+    char message[LS_BUILD_TEXT_SIZE]; /* of the statement's error */
     bool has_worked;
     bool is_taken;  /* by a thread; under the provider's `lock`, like the next */
     int64_t second; /* the seqno at which it finishes; 0: not yet */
@@ -69,7 +71,7 @@ static _Thread_local struct ls_build_job *job;
 
 static void take_turn(int64_t seqno)
 {
-    ls_exempt_applier(job->call.data.ptr, job->call.data.len);
+    ls_exempt_set_priority(true);
     ls_running_apply(seqno);
     ls_running_set_statement(true);
 }
@@ -77,7 +79,7 @@ static void take_turn(int64_t seqno)
 static void end_turn(void)
 {
     if (ls_running_is_statement()) {
-        ls_exempt_end();
+        ls_exempt_set_priority(false);
         ls_running_apply(0);
         ls_running_set_statement(false);
     }
@@ -147,7 +149,8 @@ static bool finish(bool built)
     return second != 0;
 }
 
-/* Returns the statement's error. */
+/* Returns the statement's error. The limits of the client's session act on the origin, which
+ * cancels the build on all nodes. So this node's own limits are lifted for the whole statement. */
 static unsigned run_statement(struct ls_provider *p, struct ls_build *b)
 {
     static const struct ls_table_build_calls calls = {begin, leave, backlog, finish, true};
@@ -160,15 +163,18 @@ static unsigned run_statement(struct ls_provider *p, struct ls_build *b)
     ls_table_build_watch(&calls, b->name.db, b->name.table);
     ls_hidden_error_begin(&watch);
     watch.swallows = &b->dropped;
+    ls_exempt_applier(job->call.data.ptr, job->call.data.len);
     take_turn(b->seqno);
     (void)present(p, &job->call, job->call.data);
     end_turn();
+    ls_exempt_end();
     ls_build_work_end(p, b);
     ls_table_build_unwatch();
     ls_binlog_resume();
     ls_stored_position_discard(false);
     *ls_session_replicates() = 1;
     (void)ls_server_forget_kill();
+    ls_text_copy(job->message, sizeof(job->message), watch.text);
     return ls_hidden_error_end(&watch);
 }
 
@@ -211,6 +217,7 @@ static void conclude(struct ls_provider *p, struct ls_build *b, unsigned error)
     }
     const bool was_finished = job->second != 0;
     b->error = has_failed || was_finished ? error : 0;
+    ls_text_copy(b->message, sizeof(b->message), b->lacks_space ? "" : job->message);
     b->job = NULL;
     ls_mutex_unlock(&p->lock);
     if (!was_finished) {

@@ -9,6 +9,8 @@
 #include "plugin/records/note.h"
 
 #include "wsrep/base/assert.h"
+#include "wsrep/base/logger.h"
+#include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
 
@@ -131,17 +133,51 @@ bool ls_builds_is_over(struct ls_provider *p, const struct ls_build *b)
            !ls_ddl_is_building(d, ls_monitor_position(&p->apply_order));
 }
 
-void ls_builds_drop(struct ls_provider *p, struct ls_build *b, const char *why)
+static bool drop_with(struct ls_provider *p, struct ls_build *b, unsigned code, const char *text)
 {
-    if (b->part != LS_PART_FINISHING && !atomic_load(&b->dropped)) {
-        snprintf(b->reason, sizeof(b->reason),
-                 "Query execution was interrupted, because %s. No node has changed", why);
+    const bool drops = b->part != LS_PART_FINISHING && !atomic_load(&b->dropped);
+
+    if (drops) {
+        ls_text_copy(b->reason, sizeof(b->reason), text);
+        b->reason_code = code;
         atomic_store(&b->dropped, true);
         ls_cond_broadcast(&p->changed);
     }
+    return drops;
 }
 
-/* The origin will probably meet the same bad row, and its own error names that. */
+void ls_builds_drop(struct ls_provider *p, struct ls_build *b, const char *why)
+{
+    char text[LS_BUILD_REASON_SIZE];
+
+    snprintf(text, sizeof(text), "Query execution was interrupted, because %s. No node has changed",
+             why);
+    (void)drop_with(p, b, 0, text);
+}
+
+/* Gives the client another node's error. One that is about rows reads as on a single server. If its
+ * message is missing or cut off, an origin that still works goes on until it meets that row. */
+static void pass_on(struct ls_provider *p, struct ls_build *b, const struct ls_builders_verdict *v)
+{
+    const size_t len = strlen(v->message);
+    const bool is_whole = len > 0 && len + LS_TEXT_UTF8_MAX_BYTES < LS_BUILD_TEXT_SIZE;
+    const bool is_of_rows = ls_refusal_is_of_rows(v->error) || ls_refusal_is_of_orphan(v->error);
+    char text[LS_BUILD_REASON_SIZE];
+
+    if (is_of_rows && !is_whole && b->part != LS_PART_READY) {
+        return;
+    }
+    snprintf(text, sizeof(text), "%s (on node %.64s; no node has changed)",
+             len > 0 ? v->message : "The statement has failed; see the error log", v->failed->name);
+    if (drop_with(p, b, ls_refusal_is_of_kill(v->error) ? 0 : v->error,
+                  is_of_rows && is_whole ? v->message : text)) {
+        ls_info(
+            "The DDL statement with seqno %lld is cancelled on all nodes, because it has failed "
+            "on node %s with error %u",
+            (long long)b->seqno, v->failed->name, v->error);
+    }
+}
+
 static void follow_failures(struct ls_provider *p, struct ls_build *b)
 {
     const struct ls_builders_verdict v =
@@ -151,11 +187,8 @@ static void follow_failures(struct ls_provider *p, struct ls_build *b)
     if (v.failed != NULL && v.error == LS_BUILD_DISK_FULL) {
         snprintf(why, sizeof(why), "the disk of node %.64s " LACKS_SPACE, v.failed->name);
         ls_builds_drop(p, b, why);
-    } else if (v.failed != NULL && (b->part == LS_PART_READY || !ls_refusal_is_of_rows(v.error))) {
-        snprintf(why, sizeof(why),
-                 "it has failed on node %.64s with error %u. See that node's error log",
-                 v.failed->name, v.error);
-        ls_builds_drop(p, b, why);
+    } else if (v.failed != NULL) {
+        pass_on(p, b, &v);
     }
 }
 
@@ -251,6 +284,8 @@ static void report(struct ls_provider *p, struct ls_build *b)
         r.note = b->note.ptr;
         r.note_size = b->note.len;
         memcpy(r.text, b->statement, sizeof(r.text));
+    } else if (b->part == LS_PART_FAILED) {
+        memcpy(r.text, b->message, sizeof(r.text));
     }
     b->report_us = now_us + REPORT_US;
     submit_report(p, &r);
@@ -409,8 +444,13 @@ void ls_builds_deliver_report(struct ls_provider *p, const struct ls_entry *e,
         snprintf(b->statement, sizeof(b->statement), "%s", r->text);
     }
     if (b != NULL) {
-        ls_builders_note(&b->builders, &(struct ls_builder_seen){e->sub.origin, e->sub.incarnation,
-                                                                 r->progress, now_us});
+        struct ls_builder_seen seen = {.id = e->sub.origin,
+                                       .incarnation = e->sub.incarnation,
+                                       .progress = r->progress,
+                                       .heard_us = now_us};
+
+        ls_text_copy(seen.message, sizeof(seen.message), r->text);
+        ls_builders_note(&b->builders, &seen);
         ls_cond_broadcast(&p->changed);
     }
     ls_mutex_unlock(&p->lock);

@@ -43,13 +43,15 @@ struct ls_build {
     /* This node's part */
     enum ls_build_part part;
     unsigned error;
+    char message[LS_BUILD_TEXT_SIZE]; /* of that error */
     uint8_t own_locks;
     bool copies;
     bool lacks_space; /* that is why it was dropped */
     void *connection; /* while its statement works outside the order */
     unsigned long connection_id;
-    atomic_bool dropped; /* that statement is to fail; `reason` is constant from then on */
+    atomic_bool dropped; /* that statement is to fail; the next two are constant from then on */
     char reason[LS_BUILD_REASON_SIZE];
+    unsigned reason_code; /* the error for its client; 0: that it was interrupted */
     _Atomic uint64_t rows;
     uint64_t backlog; /* rows that write-sets up to backlog_upto have changed beside a copy */
     int64_t backlog_upto;

@@ -7,6 +7,7 @@
 #include "plugin/provider/ddl/rules/buildable.h"
 #include "plugin/provider/mariadb/formats/rewrite.h"
 #include "plugin/provider/mariadb/formats/summary.h"
+#include "plugin/provider/mariadb/hooks/exempt.h"
 #include "plugin/provider/mariadb/server/backup_lock.h"
 #include "plugin/provider/mariadb/server/isolation.h"
 #include "plugin/provider/mariadb/server/server.h"
@@ -190,11 +191,12 @@ static _Atomic uint64_t *begin(enum ls_build_way way)
 /* The report precedes the word, so that the other nodes know the locks when they begin. */
 static void leave(bool stops_writers)
 {
-    ls_isolation_explain(&own.build->dropped, own.build->reason);
+    ls_isolation_explain(&own.build->dropped, &own.build->reason_code, own.build->reason);
     ls_build_work_leave(own.provider, own.build, stops_writers);
     own.phase = LEAVING;
     ls_isolation_leave();
     own.phase = ORDERED;
+    ls_exempt_repeat_timeout();
     ls_info(
         "All nodes build the table of the DDL statement with seqno %lld ahead, while commits go on",
         (long long)own.statement.first);
@@ -316,7 +318,7 @@ void ls_ahead_end(struct ls_provider *p)
     if (own.build != NULL) {
         (void)ls_ddl_drive(p, own.statement.first, (struct ls_ddl_event){.type = LS_DDL_CANCEL},
                            NULL);
-        ls_isolation_explain(NULL, NULL);
+        ls_isolation_explain(NULL, NULL, NULL);
         ls_builds_release(p, own.build);
         own.build = NULL;
     }

@@ -51,6 +51,7 @@ struct ls_builders_verdict ls_builders_judge(const struct ls_builders *all,
         } else if (seen->progress.part == LS_PART_FAILED) {
             v.failed = m;
             v.error = seen->progress.error;
+            v.message = seen->message;
         }
     }
     return v;

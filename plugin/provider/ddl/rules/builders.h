@@ -13,6 +13,7 @@ struct ls_builder_seen {
     uint64_t incarnation;
     struct ls_build_progress progress;
     int64_t heard_us;
+    char message[LS_BUILD_TEXT_SIZE]; /* with LS_PART_FAILED; may be empty */
 };
 
 struct ls_builders {
@@ -31,6 +32,7 @@ struct ls_builders_verdict {
     bool waits;
     const struct ls_member *failed; /* NULL: none has */
     uint32_t error;
+    const char *message; /* of that error, until the next report */
 };
 
 /* Replicas, arbitrators and the origin itself do not count. */

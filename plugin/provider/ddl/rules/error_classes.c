@@ -108,6 +108,16 @@ bool ls_refusal_is_of_rows(unsigned error)
     return is_among(error, errors, sizeof(errors) / sizeof(errors[0]));
 }
 
+bool ls_refusal_is_of_orphan(unsigned error)
+{
+    return error == 1216 || error == 1452; /* ER_NO_REFERENCED_ROW, and its second form */
+}
+
+bool ls_refusal_is_of_kill(unsigned error)
+{
+    return error == 1053 || error == 1927 || error == 1969; /* shutdown, connection, time */
+}
+
 bool ls_refusal_is_of_function_body(unsigned error)
 {
     return error == ER_BINLOG_UNSAFE_ROUTINE;

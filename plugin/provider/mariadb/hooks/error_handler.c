@@ -13,7 +13,8 @@ static ls_server_error_handler *usual_handler;
 static void handle_error(unsigned code, const char *text, unsigned long flags)
 {
     if (!ls_innodb_purge_handle_error(code)) {
-        usual_handler(code, ls_server_error_text(code, ls_isolation_error_text(code, text)), flags);
+        ls_isolation_reword_error(&code, &text);
+        usual_handler(code, ls_server_error_text(code, text), flags);
         ls_apply_failure_note(code);
         ls_replace_note_error();
     }

@@ -11,6 +11,7 @@
 
 #include "wsrep/base/assert.h"
 
+#include <stdatomic.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
@@ -25,6 +26,7 @@
 
 static const void *trust_variable;
 static _Atomic size_t timer_word; /* of its callback in a connection; 0: unknown */
+static void *_Atomic timed_out;   /* the last client whose time ran out while it was exempt */
 
 /* All are as wide as a long. */
 static struct limit {
@@ -50,6 +52,7 @@ static _Thread_local struct {
     size_t count;
     unsigned *row_wait, row_wait_seconds;
     volatile char *trust; /* it was off */
+    bool has_priority;
 } saved;
 
 void ls_exempt_find(void)
@@ -75,6 +78,16 @@ static void ignore_timeout(void *connection)
 {
 }
 
+static void note_timeout(void *connection)
+{
+    atomic_store(&timed_out, connection);
+}
+
+static bool forget_timeout(void *connection)
+{
+    return connection != NULL && atomic_compare_exchange_strong(&timed_out, &connection, NULL);
+}
+
 /* Waits for a callback that the timers' thread has already fetched. That thread holds their lock
  * meanwhile, and ending an expired timer only takes that lock. */
 static void await_timeouts(void)
@@ -96,12 +109,12 @@ static bool has_timer_at(const unsigned long *connection, size_t word)
 }
 
 /* The timer runs already. */
-static void silence_timer(unsigned long *connection)
+static void silence_timer(unsigned long *connection, void (*callback)(void *connection))
 {
     const size_t word = timer_word;
 
     if (word != 0 && connection != NULL && has_timer_at(connection, word)) {
-        overwrite(&connection[word], (uintptr_t)ignore_timeout);
+        overwrite(&connection[word], (uintptr_t)callback);
         await_timeouts();
     }
 }
@@ -137,8 +150,27 @@ static void lift_limits(void *connection, bool is_applier)
             overwrite((void *)ls_symbols.session_slot(l->variable, connection, NULL), l->none);
         }
     }
-    silence_timer(connection);
-    ls_lock_priority_give(connection);
+    silence_timer(connection, is_applier ? ignore_timeout : note_timeout);
+    ls_exempt_set_priority(true);
+}
+
+/* Only one connection has it, so a thread outside the order must not take it from another. */
+void ls_exempt_set_priority(bool has_priority)
+{
+    if (has_priority || saved.has_priority) {
+        ls_lock_priority_give(has_priority ? ls_server_connection() : NULL);
+    }
+    saved.has_priority = has_priority;
+}
+
+void ls_exempt_repeat_timeout(void)
+{
+    void *connection = ls_server_connection();
+
+    await_timeouts();
+    if (forget_timeout(connection)) {
+        ls_symbols.on_timeout(connection);
+    }
 }
 
 void ls_exempt_origin(const struct ls_innodb *innodb)
@@ -148,6 +180,7 @@ void ls_exempt_origin(const struct ls_innodb *innodb)
     if (connection == NULL) {
         return;
     }
+    (void)forget_timeout(connection);
     lift_limits(connection, false);
     saved.row_wait = ls_innodb_lock_wait(innodb);
     if (saved.row_wait != NULL) {
@@ -235,7 +268,7 @@ void ls_exempt_applier(const void *events, size_t size)
 
 void ls_exempt_end(void)
 {
-    ls_lock_priority_give(NULL);
+    ls_exempt_set_priority(false);
     while (saved.count > 0) {
         saved.count--;
         *saved.words[saved.count].at = saved.words[saved.count].value;

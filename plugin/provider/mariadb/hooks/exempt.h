@@ -22,6 +22,11 @@ void ls_exempt_origin(const struct ls_innodb *innodb);
 /* Also from the checks that only the client's session can pass, and has passed. */
 void ls_exempt_applier(const void *events, size_t size);
 void ls_exempt_end(void);
+/* Between those, for a statement that leaves the order and returns: whether it wins deadlocks. */
+void ls_exempt_set_priority(bool has_priority);
+/* After the end, for a client's statement that goes on outside the order: kills it if its
+ * max_statement_time has run out meanwhile. */
+void ls_exempt_repeat_timeout(void);
 
 /* For hooks.c. From now on an exemption replaces the callback of the connection's timer. */
 bool ls_hook_statement_timer(void);

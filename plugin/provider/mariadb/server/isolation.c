@@ -9,11 +9,14 @@
 
 #define ER_LOCK_WAIT_TIMEOUT 1205
 #define ER_QUERY_INTERRUPTED 1317
+#define ER_STATEMENT_TIMEOUT 1969
+#define KILLED_SOFTLY 50 /* of enum thd_kill_levels */
 
-static const void *lock_wait, *appliers;
+static const void *lock_wait, *appliers, *time_limit;
 
 static _Thread_local struct {
     const atomic_bool *is_due;
+    const unsigned *code;
     const char *text;
 } explanation;
 
@@ -33,6 +36,7 @@ bool ls_isolation_find(void)
     }
     lock_wait = find_variable("lock_wait_timeout");
     appliers = find_variable("wsrep_slave_threads");
+    time_limit = find_variable("max_statement_time");
     return lock_wait != NULL && appliers != NULL;
 }
 
@@ -51,23 +55,40 @@ bool ls_isolation_enter(const char *db)
            !ls_symbols.is_local(connection);
 }
 
-void ls_isolation_explain(const atomic_bool *is_due, const char *text)
+void ls_isolation_explain(const atomic_bool *is_due, const unsigned *code, const char *text)
 {
+    explanation.code = code;
     explanation.is_due = is_due;
     explanation.text = text;
 }
 
-const char *ls_isolation_error_text(unsigned code, const char *text)
+void ls_isolation_reword_error(unsigned *code, const char **text)
 {
-    return code == ER_QUERY_INTERRUPTED && explanation.is_due != NULL &&
-                   atomic_load(explanation.is_due)
-               ? explanation.text
-               : text;
+    if (*code == ER_QUERY_INTERRUPTED && explanation.is_due != NULL &&
+        atomic_load(explanation.is_due)) {
+        *code = *explanation.code != 0 ? *explanation.code : *code;
+        *text = explanation.text;
+    }
+}
+
+/* The timer kills softly, and KILL does so only on request. */
+static bool has_run_out_of_time(void)
+{
+    void *connection = ls_server_connection();
+
+    return time_limit != NULL && ls_symbols.kill_level(connection) == KILLED_SOFTLY &&
+           *(const double *)ls_symbols.session_slot(time_limit, connection, NULL) > 0;
 }
 
 void ls_isolation_fail(void)
 {
-    if (ls_session_error() == 0) {
+    if (ls_session_error() != 0) {
+        return;
+    }
+    if (has_run_out_of_time()) {
+        ls_symbols.report_error(ER_STATEMENT_TIMEOUT,
+                                "Query execution was interrupted (max_statement_time exceeded)", 0);
+    } else {
         ls_symbols.report_error(ER_QUERY_INTERRUPTED, "Query execution was interrupted", 0);
     }
 }

@@ -6,7 +6,7 @@
 #include <stdbool.h>
 
 /* Call it once, when the storage engines are up. If it returns false, this server lacks something,
- * and only ls_isolation_error_text() and ls_isolation_times_out() may be called. */
+ * and only ls_isolation_reword_error() and ls_isolation_times_out() may be called. */
 bool ls_isolation_find(void);
 
 /* These make the server call to_execute_end and to_execute_start for this thread's client. The
@@ -14,11 +14,13 @@ bool ls_isolation_find(void);
 void ls_isolation_leave(void);
 bool ls_isolation_enter(const char *db);
 
-/* Whenever *is_due, error 1317 of this thread gets this text. Both live until a call with NULL. */
-void ls_isolation_explain(const atomic_bool *is_due, const char *text);
+/* Whenever *is_due, error 1317 of this thread gets this text, and *code unless that is 0. All
+ * three live until a call with NULL. */
+void ls_isolation_explain(const atomic_bool *is_due, const unsigned *code, const char *text);
 /* For the error hook. */
-const char *ls_isolation_error_text(unsigned code, const char *text);
-/* Gives this thread's statement error 1317, unless it has an error. */
+void ls_isolation_reword_error(unsigned *code, const char **text);
+/* Gives this thread's statement error 1317, or 1969 if its time has run out, unless it has an
+ * error. */
 void ls_isolation_fail(void);
 
 /* Sets the session's lock_wait_timeout, and returns its earlier value. */
