@@ -44,6 +44,19 @@ ahead_fails() {
     if ! wait_until 30 ahead_has_ended || ! grep -qE -- "$1" "$LS_WORK/ahead.out"; then cat "$LS_WORK/ahead.out" && return 1; fi
 }
 
+# ahead_meets NODE LOCK STATEMENT: node 1 runs the statement. While it builds, the session "holder" on that node takes the lock.
+# Returns when the nodes have had the time to do their work.
+ahead_meets() {
+    slow 1 2
+    ahead_launch 1 "$3" && all_build 1 2 && session_open holder "$1" && session holder "$2" || return 1
+    fast
+    wait_until 60 has_worked 1 && sleep 0.5
+}
+has_worked() { ! part_is "$1" "$1" building; }
+ahead_id() { sql "$1" "SET wsrep_sync_wait = 0; SELECT id FROM information_schema.processlist WHERE info RLIKE '^(ALTER|OPTIMIZE) TABLE'"; }
+# commits_go_on NODE...: and the statement is still waiting then.
+commits_go_on() { local i && for i; do sql_within 5 "$i" "INSERT INTO t.k VALUES ('$i.$EPOCHREALTIME')" || return 1; done && ! ahead_has_ended; }
+
 # takes_writes NODE...: to t.k.
 takes_writes() { local i && for i; do sql_within 20 "$i" "INSERT INTO t.k VALUES ('$i.$EPOCHREALTIME')" || return 1; done; }
 # has REGEX NODE..., lacks REGEX NODE...: the definition of t.m.

@@ -2,6 +2,7 @@
 #include "plugin/provider/ddl/build/builder.h"
 
 #include "plugin/provider/apply/context.h"
+#include "plugin/provider/ddl/build/holders.h"
 #include "plugin/provider/ddl/build/work.h"
 #include "plugin/provider/ddl/rules/error_classes.h"
 #include "plugin/provider/mariadb/formats/rewrite.h"
@@ -117,14 +118,19 @@ static uint64_t backlog(void)
     return ls_build_work_backlog(job->provider, job->build);
 }
 
-/* Returns the second seqno, or 0 if the build is dropped. */
+/* Returns the second seqno, or 0 if the build is dropped. At that seqno this node must wait for its
+ * lock in the order. So it does not report that it is ready while a session would hold it up. */
 static int64_t park(struct ls_provider *p, struct ls_build *b)
 {
+    struct ls_build_holders holders = {0};
+
+    ls_builds_hold_up(p, b, ls_build_holders_block(&holders, b));
     ls_builds_report(p, b, LS_PART_READY);
     ls_mutex_lock(&p->lock);
     while (job->second == 0 && ls_builds_review(p, b)) {
         await_news(p);
         ls_mutex_unlock(&p->lock);
+        ls_builds_hold_up(p, b, ls_build_holders_block(&holders, b));
         const bool is_killed = ls_server_is_killed();
         ls_mutex_lock(&p->lock);
         if (is_killed) {

@@ -235,6 +235,7 @@ void ls_builds_halt(struct ls_provider *p)
         for (struct ls_build *b = p->apply->builds->first; b != NULL; b = b->next) {
             ls_builds_drop(p, b, "this node has left the cluster");
             b->has_ended = true;
+            b->second = 0;
             runs |= b->job != NULL;
         }
         ls_mutex_unlock(&p->lock);
@@ -278,6 +279,10 @@ static void report(struct ls_provider *p, struct ls_build *b)
     if (b->part == LS_PART_WORKING && !b->copies) {
         r.progress.percent = (uint8_t)atomic_load(&p->alter.percent);
     }
+    if (b->part == LS_PART_READY && b->is_held_up) { /* the origin waits for a node that works */
+        r.progress.part = LS_PART_WORKING;
+        r.progress.percent = b->copies ? 0 : 100;
+    }
     if (b->own) {
         r.locks = b->locks;
         r.seconds = (uint32_t)((now_us - b->begun_us) / 1000000);
@@ -297,6 +302,17 @@ void ls_builds_report(struct ls_provider *p, struct ls_build *b, enum ls_build_p
     b->part = part;
     ls_cond_broadcast(&p->changed);
     report(p, b);
+    ls_mutex_unlock(&p->lock);
+}
+
+void ls_builds_hold_up(struct ls_provider *p, struct ls_build *b, bool is_held_up)
+{
+    ls_mutex_lock(&p->lock);
+    const bool is_news = b->is_held_up != is_held_up && b->part == LS_PART_READY;
+    b->is_held_up = is_held_up;
+    if (is_news) {
+        report(p, b);
+    }
     ls_mutex_unlock(&p->lock);
 }
 
@@ -456,16 +472,32 @@ void ls_builds_deliver_report(struct ls_provider *p, const struct ls_entry *e,
     ls_mutex_unlock(&p->lock);
 }
 
+/* A build goes on if its second statement is skipped. */
+static void reopen(struct ls_provider *p, int64_t second)
+{
+    const struct ls_ddl *d = ls_ddls_find(&p->apply->ddls, second);
+
+    for (struct ls_build *b = p->apply->builds->first; b != NULL; b = b->next) {
+        if (b->second == second && d != NULL && d->state == LS_CLEARANCE_SKIP) {
+            b->has_ended = false;
+            b->second = 0;
+        }
+    }
+}
+
 void ls_builds_deliver_word(struct ls_provider *p, const struct ls_clearance *c)
 {
-    if (c->word != LS_WORD_CANCEL) {
+    if (atomic_load(&p->apply->builds->count) == 0) {
         return;
     }
     ls_mutex_lock(&p->lock);
     struct ls_build *b = ls_builds_find(p, c->seqno);
-    if (b != NULL) {
+    if (c->word != LS_WORD_CANCEL) {
+        reopen(p, c->seqno);
+    } else if (b != NULL) {
         b->is_cancelled |= record_of(p, b) == NULL && !b->has_ended;
         b->has_ended = true;
+        b->second = 0;
     }
     ls_mutex_unlock(&p->lock);
 }
@@ -480,7 +512,11 @@ void ls_builds_deliver_writeset(struct ls_provider *p, int64_t seqno, const stru
     }
     ls_mutex_lock(&p->lock);
     for (struct ls_build *b = p->apply->builds->first; b != NULL; b = b->next) {
-        b->has_ended |= (flags & LS_WS_BUILT) != 0 && view->header.trx_id == (uint64_t)b->seqno;
+        if (!b->has_ended && (flags & LS_WS_BUILT) != 0 &&
+            view->header.trx_id == (uint64_t)b->seqno) {
+            b->has_ended = true;
+            b->second = seqno;
+        }
         if (b->part == LS_PART_WORKING && b->copies && (b->own_locks & LS_BUILD_LOCKS_TABLE) == 0) {
             b->users++;
             ls_mutex_unlock(&p->lock);

@@ -35,7 +35,8 @@ struct ls_build {
     bool own;       /* a client of this process has sent the statement */
     bool has_ended; /* as far as a node without its record can tell */
     bool is_cancelled;
-    uint8_t locks; /* on its origin */
+    int64_t second; /* the seqno that has set has_ended, and may yet be skipped; 0: none */
+    uint8_t locks;  /* on its origin */
     char statement[LS_BUILD_TEXT_SIZE];
     int64_t begun_us, heard_us, report_us;
     struct ls_builders builders;
@@ -46,6 +47,7 @@ struct ls_build {
     char message[LS_BUILD_TEXT_SIZE]; /* of that error */
     uint8_t own_locks;
     bool copies;
+    bool is_held_up;  /* it is ready, but a session would keep it from locking its table */
     bool lacks_space; /* that is why it was dropped */
     void *connection; /* while its statement works outside the order */
     unsigned long connection_id;
@@ -99,6 +101,8 @@ struct ls_build *ls_builds_use(struct ls_provider *p, int64_t seqno, const struc
 void ls_builds_release(struct ls_provider *p, struct ls_build *b);
 /* Sets this node's part, and reports it at once. The caller is a user. */
 void ls_builds_report(struct ls_provider *p, struct ls_build *b, enum ls_build_part part);
+/* The same for `is_held_up`. */
+void ls_builds_hold_up(struct ls_provider *p, struct ls_build *b, bool is_held_up);
 /* Kills the statements of dropped builds. */
 void ls_builds_interrupt(struct ls_provider *p);
 

@@ -1,6 +1,7 @@
 /* See ahead.h. */
 #include "plugin/provider/ddl/origin/ahead.h"
 
+#include "plugin/provider/ddl/build/holders.h"
 #include "plugin/provider/ddl/build/parents.h"
 #include "plugin/provider/ddl/build/work.h"
 #include "plugin/provider/ddl/origin/unsafe.h"
@@ -25,7 +26,7 @@
 
 static _Thread_local struct {
     struct ls_provider *provider;
-    enum { ORDERED, LEAVING, RETURNING } phase;
+    enum { ORDERED, LEAVING, RETURNING, RETREATING } phase;
     struct ls_buildable kind;
     struct ls_table_name name;
     struct ls_ahead_statement statement; /* its memory is this file's */
@@ -207,15 +208,35 @@ static uint64_t backlog(void)
     return ls_build_work_backlog(own.provider, own.build);
 }
 
-/* Waits for the other builders. The server orders no statement during a backup or a pause. */
-static bool await_ready(struct ls_provider *p, struct ls_build *b)
+struct last_step {
+    struct ls_build_holders holders;
+    int64_t since_us; /* from when it has waited for this node's sessions */
+};
+
+/* As on a single server, lock_wait_timeout ends the wait for the table. Less than a second does not
+ * count, because the provider's own sessions take short locks too. */
+static bool has_timed_out(const struct last_step *s)
+{
+    const int64_t waited_s = (ls_clock_us() - s->since_us) / 1000000;
+
+    return waited_s > 0 && ls_isolation_times_out((unsigned long)waited_s);
+}
+
+/* Waits for the other builders, and for the sessions that would keep the table locked. The server
+ * orders no statement during a backup or a pause. */
+static bool await_ready(struct ls_provider *p, struct ls_build *b, struct last_step *s)
 {
     bool goes_on = true;
 
     ls_builds_report(p, b, LS_PART_READY);
     ls_server_wait_begin();
     for (bool waits = true; goes_on && waits; goes_on = goes_on && !ls_server_is_killed()) {
-        waits = ls_backup_lock_blocks_ddl();
+        const bool is_held_up = ls_build_holders_block(&s->holders, b);
+        if (is_held_up && has_timed_out(s)) {
+            goes_on = false;
+            break;
+        }
+        waits = is_held_up || ls_backup_lock_blocks_ddl();
         ls_mutex_lock(&p->lock);
         goes_on = ls_builds_review(p, b);
         waits =
@@ -225,20 +246,60 @@ static bool await_ready(struct ls_provider *p, struct ls_build *b)
             ls_cond_wait_until(&p->changed, &p->lock, ls_clock_us() + LS_BUILD_LOOK_US);
         }
         ls_mutex_unlock(&p->lock);
+        s->since_us = waits && !is_held_up ? ls_clock_us() : s->since_us;
     }
     ls_server_wait_end();
     return goes_on;
 }
 
+static bool return_to_order(void)
+{
+    *ls_session_replicates() = 1;
+    own.phase = RETURNING;
+    const bool has_returned = ls_isolation_enter(own.name.db);
+    own.phase = ORDERED;
+    return has_returned;
+}
+
+/* All nodes skip the second statement, and keep what they have built. Before its seqno passes, the
+ * build must again give way to appliers. */
+static void retreat(struct ls_provider *p, struct ls_build *b)
+{
+    *ls_session_replicates() = 0;
+    ls_mutex_lock(&p->lock);
+    b->part = LS_PART_READY;
+    ls_mutex_unlock(&p->lock);
+    own.phase = RETREATING;
+    ls_isolation_leave();
+    own.phase = ORDERED;
+    ls_exempt_repeat_timeout();
+}
+
+/* Returns true when the statement is in the order, and has its table to itself. The server's own
+ * request for that lock, which would wait without a limit, is then granted at once. */
+static bool take_last_turn(struct ls_provider *p, struct ls_build *b)
+{
+    struct last_step s = {.since_us = ls_clock_us()};
+
+    while (await_ready(p, b, &s) && return_to_order()) {
+        if (ls_isolation_try_table(own.name.db, own.name.table)) {
+            return true;
+        }
+        retreat(p, b);
+        ls_info("The last step of the DDL statement with seqno %lld has not got the lock on its "
+                "table. Commits go on, and it tries again unless it was killed",
+                (long long)b->seqno);
+        ls_build_holders_suspect_all(&s.holders, b);
+    }
+    return false;
+}
+
 static bool finish(bool built)
 {
     struct ls_provider *p = own.provider;
-    bool goes_on = built && await_ready(p, own.build);
+    const bool goes_on = built && take_last_turn(p, own.build);
 
     *ls_session_replicates() = 1;
-    own.phase = RETURNING;
-    goes_on = goes_on && ls_isolation_enter(own.name.db);
-    own.phase = ORDERED;
     ls_build_work_end(p, own.build);
     if (!goes_on && (built || ls_server_is_killed())) { /* else the server names the cause */
         ls_isolation_fail();
@@ -287,6 +348,11 @@ void ls_ahead_begin(struct ls_provider *p, const struct ls_local_toi *t, const w
 bool ls_ahead_is_leaving(void)
 {
     return own.phase == LEAVING;
+}
+
+bool ls_ahead_is_retreating(void)
+{
+    return own.phase == RETREATING;
 }
 
 const struct ls_ahead_statement *ls_ahead_returning(void)

@@ -27,6 +27,8 @@ void ls_ahead_begin(struct ls_provider *p, const struct ls_local_toi *t, const w
                     size_t count);
 /* In to_execute_end: whether the statement only leaves the order. */
 bool ls_ahead_is_leaving(void);
+/* Likewise, whether it gives up an attempt at its last step, and will be ordered again. */
+bool ls_ahead_is_retreating(void);
 /* In to_execute_start: returns the statement that comes back, or NULL for a new one. */
 const struct ls_ahead_statement *ls_ahead_returning(void);
 /* For that one: before it is ordered, and with has_turn when nothing can stop it any more. Returns

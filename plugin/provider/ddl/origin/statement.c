@@ -359,8 +359,8 @@ static wsrep_status_t enter(struct ls_provider *p, struct ls_trx *toi, const str
     ls_exempt_origin(&p->innodb);
     /* The other nodes execute it even if it was killed here. The server protects a statement from
      * KILL from now on, but would abort one that was killed earlier, and ignore its error
-     * (wsrep_ignore_apply_errors). */
-    if (ls_server_forget_kill()) {
+     * (wsrep_ignore_apply_errors). The last step of a build can still retreat. */
+    if (r->first == 0 && ls_server_forget_kill()) {
         ls_info("Ignoring KILL for the DDL statement with seqno %lld: it was already replicated, "
                 "so this node executes it like all others",
                 (long long)toi->seqno);
@@ -575,16 +575,16 @@ wsrep_status_t ls_toi_end(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_buf_t
     ls_running_set_statement(false);
     ls_running_local_end(&p->running);
     struct ls_ddl_ending ending = ls_evidence_after(p, &local, error);
-    if (ls_ahead_is_leaving()) {
-        ending =
-            (struct ls_ddl_ending){.builds = true, .refused = true, .change = LS_CHANGE_NOTHING};
+    const bool goes_on = ls_ahead_is_leaving() || ls_ahead_is_retreating();
+    if (goes_on) {
+        ending = (struct ls_ddl_ending){
+            .builds = ls_ahead_is_leaving(), .refused = true, .change = LS_CHANGE_NOTHING};
     }
     const bool unlogged = ending.error != 0 || ending.refused || local.is_private;
     if (unlogged && !ls_statement_session_follows_primary()) { /* a replica may retry it */
         ls_binlog_drop_gtid();
     }
-    struct ls_engine *e =
-        is_held() && ending.error == 0 && !ending.builds ? ls_node_use_engine(p) : NULL;
+    struct ls_engine *e = is_held() && ending.error == 0 && !goes_on ? ls_node_use_engine(p) : NULL;
     if (e != NULL) {
         ls_engine_ask_applied_once(e, toi->seqno);
     }
@@ -613,7 +613,7 @@ wsrep_status_t ls_toi_end(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_buf_t
     }
     ls_trx_remove(&p->client->tois, toi);
     forget_local(p);
-    if (!ending.builds) {
+    if (!goes_on) {
         ls_ahead_end(p);
     }
     return WSREP_OK;

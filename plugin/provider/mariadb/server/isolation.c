@@ -1,9 +1,11 @@
 /* See isolation.h. */
 #include "plugin/provider/mariadb/server/isolation.h"
 
+#include "plugin/provider/mariadb/server/hidden_error.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/session.h"
 #include "plugin/provider/mariadb/server/symbols.h"
+#include "plugin/provider/mariadb/server/table_locks.h"
 
 #include <string.h>
 
@@ -53,6 +55,46 @@ bool ls_isolation_enter(const char *db)
 
     return ls_symbols.enter_order(connection, db, NULL, NULL, NULL, NULL, NULL) == 0 &&
            !ls_symbols.is_local(connection);
+}
+
+/* KILL holds this lock from its check of wsrep_on until it has marked the connection. */
+static void set_replicates(char is_on)
+{
+    ls_symbols.lock_kill(ls_server_connection());
+    *ls_session_replicates() = is_on;
+    ls_symbols.unlock_kill(ls_server_connection());
+}
+
+/* A request in the order aborts the holders, but waits without a time limit and refuses KILL. So
+ * the wait is a second request, with wsrep_on off. A session can get in between the two, and is
+ * aborted in the next round. */
+static bool take_in_round(const char *db, const char *table, int64_t wait_us)
+{
+    if (ls_table_locks_take_for_statement(db, table, LS_TABLE_LOCK_EXCLUSIVE, 0)) {
+        return true;
+    }
+    set_replicates(0);
+    const bool has_lock =
+        ls_table_locks_take_for_statement(db, table, LS_TABLE_LOCK_EXCLUSIVE, wait_us);
+    set_replicates(1);
+    return has_lock;
+}
+
+bool ls_isolation_try_table(const char *db, const char *table)
+{
+    static const int64_t waits_us[] = {50000, 100000, 250000, 600000};
+    static const atomic_bool always = true;
+    const size_t rounds = sizeof(waits_us) / sizeof(waits_us[0]);
+    struct ls_error_watch watch;
+    bool has_lock = false;
+
+    ls_hidden_error_begin(&watch);
+    watch.swallows = &always;
+    for (size_t i = 0; i < rounds && !has_lock && !ls_server_is_killed(); i++) {
+        has_lock = take_in_round(db, table, waits_us[i]);
+    }
+    (void)ls_hidden_error_end(&watch);
+    return has_lock && !ls_server_is_killed();
 }
 
 void ls_isolation_explain(const atomic_bool *is_due, const unsigned *code, const char *text)

@@ -13,6 +13,9 @@ bool ls_isolation_find(void);
  * second returns whether the statement is in the order again. */
 void ls_isolation_leave(void);
 bool ls_isolation_enter(const char *db);
+/* In the order: locks the table exclusively until the statement has ended, and aborts the
+ * transactions in its way. Returns false, and sets no error, after a second or after KILL. */
+bool ls_isolation_try_table(const char *db, const char *table);
 
 /* Whenever *is_due, error 1317 of this thread gets this text, and *code unless that is 0. All
  * three live until a call with NULL. */

@@ -33,6 +33,11 @@ bool ls_lock_holder_has_priority(const void *connection)
     return ls_symbols.has_priority(connection, 0) != 0;
 }
 
+bool ls_lock_holder_outlasts_abort(const void *connection)
+{
+    return ls_server_has_locked_tables(connection) || !ls_symbols.replicates(connection);
+}
+
 static bool is_in_state(const void *connection, const char *state)
 {
     return strcmp(ls_symbols.transaction_state(connection), state) == 0;

@@ -10,6 +10,9 @@
 bool ls_lock_holders_known(void);
 
 uint64_t ls_lock_holder_transaction(const void *connection);
+/* Whether it keeps its metadata locks when replication asks for them: it holds LOCK TABLES, or has
+ * wsrep_on=OFF. */
+bool ls_lock_holder_outlasts_abort(const void *connection);
 bool ls_lock_holder_is_killed(const void *connection);
 /* Whether it is an applier, a replay, a TOI statement, or a stream of another node. */
 bool ls_lock_holder_has_priority(const void *connection);
