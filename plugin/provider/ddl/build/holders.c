@@ -71,9 +71,10 @@ static void look(struct ls_build_holders *h, const struct ls_build *b, enum amon
     memcpy(h->ids, s.ids, sizeof(h->ids));
     if (h->count == 1 ? h->ids[0] != h->logged_id : h->count > 1 && h->logged_id == 0) {
         h->logged_id = h->ids[0];
-        ls_info("The DDL statement with seqno %lld has built its table, and waits for the lock that "
-                "connection %lu has on %s.%s. Commits go on meanwhile",
-                (long long)b->seqno, h->ids[0], b->name.db, b->name.table);
+        ls_info(
+            "The DDL statement with seqno %lld has built its table, and waits for the lock that "
+            "connection %lu has on %s.%s. Commits go on meanwhile",
+            (long long)b->seqno, h->ids[0], b->name.db, b->name.table);
     }
 }
 

@@ -43,5 +43,11 @@ struct ls_buildable ls_buildable_of(const struct ls_sql_text *text)
         return (struct ls_buildable){
             .is_of_kind = true, .obstacle = has(s.at_verb, ",") ? "it names several tables" : NULL};
     }
+    if (s.verb == LS_VERB_ANALYZE) {
+        return (struct ls_buildable){
+            .is_of_kind = true,
+            .obstacle =
+                "it collects statistics. ANALYZE LOCAL TABLE on each node blocks no writes"};
+    }
     return (struct ls_buildable){.is_of_kind = s.target == LS_ON_INDEX};
 }

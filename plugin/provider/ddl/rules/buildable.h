@@ -5,7 +5,7 @@
 #include "plugin/sql/lexer.h"
 
 struct ls_buildable {
-    bool is_of_kind;      /* ALTER TABLE, OPTIMIZE TABLE, or a statement on an index */
+    bool is_of_kind;      /* ALTER, OPTIMIZE or ANALYZE TABLE, or a statement on an index */
     const char *obstacle; /* why it must stay in the order, as a static text; NULL: it need not */
     /* How often the server names the table itself among its keys, before all its parents. 0: the
      * keys lack the parents, so the table must not be copied. */
