@@ -9,6 +9,8 @@
 #include "plugin/records/note.h"
 
 #include "wsrep/base/assert.h"
+#include "wsrep/base/logger.h"
+#include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
 
@@ -131,17 +133,51 @@ bool ls_builds_is_over(struct ls_provider *p, const struct ls_build *b)
            !ls_ddl_is_building(d, ls_monitor_position(&p->apply_order));
 }
 
-void ls_builds_drop(struct ls_provider *p, struct ls_build *b, const char *why)
+static bool drop_with(struct ls_provider *p, struct ls_build *b, unsigned code, const char *text)
 {
-    if (b->part != LS_PART_FINISHING && !atomic_load(&b->dropped)) {
-        snprintf(b->reason, sizeof(b->reason),
-                 "Query execution was interrupted, because %s. No node has changed", why);
+    const bool drops = b->part != LS_PART_FINISHING && !atomic_load(&b->dropped);
+
+    if (drops) {
+        ls_text_copy(b->reason, sizeof(b->reason), text);
+        b->reason_code = code;
         atomic_store(&b->dropped, true);
         ls_cond_broadcast(&p->changed);
     }
+    return drops;
 }
 
-/* The origin will probably meet the same bad row, and its own error names that. */
+void ls_builds_drop(struct ls_provider *p, struct ls_build *b, const char *why)
+{
+    char text[LS_BUILD_REASON_SIZE];
+
+    snprintf(text, sizeof(text), "Query execution was interrupted, because %s. No node has changed",
+             why);
+    (void)drop_with(p, b, 0, text);
+}
+
+/* Gives the client another node's error. One that is about rows reads as on a single server. If its
+ * message is missing or cut off, an origin that still works goes on until it meets that row. */
+static void pass_on(struct ls_provider *p, struct ls_build *b, const struct ls_builders_verdict *v)
+{
+    const size_t len = strlen(v->message);
+    const bool is_whole = len > 0 && len + LS_TEXT_UTF8_MAX_BYTES < LS_BUILD_TEXT_SIZE;
+    const bool is_of_rows = ls_refusal_is_of_rows(v->error) || ls_refusal_is_of_orphan(v->error);
+    char text[LS_BUILD_REASON_SIZE];
+
+    if (is_of_rows && !is_whole && b->part != LS_PART_READY) {
+        return;
+    }
+    snprintf(text, sizeof(text), "%s (on node %.64s; no node has changed)",
+             len > 0 ? v->message : "The statement has failed; see the error log", v->failed->name);
+    if (drop_with(p, b, ls_refusal_is_of_kill(v->error) ? 0 : v->error,
+                  is_of_rows && is_whole ? v->message : text)) {
+        ls_info(
+            "The DDL statement with seqno %lld is cancelled on all nodes, because it has failed "
+            "on node %s with error %u",
+            (long long)b->seqno, v->failed->name, v->error);
+    }
+}
+
 static void follow_failures(struct ls_provider *p, struct ls_build *b)
 {
     const struct ls_builders_verdict v =
@@ -151,11 +187,8 @@ static void follow_failures(struct ls_provider *p, struct ls_build *b)
     if (v.failed != NULL && v.error == LS_BUILD_DISK_FULL) {
         snprintf(why, sizeof(why), "the disk of node %.64s " LACKS_SPACE, v.failed->name);
         ls_builds_drop(p, b, why);
-    } else if (v.failed != NULL && (b->part == LS_PART_READY || !ls_refusal_is_of_rows(v.error))) {
-        snprintf(why, sizeof(why),
-                 "it has failed on node %.64s with error %u. See that node's error log",
-                 v.failed->name, v.error);
-        ls_builds_drop(p, b, why);
+    } else if (v.failed != NULL) {
+        pass_on(p, b, &v);
     }
 }
 
@@ -202,6 +235,7 @@ void ls_builds_halt(struct ls_provider *p)
         for (struct ls_build *b = p->apply->builds->first; b != NULL; b = b->next) {
             ls_builds_drop(p, b, "this node has left the cluster");
             b->has_ended = true;
+            b->second = 0;
             runs |= b->job != NULL;
         }
         ls_mutex_unlock(&p->lock);
@@ -245,12 +279,18 @@ static void report(struct ls_provider *p, struct ls_build *b)
     if (b->part == LS_PART_WORKING && !b->copies) {
         r.progress.percent = (uint8_t)atomic_load(&p->alter.percent);
     }
+    if (b->part == LS_PART_READY && b->is_held_up) { /* the origin waits for a node that works */
+        r.progress.part = LS_PART_WORKING;
+        r.progress.percent = b->copies ? 0 : 100;
+    }
     if (b->own) {
         r.locks = b->locks;
         r.seconds = (uint32_t)((now_us - b->begun_us) / 1000000);
         r.note = b->note.ptr;
         r.note_size = b->note.len;
         memcpy(r.text, b->statement, sizeof(r.text));
+    } else if (b->part == LS_PART_FAILED) {
+        memcpy(r.text, b->message, sizeof(r.text));
     }
     b->report_us = now_us + REPORT_US;
     submit_report(p, &r);
@@ -262,6 +302,17 @@ void ls_builds_report(struct ls_provider *p, struct ls_build *b, enum ls_build_p
     b->part = part;
     ls_cond_broadcast(&p->changed);
     report(p, b);
+    ls_mutex_unlock(&p->lock);
+}
+
+void ls_builds_hold_up(struct ls_provider *p, struct ls_build *b, bool is_held_up)
+{
+    ls_mutex_lock(&p->lock);
+    const bool is_news = b->is_held_up != is_held_up && b->part == LS_PART_READY;
+    b->is_held_up = is_held_up;
+    if (is_news) {
+        report(p, b);
+    }
     ls_mutex_unlock(&p->lock);
 }
 
@@ -409,23 +460,44 @@ void ls_builds_deliver_report(struct ls_provider *p, const struct ls_entry *e,
         snprintf(b->statement, sizeof(b->statement), "%s", r->text);
     }
     if (b != NULL) {
-        ls_builders_note(&b->builders, &(struct ls_builder_seen){e->sub.origin, e->sub.incarnation,
-                                                                 r->progress, now_us});
+        struct ls_builder_seen seen = {.id = e->sub.origin,
+                                       .incarnation = e->sub.incarnation,
+                                       .progress = r->progress,
+                                       .heard_us = now_us};
+
+        ls_text_copy(seen.message, sizeof(seen.message), r->text);
+        ls_builders_note(&b->builders, &seen);
         ls_cond_broadcast(&p->changed);
     }
     ls_mutex_unlock(&p->lock);
 }
 
+/* A build goes on if its second statement is skipped. */
+static void reopen(struct ls_provider *p, int64_t second)
+{
+    const struct ls_ddl *d = ls_ddls_find(&p->apply->ddls, second);
+
+    for (struct ls_build *b = p->apply->builds->first; b != NULL; b = b->next) {
+        if (b->second == second && d != NULL && d->state == LS_CLEARANCE_SKIP) {
+            b->has_ended = false;
+            b->second = 0;
+        }
+    }
+}
+
 void ls_builds_deliver_word(struct ls_provider *p, const struct ls_clearance *c)
 {
-    if (c->word != LS_WORD_CANCEL) {
+    if (atomic_load(&p->apply->builds->count) == 0) {
         return;
     }
     ls_mutex_lock(&p->lock);
     struct ls_build *b = ls_builds_find(p, c->seqno);
-    if (b != NULL) {
+    if (c->word != LS_WORD_CANCEL) {
+        reopen(p, c->seqno);
+    } else if (b != NULL) {
         b->is_cancelled |= record_of(p, b) == NULL && !b->has_ended;
         b->has_ended = true;
+        b->second = 0;
     }
     ls_mutex_unlock(&p->lock);
 }
@@ -440,7 +512,11 @@ void ls_builds_deliver_writeset(struct ls_provider *p, int64_t seqno, const stru
     }
     ls_mutex_lock(&p->lock);
     for (struct ls_build *b = p->apply->builds->first; b != NULL; b = b->next) {
-        b->has_ended |= (flags & LS_WS_BUILT) != 0 && view->header.trx_id == (uint64_t)b->seqno;
+        if (!b->has_ended && (flags & LS_WS_BUILT) != 0 &&
+            view->header.trx_id == (uint64_t)b->seqno) {
+            b->has_ended = true;
+            b->second = seqno;
+        }
         if (b->part == LS_PART_WORKING && b->copies && (b->own_locks & LS_BUILD_LOCKS_TABLE) == 0) {
             b->users++;
             ls_mutex_unlock(&p->lock);

@@ -1,19 +1,24 @@
 /* See isolation.h. */
 #include "plugin/provider/mariadb/server/isolation.h"
 
+#include "plugin/provider/mariadb/server/hidden_error.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/session.h"
 #include "plugin/provider/mariadb/server/symbols.h"
+#include "plugin/provider/mariadb/server/table_locks.h"
 
 #include <string.h>
 
 #define ER_LOCK_WAIT_TIMEOUT 1205
 #define ER_QUERY_INTERRUPTED 1317
+#define ER_STATEMENT_TIMEOUT 1969
+#define KILLED_SOFTLY 50 /* of enum thd_kill_levels */
 
-static const void *lock_wait, *appliers;
+static const void *lock_wait, *appliers, *time_limit;
 
 static _Thread_local struct {
     const atomic_bool *is_due;
+    const unsigned *code;
     const char *text;
 } explanation;
 
@@ -33,6 +38,7 @@ bool ls_isolation_find(void)
     }
     lock_wait = find_variable("lock_wait_timeout");
     appliers = find_variable("wsrep_slave_threads");
+    time_limit = find_variable("max_statement_time");
     return lock_wait != NULL && appliers != NULL;
 }
 
@@ -51,23 +57,80 @@ bool ls_isolation_enter(const char *db)
            !ls_symbols.is_local(connection);
 }
 
-void ls_isolation_explain(const atomic_bool *is_due, const char *text)
+/* KILL holds this lock from its check of wsrep_on until it has marked the connection. */
+static void set_replicates(char is_on)
 {
+    ls_symbols.lock_kill(ls_server_connection());
+    *ls_session_replicates() = is_on;
+    ls_symbols.unlock_kill(ls_server_connection());
+}
+
+/* A request in the order aborts the holders, but waits without a time limit and refuses KILL. So
+ * the wait is a second request, with wsrep_on off. A session can get in between the two, and is
+ * aborted in the next round. */
+static bool take_in_round(const char *db, const char *table, int64_t wait_us)
+{
+    if (ls_table_locks_take_for_statement(db, table, LS_TABLE_LOCK_EXCLUSIVE, 0)) {
+        return true;
+    }
+    set_replicates(0);
+    const bool has_lock =
+        ls_table_locks_take_for_statement(db, table, LS_TABLE_LOCK_EXCLUSIVE, wait_us);
+    set_replicates(1);
+    return has_lock;
+}
+
+bool ls_isolation_try_table(const char *db, const char *table)
+{
+    static const int64_t waits_us[] = {50000, 100000, 250000, 600000};
+    static const atomic_bool always = true;
+    const size_t rounds = sizeof(waits_us) / sizeof(waits_us[0]);
+    struct ls_error_watch watch;
+    bool has_lock = false;
+
+    ls_hidden_error_begin(&watch);
+    watch.swallows = &always;
+    for (size_t i = 0; i < rounds && !has_lock && !ls_server_is_killed(); i++) {
+        has_lock = take_in_round(db, table, waits_us[i]);
+    }
+    (void)ls_hidden_error_end(&watch);
+    return has_lock && !ls_server_is_killed();
+}
+
+void ls_isolation_explain(const atomic_bool *is_due, const unsigned *code, const char *text)
+{
+    explanation.code = code;
     explanation.is_due = is_due;
     explanation.text = text;
 }
 
-const char *ls_isolation_error_text(unsigned code, const char *text)
+void ls_isolation_reword_error(unsigned *code, const char **text)
 {
-    return code == ER_QUERY_INTERRUPTED && explanation.is_due != NULL &&
-                   atomic_load(explanation.is_due)
-               ? explanation.text
-               : text;
+    if (*code == ER_QUERY_INTERRUPTED && explanation.is_due != NULL &&
+        atomic_load(explanation.is_due)) {
+        *code = *explanation.code != 0 ? *explanation.code : *code;
+        *text = explanation.text;
+    }
+}
+
+/* The timer kills softly, and KILL does so only on request. */
+static bool has_run_out_of_time(void)
+{
+    void *connection = ls_server_connection();
+
+    return time_limit != NULL && ls_symbols.kill_level(connection) == KILLED_SOFTLY &&
+           *(const double *)ls_symbols.session_slot(time_limit, connection, NULL) > 0;
 }
 
 void ls_isolation_fail(void)
 {
-    if (ls_session_error() == 0) {
+    if (ls_session_error() != 0) {
+        return;
+    }
+    if (has_run_out_of_time()) {
+        ls_symbols.report_error(ER_STATEMENT_TIMEOUT,
+                                "Query execution was interrupted (max_statement_time exceeded)", 0);
+    } else {
         ls_symbols.report_error(ER_QUERY_INTERRUPTED, "Query execution was interrupted", 0);
     }
 }
