@@ -48,7 +48,7 @@ class Generator:
     def has(self, feature, share):
         return feature in self.features and self.random.random() < share
 
-    def steps(self):
+    def steps(self, kind=None):
         """The caller runs each step on the stage before it asks for the next."""
         schema = Schema(self.random, self.features)
         yield from map(Statement, self.set_up(schema))
@@ -58,7 +58,7 @@ class Generator:
                 node = self.random.randint(1, 3)
                 for sql in changer.draw(self.stage.tables, self.stage.rows):
                     yield Statement(sql, node, may_fail=True)
-            if race := self.race():
+            if (race := self.race()) and kind in (None, race.kind()):
                 yield race
 
     def set_up(self, schema):

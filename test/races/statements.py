@@ -87,7 +87,15 @@ class Writer:
     def fill(self, table, count):
         rows = [self.new_row(table) for _ in range(count)]
         rows = [row for row in rows if all(row[name] or table.columns[name].is_nullable for name in row)]
+        rows = [row for row in rows if not any(self.is_spared(key, row) for key in table.foreign_keys)]
         return [insert(table, rows, "INSERT IGNORE")] if rows else []
+
+    def is_spared(self, key, row):
+        """The parents with the commonest prefix start without children, or RESTRICT would let no race delete one."""
+        if len(key.targets) > 1 or key.targets[0] not in FEW_VALUES or "ON DELETE" in key.actions:
+            return False
+        prefixes = [values(parent, key.targets) for parent in self.rows[key.parent]]
+        return values(row, key.columns) == max(prefixes, key=prefixes.count, default=None)
 
     def draw(self, anchors):
         """Takes each table as often, however many of the anchors it has."""

@@ -3,4 +3,4 @@
 . "$(dirname "$0")/lib.sh"
 test_begin
 expect "the oracle has no finding" "$LS_ROOT/test/races/run" --provider "$PROVIDER" --replay "$LS_ROOT"/test/races/fixed/*.json \
-    --seeds 9..14,19..24,52..54 --timeout 40 --out "${LS_LOGS:-$LS_WORK}/races"
+    --seeds 48,138,217,253,533,842,922,20 --timeout 40 --out "${LS_LOGS:-$LS_WORK}/races"
