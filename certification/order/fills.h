@@ -1,8 +1,8 @@
 /* Finds out whether a local transaction may have missed a row that is ordered before it.
  *
- * Below REPEATABLE READ, InnoDB does not lock the gap in which it has found no child. Another
- * transaction can fill it and commit first. The other nodes then apply this one to other rows than
- * it has met here, so its origin must replay it.
+ * When InnoDB searches for a parent's children, it does not lock all gaps between them, at any
+ * isolation level. Another transaction can fill one and commit first. The other nodes then apply
+ * this one to other rows than it has met here, so its origin must replay it.
  *
  * A tick is any count that never falls, and that tells whether a transaction began after a moment.
  * The caller locks. */

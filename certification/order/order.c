@@ -76,7 +76,7 @@ void ls_order_add(struct ls_order *order, const struct ls_write_facts *facts,
     order->alone |= !is_ordered_by_keys(table, write);
     order->removes |= removes_parent(table, write);
     order->fills |= fills_of(facts, table, write);
-    order->relies_on |= facts->locks_gaps ? 0 : reliance_of(facts, table, write);
+    order->relies_on |= reliance_of(facts, table, write);
     /* Whatever the keys miss must happen in the same order on all nodes. */
     LS_ASSERT(order->alone || (!order->removes && order->fills == 0 && order->relies_on == 0));
 }

@@ -14,7 +14,6 @@ struct ls_table_write {
 
 /* What is known of the write-set as a whole. */
 struct ls_write_facts {
-    bool locks_gaps; /* its isolation level is REPEATABLE READ or higher */
     /* The server wants it applied alone. That is its only sign of a cascade, which has no events.
      */
     bool is_flagged;

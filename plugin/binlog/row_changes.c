@@ -5,11 +5,16 @@
 
 #include <stdlib.h>
 
+struct columns {
+    uint32_t first; /* the one that the lowest bit stands for */
+    uint64_t set;
+};
+
 static bool row_differs(const struct ls_value *before, const struct ls_value *after, uint32_t count,
-                        uint64_t columns)
+                        struct columns columns)
 {
-    for (uint32_t i = 0; i < count; i++) {
-        if ((columns >> (i < 63 ? i : 63) & 1) != 0 && after[i].state != LS_VALUE_ABSENT &&
+    for (uint32_t i = columns.first, bit = 0; i < count; i++, bit += bit < 63) {
+        if ((columns.set >> bit & 1) != 0 && after[i].state != LS_VALUE_ABSENT &&
             !ls_values_equal(&before[i], &after[i])) {
             return true;
         }
@@ -17,7 +22,8 @@ static bool row_differs(const struct ls_value *before, const struct ls_value *af
     return false;
 }
 
-static bool any_row_differs(const struct ls_table_map *map, struct ls_rows *rows, uint64_t columns)
+static bool any_row_differs(const struct ls_table_map *map, struct ls_rows *rows,
+                            struct columns columns)
 {
     struct ls_value *values = malloc((2 * (size_t)map->count + 1) * sizeof(*values));
     bool differs = values == NULL;
@@ -32,8 +38,8 @@ static bool any_row_differs(const struct ls_table_map *map, struct ls_rows *rows
     return differs;
 }
 
-bool ls_update_may_change(const struct ls_binlog_event *map, const struct ls_binlog_event *update,
-                          uint64_t columns)
+static bool may_change(const struct ls_binlog_event *map, const struct ls_binlog_event *update,
+                       struct columns columns)
 {
     struct ls_table_map table;
     struct ls_rows rows;
@@ -53,6 +59,18 @@ bool ls_update_may_change(const struct ls_binlog_event *map, const struct ls_bin
     const bool differs = any_row_differs(&table, &rows, columns);
     free(inflated);
     return differs;
+}
+
+bool ls_update_may_change(const struct ls_binlog_event *map, const struct ls_binlog_event *update,
+                          uint64_t columns)
+{
+    return may_change(map, update, (struct columns){0, columns});
+}
+
+bool ls_update_may_change_column(const struct ls_binlog_event *map,
+                                 const struct ls_binlog_event *update, uint32_t column)
+{
+    return may_change(map, update, (struct columns){column, 1});
 }
 
 bool ls_update_lacks_columns(const struct ls_binlog_event *update)

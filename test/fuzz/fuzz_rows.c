@@ -1,5 +1,6 @@
 /* Row events from other nodes, statements from clients, times from users: whatever the bytes, each
  * value lies within its event, and its text fits. The first bytes also shape a valid table map. */
+#include "plugin/binlog/first_event.h"
 #include "plugin/binlog/row_changes.h"
 #include "plugin/binlog/statement_time.h"
 #include "plugin/binlog/table_writes.h"
@@ -71,6 +72,16 @@ static void check_write(void *ctx, const struct ls_row_event *e)
     (void)ls_update_may_change(&e->map, &e->event, UINT64_MAX);
 }
 
+static bool is_any_table(const struct ls_piece names[2])
+{
+    return true;
+}
+
+static bool changes_first(const struct ls_row_event *e)
+{
+    return ls_update_may_change_column(&e->map, &e->event, 0);
+}
+
 static bool count_bytes(void *total, struct ls_piece bytes)
 {
     *(size_t *)total += bytes.len;
@@ -83,6 +94,7 @@ static void check_events(const uint8_t *data, size_t size)
     static const uint8_t columns[] = {1, 'd', 0, 1, 't', 0, 2, 3, 15, 2, 9, 0, 3};
     const size_t map_size = LS_EVENT_HEADER + 8 + sizeof(columns), head = LS_EVENT_HEADER + 6;
     const uint32_t sizes[] = {(uint32_t)map_size, (uint32_t)(head + size)};
+    const struct ls_first_event_rules rules = {is_any_table, changes_first};
     const struct ls_statement_time time = {0, 1};
     uint8_t *events = calloc(1, map_size + head + size);
 
@@ -99,6 +111,7 @@ static void check_events(const uint8_t *data, size_t size)
         (void)ls_table_writes_each(inputs[i], check_write, NULL);
         LS_ASSERT(ls_statement_times_insert(inputs[i], &time, 1, count_bytes, &total));
         LS_ASSERT(total >= inputs[i].len);
+        free(ls_first_events_add(inputs[i], &rules, &total));
     }
     free(events);
 }

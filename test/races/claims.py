@@ -24,19 +24,16 @@ def values(row, columns, prefixes=None):
     return tuple(row[column] and row[column][:(prefixes or {}).get(column)].lower().rstrip() for column in columns)
 
 
-def identities(table, row, references):
+def identities(table, row):
     yield table.name, tuple(row.items())
-    has_unique_key = any(key.is_unique for key in table.keys)
     for key in table.keys:
         value = values(row, key.columns, key.prefixes)
-        # The server passes an index that is not unique as a key too, if it is referenced or the table has no better.
-        is_referenced = any(key.columns[:len(each.targets)] == each.targets for each in references)
         if key.is_hash:
             yield table.name,  # the server also locks the neighbours of a hash, which any value can be
         elif key.has_period:
             start, end = (date.fromisoformat(row[column]).toordinal() for column in table.period)
             yield from ((table.name, key.columns, value, day) for day in range(start, end))
-        elif key.is_unique or is_referenced or not has_unique_key:
+        elif key.is_unique:
             # Keys that are partly NULL conflict. In a versioned table, row_end is a part of each unique key.
             if any(value) or table.is_versioned:
                 yield table.name, key.columns, value
@@ -46,7 +43,7 @@ def of(tables, rows):
     claims = Claims()
     for name, pairs in rows:
         table, row, references = tables[name], dict(pairs), catalog.references_to(tables, name)
-        claims.written.update(identities(table, row, references))
+        claims.written.update(identities(table, row))
         claims.parents.update((name, key.targets, values(row, key.targets)) for key in references)
         claims.references.update((key.parent, key.targets, values(row, key.columns)) for key in table.foreign_keys
                                  if all(values(row, key.columns)))

@@ -1,8 +1,11 @@
 """Faults inside the server that Galera shares. Each has its input in known/, and is counted apart."""
 from collections import Counter
 
+from . import catalog
+
 OLD_BLOBS = "known: noblob_history"
-VIRTUAL_HISTORY = "known: virtual_history"
+IGNORED_DUPLICATE = "known: ignored_duplicate"
+PARTIAL_IMAGE = "refused: a new primary key in a partial row image"
 
 
 def loses_old_blobs(transactions):
@@ -16,9 +19,20 @@ def without_old_blobs(tables, history):
                    for name, values in history.elements())
 
 
-def is_virtual_history(finding, stage):
-    """An applier crashes when a cascade writes the history of a table that has an index on a virtual column."""
-    is_applier = finding.kind == "crash" and "got signal 11" in finding.summary and "rows_log_event" in finding.details
-    return is_applier and any(table.is_versioned and any(key.cascades() for key in table.foreign_keys)
-                              and (" VIRTUAL" in table.definition or any(key.is_hash for key in table.keys))
-                              for table in stage.tables.values())
+def keeps_ignored_duplicate(clients, tables, rows):
+    """Under READ COMMITTED, INSERT IGNORE writes a duplicate of a hash or a period first. If a child refers to its
+    values, the server cannot delete it again, and does not log it. `rows` are those that some nodes lack."""
+    ignored = " ".join(sql for client in clients for sql in client.transaction.statements
+                       if not client.error and client.transaction.settings.get("tx_isolation") == "'READ-COMMITTED'"
+                       and sql.startswith("INSERT IGNORE"))
+    return all(f"INTO {name} " in ignored and catalog.references_to(tables, name)
+               and any(key.is_hash or key.has_period for key in tables[name].keys) for name, _ in rows)
+
+
+def has_refused_image(run, tables, logs):
+    """MariaDB 11.8 would corrupt an index, so the provider refuses the update. For a fragment, only a log says so."""
+    said = " ".join([logs, *(client.message for client in run.clients if client.error == 1180)])
+    return ("Repeat the transaction after SET SESSION binlog_row_image=FULL" in said
+            and any(client.error and "binlog_row_image" in client.transaction.settings for client in run.clients)
+            and any(" VIRTUAL" in table.definition or any(key.is_hash for key in table.keys)
+                    for table in tables.values()))

@@ -30,9 +30,11 @@ def without_periods(history):
 class Verdict:
     """Reads the nodes, and then puts the rows back, which the single server needs to say what is right."""
 
-    def __init__(self, stage, run):
+    def __init__(self, stage, run, logs):
+        """`logs` is what the nodes have logged during the race."""
         self.stage, self.run, self.race = stage, run, run.race
         self.notes = []  # what is counted, but is no finding
+        self.is_known = False  # the nodes differ by a fault of the server
         self.acknowledged = [client.transaction for client in run.clients if not client.error]
         readers = {node: stage.connection(node, "reader") for node in stage.nodes}
         self.rows = {node: contents.current(reader, stage.tables) for node, reader in readers.items()}
@@ -43,18 +45,28 @@ class Verdict:
         self.marks = {node: {int(mark) for mark, in query(reader, sql)} for node, reader in readers.items()}
         self.violations = contents.violations(readers[1], stage.tables)
         unequal = list(self.differences())
-        if unequal:
+        if unequal or self.is_known:
             stage.restore_unequal()
         else:
             stage.restore(self.rows[1])
-        self.findings = [*self.outcomes(), *self.errors(), *self.effects(), *self.constraints(), *unequal]
+        errors = list(self.errors())
+        if errors and known.has_refused_image(run, stage.tables, logs):
+            self.notes.append(known.PARTIAL_IMAGE)
+            errors = []
+        self.findings = [*self.outcomes(), *errors, *unequal]
+        if not self.is_known:
+            self.findings += [*self.effects(), *self.constraints()]
         if not run.has_held and not run.clients[0].error:
             self.findings.append(Finding("gate", "the gate has not held an applier"))
 
     def differences(self):
         rows, details = differing(self.rows)
-        if rows:
+        if rows and known.keeps_ignored_duplicate(self.run.clients, self.stage.tables, rows):
+            self.notes.append(known.IGNORED_DUPLICATE)
+            self.is_known = True
+        elif rows:
             yield Finding("rows", "the nodes differ", details)
+        if rows:
             return
         histories = self.history
         if differing(histories)[0] and known.loses_old_blobs(self.acknowledged):

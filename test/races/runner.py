@@ -9,7 +9,6 @@ import pymysql
 from sqlgen.node import error_of
 from sqlgen.oracle import FATAL, Finding
 
-from . import known
 from .case import Case, Race
 from .oracle import DEADLOCK, Verdict
 from .race import Run
@@ -44,11 +43,7 @@ class Runner:
                 if findings and not run:
                     break
         except (Stuck, pymysql.Error) as exception:
-            finding = self.diagnose(stage, exception)
-            if run and known.is_virtual_history(finding, stage):
-                self.notes[f"{known.VIRTUAL_HISTORY}, which ended {name}"] += 1
-            else:
-                self.record(stage, case, [finding], run, story, titles)
+            self.record(stage, case, [self.diagnose(stage, exception)], run, story, titles)
             self.cluster.end()
         else:
             casualties = list(stage.health.casualties())
@@ -74,15 +69,15 @@ class Runner:
     def race(self, stage, run):
         self.races[run.race.kind()] += 1
         stage.single  # reads the rows that the race starts from
-        origin = stage.nodes[run.race.transactions[0].node]
-        offset = origin.log_size()
+        offsets = [(node, node.log_size()) for node in stage.nodes.values()]
         run.play()
         if stage.health.is_broken():
             raise Stuck("a node has left")
-        verdict = Verdict(stage, run)
+        logs = "\n".join(node.log_since(offset) for node, offset in offsets)
+        verdict = Verdict(stage, run, logs)
         self.notes.update(verdict.notes)
         if any(client.error == DEADLOCK for client in run.clients):
-            has_voted = VOTE.search(origin.log_since(offset))
+            has_voted = VOTE.search(logs)
             self.notes["1213 after a vote in which all nodes failed alike" if has_voted else "1213"] += 1
         return verdict.findings
 

@@ -16,6 +16,7 @@
 #include "plugin/provider/ddl/mark.h"
 #include "plugin/provider/mariadb/hooks/binlog.h"
 #include "plugin/provider/mariadb/server/apply_failure.h"
+#include "plugin/provider/mariadb/server/cascade_tables.h"
 #include "plugin/provider/mariadb/server/innodb.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/session.h"
@@ -127,8 +128,12 @@ bool ls_apply_present(struct ls_provider *p, void *recv_ctx, const wsrep_ws_hand
     }
     ls_innodb_recheck(&p->innodb);
     bool adopted = adopt_strict_mode(p, flags);
-    bool ok = p->server.apply(recv_ctx, handle, shown, data, meta, exit_loop) == WSREP_CB_SUCCESS;
-    ls_session_release_text(data->ptr, data->len);
+    wsrep_buf_t events = *data;
+    void *rewritten = ls_cascade_tables_rewrite(flags, &events);
+    bool ok =
+        p->server.apply(recv_ctx, handle, shown, &events, meta, exit_loop) == WSREP_CB_SUCCESS;
+    ls_session_release_text(events.ptr, events.len);
+    free(rewritten);
     if (adopted) {
         ls_innodb_set_strict(&p->innodb, (flags & LS_WS_STRICT_ON) == 0);
     }

@@ -24,6 +24,7 @@
 #include "plugin/provider/ddl/origin/replace.h"
 #include "plugin/provider/ddl/origin/table_fence.h"
 #include "plugin/provider/mariadb/server/apply_failure.h"
+#include "plugin/provider/mariadb/server/cascade_tables.h"
 #include "plugin/provider/mariadb/server/innodb.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/session.h"
@@ -41,6 +42,8 @@
 #include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
+
+#include <stdlib.h>
 
 /* The error of a certified commit fragment whose stream DDL has rolled back on this node. */
 static const char stream_is_gone_text[] = " The stream was rolled back, Error_code: 1213;";
@@ -686,12 +689,14 @@ static wsrep_status_t replay_entry(struct ls_provider *p, struct ls_trx *trx, vo
             if (ls_guard_is_near(p->change.guard, view.data, view.data_size)) {
                 ls_guard_enter(p->change.guard, false);
             }
+            void *rewritten = ls_cascade_tables_rewrite(trx->flags, &data);
             ls_running_local_begin(&p->running, trx->seqno);
             if (p->server.apply(trx_ctx, &handle, trx->flags, &data, &meta, &exit_loop) ==
                 WSREP_CB_SUCCESS) {
                 rc = WSREP_OK;
             }
             ls_running_local_end(&p->running);
+            free(rewritten);
             ls_guard_leave(p->change.guard);
         }
         ls_log_unpin(pin);

@@ -69,8 +69,7 @@ enum ls_rc ls_ordering_decide(struct ls_provider *p, struct ls_trx *trx, uint32_
         return LS_OK;
     }
     struct walk w = {.server_version = p->innodb.server_version,
-                     .facts = {.locks_gaps = ls_server_locks_gaps(trx->session),
-                               .is_flagged = (*flags & LS_WS_PA_UNSAFE) != 0,
+                     .facts = {.is_flagged = (*flags & LS_WS_PA_UNSAFE) != 0,
                                .has_secondary_reference = trx->rows.has_secondary_reference,
                                .written = trx->rows.written}};
     w.order = ls_order_begin(&w.facts);

@@ -22,7 +22,7 @@ struct row {
     uint32_t has;
     int to_parents, from_children, write;
     bool alone;
-    uint64_t relies_on, fills; /* below REPEATABLE READ */
+    uint64_t relies_on, fills;
 };
 
 static const struct row rows[] = {
@@ -80,12 +80,9 @@ static void test_table(void **state)
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
         const struct row *r = &rows[i];
         const struct ls_table_traits table = table_of(r->has, r->to_parents, r->from_children);
-        const struct ls_order loose = order_of((struct ls_write_facts){0}, table, r->write);
-        const struct ls_order locked =
-            order_of((struct ls_write_facts){.locks_gaps = true}, table, r->write);
+        const struct ls_order order = order_of((struct ls_write_facts){0}, table, r->write);
 
-        if (loose.alone != r->alone || loose.relies_on != r->relies_on || loose.fills != r->fills ||
-            locked.alone != r->alone || locked.relies_on != 0 || locked.fills != r->fills) {
+        if (order.alone != r->alone || order.relies_on != r->relies_on || order.fills != r->fills) {
             fail_msg("%s", r->what);
         }
     }

@@ -65,6 +65,7 @@ struct columns {
     size_t count;
     struct ls_reader plugin_types; /* for each such column its number, and its type's name */
     struct ls_reader names, labels, formulas;
+    unsigned row_end;
     uint32_t traits; /* those that follow from the extra data and the columns */
 };
 
@@ -109,6 +110,7 @@ static void read_extras(struct ls_reader r, struct columns *out)
         } else if (kind == EXTRA_SYSTEM_PERIOD) {
             out->traits |= LS_TRAIT_VERSIONED;
             out->traits |= is_by_transaction(out, item) ? LS_TRAIT_BY_TRANSACTION : 0;
+            out->row_end = ls_get_u32(&item) >> 16;
         } else if (kind == EXTRA_PERIOD || kind == EXTRA_WITHOUT_OVERLAPS) {
             out->traits |= LS_TRAIT_PERIOD;
         } else if (kind > EXTRA_WITHOUT_OVERLAPS ||
@@ -374,6 +376,7 @@ bool ls_frm_parse(const void *bytes, size_t size, unsigned index_number, struct 
     if (!read_head(bytes, size, &columns, &r, &out->index_count)) {
         return false;
     }
+    out->row_end = columns.row_end;
     out->has_innodb_partitions =
         header[ENGINE_AT] == ENGINE_PARTITION && header[PARTITIONS_ENGINE_AT] == ENGINE_INNODB;
     out->traits = columns.traits | (ls_frm_is_of_other_engine(bytes, size) ? 0 : LS_TRAIT_INNODB);

@@ -10,7 +10,8 @@ struct ls_frm {
     bool has_unique; /* without a unique index the server also makes a key of each row's digest */
     bool has_index;  /* the one that was asked for, which is then `index` */
     bool has_innodb_partitions;
-    uint32_t traits; /* enum ls_trait */
+    uint32_t traits;  /* enum ls_trait */
+    unsigned row_end; /* of a versioned table: that column, from 0 */
     unsigned index_count;
     struct ls_index index;
 };

@@ -53,6 +53,16 @@ bool ls_frm_read(const char *schema, const char *table, unsigned index_number, s
     return ls_frm_path(schema, table, path) && ls_frm_read_path(path, index_number, out);
 }
 
+bool ls_frm_read_named(struct ls_piece schema, struct ls_piece table, unsigned index_number,
+                       struct ls_frm *out)
+{
+    char schema_name[LS_IDENTIFIER_SIZE], table_name[LS_IDENTIFIER_SIZE];
+
+    snprintf(schema_name, sizeof(schema_name), "%.*s", (int)schema.len, (const char *)schema.data);
+    snprintf(table_name, sizeof(table_name), "%.*s", (int)table.len, (const char *)table.data);
+    return ls_frm_read(schema_name, table_name, index_number, out);
+}
+
 bool ls_frm_read_link(const char *path, char *const *names, size_t count, struct ls_fk_link *out)
 {
     size_t size;

@@ -4,6 +4,8 @@
 
 #include "plugin/provider/mariadb/formats/frm.h"
 
+#include "wsrep/base/hash.h"
+
 #define LS_FRM_PATH_SIZE 1024
 
 /* "schema/table" in the encoding of file names, which is also InnoDB's name of the table. */
@@ -12,6 +14,8 @@ bool ls_frm_path(const char *schema, const char *table, char out[LS_FRM_PATH_SIZ
 /* These call ls_frm_parse() or ls_frm_link() on the table's file. They return false also if that
  * cannot be read. */
 bool ls_frm_read(const char *schema, const char *table, unsigned index_number, struct ls_frm *out);
+bool ls_frm_read_named(struct ls_piece schema, struct ls_piece table, unsigned index_number,
+                       struct ls_frm *out);
 bool ls_frm_read_path(const char *path, unsigned index_number, struct ls_frm *out);
 bool ls_frm_read_link(const char *path, char *const *names, size_t count, struct ls_fk_link *out);
 

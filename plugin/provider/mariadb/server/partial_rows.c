@@ -5,19 +5,14 @@
 
 #include "plugin/binlog/row_changes.h"
 
-#include <stdio.h>
-
 #define SAFE_SERIES 1011
 
 static uint64_t primary_key_columns(const struct ls_row_event *e)
 {
-    char schema[LS_IDENTIFIER_SIZE], table[LS_IDENTIFIER_SIZE];
     struct ls_frm frm;
     uint64_t set = 0;
 
-    snprintf(schema, sizeof(schema), "%.*s", (int)e->schema.len, (const char *)e->schema.data);
-    snprintf(table, sizeof(table), "%.*s", (int)e->table.len, (const char *)e->table.data);
-    if (!ls_frm_read(schema, table, 0, &frm) || !frm.has_index) {
+    if (!ls_frm_read_named(e->schema, e->table, 0, &frm) || !frm.has_index) {
         return LS_SET_ALL;
     }
     for (size_t i = 0; i < frm.index.part_count; i++) {

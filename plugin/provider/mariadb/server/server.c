@@ -35,14 +35,6 @@ bool ls_server_has_tables(void)
     return ls_symbols.version != NULL || ls_symbols.data_dir != NULL;
 }
 
-bool ls_server_locks_gaps(const void *connection)
-{
-    const int repeatable_read = 2;
-
-    return connection != NULL && ls_symbols.isolation_level != NULL &&
-           ls_symbols.isolation_level(connection) >= repeatable_read;
-}
-
 bool ls_server_gtid_mode(void)
 {
     return ls_symbols.gtid_mode != NULL && *ls_symbols.gtid_mode != 0;

@@ -25,8 +25,6 @@ bool ls_server_shows_replicas(void);
 bool ls_server_skips_foreign_keys(void);
 /* False: this process is no database server, and its keys are opaque. */
 bool ls_server_has_tables(void);
-/* Whether that connection's transaction is known to be REPEATABLE READ or SERIALIZABLE. */
-bool ls_server_locks_gaps(const void *connection);
 /* read_only is anything but OFF. */
 bool ls_server_is_read_only(void);
 /* wsrep_sst_method; "": unknown. */

@@ -356,7 +356,6 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
        "_Z21tablename_to_filenamePKcPcm", unsigned, const char *name, char *out, size_t size)      \
     VAR(LS_FOR_KEYS, data_dir, "mysql_real_data_home", const char)                                 \
     VAR(LS_FOR_KEYS, opened_files, "my_file_total_opened", const unsigned long)                    \
-    FN(0, isolation_level, "thd_tx_isolation", int, const void *thd)                               \
     /* the texts of keys in conflict reports */                                                    \
     VAR(0, uca_400, "my_uca_v400", const void)                                                     \
     VAR(0, uca_520, "my_uca_v520", const void)                                                     \
