@@ -44,21 +44,32 @@ static bool is_exact(const struct ls_link_columns *index, const struct ls_link_c
     return index->is_unique && (primary == NULL || count_missing(primary, index) == 1);
 }
 
-/* A versioned row is deleted by an update of its period, and a generated column changes with
+/* A versioned row is deleted by an update of its row_end, and a generated column changes with
  * columns that are not known. */
 static uint64_t columns_that_matter(const struct ls_link_parent *parent,
                                     const struct ls_link_columns *referenced)
 {
-    uint64_t set = 0;
+    uint64_t set = parent->row_end != 0 ? ls_set_of_number(parent->row_end - 1U) : 0;
 
-    if (referenced->has_generated ||
-        (parent->traits & (LS_TRAIT_VERSIONED | LS_TRAIT_UNKNOWN)) != 0) {
+    if (referenced->has_generated || (parent->traits & LS_TRAIT_UNKNOWN) != 0) {
         return LS_SET_ALL;
     }
     for (size_t i = 0; i < referenced->count; i++) {
         set |= ls_set_of_number(referenced->numbers[i] - 1U);
     }
     return set;
+}
+
+/* Each unique index of a versioned table also has row_end, which all current rows have alike. */
+static bool allows_one_match(const struct ls_link_parent *parent,
+                             const struct ls_link_columns *index,
+                             const struct ls_link_columns *referenced)
+{
+    const struct ls_link_columns end = {.count = 1, .numbers = {parent->row_end}};
+    const bool has_further_end =
+        count_missing(&end, index) == 0 && count_missing(&end, referenced) == 1;
+
+    return index->is_unique && count_missing(index, referenced) == (has_further_end ? 1 : 0);
 }
 
 struct ls_fk_link ls_fk_link_of(const struct ls_link_parent *parent,
@@ -75,7 +86,7 @@ struct ls_fk_link ls_fk_link_of(const struct ls_link_parent *parent,
     for (unsigned i = 0; i < parent->index_count; i++) {
         const struct ls_link_columns *index = &parent->indexes[i];
 
-        if (index->is_unique && count_missing(index, referenced) == 0) {
+        if (allows_one_match(parent, index, referenced)) {
             link.kind = LS_LINK_TO_UNIQUE;
         }
         if (!uses_primary && index != primary && index->numbers[0] == referenced->numbers[0]) {

@@ -52,7 +52,8 @@ struct ls_link_columns {
 };
 
 struct ls_link_parent {
-    uint32_t traits; /* enum ls_trait */
+    uint32_t traits;  /* enum ls_trait */
+    uint16_t row_end; /* of a versioned table: that column, from 1; else 0 */
     unsigned index_count;
     struct ls_link_columns indexes[LS_INDEXES_MAX];
 };

@@ -64,6 +64,19 @@ static void test_kinds(void **state)
     }
 }
 
+static void test_versioned_parent(void **state)
+{
+    const struct ls_link_parent parent = {.traits = LS_TRAIT_PRIMARY_KEY | LS_TRAIT_VERSIONED,
+                                          .row_end = 9,
+                                          .index_count = 1,
+                                          .indexes = {columns_of("R129")}};
+    const struct ls_link_columns whole = columns_of("12"), start = columns_of("1");
+
+    assert_int_equal(ls_fk_link_of(&parent, &whole).kind, LS_LINK_TO_UNIQUE);
+    assert_int_equal(ls_fk_link_of(&parent, &whole).columns, 0x103);
+    assert_int_equal(ls_fk_link_of(&parent, &start).kind, LS_LINK_TO_MANY);
+}
+
 static void test_inexact_keys(void **state)
 {
     static const struct {
@@ -112,6 +125,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_kinds),
+        cmocka_unit_test(test_versioned_parent),
         cmocka_unit_test(test_inexact_keys),
         cmocka_unit_test(test_keys_that_unrelated_rows_share),
     };

@@ -407,6 +407,8 @@ bool ls_frm_link(const void *bytes, size_t size, char *const *names, size_t coun
         return false;
     }
     parent.traits = columns.traits;
+    parent.row_end =
+        (columns.traits & LS_TRAIT_VERSIONED) != 0 ? (uint16_t)(columns.row_end + 1) : 0;
     for (unsigned i = 0; i < parent.index_count; i++) {
         if (!read_index(&r, &columns, &index, &parent.traits)) {
             return false;
