@@ -365,6 +365,19 @@ static bool read_head(const void *bytes, size_t size, struct columns *columns,
     return !indexes->failed && *index_count <= LS_INDEXES_MAX;
 }
 
+static void note_columns(const struct ls_index *index, struct ls_frm *out)
+{
+    const bool is_virtual =
+        (ls_traits_of_index(index) & (LS_TRAIT_HASH_KEY | LS_TRAIT_VIRTUAL_INDEX)) != 0;
+
+    out->has_unique = out->has_unique || index->unique;
+    out->virtual_indexes += is_virtual;
+    for (size_t i = 0; !index->hashed && i < index->part_count; i++) {
+        const struct ls_index_part *part = &index->parts[i];
+        out->indexed |= part->is_virtual ? 0 : ls_set_of_number(part->column - 1U);
+    }
+}
+
 bool ls_frm_parse(const void *bytes, size_t size, unsigned index_number, struct ls_frm *out)
 {
     const uint8_t *header = bytes;
@@ -386,7 +399,7 @@ bool ls_frm_parse(const void *bytes, size_t size, unsigned index_number, struct 
         if (!read_index(&r, &columns, index, &out->traits)) {
             return false;
         }
-        out->has_unique = out->has_unique || index->unique;
+        note_columns(index, out);
         out->traits |= i == 0 && ls_index_serves_as_primary(index) ? LS_TRAIT_PRIMARY_KEY : 0;
     }
     out->has_index = index_number < out->index_count;

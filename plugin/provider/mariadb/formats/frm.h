@@ -13,6 +13,8 @@ struct ls_frm {
     uint32_t traits;  /* enum ls_trait */
     unsigned row_end; /* of a versioned table: that column, from 0 */
     unsigned index_count;
+    unsigned virtual_indexes; /* those on a virtual column, or USING HASH */
+    uint64_t indexed;         /* the set of stored columns that an index has (links.h) */
     struct ls_index index;
 };
 
