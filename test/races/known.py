@@ -1,13 +1,10 @@
 """Faults inside the server that Galera shares. Each has its input in known/, and is counted apart."""
-import re
 from collections import Counter
 
 from . import catalog
-from .case import DATABASES
 
 OLD_BLOBS = "known: noblob_history"
 IGNORED_DUPLICATE = "known: ignored_duplicate"
-PURGED_INDEX = "known: purged_index"
 PARTIAL_IMAGE = "refused: an update with a partial row image"
 
 
@@ -34,16 +31,6 @@ def keeps_ignored_duplicate(clients, tables, rows):
 
 def has_virtual_index(table):
     return " VIRTUAL" in table.definition or any(key.is_hash for key in table.keys)
-
-
-def has_purged_index(stage):
-    """A cascade that updates a row leaves its indexed virtual columns out of the undo log, so the purge goes wrong."""
-    logs = "\n".join(log for _, log in stage.health.logs())
-    flagged = {name if database == DATABASES[0] else f"{database}.{name}"
-               for database, name in re.findall(r"Flagged corruption of \S+ in table `(\w+)`\.`(\w+)` in purge", logs)}
-    tables = [stage.tables.get(name) for name in flagged]
-    return bool(tables) and all(table and has_virtual_index(table) and any(
-        "SET NULL" in key.actions or "UPDATE CASCADE" in key.actions for key in table.foreign_keys) for table in tables)
 
 
 def has_refused_image(run, tables, logs):

@@ -9,7 +9,6 @@ import pymysql
 from sqlgen.node import error_of
 from sqlgen.oracle import FATAL, Finding
 
-from . import known
 from .case import Case, Race
 from .oracle import DEADLOCK, Verdict
 from .race import Run
@@ -94,9 +93,6 @@ class Runner:
 
     def record(self, stage, case, findings, run, story, titles):
         """Prints and saves a finding, unless the case has had one like it."""
-        if findings and known.has_purged_index(stage):
-            self.notes[f"{known.PURGED_INDEX}, in {case.name}"] = 1
-            return
         for finding in findings:
             title = f"{finding} ({run.race.kind() if run else 'no race'})"
             if title in titles:

@@ -47,6 +47,12 @@ class Draft:
         kinds = {key.split()[0] for key in self.keys}
         return "PRIMARY" in kinds or "KEY" not in kinds
 
+    def safe_actions(self, actions):
+        """A cascade that updates a row can corrupt an index on a virtual column, also on a single server."""
+        if "UNIQUE (w) USING HASH" in self.keys or "VIRTUAL" in self.suffixes.get("g", ""):
+            return " ON DELETE CASCADE" * ("ON DELETE" in actions)
+        return actions
+
     def sql(self):
         lines = [f"{column} {type}{self.suffixes[column]}" for column, type in self.types.items()]
         lines += self.keys + [key.clause() for key in self.foreign_keys]
@@ -187,7 +193,7 @@ class Schema:
         if can_be_null and draft.foreign_keys and self.random.random() < 0.5:
             actions = draft.foreign_keys[-1].actions
         name = f"{draft.name.rpartition('.')[2]}_f{len(draft.foreign_keys) + len(draft.postponed)}"
-        key = ForeignKey(name, draft.name, columns, parent.name, target, actions)
+        key = ForeignKey(name, draft.name, columns, parent.name, target, draft.safe_actions(actions))
         (draft.postponed if self.has("ddl", 0.3) else draft.foreign_keys).append(key)
 
     def triggers(self):
