@@ -42,6 +42,7 @@ struct ls_table_links {
     enum ls_link_kind to_parents, from_children; /* the highest kind of each direction */
     uint64_t parents, parents_of_many;           /* sets of tables; those of LS_LINK_TO_MANY */
     uint64_t columns, indexes, exact;            /* the sum of its children's links */
+    uint32_t reached; /* enum ls_trait: the sum of all tables that its cascades can reach */
 };
 
 struct ls_link_columns {

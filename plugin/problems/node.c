@@ -260,6 +260,12 @@ void ls_problems_of_setup(struct ls_problems *p, const struct ls_facts *f)
                         "needs a new certificate");
         ls_problems_detail(p, "its certificate expires in %" PRId64 " days", days);
     }
+    if (ls_facts_has(f, "lockstep_fulltext_repair")) {
+        ls_problems_add(p, LS_LEVEL_WARNING, LS_PROBLEM_FULLTEXT, f->node,
+                        "has a full-text index that a crash may have damaged");
+        ls_problems_detail(p, "searches there can miss rows. To rebuild it, run on any node: %s",
+                           ls_facts_text(f, "lockstep_fulltext_repair"));
+    }
     if (ls_facts_has(f, "lockstep_server_missing")) {
         ls_problems_add(p, LS_LEVEL_WARNING, LS_PROBLEM_SERVER_INTERNALS, f->node,
                         "runs a MariaDB build that lacks internals that Lockstep needs");

@@ -25,6 +25,7 @@
 #include "plugin/provider/mariadb/server/symbols.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/stall.h"
+#include "plugin/provider/node/storage.h"
 #include "plugin/provider/node/stored.h"
 #include "plugin/provider/recv/context.h"
 #include "plugin/provider/recv/views.h"
@@ -102,6 +103,7 @@ static void destroy_parts(struct ls_provider *p)
     ls_deadlocks_stop(p->client->deadlocks);
     ls_builds_stop(p);
     ls_compare_stop(p);
+    ls_node_storage_down();
     ls_foreign_keys_stop();
     ls_stored_stop(p);
     ls_stall_stop(p);

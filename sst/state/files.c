@@ -52,6 +52,9 @@ static const struct ls_state_file files[] = {
     ROW("lockstep-differences.dat", CLUSTER, WITH_DATABASE, REMOVED, REMOVED),
     /* The DDL statements whose results differed between nodes */
     ROW("lockstep-mismatches.dat", CLUSTER, WITH_DATABASE, REMOVED, REMOVED),
+    /* The tables whose [full-text index a crash may have
+       damaged](single-sync.md#full-text-indexes), until they are rebuilt */
+    ROW("lockstep-fulltext.dat", DATABASE, WITH_DATABASE, REMOVED, REMOVED),
     /* Output of position recovery after a crash */
     ROW("lockstep-recovery.log", START, STAYS, REMOVED, REMOVED),
     /* The socket of the server that recovers the position */

@@ -207,6 +207,12 @@ def dismiss_discarded(world: World, host: Host, match: re.Match) -> bool:
     return world.ctl(host, f"discarded dismiss {match[1]} --yes").ok
 
 
+@rule(r"To rebuild it, run on any node: (ALTER TABLE .*? FORCE);")
+def rebuild_fulltext(_world: World, host: Host, match: re.Match) -> bool:
+    host.sql(match[1])
+    return True
+
+
 @rule(r"'lockstepctl doctor' prints the fix")
 def doctor(world, host, _):
     for finding in host.ask("doctor").get("findings", []):

@@ -4,6 +4,7 @@
 
 #include "plugin/binlog/ctas.h"
 #include "plugin/provider/apply/context.h"
+#include "plugin/provider/apply/durability.h"
 #include "plugin/provider/apply/progress.h"
 #include "plugin/provider/apply/reapply.h"
 #include "plugin/provider/apply/votes.h"
@@ -178,9 +179,9 @@ static bool call_server(struct ls_provider *p, void *recv_ctx, const struct ls_i
             ls_stream_tables_note_remote(&p->streams.tables, item->seqno, &view);
         }
     }
-    r->after_crash =
-        (flags & (LS_WS_ISOLATION | LS_WS_ROLLBACK)) == 0 && ls_reapply_covers(p, item->seqno);
-    if (r->after_crash) {
+    r->rows = (struct ls_piece){data.ptr, data.len};
+    if ((flags & (LS_WS_ISOLATION | LS_WS_ROLLBACK)) == 0 && ls_reapply_covers(p, item->seqno)) {
+        r->after_crash = true;
         ls_apply_failure_reset();
     }
     ls_mutex_lock(&p->lock);
@@ -345,6 +346,7 @@ void ls_apply_item(struct ls_provider *p, void *recv_ctx, struct ls_item *item,
         ls_fatal_diverge(p, "a write-set that the other nodes applied has failed on this node");
     }
     ls_guard_leave(p->change.guard);
+    ls_durability_finish(p, &r);
     finish(p, &r);
     if (r.toi.run.marked) { /* syncs that no other commit has to wait for */
         ls_replacements_close_applied(p);

@@ -2,7 +2,7 @@
 #ifndef LS_PROVIDER_APPLY_APPLY_H
 #define LS_PROVIDER_APPLY_APPLY_H
 
-#include "plugin/provider/ddl/applier.h"
+#include "plugin/provider/apply/remote.h"
 #include "plugin/provider/order/monitor.h"
 #include "plugin/provider/order/queue.h"
 #include "plugin/provider/order/trx.h"
@@ -12,24 +12,6 @@
 #include <stdint.h>
 
 struct ls_provider;
-
-/* A remote event on its way through the server; opaque points to it. */
-struct ls_remote {
-    enum ls_handle_kind kind;
-    int64_t seqno;
-    struct ls_log_pin *pin; /* of its payload, or NULL */
-    struct ls_uuid writer;
-    uint64_t incarnation; /* of its process */
-    bool statement;       /* a TOI statement, not rows */
-    bool fragment;
-    bool commits_stream; /* a certified commit fragment */
-    void *applier;       /* the server's connection, set for fragments */
-    bool after_crash;    /* rows that ls_reapply_covers() */
-    struct ls_remote_toi toi;
-    bool no_vote; /* an error is the caller's to deal with */
-    bool voted;   /* the server has passed an error */
-    bool left;    /* commit order was left */
-};
 
 /* Calls the server, on a node and in a restore alike: whatever decides the effect of rows belongs
  * here. flags: the write-set's. It uses only p->server and p->innodb. */

@@ -29,9 +29,11 @@ static bool must_wait(const struct ls_provider *p, const struct ls_trx *trx)
  */
 void ls_answer_choose_sync(struct ls_provider *p, struct ls_trx *trx, bool tagged)
 {
-    trx->unsynced = ls_node_storage_syncs_once(p) && !ls_ws_is_fragment(trx->flags) &&
-                    ls_server_can_withhold_answer() && !ls_session_creates_table();
-    trx->owes_sync = tagged && !trx->unsynced && ls_innodb_syncs_prepares(&p->innodb);
+    trx->unsynced = !trx->needs_sync && ls_node_storage_syncs_once(p) &&
+                    !ls_ws_is_fragment(trx->flags) && ls_server_can_withhold_answer() &&
+                    !ls_session_creates_table();
+    trx->owes_sync =
+        ls_innodb_syncs_prepares(&p->innodb) ? tagged && !trx->unsynced : trx->needs_sync;
     ls_unsynced_commit_ask(trx->unsynced);
 }
 

@@ -3,6 +3,7 @@
 #include "plugin/provider/client/commit.h"
 
 #include "plugin/provider/apply/apply.h"
+#include "plugin/provider/apply/durability.h"
 #include "plugin/provider/apply/progress.h"
 #include "plugin/provider/apply/reapply.h"
 #include "plugin/provider/apply/votes.h"
@@ -35,7 +36,6 @@
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/replica.h"
 #include "plugin/provider/node/state.h"
-#include "plugin/provider/node/storage.h"
 
 #include "gcomm/log/segment.h"
 #include "plugin/provider/mariadb/hooks/binlog.h"
@@ -478,13 +478,13 @@ wsrep_status_t ls_commit_order_enter(wsrep_t *self, const wsrep_ws_handle_t *han
     if (r->pin != NULL && !ls_log_is_intact(r->pin)) {
         ls_fatal_unreadable(p, r->seqno);
     }
+    ls_durability_classify(r);
     ls_monitor_wait(&p->commit_order, r->seqno - 1, -1, NULL, NULL);
     if (r->after_crash && !r->left && ls_apply_failure_is_seen(r->fragment)) {
         r->after_crash = !ls_reapply_failed(p, r->seqno, false);
     }
     if (!r->left) {
-        (void)ls_node_binlog_commits(p, r->seqno);
-        ls_unsynced_commit_ask(!r->statement && !r->fragment && ls_node_storage_syncs_once(p));
+        ls_durability_choose(p, r, ls_node_binlog_commits(p, r->seqno));
     }
     return WSREP_OK;
 }

@@ -10,6 +10,7 @@
 
 #include "certification/order/fills.h"
 #include "certification/order/order.h"
+#include "certification/order/repeat.h"
 #include "plugin/binlog/row_changes.h"
 #include "plugin/binlog/table_writes.h"
 #include "wsrep/base/logger.h"
@@ -21,6 +22,7 @@ struct walk {
     struct ls_order order;
     const uint8_t *map; /* the last one, whose table has `traits` */
     struct ls_table_traits traits;
+    bool needs_sync;
 };
 
 static void add_event(void *ctx, const struct ls_row_event *e)
@@ -42,6 +44,7 @@ static void add_event(void *ctx, const struct ls_row_event *e)
                                          .skips_foreign_key_checks = e->skips_foreign_key_checks,
                                          .skips_unique_checks = e->skips_unique_checks};
     ls_order_add(&w->order, &w->facts, &w->traits, &write);
+    w->needs_sync |= !ls_write_is_repeatable(&w->traits, &write);
 }
 
 static enum ls_rc add_fills(struct ls_ws_builder *b, uint64_t tables)
@@ -81,6 +84,7 @@ enum ls_rc ls_ordering_decide(struct ls_provider *p, struct ls_trx *trx, uint32_
     }
     *flags |= w.order.alone || !only_rows ? LS_WS_PA_UNSAFE : 0;
     trx->rows.relies_on = w.order.relies_on;
+    trx->needs_sync |= w.needs_sync || !only_rows;
     const enum ls_rc rc = w.order.removes ? ls_cascade_times_add(trx) : LS_OK;
     return rc == LS_OK && w.order.fills != 0 ? add_fills(trx->builder, w.order.fills) : rc;
 }

@@ -11,6 +11,7 @@
 #include "plugin/provider/mariadb/server/table_locks.h"
 #include "plugin/provider/mariadb/server/unsynced_commit.h"
 #include "plugin/provider/node/binlog.h"
+#include "plugin/provider/node/fulltext.h"
 #include "plugin/provider/node/node.h"
 
 #include "wsrep/base/logger.h"
@@ -45,6 +46,7 @@ void ls_node_storage_up(struct ls_provider *p)
     if (is_first) {
         ls_compat_recheck(&p->compat, &p->innodb);
         ls_node_binlog_open(p);
+        ls_fulltext_open(ls_saved_state_dir(p->data.saved));
     }
     keep_order(p);
     if (atomic_load(&p->commits_early) && ls_failed_statement_sees_commits()) {
@@ -54,6 +56,11 @@ void ls_node_storage_up(struct ls_provider *p)
         ls_data_files_watch(p->server.data_dir);
         ls_innodb_check_order(&p->innodb);
     }
+}
+
+void ls_node_storage_down(void)
+{
+    ls_fulltext_close();
 }
 
 void ls_node_storage_watch(struct ls_provider *p)

@@ -5,6 +5,7 @@
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/ddl/compare.h"
 #include "plugin/provider/mariadb/server/services.h"
+#include "plugin/provider/node/fulltext.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/storage.h"
 #include "plugin/provider/stats/builds.h"
@@ -574,12 +575,17 @@ static void fill_newest(struct text *t, const struct ls_members *all)
 
 static void add_commits(struct ls_provider *p, struct text *t)
 {
+    char repair[LS_FULLTEXT_REPAIR_SIZE];
+
     begin(t, "early_commits");
     more(t, "%" PRIu64, atomic_load(&p->counters.early_commits));
     begin(t, "single_sync");
     more(t, "%s", ls_node_storage_syncs_once(p) ? "ON" : "OFF");
     begin(t, "managed_syncs");
     more(t, "%" PRIu64, atomic_load(&p->counters.managed_syncs));
+    ls_fulltext_repair(repair);
+    begin(t, "fulltext_repair");
+    more(t, "%s", repair);
 }
 
 static void add_fitness(struct ls_provider *p, struct text *t)

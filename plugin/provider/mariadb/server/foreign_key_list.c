@@ -10,18 +10,24 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define KEYS "SELECT ID, FOR_NAME, REF_NAME, N_COLS FROM information_schema.INNODB_SYS_FOREIGN"
+#define KEYS                                                                                       \
+    "SELECT ID, FOR_NAME, REF_NAME, N_COLS, TYPE FROM information_schema.INNODB_SYS_FOREIGN"
 #define COLUMNS "SELECT ID, POS, REF_COL_NAME FROM information_schema.INNODB_SYS_FOREIGN_COLS"
 /* These tables cut longer names. Tables whose paths begin alike share their foreign keys here. */
 #define NAME_KEPT 192
+#define TYPE_NO_ACTION (16UL | 32UL) /* any other bit is CASCADE or SET NULL */
 
 struct key {
     uint64_t id, child, parent;
-    char *parent_path;
+    char *parent_path, *child_path;
     char **columns; /* of the parent */
     size_t count, found;
     bool is_ambiguous;
     struct ls_fk_link link; /* of the kind LS_LINK_NONE until the parent has been read */
+    bool cascades;
+    uint32_t child_traits, reached; /* enum ls_trait; 0 until they are asked for */
+    uint64_t walk;                  /* the last one that has followed it */
+    struct key *next;               /* in that walk */
 };
 
 struct end {
@@ -34,6 +40,7 @@ struct ls_foreign_key_list {
     struct key *keys; /* sorted by id */
     size_t count, capacity;
     struct end *ends; /* two for each key, sorted by table */
+    uint64_t walks;
 };
 
 /* Folds the case, which InnoDB keeps in a parent's name under lower_case_table_names=2. */
@@ -81,10 +88,12 @@ static void add_key(void *ctx, const struct ls_own_row *row)
                         .child = ls_foreign_keys_name(text_of(row, 1)),
                         .parent = ls_foreign_keys_name(text_of(row, 2)),
                         .parent_path = strdup(text_of(row, 2)),
+                        .child_path = strdup(text_of(row, 1)),
+                        .cascades = (strtoul(text_of(row, 4), NULL, 10) & ~TYPE_NO_ACTION) != 0,
                         .count = count <= LS_INDEX_PARTS_MAX ? count : 0,
                         .is_ambiguous = strlen(text_of(row, 2)) > NAME_KEPT};
     key->columns = calloc(key->count + 1, sizeof(*key->columns));
-    LS_ASSERT(key->parent_path != NULL && key->columns != NULL);
+    LS_ASSERT(key->parent_path != NULL && key->child_path != NULL && key->columns != NULL);
 }
 
 static void add_column(void *ctx, const struct ls_own_row *row)
@@ -151,6 +160,7 @@ void ls_foreign_key_list_free(struct ls_foreign_key_list *list)
         }
         free(list->keys[i].columns);
         free(list->keys[i].parent_path);
+        free(list->keys[i].child_path);
     }
     free(list->keys);
     free(list->ends);
@@ -167,9 +177,8 @@ static struct ls_fk_link link_of(struct key *key)
     return key->link;
 }
 
-struct ls_table_links ls_foreign_key_list_links(struct ls_foreign_key_list *list, uint64_t name)
+static size_t first_end(const struct ls_foreign_key_list *list, uint64_t name)
 {
-    struct ls_table_links links = {.known = true};
     size_t low = 0, high = 2 * list->count;
 
     while (low < high) {
@@ -180,12 +189,85 @@ struct ls_table_links ls_foreign_key_list_links(struct ls_foreign_key_list *list
             high = middle;
         }
     }
-    for (; low < 2 * list->count && list->ends[low].table == name; low++) {
-        const struct end *end = &list->ends[low];
+    return low;
+}
+
+/* Chains to `start` each foreign key that a cascade can follow from there, once. */
+static void walk_from(struct ls_foreign_key_list *list, struct key *start)
+{
+    struct key *last = start;
+
+    start->walk = ++list->walks;
+    start->next = NULL;
+    for (const struct key *at = start; at != NULL; at = at->next) {
+        for (size_t i = first_end(list, at->child);
+             i < 2 * list->count && list->ends[i].table == at->child; i++) {
+            struct key *key = list->ends[i].key;
+
+            if (list->ends[i].is_parent && key->cascades && key->walk != list->walks) {
+                key->walk = list->walks;
+                key->next = NULL;
+                last->next = key;
+                last = key;
+            }
+        }
+    }
+}
+
+/* Not 0, because a child is an InnoDB table. A failure is not kept: DDL may be replacing the file.
+ */
+static uint32_t traits_of_child(struct key *key)
+{
+    struct ls_frm frm;
+
+    if (key->child_traits == 0 && strlen(key->child_path) < NAME_KEPT &&
+        ls_frm_read_path(key->child_path, 0, &frm)) {
+        key->child_traits = frm.traits;
+    }
+    return key->child_traits != 0 ? key->child_traits : LS_TRAIT_UNKNOWN;
+}
+
+static uint32_t reached_by(struct ls_foreign_key_list *list, struct key *key)
+{
+    if (key->cascades && (key->reached == 0 || (key->reached & LS_TRAIT_UNKNOWN) != 0)) {
+        key->reached = 0;
+        walk_from(list, key);
+        for (struct key *at = key; at != NULL; at = at->next) {
+            key->reached |= traits_of_child(at);
+        }
+    }
+    return key->reached;
+}
+
+bool ls_foreign_key_list_cascades(struct ls_foreign_key_list *list, uint64_t from, uint64_t to)
+{
+    for (size_t i = first_end(list, from); i < 2 * list->count && list->ends[i].table == from;
+         i++) {
+        if (!list->ends[i].is_parent || !list->ends[i].key->cascades) {
+            continue;
+        }
+        walk_from(list, list->ends[i].key);
+        for (const struct key *at = list->ends[i].key; at != NULL; at = at->next) {
+            if (at->child == to) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+struct ls_table_links ls_foreign_key_list_links(struct ls_foreign_key_list *list, uint64_t name)
+{
+    struct ls_table_links links = {.known = true};
+
+    for (size_t i = first_end(list, name); i < 2 * list->count && list->ends[i].table == name;
+         i++) {
+        const struct end *end = &list->ends[i];
         const struct ls_fk_link link = link_of(end->key);
 
         if (end->is_parent) {
             ls_links_add_child(&links, &link);
+            links.reached |= reached_by(list, end->key);
         } else {
             ls_links_add_parent(&links, &link, end->key->parent);
         }

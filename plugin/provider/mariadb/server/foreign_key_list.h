@@ -16,5 +16,8 @@ void ls_foreign_key_list_free(struct ls_foreign_key_list *list);
 
 /* Reads a parent's definition when a foreign key is first asked for, so the caller locks. */
 struct ls_table_links ls_foreign_key_list_links(struct ls_foreign_key_list *list, uint64_t name);
+/* Whether a cascade from the first table can reach the second, over any number of others. The
+ * caller locks. */
+bool ls_foreign_key_list_cascades(struct ls_foreign_key_list *list, uint64_t from, uint64_t to);
 
 #endif

@@ -30,7 +30,7 @@ static struct {
     int64_t log_us;
 } state;
 
-static uint64_t current_generation(void)
+uint64_t ls_foreign_keys_generation(void)
 {
     return atomic_load(&changes) +
            (atomic_load(&follows_syncs)
@@ -46,7 +46,8 @@ static void note_failure(unsigned error)
     if (now_us >= state.log_us) {
         state.log_us = now_us + LOG_US;
         ls_warn("Cannot read information_schema.INNODB_SYS_FOREIGN (error %u). The other nodes "
-                "apply this node's transactions one at a time. Check that the plugins "
+                "apply this node's transactions one at a time, and this node syncs InnoDB after "
+                "each update or delete. Check that the plugins "
                 "innodb_sys_foreign and innodb_sys_foreign_cols are not turned off",
                 error);
     }
@@ -54,7 +55,7 @@ static void note_failure(unsigned error)
 
 static void *read_list(void *arg)
 {
-    const uint64_t generation = current_generation();
+    const uint64_t generation = ls_foreign_keys_generation();
     unsigned error;
     struct ls_foreign_key_list *list = ls_foreign_key_list_read(&error), *old = NULL;
 
@@ -94,7 +95,7 @@ static bool start_reader(void)
 struct ls_table_links ls_foreign_keys_of(uint64_t name)
 {
     /* Later DDL cannot concern the rows that this transaction has written, or it aborts it. */
-    const uint64_t needed = current_generation();
+    const uint64_t needed = ls_foreign_keys_generation();
     struct ls_table_links links = {.known = false};
 
     ls_mutex_lock(&lock);
@@ -106,6 +107,15 @@ struct ls_table_links ls_foreign_keys_of(uint64_t name)
     }
     ls_mutex_unlock(&lock);
     return links;
+}
+
+bool ls_foreign_keys_may_cascade(uint64_t from, uint64_t to)
+{
+    ls_mutex_lock(&lock);
+    const bool may = state.list == NULL || state.generation < ls_foreign_keys_generation() ||
+                     ls_foreign_key_list_cascades(state.list, from, to);
+    ls_mutex_unlock(&lock);
+    return may;
 }
 
 void ls_foreign_keys_forget(void)

@@ -13,9 +13,13 @@ void ls_foreign_keys_start(void);
 /* Before the storage engines end. */
 void ls_foreign_keys_stop(void);
 
-/* On a client's thread. name: from ls_foreign_keys_name(). Waits for a new list during the first
- * second of its reading; the links are unknown if there is none by then. */
+/* On a client's or an applier's thread. name: from ls_foreign_keys_name(). Waits for a new list
+ * during the first second of its reading; the links are unknown if there is none by then. */
 struct ls_table_links ls_foreign_keys_of(uint64_t name);
+/* After that call: false only if no cascade from the first table can reach the second. */
+bool ls_foreign_keys_may_cascade(uint64_t from, uint64_t to);
+/* Changes with all DDL on tables. */
+uint64_t ls_foreign_keys_generation(void);
 
 void ls_foreign_keys_forget(void);
 /* For hooks/sync_callback.c: once when it is installed, and after each sync. Without it, each file

@@ -1,0 +1,30 @@
+/* The state of one remote write-set while it is applied. */
+#ifndef LS_PROVIDER_APPLY_REMOTE_H
+#define LS_PROVIDER_APPLY_REMOTE_H
+
+#include "plugin/provider/ddl/applier.h"
+#include "plugin/provider/order/queue.h"
+#include "plugin/provider/order/trx.h"
+
+/* A remote event on its way through the server; opaque points to it. */
+struct ls_remote {
+    enum ls_handle_kind kind;
+    int64_t seqno;
+    struct ls_log_pin *pin; /* of its payload, or NULL */
+    struct ls_uuid writer;
+    uint64_t incarnation; /* of its process */
+    bool statement;       /* a TOI statement, not rows */
+    bool fragment;
+    bool commits_stream;  /* a certified commit fragment */
+    void *applier;        /* the server's connection, set for fragments */
+    bool after_crash;     /* rows that ls_reapply_covers() */
+    struct ls_piece rows; /* its events, while the server applies them */
+    bool needs_sync;      /* they are not safe to apply twice (durability.h) */
+    bool owes_sync;       /* and the server makes no sync */
+    struct ls_remote_toi toi;
+    bool no_vote; /* an error is the caller's to deal with */
+    bool voted;   /* the server has passed an error */
+    bool left;    /* commit order was left */
+};
+
+#endif
