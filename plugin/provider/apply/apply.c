@@ -5,6 +5,7 @@
 #include "plugin/binlog/ctas.h"
 #include "plugin/provider/apply/context.h"
 #include "plugin/provider/apply/durability.h"
+#include "plugin/provider/apply/other_engines.h"
 #include "plugin/provider/apply/progress.h"
 #include "plugin/provider/apply/reapply.h"
 #include "plugin/provider/apply/votes.h"
@@ -141,6 +142,18 @@ bool ls_apply_present(struct ls_provider *p, void *recv_ctx, const wsrep_ws_hand
     return ok;
 }
 
+static bool present_rows_again(struct ls_provider *p, const struct ls_builder_call *c,
+                               const struct ls_remote *r)
+{
+    struct ls_other_engines o = ls_other_engines_begin(p, r);
+    const wsrep_buf_t data = o.events != NULL ? (wsrep_buf_t){o.events, o.size} : c->data;
+    const bool ok =
+        ls_apply_present(p, c->recv_ctx, c->handle, c->flags, &data, &c->meta, c->exit_loop);
+
+    ls_other_engines_end(&o);
+    return ok;
+}
+
 static bool present_or_build(struct ls_provider *p, const struct ls_builder_call *c,
                              struct ls_remote *r)
 {
@@ -153,7 +166,20 @@ static bool present_or_build(struct ls_provider *p, const struct ls_builder_call
     if (!r->statement) {
         ls_build_fence_yield_to_rows(p, c->data);
     }
+    if (r->repeats_rows) {
+        return present_rows_again(p, c, r);
+    }
     return ls_apply_present(p, c->recv_ctx, c->handle, c->flags, &c->data, &c->meta, c->exit_loop);
+}
+
+static void prepare_after_crash(struct ls_provider *p, void *recv_ctx, struct ls_remote *r)
+{
+    r->after_crash = true;
+    r->repeats_rows = ls_other_engines_may_repeat(p, r);
+    if (r->repeats_rows) {
+        ls_apply_wait(p, recv_ctx, r->seqno - 1, -1);
+    }
+    ls_apply_failure_reset();
 }
 
 static bool call_server(struct ls_provider *p, void *recv_ctx, const struct ls_item *item,
@@ -181,8 +207,7 @@ static bool call_server(struct ls_provider *p, void *recv_ctx, const struct ls_i
     }
     r->rows = (struct ls_piece){data.ptr, data.len};
     if ((flags & (LS_WS_ISOLATION | LS_WS_ROLLBACK)) == 0 && ls_reapply_covers(p, item->seqno)) {
-        r->after_crash = true;
-        ls_apply_failure_reset();
+        prepare_after_crash(p, recv_ctx, r);
     }
     ls_mutex_lock(&p->lock);
     meta.gtid.uuid = ls_uuid_to_wsrep(&p->cluster.group);

@@ -76,8 +76,9 @@ struct ls_apply_context {
     /* The view that admitted this node after a crash, unless it took an SST (reapply.h). Written
      * likewise. */
     int64_t crash_upto;
-    /* Since then, a commit has been re-applied that moves InnoDB's position (durability.c). */
-    bool has_passed_crash;
+    /* Since then, a commit has been re-applied that moves InnoDB's position (durability.c); one
+     * that also has rows outside InnoDB (other_engines.c). Written in the order of seqnos. */
+    bool has_passed_crash, has_passed_other_engines;
     /* As reapply_upto, for the table of a CREATE TABLE ... SELECT, which an SST may also bring
      * (ctas.h). INT64_MAX from an SST until this node's report of its end is in the log. */
     _Atomic int64_t tables_upto;

@@ -21,6 +21,7 @@ struct ls_remote {
     struct ls_piece rows; /* its events, while the server applies them */
     bool needs_sync;      /* they are not safe to apply twice (durability.h) */
     bool owes_sync;       /* and the server makes no sync */
+    bool repeats_rows;    /* ls_other_engines_may_repeat() */
     struct ls_remote_toi toi;
     bool no_vote; /* an error is the caller's to deal with */
     bool voted;   /* the server has passed an error */

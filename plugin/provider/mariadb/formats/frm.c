@@ -28,6 +28,9 @@
 #define PARTITIONS_ENGINE_AT 61
 #define ENGINE_INNODB 12
 #define ENGINE_PARTITION 20
+#define ENGINE_MYISAM 9
+#define ENGINE_CSV 17
+#define ENGINE_ARIA 42
 #define FORM_SIZE 288
 #define FORM_COLUMNS_AT 258
 #define FORM_NAMES_SIZE_AT 268
@@ -392,6 +395,10 @@ bool ls_frm_parse(const void *bytes, size_t size, unsigned index_number, struct 
     out->row_end = columns.row_end;
     out->has_innodb_partitions =
         header[ENGINE_AT] == ENGINE_PARTITION && header[PARTITIONS_ENGINE_AT] == ENGINE_INNODB;
+    const uint8_t engine =
+        header[header[ENGINE_AT] == ENGINE_PARTITION ? PARTITIONS_ENGINE_AT : ENGINE_AT];
+    out->is_of_plain_files =
+        engine == ENGINE_MYISAM || engine == ENGINE_ARIA || engine == ENGINE_CSV;
     out->traits = columns.traits | (ls_frm_is_of_other_engine(bytes, size) ? 0 : LS_TRAIT_INNODB);
     out->traits |= (header[CHOICES_AT] & SEQUENCE_BITS) == SEQUENCE_YES ? LS_TRAIT_SEQUENCE : 0;
     for (unsigned i = 0; i < out->index_count; i++) {

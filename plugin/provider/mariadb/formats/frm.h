@@ -10,8 +10,9 @@ struct ls_frm {
     bool has_unique; /* without a unique index the server also makes a key of each row's digest */
     bool has_index;  /* the one that was asked for, which is then `index` */
     bool has_innodb_partitions;
-    uint32_t traits;  /* enum ls_trait */
-    unsigned row_end; /* of a versioned table: that column, from 0 */
+    bool is_of_plain_files; /* MyISAM, Aria or CSV: its rows are local, and can be deleted */
+    uint32_t traits;        /* enum ls_trait */
+    unsigned row_end;       /* of a versioned table: that column, from 0 */
     unsigned index_count;
     unsigned virtual_indexes; /* those on a virtual column, or USING HASH */
     uint64_t indexed;         /* the set of stored columns that an index has (links.h) */
