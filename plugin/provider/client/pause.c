@@ -76,9 +76,7 @@ wsrep_seqno_t ls_pause_begin(wsrep_t *self)
     } while (!is_drained(p));
     int64_t seqno = ls_monitor_position(&p->apply_order);
     ls_node_binlog_sync(p);
-    if (ls_node_storage_syncs_once(p)) {
-        ls_node_storage_sync(p); /* a snapshot must not need the log */
-    }
+    ls_node_storage_sync(p); /* a snapshot must not need the log */
     ls_flush_timer_shorten(&p->innodb);
     mark_paused(p, seqno);
     ls_info("Provider paused at seqno %lld", (long long)seqno);

@@ -4,6 +4,7 @@
 
 #include "plugin/provider/mariadb/hooks/failed_statement.h"
 #include "plugin/provider/mariadb/hooks/hooks.h"
+#include "plugin/provider/mariadb/hooks/read_lock.h"
 #include "plugin/provider/mariadb/server/data_files.h"
 #include "plugin/provider/mariadb/server/innodb.h"
 #include "plugin/provider/mariadb/server/layouts.h"
@@ -35,6 +36,11 @@ static void keep_order(struct ls_provider *p)
     }
 }
 
+static void sync_for_snapshot(void *p)
+{
+    ls_node_storage_sync(p);
+}
+
 void ls_node_storage_up(struct ls_provider *p)
 {
     const bool is_first = !atomic_load(&p->state.storage_up);
@@ -46,6 +52,7 @@ void ls_node_storage_up(struct ls_provider *p)
     if (is_first) {
         ls_compat_recheck(&p->compat, &p->innodb);
         ls_node_binlog_open(p);
+        ls_read_lock_watch(sync_for_snapshot, p);
         ls_fulltext_open(ls_saved_state_dir(p->data.saved));
     }
     keep_order(p);
@@ -60,6 +67,7 @@ void ls_node_storage_up(struct ls_provider *p)
 
 void ls_node_storage_down(void)
 {
+    ls_read_lock_watch(NULL, NULL);
     ls_fulltext_close();
 }
 

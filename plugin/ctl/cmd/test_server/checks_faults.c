@@ -227,6 +227,27 @@ static bool applier_syncs(struct ls_lab_session *origin, struct ls_lab_session *
     return innodb_syncs(applier) - before >= COMMITS / 2;
 }
 
+/* Several times, because InnoDB's timer may sync by chance. Only a sync at the setting 1 counts as
+ * flushed, so one for a late node does not. */
+static void check_read_lock(struct ls_lab *l, struct ls_lab_session *s)
+{
+#define LSN(which)                                                                                 \
+    "(SELECT VARIABLE_VALUE + 0 FROM information_schema.GLOBAL_STATUS WHERE VARIABLE_NAME = "      \
+    "'INNODB_LSN_" which "')"
+    for (int i = 0; i < 5; i++) {
+        ls_lab_do(s,
+                  "SET GLOBAL innodb_flush_log_at_trx_commit = 0\nINSERT INTO counted VALUES ()\n"
+                  "SET GLOBAL innodb_flush_log_at_trx_commit = 1");
+        ls_lab_do(s, "SET wsrep_on = OFF, @lsn = " LSN("CURRENT"));
+        ls_lab_do(s, "FLUSH TABLES WITH READ LOCK");
+        if (strcmp(ls_lab_do(s, "SELECT @lsn <= " LSN("FLUSHED")), "1") != 0) {
+            ls_lab_end(l, LS_LAB_FAILS, "a global read lock does not sync InnoDB");
+        }
+        ls_lab_do(s, "UNLOCK TABLES\nSET wsrep_on = ON");
+    }
+#undef LSN
+}
+
 /* Other series keep InnoDB's sync. Without node 3, each commit falls back to it. */
 void ls_lab_check_single_sync(struct ls_lab *l)
 {
@@ -236,6 +257,9 @@ void ls_lab_check_single_sync(struct ls_lab *l)
 
     ls_lab_do(s, "CREATE TABLE t (id SERIAL)\nCREATE TABLE counted (id SERIAL)");
     while (known && applier_syncs(s, other) && ls_lab_waits(l, &w)) {
+    }
+    if (known) {
+        check_read_lock(l, s);
     }
     commit_rows(s);
     crash_and_count_logged(l);

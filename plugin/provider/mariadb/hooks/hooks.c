@@ -8,6 +8,7 @@
 #include "plugin/provider/mariadb/hooks/exempt.h"
 #include "plugin/provider/mariadb/hooks/failed_statement.h"
 #include "plugin/provider/mariadb/hooks/lock_priority.h"
+#include "plugin/provider/mariadb/hooks/read_lock.h"
 #include "plugin/provider/mariadb/hooks/redo_write.h"
 #include "plugin/provider/mariadb/hooks/stored_position.h"
 #include "plugin/provider/mariadb/hooks/sync_callback.h"
@@ -161,6 +162,15 @@ static const struct hook hooks[] = {
      .purpose = "Leaves out the prepare of a certified transaction, and so its sync",
      .verified = "The filled and empty slots are those of the server's series",
      .without = "With `log_bin`, commits keep InnoDB's sync",
+     .check = "single-sync"},
+    {.name = "read-lock",
+     .install = ls_hook_read_lock,
+     .stage = LS_HOOKS_ENGINES_UP,
+     .guarantees = LS_FOR_SINGLE_SYNC,
+     .replaces = "The destructor of `MDL_ticket`",
+     .purpose = "Syncs InnoDB when a session has taken a lock that blocks all commits",
+     .verified = "A slot of the exported virtual table has the address of that exported function",
+     .without = "A snapshot can lack the last commits if its lock does not pause the provider",
      .check = "single-sync"},
     {.name = "flush-setting",
      .install = ls_hook_flush_setting,

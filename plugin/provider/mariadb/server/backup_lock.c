@@ -7,6 +7,8 @@
 
 /* Values of the server's enums. */
 #define NAMESPACE_BACKUP 0
+#define TYPE_BACKUP_WAIT_COMMIT 4
+#define TYPE_BACKUP_FTWRL2 6
 #define TYPE_BACKUP_DDL 10
 #define DURATION_EXPLICIT 2
 
@@ -47,11 +49,11 @@ bool ls_backup_lock_blocks_ddl(void)
     return ls_symbols.each_lock(note_blocker, &found) != 0 || found;
 }
 
-static void *describe(struct request *r)
+static void *describe(struct request *r, int type)
 {
     memset(r, 0, sizeof(*r));
-    ls_symbols.init_request(r, NAMESPACE_BACKUP, "", "", TYPE_BACKUP_DDL, DURATION_EXPLICIT,
-                            __FILE__, __LINE__);
+    ls_symbols.init_request(r, NAMESPACE_BACKUP, "", "", type, DURATION_EXPLICIT, __FILE__,
+                            __LINE__);
     return r;
 }
 
@@ -60,12 +62,12 @@ static void *find(void *context)
 {
     struct request r;
     int duration = 0;
-    void *lock = ls_symbols.find_lock(context, describe(&r), &duration);
+    void *lock = ls_symbols.find_lock(context, describe(&r, TYPE_BACKUP_DDL), &duration);
 
     return duration == DURATION_EXPLICIT ? lock : NULL;
 }
 
-bool ls_backup_lock_is_held(void)
+static bool holds(int type)
 {
     const struct ls_symbols *s = &ls_symbols;
     struct request r;
@@ -73,7 +75,17 @@ bool ls_backup_lock_is_held(void)
 
     return s->current != NULL && s->lock_context != NULL && s->init_request != NULL &&
            s->find_lock != NULL && s->current() != NULL &&
-           s->find_lock(s->lock_context(s->current()), describe(&r), &duration) != NULL;
+           s->find_lock(s->lock_context(s->current()), describe(&r, type), &duration) != NULL;
+}
+
+bool ls_backup_lock_is_held(void)
+{
+    return holds(TYPE_BACKUP_DDL);
+}
+
+bool ls_backup_lock_blocks_commits(void)
+{
+    return holds(TYPE_BACKUP_FTWRL2) || holds(TYPE_BACKUP_WAIT_COMMIT);
 }
 
 void *ls_backup_lock_try(void)
@@ -82,7 +94,7 @@ void *ls_backup_lock_try(void)
     void *before = find(context);
     struct request r;
 
-    ls_symbols.try_lock(context, describe(&r));
+    ls_symbols.try_lock(context, describe(&r, TYPE_BACKUP_DDL));
     void *after = find(context);
     return after != before ? after : NULL;
 }

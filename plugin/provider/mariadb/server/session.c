@@ -74,6 +74,7 @@ static const struct {
 
 #define COMMAND_COUNT (sizeof(commands) / sizeof(commands[0]))
 static uintptr_t numbers[COMMAND_COUNT]; /* this server's, for each of them */
+static uintptr_t flush_number, backup_number;
 
 static const void *find_variable(const char *name)
 {
@@ -113,6 +114,10 @@ void ls_session_find(void)
     for (size_t i = 0; ls_symbols.counters != NULL && i < COMMAND_COUNT; i++) {
         numbers[i] = number_of(commands[i].name);
     }
+    if (ls_symbols.counters != NULL) {
+        flush_number = number_of("flush");
+        backup_number = number_of("backup");
+    }
 }
 
 enum ls_command ls_session_command(void)
@@ -135,6 +140,17 @@ enum ls_command ls_session_command(void)
 bool ls_session_creates_table(void)
 {
     return ls_session_command() == LS_COMMAND_CREATE_TABLE;
+}
+
+bool ls_session_may_block_commits(void)
+{
+    void *connection = ls_server_connection();
+
+    if (connection == NULL || ls_symbols.command_kind == NULL || flush_number == 0) {
+        return false;
+    }
+    const uintptr_t number = (uintptr_t)ls_symbols.command_kind(connection);
+    return number == flush_number || number == backup_number;
 }
 
 bool ls_session_has_only_prepared(void)

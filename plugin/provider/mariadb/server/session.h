@@ -18,6 +18,7 @@ void ls_session_find(void);
 enum ls_command ls_session_command(void);
 /* Whether that is CREATE TABLE. False if it cannot be read from this server. */
 bool ls_session_creates_table(void);
+bool ls_session_may_block_commits(void); /* its statement is FLUSH or BACKUP STAGE */
 /* At the end of LS_COMMAND_ROWS: whether it was the text of a PREPARE, which the server replicates
  * as if it were executed. */
 bool ls_session_has_only_prepared(void);

@@ -1,0 +1,15 @@
+/* Notices a session that has taken a lock which blocks all commits: FLUSH TABLES WITH READ LOCK or
+ * BACKUP STAGE BLOCK_COMMIT. The server does not always pause the provider for it, as with
+ * wsrep_on=OFF, and a snapshot under that lock must have every commit (rule 61). */
+#ifndef LS_PROVIDER_MARIADB_HOOKS_READ_LOCK_H
+#define LS_PROVIDER_MARIADB_HOOKS_READ_LOCK_H
+
+#include <stdbool.h>
+
+/* For hooks.c. */
+bool ls_hook_read_lock(void);
+/* From now on fn is called on that session's thread, before its statement ends. NULL ends that,
+ * and waits for a running call. */
+void ls_read_lock_watch(void (*fn)(void *ctx), void *ctx);
+
+#endif
