@@ -4,6 +4,7 @@
 
 #include "plugin/provider/mariadb/hooks/failed_statement.h"
 #include "plugin/provider/mariadb/hooks/hooks.h"
+#include "plugin/provider/mariadb/hooks/read_lock.h"
 #include "plugin/provider/mariadb/server/data_files.h"
 #include "plugin/provider/mariadb/server/innodb.h"
 #include "plugin/provider/mariadb/server/layouts.h"
@@ -11,6 +12,7 @@
 #include "plugin/provider/mariadb/server/table_locks.h"
 #include "plugin/provider/mariadb/server/unsynced_commit.h"
 #include "plugin/provider/node/binlog.h"
+#include "plugin/provider/node/fulltext.h"
 #include "plugin/provider/node/node.h"
 
 #include "wsrep/base/logger.h"
@@ -34,6 +36,11 @@ static void keep_order(struct ls_provider *p)
     }
 }
 
+static void sync_for_snapshot(void *p)
+{
+    ls_node_storage_sync(p);
+}
+
 void ls_node_storage_up(struct ls_provider *p)
 {
     const bool is_first = !atomic_load(&p->state.storage_up);
@@ -45,6 +52,8 @@ void ls_node_storage_up(struct ls_provider *p)
     if (is_first) {
         ls_compat_recheck(&p->compat, &p->innodb);
         ls_node_binlog_open(p);
+        ls_read_lock_watch(sync_for_snapshot, p);
+        ls_fulltext_open(ls_saved_state_dir(p->data.saved));
     }
     keep_order(p);
     if (atomic_load(&p->commits_early) && ls_failed_statement_sees_commits()) {
@@ -54,6 +63,12 @@ void ls_node_storage_up(struct ls_provider *p)
         ls_data_files_watch(p->server.data_dir);
         ls_innodb_check_order(&p->innodb);
     }
+}
+
+void ls_node_storage_down(void)
+{
+    ls_read_lock_watch(NULL, NULL);
+    ls_fulltext_close();
 }
 
 void ls_node_storage_watch(struct ls_provider *p)
