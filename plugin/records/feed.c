@@ -10,6 +10,7 @@ void ls_feed_item_encode(const struct ls_feed_item *item, uint8_t out[LS_FEED_IT
 
     ls_put_u8(&w, (uint8_t)item->kind);
     ls_put_u8(&w, item->replaces);
+    ls_put_u8(&w, item->has_failed);
     ls_put_u32(&w, item->flags);
     ls_put_u32(&w, item->overlap);
     ls_put_u32(&w, item->size);
@@ -23,6 +24,7 @@ bool ls_feed_item_decode(const uint8_t bytes[LS_FEED_ITEM_SIZE], struct ls_feed_
 
     out->kind = (enum ls_feed_kind)ls_get_u8(&r);
     out->replaces = ls_get_u8(&r) != 0;
+    out->has_failed = ls_get_u8(&r) != 0;
     out->flags = ls_get_u32(&r);
     out->overlap = ls_get_u32(&r);
     out->size = ls_get_u32(&r);
@@ -39,6 +41,7 @@ void ls_feed_answer_encode(const struct ls_feed_answer *a, uint8_t out[LS_FEED_A
     ls_put_i64(&w, a->seqno);
     ls_put_u64(&w, a->vote);
     ls_put_u32(&w, a->error);
+    ls_put_u8(&w, a->refused);
     ls_put_bytes(&w, a->text, sizeof(a->text));
 }
 
@@ -49,6 +52,7 @@ void ls_feed_answer_decode(const uint8_t bytes[LS_FEED_ANSWER_SIZE], struct ls_f
     out->seqno = ls_get_i64(&r);
     out->vote = ls_get_u64(&r);
     out->error = ls_get_u32(&r);
+    out->refused = ls_get_u8(&r) != 0;
     ls_get_bytes(&r, out->text, sizeof(out->text));
     out->text[sizeof(out->text) - 1] = '\0';
 }

@@ -6,15 +6,22 @@
 #include "wsrep/base/uuid.h"
 
 /* The whole of wsrep_provider_options. The number changes with this format. */
-#define LS_FEED_OPTION "restore.feed=1"
+#define LS_FEED_OPTION "restore.feed=2"
 /* lockstepctl listens there, in wsrep_data_home_dir. */
 #define LS_FEED_SOCKET "feed"
 /* The seqno of the new cluster after LS_FEED_FINISH. */
 #define LS_FEED_NEW_SEQNO 2
 
-#define LS_FEED_ITEM_SIZE 38
+/* The storage engines that act only in the data directory, as a list for SQL. The provider gives
+ * any other one a stand-in. */
+#define LS_FEED_LOCAL_ENGINES                                                                      \
+    "'InnoDB','Aria','MyISAM','MRG_MyISAM','MEMORY','CSV','ARCHIVE','BLACKHOLE','ROCKSDB',"        \
+    "'Mroonga','OQGRAPH','SEQUENCE','SQL_SEQUENCE','PERFORMANCE_SCHEMA','partition','binlog','"    \
+    "wsrep'"
+
+#define LS_FEED_ITEM_SIZE 39
 #define LS_FEED_TEXT_SIZE 400
-#define LS_FEED_ANSWER_SIZE (20 + LS_FEED_TEXT_SIZE)
+#define LS_FEED_ANSWER_SIZE (21 + LS_FEED_TEXT_SIZE)
 
 enum ls_feed_kind {
     LS_FEED_APPLY = 1, /* the events of a write-set follow. A TOI statement is answered */
@@ -25,6 +32,7 @@ enum ls_feed_kind {
 struct ls_feed_item {
     enum ls_feed_kind kind;
     bool replaces;    /* the database may have the table of this CREATE TABLE ... SELECT */
+    bool has_failed;  /* this statement, in the cluster. The stand-ins then refuse it */
     uint32_t flags;   /* of the write-set */
     uint32_t overlap; /* how many of the items just before it may still be in flight */
     uint32_t size;    /* of the events */
@@ -37,6 +45,7 @@ struct ls_feed_answer {
     int64_t seqno;
     uint64_t vote;  /* the failure, as a node would vote on it; LS_VOTE_SUCCESS: none */
     uint32_t error; /* of a statement, which may have cleared it and succeeded; 0: none was seen */
+    bool refused;   /* by a stand-in, because of has_failed */
     char text[LS_FEED_TEXT_SIZE];
 };
 

@@ -36,6 +36,24 @@ struct ls_protected ls_protection_of_program(void)
     return found;
 }
 
+static int has_code_at(struct dl_phdr_info *object, size_t size, void *address)
+{
+    for (size_t i = 0; i < object->dlpi_phnum; i++) {
+        const uintptr_t start = object->dlpi_addr + object->dlpi_phdr[i].p_vaddr;
+
+        if (object->dlpi_phdr[i].p_type == PT_LOAD && (object->dlpi_phdr[i].p_flags & PF_X) != 0 &&
+            (uintptr_t)address - start < object->dlpi_phdr[i].p_memsz) {
+            return 1;
+        }
+    }
+    return 0;
+}
+
+bool ls_protection_is_code(const void *address)
+{
+    return address != NULL && dl_iterate_phdr(has_code_at, (void *)address) != 0;
+}
+
 static bool protect(void *address, int access)
 {
     return mprotect((char *)address - (uintptr_t)address % page_size(), page_size(), access) == 0;

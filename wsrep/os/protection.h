@@ -17,6 +17,9 @@ struct ls_protected ls_protection_of_program(void);
 /* The address of pwrite64, as it stands there. */
 extern ptrdiff_t (*const ls_imported_pwrite)(int fd, const void *buf, size_t size, int64_t offset);
 
+/* Whether the address is in the executable part of the program or of a library. */
+bool ls_protection_is_code(const void *address);
+
 /* Makes the page of data with this address writable, such as one that the loader has made
  * read-only. False: the system forbids it. */
 bool ls_protection_allow_writes(void *address);

@@ -4,6 +4,7 @@
 
 #include "plugin/binlog/ctas.h"
 #include "plugin/provider/apply/apply.h"
+#include "plugin/provider/mariadb/hooks/stand_in.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/restore/context.h"
 #include "plugin/provider/restore/view.h"
@@ -156,6 +157,20 @@ wsrep_status_t ls_restore_order_leave(wsrep_t *self, const wsrep_ws_handle_t *ha
 
 /* ---- applying ---- */
 
+bool ls_restore_confine(struct ls_provider *p)
+{
+    struct ls_error err;
+
+    if (ls_stand_in_cover(&err) == LS_OK) {
+        return true;
+    }
+    ls_error_log("The restore ends, because it could change data outside its directory: %s",
+                 err.text);
+    atomic_store(&p->restore->failed, true);
+    ls_listen_break(p->restore->feed);
+    return false;
+}
+
 static bool present(struct ls_provider *p, void *recv_ctx, struct turn *t, wsrep_buf_t data)
 {
     const struct ls_restore_context *c = p->restore;
@@ -186,7 +201,11 @@ static bool apply_statement(struct ls_provider *p, void *recv_ctx, struct turn *
 
     ls_remote_toi_reword(&toi, NULL, &data);
     ls_remote_toi_enter(&toi);
+    if (t->item.has_failed) {
+        ls_stand_in_refuse_begin();
+    }
     bool ok = present(p, recv_ctx, t, data);
+    t->answer.refused = ls_stand_in_refuse_end();
     if ((t->answer.error = ls_remote_toi_leave(&toi)) != 0) {
         ls_text_copy(t->answer.text, sizeof(t->answer.text), toi.watch.text);
     }
@@ -206,7 +225,7 @@ static void perform(struct ls_provider *p, void *recv_ctx, struct turn *t)
     if (!ok && t->answer.vote == LS_VOTE_SUCCESS) {
         note_failure(p->restore, t, refused, sizeof(refused));
     }
-    if (t->item.kind != LS_FEED_APPLY || is_statement(t)) {
+    if (t->item.kind != LS_FEED_APPLY || (is_statement(t) && ls_restore_confine(p))) {
         answer(p->restore, t);
     }
 }

@@ -54,6 +54,7 @@ static void show_views(struct ls_provider *p, void *recv_ctx)
 
     if (ls_restore_view_first(p, recv_ctx)) {
         ls_hooks_install(LS_HOOKS_ENGINES_UP);
+        (void)ls_restore_confine(p);
     } else {
         atomic_store(&c->failed, true);
         ls_listen_break(c->feed);

@@ -1,4 +1,5 @@
-# A restore does not repeat a TRUNCATE on another server. It refuses --skip for rows, and a log that is damaged just after DDL.
+# A restore does not repeat a TRUNCATE on another server. It refuses --skip for rows, rows from outside,
+# and a log that is damaged just after DDL.
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/ctl.sh"
 . "$(dirname "$0")/backup.sh"
@@ -23,10 +24,17 @@ expect "--skip refuses a seqno with rows" restores_to 4 2 --to latest --skip "$r
 expect "and says why" ctl_said "leaves out only DDL"
 expect "its advice is taken" restores_to 0 2 --before "$rows" --dry-run
 must restores_to 0 2 --to latest --skip "$rows-"
-expect "the statement is named" ctl_said "is left out: that table"
 expect_same "the other server keeps its rows" 2 "$(sql 3 "SELECT COUNT(*) FROM t.a")"
 must node_start 2 --wsrep-new-cluster
 expect_same "a local table is truncated, and a range skips no rows" 7 "$(sql 2 "SELECT id FROM t.a")"
+
+must sql 1 "INSTALL SONAME 'ha_sphinx'; CREATE TABLE t.outside (id BIGINT UNSIGNED NOT NULL, weight INT NOT NULL, query VARCHAR(99) NOT NULL,
+    INDEX (query)) ENGINE=SPHINX CONNECTION='sphinx://127.0.0.1:$(node_port 3)/a'; ALTER TABLE t.outside ENGINE=InnoDB"
+converted=$(status 1 wsrep_last_committed)
+must archive_all 1
+expect "rows that came from another engine stop the restore" restores_to 3 2 --to latest
+expect "which says why" ctl_said "from outside the database.*--accept $converted"
+expect "and goes on if the user accepts it" restores_to 0 2 --to latest --accept "$rows-$converted"
 
 if [ "${PROFILE:-default}" != production ]; then # its log is encrypted
     segment=$LS_WORK/archive/log/1/lockstep-00000001.seg

@@ -149,6 +149,22 @@ void ls_ddl_outcomes_free(struct ls_ddl_outcomes *all)
 
 /* ---- in the replay ---- */
 
+bool ls_ddl_outcomes_must_fail(const struct ls_rulings *r, const struct ls_transaction *t)
+{
+    return (t->ending.origin_error != 0 || t->ending.vote != LS_VOTE_SUCCESS) &&
+           !ls_rulings_accept(r, t);
+}
+
+enum ls_rc ls_ddl_outcomes_doubt(const struct ls_rulings *r, const struct ls_transaction *t,
+                                 const char *why, struct ls_error *err)
+{
+    if (!ls_rulings_accept(r, t)) {
+        return ask_user(t->seqno, why, err);
+    }
+    ls_ctl_warn("Seqno %" PRId64 " %s. It is accepted", t->seqno, why);
+    return LS_OK;
+}
+
 enum ls_rc ls_ddl_outcomes_check_premise(const struct ls_rulings *r, const struct ls_transaction *t,
                                          struct ls_ctl_node *n, struct ls_error *err)
 {
@@ -165,11 +181,7 @@ enum ls_rc ls_ddl_outcomes_check_premise(const struct ls_rulings *r, const struc
     if (row != NULL && row[0] != NULL && strcmp(row[0], t->premise_value) == 0) {
         return LS_OK;
     }
-    if (!ls_rulings_accept(r, t)) {
-        return ask_user(t->seqno, why, err);
-    }
-    ls_ctl_warn("Seqno %" PRId64 " %s. It is accepted", t->seqno, why);
-    return LS_OK;
+    return ls_ddl_outcomes_doubt(r, t, why, err);
 }
 
 /* A vote has the hash of a text: the server's, or ours for an error that the server has hidden. */
@@ -217,6 +229,11 @@ enum ls_rc ls_ddl_outcomes_compare(const struct ls_rulings *r, const struct ls_t
     const bool succeeded = a->vote == LS_VOTE_SUCCESS;
     LS_AUTO_BUF struct ls_ctl_buf text = {0};
 
+    if (a->refused) { /* its error may have come from another server, so none can be compared */
+        ls_ctl_warn("Seqno %" PRId64 " (%s) fails here, as it did in the cluster", t->seqno,
+                    excerpt);
+        return LS_OK;
+    }
     if (succeeded && (!has_error(&t->ending) || failed_only_without_table(&t->ending) ||
                       has_cleared_error(&t->ending, a))) {
         return LS_OK;
@@ -233,9 +250,5 @@ enum ls_rc ls_ddl_outcomes_compare(const struct ls_rulings *r, const struct ls_t
     }
     ls_ctl_buf_add(&text, ", but ");
     describe_ending(&text, &t->ending);
-    if (!ls_rulings_accept(r, t)) {
-        return ask_user(t->seqno, text.text, err);
-    }
-    ls_ctl_warn("Seqno %" PRId64 " %s. It is accepted", t->seqno, text.text);
-    return LS_OK;
+    return ls_ddl_outcomes_doubt(r, t, text.text, err);
 }

@@ -32,6 +32,13 @@ enum ls_rc ls_ddl_outcomes_check(const struct ls_ddl_outcomes *all, struct ls_hi
 int64_t ls_ddl_outcomes_last_doubt(const struct ls_ddl_outcomes *all, const struct ls_fates *fates);
 void ls_ddl_outcomes_free(struct ls_ddl_outcomes *all);
 
+/* Whether a TOI statement has failed for its client or by a vote, and the user has not accepted it.
+ */
+bool ls_ddl_outcomes_must_fail(const struct ls_rulings *r, const struct ls_transaction *t);
+/* An error that says why the statement's result may differ from the cluster's, and asks the user to
+ * decide. If the user has accepted it, a warning. */
+enum ls_rc ls_ddl_outcomes_doubt(const struct ls_rulings *r, const struct ls_transaction *t,
+                                 const char *why, struct ls_error *err);
 /* For the answer to a TOI statement. */
 enum ls_rc ls_ddl_outcomes_compare(const struct ls_rulings *r, const struct ls_transaction *t,
                                    const char *excerpt, const struct ls_feed_answer *a,

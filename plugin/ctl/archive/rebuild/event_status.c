@@ -11,6 +11,9 @@
     "SELECT EVENT_SCHEMA AS db, EVENT_NAME AS name, STATUS AS status FROM "                        \
     "information_schema.EVENTS"
 #define UNKNOWN "status = 'SLAVESIDE_DISABLED'"
+#define OVER                                                                                       \
+    "status = 'ENABLED' AND COALESCE(execute_at, ends) <= LEAST('1970-01-01' + INTERVAL %" PRId64  \
+    " SECOND, UTC_TIMESTAMP())"
 
 static enum ls_rc fail(const struct ls_ctl_node *n, struct ls_error *err)
 {
@@ -88,6 +91,30 @@ enum ls_rc ls_scheduled_adopt(struct ls_ctl_node *n, struct ls_error *err)
     return LS_OK;
 }
 
+/* The server too marks an event before it runs it. A commit that is dated in the future proves
+ * nothing. */
+enum ls_rc ls_scheduled_finish(int64_t time_s, struct ls_ctl_node *n, struct ls_error *err)
+{
+    json_auto_t *over = ls_ctl_rows(n, "SELECT db, name FROM mysql.event WHERE " OVER, time_s);
+
+    if (over == NULL) {
+        return fail(n, err);
+    }
+    LS_EACH_JSON (event, over) {
+        const char *db = ls_ctl_json_get(event, "db"), *name = ls_ctl_json_get(event, "name");
+
+        if (!ls_ctl_exec(n,
+                         "UPDATE mysql.event SET status = 'DISABLED', created = created WHERE db = "
+                         "'%s' AND name = '%s'",
+                         db, name)) {
+            return fail(n, err);
+        }
+        ls_ctl_warn("The event %s.%s is disabled: its schedule ended before the restored point", db,
+                    name);
+    }
+    return LS_OK;
+}
+
 /* ---- statements on events ---- */
 
 enum { STAYS, ENABLED, DISABLED, SLAVESIDE_DISABLED };
@@ -121,9 +148,10 @@ static enum ls_rc sum_untouched(struct ls_ctl_node *n, int64_t *sum, struct ls_e
     return text != NULL ? LS_OK : fail(n, err);
 }
 
-enum ls_rc ls_scheduled_begin(struct ls_event_change *c, struct ls_ctl_node *n,
+enum ls_rc ls_scheduled_begin(struct ls_event_change *c, int64_t time_s, struct ls_ctl_node *n,
                               struct ls_error *err)
 {
+    LS_TRY(ls_scheduled_finish(time_s - 1, n, err)); /* a new schedule does not enable one again */
     return ls_ctl_exec(n, "UPDATE mysql.event SET originator = 0, created = created")
                ? sum_untouched(n, &c->status_sum, err)
                : fail(n, err);

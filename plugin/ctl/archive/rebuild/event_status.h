@@ -15,6 +15,10 @@ enum ls_rc ls_scheduled_apply(const json_t *record, struct ls_ctl_node *n, struc
 /* After it: warns of those whose status is unknown. */
 enum ls_rc ls_scheduled_adopt(struct ls_ctl_node *n, struct ls_error *err);
 
+/* The end of an event's schedule is not replicated. This disables and names the events whose
+ * schedule was over at that time of the log, so that none runs twice. */
+enum ls_rc ls_scheduled_finish(int64_t time_s, struct ls_ctl_node *n, struct ls_error *err);
+
 /* An applier stores each event that it creates or alters as SLAVESIDE_DISABLED too. The restored
  * server also replaces the origin, so it gets the status that the statement means. */
 struct ls_event_change {
@@ -25,7 +29,7 @@ struct ls_event_change {
 /* False: it is neither CREATE EVENT nor ALTER EVENT. */
 bool ls_scheduled_read(const struct ls_statement *st, struct ls_event_change *out);
 /* Around its execution on n's server. time_s is the statement's. */
-enum ls_rc ls_scheduled_begin(struct ls_event_change *c, struct ls_ctl_node *n,
+enum ls_rc ls_scheduled_begin(struct ls_event_change *c, int64_t time_s, struct ls_ctl_node *n,
                               struct ls_error *err);
 enum ls_rc ls_scheduled_end(const struct ls_event_change *c, int64_t time_s, struct ls_ctl_node *n,
                             struct ls_error *err);

@@ -232,12 +232,10 @@ static enum ls_rc send_alone(struct ls_feeder *f, struct ls_log_reader *r, const
     return put_bytes(f, f->piece, left, err);
 }
 
-static enum ls_rc send_parts(struct ls_feeder *f, struct ls_history *h, bool replaces,
+static enum ls_rc send_parts(struct ls_feeder *f, struct ls_history *h, struct ls_feed_item item,
                              struct ls_error *err)
 {
     const struct ls_transaction *t = &h->transaction;
-    const struct ls_feed_item item = {
-        .kind = LS_FEED_APPLY, .replaces = replaces, .seqno = t->seqno};
     bool is_plain = t->part_count == 1 && !t->has_statement;
     struct ls_entry e;
 
@@ -254,7 +252,10 @@ static enum ls_rc send_parts(struct ls_feeder *f, struct ls_history *h, bool rep
 enum ls_rc ls_feeder_send_rows(struct ls_feeder *f, struct ls_history *h, bool replaces,
                                struct ls_error *err)
 {
-    LS_TRY(send_parts(f, h, replaces, err));
+    const struct ls_feed_item item = {
+        .kind = LS_FEED_APPLY, .replaces = replaces, .seqno = h->transaction.seqno};
+
+    LS_TRY(send_parts(f, h, item, err));
     if (!h->transaction.has_statement) {
         return LS_OK;
     }
@@ -273,27 +274,28 @@ static enum ls_rc keep_last_event(void *ctx, const struct ls_change *c, struct l
 
 /* For a statement that is not its write-set's data: that of a change by `lockstepctl alter`, or the
  * DROP TABLE that a refused replacement has become. */
-static enum ls_rc send_derived(struct ls_feeder *f, struct ls_history *h, struct ls_error *err)
+static enum ls_rc send_derived(struct ls_feeder *f, struct ls_history *h, struct ls_feed_item item,
+                               struct ls_error *err)
 {
     LS_AUTO_BUF struct ls_ctl_buf event = {0};
 
     LS_TRY(ls_changes_each(h, keep_last_event, &event, err));
-    const struct ls_feed_item item = {.kind = LS_FEED_APPLY,
-                                      .flags = h->transaction.flags,
-                                      .size = (uint32_t)event.size,
-                                      .seqno = h->transaction.seqno};
+    item.flags = h->transaction.flags;
+    item.size = (uint32_t)event.size;
     LS_TRY(put_alone(f, &item, err));
     return put_bytes(f, event.text, event.size, err);
 }
 
-enum ls_rc ls_feeder_execute(struct ls_feeder *f, struct ls_history *h, struct ls_feed_answer *out,
-                             struct ls_error *err)
+enum ls_rc ls_feeder_execute(struct ls_feeder *f, struct ls_history *h, bool has_failed,
+                             struct ls_feed_answer *out, struct ls_error *err)
 {
     const struct ls_transaction *t = &h->transaction;
+    const struct ls_feed_item item = {
+        .kind = LS_FEED_APPLY, .has_failed = has_failed, .seqno = t->seqno};
     bool is_derived = t->replacement != NULL || (t->flags & LS_WS_CHANGE) != 0;
 
     json_object_clear(f->keyed);
-    LS_TRY(is_derived ? send_derived(f, h, err) : send_parts(f, h, false, err));
+    LS_TRY(is_derived ? send_derived(f, h, item, err) : send_parts(f, h, item, err));
     LS_TRY(flush(f, err));
     return read_answer(f, t->seqno, out, err);
 }

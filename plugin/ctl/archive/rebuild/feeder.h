@@ -19,8 +19,8 @@ void ls_feeder_destroy(struct ls_feeder *f); /* f may be NULL */
 /* These two send h->transaction, whose seqno is above all earlier ones. */
 enum ls_rc ls_feeder_send_rows(struct ls_feeder *f, struct ls_history *h, bool replaces,
                                struct ls_error *err);
-enum ls_rc ls_feeder_execute(struct ls_feeder *f, struct ls_history *h, struct ls_feed_answer *out,
-                             struct ls_error *err);
+enum ls_rc ls_feeder_execute(struct ls_feeder *f, struct ls_history *h, bool has_failed,
+                             struct ls_feed_answer *out, struct ls_error *err);
 /* Waits until all is applied. */
 enum ls_rc ls_feeder_drain(struct ls_feeder *f, struct ls_error *err);
 /* Gives the database the position of a new cluster. */

@@ -6,7 +6,7 @@
 #include "plugin/ctl/archive/rebuild/delete_history.h"
 #include "plugin/ctl/archive/rebuild/event_status.h"
 #include "plugin/ctl/archive/rebuild/grantors.h"
-#include "plugin/ctl/archive/rebuild/remote_tables.h"
+#include "plugin/ctl/archive/rebuild/outside_rows.h"
 #include "plugin/ctl/archive/rebuild/user_variables.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/binlog_statement.h"
@@ -29,8 +29,7 @@ struct replay {
 
 /* What is needed of a TOI statement's text. */
 struct statement {
-    struct ls_ctl_node *node;
-    bool is_barrier, grants, changes_event, truncates_remote;
+    bool is_barrier, grants, changes_event, may_move_rows;
     struct ls_event_change event;
     struct ls_barrier barrier; /* without its digits */
     struct ls_query_session invoker;
@@ -89,8 +88,7 @@ static enum ls_rc read_statement(void *ctx, const struct ls_change *c, struct ls
         s->changes_event = ls_scheduled_read(&st, &s->event);
         s->excerpt->size = 0;
         ls_words_add_excerpt(s->excerpt, &sql, EXCERPT_SIZE);
-        return ls_remote_table_is_truncated(s->node, &st, c->db, s->invoker.client,
-                                            &s->truncates_remote, err);
+        s->may_move_rows = ls_outside_rows_may_move(&st);
     }
     return LS_OK;
 }
@@ -105,31 +103,47 @@ static enum ls_rc set_granting(struct replay *r, bool grants, struct ls_error *e
     return grants ? ls_grantors_begin(r->node, err) : ls_grantors_end(r->node, err);
 }
 
+static enum ls_rc execute(struct replay *r, const struct statement *s, struct ls_error *err)
+{
+    const struct ls_transaction *t = r->transaction;
+    struct ls_feed_answer answer;
+
+    LS_TRY(ls_feeder_execute(r->server->feeder, r->history,
+                             ls_ddl_outcomes_must_fail(r->rulings, t), &answer, err));
+    return ls_ddl_outcomes_compare(r->rulings, t, ls_ctl_buf_text(s->excerpt), &answer, err);
+}
+
+static enum ls_rc execute_conversion(struct replay *r, const struct statement *s,
+                                     struct ls_error *err)
+{
+    static const char why[] =
+        "has copied a table's rows from outside the database, where a restore does not read. That "
+        "table would be empty. A later backup has its rows";
+    int64_t before, after = 0;
+
+    LS_TRY(ls_outside_rows_count_tables(r->node, &before, err));
+    LS_TRY(execute(r, s, err));
+    LS_TRY(before > 0 ? ls_outside_rows_count_tables(r->node, &after, err) : LS_OK);
+    return after < before ? ls_ddl_outcomes_doubt(r->rulings, r->transaction, why, err) : LS_OK;
+}
+
 static enum ls_rc apply_statement(struct replay *r, struct ls_error *err)
 {
     const struct ls_transaction *t = r->transaction;
     LS_AUTO_BUF struct ls_ctl_buf excerpt = {0};
-    struct statement s = {.node = r->node, .excerpt = &excerpt};
-    struct ls_feed_answer answer;
+    struct statement s = {.excerpt = &excerpt};
 
     LS_TRY(ls_changes_each(r->history, read_statement, &s, err));
     LS_TRY(set_granting(r, s.grants, err));
     if (s.is_barrier) {
         return s.barrier.kind == LS_BARRIER_REPAIR ? repeat_repair(r, s.barrier.id, err) : LS_OK;
     }
-    if (s.truncates_remote) {
-        ls_ctl_warn("Seqno %" PRId64
-                    " (%s) is left out: that table's rows are not in this database",
-                    t->seqno, ls_ctl_buf_text(&excerpt));
-        return LS_OK;
-    }
     if (t->premise_query != NULL) {
         LS_TRY(ls_feeder_drain(r->server->feeder, err));
         LS_TRY(ls_ddl_outcomes_check_premise(r->rulings, t, r->node, err));
     }
-    LS_TRY(s.changes_event ? ls_scheduled_begin(&s.event, r->node, err) : LS_OK);
-    LS_TRY(ls_feeder_execute(r->server->feeder, r->history, &answer, err));
-    LS_TRY(ls_ddl_outcomes_compare(r->rulings, t, ls_ctl_buf_text(&excerpt), &answer, err));
+    LS_TRY(s.changes_event ? ls_scheduled_begin(&s.event, t->time_s, r->node, err) : LS_OK);
+    LS_TRY(s.may_move_rows ? execute_conversion(r, &s, err) : execute(r, &s, err));
     LS_TRY(s.changes_event ? ls_scheduled_end(&s.event, t->time_s, r->node, err) : LS_OK);
     return s.grants ? ls_grantors_name(r->node, &s.invoker, err) : LS_OK;
 }
@@ -168,6 +182,7 @@ enum ls_rc ls_replay(struct ls_history *h, const struct ls_source *sequel,
         } else {
             rc = (t->flags & LS_WS_ISOLATION) != 0 ? apply_statement(&r, err) : apply_rows(&r, err);
         }
+        server->reached_s = t->time_s > server->reached_s ? t->time_s : server->reached_s;
         ls_ctl_progress(h->seqno - start, h->upto - start, "seqnos", "Replaying");
     }
     if (rc == LS_E_NOTFOUND) {

@@ -155,7 +155,10 @@ static enum ls_rc start_plain(struct ls_scratch *s, struct ls_error *err)
 /* No provider without the restore mode accepts these options, or this address.
  *
  * InnoDB's position includes a GTID, with which servers with MDEV-38147 begin a new binary log. In
- * another domain than the cluster's, only the first node would have it. */
+ * another domain than the cluster's, only the first node would have it.
+ *
+ * With binlog_annotate_row_events, BLACKHOLE and so each stand-in takes an applier's ALTER TABLE
+ * for a row event, and returns rows without end. */
 static enum ls_rc launch_with_provider(struct ls_scratch *s, struct ls_error *err)
 {
     static const char *const fixed[] = {"--wsrep-on=ON",
@@ -164,6 +167,7 @@ static enum ls_rc launch_with_provider(struct ls_scratch *s, struct ls_error *er
                                         "--wsrep-node-address=127.0.0.1",
                                         "--wsrep-slave-threads=1",
                                         "--binlog-format=ROW",
+                                        "--binlog-annotate-row-events=OFF",
                                         NULL};
     LS_AUTO_BY(ls_argv_free) struct ls_argv purpose = {0};
     LS_AUTO char *domain = ls_settings_gtid_domain(s->backup->record), *provider = NULL;
@@ -213,7 +217,8 @@ static enum ls_rc start_appliers(struct ls_scratch *s, int64_t count, struct ls_
         ls_ctl_exec(s->node, "SET GLOBAL wsrep_slave_threads = %" PRId64,
                     1 + (count < APPLIERS_MAX ? count : APPLIERS_MAX));
     LS_TRY(ls_check_query(started, s->node, err));
-    return ls_feeder_drain(s->feeder, err);
+    enum ls_rc rc = ls_feeder_drain(s->feeder, err);
+    return rc == LS_E_UNKNOWN ? report_exit(s, err) : rc;
 }
 
 /* A server with a provider would disable events and resume the old cluster's streaming
@@ -252,6 +257,7 @@ enum ls_rc ls_scratch_finish(struct ls_scratch *s, struct ls_uuid *uuid, struct 
     static const char *const leave[] = {"DROP USER IF EXISTS " ACCOUNT, NULL};
     struct ls_grastate state = {.safe_to_bootstrap = true};
 
+    LS_TRY(ls_scheduled_finish(s->reached_s, s->node, err));
     LS_TRY(ls_scheduled_adopt(s->node, err));
     LS_TRY(ls_feeder_finish(s->feeder, &state.position, err));
     *uuid = state.position.uuid;

@@ -17,6 +17,7 @@ struct ls_scratch {
     const struct ls_ctl_list *options; /* the user's */
     struct ls_ctl_node *node;
     struct ls_feeder *feeder;
+    int64_t reached_s; /* the latest time of a transaction that was replayed; 0: none was */
 
     char *dir, *output; /* temporary */
     char *zone;         /* for its environment */

@@ -29,6 +29,8 @@
 /* These count although they match, or are global text, which can be a path, a host or a secret. */
 #define KEPT                                                                                       \
     "token_size$|^aria_block_size$|stopword_table$|^ft_boolean_syntax$|"                           \
+    "^skip_name_resolve$|^secure_auth$|^(histogram|max_heap_table|myisam_(block|data_pointer))_"   \
+    "size$|"                                                                                       \
     "^slave_(type_conversions|(ddl_)?exec_mode|run_triggers_for_rbr|skip_errors)$|"                \
     "^wsrep_(mode|gtid_mode|ignore_apply_errors|slave_[fu]k_checks)$"
 

@@ -1,4 +1,4 @@
-/* Installs every function of the provider that takes the place of one of the server. */
+/* Installs every function of the provider that takes the place of one of a node's server. */
 #ifndef LS_PROVIDER_MARIADB_HOOKS_HOOKS_H
 #define LS_PROVIDER_MARIADB_HOOKS_HOOKS_H
 

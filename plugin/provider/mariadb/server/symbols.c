@@ -4,7 +4,9 @@
 #include "wsrep/os/thread.h"
 
 #include <dlfcn.h>
+#include <limits.h>
 #include <link.h>
+#include <stdio.h>
 #include <string.h>
 
 #define COUNTER_OFFSET_MAX 65536 /* in a session's status; an address is larger */
@@ -83,6 +85,18 @@ void ls_symbols_load(void)
         loaded = true;
     }
     ls_mutex_unlock(&lock);
+}
+
+void *ls_symbols_load_plugin(const char *file)
+{
+    char path[PATH_MAX];
+
+    if (ls_symbols.plugin_dir == NULL) {
+        return NULL;
+    }
+    snprintf(path, sizeof(path), "%s/%s", ls_symbols.plugin_dir, file);
+    void *library = dlopen(path, RTLD_NOW);
+    return library != NULL ? dlsym(library, "_maria_plugin_declarations_") : NULL;
 }
 
 static bool is_found(const struct entry *e)

@@ -60,6 +60,7 @@ struct ls_server_status {
     int type;
 };
 
+struct ls_server_plugin;
 struct ls_sql_service;
 
 /* The encryption service of the plugin interface. */
@@ -96,6 +97,7 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
 #define LS_HOOK_SYMBOLS(FN, VAR)                                                                   \
     FN(LS_FOR_ROLLBACK, find_engine, "_Z25ha_resolve_by_legacy_typeP3THD14legacy_db_type", void *, \
        void *thd, int type)                                                                        \
+    VAR(0, engines, "hton2plugin", const struct ls_server_plugin *const)                           \
     VAR(0, roll_back, "_Z15binlog_rollbackP10handlertonP3THDb", const void)                        \
     VAR(0, roll_back_11, "_Z15binlog_rollbackP3THDb", const void)                                  \
     FN(LS_FOR_REPLACE | LS_FOR_DURABILITY, watch_syncs, "thr_set_sync_wait_callback", void,        \
@@ -386,6 +388,10 @@ extern struct ls_symbols ls_symbols;
 
 /* Looks them all up in this process. Only the first call does anything. */
 void ls_symbols_load(void);
+
+/* Loads a library of the plugin directory for good, without the server's knowledge. Returns the
+ * declaration of its first plugin, or NULL. */
+void *ls_symbols_load_plugin(const char *file);
 
 /* Calls fn for each symbol that is needed and was not found. */
 void ls_symbols_each_missing(void (*fn)(void *ctx, const char *symbol, unsigned guarantees),

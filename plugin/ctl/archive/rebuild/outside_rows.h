@@ -1,0 +1,16 @@
+/* Tables whose rows are not in the data directory, as with FEDERATED. A restore's server has empty
+ * stand-ins for them, so an ALTER TABLE that moves one into a local engine would lose its rows. */
+#ifndef LS_CTL_ARCHIVE_REBUILD_OUTSIDE_ROWS_H
+#define LS_CTL_ARCHIVE_REBUILD_OUTSIDE_ROWS_H
+
+#include "plugin/ctl/cluster/node.h"
+#include "plugin/sql/head.h"
+#include "wsrep/base/error.h"
+
+/* Whether it is an ALTER TABLE that may change the table's engine. */
+bool ls_outside_rows_may_move(const struct ls_statement *st);
+/* Counts such tables of n. */
+enum ls_rc ls_outside_rows_count_tables(struct ls_ctl_node *n, int64_t *count,
+                                        struct ls_error *err);
+
+#endif

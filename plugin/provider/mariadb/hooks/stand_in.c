@@ -1,0 +1,159 @@
+/* See stand_in.h. The layout of a handlerton differs between series, and is not needed: its
+ * functions are the words that point to code. */
+#include "plugin/provider/mariadb/hooks/stand_in.h"
+
+#include "plugin/provider/mariadb/server/symbols.h"
+#include "plugin/records/feed.h"
+
+#include "wsrep/os/protection.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#define LIBRARY "ha_blackhole.so"
+#define ENGINES_MAX 64   /* MAX_HA */
+#define STORAGE_ENGINE 1 /* a plugin's type */
+#define WORDS_MIN 32     /* of a handlerton */
+#define WORDS_MAX 256
+#define SIZE_WORD (-2) /* where my_malloc() keeps the size of a block */
+
+/* The beginning of st_maria_plugin. */
+struct declaration {
+    int type;
+    void *info;
+    const char *name, *author, *description;
+    int license;
+    int (*init)(void *engine);
+    void *deinit;
+};
+
+/* The beginning of st_plugin_int. */
+struct ls_server_plugin {
+    struct ls_server_text name;
+    const struct declaration *declaration;
+    void *library, *backups;
+    unsigned counts[4];
+    void **engine;
+};
+
+typedef void *new_handler(void *engine, void *share, void *memory);
+
+static void *blackhole[WORDS_MAX]; /* a handlerton that the server does not know */
+static new_handler *new_blackhole;
+static _Thread_local bool refuses, has_refused;
+
+/* The server takes NULL for a lack of memory, and fails the statement. */
+static void *new_stand_in(void *engine, void *share, void *memory)
+{
+    has_refused |= refuses;
+    return refuses ? NULL : new_blackhole(engine, share, memory);
+}
+
+/* The server must not load BLACKHOLE for us, because that would change how statements end. If one
+ * installs and uninstalls it, the library's state has to stay. */
+static bool load_blackhole(void)
+{
+    struct declaration *d = ls_symbols_load_plugin(LIBRARY);
+
+    if (d == NULL || d->type != STORAGE_ENGINE || strcmp(d->name, "BLACKHOLE") != 0 ||
+        d->init((void *)blackhole) != 0) {
+        return false;
+    }
+    d->deinit = NULL;
+    for (size_t i = 0; i < WORDS_MAX; i++) {
+        if (ls_protection_is_code(blackhole[i])) { /* `create` is the first that it sets */
+            memcpy((void *)&new_blackhole, (const void *)&blackhole[i], sizeof(new_blackhole));
+            memcpy((void *)&blackhole[i], (const void *)&(new_handler *){new_stand_in},
+                   sizeof(blackhole[i]));
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool is_local(const struct ls_server_plugin *p)
+{
+    char quoted[sizeof(LS_FEED_LOCAL_ENGINES)];
+
+    snprintf(quoted, sizeof(quoted), "'%.*s'", (int)p->name.length, p->name.str);
+    return strstr(LS_FEED_LOCAL_ENGINES, quoted) != NULL;
+}
+
+static size_t words_of(const struct ls_server_plugin *p)
+{
+    return (size_t)p->engine[SIZE_WORD] / sizeof(void *);
+}
+
+static const struct ls_server_plugin *engine_at(size_t slot)
+{
+    const struct ls_server_plugin *p = ls_symbols.engines[slot];
+
+    return p != NULL && p->declaration->type == STORAGE_ENGINE ? p : NULL;
+}
+
+/* Both layouts are as declared if every engine's handlerton has the same, plausible size. */
+static bool has_known_layout(const struct ls_server_plugin *p)
+{
+    for (size_t slot = 0; slot < ENGINES_MAX; slot++) {
+        const struct ls_server_plugin *other = engine_at(slot);
+
+        if (other != NULL && (other->engine == NULL || words_of(other) != words_of(p))) {
+            return false;
+        }
+    }
+    return words_of(p) >= WORDS_MIN && words_of(p) <= WORDS_MAX;
+}
+
+static enum ls_rc cover(const struct ls_server_plugin *p, struct ls_error *err)
+{
+    if (p->engine == NULL || !has_known_layout(p)) {
+        return ls_error_set(err, LS_E_VERSION,
+                            "this server's layout of the storage engine %s is unknown. Restore "
+                            "with a tested build of MariaDB",
+                            p->declaration->name);
+    }
+    if (new_blackhole == NULL && !load_blackhole()) {
+        return ls_error_set(err, LS_E_IO,
+                            "the storage engine %s needs " LIBRARY " as its stand-in. Install "
+                            "that plugin of the server",
+                            p->declaration->name);
+    }
+    for (size_t i = 0; i < words_of(p); i++) {
+        if (p->engine[i] != blackhole[i] &&
+            (ls_protection_is_code(p->engine[i]) || ls_protection_is_code(blackhole[i]))) {
+            p->engine[i] = blackhole[i];
+        }
+    }
+    return LS_OK;
+}
+
+enum ls_rc ls_stand_in_cover(struct ls_error *err)
+{
+    if (ls_symbols.engines == NULL) {
+        return ls_error_set(err, LS_E_VERSION,
+                            "this server does not export its list of storage engines. Restore "
+                            "with a tested build of MariaDB");
+    }
+    for (size_t slot = 0; slot < ENGINES_MAX; slot++) {
+        const struct ls_server_plugin *p = engine_at(slot);
+        const enum ls_rc rc = p != NULL && !is_local(p) ? cover(p, err) : LS_OK;
+
+        if (rc != LS_OK) {
+            return rc;
+        }
+    }
+    return LS_OK;
+}
+
+void ls_stand_in_refuse_begin(void)
+{
+    refuses = true;
+}
+
+bool ls_stand_in_refuse_end(void)
+{
+    const bool tried = has_refused;
+
+    refuses = has_refused = false;
+    return tried;
+}
