@@ -62,6 +62,7 @@ struct ls_provider_settings {
     bool read_auto;             /* read.mode=auto */
     bool managed;               /* cluster.managed */
     bool commit_early, commit_tag_xids;
+    bool redo_hook;
     bool ack_all; /* ack.level=all */
     int64_t ddl_build_min_size;
     bool ddl_build_ahead;

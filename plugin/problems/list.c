@@ -38,6 +38,7 @@ static const char *const code_names[LS_PROBLEM_CODES] = {
     [LS_PROBLEM_READ_ONLY] = "read-only",
     [LS_PROBLEM_CERTIFICATE] = "certificate",
     [LS_PROBLEM_SERVER_INTERNALS] = "server-internals",
+    [LS_PROBLEM_SERVER_WORKAROUND] = "server-workaround",
     [LS_PROBLEM_LONG_DDL] = "long-ddl",
     [LS_PROBLEM_DIFFERENCE] = "difference",
     [LS_PROBLEM_SCRUB] = "scrub",

@@ -265,6 +265,11 @@ void ls_problems_of_setup(struct ls_problems *p, const struct ls_facts *f)
                         "runs a MariaDB build that lacks internals that Lockstep needs");
         ls_problems_detail(p, "%s", ls_facts_text(f, "lockstep_server_missing"));
     }
+    if (ls_facts_has(f, "lockstep_server_notes")) {
+        ls_problems_add(p, LS_LEVEL_NOTE, LS_PROBLEM_SERVER_WORKAROUND, f->node,
+                        "runs without a workaround for a fault of MariaDB");
+        ls_problems_detail(p, "%s", ls_facts_text(f, "lockstep_server_notes"));
+    }
 }
 
 static long long number_in(const json_t *object, const char *key)

@@ -177,6 +177,7 @@ wsrep_status_t ls_init_provider(wsrep_t *self, const struct wsrep_init_args *arg
     }
     if (rc == LS_OK) {
         ls_provider_options_get(p->options, &settings);
+        ls_compat_choose_redo_hook(&p->compat, settings.redo_hook);
         rc = check_discard(p, &settings, &err);
     }
     if (rc == LS_OK) {

@@ -1,6 +1,8 @@
 /* One JSON file for each build, in the user's state directory. */
 #include "plugin/ctl/host/tested_servers.h"
 
+#include "plugin/ctl/os/host.h"
+#include "plugin/records/checked_build.h"
 #include "wsrep/base/hash.h"
 #include "wsrep/os/file.h"
 #include "wsrep/os/tree.h"
@@ -10,6 +12,7 @@
 #include <string.h>
 
 #define FILE_MAX 65536
+#define PUBLIC_DIR 0755U
 
 /* The name is a hash, because the node's texts may be anything. */
 char *ls_tested_server_path(const struct ls_ctl_node *n)
@@ -59,4 +62,45 @@ enum ls_rc ls_tested_server_write(const char *path, const json_t *results, struc
         LS_TRY(ls_file_exists(dir) ? LS_OK : ls_tree_make_dir(dir, LS_TREE_PRIVATE, err));
     }
     return ls_file_replace(path, text, strlen(text), err);
+}
+
+static const char *checked_builds_parent(void)
+{
+    const char *other = getenv(LS_CHECKED_BUILDS_VARIABLE);
+
+    return other != NULL && other[0] == '/' ? other : LS_CHECKED_BUILDS_PARENT;
+}
+
+static bool is_build_id(const char *build)
+{
+    return build[0] != '\0' && build[strspn(build, "0123456789abcdef")] == '\0';
+}
+
+/* What root makes, the server's user must reach in spite of the umask. */
+static enum ls_rc make_public_dir(const char *dir, struct ls_error *err)
+{
+    return ls_file_exists(dir) ? LS_OK
+           : ls_host_is_root() ? ls_host_make_dir(dir, PUBLIC_DIR, NULL, err)
+                               : ls_tree_make_dir(dir, PUBLIC_DIR, err);
+}
+
+enum ls_rc ls_checked_build_add(const char *build, struct ls_error *err)
+{
+    LS_AUTO char *dir = ls_ctl_format("%s/" LS_CHECKED_BUILDS_NAME, checked_builds_parent());
+    LS_AUTO char *path = ls_ctl_format("%s/%s", dir, build);
+
+    if (!is_build_id(build)) {
+        return ls_error_set(err, LS_E_INVAL, "it has no build ID");
+    }
+    LS_TRY(make_public_dir(checked_builds_parent(), err));
+    LS_TRY(make_public_dir(dir, err));
+    return ls_file_replace(path, "", 0, err);
+}
+
+enum ls_rc ls_checked_build_remove(const char *build, struct ls_error *err)
+{
+    LS_AUTO char *path =
+        ls_ctl_format("%s/" LS_CHECKED_BUILDS_NAME "/%s", checked_builds_parent(), build);
+
+    return is_build_id(build) && ls_file_exists(path) ? ls_file_unlink(path, err) : LS_OK;
 }

@@ -13,4 +13,8 @@ char *ls_tested_server_path(const struct ls_ctl_node *n);
 json_t *ls_tested_server_read(const char *path);
 enum ls_rc ls_tested_server_write(const char *path, const json_t *results, struct ls_error *err);
 
+/* Tell this host's providers whether they may run the hook redo-write on the build with this ID. */
+enum ls_rc ls_checked_build_add(const char *build, struct ls_error *err);
+enum ls_rc ls_checked_build_remove(const char *build, struct ls_error *err);
+
 #endif

@@ -2,16 +2,20 @@
 #include "plugin/provider/mariadb/compat.h"
 
 #include "plugin/provider/mariadb/hooks/hooks.h"
+#include "plugin/provider/mariadb/hooks/redo_write.h"
 #include "plugin/provider/mariadb/server/innodb.h"
 #include "plugin/provider/mariadb/server/lock_waits.h"
 #include "plugin/provider/mariadb/server/replayers.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 #include "plugin/provider/mariadb/server/victim.h"
+#include "plugin/records/checked_build.h"
 
 #include "wsrep/base/logger.h"
+#include "wsrep/os/file.h"
 #include "wsrep/os/thread.h"
 
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -30,7 +34,6 @@ static const struct guarantee {
     {LS_FOR_BACKUP, "backup", "DDL during a mariabackup SST from this node may corrupt the joiner"},
     {LS_FOR_DURABILITY, "durability",
      "a crash may lose commits on this node unless innodb_flush_log_at_trx_commit=1"},
-    {LS_FOR_REDO, "redo", "a crash may, rarely, double or lose rows on this node"},
     {LS_FOR_GTID, "gtid", "with wsrep_gtid_mode, a restarted node may use another GTID domain"},
     {LS_FOR_DEADLOCK, "deadlock", "a LOCK TABLES session can hang this node until it is restarted"},
     {LS_FOR_STREAMS, "streams", "DDL may hang on a streaming transaction of another node"},
@@ -58,7 +61,7 @@ static const struct {
 } tested[] = {{101118, "+deb12u"}, {101119, "+deb12u"}, {110809, "+deb13u"}, {110810, "+deb13u"}};
 #define SERIES "10.11 or 11.8"
 
-static ls_mutex lock = LS_MUTEX_STATIC; /* for `missing` after init */
+static ls_mutex lock = LS_MUTEX_STATIC; /* for `missing` and `notes` after init */
 
 /* What is missing for one guarantee. */
 struct list {
@@ -153,6 +156,14 @@ static bool is_server(void)
            ls_symbols.shutting_down != NULL;
 }
 
+static void find_missing(struct list *l, const struct ls_innodb *innodb)
+{
+    ls_symbols_each_missing(add, l);
+    if (l->text[0] == '\0') { /* else a layout is unknown merely because its symbols are */
+        add_layouts(l, innodb);
+    }
+}
+
 static void list_missing(const struct ls_innodb *innodb, char out[LS_COMPAT_TEXT_SIZE])
 {
     out[0] = '\0';
@@ -161,10 +172,7 @@ static void list_missing(const struct ls_innodb *innodb, char out[LS_COMPAT_TEXT
         struct list l = {.bit = g->bit};
         size_t used = strlen(out);
 
-        ls_symbols_each_missing(add, &l);
-        if (l.text[0] == '\0') { /* else a layout is unknown merely because its symbols are */
-            add_layouts(&l, innodb);
-        }
+        find_missing(&l, innodb);
         if (l.text[0] != '\0') {
             snprintf(out + used, LS_COMPAT_TEXT_SIZE - used, "%s%s: %s (missing: %s)",
                      used > 0 ? "; " : "", g->name, g->loss, l.text);
@@ -182,6 +190,51 @@ void ls_compat_check(struct ls_compat *c, const struct ls_innodb *innodb)
     }
 }
 
+static bool is_noted_in(const char *parent, const char *build)
+{
+    char path[PATH_MAX];
+
+    if (parent == NULL || parent[0] != '/' || build[0] == '\0') {
+        return false;
+    }
+    snprintf(path, sizeof(path), "%s/" LS_CHECKED_BUILDS_NAME "/%s", parent, build);
+    return ls_file_exists(path);
+}
+
+static bool is_checked(const struct ls_compat *c)
+{
+    return !c->untested || getenv(LS_CHECKED_BUILDS_TRIAL) != NULL ||
+           is_noted_in(LS_CHECKED_BUILDS_PARENT, c->build) ||
+           is_noted_in(getenv(LS_CHECKED_BUILDS_VARIABLE), c->build);
+}
+
+void ls_compat_choose_redo_hook(struct ls_compat *c, bool wanted)
+{
+    if (!wanted) {
+        c->no_redo_hook = ", which redo.hook=no turns off";
+    } else if (!is_checked(c)) {
+        c->no_redo_hook =
+            ", until 'lockstepctl test-server' has checked this build and the node has restarted";
+    } else {
+        ls_redo_write_permit();
+    }
+}
+
+static void list_notes(const struct ls_compat *c, const struct ls_innodb *innodb,
+                       char out[LS_COMPAT_NOTES_SIZE])
+{
+    struct list l = {.bit = LS_FOR_REDO};
+
+    find_missing(&l, innodb);
+    if (l.text[0] != '\0') {
+        snprintf(out, LS_COMPAT_NOTES_SIZE,
+                 "redo: a crash may, rarely, double or lose rows on this node, as on a plain "
+                 "server (missing: %s%s)",
+                 l.text,
+                 c->no_redo_hook != NULL && strstr(l.text, "hook") != NULL ? c->no_redo_hook : "");
+    }
+}
+
 static void warn_of_missing(const struct ls_compat *c)
 {
     if (c->missing[0] != '\0') {
@@ -194,12 +247,19 @@ static void warn_of_missing(const struct ls_compat *c)
 
 void ls_compat_recheck(struct ls_compat *c, const struct ls_innodb *innodb)
 {
-    char now[LS_COMPAT_TEXT_SIZE] = "";
+    char now[LS_COMPAT_TEXT_SIZE] = "", notes[LS_COMPAT_NOTES_SIZE] = "";
 
     if (is_server()) {
         list_missing(innodb, now);
+        list_notes(c, innodb, notes);
+    }
+    if (notes[0] != '\0') {
+        ls_info(
+            "The node runs without a workaround for a fault of MariaDB (lockstep_server_notes): %s",
+            notes);
     }
     ls_mutex_lock(&lock);
+    memcpy(c->notes, notes, sizeof(notes));
     if (strcmp(now, c->missing) != 0) {
         memcpy(c->missing, now, sizeof(now));
         warn_of_missing(c);
@@ -211,6 +271,14 @@ const char *ls_compat_missing(const struct ls_compat *c, char out[LS_COMPAT_TEXT
 {
     ls_mutex_lock(&lock);
     memcpy(out, c->missing, strlen(c->missing) + 1);
+    ls_mutex_unlock(&lock);
+    return out;
+}
+
+const char *ls_compat_notes(const struct ls_compat *c, char out[LS_COMPAT_NOTES_SIZE])
+{
+    ls_mutex_lock(&lock);
+    memcpy(out, c->notes, strlen(c->notes) + 1);
     ls_mutex_unlock(&lock);
     return out;
 }

@@ -9,10 +9,13 @@
 struct ls_innodb;
 
 #define LS_COMPAT_TEXT_SIZE 8192
+#define LS_COMPAT_NOTES_SIZE 1536
 
 /* All empty in a process that is no server. */
 struct ls_compat {
     char missing[LS_COMPAT_TEXT_SIZE]; /* "guarantee: what is lost (missing: symbols); ..." */
+    char notes[LS_COMPAT_NOTES_SIZE];  /* the same, for what a plain server does not give either */
+    const char *no_redo_hook;          /* why that hook is not permitted; NULL: it is */
     unsigned release;                  /* 101119 for 10.11.19 */
     unsigned oldest;                   /* tested release of its series; 0: there is none */
     bool untested;
@@ -24,10 +27,16 @@ void ls_compat_check(struct ls_compat *c, const struct ls_innodb *innodb);
 /* Logs one warning for all that is missing, and one message for an untested build. */
 void ls_compat_warn(const struct ls_compat *c);
 
+/* Permits the hook redo-write if it is wanted, and if Lockstep was released with tests on this
+ * build or this host's `lockstepctl test-server` has checked it. */
+void ls_compat_choose_redo_hook(struct ls_compat *c, bool wanted);
+
 /* Adds what can be verified only once the storage engines are up, and warns again if more is
  * missing. */
 void ls_compat_recheck(struct ls_compat *c, const struct ls_innodb *innodb);
 /* Copies `missing` on any thread, and returns the copy. */
 const char *ls_compat_missing(const struct ls_compat *c, char out[LS_COMPAT_TEXT_SIZE]);
+/* The same for `notes`. */
+const char *ls_compat_notes(const struct ls_compat *c, char out[LS_COMPAT_NOTES_SIZE]);
 
 #endif

@@ -594,6 +594,12 @@ static void add_fitness(struct ls_provider *p, struct text *t)
     more(t, "%s", v.busy ? "ON" : "OFF");
 }
 
+static void add_server_notes(struct ls_provider *p, struct text *t)
+{
+    begin(t, "server_notes");
+    more(t, "%s", ls_compat_notes(&p->compat, (char[LS_COMPAT_NOTES_SIZE]){0}));
+}
+
 /* They travel with the rows, which every release of the plugin shows whatever their names. */
 static void add_newest(struct ls_provider *p, const struct ls_members *all,
                        const struct ls_status_rows *rows)
@@ -607,6 +613,7 @@ static void add_newest(struct ls_provider *p, const struct ls_members *all,
     fill_newest(&t, all);
     add_commits(p, &t);
     add_fitness(p, &t);
+    add_server_notes(p, &t);
     for (size_t i = 0; i < t.out->count; i++) {
         rows->fn(rows->ctx, t.out->vars[i].name, t.out->vars[i].value);
     }

@@ -155,6 +155,9 @@ static void check_unknown_server(struct ls_doctor *d, const struct ls_ctl_node *
     {
         const char *word = json_is_string(result) ? json_string_value(result) : "";
 
+        if (strcmp(name, "redo") == 0) {
+            continue; /* without it, a node is as safe as a plain server */
+        }
         all_hold = all_hold && strcmp(word, "holds") == 0;
         if (strcmp(word, "fails") == 0) {
             ls_ctl_buf_add(&failed, " %s", name);

@@ -6,6 +6,7 @@
 #include "plugin/ctl/cluster/wait.h"
 #include "plugin/ctl/os/folder.h"
 #include "plugin/ctl/os/offspring.h"
+#include "plugin/records/checked_build.h"
 #include "wsrep/os/file.h"
 #include "wsrep/os/link.h"
 #include "wsrep/os/tree.h"
@@ -171,6 +172,7 @@ static struct ls_child_plan isolate(const struct ls_place *p, const char *const 
     ls_argv_add(a, "HOME=%s", p->dir);
     ls_argv_add(a, "TMPDIR=%s", p->dir);
     ls_argv_add(a, "MYSQL_UNIX_PORT=%s/no.sock", p->dir);
+    ls_argv_add(a, LS_CHECKED_BUILDS_TRIAL "=1");
     if (libraries != NULL) {
         ls_argv_add(a, "LD_LIBRARY_PATH=%s", libraries);
     }

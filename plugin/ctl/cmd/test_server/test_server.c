@@ -28,8 +28,9 @@ static const struct ls_ctl_option options[] = {
 
 struct run {
     struct ls_lab lab;
-    char *missing; /* lockstep_server_missing */
-    bool plugin_loads;
+    char *missing;                  /* lockstep_server_missing and lockstep_server_notes */
+    char *build;                    /* lockstep_server_build */
+    bool plugin_loads, is_released; /* the second: lockstep_server_tested */
     json_t *results;
     int counts[LS_LAB_UNTESTED + 1];
 };
@@ -70,7 +71,7 @@ static char *missing_for(const char *list, const char *name)
     static const char mark[] = "(missing: ";
     size_t size = strlen(name);
 
-    for (const char *at = list; *at != '\0'; at += strspn(at, "); ")) {
+    for (const char *at = list + strspn(list, "; "); *at != '\0'; at += strspn(at, "); ")) {
         const char *symbols = strstr(at, mark);
         bool is_it = strncmp(at, name, size) == 0 && at[size] == ':';
 
@@ -150,6 +151,30 @@ static void run_check(struct ls_lab *l, const struct ls_lab_check *c)
     }
 }
 
+/* `redo` shows that the hook works, and `durability` that InnoDB recovers from a log that was
+ * written through it. */
+static void decide_on_redo_hook(const struct run *r, const json_t *all)
+{
+    const char *redo = ls_ctl_json_get(all, "redo"),
+               *durability = ls_ctl_json_get(all, "durability");
+    struct ls_error err;
+
+    if (strcmp(redo, "fails") == 0 || strcmp(durability, "fails") == 0) {
+        if (ls_checked_build_remove(r->build, &err) != LS_OK) {
+            ls_ctl_warn("Nodes with this build still run the hook redo-write: %s. Set redo.hook=no",
+                        err.text);
+        }
+    } else if (strcmp(redo, "holds") == 0 && strcmp(durability, "holds") == 0) {
+        if (ls_checked_build_add(r->build, &err) == LS_OK) {
+            ls_ctl_say(
+                LS_CTL_PLAIN,
+                "This host's nodes with this build run the hook redo-write from their next start.");
+        } else {
+            ls_ctl_warn("Nodes with this build stay without the hook redo-write: %s", err.text);
+        }
+    }
+}
+
 /* A guarantee that this run has not tested keeps its earlier result. */
 static void remember(const struct run *r, const char *path)
 {
@@ -167,6 +192,9 @@ static void remember(const struct run *r, const char *path)
         if (strcmp(json_string_value(result), "untested") != 0) {
             json_object_set(all, json_string_value(json_object_get(one, "name")), result);
         }
+    }
+    if (!r->is_released) { /* first, because the results' directories are made private */
+        decide_on_redo_hook(r, all);
     }
     if (ls_tested_server_write(path, all, &err) != LS_OK) {
         ls_ctl_warn("Cannot keep the results for 'lockstepctl doctor': %s. Set XDG_STATE_HOME to a "
@@ -216,11 +244,14 @@ static enum ls_ctl_exit run_all(struct run *r)
         return ls_ctl_fail(l->verdict == LS_LAB_FAILS ? LS_CTL_PROBLEM : LS_CTL_FAILED,
                            "No cluster of this server starts: %s", l->why);
     }
-    r->missing = ls_ctl_format("%s", ls_lab_status(l, 1, "lockstep_server_missing"));
+    LS_AUTO char *notes = ls_ctl_format("%s", ls_lab_status(l, 1, "lockstep_server_notes"));
+    r->missing = ls_ctl_format("%s; %s", notes, ls_lab_status(l, 1, "lockstep_server_missing"));
+    r->build = ls_ctl_format("%s", ls_lab_status(l, 1, "lockstep_server_build"));
     r->plugin_loads = l->nodes[1].control->has_plugin;
     if (ls_lab_status(l, 1, "lockstep_server_tested")[0] == '\0') {
         return ls_ctl_fail(LS_CTL_FAILED, "The nodes do not show Lockstep's status variables");
     }
+    r->is_released = strcmp(ls_lab_status(l, 1, "lockstep_server_tested"), "ON") == 0;
     LS_AUTO char *record = ls_tested_server_path(l->nodes[1].control);
     for (; c->name != NULL; c++) {
         if (is_chosen(c)) {
@@ -262,6 +293,7 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     ls_place_close(&r.lab.place, keep);
     json_decref(r.results);
     free(r.missing);
+    free(r.build);
     return code;
 }
 
@@ -286,7 +318,10 @@ const struct ls_ctl_command ls_ctl_test_server_command = {
         "is freed at the end, also after Ctrl-C. Under root they run as `nobody` if that user can "
         "run the server.\n"
         "\n"
-        "The results are kept in `~/.local/state/lockstep`, where `doctor` finds them.\n"
+        "The results are kept in `~/.local/state/lockstep`, where `doctor` finds them. If "
+        "`redo` and `durability` hold with a build that Lockstep does not know, the command notes "
+        "that build in `/etc/mysql/lockstep-checked-builds`, which needs root. This host's nodes "
+        "then work around a fault in its redo log from their next start.\n"
         "\n"
         "The exit code is 0 if all guarantees hold, 1 if one fails or no cluster starts, and "
         "otherwise 3 if one could not be tested.",

@@ -178,8 +178,8 @@ static const struct hook hooks[] = {
      .replaces = "The server's import of `pwrite64`",
      .purpose = "Clears the first block of a redo log buffer once InnoDB has written it",
      .verified = "Exactly one slot of the program's read-only tables has the function's address, "
-                 "and the series is from 10.11 to 11.8",
-     .without = "A crash recovery can apply old redo records again",
+                 "the series is from 10.11 to 11.8, and the build has been checked",
+     .without = "A crash recovery can apply old redo records again, as on a plain server",
      .check = "redo"},
 };
 #define HOOKS (sizeof(hooks) / sizeof(hooks[0]))

@@ -10,6 +10,8 @@
 
 #define HEADER_SIZE 12288 /* of the file */
 
+static bool is_permitted;
+
 /* File and block size are checked at each write, because InnoDB reopens and replaces the log. The
  * blocks may then grow, and a table may get its descriptor or its inode. */
 static ptrdiff_t write_and_clear(int fd, void *buffer, size_t size, int64_t offset)
@@ -24,12 +26,17 @@ static ptrdiff_t write_and_clear(int fd, void *buffer, size_t size, int64_t offs
     return written;
 }
 
+void ls_redo_write_permit(void)
+{
+    is_permitted = true;
+}
+
 bool ls_hook_redo_write(void)
 {
     const struct ls_protected imports = ls_protection_of_program();
     void *slot = ls_slot_find(imports.start, imports.size, (ls_slot_function *)ls_imported_pwrite);
 
-    if (ls_innodb_redo_block() == 0 ||
+    if (!is_permitted || ls_innodb_redo_block() == 0 ||
         !ls_slot_replace(slot, (ls_slot_function *)write_and_clear)) {
         return false;
     }

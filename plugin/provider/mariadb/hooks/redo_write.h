@@ -15,6 +15,10 @@
 
 #include <stdbool.h>
 
+/* The hook writes into InnoDB's memory, so it stays out unless this is called before hooks.c
+ * installs it. */
+void ls_redo_write_permit(void);
+
 /* For hooks.c. */
 bool ls_hook_redo_write(void);
 
