@@ -13,8 +13,7 @@ static bool may_have_children(const struct ls_table_traits *t)
     return is_unknown(t) || t->links.from_children != LS_LINK_NONE;
 }
 
-/* It then searches for children, and no key names the ones that it does not find. */
-static bool removes_parent(const struct ls_table_traits *t, const struct ls_table_write *w)
+bool ls_write_removes_parent(const struct ls_table_traits *t, const struct ls_table_write *w)
 {
     return may_have_children(t) &&
            (w->deletes || w->changes_referenced || (w->updates && is_unknown(t)));
@@ -32,35 +31,15 @@ static bool is_ordered_by_keys(const struct ls_table_traits *t, const struct ls_
 {
     const bool only_inserts = !w->updates && !w->deletes;
 
-    return ls_table_is_plain(t) && is_checked(t, w) && !removes_parent(t, w) &&
+    return ls_table_is_plain(t) && is_checked(t, w) && !ls_write_removes_parent(t, w) &&
            (only_inserts || ls_table_has(t, LS_TRAIT_PRIMARY_KEY));
 }
 
 /* A child that is checked against a unique key meets the lock of a parent that is being removed. */
-static uint64_t fills_of(const struct ls_write_facts *f, const struct ls_table_traits *t,
-                         const struct ls_table_write *w)
+bool ls_write_fills(enum ls_link_kind kind, const struct ls_table_write *w)
 {
-    if (!w->inserts && !w->updates) {
-        return 0;
-    }
-    if (is_unknown(t)) {
-        return LS_SET_ALL;
-    }
-    if (f->is_flagged && w->changes_referenced) { /* ON UPDATE CASCADE checks no row of its own */
-        return f->written | t->links.parents;
-    }
-    return w->skips_foreign_key_checks ? t->links.parents : t->links.parents_of_many;
-}
-
-static uint64_t reliance_of(const struct ls_write_facts *f, const struct ls_table_traits *t,
-                            const struct ls_table_write *w)
-{
-    if (removes_parent(t, w)) {
-        return is_unknown(t) ? LS_SET_ALL
-                             : ls_set_of_table(t->name) | (f->is_flagged ? f->written : 0);
-    }
-    const bool is_checked_by_server = ls_table_has(t, LS_TRAIT_PERIOD | LS_TRAIT_HASH_KEY);
-    return is_checked_by_server && (w->inserts || w->updates) ? ls_set_of_table(t->name) : 0;
+    return (w->inserts || w->updates) && kind != LS_LINK_NONE &&
+           (kind == LS_LINK_TO_MANY || w->skips_foreign_key_checks);
 }
 
 struct ls_order ls_order_begin(const struct ls_write_facts *facts)
@@ -68,15 +47,13 @@ struct ls_order ls_order_begin(const struct ls_write_facts *facts)
     return (struct ls_order){.alone = facts->is_flagged || facts->has_secondary_reference};
 }
 
-void ls_order_add(struct ls_order *order, const struct ls_write_facts *facts,
-                  const struct ls_table_traits *table, const struct ls_table_write *write)
+void ls_order_add(struct ls_order *order, const struct ls_table_traits *table,
+                  const struct ls_table_write *write)
 {
     LS_ASSERT(write->inserts || write->updates || write->deletes);
     LS_ASSERT(write->updates || !write->changes_referenced);
     order->alone |= !is_ordered_by_keys(table, write);
-    order->removes |= removes_parent(table, write);
-    order->fills |= fills_of(facts, table, write);
-    order->relies_on |= reliance_of(facts, table, write);
+    order->removes |= ls_write_removes_parent(table, write);
     /* Whatever the keys miss must happen in the same order on all nodes. */
-    LS_ASSERT(order->alone || (!order->removes && order->fills == 0 && order->relies_on == 0));
+    LS_ASSERT(order->alone || (!order->removes && !ls_write_fills(table->links.to_parents, write)));
 }

@@ -18,21 +18,22 @@ struct ls_write_facts {
      */
     bool is_flagged;
     bool has_secondary_reference; /* a key has shown that, whatever the traits say */
-    uint64_t written; /* the set of tables for which the server has passed a written row's key */
 };
 
 struct ls_order {
     bool alone;   /* it is applied after all earlier write-sets, and before all later ones */
     bool removes; /* it takes a value from a parent, so a cascade may run when it is applied */
-    /* Sets of tables, for fills.h. It relies on the absence of rows without holding a lock there,
-     * because it has removed a parent or has a period; it adds rows that such a write-set of
-     * another session may not have met. */
-    uint64_t relies_on, fills;
 };
+
+/* It then searches for children, and no key names the ones that it does not find. */
+bool ls_write_removes_parent(const struct ls_table_traits *t, const struct ls_table_write *w);
+/* Whether it may add a child by such a foreign key, and miss the lock of a parent that another
+ * transaction is removing (fills.h). */
+bool ls_write_fills(enum ls_link_kind kind, const struct ls_table_write *w);
 
 /* Start with this, and add each table that has row events. */
 struct ls_order ls_order_begin(const struct ls_write_facts *facts);
-void ls_order_add(struct ls_order *order, const struct ls_write_facts *facts,
-                  const struct ls_table_traits *table, const struct ls_table_write *write);
+void ls_order_add(struct ls_order *order, const struct ls_table_traits *table,
+                  const struct ls_table_write *write);
 
 #endif

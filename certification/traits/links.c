@@ -100,12 +100,9 @@ struct ls_fk_link ls_fk_link_of(const struct ls_link_parent *parent,
     return link;
 }
 
-void ls_links_add_parent(struct ls_table_links *links, const struct ls_fk_link *link,
-                         uint64_t parent_name)
+void ls_links_add_parent(struct ls_table_links *links, const struct ls_fk_link *link)
 {
     links->to_parents = link->kind > links->to_parents ? link->kind : links->to_parents;
-    links->parents |= ls_set_of_table(parent_name);
-    links->parents_of_many |= link->kind == LS_LINK_TO_MANY ? ls_set_of_table(parent_name) : 0;
 }
 
 void ls_links_add_child(struct ls_table_links *links, const struct ls_fk_link *link)

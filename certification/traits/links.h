@@ -14,17 +14,12 @@ enum ls_link_kind {
 };
 
 /* Sets of columns and of indexes have a bit for each, from 0. The last bit stands for all further
- * ones. A set of tables has the bit of each one's hashed name, so it can seem to have others. */
+ * ones. */
 #define LS_SET_ALL UINT64_MAX
 
 static inline uint64_t ls_set_of_number(size_t number)
 {
     return UINT64_C(1) << (number < 63 ? number : 63);
-}
-
-static inline uint64_t ls_set_of_table(uint64_t name)
-{
-    return UINT64_C(1) << name % 64;
 }
 
 struct ls_fk_link {
@@ -40,7 +35,6 @@ struct ls_fk_link {
 struct ls_table_links {
     bool known;
     enum ls_link_kind to_parents, from_children; /* the highest kind of each direction */
-    uint64_t parents, parents_of_many;           /* sets of tables; those of LS_LINK_TO_MANY */
     uint64_t columns, indexes, exact;            /* the sum of its children's links */
     uint32_t reached; /* enum ls_trait: the sum of all tables that its cascades can reach */
 };
@@ -63,8 +57,7 @@ struct ls_link_columns ls_link_columns_of(const struct ls_index *index);
 struct ls_fk_link ls_fk_link_of(const struct ls_link_parent *parent,
                                 const struct ls_link_columns *referenced);
 
-void ls_links_add_parent(struct ls_table_links *links, const struct ls_fk_link *link,
-                         uint64_t parent_name);
+void ls_links_add_parent(struct ls_table_links *links, const struct ls_fk_link *link);
 void ls_links_add_child(struct ls_table_links *links, const struct ls_fk_link *link);
 
 /* Whether a reference to the table's secondary index of this number can only be the key of its own

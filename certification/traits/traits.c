@@ -8,7 +8,7 @@
 #define LATIN1_GERMAN2_CI 31 /* its letters can have more weights than a key has space for */
 
 /* FLOAT and DOUBLE are missing because of negative zero. */
-static bool is_exact(const struct ls_index_part *part)
+bool ls_index_part_is_exact(const struct ls_index_part *part)
 {
     switch (part->type) {
     case LS_TYPE_TINY:
@@ -45,7 +45,9 @@ uint32_t ls_traits_of_index(const struct ls_index *index)
     for (size_t i = 0; i < index->part_count; i++) {
         const struct ls_index_part *part = &index->parts[i];
 
-        traits |= index->unique && (part->generated || !is_exact(part)) ? LS_TRAIT_INEXACT_KEY : 0;
+        traits |= index->unique && (part->generated || !ls_index_part_is_exact(part))
+                      ? LS_TRAIT_INEXACT_KEY
+                      : 0;
         traits |= part->is_virtual ? LS_TRAIT_VIRTUAL_INDEX : 0;
     }
     return traits;

@@ -35,6 +35,8 @@ static inline bool ls_table_has(const struct ls_table_traits *t, uint32_t any_of
     return (t->has & any_of) != 0;
 }
 
+/* Whether equal values of this column are known to have equal keys. */
+bool ls_index_part_is_exact(const struct ls_index_part *part);
 /* The traits that a table has because of this index's columns. */
 uint32_t ls_traits_of_index(const struct ls_index *index);
 

@@ -3,6 +3,7 @@
 #define LS_BINLOG_ROW_CHANGES_H
 
 #include "plugin/binlog/events.h"
+#include "wsrep/base/hash.h"
 
 /* For an UPDATE event and its table map. `columns` has a bit for each, and its last one stands for
  * all further ones. True also if the rows cannot be read, or lack the old value. */
@@ -13,5 +14,21 @@ bool ls_update_may_change_column(const struct ls_binlog_event *map,
                                  const struct ls_binlog_event *update, uint32_t column);
 /* Whether the new rows of an UPDATE event come without some of their columns. */
 bool ls_update_lacks_columns(const struct ls_binlog_event *update);
+
+#define LS_COLUMN_VALUES_MAX 32
+
+struct ls_column_values {
+    const uint16_t *columns; /* from 0 */
+    size_t count;
+    bool of_new_rows; /* else of the old ones */
+    /* cells: one for each column; NULL: the event does not say, or count is 0. */
+    void (*fn)(void *ctx, const struct ls_piece *cells);
+    void *ctx;
+};
+
+/* Calls fn for each row of the event, but not if one of these values is NULL, nor for a new row in
+ * which an update has left them all as they were. */
+void ls_row_values_each(const struct ls_binlog_event *map, const struct ls_binlog_event *event,
+                        const struct ls_column_values *wanted);
 
 #endif

@@ -1,10 +1,12 @@
 """Faults inside the server that Galera shares. Each has its input in known/, and is counted apart."""
+import re
 from collections import Counter
 
 from . import catalog
 
 OLD_BLOBS = "known: noblob_history"
 IGNORED_DUPLICATE = "known: ignored_duplicate"
+UPSERT = re.compile("^INSERT IGNORE|^REPLACE|ON DUPLICATE KEY")
 PARTIAL_IMAGE = "refused: an update with a partial row image"
 
 
@@ -19,14 +21,14 @@ def without_old_blobs(tables, history):
                    for name, values in history.elements())
 
 
-def keeps_ignored_duplicate(clients, tables, rows):
-    """Under READ COMMITTED, INSERT IGNORE writes a duplicate of a hash or a period first. If a child refers to its
-    values, the server cannot delete it again, and does not log it. `rows` are those that some nodes lack."""
-    ignored = " ".join(sql for client in clients for sql in client.transaction.statements
-                       if not client.error and client.transaction.settings.get("tx_isolation") == "'READ-COMMITTED'"
-                       and sql.startswith("INSERT IGNORE"))
-    return all(f"INTO {name} " in ignored and catalog.references_to(tables, name)
-               and any(key.is_hash or key.has_period for key in tables[name].keys) for name, _ in rows)
+def keeps_ignored_duplicate(clients, tables):
+    """Under READ COMMITTED, the server writes a duplicate of a hash or a period first, and then deletes it again. If a
+    child refers to its values, that fails or cascades. It logs neither."""
+    fragile = [name for name, table in tables.items()
+               if catalog.references_to(tables, name) and any(key.is_hash or key.has_period for key in table.keys)]
+    return any(f"INTO {name} " in sql and UPSERT.search(sql)
+               for client in clients for sql in client.transaction.statements for name in fragile
+               if not client.error and client.transaction.settings.get("tx_isolation") == "'READ-COMMITTED'")
 
 
 def has_virtual_index(table):

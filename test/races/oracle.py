@@ -61,7 +61,7 @@ class Verdict:
 
     def differences(self):
         rows, details = differing(self.rows)
-        if rows and known.keeps_ignored_duplicate(self.run.clients, self.stage.tables, rows):
+        if rows and known.keeps_ignored_duplicate(self.run.clients, self.stage.tables):
             self.notes.append(known.IGNORED_DUPLICATE)
             self.is_known = True
         elif rows:

@@ -47,11 +47,13 @@ class Draft:
         kinds = {key.split()[0] for key in self.keys}
         return "PRIMARY" in kinds or "KEY" not in kinds
 
-    def safe_actions(self, actions):
-        """A cascade that updates a row can corrupt an index on a virtual column, also on a single server."""
-        if "UNIQUE (w) USING HASH" in self.keys or "VIRTUAL" in self.suffixes.get("g", ""):
-            return " ON DELETE CASCADE" * ("ON DELETE" in actions)
-        return actions
+    def avoid_updating_cascades(self):
+        """A cascade that updates a row can corrupt an index on a virtual column, also on a single server.
+
+        In a versioned table, a deletion is such an update."""
+        if "w" in self.types or "VIRTUAL" in self.suffixes.get("g", ""):
+            for key in self.foreign_keys + self.postponed:
+                key.actions = " ON DELETE CASCADE" * ("ON DELETE" in key.actions and "VERSIONING" not in self.options)
 
     def sql(self):
         lines = [f"{column} {type}{self.suffixes[column]}" for column, type in self.types.items()]
@@ -90,6 +92,7 @@ class Schema:
             draft.add("body", "TEXT")
         if self.has("versioning", 0.9 if len(draft.foreign_keys) > 1 else 0.5) and draft.can_be_versioned():
             draft.options = " WITH SYSTEM VERSIONING" + draft.options
+        draft.avoid_updating_cascades()
         return draft
 
     def partition(self, draft):
@@ -193,7 +196,7 @@ class Schema:
         if can_be_null and draft.foreign_keys and self.random.random() < 0.5:
             actions = draft.foreign_keys[-1].actions
         name = f"{draft.name.rpartition('.')[2]}_f{len(draft.foreign_keys) + len(draft.postponed)}"
-        key = ForeignKey(name, draft.name, columns, parent.name, target, draft.safe_actions(actions))
+        key = ForeignKey(name, draft.name, columns, parent.name, target, actions)
         (draft.postponed if self.has("ddl", 0.3) else draft.foreign_keys).append(key)
 
     def triggers(self):

@@ -210,7 +210,7 @@ class Writer:
         if not table.period:
             return None
         clause = " FOR PORTION OF p FROM '{}' TO '{}'".format(*self.period(table).values())
-        if self.random.random() < 0.5:
+        if self.random.random() < 0.5 and not table.is_versioned:
             return [f"DELETE FROM {table.name}{clause} {where(table, row)}"]
         return self.set(table, {}, where(table, row), clause)
 

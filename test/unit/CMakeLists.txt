@@ -106,6 +106,7 @@ ls_test(test_queue SOURCES provider/test_queue.c LINK ls_provider PkgConfig::CMO
 ls_test(test_overflow SOURCES provider/test_overflow.c log/fixture.c LINK ls_provider PkgConfig::CMOCKA -Wl,--wrap=ls_file_write_at -Wl,--wrap=ls_file_read_at)
 ls_test(test_cert_order SOURCES certification/test_cert_order.c LINK ls_order PkgConfig::CMOCKA)
 ls_test(test_cert_repeat SOURCES certification/test_cert_repeat.c LINK ls_order PkgConfig::CMOCKA)
+ls_test(test_cert_fills SOURCES certification/test_cert_fills.c LINK ls_order PkgConfig::CMOCKA)
 ls_test(test_cert_links SOURCES certification/test_cert_links.c LINK ls_keys PkgConfig::CMOCKA)
 ls_test(test_blanks SOURCES certification/test_blanks.c LINK ls_keys PkgConfig::CMOCKA)
 ls_test(test_key_shape SOURCES certification/test_key_shape.c LINK ls_keys PkgConfig::CMOCKA)

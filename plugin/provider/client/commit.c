@@ -189,6 +189,7 @@ static wsrep_status_t certify_decided(struct ls_provider *p, struct ls_trx *trx,
         ls_submit_fill_meta(p, trx, trx->id, meta);
         return WSREP_OK;
     case LS_TRX_MUST_REPLAY:
+        trx->yielded = ls_locked_yield_to_replay();
         ls_submit_fill_meta(p, trx, trx->id, meta);
         return WSREP_BF_ABORT;
     case LS_TRX_FAILED:
@@ -233,8 +234,8 @@ static wsrep_status_t certify(struct ls_provider *p, struct ls_trx *trx, wsrep_c
     }
     if (trx->append_rc == LS_OK) {
         trx->append_rc = ls_ordering_decide(p, trx, &flags);
-        if (trx->append_rc == LS_E_INTERRUPTED) {
-            return WSREP_CONN_FAIL;
+        if (trx->append_rc == LS_E_INTERRUPTED || trx->append_rc == LS_E_BUSY) {
+            return trx->append_rc == LS_E_BUSY ? WSREP_TRX_FAIL : WSREP_CONN_FAIL;
         }
     }
     if (!fragment && trx->append_rc == LS_OK) {

@@ -21,3 +21,17 @@ void ls_locked_yield(int64_t waiter, const char *fate)
             (long long)waiter, ls_server_connection_id(), fate);
     ls_server_close_connection();
 }
+
+void *ls_locked_yield_to_replay(void)
+{
+    if (!ls_server_holds_table_locks() || !ls_server_can_close_connection()) {
+        return NULL;
+    }
+    ls_warn(
+        "Connection %lu holds LOCK TABLES, and its statement must be replayed after a concurrent "
+        "write. Closing the connection with error 1927. The statement commits on all nodes or "
+        "on none, so check its rows before you repeat it",
+        ls_server_connection_id());
+    ls_server_close_connection();
+    return ls_server_connection();
+}

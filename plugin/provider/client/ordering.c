@@ -2,9 +2,11 @@
 #include "plugin/provider/client/ordering.h"
 
 #include "plugin/provider/client/cascade_times.h"
+#include "plugin/provider/client/fill_values.h"
 #include "plugin/provider/mariadb/server/partial_rows.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/table_traits.h"
+#include "plugin/provider/node/fills.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/order/trx.h"
 
@@ -15,14 +17,17 @@
 #include "plugin/binlog/table_writes.h"
 #include "wsrep/base/logger.h"
 
+#include <stdlib.h>
+
 struct walk {
     unsigned server_version;
     bool corrupts;
-    struct ls_write_facts facts;
     struct ls_order order;
     const uint8_t *map; /* the last one, whose table has `traits` */
     struct ls_table_traits traits;
     bool needs_sync;
+    bool changes_referenced;
+    struct ls_fill_set *removed, filled;
 };
 
 static void add_event(void *ctx, const struct ls_row_event *e)
@@ -43,16 +48,24 @@ static void add_event(void *ctx, const struct ls_row_event *e)
                                              ls_update_may_change(&e->map, &e->event, referenced),
                                          .skips_foreign_key_checks = e->skips_foreign_key_checks,
                                          .skips_unique_checks = e->skips_unique_checks};
-    ls_order_add(&w->order, &w->facts, &w->traits, &write);
+    ls_order_add(&w->order, &w->traits, &write);
+    ls_fill_values_of_event(&w->traits, e, &write, w->removed, &w->filled);
+    w->changes_referenced |= write.changes_referenced;
     w->needs_sync |= !ls_write_is_repeatable(&w->traits, &write);
 }
 
-static enum ls_rc add_fills(struct ls_ws_builder *b, uint64_t tables)
+static enum ls_rc add_fills(struct ls_ws_builder *b, struct ls_fill_set *filled)
 {
-    uint8_t note[LS_FILLS_NOTE_SIZE];
+    size_t size;
 
-    ls_fills_note_write(tables, note);
-    return ls_ws_add_data(b, note, sizeof(note), false);
+    if (filled->count == 0) {
+        return LS_OK;
+    }
+    ls_fill_set_finish(filled, LS_FILLS_SENT_MAX);
+    void *bytes = ls_fill_set_encode(filled, &size);
+    const enum ls_rc rc = ls_ws_add_data(b, bytes, size, false);
+    free(bytes);
+    return rc;
 }
 
 /* The server turns each failure of a fragment into a deadlock error. */
@@ -66,25 +79,37 @@ static enum ls_rc refuse(uint32_t flags)
     return LS_E_INTERRUPTED;
 }
 
+static enum ls_rc complete(struct ls_provider *p, struct ls_trx *trx, struct walk *w)
+{
+    ls_fill_set_finish(w->removed, SIZE_MAX);
+    if (ls_node_fills_missed(p, trx)) {
+        atomic_fetch_add(&p->counters.local_cert_failures, 1);
+        return LS_E_BUSY;
+    }
+    const enum ls_rc rc = w->order.removes ? ls_cascade_times_add(trx) : LS_OK;
+    return rc == LS_OK ? add_fills(trx->builder, &w->filled) : rc;
+}
+
 enum ls_rc ls_ordering_decide(struct ls_provider *p, struct ls_trx *trx, uint32_t *flags)
 {
     if (!ls_server_has_tables()) {
         return LS_OK;
     }
+    const struct ls_write_facts facts = {.is_flagged = (*flags & LS_WS_PA_UNSAFE) != 0,
+                                         .has_secondary_reference =
+                                             trx->rows.has_secondary_reference};
     struct walk w = {.server_version = p->innodb.server_version,
-                     .facts = {.is_flagged = (*flags & LS_WS_PA_UNSAFE) != 0,
-                               .has_secondary_reference = trx->rows.has_secondary_reference,
-                               .written = trx->rows.written}};
-    w.order = ls_order_begin(&w.facts);
+                     .order = ls_order_begin(&facts),
+                     .removed = &trx->rows.removed};
     const bool only_rows = ls_table_writes_each(ls_ws_ordered_data(trx->builder), add_event, &w);
 
-    ls_server_explain_failure(NULL); /* a BF abort may have overtaken the last refusal */
-    if (w.corrupts) {
-        return refuse(*flags);
+    if (facts.is_flagged && w.order.removes) {
+        ls_fill_values_of_cascades(&trx->rows, w.removed, w.changes_referenced ? &w.filled : NULL);
     }
     *flags |= w.order.alone || !only_rows ? LS_WS_PA_UNSAFE : 0;
-    trx->rows.relies_on = w.order.relies_on;
     trx->needs_sync |= w.needs_sync || !only_rows;
-    const enum ls_rc rc = w.order.removes ? ls_cascade_times_add(trx) : LS_OK;
-    return rc == LS_OK && w.order.fills != 0 ? add_fills(trx->builder, w.order.fills) : rc;
+    ls_server_explain_failure(NULL); /* a BF abort may have overtaken the last refusal */
+    const enum ls_rc rc = w.corrupts ? refuse(*flags) : complete(p, trx, &w);
+    ls_fill_set_free(&w.filled);
+    return rc;
 }

@@ -61,11 +61,15 @@ static bool is_versioned_by_time(const struct ls_table_traits *traits)
 
 /* Before a statement that updates or deletes, the server passes the names of the table's children.
  * It may find no row to cascade to here, and one when it is replayed. */
-static void note_table(struct ls_trx *trx, const struct ls_piece parts[PARTS])
+static void note_table(struct ls_provider *p, struct ls_trx *trx,
+                       const struct ls_piece parts[PARTS])
 {
     struct ls_table_traits traits;
     struct ls_key_shape shape;
 
+    if (trx->stored_seqno == 0 && trx->rows.table_count == 0) { /* it has removed nothing yet */
+        trx->stored_seqno = ls_monitor_position(&p->apply_order);
+    }
     if (ls_table_traits_get_index(parts[SCHEMA], parts[TABLE], 0, &traits, &shape) &&
         is_versioned_by_time(&traits)) {
         ls_cascade_times_note(trx);
@@ -74,7 +78,7 @@ static void note_table(struct ls_trx *trx, const struct ls_piece parts[PARTS])
 
 static void note_write(struct ls_trx *trx, const struct ls_table_traits *traits)
 {
-    trx->rows.written |= ls_set_of_table(traits->name);
+    ls_trx_rows_add_table(&trx->rows, traits->name);
     trx->rows.has_hashed |= ls_table_has(traits, LS_TRAIT_HASH_KEY);
     if (is_versioned_by_time(traits)) {
         ls_cascade_times_note(trx);
@@ -89,7 +93,6 @@ static enum ls_rc add_row(struct ls_provider *p, struct ls_trx *trx, struct ls_r
     if (!ls_table_traits_get_index(key->parts[SCHEMA], key->parts[TABLE], index_number, &traits,
                                    &key->shape)) {
         log_unread(p, key->parts);
-        trx->rows.written = LS_SET_ALL;
         return ls_row_key_claim_table(trx->builder, key);
     }
     if (key->type >= LS_KEY_UPDATE) {
@@ -119,7 +122,7 @@ enum ls_rc ls_row_keys_add(struct ls_provider *p, struct ls_trx *trx, const wsre
         return add_row(p, trx, &row);
     }
     if (count == ROW) {
-        note_table(trx, row.parts);
+        note_table(p, trx, row.parts);
     }
     return ls_submit_add_keys(trx->builder, key, 1, type);
 }
@@ -160,18 +163,15 @@ static void add_hash(void *ctx, const struct ls_piece table[2], size_t key, cons
 {
     struct hashes *h = ctx;
     uint8_t numbers[LS_INDEXES_MAX], row[1 + LS_ROW_HASH_SIZE];
-    struct ls_piece parts[PARTS] = {table[SCHEMA], table[TABLE], {row, 0}};
+    struct ls_piece parts[PARTS] = {table[SCHEMA], table[TABLE], {row, sizeof(row)}};
     const size_t position = ls_ws_key_count(h->trx->builder);
 
-    if (hash != NULL && find_hashed(table, numbers, key + 1) > key) {
-        row[0] = numbers[key];
-        memcpy(row + 1, hash, LS_ROW_HASH_SIZE);
-        parts[ROW].len = sizeof(row);
+    if (h->rc != LS_OK || find_hashed(table, numbers, key + 1) <= key) {
+        return;
     }
-    if (h->rc == LS_OK) {
-        h->rc = ls_ws_add_key(h->trx->builder, parts, parts[ROW].len > 0 ? PARTS : ROW,
-                              LS_KEY_EXCLUSIVE);
-    }
+    row[0] = numbers[key];
+    memcpy(row + 1, hash, LS_ROW_HASH_SIZE);
+    h->rc = ls_ws_add_key(h->trx->builder, parts, PARTS, LS_KEY_EXCLUSIVE);
     if (ls_ws_key_count(h->trx->builder) > position) {
         ls_key_names_add(&h->trx->key_names, position,
                          &(struct ls_key_name){parts[SCHEMA], parts[TABLE], parts[ROW]});

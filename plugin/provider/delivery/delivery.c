@@ -204,7 +204,7 @@ struct certified {
     struct ls_cert_result result;
     struct ls_ws_header header;
     uint64_t passed_keys;
-    uint64_t fills;
+    bool may_have_missed; /* it is a local one (node/fills.h) */
 };
 
 /* Certifies a write-set, and does all else that needs its payload. */
@@ -242,7 +242,8 @@ static struct certified read_writeset(struct ls_provider *p, const struct ls_str
         ls_builds_deliver_writeset(p, e->seqno, &view);
     }
     if ((ws.header.flags & (LS_WS_ISOLATION | LS_WS_CHANGE)) == 0) {
-        ws.fills = ls_fills_note_read(view.unordered, view.unordered_size);
+        ws.may_have_missed = ev->own != NULL && ls_node_fills_missed(p, ev->own->user);
+        ls_node_fills_add(p, e->seqno, &view);
     }
     return ws;
 }
@@ -255,11 +256,9 @@ static enum ls_verdict deliver_writeset(struct ls_provider *p, struct ls_stream_
     atomic_store(&p->delivered_seqno, e->seqno);
     atomic_store(&p->delivered_writeset, e->seqno);
     struct ls_trx *own = waiting_for(p, ev, &ws.header);
-    const bool may_have_missed =
-        ws.result.pass && ls_node_fills_deliver(p, e->seqno, ws.fills, own);
     if (own != NULL) {
         own->early = ev->early;
-        decide_own(p, own, e, &ws.result, may_have_missed);
+        decide_own(p, own, e, &ws.result, ws.may_have_missed);
     } else if (e->seqno > p->delivery->unneeded_upto) {
         atomic_fetch_add_explicit(&p->counters.received_keys, ws.passed_keys, memory_order_relaxed);
         queue_foreign(p, ev, ws.header.flags, &ws.result);

@@ -1,26 +1,35 @@
-/* Takes no lock for the usual write-set, which neither fills a table nor relies on one. */
+/* Takes no lock for the usual write-set, which neither fills a gap nor removes a parent. */
 #include "plugin/provider/node/fills.h"
 
 #include "plugin/provider/mariadb/server/victim.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/order/trx.h"
 
-bool ls_node_fills_deliver(struct ls_provider *p, int64_t seqno, uint64_t fills,
-                           const struct ls_trx *own)
+bool ls_node_fills_missed(struct ls_provider *p, const struct ls_trx *trx)
 {
     struct ls_node_fills *f = &p->fills;
-    const uint64_t relies_on = own != NULL ? own->rows.relies_on : 0;
 
-    if (fills == 0 && relies_on == 0) {
+    if (trx->rows.removed.count == 0) {
         return false;
     }
     ls_mutex_lock(&f->lock);
     const bool missed =
-        relies_on != 0 && ls_fills_may_be_missed(&f->tables, relies_on, own->id, own->stored_seqno);
-    ls_fills_add(&f->tables, fills, seqno);
-    atomic_store(&f->has_unapplied, f->tables.unapplied != 0);
+        ls_fills_may_be_missed(&f->recent, &trx->rows.removed, trx->id, trx->stored_seqno);
     ls_mutex_unlock(&f->lock);
     return missed;
+}
+
+void ls_node_fills_add(struct ls_provider *p, int64_t seqno, const struct ls_ws_view *view)
+{
+    const struct ls_piece unordered = {view->unordered, view->unordered_size};
+    struct ls_node_fills *f = &p->fills;
+
+    if (ls_fills_are_in(unordered)) {
+        ls_mutex_lock(&f->lock);
+        ls_fills_add(&f->recent, unordered, seqno);
+        atomic_store(&f->has_unapplied, true);
+        ls_mutex_unlock(&f->lock);
+    }
 }
 
 void ls_node_fills_applied(struct ls_provider *p)
@@ -32,7 +41,7 @@ void ls_node_fills_applied(struct ls_provider *p)
     }
     ls_mutex_lock(&f->lock);
     const int64_t position = ls_monitor_position(&p->apply_order);
-    ls_fills_applied(&f->tables, position, ls_victim_next_transaction_id());
-    atomic_store(&f->has_unapplied, f->tables.unapplied != 0);
+    atomic_store(&f->has_unapplied,
+                 ls_fills_applied(&f->recent, position, ls_victim_next_transaction_id()));
     ls_mutex_unlock(&f->lock);
 }

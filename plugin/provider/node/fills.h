@@ -8,10 +8,11 @@
 struct ls_provider;
 struct ls_trx;
 
-/* [D] For a write-set that has passed certification; `own` waits for it, or is NULL. Returns
- * whether that transaction may have missed a row, and so must not commit as it has run. */
-bool ls_node_fills_deliver(struct ls_provider *p, int64_t seqno, uint64_t fills,
-                           const struct ls_trx *own);
+/* Whether a removal of this local transaction may have missed a child, so that it must not commit
+ * as it has run. Ask before its own write-set is added. */
+bool ls_node_fills_missed(struct ls_provider *p, const struct ls_trx *trx);
+/* [D] For a transaction's write-set that has passed certification. */
+void ls_node_fills_add(struct ls_provider *p, int64_t seqno, const struct ls_ws_view *view);
 /* After the applied position has moved. */
 void ls_node_fills_applied(struct ls_provider *p);
 

@@ -283,7 +283,7 @@ struct ls_open_change {
 /* See fills.h. Its lock is taken inside no other. */
 struct ls_node_fills {
     ls_mutex lock;
-    struct ls_fills tables;
+    struct ls_fills recent;
     atomic_bool has_unapplied;
 };
 

@@ -136,11 +136,43 @@ void ls_trx_table_init(struct ls_trx_table *t)
     }
 }
 
+bool ls_trx_rows_have_table(const struct ls_trx_rows *rows, uint64_t name)
+{
+    for (size_t i = rows->table_count; i-- > 0;) {
+        if (rows->tables[i] == name) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void ls_trx_rows_add_table(struct ls_trx_rows *rows, uint64_t name)
+{
+    const size_t step = 16;
+
+    if (ls_trx_rows_have_table(rows, name)) {
+        return;
+    }
+    if (rows->table_count % step == 0) {
+        rows->tables = realloc(rows->tables, (rows->table_count + step) * sizeof(name));
+        LS_ASSERT(rows->tables != NULL);
+    }
+    rows->tables[rows->table_count++] = name;
+}
+
+static void forget_rows(struct ls_trx_rows *rows)
+{
+    free(rows->tables);
+    free(rows->times);
+    ls_fill_set_free(&rows->removed);
+    *rows = (struct ls_trx_rows){0};
+}
+
 static void trx_free(struct ls_trx *trx)
 {
     ls_ws_builder_destroy(trx->builder);
     ls_key_names_free(&trx->key_names);
-    free(trx->rows.times);
+    forget_rows(&trx->rows);
     ls_cond_destroy(&trx->cond);
     ls_mutex_destroy(&trx->lock);
     free(trx);
@@ -253,8 +285,7 @@ void ls_trx_next_fragment(struct ls_trx *trx)
     trx->stored_seqno = trx->seqno;
     ls_ws_builder_reset(trx->builder);
     ls_key_names_reset(&trx->key_names);
-    free(trx->rows.times);
-    trx->rows = (struct ls_trx_rows){0};
+    forget_rows(&trx->rows);
     forget_writeset(trx);
 }
 

@@ -37,6 +37,7 @@
 
 #include "plugin/provider/order/key_names.h"
 
+#include "certification/order/fills.h"
 #include "gcomm/engine/engine.h"
 #include "plugin/binlog/statement_time.h"
 #include "wsrep/base/uuid.h"
@@ -75,12 +76,17 @@ enum ls_handle_kind {
 
 /* What the keys of the current write-set have shown about its rows (client/row_keys.h). */
 struct ls_trx_rows {
-    uint64_t written, relies_on; /* sets of tables (certification/order/order.h) */
+    uint64_t *tables; /* the names of those with a written row, also by a cascade */
+    size_t table_count;
+    struct ls_fill_set removed; /* owned by client/ordering.c */
     bool has_secondary_reference;
     bool has_hashed;
     struct ls_statement_time *times; /* owned by client/cascade_times.c */
     size_t time_count, time_capacity;
 };
+
+bool ls_trx_rows_have_table(const struct ls_trx_rows *rows, uint64_t name);
+void ls_trx_rows_add_table(struct ls_trx_rows *rows, uint64_t name);
 
 struct ls_trx {
     enum ls_handle_kind kind;
@@ -123,7 +129,7 @@ struct ls_trx {
     struct ls_submission sub;
     int64_t seqno; /* LS_SEQNO_UNDEFINED until ordered */
     int64_t depends_on;
-    int64_t stored_seqno; /* of its last stored fragment; 0: none */
+    int64_t stored_seqno; /* this node had committed all up to it before the present rows */
     int64_t stream_seen;  /* last_seen of its first fragment */
     uint64_t index;       /* of its entry in the log */
     void *yielded;  /* its connection, if that was closed for its LOCK TABLES (client/locked.h) */

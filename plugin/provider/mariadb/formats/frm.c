@@ -266,16 +266,9 @@ static void copy_labels(const struct columns *columns, unsigned list, struct ls_
     }
 }
 
-static bool read_part(struct ls_reader *r, const struct columns *columns, struct ls_index *index,
-                      struct ls_index_part *out)
+/* number: from 1. */
+static void describe_column(const struct columns *columns, size_t number, struct ls_index_part *out)
 {
-    size_t number = ls_get_u16(r) & COLUMN_NUMBER_MASK; /* from 1 */
-
-    (void)ls_get_view(r, 5); /* offset in the row, flags, type */
-    out->bytes = ls_get_u16(r);
-    if (r->failed || number == 0 || number > columns->count) {
-        return false;
-    }
     const uint8_t *column = columns->bytes + (number - 1) * COLUMN_SIZE;
     unsigned flags = column[8] | (unsigned)column[9] << 8;
     out->column = (uint16_t)number;
@@ -290,7 +283,20 @@ static bool read_part(struct ls_reader *r, const struct columns *columns, struct
     out->nullable = (flags & COLUMN_NULLABLE) != 0;
     out->generated = has_formula(columns, number - 1, FORMULA_STORED);
     out->is_virtual = has_formula(columns, number - 1, FORMULA_VIRTUAL);
-    copy_labels(columns, column[12], index, out);
+}
+
+static bool read_part(struct ls_reader *r, const struct columns *columns, struct ls_index *index,
+                      struct ls_index_part *out)
+{
+    size_t number = ls_get_u16(r) & COLUMN_NUMBER_MASK; /* from 1 */
+
+    (void)ls_get_view(r, 5); /* offset in the row, flags, type */
+    out->bytes = ls_get_u16(r);
+    if (r->failed || number == 0 || number > columns->count) {
+        return false;
+    }
+    describe_column(columns, number, out);
+    copy_labels(columns, columns->bytes[(number - 1) * COLUMN_SIZE + 12], index, out);
     return true;
 }
 
@@ -446,4 +452,24 @@ bool ls_frm_link(const void *bytes, size_t size, char *const *names, size_t coun
     }
     *out = ls_fk_link_of(&parent, &referenced);
     return true;
+}
+
+bool ls_frm_columns(const void *bytes, size_t size, char *const *names, size_t count,
+                    struct ls_index_part *out)
+{
+    struct columns columns = {0};
+    struct ls_reader indexes;
+    unsigned index_count;
+    bool ok = read_head(bytes, size, &columns, &indexes, &index_count);
+
+    for (size_t i = 0; ok && i < count; i++) {
+        const size_t number = find_column(&columns, names[i]);
+
+        out[i] = (struct ls_index_part){0};
+        ok = number != 0;
+        if (ok) {
+            describe_column(&columns, number, &out[i]);
+        }
+    }
+    return ok;
 }

@@ -26,5 +26,8 @@ bool ls_frm_parse(const void *bytes, size_t size, unsigned index_number, struct 
 /* Classifies a foreign key that refers to these columns of the table. False as above. */
 bool ls_frm_link(const void *bytes, size_t size, char *const *names, size_t count,
                  struct ls_fk_link *out);
+/* Gives the number, type and collation of each named column. False also if one is missing. */
+bool ls_frm_columns(const void *bytes, size_t size, char *const *names, size_t count,
+                    struct ls_index_part *out);
 
 #endif

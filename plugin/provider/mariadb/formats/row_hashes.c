@@ -36,13 +36,10 @@ static void note_table(struct walk *w, const struct ls_binlog_event *e)
     }
 }
 
-static void report(struct walk *w, const struct table *t, size_t key, const struct ls_value *v,
-                   bool is_new)
+static void report(struct walk *w, const struct table *t, size_t key, const struct ls_value *v)
 {
     if (v->state == LS_VALUE_SET && v->size == LS_ROW_HASH_SIZE) {
         w->visitor->found(w->visitor->ctx, t->names, key, v->bytes);
-    } else if (v->state != LS_VALUE_NULL && is_new) {
-        w->visitor->found(w->visitor->ctx, t->names, key, NULL);
     }
 }
 
@@ -59,16 +56,16 @@ static bool read_row(struct walk *w, const struct table *t, struct ls_rows *rows
         const struct ls_value *first = &w->images[0][column], *second = &w->images[1][column];
 
         if (!updates) {
-            report(w, t, key, first, rows->kind == LS_ROW_INSERT);
+            report(w, t, key, first);
         } else if (first->state == LS_VALUE_ABSENT || !ls_values_equal(first, second)) {
-            report(w, t, key, first, false);
-            report(w, t, key, second, true);
+            report(w, t, key, first);
+            report(w, t, key, second);
         }
     }
     return true;
 }
 
-static bool read_rows(struct walk *w, const struct table *t, struct ls_rows *rows)
+static void read_rows(struct walk *w, const struct table *t, struct ls_rows *rows)
 {
     size_t size = 0;
     void *inflated = rows->compressed ? ls_events_inflate(&rows->rest, &size) : NULL;
@@ -82,7 +79,6 @@ static bool read_rows(struct walk *w, const struct table *t, struct ls_rows *row
         ok = read_row(w, t, rows);
     }
     free(inflated);
-    return ok;
 }
 
 void ls_row_hashes_each(struct ls_piece events, const struct ls_row_hash_visitor *v)
@@ -101,8 +97,8 @@ void ls_row_hashes_each(struct ls_piece events, const struct ls_row_hash_visitor
         } else if (ls_rows_read(&e, &rows)) {
             for (size_t i = 0; i < w->table_count; i++) {
                 const struct table *t = &w->tables[i];
-                if (t->id == ls_event_table_id(&e) && !read_rows(w, t, &rows)) {
-                    v->found(v->ctx, t->names, 0, NULL);
+                if (t->id == ls_event_table_id(&e)) {
+                    read_rows(w, t, &rows);
                 }
             }
             w->table_count = (rows.flags & LS_ROWS_STATEMENT_END) != 0 ? 0 : w->table_count;

@@ -17,8 +17,8 @@
 struct ls_row_hash_visitor {
     /* How many such keys the table has. */
     size_t (*count)(void *ctx, const struct ls_piece table[2]);
-    /* A row takes this value of the key, or gives it up. hash NULL: the events do not say which
-     * values the rows take. */
+    /* A row takes this value of the key, or gives it up. Values that the events lack are left
+     * out: such a write-set is applied alone, so all nodes meet the same duplicate. */
     void (*found)(void *ctx, const struct ls_piece table[2], size_t key, const uint8_t *hash);
     void *ctx;
 };

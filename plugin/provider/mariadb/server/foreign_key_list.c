@@ -12,7 +12,8 @@
 
 #define KEYS                                                                                       \
     "SELECT ID, FOR_NAME, REF_NAME, N_COLS, TYPE FROM information_schema.INNODB_SYS_FOREIGN"
-#define COLUMNS "SELECT ID, POS, REF_COL_NAME FROM information_schema.INNODB_SYS_FOREIGN_COLS"
+#define COLUMNS                                                                                    \
+    "SELECT ID, POS, REF_COL_NAME, FOR_COL_NAME FROM information_schema.INNODB_SYS_FOREIGN_COLS"
 /* These tables cut longer names. Tables whose paths begin alike share their foreign keys here. */
 #define NAME_KEPT 192
 #define TYPE_NO_ACTION (16UL | 32UL) /* any other bit is CASCADE or SET NULL */
@@ -20,10 +21,11 @@
 struct key {
     uint64_t id, child, parent;
     char *parent_path, *child_path;
-    char **columns; /* of the parent */
+    char **columns; /* of the parent, and then of the child */
     size_t count, found;
     bool is_ambiguous;
-    struct ls_fk_link link; /* of the kind LS_LINK_NONE until the parent has been read */
+    struct ls_fk_link link;   /* of the kind LS_LINK_NONE until the parent has been read */
+    struct ls_fk_end *values; /* NULL until both tables have been read for it */
     bool cascades;
     uint32_t child_traits, reached; /* enum ls_trait; 0 until they are asked for */
     uint64_t walk;                  /* the last one that has followed it */
@@ -92,7 +94,7 @@ static void add_key(void *ctx, const struct ls_own_row *row)
                         .cascades = (strtoul(text_of(row, 4), NULL, 10) & ~TYPE_NO_ACTION) != 0,
                         .count = count <= LS_INDEX_PARTS_MAX ? count : 0,
                         .is_ambiguous = strlen(text_of(row, 2)) > NAME_KEPT};
-    key->columns = calloc(key->count + 1, sizeof(*key->columns));
+    key->columns = calloc(2 * key->count + 1, sizeof(*key->columns));
     LS_ASSERT(key->parent_path != NULL && key->child_path != NULL && key->columns != NULL);
 }
 
@@ -111,7 +113,8 @@ static void add_column(void *ctx, const struct ls_own_row *row)
         return;
     }
     key->columns[at] = strdup(text_of(row, 2));
-    LS_ASSERT(key->columns[at] != NULL);
+    key->columns[key->count + at] = strdup(text_of(row, 3));
+    LS_ASSERT(key->columns[at] != NULL && key->columns[key->count + at] != NULL);
     key->found++;
 }
 
@@ -155,10 +158,11 @@ void ls_foreign_key_list_free(struct ls_foreign_key_list *list)
         return;
     }
     for (size_t i = 0; i < list->count; i++) {
-        for (size_t k = 0; k < list->keys[i].count; k++) {
+        for (size_t k = 0; k < 2 * list->keys[i].count; k++) {
             free(list->keys[i].columns[k]);
         }
         free(list->keys[i].columns);
+        free(list->keys[i].values);
         free(list->keys[i].parent_path);
         free(list->keys[i].child_path);
     }
@@ -269,8 +273,54 @@ struct ls_table_links ls_foreign_key_list_links(struct ls_foreign_key_list *list
             ls_links_add_child(&links, &link);
             links.reached |= reached_by(list, end->key);
         } else {
-            ls_links_add_parent(&links, &link, end->key->parent);
+            ls_links_add_parent(&links, &link);
         }
     }
     return links;
+}
+
+static void read_values(struct key *key)
+{
+    struct ls_index_part parent[LS_INDEX_PARTS_MAX], child[LS_INDEX_PARTS_MAX];
+
+    if (key->is_ambiguous || key->found < key->count || strlen(key->child_path) >= NAME_KEPT ||
+        !ls_frm_read_columns(key->parent_path, key->columns, key->count, parent) ||
+        !ls_frm_read_columns(key->child_path, key->columns + key->count, key->count, child)) {
+        return;
+    }
+    key->values = calloc(1, sizeof(*key->values));
+    LS_ASSERT(key->values != NULL);
+    key->values->count = key->count;
+    for (size_t i = 0; i < key->count; i++) {
+        key->values->parent_columns[i] = (uint16_t)(parent[i].column - 1);
+        key->values->child_columns[i] = (uint16_t)(child[i].column - 1);
+        key->values->forms[i] = (uint8_t)ls_value_form_of(&parent[i], &child[i]);
+    }
+}
+
+struct ls_fk_end *ls_foreign_key_list_ends(struct ls_foreign_key_list *list, uint64_t name,
+                                           size_t *count)
+{
+    const size_t first = first_end(list, name);
+
+    *count = 0;
+    while (first + *count < 2 * list->count && list->ends[first + *count].table == name) {
+        ++*count;
+    }
+    struct ls_fk_end *ends = calloc(*count + 1, sizeof(*ends));
+    LS_ASSERT(ends != NULL);
+    for (size_t i = 0; i < *count; i++) {
+        struct key *key = list->ends[first + i].key;
+
+        if (key->values == NULL) {
+            read_values(key);
+        }
+        if (key->values != NULL) {
+            ends[i] = *key->values;
+        }
+        ends[i].is_parent = list->ends[first + i].is_parent;
+        ends[i].kind = link_of(key).kind;
+        ends[i].parent = key->parent;
+    }
+    return ends;
 }

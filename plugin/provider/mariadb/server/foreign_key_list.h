@@ -2,7 +2,7 @@
 #ifndef LS_PROVIDER_MARIADB_SERVER_FOREIGN_KEY_LIST_H
 #define LS_PROVIDER_MARIADB_SERVER_FOREIGN_KEY_LIST_H
 
-#include "certification/traits/links.h"
+#include "certification/order/link_value.h"
 
 struct ls_foreign_key_list;
 
@@ -19,5 +19,8 @@ struct ls_table_links ls_foreign_key_list_links(struct ls_foreign_key_list *list
 /* Whether a cascade from the first table can reach the second, over any number of others. The
  * caller locks. */
 bool ls_foreign_key_list_cascades(struct ls_foreign_key_list *list, uint64_t from, uint64_t to);
+/* Each foreign key from or to the table, for free(). The caller locks. */
+struct ls_fk_end *ls_foreign_key_list_ends(struct ls_foreign_key_list *list, uint64_t name,
+                                           size_t *count);
 
 #endif

@@ -92,21 +92,39 @@ static bool start_reader(void)
     return state.is_reading;
 }
 
-struct ls_table_links ls_foreign_keys_of(uint64_t name)
+/* Returns with the lock, and whether the list is current. Later DDL cannot concern the rows that
+ * this transaction has written, or it aborts it. */
+static bool lock_list(void)
 {
-    /* Later DDL cannot concern the rows that this transaction has written, or it aborts it. */
     const uint64_t needed = ls_foreign_keys_generation();
-    struct ls_table_links links = {.known = false};
 
     ls_mutex_lock(&lock);
     while ((state.list == NULL || state.generation < needed) && start_reader() &&
            ls_cond_wait_until(&state.read, &lock, state.began_us + WAIT_US)) {
     }
-    if (state.list != NULL && state.generation >= needed) {
+    return state.list != NULL && state.generation >= needed;
+}
+
+struct ls_table_links ls_foreign_keys_of(uint64_t name)
+{
+    struct ls_table_links links = {.known = false};
+
+    if (lock_list()) {
         links = ls_foreign_key_list_links(state.list, name);
     }
     ls_mutex_unlock(&lock);
     return links;
+}
+
+bool ls_foreign_keys_ends(uint64_t name, struct ls_fk_end **ends, size_t *count)
+{
+    const bool is_known = lock_list();
+
+    if (is_known) {
+        *ends = ls_foreign_key_list_ends(state.list, name, count);
+    }
+    ls_mutex_unlock(&lock);
+    return is_known;
 }
 
 bool ls_foreign_keys_may_cascade(uint64_t from, uint64_t to)

@@ -20,6 +20,9 @@ struct ls_table_links ls_foreign_keys_of(uint64_t name);
 bool ls_foreign_keys_may_cascade(uint64_t from, uint64_t to);
 /* Changes with all DDL on tables. */
 uint64_t ls_foreign_keys_generation(void);
+/* The same for each foreign key from or to the table; *ends is for free(). False: they are unknown.
+ */
+bool ls_foreign_keys_ends(uint64_t name, struct ls_fk_end **ends, size_t *count);
 
 void ls_foreign_keys_forget(void);
 /* For hooks/sync_callback.c: once when it is installed, and after each sync. Without it, each file

@@ -72,3 +72,14 @@ bool ls_frm_read_link(const char *path, char *const *names, size_t count, struct
     free(bytes);
     return ok;
 }
+
+bool ls_frm_read_columns(const char *path, char *const *names, size_t count,
+                         struct ls_index_part *out)
+{
+    size_t size;
+    char *bytes = load(path, &size);
+    const bool ok = bytes != NULL && ls_frm_columns(bytes, size, names, count, out);
+
+    free(bytes);
+    return ok;
+}

@@ -11,12 +11,14 @@
 /* "schema/table" in the encoding of file names, which is also InnoDB's name of the table. */
 bool ls_frm_path(const char *schema, const char *table, char out[LS_FRM_PATH_SIZE]);
 
-/* These call ls_frm_parse() or ls_frm_link() on the table's file. They return false also if that
+/* These call the functions of frm.h on the table's file. They return false also if that
  * cannot be read. */
 bool ls_frm_read(const char *schema, const char *table, unsigned index_number, struct ls_frm *out);
 bool ls_frm_read_named(struct ls_piece schema, struct ls_piece table, unsigned index_number,
                        struct ls_frm *out);
 bool ls_frm_read_path(const char *path, unsigned index_number, struct ls_frm *out);
 bool ls_frm_read_link(const char *path, char *const *names, size_t count, struct ls_fk_link *out);
+bool ls_frm_read_columns(const char *path, char *const *names, size_t count,
+                         struct ls_index_part *out);
 
 #endif

@@ -12,8 +12,10 @@ static uint64_t harmful_columns(const struct ls_row_event *e)
 {
     struct ls_frm frm;
 
-    return ls_frm_read_named(e->schema, e->table, 0, &frm) && frm.virtual_indexes == 1 ? frm.indexed
-                                                                                       : LS_SET_ALL;
+    return ls_frm_read_named(e->schema, e->table, 0, &frm) && frm.virtual_indexes == 1 &&
+                   (frm.traits & LS_TRAIT_PRIMARY_KEY) != 0
+               ? frm.indexed
+               : LS_SET_ALL;
 }
 
 bool ls_partial_rows_corrupt(unsigned version, const struct ls_table_traits *table,
@@ -21,6 +23,6 @@ bool ls_partial_rows_corrupt(unsigned version, const struct ls_table_traits *tab
 {
     return e->updates && version / 100 != SAFE_SERIES &&
            ls_table_has(table, LS_TRAIT_HASH_KEY | LS_TRAIT_VIRTUAL_INDEX) &&
-           ls_table_has(table, LS_TRAIT_PRIMARY_KEY) && ls_update_lacks_columns(&e->event) &&
+           ls_update_lacks_columns(&e->event) &&
            ls_update_may_change(&e->map, &e->event, harmful_columns(e));
 }

@@ -4,6 +4,7 @@
 
 #include "plugin/provider/mariadb/server/foreign_keys.h"
 #include "plugin/provider/mariadb/server/frm_file.h"
+#include "plugin/provider/mariadb/server/session.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 
 #include <stdatomic.h>
@@ -198,6 +199,10 @@ struct ls_table_traits ls_table_traits_get(struct ls_piece schema, struct ls_pie
 
 void ls_table_traits_forget(void)
 {
+    const enum ls_command command = ls_session_command();
+
     atomic_fetch_add(&statements, 1);
-    ls_foreign_keys_forget();
+    if (command != LS_COMMAND_TRUNCATE && command != LS_COMMAND_ROWS) {
+        ls_foreign_keys_forget();
+    }
 }
