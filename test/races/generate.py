@@ -8,7 +8,7 @@ from collections import Counter
 from itertools import islice
 from random import Random
 
-from . import claims
+from . import claims, known
 from .case import GATES, Race, Statement, Transaction
 from .ddl import Changer
 from .schema import FEATURES, Schema
@@ -106,6 +106,8 @@ class Generator:
             new = Transaction(statements, settings=dict(settings))
             if self.has("unchecked", 0.25):
                 new.settings["foreign_key_checks"] = 0
+            if known.may_take_back_parent(new, tables):
+                continue
             result = single.run([*seen, new])
             if result.errors[-1] or result.rows == before:
                 continue

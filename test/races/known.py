@@ -6,6 +6,7 @@ from . import catalog
 
 OLD_BLOBS = "known: noblob_history"
 IGNORED_DUPLICATE = "known: ignored_duplicate"
+HIDDEN_VALUE = "1213 beside a child whose value is unknown"
 UPSERT = re.compile("^INSERT IGNORE|^REPLACE|ON DUPLICATE KEY")
 PARTIAL_IMAGE = "refused: an update with a partial row image"
 
@@ -21,14 +22,32 @@ def without_old_blobs(tables, history):
                    for name, values in history.elements())
 
 
-def keeps_ignored_duplicate(clients, tables):
+def matches_several(key, tables):
+    return key.parent in tables and not any(
+        each.is_unique and not (each.is_hash or each.has_period or each.prefixes) and {*each.columns} <= {*key.targets}
+        for each in tables[key.parent].keys)
+
+
+def may_take_back_parent(transaction, tables):
     """Under READ COMMITTED, the server writes a duplicate of a hash or a period first, and then deletes it again. If a
-    child refers to its values, that fails or cascades. It logs neither."""
-    fragile = [name for name, table in tables.items()
-               if catalog.references_to(tables, name) and any(key.is_hash or key.has_period for key in table.keys)]
-    return any(f"INTO {name} " in sql and UPSERT.search(sql)
-               for client in clients for sql in client.transaction.statements for name in fragile
-               if not client.error and client.transaction.settings.get("tx_isolation") == "'READ-COMMITTED'")
+    child refers to its values, that fails or cascades, also on a single server. It logs neither."""
+    fragile = [name for name, table in tables.items() if any(key.is_hash or key.has_period for key in table.keys)
+               and any(matches_several(key, tables) for key in catalog.references_to(tables, name))]
+    return transaction.settings.get("tx_isolation") == "'READ-COMMITTED'" and any(
+        f"INTO {name} " in sql and UPSERT.search(sql) for sql in transaction.statements for name in fragile)
+
+
+def hides_value(child, removal, stage):
+    """The first may add a child that locks no parent, and the provider cannot compare the values of the two."""
+    keys = catalog.foreign_keys(stage.tables)
+    added = {name for name, _ in stage.single.run([child]).touched()}
+    removed = {name for name, _ in stage.single.run([removal]).touched()}
+    gaps = {key.parent for key in keys if key.child in added and key.parent in removed
+            and ("foreign_key_checks" in child.settings or matches_several(key, stage.tables))}
+    cascaded = {key.child for key in keys if key.cascades() and key.parent in removed}
+    moves_children = any(key.cascades() and {key.parent, key.child} <= added for key in keys)
+    is_partial = any("binlog_row_image" in each.settings for each in (child, removal))
+    return bool(gaps) and (is_partial or moves_children or bool(gaps & cascaded))
 
 
 def has_virtual_index(table):

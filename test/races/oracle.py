@@ -61,7 +61,7 @@ class Verdict:
 
     def differences(self):
         rows, details = differing(self.rows)
-        if rows and known.keeps_ignored_duplicate(self.run.clients, self.stage.tables):
+        if rows and any(known.may_take_back_parent(each, self.stage.tables) for each in self.acknowledged):
             self.notes.append(known.IGNORED_DUPLICATE)
             self.is_known = True
         elif rows:
@@ -100,6 +100,9 @@ class Verdict:
                 yield Finding("error", f"a client got {client.error or 'OK'}, and on a single server {error or 'OK'}")
             elif self.race.disjoint and client.error == DEADLOCK and not client.was_ordered:
                 self.notes.append("disjoint, but too slow to judge")
+            elif self.race.disjoint and client.error == DEADLOCK and known.hides_value(
+                    self.race.transactions[0], client.transaction, self.stage):
+                self.notes.append(known.HIDDEN_VALUE)
             elif self.race.disjoint:
                 yield Finding("false_conflict", f"a transaction that shares no row got {client.error}")
             elif client.error and client.error not in REFUSALS | self.serial_errors():
