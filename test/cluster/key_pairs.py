@@ -12,7 +12,7 @@ import os
 import random
 import sys
 import time
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import dataclass
 
 sys.dont_write_bytecode = True
@@ -86,7 +86,8 @@ class Cluster:
         self.lock.execute("LOCK TABLES gate WRITE")
         self.run("BEGIN", "INSERT INTO gate VALUES ()", *(pair.first for pair in pairs), "COMMIT")
         results = [self.pool.submit(error_of, self.writers[i], pair.second) for i, pair in enumerate(pairs)]
-        while self.count("wsrep_replicated") < sent + len(pairs):
+        # A removal that has missed a child is rolled back before it is sent.
+        while self.count("wsrep_replicated") + may_replay * sum(map(Future.done, results)) < sent + len(pairs):
             if any(result.done() and result.result() != DEADLOCK for result in results):
                 break
             time.sleep(0.005)
