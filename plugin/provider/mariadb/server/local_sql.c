@@ -8,10 +8,14 @@
 #include <string.h>
 
 #define ER_BAD_DB_ERROR 1049
+#define ER_UNKNOWN_ERROR 1105
 #define ER_NO_SUCH_TABLE 1146
 #define ER_LOCK_DEADLOCK 1213
 
 #define SESSION "SET NAMES utf8mb4, lock_wait_timeout = "
+
+/* A query on information_schema can fail without a reason while DDL replaces its table. */
+#define UNEXPLAINED_ATTEMPTS 4
 
 struct question {
     const char *query;
@@ -37,7 +41,10 @@ static void *run(void *arg)
     struct ls_own_session s;
 
     if (ls_own_session_open(&s) && ls_own_session_query(&s, session, NULL, NULL) == 0) {
-        q->error = ls_own_session_query(&s, q->query, q->fn, q->ctx);
+        q->error = ER_UNKNOWN_ERROR;
+        for (int i = 0; i < UNEXPLAINED_ATTEMPTS && q->error == ER_UNKNOWN_ERROR; i++) {
+            q->error = ls_own_session_query(&s, q->query, q->fn, q->ctx);
+        }
     }
     ls_own_session_close(&s);
     return NULL;
