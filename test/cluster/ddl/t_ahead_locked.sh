@@ -22,7 +22,7 @@ expect "commits go on beside LOCK TABLES on another node" commits_go_on 1 2
 session_close holder
 expect "  and the statement succeeds afterwards" ahead_succeeds
 
-# Nothing shows beforehand that this session will keep its lock.
+# Nothing shows beforehand that the holder will keep its lock.
 must ahead_meets 1 "BACKUP LOCK t.m" "ALTER TABLE t.m COMMENT 'copied', $BY_COPY"
 expect "an attempt at the last step gives up" wait_until 20 log_adds 1 "has not got the lock on its table"
 expect "  and commits go on" commits_go_on 1 2
