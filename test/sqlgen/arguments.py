@@ -5,7 +5,7 @@ import re
 from collections.abc import Iterator
 from pathlib import Path
 
-from . import generate
+from . import conditions, generate
 from .case import Case
 
 
@@ -18,8 +18,9 @@ def seeds(text: str) -> Iterator[int]:
 
 def features(text: str) -> list[str]:
     names = text.replace(",", " ").split()
-    for name in set(names) - set(generate.FEATURES):
-        raise argparse.ArgumentTypeError(f"there is no feature '{name}', only: {' '.join(generate.FEATURES)}")
+    known = [*generate.FEATURES, *conditions.SHARES]
+    for name in set(names) - set(known):
+        raise argparse.ArgumentTypeError(f"there is no feature '{name}', only: {' '.join(known)}")
     return names
 
 

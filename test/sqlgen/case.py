@@ -6,9 +6,14 @@ import json
 from dataclasses import asdict, dataclass, field
 from typing import Optional
 
+from .conditions import Conditions
+
 DATABASE = "sqlgen"
 ACCOUNT_PREFIX = "sqlgen_"
 PASSWORD = "sqlgen-Secret.3"
+BRAKE = "brake"  # a table whose rows the slow node takes long to write
+FIRED = "fired"  # has a row for each run of an event
+OUTSIDE = "_outside"  # ends the names of tables of other engines than InnoDB
 COUNTER = "counter"  # the value of an effect that adds 1 to a row's column v
 
 
@@ -26,6 +31,7 @@ class Step:
     voids: list = field(default_factory=list)  # tables that it may empty or replace
     target: Optional[int] = None  # the session whose connection id completes the statement
     portable: bool = False  # it can give the same result on all nodes, so a refusal as unsafe is false
+    fault: str = ""  # in place of a statement: kill NODE..., power NODE..., or start for those that are down
 
 
 @dataclass
@@ -37,6 +43,7 @@ class Case:
     sessions: list  # {"node": index from 0, "user": an account of the setup, or None for the administrator}
     steps: list
     note: str = ""
+    conditions: Optional[Conditions] = None  # without them, the servers keep the settings of all cluster tests
 
     def families(self):
         return {step.family for step in self.steps}
@@ -59,9 +66,12 @@ class Case:
     @classmethod
     def load(cls, path):
         fields = json.loads(path.read_text(encoding="utf-8-sig"))
-        return cls(**{**fields, "steps": [Step(**step) for step in fields["steps"]]})
+        conditions = Conditions(**fields["conditions"]) if fields.get("conditions") else None
+        return cls(**{**fields, "steps": [Step(**step) for step in fields["steps"]], "conditions": conditions})
 
     def describe(self, step):
+        if step.fault:
+            return step.fault
         session = self.sessions[step.session]
         who = f"s{step.session} on node{session['node'] + 1}" + (f" as {session['user']}" if session["user"] else "")
         return f"{who}: {step.sql}" + ("" if step.target is None else f" <s{step.target}>")

@@ -4,7 +4,7 @@ import random
 from collections.abc import Iterable
 from dataclasses import replace
 
-from . import accounts, ddl, dml, migrations, schema, sessions
+from . import accounts, conditions, ddl, dml, episodes, migrations, schema, sessions
 from .actor import FAMILIES, HOT, PERMANENT, Actor
 from .case import DATABASE, Case
 
@@ -55,10 +55,13 @@ def generate_alone(seed: int, steps: int = 150, add: Iterable[str] = (), without
     return Case(seed, sorted(features), seed // BINLOG_RUN % 2 == 1, setup, places, chosen)
 
 
-def generate(seed, nodes=3, steps=150, add=(), without=()):
+def generate(seed, nodes=3, steps=150, add=(), without=(), with_conditions=False):
     rng = random.Random(seed)
-    features = (choose_features(rng) | set(add)) - set(without)
+    features = (choose_features(rng) | set(add) & set(FEATURES)) - set(without)
     model, setup = prepare(rng, features)
+    drawn = conditions.draw(rng, seed, nodes, add, without) if with_conditions else None
+    for table in episodes.further_tables(rng, model, features, drawn) if drawn else ():
+        setup += [*table.create(), table.insert(rng, range(1, HOT.stop), parents=PERMANENT)]
 
     first = rng.randrange(nodes)
     places = [{"node": (first + i if i < 2 else rng.choice([first, rng.randrange(nodes)])) % nodes, "user": None}
@@ -74,4 +77,7 @@ def generate(seed, nodes=3, steps=150, add=(), without=()):
     chosen = list(itertools.islice(turns, steps))
     for step in chosen:
         step.wait = rng.random() < pace
-    return Case(seed, sorted(features), seed // BINLOG_RUN % 2 == 1, setup, places, chosen)
+    case = Case(seed, sorted(features), seed // BINLOG_RUN % 2 == 1, setup, places, chosen, conditions=drawn)
+    if drawn:
+        episodes.Director(rng, case, model, nodes, tags).direct(drawn)
+    return case

@@ -122,11 +122,15 @@ class Load:
         self.is_stopped = False
         self.sessions = [Session(self, nodes[place["node"]], place["user"]) for place in case.sessions]
 
-    def run(self, timeout, is_broken=lambda: False):
+    def run(self, timeout, is_broken=lambda: False, on_fault=None):
         """Returns False if no statement has ended for timeout seconds, or if is_broken() during a wait."""
         for session in self.sessions:
             session.start()
         for step in self.case.steps:
+            if step.fault:
+                on_fault(step.fault)
+                self.last_progress = time.monotonic()
+                continue
             session = self.sessions[step.session]
             self.await_session(session)
             session.given += 1

@@ -9,11 +9,12 @@ from dataclasses import dataclass
 
 import pymysql
 
-from .model import Model, told
+from . import integrity
+from .model import NO, Model, fate_of_failed, told
 from .node import query
 from .snapshot import Snapshot
 
-FATAL = ("crash", "hang", "left")  # the kinds of finding after which a cluster is of no further use
+FATAL = ("crash", "hang", "left", "down")  # the kinds of finding after which a cluster is of no further use
 CRASH = re.compile(r"got signal \d+|Assertion|AddressSanitizer|runtime error:")
 LEFT = re.compile(r"Inconsistent by consensus|is inconsistent with group|Inconsistency detected|\[ERROR\] Aborting")
 MISMATCH = re.compile(r"DDL at seqno .*, but not on every node")
@@ -78,6 +79,26 @@ def false_refusals(history):
                 yield Finding("refusal", general(outcome.message.partition(". ")[2])[:50], told(outcome))
 
 
+def self_contradictions(node, connection, may_have_orphans):
+    """A full-text index that the node reports as damaged must be whole after the statement that it names."""
+    faults = list(integrity.index_faults(connection))
+    advice = query(connection, "SHOW GLOBAL STATUS LIKE 'lockstep_fulltext_repair'") if faults else []
+    if advice and advice[0][1]:
+        for sql in filter(str.strip, advice[0][1].split(";")):
+            query(connection, sql)
+        faults = list(integrity.index_faults(connection))
+    for kind, found in (("index", faults), ("orphan", [] if may_have_orphans else integrity.orphans(connection)),
+                        ("doubled", integrity.doubled_rows(connection))):
+        for summary, details in found:
+            yield Finding(kind, summary, f"{node.name}: {details}")
+
+
+def has_skipped_checks(history):
+    return any(re.search(r"foreign_key_checks ?= ?0", outcome.step.sql)
+               and (not outcome.error or fate_of_failed(outcome) != NO)
+               for outcomes in history for outcome in outcomes)
+
+
 class Oracle:
     """Make it before the load, since it notes where the error logs and binary logs end."""
 
@@ -88,6 +109,11 @@ class Oracle:
         for node in nodes:
             with node.connect(timeout) as connection:
                 self.binlog_starts.append(query(connection, "SHOW MASTER STATUS"))
+
+    def restarted(self, node):
+        """An SST or a power cut may have replaced its binary log."""
+        with node.connect(self.timeout) as connection:
+            self.binlog_starts[self.nodes.index(node)] = query(connection, "SHOW MASTER STATUS")
 
     def check(self, history, has_ended=True):
         """The findings, gravest first. has_ended is the result of Load.run()."""
@@ -176,10 +202,13 @@ class Oracle:
                 yield Finding("hang", "the nodes do not come to rest")
                 return
             snapshots = [Snapshot(connection) for connection in connections]
+            contradictions = [finding for node, connection in zip(self.nodes, connections)
+                              for finding in self_contradictions(node, connection, has_skipped_checks(history))]
         for kind in ("definitions", "accounts", "rows"):
             yield from differences(kind, self.nodes, [getattr(snapshot, kind) for snapshot in snapshots])
         for summary, details in Model(history).violations(snapshots[0]):
             yield Finding("effect", summary, details)
+        yield from contradictions
         for node, start in zip(self.nodes, self.binlog_starts):
             if start:
                 yield from self.verify_binlog(node, *start[0][:2])

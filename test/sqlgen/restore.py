@@ -1,11 +1,16 @@
-"""The halves of the cluster test restore_sqlgen: `load SEED DIR...` and `compare DIR...`, for nodes' directories."""
+"""Compares a restored server with a node.
+
+As a program, the halves of the cluster test restore_sqlgen: `load SEED DIR...` and `compare DIR...`, for nodes'
+directories.
+"""
 import os
 import sys
 from pathlib import Path
 
 from . import generate, load
+from .case import DATABASE, FIRED
 from .node import Node, query
-from .oracle import Oracle, differences
+from .oracle import Finding, Oracle, differences, self_contradictions
 from .snapshot import Snapshot
 
 TIMEOUT = 60
@@ -34,6 +39,18 @@ def compare(nodes):
     snapshots = [read(node) for node in nodes]
     return [finding for kind in ("definitions", "accounts", "rows")
             for finding in differences(kind, nodes, [getattr(snapshot, kind) for snapshot in snapshots])]
+
+
+def check(node: Node, restored: Node) -> list[Finding]:
+    """Beside the comparison: its indexes are whole, and no event that has run once would run again."""
+    findings = compare([node, restored])
+    with restored.connect(TIMEOUT) as connection:
+        findings += self_contradictions(restored, connection, may_have_orphans=True)
+        if query(connection, f"SHOW TABLES FROM {DATABASE} LIKE '{FIRED}'"):
+            names = query(connection, f"SELECT name FROM mysql.event JOIN {DATABASE}.{FIRED} ON BINARY name = event "
+                                      "WHERE execute_at IS NOT NULL AND status = 'ENABLED'")
+            findings += [Finding("event", "a finished one is enabled", name) for name, in names]
+    return findings
 
 
 def nodes_in(directories):

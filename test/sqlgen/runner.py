@@ -7,7 +7,10 @@ from dataclasses import replace
 import pymysql
 
 from . import known, load
-from .oracle import FATAL, Oracle
+from .cluster import CommandFailed
+from .conditions import Conditions
+from .faults import Faults
+from .oracle import FATAL, Finding, Oracle
 from .shrink import Shrinker
 
 # After these findings a cluster would give the next case a fault that is not its own.
@@ -29,29 +32,40 @@ class Runner:
         self.passed = self.failed = self.known = 0
         self.history, self.logs = [], []
 
-    def clean_nodes(self, binlog):
+    def clean_nodes(self, case):
         """Nodes without the last case's data. If that case has harmed them unnoticed, they are replaced."""
+        lines = case.conditions.option_lines() if case.conditions else ()
         try:
-            load.clear(self.cluster.provide(binlog), self.timeout)
+            load.clear(self.cluster.provide(case.binlog, lines), self.timeout)
         except pymysql.Error as exception:
             print(f"starting a new cluster, because dropping the last case's data failed: {exception}")
             self.cluster.end()
-        return self.cluster.provide(binlog)
+        return self.cluster.provide(case.binlog, lines)
 
     def execute(self, case):
         """Runs the case once, and returns its findings."""
-        nodes = self.clean_nodes(case.binlog)
+        nodes = self.clean_nodes(case)
         oracle = Oracle(nodes, self.timeout)
+        faults = Faults(self.cluster, case.conditions or Conditions(), oracle)
         work = load.Load(nodes, case)
+        findings, has_ended = [], False
         try:
+            if case.conditions:
+                faults.begin()
             load.set_up(nodes, case, self.timeout)
-            has_ended = work.run(self.timeout, oracle.is_broken)
+            faults.back_up()
+            if work.run(self.timeout, oracle.is_broken, faults) and not oracle.is_broken():
+                faults.end()
+                has_ended = True
+        except CommandFailed as failure:
+            findings = [*oracle.casualties(), Finding("down", f"{failure.command.split()[0]} fails", str(failure))]
         except pymysql.Error as exception:
             if load.error_of(exception)[0] not in load.DISCONNECTED and not oracle.is_broken():
+                self.logs = oracle.logs()
                 raise InvalidSetup(exception) from exception
-            has_ended = False
+        work.stop()
         self.history = work.history()
-        findings = oracle.check(self.history, has_ended)
+        findings = findings or oracle.check(self.history, has_ended) or faults.restore()
         self.logs = oracle.logs()
         if any(finding.kind in LASTING for finding in findings):
             self.cluster.end()
@@ -124,10 +138,11 @@ class Runner:
     @staticmethod
     def transcript(case, history, width=400):
         outcomes = {id(outcome.step): outcome for outcomes in history for outcome in outcomes}
-        lines = [sql[:2 * width] for sql in case.setup]
+        lines = [str(case.conditions)] * bool(case.conditions) + [sql[:2 * width] for sql in case.setup]
         for step in case.steps:
             outcome = outcomes.get(id(step))
-            result = "not run" if not outcome else "no answer" if not outcome.has_ended else (
+            result = "done" if step.fault else "not run" if not outcome else (
+                "no answer" if not outcome.has_ended else
                 f"{outcome.error} {outcome.message}" if outcome.error else f"OK, {outcome.rows} rows")
             lines.append(f"{case.describe(step)[:width]} -> {result}")
         return "\n".join(lines)

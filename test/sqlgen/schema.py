@@ -92,10 +92,10 @@ def add_triggers(rng, table):
                            f"INSERT INTO {table.audit} (n, tag) VALUES ({row}.n, {row}.tag)")
 
 
-def generate_table(rng, name, features, earlier=()):
-    """One table, with a foreign key to one of the earlier ones at most."""
+def generate_table(rng, name, features, earlier=(), always=()):
+    """One table, with a foreign key to one of the earlier ones at most. It takes the features in always."""
     def takes(feature, chance=0.4):
-        if feature in features and rng.random() < chance:
+        if feature in features and (rng.random() < chance or feature in always):
             table.features.add(feature)
         return feature in table.features
 

@@ -3,4 +3,4 @@
 . "$(dirname "$0")/lib.sh"
 test_begin
 expect "the oracle has no finding" "$LS_ROOT/test/sqlgen/run" --provider "$PROVIDER" --replay "$LS_ROOT"/test/sqlgen/fixed/*.json \
-    --seeds 1020..1025,1014..1019 --shrink 0 --timeout 60 --out "${LS_LOGS:-$LS_WORK}/sqlgen"
+    --calm --seeds 1020..1025,1014..1019 --shrink 0 --timeout 60 --out "${LS_LOGS:-$LS_WORK}/sqlgen"

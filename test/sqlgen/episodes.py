@@ -1,0 +1,117 @@
+"""Adds to a case what its conditions call for. Each episode has sessions of its own, and goes between two steps."""
+import itertools
+import random
+from collections.abc import Iterator
+
+from . import schema
+from .actor import PERMANENT
+from .case import BRAKE, FIRED, OUTSIDE, Case, Step
+from .conditions import Conditions
+from .table import Table
+
+CROWD = 10000  # where the rows of the episodes begin
+CROWD_ROWS = 48
+COPIES = ("FORCE, ALGORITHM=COPY", "FORCE, ALGORITHM=COPY", "MODIFY tag DECIMAL(19) NOT NULL DEFAULT 0", "FORCE",
+          "ADD KEY (v, n)", "ADD KEY (n, v), ALGORITHM=COPY")
+
+
+def further_tables(rng: random.Random, model: schema.Schema, features: set[str], drawn: Conditions) -> Iterator[Table]:
+    """Adds a table with a full-text index, and a child, because a schema seldom has them by chance."""
+    for condition, feature in (("search", "fulltext"), ("build_ahead", "foreign_keys")):
+        if condition in drawn:
+            usable = features - {"partitions"} | {feature, "foreign_keys"}
+            table = schema.generate_table(rng, f"t{len(model.tables)}", usable, model.tables, always={feature})
+            model.tables.append(table)
+            yield table
+
+
+class Director:
+    def __init__(self, rng: random.Random, case: Case, model: schema.Schema, nodes: int, tags: Iterator[int]) -> None:
+        self.rng, self.case, self.model, self.nodes, self.tags = rng, case, model, nodes, tags
+        self.blocks = itertools.count(CROWD, CROWD_ROWS)
+
+    def session(self, node: int | None = None) -> int:
+        self.case.sessions.append({"node": self.rng.randrange(self.nodes) if node is None else node, "user": None})
+        return len(self.case.sessions) - 1
+
+    def insert(self, steps: list[Step], first: float = 0) -> None:
+        """Anywhere after that share of the case."""
+        count = len(self.case.steps)
+        at = self.rng.randint(int(first * count), count)
+        self.case.steps[at:at] = steps
+
+    def brakes(self, slow_node: int) -> None:
+        """A write that takes a fifth of a second on that node, so that later ones run beside it or queue."""
+        self.case.setup.append(f"CREATE TABLE {BRAKE} (id INT PRIMARY KEY, n INT, slow DOUBLE AS (ATAN(n - n)) VIRTUAL,"
+                               " KEY (slow)) ENGINE=InnoDB SELECT seq AS id, 0 AS n FROM seq_1_to_25")
+        session = self.session((slow_node + 1) % self.nodes)
+        for _ in range(6):
+            self.insert([Step(session, f"UPDATE {BRAKE} SET n = n + 1", "brake", wait=True)])
+
+    def build_with_writers(self) -> None:
+        """Changes a table several times, while sessions on all nodes queue to delete its parents or its rows."""
+        table = self.rng.choice([table for table in self.model.tables if table.parent] or self.model.tables)
+        numbers = range(first := next(self.blocks), first + CROWD_ROWS)
+        builder, writers = self.session(), [self.session(i % self.nodes) for i in range(2 * self.nodes)]
+        fill = [table.parent.insert(self.rng, numbers, parents=PERMANENT)] if table.parent else []
+        fill += [table.insert(self.rng, [number], parents=[number]) for number in numbers]
+        steps = [Step(builder, sql, "crowd", wait=True) for sql in fill]
+        for i, number in enumerate(numbers):
+            if i % 12 == 0:
+                steps.append(Step(builder, f"ALTER TABLE {table.name} {self.rng.choice(COPIES)}", "crowd_build",
+                                  control="implicit"))
+            steps.append(Step(writers[i % len(writers)], (table.parent or table).delete(number), "crowd"))
+        self.insert(steps)
+
+    def outside_innodb(self) -> None:
+        """Triggers that write a new value to a table of another engine, so that one seen twice was applied twice."""
+        for table in self.rng.sample(self.model.tables, self.rng.randint(1, len(self.model.tables))):
+            name, event = f"{table.name}{OUTSIDE}", self.rng.choice(["INSERT", "UPDATE"])
+            self.case.setup += [
+                f"CREATE TABLE {name} (id CHAR(36) {self.rng.choice(['PRIMARY KEY', 'PRIMARY KEY', ''])}) "
+                f"ENGINE={self.rng.choice(['MyISAM', 'MyISAM', 'Aria'])}",
+                f"CREATE TRIGGER {name}_{event.lower()} AFTER {event} ON {table.name} FOR EACH ROW "
+                f"INSERT INTO {name} VALUES (UUID())"]
+
+    def events(self) -> None:
+        self.case.setup.append(f"CREATE TABLE {FIRED} (id INT AUTO_INCREMENT PRIMARY KEY, event CHAR(9)) ENGINE=InnoDB")
+        for i in range(3):
+            name, schedule = self.rng.choice([(f"once{i}", "AT NOW() + INTERVAL 1 SECOND"),
+                                              (f"often{i}", "EVERY 1 SECOND ENDS NOW() + INTERVAL 3 SECOND")])
+            sql = (f"CREATE EVENT {name} ON SCHEDULE {schedule} ON COMPLETION PRESERVE "
+                   f"DO INSERT INTO {FIRED} (event) VALUES ('{name}')")
+            self.insert([Step(self.session(), sql, "event", control="implicit")])
+
+    def last_writes(self) -> Iterator[Step]:
+        """Changes every value of a few rows in each table. Only the write-set log may have that at a crash."""
+        session, first = self.session(), next(self.blocks)
+        for table in self.model.tables:
+            tag, numbers = next(self.tags), range(first, first + 3)
+            sql = table.insert(self.rng, numbers, parents=PERMANENT)
+            yield Step(session, sql, "last_writes", wait=True)
+            values = ", ".join(f"{column.name} = {column.draw(self.rng)}" for column in table.values)
+            yield Step(session, f"UPDATE {table.name} SET tag = {tag}, {values} WHERE n < {PERMANENT.stop} OR "
+                       f"n BETWEEN {first} AND {first + 2}", "last_writes", wait=True, tag=tag)
+
+    def crash(self) -> None:
+        """All nodes start again at once. A single one misses some steps first."""
+        victims = self.rng.choice([range(1, self.nodes + 1), [self.rng.randint(1, self.nodes)]])
+        names = " ".join(map(str, victims))
+        steps = list(self.last_writes()) if self.rng.random() < 0.7 else []
+        steps.append(Step(0, "", "crash", fault=f"{self.rng.choice(['kill', 'power'])} {names}"))
+        self.insert(steps, first=0.3)
+        at = next(at for at, step in enumerate(self.case.steps) if step.fault) + 1
+        self.case.steps.insert(at + (self.rng.randint(0, 40) if len(victims) == 1 else 0),
+                               Step(0, "", "crash", fault="start"))
+
+    def direct(self, conditions: Conditions) -> None:
+        if conditions.slow_node is not None:
+            self.brakes(conditions.slow_node)
+        if "myisam" in conditions:
+            self.outside_innodb()
+        if "events" in conditions:
+            self.events()
+        if "build_ahead" in conditions:
+            self.build_with_writers()
+        if "crash" in conditions:
+            self.crash()

@@ -1,0 +1,79 @@
+"""Carries out the conditions of one case on the cluster: settings, crashes, starts, the backup and the restore."""
+from pathlib import Path
+
+from . import restore
+from .cluster import Cluster, CommandFailed
+from .conditions import Conditions
+from .node import Node, query
+from .oracle import Finding, Oracle
+
+
+class Faults:
+    def __init__(self, cluster: Cluster, conditions: Conditions, oracle: Oracle) -> None:
+        self.cluster, self.conditions, self.oracle = cluster, conditions, oracle
+        self.down: list[str] = []
+
+    def configure(self, node: Node) -> None:
+        with node.connect(self.oracle.timeout) as connection:
+            name = query(connection, "SHOW GLOBAL STATUS LIKE 'wsrep_provider_name'")[0][1]
+            for sql in self.conditions.statements(is_lockstep=name != "Galera"):
+                query(connection, sql)
+
+    def begin(self) -> None:
+        for index, node in enumerate(self.cluster.nodes):
+            self.configure(node)
+            slow = Path(self.cluster.directory, f"n{index + 1}", "slow")
+            slow.unlink(missing_ok=True)
+            if index == self.conditions.slow_node:
+                slow.touch()
+
+    def back_up(self) -> None:
+        if "restore" in self.conditions:
+            self.cluster.command("backup 1")
+
+    def __call__(self, fault: str) -> None:
+        if fault == "start":
+            self.start()
+        else:
+            self.cluster.command(fault)
+            self.down = fault.split()[1:]
+
+    def start(self) -> None:
+        if self.down:
+            self.cluster.command(f"start {' '.join(self.down)}")
+        for number in self.down:
+            self.configure(node := self.cluster.nodes[int(number) - 1])
+            self.oracle.restarted(node)
+        self.down = []
+
+    def end(self) -> None:
+        """Brings all nodes back, and waits for the events that are running."""
+        self.start()
+        for node in self.cluster.nodes:
+            with node.connect(self.oracle.timeout) as connection:
+                query(connection, "SET GLOBAL event_scheduler = OFF")
+                while query(connection, "SELECT id FROM information_schema.processlist "
+                                        "WHERE command = 'Connect' AND db IS NOT NULL"):
+                    query(connection, "DO SLEEP(0.1)")
+
+    def archive(self) -> None:
+        """From a node that still has the log since the backup: an SST erases it."""
+        logs = [log for _, log in self.oracle.logs()]
+        number = next((i for i, log in enumerate(logs, 1) if "--role 'joiner'" not in log), 1)
+        self.cluster.command(f"archive {number}")
+
+    def restore(self) -> list[Finding]:
+        if "restore" not in self.conditions:
+            return []
+        try:
+            # An admin that did not exist at CREATE ROLE gets the role only when the server reads the tables again.
+            with self.cluster.nodes[0].connect(self.oracle.timeout) as connection:
+                query(connection, "FLUSH PRIVILEGES")
+            self.archive()
+            self.cluster.command("restore")
+            findings = restore.check(self.cluster.nodes[0], self.cluster.node(4))
+            return [Finding("restore", str(finding), finding.details) for finding in findings]
+        except CommandFailed as failure:
+            return [Finding("restore", f"{failure.command.split()[0]} fails", str(failure))]
+        finally:
+            self.cluster.command("kill 4")
