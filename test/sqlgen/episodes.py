@@ -9,6 +9,7 @@ from .case import BRAKE, FIRED, OUTSIDE, Case, Step
 from .conditions import Conditions
 from .table import Table
 
+NOTED = "noted"  # its triggers write outside InnoDB
 CROWD = 10000  # where the rows of the episodes begin
 CROWD_ROWS = 48
 COPIES = ("FORCE, ALGORITHM=COPY", "FORCE, ALGORITHM=COPY", "MODIFY tag DECIMAL(19) NOT NULL DEFAULT 0", "FORCE",
@@ -29,6 +30,7 @@ class Director:
     def __init__(self, rng: random.Random, case: Case, model: schema.Schema, nodes: int, tags: Iterator[int]) -> None:
         self.rng, self.case, self.model, self.nodes, self.tags = rng, case, model, nodes, tags
         self.blocks = itertools.count(CROWD, CROWD_ROWS)
+        self.noter: int | None = None  # the session that writes to NOTED
 
     def session(self, node: int | None = None) -> int:
         self.case.sessions.append({"node": self.rng.randrange(self.nodes) if node is None else node, "user": None})
@@ -64,14 +66,23 @@ class Director:
         self.insert(steps)
 
     def outside_innodb(self) -> None:
-        """Triggers that write a new value to a table of another engine, so that one seen twice was applied twice."""
-        for table in self.rng.sample(self.model.tables, self.rng.randint(1, len(self.model.tables))):
-            name, event = f"{table.name}{OUTSIDE}", self.rng.choice(["INSERT", "UPDATE"])
-            self.case.setup += [
-                f"CREATE TABLE {name} (id CHAR(36) {self.rng.choice(['PRIMARY KEY', 'PRIMARY KEY', ''])}) "
-                f"ENGINE={self.rng.choice(['MyISAM', 'MyISAM', 'Aria'])}",
-                f"CREATE TRIGGER {name}_{event.lower()} AFTER {event} ON {table.name} FOR EACH ROW "
-                f"INSERT INTO {name} VALUES (UUID())"]
+        """Triggers write a new value to tables of other engines, so that one seen twice was applied twice.
+
+        One node writes to these tables, because two would deadlock in the server (known/outside_deadlock.json)."""
+        self.case.setup.append(f"CREATE TABLE {NOTED} (n INT PRIMARY KEY, tag BIGINT, v INT DEFAULT 0) ENGINE=InnoDB")
+        for name, key in (("keyed", "PRIMARY KEY"), ("keyless", "")):
+            engine = self.rng.choice(["MyISAM", "MyISAM", "Aria"])
+            self.case.setup += [f"CREATE TABLE {name}{OUTSIDE} (id CHAR(36) {key}) ENGINE={engine}",
+                                f"CREATE TRIGGER {name} AFTER INSERT ON {NOTED} FOR EACH ROW "
+                                f"INSERT INTO {name}{OUTSIDE} VALUES (UUID())"]
+        self.noter = self.session()
+        for _ in range(20):
+            self.insert([self.note(self.noter)])
+
+    def note(self, session: int) -> Step:
+        tag = next(self.tags)
+        return Step(session, f"INSERT INTO {NOTED} (n, tag) VALUES ({tag}, {tag})", "outside", tag=tag,
+                    effects=[[NOTED, tag, tag]])
 
     def events(self) -> None:
         self.case.setup.append(f"CREATE TABLE {FIRED} (id INT AUTO_INCREMENT PRIMARY KEY, event CHAR(9)) ENGINE=InnoDB")
@@ -98,6 +109,8 @@ class Director:
         victims = self.rng.choice([range(1, self.nodes + 1), [self.rng.randint(1, self.nodes)]])
         names = " ".join(map(str, victims))
         steps = list(self.last_writes()) if self.rng.random() < 0.7 else []
+        if self.noter is not None:  # the crash meets the last one
+            steps += [self.note(self.noter) for _ in range(3)]
         steps.append(Step(0, "", "crash", fault=f"{self.rng.choice(['kill', 'power'])} {names}"))
         self.insert(steps, first=0.3)
         at = next(at for at, step in enumerate(self.case.steps) if step.fault) + 1

@@ -13,6 +13,7 @@ KNOWN = [
     Known("default_role", "^left: a node has left after error 1959", ["SET DEFAULT ROLE"], is_telling=True),
     Known("versioned_orphan", "^left: a node has left after error 1452", ["SYSTEM VERSIONING", "REPLACE INTO"]),
     Known("partition_alias", "^left: a node has left after error 1205", ["AS other READ", "TRUNCATE PARTITION"]),
+    Known("outside_deadlock", "^hang: .*Waiting for table level lock", ["TRIGGER", "ENGINE=MyISAM"], is_telling=True),
     Known("savepoint_replay", "replaying a local transaction failed", ["ROLLBACK TO", "wsrep_trx_fragment_size"]),
 ]
 
