@@ -368,7 +368,8 @@ static enum ls_rc take_record(struct ls_history *h, struct ls_error *err)
     LS_TRY(ls_changes_read_record(h->payloads, &e, &record, err));
     enum ls_rc rc = LS_OK;
     bool ends = ls_change_is_end(record.kind);
-    bool wanted = ends && record.kind != LS_CHANGE_NOT_MADE && e.seqno > h->seqno;
+    bool wanted =
+        ends && record.kind != LS_CHANGE_NOT_MADE && e.seqno > h->seqno && !h->only_discarded;
     if (wanted && h->change_begun == 0 && h->first_part > 0) {
         return go_back(h, err);
     }
@@ -401,10 +402,11 @@ static enum ls_rc take_held(struct ls_history *h, struct ls_error *err)
     if (held->entry.verdict == LS_VERDICT_PASS && (flags & LS_WS_ROLLBACK) == 0) {
         LS_TRY(find_fate(h, &fate, err));
     }
-    bool counts =
-        fate != LS_FATE_REFUSED && (fate != LS_FATE_FAILED || (flags & LS_WS_ISOLATION) != 0);
     bool ends = (flags & LS_WS_TRX_END) != 0;
+    bool is_discarded = fate == LS_FATE_FAILED && (flags & LS_WS_ISOLATION) == 0;
+    bool counts = fate != LS_FATE_REFUSED && (!is_discarded || (h->only_discarded && ends));
     bool wanted = counts && ends && held->entry.seqno > h->seqno &&
+                  is_discarded == h->only_discarded &&
                   (!h->skips_rows || (flags & LS_WS_ISOLATION) != 0);
     struct ls_history_stream *s = stream_of_held(h);
     if (wanted && s == NULL && h->first_part > 0) {

@@ -44,6 +44,7 @@ struct ls_history {
     int64_t upto;            /* no seqno above this is read. Starts as INT64_MAX */
     bool waits;              /* rows at the end of the log wait for the commit cut too */
     bool skips_rows;         /* only TOI statements are returned */
+    bool only_discarded;     /* only rows that a vote has discarded are, with the fate FAILED */
     int64_t seqno;           /* every transaction up to this one has been returned or skipped */
     int64_t open;            /* not 0: the log ends before it shows the outcome of this seqno */
     struct ls_config config; /* in force there; its count is 0 if the log has none yet */

@@ -94,7 +94,7 @@ static enum ls_rc put_transaction(struct exporter *x, struct ls_history *h, stru
     const struct ls_transaction *t = x->transaction = &h->transaction;
     uint8_t xid[LS_EVENT_MADE_MAX];
 
-    if (t->fate == LS_FATE_FAILED) {
+    if (t->fate == LS_FATE_FAILED && !h->only_discarded) {
         ls_ctl_warn("Seqno %" PRId64 " is left out: it is DDL that failed, but may have taken "
                     "effect in part. See 'lockstepctl log show %" PRId64 "'",
                     t->seqno, t->seqno);

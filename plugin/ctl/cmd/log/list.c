@@ -60,7 +60,7 @@ static enum ls_rc print_transaction(struct lister *l, struct ls_error *err)
 
     LS_TRY(ls_describe_transaction(h, &l->tables, &description, &matches, err));
     matches = matches && ls_ctl_json_number(description, "rows", 0) >= opt.min_rows;
-    if (!matches || (h->transaction.fate == LS_FATE_FAILED && !opt.failed)) {
+    if (!matches || (h->transaction.fate == LS_FATE_FAILED && !opt.failed && !h->only_discarded)) {
         l->failed += matches;
         return LS_OK;
     }

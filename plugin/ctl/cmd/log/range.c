@@ -111,6 +111,7 @@ enum ls_ctl_exit ls_range_open(struct ls_range *r, const struct ls_ctl_node *n, 
     }
     h->upto = last;
     h->waits = follow;
+    h->only_discarded = c->discarded;
     r->begun = c->since == NULL;
     return rc == LS_OK ? LS_CTL_OK : ls_source_fail(&err);
 }

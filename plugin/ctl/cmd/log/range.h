@@ -7,6 +7,7 @@
 
 struct ls_range_choice {
     const char *since, *until, *seqnos;
+    bool discarded;
 };
 extern struct ls_range_choice ls_range_choice;
 
@@ -17,6 +18,10 @@ extern struct ls_range_choice ls_range_choice;
      .text = &ls_range_choice.since},                                                              \
         {"until", "TIME", "End before the first transaction of a later time.",                     \
          .text = &ls_range_choice.until},                                                          \
+        {"discarded", NULL,                                                                        \
+         "In place of the committed transactions, those that a vote has discarded because most "   \
+         "nodes could not apply them.",                                                            \
+         .flag = &ls_range_choice.discarded},                                                      \
     {                                                                                              \
         "seqno", "RANGE", "Only these seqnos: `N`, `FIRST-LAST` or `FIRST-`.",                     \
             .text = &ls_range_choice.seqnos                                                        \
