@@ -7,6 +7,7 @@ from . import schema
 from .actor import PERMANENT
 from .case import BRAKE, FIRED, OUTSIDE, Case, Step
 from .conditions import Conditions
+from .integrity import WORDS
 from .table import Table
 
 NOTED = "noted"  # its triggers write outside InnoDB
@@ -96,11 +97,13 @@ class Director:
     def last_writes(self) -> Iterator[Step]:
         """Changes every value of a few rows in each table. Only the write-set log may have that at a crash."""
         session, first = self.session(), next(self.blocks)
-        for table in self.model.tables:
+        for table in sorted(self.model.tables, key=lambda table: "fulltext" in table.features):
             tag, numbers = next(self.tags), range(first, first + 3)
             sql = table.insert(self.rng, numbers, parents=PERMANENT)
             yield Step(session, sql, "last_writes", wait=True)
-            values = ", ".join(f"{column.name} = {column.draw(self.rng)}" for column in table.values)
+            text = f"'{self.rng.choice(WORDS)} {tag}'"
+            values = ", ".join(f"{column.name} = {text if column.name == 'f' else column.draw(self.rng)}"
+                               for column in table.values)
             yield Step(session, f"UPDATE {table.name} SET tag = {tag}, {values} WHERE n < {PERMANENT.stop} OR "
                        f"n BETWEEN {first} AND {first + 2}", "last_writes", wait=True, tag=tag)
 
@@ -108,12 +111,12 @@ class Director:
         """All nodes start again at once. A single one misses some steps first."""
         victims = self.rng.choice([range(1, self.nodes + 1), [self.rng.randint(1, self.nodes)]])
         names = " ".join(map(str, victims))
-        steps = list(self.last_writes()) if self.rng.random() < 0.7 else []
+        steps = [Step(0, "", "crash", fault="none"), *self.last_writes()] if self.rng.random() < 0.7 else []
         if self.noter is not None:  # the crash meets the last one
             steps += [self.note(self.noter) for _ in range(3)]
         steps.append(Step(0, "", "crash", fault=f"{self.rng.choice(['kill', 'power'])} {names}"))
         self.insert(steps, first=0.3)
-        at = next(at for at, step in enumerate(self.case.steps) if step.fault) + 1
+        at = max(at for at, step in enumerate(self.case.steps) if step.fault) + 1
         self.case.steps.insert(at + (self.rng.randint(0, 40) if len(victims) == 1 else 0),
                                Step(0, "", "crash", fault="start"))
 

@@ -34,7 +34,7 @@ class Faults:
     def __call__(self, fault: str) -> None:
         if fault == "start":
             self.start()
-        else:
+        elif fault != "none":
             self.cluster.command(fault)
             self.down = fault.split()[1:]
 

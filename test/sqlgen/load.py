@@ -12,6 +12,7 @@ from .node import error_of, query
 
 DISCONNECTED = {1053, 1927, 2006, 2013, 2014}
 PATIENCE = 0.3  # seconds after which a statement counts as blocked, and other sessions go on
+CATCH_UP = 5  # seconds that a fault waits for the steps before it
 # Sessions block each other all the time, so the server must end their waits soon.
 SHORT_WAITS = "SET innodb_lock_wait_timeout = 1, lock_wait_timeout = 2"
 
@@ -59,7 +60,7 @@ class Session(threading.Thread):
         self.steps = queue.SimpleQueue()
         self.outcomes = []
         self.given = self.ended = 0
-        self.blocked_at = None
+        self.blocked_at = self.last = None
         self.connection = None
         self.connection_id = 0
 
@@ -128,12 +129,13 @@ class Load:
             session.start()
         for step in self.case.steps:
             if step.fault:
+                self.catch_up()
                 on_fault(step.fault)
                 self.last_progress = time.monotonic()
                 continue
             session = self.sessions[step.session]
             self.await_session(session)
-            session.given += 1
+            session.given, session.last = session.given + 1, step
             session.steps.put(step)
             if step.wait:
                 self.await_session(session)
@@ -152,6 +154,14 @@ class Load:
                 return
             if not self.progress.wait_for(lambda: session.ended == session.given, PATIENCE):
                 session.blocked_at = session.ended
+
+    def catch_up(self):
+        """Lets blocked sessions reach their last step, and end it if it has wait, so that a crash meets those steps."""
+        def has_arrived(session):
+            return session.given - session.ended <= (0 if session.last and session.last.wait else 1)
+
+        with self.progress:
+            self.progress.wait_for(lambda: all(map(has_arrived, self.sessions)), CATCH_UP)
 
     def stop(self):
         """No further step begins."""
