@@ -29,7 +29,13 @@ expect "  and commits go on" commits_go_on 1 2
 session_close holder
 expect "  until the next one succeeds" ahead_succeeds
 
-for word in wanted copied; do expect "both nodes have '$word'" has $word 1 2; done
+must sql 1 "CREATE TABLE t.child (id INT PRIMARY KEY, m INT, FOREIGN KEY (m) REFERENCES t.m (id)); INSERT INTO t.child VALUES (1, NULL)"
+must ahead_meets 1 "SET wsrep_on = OFF; BEGIN; DELETE FROM t.child" "ALTER TABLE t.m ADD INDEX of_parent (v, n)"
+expect "commits go on beside an unreplicated write to a child" commits_go_on 1 2
+session_close holder
+expect "  and the statement succeeds afterwards" ahead_succeeds
+
+for word in wanted copied of_parent; do expect "both nodes have '$word'" has $word 1 2; done
 expect "  and have built that" all_were_built 1 2
 expect "nothing is left" is_tidy 1 2
 expect "the rows are equal" rows_alike "1 2"

@@ -139,6 +139,7 @@ static int64_t park(struct ls_provider *p, struct ls_build *b)
     }
     const int64_t second = job->second;
     ls_mutex_unlock(&p->lock);
+    ls_build_holders_free(&holders);
     return second;
 }
 

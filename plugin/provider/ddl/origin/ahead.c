@@ -280,10 +280,13 @@ static void retreat(struct ls_provider *p, struct ls_build *b)
 static bool take_last_turn(struct ls_provider *p, struct ls_build *b)
 {
     struct last_step s = {.since_us = ls_clock_us()};
+    bool has_turn = false;
 
     while (await_ready(p, b, &s) && return_to_order()) {
-        if (ls_isolation_try_table(own.name.db, own.name.table)) {
-            return true;
+        has_turn = !ls_build_holders_remain(&s.holders, b) &&
+                   ls_isolation_try_table(own.name.db, own.name.table);
+        if (has_turn) {
+            break;
         }
         retreat(p, b);
         ls_info("The last step of the DDL statement with seqno %lld has not got the lock on its "
@@ -291,7 +294,8 @@ static bool take_last_turn(struct ls_provider *p, struct ls_build *b)
                 (long long)b->seqno);
         ls_build_holders_suspect_all(&s.holders, b);
     }
-    return false;
+    ls_build_holders_free(&s.holders);
+    return has_turn;
 }
 
 static bool finish(bool built)

@@ -324,3 +324,18 @@ struct ls_fk_end *ls_foreign_key_list_ends(struct ls_foreign_key_list *list, uin
     }
     return ends;
 }
+
+uint64_t *ls_foreign_key_list_children(const struct ls_foreign_key_list *list, uint64_t name,
+                                       size_t *count)
+{
+    uint64_t *children = calloc(list->count + 1, sizeof(*children));
+
+    LS_ASSERT(children != NULL);
+    *count = 0;
+    for (size_t i = 0; i < list->count; i++) {
+        if (list->keys[i].parent == name) {
+            children[(*count)++] = list->keys[i].child;
+        }
+    }
+    return children;
+}

@@ -127,6 +127,17 @@ bool ls_foreign_keys_ends(uint64_t name, struct ls_fk_end **ends, size_t *count)
     return is_known;
 }
 
+bool ls_foreign_keys_children(uint64_t name, uint64_t **children, size_t *count)
+{
+    const bool is_known = lock_list();
+
+    if (is_known) {
+        *children = ls_foreign_key_list_children(state.list, name, count);
+    }
+    ls_mutex_unlock(&lock);
+    return is_known;
+}
+
 bool ls_foreign_keys_may_cascade(uint64_t from, uint64_t to)
 {
     ls_mutex_lock(&lock);
