@@ -6,6 +6,7 @@
 #include <stdlib.h>
 
 #define OUTSIDE " WHERE ENGINE NOT IN (" LS_FEED_LOCAL_ENGINES ")"
+#define REMOTE_ENGINES "'FEDERATED','SPIDER','S3','SPHINX'"
 
 bool ls_outside_rows_may_move(const struct ls_statement *st)
 {
@@ -15,19 +16,22 @@ bool ls_outside_rows_may_move(const struct ls_statement *st)
 }
 
 /* The second query reads every definition, which most servers can be spared. */
-enum ls_rc ls_outside_rows_count_tables(struct ls_ctl_node *n, int64_t *count, struct ls_error *err)
+enum ls_rc ls_outside_rows_count_tables(struct ls_ctl_node *n, struct ls_outside_tables *count,
+                                        struct ls_error *err)
 {
     LS_AUTO char *engines =
         ls_ctl_value(n, "SELECT COUNT(*) FROM information_schema.ENGINES" OUTSIDE);
 
     LS_TRY(ls_check_query(engines != NULL, n, err));
-    *count = 0;
+    *count = (struct ls_outside_tables){0};
     if (strtoll(engines, NULL, 10) > 0) {
-        LS_AUTO char *tables =
-            ls_ctl_value(n, "SELECT COUNT(*) FROM information_schema.TABLES" OUTSIDE);
+        LS_AUTO_RESULT MYSQL_RES *result = ls_ctl_query(
+            n, "SELECT ENGINE IN (" REMOTE_ENGINES ") FROM information_schema.TABLES" OUTSIDE);
 
-        LS_TRY(ls_check_query(tables != NULL, n, err));
-        *count = strtoll(tables, NULL, 10);
+        LS_TRY(ls_check_query(result != NULL, n, err));
+        for (MYSQL_ROW row; (row = mysql_fetch_row(result)) != NULL; count->all++) {
+            count->unplaced += row[0] == NULL || row[0][0] != '1';
+        }
     }
     return LS_OK;
 }

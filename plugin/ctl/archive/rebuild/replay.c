@@ -119,12 +119,20 @@ static enum ls_rc execute_conversion(struct replay *r, const struct statement *s
     static const char why[] =
         "has copied a table's rows from outside the database, where a restore does not read. That "
         "table would be empty. A later backup has its rows";
-    int64_t before, after = 0;
+    static const char why_not_there[] =
+        "has moved a table's rows into a storage engine that a restore does not write to. That "
+        "table would be empty, unless the engine has the rows elsewhere. Without the statement it "
+        "keeps them";
+    struct ls_outside_tables before, after;
 
     LS_TRY(ls_outside_rows_count_tables(r->node, &before, err));
     LS_TRY(execute(r, s, err));
-    LS_TRY(before > 0 ? ls_outside_rows_count_tables(r->node, &after, err) : LS_OK);
-    return after < before ? ls_ddl_outcomes_doubt(r->rulings, r->transaction, why, err) : LS_OK;
+    LS_TRY(ls_outside_rows_count_tables(r->node, &after, err));
+    if (after.unplaced > before.unplaced) {
+        return ls_ddl_outcomes_doubt(r->rulings, r->transaction, why_not_there, err);
+    }
+    return after.all < before.all ? ls_ddl_outcomes_doubt(r->rulings, r->transaction, why, err)
+                                  : LS_OK;
 }
 
 static enum ls_rc apply_statement(struct replay *r, struct ls_error *err)

@@ -50,6 +50,7 @@ static enum ls_rc launch(struct ls_scratch *s, const char *const *purpose, struc
                                         NULL};
     LS_AUTO_BY(ls_argv_free) struct ls_argv a = {0};
     LS_AUTO char *server_id = ls_ctl_server_setting("server-id"); /* see ls_scheduled_adopt() */
+    LS_AUTO char *plugins = ls_ctl_server_setting("plugin-dir");
     LS_AUTO char *file = ls_ctl_format("%s/backup-my.cnf", s->datadir);
     struct ls_child_plan plan = {(const char *[]){"mariadbd", NULL}, s->output, s->zone,
                                  s->datadir};
@@ -59,6 +60,9 @@ static enum ls_rc launch(struct ls_scratch *s, const char *const *purpose, struc
     ls_argv_add(&a, "--pid-file=%s/pid", s->dir);
     ls_argv_add(&a, "--tmpdir=%s", s->dir);
     ls_argv_add_all(&a, fixed);
+    if (plugins != NULL) {
+        ls_argv_add(&a, "--plugin-dir=%s", plugins);
+    }
     ls_argv_add(&a, "--server-id=%s", server_id != NULL ? server_id : "1");
     ls_argv_add(&a, "--wsrep-slave-threads=%" PRId64,
                 ls_ctl_json_number(s->backup->record, "appliers", APPLIERS));
