@@ -29,7 +29,8 @@ struct ls_ddl_facts {
     bool limits_algorithm;   /* ALTER TABLE, by the session or by a clause for this node only */
     bool names_second_table; /* ALTER TABLE, whose privileges on that the server checks late */
     bool alters_own_rows;    /* ALTER TABLE, which may fail on rows that only its origin has */
-    bool exchanges;          /* EXCHANGE PARTITION */
+    bool may_be_stale; /* CREATE TABLE ... LIKE, whose model may have changed since its PREPARE */
+    bool exchanges;    /* EXCHANGE PARTITION */
 };
 
 /* What a second execution would do. The numbers are those of a statement's note. */

@@ -209,6 +209,11 @@ bool ls_statement_names_parent(const char *text, size_t len)
     return ls_words_has(&(struct ls_logged_sql){text, len, ""}, "REFERENCES");
 }
 
+bool ls_statement_may_be_like(const char *text, size_t len)
+{
+    return ls_words_has(&(struct ls_logged_sql){text, len, ""}, "LIKE");
+}
+
 bool ls_statement_checks_other_table(const char *text, size_t len)
 {
     const struct ls_logged_sql s = {text, len, ""};

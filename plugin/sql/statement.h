@@ -75,6 +75,8 @@ bool ls_statement_exchanges(const char *text, size_t len);
 /* Whether it looks up columns of tables that its certification keys do not name: it defines a view,
  * or grants privileges on columns. It errs on the side of yes. */
 bool ls_statement_reads_definitions(const char *text, size_t len);
+/* For CREATE TABLE: false only if it takes no other table's definition. */
+bool ls_statement_may_be_like(const char *text, size_t len);
 
 /* The length without an ending of LS_STATEMENT_OWN_ALGORITHM. */
 size_t ls_statement_shared_length(const char *text, size_t len);

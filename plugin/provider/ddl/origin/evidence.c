@@ -41,6 +41,7 @@ void ls_evidence_before(struct ls_provider *p, const wsrep_key_t *keys, size_t c
         f->names_second_table = ls_refuse_checks_other_table();
         f->exchanges = ls_refuse_exchanges();
     }
+    f->may_be_stale = command == LS_COMMAND_CREATE_TABLE && ls_refuse_may_be_like();
     if (ls_temporary_use_of(keys, count) == LS_TEMPORARY_ONLY) {
         t->is_private = true;
         t->shared_text = strdup(LS_STATEMENT_NOTHING);

@@ -23,6 +23,7 @@ enum {
     ER_BINLOG_UNSAFE_ROUTINE = 1418,
     ER_BINLOG_CREATE_ROUTINE_NEED_SUPER = 1419,
     ER_MALFORMED_DEFINER = 1446,
+    ER_NEED_REPREPARE = 1615,
     ER_LOCK_ABORTED = 1689,
     ER_ACCESS_DENIED_NO_PASSWORD_ERROR = 1698,
     ER_CANT_EXECUTE_IN_READ_ONLY_TRANSACTION = 1792,
@@ -49,6 +50,7 @@ enum ls_refusal ls_refusal_of(unsigned error)
     case ER_CANT_EXECUTE_IN_READ_ONLY_TRANSACTION:
     case ER_LOCK_ABORTED: /* a KILL before the statement ends its first wait for a table lock */
     case ER_MALFORMED_DEFINER: /* CURRENT_ROLE without a role; an applier takes the account */
+    case ER_NEED_REPREPARE:    /* the server prepares the statement again, and then repeats it */
     case ER_TOO_BIG_SELECT:
     case ER_UPDATE_WITHOUT_KEY_IN_SAFE_MODE:
         return LS_REFUSAL_SESSION;

@@ -218,6 +218,13 @@ bool ls_refuse_checks_other_table(void)
     return text == NULL || ls_statement_checks_other_table(text->str, text->length);
 }
 
+bool ls_refuse_may_be_like(void)
+{
+    const struct ls_server_text *text = ls_session_text();
+
+    return text == NULL || ls_statement_may_be_like(text->str, text->length);
+}
+
 bool ls_refuse_reads_definitions(void)
 {
     const struct ls_server_text *text = ls_session_text();
