@@ -17,6 +17,7 @@ NODE_CNF=$(
 begin() {
     work_begin || return 1
     [ $# -gt 0 ] || { cluster_start 3; return; }
+    [ ! -r "$(dirname "$PROVIDER")/lockstep_status.so" ] || with_plugin || return 1 # for lockstep_fulltext_repair
     NODE_PRELOAD=$LS_WORK/slow_atan.so
     gcc -shared -fPIC -o "$NODE_PRELOAD" "$LS_ROOT/test/cluster/slow_atan.c" -lm && cluster_start_on_disks 3 1500
 }
