@@ -8,7 +8,8 @@
 
 #include <string.h>
 
-#define ER_KEY_NOT_FOUND 1032 /* wsrep_ignore_apply_errors may let the server go on */
+#define ER_KEY_NOT_FOUND 1032       /* wsrep_ignore_apply_errors may let the server go on */
+#define HA_ERR_CRASHED_ON_USAGE 145 /* the server then checks the table, and opens it again */
 
 static _Thread_local bool raised;
 
@@ -19,7 +20,8 @@ void ls_apply_failure_reset(void)
 
 void ls_apply_failure_note(unsigned code)
 {
-    raised = raised || (code != ER_KEY_NOT_FOUND && ls_session_error() != 0);
+    raised = raised || (code != ER_KEY_NOT_FOUND && code != HA_ERR_CRASHED_ON_USAGE &&
+                        ls_session_error() != 0);
 }
 
 bool ls_apply_failure_is_seen(bool fragment)
