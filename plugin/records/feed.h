@@ -46,6 +46,8 @@ struct ls_feed_answer {
     uint64_t vote;  /* the failure, as a node would vote on it; LS_VOTE_SUCCESS: none */
     uint32_t error; /* of a statement, which may have cleared it and succeeded; 0: none was seen */
     bool refused;   /* by a stand-in, because of has_failed */
+    /* The failure. If DRAIN or FINISH succeeds: the tables without a primary key whose rows the
+     * backup may have had already (plugin/provider/apply/other_engines.h). */
     char text[LS_FEED_TEXT_SIZE];
 };
 

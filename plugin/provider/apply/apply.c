@@ -145,7 +145,7 @@ bool ls_apply_present(struct ls_provider *p, void *recv_ctx, const wsrep_ws_hand
 static bool present_rows_again(struct ls_provider *p, const struct ls_builder_call *c,
                                const struct ls_remote *r)
 {
-    struct ls_other_engines o = ls_other_engines_begin(p, r);
+    struct ls_other_engines o = ls_other_engines_begin(p, r, c->flags);
     const wsrep_buf_t data = o.events != NULL ? (wsrep_buf_t){o.events, o.size} : c->data;
     const bool ok =
         ls_apply_present(p, c->recv_ctx, c->handle, c->flags, &data, &c->meta, c->exit_loop);
@@ -172,14 +172,17 @@ static bool present_or_build(struct ls_provider *p, const struct ls_builder_call
     return ls_apply_present(p, c->recv_ctx, c->handle, c->flags, &c->data, &c->meta, c->exit_loop);
 }
 
-static void prepare_after_crash(struct ls_provider *p, void *recv_ctx, struct ls_remote *r)
+static void prepare_rows(struct ls_provider *p, void *recv_ctx, struct ls_remote *r, uint32_t flags)
 {
-    r->after_crash = true;
-    r->repeats_rows = ls_other_engines_may_repeat(p, r);
+    r->after_crash = ls_reapply_covers(p, r->seqno);
+    r->repeats_rows = ls_other_engines_may_repeat(p, r, flags);
     if (r->repeats_rows) {
         ls_apply_wait(p, recv_ctx, r->seqno - 1, -1);
     }
-    ls_apply_failure_reset();
+    if (r->after_crash) {
+        ls_hidden_rows_recover(&p->apply->hidden_rows, r->rows);
+        ls_apply_failure_reset();
+    }
 }
 
 static bool call_server(struct ls_provider *p, void *recv_ctx, const struct ls_item *item,
@@ -206,8 +209,8 @@ static bool call_server(struct ls_provider *p, void *recv_ctx, const struct ls_i
         }
     }
     r->rows = (struct ls_piece){data.ptr, data.len};
-    if ((flags & (LS_WS_ISOLATION | LS_WS_ROLLBACK)) == 0 && ls_reapply_covers(p, item->seqno)) {
-        prepare_after_crash(p, recv_ctx, r);
+    if ((flags & (LS_WS_ISOLATION | LS_WS_ROLLBACK)) == 0) {
+        prepare_rows(p, recv_ctx, r, flags);
     }
     ls_mutex_lock(&p->lock);
     meta.gtid.uuid = ls_uuid_to_wsrep(&p->cluster.group);

@@ -13,6 +13,8 @@ struct ls_apply_context *ls_apply_context_create(void)
     LS_ASSERT(c != NULL);
     atomic_store(&c->votes.next, INT64_MAX);
     ls_mutex_init(&c->mismatch_files);
+    ls_mutex_init(&c->snapshots.lock);
+    ls_mutex_init(&c->hidden_rows.lock);
     return c;
 }
 
@@ -22,5 +24,8 @@ void ls_apply_context_destroy(struct ls_apply_context *c)
     ls_ddls_clear(&c->ddls);
     ls_outcomes_clear(&c->outcomes);
     ls_mutex_destroy(&c->mismatch_files);
+    ls_mutex_destroy(&c->snapshots.lock);
+    ls_mutex_destroy(&c->hidden_rows.lock);
+    free(c->hidden_rows.tables);
     free(c);
 }

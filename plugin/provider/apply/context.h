@@ -2,6 +2,8 @@
 #ifndef LS_PROVIDER_APPLY_CONTEXT_H
 #define LS_PROVIDER_APPLY_CONTEXT_H
 
+#include "plugin/provider/apply/hidden_rows.h"
+#include "plugin/provider/apply/snapshots.h"
 #include "plugin/provider/ddl/rules/outcomes.h"
 #include "plugin/provider/order/ballot.h"
 #include "plugin/records/step.h"
@@ -76,6 +78,9 @@ struct ls_apply_context {
     /* The view that admitted this node after a crash, unless it took an SST (reapply.h). Written
      * likewise. */
     int64_t crash_upto;
+    int64_t started_at; /* the view that admitted this process. Written likewise */
+    struct ls_snapshots snapshots;
+    struct ls_hidden_rows hidden_rows;
     /* Since then, a commit has been re-applied that moves InnoDB's position (durability.c); one
      * that also has rows outside InnoDB (other_engines.c). Written in the order of seqnos. */
     bool has_passed_crash, has_passed_other_engines;

@@ -9,9 +9,11 @@
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/table_traits.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/order/trx.h"
 
 #include "plugin/binlog/ctas.h"
 #include "plugin/binlog/delete_first.h"
+#include "plugin/binlog/row_heads.h"
 #include "wsrep/base/logger.h"
 
 #include <stdio.h>
@@ -35,13 +37,87 @@ static void note_engine(void *ctx, const struct ls_row_event *e)
     }
 }
 
-static struct engines engines_of(const struct ls_remote *r)
+static struct engines engines_of(struct ls_piece events)
 {
     struct engines found = {0};
 
-    (void)ls_table_writes_each(r->rows, note_engine, &found);
+    (void)ls_table_writes_each(events, note_engine, &found);
     return found;
 }
+
+static bool is_outside_innodb(void *ctx, const struct ls_row_event *e)
+{
+    struct engines found = {0};
+
+    note_engine(&found, e);
+    return found.other;
+}
+
+static void list_table(char list[LS_TABLE_LIST_SIZE], const struct ls_row_event *e)
+{
+    char name[LS_TABLE_LIST_SIZE];
+    const size_t used = strlen(list);
+
+    snprintf(name, sizeof(name), "`%.*s`.`%.*s`", (int)e->schema.len, (const char *)e->schema.data,
+             (int)e->table.len, (const char *)e->table.data);
+    if (strstr(list, name) == NULL) {
+        snprintf(list + used, LS_TABLE_LIST_SIZE - used, "%s%s", used > 0 ? ", " : "", name);
+    }
+}
+
+/* ---- on the origin ---- */
+
+enum ls_rc ls_other_engines_stamp(struct ls_provider *p, struct ls_trx *trx, uint32_t *flags)
+{
+    const int64_t stamp = ls_snapshots_first_during(&p->apply->snapshots, trx->id);
+    size_t size;
+
+    if (stamp == LS_SEQNO_UNDEFINED) {
+        return LS_OK;
+    }
+    void *events = ls_ws_take_ordered_data(trx->builder, &size);
+    ls_row_heads_stamp(events, size, is_outside_innodb, NULL, stamp);
+    const enum ls_rc rc = ls_ws_add_data(trx->builder, events, size, true);
+    free(events);
+    *flags |= LS_WS_PA_UNSAFE;
+    return rc;
+}
+
+static bool outlasts_rollback(void *list, const struct ls_row_event *e)
+{
+    struct ls_frm frm;
+    const bool yes = is_outside_innodb(NULL, e) &&
+                     ls_frm_read_named(e->schema, e->table, 0, &frm) && frm.has_no_rollback;
+
+    if (yes) {
+        list_table(list, e);
+    }
+    return yes;
+}
+
+/* The server drops the table of a CREATE TABLE ... SELECT that it rolls back. It logs only the rows
+ * that the replay writes. */
+void *ls_other_engines_leave_out(wsrep_buf_t *data)
+{
+    char list[LS_TABLE_LIST_SIZE] = "";
+
+    if (!ls_server_has_tables() || ls_ctas_is_in(data->ptr, data->len)) {
+        return NULL;
+    }
+    void *copy =
+        ls_row_heads_disable((struct ls_piece){data->ptr, data->len}, outlasts_rollback, list);
+    if (copy != NULL) {
+        data->ptr = copy;
+        ls_warn(
+            "A replayed transaction has written its rows to %s before it was aborted. All nodes "
+            "have them, but this node's binary log does not. Copy them to its asynchronous "
+            "replicas, if it has any, and convert such tables to InnoDB",
+            list);
+    }
+    return copy;
+}
+
+/* ---- which write-sets may repeat rows ---- */
 
 static bool is_own(struct ls_provider *p, const struct ls_remote *r)
 {
@@ -51,23 +127,56 @@ static bool is_own(struct ls_provider *p, const struct ls_remote *r)
     return yes;
 }
 
-/* The table of a CREATE TABLE ... SELECT is replaced anyway. */
-bool ls_other_engines_may_repeat(struct ls_provider *p, const struct ls_remote *r)
+bool ls_other_engines_in_snapshot(struct ls_piece events, uint32_t flags, int64_t seqno,
+                                  int64_t upto)
 {
-    return r->after_crash && ls_server_has_tables() &&
-           (r->seqno <= p->apply->reapply_upto || is_own(p, r)) && engines_of(r).other &&
+    int64_t stamp;
+
+    return (flags & (LS_WS_PA_UNSAFE | LS_WS_ISOLATION)) == LS_WS_PA_UNSAFE &&
+           ls_row_heads_read_stamp(events, seqno, &stamp) && stamp <= upto;
+}
+
+bool ls_other_engines_beside_innodb(struct ls_piece events)
+{
+    return engines_of(events).innodb;
+}
+
+/* A node does not know where its data came from before its last start. */
+static bool is_in_own_snapshot(struct ls_provider *p, const struct ls_remote *r, uint32_t flags)
+{
+    const int64_t copied = atomic_load(&p->apply->tables_upto), started = p->apply->started_at;
+
+    return ls_other_engines_in_snapshot(r->rows, flags, r->seqno,
+                                        copied > started ? copied : started);
+}
+
+/* The table of a CREATE TABLE ... SELECT is replaced anyway. */
+bool ls_other_engines_may_repeat(struct ls_provider *p, const struct ls_remote *r, uint32_t flags)
+{
+    return ((r->after_crash && (r->seqno <= p->apply->reapply_upto || is_own(p, r))) ||
+            is_in_own_snapshot(p, r, flags)) &&
+           ls_server_has_tables() && engines_of(r->rows).other &&
            !ls_ctas_is_in(r->rows.data, r->rows.len);
 }
 
+/* ---- applying them again ---- */
+
 static bool lacks_key(void *ctx, const struct ls_row_event *e)
 {
-    char schema[LS_IDENTIFIER_SIZE], table[LS_IDENTIFIER_SIZE];
     struct ls_frm frm;
 
-    snprintf(schema, sizeof(schema), "%.*s", (int)e->schema.len, (const char *)e->schema.data);
-    snprintf(table, sizeof(table), "%.*s", (int)e->table.len, (const char *)e->table.data);
-    return ls_frm_read(schema, table, 0, &frm) && frm.is_of_plain_files &&
+    return ls_frm_read_named(e->schema, e->table, 0, &frm) && frm.is_of_plain_files &&
            (frm.traits & (LS_TRAIT_PRIMARY_KEY | LS_TRAIT_SEQUENCE)) == 0;
+}
+
+static void note_doubt(void *list, const struct ls_row_event *e)
+{
+    struct ls_frm frm;
+
+    if (is_outside_innodb(NULL, e) && (!ls_frm_read_named(e->schema, e->table, 0, &frm) ||
+                                       (frm.traits & LS_TRAIT_PRIMARY_KEY) == 0)) {
+        list_table(list, e);
+    }
 }
 
 static void read_mode(void *is_strict, const struct ls_own_row *row)
@@ -80,20 +189,16 @@ static unsigned ask(const char *query, ls_own_row_fn *fn, void *ctx)
     const unsigned error = ls_local_sql_ask(query, LS_PATIENT, fn, ctx);
 
     if (error != 0) {
-        ls_warn("'%s' has failed with error %u while this node re-applies rows outside InnoDB "
-                "after a crash. Check that variable, and compare the nodes with lockstepctl verify",
+        ls_warn("'%s' has failed with error %u while this node re-applies rows outside InnoDB. "
+                "Check that variable, and compare the nodes with lockstepctl verify",
                 query, error);
     }
     return error;
 }
 
-/* Without a key, an equal row may also be an older one. So it is deleted only where this one can be
- * there. An applier syncs InnoDB after each such write-set, and runs the next one only then. So of
- * other nodes' write-sets, none was begun after the first that has InnoDB rows too. */
-struct ls_other_engines ls_other_engines_begin(struct ls_provider *p, const struct ls_remote *r)
+static struct ls_other_engines begin(struct ls_piece events, bool deletes_first)
 {
     struct ls_other_engines o = {0};
-    const bool own = is_own(p, r);
     bool is_strict = false;
 
     unsigned error = ask("SELECT @@GLOBAL.slave_exec_mode", read_mode, &is_strict);
@@ -101,13 +206,40 @@ struct ls_other_engines ls_other_engines_begin(struct ls_provider *p, const stru
         error = ask("SET GLOBAL slave_exec_mode = IDEMPOTENT", NULL, NULL);
         o.has_set_mode = error == 0;
     }
-    if (error == 0 && (own || !p->apply->has_passed_other_engines)) {
-        o.events = ls_delete_first(r->rows, lacks_key, NULL, &o.size);
+    if (error == 0 && deletes_first) {
+        o.events = ls_delete_first(events, lacks_key, NULL, &o.size);
     }
-    p->apply->has_passed_other_engines |= !own && engines_of(r).innodb;
-    ls_info("Re-applying seqno %lld with slave_exec_mode=IDEMPOTENT: its rows outside InnoDB may "
-            "have outlasted the crash",
-            (long long)r->seqno);
+    if (deletes_first) {
+        (void)ls_table_writes_each(events, note_doubt, o.doubted);
+    }
+    return o;
+}
+
+struct ls_other_engines ls_other_engines_begin_again(struct ls_piece events)
+{
+    return begin(events, true);
+}
+
+/* Without a key, an equal row may also be an older one. So it is deleted only where this one can be
+ * there. An applier syncs InnoDB after each such write-set, and runs the next one only then. So of
+ * other nodes' write-sets, none was begun after the first that has InnoDB rows too. */
+struct ls_other_engines ls_other_engines_begin(struct ls_provider *p, const struct ls_remote *r,
+                                               uint32_t flags)
+{
+    const bool own = is_own(p, r), copied = is_in_own_snapshot(p, r, flags);
+    const struct ls_other_engines o =
+        begin(r->rows, own || copied || !p->apply->has_passed_other_engines);
+
+    p->apply->has_passed_other_engines |= !own && (r->commits_stream || engines_of(r->rows).innodb);
+    ls_info("Applying seqno %lld with slave_exec_mode=IDEMPOTENT: its rows outside InnoDB may %s",
+            (long long)r->seqno,
+            copied ? "have come with a copy of the database" : "have outlasted the crash");
+    if (o.doubted[0] != '\0') {
+        ls_warn("This node may have had rows of seqno %lld in %s already. Without a primary key it "
+                "cannot tell them from equal ones, so a row may now be missing or doubled. Compare "
+                "the nodes with lockstepctl verify, and mend a difference with lockstepctl repair",
+                (long long)r->seqno, o.doubted);
+    }
     return o;
 }
 

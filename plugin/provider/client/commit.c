@@ -4,6 +4,7 @@
 
 #include "plugin/provider/apply/apply.h"
 #include "plugin/provider/apply/durability.h"
+#include "plugin/provider/apply/other_engines.h"
 #include "plugin/provider/apply/progress.h"
 #include "plugin/provider/apply/reapply.h"
 #include "plugin/provider/apply/votes.h"
@@ -690,6 +691,7 @@ static wsrep_status_t replay_entry(struct ls_provider *p, struct ls_trx *trx, vo
             if (ls_guard_is_near(p->change.guard, view.data, view.data_size)) {
                 ls_guard_enter(p->change.guard, false);
             }
+            void *reduced = ls_other_engines_leave_out(&data);
             void *rewritten = ls_cascade_tables_rewrite(trx->flags, &data);
             ls_running_local_begin(&p->running, trx->seqno);
             if (p->server.apply(trx_ctx, &handle, trx->flags, &data, &meta, &exit_loop) ==
@@ -698,6 +700,7 @@ static wsrep_status_t replay_entry(struct ls_provider *p, struct ls_trx *trx, vo
             }
             ls_running_local_end(&p->running);
             free(rewritten);
+            free(reduced);
             ls_guard_leave(p->change.guard);
         }
         ls_log_unpin(pin);

@@ -1,6 +1,7 @@
 /* Passes each row event, with its table's traits, to the rules. */
 #include "plugin/provider/client/ordering.h"
 
+#include "plugin/provider/apply/other_engines.h"
 #include "plugin/provider/client/cascade_times.h"
 #include "plugin/provider/client/fill_values.h"
 #include "plugin/provider/mariadb/server/partial_rows.h"
@@ -27,6 +28,7 @@ struct walk {
     struct ls_table_traits traits;
     bool needs_sync;
     bool changes_referenced;
+    bool leaves_innodb;
     struct ls_fill_set *removed, filled;
 };
 
@@ -37,6 +39,7 @@ static void add_event(void *ctx, const struct ls_row_event *e)
     if (w->map != e->map.bytes) {
         w->map = e->map.bytes;
         w->traits = ls_table_traits_get(e->schema, e->table);
+        w->leaves_innodb |= !ls_table_has(&w->traits, LS_TRAIT_INNODB | LS_TRAIT_SEQUENCE);
     }
     w->corrupts = w->corrupts || ls_partial_rows_corrupt(w->server_version, &w->traits, e);
     const uint64_t referenced = w->traits.links.columns;
@@ -109,7 +112,10 @@ enum ls_rc ls_ordering_decide(struct ls_provider *p, struct ls_trx *trx, uint32_
     *flags |= w.order.alone || !only_rows ? LS_WS_PA_UNSAFE : 0;
     trx->needs_sync |= w.needs_sync || !only_rows;
     ls_server_explain_failure(NULL); /* a BF abort may have overtaken the last refusal */
-    const enum ls_rc rc = w.corrupts ? refuse(*flags) : complete(p, trx, &w);
+    enum ls_rc rc = w.corrupts ? refuse(*flags) : complete(p, trx, &w);
+    if (rc == LS_OK && w.leaves_innodb) {
+        rc = ls_other_engines_stamp(p, trx, flags);
+    }
     ls_fill_set_free(&w.filled);
     return rc;
 }

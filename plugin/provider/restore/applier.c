@@ -4,6 +4,7 @@
 
 #include "plugin/binlog/ctas.h"
 #include "plugin/provider/apply/apply.h"
+#include "plugin/provider/apply/other_engines.h"
 #include "plugin/provider/mariadb/hooks/stand_in.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/restore/context.h"
@@ -26,7 +27,8 @@ struct turn {
     struct ls_feed_item item;
     int64_t seqno, depends_on; /* as the server sees them */
     void *events;
-    bool left; /* the commit order */
+    bool repeats_rows; /* the backup may have those outside InnoDB */
+    bool left;         /* the commit order */
     struct ls_feed_answer answer;
 };
 
@@ -48,6 +50,18 @@ static bool read_bytes(struct ls_restore_context *c, uint8_t *out, size_t size)
         size -= part;
     }
     return true;
+}
+
+/* The backup was made before the first commit that InnoDB lacks. */
+static bool repeats_rows(struct ls_restore_context *c, const struct turn *t)
+{
+    const struct ls_piece events = {t->events, t->item.size};
+
+    if (c->first_commit == 0 && !t->item.replaces && ls_other_engines_beside_innodb(events)) {
+        c->first_commit = t->item.seqno;
+    }
+    return ls_other_engines_in_snapshot(events, t->item.flags, t->item.seqno,
+                                        c->first_commit != 0 ? c->first_commit - 1 : INT64_MAX);
 }
 
 /* An item that overlaps no other is read only at its turn, because it may be very large. */
@@ -73,6 +87,8 @@ static bool read_item(struct ls_provider *p, struct turn *t)
         free(t->events);
         return false;
     }
+    t->repeats_rows = repeats_rows(c, t);
+    t->depends_on = t->repeats_rows ? c->taken : t->depends_on;
     t->seqno = ++c->taken;
     return true;
 }
@@ -183,6 +199,24 @@ static bool present(struct ls_provider *p, void *recv_ctx, struct turn *t, wsrep
     return ls_apply_present(p, recv_ctx, &handle, t->item.flags, &data, &meta, &exit_loop);
 }
 
+static bool apply_rows_again(struct ls_provider *p, void *recv_ctx, struct turn *t)
+{
+    char *doubted = p->restore->doubted;
+    struct ls_other_engines o =
+        ls_other_engines_begin_again((struct ls_piece){t->events, t->item.size});
+    const bool ok = present(p, recv_ctx, t,
+                            o.events != NULL ? (wsrep_buf_t){o.events, o.size}
+                                             : (wsrep_buf_t){t->events, t->item.size});
+    const size_t used = strlen(doubted);
+
+    if (strstr(doubted, o.doubted) == NULL) {
+        ls_text_copy(doubted + used, LS_FEED_TEXT_SIZE - used, used > 0 ? ", " : "");
+        ls_text_copy(doubted + strlen(doubted), LS_FEED_TEXT_SIZE - strlen(doubted), o.doubted);
+    }
+    ls_other_engines_end(&o);
+    return ok;
+}
+
 static bool apply_rows(struct ls_provider *p, void *recv_ctx, struct turn *t)
 {
     wsrep_buf_t data = {t->events, t->item.size};
@@ -217,13 +251,19 @@ static void perform(struct ls_provider *p, void *recv_ctx, struct turn *t)
     static const char refused[] = "the server has refused it";
     bool ok = true;
 
-    if (t->item.kind == LS_FEED_APPLY) {
+    if (t->repeats_rows) {
+        ok = apply_rows_again(p, recv_ctx, t);
+    } else if (t->item.kind == LS_FEED_APPLY) {
         ok = is_statement(t) ? apply_statement(p, recv_ctx, t) : apply_rows(p, recv_ctx, t);
     } else if (t->item.kind == LS_FEED_FINISH) {
         ok = ls_restore_view_of(p, recv_ctx, &(struct ls_gtid){t->item.uuid, LS_FEED_NEW_SEQNO});
     }
     if (!ok && t->answer.vote == LS_VOTE_SUCCESS) {
         note_failure(p->restore, t, refused, sizeof(refused));
+    }
+    if (t->item.kind != LS_FEED_APPLY && t->answer.vote == LS_VOTE_SUCCESS) {
+        ls_text_copy(t->answer.text, sizeof(t->answer.text), p->restore->doubted);
+        p->restore->doubted[0] = '\0';
     }
     if (t->item.kind != LS_FEED_APPLY || (is_statement(t) && ls_restore_confine(p))) {
         answer(p->restore, t);

@@ -4,6 +4,7 @@
 #include "certification/index/index.h"
 #include "plugin/ctl/archive/log/changes.h"
 #include "plugin/ctl/cli/interrupt.h"
+#include "plugin/ctl/cli/output.h"
 #include "plugin/records/vote.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/listen.h"
@@ -133,7 +134,14 @@ static enum ls_rc ask(struct ls_feeder *f, const struct ls_feed_item *item, stru
 
     LS_TRY(put_alone(f, item, err));
     LS_TRY(flush(f, err));
-    return read_answer(f, LS_SEQNO_UNDEFINED, &answer, err);
+    LS_TRY(read_answer(f, LS_SEQNO_UNDEFINED, &answer, err));
+    if (answer.text[0] != '\0') {
+        ls_ctl_warn("A transaction that wrote to %s was open during the backup. Without a primary "
+                    "key its rows cannot be told from equal ones, so a row may be missing or "
+                    "doubled there. Check these rows, or restore another backup with --backup.",
+                    answer.text);
+    }
+    return LS_OK;
 }
 
 /* ---- write-sets ---- */

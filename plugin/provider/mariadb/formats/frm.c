@@ -28,7 +28,10 @@
 #define PARTITIONS_ENGINE_AT 61
 #define ENGINE_INNODB 12
 #define ENGINE_PARTITION 20
+#define ENGINE_MEMORY 6
 #define ENGINE_MYISAM 9
+#define ENGINE_MERGE 10
+#define ENGINE_ARCHIVE 16
 #define ENGINE_CSV 17
 #define ENGINE_ARIA 42
 #define FORM_SIZE 288
@@ -405,6 +408,8 @@ bool ls_frm_parse(const void *bytes, size_t size, unsigned index_number, struct 
         header[header[ENGINE_AT] == ENGINE_PARTITION ? PARTITIONS_ENGINE_AT : ENGINE_AT];
     out->is_of_plain_files =
         engine == ENGINE_MYISAM || engine == ENGINE_ARIA || engine == ENGINE_CSV;
+    out->has_no_rollback = out->is_of_plain_files || engine == ENGINE_MEMORY ||
+                           engine == ENGINE_MERGE || engine == ENGINE_ARCHIVE;
     out->traits = columns.traits | (ls_frm_is_of_other_engine(bytes, size) ? 0 : LS_TRAIT_INNODB);
     out->traits |= (header[CHOICES_AT] & SEQUENCE_BITS) == SEQUENCE_YES ? LS_TRAIT_SEQUENCE : 0;
     for (unsigned i = 0; i < out->index_count; i++) {

@@ -7,23 +7,28 @@
 #include "plugin/provider/mariadb/server/session.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 
+#include "wsrep/base/assert.h"
 #include "wsrep/os/thread.h"
 
 #define DELETING_DESTRUCTOR "_ZN10MDL_ticketD0Ev"
+#define WATCHERS 2
 
 static void (*usual)(void *ticket);
 
 static ls_mutex lock = LS_MUTEX_STATIC;
-static void (*watcher)(void *ctx);
-static void *watcher_ctx;
+static struct watcher {
+    void (*fn)(void *ctx);
+    void *ctx;
+} watchers[WATCHERS];
+static size_t watcher_count;
 
 static void delete_ticket(void *ticket)
 {
     usual(ticket);
     if (ls_session_may_block_commits() && ls_backup_lock_blocks_commits()) {
         ls_mutex_lock(&lock);
-        if (watcher != NULL) {
-            watcher(watcher_ctx);
+        for (size_t i = 0; i < watcher_count; i++) {
+            watchers[i].fn(watchers[i].ctx);
         }
         ls_mutex_unlock(&lock);
     }
@@ -44,8 +49,18 @@ bool ls_hook_read_lock(void)
 
 void ls_read_lock_watch(void (*fn)(void *ctx), void *ctx)
 {
+    size_t i = 0;
+
     ls_mutex_lock(&lock);
-    watcher = fn;
-    watcher_ctx = ctx;
+    while (i < watcher_count && watchers[i].fn != fn) {
+        i++;
+    }
+    if (fn == NULL) {
+        watcher_count = 0;
+    } else {
+        LS_ASSERT(i < WATCHERS);
+        watchers[i] = (struct watcher){fn, ctx};
+        watcher_count += i == watcher_count;
+    }
     ls_mutex_unlock(&lock);
 }

@@ -8,8 +8,8 @@
 
 /* For hooks.c. */
 bool ls_hook_read_lock(void);
-/* From now on fn is called on that session's thread, before its statement ends. NULL ends that,
- * and waits for a running call. */
+/* From now on fn is called on that session's thread, before its statement ends. NULL ends that for
+ * all functions, and waits for a running call. */
 void ls_read_lock_watch(void (*fn)(void *ctx), void *ctx);
 
 #endif

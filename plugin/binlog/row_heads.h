@@ -1,0 +1,19 @@
+/* Changes the heads of row events in place, in ways that every server and release can read. */
+#ifndef LS_BINLOG_ROW_HEADS_H
+#define LS_BINLOG_ROW_HEADS_H
+
+#include "plugin/binlog/table_writes.h"
+
+typedef bool ls_row_event_test(void *ctx, const struct ls_row_event *e);
+
+/* Returns a copy of the events, for free(), in which an applier skips the wanted ones. NULL: none
+ * is wanted. */
+void *ls_row_heads_disable(struct ls_piece events, ls_row_event_test *is_wanted, void *ctx);
+
+/* Stamps the wanted events with a seqno that lies before their write-set's. */
+void ls_row_heads_stamp(void *events, size_t size, ls_row_event_test *is_wanted, void *ctx,
+                        int64_t stamp);
+/* The stamp in the write-set with this seqno. False: it has none. */
+bool ls_row_heads_read_stamp(struct ls_piece events, int64_t seqno, int64_t *stamp);
+
+#endif

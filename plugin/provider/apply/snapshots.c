@@ -1,0 +1,54 @@
+/* Every consistent copy is made under a lock that blocks commits, so no write-set of this node is
+ * on its way then. */
+#include "plugin/provider/apply/snapshots.h"
+
+#include "plugin/provider/apply/context.h"
+#include "plugin/provider/mariadb/hooks/read_lock.h"
+#include "plugin/provider/mariadb/server/victim.h"
+#include "plugin/provider/node/node.h"
+
+#include <string.h>
+
+/* The oldest one also stands for those that have no place. */
+static void make_room(struct ls_snapshots *s)
+{
+    s->kept[1].seqno = s->kept[0].seqno;
+    memmove(s->kept, s->kept + 1, --s->count * sizeof(*s->kept));
+}
+
+static void note(void *ctx)
+{
+    struct ls_provider *p = ctx;
+    struct ls_snapshots *s = &p->apply->snapshots;
+    const struct ls_snapshot now = {ls_monitor_position(&p->apply_order),
+                                    ls_victim_next_transaction_id()};
+
+    if (now.next_trx_id == UINT64_MAX) {
+        return;
+    }
+    ls_mutex_lock(&s->lock);
+    if (s->count > 0 && s->kept[s->count - 1].seqno == now.seqno) {
+        s->count--;
+    } else if (s->count == LS_SNAPSHOTS_KEPT) {
+        make_room(s);
+    }
+    s->kept[s->count++] = now;
+    ls_mutex_unlock(&s->lock);
+}
+
+void ls_snapshots_watch(struct ls_provider *p)
+{
+    ls_read_lock_watch(note, p);
+}
+
+int64_t ls_snapshots_first_during(struct ls_snapshots *s, uint64_t trx_id)
+{
+    int64_t seqno = LS_SEQNO_UNDEFINED;
+
+    ls_mutex_lock(&s->lock);
+    for (size_t i = s->count; i > 0 && trx_id < s->kept[i - 1].next_trx_id; i--) {
+        seqno = s->kept[i - 1].seqno;
+    }
+    ls_mutex_unlock(&s->lock);
+    return seqno;
+}
