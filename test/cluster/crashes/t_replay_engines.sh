@@ -35,6 +35,6 @@ expect "the commit succeeds" is_silent session_answer writer
 expect_same "  by a replay" 1 "$(status 1 wsrep_local_replays)"
 expect "the session commits again" is_silent session writer "INSERT INTO t VALUES (3)"
 for i in 1 2; do expect_same "node$i has each row once" "1,2,3 1,2,3 0,0,0 1,2,3" "$(rows "$i")"; done
-logged() { mariadb-binlog -v "$(node_dir "$1")"/data/bin.0* | grep -c 'INSERT INTO .d...keyed'; }
+logged() { mariadb-binlog -v "$(node_dir "$1")"/data/bin.?????? | grep -c 'INSERT INTO .d...keyed'; }
 expect_same "only the origin's binary log lacks the replay's row" "2 3" "$(logged 1) $(logged 2)"
 expect "  and it says so" log_says 1 "A replayed transaction has written its rows to .d."
