@@ -9,7 +9,7 @@ struct endpoint_options {
     const char *listen, *disabled_file;
     unsigned port, agent_port; /* port 0: no endpoint */
     double timeout_s;
-    int available_when_donor, available_when_read_only;
+    char available_when_donor, available_when_read_only; /* the server's my_bool */
     unsigned long long max_lag;
 };
 

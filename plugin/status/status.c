@@ -106,12 +106,12 @@ static MYSQL_SYSVAR_DOUBLE(
     health_timeout, endpoint.timeout_s, PLUGIN_VAR_RQCMDARG | PLUGIN_VAR_READONLY,
     "Report the node as down if its status takes longer than this many seconds", NULL, NULL, 1, 0.1,
     60, 0);
-static MYSQL_SYSVAR_INT(health_available_when_donor, endpoint.available_when_donor,
-                        PLUGIN_VAR_OPCMDARG | PLUGIN_VAR_READONLY,
-                        "1 reports a donor or desynced node as up", NULL, NULL, 0, 0, 1, 1);
-static MYSQL_SYSVAR_INT(health_available_when_read_only, endpoint.available_when_read_only,
-                        PLUGIN_VAR_OPCMDARG | PLUGIN_VAR_READONLY,
-                        "1 reports a node with read_only as up", NULL, NULL, 0, 0, 1, 1);
+static MYSQL_SYSVAR_BOOL(health_available_when_donor, endpoint.available_when_donor,
+                         PLUGIN_VAR_OPCMDARG | PLUGIN_VAR_READONLY,
+                         "Report a donor or desynced node as up", NULL, NULL, 0);
+static MYSQL_SYSVAR_BOOL(health_available_when_read_only, endpoint.available_when_read_only,
+                         PLUGIN_VAR_OPCMDARG | PLUGIN_VAR_READONLY,
+                         "Report a node with read_only as up", NULL, NULL, 0);
 static MYSQL_SYSVAR_ULONGLONG(
     health_max_lag, endpoint.max_lag, PLUGIN_VAR_RQCMDARG | PLUGIN_VAR_READONLY,
     "Report the node as down with more write-sets than this in the receive queue; 0 for no limit",

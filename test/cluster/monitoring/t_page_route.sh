@@ -6,7 +6,10 @@ test_begin
 must with_plugin
 must cluster_prepare 1
 inside=http://127.0.0.1:$(port_of 1 6)
-must node_start 1 --wsrep-new-cluster --lockstep-health-listen=127.0.0.1 --lockstep-health-port="${inside##*:}"
+must node_start 1 --wsrep-new-cluster --lockstep-health-listen=127.0.0.1 --lockstep-health-port="${inside##*:}" \
+    --lockstep-health-available-when-donor=ON --lockstep-health-available-when-read-only=1
+expect_same "the plugin's switches take ON as well as 1" "1 1" \
+    "$(sql 1 "SELECT @@lockstep_health_available_when_donor, @@lockstep_health_available_when_read_only" | xargs)"
 must health_start 1 --listen 127.0.0.1
 daemon=$(health_url 1 "")
 cd "$LS_ROOT/plugin/health/web" || exit 1
