@@ -79,6 +79,17 @@ static void add(void *ctx, const char *what, unsigned needed_for)
     }
 }
 
+/* The oldest tested release of this one's series; 0: there is none. */
+static unsigned oldest_tested(unsigned release)
+{
+    for (size_t i = 0; i < sizeof(tested) / sizeof(tested[0]); i++) {
+        if (release / 100 == tested[i].release / 100) {
+            return tested[i].release;
+        }
+    }
+    return 0;
+}
+
 static void add_layouts(struct list *l, const struct ls_innodb *innodb)
 {
     if (!ls_lock_waits_known()) {
@@ -92,6 +103,13 @@ static void add_layouts(struct list *l, const struct ls_innodb *innodb)
     }
     if (ls_victim_layout_is_unknown()) {
         add(l, "layout of THD", LS_FOR_STREAMS);
+    }
+    if (oldest_tested(innodb->server_version) == 0) {
+        char what[64];
+
+        snprintf(what, sizeof(what), "layout of InnoDB's commit in server series %u.%u",
+                 innodb->server_version / 10000, innodb->server_version / 100 % 100);
+        add(l, innodb->server_version != 0 ? what : "the server's series", LS_FOR_SINGLE_SYNC);
     }
     ls_hooks_each_missing(add, l);
     if (innodb->strict_mode == NULL) {
@@ -136,10 +154,8 @@ static void check_release(struct ls_compat *c, const struct ls_innodb *innodb)
     const bool names_packager = ls_symbols.version != NULL && announced_release() == c->release;
 
     c->untested = true;
+    c->oldest = oldest_tested(c->release);
     for (size_t i = 0; i < sizeof(tested) / sizeof(tested[0]); i++) {
-        if (c->oldest == 0 && c->release / 100 == tested[i].release / 100) {
-            c->oldest = tested[i].release;
-        }
         if (c->release == tested[i].release &&
             (!names_packager || strstr(ls_symbols.version, tested[i].packager) != NULL)) {
             c->untested = false;

@@ -43,3 +43,10 @@ expect "a warning names the release" log_says 1 "never tested with a server as o
 [ "$series" != 101100 ] ||
     expect "wsrep_abort_thd of 10.11.4 is not used" \
         grep -q "^alter: [^;]*wsrep_abort_thd[^;]*; build-ahead: [^;]*$" <<<"$(status 1 lockstep_server_missing)"
+must node_stop 1
+
+# The status plugin loads only into its own series, so the warning shows the variable's text.
+must "$LS_ROOT/test/cluster/other_server.py" /usr/sbin/mariadbd "$LS_WORK/bin/mariadbd" release $((series + patch)) 110405
+must sed -i '/^plugin-load-add=lockstep_status/d' "$(node_dir 1)/my.cnf"
+must node_start 1 --wsrep-new-cluster
+expect "an unknown series is named" log_says 1 "lockstep_server_missing.*single-sync: .*missing: .* server series 11.4"
