@@ -109,6 +109,8 @@ static const struct ls_state_file marks[] = {
     /* The cluster that the database was restored from, and takes no SST from. A restore ends by
        writing a new one */
     [LS_MARK_RESTORED] = ROW("lockstep-restored.dat", DATABASE, WITH_DATABASE, REMOVED, STAYS),
+    /* From an SST until the node has [disabled its donor's events](sst.md#events-after-an-sst) */
+    [LS_MARK_EVENTS] = ROW("lockstep-events.dat", DATABASE, WITH_DATABASE, REMOVED, REMOVED),
     /* Left by release 0.3.0; a start removes it */
     [LS_MARK_REPLICATED] = ROW("lockstep-replicated.dat", NODE, WITH_DATABASE, REMOVED, REMOVED),
 };

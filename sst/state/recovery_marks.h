@@ -30,7 +30,9 @@
  * have transactions which InnoDB has not synced (rule 46).
  *
  * lockstep-restored.dat holds the position in the old cluster that lockstepctl restore has made
- * this database from. The node takes no SST from that cluster. */
+ * this database from. The node takes no SST from that cluster.
+ *
+ * lockstep-events.dat says that an SST has brought events which may be enabled, as on its donor. */
 #ifndef LS_STATE_RECOVERY_MARKS_H
 #define LS_STATE_RECOVERY_MARKS_H
 
@@ -54,7 +56,8 @@ enum ls_recovery_mark {
     LS_MARK_UNCHECKED,
     LS_MARK_TAKE_OVER,
     LS_MARK_ALONE,
-    LS_MARK_WITH_ARBITRATOR
+    LS_MARK_WITH_ARBITRATOR,
+    LS_MARK_EVENTS
 };
 
 /* Setting and clearing are durable. Clearing a mark that is not set costs no sync. */

@@ -267,8 +267,7 @@ static void check_events(struct ls_doctor *d)
                                  " FROM information_schema.EVENTS WHERE STATUS = 'ENABLED'",
                                  "Event", "to be run"),
                      LS_DOCTOR_NOTE,
-                     "Give no other node this server's server_id. `lockstepctl status` names an "
-                     "event that runs on several nodes, or on none.",
+                     "`lockstepctl status` names an event that runs on several nodes, or on none.",
                      "Event", "to be run",
                      "Only this node will run them, as long as it receives no SST.");
         return;

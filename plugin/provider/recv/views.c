@@ -26,6 +26,7 @@
 #include "plugin/provider/recv/context.h"
 #include "plugin/provider/recv/stream_views.h"
 #include "plugin/provider/transfer/context.h"
+#include "plugin/provider/transfer/copied_events.h"
 #include "plugin/provider/transfer/gtid_domain.h"
 #include "plugin/provider/transfer/joiner.h"
 #include "plugin/provider/transfer/rejoin.h"
@@ -155,6 +156,9 @@ static void show(struct ls_provider *p, void *recv_ctx, wsrep_view_info_t *v)
     p->recv->bootstraps = false;
     atomic_store(&p->recv->view_owed, false);
     ls_node_storage_up(p);
+    if (starting) {
+        ls_copied_events_disable(p);
+    }
 }
 
 static void show_view(struct ls_provider *p, void *recv_ctx, const struct ls_config *c,
@@ -371,6 +375,7 @@ void ls_views_connected(struct ls_provider *p, void *recv_ctx, struct ls_item *i
         }
         if (atomic_load(&p->state.storage_up)) {
             save_seqno(p, LS_SEQNO_UNDEFINED);
+            ls_copied_events_disable(p);
         }
         ls_change_admitted(p, position, foreign);
         ls_ist_begin(p, position, join->joined.seqno);
@@ -386,6 +391,7 @@ void ls_views_connected(struct ls_provider *p, void *recv_ctx, struct ls_item *i
         set_position(p, position);
         ls_node_storage_up(p);
         ls_node_binlog_copied(p, by_script);
+        ls_copied_events_disable(p);
         ls_ddl_mark_settle(p);
         if (ls_replacements_take_abandoned(p)) {
             ls_ddl_mark_end(p);

@@ -12,6 +12,7 @@
 #include "plugin/provider/node/state.h"
 #include "plugin/provider/node/storage.h"
 #include "plugin/provider/transfer/context.h"
+#include "plugin/provider/transfer/copied_events.h"
 #include "plugin/provider/transfer/failed_donors.h"
 #include "plugin/provider/transfer/gtid_domain.h"
 #include "plugin/provider/transfer/rejoin.h"
@@ -246,6 +247,7 @@ static void save_sst(struct ls_provider *p, const struct ls_join *join, struct a
     if (!ask->saved) {
         ask->saved = true;
         sync_sst(p);
+        ls_copied_events_note(p, &join->config.group);
         ls_mutex_lock(&p->lock);
         const struct ls_uuid donor = p->transfer->sst.donor;
         ls_mutex_unlock(&p->lock);

@@ -46,6 +46,7 @@ expect_same "three writers then draw different values" 600 "$(sql 1 "SET wsrep_s
 # status_says WHERE COUNT: that is its only warning, and it names so many of node1 and node3.
 status_says() { ctl_exits 1 1 status --json && ctl_json "[(p['code'], '$1: \`d\`.\`tick\`' in p['text'], p['text'].count('node1') + p['text'].count('node3'))
     for p in j['problems'] if p['level'] == 'warning'] == [('event', True, $2)]"; }
+for i in 2 3; do must sql $i "SET wsrep_on = OFF; ALTER DEFINER = app@'%' EVENT d.tick ENABLE"; done
 expect "status names an event that runs on several nodes" status_says "several nodes" 2
 follow events several "Enable it on one node" run_sql 2 events
 expect_same "  which keeps its definer" "app@% app@% app@%" \
