@@ -7,6 +7,8 @@
 #define LOG_INTERVAL_US 10000000
 #define NEW_SAMPLE_WEIGHT 0.3
 #define LEFT_MAX_S (30 * 86400.0) /* a longer estimate only means that the transfer is stalled */
+#define PRELUDE_BYTES (16 << 20)  /* a script sends little until the copy has begun */
+#define PAUSE_SHARE 0.1           /* of the mean rate, below which a transfer pauses */
 
 void ls_meter_start(struct ls_meter *m, enum ls_meter_phase phase, int64_t now_us)
 {
@@ -43,11 +45,22 @@ uint64_t ls_meter_total(const struct ls_meter *m)
                                                                                   : m->total;
 }
 
+/* The rate of a prelude or a pause says nothing about the rest. */
+static bool has_telling_rate(const struct ls_meter *m, uint64_t total)
+{
+    double elapsed_s = (double)(m->sampled_us - m->started_us) / 1e6;
+
+    if (m->phase != LS_METER_APPLYING && m->done < PRELUDE_BYTES && m->done < total / 100) {
+        return false;
+    }
+    return m->rate > 0 && (elapsed_s <= 0 || m->rate >= PAUSE_SHARE * (double)m->done / elapsed_s);
+}
+
 int64_t ls_meter_seconds_left(const struct ls_meter *m)
 {
     uint64_t total = ls_meter_total(m);
 
-    if (m->done >= total || m->rate <= 0) {
+    if (m->done >= total || !has_telling_rate(m, total)) {
         return -1;
     }
     double left = (double)(total - m->done) / m->rate;

@@ -75,6 +75,24 @@ static void test_a_stalled_ist_has_no_time_left_and_logs_every_ten_seconds(void 
     assert_text(&m, "IST: 4000 of 10000 write-sets (40%), 0 write-sets/s");
 }
 
+static void test_a_prelude_and_a_pause_have_no_time_left(void **state)
+{
+    struct ls_meter m;
+
+    ls_meter_start(&m, LS_METER_COPYING, 0);
+    m.total = 2048 * MIB;
+    m.done = 2048;
+    ls_meter_sample(&m, SECOND);
+    assert_int_equal(ls_meter_seconds_left(&m), -1);
+    m.done = 1024 * MIB;
+    ls_meter_sample(&m, 10 * SECOND);
+    assert_in_range(ls_meter_seconds_left(&m), 9, 31);
+    for (int s = 11; s <= 40; s++) {
+        ls_meter_sample(&m, s * SECOND);
+        assert_true(ls_meter_seconds_left(&m) < 300);
+    }
+}
+
 static void shell(const char *dir, const char *commands)
 {
     char line[1024];
@@ -104,6 +122,7 @@ int main(void)
         cmocka_unit_test(test_an_sst_from_start_to_end),
         cmocka_unit_test(test_a_low_estimate_never_exceeds_100_percent),
         cmocka_unit_test(test_a_stalled_ist_has_no_time_left_and_logs_every_ten_seconds),
+        cmocka_unit_test(test_a_prelude_and_a_pause_have_no_time_left),
         cmocka_unit_test(test_only_what_the_scripts_copy_is_counted),
     };
 
