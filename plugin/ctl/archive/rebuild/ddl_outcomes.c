@@ -149,6 +149,8 @@ void ls_ddl_outcomes_free(struct ls_ddl_outcomes *all)
 
 /* ---- in the replay ---- */
 
+#define FAILURES_NAMED 5
+
 bool ls_ddl_outcomes_must_fail(const struct ls_rulings *r, const struct ls_transaction *t)
 {
     return (t->ending.origin_error != 0 || t->ending.vote != LS_VOTE_SUCCESS) &&
@@ -224,14 +226,16 @@ static void describe_ending(struct ls_ctl_buf *b, const struct ls_ending *e)
 /* A statement that failed in the cluster is executed too, for the part of it that took effect. */
 enum ls_rc ls_ddl_outcomes_compare(const struct ls_rulings *r, const struct ls_transaction *t,
                                    const char *excerpt, const struct ls_feed_answer *a,
-                                   struct ls_error *err)
+                                   size_t *failed_alike, struct ls_error *err)
 {
     const bool succeeded = a->vote == LS_VOTE_SUCCESS;
     LS_AUTO_BUF struct ls_ctl_buf text = {0};
 
     if (a->refused) { /* its error may have come from another server, so none can be compared */
-        ls_ctl_warn("Seqno %" PRId64 " (%s) fails here, as it did in the cluster", t->seqno,
-                    excerpt);
+        if (++*failed_alike <= FAILURES_NAMED) {
+            ls_ctl_warn("Seqno %" PRId64 " (%s) fails here, as it did in the cluster", t->seqno,
+                        excerpt);
+        }
         return LS_OK;
     }
     if (succeeded && (!has_error(&t->ending) || failed_only_without_table(&t->ending) ||
@@ -245,10 +249,20 @@ enum ls_rc ls_ddl_outcomes_compare(const struct ls_rulings *r, const struct ls_t
         ls_ctl_buf_add(&text, ") fails here with error %u (%.120s)", a->error, a->text);
     }
     if (!succeeded && is_logged_error(&t->ending, a)) {
-        ls_ctl_warn("Seqno %" PRId64 " %s, as it did in the cluster", t->seqno, text.text);
+        if (++*failed_alike <= FAILURES_NAMED) {
+            ls_ctl_warn("Seqno %" PRId64 " %s, as it did in the cluster", t->seqno, text.text);
+        }
         return LS_OK;
     }
     ls_ctl_buf_add(&text, ", but ");
     describe_ending(&text, &t->ending);
     return ls_ddl_outcomes_doubt(r, t, text.text, err);
+}
+
+void ls_ddl_outcomes_sum_up(size_t failed_alike)
+{
+    if (failed_alike > FAILURES_NAMED) {
+        ls_ctl_warn("In all, %zu statements have failed here as in the cluster, which is harmless",
+                    failed_alike);
+    }
 }

@@ -39,10 +39,13 @@ bool ls_ddl_outcomes_must_fail(const struct ls_rulings *r, const struct ls_trans
  * decide. If the user has accepted it, a warning. */
 enum ls_rc ls_ddl_outcomes_doubt(const struct ls_rulings *r, const struct ls_transaction *t,
                                  const char *why, struct ls_error *err);
-/* For the answer to a TOI statement. */
+/* For the answer to a TOI statement. *failed_alike counts those that fail as they did in the
+ * cluster, of which only the first are named. */
 enum ls_rc ls_ddl_outcomes_compare(const struct ls_rulings *r, const struct ls_transaction *t,
                                    const char *excerpt, const struct ls_feed_answer *a,
-                                   struct ls_error *err);
+                                   size_t *failed_alike, struct ls_error *err);
+/* After the replay: says how many of those were not named. */
+void ls_ddl_outcomes_sum_up(size_t failed_alike);
 /* Before a statement is executed on n: checks that its table is as the cluster's nodes had it. */
 enum ls_rc ls_ddl_outcomes_check_premise(const struct ls_rulings *r, const struct ls_transaction *t,
                                          struct ls_ctl_node *n, struct ls_error *err);

@@ -25,6 +25,7 @@ struct replay {
     struct ls_history ahead; /* finds the rows of repairs */
     const struct ls_transaction *transaction;
     bool is_granting; /* between ls_grantors_begin() and its end */
+    size_t failed_alike;
 };
 
 /* What is needed of a TOI statement's text. */
@@ -110,7 +111,8 @@ static enum ls_rc execute(struct replay *r, const struct statement *s, struct ls
 
     LS_TRY(ls_feeder_execute(r->server->feeder, r->history,
                              ls_ddl_outcomes_must_fail(r->rulings, t), &answer, err));
-    return ls_ddl_outcomes_compare(r->rulings, t, ls_ctl_buf_text(s->excerpt), &answer, err);
+    return ls_ddl_outcomes_compare(r->rulings, t, ls_ctl_buf_text(s->excerpt), &answer,
+                                   &r->failed_alike, err);
 }
 
 static enum ls_rc execute_conversion(struct replay *r, const struct statement *s,
@@ -199,6 +201,7 @@ enum ls_rc ls_replay(struct ls_history *h, const struct ls_source *sequel,
                  : ls_error_set(err, LS_E_CLOSED, "the archive has changed since it was checked");
     }
     ls_ctl_progress_end();
+    ls_ddl_outcomes_sum_up(r.failed_alike);
     ls_history_close(&r.ahead);
     if (rc == LS_E_UNKNOWN) {
         ls_store_show_output(server->output);
