@@ -59,6 +59,8 @@ const struct ls_ctl_command ls_ctl_restart_command = {
         "Started "
         "on several nodes at once, it restarts one after the other; that needs cluster format 5. A "
         "node that was drained before stays drained, and one that is stopped is started.\n\n"
+        "It first tries the option files, and exits with 4 if the server would refuse them. With "
+        "`--start-command` it leaves that out.\n\n"
         "The cluster can spare a node that is no donor, if another is `Synced` and in rotation. "
         "While a further node is missing or not `Synced`, the rest must be a majority of all. A "
         "replica can always be spared, and takes no turn.\n\n"

@@ -3,6 +3,7 @@
  * restarted in it, and the text of the disabled file whether the drain is ours. */
 #include "plugin/ctl/host/restart.h"
 
+#include "gcomm/options/provider_options.h"
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/option_file.h"
 #include "plugin/ctl/cli/output.h"
@@ -12,8 +13,10 @@
 #include "plugin/ctl/cluster/wait.h"
 #include "plugin/ctl/host/drain.h"
 #include "plugin/ctl/host/node_files.h"
+#include "plugin/ctl/host/server_options.h"
 #include "plugin/ctl/host/service.h"
 #include "plugin/ctl/os/host.h"
+#include "wsrep/base/logger.h"
 #include "wsrep/os/file.h"
 #include "wsrep/os/listen.h"
 
@@ -221,6 +224,43 @@ static enum ls_ctl_exit stop_and_start(struct ls_ctl_node *n)
     return rc == LS_OK ? start(n) : fail_midway(rc, &err);
 }
 
+static void discard_line(enum ls_logger_level level, const char *text)
+{
+}
+
+/* The server does not look into this setting before it loads the provider. */
+static enum ls_rc try_provider_options(const json_t *values, struct ls_error *err)
+{
+    struct ls_provider_options *parsed;
+
+    if (strstr(ls_ctl_json_get(values, "wsrep-provider"), "liblockstep") == NULL) {
+        return LS_OK;
+    }
+    LS_AUTO char *text = ls_ctl_server_setting("wsrep-provider-options");
+    ls_logger_set_sink(discard_line);
+    LS_TRY(ls_provider_options_create(ls_ctl_json_get(values, "datadir"), NULL, &parsed, err));
+    enum ls_rc rc = ls_provider_options_load(parsed, text != NULL ? text : "", err);
+    ls_provider_options_destroy(parsed);
+    return rc == LS_OK ? rc
+                       : ls_error_wrap(err, rc,
+                                       "The server would not start again, and nothing was changed. "
+                                       "Correct wsrep_provider_options in its option files");
+}
+
+/* A --start-command may start another program, or give it other options. */
+static enum ls_ctl_exit try_option_files(void)
+{
+    struct ls_error err;
+
+    if (ls_setup_options.start_command != NULL) {
+        return LS_CTL_OK;
+    }
+    json_auto_t *values = ls_setup_ask_values(NULL, &err);
+    return values != NULL && try_provider_options(values, &err) == LS_OK
+               ? LS_CTL_OK
+               : ls_ctl_fail(LS_CTL_REFUSED, "%s", err.text);
+}
+
 static enum ls_ctl_exit restart_running(struct ls_ctl_node *n, const struct ls_restart *r)
 {
     if (n->provider != LS_CTL_LOCKSTEP) {
@@ -231,6 +271,7 @@ static enum ls_ctl_exit restart_running(struct ls_ctl_node *n, const struct ls_r
                    ls_ctl_common.dry_run ? "Would finish that" : "Finishing that");
         return ls_ctl_common.dry_run ? LS_CTL_OK : start(n);
     }
+    LS_TRY(r->before_stop == NULL ? try_option_files() : LS_CTL_OK);
     if (!ls_restart_takes_turns(n) && !ls_ctl_status_is(n, "lockstep_role", "replica")) {
         ls_ctl_warn("Nodes take turns only from cluster format 5 on, and with the status plugin. "
                     "Run this command on one node after the other");
