@@ -514,6 +514,41 @@ static void put_long_ddl(FILE *f, const struct ls_health_sample *s)
     json_decref(ddl);
 }
 
+static bool is_alike(const json_t *a, const json_t *b)
+{
+    return json_equal(json_object_get(a, "code"), json_object_get(b, "code")) &&
+           json_equal(json_object_get(a, "level"), json_object_get(b, "level"));
+}
+
+/* Those of /health, but for the limits of this endpoint's own policy. */
+static void put_problems(FILE *f, const struct ls_health_sample *s, bool disabled)
+{
+    json_t *report = json_object();
+
+    ls_health_add_problems(report, s, &(struct ls_health_policy){0}, disabled);
+    json_t *problems = json_object_get(report, "problems");
+    flag(f, "lockstep_healthy", json_is_true(json_object_get(report, "healthy")),
+         "1 if this node knows of no error and no warning.");
+    if (json_array_size(problems) > 0) {
+        head(f, "lockstep_problems", "gauge", "The problems that this node knows of, by code.");
+    }
+    while (json_array_size(problems) > 0) {
+        const json_t *first = json_array_get(problems, 0);
+        size_t count = 1;
+
+        for (size_t i = json_array_size(problems); i-- > 1;) {
+            if (is_alike(first, json_array_get(problems, i))) {
+                json_array_remove(problems, i);
+                count++;
+            }
+        }
+        fprintf(f, "lockstep_problems{code=\"%s\",level=\"%s\"} %zu\n",
+                ls_problems_field(first, "code"), ls_problems_field(first, "level"), count);
+        json_array_remove(problems, 0);
+    }
+    json_decref(report);
+}
+
 static void put_info(FILE *f, const struct ls_health_sample *s)
 {
     static const char *const labels[][2] = {
@@ -565,6 +600,7 @@ void ls_metrics_render(const struct ls_health_sample *s, const struct ls_health_
      * series. */
     flag(f, "lockstep_primary", v->answers && status != NULL && strcmp(status, "Primary") == 0,
          "1 if the node is in a primary component.");
+    put_problems(f, s, disabled);
     if (v->answers) {
         put_info(f, s);
         for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {

@@ -78,7 +78,16 @@ static void check_job(struct ls_problems *p, const json_t *job, enum ls_problem_
 
 void ls_problems_of_backup(struct ls_problems *p, const json_t *job)
 {
+    const json_t *lacking = json_object_get(job, LS_JOB_LACKING);
+
     check_job(p, job, LS_PROBLEM_BACKUP, "backup");
+    for (size_t i = 0; i < json_array_size(lacking); i++) {
+        ls_problems_add(p, LS_LEVEL_WARNING, LS_PROBLEM_BACKUP,
+                        json_string_value(json_array_get(lacking, i)),
+                        "has no archiver, and takes no backups");
+        ls_problems_detail(p, "it cannot stand in for the other nodes. Run 'lockstepctl backup "
+                              "setup' there with their options, or with --off to leave it so");
+    }
     if (number(job, "refused") > 0 && ls_job_age(job, "refused") < REFUSAL_LAPSES_S) {
         ls_problems_add(p, LS_LEVEL_WARNING, LS_PROBLEM_BACKUP, NULL, "%s takes no backups",
                         ls_problems_field(job, "refused_by"));

@@ -87,9 +87,9 @@ struct ls_disk_text ls_disk_describe(const json_t *disk)
 {
     struct ls_disk_text out;
 
-    (void)snprintf(out.text, sizeof(out.text), "%.100s has %s free of %s (%.0f%%)",
+    (void)snprintf(out.text, sizeof(out.text), "%.100s has %s free of %s (%.0f%% used)",
                    ls_problems_field(disk, "path"), amount_in(disk, "free_bytes").text,
-                   amount_in(disk, "size_bytes").text, 100 * free_share(disk));
+                   amount_in(disk, "size_bytes").text, 100 * (1 - free_share(disk)));
     return out;
 }
 

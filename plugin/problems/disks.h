@@ -11,7 +11,7 @@ enum ls_disk_level ls_disk_level(const json_t *disk);
 const json_t *ls_disks_worst(const json_t *row);
 bool ls_disk_is_worse(const json_t *disk, const json_t *than);
 
-/* "/var/lib/mysql has 150 MiB free of 4.8 GiB (3%)" */
+/* "/var/lib/mysql has 150 MiB free of 4.8 GiB (97% used)" */
 struct ls_disk_text {
     char text[200];
 };

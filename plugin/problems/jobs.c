@@ -2,10 +2,12 @@
 #include "plugin/problems/jobs.h"
 
 #include "plugin/problems/backup.h"
+#include "plugin/problems/missing.h"
 #include "plugin/problems/scrub.h"
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <string.h>
 
 #define MINUTE_S INT64_C(60)
 #define HOUR_S (60 * MINUTE_S)
@@ -49,6 +51,21 @@ json_t *ls_job_read(const struct ls_facts *f, const char *name)
     return unless_removed(read_even_removed(f, name));
 }
 
+bool ls_job_lists(const struct ls_facts *f, const char *name, const char *field, const char *item)
+{
+    json_t *job = ls_job_read(f, name);
+    const json_t *list = json_object_get(job, field);
+    bool found = false;
+
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        const char *text = json_string_value(json_array_get(list, i));
+
+        found = found || (text != NULL && strcmp(text, item) == 0);
+    }
+    json_decref(job);
+    return found;
+}
+
 int64_t ls_job_age(const json_t *job, const char *field)
 {
     int64_t then = json_integer_value(json_object_get(job, field));
@@ -90,6 +107,21 @@ static json_t *read_newest(const struct ls_facts *nodes, size_t count, const cha
     return unless_removed(newest);
 }
 
+static void forget_former_members(json_t *names, const struct ls_facts *nodes, size_t count)
+{
+    for (size_t i = json_array_size(names); i-- > 0;) {
+        const char *name = json_string_value(json_array_get(names, i));
+        bool is_member = false;
+
+        for (size_t k = 0; name != NULL && k < count; k++) {
+            is_member = is_member || ls_missing_is_member(&nodes[k], name);
+        }
+        if (!is_member) {
+            json_array_remove(names, i);
+        }
+    }
+}
+
 json_t *ls_jobs_of(const struct ls_facts *nodes, size_t count)
 {
     json_t *jobs = json_object();
@@ -97,6 +129,7 @@ json_t *ls_jobs_of(const struct ls_facts *nodes, size_t count)
     for (const struct kind *k = kinds; k < kinds + KINDS; k++) {
         json_t *job = read_newest(nodes, count, k->name);
 
+        forget_former_members(json_object_get(job, LS_JOB_LACKING), nodes, count);
         if (job != NULL && k->summary != NULL) {
             json_object_set_new(job, "summary", k->summary(job));
         }

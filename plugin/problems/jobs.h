@@ -8,6 +8,8 @@
 
 /* For json_decref(); NULL if that job has no status. */
 json_t *ls_job_read(const struct ls_facts *f, const char *name);
+/* Whether that job has a list in this field, with this text in it. */
+bool ls_job_lists(const struct ls_facts *f, const char *name, const char *field, const char *item);
 /* Seconds since the time in this field; -1 if there is none. */
 int64_t ls_job_age(const json_t *job, const char *field);
 

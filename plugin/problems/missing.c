@@ -3,6 +3,8 @@
 
 #include "gcomm/options/cluster_url.h"
 #include "plugin/problems/disks.h"
+#include "plugin/problems/jobs.h"
+#include "plugin/records/job.h"
 #include "wsrep/os/address.h"
 
 #include <stdio.h>
@@ -283,6 +285,19 @@ json_t *ls_missing_nodes(const struct ls_facts *f, const json_t *rows)
     return missing;
 }
 
+bool ls_missing_is_member(const struct ls_facts *f, const char *name)
+{
+    json_t *members = json_array();
+    bool found = false;
+
+    append_rows(members, f, "lockstep_member_row");
+    for (size_t i = 0; i < json_array_size(members); i++) {
+        found = found || strcmp(ls_problems_field(json_array_get(members, i), "name"), name) == 0;
+    }
+    json_decref(members);
+    return found;
+}
+
 bool ls_missing_with_site(const struct ls_facts *f, const json_t *row)
 {
     json_t *members = json_array(), *member;
@@ -328,6 +343,12 @@ static void add_remembered(struct ls_problems *p, const struct ls_facts *f, cons
     if (ls_facts_is_on(f, "lockstep_superseded")) {
         ls_problems_detail(
             p, "since the takeover by another site, this node no longer knows its state");
+        return;
+    }
+    if (ls_job_lists(f, LS_JOB_DEPARTED, LS_JOB_TO_REBUILD, ls_problems_field(row, "uuid"))) {
+        ls_problems_detail(p, "the cluster was recovered without it. Rebuild it: move its data "
+                              "directory aside before its server starts again. Or take it out "
+                              "with 'lockstepctl remove'");
         return;
     }
     if (ls_disks_explain_absence(row)) {
@@ -387,6 +408,21 @@ void ls_problems_of_unmatched(struct ls_problems *p, const struct ls_facts *f, c
     free(m);
 }
 
+/* The entries of removed nodes may stay. */
+static void take_removed(struct matching *m, const struct ls_facts *f)
+{
+    json_t *job = ls_job_read(f, LS_JOB_DEPARTED);
+    const json_t *removed = json_object_get(job, LS_JOB_REMOVED);
+
+    for (size_t i = 0; i < json_array_size(removed); i++) {
+        json_t *row = json_pack("{s:O}", "group_address", json_array_get(removed, i));
+
+        (void)take_entry(m, row);
+        json_decref(row);
+    }
+    json_decref(job);
+}
+
 static void check_unused_entries(struct ls_problems *p, const struct ls_facts *f)
 {
     struct matching *m = read_address(f);
@@ -397,6 +433,12 @@ static void check_unused_entries(struct ls_problems *p, const struct ls_facts *f
     append_rows(rows, f, "lockstep_member_row");
     append_rows(rows, f, "lockstep_missing_row");
     size_t count = m != NULL ? count_missing(m, rows, expected) : 0;
+    if (count > 0) {
+        size_t left = m->left;
+
+        take_removed(m, f);
+        count -= left - m->left < count ? left - m->left : count;
+    }
     if (count > 0) {
         format_left(m, count, entries, sizeof(entries));
         ls_problems_add(p, LS_LEVEL_NOTE, LS_PROBLEM_UNUSED_ADDRESS, f->node,

@@ -29,5 +29,7 @@ void ls_problems_of_missing(struct ls_problems *p, const struct ls_facts *f, con
 void ls_problems_of_unmatched(struct ls_problems *p, const struct ls_facts *f, const json_t *rows);
 /* Notes on what the list cannot show. */
 void ls_problems_of_expected(struct ls_problems *p, const struct ls_facts *f);
+/* Whether f lists a member of this name. */
+bool ls_missing_is_member(const struct ls_facts *f, const char *name);
 
 #endif

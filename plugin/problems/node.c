@@ -157,12 +157,17 @@ static void check_replica_lag(struct ls_problems *p, const struct ls_facts *f)
     }
 }
 
+static bool waits_for_connection(const struct ls_facts *f)
+{
+    return strstr(ls_facts_text(f, "lockstep_apply_wait"), "lock of connection") != NULL;
+}
+
 static void detail_apply_wait(struct ls_problems *p, const struct ls_facts *f)
 {
     const char *wait = ls_facts_text(f, "lockstep_apply_wait");
 
     ls_problems_detail(p, "%s%s", wait,
-                       strstr(wait, "lock of connection") != NULL
+                       waits_for_connection(f)
                            ? ". Wait for that connection to unlock, or KILL it on the waiting node"
                            : "");
 }
@@ -301,6 +306,11 @@ void ls_problems_of_long_ddl(struct ls_problems *p, const struct ls_facts *f)
                            "commits on this node have waited for it for %lld s. Wait for it to "
                            "end, and send writes to another node meanwhile",
                            number_in(ddl, "seconds"));
+    } else if (json_is_object(ddl) && waits_for_connection(f)) {
+        ls_problems_add(p, level, LS_PROBLEM_LONG_DDL, f->node, "waits for a lock in %s%s%s",
+                        statement[0] != '\0' ? statement : "DDL", table[0] != '\0' ? " " : "",
+                        table);
+        detail_apply_wait(p, f);
     } else if (json_is_object(ddl) && !ls_problems_has(p, LS_PROBLEM_LONG_DDL)) {
         ls_problems_add(p, level, LS_PROBLEM_LONG_DDL, NULL, "%s%s%s%s%s blocks writes",
                         statement[0] != '\0' ? statement : "DDL", table[0] != '\0' ? " " : "",

@@ -73,10 +73,29 @@ void ls_problems_of_scrub(struct ls_problems *p, const json_t *job)
     }
 }
 
+/* A code of a later release counts as the scrub's. */
+static void add_finding(struct ls_problems *p, const json_t *finding)
+{
+    bool is_error = strcmp(ls_problems_field(finding, "level"), "error") == 0;
+    enum ls_problem_code code = LS_PROBLEM_SCRUB;
+
+    for (enum ls_problem_code c = 0; c < LS_PROBLEM_CODES; c++) {
+        code = strcmp(ls_problem_code_name(c), ls_problems_field(finding, "code")) == 0 ? c : code;
+    }
+    ls_problems_add(p, is_error ? LS_LEVEL_ERROR : LS_LEVEL_WARNING, code,
+                    json_string_value(json_object_get(finding, "node")), "%s",
+                    ls_problems_field(finding, "title"));
+    ls_problems_detail(p, "%s", ls_problems_field(finding, "detail"));
+}
+
 void ls_problems_of_scrub_beat(struct ls_problems *p, const json_t *job)
 {
+    const json_t *findings = json_object_get(job, LS_SCRUB_FINDINGS);
     int64_t silent = ls_job_age(job, "posted");
 
+    for (size_t i = 0; silent <= SILENT_S && i < json_array_size(findings); i++) {
+        add_finding(p, json_array_get(findings, i));
+    }
     if (silent > SILENT_S) {
         ls_problems_add(p, LS_LEVEL_WARNING, LS_PROBLEM_SCRUB, NULL,
                         "The scrub has been silent for %s", ls_job_span(silent).text);

@@ -12,6 +12,9 @@ json_t *ls_scrub_summary(const json_t *job);
 /* The job that the scrub's service posts this often, as its sign of life. */
 #define LS_JOB_SCRUB_BEAT "scrub_beat"
 #define LS_SCRUB_BEAT_S 15
+/* Its list of problems that one node's variables do not show. Each has "code", "level", "title" and
+ * "detail" (list.h), where the title is without the name in "node". */
+#define LS_SCRUB_FINDINGS "findings"
 void ls_problems_of_scrub_beat(struct ls_problems *p, const json_t *job);
 
 #endif

@@ -13,6 +13,15 @@
 #define LS_JOB_TEST "backup_test"
 #define LS_JOB_RESTORE "restore"
 
+/* The job that says what `remove` and `recover` have decided about former members. Its fields are
+ * lists: of the replication addresses of removed nodes, and of the UUIDs of nodes to rebuild. */
+#define LS_JOB_DEPARTED "departed"
+#define LS_JOB_REMOVED "addresses"
+#define LS_JOB_TO_REBUILD "rebuild"
+
+/* The backup job's list with the names of nodes that have joined without its set-up. */
+#define LS_JOB_LACKING "lacking"
+
 /* The job whose field has the seqno up to which discarded commits are dismissed. */
 #define LS_JOB_DISCARDED "discarded"
 #define LS_JOB_DISMISSED "dismissed"

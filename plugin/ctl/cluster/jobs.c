@@ -11,6 +11,7 @@
 #include <string.h>
 
 #define FIRST_FORMAT 5 /* of the first release that has the option */
+#define REPLACE_TRIES 3
 
 bool ls_ctl_has_jobs(const struct ls_ctl_node *n)
 {
@@ -72,6 +73,42 @@ bool ls_ctl_job_replace(struct ls_ctl_node *n, const char *name, const json_t *d
     LS_AUTO char *wanted = text_of(data), *found = text_of(after);
 
     *replaced = ok && strcmp(wanted, found) == 0;
+    return ok;
+}
+
+static void edit_list(json_t *job, const char *field, const char *item, bool listed)
+{
+    json_auto_t *list = json_array(), *own = ls_ctl_json_text(item);
+
+    LS_EACH_JSON (other, json_object_get(job, field)) {
+        if (!json_equal(other, own)) {
+            json_array_append(list, other);
+        }
+    }
+    if (listed) {
+        json_array_append(list, own);
+    }
+    json_object_set(job, field, list);
+    while (!ls_ctl_job_fits(job) && json_array_remove(list, 0) == 0) {
+    }
+}
+
+bool ls_ctl_job_set_listed(struct ls_ctl_node *n, const char *name, const char *field,
+                           const char *item, bool listed)
+{
+    bool ok = ls_ctl_refresh(n), replaced = false;
+
+    for (int tries = 0; ok && !replaced && tries < REPLACE_TRIES; tries++) {
+        struct ls_facts f = ls_ctl_facts(n);
+        json_auto_t *job = ls_ctl_job(n, name);
+
+        if (ls_job_lists(&f, name, field, item) == listed) {
+            break;
+        }
+        job = job != NULL ? job : json_object();
+        edit_list(job, field, item, listed);
+        ok = ls_ctl_job_replace(n, name, job, &replaced);
+    }
     return ok;
 }
 

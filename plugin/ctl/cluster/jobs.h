@@ -16,6 +16,10 @@ bool ls_ctl_job_post(struct ls_ctl_node *n, const char *name, const json_t *data
  * node; *replaced tells whether it then shows `data`. */
 bool ls_ctl_job_replace(struct ls_ctl_node *n, const char *name, const json_t *data,
                         bool *replaced);
+/* Adds the item to the list in this field, or takes it out, and keeps the job's other fields. The
+ * oldest items make way if space runs out. Refreshes the node. False: see n->error. */
+bool ls_ctl_job_set_listed(struct ls_ctl_node *n, const char *name, const char *field,
+                           const char *item, bool listed);
 
 /* As ls_job_read(), as of the last connect or refresh. */
 json_t *ls_ctl_job(const struct ls_ctl_node *n, const char *name);

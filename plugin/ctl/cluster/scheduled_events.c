@@ -133,14 +133,24 @@ json_t *ls_doctor_event_findings(const struct ls_ctl_cluster *c)
         }
     }
     conclude(findings, &several, true, "several nodes",
-             "Enable it on one node, which disables it on all others. An SST enables it again on a "
-             "node that has its donor's server_id.");
+             "Enable it on one node, which disables it on all others.");
     conclude(findings, &none, true, "no node",
              "Enable it on one node whose event_scheduler is ON.");
     conclude(findings, &unscheduled, false, "no node, because event_scheduler is OFF on all",
              "Set event_scheduler=ON on one node, and enable it there.");
     free((void *)rows);
     return findings;
+}
+
+void ls_scheduled_events_add_problems(struct ls_problems *p, const struct ls_ctl_cluster *c)
+{
+    json_auto_t *findings = ls_doctor_event_findings(c);
+
+    LS_EACH_JSON (finding, findings) {
+        ls_problems_add(p, ls_ctl_json_true(finding, "warning") ? LS_LEVEL_WARNING : LS_LEVEL_NOTE,
+                        LS_PROBLEM_EVENT, NULL, "%s", ls_ctl_json_get(finding, "text"));
+        ls_problems_detail(p, "'lockstepctl doctor' prints the fix");
+    }
 }
 
 void ls_warn_of_scheduled_events(struct ls_ctl_node *n)

@@ -171,7 +171,11 @@ void ls_verify_rest(struct ls_verify *v)
     int64_t due_us = v->duty > 0 ? (ls_clock_us() - v->rested_us) * (100 - v->duty) / v->duty : 0;
 
     if (due_us >= SHORTEST_REST_US) {
-        ls_ctl_sleep(due_us);
+        if (v->guide.rest != NULL) {
+            v->guide.rest(v->guide.ctx, due_us);
+        } else {
+            ls_ctl_sleep(due_us);
+        }
         v->rested_us = ls_clock_us();
     }
 }

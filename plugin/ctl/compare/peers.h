@@ -43,6 +43,8 @@ struct ls_verify_guide {
     /* Between chunks, if no snapshot is open. The table is equal up to `key`, unless that is NULL.
      */
     void (*chunk_done)(void *ctx, const struct ls_ctl_layout *t, const struct ls_ctl_bound *key);
+    /* Rests in place of ls_verify_rest(), which has found this time due. */
+    void (*rest)(void *ctx, int64_t due_us);
     /* After the table at this place, whatever was found. */
     void (*table_done)(void *ctx, size_t place);
     /* Gets each chunk that differs, within the snapshots if the storage engine has them. It fails

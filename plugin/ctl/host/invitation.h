@@ -41,8 +41,12 @@ struct ls_enrol_request {
     uint8_t claim[LS_X509_DIGEST_SIZE];
     char name[LS_SETUP_NAME_SIZE];
     struct ls_address address; /* for replication */
-    char public_key[1024];     /* with redeem */
+    char public_key[1024];     /* with redeem; otherwise "" or LS_ENROL_WANTS_BACKUPS */
 };
+
+/* Asks for the set-up of the backups, in place of the answer's chain. Only the machine that has
+ * redeemed the invitation gets it. Release 0.5.0 ignores the word. */
+#define LS_ENROL_WANTS_BACKUPS "backups"
 
 enum ls_enrol_result {
     LS_ENROL_OK,

@@ -77,7 +77,8 @@ expect "the running leader is removed, from its own machine" ctl_exits 0 "$leade
 expect "as the JSON says" ctl_json 'j["removed"] and j["member"]'
 expect "it takes no queries" wait_until 30 refused 1047 "$leader" "SELECT * FROM t.k"
 expect "the rest is healthy, although wsrep_cluster_address lists it" eventually misses "$other" ""
-expect "with a note on that" ctl_json 'j["size"] == 2 and "unused-address" in [p["code"] for p in j["problems"]]'
+expect "and has no note on nodes that it has removed" eventually eval "ctl_exits 0 $other status --json &&
+    ctl_json 'j[\"size\"] == 2 and \"unused-address\" not in [p[\"code\"] for p in j[\"problems\"]]'"
 expect "and takes writes" sql "$other" "INSERT INTO t.k VALUES ('after')"
 expect "one of two is removed" ctl_exits 0 "$other" remove --yes "node$((other % 3 + 1))"
 expect "the last one is not" eval "ctl_exits 4 $other remove --yes node$other && ctl_said 'no other data node'"

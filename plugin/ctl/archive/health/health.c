@@ -28,7 +28,7 @@
 #define POLLS 16
 #define AUDIT_POLL_US 2000000
 #define AUDIT_POLLS 4
-#define REUSE_US 30000000 /* for --watch */
+#define REUSE_US 30000000
 
 static LS_CTL_PRINTF(3, 4) void add(json_t *findings, bool warning, const char *fmt, ...)
 {
@@ -120,6 +120,18 @@ static bool has_warning(const json_t *findings)
     return has;
 }
 
+static void add_fork(json_t *findings, const struct ls_archive *a, const struct ls_ctl_node *n)
+{
+    if (ls_ancestry_has_new_base(a, n)) {
+        add(findings, false, "After a fork, the archive is about to go on from the newest backup");
+        return;
+    }
+    add(findings, true,
+        "The archive has stopped, since there is a fork: it has commits that this cluster lacks, "
+        "as after a takeover or a forced bootstrap. To go on archiving this cluster's data, take a "
+        "new backup");
+}
+
 /* The archiver's job shows its own trouble. claimed is the seqno that it has posted, or -1. */
 static enum ls_rc check_content(json_t *findings, const struct ls_archive *a,
                                 const struct ls_ctl_node *n, int64_t claimed, struct ls_error *err)
@@ -142,10 +154,7 @@ static enum ls_rc check_content(json_t *findings, const struct ls_archive *a,
             "A restore would end at seqno %" PRId64 ", but the cluster is at %" PRId64 ". Check %s",
             audit.reached, seqno, ls_advice_on_archiver());
     } else if (claimed >= 0 && ls_ctl_is_local(n) && ls_ancestry_has_forked(a, n, NULL)) {
-        add(findings, true,
-            "The archive has stopped, since there is a fork: it has commits that this cluster "
-            "lacks, as after a takeover or a forced bootstrap. To go on archiving this cluster's "
-            "data, take a new backup");
+        add_fork(findings, a, n);
     } else if (rc == LS_OK && ls_routine_latest(&a->backups, n) == NULL &&
                ls_ctl_json_number(job, "succeeded", 0) > 0) {
         add(findings, true, "%s has no backup of this cluster up to now. Run 'lockstepctl backup'",
@@ -157,7 +166,8 @@ static enum ls_rc check_content(json_t *findings, const struct ls_archive *a,
     return rc;
 }
 
-/* The first commit after a quiet time looks like a stall until the archiver's next round. */
+/* The first commit after a quiet time looks like a stall until the archiver's next round, and a
+ * new backup ends a gap or fork only then. */
 static void check_directory(json_t *findings, const char *store, const struct ls_ctl_node *n)
 {
     int64_t seqno = ls_ctl_status_number(n, "wsrep_last_committed", 0);
@@ -171,7 +181,11 @@ static void check_directory(json_t *findings, const char *store, const struct ls
             add(findings, true, "The state of the archive is unknown: %s", err.text);
             return;
         }
-        if (!is_stalled(state, seqno) || age_s(state, "updated") > LATE_S ||
+        bool predates_backup = ls_ctl_json_get(state, "problem")[0] != '\0' &&
+                               ls_ctl_json_number(state, "updated", 0) <=
+                                   ls_ctl_job_number(n, LS_JOB_BACKUP, "succeeded");
+
+        if (!(is_stalled(state, seqno) || predates_backup) || age_s(state, "updated") > LATE_S ||
             !ls_wait_again(&wait)) {
             check_state(findings, store, state, seqno);
             return;
@@ -212,13 +226,13 @@ static void check_archive(json_t *findings, const char *store, const struct ls_c
     }
 }
 
-json_t *ls_archive_findings(const struct ls_ctl_node *n)
+static json_t *find_or_reuse(const struct ls_ctl_node *n, int64_t reuse_us)
 {
     static json_t *known;
     static int64_t known_us;
     LS_AUTO char *store = ls_store_configured();
 
-    if (known == NULL || ls_clock_us() - known_us > REUSE_US) {
+    if (known == NULL || ls_clock_us() - known_us > (has_warning(known) ? REUSE_US : reuse_us)) {
         json_decref(known);
         known = json_array();
         if (store != NULL) {
@@ -227,4 +241,19 @@ json_t *ls_archive_findings(const struct ls_ctl_node *n)
         known_us = ls_clock_us();
     }
     return json_incref(known);
+}
+
+json_t *ls_archive_findings(const struct ls_ctl_node *n)
+{
+    return find_or_reuse(n, REUSE_US);
+}
+
+void ls_archive_add_problems(struct ls_problems *p, const struct ls_ctl_node *n, int64_t reuse_us)
+{
+    json_auto_t *findings = find_or_reuse(n, reuse_us);
+
+    LS_EACH_JSON (finding, findings) {
+        ls_problems_add(p, ls_ctl_json_true(finding, "warning") ? LS_LEVEL_WARNING : LS_LEVEL_NOTE,
+                        LS_PROBLEM_ARCHIVE, NULL, "%s", ls_ctl_json_get(finding, "text"));
+    }
 }

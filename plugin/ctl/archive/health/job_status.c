@@ -14,6 +14,7 @@
 
 #include <inttypes.h>
 #include <stdlib.h>
+#include <string.h>
 
 #define PROBLEM_BYTES 400
 #define POST_US 3000000
@@ -52,6 +53,19 @@ bool ls_job_status_update(struct ls_ctl_node *n, const char *job, json_t *fields
     return ((n->mysql != NULL && ls_ctl_refresh(n)) || ls_ctl_connect(n)) && merge(n, job, taken);
 }
 
+/* An archiver needs some rounds to go on from a new backup, which has all commits up to now. If it
+ * still cannot, it says so again. */
+static void withdraw_need(struct ls_ctl_node *n)
+{
+    json_auto_t *archive = ls_ctl_job(n, LS_JOB_ARCHIVE);
+    json_auto_t *fields = json_pack("{s:I, s:n, s:n}", "caught_up", (json_int_t)ls_moment_now(),
+                                    "problem", "needs_backup");
+
+    if (ls_ctl_json_true(archive, "needs_backup")) {
+        (void)merge(n, LS_JOB_ARCHIVE, fields);
+    }
+}
+
 void ls_job_status_outcome(const char *store, const char *job, const char *problem, json_t *fields)
 {
     LS_AUTO_NODE struct ls_ctl_node *n = ls_ctl_node_new(NULL);
@@ -64,6 +78,9 @@ void ls_job_status_outcome(const char *store, const char *job, const char *probl
         json_object_set_new(all, "failing", json_integer(problem != NULL));
         json_object_set_new(all, "by", ls_ctl_json_text(n->name));
         json_object_update(all, fields);
+        if (problem == NULL && strcmp(job, LS_JOB_BACKUP) == 0) {
+            withdraw_need(n);
+        }
         if (!merge(n, job, all)) {
             ls_ctl_warn("The cluster's status does not show this result: %s", n->error);
         }

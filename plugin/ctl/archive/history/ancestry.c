@@ -1,6 +1,7 @@
 /* See ancestry.h. */
 #include "plugin/ctl/archive/history/ancestry.h"
 
+#include "plugin/ctl/archive/store/catalog.h"
 #include "plugin/ctl/archive/store/piece_index.h"
 #include "plugin/ctl/archive/store/timelines.h"
 #include "plugin/ctl/cli/interrupt.h"
@@ -194,15 +195,9 @@ static enum ls_rc find_end(const struct ls_timelines *archive, struct ls_log_pos
     return unless_damage(rc);
 }
 
-/* A log that cannot be read shows no fork, and must not keep a backup from being taken. */
-bool ls_ancestry_has_forked(const struct ls_archive *a, const struct ls_ctl_node *n,
-                            int64_t *grown_to)
+static struct ls_timelines timelines_of(const struct ls_archive *a, const struct ls_source *source)
 {
-    LS_AUTO_BY(ls_source_free) struct ls_source source = ls_source_find(n);
-    struct ls_timelines archive = {a->store, source.key_file, a->bucket, 0, NULL};
-    enum ls_kinship kinship = LS_KIN_OWN;
-    struct ls_log_pos end = {0};
-    LS_AUTO_BY(ls_ancestry_close) struct ls_ancestry own = {0};
+    struct ls_timelines archive = {a->store, source->key_file, a->bucket, 0, NULL};
     struct ls_error why;
 
     if (a->bucket == NULL) {
@@ -210,6 +205,38 @@ bool ls_ancestry_has_forked(const struct ls_archive *a, const struct ls_ctl_node
     } else {
         (void)ls_pieces_newest_timeline(a->bucket, &archive.newest, &why);
     }
+    return archive;
+}
+
+bool ls_ancestry_has_new_base(const struct ls_archive *a, const struct ls_ctl_node *n)
+{
+    LS_AUTO_BY(ls_source_free) struct ls_source source = ls_source_find(n);
+    struct ls_timelines archive = timelines_of(a, &source);
+    const struct ls_backup *b = ls_catalog_newest(&a->backups);
+    LS_AUTO_BY(ls_ancestry_close) struct ls_ancestry own = {0};
+    LS_AUTO_BY(close_timeline) struct timeline t = {0};
+    enum ls_relation relation;
+    struct ls_error why;
+    bool is_archived;
+
+    return b != NULL && ls_ancestry_open(&own, source.dir, source.key_file, &why) == LS_OK &&
+           ls_timeline_relate(&own.files, &b->pos, &relation, &why) == LS_OK &&
+           relation == LS_RELATION_CONTAINS &&
+           open_timeline(&t, &archive, archive.newest, &why) == LS_OK &&
+           contains(&t, &b->pos, &is_archived, &why) == LS_OK && !is_archived;
+}
+
+/* A log that cannot be read shows no fork, and must not keep a backup from being taken. */
+bool ls_ancestry_has_forked(const struct ls_archive *a, const struct ls_ctl_node *n,
+                            int64_t *grown_to)
+{
+    LS_AUTO_BY(ls_source_free) struct ls_source source = ls_source_find(n);
+    struct ls_timelines archive = timelines_of(a, &source);
+    enum ls_kinship kinship = LS_KIN_OWN;
+    struct ls_log_pos end = {0};
+    LS_AUTO_BY(ls_ancestry_close) struct ls_ancestry own = {0};
+    struct ls_error why;
+
     bool forked =
         ls_ancestry_open(&own, source.dir, source.key_file, &why) == LS_OK && archive.newest > 0 &&
         find_end(&archive, &end, &why) == LS_OK && end.index > 0 && end.index >= own.first.index &&

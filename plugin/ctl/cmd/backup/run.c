@@ -122,7 +122,8 @@ bool ls_routine_announce(struct ls_ctl_node *n, const struct ls_backups *backups
     const struct ls_backup *newest = ls_routine_latest(backups, n);
     json_auto_t *archive = ls_ctl_job(n, LS_JOB_ARCHIVE);
 
-    return announce(n, LS_JOB_BACKUP, ls_plan.every_us, newest != NULL ? newest->finished_s : 0) &&
+    return ls_ctl_job_set_listed(n, LS_JOB_BACKUP, LS_JOB_LACKING, n->name, false) &&
+           announce(n, LS_JOB_BACKUP, ls_plan.every_us, newest != NULL ? newest->finished_s : 0) &&
            announce_seqno(n, newest) && announce(n, LS_JOB_TEST, ls_plan.test_every_us, 0) &&
            (archive != NULL || newest == NULL ||
             ls_job_status_update(n, LS_JOB_ARCHIVE,

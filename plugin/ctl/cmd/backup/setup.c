@@ -9,6 +9,7 @@
 #include "plugin/ctl/cli/arguments.h"
 #include "plugin/ctl/cli/moment.h"
 #include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cluster/facts.h"
 #include "plugin/ctl/cluster/jobs.h"
 #include "plugin/ctl/cmd/backup/backup.h"
 #include "plugin/ctl/cmd/backup/turn.h"
@@ -18,6 +19,7 @@
 #include "plugin/ctl/os/admin.h"
 #include "plugin/ctl/os/folder.h"
 #include "plugin/ctl/os/host.h"
+#include "plugin/problems/jobs.h"
 #include "wsrep/os/cipher.h"
 #include "wsrep/os/file.h"
 #include "wsrep/service/service.h"
@@ -482,6 +484,18 @@ static enum ls_ctl_exit turn_on(struct setup *s)
     return code;
 }
 
+/* A node that never had backups only ends the warning about that. */
+static bool withdraw_jobs(struct ls_ctl_node *n)
+{
+    struct ls_facts f = ls_ctl_facts(n);
+
+    if (ls_job_lists(&f, LS_JOB_BACKUP, LS_JOB_LACKING, n->name)) {
+        return ls_ctl_job_set_listed(n, LS_JOB_BACKUP, LS_JOB_LACKING, n->name, false);
+    }
+    return ls_ctl_job_post(n, LS_JOB_ARCHIVE, NULL) && ls_ctl_job_post(n, LS_JOB_BACKUP, NULL) &&
+           ls_ctl_job_post(n, LS_JOB_RESTORE, NULL) && ls_ctl_job_post(n, LS_JOB_TEST, NULL);
+}
+
 static enum ls_ctl_exit turn_off(const struct setup *s)
 {
     enum ls_ctl_exit code = LS_CTL_OK;
@@ -499,10 +513,7 @@ static enum ls_ctl_exit turn_off(const struct setup *s)
         (ls_file_exists(s->path) && ls_file_unlink(s->path, &err) != LS_OK)) {
         return ls_ctl_fail(LS_CTL_FAILED, "%s", err.text);
     }
-    if (!ls_ctl_connect(s->node) || !ls_ctl_job_post(s->node, LS_JOB_ARCHIVE, NULL) ||
-        !ls_ctl_job_post(s->node, LS_JOB_BACKUP, NULL) ||
-        !ls_ctl_job_post(s->node, LS_JOB_RESTORE, NULL) ||
-        !ls_ctl_job_post(s->node, LS_JOB_TEST, NULL)) {
+    if (!ls_ctl_connect(s->node) || !withdraw_jobs(s->node)) {
         ls_ctl_warn("The cluster still expects backups: %s", s->node->error);
     }
     ls_ctl_print_json(json_pack("{s:n}", "archive"));

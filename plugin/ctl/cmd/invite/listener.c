@@ -2,10 +2,12 @@
  * invitation gets one word, and reaches neither the server nor the CA. */
 #include "plugin/ctl/cmd/invite/listener.h"
 
+#include "plugin/ctl/archive/store/handover.h"
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cli/server_version.h"
 #include "plugin/ctl/cluster/cluster.h"
+#include "plugin/ctl/cluster/jobs.h"
 #include "plugin/ctl/cluster/members.h"
 #include "plugin/ctl/cmd/invite/reserve.h"
 #include "plugin/ctl/host/join_requirements.h"
@@ -13,6 +15,7 @@
 #include "plugin/ctl/host/open_invitations.h"
 #include "plugin/ctl/host/tls_trust.h"
 #include "plugin/ctl/os/pinned.h"
+#include "plugin/records/job.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
@@ -141,6 +144,22 @@ static enum ls_rc redeem(const struct ls_enrol_request *r, const struct ls_ledge
     return rc;
 }
 
+/* Nothing unless the cluster has backups. An answer that is too long has no files. */
+static void describe_backups(const struct ls_enrol_request *r, struct ls_enrol_answer *a)
+{
+    LS_AUTO_NODE struct ls_ctl_node *n = ls_ctl_first_node();
+    json_auto_t *handover = ls_handover_describe();
+
+    if (ls_ctl_connect(n) && ls_ctl_job_number(n, LS_JOB_BACKUP, "every") > 0) {
+        if (json_dumpb(handover, NULL, 0, JSON_COMPACT) >= sizeof(a->chain)) {
+            json_object_del(handover, "files");
+        }
+        memset(a->chain, 0, sizeof(a->chain));
+        (void)json_dumpb(handover, a->chain, sizeof(a->chain) - 1, JSON_COMPACT);
+        ls_info("Passed the set-up of the backups to %s", r->name);
+    }
+}
+
 static void answer(const struct ls_enrol_request *r, struct ls_enrol_answer *a)
 {
     struct ls_ledger_entry e;
@@ -155,6 +174,9 @@ static void answer(const struct ls_enrol_request *r, struct ls_enrol_answer *a)
                (describe(r, a, &err) != LS_OK || (r->redeem && redeem(r, &e, a, &err) != LS_OK))) {
         a->result = LS_ENROL_REFUSED;
         ls_text_copy(a->reason, sizeof(a->reason), err.text);
+    } else if (e.result == LS_ENROL_OK && e.used && !e.arbitrator && !r->redeem &&
+               strcmp(r->public_key, LS_ENROL_WANTS_BACKUPS) == 0) {
+        describe_backups(r, a);
     }
     ls_mutex_unlock(&one_at_a_time);
     a->reached = a->result == LS_ENROL_OK && r->probe &&

@@ -6,6 +6,7 @@
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/cluster.h"
 #include "plugin/ctl/cmd/join/arbitrator.h"
+#include "plugin/ctl/cmd/join/backups.h"
 #include "plugin/ctl/cmd/join/system_tables.h"
 #include "plugin/ctl/host/enrol.h"
 #include "plugin/ctl/host/former_cluster.h"
@@ -13,6 +14,7 @@
 #include "plugin/ctl/host/node_files.h"
 #include "plugin/ctl/host/node_options.h"
 #include "plugin/ctl/host/option_effect.h"
+#include "plugin/ctl/host/proxy_advice.h"
 #include "plugin/ctl/host/server.h"
 #include "plugin/ctl/host/service.h"
 #include "plugin/ctl/host/tls_renewal.h"
@@ -132,8 +134,19 @@ static enum ls_ctl_exit finish(struct ls_ctl_node *n, const struct ls_setup_memb
     ls_local_server_show_page(n, m);
     ls_setup_start_scrub();
     ls_setup_start_upkeep();
+    ls_proxy_advise_addition(n, m->address.host);
+    ls_join_backups_set_up(n);
     ls_setup_print_result(m, ls_setup_settings_path(), true);
     return LS_CTL_OK;
+}
+
+static enum ls_rc redeem(const struct ls_invitation *in, struct ls_setup_ca *ca,
+                         struct ls_setup_member *m, struct ls_enrol_answer *answer,
+                         struct ls_error *err)
+{
+    LS_TRY(ls_setup_enrol_redeem(in, ca, m, answer, err));
+    ls_join_backups_fetch(in, ca, m);
+    return LS_OK;
 }
 
 static char *settings_for(const struct ls_setup_member *m, const char *peers)
@@ -179,7 +192,7 @@ static enum ls_ctl_exit begin(struct ls_ctl_node *n, const struct ls_invitation 
         ls_setup_needs_show_plan(answer);
     }
     if (code == LS_CTL_OK && confirm_loss(&m, &code)) {
-        enum ls_rc rc = ls_setup_enrol_redeem(in, ca, &m, answer, &err);
+        enum ls_rc rc = redeem(in, ca, &m, answer, &err);
 
         rc = rc != LS_OK ? rc : ls_local_server_configure(ca, &m, settings, forget_position, &err);
         code = rc == LS_OK                     ? finish(n, &m)
@@ -226,7 +239,7 @@ static enum ls_ctl_exit come_back(struct ls_ctl_node *n, const struct ls_invitat
         return code;
     }
     LS_AUTO char *user = ls_local_server_user();
-    enum ls_rc rc = ls_setup_enrol_redeem(in, ca, m, answer, &err);
+    enum ls_rc rc = redeem(in, ca, m, answer, &err);
 
     rc = rc != LS_OK ? rc : ls_local_server_stop(&err);
     rc = rc != LS_OK ? rc : forget_position(&err);
@@ -258,10 +271,13 @@ static enum ls_ctl_exit repeat(struct ls_ctl_node *n, const struct ls_invitation
                    : ls_setup_enrol_refuse_stranger(ls_setup_settings_path());
     }
     if (synced) {
-        if (!ls_setup_upgrade_is_due(n)) {
+        bool upgrades = ls_setup_upgrade_is_due(n);
+
+        if (!upgrades && !ls_join_backups_are_pending()) {
             return report_member(n, m);
         }
-        ls_ctl_say(LS_CTL_PLAIN, "%s still has the system tables of an older series.", m->name);
+        ls_ctl_say(LS_CTL_PLAIN, "%s still %s.", m->name,
+                   upgrades ? "has the system tables of an older series" : "lacks the backups");
         return ls_setup_go_ahead(&code) ? finish(n, m) : code;
     }
     ls_ctl_say(LS_CTL_PLAIN, "%s is set up as a node of cluster %s, and is not Synced.", m->name,
@@ -401,6 +417,9 @@ const struct ls_ctl_command ls_ctl_join_command = {
         "and returns when it is `Synced`. For an arbitrator it writes `/etc/default/garb`. Run it "
         "as root. With `-`, the invitation is read from standard input, where other users cannot "
         "see it.\n\n"
+        "If the cluster has backups, it copies the inviter's options, key and credentials for "
+        "them, "
+        "and runs `backup setup`. If that fails, `status` warns until you have run it.\n\n"
         "The server may be of a newer series than the cluster's; the command then runs "
         "`mariadb-upgrade`. It refuses an older series, and a server that lacks the cluster's "
         "encryption keys.\n\n"

@@ -2,6 +2,8 @@
  * confirmation makes it a primary component. */
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/cluster.h"
+#include "plugin/ctl/cluster/facts.h"
+#include "plugin/ctl/cluster/jobs.h"
 #include "plugin/ctl/cluster/lease.h"
 #include "plugin/ctl/cluster/login.h"
 #include "plugin/ctl/cluster/survivors.h"
@@ -11,6 +13,7 @@
 #include "plugin/ctl/host/node_files.h"
 #include "plugin/ctl/host/service.h"
 #include "plugin/ctl/os/input.h"
+#include "plugin/records/job.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/file.h"
 
@@ -415,6 +418,22 @@ static void print_advice(const struct recovery *r)
     }
 }
 
+/* So that `status` gives the same advice. A rebuilt node has another UUID. */
+static void note_nodes_to_rebuild(const json_t *report, struct ls_ctl_node *n)
+{
+    if (!ls_ctl_refresh(n) && !ls_ctl_connect(n)) {
+        return;
+    }
+    LS_AUTO_MEMBERS nodes = ls_ctl_expected(n);
+    LS_EACH_MEMBER (m, &nodes) {
+        LS_EACH_JSON (name, json_object_get(report, "missing")) {
+            if (m->missing && !m->arbitrator && strcmp(m->name, json_string_value(name)) == 0) {
+                (void)ls_ctl_job_set_listed(n, LS_JOB_DEPARTED, LS_JOB_TO_REBUILD, m->uuid, true);
+            }
+        }
+    }
+}
+
 /* Such a server never asks for admission again. */
 static void print_nodes_to_restart(const json_t *report)
 {
@@ -472,6 +491,9 @@ static enum ls_ctl_exit execute(struct recovery *r, enum ls_recover_action actio
                    only_mark ? "marked. Start its server with --wsrep-new-cluster"
                              : "in a primary component");
         print_nodes_to_restart(r->report);
+        if (site == NULL && !only_mark) {
+            note_nodes_to_rebuild(r->report, r->node != NULL ? r->node : r->cluster.nodes[0]);
+        }
         if (site == NULL) {
             print_advice(r);
         } else if (!only_mark) {

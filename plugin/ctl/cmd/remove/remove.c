@@ -5,19 +5,26 @@
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/facts.h"
+#include "plugin/ctl/cluster/jobs.h"
 #include "plugin/ctl/cluster/members.h"
 #include "plugin/ctl/cluster/wait.h"
 #include "plugin/ctl/cmd/remove/logins.h"
 #include "plugin/ctl/cmd/remove/plan.h"
+#include "plugin/ctl/host/proxy_advice.h"
+#include "plugin/ctl/host/supervisor.h"
 #include "plugin/ctl/host/tls_trust.h"
 #include "plugin/ctl/host/tls_use.h"
 #include "plugin/problems/missing.h"
+#include "plugin/records/job.h"
 
 #include <string.h>
 
 #define POLL_US 100000
 #define EVICT_US 30000000
 #define FORGET_US 10000000 /* the provider itself waits up to 5 s for the cluster */
+#define NODE_UNITS                                                                                 \
+    "mariadb lockstep-scrub lockstep-archive lockstep-backup.timer lockstep-health "               \
+    "lockstep-renew.timer"
 
 static bool keep_login, site_is_gone;
 
@@ -184,6 +191,31 @@ static enum ls_ctl_exit take_out(const struct ls_ctl_cluster *c, struct ls_ctl_n
     return LS_CTL_OK;
 }
 
+/* Only for what `status` says, so a failure changes nothing else. */
+static void note_departure(struct ls_ctl_node *agent, const struct ls_ctl_member *target)
+{
+    (void)ls_ctl_job_set_listed(agent, LS_JOB_DEPARTED, LS_JOB_REMOVED, target->group_address,
+                                true);
+}
+
+/* This command cannot reach that machine's services, which keep trying the cluster and the archive.
+ */
+static void print_leftovers(const struct ls_ctl_member *target)
+{
+    LS_AUTO char *command = ls_supervisor_command(
+        LS_UNIT_TURN_OFF, target->arbitrator ? "garb lockstep-renew.timer" : NODE_UNITS);
+
+    if (ls_supervisor_is_container()) {
+        ls_ctl_say(LS_CTL_PLAIN, "If its container still runs, stop it.");
+    } else {
+        ls_ctl_say(LS_CTL_PLAIN, "If that machine still exists, stop its services there:");
+        ls_ctl_say(LS_CTL_PLAIN, "  %s", command);
+    }
+    if (!target->arbitrator) {
+        ls_proxy_advise_removal(target->name);
+    }
+}
+
 static void print_outcome(struct ls_ctl_node *agent, const struct ls_ctl_member *target,
                           const struct outcome *o)
 {
@@ -287,7 +319,9 @@ static enum ls_ctl_exit remove_target(const struct ls_ctl_cluster *c,
         code = code == LS_CTL_OK ? take_out(c, agent, target, &o) : code;
     }
     if (code == LS_CTL_OK && removed) {
+        note_departure(agent, target);
         print_outcome(agent, target, &o);
+        print_leftovers(target);
     }
     if (code == LS_CTL_OK) {
         ls_ctl_print_json(json_pack("{s:o, s:s, s:b, s:b, s:b, s:b, s:b, s:b}", "node",
@@ -343,7 +377,9 @@ const struct ls_ctl_command ls_ctl_remove_command = {
         "`NODE` is its name, UUID or replication address. A node that runs is evicted first; its "
         "server stays up, takes no queries, and keeps its data. The admin login gets a new "
         "password. From cluster format 5 on, the cluster then refuses the node, its certificate "
-        "and its CA for good. The nodes that it has invited stay.\n\n"
+        "and its CA for good. The nodes that it has invited stay. The command prints what is left "
+        "to do "
+        "on that machine and in a proxy.\n\n"
         "The command refuses to evict a node if the running nodes would then be no quorum of those "
         "that the cluster expects, or if no other data node is `Synced`. It needs cluster format 4 "
         "and the `SUPER` privilege. Without all privileges it warns that the password stays.",

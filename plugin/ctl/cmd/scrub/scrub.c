@@ -1,16 +1,14 @@
 /* lockstepctl scrub: watches the local node, and runs the walk that is due. */
-#include "plugin/problems/scrub.h"
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/moment.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/jobs.h"
 #include "plugin/ctl/cluster/members.h"
 #include "plugin/ctl/cluster/privileges.h"
+#include "plugin/ctl/cmd/scrub/beat.h"
 #include "plugin/ctl/cmd/scrub/walk.h"
 #include "plugin/ctl/compare/known_differences.h"
-#include "plugin/problems/jobs.h"
 #include "wsrep/os/clock.h"
-#include "wsrep/os/thread.h"
 
 #include <stdatomic.h>
 #include <stdlib.h>
@@ -18,7 +16,6 @@
 
 #define SECOND_US INT64_C(1000000)
 #define TICK_US (5 * SECOND_US)
-#define BEAT_LOOK_US (3 * SECOND_US)
 #define RETRY_TICKS 12
 #define ABSENCE_US (3600 * SECOND_US) /* a voter is awaited, so that a restart leaves no gap */
 #define ONCE_TRIES 20                 /* walks that end early */
@@ -50,21 +47,15 @@ static const struct ls_ctl_option options[] = {
      .duration_us = &timeout_us},
     {0}};
 
-/* The service's sign of life: the job "scrub_beat", which a thread posts while the service is able
- * to work. `status` warns when it gets old. It is a job of its own because any service posts it,
- * and only the holder of the lock may post the state of the scrub. */
-struct beat {
-    struct ls_ctl_node *node;
-    atomic_bool able;
-};
-
 struct daemon {
     struct ls_scrub scrub; /* first: is_triggered() gets only this */
     struct ls_ctl_node *local;
-    struct beat beat;
+    struct ls_scrub_beat beat;
     bool warned;              /* of the privilege */
     int64_t changes, handled; /* read_changes() now, and before the last recent walk */
     int64_t handled_small;    /* and before the last small walk */
+    bool was_small;           /* the last walk */
+    int64_t pass_owed_us;     /* how long recent walks have kept a pass waiting */
     int64_t absent_since_us;  /* 0: all nodes took part */
     bool pass_wanted;         /* by --once */
     bool unsettled;           /* what is due has not been decided with all nodes since a walk */
@@ -115,12 +106,11 @@ static bool read_changes(struct daemon *d)
     return rows != NULL;
 }
 
-static bool is_triggered(struct ls_scrub *s, bool in_pass)
+static bool is_triggered(struct ls_scrub *s)
 {
     struct daemon *d = (struct daemon *)s;
 
-    return !once && (read_changes(d) || ls_ctl_connect(d->local)) &&
-           d->changes != (in_pass ? d->handled : d->handled_small);
+    return !once && (read_changes(d) || ls_ctl_connect(d->local)) && d->changes != d->handled_small;
 }
 
 /* Besides the interval, what has changed may allow a proof that the last pass could not give. */
@@ -143,37 +133,58 @@ static bool may_be_due(const struct daemon *d)
     json_auto_t *state = ls_ctl_job(d->local, LS_SCRUB_JOB);
     json_auto_t *known = ls_ctl_job(d->local, "differences");
 
-    return d->unsettled || d->changes != d->handled || json_object_get(state, "recent") != NULL ||
-           is_pass_due(d, state, known, 0);
+    return d->unsettled || d->changes != d->handled || d->changes != d->handled_small ||
+           json_object_get(state, "recent") != NULL || is_pass_due(d, state, known, 0);
 }
 
 /* ---- one round ---- */
+
+/* Under constant DDL a small walk takes every other turn, and a pass gets as much time as the
+ * recent walks. NULL: none is due. */
+static const char *choose_walk(struct daemon *d, bool pass_is_due)
+{
+    d->scrub.turn_ends_us = 0;
+    d->pass_owed_us = pass_is_due && !once && d->pass_owed_us > 0 ? d->pass_owed_us : 0;
+    if (!once && d->changes != d->handled_small && !d->was_small) {
+        d->handled_small = d->changes;
+        return "small";
+    }
+    if (json_object_get(d->scrub.state, "recent") != NULL) {
+        return "recent";
+    }
+    if (d->changes == d->handled) {
+        return pass_is_due ? "pass" : NULL;
+    }
+    if (d->pass_owed_us > 0) {
+        d->scrub.turn_ends_us = ls_clock_us() + d->pass_owed_us;
+        return "pass";
+    }
+    d->handled = d->changes;
+    return "recent";
+}
 
 static enum round walk_next(struct daemon *d)
 {
     struct ls_scrub *s = &d->scrub;
     json_auto_t *known = ls_verify_job(&s->v, "differences");
-    const char *name = NULL;
+    int64_t began_us = ls_clock_us();
 
     json_decref(s->state);
     s->state = ls_verify_job(&s->v, LS_SCRUB_JOB);
     json_object_set_new(s->state, "interval", json_integer(interval_us / SECOND_US));
     ls_verify_excluded_put(s->state, &s->excluded);
-    if (json_object_get(s->state, "recent") != NULL) {
-        name = !once && d->changes != d->handled_small ? "small" : "recent";
-        d->handled_small = d->changes;
-    } else if (d->changes != d->handled) {
-        name = "recent";
-        d->handled = d->changes;
-    } else if (once ? d->pass_wanted : is_pass_due(d, s->state, known, s->v.count)) {
-        name = "pass";
-    }
+    const char *name =
+        choose_walk(d, once ? d->pass_wanted : is_pass_due(d, s->state, known, s->v.count));
+    d->was_small = name != NULL && strcmp(name, "small") == 0;
     d->unsettled = name != NULL && strcmp(name, "pass") != 0;
     if (name == NULL) {
         return ROUND_IDLE;
     }
     enum ls_scrub_end end = ls_scrub_walk(s, name);
-    d->pass_wanted = d->pass_wanted && (end != LS_SCRUB_FINISHED || strcmp(name, "pass") != 0);
+    if (!d->was_small) {
+        d->pass_owed_us += (d->unsettled ? 1 : -1) * (ls_clock_us() - began_us);
+    }
+    d->pass_wanted = d->pass_wanted && (end != LS_SCRUB_FINISHED || d->unsettled);
     return end == LS_SCRUB_FINISHED    ? ROUND_WALKED
            : end == LS_SCRUB_SUSPENDED ? ROUND_SUSPENDED
                                        : ROUND_FAILED;
@@ -272,61 +283,28 @@ static enum round one_round(struct daemon *d)
 
 /* ---- the command ---- */
 
-static void beat_if_due(struct ls_ctl_node *n)
-{
-    json_auto_t *last = ls_ctl_job(n, LS_JOB_SCRUB_BEAT);
-
-    if (last == NULL || ls_job_age(last, "posted") >= LS_SCRUB_BEAT_S) {
-        json_auto_t *beat = json_pack("{s:i}", "interval", LS_SCRUB_BEAT_S);
-
-        (void)ls_ctl_job_post(n, LS_JOB_SCRUB_BEAT, beat);
-    }
-}
-
-/* After an interruption it removes the job, since a service that was stopped has not fallen silent;
- * any other posts it again. */
-static void *keep_beating(void *arg)
-{
-    struct beat *b = arg;
-    struct ls_ctl_node *n = b->node;
-
-    do {
-        if (atomic_load(&b->able) && (ls_ctl_refresh(n) || ls_ctl_connect(n))) {
-            beat_if_due(n);
-        }
-    } while (ls_ctl_sleep(BEAT_LOOK_US));
-    if (n->mysql != NULL) {
-        n->timeout_us = SECOND_US;
-        (void)ls_ctl_job_post(n, LS_JOB_SCRUB_BEAT, NULL);
-    }
-    return NULL;
-}
-
 /* After a failure it logs in to all nodes less often, unless the membership changes. */
 static enum ls_ctl_exit keep_scrubbing(struct daemon *d)
 {
     int64_t tick_us = interval_us < TICK_US ? interval_us : TICK_US;
-    ls_thread thread;
 
-    d->beat.node = ls_ctl_node_new(d->local->address);
-    bool beats = ls_thread_start(&thread, "ls-scrub-beat", keep_beating, &d->beat);
+    ls_scrub_beat_start(&d->beat, d->local->address);
     while (!ls_ctl_interrupted()) {
         enum round round = one_round(d);
         int64_t changes = d->changes;
         int ticks = round == ROUND_FAILED ? RETRY_TICKS : 1;
 
-        /* The walk that a pass has made way for follows at once, and so does the pass after it. */
-        if ((round == ROUND_SUSPENDED && d->changes != d->handled) ||
-            (round == ROUND_WALKED && json_object_get(d->scrub.state, "pass") != NULL)) {
+        /* The walk that another has made way for follows at once, and so does that one after it. */
+        if ((round == ROUND_SUSPENDED &&
+             (d->changes != d->handled || d->changes != d->handled_small)) ||
+            (round == ROUND_WALKED &&
+             (d->was_small || json_object_get(d->scrub.state, "pass") != NULL))) {
             continue;
         }
         while (ticks-- > 0 && ls_ctl_sleep(tick_us) && read_changes(d) && d->changes == changes) {
         }
     }
-    if (beats) {
-        ls_thread_join(thread);
-    }
-    ls_ctl_node_free(d->beat.node);
+    ls_scrub_beat_join(&d->beat);
     return LS_CTL_OK;
 }
 

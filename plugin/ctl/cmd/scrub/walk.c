@@ -14,6 +14,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #define CHECKPOINT_US 5000000
 #define FIRST_RECENT_S 3600
@@ -21,6 +22,8 @@
 #define SMALL_ROWS 10000
 #define GAP_SIZE 100
 #define LAST_POST_US 2000000
+#define LOOK_US 1000000 /* between two looks for DDL */
+#define REST_OWED_MAX_US 120000000
 
 struct walk {
     struct ls_scrub *s;
@@ -32,7 +35,9 @@ struct walk {
     json_t *tables;
     bool finished, failed;
     size_t noted; /* of the findings */
-    int64_t began_us, rows_began_us, checked_us;
+    bool is_triggered;
+    int64_t began_us, checked_us, looked_us, rested_us;
+    int64_t approach_us; /* the work before the first rows */
 };
 
 static void set_number(json_t *o, const char *key, int64_t number)
@@ -180,8 +185,55 @@ static void post(struct walk *w)
     ls_scrub_positions_save(&s->positions);
 }
 
-/* A finding is recorded at once. A walk makes way only after it has spent as long on rows as it
- * needed to get there, so that constant DDL cannot starve it. */
+/* ---- pace ---- */
+
+static bool is_triggered(struct walk *w)
+{
+    if (!w->is_triggered && ls_clock_us() - w->looked_us >= LOOK_US) {
+        w->is_triggered = w->s->is_triggered(w->s);
+        w->looked_us = ls_clock_us();
+    }
+    return w->is_triggered;
+}
+
+static int64_t worked_us(const struct walk *w)
+{
+    return ls_clock_us() - w->began_us - w->rested_us;
+}
+
+/* What is owed has a limit, so that constant DDL cannot raise the duty. */
+static void rest(void *ctx, int64_t due_us)
+{
+    struct walk *w = ctx;
+    struct ls_scrub *s = w->s;
+
+    s->rest_owed_us += due_us;
+    while (s->rest_owed_us > (w->is_small || is_triggered(w) ? REST_OWED_MAX_US : 0)) {
+        int64_t step_us = MIN(s->rest_owed_us, LOOK_US);
+
+        if (!ls_ctl_sleep(step_us)) {
+            return;
+        }
+        s->rest_owed_us -= step_us;
+        w->rested_us += step_us;
+    }
+}
+
+/* Only after as much work on rows as it took to get there, so that constant DDL cannot starve it.
+ */
+static void make_way_if_due(struct walk *w)
+{
+    struct ls_scrub *s = w->s;
+
+    if (!w->is_small && worked_us(w) > 2 * w->approach_us &&
+        (is_triggered(w) || (s->turn_ends_us != 0 && ls_clock_us() > s->turn_ends_us))) {
+        s->v.stopped = true;
+    }
+}
+
+/* ---- the steps ---- */
+
+/* A finding is recorded at once. */
 static void checkpoint(struct walk *w)
 {
     struct ls_scrub *s = w->s;
@@ -191,15 +243,9 @@ static void checkpoint(struct walk *w)
         return;
     }
     w->checked_us = now_us;
-    if (!ls_verify_goes_on(&s->v)) {
-        return;
-    }
-    record_findings(w);
-    post(w);
-    bool may_yield = w->is_pass || (!w->is_small && now_us - w->rows_began_us >= CHECKPOINT_US);
-    if (may_yield && now_us - w->rows_began_us > w->rows_began_us - w->began_us &&
-        s->is_triggered(s, w->is_pass)) {
-        s->v.stopped = true;
+    if (ls_verify_goes_on(&s->v)) {
+        record_findings(w);
+        post(w);
     }
 }
 
@@ -218,6 +264,9 @@ static void chunk_done(void *ctx, const struct ls_ctl_layout *t, const struct ls
         ls_scrub_position_set(&w->s->positions, w->name, number_of(w->now, "id"), t, key);
     }
     checkpoint(w);
+    if (key != NULL) {
+        make_way_if_due(w);
+    }
 }
 
 static void move_to(struct walk *w, size_t place)
@@ -234,7 +283,12 @@ static void move_to(struct walk *w, size_t place)
 
 static void table_done(void *ctx, size_t place)
 {
-    move_to(ctx, place + 1);
+    struct walk *w = ctx;
+
+    move_to(w, place + 1);
+    if (!w->finished) {
+        make_way_if_due(w);
+    }
 }
 
 /* ---- a walk ---- */
@@ -273,7 +327,9 @@ static void begin(struct walk *w)
     if (w->is_pass) {
         ls_ctl_say(LS_CTL_PLAIN, "Scrubbing %zu nodes.", w->s->v.count);
     } else if (w->is_small) {
-        int64_t since = number_of(json_object_get(state, "recent"), "since");
+        int64_t since =
+            ls_ctl_json_number(json_object_get(state, "recent"), "since",
+                               ls_ctl_json_number(state, "altered", now_s - FIRST_RECENT_S));
 
         set_number(w->now, "since", since > w->s->small_since ? since : w->s->small_since);
         w->s->small_since = now_s - CLOCKS_APART_S;
@@ -337,13 +393,15 @@ static void compare(struct walk *w)
                                         .wants = wants,
                                         .resume = resume,
                                         .chunk_done = chunk_done,
+                                        .rest = rest,
                                         .table_done = table_done};
     w->tables = sorted(ls_verify_schemas(v, NULL, 0));
-    w->rows_began_us = ls_clock_us();
+    w->approach_us = worked_us(w);
     if (ls_verify_goes_on(v)) {
         move_to(w, 0);
         ls_verify_rows(v, w->tables);
     }
+    ls_verify_rest(v);
     v->guide = (struct ls_verify_guide){0};
 }
 
@@ -358,6 +416,7 @@ enum ls_scrub_end ls_scrub_walk(struct ls_scrub *s, const char *name)
                      .began_us = ls_clock_us(),
                      .checked_us = ls_clock_us()};
 
+    s->rest_owed_us = MAX(0, s->rest_owed_us - (w.began_us - s->walked_us));
     if (!json_is_object(w.now)) {
         begin(&w);
     }
@@ -365,7 +424,7 @@ enum ls_scrub_end ls_scrub_walk(struct ls_scrub *s, const char *name)
     note_nodes(&w);
     post(&w);
     compare(&w);
-    ls_verify_rest(&s->v);
+    s->walked_us = ls_clock_us();
     for (size_t i = 0; i < s->v.count && ls_ctl_interrupted(); i++) {
         s->v.peers[i].control->timeout_us = LAST_POST_US;
     }

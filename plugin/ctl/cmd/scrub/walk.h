@@ -1,8 +1,9 @@
 /* A walk compares the definitions in its scope, then the rows of its tables in the order of their
- * names. The "pass" has everything, and "recent", which goes first, has what DDL may
- * have changed and what is known to differ. A recent walk that takes long makes way for a third,
- * "small", which has only the small tables that DDL has changed. It is not resumed, since a recent
- * walk compares those again.
+ * names. The "pass" has everything, and "recent" has what DDL may have changed and what is known to
+ * differ. After DDL both make way for a third, "small", which has only the small tables that DDL
+ * has changed. It is not resumed, since a recent walk compares those again.
+ *
+ * Rest is put off while a small walk runs or is due, and is made up for afterwards.
  *
  * The scrub's state is the status of the job "scrub", so any node can go on with it:
  *
@@ -30,8 +31,11 @@ struct ls_scrub {
     struct ls_verify_targets excluded;
     struct ls_scrub_positions positions;
     int64_t small_since; /* as "altered", for the small walks of this process */
-    /* Whether a walk is due for which a pass, or else a recent walk, makes way. */
-    bool (*is_triggered)(struct ls_scrub *s, bool in_pass);
+    int64_t rest_owed_us;
+    int64_t walked_us;    /* when the last walk ended */
+    int64_t turn_ends_us; /* when the next walk makes way in any case; 0: never */
+    /* Whether a small walk is due. */
+    bool (*is_triggered)(struct ls_scrub *s);
 };
 
 enum ls_scrub_end {

@@ -7,14 +7,18 @@
 #include "plugin/ctl/cluster/jobs.h"
 #include "plugin/ctl/cluster/login.h"
 #include "plugin/ctl/cluster/scheduled_events.h"
+#include "plugin/problems/alter.h"
 #include "plugin/problems/discarded.h"
 #include "plugin/problems/jobs.h"
 #include "plugin/problems/members.h"
 #include "plugin/problems/missing.h"
 #include "plugin/problems/node.h"
+#include "plugin/problems/scrub.h"
 #include "wsrep/base/status_socket.h"
 
 #include <string.h>
+
+#define ARCHIVE_REUSE_US 30000000 /* for --watch */
 
 static bool has(const struct ls_ctl_node *n, const char *name)
 {
@@ -67,27 +71,6 @@ static void check_node(struct ls_problems *p, const struct ls_ctl_node *n,
     }
 }
 
-static void check_archive(struct ls_problems *p, const struct ls_ctl_node *witness)
-{
-    json_auto_t *findings = ls_archive_findings(witness);
-
-    LS_EACH_JSON (finding, findings) {
-        ls_problems_add(p, ls_ctl_json_true(finding, "warning") ? LS_LEVEL_WARNING : LS_LEVEL_NOTE,
-                        LS_PROBLEM_ARCHIVE, NULL, "%s", ls_ctl_json_get(finding, "text"));
-    }
-}
-
-static void check_events(struct ls_problems *p, const struct ls_ctl_cluster *c)
-{
-    json_auto_t *findings = ls_doctor_event_findings(c);
-
-    LS_EACH_JSON (finding, findings) {
-        ls_problems_add(p, ls_ctl_json_true(finding, "warning") ? LS_LEVEL_WARNING : LS_LEVEL_NOTE,
-                        LS_PROBLEM_EVENT, NULL, "%s", ls_ctl_json_get(finding, "text"));
-        ls_problems_detail(p, "'lockstepctl doctor' prints the fix");
-    }
-}
-
 static void check_cluster(struct ls_problems *p, const struct ls_ctl_cluster *c,
                           const struct ls_ctl_node *witness, const json_t *rows)
 {
@@ -107,36 +90,12 @@ static void check_cluster(struct ls_problems *p, const struct ls_ctl_cluster *c,
     }
     ls_problems_of_expected(p, &best);
     ls_ctl_check_unmatched(p, c);
-    check_archive(p, witness);
-    check_events(p, c);
+    ls_archive_add_problems(p, witness, ARCHIVE_REUSE_US);
+    ls_scheduled_events_add_problems(p, c);
     if (has(witness, "lockstep_format_enables") && !has(witness, "lockstep_format_obstacle")) {
         ls_problems_add(p, LS_LEVEL_NOTE, LS_PROBLEM_OLD_FORMAT, NULL,
                         "'lockstepctl upgrade-format' would enable %s",
                         ls_ctl_status(witness, "lockstep_format_enables"));
-    }
-}
-
-static void check_schema_change(struct ls_problems *p, const struct ls_ctl_node *n)
-{
-    json_auto_t *change = ls_ctl_status_json(n, "wsrep_schema_change");
-    bool fenced = ls_ctl_json_is(change, "method", "fenced");
-    LS_AUTO_BUF struct ls_ctl_buf name = {0}, word = {0};
-
-    if (ls_ctl_has_quorum(n) && ls_ctl_json_true(change, "member") &&
-        !ls_problems_has(p, LS_PROBLEM_OPEN_ALTER)) {
-        ls_ctl_buf_sql(&name, "`%s`.`%s`", ls_ctl_json_get(change, "schema"),
-                       ls_ctl_json_get(change, "table"));
-        ls_ctl_buf_shell(&word, name.text);
-        ls_problems_add(p, LS_LEVEL_WARNING, LS_PROBLEM_OPEN_ALTER, NULL,
-                        "A change of %s by lockstepctl alter has not finished", name.text);
-        ls_problems_detail(
-            p, "%sSSTs wait. %s: lockstepctl alter %s --cancel",
-            fenced ? "writes to the table are refused, and " : "",
-            ls_ctl_json_true(change, "settles")
-                ? "The change ends by itself when the nodes' ALTER TABLE statements end, even if "
-                  "lockstepctl is no longer running. To end it now"
-                : "If lockstepctl alter is no longer running, run it again, or cancel the change",
-            word.text);
     }
 }
 
@@ -153,7 +112,7 @@ json_t *ls_ctl_problems(const struct ls_ctl_cluster *c, const struct ls_ctl_node
             ls_problems_of_discarded(&p, &f);
             ls_problems_of_differences(&p, &f);
             ls_problems_of_mismatches(&p, &f);
-            check_schema_change(&p, n);
+            ls_problems_of_open_alter(&p, &f);
         }
     }
     for (size_t i = 0; i < c->count; i++) {
@@ -166,6 +125,8 @@ json_t *ls_ctl_problems(const struct ls_ctl_cluster *c, const struct ls_ctl_node
         check_cluster(&p, c, witness, rows);
     }
     json_auto_t *jobs = ls_ctl_jobs(c, witness);
+    /* What the scrub has posted is older than what was just found. */
+    json_object_del(json_object_get(jobs, LS_JOB_SCRUB_BEAT), LS_SCRUB_FINDINGS);
     ls_problems_of_jobs(&p, jobs);
     return ls_problems_finish(&p);
 }

@@ -1,0 +1,28 @@
+/* The service's sign of life: the job "scrub_beat", which a thread posts while the service is able
+ * to work. `status` warns when it gets old. It is a job of its own because any service posts it,
+ * and only the holder of the lock may post the state of the scrub. The service that posts it also
+ * surveys the cluster (survey.h), on another thread, since that may take long. */
+#ifndef LS_CTL_CMD_SCRUB_BEAT_H
+#define LS_CTL_CMD_SCRUB_BEAT_H
+
+#include "plugin/ctl/cluster/node.h"
+#include "wsrep/os/thread.h"
+
+#include <stdatomic.h>
+
+/* {0} is one that has not started. Only `able` is the caller's. */
+struct ls_scrub_beat {
+    atomic_bool able;
+    atomic_bool posts; /* the last beat was this service's */
+    struct ls_ctl_node *node;
+    ls_thread threads[2];
+    bool started[2];
+    ls_mutex lock;
+    json_t *findings; /* of the last survey; NULL: there is none. Guarded by the lock */
+};
+
+void ls_scrub_beat_start(struct ls_scrub_beat *b, const char *address);
+/* After an interruption. */
+void ls_scrub_beat_join(struct ls_scrub_beat *b);
+
+#endif

@@ -1,0 +1,11 @@
+/* Finds what `status` warns of and one node's variables do not show, so that the live page and the
+ * metrics can have it too: events, the archive, and the other nodes' set-up and SQL ports. */
+#ifndef LS_CTL_CMD_SCRUB_SURVEY_H
+#define LS_CTL_CMD_SCRUB_SURVEY_H
+
+#include <jansson.h>
+
+/* Logs in to all nodes. The array of LS_SCRUB_FINDINGS, for json_decref(); it fits into a job. */
+json_t *ls_scrub_survey(void);
+
+#endif
