@@ -1,7 +1,7 @@
 # Fresh Debian hosts under systemd: db1 at 10.0.0.1, db2 at 10.0.0.2 and so on, in a network of their own.
 #
 # Each is an overlay on a cached root that has MariaDB, systemd and ssh installed. Lockstep's package is not installed:
-# it is in /root, and apt has downloaded what it depends on.
+# it is in /root, and apt has downloaded what it depends on, and HAProxy.
 #
 # hosts_begin RELEASE PACKAGE   test_begin for such hosts; the caller has a mount namespace of its own
 # hosts_up I...                 boots them; machine_kill I is a power cut, and host_boot I starts that host again
@@ -51,7 +51,7 @@ overlay() {
 make_common_layer() {
     local root=$LS_WORK/common i units
     overlay common "$CACHED" && cp "$1" "$root/root/" &&
-        quietly in_root common apt-get install -y --download-only "/root/${1##*/}" || return 1
+        quietly in_root common apt-get install -y --download-only "/root/${1##*/}" haproxy || return 1
     echo 'APT::Get::Assume-Yes "true"; Dpkg::Use-Pty "false";' >"$root/etc/apt/apt.conf.d/90yes"
     rm "$root/usr/sbin/policy-rc.d" "$root/etc/apt/apt.conf.d/90host"
     : >"$root/etc/resolv.conf"
