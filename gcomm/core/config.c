@@ -25,6 +25,7 @@
 #define PLACE_ASKS 4
 #define HAS_PRIMARY_SITE 0x20 /* since format 5: it follows the missing nodes */
 #define HAS_PLAN 0x10         /* since format 5: it follows the primary site */
+#define HAS_WRITER 0x08       /* since format 8: it follows the plan */
 #define HAS_TRUST 0x04        /* since format 5: it comes last */
 #define STATE_VERSION 1
 #define CUT_VERSION 1
@@ -280,11 +281,36 @@ static bool get_plan(struct ls_reader *r, struct ls_config *c)
     return !r->failed && c->format >= LS_FORMAT_PLAN && plan->version != 0;
 }
 
+static void put_appointment(const struct ls_appointment *a, struct ls_writer *w)
+{
+    ls_put_u64(w, a->number);
+    ls_put_bytes(w, a->id.b, sizeof(a->id.b));
+    ls_put_u64(w, a->incarnation);
+    ls_put_u8(w, a->reason);
+    ls_put_str(w, a->name);
+    ls_put_str(w, a->former);
+}
+
+static bool get_appointment(struct ls_reader *r, struct ls_config *c)
+{
+    struct ls_appointment *a = &c->writer;
+
+    a->number = ls_get_u64(r);
+    ls_get_bytes(r, a->id.b, sizeof(a->id.b));
+    a->incarnation = ls_get_u64(r);
+    a->reason = ls_get_u8(r);
+    ls_get_str(r, a->name, sizeof(a->name));
+    ls_get_str(r, a->former, sizeof(a->former));
+    return !r->failed && c->format >= LS_FORMAT_WRITER && a->number != 0 &&
+           a->number <= (uint64_t)LS_COUNT_MAX && a->reason <= LS_MOVE_MAX;
+}
+
 bool ls_config_encode(const struct ls_config *c, struct ls_writer *w)
 {
     bool has_trust = c->format >= LS_FORMAT_TRUST && !ls_trust_is_empty(&c->trust);
     bool has_site = c->format >= LS_FORMAT_REPLICAS && c->primary_site[0] != '\0';
     bool has_plan = c->format >= LS_FORMAT_PLAN && c->plan.version != 0;
+    bool has_writer = c->format >= LS_FORMAT_WRITER && c->writer.number != 0;
 
     ls_put_u8(w, CONFIG_VERSION);
     ls_put_bytes(w, c->group.b, sizeof(c->group.b));
@@ -292,11 +318,11 @@ bool ls_config_encode(const struct ls_config *c, struct ls_writer *w)
     ls_put_bytes(w, c->epoch_id.b, sizeof(c->epoch_id.b));
     ls_put_i64(w, c->view);
     ls_put_u8(w, c->is_view);
-    ls_put_u8(w,
-              (uint8_t)((c->is_bootstrap ? IS_BOOTSTRAP : 0) | (c->from_empty ? IS_FROM_EMPTY : 0) |
-                        (c->view_seqno != 0 ? HAS_LINK : 0) | (has_trust ? HAS_TRUST : 0) |
-                        (c->missing_count > 0 ? HAS_MISSING : 0) |
-                        (has_site ? HAS_PRIMARY_SITE : 0) | (has_plan ? HAS_PLAN : 0)));
+    ls_put_u8(
+        w, (uint8_t)((c->is_bootstrap ? IS_BOOTSTRAP : 0) | (c->from_empty ? IS_FROM_EMPTY : 0) |
+                     (c->view_seqno != 0 ? HAS_LINK : 0) | (has_trust ? HAS_TRUST : 0) |
+                     (c->missing_count > 0 ? HAS_MISSING : 0) | (has_site ? HAS_PRIMARY_SITE : 0) |
+                     (has_plan ? HAS_PLAN : 0) | (has_writer ? HAS_WRITER : 0)));
     ls_put_u16(w, c->format);
     ls_put_u32(w, c->count);
     for (uint32_t i = 0; i < c->count; i++) {
@@ -317,6 +343,9 @@ bool ls_config_encode(const struct ls_config *c, struct ls_writer *w)
     }
     if (has_plan) {
         put_plan(&c->plan, w);
+    }
+    if (has_writer) {
+        put_appointment(&c->writer, w);
     }
     if (has_trust) {
         ls_trust_encode(&c->trust, w);
@@ -358,11 +387,8 @@ enum ls_rc ls_config_decode(const void *data, size_t size, struct ls_config *out
         out->count = 0;
         return newer(out->format, LS_RECORD_FORMAT, err);
     }
-    if (r.failed ||
-        (flags & ~(IS_BOOTSTRAP | IS_FROM_EMPTY | HAS_TRUST | HAS_LINK | HAS_MISSING |
-                   HAS_PRIMARY_SITE | HAS_PLAN)) != 0 ||
-        out->count > LS_MAX_MEMBERS || out->epoch > (uint64_t)LS_COUNT_MAX || out->view < 0 ||
-        out->view > LS_COUNT_MAX) {
+    if (r.failed || out->count > LS_MAX_MEMBERS || out->epoch > (uint64_t)LS_COUNT_MAX ||
+        out->view < 0 || out->view > LS_COUNT_MAX) {
         out->count = 0;
         return ls_error_set(err, LS_E_CORRUPT,
                             "configuration record is truncated, too large or invalid");
@@ -388,6 +414,9 @@ enum ls_rc ls_config_decode(const void *data, size_t size, struct ls_config *out
     }
     if ((flags & HAS_PLAN) != 0 && !get_plan(&r, out)) {
         return ls_error_set(err, LS_E_CORRUPT, "configuration record: the plan is corrupt");
+    }
+    if ((flags & HAS_WRITER) != 0 && !get_appointment(&r, out)) {
+        return ls_error_set(err, LS_E_CORRUPT, "configuration record: the writer is corrupt");
     }
     if ((flags & HAS_TRUST) != 0 &&
         (out->format < LS_FORMAT_TRUST || !ls_trust_decode(&r, &out->trust))) {

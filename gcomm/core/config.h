@@ -15,7 +15,7 @@
 
 /* The cluster format (rule 27): the newest that this release supports, and the oldest. Read
  * docs/internals/formats.md before you add one. */
-#define LS_RECORD_FORMAT 7
+#define LS_RECORD_FORMAT 8
 #define LS_RECORD_FORMAT_LOWEST 2
 #define LS_FORMAT_EARLY_VOTE 4   /* the first with ls_member.early_vote */
 #define LS_FORMAT_INCONSISTENT 5 /* the first with LS_ABSENCE_INCONSISTENT */
@@ -27,6 +27,7 @@
 #define LS_FORMAT_EARLY_COMMIT 6 /* the first with rule 57 */
 #define LS_FORMAT_BUILDS 7       /* the first in which tables are built ahead of the order */
 #define LS_FORMAT_SURVEYS 7      /* the first in which nodes compare a table before DDL */
+#define LS_FORMAT_WRITER 8       /* the first with ls_config.writer */
 
 #define LS_MAX_MEMBERS 32
 #define LS_MAX_REMOVED 128
@@ -151,6 +152,37 @@ struct ls_cluster_plan {
     uint64_t turn_incarnation; /* its incarnation when it took the turn */
 };
 
+/* Why the writer has moved. The numbers are in the log. */
+enum ls_move_reason {
+    LS_MOVE_NONE = 0,
+    LS_MOVE_FIRST = 1,  /* of this epoch */
+    LS_MOVE_RAISED = 2, /* it led when the cluster was raised to LS_FORMAT_WRITER */
+    LS_MOVE_FAILED = 3,
+    LS_MOVE_STOPPED = 4,
+    LS_MOVE_REFUSED = 5,
+    LS_MOVE_DRAINED = 6,
+    LS_MOVE_STALLED = 7,
+    LS_MOVE_PREFERRED = 8,
+    LS_MOVE_UNCHECKED = 9,
+};
+#define LS_MOVE_MAX LS_MOVE_UNCHECKED
+
+/* The writer, and its last move (rule 63). It stays named after a failure, until it has a
+ * successor. */
+struct ls_appointment {
+    uint64_t number;   /* rises with each move; 0: there has been none */
+    struct ls_uuid id; /* zero: none in this epoch */
+    uint64_t incarnation;
+    uint8_t reason; /* enum ls_move_reason */
+    char name[LS_NAME_SIZE];
+    char former[LS_NAME_SIZE];
+};
+
+static inline bool ls_appointment_names(const struct ls_appointment *a, const struct ls_member *m)
+{
+    return ls_uuid_equal(&a->id, &m->id) && a->incarnation == m->incarnation;
+}
+
 /* A takeover (rule 50) raises the epoch to the next multiple of this. The quotient is the epoch's
  * *generation*. */
 #define LS_EPOCH_LEAP 1000000
@@ -192,6 +224,7 @@ struct ls_config {
     char primary_site[LS_SITE_SIZE];
     struct ls_takeover takeover; /* the last one; only with primary_site */
     struct ls_cluster_plan plan;
+    struct ls_appointment writer;
     uint32_t count;
     struct ls_member members[LS_MAX_MEMBERS];  /* sorted by id */
     uint32_t missing_count;                    /* with count, at most LS_MAX_MEMBERS */
@@ -211,7 +244,7 @@ struct ls_member_state {
 
 /* Largest encoding of a configuration. A missing node takes less than a member. */
 #define LS_CONFIG_MAX_BYTES                                                                        \
-    (172 + LS_NAME_SIZE + sizeof(struct ls_trust) + LS_SITE_SIZE +                                 \
+    (172 + LS_NAME_SIZE + sizeof(struct ls_appointment) + sizeof(struct ls_trust) + LS_SITE_SIZE + \
      LS_MAX_MEMBERS * (64 + LS_NAME_SIZE + LS_INCOMING_SIZE + LS_ADDR_SIZE + LS_SITE_SIZE))
 
 /* Encoders write to w and return false when it is too small. */

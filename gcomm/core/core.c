@@ -30,6 +30,8 @@
 #include "gcomm/core/site.h"
 #include "gcomm/core/store.h"
 #include "gcomm/core/submit.h"
+#include "gcomm/core/writer.h"
+#include "gcomm/core/writer_lease.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -155,6 +157,14 @@ static void on_message(struct ls_core *c, const struct ls_event *ev)
         core_reach_on_message(p, m);
         return;
     }
+    if (m->type == LS_MSG_STANDING) { /* the same holds for these two */
+        core_writer_on_standing(c, p, m);
+        return;
+    }
+    if (m->type == LS_MSG_PROMISE) {
+        core_writer_lease_on_message(c, p, m);
+        return;
+    }
     if ((leads && core_epoch_ignores_leader(c, p)) || core_site_ignores(c, p, m)) {
         return;
     }
@@ -261,6 +271,9 @@ static void discount_stall(struct ls_core *c)
     bool first = c->stepped_us == 0;
 
     c->stepped_us = c->now_us;
+    if (first) {
+        core_writer_lease_start(c);
+    }
     if (first || lost <= 0) {
         return;
     }
@@ -273,6 +286,7 @@ static void discount_stall(struct ls_core *c)
     for (uint32_t i = 0; i < c->peer_count; i++) {
         struct peer *p = &c->peers[i];
         p->heard_us = p->heard_us + lost < c->now_us ? p->heard_us + lost : c->now_us;
+        p->writer.asked_us += p->writer.asked_us != 0 ? lost : 0;
         p->placement.asked_us += p->placement.asked_us != 0 ? lost : 0;
     }
 }
@@ -291,6 +305,7 @@ static void on_tick(struct ls_core *c)
         core_election_tick(c);
     }
     if (c->role != LS_ROLE_LEFT) {
+        core_writer_tick(c);
         core_members_tick(c);
         core_member_requests_tick(c);
         core_keys_tick(c);
@@ -475,6 +490,8 @@ void ls_core_get_status(const struct ls_core *core, struct ls_core_status *out)
     out->switch_withdrawals = core->site.withdrawal.count;
     out->leader_since_us = core->leader.since_us;
     out->sure_until_us = core->role == LS_ROLE_LEADER ? core->lease.sure_until_us : 0;
+    out->writer_until_us = core_writer_lease_until_us(core);
+    out->writer = &core->committed.writer;
     out->behind_us =
         core->follower.behind_index != 0 ? core->now_us - core->follower.behind_since_us : 0;
     out->config = &core->latest;

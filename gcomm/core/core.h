@@ -39,9 +39,10 @@ struct ls_core;
 #define LS_CORE_BIG_ID (UINT64_C(1) << 62)
 
 #define LS_CORE_MAX_EARLY 64 /* the early_window of cluster format 6 */
-/* A leader leads this long before a planned transfer. HAProxy holds a connection that arrives
- * between two writers for a fixed time, and closes it if the next transfer is in progress then. */
-#define LS_CORE_SETTLE_US 3000000
+/* The least time between two writers. The first one's last answer may be repeated for
+ * LS_HEALTH_WRITER_FRESH_US (plugin/health/sampler.h), and it learns of a closed connection late.
+ */
+#define LS_CORE_HOLD_US 250000
 #define LS_CORE_MAX_EVICTED 32
 #define LS_CORE_SUSPECT_US 5000000 /* the default of suspect_us, which is Galera's */
 
@@ -110,6 +111,8 @@ struct ls_core_params {
     uint8_t low_on_space;  /* this node is low on memory, or on disk space for the log */
     uint8_t may_differ;    /* a DDL mismatch puts its database in doubt (rules 22 and 33) */
     uint8_t unwilling;     /* takes no writes (read_only), so prefers not to lead */
+    uint8_t standing;      /* enum ls_standing (rule 63) */
+    uint8_t proxy_checked; /* a proxy checks whether this node is the writer */
 
     /* gmcast.isolate: the core sends and receives nothing. It turns non-primary without the usual
      * timeout, because nothing that it accepted meanwhile could commit. */
@@ -410,29 +413,31 @@ struct ls_core_status {
     struct ls_uuid leader;
     struct ls_log_pos last;
     uint64_t commit;
-    bool primary;                   /* as last reported to the server */
-    bool replica;                   /* by its log, or else by its option */
-    bool forcing;                   /* an attempt to force a primary component is running */
-    bool may_force;                 /* it could force one */
-    bool force_failed;              /* the last one was refused or has timed out, as logged */
-    bool majority;                  /* a quorum was heard within quiet_us, or the leader was */
-    int64_t unbacked_us;            /* time since a quorum was known to follow our leader */
-    int64_t cut;                    /* in the log up to last */
-    uint32_t pending;               /* own submissions not yet committed */
-    size_t buffered;                /* large payloads that this node tracks */
-    bool read_lease;                /* this node holds one (rule 32) */
-    bool split_brain;               /* leader: another primary component has this cluster's name */
-    bool superseded;                /* it knows of a takeover that its log lacks (rule 50) */
-    const char *switching_to;       /* of a switchover whose entry or withdrawal is open; or "" */
-    uint64_t switch_withdrawals;    /* how many this node has begun (rule 49) */
-    int64_t database_seqno;         /* as far as the core knows; it may be beyond the log */
-    int64_t leader_since_us;        /* leader: when it was elected */
-    int64_t sure_until_us;          /* leader: no other is elected before; 0: not certain */
-    int64_t behind_us;              /* for how long this log has lacked committed entries */
-    const struct ls_config *config; /* in force, uncommitted included */
-    const struct ls_config *old;    /* its quorum is needed too, until `config` is committed */
-    const struct ls_uuid *evicted;  /* nodes that are not admitted (evs.evict) */
-    uint32_t evicted_count;         /* at most LS_CORE_MAX_EVICTED */
+    bool primary;                /* as last reported to the server */
+    bool replica;                /* by its log, or else by its option */
+    bool forcing;                /* an attempt to force a primary component is running */
+    bool may_force;              /* it could force one */
+    bool force_failed;           /* the last one was refused or has timed out, as logged */
+    bool majority;               /* a quorum was heard within quiet_us, or the leader was */
+    int64_t unbacked_us;         /* time since a quorum was known to follow our leader */
+    int64_t cut;                 /* in the log up to last */
+    uint32_t pending;            /* own submissions not yet committed */
+    size_t buffered;             /* large payloads that this node tracks */
+    bool read_lease;             /* this node holds one (rule 32) */
+    bool split_brain;            /* leader: another primary component has this cluster's name */
+    bool superseded;             /* it knows of a takeover that its log lacks (rule 50) */
+    const char *switching_to;    /* of a switchover whose entry or withdrawal is open; or "" */
+    uint64_t switch_withdrawals; /* how many this node has begun (rule 49) */
+    int64_t database_seqno;      /* as far as the core knows; it may be beyond the log */
+    int64_t leader_since_us;     /* leader: when it was elected */
+    int64_t sure_until_us;       /* leader: no other is elected before; 0: not certain */
+    int64_t writer_until_us; /* no other node answers as the writer before; 0: this one may not */
+    const struct ls_appointment *writer; /* as committed */
+    int64_t behind_us;                   /* for how long this log has lacked committed entries */
+    const struct ls_config *config;      /* in force, uncommitted included */
+    const struct ls_config *old;         /* its quorum is needed too, until `config` is committed */
+    const struct ls_uuid *evicted;       /* nodes that are not admitted (evs.evict) */
+    uint32_t evicted_count;              /* at most LS_CORE_MAX_EVICTED */
 };
 void ls_core_get_status(const struct ls_core *core, struct ls_core_status *out);
 
@@ -461,6 +466,10 @@ const struct ls_member *ls_core_format_obstacle(struct ls_core *core, uint16_t f
 
 /* How long ago a node may have left, and still rejoin by IST now (rule 30). */
 uint32_t ls_core_ist_window_s(const struct ls_core *core);
+
+/* Whether this node knows if a proxy checks that member (rule 63), which takes a few seconds after
+ * its start. id NULL: this node. */
+bool ls_core_is_proxy_checked(const struct ls_core *core, const struct ls_uuid *id, bool *checked);
 
 /* Leader: what the member has reported as applied; -1: not known. */
 int64_t ls_core_member_applied(const struct ls_core *core, const struct ls_uuid *id);

@@ -5,6 +5,7 @@
 
 #include "gcomm/core/core.h"
 #include "gcomm/core/states.h"
+#include "gcomm/core/writer_state.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/base/prng.h"
@@ -181,6 +182,7 @@ struct peer {
     struct peer_reach reach;
     struct peer_fetch fetch;
     struct peer_early early;
+    struct peer_writer writer;
     uint64_t site_round; /* leader: the last one of a switchover that it answered */
 
     /* leader only: its other requests */
@@ -678,6 +680,8 @@ struct ls_core {
     struct submit_state submit;
     struct bulk_state bulk;
     struct early_state early;
+    struct writer_state writer;
+    struct writer_lease writer_lease;
 
     /* actions of this step */
     struct ls_action *actions;

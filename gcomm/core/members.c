@@ -45,6 +45,9 @@ void core_members_propose_config(struct ls_core *c, struct ls_config *next, bool
     LS_ASSERT(is_bootstrap ? is_view : c->pending_index == 0);
     next->is_view = is_view;
     next->is_bootstrap = is_bootstrap;
+    if (is_bootstrap) {
+        next->writer = (struct ls_appointment){.number = next->writer.number};
+    }
     if (is_view) {
         next->view = core_lineage_next_view(c, next);
         next->view_seqno = core_lineage_is_recorded(c, next) ? c->last.seqno + 1 : 0;

@@ -8,6 +8,7 @@
 
 #include "gcomm/core/config.h"
 #include "gcomm/core/entry.h"
+#include "gcomm/core/writer_rule.h"
 
 enum ls_msg_type {
     LS_MSG_APPEND = 1,   /* leader: entries after `prev`, or a heartbeat when none */
@@ -30,6 +31,18 @@ enum ls_msg_type {
     LS_MSG_CHANGE = 18,   /* a member's request; see enum ls_change_kind */
     LS_MSG_SPARE = 19,    /* leader to an arbitrator: how far it may purge its log */
     LS_MSG_REACH = 20,    /* where the sender's log starts (rule 30); since version 3 */
+    LS_MSG_STANDING = 21, /* how well the sender serves writes (rule 63); since version 8 */
+    LS_MSG_PROMISE = 22,  /* the writer's lease (rule 64); since version 8 */
+};
+
+enum ls_standing_flag {
+    LS_STANDING_CHECKED = 1, /* a proxy checks the sender */
+};
+
+enum ls_promise_kind {
+    LS_PROMISE_ASK = 1,
+    LS_PROMISE_GRANT = 2,
+    LS_PROMISE_RELEASE = 3,
 };
 
 enum ls_vote_flag {
@@ -236,6 +249,12 @@ struct ls_msg {
             int64_t seqno;
             uint32_t age_s; /* and how long ago the log was there */
         } reach;
+        uint8_t standing; /* enum ls_standing */
+        struct {
+            uint8_t kind;     /* enum ls_promise_kind */
+            int64_t asked_us; /* by the writer's clock; GRANT repeats it */
+            uint64_t config;  /* the index of the sender's latest configuration */
+        } promise;
     } u;
 };
 

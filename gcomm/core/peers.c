@@ -16,6 +16,8 @@
 #include "gcomm/core/roles.h"
 #include "gcomm/core/store.h"
 #include "gcomm/core/submit.h"
+#include "gcomm/core/writer.h"
+#include "gcomm/core/writer_lease.h"
 
 #include <string.h>
 
@@ -94,6 +96,7 @@ void core_peers_on_up(struct ls_core *c, const struct ls_uuid *id, uint64_t inca
     p->progress.probed_us = 0;
     core_placement_forget_late(p);
     fresh = p->incarnation != incarnation;
+    core_writer_peer_up(c, p, fresh);
     if (fresh) {
         p->incarnation = incarnation;
         p->join.wanted = false;
@@ -135,6 +138,7 @@ void core_peers_on_down(struct ls_core *c, const struct ls_uuid *id, bool unreac
     p->up = false;
     p->unreachable = unreachable;
     p->unreachable_us = c->now_us;
+    core_writer_lease_peer_down(c, p);
     if (!core_roles_is_replica(c, id)) {
         core_lease_reset(c);
     }

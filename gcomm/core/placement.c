@@ -15,8 +15,11 @@
  * (LS_EV_RETRANSMITTED): a busy machine, or a huge write-set ahead of the answer, would delay any
  * leader.
  *
- * The leader is a donor, desynced or unwilling (rule 14). Load balancers send writes to the leader
- * (plugin/health), so it transfers to a member that is none of these. */
+ * The leader is a donor, desynced or unwilling (rule 14). It transfers to a member that is none of
+ * these, and to the writer if it can.
+ *
+ * The writer (rule 63) follows no transfer, except below LS_FORMAT_WRITER, where it is the leader.
+ */
 #include "gcomm/core/placement.h"
 
 #include "gcomm/core/actions.h"
@@ -31,7 +34,7 @@
 
 #define SAMPLE_US 1000000
 #define STREAK 5               /* samples in a row that name the same member */
-#define MIN_TENURE_US 10000000 /* a new leader does not transfer to a writer before */
+#define MIN_TENURE_US 10000000 /* a new leader does not transfer to an origin before */
 #define UNFIT_US 300000        /* a shorter desync causes no transfer */
 #define SHARE_PERCENT 80       /* of the write-sets of a sample */
 #define SAMPLE_ENTRIES 5       /* fewer are no evidence */
@@ -195,7 +198,7 @@ static bool could_lead(struct ls_core *c, const struct peer *p)
 }
 
 /* The peer that originated nearly all write-sets of the last sample; NULL if there is none. */
-static struct peer *find_writer(struct ls_core *c)
+static struct peer *find_origin(struct ls_core *c)
 {
     struct peer *best = NULL;
     uint64_t sum = c->placement.own;
@@ -233,11 +236,15 @@ static bool is_further(const struct peer *p, const struct peer *than)
                : p->progress.match > than->progress.match;
 }
 
-/* The Synced peer that could lead and is furthest. */
+/* Of the peers that could lead: the writer, whose commits save a round trip, or the furthest. */
 static struct peer *find_synced(struct ls_core *c)
 {
-    struct peer *best = NULL;
+    struct peer *best = core_peers_find(c, &c->latest.writer.id);
 
+    if (best != NULL && could_lead(c, best)) {
+        return best;
+    }
+    best = NULL;
     for (uint32_t i = 0; i < c->peer_count; i++) {
         struct peer *p = &c->peers[i];
         if (could_lead(c, p) && (best == NULL || is_further(p, best))) {
@@ -397,7 +404,7 @@ static void transfer_to_preferred(struct ls_core *c)
 
     if (c->old.plan.writer[0] == '\0' || is_preferred(c, &c->me.id) || core_is_leaving(c) ||
         c->pending_index != 0 || c->commit < c->term_first ||
-        c->now_us - c->leader.since_us < LS_CORE_SETTLE_US ||
+        c->now_us - c->leader.since_us < LS_WRITER_SETTLE_US ||
         (again && since_us < s->preferred_wait_us) || !core_lease_is_followed(c)) {
         return;
     }
@@ -423,7 +430,7 @@ static void transfer_to_preferred(struct ls_core *c)
 
 void core_placement_tick(struct ls_core *c)
 {
-    struct peer *writer;
+    struct peer *origin;
     bool busy;
 
     transfer_to_preferred(c);
@@ -432,24 +439,24 @@ void core_placement_tick(struct ls_core *c)
     if (c->now_us < c->placement.due_us) {
         return;
     }
-    writer = find_writer(c);
-    if (writer == NULL || !ls_uuid_equal(&writer->id, &c->placement.to)) {
+    origin = find_origin(c);
+    if (origin == NULL || !ls_uuid_equal(&origin->id, &c->placement.to)) {
         c->placement.streak = 0;
     }
-    c->placement.streak += writer != NULL;
-    c->placement.to = writer != NULL ? writer->id : ls_uuid_zero;
-    busy = writer != NULL && writer->placement.wrote >= BUSY_ENTRIES;
+    c->placement.streak += origin != NULL;
+    c->placement.to = origin != NULL ? origin->id : ls_uuid_zero;
+    busy = origin != NULL && origin->placement.wrote >= BUSY_ENTRIES;
     next_sample(c);
-    if (writer == NULL || c->placement.streak < STREAK || is_preferred(c, &c->me.id) ||
+    if (origin == NULL || c->placement.streak < STREAK || is_preferred(c, &c->me.id) ||
         c->now_us - c->leader.since_us < MIN_TENURE_US || core_is_leaving(c) ||
-        c->pending_index != 0 || !could_lead(c, writer) ||
-        (!busy && writer->placement.rtt_us < FAR_US && count_voters(&c->old) <= 3)) {
+        c->pending_index != 0 || !could_lead(c, origin) ||
+        (!busy && origin->placement.rtt_us < FAR_US && count_voters(&c->old) <= 3)) {
         return;
     }
     c->placement.streak = 0;
     core_log(c, LS_LOGGER_INFO,
              "Transferring leadership to node %s: it originates nearly all write-sets and is %.1f "
              "ms away",
-             LS_UUID_STR(&writer->id), (double)writer->placement.rtt_us / 1000);
-    core_lease_transfer(c, &writer->id);
+             LS_UUID_STR(&origin->id), (double)origin->placement.rtt_us / 1000);
+    core_lease_transfer(c, &origin->id);
 }

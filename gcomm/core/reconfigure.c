@@ -21,6 +21,7 @@
 #include "gcomm/core/roles.h"
 #include "gcomm/core/site.h"
 #include "gcomm/core/store.h"
+#include "gcomm/core/writer.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -514,6 +515,7 @@ void core_reconfigure_propose(struct ls_core *c)
     changed |= core_early_vote_review(c, &next);
     changed |= core_missing_has_request(c);
     changed |= core_plan_has_request(c);
+    changed |= core_writer_appoint(c, &next);
     if (!is_view && !change_promotions(c, &next) && !changed) {
         return;
     }

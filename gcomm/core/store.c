@@ -11,6 +11,7 @@
 #include "gcomm/core/members.h"
 #include "gcomm/core/read_index.h"
 #include "gcomm/core/submit.h"
+#include "gcomm/core/writer_lease.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -267,6 +268,7 @@ static void commit_controls(struct ls_core *c, uint64_t index)
         struct control k = c->controls[done++];
         if (k.type == LS_ENTRY_CONFIG) {
             struct ls_config before = c->committed;
+            core_writer_lease_reconfigure(c, k.u.config);
             c->committed = *k.u.config;
             c->config_index = k.index;
             config_done = true;
@@ -329,6 +331,7 @@ static void set_committed(struct ls_core *c, const struct ls_config *config, uin
                           size_t passed)
 {
     drop_controls(c, passed);
+    core_writer_lease_reconfigure(c, config);
     c->committed = *config;
     c->config_index = index;
     recompute(c);

@@ -464,8 +464,8 @@ struct ls_engine_stats {
     /* how many took up to ls_engine_latency_bounds[i] s and more than the one before; the last:
      * longer */
     uint64_t latency_buckets[LS_LATENCY_BUCKETS + 1];
-    int64_t leader_since_us, sure_until_us; /* of this node as the leader, see ls_core_status */
-    int64_t behind_us;                      /* the same */
+    int64_t behind_us, writer_until_us; /* see ls_core_status */
+    struct ls_appointment writer;
     uint32_t applied_count; /* leader only: what each member has reported as applied */
     struct {
         struct ls_uuid id;
@@ -490,14 +490,16 @@ void ls_engine_reset_stats(struct ls_engine *e);
 struct ls_member_report {
     struct ls_uuid id;
     bool connected;
-    int64_t heard_us;      /* when it last sent anything; 0: never */
-    int64_t round_trip_us; /* -1: unknown */
-    int64_t reported_us;   /* when `report` came; 0: never, as from release 0.1.0 */
-    int64_t lag;           /* write-sets that it had not applied then; -1: unknown */
+    bool proxy_known, proxy_checked; /* see ls_core_is_proxy_checked() */
+    int64_t heard_us;                /* when it last sent anything; 0: never */
+    int64_t round_trip_us;           /* -1: unknown */
+    int64_t reported_us;             /* when `report` came; 0: never, as from release 0.1.0 */
+    int64_t lag;                     /* write-sets that it had not applied then; -1: unknown */
     struct ls_report report;
 };
 struct ls_member_reports {
     struct ls_report own;
+    bool proxy_known, proxy_checked; /* of this node */
     uint32_t count;
     struct ls_member_report others[LS_MAX_MEMBERS]; /* members, then missing nodes */
 };

@@ -67,6 +67,7 @@ static void check_link(struct ls_engine *e, struct engine_peer *p)
 
     p->known.id = p->id;
     p->known.connected = p->up && ls_net_get_link(e->net, &p->id, &link);
+    p->known.proxy_known = ls_core_is_proxy_checked(e->core, &p->id, &p->known.proxy_checked);
     p->known.round_trip_us = link.round_trip_us;
     if (p->known.connected && link.received_bytes != p->received_bytes) {
         p->received_bytes = link.received_bytes;
@@ -131,6 +132,7 @@ void engine_reports_tick(struct ls_engine *e)
         due = true;
     }
     sent.restart = e->restart.own;
+    now.proxy_known = ls_core_is_proxy_checked(e->core, NULL, &now.proxy_checked);
     ls_core_get_status(e->core, &st);
     for (size_t i = 0; st.config != NULL && i < e->peer_count; i++) {
         struct engine_peer *p = &e->peers[i];

@@ -90,9 +90,9 @@ void engine_stats_publish(struct ls_engine *e)
     out->role = st.role;
     out->term = st.term;
     out->leader = st.leader;
-    out->leader_since_us = st.leader_since_us;
-    out->sure_until_us = st.sure_until_us;
     out->behind_us = st.behind_us;
+    out->writer_until_us = st.writer_until_us;
+    out->writer = *st.writer;
     out->primary = e->open;
     out->majority = st.majority && !e->minority;
     out->twin = st.split_brain || (e->open && e->now_us < e->trust.rival_until_us);

@@ -438,6 +438,14 @@ static enum ls_rc get_welcome(struct ls_wire_decoder *d, struct ls_reader *r, st
     return LS_OK;
 }
 
+static void get_promise(struct ls_reader *r, struct ls_msg *m)
+{
+    m->u.promise.kind = ls_get_u8(r);
+    m->u.promise.asked_us = ls_get_i64(r);
+    m->u.promise.config = get_count(r);
+    r->failed |= m->u.promise.kind < LS_PROMISE_ASK || m->u.promise.kind > LS_PROMISE_RELEASE;
+}
+
 /* ---- the whole ---- */
 
 size_t ls_wire_message_bound(const struct ls_msg *msg, uint32_t entry_count)
@@ -519,6 +527,14 @@ static void put_body(struct ls_writer *w, const struct ls_msg *m, const struct l
         ls_put_u64(w, m->u.reach.index);
         ls_put_i64(w, m->u.reach.seqno);
         ls_put_u32(w, m->u.reach.age_s);
+        break;
+    case LS_MSG_STANDING:
+        ls_put_u8(w, m->u.standing);
+        break;
+    case LS_MSG_PROMISE:
+        ls_put_u8(w, m->u.promise.kind);
+        ls_put_i64(w, m->u.promise.asked_us);
+        ls_put_u64(w, m->u.promise.config);
         break;
     default:
         w->failed = true;
@@ -622,6 +638,13 @@ static enum ls_rc get_plain(struct ls_wire_decoder *d, struct ls_reader *r, stru
         m->u.reach.index = get_count(r);
         m->u.reach.seqno = get_seqno(r);
         m->u.reach.age_s = ls_get_u32(r);
+        break;
+    case LS_MSG_STANDING:
+        m->u.standing = ls_get_u8(r);
+        r->failed |= m->u.standing > LS_STANDING_MAX;
+        break;
+    case LS_MSG_PROMISE:
+        get_promise(r, m);
         break;
     default:
         return ls_error_set(err, LS_E_PROTO, "a message of unknown type %u", (unsigned)m->type);

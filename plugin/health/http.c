@@ -272,6 +272,9 @@ static enum MHD_Result on_request(void *cls, struct MHD_Connection *connection, 
         if (r->page != LS_HEALTH_METRICS) { /* which may be too long for the buffer */
             connection_spare(h, connection);
         }
+        if (r->page == LS_HEALTH_WRITER && asks(r, "drain", "404")) { /* only proxies ask so */
+            ls_health_sampler_note_proxy(h->sampler);
+        }
         MHD_suspend_connection(connection);
         ls_health_sampler_ask(h->sampler,
                               r->page == LS_HEALTH_WRITER ? LS_HEALTH_WRITER_FRESH_US

@@ -35,43 +35,20 @@ static bool deserves_warning(const struct ls_health_policy *policy, enum ls_heal
     return is_good(page, &as_if);
 }
 
-static bool has_preferred_writer(const struct ls_health_sample *s)
-{
-    json_t *rows = ls_health_sample_rows(s, "lockstep_member_row");
-    json_t *missing = ls_health_sample_rows(s, "lockstep_missing_row");
-    bool found = false;
-
-    json_array_extend(rows, missing);
-    for (size_t i = 0; i < json_array_size(rows); i++) {
-        found = found || json_is_true(json_object_get(json_array_get(rows, i), "preferred_writer"));
-    }
-    json_decref(missing);
-    json_decref(rows);
-    return found;
-}
-
 /* With `http-check disable-on-404`, HAProxy sends a server that answers 404 no new sessions, and
- * leaves it the open ones. That is for a node that works, and fails the check only by an operator's
- * wish or for a while. A writer that has moved for another reason takes its sessions along, so that
- * they meet no conflicts. */
-static bool keeps_sessions(const struct ls_health_policy *policy, enum ls_health_page page,
-                           const struct ls_health_sample *s, bool disabled)
+ * leaves it the open ones.
+ *
+ * Under Galera the first node of a fixed order is the writer, and takes the sessions back when it
+ * returns. */
+static bool keeps_sessions(enum ls_health_page page, const struct ls_health_sample *s,
+                           bool disabled, const struct ls_health_verdict *v)
 {
-    const char *transfer = ls_health_sample_find(s, "lockstep_transfer");
-    struct ls_health_policy lenient = *policy;
-    struct ls_health_verdict as_if;
+    struct ls_facts f = ls_health_facts(s);
 
-    /* With GTIDs, a node that restarts has a donor for a moment, which copies and locks nothing. */
-    lenient.available_when_donor |= transfer != NULL && transfer[0] == '\0' &&
-                                    ls_health_sample_number(s, "wsrep_desync_count", 1) == 0;
-    ls_health_judge(s, &lenient, false, &as_if);
-    if (page == LS_HEALTH_WRITER) {
-        return as_if.leads || as_if.busy ||
-               (as_if.up && !ls_health_sample_is_on(s, "read_only") &&
-                (disabled || has_preferred_writer(s)));
+    if (page == LS_HEALTH_WRITER && !disabled && ls_facts_is(&f, "wsrep_provider_name", "Galera")) {
+        return false;
     }
-    return is_good(page, &as_if) ||
-           (page == LS_HEALTH_REPLICA ? as_if.writer || as_if.catches_up : as_if.busy);
+    return page == LS_HEALTH_REPLICA ? v->keeps_readers : v->keeps_writers;
 }
 
 static void check_page(const struct ls_health_verdict *v, const char *what, bool good,
@@ -262,7 +239,7 @@ void ls_health_render(const struct ls_health *h, enum ls_health_page page,
     good = is_good(page, &v);
     out->status = query.donor_warns && deserves_warning(&policy, page, s, disabled, &v) ? 429
                   : good                                                                ? 200
-                  : query.drains && keeps_sessions(&policy, page, s, disabled)          ? 404
+                  : query.drains && keeps_sessions(page, s, disabled, &v)               ? 404
                                                                                         : 503;
     switch (page) {
     case LS_HEALTH_CHECK:

@@ -26,6 +26,7 @@ struct ls_health_sampler {
     ls_thread asking, watch;
     bool stop;
     bool want;        /* a check waits for a new answer */
+    bool for_proxy;   /* see LS_HEALTH_FOR_PROXY */
     int64_t asked_us; /* start of the query in flight; 0: none */
     int64_t taken_us; /* when `last` was asked for; 0: never */
     struct ls_health_sample *last;
@@ -81,11 +82,15 @@ static void *asking_thread(void *arg)
             ls_cond_wait(&s->wanted, &s->lock);
             continue;
         }
-        s->want = false;
+        bool for_proxy = s->for_proxy;
+        s->want = s->for_proxy = false;
         s->asked_us = ls_clock_us();
         ls_mutex_unlock(&s->lock);
         struct ls_health_sample *sample = ls_health_sample_create();
         if (sample != NULL) {
+            if (for_proxy) {
+                ls_health_sample_add(sample, LS_HEALTH_FOR_PROXY, "ON");
+            }
             s->source.ask(s->source.ctx, sample);
             /* Read without the lock: no other thread changes it while a query is in flight. */
             if (ls_clock_us() - s->asked_us >= LS_HEALTH_FRESH_US) {
@@ -227,6 +232,13 @@ static bool enqueue(struct ls_health_sampler *s, int64_t now_us, ls_health_answe
         ls_cond_signal(&s->wanted);
     }
     return true;
+}
+
+void ls_health_sampler_note_proxy(struct ls_health_sampler *s)
+{
+    ls_mutex_lock(&s->lock);
+    s->for_proxy = true;
+    ls_mutex_unlock(&s->lock);
 }
 
 void ls_health_sampler_ask(struct ls_health_sampler *s, int64_t fresh_us, ls_health_answer answer,

@@ -12,12 +12,17 @@
 #include "wsrep/base/error.h"
 
 #define LS_HEALTH_FRESH_US 250000
-/* Less than a new writer waits before it says so (WRITER_HOLD_US in
- * plugin/provider/stats/export.c), so that no answer that was kept names the old one beside it. */
+/* Less than a new writer waits before it says so (LS_CORE_HOLD_US in
+ * gcomm/core/core.h), so that no answer that was kept names the old one beside it. */
 #define LS_HEALTH_WRITER_FRESH_US 100000
 /* ON in a sample that took longer than LS_HEALTH_FRESH_US: by now another server may be the writer.
  */
 #define LS_HEALTH_LATE "late"
+/* ON in the sample that a source is given, if a proxy has checked /writer since the last one. The
+ * source tells the provider; by SQL, with this comment before its query, which needs no privilege.
+ */
+#define LS_HEALTH_FOR_PROXY "for_proxy"
+#define LS_HEALTH_PROXY_COMMENT "/* lockstep: proxy check */ "
 
 struct ls_health_sampler;
 
@@ -39,6 +44,8 @@ void ls_health_sampler_destroy(struct ls_health_sampler *s);
 /* Waits, for what is not older than LS_HEALTH_FRESH_US: for a caller with a thread of its own. The
  * caller's reference; never NULL. */
 struct ls_health_sample *ls_health_sampler_wait(struct ls_health_sampler *s);
+
+void ls_health_sampler_note_proxy(struct ls_health_sampler *s);
 
 /* Does not wait: now with what is not older than fresh_us, or on the sampler's threads, exactly
  * once. The reference is the callee's. */

@@ -21,7 +21,7 @@
 /* Not GLOBAL: the provider's variables are the same, and nothing is added up over all connections.
  * Each SHOW costs the server a temporary table and a walk over all variables, 0.2 ms; the one is
  * little dearer for both prefixes, and variables come without (test/bench/checks). */
-static const char question[] =
+static const char question[] = LS_HEALTH_PROXY_COMMENT
     "SHOW STATUS WHERE Variable_name LIKE 'wsrep\\_%' OR Variable_name LIKE 'lockstep\\_%'; "
     "SELECT @@GLOBAL.read_only AS read_only, @@GLOBAL.wsrep_node_name AS wsrep_node_name, "
     "@@GLOBAL.wsrep_cluster_name AS wsrep_cluster_name, "
@@ -286,12 +286,14 @@ static void add_events(struct ls_sql_source *s, struct ls_health_sample *out)
 static bool ask_once(struct ls_sql_source *s, struct ls_health_sample *out, char *why,
                      size_t why_size)
 {
+    size_t skip =
+        ls_health_sample_is_on(out, LS_HEALTH_FOR_PROXY) ? 0 : strlen(LS_HEALTH_PROXY_COMMENT);
     int more;
 
     if (s->mysql == NULL && !connect_server(s, why, why_size)) {
         return false;
     }
-    if (mysql_real_query(s->mysql, question, sizeof(question) - 1) == 0) {
+    if (mysql_real_query(s->mysql, question + skip, sizeof(question) - 1 - skip) == 0) {
         do {
             if (!take_result(s, out)) {
                 break;

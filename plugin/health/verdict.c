@@ -126,7 +126,7 @@ static void add_reasons(struct ls_health_verdict *v, const json_t *problems)
     }
 }
 
-/* Whether there is a node to transfer leadership to. */
+/* Whether there is a node that could be the writer in place of a drained one. */
 static bool awaits_successor(const struct ls_health_sample *s)
 {
     json_t *rows = ls_health_sample_rows(s, "lockstep_member_row");
@@ -143,7 +143,7 @@ static bool awaits_successor(const struct ls_health_sample *s)
     return successor;
 }
 
-static bool leads(const struct ls_health_sample *s)
+static bool is_appointed(const struct ls_health_sample *s)
 {
     json_t *rows = ls_health_sample_rows(s, "lockstep_member_row");
     bool found = false;
@@ -152,26 +152,44 @@ static bool leads(const struct ls_health_sample *s)
         const json_t *row = json_array_get(rows, i);
 
         found |= json_is_true(json_object_get(row, "self")) &&
-                 strcmp(ls_problems_field(row, "role"), "leader") == 0;
+                 json_is_true(json_object_get(row, "writer"));
     }
     json_decref(rows);
     return found;
 }
 
-/* No other node can be the writer while this one leads. So a slow leader stays the writer, and its
- * provider transfers leadership once another node can commit (rule 14). */
-static void judge_writer(const struct ls_health_sample *s, const struct ls_problems *p,
-                         struct ls_health_verdict *out)
+static bool takes_writes(const struct ls_health_sample *s, const struct ls_problems *p)
 {
-    bool takes_writes = (p->found & (BROKEN | BIT(READ_ONLY))) == 0 &&
-                        ls_health_sample_is_on(s, "wsrep_ready") &&
-                        !ls_health_sample_is_on(s, "wsrep_reject_queries");
+    return (p->found & (BROKEN | BIT(READ_ONLY))) == 0 &&
+           ls_health_sample_is_on(s, "wsrep_ready") &&
+           !ls_health_sample_is_on(s, "wsrep_reject_queries");
+}
 
-    out->writer = takes_writes && ls_health_sample_is_on(s, "lockstep_writer") &&
-                  !ls_problems_has(p, LS_PROBLEM_LATE_ANSWER) &&
-                  (!ls_problems_has(p, LS_PROBLEM_DISABLED) || awaits_successor(s));
-    out->busy = takes_writes && ls_health_sample_is_on(s, "lockstep_apply_busy");
-    out->leads = takes_writes && (out->writer || leads(s));
+/* No other node can be the writer while this one is. So a slow one stays it, until the cluster has
+ * appointed a node that can commit (rule 63). */
+static bool is_writer(const struct ls_health_sample *s, const struct ls_problems *p)
+{
+    return takes_writes(s, p) && ls_health_sample_is_on(s, "lockstep_writer") &&
+           !ls_problems_has(p, LS_PROBLEM_LATE_ANSWER) &&
+           (!ls_problems_has(p, LS_PROBLEM_DISABLED) || awaits_successor(s));
+}
+
+/* A node keeps its sessions through a drain, a pause, a donation and a backlog. So does the
+ * appointed writer through any stall, since its clients have nowhere else to go. */
+static void judge_sessions(const struct ls_health_sample *s, const struct ls_problems *p,
+                           struct ls_health_verdict *out)
+{
+    struct ls_facts f = ls_health_facts(s);
+    bool busy = ls_health_sample_is_on(s, "lockstep_apply_busy");
+    bool synced = ls_health_sample_is_on(s, "lockstep_was_synced") ||
+                  !ls_problems_has(p, LS_PROBLEM_NOT_SYNCED);
+    bool stalled = ls_health_sample_is_on(s, "lockstep_commits_stalled") ||
+                   (!busy && (p->found & (BIT(STALLED) | BIT(SLOW) | BIT(LAGGING))) != 0);
+
+    out->keeps_readers = (p->found & (BROKEN | LAGS | BIT(MAX_LAG))) == 0 && synced &&
+                         (busy || ls_facts_lag_s(&f) < READERS_STAY_S);
+    out->keeps_writers =
+        takes_writes(s, p) && ((out->keeps_readers && !stalled) || is_appointed(s));
 }
 
 void ls_health_judge(const struct ls_health_sample *s, const struct ls_health_policy *policy,
@@ -191,6 +209,7 @@ void ls_health_judge(const struct ls_health_sample *s, const struct ls_health_po
     bool serves = (p.found & (policy->max_lag_s > 0 ? DOWN : DOWN | LAGS)) == 0;
     if (ls_facts_is_replica(&f)) { /* as a donor too: its lag is measured */
         out->replica = serves && (!out->donor || ls_facts_lag_s(&f) >= 0);
+        out->keeps_readers = (p.found & (DOWN | LAGS) & ~BIT(DISABLED)) == 0;
         if (out->count < LS_HEALTH_REASONS && out->replica) {
             snprintf(out->reasons[out->count++], LS_HEALTH_REASON_SIZE,
                      "the node is a replica, and takes no writes");
@@ -202,18 +221,18 @@ void ls_health_judge(const struct ls_health_sample *s, const struct ls_health_po
                            find_able(s, out->donor ? policy : &strict).donors);
     bool read_only = ls_problems_has(&p, LS_PROBLEM_READ_ONLY);
     bool lags = policy->max_lag_s <= 0 && ls_problems_has(&p, LS_PROBLEM_LAGGING);
+    bool busy = takes_writes(s, &p) && ls_health_sample_is_on(s, "lockstep_apply_busy");
 
-    judge_writer(s, &p, out);
-    out->up = well && (!lags || out->busy) && (!read_only || policy->available_when_read_only);
+    out->writer = is_writer(s, &p);
+    out->up = well && (!lags || busy) && !ls_health_sample_is_on(s, "lockstep_commits_stalled") &&
+              (!read_only || policy->available_when_read_only);
     /* Galera transfers nothing: the next node is the writer as soon as this one is not up. */
     if (!out->up && ls_facts_is(&f, "wsrep_provider_name", "Galera")) {
-        out->writer = out->leads = false;
+        out->writer = false;
     }
     /* The writer takes the reads, too, where no other server could. */
     out->replica = well && !lags && (!out->writer || find_able(s, policy).servers == 1);
-    out->catches_up = (p.found & (BIT(LAGGING) | BIT(STALLED) | BIT(SLOW))) != 0 &&
-                      (p.found & (BROKEN | LAGS | BIT(NOT_SYNCED) | BIT(MAX_LAG))) == 0 &&
-                      (out->busy || ls_facts_lag_s(&f) < READERS_STAY_S);
+    judge_sessions(s, &p, out);
 }
 
 void ls_health_add_problems(json_t *o, const struct ls_health_sample *s,

@@ -21,11 +21,9 @@ struct ls_health_verdict {
     bool donor;   /* is the donor of an SST, or was desynced */
     bool writer;  /* the one that a cluster with a single writer should write to */
     bool replica; /* up but for read_only, and not the writer, unless no other could be one */
-    /* Reasons to keep open sessions, whatever the above say. */
-    bool leads;      /* it takes writes, and the writer has not moved to another node */
-    bool busy;       /* it takes writes, and executes DDL or a long commit of its own client */
-    bool catches_up; /* its only fault is that it applies late, within limits */
-    size_t count;    /* why it is not up, or only partly; for people */
+    /* Whether it can serve its open sessions, whatever the above say. */
+    bool keeps_readers, keeps_writers;
+    size_t count; /* why it is not up, or only partly; for people */
     char reasons[LS_HEALTH_REASONS][LS_HEALTH_REASON_SIZE];
 };
 

@@ -69,6 +69,8 @@ static const char *const code_names[LS_PROBLEM_CODES] = {
     [LS_PROBLEM_OLD_FORMAT] = "old-format",
     [LS_PROBLEM_OPEN_ALTER] = "open-alter",
     [LS_PROBLEM_DISCARDED_COMMIT] = "discarded-commit",
+    [LS_PROBLEM_COMMITS_STALLED] = "commits-stalled",
+    [LS_PROBLEM_NO_PROXY_CHECK] = "no-proxy-check",
 };
 
 const char *ls_problem_code_name(enum ls_problem_code code)

@@ -1,6 +1,7 @@
 /* The rules for one node. */
 #include "plugin/problems/node.h"
 
+#include "plugin/problems/writer.h"
 #include "wsrep/base/status_socket.h"
 
 #include <inttypes.h>
@@ -180,6 +181,7 @@ static void check_progress(struct ls_problems *p, const struct ls_facts *f)
         ls_problems_add(p, LS_LEVEL_ERROR, LS_PROBLEM_STUCK, f->node, "is stalled");
         ls_problems_detail(p, "%s", ls_facts_text(f, "lockstep_stuck"));
     }
+    ls_problems_of_commits(p, f);
     if (ls_facts_is_on(f, "lockstep_apply_stalled")) {
         ls_problems_add(p, LS_LEVEL_ERROR, LS_PROBLEM_STALLED, f->node, "is stalled");
         detail_apply_wait(p, f);

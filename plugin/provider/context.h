@@ -12,7 +12,9 @@ struct ls_root_context {
     bool was_primary; /* at some time since the start */
     bool may_differ;  /* as the replication engine was last told (rule 33). Under `lock`. */
     bool unwilling;   /* to lead (rule 14). Written under `lock`. */
-    bool disabled;    /* the disabled file exists; the replication engine's thread only */
+    enum ls_standing standing; /* as a writer (rule 63); the same */
+    bool proxy_checked;        /* the same */
+    bool disabled;             /* the disabled file exists; the replication engine's thread only */
     /* The delivered seqno one to two minutes ago, and at the last sample, for the index's watch. */
     int64_t delivered_then, delivered_now, delivered_then_us;
     int64_t index_log_us; /* when the index's size was last logged */

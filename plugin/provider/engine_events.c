@@ -4,6 +4,7 @@
 
 #include "plugin/provider/node/node.h"
 
+#include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 
 #include <string.h>
@@ -24,6 +25,20 @@ static void watch_leader(struct ls_provider *p, struct ls_engine_events *w,
         ls_timeline_add(&p->timeline, "leader", LS_TIMELINE_INFO, "%s is the leader", m->name);
     }
     ls_mutex_unlock(&p->lock);
+}
+
+static void watch_writer(struct ls_provider *p, struct ls_engine_events *w,
+                         const struct ls_engine_stats *s)
+{
+    char why[LS_MOVE_TEXT_SIZE];
+
+    if (s->primary && s->writer.number != w->writer && !ls_uuid_is_zero(&s->writer.id)) {
+        w->writer = s->writer.number;
+        ls_move_text(&s->writer, why);
+        ls_timeline_add(&p->timeline, "writer", LS_TIMELINE_INFO, "%s is the writer: %s",
+                        s->writer.name, why);
+        ls_info("%s is the writer: %s", s->writer.name, why);
+    }
 }
 
 static void begin_episode(struct ls_provider *p, const struct ls_engine_stats *s)
@@ -71,6 +86,7 @@ void ls_engine_events_watch(struct ls_provider *p, struct ls_engine_events *w)
         ls_engine_get_stats(e, &stats);
         ls_node_drop_engine(p);
         watch_leader(p, w, &stats);
+        watch_writer(p, w, &stats);
         watch_flow(p, w, &stats);
     }
 }

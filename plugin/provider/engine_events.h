@@ -1,5 +1,5 @@
-/* Finds the events that only the replication engine's statistics show: a new leader, and flow
- * control. */
+/* Finds the events that only the replication engine's statistics show: a new leader or writer, and
+ * flow control. */
 #ifndef LS_PROVIDER_ENGINE_EVENTS_H
 #define LS_PROVIDER_ENGINE_EVENTS_H
 
@@ -13,6 +13,7 @@ struct ls_provider;
 /* All zero at first. */
 struct ls_engine_events {
     struct ls_uuid leader;
+    uint64_t writer;          /* the number of the last appointment */
     uint64_t paused_ns;       /* at the last call */
     uint64_t paused_begin_ns; /* before this episode of flow control */
     bool in_episode;

@@ -3,12 +3,15 @@
 #include "plugin/provider/fitness.h"
 
 #include "plugin/provider/context.h"
+#include "plugin/provider/ddl/build/builds.h"
 #include "plugin/provider/ddl/compare.h"
 #include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/node/commit_wait.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/stall.h"
 #include "plugin/provider/node/state.h"
 #include "plugin/provider/set_option.h"
+#include "plugin/provider/stats/proxy_checks.h"
 
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
@@ -60,6 +63,17 @@ static void sample_state(const struct ls_provider *p, struct ls_fitness_sample *
     }
 }
 
+/* A build holds its locks on every node. `lock` is held. */
+static void sample_clients(struct ls_provider *p, struct ls_fitness_sample *s)
+{
+    unsigned long blocker = ls_commit_wait_blocker();
+
+    s->commits = atomic_load(&p->counters.local_commits);
+    s->blocked = blocker != 0 && !ls_builds_have_connection(p, blocker);
+    s->queued = atomic_load(&p->delivered_own) > s->applied + (s->head.ddl && s->head.own);
+    s->refuses_writes |= s->phase == LS_PHASE_DONOR && ls_server_donor_rejects_queries();
+}
+
 static void sample_engine(struct ls_engine *e, struct ls_fitness_sample *s)
 {
     struct ls_engine_stats stats;
@@ -68,6 +82,7 @@ static void sample_engine(struct ls_engine *e, struct ls_fitness_sample *s)
     s->leader = stats.role == LS_ROLE_LEADER;
     s->triggers = ls_engine_asks_pause(e);
     s->triggered_us = (int64_t)(stats.fc_asked_ns / 1000);
+    s->disk_stuck = stats.stuck[0] != '\0';
     s->disk_full = stats.log_full;
     s->disk_drains = ls_engine_log_drains(e);
     s->queue_limit = ls_engine_flow_limit(e);
@@ -85,13 +100,17 @@ static bool is_drained(struct ls_provider *p)
 }
 
 /* `lock` is held. */
-static void update_params(struct ls_provider *p, struct ls_engine *e, bool unwilling)
+static void update_params(struct ls_provider *p, struct ls_engine *e, const struct ls_fitness *v)
 {
     bool may_differ = ls_compare_is_in_doubt(p);
+    bool checked = ls_proxy_checks_are_steady();
     struct ls_core_params params;
 
-    if (unwilling != p->root->unwilling || may_differ != p->root->may_differ) {
-        p->root->unwilling = unwilling;
+    if (v->unwilling != p->root->unwilling || v->standing != p->root->standing ||
+        checked != p->root->proxy_checked || may_differ != p->root->may_differ) {
+        p->root->unwilling = v->unwilling;
+        p->root->standing = v->standing;
+        p->root->proxy_checked = checked;
         p->root->may_differ = may_differ;
         ls_set_option_fill_params(p, &params);
         ls_engine_set_params(e, &params);
@@ -167,10 +186,11 @@ void ls_fitness_tick(struct ls_provider *p)
         memset(memory, 0, sizeof(*memory));
     }
     sample_state(p, &s);
+    sample_clients(p, &s);
     sample_members(p, e, &s);
     struct ls_fitness v = ls_fitness_step(memory, &s);
     ls_stall_publish(p, s.applied + 1, &v);
-    update_params(p, e, v.unwilling);
+    update_params(p, e, &v);
     ls_mutex_unlock(&p->lock);
 
     ls_engine_watch_applied(e, v.needs_peers);

@@ -136,6 +136,20 @@ static int use_health_port(void *fn, void *ctx)
     return announce(*(const unsigned *)ctx);
 }
 
+static int use_proxy_check(void *fn, void *ctx)
+{
+    lockstep_proxy_check_fn note = NULL;
+
+    (void)ctx;
+    memcpy(&note, &fn, sizeof(fn));
+    return note();
+}
+
+int status_note_proxy_check(void)
+{
+    return ask(LOCKSTEP_PROXY_CHECK_SYMBOL, use_proxy_check, NULL);
+}
+
 int status_announce_health_port(unsigned port)
 {
     return ask(LOCKSTEP_HEALTH_PORT_SYMBOL, use_health_port, &port);

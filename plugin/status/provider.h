@@ -11,9 +11,11 @@ int status_each_variable(void (*fn)(void *ctx, const char *name, const char *val
 /* The values of LOCKSTEP_MORE_STATUS_SYMBOL; -1 with an older provider too. */
 int status_each_further_value(void (*fn)(void *ctx, const char *name, const char *value),
                               void *ctx);
-/* As lockstep_rows_fn and lockstep_health_port_fn; -1 with an older provider too. */
+/* As lockstep_rows_fn, lockstep_health_port_fn and lockstep_proxy_check_fn; -1 with an older
+ * provider too. */
 int status_each_row(enum lockstep_rows which,
                     void (*fn)(void *ctx, const char *name, const char *value), void *ctx);
 int status_announce_health_port(unsigned port);
+int status_note_proxy_check(void);
 
 #endif

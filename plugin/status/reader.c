@@ -2,6 +2,8 @@
  * one of them still loads the plugin, and shows less. */
 #include "plugin/status/reader.h"
 
+#include "plugin/health/sampler.h"
+
 #include <dlfcn.h>
 #include <stdint.h>
 #include <string.h>
@@ -30,6 +32,18 @@ bool reader_shows_status(void *connection)
     int (*command)(const void *thd) = NULL;
 
     return !find("thd_sql_command", (void *)&command) || command(connection) == SQLCOM_SHOW_STATUS;
+}
+
+bool reader_asks_for_proxy(void *connection)
+{
+    const struct {
+        const char *text;
+        size_t length;
+    } * (*query)(void *thd) = NULL;
+    size_t length = strlen(LS_HEALTH_PROXY_COMMENT);
+
+    return find("thd_query_string", (void *)&query) && query(connection)->length >= length &&
+           memcmp(query(connection)->text, LS_HEALTH_PROXY_COMMENT, length) == 0;
 }
 
 /* Asks for no privilege, and learns which ones the account has. A check of PROCESS itself would

@@ -9,6 +9,8 @@
 void *reader_connection(void);
 /* Whether its statement is SHOW STATUS, as opposed to a query of a table. */
 bool reader_shows_status(void *connection);
+/* Whether its statement begins with LS_HEALTH_PROXY_COMMENT. */
+bool reader_asks_for_proxy(void *connection);
 /* Whether it has the PROCESS privilege; false also if the server cannot be asked. */
 bool reader_may_see_keys(void *connection);
 

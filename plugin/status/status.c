@@ -62,6 +62,9 @@ static int show_all(MYSQL_THD thd, struct st_mysql_show_var *var, void *buf,
 
     (void)buf;
     (void)totals;
+    if (reader != NULL && reader_asks_for_proxy(reader)) {
+        status_note_proxy_check();
+    }
     if (rows != NULL) {
         struct list list = {owner, rows, rows + ROWS_MAX};
 

@@ -288,6 +288,15 @@ static void draw_fields(struct core_node *n, struct ls_msg *m, struct ls_entry *
         m->u.reach.index = draw_near(n, n->status.commit);
         m->u.reach.seqno = (int64_t)draw_near(n, n->status.commit);
         break;
+    case LS_MSG_STANDING:
+        m->flags = ls_get_u8(&n->in) & LS_STANDING_CHECKED;
+        m->u.standing = ls_get_u8(&n->in) % (LS_STANDING_MAX + 1);
+        break;
+    case LS_MSG_PROMISE:
+        m->u.promise.kind = LS_PROMISE_ASK + ls_get_u8(&n->in) % 3;
+        m->u.promise.asked_us = ls_get_i64(&n->in);
+        m->u.promise.config = draw_near(n, n->status.commit);
+        break;
     default:
         break;
     }

@@ -101,9 +101,9 @@ static void put_entry(struct out *o, const struct ls_entry *e)
 static const char *msg_name(uint8_t type)
 {
     static const char *const names[] = {
-        "?",       "APPEND", "ACK",      "NACK",     "VOTE_REQ",  "VOTE_RESP", "FETCH",
-        "ENTRIES", "SUBMIT", "HELD",     "READ_REQ", "READ_RESP", "JOIN",      "WELCOME",
-        "REFUSE",  "LEAVE",  "CAMPAIGN", "EPOCH",    "CHANGE",    "SPARE",     "REACH"};
+        "?",        "APPEND", "ACK",      "NACK",      "VOTE_REQ", "VOTE_RESP", "FETCH",  "ENTRIES",
+        "SUBMIT",   "HELD",   "READ_REQ", "READ_RESP", "JOIN",     "WELCOME",   "REFUSE", "LEAVE",
+        "CAMPAIGN", "EPOCH",  "CHANGE",   "SPARE",     "REACH",    "STANDING",  "PROMISE"};
     return type < sizeof(names) / sizeof(names[0]) ? names[type] : "?";
 }
 
@@ -200,6 +200,15 @@ static void put_msg(struct out *o, const struct ls_msg *m, bool in)
         break;
     case LS_MSG_REACH:
         put(o, " after %" PRIu64 "%s", m->u.reach.index, m->flags != 0 ? "" : ", not offered");
+        break;
+    case LS_MSG_STANDING:
+        put(o, " %u%s", m->u.standing, m->flags != 0 ? ", checked" : "");
+        break;
+    case LS_MSG_PROMISE:
+        put(o, " %s",
+            m->u.promise.kind == LS_PROMISE_ASK     ? "asked"
+            : m->u.promise.kind == LS_PROMISE_GRANT ? "granted"
+                                                    : "released");
         break;
     default:
         break;

@@ -122,7 +122,7 @@ enum ls_ctl_exit ls_clients_await(struct ls_ctl_node *n, const struct ls_clients
     if (writer) {
         return ls_ctl_fail(LS_CTL_PROBLEM,
                            "%s is drained, but still the writer. Check that its server can see the "
-                           "file, and that another node can lead",
+                           "file, and that another node can commit",
                            n->name);
     }
     if (left->busy > 0) {

@@ -1,8 +1,6 @@
 /* Evaluates the samples of the apply order; see fitness_rule.h. */
 #include "plugin/provider/node/fitness_rule.h"
 
-#include "gcomm/core/core.h"
-
 #define SECOND_US 1000000
 #define ASK_PEERS_US 500000
 #define CURRENT_US 1000000   /* a node that applies within this time can commit */
@@ -12,7 +10,7 @@
 #define THROTTLING_US 2000000
 #define REPAY_EVERY 4 /* a backlog must shrink by one for so many applied write-sets */
 
-/* What the three decisions share. */
+/* What the decisions share. */
 struct facts {
     int64_t passed_us; /* since the last sample */
     int64_t age_us;    /* since the head arrived */
@@ -107,20 +105,63 @@ static void decide_health(struct ls_fitness_memory *m, const struct ls_fitness_s
     v->busy = (s->head.ddl && s->head.own) || (!s->left && (begins || goes_on));
 }
 
+static bool is_late(const struct facts *f, const struct ls_fitness *v)
+{
+    return v->waited_us >= CURRENT_US || f->age_us >= HAND_OVER_US;
+}
+
+/* A wait that the other nodes share, as for flow control or for DDL that they still execute, is not
+ * counted: no client would gain by leaving. */
+static void decide_clients(struct ls_fitness_memory *m, const struct ls_fitness_sample *s,
+                           const struct facts *f, struct ls_fitness *v)
+{
+    bool locked = s->blocked || (s->queued && s->head.locked);
+    bool held = locked || (s->queued && v->behind);
+
+    v->commit_wait_us = lasted(m->last.commit_wait_us, held && s->commits == m->commits, f);
+    v->commits_stalled = v->commit_wait_us >= HAND_OVER_US && (locked || !v->busy);
+    v->may_write =
+        s->phase >= LS_PHASE_SYNCED || (m->last.may_write && s->phase == LS_PHASE_JOINED);
+}
+
+/* None gets through; or each one takes that long; or the apply order stands so that none would. A
+ * desynced node is expected to stand, and is judged by its clients alone. */
+static bool cannot_commit(const struct ls_fitness_memory *m, const struct ls_fitness_sample *s,
+                          const struct ls_fitness *v)
+{
+    return v->commit_wait_us >= HAND_OVER_US ||
+           (s->queued && v->lag_us >= HAND_OVER_US && !v->busy) ||
+           (!s->desynced && m->cause_us >= HAND_OVER_US);
+}
+
+static enum ls_standing decide_standing(const struct ls_fitness_memory *m,
+                                        const struct ls_fitness_sample *s, const struct facts *f,
+                                        const struct ls_fitness *v)
+{
+    bool able = s->phase == LS_PHASE_SYNCED && !s->desynced && !is_late(f, v) &&
+                v->commit_wait_us < CURRENT_US;
+
+    return !v->may_write || s->disk_stuck ? LS_STANDING_NONE
+           : s->refuses_writes            ? LS_STANDING_REFUSES
+           : s->drained                   ? LS_STANDING_DRAINED
+           : cannot_commit(m, s, v)       ? LS_STANDING_STALLED
+           : able                         ? LS_STANDING_ABLE
+                                          : LS_STANDING_LATE;
+}
+
+/* Below LS_FORMAT_WRITER the writer moves with the leader, so a leader yields no sooner than a
+ * writer would. */
 static void decide_leadership(struct ls_fitness_memory *m, const struct ls_fitness_sample *s,
                               const struct facts *f, struct ls_fitness *v)
 {
-    bool late = v->waited_us >= CURRENT_US || f->age_us >= HAND_OVER_US;
-    bool blocked = m->cause_us >= HAND_OVER_US || (v->lag_us >= HAND_OVER_US && !v->busy);
+    bool late = is_late(f, v);
     /* A node that was elected against its will has no sessions to keep. */
-    bool yields = f->current > 0 && (blocked || (late && m->last.unwilling));
+    bool yields = f->current > 0 && (cannot_commit(m, s, v) || (late && m->last.unwilling));
 
     m->led_us = lasted(m->led_us, s->leader, f);
-    bool settles = s->leader && !m->last.unwilling && m->led_us < LS_CORE_SETTLE_US;
+    bool settles = s->leader && !m->last.unwilling && m->led_us < LS_WRITER_SETTLE_US;
 
     v->unwilling = s->refuses_writes || (s->drained && !settles) || (s->leader ? yields : late);
-    v->may_write =
-        s->phase >= LS_PHASE_SYNCED || (m->last.may_write && s->phase == LS_PHASE_JOINED);
 }
 
 /* Whether the queue grows because of the head alone, so that a pause would not shorten the wait. */
@@ -216,11 +257,14 @@ struct ls_fitness ls_fitness_step(struct ls_fitness_memory *m, const struct ls_f
     struct ls_fitness v = {0};
 
     decide_health(m, s, &f, &v);
+    decide_clients(m, s, &f, &v);
+    v.standing = decide_standing(m, s, &f, &v);
     decide_leadership(m, s, &f, &v);
     decide_flow(m, s, &f, &v);
     v.needs_peers = s->triggers || v.backlog > 0 || f.age_us >= ASK_PEERS_US;
     m->now_us = s->now_us;
     m->applied = s->applied;
+    m->commits = s->commits;
     m->last = v;
     return v;
 }

@@ -1,7 +1,8 @@
-/* Decides what follows when a node applies late: its health, its willingness to lead, and its part
- * in flow control (rule 14). A pure step function, fed with samples.
+/* Decides what follows when a node applies late: its health, its standing as a writer, its
+ * willingness to lead, and its part in flow control (rule 14). A pure step function, fed with
+ * samples.
  *
- * One function decides all three, because they must agree. A node gives up clients or leadership
+ * One function decides them all, because they must agree. A node gives up clients or leadership
  * only if another node would serve them better, and throttles the cluster only if that helps it
  * to catch up.
  *
@@ -10,7 +11,7 @@
 #ifndef LS_PROVIDER_NODE_FITNESS_RULE_H
 #define LS_PROVIDER_NODE_FITNESS_RULE_H
 
-#include "gcomm/core/config.h"
+#include "gcomm/core/writer_rule.h"
 #include "gcomm/engine/lag_marks.h"
 #include "plugin/provider/node/phase.h"
 
@@ -46,6 +47,10 @@ struct ls_fitness_sample {
     bool desynced;       /* by an operator or as a donor, so it is expected to lag */
     bool left;           /* it has left flow control by this rule */
 
+    uint64_t commits; /* of this node's clients, so far */
+    bool blocked;     /* a client that writes waits for a lock of another client */
+    bool queued; /* a client's write-set is ordered and unfinished, other than DDL at the head */
+
     int64_t applied, delivered;
     struct ls_fitness_head head;
     uint64_t queue;       /* the length of the receive queue */
@@ -53,6 +58,7 @@ struct ls_fitness_sample {
 
     bool triggers;        /* it triggers flow control, */
     int64_t triggered_us; /* and has done so for this long in all */
+    bool disk_stuck;      /* see ls_engine_stats.stuck */
     bool disk_full;       /* that of its write-set log nearly is, */
     bool disk_drains;     /* but purges keep freeing it, as long as flow control lasts */
 
@@ -84,9 +90,14 @@ struct ls_fitness {
     bool stalled;      /* for a cause on this node, so it fails health checks */
     bool busy;         /* with DDL or its own client's commit, or with what queued behind those */
 
+    /* Its clients */
+    int64_t commit_wait_us; /* for how long none has committed, for a cause on this node */
+    bool commits_stalled;   /* for so long, and with no end in sight, that they had better leave */
+    bool may_write;         /* it has been Synced since its admission */
+    enum ls_standing standing;
+
     /* Leadership */
     bool unwilling;
-    bool may_write; /* it has been Synced since its admission: as the leader it is the writer */
 
     /* Flow control */
     enum ls_fitness_move move;
@@ -101,6 +112,7 @@ struct ls_fitness {
 struct ls_fitness_memory {
     struct ls_fitness last;
     int64_t now_us, applied;
+    uint64_t commits;
     bool pending;
     int64_t behind_us, cause_us, stuck_us, led_us; /* for how long each has lasted */
     int64_t throttled_us;                   /* time with flow control less that without, bounded */

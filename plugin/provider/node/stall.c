@@ -3,6 +3,7 @@
 
 #include "plugin/provider/mariadb/formats/summary.h"
 #include "plugin/provider/mariadb/server/data_files.h"
+#include "plugin/provider/node/commit_wait.h"
 #include "plugin/provider/node/long_ddl.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/ordered.h"
@@ -162,6 +163,8 @@ static void sample(struct ls_provider *p, struct watch *w)
     memcpy(p->stall.text, text, sizeof(text));
     ls_mutex_unlock(&p->lock);
 
+    ls_commit_wait_sample(&s.fitness, atomic_load(&p->counters.local_commits),
+                          s.head.locked ? s.holder : 0);
     ls_long_ddl_sample(p, s.seqno, s.fitness.waited_us);
     log_wait(w, &s, text, s.fitness.stalled);
     if (s.fitness.throttling && s.now_us >= w->throttle_log_us) {

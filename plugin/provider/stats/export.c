@@ -5,6 +5,7 @@
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/ddl/compare.h"
 #include "plugin/provider/mariadb/server/services.h"
+#include "plugin/provider/node/commit_wait.h"
 #include "plugin/provider/node/fulltext.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/storage.h"
@@ -13,6 +14,7 @@
 #include "plugin/provider/stats/events.h"
 #include "plugin/provider/stats/jobs.h"
 #include "plugin/provider/stats/members.h"
+#include "plugin/provider/stats/proxy_checks.h"
 #include "plugin/provider/stats/rows.h"
 #include "plugin/provider/stats/transfer.h"
 #include "plugin/provider/stats/trust.h"
@@ -29,13 +31,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-/* A new leader waits this long before it claims to be the writer, so that the previous one has
- * stopped claiming it. That node's last answer may be repeated for LS_HEALTH_WRITER_FRESH_US
- * (plugin/health/sampler.h), and it relied on a heartbeat that was up to one interval old
- * (gcomm/core/lease.c). */
-#define WRITER_HOLD_US 250000
-
 LS_EXPORT int lockstep_health_port_v1(unsigned port);
+LS_EXPORT int lockstep_proxy_check_v1(void);
 
 /* The server loads one provider at a time. */
 static ls_mutex gate = LS_MUTEX_STATIC;
@@ -66,6 +63,12 @@ uint16_t ls_export_health_port(void)
 int lockstep_health_port_v1(unsigned port)
 {
     atomic_store(&health_port, (uint16_t)port);
+    return 0;
+}
+
+int lockstep_proxy_check_v1(void)
+{
+    ls_proxy_checks_note();
     return 0;
 }
 
@@ -123,27 +126,6 @@ static void add_members(struct text *t, const struct ls_members *all)
                  m->role == LS_MEMBER_VOTER ? "" : ", does not vote yet");
         }
     }
-}
-
-/* A leader that has ceased to be Synced stays the writer until it has transferred leadership. */
-static bool may_be_written(struct ls_provider *p, const struct ls_member *me)
-{
-    ls_mutex_lock(&p->lock);
-    bool was_synced = p->stall.fitness.may_write && p->stall.component == p->cluster.components;
-    ls_mutex_unlock(&p->lock);
-    return was_synced || me->state == LS_NODE_SYNCED;
-}
-
-/* True on at most one node of a primary component at a time: its leader, if that has a majority
- * now, has led for a while, and accepts writes. */
-static bool is_writer(struct ls_provider *p, const struct ls_engine_stats *s,
-                      const struct ls_config *c, const struct ls_uuid *self)
-{
-    const struct ls_member *me = ls_config_find(c, self);
-    int64_t now_us = ls_clock_us();
-
-    return s->role == LS_ROLE_LEADER && s->primary && me != NULL && may_be_written(p, me) &&
-           now_us <= s->sure_until_us && now_us - s->leader_since_us >= WRITER_HOLD_US;
 }
 
 /* ---- tables, as JSON ---- */
@@ -291,6 +273,7 @@ static void fill(struct ls_provider *p, struct text *t)
                       : p->settings.ack_applied ? "applied"
                                                 : "majority";
     bool lagging = p->state.left_flow;
+    bool may_write = p->stall.fitness.may_write && p->stall.component == p->cluster.components;
     ls_mutex_unlock(&p->lock);
 
     const struct ls_member *leader = ls_config_find(config, &stats->leader);
@@ -334,7 +317,8 @@ static void fill(struct ls_provider *p, struct text *t)
     begin(t, "log_disk_full");
     more(t, "%s", stats->log_full ? "ON" : "OFF");
     begin(t, "writer");
-    more(t, "%s", is_writer(p, stats, config, &all->self.id) ? "ON" : "OFF");
+    more(t, "%s",
+         stats->primary && ls_clock_us() <= stats->writer_until_us && may_write ? "ON" : "OFF");
     add_stall(p, t);
     add_log(t, e);
     add_certificate(t, e);
@@ -368,7 +352,10 @@ static void add_format(struct text *t, const struct ls_members *all)
     }
     if (format > 0 && format < LS_FORMAT_SURVEYS) {
         more(t, "long ALTER TABLE beside other writes, conversion to InnoDB, ALTER TABLE without a "
-                "needless sort");
+                "needless sort, ");
+    }
+    if (format > 0 && format < LS_FORMAT_WRITER) {
+        more(t, "a writer that stays when the leader changes");
     }
     begin(t, "format_obstacle");
     more(t, "%s", all->stats.format_obstacle);
@@ -594,10 +581,40 @@ static void add_fitness(struct ls_provider *p, struct text *t)
     struct ls_fitness v =
         atomic_load(&p->state.phase) >= LS_PHASE_JOINED ? p->stall.fitness : (struct ls_fitness){0};
     ls_mutex_unlock(&p->lock);
+    char wait[LS_COMMIT_WAIT_SIZE];
+    unsigned long blocker = ls_commit_wait_describe(&v, wait);
+
     begin(t, "apply_lag_seconds");
     more(t, "%" PRId64, v.lag_us / 1000000);
     begin(t, "apply_busy");
     more(t, "%s", v.busy ? "ON" : "OFF");
+    begin(t, "was_synced");
+    more(t, "%s", v.may_write ? "ON" : "OFF");
+    begin(t, "commits_stalled");
+    more(t, "%s", v.commits_stalled ? "ON" : "OFF");
+    begin(t, "commit_wait");
+    more(t, "%s", wait);
+    begin(t, "commit_blocker");
+    if (blocker != 0) {
+        more(t, "%lu", blocker);
+    }
+}
+
+static void add_writer(struct text *t, const struct ls_members *all)
+{
+    const struct ls_engine_stats *s = &all->stats;
+    const struct ls_member *leader = ls_config_find(&all->config, &s->leader);
+
+    begin(t, "writer_name");
+    if (s->format < LS_FORMAT_WRITER) {
+        more(t, "%s", leader != NULL ? leader->name : "");
+    } else if (s->primary) {
+        more(t, "%s", s->writer.name);
+    }
+    begin(t, "writer_reason");
+    more(t, "%s", ls_move_text(&s->writer, (char[LS_MOVE_TEXT_SIZE]){0}));
+    begin(t, "proxy_checked");
+    more(t, "%s", ls_proxy_checks_are_steady() ? "ON" : "OFF");
 }
 
 static void add_discarded(struct ls_provider *p, struct text *t)
@@ -628,6 +645,7 @@ static void add_newest(struct ls_provider *p, const struct ls_members *all,
     fill_newest(&t, all);
     add_commits(p, &t);
     add_fitness(p, &t);
+    add_writer(&t, all);
     add_discarded(p, &t);
     add_server_notes(p, &t);
     for (size_t i = 0; i < t.out->count; i++) {

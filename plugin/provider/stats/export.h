@@ -59,6 +59,10 @@ typedef int (*lockstep_rows_fn)(enum lockstep_rows which,
 #define LOCKSTEP_HEALTH_PORT_SYMBOL "lockstep_health_port_v1"
 typedef int (*lockstep_health_port_fn)(unsigned port);
 
+/* Tells the provider that a proxy has just checked whether this node is the writer. */
+#define LOCKSTEP_PROXY_CHECK_SYMBOL "lockstep_proxy_check_v1"
+typedef int (*lockstep_proxy_check_fn)(void);
+
 /* The provider's side: these symbols answer for `p` from open to close. */
 struct ls_provider;
 void ls_export_open(struct ls_provider *p);

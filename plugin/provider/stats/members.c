@@ -3,6 +3,7 @@
 
 #include "plugin/problems/disk_rows.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/node/writer.h"
 #include "plugin/provider/stats/transfer.h"
 
 #include "gcomm/core/expected.h"
@@ -236,6 +237,20 @@ static void set_plan(json_t *row, const struct ls_cluster_plan *plan, const stru
     }
 }
 
+static void set_writer(json_t *row, const struct ls_members *all, const struct ls_member *m,
+                       const struct ls_member_report *k)
+{
+    bool self = is_self(all, m);
+
+    if (all->stats.primary && ls_uuid_equal(&m->id, ls_writer_id(&all->stats))) {
+        json_object_set_new(row, "writer", json_true());
+    }
+    if (!m->replica && (self ? all->reports.proxy_known : k != NULL && k->proxy_known)) {
+        json_object_set_new(row, "proxy_checked",
+                            json_boolean(self ? all->reports.proxy_checked : k->proxy_checked));
+    }
+}
+
 static json_t *row_of(const struct ls_members *all, const struct ls_member *m, bool is_member)
 {
     const struct ls_member_report *k = known_of(all, &m->id);
@@ -269,6 +284,7 @@ static json_t *row_of(const struct ls_members *all, const struct ls_member *m, b
         ls_rows_set_number(row, "weight", m->weight);
         ls_rows_set_number(row, "segment", m->segment);
         set_plan(row, &all->config.plan, &m->id, m->name, m->incarnation);
+        set_writer(row, all, m, k);
     }
     if (!m->no_data) {
         set_sql_address(row, m, report != NULL ? report->sql_port : 0);

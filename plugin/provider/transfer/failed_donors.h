@@ -19,8 +19,8 @@ bool ls_failed_donors_add(struct ls_provider *p, const struct ls_uuid *donor);
 void ls_failed_donors_clear(struct ls_provider *p);
 
 /* The donor list for a request: wsrep_sst_donor, behind the name of a member that it allows and
- * that has not failed. If there is a choice, that is not the leader, which is the writer. Only the
- * joiner can see to that, since each node learns of a new leader at its own time. LS_E_BUSY: no
+ * that has not failed. If there is a choice, that is not `leader`, the writer. Only the
+ * joiner can see to that, since each node learns of a new writer at its own time. LS_E_BUSY: no
  * such member is ready yet; LS_E_NOTFOUND: there is none. In both cases the list is
  * wsrep_sst_donor. `lock` is held. */
 enum ls_rc ls_failed_donors_list(const struct ls_provider *p, const struct ls_uuid *leader,

@@ -1,6 +1,7 @@
 /* Requests an SST and waits for it on the applier that holds the barrier item, so that nothing
  * is applied meanwhile. The delivery thread goes on and fills the certification index. */
 #include "plugin/provider/transfer/joiner.h"
+#include "plugin/provider/node/writer.h"
 
 #include "plugin/provider/apply/votes.h"
 #include "plugin/provider/ddl/mark.h"
@@ -67,7 +68,7 @@ static enum ls_rc submit_request(struct ls_provider *p, const struct ask *ask)
     ls_engine_get_stats(e, &stats);
     /* A dump logs in here with the donor's own wsrep_sst_auth, which may be set only on the node
      * that Galera would choose. */
-    const struct ls_uuid *spared = ls_requests_is_dump(&r) ? &ls_uuid_zero : &stats.leader;
+    const struct ls_uuid *spared = ls_requests_is_dump(&r) ? &ls_uuid_zero : ls_writer_id(&stats);
     ls_mutex_lock(&p->lock);
     ls_failed_donors_list(p, spared, r.donors, sizeof(r.donors));
     bool waits = !r.ist_wanted && ls_failed_donors_avoid_mismatches(

@@ -1,5 +1,5 @@
 # HAProxy with the very files of scripts/examples, before three servers that have addresses, cables and the
-# usual ports of their own: the single writer of OpenStack's guides, the writer that follows the leader,
+# usual ports of their own: the single writer of OpenStack's guides, the one writer of /writer,
 # and all writers, also with agent-check.
 . "$(dirname "$0")/lib.sh"
 LS_OWN_PORTS=yes
@@ -68,12 +68,12 @@ kill -CONT "$(node_pid 1)"
 expect "it is up again" wait_until 40 is_shown db1 UP
 haproxy_stop
 
-say "  the writer follows the leader"
+say "  writes follow the writer"
 must balance writer-follows
 leader() { health_writer | sed 's/^/node/'; }
 writer_is_leader() { [ -n "$(leader)" ] && [ "$(used)" = "$(leader)" ]; }
-expect "writes go to the leader" wait_until 20 writer_is_leader
-# The readers' checks are not the writer's: they may learn of the leader a moment later.
+expect "writes go to the writer" wait_until 20 writer_is_leader
+# The readers' checks are not the writer's: they may learn of the writer a moment later.
 reads() { for i in 1 2 3 4 5 6; do used 3307; done | sort -u; }
 others() { for i in 1 2 3; do health_is $i /replica 200 && echo "node$i"; done; }
 reads_elsewhere() { [ "$(others | wc -l)" = 2 ] && [ "$(reads)" = "$(others)" ]; }
@@ -81,15 +81,15 @@ expect "reads go to the others" wait_until 20 reads_elsewhere
 first=$(leader)
 must touch "$LS_WORK/disabled${first#node}"
 leader_moved() { now=$(leader) && [ -n "$now" ] && [ "$now" != "$first" ]; }
-expect "marked disabled, the leader hands over" wait_until 20 leader_moved
+expect "marked disabled, the writer hands over" wait_until 20 leader_moved
 expect "a write" write_through
 expect "by the new one" wait_until 20 writer_is_leader
 must rm "$LS_WORK/disabled${first#node}"
 for round in 1 2; do
     victim=$(leader)
     node_kill "${victim#node}"
-    expect "a write after the leader was killed" write_through
-    expect "by the new leader" wait_until 20 writer_is_leader
+    expect "a write after the writer was killed" write_through
+    expect "by the new writer" wait_until 20 writer_is_leader
     must node_start "${victim#node}"
 done
 haproxy_stop

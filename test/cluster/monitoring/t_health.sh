@@ -103,12 +103,14 @@ expect "says so" grep -q "disabled by the operator" <<<"$(health_get 3 /)"
 rm "$LS_WORK/disabled3"
 expect "it is back" within both_are 3 / 200
 
-# The leader is desynced: another one is the writer.
-writes_first() { first=$(health_writer) && [[ $first = [123] ]]; } # while leadership moves: none, or one after the other
+# The writer is desynced, and stays.
+writes_first() { first=$(health_writer) && [[ $first = [123] ]]; } # while it moves: none, or one after the other
 must wait_until 30 writes_first
 must sql "$first" "SET GLOBAL wsrep_desync=ON"
 moved() { now=$(health_writer) && [ -n "$now" ] && [ "$now" != "$first" ]; }
-expect "the writer moves from a desynced node" within moved
+expect "a desynced node is out of rotation" within both_are "$first" / 503
+sleep 1
+expect "but stays the writer" within both_are "$first" /writer 200
 must sql "$first" "SET GLOBAL wsrep_desync=OFF"
 expect "the desynced one is back" within both_are "$first" / 200
 

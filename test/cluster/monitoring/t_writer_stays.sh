@@ -37,7 +37,7 @@ session_open dump 1
 must session dump "LOCK TABLES t.l READ"
 must sql 3 "INSERT INTO t.l VALUES ('beat')"
 expect "the node that can commit becomes the writer" wait_until 20 uses 3
-expect "the former writer's clients are sent there" health_is 1 "/writer?drain=404" 503
+expect "the former writer's clients are sent there" wait_until 10 health_is 1 "/writer?drain=404" 503
 session_close dump
 must release 2
 for i in 1 2; do expect "node$i serves reads again" wait_until 20 health_is $i /replica 200; done

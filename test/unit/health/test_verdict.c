@@ -156,23 +156,11 @@ static void test_planned_work_keeps_sessions(void **state)
     assert_int_equal(draining("", LS_HEALTH_CHECK, true), 404);
     assert_int_equal(draining("", LS_HEALTH_WRITER, true), 404);
     assert_int_equal(draining("wsrep_ready=OFF", LS_HEALTH_CHECK, true), 503);
-    assert_int_equal(draining("lockstep_writer=OFF", LS_HEALTH_WRITER, false), 503);
-    assert_int_equal(
-        draining("lockstep_writer=OFF lockstep_missing_row_00={\"preferred_writer\":true}",
-                 LS_HEALTH_WRITER, false),
-        404);
-    assert_int_equal(draining("wsrep_local_state=2 lockstep_transfer= wsrep_desync_count=0",
-                              LS_HEALTH_CHECK, false),
-                     404);
-    assert_int_equal(draining("wsrep_local_state=2 lockstep_transfer= wsrep_desync_count=1",
-                              LS_HEALTH_CHECK, false),
-                     503);
-    assert_int_equal(draining("wsrep_local_state=2 lockstep_transfer=SST wsrep_desync_count=0",
-                              LS_HEALTH_CHECK, false),
-                     503);
+    assert_int_equal(draining("wsrep_provider_name=Galera", LS_HEALTH_WRITER, true), 404);
+    assert_int_equal(draining("wsrep_provider_name=Galera", LS_HEALTH_WRITER, false), 503);
 }
 
-#define SELF "lockstep_member_row_00={\"self\":true,\"role\":\"leader\"} "
+#define SELF "lockstep_member_row_00={\"self\":true,\"writer\":true} "
 #define OTHER "lockstep_member_row_01={\"role\":\"voter\",\"state\":\"Synced\",\"drained\":"
 
 static void test_slow_nodes(void **state)
@@ -182,7 +170,15 @@ static void test_slow_nodes(void **state)
         bool disabled;
         unsigned check, writer, replica;
     } cases[] = {
-        {"lockstep_apply_lag_seconds=4", false, 200, 503, 200},
+        {"lockstep_writer=OFF", false, 200, 404, 200},
+        {"read_only=ON", false, 503, 503, 200},
+        {"wsrep_local_state=2 wsrep_desync_count=1", false, 404, 404, 404},
+        {"wsrep_local_state=3 lockstep_was_synced=ON", false, 404, 404, 404},
+        {"wsrep_local_state=3 lockstep_was_synced=OFF", false, 503, 503, 503},
+        {"lockstep_commits_stalled=ON", false, 503, 503, 200},
+        {"lockstep_commits_stalled=ON lockstep_apply_busy=ON", false, 503, 503, 200},
+        {SELF "lockstep_commits_stalled=ON lockstep_writer=ON", false, 404, 200, 404},
+        {"lockstep_apply_lag_seconds=4", false, 200, 404, 200},
         {"lockstep_apply_lag_seconds=5", false, 503, 503, 404},
         {"lockstep_apply_lag_seconds=60", false, 503, 503, 503},
         {"lockstep_apply_lag_seconds=60 lockstep_apply_busy=ON", false, 200, 404, 404},
@@ -190,8 +186,8 @@ static void test_slow_nodes(void **state)
         {"lockstep_apply_stalled=ON", false, 503, 503, 404},
         {"lockstep_apply_stalled=ON lockstep_apply_busy=ON", false, 404, 404, 404},
         {"lockstep_apply_stalled=ON lockstep_writer=ON", false, 503, 200, 404},
-        {"wsrep_local_state=2 lockstep_writer=ON", false, 503, 200, 404},
-        {"wsrep_local_state=3 lockstep_writer=ON", false, 503, 200, 404},
+        {"wsrep_local_state=2 lockstep_writer=ON", false, 404, 200, 404},
+        {"wsrep_local_state=3 lockstep_was_synced=ON lockstep_writer=ON", false, 404, 200, 404},
         {"wsrep_local_state=3 lockstep_writer=ON wsrep_ready=OFF", false, 503, 503, 503},
         {SELF "lockstep_writer=ON late=ON", false, 200, 404, 200},
         {SELF "lockstep_majority_heard=OFF", false, 503, 503, 503},

@@ -57,6 +57,10 @@ static void set_facts(const struct row *r)
         (struct ls_fitness_head){has(r, "big"), has(r, "ddl"), has(r, "own"), has(r, "locked")};
     s->big_waiting = has(r, "flood") ? LS_FITNESS_BIG_MAX : has(r, "series") ? 2 : s->head.big;
     s->leader = has(r, "leader");
+    s->blocked = has(r, "barred");
+    s->queued = has(r, "queued");
+    s->commits += has(r, "commits");
+    s->disk_stuck = has(r, "frozen");
     s->drained = has(r, "drained");
     s->refuses_writes = has(r, "read-only");
     s->desynced = has(r, "desynced");
@@ -213,6 +217,47 @@ static void test_table(void **state)
     assert_int_equal(failed, 0);
 }
 
+static void test_standing(void **state)
+{
+    static const struct {
+        const char *peers, *facts;
+        int apply, ms;
+        enum ls_standing standing;
+        bool commits_stalled;
+    } cases[] = {
+        {"CC", "", 1, 9000, LS_STANDING_ABLE, false},
+        {"CC", "joined", 1, 9000, LS_STANDING_NONE, false},
+        {"CC", "frozen", 1, 50, LS_STANDING_NONE, false},
+        {"CC", "read-only drained", 1, 50, LS_STANDING_REFUSES, false},
+        {"CC", "drained", 1, 50, LS_STANDING_DRAINED, false},
+        /* A pause, without and with clients */
+        {"CC", "desynced", 0, 9000, LS_STANDING_LATE, false},
+        {"CC", "desynced barred", 1, 2900, LS_STANDING_LATE, false},
+        {"CC", "desynced barred", 1, 3100, LS_STANDING_STALLED, true},
+        /* A lock, for all clients and for some */
+        {"CC", "barred", 1, 3100, LS_STANDING_STALLED, true},
+        {"CC", "barred commits", 1, 9000, LS_STANDING_ABLE, false},
+        /* DDL */
+        {"LL", "ddl queued", 0, 9000, LS_STANDING_LATE, false},
+        {"CC", "ddl own", 0, 9000, LS_STANDING_LATE, false},
+        {"CC", "ddl own queued", 0, 3100, LS_STANDING_STALLED, false},
+        {"CC", "ddl own locked queued", 0, 3100, LS_STANDING_STALLED, true},
+        /* A write-set that takes long here alone */
+        {"CC", "queued", 0, 2900, LS_STANDING_LATE, false},
+        {"CC", "queued", 0, 3100, LS_STANDING_STALLED, true},
+    };
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        begin();
+        live(cases[i].peers, cases[i].facts, 0, cases[i].apply, cases[i].ms);
+        if (node.v.standing != cases[i].standing ||
+            node.v.commits_stalled != cases[i].commits_stalled) {
+            fail_msg("%s for %d ms: %d, %d", cases[i].facts, cases[i].ms, node.v.standing,
+                     node.v.commits_stalled);
+        }
+    }
+}
+
 /* The clients write faster than this node applies, and never wait long. */
 static void test_a_backlog_shrinks_under_overload(void **state)
 {
@@ -263,6 +308,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_table),
+        cmocka_unit_test(test_standing),
         cmocka_unit_test(test_a_backlog_shrinks_under_overload),
         cmocka_unit_test(test_the_longest_time_limit),
         cmocka_unit_test(test_throttling_is_reported_when_it_lasts),

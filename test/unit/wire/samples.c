@@ -134,7 +134,8 @@ static void fill_small(unsigned i, struct sample *s)
     static const uint8_t types[] = {
         LS_MSG_ACK,      LS_MSG_NACK,      LS_MSG_VOTE_REQ, LS_MSG_VOTE_RESP, LS_MSG_FETCH,
         LS_MSG_READ_REQ, LS_MSG_READ_RESP, LS_MSG_JOIN,     LS_MSG_REFUSE,    LS_MSG_LEAVE,
-        LS_MSG_CAMPAIGN, LS_MSG_EPOCH,     LS_MSG_CHANGE,   LS_MSG_SPARE,     LS_MSG_REACH};
+        LS_MSG_CAMPAIGN, LS_MSG_EPOCH,     LS_MSG_CHANGE,   LS_MSG_SPARE,     LS_MSG_REACH,
+        LS_MSG_STANDING, LS_MSG_PROMISE};
 
     m->type = types[i];
     if (i < 2) {
@@ -181,6 +182,13 @@ static void fill_small(unsigned i, struct sample *s)
         m->u.reach.index = next();
         m->u.reach.seqno = (int64_t)next();
         m->u.reach.age_s = (uint32_t)next();
+    } else if (i == 15) {
+        m->flags = LS_STANDING_CHECKED;
+        m->u.standing = LS_STANDING_STALLED;
+    } else if (i == 16) {
+        m->u.promise.kind = LS_PROMISE_GRANT;
+        m->u.promise.asked_us = (int64_t)next();
+        m->u.promise.config = next();
     }
 }
 
@@ -199,8 +207,8 @@ void sample_make(unsigned i, struct sample *out)
         fill_welcome(out, i == 8);
     } else if (i < 24) {
         fill_small(i - 10, out);
-    } else if (i == 26) {
-        fill_small(14, out);
+    } else if (i >= 26) {
+        fill_small(i - 12, out);
     } else {
         /* A heartbeat and an entry without its payload, which the receiver is to ask for. */
         out->msg.type = LS_MSG_APPEND;

@@ -5,7 +5,7 @@
 #include "gcomm/core/message.h"
 #include "gcomm/wire/message.h"
 
-#define SAMPLES 27
+#define SAMPLES 29
 #define SAMPLE_MAX_BYTES 65536
 
 struct sample {

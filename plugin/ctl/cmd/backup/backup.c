@@ -402,8 +402,9 @@ static enum ls_ctl_exit back_up(struct job *j)
     }
     if (ls_ctl_status_is(n, "lockstep_writer", "ON") &&
         ls_ctl_status_number(n, "wsrep_cluster_size", 1) > 1 && ls_store_is_configured(j->store)) {
-        ls_ctl_warn("This node is the writer, which the backup may move. A backup on another node "
-                    "leaves the clients' sessions alone");
+        ls_ctl_warn(
+            "This node is the writer, and the backup will pause its commits for a moment. A "
+            "backup on another node spares the clients that");
     }
     enum ls_rc rc = ls_archive_open(&j->archive, j->store, -1, &err);
     if ((j->backup.bucket = j->archive.bucket) == NULL && ls_bucket_is_url(j->store)) {

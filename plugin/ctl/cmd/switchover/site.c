@@ -18,7 +18,7 @@
 
 #define POLL_US 100000
 #define REQUEST_US 10000000 /* the provider itself waits up to 5 s for the cluster */
-#define CLAIM_US 500000     /* a new leader answers on /writer after half of this */
+#define CLAIM_US 1000000    /* after so many votes have moved, a new writer answers sooner */
 #define MAX_LAG_S 1.0       /* writes would wait for that long on the new site */
 
 struct switchover {
@@ -92,11 +92,11 @@ static bool is_ready(struct switchover *s)
     return ls_votes_suffice(&s->then, s->ready);
 }
 
-/* The leader's name, if it is in the site. */
+/* The writer's name, if it is in the site. */
 static const char *writer_of(const struct switchover *s)
 {
     for (uint32_t i = 0; i < s->now.count; i++) {
-        if (s->members.at[i].role == LS_CTL_LEADER &&
+        if (strcmp(s->now.members[i].name, ls_ctl_writer_name(s->node)) == 0 &&
             strcmp(s->now.members[i].site, s->site) == 0) {
             return s->now.members[i].name;
         }

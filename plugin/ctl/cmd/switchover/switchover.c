@@ -1,4 +1,5 @@
-/* lockstepctl switchover: names the preferred writer, and waits until it leads (rule 54). */
+/* lockstepctl switchover: names the preferred writer, and waits until it is the writer (rule 54).
+ */
 #include "gcomm/core/config.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/cluster.h"
@@ -13,7 +14,7 @@
 #define POLL_US 50000
 #define REQUEST_US 10000000 /* the provider itself waits up to 5 s for the cluster */
 #define REPORT_US 3000000   /* members report once a second whether they are drained */
-#define CLAIM_US 500000     /* a new leader answers on /writer after half of this */
+#define CLAIM_US 500000     /* a new writer answers on /writer after half of this */
 
 static bool any;
 static const char *site;
@@ -106,7 +107,7 @@ static enum ls_ctl_exit prefer(struct ls_ctl_node *n, const char *uuid)
                              ls_ctl_provider_refused(n) ? ". Its error log says why" : "");
 }
 
-/* A node that takes no writes transfers leadership again, so it must lead for a while. */
+/* A node that takes no writes gives the role up again, so it must keep it for a while. */
 static enum ls_ctl_exit await_writer(struct ls_ctl_node *n, const char *name)
 {
     struct ls_wait wait = ls_wait_begin(timeout_us, POLL_US);
@@ -115,17 +116,17 @@ static enum ls_ctl_exit await_writer(struct ls_ctl_node *n, const char *name)
     while (ls_wait_for_node(&wait, n)) {
         LS_AUTO_MEMBERS all = ls_ctl_members_of(n);
         const struct ls_ctl_member *m = member_named(&all, name);
-        bool leads = m != NULL && m->role == LS_CTL_LEADER && why_unfit(m) == NULL;
+        bool writes = m != NULL && strcmp(name, ls_ctl_writer_name(n)) == 0 && why_unfit(m) == NULL;
         bool preferred = m == NULL || m->preferred_writer;
 
         if (!preferred) {
             return ls_ctl_fail(LS_CTL_PROBLEM, "A later switchover has overruled this one");
         }
-        since = !leads ? 0 : since != 0 ? since : ls_clock_us();
-        if (leads && ls_clock_us() - since >= CLAIM_US) {
+        since = !writes ? 0 : since != 0 ? since : ls_clock_us();
+        if (writes && ls_clock_us() - since >= CLAIM_US) {
             return LS_CTL_OK;
         }
-        wait.limit_us = leads ? LS_WAIT_FOREVER : timeout_us;
+        wait.limit_us = writes ? LS_WAIT_FOREVER : timeout_us;
     }
     if (wait.end == LS_E_INTERRUPTED) {
         return ls_ctl_fail(LS_CTL_STOPPED, "Interrupted. %s stays the preferred writer", name);
@@ -134,11 +135,12 @@ static enum ls_ctl_exit await_writer(struct ls_ctl_node *n, const char *name)
         return ls_ctl_fail(LS_CTL_FAILED, "%s is the preferred writer, but %s: %s", name, n->name,
                            n->error);
     }
-    return ls_ctl_fail(LS_CTL_PROBLEM,
-                       "%s is the preferred writer, but does not lead yet: it may be read-only or "
-                       "lag behind. It takes over as soon as it can. 'lockstepctl switchover "
-                       "--any' takes the preference back",
-                       name);
+    return ls_ctl_fail(
+        LS_CTL_PROBLEM,
+        "%s is the preferred writer, but has not taken over yet: it may be read-only, "
+        "lag behind, or not be checked by the proxy. It takes over as soon as it can. "
+        "'lockstepctl switchover --any' takes the preference back",
+        name);
 }
 
 static enum ls_ctl_exit switch_to(struct ls_ctl_node *n, const char *wanted)
@@ -153,7 +155,7 @@ static enum ls_ctl_exit switch_to(struct ls_ctl_node *n, const char *wanted)
     }
     enum ls_ctl_exit code = check_target(&all, target, wanted);
     const char *name = target->name;
-    LS_AUTO char *old = ls_ctl_format("%s", ls_ctl_status(n, "lockstep_leader"));
+    LS_AUTO char *old = ls_ctl_format("%s", ls_ctl_writer_name(n));
 
     if (code == LS_CTL_OK && ls_ctl_common.dry_run) {
         ls_ctl_say(LS_CTL_PLAIN, "Would make %s the writer. Now %s is.", name, old);
@@ -181,11 +183,10 @@ static enum ls_ctl_exit prefer_none(struct ls_ctl_node *n)
 
     if (code == LS_CTL_OK) {
         ls_ctl_say(LS_CTL_GOOD, "The cluster %s the writer. Now it is %s.",
-                   ls_ctl_common.dry_run ? "would choose" : "chooses",
-                   ls_ctl_status(n, "lockstep_leader"));
+                   ls_ctl_common.dry_run ? "would choose" : "chooses", ls_ctl_writer_name(n));
         ls_ctl_print_json(json_pack("{s:n, s:o, s:b}", "writer", "previous",
-                                    ls_ctl_json_text(ls_ctl_status(n, "lockstep_leader")),
-                                    "dry_run", ls_ctl_common.dry_run));
+                                    ls_ctl_json_text(ls_ctl_writer_name(n)), "dry_run",
+                                    ls_ctl_common.dry_run));
     }
     return code;
 }

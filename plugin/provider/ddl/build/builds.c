@@ -63,6 +63,16 @@ struct ls_build *ls_builds_find(struct ls_provider *p, int64_t seqno)
     return b;
 }
 
+bool ls_builds_have_connection(struct ls_provider *p, unsigned long id)
+{
+    const struct ls_build *b = p->apply->builds->first;
+
+    while (b != NULL && (b->connection == NULL || b->connection_id != id)) {
+        b = b->next;
+    }
+    return b != NULL;
+}
+
 static void keep_first(void *ctx, const char *db, const char *table)
 {
     struct ls_table_name *name = ctx;

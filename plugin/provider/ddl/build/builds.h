@@ -108,6 +108,8 @@ void ls_builds_interrupt(struct ls_provider *p);
 
 /* For the rest, the caller holds the provider's `lock`. */
 struct ls_build *ls_builds_find(struct ls_provider *p, int64_t seqno);
+/* Whether the connection with this CONNECTION_ID() works on a build. */
+bool ls_builds_have_connection(struct ls_provider *p, unsigned long id);
 bool ls_builds_is_over(struct ls_provider *p, const struct ls_build *b);
 /* Has this node's statement fail, unless it is finishing. `why` completes "interrupted, because".
  */

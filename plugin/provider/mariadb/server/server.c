@@ -135,6 +135,11 @@ bool ls_server_rejects_queries(void)
     return ls_symbols.reject_queries != NULL && *ls_symbols.reject_queries != 0;
 }
 
+bool ls_server_donor_rejects_queries(void)
+{
+    return ls_symbols.donor_rejects_queries != NULL && *ls_symbols.donor_rejects_queries != 0;
+}
+
 unsigned ls_server_port(void)
 {
     return ls_symbols.port != NULL ? *ls_symbols.port : 0;

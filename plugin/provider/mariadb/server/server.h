@@ -35,7 +35,8 @@ bool ls_server_has_binlog(void);
 bool ls_server_binlog_dir(char *out, size_t size);
 /* wsrep_reject_queries is anything but NONE. */
 bool ls_server_rejects_queries(void);
-unsigned ls_server_port(void); /* for SQL clients; 0: none, or unknown */
+bool ls_server_donor_rejects_queries(void); /* wsrep_sst_donor_rejects_queries */
+unsigned ls_server_port(void);              /* for SQL clients; 0: none, or unknown */
 struct ls_uca_tables ls_server_uca_tables(void);
 /* The connection whose thread this is; NULL: it has none. */
 void *ls_server_connection(void);

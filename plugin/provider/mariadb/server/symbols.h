@@ -353,6 +353,7 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     /* shown to the other members */                                                               \
     VAR(0, port, "mysqld_port", const volatile unsigned)                                           \
     VAR(0, reject_queries, "wsrep_reject_queries", const volatile unsigned long)                   \
+    VAR(0, donor_rejects_queries, "wsrep_sst_donor_rejects_queries", const volatile char)          \
     /* the definitions of indexes */                                                               \
     FN(LS_FOR_KEYS | LS_FOR_REFUSED_DDL | LS_FOR_REPLACE, file_name,                               \
        "_Z21tablename_to_filenamePKcPcm", unsigned, const char *name, char *out, size_t size)      \

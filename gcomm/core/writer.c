@@ -1,0 +1,249 @@
+/* Each node tells its peers how well it serves writes, so that any leader knows from its first
+ * moment. The leader adds its own evidence, and asks writer_rule.c. */
+#include "gcomm/core/writer.h"
+
+#include "gcomm/core/actions.h"
+#include "gcomm/core/bulk.h"
+#include "gcomm/core/peers.h"
+#include "gcomm/core/quorum.h"
+#include "gcomm/core/reconfigure.h"
+#include "gcomm/core/writer_lease.h"
+
+#include <string.h>
+
+#define REPEAT_US 1000000  /* a node that is isolated or not yet running drops the message */
+#define CUT_OFF_US 1000000 /* without connections to a quorum, which a lease needs */
+#define SILENCE_HALF_LIFE_US 10000000
+
+static void note(const struct ls_core *c, struct standing *s, enum ls_standing value, bool checked)
+{
+    if (!s->known || s->value != value) {
+        s->since_us = c->now_us;
+    }
+    if (!s->known || s->checked != checked) {
+        s->checked_since_us = c->now_us;
+    }
+    s->known = true;
+    s->value = value;
+    s->checked = checked;
+}
+
+static bool is_connected(struct ls_core *c, const struct ls_uuid *id)
+{
+    const struct peer *p = core_peers_find(c, id);
+
+    return ls_uuid_equal(id, &c->me.id) || (p != NULL && p->up);
+}
+
+static enum ls_standing own_standing(struct ls_core *c)
+{
+    if (core_quorum_majority(c, is_connected)) {
+        c->writer.connected_us = c->now_us;
+    }
+    if (core_is_leaving(c)) {
+        return LS_STANDING_STOPPING;
+    }
+    return core_is_primary(c) && c->now_us - c->writer.connected_us < CUT_OFF_US
+               ? (enum ls_standing)c->params.standing
+               : LS_STANDING_NONE;
+}
+
+static void tell(struct ls_core *c)
+{
+    struct standing *own = &c->writer.own;
+    enum ls_standing value = own_standing(c);
+    bool checked = c->params.proxy_checked != 0;
+    bool due = value != own->value || checked != own->checked;
+
+    note(c, own, value, checked);
+    for (uint32_t i = 0; i < c->peer_count; i++) {
+        struct peer *p = &c->peers[i];
+
+        if (p->up && p->format >= LS_FORMAT_WRITER &&
+            (due || p->writer.told_us == 0 || c->now_us - p->writer.told_us >= REPEAT_US)) {
+            struct ls_msg *m = core_send(c, &p->id, LS_MSG_STANDING);
+
+            m->flags = checked ? LS_STANDING_CHECKED : 0;
+            m->u.standing = (uint8_t)value;
+            p->writer.told_us = c->now_us;
+        }
+    }
+}
+
+/* A follower hears nothing else from another follower than its requests for the lease. */
+static int64_t last_heard_us(const struct peer *p)
+{
+    return p->heard_us > p->writer.asked_us ? p->heard_us : p->writer.asked_us;
+}
+
+/* Remembers by how much the writer's messages have been late, as a follower does for its leader's
+ * (rule 13). */
+static void watch_silence(struct ls_core *c)
+{
+    struct writer_state *w = &c->writer;
+    const struct peer *p = core_peers_find(c, &c->committed.writer.id);
+
+    if (w->number != c->committed.writer.number) {
+        w->number = c->committed.writer.number;
+        w->since_us = c->now_us;
+        w->heard_us = w->late_us = 0;
+    }
+    if (c->now_us - w->decayed_us >= SILENCE_HALF_LIFE_US) {
+        w->late_us /= 2;
+        w->decayed_us = c->now_us;
+    }
+    if (p == NULL || last_heard_us(p) == w->heard_us) {
+        return;
+    }
+    int64_t late_us = last_heard_us(p) - w->heard_us - c->params.heartbeat_us;
+
+    if (w->heard_us > w->since_us && late_us > w->late_us && late_us < c->params.suspect_us) {
+        w->late_us = late_us;
+        w->decayed_us = c->now_us;
+    }
+    w->heard_us = last_heard_us(p);
+}
+
+void core_writer_tick(struct ls_core *c)
+{
+    /* An arbitrator never has a standing. */
+    if (c->params.standing != LS_STANDING_NONE || c->writer.own.known) {
+        tell(c);
+    }
+    watch_silence(c);
+    core_writer_lease_tick(c);
+}
+
+void core_writer_on_standing(struct ls_core *c, struct peer *p, const struct ls_msg *m)
+{
+    note(c, &p->writer.standing, (enum ls_standing)m->u.standing,
+         (m->flags & LS_STANDING_CHECKED) != 0);
+}
+
+void core_writer_peer_up(struct ls_core *c, struct peer *p, bool fresh)
+{
+    p->writer.told_us = 0;
+    p->writer.up_us = c->now_us;
+    if (fresh) {
+        p->writer.standing = (struct standing){0};
+    }
+}
+
+bool ls_core_is_proxy_checked(const struct ls_core *core, const struct ls_uuid *id, bool *checked)
+{
+    const struct peer *p = id != NULL ? core_peers_find(core, id) : NULL;
+    const struct standing *s = id == NULL           ? &core->writer.own
+                               : p != NULL && p->up ? &p->writer.standing
+                                                    : NULL;
+
+    *checked = s != NULL && s->checked;
+    return s != NULL && s->known &&
+           (s->checked || core->now_us - s->checked_since_us >= LS_WRITER_UNCHECKED_US);
+}
+
+/* No successor could hold the lease before the promises to a silent writer end, so the leader waits
+ * nearly as long. */
+static bool is_silent(struct ls_core *c, const struct peer *p)
+{
+    int64_t limit_us = WRITER_PROMISE_US - c->params.heartbeat_us / 2 + 2 * c->writer.late_us +
+                       (int64_t)(p->progress.inflight_bytes / WRITE_BYTES_PER_US);
+
+    if (!p->up) {
+        return p->unreachable || c->now_us - last_heard_us(p) >= LS_CORE_HOLD_US;
+    }
+    return c->now_us - last_heard_us(p) > limit_us;
+}
+
+static bool keeps_pace(struct ls_core *c, const struct peer *p)
+{
+    return core_reconfigure_is_fresh(c, &p->id) &&
+           (c->leader.commit_then == UINT64_MAX || p->progress.match >= c->leader.commit_then);
+}
+
+static enum ls_standing peer_standing(struct ls_core *c, const struct peer *p, bool is_writer)
+{
+    const struct standing *s = &p->writer.standing;
+
+    if (is_silent(c, p)) {
+        return LS_STANDING_NONE;
+    }
+    if (!s->known) {
+        return is_writer ? LS_STANDING_LATE : LS_STANDING_NONE;
+    }
+    return s->value == LS_STANDING_ABLE && !keeps_pace(c, p) ? LS_STANDING_LATE : s->value;
+}
+
+static struct ls_writer_node describe(struct ls_core *c, const struct ls_config *config,
+                                      const struct ls_uuid *id, uint64_t incarnation)
+{
+    const struct ls_member *m = ls_config_find(config, id);
+    const struct peer *p = core_peers_find(c, id);
+    bool self = ls_uuid_equal(id, &c->me.id);
+
+    if (self ? incarnation != c->me.incarnation : p == NULL || incarnation != p->incarnation) {
+        return (struct ls_writer_node){.standing = LS_STANDING_NONE};
+    }
+    if (self ? core_is_leaving(c) : p->wants_leave) {
+        return (struct ls_writer_node){.standing = LS_STANDING_STOPPING};
+    }
+    if (m == NULL || m->incarnation != incarnation) {
+        return (struct ls_writer_node){.standing = LS_STANDING_NONE};
+    }
+    if (m->role != LS_MEMBER_VOTER) {
+        return (struct ls_writer_node){.standing = LS_STANDING_REFUSES};
+    }
+    const struct standing *s = self ? &c->writer.own : &p->writer.standing;
+
+    return (struct ls_writer_node){
+        .standing = self ? s->value : peer_standing(c, p, ls_uuid_equal(id, &config->writer.id)),
+        .checked = s->checked,
+        .standing_us = c->now_us - s->since_us,
+        .checked_us = s->known ? c->now_us - s->checked_since_us : 0,
+        .preferred = config->plan.writer[0] != '\0' && strcmp(m->name, config->plan.writer) == 0,
+        .weightless = m->weight == 0,
+        .leads = self,
+        .applied = self ? c->applied : p->progress.applied};
+}
+
+static void appoint(struct ls_appointment *a, const struct ls_member *m, enum ls_move_reason reason)
+{
+    memcpy(a->former, a->name, sizeof(a->former));
+    memcpy(a->name, m->name, sizeof(a->name));
+    a->number++;
+    a->id = m->id;
+    a->incarnation = m->incarnation;
+    a->reason = (uint8_t)reason;
+}
+
+bool core_writer_appoint(struct ls_core *c, struct ls_config *next)
+{
+    struct ls_appointment *a = &next->writer;
+    const struct ls_member *me = ls_config_find(next, &c->me.id), *others[LS_MAX_MEMBERS];
+
+    if (next->format < LS_FORMAT_WRITER) {
+        return false;
+    }
+    if (c->latest.format < LS_FORMAT_WRITER && me != NULL && c->writer.own.known) {
+        appoint(a, me, LS_MOVE_RAISED);
+        return true;
+    }
+    struct ls_writer_facts f = {
+        .has_writer = !ls_uuid_is_zero(&a->id),
+        .writer = describe(c, next, &a->id, a->incarnation),
+        .tenure_us = c->writer.number == a->number ? c->now_us - c->writer.since_us : 0};
+
+    for (uint32_t i = 0; i < next->count; i++) {
+        const struct ls_member *m = &next->members[i];
+
+        if (!ls_appointment_names(a, m)) {
+            others[f.count] = m;
+            f.others[f.count++] = describe(c, next, &m->id, m->incarnation);
+        }
+    }
+    struct ls_writer_move move = ls_writer_decide(&f);
+
+    if (move.reason != LS_MOVE_NONE) {
+        appoint(a, others[move.to], move.reason);
+    }
+    return move.reason != LS_MOVE_NONE;
+}

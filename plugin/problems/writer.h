@@ -1,0 +1,13 @@
+/* What keeps an application from writing although the cluster works. */
+#ifndef LS_PROBLEMS_WRITER_H
+#define LS_PROBLEMS_WRITER_H
+
+#include "plugin/problems/facts.h"
+#include "plugin/problems/list.h"
+
+/* The node's clients cannot commit. */
+void ls_problems_of_commits(struct ls_problems *p, const struct ls_facts *f);
+/* A proxy checks some members and not others. */
+void ls_problems_of_proxies(struct ls_problems *p, const json_t *rows);
+
+#endif

@@ -1,0 +1,87 @@
+/* Looks for a write among the waiting metadata locks, and follows the server's graph of waits from
+ * there. What the blocker holds or wants does not matter. */
+#include "plugin/provider/mariadb/server/blocker.h"
+
+#include "plugin/provider/mariadb/server/lock_holders.h"
+#include "plugin/provider/mariadb/server/lock_waits.h"
+#include "plugin/provider/mariadb/server/symbols.h"
+#include "plugin/provider/mariadb/server/table_locks.h"
+
+#include <string.h>
+
+#define HOPS_MAX 8
+
+/* The locks that every write takes on its way to the commit. */
+static bool is_for_write(const void *ticket)
+{
+    static const char *const names[] = {"MDL_SHARED_WRITE", "MDL_BACKUP_DML",
+                                        "MDL_BACKUP_TRANS_DML", "MDL_BACKUP_COMMIT"};
+    const char *name = ls_symbols.lock_name(ticket)->str;
+    bool found = false;
+
+    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+        found |= strcmp(name, names[i]) == 0;
+    }
+    return found;
+}
+
+/* The server holds the lock's latch in these two, so its connection cannot end. A result other than
+ * 0 ends the walk. */
+static int find_writer(void *ticket, void *holder, bool granted)
+{
+    void *connection = !granted && is_for_write(ticket) ? ls_table_locks_owner(ticket) : NULL;
+
+    if (connection != NULL && ls_symbols.thread_id(connection) != 0 &&
+        !ls_lock_holder_has_priority(connection)) {
+        (void)ls_lock_waits_holder(connection, holder);
+    }
+    return *(unsigned long *)holder != 0;
+}
+
+struct hop {
+    unsigned long id, next;
+    bool is_client;
+};
+
+static int find_next(void *ticket, void *arg, bool granted)
+{
+    struct hop *h = arg;
+    void *connection = ls_table_locks_owner(ticket);
+
+    if (connection != NULL && ls_symbols.thread_id(connection) == h->id) {
+        h->is_client = !ls_lock_holder_has_priority(connection);
+        if (!h->is_client && !granted) {
+            (void)ls_lock_waits_holder(connection, &h->next);
+        }
+    }
+    return h->is_client || h->next != 0;
+}
+
+static bool is_known(void)
+{
+    return ls_symbols_cover(LS_FOR_ALTER) && ls_lock_holders_known() && ls_lock_waits_known();
+}
+
+unsigned long ls_blocker_behind(unsigned long id)
+{
+    for (int i = 0; i < HOPS_MAX && id != 0 && is_known(); i++) {
+        struct hop h = {.id = id};
+
+        (void)ls_symbols.each_lock(find_next, &h);
+        if (h.is_client) {
+            return id;
+        }
+        id = h.next;
+    }
+    return 0;
+}
+
+unsigned long ls_blocker_of_writers(void)
+{
+    unsigned long holder = 0;
+
+    if (is_known()) {
+        (void)ls_symbols.each_lock(find_writer, &holder);
+    }
+    return ls_blocker_behind(holder);
+}

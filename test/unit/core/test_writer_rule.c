@@ -1,0 +1,122 @@
+/* When the writer moves, and where (rule 63). */
+#include "gcomm/core/writer_rule.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+#define LONG_US 60000000
+#define SHORT_US 1000000
+
+/* A node is words: its standing; "new" if that has just changed; "checked"; "lately" if that or its
+ * absence has just begun; "preferred", "weightless", "leads" and "ahead". */
+static const struct row {
+    const char *name;
+    const char *writer; /* NULL: none. With "young" it was appointed just now. */
+    const char *others[2];
+    enum ls_move_reason reason;
+    uint32_t to;
+} table[] = {
+    {"all is well", "able", {"able leads ahead", "able"}, LS_MOVE_NONE, 0},
+    {"a pause or a backup", "late", {"able leads", "able"}, LS_MOVE_NONE, 0},
+
+    {"the first one", NULL, {"able ahead", "able leads"}, LS_MOVE_FIRST, 1},
+    {"no node is Synced", NULL, {"none", "none leads"}, LS_MOVE_NONE, 0},
+    {"a failure", "none young", {"able new", "able new ahead"}, LS_MOVE_FAILED, 1},
+    {"a shutdown", "stopping young", {"able", "stopping"}, LS_MOVE_STOPPED, 0},
+    {"read_only", "refuses young", {"refuses leads", "able"}, LS_MOVE_REFUSED, 1},
+    {"able comes first", "none", {"late checked preferred leads", "able"}, LS_MOVE_FAILED, 1},
+    {"then checked", "none", {"able preferred leads", "able checked"}, LS_MOVE_FAILED, 1},
+    {"then preferred", "none", {"able leads", "able preferred"}, LS_MOVE_FAILED, 1},
+    {"then a weight", "none", {"able weightless leads", "able"}, LS_MOVE_FAILED, 1},
+    {"late is better than stalled", "none", {"stalled", "late"}, LS_MOVE_FAILED, 1},
+    {"and that is better than none", "none", {"drained", "stalled"}, LS_MOVE_FAILED, 1},
+    {"no successor", "none", {"drained", "refuses"}, LS_MOVE_NONE, 0},
+
+    {"a stall", "stalled young", {"late", "able"}, LS_MOVE_STALLED, 1},
+    {"no other node can commit", "stalled", {"late", "stalled"}, LS_MOVE_NONE, 0},
+    {"DDL ends a moment earlier elsewhere", "stalled", {"able new", "late"}, LS_MOVE_NONE, 0},
+
+    {"a drain", "drained", {"drained", "able new"}, LS_MOVE_DRAINED, 1},
+    {"of a new writer", "drained young", {"able", "able"}, LS_MOVE_NONE, 0},
+    {"without a successor that can commit", "drained", {"late", "stalled"}, LS_MOVE_NONE, 0},
+
+    {"a switchover", "able", {"able leads", "able preferred"}, LS_MOVE_PREFERRED, 1},
+    {"from a new writer", "able young", {"able", "able preferred"}, LS_MOVE_NONE, 0},
+    {"to a node that is just back", "able", {"able", "able new preferred"}, LS_MOVE_NONE, 0},
+    {"to a late one", "able", {"able", "late preferred"}, LS_MOVE_NONE, 0},
+    {"to an unchecked one", "able checked", {"late", "able preferred"}, LS_MOVE_NONE, 0},
+
+    {"the proxy misses the writer", "able", {"able leads", "able checked"}, LS_MOVE_UNCHECKED, 1},
+    {"also a preferred one", "able preferred", {"able checked", "able"}, LS_MOVE_UNCHECKED, 0},
+    {"and reaches only a late node", "able", {"able", "late checked"}, LS_MOVE_NONE, 0},
+    {"the proxy starts", "able", {"able checked lately", "able"}, LS_MOVE_NONE, 0},
+    {"the proxy stops", "able lately", {"able checked", "able"}, LS_MOVE_NONE, 0},
+    {"it checks all", "late checked", {"able checked", "able checked"}, LS_MOVE_NONE, 0},
+};
+
+static bool has(const char *words, const char *word)
+{
+    return strstr(words, word) != NULL;
+}
+
+static struct ls_writer_node node_of(const char *words)
+{
+    static const char *const standings[] = {"none",    "able",    "late",    "stalled",
+                                            "drained", "refuses", "stopping"};
+    int standing = 0;
+
+    while (strncmp(words, standings[standing], strlen(standings[standing])) != 0) {
+        standing++;
+    }
+    return (struct ls_writer_node){.standing = (enum ls_standing)standing,
+                                   .standing_us = has(words, "new") ? SHORT_US : LONG_US,
+                                   .checked = has(words, "checked"),
+                                   .checked_us = has(words, "lately") ? SHORT_US : LONG_US,
+                                   .preferred = has(words, "preferred"),
+                                   .weightless = has(words, "weightless"),
+                                   .leads = has(words, "leads"),
+                                   .applied = has(words, "ahead")};
+}
+
+static void test_table(void **state)
+{
+    for (size_t i = 0; i < sizeof(table) / sizeof(table[0]); i++) {
+        const struct row *r = &table[i];
+        const char *writer = r->writer != NULL ? r->writer : "none";
+        struct ls_writer_facts f = {.has_writer = r->writer != NULL,
+                                    .writer = node_of(writer),
+                                    .tenure_us = has(writer, "young") ? SHORT_US : LONG_US,
+                                    .count = 2,
+                                    .others = {node_of(r->others[0]), node_of(r->others[1])}};
+        struct ls_writer_move move = ls_writer_decide(&f);
+
+        if (move.reason != r->reason || (move.reason != LS_MOVE_NONE && move.to != r->to)) {
+            fail_msg("%s: reason %d, to %u", r->name, move.reason, move.to);
+        }
+    }
+}
+
+static void test_each_reason_has_a_text(void **state)
+{
+    struct ls_appointment a = {.former = "db1"};
+    char text[LS_MOVE_TEXT_SIZE];
+
+    for (a.reason = LS_MOVE_FIRST; a.reason <= LS_MOVE_MAX; a.reason++) {
+        assert_true(strlen(ls_move_text(&a, text)) > strlen("db1"));
+        assert_int_equal(has(text, "db1"), a.reason > LS_MOVE_RAISED);
+    }
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_table),
+        cmocka_unit_test(test_each_reason_has_a_text),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
