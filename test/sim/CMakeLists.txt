@@ -20,6 +20,7 @@ add_test(NAME sim_replicas COMMAND ls-sim --seeds 1..110 --profile replicas)
 add_test(NAME sim_sites COMMAND ls-sim --seeds 1..70 --profile sites)
 add_test(NAME sim_power COMMAND ls-sim --seeds 1..30 --profile power)
 add_test(NAME sim_defaults COMMAND ls-sim --seeds 1..20 --profile defaults)
+add_test(NAME sim_writers COMMAND ls-sim --seeds 1..60 --profile writers)
 add_test(NAME sim_plants COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/check-plants $<TARGET_FILE:ls-sim>)
 set_tests_properties(sim_plants PROPERTIES TIMEOUT 900) # it searches if the stored seeds are stale
 

@@ -48,6 +48,7 @@ struct ls_profile {
     bool slow_reads;    /* old entries take a while to read, likewise */
     bool replicas;      /* some nodes are replicas, likewise */
     bool sites;         /* there is a standby site, likewise */
+    bool standings;     /* see writers.h */
     bool defaults;      /* with syncing: the default options in every seed */
     bool syncing;       /* databases sync at any moment (power.h) */
     bool small_fetches; /* a candidate adopts a log in many pieces */

@@ -9,6 +9,7 @@
 #include "test/sim/server.h"
 #include "test/sim/sites.h"
 #include "test/sim/workload.h"
+#include "test/sim/writers.h"
 #include "wsrep/base/assert.h"
 
 #include <inttypes.h>
@@ -129,9 +130,13 @@ static void draw_params(struct ls_world *w)
 void ls_world_create(struct ls_world *w, uint64_t seed, const struct ls_profile *profile, int nodes,
                      enum ls_plant plant, bool verbose)
 {
+    bool standings = profile->standings;
+
+    profile = standings ? ls_writers_faults(seed) : profile;
     memset(w, 0, sizeof(*w));
     w->seed = seed;
     w->profile = *ls_profile_of_seed(profile, seed);
+    w->profile.standings = standings;
     w->profile.streams = profile->streams;
     w->profile.defaults = profile->defaults;
     w->profile.slow_reads = profile->slow_reads;
@@ -276,6 +281,7 @@ void ls_world_run_until(struct ls_world *w, int64_t until)
             } else if (n->running && !n->paused && n->due <= w->now) {
                 ls_host_turn(n);
                 ls_oracle_writers(w);
+                ls_writers_turn(n);
             }
         }
     }
@@ -306,12 +312,13 @@ bool ls_world_run(struct ls_world *w, int64_t duration_us)
     while (!w->oracle.failed && !ls_oracle_settled_world(w, why, sizeof(why))) {
         if (w->now > healed + SETTLE_LIMIT_US) {
             if (ls_power_check_recovery(w)) {
-                break;
+                return !w->oracle.failed;
             }
             ls_oracle_fail(&w->oracle, "live: %lld s after all was healed: %s",
                            (long long)((w->now - healed) / 1000000), why);
         }
         ls_world_run_until(w, w->now + CHECK_US);
     }
+    ls_writers_check_end(w);
     return !w->oracle.failed;
 }

@@ -264,6 +264,8 @@ struct ls_world {
     int64_t jumped_at; /* when a clock last jumped */
     int writer;        /* who last was sure to lead, and when */
     int64_t writer_at;
+    int answering; /* the same for the writer of writers.c */
+    int64_t answered_at;
     uint64_t seed;
     struct ls_prng rng;
     struct ls_profile profile;
