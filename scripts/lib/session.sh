@@ -8,7 +8,7 @@ session_open() {
     local name=$1 pipe=$LS_WORK/session.$1 in out
     rm -f "$pipe".in "$pipe".out
     mkfifo "$pipe.in" "$pipe.out" || return 1
-    client "$2" --unbuffered --batch --skip-column-names --force <"$pipe.in" >"$pipe.out" 2>&1 9>&- &
+    "${SESSION_CLIENT:-client}" "$2" --unbuffered --batch --skip-column-names --force <"$pipe.in" >"$pipe.out" 2>&1 9>&- &
     LS_SESSION_PID[$name]=$!
     exec {in}>"$pipe.in" {out}<"$pipe.out"
     LS_SESSION_IN[$name]=$in

@@ -21,8 +21,8 @@ release() { local i; for i; do sql "$i" "SET GLOBAL max_error_count = 64" || ret
 # Node1 is the writer. Node2 loads OLD_PROVIDER, if that is set.
 proxied_cluster() {
     local i wait="WHILE NEW.i = 1 AND @@GLOBAL.max_error_count = 63 DO DO SLEEP(0.1); END WHILE"
-    NODE_CNF=slave_run_triggers_for_rbr=ENFORCE
-    must with_plugin
+    [ -n "${LS_PLUGIN:-}" ] || must with_plugin
+    NODE_CNF+=$'\nslave_run_triggers_for_rbr=ENFORCE'
     must spaces_make 4
     must cluster_prepare 3
     must node_start 1 --wsrep-new-cluster
@@ -45,6 +45,13 @@ make_writer() {
         sql "$1" "SET GLOBAL wsrep_provider_options = 'cluster.writer=any'" &&
         wait_until 30 routes_only_to "$1" && wait_until 30 uses "$1"
 }
+
+# writer_moves NODE: how many it has recorded.
+writer_moves() { grep -c ' is the writer: ' "$(node_log "$1")"; }
+
+# proxied_session NAME PORT: as session_open, through HAProxy. It does not reconnect.
+proxied_session() { SESSION_CLIENT=proxied_client session_open "$1" "$2" && session "$1" "DO 1"; }
+proxied_client() { through "$@" --skip-reconnect; }
 
 # commits NODE COUNT: so many small transactions get through.
 commits() { sql_within 20 "$1" "$(yes 'INSERT INTO t.k VALUES (UUID());' | head -n "$2")"; }

@@ -1,0 +1,40 @@
+# Short locks, backups and a change of leader move no writer, and HAProxy closes no session for them.
+# shellcheck shell=bash source=test/cluster/keeps_writer.sh
+. "$(dirname "$0")/keeps_writer.sh"
+test_begin
+proxied_cluster
+moves=$(writer_moves 2)
+must proxied_session app 3306
+must proxied_session reader 3307
+reads_on=$(session reader "SELECT RIGHT(@@wsrep_node_name, 1)")
+
+nothing_moved() {
+    expect_same "$1: the writer has not moved" "$moves" "$(writer_moves 2)"
+    expect_same "and its session writes on" node1 "$(session app "INSERT INTO t.k VALUES (UUID()); SELECT @@wsrep_node_name")"
+    expect_same "and the reader's reads on" "$reads_on" "$(session reader "SELECT RIGHT(@@wsrep_node_name, 1)")"
+}
+
+sql 1 "FLUSH TABLES WITH READ LOCK; DO SLEEP(1.2)" &
+locker=$!
+must wait_until 10 shows 1 wsrep_local_state_comment Desynced
+expect_same "a client waits for a short lock, and gets no error" 1 "$(session app "INSERT INTO t.k VALUES ('waits'); SELECT ROW_COUNT()")"
+wait $locker
+nothing_moved "a short lock"
+
+for i in 1 "$reads_on"; do
+    must sql "$i" "BACKUP STAGE START; BACKUP STAGE BLOCK_COMMIT; DO SLEEP(1.2); BACKUP STAGE END"
+    must node_wait "$i"
+done
+nothing_moved "a backup's pause"
+
+other_leads() { shows 2 lockstep_leader 'node[23]'; }
+must sql 1 "SET GLOBAL wsrep_desync = ON"
+must wait_until 10 other_leads
+nothing_moved "a new leader"
+must sql 1 "SET GLOBAL wsrep_desync = OFF"
+
+say "  the leader fails"
+leader=$(status 1 lockstep_leader | tr -dc 0-9)
+node_kill "$leader"
+expect_same "the writer's session goes on" node1 "$(session app "INSERT INTO t.k VALUES (UUID()); SELECT @@wsrep_node_name")"
+expect_same "and the writer has not moved" "$moves" "$(writer_moves $((5 - leader)))"
