@@ -89,6 +89,21 @@ static json_t *member_row(const struct ls_arbitrator_view *v, const struct ls_me
     return row;
 }
 
+/* `lock` is held. Below the format that names one, the leader is the writer. */
+static json_t *writer_of(const struct ls_arbitrator_view *v)
+{
+    bool is_named = v->stats.format >= LS_FORMAT_WRITER;
+    const struct ls_member *m =
+        ls_config_find(&v->config, is_named ? &v->stats.writer.id : &v->stats.leader);
+    char reason[LS_MOVE_TEXT_SIZE];
+
+    if (m == NULL || m->no_data) {
+        return json_object();
+    }
+    return json_pack("{s:o, s:o*}", "writer", text(m->name), "writer_reason",
+                     is_named ? text(ls_move_text(&v->stats.writer, reason)) : NULL);
+}
+
 static json_t *describe(struct ls_arbitrator_view *v)
 {
     const struct ls_config *c = &v->config;
@@ -114,11 +129,14 @@ static json_t *describe(struct ls_arbitrator_view *v)
             ls_disk_rows_set(json_array_get(missing, i), &r->report.disks);
         }
     }
+    json_t *writer = quorum ? writer_of(v) : NULL;
     ls_mutex_unlock(&v->lock);
-    return json_pack("{s:o, s:o, s:b, s:o, s:I, s:o, s:o}", "cluster",
-                     text(ls_engine_cluster_name(v->engine)), "seen_from", text(v->name), "quorum",
-                     quorum, "waiting_for", text(v->stats.waiting_for), "size",
-                     (json_int_t)json_array_size(nodes), "nodes", nodes, "missing", missing);
+    json_t *view = json_pack(
+        "{s:o, s:o, s:b, s:o, s:I, s:o, s:o}", "cluster", text(ls_engine_cluster_name(v->engine)),
+        "seen_from", text(v->name), "quorum", quorum, "waiting_for", text(v->stats.waiting_for),
+        "size", (json_int_t)json_array_size(nodes), "nodes", nodes, "missing", missing);
+    json_object_update_new(view, writer);
+    return view;
 }
 
 static void *serve(void *arg)

@@ -174,9 +174,17 @@ void ls_problems_of_members(struct ls_problems *p, const struct ls_facts *f, con
     }
 }
 
+/* Under release 0.5.0, which names none, the leader is the writer. */
+static const char *writer_of(const struct ls_facts *f)
+{
+    const char *named = f->get(f->ctx, "lockstep_writer_name");
+
+    return named != NULL ? named : ls_facts_text(f, "lockstep_leader");
+}
+
 json_t *ls_problems_all_well(const struct ls_facts *f, const json_t *rows)
 {
-    const char *limit = ls_missing_limit(f), *leader = ls_facts_text(f, "lockstep_leader");
+    const char *limit = ls_missing_limit(f), *writer = writer_of(f);
     size_t may_fail = count_voters(rows).may_fail;
     const char *noun = "node";
     char failures[40];
@@ -195,8 +203,8 @@ json_t *ls_problems_all_well(const struct ls_facts *f, const json_t *rows)
     }
     return json_pack("{s:o, s:o}", "title",
                      json_sprintf("All %zu nodes are synced", json_array_size(rows)), "detail",
-                     json_sprintf("%s%sThe cluster keeps quorum if any %s%s%s", leader,
-                                  leader[0] != '\0' ? " is the leader. " : "", failures,
+                     json_sprintf("%s%sThe cluster keeps quorum if any %s%s%s", writer,
+                                  writer[0] != '\0' ? " is the writer. " : "", failures,
                                   limit != NULL ? ". " LS_MISSING_BY_ADDRESS ", because " : "",
                                   limit != NULL ? limit : ""));
 }

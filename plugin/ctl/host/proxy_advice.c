@@ -17,8 +17,9 @@ void ls_proxy_advise_addition(const struct ls_ctl_node *n, const char *host)
 
 void ls_proxy_advise_removal(const char *name)
 {
-    ls_ctl_say(LS_CTL_PLAIN,
-               "If clients connect through a proxy, take %s out of each one. In HAProxy, delete its "
-               "line from each list of servers, and reload it.",
-               name);
+    ls_ctl_say(
+        LS_CTL_PLAIN,
+        "If clients connect through a proxy, take %s out of each one. In HAProxy, delete its "
+        "line from each list of servers, and reload it.",
+        name);
 }

@@ -32,13 +32,13 @@ must space_widen 2
 expect "wait ends with the SST" ctl_exits 0 2 wait --timeout=120
 expect "the node is then up" wait_until 30 health_is 2 / 200
 expect "status works without the plugin" wait_until 30 eval "ctl_exits 0 2 status >/dev/null"
-expect "and shows the name as text" ctl_said "^o'h.+ (voter|leader) +Synced"
+expect "and shows the name as text" ctl_said "^o'h.+ (voter|writer) +Synced"
 expect "without the escape character" eval "! grep -q $'\xc2\x9b' '$LS_WORK/ctl.out'"
 must session_open lock 1
 must session_open ddl 2
 session lock "LOCK TABLES t.big READ"
 session_send ddl "ALTER TABLE t.big COMMENT 'slow'"
-long_ddl() { ctl_exits 1 1 status && ctl_said "^warning +ALTER TABLE t.big from o'h.* blocks writes: it has run for .*lockstepctl alter"; }
+long_ddl() { ctl_exits 1 1 status && ctl_said "node1: waits for a lock in ALTER TABLE t.big: .*lock of connection .*KILL"; }
 expect "status shows DDL that holds the cluster" wait_until 60 eval "long_ddl >/dev/null"
 session lock "UNLOCK TABLES"
 expect_silent "which then ends" session_answer ddl

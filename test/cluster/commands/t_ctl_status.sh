@@ -12,7 +12,7 @@ expect "a healthy cluster, from any node" eventually shows 0 2 'j["healthy"] and
     [(n["name"], n["state"], n["sql"]) for n in j["nodes"]] == [("node%d" % i, "Synced", True) for i in (1, 2, 3)] and
     [n["name"] for n in j["nodes"] if n["role"] == "leader"] == [j["leader"]]'
 expect "on one screen" eventually ctl_exits 0 1 status
-expect "with a row for each node" ctl_said "^node3 +(voter|leader) +Synced +[0-9]+ +[0-9]+ .*:$(node_port 3)$"
+expect "with a row for each node" ctl_said "^node3 +(voter|writer) +Synced +[0-9]+ +[0-9]+ .*:$(node_port 3)$"
 expect "and the reach of the logs" ctl_said "^The logs reach back [0-9]"
 expect "without colours in a pipe" eval "! grep -q $'\033' '$LS_WORK/ctl.out'"
 # at_terminal INPUT I ARG...: the same as ctl, on a pseudo-terminal at which INPUT is typed.

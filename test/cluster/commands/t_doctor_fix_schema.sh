@@ -21,6 +21,7 @@ must sql 1 "SET wsrep_on = OFF; CREATE DATABASE d; USE d; CREATE SEQUENCE s; CRE
     CREATE TABLE secret (id SERIAL) ENCRYPTED=YES; CREATE TABLE h (a INT PRIMARY KEY, col TEXT UNIQUE); INSERT INTO h VALUES (1, 'x')"
 must node_start 2
 must node_start 3
+for i in 2 3; do must sql $i "SET wsrep_on = OFF; ALTER DEFINER = app@'%' EVENT d.tick ENABLE"; done
 # run_sql NODE CHECK: the statements of the last findings of this check.
 run_sql() {
     python3 -S -c 'import json, sys
@@ -46,7 +47,6 @@ expect_same "three writers then draw different values" 600 "$(sql 1 "SET wsrep_s
 # status_says WHERE COUNT: that is its only warning, and it names so many of node1 and node3.
 status_says() { ctl_exits 1 1 status --json && ctl_json "[(p['code'], '$1: \`d\`.\`tick\`' in p['text'], p['text'].count('node1') + p['text'].count('node3'))
     for p in j['problems'] if p['level'] == 'warning'] == [('event', True, $2)]"; }
-for i in 2 3; do must sql $i "SET wsrep_on = OFF; ALTER DEFINER = app@'%' EVENT d.tick ENABLE"; done
 expect "status names an event that runs on several nodes" status_says "several nodes" 2
 follow events several "Enable it on one node" run_sql 2 events
 expect_same "  which keeps its definer" "app@% app@% app@%" \

@@ -24,8 +24,8 @@ static void set_findings(struct ls_scrub_beat *b, json_t *findings)
 static json_t *next_beat(struct ls_scrub_beat *b, const json_t *last)
 {
     ls_mutex_lock(&b->lock);
-    json_t *findings =
-        json_deep_copy(b->findings != NULL ? b->findings : json_object_get(last, LS_SCRUB_FINDINGS));
+    json_t *findings = json_deep_copy(
+        b->findings != NULL ? b->findings : json_object_get(last, LS_SCRUB_FINDINGS));
     ls_mutex_unlock(&b->lock);
     return json_pack("{s:i, s:o}", "interval", LS_SCRUB_BEAT_S, LS_SCRUB_FINDINGS,
                      findings != NULL ? findings : json_array());

@@ -224,6 +224,10 @@ static void add_cluster(json_t *o, const struct ls_ctl_node *witness)
     if (ls_ctl_has_quorum(witness)) {
         copy_number(o, "size", witness, "wsrep_cluster_size");
         copy_text(o, "leader", witness, "lockstep_leader");
+        if (ls_ctl_writer_name(witness)[0] != '\0') {
+            json_object_set_new(o, "writer", ls_ctl_json_text(ls_ctl_writer_name(witness)));
+            copy_text(o, "writer_reason", witness, "lockstep_writer_reason");
+        }
         copy_number(o, "format", witness, "lockstep_format");
         copy_number(o, "ist_window_seconds", witness, "lockstep_ist_window_seconds");
     }

@@ -171,7 +171,21 @@ static void add_missing(struct ls_ctl_table *t, struct columns c, const json_t *
     ls_ctl_cell(t, LS_CTL_PLAIN, "%s", text_or(missing, "group_address", "-"));
 }
 
-static void print_nodes(const json_t *rows, const json_t *missing)
+/* Which voter leads the protocol is nothing to an operator. */
+static const char *role_of(const json_t *row, const char *writer)
+{
+    bool votes = ls_ctl_json_is(row, "role", "leader") || ls_ctl_json_is(row, "role", "voter");
+
+    if (ls_ctl_json_true(row, "stale") && !ls_ctl_member_is_arbitrator(row) &&
+        !ls_row_is_replica(row)) {
+        return "-";
+    }
+    return !votes                                ? text_or(row, "role", "-")
+           : ls_ctl_json_is(row, "name", writer) ? "writer"
+                                                 : "voter";
+}
+
+static void print_nodes(const json_t *rows, const json_t *missing, const char *writer)
 {
     struct columns c = {0};
 
@@ -187,10 +201,7 @@ static void print_nodes(const json_t *rows, const json_t *missing)
             row, "lag", ls_row_is_replica(row) ? -1 : ls_ctl_json_number(row, "receive_queue", -1));
 
         ls_ctl_cell(t, LS_CTL_PLAIN, "%s", text_or(row, "name", "-"));
-        ls_ctl_cell(t, LS_CTL_PLAIN, "%s",
-                    stale && !ls_ctl_member_is_arbitrator(row) && !ls_row_is_replica(row)
-                        ? "-"
-                        : text_or(row, "role", "-"));
+        ls_ctl_cell(t, LS_CTL_PLAIN, "%s", role_of(row, writer));
         add_site(t, c, row);
         add_state(t, row);
         ls_ctl_cell_number(t, ls_ctl_json_number(row, "seqno", applied));
@@ -273,13 +284,20 @@ static void print_fullest_disk(const json_t *nodes)
 static void print_overview(const json_t *o)
 {
     int64_t window = ls_ctl_json_number(o, "ist_window_seconds", -1);
+    const char *reason = ls_ctl_json_get(o, "writer_reason");
 
     print_headline(o);
     print_problems(json_object_get(o, "problems"));
-    print_nodes(json_object_get(o, "nodes"), json_object_get(o, "missing"));
+    print_nodes(json_object_get(o, "nodes"), json_object_get(o, "missing"),
+                ls_ctl_json_get(o, "writer"));
     print_builds(json_object_get(o, "ddl_builds"));
-    if (window >= 0) {
+    if (window >= 0 || reason[0] != '\0') {
         ls_ctl_blank_line();
+    }
+    if (reason[0] != '\0') {
+        ls_ctl_say(LS_CTL_PLAIN, "%s is the writer: %s.", ls_ctl_json_get(o, "writer"), reason);
+    }
+    if (window >= 0) {
         ls_ctl_say(LS_CTL_PLAIN,
                    "The logs reach back %s: a node that has been away for less than that can "
                    "rejoin by IST.",
@@ -416,7 +434,8 @@ const struct ls_ctl_command ls_ctl_status_command = {
         "no "
         "members, the other nodes are taken from `wsrep_cluster_address` in the option files.\n\n"
         "On an arbitrator's machine it shows that arbitrator's view of the members, as root.\n\n"
-        "The JSON has `healthy`, `quorum`, `fenced`, `problems` (each with `code`, `level`, `node` "
+        "The JSON has `healthy`, `quorum`, `fenced`, `writer`, `writer_reason` (why it last "
+        "moved), `problems` (each with `code`, `level`, `node` "
         "and `text`), "
         "`missing`, `ddl_builds`, `discarded_commits`, `jobs` and `nodes`. In a node with `stale`, "
         "the role and lag are "
