@@ -117,7 +117,8 @@ size_t ls_report_encode(const struct ls_report *r, uint8_t out[LS_REPORT_FRAME_M
                       (r->transfer.sst_faster ? SST_FASTER : 0));
     ls_put_str(&w, r->version);
     ls_put_i64(&w, r->calm_at);
-    bool with_statement = !ls_uuid_is_zero(&r->restart.id) || r->disks.count > 0;
+    bool with_disks = r->disks.count > 0 || r->has_connections;
+    bool with_statement = !ls_uuid_is_zero(&r->restart.id) || with_disks;
     bool with_lag = r->has_lag || with_statement;
     if (r->transfer.phase != 0 || r->job_size > 0 || with_lag) {
         put_transfer(&w, &r->transfer);
@@ -132,8 +133,11 @@ size_t ls_report_encode(const struct ls_report *r, uint8_t out[LS_REPORT_FRAME_M
     if (with_statement) {
         put_statement(&w, &r->restart);
     }
-    if (r->disks.count > 0) {
+    if (with_disks) {
         put_disks(&w, &r->disks);
+    }
+    if (r->has_connections) {
+        ls_put_u32(&w, r->connections);
     }
     LS_ASSERT(!w.failed);
     size_t size = (size_t)(w.pos - out);
@@ -171,6 +175,8 @@ bool ls_report_decode(const uint8_t *body, size_t size, struct ls_report *out)
     out->lag_us = out->has_lag ? lag_us : 0;
     out->restart = get_statement(&later);
     out->disks = get_disks(&later);
+    out->connections = ls_get_u32(&later);
+    out->has_connections = !later.failed;
     for (const char *c = out->version; *c != '\0'; c++) {
         if (ls_text_is_control(*c)) {
             return false;

@@ -28,6 +28,9 @@
  * The node's disks may follow; they are unknown to 0.4.0. The statement is then all zeros if there
  * is none. After their count (1), each has the fields of struct ls_report_disk in their order.
  *
+ * The number of its client connections may follow (4); it is unknown to 0.5.0. The count of disks
+ * is then 0 if there are none.
+ *
  * A later release may append fields; a reader ignores them. */
 #ifndef LS_WIRE_REPORT_H
 #define LS_WIRE_REPORT_H
@@ -43,7 +46,7 @@
 #define LS_REPORT_FRAME_MAX                                                                        \
     (LS_FRAME_HEADER_SIZE + 29 + LS_REPORT_VERSION_SIZE + 32 + LS_NAME_SIZE + 2 +                  \
      LS_REPORT_JOB_SIZE + 8 + sizeof(struct ls_restart_statement) +                                \
-     sizeof(struct ls_report_disks))
+     sizeof(struct ls_report_disks) + 4)
 
 enum { LS_DISK_DATA = 1, LS_DISK_LOG = 2, LS_DISK_BINLOG = 4 };
 
@@ -85,6 +88,8 @@ struct ls_report {
     bool has_lag;
     int64_t lag_us;
     struct ls_report_disks disks;
+    bool has_connections;
+    uint32_t connections;
 };
 
 /* Writes the whole frame, and returns its size. */

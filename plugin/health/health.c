@@ -44,6 +44,7 @@ enum ls_rc ls_health_start(const struct ls_health_options *options,
     ls_mutex_init(&h->lock);
     rc = ls_health_sampler_start(source, options->timeout_us, &h->sampler, err);
     if (rc == LS_OK) {
+        h->recorder = ls_health_recorder_start(h);
         rc = ls_health_http_start(h, err);
     }
     if (rc == LS_OK) {
@@ -65,6 +66,7 @@ void ls_health_stop(struct ls_health *h)
     ls_health_keeper_stop(h);
     ls_health_sampler_end(h->sampler); /* waiting checks are answered before HTTP stops */
     ls_health_http_stop(h);
+    ls_health_recorder_stop(h->recorder);
     ls_health_sampler_destroy(h->sampler);
     ls_mutex_destroy(&h->lock);
     ls_listen_close(h->claim_fd);

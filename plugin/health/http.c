@@ -175,6 +175,15 @@ static enum MHD_Result send_file(struct MHD_Connection *connection, const char *
                   "Not found. Use /, /writer, /replica, /health, /metrics or /ui.\r\n");
 }
 
+static enum MHD_Result send_history(struct ls_health *h, struct MHD_Connection *connection)
+{
+    size_t size;
+    char *body = ls_health_recorder_render(h->recorder, &size);
+
+    return body != NULL ? reply(connection, 200, "application/json", body, size)
+                        : refuse(connection, 503, "Out of memory.\r\n");
+}
+
 static enum ls_health_page page_of(const char *url)
 {
     static const struct {
@@ -245,6 +254,9 @@ static enum MHD_Result on_request(void *cls, struct MHD_Connection *connection, 
         if (strcmp(method, "GET") != 0 && strcmp(method, "HEAD") != 0 &&
             strcmp(method, "OPTIONS") != 0) {
             return refuse(connection, 405, "Method not allowed. Use GET, HEAD or OPTIONS.\r\n");
+        }
+        if (strcmp(url, "/history") == 0) {
+            return send_history(h, connection);
         }
         if (page_of(url) == 0) {
             return send_file(connection, url);

@@ -3,6 +3,7 @@
 #define LS_HEALTH_INTERNAL_H
 
 #include "plugin/health/health.h"
+#include "plugin/health/recorder.h"
 #include "wsrep/os/thread.h"
 
 #include <stdatomic.h>
@@ -13,6 +14,7 @@ struct ls_health {
     struct ls_health_options opt;
     char *listen, *disabled_file;
     struct ls_health_sampler *sampler;
+    struct ls_health_recorder *recorder;
     struct MHD_Daemon *http;
     int http_fd, agent_fd;
     int claim_fd; /* LS_DISABLED_CLAIM */

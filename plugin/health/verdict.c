@@ -3,6 +3,7 @@
 
 #include "plugin/health/sampler.h"
 #include "plugin/health/text.h"
+#include "plugin/problems/alter.h"
 #include "plugin/problems/discarded.h"
 #include "plugin/problems/jobs.h"
 #include "plugin/problems/members.h"
@@ -250,6 +251,7 @@ void ls_health_add_problems(json_t *o, const struct ls_health_sample *s,
     ls_problems_of_discarded(&p, &f);
     ls_problems_of_differences(&p, &f);
     ls_problems_of_mismatches(&p, &f);
+    ls_problems_of_open_alter(&p, &f);
     ls_problems_of_members(&p, &f, rows);
     ls_problems_of_setup(&p, &f);
     ls_problems_of_jobs(&p, jobs);

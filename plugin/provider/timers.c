@@ -8,6 +8,7 @@
 #include "plugin/provider/ddl/driver.h"
 #include "plugin/provider/ddl/report.h"
 #include "plugin/provider/fitness.h"
+#include "plugin/provider/mariadb/server/connections.h"
 #include "plugin/provider/mariadb/server/ready.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/node/ist.h"
@@ -164,6 +165,7 @@ void ls_timers_report(void *ctx, struct ls_report *out)
         ls_node_format(p) >= LS_FORMAT_REPLICA_REPORT && ls_server_replicas() == LS_REPLICAS_NONE;
     out->sql_port = (uint16_t)ls_server_port();
     out->health_port = ls_export_health_port();
+    out->has_connections = ls_connections_count(&out->connections);
     out->transfer = ls_transfer_report(p);
     out->transfer.sst_faster &= ls_node_format(p) >= LS_FORMAT_REPLICA_REPORT; /* 0.2.0: drained */
 }

@@ -60,7 +60,7 @@ browser_screen() {
 
 browser_press() {
     local key
-    local -A codes=([Tab]='\ue004' [Escape]='\ue00c' [Left]='\ue012' [Right]='\ue014')
+    local -A codes=([Tab]='\ue004' [Escape]='\ue00c' [Home]='\ue011' [Left]='\ue012' [Right]='\ue014')
     for key; do
         webdriver /actions "{\"actions\": [{\"type\": \"key\", \"id\": \"keyboard\", \"actions\": [
             {\"type\": \"keyDown\", \"value\": \"${codes[$key]}\"}, {\"type\": \"keyUp\", \"value\": \"${codes[$key]}\"}]}]}" >/dev/null || return 1

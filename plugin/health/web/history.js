@@ -129,6 +129,21 @@ export class History {
     }
 
     /**
+     * Takes the node's records of the time before the page was opened. They give points, and are never current.
+     * @param {Recorded[]} records the oldest first
+     * @param {number} time when they came
+     */
+    addRecords(records, time) {
+        const past = new History();
+        records.forEach(({ age_ms: age, report }) => past.add(report, time - age / 1000));
+        if (past.known !== null && (this.known === null || past.known.node === this.known.node)) {
+            // The first own point is a gap, since it has no report before it.
+            const own = this.points.slice(1), begin = own.length > 0 ? own[0].time : time;
+            this.points = [...past.points.filter((p) => p.time < begin), ...own];
+        }
+    }
+
+    /**
      * @param {Report | null} report null if the request failed
      * @param {number} time when it ended
      */

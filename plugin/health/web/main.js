@@ -24,19 +24,35 @@ function draw() {
 }
 
 /**
- * A node that is not up answers with 503 and the same JSON.
- * @returns {Promise<Report | null>} null: no valid answer
+ * @param {string} route
+ * @returns {Promise<any>} its JSON; null: no valid answer
  */
-async function request() {
+async function fetchJson(route) {
     const abort = new AbortController();
     const timer = setTimeout(() => abort.abort(), TIMEOUT_MS);
     try {
-        const body = await (await fetch("health", { cache: "no-store", signal: abort.signal })).json();
-        return typeof body.answers === "boolean" && Array.isArray(body.problems) ? body : null;
+        return await (await fetch(route, { cache: "no-store", signal: abort.signal })).json();
     } catch (error) {
         return null;
     } finally {
         clearTimeout(timer);
+    }
+}
+
+/**
+ * A node that is not up answers with 503 and the same JSON.
+ * @returns {Promise<Report | null>} null: no valid answer
+ */
+async function request() {
+    const body = await fetchJson("health");
+    return body !== null && typeof body.answers === "boolean" && Array.isArray(body.problems) ? body : null;
+}
+
+async function loadPast() {
+    const records = await fetchJson("history");
+    if (Array.isArray(records)) {
+        reports.addRecords(records, Date.now() / 1000);
+        draw();
     }
 }
 
@@ -51,6 +67,7 @@ async function poll() {
 }
 
 poll().then(() => {
+    loadPast();
     byId("span").addEventListener("change", draw);
     document.addEventListener("visibilitychange", draw);
     setInterval(() => Math.abs(Date.now() - drawnAt) > INTERVAL_MS * 1.2 && draw(), INTERVAL_MS / 4);

@@ -74,8 +74,22 @@ function describeMissing({ name, reason, arbitrator, replica, site, disks = [] }
 function describeAll(view) {
     const rows = (view.known && view.known.member_rows) || [];
     const missing = (view.known && view.known.missing) || [];
-    return [...rows.map((member) => describe(member, view)), ...missing.map((m) => describeMissing(m, view))]
+    return [...rows.map((member) => describe({ ...member, role: roleOf(member, view) }, view)),
+        ...missing.map((m) => describeMissing(m, view))]
         .sort((a, b) => a.member.name.localeCompare(b.member.name, "en", { numeric: true }));
+}
+
+/**
+ * Which voter leads the protocol is nothing to an operator. Under a release that names no writer, the leader is it.
+ * @param {MemberRow} member
+ * @param {View} view
+ */
+function roleOf({ role = "", writer }, view) {
+    const namesWriter = view.known !== null && view.known.writer_name !== undefined;
+    if (writer || (role === "leader" && !namesWriter)) {
+        return "writer";
+    }
+    return role === "leader" ? "voter" : role;
 }
 
 /**
@@ -116,7 +130,7 @@ function drawNode({ member, level, state, current }, [x, y], radius, labelAbove)
     const labelY = labelAbove ? -radius - 25 : radius + 21;
     return svg("g", { class: `node ${level} ${role}`, transform: `translate(${x.toFixed(1)} ${y.toFixed(1)})` },
         svg("title", {}, `${member.name}: ${state}`),
-        role === "leader" ? svg("circle", { class: "ring", r: radius + 5 }) : null,
+        role === "writer" ? svg("circle", { class: "ring", r: radius + 5 }) : null,
         member.role === "arbitrator" ?
             svg("rect", { class: "body", x: -radius * 0.8, y: -radius * 0.8, width: radius * 1.6, height: radius * 1.6,
                 rx: 4, transform: "rotate(45)" }) :
@@ -183,6 +197,7 @@ function row(shown, view, hasSites) {
         html("td", {}, ((current || member.role === "replica") && member.role) || UNKNOWN),
         hasSites ? html("td", {}, member.site || "default") : null,
         html("td", { class: "number" }, lag(shown, view)),
+        html("td", { class: "number wide" }, count(current ? member.connections : null)),
         html("td", { class: "number wide" }, milliseconds(current ? member.rtt_ms : null)),
         html("td", { class: "number wide" }, free),
         html("td", { class: "wide" }, (current && member.version) || UNKNOWN));
@@ -195,7 +210,8 @@ function row(shown, view, hasSites) {
 function table(all, view) {
     const hasSites = all.some(({ member }) => member.site);
     const headings = [["Node", ""], ["State", ""], ["Role", ""], ...(hasSites ? [["Site", ""]] : []), ["Lag", "number"],
-        ["Round trip", "number wide"], ["Free disk", "number wide"], ["Version", "wide"]];
+        ["Connections", "number wide"], ["Round trip", "number wide"], ["Free disk", "number wide"],
+        ["Version", "wide"]];
     return html("table", {},
         html("thead", {}, html("tr", {},
             ...headings.map(([text, kind]) => html("th", { scope: "col", class: kind }, text)))),
@@ -217,7 +233,14 @@ function note(all, view) {
 }
 
 /** @param {View} view */
+function lastMove({ contact, report }) {
+    return contact === "live" && report !== null && report.writer_name && report.writer_reason ?
+        `${report.writer_name} is the writer: ${report.writer_reason}.` : "";
+}
+
+/** @param {View} view */
 export function showMembers(view) {
+    update(byId("writer"), lastMove(view));
     const all = describeAll(view);
     update(byId("members-note"), note(all, view));
     if (view.known && view.known.member_rows) {

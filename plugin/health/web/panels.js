@@ -175,7 +175,9 @@ export function showConflicts(view) {
  * @param {View} view
  */
 export function showEvents(view) {
-    const events = view.known && view.known.events;
+    // Where the writer has events of its own, an election is nothing to an operator.
+    const hidden = view.known && view.known.writer_reason ? "leader" : "";
+    const events = view.known && view.known.events && view.known.events.filter(({ kind }) => kind !== hidden);
     update(byId("events-note"), events && answered(view) === null ? `until ${clock(view.knownTime)}` : "");
     if (!events || events.length === 0) {
         update(byId("events"), empty(events ? "No events." : "Not known."));

@@ -12,6 +12,8 @@ interface MemberRow {
     uuid: string;
     self?: boolean;
     role?: string;
+    writer?: boolean;
+    connections?: number;
     state: string;
     reachable: boolean;
     stale: boolean;
@@ -86,6 +88,7 @@ interface Build {
 
 interface ClusterEvent {
     time_ms: number;
+    kind: string;
     level: string;
     text: string;
 }
@@ -117,6 +120,8 @@ interface Report {
     cluster_size?: number;
     cluster_state_uuid?: string;
     majority_heard?: boolean;
+    writer_name?: string;
+    writer_reason?: string;
     members_stale?: boolean;
     member_rows?: MemberRow[];
     last_committed?: number;
@@ -130,6 +135,12 @@ interface Report {
     transfer?: Transfer | null;
     long_ddl?: LongDdl | null;
     ddl_builds?: Build[] | null;
+}
+
+/** An item of /history. Its report has only the fields that the charts need. */
+interface Recorded {
+    age_ms: number;
+    report: Report;
 }
 
 /** How much of the page is current: all; only what the node knows of itself; or nothing, for one of two causes. */

@@ -156,6 +156,9 @@ static void set_report(json_t *row, const struct ls_member *m, const struct ls_r
     if (r->no_replica) {
         json_object_set_new(row, "no_replica", json_true());
     }
+    if (r->has_connections) {
+        ls_rows_set_number(row, "connections", r->connections);
+    }
     if (r->health_port != 0) {
         ls_rows_set_number(row, "health_port", r->health_port);
     }

@@ -10,6 +10,15 @@ must health_start 3
 must sql 1 "CREATE DATABASE t; CREATE TABLE t.queue (id INT PRIMARY KEY); CREATE EVENT t.nightly ON SCHEDULE EVERY 1 DAY DO DO 1"
 has_metric() { health_get 3 /metrics | grep -qxF "$1"; }
 status_says() { ctl_exits 1 1 status && ctl_said "$1"; }
+must eventually ctl_exits 0 1 switchover node2
+expect "status names the writer" eventually eval "ctl_exits 0 3 status && ctl_said '^node2 +writer +Synced'"
+expect "and no leader" eval "! grep -q leader $LS_WORK/ctl.out"
+must ctl_exits 0 1 switchover node1
+expect "it says why the writer has moved" eventually eval "ctl_exits 0 3 status && ctl_said '^node1 is the writer: .+'"
+must ctl_exits 0 1 switchover --any
+for i in 1 2 3; do must session_open idle$i 2; done
+has_connections() { health_get 3 /health | jq -e '.member_rows[] | select(.name == "node2") | .connections == 3' >/dev/null; }
+expect "a node knows the connections of another" eventually has_connections
 scrub_start 1 --exclude mysql --exclude sys
 
 must sql 2 "SET wsrep_sync_wait = 15; SET wsrep_on = OFF; ALTER EVENT t.nightly ENABLE"

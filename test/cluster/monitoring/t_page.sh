@@ -46,8 +46,8 @@ say "  all is well"
 must browser_open "$(health_url 1 /ui/)"
 expect "the summary says so" all_well
 expect "and so does the title" browser_true 'document.title.includes("All 3 nodes are synced")'
-expect "the picture has three nodes, one of them the leader" browser_true \
-    'document.querySelectorAll(".node.good").length === 3 && document.querySelectorAll(".node.leader").length === 1'
+expect "the picture has three nodes, one of them the writer" browser_true \
+    'document.querySelectorAll(".node.good").length === 3 && document.querySelectorAll(".node.writer").length === 1'
 expect "all three are connected to its middle" browser_true '((lines) => lines.length === 3 &&
     new Set(lines.map((l) => [l.x1, l.y1].map((c) => c.baseVal.value).join())).size === 1)([...document.querySelectorAll(".link.up")])'
 expect "the page loads with the cookies of other services" browser_true \
@@ -60,6 +60,17 @@ expect "their latency is shown" shows '#latency dl' '^mean [0-9.]+ m?s p99 [0-9.
 expect "and the lag" shows '#lag dl' '^slowest node [0-9]+ this node [0-9]+$'
 expect "the chart has a line" browser_true '((c) => new Uint32Array(c.getContext("2d").getImageData(0, 0, c.width, c.height).data.buffer)
     .some((pixel) => (pixel >> 16 & 255) - (pixel & 255) > 100))(document.querySelector("#commits canvas"))'
+expect "and each node's connections" browser_true '[...document.querySelectorAll("#members td:nth-child(5)")]
+    .filter((cell) => /^[0-9]+$/.test(cell.textContent)).length === 3'
+has_record() { health_get 1 /history | jq -e '[.[].report.local_commits] | .[-3] > 0 and .[-1] > .[-2]' >/dev/null; }
+must wait_until 60 has_record
+must browser_open "$(health_url 1 /ui)"
+must all_well
+must browser_press Tab Tab Home
+is_from_before() { browser_true 'new Date(new Date().toDateString() + " " + document.querySelector("#commits h3 small")
+    .textContent.slice(3)) < performance.timeOrigin - 5000'; }
+expect "a page that has just been opened has the time before" is_from_before
+must browser_open "$(health_url 1 /ui)"
 expect "events are listed" shows '#events' 'The cluster has [0-9]+ member'
 
 must session_open loser 1
@@ -76,7 +87,7 @@ expect_silent "the console has no error" browser_errors
 picture light
 
 say "  keyboard, dark scheme, phone"
-must browser_press Tab Right
+must browser_press Tab Left
 expect "the keyboard chooses the time span" browser_true 'document.querySelector("#span :checked").value === "300"'
 must browser_press Left Tab Left Left
 expect "and reads an earlier value" shows '#commits h3' '^Commits at [0-9:]{8}$'
@@ -110,7 +121,7 @@ done
 sql 2 "ALTER TABLE $TABLE COMMENT 'slow'" &
 statement=$!
 expect "long DDL is shown with its table and duration" shows '#work' '^ALTER TABLE on t\.<i>"x"<i> running for [0-9]+ s'
-expect "and leads the summary" has '#headline' '^ALTER TABLE t.* blocks writes$'
+expect "and leads the summary" shows '#headline' '^node1 waits for a lock in ALTER TABLE t'
 picture ddl
 for i in 1 2 3; do session_close lock$i; done
 must wait $statement

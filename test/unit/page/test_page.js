@@ -38,6 +38,23 @@ test("there is no rate across a restart, a failed request or a change of node", 
     assert.deepEqual(viewAfter([at(1), at(2), at(500, { node: "b" })]).points.map((p) => p.localCommits), [null]);
 });
 
+test("the node's records come before the own points, and are not current", () => {
+    const at = (seconds, more) => report({ time_ms: seconds * 1000, local_commits: seconds * 7, ...more });
+    const records = (more) => [991, 994, 997].map((s) => ({ age_ms: (1001 - s) * 1000, report: at(s, more) }));
+    const rates = (more) => {
+        const kept = new History();
+        [1000, 1001].forEach((s) => kept.add(at(s), s));
+        kept.addRecords(records(more), 1001);
+        return kept.view(1001).points.map((p) => [p.time, p.localCommits]);
+    };
+    assert.deepEqual(rates({}), [[991, null], [994, 7], [997, 7], [1001, 7]]);
+    assert.deepEqual(rates({ node: "b" }), [[1000, null], [1001, 7]]);
+
+    const down = new History();
+    down.addRecords(records({}), 998);
+    assert.deepEqual([down.view(998).contact, down.view(998).points.length], ["no-answer", 3]);
+});
+
 test("latency is that of the interval", () => {
     const histogram = (fast, slow, sum) => (
         report({ commit_latency: { buckets: [[0.001, fast], [0.011, slow]], over: 0, sum } }));

@@ -156,13 +156,26 @@ static void test_disks(void **state)
     assert_int_equal(got.disks.count, 0);
 }
 
+static void test_connections(void **state)
+{
+    uint8_t frame[LS_REPORT_FRAME_MAX], *body = frame + LS_FRAME_HEADER_SIZE;
+    struct ls_report r = {.has_connections = true, .connections = 151}, got;
+    size_t size = ls_report_encode(&r, frame) - LS_FRAME_HEADER_SIZE;
+
+    assert_true(ls_report_decode(body, size, &got));
+    assert_true(got.has_connections && got.connections == 151 && got.disks.count == 0);
+    assert_true(ls_report_decode(body, size - sizeof(uint32_t), &got));
+    assert_false(got.has_connections);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_transfer), cmocka_unit_test(test_round_trip_with_later_fields),
-        cmocka_unit_test(test_job),      cmocka_unit_test(test_lag),
-        cmocka_unit_test(test_disks),    cmocka_unit_test(test_statement),
-        cmocka_unit_test(test_invalid),  cmocka_unit_test(test_longest_version),
+        cmocka_unit_test(test_transfer),    cmocka_unit_test(test_round_trip_with_later_fields),
+        cmocka_unit_test(test_job),         cmocka_unit_test(test_lag),
+        cmocka_unit_test(test_disks),       cmocka_unit_test(test_statement),
+        cmocka_unit_test(test_invalid),     cmocka_unit_test(test_longest_version),
+        cmocka_unit_test(test_connections),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -8,6 +8,8 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+struct ls_show_var;
+
 /* What the symbols are needed for. compat.c has each one's name, and what is lost with it. */
 enum ls_guarantee {
     LS_FOR_ROLLBACK = 1 << 0,
@@ -192,6 +194,7 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     FN(LS_FOR_REPLACE | LS_FOR_ROLLBACK, is_local, "wsrep_thd_is_local", bool, const void *thd)    \
     FN(LS_FOR_REPLACE | LS_FOR_STREAMS | LS_FOR_ROLLBACK, transaction_id,                          \
        "wsrep_thd_transaction_id", unsigned long long, const void *thd)                            \
+    VAR(0, status_variables, "status_vars", const struct ls_show_var)                              \
     VAR(0, server_id, "server_id", const volatile unsigned long)                                   \
     /* DDL gives all nodes the same result, or is refused */                                       \
     FN(LS_FOR_EQUAL_DDL, charset_number, "get_charset_number", unsigned, const char *name,         \
