@@ -1,13 +1,14 @@
 # HAProxy in front of the cluster: checking with the MySQL handshake as many installations do, by the health
 # endpoints if HAPROXY_HTTP is set, or with a file of scripts/examples.
-# Its process is kept as LS_PID[haproxy] and ends with the rest.
+# Its process is kept as LS_PID[haproxy] and ends with the rest. HAPROXY_NAME gives a further one its own name and folder.
 
 # haproxy_run [NAMESPACE]: with $LS_WORK/haproxy/cfg, on this machine or in a network namespace of its own.
 haproxy_run() {
-    server_owns "$LS_WORK/haproxy"
+    local folder=$LS_WORK/${HAPROXY_NAME:-haproxy}
+    server_owns "$folder"
     # from a place that its user may go back to: the checkout may be closed to others
-    (cd "$LS_WORK/haproxy" && LS_IN_SPACE=${1:-} as_server setsid haproxy -db -f "$LS_WORK/haproxy/cfg" 9>&- >"$LS_WORK/haproxy/log" 2>&1) &
-    LS_PID[haproxy]=$!
+    (cd "$folder" && LS_IN_SPACE=${1:-} as_server setsid haproxy -db -f "$folder/cfg" 9>&- >"$folder/log" 2>&1) &
+    LS_PID[${HAPROXY_NAME:-haproxy}]=$!
     disown $!
 }
 
@@ -18,9 +19,10 @@ haproxy_stop() {
 
 # haproxy_example NAME SPACE: scripts/examples/haproxy-NAME.cfg as it is, on its usual ports.
 haproxy_example() {
+    local folder=$LS_WORK/${HAPROXY_NAME:-haproxy}
     need haproxy
-    mkdir -p "$LS_WORK/haproxy" && cp "$LS_ROOT/scripts/examples/haproxy-$1.cfg" "$LS_WORK/haproxy/cfg" &&
-        haproxy -c -q -f "$LS_WORK/haproxy/cfg" || return 1
+    mkdir -p "$folder" && cp "$LS_ROOT/scripts/examples/haproxy-$1.cfg" "$folder/cfg" &&
+        haproxy -c -q -f "$folder/cfg" || return 1
     # Low ports need root or this: the namespace is ours.
     nsenter "--net=/run/netns/${LS_SPACE[$2]}" sysctl -q net.ipv4.ip_unprivileged_port_start=0 2>/dev/null
     haproxy_run "${LS_SPACE[$2]}"

@@ -10,6 +10,7 @@
 global
     maxconn {{ int .Values.proxy.maxConnections }}
     nbthread 2
+    max-spread-checks 1ms
 
 # Only the answer that a Service is gone takes its node out. A failure of DNS does not.
 resolvers cluster
@@ -33,7 +34,8 @@ defaults
 frontend writes
     bind "${POD_IP}:3306",127.0.0.1:3306
     tcp-request inspect-delay 1s
-    tcp-request content accept if { nbsrv(writer) gt 0 } || WAIT_END
+    tcp-request content accept if { nbsrv(writer) gt 0 } || { nbsrv(writer_lately) eq 0 } || WAIT_END
+    use_backend fallback if { nbsrv(writer) eq 0 } { nbsrv(writer_lately) eq 0 }
     default_backend writer
 
 backend writer
@@ -42,6 +44,19 @@ backend writer
     http-check disable-on-404
     tcp-request inspect-delay 1s
     tcp-request content accept if { nbsrv(writer) gt 0 } || WAIT_END
+    {{- template "lockstep.servers" . }}
+
+backend writer_lately
+    option httpchk GET /writer
+    default-server fastinter 8s
+    {{- template "lockstep.servers" . }}
+
+backend fallback
+    balance first
+    retries 0
+    option httpchk GET /?drain=404
+    http-check disable-on-404
+    default-server fastinter 500 rise 5
     {{- template "lockstep.servers" . }}
 
 listen readers
