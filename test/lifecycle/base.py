@@ -4,11 +4,14 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 DAY = 86400
+# Server variables that decide what a commit waits for, beside `flush`. Without a value, the variable is not set.
+SERVER_VARIABLES = {"sync_binlog": ["", "1"], "innodb_flush_log_at_timeout": ["", "", "", "2"]}
 
 # In seconds. They tell a hang from a slow machine, and measure nothing.
 CLIENT_BOUND = 60  # for a write while there is no fault
 WRITER_BOUND = 3  # for HAProxy to have a writer, while a node commits
 FAILOVER_BOUND = 6  # the same during a fault
+FALLBACK_BOUND = 12  # the same while it cannot reach a node
 HANDOVER_BOUND = 16  # for a commit through HAProxy, while a node commits and there is no fault
 SCRUB_BOUND = 150  # until status shows a difference
 COMMAND_BOUND = 240  # for a command while there is no fault

@@ -11,6 +11,7 @@ from sqlgen.node import query
 
 from .base import CLIENT_BOUND, Finding
 from .proxy import ProxyWatch
+from .stability import StabilityWatch
 
 # These hang the server by themselves, or block other sessions for as long as the paced load holds them.
 WITHOUT = ("kill", "locks", "flush", "streaming", "next_values")
@@ -32,6 +33,7 @@ class Clients:
         self.threads = []
         self.stopping = threading.Event()
         self.proxy = ProxyWatch(world, self.stopping)
+        self.stability = StabilityWatch(world, self.stopping)
         self.case = self.load = self.failure = None
 
     def generate(self, seed, host):
@@ -82,8 +84,11 @@ class Clients:
         if self.threads:
             return
         self.stopping.clear()
-        for watch in (self.proxy.watch_servers, self.proxy.watch_commits, self.proxy.watch_sessions):
+        self.stability.began = time.time()
+        for watch in (self.proxy.watch_servers, self.proxy.watch_commits, self.stability.watch_writer):
             self.launch(watch)
+        for entrance in (self.world.edge.node, self.world.edge.readers, self.world.edge.readers):
+            self.launch(self.stability.watch_sessions, entrance)
         self.launch(self.keep_writing, self.world.edge.node, 0.15, True)
         for host in self.world.nodes():
             self.launch(self.keep_writing, host.node, 0.5, False)

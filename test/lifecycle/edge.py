@@ -19,27 +19,33 @@ class Edge(Host):
     def __init__(self, lab):
         super().__init__(lab, HOSTS)
         self.node = Node("haproxy", {"unix_socket": str(self.path("/run/writer.sock"))}, "app", PASSWORD)
+        self.readers = Node("haproxy's readers", {"unix_socket": str(self.path("/run/readers.sock"))}, "app", PASSWORD)
+        self.unreachable: set[str] = set()  # the names of the nodes that it is cut off from
 
     def balance(self, hosts):
-        example = (ROOT / "scripts/examples/haproxy-writer-follows.cfg").read_text().split("listen readers")[0]
-        text = re.sub(r" +server db.*\n", "", example).replace("bind :3306", "bind /run/writer.sock")
+        example = (ROOT / "scripts/examples/haproxy-writer-follows.cfg").read_text().split("listen stats")[0]
+        servers = "".join(f"    server {host.name} {host.address}:3306\n" for host in hosts)
+        text = re.sub(r"( +server db.*\n)+", servers, example)
+        text = text.replace("bind :3306", "bind /run/writer.sock").replace("bind :3307", "bind /run/readers.sock")
         text = text.replace("\nglobal\n", "\nglobal\n    stats socket /run/stats.sock\n")
-        text += "".join(f"    server {host.name} {host.address}:3306\n" for host in hosts)
         text += f"listen store\n    bind :{STORE_PORT}\n    server store 127.0.0.1:9001 no-check\n"
         self.path("/run/haproxy.cfg").write_text(text)
         self.send(signal.SIGKILL, "haproxy")
         self.must("haproxy -D -f /run/haproxy.cfg")
 
     def writers(self) -> Optional[list[str]]:
-        """The servers that get new connections. None while balance() restarts HAProxy."""
+        """The servers that get new connections for writes. None while balance() restarts HAProxy."""
         try:
             with socket.socket(socket.AF_UNIX) as stats:
                 stats.connect(str(self.path("/run/stats.sock")))
-                stats.sendall(b"show stat writer 4 -1\n")
+                stats.sendall(b"show stat -1 4 -1\n")
                 with stats.makefile() as lines:
-                    return [row["svname"] for row in csv.DictReader(lines) if (row["status"] or "").startswith("UP")]
+                    rows = [row for row in csv.DictReader(lines) if (row["status"] or "").startswith("UP")]
         except (ConnectionError, FileNotFoundError):
             return None
+        writer, lately, fallback = ([row["svname"] for row in rows if row["# pxname"] == backend]
+                                    for backend in ("writer", "writer_lately", "fallback"))
+        return writer if writer or lately else fallback[:1]
 
     def open_store(self, kind, has_log_key):
         """The arguments of `backup setup` for an archive of this kind."""

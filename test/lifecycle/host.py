@@ -21,6 +21,8 @@ DATADIR_FILE = f"{OPTIONS}/56-datadir.cnf"
 PACKAGE = {"lockstepctl": "/usr/bin/lockstepctl", "lockstep-arbitrator": "/usr/bin/garbd",
            "liblockstep.so": "/usr/lib/lockstep/liblockstep.so",
            "lockstep_status.so": "/usr/lib/mysql/plugin/lockstep_status.so"}
+# The commands by which an operator asks for a move of the writer, or for the end of sessions.
+REQUESTS = ("switchover", "drain", "undrain", "restart", "role", "upgrade-format")
 FS_IOC_SHUTDOWN, NO_LOG_FLUSH = 0x8004587D, 2
 
 
@@ -35,6 +37,7 @@ class Host:
         self.package = None  # a folder with other programs than the installed ones
         self.clock_offset = 0  # in seconds, for the processes that start from now on
         self.preloads = []
+        self.requests = []  # those of REQUESTS, until the oracle has seen them end
         self.environment = ["PATH=/usr/sbin:/usr/bin:/sbin:/bin", "HOME=/root"]
         # A link, so that clients find the server after each boot, and nothing while the host is off.
         self.root = lab.work / f"root{number}"
@@ -71,7 +74,10 @@ class Host:
                         "env", "-i", "--default-signal", "--chdir=/root", *self.environment, *shims, *argv])
 
     def spawn_ctl(self, line):
-        return self.spawn("lockstepctl", *shlex.split(line))
+        command = self.spawn("lockstepctl", *shlex.split(line))
+        if line.split()[0] in REQUESTS:
+            self.requests.append(command)
+        return command
 
     def ask(self, line):
         """The JSON of a lockstepctl command that only reads."""

@@ -2,7 +2,7 @@
 import shutil
 
 from . import advice, ledger, stock
-from .base import DAY, ROOT, Finding
+from .base import DAY, ROOT, SERVER_VARIABLES, Finding
 from .edge import PASSWORD
 from .host import OPTIONS, PACKAGE, Host
 from .world import World, require
@@ -48,6 +48,7 @@ def new_machine(world, host):
              *world.lab.profile(f"settings {host.number}", profile).split()]
     if options := provider_options(world) + ["log.key_file=/srv/profile/log.keys"] * ("log_key" in profile):
         lines.append(f'wsrep_provider_options="{";".join(options)}"')
+    lines += [f"{name}={world.settings[name]}" for name in SERVER_VARIABLES if world.settings[name]]
     if world.settings["cluster.guarantees"] == "galera":
         lines.append("sync_binlog=1")
     if host.path(f"{OPTIONS}/provider_lz4.cnf").exists():

@@ -4,21 +4,23 @@ import shlex
 from dataclasses import dataclass
 
 from .actions import ACTIONS
+from .base import SERVER_VARIABLES
 
 INGREDIENTS = ("binlog", "encryption", "log_key", "compression", "time_zone", "events", "schema")
 MACHINE_INGREDIENTS = ("password", "mariabackup", "slow_syncs")
 # Provider options. Without a value, the option is not set.
 PROVIDER_OPTIONS = {"cluster.managed": ["", "", "yes", "no"], "cluster.guarantees": ["", "", "", "full", "galera"],
-                    "commit.early": ["", "yes", "no"]}
+                    "commit.early": ["", "yes", "no"], "commit.tag_xids": ["", "", "yes", "no"]}
 SETTINGS = {"seed": 0, "voters": 3, "arbitrators": 0, "replicas": 0, "standbys": 0, "origin": "init", "flush": 0,
             "sst": "rsync", "archive": "file", "aged": 0, "load": "rows", "profile": "",
-            **dict.fromkeys(PROVIDER_OPTIONS, "")}
-SETTING_CHOICES = {"origin": ["init"] * 6 + ["release", "hand"], "flush": [0, 0, 1, 2], "sst": ["rsync", "mariabackup"],
+            **dict.fromkeys(PROVIDER_OPTIONS | SERVER_VARIABLES, "")}
+SETTING_CHOICES = {"origin": ["init"] * 6 + ["release", "hand"], "flush": [0, 3, 1, 2], "sst": ["rsync", "mariabackup"],
                    "archive": ["file", "s3", "directory"], "load": ["rows", "ddl", "sqlgen", "sqlgen"]}
 # Voters, arbitrators, replicas, and nodes of the standby site.
 SHAPES = ((3, 0, 0, 0), (3, 0, 0, 0), (3, 0, 0, 0), (2, 1, 0, 0), (3, 0, 1, 0), (2, 1, 0, 1), (3, 0, 0, 2))
 SITE_ACTIONS = ("switch_site", "take_over")
 DAY_ACTIONS = ("migration", "dump", "purge_job", "nightly_backup", "report")
+BRIEF_ACTIONS = ("short_lock", "own_backup", "busy_job")  # they stall no node, so rule 7 leaves them no excuse
 
 
 def defaults(name):
@@ -41,7 +43,7 @@ def is_valid(name: str, key: str, value: str) -> bool:
         return value.removeprefix("-").isdecimal()
     if key == "profile":
         return set(value.split(",")) <= {"", *INGREDIENTS, *MACHINE_INGREDIENTS}
-    choices = SETTING_CHOICES | PROVIDER_OPTIONS if name == "settings" else ACTIONS[name].choices
+    choices = SETTING_CHOICES | PROVIDER_OPTIONS | SERVER_VARIABLES if name == "settings" else ACTIONS[name].choices
     return key in ("command", "flags", "option") or value in choices[key]
 
 
@@ -84,7 +86,7 @@ def draw_extras(settings: dict) -> dict:
         return random.Random(f"{name} {settings['seed']}").random() < 0.3
     profile = [settings["profile"], *filter(has, MACHINE_INGREDIENTS)]
     options = {name: random.Random(f"{name} {settings['seed']}").choice(values)
-               for name, values in PROVIDER_OPTIONS.items()}
+               for name, values in (PROVIDER_OPTIONS | SERVER_VARIABLES).items()}
     return {"profile": ",".join(filter(None, profile)), **options,
             "flush": 1 if options["cluster.guarantees"] == "galera" else settings["flush"],  # as the manual demands
             "aged": int(has("aged") and settings["archive"] != "s3")}  # a bucket refuses a wrong clock
@@ -98,10 +100,10 @@ def draw_step(rng, name):
 
 
 def draw_actions(rng, settings):
-    usable = sorted(set(ACTIONS) - {"upgrade", *SITE_ACTIONS, *DAY_ACTIONS})
+    usable = sorted(set(ACTIONS) - {"upgrade", *SITE_ACTIONS, *DAY_ACTIONS, *BRIEF_ACTIONS})
     chosen = rng.sample([name for name in usable if ACTIONS[name].is_fault], 3)
     chosen += rng.sample([name for name in usable if not ACTIONS[name].is_fault], 5)
-    chosen += rng.sample(DAY_ACTIONS, 2)
+    chosen += rng.sample(DAY_ACTIONS, 2) + rng.sample(BRIEF_ACTIONS, 2)
     if settings["standbys"]:
         chosen += SITE_ACTIONS
     if {"remove", "standalone", "lose_machines"} & set(chosen):

@@ -1,14 +1,10 @@
 """Judges the cluster as an application sees it through HAProxy (rule 6)."""
-import contextlib
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
 from typing import TYPE_CHECKING, Optional
 
-import pymysql
-from sqlgen.node import query
-
-from .base import CLIENT_BOUND, FAILOVER_BOUND, HANDOVER_BOUND, WRITER_BOUND, Finding, wait_until
+from .base import CLIENT_BOUND, FAILOVER_BOUND, FALLBACK_BOUND, HANDOVER_BOUND, WRITER_BOUND, Finding
 from .excuses import Excuse
 from .ledger import Write
 
@@ -42,19 +38,21 @@ class ProxyWatch:
         self.last_commit = time.time()  # through HAProxy
 
     def able_nodes(self, since: float, bound: float) -> list[str]:
-        """The nodes that have committed throughout the last `bound` seconds, if these all lie after `since`."""
+        """The reachable nodes that have committed for the last `bound` seconds, if these all lie after `since`."""
         now = time.time()
-        return steady_nodes(self.world.ledger.writes, now - bound, now) if now - since > bound else []
+        steady = steady_nodes(self.world.ledger.writes, now - bound, now) if now - since > bound else []
+        return [node for node in steady if node not in self.world.edge.unreachable]
 
     def watch_servers(self) -> None:
-        since = time.time()
+        since, was_cut = time.time(), False
         while not self.stopping.wait(PAUSE):
             writers = self.world.edge.writers()
             if writers != self.writers:
                 self.world.say(f"HAProxy's writer: {', '.join(writers or ['none'])}")
             self.writers = writers
             self.last_up.update(dict.fromkeys(writers or [], time.time()))
-            bound = WRITER_BOUND if self.world.is_calm else FAILOVER_BOUND
+            was_cut = bool(self.world.edge.unreachable) or (was_cut and writers == [])
+            bound = FALLBACK_BOUND if was_cut else WRITER_BOUND if self.world.is_calm else FAILOVER_BOUND
             able = self.able_nodes(since, bound) if writers == [] else []
             for node in able:
                 if not self.world.excuses.cover(node, Excuse.DRAIN):
@@ -76,24 +74,3 @@ class ProxyWatch:
 
     def has_moved(self, node: str, since: float) -> bool:
         return any(other != node and at > since for other, at in self.last_up.copy().items())
-
-    def hold_session(self) -> None:
-        """Keeps a session open, as a pool does, until the writer moves."""
-        opened, calm_since = time.time(), self.world.calm_since
-        with self.world.edge.node.connect(CLIENT_BOUND) as connection:
-            node = query(connection, "SELECT @@hostname")[0][0]
-            try:
-                while not self.stopping.wait(PAUSE) and self.world.is_calm and not self.has_moved(node, opened):
-                    connection.ping(reconnect=False)
-            except pymysql.Error as error:
-                wait_until(WRITER_BOUND, lambda: self.has_moved(node, opened))
-                is_judged = self.world.is_calm and self.world.calm_since == calm_since and not self.stopping.is_set()
-                if is_judged and not self.has_moved(node, opened):
-                    raise Finding("writer", f"without a fault, a session through HAProxy to {node} was closed, "
-                                            f"although the writer has not moved: {error}") from error
-
-    def watch_sessions(self) -> None:
-        while not self.stopping.wait(PAUSE):
-            if self.world.is_calm:
-                with contextlib.suppress(pymysql.Error):  # the other two judge a client that cannot connect
-                    self.hold_session()

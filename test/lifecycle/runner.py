@@ -10,7 +10,7 @@ from .actions import ACTIONS
 from .base import Finding
 from .journal import Journal
 from .lab import Lab
-from .plan import format_line
+from .plan import BRIEF_ACTIONS, DAY_ACTIONS, format_line
 from .world import World
 
 
@@ -23,6 +23,8 @@ def take(world, name, values):
     world.check_logs()  # before this step opens an excuse
     world.clients.start()
     time.sleep(1)
+    if name in DAY_ACTIONS + BRIEF_ACTIONS:
+        world.clients.stability.await_quiet()
     nodes = world.nodes()
     try:
         action.function(world, nodes[(values["node"] - 1) % len(nodes)], SimpleNamespace(**values))

@@ -12,6 +12,7 @@ from .logs import Logs
 from .plan import Plan, generate
 from .proxy import steady_nodes
 from .shrink import shrink
+from .stability import longest_stall
 from .stock import Stock
 
 
@@ -64,6 +65,12 @@ class ProxyTest(unittest.TestCase):
         times = {"steady": range(9, 16), "late": range(11, 16), "ended": range(9, 12), "paused": (9, 10, 14, 15)}
         writes = [Write(0, node, False, at, at) for node, moments in times.items() for at in moments]
         self.assertEqual(steady_nodes([*writes, Write(0, "waiting", False, 9)], 10, 15), ["steady"])
+
+    def test_a_stall_is_a_gap_or_a_slow_commit(self) -> None:
+        writes = [Write(0, "db1", False, at, at) for at in (10, 11, 12, 15, 16)] + [Write(0, "db2", False, 13, 13)]
+        self.assertEqual([longest_stall(writes, "db1", *span) for span in ((10, 12), (10, 16), (15, 20))], [1, 3, 4])
+        self.assertEqual(longest_stall([*writes, Write(0, "db1", False, 7, 12)], "db1", 10, 12), 5)
+        self.assertEqual(longest_stall([*writes, Write(0, "db1", True, 7, 12)], "db1", 10, 12), 1)
 
 
 class StockTest(unittest.TestCase):

@@ -27,6 +27,8 @@ class World:
         self.archive = ""  # the arguments of `backup setup`
         self.endings = []  # a function for each open fault
         self.calm_since = math.inf  # infinite from a fault or a planned outage until the cluster is healthy
+        self.preferred = set()  # the names of the nodes that switchover may have made the preferred writer
+        self.is_upgrading = settings["origin"] == "release"  # until the cluster's format is raised
         self.excuses = Excuses()
         self.logs = Logs(self.excuses)
         self.damaged = set()  # the tables that may differ

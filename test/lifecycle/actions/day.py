@@ -1,8 +1,9 @@
-"""The long work of an ordinary day, on the writer or elsewhere. None of it is a fault, so rule 6 holds in full."""
+"""The work of an ordinary day, on the writer or elsewhere. None of it is a fault, so rules 6 and 7 hold in full."""
 import contextlib
 import threading
 import time
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 
 import pymysql
 from sqlgen.node import Node, error_of, query
@@ -18,6 +19,11 @@ PLACES = ("writer", "writer", "other")
 BATCH = 20000  # rows of a transaction that fills a table
 DEFINITION_CHANGED = 1412
 CONNECTION_LOST = 2013
+LOCKS = {"flush": ("FLUSH TABLES WITH READ LOCK", "UNLOCK TABLES"),
+         "tables": ("LOCK TABLES shop.entry READ", "UNLOCK TABLES"),
+         "export": ("FLUSH TABLES shop.entry FOR EXPORT", "UNLOCK TABLES"),
+         "stage": ("BACKUP STAGE START", "BACKUP STAGE BLOCK_COMMIT", "BACKUP STAGE END")}
+JOB_SESSIONS = 4
 CHANGES = {"index": "ADD INDEX added (v)", "copy": "ADD added INT, ALGORITHM=COPY"}
 
 
@@ -114,15 +120,12 @@ def purge_job(world: World, _: Host, step: Step) -> None:
         expect_everywhere(world, "SELECT COUNT(*) FROM day.events", "'10'")
 
 
-@action("backup", needs_health=True, on=PLACES, tool=("lockstepctl", "mariabackup", "snapshot"))
+@action("backup", needs_health=True, on=PLACES, tool=("lockstepctl", "snapshot"))
 def nightly_backup(world: World, _: Host, step: Step) -> None:
-    """With our command, with MariaDB's, or as a snapshot of the volume under the server's backup lock."""
+    """With our command, or as a snapshot of the volume under the server's backup lock."""
     host = place(world, step, world.nodes())
     if step.tool == "lockstepctl":
         world.ctl(host, "backup")
-    elif step.tool == "mariabackup":
-        script = "mariabackup --backup --stream=xbstream --target-dir=/var/tmp >/dev/null"
-        world.finish(host, script, host.spawn("bash", "-c", script))
     else:
         run_job(world, host.node, "BACKUP STAGE START", "BACKUP STAGE BLOCK_COMMIT", "DO SLEEP(10)", "BACKUP STAGE END",
                 may_conflict=True)
@@ -136,3 +139,39 @@ def report(world: World, _: Host, step: Step) -> None:
              "rows": ["BEGIN", f"{read} LOCK IN SHARE MODE"], "tables": ["LOCK TABLES shop.entry READ"]}[step.locks]
     run_job(world, entrance(world, step, world.nodes()), *begin, f"DO SLEEP({step.seconds})", read,
             may_conflict=step.locks != "none")
+
+
+@action(needs_health=True, on=PLACES, kind=tuple(LOCKS), ms=(1000, 300, 1500))
+def short_lock(world: World, _: Host, step: Step) -> None:
+    """As a script takes it for a snapshot. Clients wait, and get no error."""
+    *lock, unlock = LOCKS[step.kind]
+    run_job(world, place(world, step, world.nodes()).node, *lock, f"DO SLEEP({step.ms / 1000})", unlock,
+            may_conflict=True)
+    time.sleep(WRITER_BOUND)  # a needless move shows in this step
+
+
+@action(needs_health=True, on=PLACES, flags=("", "--galera-info"))
+def own_backup(world: World, _: Host, step: Step) -> None:
+    """The user's own mariadb-backup. DDL may fail it, as on a single server."""
+    host = place(world, step, world.nodes())
+    script = f"mariabackup --backup {step.flags} --stream=xbstream --target-dir=/var/tmp >/dev/null"
+    result = world.finish(host, script, host.spawn("bash", "-c", script))
+    if not result.ok and world.settings["load"] == "rows":
+        raise Finding("stuck", f"without a fault, mariadb-backup on {host.name} fails: {result.text[-1500:]}")
+    time.sleep(WRITER_BOUND)
+
+
+@action(needs_health=True, seconds=(15, 6))
+def busy_job(world: World, _: Host, step: Step) -> None:
+    """Sessions on another node than the writer commit single rows as fast as they can."""
+    node = place(world, Step(on="other", node=step.node), world.voters()).node
+
+    def work(row: int) -> None:
+        run_job(world, node, "BEGIN NOT ATOMIC "
+                f"DECLARE until_time DATETIME(6) DEFAULT SYSDATE(6) + INTERVAL {step.seconds} SECOND; "
+                f"WHILE SYSDATE(6) < until_time DO UPDATE day.jobs SET v = v + 1 WHERE id = {row}; END WHILE; END",
+                may_conflict=True)
+    with large_table(world, "day.jobs", JOB_SESSIONS), ThreadPoolExecutor(JOB_SESSIONS) as pool:
+        list(pool.map(work, range(1, JOB_SESSIONS + 1)))
+        done = as_client(writer(world))(f"SELECT SUM(v - id) DIV {step.seconds} FROM day.jobs")[0][0]
+        world.say(f"{node.name} has made {done} commits a second")

@@ -4,11 +4,12 @@ import signal
 import time
 
 from ..action import Step, action, need
-from ..base import DAY, Finding
+from ..base import CLIENT_BOUND, DAY, Finding, wait_until
 from ..edge import STORE_PORT
 from ..excuses import Excuse
 from ..host import Host
 from ..world import World, names
+from .day import PLACES, place
 
 SOME = {"count": (1, 1, 1, 2, 2, 6), "seconds": (1, 0, 3, 8)}  # the seconds until the next step
 
@@ -76,6 +77,21 @@ def split(world, side, rest, way="both"):
     for deaf, unheard in [(side, rest)] if way == "in" else [(side, rest), (rest, side)]:
         for host in deaf:
             drop(world, host, f"ip saddr '{{ {', '.join(other.address for other in unheard)} }}' {share} drop")
+
+
+@action(is_fault=True, needs_health=True, on=PLACES, way=("drop", "reject"))
+def proxy_cut(world: World, _: Host, step: Step) -> None:
+    """HAProxy cannot reach one node, but the other nodes can."""
+    host, edge = place(world, step, world.voters()), world.edge
+    need(set(world.voters()) - {host})
+    world.say(f"HAProxy cannot reach {host.name}")
+    world.disturb(lambda: edge.unreachable.discard(host.name))
+    edge.unreachable.add(host.name)
+    verdict = "drop" if step.way == "drop" else "reject with tcp reset"
+    drop(world, host, f"ip saddr {edge.address} tcp dport '{{ 3306, 9200 }}' {verdict}")
+    if not wait_until(CLIENT_BOUND, lambda: host.name not in (edge.writers() or [host.name])
+                      and world.clients.write(edge.node)):
+        raise Finding("writer", f"HAProxy passes no commit while it cannot reach {host.name}")
 
 
 @action(is_fault=True, mib=(30, 0, 2, 100), **SOME)

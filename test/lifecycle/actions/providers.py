@@ -16,6 +16,9 @@ def upgrade(world, first, step):
             require(complete(world, host, step, line) if host == first else advice.insist(world, host, line), line)
         recovery.heal(world)
     operate(world, first, step, "upgrade-format --yes")
+    recovery.heal(world)
+    formats = first.sql("SHOW STATUS WHERE Variable_name IN ('lockstep_format', 'lockstep_format_supported')")
+    world.is_upgrading = formats[0][1] != formats[1][1]
 
 
 @action("migrate fence", "migrate unfence", needs_health=True, how=("once", "twice", "ctrl_c", "kill"),

@@ -37,7 +37,11 @@ def undrain(world, host, step):
 @action("switchover", to=(1, 2, 3, 4, 0), **MANNERS)
 def switchover(world, host, step):
     node = target(world, step)
+    asked = {node.name} if step.to else set()
+    world.preferred |= asked
     result = operate(world, host, step, f"switchover --yes {node.name if step.to else '--any'}")
+    if result.ok:
+        world.preferred = asked
     if step.to:
         expect_effect(world, result, lambda: node.sql("SHOW STATUS LIKE 'lockstep_writer'")[0][1] == "ON")
 
