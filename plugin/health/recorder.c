@@ -39,10 +39,14 @@ static json_t *pick(const json_t *from, const char *const *keys)
 /* For free(), or NULL. */
 static char *cut_down(const json_t *report)
 {
-    static const char *const keys[] = {
-        "answers", "node", "time_ms", "state", "cluster_status", "cluster_state_uuid", "majority_heard",
-        "members_stale", "last_committed", "ordered_seqno", "receive_queue", "local_commits",
-        "commit_latency", "flow_control_paused_ns", "conflicts", NULL};
+    static const char *const keys[] = {"answers",        "node",
+                                       "time_ms",        "state",
+                                       "cluster_status", "cluster_state_uuid",
+                                       "majority_heard", "members_stale",
+                                       "last_committed", "ordered_seqno",
+                                       "receive_queue",  "local_commits",
+                                       "commit_latency", "flow_control_paused_ns",
+                                       "conflicts",      NULL};
     static const char *const member_keys[] = {"stale", "lag", NULL};
     const json_t *rows = json_object_get(report, "member_rows");
     json_t *record = pick(report, keys), *members = json_array();

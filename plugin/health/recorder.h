@@ -1,4 +1,5 @@
-/* Keeps the figures of the last quarter of an hour, so that the live page has them when it opens. */
+/* Keeps the figures of the last quarter of an hour, so that the live page has them when it opens.
+ */
 #ifndef LS_HEALTH_RECORDER_H
 #define LS_HEALTH_RECORDER_H
 

@@ -3,7 +3,8 @@ must hosts_up 4 5 6
 TOGETHER=1 shell "4 5 6" "apt install ./lockstep_*.deb"
 shell 6 "systemctl disable --now mariadb; apt install haproxy"
 setsid nsenter "--net=/run/netns/${LS_SPACE[6]}" python3 "$LS_ROOT/test/cluster/strict_store.py" 9000 0.0.0.0 >/dev/null 2>&1 9>&- &
-LS_PID[store]=$!
+# shellcheck disable=SC2034 # the end of the test stops it
+LS_PID['store']=$!
 must until_true on 6 curl -sf http://127.0.0.1:9000/_/key/name/secret
 shell "1 2 3" "printf 'aws_access_key_id = name\naws_secret_access_key = secret\n' >s3-credentials; chmod 600 s3-credentials"
 for i in 1 2 3; do

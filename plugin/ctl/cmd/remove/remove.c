@@ -209,7 +209,8 @@ static void print_leftovers(const struct ls_ctl_member *target)
         ls_ctl_say(LS_CTL_PLAIN, "If its container still runs, stop it.");
     } else {
         ls_ctl_say(LS_CTL_PLAIN, "If that machine still exists, stop its services there:");
-        ls_ctl_say(LS_CTL_PLAIN, "  %s", command);
+        ls_ctl_say(LS_CTL_PLAIN, "  %s%s", command,
+                   target->arbitrator ? "" : "; lockstepctl invite --cancel");
     }
     if (!target->arbitrator) {
         ls_proxy_advise_removal(target->name);

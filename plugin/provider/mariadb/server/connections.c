@@ -16,7 +16,8 @@ struct ls_show_var {
 
 bool ls_connections_count(uint32_t *out)
 {
-    for (const struct ls_show_var *v = ls_symbols.status_variables; v != NULL && v->name != NULL; v++) {
+    for (const struct ls_show_var *v = ls_symbols.status_variables; v != NULL && v->name != NULL;
+         v++) {
         if (v->type == SHOW_UINT && strcmp(v->name, "Threads_connected") == 0) {
             *out = *(const volatile uint32_t *)v->value;
             return true;
