@@ -21,6 +21,7 @@
 #define HEADER_MAX 65536
 #define IDLE_SECONDS 5
 #define CONNECTION_LIMIT_US 8000000
+#define HISTORY_ROUTE "/history"
 #define PLAIN "text/plain; charset=utf-8"
 
 struct connection {
@@ -255,7 +256,7 @@ static enum MHD_Result on_request(void *cls, struct MHD_Connection *connection, 
             strcmp(method, "OPTIONS") != 0) {
             return refuse(connection, 405, "Method not allowed. Use GET, HEAD or OPTIONS.\r\n");
         }
-        if (strcmp(url, "/history") == 0) {
+        if (strcmp(url, HISTORY_ROUTE) == 0) {
             return send_history(h, connection);
         }
         if (page_of(url) == 0) {
