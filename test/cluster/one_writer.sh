@@ -5,7 +5,8 @@ writers_watch() {
     local i
     for i in 1 2 3; do
         (into_space $i setsid /usr/bin/python3 "$LS_ROOT/test/cluster/one_writer.py" ask "$(node_host $i)" "$(node_health_port $i)" "$LS_WORK/writer$i" 9>&-) &
-        LS_PID[ask$i]=$!
+        # shellcheck disable=SC2034 # for scripts/lib
+        LS_PID["ask$i"]=$!
         disown $!
     done
 }
