@@ -10,15 +10,16 @@ reads_on=$(session reader "SELECT RIGHT(@@wsrep_node_name, 1)")
 
 nothing_moved() {
     expect_same "$1: the writer has not moved" "$moves" "$(writer_moves 2)"
+    expect "and answers" wait_until 3 health_is 1 /writer 200
     expect_same "and its session writes on" node1 "$(session app "INSERT INTO t.k VALUES (UUID()); SELECT @@wsrep_node_name")"
     expect_same "and the reader's reads on" "$reads_on" "$(session reader "SELECT RIGHT(@@wsrep_node_name, 1)")"
 }
 
-sql 1 "FLUSH TABLES WITH READ LOCK; DO SLEEP(1.2)" &
-locker=$!
-must wait_until 10 shows 1 wsrep_local_state_comment Desynced
-expect_same "a client waits for a short lock, and gets no error" 1 "$(session app "INSERT INTO t.k VALUES ('waits'); SELECT ROW_COUNT()")"
-wait $locker
+session_open lock 1
+must session lock "FLUSH TABLES WITH READ LOCK"
+session_send app "INSERT INTO t.k VALUES ('waits'); SELECT ROW_COUNT()"
+must session lock "DO SLEEP(1.2); UNLOCK TABLES"
+expect_same "a client waits for a short lock, and gets no error" 1 "$(session_answer app)"
 nothing_moved "a short lock"
 
 for i in 1 "$reads_on"; do
