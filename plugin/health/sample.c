@@ -2,6 +2,7 @@
 #include "plugin/health/sample.h"
 
 #include "plugin/health/text.h"
+#include "plugin/records/rotation.h"
 #include "wsrep/base/options.h"
 
 #include <errno.h>
@@ -91,7 +92,7 @@ const char *ls_health_sample_failure(const struct ls_health_sample *s)
     return s->failed ? s->text : NULL;
 }
 
-const char *ls_health_sample_find(const struct ls_health_sample *s, const char *name)
+static const char *find(const struct ls_health_sample *s, const char *name)
 {
     for (size_t i = 0; i < s->count; i++) {
         if (strcasecmp(s->values[i].name, name) == 0) {
@@ -99,6 +100,13 @@ const char *ls_health_sample_find(const struct ls_health_sample *s, const char *
         }
     }
     return NULL;
+}
+
+const char *ls_health_sample_find(const struct ls_health_sample *s, const char *name)
+{
+    const char *of_member = ls_rotation_member_value(name, find(s, "wsrep_local_state_comment"));
+
+    return of_member != NULL ? of_member : find(s, name);
 }
 
 bool ls_health_sample_is_on(const struct ls_health_sample *s, const char *name)

@@ -2,6 +2,7 @@
 #ifndef LS_PROBLEMS_FACTS_H
 #define LS_PROBLEMS_FACTS_H
 
+#include "plugin/records/rotation.h"
 #include "sst/state/fence.h"
 
 #include <jansson.h>
@@ -34,7 +35,6 @@ bool ls_facts_is_replica(const struct ls_facts *f);
 /* How old its data may be, in seconds; -1: a replica does not know. A voter counts only the time by
  * which commits arrive late, since flow control bounds the rest. */
 double ls_facts_lag_s(const struct ls_facts *f);
-#define LS_LAG_LIMIT_S 5 /* from which that is a problem */
 
 /* In a primary component, and a quorum answers it. */
 bool ls_facts_has_quorum(const struct ls_facts *f);

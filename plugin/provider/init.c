@@ -34,6 +34,7 @@
 #include "plugin/provider/start_position.h"
 #include "plugin/provider/stats/export.h"
 #include "plugin/provider/stats/jobs.h"
+#include "plugin/provider/stats/rotation.h"
 #include "plugin/provider/stats/socket.h"
 #include "plugin/provider/transfer/context.h"
 #include "plugin/provider/transfer/rejoin.h"
@@ -200,6 +201,7 @@ wsrep_status_t ls_init_provider(wsrep_t *self, const struct wsrep_init_args *arg
     ls_jobs_start(p, settings.base_dir);
     p->initialized = true;
     ls_export_open(p);
+    ls_rotation_open(p);
     ls_provider_options_set_hook(p->options, ls_set_option_hook, p);
     ls_status_socket_start();
     return WSREP_OK;
@@ -214,6 +216,7 @@ void ls_init_free(wsrep_t *self)
     }
     self->ctx = NULL;
     ls_status_socket_stop();
+    ls_rotation_close(p);
     ls_export_close(p);
     if (p->initialized) {
         ls_connect_drop(p);

@@ -286,8 +286,9 @@ node_launch() {
     disown $! # the shell need not report how it ended
 }
 
+# As a member. One that is out of rotation shows "Joined: REASON".
 node_is_synced() {
-    [ "$(sql "$1" "SELECT VARIABLE_VALUE FROM information_schema.GLOBAL_STATUS
+    [ "$(sql "$1" "SELECT IF(VARIABLE_VALUE LIKE 'Joined:%', 'Synced', VARIABLE_VALUE) FROM information_schema.GLOBAL_STATUS
         WHERE VARIABLE_NAME IN ('wsrep_local_state_comment','wsrep_ready') ORDER BY 1" 2>/dev/null |
         tr '\n' ' ')" = "ON Synced " ]
 }

@@ -27,7 +27,8 @@ production_load_stop() {
 production_component() {
     local answer
     node_alive "$1" && answer=$(sql_within 10 "$1" "SHOW GLOBAL STATUS WHERE Variable_name IN ('wsrep_cluster_state_uuid',
-        'wsrep_incoming_addresses', 'wsrep_local_state_comment', 'wsrep_ready')" 2>/dev/null | sort | cut -f 2 | paste -sd ' ') &&
+        'wsrep_incoming_addresses', 'wsrep_local_state_comment', 'wsrep_ready')" 2>/dev/null | sort | cut -f 2 |
+        sed 's/^Joined: .*/Synced/' | paste -sd ' ') &&
         [[ $answer = *" Synced ON" ]] && echo "$answer"
 }
 

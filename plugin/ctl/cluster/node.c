@@ -8,6 +8,7 @@
 #include "plugin/ctl/cluster/jobs.h"
 #include "plugin/ctl/cluster/lease.h"
 #include "plugin/ctl/cluster/login.h"
+#include "plugin/records/rotation.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/service/status_reader.h"
@@ -330,7 +331,10 @@ bool ls_ctl_connect(struct ls_ctl_node *n)
 
 const char *ls_ctl_status(const struct ls_ctl_node *n, const char *name)
 {
-    return ls_ctl_json_get(n->status, name);
+    const char *of_member =
+        ls_rotation_member_value(name, ls_ctl_json_get(n->status, "wsrep_local_state_comment"));
+
+    return of_member != NULL ? of_member : ls_ctl_json_get(n->status, name);
 }
 
 int64_t ls_ctl_status_number(const struct ls_ctl_node *n, const char *name, int64_t fallback)

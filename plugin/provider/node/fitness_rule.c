@@ -254,7 +254,7 @@ static void decide_flow(struct ls_fitness_memory *m, const struct ls_fitness_sam
 struct ls_fitness ls_fitness_step(struct ls_fitness_memory *m, const struct ls_fitness_sample *s)
 {
     struct facts f = observe(m, s);
-    struct ls_fitness v = {0};
+    struct ls_fitness v = {.drained = s->drained};
 
     decide_health(m, s, &f, &v);
     decide_clients(m, s, &f, &v);

@@ -94,6 +94,7 @@ struct ls_fitness {
     int64_t commit_wait_us; /* for how long none has committed, for a cause on this node */
     bool commits_stalled;   /* for so long, and with no end in sight, that they had better leave */
     bool may_write;         /* it has been Synced since its admission */
+    bool drained;
     enum ls_standing standing;
 
     /* Leadership */

@@ -5,7 +5,9 @@
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/ddl/change.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/stats/rotation.h"
 #include "plugin/provider/transfer/context.h"
+#include "plugin/records/rotation.h"
 
 #include "wsrep/base/assert.h"
 #include "wsrep/os/clock.h"
@@ -30,9 +32,9 @@ struct answer {
 
 /* Everything that is read under a lock, at one moment. */
 struct snapshot {
-    struct ls_engine_stats engine;
+    const struct ls_members *all;
     int64_t cached_downto;
-    struct ls_config config;
+    const char *obstacle; /* to serving clients */
     struct ls_uuid group, self;
     enum ls_phase phase;
     bool sst_granted;
@@ -92,26 +94,39 @@ static void take_orders(struct ls_provider *p, struct snapshot *s)
     s->commit_late = p->commit_order.out_of_order;
     ls_mutex_unlock(&p->commit_order.lock);
     ls_mutex_lock(&p->queue.lock);
-    s->queue_now = p->queue.tail - p->queue.head + p->queue.far;
-    s->queue_max = p->queue.max;
+    s->queue_now += p->queue.tail - p->queue.head + p->queue.far + atomic_load(&p->queue.busy);
+    s->queue_max = p->queue.max > s->queue_now ? p->queue.max : s->queue_now;
     s->queue_min = p->queue.min;
     s->queue_samples = p->queue.samples;
     s->queue_avg = share(p->queue.sum, p->queue.samples);
     ls_mutex_unlock(&p->queue.lock);
 }
 
-static void take_snapshot(struct ls_provider *p, struct snapshot *s)
+/* What has not reached the apply queue: a paused node leaves it in the log, and a replica knows of
+ * write-sets that are still on their way. */
+static uint64_t count_undelivered(const struct ls_members *all, int64_t paused_log_end)
+{
+    int64_t lag = ls_members_lag_seqnos(all);
+    int64_t last = lag > 0 ? all->applied + lag : 0;
+    int64_t had = all->ordered > all->applied ? all->ordered : all->applied;
+
+    last = paused_log_end > last ? paused_log_end : last;
+    return all->applied >= 0 && last > had ? (uint64_t)(last - had) : 0;
+}
+
+static void take_snapshot(struct ls_provider *p, const struct ls_members *all, struct snapshot *s)
 {
     struct ls_engine *e = ls_node_use_engine(p);
+    int64_t log_end = 0;
 
-    memset(s, 0, sizeof(*s));
+    *s = (struct snapshot){.all = all, .obstacle = ls_rotation_obstacle(p, all)};
     if (e != NULL) {
-        ls_engine_get_stats(e, &s->engine);
+        log_end = ls_log_last(ls_engine_log(e)).seqno;
         s->cached_downto = ls_log_first_seqno(ls_engine_log(e));
         ls_node_drop_engine(p);
     }
     ls_mutex_lock(&p->lock);
-    s->config = p->cluster.config;
+    s->queue_now = count_undelivered(all, p->gate.parked ? log_end : 0);
     s->group = p->cluster.group;
     s->self = p->cluster.self;
     s->phase = (enum ls_phase)atomic_load(&p->state.phase);
@@ -120,7 +135,7 @@ static void take_snapshot(struct ls_provider *p, struct snapshot *s)
     s->lags = p->state.left_flow && p->state.desyncs == 0 && p->state.donations == 0;
     s->segment = p->settings.segment;
     ls_mutex_unlock(&p->lock);
-    if (s->engine.stalled && s->phase > LS_PHASE_OPEN) {
+    if (s->all->stats.stalled && s->phase > LS_PHASE_OPEN) {
         s->phase = LS_PHASE_OPEN; /* as when non-primary: that view cannot be delivered */
     }
     take_orders(p, s);
@@ -158,13 +173,13 @@ static void add_queues(struct ls_provider *p, const struct snapshot *s, struct a
     add_int(a, "local_recv_queue_min", (int64_t)s->queue_min);
     add_double(a, "local_recv_queue_avg", s->queue_avg);
     add_int(a, "local_cached_downto", s->cached_downto);
-    add_int(a, "flow_control_paused_ns", (int64_t)s->engine.fc_paused_ns);
+    add_int(a, "flow_control_paused_ns", (int64_t)s->all->stats.fc_paused_ns);
     add_double(a, "flow_control_paused",
-               since_ns > 0 ? (double)s->engine.fc_paused_since_ns / (double)since_ns : 0.0);
-    add_int(a, "flow_control_sent", (int64_t)s->engine.fc_sent);
-    add_int(a, "flow_control_recv", (int64_t)s->engine.fc_recv);
-    add_text(a, "flow_control_active", "%s", s->engine.fc_active ? "true" : "false");
-    add_text(a, "flow_control_requested", "%s", s->engine.fc_requested ? "true" : "false");
+               since_ns > 0 ? (double)s->all->stats.fc_paused_since_ns / (double)since_ns : 0.0);
+    add_int(a, "flow_control_sent", (int64_t)s->all->stats.fc_sent);
+    add_int(a, "flow_control_recv", (int64_t)s->all->stats.fc_recv);
+    add_text(a, "flow_control_active", "%s", s->all->stats.fc_active ? "true" : "false");
+    add_text(a, "flow_control_requested", "%s", s->all->stats.fc_requested ? "true" : "false");
 }
 
 static void add_orders(struct ls_provider *p, const struct snapshot *s, struct answer *a)
@@ -228,8 +243,13 @@ static void add_state(struct ls_provider *p, const struct snapshot *s, struct an
     struct ls_counters *c = &p->counters;
     int state = local_state(p, s->phase, s->lags);
 
-    add_int(a, "local_state", state);
-    add_text(a, "local_state_comment", "%s", state_comment(state, s));
+    if (state == WSREP_MEMBER_SYNCED && s->obstacle != NULL) {
+        add_int(a, "local_state", WSREP_MEMBER_JOINED);
+        add_text(a, "local_state_comment", LS_OUT_OF_ROTATION "%s", s->obstacle);
+    } else {
+        add_int(a, "local_state", state);
+        add_text(a, "local_state_comment", "%s", state_comment(state, s));
+    }
     add_int(a, "cert_index_size", (int64_t)atomic_load(&c->cert_index_size));
     add_int(a, "causal_reads", (int64_t)atomic_load(&c->causal_reads));
     add_double(a, "cert_interval",
@@ -238,15 +258,18 @@ static void add_state(struct ls_provider *p, const struct snapshot *s, struct an
     add_int(a, "open_connections", ls_trx_count(&p->client->tois));
 }
 
+/* In the order of wsrep_local_index. */
 static void add_incoming(const struct snapshot *s, struct answer *a)
 {
     char list[LS_MAX_MEMBERS * (LS_INCOMING_SIZE + 1)];
+    uint32_t places[LS_MAX_MEMBERS];
     size_t used = 0;
 
     list[0] = '\0';
-    for (uint32_t i = 0; i < s->config.count; i++) {
+    ls_rotation_order(s->all, places);
+    for (uint32_t i = 0; i < s->all->config.count; i++) {
         used += (size_t)snprintf(list + used, sizeof(list) - used, "%s%s", i > 0 ? "," : "",
-                                 s->config.members[i].incoming);
+                                 s->all->config.members[places[i]].incoming);
     }
     add_text(a, "incoming_addresses", "%s", list);
 }
@@ -257,9 +280,9 @@ static void add_evicted(const struct snapshot *s, struct answer *a)
     size_t used = 0;
 
     list[0] = '\0';
-    for (uint32_t i = 0; i < s->engine.evicted_count; i++) {
+    for (uint32_t i = 0; i < s->all->stats.evicted_count; i++) {
         used += (size_t)snprintf(list + used, sizeof(list) - used, "%s%s", i > 0 ? "," : "",
-                                 LS_UUID_STR(&s->engine.evicted[i]));
+                                 LS_UUID_STR(&s->all->stats.evicted[i]));
     }
     add_text(a, "evs_evict_list", "%s", list);
 }
@@ -270,15 +293,15 @@ static uint32_t cluster_weight(const struct snapshot *s)
 {
     uint32_t sum = 0;
 
-    for (uint32_t i = 0; i < s->config.count && s->phase > LS_PHASE_OPEN; i++) {
-        sum += s->config.members[i].replica ? 0 : s->config.members[i].weight;
+    for (uint32_t i = 0; i < s->all->config.count && s->phase > LS_PHASE_OPEN; i++) {
+        sum += s->all->config.members[i].replica ? 0 : s->all->config.members[i].weight;
     }
     return sum;
 }
 
 static void add_group(const struct snapshot *s, struct answer *a)
 {
-    const struct ls_engine_stats *e = &s->engine;
+    const struct ls_engine_stats *e = &s->all->stats;
 
     add_incoming(s, a);
     add_text(a, "cluster_weight", "%u", cluster_weight(s));
@@ -299,14 +322,15 @@ struct wsrep_stats_var *ls_wsrep_stats_get(wsrep_t *self)
 {
     struct ls_provider *p = ls_node_of(self);
     struct answer *a = calloc(1, sizeof(*a));
-    struct snapshot *s = malloc(sizeof(*s));
+    struct ls_members *all = p->initialized ? ls_members_read(p) : NULL;
+    struct snapshot snapshot, *s = &snapshot;
 
-    if (a == NULL || s == NULL || !p->initialized) {
+    if (a == NULL || all == NULL) {
         free(a);
-        free(s);
+        free(all);
         return NULL;
     }
-    take_snapshot(p, s);
+    take_snapshot(p, all, s);
     int64_t committed =
         atomic_load(&p->state.inconsistent) ? -1 : ls_monitor_position(&p->apply_order);
     add_text(a, "local_state_uuid", "%s", LS_UUID_STR(&s->group));
@@ -325,7 +349,7 @@ struct wsrep_stats_var *ls_wsrep_stats_get(wsrep_t *self)
     if (change[0] != '\0') { /* in a cluster at rest, the names are exactly Galera's */
         add_text(a, "schema_change", "%s", change);
     }
-    free(s);
+    free(all);
     return a->vars; /* the first field of the answer; ended by a NULL name from calloc */
 }
 

@@ -13,7 +13,7 @@ must sql 2 "SET wsrep_on = OFF; CREATE TABLE d.c (i INT PRIMARY KEY)"
 session_open holder 2
 must session holder "LOCK TABLES d.a WRITE"
 must sql 1 "INSERT INTO d.a VALUES (1), (2); CREATE TABLE d.c (PRIMARY KEY (i)) SELECT * FROM d.a"
-queued() { [ "$(status 2 wsrep_local_recv_queue)" -ge 1 ]; }
+queued() { [ "$(status 2 wsrep_local_recv_queue)" -ge 2 ]; }
 must wait_until 20 queued
 node_kill 2
 log_mark 2

@@ -35,7 +35,7 @@ session_close holder
 
 must space_cut 3
 expect "a node that is cut off is not ready" wait_until 20 is_unready 3
-expect "which ProxySQL's reads do not show" reads 3 "$synced"
-expect "until it is non-primary" wait_until 60 reads 3 "0 0 non-Primary"
+expect "which ProxySQL's reads show" wait_until 5 reads 3 "3 0 Primary"
+expect "before it is non-primary" wait_until 60 reads 3 "0 0 non-Primary"
 must space_mend 3
 expect "it returns" wait_until 60 reads 3 "$synced"

@@ -14,7 +14,7 @@ must client 1 --delimiter=/ -e "USE t/
     CREATE FUNCTION f(i INT) RETURNS INT DETERMINISTIC BEGIN INSERT INTO r VALUES (i); RETURN i; END/
     CREATE TRIGGER inserted BEFORE INSERT ON a FOR EACH ROW INSERT INTO r VALUES (NEW.id)/"
 
-has_received() { [ "$(status 1 wsrep_local_recv_queue)" -gt 0 ]; }
+has_received() { [ "$(status 1 wsrep_local_recv_queue)" -ge 2 ]; }
 
 # loses NAME ID STATEMENT: node 2 has written that row, and node 1 has yet to apply it.
 loses() {

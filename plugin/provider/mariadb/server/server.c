@@ -167,6 +167,11 @@ void ls_server_extend_start(void)
     }
 }
 
+bool ls_server_is_unready(void)
+{
+    return ls_symbols.is_ready != NULL && !ls_symbols.is_ready();
+}
+
 bool ls_server_set_ready(bool ready)
 {
     if (ls_symbols.is_ready == NULL || ls_symbols.set_ready == NULL ||

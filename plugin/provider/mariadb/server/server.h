@@ -12,6 +12,7 @@
 /* Sets wsrep_ready: while it is off, statements get error 1047. False: it had that value already,
  * or cannot be set. */
 bool ls_server_set_ready(bool ready);
+bool ls_server_is_unready(void); /* false if that is not known */
 /* wsrep_restart_slave: an asynchronous replica that error 1047 stopped resumes with the next
  * view. */
 bool ls_server_restarts_replica(void);

@@ -337,6 +337,10 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
        void *thd, int scope)                                                                       \
     VAR(LS_FOR_GTID, gtid_mode, "wsrep_gtid_mode", const volatile char)                            \
     VAR(LS_FOR_READ_ONLY, read_only, "read_only", const volatile char)                             \
+    /* the writer has the lowest wsrep_local_index */                                              \
+    VAR(0, local_index, "wsrep_local_index", const volatile long)                                  \
+    FN(0, add_status, "_Z15add_status_varsP17st_mysql_show_var", int, void *list)                  \
+    FN(0, remove_status, "_Z18remove_status_varsP17st_mysql_show_var", void, void *list)           \
     /* a waiting client does not hold up other connections */                                      \
     FN(LS_FOR_WAITS | LS_FOR_REPLACE, wait_begin, "thd_wait_begin", void, void *thd, int what)     \
     FN(LS_FOR_WAITS | LS_FOR_REPLACE, wait_end, "thd_wait_end", void, void *thd)                   \
