@@ -5,6 +5,7 @@ shell 6 "systemctl disable --now mariadb; apt install haproxy"
 setsid nsenter "--net=/run/netns/${LS_SPACE[6]}" python3 "$LS_ROOT/test/cluster/strict_store.py" 9000 0.0.0.0 >/dev/null 2>&1 9>&- &
 # shellcheck disable=SC2034 # the end of the test stops it
 LS_PID['store']=$!
+disown $!
 must until_true on 6 curl -sf http://127.0.0.1:9000/_/key/name/secret
 shell "1 2 3" "printf 'aws_access_key_id = name\naws_secret_access_key = secret\n' >s3-credentials; chmod 600 s3-credentials"
 for i in 1 2 3; do
@@ -42,7 +43,7 @@ step 1 "lockstepctl drain"
 ANSWER=y step 2 "lockstepctl remove db1"
 says "take db1 out of each one"
 shell 1 "$(grep -o 'systemctl disable.*' "$LS_WORK/output")"
-expect_same "db1 runs nothing of the cluster" 0 "$(on 1 pgrep -c 'mariadbd|lockstep')"
+expect_same "db1 runs nothing of the cluster" 0 "$(on 1 ps -eo comm | grep -cE 'mariadbd|lockstep')"
 step 6 "server db1 /d"
 must ask 2 "SET GLOBAL event_scheduler = ON"
 EXIT=1 step 2 "lockstepctl status"
