@@ -113,6 +113,7 @@ ls_test(test_blanks SOURCES certification/test_blanks.c LINK ls_keys PkgConfig::
 ls_test(test_key_shape SOURCES certification/test_key_shape.c LINK ls_keys PkgConfig::CMOCKA)
 ls_test(test_again SOURCES provider/test_again.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_backoff SOURCES provider/test_backoff.c LINK ls_provider PkgConfig::CMOCKA)
+ls_test(test_commit_plan SOURCES provider/test_commit_plan.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_fitness SOURCES provider/test_fitness.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_discarded_list SOURCES provider/test_discarded_list.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_ballot SOURCES provider/test_ballot.c LINK ls_provider PkgConfig::CMOCKA)
