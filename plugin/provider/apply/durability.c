@@ -7,6 +7,7 @@
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/table_traits.h"
 #include "plugin/provider/mariadb/server/unsynced_commit.h"
+#include "plugin/provider/node/binlog.h"
 #include "plugin/provider/node/fulltext.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/storage.h"
@@ -116,12 +117,17 @@ static void check_first_commit(struct ls_provider *p, struct ls_remote *r)
     p->apply->has_passed_crash = w.found || r->fragment;
 }
 
-void ls_durability_choose(struct ls_provider *p, struct ls_remote *r, bool tagged)
+void ls_durability_plan(struct ls_provider *p, struct ls_remote *r)
 {
+    const struct ls_commit_traits traits = {.is_remote = true,
+                                            .is_fragment = r->fragment,
+                                            .is_statement = r->statement,
+                                            .needs_sync = r->needs_sync};
+    const struct ls_commit_plan plan = ls_node_binlog_commits(p, r->seqno, traits);
+
     check_first_commit(p, r);
-    r->owes_sync = r->needs_sync && (tagged || !ls_innodb_syncs_prepares(&p->innodb));
-    ls_unsynced_commit_ask(!r->statement && !r->fragment && !r->needs_sync &&
-                           ls_node_storage_syncs_once(p));
+    r->owes_sync = plan.ok_after == LS_WAIT_INNODB;
+    ls_unsynced_commit_ask(plan.skips_innodb_sync);
 }
 
 void ls_durability_finish(struct ls_provider *p, const struct ls_remote *r)

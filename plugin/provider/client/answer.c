@@ -2,39 +2,51 @@
  * thread may close its connection. The thread pool runs another one meanwhile. */
 #include "plugin/provider/client/answer.h"
 
+#include "plugin/provider/client/context.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/session.h"
 #include "plugin/provider/mariadb/server/table_locks.h"
 #include "plugin/provider/mariadb/server/unsynced_commit.h"
+#include "plugin/provider/node/binlog.h"
+#include "plugin/provider/node/commit_settings.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/storage.h"
 
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 
-/* With log_bin InnoDB syncs only the prepare, and the binary log decides whether that commits. */
-static bool may_be_hidden_from_manager(const struct ls_provider *p)
+static struct ls_commit_traits traits_of(const struct ls_provider *p, const struct ls_trx *trx)
 {
-    return atomic_load(&p->managed) && !(ls_innodb_syncs_prepares(&p->innodb) &&
-                                         (!ls_server_has_binlog() || ls_session_syncs_binlog()));
+    return (struct ls_commit_traits){.has_client = ls_server_can_withhold_answer(),
+                                     .is_fragment = ls_ws_is_fragment(trx->flags),
+                                     .is_statement =
+                                         (trx->flags & (LS_WS_ISOLATION | LS_WS_CHANGE)) != 0,
+                                     .creates_table = ls_session_creates_table(),
+                                     .needs_sync = trx->needs_sync,
+                                     .beside_reader = atomic_load(&p->client->causal.any)};
 }
 
-static bool must_wait(const struct ls_provider *p, const struct ls_trx *trx)
+bool ls_answer_may_commit_early(const struct ls_provider *p, const struct ls_trx *trx)
 {
-    return !trx->waited &&
-           (trx->early || trx->unsynced || trx->owes_sync || may_be_hidden_from_manager(p));
+    const struct ls_commit_traits traits = traits_of(p, trx);
+
+    return ls_node_plan_commit(p, &traits).commits_early;
 }
 
-/* Only for a client's transaction. A replica's position must be in InnoDB when the server starts.
- */
-void ls_answer_choose_sync(struct ls_provider *p, struct ls_trx *trx, bool tagged)
+void ls_answer_plan(struct ls_provider *p, struct ls_trx *trx)
 {
-    trx->unsynced = !trx->needs_sync && ls_node_storage_syncs_once(p) &&
-                    !ls_ws_is_fragment(trx->flags) && ls_server_can_withhold_answer() &&
-                    !ls_session_creates_table();
-    trx->owes_sync =
-        ls_innodb_syncs_prepares(&p->innodb) ? tagged && !trx->unsynced : trx->needs_sync;
-    ls_unsynced_commit_ask(trx->unsynced);
+    trx->plan = ls_node_binlog_commits(p, trx->seqno, traits_of(p, trx));
+    ls_unsynced_commit_ask(trx->plan.skips_innodb_sync);
+}
+
+/* The server may have committed under other settings than those of the plan. A replay without rows
+ * has no plan. */
+static bool must_wait(const struct ls_provider *p, struct ls_trx *trx)
+{
+    if (trx->plan.ok_after == LS_WAIT_QUORUM) {
+        trx->plan.ok_after = ls_node_plan_any_commit(p).least;
+    }
+    return !trx->waited && (trx->early || trx->plan.ok_after != LS_WAIT_QUORUM);
 }
 
 /* This node's log is one of those that must have the entry. */
@@ -45,7 +57,7 @@ static void await_disks(struct ls_provider *p, struct ls_engine *e, const struct
     if (e == NULL || !ls_engine_await_everywhere(e, trx->index)) {
         atomic_fetch_add(&p->counters.managed_syncs, 1);
         ls_node_storage_sync(p);
-    } else if (trx->unsynced) {
+    } else if (trx->plan.awaits_appliers) {
         ls_engine_give_head_start(e, trx->seqno, since_us);
     }
 }
@@ -58,9 +70,9 @@ static void await(struct ls_provider *p, struct ls_engine *e, struct ls_trx *trx
     }
     ls_server_wait_begin();
     bool committed = !trx->early || (e != NULL && ls_engine_await_committed(e, trx->index));
-    if (trx->owes_sync) {
+    if (trx->plan.ok_after == LS_WAIT_INNODB) {
         ls_node_storage_sync(p);
-    } else if (committed && (trx->unsynced || may_be_hidden_from_manager(p))) {
+    } else if (committed && trx->plan.ok_after == LS_WAIT_ALL_LOGS_OR_INNODB) {
         await_disks(p, e, trx);
     }
     ls_server_wait_end();

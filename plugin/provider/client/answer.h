@@ -8,9 +8,10 @@
 struct ls_provider;
 struct ls_trx;
 
-/* In the commit order: decides whether the logs' sync replaces InnoDB's (rule 61). tagged: its Xid
- * in the binary log is. */
-void ls_answer_choose_sync(struct ls_provider *p, struct ls_trx *trx, bool tagged);
+/* Before its write-set is sent, with its flags set. */
+bool ls_answer_may_commit_early(const struct ls_provider *p, const struct ls_trx *trx);
+/* In the commit order: plans the commit (order/commit_plan.h). */
+void ls_answer_plan(struct ls_provider *p, struct ls_trx *trx);
 /* At the end of a replay, because the release that follows holds the connection's lock. */
 void ls_answer_await_replayed(struct ls_provider *p, struct ls_trx *trx);
 /* At the release: passes its seqno in the apply order, and then waits. */

@@ -12,7 +12,6 @@
 #include "plugin/provider/client/backoff.h"
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/client/deadlocks.h"
-#include "plugin/provider/client/early.h"
 #include "plugin/provider/client/fragment.h"
 #include "plugin/provider/client/keyless.h"
 #include "plugin/provider/client/locked.h"
@@ -469,7 +468,7 @@ wsrep_status_t ls_commit_order_enter(wsrep_t *self, const wsrep_ws_handle_t *han
     if (*kind == LS_HANDLE_LOCAL) {
         wsrep_status_t rc = enter_local(p, handle->opaque);
         if (rc == WSREP_OK) {
-            ls_answer_choose_sync(p, handle->opaque, ls_node_binlog_commits(p, seqno));
+            ls_answer_plan(p, handle->opaque);
         }
         return rc;
     }
@@ -486,7 +485,7 @@ wsrep_status_t ls_commit_order_enter(wsrep_t *self, const wsrep_ws_handle_t *han
         r->after_crash = !ls_reapply_failed(p, r->seqno, false);
     }
     if (!r->left) {
-        ls_durability_choose(p, r, ls_node_binlog_commits(p, r->seqno));
+        ls_durability_plan(p, r);
     }
     return WSREP_OK;
 }

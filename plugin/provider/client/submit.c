@@ -1,8 +1,8 @@
 /* Hands write-sets to the replication engine, and receives its callbacks about them. */
 #include "plugin/provider/client/submit.h"
 
+#include "plugin/provider/client/answer.h"
 #include "plugin/provider/client/context.h"
-#include "plugin/provider/client/early.h"
 #include "plugin/provider/client/locked.h"
 #include "plugin/provider/ddl/origin/table_fence.h"
 #include "plugin/provider/mariadb/server/server.h"
@@ -170,7 +170,7 @@ static void prepare(struct ls_provider *p, struct ls_trx *trx, uint32_t flags, u
     trx->sub.size = ls_ws_size(trx->builder);
     trx->sub.entry_type = LS_ENTRY_WRITESET;
     trx->sub.open_transactions = ls_trx_count(&p->client->trxs);
-    trx->sub.early = ls_early_is_allowed(p, flags);
+    trx->sub.early = ls_answer_may_commit_early(p, trx);
     trx->sub.before_send = before_send;
     trx->sub.copied = copied;
     trx->sub.rejected = rejected;

@@ -8,6 +8,7 @@
 #include "plugin/provider/mariadb/server/innodb.h"
 #include "plugin/provider/mariadb/server/recover.h"
 #include "plugin/provider/mariadb/server/unsynced_commit.h"
+#include "plugin/provider/node/commit_settings.h"
 #include "plugin/provider/node/node.h"
 
 #include "plugin/provider/node/fatal.h"
@@ -109,13 +110,13 @@ void ls_node_binlog_bootstraps(struct ls_provider *p)
 /* Brings InnoDB's disk up to the binary log, so that nothing before this moment is applied again.
  * That also covers the transactions that were prepared before innodb_flush_log_at_trx_commit
  * became 1. All earlier seqnos are applied. */
-static void settle(struct ls_provider *p, bool tagging)
+static void settle(struct ls_provider *p, enum ls_binlog_lead lead)
 {
     struct ls_error err = {0};
     int64_t file = ANY_FILE;
     enum ls_rc rc = ls_innodb_sync(&p->innodb, &err);
 
-    if (rc == LS_OK && tagging) {
+    if (rc == LS_OK && lead != LS_LEAD_NONE) {
         rc = ls_binlog_current_file(&file, &err);
         rc = rc == LS_OK ? set_mark(p, file, &err) : rc;
     } else if (rc == LS_OK) {
@@ -123,7 +124,7 @@ static void settle(struct ls_provider *p, bool tagging)
     }
     check(rc, &err);
     atomic_store(&p->binlog.logged, 0);
-    p->binlog.tagging = tagging;
+    p->binlog.lead = lead;
     p->binlog.settled = true;
 }
 
@@ -148,32 +149,27 @@ void ls_node_binlog_leaves(struct ls_provider *p, int64_t seqno)
     }
 }
 
-/* Rule 61. */
-static bool omits_prepares(const struct ls_provider *p)
-{
-    return atomic_load(&p->log_stands_in) && ls_unsynced_commit_is_possible(&p->innodb);
-}
-
-bool ls_node_binlog_commits(struct ls_provider *p, int64_t seqno)
+struct ls_commit_plan ls_node_binlog_commits(struct ls_provider *p, int64_t seqno,
+                                             struct ls_commit_traits commit)
 {
     if (!atomic_load(&p->binlog.hooked)) {
-        return false;
+        return ls_node_plan_commit(p, &commit);
     }
-    bool once = omits_prepares(p);
-    /* A setting may have changed since this transaction went unprepared. */
-    bool unprepared = ls_unsynced_commit_omit_prepares(once);
+    commit.is_unprepared = ls_unsynced_commit_take_unprepared();
+    commit.is_logged = seqno <= atomic_load(&p->binlog.logged);
+    const struct ls_commit_plan plan = ls_node_plan_commit(p, &commit);
 
-    if (seqno <= atomic_load(&p->binlog.logged)) {
+    ls_unsynced_commit_omit_prepares(plan.syncs_once);
+    if (commit.is_logged) {
         ls_binlog_commit_as(seqno, LS_BINLOG_OMITTED);
-        return true;
+        return plan;
     }
-    bool tagging = once || unprepared || !ls_innodb_syncs_prepares(&p->innodb);
-    if (!p->binlog.settled || tagging != p->binlog.tagging) {
+    if (!p->binlog.settled || plan.lead != p->binlog.lead) {
         ls_monitor_wait(&p->apply_order, seqno - 1, -1, NULL, NULL);
-        settle(p, tagging);
+        settle(p, plan.lead);
     }
-    ls_binlog_commit_as(seqno, tagging ? LS_BINLOG_TAGGED : LS_BINLOG_PLAIN);
-    return tagging;
+    ls_binlog_commit_as(seqno, plan.tags_xid ? LS_BINLOG_TAGGED : LS_BINLOG_PLAIN);
+    return plan;
 }
 
 /* Each view is synced before the binary log has a later seqno. So a view that the database lacks
@@ -192,7 +188,7 @@ void ls_node_binlog_view_begin(struct ls_provider *p, int64_t seqno)
                 "take a new backup",
                 (long long)logged, (long long)seqno - 1);
     }
-    settle(p, omits_prepares(p) || !ls_innodb_syncs_prepares(&p->innodb));
+    settle(p, ls_node_plan_any_commit(p).lead);
 }
 
 void ls_node_binlog_view_end(struct ls_provider *p, int64_t seqno)
@@ -215,7 +211,7 @@ void ls_node_binlog_close(struct ls_provider *p)
 {
     if (atomic_load(&p->binlog.hooked) &&
         atomic_load(&p->binlog.logged) <= ls_monitor_position(&p->apply_order)) {
-        settle(p, false);
+        settle(p, LS_LEAD_NONE);
         p->binlog.settled = false;
     }
 }

@@ -3,6 +3,8 @@
 #ifndef LS_PROVIDER_NODE_BINLOG_H
 #define LS_PROVIDER_NODE_BINLOG_H
 
+#include "plugin/provider/order/commit_plan.h"
+
 #include <stdbool.h>
 #include <stdint.h>
 
@@ -20,8 +22,10 @@ void ls_node_binlog_bootstraps(struct ls_provider *p);
 /* Around the applying of a write-set. */
 void ls_node_binlog_apply_begin(struct ls_provider *p, int64_t seqno);
 void ls_node_binlog_apply_end(void);
-/* This thread has entered the commit order. Returns whether the commit's Xid is tagged. */
-bool ls_node_binlog_commits(struct ls_provider *p, int64_t seqno);
+/* This thread has entered the commit order. Adds what the binary log knows to the commit's traits,
+ * and returns its plan, also without log_bin. */
+struct ls_commit_plan ls_node_binlog_commits(struct ls_provider *p, int64_t seqno,
+                                             struct ls_commit_traits commit);
 /* This applier is leaving the commit order. */
 void ls_node_binlog_leaves(struct ls_provider *p, int64_t seqno);
 /* Around the storing of a new view. All earlier seqnos are applied. */

@@ -25,6 +25,7 @@
 #include "plugin/provider/node/pause_state.h"
 #include "plugin/provider/node/phase.h"
 #include "plugin/provider/node/timeline.h"
+#include "plugin/provider/order/commit_plan.h"
 #include "plugin/provider/order/monitor.h"
 #include "plugin/provider/order/pending.h"
 #include "plugin/provider/order/queue.h"
@@ -211,8 +212,8 @@ struct ls_stored_watch {
 struct ls_node_binlog {
     atomic_bool hooked;     /* else InnoDB must sync each prepare */
     _Atomic int64_t logged; /* the binary log had the seqnos up to here at the start; else 0 */
-    bool settled;           /* `tagging` and the mark are this connection's */
-    bool tagging;
+    bool settled;           /* `lead` and the mark are this connection's */
+    enum ls_binlog_lead lead;
     bool after_crash; /* until the first new view */
 };
 
@@ -291,10 +292,12 @@ struct ls_provider {
     struct ls_server_args server;
     struct ls_innodb innodb;
     struct ls_compat compat;
-    _Atomic bool log_stands_in; /* for InnoDB's sync, as far as the options go (rule 61) */
-    _Atomic bool commits_early; /* commit.early */
-    _Atomic bool managed;       /* cluster.managed */
-    unsigned flush_timeout_s;   /* as last seen by the replication engine's thread */
+    _Atomic bool syncs_log;       /* log.sync=majority */
+    _Atomic bool log_beside_data; /* on one file system */
+    _Atomic bool tags_xids;       /* commit.tag_xids */
+    _Atomic bool commits_early;   /* commit.early */
+    _Atomic bool managed;         /* cluster.managed */
+    unsigned flush_timeout_s;     /* as last seen by the replication engine's thread */
     struct ls_provider_options *options;
     bool initialized;
 

@@ -10,8 +10,8 @@
 #include "plugin/provider/mariadb/server/layouts.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/table_locks.h"
-#include "plugin/provider/mariadb/server/unsynced_commit.h"
 #include "plugin/provider/node/binlog.h"
+#include "plugin/provider/node/commit_settings.h"
 #include "plugin/provider/node/fulltext.h"
 #include "plugin/provider/node/node.h"
 
@@ -96,22 +96,20 @@ void ls_node_storage_watch(struct ls_provider *p)
     }
 }
 
-/* A log on another file system may be in memory, or missing from a snapshot. */
 void ls_node_storage_configure(struct ls_provider *p, const struct ls_provider_settings *s)
 {
     const char *log_dir = s->gcache_dir[0] != '\0' ? s->gcache_dir : s->base_dir;
 
     atomic_store(&p->commits_early, s->commit_early);
     atomic_store(&p->managed, s->managed);
-    atomic_store(&p->log_stands_in, s->managed && s->log_sync_majority &&
-                                        (s->commit_tag_xids || !ls_server_has_binlog()) &&
-                                        ls_file_on_same_disk(log_dir, p->server.data_dir));
+    atomic_store(&p->tags_xids, s->commit_tag_xids);
+    atomic_store(&p->syncs_log, s->log_sync_majority);
+    atomic_store(&p->log_beside_data, ls_file_on_same_disk(log_dir, p->server.data_dir));
 }
 
 bool ls_node_storage_syncs_once(const struct ls_provider *p)
 {
-    return atomic_load(&p->log_stands_in) && ls_unsynced_commit_is_possible(&p->innodb) &&
-           (!ls_server_has_binlog() || atomic_load(&p->binlog.hooked));
+    return ls_node_plan_any_commit(p).syncs_once;
 }
 
 /* As InnoDB does: after a failed sync the kernel may have dropped the pages. */

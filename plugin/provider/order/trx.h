@@ -35,6 +35,7 @@
 #ifndef LS_PROVIDER_ORDER_TRX_H
 #define LS_PROVIDER_ORDER_TRX_H
 
+#include "plugin/provider/order/commit_plan.h"
 #include "plugin/provider/order/key_names.h"
 
 #include "certification/order/fills.h"
@@ -102,15 +103,14 @@ struct ls_trx {
     bool sent;       /* it has left the send queue */
     bool early;      /* it was certified before its entry was committed (rule 57) */
     bool needs_sync; /* some of its rows are not safe to apply twice (rule 61) */
-    bool unsynced;   /* it commits without InnoDB's sync (rule 61) */
-    bool owes_sync;  /* it needs that sync, and the server makes none */
     bool waited;     /* for its commit to be durable (client/answer.h) */
     bool retired;    /* its seqno passed both orders */
     bool awaited;    /* the next one slept until it had left the commit order */
     bool fragment;   /* the write-set in flight is a fragment, and more will follow */
     bool streaming;  /* a fragment was sent, and no rollback fragment: other nodes hold locks */
     bool stranded;   /* counted by ls_streams_strand() */
-    bool fenced;     /* owned by ddl/origin/table_fence.c, like the next */
+    struct ls_commit_plan plan; /* from its entry into the commit order on */
+    bool fenced;                /* owned by ddl/origin/table_fence.c, like the next */
     int64_t fence_seen;
     bool lost_fragments;  /* a TOI statement has aborted it, so the server has removed them */
     enum ls_rc append_rc; /* first failure of append_key or append_data: certify must fail */

@@ -47,7 +47,8 @@ static struct ls_commit_plan released(const struct ls_commit_settings *s,
     if (c->is_remote) { /* ls_durability_choose */
         const bool owes_sync = c->needs_sync && (tagged || !s->innodb_syncs);
 
-        plan.skips_innodb_sync = !c->is_statement && !c->is_fragment && !c->needs_sync && syncs_once;
+        plan.skips_innodb_sync =
+            !c->is_statement && !c->is_fragment && !c->needs_sync && syncs_once;
         plan.ok_after = owes_sync ? LS_WAIT_INNODB : LS_WAIT_QUORUM;
         return plan;
     }

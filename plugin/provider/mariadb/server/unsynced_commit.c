@@ -75,12 +75,16 @@ bool ls_unsynced_commit_omits_prepare(uintptr_t a, uintptr_t b, uintptr_t c)
     return omits;
 }
 
-bool ls_unsynced_commit_omit_prepares(bool on)
+void ls_unsynced_commit_omit_prepares(bool on)
 {
-    bool was_omitted = unprepared;
+    atomic_store(&omits_prepares, on);
+}
+
+bool ls_unsynced_commit_take_unprepared(void)
+{
+    const bool was_omitted = unprepared;
 
     unprepared = false;
-    atomic_store(&omits_prepares, on);
     return was_omitted;
 }
 

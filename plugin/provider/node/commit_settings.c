@@ -1,0 +1,33 @@
+/* See commit_settings.h. */
+#include "plugin/provider/node/commit_settings.h"
+
+#include "plugin/provider/mariadb/server/innodb.h"
+#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/session.h"
+#include "plugin/provider/mariadb/server/unsynced_commit.h"
+#include "plugin/provider/node/node.h"
+
+struct ls_commit_plan ls_node_plan_commit(const struct ls_provider *p,
+                                          const struct ls_commit_traits *commit)
+{
+    const bool has_binlog = ls_server_has_binlog();
+    const struct ls_commit_facts facts = {
+        .node = {.managed = atomic_load(&p->managed),
+                 .syncs_log = atomic_load(&p->syncs_log),
+                 .log_beside_data = atomic_load(&p->log_beside_data),
+                 .commit_early = atomic_load(&p->commits_early),
+                 .tag_xids = atomic_load(&p->tags_xids),
+                 .innodb_syncs = ls_innodb_syncs_prepares(&p->innodb),
+                 .can_skip_sync = ls_unsynced_commit_is_possible(&p->innodb),
+                 .has_binlog = has_binlog,
+                 .binlog_hooked = atomic_load(&p->binlog.hooked),
+                 .syncs_binlog = has_binlog && ls_session_syncs_binlog()},
+        .commit = *commit};
+
+    return ls_commit_plan(&facts);
+}
+
+struct ls_commit_plan ls_node_plan_any_commit(const struct ls_provider *p)
+{
+    return ls_node_plan_commit(p, &(struct ls_commit_traits){0});
+}
