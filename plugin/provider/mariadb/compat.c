@@ -50,6 +50,7 @@ static const struct guarantee {
     {LS_FOR_READ_ONLY, "read-only", "a read_only node may stay the leader, leaving no writer"},
     {LS_FOR_BINLOG, "binlog", "log_bin forces innodb_flush_log_at_trx_commit=1"},
     {LS_FOR_SINGLE_SYNC, "single-sync", "a commit also waits for InnoDB's sync"},
+    {LS_FOR_SEARCH, "row-search", "a statement on a table without a key applies in quadratic time"},
     {LS_FOR_WAITS, "waits", "a waiting commit holds up the thread pool and KILL"},
 };
 

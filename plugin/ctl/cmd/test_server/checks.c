@@ -22,6 +22,8 @@ const struct ls_lab_check ls_lab_checks[] = {
     {"streams", "DDL tells a stream from a local transaction of the same id", "",
      .run = ls_lab_check_streams},
     {"keys", "Writes conflict exactly if their keys are equal", "", .run = ls_lab_check_keys},
+    {"row-search", "An applier reads a table without a key once for a statement", "",
+     .run = ls_lab_check_row_search},
     {"lock-retry", "An applier that waits for a row lock tries again", "",
      .run = ls_lab_check_lock_retry},
     {"purge", "InnoDB's purge survives DDL", "", .run = ls_lab_check_purge},

@@ -195,3 +195,23 @@ void ls_lab_check_waits(struct ls_lab *l)
     ls_lab_do(holder, "UNLOCK TABLES");
     ls_lab_finish(s, 0, "the commit that has waited");
 }
+
+/* A search from the table's start for each row reads 500,500 rows for the update alone. */
+void ls_lab_check_row_search(struct ls_lab *l)
+{
+#define ROWS_READ                                                                                  \
+    "(SELECT VARIABLE_VALUE + 0 FROM information_schema.GLOBAL_STATUS WHERE VARIABLE_NAME = "      \
+    "'HANDLER_READ_RND_NEXT')"
+    struct ls_lab_session *s = ls_lab_open(l, 1), *other = ls_lab_open(l, 2);
+    bool known = strcmp(ls_lab_do(s, "SELECT @@version RLIKE '^(10.11|11.8)[.]'"), "1") == 0;
+
+    ls_lab_do(s, "CREATE TABLE t (a INT)\nINSERT INTO t SELECT seq DIV 2 FROM seq_1_to_1000");
+    ls_lab_do(other, "SET @before = " ROWS_READ);
+    ls_lab_do(s, "UPDATE t SET a = a + 1000\nDELETE FROM t WHERE a > 1250");
+    ls_lab_all_have(l, "SELECT CONCAT(COUNT(*), ' ', SUM(a)) FROM t", "501 563750",
+                    "an applier has changed other rows");
+    if (known && strcmp(ls_lab_do(other, "SELECT " ROWS_READ " - @before < 50000"), "1") != 0) {
+        ls_lab_end(l, LS_LAB_FAILS, "an applier scans the table for each row");
+    }
+#undef ROWS_READ
+}

@@ -10,6 +10,7 @@
 #include "plugin/provider/mariadb/hooks/lock_priority.h"
 #include "plugin/provider/mariadb/hooks/read_lock.h"
 #include "plugin/provider/mariadb/hooks/redo_write.h"
+#include "plugin/provider/mariadb/hooks/row_search.h"
 #include "plugin/provider/mariadb/hooks/stored_position.h"
 #include "plugin/provider/mariadb/hooks/sync_callback.h"
 #include "plugin/provider/mariadb/hooks/table_build.h"
@@ -154,6 +155,16 @@ static const struct hook hooks[] = {
                  "through this one",
      .without = "A long `ALTER TABLE` stops all writes",
      .check = "build-ahead"},
+    {.name = "row-search",
+     .install = ls_hook_row_search,
+     .stage = LS_HOOKS_ENGINES_UP,
+     .guarantees = LS_FOR_SEARCH,
+     .replaces = "`rnd_init`, `rnd_next`, `index_init` and `external_lock` of InnoDB's `handler`",
+     .purpose = "Lets an applier search a table without a key from its last hit on",
+     .verified = "The series is 10.11 or 11.8, and four inherited functions stand at known "
+                 "distances from these slots",
+     .without = "Each row takes a scan from the table's start",
+     .check = "row-search"},
     {.name = "innodb-prepare",
      .install = ls_hook_innodb_prepare,
      .stage = LS_HOOKS_ENGINES_UP,

@@ -3,7 +3,7 @@
  * afterwards applies their rows to the new table. */
 #include "plugin/provider/mariadb/hooks/table_build.h"
 
-#include "plugin/provider/mariadb/hooks/slots.h"
+#include "plugin/provider/mariadb/hooks/handler_slots.h"
 #include "plugin/provider/mariadb/server/isolation.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/session.h"
@@ -12,7 +12,6 @@
 #include <stdatomic.h>
 
 /* Values of the server's enums. */
-#define DB_TYPE_INNODB 12
 #define NAMESPACE_TABLE 2
 #define LOCK_UPGRADABLE 5
 #define LOCK_NO_WRITE 7
@@ -23,7 +22,6 @@
 #define HA_ERR_ABORTED_BY_USER 188
 
 /* Distances in the virtual table. */
-#define SEARCHED_SLOTS 180
 #define TO_EXTRA 2 /* from before_extra; the others from among_writes */
 #define TO_ALTER (-15)
 #define TO_INHERITED (-13) /* and two further */
@@ -196,55 +194,27 @@ static int delete_row(void *handler, const void *row)
     return may_change_row(handler) ? usual.remove(handler, row) : HA_ERR_ABORTED_BY_USER;
 }
 
-/* InnoDB's table is not exported, so it is taken from a handler that is made for this and kept. */
-static const void *find_table(void)
-{
-    /* A MEM_ROOT of the public my_alloc.h, with one free block. A handler has under 2 KiB. */
-    static struct {
-        void *next;
-        size_t left, size;
-        char bytes[16384];
-    } block;
-    static void *memory[32] = {&block};
-
-    block.left = sizeof(block.bytes);
-    block.size = sizeof(block);
-    void *engine = ls_symbols.find_engine(NULL, DB_TYPE_INNODB);
-    const void *const *handler =
-        engine != NULL ? (const void *const *)ls_symbols.new_handler(NULL, (void *)memory, engine)
-                       : NULL;
-
-    return handler != NULL ? *handler : NULL;
-}
-
 static bool is_inherited(ls_slot_function *const *slot)
 {
     return ls_symbols_is_named(*(void *const *)slot, INHERITED);
 }
 
-#define WRAP(slot, field, function)                                                                \
-    (usual.field = (__typeof__(usual.field))*(slot),                                               \
-     ls_slot_replace((void *)(slot), (ls_slot_function *)(function)))
-
 bool ls_hook_table_build(void)
 {
-    const size_t size = SEARCHED_SLOTS * sizeof(void *);
-    const void *table = ls_symbols.find_engine != NULL && ls_isolation_find() ? find_table() : NULL;
     ls_slot_function **early =
-        (ls_slot_function **)ls_slot_find(table, size, ls_symbols.before_extra);
-    ls_slot_function **late =
-        (ls_slot_function **)ls_slot_find(table, size, ls_symbols.among_writes);
+        ls_isolation_find() ? ls_handler_slot(ls_symbols.before_extra) : NULL;
+    ls_slot_function **late = ls_handler_slot(ls_symbols.among_writes);
 
     if (early == NULL || late == NULL || late + TO_ALTER <= early + TO_EXTRA ||
         !is_inherited(late + TO_INHERITED) || !is_inherited(late + TO_INHERITED + 2) ||
         is_inherited(late + TO_ALTER) || is_inherited(early + TO_EXTRA)) {
         return false;
     }
-    atomic_store(&hooked, WRAP(late + TO_ALTER, alter, alter_in_place) &&
-                              WRAP(early + TO_EXTRA, extra, extra) &&
-                              WRAP(late + TO_WRITE, write, write_row) &&
-                              WRAP(late + TO_UPDATE, update, update_row) &&
-                              WRAP(late + TO_DELETE, remove, delete_row));
+    atomic_store(&hooked, LS_HANDLER_WRAP(late + TO_ALTER, usual.alter, alter_in_place) &&
+                              LS_HANDLER_WRAP(early + TO_EXTRA, usual.extra, extra) &&
+                              LS_HANDLER_WRAP(late + TO_WRITE, usual.write, write_row) &&
+                              LS_HANDLER_WRAP(late + TO_UPDATE, usual.update, update_row) &&
+                              LS_HANDLER_WRAP(late + TO_DELETE, usual.remove, delete_row));
     return atomic_load(&hooked);
 }
 

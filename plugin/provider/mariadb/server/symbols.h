@@ -27,6 +27,7 @@ enum ls_guarantee {
     LS_FOR_REPLACE = 1 << 12,
     LS_FOR_SINGLE_SYNC = 1 << 13,
     LS_FOR_BACKUP = 1 << 14,
+    LS_FOR_SEARCH = 1 << 15,
     LS_FOR_KEYS = 1 << 16,
     LS_FOR_ALTER = 1 << 20,
     LS_FOR_TRIGGERS = 1 << 21,
@@ -82,6 +83,13 @@ struct ls_server_gtid {
     unsigned long long number;
 };
 
+/* A PSI_stage_info */
+struct ls_server_stage {
+    unsigned key;
+    const char *name;
+    int flags;
+};
+
 /* MYSQL_BIN_LOG::log_and_order() */
 typedef int ls_server_log_commit(void *log, void *thd, unsigned long long xid, bool all,
                                  bool prepare_ordered, bool commit_ordered);
@@ -112,10 +120,13 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     VAR(LS_FOR_EQUAL_DDL, alter_table, "_ZTV19Sql_cmd_alter_table", ls_server_execute *)           \
     VAR(LS_FOR_EQUAL_DDL, execute_alter, "_ZN19Sql_cmd_alter_table7executeEP3THD",                 \
         ls_server_execute)                                                                         \
-    FN(LS_FOR_BUILD, new_handler, "_Z15get_new_handlerP11TABLE_SHAREP11st_mem_rootP10handlerton",  \
-       void *, void *share, void *memory, void *engine)                                            \
+    FN(LS_FOR_BUILD | LS_FOR_SEARCH, new_handler,                                                  \
+       "_Z15get_new_handlerP11TABLE_SHAREP11st_mem_rootP10handlerton", void *, void *share,        \
+       void *memory, void *engine)                                                                 \
     FN(LS_FOR_BUILD, before_extra, "_ZNK7handler28check_if_updates_are_ignoredEPKc", void, void)   \
-    FN(LS_FOR_BUILD, among_writes, "_ZN7handler16update_first_rowEPKh", void, void)                \
+    FN(LS_FOR_SEARCH, after_scans, "_ZN7handler14read_first_rowEPhj", void, void)                  \
+    FN(LS_FOR_BUILD | LS_FOR_SEARCH, among_writes, "_ZN7handler16update_first_rowEPKh", void,      \
+       void)                                                                                       \
     VAR(LS_FOR_BINLOG, binlog_object, "mysql_bin_log", ls_server_log_commit *const *)              \
     VAR(LS_FOR_BINLOG, binlog_table, "_ZTV13MYSQL_BIN_LOG", ls_server_log_commit *const)           \
     VAR(LS_FOR_BINLOG, log_commit, "_ZN13MYSQL_BIN_LOG13log_and_orderEP3THDybbb",                  \
@@ -187,7 +198,7 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
        const void *to_charset, const char *from, unsigned len, const void *from_charset,           \
        unsigned *errors)                                                                           \
     VAR(LS_FOR_REPLACE, lower_case_names, "lower_case_table_names", const unsigned)                \
-    FN(LS_FOR_REPLACE, owns_lock,                                                                  \
+    FN(LS_FOR_REPLACE | LS_FOR_SEARCH, owns_lock,                                                  \
        "_ZN11MDL_context13is_lock_ownerEN7MDL_key18enum_mdl_namespaceEPKcS3_13enum_mdl_type",      \
        bool, void *context, int space, const char *db, const char *name, int type)                 \
     FN(LS_FOR_REPLACE | LS_FOR_ALTER, replicates, "wsrep_on", bool, const void *thd)               \
@@ -274,8 +285,8 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     FN(LS_FOR_ALTER, lock_key, "_ZNK10MDL_ticket7get_keyEv", const void *, const void *lock)       \
     FN(LS_FOR_ALTER, lock_kill, "wsrep_thd_kill_LOCK", void, const void *thd)                      \
     FN(LS_FOR_ALTER, unlock_kill, "wsrep_thd_kill_UNLOCK", void, const void *thd)                  \
-    FN(LS_FOR_ALTER | LS_FOR_REPLACE, has_priority, "wsrep_thd_is_BF", char, const void *thd,      \
-       char lock)                                                                                  \
+    FN(LS_FOR_ALTER | LS_FOR_REPLACE | LS_FOR_SEARCH, has_priority, "wsrep_thd_is_BF", char,       \
+       const void *thd, char lock)                                                                 \
     FN(LS_FOR_ALTER, streams, "wsrep_thd_is_SR", char, const void *thd)                            \
     FN(LS_FOR_ALTER, abort_transaction, "_Z15wsrep_abort_thdP3THDS0_c", void, void *aborter,       \
        void *victim, char signal)                                                                  \
@@ -298,6 +309,10 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     VAR(LS_FOR_PLUGINS, optional_plugins, "mysql_optional_plugins", const void *const)             \
     VAR(LS_FOR_DURABILITY | LS_FOR_BINLOG, has_binlog, "opt_bin_log", const bool)                  \
     FN(LS_FOR_DURABILITY | LS_FOR_BINLOG, flush_logs, "_Z13ha_flush_logsv", bool, void)            \
+    /* tables without a key */                                                                     \
+    FN(LS_FOR_SEARCH, swap_stage, "set_thd_stage_info", void, void *thd,                           \
+       const struct ls_server_stage *stage, struct ls_server_stage *old, const char *function,     \
+       const char *file, unsigned line)                                                            \
     /* log_bin without a sync of InnoDB */                                                         \
     FN(LS_FOR_BINLOG, last_gtid, "_ZN13MYSQL_BIN_LOG29lookup_domain_in_binlog_stateEjP8rpl_gtid",  \
        bool, void *log, unsigned domain, struct ls_server_gtid *out)                               \

@@ -1,0 +1,38 @@
+/* See handler_slots.h. */
+#include "plugin/provider/mariadb/hooks/handler_slots.h"
+
+#include "plugin/provider/mariadb/server/symbols.h"
+
+#define DB_TYPE_INNODB 12
+#define SEARCHED_SLOTS 180
+
+/* The table is taken from a handler that is made for this and kept. */
+static const void *find_table(void)
+{
+    /* A MEM_ROOT of the public my_alloc.h, with one free block. A handler has under 2 KiB. */
+    static struct {
+        void *next;
+        size_t left, size;
+        char bytes[16384];
+    } block;
+    static void *memory[32] = {&block};
+
+    block.left = sizeof(block.bytes);
+    block.size = sizeof(block);
+    void *engine = ls_symbols.find_engine(NULL, DB_TYPE_INNODB);
+    const void *const *handler =
+        engine != NULL ? (const void *const *)ls_symbols.new_handler(NULL, (void *)memory, engine)
+                       : NULL;
+
+    return handler != NULL ? *handler : NULL;
+}
+
+ls_slot_function **ls_handler_slot(ls_slot_function *inherited)
+{
+    static const void *table;
+
+    if (table == NULL && ls_symbols.find_engine != NULL && ls_symbols.new_handler != NULL) {
+        table = find_table();
+    }
+    return (ls_slot_function **)ls_slot_find(table, SEARCHED_SLOTS * sizeof(void *), inherited);
+}

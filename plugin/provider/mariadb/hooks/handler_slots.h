@@ -1,0 +1,16 @@
+/* Finds slots in the virtual table of InnoDB's handler, which is not exported. */
+#ifndef LS_PROVIDER_MARIADB_HOOKS_HANDLER_SLOTS_H
+#define LS_PROVIDER_MARIADB_HOOKS_HANDLER_SLOTS_H
+
+#include "plugin/provider/mariadb/hooks/slots.h"
+
+/* The slot with that inherited function. NULL unless there is exactly one. Only while the hooks are
+ * installed, with the storage engines up. */
+ls_slot_function **ls_handler_slot(ls_slot_function *inherited);
+
+/* Saves a slot's function in `usual`, and replaces it. */
+#define LS_HANDLER_WRAP(slot, usual, function)                                                     \
+    ((usual) = (__typeof__(usual))*(slot),                                                         \
+     ls_slot_replace((void *)(slot), (ls_slot_function *)(function)))
+
+#endif

@@ -1,0 +1,11 @@
+/* Lets an applier search a table without a key from its last hit on. The server begins at the
+ * table's first row for each row of an event, so a statement takes quadratic time. */
+#ifndef LS_PROVIDER_MARIADB_HOOKS_ROW_SEARCH_H
+#define LS_PROVIDER_MARIADB_HOOKS_ROW_SEARCH_H
+
+#include <stdbool.h>
+
+/* For hooks.c. */
+bool ls_hook_row_search(void);
+
+#endif
