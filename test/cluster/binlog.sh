@@ -72,3 +72,20 @@ writers_lost_nothing() {
     local name
     for name in "${WRITERS[@]}"; do nothing_lost "$name" "$1" t.k || return 1; done
 }
+
+# binlog_xids NODE: those of its current file, one on each line.
+binlog_xids() { sql "$1" "SHOW BINLOG EVENTS IN '$(sql "$1" "SHOW MASTER STATUS" | cut -f 1)'" | sed -n 's/.*xid=\([0-9]*\).*/\1/p'; }
+
+# follower_start NODE SOURCE: a plain server that replicates t.k by file and offset. That table must be empty so far.
+follower_start() {
+    local file offset
+    sql "$2" "CREATE USER replica; GRANT REPLICATION SLAVE ON *.* TO replica" && node_prepare "$1" || return 1
+    node_launch "$1" --wsrep-on=OFF --wsrep-provider=none --skip-log-bin --server-id=44 --replicate-do-table=t.k
+    wait_until 60 sql "$1" "DO 0" 2>/dev/null && keys_table "$1" t.k || return 1
+    read -r file offset _ < <(sql "$2" "SHOW MASTER STATUS")
+    sql "$1" "CHANGE MASTER TO MASTER_HOST='$(node_host "$2")', MASTER_PORT=$(node_port "$2"), MASTER_USER='replica', MASTER_USE_GTID=no,
+        MASTER_LOG_FILE='$file', MASTER_LOG_POS=$offset, MASTER_CONNECT_RETRY=1, MASTER_SSL=0, MASTER_SSL_VERIFY_SERVER_CERT=0; START SLAVE"
+}
+
+# follower_is_equal NODE SOURCE
+follower_is_equal() { [ "$(sql "$1" "SELECT k FROM t.k ORDER BY k")" = "$(sql "$2" "SELECT k FROM t.k ORDER BY k")" ]; }

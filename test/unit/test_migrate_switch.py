@@ -101,7 +101,8 @@ class Switch(unittest.TestCase):
         self.assertNotIn("no commit will wait", self.switch("lockstep", "--tune", "galera"))
 
     def test_tune_is_offered_only_where_a_commit_syncs_twice(self):
-        for more, offered in (("", True), ("innodb-flush-log-at-trx-commit=2\n", False)):
+        for more, offered in (("", False), ("innodb-flush-log-at-trx-commit=2\n", False),
+                              ("innodb-flush-log-at-trx-commit=3\n", True)):
             self.configure("galera", more)
             self.assertEqual("run this with --tune safe" in self.switch("lockstep"), offered)
 

@@ -1,6 +1,10 @@
-/* While InnoDB does not sync its prepares, commits get tagged Xids (mariadb/hooks/binlog.h), and
- * lockstep-binlog.dat names the first file that can be ahead of InnoDB. A start with that mark
- * finds the last tagged seqno, and applies the write-sets up to it without logging them. */
+/* While InnoDB does not sync its prepares, lockstep-binlog.dat names the first file that can be
+ * ahead of InnoDB. A start with that mark finds the last seqno in the Xids
+ * (mariadb/hooks/binlog.h), and applies the write-sets up to it without logging them.
+ *
+ * The low 31 bits of the mark's number are that file's. The higher ones are 0 if only tagged Xids
+ * count, as in every mark up to release 0.5.0. Otherwise they are the offset in that file from
+ * which plain Xids are seqnos. */
 #include "plugin/provider/node/binlog.h"
 
 #include "plugin/provider/mariadb/hooks/binlog.h"
@@ -15,7 +19,10 @@
 #include "sst/state/recovery_marks.h"
 #include "wsrep/base/logger.h"
 
-#define ANY_FILE 0
+#define FILE_BITS 31
+#define FIRST_EVENT 4
+
+static const struct ls_binlog_place any_file = {0};
 
 static const char *directory(struct ls_provider *p)
 {
@@ -30,11 +37,19 @@ static struct ls_uuid cluster_uuid(struct ls_provider *p)
     return uuid;
 }
 
-static enum ls_rc set_mark(struct ls_provider *p, int64_t file, struct ls_error *err)
+static enum ls_rc set_mark(struct ls_provider *p, struct ls_binlog_place from, struct ls_error *err)
 {
-    const struct ls_gtid mark = {cluster_uuid(p), file};
+    const struct ls_gtid mark = {cluster_uuid(p), (int64_t)(from.offset << FILE_BITS) | from.file};
 
     return ls_recovery_mark_set(directory(p), LS_MARK_BINLOG, &mark, err);
+}
+
+static struct ls_binlog_place place_of(const struct ls_gtid *mark)
+{
+    const struct ls_binlog_place place = {.file = mark->seqno & ((INT64_C(1) << FILE_BITS) - 1),
+                                          .offset = (uint64_t)mark->seqno >> FILE_BITS};
+
+    return mark->seqno > 0 ? place : any_file;
 }
 
 /* The cluster does not depend on the binary log, so no failure here stops the node. */
@@ -56,8 +71,9 @@ static void find_logged(struct ls_provider *p)
     int64_t logged = 0, position = ls_monitor_position(&p->apply_order);
     enum ls_rc rc = ls_recovery_mark_read(directory(p), LS_MARK_BINLOG, &mark, &err);
 
+    check(rc == LS_E_NOTFOUND ? LS_OK : rc, &err); /* plain Xids cannot be read without it */
     if (rc != LS_E_NOTFOUND && (rc != LS_OK || ls_uuid_equal(&mark.uuid, &uuid))) {
-        check(ls_binlog_last_tagged(rc == LS_OK ? mark.seqno : ANY_FILE, &logged, &err), &err);
+        check(ls_binlog_last_seqno(rc == LS_OK ? place_of(&mark) : any_file, &logged, &err), &err);
     }
     atomic_store(&p->binlog.logged, logged > position ? logged : 0);
     p->binlog.settled = false;
@@ -73,11 +89,26 @@ static void write_has_failed(void *p, int64_t seqno)
     ls_fatal_unlogged(p, seqno);
 }
 
+static void sync_unreplicated(void *p)
+{
+    ls_node_binlog_sync(p);
+}
+
+static bool omits_prepare(void *p)
+{
+    return ls_node_plan_any_commit(p).syncs_once;
+}
+
 void ls_node_binlog_open(struct ls_provider *p)
 {
-    if (p->innodb.flush_at_commit != NULL && ls_binlog_watch(write_has_failed, p)) {
+    const struct ls_binlog_calls calls = {write_has_failed, sync_unreplicated, p};
+    struct ls_error err = {0};
+
+    if (p->innodb.flush_at_commit != NULL && ls_binlog_watch(&calls)) {
         p->binlog.after_crash = !p->data.ended_clean;
+        check(ls_binlog_end(&p->binlog.hooked_at, &err), &err);
         atomic_store(&p->binlog.hooked, true);
+        ls_unsynced_commit_watch_prepares(omits_prepare, p);
         find_logged(p);
     }
 }
@@ -87,7 +118,7 @@ void ls_node_binlog_copied(struct ls_provider *p, bool replaced)
     struct ls_error err = {0};
 
     if (atomic_load(&p->binlog.hooked)) {
-        check(replaced ? set_mark(p, ANY_FILE, &err)
+        check(replaced ? set_mark(p, any_file, &err)
                        : ls_recovery_mark_clear(directory(p), LS_MARK_BINLOG, &err),
               &err);
         find_logged(p);
@@ -107,18 +138,28 @@ void ls_node_binlog_bootstraps(struct ls_provider *p)
     }
 }
 
+/* The server can have written query ids before it had the hooks. The file's present end would not
+ * do, because RESET MASTER can give its number to a shorter file. */
+static uint64_t plain_from(const struct ls_provider *p, int64_t file)
+{
+    const struct ls_binlog_place *hooked_at = &p->binlog.hooked_at;
+
+    return file == hooked_at->file && hooked_at->offset != 0 ? hooked_at->offset : FIRST_EVENT;
+}
+
 /* Brings InnoDB's disk up to the binary log, so that nothing before this moment is applied again.
  * That also covers the transactions that were prepared before innodb_flush_log_at_trx_commit
  * became 1. All earlier seqnos are applied. */
 static void settle(struct ls_provider *p, enum ls_binlog_lead lead)
 {
     struct ls_error err = {0};
-    int64_t file = ANY_FILE;
+    struct ls_binlog_place from = any_file;
     enum ls_rc rc = ls_innodb_sync(&p->innodb, &err);
 
     if (rc == LS_OK && lead != LS_LEAD_NONE) {
-        rc = ls_binlog_current_file(&file, &err);
-        rc = rc == LS_OK ? set_mark(p, file, &err) : rc;
+        rc = ls_binlog_end(&from, &err);
+        from.offset = lead == LS_LEAD_PLAIN ? plain_from(p, from.file) : 0;
+        rc = rc == LS_OK ? set_mark(p, from, &err) : rc;
     } else if (rc == LS_OK) {
         rc = ls_recovery_mark_clear(directory(p), LS_MARK_BINLOG, &err);
     }
@@ -159,7 +200,6 @@ struct ls_commit_plan ls_node_binlog_commits(struct ls_provider *p, int64_t seqn
     commit.is_logged = seqno <= atomic_load(&p->binlog.logged);
     const struct ls_commit_plan plan = ls_node_plan_commit(p, &commit);
 
-    ls_unsynced_commit_omit_prepares(plan.syncs_once);
     if (commit.is_logged) {
         ls_binlog_commit_as(seqno, LS_BINLOG_OMITTED);
         return plan;

@@ -1,6 +1,7 @@
 /* See commit_settings.h. */
 #include "plugin/provider/node/commit_settings.h"
 
+#include "plugin/provider/mariadb/hooks/binlog.h"
 #include "plugin/provider/mariadb/server/innodb.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/session.h"
@@ -21,6 +22,7 @@ struct ls_commit_plan ls_node_plan_commit(const struct ls_provider *p,
                  .can_skip_sync = ls_unsynced_commit_is_possible(&p->innodb),
                  .has_binlog = has_binlog,
                  .binlog_hooked = atomic_load(&p->binlog.hooked),
+                 .offsets_xids = ls_binlog_offsets_xids(),
                  .syncs_binlog = has_binlog && ls_session_syncs_binlog()},
         .commit = *commit};
 

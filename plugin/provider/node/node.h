@@ -19,6 +19,7 @@
 #include "gcomm/options/provider_options.h"
 #include "plugin/provider/mariadb/compat.h"
 #include "plugin/provider/mariadb/formats/summary.h"
+#include "plugin/provider/mariadb/server/binlog_files.h"
 #include "plugin/provider/mariadb/server/innodb.h"
 #include "plugin/provider/node/fitness_rule.h"
 #include "plugin/provider/node/link.h"
@@ -214,6 +215,7 @@ struct ls_node_binlog {
     _Atomic int64_t logged; /* the binary log had the seqnos up to here at the start; else 0 */
     bool settled;           /* `lead` and the mark are this connection's */
     enum ls_binlog_lead lead;
+    struct ls_binlog_place hooked_at;
     bool after_crash; /* until the first new view */
 };
 

@@ -8,7 +8,7 @@
 static bool syncs_once(const struct ls_commit_settings *s)
 {
     return s->managed && s->syncs_log && s->log_beside_data && s->can_skip_sync &&
-           (!s->has_binlog || (s->binlog_hooked && s->tag_xids));
+           (!s->has_binlog || (s->binlog_hooked && (s->tag_xids || s->offsets_xids)));
 }
 
 /* With log_bin InnoDB syncs only the prepare, and the binary log decides whether that commits. */
@@ -40,7 +40,10 @@ static enum ls_binlog_lead lead(const struct ls_commit_settings *s,
 {
     const bool can_lead = syncs_once(s) || !s->innodb_syncs || c->is_unprepared || c->is_logged;
 
-    return s->binlog_hooked && can_lead ? LS_LEAD_TAGGED : LS_LEAD_NONE;
+    if (!s->binlog_hooked || !can_lead) {
+        return LS_LEAD_NONE;
+    }
+    return syncs_once(s) && s->offsets_xids && !s->tag_xids ? LS_LEAD_PLAIN : LS_LEAD_TAGGED;
 }
 
 static enum ls_commit_wait ok_after(const struct ls_commit_facts *f,
@@ -70,8 +73,9 @@ static void check(const struct ls_commit_facts *f, const struct ls_commit_plan *
     LS_ASSERT(!plan->skips_innodb_sync || (s->syncs_log && !c->needs_sync));
     LS_ASSERT(!plan->skips_innodb_sync || c->is_remote || plan->ok_after != LS_WAIT_QUORUM);
     LS_ASSERT(!c->needs_sync || s->innodb_syncs || plan->ok_after == LS_WAIT_INNODB);
-    /* A start must know that the binary log can be ahead. */
+    /* A start must know that the binary log can be ahead, and be able to read how far. */
     LS_ASSERT(!plan->skips_innodb_sync || !s->has_binlog || plan->lead != LS_LEAD_NONE);
+    LS_ASSERT(plan->lead == LS_LEAD_NONE || plan->tags_xid || s->offsets_xids);
     /* The server's recovery must not commit a transaction behind one that it rolls back. */
     LS_ASSERT(plan->lead == LS_LEAD_NONE || plan->tags_xid || c->is_unprepared);
     LS_ASSERT(c->is_remote || plan->ok_after >= plan->least);
@@ -87,7 +91,7 @@ struct ls_commit_plan ls_commit_plan(const struct ls_commit_facts *facts)
                                   .lead = lead(s, c)};
 
     plan.skips_innodb_sync = plan.syncs_once && may_skip_sync(c);
-    plan.tags_xid = plan.lead == LS_LEAD_TAGGED;
+    plan.tags_xid = plan.lead == LS_LEAD_PLAIN ? !c->is_unprepared : plan.lead == LS_LEAD_TAGGED;
     plan.ok_after = ok_after(facts, &plan);
     plan.awaits_appliers = plan.skips_innodb_sync && !c->is_remote;
     check(facts, &plan);

@@ -16,6 +16,7 @@ struct ls_commit_settings {
     bool can_skip_sync;   /* ls_unsynced_commit_is_possible() */
     bool has_binlog;      /* log_bin */
     bool binlog_hooked;   /* the provider can tag Xids, and keep commits out of the binary log */
+    bool offsets_xids;    /* no unreplicated transaction's Xid can be taken for a seqno */
     bool syncs_binlog;    /* sync_binlog=1 */
 };
 
@@ -47,6 +48,7 @@ enum ls_commit_wait {
 enum ls_binlog_lead {
     LS_LEAD_NONE,   /* there are none: the server's recovery commits what the binary log has */
     LS_LEAD_TAGGED, /* by their tagged Xids */
+    LS_LEAD_PLAIN,  /* by their Xids, which are seqnos unless InnoDB has prepared the commit */
 };
 
 struct ls_commit_plan {

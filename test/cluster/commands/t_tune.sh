@@ -18,6 +18,9 @@ on_slow_disk() { LD_PRELOAD=$(tool_preload "$LS_WORK/slow.so") LS_SYNC_DELAY_US=
 note() { ctl_json "any(f['level'] == 'note' and __import__('re').search(r'''$1''', f['text']) for f in j['findings'])"; }
 at_least() { echo "([$1-9]\\d|\\d{3,})\\.\\d+ ms"; } # tens of milliseconds
 
+must ctl_exits 0 1 migrate check --json
+expect "check counts one sync, despite log_bin" note "and 1 sync .*as with Galera"
+must sql 1 "SET GLOBAL innodb_flush_log_at_trx_commit = 3"
 must on_slow_disk ctl_exits 0 1 migrate check --json
 expect "check has timed the disk and the network" note "data disk takes $(at_least 2)\\. A round trip to a quorum takes \\d"
 expect "and adds up two syncs, or one" note "2 syncs \\(about $(at_least 4)\\).*--tune safe. saves that sync \\(about $(at_least 2)"
@@ -49,7 +52,9 @@ expect "doctor counts one sync and a round trip" eventually costs \
     "n['commit_syncs'] == 1 and n['causal_read_ms'] == 0 and n['commit_ms'] > n['sync_ms']"
 expect "and finds no fault with it" no_finding durability double-sync
 must sql 1 "SET GLOBAL innodb_flush_log_at_trx_commit = 1"
-expect "with flush=1 it counts two" costs "n['commit_syncs'] == 2"
+expect "with flush=1 it counts one too" costs "n['commit_syncs'] == 1"
+must sql 1 "SET GLOBAL innodb_flush_log_at_timeout = 2"
+expect "and two where InnoDB keeps its sync" costs "n['commit_syncs'] == 2"
 as_printed double-sync "" 1
 
 switch_with galera

@@ -5,7 +5,6 @@
 # shellcheck source=test/cluster/ctl.sh
 . "$(dirname "$0")/ctl.sh"
 NODE_CNF="innodb-flush-log-at-trx-commit=1"
-NODE_OPTIONS+="commit.tag_xids=yes;"
 test_begin
 must cluster_start 1
 must sql 1 "CREATE DATABASE d; CREATE TABLE d.t (id INT PRIMARY KEY AUTO_INCREMENT)"

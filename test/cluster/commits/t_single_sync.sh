@@ -6,7 +6,6 @@
 . "$(dirname "$0")/early.sh"
 NODE_CNF="innodb-flush-log-at-trx-commit=1
 ${MORE_CNF:-}"
-NODE_OPTIONS+="commit.tag_xids=yes;"
 test_begin
 must hold_prepare
 must cluster_start 3

@@ -1,4 +1,5 @@
-/* Compares ls_commit_plan() with the decisions of release 0.5.0, on every combination of facts. */
+/* Compares ls_commit_plan() with the decisions of release 0.5.0, on every combination of facts. Its
+ * own assertions run on each too. */
 #include "plugin/provider/order/commit_plan.h"
 
 #include <setjmp.h>
@@ -81,6 +82,12 @@ static void expect_plan(const struct ls_commit_plan *got, const struct ls_commit
     assert_int_equal(got->awaits_appliers, wanted->awaits_appliers);
 }
 
+static bool has_plain_xids(const struct ls_commit_settings *s)
+{
+    return s->managed && s->syncs_log && s->log_beside_data && s->can_skip_sync &&
+           s->binlog_hooked && s->offsets_xids && !s->tag_xids;
+}
+
 static void agrees_with_the_release(void **state)
 {
     for (uint32_t bits = 0; bits < 1U << FACTS; bits++) {
@@ -88,7 +95,27 @@ static void agrees_with_the_release(void **state)
         const struct ls_commit_plan got = ls_commit_plan(&facts);
         const struct ls_commit_plan wanted = released(&facts.node, &facts.commit);
 
-        expect_plan(&got, &wanted);
+        if (!has_plain_xids(&facts.node)) {
+            expect_plan(&got, &wanted);
+        }
+    }
+}
+
+/* It waits for what that release did with commit.tag_xids, and only a prepared commit is tagged. */
+static void plain_xids_change_no_wait(void **state)
+{
+    for (uint32_t bits = 0; bits < 1U << FACTS; bits++) {
+        struct ls_commit_facts facts = combination(bits);
+
+        if (has_plain_xids(&facts.node)) {
+            const struct ls_commit_plan got = ls_commit_plan(&facts);
+
+            facts.node.tag_xids = true;
+            struct ls_commit_plan wanted = released(&facts.node, &facts.commit);
+            wanted.lead = LS_LEAD_PLAIN;
+            wanted.tags_xid = !facts.commit.is_unprepared;
+            expect_plan(&got, &wanted);
+        }
     }
 }
 
@@ -96,6 +123,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(agrees_with_the_release),
+        cmocka_unit_test(plain_xids_change_no_wait),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -29,8 +29,7 @@ static void describe_times(struct ls_ctl_buf *b, double sync_ms, double round_tr
 
 static void describe_commit(struct ls_ctl_buf *b, const struct ls_ctl_node *n, struct ls_cost cost)
 {
-    bool replaced = strcmp(ls_ctl_variable(n, "innodb_flush_log_at_trx_commit"), "1") == 0 &&
-                    strcmp(ls_ctl_variable(n, "log_bin"), "OFF") == 0;
+    bool replaced = strcmp(ls_ctl_variable(n, "innodb_flush_log_at_trx_commit"), "1") == 0;
 
     cost.innodb_syncs = cost.innodb_syncs && !replaced;
     unsigned syncs = ls_cost_syncs(&cost);

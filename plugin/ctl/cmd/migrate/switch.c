@@ -269,13 +269,13 @@ static void offer_tuning(const struct job *job)
 {
     LS_AUTO char *flush = ls_ctl_server_setting("innodb_flush_log_at_trx_commit");
     bool lazy = flush != NULL && (strcmp(flush, "0") == 0 || strcmp(flush, "2") == 0);
+    bool keeps_both = flush != NULL && strcmp(flush, "3") == 0;
 
-    if (job->target == LS_CTL_LOCKSTEP && job->tune == LS_PROVIDER_TUNE_NONE && !lazy &&
+    if (job->target == LS_CTL_LOCKSTEP && job->tune == LS_PROVIDER_TUNE_NONE && keeps_both &&
         job->settings.log_sync_majority) {
-        ls_ctl_say(
-            LS_CTL_PLAIN,
-            "With a binary log, each commit syncs both the write-set log and InnoDB. To save one "
-            "sync, run this with --tune safe.");
+        ls_ctl_say(LS_CTL_PLAIN, "With innodb_flush_log_at_trx_commit=3, each commit syncs both "
+                                 "the write-set log and InnoDB. To save one "
+                                 "sync, run this with --tune safe.");
     }
     if (job->tune == LS_PROVIDER_TUNE_GALERA && lazy) {
         ls_ctl_warn(

@@ -7,16 +7,24 @@
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 
+#include <stdatomic.h>
 #include <string.h>
 
 #define OPTION_BIN_LOG (1LL << 18)
 #define OTHER_DOMAIN 0xa5c3e197u /* an unlikely one */
 #define TABLE_HEAD 2             /* words before the first function */
+#define SEARCHED_BYTES 16384     /* a connection is larger */
+
+/* The Xid that the server gives a transaction: this prefix, its server id and its query id. */
+#define XID_PREFIX "MySQLXid"
+#define XID_BYTES 24
+#define XID_NUMBER_AT 16
 
 static const void *logging_variable, *options_variable, *gtid_variable, *domain_variable;
 static bool is_hooked;
-static void (*on_failure)(void *ctx, int64_t seqno);
-static void *on_failure_ctx;
+static struct ls_binlog_calls calls;
+static atomic_bool is_watched, offsets_xids;
+static _Atomic size_t xid_place; /* in a connection; 0: not found yet */
 
 static _Thread_local struct {
     uint64_t seqno;
@@ -50,6 +58,56 @@ static bool set_logging(void *connection, bool on)
     return true;
 }
 
+/* 0: it has another kind of Xid, as a certified transaction or an XA transaction does. */
+static uint64_t read_xid(void *connection, struct ls_server_xid *xid)
+{
+    uint64_t number = 0;
+
+    ls_symbols.get_xid(connection, xid);
+    if (xid->format == 1 && xid->global_size == XID_BYTES && xid->branch_size == 0 &&
+        memcmp(xid->data, XID_PREFIX, strlen(XID_PREFIX)) == 0) {
+        memcpy(&number, xid->data + XID_NUMBER_AT, sizeof(number));
+    }
+    return number;
+}
+
+/* The server hands out only a copy of the Xid. The original is found by its bytes, and a change
+ * stays only if the next copy shows it. */
+void ls_binlog_before_prepare(void)
+{
+    const size_t head = offsetof(struct ls_server_xid, data), size = head + XID_BYTES;
+    char *connection = atomic_load(&offsets_xids) ? ls_server_connection() : NULL;
+    struct ls_server_xid xid = {0};
+    const uint64_t number = connection != NULL ? read_xid(connection, &xid) : 0;
+    const uint64_t changed = number + LS_BINLOG_OFFSET;
+
+    if (number == 0 || number >= LS_BINLOG_TAG) {
+        return;
+    }
+    const size_t place = atomic_load(&xid_place);
+    char *at = memmem(connection + place, place != 0 ? size : SEARCHED_BYTES, &xid, size);
+    if (at == NULL) {
+        return;
+    }
+    memcpy(at + head + XID_NUMBER_AT, &changed, sizeof(changed));
+    if (read_xid(connection, &xid) != changed) {
+        memcpy(at + head + XID_NUMBER_AT, &number, sizeof(number));
+    } else if (place == 0) {
+        atomic_store(&xid_place, (size_t)(at - connection));
+    }
+}
+
+bool ls_binlog_offset_xids(void)
+{
+    atomic_store(&offsets_xids, is_hooked && ls_symbols.get_xid != NULL);
+    return atomic_load(&offsets_xids);
+}
+
+bool ls_binlog_offsets_xids(void)
+{
+    return atomic_load(&offsets_xids);
+}
+
 /* The Xid of a replicated transaction is its seqno. A stream commits on a connection of its own,
  * which only this call shows. */
 static int log_commit(void *log, void *connection, unsigned long long xid, bool all,
@@ -58,13 +116,19 @@ static int log_commit(void *log, void *connection, unsigned long long xid, bool 
     bool ordered = xid == commit.seqno;
     enum ls_binlog_way way = ordered ? commit.way : LS_BINLOG_PLAIN;
     bool silenced = way == LS_BINLOG_OMITTED && set_logging(connection, false);
+    bool lacks_offset = !ordered && xid != 0 && xid < LS_BINLOG_TAG && atomic_load(&offsets_xids) &&
+                        atomic_load(&is_watched);
 
     commit.way = LS_BINLOG_PLAIN;
     commit.has_xid = true;
+    xid += lacks_offset ? LS_BINLOG_OFFSET : 0;
     xid += way == LS_BINLOG_PLAIN ? 0 : LS_BINLOG_TAG;
     int cookie = ls_symbols.log_commit(log, connection, xid, all, prepare_ordered, commit_ordered);
     if (cookie == 0 && ordered && commit.must_commit) {
-        on_failure(on_failure_ctx, (int64_t)commit.seqno);
+        calls.failed(calls.ctx, (int64_t)commit.seqno);
+    }
+    if (cookie != 0 && lacks_offset) {
+        calls.must_sync(calls.ctx);
     }
     commit.must_commit = false;
     if (silenced) {
@@ -103,10 +167,10 @@ bool ls_hook_binlog_commit(void)
     return is_hooked;
 }
 
-bool ls_binlog_watch(void (*failed)(void *ctx, int64_t seqno), void *ctx)
+bool ls_binlog_watch(const struct ls_binlog_calls *given)
 {
-    on_failure = failed;
-    on_failure_ctx = ctx;
+    calls = *given;
+    atomic_store(&is_watched, true);
     return is_hooked;
 }
 

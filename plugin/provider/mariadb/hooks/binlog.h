@@ -3,8 +3,9 @@
  * Transactions are prepared in any order. After a crash the server commits each prepared one whose
  * Xid it finds in the binary log, and takes the highest as its position, even if the redo log ends
  * before an earlier one was prepared. That recovery can run without the provider, as under
- * galera_recovery. So the adapter writes another Xid than InnoDB has: every recovery then rolls the
- * prepared transactions back, and the write-set log brings them again. */
+ * galera_recovery. So a replicated transaction is either not prepared, or the adapter writes
+ * another Xid than InnoDB has. Every recovery then rolls it back, and the write-set log brings it
+ * again. */
 #ifndef LS_PROVIDER_MARIADB_HOOKS_BINLOG_H
 #define LS_PROVIDER_MARIADB_HOOKS_BINLOG_H
 
@@ -19,12 +20,26 @@ enum ls_binlog_way {
 
 /* For hooks.c. Without log_bin it only verifies the place. */
 bool ls_hook_binlog_commit(void);
+/* For the hook of the prepares, after that one. From now on, the Xid of an unreplicated transaction
+ * is its query id plus LS_BINLOG_OFFSET, in the storage engines and in the binary log. False: this
+ * server does not allow that. */
+bool ls_binlog_offset_xids(void);
+bool ls_binlog_offsets_xids(void);
+/* Before any part of this thread's transaction or statement is prepared. */
+void ls_binlog_before_prepare(void);
+
+struct ls_binlog_calls {
+    /* The server leaves the commit order before it writes a commit. If that write fails, it rolls
+     * the transaction back and tells the provider nothing. This comes before that rollback. */
+    void (*failed)(void *ctx, int64_t seqno);
+    /* An unreplicated commit has its offset in the binary log only, so the server's recovery would
+     * roll it back. The storage engines must be synced. */
+    void (*must_sync)(void *ctx);
+    void *ctx;
+};
 /* Call it once, when the hooks are installed. False: the server has no binary log or lacks what
- * is needed, and the next three functions must not be called.
- *
- * The server leaves the commit order before it writes a commit. If that write fails, it rolls the
- * transaction back and tells the provider nothing. `failed` is called before that rollback. */
-bool ls_binlog_watch(void (*failed)(void *ctx, int64_t seqno), void *ctx);
+ * is needed, and the next three functions must not be called. */
+bool ls_binlog_watch(const struct ls_binlog_calls *calls);
 
 /* How the commit for which this thread has just entered the commit order is written. */
 void ls_binlog_commit_as(int64_t seqno, enum ls_binlog_way way);

@@ -1,7 +1,8 @@
-/* Wraps four functions of InnoDB's handlerton, and one of the binary log's. Their places are read
+/* Wraps four functions of InnoDB's handlerton, and two of the binary log's. Their places are read
  * from the latter, by its empty slots and, if that is exported, its rollback function. */
 #include "plugin/provider/mariadb/hooks/failed_statement.h"
 
+#include "plugin/provider/mariadb/hooks/binlog.h"
 #include "plugin/provider/mariadb/hooks/slots.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/symbols.h"
@@ -22,7 +23,7 @@
 #define TO_COMMIT 4
 
 static ls_storage_call *innodb_savepoint, *innodb_prepare, *innodb_commit, *innodb_rollback,
-    *binlog_rollback;
+    *binlog_prepare, *binlog_rollback;
 static ls_has_lost_rows *_Atomic has_lost;
 static void *has_lost_ctx;
 
@@ -52,7 +53,18 @@ static int commit(uintptr_t a, uintptr_t b, uintptr_t c)
 
 static int prepare(uintptr_t a, uintptr_t b, uintptr_t c)
 {
-    return ls_unsynced_commit_omits_prepare(a, b, c) ? 0 : innodb_prepare(a, b, c);
+    if (ls_unsynced_commit_omits_prepare(a, b, c)) {
+        return 0;
+    }
+    ls_binlog_before_prepare();
+    return innodb_prepare(a, b, c);
+}
+
+/* The server prepares the binary log before the storage engines that the statement has opened. */
+static int prepare_events(uintptr_t a, uintptr_t b, uintptr_t c)
+{
+    ls_binlog_before_prepare();
+    return binlog_prepare(a, b, c);
 }
 
 static bool has_lost_sent_rows(void *connection)
@@ -194,8 +206,15 @@ bool ls_hook_innodb_commit(void)
 
 bool ls_hook_innodb_prepare(void)
 {
-    return ls_unsynced_commit_knows_layout() &&
-           wrap(&places.innodb[places.rollback + 1], &innodb_prepare, prepare);
+    const size_t slot = places.rollback + 1;
+
+    if (!ls_unsynced_commit_knows_layout() ||
+        !wrap(&places.innodb[slot], &innodb_prepare, prepare)) {
+        return false;
+    }
+    return !ls_server_has_binlog() ||
+           (places.binlog[slot] != NULL &&
+            wrap(&places.binlog[slot], &binlog_prepare, prepare_events) && ls_binlog_offset_xids());
 }
 
 bool ls_hook_innodb_savepoint(void)

@@ -169,8 +169,9 @@ static const struct hook hooks[] = {
      .install = ls_hook_innodb_prepare,
      .stage = LS_HOOKS_ENGINES_UP,
      .guarantees = LS_FOR_SINGLE_SYNC,
-     .replaces = "`prepare` of InnoDB's `handlerton`",
-     .purpose = "Leaves out the prepare of a certified transaction, and so its sync",
+     .replaces = "`prepare` of InnoDB's `handlerton`, and of the binary log's",
+     .purpose = "Leaves out the prepare of a certified transaction, and so its sync. Keeps the "
+                "Xids of unreplicated ones apart from seqnos",
      .verified = "The filled and empty slots are those of the server's series",
      .without = "With `log_bin`, commits keep InnoDB's sync",
      .check = "single-sync"},

@@ -8,8 +8,8 @@
  * appliers have inserted in another order than their origin. */
 #include "plugin/provider/mariadb/hooks/row_search.h"
 
-#include "plugin/provider/mariadb/hooks/slots.h"
 #include "plugin/provider/mariadb/hooks/handler_slots.h"
+#include "plugin/provider/mariadb/hooks/slots.h"
 #include "plugin/provider/mariadb/server/innodb.h"
 #include "plugin/provider/mariadb/server/lock_holders.h"
 #include "plugin/provider/mariadb/server/server.h"
@@ -84,7 +84,8 @@ static void note_writer(void *ctx, const struct ls_table_lock *lock)
 }
 
 /* InnoDB lets an applier pass the row locks of another node's stream, and change its uncommitted
- * row in place of an equal one. No stream begins meanwhile, because this write-set is applied alone.
+ * row in place of an equal one. No stream begins meanwhile, because this write-set is applied
+ * alone.
  */
 static bool writes_alone(void)
 {
@@ -111,8 +112,8 @@ static int init_scan(void *handler, bool scans)
         return 0;
     }
     const int rc = usual.init_scan(handler, scans);
-    search = (__typeof__(search)){.handler = searches && rc == 0 ? handler : NULL,
-                                  .leg = FROM_START};
+    search =
+        (__typeof__(search)){.handler = searches && rc == 0 ? handler : NULL, .leg = FROM_START};
     return rc;
 }
 

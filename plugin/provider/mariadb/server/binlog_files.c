@@ -17,6 +17,9 @@
 #define INDEX_MAX ((size_t)64 << 20)
 #define WINDOW_BYTES ((size_t)1 << 20)
 #define MAGIC_BYTES 4
+#define CREATED_AT                                                                                 \
+    (MAGIC_BYTES + LS_EVENT_HEADER + 52) /* in the first event, which is in clear                  \
+                                          */
 #define XID_BYTES (LS_EVENT_HEADER + 8)
 #define EVENT_START_ENCRYPTION 164 /* u8 scheme, u32 version of the key, nonce */
 #define NONCE_BYTES 12
@@ -37,7 +40,8 @@ struct file {
     const char *path;
     int fd;
     uint64_t size;
-    uint8_t *window; /* holds `filled` bytes from `start` on */
+    uint64_t plain_from; /* Xids from this offset on are seqnos */
+    uint8_t *window;     /* holds `filled` bytes from `start` on */
     uint64_t start;
     size_t filled;
     struct cipher cipher;
@@ -125,8 +129,13 @@ static enum ls_rc read_event(struct file *f, uint64_t offset, uint32_t size, int
     }
     struct ls_reader body = ls_reader_init(event + LS_EVENT_HEADER, sizeof(uint64_t));
     uint64_t xid = ls_get_u64(&body);
-    if (event[LS_EVENT_TYPE_AT] == LS_EVENT_XID && xid > LS_BINLOG_TAG && xid < 2 * LS_BINLOG_TAG) {
+    if (event[LS_EVENT_TYPE_AT] != LS_EVENT_XID || xid == 0 || xid >= LS_BINLOG_OFFSET) {
+        return LS_OK;
+    }
+    if (xid > LS_BINLOG_TAG) {
         *seqno = (int64_t)(xid - LS_BINLOG_TAG);
+    } else if (offset >= f->plain_from) {
+        *seqno = (int64_t)xid;
     }
     return LS_OK;
 }
@@ -151,9 +160,11 @@ static enum ls_rc read_events(struct file *f, int64_t *seqno, struct ls_error *e
     return rc;
 }
 
-static enum ls_rc read_file(const char *path, int64_t *seqno, struct ls_error *err)
+static enum ls_rc read_file(const char *path, uint64_t plain_from, int64_t *seqno,
+                            struct ls_error *err)
 {
-    struct file f = {.path = path, .window = malloc(WINDOW_BYTES), .fd = -1};
+    struct file f = {
+        .path = path, .plain_from = plain_from, .window = malloc(WINDOW_BYTES), .fd = -1};
     enum ls_rc rc = f.window != NULL ? ls_file_open(path, LS_FILE_READ, &f.fd, err)
                                      : ls_error_set(err, LS_E_NOMEM, "out of memory");
 
@@ -213,29 +224,74 @@ static int64_t number_of(const char *path)
     return dot != NULL ? strtoll(dot + 1, NULL, 10) : 0;
 }
 
-enum ls_rc ls_binlog_current_file(int64_t *number, struct ls_error *err)
+/* The server gives a time of creation only to its first file, and to that of RESET MASTER. */
+static enum ls_rc read_head(const char *path, uint64_t *size, bool *is_first, struct ls_error *err)
+{
+    uint8_t created[sizeof(uint32_t)] = {0};
+    size_t filled = 0;
+    int fd = -1;
+    enum ls_rc rc = ls_file_open(path, LS_FILE_READ, &fd, err);
+
+    rc = rc == LS_OK ? ls_file_size(fd, size, path, err) : rc;
+    rc = rc == LS_OK ? ls_file_read_at(fd, created, sizeof(created), CREATED_AT, &filled, path, err)
+                     : rc;
+    ls_file_close(fd);
+    *is_first = u32_at(created) != 0;
+    return rc;
+}
+
+enum ls_rc ls_binlog_end(struct ls_binlog_place *end, struct ls_error *err)
 {
     char *text = NULL;
     size_t size = 0;
+    bool is_first;
     enum ls_rc rc = read_index(&text, &size, err);
     const char *path = rc == LS_OK ? take_last(text, &size) : NULL;
 
-    *number = path != NULL ? number_of(path) : 0;
+    *end = (struct ls_binlog_place){.file = path != NULL ? number_of(path) : 0};
+    rc = path != NULL ? read_head(path, &end->offset, &is_first, err) : rc;
     free(text);
     return rc;
 }
 
-enum ls_rc ls_binlog_last_tagged(int64_t from_number, int64_t *seqno, struct ls_error *err)
+/* The first file of the next process after the one that has written file `from`; INT64_MAX: there
+ * is none. After RESET MASTER, the oldest file has a lower number than `from`. */
+static enum ls_rc find_next_process(int64_t from, int64_t *number, struct ls_error *err)
 {
     char *text = NULL;
     size_t size = 0;
     enum ls_rc rc = read_index(&text, &size, err);
     const char *path;
 
+    *number = INT64_MAX;
+    while (rc == LS_OK && (path = take_last(text, &size)) != NULL && number_of(path) != from) {
+        const bool follows_reset = size == 0 && number_of(path) < from;
+        uint64_t bytes;
+        bool is_first;
+
+        rc = read_head(path, &bytes, &is_first, err);
+        *number = is_first && !follows_reset ? number_of(path) : *number;
+    }
+    free(text);
+    return rc;
+}
+
+enum ls_rc ls_binlog_last_seqno(struct ls_binlog_place from, int64_t *seqno, struct ls_error *err)
+{
+    char *text = NULL;
+    size_t size = 0;
+    int64_t plain_below = 0;
+    enum ls_rc rc = from.offset != 0 ? find_next_process(from.file, &plain_below, err) : LS_OK;
+    const char *path;
+
     *seqno = 0;
+    rc = rc == LS_OK ? read_index(&text, &size, err) : rc;
     while (rc == LS_OK && *seqno == 0 && (path = take_last(text, &size)) != NULL) {
-        rc = read_file(path, seqno, err);
-        if (number_of(path) == from_number) {
+        const int64_t number = number_of(path);
+        const uint64_t plain_from = number == from.file ? from.offset : 0;
+
+        rc = read_file(path, number < plain_below ? plain_from : UINT64_MAX, seqno, err);
+        if (number == from.file) {
             break;
         }
     }

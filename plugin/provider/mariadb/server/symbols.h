@@ -90,6 +90,12 @@ struct ls_server_stage {
     int flags;
 };
 
+/* A MYSQL_XID */
+struct ls_server_xid {
+    long format, global_size, branch_size;
+    char data[128];
+};
+
 /* MYSQL_BIN_LOG::log_and_order() */
 typedef int ls_server_log_commit(void *log, void *thd, unsigned long long xid, bool all,
                                  bool prepare_ordered, bool commit_ordered);
@@ -314,6 +320,8 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
        const struct ls_server_stage *stage, struct ls_server_stage *old, const char *function,     \
        const char *file, unsigned line)                                                            \
     /* log_bin without a sync of InnoDB */                                                         \
+    FN(LS_FOR_SINGLE_SYNC, get_xid, "thd_get_xid", void, const void *thd,                          \
+       struct ls_server_xid *out)                                                                  \
     FN(LS_FOR_BINLOG, last_gtid, "_ZN13MYSQL_BIN_LOG29lookup_domain_in_binlog_stateEjP8rpl_gtid",  \
        bool, void *log, unsigned domain, struct ls_server_gtid *out)                               \
     VAR(LS_FOR_BINLOG, binlog_index, "log_bin_index", const char *const)                           \

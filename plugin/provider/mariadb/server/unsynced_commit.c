@@ -19,7 +19,8 @@ static const struct layout {
 static ls_storage_call *commit_ordered;
 static _Atomic unsigned series;
 static _Thread_local void *asked; /* a connection */
-static atomic_bool omits_prepares;
+static ls_omits_prepares *_Atomic omits_prepares;
+static void *omits_prepares_ctx;
 static _Thread_local bool unprepared;
 
 void ls_unsynced_commit_find(ls_storage_call *const *commit, size_t to_rollback)
@@ -63,21 +64,23 @@ void ls_unsynced_commit_before(uintptr_t a, uintptr_t b, uintptr_t c)
 }
 
 /* A transaction is "preparing" only once it is certified. InnoDB commits an active transaction as
- * it does a prepared one, and a recovery rolls it back as it does one with a tagged Xid. */
+ * it does a prepared one, and every recovery rolls it back. */
 bool ls_unsynced_commit_omits_prepare(uintptr_t a, uintptr_t b, uintptr_t c)
 {
     const struct ls_symbols *s = &ls_symbols;
-    void *connection = atomic_load(&omits_prepares) ? ls_server_connection() : NULL;
-    bool omits = connection != NULL && (uintptr_t)connection == (s->binlog != NULL ? b : a) &&
-                 ends_transaction(connection, b, c, "preparing");
+    ls_omits_prepares *omits = atomic_load(&omits_prepares);
+    void *connection =
+        omits != NULL && s->transaction_state != NULL ? ls_server_connection() : NULL;
 
-    unprepared |= omits;
-    return omits;
+    unprepared = connection != NULL && (uintptr_t)connection == (s->binlog != NULL ? b : a) &&
+                 ends_transaction(connection, b, c, "preparing") && omits(omits_prepares_ctx);
+    return unprepared;
 }
 
-void ls_unsynced_commit_omit_prepares(bool on)
+void ls_unsynced_commit_watch_prepares(ls_omits_prepares *omits, void *ctx)
 {
-    atomic_store(&omits_prepares, on);
+    omits_prepares_ctx = ctx;
+    atomic_store(&omits_prepares, omits);
 }
 
 bool ls_unsynced_commit_take_unprepared(void)

@@ -27,8 +27,9 @@ bool ls_unsynced_commit_omits_prepare(uintptr_t a, uintptr_t b, uintptr_t c);
 bool ls_unsynced_commit_is_possible(const struct ls_innodb *innodb);
 /* For this thread's transaction, from its entry into the commit order until it leaves. */
 void ls_unsynced_commit_ask(bool on);
-/* Sets whether certified transactions go unprepared from now on. */
-void ls_unsynced_commit_omit_prepares(bool on);
+/* From now on, this function decides whether a certified transaction goes unprepared. */
+typedef bool ls_omits_prepares(void *ctx);
+void ls_unsynced_commit_watch_prepares(ls_omits_prepares *omits, void *ctx);
 /* Once, in the commit order: whether this thread's has, so that no recovery can commit it. */
 bool ls_unsynced_commit_take_unprepared(void);
 
