@@ -27,7 +27,8 @@
  * and lockstep-scrub.dat that the scrub has found a difference.
  *
  * lockstep-binlog.dat holds, in place of a seqno, the number of the first binary log file that can
- * have transactions which InnoDB has not synced (rule 46).
+ * have transactions which InnoDB has not synced (rule 46). plugin/provider/node/binlog.c says what
+ * the higher bits of that number mean.
  *
  * lockstep-restored.dat holds the position in the old cluster that lockstepctl restore has made
  * this database from. The node takes no SST from that cluster.

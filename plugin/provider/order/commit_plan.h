@@ -1,5 +1,5 @@
 /* Decides how a transaction commits and what its OK waits for (rules 46, 57, 59 and 61). It takes
- * no lock and does not call the server. docs/reference/commit-path.md has the same as a table. */
+ * no lock and does not call the server. docs/reference/single-sync.md has the same as a table. */
 #ifndef LS_PROVIDER_ORDER_COMMIT_PLAN_H
 #define LS_PROVIDER_ORDER_COMMIT_PLAN_H
 
