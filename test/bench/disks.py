@@ -42,6 +42,7 @@ class Setting(NamedTuple):
     galera_flush: int
     flush: int
     options: str = ""
+    sync_binlog: int = 0
 
 
 SETTINGS = {
@@ -54,6 +55,7 @@ SETTINGS = {
     "safe-unmanaged": Setting(f"Equal safety, `{UNMANAGED}`", False, 1, 2, UNMANAGED),
     "binlog1": Setting("`log_bin`, flush=1", True, 1, 1),
     "tagged-binlog1": Setting("`log_bin`, flush=1, `commit.tag_xids=yes`", True, 1, 1, "commit.tag_xids=yes"),
+    "synced-binlog1": Setting("`log_bin`, `sync_binlog=1`, flush=1", True, 1, 1, sync_binlog=1),
     "binlog2": Setting("`log_bin`, flush=2", True, 2, 2),
     "binlog-safe": Setting("`log_bin`, equal safety", True, 1, 2),
     "binlog1-galera": Setting(f"`log_bin`, flush=1, `{GALERAS}`", True, 1, 1, GALERAS),
@@ -74,16 +76,17 @@ class Run(NamedTuple):
     cluster: Cluster
     flush: int
     load: str
+    sync_binlog: int
 
     def key(self, pair: int) -> str:
-        return json.dumps([*self.cluster, self.flush, self.load, pair])
+        return json.dumps([*self.cluster, self.flush, self.load, self.sync_binlog, pair])
 
 
 def sides(row: str) -> tuple[Run, Run]:
     disk, name, load = row.split("/")
     setting = SETTINGS[name]
-    return (Run(Cluster(disk, "galera", setting.binlog, ""), setting.galera_flush, load),
-            Run(Cluster(disk, "lockstep", setting.binlog, setting.options), setting.flush, load))
+    return (Run(Cluster(disk, "galera", setting.binlog, ""), setting.galera_flush, load, setting.sync_binlog),
+            Run(Cluster(disk, "lockstep", setting.binlog, setting.options), setting.flush, load, setting.sync_binlog))
 
 
 def expand(patterns: list[str]) -> list[str]:
@@ -115,14 +118,15 @@ class Servers(SysbenchForm):
         self.nodes[0].execute("CREATE TABLE bench.small (id INT PRIMARY KEY, n INT NOT NULL DEFAULT 0)")
         self.nodes[0].execute("INSERT INTO bench.small (id) VALUES (0)")
         for node in self.nodes:
-            node.execute("SET wsrep_sync_wait=1")
-            node.execute("SELECT 1 FROM bench.small")
+            node.execute("SET wsrep_sync_wait=15")
+            node.execute("SHOW CREATE TABLE bench.small")
             node.execute("SET GLOBAL wsrep_slave_threads=4, SESSION wsrep_sync_wait=0")
 
     def await_equal(self) -> None:
-        """Without wsrep_sync_wait: a read lease would stop the early commits of the next measurement."""
+        """Without wsrep_sync_wait: a read lease would stop the early commits of the next measurement. Without a
+        query: its commits would wait for every node, as for one with reading clients."""
         end = time.monotonic() + CATCH_UP_SECONDS
-        while len({str(node.execute("SELECT COUNT(*), SUM(n) FROM bench.small")) for node in self.nodes}) != 1:
+        while len({str(node.execute("CHECKSUM TABLE bench.small")) for node in self.nodes}) != 1:
             if time.monotonic() > end:
                 raise Failure("the tables of the servers differ")
             time.sleep(0.02)
@@ -144,7 +148,7 @@ class Servers(SysbenchForm):
             return done
 
         for node in self.nodes:
-            node.execute(f"SET GLOBAL innodb_flush_log_at_trx_commit={run.flush}")
+            node.execute(f"SET GLOBAL innodb_flush_log_at_trx_commit={run.flush}, GLOBAL sync_binlog={run.sync_binlog}")
         connections = [Connection(self.sockets[i if run.load == "each" else run.load == "read"])
                        for i in range(CLIENTS[run.load])]
         for connection in connections:
