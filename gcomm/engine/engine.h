@@ -211,9 +211,11 @@ void ls_engine_delivered_early(struct ls_engine *e, uint64_t index, enum ls_verd
 bool ls_engine_await_committed(struct ls_engine *e, uint64_t index);
 /* The index of the newest early entry; 0: all are committed. */
 uint64_t ls_engine_last_early(struct ls_engine *e);
-/* Waits until every other Synced node has applied this seqno, but at most until one sync after
- * since_us (rule 61). */
-void ls_engine_give_head_start(struct ls_engine *e, int64_t seqno, int64_t since_us);
+/* Waits until every other Synced node whose clients read has applied this seqno, but at most until
+ * one sync after since_us (rule 61). False: none of them lacked it. */
+bool ls_engine_give_head_start(struct ls_engine *e, int64_t seqno, int64_t since_us);
+/* A client has read on this node, so the other nodes do that for it during the next minute. */
+void ls_engine_note_read(struct ls_engine *e);
 /* cluster.managed: waits about one more sync for a committed entry to be on every node's disk (rule
  * 59). False: the storage engine must sync it instead. */
 bool ls_engine_await_everywhere(struct ls_engine *e, uint64_t index);

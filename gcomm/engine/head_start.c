@@ -1,8 +1,9 @@
 /* See head_start.h. The wait promises nothing, so a clock may end it. */
 #include "gcomm/engine/head_start.h"
 
+#include "gcomm/engine/loop.h"
+
 #define LONGEST_US 20000 /* a sync that has stalled raises the mean for a while */
-#define REPORTED_US 500  /* no report would end a shorter wait in time */
 #define IDLE_US 5000000
 
 void engine_head_start_init(struct ls_engine *e)
@@ -17,7 +18,8 @@ void engine_head_start_destroy(struct ls_engine *e)
     ls_mutex_destroy(&e->head_start.mutex);
 }
 
-/* By the nodes to which a load balancer sends reads. INT64_MAX: there is no other. */
+/* By the nodes to which a load balancer may send reads, unless they have said that none come.
+ * INT64_MAX: there is no other. */
 static int64_t applied_by_all(struct ls_engine *e)
 {
     struct ls_core_status st;
@@ -29,7 +31,7 @@ static int64_t applied_by_all(struct ls_engine *e)
         const struct ls_member *m = ls_config_find(st.config, &p->id);
 
         if (m != NULL && !m->no_data && !m->replica && m->state == LS_NODE_SYNCED &&
-            p->applied < all) {
+            !p->has_no_readers && p->applied < all) {
             all = p->applied;
         }
     }
@@ -39,8 +41,8 @@ static int64_t applied_by_all(struct ls_engine *e)
 bool engine_head_start_turn(struct ls_engine *e)
 {
     struct head_start *h = &e->head_start;
-    bool used = !e->left && e->now_us < atomic_load(&h->used_until_us);
-    int64_t applied = used ? applied_by_all(e) : LS_SEQNO_UNDEFINED;
+    const int64_t used_until_us = atomic_load(&h->used_until_us);
+    const int64_t applied = used_until_us != 0 && !e->left ? applied_by_all(e) : LS_SEQNO_UNDEFINED;
 
     if (applied != h->applied) { /* only this thread writes it */
         ls_mutex_lock(&h->mutex);
@@ -48,19 +50,23 @@ bool engine_head_start_turn(struct ls_engine *e)
         ls_mutex_unlock(&h->mutex);
         ls_cond_broadcast(&h->cond);
     }
-    return used && atomic_load(&e->sync.mean_us) > REPORTED_US;
+    return !e->left && e->now_us < used_until_us;
 }
 
-void ls_engine_give_head_start(struct ls_engine *e, int64_t seqno, int64_t since_us)
+bool ls_engine_give_head_start(struct ls_engine *e, int64_t seqno, int64_t since_us)
 {
     struct head_start *h = &e->head_start;
     int64_t sync_us = atomic_load(&e->sync.mean_us);
     int64_t due_us = since_us + (sync_us < LONGEST_US ? sync_us : LONGEST_US);
 
-    atomic_store(&h->used_until_us, since_us + IDLE_US);
+    if (atomic_exchange(&h->used_until_us, since_us + IDLE_US) <= since_us) {
+        engine_wake_loop(e); /* to subscribe */
+    }
     ls_mutex_lock(&h->mutex);
+    const bool waits = h->applied < seqno;
     while (h->applied < seqno && ls_clock_us() < due_us) {
         (void)ls_cond_wait_until(&h->cond, &h->mutex, due_us);
     }
     ls_mutex_unlock(&h->mutex);
+    return waits;
 }

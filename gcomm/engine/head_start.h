@@ -1,4 +1,5 @@
-/* Gives the other nodes' appliers the time that InnoDB's sync would have given them (rule 61). */
+/* Gives the appliers of nodes with reading clients the time that InnoDB's sync would have given
+ * them (rule 61). */
 #ifndef LS_ENGINE_HEAD_START_H
 #define LS_ENGINE_HEAD_START_H
 
@@ -6,7 +7,7 @@
 
 void engine_head_start_init(struct ls_engine *e);
 void engine_head_start_destroy(struct ls_engine *e);
-/* Returns whether the peers must report what they have applied. */
+/* Returns whether such peers must report what they have applied. */
 bool engine_head_start_turn(struct ls_engine *e);
 
 #endif

@@ -116,7 +116,7 @@ struct head_start {
     _Atomic int64_t used_until_us;
     ls_mutex mutex;
     ls_cond cond;
-    int64_t applied; /* by every other Synced node */
+    int64_t applied; /* by every other Synced node whose clients read */
 };
 
 /* managed.c */
@@ -181,7 +181,10 @@ struct engine_peer {
     struct ls_restart_statement restart;
     bool has_own_statement; /* the last report to it had this node's */
     /* peer_applied.c */
-    bool wants_applied;       /* it has subscribed to this node's position */
+    bool wants_applied; /* it has subscribed to this node's position */
+    bool wants_if_read; /* the same, while clients read here */
+    enum { READERS_UNASKED, READERS_ASKED, READERS_TOLD } readers_notice; /* of this node's */
+    bool has_no_readers;                                                  /* it has said so */
     int64_t applied_sent;     /* the position last sent to it */
     int64_t applied_due_us;   /* no report goes to it before */
     int64_t applied;          /* the position that it reported; -1: none yet */
@@ -468,11 +471,12 @@ struct ls_engine {
     bool failed;
     bool cut_off; /* after LEFT: connections are closed */
     bool isolated;
-    bool minority;        /* minority.c */
-    bool want_applied;    /* applied_option or watch_applied, as the peers know it */
-    bool applied_counted; /* applied_by_all is kept current */
-    bool watch_applied;   /* the provider compares its position with the peers' */
-    int64_t cut_us;       /* isolated: when the connections are cut */
+    bool minority;         /* minority.c */
+    unsigned want_applied; /* the subscription, as the peers know it */
+    bool has_readers;      /* likewise */
+    bool applied_counted;  /* applied_by_all is kept current */
+    bool watch_applied;    /* the provider compares its position with the peers' */
+    int64_t cut_us;        /* isolated: when the connections are cut */
     int64_t now_us;
     int64_t left_us;
     int64_t leave_due_us; /* 0: not leaving */
@@ -543,6 +547,7 @@ struct ls_engine {
     _Atomic int applied_waiters;      /* in ls_engine_await_applied_once() */
     atomic_bool applied_wanted_there; /* some peer has subscribed to applied_here */
     _Atomic int64_t applied_here;
+    _Atomic int64_t read_until_us; /* see ls_engine_note_read() */
 
     /* By feature; each struct says what guards its fields. */
     struct bootstrap bootstrap;

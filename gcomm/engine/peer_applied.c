@@ -2,7 +2,11 @@
  * their position until it unsubscribes.
  *
  * With ack.level=applied a node is always subscribed: a commit returns when every healthy member
- * has applied it. A member that stalls is not waited for until it has caught up. */
+ * has applied it. A member that stalls is not waited for until it has caught up.
+ *
+ * The value of WANT_APPLIED has the bits below. Releases up to 0.5.0 take either for WANT_ALL. A
+ * node that has seen WANT_IF_READ on a connection says there whether its clients read, at once and
+ * at each change, by two values of APPLIED that are no seqnos. */
 #include "gcomm/engine/peer_applied.h"
 
 #include "gcomm/engine/head_start.h"
@@ -13,6 +17,11 @@
 #define PATIENCE_US 1500000 /* as with ack.level=all: core's quiet_us */
 #define REPLICA_US 100000   /* between reports to a replica, whose link may be thin */
 #define RECHECK_US 50000    /* a waiter rechecks that the node is still primary */
+#define READERS_US 60000000 /* for how long a read counts */
+
+enum { WANT_ALL = 1, WANT_IF_READ = 2 };
+#define HAS_READERS UINT64_MAX
+#define HAS_NO_READERS (UINT64_MAX - 1)
 
 static bool is_awaited(const struct ls_engine *e)
 {
@@ -51,37 +60,66 @@ void ls_engine_applied_to(struct ls_engine *e, int64_t seqno)
     }
 }
 
+void ls_engine_note_read(struct ls_engine *e)
+{
+    const int64_t now_us = ls_clock_us();
+
+    if (atomic_exchange(&e->read_until_us, now_us + READERS_US) <= now_us) {
+        engine_wake_loop(e);
+    }
+}
+
 /* A disconnected peer may still serve reads. It counts as having applied nothing, and is waited for
  * as long as a stalled one. A crashed member is removed sooner than that. */
 void engine_peer_applied_down(struct ls_engine *e, struct engine_peer *p)
 {
     p->applied = LS_SEQNO_UNDEFINED;
     p->applied_moved_us = e->now_us;
+    p->has_no_readers = p->wants_if_read = false;
+    p->readers_notice = READERS_UNASKED;
 }
 
 void engine_peer_applied_up(struct ls_engine *e, struct engine_peer *p)
 {
     engine_peer_applied_down(e, p); /* until it has answered */
-    if (e->want_applied) {
+    if (e->want_applied != 0) {
         ask_peer(e, p);
     }
 }
 
-void engine_peer_applied_wanted(struct ls_engine *e, struct engine_peer *p, bool on)
+static bool is_subscribed(const struct ls_engine *e, const struct engine_peer *p)
+{
+    return p->up && (p->wants_applied || (p->wants_if_read && e->has_readers));
+}
+
+static void count_subscribers(struct ls_engine *e)
 {
     bool any = false;
 
-    p->wants_applied = on;
-    p->applied_sent = LS_SEQNO_UNDEFINED;
     for (size_t i = 0; i < e->peer_count; i++) {
-        any |= e->peers[i].up && e->peers[i].wants_applied;
+        any |= is_subscribed(e, &e->peers[i]);
     }
     atomic_store(&e->applied_wanted_there, any);
 }
 
-void engine_peer_applied_reported(struct ls_engine *e, struct engine_peer *p, int64_t seqno)
+void engine_peer_applied_wanted(struct ls_engine *e, struct engine_peer *p, uint64_t want)
 {
-    p->applied = seqno;
+    p->wants_applied = (want & ~(uint64_t)WANT_IF_READ) != 0;
+    p->wants_if_read = (want & WANT_IF_READ) != 0;
+    if (p->wants_if_read && p->readers_notice == READERS_UNASKED) {
+        p->readers_notice = READERS_ASKED;
+    }
+    p->applied_sent = LS_SEQNO_UNDEFINED;
+    count_subscribers(e);
+}
+
+void engine_peer_applied_reported(struct ls_engine *e, struct engine_peer *p, uint64_t value)
+{
+    if (value == HAS_READERS || value == HAS_NO_READERS) {
+        p->has_no_readers = value == HAS_NO_READERS;
+        return;
+    }
+    p->applied = value <= (uint64_t)LS_COUNT_MAX ? (int64_t)value : 0;
     p->applied_moved_us = e->now_us;
     engine_peer_applied_update(e);
 }
@@ -151,11 +189,32 @@ static bool is_report_due(struct ls_engine *e, struct engine_peer *p)
     return true;
 }
 
+static void tell_readers(struct ls_engine *e)
+{
+    const bool has_readers = e->now_us < atomic_load(&e->read_until_us);
+    const bool changed = has_readers != e->has_readers;
+
+    e->has_readers = has_readers;
+    for (size_t i = 0; i < e->peer_count; i++) {
+        struct engine_peer *p = &e->peers[i];
+
+        if (p->readers_notice == READERS_ASKED || (p->readers_notice == READERS_TOLD && changed)) {
+            p->readers_notice = READERS_TOLD;
+            (void)ls_net_send_signal(e->net, &p->id, LS_SIGNAL_APPLIED,
+                                     has_readers ? HAS_READERS : HAS_NO_READERS);
+        }
+    }
+    if (changed) {
+        count_subscribers(e);
+    }
+}
+
 /* In each turn: follows a change of the option, and reports this node's position to subscribers. */
 void engine_peer_applied_turn(struct ls_engine *e)
 {
     bool awaited = is_awaited(e), begins = awaited && !e->applied_counted;
-    bool want = engine_head_start_turn(e) || awaited || e->watch_applied;
+    unsigned want = (awaited || e->watch_applied ? WANT_ALL : 0) |
+                    (engine_head_start_turn(e) ? WANT_IF_READ : 0);
 
     e->applied_counted = awaited;
     for (size_t i = 0; begins && i < e->peer_count; i++) {
@@ -172,14 +231,14 @@ void engine_peer_applied_turn(struct ls_engine *e)
             }
         }
     }
+    tell_readers(e);
     if (!atomic_load_explicit(&e->applied_wanted_there, memory_order_relaxed)) {
         return;
     }
     int64_t here = atomic_load_explicit(&e->applied_here, memory_order_relaxed);
     for (size_t i = 0; i < e->peer_count; i++) {
         struct engine_peer *p = &e->peers[i];
-        if (p->up && p->wants_applied && p->applied_sent != here && here >= 0 &&
-            is_report_due(e, p)) {
+        if (is_subscribed(e, p) && p->applied_sent != here && here >= 0 && is_report_due(e, p)) {
             p->applied_sent = here;
             (void)ls_net_send_signal(e->net, &p->id, LS_SIGNAL_APPLIED, (uint64_t)here);
         }

@@ -217,10 +217,10 @@ static void on_signal(void *ctx, const struct ls_uuid *peer, enum ls_signal sign
         engine_lag_signal(e, p, signal, value);
         break;
     case LS_SIGNAL_WANT_APPLIED:
-        engine_peer_applied_wanted(e, p, value != 0);
+        engine_peer_applied_wanted(e, p, value);
         break;
     case LS_SIGNAL_APPLIED:
-        engine_peer_applied_reported(e, p, value <= (uint64_t)LS_COUNT_MAX ? (int64_t)value : 0);
+        engine_peer_applied_reported(e, p, value);
         break;
     }
 }

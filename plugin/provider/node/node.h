@@ -95,7 +95,7 @@ struct ls_counters {
     _Atomic uint64_t received, received_bytes, received_keys;
     _Atomic uint64_t local_commits, local_cert_failures, local_replays;
     _Atomic uint64_t causal_reads;
-    _Atomic uint64_t early_commits, managed_syncs;
+    _Atomic uint64_t early_commits, managed_syncs, applier_waits;
     _Atomic uint64_t send_now, send_max, send_min, send_sum, send_samples;
     _Atomic uint64_t certified, deps_distance_sum, cert_interval_sum;
     _Atomic uint64_t applies, apply_waits, apply_out_of_order, apply_window_sum;

@@ -5,6 +5,7 @@
 #include "plugin/provider/mariadb/hooks/failed_statement.h"
 #include "plugin/provider/mariadb/hooks/hooks.h"
 #include "plugin/provider/mariadb/hooks/read_lock.h"
+#include "plugin/provider/mariadb/server/client_reads.h"
 #include "plugin/provider/mariadb/server/data_files.h"
 #include "plugin/provider/mariadb/server/innodb.h"
 #include "plugin/provider/mariadb/server/layouts.h"
@@ -41,6 +42,16 @@ static void sync_for_snapshot(void *p)
     ls_node_storage_sync(p);
 }
 
+static void note_read(void *p)
+{
+    struct ls_engine *e = ls_node_use_engine(p);
+
+    if (e != NULL) {
+        ls_engine_note_read(e);
+        ls_node_drop_engine(p);
+    }
+}
+
 void ls_node_storage_up(struct ls_provider *p)
 {
     const bool is_first = !atomic_load(&p->state.storage_up);
@@ -53,6 +64,7 @@ void ls_node_storage_up(struct ls_provider *p)
         ls_compat_recheck(&p->compat, &p->innodb);
         ls_node_binlog_open(p);
         ls_read_lock_watch(sync_for_snapshot, p);
+        ls_client_reads_watch(note_read, p);
         ls_fulltext_open(ls_saved_state_dir(p->data.saved));
     }
     keep_order(p);
@@ -68,6 +80,7 @@ void ls_node_storage_up(struct ls_provider *p)
 void ls_node_storage_down(void)
 {
     ls_read_lock_watch(NULL, NULL);
+    ls_client_reads_watch(NULL, NULL);
     ls_fulltext_close();
 }
 
@@ -81,6 +94,9 @@ void ls_node_storage_watch(struct ls_provider *p)
     }
     if (e == NULL) {
         return;
+    }
+    if (atomic_load(&p->state.storage_up) && !ls_failed_statement_sees_commits()) { /* nor reads */
+        ls_engine_note_read(e);
     }
     ls_engine_keep(e, KEEP_TIMES * seconds);
     ls_node_drop_engine(p);

@@ -570,6 +570,8 @@ static void add_commits(struct ls_provider *p, struct text *t)
     more(t, "%s", ls_node_storage_syncs_once(p) ? "ON" : "OFF");
     begin(t, "managed_syncs");
     more(t, "%" PRIu64, atomic_load(&p->counters.managed_syncs));
+    begin(t, "applier_waits");
+    more(t, "%" PRIu64, atomic_load(&p->counters.applier_waits));
     ls_fulltext_repair(repair);
     begin(t, "fulltext_repair");
     more(t, "%s", repair);

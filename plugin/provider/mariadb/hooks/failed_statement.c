@@ -4,6 +4,7 @@
 
 #include "plugin/provider/mariadb/hooks/binlog.h"
 #include "plugin/provider/mariadb/hooks/slots.h"
+#include "plugin/provider/mariadb/server/client_reads.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 #include "plugin/provider/mariadb/server/table_locks.h"
@@ -47,6 +48,7 @@ static int commit(uintptr_t a, uintptr_t b, uintptr_t c)
         split = NULL;
     }
     ls_table_locks_note_write();
+    ls_client_reads_note();
     ls_unsynced_commit_before(a, b, c);
     return innodb_commit(a, b, c);
 }

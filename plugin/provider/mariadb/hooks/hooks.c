@@ -117,7 +117,7 @@ static const struct hook hooks[] = {
      .stage = LS_HOOKS_ENGINES_UP,
      .guarantees = LS_FOR_ROLLBACK,
      .replaces = "`commit` of InnoDB's `handlerton`",
-     .purpose = "Notices that a statement has succeeded or has written, and lets a commit do "
+     .purpose = "Notices that a statement has succeeded, read or written, and lets a commit do "
                 "without InnoDB's sync",
      .verified = "It has the same place as in the binary log's",
      .without = "A later failed statement aborts its transaction needlessly, and commits keep "

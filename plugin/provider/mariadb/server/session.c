@@ -74,6 +74,10 @@ static const struct {
 
 #define COMMAND_COUNT (sizeof(commands) / sizeof(commands[0]))
 static uintptr_t numbers[COMMAND_COUNT]; /* this server's, for each of them */
+static const char *const readers[] = {"select",       "update",        "update_multi",   "delete",
+                                      "delete_multi", "insert_select", "replace_select", "ha_read"};
+#define READER_COUNT (sizeof(readers) / sizeof(readers[0]))
+static uintptr_t reader_numbers[READER_COUNT];
 static uintptr_t flush_number, backup_number;
 
 static const void *find_variable(const char *name)
@@ -114,6 +118,9 @@ void ls_session_find(void)
     for (size_t i = 0; ls_symbols.counters != NULL && i < COMMAND_COUNT; i++) {
         numbers[i] = number_of(commands[i].name);
     }
+    for (size_t i = 0; ls_symbols.counters != NULL && i < READER_COUNT; i++) {
+        reader_numbers[i] = number_of(readers[i]);
+    }
     if (ls_symbols.counters != NULL) {
         flush_number = number_of("flush");
         backup_number = number_of("backup");
@@ -140,6 +147,22 @@ enum ls_command ls_session_command(void)
 bool ls_session_creates_table(void)
 {
     return ls_session_command() == LS_COMMAND_CREATE_TABLE;
+}
+
+bool ls_session_reads_rows(void)
+{
+    void *connection = ls_server_connection();
+
+    if (connection == NULL || ls_symbols.command_kind == NULL) {
+        return connection != NULL;
+    }
+    const uintptr_t number = (uintptr_t)ls_symbols.command_kind(connection);
+    for (size_t i = 0; i < READER_COUNT; i++) {
+        if (reader_numbers[i] == number) {
+            return true;
+        }
+    }
+    return false;
 }
 
 bool ls_session_may_block_commits(void)
