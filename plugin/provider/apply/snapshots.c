@@ -2,10 +2,11 @@
  * on its way then. */
 #include "plugin/provider/apply/snapshots.h"
 
-#include "plugin/provider/apply/context.h"
 #include "plugin/provider/mariadb/hooks/read_lock.h"
 #include "plugin/provider/mariadb/server/victim.h"
-#include "plugin/provider/node/node.h"
+#include "plugin/provider/order/monitor.h"
+
+#include "wsrep/base/uuid.h"
 
 #include <string.h>
 
@@ -18,9 +19,8 @@ static void make_room(struct ls_snapshots *s)
 
 static void note(void *ctx)
 {
-    struct ls_provider *p = ctx;
-    struct ls_snapshots *s = &p->apply->snapshots;
-    const struct ls_snapshot now = {ls_monitor_position(&p->apply_order),
+    struct ls_snapshots *s = ctx;
+    const struct ls_snapshot now = {ls_monitor_position(s->apply_order),
                                     ls_victim_next_transaction_id()};
 
     if (now.next_trx_id == UINT64_MAX) {
@@ -36,9 +36,10 @@ static void note(void *ctx)
     ls_mutex_unlock(&s->lock);
 }
 
-void ls_snapshots_watch(struct ls_provider *p)
+void ls_snapshots_watch(struct ls_snapshots *s, struct ls_monitor *apply_order)
 {
-    ls_read_lock_watch(note, p);
+    s->apply_order = apply_order;
+    ls_read_lock_watch(note, s);
 }
 
 int64_t ls_snapshots_first_during(struct ls_snapshots *s, uint64_t trx_id)

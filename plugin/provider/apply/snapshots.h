@@ -9,12 +9,13 @@
 #include <stddef.h>
 #include <stdint.h>
 
-struct ls_provider;
+struct ls_monitor;
 
 #define LS_SNAPSHOTS_KEPT 16
 
 /* The last times that a session has blocked all commits of this server, the oldest first. */
 struct ls_snapshots {
+    struct ls_monitor *apply_order;
     ls_mutex lock;
     struct ls_snapshot {
         int64_t seqno;
@@ -24,7 +25,7 @@ struct ls_snapshots {
 };
 
 /* Before the server accepts clients. It ends with the storage engines. */
-void ls_snapshots_watch(struct ls_provider *p);
+void ls_snapshots_watch(struct ls_snapshots *s, struct ls_monitor *apply_order);
 /* The seqno of the first snapshot during which this local transaction was open, or a lower one.
  * LS_SEQNO_UNDEFINED: there was none. */
 int64_t ls_snapshots_first_during(struct ls_snapshots *s, uint64_t trx_id);

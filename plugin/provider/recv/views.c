@@ -356,7 +356,7 @@ void ls_views_connected(struct ls_provider *p, void *recv_ctx, struct ls_item *i
         p->apply->reapply_upto = p->data.ended_clean ? LS_SEQNO_UNDEFINED : had;
         p->apply->crash_upto = p->data.ended_clean ? 0 : join->joined.seqno;
         p->apply->started_at = join->joined.seqno;
-        ls_snapshots_watch(p);
+        ls_snapshots_watch(&p->apply->snapshots, &p->apply_order);
         atomic_store(&p->apply->tables_upto, p->data.ended_clean && join->from_log
                                                  ? LS_SEQNO_UNDEFINED
                                                  : join->joined.seqno);
