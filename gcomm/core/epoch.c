@@ -576,7 +576,7 @@ bool core_epoch_force_would_lose_data(struct ls_core *c)
         }
     }
     if (better == NULL &&
-        (c->applied <= best.seqno ||
+        (core_site_database_seqno(c) <= best.seqno ||
          (core_quorum_is_voter(&c->latest, &c->me.id) && !core_site_takes_over(c)))) {
         return false;
     }
@@ -585,7 +585,7 @@ bool core_epoch_force_would_lose_data(struct ls_core *c)
                  "Not forming a primary component: an SST has brought this node's database to "
                  "seqno %lld, and "
                  "its log has only come to %lld. Stop this server, and run 'lockstepctl recover'",
-                 (long long)c->applied, (long long)best.seqno);
+                 (long long)core_site_database_seqno(c), (long long)best.seqno);
     } else if (core_arbitrator_is(c, &better->id)) {
         core_log(c, LS_LOGGER_WARN,
                  "Not forming a primary component: the arbitrator %s has commits up to seqno %lld, "
