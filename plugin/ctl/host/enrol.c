@@ -58,7 +58,7 @@ static enum ls_rc explain_dial(const struct ls_invitation *in, const struct ls_e
     return ls_error_set(err, LS_E_IO,
                         "Cannot reach the inviter at %s (%.100s). Open that port in the firewall. "
                         "If the invitation was cancelled, or that machine has rebooted, get a new "
-                        "one",
+                        "one with 'lockstepctl invite'",
                         at.text, cause->text);
 }
 
