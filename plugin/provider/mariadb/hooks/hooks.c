@@ -180,9 +180,12 @@ static const struct hook hooks[] = {
      .stage = LS_HOOKS_ENGINES_UP,
      .guarantees = LS_FOR_SINGLE_SYNC,
      .replaces = "The destructor of `MDL_ticket`",
-     .purpose = "Syncs InnoDB when a session has taken a lock that blocks all commits",
+     .purpose = "Syncs InnoDB when a session has taken a lock that blocks all commits, and notes "
+                "which transactions are open",
      .verified = "A slot of the exported virtual table has the address of that exported function",
-     .without = "A snapshot can lack the last commits if its lock does not pause the provider",
+     .without =
+         "A snapshot can lack the last commits if its lock does not pause the provider. A node or "
+         "a restore that starts from one can get an open transaction's MyISAM rows twice",
      .check = "single-sync"},
     {.name = "flush-setting",
      .install = ls_hook_flush_setting,
