@@ -5,6 +5,7 @@
 #include "plugin/provider/apply/apply.h"
 #include "plugin/provider/delivery/context.h"
 #include "plugin/provider/mariadb/server/flush_timer.h"
+#include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/node/binlog.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
@@ -64,6 +65,7 @@ wsrep_seqno_t ls_pause_begin(wsrep_t *self)
 
     ls_mutex_lock(&p->lock);
     p->gate.pause = ls_pause_state_next(p->gate.pause, LS_PAUSE_ON_PAUSE);
+    p->gate.pauser = ls_server_connection_id();
     ls_cond_broadcast(&p->changed);
     ls_mutex_unlock(&p->lock);
     if (e != NULL) {

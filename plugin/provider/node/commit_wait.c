@@ -15,13 +15,15 @@ static struct {
     bool logged;
 } found;
 
-void ls_commit_wait_sample(const struct ls_fitness *v, uint64_t commits, unsigned long head_holder)
+void ls_commit_wait_sample(const struct ls_fitness *v, uint64_t commits, unsigned long head_holder,
+                           unsigned long pauser)
 {
     bool quiet = commits == found.commits && v->may_write;
     char text[LS_COMMIT_WAIT_SIZE];
 
     found.commits = commits;
-    atomic_store(&found.of_writers, quiet ? ls_blocker_of_writers() : 0);
+    unsigned long blocker = quiet ? ls_blocker_of_writers() : 0;
+    atomic_store(&found.of_writers, quiet && blocker == 0 ? ls_blocker_behind(pauser) : blocker);
     atomic_store(&found.of_head, quiet ? ls_blocker_behind(head_holder) : 0);
     if (v->commits_stalled && !found.logged) {
         bool named = ls_commit_wait_describe(v, text) != 0;

@@ -8,8 +8,9 @@
 #define LS_COMMIT_WAIT_SIZE 128
 
 /* On the thread of stall.h. commits: of all clients so far. head_holder: the connection that the
- * next seqno waits for, or 0. */
-void ls_commit_wait_sample(const struct ls_fitness *v, uint64_t commits, unsigned long head_holder);
+ * next seqno waits for, or 0. pauser: the one whose pause a client's write-set waits for, or 0. */
+void ls_commit_wait_sample(const struct ls_fitness *v, uint64_t commits, unsigned long head_holder,
+                           unsigned long pauser);
 
 /* These two may be called on any thread, and return a client's CONNECTION_ID(), or 0. */
 

@@ -191,6 +191,7 @@ struct ls_data {
 /* See gate.h. Guarded by `lock`, except the atomics. */
 struct ls_gate {
     enum ls_pause_state pause; /* unless it is off, the delivery thread must stop */
+    unsigned long pauser;      /* the connection that has asked for it */
     bool parked;               /* the delivery thread has stopped */
     bool dumping;              /* it must also stop during a mysqldump SST */
     int statements;            /* local TOI statements that a pause must let finish */

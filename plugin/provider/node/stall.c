@@ -161,10 +161,12 @@ static void sample(struct ls_provider *p, struct watch *w)
     p->stall.head_seqno = s.fitness.waited_us > 0 ? s.seqno : 0;
     p->stall.stalled = s.fitness.stalled;
     memcpy(p->stall.text, text, sizeof(text));
+    const unsigned long pauser = p->gate.pause == LS_PAUSE_HELD ? p->gate.pauser : 0;
     ls_mutex_unlock(&p->lock);
 
     ls_commit_wait_sample(&s.fitness, atomic_load(&p->counters.local_commits),
-                          s.head.locked ? s.holder : 0);
+                          s.head.locked ? s.holder : 0,
+                          pauser != 0 && ls_pending_has_any(&p->pending) ? pauser : 0);
     ls_long_ddl_sample(p, s.seqno, s.fitness.waited_us);
     log_wait(w, &s, text, s.fitness.stalled);
     if (s.fitness.throttling && s.now_us >= w->throttle_log_us) {

@@ -68,3 +68,11 @@ int64_t ls_pending_limit(struct ls_pending *p, const struct ls_monitor *applied)
     ls_mutex_unlock(&p->lock);
     return limit;
 }
+
+bool ls_pending_has_any(struct ls_pending *p)
+{
+    ls_mutex_lock(&p->lock);
+    const bool has_any = p->first != NULL;
+    ls_mutex_unlock(&p->lock);
+    return has_any;
+}

@@ -36,6 +36,12 @@ blocks "$(session lock "SELECT CONNECTION_ID()")"
 sleep 3
 expect "the writer does not return" moved
 
+say "  a backup that blocks commits"
+must make_writer 1
+session_open stage 1
+must session stage "BACKUP STAGE START; BACKUP STAGE BLOCK_COMMIT"
+blocks "$(session stage "SELECT CONNECTION_ID()")"
+
 say "  a dump behind a long ALTER"
 must make_writer 1
 must rows_table m "$AHEAD_ROWS"
