@@ -30,12 +30,12 @@ static void repair(const struct ls_row_event *e)
     (void)ls_local_sql_ask(query, LS_HURRIED, NULL, NULL);
     if (ls_myisam_has_tail(e->schema, e->table)) {
         ls_warn("The crash has hidden the last rows of %s, and this node could not repair it. Run "
-                "REPAIR LOCAL TABLE %s here, then lockstepctl verify, and mend a difference with "
+                "REPAIR LOCAL TABLE %s here, then lockstepctl verify, and fix a difference with "
                 "lockstepctl repair",
                 name, name);
     } else {
         ls_warn("The crash had hidden the last rows of %s, and this node has repaired it. Some may "
-                "belong to transactions that never committed: run lockstepctl verify, and mend a "
+                "belong to transactions that never committed: run lockstepctl verify, and fix a "
                 "difference with lockstepctl repair",
                 name);
     }

@@ -237,7 +237,7 @@ struct ls_other_engines ls_other_engines_begin(struct ls_provider *p, const stru
     if (o.doubted[0] != '\0') {
         ls_warn("This node may have had rows of seqno %lld in %s already. Without a primary key it "
                 "cannot tell them from equal ones, so a row may now be missing or doubled. Compare "
-                "the nodes with lockstepctl verify, and mend a difference with lockstepctl repair",
+                "the nodes with lockstepctl verify, and fix a difference with lockstepctl repair",
                 (long long)r->seqno, o.doubted);
     }
     return o;
