@@ -28,6 +28,7 @@
 #define LS_FORMAT_BUILDS 7       /* the first in which tables are built ahead of the order */
 #define LS_FORMAT_SURVEYS 7      /* the first in which nodes compare a table before DDL */
 #define LS_FORMAT_WRITER 8       /* the first with ls_config.writer */
+#define LS_FORMAT_TRANSPARENT 8  /* the first with ls_cluster_plan.transparent_since */
 
 #define LS_MAX_MEMBERS 32
 #define LS_MAX_REMOVED 128
@@ -150,6 +151,8 @@ struct ls_cluster_plan {
     char writer[LS_NAME_SIZE];
     struct ls_uuid turn;       /* the node that may restart now; zero: none */
     uint64_t turn_incarnation; /* its incarnation when it took the turn */
+    /* The seqno of the view that turned cluster.transparent on (rule 65); 0: it is off. */
+    int64_t transparent_since;
 };
 
 /* Why the writer has moved. The numbers are in the log. */

@@ -40,6 +40,8 @@ static const struct guarantee {
     {LS_FOR_DIGESTS, "digests", "definitions that differ after DDL are not reported"},
     {LS_FOR_KEYS, "keys", "concurrent writes to one table on different nodes always conflict"},
     {LS_FOR_PURGE, "purge", "DDL may stop InnoDB's purge, and memory then grows"},
+    {LS_FOR_TRANSPARENT, "transparent",
+     "cluster.transparent is refused, and while it is on this node takes no writes"},
     {LS_FOR_TRIGGERS, "triggers", "CREATE TRIGGER under writers may fail on this node only"},
     {LS_FOR_ALTER, "alter", "lockstepctl alter may hold up commits for seconds, again and again"},
     {LS_FOR_BUILD, "build-ahead", "a long ALTER TABLE stops all writes, and KILL does not end it"},

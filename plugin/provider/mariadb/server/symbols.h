@@ -29,6 +29,7 @@ enum ls_guarantee {
     LS_FOR_BACKUP = 1 << 14,
     LS_FOR_SEARCH = 1 << 15,
     LS_FOR_KEYS = 1 << 16,
+    LS_FOR_TRANSPARENT = 1 << 17,
     LS_FOR_ALTER = 1 << 20,
     LS_FOR_TRIGGERS = 1 << 21,
     LS_FOR_STREAMS = 1 << 22,
