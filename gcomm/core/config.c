@@ -262,12 +262,17 @@ static bool get_primary_site(struct ls_reader *r, struct ls_config *c)
            strcmp(c->primary_site, ls_site_name(site)) == 0;
 }
 
-static void put_plan(const struct ls_cluster_plan *plan, struct ls_writer *w)
+static void put_plan(const struct ls_config *c, struct ls_writer *w)
 {
+    const struct ls_cluster_plan *plan = &c->plan;
+
     ls_put_u32(w, plan->version);
     ls_put_str(w, plan->writer);
     ls_put_bytes(w, plan->turn.b, sizeof(plan->turn.b));
     ls_put_u64(w, plan->turn_incarnation);
+    if (c->format >= LS_FORMAT_TRANSPARENT) {
+        ls_put_i64(w, plan->transparent_since);
+    }
 }
 
 static bool get_plan(struct ls_reader *r, struct ls_config *c)
@@ -278,7 +283,9 @@ static bool get_plan(struct ls_reader *r, struct ls_config *c)
     ls_get_str(r, plan->writer, sizeof(plan->writer));
     ls_get_bytes(r, plan->turn.b, sizeof(plan->turn.b));
     plan->turn_incarnation = ls_get_u64(r);
-    return !r->failed && c->format >= LS_FORMAT_PLAN && plan->version != 0;
+    plan->transparent_since = c->format >= LS_FORMAT_TRANSPARENT ? ls_get_i64(r) : 0;
+    return !r->failed && c->format >= LS_FORMAT_PLAN && plan->version != 0 &&
+           plan->transparent_since >= 0 && plan->transparent_since <= LS_COUNT_MAX;
 }
 
 static void put_appointment(const struct ls_appointment *a, struct ls_writer *w)
@@ -342,7 +349,7 @@ bool ls_config_encode(const struct ls_config *c, struct ls_writer *w)
         ls_put_u32(w, c->takeover.from);
     }
     if (has_plan) {
-        put_plan(&c->plan, w);
+        put_plan(c, w);
     }
     if (has_writer) {
         put_appointment(&c->writer, w);

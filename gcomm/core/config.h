@@ -247,7 +247,7 @@ struct ls_member_state {
 
 /* Largest encoding of a configuration. A missing node takes less than a member. */
 #define LS_CONFIG_MAX_BYTES                                                                        \
-    (172 + LS_NAME_SIZE + sizeof(struct ls_appointment) + sizeof(struct ls_trust) + LS_SITE_SIZE + \
+    (180 + LS_NAME_SIZE + sizeof(struct ls_appointment) + sizeof(struct ls_trust) + LS_SITE_SIZE + \
      LS_MAX_MEMBERS * (64 + LS_NAME_SIZE + LS_INCOMING_SIZE + LS_ADDR_SIZE + LS_SITE_SIZE))
 
 /* Encoders write to w and return false when it is too small. */

@@ -113,6 +113,7 @@ struct ls_core_params {
     uint8_t unwilling;     /* takes no writes (read_only), so prefers not to lead */
     uint8_t standing;      /* enum ls_standing (rule 63) */
     uint8_t proxy_checked; /* a proxy checks whether this node is the writer */
+    uint8_t transparent;   /* cluster.transparent, for a bootstrap without a log (rule 65) */
 
     /* gmcast.isolate: the core sends and receives nothing. It turns non-primary without the usual
      * timeout, because nothing that it accepted meanwhile could commit. */

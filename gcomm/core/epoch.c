@@ -305,10 +305,7 @@ void core_epoch_bootstrap(struct ls_core *c, const struct ls_uuid *group, int64_
     me.state = LS_NODE_JOINED;
     ls_config_add(&first, &me);
     core_missing_record(c, &first); /* before the log is reset */
-    if (ls_uuid_equal(&c->latest.group, group)) {
-        first.plan = c->latest.plan;
-        core_plan_record(c, &first);
-    }
+    core_plan_begin_epoch(c, &first, seqno);
     core_site_begin_epoch(c, &first, seqno);
 
     core_lineage_link(c, &first);

@@ -126,6 +126,9 @@ enum ls_change_kind {
     LS_CHANGE_WRITER = 16,    /* `id` is the preferred writer; zero: none is */
     LS_CHANGE_TAKE_TURN = 17, /* `id`, the sender, takes the turn to restart if that is free */
     LS_CHANGE_END_TURN = 18,
+    /* The same at LS_FORMAT_TRANSPARENT; `id` is the sender (rule 65): */
+    LS_CHANGE_TRANSPARENT_ON = 19,
+    LS_CHANGE_TRANSPARENT_OFF = 20,
 };
 
 struct ls_plan_request {

@@ -25,17 +25,29 @@ static bool set_writer(const struct ls_config *config, const struct ls_uuid *id,
     return true;
 }
 
+static bool is_switch(uint8_t kind)
+{
+    return kind == LS_CHANGE_TRANSPARENT_ON || kind == LS_CHANGE_TRANSPARENT_OFF;
+}
+
 /* A request holds only for the version of the plan that its sender saw. So one that was repeated or
  * delayed neither takes a turn that was given back, nor ends a later one. */
 static bool apply(const struct ls_config *config, const struct ls_plan_request *r,
-                  struct ls_cluster_plan *plan)
+                  int64_t next_seqno, struct ls_cluster_plan *plan)
 {
     const struct ls_member *m = ls_config_find(config, &r->id);
 
     if (config->format < LS_FORMAT_PLAN || r->version != plan->version) {
         return false;
     }
-    if (r->kind == LS_CHANGE_TAKE_TURN && m != NULL && ls_uuid_is_zero(&plan->turn)) {
+    if (is_switch(r->kind)) {
+        const bool on = r->kind == LS_CHANGE_TRANSPARENT_ON;
+
+        if (config->format < LS_FORMAT_TRANSPARENT || on == (plan->transparent_since != 0)) {
+            return false;
+        }
+        plan->transparent_since = on ? next_seqno : 0;
+    } else if (r->kind == LS_CHANGE_TAKE_TURN && m != NULL && ls_uuid_is_zero(&plan->turn)) {
         plan->turn = m->id;
         plan->turn_incarnation = m->incarnation;
     } else if (r->kind == LS_CHANGE_END_TURN && m != NULL && ls_uuid_equal(&plan->turn, &m->id)) {
@@ -52,12 +64,17 @@ static bool would_apply(const struct ls_core *c, const struct ls_plan_request *r
 {
     struct ls_cluster_plan plan = c->latest.plan;
 
-    return apply(&c->latest, r, &plan);
+    return apply(&c->latest, r, c->last.seqno + 1, &plan);
 }
 
 bool core_plan_has_request(const struct ls_core *c)
 {
     return c->now_us <= c->plan_until_us && would_apply(c, &c->plan_request);
+}
+
+bool core_plan_needs_view(const struct ls_core *c)
+{
+    return is_switch(c->plan_request.kind) && core_plan_has_request(c);
 }
 
 void core_plan_request(struct ls_core *c, const struct ls_uuid *from,
@@ -98,7 +115,7 @@ void core_plan_record(struct ls_core *c, struct ls_config *next)
     struct ls_cluster_plan *plan = &next->plan;
 
     if (c->now_us <= c->plan_until_us) {
-        apply(next, &c->plan_request, plan);
+        apply(next, &c->plan_request, c->last.seqno + 1, plan);
     }
     if (plan->writer[0] != '\0' && !knows_name(next, plan->writer)) {
         memset(plan->writer, 0, sizeof(plan->writer));
@@ -109,5 +126,21 @@ void core_plan_record(struct ls_core *c, struct ls_config *next)
         plan->turn = ls_uuid_zero;
         plan->turn_incarnation = 0;
         plan->version++;
+    }
+}
+
+void core_plan_begin_epoch(struct ls_core *c, struct ls_config *first, int64_t seqno)
+{
+    struct ls_cluster_plan *plan = &first->plan;
+
+    if (ls_uuid_equal(&c->latest.group, &first->group)) {
+        *plan = c->latest.plan;
+        core_plan_record(c, first);
+    } else if (c->params.transparent && first->format >= LS_FORMAT_TRANSPARENT) {
+        plan->version = 1;
+        plan->transparent_since = seqno + 1;
+    }
+    if (plan->transparent_since > seqno + 1) { /* the bootstrap discards the view that set it */
+        plan->transparent_since = seqno + 1;
     }
 }

@@ -508,6 +508,7 @@ void core_reconfigure_propose(struct ls_core *c)
         next = c->latest;
         is_view = false;
     }
+    is_view |= core_plan_needs_view(c);
     changed = core_member_requests_apply_weights(c, &next);
     changed |= core_format_apply(c, &next);
     changed |= core_readers_apply(c, &next);

@@ -30,6 +30,7 @@ struct ls_provider_options {
     /* Whether gcache.size was given at the start. A later setting does not count, because scripts
      * set all the options that they have read. */
     bool size_given;
+    bool transparent_given, transparent; /* cluster.transparent at the start */
 };
 
 /* ---- checks that need more than a type and a range ---- */
@@ -115,6 +116,16 @@ static enum ls_rc check_host(const char *name, const char *value, struct ls_erro
         value);
 }
 
+static enum ls_rc check_switch(const char *name, const char *value, struct ls_error *err)
+{
+    bool on;
+
+    return ls_option_parse_bool(value, &on)
+               ? LS_OK
+               : ls_error_set(err, LS_E_INVAL, "option %s: '%.100s' is invalid, expected yes or no",
+                              name, value);
+}
+
 static enum ls_rc check_value(const char *name, const char *value, struct ls_error *err)
 {
     if (strcmp(name, "gmcast.peer_addr") == 0) {
@@ -131,6 +142,9 @@ static enum ls_rc check_value(const char *name, const char *value, struct ls_err
     }
     if (strcmp(name, "gmcast.listen_addr") == 0 || strcmp(name, "ist.recv_addr") == 0) {
         return check_addr(name, value, err);
+    }
+    if (strcmp(name, "cluster.transparent") == 0) {
+        return check_switch(name, value, err);
     }
     if (strcmp(name, "base_host") == 0) {
         return check_host(name, value, err);
@@ -434,6 +448,9 @@ static enum ls_rc load(struct ls_provider_options *po, const char *text, bool un
             break;
         }
         po->size_given = po->size_given || strcmp(pair.name, "gcache.size") == 0;
+        if (strcmp(pair.name, "cluster.transparent") == 0) {
+            po->transparent_given = ls_option_parse_bool(pair.value, &po->transparent);
+        }
         if (strcmp(pair.name, "base_port") == 0 && ls_options_is_set(po->options, "base_port")) {
             po->given_port = (uint16_t)ls_options_get_int(po->options, "base_port");
         }
@@ -680,6 +697,8 @@ void ls_provider_options_get(struct ls_provider_options *po, struct ls_provider_
     read_sst(o, out);
     out->format = (uint16_t)ls_options_get_int(o, "cluster.format");
     out->bootstrap_expect = (uint32_t)ls_options_get_int(o, "cluster.bootstrap_expect");
+    out->transparent_given = po->transparent_given;
+    out->transparent = po->transparent;
     out->weight = (uint8_t)ls_options_get_int(o, "pc.weight");
     out->segment = (uint8_t)ls_options_get_int(o, "gmcast.segment");
     out->stateless = ls_options_get_bool(o, "gcs.stateless");

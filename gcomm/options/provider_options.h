@@ -44,6 +44,7 @@ struct ls_provider_settings {
     uint8_t weight;
     uint16_t format;
     uint32_t bootstrap_expect;
+    bool transparent_given, transparent; /* cluster.transparent at the start */
     uint8_t segment;
     bool stateless;
     bool replica;            /* node.role=replica */

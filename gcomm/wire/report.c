@@ -8,6 +8,7 @@
 #define DRAINED 1
 #define NO_REPLICA 2
 #define SST_FASTER 4
+#define NO_COUNT UINT32_MAX
 
 static void put_transfer(struct ls_writer *w, const struct ls_report_transfer *t)
 {
@@ -117,7 +118,8 @@ size_t ls_report_encode(const struct ls_report *r, uint8_t out[LS_REPORT_FRAME_M
                       (r->transfer.sst_faster ? SST_FASTER : 0));
     ls_put_str(&w, r->version);
     ls_put_i64(&w, r->calm_at);
-    bool with_disks = r->disks.count > 0 || r->has_connections;
+    bool with_connections = r->has_connections || r->hooks != LS_HOOKS_UNKNOWN;
+    bool with_disks = r->disks.count > 0 || with_connections;
     bool with_statement = !ls_uuid_is_zero(&r->restart.id) || with_disks;
     bool with_lag = r->has_lag || with_statement;
     if (r->transfer.phase != 0 || r->job_size > 0 || with_lag) {
@@ -136,8 +138,11 @@ size_t ls_report_encode(const struct ls_report *r, uint8_t out[LS_REPORT_FRAME_M
     if (with_disks) {
         put_disks(&w, &r->disks);
     }
-    if (r->has_connections) {
-        ls_put_u32(&w, r->connections);
+    if (with_connections) {
+        ls_put_u32(&w, r->has_connections ? r->connections : NO_COUNT);
+    }
+    if (r->hooks != LS_HOOKS_UNKNOWN) {
+        ls_put_u8(&w, r->hooks);
     }
     LS_ASSERT(!w.failed);
     size_t size = (size_t)(w.pos - out);
@@ -176,7 +181,9 @@ bool ls_report_decode(const uint8_t *body, size_t size, struct ls_report *out)
     out->restart = get_statement(&later);
     out->disks = get_disks(&later);
     out->connections = ls_get_u32(&later);
-    out->has_connections = !later.failed;
+    out->has_connections = !later.failed && out->connections != NO_COUNT;
+    const uint8_t hooks = ls_get_u8(&later);
+    out->hooks = !later.failed && hooks <= LS_HOOKS_LACKING ? hooks : LS_HOOKS_UNKNOWN;
     for (const char *c = out->version; *c != '\0'; c++) {
         if (ls_text_is_control(*c)) {
             return false;

@@ -31,6 +31,9 @@
  * The number of its client connections may follow (4); it is unknown to 0.5.0. The count of disks
  * is then 0 if there are none.
  *
+ * What its server offers cluster.transparent may follow that number (1, enum ls_report_hooks). The
+ * number is then 2^32 - 1 if it is unknown.
+ *
  * A later release may append fields; a reader ignores them. */
 #ifndef LS_WIRE_REPORT_H
 #define LS_WIRE_REPORT_H
@@ -46,9 +49,12 @@
 #define LS_REPORT_FRAME_MAX                                                                        \
     (LS_FRAME_HEADER_SIZE + 29 + LS_REPORT_VERSION_SIZE + 32 + LS_NAME_SIZE + 2 +                  \
      LS_REPORT_JOB_SIZE + 8 + sizeof(struct ls_restart_statement) +                                \
-     sizeof(struct ls_report_disks) + 4)
+     sizeof(struct ls_report_disks) + 4 + 1)
 
 enum { LS_DISK_DATA = 1, LS_DISK_LOG = 2, LS_DISK_BINLOG = 4 };
+
+/* Whether the server has all that cluster.transparent needs (rule 65). */
+enum ls_report_hooks { LS_HOOKS_UNKNOWN, LS_HOOKS_COMPLETE, LS_HOOKS_LACKING };
 
 /* A file system on which the node has files. */
 struct ls_report_disk {
@@ -90,6 +96,7 @@ struct ls_report {
     struct ls_report_disks disks;
     bool has_connections;
     uint32_t connections;
+    uint8_t hooks; /* enum ls_report_hooks */
 };
 
 /* Writes the whole frame, and returns its size. */

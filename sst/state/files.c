@@ -94,6 +94,10 @@ static const struct ls_state_file marks[] = {
        InnoDB](../guarantees.md#the-binary-log). Without it, transactions can be logged twice after
        a crash */
     [LS_MARK_BINLOG] = ROW("lockstep-binlog.dat", DATABASE, WITH_DATABASE, REMOVED, REMOVED),
+    /* The last value of [`cluster.transparent`](../operating/transparent.md#turn-it-on), for a
+       bootstrap without the write-set log */
+    [LS_MARK_TRANSPARENT] =
+        ROW("lockstep-transparent.dat", CLUSTER, WITH_DATABASE, REMOVED, REMOVED),
     /* The last end of a schema change at which this node has stayed */
     [LS_MARK_CHANGED] = ROW("lockstep-changed.dat", DATABASE, WITH_DATABASE, REMOVED, REMOVED),
     /* The database may be from the middle of a schema change */

@@ -33,7 +33,10 @@
  * lockstep-restored.dat holds the position in the old cluster that lockstepctl restore has made
  * this database from. The node takes no SST from that cluster.
  *
- * lockstep-events.dat says that an SST has brought events which may be enabled, as on its donor. */
+ * lockstep-events.dat says that an SST has brought events which may be enabled, as on its donor.
+ *
+ * lockstep-transparent.dat holds the seqno since which cluster.transparent is on, or 0 once it has
+ * been turned off, for a bootstrap without a log (rule 65). */
 #ifndef LS_STATE_RECOVERY_MARKS_H
 #define LS_STATE_RECOVERY_MARKS_H
 
@@ -58,6 +61,7 @@ enum ls_recovery_mark {
     LS_MARK_TAKE_OVER,
     LS_MARK_ALONE,
     LS_MARK_WITH_ARBITRATOR,
+    LS_MARK_TRANSPARENT,
     LS_MARK_EVENTS
 };
 

@@ -29,7 +29,7 @@ void ls_hands_plan(struct ls_world *w)
 {
     struct ls_node *n = &w->nodes[ls_prng_below(&w->rng, (uint64_t)w->count)];
     const struct ls_node *writer = &w->nodes[ls_prng_below(&w->rng, (uint64_t)w->count)];
-    uint8_t kind = (uint8_t)(LS_CHANGE_WRITER + ls_prng_below(&w->rng, 3));
+    uint8_t kind = (uint8_t)(LS_CHANGE_WRITER + ls_prng_below(&w->rng, 5));
     struct ls_event ev = {.type = LS_EV_PLAN};
     struct ls_core_status st;
 

@@ -168,6 +168,21 @@ static void test_connections(void **state)
     assert_false(got.has_connections);
 }
 
+static void test_hooks(void **state)
+{
+    uint8_t frame[LS_REPORT_FRAME_MAX], *body = frame + LS_FRAME_HEADER_SIZE;
+    struct ls_report r = {.hooks = LS_HOOKS_LACKING}, got;
+    size_t size = ls_report_encode(&r, frame) - LS_FRAME_HEADER_SIZE;
+
+    assert_true(ls_report_decode(body, size, &got));
+    assert_true(got.hooks == LS_HOOKS_LACKING && !got.has_connections);
+    assert_true(ls_report_decode(body, size - 1, &got));
+    assert_int_equal(got.hooks, LS_HOOKS_UNKNOWN);
+    body[size - 1] = LS_HOOKS_LACKING + 1;
+    assert_true(ls_report_decode(body, size, &got));
+    assert_int_equal(got.hooks, LS_HOOKS_UNKNOWN);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -175,7 +190,7 @@ int main(void)
         cmocka_unit_test(test_job),         cmocka_unit_test(test_lag),
         cmocka_unit_test(test_disks),       cmocka_unit_test(test_statement),
         cmocka_unit_test(test_invalid),     cmocka_unit_test(test_longest_version),
-        cmocka_unit_test(test_connections),
+        cmocka_unit_test(test_connections), cmocka_unit_test(test_hooks),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
