@@ -20,6 +20,7 @@
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
 #include "plugin/provider/node/storage.h"
+#include "plugin/provider/node/transparent.h"
 #include "plugin/provider/recv/context.h"
 #include "plugin/provider/set_option.h"
 #include "plugin/provider/start_position.h"
@@ -98,6 +99,7 @@ static void fill_engine_options(struct ls_provider *p, const struct ls_provider_
         o->alone_at.uuid = ls_uuid_zero;
     }
     o->params.unwilling = p->root->unwilling;
+    o->params.transparent = p->root->transparent_seed = ls_node_transparent_seed(p);
     ls_mutex_lock(&p->lock);
     o->params.may_differ = p->root->may_differ = ls_compare_is_in_doubt(p);
     ls_mutex_unlock(&p->lock);

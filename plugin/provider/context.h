@@ -9,9 +9,10 @@
 #include <stdint.h>
 
 struct ls_root_context {
-    bool was_primary; /* at some time since the start */
-    bool may_differ;  /* as the replication engine was last told (rule 33). Under `lock`. */
-    bool unwilling;   /* to lead (rule 14). Written under `lock`. */
+    bool was_primary;      /* at some time since the start */
+    bool transparent_seed; /* for a bootstrap (rule 65); constant during a connection */
+    bool may_differ;       /* as the replication engine was last told (rule 33). Under `lock`. */
+    bool unwilling;        /* to lead (rule 14). Written under `lock`. */
     enum ls_standing standing; /* as a writer (rule 63); the same */
     bool proxy_checked;        /* the same */
     bool disabled;             /* the disabled file exists; the replication engine's thread only */

@@ -10,6 +10,7 @@
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/stall.h"
 #include "plugin/provider/node/state.h"
+#include "plugin/provider/node/transparent.h"
 #include "plugin/provider/set_option.h"
 #include "plugin/provider/stats/proxy_checks.h"
 
@@ -171,8 +172,9 @@ void ls_fitness_tick(struct ls_provider *p)
     }
     struct ls_fitness_sample s = {.now_us = now_us,
                                   .drained = is_drained(p),
-                                  .refuses_writes =
-                                      ls_server_is_read_only() || ls_server_rejects_queries(),
+                                  .refuses_writes = ls_server_is_read_only() ||
+                                                    ls_server_rejects_queries() ||
+                                                    ls_node_transparent_bars_writes(p),
                                   .applied = ls_monitor_position(&p->apply_order),
                                   .delivered = atomic_load(&p->delivered_seqno),
                                   .queue = ls_queue_length(&p->queue)};

@@ -20,6 +20,7 @@
 #include "plugin/provider/mariadb/hooks/exempt.h"
 #include "plugin/provider/mariadb/hooks/hooks.h"
 #include "plugin/provider/mariadb/server/foreign_keys.h"
+#include "plugin/provider/mariadb/server/id_step.h"
 #include "plugin/provider/mariadb/server/innodb.h"
 #include "plugin/provider/mariadb/server/session.h"
 #include "plugin/provider/mariadb/server/symbols.h"
@@ -163,6 +164,7 @@ wsrep_status_t ls_init_provider(wsrep_t *self, const struct wsrep_init_args *arg
     ls_innodb_find(&p->innodb);
     ls_session_find();
     ls_exempt_find();
+    ls_id_step_find();
     ls_hooks_install(LS_HOOKS_AT_INIT);
     atomic_store(&server_logger, args->logger_cb);
     ls_logger_set_sink(log_to_server);

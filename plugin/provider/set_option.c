@@ -112,6 +112,7 @@ void ls_set_option_fill_params(const struct ls_provider *p, struct ls_core_param
     params->standing = (uint8_t)p->root->standing;
     params->proxy_checked = p->root->proxy_checked;
     params->may_differ = p->root->may_differ;
+    params->transparent = p->root->transparent_seed;
 }
 
 static enum ls_rc pass_to_engine(struct ls_provider *p, struct ls_engine *e, const char *name,
@@ -139,6 +140,9 @@ static enum ls_rc pass_to_engine(struct ls_provider *p, struct ls_engine *e, con
     }
     if (strcmp(name, "cluster.turn") == 0) {
         return ls_cluster_set_turn(p, e, value, err);
+    }
+    if (strcmp(name, "cluster.transparent") == 0) {
+        return ls_cluster_set_transparent(p, e, value, err);
     }
     if (strcmp(name, "cluster.role") == 0) {
         return ls_role_change(p, e, value, err);
@@ -219,6 +223,8 @@ enum ls_rc ls_set_option_hook(void *ctx, const char *name, const char *value, st
         ls_node_drop_engine(p);
     } else if (strcmp(name, "pc.bootstrap") == 0) {
         rc = bootstrap(NULL, value, err);
+    } else if (strcmp(name, "cluster.transparent") == 0) {
+        rc = ls_cluster_set_transparent(p, NULL, value, err);
     }
     return rc;
 }

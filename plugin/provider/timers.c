@@ -15,6 +15,7 @@
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
 #include "plugin/provider/node/storage.h"
+#include "plugin/provider/node/transparent.h"
 #include "plugin/provider/recv/context.h"
 #include "plugin/provider/stats/export.h"
 #include "plugin/provider/stats/transfer.h"
@@ -166,6 +167,7 @@ void ls_timers_report(void *ctx, struct ls_report *out)
     out->sql_port = (uint16_t)ls_server_port();
     out->health_port = ls_export_health_port();
     out->has_connections = ls_connections_count(&out->connections);
+    out->hooks = (uint8_t)ls_node_transparent_hooks(p);
     out->transfer = ls_transfer_report(p);
     out->transfer.sst_faster &= ls_node_format(p) >= LS_FORMAT_REPLICA_REPORT; /* 0.2.0: drained */
 }

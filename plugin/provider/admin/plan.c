@@ -1,10 +1,14 @@
 /* Asks the cluster to change its plan, and waits for that. */
 #include "plugin/provider/admin/plan.h"
 
+#include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/node/transparent.h"
 
+#include "wsrep/base/assert.h"
 #include "wsrep/os/clock.h"
 
+#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
@@ -17,6 +21,9 @@ static bool is_settled(const struct ls_config *c, const struct ls_plan_request *
 {
     const struct ls_member *m = ls_config_find(c, &r->id);
 
+    if (r->kind == LS_CHANGE_TRANSPARENT_ON || r->kind == LS_CHANGE_TRANSPARENT_OFF) {
+        return (c->plan.transparent_since != 0) == (r->kind == LS_CHANGE_TRANSPARENT_ON);
+    }
     if (r->kind == LS_CHANGE_TAKE_TURN) {
         return !ls_uuid_is_zero(&c->plan.turn);
     }
@@ -96,4 +103,109 @@ enum ls_rc ls_cluster_set_turn(struct ls_provider *p, struct ls_engine *e, const
     r.id = p->cluster.self;
     ls_mutex_unlock(&p->lock);
     return request(p, e, "cluster.turn", r, err);
+}
+
+static enum ls_report_hooks hooks_of(const struct ls_provider *p,
+                                     const struct ls_member_reports *reports,
+                                     const struct ls_member *m)
+{
+    if (ls_uuid_equal(&m->id, &p->cluster.self)) {
+        return ls_node_transparent_hooks(p);
+    }
+    for (uint32_t i = 0; i < reports->count; i++) {
+        if (ls_uuid_equal(&reports->others[i].id, &m->id) && reports->others[i].connected) {
+            return (enum ls_report_hooks)reports->others[i].report.hooks;
+        }
+    }
+    return LS_HOOKS_UNKNOWN;
+}
+
+/* LS_E_BUSY: a member has not said yet. One that still joins is left out, since its server may not
+ * run for hours. `lock` is held. */
+static enum ls_rc check_hooks(const struct ls_provider *p, const struct ls_member_reports *reports,
+                              struct ls_error *err)
+{
+    const struct ls_config *c = &p->cluster.config;
+    enum ls_rc rc = LS_OK;
+
+    for (const struct ls_member *m = c->members; m < c->members + c->count; m++) {
+        const enum ls_report_hooks hooks = m->no_data ? LS_HOOKS_COMPLETE : hooks_of(p, reports, m);
+
+        if (hooks == LS_HOOKS_LACKING) {
+            return ls_error_set(err, LS_E_INVAL,
+                                "cluster.transparent stays off: the server of %s lacks internals "
+                                "that it needs. lockstep_server_missing on that node names them. "
+                                "Use a current, stock MariaDB there",
+                                m->name);
+        }
+        if (hooks == LS_HOOKS_UNKNOWN && ls_node_is_full(m->state)) {
+            rc = ls_error_set(err, LS_E_BUSY,
+                              "cluster.transparent stays off: %s has not reported whether its "
+                              "server supports it. Check that node, and try again",
+                              m->name);
+        }
+    }
+    return rc;
+}
+
+/* Members report once a second. */
+static enum ls_rc check_members(struct ls_provider *p, struct ls_engine *e, struct ls_error *err)
+{
+    const int64_t deadline_us = ls_clock_us() + PATIENCE_US / 2;
+    struct ls_member_reports *reports = malloc(sizeof(*reports));
+    enum ls_rc rc = LS_E_BUSY;
+
+    LS_ASSERT(reports != NULL);
+    while (rc == LS_E_BUSY && ls_clock_us() < deadline_us) {
+        ls_engine_get_reports(e, reports);
+        ls_mutex_lock(&p->lock);
+        rc = check_hooks(p, reports, err);
+        if (rc == LS_E_BUSY) {
+            ls_cond_wait_until(&p->changed, &p->lock, ls_clock_us() + REPEAT_US);
+        }
+        ls_mutex_unlock(&p->lock);
+    }
+    free(reports);
+    return rc;
+}
+
+static enum ls_rc set_transparent(struct ls_provider *p, struct ls_engine *e, bool on,
+                                  struct ls_error *err)
+{
+    struct ls_plan_request r = {.kind = on ? LS_CHANGE_TRANSPARENT_ON : LS_CHANGE_TRANSPARENT_OFF};
+
+    if (e == NULL || atomic_load(&p->state.phase) <= LS_PHASE_OPEN) {
+        return ls_error_set(err, LS_E_NOT_PRIMARY,
+                            "cluster.transparent is unchanged: this node has no quorum");
+    }
+    ls_mutex_lock(&p->lock);
+    r.id = p->cluster.self;
+    const bool is_so = is_settled(&p->cluster.config, &r, false);
+    const unsigned format = p->cluster.config.format;
+    ls_mutex_unlock(&p->lock);
+    if (is_so) {
+        return LS_OK;
+    }
+    if (format < LS_FORMAT_TRANSPARENT) {
+        return ls_error_set(err, LS_E_VERSION,
+                            "cluster.transparent needs cluster format %d, and the cluster has %u. "
+                            "Run 'lockstepctl upgrade-format'",
+                            LS_FORMAT_TRANSPARENT, format);
+    }
+    const enum ls_rc rc = on ? check_members(p, e, err) : LS_OK;
+    return rc == LS_OK ? request(p, e, "cluster.transparent", r, err) : rc;
+}
+
+/* It cannot wait until the view is applied: that needs a lock of the server which SET holds. */
+enum ls_rc ls_cluster_set_transparent(struct ls_provider *p, struct ls_engine *e, const char *value,
+                                      struct ls_error *err)
+{
+    bool on = false;
+
+    (void)ls_option_parse_bool(value, &on); /* was checked */
+    const enum ls_rc rc = set_transparent(p, e, on, err);
+    if (rc != LS_OK) {
+        (void)ls_server_fail_statement(err->text); /* the server's own error has no reason */
+    }
+    return rc;
 }

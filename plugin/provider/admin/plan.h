@@ -15,5 +15,9 @@ enum ls_rc ls_cluster_set_writer(struct ls_provider *p, struct ls_engine *e, con
  * whose it is. */
 enum ls_rc ls_cluster_set_turn(struct ls_provider *p, struct ls_engine *e, const char *value,
                                struct ls_error *err);
+/* cluster.transparent (rule 65). Returns when the change is ordered. e: NULL without a connection.
+ */
+enum ls_rc ls_cluster_set_transparent(struct ls_provider *p, struct ls_engine *e, const char *value,
+                                      struct ls_error *err);
 
 #endif

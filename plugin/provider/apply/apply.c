@@ -17,6 +17,7 @@
 #include "plugin/provider/ddl/dropped_tables.h"
 #include "plugin/provider/ddl/mark.h"
 #include "plugin/provider/mariadb/hooks/binlog.h"
+#include "plugin/provider/mariadb/hooks/generated_ids.h"
 #include "plugin/provider/mariadb/server/apply_failure.h"
 #include "plugin/provider/mariadb/server/cascade_tables.h"
 #include "plugin/provider/mariadb/server/innodb.h"
@@ -135,6 +136,7 @@ bool ls_apply_present(struct ls_provider *p, void *recv_ctx, const wsrep_ws_hand
     bool ok =
         p->server.apply(recv_ctx, handle, shown, &events, meta, exit_loop) == WSREP_CB_SUCCESS;
     ls_session_release_text(events.ptr, events.len);
+    ls_generated_ids_note_applied();
     free(rewritten);
     if (adopted) {
         ls_innodb_set_strict(&p->innodb, (flags & LS_WS_STRICT_ON) == 0);

@@ -4,6 +4,7 @@
 #include "plugin/provider/apply/other_engines.h"
 #include "plugin/provider/client/cascade_times.h"
 #include "plugin/provider/client/fill_values.h"
+#include "plugin/provider/mariadb/hooks/generated_ids.h"
 #include "plugin/provider/mariadb/server/partial_rows.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/table_traits.h"
@@ -85,7 +86,8 @@ static enum ls_rc refuse(uint32_t flags)
 static enum ls_rc complete(struct ls_provider *p, struct ls_trx *trx, struct walk *w)
 {
     ls_fill_set_finish(w->removed, SIZE_MAX);
-    if (ls_node_fills_missed(p, trx)) {
+    trx->ids_seen = trx->id_tables != 0 ? ls_monitor_position(&p->apply_order) : 0;
+    if (ls_node_fills_missed(p, trx) || ls_generated_ids_are_overtaken(trx->id_tables, trx->id)) {
         atomic_fetch_add(&p->counters.local_cert_failures, 1);
         return LS_E_BUSY;
     }

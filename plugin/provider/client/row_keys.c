@@ -5,6 +5,7 @@
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/client/submit.h"
 #include "plugin/provider/mariadb/formats/row_hashes.h"
+#include "plugin/provider/mariadb/hooks/generated_ids.h"
 #include "plugin/provider/mariadb/server/foreign_keys.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/session.h"
@@ -118,7 +119,9 @@ enum ls_rc ls_row_keys_add(struct ls_provider *p, struct ls_trx *trx, const wsre
     for (size_t i = 0; i < count && i < PARTS; i++) {
         row.parts[i] = (struct ls_piece){key->key_parts[i].ptr, key->key_parts[i].len};
     }
-    if (count == PARTS && row.parts[ROW].len > 0) {
+    const uint64_t id_table = count == PARTS ? ls_generated_ids_table_of_key(row.parts) : 0;
+    trx->id_tables |= id_table;
+    if (count == PARTS && row.parts[ROW].len > 0 && id_table == 0) {
         return add_row(p, trx, &row);
     }
     if (count == ROW) {

@@ -5,6 +5,7 @@
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/client/locked.h"
 #include "plugin/provider/ddl/origin/table_fence.h"
+#include "plugin/provider/mariadb/hooks/generated_ids.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/node/gate.h"
 #include "plugin/provider/node/node.h"
@@ -56,6 +57,9 @@ static void before_send(struct ls_submission *s)
     }
     seen = ls_stream_tables_last_seen(&p->streams.tables, trx->scan_seen, seen);
     seen = ls_table_fence_limit_seen(p, trx, seen);
+    if (trx->ids_seen < seen && ls_generated_ids_are_overtaken(trx->id_tables, trx->id)) {
+        seen = trx->ids_seen; /* so that certification compares the ids */
+    }
     if (atomic_load(&p->state.inconsistent)) { /* seqnos advance, but nothing is applied */
         seen = LS_WS_NOTHING_SEEN;             /* so it fails on all nodes */
     }

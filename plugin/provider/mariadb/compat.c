@@ -267,11 +267,14 @@ static void warn_of_missing(const struct ls_compat *c)
 void ls_compat_recheck(struct ls_compat *c, const struct ls_innodb *innodb)
 {
     char now[LS_COMPAT_TEXT_SIZE] = "", notes[LS_COMPAT_NOTES_SIZE] = "";
+    struct list transparent = {.bit = LS_FOR_TRANSPARENT};
 
     if (is_server()) {
         list_missing(innodb, now);
         list_notes(c, innodb, notes);
+        find_missing(&transparent, innodb);
     }
+    c->lacks_transparent = transparent.text[0] != '\0';
     if (notes[0] != '\0') {
         ls_info(
             "The node runs without a workaround for a fault of MariaDB (lockstep_server_notes): %s",

@@ -19,6 +19,7 @@ struct ls_compat {
     unsigned release;                  /* 101119 for 10.11.19 */
     unsigned oldest;                   /* tested release of its series; 0: there is none */
     bool untested;
+    bool lacks_transparent; /* something for LS_FOR_TRANSPARENT; set by ls_compat_recheck() */
     char build[LS_BUILD_ID_SIZE];
 };
 

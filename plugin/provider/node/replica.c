@@ -4,11 +4,9 @@
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/session.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/node/transparent.h"
 
 #include "wsrep/base/logger.h"
-
-#define REFUSAL                                                                                    \
-    "This node is a replica, and takes no writes. Nothing was committed: write to a voter"
 
 bool ls_replica_is(const struct ls_provider *p)
 {
@@ -25,13 +23,28 @@ void ls_replica_follow(struct ls_provider *p)
     }
 }
 
+/* NULL: this node takes writes. */
+static const char *refusal(const struct ls_provider *p)
+{
+    if (ls_replica_is(p)) {
+        return "This node is a replica, and takes no writes. Nothing was committed: write to a "
+               "voter";
+    }
+    return ls_node_transparent_bars_writes(p)
+               ? "This node takes no writes, because its server lacks internals that "
+                 "cluster.transparent needs. Nothing was committed: write to another node"
+               : NULL;
+}
+
 /* The server replaces any other error number by its own. */
 bool ls_replica_refuses_write(const struct ls_provider *p)
 {
-    if (!ls_replica_is(p)) {
+    const char *why = refusal(p);
+
+    if (why == NULL) {
         return false;
     }
-    ls_server_fail_statement(REFUSAL);
+    ls_server_fail_statement(why);
     return true;
 }
 
@@ -39,8 +52,10 @@ bool ls_replica_refuses_write(const struct ls_provider *p)
  * raises afterwards ends that (mariadb/server/replace_table.h). It raises none if one is set. */
 bool ls_replica_refuses_commit(const struct ls_provider *p)
 {
-    if (ls_replica_is(p) && ls_session_creates_table()) {
-        ls_server_explain_failure(REFUSAL);
+    const char *why = refusal(p);
+
+    if (why != NULL && ls_session_creates_table()) {
+        ls_server_explain_failure(why);
         return true;
     }
     return ls_replica_refuses_write(p);

@@ -123,6 +123,10 @@ struct ls_trx {
         scan_seen; /* where it has looked for other streams (client/keyless.c); else INT64_MAX */
     uint64_t sent_size; /* owned by client/taken_back.c, like the next */
     bool taken_back;
+    /* Tables with generated ids that no index keeps unique (mariadb/hooks/generated_ids.h), and a
+     * seqno up to which no write-set has inserted into them while it ran. */
+    uint64_t id_tables;
+    int64_t ids_seen;
     bool rejected;                  /* by certification */
     int64_t conflict_seqno;         /* of the write-set that it failed against; 0: none */
     struct ls_hash128 conflict_key; /* that both have */

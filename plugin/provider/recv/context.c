@@ -15,6 +15,7 @@ struct ls_recv_context *ls_recv_context_create(int64_t position)
     LS_ASSERT(c != NULL);
     ls_ready_init(&c->ready);
     atomic_store(&c->shown_position, -2);
+    atomic_store(&c->transparent_since, -1);
     c->skip_upto = position;
     return c;
 }

@@ -28,6 +28,7 @@ struct ls_recv_context {
     _Atomic bool view_owed; /* the server must see a view of its position before anything else */
     /* What last_committed_id answers inside the callback of an old view; -2: the apply order. */
     _Atomic int64_t shown_position;
+    _Atomic int64_t transparent_since; /* as far as the server has followed; -1: not yet at all */
 
     /* Guarded by `lock`. */
     uint32_t receivers; /* threads inside recv */

@@ -25,6 +25,7 @@
 #include "plugin/provider/node/storage.h"
 #include "plugin/provider/recv/context.h"
 #include "plugin/provider/recv/stream_views.h"
+#include "plugin/provider/recv/transparent.h"
 #include "plugin/provider/transfer/context.h"
 #include "plugin/provider/transfer/copied_events.h"
 #include "plugin/provider/transfer/gtid_domain.h"
@@ -339,6 +340,7 @@ void ls_views_connected(struct ls_provider *p, void *recv_ctx, struct ls_item *i
         ls_monitor_position(&p->apply_order); /* with what the drain has let through */
     bool reconnects = !p->recv->announced && atomic_load(&p->state.storage_up);
     bool foreign = !atomic_load(&p->state.storage_up) && !join->from_log;
+    ls_transparent_take(&join->config);
     announce(p, join);
     if (p->recv->no_state) {
         return;
@@ -420,6 +422,10 @@ static void skip_view(struct ls_provider *p, struct ls_item *item)
         p->recv->return_skipped = true;
         atomic_store(&p->recv->view_owed, true);
     }
+    if (item->mine && !p->recv->no_state) {
+        ls_transparent_take(item->config);
+        ls_transparent_follow(p);
+    }
     keep_view(p, item->config);
     item->config = NULL;
 }
@@ -500,6 +506,9 @@ static void take_view(struct ls_provider *p, void *recv_ctx, struct ls_item *ite
             end_streams(p, recv_ctx, item);
         }
         p->recv->return_skipped = false;
+        if (item->mine) {
+            ls_transparent_take(item->config);
+        }
         ls_node_binlog_view_begin(p, item->seqno);
         /* last_committed_id answers one below the view's seqno inside (trap 17). */
         show_view(p, recv_ctx, item->config, WSREP_VIEW_PRIMARY, item->seqno, item->mine);
@@ -511,6 +520,7 @@ static void take_view(struct ls_provider *p, void *recv_ctx, struct ls_item *ite
         p->recv->shown_out = false;
         if (item->mine) {
             save_view(p, item->config);
+            ls_transparent_follow(p);
         } else {
             save_seqno(p, LS_SEQNO_UNDEFINED); /* as when the server was woken without a view */
         }
@@ -583,6 +593,7 @@ void ls_views_synced(struct ls_provider *p, void *recv_ctx, struct ls_item *item
     if (p->recv->return_skipped) {
         ls_views_wake_server(p, recv_ctx);
     }
+    ls_transparent_follow(p); /* an SST may have brought all views */
     ls_info("Synchronized with group, ready for connections");
     if (p->server.synced(p->server.app_ctx) != WSREP_CB_SUCCESS) {
         ls_fatal_refused(p, "the state Synced");

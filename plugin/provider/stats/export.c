@@ -9,6 +9,7 @@
 #include "plugin/provider/node/fulltext.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/storage.h"
+#include "plugin/provider/recv/context.h"
 #include "plugin/provider/stats/builds.h"
 #include "plugin/provider/stats/conflicts.h"
 #include "plugin/provider/stats/events.h"
@@ -355,7 +356,7 @@ static void add_format(struct text *t, const struct ls_members *all)
                 "needless sort, ");
     }
     if (format > 0 && format < LS_FORMAT_WRITER) {
-        more(t, "a writer that stays when the leader changes");
+        more(t, "a writer that stays when the leader changes, cluster.transparent");
     }
     begin(t, "format_obstacle");
     more(t, "%s", all->stats.format_obstacle);
@@ -648,6 +649,8 @@ static void add_newest(struct ls_provider *p, const struct ls_members *all,
     add_commits(p, &t);
     add_fitness(p, &t);
     add_writer(&t, all);
+    begin(&t, "transparent");
+    more(&t, "%s", atomic_load(&p->recv->transparent_since) > 0 ? "ON" : "OFF");
     add_discarded(p, &t);
     add_server_notes(p, &t);
     for (size_t i = 0; i < t.out->count; i++) {

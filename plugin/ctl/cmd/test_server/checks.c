@@ -32,6 +32,8 @@ const struct ls_lab_check ls_lab_checks[] = {
      .run = ls_lab_check_build_ahead},
     {"alter", "lockstepctl alter gets its locks under writers", "", .run = ls_lab_check_alter},
     {"digests", "Definitions that differ after DDL are reported", "", .run = ls_lab_check_digests},
+    {"transparent", "With cluster.transparent, ids are consecutive and never used twice", "",
+     .ends_cluster = true, .run = ls_lab_check_ids},
     {"read-only", "A read-only node transfers leadership", "", .run = ls_lab_check_read_only},
     {"recovery", "A crashed node rejoins without an SST", "", .run = ls_lab_check_recovery},
     {"backup", "DDL waits for the backup of an SST", "", .needs_scripts = true,

@@ -39,6 +39,11 @@ void ls_lab_check_alter(struct ls_lab *l);
 /* checks_build.c */
 void ls_lab_check_build_ahead(struct ls_lab *l);
 
+/* checks_ids.c */
+void ls_lab_check_ids(struct ls_lab *l);
+/* Turns cluster.transparent on, and waits for all nodes. Such a check ends its cluster. */
+void ls_lab_make_transparent(struct ls_lab *l);
+
 /* checks_redo.c */
 void ls_lab_check_redo(struct ls_lab *l);
 

@@ -45,6 +45,9 @@
 #define FORMULA_STORED 1 /* the last kind that is a generated column */
 #define COLUMN_SIZE 17
 #define COLUMN_TYPE_AT 13
+#define COLUMN_OFFSET_AT 5 /* from 1 */
+#define COLUMN_ROLE_AT 10
+#define ROLE_AUTO_INCREMENT 15
 #define PART_SIZE 9
 #define COLUMN_NUMBER_MASK 0x3fff
 #define MANY_INDEXES 0x80
@@ -390,6 +393,28 @@ static void note_columns(const struct ls_index *index, struct ls_frm *out)
     }
 }
 
+static void note_id(const struct columns *columns, const struct ls_index *index, bool is_asked,
+                    struct ls_id_column *out)
+{
+    const bool is_versioned = (columns->traits & LS_TRAIT_VERSIONED) != 0;
+    bool has_id = false, has_other = false;
+
+    for (size_t i = 0; i < index->part_count; i++) {
+        const size_t number = index->parts[i].column - 1U;
+        const uint8_t *column = columns->bytes + number * COLUMN_SIZE;
+
+        if (column[COLUMN_ROLE_AT] == ROLE_AUTO_INCREMENT) {
+            has_id = true;
+            out->type = column[COLUMN_TYPE_AT];
+            out->offset = (uint16_t)(size_at(column, COLUMN_SIZE, COLUMN_OFFSET_AT) - 1);
+        } else if (!is_versioned || number != columns->row_end) {
+            has_other = true;
+        }
+    }
+    out->is_unique |= has_id && !has_other && index->unique && !index->hashed;
+    out->is_in_index |= has_id && is_asked;
+}
+
 bool ls_frm_parse(const void *bytes, size_t size, unsigned index_number, struct ls_frm *out)
 {
     const uint8_t *header = bytes;
@@ -418,6 +443,7 @@ bool ls_frm_parse(const void *bytes, size_t size, unsigned index_number, struct 
             return false;
         }
         note_columns(index, out);
+        note_id(&columns, index, i == index_number, &out->id);
         out->traits |= i == 0 && ls_index_serves_as_primary(index) ? LS_TRAIT_PRIMARY_KEY : 0;
     }
     out->has_index = index_number < out->index_count;

@@ -6,6 +6,14 @@
 #include "certification/traits/links.h"
 #include "certification/traits/traits.h"
 
+/* A table's AUTO_INCREMENT column. */
+struct ls_id_column {
+    uint8_t type;     /* the server's number; 0: the table has none */
+    uint16_t offset;  /* in a row of the server */
+    bool is_unique;   /* by an index on nothing else, apart from the end of a row's version */
+    bool is_in_index; /* the one that was asked for */
+};
+
 struct ls_frm {
     bool has_unique; /* without a unique index the server also makes a key of each row's digest */
     bool has_index;  /* the one that was asked for, which is then `index` */
@@ -18,6 +26,7 @@ struct ls_frm {
     unsigned virtual_indexes; /* those on a virtual column, or USING HASH */
     uint64_t indexed;         /* the set of stored columns that an index has (links.h) */
     struct ls_index index;
+    struct ls_id_column id;
 };
 
 /* Whether the bytes define a table, partitioned or not, of another storage engine than InnoDB. */

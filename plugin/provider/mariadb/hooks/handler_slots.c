@@ -6,8 +6,7 @@
 #define DB_TYPE_INNODB 12
 #define SEARCHED_SLOTS 180
 
-/* The table is taken from a handler that is made for this and kept. */
-static const void *find_table(void)
+static const void *make_handler(void)
 {
     /* A MEM_ROOT of the public my_alloc.h, with one free block. A handler has under 2 KiB. */
     static struct {
@@ -20,19 +19,24 @@ static const void *find_table(void)
     block.left = sizeof(block.bytes);
     block.size = sizeof(block);
     void *engine = ls_symbols.find_engine(NULL, DB_TYPE_INNODB);
-    const void *const *handler =
-        engine != NULL ? (const void *const *)ls_symbols.new_handler(NULL, (void *)memory, engine)
-                       : NULL;
 
-    return handler != NULL ? *handler : NULL;
+    return engine != NULL ? ls_symbols.new_handler(NULL, (void *)memory, engine) : NULL;
+}
+
+const void *ls_handler_sample(void)
+{
+    static const void *handler;
+
+    if (handler == NULL && ls_symbols.find_engine != NULL && ls_symbols.new_handler != NULL) {
+        handler = make_handler();
+    }
+    return handler;
 }
 
 ls_slot_function **ls_handler_slot(ls_slot_function *inherited)
 {
-    static const void *table;
+    const void *const *handler = (const void *const *)ls_handler_sample();
+    const void *table = handler != NULL ? *handler : NULL;
 
-    if (table == NULL && ls_symbols.find_engine != NULL && ls_symbols.new_handler != NULL) {
-        table = find_table();
-    }
     return (ls_slot_function **)ls_slot_find(table, SEARCHED_SLOTS * sizeof(void *), inherited);
 }

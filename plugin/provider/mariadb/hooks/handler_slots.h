@@ -4,6 +4,10 @@
 
 #include "plugin/provider/mariadb/hooks/slots.h"
 
+/* A handler that is made for this and kept, as its constructor has left it; or NULL. At the same
+ * times as the next function. */
+const void *ls_handler_sample(void);
+
 /* The slot with that inherited function. NULL unless there is exactly one. Only while the hooks are
  * installed, with the storage engines up. */
 ls_slot_function **ls_handler_slot(ls_slot_function *inherited);

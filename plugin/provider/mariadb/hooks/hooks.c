@@ -7,6 +7,7 @@
 #include "plugin/provider/mariadb/hooks/error_handler.h"
 #include "plugin/provider/mariadb/hooks/exempt.h"
 #include "plugin/provider/mariadb/hooks/failed_statement.h"
+#include "plugin/provider/mariadb/hooks/generated_ids.h"
 #include "plugin/provider/mariadb/hooks/lock_priority.h"
 #include "plugin/provider/mariadb/hooks/read_lock.h"
 #include "plugin/provider/mariadb/hooks/redo_write.h"
@@ -145,6 +146,16 @@ static const struct hook hooks[] = {
                  "statement's lock must fit at each call",
      .without = "A long `ALTER TABLE` stops all writes",
      .check = "build-ahead"},
+    {.name = "generated-ids",
+     .install = ls_hook_generated_ids,
+     .stage = LS_HOOKS_ENGINES_UP,
+     .guarantees = LS_FOR_TRANSPARENT,
+     .replaces = "`write_row` and `update_row` of InnoDB's `handler`",
+     .purpose = "Aborts a transaction whose generated id another node has used",
+     .verified = "Three inherited functions stand at known distances from these slots, and a new "
+                 "handler has the known values before the field of the id",
+     .without = "`cluster.transparent` is refused",
+     .check = "transparent"},
     {.name = "stored-position",
      .install = ls_hook_stored_position,
      .stage = LS_HOOKS_ENGINES_UP,

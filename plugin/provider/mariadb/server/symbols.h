@@ -112,8 +112,8 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
 
 /* The places that are patched, and the functions that were there. Only hooks/ may use these. */
 #define LS_HOOK_SYMBOLS(FN, VAR)                                                                   \
-    FN(LS_FOR_ROLLBACK, find_engine, "_Z25ha_resolve_by_legacy_typeP3THD14legacy_db_type", void *, \
-       void *thd, int type)                                                                        \
+    FN(LS_FOR_ROLLBACK | LS_FOR_TRANSPARENT, find_engine,                                          \
+       "_Z25ha_resolve_by_legacy_typeP3THD14legacy_db_type", void *, void *thd, int type)          \
     VAR(0, engines, "hton2plugin", const struct ls_server_plugin *const)                           \
     VAR(0, roll_back, "_Z15binlog_rollbackP10handlertonP3THDb", const void)                        \
     VAR(0, roll_back_11, "_Z15binlog_rollbackP3THDb", const void)                                  \
@@ -127,13 +127,13 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     VAR(LS_FOR_EQUAL_DDL, alter_table, "_ZTV19Sql_cmd_alter_table", ls_server_execute *)           \
     VAR(LS_FOR_EQUAL_DDL, execute_alter, "_ZN19Sql_cmd_alter_table7executeEP3THD",                 \
         ls_server_execute)                                                                         \
-    FN(LS_FOR_BUILD | LS_FOR_SEARCH, new_handler,                                                  \
+    FN(LS_FOR_BUILD | LS_FOR_SEARCH | LS_FOR_TRANSPARENT, new_handler,                             \
        "_Z15get_new_handlerP11TABLE_SHAREP11st_mem_rootP10handlerton", void *, void *share,        \
        void *memory, void *engine)                                                                 \
     FN(LS_FOR_BUILD, before_extra, "_ZNK7handler28check_if_updates_are_ignoredEPKc", void, void)   \
     FN(LS_FOR_SEARCH, after_scans, "_ZN7handler14read_first_rowEPhj", void, void)                  \
-    FN(LS_FOR_BUILD | LS_FOR_SEARCH, among_writes, "_ZN7handler16update_first_rowEPKh", void,      \
-       void)                                                                                       \
+    FN(LS_FOR_BUILD | LS_FOR_SEARCH | LS_FOR_TRANSPARENT, among_writes,                            \
+       "_ZN7handler16update_first_rowEPKh", void, void)                                            \
     VAR(LS_FOR_BINLOG, binlog_object, "mysql_bin_log", ls_server_log_commit *const *)              \
     VAR(LS_FOR_BINLOG, binlog_table, "_ZTV13MYSQL_BIN_LOG", ls_server_log_commit *const)           \
     VAR(LS_FOR_BINLOG, log_commit, "_ZN13MYSQL_BIN_LOG13log_and_orderEP3THDybbb",                  \
@@ -142,7 +142,8 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
 #define LS_CALL_SYMBOLS(FN, VAR)                                                                   \
     /* shared by several guarantees */                                                             \
     VAR(0, version, "server_version", const char)                                                  \
-    FN(LS_FOR_CONNECTION | LS_FOR_BINLOG, current, "_current_thd", void *, void)                   \
+    FN(LS_FOR_CONNECTION | LS_FOR_BINLOG | LS_FOR_TRANSPARENT, current, "_current_thd", void *,    \
+       void)                                                                                       \
     FN(LS_FOR_ROLLBACK | LS_FOR_REFUSED_DDL | LS_FOR_DEADLOCK | LS_FOR_ALTER, test_options,        \
        "thd_test_options", long long, const void *thd, long long options)                          \
     FN(LS_FOR_REFUSED_DDL | LS_FOR_KILL, report_error, "my_printf_error", void, unsigned code,     \
@@ -164,11 +165,11 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     FN(LS_FOR_ROLLBACK, row_cache, "_Z15wsrep_get_cacheP3THDb", void *, void *thd, bool of_trx)    \
     FN(LS_FOR_ROLLBACK, cache_size, "my_b_safe_tell", unsigned long long, void *cache)             \
     FN(LS_FOR_ROLLBACK, has_rows, "_Z28stmt_has_updated_trans_tablePK3THD", bool, const void *thd) \
-    FN(LS_FOR_ROLLBACK, abort_self, "wsrep_thd_self_abort", void, void *thd)                       \
+    FN(LS_FOR_ROLLBACK | LS_FOR_TRANSPARENT, abort_self, "wsrep_thd_self_abort", void, void *thd)  \
     FN(LS_FOR_ROLLBACK, interrupt, "_ZN3THD14awake_no_mutexE12killed_state", void, void *thd,      \
        int how)                                                                                    \
-    FN(LS_FOR_ROLLBACK, request_rollback, "_ZN3THD28mark_transaction_to_rollbackEb", void,         \
-       void *thd, bool all)                                                                        \
+    FN(LS_FOR_ROLLBACK | LS_FOR_TRANSPARENT, request_rollback,                                     \
+       "_ZN3THD28mark_transaction_to_rollbackEb", void, void *thd, bool all)                       \
     /* DDL that this server refuses changes no node */                                             \
     FN(LS_FOR_REFUSED_DDL | LS_FOR_REPLACE | LS_FOR_KILL, status, "thd_current_status", int,       \
        void *thd)                                                                                  \
@@ -176,16 +177,17 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     FN(LS_FOR_REFUSED_DDL, changed_rows, "thd_non_transactional_update", int, const void *thd)     \
     VAR(LS_FOR_REFUSED_DDL | LS_FOR_REPLACE, counters, "com_status_vars",                          \
         const struct ls_server_status)                                                             \
-    FN(LS_FOR_REFUSED_DDL | LS_FOR_ALTER | LS_FOR_BINLOG, find_variable,                           \
+    FN(LS_FOR_REFUSED_DDL | LS_FOR_ALTER | LS_FOR_BINLOG | LS_FOR_TRANSPARENT, find_variable,      \
        "_Z19intern_find_sys_varPKcm", const void *, const char *name, size_t len)                  \
-    FN(LS_FOR_REFUSED_DDL | LS_FOR_ALTER, variable_value,                                          \
+    FN(LS_FOR_REFUSED_DDL | LS_FOR_ALTER | LS_FOR_TRANSPARENT, variable_value,                     \
        "_ZNK7sys_var9value_ptrEP3THD13enum_var_typePK25st_mysql_const_lex_string", const char *,   \
        const void *variable, void *thd, int scope, const struct ls_server_text *base)              \
-    FN(LS_FOR_BINLOG, session_slot,                                                                \
+    FN(LS_FOR_BINLOG | LS_FOR_TRANSPARENT, session_slot,                                           \
        "_ZNK7sys_var17session_value_ptrEP3THDPK25st_mysql_const_lex_string", const void *const *,  \
        const void *variable, void *thd, const struct ls_server_text *base)                         \
-    FN(0, global_slot, "_ZNK7sys_var16global_value_ptrEP3THDPK25st_mysql_const_lex_string",        \
-       const void *const *, const void *variable, void *thd, const struct ls_server_text *base)    \
+    FN(LS_FOR_TRANSPARENT, global_slot,                                                            \
+       "_ZNK7sys_var16global_value_ptrEP3THDPK25st_mysql_const_lex_string", const void *const *,   \
+       const void *variable, void *thd, const struct ls_server_text *base)                         \
     FN(LS_FOR_REFUSED_DDL, push_handler,                                                           \
        "_ZN3THD21push_internal_handlerEP22Internal_error_handler", void, void *thd, void *handler) \
     FN(LS_FOR_REFUSED_DDL, pop_handler, "_ZN3THD20pop_internal_handlerEv", void *, void *thd)      \
@@ -208,9 +210,11 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     FN(LS_FOR_REPLACE | LS_FOR_SEARCH, owns_lock,                                                  \
        "_ZN11MDL_context13is_lock_ownerEN7MDL_key18enum_mdl_namespaceEPKcS3_13enum_mdl_type",      \
        bool, void *context, int space, const char *db, const char *name, int type)                 \
-    FN(LS_FOR_REPLACE | LS_FOR_ALTER, replicates, "wsrep_on", bool, const void *thd)               \
-    FN(LS_FOR_REPLACE | LS_FOR_ROLLBACK, is_local, "wsrep_thd_is_local", bool, const void *thd)    \
-    FN(LS_FOR_REPLACE | LS_FOR_STREAMS | LS_FOR_ROLLBACK, transaction_id,                          \
+    FN(LS_FOR_REPLACE | LS_FOR_ALTER | LS_FOR_TRANSPARENT, replicates, "wsrep_on", bool,           \
+       const void *thd)                                                                            \
+    FN(LS_FOR_REPLACE | LS_FOR_ROLLBACK | LS_FOR_TRANSPARENT, is_local, "wsrep_thd_is_local",      \
+       bool, const void *thd)                                                                      \
+    FN(LS_FOR_REPLACE | LS_FOR_STREAMS | LS_FOR_ROLLBACK | LS_FOR_TRANSPARENT, transaction_id,     \
        "wsrep_thd_transaction_id", unsigned long long, const void *thd)                            \
     VAR(0, status_variables, "status_vars", const struct ls_show_var)                              \
     VAR(0, server_id, "server_id", const volatile unsigned long)                                   \
@@ -220,8 +224,8 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     FN(LS_FOR_EQUAL_DDL, collation_number, "get_collation_number", unsigned, const char *name,     \
        unsigned long flags)                                                                        \
     FN(LS_FOR_EQUAL_DDL, collation_name, "get_charset_name", const char *, unsigned number)        \
-    FN(LS_FOR_EQUAL_DDL, append_key, "wsrep_thd_append_key", int, void *thd, const void *keys,     \
-       int count, int type)                                                                        \
+    FN(LS_FOR_EQUAL_DDL | LS_FOR_TRANSPARENT, append_key, "wsrep_thd_append_key", int, void *thd,  \
+       const void *keys, int count, int type)                                                      \
     FN(LS_FOR_EQUAL_DDL, own_account, "_Z19get_default_definerP3THDP8LEX_USERb", void, void *thd,  \
        struct ls_server_account *out, bool role)                                                   \
     VAR(LS_FOR_EQUAL_DDL, applier_user, "wsrep_user", const char *const)                           \
@@ -279,19 +283,20 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     FN(LS_FOR_BACKUP | LS_FOR_ALTER, lock_name, "_ZNK10MDL_ticket13get_type_nameEv",               \
        const struct ls_server_text *, const void *lock)                                            \
     /* the locks of lockstepctl alter */                                                           \
-    FN(LS_FOR_ALTER | LS_FOR_OWN_SESSION, create_connection, "_Z21create_background_thdv", void *, \
-       void)                                                                                       \
-    FN(LS_FOR_ALTER | LS_FOR_OWN_SESSION, destroy_connection, "_Z22destroy_background_thdP3THD",   \
-       void, void *thd)                                                                            \
-    FN(LS_FOR_ALTER | LS_FOR_OWN_SESSION, attach_connection, "_Z14thd_attach_thdP3THD", void *,    \
-       void *thd)                                                                                  \
-    FN(LS_FOR_ALTER | LS_FOR_OWN_SESSION, detach_connection, "_Z14thd_detach_thdPv", void,         \
-       void *saved)                                                                                \
+    FN(LS_FOR_ALTER | LS_FOR_OWN_SESSION | LS_FOR_TRANSPARENT, create_connection,                  \
+       "_Z21create_background_thdv", void *, void)                                                 \
+    FN(LS_FOR_ALTER | LS_FOR_OWN_SESSION | LS_FOR_TRANSPARENT, destroy_connection,                 \
+       "_Z22destroy_background_thdP3THD", void, void *thd)                                         \
+    FN(LS_FOR_ALTER | LS_FOR_OWN_SESSION | LS_FOR_TRANSPARENT, attach_connection,                  \
+       "_Z14thd_attach_thdP3THD", void *, void *thd)                                               \
+    FN(LS_FOR_ALTER | LS_FOR_OWN_SESSION | LS_FOR_TRANSPARENT, detach_connection,                  \
+       "_Z14thd_detach_thdPv", void, void *saved)                                                  \
     FN(LS_FOR_ALTER, take_lock, "_ZN11MDL_context12acquire_lockEP11MDL_requestd", bool,            \
        void *context, void *request, double seconds)                                               \
     FN(LS_FOR_ALTER, lock_key, "_ZNK10MDL_ticket7get_keyEv", const void *, const void *lock)       \
     FN(LS_FOR_ALTER, lock_kill, "wsrep_thd_kill_LOCK", void, const void *thd)                      \
-    FN(LS_FOR_ALTER, unlock_kill, "wsrep_thd_kill_UNLOCK", void, const void *thd)                  \
+    FN(LS_FOR_ALTER | LS_FOR_TRANSPARENT, unlock_kill, "wsrep_thd_kill_UNLOCK", void,              \
+       const void *thd)                                                                            \
     FN(LS_FOR_ALTER | LS_FOR_REPLACE | LS_FOR_SEARCH, has_priority, "wsrep_thd_is_BF", char,       \
        const void *thd, char lock)                                                                 \
     FN(LS_FOR_ALTER, streams, "wsrep_thd_is_SR", char, const void *thd)                            \
@@ -306,7 +311,8 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     FN(LS_FOR_TRIGGERS, close_unused, "_ZN11TDC_element12flush_unusedEb", void, void *share,       \
        bool outdates)                                                                              \
     /* the server's SQL service for plugins */                                                     \
-    VAR(LS_FOR_OWN_SESSION, sql, "sql_service_handler", const struct ls_sql_service)               \
+    VAR(LS_FOR_OWN_SESSION | LS_FOR_TRANSPARENT, sql, "sql_service_handler",                       \
+        const struct ls_sql_service)                                                               \
     FN(LS_FOR_DIGESTS, charset, "get_charset", const void *, unsigned collation,                   \
        unsigned long flags)                                                                        \
     /* InnoDB's settings */                                                                        \
@@ -337,6 +343,9 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
        int, void *thd, const char *db, const char *table, const void *tables, const void *change,  \
        const void *parents, const void *definition)                                                \
     FN(LS_FOR_BUILD, start_appliers, "_Z21wsrep_create_applierslb", bool, long count, bool locked) \
+    /* generated ids */                                                                            \
+    FN(LS_FOR_TRANSPARENT, duplicate_index, "_ZN7handler11get_dup_keyEi", unsigned, void *handler, \
+       int error)                                                                                  \
     /* the position after a crash */                                                               \
     VAR(LS_FOR_RECOVERY, engines_up, "plugins_are_initialized", const volatile bool)               \
     VAR(LS_FOR_RECOVERY, started, "mysqld_server_started", const volatile int)                     \
@@ -375,9 +384,11 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     FN(LS_FOR_WAITS | LS_FOR_ALTER | LS_FOR_STREAMS, unlock, "wsrep_thd_UNLOCK", void,             \
        const void *thd)                                                                            \
     /* a stream of another node is not taken for a local transaction */                            \
-    VAR(LS_FOR_STREAMS, next_query_id, "global_query_id", const volatile unsigned long long)       \
+    VAR(LS_FOR_STREAMS | LS_FOR_TRANSPARENT, next_query_id, "global_query_id",                     \
+        const volatile unsigned long long)                                                         \
     /* early commits resume after a causal read */                                                 \
-    FN(0, find_connection, "_Z17find_thread_by_idxb", void *, long long id, bool of_query)         \
+    FN(LS_FOR_TRANSPARENT, find_connection, "_Z17find_thread_by_idxb", void *, long long id,       \
+       bool of_query)                                                                              \
     /* a commit does without InnoDB's sync */                                                      \
     VAR(LS_FOR_SINGLE_SYNC, binlog_filter, "binlog_filter", void *const)                           \
     FN(LS_FOR_SINGLE_SYNC, filters_no_db, "_ZN10Rpl_filter11is_db_emptyEv", bool, void *filter)    \
@@ -386,10 +397,11 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     VAR(0, reject_queries, "wsrep_reject_queries", const volatile unsigned long)                   \
     VAR(0, donor_rejects_queries, "wsrep_sst_donor_rejects_queries", const volatile char)          \
     /* the definitions of indexes */                                                               \
-    FN(LS_FOR_KEYS | LS_FOR_REFUSED_DDL | LS_FOR_REPLACE, file_name,                               \
+    FN(LS_FOR_KEYS | LS_FOR_REFUSED_DDL | LS_FOR_REPLACE | LS_FOR_TRANSPARENT, file_name,          \
        "_Z21tablename_to_filenamePKcPcm", unsigned, const char *name, char *out, size_t size)      \
-    VAR(LS_FOR_KEYS, data_dir, "mysql_real_data_home", const char)                                 \
-    VAR(LS_FOR_KEYS, opened_files, "my_file_total_opened", const unsigned long)                    \
+    VAR(LS_FOR_KEYS | LS_FOR_TRANSPARENT, data_dir, "mysql_real_data_home", const char)            \
+    VAR(LS_FOR_KEYS | LS_FOR_TRANSPARENT, opened_files, "my_file_total_opened",                    \
+        const unsigned long)                                                                       \
     /* the texts of keys in conflict reports */                                                    \
     VAR(0, uca_400, "my_uca_v400", const void)                                                     \
     VAR(0, uca_520, "my_uca_v520", const void)                                                     \

@@ -27,6 +27,7 @@ struct answer {
     uint64_t name;
     uint32_t has;
     uint8_t index_count; /* of the table */
+    struct ls_id_column id;
 };
 
 static uint64_t bit(bool set, int number)
@@ -40,10 +41,11 @@ static void pack(const struct answer *a, uint64_t words[WORDS])
 
     words[0] = s->head | (uint64_t)s->tail << 16 | (uint64_t)s->spaces << 32 |
                (uint64_t)s->trim << 48 | bit(s->unique, 56) | bit(s->absent, 57) |
-               bit(s->hashed, 58);
+               bit(s->hashed, 58) | bit(a->id.is_unique, 59) | bit(a->id.is_in_index, 60);
     words[1] = s->opaque;
     words[2] = a->name;
-    words[3] = a->has | (uint64_t)a->index_count << 32;
+    words[3] = a->has | (uint64_t)a->index_count << 32 | (uint64_t)a->id.type << 40 |
+               (uint64_t)a->id.offset << 48;
 }
 
 static struct answer unpack(const uint64_t words[WORDS])
@@ -60,7 +62,11 @@ static struct answer unpack(const uint64_t words[WORDS])
                                      .opaque = words[1]},
                            .name = words[2],
                            .has = (uint32_t)words[3],
-                           .index_count = (uint8_t)(words[3] >> 32)};
+                           .index_count = (uint8_t)(words[3] >> 32),
+                           .id = {.type = (uint8_t)(words[3] >> 40),
+                                  .offset = (uint16_t)(words[3] >> 48),
+                                  .is_unique = (w >> 59 & 1) != 0,
+                                  .is_in_index = (w >> 60 & 1) != 0}};
 }
 
 static uint64_t mix(const uint64_t words[WORDS])
@@ -132,7 +138,8 @@ static bool read_file(struct ls_piece schema, struct ls_piece table, uint8_t ind
     *out = (struct answer){.shape.absent = true,
                            .name = ls_foreign_keys_name(path),
                            .has = frm.traits,
-                           .index_count = (uint8_t)frm.index_count};
+                           .index_count = (uint8_t)frm.index_count,
+                           .id = frm.id};
     if (frm.has_index) {
         out->shape = ls_key_shape_of(&frm.index);
     }
@@ -184,6 +191,16 @@ bool ls_table_traits_get_index(struct ls_piece schema, struct ls_piece table, ui
     *traits = (struct ls_table_traits){.name = answer.name, .has = answer.has};
     *shape = answer.shape;
     return true;
+}
+
+bool ls_table_traits_get_id(struct ls_piece schema, struct ls_piece table, uint8_t index_number,
+                            struct ls_id_column *id)
+{
+    struct answer answer;
+    const bool found = look_up(schema, table, index_number, &answer);
+
+    *id = found ? answer.id : (struct ls_id_column){0};
+    return found;
 }
 
 struct ls_table_traits ls_table_traits_get(struct ls_piece schema, struct ls_piece table)

@@ -9,6 +9,8 @@
 #ifndef LS_PROVIDER_MARIADB_SERVER_TABLE_TRAITS_H
 #define LS_PROVIDER_MARIADB_SERVER_TABLE_TRAITS_H
 
+#include "plugin/provider/mariadb/formats/frm.h"
+
 #include "certification/keys/key_shape.h"
 #include "certification/traits/traits.h"
 #include "wsrep/base/hash.h"
@@ -21,6 +23,10 @@ struct ls_table_traits ls_table_traits_get(struct ls_piece schema, struct ls_pie
  */
 bool ls_table_traits_get_index(struct ls_piece schema, struct ls_piece table, uint8_t index_number,
                                struct ls_table_traits *traits, struct ls_key_shape *shape);
+
+/* The same for the table's AUTO_INCREMENT column. The number must be that of an index, or 0. */
+bool ls_table_traits_get_id(struct ls_piece schema, struct ls_piece table, uint8_t index_number,
+                            struct ls_id_column *id);
 
 /* Invalidates all that is known, at the end of a TOI statement. A foreign key check reads the
  * parent without opening its file, and may have read it in the middle of that statement. */

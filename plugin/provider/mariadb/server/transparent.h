@@ -20,6 +20,9 @@ static inline bool ls_transparent_is_on(void)
     return ls_transparent_since() != 0;
 }
 
+/* Whether it has been on at any time in this process. */
+bool ls_transparent_has_been_on(void);
+
 /* Only for recv/transparent.c. Returns the former value. */
 int64_t ls_transparent_set(int64_t since);
 

@@ -1,0 +1,272 @@
+/* Wraps write_row and update_row of InnoDB's handler. A partitioned table's id comes from the
+ * handler of all partitions, before either is called. */
+#include "plugin/provider/mariadb/hooks/generated_ids.h"
+
+#include "plugin/provider/mariadb/hooks/handler_slots.h"
+#include "plugin/provider/mariadb/server/id_step.h"
+#include "plugin/provider/mariadb/server/open_table.h"
+#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/symbols.h"
+#include "plugin/provider/mariadb/server/table_traits.h"
+#include "plugin/provider/mariadb/server/transparent.h"
+#include "plugin/provider/mariadb/server/victim.h"
+
+#include "wsrep/api/wsrep_api.h"
+
+#include <stdatomic.h>
+#include <string.h>
+
+/* Values of the server's enums. */
+#define HA_ERR_FOUND_DUPP_KEY 121
+#define HA_ERR_INTERNAL_ERROR 122
+#define HA_ERR_LOCK_DEADLOCK 149
+#define KEY_EXCLUSIVE 3
+#define TYPE_FLOAT 4
+#define TYPE_DOUBLE 5
+
+/* Distances in the virtual table, from among_writes. */
+#define TO_INHERITED (-13) /* and two further */
+#define TO_WRITE (-2)
+#define TO_UPDATE (-1)
+#define INHERITED "_ZN7handler"
+
+#define SEARCHED_BYTES 1024 /* a handler of InnoDB is larger */
+#define NO_INDEX UINT32_MAX
+
+/* An index's key begins with a lower byte, and a row's digest is longer. */
+#define KEY_MARK 0xff
+#define KEY_SIZE (1 + sizeof(uint64_t))
+#define TABLE_BITS 64
+
+/* The fields of a handler from lookup_errkey to insert_id_for_cur_row. */
+struct fields {
+    uint32_t duplicate[2], scanned, active, read, position_size;
+    uint64_t unused[4], generated;
+};
+
+static size_t fields_at;
+static int (*usual_write)(void *handler, const uint8_t *row);
+static int (*usual_update)(void *handler, const uint8_t *before, const uint8_t *after);
+
+/* For each set of tables, the first transaction id that has seen the last applied insert. */
+static _Atomic uint64_t seen_from[TABLE_BITS];
+static _Thread_local uint64_t applied_to;
+
+/* The last row of this thread, if it had a generated id and another duplicate. REPLACE writes it
+ * again, and the id then counts as given. */
+static _Thread_local struct attempt {
+    const void *handler;
+    uint64_t trx_id, id;
+} failed;
+
+static uint64_t set_of(const struct ls_piece name[2])
+{
+    const uint64_t hash =
+        ls_hash64_seeded(name[1].data, name[1].len, ls_hash64(name[0].data, name[0].len));
+
+    return UINT64_C(1) << hash % TABLE_BITS;
+}
+
+/* Of the row that is being written; 0: none. */
+static uint64_t generated_by(const void *top)
+{
+    return ((const struct fields *)((const char *)top + fields_at))->generated;
+}
+
+static bool has_id(const uint8_t *row, const struct ls_id_column *column, uint64_t id)
+{
+    static const uint8_t sizes[] = {[LS_TYPE_TINY] = 1,
+                                    [LS_TYPE_SHORT] = 2,
+                                    [LS_TYPE_INT24] = 3,
+                                    [LS_TYPE_LONG] = 4,
+                                    [LS_TYPE_LONGLONG] = 8};
+    const uint8_t *at = row + column->offset;
+    const size_t size = column->type < sizeof(sizes) ? sizes[column->type] : 0;
+    uint64_t value = 0;
+
+    if (column->type == TYPE_FLOAT || column->type == TYPE_DOUBLE) {
+        const float narrow = (float)id;
+        const double wide = (double)id;
+        uint8_t bytes[sizeof(wide)];
+        const size_t width = column->type == TYPE_FLOAT ? sizeof(narrow) : sizeof(wide);
+
+        memcpy(bytes, width == sizeof(wide) ? (const void *)&wide : &narrow, width);
+        return memcmp(at, bytes, width) == 0;
+    }
+    for (size_t i = size; i-- > 0;) {
+        value = value << 8 | at[i];
+    }
+    return value == id;
+}
+
+/* Where the table cannot be told, any duplicate may be the id's. */
+static bool is_id_taken(void *top, const uint8_t *row, uint64_t id)
+{
+    struct ls_piece name[2];
+    struct ls_id_column column;
+    const enum ls_open_table_kind kind = ls_open_table_name(top, name);
+
+    if (kind != LS_OPEN_TABLE_PERMANENT) {
+        return kind == LS_OPEN_TABLE_UNKNOWN;
+    }
+    const unsigned index = ls_symbols.duplicate_index(top, HA_ERR_FOUND_DUPP_KEY);
+    return index >= LS_INDEXES_MAX ||
+           !ls_table_traits_get_id(name[0], name[1], (uint8_t)index, &column) ||
+           (column.is_in_index && has_id(row, &column, id));
+}
+
+/* Whether the handler's table has an id that no index keeps unique. */
+static bool may_repeat_ids(const void *handler, struct ls_piece name[2])
+{
+    struct ls_id_column column;
+
+    return ls_open_table_name(handler, name) == LS_OPEN_TABLE_PERMANENT &&
+           ls_table_traits_get_id(name[0], name[1], 0, &column) && column.type != 0 &&
+           !column.is_unique;
+}
+
+static int claim(void *connection, const struct ls_piece name[2], uint64_t id)
+{
+    uint8_t bytes[KEY_SIZE] = {KEY_MARK};
+    const wsrep_buf_t parts[] = {
+        {name[0].data, name[0].len}, {name[1].data, name[1].len}, {bytes, sizeof(bytes)}};
+
+    for (size_t i = 0; i < sizeof(id); i++) {
+        bytes[1 + i] = (uint8_t)(id >> 8 * i);
+    }
+    return ls_symbols.append_key(connection, &(wsrep_key_t){parts, 3}, 1, KEY_EXCLUSIVE) == 0
+               ? 0
+               : HA_ERR_INTERNAL_ERROR;
+}
+
+/* As after a BF abort, the server rolls the transaction back, and retries an autocommit. */
+static int lose(void *connection)
+{
+    ls_symbols.abort_self(connection);
+    ls_symbols.request_rollback(connection, true);
+    return HA_ERR_LOCK_DEADLOCK;
+}
+
+static int check_local(void *connection, void *top, const uint8_t *row, int error, bool is_new)
+{
+    const struct attempt before = failed;
+    struct attempt now = {top, ls_symbols.transaction_id(connection), generated_by(top)};
+    struct ls_piece name[2];
+
+    const bool is_retry = before.handler == top && before.trx_id == now.trx_id;
+    if (before.handler == top) { /* else a trigger has come between */
+        failed.handler = NULL;
+    }
+    if (!is_new || now.id == 0) {
+        now.id = is_retry ? before.id : 0;
+    }
+    if (now.id == 0 || now.trx_id == UINT64_MAX) {
+        return error;
+    }
+    if (error == HA_ERR_FOUND_DUPP_KEY && !ls_id_step_is_forced()) {
+        if (is_id_taken(top, row, now.id)) {
+            return lose(connection);
+        }
+        failed = now;
+    }
+    return error == 0 && ls_transparent_is_on() && may_repeat_ids(top, name)
+               ? claim(connection, name, now.id)
+               : error;
+}
+
+/* The switch is read after the write, since the other row is ordered after the view. A statement
+ * that has reserved its ids, on any node, may outlast the view that turns it off. */
+static int check(void *handler, const uint8_t *row, int error, bool is_new)
+{
+    if (!ls_transparent_has_been_on()) {
+        return error;
+    }
+    void *connection = ls_server_connection(), *top = ls_open_table_handler(handler);
+    struct ls_piece name[2];
+
+    if (connection == NULL || top == NULL || !ls_symbols.replicates(connection)) {
+        return error;
+    }
+    if (ls_symbols.is_local(connection)) {
+        return check_local(connection, top, row, error, is_new);
+    }
+    if (is_new && ls_transparent_is_on() && may_repeat_ids(top, name)) {
+        applied_to |= set_of(name);
+    }
+    return error;
+}
+
+static int write_row(void *handler, const uint8_t *row)
+{
+    return check(handler, row, usual_write(handler, row), true);
+}
+
+static int update_row(void *handler, const uint8_t *before, const uint8_t *after)
+{
+    const int error = usual_update(handler, before, after);
+
+    return failed.handler != NULL ? check(handler, after, error, false) : error;
+}
+
+/* The constructor names no index, and gives a row's position the size of a file offset. */
+static bool find_fields(const char *sample)
+{
+    size_t matches = 0;
+
+    for (size_t at = 0; sample != NULL && at < SEARCHED_BYTES; at += sizeof(uint64_t)) {
+        const struct fields *f = (const struct fields *)(sample + at);
+
+        if (f->duplicate[0] == NO_INDEX && f->duplicate[1] == NO_INDEX && f->scanned > 0 &&
+            f->scanned <= LS_INDEXES_MAX && f->active == f->scanned && f->read == f->scanned &&
+            f->position_size == sizeof(uint64_t) &&
+            (f->unused[0] | f->unused[1] | f->unused[2] | f->unused[3] | f->generated) == 0) {
+            fields_at = at;
+            matches++;
+        }
+    }
+    return matches == 1;
+}
+
+static bool is_inherited(ls_slot_function *const *slot)
+{
+    return ls_symbols_is_named(*(void *const *)slot, INHERITED);
+}
+
+bool ls_hook_generated_ids(void)
+{
+    ls_slot_function **late = ls_handler_slot(ls_symbols.among_writes);
+
+    return ls_symbols_cover(LS_FOR_TRANSPARENT) && late != NULL &&
+           is_inherited(late + TO_INHERITED) && is_inherited(late + TO_INHERITED + 2) &&
+           find_fields(ls_handler_sample()) &&
+           LS_HANDLER_WRAP(late + TO_WRITE, usual_write, write_row) &&
+           LS_HANDLER_WRAP(late + TO_UPDATE, usual_update, update_row);
+}
+
+uint64_t ls_generated_ids_table_of_key(const struct ls_piece parts[3])
+{
+    return parts[2].len == KEY_SIZE && *(const uint8_t *)parts[2].data == KEY_MARK ? set_of(parts)
+                                                                                   : 0;
+}
+
+void ls_generated_ids_note_applied(void)
+{
+    for (; applied_to != 0; applied_to &= applied_to - 1) {
+        _Atomic uint64_t *slot = &seen_from[__builtin_ctzll(applied_to)];
+        const uint64_t next = ls_victim_next_transaction_id();
+        uint64_t old = atomic_load(slot);
+
+        while (old < next && !atomic_compare_exchange_weak(slot, &old, next)) {
+        }
+    }
+}
+
+bool ls_generated_ids_are_overtaken(uint64_t tables, uint64_t trx_id)
+{
+    for (; tables != 0; tables &= tables - 1) {
+        if (atomic_load(&seen_from[__builtin_ctzll(tables)]) > trx_id) {
+            return true;
+        }
+    }
+    return false;
+}

@@ -1,0 +1,73 @@
+/* A handler begins with its virtual table, its TABLE_SHARE and its TABLE; a TABLE with that share
+ * and its handler. The share's names are found by their shape: a key, which is "schema NUL name
+ * NUL", and two texts that point into it. No pointer is followed before it has matched. */
+#include "plugin/provider/mariadb/server/open_table.h"
+
+#include <stdatomic.h>
+#include <stdint.h>
+
+#define SEARCHED_WORDS 128 /* a TABLE_SHARE is larger */
+#define NAME_WORDS 6
+#define NAME_MAX_BYTES 256
+#define TEMPORARY_KEY_BYTES 8 /* the server's id and the session's */
+
+struct table {
+    const uintptr_t *share;
+    void *handler;
+};
+
+struct handler {
+    const void *functions;
+    const uintptr_t *share;
+    const struct table *table;
+};
+
+static const struct table *table_of(const struct handler *h)
+{
+    return h->share != NULL && h->table != NULL && h->table->share == h->share ? h->table : NULL;
+}
+
+void *ls_open_table_handler(const void *handler)
+{
+    const struct table *t = table_of(handler);
+
+    return t != NULL ? t->handler : NULL;
+}
+
+static enum ls_open_table_kind kind_at(const uintptr_t w[NAME_WORDS])
+{
+    const uintptr_t key = w[0], key_len = w[1], schema_len = w[3], name_len = w[5];
+
+    if (key == 0 || w[2] != key || schema_len == 0 || schema_len > NAME_MAX_BYTES ||
+        name_len == 0 || name_len > NAME_MAX_BYTES || w[4] != key + schema_len + 1) {
+        return LS_OPEN_TABLE_UNKNOWN;
+    }
+    const uintptr_t extra = key_len - (schema_len + name_len + 2);
+    return extra == 0                     ? LS_OPEN_TABLE_PERMANENT
+           : extra == TEMPORARY_KEY_BYTES ? LS_OPEN_TABLE_TEMPORARY
+                                          : LS_OPEN_TABLE_UNKNOWN;
+}
+
+enum ls_open_table_kind ls_open_table_name(const void *handler, struct ls_piece name[2])
+{
+    static _Atomic size_t found; /* the word of the key; 0: not yet */
+    const struct table *t = table_of(handler);
+    const size_t known = atomic_load_explicit(&found, memory_order_relaxed);
+    const size_t last = known != 0 ? known : SEARCHED_WORDS - NAME_WORDS;
+
+    for (size_t at = known; t != NULL && at <= last; at++) {
+        const enum ls_open_table_kind kind = kind_at(t->share + at);
+
+        if (kind != LS_OPEN_TABLE_UNKNOWN) {
+            const char *const *texts = (const char *const *)(t->share + at);
+
+            if (known == 0) {
+                atomic_store(&found, at);
+            }
+            name[0] = (struct ls_piece){texts[2], t->share[at + 3]};
+            name[1] = (struct ls_piece){texts[4], t->share[at + 5]};
+            return kind;
+        }
+    }
+    return LS_OPEN_TABLE_UNKNOWN;
+}

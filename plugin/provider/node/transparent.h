@@ -1,0 +1,18 @@
+/* What cluster.transparent (rule 65) means for this node as a member. */
+#ifndef LS_PROVIDER_NODE_TRANSPARENT_H
+#define LS_PROVIDER_NODE_TRANSPARENT_H
+
+#include "gcomm/wire/report.h"
+
+struct ls_provider;
+
+/* The value for a bootstrap without a log: the last one that this data directory has seen, or else
+ * that of the option. */
+bool ls_node_transparent_seed(struct ls_provider *p);
+
+/* Unknown until the storage engines are up. These two take no lock. */
+enum ls_report_hooks ls_node_transparent_hooks(const struct ls_provider *p);
+/* The switch is on, and this server lacks something that it needs. */
+bool ls_node_transparent_bars_writes(const struct ls_provider *p);
+
+#endif

@@ -1,0 +1,81 @@
+/* See transparent.h. */
+#include "plugin/provider/recv/transparent.h"
+
+#include "plugin/provider/mariadb/server/id_step.h"
+#include "plugin/provider/mariadb/server/transparent.h"
+#include "plugin/provider/node/fatal.h"
+#include "plugin/provider/node/node.h"
+#include "plugin/provider/node/transparent.h"
+#include "plugin/provider/recv/context.h"
+
+#include "sst/state/recovery_marks.h"
+#include "wsrep/base/logger.h"
+
+void ls_transparent_take(const struct ls_config *c)
+{
+    (void)ls_transparent_set(c->plan.transparent_since);
+}
+
+/* The switch has been turned on or off, or the node starts with it on. A node that was away may go
+ * from one period to the next without a call for the time between. */
+static void changed(struct ls_provider *p, bool on)
+{
+    ls_id_step_follow(on);
+}
+
+static void keep(struct ls_provider *p, const struct ls_gtid *now, bool is_asked)
+{
+    const char *dir = ls_saved_state_dir(p->data.saved);
+    struct ls_error err = {0};
+    struct ls_gtid last;
+    const enum ls_rc rc = ls_recovery_mark_read(dir, LS_MARK_TRANSPARENT, &last, NULL);
+    const bool is_kept = rc == LS_E_NOTFOUND ? now->seqno == 0 && !is_asked
+                                             : rc == LS_OK && last.seqno == now->seqno;
+
+    if (!is_kept && ls_recovery_mark_set(dir, LS_MARK_TRANSPARENT, now, &err) != LS_OK) {
+        ls_fatal_unrecorded("the value of cluster.transparent", &err);
+    }
+}
+
+/* Keeps the value for a bootstrap without a log, and logs it. before: -1 at the start. */
+static void note(struct ls_provider *p, int64_t before, int64_t since)
+{
+    ls_mutex_lock(&p->lock);
+    const struct ls_gtid now = {p->cluster.group, since};
+    const bool given = p->settings.transparent_given, asked = p->settings.transparent;
+    const unsigned format = p->cluster.config.format;
+    ls_mutex_unlock(&p->lock);
+
+    keep(p, &now, asked);
+    if (since != 0 || before > 0) {
+        ls_info("cluster.transparent is %s", since != 0 ? "on" : "off");
+    }
+    if (before < 0 && given && asked != (since != 0)) {
+        ls_warn("wsrep_provider_options has cluster.transparent=%s, which only a new cluster "
+                "takes. This cluster has it %s. To change that, %srun 'lockstepctl set "
+                "cluster.transparent=%s'",
+                asked ? "yes" : "no", asked ? "off" : "on",
+                format < LS_FORMAT_TRANSPARENT ? "raise the cluster format, and " : "",
+                asked ? "yes" : "no");
+    }
+    if (ls_node_transparent_bars_writes(p)) {
+        ls_warn("This node takes no writes: cluster.transparent is on, and its server lacks "
+                "internals for that (lockstep_server_missing). Use a current, stock MariaDB, or "
+                "run 'lockstepctl set cluster.transparent=no'");
+    }
+}
+
+void ls_transparent_follow(struct ls_provider *p)
+{
+    const int64_t since = ls_transparent_since();
+    const int64_t before = atomic_load(&p->recv->transparent_since);
+
+    if (since == before || !atomic_load(&p->state.storage_up)) {
+        return;
+    }
+    if (since != 0 || before > 0) {
+        changed(p, since != 0);
+    }
+    note(p, before, since);
+    atomic_store(&p->recv->transparent_since, since);
+}
