@@ -127,6 +127,7 @@ char *ls_setup_settings_keep_options(const char *options)
         if (strncmp(pair.name, "socket.ssl", strlen("socket.ssl")) == 0 ||
             strcmp(pair.name, "socket.dynamic") == 0 || strcmp(pair.name, "sst.transport") == 0 ||
             strcmp(pair.name, "socket.transition") == 0 ||
+            (strcmp(pair.name, "cluster.transparent") == 0 && ls_setup_options.transparent) ||
             (strcmp(pair.name, "node.role") == 0 && ls_setup_options.replica) ||
             (strcmp(pair.name, "node.site") == 0 && ls_setup_options.site != NULL)) {
             continue;
@@ -144,6 +145,9 @@ static char *provider_options(const char *own)
     struct ls_ctl_buf all = {0};
 
     ls_ctl_buf_add(&all, "%s", kept);
+    if (ls_setup_options.transparent) {
+        ls_ctl_buf_add(&all, "cluster.transparent=yes;");
+    }
     if (ls_setup_options.replica) {
         ls_ctl_buf_add(&all, "node.role=replica;");
     }

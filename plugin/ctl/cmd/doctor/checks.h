@@ -5,7 +5,7 @@
 #include "plugin/ctl/cluster/check.h"
 
 extern const struct ls_doctor_check ls_doctor_nodes_checks[], ls_doctor_safety_checks[],
-    ls_doctor_security_checks[], ls_doctor_speed_checks[];
+    ls_doctor_security_checks[], ls_doctor_speed_checks[], ls_doctor_transparent_checks[];
 
 /* The longest round trip from the node to another member, in ms; negative if it is unknown. For a
  * node without member rows it is the mean time until a write-set is ordered. */

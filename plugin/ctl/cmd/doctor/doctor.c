@@ -23,9 +23,13 @@ static const struct ls_ctl_option options[] = {
      .duration_us = &timeout_us},
     {0}};
 
-static const struct ls_doctor_check *const groups[] = {
-    ls_doctor_nodes_checks,    ls_doctor_safety_checks, ls_doctor_speed_checks,
-    ls_doctor_security_checks, ls_doctor_tables_checks, NULL};
+static const struct ls_doctor_check *const groups[] = {ls_doctor_nodes_checks,
+                                                       ls_doctor_safety_checks,
+                                                       ls_doctor_speed_checks,
+                                                       ls_doctor_security_checks,
+                                                       ls_doctor_tables_checks,
+                                                       ls_doctor_transparent_checks,
+                                                       NULL};
 
 static enum ls_ctl_exit check_name(const char *name)
 {

@@ -90,6 +90,20 @@ static enum ls_ctl_exit check_not_dialled(const struct ls_setup_member *m)
     return code;
 }
 
+static bool lacks_transparent(const struct ls_ctl_node *n)
+{
+    return ls_setup_options.transparent && !ls_ctl_status_is(n, "lockstep_transparent", "ON");
+}
+
+/* The option file has no effect on data that has a log, and an interrupted `init` may have written
+ * it without the option. */
+static enum ls_rc make_transparent(struct ls_ctl_node *n, struct ls_error *err)
+{
+    return ls_check_query(!lacks_transparent(n) ||
+                              ls_ctl_set_provider_option(n, "cluster.transparent", "yes"),
+                          n, err);
+}
+
 static enum ls_ctl_exit finish(struct ls_ctl_node *n, const struct ls_setup_member *m)
 {
     struct ls_ctl_admin admin;
@@ -98,6 +112,7 @@ static enum ls_ctl_exit finish(struct ls_ctl_node *n, const struct ls_setup_memb
 
     n->timeout_us = 0;
     rc = rc != LS_OK ? rc : ls_local_server_verify(n, m, &err);
+    rc = rc != LS_OK ? rc : make_transparent(n, &err);
     rc = rc != LS_OK ? rc : ls_local_server_add_sst_account(n, &err);
     rc = rc != LS_OK ? rc : ls_ctl_admin_create(n, NULL, &admin, &err);
     rc = rc != LS_OK ? rc : ls_setup_settings_end_bootstrap(&err);
@@ -186,6 +201,12 @@ static enum ls_ctl_exit repeat(struct ls_ctl_node *n, const struct ls_setup_sett
                            "%s is a node of cluster %s already, but is not Synced. Nothing was "
                            "changed: start the server as usual, or see 'lockstepctl status'",
                            m->name, cluster);
+    }
+    if (lacks_transparent(n)) {
+        return ls_ctl_fail(LS_CTL_REFUSED,
+                           "Cluster %s exists, with cluster.transparent off. Nothing was changed: "
+                           "run 'lockstepctl set cluster.transparent=yes'",
+                           cluster);
     }
     ls_ctl_say(LS_CTL_GOOD, "%s is a node of cluster %s already. Nothing was changed.", m->name,
                cluster);

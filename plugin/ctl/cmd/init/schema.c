@@ -7,10 +7,20 @@
 #include "plugin/ctl/os/terminal.h"
 #include "plugin/ctl/schema/checks.h"
 
+/* Under cluster.transparent, sequences and events need no change. */
 static json_t *examine(struct ls_ctl_node *n)
 {
-    return ls_doctor_schema_findings(&(struct ls_ctl_cluster){.nodes = &n, .count = 1},
-                                     LS_CTL_LOCKSTEP);
+    json_t *findings = ls_doctor_schema_findings(&(struct ls_ctl_cluster){.nodes = &n, .count = 1},
+                                                 LS_CTL_LOCKSTEP);
+
+    for (size_t i = json_array_size(findings); ls_setup_options.transparent && i-- > 0;) {
+        const json_t *f = json_array_get(findings, i);
+
+        if (ls_ctl_json_is(f, "check", "sequences") || ls_ctl_json_is(f, "check", "events")) {
+            json_array_remove(findings, i);
+        }
+    }
+    return findings;
 }
 
 static enum ls_ctl_exit run_fixes(struct ls_ctl_node *n, const json_t *findings)

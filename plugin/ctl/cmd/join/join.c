@@ -395,6 +395,11 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     LS_AUTO_BY(ls_setup_ca_free) struct ls_setup_ca ca = {0};
     struct ls_error err;
 
+    if (ls_setup_options.transparent) {
+        return ls_ctl_fail(LS_CTL_USAGE,
+                           "A node that joins follows its cluster. Omit --transparent, and run "
+                           "'lockstepctl set cluster.transparent=yes' if it is off there");
+    }
     if (arguments->count > 0 && read_invitation(arguments, &in, &err) != LS_OK) {
         return ls_ctl_fail(LS_CTL_USAGE, "%s", err.text);
     }

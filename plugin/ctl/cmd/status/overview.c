@@ -229,6 +229,11 @@ static void add_cluster(json_t *o, const struct ls_ctl_node *witness)
             copy_text(o, "writer_reason", witness, "lockstep_writer_reason");
         }
         copy_number(o, "format", witness, "lockstep_format");
+        if (ls_ctl_status(witness, "lockstep_transparent")[0] != '\0') {
+            json_object_set_new(
+                o, "transparent",
+                json_boolean(ls_ctl_status_is(witness, "lockstep_transparent", "ON")));
+        }
         copy_number(o, "ist_window_seconds", witness, "lockstep_ist_window_seconds");
     }
 }

@@ -297,6 +297,9 @@ static void print_overview(const json_t *o)
     if (reason[0] != '\0') {
         ls_ctl_say(LS_CTL_PLAIN, "%s is the writer: %s.", ls_ctl_json_get(o, "writer"), reason);
     }
+    if (ls_ctl_json_true(o, "transparent")) {
+        ls_ctl_say(LS_CTL_PLAIN, "cluster.transparent is on.");
+    }
     if (window >= 0) {
         ls_ctl_say(LS_CTL_PLAIN,
                    "The logs reach back %s: a node that has been away for less than that can "
@@ -434,7 +437,8 @@ const struct ls_ctl_command ls_ctl_status_command = {
         "no "
         "members, the other nodes are taken from `wsrep_cluster_address` in the option files.\n\n"
         "On an arbitrator's machine it shows that arbitrator's view of the members, as root.\n\n"
-        "The JSON has `healthy`, `quorum`, `fenced`, `writer`, `writer_reason` (why it last "
+        "The JSON has `healthy`, `quorum`, `fenced`, `transparent`, `writer`, `writer_reason` (why "
+        "it last "
         "moved), `problems` (each with `code`, `level`, `node` "
         "and `text`), "
         "`missing`, `ddl_builds`, `discarded_commits`, `jobs` and `nodes`. In a node with `stale`, "

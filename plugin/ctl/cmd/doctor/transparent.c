@@ -1,0 +1,62 @@
+/* Suggests cluster.transparent where applications may rely on a single server. */
+#include "plugin/ctl/cmd/doctor/checks.h"
+
+#include "gcomm/core/config.h"
+
+#define OWN_SCHEMAS "('mysql', 'sys', 'information_schema', 'performance_schema')"
+#define TABLES "SELECT 1 FROM information_schema.TABLES WHERE TABLE_SCHEMA NOT IN " OWN_SCHEMAS
+
+static const struct need {
+    const char *query, *problem;
+} needs[] = {
+    {TABLES " AND TABLE_TYPE = 'SEQUENCE'",
+     "There are sequences, which can repeat a value after a rollback and a failover."},
+    {"SELECT 1 FROM information_schema.EVENTS WHERE STATUS <> 'DISABLED'",
+     "There are events. Each runs on one node, and no other node takes it over."},
+    {TABLES " AND ENGINE IN ('MyISAM', 'Aria', 'MEMORY')",
+     "An application creates MyISAM, Aria or MEMORY tables. The next ones will not be replicated "
+     "either."},
+};
+
+/* A failure is not reported: the checks of tables ask the same, and do. */
+static bool has_rows(struct ls_doctor *d, struct ls_ctl_node *n, const char *query)
+{
+    n->timeout_us = d->timeout_us;
+    json_auto_t *rows = ls_ctl_rows(n, "%s LIMIT 1", query);
+    n->timeout_us = ls_ctl_common.timeout_us;
+    return json_array_size(rows) > 0;
+}
+
+static void check_transparent(struct ls_doctor *d)
+{
+    struct ls_ctl_node *n = ls_doctor_first_synced(d);
+
+    if (n == NULL || n->provider != LS_CTL_LOCKSTEP ||
+        ls_ctl_status_is(n, "lockstep_transparent", "ON")) {
+        return;
+    }
+    const bool is_ready =
+        ls_ctl_status_number(n, "lockstep_format", LS_FORMAT_TRANSPARENT) >= LS_FORMAT_TRANSPARENT;
+    const double step = ls_doctor_number(n->variables, "auto_increment_increment", 1);
+    LS_AUTO char *fix = ls_ctl_format(
+        "If an application expects a single server, run %s`lockstepctl set "
+        "cluster.transparent=yes`. Inserts into one table on several nodes at once then conflict.",
+        is_ready ? "" : "`lockstepctl upgrade-format` and ");
+
+    if (step > 1 && ls_doctor_variable_is(n, "wsrep_auto_increment_control", "ON")) {
+        ls_doctor_report(d, NULL, LS_DOCTOR_NOTE, fix,
+                         "AUTO_INCREMENT counts in steps of %.0f, also with one writer. An "
+                         "application that takes ids to be consecutive refers to the wrong rows.",
+                         step);
+    }
+    for (size_t i = 0; i < sizeof(needs) / sizeof(needs[0]); i++) {
+        if (has_rows(d, n, needs[i].query)) {
+            ls_doctor_report(d, NULL, LS_DOCTOR_NOTE, fix, "%s", needs[i].problem);
+        }
+    }
+}
+
+const struct ls_doctor_check ls_doctor_transparent_checks[] = {
+    {"transparent", .cluster = check_transparent},
+    {0},
+};
