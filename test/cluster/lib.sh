@@ -129,6 +129,9 @@ test_stopped() {
     exit 1
 }
 
+# node_options OPTIONS: provider options for all nodes, before they are prepared.
+node_options() { NODE_OPTIONS=${NODE_OPTIONS:+$NODE_OPTIONS;}$1; }
+
 test_begin() {
     must work_begin
     trap test_stopped TERM

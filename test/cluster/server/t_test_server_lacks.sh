@@ -29,6 +29,7 @@ triggers       tc_size                         trigger
 alter          _Z15wsrep_abort_thdP3THDS0_c    the change waits for a writer
 build-ahead    _Z21wsrep_create_applierslb     was not built ahead
 digests        sql_service_handler             is not reported
+transparent    _ZN7handler11get_dup_keyEi      is refused
 read-only      read_only                       it stays the leader
 recovery       plugins_are_initialized         has received an SST
 backup         wsrep_sst_method                in the middle of a backup

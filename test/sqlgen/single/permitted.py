@@ -8,7 +8,7 @@ MANUAL = Path(__file__).resolve().parents[3] / "docs/reference/single-server.md"
 PERMITTED = {
     # servers.sh removes the causes of the first two, so that all that follows from them can be compared.
     "Gaps": "`AUTO_INCREMENT` and sequences count in steps of the cluster's size, unless "
-            "`wsrep_auto_increment_control` is off.",
+            "`wsrep_auto_increment_control` is off or `cluster.transparent` is on.",
     "Row order": "Parallel appliers can store the rows of a table without a primary key in another order. A statement "
                  "that numbers or chooses them then sorts the table first, with a warning.",
     "Other engines": "Rows of other storage engines than InnoDB stay on the node that wrote them. So does such a table "

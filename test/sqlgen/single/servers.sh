@@ -1,6 +1,6 @@
 #!/bin/bash
 # Like ../cluster.sh, for one SIDE of the comparison: single, lockstep or galera. All have the same settings.
-# READABLE is the only directory whose files SQL may use.
+# READABLE is the only directory whose files SQL may use. With TRANSPARENT, cluster.transparent makes the ids consecutive.
 set -u
 # shellcheck source=scripts/lib/cluster.sh
 . "$(dirname "$0")/../../../scripts/lib/cluster.sh"
@@ -21,11 +21,13 @@ start() {
 
 # Statistics that change in the background would change plans, and with them the order of rows.
 NODE_CNF=$(
-    printf '%s\n' thread-cache-size=0 skip-core-file log-bin-trust-function-creators wsrep-auto-increment-control=OFF \
+    printf '%s\n' thread-cache-size=0 skip-core-file log-bin-trust-function-creators \
         innodb-stats-auto-recalc=OFF innodb-use-native-aio=OFF skip-symbolic-links "secure-file-priv=$READABLE"
+    [ -n "${TRANSPARENT:-}" ] || echo wsrep-auto-increment-control=OFF
     [ "${1:-}" != binlog ] || profile_has binlog || printf '%s\n' log-bin=bin log-slave-updates server-id=1
     echo "$NODE_CNF"
 )
+[ -z "${TRANSPARENT:-}" ] || NODE_OPTIONS+=";cluster.transparent=yes"
 THREADS=1
 start 2> >(grep -v 'failed to retrieve the MAC address' >&2) >&2 </dev/null || exit 1
 printf '%s\n' "$LS_WORK" "${MYSQL_PWD:-}" "$(node_pid 1) $(node_pid 2) $(node_pid 3)"

@@ -23,10 +23,12 @@ def status(connection: Connection, name: str) -> str:
 
 
 class Side(Cluster):
-    def __init__(self, name: str, provider: Path, timeout: float) -> None:
+    def __init__(self, name: str, provider: Path, timeout: float, is_transparent: bool = False) -> None:
         super().__init__(provider, Path(__file__).with_name("servers.sh"))
         self.name, self.timeout, self.ctl = name, timeout, provider.with_name("lockstepctl")
-        self.environment.update(SIDE=name, READABLE=str(mysqltest.home() / "std_data"))
+        self.is_transparent = is_transparent
+        self.environment.update(SIDE=name, READABLE=str(mysqltest.home() / "std_data"),
+                                TRANSPARENT="yes" if is_transparent else "")
         self.observers: list[Connection] = []  # one for each node
         self.at_start: list[contents.Contents] = []
         self.own_objects: set[str] = set()

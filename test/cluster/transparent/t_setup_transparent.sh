@@ -1,0 +1,27 @@
+# shellcheck shell=bash disable=SC2016 # for eval
+# init --transparent turns cluster.transparent on, and a node that joins follows the cluster.
+# shellcheck source=test/cluster/lib.sh
+. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/ctl.sh"
+. "$(dirname "$0")/hosts.sh"
+. "$(dirname "$0")/setup.sh"
+test_begin
+must hosts_make 2
+must server_up 1
+must query 1 "CREATE DATABASE shop; CREATE TABLE shop.item (id INT AUTO_INCREMENT PRIMARY KEY); CREATE SEQUENCE shop.s"
+
+must runs 0 1 init production --transparent
+expect "init asks for no change of a sequence" eval '! grep "INCREMENT BY" "$LS_WORK/ctl.out"'
+expect_same "and turns it on" ON "$(status_of 1 lockstep_transparent)"
+line=$(invitation 1)
+expect "join takes no such option" refuses 2 2 "follows its cluster" join --yes --transparent "$line"
+must runs 0 2 join --yes "$line"
+expect_same "and follows the cluster" ON "$(status_of 2 lockstep_transparent)"
+must query 2 "INSERT INTO shop.item VALUES (), (), ()"
+expect "ids are consecutive" has_rows 1 1,2,3
+must runs 0 1 status
+expect "status says so" ctl_said "cluster.transparent is on"
+expect "the same init again changes nothing" unchanged 0 1 "already" init production --transparent
+must runs 0 2 set cluster.transparent=no
+must wait_until 30 eval '[ "$(status_of 1 lockstep_transparent)" = OFF ]'
+expect "nor does it once the switch is off, which is no success" unchanged 4 1 "set cluster.transparent=yes" init production --transparent

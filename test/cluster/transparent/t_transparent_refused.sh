@@ -1,0 +1,40 @@
+# shellcheck shell=bash
+# cluster.transparent is refused below format 8, and while a member's server lacks something that it needs. Such a node that
+# joins later takes no writes, and is not the writer.
+# shellcheck source=test/cluster/transparent.sh
+. "$(dirname "$0")/transparent.sh"
+node_options "cluster.format=7;cluster.transparent=yes"
+test_begin
+must with_plugin
+must cluster_start 3
+must keys_table 1 t.k
+is_refused() { ctl_exits 3 "$1" set cluster.transparent=yes && ctl_said "$2" && transparent_is OFF 1 2 3; }
+
+expect "a cluster of format 7 starts without it" log_says 1 "This cluster has it off. To change that, raise the cluster format"
+expect "and refuses it" is_refused 2 "needs cluster format 8, and the cluster has 7"
+must ctl_exits 0 1 upgrade-format --yes
+
+must mkdir "$LS_WORK/bin"
+must "$LS_ROOT/test/cluster/other_server.py" "$(command -v mariadbd)" "$LS_WORK/bin/mariadbd" hide _ZN7handler11get_dup_keyEi
+must chmod -R 755 "$LS_WORK/bin"
+start_lacking() { PATH=$LS_WORK/bin:$PATH node_start 3; }
+must node_stop 3
+must start_lacking
+expect "a server without a symbol names it" grep -q "transparent: .*get_dup_key" <<<"$(status 3 lockstep_server_missing)"
+expect "and takes writes while the switch is off" sql 3 "INSERT INTO t.k VALUES ('before')"
+for i in 1 3; do expect "node$i refuses the switch" is_refused $i "the server of node3 lacks internals"; done
+
+must node_stop 3
+must transparent_set yes 1 2
+must start_lacking
+has_reason() { sql 3 "$1" 2>&1 | grep "ERROR 1180 .*its server lacks internals that cluster.transparent needs"; }
+expect "when it joins later, it refuses a write" has_reason "INSERT INTO t.k VALUES ('refused')"
+expect "and DDL" has_reason "CREATE TABLE t.refused (id INT PRIMARY KEY)"
+expect "and logs why" log_says 3 "This node takes no writes: cluster.transparent is on"
+expect "it cannot become the writer" eval '! ctl 1 switchover node3 --yes --timeout 5s >/dev/null 2>&1'
+expect_different "  and is not" node3 "$(status 1 lockstep_writer_name)"
+must sql 1 "INSERT INTO t.k VALUES ('applied')"
+expect_same "it applies and reads" applied,before "$(sql 3 "SET wsrep_sync_wait = 1; SELECT GROUP_CONCAT(k ORDER BY k) FROM t.k")"
+must transparent_set no 3 1 2
+expect "with the switch off, it takes writes again" sql 3 "INSERT INTO t.k VALUES ('after')"
+expect "the nodes are equal" tables_equal "1 2 3" t.k
