@@ -102,7 +102,8 @@ def expand(patterns: list[str]) -> list[str]:
 
 # The most important first.
 DEFAULT_ROWS = ["cloud/flush[12]/insert", "cloud/*1/each", "cloud/flush1/hot", "cloud/flush1-early/hot",
-                "cloud/binlog[12]/insert", "cloud/binlog2-galera/insert", "cloud/*/read",
+                "cloud/binlog1/hot", "cloud/synced-binlog1/insert", "cloud/binlog[12]/insert",
+                "cloud/binlog2-galera/insert", "cloud/*/read",
                 "local/binlog[12]/insert", "cloud/binlog[12]/hot", "cloud/binlog2-galera/hot",
                 "cloud/binlog1-galera/insert", "cloud/flush[12]/hot", "*/binlog-safe/many", "local/binlog2-galera/*",
                 "*/binlog*/*", "*"]

@@ -139,7 +139,7 @@ PARTS = {
     "outage": Part(outage, ["outage --a {peer} --cases power --flush 0,1 --trials 2",
                             "outage --a {peer} --cases disk --flush 0 --trials 1 --patience 30"]),
     "latency": Part(latency, ["latency --a {peer} --one-way-ms 5 --commits 200 --pairs 1"]),
-    "slower": Part(as_printed, [SETTINGS + "quorum quorum-far lease-far stale tail"]),
+    "slower": Part(as_printed, [SETTINGS + "quorum quorum-far lease-far stale stale-near tail"]),
     "equal": Part(as_printed, [SETTINGS + "one many"]),
     "load": Part(load, ["load --a {peer} --rounds 3 --seconds 4 --sysbench-options=--rand-type=uniform "
                         "--picture {directory}/load.svg"]),

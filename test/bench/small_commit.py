@@ -66,6 +66,8 @@ ROWS = {
     "stale": Row("A row is inserted on each node in turn, then read on another; 0.5 ms round trip, both with flush=0",
                  Setup(InsertForm, env={"BENCH_ONE_WAY_US": "250"}, galera_cnf=()), ("read",),
                  {"commits/s": "commits a second", "missing %": "rows not yet there, in %"}),
+    "stale-near": Row("The same on loopback, both with flush=1", Setup(InsertForm, (pairs.FLUSH,), galera_cnf=()),
+                      ("read",), {"commits/s": "commits a second", "missing %": "rows not yet there, in %"}),
     "tail": Row("Provider alone, `log.sync=none`, 16 clients on each node write 16 KiB",
                 Setup(DriverForm, options="log.sync=none"), ("16 KiB", 16, "all"),
                 {"write-sets/s": "write-sets a second", "certify p99.9, ms": "p99.9 of `certify`, in ms"}),
