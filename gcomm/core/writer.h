@@ -1,4 +1,4 @@
-/* Who is the writer (rule 63): the nodes' standings, and the leader's appointment. */
+/* Exchanges the nodes' standings, and lets the leader appoint the writer (rule 63). */
 #ifndef LS_CORE_WRITER_H
 #define LS_CORE_WRITER_H
 

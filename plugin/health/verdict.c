@@ -223,16 +223,17 @@ void ls_health_judge(const struct ls_health_sample *s, const struct ls_health_po
     bool read_only = ls_problems_has(&p, LS_PROBLEM_READ_ONLY);
     bool lags = policy->max_lag_s <= 0 && ls_problems_has(&p, LS_PROBLEM_LAGGING);
     bool busy = takes_writes(s, &p) && ls_health_sample_is_on(s, "lockstep_apply_busy");
+    bool barred = ls_health_sample_is_on(s, "lockstep_commits_stalled");
 
     out->writer = is_writer(s, &p);
-    out->up = well && (!lags || busy) && !ls_health_sample_is_on(s, "lockstep_commits_stalled") &&
-              (!read_only || policy->available_when_read_only);
+    out->up =
+        well && (!lags || busy) && !barred && (!read_only || policy->available_when_read_only);
     /* Galera transfers nothing: the next node is the writer as soon as this one is not up. */
     if (!out->up && ls_facts_is(&f, "wsrep_provider_name", "Galera")) {
         out->writer = false;
     }
     /* The writer takes the reads, too, where no other server could. */
-    out->replica = well && !lags && (!out->writer || find_able(s, policy).servers == 1);
+    out->replica = well && !lags && (out->writer ? find_able(s, policy).servers == 1 : !barred);
     judge_sessions(s, &p, out);
 }
 

@@ -227,6 +227,12 @@ void ls_problems_of_node(struct ls_problems *p, const struct ls_facts *f)
 {
     int64_t state = ls_facts_number(f, "wsrep_local_state", -1);
 
+    if (ls_facts_is(f, "lockstep_write_obstacle", "wsrep_on")) {
+        ls_problems_add(p, LS_LEVEL_ERROR, LS_PROBLEM_NO_PROVIDER, f->node, "does not replicate");
+        ls_problems_detail(p, "the writes of new sessions stay on that node. Run SET GLOBAL "
+                              "wsrep_on=ON there, and then lockstepctl verify");
+        return;
+    }
     if (state < 0) {
         ls_problems_add(p, LS_LEVEL_ERROR, LS_PROBLEM_NO_PROVIDER, f->node,
                         "has no wsrep provider");
@@ -251,6 +257,8 @@ void ls_problems_of_node(struct ls_problems *p, const struct ls_facts *f)
     }
     if (ls_facts_is_on(f, "read_only")) {
         ls_problems_add(p, LS_LEVEL_NOTE, LS_PROBLEM_READ_ONLY, f->node, "has read_only set");
+    } else if (ls_facts_is(f, "lockstep_write_obstacle", "tx_read_only")) {
+        ls_problems_add(p, LS_LEVEL_NOTE, LS_PROBLEM_READ_ONLY, f->node, "has tx_read_only set");
     }
 }
 

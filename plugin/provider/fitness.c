@@ -6,6 +6,7 @@
 #include "plugin/provider/ddl/build/builds.h"
 #include "plugin/provider/ddl/compare.h"
 #include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/session.h"
 #include "plugin/provider/node/commit_wait.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/stall.h"
@@ -67,10 +68,12 @@ static void sample_state(const struct ls_provider *p, struct ls_fitness_sample *
 /* A build holds its locks on every node. `lock` is held. */
 static void sample_clients(struct ls_provider *p, struct ls_fitness_sample *s)
 {
-    unsigned long blocker = ls_commit_wait_blocker();
+    bool awaited;
+    unsigned long blocker = ls_commit_wait_blocker(&awaited);
 
     s->commits = atomic_load(&p->counters.local_commits);
-    s->blocked = blocker != 0 && !ls_builds_have_connection(p, blocker);
+    s->lock_stays = blocker != 0 && !ls_builds_have_connection(p, blocker);
+    s->blocked = s->lock_stays && awaited;
     s->queued = atomic_load(&p->delivered_own) > s->applied + (s->head.ddl && s->head.own);
     s->refuses_writes |= s->phase == LS_PHASE_DONOR && ls_server_donor_rejects_queries();
 }
@@ -174,7 +177,8 @@ void ls_fitness_tick(struct ls_provider *p)
                                   .drained = is_drained(p),
                                   .refuses_writes = ls_server_is_read_only() ||
                                                     ls_server_rejects_queries() ||
-                                                    ls_node_transparent_bars_writes(p),
+                                                    ls_node_transparent_bars_writes(p) ||
+                                                    ls_session_write_obstacle() != NULL,
                                   .applied = ls_monitor_position(&p->apply_order),
                                   .delivered = atomic_load(&p->delivered_seqno),
                                   .queue = ls_queue_length(&p->queue)};

@@ -11,20 +11,38 @@
 /* The server loads one provider at a time. */
 static struct {
     atomic_ulong of_writers, of_head;
-    uint64_t commits; /* at the last sample */
+    atomic_bool awaited;
+    struct ls_blocker met; /* by a write, since the last commit */
+    uint64_t commits;      /* at the last sample */
     bool logged;
 } found;
 
-void ls_commit_wait_sample(const struct ls_fitness *v, uint64_t commits, unsigned long head_holder,
-                           unsigned long pauser)
+/* A client that times out and tries again is often between two waits, so the lock is remembered. */
+static bool find_blocker(const struct ls_commit_wait_facts *f)
 {
-    bool quiet = commits == found.commits && v->may_write;
+    struct ls_blocker now = ls_blocker_of_writers();
+
+    if (now.id == 0 && f->waits_for_pause) {
+        now = (struct ls_blocker){.id = ls_blocker_behind(f->pauser)};
+    }
+    if (now.id != 0 || (found.met.id != f->pauser && !ls_blocker_stays(&found.met))) {
+        found.met = now;
+    }
+    return now.id != 0;
+}
+
+void ls_commit_wait_sample(const struct ls_fitness *v, const struct ls_commit_wait_facts *f)
+{
+    bool quiet = f->commits == found.commits && v->may_write;
     char text[LS_COMMIT_WAIT_SIZE];
 
-    found.commits = commits;
-    unsigned long blocker = quiet ? ls_blocker_of_writers() : 0;
-    atomic_store(&found.of_writers, quiet && blocker == 0 ? ls_blocker_behind(pauser) : blocker);
-    atomic_store(&found.of_head, quiet ? ls_blocker_behind(head_holder) : 0);
+    found.commits = f->commits;
+    if (!quiet) {
+        found.met = (struct ls_blocker){0};
+    }
+    atomic_store(&found.awaited, quiet && find_blocker(f));
+    atomic_store(&found.of_writers, found.met.id);
+    atomic_store(&found.of_head, quiet ? ls_blocker_behind(f->head_holder) : 0);
     if (v->commits_stalled && !found.logged) {
         bool named = ls_commit_wait_describe(v, text) != 0;
 
@@ -34,14 +52,15 @@ void ls_commit_wait_sample(const struct ls_fitness *v, uint64_t commits, unsigne
     found.logged = v->commits_stalled;
 }
 
-unsigned long ls_commit_wait_blocker(void)
+unsigned long ls_commit_wait_blocker(bool *awaited)
 {
+    *awaited = atomic_load(&found.awaited);
     return atomic_load(&found.of_writers);
 }
 
 unsigned long ls_commit_wait_describe(const struct ls_fitness *v, char out[LS_COMMIT_WAIT_SIZE])
 {
-    unsigned long id = ls_commit_wait_blocker();
+    unsigned long id = atomic_load(&found.of_writers);
     long long waited_s = v->commit_wait_us / 1000000;
 
     out[0] = '\0';

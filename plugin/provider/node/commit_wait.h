@@ -7,15 +7,21 @@
 
 #define LS_COMMIT_WAIT_SIZE 128
 
-/* On the thread of stall.h. commits: of all clients so far. head_holder: the connection that the
- * next seqno waits for, or 0. pauser: the one whose pause a client's write-set waits for, or 0. */
-void ls_commit_wait_sample(const struct ls_fitness *v, uint64_t commits, unsigned long head_holder,
-                           unsigned long pauser);
+struct ls_commit_wait_facts {
+    uint64_t commits;          /* of all clients so far */
+    unsigned long head_holder; /* the connection that the next seqno waits for, or 0 */
+    unsigned long pauser;      /* the one that has paused this node, or 0 */
+    bool waits_for_pause;      /* a client's write-set does */
+};
+
+/* On the thread of stall.h. */
+void ls_commit_wait_sample(const struct ls_fitness *v, const struct ls_commit_wait_facts *f);
 
 /* These two may be called on any thread, and return a client's CONNECTION_ID(), or 0. */
 
-/* The client for which others wait that are about to write. */
-unsigned long ls_commit_wait_blocker(void);
+/* The client whose lock a write has met since the last commit, as long as it has that lock.
+ * *awaited: a write waits for it now. */
+unsigned long ls_commit_wait_blocker(bool *awaited);
 /* Writes lockstep_commit_wait, and returns the client that it names. */
 unsigned long ls_commit_wait_describe(const struct ls_fitness *v, char out[LS_COMMIT_WAIT_SIZE]);
 

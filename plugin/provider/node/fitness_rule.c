@@ -5,6 +5,7 @@
 #define ASK_PEERS_US 500000
 #define CURRENT_US 1000000   /* a node that applies within this time can commit */
 #define HAND_OVER_US 3000000 /* a shorter wait costs clients less than losing their sessions */
+#define LINGER_US 10000000   /* a stall outlasts its clients, whom a proxy disconnects */
 #define STALL_US 5000000
 #define STALL_CAUSE_US 2000000
 #define THROTTLING_US 2000000
@@ -111,15 +112,20 @@ static bool is_late(const struct facts *f, const struct ls_fitness *v)
 }
 
 /* A wait that the other nodes share, as for flow control or for DDL that they still execute, is not
- * counted: no client would gain by leaving. */
+ * counted: no client would gain by leaving. A wait for one lock continues through the gaps between
+ * a client's attempts, but only an attempt begins a stall: the client may be gone. */
 static void decide_clients(struct ls_fitness_memory *m, const struct ls_fitness_sample *s,
                            const struct facts *f, struct ls_fitness *v)
 {
     bool locked = s->blocked || (s->queued && s->head.locked);
     bool held = locked || (s->queued && v->behind);
 
-    v->commit_wait_us = lasted(m->last.commit_wait_us, held && s->commits == m->commits, f);
-    v->commits_stalled = v->commit_wait_us >= HAND_OVER_US && (locked || !v->busy);
+    m->barred_us = lasted(m->barred_us, (held || s->lock_stays) && s->commits == m->commits, f);
+    m->unawaited_us = lasted(m->unawaited_us, !held, f);
+    bool lingers = m->last.commits_stalled && s->lock_stays && m->unawaited_us < LINGER_US;
+
+    v->commit_wait_us = held || lingers ? m->barred_us : 0;
+    v->commits_stalled = v->commit_wait_us >= HAND_OVER_US && (locked || lingers || !v->busy);
     v->may_write =
         s->phase >= LS_PHASE_SYNCED || (m->last.may_write && s->phase == LS_PHASE_JOINED);
 }

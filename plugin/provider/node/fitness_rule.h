@@ -43,12 +43,13 @@ struct ls_fitness_sample {
     enum ls_phase phase;
     bool leader;
     bool drained;
-    bool refuses_writes; /* it is read-only, or rejects queries */
+    bool refuses_writes; /* it is read-only, rejects queries, or would not replicate */
     bool desynced;       /* by an operator or as a donor, so it is expected to lag */
     bool left;           /* it has left flow control by this rule */
 
     uint64_t commits; /* of this node's clients, so far */
     bool blocked;     /* a client that writes waits for a lock of another client */
+    bool lock_stays;  /* one has since the last commit, and that lock is still there */
     bool queued; /* a client's write-set is ordered and unfinished, other than DDL at the head */
 
     int64_t applied, delivered;
@@ -116,11 +117,12 @@ struct ls_fitness_memory {
     uint64_t commits;
     bool pending;
     int64_t behind_us, cause_us, stuck_us, led_us; /* for how long each has lasted */
-    int64_t throttled_us;                   /* time with flow control less that without, bounded */
-    int64_t held_us;                        /* total time for which only it held big write-sets */
-    int64_t lifted;                         /* the last head for which the backlog could grow */
-    struct ls_lag_marks delivered;          /* which seqno had arrived when */
-    int64_t second_us;                      /* when the following were last sampled */
+    int64_t barred_us, unawaited_us; /* since a client first waited, and since one last did */
+    int64_t throttled_us;            /* time with flow control less that without, bounded */
+    int64_t held_us;                 /* total time for which only it held big write-sets */
+    int64_t lifted;                  /* the last head for which the backlog could grow */
+    struct ls_lag_marks delivered;   /* which seqno had arrived when */
+    int64_t second_us;               /* when the following were last sampled */
     int64_t delivered_last, delivered_then; /* at that time, and a second before */
     int64_t asked_us[LS_FITNESS_SECONDS];   /* triggered_us + held_us, a ring */
     uint64_t seconds;

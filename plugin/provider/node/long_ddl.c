@@ -48,16 +48,21 @@ static const char *describe(const struct ls_long_ddl *d, char out[WHAT_SIZE])
 }
 
 /* Notes, not warnings: MariaDB's suites run long DDL. */
-static void report_begin(struct ls_provider *p, const struct ls_long_ddl *d)
+static void report_begin(struct ls_provider *p, const struct ls_long_ddl *d, unsigned long holder)
 {
-    char what[WHAT_SIZE];
+    char what[WHAT_SIZE], advice[sizeof(LS_LONG_DDL_ADVICE) + 96] = LS_LONG_DDL_ADVICE;
 
+    if (holder != 0) {
+        snprintf(advice, sizeof(advice),
+                 "It waits for a lock of connection %lu on this node. End that lock, or KILL %lu",
+                 holder, holder);
+    }
     ls_info("Long DDL: %s has been running for %d s. Commits to all tables wait until it "
-            "ends%s%s. " LS_LONG_DDL_ADVICE,
+            "ends%s%s. %s",
             describe(d, what), LS_LONG_DDL_US / 1000000, d->reason[0] != '\0' ? ", because " : "",
-            d->reason);
-    ls_timeline_add(&p->timeline, "ddl", LS_TIMELINE_WARNING,
-                    "%s is holding all commits. " LS_LONG_DDL_ADVICE, what);
+            d->reason, advice);
+    ls_timeline_add(&p->timeline, "ddl", LS_TIMELINE_WARNING, "%s is holding all commits. %s", what,
+                    advice);
 }
 
 static void report_end(struct ls_provider *p, const struct ls_long_ddl *d)
@@ -71,7 +76,8 @@ static void report_end(struct ls_provider *p, const struct ls_long_ddl *d)
                     seconds);
 }
 
-void ls_long_ddl_sample(struct ls_provider *p, int64_t seqno, int64_t waited_us)
+void ls_long_ddl_sample(struct ls_provider *p, int64_t seqno, int64_t waited_us,
+                        unsigned long holder)
 {
     struct ls_long_ddl d = p->long_ddl;
 
@@ -86,7 +92,7 @@ void ls_long_ddl_sample(struct ls_provider *p, int64_t seqno, int64_t waited_us)
         if (read_statement(p, seqno, &d)) {
             d.seqno = seqno;
             d.since_us = ls_clock_us() - waited_us;
-            report_begin(p, &d);
+            report_begin(p, &d, holder);
         }
     } else {
         return;

@@ -10,7 +10,9 @@
 
 struct ls_provider;
 
-/* With each sample of stall.h: this seqno is the next to finish, and has been for waited_us. */
-void ls_long_ddl_sample(struct ls_provider *p, int64_t seqno, int64_t waited_us);
+/* With each sample of stall.h: this seqno is the next to finish, and has been for waited_us.
+ * holder: the connection whose lock it waits for, or 0. */
+void ls_long_ddl_sample(struct ls_provider *p, int64_t seqno, int64_t waited_us,
+                        unsigned long holder);
 
 #endif

@@ -164,10 +164,14 @@ static void sample(struct ls_provider *p, struct watch *w)
     const unsigned long pauser = p->gate.pause == LS_PAUSE_HELD ? p->gate.pauser : 0;
     ls_mutex_unlock(&p->lock);
 
-    ls_commit_wait_sample(&s.fitness, atomic_load(&p->counters.local_commits),
-                          s.head.locked ? s.holder : 0,
-                          pauser != 0 && ls_pending_has_any(&p->pending) ? pauser : 0);
-    ls_long_ddl_sample(p, s.seqno, s.fitness.waited_us);
+    const struct ls_commit_wait_facts clients = {
+        .commits = atomic_load(&p->counters.local_commits),
+        .head_holder = s.head.locked ? s.holder : 0,
+        .pauser = pauser,
+        .waits_for_pause = pauser != 0 && ls_pending_has_any(&p->pending)};
+
+    ls_commit_wait_sample(&s.fitness, &clients);
+    ls_long_ddl_sample(p, s.seqno, s.fitness.waited_us, clients.head_holder);
     log_wait(w, &s, text, s.fitness.stalled);
     if (s.fitness.throttling && s.now_us >= w->throttle_log_us) {
         w->throttle_log_us = s.now_us + LOG_AGAIN_US;

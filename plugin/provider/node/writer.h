@@ -1,4 +1,4 @@
-/* Who is the writer, as this node knows it. */
+/* Names the writer, as this node knows it. */
 #ifndef LS_PROVIDER_NODE_WRITER_H
 #define LS_PROVIDER_NODE_WRITER_H
 

@@ -5,6 +5,7 @@
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/ddl/compare.h"
 #include "plugin/provider/mariadb/server/services.h"
+#include "plugin/provider/mariadb/server/session.h"
 #include "plugin/provider/node/commit_wait.h"
 #include "plugin/provider/node/fulltext.h"
 #include "plugin/provider/node/node.h"
@@ -586,6 +587,7 @@ static void add_fitness(struct ls_provider *p, struct text *t)
     ls_mutex_unlock(&p->lock);
     char wait[LS_COMMIT_WAIT_SIZE];
     unsigned long blocker = ls_commit_wait_describe(&v, wait);
+    const char *obstacle = ls_session_write_obstacle();
 
     begin(t, "apply_lag_seconds");
     more(t, "%" PRId64, v.lag_us / 1000000);
@@ -601,6 +603,8 @@ static void add_fitness(struct ls_provider *p, struct text *t)
     if (blocker != 0) {
         more(t, "%lu", blocker);
     }
+    begin(t, "write_obstacle");
+    more(t, "%s", obstacle != NULL ? obstacle : "");
 }
 
 static void add_writer(struct text *t, const struct ls_members *all)

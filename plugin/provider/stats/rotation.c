@@ -57,7 +57,10 @@ const char *ls_rotation_obstacle(struct ls_provider *p, const struct ls_members 
     if (rank_of(all, &all->self) == WRITER || runs_own) {
         return NULL;
     }
-    return v.drained ? "drained" : v.stalled ? "stalled" : is_far_behind(all, &v) ? "behind" : NULL;
+    return v.drained                        ? "drained"
+           : v.stalled || v.commits_stalled ? "stalled"
+           : is_far_behind(all, &v)         ? "behind"
+                                            : NULL;
 }
 
 void ls_rotation_order(const struct ls_members *all, uint32_t places[LS_MAX_MEMBERS])

@@ -86,6 +86,13 @@ agree "a paused node" 12 2
 expect "its queue counts what waits in its log" wait_until 10 queue_is 3 5
 session_close lock
 
+must session_open table 3
+must session table "LOCK TABLES t.k READ"
+sql 3 "INSERT INTO t.k VALUES (UUID())" &
+agree "a node whose clients cannot commit" 12 2
+session_close table
+must wait $!
+
 must sql 1 "SET GLOBAL max_error_count = 63"
 must sql 2 "UPDATE t.slow SET i = i + 1"
 must commit 5

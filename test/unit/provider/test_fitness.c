@@ -58,6 +58,7 @@ static void set_facts(const struct row *r)
     s->big_waiting = has(r, "flood") ? LS_FITNESS_BIG_MAX : has(r, "series") ? 2 : s->head.big;
     s->leader = has(r, "leader");
     s->blocked = has(r, "barred");
+    s->lock_stays = s->blocked || has(r, "between");
     s->queued = has(r, "queued");
     s->commits += has(r, "commits");
     s->disk_stuck = has(r, "frozen");
@@ -258,6 +259,33 @@ static void test_standing(void **state)
     }
 }
 
+/* A client waits for a second, pauses for a second ("between"), and tries again. */
+static void test_a_client_that_times_out(void **state)
+{
+    begin();
+    live("CC", "barred", 0, 1, 1000);
+    live("CC", "between", 0, 1, 1000);
+    live("CC", "barred", 0, 1, 900);
+    assert_false(node.v.commits_stalled);
+    live("CC", "between", 0, 1, 60000);
+    assert_int_equal(node.v.standing, LS_STANDING_ABLE);
+    live("CC", "barred", 0, 1, 50);
+    assert_int_equal(node.v.standing, LS_STANDING_STALLED);
+    live("CC", "between", 0, 1, 9000);
+    assert_true(node.v.commits_stalled);
+    live("CC", "between", 0, 1, 1100);
+    assert_int_equal(node.v.standing, LS_STANDING_ABLE);
+
+    static const char *const ends[] = {"", "between commits"};
+    for (size_t i = 0; i < sizeof(ends) / sizeof(ends[0]); i++) {
+        live("CC", "barred", 0, 1, 3100);
+        live("CC", ends[i], 0, 1, 50);
+        assert_false(node.v.commits_stalled);
+        live("CC", "barred", 0, 1, 2900);
+        assert_false(node.v.commits_stalled);
+    }
+}
+
 /* The clients write faster than this node applies, and never wait long. */
 static void test_a_backlog_shrinks_under_overload(void **state)
 {
@@ -309,6 +337,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_table),
         cmocka_unit_test(test_standing),
+        cmocka_unit_test(test_a_client_that_times_out),
         cmocka_unit_test(test_a_backlog_shrinks_under_overload),
         cmocka_unit_test(test_the_longest_time_limit),
         cmocka_unit_test(test_throttling_is_reported_when_it_lasts),

@@ -25,17 +25,35 @@ static bool is_for_write(const void *ticket)
     return found;
 }
 
-/* The server holds the lock's latch in these two, so its connection cannot end. A result other than
- * 0 ends the walk. */
-static int find_writer(void *ticket, void *holder, bool granted)
+/* The server holds the lock's latch in the find_ functions, so its connection cannot end. A result
+ * other than 0 ends the walk. */
+static int find_writer(void *ticket, void *arg, bool granted)
 {
+    struct ls_blocker *b = arg;
     void *connection = !granted && is_for_write(ticket) ? ls_table_locks_owner(ticket) : NULL;
 
     if (connection != NULL && ls_symbols.thread_id(connection) != 0 &&
         !ls_lock_holder_has_priority(connection)) {
-        (void)ls_lock_waits_holder(connection, holder);
+        (void)ls_lock_waits_holder(connection, &b->holder);
+        b->key = ls_symbols.lock_key(ticket);
     }
-    return *(unsigned long *)holder != 0;
+    return b->holder != 0;
+}
+
+/* The holder's lock on that key; the very same one, if `ticket` is set. */
+static int find_held(void *ticket, void *arg, bool granted)
+{
+    struct ls_blocker *b = arg;
+    void *connection = ls_symbols.lock_key(ticket) == b->key ? ls_table_locks_owner(ticket) : NULL;
+
+    (void)granted; /* a request that waits bars later ones too */
+    if (connection == NULL || ls_symbols.thread_id(connection) != b->holder ||
+        (b->ticket != NULL && b->ticket != ticket)) {
+        return 0;
+    }
+    b->ticket = ticket;
+    b->type = ls_symbols.lock_name(ticket)->str;
+    return 1;
 }
 
 struct hop {
@@ -76,12 +94,26 @@ unsigned long ls_blocker_behind(unsigned long id)
     return 0;
 }
 
-unsigned long ls_blocker_of_writers(void)
+struct ls_blocker ls_blocker_of_writers(void)
 {
-    unsigned long holder = 0;
+    struct ls_blocker b = {0};
 
     if (is_known()) {
-        (void)ls_symbols.each_lock(find_writer, &holder);
+        (void)ls_symbols.each_lock(find_writer, &b);
     }
-    return ls_blocker_behind(holder);
+    if (b.holder != 0) {
+        (void)ls_symbols.each_lock(find_held, &b);
+        b.id = ls_blocker_behind(b.holder);
+    }
+    return b;
+}
+
+bool ls_blocker_stays(const struct ls_blocker *b)
+{
+    struct ls_blocker now = {.holder = b->holder, .key = b->key, .ticket = b->ticket};
+
+    if (b->ticket != NULL) {
+        (void)ls_symbols.each_lock(find_held, &now);
+    }
+    return now.type != NULL && now.type == b->type;
 }

@@ -2,12 +2,23 @@
 #ifndef LS_PROVIDER_MARIADB_SERVER_BLOCKER_H
 #define LS_PROVIDER_MARIADB_SERVER_BLOCKER_H
 
-/* These may be called on any thread while appliers run. They return a CONNECTION_ID(), or 0: there
- * is none, or the server's locks cannot be read. Replication's own connections are never named: in
+#include <stdbool.h>
+
+struct ls_blocker {
+    unsigned long id;
+    /* The lock that is in the way. These addresses are only compared, since it may be gone. */
+    unsigned long holder;
+    const void *key, *ticket, *type;
+};
+
+/* These may be called on any thread while appliers run. An id is a CONNECTION_ID(), or 0: there is
+ * none, or the server's locks cannot be read. Replication's own connections are never named: in
  * their place comes the client that they wait for. */
 
 /* The client for which another client waits that is about to write or commit. */
-unsigned long ls_blocker_of_writers(void);
+struct ls_blocker ls_blocker_of_writers(void);
+/* Whether its lock is still there, and of the same type. No client need wait for it. */
+bool ls_blocker_stays(const struct ls_blocker *b);
 /* This connection if it is a client's. */
 unsigned long ls_blocker_behind(unsigned long id);
 

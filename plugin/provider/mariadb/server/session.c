@@ -22,6 +22,7 @@
 
 static const void *alter_algorithm, *time_zone, *wsrep_on, *sync_frm, *sync_binlog;
 static const void *timestamp, *secure_timestamp, *collations, *old_mode;
+static const volatile char *global_tx_read_only, *global_wsrep_on;
 
 /* What statements depend on, and the server does not replicate. */
 static struct setting {
@@ -101,11 +102,21 @@ static uintptr_t number_of(const char *command)
     return (counter_offset(command) - counter_offset("select")) / COUNTER_SIZE;
 }
 
+/* The place of a boolean. Unlike value_of(), this needs no connection. */
+static const volatile char *find_global(const void *variable)
+{
+    return variable != NULL && ls_symbols.global_slot != NULL
+               ? (const volatile char *)ls_symbols.global_slot(variable, NULL, NULL)
+               : NULL;
+}
+
 void ls_session_find(void)
 {
     alter_algorithm = find_variable("alter_algorithm");
     time_zone = find_variable("time_zone");
     wsrep_on = find_variable("wsrep_on");
+    global_wsrep_on = find_global(wsrep_on);
+    global_tx_read_only = find_global(find_variable("tx_read_only"));
     sync_frm = find_variable("sync_frm");
     sync_binlog = find_variable("sync_binlog");
     timestamp = find_variable("timestamp");
@@ -269,6 +280,13 @@ static const char *value_of(const void *variable, int scope)
 char *ls_session_replicates(void)
 {
     return (char *)value_of(wsrep_on, SCOPE_SESSION);
+}
+
+const char *ls_session_write_obstacle(void)
+{
+    return global_wsrep_on != NULL && *global_wsrep_on == 0           ? "wsrep_on"
+           : global_tx_read_only != NULL && *global_tx_read_only != 0 ? "tx_read_only"
+                                                                      : NULL;
 }
 
 const volatile char *ls_session_sync_frm(void)

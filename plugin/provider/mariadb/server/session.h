@@ -44,6 +44,8 @@ bool ls_session_may_have_changed_rows(const void *statement);
 char *ls_session_replicates(void);
 /* The same for the server's sync_frm. */
 const volatile char *ls_session_sync_frm(void);
+/* On any thread: the global variable that keeps new sessions from replicated writes, or NULL. */
+const char *ls_session_write_obstacle(void);
 /* sync_binlog is 1, or unknown. */
 bool ls_session_syncs_binlog(void);
 /* alter_algorithm is not DEFAULT. */
