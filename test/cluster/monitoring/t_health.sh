@@ -173,14 +173,15 @@ for n in range(40):
 PY
 for port in "$(node_health_port 1)" "$(port_of 1 6)"; do
     coproc STRANGER { exec /usr/bin/python3 "$LS_WORK/stranger.py" "$port"; }
+    stranger=$STRANGER_PID # bash unsets that when the process ends
     must read -r -t 20 ready <&"${STRANGER[0]}"
     answered=0
     for n in $(seq 20); do
         [ "$(curl --silent --max-time 60 --output /dev/null --write-out '%{http_code}' "http://127.0.0.1:$port/")" = 200 ] && answered=$((answered + 1))
     done
     expect_same "with 3,000 strangers on port $port all checks are answered" 20 "$answered"
-    kill "$STRANGER_PID" 2>/dev/null
-    wait "$STRANGER_PID" 2>/dev/null
+    kill "$stranger" 2>/dev/null
+    wait "$stranger" 2>/dev/null
 done
 head -c 1000000 /dev/zero | tr '\0' 'a' | timeout 20 socat -u - "TCP:127.0.0.1:$(node_health_port 1)" 2>/dev/null
 expect_same "after headers without end a check is answered" 200 "$(health_code 1 /)"
