@@ -21,6 +21,7 @@ jobs:
           - { stages: static build tidy, shard: 1/1 }
           - { stages: unit fuzz sim node demo, shard: 1/1 }
           - { stages: package, shard: 1/1 }
+          - { stages: apps, shard: 1/1 }
           - { stages: manual, shard: 1/1 }
           - { stages: mtr, shard: 1/2 }
           - { stages: mtr, shard: 2/2 }
