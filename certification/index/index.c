@@ -303,15 +303,25 @@ static struct ls_hash128 admission_key(const struct ls_uuid *source)
     return ls_hash128_seeded(source, sizeof(*source), 0x41444d54 /* "ADMT" */);
 }
 
-static bool is_of_ended_stream(const struct ls_cert *c, const struct trial *t)
+static bool is_admitted_after(const struct ls_cert *c, const struct ls_uuid *source, uint64_t seen)
 {
-    if (!continues_streaming(t->ws) && !is_to_be_continued(t->ws)) {
-        return false;
-    }
-    struct ls_hash128 hash = admission_key(t->source);
+    struct ls_hash128 hash = admission_key(source);
     uint64_t words[LS_TAGS];
 
-    return ls_table_find(&c->table, &hash, words) && words[LS_KEY_UPDATE] > t->seen;
+    return ls_table_find(&c->table, &hash, words) && words[LS_KEY_UPDATE] > seen;
+}
+
+static bool is_of_ended_stream(const struct ls_cert *c, const struct trial *t)
+{
+    return (continues_streaming(t->ws) || is_to_be_continued(t->ws)) &&
+           is_admitted_after(c, t->source, t->seen);
+}
+
+/* The view that has admitted its source again has also ended its named locks (rule 66). */
+static bool is_of_former_holder(const struct ls_cert *c, const struct trial *t)
+{
+    return has(t->ws, LS_WS_HOLDER) &&
+           is_admitted_after(c, t->source, word_make(c, t->ws->header.last_seen, BELOW_SEQNO));
 }
 
 /* ---- the rules ---- */
@@ -427,8 +437,9 @@ void ls_cert_test(struct ls_cert *c, int64_t seqno, const struct ls_uuid *source
 
     *out = (struct ls_cert_result){0};
     if (!has(ws, LS_WS_ROLLBACK)) {
-        out->ended = is_outdated(c, ws);
-        pass = last_seen_in_range(c, &t) && !out->ended;
+        const bool in_range = last_seen_in_range(c, &t);
+        out->ended = is_outdated(c, ws) || (in_range && is_of_former_holder(c, &t));
+        pass = in_range && !out->ended;
         if (pass && !has(ws, LS_WS_ISOLATION | LS_WS_CHANGE)) {
             t.seen = word_make(c, ws->header.last_seen, BELOW_SEQNO);
             pass = test_keys(c, &t, &out->why);

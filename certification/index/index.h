@@ -43,8 +43,8 @@ struct ls_cert_result {
     int64_t depends_on;
     /* It failed on a key. Otherwise a failure comes from its last_seen, or see `ended`. */
     bool conflict;
-    /* It failed because a view has ended its streaming transaction, or because it has not seen a
-     * view or record that rule 39 requires. */
+    /* It failed because a view has ended its streaming transaction or its named locks, or because
+     * it has not seen a view or record that rule 39 requires. */
     bool ended;
     struct ls_cert_conflict why;
 };

@@ -33,6 +33,11 @@ add_executable(ls-forming forming/main.c forming/machine.c)
 target_link_libraries(ls-forming PRIVATE ls_core ls_base)
 add_test(NAME sim_forming COMMAND ls-forming 1 2000)
 add_test(NAME sim_forming_plants COMMAND ls-forming plants)
+# Named locks above the log.
+add_executable(ls-sim-locks locks/log.c locks/main.c locks/node.c locks/oracle.c)
+target_link_libraries(ls-sim-locks PRIVATE ls_provider)
+add_test(NAME sim_locks COMMAND ls-sim-locks 1 500)
+add_test(NAME sim_locks_plants COMMAND ls-sim-locks plants)
 # TOI statements above the log.
 add_executable(ls-sim-ddl ddl/build.c ddl/main.c ddl/node.c ddl/oracle.c ddl/replace.c ddl/server.c ddl/world.c)
 target_link_libraries(ls-sim-ddl PRIVATE ls_provider)

@@ -1,4 +1,5 @@
-/* A view that admits a node fails that node's fragments which have not seen it. */
+/* A view that admits a node fails that node's fragments, and the write-sets of its holders of named
+ * locks, which have not seen it. */
 #include "test/unit/certification/stream.h"
 
 #include <setjmp.h>
@@ -9,6 +10,7 @@
 
 #define VIEW 5
 #define WHOLE (LS_WS_TRX_START | LS_WS_TRX_END)
+#define HOLDER (WHOLE | LS_WS_HOLDER)
 #define FIRST LS_WS_TRX_START
 #define MIDDLE LS_WS_PA_UNSAFE
 #define COMMIT (LS_WS_TRX_END | LS_WS_PA_UNSAFE)
@@ -26,6 +28,9 @@ static const struct row {
     {"a", VIEW, FIRST, true},       {"a", VIEW, MIDDLE, true},
     {"a", VIEW, COMMIT, true},      {"b", VIEW - 1, FIRST, true},
     {"b", VIEW - 1, MIDDLE, true},  {"b", VIEW - 1, COMMIT, true},
+    {"a", VIEW - 1, HOLDER, false}, {"a", VIEW - 1, HOLDER | LS_WS_ISOLATION, false},
+    {"a", VIEW, HOLDER, true},      {"a", VIEW, HOLDER | LS_WS_ISOLATION, true},
+    {"b", VIEW - 1, HOLDER, true},  {"b", VIEW - 1, HOLDER | LS_WS_ISOLATION, true},
 };
 #define ROWS ((int64_t)(sizeof(rows) / sizeof(rows[0])))
 

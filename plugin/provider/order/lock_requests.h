@@ -1,0 +1,76 @@
+/* The named locks that this node's sessions hold or wait for (rule 66). Pure.
+ *
+ *   UNSENT --the table is known--> SENT --its entry--> GRANTED, BUSY, DEADLOCK, FULL
+ *                                       --its entry--> QUEUED --> GRANTED
+ *
+ * Each is LOCAL while cluster.transparent is off. One that is held then becomes UNSENT when that is
+ * turned on. While it is on, the loss of the primary component makes each LOST, for good. */
+#ifndef LS_PROVIDER_ORDER_LOCK_REQUESTS_H
+#define LS_PROVIDER_ORDER_LOCK_REQUESTS_H
+
+#include "plugin/provider/order/lock_follower.h"
+
+enum ls_lock_state {
+    LS_LOCK_LOCAL,
+    LS_LOCK_UNSENT,
+    LS_LOCK_SENT,
+    LS_LOCK_QUEUED,
+    LS_LOCK_GRANTED,
+    LS_LOCK_BUSY,
+    LS_LOCK_DEADLOCK,
+    LS_LOCK_FULL,
+    LS_LOCK_LOST,
+};
+
+struct ls_lock_request {
+    struct ls_lock_claim claim;
+    enum ls_lock_state state;
+    int64_t freed_at; /* once GRANTED: the session must wait until this seqno is applied */
+    bool is_held;     /* set by the caller when the session goes on as the holder */
+    bool is_ending;   /* its release is in flight */
+    bool release_came_first;
+    struct ls_lock_request *next;
+    /* The caller's. */
+    void *session;
+    unsigned pins;
+    bool is_killed;
+};
+
+struct ls_lock_requests {
+    struct ls_lock_follower follower;
+    struct ls_lock_request *by_connection[LS_LOCK_BUCKETS];
+    size_t count;
+    uint64_t last_id;
+    /* A request of this connection has changed its state, or has ended. */
+    void (*changed)(void *ctx, uint64_t connection);
+    void *ctx;
+};
+
+/* What a connection's write-sets depend on. */
+enum ls_lock_standing { LS_LOCK_NO_HOLDER, LS_LOCK_HOLDER, LS_LOCK_FORMER_HOLDER };
+
+void ls_lock_requests_init(struct ls_lock_requests *q, void (*changed)(void *, uint64_t),
+                           void *ctx);
+void ls_lock_requests_destroy(struct ls_lock_requests *q);
+
+/* The stream, in its order; see lock_follower.h. */
+void ls_lock_requests_view(struct ls_lock_requests *q, const struct ls_entry *e,
+                           const struct ls_lock_view *view, const struct ls_uuid *self);
+void ls_lock_requests_record(struct ls_lock_requests *q, const struct ls_entry *e,
+                             const struct ls_lock_record *r);
+void ls_lock_requests_leave(struct ls_lock_requests *q);
+
+/* kind: TRY, WAIT, or ADOPT for a lock that the session has already. */
+struct ls_lock_request *ls_lock_requests_begin(struct ls_lock_requests *q, uint64_t connection,
+                                               const char *name, enum ls_lock_kind kind);
+/* Releases the lock, or ends the wait for it. The caller must not use the request any more. */
+void ls_lock_requests_end(struct ls_lock_requests *q, struct ls_lock_request *r);
+
+/* NULL unless the claim is of a request of this node. */
+struct ls_lock_request *ls_lock_requests_find(const struct ls_lock_requests *q,
+                                              const struct ls_lock_claim *claim);
+enum ls_lock_standing ls_lock_requests_standing(const struct ls_lock_requests *q,
+                                                uint64_t connection);
+bool ls_lock_requests_are_ending(const struct ls_lock_requests *q, uint64_t connection);
+
+#endif

@@ -1,0 +1,57 @@
+/* The holders of the cluster's named locks and their waiters, as a function of the log (rule 66).
+ * Pure. The first claim of a name holds it, and the others wait in the order of the log. */
+#ifndef LS_PROVIDER_ORDER_LOCK_TABLE_H
+#define LS_PROVIDER_ORDER_LOCK_TABLE_H
+
+#include "plugin/records/lock.h"
+
+#define LS_LOCK_CLAIMS_MAX 65536 /* part of the cluster format */
+#define LS_LOCK_BUCKETS 1024
+
+enum ls_lock_result {
+    LS_LOCK_RESULT_GRANTED,
+    LS_LOCK_RESULT_QUEUED,
+    /* The table has not taken the claim. */
+    LS_LOCK_RESULT_BUSY,
+    LS_LOCK_RESULT_DEADLOCK,
+    LS_LOCK_RESULT_FULL,
+};
+
+struct ls_lock_row;
+
+/* All zero is an empty table. */
+struct ls_lock_table {
+    struct ls_lock_row *by_name[LS_LOCK_BUCKETS];
+    struct ls_lock_row *waiters[LS_LOCK_BUCKETS]; /* by session */
+    int64_t freed_at[LS_LOCK_BUCKETS];
+    size_t count;
+    /* Called for a claim that has waited, when it gets the lock. May be NULL. */
+    void (*granted)(void *ctx, const struct ls_lock_claim *claim);
+    void *ctx;
+};
+
+/* Each `seqno` is the one in force at the entry that makes the change. */
+
+/* Leaves no claim. Any lock may have been held up to that seqno. */
+void ls_lock_table_clear(struct ls_lock_table *t, int64_t seqno);
+/* A session has one claim to a name, so of two the older one ends. */
+enum ls_lock_result ls_lock_table_add(struct ls_lock_table *t, const struct ls_lock_claim *c,
+                                      int64_t seqno);
+/* Does nothing if the table lacks the claim. */
+void ls_lock_table_remove(struct ls_lock_table *t, const struct ls_lock_claim *c, int64_t seqno);
+void ls_lock_table_remove_node(struct ls_lock_table *t, const struct ls_uuid *node, int64_t seqno);
+
+/* NULL: the lock is free. */
+const struct ls_lock_claim *ls_lock_table_holder(const struct ls_lock_table *t, const char *name);
+/* Follows the waits from the holder of that lock on, to a holder that waits for no named lock.
+ * NULL: there is none. */
+const struct ls_lock_claim *ls_lock_table_blocker(const struct ls_lock_table *t, const char *name);
+/* A seqno that covers the commits of all former holders of the lock. */
+int64_t ls_lock_table_freed_at(const struct ls_lock_table *t, const char *name);
+
+/* Passes each claim, in an order in which ls_lock_table_restore() makes an equal table. */
+void ls_lock_table_each(const struct ls_lock_table *t,
+                        void (*fn)(void *ctx, const struct ls_lock_claim *claim), void *ctx);
+void ls_lock_table_restore(struct ls_lock_table *t, const struct ls_lock_claim *c);
+
+#endif

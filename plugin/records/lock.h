@@ -1,0 +1,60 @@
+/* A record about a named lock, as of GET_LOCK() (rule 66).
+ *
+ * Payload of an LS_ENTRY_VOTE: u8 version (7), u8 kind, u64 admission, i64 period, and then
+ *
+ *   TRY, WAIT, ADOPT, RELEASE   u64 connection, u64 id, string name
+ *   SNAPSHOT                    u64 index, u32 part, u32 parts, and claims up to the end
+ *
+ * A claim is: the node's UUID, u64 connection, u64 id, string name, u8 kind. */
+#ifndef LS_RECORDS_LOCK_H
+#define LS_RECORDS_LOCK_H
+
+#include "wsrep/base/cursor.h"
+#include "wsrep/base/uuid.h"
+
+#define LS_LOCK_VERSION 7
+#define LS_LOCK_NAME_SIZE 193 /* the server's limit in bytes, and a NUL */
+#define LS_LOCK_HEADER_MAX (36 + LS_LOCK_NAME_SIZE)
+#define LS_LOCK_CLAIM_MAX (35 + LS_LOCK_NAME_SIZE)
+#define LS_LOCK_PART_MAX 16384 /* bytes of claims in one record of a snapshot */
+
+/* The numbers are in the log. */
+enum ls_lock_kind {
+    LS_LOCK_TRY = 1,
+    LS_LOCK_WAIT = 2,
+    LS_LOCK_ADOPT = 3,   /* the session has had the lock on its own node, and does not wait */
+    LS_LOCK_RELEASE = 4, /* also of a claim that is still waiting */
+    LS_LOCK_SNAPSHOT = 5,
+};
+
+/* A session's request for a lock. */
+struct ls_lock_claim {
+    struct ls_uuid node; /* in a record, its origin; not set by the decoder */
+    uint64_t connection;
+    uint64_t id; /* rises on each node */
+    enum ls_lock_kind kind;
+    char name[LS_LOCK_NAME_SIZE];
+};
+
+struct ls_lock_record {
+    uint64_t admission;         /* its origin's joined_index */
+    int64_t period;             /* the seqno at which cluster.transparent was turned on */
+    struct ls_lock_claim claim; /* of a snapshot, only the kind */
+    struct {
+        uint64_t index; /* it shows the claims after this entry of the log */
+        uint32_t part, parts;
+        const uint8_t *claims; /* borrowed */
+        size_t size;
+    } snapshot;
+};
+
+/* Needs LS_LOCK_HEADER_MAX bytes, and a snapshot's size. */
+void ls_lock_record_encode(const struct ls_lock_record *r, struct ls_writer *w);
+/* Also checks each claim of a snapshot. */
+bool ls_lock_record_decode(const void *data, size_t size, struct ls_lock_record *out);
+
+void ls_lock_claim_encode(const struct ls_lock_claim *c, struct ls_writer *w);
+/* False: the reader is at its end, or has failed. */
+bool ls_lock_claim_decode(struct ls_reader *r, struct ls_lock_claim *out);
+
+#endif
