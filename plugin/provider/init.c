@@ -7,6 +7,7 @@
 #include "plugin/provider/client/commit.h"
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/client/deadlocks.h"
+#include "plugin/provider/client/named_locks.h"
 #include "plugin/provider/client/taken_back.h"
 #include "plugin/provider/connect.h"
 #include "plugin/provider/context.h"
@@ -24,6 +25,7 @@
 #include "plugin/provider/mariadb/server/innodb.h"
 #include "plugin/provider/mariadb/server/session.h"
 #include "plugin/provider/mariadb/server/symbols.h"
+#include "plugin/provider/node/locks.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/stall.h"
 #include "plugin/provider/node/storage.h"
@@ -82,6 +84,8 @@ static void init_parts(struct ls_provider *p, int64_t position)
 {
     ls_node_init(p, position);
     ls_change_init(p);
+    ls_locks_start(p);
+    ls_named_locks_serve(p);
     p->apply = ls_apply_context_create();
     p->apply->show_cut_off = ls_views_cut_off;
     p->transfer = ls_transfer_context_create();
@@ -118,6 +122,8 @@ static void destroy_parts(struct ls_provider *p)
     ls_client_replace_destroy(p);
     ls_prepare_serve(NULL);
     ls_change_destroy(p);
+    ls_named_locks_serve(NULL);
+    ls_locks_stop(p);
     ls_node_destroy(p);
 }
 

@@ -12,6 +12,7 @@
 #include "plugin/provider/mariadb/server/ready.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/node/ist.h"
+#include "plugin/provider/node/locks.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
 #include "plugin/provider/node/storage.h"
@@ -178,6 +179,7 @@ void ls_timers_tick(void *ctx, bool minority)
 
     ls_queue_look_again(&p->queue);
     ls_transport_tick(p);
+    ls_locks_tick(p);
     ls_fitness_tick(p);
     if (ls_change_watch(p)) {
         ls_state_check_sync(p);

@@ -17,6 +17,8 @@ bool ls_result_decode(const void *data, size_t size, struct ls_result *out)
         return ls_survey_decode(data, size, &out->survey);
     case LS_RESULT_BUILD:
         return ls_build_report_decode(data, size, &out->build);
+    case LS_RESULT_LOCK:
+        return ls_lock_record_decode(data, size, &out->lock);
     }
     return false;
 }

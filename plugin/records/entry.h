@@ -5,6 +5,7 @@
 #include "plugin/records/build_report.h"
 #include "plugin/records/clearances.h"
 #include "plugin/records/digest_report.h"
+#include "plugin/records/lock.h"
 #include "plugin/records/outcome.h"
 #include "plugin/records/survey.h"
 #include "plugin/records/vote.h"
@@ -17,6 +18,7 @@ enum ls_result_kind {
     LS_RESULT_DIGESTS = LS_DIGEST_REPORT_VERSION,
     LS_RESULT_SURVEY = LS_SURVEY_VERSION,
     LS_RESULT_BUILD = LS_BUILD_REPORT_VERSION,
+    LS_RESULT_LOCK = LS_LOCK_VERSION,
 };
 
 struct ls_result {
@@ -28,6 +30,7 @@ struct ls_result {
         struct ls_digest_report digests;
         struct ls_survey survey;
         struct ls_build_report build;
+        struct ls_lock_record lock;
     };
 };
 

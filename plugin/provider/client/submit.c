@@ -8,6 +8,7 @@
 #include "plugin/provider/mariadb/hooks/generated_ids.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/node/gate.h"
+#include "plugin/provider/node/locks.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/outcome.h"
 #include "plugin/provider/node/state.h"
@@ -62,6 +63,10 @@ static void before_send(struct ls_submission *s)
     }
     if (atomic_load(&p->state.inconsistent)) { /* seqnos advance, but nothing is applied */
         seen = LS_WS_NOTHING_SEEN;             /* so it fails on all nodes */
+    }
+    /* Rule 66. It is asked after the position was read, which may include the node's return. */
+    if (ls_locks_standing(p, trx->conn) == LS_LOCK_FORMER_HOLDER) {
+        seen = LS_WS_NOTHING_SEEN;
     }
     ls_ws_patch_last_seen(trx->builder, seen);
     ls_mutex_lock(&trx->lock);
@@ -157,8 +162,9 @@ static uint32_t strict_mode_flag(struct ls_provider *p, uint32_t flags)
 
 static void prepare(struct ls_provider *p, struct ls_trx *trx, uint32_t flags, uint64_t trx_id)
 {
+    const bool is_holder = ls_locks_standing(p, trx->conn) != LS_LOCK_NO_HOLDER;
     struct ls_ws_header header = {
-        .flags = flags | strict_mode_flag(p, flags),
+        .flags = flags | strict_mode_flag(p, flags) | (is_holder ? LS_WS_HOLDER : 0),
         .last_seen = LS_WS_NOTHING_SEEN,
         .trx_id = trx_id,
         .conn_id = trx->conn,

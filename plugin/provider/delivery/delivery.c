@@ -15,6 +15,7 @@
 #include "plugin/provider/delivery/membership.h"
 #include "plugin/provider/node/fills.h"
 #include "plugin/provider/node/gate.h"
+#include "plugin/provider/node/locks.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/stall.h"
 #include "plugin/provider/recv/stream_views.h"
@@ -306,6 +307,9 @@ static void deliver_result(struct ls_provider *p, const struct ls_entry *e)
     case LS_RESULT_BUILD:
         ls_builds_deliver_report(p, e, &r.build);
         break;
+    case LS_RESULT_LOCK:
+        ls_locks_deliver(p, e, &r.lock);
+        break;
     }
 }
 
@@ -393,6 +397,7 @@ static bool deliver(struct ls_provider *p, struct ls_engine *eng, struct ls_stre
         break;
     case LS_STREAM_ENTRY:
         deliver_entry(p, eng, ev);
+        ls_locks_delivered(p, ev->entry.index);
         ls_progress_queue(p, eng);
         break;
     case LS_STREAM_NONPRIMARY:

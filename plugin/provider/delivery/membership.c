@@ -10,6 +10,7 @@
 #include "plugin/provider/delivery/context.h"
 #include "plugin/provider/delivery/member_events.h"
 #include "plugin/provider/node/fatal.h"
+#include "plugin/provider/node/locks.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/outcome.h"
 #include "plugin/provider/node/replica.h"
@@ -117,6 +118,7 @@ void ls_membership_config(struct ls_provider *p, struct ls_stream_event *ev)
             follow_roles(p, e, ev->config);
         }
         take_config(p, ev->config);
+        ls_locks_deliver_config(p, e, ev->config);
     }
     if ((e->flags & LS_EF_SEQNO) == 0) {
         return; /* promotions, weights: nothing that the server sees (rule 10) */
@@ -288,6 +290,7 @@ void ls_membership_connected(struct ls_provider *p, struct ls_stream_event *ev)
     ls_outcome_connected(p);
     ls_compare_connected(p);
     ls_surveys_connected(p);
+    ls_locks_connected(p, ev->config);
     ls_queue_put(&p->queue, &(struct ls_item){.type = LS_ITEM_CONNECTED,
                                               .seqno = atomic_load(&p->delivered_seqno),
                                               .join = join});
@@ -318,6 +321,7 @@ void ls_membership_nonprimary(struct ls_provider *p, struct ls_stream_event *ev)
                     "This node has no quorum: it reaches %u of %u members", ev->config->count,
                     p->cluster.config.count);
     ls_streams_forget_rollbacks(&p->streams);
+    ls_locks_leave(p);
     ls_mutex_lock(&p->lock);
     p->cluster.components++;
     p->delivery->losses++;
@@ -348,6 +352,7 @@ void ls_membership_left(struct ls_provider *p, const struct ls_stream_event *ev)
     ls_cond_broadcast(&p->changed);
     ls_mutex_unlock(&p->lock);
     ls_streams_forget_rollbacks(&p->streams);
+    ls_locks_leave(p);
     ls_outcome_end_undecided(p);
     ls_monitor_kick_all(&p->commit_order);
     ls_monitor_kick_all(&p->apply_order);

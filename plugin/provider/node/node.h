@@ -341,6 +341,7 @@ struct ls_provider {
     struct ls_client_context *client;
     struct ls_root_context *root;
     struct ls_jobs *jobs;
+    struct ls_locks *locks;
     struct ls_restore_context *restore; /* NULL on a node */
 };
 

@@ -7,6 +7,7 @@
 #include "plugin/ctl/cli/text.h"
 #include "plugin/records/digest_report.h"
 #include "plugin/records/facts.h"
+#include "plugin/records/lock.h"
 #include "plugin/records/note.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
@@ -22,6 +23,7 @@
 #define CONTROL_BYTES                                                                              \
     (LS_CONFIG_MAX_BYTES > LS_DIGEST_REPORT_SIZE_MAX ? LS_CONFIG_MAX_BYTES                         \
                                                      : LS_DIGEST_REPORT_SIZE_MAX)
+_Static_assert(LS_LOCK_HEADER_MAX + LS_LOCK_PART_MAX <= CONTROL_BYTES, "a record of locks fits");
 
 /* The fragments so far of a streaming transaction. */
 struct ls_history_stream {

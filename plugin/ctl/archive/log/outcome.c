@@ -89,6 +89,7 @@ static enum ls_rc note_vote(struct ls_fates *f, const struct ls_entry *e, struct
     case LS_RESULT_DIGESTS: /* they decide no statement's fate */
     case LS_RESULT_SURVEY:
     case LS_RESULT_BUILD:
+    case LS_RESULT_LOCK:
         break;
     case LS_RESULT_VOTE:
         note = find_or_add(f, r.vote.seqno);

@@ -34,6 +34,8 @@ const struct ls_lab_check ls_lab_checks[] = {
     {"digests", "Definitions that differ after DDL are reported", "", .run = ls_lab_check_digests},
     {"transparent", "With cluster.transparent, ids are consecutive and never used twice", "",
      .ends_cluster = true, .run = ls_lab_check_ids},
+    {"transparent-locks", "With cluster.transparent, GET_LOCK() holds across the nodes", "",
+     .ends_cluster = true, .run = ls_lab_check_locks},
     {"read-only", "A read-only node transfers leadership", "", .run = ls_lab_check_read_only},
     {"recovery", "A crashed node rejoins without an SST", "", .run = ls_lab_check_recovery},
     {"backup", "DDL waits for the backup of an SST", "", .needs_scripts = true,

@@ -39,6 +39,9 @@ void ls_lab_check_alter(struct ls_lab *l);
 /* checks_build.c */
 void ls_lab_check_build_ahead(struct ls_lab *l);
 
+/* checks_locks.c */
+void ls_lab_check_locks(struct ls_lab *l);
+
 /* checks_ids.c */
 void ls_lab_check_ids(struct ls_lab *l);
 /* Turns cluster.transparent on, and waits for all nodes. Such a check ends its cluster. */

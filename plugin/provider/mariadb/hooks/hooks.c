@@ -9,6 +9,7 @@
 #include "plugin/provider/mariadb/hooks/failed_statement.h"
 #include "plugin/provider/mariadb/hooks/generated_ids.h"
 #include "plugin/provider/mariadb/hooks/lock_priority.h"
+#include "plugin/provider/mariadb/hooks/named_locks.h"
 #include "plugin/provider/mariadb/hooks/read_lock.h"
 #include "plugin/provider/mariadb/hooks/redo_write.h"
 #include "plugin/provider/mariadb/hooks/row_search.h"
@@ -192,12 +193,23 @@ static const struct hook hooks[] = {
      .guarantees = LS_FOR_SINGLE_SYNC,
      .replaces = "The destructor of `MDL_ticket`",
      .purpose = "Syncs InnoDB when a session has taken a lock that blocks all commits, and notes "
-                "which transactions are open",
+                "which transactions are open. Shows `named-locks` the end of a lock",
      .verified = "A slot of the exported virtual table has the address of that exported function",
      .without =
          "A snapshot can lack the last commits if its lock does not pause the provider. A node or "
          "a restore that starts from one can get an open transaction's MyISAM rows twice",
      .check = "single-sync"},
+    {.name = "named-locks",
+     .install = ls_hook_named_locks,
+     .stage = LS_HOOKS_ENGINES_UP,
+     .guarantees = LS_FOR_TRANSPARENT,
+     .replaces = "`val_int` of `GET_LOCK()`, `RELEASE_LOCK()`, `IS_FREE_LOCK()` and "
+                 "`IS_USED_LOCK()`",
+     .purpose = "Asks the cluster for a named lock before the server takes its own",
+     .verified = "Each slot has the address of that exported function, and those functions show "
+                 "on stand-ins where an item keeps its arguments and its result",
+     .without = "`cluster.transparent` is refused",
+     .check = "transparent-locks"},
     {.name = "flush-setting",
      .install = ls_hook_flush_setting,
      .stage = LS_HOOKS_ENGINES_UP,

@@ -10,10 +10,14 @@
 #include "wsrep/base/assert.h"
 #include "wsrep/os/thread.h"
 
+#include <stdatomic.h>
+
 #define DELETING_DESTRUCTOR "_ZN10MDL_ticketD0Ev"
 #define WATCHERS 2
 
 static void (*usual)(void *ticket);
+static bool is_installed;
+static void (*_Atomic ticket_watcher)(const void *ticket);
 
 static ls_mutex lock = LS_MUTEX_STATIC;
 static struct watcher {
@@ -24,6 +28,11 @@ static size_t watcher_count;
 
 static void delete_ticket(void *ticket)
 {
+    void (*ends)(const void *) = atomic_load(&ticket_watcher);
+
+    if (ends != NULL) {
+        ends(ticket);
+    }
     usual(ticket);
     if (ls_session_may_block_commits() && ls_backup_lock_blocks_commits()) {
         ls_mutex_lock(&lock);
@@ -41,10 +50,17 @@ bool ls_hook_read_lock(void)
     for (size_t i = 0; table != NULL && i < ls_symbols.ticket_table_size / sizeof(*table); i++) {
         if (ls_symbols_is_named(table[i], DELETING_DESTRUCTOR)) {
             usual = (void (*)(void *))table[i];
-            return ls_slot_replace((void *)&table[i], (ls_slot_function *)delete_ticket);
+            is_installed = ls_slot_replace((void *)&table[i], (ls_slot_function *)delete_ticket);
+            break;
         }
     }
-    return false;
+    return is_installed;
+}
+
+bool ls_read_lock_watch_tickets(void (*fn)(const void *ticket))
+{
+    atomic_store(&ticket_watcher, fn);
+    return is_installed;
 }
 
 void ls_read_lock_watch(void (*fn)(void *ctx), void *ctx)

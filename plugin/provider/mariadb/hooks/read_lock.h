@@ -11,5 +11,8 @@ bool ls_hook_read_lock(void);
 /* From now on fn is called on that session's thread, before its statement ends. NULL ends that for
  * all functions, and waits for a running call. */
 void ls_read_lock_watch(void (*fn)(void *ctx), void *ctx);
+/* fn gets each metadata lock of the server when it has ended, before its memory is freed. False:
+ * this hook is not installed. */
+bool ls_read_lock_watch_tickets(void (*fn)(const void *ticket));
 
 #endif

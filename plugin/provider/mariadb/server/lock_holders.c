@@ -79,6 +79,27 @@ void ls_lock_holder_abort_stream(void *connection)
     s->unlock_kill(connection);
 }
 
+/* The connection is returned with the lock that keeps it from ending. */
+bool ls_lock_holder_kill(unsigned long id)
+{
+    const struct ls_symbols *s = &ls_symbols;
+    void *connection = s->find_connection((long long)id, false);
+
+    if (connection == NULL) {
+        return true;
+    }
+    s->lock(connection);
+    const bool can = !ls_lock_holder_has_priority(connection) &&
+                     (is_in_state(connection, "executing") ||
+                      is_in_state(connection, "committed") || is_in_state(connection, "aborted"));
+    if (can) {
+        s->interrupt(connection, KILL_CONNECTION_HARD);
+    }
+    s->unlock(connection);
+    s->unlock_kill(connection);
+    return can;
+}
+
 static void find_waiter(void *found, const struct ls_table_lock *lock)
 {
     *(bool *)found |= !lock->granted && ls_lock_holder_has_priority(lock->connection) &&

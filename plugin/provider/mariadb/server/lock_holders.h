@@ -24,6 +24,10 @@ bool ls_lock_holder_awaits_order(const void *connection);
 /* BF-aborts a local stream. That ends LOCK TABLES unnoticed, so such a connection is closed too. */
 void ls_lock_holder_abort_stream(void *connection);
 
+/* On any thread, outside those callbacks: does to the connection with this id what KILL does.
+ * False: not now, because it is in a commit, an abort or a TOI statement. */
+bool ls_lock_holder_kill(unsigned long id);
+
 /* On a client's thread, outside those callbacks, and on any server: whether a connection with
  * priority waits for a metadata lock of this one. That includes the connection of a fragment, which
  * no list shows. */

@@ -26,9 +26,8 @@ static const struct entry entries[] = {LS_SYMBOLS(ENTRY, ENTRY)};
 
 struct ls_symbols ls_symbols;
 
-static size_t size_of(const char *symbol)
+size_t ls_symbols_size(const void *address)
 {
-    void *address = dlsym(RTLD_DEFAULT, symbol);
     const ElfW(Sym) *found = NULL;
     Dl_info info;
 
@@ -37,6 +36,11 @@ static size_t size_of(const char *symbol)
         return 0;
     }
     return found->st_size;
+}
+
+static size_t size_of(const char *symbol)
+{
+    return ls_symbols_size(dlsym(RTLD_DEFAULT, symbol));
 }
 
 /* Whether com_status_vars is a whole number of entries of one type, and an empty one. */

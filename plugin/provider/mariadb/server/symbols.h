@@ -134,6 +134,10 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     FN(LS_FOR_SEARCH, after_scans, "_ZN7handler14read_first_rowEPhj", void, void)                  \
     FN(LS_FOR_BUILD | LS_FOR_SEARCH | LS_FOR_TRANSPARENT, among_writes,                            \
        "_ZN7handler16update_first_rowEPKh", void, void)                                            \
+    VAR(LS_FOR_TRANSPARENT, get_lock_table, "_ZTV18Item_func_get_lock", void)                      \
+    VAR(LS_FOR_TRANSPARENT, release_lock_table, "_ZTV22Item_func_release_lock", void)              \
+    VAR(LS_FOR_TRANSPARENT, is_free_lock_table, "_ZTV22Item_func_is_free_lock", void)              \
+    VAR(LS_FOR_TRANSPARENT, is_used_lock_table, "_ZTV22Item_func_is_used_lock", void)              \
     VAR(LS_FOR_BINLOG, binlog_object, "mysql_bin_log", ls_server_log_commit *const *)              \
     VAR(LS_FOR_BINLOG, binlog_table, "_ZTV13MYSQL_BIN_LOG", ls_server_log_commit *const)           \
     VAR(LS_FOR_BINLOG, log_commit, "_ZN13MYSQL_BIN_LOG13log_and_orderEP3THDybbb",                  \
@@ -386,6 +390,8 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     /* a stream of another node is not taken for a local transaction */                            \
     VAR(LS_FOR_STREAMS | LS_FOR_TRANSPARENT, next_query_id, "global_query_id",                     \
         const volatile unsigned long long)                                                         \
+    /* a wait for a named lock ends with its client */                                             \
+    FN(LS_FOR_TRANSPARENT, is_connected, "thd_is_connected", int, void *thd)                       \
     /* early commits resume after a causal read */                                                 \
     FN(LS_FOR_TRANSPARENT, find_connection, "_Z17find_thread_by_idxb", void *, long long id,       \
        bool of_query)                                                                              \
@@ -442,6 +448,9 @@ void ls_symbols_each_missing(void (*fn)(void *ctx, const char *symbol, unsigned 
 
 /* Whether the server exports this address under a name that begins so. */
 bool ls_symbols_is_named(const void *address, const char *prefix);
+
+/* The size of the object that the server exports at this address; 0: there is none. */
+size_t ls_symbols_size(const void *address);
 
 /* Whether all symbols of these guarantees were found. */
 bool ls_symbols_cover(unsigned guarantees);

@@ -1,0 +1,399 @@
+/* See named_locks.h. The server signals nothing of ours when it kills a session, so the waits ask
+ * it at short intervals. */
+#include "plugin/provider/client/named_locks.h"
+
+#include "plugin/provider/mariadb/hooks/named_locks.h"
+#include "plugin/provider/mariadb/server/lock_waits.h"
+#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/node/locks.h"
+
+#include "wsrep/os/clock.h"
+
+#define KILL_CHECK_US 20000
+#define DEADLOCK_CHECK_US 100000
+#define CLIENT_CHECK_US 1000000
+#define PAUSED_RELEASE_US 1000000
+/* A holder on another node is shown with an id in this range. Its own could name a connection of
+ * this node, in KILL or beside CONNECTION_ID(). The result still fits into an INT. */
+#define REMOTE_ID_BASE 2000000000UL
+#define REMOTE_IDS 100000000UL
+
+enum outcome {
+    PENDING,
+    HELD,
+    ON_NODE,
+    TIMED_OUT,
+    KILLED,
+    /* These are errors. */
+    DEADLOCK,
+    FULL,
+    NO_QUORUM,
+    TOO_SLOW,
+    OWN_PAUSE,
+};
+
+static void report(enum outcome outcome)
+{
+    static const struct {
+        unsigned code;
+        const char *text;
+    } errors[] = {
+        [DEADLOCK] = {1213, "Deadlock found when trying to get lock; try restarting transaction"},
+        [FULL] = {1206, "The cluster has reached its limit of 65536 held and awaited named locks"},
+        [NO_QUORUM] = {1047, "Named locks need quorum, which this node has lost"},
+        [TOO_SLOW] = {1205, "Lock wait timeout exceeded: this node is paused, or is behind the "
+                            "cluster for longer than repl.causal_read_timeout"},
+        [OWN_PAUSE] = {1223, "This session has paused the node, so it cannot use the cluster's "
+                             "named locks. Run UNLOCK TABLES first"},
+    };
+
+    if (outcome >= DEADLOCK) {
+        ls_named_locks_fail(errors[outcome].code, errors[outcome].text);
+    }
+}
+
+struct wait {
+    struct ls_provider *provider;
+    uint64_t connection;
+    int64_t holder_until_us; /* the client's time-out, for other holders */
+    int64_t node_until_us;   /* the limit for this node's own delays */
+    int64_t deadlock_check_us, client_check_us;
+    bool is_paused, is_pauser;
+};
+
+static struct wait plan_wait(struct ls_provider *p, int64_t timeout_us)
+{
+    const int64_t now_us = ls_clock_us();
+    struct wait w = {.provider = p,
+                     .connection = ls_server_connection_id(),
+                     .holder_until_us = now_us + timeout_us,
+                     .client_check_us = now_us + CLIENT_CHECK_US};
+
+    ls_mutex_lock(&p->lock);
+    const int64_t patience_us = p->settings.causal_read_timeout_us;
+    w.is_paused = p->gate.pause != LS_PAUSE_OFF;
+    w.is_pauser = w.is_paused && p->gate.pauser == w.connection;
+    ls_mutex_unlock(&p->lock);
+    w.node_until_us = now_us + (patience_us > timeout_us ? patience_us : timeout_us);
+    return w;
+}
+
+static ls_cond *cond_of(const struct wait *w)
+{
+    return &w->provider->locks->changed[w->connection % LS_LOCKS_CONDS];
+}
+
+/* Without the mutex. As the server does, this takes a client that has gone for a time-out. */
+static enum outcome check_session(struct wait *w)
+{
+    const int64_t now_us = ls_clock_us();
+
+    if (ls_server_is_killed()) {
+        return KILLED;
+    }
+    if (now_us < w->client_check_us) {
+        return PENDING;
+    }
+    w->client_check_us = now_us + CLIENT_CHECK_US;
+    return ls_named_locks_client_is_gone() ? TIMED_OUT : PENDING;
+}
+
+/* ---- releasing ---- */
+
+/* A client may tell another one that the lock is free, so it waits until the release is ordered. A
+ * paused node does not see that. */
+static void await_releases(struct ls_provider *p)
+{
+    struct ls_locks *l = p->locks;
+    const struct wait w = plan_wait(p, 0);
+    const int64_t until_us = w.is_paused ? ls_clock_us() + PAUSED_RELEASE_US : w.node_until_us;
+
+    ls_server_wait_begin();
+    ls_mutex_lock(&l->lock);
+    while (ls_lock_requests_are_ending(&l->requests, w.connection) &&
+           ls_cond_wait_until(cond_of(&w), &l->lock, until_us)) {
+    }
+    ls_mutex_unlock(&l->lock);
+    ls_server_wait_end();
+}
+
+/* Of several locks, only the last one waits, for all of them. */
+static void release(void *ctx, void *lock, bool is_single)
+{
+    struct ls_provider *p = ctx;
+    struct ls_locks *l = p->locks;
+    struct ls_lock_request *r = lock;
+
+    ls_mutex_lock(&l->lock);
+    const uint64_t connection = r->claim.connection;
+    while (r->pins > 0) {
+        ls_cond_wait(&l->progressed, &l->lock);
+    }
+    ls_lock_requests_end(&l->requests, r);
+    const bool waits =
+        (is_single || ls_lock_requests_standing(&l->requests, connection) != LS_LOCK_HOLDER) &&
+        ls_lock_requests_are_ending(&l->requests, connection);
+    ls_locks_unlock(p);
+    if (waits) {
+        await_releases(p);
+    }
+}
+
+/* ---- acquiring ---- */
+
+/* Whether the waits end at a session of this node that waits for a metadata lock of this one. The
+ * server does not see that deadlock, nor does the table. The pin keeps that session from ending
+ * while the mutex is released. */
+static bool is_in_deadlock_with_tables(struct ls_locks *l, const struct ls_lock_request *r)
+{
+    const struct ls_lock_claim *last =
+        ls_lock_table_blocker(&l->requests.follower.table, r->claim.name);
+    struct ls_lock_request *holder =
+        last != NULL ? ls_lock_requests_find(&l->requests, last) : NULL;
+
+    if (holder == NULL || !holder->is_held) {
+        return false;
+    }
+    holder->pins++;
+    ls_mutex_unlock(&l->lock);
+    const bool found = ls_lock_waits_for(holder->session, r->session);
+    ls_mutex_lock(&l->lock);
+    holder->pins--;
+    ls_cond_broadcast(&l->progressed);
+    return found;
+}
+
+static enum outcome judge_queued(struct wait *w, const struct ls_lock_request *r, int64_t now_us)
+{
+    if (now_us >= w->holder_until_us) {
+        return TIMED_OUT;
+    }
+    if (now_us < w->deadlock_check_us) {
+        return PENDING;
+    }
+    w->deadlock_check_us = now_us + DEADLOCK_CHECK_US;
+    return is_in_deadlock_with_tables(w->provider->locks, r) ? DEADLOCK : PENDING;
+}
+
+/* The mutex is held. */
+static enum outcome judge(struct wait *w, struct ls_lock_request *r)
+{
+    const int64_t now_us = ls_clock_us();
+
+    switch (r->state) {
+    case LS_LOCK_LOCAL:
+        return ON_NODE;
+    case LS_LOCK_QUEUED:
+        return judge_queued(w, r, now_us);
+    case LS_LOCK_BUSY:
+        return TIMED_OUT;
+    case LS_LOCK_DEADLOCK:
+        return DEADLOCK;
+    case LS_LOCK_FULL:
+        return FULL;
+    case LS_LOCK_LOST:
+        return NO_QUORUM;
+    case LS_LOCK_GRANTED:
+        r->is_held = ls_monitor_position(&w->provider->apply_order) >= r->freed_at;
+        break;
+    case LS_LOCK_UNSENT:
+    case LS_LOCK_SENT:
+        break;
+    }
+    if (r->is_held) {
+        /* An inconsistent node passes seqnos without applying them. */
+        return atomic_load(&w->provider->state.inconsistent) ? NO_QUORUM : HELD;
+    }
+    return now_us >= w->node_until_us ? TOO_SLOW : PENDING;
+}
+
+static enum outcome await_lock(struct wait *w, struct ls_lock_request *r)
+{
+    struct ls_provider *p = w->provider;
+    enum outcome outcome = PENDING;
+
+    while (outcome == PENDING) {
+        const int64_t until_us = ls_clock_us() + KILL_CHECK_US;
+
+        ls_mutex_lock(&p->locks->lock);
+        outcome = judge(w, r);
+        const int64_t unapplied = r->state == LS_LOCK_GRANTED ? r->freed_at : 0;
+        if (outcome == PENDING && r->state != LS_LOCK_GRANTED) {
+            ls_cond_wait_until(cond_of(w), &p->locks->lock, until_us);
+        }
+        ls_mutex_unlock(&p->locks->lock);
+        if (outcome == PENDING && unapplied > 0) {
+            (void)ls_monitor_wait(&p->apply_order, unapplied, until_us, NULL, NULL);
+        }
+        outcome = outcome == PENDING ? check_session(w) : outcome;
+    }
+    return outcome;
+}
+
+static struct ls_lock_request *begin(struct ls_provider *p, const char *name,
+                                     enum ls_lock_kind kind)
+{
+    const uint64_t connection = ls_server_connection_id();
+    void *session = ls_server_connection();
+
+    ls_mutex_lock(&p->locks->lock);
+    struct ls_lock_request *r = ls_lock_requests_begin(&p->locks->requests, connection, name, kind);
+    r->session = session;
+    ls_locks_unlock(p);
+    return r;
+}
+
+static enum outcome ask_cluster(struct wait *w, const char *name, bool waits, void **lock)
+{
+    struct ls_provider *p = w->provider;
+    struct ls_lock_request *r = begin(p, name, waits ? LS_LOCK_WAIT : LS_LOCK_TRY);
+
+    ls_server_wait_begin();
+    const enum outcome outcome = await_lock(w, r);
+    ls_server_wait_end();
+    if (outcome == HELD) {
+        *lock = r;
+    } else if (outcome == TIMED_OUT || outcome == DEADLOCK) {
+        release(p, r, true);
+    } else { /* an applier may be waiting for this session, or the log for this node */
+        ls_mutex_lock(&p->locks->lock);
+        ls_lock_requests_end(&p->locks->requests, r);
+        ls_locks_unlock(p);
+    }
+    return outcome;
+}
+
+static enum ls_named_result acquire(void *ctx, const char *name, bool has_it, double *timeout_s,
+                                    void **lock)
+{
+    struct wait w = plan_wait(ctx, *timeout_s > 0 ? (int64_t)(*timeout_s * 1e6) : 0);
+    enum outcome outcome;
+
+    if (ls_locks_standing(ctx, w.connection) == LS_LOCK_FORMER_HOLDER) {
+        outcome = NO_QUORUM;
+    } else if (has_it) {
+        outcome = HELD;
+    } else {
+        outcome = w.is_pauser ? OWN_PAUSE : ask_cluster(&w, name, *timeout_s > 0, lock);
+    }
+    const int64_t left_us = w.holder_until_us - ls_clock_us();
+    *timeout_s = left_us > 0 ? (double)left_us / 1e6 : 0;
+    report(outcome);
+    if (outcome == HELD || outcome == ON_NODE) {
+        return LS_NAMED_GO_ON;
+    }
+    return outcome == TIMED_OUT ? LS_NAMED_TIMED_OUT : LS_NAMED_FAILED;
+}
+
+static void *adopt(void *ctx, const char *name)
+{
+    return begin(ctx, name, LS_LOCK_ADOPT);
+}
+
+/* ---- reading ---- */
+
+static unsigned long shown_id(const struct ls_lock_follower *f, const struct ls_lock_claim *holder,
+                              uint64_t own)
+{
+    const unsigned long remote = REMOTE_ID_BASE + holder->connection % REMOTE_IDS;
+
+    if (ls_uuid_equal(&holder->node, &f->self.id)) {
+        return holder->connection;
+    }
+    return remote + (remote == own);
+}
+
+/* Rule 25: the index of every entry that any node has acted on. */
+static enum outcome find_index(struct wait *w, uint64_t *index)
+{
+    struct ls_engine *e = ls_node_use_engine(w->provider);
+    int64_t seqno;
+
+    if (e == NULL) {
+        return NO_QUORUM;
+    }
+    const int64_t left_us = w->node_until_us - ls_clock_us();
+    const enum ls_rc rc = ls_engine_read_index(e, left_us > 0 ? left_us : 0, index, &seqno);
+    ls_node_drop_engine(w->provider);
+    if (rc == LS_OK) {
+        return PENDING;
+    }
+    return rc == LS_E_TIMEOUT ? TOO_SLOW : NO_QUORUM;
+}
+
+/* HELD: *id is set, if only to 0. */
+static enum outcome read_at(struct wait *w, uint64_t index, const char *name, unsigned long *id)
+{
+    struct ls_locks *l = w->provider->locks;
+    const struct ls_lock_follower *f = &l->requests.follower;
+    enum outcome outcome = PENDING;
+
+    ls_mutex_lock(&l->lock);
+    if (f->knowledge == LS_LOCK_OUT) {
+        outcome = NO_QUORUM;
+    } else if (f->knowledge == LS_LOCK_KNOWS && atomic_load(&l->delivered) >= index) {
+        const struct ls_lock_claim *holder = ls_lock_table_holder(&f->table, name);
+        *id = holder != NULL ? shown_id(f, holder, w->connection) : 0;
+        outcome = HELD;
+    } else if (ls_clock_us() >= w->node_until_us) {
+        outcome = TOO_SLOW;
+    } else {
+        ls_cond_wait_until(&l->progressed, &l->lock, ls_clock_us() + KILL_CHECK_US);
+    }
+    ls_mutex_unlock(&l->lock);
+    return outcome == PENDING ? check_session(w) : outcome;
+}
+
+static bool find_holder(void *ctx, const char *name, unsigned long *id)
+{
+    struct ls_provider *p = ctx;
+    struct wait w = plan_wait(p, 0);
+    uint64_t index = 0;
+
+    ls_server_wait_begin();
+    enum outcome outcome = w.is_pauser ? OWN_PAUSE : find_index(&w, &index);
+    atomic_fetch_add(&p->locks->readers, 1);
+    while (outcome == PENDING) {
+        outcome = read_at(&w, index, name, id);
+    }
+    atomic_fetch_sub(&p->locks->readers, 1);
+    ls_server_wait_end();
+    report(outcome);
+    return outcome == HELD;
+}
+
+/* lockstepctl of any release takes its locks once on each node, also without quorum. */
+static bool covers(const char *name)
+{
+    static const char *const own[] = {"lockstep-", "lockstepctl "};
+
+    for (size_t i = 0; i < sizeof(own) / sizeof(own[0]); i++) {
+        if (strncmp(name, own[i], strlen(own[i])) == 0) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* As delivered, which can be earlier than the server's view. */
+static bool is_on(void *ctx)
+{
+    struct ls_locks *l = ((struct ls_provider *)ctx)->locks;
+
+    ls_mutex_lock(&l->lock);
+    const bool on = l->requests.follower.view.period != 0;
+    ls_mutex_unlock(&l->lock);
+    return on;
+}
+
+void ls_named_locks_serve(struct ls_provider *p)
+{
+    static const struct ls_named_lock_calls calls = {.covers = covers,
+                                                     .is_on = is_on,
+                                                     .acquire = acquire,
+                                                     .adopt = adopt,
+                                                     .release = release,
+                                                     .find_holder = find_holder};
+
+    ls_named_locks_intercept(p != NULL ? &calls : NULL, p);
+}

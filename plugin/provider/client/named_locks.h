@@ -1,0 +1,10 @@
+/* What a session does in GET_LOCK() and its relatives while cluster.transparent is on (rule 66). */
+#ifndef LS_PROVIDER_CLIENT_NAMED_LOCKS_H
+#define LS_PROVIDER_CLIENT_NAMED_LOCKS_H
+
+struct ls_provider;
+
+/* Has the server's functions ask this provider from now on; NULL ends that. */
+void ls_named_locks_serve(struct ls_provider *p);
+
+#endif

@@ -1,0 +1,518 @@
+/* Takes the place of val_int() in the virtual tables of the four functions.
+ *
+ * An argument must be evaluated only once. The server's function therefore runs on a stand-in for
+ * the item, whose arguments repeat their values. Where an item keeps its fields is found by running
+ * those functions on stand-ins too. */
+#include "plugin/provider/mariadb/hooks/named_locks.h"
+
+#include "plugin/provider/mariadb/hooks/read_lock.h"
+#include "plugin/provider/mariadb/hooks/slots.h"
+#include "plugin/provider/mariadb/server/lock_holders.h"
+#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/symbols.h"
+#include "plugin/records/lock.h"
+
+#include "wsrep/base/assert.h"
+#include "wsrep/os/thread.h"
+
+#include <stdatomic.h>
+#include <stdlib.h>
+
+/* Values of the server's enums. */
+#define NAMESPACE_USER_LOCK 8
+#define MDL_SHARED_NO_WRITE 7
+#define DURATION_EXPLICIT 2
+
+#define ITEM_WORDS 64 /* twice what these items have */
+#define SLOTS_MAX 512
+#define FIRST_FUNCTION 2 /* a virtual table begins with an offset and the type */
+#define TIMEOUT_MAX_S 1e9
+#define TICKET_BUCKETS 4093
+#define SAMPLE "#lockstep-named-locks"
+
+enum function { GET_LOCK, RELEASE_LOCK, IS_FREE_LOCK, IS_USED_LOCK, FUNCTIONS };
+
+/* A String. */
+struct string {
+    const void *charset;
+    char *bytes;
+    uint32_t length, capacity, extra;
+    bool is_owned, is_of_thread;
+};
+
+typedef long long val_int(void *item);
+typedef struct string *val_str(void *item, struct string *buffer);
+typedef double val_real(void *item);
+
+/* Stands in for an Item. The server sees only `words`. */
+struct item {
+    void *words[ITEM_WORDS];
+    struct string *text;
+    double number;
+    struct string *buffer; /* that val_str() was offered; NULL: it was not called */
+};
+
+/* Constant once the hook is installed. */
+static struct {
+    val_int *usual[FUNCTIONS];
+    size_t buffer_offset[FUNCTIONS];
+    size_t args_word, null_offset;
+    size_t str_slot, real_slot;
+    ls_slot_function *functions[SLOTS_MAX]; /* of a stand-in */
+} layout;
+
+static const struct ls_named_lock_calls *_Atomic calls;
+static void *context;
+static _Thread_local bool releases_single;
+
+/* ---- the server's functions ---- */
+
+static struct string *repeat_text(struct item *item, struct string *buffer)
+{
+    item->buffer = buffer;
+    return item->text;
+}
+
+static double repeat_number(const struct item *item)
+{
+    return item->number;
+}
+
+static bool *null_flag(void *item)
+{
+    return (bool *)item + layout.null_offset;
+}
+
+static void *argument(void *item, size_t n)
+{
+    return ((void ***)item)[layout.args_word][n];
+}
+
+static ls_slot_function *method(void *item, size_t slot)
+{
+    return (*(ls_slot_function ***)item)[slot];
+}
+
+static struct item stand_in(struct string *text, double number)
+{
+    return (struct item){.words = {(void *)layout.functions}, .text = text, .number = number};
+}
+
+/* timeout: the second argument, which only GET_LOCK() has. */
+static long long call_server(enum function f, struct string *name, void *timeout, bool *is_null)
+{
+    struct item first = stand_in(name, 0), item = {0};
+    void *args[] = {&first, timeout};
+
+    item.words[layout.args_word] = (void *)args;
+    const long long value = layout.usual[f](&item);
+    *is_null = *null_flag(&item);
+    return value;
+}
+
+static long long get_from_server(struct string *name, double timeout_s, bool timeout_is_null,
+                                 bool *is_null)
+{
+    struct item timeout = stand_in(NULL, timeout_s);
+
+    *null_flag(&timeout) = timeout_is_null;
+    return call_server(GET_LOCK, name, &timeout, is_null);
+}
+
+static struct string *evaluate_name(enum function f, void *item)
+{
+    void *arg = argument(item, 0);
+
+    return ((val_str *)method(arg, layout.str_slot))(
+        arg, (struct string *)((char *)item + layout.buffer_offset[f]));
+}
+
+/* False: the server refuses the name, or the provider leaves it to the server. The server, too,
+ * reads it only up to a NUL. */
+static bool read_name(const struct string *s, char out[LS_LOCK_NAME_SIZE])
+{
+    if (s == NULL || s->length == 0 || s->length >= LS_LOCK_NAME_SIZE) {
+        return false;
+    }
+    memcpy(out, s->bytes, s->length);
+    out[s->length] = '\0';
+    return calls->covers(out);
+}
+
+/* Space for an MDL_request, which has under 500 bytes. */
+struct request {
+    void *words[256];
+};
+
+static void *describe(struct request *r, const char *name)
+{
+    memset(r, 0, sizeof(*r));
+    ls_symbols.init_request(r, NAMESPACE_USER_LOCK, name, "", MDL_SHARED_NO_WRITE,
+                            DURATION_EXPLICIT, __FILE__, __LINE__);
+    return r;
+}
+
+static void *own_locks(void)
+{
+    return ls_symbols.lock_context(ls_symbols.current());
+}
+
+static void *own_ticket(const char *name)
+{
+    struct request r;
+    int duration = 0;
+
+    return ls_symbols.find_lock(own_locks(), describe(&r, name), &duration);
+}
+
+/* A replication thread gets any lock at once, even one without a name. */
+static bool is_replication_thread(void)
+{
+    bool is_null;
+
+    return get_from_server(NULL, 0, false, &is_null) != 0;
+}
+
+static bool is_for_provider(void)
+{
+    const void *connection = atomic_load(&calls) != NULL ? ls_server_connection() : NULL;
+
+    return connection != NULL && ls_symbols.replicates(connection) &&
+           ls_symbols.is_local(connection) && !is_replication_thread();
+}
+
+/* ---- the tickets of the locks that the provider knows ---- */
+
+struct watched {
+    const void *ticket;
+    void *lock;
+    struct watched *_Atomic next;
+};
+
+static ls_mutex watched_lock = LS_MUTEX_STATIC;
+static struct watched *_Atomic watched[TICKET_BUCKETS];
+
+static struct watched *_Atomic *bucket_of(const void *ticket)
+{
+    return &watched[(uintptr_t)ticket % TICKET_BUCKETS];
+}
+
+static void watch(const void *ticket, void *lock)
+{
+    struct watched *w = malloc(sizeof(*w));
+
+    LS_ASSERT(w != NULL);
+    w->ticket = ticket;
+    w->lock = lock;
+    ls_mutex_lock(&watched_lock);
+    atomic_init(&w->next, *bucket_of(ticket));
+    *bucket_of(ticket) = w;
+    ls_mutex_unlock(&watched_lock);
+}
+
+/* Runs for every metadata lock of the server, so an empty bucket takes no mutex. */
+static void ticket_ends(const void *ticket)
+{
+    struct watched *_Atomic *at = bucket_of(ticket);
+
+    if (*at == NULL) {
+        return;
+    }
+    ls_mutex_lock(&watched_lock);
+    while (*at != NULL && (*at)->ticket != ticket) {
+        at = &(*at)->next;
+    }
+    struct watched *w = *at;
+    if (w != NULL) {
+        *at = w->next;
+    }
+    ls_mutex_unlock(&watched_lock);
+    if (w != NULL) {
+        calls->release(context, w->lock, releases_single);
+        free(w);
+    }
+}
+
+void ls_named_locks_intercept(const struct ls_named_lock_calls *new_calls, void *ctx)
+{
+    ls_mutex_lock(&watched_lock);
+    for (size_t i = 0; i < TICKET_BUCKETS; i++) {
+        while (watched[i] != NULL) {
+            struct watched *w = watched[i];
+            watched[i] = w->next;
+            free(w);
+        }
+    }
+    context = ctx;
+    atomic_store(&calls, new_calls);
+    ls_mutex_unlock(&watched_lock);
+}
+
+/* ---- the four functions ---- */
+
+/* The server has answered a session that lacked the lock. */
+static void settle(const char *name, void *lock)
+{
+    const void *ticket = own_ticket(name);
+
+    if (ticket != NULL) {
+        watch(ticket, lock != NULL ? lock : calls->adopt(context, name));
+    } else if (lock != NULL) {
+        calls->release(context, lock, true);
+    }
+}
+
+/* The process list shows the wait as the server's own. */
+static enum ls_named_result acquire(const char *name, bool has_it, double *timeout_s, void **lock)
+{
+    static const struct ls_server_stage waiting = {.name = "User lock"};
+    struct ls_server_stage before = {0};
+
+    ls_symbols.swap_stage(NULL, &waiting, &before, __func__, __FILE__, __LINE__);
+    const enum ls_named_result result = calls->acquire(context, name, has_it, timeout_s, lock);
+    ls_symbols.swap_stage(NULL, &before, NULL, __func__, __FILE__, __LINE__);
+    return result;
+}
+
+static long long get_in_cluster(void *item, struct string *text)
+{
+    void *arg = argument(item, 1), *lock = NULL;
+    double timeout_s = ((val_real *)method(arg, layout.real_slot))(arg);
+    char name[LS_LOCK_NAME_SIZE];
+
+    timeout_s = timeout_s < TIMEOUT_MAX_S ? timeout_s : TIMEOUT_MAX_S;
+    if (*null_flag(arg) || timeout_s <= -1 || !read_name(text, name)) {
+        return get_from_server(text, timeout_s, *null_flag(arg), null_flag(item));
+    }
+    const bool had_it = own_ticket(name) != NULL;
+    const enum ls_named_result result = acquire(name, had_it, &timeout_s, &lock);
+    if (result != LS_NAMED_GO_ON) {
+        *null_flag(item) = result == LS_NAMED_FAILED;
+        return 0;
+    }
+    const long long value = get_from_server(text, timeout_s, false, null_flag(item));
+    if (!had_it) {
+        settle(name, lock);
+    }
+    return value;
+}
+
+/* The provider only notes the lock, in case cluster.transparent is turned on while it is held. */
+static long long get_on_node(void *item, struct string *text)
+{
+    char name[LS_LOCK_NAME_SIZE];
+    const bool is_new = read_name(text, name) && own_ticket(name) == NULL;
+    const long long value = call_server(GET_LOCK, text, argument(item, 1), null_flag(item));
+
+    if (is_new && value != 0) {
+        settle(name, NULL);
+    }
+    return value;
+}
+
+static long long get_lock(void *item)
+{
+    if (!is_for_provider()) {
+        return layout.usual[GET_LOCK](item);
+    }
+    struct string *text = evaluate_name(GET_LOCK, item);
+    return calls->is_on(context) ? get_in_cluster(item, text) : get_on_node(item, text);
+}
+
+static long long release_lock(void *item)
+{
+    char name[LS_LOCK_NAME_SIZE];
+    unsigned long id = 0;
+
+    if (!is_for_provider() || !calls->is_on(context)) {
+        return layout.usual[RELEASE_LOCK](item);
+    }
+    struct string *text = evaluate_name(RELEASE_LOCK, item);
+    releases_single = true;
+    const long long value = call_server(RELEASE_LOCK, text, NULL, null_flag(item));
+    releases_single = false;
+    if (*null_flag(item) && read_name(text, name) && calls->find_holder(context, name, &id)) {
+        *null_flag(item) = id == 0;
+    }
+    return value;
+}
+
+/* A lock that the cluster lacks may still be held on this node. */
+static long long inspect(enum function f, void *item)
+{
+    char name[LS_LOCK_NAME_SIZE];
+    unsigned long id = 0;
+
+    if (!is_for_provider() || !calls->is_on(context)) {
+        return layout.usual[f](item);
+    }
+    struct string *text = evaluate_name(f, item);
+    *null_flag(item) = read_name(text, name) && !calls->find_holder(context, name, &id);
+    if (*null_flag(item) || id != 0) {
+        return f == IS_USED_LOCK ? (long long)id : 0;
+    }
+    return call_server(f, text, NULL, null_flag(item));
+}
+
+static long long is_free_lock(void *item)
+{
+    return inspect(IS_FREE_LOCK, item);
+}
+
+static long long is_used_lock(void *item)
+{
+    return inspect(IS_USED_LOCK, item);
+}
+
+void ls_named_locks_fail(unsigned code, const char *text)
+{
+    ls_symbols.report_error(code, "%s", 0, text);
+}
+
+bool ls_named_locks_client_is_gone(void)
+{
+    return ls_symbols.is_connected(ls_symbols.current()) == 0;
+}
+
+/* ---- installation ---- */
+
+/* The slot of the function with this name; SLOTS_MAX: there is none. */
+static size_t slot_named(const void *table, const char *name)
+{
+    const void *const *slots = (const void *const *)table + FIRST_FUNCTION;
+    const size_t words = ls_symbols_size(table) / sizeof(*slots);
+
+    for (size_t i = 0; i + FIRST_FUNCTION < words && i < SLOTS_MAX; i++) {
+        if (ls_symbols_is_named(slots[i], name)) {
+            return i;
+        }
+    }
+    return SLOTS_MAX;
+}
+
+/* Each word of the item leads to arguments of its own, which have no name. */
+static bool find_arguments(enum function f)
+{
+    struct item *probes = calloc(ITEM_WORDS, sizeof(*probes)), item = {0};
+    void *args[ITEM_WORDS][2];
+    size_t used = 0;
+
+    LS_ASSERT(probes != NULL);
+    for (size_t i = 0; i < ITEM_WORDS; i++) {
+        probes[i] = stand_in(NULL, 0);
+        args[i][0] = args[i][1] = &probes[i];
+        item.words[i] = (void *)args[i];
+    }
+    (void)layout.usual[f](&item);
+    while (used < ITEM_WORDS && probes[used].buffer == NULL) {
+        used++;
+    }
+    const bool fits = used < ITEM_WORDS && (f == 0 || used == layout.args_word);
+    if (fits) {
+        layout.args_word = used;
+        layout.buffer_offset[f] = (uintptr_t)probes[used].buffer - (uintptr_t)&item;
+    }
+    free(probes);
+    return fits && layout.buffer_offset[f] + sizeof(struct string) <= sizeof(item.words);
+}
+
+/* IS_USED_LOCK(NULL) changes only that byte. */
+static bool find_null_flag(void)
+{
+    struct item first = stand_in(NULL, 0), item = {0};
+    void *args[] = {&first};
+    size_t changed = 0;
+
+    item.words[layout.args_word] = (void *)args;
+    (void)layout.usual[IS_USED_LOCK](&item);
+    item.words[layout.args_word] = NULL;
+    for (size_t i = 0; i < sizeof(item.words); i++) {
+        if (((const char *)item.words)[i] != 0) {
+            layout.null_offset = i;
+            changed++;
+        }
+    }
+    return changed == 1;
+}
+
+static bool sample_is_free(void)
+{
+    char bytes[] = SAMPLE;
+    struct string name = {.bytes = bytes, .length = sizeof(bytes) - 1, .capacity = sizeof(bytes)};
+    bool is_null;
+
+    return call_server(IS_FREE_LOCK, &name, NULL, &is_null) != 0 && !is_null;
+}
+
+/* Whether the server reads a name as this file writes it, and has the lock where this file looks.
+ */
+static bool sees_sample(void)
+{
+    struct request r;
+
+    if (!sample_is_free()) {
+        return false;
+    }
+    (void)ls_symbols.try_lock(own_locks(), describe(&r, SAMPLE));
+    void *ticket = own_ticket(SAMPLE);
+    const bool is_seen = ticket != NULL && !sample_is_free();
+    if (ticket != NULL) {
+        ls_symbols.release_lock(own_locks(), ticket);
+    }
+    return is_seen;
+}
+
+static bool find_layout(void)
+{
+    layout.str_slot = slot_named(ls_symbols.get_lock_table, "_ZN13Item_int_func7val_strEP6String");
+    layout.real_slot = slot_named(ls_symbols.get_lock_table, "_ZN13Item_int_func8val_realEv");
+    if (layout.str_slot == SLOTS_MAX || layout.real_slot == SLOTS_MAX) {
+        return false;
+    }
+    layout.functions[layout.str_slot] = (ls_slot_function *)repeat_text;
+    layout.functions[layout.real_slot] = (ls_slot_function *)repeat_number;
+    for (int f = 0; f < FUNCTIONS; f++) {
+        if (!find_arguments((enum function)f)) {
+            return false;
+        }
+    }
+    return find_null_flag() && sees_sample();
+}
+
+/* The hook is reported as missing without any of them. */
+static bool has_symbols(void)
+{
+    const struct ls_symbols *s = &ls_symbols;
+
+    return ls_lock_holders_known() && s->is_connected != NULL && s->find_connection != NULL &&
+           s->is_local != NULL && s->report_error != NULL && s->swap_stage != NULL;
+}
+
+bool ls_hook_named_locks(void)
+{
+    const struct ls_symbols *s = &ls_symbols;
+    const struct {
+        void *table;
+        const char *name;
+        val_int *function;
+    } places[FUNCTIONS] = {
+        {s->get_lock_table, "_ZN18Item_func_get_lock7val_intEv", get_lock},
+        {s->release_lock_table, "_ZN22Item_func_release_lock7val_intEv", release_lock},
+        {s->is_free_lock_table, "_ZN22Item_func_is_free_lock7val_intEv", is_free_lock},
+        {s->is_used_lock_table, "_ZN22Item_func_is_used_lock7val_intEv", is_used_lock},
+    };
+    val_int **slots[FUNCTIONS];
+    bool ok = has_symbols() && ls_server_connection() != NULL;
+
+    for (int f = 0; ok && f < FUNCTIONS; f++) {
+        const size_t slot = slot_named(places[f].table, places[f].name);
+        ok = slot < SLOTS_MAX;
+        slots[f] = ok ? (val_int **)places[f].table + FIRST_FUNCTION + slot : NULL;
+        layout.usual[f] = ok ? *slots[f] : NULL;
+    }
+    ok = ok && find_layout() && ls_read_lock_watch_tickets(ticket_ends);
+    for (int f = 0; ok && f < FUNCTIONS; f++) {
+        ok = ls_slot_replace((void *)slots[f], (ls_slot_function *)places[f].function);
+    }
+    return ok;
+}
