@@ -174,6 +174,19 @@ char *ls_sql_quote(char *out, const char *name, size_t len)
     return stpcpy(out, "`");
 }
 
+const char *ls_sql_literal(const char *name, char out[LS_SQL_LITERAL_SIZE])
+{
+    static const char digits[] = "0123456789abcdef";
+    char *at = stpcpy(out, "_utf8mb3 x'");
+
+    for (size_t i = 0; name[i] != '\0' && i + 1 < LS_TABLE_NAME_SIZE; i++) {
+        *at++ = digits[(unsigned char)name[i] >> 4];
+        *at++ = digits[(unsigned char)name[i] & 15];
+    }
+    (void)stpcpy(at, "'");
+    return out;
+}
+
 static bool is_plain(const char *name, const char *end)
 {
     while (name < end && *name != '\'' && *name != '\\' && (*name & 0x80) == 0) {

@@ -42,4 +42,9 @@ char *ls_sql_rewrite_drop(const struct ls_sql_text *text, const struct ls_sql_te
 /* Appends `name` as an identifier; `out` has room for twice its length and 3 bytes. */
 char *ls_sql_quote(char *out, const char *name, size_t len);
 
+#define LS_SQL_LITERAL_SIZE 400
+
+/* Returns a name of at most 192 bytes of UTF-8 as a string that reads alike in any session. */
+const char *ls_sql_literal(const char *name, char out[LS_SQL_LITERAL_SIZE]);
+
 #endif

@@ -11,6 +11,8 @@
 #include "plugin/sql/charsets.h"
 #include "plugin/sql/ddl_effect.h"
 #include "plugin/sql/definition_hash.h"
+#include "plugin/sql/engines.h"
+#include "plugin/sql/event_clauses.h"
 #include "plugin/sql/rewrite.h"
 #include "plugin/sql/statement.h"
 #include "wsrep/base/assert.h"
@@ -53,6 +55,9 @@ static void read_clauses(const uint8_t *data, size_t size)
     free(ls_sql_rewrite_event(&text, &text, &len));
     free(ls_sql_rewrite_drop(&text, &text, &len));
     (void)ls_ddl_may_change_columns(&(struct ls_logged_sql){text.at, size, "d"}, "d", "*");
+    free(ls_engines_convert(&text, size % 3 == 0 ? "MyISAM" : "InnoDB").text);
+    const struct ls_statement st = ls_statement_parse(&text);
+    (void)ls_event_clauses_read(&st, &(struct ls_event_clauses){0});
     (void)ls_sql_needs_session(&text);
     (void)ls_buildable_of(&text);
     (void)ls_build_report_decode(data, size, &(struct ls_build_report){0});

@@ -3,6 +3,7 @@
 
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/cluster.h"
+#include "plugin/sql/event_clauses.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -117,23 +118,14 @@ enum ls_rc ls_scheduled_finish(int64_t time_s, struct ls_ctl_node *n, struct ls_
 
 /* ---- statements on events ---- */
 
-enum { STAYS, ENABLED, DISABLED, SLAVESIDE_DISABLED };
-
 bool ls_scheduled_read(const struct ls_statement *st, struct ls_event_change *out)
 {
-    struct ls_lexer s = st->body;
+    struct ls_event_clauses clauses;
 
-    if (st->target != LS_ON_EVENT || (st->verb != LS_VERB_CREATE && st->verb != LS_VERB_ALTER)) {
+    if (!ls_event_clauses_read(st, &clauses)) {
         return false;
     }
-    while (ls_lexer_seek_outer(&s, "RENAME TO|ENABLE|DISABLE|DO") &&
-           ls_lexer_skip(&s, "RENAME TO")) {
-        (void)ls_lexer_take_name(&s);
-    }
-    out->status = ls_lexer_is(&s, "DISABLE ON")                             ? SLAVESIDE_DISABLED
-                  : ls_lexer_is(&s, "DISABLE")                              ? DISABLED
-                  : ls_lexer_is(&s, "ENABLE") || st->verb == LS_VERB_CREATE ? ENABLED
-                                                                            : STAYS;
+    out->status = (int)clauses.status;
     return true;
 }
 
@@ -168,6 +160,7 @@ enum ls_rc ls_scheduled_end(const struct ls_event_change *c, int64_t time_s, str
         n,
         "UPDATE mysql.event SET created = created, status = IF(COALESCE(execute_at, ends)"
         " < '1970-01-01' + INTERVAL %" PRId64 " SECOND, %d, %" PRId64 ") WHERE originator <> 0",
-        time_s, DISABLED, c->status != STAYS ? c->status : c->status_sum - others);
+        time_s, LS_EVENT_DISABLED,
+        c->status != LS_EVENT_STATUS_NONE ? c->status : c->status_sum - others);
     return is_set ? LS_OK : fail(n, err);
 }
