@@ -18,6 +18,8 @@
 #include "plugin/provider/ddl/origin/replace.h"
 #include "plugin/provider/ddl/surveys.h"
 #include "plugin/provider/delivery/context.h"
+#include "plugin/provider/events/aligner.h"
+#include "plugin/provider/events/worker.h"
 #include "plugin/provider/mariadb/hooks/exempt.h"
 #include "plugin/provider/mariadb/hooks/hooks.h"
 #include "plugin/provider/mariadb/server/foreign_keys.h"
@@ -100,10 +102,14 @@ static void init_parts(struct ls_provider *p, int64_t position)
     ls_surveys_start(p);
     ls_builds_start(p);
     p->client->deadlocks = ls_deadlocks_start(p);
+    ls_aligner_start(p);
+    ls_events_serve(p);
 }
 
 static void destroy_parts(struct ls_provider *p)
 {
+    ls_events_serve(NULL);
+    ls_aligner_stop();
     ls_taken_back_stop();
     ls_surveys_stop(p);
     ls_deadlocks_stop(p->client->deadlocks);

@@ -7,7 +7,7 @@
 #include "plugin/provider/client/pause.h"
 #include "plugin/provider/client/sync_wait.h"
 #include "plugin/provider/connect.h"
-#include "plugin/provider/ddl/origin/statement.h"
+#include "plugin/provider/events/origin.h"
 #include "plugin/provider/init.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/recv/recv.h"
@@ -118,8 +118,8 @@ static const wsrep_t table = {
     .sync_wait = ls_sync_wait,
     .last_committed_id = ls_sync_wait_last_committed,
     .free_connection = free_connection,
-    .to_execute_start = ls_toi_start,
-    .to_execute_end = ls_toi_end,
+    .to_execute_start = ls_events_toi_start,
+    .to_execute_end = ls_events_toi_end,
     .preordered_collect = preordered_collect,
     .preordered_commit = preordered_commit,
     .sst_sent = ls_donation_sst_sent,

@@ -13,6 +13,7 @@
 #include "plugin/provider/mariadb/formats/summary.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/table_cache.h"
+#include "plugin/provider/node/event_fence.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/replica.h"
@@ -317,6 +318,7 @@ void ls_ddl_run_prepare(struct ls_provider *p, struct ls_ddl_run *r, bool compar
 
 void ls_ddl_run_begin(struct ls_provider *p, const struct ls_ddl_run *r)
 {
+    ls_event_fence_begin_statement(r->seqno, r->events.ptr, r->events.len);
     ls_sorted_begin_statement(&r->events, &r->note);
     if (r->uses_table) {
         ls_replacements_meet(p, r->seqno, r->note.ptr, r->note.len, false);
@@ -341,6 +343,7 @@ enum ls_ddl_next ls_ddl_run_end(struct ls_provider *p, struct ls_ddl_run *r,
 {
     ls_table_cache_end_statement();
     ls_sorted_end_statement();
+    ls_event_fence_end_statement();
     if (!r->marked && r->before.first_exists && read_definitions(p, r).first != r->before.first) {
         r->marked = true; /* the table was dropped meanwhile, without replication */
         ls_ddl_mark_begin(p, r->seqno, LS_FINGERPRINT_NONE);

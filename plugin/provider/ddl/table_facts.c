@@ -107,6 +107,20 @@ static unsigned read_once(const struct ls_table_name *name, enum ls_patience pat
     return error == 0 && r.unopened ? LS_ER_LOCK_WAIT_TIMEOUT : error;
 }
 
+static void note_engine(void *engine, const struct ls_own_row *row)
+{
+    ls_text_copy(engine, LS_ENGINE_NAME_SIZE, value(row, ENGINE));
+}
+
+void ls_table_facts_engine(const struct ls_table_name *name, char out[LS_ENGINE_NAME_SIZE])
+{
+    char query[QUERY_SIZE];
+
+    out[0] = '\0';
+    (void)ls_local_sql_ask(about(name, "SELECT ENGINE FROM information_schema.TABLES WHERE", query),
+                           LS_PATIENT, note_engine, out);
+}
+
 bool ls_table_facts_is_visible(const struct ls_table_name *name)
 {
     static const char head[] = "SELECT MAX(1) FROM information_schema.TABLES WHERE";

@@ -11,6 +11,11 @@
 unsigned ls_table_facts_read(const struct ls_table_name *name, enum ls_patience patience,
                              struct ls_table_facts *out);
 
+#define LS_ENGINE_NAME_SIZE 65
+
+/* The table's storage engine; "": it does not exist, or cannot be read. */
+void ls_table_facts_engine(const struct ls_table_name *name, char out[LS_ENGINE_NAME_SIZE]);
+
 /* gaps: as for ls_existing_rows_rows_query(). */
 unsigned ls_table_facts_has_rows(const struct ls_table_facts *t, const char *gaps,
                                  enum ls_patience patience, bool *has);

@@ -1,6 +1,7 @@
 /* See complete_alter.h. */
 #include "plugin/provider/ddl/origin/complete_alter.h"
 
+#include "plugin/provider/ddl/origin/to_innodb.h"
 #include "plugin/provider/ddl/table_facts.h"
 #include "plugin/provider/mariadb/hooks/alter_table.h"
 #include "plugin/provider/mariadb/server/nested_sql.h"
@@ -184,6 +185,10 @@ static bool alter_table(struct ls_parsed_alter *statement)
     if (is_prepared || !ls_statement_session_uses_toi()) {
         return ls_alter_table_proceed(statement);
     }
+    bool ok = false;
+    if (ls_to_innodb_alter(cluster->catch_up, &ok)) {
+        return ok;
+    }
     const struct ls_sql_text text = ls_statement_session_text();
     struct ls_sql_text utf8 = text;
     char *copy = ls_nested_to_utf8(text.at, text.len, &utf8.len);
@@ -199,7 +204,7 @@ static bool alter_table(struct ls_parsed_alter *statement)
         known = ls_table_facts_read(&name, LS_PATIENT, &t) == 0;
     }
     const struct ls_needs needs = ls_existing_rows_needs(&utf8, &t, ls_session_shares_time());
-    const bool ok = known ? run(statement, &text, &t, needs) : ls_alter_table_proceed(statement);
+    ok = known ? run(statement, &text, &t, needs) : ls_alter_table_proceed(statement);
     free(t.columns);
     free(copy);
     return ok;
@@ -210,5 +215,6 @@ void ls_complete_alter_start(const struct ls_complete_alter_cluster *calls)
     cluster = calls;
     if (ls_statement_session_init()) {
         ls_alter_table_intercept(alter_table);
+        ls_to_innodb_start();
     }
 }

@@ -4,7 +4,9 @@
 
 #include "plugin/provider/mariadb/hooks/alter_table.h"
 #include "plugin/provider/mariadb/hooks/binlog.h"
+#include "plugin/provider/mariadb/hooks/create_table.h"
 #include "plugin/provider/mariadb/hooks/error_handler.h"
+#include "plugin/provider/mariadb/hooks/event_job.h"
 #include "plugin/provider/mariadb/hooks/exempt.h"
 #include "plugin/provider/mariadb/hooks/failed_statement.h"
 #include "plugin/provider/mariadb/hooks/generated_ids.h"
@@ -37,12 +39,31 @@ static const struct hook hooks[] = {
     {.name = "alter-table",
      .install = ls_hook_alter_table,
      .stage = LS_HOOKS_ENGINES_UP,
-     .guarantees = LS_FOR_EQUAL_DDL,
+     .guarantees = LS_FOR_EQUAL_DDL | LS_FOR_TRANSPARENT,
      .replaces = "`Sql_cmd_alter_table::execute`",
      .purpose = "Completes an `ALTER TABLE`, or sorts its table, before it is replicated",
      .verified = "Exactly one slot of the exported virtual table has the function's address",
      .without = "An `ALTER TABLE` that numbers rows or calls `RAND()` is refused",
      .check = "equal-ddl"},
+    {.name = "create-table",
+     .install = ls_hook_create_table,
+     .stage = LS_HOOKS_AT_INIT,
+     .guarantees = LS_FOR_TRANSPARENT,
+     .replaces = "`Sql_cmd_create_table::execute`",
+     .purpose = "With `cluster.transparent`, gives InnoDB to a new MyISAM, Aria or MEMORY table",
+     .verified = "Exactly one slot of the exported virtual table has that exported function",
+     .without = "`cluster.transparent` is refused",
+     .check = "transparent-tables"},
+    {.name = "event-job",
+     .install = ls_hook_event_job,
+     .stage = LS_HOOKS_AT_INIT,
+     .guarantees = LS_FOR_TRANSPARENT,
+     .replaces = "`Event_job_data::load_from_row`, and one call on that job's creation context",
+     .purpose = "Lets a shared event run only on the writer, once its occurrence is claimed",
+     .verified = "Exactly one slot of the exported virtual table has that exported function. Each "
+                 "job's names lie in its own memory, and its context has the exported table",
+     .without = "`cluster.transparent` is refused",
+     .check = "transparent-events"},
     {.name = "lock-priority",
      .install = ls_hook_lock_priority,
      .stage = LS_HOOKS_AT_INIT,

@@ -1,6 +1,8 @@
 /* See slots.h. */
 #include "plugin/provider/mariadb/hooks/slots.h"
 
+#include "plugin/provider/mariadb/server/symbols.h"
+
 #include "wsrep/os/protection.h"
 
 void *ls_slot_find(const void *table, size_t size, ls_slot_function *function)
@@ -17,6 +19,19 @@ void *ls_slot_find(const void *table, size_t size, ls_slot_function *function)
         }
     }
     return found;
+}
+
+void **ls_slot_find_named(const void *table, const char *name)
+{
+    void *const *slots = (void *const *)table;
+    const size_t size = table != NULL ? ls_symbols_size(table) : 0;
+
+    for (size_t i = 0; i < size / sizeof(*slots); i++) {
+        if (ls_symbols_is_named(slots[i], name)) {
+            return (void **)ls_slot_find(table, size, (ls_slot_function *)slots[i]);
+        }
+    }
+    return NULL;
 }
 
 bool ls_slot_replace(void *slot, ls_slot_function *function)

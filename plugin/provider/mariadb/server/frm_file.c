@@ -83,3 +83,15 @@ bool ls_frm_read_columns(const char *path, char *const *names, size_t count,
     free(bytes);
     return ok;
 }
+
+bool ls_frm_is_missing(const char *schema, const char *table)
+{
+    struct ls_error err = {0};
+    char path[PATH_MAX];
+    bool is_dir;
+
+    return ls_symbols.data_dir == NULL ||
+           (snprintf(path, sizeof(path), "%s/%s/%s.frm", ls_symbols.data_dir, schema, table) <
+                (int)sizeof(path) &&
+            ls_file_is_dir(path, &is_dir, &err) == LS_E_NOTFOUND);
+}

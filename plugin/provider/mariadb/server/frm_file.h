@@ -21,4 +21,7 @@ bool ls_frm_read_link(const char *path, char *const *names, size_t count, struct
 bool ls_frm_read_columns(const char *path, char *const *names, size_t count,
                          struct ls_index_part *out);
 
+/* Whether the table is known to have no such file. The names must need no encoding. */
+bool ls_frm_is_missing(const char *schema, const char *table);
+
 #endif

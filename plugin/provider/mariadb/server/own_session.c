@@ -108,3 +108,48 @@ unsigned ls_own_session_query(struct ls_own_session *s, const char *text, ls_own
     }
     return error != 0 ? error : failed || (result == NULL && fn != NULL) ? ER_UNKNOWN_ERROR : 0;
 }
+
+static unsigned query_here(void *client, const char *text)
+{
+    const struct ls_sql_service *sql = ls_symbols.sql;
+
+    if (sql->query(client, text, strlen(text)) == 0) {
+        return 0;
+    }
+    return sql->error_number(client) != 0 ? sql->error_number(client) : ER_UNKNOWN_ERROR;
+}
+
+/* The service has its own sql_log_bin, which is off at first. */
+unsigned ls_own_session_execute_here(const char *text)
+{
+    static const char before[] = "SET @lockstep_mode = @@sql_mode, sql_mode = 0, sql_log_bin = 1";
+    static const char after[] = "SET sql_mode = @lockstep_mode, @lockstep_mode = NULL";
+    void *client = ls_symbols.sql->init(NULL);
+
+    if (client == NULL) {
+        return ER_UNKNOWN_ERROR;
+    }
+    unsigned error = ls_symbols.sql->connect_local(client) != NULL ? query_here(client, before)
+                                                                   : ER_UNKNOWN_ERROR;
+    if (error == 0) {
+        error = query_here(client, text);
+        if (query_here(client, after) != 0) {
+            error = ER_UNKNOWN_ERROR;
+        }
+    }
+    ls_symbols.sql->close(client);
+    return error;
+}
+
+/* The service does that before any query. */
+void ls_own_session_clear_error(void)
+{
+    void *client = ls_symbols.sql->init(NULL);
+
+    if (client != NULL) {
+        if (ls_symbols.sql->connect_local(client) != NULL) {
+            (void)query_here(client, "DO 0");
+        }
+        ls_symbols.sql->close(client);
+    }
+}

@@ -4,28 +4,45 @@
 #include "plugin/provider/mariadb/server/scheduled_events.h"
 
 #include "plugin/provider/mariadb/server/local_sql.h"
+#include "plugin/provider/mariadb/server/statement_session.h"
+#include "plugin/sql/rewrite.h"
 
 #include <errno.h>
+#include <inttypes.h>
+#include <stdarg.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #define ER_EVENTS_DB_ERROR 1577 /* event_scheduler=DISABLED: there is no queue */
+#define ER_UNKNOWN_ERROR 1105
+#define NAMES "SET NAMES utf8mb3 COLLATE utf8mb3_general_ci"
 
 #define QUOTED(name) "'`', REPLACE(" name ", '`', '``'), '`'"
 #define AS_IT_IS(column) "', " column " = ', QUOTE(" column ")"
 #define HOST "SUBSTRING_INDEX(definer, '@', -1)"
 #define USER "LEFT(definer, CHAR_LENGTH(definer) - CHAR_LENGTH(" HOST ") - 1)"
 
-/* A definer without a host is a role. */
 /* clang-format off */
+/* A definer without a host is a role. */
+#define ALTER_EVENT                                                                                \
+    "'ALTER DEFINER = ', " QUOTED(USER) ", IF(" HOST " = '', '', CONCAT('@', " QUOTED(HOST) ")),"  \
+    " ' EVENT ', " QUOTED("db") ", '.', " QUOTED("name")
+#define RESTORED                                                                                   \
+    AS_IT_IS("definer") ", " AS_IT_IS("character_set_client") ", "                                 \
+    AS_IT_IS("collation_connection") ", " AS_IT_IS("db_collation") ", " AS_IT_IS("modified") ","   \
+    " ' WHERE db = ', QUOTE(db), ' AND name = ', QUOTE(name)"
+
 static const char enabled_events[] =
-    "SELECT CONCAT('ALTER DEFINER = ', " QUOTED(USER) ", IF(" HOST " = '', '', CONCAT('@', " QUOTED(HOST) ")),"
-    " ' EVENT ', " QUOTED("db") ", '.', " QUOTED("name") ", ' DISABLE ON SLAVE'),"
+    "SELECT CONCAT(" ALTER_EVENT ", ' DISABLE ON SLAVE'),"
     " CONCAT('UPDATE mysql.event SET status = ''SLAVESIDE_DISABLED'', created = created', "
-    AS_IT_IS("definer") ", " AS_IT_IS("originator") ", " AS_IT_IS("character_set_client") ", "
-    AS_IT_IS("collation_connection") ", " AS_IT_IS("db_collation") ", " AS_IT_IS("modified") ","
-    " ' WHERE db = ', QUOTE(db), ' AND name = ', QUOTE(name))"
-    " FROM mysql.event WHERE status = 'ENABLED'";
+    AS_IT_IS("originator") ", " RESTORED ") FROM mysql.event WHERE status = 'ENABLED'";
+
+#define ALIGNING                                                                                   \
+    "SELECT CONCAT(" ALTER_EVENT ", ' %s'),"                                                       \
+    " CONCAT('UPDATE mysql.event SET originator = 0, created = created', " RESTORED "),"           \
+    " CONCAT('SET character_set_client = ', QUOTE(character_set_client),"                          \
+    " ', collation_connection = ', QUOTE(collation_connection)) FROM mysql.event WHERE %s"
 /* clang-format on */
 
 struct statements {
@@ -79,4 +96,101 @@ unsigned ls_scheduled_events_disable(unsigned *count)
         free(s);
     }
     return error == 0 && list.is_incomplete ? ENOMEM : error;
+}
+
+/* ---- one event ---- */
+
+enum { ALTER, UPDATE, SET_CHARSETS, TEXTS };
+
+struct alignment {
+    struct ls_own_session session;
+    char where[2 * LS_SQL_LITERAL_SIZE + 32];
+    char *texts[TEXTS];
+};
+
+static void note_texts(void *alignment, const struct ls_own_row *row)
+{
+    struct alignment *a = alignment;
+
+    for (size_t i = 0; i < TEXTS; i++) {
+        free(a->texts[i]);
+        a->texts[i] = row->values[i] != NULL ? strndup(row->values[i], row->lengths[i]) : NULL;
+    }
+}
+
+__attribute__((format(printf, 3, 4))) static unsigned ask(struct alignment *a, ls_own_row_fn *fn,
+                                                          const char *format, ...)
+{
+    char *text = NULL;
+    va_list args;
+
+    va_start(args, format);
+    const int len = vasprintf(&text, format, args);
+    va_end(args);
+    if (len < 0) {
+        return ENOMEM;
+    }
+    const unsigned error = ls_own_session_query(&a->session, text, fn, a);
+    free(text);
+    return error;
+}
+
+/* The event can begin before the UPDATE, so the session has its character sets if they can spell
+ * the statement. */
+static unsigned alter(struct alignment *a)
+{
+    size_t len = strlen(a->texts[ALTER]);
+    char *converted =
+        a->texts[SET_CHARSETS] != NULL && ask(a, NULL, "%s", a->texts[SET_CHARSETS]) == 0
+            ? ls_statement_session_from_utf8(a->texts[ALTER], &len)
+            : NULL;
+    unsigned error = converted != NULL ? 0 : ask(a, NULL, NAMES);
+
+    error =
+        error != 0 ? error : ask(a, NULL, "%s", converted != NULL ? converted : a->texts[ALTER]);
+    free(converted);
+    const unsigned later = ask(a, NULL, NAMES);
+    return error != 0 ? error : later;
+}
+
+/* The server would not queue a one-time event that has a time of execution. Under secure_timestamp
+ * it keeps its own time, so an overdue occurrence of a recurring event is skipped. */
+static unsigned set_status(struct alignment *a, enum ls_event_status status, int64_t as_of)
+{
+    unsigned error = status != LS_EVENT_ENABLED
+                         ? 0
+                         : ask(a, NULL,
+                               "UPDATE mysql.event SET last_executed = NULL, created = created"
+                               " WHERE execute_at IS NOT NULL AND %s",
+                               a->where);
+
+    (void)ask(a, NULL, "SET timestamp = %" PRId64, as_of);
+    error = error != 0 ? error : alter(a);
+    return error != ER_EVENTS_DB_ERROR
+               ? error
+               : ask(a, NULL, "UPDATE mysql.event SET status = %d, created = created WHERE %s",
+                     (int)status, a->where);
+}
+
+unsigned ls_scheduled_events_align(const struct ls_table_name *event, enum ls_event_status status,
+                                   int64_t as_of)
+{
+    static const char *const clauses[] = {"", "ENABLE", "DISABLE", "DISABLE ON SLAVE"};
+    char db[LS_SQL_LITERAL_SIZE], name[LS_SQL_LITERAL_SIZE];
+    struct alignment a = {0};
+
+    snprintf(a.where, sizeof(a.where), "db = %s AND name = %s", ls_sql_literal(event->db, db),
+             ls_sql_literal(event->table, name));
+    unsigned error = ls_own_session_open(&a.session)
+                         ? ask(&a, note_texts, ALIGNING, clauses[status], a.where)
+                         : ER_UNKNOWN_ERROR;
+    if (error == 0 && a.texts[ALTER] != NULL && a.texts[UPDATE] != NULL) {
+        error = status != LS_EVENT_STATUS_NONE ? set_status(&a, status, as_of) : 0;
+        error = error != 0 ? error : ask(&a, NULL, "%s", a.texts[UPDATE]);
+    }
+    ls_own_session_close(&a.session);
+    for (size_t i = 0; i < TEXTS; i++) {
+        free(a.texts[i]);
+    }
+    return error;
 }

@@ -26,6 +26,9 @@
 #define COM_STMT_BULK_EXECUTE 250
 #define NO_TRANSACTION (~0ULL)
 #define ME_WARNING 2048
+#define ER_WARN_USING_OTHER_HANDLER 1266
+#define MODE_REPLICATE_MYISAM (1U << 3)
+#define MODE_REPLICATE_ARIA (1U << 4)
 #define THD_WAIT_GROUP_COMMIT 9
 /* wsrep_mode=APPLIER_SKIP_FK_CHECKS_IN_IST, the flag after the seven that 10.11 and 11.8 have. */
 #define MODE_SKIP_FK_CHECKS (1ULL << 7)
@@ -329,6 +332,22 @@ void ls_server_warn_client(const char *text)
     if (ls_symbols.report_error != NULL) {
         ls_symbols.report_error(ER_ERROR_DURING_COMMIT, "%s", ME_WARNING, text);
     }
+}
+
+void ls_server_warn_of_engine(const char *text)
+{
+    if (ls_symbols.report_error != NULL) {
+        ls_symbols.report_error(ER_WARN_USING_OTHER_HANDLER, "%s", ME_WARNING, text);
+    }
+}
+
+bool ls_server_replicates_engine(const char *engine)
+{
+    const unsigned bit = strcmp(engine, "MyISAM") == 0 ? MODE_REPLICATE_MYISAM
+                         : strcmp(engine, "Aria") == 0 ? MODE_REPLICATE_ARIA
+                                                       : 0;
+
+    return ls_symbols.mode != NULL && (*ls_symbols.mode & bit) != 0;
 }
 
 unsigned ls_server_kill_error(void)

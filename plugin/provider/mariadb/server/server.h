@@ -79,6 +79,10 @@ void ls_server_explain_failure(const char *reason);
 const char *ls_server_error_text(unsigned code, const char *text);
 /* Adds a warning with that number to the statement's result. */
 void ls_server_warn_client(const char *text);
+/* The same with 1266, the server's number for a table that gets another storage engine. */
+void ls_server_warn_of_engine(const char *text);
+/* Whether wsrep_mode replicates statements on tables of this storage engine. */
+bool ls_server_replicates_engine(const char *engine);
 /* Does to the connection what KILL QUERY does. It must not end meanwhile. */
 void ls_server_interrupt(void *connection);
 /* Clears the kill flag of this thread's connection. False: it was not killed. */

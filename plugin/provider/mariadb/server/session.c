@@ -343,6 +343,17 @@ bool ls_session_microseconds(uint32_t *microseconds)
     return true;
 }
 
+int64_t ls_session_seconds(void)
+{
+    const char *value = value_of(timestamp, SCOPE_SESSION);
+    double seconds = 0;
+
+    if (value != NULL) {
+        memcpy(&seconds, value, sizeof(seconds));
+    }
+    return (int64_t)seconds;
+}
+
 bool ls_session_shares_time(void)
 {
     const char *value = value_of(secure_timestamp, SCOPE_GLOBAL);
@@ -413,6 +424,13 @@ bool ls_session_creates_in_vain(void)
 
     return ls_session_creates_table() && read_setting(&settings[0], SCOPE_SESSION, engine) &&
            strcmp(engine, NO_TABLES) == 0;
+}
+
+const char *ls_session_default_engine(void)
+{
+    const char *name = value_of(settings[0].variable, SCOPE_SESSION);
+
+    return name != NULL ? name : "";
 }
 
 bool ls_session_enforces_innodb(void)

@@ -57,6 +57,8 @@ char *ls_session_shared_text(void);
 const char *ls_session_time_zone(bool own);
 /* The fraction of the statement's time. False: it cannot be read from this server. */
 bool ls_session_microseconds(uint32_t *microseconds);
+/* Its whole seconds since 1970; 0: they cannot be read. */
+int64_t ls_session_seconds(void);
 /* False if secure_timestamp makes appliers ignore that time. */
 bool ls_session_shares_time(void);
 /* Whether this server has character_set_collations; its value, or NULL. */
@@ -67,6 +69,8 @@ const char *ls_session_collations(void);
 void ls_session_unusual_settings(bool of_accounts, char *out, size_t size);
 /* CREATE TABLE, with a default engine that creates none and is not among those settings. */
 bool ls_session_creates_in_vain(void);
+/* default_storage_engine; "": unknown. */
+const char *ls_session_default_engine(void);
 /* enforce_storage_engine is InnoDB. */
 bool ls_session_enforces_innodb(void);
 /* old_mode lacks UTF8_IS_UTF8MB3. */

@@ -82,25 +82,32 @@ static void lower_case(char *name)
     }
 }
 
-bool ls_statement_session_altered_table(const struct ls_sql_text *text, struct ls_table_name *out)
+bool ls_statement_session_resolve(const struct ls_sql_name *name, struct ls_table_name *out)
 {
     const struct ls_server_text *db = ls_symbols.current_db(ls_server_connection());
-    struct ls_alter alter;
 
-    if (!ls_clauses_read_alter(text, &alter) || (alter.table.db.size == 0 && db->str == NULL)) {
+    if (name->db.size == 0 && db->str == NULL) {
         return false;
     }
-    if (alter.table.db.size > 0) {
-        (void)ls_lexer_unquote(&alter.table.db, out->db, sizeof(out->db));
+    if (name->db.size > 0) {
+        (void)ls_lexer_unquote(&name->db, out->db, sizeof(out->db));
     } else {
         ls_text_copy(out->db, sizeof(out->db), db->str);
     }
-    (void)ls_lexer_unquote(&alter.table.name, out->table, sizeof(out->table));
+    (void)ls_lexer_unquote(&name->name, out->table, sizeof(out->table));
     if (ls_symbols.lower_case_names != NULL && *ls_symbols.lower_case_names != 0) {
         lower_case(out->db);
         lower_case(out->table);
     }
-    return !is_temporary(out);
+    return true;
+}
+
+bool ls_statement_session_altered_table(const struct ls_sql_text *text, struct ls_table_name *out)
+{
+    struct ls_alter alter;
+
+    return ls_clauses_read_alter(text, &alter) && ls_statement_session_resolve(&alter.table, out) &&
+           !is_temporary(out);
 }
 
 bool ls_statement_session_uses_toi(void)

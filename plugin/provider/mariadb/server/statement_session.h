@@ -14,6 +14,8 @@ struct ls_sql_text ls_statement_session_text(void);
 /* Whether the session is a client's, and its DDL is replicated. */
 bool ls_statement_session_uses_toi(void);
 uint64_t ls_statement_session_insert_id(void);
+/* Completes a name in UTF-8 with the default database. False: there is none. */
+bool ls_statement_session_resolve(const struct ls_sql_name *name, struct ls_table_name *out);
 /* Resolves the table of an ALTER TABLE in UTF-8. Returns false also for a temporary table, which is
  * not replicated. */
 bool ls_statement_session_altered_table(const struct ls_sql_text *text, struct ls_table_name *out);

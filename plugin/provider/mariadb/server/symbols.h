@@ -127,6 +127,10 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     VAR(LS_FOR_EQUAL_DDL, alter_table, "_ZTV19Sql_cmd_alter_table", ls_server_execute *)           \
     VAR(LS_FOR_EQUAL_DDL, execute_alter, "_ZN19Sql_cmd_alter_table7executeEP3THD",                 \
         ls_server_execute)                                                                         \
+    VAR(LS_FOR_TRANSPARENT, create_table, "_ZTV20Sql_cmd_create_table", const void)                \
+    VAR(LS_FOR_TRANSPARENT, event_job, "_ZTV14Event_job_data", const void)                         \
+    FN(LS_FOR_TRANSPARENT, close_tables, "_ZN3THD41commit_whole_transaction_and_close_tablesEv",   \
+       int, void *thd)                                                                             \
     FN(LS_FOR_BUILD | LS_FOR_SEARCH | LS_FOR_TRANSPARENT, new_handler,                             \
        "_Z15get_new_handlerP11TABLE_SHAREP11st_mem_rootP10handlerton", void *, void *share,        \
        void *memory, void *engine)                                                                 \

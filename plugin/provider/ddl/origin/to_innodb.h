@@ -1,0 +1,16 @@
+/* With cluster.transparent, gives InnoDB to a new table that asks for MyISAM, Aria or MEMORY. The
+ * client's session executes a reworded statement in place of its own. So the other nodes, the
+ * binary log and a restore get that text, and decide nothing. */
+#ifndef LS_PROVIDER_DDL_ORIGIN_TO_INNODB_H
+#define LS_PROVIDER_DDL_ORIGIN_TO_INNODB_H
+
+#include <stdbool.h>
+
+/* Intercepts CREATE TABLE from now on. ls_statement_session_init() must have succeeded. */
+void ls_to_innodb_start(void);
+
+/* Before each ALTER TABLE. True: it was executed in another form, and *ok is its result.
+ * catch_up() waits until this node has applied what it has received. */
+bool ls_to_innodb_alter(void (*catch_up)(void), bool *ok);
+
+#endif

@@ -1,0 +1,81 @@
+/* Takes the place of execute() in the virtual table of Sql_cmd_create_table. CREATE SEQUENCE has
+ * the same function in another table. */
+#include "plugin/provider/mariadb/hooks/create_table.h"
+
+#include "plugin/provider/mariadb/hooks/slots.h"
+#include "plugin/provider/mariadb/server/local_sql.h"
+#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/session.h"
+#include "plugin/provider/mariadb/server/symbols.h"
+#include "plugin/sql/engines.h"
+
+#include <stdatomic.h>
+#include <string.h>
+
+#define EXECUTE "_ZN25Sql_cmd_create_table_like7executeEP3THD"
+
+/* A Sql_cmd_create_table */
+struct ls_parsed_create {
+    const void *functions;
+    struct ls_server_text engine; /* empty unless the statement names one */
+};
+
+static ls_server_execute *usual;
+static bool (*_Atomic interceptor)(struct ls_parsed_create *statement);
+
+/* A nested statement leaves its "OK" behind, and the server sets no error for a killed statement
+ * that has a result. */
+static bool execute_create(void *statement, void *thd)
+{
+    bool (*fn)(struct ls_parsed_create *) = atomic_load(&interceptor);
+
+    if (fn == NULL || ls_symbols.begin_statement == NULL) { /* layouts.h may take that out */
+        return usual(statement, thd);
+    }
+    const bool ok = fn(statement);
+    if (!ok && ls_session_error() == 0 && ls_server_is_killed()) {
+        ls_symbols.report_error(LS_ER_QUERY_INTERRUPTED, "Query execution was interrupted", 0);
+    }
+    return !ok;
+}
+
+bool ls_hook_create_table(void)
+{
+    const struct ls_symbols *s = &ls_symbols;
+    void **slot = ls_slot_find_named(s->create_table, EXECUTE);
+
+    if (slot == NULL || s->begin_statement == NULL || s->run_statement == NULL ||
+        s->end_statement == NULL || s->begin_runnable == NULL || s->current == NULL ||
+        s->report_error == NULL || s->status == NULL || !ls_own_session_known()) {
+        return false;
+    }
+    usual = (ls_server_execute *)*slot;
+    return ls_slot_replace((void *)slot, (ls_slot_function *)execute_create);
+}
+
+void ls_create_table_intercept(bool (*fn)(struct ls_parsed_create *statement))
+{
+    atomic_store(&interceptor, fn);
+}
+
+bool ls_create_table_proceed(struct ls_parsed_create *statement)
+{
+    return !usual(statement, ls_server_connection());
+}
+
+/* The name is read only if its length is one of theirs. */
+bool ls_create_table_names_convertible(const struct ls_parsed_create *statement)
+{
+    return ls_engines_convertible(statement->engine.str, statement->engine.length) != NULL;
+}
+
+/* A prepared statement keeps the object for its next execution. */
+bool ls_create_table_proceed_as_innodb(struct ls_parsed_create *statement)
+{
+    const struct ls_server_text named = statement->engine;
+
+    statement->engine = (struct ls_server_text){"InnoDB", strlen("InnoDB")};
+    const bool ok = ls_create_table_proceed(statement);
+    statement->engine = named;
+    return ok;
+}

@@ -1,0 +1,26 @@
+/* Shows the provider each CREATE TABLE before the server begins it. */
+#ifndef LS_PROVIDER_MARIADB_HOOKS_CREATE_TABLE_H
+#define LS_PROVIDER_MARIADB_HOOKS_CREATE_TABLE_H
+
+#include <stdbool.h>
+
+/* For hooks.c. */
+bool ls_hook_create_table(void);
+
+/* A CREATE TABLE that the server has parsed, and has not begun. */
+struct ls_parsed_create;
+
+/* Has fn called in place of each such statement, on any connection, from now on. fn returns whether
+ * the statement has succeeded. It is never called on a server without the hook. */
+void ls_create_table_intercept(bool (*fn)(struct ls_parsed_create *statement));
+
+/* Executes the statement, from within that function, and leaves its result for the client. */
+bool ls_create_table_proceed(struct ls_parsed_create *statement);
+
+/* Whether its ENGINE is MyISAM, Aria or MEMORY. */
+bool ls_create_table_names_convertible(const struct ls_parsed_create *statement);
+/* Executes such a statement with InnoDB in that place. The text stays as it is, so this is only for
+ * CREATE TABLE ... SELECT, for which the server replicates a text of its own. */
+bool ls_create_table_proceed_as_innodb(struct ls_parsed_create *statement);
+
+#endif
