@@ -1,5 +1,6 @@
 /* A node runs an event if it has it ENABLED, and its scheduler is on. ALTER EVENT ... ENABLE makes
- * it SLAVESIDE_DISABLED on all other nodes, and so does DISABLE. */
+ * it SLAVESIDE_DISABLED on all other nodes, and so does DISABLE. A shared event (rule 68) has one
+ * status on all nodes and the originator 0, and only the writer runs it. */
 #include "plugin/ctl/cluster/scheduled_events.h"
 
 #include "plugin/ctl/cli/output.h"
@@ -22,12 +23,18 @@ static void read_events(struct ls_ctl_node *n, size_t index, void *ctx)
     if (ls_ctl_is_synced(n)) {
         rows[index] = ls_ctl_rows(
             n, "SET STATEMENT lock_wait_timeout = 1 FOR SELECT EVENT_SCHEMA db, EVENT_NAME name,"
-               " DEFINER definer, STATUS status, @@event_scheduler scheduler"
+               " DEFINER definer, STATUS status, ORIGINATOR originator, @@event_scheduler scheduler"
                " FROM information_schema.EVENTS ORDER BY 1, 2");
     }
 }
 
-/* For each event's name in SQL: {"row", "nodes" that run it, "seen", "intended", "scheduled"}. */
+static bool is_transparent(const struct ls_ctl_node *n)
+{
+    return ls_ctl_status_is(n, "lockstep_transparent", "ON");
+}
+
+/* For each event's name in SQL: {"row", "nodes" that run it, "seen", "intended", "scheduled",
+ * "shared" if it is that and enabled}. */
 static void merge(json_t *events, const struct ls_ctl_node *n, json_t *row)
 {
     LS_AUTO_BUF struct ls_ctl_buf name = {0};
@@ -38,6 +45,10 @@ static void merge(json_t *events, const struct ls_ctl_node *n, json_t *row)
     }
     json_t *e = json_object_get(events, name.text);
     json_object_set_new(e, "seen", json_integer(ls_ctl_json_number(e, "seen", 0) + 1));
+    if (ls_ctl_json_is(row, "status", "ENABLED") &&
+        (ls_ctl_json_is(row, "originator", "0") || is_transparent(n))) {
+        json_object_set_new(e, "shared", json_true());
+    }
     if (ls_ctl_json_is(row, "status", "DISABLED")) {
         json_object_set_new(e, "intended", json_true());
     }
@@ -102,12 +113,51 @@ static void conclude(json_t *findings, struct group *g, bool warning, const char
     ls_ctl_buf_free(&g->names);
 }
 
+/* Any voter can become the writer. As on a single server, it is no fault if none has a scheduler.
+ */
+static void conclude_shared(json_t *findings, struct group *g, const struct ls_ctl_cluster *c)
+{
+    LS_AUTO_BUF struct ls_ctl_buf others = {0};
+    const char *writer = NULL;
+    bool any_is_on = false;
+
+    for (size_t i = 0; g->sql != NULL && i < c->count; i++) {
+        struct ls_ctl_node *n = c->nodes[i];
+        LS_AUTO char *scheduler = ls_ctl_is_synced(n) && !ls_ctl_is_replica(n)
+                                      ? ls_ctl_value(n, "SELECT @@event_scheduler")
+                                      : NULL;
+
+        if (scheduler == NULL || strcmp(scheduler, "ON") == 0) {
+            any_is_on = any_is_on || scheduler != NULL;
+        } else if (strcmp(ls_ctl_writer_name(n), n->name) == 0) {
+            writer = n->name;
+        } else {
+            ls_ctl_buf_add(&others, "%s%s", others.size > 0 ? " or " : "", n->name);
+        }
+    }
+    if (writer == NULL && others.size == 0) {
+        json_decref(g->sql);
+        ls_ctl_buf_free(&g->names);
+        return;
+    }
+    LS_AUTO char *where =
+        writer != NULL
+            ? ls_ctl_format("no node, because event_scheduler is not ON on the writer %s", writer)
+            : ls_ctl_format("no node if %s becomes the writer, because event_scheduler is not ON "
+                            "there",
+                            others.text);
+    conclude(findings, g, writer != NULL && any_is_on, where,
+             "Set event_scheduler=ON on every voter, in its option file too.");
+    json_array_clear(
+        json_object_get(json_array_get(findings, json_array_size(findings) - 1), "sql"));
+}
+
 json_t *ls_doctor_event_findings(const struct ls_ctl_cluster *c)
 {
     json_t **rows = ls_ctl_alloc((c->count + 1) * sizeof(json_t *));
     json_auto_t *events = json_object();
     json_t *findings = json_array(), *e;
-    struct group several = {0}, none = {0}, unscheduled = {0};
+    struct group several = {0}, none = {0}, unscheduled = {0}, shared = {0};
     struct ls_ctl_cluster nodes = *c;
     const char *name;
 
@@ -125,7 +175,10 @@ json_t *ls_doctor_event_findings(const struct ls_ctl_cluster *c)
     {
         size_t runners = json_array_size(json_object_get(e, "nodes"));
 
-        if (runners > 1) {
+        if (json_object_get(e, "shared") != NULL) {
+            json_array_clear(json_object_get(e, "nodes"));
+            add_event(&shared, name, e);
+        } else if (runners > 1) {
             add_event(&several, name, e);
         } else if (runners == 0 && has_all && json_object_get(e, "intended") == NULL &&
                    ls_ctl_json_number(e, "seen", 0) == (int64_t)c->count) {
@@ -138,6 +191,7 @@ json_t *ls_doctor_event_findings(const struct ls_ctl_cluster *c)
              "Enable it on one node whose event_scheduler is ON.");
     conclude(findings, &unscheduled, false, "no node, because event_scheduler is OFF on all",
              "Set event_scheduler=ON on one node, and enable it there.");
+    conclude_shared(findings, &shared, c);
     free((void *)rows);
     return findings;
 }
@@ -157,9 +211,10 @@ void ls_warn_of_scheduled_events(struct ls_ctl_node *n)
 {
     LS_AUTO char *name = ls_ctl_value(
         n, "SET STATEMENT lock_wait_timeout = 1 FOR SELECT CONCAT(EVENT_SCHEMA, '.', EVENT_NAME)"
-           " FROM information_schema.EVENTS WHERE STATUS <> 'DISABLED' ORDER BY 1 LIMIT 1");
+           " FROM information_schema.EVENTS WHERE STATUS <> 'DISABLED' AND ORIGINATOR <> 0"
+           " ORDER BY 1 LIMIT 1");
 
-    if (name != NULL) {
+    if (name != NULL && !is_transparent(n)) {
         ls_ctl_warn("Events such as %s do not move with the votes. Once those have moved, "
                     "'lockstepctl doctor' prints the statements that enable the events there",
                     name);

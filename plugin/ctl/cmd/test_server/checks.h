@@ -47,6 +47,10 @@ void ls_lab_check_ids(struct ls_lab *l);
 /* Turns cluster.transparent on, and waits for all nodes. Such a check ends its cluster. */
 void ls_lab_make_transparent(struct ls_lab *l);
 
+/* checks_objects.c */
+void ls_lab_check_tables(struct ls_lab *l);
+void ls_lab_check_events(struct ls_lab *l);
+
 /* checks_redo.c */
 void ls_lab_check_redo(struct ls_lab *l);
 
