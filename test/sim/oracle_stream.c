@@ -101,8 +101,14 @@ bool ls_oracle_streams_settled(const struct ls_node *n, char *why, unsigned long
 void ls_oracle_admissions(struct ls_oracle *o, const struct ls_entry *e,
                           const struct ls_config *before, const struct ls_config *c)
 {
-    bool differs = before->count != c->count;
+    const int64_t since = c->plan.transparent_since;
+    const bool switches = since != before->plan.transparent_since;
+    bool differs = before->count != c->count || switches;
 
+    if (switches && since != 0 && since != e->seqno && !c->is_bootstrap) {
+        ls_oracle_fail(o, "admit: the view %" PRId64 " turns cluster.transparent on from %" PRId64,
+                       e->seqno, since);
+    }
     for (uint32_t i = 0; i < c->count; i++) {
         const struct ls_member *m = &c->members[i], *was = ls_config_find(before, &m->id);
         bool admitted = m->joined_index == e->index;
@@ -117,8 +123,8 @@ void ls_oracle_admissions(struct ls_oracle *o, const struct ls_entry *e,
     }
     if (differs != (c->is_view != 0)) {
         ls_oracle_fail(o, "admit: the configuration at index %" PRIu64 " is %s", e->index,
-                       differs ? "no view, and changes the members"
-                               : "a view that neither admits nor removes a node");
+                       differs ? "no view, and changes the members or cluster.transparent"
+                               : "a view that changes neither");
     }
 }
 

@@ -29,7 +29,7 @@ struct ls_profile {
     double raises, upgrades; /* with mixed releases (releases.h) */
     double role_changes;     /* with replicas (replicas.h) */
     double switchovers;      /* between two sites (sites.h) */
-    double plans;            /* switchovers, and turns to restart */
+    double plans;            /* switchovers, turns to restart, and cluster.transparent */
     bool archives;           /* long logs (archive.h) */
     double sync_majority;    /* chance that a run has log.sync=majority */
     double option_changes;   /* of one node, while it runs */

@@ -102,6 +102,8 @@ class Judge:
     def expectation(self, case: Case) -> tuple[list[str], Trace]:
         """The statements that the single server survives and answers in time, and its trace of them."""
         statements = case.statements()
+        if self.lockstep.is_transparent:
+            statements = [permitted.as_converted(sql) for sql in statements]
         while not (trace := play(self.single, statements, case.binlog, seconds=self.seconds)).is_complete:
             if not statements:
                 raise SystemExit(f"the single server fails without a statement: {trace.seen}")

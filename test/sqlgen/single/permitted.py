@@ -70,6 +70,11 @@ def in_manual() -> dict[str, str]:
     return dict(re.findall(r"^\| (.+?) \| (.+) \|$", re.sub(r"\[(.*?)\]\(.*?\)", r"\1", section), re.M)[1:])
 
 
+def as_converted(sql: str) -> str:
+    """With InnoDB in place of the storage engines that cluster.transparent replaces, and a single server does not."""
+    return re.sub(r"""(engine\s*=?\s*["'`]?)(MyISAM|Aria|MEMORY|HEAP)\b""", r"\1InnoDB", sql, flags=re.I)
+
+
 def stand_in(sql: str) -> str:
     """A statement with the only effect that a refused one may have: DDL commits the open transaction."""
     stays_open = re.match(r"XA|INSERT|REPLACE|LOAD|DELETE|UPDATE|CREATE\s+(OR\s+REPLACE\s+)?TEMPORARY", sql, re.I)
