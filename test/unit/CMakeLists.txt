@@ -117,6 +117,7 @@ ls_test(test_commit_plan SOURCES provider/test_commit_plan.c LINK ls_provider Pk
 ls_test(test_fitness SOURCES provider/test_fitness.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_discarded_list SOURCES provider/test_discarded_list.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_locks SOURCES provider/test_locks.c LINK ls_provider PkgConfig::CMOCKA)
+ls_test(test_ranges SOURCES provider/test_ranges.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_ballot SOURCES provider/test_ballot.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_clearances SOURCES provider/test_clearances.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_builds SOURCES provider/test_builds.c LINK ls_provider PkgConfig::CMOCKA)

@@ -1,0 +1,102 @@
+/* See ranges.h. */
+#include "plugin/provider/order/ranges.h"
+
+#define SIGN (UINT64_C(1) << 63)
+#define DOUBLINGS_MAX 16
+/* One node must not cache a short sequence whole: the other nodes would find it used up. */
+#define SHARES 64
+/* With INCREMENT BY 0, a server that has just opened the sequence ignores a mark up to its own next
+ * value, which can be a step of the whole cluster above its row. */
+#define ALIGNED_CACHE_MIN 64
+
+static uint64_t smaller(uint64_t a, uint64_t b)
+{
+    return a < b ? a : b;
+}
+
+static uint64_t larger(uint64_t a, uint64_t b)
+{
+    return a > b ? a : b;
+}
+
+/* start + count * step, but not beyond the limit. */
+static uint64_t advance(uint64_t start, uint64_t count, uint64_t step, uint64_t limit)
+{
+    return start >= limit || count > (limit - start) / step ? limit : start + count * step;
+}
+
+uint64_t ls_ranges_number(uint64_t value, bool is_unsigned, bool descends)
+{
+    return value ^ (is_unsigned ? 0 : SIGN) ^ (descends ? UINT64_MAX : 0);
+}
+
+uint64_t ls_ranges_value(uint64_t number, bool is_unsigned, bool descends)
+{
+    return ls_ranges_number(number, is_unsigned, descends);
+}
+
+/* The doubling lets a distant node overtake one that reserves again and again. */
+uint64_t ls_ranges_count(const struct ls_course *c, uint64_t sessions, unsigned losses)
+{
+    const uint64_t cache = larger(c->cache, c->is_aligned ? ALIGNED_CACHE_MIN : 1);
+    const uint64_t share = (c->limit - c->first) / c->step / SHARES;
+    const uint64_t count = larger(smaller(cache, share), larger(sessions, 1));
+
+    return advance(0, count, UINT64_C(1) << smaller(losses, DOUBLINGS_MAX), UINT64_MAX);
+}
+
+bool ls_ranges_start(const struct ls_course *c, struct ls_point mark, struct ls_point *from)
+{
+    *from = mark.at < c->limit ? mark : (struct ls_point){mark.round + 1, c->first};
+    return mark.at < c->limit || c->cycles;
+}
+
+struct ls_point ls_ranges_until(const struct ls_course *c, struct ls_point from, uint64_t count)
+{
+    return (struct ls_point){from.round, advance(from.at, count, c->step, c->limit)};
+}
+
+struct ls_point ls_ranges_unseen(const struct ls_reserved *r, int64_t last_seen)
+{
+    return r->seqno > last_seen ? r->top : (struct ls_point){0};
+}
+
+/* The first reservation after DDL on the sequence has seen all earlier ones, or it would have
+ * failed certification. So the top follows a RESTART. */
+void ls_ranges_note(struct ls_reserved *r, int64_t seqno, int64_t last_seen, struct ls_point until)
+{
+    r->top = ls_point_later(ls_ranges_unseen(r, last_seen), until);
+    r->seqno = seqno;
+}
+
+void ls_ranges_grant(struct ls_range *r, struct ls_point from, struct ls_point until, uint64_t step)
+{
+    if (from.round != until.round || from.at >= until.at) {
+        return;
+    }
+    const bool continues = r->step == step && r->round == from.round && r->end == from.at;
+    *r = (struct ls_range){from.round, continues ? r->next : from.at, until.at, step};
+}
+
+void ls_ranges_skip(struct ls_range *r, struct ls_point floor)
+{
+    if (r->step == 0 || !ls_point_is_before((struct ls_point){r->round, r->next}, floor)) {
+        return;
+    }
+    if (r->round < floor.round) {
+        *r = (struct ls_range){0};
+        return;
+    }
+    r->next = advance(r->next, (floor.at - r->next - 1) / r->step + 1, r->step, UINT64_MAX);
+}
+
+/* A value counts only with its whole step: a pool such as Hibernate's uses the numbers in between,
+ * and after a SETVAL the range's end need not be a whole number of steps away. */
+bool ls_ranges_peek(const struct ls_course *c, const struct ls_range *r, struct ls_point *value)
+{
+    const uint64_t gap = c->is_aligned ? (c->phase + c->step - r->next % c->step) % c->step : 0;
+
+    *value = (struct ls_point){r->round, advance(r->next, gap, 1, UINT64_MAX)};
+    return value->at < smaller(r->end, c->limit) &&
+           (c->is_aligned || r->end >= c->limit || r->end - value->at >= c->step);
+}

@@ -1,0 +1,18 @@
+/* Memory and locks that belong to the program which has loaded this library. */
+#ifndef LS_OS_FOREIGN_H
+#define LS_OS_FOREIGN_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+/* Copies up to `size` bytes from an address that may be invalid, and zeroes the rest of `out`.
+ * Returns how many were readable. It takes several system calls. */
+size_t ls_foreign_peek(const void *address, void *out, size_t size);
+
+/* Takes a POSIX read-write lock for writing. False: this thread holds it already. */
+bool ls_foreign_lock(void *lock);
+void ls_foreign_unlock(void *lock);
+/* Whether the C library tells that case. If not, ls_foreign_lock() would wait for ever. */
+bool ls_foreign_lock_knows_owner(void);
+
+#endif
