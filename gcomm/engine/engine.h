@@ -226,6 +226,8 @@ void ls_engine_applied(struct ls_engine *e, int64_t seqno);
 void ls_engine_recv_queue(struct ls_engine *e, uint32_t length);
 /* This node is triggering flow control. Any thread. */
 bool ls_engine_asks_pause(struct ls_engine *e);
+/* Flow control holds submissions back. Any thread. */
+bool ls_engine_is_paused(struct ls_engine *e);
 /* The effective limit (the options hold the first one): UINT32_MAX leaves flow control. */
 void ls_engine_set_flow_limit(struct ls_engine *e, uint32_t limit, double factor);
 uint32_t ls_engine_flow_limit(struct ls_engine *e);

@@ -75,6 +75,14 @@ void ls_engine_recv_queue(struct ls_engine *e, uint32_t length)
     }
 }
 
+bool ls_engine_is_paused(struct ls_engine *e)
+{
+    ls_mutex_lock(&e->mutex);
+    const bool is = e->flow.active;
+    ls_mutex_unlock(&e->mutex);
+    return is;
+}
+
 bool ls_engine_asks_pause(struct ls_engine *e)
 {
     return atomic_load(&e->flow.requested);

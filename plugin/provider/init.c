@@ -8,6 +8,8 @@
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/client/deadlocks.h"
 #include "plugin/provider/client/named_locks.h"
+#include "plugin/provider/client/sequence_rows.h"
+#include "plugin/provider/client/sequence_values.h"
 #include "plugin/provider/client/taken_back.h"
 #include "plugin/provider/connect.h"
 #include "plugin/provider/context.h"
@@ -29,6 +31,7 @@
 #include "plugin/provider/mariadb/server/symbols.h"
 #include "plugin/provider/node/locks.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/node/sequences.h"
 #include "plugin/provider/node/stall.h"
 #include "plugin/provider/node/storage.h"
 #include "plugin/provider/node/stored.h"
@@ -85,6 +88,7 @@ static void copy_server(struct ls_server_args *s, const struct wsrep_init_args *
 static void init_parts(struct ls_provider *p, int64_t position)
 {
     ls_node_init(p, position);
+    p->sequences = ls_sequences_create();
     ls_change_init(p);
     ls_locks_start(p);
     ls_named_locks_serve(p);
@@ -100,6 +104,8 @@ static void init_parts(struct ls_provider *p, int64_t position)
     ls_foreign_keys_start();
     ls_compare_start(p);
     ls_surveys_start(p);
+    p->client->sequence_rows = ls_sequence_rows_start(p);
+    ls_sequence_values_start(p);
     ls_builds_start(p);
     p->client->deadlocks = ls_deadlocks_start(p);
     ls_aligner_start(p);
@@ -112,6 +118,8 @@ static void destroy_parts(struct ls_provider *p)
     ls_aligner_stop();
     ls_taken_back_stop();
     ls_surveys_stop(p);
+    ls_sequence_values_stop();
+    ls_sequence_rows_stop(p->client->sequence_rows);
     ls_deadlocks_stop(p->client->deadlocks);
     ls_builds_stop(p);
     ls_compare_stop(p);
@@ -130,6 +138,7 @@ static void destroy_parts(struct ls_provider *p)
     ls_change_destroy(p);
     ls_named_locks_serve(NULL);
     ls_locks_stop(p);
+    ls_sequences_destroy(p->sequences);
     ls_node_destroy(p);
 }
 

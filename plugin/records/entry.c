@@ -15,6 +15,8 @@ bool ls_result_decode(const void *data, size_t size, struct ls_result *out)
         return ls_digest_report_decode(data, size, &out->digests);
     case LS_RESULT_SURVEY:
         return ls_survey_decode(data, size, &out->survey);
+    case LS_RESULT_SEQUENCE:
+        return ls_sequence_report_decode(data, size, &out->sequence);
     case LS_RESULT_BUILD:
         return ls_build_report_decode(data, size, &out->build);
     case LS_RESULT_LOCK:

@@ -7,6 +7,7 @@
 #include "plugin/records/digest_report.h"
 #include "plugin/records/lock.h"
 #include "plugin/records/outcome.h"
+#include "plugin/records/reservation.h"
 #include "plugin/records/survey.h"
 #include "plugin/records/vote.h"
 
@@ -17,6 +18,7 @@ enum ls_result_kind {
     LS_RESULT_OUTCOME = LS_OUTCOME_VERSION,
     LS_RESULT_DIGESTS = LS_DIGEST_REPORT_VERSION,
     LS_RESULT_SURVEY = LS_SURVEY_VERSION,
+    LS_RESULT_SEQUENCE = LS_SEQUENCE_REPORT_VERSION,
     LS_RESULT_BUILD = LS_BUILD_REPORT_VERSION,
     LS_RESULT_LOCK = LS_LOCK_VERSION,
 };
@@ -29,6 +31,7 @@ struct ls_result {
         struct ls_outcome outcome;
         struct ls_digest_report digests;
         struct ls_survey survey;
+        struct ls_sequence_report sequence;
         struct ls_build_report build;
         struct ls_lock_record lock;
     };

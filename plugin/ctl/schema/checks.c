@@ -233,6 +233,9 @@ static bool read_increment(struct ls_doctor *d, const char *name, long long *inc
 /* The server does not certify the values of a sequence, with NOCACHE neither. */
 static void check_sequences(struct ls_doctor *d)
 {
+    if (witness(d) != NULL && ls_ctl_status_is(witness(d), "lockstep_transparent", "ON")) {
+        return;
+    }
     const char *effect =
         "Nodes that draw from it at the same time get the same values, without an error.";
     json_auto_t *names =

@@ -21,6 +21,7 @@ struct ls_client_context {
     struct ls_replays replays;
     struct ls_deadlocks *deadlocks;
     struct ls_causal causal;
+    struct ls_sequence_rows *sequence_rows;
     _Atomic uint64_t max_ws_size;
     _Atomic int64_t fragment_log_us; /* when the refusal of streaming may be logged again */
     _Atomic int64_t unread_log_us;   /* and a table whose definition cannot be read */

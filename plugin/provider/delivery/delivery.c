@@ -17,6 +17,7 @@
 #include "plugin/provider/node/gate.h"
 #include "plugin/provider/node/locks.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/node/sequences.h"
 #include "plugin/provider/node/stall.h"
 #include "plugin/provider/recv/stream_views.h"
 #include "plugin/provider/transfer/deferred.h"
@@ -225,6 +226,7 @@ static struct certified read_writeset(struct ls_provider *p, const struct ls_str
     }
     certify(p, e, &view, &ws.result);
     count_certified(p, e, &view, &ws.result);
+    ls_sequences_deliver(p, e, &view, ws.result.pass);
     if (!ws.result.pass) {
         log_conflict(p, e, &view, &ws.result);
         if (!ws.result.conflict && !ws.result.ended && ev->own != NULL) {
@@ -303,6 +305,9 @@ static void deliver_result(struct ls_provider *p, const struct ls_entry *e)
         break;
     case LS_RESULT_SURVEY:
         ls_surveys_deliver(p, e, &r.survey);
+        break;
+    case LS_RESULT_SEQUENCE:
+        ls_sequences_deliver_report(p, e, &r.sequence);
         break;
     case LS_RESULT_BUILD:
         ls_builds_deliver_report(p, e, &r.build);
@@ -401,9 +406,11 @@ static bool deliver(struct ls_provider *p, struct ls_engine *eng, struct ls_stre
         ls_progress_queue(p, eng);
         break;
     case LS_STREAM_NONPRIMARY:
+        ls_sequences_disconnect(p);
         ls_membership_nonprimary(p, ev);
         break;
     case LS_STREAM_LEFT:
+        ls_sequences_disconnect(p);
         ls_membership_left(p, ev);
         more = false;
         break;

@@ -14,6 +14,7 @@
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/outcome.h"
 #include "plugin/provider/node/replica.h"
+#include "plugin/provider/node/sequences.h"
 #include "plugin/provider/node/state.h"
 #include "plugin/provider/recv/context.h"
 #include "plugin/provider/recv/stream_views.h"
@@ -126,6 +127,7 @@ void ls_membership_config(struct ls_provider *p, struct ls_stream_event *ev)
     if (!past) {
         ls_engine_log_view(ev->config, &p->cluster.self, true);
         ls_outcome_view(p);
+        ls_sequences_deliver_view(p, e->seqno, ev->config);
         ls_compare_view(p);
     }
     ls_cert_view(p->delivery->cert, e->seqno);

@@ -311,6 +311,7 @@ struct ls_provider {
     struct ls_running running;
     struct ls_streams streams;
     struct ls_node_fills fills;
+    struct ls_sequences *sequences; /* see sequences.h */
     struct ls_counters counters;
     struct ls_timeline timeline;
     _Atomic int64_t delivered_seqno;

@@ -88,6 +88,7 @@ static enum ls_rc note_vote(struct ls_fates *f, const struct ls_entry *e, struct
         break;
     case LS_RESULT_DIGESTS: /* they decide no statement's fate */
     case LS_RESULT_SURVEY:
+    case LS_RESULT_SEQUENCE:
     case LS_RESULT_BUILD:
     case LS_RESULT_LOCK:
         break;

@@ -40,6 +40,8 @@ const struct ls_lab_check ls_lab_checks[] = {
     {"recovery", "A crashed node rejoins without an SST", "", .run = ls_lab_check_recovery},
     {"backup", "DDL waits for the backup of an SST", "", .needs_scripts = true,
      .run = ls_lab_check_backup},
+    {"transparent-sequences", "A sequence repeats no value under cluster.transparent", "",
+     .ends_cluster = true, .run = ls_lab_check_sequences},
     {"early-refusal", "A node without quorum refuses statements early", "", .ends_cluster = true,
      .run = ls_lab_check_early_refusal},
     {"transparent-tables", "With cluster.transparent, a new MyISAM table becomes InnoDB", "",

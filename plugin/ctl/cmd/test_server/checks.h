@@ -51,6 +51,9 @@ void ls_lab_make_transparent(struct ls_lab *l);
 void ls_lab_check_tables(struct ls_lab *l);
 void ls_lab_check_events(struct ls_lab *l);
 
+/* checks_sequences.c */
+void ls_lab_check_sequences(struct ls_lab *l);
+
 /* checks_redo.c */
 void ls_lab_check_redo(struct ls_lab *l);
 

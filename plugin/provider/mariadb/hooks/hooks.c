@@ -15,6 +15,8 @@
 #include "plugin/provider/mariadb/hooks/read_lock.h"
 #include "plugin/provider/mariadb/hooks/redo_write.h"
 #include "plugin/provider/mariadb/hooks/row_search.h"
+#include "plugin/provider/mariadb/hooks/sequence_ddl.h"
+#include "plugin/provider/mariadb/hooks/sequence_values.h"
 #include "plugin/provider/mariadb/hooks/stored_position.h"
 #include "plugin/provider/mariadb/hooks/sync_callback.h"
 #include "plugin/provider/mariadb/hooks/table_build.h"
@@ -240,6 +242,25 @@ static const struct hook hooks[] = {
      .verified = "The plugin's layout has the known version, and the variable its name and type",
      .without = "The value 0 reads as 2 during such a write",
      .check = "single-sync"},
+    {.name = "sequence-values",
+     .install = ls_hook_sequence_values,
+     .stage = LS_HOOKS_AT_INIT,
+     .guarantees = LS_FOR_TRANSPARENT,
+     .replaces = "`val_int` of `Item_func_nextval` and `Item_func_setval`",
+     .purpose = "Takes a sequence's values from a range that the cluster has given to this node",
+     .verified = "One slot of each exported virtual table has a function of that name, and the C "
+                 "library tells when a thread takes its own read-write lock",
+     .without = "`cluster.transparent` is refused",
+     .check = "transparent-sequences"},
+    {.name = "sequence-ddl",
+     .install = ls_hook_sequence_ddl,
+     .stage = LS_HOOKS_ENGINES_UP,
+     .guarantees = LS_FOR_TRANSPARENT,
+     .replaces = "`execute` of `Sql_cmd_create_sequence` and `Sql_cmd_alter_sequence`",
+     .purpose = "Accepts a sequence with both a cache and an increment",
+     .verified = "One slot of each exported virtual table has a function of that name",
+     .without = "`cluster.transparent` is refused",
+     .check = "transparent-sequences"},
     {.name = "redo-write",
      .install = ls_hook_redo_write,
      .stage = LS_HOOKS_ENGINES_UP,

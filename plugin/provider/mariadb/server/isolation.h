@@ -6,7 +6,8 @@
 #include <stdbool.h>
 
 /* Call it once, when the storage engines are up. If it returns false, this server lacks something,
- * and only ls_isolation_reword_error() and ls_isolation_times_out() may be called. */
+ * and only ls_isolation_reword_error() and ls_isolation_times_out() may be called, and
+ * ls_isolation_fail() with the symbols of `kill`. */
 bool ls_isolation_find(void);
 
 /* These make the server call to_execute_end and to_execute_start for this thread's client. The

@@ -143,6 +143,10 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     VAR(LS_FOR_TRANSPARENT, is_free_lock_table, "_ZTV22Item_func_is_free_lock", void)              \
     VAR(LS_FOR_TRANSPARENT, is_used_lock_table, "_ZTV22Item_func_is_used_lock", void)              \
     VAR(LS_FOR_BINLOG, binlog_object, "mysql_bin_log", ls_server_log_commit *const *)              \
+    VAR(LS_FOR_TRANSPARENT, nextval_table, "_ZTV17Item_func_nextval", void)                        \
+    VAR(LS_FOR_TRANSPARENT, setval_table, "_ZTV16Item_func_setval", void)                          \
+    VAR(LS_FOR_TRANSPARENT, create_sequence_table, "_ZTV23Sql_cmd_create_sequence", void)          \
+    VAR(LS_FOR_TRANSPARENT, alter_sequence_table, "_ZTV22Sql_cmd_alter_sequence", void)            \
     VAR(LS_FOR_BINLOG, binlog_table, "_ZTV13MYSQL_BIN_LOG", ls_server_log_commit *const)           \
     VAR(LS_FOR_BINLOG, log_commit, "_ZN13MYSQL_BIN_LOG13log_and_orderEP3THDybbb",                  \
         ls_server_log_commit)

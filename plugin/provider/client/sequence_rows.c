@@ -1,0 +1,231 @@
+/* A thread reports each row, waits for the reports of all members, and then sends a reservation for
+ * each sequence in which this node is ahead. One that some member lacks gets none: it would fail
+ * there, and the vote would evict a node. */
+#include "plugin/provider/client/sequence_rows.h"
+
+#include "plugin/provider/client/reservations.h"
+#include "plugin/provider/mariadb/hooks/sequence_values.h"
+#include "plugin/provider/mariadb/server/local_sql.h"
+#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/transparent.h"
+#include "plugin/provider/node/node.h"
+#include "plugin/sql/rewrite.h"
+
+#include "wsrep/base/assert.h"
+#include "wsrep/base/logger.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define POLL_US 2000
+#define RETRY_US 100000
+#define ER_NO_SUCH_TABLE 1146
+#define LIST                                                                                       \
+    "SELECT TABLE_SCHEMA, TABLE_NAME FROM information_schema.TABLES"                               \
+    " WHERE TABLE_TYPE = 'SEQUENCE' AND ENGINE = 'InnoDB'"
+#define VISIT "SET @visited = SETVAL("
+
+struct ls_sequence_rows {
+    struct ls_provider *p;
+    ls_thread thread;
+    bool has_thread;
+    bool stops; /* guarded by the lock of p->sequences */
+};
+
+/* The work of one period of the switch. */
+struct job {
+    struct ls_sequence_rows *rows;
+    int64_t since;
+    struct ls_own_session session;
+    char **visits; /* a statement for each sequence */
+    size_t count;
+    bool must_repeat; /* the last visit */
+};
+
+static bool is_wanted(const struct job *j)
+{
+    struct ls_sequences *all = j->rows->p->sequences;
+
+    ls_mutex_lock(&all->lock);
+    const bool is = !j->rows->stops && all->awaited_since == j->since;
+    ls_mutex_unlock(&all->lock);
+    (void)ls_server_forget_kill(); /* by DDL, of the last query */
+    return is && !ls_server_is_shutting_down();
+}
+
+/* A report is lost only with the primary component, which ends the job. */
+static void send_report(const struct job *j, struct ls_sequence_report r)
+{
+    uint8_t bytes[LS_SEQUENCE_REPORT_SIZE];
+    struct ls_engine *e = ls_node_use_engine(j->rows->p);
+
+    r.since = j->since;
+    ls_sequence_report_encode(&r, bytes);
+    if (e != NULL) {
+        (void)ls_engine_submit_control(e, LS_ENTRY_VOTE, bytes, sizeof(bytes));
+        ls_node_drop_engine(j->rows->p);
+    }
+}
+
+static void report_row(void *job, struct ls_sequence *s)
+{
+    struct job *j = job;
+    struct ls_turn t;
+
+    j->must_repeat = !ls_turn_begin(&t, j->rows->p, s);
+    if (!j->must_repeat) {
+        ls_turn_read(&t);
+        send_report(j, (struct ls_sequence_report){
+                           .kind = LS_SEQUENCE_ROW, .name = t.slot->name, .mark = t.mark});
+        ls_turn_end(&t);
+    }
+}
+
+static void raise_other_rows(void *job, struct ls_sequence *s)
+{
+    struct job *j = job;
+    struct ls_sequences *all = j->rows->p->sequences;
+    struct ls_turn t;
+
+    j->must_repeat = !ls_turn_begin(&t, j->rows->p, s);
+    if (j->must_repeat) {
+        return;
+    }
+    ls_turn_read(&t);
+    ls_mutex_lock(&all->lock);
+    const bool is_ahead = ls_sequences_is_ahead(all, t.slot, t.mark);
+    ls_mutex_unlock(&all->lock);
+    j->must_repeat =
+        is_ahead && ls_reservation_order(&t, t.mark, (struct ls_reservation){.until = t.mark}) !=
+                        LS_REQUEST_PASSED;
+    ls_turn_end(&t);
+}
+
+static void add_visit(void *job, const struct ls_own_row *row)
+{
+    struct job *j = job;
+    char *text = malloc(sizeof(VISIT "``.``, 0)") + 2 * (row->lengths[0] + row->lengths[1]));
+    char **visits = (char **)realloc((void *)j->visits, (j->count + 1) * sizeof(*visits));
+
+    LS_ASSERT(text != NULL && visits != NULL);
+    char *end = ls_sql_quote(stpcpy(text, VISIT), row->values[0], row->lengths[0]);
+    end = ls_sql_quote(stpcpy(end, "."), row->values[1], row->lengths[1]);
+    (void)stpcpy(end, ", 0)");
+    j->visits = visits;
+    j->visits[j->count++] = text;
+}
+
+/* Waits for locks for as long as it takes. */
+static void run_query(struct job *j, const char *text, ls_own_row_fn *fn)
+{
+    while (is_wanted(j)) {
+        j->must_repeat = false;
+        const unsigned error = ls_own_session_query(&j->session, text, fn, j);
+
+        if (!j->must_repeat && !ls_local_sql_has_met_lock(error)) {
+            if (error != 0 && error != ER_NO_SUCH_TABLE) {
+                ls_warn("Cannot compare a sequence with the other nodes (error %u in: %s). Values "
+                        "that this node drew before cluster.transparent was turned on may be drawn "
+                        "again. Raise the sequence above them with SETVAL()",
+                        error, text);
+            }
+            return;
+        }
+        ls_thread_sleep(RETRY_US);
+    }
+}
+
+static void visit_all(struct job *j, ls_sequence_handler *fn)
+{
+    ls_sequence_values_visit(fn, j);
+    for (size_t i = 0; i < j->count; i++) {
+        run_query(j, j->visits[i], NULL);
+    }
+    ls_sequence_values_visit(NULL, NULL);
+}
+
+static bool have_all_listed(struct ls_sequences *all)
+{
+    ls_mutex_lock(&all->lock);
+    const bool have = ls_sequences_awaited(all, LS_SEQUENCES_LISTED) == NULL;
+    ls_mutex_unlock(&all->lock);
+    return have;
+}
+
+static void compare_rows(struct job *j)
+{
+    run_query(j, LIST, add_visit);
+    visit_all(j, report_row);
+    send_report(j, (struct ls_sequence_report){.kind = LS_SEQUENCES_LISTED});
+    while (is_wanted(j) && !have_all_listed(j->rows->p->sequences)) {
+        ls_thread_sleep(POLL_US);
+    }
+    visit_all(j, raise_other_rows);
+}
+
+static void run_job(struct job *j)
+{
+    while (is_wanted(j) &&
+           (ls_transparent_since() != j->since || ls_sequence_values_are_drawn_plainly())) {
+        ls_thread_sleep(POLL_US);
+    }
+    if (is_wanted(j) && ls_own_session_known()) {
+        (void)ls_own_session_open(&j->session); /* if that fails, so does the first query */
+        compare_rows(j);
+        ls_own_session_close(&j->session);
+    }
+    if (is_wanted(j)) {
+        send_report(j, (struct ls_sequence_report){.kind = LS_SEQUENCES_READY});
+    }
+    for (size_t i = 0; i < j->count; i++) {
+        free(j->visits[i]);
+    }
+    free((void *)j->visits);
+}
+
+static void *run(void *arg)
+{
+    struct ls_sequence_rows *r = arg;
+    struct ls_sequences *all = r->p->sequences;
+
+    ls_mutex_lock(&all->lock);
+    while (!r->stops) {
+        if (!all->is_self_awaited) {
+            ls_cond_wait(&all->changed, &all->lock);
+            continue;
+        }
+        struct job j = {.rows = r, .since = all->awaited_since};
+        all->is_self_awaited = false;
+        ls_mutex_unlock(&all->lock);
+        run_job(&j);
+        ls_mutex_lock(&all->lock);
+    }
+    ls_mutex_unlock(&all->lock);
+    return NULL;
+}
+
+struct ls_sequence_rows *ls_sequence_rows_start(struct ls_provider *p)
+{
+    struct ls_sequence_rows *r = calloc(1, sizeof(*r));
+
+    LS_ASSERT(r != NULL);
+    r->p = p;
+    r->has_thread = ls_thread_start(&r->thread, "ls-sequences", run, r);
+    if (!r->has_thread) {
+        ls_warn("Cannot start a thread: NEXTVAL will fail if cluster.transparent is turned on. "
+                "Raise the limit of threads, and restart this node");
+    }
+    return r;
+}
+
+void ls_sequence_rows_stop(struct ls_sequence_rows *r)
+{
+    ls_mutex_lock(&r->p->sequences->lock);
+    r->stops = true;
+    ls_cond_broadcast(&r->p->sequences->changed);
+    ls_mutex_unlock(&r->p->sequences->lock);
+    if (r->has_thread) {
+        ls_thread_join(r->thread);
+    }
+    free(r);
+}

@@ -1,0 +1,242 @@
+/* The server's own function still produces each result, so PREVIOUS VALUE and errors are its own.
+ *
+ * It returns a value only below the mark in this node's row. The applier raises that. If it is
+ * late, the session has the server do it, as without the switch. */
+#include "plugin/provider/client/sequence_values.h"
+
+#include "plugin/provider/client/reservations.h"
+#include "plugin/provider/mariadb/hooks/sequence_values.h"
+#include "plugin/provider/mariadb/server/isolation.h"
+#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/session.h"
+#include "plugin/provider/mariadb/server/table_traits.h"
+#include "plugin/provider/mariadb/server/transparent.h"
+#include "plugin/provider/node/node.h"
+#include "plugin/provider/node/replica.h"
+
+#include "wsrep/os/clock.h"
+
+#include <stdio.h>
+
+#define KILL_CHECK_US 5000
+#define MEMBERS_WAIT_US 20000000
+#define FAILURES_MAX 3 /* of certification, which DDL on the sequence causes */
+#define LOSSES_MAX 64
+
+struct draw {
+    struct ls_turn turn;
+    unsigned losses, failures;
+};
+
+static bool is_innodb(const struct ls_sequence *s)
+{
+    struct ls_table_traits traits;
+    struct ls_key_shape shape;
+
+    return !ls_table_traits_get_index(s->name[0], s->name[1], 0, &traits, &shape) ||
+           ls_table_has(&traits, LS_TRAIT_INNODB);
+}
+
+/* Until each member has told what it had reserved while the switch was off. */
+static bool await_members(struct ls_provider *p)
+{
+    struct ls_sequences *all = p->sequences;
+    const int64_t deadline_us = ls_clock_us() + MEMBERS_WAIT_US;
+    char text[LS_NAME_SIZE + 192];
+
+    for (;;) {
+        ls_mutex_lock(&all->lock);
+        const struct ls_awaited_member *m = ls_sequences_awaited(all, LS_SEQUENCES_READY);
+        if (m != NULL) {
+            snprintf(
+                text, sizeof(text),
+                "Node %s has not reported its sequences since cluster.transparent was turned "
+                "on, so no value can be drawn yet. End its backup or table locks, and try again",
+                m->name);
+        }
+        ls_mutex_unlock(&all->lock);
+        if (m == NULL) {
+            return true;
+        }
+        if (ls_server_is_shutting_down()) {
+            ls_isolation_fail();
+            return false;
+        }
+        if (ls_clock_us() >= deadline_us) {
+            ls_sequence_fail(LS_SEQUENCE_TIMED_OUT, text);
+            return false;
+        }
+        ls_server_wait_begin();
+        ls_thread_sleep(KILL_CHECK_US);
+        ls_server_wait_end();
+    }
+}
+
+/* False: the statement has failed. */
+static bool may_go_on(struct draw *d, enum ls_request_state answer)
+{
+    d->failures += answer == LS_REQUEST_FAILED;
+    if (answer == LS_REQUEST_LOST) {
+        ls_sequence_fail(
+            LS_SEQUENCE_NOT_READY,
+            "This node cannot reserve values of a sequence now: it has lost quorum, or "
+            "is still catching up. Use another node");
+    } else if (answer == LS_REQUEST_NONE || ls_server_is_shutting_down()) {
+        ls_isolation_fail();
+    } else if (d->failures >= FAILURES_MAX || d->losses++ >= LOSSES_MAX) {
+        ls_sequence_fail(LS_SEQUENCE_CONFLICT,
+                         "Deadlock found when trying to reserve values of a sequence that another "
+                         "node changes; try restarting transaction");
+    } else {
+        return true;
+    }
+    return false;
+}
+
+/* Has the server raise the row by its cache, and discards the value. False: it has raised an error,
+ * as when the sequence has run out, or needs no value. */
+static bool raise_row(struct ls_turn *t)
+{
+    uint64_t round = t->state.round, next = t->state.mark;
+
+    if (ls_sequence_call_at(t->sequence, &round, &next) != LS_SEQUENCE_CALLED) {
+        return false;
+    }
+    const struct ls_sequence_state after = ls_sequence_read(t->sequence);
+    return ls_session_error() == 0 &&
+           ls_point_is_before(t->mark, ls_turn_point(t, after.round, after.mark));
+}
+
+/* False: the call is over. */
+static bool reserve(struct draw *d)
+{
+    struct ls_turn *t = &d->turn;
+    struct ls_point from, beyond;
+
+    if (!ls_ranges_start(&t->course, t->mark, &from)) {
+        return raise_row(t);
+    }
+    if (ls_replica_refuses_write(t->p)) {
+        return false;
+    }
+    ls_mutex_lock(&t->p->sequences->lock);
+    const struct ls_point unseen = ls_ranges_unseen(&t->slot->reserved, t->last_seen);
+    const uint64_t count = ls_ranges_count(&t->course, t->slot->sessions, d->losses);
+    ls_mutex_unlock(&t->p->sequences->lock);
+    if (ls_ranges_start(&t->course, ls_point_later(t->mark, unseen), &beyond)) {
+        from = beyond;
+    }
+    const struct ls_reservation r = {.until = ls_ranges_until(&t->course, from, count)};
+    return may_go_on(d, ls_reservation_order(t, from, r));
+}
+
+static bool peek(const struct ls_turn *t, struct ls_point *value)
+{
+    ls_mutex_lock(&t->p->sequences->lock);
+    const bool has = ls_ranges_peek(&t->course, &t->slot->range, value);
+    ls_mutex_unlock(&t->p->sequences->lock);
+    return has;
+}
+
+/* One step towards a value. False: the call is over. */
+static bool draw(struct draw *d)
+{
+    struct ls_turn *t = &d->turn;
+    struct ls_point value;
+
+    ls_turn_read(t);
+    if (!peek(t, &value)) {
+        if (ls_transparent_is_on() && is_innodb(t->sequence)) {
+            return reserve(d);
+        }
+        ls_sequence_values_leave(t->sequence);
+        return false;
+    }
+    if (!ls_point_is_before(value, t->mark)) { /* the applier is late */
+        return raise_row(t);
+    }
+    const enum ls_sequence_call how =
+        ls_sequence_hand_out(t->sequence, t->state.stamp, value.round, ls_turn_value(t, value));
+    if (how == LS_SEQUENCE_CALLED) {
+        ls_mutex_lock(&t->p->sequences->lock);
+        ls_ranges_skip(&t->slot->range, (struct ls_point){value.round, value.at + 1});
+        ls_mutex_unlock(&t->p->sequences->lock);
+    }
+    return how == LS_SEQUENCE_NOT_CALLED;
+}
+
+static void next_value(void *provider, struct ls_sequence *s)
+{
+    struct draw d = {0};
+
+    if (!await_members(provider)) {
+        return;
+    }
+    if (!ls_turn_begin(&d.turn, provider, s)) {
+        ls_isolation_fail();
+        return;
+    }
+    while (draw(&d)) {
+    }
+    ls_turn_end(&d.turn);
+}
+
+/* The server decides as if it went on from this node's range. All nodes then skip what is before
+ * its next value, even if that has not moved: their ranges may be before the given value. */
+static void set_in_turn(struct draw *d)
+{
+    struct ls_turn *t = &d->turn;
+    struct ls_point before;
+
+    ls_turn_read(t);
+    const bool has_range = peek(t, &before);
+    uint64_t round = has_range ? before.round : t->state.round;
+    uint64_t next = has_range ? ls_turn_value(t, before) : t->state.mark;
+    if (ls_sequence_call_at(t->sequence, &round, &next) != LS_SEQUENCE_CALLED ||
+        ls_session_error() != 0) {
+        return;
+    }
+    const struct ls_point floor = ls_turn_point(t, round, next);
+    ls_mutex_lock(&t->p->sequences->lock);
+    struct ls_range *range = &t->slot->range;
+    if (range->round == floor.round && range->next < floor.at && floor.at <= range->end) {
+        range->next = floor.at; /* which need not be a whole number of steps further */
+    }
+    ls_mutex_unlock(&t->p->sequences->lock);
+
+    enum ls_request_state answer;
+    do {
+        ls_turn_read(t);
+        const struct ls_reservation r = {.until = ls_point_later(t->mark, floor), .floor = floor};
+        answer = ls_reservation_order(t, r.until, r);
+    } while (answer != LS_REQUEST_PASSED && may_go_on(d, answer));
+}
+
+static void set_value(void *provider, struct ls_sequence *s)
+{
+    struct draw d = {0};
+
+    if (!is_innodb(s)) {
+        ls_sequence_values_leave(s);
+    } else if (ls_replica_refuses_write(provider)) {
+        return;
+    } else if (!ls_turn_begin(&d.turn, provider, s)) {
+        ls_isolation_fail();
+    } else {
+        set_in_turn(&d);
+        ls_turn_end(&d.turn);
+    }
+}
+
+void ls_sequence_values_start(struct ls_provider *p)
+{
+    static struct ls_sequence_handlers handlers = {next_value, set_value, NULL};
+
+    handlers.ctx = p;
+    ls_sequence_values_intercept(&handlers);
+}
+
+void ls_sequence_values_stop(void)
+{
+    ls_sequence_values_intercept(NULL);
+}

@@ -1,0 +1,153 @@
+/* Takes the place of execute() in the virtual tables of both statements. It first runs the server's
+ * own, which checks privileges and engine, and changes nothing before that refusal. Then it begins
+ * the TOI as the server would have, and runs the statement again. The server checks no ALTER
+ * SEQUENCE inside a TOI, and no CREATE TABLE, which shares its code with CREATE SEQUENCE. */
+#include "plugin/provider/mariadb/hooks/sequence_ddl.h"
+
+#include "plugin/provider/mariadb/hooks/slots.h"
+#include "plugin/provider/mariadb/server/expected_error.h"
+#include "plugin/provider/mariadb/server/local_sql.h"
+#include "plugin/provider/mariadb/server/symbols.h"
+#include "plugin/provider/mariadb/server/transparent.h"
+
+#include "wsrep/os/foreign.h"
+#include "wsrep/os/protection.h"
+
+#include <string.h>
+
+#define REFUSAL "CACHE without INCREMENT BY 0"
+#define SQLCOM_CREATE_TABLE 1
+#define LIST_LINKS_MAX 8
+#define NAME_SIZE 256
+#define WORDS_BEFORE_QUERY 4 /* a connection has its LEX among these */
+
+static ls_server_execute *usual_create, *usual_alter;
+
+/* The beginning of a LEX. */
+struct parsed {
+    const void *functions;
+    int command;
+    void *const *table; /* its first TABLE_LIST */
+};
+
+static bool is_read_by_server(void *thd, struct parsed *p)
+{
+    const int command = p->command;
+
+    p->command = SQLCOM_CREATE_TABLE;
+    const bool is = ls_symbols.command_kind(thd) == SQLCOM_CREATE_TABLE;
+    p->command = command;
+    return is;
+}
+
+/* NULL: the layout is unknown, and the refusal stays. */
+static struct parsed *find_parsed(void *thd)
+{
+    struct parsed *const *query = (struct parsed *const *)(const void *)ls_symbols.query(thd);
+    const int command = ls_symbols.command_kind(thd);
+
+    for (size_t i = 1; i <= WORDS_BEFORE_QUERY; i++) {
+        struct parsed *p = *(query - i), copy;
+        const void *function;
+
+        (void)ls_foreign_peek(p, &copy, sizeof(copy));
+        (void)ls_foreign_peek(copy.functions, (void *)&function, sizeof(function));
+        if (ls_protection_is_code(function) && copy.command == command && copy.table != NULL &&
+            is_read_by_server(thd, p)) {
+            return p;
+        }
+    }
+    return NULL;
+}
+
+static bool read_name(void *const words[2], char out[NAME_SIZE])
+{
+    const size_t len = (size_t)words[1];
+
+    return len > 0 && len < NAME_SIZE && ls_foreign_peek(words[0], out, len + 1) == len + 1 &&
+           strnlen(out, len + 1) == len;
+}
+
+/* A TABLE_LIST has a few links, and then its schema and its name. Sets "schema NUL name NUL", and
+ * returns the name. NULL: the layout is unknown. */
+static const char *find_names(const struct parsed *p, char key[2 * NAME_SIZE])
+{
+    for (size_t i = 0; i < LIST_LINKS_MAX; i++) {
+        if (read_name(p->table + i, key) && read_name(p->table + i + 2, key + strlen(key) + 1)) {
+            return key + strlen(key) + 1;
+        }
+    }
+    return NULL;
+}
+
+/* Runs the statement, and returns true if the server has refused it for its cache. */
+static bool is_refused(ls_server_execute *usual, void *statement, void *thd, bool *failed)
+{
+    struct ls_expected_error e;
+
+    ls_expected_error_begin(&e, LS_ER_NOT_SUPPORTED_YET, REFUSAL);
+    *failed = usual(statement, thd);
+    return ls_expected_error_end(&e);
+}
+
+/* The server begins no TOI for a temporary sequence, nor on an applier, which is in one. */
+static bool run_again(ls_server_execute *usual, void *statement, void *thd, struct parsed *p)
+{
+    const int command = p->command;
+    char key[2 * NAME_SIZE];
+    const char *name = find_names(p, key);
+
+    if (name == NULL) {
+        return usual(statement, thd);
+    }
+    if (ls_symbols.enter_order(thd, key, name, p->table, NULL, NULL, NULL) != 0) {
+        return true;
+    }
+    p->command = usual == usual_create ? SQLCOM_CREATE_TABLE : command;
+    const bool failed = usual(statement, thd);
+    p->command = command;
+    return failed;
+}
+
+/* An applier executes what its origin has accepted, whatever the switch is now. */
+static bool execute(ls_server_execute *usual, void *statement, void *thd)
+{
+    struct parsed *p =
+        ls_transparent_is_on() || !ls_symbols.is_local(thd) ? find_parsed(thd) : NULL;
+    bool failed = false;
+
+    if (p == NULL) {
+        return usual(statement, thd);
+    }
+    return is_refused(usual, statement, thd, &failed) ? run_again(usual, statement, thd, p)
+                                                      : failed;
+}
+
+static bool create_sequence(void *statement, void *thd)
+{
+    return execute(usual_create, statement, thd);
+}
+
+static bool alter_sequence(void *statement, void *thd)
+{
+    return execute(usual_alter, statement, thd);
+}
+
+bool ls_hook_sequence_ddl(void)
+{
+    const struct ls_symbols *s = &ls_symbols;
+    void *create = ls_slot_find_named(s->create_sequence_table,
+                                      "_ZN25Sql_cmd_create_table_like7executeEP3THD");
+    void *alter =
+        ls_slot_find_named(s->alter_sequence_table, "_ZN22Sql_cmd_alter_sequence7executeEP3THD");
+
+    if (create == NULL || alter == NULL || s->push_handler == NULL || s->pop_handler == NULL ||
+        s->query == NULL || s->command_kind == NULL || s->is_local == NULL ||
+        s->enter_order == NULL) {
+        return false;
+    }
+    usual_create = *(ls_server_execute **)create;
+    usual_alter = *(ls_server_execute **)alter;
+    return ls_slot_replace(create, (ls_slot_function *)create_sequence) &&
+           ls_slot_replace(alter, (ls_slot_function *)alter_sequence);
+}

@@ -1,0 +1,10 @@
+/* Lets CREATE SEQUENCE and ALTER SEQUENCE have both a cache and an increment while
+ * cluster.transparent is on. The server refuses that in any cluster, with error 1235. */
+#ifndef LS_PROVIDER_MARIADB_HOOKS_SEQUENCE_DDL_H
+#define LS_PROVIDER_MARIADB_HOOKS_SEQUENCE_DDL_H
+
+#include <stdbool.h>
+
+bool ls_hook_sequence_ddl(void);
+
+#endif

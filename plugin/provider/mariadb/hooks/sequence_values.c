@@ -1,0 +1,179 @@
+/* Takes the place of val_int() in the virtual tables of Item_func_nextval and Item_func_setval.
+ * Every use of a sequence ends there: in a query, a default, a trigger or a view. */
+#include "plugin/provider/mariadb/hooks/sequence_values.h"
+
+#include "plugin/provider/mariadb/hooks/slots.h"
+#include "plugin/provider/mariadb/server/expected_error.h"
+#include "plugin/provider/mariadb/server/isolation.h"
+#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/session.h"
+#include "plugin/provider/mariadb/server/symbols.h"
+#include "plugin/provider/mariadb/server/transparent.h"
+
+#include "wsrep/os/foreign.h"
+#include "wsrep/os/thread.h"
+
+#include <stdatomic.h>
+
+#define ER_GET_ERRNO 1030
+#define ITEM_WORDS 48 /* more than an Item_func_setval has */
+#define STEP_POLL_US 1000
+#define INTERNAL_ERROR "122"
+
+static ls_sequence_function *usual_next, *usual_set;
+static const struct ls_sequence_handlers *_Atomic intercepting;
+static atomic_bool has_been_on, has_common_step;
+static atomic_uint plain_calls;
+
+static _Thread_local struct {
+    ls_sequence_handler *fn;
+    void *ctx;
+} visitor;
+
+static void note_on(void)
+{
+    if (!atomic_load(&has_been_on)) {
+        atomic_store(&has_been_on, true);
+    }
+}
+
+/* The switch is off a moment before each node has its own offset again. */
+void ls_sequence_values_leave(struct ls_sequence *s)
+{
+    while (!ls_transparent_is_on() && atomic_load(&has_common_step)) {
+        if (ls_server_is_shutting_down()) {
+            ls_isolation_fail();
+            return;
+        }
+        ls_thread_sleep(STEP_POLL_US);
+    }
+    ls_sequence_call_plainly(s);
+}
+
+static void call_plainly(struct ls_sequence *s)
+{
+    if (atomic_load(&has_been_on) && ls_sequence_find(s) == LS_SEQUENCE_PERMANENT) {
+        ls_sequence_values_leave(s);
+    } else {
+        s->result = s->function(s->item);
+    }
+}
+
+/* A TOI statement runs on every node, and is refused if it would draw values. */
+static bool is_replicated(void)
+{
+    void *connection = ls_server_connection();
+
+    return ls_symbols.replicates(connection) && ls_symbols.is_local(connection);
+}
+
+/* InnoDB stores the row of a temporary sequence, and then fails to make a certification key for it.
+ * The second call finds the row unchanged, and needs no key. A SETVAL that has failed stays NULL,
+ * so its first call is made on a copy. */
+static void call_for_temporary(struct ls_sequence *s)
+{
+    const bool sets = s->function == usual_set;
+    struct ls_expected_error e;
+    void *copy[ITEM_WORDS];
+
+    if (ls_symbols.push_handler == NULL || ls_symbols.pop_handler == NULL) {
+        s->result = s->function(s->item);
+        return;
+    }
+    ls_expected_error_begin(&e, ER_GET_ERRNO, INTERNAL_ERROR);
+    const bool has_copy =
+        sets && ls_foreign_peek(s->item, (void *)copy, sizeof(copy)) == sizeof(copy);
+    s->result = s->function(has_copy ? (void *)copy : s->item);
+    if (ls_expected_error_end(&e) || (has_copy && ls_session_error() == 0)) {
+        s->result = s->function(s->item);
+    }
+}
+
+static void call_for_cluster(struct ls_sequence *s, ls_sequence_handler *fn, void *ctx)
+{
+    switch (ls_sequence_find(s)) {
+    case LS_SEQUENCE_PERMANENT:
+        note_on();
+        fn(ctx, s);
+        break;
+    case LS_SEQUENCE_TEMPORARY:
+        call_for_temporary(s);
+        break;
+    case LS_SEQUENCE_UNKNOWN:
+        ls_server_fail_statement(
+            "Lockstep cannot find an open sequence for this NEXTVAL or SETVAL, "
+            "so it has drawn no value. If the name is that of a sequence, "
+            "check this server with `lockstepctl test-server`");
+        break;
+    }
+}
+
+static long long evaluate(ls_sequence_function *function, void *item)
+{
+    const struct ls_sequence_handlers *h = atomic_load(&intercepting);
+    struct ls_sequence s = {.function = function, .item = item};
+
+    if (visitor.fn != NULL) {
+        call_for_cluster(&s, visitor.fn, visitor.ctx);
+        return 0;
+    }
+    atomic_fetch_add(&plain_calls, 1); /* before the switch is read */
+    const bool is_plain = h == NULL || !ls_transparent_is_on() || !is_replicated();
+    if (is_plain) {
+        call_plainly(&s);
+    }
+    atomic_fetch_sub(&plain_calls, 1);
+    if (!is_plain) {
+        call_for_cluster(&s, function == usual_next ? h->next_value : h->set_value, h->ctx);
+    }
+    return s.result;
+}
+
+static long long next_value(void *item)
+{
+    return evaluate(usual_next, item);
+}
+
+static long long set_value(void *item)
+{
+    return evaluate(usual_set, item);
+}
+
+bool ls_hook_sequence_values(void)
+{
+    const struct ls_symbols *s = &ls_symbols;
+    void *next = ls_slot_find_named(s->nextval_table, "_ZN17Item_func_nextval7val_intEv");
+    void *set = ls_slot_find_named(s->setval_table, "_ZN16Item_func_setval7val_intEv");
+
+    if (next == NULL || set == NULL || s->current == NULL || s->replicates == NULL ||
+        s->is_local == NULL || s->report_error == NULL || s->status == NULL ||
+        s->kill_level == NULL || !ls_sequence_init()) {
+        return false;
+    }
+    usual_next = *(ls_sequence_function **)next;
+    usual_set = *(ls_sequence_function **)set;
+    return ls_slot_replace(next, (ls_slot_function *)next_value) &&
+           ls_slot_replace(set, (ls_slot_function *)set_value);
+}
+
+void ls_sequence_values_intercept(const struct ls_sequence_handlers *handlers)
+{
+    atomic_store(&intercepting, handlers);
+}
+
+void ls_sequence_values_visit(ls_sequence_handler *fn, void *ctx)
+{
+    visitor.fn = fn;
+    visitor.ctx = ctx;
+}
+
+void ls_sequence_values_follow(bool is_on)
+{
+    note_on();
+    atomic_store(&has_common_step, is_on);
+}
+
+bool ls_sequence_values_are_drawn_plainly(void)
+{
+    return atomic_load(&plain_calls) > 0;
+}
