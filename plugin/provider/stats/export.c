@@ -624,6 +624,12 @@ static void add_writer(struct text *t, const struct ls_members *all)
     more(t, "%s", ls_proxy_checks_are_steady() ? "ON" : "OFF");
 }
 
+static void add_transparent(struct ls_provider *p, struct text *t)
+{
+    begin(t, "transparent");
+    more(t, "%s", atomic_load(&p->recv->transparent_since) > 0 ? "ON" : "OFF");
+}
+
 static void add_discarded(struct ls_provider *p, struct text *t)
 {
     size_t count = 0;
@@ -653,8 +659,7 @@ static void add_newest(struct ls_provider *p, const struct ls_members *all,
     add_commits(p, &t);
     add_fitness(p, &t);
     add_writer(&t, all);
-    begin(&t, "transparent");
-    more(&t, "%s", atomic_load(&p->recv->transparent_since) > 0 ? "ON" : "OFF");
+    add_transparent(p, &t);
     add_discarded(p, &t);
     add_server_notes(p, &t);
     for (size_t i = 0; i < t.out->count; i++) {
