@@ -1,9 +1,9 @@
 #!/usr/bin/python3 -S
-"""insert_ids.py SECONDS CLIENTS KINDS SOCKET...: inserts with generated ids on these nodes at once, and checks the rows.
+"""insert_ids.py SECONDS CLIENTS KINDS SOCKET...: inserts with generated ids on these nodes at once.
 
-KINDS is `all`, or the number of rows of a plain INSERT, with a `t` behind it for a transaction. The tables are in the database d.
-Prints the errors for 1,000 statements. Fails on another error than 1213, and unless each node has exactly the acknowledged rows,
-each with the id that its client was told and that no other row has."""
+KINDS is `all`, or the number of rows of a plain INSERT, with a `t` behind it for a transaction. The tables are in the
+database d. Prints the errors for 1,000 statements. Fails on another error than 1213, and unless each node has exactly
+the acknowledged rows, each with the id that its client was told and that no other row has."""
 
 import collections
 import itertools
@@ -23,7 +23,8 @@ TABLES = {
     "parts": "(id INT AUTO_INCREMENT PRIMARY KEY, k VARCHAR(40)) PARTITION BY HASH (id) PARTITIONS 2",
     "pairs": "(id INT AUTO_INCREMENT, k VARCHAR(40), PRIMARY KEY (id, k))",
 }
-FORMS = ["INSERT INTO {}", "INSERT IGNORE INTO {}", "REPLACE INTO {}", "INSERT INTO {} ON DUPLICATE KEY UPDATE k = VALUES(k)"]
+FORMS = ["INSERT INTO {}", "INSERT IGNORE INTO {}", "REPLACE INTO {}",
+         "INSERT INTO {} ON DUPLICATE KEY UPDATE k = VALUES(k)"]
 
 seconds, clients, kinds, *sockets = sys.argv[1:]
 tables = os.environ.get("TABLES", " ".join(TABLES) if kinds == "all" else "plain").split()
@@ -67,8 +68,10 @@ def faults(socket, table):
     found, wanted = {key: number for number, key in rows}, acknowledged[table]
     yield from (f"{key} is lost" for key in wanted.keys() - found.keys())
     yield from (f"{key} was not acknowledged" for key in found.keys() - wanted.keys())
-    yield from (f"{key} has id {found[key]}, not {told}" for key, told in wanted.items() if told and found.get(key, told) != told)
-    yield from (f"id {number} is used {n} times" for number, n in collections.Counter(row[0] for row in rows).items() if n > 1)
+    yield from (f"{key} has id {found[key]}, not {told}" for key, told in wanted.items()
+                if told and found.get(key, told) != told)
+    uses = collections.Counter(row[0] for row in rows)
+    yield from (f"id {number} is used {n} times" for number, n in uses.items() if n > 1)
 
 
 def main():
@@ -79,13 +82,15 @@ def main():
     for socket in sockets:
         Connection(socket).execute("SET STATEMENT wsrep_sync_wait = 1 FOR SELECT 1")
     end = time.monotonic() + float(seconds)
-    threads = [threading.Thread(target=write, args=(number, socket, end)) for number, socket in enumerate(sockets * int(clients))]
+    threads = [threading.Thread(target=write, args=(number, socket, end))
+               for number, socket in enumerate(sockets * int(clients))]
     for thread in threads:
         thread.start()
     for thread in threads:
         thread.join()
     counts = collections.Counter(answers)
-    print(f"{len(answers)} statements, {counts[DEADLOCK]} with error 1213: {1000 * counts[DEADLOCK] / len(answers):.0f} in 1,000")
+    print(f"{len(answers)} statements, {counts[DEADLOCK]} with error 1213: "
+          f"{1000 * counts[DEADLOCK] / len(answers):.0f} in 1,000")
     found = [f"{socket}: {table}: {fault}" for socket in sockets for table in tables for fault in faults(socket, table)]
     print(*found[:10], sep="\n", end="\n" * bool(found))
     return 1 if found or counts.keys() - {0, DEADLOCK} or not all(acknowledged.values()) else 0
