@@ -38,6 +38,7 @@ class Store:
         self.trusted = None  # a role, and the subject of the tokens that may assume it
         self.encryption = (None, None)  # the method and the key that each upload must ask for
         self.exchanges = 0
+        self.doubts = 0  # further exchanges that fail as if the issuer's keys could not be fetched
         self.origin = None  # the last real piece's folder and end
         self.aged = 0  # the pieces after it, which are only names
         self.lost = None  # the number of one of those
@@ -48,6 +49,9 @@ class Store:
 
     def steer_trust(self, role: str, subject: str) -> None:
         self.trusted = (role, subject)
+
+    def steer_doubt(self, times: str) -> None:
+        self.doubts = int(times)
 
     def steer_encryption(self, method: str | None = None, key: str | None = None) -> None:
         self.encryption = (method, key)
@@ -156,7 +160,8 @@ class Store:
         if (form.get("Action"), form.get("Version")) != ("AssumeRoleWithWebIdentity", "2011-06-15"):
             raise RefusalError(400, "InvalidAction")
         token = re.fullmatch(r"[\w-]+\.([\w-]+)\.[\w-]+", form.get("WebIdentityToken", ""))
-        if not token or "RoleSessionName" not in form:
+        if not token or "RoleSessionName" not in form or self.doubts:
+            self.doubts = max(self.doubts - 1, 0)
             raise RefusalError(400, "InvalidIdentityToken")
         if (form.get("RoleArn"), json.loads(base64.urlsafe_b64decode(token[1] + "=="))["sub"]) != self.trusted:
             raise RefusalError(403, "AccessDenied")

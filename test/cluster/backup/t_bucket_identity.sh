@@ -47,5 +47,11 @@ must steer count/exchanges >/dev/null
 must exits_with 0 on 1 backup list
 expect_same "one key serves all requests of a command" 1 "$(steer count/exchanges)"
 
+must steer doubt/2
+expect "a token that STS calls invalid for a moment is sent again" exits_with 0 on 1 backup list
+must steer doubt/1000
+expect "until the time for retries is over" refuses InvalidIdentityToken
+must steer doubt/0
+
 must steer encryption/AES256
 expect "AES256 needs no key" exits_with 0 connected 1 backup --incremental --s3-sse AES256 --s3-sse-kms-key-id=

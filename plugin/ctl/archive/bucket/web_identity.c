@@ -64,9 +64,11 @@ enum ls_rc ls_web_identity_take_reply(long status, const struct ls_ctl_buf *repl
                    : ls_error_set(err, LS_E_IO, "the reply of s3-sts-endpoint has no usable key");
     }
     ls_s3_read_error(ls_ctl_buf_text(reply), reply->size, &e);
-    /* The program that rotates the token may be late. */
+    /* The program that rotates the token may be late. STS also calls a valid token invalid while it
+     * cannot get the keys of its issuer. */
     bool passes = (status >= 500 && status != 501) || status == 408 || status == 429 ||
                   strncmp(e.code, "ExpiredToken", strlen("ExpiredToken")) == 0 ||
+                  strcmp(e.code, "InvalidIdentityToken") == 0 ||
                   strcmp(e.code, "IDPCommunicationError") == 0 || strcmp(e.code, "Throttling") == 0;
     /* The message is left out, because it may quote the token. */
     return ls_error_set(err, passes ? LS_E_BUSY : LS_E_IO,
