@@ -26,7 +26,7 @@ make_base() {
     must in_root base apt-get clean
     packages=$(sed -n '/^packages="/,/"$/p' "$LS_ROOT/scripts/install-deps" | sed 's/packages=//; s/"//')
     # shellcheck disable=SC2086 # a list of names
-    must apt_install base --download-only git ca-certificates curl haproxy jq $packages
+    must apt_install base --download-only git ca-certificates curl haproxy jq libnss-extrausers openssl $packages
     must mkdir -p "$store/debs" "$root/docker-entrypoint-initdb.d"
     must mv "$root"/var/cache/apt/archives/*.deb "$store/debs"
     (cd "$store/debs" && dpkg-scanpackages . >Packages 2>/dev/null) || return 1

@@ -11,10 +11,12 @@ RUN apt-get update && apt-get install -y --no-install-recommends git && scripts/
 
 FROM mariadb:${MARIADB}
 COPY --from=build /src/build/lockstep_*.deb /tmp/
-# The Helm chart runs its proxy and its upgrade jobs from this image too.
-RUN apt-get update && apt-get install -y --no-install-recommends /tmp/lockstep_*.deb ca-certificates curl haproxy jq && \
-    rm -rf /tmp/lockstep_*.deb /var/lib/apt/lists/* && \
-    install -d -m 1777 /run/lockstep-container && install -d -o mysql -g mysql /var/lib/lockstep
+# The Helm chart runs its proxy and its controller from this image too.
+# With extrausers, lockstep-entrypoint can give the name mysql to whichever user id the container has.
+RUN apt-get update && apt-get install -y --no-install-recommends /tmp/lockstep_*.deb ca-certificates curl haproxy jq libnss-extrausers openssl && \
+    rm -rf /tmp/lockstep_*.deb /var/lib/apt/lists/* /var/lib/extrausers && \
+    ln -s /run/lockstep-container/users /var/lib/extrausers && sed -i 's/^passwd: */&extrausers /' /etc/nsswitch.conf && \
+    install -d -m 1777 /run/lockstep-container && install -d -o mysql -g root -m 775 /var/lib/lockstep
 COPY scripts/examples/container/container.cnf /etc/mysql/mariadb.conf.d/62-container.cnf
 COPY scripts/examples/container/lockstep-entrypoint scripts/examples/container/lockstep-service /usr/local/bin/
 COPY scripts/examples/container/libexec /usr/local/libexec/lockstep
