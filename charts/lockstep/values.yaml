@@ -1,5 +1,11 @@
 # docs/operating/kubernetes.md is the guide, and docs/reference/chart.md explains each value.
 
+# For the `condition` of a parent chart.
+enabled: true
+# The objects are named RELEASE, or as a dependency RELEASE-lockstep. The volumes belong to that name, so it cannot change later.
+nameOverride: ""
+fullnameOverride: ""
+
 # The image of scripts/examples/container/Dockerfile, in your registry.
 image: lockstep:10.11
 imagePullPolicy: IfNotPresent
@@ -24,6 +30,8 @@ settings:
   wsrep_slave_threads: 4
   innodb_buffer_pool_size: 512M
 providerOptions: {}
+# The provider option cluster.transparent, for a new cluster.
+transparent: false
 
 resources:
   requests: {cpu: 250m, memory: 1Gi}
@@ -76,6 +84,10 @@ arbitrator:
   storageSize: 5Gi
   resources:
     requests: {cpu: 50m, memory: 128Mi}
+  podLabels: {}
+  podAnnotations: {}
+  affinity: {}
+  topologySpreadConstraints: []
 
 # HAProxy, behind the Services for the writer and for readers.
 proxy:
@@ -83,9 +95,27 @@ proxy:
   maxConnections: 4000
   resources:
     requests: {cpu: 50m, memory: 128Mi}
+  podLabels: {}
+  podAnnotations: {}
+  affinity: {}
+  topologySpreadConstraints: []
+  sidecars: []
+
+# Generates the Secrets, replaces outdated pods, and removes former members.
+controller:
+  progressDeadlineSeconds: 1800
+  resources:
+    requests: {cpu: 10m, memory: 64Mi}
+    limits: {memory: 256Mi}
+  podLabels: {}
+  podAnnotations: {}
+  affinity: {}
 
 service:
   type: ClusterIP
+  annotations: {}
+
+serviceAccount:
   annotations: {}
 
 # A ServiceMonitor and a PrometheusRule for the Prometheus operator.
@@ -104,7 +134,21 @@ nodeSelector: {}
 tolerations: []
 priorityClassName: ""
 
+commonLabels: {}
+commonAnnotations: {}
+
+# For OpenShift: leaves out runAsUser, runAsGroup and fsGroup, which are otherwise 999.
+platformAssignsIds: false
+# For all pods and containers, on top of settings that meet the standard `restricted`.
+podSecurityContext: {}
+securityContext: {}
+
 # For the database pods.
+affinity: {}
+topologySpreadConstraints: []
+initContainers: []
+sidecars: []
+podLabels: {}
 podAnnotations: {}
 extraEnv: []
 extraVolumes: []

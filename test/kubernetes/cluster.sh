@@ -3,8 +3,10 @@
 
 KUBE=${LS_KUBE_DIR:-/var/tmp/lockstep-kube}
 FIRST_ID=1900000000 # of the 65,536 that the user namespace gets
+ASSIGNED_ID=1000680000 # and of 10,000 further ones, in the range that OpenShift assigns
 RELEASED=8ca7683f
-VOLUMES=80
+PREVIOUS=7bb769e1 # 0.5.0, the first with a chart
+VOLUMES=120
 
 kube_pid() { cat "$KUBE/pid"; }
 kube_is_up() { [ -s "$KUBE/pid" ] && [ "/proc/$(kube_pid)/cwd" -ef "$KUBE" ] && [ "$(stat -c %u "/proc/$(kube_pid)")" = $FIRST_ID ]; }
@@ -61,8 +63,13 @@ save_images() {
     must derive lockstep:broken "FROM $IMAGE" 'COPY container.cnf /usr/lib/lockstep/liblockstep.so'
     must derive lockstep:released "FROM $IMAGE" 'COPY liblockstep.so /usr/lib/lockstep/' 'COPY lockstep-entrypoint /usr/local/bin/' \
         'COPY container.cnf /etc/mysql/mariadb.conf.d/62-container.cnf'
+    must "$LS_ROOT/scripts/build-release" $PREVIOUS
+    must cp "$LS_ROOT/build/releases/$PREVIOUS"/{liblockstep.so,lockstepctl} "$context"
+    git -c safe.directory="$LS_ROOT" -C "$LS_ROOT" archive "$PREVIOUS:$RECIPE" | tar -x -C "$context" || return 1
+    must derive lockstep:previous "FROM $IMAGE" 'COPY liblockstep.so /usr/lib/lockstep/' 'COPY lockstepctl /usr/bin/' \
+        'COPY lockstep-entrypoint lockstep-service /usr/local/bin/' 'COPY libexec /usr/local/libexec/lockstep'
     must podman tag "$IMAGE" localhost/lockstep:{10.11,next}
-    must podman save --quiet --multi-image-archive --output "$KUBE/images.tar" localhost/{pause:1,lockstep:{10.11,next,broken,released}}
+    must podman save --quiet --multi-image-archive --output "$KUBE/images.tar" localhost/{pause:1,lockstep:{10.11,next,broken,previous,released}}
     # podman gives every name a registry. The later manifest counts.
     tar -xOf "$KUBE/images.tar" manifest.json | sed 's,localhost/lockstep:released,lockstep:10.11,' >"$context/manifest.json" &&
         tar -rf "$KUBE/images.tar" -C "$context" manifest.json
@@ -80,11 +87,13 @@ volumes() {
 
 # The parent writes the maps. The real root is not among the ids, so nothing inside can change this machine.
 start_namespaces() {
-    local holder
+    local holder map
     unshare --user sleep 60 &
     holder=$!
     must wait_until 10 test ! "/proc/$holder/ns/user" -ef /proc/self/ns/user
-    echo "0 $FIRST_ID 65536" >"/proc/$holder/uid_map" && echo "0 $FIRST_ID 65536" >"/proc/$holder/gid_map" || return 1
+    for map in "/proc/$holder"/{uid,gid}_map; do # in one write
+        cat <<<"0 $FIRST_ID 65536"$'\n'"$ASSIGNED_ID $((FIRST_ID + 65536)) 10000" >"$map" || return 1
+    done
     setsid nsenter --target $holder --user "--wd=$KUBE" "${KUBE_ENV[@]}" \
         unshare --mount --net --uts --ipc --cgroup --pid --fork --mount-proc inside/init >"$KUBE/logs/init" 2>&1 </dev/null &
     disown $!

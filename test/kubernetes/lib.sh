@@ -9,10 +9,15 @@ guide() {
     [[ -n $command && $command != *$'\n'* ]] || { warn "the guide has no single command with: $1" && return 1; }
     client bash -o pipefail -c "$command"
 }
-# yaml_of PAGE: its example.
-# shellcheck disable=SC2016 # a fence
-yaml_of() { sed -n '/```yaml/,/```/{/```/!p}' "$1"; }
-upgrade() { helm upgrade db charts/lockstep --reset-then-reuse-values --timeout 15m "$@"; }
+# yaml_of PAGE START: the example that begins with this text.
+yaml_of() { awk -v start="$2" '/```/ { first = /yaml/; on = 0; next } first { on = index($1, start) == 1; first = 0 } on' "$1"; }
+change() { helm upgrade db charts/lockstep --reset-then-reuse-values "$@"; }
+upgrade() { change --wait --timeout 15m "$@"; }
+controller_log() { kubectl logs deployment/db-controller; }
+
+# daemon NAME COMMAND...: runs in the cluster's network until the scenario ends.
+# shellcheck disable=SC2016 # for the inner shell
+daemon() { client sh -c 'echo $$ >"$0.pid" && exec env "$@"' "$@" >"$KUBE/logs/$1" 2>&1 & }
 
 # field JSONPATH ARGUMENT...
 field() { kubectl get "${@:2}" --output "jsonpath=$1"; }
@@ -22,6 +27,7 @@ in_pod() { kubectl exec "$1" -- "${@:2}"; }
 address_of() { field '{.spec.clusterIP}' service "$1"; }
 machine_of() { field '{.spec.nodeName}' pod "$1" | tr -dc 0-9; }
 uids() { field '{..metadata.uid}' pod "$@"; }
+images() { field '{.items[*].spec.containers[0].image}' pod "$@" | xargs -n 1 | uniq; }
 secret() { field "{.data.$2}" secret "$1" | base64 -d; }
 log_in_with() { password=$(secret "$1" root-password); }
 
@@ -31,6 +37,7 @@ through() {
         --user root --execute "SET wsrep_sync_wait = 1; $2" "${@:3}"
 }
 the_writer() { through db 'SELECT @@wsrep_node_name'; }
+members() { through db "SHOW STATUS LIKE 'lockstep_members'" | grep -oE 'db-[a-z0-9-]+' | sort | xargs; }
 
 # is_healthy [NODES [RELEASE]]
 is_healthy() {
@@ -110,13 +117,13 @@ expect_no_loss() {
 }
 
 scenario_end() {
-    local pod
+    local pod file
     writer_stop
-    [ ! -s store.pid ] || kill "$(<store.pid)"
+    for file in *.pid; do [ ! -s "$file" ] || kill "$(<"$file")"; done
     if [ "$LS_FAULTS" -gt 0 ]; then
         [ -z "${own:-}" ] || rm -f "$KUBE/usable" # a cluster that stays keeps the release, for a look at it
         kubectl get pods --output wide
         for pod in $(field '{.items[*].metadata.name}' pods); do kubectl logs --tail 8 "$pod" 2>&1 | sed "s/^/  $pod| /"; done
     fi
-    rm -f acked writer.log store.pid
+    rm -f acked writer.log ./*.pid
 }

@@ -1,10 +1,30 @@
 # Turns on what the defaults leave off, for scripts/check-chart and the API server of test/kubernetes.
 nodes: 2
-arbitrator: {enabled: true}
+arbitrator:
+  enabled: true
+  podLabels: {role: arbitrator}
+  podAnnotations: {a: b}
+  affinity: &zone
+    nodeAffinity:
+      requiredDuringSchedulingIgnoredDuringExecution:
+        nodeSelectorTerms: [{matchExpressions: [{key: zone, operator: Exists}]}]
+  topologySpreadConstraints: &spread [{maxSkew: 1, topologyKey: zone, whenUnsatisfiable: ScheduleAnyway}]
+proxy:
+  podLabels: {role: proxy}
+  podAnnotations: {scrape: true}
+  affinity: *zone
+  topologySpreadConstraints: *spread
+  sidecars: &sidecars
+    - name: sidecar
+      image: sidecar
+      securityContext: &restricted {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
+controller: {progressDeadlineSeconds: 7200, podLabels: {role: controller}, podAnnotations: {a: b}, affinity: *zone}
+global: {imageRegistry: registry.example.com, imagePullSecrets: [shared]}
 auth: {database: shop, user: shop, existingSecret: passwords}
 tls: {existingSecret: certificates}
 settings: {max_allowed_packet: 1073741824, long_query_time: 0.5, slow_query_log: true, log_bin: binlog, init_connect: 'SET @a = "#"'}
-providerOptions: {log.retention: P3D}
+providerOptions: {log.retention: P3D, gcs: {fc_limit: 128}, socket.compression: false}
+transparent: true
 storage: {className: fast}
 scratchVolume:
   emptyDir: {sizeLimit: 50Gi}
@@ -29,6 +49,21 @@ imagePullSecrets: [{name: registry}]
 nodeSelector: {disk: ssd}
 tolerations: [{key: database, operator: Exists}]
 priorityClassName: high
+commonLabels: {team: 7}
+commonAnnotations: {owner: shop}
+serviceAccount:
+  annotations: {a: b}
+platformAssignsIds: true
+podSecurityContext: {supplementalGroups: [5555], fsGroupChangePolicy: Always}
+securityContext: {readOnlyRootFilesystem: false}
+affinity:
+  podAntiAffinity:
+    preferredDuringSchedulingIgnoredDuringExecution:
+      - {weight: 1, podAffinityTerm: {topologyKey: zone, labelSelector: {matchLabels: {app: batch}}}}
+topologySpreadConstraints: *spread
+initContainers: [{name: first, image: first, securityContext: *restricted}]
+sidecars: *sidecars
+podLabels: {role: node}
 podAnnotations: {a: b}
 extraEnv: [{name: TZ, value: UTC}]
 extraVolumes: [{name: first, configMap: {name: first}}]

@@ -1,6 +1,7 @@
 {{- define "lockstep.servers" }}
+{{- $name := include "lockstep.fullname" . }}
 {{- range until (include "lockstep.maxNodes" . | int) }}
-    server {{ $.Release.Name }}-{{ . }} {{ $.Release.Name }}-{{ . }}.{{ $.Release.Namespace }}.svc.{{ $.Values.clusterDomain }}:3306
+    server {{ $name }}-{{ . }} {{ $name }}-{{ . }}.{{ $.Release.Namespace }}.svc.{{ $.Values.clusterDomain }}:3306
 {{- end }}
 {{- end }}
 

@@ -7,20 +7,52 @@
 socket.ssl_key=/run/tls/tls.key;socket.ssl_cert=/run/tls/tls.crt;socket.ssl_ca=/run/tls/ca.crt
 {{- end }}
 
+{{/* Takes (list RESULT PREFIX VALUES), and puts each value into RESULT under its dotted name. `--set a.b=1` arrives as {a: {b: 1}}. */}}
+{{- define "lockstep.flatten" -}}
+{{- $result := first . }}
+{{- range $key, $value := last . }}
+{{- $name := print (index $ 1) $key }}
+{{- if kindIs "map" $value }}
+{{- include "lockstep.flatten" (list $result (print $name ".") $value) }}
+{{- else if not (kindIs "invalid" $value) }}
+{{- if and (hasKey $result $name) (ne (include "lockstep.text" (get $result $name)) (include "lockstep.text" $value)) }}
+{{- fail (printf "%s has two values, one nested and one under its dotted name. Remove one; in --set, the dotted name is '%s'" $name (replace "." "\\." $name)) }}
+{{- end }}
+{{- $_ := set $result $name $value }}
+{{- end }}
+{{- end }}
+{{- end }}
+
 {{- define "lockstep.optionFile" -}}
-{{- $options := list (include "lockstep.tlsOptions" .) "sst.transport=group" -}}
-{{- range $name, $value := .Values.providerOptions }}
-{{- if not (kindIs "invalid" $value) }}{{ $options = append $options (print $name "=" (include "lockstep.text" $value)) }}{{ end }}
-{{- end -}}
+{{- $provider := dict }}
+{{- include "lockstep.flatten" (list $provider "" .Values.providerOptions) }}
+{{- if .Values.transparent }}
+{{- if hasKey $provider "cluster.transparent" }}{{ fail "Set either transparent, or cluster.transparent in providerOptions" }}{{ end }}
+{{- $_ := set $provider "cluster.transparent" true }}
+{{- end }}
+{{- $options := list (include "lockstep.tlsOptions" .) "sst.transport=group" }}
+{{- range $name, $value := $provider }}
+{{- if kindIs "bool" $value }}{{ $value = ternary "yes" (ternary "off" "no" (eq $name "cluster.fence")) $value }}{{ end }}
+{{- $options = append $options (print $name "=" (include "lockstep.text" $value)) }}
+{{- end }}
+{{- $settings := dict }}
+{{- include "lockstep.flatten" (list $settings "" .Values.settings) -}}
 [mysqld]
 wsrep_provider_options = {{ join ";" $options | quote }}
 ssl_key = /run/tls/tls.key
 ssl_cert = /run/tls/tls.crt
 ssl_ca = /run/tls/ca.crt
 {{- /* The last line counts, so the names of values.yaml come before a user's other spelling of them. */}}
-{{- range $name := keys .Values.settings | sortAlpha | concat (list "innodb_buffer_pool_size" "wsrep_slave_threads") | uniq }}
-{{- $value := index $.Values.settings $name }}
-{{- if kindIs "bool" $value }}
+{{- range $name := keys $settings | sortAlpha | concat (list "innodb_buffer_pool_size" "wsrep_slave_threads") | uniq }}
+{{- $value := index $settings $name }}
+{{- /* log_bin takes the name of a file, so that even OFF would turn the binary log on. */}}
+{{- if and (regexMatch "^log.bin$" $name) (kindIs "bool" $value) }}
+{{- if $value }}
+{{ $name }} = binlog
+{{- end }}
+{{- else if and (regexMatch "^log.bin$" $name) (eq (toString $value) "") }}
+{{ $name }}
+{{- else if kindIs "bool" $value }}
 {{ $name }} = {{ ternary "ON" "OFF" $value }}
 {{- else if not (kindIs "invalid" $value) }}
 {{ $name }} = {{ include "lockstep.text" $value | quote }}

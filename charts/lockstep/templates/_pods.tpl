@@ -1,38 +1,25 @@
-{{/* Names, labels and the parts that all pods share. */}}
+{{/* The parts that pods share. `helm upgrade --reuse-values` of an older release lacks the newer values, even their defaults. */}}
 
-{{/* The most database nodes, as in the schema. The proxy and the certificate know all their names from the start. */}}
-{{- define "lockstep.maxNodes" }}9{{ end }}
-
-{{- define "lockstep.authSecret" }}{{ .Values.auth.existingSecret | default (print .Release.Name "-auth") | quote }}{{ end }}
-{{- define "lockstep.tlsSecret" }}{{ .Values.tls.existingSecret | default (print .Release.Name "-tls") | quote }}{{ end }}
-
-{{/* Takes (list $ COMPONENT). These are also the selectors, so they never change. */}}
-{{- define "lockstep.labels" -}}
-{{- $name := (first .).Release.Name -}}
-{{- $labels := dict "app.kubernetes.io/name" "lockstep" "app.kubernetes.io/instance" $name "app.kubernetes.io/component" (last .) -}}
-{{- if has (last .) (list "node" "arbitrator") }}{{ $_ := set $labels "lockstep/member-of" $name }}{{ end -}}
-{{- toJson $labels -}}
+{{/* Takes (list DEFAULTS VALUES). A null removes a default. */}}
+{{- define "lockstep.context" -}}
+{{- $context := first . }}
+{{- range $key, $value := last . }}
+{{- if kindIs "invalid" $value }}{{ $_ := unset $context $key }}{{ else }}{{ $_ := set $context $key $value }}{{ end }}
 {{- end }}
-
-{{/* Takes (list $ COMPONENT SUFFIX). */}}
-{{- define "lockstep.metadata" -}}
-name: {{ print (first .).Release.Name (last .) | quote }}
-namespace: {{ (first .).Release.Namespace | quote }}
-labels: {{ include "lockstep.labels" (initial .) }}
+{{- toJson $context }}
 {{- end }}
-
-{{- define "lockstep.members" }}{matchLabels: {lockstep/member-of: {{ quote .Release.Name }}}}{{ end }}
 
 {{- define "lockstep.pod" -}}
+{{- $defaults := dict "runAsNonRoot" true "fsGroupChangePolicy" "OnRootMismatch" "seccompProfile" (dict "type" "RuntimeDefault") }}
+{{- if not .Values.platformAssignsIds }}{{ range list "runAsUser" "runAsGroup" "fsGroup" }}{{ $_ := set $defaults . 999 }}{{ end }}{{ end }}
+{{- $pullSecrets := list }}
+{{- range concat (.Values.imagePullSecrets | default list) ((.Values.global).imagePullSecrets | default list) }}
+{{- $pullSecrets = append $pullSecrets (ternary (dict "name" .) . (kindIs "string" .)) }}
+{{- end -}}
 enableServiceLinks: false
-securityContext:
-  runAsNonRoot: true
-  runAsUser: 999 # mysql
-  runAsGroup: 999
-  fsGroup: 999
-  fsGroupChangePolicy: OnRootMismatch
-  seccompProfile: {type: RuntimeDefault}
-{{- range $key, $value := pick .Values "imagePullSecrets" "nodeSelector" "tolerations" "priorityClassName" }}
+securityContext: {{ include "lockstep.context" (list $defaults .Values.podSecurityContext) }}
+{{- range $key, $value := dict "imagePullSecrets" (uniq $pullSecrets) "tolerations" .Values.tolerations "priorityClassName" .Values.priorityClassName
+  "nodeSelector" (include "lockstep.texts" (list .Values.nodeSelector) | fromJson) }}
 {{- if $value }}
 {{ $key }}: {{ toJson $value }}
 {{- end }}
@@ -40,25 +27,43 @@ securityContext:
 {{- end }}
 
 {{- define "lockstep.container" -}}
-image: {{ quote .Values.image }}
+{{- $image := .Values.image }}
+{{- if and (.Values.global).imageRegistry (not (regexMatch "^(localhost|[^/]*[.:][^/]*)/" $image)) }}
+{{- $image = print (trimSuffix "/" .Values.global.imageRegistry) "/" $image }}
+{{- end }}
+{{- $defaults := dict "allowPrivilegeEscalation" false "readOnlyRootFilesystem" true "capabilities" (dict "drop" (list "ALL")) -}}
+image: {{ quote $image }}
 imagePullPolicy: {{ .Values.imagePullPolicy }}
-securityContext:
-  allowPrivilegeEscalation: false
-  readOnlyRootFilesystem: true
-  capabilities: {drop: [ALL]}
+securityContext: {{ include "lockstep.context" (list $defaults .Values.securityContext) }}
 {{- end }}
 
+{{/* Takes (list $ COMPONENT CONSTRAINTS). One without a selector would count no pod. */}}
+{{- define "lockstep.spread" -}}
+{{- $selector := dict "labelSelector" (dict "matchLabels" (include "lockstep.selector" (initial .) | fromJson)) }}
+{{- $constraints := list }}
+{{- range last . }}{{ $constraints = append $constraints (ternary . (merge (dict) . $selector) (hasKey . "labelSelector")) }}{{ end -}}
+topologySpreadConstraints: {{ toJson $constraints }}
+{{- end }}
+
+{{/* Takes (list $ COMPONENT VALUES). The affinity of VALUES is added to the rule that keeps members apart. */}}
 {{- define "lockstep.memberPod" -}}
-{{ include "lockstep.pod" . }}
+{{- $top := first . }}
+{{- $own := last . }}
+{{- $rule := "requiredDuringSchedulingIgnoredDuringExecution" }}
+{{- $term := dict "topologyKey" $top.Values.topologyKey "labelSelector" (include "lockstep.members" $top | fromYaml) }}
+{{- if eq $top.Values.antiAffinity "preferred" }}
+{{- $rule = "preferredDuringSchedulingIgnoredDuringExecution" }}
+{{- $term = dict "weight" 100 "podAffinityTerm" $term }}
+{{- end }}
+{{- $affinity := $own.affinity | default dict | deepCopy }}
+{{- $apart := $affinity.podAntiAffinity | default dict }}
+{{- $_ := set $affinity "podAntiAffinity" (set $apart $rule (prepend (get $apart $rule | default list) $term)) }}
+{{- include "lockstep.pod" $top }}
 automountServiceAccountToken: false
-{{- $term := printf "{topologyKey: %q, labelSelector: %s}" .Values.topologyKey (include "lockstep.members" .) }}
-affinity:
-  podAntiAffinity:
-    {{- if eq .Values.antiAffinity "required" }}
-    requiredDuringSchedulingIgnoredDuringExecution: [{{ $term }}]
-    {{- else }}
-    preferredDuringSchedulingIgnoredDuringExecution: [{weight: 100, podAffinityTerm: {{ $term }}}]
-    {{- end }}
+affinity: {{ toJson $affinity }}
+{{- if $own.topologySpreadConstraints }}
+{{ include "lockstep.spread" (list $top (index . 1) $own.topologySpreadConstraints) }}
+{{- end }}
 {{- end }}
 
 {{/* Takes (list $ SIZE). */}}

@@ -1,26 +1,28 @@
 {{- if .Values.arbitrator.enabled }}
-{{- $labels := include "lockstep.labels" (list . "arbitrator") }}
 apiVersion: apps/v1
 kind: StatefulSet
-metadata: {{- include "lockstep.metadata" (list . "arbitrator" "-arbitrator") | nindent 2 }}
-spec:
-  serviceName: {{ .Release.Name }}-nodes
+metadata: {{- include "lockstep.metadata" (list . "arbitrator" "-arbitrator" (dict "lockstep/revision" (include "lockstep.revision" .))) | nindent 2 }}
+spec: {{- include "lockstep.arbitratorSpec" . }}
+{{- end }}
+
+{{- define "lockstep.arbitratorSpec" }}
+{{- $name := include "lockstep.fullname" . }}
+  serviceName: {{ $name }}-nodes
   replicas: 1
   updateStrategy: {type: OnDelete}
   selector:
-    matchLabels: {{ $labels }}
+    matchLabels: {{ include "lockstep.selector" (list . "arbitrator") }}
   template:
-    metadata:
-      labels: {{ $labels }}
+    metadata: {{- include "lockstep.podMetadata" (list . "arbitrator" .Values.arbitrator dict) | nindent 6 }}
     spec:
-      {{- include "lockstep.memberPod" . | nindent 6 }}
+      {{- include "lockstep.memberPod" (list . "arbitrator" .Values.arbitrator) | nindent 6 }}
       containers:
         - name: arbitrator
           {{- include "lockstep.container" . | nindent 10 }}
           command: [/usr/local/libexec/lockstep/arbitrator, --options, {{ include "lockstep.tlsOptions" . | quote }}]
           resources: {{ toJson .Values.arbitrator.resources }}
           envFrom:
-            - configMapRef: {name: {{ .Release.Name }}-cluster}
+            - configMapRef: {name: {{ $name }}-cluster}
           ports:
             - {name: replication, containerPort: 4567}
           readinessProbe:

@@ -1,12 +1,16 @@
 {{- /* Refuses values that contradict each other. The schema checks each value by itself. */}}
-{{- if not (regexMatch "^[a-z][a-z0-9-]{0,39}$" .Release.Name) }}
-{{- fail "The release's name must begin with a letter, and have at most 40 letters, digits and hyphens" }}
+{{- if eq (toString .Values.enabled) "false" }}
+{{- fail (printf "enabled=false needs a parent chart, with `condition: %s.enabled` in the dependency of its Chart.yaml" .Chart.Name) }}
 {{- end }}
-{{- /* Helm would adopt such an object and report success, and Kubernetes would then delete it. */}}
-{{- range $suffix, $kind := dict "" "StatefulSet" "-arbitrator" "StatefulSet" "-proxy" "Deployment" }}
-{{- $name := print $.Release.Name $suffix }}
-{{- if ((lookup "apps/v1" $kind $.Release.Namespace $name).metadata).deletionTimestamp }}
-{{- fail (printf "The former %s %s is still being deleted. Repeat this command when its pods are gone" $kind $name) }}
+{{- $name := include "lockstep.fullname" . }}
+{{- if not (regexMatch "^[a-z]([a-z0-9-]{0,38}[a-z0-9])?$" $name) }}
+{{- fail (printf "The name %s must begin with a letter, and have at most 40 letters, digits and hyphens. Set fullnameOverride" $name) }}
+{{- end }}
+{{- range list .Values.commonLabels .Values.podLabels .Values.proxy.podLabels .Values.arbitrator.podLabels (.Values.controller).podLabels }}
+{{- range $label, $_ := . }}
+{{- if regexMatch "^(app.kubernetes.io/(name|instance|component)|lockstep/.*)$" $label }}
+{{- fail (printf "The chart selects its pods by the label %s. Remove it from commonLabels and podLabels" $label) }}
+{{- end }}
 {{- end }}
 {{- end }}
 {{- with .Values }}
@@ -20,9 +24,6 @@
 {{- fail "auth.user needs auth.database" }}
 {{- end }}
 {{- range $name, $value := .settings }}
-{{- if and (regexMatch "^log.bin$" $name) (kindIs "bool" $value) }}
-{{- fail (printf "settings.%s is the name of a file, so even `false` would turn the binary log on. Give a name such as binlog, or null" $name) }}
-{{- end }}
 {{- if regexMatch "^(loose.)?(datadir|port|socket|wsrep.(on|new.cluster|provider.options|(cluster|node).(name|address)))$" (lower $name) }}
 {{- fail (printf "The chart itself sets %s. Remove it from settings; provider options go into providerOptions" $name) }}
 {{- end }}

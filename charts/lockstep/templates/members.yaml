@@ -1,16 +1,17 @@
 {{- /* What the database nodes and the arbitrator share. */}}
+{{- $name := include "lockstep.fullname" . }}
 {{- $hosts := list }}
-{{- range until (int .Values.nodes) }}{{ $hosts = append $hosts (printf "%s-%d.%s-nodes" $.Release.Name . $.Release.Name) }}{{ end }}
+{{- range until (int .Values.nodes) }}{{ $hosts = append $hosts (printf "%s-%d.%s-nodes" $name . $name) }}{{ end }}
 # Not in the pods' template, so that another number of nodes restarts no pod.
 apiVersion: v1
 kind: ConfigMap
 metadata: {{- include "lockstep.metadata" (list . "node" "-cluster") | nindent 2 }}
 data:
-  LOCKSTEP_CLUSTER_NAME: {{ print .Release.Name "." .Release.Namespace | quote }}
+  LOCKSTEP_CLUSTER_NAME: {{ print $name "." .Release.Namespace | quote }}
   LOCKSTEP_NODES: {{ join "," $hosts }}
   LOCKSTEP_BOOTSTRAP_EXPECT: {{ len $hosts | quote }}
   {{- if .Values.arbitrator.enabled }}
-  LOCKSTEP_ARBITRATOR: {{ .Release.Name }}-arbitrator-0.{{ .Release.Name }}-nodes
+  LOCKSTEP_ARBITRATOR: {{ $name }}-arbitrator-0.{{ $name }}-nodes
   {{- end }}
   LOCKSTEP_TLS_DIR: /run/tls
 ---

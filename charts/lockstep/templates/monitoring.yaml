@@ -1,12 +1,12 @@
 {{- if .Values.monitoring.enabled }}
 {{- $metadata := include "lockstep.metadata" (list . "monitoring" "") | fromYaml }}
-{{- $_ := mergeOverwrite $metadata.labels .Values.monitoring.labels }}
+{{- $_ := mergeOverwrite $metadata.labels (include "lockstep.texts" (list .Values.monitoring.labels) | fromJson) }}
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata: {{- toYaml $metadata | nindent 2 }}
 spec:
   selector:
-    matchLabels: {{ include "lockstep.labels" (list . "discovery") }}
+    matchLabels: {{ include "lockstep.selector" (list . "discovery") }}
   endpoints:
     - port: health
       interval: 15s

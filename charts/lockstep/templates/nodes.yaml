@@ -1,53 +1,57 @@
-{{- $labels := include "lockstep.labels" (list . "node") }}
-{{- $hasStore := or .Values.backup.url .Values.restore.url }}
 # It has no permissions. A role in S3 can trust it.
 apiVersion: v1
 kind: ServiceAccount
-metadata: {{- include "lockstep.metadata" (list . "node" "") | nindent 2 }}
+metadata: {{- include "lockstep.metadata" (list . "node" "" (.Values.serviceAccount).annotations) | nindent 2 }}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
-metadata: {{- include "lockstep.metadata" (list . "node" "") | nindent 2 }}
-spec:
-  serviceName: {{ .Release.Name }}-nodes
+{{- $marks := dict "lockstep/revision" (include "lockstep.revision" .) "lockstep/chart" .Chart.Name }}
+metadata: {{- include "lockstep.metadata" (list . "node" "" $marks) | nindent 2 }}
+spec: {{- include "lockstep.nodeSpec" . }}
+
+{{- define "lockstep.nodeSpec" }}
+{{- $name := include "lockstep.fullname" . }}
+{{- $hasStore := or .Values.backup.url .Values.restore.url }}
+{{- /* In a ConfigMap, a wrong setting would also reach the pods that have not been replaced. */}}
+{{- $options := include "lockstep.optionFile" . }}
+{{- $annotations := dict "kubectl.kubernetes.io/default-container" "mariadb" "lockstep/options" $options }}
+  serviceName: {{ $name }}-nodes
   replicas: {{ .Values.nodes }}
   podManagementPolicy: Parallel # a single pod has no quorum, and would never become ready
-  updateStrategy: {type: OnDelete} # the job of upgrade.yaml replaces the pods
+  updateStrategy: {type: OnDelete} # the controller replaces the pods
   selector:
-    matchLabels: {{ $labels }}
+    matchLabels: {{ include "lockstep.selector" (list . "node") }}
   template:
-    metadata:
-      labels: {{ $labels }}
-      annotations:
-        kubectl.kubernetes.io/default-container: mariadb
-        # In a ConfigMap, a wrong setting would also reach the pods that have not been replaced.
-        lockstep/options: {{ include "lockstep.optionFile" . | quote }}
-        {{- with .Values.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
+    metadata: {{- include "lockstep.podMetadata" (list . "node" .Values $annotations) | nindent 6 }}
     spec:
-      {{- include "lockstep.memberPod" . | nindent 6 }}
-      serviceAccountName: {{ quote .Release.Name }}
+      {{- include "lockstep.memberPod" (list . "node" .Values) | nindent 6 }}
+      serviceAccountName: {{ quote $name }}
       terminationGracePeriodSeconds: 120
       initContainers:
-        # The kubelet would create these for root.
+        # The kubelet would create these for root. The controller generates passwords only for volumes that are reported empty.
         - name: directories
           {{- include "lockstep.container" . | nindent 10 }}
-          command: [mkdir, -p, /mnt/mysql, /mnt/lockstep]
+          command:
+            - sh
+            - -ec
+            - mkdir -p /mnt/mysql /mnt/lockstep; files=$(ls -A /mnt/mysql); [ -n "$files" ] || printf empty >/dev/termination-log
           resources: {{ toJson .Values.resources }}
           volumeMounts:
             - {name: data, mountPath: /mnt}
+        {{- with .Values.initContainers }}{{ toYaml . | nindent 8 }}{{ end }}
       containers:
         - name: mariadb
           {{- include "lockstep.container" . | nindent 10 }}
           resources: {{ toJson .Values.resources }}
           envFrom:
-            - configMapRef: {name: {{ .Release.Name }}-cluster}
+            - configMapRef: {name: {{ $name }}-cluster}
           env:
             - name: LOCKSTEP_NODE_ADDRESS
               valueFrom:
                 fieldRef: {fieldPath: status.podIP}
             - {name: LOCKSTEP_LINGER, value: "15"}
             {{- /* With a binary log, the server_id is part of each GTID. */}}
-            {{- if not (pick .Values.settings "log_bin" "log-bin") }}
+            {{- if not (regexMatch "(?m)^log.bin( |$)" $options) }}
             - {name: LOCKSTEP_SERVER_ID, value: ordinal}
             {{- end }}
             - {name: LOCKSTEP_SCRUB, value: {{ ternary "yes" "no" .Values.scrub.enabled | quote }}}
@@ -102,6 +106,7 @@ spec:
             - {name: s3, mountPath: /run/s3}
             {{- end }}
             {{- with .Values.extraVolumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
+        {{- with .Values.sidecars }}{{ toYaml . | nindent 8 }}{{ end }}
       volumes:
         - name: options
           downwardAPI:
@@ -132,3 +137,4 @@ spec:
         {{- end }}
         {{- with .Values.extraVolumes }}{{ toYaml . | nindent 8 }}{{ end }}
   volumeClaimTemplates: {{- include "lockstep.claim" (list . .Values.storage.size) | nindent 4 }}
+{{- end }}

@@ -1,4 +1,4 @@
-{{- $labels := include "lockstep.labels" (list . "proxy") }}
+{{- $labels := include "lockstep.selector" (list . "proxy") }}
 # HAProxy asks the nodes themselves for the writer, so a failover does not wait for Kubernetes.
 apiVersion: apps/v1
 kind: Deployment
@@ -10,20 +10,16 @@ spec:
   selector:
     matchLabels: {{ $labels }}
   template:
-    metadata:
-      labels: {{ $labels }}
-      annotations:
-        lockstep/haproxy: | {{- include "lockstep.haproxy" . | trim | nindent 10 }}
+    {{- $annotations := dict "lockstep/haproxy" (print (include "lockstep.haproxy" . | trim) "\n") }}
+    metadata: {{- include "lockstep.podMetadata" (list . "proxy" .Values.proxy $annotations) | nindent 6 }}
     spec:
       {{- include "lockstep.pod" . | nindent 6 }}
       automountServiceAccountToken: false
-      topologySpreadConstraints:
-        - maxSkew: 1
-          topologyKey: {{ quote .Values.topologyKey }}
-          whenUnsatisfiable: ScheduleAnyway
-          matchLabelKeys: [pod-template-hash]
-          labelSelector:
-            matchLabels: {{ $labels }}
+      {{- with .Values.proxy.affinity }}
+      affinity: {{ toJson . }}
+      {{- end }}
+      {{- $apart := dict "maxSkew" 1 "topologyKey" .Values.topologyKey "whenUnsatisfiable" "ScheduleAnyway" "matchLabelKeys" (list "pod-template-hash") }}
+      {{- include "lockstep.spread" (list . "proxy" (.Values.proxy.topologySpreadConstraints | default (list $apart))) | nindent 6 }}
       containers:
         - name: haproxy
           {{- include "lockstep.container" . | nindent 10 }}
@@ -48,6 +44,7 @@ spec:
                 command: [sleep, "10"] # until no Service leads here, and short sessions have ended
           volumeMounts:
             - {name: config, mountPath: /etc/haproxy}
+        {{- with .Values.proxy.sidecars }}{{ toYaml . | nindent 8 }}{{ end }}
       volumes:
         - name: config
           downwardAPI:

@@ -1,3 +1,4 @@
+{{- $name := include "lockstep.fullname" . }}
 # Gives each pod its DNS name.
 apiVersion: v1
 kind: Service
@@ -5,7 +6,7 @@ metadata: {{- include "lockstep.metadata" (list . "discovery" "-nodes") | ninden
 spec:
   clusterIP: None
   publishNotReadyAddresses: true # after a full outage no pod is ready, and they must find each other
-  selector: {lockstep/member-of: {{ quote .Release.Name }}}
+  selector: {lockstep/member-of: {{ quote $name }}}
   ports:
     - {name: replication, port: 4567}
     - {name: health, port: 9200, targetPort: health} # by name, which leaves the arbitrator out
@@ -13,12 +14,10 @@ spec:
 ---
 apiVersion: v1
 kind: Service
-metadata:
-  {{- include "lockstep.metadata" (list $ "proxy" $suffix) | nindent 2 }}
-  annotations: {{ toJson $.Values.service.annotations }}
+metadata: {{- include "lockstep.metadata" (list $ "proxy" $suffix $.Values.service.annotations) | nindent 2 }}
 spec:
   type: {{ $.Values.service.type }}
-  selector: {{ include "lockstep.labels" (list $ "proxy") }}
+  selector: {{ include "lockstep.selector" (list $ "proxy") }}
   ports:
     - {name: sql, port: 3306, targetPort: {{ $port }}}
 {{- end }}
@@ -30,7 +29,7 @@ kind: Service
 metadata: {{- include "lockstep.metadata" (list $ "node" (printf "-%d" .)) | nindent 2 }}
 spec:
   publishNotReadyAddresses: true
-  selector: {statefulset.kubernetes.io/pod-name: {{ $.Release.Name }}-{{ . }}}
+  selector: {statefulset.kubernetes.io/pod-name: {{ $name }}-{{ . }}}
   ports:
     - {name: sql, port: 3306}
     - {name: health, port: 9200}

@@ -1,6 +1,5 @@
 # Four nodes, two with an arbitrator, and three again.
 use_release
-members() { through db "SHOW STATUS LIKE 'lockstep_members'" | grep -oE 'db-[a-z0-9-]+' | sort | xargs; }
 staying=$(uids db-0 db-1)
 
 expect "the upgrade to four nodes ends" quietly guide nodes=4
@@ -13,7 +12,7 @@ expect_same "with those members" "db-0 db-1 db-arbitrator-0" "$(members)"
 expect "and none is missing" is_healthy 2
 expect_same "no pod that stays was restarted" "$staying" "$(uids db-0 db-1)"
 expect "an upgrade replaces all three" quietly upgrade --set "tolerations[0].key=run-$EPOCHSECONDS,tolerations[0].operator=Exists"
-expect_same "each once" 3 "$(kubectl logs job/db-upgrade | grep -c replacing)"
+expect_same "each once" 3 "$(controller_log | grep -c replacing)"
 expect "there was no outage" kept_writing 2
 must in_pod db-1 lockstep-service stop mariadb
 must quietly in_pod db-0 sh -c 'pidof mariadbd | xargs kill -STOP'
@@ -24,7 +23,7 @@ must is_healthy 2
 
 expect_same "the removed nodes' claims stay" "data-db-2 data-db-3" "$(field '{.items[*].metadata.name}' pvc --selector lockstep/removed)"
 expect "and db-2 cannot return with its own" fails upgrade --set nodes=3,arbitrator.enabled=false
-expect "the job's advice works" quietly client sh -c "$(kubectl logs job/db-upgrade | cut -d "'" -f 2)"
+expect "the advice works" quietly client sh -c "$(cut -s -d "'" -f 2 "$LS_WORK/output")"
 must quietly guide lockstep/removed
 
 mark

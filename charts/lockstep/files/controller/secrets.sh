@@ -1,0 +1,77 @@
+# Generates the Secrets AUTH_SECRET and TLS_SECRET, each unless its variable is empty. TLS_HOSTS has the certificate's names.
+# The Secrets are in no manifest and have no owner, so no sync, prune or uninstall touches them. None is ever overwritten.
+# shellcheck disable=SC2154 # survey.sh sets the arrays
+
+# For a Secret that 0.5.0's chart has rendered, which a tool could take for a leftover of its own.
+KEEP='{"helm.sh/resource-policy": "keep", "argocd.argoproj.io/sync-options": "Prune=false,Delete=false",
+    "argocd.argoproj.io/compare-options": "IgnoreExtraneous", "kustomize.toolkit.fluxcd.io/prune": "disabled"}'
+
+# create_secret NAME TYPE FOLDER: RBAC can limit an apply to a name, but not a POST. Under a new field manager and without force, the
+# apply fails if the Secret has appeared meanwhile.
+create_secret() {
+    local file
+    for file in "$3"/*; do jq --raw-input --slurp --arg key "${file##*/}" '{($key): @base64}' "$file"; done |
+        jq --slurp --arg name "$1" --arg type "$2" --argjson keep "$KEEP" '{apiVersion: "v1", kind: "Secret", type: $type, data: add,
+            metadata: {name: $name, labels: {"lockstep/secret-of": env.NAME}, annotations: $keep}}' |
+        BODY=apply-patch+yaml api "$CORE/secrets/$1?fieldManager=lockstep-$(openssl rand -hex 8)" --request PATCH --data-binary @- >/dev/null
+}
+
+# make_passwords FOLDER
+make_passwords() {
+    local key password
+    for key in root-password password; do
+        password=$(openssl rand -base64 96 | tr -dc A-Za-z0-9) && printf %s "${password:0:32}" >"$1/$key" || return 1
+    done
+}
+
+# make_certificates FOLDER: the CA's key is not kept.
+make_certificates() {
+    local request=(openssl req -config /dev/null -x509 -newkey rsa:2048 -nodes -days 3650)
+    "${request[@]}" -subj "/CN=$NAME CA" -keyout "$1/.ca.key" -out "$1/ca.crt" \
+        -addext basicConstraints=critical,CA:TRUE -addext keyUsage=critical,keyCertSign,digitalSignature &&
+        "${request[@]}" -subj "/CN=$NAME" -keyout "$1/tls.key" -out "$1/tls.crt" -CA "$1/ca.crt" -CAkey "$1/.ca.key" \
+            -addext basicConstraints=critical,CA:FALSE -addext keyUsage=critical,digitalSignature,keyEncipherment \
+            -addext extendedKeyUsage=serverAuth,clientAuth -addext "subjectAltName=DNS:${TLS_HOSTS// /,DNS:}"
+}
+
+# A volume with data has accounts, which new passwords would not fit. So each pod must have found its volume empty.
+may_make_passwords() {
+    local pod unproven=()
+    survey_claims || return
+    for pod in $(printf '%s\n' "${wanted[@]}" "${!is_removed[@]}" | sort -u); do
+        [[ $pod = "$ARBITRATOR" || ${phase[$pod]:-} = empty || ${is_removed[$pod]:-} = true ]] || unproven+=("$pod")
+    done
+    [ ${#unproven[@]} = 0 ] || unfinished "the Secret $AUTH_SECRET is missing. Waiting for ${unproven[*]} to report an empty volume." \
+        "If this is no new cluster, create the Secret again with the former root-password and password"
+}
+
+# The members that run would refuse a pod with another CA.
+may_make_certificates() {
+    [[ " ${phase[*]} " != *" "@(started|ending)" "* ]] || unfinished "the Secret $TLS_SECRET is missing, and is not generated while members run." \
+        "Create it again from the files in /run/tls of a pod, or delete all members' pods at once for a new CA"
+}
+
+# keep_secret NAME TYPE WHAT
+keep_secret() {
+    local answer folder status=0
+    [ -n "$1" ] || return 0
+    if answer=$(api "$CORE/secrets/$1" 2>&1); then
+        [[ $answer = *Prune=false* ]] ||
+            merge "$CORE/secrets/$1" "$(jq '{metadata: {annotations: (. + {"kubectl.kubernetes.io/last-applied-configuration": null})}}' <<<"$KEEP")" ||
+            unfinished "cannot annotate the Secret $1"
+        return
+    fi
+    [[ $answer = *"error: 404" ]] || unfinished "cannot read the Secret $1" || return
+    "may_make_$3" || return
+    folder=$(mktemp -d) || unfinished "cannot write to /tmp" || return
+    if answer=$({ "make_$3" "$folder" && create_secret "$1" "$2" "$folder"; } 2>&1); then
+        note "generated the Secret $1"
+    else
+        unfinished "cannot generate the Secret $1: ${answer: -300}" || status=1
+    fi
+    rm -rf "$folder"
+    return $status
+}
+
+# A pod looks at its volume only once it can mount the certificates.
+keep_secrets() { keep_secret "$TLS_SECRET" kubernetes.io/tls certificates && keep_secret "$AUTH_SECRET" Opaque passwords; }

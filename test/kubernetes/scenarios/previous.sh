@@ -1,0 +1,24 @@
+# A release of 0.5.0's chart and image takes today's chart, first with its own values and image, and then with today's image.
+fresh_namespace restricted
+must mkdir -p previous
+git -c safe.directory="$LS_ROOT" -C "$LS_ROOT" archive "$PREVIOUS" charts/lockstep | tar -x -C previous
+must quietly helm install db previous/charts/lockstep --set image=localhost/lockstep:previous,auth.database=shop,auth.user=shop
+log_in_with db-auth
+must is_healthy
+writer_start
+kept() {
+    field '{.items[*].metadata.uid} {..data} {..clusterIP}' secret/db-{auth,tls} pvc/data-db-{0..2} statefulset/db service/db{,-read,-0}
+    through db "SHOW STATUS LIKE 'wsrep_cluster_state_uuid'"
+}
+before=$(kept)
+
+expect "the upgrade of the chart alone ends" quietly helm upgrade db charts/lockstep --reuse-values --wait --timeout 20m
+expect_same "with each pod replaced once" 3 "$(controller_log | grep -c replacing)"
+expect "so does that of the image" quietly guide max_connections=500
+expect_same "all pods have it" localhost/lockstep:next "$(images db-{0..2})"
+expect "the cluster never lost quorum" kept_writing 2
+expect_same "the Secrets, claims, Services and the cluster are the same" "$before" "$(kept)"
+expect "the Secrets are safe from Argo CD" says 'Prune=false' field '{.metadata.annotations}' secret db-auth
+expect "the application logs in" through db 'USE shop' --user shop --password="$(guide .data.password)"
+expect_no_loss db-{0..2}
+touch "$KUBE/usable"
