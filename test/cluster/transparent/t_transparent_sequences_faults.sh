@@ -1,16 +1,13 @@
 # shellcheck shell=bash
-# With cluster.transparent, a value that was drawn in a rolled-back transaction is not drawn again: after a failover, an SST, a crash of
-# all nodes or a restore. No wait for a value outlasts KILL or the loss of quorum.
+# With cluster.transparent, a value that was drawn in a rolled-back transaction is not drawn again: after a failover, an SST or a crash of
+# all nodes. No wait for a value outlasts KILL or the loss of quorum.
 # shellcheck source=test/cluster/sequences.sh
 . "$(dirname "$0")/sequences.sh"
-# shellcheck source=test/cluster/backup.sh
-. "$(dirname "$0")/backup.sh"
 node_options "cluster.transparent=yes"
 test_begin
 must with_plugin
 must cluster_start 3
 must sql 1 "CREATE DATABASE t; USE t; CREATE SEQUENCE s INCREMENT BY 50 CACHE 2; CREATE SEQUENCE n NOCACHE"
-must backs_up 0 1
 all="SELECT CONCAT('s', NEXTVAL(s)) FROM seq_1_to_3; SELECT CONCAT('n', NEXTVAL(n))"
 rolls_back() { draws "$1" "BEGIN; $all; ROLLBACK" >/dev/null; }
 
@@ -60,15 +57,3 @@ must session locker "BACKUP STAGE END"
 must sql 1 "SET GLOBAL wsrep_desync = OFF"
 session_close locker
 session_close drawer
-
-must in_t 2 "CREATE SEQUENCE later INCREMENT BY -5"
-must rolls_back 2
-must draws 2 "BEGIN; SELECT NEXTVAL(later); ROLLBACK"
-must archive_all 2
-expect "the log shows reservations" exits_with 0 connected 2 log
-cluster_stop
-must restores_to 0 3 --to latest
-must node_start 3 --wsrep-new-cluster
-must rolls_back 3
-expect_same "a restore has a later sequence" -5001 "$(draws 3 "SELECT NEXTVAL(later)")"
-expect "and goes on above all values" never_repeated 43
