@@ -73,8 +73,13 @@ static uint32_t present(const struct ls_item *item, struct ls_ws_view *view, wsr
         view->header.conn_id = WSREP_UNDEFINED_CONN_ID;
         return LS_WS_TRX_START | LS_WS_TRX_END | LS_WS_ROLLBACK;
     }
-    if (!item->pass) { /* with ISOLATION the server would execute it (trap 29) */
-        return (view->header.flags & ~(uint32_t)LS_WS_ISOLATION) | LS_WS_ROLLBACK;
+    if (!item->pass) {
+        /* With ISOLATION the server would execute it (trap 29). With TRX_END it would spend a GTID
+         * on the removal of a stream's fragments, which the origin does not. */
+        const bool starts = (view->header.flags & LS_WS_TRX_START) != 0;
+        const uint32_t hidden = LS_WS_ISOLATION | (starts ? 0 : LS_WS_TRX_END);
+
+        return (view->header.flags & ~hidden) | LS_WS_ROLLBACK;
     }
     data->ptr = view->data;
     data->len = view->data_size;
