@@ -37,13 +37,24 @@ static void add_delete(void *ctx, const struct ls_row_event *e)
     }
 }
 
-void *ls_delete_first(struct ls_piece events,
-                      bool (*is_wanted)(void *ctx, const struct ls_row_event *e), void *ctx,
-                      size_t *copy_size)
+void *ls_delete_first_alone(struct ls_piece events,
+                            bool (*is_wanted)(void *ctx, const struct ls_row_event *e), void *ctx,
+                            size_t *size)
 {
     struct copy c = {.is_wanted = is_wanted, .ctx = ctx};
 
     (void)ls_table_writes_each(events, add_delete, &c);
+    *size = c.size;
+    return c.bytes;
+}
+
+void *ls_delete_first(struct ls_piece events,
+                      bool (*is_wanted)(void *ctx, const struct ls_row_event *e), void *ctx,
+                      size_t *copy_size)
+{
+    struct copy c = {0};
+
+    c.bytes = ls_delete_first_alone(events, is_wanted, ctx, &c.size);
     if (c.bytes != NULL) {
         (void)append(&c, events.data, events.len);
     }

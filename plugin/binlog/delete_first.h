@@ -9,5 +9,9 @@
 void *ls_delete_first(struct ls_piece events,
                       bool (*is_wanted)(void *ctx, const struct ls_row_event *e), void *ctx,
                       size_t *copy_size);
+/* The same with those deletes alone. */
+void *ls_delete_first_alone(struct ls_piece events,
+                            bool (*is_wanted)(void *ctx, const struct ls_row_event *e), void *ctx,
+                            size_t *size);
 
 #endif

@@ -1,27 +1,10 @@
 /* See binlog_statement.h. */
 #include "plugin/ctl/cluster/binlog_statement.h"
 
+#include "plugin/binlog/base64.h"
 #include "plugin/binlog/write.h"
 
 #include <stdlib.h>
-
-/* For free(). */
-static char *base64(const uint8_t *bytes, size_t size)
-{
-    static const char digits[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-    char *text = ls_ctl_alloc((size + 2) / 3 * 4 + 1), *out = text;
-
-    for (size_t i = 0; i < size; i += 3) {
-        bool second = i + 1 < size, third = i + 2 < size;
-        unsigned n = bytes[i] << 16 | (second ? bytes[i + 1] << 8 : 0) | (third ? bytes[i + 2] : 0);
-
-        *out++ = digits[n >> 18];
-        *out++ = digits[n >> 12 & 63];
-        *out++ = second ? digits[n >> 6 & 63] : '=';
-        *out++ = third ? digits[n & 63] : '=';
-    }
-    return text;
-}
 
 /* The server joins two variables, for events that do not fit into one packet. */
 static bool send_halves(struct ls_ctl_node *n, char *text)
@@ -36,9 +19,10 @@ static bool send_halves(struct ls_ctl_node *n, char *text)
 
 static bool send_bytes(struct ls_ctl_node *n, const void *events, size_t size)
 {
-    LS_AUTO char *text = base64(events, size);
+    LS_AUTO char *text = ls_ctl_alloc(LS_BASE64_SIZE(size));
     bool fits = (int64_t)size < ls_ctl_json_number(n->variables, "max_allowed_packet", 0) / 2;
 
+    (void)ls_base64_encode(text, events, size);
     return fits ? ls_ctl_exec(n, "BINLOG '%s'", text) : send_halves(n, text);
 }
 

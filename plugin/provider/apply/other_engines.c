@@ -5,6 +5,7 @@
 #include "plugin/provider/apply/context.h"
 #include "plugin/provider/apply/remote.h"
 #include "plugin/provider/mariadb/server/frm_file.h"
+#include "plugin/provider/mariadb/server/local_rows.h"
 #include "plugin/provider/mariadb/server/local_sql.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/table_traits.h"
@@ -53,13 +54,18 @@ static bool is_outside_innodb(void *ctx, const struct ls_row_event *e)
     return found.other;
 }
 
+static void name_table(char name[LS_TABLE_LIST_SIZE], const struct ls_row_event *e)
+{
+    snprintf(name, LS_TABLE_LIST_SIZE, "`%.*s`.`%.*s`", (int)e->schema.len,
+             (const char *)e->schema.data, (int)e->table.len, (const char *)e->table.data);
+}
+
 static void list_table(char list[LS_TABLE_LIST_SIZE], const struct ls_row_event *e)
 {
     char name[LS_TABLE_LIST_SIZE];
     const size_t used = strlen(list);
 
-    snprintf(name, sizeof(name), "`%.*s`.`%.*s`", (int)e->schema.len, (const char *)e->schema.data,
-             (int)e->table.len, (const char *)e->table.data);
+    name_table(name, e);
     if (strstr(list, name) == NULL) {
         snprintf(list + used, LS_TABLE_LIST_SIZE - used, "%s%s", used > 0 ? ", " : "", name);
     }
@@ -196,7 +202,61 @@ static unsigned ask(const char *query, ls_own_row_fn *fn, void *ctx)
     return error;
 }
 
-static struct ls_other_engines begin(struct ls_piece events, bool deletes_first)
+struct leftovers {
+    bool without_key;                 /* those of tables without a key are deleted too */
+    char changed[LS_TABLE_LIST_SIZE]; /* the tables in which the write-set updates or deletes */
+};
+
+static void note_change(void *list, const struct ls_row_event *e)
+{
+    if (!e->inserts && is_outside_innodb(NULL, e)) {
+        list_table(list, e);
+    }
+}
+
+/* A list that is full may lack this table. */
+static bool is_leftover(void *ctx, const struct ls_row_event *e)
+{
+    const struct leftovers *l = ctx;
+    char name[LS_TABLE_LIST_SIZE];
+    struct ls_frm frm;
+
+    if (lacks_key(NULL, e)) {
+        return l->without_key;
+    }
+    name_table(name, e);
+    return ls_frm_read_named(e->schema, e->table, 0, &frm) && frm.is_of_plain_files &&
+           (frm.traits & LS_TRAIT_SEQUENCE) == 0 && strlen(l->changed) < sizeof(l->changed) - 1 &&
+           strstr(l->changed, name) == NULL;
+}
+
+/* An applier logs what it does, which would be to delete or overwrite rows that an asynchronous
+ * replica lacks. So another session deletes them, and the applier logs plain inserts. False: that
+ * has failed. */
+static bool delete_unlogged(struct ls_piece events, bool deletes_first)
+{
+    struct leftovers l = {.without_key = deletes_first};
+    size_t size;
+
+    (void)ls_table_writes_each(events, note_change, l.changed);
+    void *deletes = ls_delete_first_alone(events, is_leftover, &l, &size);
+    const unsigned error = deletes != NULL ? ls_local_rows_apply(deletes, size) : 0;
+    free(deletes);
+    if (error != 0) {
+        ls_warn("Cannot delete the rows outside InnoDB that a transaction has left: error %u. This "
+                "node's binary log may differ for those tables, and stop its asynchronous replicas "
+                "with error 1032. Rebuild them if it does, and convert such tables to InnoDB",
+                error);
+    } else if (l.changed[0] != '\0') {
+        ls_warn("This node's binary log lacks the updates and deletes of a re-applied transaction "
+                "that were in %s already. Copy those tables to its asynchronous replicas, if it "
+                "has any, and convert such tables to InnoDB",
+                l.changed);
+    }
+    return error == 0;
+}
+
+static struct ls_other_engines begin(struct ls_piece events, bool deletes_first, bool logs)
 {
     struct ls_other_engines o = {0};
     bool is_strict = false;
@@ -206,7 +266,8 @@ static struct ls_other_engines begin(struct ls_piece events, bool deletes_first)
         error = ask("SET GLOBAL slave_exec_mode = IDEMPOTENT", NULL, NULL);
         o.has_set_mode = error == 0;
     }
-    if (error == 0 && deletes_first) {
+    const bool has_deleted = error == 0 && logs && delete_unlogged(events, deletes_first);
+    if (error == 0 && deletes_first && !has_deleted) {
         o.events = ls_delete_first(events, lacks_key, NULL, &o.size);
     }
     if (deletes_first) {
@@ -217,7 +278,7 @@ static struct ls_other_engines begin(struct ls_piece events, bool deletes_first)
 
 struct ls_other_engines ls_other_engines_begin_again(struct ls_piece events)
 {
-    return begin(events, true);
+    return begin(events, true, false);
 }
 
 /* Without a key, an equal row may also be an older one. So it is deleted only where this one can be
@@ -227,8 +288,9 @@ struct ls_other_engines ls_other_engines_begin(struct ls_provider *p, const stru
                                                uint32_t flags)
 {
     const bool own = is_own(p, r), copied = is_in_own_snapshot(p, r, flags);
+    const bool logs = ls_server_has_binlog() && r->seqno > atomic_load(&p->binlog.logged);
     const struct ls_other_engines o =
-        begin(r->rows, own || copied || !p->apply->has_passed_other_engines);
+        begin(r->rows, own || copied || !p->apply->has_passed_other_engines, logs);
 
     p->apply->has_passed_other_engines |= !own && (r->commits_stream || engines_of(r->rows).innodb);
     ls_info("Applying seqno %lld with slave_exec_mode=IDEMPOTENT: its rows outside InnoDB may %s",
