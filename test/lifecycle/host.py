@@ -7,10 +7,11 @@ import shutil
 import signal
 import struct
 import subprocess
+from pathlib import Path
 
 from sqlgen.node import Node, query
 
-from .base import CLIENT_BOUND, COMMAND_BOUND, LabError, wait_until
+from .base import CLIENT_BOUND, COMMAND_BOUND, LOG_DISK, LabError, wait_until
 from .command import Command
 from .lab import NET
 
@@ -23,6 +24,7 @@ PACKAGE = {"lockstepctl": "/usr/bin/lockstepctl", "lockstep-arbitrator": "/usr/b
            "lockstep_status.so": "/usr/lib/mysql/plugin/lockstep_status.so"}
 # The commands by which an operator asks for a move of the writer, or for the end of sessions.
 REQUESTS = ("switchover", "drain", "undrain", "restart", "role", "upgrade-format")
+DISKS = {"disk.img": "/var/lib", "log.img": LOG_DISK}  # the second one only with gcache.dir
 FS_IOC_SHUTDOWN, NO_LOG_FLUSH = 0x8004587D, 2
 
 
@@ -30,7 +32,6 @@ class Host:
     def __init__(self, lab, number):
         self.lab, self.number, self.name = lab, number, f"db{number}"
         self.folder = lab.work / self.name
-        self.disk = self.folder / "disk.img"
         self.address = f"{NET}.{number}"
         self.pid = None  # of its first process, while it has power
         self.is_arbitrator = self.is_frozen = False
@@ -58,6 +59,11 @@ class Host:
     def datadir(self) -> str:
         moved = self.path(DATADIR_FILE)
         return moved.read_text().split("=")[1].strip() if moved.exists() else "/var/lib/mysql"
+
+    @property
+    def disks(self) -> dict[Path, str]:
+        """The image of each, and where it is mounted."""
+        return {self.folder / name: place for name, place in DISKS.items() if (self.folder / name).exists()}
 
     def log(self):
         path = self.folder / f"var/log/lockstep-{self.unit}.log"
@@ -163,27 +169,28 @@ class Host:
             return
         self.plug(False)
         self.send(signal.SIGSTOP, "mariadbd|garbd")
-        disk = os.open(self.path("/var/lib"), os.O_RDONLY)
-        try:
-            if os.major(os.fstat(disk).st_dev) != 7 or os.fstat(disk).st_dev == self.folder.stat().st_dev:
-                raise LabError(f"/var/lib of {self.name} is not its own loop device")
-            fcntl.ioctl(disk, FS_IOC_SHUTDOWN, struct.pack("I", NO_LOG_FLUSH))
-        finally:
-            os.close(disk)
+        for place in reversed(self.disks.values()):  # the path of an inner one needs the outer one
+            disk = os.open(self.path(place), os.O_RDONLY)
+            try:
+                if os.major(os.fstat(disk).st_dev) != 7 or os.fstat(disk).st_dev == self.folder.stat().st_dev:
+                    raise LabError(f"{place} of {self.name} is not its own loop device")
+                fcntl.ioctl(disk, FS_IOC_SHUTDOWN, struct.pack("I", NO_LOG_FLUSH))
+            finally:
+                os.close(disk)
         self.root.unlink()
         self.pid, self.is_frozen = None, False
         self.lab.call(f"lab_off {self.number}")
-        if not wait_until(60, lambda: not self.lab.call(f"REPLY=$(losetup -j {self.disk})")):
-            raise LabError(f"the disk of {self.name} stays in use")
+        if not wait_until(60, lambda: not any(self.lab.call(f"REPLY=$(losetup -j {disk})") for disk in self.disks)):
+            raise LabError(f"a disk of {self.name} stays in use")
 
-    def replace(self, disk, etc=None):
-        """Boots with a copy of that disk and of that /etc, or with the package's /etc."""
+    def replace(self, images, etc=None):
+        """Boots with a copy of the disks in that folder and of that /etc, or with the package's /etc."""
         self.power_off()
         self.is_arbitrator = False
         for name in ("etc", "work", "home"):
             shutil.rmtree(self.folder / name, ignore_errors=True)
         self.folder.mkdir(exist_ok=True)
-        self.lab.call(f"cp --sparse=always {disk} {self.disk}")
+        self.lab.call(f"cp --sparse=always {images}/*.img {self.folder}")
         if etc:
             self.lab.call(f"cp -a {etc} {self.folder}/etc")
         self.boot()
@@ -191,3 +198,5 @@ class Host:
     def move_data_aside(self):
         self.must("rm -rf /var/lib/lockstep/*" if self.is_arbitrator else
                   f"rm -rf {self.datadir} && install -d -o mysql -g mysql {self.datadir} && sync")
+        if LOG_DISK in self.disks.values():
+            self.must(f"find {LOG_DISK} -mindepth 1 -delete && sync")

@@ -14,7 +14,10 @@ def make_disk(world):
     if "password" in world.settings["profile"]:
         world.edge.path("/root/password.sql").write_text(world.lab.profile("accounts", ["password"]) + "\n")
         world.edge.must("mariadbd --user=mysql --bootstrap <password.sql")
-    world.lab.call(f"mkfs.ext4 -q -m 0 -N 8192 -d {world.edge.folder}/var/lib $LS_WORK/new.img 4G >/dev/null")
+    mkfs = "mkfs.ext4 -q -m 0 -N 8192 >/dev/null"
+    world.lab.call(f"mkdir $LS_WORK/new && {mkfs} -d {world.edge.folder}/var/lib $LS_WORK/new/disk.img 4G")
+    if world.settings["gcache.dir"]:
+        world.lab.call(f"{mkfs} -E root_owner=$(id -u mysql):$(id -g mysql) $LS_WORK/new/log.img 4G")
 
 
 def set_environment(world: World, host: Host) -> None:
@@ -42,7 +45,7 @@ def check_options(world: World, host: Host) -> None:
 
 def new_machine(world, host):
     profile = world.settings["profile"].split(",")
-    host.replace(world.lab.work / "new.img")
+    host.replace(world.lab.work / "new")
     # A cached thread can pass error 1213 on to a new connection (docs/limits.md).
     lines = ["[mysqld]", "skip-name-resolve", "thread-cache-size=0", "log-bin-trust-function-creators",
              *world.lab.profile(f"settings {host.number}", profile).split()]
@@ -68,6 +71,9 @@ def enrol(world, host):
     for name, setting in (("innodb_flush_log_at_trx_commit", "flush"), ("wsrep_sst_method", "sst")):
         host.must(f"sed -i 's/^{name}.*/{name} = {world.settings[setting]}/' {OPTIONS}/6*.cnf")
         host.sql(f"SET GLOBAL {name} = {world.settings[setting]}")
+    if world.settings["gcache.dir"] or world.settings["binlog_ignore_db"]:
+        if ("lockstep_single_sync", "ON") in host.sql("SHOW STATUS LIKE 'lockstep_single_sync'"):
+            raise Finding("model", f"{host.name} leaves out InnoDB's sync, although its log cannot replace that")
     if world.archive:
         set_up_backups(world, host)
 

@@ -4,13 +4,14 @@ import shlex
 from dataclasses import dataclass
 
 from .actions import ACTIONS
-from .base import SERVER_VARIABLES
+from .base import LOG_DISK, SERVER_VARIABLES
 
 INGREDIENTS = ("binlog", "encryption", "log_key", "compression", "time_zone", "events", "schema")
 MACHINE_INGREDIENTS = ("password", "mariabackup", "slow_syncs")
 # Provider options. Without a value, the option is not set.
 PROVIDER_OPTIONS = {"cluster.managed": ["", "", "yes", "no"], "cluster.guarantees": ["", "", "", "full", "galera"],
-                    "commit.early": ["", "yes", "no"], "commit.tag_xids": ["", "", "yes", "no"]}
+                    "commit.early": ["", "yes", "no"], "commit.tag_xids": ["", "", "yes", "no"],
+                    "gcache.dir": ["", "", "", LOG_DISK]}
 SETTINGS = {"seed": 0, "voters": 3, "arbitrators": 0, "replicas": 0, "standbys": 0, "origin": "init", "flush": 0,
             "sst": "rsync", "archive": "file", "aged": 0, "load": "rows", "profile": "",
             **dict.fromkeys(PROVIDER_OPTIONS | SERVER_VARIABLES, "")}

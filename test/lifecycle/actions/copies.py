@@ -1,4 +1,5 @@
 """Copies of a node and of the cluster, on the same network and with the same settings. Neither may harm production."""
+import contextlib
 import shutil
 import time
 
@@ -11,13 +12,13 @@ from ..world import require
 @action(is_fault=True, needs_health=True, address=("same", "own"))
 def clone_node(world, host, step):
     """A snapshot of a running machine is booted beside it."""
-    clone, snapshot = need(world.spare()), world.lab.work / "snapshot.img"
+    clone, snapshot = need(world.spare()), world.lab.work / "snapshot"
     world.disturb()
-    host.must("fsfreeze --freeze /var/lib")
-    try:
-        world.lab.call(f"cp --sparse=always {host.disk} {snapshot}")
-    finally:
-        host.must("fsfreeze --unfreeze /var/lib")
+    with contextlib.ExitStack() as frozen:
+        for place in host.disks.values():
+            host.must(f"fsfreeze --freeze {place}")
+            frozen.callback(host.must, f"fsfreeze --unfreeze {place}")
+        world.lab.call(f"mkdir -p {snapshot} && cp --sparse=always {host.folder}/*.img {snapshot}")
     clone.replace(snapshot, host.folder / "etc")
     if step.address == "own":
         clone.must(f"sed -i '/^wsrep_node_address/s/=.*/= {clone.address}/; /^wsrep_node_name/s/=.*/= {clone.name}/' "
