@@ -18,7 +18,7 @@ def seeds(text: str) -> Iterator[int]:
 
 def features(text: str) -> list[str]:
     names = text.replace(",", " ").split()
-    known = [*generate.FEATURES, *conditions.SHARES]
+    known = [*generate.FEATURES, *conditions.NAMES]
     for name in set(names) - set(known):
         raise argparse.ArgumentTypeError(f"there is no feature '{name}', only: {' '.join(known)}")
     return names

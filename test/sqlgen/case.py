@@ -31,7 +31,8 @@ class Step:
     voids: list = field(default_factory=list)  # tables that it may empty or replace
     target: Optional[int] = None  # the session whose connection id completes the statement
     portable: bool = False  # it can give the same result on all nodes, so a refusal as unsafe is false
-    # in place of a statement, and after the steps before it: kill NODE..., power NODE..., start, or none
+    # in place of a statement, and after the steps before it: kill NODE..., power NODE..., start, none;
+    # for the replica: follow NODE, or pause
     fault: str = ""
 
 

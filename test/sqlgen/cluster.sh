@@ -15,11 +15,17 @@ NODE_CNF=$(
 )
 
 begin() {
+    local i
     work_begin || return 1
     [ $# -gt 0 ] || { cluster_start 3; return; }
     [ ! -r "$(dirname "$PROVIDER")/lockstep_status.so" ] || with_plugin || return 1 # for lockstep_fulltext_repair
     NODE_PRELOAD=$LS_WORK/slow_atan.so
-    gcc -shared -fPIC -o "$NODE_PRELOAD" "$LS_ROOT/test/cluster/slow_atan.c" -lm && cluster_start_on_disks 3 1500
+    gcc -shared -fPIC -o "$NODE_PRELOAD" "$LS_ROOT/test/cluster/slow_atan.c" -lm && cluster_prepare 3 || return 1
+    for i in 1 2 3; do
+        printf '[mysqld]\ngtid-domain-id=%s\n' $((70 + i)) >>"$(node_dir "$i")/my.cnf" # for what is not replicated
+        disk_make "$i" 1500 || return 1
+    done
+    cluster_launch
 }
 pids() { echo "$(node_pid 1) $(node_pid 2) $(node_pid 3)"; }
 
@@ -33,6 +39,14 @@ do_start() {
     local i
     for i; do node_launch "$i"; done
     for i in 1 2 3; do node_wait "$i" 180 || return 1; done
+}
+# A plain server, which stays for the next cases.
+do_replica() {
+    ! node_alive "$1" || return 0
+    LS_PLUGIN='' node_prepare "$1" || return 1
+    node_launch "$1" --wsrep-on=OFF --wsrep-provider=none --wsrep-gtid-mode=OFF --skip-log-bin --server-id=55 --gtid-strict-mode \
+        --event-scheduler=OFF --innodb-flush-log-at-trx-commit=0
+    wait_until 120 sql "$1" "DO 0" 2>/dev/null
 }
 do_backup() { rm -rf "$LS_WORK/archive" && backs_up 0 "$1"; }
 do_archive() { archive_all "$1"; }

@@ -1,6 +1,7 @@
 """Adds to a case what its conditions call for. Each episode has sessions of its own, and goes between two steps."""
 import itertools
 import random
+import re
 from collections.abc import Iterator
 
 from . import schema
@@ -11,6 +12,10 @@ from .integrity import WORDS
 from .table import Table
 
 NOTED = "noted"  # its triggers write outside InnoDB
+UNREPLICATED = "sqlgen_local.own"  # outside the database that is compared
+# A single server's binary log lacks these settings too, so DDL gives its replica other rows or another engine.
+# For RAND(), see "Numbers for existing rows" in docs/reference/ddl.md.
+NOT_FOR_REPLICAS = re.compile(r"div_precision_increment|default_week_format|default_storage_engine|DEFAULT RAND\(")
 CROWD = 10000  # where the rows of the episodes begin
 CROWD_ROWS = 48
 COPIES = ("FORCE, ALGORITHM=COPY", "FORCE, ALGORITHM=COPY", "MODIFY tag DECIMAL(19) NOT NULL DEFAULT 0", "FORCE",
@@ -107,14 +112,48 @@ class Director:
             yield Step(session, f"UPDATE {table.name} SET tag = {tag}, {values} WHERE n < {PERMANENT.stop} OR "
                        f"n BETWEEN {first} AND {first + 2}", "last_writes", wait=True, tag=tag)
 
-    def crash(self) -> None:
-        """All nodes start again at once. A single one misses some steps first."""
+    def unreplicated_writes(self) -> None:
+        """Their Xids stand between the seqnos, and a start must not take one for a seqno."""
+        self.case.setup += [f"CREATE DATABASE IF NOT EXISTS {UNREPLICATED.partition('.')[0]}",
+                            f"CREATE TABLE IF NOT EXISTS {UNREPLICATED} (id CHAR(36) PRIMARY KEY) ENGINE=InnoDB"]
+        for node in range(self.nodes):
+            session = self.session(node)
+            for _ in range(4):
+                self.insert([Step(session, sql, "unreplicated")
+                             for sql in ("SET wsrep_on = OFF", f"INSERT INTO {UNREPLICATED} VALUES (UUID())")])
+
+    def move_replica(self) -> None:
+        """It stays with a node that crashes, leaves it, or falls behind and then reads that node's recovered log."""
+        def follow(number: int) -> Step:
+            return Step(0, "", "replica", fault=f"follow {number}")
+
+        steps, numbers = self.case.steps, range(1, self.nodes + 1)
+        crash = next((at for at, step in enumerate(steps) if step.fault.startswith(("kill", "power"))), None)
+        if crash is None:
+            self.insert([follow(self.rng.choice(numbers))])
+            return
+        start = next(at for at, step in enumerate(steps) if step.fault == "start")
+        victim = int(self.rng.choice(steps[crash].fault.split()[1:]))
+        other = self.rng.choice([number for number in numbers if number != victim])
+        way = self.rng.choice(["stays", "leaves", "arrives"])
+        if way == "leaves":
+            steps.insert(crash + 1 if " " not in steps[crash].fault.partition(" ")[2] else start + 1, follow(other))
+        elif way == "arrives":
+            steps.insert(start + 1, follow(victim))
+            steps.insert(self.rng.randint(0, crash // 2), Step(0, "", "replica", fault="pause"))
+        steps.insert(0, follow(other if way == "arrives" else victim))
+
+    def crash(self, keeps_binlog: bool) -> None:
+        """All nodes start again at once. A single one misses some steps first.
+
+        With keeps_binlog, some node's binary log must stay whole, so not all nodes lose power."""
         victims = self.rng.choice([range(1, self.nodes + 1), [self.rng.randint(1, self.nodes)]])
         names = " ".join(map(str, victims))
         steps = [Step(0, "", "crash", fault="none"), *self.last_writes()] if self.rng.random() < 0.7 else []
         if self.noter is not None:  # the crash meets the last one
             steps += [self.note(self.noter) for _ in range(3)]
-        steps.append(Step(0, "", "crash", fault=f"{self.rng.choice(['kill', 'power'])} {names}"))
+        way = self.rng.choice(["kill"] if keeps_binlog and len(victims) > 1 else ["kill", "power"])
+        steps.append(Step(0, "", "crash", fault=f"{way} {names}"))
         self.insert(steps, first=0.3)
         at = max(at for at, step in enumerate(self.case.steps) if step.fault) + 1
         self.case.steps.insert(at + (self.rng.randint(0, 40) if len(victims) == 1 else 0),
@@ -129,5 +168,10 @@ class Director:
             self.events()
         if "build_ahead" in conditions:
             self.build_with_writers()
+        if "replica" in conditions:
+            self.case.steps[:] = [step for step in self.case.steps if not NOT_FOR_REPLICAS.search(step.sql)]
+            self.unreplicated_writes()
         if "crash" in conditions:
-            self.crash()
+            self.crash(keeps_binlog="replica" in conditions and not conditions.sync_binlog)
+        if "replica" in conditions:
+            self.move_replica()

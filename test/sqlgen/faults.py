@@ -1,17 +1,21 @@
-"""Carries out the conditions of one case on the cluster: settings, crashes, starts, the backup and the restore."""
+"""Carries out the conditions of one case on the cluster: settings, crashes, starts, the replica and the restore."""
 from pathlib import Path
+
+import pymysql
 
 from . import restore
 from .cluster import Cluster, CommandFailed
 from .conditions import Conditions
 from .node import Node, query
 from .oracle import Finding, Oracle
+from .replica import Replica
 
 
 class Faults:
     def __init__(self, cluster: Cluster, conditions: Conditions, oracle: Oracle) -> None:
         self.cluster, self.conditions, self.oracle = cluster, conditions, oracle
         self.down: list[str] = []
+        self.replica = Replica(cluster, conditions, oracle) if "replica" in conditions else None
 
     def configure(self, node: Node) -> None:
         with node.connect(self.oracle.timeout) as connection:
@@ -26,17 +30,26 @@ class Faults:
             slow.unlink(missing_ok=True)
             if index == self.conditions.slow_node:
                 slow.touch()
+        if self.replica:
+            self.replica.begin()
 
     def back_up(self) -> None:
         if "restore" in self.conditions:
             self.cluster.command("backup 1")
 
     def __call__(self, fault: str) -> None:
-        if fault == "start":
+        verb, *numbers = fault.split()
+        if verb == "start":
             self.start()
-        elif fault != "none":
+        elif verb == "follow":
+            self.replica.follow(int(numbers[0]) - 1)
+        elif verb == "pause":
+            self.replica.pause()
+        elif verb != "none":
             self.cluster.command(fault)
-            self.down = fault.split()[1:]
+            self.down = numbers
+            if self.replica:
+                self.replica.crashed({int(number) - 1 for number in numbers}, is_power_cut=verb == "power")
 
     def start(self) -> None:
         if self.down:
@@ -44,6 +57,8 @@ class Faults:
         for number in self.down:
             self.configure(node := self.cluster.nodes[int(number) - 1])
             self.oracle.restarted(node)
+        if self.replica and self.down:
+            self.replica.started()
         self.down = []
 
     def end(self) -> None:
@@ -55,6 +70,12 @@ class Faults:
                 while query(connection, "SELECT id FROM information_schema.processlist "
                                         "WHERE command = 'Connect' AND db IS NOT NULL"):
                     query(connection, "DO SLEEP(0.1)")
+
+    def check_replica(self) -> list[Finding]:
+        try:
+            return self.replica.check() if self.replica else []
+        except pymysql.Error as error:
+            return list(self.oracle.casualties()) or [self.oracle.hang([], f"the oracle got {error}")]
 
     def archive(self) -> None:
         """From a node that still has the log since the backup: an SST erases it."""

@@ -59,7 +59,9 @@ def generate(seed, nodes=3, steps=150, add=(), without=(), with_conditions=False
     rng = random.Random(seed)
     features = (choose_features(rng) | set(add) & set(FEATURES)) - set(without)
     model, setup = prepare(rng, features)
-    drawn = conditions.draw(rng, seed, nodes, add, without) if with_conditions else None
+    has_binlog = seed // BINLOG_RUN % 2 == 1
+    drawn = conditions.draw(rng, seed, nodes, add, without, has_binlog) if with_conditions else None
+    has_binlog |= bool(drawn and "replica" in drawn)
     for table in episodes.further_tables(rng, model, features, drawn) if drawn else ():
         setup += [*table.create(), table.insert(rng, range(1, HOT.stop), parents=PERMANENT)]
 
@@ -77,7 +79,7 @@ def generate(seed, nodes=3, steps=150, add=(), without=(), with_conditions=False
     chosen = list(itertools.islice(turns, steps))
     for step in chosen:
         step.wait = rng.random() < pace
-    case = Case(seed, sorted(features), seed // BINLOG_RUN % 2 == 1, setup, places, chosen, conditions=drawn)
+    case = Case(seed, sorted(features), has_binlog, setup, places, chosen, conditions=drawn)
     if drawn:
         episodes.Director(rng, case, model, nodes, tags).direct(drawn)
     return case

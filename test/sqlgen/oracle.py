@@ -1,7 +1,5 @@
 """Judges running nodes after a load. It knows nothing of how they were started."""
-import os
 import re
-import subprocess
 import time
 from collections import Counter
 from contextlib import ExitStack
@@ -9,7 +7,7 @@ from dataclasses import dataclass
 
 import pymysql
 
-from . import integrity
+from . import binlog, integrity
 from .model import NO, Model, fate_of_failed, told
 from .node import query
 from .snapshot import Snapshot
@@ -220,12 +218,7 @@ class Oracle:
         yield from false_refusals(history)
 
     def verify_binlog(self, node, file, position):
-        """Reads through the server, which alone can decrypt the log."""
-        address = [f"--{name.replace('unix_', '')}={value}" for name, value in node.address.items()]
-        result = subprocess.run(
-            ["mariadb-binlog", "--no-defaults", "--read-from-remote-server", *address, f"--user={node.user}",
-             "--verify-binlog-checksum", "--to-last-log", f"--start-position={position}", file],
-            env={**os.environ, "MYSQL_PWD": node.password}, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE,
-            text=True, errors="replace")
-        if result.returncode or "ERROR" in result.stderr:
-            yield Finding("binlog", general(result.stderr.partition("\n")[0]), f"{node.name}: {result.stderr[:600]}")
+        try:
+            binlog.dump(node, file, position)
+        except binlog.Unreadable as error:
+            yield Finding("binlog", general(str(error).partition("\n")[0]), f"{node.name}: {str(error)[:600]}")

@@ -14,7 +14,7 @@ from .oracle import FATAL, Finding, Oracle
 from .shrink import Shrinker
 
 # After these findings a cluster would give the next case a fault that is not its own.
-LASTING = (*FATAL, "mismatch", "binlog")
+LASTING = (*FATAL, "mismatch", "binlog", "replica")
 
 
 class InvalidSetup(Exception):
@@ -65,8 +65,8 @@ class Runner:
                 raise InvalidSetup(exception) from exception
         work.stop()
         self.history = work.history()
-        findings = findings or oracle.check(self.history, has_ended) or faults.restore()
-        self.logs = oracle.logs()
+        findings = findings or oracle.check(self.history, has_ended) or faults.check_replica() or faults.restore()
+        self.logs = oracle.logs() + (faults.replica.evidence() if faults.replica else [])
         if any(finding.kind in LASTING for finding in findings):
             self.cluster.end()
         return findings
