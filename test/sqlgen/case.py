@@ -69,7 +69,8 @@ class Case:
     def load(cls, path):
         fields = json.loads(path.read_text(encoding="utf-8-sig"))
         conditions = Conditions(**fields["conditions"]) if fields.get("conditions") else None
-        return cls(**{**fields, "steps": [Step(**step) for step in fields["steps"]], "conditions": conditions})
+        steps = [Step(**{"sql": "", **step}) for step in fields["steps"]]  # a fault has no statement
+        return cls(**{**fields, "steps": steps, "conditions": conditions})
 
     def describe(self, step):
         if step.fault:
