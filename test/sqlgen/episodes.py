@@ -14,8 +14,9 @@ from .table import Table
 NOTED = "noted"  # its triggers write outside InnoDB
 UNREPLICATED = "sqlgen_local.own"  # outside the database that is compared
 # A single server's binary log lacks these settings too, so DDL gives its replica other rows or another engine.
-# For RAND(), see "Numbers for existing rows" in docs/reference/ddl.md.
-NOT_FOR_REPLICAS = re.compile(r"div_precision_increment|default_week_format|default_storage_engine|DEFAULT RAND\(")
+# Any replica takes the CURRENT_USER() who gets a role for its own thread's. For RAND(), see docs/reference/ddl.md.
+NOT_FOR_REPLICAS = re.compile(r"div_precision_increment|default_week_format|default_storage_engine|DEFAULT RAND\(|"
+                              r"(TO|FROM) CURRENT_USER\(")
 CROWD = 10000  # where the rows of the episodes begin
 CROWD_ROWS = 48
 COPIES = ("FORCE, ALGORITHM=COPY", "FORCE, ALGORITHM=COPY", "MODIFY tag DECIMAL(19) NOT NULL DEFAULT 0", "FORCE",

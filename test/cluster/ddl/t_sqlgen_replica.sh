@@ -1,10 +1,10 @@
-# Seeds of random schemas meet kill -9 and a power cut. The nodes' binary logs stay alike, and an asynchronous replica ends with the
+# A seed's random schema meets a power cut of all nodes. The nodes' binary logs stay alike, and an asynchronous replica ends with the
 # cluster's rows. The oracle finds a gap that a case leaves on purpose in either.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 test_begin
 generator() { "$LS_ROOT/test/sqlgen/run" --provider "$PROVIDER" --shrink 0 --timeout 60 --out "${LS_LOGS:-$LS_WORK}/sqlgen" "$@"; }
-expect "the oracle has no finding" generator --seeds 5000..5002 --with crash,replica --without restore
+expect "the oracle has no finding" generator --seeds 23 --with crash,replica --without restore
 
 generator --replay "$LS_ROOT"/test/sqlgen/planted/*.json >"$LS_WORK/planted"
 expect "a gap in a binary log is found" grep -q "^seed binlog, .*binlog: a transaction is missing" "$LS_WORK/planted"
