@@ -6,6 +6,7 @@
 #include "plugin/ctl/os/host.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/capture.h"
+#include "wsrep/os/machine.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -25,8 +26,11 @@ static char *ask(const char *files, const char *suffix, const char *datadir)
 {
     LS_AUTO char *program = ls_host_find_program("mariadbd");
     char *text = NULL;
-    const char *const given[] = {files, suffix, "--help", "--verbose", "--skip-log-bin", datadir};
-    const char *argv[12] = {"sh", "-c", script, FAILURE, program};
+    /* The image's entrypoint gives the address as an argument. Even --help fails without one. */
+    const char *address = ls_machine_is_container() ? "--wsrep-cluster-address=gcomm://" : NULL;
+    const char *const given[] = {files,   suffix, "--help", "--verbose", "--skip-log-bin",
+                                 datadir, address};
+    const char *argv[13] = {"sh", "-c", script, FAILURE, program};
     size_t count = 5;
 
     for (size_t i = 0; i < sizeof(given) / sizeof(given[0]); i++) {
