@@ -10,7 +10,11 @@ guide() {
     client bash -o pipefail -c "$command"
 }
 # yaml_of PAGE START: the example that begins with this text.
-yaml_of() { awk -v start="$2" '/```/ { first = /yaml/; on = 0; next } first { on = index($1, start) == 1; first = 0 } on' "$1"; }
+yaml_of() {
+    awk -v start="$2" '/```/ { first = /yaml/; column = index($0, "`"); on = 0; next }
+        first { on = index($1, start) == 1; first = 0 }
+        on { print substr($0, column) }' "$1"
+}
 change() { helm upgrade db charts/lockstep --reset-then-reuse-values "$@"; }
 upgrade() { change --wait --timeout 15m "$@"; }
 controller_log() { kubectl logs deployment/db-controller; }

@@ -1,12 +1,10 @@
 {{/* Names and labels. A parent chart may use fullname, authSecret and tlsSecret, with .Subcharts.lockstep as the argument. */}}
 
-{{- define "lockstep.name" }}{{ .Values.nameOverride | default .Chart.Name | lower | replace "_" "-" }}{{ end }}
-
 {{/* A dependency leaves the release's name to its parent. */}}
 {{- define "lockstep.fullname" -}}
 {{- if .Values.fullnameOverride }}{{ .Values.fullnameOverride }}
 {{- else if and .Chart.IsRoot (not .Values.nameOverride) }}{{ .Release.Name }}
-{{- else }}{{ .Release.Name }}-{{ include "lockstep.name" . }}
+{{- else }}{{ .Release.Name }}-{{ .Values.nameOverride | default .Chart.Name | lower | replace "_" "-" }}
 {{- end }}
 {{- end }}
 
@@ -16,12 +14,13 @@
 {{/* The most database nodes, as in the schema. The proxy and the certificate know all their names from the start. */}}
 {{- define "lockstep.maxNodes" }}9{{ end }}
 
-{{/* Takes (list $ COMPONENT). Kubernetes cannot change a selector, so a cluster with the release's name keeps that of 0.5.0. */}}
+{{/* Takes (list $ COMPONENT). A release can have several clusters, so each NAME has selectors of its own.
+Kubernetes cannot change one, so a cluster with the release's name keeps those of 0.5.0. */}}
 {{- define "lockstep.selector" -}}
 {{- $top := first . }}
 {{- $name := include "lockstep.fullname" $top }}
 {{- $labels := dict "app.kubernetes.io/instance" $top.Release.Name "app.kubernetes.io/component" (last .) }}
-{{- $_ := set $labels "app.kubernetes.io/name" (ternary "lockstep" (include "lockstep.name" $top) (eq $name $top.Release.Name)) }}
+{{- $_ := set $labels "app.kubernetes.io/name" (ternary "lockstep" (print "lockstep-" $name) (eq $name $top.Release.Name)) }}
 {{- if has (last .) (list "node" "arbitrator") }}{{ $_ := set $labels "lockstep/member-of" $name }}{{ end }}
 {{- toJson $labels }}
 {{- end }}

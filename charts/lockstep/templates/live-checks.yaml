@@ -8,13 +8,15 @@
 {{- end }}
 {{- end }}
 
+{{- /* A release can have several clusters. The annotation has the place of each among the charts; 0.5.0 had only one. */}}
+{{- $place := dir .Template.BasePath }}
 {{- $before := 0 }}
 {{- range (lookup "apps/v1" "StatefulSet" $namespace "").items }}
 {{- $labels := .metadata.labels | default dict }}
-{{- $chart := get (.metadata.annotations | default dict) "lockstep/chart" | default $.Chart.Name }}
+{{- $chart := get (.metadata.annotations | default dict) "lockstep/chart" | default $place }}
 {{- if eq .metadata.name $name }}
 {{- $before = int .spec.replicas }}
-{{- else if and (eq (get $labels "lockstep/member-of") .metadata.name) (eq (get $labels "app.kubernetes.io/instance") $.Release.Name) (eq $chart $.Chart.Name) }}
+{{- else if and (eq (get $labels "lockstep/member-of") .metadata.name) (eq (get $labels "app.kubernetes.io/instance") $.Release.Name) (eq $chart $place) }}
 {{- fail (printf "This release has the cluster %s, which an empty one named %s would replace. Set fullnameOverride=%[1]s for the chart %[3]s" .metadata.name $name $chart) }}
 {{- end }}
 {{- end }}

@@ -5,7 +5,7 @@ metadata: {{- include "lockstep.metadata" (list . "node" "" (.Values.serviceAcco
 ---
 apiVersion: apps/v1
 kind: StatefulSet
-{{- $marks := dict "lockstep/revision" (include "lockstep.revision" .) "lockstep/chart" .Chart.Name }}
+{{- $marks := dict "lockstep/revision" (include "lockstep.revision" .) "lockstep/chart" (dir .Template.BasePath) }}
 metadata: {{- include "lockstep.metadata" (list . "node" "" $marks) | nindent 2 }}
 spec: {{- include "lockstep.nodeSpec" . }}
 

@@ -32,7 +32,7 @@ lockstep:
         nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [node3]}]}]
   sidecars: [{name: beside, image: "localhost/pause:1"}]
 YAML
-expect "the installation ends" quietly helm install shop ./shop -f more.yaml --wait --timeout 15m
+must quietly helm install shop ./shop -f more.yaml --wait --timeout 15m
 # shellcheck disable=SC2016 # for the pod's shell
 expect "the application finds its host and password" within 60 in_pod client sh -c \
     'mariadb -h "$DB_HOST" -u shop "-p$DB_PASSWORD" shop -e "CREATE OR REPLACE TABLE item (id INT PRIMARY KEY)"'
@@ -44,6 +44,9 @@ expect "another name is refused" fails helm upgrade shop ./shop -f more.yaml --s
 expect "with the former one" output_has fullnameOverride=shop-lockstep
 expect "which is taken" quietly helm upgrade shop ./shop -f more.yaml --set lockstep.fullnameOverride=shop-lockstep --wait --timeout 5m
 expect_same "and replaces no pod" 1 "$(field '{.metadata.generation}' statefulset shop-lockstep)"
+must quietly helm upgrade shop ./shop -f more.yaml --set-json 'lockstep.sidecars=[{"name": "beside", "image": "localhost/lockstep:10.11", "command": ["false"]}]'
+must within 300 says '^[1-9]' field '{.status.containerStatuses[?(@.name=="beside")].restartCount}' pod shop-lockstep-0
+expect "a broken sidecar can be corrected" quietly helm upgrade shop ./shop -f more.yaml --wait --timeout 10m
 must rm shop/templates/client.yaml
 must quietly helm upgrade shop ./shop -f more.yaml --set lockstep.enabled=false
 expect_same "enabled=false leaves the claim and the Secrets" "data-shop-lockstep-0 shop-lockstep-auth shop-lockstep-tls" \

@@ -70,12 +70,13 @@ replace_pods() {
     done
     [ ${#late[@]} -gt 1 ] || await_departures || return
     for pod in "${queue[@]}"; do
-        [[ ${late[*]:-$pod} = "$pod" ]] || continue
-        if evict "$pod"; then late=("$pod"); fi
-        break
+        if [[ ${late[*]:-$pod} = "$pod" ]] && evict "$pod"; then
+            late=("$pod")
+            break
+        fi
     done
     [ ${#late[@]} = 0 ] || explain "${late[@]}" || return
-    [ ${#queue[@]} = 0 ] || unfinished "waiting for the disruption budget"
+    [ ${#queue[@]} = 0 ] || unfinished "waiting for the disruption budget. Each member must be ready, with its sidecars"
 }
 
 # mark_claim POD VALUE

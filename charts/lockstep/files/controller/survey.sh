@@ -23,6 +23,7 @@ api() {
 merge() { BODY=merge-patch+json api "$1" --request PATCH --data "$2" >/dev/null; }
 
 # Manifests are applied one by one, so the StatefulSets can be older or newer than this controller. It acts only on its own revision.
+# A sidecar does not count for readiness, so that a broken one can be replaced.
 # The phase of a pod is `ending`, `started`, `empty` if its server has never started and its volume has no files, or else `pending`.
 survey() {
     local sets pods rows pod id ip old count is_ready state selector=labelSelector=lockstep/member-of%3D$NAME
@@ -36,7 +37,8 @@ survey() {
         | ($sets | has(env.NAME + "-arbitrator")), (.[1].items[]
         | ([.status.containerStatuses[]? | select(.name == "mariadb" or .name == "arbitrator")][0]) as $main
         | [.metadata.name, .metadata.uid, .status.podIP, (.metadata.labels["controller-revision-hash"] | IN($own[].status.updateRevision) | not),
-           $main.restartCount // 0, any(.status.conditions[]?; .type == "Ready" and .status == "True"),
+           $main.restartCount // 0,
+           $main.ready and (any(.status.conditions[]?; .type == "Ready" and .status == "True") or any(.status.containerStatuses[]; .ready | not)),
            if .metadata.deletionTimestamp then "ending"
            elif $main.containerID or $main.restartCount > 0 or ($main.lastState | length) > 0 then "started"
            elif any(.status.initContainerStatuses[]?; .name == "directories" and .state.terminated.message == "empty") then "empty"
