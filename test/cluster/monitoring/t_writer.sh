@@ -12,7 +12,8 @@ for i in 1 2 3; do must health_start $i; done
 
 writers_watch
 unheard() { health_get "$1" /health | grep -q 'no answer from a quorum' && health_is "$1" / 503; }
-moved() { now=$(health_writer) && [ -n "$now" ] && [ "$now" != "$first" ]; }
+# The nodes are asked in turn, so a move in between gives two names.
+moved() { now=$(health_writer) && [ "${#now}" = 1 ] && [ "$now" != "$first" ]; }
 
 for fault in cut stop kill deaf disable read_only cut long; do
     must cluster_wait_size 3 1 2 3
@@ -30,7 +31,7 @@ for fault in cut stop kill deaf disable read_only cut long; do
     case $fault in
     disable) reason="was drained" ;;
     read_only) reason="was read-only" ;;
-    *) reason="failed" ;;
+    *) reason="was down" ;;
     esac
     expect "$fault: with the reason" wait_until 5 eval "status $now lockstep_writer_reason | grep -q 'node$first $reason'"
     case $fault in
