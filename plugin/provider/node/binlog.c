@@ -106,6 +106,7 @@ void ls_node_binlog_open(struct ls_provider *p)
 
     if (p->innodb.flush_at_commit != NULL && ls_binlog_watch(&calls)) {
         p->binlog.after_crash = !p->data.ended_clean;
+        (void)ls_binlog_has_new_index();
         check(ls_binlog_end(&p->binlog.hooked_at, &err), &err);
         atomic_store(&p->binlog.hooked, true);
         ls_unsynced_commit_watch_prepares(omits_prepare, p);
@@ -138,8 +139,7 @@ void ls_node_binlog_bootstraps(struct ls_provider *p)
     }
 }
 
-/* The server can have written query ids before it had the hooks. The file's present end would not
- * do, because RESET MASTER can give its number to a shorter file. */
+/* The server can have written query ids before it had the hooks. */
 static uint64_t plain_from(const struct ls_provider *p, int64_t file)
 {
     const struct ls_binlog_place *hooked_at = &p->binlog.hooked_at;
@@ -204,7 +204,13 @@ struct ls_commit_plan ls_node_binlog_commits(struct ls_provider *p, int64_t seqn
         ls_binlog_commit_as(seqno, LS_BINLOG_OMITTED);
         return plan;
     }
-    if (!p->binlog.settled || plan.lead != p->binlog.lead) {
+    /* After RESET MASTER, the mark's number is that of another file, or of none. */
+    const bool was_reset = plan.lead != LS_LEAD_NONE && ls_binlog_has_new_index();
+
+    if (was_reset) {
+        p->binlog.hooked_at = any_file;
+    }
+    if (was_reset || !p->binlog.settled || plan.lead != p->binlog.lead) {
         ls_monitor_wait(&p->apply_order, seqno - 1, -1, NULL, NULL);
         settle(p, plan.lead);
     }

@@ -184,21 +184,51 @@ static const char *file_name(const char *path)
     return slash != NULL ? slash + 1 : path;
 }
 
-/* One path on each line; a relative one starts at the data directory, like the server's.
- * The server opens a name with a dot as it is given, but its variable log_bin_index has ".index" in
+/* The server opens a name with a dot as it is given, but its variable log_bin_index has ".index" in
  * place of the extension. */
-static enum ls_rc read_index(char **text, size_t *size, struct ls_error *err)
+static enum ls_rc find_index(char path[PATH_MAX], struct ls_error *err)
 {
     const char *shown = *ls_symbols.binlog_index, *given = *ls_symbols.binlog_index_option;
-    char path[PATH_MAX];
 
     if (shown == NULL) {
         return ls_error_set(err, LS_E_NOTFOUND, "the binary log has no index");
     }
     bool as_given = given != NULL && strchr(file_name(given), '.') != NULL;
-    (void)snprintf(path, sizeof(path), "%.*s%s", (int)(file_name(shown) - shown), shown,
+    (void)snprintf(path, PATH_MAX, "%.*s%s", (int)(file_name(shown) - shown), shown,
                    file_name(as_given ? given : shown));
-    return ls_file_read_small(path, INDEX_MAX, text, size, err);
+    return LS_OK;
+}
+
+/* One path on each line; a relative one starts at the data directory, like the server's. */
+static enum ls_rc read_index(char **text, size_t *size, struct ls_error *err)
+{
+    char path[PATH_MAX];
+    enum ls_rc rc = find_index(path, err);
+
+    return rc == LS_OK ? ls_file_read_small(path, INDEX_MAX, text, size, err) : rc;
+}
+
+/* RESET MASTER deletes the index, and creates it again. While the old one is open, the new one
+ * cannot get its inode. */
+bool ls_binlog_has_new_index(void)
+{
+    static char path[PATH_MAX];
+    static int known = -1;
+    struct ls_error err = {0};
+    uint64_t size = 0;
+    int fd = -1;
+
+    if (known >= 0 ? ls_file_is_at(known, path) : find_index(path, &err) != LS_OK) {
+        return false;
+    }
+    if (ls_file_open(path, LS_FILE_READ, &fd, &err) != LS_OK ||
+        ls_file_size(fd, &size, path, &err) != LS_OK || size == 0) {
+        ls_file_close(fd);
+        return false; /* the statement is in progress */
+    }
+    ls_file_close(known);
+    known = fd;
+    return true;
 }
 
 /* Cuts the last line off the text and returns it. NULL: none is left. */

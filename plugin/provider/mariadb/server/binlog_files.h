@@ -4,6 +4,7 @@
 
 #include "wsrep/base/error.h"
 
+#include <stdbool.h>
 #include <stdint.h>
 
 /* A tagged Xid is the seqno plus this. The server's own are seqnos and query ids. */
@@ -16,6 +17,8 @@ struct ls_binlog_place {
     uint64_t offset;
 };
 
+/* True at the first call, and once after each RESET MASTER. On one thread at a time. */
+bool ls_binlog_has_new_index(void);
 /* The end of the file that the server is writing. */
 enum ls_rc ls_binlog_end(struct ls_binlog_place *end, struct ls_error *err);
 /* The seqno of the last complete transaction in that file or a later one; in any file if none has
