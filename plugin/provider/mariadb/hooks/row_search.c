@@ -112,6 +112,10 @@ static int init_scan(void *handler, bool scans)
         return 0;
     }
     const int rc = usual.init_scan(handler, scans);
+
+    if (!searches && search.handler != handler) {
+        return rc; /* as for the rows that a trigger has changed in a table with a key */
+    }
     search =
         (__typeof__(search)){.handler = searches && rc == 0 ? handler : NULL, .leg = FROM_START};
     return rc;
