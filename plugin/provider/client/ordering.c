@@ -5,7 +5,7 @@
 #include "plugin/provider/client/cascade_times.h"
 #include "plugin/provider/client/fill_values.h"
 #include "plugin/provider/mariadb/hooks/generated_ids.h"
-#include "plugin/provider/mariadb/server/partial_rows.h"
+#include "plugin/provider/mariadb/server/applier_faults.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/table_traits.h"
 #include "plugin/provider/node/fills.h"
@@ -23,7 +23,7 @@
 
 struct walk {
     unsigned server_version;
-    bool corrupts;
+    const char *refusal; /* NULL: the other nodes' servers can apply it */
     struct ls_order order;
     const uint8_t *map; /* the last one, whose table has `traits` */
     struct ls_table_traits traits;
@@ -42,7 +42,9 @@ static void add_event(void *ctx, const struct ls_row_event *e)
         w->traits = ls_table_traits_get(e->schema, e->table);
         w->leaves_innodb |= !ls_table_has(&w->traits, LS_TRAIT_INNODB | LS_TRAIT_SEQUENCE);
     }
-    w->corrupts = w->corrupts || ls_partial_rows_corrupt(w->server_version, &w->traits, e);
+    if (w->refusal == NULL) {
+        w->refusal = ls_applier_fault(w->server_version, &w->traits, e);
+    }
     const uint64_t referenced = w->traits.links.columns;
     const struct ls_table_write write = {.inserts = e->inserts,
                                          .updates = e->updates,
@@ -73,12 +75,12 @@ static enum ls_rc add_fills(struct ls_ws_builder *b, struct ls_fill_set *filled)
 }
 
 /* The server turns each failure of a fragment into a deadlock error. */
-static enum ls_rc refuse(uint32_t flags)
+static enum ls_rc refuse(uint32_t flags, const char *reason)
 {
     if ((flags & LS_WS_TRX_END) != 0) {
-        ls_server_explain_failure(LS_PARTIAL_ROWS_REFUSAL);
+        ls_server_explain_failure(reason);
     } else {
-        ls_info("A streamed transaction gets error 1213. %s", LS_PARTIAL_ROWS_REFUSAL);
+        ls_info("A streamed transaction gets error 1213. %s", reason);
     }
     return LS_E_INTERRUPTED;
 }
@@ -114,7 +116,7 @@ enum ls_rc ls_ordering_decide(struct ls_provider *p, struct ls_trx *trx, uint32_
     *flags |= w.order.alone || !only_rows ? LS_WS_PA_UNSAFE : 0;
     trx->needs_sync |= w.needs_sync || !only_rows;
     ls_server_explain_failure(NULL); /* a BF abort may have overtaken the last refusal */
-    enum ls_rc rc = w.corrupts ? refuse(*flags) : complete(p, trx, &w);
+    enum ls_rc rc = w.refusal != NULL ? refuse(*flags, w.refusal) : complete(p, trx, &w);
     if (rc == LS_OK && w.leaves_innodb) {
         rc = ls_other_engines_stamp(p, trx, flags);
     }

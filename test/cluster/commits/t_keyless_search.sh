@@ -31,6 +31,22 @@ expect "a delete of some duplicates" reads_at_most $((2 * rows)) "DELETE FROM t 
 expect "  leaves the others" is_equal t
 must fill "$rows"
 expect "a delete of all rows" reads_at_most $((2 * rows)) "DELETE FROM t"
+must fill 1000
+must sql 1 "USE d; CREATE TABLE s (id INT PRIMARY KEY, n INT); INSERT INTO s VALUES (1, 0);
+    CREATE TRIGGER counts AFTER UPDATE ON t FOR EACH ROW UPDATE s SET n = n + 1"
+expect "an update whose trigger updates another table" reads_at_most 2000 "UPDATE t SET b = 1"
+expect "  changes both" is_equal t
+expect "  alike" is_equal s
+
+is_refused() { sql 1 "USE d; $1" 2>&1 | grep -q "ERROR 1180.*Add a primary key"; }
+for first in "" "KEY (b),"; do
+    must fill 30 ", g POINT NOT NULL DEFAULT POINT(1, 1), $first SPATIAL (g)"
+    expect "with ${first:+another and }a SPATIAL index, an update is refused" is_refused "UPDATE t SET b = 1"
+    expect "  and a delete" is_refused "DELETE FROM t WHERE a = 2"
+    expect "  the advice helps" sql 1 "USE d; ALTER TABLE t ADD id SERIAL PRIMARY KEY; UPDATE t SET b = 1; DELETE FROM t WHERE a = 2"
+    expect "  and the nodes are equal" is_equal t
+done
+must sql 1 "CREATE OR REPLACE TABLE d.t (a INT, b INT)"
 
 must sql 1 "SET wsrep_on = OFF; INSERT INTO d.t SELECT seq, 0 FROM d.seq_0_to_9999"
 must sql 2 "SET wsrep_on = OFF; INSERT INTO d.t SELECT seq ^ IF(seq % 100 < 4, 3, 0), 0 FROM d.seq_0_to_9999"

@@ -53,6 +53,8 @@
 #define MANY_INDEXES 0x80
 #define INDEX_NOT_UNIQUE 0x0001
 #define INDEX_FULLTEXT 0x0080
+#define INDEX_SPATIAL 0x0400
+#define ALGORITHM_RTREE 2
 #define ALGORITHM_FULLTEXT 4
 #define ALGORITHM_LONG_HASH 5 /* the last one that is known */
 #define COLUMN_SIGNED 0x0001
@@ -324,6 +326,9 @@ static bool read_index(struct ls_reader *r, const struct columns *columns, struc
     for (size_t i = 0; ok && i < parts; i++) {
         index->parts[i] = (struct ls_index_part){0};
         ok = read_part(r, columns, index, &index->parts[i]);
+    }
+    if (algorithm == ALGORITHM_RTREE || (flags & INDEX_SPATIAL) != 0) {
+        *traits |= LS_TRAIT_SPATIAL;
     }
     if (algorithm == ALGORITHM_FULLTEXT || (flags & INDEX_FULLTEXT) != 0) {
         *traits |= LS_TRAIT_FULLTEXT;

@@ -1,0 +1,14 @@
+/* Recognizes the row events that the servers' appliers get wrong, so that their origin refuses
+ * them. Otherwise all other nodes would fail, and their vote would discard acknowledged commits. */
+#ifndef LS_PROVIDER_MARIADB_SERVER_APPLIER_FAULTS_H
+#define LS_PROVIDER_MARIADB_SERVER_APPLIER_FAULTS_H
+
+#include "certification/traits/traits.h"
+#include "plugin/binlog/table_writes.h"
+
+/* The message for the client, which is static; NULL: no fault is known. version: of this server,
+ * as 101119 for 10.11.19. */
+const char *ls_applier_fault(unsigned version, const struct ls_table_traits *table,
+                             const struct ls_row_event *e);
+
+#endif
