@@ -22,7 +22,7 @@ static uint64_t harmful_columns(const struct ls_row_event *e)
  * appliers of MariaDB 11.8 compute an indexed virtual column without these. That includes the
  * hidden column of a key USING HASH. */
 static bool corrupts_index(unsigned version, const struct ls_table_traits *table,
-                             const struct ls_row_event *e)
+                           const struct ls_row_event *e)
 {
     return e->updates && version / 100 != SAFE_SERIES &&
            ls_table_has(table, LS_TRAIT_HASH_KEY | LS_TRAIT_VIRTUAL_INDEX) &&
