@@ -17,6 +17,7 @@ proxy:
   sidecars: &sidecars
     - name: sidecar
       image: sidecar
+      ports: [{containerPort: 9104}]
       securityContext: &restricted {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
 controller: {progressDeadlineSeconds: 7200, podLabels: {role: controller}, podAnnotations: {a: b}, affinity: *zone}
 global: {imageRegistry: registry.example.com, imagePullSecrets: [shared]}

@@ -24,6 +24,9 @@
 {{- fail "auth.user needs auth.database" }}
 {{- end }}
 {{- range $name, $value := .settings }}
+{{- if and (regexMatch "^log.bin$" $name) (not (kindIs "bool" $value)) (has (toString $value | lower) (list "0" "off" "no" "false")) }}
+{{- fail (printf "settings.%s is the name of a file, so %v would turn the binary log on. To turn it off, write false without quotes" $name $value) }}
+{{- end }}
 {{- if regexMatch "^(loose.)?(datadir|port|socket|wsrep.(on|new.cluster|provider.options|(cluster|node).(name|address)))$" (lower $name) }}
 {{- fail (printf "The chart itself sets %s. Remove it from settings; provider options go into providerOptions" $name) }}
 {{- end }}

@@ -31,6 +31,13 @@ spec:
   podSelector: {{ include "lockstep.members" . }}
   ingress:
     - ports: [{port: 3306}, {port: 9200}]
+    {{- range concat (.Values.sidecars | default list) (.Values.initContainers | default list) }}
+    {{- range .ports }}
+    {{- if ne (int .containerPort) 4567 }}
+    - ports: [{port: {{ int .containerPort }}, protocol: {{ .protocol | default "TCP" | quote }}}]
+    {{- end }}
+    {{- end }}
+    {{- end }}
     - ports: [{port: 4567}]
       from:
         - podSelector: {{ include "lockstep.members" . }}

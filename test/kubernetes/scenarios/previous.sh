@@ -1,4 +1,4 @@
-# A release of 0.5.0's chart and image takes today's chart, first with its own values and image, and then with today's image.
+# A release of 0.5.0's chart and image takes today's chart: with a broken image and a rollback, with its own image, and with today's.
 fresh_namespace restricted
 must mkdir -p previous
 git -c safe.directory="$LS_ROOT" -C "$LS_ROOT" archive "$PREVIOUS" charts/lockstep | tar -x -C previous
@@ -11,6 +11,12 @@ kept() {
     through db "SHOW STATUS LIKE 'wsrep_cluster_state_uuid'"
 }
 before=$(kept)
+
+must quietly change --set image=localhost/lockstep:broken
+must within 300 says broken images db-{0..2}
+expect "a rollback to 0.5.0's chart ends" quietly helm rollback db 1 --wait --timeout 10m
+expect_same "with the former image" localhost/lockstep:previous "$(images db-{0..2})"
+expect "and without the controller" fails kubectl get deployment db-controller
 
 expect "the upgrade of the chart alone ends" quietly helm upgrade db charts/lockstep --reuse-values --wait --timeout 20m
 expect_same "with each pod replaced once" 3 "$(controller_log | grep -c replacing)"

@@ -43,7 +43,8 @@ survey() {
            elif $main.containerID or $main.restartCount > 0 or ($main.lastState | length) > 0 then "started"
            elif any(.status.initContainerStatuses[]?; .name == "directories" and .state.terminated.message == "empty") then "empty"
            else "pending" end] | map(tostring) | join(" "))' <<<"$sets$pods") ||
-        unfinished "waiting for the StatefulSets of revision $REVISION. Apply all manifests of the chart" || return
+        unfinished "waiting for the StatefulSets of revision $REVISION. Apply all manifests of the chart." \
+            "If Kubernetes refuses them, set the former storage values again, and expand the claims themselves" || return
     outdated=() phase=()
     {
         read -r has_arbitrator
