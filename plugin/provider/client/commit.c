@@ -26,6 +26,7 @@
 #include "plugin/provider/ddl/origin/table_fence.h"
 #include "plugin/provider/mariadb/server/apply_failure.h"
 #include "plugin/provider/mariadb/server/cascade_tables.h"
+#include "plugin/provider/mariadb/server/ended_transaction.h"
 #include "plugin/provider/mariadb/server/innodb.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/session.h"
@@ -114,6 +115,9 @@ wsrep_status_t ls_commit_append_key(wsrep_t *self, wsrep_ws_handle_t *handle,
                                     const wsrep_key_t *keys, size_t count, wsrep_key_type_t type,
                                     wsrep_bool_t copy)
 {
+    if (handle->trx_id == WSREP_UNDEFINED_TRX_ID && !ls_ended_transaction_resume(&handle->trx_id)) {
+        return WSREP_NOT_ALLOWED;
+    }
     struct ls_trx *trx = context_of(ls_node_of(self), handle);
 
     if (trx == NULL) {

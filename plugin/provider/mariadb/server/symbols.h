@@ -7,6 +7,7 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 
 struct ls_show_var;
 
@@ -228,6 +229,9 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
        bool, const void *thd)                                                                      \
     FN(LS_FOR_REPLACE | LS_FOR_STREAMS | LS_FOR_ROLLBACK | LS_FOR_TRANSPARENT, transaction_id,     \
        "wsrep_thd_transaction_id", unsigned long long, const void *thd)                            \
+    FN(LS_FOR_ROLLBACK, begin_transaction,                                                         \
+       "_ZN5wsrep11transaction17start_transactionERKNS_14transaction_idE", int, void *transaction, \
+       const uint64_t *id)                                                                         \
     VAR(0, status_variables, "status_vars", const struct ls_show_var)                              \
     VAR(0, server_id, "server_id", const volatile unsigned long)                                   \
     /* DDL gives all nodes the same result, or is refused */                                       \

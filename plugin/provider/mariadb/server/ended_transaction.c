@@ -1,0 +1,86 @@
+/* Finds the connection's wsrep::transaction, and calls the function that the server itself uses. */
+#include "plugin/provider/mariadb/server/ended_transaction.h"
+
+#include "plugin/provider/mariadb/server/frm_file.h"
+#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/symbols.h"
+#include "plugin/provider/mariadb/server/table_locks.h"
+
+#include "wsrep/base/logger.h"
+#include "wsrep/os/foreign.h"
+
+#include <stdatomic.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define NO_ID UINT64_MAX
+#define FIRST_ID (UINT64_C(1) << 61) /* above the server's ids, and below those of reservations */
+#define CONNECTION_WORDS 8192        /* a connection is smaller */
+#define STATE_BYTES 1024             /* a transaction lies this near the start of its owner */
+
+/* The first words of a wsrep::transaction. */
+enum { OWNER = 2, ID = 5 };
+
+static void note_table(void *has_sequence, const char *db, const char *table)
+{
+    struct ls_frm frm;
+
+    *(bool *)has_sequence |= ls_frm_read_named((struct ls_piece){db, strlen(db)},
+                                               (struct ls_piece){table, strlen(table)}, 0, &frm) &&
+                             (frm.traits & LS_TRAIT_SEQUENCE) != 0;
+}
+
+static bool is_shown_as_id(void *connection, volatile uint64_t *word)
+{
+    *word = FIRST_ID;
+    const bool is_shown = ls_symbols.transaction_id(connection) == FIRST_ID;
+    *word = NO_ID;
+    return is_shown;
+}
+
+static void *find_transaction(uint64_t *connection)
+{
+    uint64_t *copy = malloc(CONNECTION_WORDS * sizeof(*copy));
+    const size_t words =
+        copy != NULL
+            ? ls_foreign_peek(connection, copy, CONNECTION_WORDS * sizeof(*copy)) / sizeof(*copy)
+            : 0;
+    uint64_t *found = NULL;
+
+    for (size_t i = 0; found == NULL && i + ID < words; i++) {
+        const uint64_t distance = (uintptr_t)(connection + i) - copy[i + OWNER];
+
+        if (copy[i + ID] == NO_ID && distance > 0 && distance < STATE_BYTES &&
+            is_shown_as_id(connection, connection + i + ID)) {
+            found = connection + i;
+        }
+    }
+    free(copy);
+    return found;
+}
+
+bool ls_ended_transaction_resume(uint64_t *id)
+{
+    static _Atomic uint64_t count;
+    const struct ls_symbols *s = &ls_symbols;
+    void *connection = ls_server_connection();
+    bool has_sequence = false;
+
+    ls_table_locks_each_of(connection, note_table, &has_sequence);
+    if (!has_sequence) {
+        return true;
+    }
+    void *transaction = s->begin_transaction != NULL && s->transaction_id != NULL &&
+                                s->transaction_id(connection) == NO_ID
+                            ? find_transaction(connection)
+                            : NULL;
+    const uint64_t next = FIRST_ID + 1 + atomic_fetch_add(&count, 1);
+
+    if (transaction == NULL || s->begin_transaction(transaction, &next) != 0) {
+        ls_warn("A statement has failed, because this server would not replicate it after its "
+                "first use of a sequence. Repeat the statement");
+        return false;
+    }
+    *id = next;
+    return true;
+}
