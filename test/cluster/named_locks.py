@@ -1,4 +1,5 @@
-"""named_locks.py SOCKET SOCKET SOCKET: uses GET_LOCK() and its relatives in sessions on these three servers, and prints each result.
+"""named_locks.py SOCKET SOCKET SOCKET: uses GET_LOCK() and its relatives in sessions on these three servers, and prints
+each result.
 
 The three may be one server, which gives the transcript that a cluster must equal. The database t must be empty."""
 import os
@@ -41,13 +42,15 @@ class Session:
         self.thread = threading.Thread(target=lambda: setattr(self, "result", self.run(statement)))
         self.thread.start()
         watcher = Session("watcher", self.server)
-        until(lambda: watcher.run(f"SELECT 1 FROM information_schema.PROCESSLIST WHERE ID = {self.id} AND STATE LIKE '{state}'"))
+        until(lambda: watcher.run("SELECT 1 FROM information_schema.PROCESSLIST "
+                                  f"WHERE ID = {self.id} AND STATE LIKE '{state}'"))
         watcher.run("SELECT GET_LOCK('barrier', 20), RELEASE_LOCK('barrier')")
         watcher.link.close()
 
     def finish(self):
         self.thread.join(20)
-        print(f"{self.name}: {self.statement} -> {'still waits' if self.thread.is_alive() else self.result}", flush=True)
+        print(f"{self.name}: {self.statement} -> {'still waits' if self.thread.is_alive() else self.result}",
+              flush=True)
 
     def kill(self, what):
         Session("killer", self.server).run(f"KILL {what} {self.id}")
@@ -70,7 +73,8 @@ def until(condition):
 def results(a, b, c):
     a("SELECT IS_FREE_LOCK('x'), IS_USED_LOCK('x'), RELEASE_LOCK('x'), RELEASE_ALL_LOCKS()")
     a("SELECT GET_LOCK('x', 0), GET_LOCK('x', 5), GET_LOCK('y', 0.5), IS_USED_LOCK('x') = CONNECTION_ID()")
-    b("SELECT GET_LOCK('x', 0), GET_LOCK('x', 0.05), IS_FREE_LOCK('x'), RELEASE_LOCK('x'), IS_USED_LOCK('x') = CONNECTION_ID()")
+    b("SELECT GET_LOCK('x', 0), GET_LOCK('x', 0.05), IS_FREE_LOCK('x'), RELEASE_LOCK('x'), "
+      "IS_USED_LOCK('x') = CONNECTION_ID()")
     b("SELECT GET_LOCK('X', 0), GET_LOCK('x ', 0), GET_LOCK('x\\0y', 0), GET_LOCK('\\0', 0), RELEASE_ALL_LOCKS()")
     a("SELECT RELEASE_LOCK('x')")
     b("SELECT GET_LOCK('x', 0)")
@@ -100,7 +104,8 @@ def arguments(a, b, c):
     a("PREPARE p FROM 'SELECT GET_LOCK(?, ?)'")
     a("EXECUTE p USING 'first', 0")
     a("EXECUTE p USING 'second', 1")
-    b("SELECT IS_FREE_LOCK('first'), IS_FREE_LOCK('second'), CONCAT(GET_LOCK('first', 0)), GET_LOCK('second', 0) + 0.5e0")
+    b("SELECT IS_FREE_LOCK('first'), IS_FREE_LOCK('second'), CONCAT(GET_LOCK('first', 0)), "
+      "GET_LOCK('second', 0) + 0.5e0")
 
 
 def waits(a, b, c):

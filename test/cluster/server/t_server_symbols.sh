@@ -42,7 +42,7 @@ expect_same "the plugin loads into an older release with another name, which is 
 expect "a warning names the release" log_says 1 "never tested with a server as old as $major.$minor.4, .* Update to MariaDB $major.$minor"
 [ "$series" != 101100 ] ||
     expect "wsrep_abort_thd of 10.11.4 is not used" \
-        grep -q "^alter: [^;]*wsrep_abort_thd[^;]*; build-ahead: [^;]*; row-search: [^;]*$" <<<"$(status 1 lockstep_server_missing)"
+        grep -q "^transparent: [^;]*; alter: [^;]*wsrep_abort_thd[^;]*; build-ahead: [^;]*; row-search: [^;]*$" <<<"$(status 1 lockstep_server_missing)"
 must node_stop 1
 
 # The status plugin loads only into its own series, so the warning shows the variable's text.
