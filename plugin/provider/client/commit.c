@@ -24,6 +24,7 @@
 #include "plugin/provider/ddl/change_guard.h"
 #include "plugin/provider/ddl/origin/replace.h"
 #include "plugin/provider/ddl/origin/table_fence.h"
+#include "plugin/provider/mariadb/server/annotations.h"
 #include "plugin/provider/mariadb/server/apply_failure.h"
 #include "plugin/provider/mariadb/server/cascade_tables.h"
 #include "plugin/provider/mariadb/server/ended_transaction.h"
@@ -603,6 +604,7 @@ static wsrep_status_t release(struct ls_provider *p, wsrep_ws_handle_t *handle)
         atomic_fetch_add(&p->counters.local_commits, 1);
         ls_answer_pass_and_await(p, trx);
         ls_progress_committed(p, trx->seqno); /* its locks are gone, it is visible here */
+        ls_annotations_discard();
         if (trx->awaited && !trx->waited) {
             yield_to_next();
         }

@@ -175,8 +175,12 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
        bool all, void *engine, unsigned long long id)                                              \
     FN(LS_FOR_ROLLBACK, join_11, "_Z17trans_register_haP3THDbP23transaction_participanty", void,   \
        void *thd, bool all, void *engine, unsigned long long id)                                   \
-    FN(LS_FOR_ROLLBACK, row_cache, "_Z15wsrep_get_cacheP3THDb", void *, void *thd, bool of_trx)    \
-    FN(LS_FOR_ROLLBACK, cache_size, "my_b_safe_tell", unsigned long long, void *cache)             \
+    FN(LS_FOR_ROLLBACK | LS_FOR_TRANSPARENT, row_cache, "_Z15wsrep_get_cacheP3THDb", void *,       \
+       void *thd, bool of_trx)                                                                     \
+    FN(LS_FOR_TRANSPARENT, empty_statement_cache, "_Z30wsrep_thd_binlog_stmt_rollbackP3THD", void, \
+       void *thd)                                                                                  \
+    FN(LS_FOR_ROLLBACK | LS_FOR_TRANSPARENT, cache_size, "my_b_safe_tell", unsigned long long,     \
+       void *cache)                                                                                \
     FN(LS_FOR_ROLLBACK, has_rows, "_Z28stmt_has_updated_trans_tablePK3THD", bool, const void *thd) \
     FN(LS_FOR_ROLLBACK | LS_FOR_TRANSPARENT, abort_self, "wsrep_thd_self_abort", void, void *thd)  \
     FN(LS_FOR_ROLLBACK, interrupt, "_ZN3THD14awake_no_mutexE12killed_state", void, void *thd,      \
