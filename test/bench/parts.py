@@ -173,11 +173,8 @@ OTHERS = {
 }
 
 HEADLINE_PARTS = ("switched", "disks", "failover", "outage", "ahead")
-HEADLINE_SYSBENCH = ("16 clients on one node, flush=1", "16 clients on each node, flush=1", "One client, flush=1",
-                     "One client, flush=0")
-HEADLINE_DISKS = ("One client inserts; flush=1", "One client inserts; flush=2",
-                  "One client on each node inserts; flush=1", "One client on each node inserts; `log_bin`, flush=1",
-                  "8 clients update one row; flush=1")
+HEADLINE_SYSBENCH = ("16 clients on one node, flush=1", "One client, flush=0")
+HEADLINE_DISKS = ("One client inserts; flush=1", "One client inserts; flush=2", "8 clients update one row; flush=1")
 
 
 def headline(tables: dict[str, str]) -> str:
@@ -186,15 +183,14 @@ def headline(tables: dict[str, str]) -> str:
         return ["1", rows(text, title, 1)[0][3]]
 
     slow, = matches(tables["disks"], r"^\*\*2 ms more for a sync.*\n\n((?:\|.*\n)+)", 1)
-    hang = rows(tables["failover"], re.escape(FAILURES["stop"]), 1)[0][1:]
+    pauses = rows(tables["failover"], re.escape(FAILURES["kill"]), 1)[0][1:]
     waits = rows(tables["ahead"], STATEMENTS["ALTER"], 1)[0][1:3]
     size, = matches(tables["ahead"], r"galera-4, (\S+ rows)", 1)
     text = table(["", "galera-4", "Lockstep"], [
-        *([f"sysbench throughput: {row.lower()}", *ratio(tables["switched"], row)] for row in HEADLINE_SYSBENCH),
-        *([f"Slow disk: {row.lower().replace(';', ',')}", *ratio(slow, row)] for row in HEADLINE_DISKS),
+        [f"Writes stop after {FAILURES['kill']}, at worst", *(cell.split(" / ")[1] for cell in pauses)],
+        *rows(tables["outage"], "Acknowledged .* flush=0", 1),
         [f"Writes to other tables wait for an `ALTER TABLE` of {size}", *(cell.split(" of ")[0] for cell in waits)],
-        ["Writes stop after a node hangs, at worst", *(cell.split(" / ")[1] for cell in hang)],
-        ["Acknowledged rows lost in power cuts of all nodes, flush=0",
-         *rows(tables["outage"], "Acknowledged .* flush=0", 1)[0][1:]],
+        *([f"Throughput of sysbench: {row.lower()}", *ratio(tables["switched"], row)] for row in HEADLINE_SYSBENCH),
+        *([f"Throughput on a slow disk: {row.lower().replace(';', ',')}", *ratio(slow, row)] for row in HEADLINE_DISKS),
     ])
     return f"{text}\n\n{BUSY if any(BUSY in part for part in tables.values()) else ''}"

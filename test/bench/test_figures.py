@@ -1,6 +1,7 @@
 #!/usr/bin/python3
 """What `figures` writes, and what it leaves alone. In its copy of the tree, `latency` only prints a report."""
 
+import re
 import shutil
 import subprocess
 import tempfile
@@ -89,10 +90,21 @@ class Figures(unittest.TestCase):
         page, readme = self.page.read_text(), (self.root / "README.md").read_text()
         self.assertRegex(page, r"(?s)sync:.*one row; flush=1 \| 10 \| 7 \| 0.70 .*Fast:.*inserts; flush=1 \| 50 ")
         self.assertIn("`test/bench/settings --pairs 5 --seconds 10 --only disks`", page)
-        self.assertIn("inserts, flush=1 | 1 | 0.50 |\n| Slow disk: one client inserts, flush=2 | 1 | 0.25 |\n", readme)
-        self.assertIn("`log_bin`, flush=1 | 1 | 0.80 |\n", readme)
-        self.assertIn("16 clients on each node, flush=1 | 1 | 0.91 |\n", readme)
+        for row in ("inserts, flush=1 | 1 | 0.50", "inserts, flush=2 | 1 | 0.25", "one row, flush=1 | 1 | 0.70",
+                    "16 clients on one node, flush=1 | 1 | 0.91", "one client, flush=0 | 1 | 0.90"):
+            self.assertIn(f"{row} |\n", readme)
         self.assertIn("`ALTER TABLE` of 500 rows | 2,900 ms | 70 ms |\n", readme)
+
+    def test_the_readme_is_an_extract_of_the_page(self) -> None:
+        for name in "docs/benchmarks.md", "README.md":
+            shutil.copy(HERE.parents[1] / name, self.root / name)
+        (self.root / "out").mkdir()  # without a report, so the page stays and only the README is written
+        self.assertIn("FAILED: failover\n", self.figures("", 0, "failover", "--kept").stderr)
+        self.assertEqual((self.root / "README.md").read_text(), (HERE.parents[1] / "README.md").read_text())
+        page = re.sub(r"(?m)^(\| `kill -9` of a node \|).*", r"\1 1 / 2 ms | 3 / 4 ms |", self.page.read_text())
+        self.page.write_text(re.sub(r"(?m)^(\| Acknowledged .* flush=0 \|).*", r"\1 5 | 6 |", page))
+        self.figures("", 0, "failover", "--kept")
+        self.assertRegex((self.root / "README.md").read_text(), r"worst \| 2 ms \| 4 ms \|\n.*flush=0 \| 5 \| 6 \|")
 
     def test_the_parts_after_a_failed_one_run(self) -> None:
         done = self.figures(REPORT, 0, "alter", "latency")
