@@ -250,7 +250,7 @@ server_path() {
 }
 
 # As the unit file of the distribution does: ask the storage engine where it stands, and say so. That run may never end
-# (docs/limits.md), which is after the position was told.
+# (docs/reference/server-faults.md), which is after the position was told.
 node_recovered_position() {
     local dir log program pid
     dir=$(node_dir "$1")

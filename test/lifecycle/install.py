@@ -46,7 +46,7 @@ def check_options(world: World, host: Host) -> None:
 def new_machine(world, host):
     profile = world.settings["profile"].split(",")
     host.replace(world.lab.work / "new")
-    # A cached thread can pass error 1213 on to a new connection (docs/limits.md).
+    # A cached thread can pass error 1213 on to a new connection (docs/reference/server-faults.md).
     lines = ["[mysqld]", "skip-name-resolve", "thread-cache-size=0", "log-bin-trust-function-creators",
              *world.lab.profile(f"settings {host.number}", profile).split()]
     if options := provider_options(world) + ["log.key_file=/srv/profile/log.keys"] * ("log_key" in profile):

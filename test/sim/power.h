@@ -16,8 +16,8 @@ void ls_power_check(struct ls_node *n);
 /* Rule 60. In other profiles a database is synced too late to be ahead. */
 uint64_t ls_power_delivery_limit(const struct ls_node *n);
 /* Only with commit.early: true if every database is ahead of its log, so that no node can lead
- * (docs/limits.md). The oracle "advice" then checks that the one to recover from has every
- * acknowledged commit. */
+ * (docs/reference/single-sync.md). The oracle "advice" then checks that the one to recover from has
+ * every acknowledged commit. */
 bool ls_power_check_recovery(struct ls_world *w);
 
 #endif

@@ -7,7 +7,7 @@ set -u
 . "$LS_ROOT/test/cluster/ctl.sh"
 . "$LS_ROOT/test/cluster/backup.sh"
 
-# A cached thread can pass error 1213 on to a new connection (docs/limits.md).
+# A cached thread can pass error 1213 on to a new connection (docs/reference/server-faults.md).
 NODE_CNF=$(
     printf '%s\n' thread-cache-size=0 skip-core-file log-bin-trust-function-creators "${@:2}"
     [ "${1:-}" != binlog ] || profile_has binlog || printf '%s\n' log-bin=bin log-slave-updates server-id=1 wsrep-gtid-mode=ON wsrep-gtid-domain-id=7

@@ -4,7 +4,7 @@
 . "$(dirname "$0")/ctl.sh"
 . "$(dirname "$0")/backup.sh"
 test_begin
-# A cached thread can pass error 1213 on to a new connection (docs/limits.md).
+# A cached thread can pass error 1213 on to a new connection (docs/reference/server-faults.md).
 NODE_CNF="thread-cache-size=0
 log-bin-trust-function-creators"
 must cluster_start 3

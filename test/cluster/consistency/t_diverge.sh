@@ -1,5 +1,6 @@
-# The cases of "Where nodes can diverge" in docs/guarantees.md end as it says: a vote discards the second transaction, or
-# the scrub reports the difference without anyone asking. The advice beside a case avoids it.
+# The cases of "Where nodes can diverge" in docs/guarantees.md, and the rarer ones of docs/reference/server-faults.md, end as
+# the pages say: a vote discards the second transaction, or the scrub reports the difference without anyone asking.
+# The advice beside a case avoids it.
 # shellcheck shell=bash source=test/cluster/scrub.sh
 . "$(dirname "$0")/scrub.sh"
 THREADS=1 # so that one lock holds back all that a node applies

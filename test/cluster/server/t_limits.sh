@@ -1,5 +1,5 @@
-# The entries of docs/limits.md, and the diverging statements of docs/reference/ddl.md, that no other test shows. If a case fails
-# because the server has been fixed, remove its entry.
+# The entries of docs/limits.md and docs/reference/server-faults.md, and the diverging statements of docs/reference/ddl.md, that no
+# other test shows. If a case fails because the server has been fixed, remove its entry.
 # shellcheck shell=bash source=test/cluster/streams.sh
 . "$(dirname "$0")/streams.sh"
 THREADS=1 # so that one lock holds back all that a node applies

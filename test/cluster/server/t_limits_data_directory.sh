@@ -1,4 +1,4 @@
-# A power cut empties MyISAM and non-transactional Aria tables with a DATA DIRECTORY, and spares those without one (docs/limits.md).
+# A power cut empties MyISAM and non-transactional Aria tables with a DATA DIRECTORY, and spares those without one (docs/reference/single-sync.md).
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 test_begin

@@ -1,4 +1,4 @@
-# A prepared INSERT crashes the server if its table has a DEFAULT NEXTVAL, and a trigger or a child table (docs/limits.md).
+# A prepared INSERT crashes the server if its table has a DEFAULT NEXTVAL, and a trigger or a child table (docs/reference/server-faults.md).
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 NODE_CNF=skip-core-file

@@ -1,4 +1,4 @@
-# mariadbd --wsrep_recover hangs while InnoDB purges a table with an index on a virtual column (docs/limits.md).
+# mariadbd --wsrep_recover hangs while InnoDB purges a table with an index on a virtual column (docs/reference/server-faults.md).
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 test_begin

@@ -1,4 +1,4 @@
-# InnoDB's recovery can apply a redo record twice, and so double or lose a row on one node (docs/limits.md).
+# InnoDB's recovery can apply a redo record twice, and so double or lose a row on one node (docs/reference/server-faults.md).
 # verify and the scrub find the difference, and a rebuild mends the node.
 # shellcheck shell=bash source=test/cluster/scrub.sh
 . "$(dirname "$0")/scrub.sh"

@@ -1,4 +1,4 @@
-# With the unit of Debian's MariaDB 10.11.18, a node does not start beside mariadb.socket (docs/limits.md).
+# With the unit of Debian's MariaDB 10.11.18, a node does not start beside mariadb.socket (docs/reference/server-faults.md).
 # The server and its units are the installed ones; a drop-in adds that release's step.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"

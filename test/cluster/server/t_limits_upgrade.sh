@@ -1,4 +1,4 @@
-# A statement on accounts deadlocks with an ALTER TABLE of mariadb-upgrade, until that is killed (docs/limits.md).
+# A statement on accounts deadlocks with an ALTER TABLE of mariadb-upgrade, until that is killed (docs/reference/server-faults.md).
 # shellcheck shell=bash source=test/cluster/streams.sh
 . "$(dirname "$0")/streams.sh"
 test_begin

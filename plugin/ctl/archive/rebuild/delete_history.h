@@ -1,6 +1,6 @@
 /* Completes DELETE HISTORY on a table with PARTITION BY SYSTEM_TIME LIMIT. An applier looks for its
- * rows in only one partition, and keeps the others (docs/guarantees.md). The statement has removed
- * all versions that ended before some time, which its rows show. */
+ * rows in only one partition, and keeps the others (docs/reference/server-faults.md). The
+ * statement has removed all versions that ended before some time, which its rows show. */
 #ifndef LS_CTL_ARCHIVE_REBUILD_DELETE_HISTORY_H
 #define LS_CTL_ARCHIVE_REBUILD_DELETE_HISTORY_H
 
