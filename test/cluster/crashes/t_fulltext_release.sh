@@ -35,7 +35,7 @@ must node_start 1
 expect_same "the damage of 0.5.0 outlasts the upgrade" 0 "$(found 1)"
 
 # step REGEX: that statement of the changelog's section.
-step() { sed -n '/^### Full-text indexes after a crash/,/^### /p' "$LS_ROOT/CHANGELOG.md" | grep -E "^ {7}$1" | sed "s/WORD/$word/g"; }
+step() { sed -n '/^#### Full-text indexes after a crash/,/^##/p' "$LS_ROOT/CHANGELOG.md" | grep -E "^ {7}$1" | sed "s/WORD/$word/g"; }
 expect_same "the first step lists the table" $'shop\tarticle' "$(sql 1 "$(step SELECT.DISTINCT)" | grep shop)"
 expect_same "the second finds the rows that node1 misses" "1 2 3" "$(sql 1 "$(step 'SELECT id')" | xargs)"
 expect_silent "and none on node2" sql 2 "$(step 'SELECT id')"

@@ -82,11 +82,11 @@ expect "and replays it" step 1 docs/operating/failures.md "A vote has discarded"
 for i in 1 2 3; do expect_same "node$i has the booking" 2 "$(ask $i "SELECT id FROM booking")"; done
 
 say "  the steps for orphans"
-shown() { step "$1" CHANGELOG.md "Tables that are built" "mariadb --table" | grep -cE '^\| +[0-9]'; }
-must step 1 CHANGELOG.md "Tables that are built" "mariadb -Nr"
+shown() { step "$1" CHANGELOG.md "Orphans after an ALTER" "mariadb --table" | grep -cE '^\| +[0-9]'; }
+must step 1 CHANGELOG.md "Orphans after an ALTER" "mariadb -Nr"
 for i in 1 2 3; do expect_same "the second shows the orphans of node$i" "$(orphans $i)" "$(shown $i)"; done
 best=$(for i in 1 2 3; do echo "$(orphans $i) $i"; done | sort -n | sed -n '1s/.* //p')
-expect "the third succeeds" exits_with 0 step 1 CHANGELOG.md "Tables that are built" "lockstepctl repair"
+expect "the third succeeds" exits_with 0 step 1 CHANGELOG.md "Orphans after an ALTER" "lockstepctl repair"
 expect "and the nodes are equal" tables_equal "1 2 3" shop.line
 must ask 1 "DELETE FROM line WHERE a NOT IN (SELECT a FROM \`order\`)"
 must tables_equal "1 2 3" shop.line
