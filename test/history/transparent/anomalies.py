@@ -7,7 +7,7 @@ from record import Draw, Run, Schedule, Sequence, Tenure
 
 NAMES = {
     "locks": ["two holders", "missed commit", "never freed", "wrong answer", "lost", "G1a"],
-    "sequences": ["repeated", "off step", "refused", "no values"],
+    "sequences": ["repeated", "off step", "refused", "no values", "row lost", "row kept"],
     "events": ["ran twice", "early", "stopped", "not on the writer"],
 }
 
@@ -76,6 +76,14 @@ def check_sequences(draws: list[Draw], sequences: list[Sequence], found: Finding
         steps, rest = divmod(draw.value - sequence.start, sequence.step)
         if rest != 0 or steps < 0:
             found.add("off step", f"{draw.name} gave {draw.value} to node{draw.node}")
+
+
+def check_rows(committed: set[int], rolled_back: set[int], stored: set[int], found: Findings) -> None:
+    """The sets have the keys of rows that were inserted with a sequence's value."""
+    for key in sorted(committed - stored):
+        found.add("row lost", f"key {key}")
+    for key in sorted(rolled_back & stored):
+        found.add("row kept", f"key {key}")
 
 
 def check_recurring(runs: list[Run], schedule: Schedule, found: Findings) -> None:

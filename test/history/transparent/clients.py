@@ -171,6 +171,8 @@ class Drawer(Paced):
         self.sequences = sequences
         self.draws: list[Draw] = []
         self.round: list[Sequence] = []
+        self.committed: set[int] = set()  # the keys of rows that were acknowledged
+        self.rolled_back: set[int] = set()
 
     def draw(self, name: str, how: str, query: str) -> None:
         rows = self.connection.execute(query)
@@ -183,11 +185,17 @@ class Drawer(Paced):
         end = rng.choice(["autocommit", "COMMIT", "ROLLBACK"])
         if end != "autocommit":
             self.connection.execute("BEGIN")
+        keys = self.committed if end == "autocommit" else set()
         for _ in range(rng.randint(1, 2)):
-            self.draw(name, end, rng.choice([
+            key = next(self.shared.values)
+            query = rng.choice([
                 f"SELECT NEXTVAL(h.{name})",
                 f"SELECT NEXT VALUE FOR h.{name} FROM h.seq_1_to_{rng.randint(2, 8)}",
-                f"INSERT INTO h.drawn VALUES ({next(self.shared.values)}, NEXTVAL(h.{name})) RETURNING value",
-                f"INSERT INTO h.by_{name} (id) VALUES ({next(self.shared.values)}) RETURNING value"]))
+                f"INSERT INTO h.drawn VALUES ({key}, NEXTVAL(h.{name})) RETURNING value",
+                f"INSERT INTO h.by_{name} (id) VALUES ({key}) RETURNING value"])
+            self.draw(name, end, query)
+            if query.startswith("INSERT"):
+                keys.add(key)
         if end != "autocommit":
             self.connection.execute(end)
+            (self.committed if end == "COMMIT" else self.rolled_back).update(keys)

@@ -112,8 +112,11 @@ class Sequences(Subject):
     def judge(self) -> str:
         draws = self.draws()
         anomalies.check_sequences(draws, self.sequences, self.found)
+        stored = {int(key) for table in self.tables for key, in self.query(f"SELECT id FROM {table}")}
+        for client in self.clients:
+            anomalies.check_rows(client.committed, client.rolled_back, stored, self.found)
         rolled_back = sum(draw.how == "ROLLBACK" for draw in draws)
-        return f"{len(draws)} values of {len(self.sequences)} sequences, {rolled_back} rolled back"
+        return f"{len(draws)} values of {len(self.sequences)} sequences, {rolled_back} rolled back, {len(stored)} rows"
 
 
 class Events(Subject):

@@ -67,6 +67,10 @@ class Sequences(unittest.TestCase):
         self.assertEqual(self.found(50, 1, 52), {"off step"})
         self.assertEqual(self.found(50, -49), {"off step"})
 
+    def test_rows(self):
+        self.assertEqual(names(anomalies.check_rows, {1}, {2}, {1, 3}), set())
+        self.assertEqual(names(anomalies.check_rows, {1}, {2}, {2}), {"row lost", "row kept"})
+
     def test_no_values(self):
         draws = [Draw("s", 1, 1, 5, ""), Draw("s", 2, 2, 1, "")]
         self.assertEqual(anomalies.stuck_sequences(draws, ["s"], (1, 2), 3), [("no values", "s on node2")])
