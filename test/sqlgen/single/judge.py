@@ -131,7 +131,8 @@ class Judge:
         texts = [*statements, "(the end)"]
 
         # A refused statement must change nothing, so the other sides get only its implicit commit.
-        refused = {at: name for at, sql in enumerate(statements) if (name := permitted.refusal(sql, at, lockstep))}
+        refused = {at: name for at, sql in enumerate(statements)
+                   if (name := permitted.refusal(sql, at, lockstep, self.lockstep.is_transparent))}
         accepted = [permitted.stand_in(sql) if at in refused else sql for at, sql in enumerate(statements)]
         result.permitted.update(refused.values())
         if refused:

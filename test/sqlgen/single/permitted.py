@@ -42,12 +42,14 @@ UNSAFE = [
 ]
 
 
-def refusal(sql: str, at: int, trace: Trace) -> str | None:
+def refusal(sql: str, at: int, trace: Trace, is_transparent: bool = False) -> str | None:
     """The name under which the cluster may refuse that statement, if it has done so."""
     error, message = trace.get(Point(at, "error")), trace.messages.get(at, "")
     if error == ["1180"] and any(re.search(text, message) and re.search(kind, sql, re.I | re.S)
                                  for text, kind in UNSAFE):
         return "Unsafe statements"
+    if is_transparent and "INCREMENT BY 0" in message:
+        return None
     if error == ["1235"] and re.search(r"(XA|INCREMENT BY 0|sequences|VERSIONING AS SELECT).* Galera", message):
         return "Unsupported statements"
     return None
