@@ -1,16 +1,65 @@
 /* The state that the provider's layers share. Nothing here is visible outside plugin/provider.
  *
- * Threads. The server's: client threads (certify, commit order, TOI, status), appliers inside
- * recv, one thread each for start and stop, and the threads of the SST scripts. Ours: one delivery
- * thread per connection to the cluster, which takes the ordered stream, certifies, and alone owns
- * what is marked [D]. The replication engine's thread calls back when it sends or refuses a
- * submission, and for the timers. Two more threads report stalls (stall.h) and what the database
- * has on disk (stored.h), one follows causal readers (client/causal.h), and one saves discarded
- * commits (apply/discarded.h).
+ * This is the list of the threads that run Lockstep's code in a server. Paths without a top folder
+ * are in plugin/provider. scripts/check-layers compares the names with those that the code starts.
+ *
+ * The server's threads:
+ *   clients        certify, commit, run TOI statements, read the status and set options (client/)
+ *   appliers       stay inside recv: they apply write-sets and show views (recv/, apply/)
+ *   builders       are extra appliers, each started for one table (ddl/build/builder.h)
+ *   event workers  claim an occurrence before they run it (events/worker.h)
+ *   SST threads    run the SST scripts, and report the result (transfer/)
+ *   others         start and stop the provider. Any thread can enter a hook (mariadb/hooks/)
+ *
+ * For each connection to the cluster:
+ *   ls-engine      steps the core, writes the log and serves the peers (gcomm/engine/loop.c). It
+ *                  calls back when it sends or refuses a submission, and for timers.h
+ *   ls-deliver     certifies the ordered stream, and alone owns what is marked [D] (delivery/)
+ *   ls-log-sync    syncs the log (gcomm/engine/sync.c)
+ *   ls-watch       reports a stall of ls-engine or ls-log-sync (gcomm/engine/watchdog.c)
+ *
+ * From init to free:
+ *   ls-stall       finds out what a stalled apply order waits for (node/stall.h)
+ *   ls-stored      learns how far the database is on disk (node/stored.h)
+ *   ls-deadlocks   breaks deadlocks between clients and appliers (client/deadlocks.h)
+ *   ls-sequences   raises the nodes' rows of a sequence to the highest (client/sequence_rows.h)
+ *   ls-events      gives this node's events the cluster's status, if hooked (events/aligner.h)
+ *   ls-compare     compares definitions after DDL (ddl/compare.h)
+ *   ls-discarded   saves the commits that a vote has discarded (apply/discarded.h)
+ *   ls-jobs        saves the status of jobs (stats/jobs.h)
+ *   ls-status      serves the status socket, if the server has a socket file (stats/socket.h)
+ *
+ * From their first use on:
+ *   ls-log-write   writes a large entry (gcomm/log/large.h)
+ *   ls-log-read    reads the log for other nodes; one for batches, one for large entries
+ *                  (gcomm/log/read_thread.h)
+ *   ls-causal      asks the server whether causal reads have ended (client/causal.h)
+ *   ls-fulltext    watches the tables whose full-text index may be damaged (node/fulltext.h)
+ *
+ * For one task:
+ *   ls-sst         relays an SST over the replication port (sst/transport/tunnel.h)
+ *   ls-sst-size    estimates the size of a donor's data (transfer/watch.c)
+ *   ls-sweeper     BF-aborts the transactions that block a schema change (ddl/change_guard.h)
+ *   ls-gate        gets that change its locks (ddl/change_guard.h)
+ *   ls-change      finds out what that change has made of the table (ddl/change_table.h)
+ *   ls-survey      reads this node's copy of a table for a survey (ddl/surveys.h)
+ *   ls-locks       closes the connections that have lost their named locks (node/locks.h)
+ *   ls-foreign     reads the list of foreign keys (mariadb/server/foreign_keys.h)
+ *   ls-sql         runs a query for a thread that is in a statement (mariadb/server/local_sql.h)
+ *   ls-accounts    reads the digest of accounts, likewise (mariadb/server/accounts.h)
+ *   ls-layouts     verifies layouts with a connection of its own (mariadb/server/layouts.h)
+ *   ls-revive      revives InnoDB's purge after DDL has killed it (mariadb/server/innodb_purge.h)
+ *   dns            resolves one name (wsrep/os/dns.c)
+ *
+ * libuv's pool checks the allow list, drops segments from the page cache and frees huge buffers
+ * (wsrep/os/loop.h). Where the status plugin serves the health endpoint (plugin/health), it adds
+ * libmicrohttpd's thread, ls-health-ask and ls-health-watch (sampler.c), ls-health-rec (recorder.c)
+ * and ls-health-keep (agent.c). They reach the provider only through stats/export.h.
  *
  * Locks, from outer to inner: trx table shard, a monitor, trx->lock. `lock` guards the provider's
- * own state; it is taken inside no other lock, and only the SST tunnel's, the log's and the
- * timeline's inside it. No lock is held across a callback of the server or a call that can wait. */
+ * own state. A lock that is taken before it says so where it is declared, as change.lock does.
+ * Those of the SST tunnel, the log, the timeline, ddl/compare.h and ddl/surveys.h are taken inside
+ * it. No lock is held across a callback of the server or a call that can wait. */
 #ifndef LS_PROVIDER_NODE_NODE_H
 #define LS_PROVIDER_NODE_NODE_H
 
