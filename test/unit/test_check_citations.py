@@ -40,6 +40,22 @@ class Citations(unittest.TestCase):
                 self.assertEqual(result.returncode, 1)
                 self.assertRegex(result.stderr, f"a.c:2: .*{fault}")
 
+    def test_index_that_differs_from_the_rules(self):
+        protocol = self.root / FILES[1]
+        text = protocol.read_text()
+        row = next(line for line in text.splitlines(True) if line.startswith("| 12 | Election |"))
+        for old, new, fault in ((row, "", "the index lacks rule 12"),
+                                ("**Rule 12.", "**Rule 999. New.**\n\n**Rule 12.", "the index lacks rule 999"),
+                                (row, row + row.replace("12", "999"), "names rule 999, which does not exist"),
+                                (row, row + row, "the index has 12 after 12"),
+                                (row, row.replace("#members", "#ddl"), "must link rule 12 to its heading, 'Members'"),
+                                ("**Rule 13.", "**Rule 12.", "two rules have the number 12")):
+            with self.subTest(fault):
+                protocol.write_text(text.replace(old, new))
+                result = self.check("")
+                self.assertEqual(result.returncode, 1)
+                self.assertIn(fault, result.stderr)
+
     def test_missing_document(self):
         (self.root / FILES[2]).unlink()
         result = self.check("")
