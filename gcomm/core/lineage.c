@@ -8,7 +8,7 @@
 #include "gcomm/core/lineage.h"
 
 #include "gcomm/core/actions.h"
-#include "gcomm/core/ahead.h"
+#include "gcomm/core/database_past_log.h"
 #include "gcomm/core/early_commit.h"
 #include "gcomm/core/gap.h"
 #include "gcomm/core/leader.h"

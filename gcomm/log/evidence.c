@@ -1,7 +1,7 @@
 /* See evidence.h. Only the recent segments are read. */
 #include "gcomm/log/evidence.h"
 
-#include "gcomm/core/ahead.h"
+#include "gcomm/core/database_past_log.h"
 
 struct scan {
     const struct ls_evidence_source *from;

@@ -2,7 +2,7 @@
  * replication engine and delivery thread. */
 #include "plugin/provider/connect.h"
 
-#include "plugin/provider/admin/fence.h"
+#include "plugin/provider/admin/migration_fence.h"
 #include "plugin/provider/apply/apply.h"
 #include "plugin/provider/apply/votes.h"
 #include "plugin/provider/client/context.h"
@@ -372,7 +372,7 @@ static enum ls_rc connect_to(struct ls_provider *p, const char *cluster_name, co
     enum ls_rc rc = ls_cluster_url_load(address, p->options, url, err);
     if (rc == LS_OK) {
         ls_provider_options_get(p->options, &s);
-        rc = ls_fence_check_connect(s.base_dir, err);
+        rc = ls_migration_fence_check_connect(s.base_dir, err);
     }
     if (rc == LS_OK) {
         bootstrap = bootstrap || url->count == 0;

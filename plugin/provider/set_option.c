@@ -1,8 +1,8 @@
 /* Passes changed options to the replication engine, and runs those that are admin requests. */
 #include "plugin/provider/set_option.h"
 
-#include "plugin/provider/admin/fence.h"
 #include "plugin/provider/admin/forget.h"
+#include "plugin/provider/admin/migration_fence.h"
 #include "plugin/provider/admin/plan.h"
 #include "plugin/provider/admin/raise_format.h"
 #include "plugin/provider/admin/role.h"
@@ -208,7 +208,7 @@ enum ls_rc ls_set_option_hook(void *ctx, const char *name, const char *value, st
     if (strcmp(name, LS_JOB_OPTION) == 0) {
         return ls_jobs_post(p, value, err);
     }
-    enum ls_rc rc = ls_fence_follow_option(p->settings.base_dir, name, value, err);
+    enum ls_rc rc = ls_migration_fence_follow_option(p->settings.base_dir, name, value, err);
     if (rc != LS_OK) {
         return rc;
     }

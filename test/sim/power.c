@@ -1,7 +1,7 @@
 /* See power.h. */
 #include "test/sim/power.h"
 
-#include "gcomm/core/ahead.h"
+#include "gcomm/core/database_past_log.h"
 #include "test/sim/early.h"
 #include "test/sim/fault.h"
 #include "test/sim/server.h"

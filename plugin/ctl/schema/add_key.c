@@ -104,21 +104,21 @@ static void add_numbering(struct keyless *t, const char *id)
 
 static void add_statements(struct keyless *t, const char *id)
 {
-    const struct ls_table_column *counter = NULL;
+    const struct ls_table_column *auto_increment = NULL;
     LS_AUTO_BUF struct ls_ctl_buf key = {0};
 
     LS_EACH_COLUMN(column, &t->columns)
     {
-        counter = column->counter ? column : counter;
+        auto_increment = column->is_auto_increment ? column : auto_increment;
     }
     t->clauses = json_array();
-    if (counter == NULL) {
+    if (auto_increment == NULL) {
         add_numbering(t, id);
     }
-    ls_ctl_buf_sql(&key, "`%s`", counter != NULL ? counter->name : id);
+    ls_ctl_buf_sql(&key, "`%s`", auto_increment != NULL ? auto_increment->name : id);
     LS_EACH_COLUMN(column, &t->columns)
     {
-        if (column != counter && partitions_by(t, column)) {
+        if (column != auto_increment && partitions_by(t, column)) {
             ls_ctl_buf_sql(&key, ", `%s`", column->name);
         }
     }

@@ -9,12 +9,12 @@ struct ls_table_column {
     const char *name, *folded;       /* the second in lower case, as the server compares names */
     const char *type, *full_type;    /* "varchar", "varchar(20)" */
     const char *charset, *collation; /* "" unless it holds text */
-    const char *fallback;            /* its DEFAULT as SQL; "" if it has none */
+    const char *default_value;       /* its DEFAULT as SQL; "" if it has none */
     const char *expression;          /* of a generated column; otherwise "" */
     const char *stored_expression;   /* the same, but only of a STORED one */
     int64_t characters, bytes;       /* limits of a string */
     int64_t digits, scale, fraction; /* of a number; its decimal places; those of a time */
-    bool nullable, generated, counter, invisible, is_unsigned, is_timestamp;
+    bool nullable, generated, is_auto_increment, invisible, is_unsigned, is_timestamp;
     bool stored;                     /* false for a VIRTUAL column, and for ROW START and ROW END */
     bool starts_period, ends_period; /* ROW START, ROW END */
     bool in_key;                     /* the primary one, or the unique one that stands for it */

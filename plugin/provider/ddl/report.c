@@ -155,7 +155,7 @@ void ls_outcome_failed(struct ls_provider *p, int64_t seqno, const struct ls_uui
                         (error != ER_BAD_TABLE_ERROR || p->data.replacements == NULL);
     ls_outcomes_note(&p->apply->outcomes, (struct ls_own_failure){seqno, error, *origin});
     if (hidden && p->cluster.config.format >= LS_FORMAT_OUTCOMES) {
-        ls_outcomes_say(&p->apply->outcomes, &o);
+        ls_outcomes_queue(&p->apply->outcomes, &o);
         atomic_store(&p->apply->unlogged_error, ls_outcomes_first_unlogged(&p->apply->outcomes));
     }
     ls_mutex_unlock(&p->lock);
@@ -279,7 +279,7 @@ void ls_outcome_send_due(struct ls_provider *p)
 static void say(struct ls_provider *p, enum ls_outcome_kind kind, int64_t seqno)
 {
     ls_mutex_lock(&p->lock);
-    ls_outcomes_say(&p->apply->outcomes, &(struct ls_outcome){.kind = kind, .seqno = seqno});
+    ls_outcomes_queue(&p->apply->outcomes, &(struct ls_outcome){.kind = kind, .seqno = seqno});
     ls_mutex_unlock(&p->lock);
     ls_outcome_send_due(p);
 }

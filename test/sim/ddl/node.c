@@ -374,7 +374,7 @@ static void conclude(struct world *w, struct node *n, int64_t seqno)
     }
     if (next == LS_NEXT_REPORT && w->claims && w->plant != PLANT_NO_REPORT) {
         snprintf(o.node, sizeof(o.node), "n%d", n->index);
-        ls_outcomes_say(&n->p.outcomes, &o);
+        ls_outcomes_queue(&n->p.outcomes, &o);
     }
     pass(w, n, seqno, n->p.next != LS_NEXT_SKIP);
 }
@@ -499,8 +499,8 @@ static bool take_own_view(struct world *w, struct node *n, int64_t seqno)
         settle(w, n);
     }
     if (p->interrupted && p->outcomes.recovered_at < seqno) {
-        ls_outcomes_say(&p->outcomes,
-                        &(struct ls_outcome){.kind = LS_OUTCOME_RECOVERED, .seqno = seqno});
+        ls_outcomes_queue(&p->outcomes,
+                          &(struct ls_outcome){.kind = LS_OUTCOME_RECOVERED, .seqno = seqno});
     }
     return !is_primary(w, n) ||
            (p->unconfirmed == 0 && (!p->interrupted || p->outcomes.recovered_at >= seqno));

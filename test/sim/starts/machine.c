@@ -1,7 +1,7 @@
 /* Gathers a simulated machine's evidence, and carries out the plans of gcomm/core/start.h. */
 #include "test/sim/starts/sites.h"
 
-#include "gcomm/core/ahead.h"
+#include "gcomm/core/database_past_log.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,5 +1,5 @@
 /* Rule 56: which logs prove a database that was found beyond its own. */
-#include "gcomm/core/ahead.h"
+#include "gcomm/core/database_past_log.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -188,23 +188,23 @@ static void test_policy_of_a_released_archive(void **state)
 
     assert_string_equal(p.owner, OWNER);
     assert_int_equal(ls_policy_retention(&p), -1);
-    ls_policy_hear(&p, "new", 0);
+    ls_policy_propose(&p, "new", 0);
     ls_policy_set_up(&p, -1, &list, NOW_S);
     assert_int_equal(ls_policy_retention(&p), 87 * DAY_S);
-    ls_policy_hear(&p, "a", 14 * DAY_S);
+    ls_policy_propose(&p, "a", 14 * DAY_S);
     settle(&p);
     assert_int_equal(ls_policy_retention(&p), 87 * DAY_S);
-    ls_policy_hear(&p, "b", 60 * DAY_S);
+    ls_policy_propose(&p, "b", 60 * DAY_S);
     settle(&p);
     assert_int_equal(ls_policy_retention(&p), 60 * DAY_S);
 
     /* A choice outlasts the option files, until one is edited to more. */
     ls_policy_set_up(&p, 7 * DAY_S, &list, NOW_S);
-    ls_policy_hear(&p, "b", 60 * DAY_S);
-    ls_policy_hear(&p, "late", 90 * DAY_S);
-    ls_policy_hear(&p, "a", DAY_S);
+    ls_policy_propose(&p, "b", 60 * DAY_S);
+    ls_policy_propose(&p, "late", 90 * DAY_S);
+    ls_policy_propose(&p, "a", DAY_S);
     assert_int_equal(ls_policy_retention(&p), 7 * DAY_S);
-    ls_policy_hear(&p, "a", 30 * DAY_S);
+    ls_policy_propose(&p, "a", 30 * DAY_S);
     assert_int_equal(ls_policy_retention(&p), 30 * DAY_S);
     ls_policy_free(&p);
     ls_backups_free(&list);

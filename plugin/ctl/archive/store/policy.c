@@ -1,5 +1,5 @@
 /* See policy.h. Two nodes may write the policy at once, and one write is then lost. That loses only
- * a node's wish, which it repeats, and for which the hold waits. */
+ * a node's proposal, which it repeats, and for which the hold waits. */
 #include "plugin/ctl/archive/store/policy.h"
 
 #include "plugin/ctl/archive/store/catalog.h"
@@ -36,7 +36,7 @@ static int64_t find_span(const struct ls_backups *backups, int64_t now_s)
 struct ls_policy ls_policy_derive(const struct ls_backups *backups, int64_t now_s)
 {
     const struct ls_backup *newest = ls_catalog_newest(backups);
-    struct ls_policy p = {.wishes = json_object()};
+    struct ls_policy p = {.proposals = json_object()};
 
     if (newest != NULL) {
         ls_text_copy(p.owner, sizeof(p.owner), ls_ctl_json_get(newest->record, "cluster_uuid"));
@@ -47,7 +47,7 @@ struct ls_policy ls_policy_derive(const struct ls_backups *backups, int64_t now_
 
 void ls_policy_free(struct ls_policy *p)
 {
-    json_decref(p->wishes);
+    json_decref(p->proposals);
     json_decref(p->stored);
     *p = (struct ls_policy){0};
 }
@@ -59,25 +59,26 @@ int64_t ls_policy_retention(const struct ls_policy *p)
                          : -1;
 }
 
-/* A file that is first heard after a choice may be older than that choice. */
-void ls_policy_hear(struct ls_policy *p, const char *node, int64_t wish_s)
+/* A node's first proposal after a choice may come from a file that is older than that choice. */
+void ls_policy_propose(struct ls_policy *p, const char *node, int64_t proposed_s)
 {
-    int64_t known_s = ls_ctl_json_number(p->wishes, node, -1);
+    int64_t known_s = ls_ctl_json_number(p->proposals, node, -1);
 
-    if (known_s != wish_s && (known_s >= 0 || !p->chosen)) {
-        p->keep_s = MAX(p->keep_s, wish_s);
+    if (known_s != proposed_s && (known_s >= 0 || !p->chosen)) {
+        p->keep_s = MAX(p->keep_s, proposed_s);
     }
-    json_object_set_new(p->wishes, node, json_integer(wish_s));
+    json_object_set_new(p->proposals, node, json_integer(proposed_s));
 }
 
 void ls_policy_settle(struct ls_policy *p, const json_t *nodes)
 {
-    bool heard = p->keep_s > 0 && json_array_size(nodes) > 0;
+    bool all_proposed = p->keep_s > 0 && json_array_size(nodes) > 0;
 
-    for (size_t i = 0; heard && i < json_array_size(nodes); i++) {
-        heard = json_object_get(p->wishes, json_string_value(json_array_get(nodes, i))) != NULL;
+    for (size_t i = 0; all_proposed && i < json_array_size(nodes); i++) {
+        all_proposed =
+            json_object_get(p->proposals, json_string_value(json_array_get(nodes, i))) != NULL;
     }
-    p->held_s = heard ? 0 : p->held_s;
+    p->held_s = all_proposed ? 0 : p->held_s;
 }
 
 void ls_policy_set_up(struct ls_policy *p, int64_t chosen_s, const struct ls_backups *backups,
@@ -173,7 +174,7 @@ enum ls_rc ls_policy_read(const char *store, struct ls_bucket *bucket,
                               .chosen = ls_ctl_json_true(stored, "chosen"),
                               .set_up = ls_ctl_json_true(stored, "set_up"),
                               .held_s = ls_ctl_json_number(stored, "held_for", 0),
-                              .wishes = json_deep_copy(json_object_get(stored, "nodes")),
+                              .proposals = json_deep_copy(json_object_get(stored, "nodes")),
                               .accepted = ls_ctl_json_number(stored, "gaps_accepted", 0),
                               .first = ls_ctl_json_number(stored, "first", 0),
                               .stored = json_incref(stored)};
@@ -194,11 +195,11 @@ static enum ls_rc write_file(const char *store, const json_t *value, struct ls_e
 enum ls_rc ls_policy_write(const char *store, struct ls_bucket *bucket, struct ls_policy *p,
                            struct ls_error *err)
 {
-    json_t *value =
-        json_pack("{s:i, s:s, s:I, s:b, s:b, s:I, s:o, s:I, s:I}", "version", VERSION, "owner",
-                  p->owner, "keep_for", (json_int_t)p->keep_s, "chosen", p->chosen, "set_up",
-                  p->set_up, "held_for", (json_int_t)p->held_s, "nodes", json_deep_copy(p->wishes),
-                  "gaps_accepted", (json_int_t)p->accepted, "first", (json_int_t)p->first);
+    json_t *value = json_pack("{s:i, s:s, s:I, s:b, s:b, s:I, s:o, s:I, s:I}", "version", VERSION,
+                              "owner", p->owner, "keep_for", (json_int_t)p->keep_s, "chosen",
+                              p->chosen, "set_up", p->set_up, "held_for", (json_int_t)p->held_s,
+                              "nodes", json_deep_copy(p->proposals), "gaps_accepted",
+                              (json_int_t)p->accepted, "first", (json_int_t)p->first);
     enum ls_rc rc = json_equal(value, p->stored) ? LS_OK
                     : bucket != NULL             ? ls_bucket_put_json(bucket, OBJECT, value, err)
                                                  : write_file(store, value, err);

@@ -11,12 +11,12 @@ struct ls_policy {
     int64_t keep_s;               /* 0: no retention was named */
     bool chosen;                  /* keep_s is from the option of `backup setup` */
     bool set_up;                  /* `backup setup` has run, so something is pruned in any case */
-    /* Not 0: the retention was in the nodes' option files, and some have not been heard. Until then
-     * at least this is kept, which covers all that the archive had. */
+    /* Not 0: the retention was in the nodes' option files, and some have not proposed theirs. Until
+     * then at least this is kept, which covers all that the archive had. */
     int64_t held_s;
-    json_t *wishes;   /* for each node's name, the seconds of its option file when it was heard */
-    int64_t accepted; /* gaps before the backup of this order are no problem */
-    int64_t first;    /* the order of the oldest backup that no prune has removed; 0: unknown */
+    json_t *proposals; /* for each node's name, the seconds that its option file last proposed */
+    int64_t accepted;  /* gaps before the backup of this order are no problem */
+    int64_t first;     /* the order of the oldest backup that no prune has removed; 0: unknown */
     json_t *stored; /* as it is in the archive; NULL: it is not, and is derived from the backups */
 };
 
@@ -27,9 +27,9 @@ struct ls_policy ls_policy_derive(const struct ls_backups *backups, int64_t now_
 void ls_policy_free(struct ls_policy *p);
 /* In seconds; -1: nothing expires. */
 int64_t ls_policy_retention(const struct ls_policy *p);
-/* Notes what a node's option file says, 0 for nothing. That can only lengthen the retention. */
-void ls_policy_hear(struct ls_policy *p, const char *node, int64_t wish_s);
-/* nodes: an array with the names of all that have data. */
+/* Records a node's backup-keep-for, 0 for none. That can only lengthen the retention. */
+void ls_policy_propose(struct ls_policy *p, const char *node, int64_t proposed_s);
+/* Ends the hold once every data node has made a proposal. nodes: an array of their names. */
 void ls_policy_settle(struct ls_policy *p, const json_t *nodes);
 /* For `backup setup`. chosen_s is its option, or -1. */
 void ls_policy_set_up(struct ls_policy *p, int64_t chosen_s, const struct ls_backups *backups,

@@ -48,7 +48,7 @@ enum ls_rc ls_plan_read(struct ls_error *err)
                : rc;
 }
 
-int64_t ls_plan_wish_s(void)
+int64_t ls_plan_proposed_s(void)
 {
     return ls_plan.keep_us >= ls_plan.every_us ? ls_plan.keep_us / SECOND_US : 0;
 }

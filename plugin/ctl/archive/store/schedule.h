@@ -9,7 +9,7 @@
 
 struct ls_plan {
     int64_t every_us, full_every_us, test_every_us;
-    int64_t keep_us; /* this node's wish, or -1; the archive's policy decides */
+    int64_t keep_us; /* this node's proposal, or -1; the archive's policy decides */
     const char *at, *scratch;
 };
 extern struct ls_plan ls_plan;
@@ -34,8 +34,9 @@ extern struct ls_plan ls_plan;
 
 /* Completes ls_plan from the option files and the defaults, and checks it. */
 enum ls_rc ls_plan_read(struct ls_error *err);
-/* The seconds of backup-keep-for; 0 without it, or if it is so short that it must be a slip. */
-int64_t ls_plan_wish_s(void);
+/* Returns the seconds of backup-keep-for; 0 without it, or if it is so short that it must be a
+ * slip. */
+int64_t ls_plan_proposed_s(void);
 /* The last time up to now at which a backup fell due. */
 int64_t ls_plan_last_due(int64_t now_s);
 

@@ -1,4 +1,4 @@
-/* The conditions of provider/ddl/origin/ahead.c, as a client can see them; see ahead.h. */
+/* The conditions of provider/ddl/origin/build.c, as a client can see them; see ahead.h. */
 #include "plugin/ctl/cmd/alter/ahead.h"
 
 #include "gcomm/options/option_table.h"

@@ -105,8 +105,8 @@ static bool add_part(struct ls_ctl_buf *sql, const struct ls_alter_part *part)
 
     if (c->source == NULL) { /* a new column: the same value in every row? */
         ls_ctl_buf_add(sql, "''");
-        return !c->generated && !c->counter && strcmp(c->fallback, "NULL") != 0 &&
-               (c->fallback[0] == '\0' || strchr("'-0123456789", c->fallback[0]) != NULL);
+        return !c->generated && !c->is_auto_increment && strcmp(c->default_value, "NULL") != 0 &&
+               (c->default_value[0] == '\0' || strchr("'-0123456789", c->default_value[0]) != NULL);
     }
     if (ls_alter_conversion(c) == LS_ALTER_OTHER) {
         ls_ctl_buf_add(sql, "''");

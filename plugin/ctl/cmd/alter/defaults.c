@@ -80,12 +80,13 @@ static unsigned traits_of(const struct ls_table_column *c)
     if (c->source != NULL || c->generated) {
         return 0;
     }
-    unsigned traits = traits_of_text(c, c->fallback);
+    unsigned traits = traits_of_text(c, c->default_value);
     if ((traits & LS_FN_TIME_OF_DAY) != 0 && strcmp(c->type, "time") != 0) {
         traits |= LS_FN_ZONE;
     }
     if (c->is_timestamp) {
-        traits = is_local_time(c->fallback) ? traits | LS_FN_ZONE : traits & ~(unsigned)LS_FN_ZONE;
+        traits =
+            is_local_time(c->default_value) ? traits | LS_FN_ZONE : traits & ~(unsigned)LS_FN_ZONE;
     }
     return traits;
 }
@@ -107,7 +108,7 @@ bool ls_alter_takes_fraction(const struct ls_table_column *c)
 
 bool ls_alter_has_local_literal(const struct ls_table_column *c)
 {
-    return c->is_timestamp && c->fallback[0] == '\'' && is_local_time(c->fallback);
+    return c->is_timestamp && c->default_value[0] == '\'' && is_local_time(c->default_value);
 }
 
 bool ls_alter_stores_session(const struct ls_table_column *c)
@@ -121,7 +122,7 @@ bool ls_alter_takes_zone(const struct ls_table_column *c)
         return (traits_of(c) & LS_FN_ZONE) != 0;
     }
     return ls_alter_has_local_literal(c) &&
-           (!c->source->is_timestamp || strcmp(c->fallback, c->source->fallback) != 0);
+           (!c->source->is_timestamp || strcmp(c->default_value, c->source->default_value) != 0);
 }
 
 bool ls_alter_takes_session(const struct ls_table_column *c)

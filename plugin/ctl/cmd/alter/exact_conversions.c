@@ -60,7 +60,7 @@ static const char *inexact_if_new(const struct ls_table_column *c)
 {
     bool json = strcmp(c->type, "longtext") == 0 && strcmp(c->collation, "utf8mb4_bin") == 0;
 
-    if (!c->nullable && !c->generated && c->fallback[0] == '\0' &&
+    if (!c->nullable && !c->generated && c->default_value[0] == '\0' &&
         (json || ls_is_among(c->type, LS_CTL_SHAPES))) {
         return "only ALTER TABLE can leave it empty";
     }
@@ -74,10 +74,10 @@ const char *ls_alter_inexact(const struct ls_table_column *c)
 {
     const struct ls_table_column *from = c->source;
 
-    if (c->counter && (from == NULL || !from->counter)) {
+    if (c->is_auto_increment && (from == NULL || !from->is_auto_increment)) {
         return "a copy would leave gaps in its AUTO_INCREMENT values";
     }
-    if (c->is_timestamp && c->fallback[0] == '\'' && ls_alter_takes_zone(c)) {
+    if (c->is_timestamp && c->default_value[0] == '\'' && ls_alter_takes_zone(c)) {
         return "other nodes may read its default in another time zone";
     }
     if (ls_alter_stores_session(c)) {
@@ -96,9 +96,9 @@ const char *ls_alter_inexact(const struct ls_table_column *c)
 
 bool ls_alter_prints_inexactly(const struct ls_table_column *c)
 {
-    bool has_value = c->fallback[0] != '\0' && !ls_is_among(c->fallback, "NULL 0 ''");
+    bool has_value = c->default_value[0] != '\0' && !ls_is_among(c->default_value, "NULL 0 ''");
 
-    return strchr(c->full_type, '?') != NULL || strchr(c->fallback, '?') != NULL ||
+    return strchr(c->full_type, '?') != NULL || strchr(c->default_value, '?') != NULL ||
            strcmp(c->charset, "binary") == 0 ||
            (has_value && ls_is_among(c->type, "float binary varbinary " BLOBS));
 }

@@ -213,9 +213,9 @@ static bool moves_counter(const struct ls_alter_plan *p)
 
     LS_EACH_COLUMN(c, &p->changed.columns)
     {
-        bool had = c->source != NULL && c->source->counter;
-        gives = gives || (had && !c->counter);
-        takes = takes || (!had && c->counter);
+        bool had = c->source != NULL && c->source->is_auto_increment;
+        gives = gives || (had && !c->is_auto_increment);
+        takes = takes || (!had && c->is_auto_increment);
     }
     return gives && takes;
 }

@@ -23,7 +23,8 @@ static const char *implicit_value(const struct ls_table_column *c)
          "0"},
     };
 
-    if (c->source != NULL || c->generated || c->counter || c->nullable || c->fallback[0] != '\0') {
+    if (c->source != NULL || c->generated || c->is_auto_increment || c->nullable ||
+        c->default_value[0] != '\0') {
         return NULL;
     }
     for (size_t i = 0; i < sizeof(values) / sizeof(values[0]); i++) {

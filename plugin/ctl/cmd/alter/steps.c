@@ -40,7 +40,7 @@ static bool is_in_key(const struct ls_table_column *c)
 
 static bool is_own_counter(const struct ls_table_column *c)
 {
-    return c->counter && !is_number(c);
+    return c->is_auto_increment && !is_number(c);
 }
 
 /* It stands for one column of one change, so that no other change takes its values. */
@@ -57,7 +57,7 @@ static struct name helper_of(const char *change, const char *column)
 
 static bool is_new_counter(const struct ls_table_column *c)
 {
-    return c->counter && (c->source == NULL || !c->source->counter);
+    return c->is_auto_increment && (c->source == NULL || !c->source->is_auto_increment);
 }
 
 /* InnoDB numbers the rows in the order of the key; without one, in each node's own. */
@@ -85,8 +85,8 @@ static bool check_fill(struct ls_alter_run *r, const struct ls_alter_plan *p,
                          r->db, r->table)) {
         return false;
     }
-    const char *why = ls_alter_takes_session(c)          ? "it reads the session"
-                      : strchr(c->fallback, '`') != NULL ? "it reads a column or a sequence"
+    const char *why = ls_alter_takes_session(c)               ? "it reads the session"
+                      : strchr(c->default_value, '`') != NULL ? "it reads a column or a sequence"
                       : triggers > 0 ? "filling it would fire the table's UPDATE triggers"
                       : ls_alter_has_column(&p->original, ls_alter_stores_session)
                           ? "filling it would compute stored columns again"
@@ -277,8 +277,9 @@ static bool add_fills(struct ls_alter_steps *s, const struct ls_alter_plan *p)
             add_helper_type(&add, c);
         }
         ls_ctl_buf_add(&defaults, "%sALTER COLUMN %s SET DEFAULT (%s)", comma(&defaults), h.text,
-                       c->fallback);
-        ls_ctl_buf_add(&set, "%s%s = IFNULL(%s, %s)", comma(&set), h.text, h.text, c->fallback);
+                       c->default_value);
+        ls_ctl_buf_add(&set, "%s%s = IFNULL(%s, %s)", comma(&set), h.text, h.text,
+                       c->default_value);
         ls_ctl_buf_add(&unfilled, "%s%s IS NULL", unfilled.size > 0 ? " OR " : "", h.text);
     }
     return set.size == 0 || (step(s, "Adding a helper for each random column", add.text) &&
@@ -320,7 +321,7 @@ static bool make_change(struct ls_alter_steps *s, const struct ls_alter_plan *p)
             ls_ctl_buf_sql(&sql, ", ALTER COLUMN `%s` SET DEFAULT (%s), MODIFY COLUMN %s ", c->name,
                            h.text, h.text);
             add_helper_type(&sql, c);
-            ls_ctl_buf_add(&sql, " DEFAULT (%s) FIRST", c->fallback);
+            ls_ctl_buf_add(&sql, " DEFAULT (%s) FIRST", c->default_value);
         }
     }
     s->changed = ok && step(s, "Making the change", sql.text);
@@ -332,8 +333,9 @@ static const struct ls_table_column *fill_of(const struct ls_table_column *c)
     for (size_t i = 0; i < c->all->count; i++) {
         const struct ls_table_column *h = &c->all->at[i];
         size_t size = strlen(h->name);
-        if (is_fill(h) && c->fallback[0] == '`' && strncmp(c->fallback + 1, h->name, size) == 0 &&
-            strcmp(c->fallback + 1 + size, "`") == 0) {
+        if (is_fill(h) && c->default_value[0] == '`' &&
+            strncmp(c->default_value + 1, h->name, size) == 0 &&
+            strcmp(c->default_value + 1 + size, "`") == 0) {
             return h;
         }
     }
@@ -353,7 +355,7 @@ static bool finish(struct ls_alter_steps *s)
         const struct ls_table_column *h = fill_of(c);
         if (h != NULL) {
             ls_ctl_buf_sql(&sql, "%sALTER COLUMN `%s` SET DEFAULT (%s), DROP COLUMN `%s`",
-                           comma(&sql), c->name, h->fallback, h->name);
+                           comma(&sql), c->name, h->default_value, h->name);
             s->changed =
                 s->changed ||
                 strcmp(h->name, helper_of(ls_ctl_buf_text(&r->change.text), c->name).text) == 0;

@@ -114,7 +114,8 @@ static void write_update(struct writer *w)
     }
     LS_EACH_COLUMN(c, &t->columns)
     {
-        if (c->source == NULL && strchr(c->fallback, '`') != NULL) { /* it names other columns */
+        if (c->source == NULL &&
+            strchr(c->default_value, '`') != NULL) { /* it names other columns */
             ls_ctl_buf_sql(&w->sql, ", `%s` = DEFAULT", c->name);
         } else if (c->source == NULL && !c->generated &&
                    ls_is_among(c->type, "datetime timestamp")) {

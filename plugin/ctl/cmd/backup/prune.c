@@ -271,12 +271,12 @@ static enum ls_ctl_exit prune_by_policy(struct ls_archive *a, int64_t keep_s, js
     if (ls_store_is_configured(a->store) && ls_plan_read(&err) != LS_OK && is_plain) {
         return ls_ctl_fail(LS_CTL_USAGE, "%s", err.text);
     }
-    if (is_plain && ls_plan.keep_us >= 0 && ls_plan_wish_s() == 0 && p->keep_s == 0) {
+    if (is_plain && ls_plan.keep_us >= 0 && ls_plan_proposed_s() == 0 && p->keep_s == 0) {
         return ls_ctl_fail(LS_CTL_USAGE,
                            "backup-keep-for is shorter than backup-every. Give a unit, as in 14d");
     }
-    if (is_plain && !p->chosen && ls_plan_wish_s() > p->keep_s) {
-        p->keep_s = ls_plan_wish_s();
+    if (is_plain && !p->chosen && ls_plan_proposed_s() > p->keep_s) {
+        p->keep_s = ls_plan_proposed_s();
     }
     if (!is_plain && ls_policy_retention(p) > keep_s) {
         ls_ctl_say(LS_CTL_WARN, "This overrides the archive's retention of %s.",

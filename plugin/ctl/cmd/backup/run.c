@@ -45,7 +45,8 @@ static int64_t past(const json_t *job, const char *field)
     return time_s <= ls_moment_now() + LS_BACKUP_SKEW_S ? time_s : 0;
 }
 
-void ls_routine_hear(struct ls_policy *policy, const struct ls_ctl_node *n, int64_t wish_s)
+void ls_backup_propose_retention(struct ls_policy *policy, const struct ls_ctl_node *n,
+                                 int64_t proposed_s)
 {
     LS_AUTO_MEMBERS nodes = ls_ctl_expected(n);
     json_auto_t *names = json_array();
@@ -55,7 +56,7 @@ void ls_routine_hear(struct ls_policy *policy, const struct ls_ctl_node *n, int6
             json_array_append_new(names, ls_ctl_json_text(m->name));
         }
     }
-    ls_policy_hear(policy, n->name, wish_s);
+    ls_policy_propose(policy, n->name, proposed_s);
     ls_policy_settle(policy, names);
 }
 
@@ -161,15 +162,15 @@ static void post_refusal(const struct routine *r, const char *why)
 static void follow_policy(struct routine *r)
 {
     struct ls_policy *p = &r->archive.policy;
-    int64_t wish_s = ls_plan_wish_s();
-    bool is_news = ls_ctl_json_number(p->wishes, r->node->name, -1) != wish_s;
+    int64_t proposed_s = ls_plan_proposed_s();
+    bool is_news = ls_ctl_json_number(p->proposals, r->node->name, -1) != proposed_s;
     struct ls_error why;
 
-    ls_routine_hear(p, r->node, wish_s);
-    if (ls_plan.keep_us >= 0 && (wish_s == 0 || (is_news && wish_s != p->keep_s))) {
+    ls_backup_propose_retention(p, r->node, proposed_s);
+    if (ls_plan.keep_us >= 0 && (proposed_s == 0 || (is_news && proposed_s != p->keep_s))) {
         ls_ctl_warn("backup-keep-for in the option files is not the archive's retention%s. "
                     "'lockstepctl backup setup --backup-keep-for TIME' changes that",
-                    wish_s == 0 ? ", since it is shorter than backup-every" : "");
+                    proposed_s == 0 ? ", since it is shorter than backup-every" : "");
     }
     if (ls_archive_claim(&r->archive, r->node, &why) != LS_OK) {
         ls_ctl_warn("The archive's policy is not stored: %s", why.text);

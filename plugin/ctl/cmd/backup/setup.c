@@ -177,11 +177,11 @@ static enum ls_rc decide(struct setup *s, struct ls_error *err)
             s->store, p->owner);
     }
     s->kept_s = ls_policy_retention(p);
-    ls_routine_hear(p, s->node, ls_plan_wish_s());
+    ls_backup_propose_retention(p, s->node, ls_plan_proposed_s());
     ls_policy_set_up(p, s->chosen_s, &a->backups, ls_moment_now());
     if (p->held_s == 0) {
         ls_plan.keep_us = p->keep_s * SECOND_US;
-        ls_policy_hear(p, s->node->name, ls_plan_wish_s());
+        ls_policy_propose(p, s->node->name, ls_plan_proposed_s());
     }
     if (opt.accept_gaps && a->backups.count > 0) {
         p->accepted = a->backups.items[a->backups.count - 1].order;
@@ -368,11 +368,11 @@ static enum ls_rc prepare_archive(const struct setup *s, struct ls_error *err)
 }
 
 /* Another node may have changed the policy during the question. */
-static enum ls_rc store_policy(struct setup *s, int64_t wish_us, struct ls_error *err)
+static enum ls_rc store_policy(struct setup *s, int64_t proposed_us, struct ls_error *err)
 {
     enum ls_rc rc = open_archive(s, err);
 
-    ls_plan.keep_us = wish_us;
+    ls_plan.keep_us = proposed_us;
     rc = rc != LS_OK ? rc : decide(s, err);
     return rc != LS_OK ? rc : ls_archive_claim(&s->archive, s->node, err);
 }
@@ -456,7 +456,7 @@ static enum ls_ctl_exit turn_on(struct setup *s)
     if (read_options(s, &err) != LS_OK) {
         return ls_ctl_fail(LS_CTL_USAGE, "%s", err.text);
     }
-    int64_t wish_us = ls_plan.keep_us;
+    int64_t proposed_us = ls_plan.keep_us;
     if (survey(s, &err) != LS_OK) {
         return ls_ctl_fail(LS_CTL_REFUSED, "Nothing was set up: %s", err.text);
     }
@@ -467,7 +467,7 @@ static enum ls_ctl_exit turn_on(struct setup *s)
     if (!ls_ctl_confirm(&code, "Set it up?")) {
         return code;
     }
-    if (prepare_archive(s, &err) != LS_OK || store_policy(s, wish_us, &err) != LS_OK ||
+    if (prepare_archive(s, &err) != LS_OK || store_policy(s, proposed_us, &err) != LS_OK ||
         write_options(s, &err) != LS_OK || start_units(&err) != LS_OK) {
         return ls_ctl_fail(LS_CTL_FAILED, "The backups are not set up: %s", err.text);
     }

@@ -8,7 +8,7 @@
 #include "plugin/provider/client/submit.h"
 #include "plugin/provider/ddl/build/fence.h"
 #include "plugin/provider/ddl/mark.h"
-#include "plugin/provider/ddl/origin/ahead.h"
+#include "plugin/provider/ddl/origin/build.h"
 #include "plugin/provider/ddl/origin/evidence.h"
 #include "plugin/provider/ddl/origin/table_fence.h"
 #include "plugin/provider/ddl/origin/unsafe.h"
@@ -277,8 +277,8 @@ static bool await_earlier(struct ls_provider *p, int64_t upto, const struct ls_t
             "turn. The statement was already replicated: an applier executes it, as on all nodes",
             (long long)toi->seqno);
     }
-    if (ls_ahead_returning() != NULL && fate == LS_NEXT_SKIP) {
-        if (ls_ahead_may_finish(false)) { /* else it has set the error */
+    if (ls_origin_build_returning() != NULL && fate == LS_NEXT_SKIP) {
+        if (ls_origin_build_may_finish(false)) { /* else it has set the error */
             ls_server_fail_statement(
                 "Replication was waiting for this table, probably behind another session's LOCK "
                 "TABLES. No node has changed; repeat the statement");
@@ -294,7 +294,7 @@ static enum ls_unsafe_turn examine_at_turn(struct ls_provider *p, const struct r
                                            int64_t seqno)
 {
     if (r->first != 0) {
-        return ls_ahead_may_finish(true) ? LS_UNSAFE_EXECUTE : LS_UNSAFE_REFUSE;
+        return ls_origin_build_may_finish(true) ? LS_UNSAFE_EXECUTE : LS_UNSAFE_REFUSE;
     }
     if (is_held() && ls_build_fence_holds(p, r->keys, r->key_count, local.run.events)) {
         return LS_UNSAFE_REORDER;
@@ -331,7 +331,7 @@ static wsrep_status_t enter(struct ls_provider *p, struct ls_trx *toi, const str
                                                                        : WSREP_NOT_ALLOWED;
     }
     local.run.seqno = toi->seqno;
-    turn.can_build = r->first == 0 && ls_ahead_consider(p, &local);
+    turn.can_build = r->first == 0 && ls_origin_build_consider(p, &local);
     ls_ddl_run_prepare(p, &local.run, is_held());
     enum ls_ddl_next next =
         drive(p, toi->seqno, (struct ls_ddl_event){.type = LS_DDL_ORIGIN_TURN, .turn = turn});
@@ -349,7 +349,7 @@ static wsrep_status_t enter(struct ls_provider *p, struct ls_trx *toi, const str
     ls_mutex_unlock(&toi->lock);
     if (r->first == 0) {
         ls_build_fence_yield_to_statement(p, local.run.note, local.run.events);
-        ls_ahead_begin(p, &local, r->keys, r->key_count);
+        ls_origin_build_begin(p, &local, r->keys, r->key_count);
     }
     ls_ddl_run_begin(p, &local.run);
     ls_accounts_begin_statement(local.run.events.ptr, local.run.events.len);
@@ -370,7 +370,7 @@ static wsrep_status_t enter(struct ls_provider *p, struct ls_trx *toi, const str
 
 static wsrep_status_t order(struct ls_provider *p, const struct request *r, wsrep_trx_meta_t *meta)
 {
-    if (r->first != 0 ? !ls_ahead_may_finish(false)
+    if (r->first != 0 ? !ls_origin_build_may_finish(false)
                       : !ls_build_fence_await(p, r->keys, r->key_count, local.run.events)) {
         return WSREP_NOT_ALLOWED;
     }
@@ -393,7 +393,7 @@ static wsrep_status_t order(struct ls_provider *p, const struct request *r, wsre
     const int64_t sent_us = ls_clock_us();
     enum ls_rc rc = build(p, toi, r);
     if (r->first == 0) {
-        ls_ahead_keep_events(ls_ws_ordered_data(toi->builder));
+        ls_origin_build_keep_events(ls_ws_ordered_data(toi->builder));
     }
     if (rc == LS_OK) {
         rc = ls_submit_and_wait(p, toi, r->flags | LS_WS_ISOLATION | local.flags,
@@ -460,14 +460,14 @@ static bool examine(struct ls_provider *p, const struct request *r)
     ls_evidence_before(p, r->keys, r->key_count, again, &local);
     local.run.note = (wsrep_buf_t){local.note, local.note_size};
     local.run.events = events_of(r);
-    if (ls_ahead_consider(p, &local)) {
+    if (ls_origin_build_consider(p, &local)) {
         local.flags = ls_ddl_flags_of_format(LS_FORMAT_BUILDS);
     }
     return !ls_refuse_statement(r->keys, r->key_count, local.run.events, is_held());
 }
 
 /* Fills `local` for one that has built its table. The server has changed its session meanwhile. */
-static void recall(const struct ls_ahead_statement *s)
+static void recall(const struct ls_origin_build_statement *s)
 {
     local = (struct ls_local_toi){.facts = s->facts,
                                   .flags = s->flags,
@@ -492,7 +492,7 @@ static wsrep_status_t start(struct ls_provider *p, const struct request *r, wsre
         return WSREP_CONN_FAIL;
     }
     if (r->first != 0) {
-        recall(ls_ahead_returning());
+        recall(ls_origin_build_returning());
     }
     wsrep_status_t status = r->first != 0 || examine(p, r) ? WSREP_WARNING : WSREP_NOT_ALLOWED;
     while (status == WSREP_WARNING) {
@@ -516,7 +516,7 @@ wsrep_status_t ls_toi_start(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_key
     if (ls_trx_find(&p->client->tois, conn) != NULL) {
         return WSREP_NOT_ALLOWED; /* one connection runs one statement at a time */
     }
-    const struct ls_ahead_statement *built = ls_ahead_returning();
+    const struct ls_origin_build_statement *built = ls_origin_build_returning();
     const struct request r =
         built != NULL ? (struct request){conn, built->keys, built->key_count, &built->events,
                                          1,    flags,       built->first}
@@ -529,7 +529,7 @@ wsrep_status_t ls_toi_start(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_key
         ls_backup_hold_end();
         forget_local(p);
         if (built == NULL) {
-            ls_ahead_end(p);
+            ls_origin_build_end(p);
         }
     }
     return status;
@@ -575,10 +575,10 @@ wsrep_status_t ls_toi_end(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_buf_t
     ls_running_set_statement(false);
     ls_running_local_end(&p->running);
     struct ls_ddl_ending ending = ls_evidence_after(p, &local, error);
-    const bool goes_on = ls_ahead_is_leaving() || ls_ahead_is_retreating();
+    const bool goes_on = ls_origin_build_is_leaving() || ls_origin_build_is_retreating();
     if (goes_on) {
         ending = (struct ls_ddl_ending){
-            .builds = ls_ahead_is_leaving(), .refused = true, .change = LS_CHANGE_NOTHING};
+            .builds = ls_origin_build_is_leaving(), .refused = true, .change = LS_CHANGE_NOTHING};
     }
     const bool unlogged = ending.error != 0 || ending.refused || local.is_private;
     if (unlogged && !ls_statement_session_follows_primary()) { /* a replica may retry it */
@@ -614,7 +614,7 @@ wsrep_status_t ls_toi_end(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_buf_t
     ls_trx_remove(&p->client->tois, toi);
     forget_local(p);
     if (!goes_on) {
-        ls_ahead_end(p);
+        ls_origin_build_end(p);
     }
     return WSREP_OK;
 }

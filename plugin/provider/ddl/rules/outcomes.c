@@ -69,7 +69,7 @@ struct ls_own_failure ls_outcomes_failure(const struct ls_outcomes *all, int64_t
     return (struct ls_own_failure){0};
 }
 
-void ls_outcomes_say(struct ls_outcomes *all, const struct ls_outcome *o)
+void ls_outcomes_queue(struct ls_outcomes *all, const struct ls_outcome *o)
 {
     if (find(all->unsent.at, all->unsent.count, o) == all->unsent.count) {
         append(&all->unsent, o);
@@ -138,7 +138,7 @@ static void check_applied(struct ls_outcomes *all, int64_t applied)
         if (!all->is_replica && o.seqno > all->known_above &&
             ls_outcomes_failure(all, o.seqno).error == 0 &&
             !ls_mismatches_is_known(&all->mismatches, &m)) {
-            ls_outcomes_say(all, &o);
+            ls_outcomes_queue(all, &o);
         }
     }
     all->unchecked.count = kept;
@@ -155,7 +155,7 @@ void ls_outcomes_check_late(struct ls_outcomes *all, int64_t applied, int64_t cu
         if (o.seqno > applied || o.seqno > cut) {
             all->lone.at[kept++] = o;
         } else if (!ls_mismatches_is_known(&all->mismatches, &m)) {
-            ls_outcomes_say(all, &o);
+            ls_outcomes_queue(all, &o);
         }
     }
     all->lone.count = kept;
@@ -192,18 +192,18 @@ void ls_outcomes_acknowledge(struct ls_outcomes *all, int64_t seqno)
     all->acknowledged[all->acknowledged_count++ % LS_ACKNOWLEDGED_KEPT] = seqno;
 }
 
-static void say_mismatch(struct ls_outcomes *all, const struct ls_mismatch *m)
+static void queue_mismatch(struct ls_outcomes *all, const struct ls_mismatch *m)
 {
     struct ls_outcome o = {.kind = LS_OUTCOME_MISMATCH, .seqno = m->seqno, .error = m->error};
 
     memcpy(o.node, m->node, sizeof(o.node));
-    ls_outcomes_say(all, &o);
+    ls_outcomes_queue(all, &o);
 }
 
 void ls_outcomes_repeat(struct ls_outcomes *all)
 {
     for (size_t i = 0; i < all->mismatches.count; i++) {
-        say_mismatch(all, &all->mismatches.at[i]);
+        queue_mismatch(all, &all->mismatches.at[i]);
     }
 }
 
@@ -215,7 +215,7 @@ static void assess(struct ls_outcomes *all, struct ls_mismatch m, const struct l
     if (m.seqno <= all->copied_upto && strcmp(m.node, all->donor) == 0) {
         memcpy(m.node, all->self, sizeof(m.node));
         if (ls_mismatches_add(&all->mismatches, &m)) {
-            say_mismatch(all, &m);
+            queue_mismatch(all, &m);
         }
     }
     for (size_t i = 0; i < LS_ACKNOWLEDGED_KEPT; i++) {
@@ -245,7 +245,7 @@ static bool take_mismatch(struct ls_outcomes *all, const struct ls_outcome *o,
     if (news) {
         assess(all, m, config);
     } else if (m.seqno <= dismissal.seqno) {
-        ls_outcomes_say(all, &dismissal); /* an SST may have taken the sender past that entry */
+        ls_outcomes_queue(all, &dismissal); /* an SST may have taken the sender past that entry */
     }
     return news;
 }

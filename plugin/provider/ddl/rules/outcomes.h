@@ -1,5 +1,5 @@
-/* Compares how TOI statements have ended on the nodes, where no vote does (rule 33), without clock
- * or lock. Cluster format 4.
+/* Compares how TOI statements have ended on the nodes, where no vote does, by rule 33 (outcomes
+ * of DDL). It uses no clock and no lock, and needs cluster format 4.
  *
  * With wsrep_ignore_apply_errors the server hides a statement's error from the provider's vote. A
  * node then orders FAILED. A node on which that statement succeeded answers with MISMATCH, which
@@ -13,8 +13,8 @@
  * The nodes may have restarted, and forgotten their outcomes, before one that was away fails. That
  * node orders MISMATCH itself if the commit cut passes the statement without another FAILED.
  *
- * RECOVERED comes from a recovery source (rule 22). No other database can prove that it equals the
- * source's, unless it is a copy of that one. */
+ * RECOVERED comes from a recovery source of rule 22 (interrupted DDL). No other database can prove
+ * that it equals the source's, unless it is a copy of that one. */
 #ifndef LS_PROVIDER_DDL_RULES_OUTCOMES_H
 #define LS_PROVIDER_DDL_RULES_OUTCOMES_H
 
@@ -59,34 +59,38 @@ struct ls_outcomes {
 };
 
 void ls_outcomes_clear(struct ls_outcomes *all);
-/* The database has this seqno from an earlier process, or from a donor. */
+/* Forgets this node's own errors, because the database has its statements up to this seqno from an
+ * earlier process or from a donor. */
 void ls_outcomes_inherit(struct ls_outcomes *all, int64_t seqno);
 
-/* The statement did not succeed on this node; before its seqno counts as applied. */
+/* Records that a statement did not succeed on this node. Call it before its seqno counts as
+ * applied. */
 void ls_outcomes_note(struct ls_outcomes *all, struct ls_own_failure f);
-/* After that, for a hidden error of a statement that was ordered while this node was away. */
+/* Records that the server ignored the error of a DDL statement which was ordered while this node
+ * was down. Call ls_outcomes_note() for the same seqno first. */
 void ls_outcomes_note_late(struct ls_outcomes *all, int64_t seqno);
-/* cut: the last commit cut that was delivered. */
+/* Queues a MISMATCH for each such error that no other node has reported by the time that the commit
+ * cut passes it. cut: the last one that was delivered. */
 void ls_outcomes_check_late(struct ls_outcomes *all, int64_t applied, int64_t cut);
-/* A statement of this node's client has succeeded here. */
+/* Records that a statement of this node's client has succeeded here. */
 void ls_outcomes_acknowledge(struct ls_outcomes *all, int64_t seqno);
-/* After an SST: the donor's mismatches up to this seqno are this node's too. */
+/* Makes the donor's mismatches up to this seqno this node's too. Call it after an SST. */
 void ls_outcomes_copied(struct ls_outcomes *all, const char *donor, int64_t upto,
                         const struct ls_config *config);
-/* At each view: sends the mismatches again, for a member whose log begins after them. */
+/* Queues the mismatches again, for a member whose log begins after them. Call it at each view. */
 void ls_outcomes_repeat(struct ls_outcomes *all);
-/* All zero: it has no error, or that is not known. */
+/* Returns this node's error for that statement; all zero if it had none, or that is not known. */
 struct ls_own_failure ls_outcomes_failure(const struct ls_outcomes *all, int64_t seqno);
-/* Sends o until the log has it. */
-void ls_outcomes_say(struct ls_outcomes *all, const struct ls_outcome *o);
-/* The lowest seqno whose FAILED the log still lacks; 0: none. */
+/* Queues an outcome, which ls_outcomes_next_due() then repeats until the log has it. */
+void ls_outcomes_queue(struct ls_outcomes *all, const struct ls_outcome *o);
+/* Returns the lowest seqno whose FAILED the log still lacks; 0: none. */
 int64_t ls_outcomes_first_unlogged(const struct ls_outcomes *all);
-/* One that is to be sent now; false: none. applied: this node's position. */
+/* Returns a queued outcome that is to be sent now; false: none. applied: this node's position. */
 bool ls_outcomes_next_due(struct ls_outcomes *all, int64_t applied, int64_t now_us,
                           struct ls_outcome *out);
-/* Takes the log's next one, which follows the seqno `at`. Returns whether it is news: a mismatch
- * that is now shown, or a recovery that counts. Of two recovery sources only the first counts,
- * unless the second was admitted after it. */
+/* Takes the log's next outcome, which follows the seqno `at`. Returns whether it is news: a
+ * mismatch that is now shown, or a recovery that counts. Of two recovery sources only the first
+ * counts, unless the second was admitted after it. */
 bool ls_outcomes_take(struct ls_outcomes *all, const struct ls_outcome *o, int64_t at,
                       const struct ls_config *config);
 

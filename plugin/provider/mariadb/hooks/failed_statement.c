@@ -30,22 +30,22 @@ static void *has_lost_ctx;
 
 /* The connection whose running statement has set a savepoint after a row. A statement stays on its
  * thread, but stores its fragments there through another connection. */
-static _Thread_local void *split;
+static _Thread_local void *connection_with_savepoint;
 
 static int set_savepoint(uintptr_t a, uintptr_t b, uintptr_t c)
 {
     void *connection = ls_server_connection();
 
     if (connection != NULL && ls_symbols.is_local(connection) && ls_symbols.has_rows(connection)) {
-        split = connection;
+        connection_with_savepoint = connection;
     }
     return innodb_savepoint(a, b, c);
 }
 
 static int commit(uintptr_t a, uintptr_t b, uintptr_t c)
 {
-    if (split != NULL && split == ls_server_connection()) {
-        split = NULL;
+    if (connection_with_savepoint != NULL && connection_with_savepoint == ls_server_connection()) {
+        connection_with_savepoint = NULL;
     }
     ls_table_locks_note_write();
     ls_client_reads_note();
@@ -83,12 +83,12 @@ static bool has_lost_sent_rows(void *connection)
 static int roll_back(uintptr_t a, uintptr_t b, uintptr_t c)
 {
     void *connection = ls_server_connection();
-    bool is_split = connection != NULL && split == connection;
+    bool has_savepoint = connection != NULL && connection_with_savepoint == connection;
 
-    if (is_split) {
-        split = NULL;
+    if (has_savepoint) {
+        connection_with_savepoint = NULL;
     }
-    if (is_split || has_lost_sent_rows(connection)) {
+    if (has_savepoint || has_lost_sent_rows(connection)) {
         ls_symbols.abort_self(connection);
     }
     return innodb_rollback(a, b, c);

@@ -1,5 +1,5 @@
 /* Stores the fence of a migration, so that a restart does not end it. */
-#include "plugin/provider/admin/fence.h"
+#include "plugin/provider/admin/migration_fence.h"
 
 #include "sst/state/fence.h"
 #include "wsrep/base/logger.h"
@@ -55,8 +55,8 @@ static enum ls_rc forget_flush(const char *dir, struct ls_error *err)
     return ls_fence_write(dir, &f, err);
 }
 
-enum ls_rc ls_fence_follow_option(const char *dir, const char *name, const char *value,
-                                  struct ls_error *err)
+enum ls_rc ls_migration_fence_follow_option(const char *dir, const char *name, const char *value,
+                                            struct ls_error *err)
 {
     if (strcmp(name, LS_FENCE_OPTION) != 0) {
         return forget_flush(dir, err);
@@ -64,7 +64,7 @@ enum ls_rc ls_fence_follow_option(const char *dir, const char *name, const char 
     return strcmp(value, LS_FENCE_OFF) == 0 ? call_off(dir, err) : put_up(dir, value, err);
 }
 
-enum ls_rc ls_fence_check_connect(const char *dir, struct ls_error *err)
+enum ls_rc ls_migration_fence_check_connect(const char *dir, struct ls_error *err)
 {
     struct ls_fence f;
     struct ls_error unread = {0};

@@ -1,6 +1,7 @@
-/* Decides whether a database that was found beyond its log is part of a history (rule 56). */
-#ifndef LS_CORE_AHEAD_H
-#define LS_CORE_AHEAD_H
+/* Decides whether a database that was found beyond its log is part of a history, by rule 56
+ * (a database beyond its log). */
+#ifndef LS_CORE_DATABASE_PAST_LOG_H
+#define LS_CORE_DATABASE_PAST_LOG_H
 
 #include "gcomm/core/core.h"
 

@@ -1,10 +1,10 @@
-/* See ahead.h. The entries that only the database has came from the leader of the identity file's
- * term. Within an epoch, only a later leader can have put others in their place.
+/* See database_past_log.h. The entries that only the database has came from the leader of the
+ * identity file's term. Within an epoch, only a later leader can have put others in their place.
  *
  * A bootstrap on a node that never saw that term may use its number again. The log of another
  * epoch must therefore also contain an entry of the original term: every later epoch on that log
  * has begun in a higher one. */
-#include "gcomm/core/ahead.h"
+#include "gcomm/core/database_past_log.h"
 
 #include "gcomm/core/internal.h"
 

@@ -1,5 +1,5 @@
-/* See ahead.h. */
-#include "plugin/provider/ddl/origin/ahead.h"
+/* See build.h. */
+#include "plugin/provider/ddl/origin/build.h"
 
 #include "plugin/provider/ddl/build/holders.h"
 #include "plugin/provider/ddl/build/parents.h"
@@ -29,8 +29,8 @@ static _Thread_local struct {
     enum { ORDERED, LEAVING, RETURNING, RETREATING } phase;
     struct ls_buildable kind;
     struct ls_table_name name;
-    struct ls_ahead_statement statement; /* its memory is this file's */
-    struct ls_build *build;              /* from its long work on */
+    struct ls_origin_build_statement statement; /* its memory is this file's */
+    struct ls_build *build;                     /* from its long work on */
 } own;
 
 /* ---- which statements ---- */
@@ -71,7 +71,7 @@ static bool may_build(void)
     return own.kind.is_of_kind && own.kind.obstacle == NULL;
 }
 
-bool ls_ahead_consider(struct ls_provider *p, const struct ls_local_toi *t)
+bool ls_origin_build_consider(struct ls_provider *p, const struct ls_local_toi *t)
 {
     struct ls_rewrite_query query;
 
@@ -113,7 +113,7 @@ static wsrep_key_t *copy_keys(const wsrep_key_t *keys, size_t count)
     return copy;
 }
 
-static void free_statement(struct ls_ahead_statement *s)
+static void free_statement(struct ls_origin_build_statement *s)
 {
     for (size_t i = 0; i < s->key_count; i++) {
         for (size_t k = 0; k < s->keys[i].key_parts_num; k++) {
@@ -124,7 +124,7 @@ static void free_statement(struct ls_ahead_statement *s)
     free(s->keys);
     free((void *)s->events.ptr);
     free((void *)s->note.ptr);
-    *s = (struct ls_ahead_statement){0};
+    *s = (struct ls_origin_build_statement){0};
 }
 
 /* ---- inside the statement ---- */
@@ -147,7 +147,7 @@ static bool may_be_own_parent(bool only_others)
 
 static struct ls_build *add_build(struct ls_provider *p, enum ls_build_way way, bool *only_others)
 {
-    const struct ls_ahead_statement *s = &own.statement;
+    const struct ls_origin_build_statement *s = &own.statement;
     size_t size = 0;
     void *note = way == LS_BUILD_COPY && s->key_count > own.kind.own_keys
                      ? ls_build_parents_note(&own.name, s->keys, s->key_count, &size, only_others)
@@ -162,7 +162,7 @@ static struct ls_build *add_build(struct ls_provider *p, enum ls_build_way way, 
 static _Atomic uint64_t *begin(enum ls_build_way way)
 {
     struct ls_provider *p = own.provider;
-    const struct ls_ahead_statement *s = &own.statement;
+    const struct ls_origin_build_statement *s = &own.statement;
     const char *why = way == LS_BUILD_EXCLUSIVE ? "the server locks its table exclusively"
                       : way == LS_BUILD_COPY && own.kind.own_keys == 0
                           ? "it copies its table, and is not written as ALTER TABLE"
@@ -309,14 +309,14 @@ static bool finish(bool built)
         ls_isolation_fail();
     }
     if (!goes_on) {
-        ls_ahead_end(p);
+        ls_origin_build_end(p);
     }
     return goes_on;
 }
 
 /* ---- for statement.c ---- */
 
-void ls_ahead_keep_events(struct ls_piece events)
+void ls_origin_build_keep_events(struct ls_piece events)
 {
     if (own.kind.is_of_kind) {
         free((void *)own.statement.events.ptr);
@@ -324,8 +324,8 @@ void ls_ahead_keep_events(struct ls_piece events)
     }
 }
 
-void ls_ahead_begin(struct ls_provider *p, const struct ls_local_toi *t, const wsrep_key_t *keys,
-                    size_t count)
+void ls_origin_build_begin(struct ls_provider *p, const struct ls_local_toi *t,
+                           const wsrep_key_t *keys, size_t count)
 {
     static const struct ls_table_build_calls calls = {begin, leave, backlog, finish, false};
 
@@ -336,35 +336,35 @@ void ls_ahead_begin(struct ls_provider *p, const struct ls_local_toi *t, const w
     }
     if (may_build()) {
         own.provider = p;
-        own.statement =
-            (struct ls_ahead_statement){.first = t->run.seqno,
-                                        .keys = copy_keys(keys, count),
-                                        .key_count = count,
-                                        .events = own.statement.events,
-                                        .note = {copy_of(t->note, t->note_size), t->note_size},
-                                        .facts = t->facts,
-                                        .flags = t->flags | LS_WS_BUILT};
+        own.statement = (struct ls_origin_build_statement){
+            .first = t->run.seqno,
+            .keys = copy_keys(keys, count),
+            .key_count = count,
+            .events = own.statement.events,
+            .note = {copy_of(t->note, t->note_size), t->note_size},
+            .facts = t->facts,
+            .flags = t->flags | LS_WS_BUILT};
         own.statement.facts.may_become_unsafe = false; /* the build's lock keeps the definition */
         ls_table_build_watch(&calls, own.name.db, own.name.table);
     }
 }
 
-bool ls_ahead_is_leaving(void)
+bool ls_origin_build_is_leaving(void)
 {
     return own.phase == LEAVING;
 }
 
-bool ls_ahead_is_retreating(void)
+bool ls_origin_build_is_retreating(void)
 {
     return own.phase == RETREATING;
 }
 
-const struct ls_ahead_statement *ls_ahead_returning(void)
+const struct ls_origin_build_statement *ls_origin_build_returning(void)
 {
     return own.phase == RETURNING ? &own.statement : NULL;
 }
 
-bool ls_ahead_may_finish(bool has_turn)
+bool ls_origin_build_may_finish(bool has_turn)
 {
     struct ls_provider *p = own.provider;
     const bool is_killed = ls_server_is_killed();
@@ -383,7 +383,7 @@ bool ls_ahead_may_finish(bool has_turn)
 }
 
 /* "Cancel" is said only while the build is open, and so never after its statement was executed. */
-void ls_ahead_end(struct ls_provider *p)
+void ls_origin_build_end(struct ls_provider *p)
 {
     if (own.build != NULL) {
         (void)ls_ddl_drive(p, own.statement.first, (struct ls_ddl_event){.type = LS_DDL_CANCEL},
