@@ -26,6 +26,7 @@
 #include "plugin/provider/ddl/origin/table_fence.h"
 #include "plugin/provider/mariadb/server/annotations.h"
 #include "plugin/provider/mariadb/server/apply_failure.h"
+#include "plugin/provider/mariadb/server/autocommit_retry.h"
 #include "plugin/provider/mariadb/server/cascade_tables.h"
 #include "plugin/provider/mariadb/server/ended_transaction.h"
 #include "plugin/provider/mariadb/server/innodb.h"
@@ -582,7 +583,9 @@ static wsrep_status_t release(struct ls_provider *p, wsrep_ws_handle_t *handle)
     struct ls_trx *trx = handle->opaque;
 
     if (trx == NULL) {
-        ls_loser_record(p, handle->trx_id, NULL);
+        if (ls_loser_record(p, handle->trx_id, NULL)) {
+            ls_autocommit_retry_limit();
+        }
         ls_client_replace_end(p, false, false);
         return WSREP_OK;
     }
@@ -617,7 +620,8 @@ static wsrep_status_t release(struct ls_provider *p, wsrep_ws_handle_t *handle)
         ls_stream_tables_release(&p->streams.tables, trx->id);
     }
     if (!may_commit) {
-        ls_loser_record(p, trx->id, trx);
+        (void)ls_loser_record(p, trx->id, trx);
+        ls_autocommit_retry_limit();
     } else if (aborted) { /* it was replayed, or its outcome is unknown */
         (void)ls_victims_take(&p->client->victims, trx->id, &(struct ls_victim){0});
     }

@@ -210,7 +210,7 @@ static void record(struct ls_provider *p, const struct ls_trx *trx, struct ls_vi
     }
 }
 
-void ls_loser_record(struct ls_provider *p, uint64_t trx_id, const struct ls_trx *trx)
+bool ls_loser_record(struct ls_provider *p, uint64_t trx_id, const struct ls_trx *trx)
 {
     struct ls_victim victim;
 
@@ -218,5 +218,8 @@ void ls_loser_record(struct ls_provider *p, uint64_t trx_id, const struct ls_trx
         record(p, trx, victim);
     } else if (trx != NULL && trx->rejected) {
         record(p, trx, (struct ls_victim){LS_SEQNO_UNDEFINED, ls_clock_wall_ms()});
+    } else {
+        return false;
     }
+    return true;
 }

@@ -66,6 +66,19 @@ TABLES
 must renew "$PLAIN"
 must overtaken "INSERT IGNORE INTO t (v) VALUES (1), (held(2))" "INSERT INTO t VALUES (2, 9)"
 expect_same "an autocommit is retried, with new ids" "2:9,3:1,4:2." "$(rows 2).$answer"
+returning="INSERT INTO t (v) VALUES (1), (held(2)) RETURNING id"
+for statement in "$returning" "EXECUTE IMMEDIATE '$returning'"; do
+    for taken in 1 2; do # a BF abort; a duplicate
+        must renew "$PLAIN"
+        must overtaken "$statement" "INSERT INTO t VALUES ($taken, 9)"
+        expect "but not one that has returned an id: $statement" has_lost
+    done
+done
+must renew "$PLAIN"
+must on 1 "CREATE PROCEDURE add_two() $returning"
+must overtaken "CALL add_two()" "INSERT INTO t VALUES (1, 9)"
+expect "a procedure loses too" has_lost
+expect_same "  and works at its next call" "$(session a "CALL add_two()" | xargs)" "$(on 2 "SELECT id FROM t WHERE v < 9 ORDER BY id" | xargs)"
 
 must renew "$PLAIN"
 must on 1 "INSERT INTO t VALUES (-5, 1); CREATE TRIGGER slow AFTER DELETE ON t FOR EACH ROW DO held(0)"

@@ -18,7 +18,6 @@
 
 #define A_YEAR 31536000    /* the most that lock_wait_timeout takes */
 #define TIMER_WITHIN 4096  /* words from the start of the connection */
-#define BLOCK_HEADER 24    /* bytes before a block of my_malloc(); word 1 is its size */
 #define TIMER_WORDS 16     /* more than one has */
 #define USER_BEFORE_NAME 2 /* words between `user` and `priv_user` of a Security_context */
 #define TRUST "log_bin_trust_function_creators"
@@ -119,19 +118,12 @@ static void silence_timer(unsigned long *connection, void (*callback)(void *conn
     }
 }
 
-static size_t words_in(const void *connection)
-{
-    size_t size;
-
-    memcpy(&size, (const char *)connection - BLOCK_HEADER + sizeof(void *), sizeof(size));
-    return size / sizeof(unsigned long);
-}
-
 bool ls_hook_statement_timer(void)
 {
     const unsigned long *connection = ls_server_connection();
-    const size_t words =
-        connection != NULL && ls_symbols.on_timeout != NULL ? words_in(connection) : 0;
+    const size_t words = connection != NULL && ls_symbols.on_timeout != NULL
+                             ? ls_server_connection_size(connection) / sizeof(*connection)
+                             : 0;
 
     for (size_t i = 1; i + 1 < words && i < TIMER_WITHIN; i++) {
         if (has_timer_at(connection, i)) {

@@ -7,58 +7,19 @@
 #include "plugin/provider/mariadb/hooks/slots.h"
 #include "plugin/provider/mariadb/server/expected_error.h"
 #include "plugin/provider/mariadb/server/local_sql.h"
+#include "plugin/provider/mariadb/server/parsed.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 #include "plugin/provider/mariadb/server/transparent.h"
 
 #include "wsrep/os/foreign.h"
-#include "wsrep/os/protection.h"
 
 #include <string.h>
 
 #define REFUSAL "CACHE without INCREMENT BY 0"
-#define SQLCOM_CREATE_TABLE 1
 #define LIST_LINKS_MAX 8
 #define NAME_SIZE 256
-#define WORDS_BEFORE_QUERY 4 /* a connection has its LEX among these */
 
 static ls_server_execute *usual_create, *usual_alter;
-
-/* The beginning of a LEX. */
-struct parsed {
-    const void *functions;
-    int command;
-    void *const *table; /* its first TABLE_LIST */
-};
-
-static bool is_read_by_server(void *thd, struct parsed *p)
-{
-    const int command = p->command;
-
-    p->command = SQLCOM_CREATE_TABLE;
-    const bool is = ls_symbols.command_kind(thd) == SQLCOM_CREATE_TABLE;
-    p->command = command;
-    return is;
-}
-
-/* NULL: the layout is unknown, and the refusal stays. */
-static struct parsed *find_parsed(void *thd)
-{
-    struct parsed *const *query = (struct parsed *const *)(const void *)ls_symbols.query(thd);
-    const int command = ls_symbols.command_kind(thd);
-
-    for (size_t i = 1; i <= WORDS_BEFORE_QUERY; i++) {
-        struct parsed *p = *(query - i), copy;
-        const void *function;
-
-        (void)ls_foreign_peek(p, &copy, sizeof(copy));
-        (void)ls_foreign_peek(copy.functions, (void *)&function, sizeof(function));
-        if (ls_protection_is_code(function) && copy.command == command && copy.table != NULL &&
-            is_read_by_server(thd, p)) {
-            return p;
-        }
-    }
-    return NULL;
-}
 
 static bool read_name(void *const words[2], char out[NAME_SIZE])
 {
@@ -70,7 +31,7 @@ static bool read_name(void *const words[2], char out[NAME_SIZE])
 
 /* A TABLE_LIST has a few links, and then its schema and its name. Sets "schema NUL name NUL", and
  * returns the name. NULL: the layout is unknown. */
-static const char *find_names(const struct parsed *p, char key[2 * NAME_SIZE])
+static const char *find_names(const struct ls_parsed *p, char key[2 * NAME_SIZE])
 {
     for (size_t i = 0; i < LIST_LINKS_MAX; i++) {
         if (read_name(p->table + i, key) && read_name(p->table + i + 2, key + strlen(key) + 1)) {
@@ -91,7 +52,7 @@ static bool is_refused(ls_server_execute *usual, void *statement, void *thd, boo
 }
 
 /* The server begins no TOI for a temporary sequence, nor on an applier, which is in one. */
-static bool run_again(ls_server_execute *usual, void *statement, void *thd, struct parsed *p)
+static bool run_again(ls_server_execute *usual, void *statement, void *thd, struct ls_parsed *p)
 {
     const int command = p->command;
     char key[2 * NAME_SIZE];
@@ -103,7 +64,7 @@ static bool run_again(ls_server_execute *usual, void *statement, void *thd, stru
     if (ls_symbols.enter_order(thd, key, name, p->table, NULL, NULL, NULL) != 0) {
         return true;
     }
-    p->command = usual == usual_create ? SQLCOM_CREATE_TABLE : command;
+    p->command = usual == usual_create ? LS_SQLCOM_CREATE_TABLE : command;
     const bool failed = usual(statement, thd);
     p->command = command;
     return failed;
@@ -112,11 +73,11 @@ static bool run_again(ls_server_execute *usual, void *statement, void *thd, stru
 /* An applier executes what its origin has accepted, whatever the switch is now. */
 static bool execute(ls_server_execute *usual, void *statement, void *thd)
 {
-    struct parsed *p =
-        ls_transparent_is_on() || !ls_symbols.is_local(thd) ? find_parsed(thd) : NULL;
+    struct ls_parsed *p =
+        ls_transparent_is_on() || !ls_symbols.is_local(thd) ? ls_parsed_find(thd) : NULL;
     bool failed = false;
 
-    if (p == NULL) {
+    if (p == NULL || p->table == NULL) { /* the layout is unknown, and the refusal stays */
         return usual(statement, thd);
     }
     return is_refused(usual, statement, thd, &failed) ? run_again(usual, statement, thd, p)

@@ -119,6 +119,11 @@ const char *ls_server_sst_method(void)
     return method != NULL ? method : "";
 }
 
+size_t ls_server_connection_size(const void *connection)
+{
+    return ((const size_t *)connection)[-2]; /* where my_malloc() keeps the size of a block */
+}
+
 bool ls_server_has_binlog(void)
 {
     return ls_symbols.has_binlog == NULL || *ls_symbols.has_binlog;

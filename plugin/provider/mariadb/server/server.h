@@ -41,7 +41,8 @@ unsigned ls_server_port(void);              /* for SQL clients; 0: none, or unkn
 struct ls_uca_tables ls_server_uca_tables(void);
 /* The connection whose thread this is; NULL: it has none. */
 void *ls_server_connection(void);
-unsigned long ls_server_connection_id(void); /* its CONNECTION_ID(); 0: none */
+unsigned long ls_server_connection_id(void);              /* its CONNECTION_ID(); 0: none */
+size_t ls_server_connection_size(const void *connection); /* in bytes */
 /* Sets the text of `systemctl status`. Does nothing without systemd. */
 void ls_server_notify_manager(const char *status);
 /* Extends systemd's start timeout by a minute. */

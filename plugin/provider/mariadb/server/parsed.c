@@ -1,0 +1,50 @@
+/* See parsed.h. */
+#include "plugin/provider/mariadb/server/parsed.h"
+
+#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/symbols.h"
+
+#include "wsrep/os/foreign.h"
+#include "wsrep/os/protection.h"
+
+#define WORDS_BEFORE_QUERY 4 /* a connection has its LEX among these */
+
+static bool is_read_by_server(void *connection, struct ls_parsed *p)
+{
+    const int command = p->command;
+    const int trial = command == LS_SQLCOM_CREATE_TABLE ? LS_SQLCOM_SELECT : LS_SQLCOM_CREATE_TABLE;
+
+    p->command = trial;
+    const bool is = ls_symbols.command_kind(connection) == trial;
+    p->command = command;
+    return is;
+}
+
+struct ls_parsed *ls_parsed_find(void *connection)
+{
+    if (ls_symbols.query == NULL || ls_symbols.command_kind == NULL) {
+        return NULL;
+    }
+    struct ls_parsed *const *query =
+        (struct ls_parsed *const *)(const void *)ls_symbols.query(connection);
+    const int command = ls_symbols.command_kind(connection);
+
+    for (size_t i = 1; i <= WORDS_BEFORE_QUERY; i++) {
+        struct ls_parsed *p = *(query - i), copy;
+        const void *function;
+
+        (void)ls_foreign_peek(p, &copy, sizeof(copy));
+        (void)ls_foreign_peek(copy.functions, (void *)&function, sizeof(function));
+        if (ls_protection_is_code(function) && copy.command == command &&
+            is_read_by_server(connection, p)) {
+            return p;
+        }
+    }
+    return NULL;
+}
+
+/* That one is a field of the connection. */
+bool ls_parsed_is_outermost(const struct ls_parsed *p, const void *connection)
+{
+    return (uintptr_t)p - (uintptr_t)connection < ls_server_connection_size(connection);
+}
