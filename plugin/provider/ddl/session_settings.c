@@ -9,14 +9,17 @@
 #include "plugin/provider/mariadb/server/session.h"
 #include "plugin/provider/mariadb/server/statement_session.h"
 #include "plugin/provider/mariadb/server/symbols.h"
+#include "plugin/provider/mariadb/server/transparent.h"
 #include "plugin/sql/charsets.h"
 #include "plugin/sql/rewrite.h"
 #include "plugin/sql/statement.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #define SETTINGS_SIZE 1024
+#define ENGINE "default_storage_engine"
 
 struct events {
     void *bytes;
@@ -84,6 +87,19 @@ static char *reword(const struct ls_sql_text *text, size_t *len)
     return copy;
 }
 
+/* With cluster.transparent, servers may have started with any default engine, which their appliers
+ * keep. A sequence is refused outside InnoDB. */
+static void add_engine(char settings[SETTINGS_SIZE])
+{
+    ls_session_unusual_settings(false, settings, SETTINGS_SIZE);
+    const size_t used = strlen(settings);
+
+    if (ls_transparent_is_on() && strstr(settings, ENGINE) == NULL) {
+        snprintf(settings + used, SETTINGS_SIZE - used, "%s" ENGINE "=_latin1'InnoDB'",
+                 used > 0 ? ", " : "");
+    }
+}
+
 static char *add_settings(const struct ls_innodb *innodb, const struct ls_sql_text *text,
                           size_t *len)
 {
@@ -94,6 +110,8 @@ static char *add_settings(const struct ls_innodb *innodb, const struct ls_sql_te
         command == LS_COMMAND_ROWS) {
         ls_session_unusual_settings(false, settings, sizeof(settings));
         ls_innodb_add_own_defaults(innodb, settings, sizeof(settings));
+    } else if (ls_session_creates_sequence()) {
+        add_engine(settings);
     } else if (ls_sql_is_on_accounts(text)) {
         ls_session_unusual_settings(true, settings, sizeof(settings));
     }

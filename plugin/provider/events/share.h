@@ -17,9 +17,12 @@ bool ls_events_await(struct ls_provider *p, int64_t seqno);
 unsigned ls_events_read(struct ls_provider *p, const struct ls_table_name *name, int64_t now,
                         struct ls_event_facts *out);
 
-/* Both wait until this node has applied the change, so the thread must hold no lock of the server.
+/* These wait until this node has applied the change, so the thread must hold no lock of the server.
  * False: it may not have been ordered. */
 bool ls_events_share(struct ls_provider *p, const struct ls_event_entry *entry);
 bool ls_events_forget(struct ls_provider *p, const struct ls_table_name *name, int64_t seqno);
+/* It may find the occurrence claimed. */
+bool ls_events_claim(struct ls_provider *p, const struct ls_event_facts *e, int64_t seqno,
+                     uint64_t token);
 
 #endif

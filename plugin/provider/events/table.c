@@ -183,14 +183,20 @@ char *ls_event_table_delete(const struct ls_uuid *cluster, const struct ls_table
                   LS_UUID_STR(cluster), NAMES(name), seqno);
 }
 
-/* Only a compound statement ends a replicated transaction in a worker's session. */
 char *ls_event_table_claim(const struct ls_uuid *cluster, const struct ls_event_facts *e,
                            int64_t seqno, uint64_t token)
 {
-    return format("BEGIN NOT ATOMIC START TRANSACTION READ WRITE; UPDATE " TABLE
-                  " SET claimed = %" PRId64 ", claimed_seqno = %" PRId64 ", token = %" PRIu64
-                  ", status = %d WHERE " KEY " AND status = %d AND claimed < %" PRId64
-                  "; COMMIT AND NO CHAIN NO RELEASE; END",
+    return format("UPDATE " TABLE " SET claimed = %" PRId64 ", claimed_seqno = %" PRId64
+                  ", token = %" PRIu64 ", status = %d WHERE " KEY
+                  " AND status = %d AND claimed < %" PRId64,
                   e->due, seqno, token, e->is_last ? LS_EVENT_DISABLED : LS_EVENT_ENABLED,
                   LS_UUID_STR(cluster), NAMES(&e->name), LS_EVENT_ENABLED, e->due);
+}
+
+/* Only a compound statement ends a replicated transaction in a worker's session. */
+char *ls_event_table_transaction(const char *statement)
+{
+    return format(
+        "BEGIN NOT ATOMIC START TRANSACTION READ WRITE; %s; COMMIT AND NO CHAIN NO RELEASE; END",
+        statement);
 }

@@ -37,9 +37,11 @@ char *ls_event_table_put(const struct ls_uuid *cluster, const struct ls_event_en
 char *ls_event_table_delete(const struct ls_uuid *cluster, const struct ls_table_name *name,
                             int64_t seqno);
 
-/* Commits the token unless the occurrence is claimed or the event disabled. seqno: the last one
+/* Stores the token unless the occurrence is claimed or the event disabled. seqno: the last one
  * that the node has delivered. */
 char *ls_event_table_claim(const struct ls_uuid *cluster, const struct ls_event_facts *e,
                            int64_t seqno, uint64_t token);
+/* Executes and commits that statement. */
+char *ls_event_table_transaction(const char *statement);
 
 #endif

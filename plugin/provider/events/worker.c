@@ -1,5 +1,6 @@
 /* A claim is an ordinary transaction on the event's row. Of two nodes that take themselves for the
- * writer, one fails certification or finds the row changed. */
+ * writer, one fails certification or finds the row changed. Where a filter may keep that row on
+ * this node, the claim is a TOI statement. */
 #include "plugin/provider/events/worker.h"
 
 #include "plugin/provider/events/aligner.h"
@@ -71,10 +72,25 @@ static enum ls_job_verdict admit(const char *db, const char *event)
     return verdict;
 }
 
+/* Returns the server's error number; 0: none. */
+static unsigned send_claim(struct ls_provider *p, int64_t seqno, uint64_t token)
+{
+    if (!ls_server_replicates_all_rows()) {
+        return ls_events_claim(p, &admitted, seqno, token) ? 0 : ER_LOCK_DEADLOCK;
+    }
+    const struct ls_uuid cluster = ls_events_cluster(p);
+    char *statement = ls_event_table_claim(&cluster, &admitted, seqno, token);
+    char *transaction = ls_event_table_transaction(statement);
+    const unsigned error = ls_own_session_execute_here(transaction);
+
+    free(transaction);
+    free(statement);
+    return error;
+}
+
 /* The statement also succeeds if it finds the occurrence claimed, so the token decides. */
 static bool claim_with(struct ls_provider *p)
 {
-    const struct ls_uuid cluster = ls_events_cluster(p);
     const char *replicates = ls_session_replicates();
     const uint64_t token = ls_os_random();
     unsigned error = ER_LOCK_DEADLOCK;
@@ -86,9 +102,7 @@ static bool claim_with(struct ls_provider *p)
             ls_server_is_killed()) {
             break;
         }
-        char *text = ls_event_table_claim(&cluster, &admitted, seqno, token);
-        error = ls_own_session_execute_here(text);
-        free(text);
+        error = send_claim(p, seqno, token);
     }
     if (error != 0) {
         ls_aligner_note_missed();

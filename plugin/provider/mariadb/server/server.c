@@ -124,6 +124,14 @@ size_t ls_server_connection_size(const void *connection)
     return ((const size_t *)connection)[-2]; /* where my_malloc() keeps the size of a block */
 }
 
+bool ls_server_replicates_all_rows(void)
+{
+    const struct ls_symbols *s = &ls_symbols;
+
+    return s->binlog_filter != NULL && s->filters_no_db != NULL &&
+           s->filters_no_db(*s->binlog_filter);
+}
+
 bool ls_server_has_binlog(void)
 {
     return ls_symbols.has_binlog == NULL || *ls_symbols.has_binlog;

@@ -43,6 +43,9 @@ struct ls_uca_tables ls_server_uca_tables(void);
 void *ls_server_connection(void);
 unsigned long ls_server_connection_id(void);              /* its CONNECTION_ID(); 0: none */
 size_t ls_server_connection_size(const void *connection); /* in bytes */
+/* False if binlog-do-db or binlog-ignore-db may keep rows out of a write-set, as they do also
+ * without log_bin. */
+bool ls_server_replicates_all_rows(void);
 /* Sets the text of `systemctl status`. Does nothing without systemd. */
 void ls_server_notify_manager(const char *status);
 /* Extends systemd's start timeout by a minute. */

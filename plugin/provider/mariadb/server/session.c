@@ -79,7 +79,7 @@ static const char *const readers[] = {"select",       "update",        "update_m
                                       "delete_multi", "insert_select", "replace_select", "ha_read"};
 #define READER_COUNT (sizeof(readers) / sizeof(readers[0]))
 static uintptr_t reader_numbers[READER_COUNT];
-static uintptr_t flush_number, backup_number;
+static uintptr_t flush_number, backup_number, create_sequence_number;
 
 static const void *find_variable(const char *name)
 {
@@ -135,6 +135,7 @@ void ls_session_find(void)
     if (ls_symbols.counters != NULL) {
         flush_number = number_of("flush");
         backup_number = number_of("backup");
+        create_sequence_number = number_of("create_sequence");
     }
 }
 
@@ -158,6 +159,12 @@ enum ls_command ls_session_command(void)
 bool ls_session_creates_table(void)
 {
     return ls_session_command() == LS_COMMAND_CREATE_TABLE;
+}
+
+bool ls_session_creates_sequence(void)
+{
+    return ls_session_command() == LS_COMMAND_OTHER &&
+           (uintptr_t)ls_symbols.command_kind(ls_server_connection()) == create_sequence_number;
 }
 
 bool ls_session_reads_rows(void)

@@ -18,6 +18,7 @@ void ls_session_find(void);
 enum ls_command ls_session_command(void);
 /* Whether that is CREATE TABLE. False if it cannot be read from this server. */
 bool ls_session_creates_table(void);
+bool ls_session_creates_sequence(void);
 /* Whether it is a query, or a write that looks for rows. A plain INSERT is neither. */
 bool ls_session_reads_rows(void);
 bool ls_session_may_block_commits(void); /* its statement is FLUSH or BACKUP STAGE */

@@ -91,22 +91,13 @@ bool ls_unsynced_commit_take_unprepared(void)
     return was_omitted;
 }
 
-/* binlog-do-db and binlog-ignore-db keep rows out of a write-set, also without log_bin. */
-static bool replicates_all_rows(void)
-{
-    const struct ls_symbols *s = &ls_symbols;
-
-    return s->binlog_filter != NULL && s->filters_no_db != NULL &&
-           s->filters_no_db(*s->binlog_filter);
-}
-
 /* Without the sync, InnoDB's timer must follow within a second. */
 bool ls_unsynced_commit_is_possible(const struct ls_innodb *innodb)
 {
     return innodb->flush_at_commit != NULL && *innodb->flush_at_commit == 1 &&
            innodb->server_version / 100 == atomic_load(&series) &&
            ls_innodb_flush_timeout(innodb) <= 1 && ls_symbols.flush_logs != NULL &&
-           ls_symbols.transaction_state != NULL && replicates_all_rows();
+           ls_symbols.transaction_state != NULL && ls_server_replicates_all_rows();
 }
 
 void ls_unsynced_commit_ask(bool on)
