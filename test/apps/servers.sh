@@ -68,8 +68,11 @@ errors_forget() { local i; for i in $(hosts_of "$1"); do truncate --size 0 "$LS_
 errors_of() { local i; for i in $(hosts_of "$1"); do cat "$LS_WORK/db$i/$SQL_ERRORS"; done; }
 
 count_ssts() { cat "$LS_WORK"/db[123]/var/log/lockstep-mariadb.log | grep -c 'State transfer required'; }
+# The suites send DDL that fails. Each such statement gets a vote, in which all nodes must have the same error.
+split_votes() { grep -ohP 'vote on \K[-0-9a-f]+:\d+,\w+' "$@" | sort -u | cut -d , -f 1 | uniq -d; }
 nodes_are_sound() {
-    ! grep -E 'got signal|Assertion|initiates vote on' "$LS_WORK"/db[123]/var/log/lockstep-mariadb.log &&
+    local logs=("$LS_WORK"/db[123]/var/log/lockstep-mariadb.log)
+    ! grep -E 'got signal|Assertion' "${logs[@]}" && ! split_votes "${logs[@]}" | grep . &&
         values_are '=' "$SSTS" "$(count_ssts)" && values_are '=' 3 "$(status_of 2 wsrep_cluster_size)"
 }
 
