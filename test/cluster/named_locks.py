@@ -26,7 +26,7 @@ class Session:
         try:
             with self.link.cursor() as cursor:
                 cursor.execute(statement)
-                return cursor.fetchall()
+                return tuple(cursor.fetchall())
         except pymysql.MySQLError as error:
             return "closed" if error.args[0] in (0, 1927, 2006, 2013) else f"error {error.args[0]}"
 

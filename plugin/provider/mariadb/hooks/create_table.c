@@ -14,11 +14,9 @@
 
 #define EXECUTE "_ZN25Sql_cmd_create_table_like7executeEP3THD"
 
-/* A Sql_cmd_create_table */
-struct ls_parsed_create {
-    const void *functions;
-    struct ls_server_text engine; /* empty unless the statement names one */
-};
+/* Where a Sql_cmd_create_table has the name of its storage engine. */
+#define ENGINE_WORD_10 1
+#define ENGINE_WORD_11 3
 
 static ls_server_execute *usual;
 static bool (*_Atomic interceptor)(struct ls_parsed_create *statement);
@@ -63,19 +61,31 @@ bool ls_create_table_proceed(struct ls_parsed_create *statement)
     return !usual(statement, ls_server_connection());
 }
 
+/* It is empty unless the statement names one. */
+static struct ls_server_text *engine_of(const struct ls_parsed_create *statement)
+{
+    const bool is_10 = ls_symbols.version == NULL || strncmp(ls_symbols.version, "10.", 3) == 0;
+
+    return (struct ls_server_text *)((void *const *)statement +
+                                     (is_10 ? ENGINE_WORD_10 : ENGINE_WORD_11));
+}
+
 /* The name is read only if its length is one of theirs. */
 bool ls_create_table_names_convertible(const struct ls_parsed_create *statement)
 {
-    return ls_engines_convertible(statement->engine.str, statement->engine.length) != NULL;
+    const struct ls_server_text *engine = engine_of(statement);
+
+    return ls_engines_convertible(engine->str, engine->length) != NULL;
 }
 
 /* A prepared statement keeps the object for its next execution. */
 bool ls_create_table_proceed_as_innodb(struct ls_parsed_create *statement)
 {
-    const struct ls_server_text named = statement->engine;
+    struct ls_server_text *engine = engine_of(statement);
+    const struct ls_server_text named = *engine;
 
-    statement->engine = (struct ls_server_text){"InnoDB", strlen("InnoDB")};
+    *engine = (struct ls_server_text){"InnoDB", strlen("InnoDB")};
     const bool ok = ls_create_table_proceed(statement);
-    statement->engine = named;
+    *engine = named;
     return ok;
 }

@@ -27,7 +27,8 @@
 #define READY_TO_USE 3
 #define TYPE_LONGLONG 8
 
-/* Offsets in a SEQUENCE. `restart` is set by ALTER SEQUENCE and never read, so it has the stamp. */
+/* Offsets in a SEQUENCE. `restart` is 0 in a new one, is set by ALTER SEQUENCE and is never read,
+ * so it has the stamp. In 11.8 that is true only of the field restart_from_parser. */
 enum { MARK = 0, MIN = 8, MAX = 16 };
 struct ls_sequence_layout {
     size_t increment, cache, round, restart, cycles, step, next, state, lock;
@@ -36,7 +37,7 @@ struct ls_sequence_layout {
 
 static const struct ls_sequence_layout layouts[] = {
     {32, 40, 48, 56, 64, 72, 80, 92, 96, 0, 0},           /* 10.11 */
-    {80, 88, 96, 104, 128, 144, 152, 164, 168, 136, 140}, /* 11.8 */
+    {80, 88, 96, 112, 128, 144, 152, 164, 168, 136, 140}, /* 11.8 */
 };
 
 /* The word of each pointer. Constant once `is_found` is set. */
