@@ -28,4 +28,9 @@ struct ls_remote {
     bool left;    /* commit order was left */
 };
 
+/* Whether this thread has been an applier, and is none any more. After a failed write-set the
+ * server can then still pass that handle, whose event no longer exists. */
+bool ls_remote_is_gone(void);
+void ls_remote_set_gone(bool is);
+
 #endif

@@ -459,7 +459,7 @@ wsrep_status_t ls_commit_order_enter(wsrep_t *self, const wsrep_ws_handle_t *han
     struct ls_provider *p = ls_node_of(self);
     const enum ls_handle_kind *kind = handle->opaque;
 
-    if (kind == NULL) {
+    if (kind == NULL || ls_remote_is_gone()) {
         return WSREP_TRX_MISSING;
     }
     if (*kind == LS_HANDLE_UNORDERED) {
@@ -646,6 +646,9 @@ static bool has_sent_nothing(struct ls_trx *trx)
 
 wsrep_status_t ls_commit_release(wsrep_t *self, wsrep_ws_handle_t *handle)
 {
+    if (ls_remote_is_gone()) {
+        return WSREP_OK;
+    }
     bool unchanged = handle->opaque == NULL || has_sent_nothing(handle->opaque);
     wsrep_status_t rc = release(ls_node_of(self), handle);
 

@@ -164,9 +164,8 @@ static bool was_only_builder(struct ls_provider *p, void *recv_ctx)
     return exit_loop || is_spare;
 }
 
-wsrep_status_t ls_recv_loop(wsrep_t *self, void *recv_ctx)
+static wsrep_status_t receive(struct ls_provider *p, void *recv_ctx)
 {
-    struct ls_provider *p = ls_node_of(self);
     struct ls_runner me;
     struct ls_item item;
     bool final = false;
@@ -198,4 +197,12 @@ wsrep_status_t ls_recv_loop(wsrep_t *self, void *recv_ctx)
     ls_cond_broadcast(&p->changed);
     ls_mutex_unlock(&p->lock);
     return final ? WSREP_OK : WSREP_CONN_FAIL;
+}
+
+wsrep_status_t ls_recv_loop(wsrep_t *self, void *recv_ctx)
+{
+    ls_remote_set_gone(false);
+    const wsrep_status_t rc = receive(ls_node_of(self), recv_ctx);
+    ls_remote_set_gone(true);
+    return rc;
 }
