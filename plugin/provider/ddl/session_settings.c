@@ -87,14 +87,14 @@ static char *reword(const struct ls_sql_text *text, size_t *len)
     return copy;
 }
 
-/* With cluster.transparent, servers may have started with any default engine, which their appliers
- * keep. A sequence is refused outside InnoDB. */
+/* With cluster.transparent, a server may have started with any default engine, which its appliers
+ * keep. */
 static void add_engine(char settings[SETTINGS_SIZE])
 {
-    ls_session_unusual_settings(false, settings, SETTINGS_SIZE);
     const size_t used = strlen(settings);
 
-    if (ls_transparent_is_on() && strstr(settings, ENGINE) == NULL) {
+    if (ls_transparent_is_on() && strstr(settings, ENGINE) == NULL &&
+        strcmp(ls_session_default_engine(), "InnoDB") == 0) {
         snprintf(settings + used, SETTINGS_SIZE - used, "%s" ENGINE "=_latin1'InnoDB'",
                  used > 0 ? ", " : "");
     }
@@ -111,9 +111,12 @@ static char *add_settings(const struct ls_innodb *innodb, const struct ls_sql_te
         ls_session_unusual_settings(false, settings, sizeof(settings));
         ls_innodb_add_own_defaults(innodb, settings, sizeof(settings));
     } else if (ls_session_creates_sequence()) {
-        add_engine(settings);
+        ls_session_unusual_settings(false, settings, sizeof(settings));
     } else if (ls_sql_is_on_accounts(text)) {
         ls_session_unusual_settings(true, settings, sizeof(settings));
+    }
+    if (command == LS_COMMAND_CREATE_TABLE || ls_session_creates_sequence()) {
+        add_engine(settings);
     }
     return settings[0] != '\0' ? ls_clauses_add_settings(text, settings, len) : NULL;
 }

@@ -23,7 +23,7 @@ must sql 2 "DROP EVENT t.tick"
 
 must sql 1 "SET default_storage_engine = InnoDB; CREATE SEQUENCE t.of_session"
 must sql 1 "SET GLOBAL default_storage_engine = InnoDB"
-must sql 1 "CREATE SEQUENCE t.of_server"
-expect_same "a sequence has its origin's engine" InnoDB,InnoDB \
-    "$(synced_sql 2 "SELECT GROUP_CONCAT(ENGINE) FROM information_schema.TABLES WHERE TABLE_TYPE = 'SEQUENCE' AND TABLE_SCHEMA = 't'")"
+must sql 1 "CREATE SEQUENCE t.of_server; CREATE TABLE t.of_table (id INT PRIMARY KEY)"
+expect_same "sequences and tables have their origin's engine" InnoDB,InnoDB,InnoDB \
+    "$(synced_sql 2 "SELECT GROUP_CONCAT(ENGINE) FROM information_schema.TABLES WHERE TABLE_NAME LIKE 'of%' AND TABLE_SCHEMA = 't'")"
 expect "verify finds the nodes equal" ctl_exits 0 1 verify
