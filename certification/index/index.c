@@ -50,6 +50,8 @@ struct ls_cert {
     int64_t floor;    /* the commit cut, or the start: nothing at or below it counts */
     int64_t barrier;  /* last event that all later ones depend on */
     int64_t view;     /* last view */
+    int64_t view_off; /* the last one with cluster.transparent off */
+    int64_t view_on;  /* and with it on */
     int64_t record;   /* last record of a schema change that passed */
     uint64_t dead;    /* the floor as a word */
     bool optimistic_pa;
@@ -352,13 +354,16 @@ static bool last_seen_in_range(const struct ls_cert *c, const struct trial *t)
 }
 
 /* A record of a schema change rests on the members and on the record before it. A TOI statement was
- * checked against the change that its origin knew (rule 39). */
+ * checked against the change that its origin knew (rule 39). Generated ids rest on
+ * cluster.transparent (rule 65). */
 static bool is_outdated(const struct ls_cert *c, const struct ls_ws_view *ws)
 {
     int64_t last_seen = ws->header.last_seen;
 
     return (has(ws, LS_WS_CHANGE | LS_WS_ISOLATION) && last_seen < c->record) ||
-           (has(ws, LS_WS_CHANGE) && last_seen < c->view);
+           (has(ws, LS_WS_CHANGE) && last_seen < c->view) ||
+           (has(ws, LS_WS_IDS_OFF) && last_seen < c->view_on) ||
+           (has(ws, LS_WS_IDS_ON) && last_seen < c->view_off);
 }
 
 static void trial_pass(struct ls_cert *c, const struct trial *t, struct ls_cert_result *out)
@@ -484,6 +489,11 @@ void ls_cert_view(struct ls_cert *c, int64_t seqno)
     c->view = seqno;
 }
 
+void ls_cert_view_transparent(struct ls_cert *c, bool is_on)
+{
+    *(is_on ? &c->view_on : &c->view_off) = c->view;
+}
+
 void ls_cert_admit(struct ls_cert *c, const struct ls_uuid *source)
 {
     struct ls_hash128 hash = admission_key(source);
@@ -522,7 +532,7 @@ struct ls_cert *ls_cert_create(int64_t start, int64_t cut)
     c->base = start;
     c->position = start;
     c->barrier = start;
-    c->view = c->record = LS_SEQNO_UNDEFINED;
+    c->view = c->view_off = c->view_on = c->record = LS_SEQNO_UNDEFINED;
     c->optimistic_pa = true;
     set_floor(c, max_i64(start, cut));
     return c;

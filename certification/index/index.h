@@ -44,7 +44,7 @@ struct ls_cert_result {
     /* It failed on a key. Otherwise a failure comes from its last_seen, or see `ended`. */
     bool conflict;
     /* It failed because a view has ended its streaming transaction or its named locks, or because
-     * it has not seen a view or record that rule 39 requires. */
+     * it has not seen a view or record that rule 39 or 65 requires. */
     bool ended;
     struct ls_cert_conflict why;
 };
@@ -59,6 +59,8 @@ void ls_cert_preload(struct ls_cert *c, int64_t seqno, const struct ls_uuid *sou
                      const struct ls_ws_view *ws, bool pass, struct ls_cert_result *out);
 /* A primary view, or anything else with a seqno that is no write-set: a barrier. */
 void ls_cert_view(struct ls_cert *c, int64_t seqno);
+/* The value of cluster.transparent in the view just given. */
+void ls_cert_view_transparent(struct ls_cert *c, bool is_on);
 /* The view just given admits this source, perhaps again, and so ends its streaming transactions.
  * Their fragments that were sent before the view and are ordered after it fail. */
 void ls_cert_admit(struct ls_cert *c, const struct ls_uuid *source);

@@ -49,9 +49,14 @@ enum ls_ws_flag {
     LS_WS_CHANGE = 0x1000000,   /* format 4: a record of a schema change (rule 39) */
     LS_WS_PROMPT = 0x2000000,   /* format 5: a TOI statement whose origin tells of its delays */
     LS_WS_BUILT = 0x4000000, /* format 7, with HELD: it finishes the build whose seqno is trx_id */
+    /* Format 8: it writes a table whose ids no index keeps unique, with cluster.transparent off or
+       on (rule 65). */
+    LS_WS_IDS_OFF = 0x10000000,
+    LS_WS_IDS_ON = 0x20000000,
     LS_WS_HOLDER = 0x40000000, /* format 8: its session holds a named lock (rule 66) */
-    LS_WS_FLAGS_ALL = LS_WS_HOLDER | LS_WS_SERVER_FLAGS | LS_WS_BUILT | LS_WS_PROMPT |
-                      LS_WS_CHANGE | LS_WS_CLAIMS | LS_WS_HELD | LS_WS_STRICT_ON | LS_WS_STRICT_OFF,
+    LS_WS_FLAGS_ALL = LS_WS_HOLDER | LS_WS_IDS_OFF | LS_WS_IDS_ON | LS_WS_SERVER_FLAGS |
+                      LS_WS_BUILT | LS_WS_PROMPT | LS_WS_CHANGE | LS_WS_CLAIMS | LS_WS_HELD |
+                      LS_WS_STRICT_ON | LS_WS_STRICT_OFF,
 };
 
 /* Whether a write-set with these flags is only a part of its transaction. */

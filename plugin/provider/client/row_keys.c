@@ -100,6 +100,9 @@ static enum ls_rc add_row(struct ls_provider *p, struct ls_trx *trx, struct ls_r
         if (ls_table_has(&traits, LS_TRAIT_BY_TRANSACTION) && refuses_unlogged()) {
             return LS_E_INTERRUPTED;
         }
+        if (!ls_trx_rows_have_table(&trx->rows, traits.name)) {
+            trx->may_repeat_ids |= ls_generated_ids_may_repeat(key->parts);
+        }
         note_write(trx, &traits);
     } else if (ls_row_key_is_secondary_reference(key, &traits)) {
         trx->rows.has_secondary_reference = true;

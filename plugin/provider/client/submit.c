@@ -61,6 +61,9 @@ static void before_send(struct ls_submission *s)
     if (trx->ids_seen < seen && ls_generated_ids_are_overtaken(trx->id_tables, trx->id)) {
         seen = trx->ids_seen; /* so that certification compares the ids */
     }
+    if (trx->may_repeat_ids && !ls_generated_ids_are_of_period(trx->id)) {
+        seen = LS_WS_NOTHING_SEEN;
+    }
     if (atomic_load(&p->state.inconsistent)) { /* seqnos advance, but nothing is applied */
         seen = LS_WS_NOTHING_SEEN;             /* so it fails on all nodes */
     }
@@ -160,11 +163,21 @@ static uint32_t strict_mode_flag(struct ls_provider *p, uint32_t flags)
     return on ? LS_WS_STRICT_ON : LS_WS_STRICT_OFF;
 }
 
+/* Rule 65, for a change of the switch that this node has yet to apply. */
+static uint32_t ids_flag(struct ls_provider *p, const struct ls_trx *trx)
+{
+    if (!trx->may_repeat_ids || ls_node_format(p) < LS_FORMAT_TRANSPARENT) {
+        return 0;
+    }
+    return ls_generated_ids_period_is_on() ? LS_WS_IDS_ON : LS_WS_IDS_OFF;
+}
+
 static void prepare(struct ls_provider *p, struct ls_trx *trx, uint32_t flags, uint64_t trx_id)
 {
     const bool is_holder = ls_locks_standing(p, trx->conn) != LS_LOCK_NO_HOLDER;
     struct ls_ws_header header = {
-        .flags = flags | strict_mode_flag(p, flags) | (is_holder ? LS_WS_HOLDER : 0),
+        .flags =
+            flags | strict_mode_flag(p, flags) | ids_flag(p, trx) | (is_holder ? LS_WS_HOLDER : 0),
         .last_seen = LS_WS_NOTHING_SEEN,
         .trx_id = trx_id,
         .conn_id = trx->conn,

@@ -131,6 +131,7 @@ void ls_membership_config(struct ls_provider *p, struct ls_stream_event *ev)
         ls_compare_view(p);
     }
     ls_cert_view(p->delivery->cert, e->seqno);
+    ls_cert_view_transparent(p->delivery->cert, ev->config->plan.transparent_since != 0);
     end_streams(p, e, ev->config);
     const struct ls_member *me = ls_config_find(ev->config, &p->cluster.self);
     bool in = me != NULL;

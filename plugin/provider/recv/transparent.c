@@ -1,6 +1,7 @@
 /* See transparent.h. */
 #include "plugin/provider/recv/transparent.h"
 
+#include "plugin/provider/mariadb/hooks/generated_ids.h"
 #include "plugin/provider/mariadb/hooks/sequence_values.h"
 #include "plugin/provider/mariadb/server/id_step.h"
 #include "plugin/provider/mariadb/server/transparent.h"
@@ -22,6 +23,7 @@ void ls_transparent_take(const struct ls_config *c)
 static void changed(struct ls_provider *p, bool on)
 {
     ls_id_step_follow(on);
+    ls_generated_ids_begin_period(on);
     ls_sequence_values_follow(on);
 }
 

@@ -92,3 +92,14 @@ must is_silent session a "BEGIN; INSERT INTO t (v) VALUES (1)"
 must on 1 "INSERT INTO t (v) VALUES (2)"
 expect_silent "without a unique index, inserts of one node do not conflict" session a COMMIT
 expect_same "  and have their own ids" 1:1,2:2 "$(rows 2)"
+
+for value in no yes; do
+    must renew "(id INT AUTO_INCREMENT, v INT, PRIMARY KEY (id, v))"
+    must is_silent session a "BEGIN; INSERT INTO t (v) VALUES (1)"
+    must is_silent session keeper "BEGIN; UPDATE d.gate SET id = id + 1"
+    must transparent_set "$value" 1 2
+    must on 2 "INSERT INTO t (v) VALUES (2)"
+    answer=$(session a COMMIT)
+    expect "such a transaction loses if the switch changes to $value meanwhile" has_lost
+    expect_silent "  and others go on" session keeper COMMIT
+done

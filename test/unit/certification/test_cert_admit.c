@@ -1,5 +1,6 @@
 /* A view that admits a node fails that node's fragments, and the write-sets of its holders of named
- * locks, which have not seen it. */
+ * locks, which have not seen it. A view that changes cluster.transparent fails some writers of ids.
+ */
 #include "test/unit/certification/stream.h"
 
 #include <setjmp.h>
@@ -136,6 +137,30 @@ static void test_view_below_cut(void **state)
     ls_cert_destroy(c);
 }
 
+static void test_ids_fail_across_a_change(void **state)
+{
+    static const struct {
+        int64_t last_seen;
+        uint32_t flag;
+        bool is_on, pass;
+    } cases[] = {
+        {VIEW - 1, LS_WS_IDS_OFF, true, false}, {VIEW - 1, LS_WS_IDS_ON, false, false},
+        {VIEW - 1, LS_WS_IDS_OFF, false, true}, {VIEW - 1, LS_WS_IDS_ON, true, true},
+        {VIEW, LS_WS_IDS_ON, true, true},       {VIEW - 1, 0, true, true},
+    };
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        struct ls_cert *c = ls_cert_create(0, 0);
+        const struct ws ws = {
+            .source = "a", .last_seen = cases[i].last_seen, .flags = WHOLE | cases[i].flag};
+
+        ls_cert_view(c, VIEW);
+        ls_cert_view_transparent(c, cases[i].is_on);
+        assert_int_equal(ws_test(c, VIEW + 1, &ws).pass, cases[i].pass);
+        ls_cert_destroy(c);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -144,6 +169,7 @@ int main(void)
         cmocka_unit_test(test_ended_fragment_enters_no_key),
         cmocka_unit_test(test_preloaded_from_cut),
         cmocka_unit_test(test_view_below_cut),
+        cmocka_unit_test(test_ids_fail_across_a_change),
     };
     return cmocka_run_group_tests_name("cert_admit", tests, NULL, NULL);
 }

@@ -51,6 +51,9 @@ static int (*usual_update)(void *handler, const uint8_t *before, const uint8_t *
 /* For each set of tables, the first transaction id that has seen the last applied insert. */
 static _Atomic uint64_t seen_from[TABLE_BITS];
 static _Thread_local uint64_t applied_to;
+/* The first transaction id that has the step of ids since the switch last changed. */
+static _Atomic uint64_t period_from;
+static atomic_bool is_period_on;
 
 /* The last row of this thread, if it had a generated id and another duplicate. REPLACE writes it
  * again, and the id then counts as given. */
@@ -115,14 +118,18 @@ static bool is_id_taken(void *top, const uint8_t *row, uint64_t id)
            (column.is_in_index && has_id(row, &column, id));
 }
 
-/* Whether the handler's table has an id that no index keeps unique. */
-static bool may_repeat_ids(const void *handler, struct ls_piece name[2])
+bool ls_generated_ids_may_repeat(const struct ls_piece name[2])
 {
     struct ls_id_column column;
 
-    return ls_open_table_name(handler, name) == LS_OPEN_TABLE_PERMANENT &&
-           ls_table_traits_get_id(name[0], name[1], 0, &column) && column.type != 0 &&
+    return ls_table_traits_get_id(name[0], name[1], 0, &column) && column.type != 0 &&
            !column.is_unique;
+}
+
+static bool may_repeat_ids(const void *handler, struct ls_piece name[2])
+{
+    return ls_open_table_name(handler, name) == LS_OPEN_TABLE_PERMANENT &&
+           ls_generated_ids_may_repeat(name);
 }
 
 static int claim(void *connection, const struct ls_piece name[2], uint64_t id)
@@ -269,4 +276,22 @@ bool ls_generated_ids_are_overtaken(uint64_t tables, uint64_t trx_id)
         }
     }
     return false;
+}
+
+void ls_generated_ids_begin_period(bool is_on)
+{
+    const uint64_t next = ls_victim_next_transaction_id();
+
+    atomic_store(&period_from, next != UINT64_MAX ? next : 0);
+    atomic_store(&is_period_on, is_on); /* last, so that no older transaction goes by it */
+}
+
+bool ls_generated_ids_period_is_on(void)
+{
+    return atomic_load(&is_period_on);
+}
+
+bool ls_generated_ids_are_of_period(uint64_t trx_id)
+{
+    return trx_id >= atomic_load(&period_from);
 }

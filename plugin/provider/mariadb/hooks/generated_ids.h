@@ -25,4 +25,13 @@ void ls_generated_ids_note_applied(void);
 /* Whether a write-set has inserted into one of these tables since that transaction began. */
 bool ls_generated_ids_are_overtaken(uint64_t tables, uint64_t trx_id);
 
+/* Whether the table has an id that no index keeps unique. */
+bool ls_generated_ids_may_repeat(const struct ls_piece name[2]);
+/* Ids from before and after a change of the switch can be equal, and have no keys in common. Call
+ * the first function once the step has changed, and before that view counts as applied. The last
+ * tells whether a transaction has begun since. */
+void ls_generated_ids_begin_period(bool is_on);
+bool ls_generated_ids_period_is_on(void);
+bool ls_generated_ids_are_of_period(uint64_t trx_id);
+
 #endif
