@@ -357,11 +357,13 @@ node_backup() {
     return 1
 }
 
-# client I ARG...: the command line client, as root through the socket; ready for a here document.
+# client I ARG...: the command line client, as root through the socket; ready for a here document. It uses TLS only as another
+# user or by another way, because loading the machine's CAs takes it ten times as long as a query.
 client() {
-    local i=$1
+    local i=$1 plain=--skip-ssl
     shift
-    mariadb --no-defaults --user=root --socket="$(node_dir "$i")/sock" --connect-timeout=5 "$@"
+    [[ ! " $*" =~ \ -(u|h|P|-user|-host|-port|-protocol|-ssl) ]] || plain=
+    mariadb --no-defaults --user=root --socket="$LS_WORK/n$i/sock" --connect-timeout=5 ${plain:+"$plain"} "$@"
 }
 
 sql() {
@@ -371,7 +373,7 @@ sql() {
 }
 
 # sql_within SECONDS I STATEMENT: for a server that may be stalled.
-sql_within() { timeout "$1" mariadb --no-defaults --user=root --socket="$(node_dir "$2")/sock" --batch --skip-column-names -e "$3"; }
+sql_within() { timeout "$1" mariadb --no-defaults --user=root --socket="$(node_dir "$2")/sock" --skip-ssl --batch --skip-column-names -e "$3"; }
 
 status() {
     sql "$1" "SELECT VARIABLE_VALUE FROM information_schema.GLOBAL_STATUS WHERE VARIABLE_NAME='$2'"
