@@ -1,4 +1,5 @@
-# Every stage of `scripts/test all`, and the lifecycle test. That and the stages sim and fuzz take their seeds from the time, so each night has new ones.
+# Every stage of `scripts/test all` on Debian 12 with MariaDB 10.11, the tests of real servers on Debian 13 with MariaDB 11.8, and the
+# lifecycle test on both. That and the stages sim and fuzz take their seeds from the time, so each night has new ones.
 name: Nightly
 
 on:
@@ -51,15 +52,48 @@ jobs:
           name: test-logs-${{ strategy.job-index }}
           path: build/test-logs
 
+  mariadb-11-8:
+    name: MariaDB 11.8 ${{ matrix.command }} ${{ matrix.shard }}
+    runs-on: ubuntu-latest
+    timeout-minutes: 300
+    strategy:
+      fail-fast: false
+      matrix:
+        command: [scripts/test cluster]
+        shard: [1/8, 2/8, 3/8, 4/8, 5/8, 6/8, 7/8, 8/8]
+        include:
+          - { command: scripts/test unit node demo, shard: 1/1 }
+          # The list of the stage mtr is that of 10.11; --all takes the one of the installed series.
+          - { command: "scripts/install-deps stages mtr && scripts/build && test/mtr/run --all", shard: 1/1 }
+    container:
+      image: debian:13
+      options: --privileged --init --volume /dev:/dev
+    env:
+      SHARD: ${{ matrix.shard }}
+    steps:
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+      - run: |
+          export LS_LOGS_DIR="$PWD/build/test-logs"
+          ${{ matrix.command }}
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with:
+          name: test-logs-11.8-${{ strategy.job-index }}
+          path: build/test-logs
+
   lifecycle:
     runs-on: ubuntu-latest
     timeout-minutes: 150
     strategy:
       fail-fast: false
       matrix:
+        debian: [12, 13]
         shard: [1, 2, 3, 4]
     container:
-      image: debian:12
+      image: debian:${{ matrix.debian }}
       options: --privileged --init --volume /dev:/dev
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
@@ -71,5 +105,5 @@ jobs:
       - uses: actions/upload-artifact@v4
         if: failure()
         with:
-          name: lifecycle-${{ matrix.shard }}
+          name: lifecycle-${{ matrix.debian }}-${{ matrix.shard }}
           path: build/lifecycle
