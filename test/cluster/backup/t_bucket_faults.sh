@@ -22,7 +22,7 @@ must sql 1 "CREATE DATABASE t; CREATE TABLE t.a (id INT PRIMARY KEY); INSERT INT
 # fails CODE REGEX ARG...: and prints no secret.
 fails() { exits_with "$1" connected 1 "${@:3}" && ctl_said "$2" && ! grep -qF -e "$S3_SECRET" -e wrong-secret "$LS_WORK"/ctl.{out,err}; }
 
-printf 'AWS_ACCESS_KEY_ID=%s\nAWS_SECRET_ACCESS_KEY="wrong-secret"\n' $S3_KEY >"$LS_WORK/wrong"
+printf 'AWS_ACCESS_KEY_ID=%s\nAWS_SECRET_ACCESS_KEY="wrong-secret"\n' "$S3_KEY" >"$LS_WORK/wrong"
 echo "1;$(openssl rand -hex 32)" >"$LS_WORK/wrong.key"
 expect "there is no default endpoint" eval "exits_with 2 $(ctl_program) --no-defaults backup list s3://backups/one && ctl_said 'needs s3-endpoint'"
 expect "a password in the endpoint is refused" fails 2 "s3-endpoint must be" backup --s3-endpoint "http://a:wrong-secret@127.0.0.1:$(port_of 5 6)"

@@ -28,7 +28,7 @@ wait $first $second
 must test -s "$LS_WORK/ended0" -a -s "$LS_WORK/ended4"
 third=$(<"$LS_WORK/ended0") spare=$(<"$LS_WORK/ended4")
 expect "with the reason" grep -q "is joining as db3. Give another --name" "$LS_WORK/join$spare.out"
-expect "and is not set up" on "$spare" test ! -e $NODE_FILE
+expect "and is not set up" on "$spare" test ! -e "$NODE_FILE"
 must turns_healthy 1
 
 # clone_to_spare: db2's settings and files, with their inodes, as a snapshot of its disk has them.
@@ -59,7 +59,7 @@ must server_launch "$spare"
 expect "after that advice, it names the address" wait_until 90 clone_says "announces the address ${LS_HOST[2]}:4567, where the member db2 is running"
 expect "and exits" wait_until 90 has_no_server "$spare"
 expect "before an SST" eval '! clone_says WSREP_SST'
-must on "$spare" sed -i "s/^\(wsrep_node_address *=\).*/\1 ${LS_HOST[$spare]}/; s/^\(wsrep_node_name *=\).*/\1 clone/" $NODE_FILE
+must on "$spare" sed -i "s/^\(wsrep_node_address *=\).*/\1 ${LS_HOST[$spare]}/; s/^\(wsrep_node_name *=\).*/\1 clone/" "$NODE_FILE"
 expect "with its own address and name it joins" server_up "$spare"
 must runs 0 1 remove clone --yes
 must machine_kill "$spare"
@@ -68,7 +68,7 @@ say "  new addresses"
 expect "move changes nothing on a node that has not moved" eval 'runs 0 2 move --yes && ctl_said "Nothing was changed"'
 must server_down 2
 old=${LS_HOST[2]}
-must on 2 sed -i "s#sst.transport=group#&;gmcast.listen_addr=tcp://$old:4567#" $NODE_FILE
+must on 2 sed -i "s#sst.transport=group#&;gmcast.listen_addr=tcp://$old:4567#" "$NODE_FILE"
 must on 2 sh -c "printf '[mysqld]\\nwsrep_node_incoming_address=$old:3306\\n' >/etc/mysql/mariadb.conf.d/55-own.cnf"
 must readdress 2 102
 expect "the old address in another file is named" eval 'runs 4 2 move --yes && ctl_said "incoming-address in .*55-own.cnf, line 2"'
@@ -78,7 +78,7 @@ expect "it asks first" runs 4 2 move
 expect "db2 moves, though it lists only itself" runs 0 2 move --yes
 expect_same "its certificate names the new address" "DNS:db2,IPAddress:${LS_HOST[2]}" \
     "$(on 2 openssl x509 -in /etc/mysql/lockstep-tls/cert.pem -noout -ext subjectAltName | tail -n 1 | tr -d ' ')"
-expect "and so do its provider options" on 2 grep -q "listen_addr=tcp://${LS_HOST[2]}:4567" $NODE_FILE
+expect "and so do its provider options" on 2 grep -q "listen_addr=tcp://${LS_HOST[2]}:4567" "$NODE_FILE"
 expect "the cluster is healthy" turns_healthy 1
 must on 2 rm /etc/mysql/mariadb.conf.d/55-own.cnf
 
