@@ -57,12 +57,11 @@ must wait_until 60 shows missed DISABLED 2 3
 must sql 2 "SET GLOBAL read_only = OFF"
 expect "a one-time event that was due in a failover runs late" eventually has_run 2 missed node2
 expect "so does a recurring one" eventually has_run 2 missed_daily node2
+moved "a frozen writer" 2
 kill -CONT "$(node_pid 1)"
 must sql 3 "SET GLOBAL read_only = OFF"
 must node_wait 1
-moved "a frozen writer that wakes" 2
-
-must move_writer 1
+must wait_until 60 is_writer 1 # the last switchover still prefers it
 moved "its return" 1
 for i in 3 2 1; do node_kill $i; done
 for i in 1 2 3; do start $i; done
