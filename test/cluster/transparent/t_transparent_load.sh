@@ -24,15 +24,17 @@ expect "nor do those of three nodes lose anything" inserts 8 2 all "${sockets[@]
 
 must keys_table 1 t.k
 for i in 1 2 3; do load_start "w$i" $i t.k; done
-inserts 15 2 all "${sockets[@]}" &
-load=$! changes=0
-while pid_alive $load; do
-    must transparent_set no $((changes % 3 + 1)) 1 2 3
-    must transparent_set yes $(((changes + 1) % 3 + 1)) 1 2 3
-    changes=$((changes + 2))
+changes=0
+while [ $changes -lt 6 ]; do
+    inserts 15 2 all "${sockets[@]}" &
+    load=$!
+    while pid_alive $load; do
+        must transparent_set no $((changes % 3 + 1)) 1 2 3
+        must transparent_set yes $(((changes + 1) % 3 + 1)) 1 2 3
+        changes=$((changes + 2))
+    done
+    expect "nor while the switch changes, by now $changes times" wait $load
 done
-expect "nor while the switch changes $changes times" wait $load
-expect "  which is often" test $changes -ge 6
 for i in 1 2 3; do load_stop "w$i"; done
 expect "other writers get no error but 1213" only_conflicts w1 w2 w3
 for i in 1 2 3; do expect "  and lose nothing" nothing_lost "w$i" $((i % 3 + 1)) t.k; done
