@@ -4,10 +4,10 @@
  * SEQUENCE inside a TOI, and no CREATE TABLE, which shares its code with CREATE SEQUENCE. */
 #include "plugin/provider/mariadb/hooks/sequence_ddl.h"
 
+#include "plugin/provider/mariadb/hooks/parsed.h"
 #include "plugin/provider/mariadb/hooks/slots.h"
 #include "plugin/provider/mariadb/server/expected_error.h"
 #include "plugin/provider/mariadb/server/local_sql.h"
-#include "plugin/provider/mariadb/server/parsed.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 #include "plugin/provider/mariadb/server/transparent.h"
 

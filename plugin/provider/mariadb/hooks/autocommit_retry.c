@@ -1,8 +1,8 @@
 /* The server retries no SELECT, for the same reason. So the ended statement is made to look like
  * one. */
-#include "plugin/provider/mariadb/server/autocommit_retry.h"
+#include "plugin/provider/mariadb/hooks/autocommit_retry.h"
 
-#include "plugin/provider/mariadb/server/parsed.h"
+#include "plugin/provider/mariadb/hooks/parsed.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/session.h"
 #include "plugin/provider/mariadb/server/symbols.h"

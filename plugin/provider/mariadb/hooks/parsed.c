@@ -1,5 +1,5 @@
 /* See parsed.h. */
-#include "plugin/provider/mariadb/server/parsed.h"
+#include "plugin/provider/mariadb/hooks/parsed.h"
 
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/symbols.h"
@@ -7,7 +7,11 @@
 #include "wsrep/os/foreign.h"
 #include "wsrep/os/protection.h"
 
+#include <stdatomic.h>
+
 #define WORDS_BEFORE_QUERY 4 /* a connection has its LEX among these */
+
+static _Atomic size_t found_word; /* 0: none yet */
 
 static bool is_read_by_server(void *connection, struct ls_parsed *p)
 {
@@ -28,7 +32,11 @@ struct ls_parsed *ls_parsed_find(void *connection)
     struct ls_parsed *const *query =
         (struct ls_parsed *const *)(const void *)ls_symbols.query(connection);
     const int command = ls_symbols.command_kind(connection);
+    const size_t word = atomic_load(&found_word);
 
+    if (word != 0) {
+        return *(query - word);
+    }
     for (size_t i = 1; i <= WORDS_BEFORE_QUERY; i++) {
         struct ls_parsed *p = *(query - i), copy;
         const void *function;
@@ -37,6 +45,7 @@ struct ls_parsed *ls_parsed_find(void *connection)
         (void)ls_foreign_peek(copy.functions, (void *)&function, sizeof(function));
         if (ls_protection_is_code(function) && copy.command == command &&
             is_read_by_server(connection, p)) {
+            atomic_store(&found_word, i);
             return p;
         }
     }

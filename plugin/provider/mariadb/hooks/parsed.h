@@ -1,6 +1,6 @@
 /* Finds the server's LEX, its parsed form of a connection's current statement. */
-#ifndef LS_PROVIDER_MARIADB_SERVER_PARSED_H
-#define LS_PROVIDER_MARIADB_SERVER_PARSED_H
+#ifndef LS_PROVIDER_MARIADB_HOOKS_PARSED_H
+#define LS_PROVIDER_MARIADB_HOOKS_PARSED_H
 
 #include <stdbool.h>
 
