@@ -24,6 +24,8 @@ void ls_lab_check_locks(struct ls_lab *l)
           "another node takes the lock for free");
     gives(l, second, "ISNULL(GET_LOCK('a1', NULL)), ISNULL(IS_USED_LOCK('b'))", "1 1",
           "a result is not NULL");
-    gives(l, first, "RELEASE_LOCK('a1'), RELEASE_ALL_LOCKS()", "1 1", "recursion is not counted");
+    gives(l, first, "RELEASE_LOCK('a1')", "1", "a lock is not released");
+    gives(l, second, "GET_LOCK('a1', 0)", "0", "recursion is not counted");
+    ls_lab_do(first, "DO RELEASE_ALL_LOCKS()");
     gives(l, second, "GET_LOCK('a1', 0)", "1", "a released lock stays held");
 }
