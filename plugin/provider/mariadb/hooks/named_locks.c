@@ -381,9 +381,10 @@ static size_t slot_named(const void *table, const char *name)
 {
     const void *const *slots = (const void *const *)table + FIRST_FUNCTION;
     const size_t words = ls_symbols_size(table) / sizeof(*slots);
+    const void *function = ls_symbols_slot_value(name);
 
-    for (size_t i = 0; i + FIRST_FUNCTION < words && i < SLOTS_MAX; i++) {
-        if (ls_symbols_is_named(slots[i], name)) {
+    for (size_t i = 0; function != NULL && i + FIRST_FUNCTION < words && i < SLOTS_MAX; i++) {
+        if (slots[i] == function) {
             return i;
         }
     }

@@ -23,15 +23,9 @@ void *ls_slot_find(const void *table, size_t size, ls_slot_function *function)
 
 void **ls_slot_find_named(const void *table, const char *name)
 {
-    void *const *slots = (void *const *)table;
     const size_t size = table != NULL ? ls_symbols_size(table) : 0;
 
-    for (size_t i = 0; i < size / sizeof(*slots); i++) {
-        if (ls_symbols_is_named(slots[i], name)) {
-            return (void **)ls_slot_find(table, size, (ls_slot_function *)slots[i]);
-        }
-    }
-    return NULL;
+    return (void **)ls_slot_find(table, size, (ls_slot_function *)ls_symbols_slot_value(name));
 }
 
 bool ls_slot_replace(void *slot, ls_slot_function *function)

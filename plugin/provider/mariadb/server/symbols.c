@@ -65,6 +65,11 @@ bool ls_symbols_is_named(const void *address, const char *prefix)
            strncmp(info.dli_sname, prefix, strlen(prefix)) == 0;
 }
 
+void *ls_symbols_slot_value(const char *name)
+{
+    return dlsym(RTLD_DEFAULT, name);
+}
+
 void ls_symbols_load(void)
 {
     static ls_mutex lock = LS_MUTEX_STATIC;

@@ -464,6 +464,9 @@ void ls_symbols_each_missing(void (*fn)(void *ctx, const char *symbol, unsigned 
 
 /* Whether the server exports this address under a name that begins so. */
 bool ls_symbols_is_named(const void *address, const char *prefix);
+/* The address of an exported method, only to recognise its slot in a virtual table of the list
+ * above. NULL: there is none. */
+void *ls_symbols_slot_value(const char *name);
 
 /* The size of the object that the server exports at this address; 0: there is none. */
 size_t ls_symbols_size(const void *address);
