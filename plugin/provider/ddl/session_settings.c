@@ -107,11 +107,9 @@ static char *add_settings(const struct ls_innodb *innodb, const struct ls_sql_te
     char settings[SETTINGS_SIZE] = "";
 
     if (command == LS_COMMAND_CREATE_TABLE || command == LS_COMMAND_ALTER_TABLE ||
-        command == LS_COMMAND_ROWS) {
+        command == LS_COMMAND_ROWS || ls_session_creates_sequence()) {
         ls_session_unusual_settings(false, settings, sizeof(settings));
         ls_innodb_add_own_defaults(innodb, settings, sizeof(settings));
-    } else if (ls_session_creates_sequence()) {
-        ls_session_unusual_settings(false, settings, sizeof(settings));
     } else if (ls_sql_is_on_accounts(text)) {
         ls_session_unusual_settings(true, settings, sizeof(settings));
     }

@@ -45,6 +45,13 @@ expect "and no value of another" never_repeated 480
 expect_same "they keep the increment" 1 "$(sed -n 's/^u//p' "$LS_WORK/drawn" | awk '{ print $1 % 50 }' | sort -u)"
 expect "verify finds the nodes equal" ctl_exits 0 1 verify
 
+must in_t 1 "CREATE SEQUENCE written; DO NEXTVAL(written)"
+expect "a row is not written into a sequence" refused 1180 1 "INSERT INTO t.written VALUES (1, 1, 100, 1, 1, 1, 1, 1)"
+expect_same "  which goes on" 2 "$(in_t 1 "SELECT NEXTVAL(written)")"
+expect "  and is equal on all nodes" rows_are_equal "1 2 3" written
+must in_t 1 "SET innodb_compression_default = ON; CREATE SEQUENCE packed"
+expect_same "a sequence has its session's defaults on all nodes" "$(in_t 1 "SHOW CREATE TABLE packed")" "$(in_t 2 "SHOW CREATE TABLE packed")"
+
 expect "the server still refuses to lock a sequence" refused 1235 1 "LOCK TABLES t.plain WRITE"
 expect "also for a trigger" refused 1235 1 "LOCK TABLES t.stamped WRITE"
 

@@ -34,6 +34,14 @@ for pid in "${pids[@]}"; do must wait "$pid"; done
 cat "$LS_WORK"/values? >>"$LS_WORK/drawn"
 case_of 1 contended "BEGIN; $three; ROLLBACK"
 
+must sql 1 "CREATE SEQUENCE t.logged NOCACHE; FLUSH LOCAL BINARY LOGS"
+file=$(sql 1 "SHOW MASTER STATUS" | cut -f 1)
+must in_t 1 "DO SETVAL(logged, 50); FLUSH LOCAL BINARY LOGS; ALTER SEQUENCE logged RESTART"
+mariadb-binlog --no-defaults --read-from-remote-server --user=root --socket="$(node_dir 1)/sock" "$file" |
+    grep -vE 'session.(gtid_|server_id)' >"$LS_WORK/logged.sql"
+expect "a client can apply a sequence's logged rows" client 1 <"$LS_WORK/logged.sql"
+expect_same "  for all nodes" 51 "$(in_t 2 "SELECT NEXTVAL(logged)")"
+
 expect "a replica follows" wait_until 30 follower_is_equal 4 1
 sql 4 "USE t; $three" >>"$LS_WORK/drawn"
 expect "and goes on above all values" never_repeated 315

@@ -38,6 +38,7 @@ UNSAFE = [
     (r"temporary", r"\b(RENAME|SEQUENCE|EXCHANGE|LIKE)\b"),
     (r"parameter", r"\b(EXECUTE|EVENT|CALL)\b"),
     (r"versioned by transaction ids", r"\b(SELECT|LOAD|DELETE|UPDATE|CALL|EXECUTE)\b"),
+    (r"written into a sequence", r"\b(INSERT|REPLACE|LOAD)\b"),
     (r"autocommit", r"\bEXCHANGE\b"),
 ]
 

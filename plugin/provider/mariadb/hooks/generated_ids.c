@@ -3,6 +3,7 @@
 #include "plugin/provider/mariadb/hooks/generated_ids.h"
 
 #include "plugin/provider/mariadb/hooks/handler_slots.h"
+#include "plugin/provider/mariadb/hooks/sequence_values.h"
 #include "plugin/provider/mariadb/server/id_step.h"
 #include "plugin/provider/mariadb/server/open_table.h"
 #include "plugin/provider/mariadb/server/server.h"
@@ -210,6 +211,9 @@ static int write_row(void *handler, const uint8_t *row)
 
 static int update_row(void *handler, const uint8_t *before, const uint8_t *after)
 {
+    if (ls_sequence_values_refuse_row(handler)) {
+        return HA_ERR_INTERNAL_ERROR;
+    }
     const int error = usual_update(handler, before, after);
 
     return failed.handler != NULL ? check(handler, after, error, false) : error;

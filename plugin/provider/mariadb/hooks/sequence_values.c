@@ -5,9 +5,12 @@
 #include "plugin/provider/mariadb/hooks/slots.h"
 #include "plugin/provider/mariadb/server/expected_error.h"
 #include "plugin/provider/mariadb/server/isolation.h"
+#include "plugin/provider/mariadb/server/open_table.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/session.h"
+#include "plugin/provider/mariadb/server/statement_session.h"
 #include "plugin/provider/mariadb/server/symbols.h"
+#include "plugin/provider/mariadb/server/table_traits.h"
 #include "plugin/provider/mariadb/server/transparent.h"
 
 #include "wsrep/os/foreign.h"
@@ -24,6 +27,7 @@ static ls_sequence_function *usual_next, *usual_set;
 static const struct ls_sequence_handlers *_Atomic intercepting;
 static atomic_bool has_been_on, has_common_step;
 static atomic_uint plain_calls;
+static _Thread_local bool is_evaluating;
 
 static _Thread_local struct {
     ls_sequence_handler *fn;
@@ -129,14 +133,51 @@ static long long evaluate(ls_sequence_function *function, void *item)
     return s.result;
 }
 
+static long long evaluate_marked(ls_sequence_function *function, void *item)
+{
+    is_evaluating = true;
+    const long long result = evaluate(function, item);
+    is_evaluating = false;
+    return result;
+}
+
 static long long next_value(void *item)
 {
-    return evaluate(usual_next, item);
+    return evaluate_marked(usual_next, item);
 }
 
 static long long set_value(void *item)
 {
-    return evaluate(usual_set, item);
+    return evaluate_marked(usual_set, item);
+}
+
+static bool is_sequence(const void *handler)
+{
+    struct ls_piece name[2];
+    struct ls_table_traits traits;
+    struct ls_key_shape shape;
+
+    return ls_open_table_name(handler, name) == LS_OPEN_TABLE_PERMANENT &&
+           ls_table_traits_get_index(name[0], name[1], 0, &traits, &shape) &&
+           ls_table_has(&traits, LS_TRAIT_SEQUENCE);
+}
+
+/* The server takes a logged row for a SETVAL, here as on the other nodes. */
+static bool applies_binary_log(void)
+{
+    const struct ls_sql_text text = ls_statement_session_text();
+    const struct ls_lexer s = ls_lexer_begin(&text);
+
+    return ls_statement_session_follows_primary() || ls_lexer_is(&s, "BINLOG");
+}
+
+bool ls_sequence_values_refuse_row(const void *handler)
+{
+    return ls_transparent_is_on() && !is_evaluating && ls_server_connection() != NULL &&
+           is_replicated() && is_sequence(handler) && !applies_binary_log() &&
+           ls_server_fail_statement("Refused, and no node has changed. The other nodes would not "
+                                    "get the definition in a row that "
+                                    "is written into a sequence. Use ALTER SEQUENCE or SETVAL()");
 }
 
 bool ls_hook_sequence_values(void)

@@ -26,5 +26,8 @@ void ls_sequence_values_follow(bool is_on);
 void ls_sequence_values_leave(struct ls_sequence *s);
 /* Whether a call that began while the switch was off is still running. */
 bool ls_sequence_values_are_drawn_plainly(void);
+/* Before InnoDB updates a row, which it cannot take back for a sequence. True: the statement has
+ * failed, because it inserts into a sequence while the switch is on. */
+bool ls_sequence_values_refuse_row(const void *handler);
 
 #endif
