@@ -53,8 +53,9 @@ static void dir_set(struct ls_table *t, size_t index, struct ls_table_segment *s
     size_t span = dir_span(t, seg);
     size_t first = index & ~(span - 1);
 
-    for (size_t i = first; i < first + span; i++) {
-        t->dir[i] = seg;
+    t->dir[first] = seg;
+    for (size_t i = 1; i < span; i++) {
+        t->dir[first + i] = seg;
     }
 }
 
