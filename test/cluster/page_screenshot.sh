@@ -1,5 +1,5 @@
 #!/bin/bash
-# Takes the README's picture of the live page: three real nodes after a minute of writes that conflict now and then.
+# Takes the manual's picture of the live page: three real nodes after a minute of writes that conflict now and then.
 #   test/cluster/page_screenshot.sh FILE
 picture=$(realpath "${1:?usage: test/cluster/page_screenshot.sh FILE}")
 CLUSTER=production
