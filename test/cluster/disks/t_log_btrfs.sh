@@ -20,10 +20,13 @@ must sql 1 "CREATE DATABASE t; CREATE TABLE t.b (k VARCHAR(40) PRIMARY KEY, b BL
 load_start a 1 t.b
 must load_grows a
 log_mark 3
-# Btrfs frees blocks late, so one attempt does not fill it.
+# Btrfs frees blocks late, so one attempt does not fill it. Under a light load the node goes on by reusing its segments,
+# so each attempt also writes more than they hold.
+burst=$(printf 'INSERT INTO t.b (k) SELECT UUID() FROM t.seq_1_to_50;%.0s' {1..20})
 has_noticed() {
     dd if=/dev/zero bs=64K conv=fsync >>"$logs/filler" 2>/dev/null
     sync -f "$logs"
+    sql 1 "$burst"
     log_adds 3 "The disk of the write-set log is full" || node_is_dead 3
 }
 must wait_until 120 has_noticed

@@ -62,7 +62,8 @@ must load_grows f1
 log_mark 3
 must disk_fail 3
 # The storage engine may meet it first, and aborts.
-says_why() { log_adds 3 'leaves the cluster. Check the disk|\[FATAL\] InnoDB: .*operating system error 5'; }
+engine_aborts='\[FATAL\] InnoDB: (.*operating system error|f(data)?sync\(\) returned) 5'
+says_why() { log_adds 3 "leaves the cluster. Check the disk|$engine_aborts"; }
 expect "it says why it leaves" wait_until 30 says_why
 expect "and its server ends" ends_within 60 3
 expect "the others go on" load_grows f1
@@ -72,7 +73,7 @@ load_stop f3
 for name in f1 f3; do expect "nothing acknowledged is lost" nothing_lost $name 1 t.k; done
 node_kill 3
 # The storage engine aborts on such a disk, which is no crash of ours: forgotten unseen.
-if log_says 3 '\[FATAL\] InnoDB: .*operating system error 5'; then
+if log_says 3 "$engine_aborts"; then
     : >"$(node_log 3)"
     : >"$(node_dir 3)/output"
 fi

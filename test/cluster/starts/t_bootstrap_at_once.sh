@@ -19,7 +19,8 @@ done
 if log_adds 1 "New COMPONENT" || log_adds 2 "New COMPONENT"; then say "  a probe was over before it could be held"; fi
 must kill -CONT "$(node_pid 1)" "$(node_pid 2)"
 
-refuses() { log_adds "$1" "Not bootstrapping the cluster: .* is in a primary component of this cluster: start without"; }
+# The other may answer while it is still writing its first view.
+refuses() { log_adds "$1" "Not bootstrapping the cluster: .* (is in a primary component of this cluster: start without|has newer data)"; }
 expect "one of them refuses" wait_until 60 eval "refuses 1 || refuses 2"
 loser=$(refuses 1 && echo 1 || echo 2)
 must ends_within 60 "$loser"
