@@ -17,6 +17,7 @@ must keys_table 1 t.k
 on() { "$(ctl_program)" --defaults-file="$(node_dir "$1")/my.cnf" --socket="$(node_dir "$1")/sock" --user=app "${@:2}" </dev/null; }
 log_seqno() { on "$1" position --json | python3 -c 'import json, sys; print(json.load(sys.stdin)["seqno"])'; }
 is_flushed() { [ "$(status "$1" Innodb_lsn_flushed)" -ge "$2" ]; }
+has_weight() { [ "$(status 1 wsrep_cluster_weight)" = "$1" ]; }
 flush() { wait_until 10 is_flushed "$1" "$(status "$1" Innodb_lsn_current)"; }
 
 # run_ahead NODE...: these databases have an acknowledged row that their logs have not synced, and node1 has an early commit.
@@ -34,6 +35,8 @@ run_ahead() {
 # to disk without a sync.
 try_outage() {
     local i
+    must sql 1 "SET GLOBAL wsrep_provider_options='pc.weight=$weight'" # an earlier attempt has restarted it
+    must wait_until 30 has_weight $((weight + 2))
     must wait_until 90 run_ahead "$@"
     must power_cut 1 2 3
     must got_no_ok
@@ -64,6 +67,7 @@ is_back() {
     expect "and the acknowledged one" has_row 1 "$acknowledged"
 }
 
+weight=1
 outage 3
 expect "two of three nodes ask for the third" wait_until 60 log_adds 1 "Start the missing nodes"
 node_launch 2
@@ -81,7 +85,7 @@ node_launch 2
 is_back
 
 # A node that is a quorum by itself needs no other log.
-must sql 1 "SET GLOBAL wsrep_provider_options='pc.weight=3'"
+weight=3
 outage 2 3
 for i in 1 2 3; do
     expect "with no node missing, node$i advises recover" wait_until 30 log_adds "$i" "ahead of its write-set log.*lockstepctl recover"
