@@ -74,6 +74,40 @@ static void check_binary_log(struct ls_doctor *d, const struct ls_ctl_node *n)
     }
 }
 
+/* The server shows its filters only with a binary log. Without one they act on write-sets all the
+ * same, and only the option files have them. */
+static void check_binlog_filter(struct ls_doctor *d)
+{
+    static const struct {
+        const char *option, *column;
+    } filters[] = {{"binlog_do_db", "Binlog_Do_DB"}, {"binlog_ignore_db", "Binlog_Ignore_DB"}};
+
+    for (size_t i = 0; i < d->cluster->count; i++) {
+        struct ls_ctl_node *n = d->cluster->nodes[i];
+
+        if (!ls_doctor_examines(n)) {
+            continue;
+        }
+        json_auto_t *rows =
+            ls_doctor_variable_is(n, "log_bin", "ON") ? ls_ctl_rows(n, "SHOW MASTER STATUS") : NULL;
+
+        for (size_t k = 0; k < sizeof(filters) / sizeof(filters[0]); k++) {
+            const char *shown = ls_ctl_json_get(json_array_get(rows, 0), filters[k].column);
+            LS_AUTO char *configured =
+                n->address[0] == '/' ? ls_ctl_server_setting(filters[k].option) : NULL;
+
+            if (shown[0] != '\0' || configured != NULL) {
+                ls_doctor_report(d, n, LS_DOCTOR_WARNING,
+                                 "Remove it from the option file, restart, and run `lockstepctl "
+                                 "verify`. Filter on the asynchronous replicas instead.",
+                                 "%s is set. Rows of the databases that it filters out stay on "
+                                 "their node, although their DDL is replicated.",
+                                 filters[k].option);
+            }
+        }
+    }
+}
+
 static void check_split_brain(struct ls_doctor *d, const struct ls_ctl_node *n)
 {
     static const char *const names[] = {"pc.ignore_sb", "pc.ignore_quorum"};
@@ -252,6 +286,7 @@ static void check_archive(struct ls_doctor *d)
 const struct ls_doctor_check ls_doctor_safety_checks[] = {
     {"durability", .node = check_durability},
     {"binary-log", .node = check_binary_log},
+    {"binlog-filter", .cluster = check_binlog_filter},
     {"split-brain", .node = check_split_brain},
     {"bootstrap", .node = check_bootstrap},
     {"replication-settings", .node = check_replication_settings},
