@@ -16,6 +16,38 @@ struct group {
     json_t *sql;
 };
 
+static bool awaits_shared_status(const json_t *row)
+{
+    return ls_ctl_json_is(row, "originator", "0") &&
+           ls_ctl_json_is(row, "status", "SLAVESIDE_DISABLED");
+}
+
+/* A copy of the files that has become a new cluster shows all shared events as SLAVESIDE_DISABLED.
+ * Only the former cluster's rows say which of them were not to run. */
+static void recall_disabled(struct ls_ctl_node *n, const json_t *rows)
+{
+    json_auto_t *disabled = NULL;
+
+    LS_EACH_JSON (row, rows) {
+        if (!awaits_shared_status(row)) {
+            continue;
+        }
+        if (disabled == NULL) {
+            disabled = ls_ctl_rows(n, "SET STATEMENT lock_wait_timeout = 1 FOR SELECT db, name"
+                                      " FROM mysql.lockstep_events WHERE status = 'DISABLED'");
+        }
+        if (disabled == NULL) {
+            return;
+        }
+        LS_EACH_JSON (former, disabled) {
+            if (ls_ctl_json_is(former, "db", ls_ctl_json_get(row, "db")) &&
+                ls_ctl_json_is(former, "name", ls_ctl_json_get(row, "name"))) {
+                json_object_set_new(row, "status", json_string("DISABLED"));
+            }
+        }
+    }
+}
+
 static void read_events(struct ls_ctl_node *n, size_t index, void *ctx)
 {
     json_t **rows = ctx;
@@ -25,6 +57,7 @@ static void read_events(struct ls_ctl_node *n, size_t index, void *ctx)
             n, "SET STATEMENT lock_wait_timeout = 1 FOR SELECT EVENT_SCHEMA db, EVENT_NAME name,"
                " DEFINER definer, STATUS status, ORIGINATOR originator, @@event_scheduler scheduler"
                " FROM information_schema.EVENTS ORDER BY 1, 2");
+        recall_disabled(n, rows[index]);
     }
 }
 
