@@ -1,12 +1,13 @@
 # shellcheck shell=bash disable=SC2016 # for eval
-# init --transparent turns cluster.transparent on, and a node that joins follows the cluster.
+# init --transparent turns cluster.transparent on, and a node that joins follows the cluster. A restore says how to keep it on.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/ctl.sh"
 . "$(dirname "$0")/hosts.sh"
 . "$(dirname "$0")/setup.sh"
 test_begin
-must hosts_make 2
+mkdir "$LS_WORK/srv"
+must hosts_make 3
 must server_up 1
 must query 1 "CREATE DATABASE shop; CREATE TABLE shop.item (id INT AUTO_INCREMENT PRIMARY KEY); CREATE SEQUENCE shop.s"
 
@@ -22,6 +23,13 @@ expect "ids are consecutive" has_rows 1 1,2,3
 must runs 0 1 status
 expect "status says so" ctl_said "cluster.transparent is on"
 expect "the same init again changes nothing" unchanged 0 1 "already" init production --transparent
+must runs 0 1 backup file:///srv/lockstep
 must runs 0 2 set cluster.transparent=no
 must wait_until 30 eval '[ "$(status_of 1 lockstep_transparent)" = OFF ]'
 expect "nor does it once the switch is off, which is no success" unchanged 4 1 "set cluster.transparent=yes" init production --transparent
+
+must runs 0 3 restore file:///srv/lockstep --to latest --datadir /var/lib/mysql --move-aside /var/lib/mysql.old --yes
+expect "a restore says that the backup lacks the switch" ctl_said "add --transparent to init"
+must runs 0 3 init restored --transparent --yes
+expect_same "which turns it on" ON "$(status_of 3 lockstep_transparent)"
+expect "over the restored rows" has_rows 3 1,2,3

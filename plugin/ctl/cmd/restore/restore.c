@@ -177,6 +177,9 @@ static void print_next_step(void)
         ls_ctl_say(LS_CTL_PLAIN, "If all machines keep their addresses, option files and "
                                  "certificates, run 'galera_new_cluster' instead.");
     }
+    ls_ctl_say(LS_CTL_PLAIN,
+               "A backup does not carry cluster.transparent. If it was on, add --transparent to "
+               "init, or run 'lockstepctl set cluster.transparent=yes' before clients connect.");
 }
 
 static enum ls_ctl_exit print_result(const struct restore *r, bool done)
