@@ -43,6 +43,14 @@ restart
 expect "a restart ends that" commits_wait no
 must sql 2 "DELETE FROM t.k WHERE id = 0"
 expect "a statement that looks for rows counts as a read" commits_wait yes
+expect "all nodes have the same rows" tables_equal "1 2" t.k
+
+must cluster_stop
+rm -rf "$(node_dir 1)" "$(node_dir 2)"
+NODE_OPTIONS+="cluster.format=7;"
+must cluster_start 2
+must sql 1 "CREATE DATABASE t; CREATE TABLE t.k (id SERIAL)"
+expect "in format 7 too, no commit waits for a node without readers" commits_wait no
 restart --wsrep-provider="$LS_WORK/old.so"
 expect "a node of 0.5.0 is waited for" commits_wait yes
-expect "all nodes have the same rows" tables_equal "1 2" t.k
+expect "and has the same rows" tables_equal "1 2" t.k

@@ -102,10 +102,10 @@ node_launch 1
 must node_start 2
 must node_start 3
 expect "also after a crash of all nodes" eventually is_writer 3
-# Between near nodes the writer moves only above 200 commits a second, which one client may not reach.
-for load in w x y z; do load_start $load 1 t.k; done
-sleep 18
-expect "and although another node takes all writes" is_writer 3
-expect "until the cluster may choose again" ctl_exits 0 2 switchover --any
-expect "which it does" eventually is_writer 1
-for load in w x y z; do load_stop $load; done
+expect "until the preference is ended" ctl_exits 0 2 switchover --any
+expect "which moves nothing" is_writer 3
+must sql 3 "SET GLOBAL read_only=ON"
+must eventually eval 'is_writer 1 || is_writer 2'
+must sql 3 "SET GLOBAL read_only=OFF"
+sleep 6 # a preferred writer is back after 2 s, or 3 s after the last move
+expect "but the role no longer returns" eval 'is_writer 1 || is_writer 2'
