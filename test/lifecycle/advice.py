@@ -224,6 +224,15 @@ def doctor(world, host, _):
     return True
 
 
+@rule(r"Run 'lockstepctl backup setup' there with their options")
+def set_up_backups(world: World, host: Host, _: re.Match) -> bool:
+    flags = " --backup-keep-for 90d" * world.settings["aged"]
+    if host not in world.nodes() or not insist(world, host, f"backup setup {world.archive} --yes{flags}").ok:
+        return False
+    host.jobs("start")
+    return True
+
+
 @rule(r"Once the cause is gone, run (.*)")
 def run_each(world, host, match):
     return all(insist(world, host, line).ok for line in re.findall(r"'lockstepctl ([^']+)'", match[1]))

@@ -1,0 +1,8 @@
+# shellcheck shell=bash
+# The listener for invitations that an older release has started outlives the upgrade, and passes no set-up of the backups to a joiner.
+# The printed advice gives that node its archiver.
+# shellcheck source=test/cluster/lifecycle.sh
+. "$(dirname "$0")/lifecycle.sh"
+test_begin
+expect "the oracle has no finding" lifecycle --replay "$LS_ROOT/test/lifecycle/replays/old_inviter.steps"
+expect "a node has joined" has_succeeded join
