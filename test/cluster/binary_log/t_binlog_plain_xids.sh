@@ -38,6 +38,22 @@ crash_after() {
     printf '%s;\nsystem kill -9 %s\n' "$1" "$(node_pid 2)" | client 2
     node_kill 2
 }
+# crash_ahead STATEMENTS: node2 ends with a row of node1. Its own commits would not do, because an origin syncs InnoDB whenever
+# another member's log is late.
+crash_ahead() {
+    must sql 2 "$1"
+    must sql 1 "$insert"
+    crash_after "SET wsrep_sync_wait = 1; SELECT 1 FROM t.k LIMIT 0"
+}
+# until_ahead SCENARIO: InnoDB's timer can come before a kill, and the fast path needs that timer. Each round is checked.
+until_ahead() {
+    local round ahead="are applied without being logged again"
+    for round in {1..6}; do
+        "$1"
+        ! log_adds 2 "$ahead" || break
+    done
+    expect "  the binary log was ahead of the database, in round $round" log_adds 2 "$ahead"
+}
 # Query ids must be ahead of the seqnos to do harm.
 many_queries=$(printf 'DO 0; %.0s' {1..1000})
 unreplicated="SET wsrep_on = OFF, gtid_domain_id = 9"
@@ -49,23 +65,29 @@ comes_back() {
     expect "$1: no SST, and no warning" eval "! log_adds 2 'SST received:' && ! log_adds 2 'that the cluster has lost'"
 }
 
-crash_after "$insert; $insert; $insert"
-comes_back "replicated commits"
+replicated_commits() {
+    crash_ahead "$insert; $insert; $insert"
+    comes_back "replicated commits"
+}
+until_ahead replicated_commits
 
 crash_after "$insert; $many_queries $unreplicated; BEGIN; INSERT INTO t.own VALUES ('a'); COMMIT; INSERT INTO t.own VALUES ('b')"
 comes_back "unreplicated commits"
 own_rows() { sql 2 "SELECT GROUP_CONCAT(k ORDER BY k SEPARATOR '') FROM t.own"; }
 expect_same "the server's recovery has committed them" ab "$(own_rows)"
 
-crash_after "$insert; FLUSH LOCAL BINARY LOGS; $insert; $insert"
-node_launch 2 --wsrep-on=OFF --wsrep-provider=none
-must wait_until 60 sql 2 "DO 0" 2>/dev/null
-must sql 2 "$many_queries SET gtid_domain_id = 9; INSERT INTO t.own VALUES ('c'); FLUSH BINARY LOGS; INSERT INTO t.own VALUES ('d')"
-must node_stop 2
 must mkdir -m 755 "$LS_WORK/bin"
 must "$LS_ROOT/test/cluster/other_server.py" "$(command -v mariadbd)" "$LS_WORK/bin/mariadbd" idle thd_get_xid
-PATH=$LS_WORK/bin:$PATH comes_back "a start without the provider"
-expect "the binary log was ahead of the database" log_says 2 "are applied without being logged again"
+without_provider() {
+    [ "$round" = 1 ] || { must node_stop 2 && must node_start 2; } # the other server syncs each commit
+    crash_ahead "$insert; FLUSH LOCAL BINARY LOGS; $insert; $insert"
+    node_launch 2 --wsrep-on=OFF --wsrep-provider=none
+    must wait_until 60 sql 2 "DO 0" 2>/dev/null
+    must sql 2 "$many_queries SET gtid_domain_id = 9; REPLACE INTO t.own VALUES ('c'); FLUSH BINARY LOGS; REPLACE INTO t.own VALUES ('d')"
+    must node_stop 2
+    PATH=$LS_WORK/bin:$PATH comes_back "a start without the provider"
+}
+until_ahead without_provider
 
 crash_after "$many_queries $unreplicated; INSERT INTO t.own VALUES ('e')"
 comes_back "a server that hides a transaction's Xid"
