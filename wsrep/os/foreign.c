@@ -6,6 +6,7 @@
 #include <pthread.h>
 #include <stdint.h>
 #include <string.h>
+#include <sys/syscall.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -25,7 +26,8 @@ size_t ls_foreign_peek(const void *address, void *out, size_t size)
         const size_t in_block = BLOCK - at % BLOCK;
         const size_t len = in_block < size - done ? in_block : size - done;
 
-        if (write(ends[1], (const void *)at, len) != (ssize_t)len ||
+        /* Not write(): a sanitizer takes its place, and would look at that address itself. */
+        if (syscall(SYS_write, ends[1], at, len) != (long)len ||
             read(ends[0], (char *)out + done, len) != (ssize_t)len) {
             break;
         }
