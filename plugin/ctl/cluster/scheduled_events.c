@@ -6,10 +6,12 @@
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/members.h"
 
+#include <mysqld_error.h>
 #include <stdlib.h>
 #include <string.h>
 
 #define NAMES_SHOWN 5
+#define UNKNOWN_STATUS "UNKNOWN"
 
 struct group {
     struct ls_ctl_buf names;
@@ -22,28 +24,48 @@ static bool awaits_shared_status(const json_t *row)
            ls_ctl_json_is(row, "status", "SLAVESIDE_DISABLED");
 }
 
+/* The status that the rows of mysql.lockstep_events give to an event: that of this cluster's row,
+ * or else the one on which all former clusters agree. Nothing tells which of those came last. */
+static const char *recorded_status(const struct ls_ctl_node *n, const json_t *event,
+                                   const json_t *records)
+{
+    const char *status = NULL;
+
+    LS_EACH_JSON (record, records) {
+        const char *recorded = ls_ctl_json_get(record, "status");
+
+        if (!ls_ctl_json_is(record, "db", ls_ctl_json_get(event, "db")) ||
+            !ls_ctl_json_is(record, "name", ls_ctl_json_get(event, "name"))) {
+            continue;
+        }
+        if (ls_ctl_status_is(n, "wsrep_cluster_state_uuid", ls_ctl_json_get(record, "cluster"))) {
+            return recorded;
+        }
+        status = status == NULL || strcmp(status, recorded) == 0 ? recorded : UNKNOWN_STATUS;
+    }
+    return status != NULL ? status : ls_ctl_json_get(event, "status");
+}
+
 /* A copy of the files that has become a new cluster shows all shared events as SLAVESIDE_DISABLED.
  * Only the former cluster's rows say which of them were not to run. */
 static void recall_disabled(struct ls_ctl_node *n, const json_t *rows)
 {
-    json_auto_t *disabled = NULL;
+    json_auto_t *records = NULL;
+    bool has_asked = false, is_unreadable = false;
 
     LS_EACH_JSON (row, rows) {
         if (!awaits_shared_status(row)) {
             continue;
         }
-        if (disabled == NULL) {
-            disabled = ls_ctl_rows(n, "SET STATEMENT lock_wait_timeout = 1 FOR SELECT db, name"
-                                      " FROM mysql.lockstep_events WHERE status = 'DISABLED'");
+        if (!has_asked) {
+            records = ls_ctl_rows(n, "SET STATEMENT lock_wait_timeout = 1 FOR SELECT cluster, db,"
+                                     " name, status FROM mysql.lockstep_events");
+            is_unreadable = records == NULL && n->error_number != ER_NO_SUCH_TABLE;
+            has_asked = true;
         }
-        if (disabled == NULL) {
-            return;
-        }
-        LS_EACH_JSON (former, disabled) {
-            if (ls_ctl_json_is(former, "db", ls_ctl_json_get(row, "db")) &&
-                ls_ctl_json_is(former, "name", ls_ctl_json_get(row, "name"))) {
-                json_object_set_new(row, "status", json_string("DISABLED"));
-            }
+        const char *status = is_unreadable ? UNKNOWN_STATUS : recorded_status(n, row, records);
+        if (strcmp(status, "DISABLED") == 0 || strcmp(status, UNKNOWN_STATUS) == 0) {
+            json_object_set_new(row, "status", json_string(status));
         }
     }
 }
@@ -67,7 +89,7 @@ static bool is_transparent(const struct ls_ctl_node *n)
 }
 
 /* For each event's name in SQL: {"row", "nodes" that run it, "seen", "intended", "scheduled",
- * "shared" if it is that and enabled}. */
+ * "unknown" if it may be disabled on purpose, "shared" if it is that and enabled}. */
 static void merge(json_t *events, const struct ls_ctl_node *n, json_t *row)
 {
     LS_AUTO_BUF struct ls_ctl_buf name = {0};
@@ -84,6 +106,9 @@ static void merge(json_t *events, const struct ls_ctl_node *n, json_t *row)
     }
     if (ls_ctl_json_is(row, "status", "DISABLED")) {
         json_object_set_new(e, "intended", json_true());
+    }
+    if (ls_ctl_json_is(row, "status", UNKNOWN_STATUS)) {
+        json_object_set_new(e, "unknown", json_true());
     }
     if (ls_ctl_json_is(row, "scheduler", "ON")) {
         json_object_set_new(e, "scheduled", json_true());
@@ -146,6 +171,15 @@ static void conclude(json_t *findings, struct group *g, bool warning, const char
     ls_ctl_buf_free(&g->names);
 }
 
+static void conclude_without_sql(json_t *findings, struct group *g, bool warning, const char *where,
+                                 const char *fix)
+{
+    json_t *sql = g->sql;
+
+    conclude(findings, g, warning, where, fix);
+    json_array_clear(sql);
+}
+
 /* Any voter can become the writer. As on a single server, it is no fault if none has a scheduler.
  */
 static void conclude_shared(json_t *findings, struct group *g, const struct ls_ctl_cluster *c)
@@ -179,10 +213,8 @@ static void conclude_shared(json_t *findings, struct group *g, const struct ls_c
             : ls_ctl_format("no node if %s becomes the writer, because event_scheduler is not ON "
                             "there",
                             others.text);
-    conclude(findings, g, writer != NULL && any_is_on, where,
-             "Set event_scheduler=ON on every voter, in its option file too.");
-    json_array_clear(
-        json_object_get(json_array_get(findings, json_array_size(findings) - 1), "sql"));
+    conclude_without_sql(findings, g, writer != NULL && any_is_on, where,
+                         "Set event_scheduler=ON on every voter, in its option file too.");
 }
 
 json_t *ls_doctor_event_findings(const struct ls_ctl_cluster *c)
@@ -190,7 +222,7 @@ json_t *ls_doctor_event_findings(const struct ls_ctl_cluster *c)
     json_t **rows = ls_ctl_alloc((c->count + 1) * sizeof(json_t *));
     json_auto_t *events = json_object();
     json_t *findings = json_array(), *e;
-    struct group several = {0}, none = {0}, unscheduled = {0}, shared = {0};
+    struct group several = {0}, none = {0}, unscheduled = {0}, unknown = {0}, shared = {0};
     struct ls_ctl_cluster nodes = *c;
     const char *name;
 
@@ -215,7 +247,9 @@ json_t *ls_doctor_event_findings(const struct ls_ctl_cluster *c)
             add_event(&several, name, e);
         } else if (runners == 0 && has_all && json_object_get(e, "intended") == NULL &&
                    ls_ctl_json_number(e, "seen", 0) == (int64_t)c->count) {
-            add_event(json_object_get(e, "scheduled") != NULL ? &none : &unscheduled, name, e);
+            struct group *idle = json_object_get(e, "scheduled") != NULL ? &none : &unscheduled;
+
+            add_event(json_object_get(e, "unknown") != NULL ? &unknown : idle, name, e);
         }
     }
     conclude(findings, &several, true, "several nodes",
@@ -224,6 +258,10 @@ json_t *ls_doctor_event_findings(const struct ls_ctl_cluster *c)
              "Enable it on one node whose event_scheduler is ON.");
     conclude(findings, &unscheduled, false, "no node, because event_scheduler is OFF on all",
              "Set event_scheduler=ON on one node, and enable it there.");
+    conclude_without_sql(findings, &unknown, true, "no node, and may be disabled on purpose",
+                         "Run doctor with an account that can read mysql.lockstep_events. If the "
+                         "rows there disagree, ENABLE or DISABLE the event with ALTER EVENT, and "
+                         "name its DEFINER.");
     conclude_shared(findings, &shared, c);
     free((void *)rows);
     return findings;

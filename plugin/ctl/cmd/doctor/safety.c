@@ -88,9 +88,14 @@ static void check_binlog_filter(struct ls_doctor *d)
         if (!ls_doctor_examines(n)) {
             continue;
         }
-        json_auto_t *rows =
-            ls_doctor_variable_is(n, "log_bin", "ON") ? ls_ctl_rows(n, "SHOW MASTER STATUS") : NULL;
+        const bool has_binlog = ls_doctor_variable_is(n, "log_bin", "ON");
+        json_auto_t *rows = has_binlog ? ls_ctl_rows(n, "SHOW MASTER STATUS") : NULL;
 
+        if (has_binlog && rows == NULL) {
+            ls_doctor_report(d, n, LS_DOCTOR_NOTE,
+                             "Run doctor with an account that has BINLOG MONITOR.",
+                             "The filters of the binary log cannot be read: %s.", n->error);
+        }
         for (size_t k = 0; k < sizeof(filters) / sizeof(filters[0]); k++) {
             const char *shown = ls_ctl_json_get(json_array_get(rows, 0), filters[k].column);
             LS_AUTO char *configured =
