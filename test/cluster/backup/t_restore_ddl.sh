@@ -87,7 +87,8 @@ expect "no backup is taken during a change" back_up 4
 must alter_signal CONT
 must alter_ends 0
 must wait_until 300 is_silent status 2 wsrep_schema_change # the large transactions may outlast the command's wait
-online=$(position)
+# A node that lags goes on reporting its table, so the end need not be the last seqno.
+online=$(sed -n 's/.*The schema change has ended at seqno \([0-9]*\).*/\1/p' "$(node_log 1)" | tail -n 1)
 must ctl_exits 0 1 alter t.a "DROP s, ADD é VARCHAR(9) CHARSET utf8mb4 DEFAULT '😀', ADD made TIMESTAMP DEFAULT NOW(),
     ADD fixed TIMESTAMP DEFAULT '2024-01-01 12:00', ADD local DATETIME DEFAULT NOW(), MODIFY n BIGINT /* $(printf %20000s '') */" --method fenced
 fenced=$(position)
