@@ -31,7 +31,7 @@ run_ahead() {
     try_early is_visible 1 2 3 && flush 1
 }
 
-# try_outage NODE...: only node1 and these nodes return. Fails, with all nodes back, if the kernel had written the log of node1
+# try_outage NODE...: only node1 and these nodes return. Fails, with all nodes back, if the kernel had written one of their logs
 # to disk without a sync.
 try_outage() {
     local i
@@ -43,15 +43,15 @@ try_outage() {
     let_go
     log_mark 1 2 3
     for i in 1 "$@"; do node_launch "$i"; done
-    must wait_until 60 log_adds 1 "Shifting CLOSED -> OPEN"
-    if ! log_adds 1 "was on disk only up to"; then
+    for i in 1 "$@"; do
+        must wait_until 60 log_adds "$i" "Shifting CLOSED -> OPEN"
+        ! log_adds "$i" "was on disk only up to" || continue
         [ "$1" = 2 ] || node_launch 2
         is_back
         return 1
-    fi
-    for i; do must wait_until 60 log_adds "$i" "was on disk only up to"; done
+    done
 }
-outage() { try_outage "$@" || must try_outage "$@"; }
+outage() { try_outage "$@" || try_outage "$@" || must try_outage "$@"; }
 
 stop_highest() {
     local i
