@@ -18,7 +18,7 @@ consult() { examine_files 1; }
 must consult
 expect "doctor finds a filter in the option file" finding binlog-filter warning node1 binlog_ignore_db
 expect "and that of another node with a binary log" finding binlog-filter warning node2 binlog_do_db
-must sql 1 "CREATE USER looker; GRANT SELECT, PROCESS ON *.* TO looker"
+must sql 1 "CREATE USER looker$IDENTIFIED; GRANT SELECT, PROCESS ON *.* TO looker"
 must sql 2 "SET wsrep_sync_wait = 15; SELECT 1 FROM t.k LIMIT 0"
 must examine 2 --user=looker
 expect "an account that may not look is told so" finding binlog-filter note node2 "cannot be read"

@@ -29,7 +29,7 @@ statements() {
 print(*(s for f in json.load(open(sys.argv[1]))["findings"] if f["check"] == "events" for s in f["sql"]), sep=";", end="")' "$LS_WORK/ctl.out"
 }
 
-must sql 1 "CREATE USER looker; GRANT EVENT, PROCESS ON *.* TO looker"
+must sql 1 "CREATE USER looker$IDENTIFIED; GRANT EVENT, PROCESS ON *.* TO looker"
 restore_copy 1 2
 must examine 2 --user=looker
 expect "without the former cluster's rows doctor cannot tell" finding events warning "" "on purpose: \`t\`.\`rests\`, \`t\`.\`tick\`"
