@@ -22,7 +22,9 @@ data() { echo "$(node_dir "$1")/data"; }
 # Each logs the whole row twice.
 updates() { yes "UPDATE t.b SET n = n + 1 WHERE id = $1;" | head -n "$2"; }
 write_rows() { updates 2 "$1" | client 1; }
-write_large() { { echo "BEGIN;" && updates 3 64 && echo "COMMIT;"; } | client 1; }
+# 8 MiB more than must be fetched, because a few pages can stay in memory.
+write_large() { { echo "BEGIN;" && updates 3 65 && echo "COMMIT;"; } | client 1; }
+is_level() { [ "$(status 2 wsrep_last_committed)" = "$(status 1 wsrep_last_committed)" ]; }
 cut_has_passed() { updates 1 1 | client 1 && [ "$(status 1 wsrep_cert_index_size)" -lt 50 ]; }
 is_voter() { status "$1" lockstep_members | grep -qE "node$2: Synced, weight 1(\$|;|,)"; }
 is_closed() { ! grep -qF "$1" "/proc/$(node_pid "$2")/maps"; }
@@ -41,6 +43,7 @@ largest_turn() { watched | awk '$1 == "turn" && $2 > most { most = $2 } END { pr
 catch_up() {
     local i segments loop_before readers_before
     must wait_until 30 cut_has_passed
+    must wait_until 120 is_level # an applier would bring the log back into memory
     sleep 3 # what is newer counts as in memory
     for i in 1 2; do
         mapfile -t segments < <(log_segments "$(data "$i")" | head -n -1)
