@@ -173,7 +173,7 @@ OTHERS = {
 }
 
 HEADLINE_PARTS = ("switched", "disks", "failover", "outage", "ahead")
-HEADLINE_SYSBENCH = ("16 clients on one node, flush=1", "One client, flush=0")
+HEADLINE_SYSBENCH = ("16 clients on one node, flush=1", "16 clients on each node, flush=1")
 HEADLINE_DISKS = ("One client inserts; flush=1", "One client inserts; flush=2", "8 clients update one row; flush=1")
 
 

@@ -91,7 +91,7 @@ class Figures(unittest.TestCase):
         self.assertRegex(page, r"(?s)sync:.*one row; flush=1 \| 10 \| 7 \| 0.70 .*Fast:.*inserts; flush=1 \| 50 ")
         self.assertIn("`test/bench/settings --pairs 5 --seconds 10 --only disks`", page)
         for row in ("inserts, flush=1 | 1 | 0.50", "inserts, flush=2 | 1 | 0.25", "one row, flush=1 | 1 | 0.70",
-                    "16 clients on one node, flush=1 | 1 | 0.91", "one client, flush=0 | 1 | 0.90"):
+                    "16 clients on one node, flush=1 | 1 | 0.91", "16 clients on each node, flush=1 | 1 | 0.91"):
             self.assertIn(f"{row} |\n", readme)
         self.assertIn("`ALTER TABLE` of 500 rows | 2,900 ms | 70 ms |\n", readme)
 
