@@ -17,8 +17,8 @@ def seeds(text: str) -> Iterator[int]:
 
 
 def features(text: str) -> list[str]:
-    names = text.replace(",", " ").split()
-    known = [*generate.FEATURES, *conditions.NAMES]
+    names = [name for word in text.replace(",", " ").split() for name in conditions.GROUPS.get(word, [word])]
+    known = [*generate.FEATURES, *conditions.NAMES, *conditions.GROUPS]
     for name in set(names) - set(known):
         raise argparse.ArgumentTypeError(f"there is no feature '{name}', only: {' '.join(known)}")
     return names

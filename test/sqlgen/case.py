@@ -15,6 +15,25 @@ BRAKE = "brake"  # a table whose rows the slow node takes long to write
 FIRED = "fired"  # has a row for each run of an event
 OUTSIDE = "_outside"  # ends the names of tables of other engines than InnoDB
 COUNTER = "counter"  # the value of an effect that adds 1 to a row's column v
+PARENTS = "book_parents"  # the table whose ids a burst reads with LAST_INSERT_ID()
+NEXT = ";\n"  # stands between the statements of a burst
+BULK_ROWS = 3  # the numbers in one round of a bulk
+
+
+@dataclass
+class Burst:
+    """Makes a step repeat its statements. Each round puts its number for "?", and its last statement commits."""
+    first: int  # the number of the first round
+    settings: str  # of its connection
+    protocol: str = "statements"  # one by one as text; or all as one "query"; or "prepared"; or "bulk"
+    rounds: int = 1
+    pause: float = 0  # seconds between them
+    # [table, first v, count] of the rows that have a round's number as tag. A first v of 0 means the id in PARENTS
+    rows: list = field(default_factory=list)
+    counters: list = field(default_factory=list)  # [table, row number] whose v each round raises
+    piped: str = ""  # what LOAD DATA LOCAL reads from /dev/stdin
+    question: str = ""  # a query after each OK
+    answer: str = ""
 
 
 @dataclass
@@ -32,8 +51,9 @@ class Step:
     target: Optional[int] = None  # the session whose connection id completes the statement
     portable: bool = False  # it can give the same result on all nodes, so a refusal as unsafe is false
     # in place of a statement, and after the steps before it: kill NODE..., power NODE..., start, none;
-    # for the replica: follow NODE, or pause
+    # for the replica: follow NODE, or pause; for tmpdir: fill NODE..., or free
     fault: str = ""
+    burst: Optional[Burst] = None
 
 
 @dataclass
@@ -70,6 +90,8 @@ class Case:
         fields = json.loads(path.read_text(encoding="utf-8-sig"))
         conditions = Conditions(**fields["conditions"]) if fields.get("conditions") else None
         steps = [Step(**{"sql": "", **step}) for step in fields["steps"]]  # a fault has no statement
+        for step in steps:
+            step.burst = step.burst and Burst(**step.burst)
         return cls(**{**fields, "steps": steps, "conditions": conditions})
 
     def describe(self, step):
@@ -77,4 +99,6 @@ class Case:
             return step.fault
         session = self.sessions[step.session]
         who = f"s{step.session} on node{session['node'] + 1}" + (f" as {session['user']}" if session["user"] else "")
+        if step.burst:
+            return f"{who}, {step.burst.rounds} x as {step.burst.protocol}: {step.sql.replace(NEXT, '; ')}"
         return f"{who}: {step.sql}" + ("" if step.target is None else f" <s{step.target}>")

@@ -5,6 +5,10 @@ from pathlib import Path
 
 from .node import Node
 
+# The limits that a seed draws are not meant for the connections that set it up and check it.
+NO_LIMITS = ("SET max_statement_time = 0, lock_wait_timeout = 86400, innodb_lock_wait_timeout = 50, "
+             "max_session_mem_used = 1 << 40 /*M!110500 , max_tmp_session_space_usage = 1 << 40 */")
+
 
 class CommandFailed(Exception):
     def __init__(self, command: str, output: str) -> None:
@@ -42,7 +46,7 @@ class Cluster:
 
     def node(self, number: int, pid: int | None = None) -> Node:
         return Node(f"node{number}", {"unix_socket": f"{self.directory}/n{number}/sock"}, password=self.password,
-                    error_log=f"{self.directory}/n{number}/error.log", pid=pid)
+                    error_log=f"{self.directory}/n{number}/error.log", pid=pid, init_command=NO_LIMITS)
 
     def command(self, line: str) -> None:
         """Runs a function do_* of cluster.sh."""

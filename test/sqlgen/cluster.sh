@@ -2,6 +2,7 @@
 # Starts three nodes, prints their directory, password and pids, and keeps them until its input ends.
 # With the argument "binlog" they have binary logs. With further arguments, which are lines for their option files, they
 # are ready for faults. Each line of the input is then one of the functions do_*, and the answer is its code and the pids.
+# An argument such as 2:LINE is for that node alone.
 set -u
 . "$(dirname "$0")/../../scripts/lib/cluster.sh"
 . "$LS_ROOT/test/cluster/ctl.sh"
@@ -9,10 +10,19 @@ set -u
 
 # A cached thread can pass error 1213 on to a new connection (docs/reference/server-faults.md).
 NODE_CNF=$(
-    printf '%s\n' thread-cache-size=0 skip-core-file log-bin-trust-function-creators "${@:2}"
+    printf '%s\n' thread-cache-size=0 skip-core-file log-bin-trust-function-creators
     [ "${1:-}" != binlog ] || profile_has binlog || printf '%s\n' log-bin=bin log-slave-updates server-id=1 wsrep-gtid-mode=ON wsrep-gtid-domain-id=7
+    printf '%s\n' "${@:2}" | grep -v '^[1-3]:'
     echo "$NODE_CNF"
 )
+
+# A file system of its own, which can be filled. As one of LS_DISK, it is unmounted at the end.
+tmpdir_make() {
+    local dir
+    dir=$(node_dir "$1")/tmp
+    mkdir "$dir" && mount -t tmpfs -o size=48M tmpfs "$dir" || return 1
+    LS_DISK[tmp$1]=$dir
+}
 
 begin() {
     local i
@@ -23,7 +33,8 @@ begin() {
     gcc -shared -fPIC -o "$NODE_PRELOAD" "$LS_ROOT/test/cluster/slow_atan.c" -lm && cluster_prepare 3 || return 1
     for i in 1 2 3; do
         printf '[mysqld]\ngtid-domain-id=%s\n' $((70 + i)) >>"$(node_dir "$i")/my.cnf" # for what is not replicated
-        disk_make "$i" 1500 || return 1
+        printf '%s\n' "$@" "$i:tmpdir=$(node_dir "$i")/tmp" | sed -n "s/^$i://p" >>"$(node_dir "$i")/my.cnf"
+        disk_make "$i" 1500 && tmpdir_make "$i" || return 1
     done
     cluster_launch
 }
@@ -34,6 +45,11 @@ do_kill() {
     for i; do ! node_alive "$i" || kill -STOP "$(node_pid "$i")"; done
     for i; do node_kill "$i"; done
 }
+do_fill() {
+    local i
+    for i; do cat /dev/zero >"$(node_dir "$i")/tmp/filler" 2>/dev/null || [ "$(disk_room "$(node_dir "$i")/tmp")" -lt 1024 ] || return 1; done
+}
+do_free() { rm -f "$LS_WORK"/n[1-3]/tmp/filler; }
 do_power() { power_cut "$@"; }
 do_start() {
     local i

@@ -6,6 +6,7 @@ from collections.abc import Iterator
 
 from . import schema
 from .actor import PERMANENT
+from .bursts import Bursts
 from .case import BRAKE, FIRED, OUTSIDE, Case, Step
 from .conditions import Conditions
 from .integrity import WORDS
@@ -160,6 +161,17 @@ class Director:
         self.case.steps.insert(at + (self.rng.randint(0, 40) if len(victims) == 1 else 0),
                                Step(0, "", "crash", fault="start"))
 
+    def add_bursts(self, conditions: Conditions) -> None:
+        """A shortage comes first and alone: DDL that it ends on one node rightly costs that node an SST."""
+        rng = random.Random(f"bursts {self.case.seed}")
+        bursts, steps = Bursts(rng, self.case, self.nodes, conditions), self.case.steps
+        for name, episode in (("forms", bursts.forms), ("repeats", bursts.repeats), ("limits", bursts.limits)):
+            if name in conditions:
+                at = rng.randint(0, len(steps))
+                steps[at:at] = episode()
+        if "shortage" in conditions:
+            steps[:0] = bursts.shortage()
+
     def direct(self, conditions: Conditions) -> None:
         if conditions.slow_node is not None:
             self.brakes(conditions.slow_node)
@@ -176,3 +188,4 @@ class Director:
             self.crash(keeps_binlog="replica" in conditions and not conditions.sync_binlog)
         if "replica" in conditions:
             self.move_replica()
+        self.add_bursts(conditions)

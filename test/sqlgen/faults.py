@@ -1,4 +1,5 @@
 """Carries out the conditions of one case on the cluster: settings, crashes, starts, the replica and the restore."""
+import time
 from pathlib import Path
 
 import pymysql
@@ -9,6 +10,8 @@ from .conditions import Conditions
 from .node import Node, query
 from .oracle import Finding, Oracle
 from .replica import Replica
+
+SHORTAGE = 0.5  # seconds for which tmpdir stays full after the writes
 
 
 class Faults:
@@ -23,12 +26,26 @@ class Faults:
             for sql in self.conditions.statements(is_lockstep=name != "Galera"):
                 query(connection, sql)
 
+    def switch_transparent(self) -> None:
+        """Galera has no such switch, and shows no such status."""
+        wanted, deadline = "transparent" in self.conditions, time.monotonic() + self.oracle.timeout
+        sql = f"SET GLOBAL wsrep_provider_options = 'cluster.transparent={'yes' if wanted else 'no'}'"
+        for node in self.cluster.nodes:
+            with node.connect(self.oracle.timeout) as connection:
+                while query(connection, "SHOW GLOBAL STATUS LIKE 'lockstep_transparent'") == [
+                        ("lockstep_transparent", "OFF" if wanted else "ON")]:
+                    if time.monotonic() > deadline:
+                        raise CommandFailed("cluster.transparent", f"it does not change on {node.name}")
+                    query(connection, sql)
+                    sql = "DO SLEEP(0.02)"
+
     def begin(self) -> None:
+        self.switch_transparent()
         for index, node in enumerate(self.cluster.nodes):
             self.configure(node)
             slow = Path(self.cluster.directory, f"n{index + 1}", "slow")
             slow.unlink(missing_ok=True)
-            if index == self.conditions.slow_node:
+            if self.conditions.is_slow(index):
                 slow.touch()
         if self.replica:
             self.replica.begin()
@@ -45,6 +62,9 @@ class Faults:
             self.replica.follow(int(numbers[0]) - 1)
         elif verb == "pause":
             self.replica.pause()
+        elif verb in ("fill", "free"):
+            time.sleep(SHORTAGE if verb == "free" else 0)
+            self.cluster.command(fault)
         elif verb != "none":
             self.cluster.command(fault)
             self.down = numbers
@@ -63,6 +83,8 @@ class Faults:
 
     def end(self) -> None:
         """Brings all nodes back, and waits for the events that are running."""
+        if "shortage" in self.conditions:  # a shrunk case may lack that step
+            self.cluster.command("free")
         self.start()
         for node in self.cluster.nodes:
             with node.connect(self.oracle.timeout) as connection:

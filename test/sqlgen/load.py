@@ -2,15 +2,15 @@
 import queue
 import threading
 import time
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 
 import pymysql
 from pymysql.constants import CLIENT, SERVER_STATUS
 
+from . import connector, rounds
 from .case import ACCOUNT_PREFIX, DATABASE, PASSWORD, Step
-from .node import error_of, query
+from .node import DISCONNECTED, error_of, query
 
-DISCONNECTED = {1053, 1927, 2006, 2013, 2014}
 PATIENCE = 0.3  # seconds after which a statement counts as blocked, and other sessions go on
 CATCH_UP = 5  # seconds that a fault waits for the steps before it
 # Sessions block each other all the time, so the server must end their waits soon.
@@ -26,6 +26,7 @@ class Outcome:
     is_open: bool = False  # the session is in a transaction afterwards
     was_sent: bool = True
     has_ended: bool = False
+    rounds: list = field(default_factory=list)  # of a burst
 
 
 def clear(nodes, timeout):
@@ -68,7 +69,10 @@ class Session(threading.Thread):
         while (step := self.steps.get()) and not self.load.is_stopped:
             outcome = Outcome(step)
             self.outcomes.append(outcome)
-            self.execute(outcome)
+            if step.burst:
+                self.repeat(outcome)
+            else:
+                self.execute(outcome)
             with self.load.progress:
                 outcome.has_ended = True
                 self.ended += 1
@@ -80,6 +84,13 @@ class Session(threading.Thread):
         if self.connection and self.connection.open:
             self.connection.close()
         self.connection = None
+
+    def repeat(self, outcome: Outcome) -> None:
+        for told in rounds.play(self.node, outcome.step):
+            outcome.rounds.append(told)
+            self.load.last_progress = time.monotonic()
+            if self.load.is_stopped:
+                break
 
     def execute(self, outcome):
         step = outcome.step
@@ -125,6 +136,8 @@ class Load:
 
     def run(self, timeout, is_broken=lambda: False, on_fault=None):
         """Returns False if no statement has ended for timeout seconds, or if is_broken() during a wait."""
+        if any(step.burst for step in self.case.steps):
+            connector.library()
         for session in self.sessions:
             session.start()
         for step in self.case.steps:

@@ -2,7 +2,7 @@
 from collections import defaultdict
 
 from .case import COUNTER
-from .load import DISCONNECTED
+from .node import DISCONNECTED
 
 DEADLOCK = 1213
 FAILED_IN_COMMIT = 1180

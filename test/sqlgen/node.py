@@ -8,6 +8,7 @@ from typing import Optional
 
 import pymysql
 
+DISCONNECTED = {1053, 1927, 2006, 2013, 2014}
 ENCODERS_ONLY = dict(pymysql.converters.encoders)  # results stay as the server has sent them
 
 
@@ -19,11 +20,13 @@ class Node:
     password: str = ""
     error_log: Optional[str] = None
     pid: Optional[int] = None
+    init_command: Optional[str] = None
 
     def connect(self, timeout=None, **more):
         return pymysql.connect(**{"user": self.user, "password": self.password, "autocommit": None,
                                   "charset": "utf8mb4", "conv": ENCODERS_ONLY, "use_unicode": False,
-                                  "read_timeout": timeout, **self.address, **more})
+                                  "read_timeout": timeout, "init_command": self.init_command, **self.address,
+                                  **more})
 
     def log_size(self):
         return os.path.getsize(self.error_log) if self.error_log else 0

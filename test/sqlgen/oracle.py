@@ -8,6 +8,7 @@ from dataclasses import dataclass
 import pymysql
 
 from . import binlog, integrity
+from .books import Books
 from .model import NO, Model, fate_of_failed, told
 from .node import query
 from .snapshot import Snapshot
@@ -206,6 +207,8 @@ class Oracle:
             yield from differences(kind, self.nodes, [getattr(snapshot, kind) for snapshot in snapshots])
         for summary, details in Model(history).violations(snapshots[0]):
             yield Finding("effect", summary, details)
+        for summary, details in Books(history, snapshots[0].marks).violations():
+            yield Finding("books", summary, details)
         yield from contradictions
         for node, start in zip(self.nodes, self.binlog_starts):
             if start:

@@ -78,11 +78,13 @@ class Runner:
             return None
 
     def run(self, case):
+        began = time.monotonic()
         findings = self.execute(case)
         outcomes = [outcome for outcomes in self.history for outcome in outcomes]
-        self.errors.update(outcome.error for outcome in outcomes)
+        self.errors.update(told.error for outcome in outcomes for told in outcome.rounds or [outcome])
         if self.is_verbose:
             print(self.transcript(case, self.history))
+            print(f"seed {case.seed} took {time.monotonic() - began:.1f} s, with {list(map(str, findings))}")
         unknown = [finding for finding in findings if not known.recognise(finding, case, is_shrunk=False)]
         if not findings:
             self.passed += 1
@@ -143,6 +145,8 @@ class Runner:
             outcome = outcomes.get(id(step))
             result = "done" if step.fault else "not run" if not outcome else (
                 "no answer" if not outcome.has_ended else
+                ", ".join(f"{count} x {error or 'OK'}" for error, count in
+                          Counter(told.error for told in outcome.rounds).most_common()) if step.burst else
                 f"{outcome.error} {outcome.message}" if outcome.error else f"OK, {outcome.rows} rows")
             lines.append(f"{case.describe(step)[:width]} -> {result}")
         return "\n".join(lines)

@@ -1,0 +1,85 @@
+"""Sends the rounds of a burst in its form, on a connection of its own, and records what the client was told."""
+import os
+import time
+from collections.abc import Iterator
+from contextlib import suppress
+from dataclasses import dataclass
+
+from .case import BULK_ROWS, NEXT, Burst, Step
+from .connector import Connection, Failure
+from .node import DISCONNECTED, Node
+
+CLIENT_ERRORS = range(2000, 3000)
+
+
+@dataclass
+class Round:
+    numbers: range
+    error: int = 0
+    message: str = ""
+    has_sent_all: bool = False  # its last statement, which commits it, was sent
+    answer: str | None = None  # to the burst's question
+
+    def is_disconnected(self) -> bool:
+        return self.error in DISCONNECTED or self.error in CLIENT_ERRORS
+
+
+def send_piped(connection: Connection, sql: str, text: str) -> None:
+    """A pipe gives its text only once, as in `zcat | mariadb`. The text must fit into the pipe's buffer."""
+    reader, writer = os.pipe()
+    try:
+        with open(writer, "w") as pipe:
+            pipe.write(text)
+        connection.query(sql.replace("/dev/stdin", f"/dev/fd/{reader}"))
+    finally:
+        os.close(reader)
+
+
+def send(connection: Connection, sql: str, burst: Burst, told: Round) -> None:
+    number = str(told.numbers[0])
+    pieces = [sql] if burst.protocol == "query" else sql.split(NEXT)
+    for count, piece in enumerate(pieces, 1):
+        told.has_sent_all = count == len(pieces)
+        if burst.protocol in ("prepared", "bulk"):
+            connection.execute(piece, told.numbers)
+        elif burst.piped:
+            send_piped(connection, piece.replace("?", number), burst.piped.replace("?", number))
+        else:
+            connection.query(piece.replace("?", number))
+
+
+def has_rolled_back(connection: Connection) -> bool:
+    """The first ROLLBACK can get the error of a conflict."""
+    for _ in range(2):
+        with suppress(Failure):
+            connection.query("ROLLBACK")
+            return True
+    return False
+
+
+def play(node: Node, step: Step) -> Iterator[Round]:
+    """Like a careful application, it rolls back after an error, and reconnects if it cannot."""
+    burst, connection = step.burst, None
+    width = BULK_ROWS if burst.protocol == "bulk" else 1
+    try:
+        for first in range(burst.first, burst.first + burst.rounds * width, width):
+            told, is_set_up = Round(range(first, first + width)), connection is not None
+            try:
+                if not is_set_up:
+                    connection = Connection(node)
+                    connection.query(f"SET {burst.settings}")
+                    is_set_up = True
+                send(connection, step.sql, burst, told)
+            except Failure as failure:
+                told.error, told.message = failure.args
+                if connection and (told.is_disconnected() or not is_set_up or not has_rolled_back(connection)):
+                    connection.close()
+                    connection = None
+            if burst.question and not told.error:
+                with suppress(Failure):
+                    told.answer = connection.query(burst.question)
+            yield told
+            time.sleep(burst.pause)
+    finally:
+        if connection:
+            connection.close()
