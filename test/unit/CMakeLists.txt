@@ -121,6 +121,7 @@ ls_test(test_discarded_list SOURCES provider/test_discarded_list.c LINK ls_provi
 ls_test(test_locks SOURCES provider/test_locks.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_ranges SOURCES provider/test_ranges.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_ballot SOURCES provider/test_ballot.c LINK ls_provider PkgConfig::CMOCKA)
+ls_test(test_error_rule SOURCES provider/test_error_rule.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_clearances SOURCES provider/test_clearances.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_builds SOURCES provider/test_builds.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_ddl_step SOURCES provider/test_ddl_step.c LINK ls_provider PkgConfig::CMOCKA)

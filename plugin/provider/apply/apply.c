@@ -8,6 +8,7 @@
 #include "plugin/provider/apply/other_engines.h"
 #include "plugin/provider/apply/progress.h"
 #include "plugin/provider/apply/reapply.h"
+#include "plugin/provider/apply/retry.h"
 #include "plugin/provider/apply/votes.h"
 #include "plugin/provider/ddl/build/builder.h"
 #include "plugin/provider/ddl/build/fence.h"
@@ -17,8 +18,9 @@
 #include "plugin/provider/ddl/dropped_tables.h"
 #include "plugin/provider/ddl/mark.h"
 #include "plugin/provider/mariadb/hooks/binlog.h"
+#include "plugin/provider/mariadb/hooks/exempt.h"
 #include "plugin/provider/mariadb/hooks/generated_ids.h"
-#include "plugin/provider/mariadb/server/apply_failure.h"
+#include "plugin/provider/mariadb/server/applier_limits.h"
 #include "plugin/provider/mariadb/server/cascade_tables.h"
 #include "plugin/provider/mariadb/server/innodb.h"
 #include "plugin/provider/mariadb/server/server.h"
@@ -138,10 +140,16 @@ bool ls_apply_present(struct ls_provider *p, void *recv_ctx, const wsrep_ws_hand
     bool adopted = adopt_strict_mode(p, flags);
     wsrep_buf_t events = *data;
     void *rewritten = ls_cascade_tables_rewrite(flags, &events);
+    void *unlimited = NULL;
+    if ((flags & LS_WS_ISOLATION) == 0) {
+        ls_exempt_rows();
+        unlimited = ls_ws_is_fragment(flags) ? ls_applier_limits_lift_in_fragment(&events) : NULL;
+    }
     bool ok =
         p->server.apply(recv_ctx, handle, shown, &events, meta, exit_loop) == WSREP_CB_SUCCESS;
     ls_session_release_text(events.ptr, events.len);
     ls_generated_ids_note_applied();
+    free(unlimited);
     free(rewritten);
     if (adopted) {
         ls_innodb_set_strict(&p->innodb, (flags & LS_WS_STRICT_ON) == 0);
@@ -149,15 +157,67 @@ bool ls_apply_present(struct ls_provider *p, void *recv_ctx, const wsrep_ws_hand
     return ok;
 }
 
-static bool present_rows_again(struct ls_provider *p, const struct ls_builder_call *c,
-                               const struct ls_remote *r)
+bool ls_apply_replay(struct ls_provider *p, void *trx_ctx, const wsrep_ws_handle_t *handle,
+                     uint32_t flags, const wsrep_buf_t *data, const wsrep_trx_meta_t *meta)
 {
-    struct ls_other_engines o = ls_other_engines_begin(p, r, c->flags);
-    const wsrep_buf_t data = o.events != NULL ? (wsrep_buf_t){o.events, o.size} : c->data;
+    struct ls_retry retry = {meta->gtid.seqno, flags, {data->ptr, data->len}, .is_replay = true};
+    wsrep_bool_t exit_loop = false;
+    bool ok;
+
+    do {
+        size_t size = 0;
+        void *replacing =
+            retry.failures > 0 ? ls_ctas_replacing(data->ptr, data->len, &size) : NULL;
+        const wsrep_buf_t events = replacing != NULL ? (wsrep_buf_t){replacing, size} : *data;
+
+        ls_exempt_rows();
+        ls_retry_begin(&retry);
+        ok = p->server.apply(trx_ctx, handle, flags, &events, meta, &exit_loop) == WSREP_CB_SUCCESS;
+        ls_session_release_text(events.ptr, events.len);
+        free(replacing);
+    } while (ls_retry_end(p, &retry));
+    return ok && !retry.has_failed;
+}
+
+/* Makes one attempt. A failed one may have left the table of a CREATE TABLE ... SELECT, and rows
+ * outside InnoDB. */
+static bool attempt_rows(struct ls_provider *p, const struct ls_builder_call *c,
+                         const struct ls_remote *r, struct ls_retry *retry)
+{
+    struct ls_other_engines o = {0};
+    size_t size = 0;
+    void *replacing =
+        retry->failures > 0 ? ls_ctas_replacing(c->data.ptr, c->data.len, &size) : NULL;
+
+    if (retry->failures > 0) {
+        o = ls_other_engines_begin_retry(r->rows);
+    } else if (r->repeats_rows) {
+        o = ls_other_engines_begin(p, r, c->flags);
+    }
+    const wsrep_buf_t data = replacing != NULL  ? (wsrep_buf_t){replacing, size}
+                             : o.events != NULL ? (wsrep_buf_t){o.events, o.size}
+                                                : c->data;
+    ls_retry_begin(retry);
     const bool ok =
         ls_apply_present(p, c->recv_ctx, c->handle, c->flags, &data, &c->meta, c->exit_loop);
 
     ls_other_engines_end(&o);
+    free(replacing);
+    return ok;
+}
+
+static bool present_rows(struct ls_provider *p, const struct ls_builder_call *c,
+                         const struct ls_remote *r)
+{
+    struct ls_retry retry = {.seqno = r->seqno, .flags = c->flags, .rows = r->rows};
+    bool ok, exits = false;
+
+    do {
+        ls_build_fence_yield_to_rows(p, c->data);
+        ok = attempt_rows(p, c, r, &retry);
+        exits = exits || *c->exit_loop;
+    } while (ls_retry_end(p, &retry));
+    *c->exit_loop = exits;
     return ok;
 }
 
@@ -171,10 +231,7 @@ static bool present_or_build(struct ls_provider *p, const struct ls_builder_call
         return ls_builder_finish(p, c, &r->toi);
     }
     if (!r->statement) {
-        ls_build_fence_yield_to_rows(p, c->data);
-    }
-    if (r->repeats_rows) {
-        return present_rows_again(p, c, r);
+        return present_rows(p, c, r);
     }
     return ls_apply_present(p, c->recv_ctx, c->handle, c->flags, &c->data, &c->meta, c->exit_loop);
 }
@@ -188,7 +245,6 @@ static void prepare_rows(struct ls_provider *p, void *recv_ctx, struct ls_remote
     }
     if (r->after_crash) {
         ls_hidden_rows_recover(&p->apply->hidden_rows, r->rows);
-        ls_apply_failure_reset();
     }
 }
 

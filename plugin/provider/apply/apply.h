@@ -18,6 +18,10 @@ struct ls_provider;
 bool ls_apply_present(struct ls_provider *p, void *recv_ctx, const wsrep_ws_handle_t *handle,
                       uint32_t flags, const wsrep_buf_t *data, const wsrep_trx_meta_t *meta,
                       wsrep_bool_t *exit_loop);
+/* Has the server replay a local transaction, again and again after an error that does not depend on
+ * the data. Returns whether the callback has succeeded. */
+bool ls_apply_replay(struct ls_provider *p, void *trx_ctx, const wsrep_ws_handle_t *handle,
+                     uint32_t flags, const wsrep_buf_t *data, const wsrep_trx_meta_t *meta);
 /* Releases what the item holds, also of the log. */
 void ls_apply_item_done(struct ls_provider *p, struct ls_item *item);
 /* Waits until everything up to seqno is applied, or until deadline_us (-1: none). Meanwhile this

@@ -87,7 +87,8 @@ struct ls_apply_context {
     /* As reapply_upto, for the table of a CREATE TABLE ... SELECT, which an SST may also bring
      * (ctas.h). INT64_MAX from an SST until this node's report of its end is in the log. */
     _Atomic int64_t tables_upto;
-    _Atomic int exits_owed; /* appliers that the server has asked to exit */
+    _Atomic int64_t unapplied; /* the seqno at which a stalled node has ended (retry.h); 0: none */
+    _Atomic int exits_owed;    /* appliers that the server has asked to exit */
 };
 
 struct ls_apply_context *ls_apply_context_create(void);

@@ -185,6 +185,22 @@ static void note_doubt(void *list, const struct ls_row_event *e)
     }
 }
 
+static void note_keyless(void *found, const struct ls_row_event *e)
+{
+    char list[LS_TABLE_LIST_SIZE] = "";
+
+    note_doubt(list, e);
+    *(bool *)found |= list[0] != '\0';
+}
+
+bool ls_other_engines_can_overwrite(struct ls_piece events)
+{
+    bool has_keyless = false;
+
+    return ls_ctas_is_in(events.data, events.len) ||
+           (ls_table_writes_each(events, note_keyless, &has_keyless) && !has_keyless);
+}
+
 static void read_mode(void *is_strict, const struct ls_own_row *row)
 {
     *(bool *)is_strict = row->values[0] != NULL && strcmp(row->values[0], "STRICT") == 0;
@@ -279,6 +295,13 @@ static struct ls_other_engines begin(struct ls_piece events, bool deletes_first,
 struct ls_other_engines ls_other_engines_begin_again(struct ls_piece events)
 {
     return begin(events, true, false);
+}
+
+struct ls_other_engines ls_other_engines_begin_retry(struct ls_piece events)
+{
+    return engines_of(events).other && !ls_ctas_is_in(events.data, events.len)
+               ? begin(events, false, ls_server_has_binlog())
+               : (struct ls_other_engines){0};
 }
 
 /* Without a key, an equal row may also be an older one. So it is deleted only where this one can be

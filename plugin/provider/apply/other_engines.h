@@ -31,6 +31,9 @@ bool ls_other_engines_beside_innodb(struct ls_piece events);
 /* Whether this node may have such rows of r->rows, from a snapshot or from its last process. */
 bool ls_other_engines_may_repeat(struct ls_provider *p, const struct ls_remote *r, uint32_t flags);
 
+/* Whether each row outside InnoDB has a primary key, so that writing it again cannot double it. */
+bool ls_other_engines_can_overwrite(struct ls_piece events);
+
 struct ls_other_engines {
     void *events; /* to apply in place of the write-set's; NULL: none */
     size_t size;
@@ -44,6 +47,8 @@ struct ls_other_engines {
 struct ls_other_engines ls_other_engines_begin(struct ls_provider *p, const struct ls_remote *r,
                                                uint32_t flags);
 struct ls_other_engines ls_other_engines_begin_again(struct ls_piece events);
+/* The same after a failed attempt (retry.h). It does nothing if all rows are in InnoDB. */
+struct ls_other_engines ls_other_engines_begin_retry(struct ls_piece events);
 void ls_other_engines_end(struct ls_other_engines *o);
 
 #endif

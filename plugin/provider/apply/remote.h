@@ -18,6 +18,7 @@ struct ls_remote {
     bool commits_stream;  /* a certified commit fragment */
     void *applier;        /* the server's connection, set for fragments */
     bool after_crash;     /* rows that ls_reapply_covers() */
+    bool must_vote;       /* those have failed, and ls_reapply_failed() has asked for a vote */
     struct ls_piece rows; /* its events, while the server applies them */
     bool needs_sync;      /* they are not safe to apply twice (durability.h) */
     bool owes_sync;       /* and the server makes no sync */

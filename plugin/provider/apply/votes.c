@@ -612,20 +612,6 @@ static bool vote_on(struct ls_provider *p, const struct ls_failure *f, bool *dec
     return accepted;
 }
 
-/* Disks that fill up on all nodes alike are no reason to undo an acknowledged commit. */
-static bool is_out_of_space(const struct ls_provider *p, const wsrep_buf_t *error)
-{
-    static const char *const codes[] = {"Error_code: 1021;", "Error_code: 1026;",
-                                        "Error_code: 1114;"}; /* disk, file or table is full */
-
-    for (size_t i = 0; i < sizeof(codes) / sizeof(codes[0]); i++) {
-        if (memmem(error->ptr, error->len, codes[i], strlen(codes[i])) != NULL) {
-            return true;
-        }
-    }
-    return ls_engine_disk_is_low(p->server.data_dir);
-}
-
 bool ls_votes_accept(struct ls_provider *p, const struct ls_failure *f)
 {
     struct ls_gtid at = {.seqno = f->seqno};
@@ -638,12 +624,6 @@ bool ls_votes_accept(struct ls_provider *p, const struct ls_failure *f)
     ls_mutex_unlock(&p->lock);
     if (f->again) { /* a failure to re-apply says nothing about the other nodes' data */
         return true;
-    }
-    /* A failed DDL has freed its space again, so it may just as well fail on all nodes. */
-    if (!f->statement && is_out_of_space(p, f->error)) {
-        ls_fatal_diverge(
-            p, "a write-set could not be applied because this node's disk or table is full");
-        return false;
     }
     ls_gtid_format(&at, gtid);
     if (ls_replica_is(p)) {

@@ -7,6 +7,7 @@
 #include "plugin/provider/apply/other_engines.h"
 #include "plugin/provider/apply/progress.h"
 #include "plugin/provider/apply/reapply.h"
+#include "plugin/provider/apply/retry.h"
 #include "plugin/provider/apply/votes.h"
 #include "plugin/provider/client/answer.h"
 #include "plugin/provider/client/backoff.h"
@@ -45,6 +46,7 @@
 #include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
+#include "wsrep/os/process.h"
 
 #include <stdlib.h>
 
@@ -437,7 +439,7 @@ static wsrep_status_t leave_local(struct ls_provider *p, struct ls_trx *trx,
          * (galera-4 aborts the server here.) */
         return WSREP_OK;
     }
-    if (failed && is_voted_down(p, trx, error)) {
+    if (failed && ls_retry_leaves_to_vote(p, trx->seqno, error) && is_voted_down(p, trx, error)) {
         return WSREP_OK;
     }
     ls_mutex_lock(&trx->lock);
@@ -472,7 +474,13 @@ wsrep_status_t ls_commit_order_enter(wsrep_t *self, const wsrep_ws_handle_t *han
         atomic_fetch_add(&p->counters.commit_window_sum, (uint64_t)(seqno - at));
     }
     if (*kind == LS_HANDLE_LOCAL) {
+        if (ls_retry_withholds_position()) { /* a replay has its turn already */
+            return WSREP_OK;
+        }
         wsrep_status_t rc = enter_local(p, handle->opaque);
+        if (rc == WSREP_OK && ls_retry_bars_commit(p, seqno)) {
+            ls_process_abort(); /* as in ls_fatal_halt_unapplied(), which has come just before */
+        }
         if (rc == WSREP_OK) {
             ls_answer_plan(p, handle->opaque);
         }
@@ -487,8 +495,15 @@ wsrep_status_t ls_commit_order_enter(wsrep_t *self, const wsrep_ws_handle_t *han
     }
     ls_durability_classify(r);
     ls_monitor_wait(&p->commit_order, r->seqno - 1, -1, NULL, NULL);
+    if (ls_retry_bars_commit(p, r->seqno)) {
+        return WSREP_NODE_FAIL;
+    }
+    if (!r->left && ls_retry_withholds_position()) {
+        return WSREP_OK;
+    }
     if (r->after_crash && !r->left && ls_apply_failure_is_seen(r->fragment)) {
-        r->after_crash = !ls_reapply_failed(p, r->seqno, false);
+        r->must_vote = ls_reapply_failed(p, r->seqno, false);
+        r->after_crash = !r->must_vote;
     }
     if (!r->left) {
         ls_durability_plan(p, r);
@@ -514,6 +529,9 @@ wsrep_status_t ls_commit_order_leave(wsrep_t *self, const wsrep_ws_handle_t *han
     } else if (meta != NULL) {
         atomic_store_explicit(&p->stored.committing, meta->gtid.seqno, memory_order_relaxed);
     }
+    if (ls_retry_takes_error(error)) {
+        return WSREP_OK;
+    }
     if (*kind == LS_HANDLE_LOCAL) {
         return leave_local(p, handle->opaque, error);
     }
@@ -528,7 +546,8 @@ wsrep_status_t ls_commit_order_leave(wsrep_t *self, const wsrep_ws_handle_t *han
     if (r->commits_stream && r->applier != NULL && r->applier == ls_server_connection()) {
         error = &stream_is_gone;
     }
-    if (error != NULL && error->len > 0 && !r->no_vote) {
+    if (error != NULL && error->len > 0 && !r->no_vote &&
+        !(r->statement && ls_ddl_failure_is_harmless(&r->toi.run, r->toi.watch.error))) {
         struct ls_failure f = {.seqno = r->seqno,
                                .error = error,
                                .writer = r->statement ? ls_uuid_zero : r->writer,
@@ -536,7 +555,9 @@ wsrep_status_t ls_commit_order_leave(wsrep_t *self, const wsrep_ws_handle_t *han
                                .statement = r->statement,
                                .again = r->toi.again};
         r->voted = true;
-        bool votes = !r->after_crash || ls_reapply_failed(p, r->seqno, true);
+        bool votes = r->after_crash ? ls_reapply_failed(p, r->seqno, true)
+                                    : r->statement || r->must_vote || error == &stream_is_gone ||
+                                          ls_retry_leaves_to_vote(p, r->seqno, error);
         rc = votes && ls_votes_accept(p, &f) ? WSREP_OK : WSREP_NODE_FAIL;
     }
     r->left = true;
@@ -686,7 +707,6 @@ static wsrep_status_t replay_entry(struct ls_provider *p, struct ls_trx *trx, vo
     struct ls_log_pin *pin = NULL;
     struct ls_ws_view view;
     wsrep_trx_meta_t meta;
-    wsrep_bool_t exit_loop = false;
     wsrep_ws_handle_t handle = {.trx_id = trx->id, .opaque = trx};
     struct ls_engine *e = ls_node_use_engine(p);
     wsrep_status_t rc = WSREP_NODE_FAIL;
@@ -706,8 +726,7 @@ static wsrep_status_t replay_entry(struct ls_provider *p, struct ls_trx *trx, vo
             void *reduced = ls_other_engines_leave_out(&data);
             void *rewritten = ls_cascade_tables_rewrite(trx->flags, &data);
             ls_running_local_begin(&p->running, trx->seqno);
-            if (p->server.apply(trx_ctx, &handle, trx->flags, &data, &meta, &exit_loop) ==
-                WSREP_CB_SUCCESS) {
+            if (ls_apply_replay(p, trx_ctx, &handle, trx->flags, &data, &meta)) {
                 rc = WSREP_OK;
             }
             ls_running_local_end(&p->running);

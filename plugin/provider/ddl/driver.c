@@ -27,6 +27,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#define ER_DB_DROP_RMDIR 1010
+#define ER_OPTION_PREVENTS_STATEMENT 1290
 #define LOOK_US 20000
 
 void ls_ddl_connect(struct ls_provider *p)
@@ -263,6 +265,19 @@ bool ls_ddl_has_failed_by_own_rows(const struct ls_ddl_run *r, unsigned error)
     return r->alters && r->before.has_own_rows && ls_refusal_is_of_rows(error);
 }
 
+/* The server removes a database's directory last, when it has dropped all that it knows of. That an
+ * object is missing is a difference which the nodes had before. */
+bool ls_ddl_failure_is_harmless(const struct ls_ddl_run *r, unsigned error)
+{
+    if (r->drops_database) {
+        return error == ER_DB_DROP_RMDIR;
+    }
+    return r->keeps_content && error != 0 &&
+           (error == ER_OPTION_PREVENTS_STATEMENT || !ls_refusal_is_of_existence(error)) &&
+           !ls_refusal_is_of_rows(error) && !ls_refusal_is_of_orphan(error) &&
+           !ls_refusal_is_of_swap(error);
+}
+
 void ls_ddl_vote_hidden(struct ls_provider *p, int64_t seqno, unsigned error)
 {
     char text[LS_VOTE_HIDDEN_SIZE];
@@ -292,6 +307,21 @@ static bool is_drop(const char *text, size_t len)
     return ls_statement_of(text, len).verb == LS_VERB_DROP;
 }
 
+static bool is_drop_of_database(const char *text, size_t len)
+{
+    const struct ls_statement st = ls_statement_of(text, len);
+
+    return st.verb == LS_VERB_DROP && st.target == LS_ON_DATABASE;
+}
+
+/* REPAIR TABLE is missing because it can delete rows, and FLUSH because it can load privileges. */
+static bool keeps_content(const char *text, size_t len)
+{
+    const enum ls_verb verb = ls_statement_of(text, len).verb;
+
+    return verb == LS_VERB_ANALYZE || verb == LS_VERB_OPTIMIZE;
+}
+
 /* CREATE TABLE IF NOT EXISTS leaves nothing half done if the table exists, so it needs no mark.
  * But a binary log must not get it twice. Nor does the barrier of lockstepctl need one: the SST
  * after a crash would replace the rows that a repair is copying from this node. */
@@ -306,6 +336,8 @@ void ls_ddl_run_prepare(struct ls_provider *p, struct ls_ddl_run *r, bool compar
         r->before = read_definitions(p, r);
     }
     r->drops = ls_summary_is(r->events.ptr, r->events.len, is_drop);
+    r->drops_database = ls_summary_is(r->events.ptr, r->events.len, is_drop_of_database);
+    r->keeps_content = ls_summary_is(r->events.ptr, r->events.len, keeps_content);
     r->alters = ls_summary_is(r->events.ptr, r->events.len, alters);
     r->uses_table = !ls_summary_is(r->events.ptr, r->events.len, ls_statement_drops_tables);
     bool changes_nothing =
@@ -338,6 +370,24 @@ static bool leave_to_comparison(struct ls_provider *p, const struct ls_ddl_run *
            (names_table || r->drops) && ls_compare_noted(p, r->seqno, r->note.ptr, r->note.len);
 }
 
+/* The error is still this node's answer if a node of an older release puts it to the vote. The
+ * comparison of definitions reports a database whose directory has stayed. */
+static enum ls_ddl_next pass_over_failure(struct ls_provider *p, const struct ls_ddl_run *r,
+                                          unsigned error)
+{
+    ls_info("The statement with seqno %lld has failed on this node with error %u. The node stays "
+            "in the cluster, because %s",
+            (long long)r->seqno, error,
+            r->drops_database ? "only other files than tables remain. Move them out of the "
+                                "database's directory, and repeat DROP DATABASE IF EXISTS"
+                              : "it changes no definition and no row");
+    if (r->drops_database) {
+        ls_streams_statement_succeeded(&p->streams, r->seqno);
+    }
+    ls_outcome_failed(p, r->seqno, &r->origin, error, LS_DDL_REPORT_NONE);
+    return LS_NEXT_UNKNOWN;
+}
+
 enum ls_ddl_next ls_ddl_run_end(struct ls_provider *p, struct ls_ddl_run *r,
                                 const struct ls_ddl_ending *e)
 {
@@ -354,6 +404,10 @@ enum ls_ddl_next ls_ddl_run_end(struct ls_provider *p, struct ls_ddl_run *r,
     }
     enum ls_ddl_next next =
         ls_ddl_drive(p, r->seqno, (struct ls_ddl_event){.type = LS_DDL_END, .ending = *e}, NULL);
+    if ((next == LS_NEXT_VOTE || next == LS_NEXT_REPORT) &&
+        ls_ddl_failure_is_harmless(r, e->error)) {
+        return pass_over_failure(p, r, e->error);
+    }
     if (next == LS_NEXT_SUCCEEDED) {
         ls_streams_statement_succeeded(&p->streams, r->seqno);
     } else if (next == LS_NEXT_UNKNOWN || e->error == 0) {

@@ -43,7 +43,9 @@ struct ls_ddl_run {
     struct ls_definitions before;
     bool marked;               /* the caller ends the mark when the seqno has passed */
     enum ls_ddl_report report; /* of its error, once it has ended */
-    bool drops;                /* its verb is DROP */
+    bool keeps_content;        /* it changes no definition and no row, such as ANALYZE TABLE */
+    bool drops_database;
+    bool drops;      /* its verb is DROP */
     bool alters;     /* it is ALTER, or on an index. The origin's events are freed before its end */
     bool uses_table; /* it would miss one that a replacement has dropped (rule 42) */
 };
@@ -54,6 +56,10 @@ void ls_ddl_run_prepare(struct ls_provider *p, struct ls_ddl_run *r, bool compar
 void ls_ddl_run_begin(struct ls_provider *p, const struct ls_ddl_run *r);
 enum ls_ddl_next ls_ddl_run_end(struct ls_provider *p, struct ls_ddl_run *r,
                                 const struct ls_ddl_ending *e);
+
+/* Whether this error leaves the node with the definitions and rows that success would have left. It
+ * then needs no vote. */
+bool ls_ddl_failure_is_harmless(const struct ls_ddl_run *r, unsigned error);
 
 /* Whether it has failed to alter a table whose rows are not replicated, because of those rows. That
  * is no reason for a vote: the loser's SST could erase their only copy. */

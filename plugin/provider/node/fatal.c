@@ -127,24 +127,34 @@ void ls_fatal_unconfirmed(struct ls_provider *p, const char *why)
     }
 }
 
-void ls_fatal_halt(struct ls_provider *p, int64_t seqno)
+/* what: the words before the seqno. is_own: a client of this node waits for that seqno itself. */
+static void halt(struct ls_provider *p, int64_t seqno, const char *what, bool is_own)
 {
     if (atomic_exchange(&p->state.inconsistent, true)) {
         return;
     }
     ls_exit_position_forget();
-    bool commits_wait = atomic_load(&p->delivered_own) > seqno;
-    ls_logger_write(
-        commits_wait ? LS_LOGGER_FATAL : LS_LOGGER_INFO,
-        "This node disconnects before the cluster has decided on the DDL statement with "
-        "seqno %lld, and applies nothing from there on.%s Its data are intact: after a "
-        "restart it rejoins by IST",
-        (long long)seqno,
-        commits_wait ? " The server aborts, because commits wait behind it." : "");
+    bool commits_wait = is_own || atomic_load(&p->delivered_own) > seqno;
+    ls_logger_write(commits_wait ? LS_LOGGER_FATAL : LS_LOGGER_INFO,
+                    "This node disconnects before %s "
+                    "seqno %lld, and applies nothing from there on.%s Its data are intact: after a "
+                    "restart it rejoins by IST",
+                    what, (long long)seqno,
+                    commits_wait ? " The server aborts, because commits wait behind it." : "");
     if (commits_wait) {
         ls_process_abort();
     }
     leave(p);
+}
+
+void ls_fatal_halt(struct ls_provider *p, int64_t seqno)
+{
+    halt(p, seqno, "the cluster has decided on the DDL statement with", false);
+}
+
+void ls_fatal_halt_unapplied(struct ls_provider *p, int64_t seqno, bool is_own)
+{
+    halt(p, seqno, "it could apply", is_own);
 }
 
 void ls_fatal_refused(struct ls_provider *p, const char *what)

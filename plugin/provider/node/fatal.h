@@ -2,6 +2,7 @@
 #ifndef LS_PROVIDER_NODE_FATAL_H
 #define LS_PROVIDER_NODE_FATAL_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
 struct ls_error;
@@ -37,5 +38,8 @@ _Noreturn void ls_fatal_unreadable(struct ls_provider *p, int64_t seqno);
 /* The connection ends while the statement with this seqno is undecided. Nothing more is applied, as
  * on an inconsistent node, but the database keeps its position, as after a crash. */
 void ls_fatal_halt(struct ls_provider *p, int64_t seqno);
+/* The same while the rows with this seqno wait for another attempt (apply/retry.h). is_own: a
+ * client of this node waits for them. */
+void ls_fatal_halt_unapplied(struct ls_provider *p, int64_t seqno, bool is_own);
 
 #endif

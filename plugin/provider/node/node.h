@@ -250,6 +250,7 @@ struct ls_gate {
 };
 
 #define LS_APPLY_WAIT_SIZE 320
+#define LS_APPLY_ERROR_SIZE 160
 
 /* See stored.h. */
 struct ls_stored_watch {
@@ -280,6 +281,9 @@ struct ls_stall {
     atomic_bool locked_out;        /* the next seqno waits for a metadata lock */
     struct ls_fitness_head head;
     int64_t head_seqno;
+    /* The last error of a write-set that is applied again (apply/retry.h). */
+    int64_t error_seqno;
+    char error[LS_APPLY_ERROR_SIZE];
     /* The rule's last result, with the head and the count of components at that time. */
     struct ls_fitness fitness;
     int64_t seqno;

@@ -21,7 +21,8 @@ struct wait {
     int64_t now_us, seqno;
     struct ls_fitness fitness;
     struct ls_fitness_head head;
-    unsigned long holder; /* of the metadata lock */
+    unsigned long holder;            /* of the metadata lock */
+    char error[LS_APPLY_ERROR_SIZE]; /* for which it is applied again; "": none */
 };
 
 /* The watching thread's own. */
@@ -56,9 +57,11 @@ static const char *summary_of(struct ls_provider *p, struct watch *w, int64_t se
 /* The cause comes before the summary, because health reasons are cut off. */
 static void describe(const struct wait *s, const char *summary, char out[LS_APPLY_WAIT_SIZE])
 {
-    char cause[80] = "has been running";
+    char cause[LS_APPLY_ERROR_SIZE + 32] = "has been running";
 
-    if (s->head.locked && s->holder != 0) {
+    if (s->error[0] != '\0' && !s->head.locked) {
+        snprintf(cause, sizeof(cause), "has failed with %s", s->error);
+    } else if (s->head.locked && s->holder != 0) {
         snprintf(cause, sizeof(cause), "has waited for a metadata lock of connection %lu",
                  s->holder);
     } else if (s->head.locked) {
@@ -73,6 +76,9 @@ static const char *advice(const struct wait *s)
 {
     if (s->head.locked) {
         return "End that lock (UNLOCK TABLES), or KILL its connection";
+    }
+    if (s->error[0] != '\0') {
+        return "Remove the cause of that error, and the node goes on by itself";
     }
     return "Check SHOW PROCESSLIST. A slow DELETE or UPDATE usually means that the table has no "
            "primary key";
@@ -134,6 +140,9 @@ static struct wait examine(struct ls_provider *p)
     struct ls_fitness_head head = p->stall.head;
     bool known = p->stall.head_seqno == s.seqno;
     struct ls_uuid self = p->cluster.self;
+    if (p->stall.error_seqno == s.seqno) {
+        memcpy(s.error, p->stall.error, sizeof(s.error));
+    }
     ls_mutex_unlock(&p->lock);
 
     if (atomic_load(&p->state.phase) < LS_PHASE_JOINED) { /* the rule may have stopped running */
@@ -141,6 +150,7 @@ static struct wait examine(struct ls_provider *p)
     }
     if (s.fitness.waited_us > 0) {
         s.head = known ? head : read_head(p, s.seqno, &self);
+        s.head.own = s.head.own && s.error[0] == '\0'; /* a replay that fails is no long commit */
         s.head.locked = ls_running_waits_for_lock(&p->running, s.seqno, &s.holder);
     }
     return s;
@@ -208,6 +218,14 @@ void ls_stall_publish(struct ls_provider *p, int64_t seqno, const struct ls_fitn
     if (v->waited_us > 0 && p->stall.head_seqno != seqno) {
         ls_cond_signal(&p->stall.wake);
     }
+}
+
+void ls_stall_note_error(struct ls_provider *p, int64_t seqno, unsigned code, const char *message)
+{
+    ls_mutex_lock(&p->lock);
+    p->stall.error_seqno = seqno;
+    snprintf(p->stall.error, sizeof(p->stall.error), "error %u (%.130s)", code, message);
+    ls_mutex_unlock(&p->lock);
 }
 
 void ls_stall_note_queued(struct ls_provider *p, int64_t seqno, uint64_t size)

@@ -17,6 +17,9 @@ void ls_stall_stop(struct ls_provider *p);
 /* The rule's result, while this seqno is the next to finish. `lock` is held. */
 void ls_stall_publish(struct ls_provider *p, int64_t seqno, const struct ls_fitness *v);
 
+/* Records the error for which this seqno is applied again, as the cause of the stall. */
+void ls_stall_note_error(struct ls_provider *p, int64_t seqno, unsigned code, const char *message);
+
 /* The delivery thread queues a write-set for the appliers. */
 void ls_stall_note_queued(struct ls_provider *p, int64_t seqno, uint64_t size);
 /* How many big ones lie in this range, up to LS_FITNESS_BIG_MAX. */

@@ -6,6 +6,7 @@
 #include "plugin/provider/mariadb/server/isolation.h"
 #include "plugin/provider/mariadb/server/replace_table.h"
 #include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/session.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 
 static ls_server_error_handler *usual_handler;
@@ -14,8 +15,9 @@ static void handle_error(unsigned code, const char *text, unsigned long flags)
 {
     if (!ls_innodb_purge_handle_error(code)) {
         ls_isolation_reword_error(&code, &text);
+        const bool is_first = ls_session_error() == 0;
         usual_handler(code, ls_server_error_text(code, text), flags);
-        ls_apply_failure_note(code);
+        ls_apply_failure_note(code, text, is_first);
         ls_replace_note_error();
     }
 }

@@ -3,6 +3,7 @@
 
 #include "plugin/provider/mariadb/formats/rewrite.h"
 #include "plugin/provider/mariadb/hooks/lock_priority.h"
+#include "plugin/provider/mariadb/server/applier_limits.h"
 #include "plugin/provider/mariadb/server/innodb.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/symbols.h"
@@ -56,6 +57,7 @@ static _Thread_local struct {
 
 void ls_exempt_find(void)
 {
+    ls_applier_limits_find();
     for (size_t i = 0; ls_symbols.find_variable != NULL && i < LIMIT_COUNT; i++) {
         limits[i].variable = ls_symbols.find_variable(limits[i].name, strlen(limits[i].name));
     }
@@ -256,6 +258,18 @@ void ls_exempt_applier(const void *events, size_t size)
         trust_as_origin(&query.text);
         free(query.memory);
     }
+}
+
+/* No timer runs between write-sets. */
+void ls_exempt_rows(void)
+{
+    unsigned long *connection = ls_server_connection();
+    const size_t word = timer_word;
+
+    if (word != 0 && connection != NULL && has_timer_at(connection, word)) {
+        connection[word] = (uintptr_t)ignore_timeout;
+    }
+    ls_applier_limits_lift();
 }
 
 void ls_exempt_end(void)

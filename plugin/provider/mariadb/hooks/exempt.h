@@ -28,6 +28,9 @@ void ls_exempt_set_priority(bool has_priority);
  * max_statement_time has run out meanwhile. */
 void ls_exempt_repeat_timeout(void);
 
+/* Lifts for good the limits of this thread's connection, which is about to apply or replay rows. */
+void ls_exempt_rows(void);
+
 /* For hooks.c. From now on an exemption replaces the callback of the connection's timer. */
 bool ls_hook_statement_timer(void);
 

@@ -79,8 +79,8 @@ static const struct hook hooks[] = {
      .install = ls_hook_statement_timer,
      .stage = LS_HOOKS_ENGINES_UP,
      .guarantees = LS_FOR_EQUAL_DDL,
-     .replaces = "The callback of a connection's timer, during DDL",
-     .purpose = "Keeps `max_statement_time` from ending DDL that the other nodes execute",
+     .replaces = "The callback of a connection's timer, during DDL and on appliers",
+     .purpose = "Keeps `max_statement_time` from ending DDL or rows that the other nodes apply",
      .verified = "The connection has the address of `thd_kill_timeout`, followed by its own",
      .without = "DDL can time out on its origin alone",
      .check = "equal-ddl"},
@@ -185,7 +185,8 @@ static const struct hook hooks[] = {
      .stage = LS_HOOKS_ENGINES_UP,
      .guarantees = LS_FOR_BUILD,
      .replaces = "`set_checkpoint` of InnoDB's `handlerton`",
-     .purpose = "Keeps the applier that has built a table from storing its old seqno",
+     .purpose = "Keeps an applier from storing the old seqno of a table that it has built, or the "
+                "seqno of rows that it will apply again",
      .verified = "The filled and empty slots are as expected, and the server has passed a position "
                  "through this one",
      .without = "A long `ALTER TABLE` stops all writes",

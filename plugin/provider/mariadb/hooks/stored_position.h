@@ -1,5 +1,6 @@
 /* Keeps one thread from storing a position in InnoDB. The server stores a TOI statement's seqno at
- * its end, when an applier that has built a table ahead is far behind the database. */
+ * its end, when an applier that has built a table ahead is far behind the database. It also stores
+ * that of rows which have failed, and will be applied again. */
 #ifndef LS_PROVIDER_MARIADB_HOOKS_STORED_POSITION_H
 #define LS_PROVIDER_MARIADB_HOOKS_STORED_POSITION_H
 

@@ -6,22 +6,42 @@
 #include "plugin/provider/mariadb/server/session.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 
+#include "wsrep/base/text.h"
+
 #include <string.h>
 
 #define ER_KEY_NOT_FOUND 1032       /* wsrep_ignore_apply_errors may let the server go on */
 #define HA_ERR_CRASHED_ON_USAGE 145 /* the server then checks the table, and opens it again */
 
+#define ERRORS_KEPT 4 /* further ones follow from these */
+
 static _Thread_local bool raised;
+static _Thread_local struct ls_raised_error errors[ERRORS_KEPT];
+static _Thread_local size_t error_count;
 
 void ls_apply_failure_reset(void)
 {
     raised = false;
+    error_count = 0;
 }
 
-void ls_apply_failure_note(unsigned code)
+void ls_apply_failure_note(unsigned code, const char *message, bool is_first)
 {
-    raised = raised || (code != ER_KEY_NOT_FOUND && code != HA_ERR_CRASHED_ON_USAGE &&
-                        ls_session_error() != 0);
+    if (ls_session_error() == 0) { /* a handler has taken it */
+        return;
+    }
+    raised = raised || (code != ER_KEY_NOT_FOUND && code != HA_ERR_CRASHED_ON_USAGE);
+    error_count = is_first ? 0 : error_count;
+    if (error_count < ERRORS_KEPT) {
+        struct ls_raised_error *e = &errors[error_count++];
+        e->code = code;
+        ls_text_copy(e->message, sizeof(e->message), message);
+    }
+}
+
+const struct ls_raised_error *ls_apply_failure_error(size_t index)
+{
+    return index < error_count ? &errors[index] : NULL;
 }
 
 bool ls_apply_failure_is_seen(bool fragment)

@@ -5,11 +5,22 @@
 #define LS_PROVIDER_MARIADB_SERVER_APPLY_FAILURE_H
 
 #include <stdbool.h>
+#include <stddef.h>
+
+#define LS_RAISED_MESSAGE_SIZE 200
+
+struct ls_raised_error {
+    unsigned code;
+    char message[LS_RAISED_MESSAGE_SIZE]; /* its beginning */
+};
 
 /* Before the server gets the write-set. */
 void ls_apply_failure_reset(void);
-/* For each error that the server raises. */
-void ls_apply_failure_note(unsigned code);
+/* Records an error that the server has raised. is_first: the connection had none before it. */
+void ls_apply_failure_note(unsigned code, const char *message, bool is_first);
+/* Returns this thread's errors since the reset, in their order; NULL behind the last. Those that
+ * the server had cleared when it raised the next are left out. */
+const struct ls_raised_error *ls_apply_failure_error(size_t index);
 /* False also if it cannot be read from this server. */
 bool ls_apply_failure_is_seen(bool fragment);
 

@@ -1,0 +1,97 @@
+/* Lists the errors that are known to depend on the data. Whatever is not listed here starts no
+ * vote, because a vote can discard an acknowledged commit. */
+#include "plugin/provider/apply/error_rule.h"
+
+#include "plugin/provider/ddl/rules/error_classes.h"
+
+#include <stdbool.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define CODE_LABEL " Error_code: "
+#define CODE_DIGITS 5
+#define IS_AMONG(code, list) is_among(code, list, sizeof(list) / sizeof((list)[0]))
+
+enum {
+    ER_CANT_CREATE_TABLE = 1005,
+    ER_GET_ERRNO = 1030,
+    ER_ERROR_DURING_COMMIT = 1180,
+    ER_GET_ERRMSG = 1296,
+};
+
+/* Beside those of ls_refusal_is_of_rows(). The numbers below 200 are a storage engine's. */
+static const unsigned of_data[] = {
+    120,  1032,                         /* the row is missing */
+    121,  141,  1761, 1762,             /* a duplicate, also in a child */
+    151,  152,  1216, 1217, 1451, 1452, /* a foreign key */
+    193,                                /* its cascade is too deep */
+    150,  1215, 1821, 1822, 1826,       /* CREATE TABLE ... SELECT cannot have that key */
+    1049, 1050, 1146, 1347,             /* the table is missing, exists, or is a view */
+    1054, 1535, 1677, 1678, 1031,       /* it has another definition */
+    139,  1118, 1591, 1748,             /* the row fits no page, or no partition */
+    182,  4084, 4086,                   /* a full-text document's id; a sequence's values */
+    1242, 1442, 1644,                   /* a trigger, under slave_run_triggers_for_rbr */
+};
+
+static const unsigned of_damage[] = {
+    126, 127,  134,  144,  145,  1034, 1035, 1194, 1195, /* MyISAM and Aria */
+    180, 1712, 1877,                                     /* InnoDB */
+    29,  155,  194,  1017, 1033, 1812, 1814, 1932,       /* a file is missing or invalid */
+};
+
+static bool is_among(unsigned code, const unsigned *list, size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        if (list[i] == code) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns the storage engine's number in the message; 0: there is none. It is the first number in
+ * every language, except that one message has a table's quoted name before it. */
+static unsigned wrapped_code(unsigned code, const char *message)
+{
+    const char *name_end = code == ER_CANT_CREATE_TABLE ? strrchr(message, '`') : NULL;
+    const char *digits = strpbrk(name_end != NULL ? name_end : message, "0123456789");
+
+    return digits != NULL && (digits == message || digits[-1] != '-')
+               ? (unsigned)strtoul(digits, NULL, 10)
+               : 0;
+}
+
+enum ls_error_cause ls_error_cause_of(unsigned code, const char *message)
+{
+    if (code == ER_CANT_CREATE_TABLE || code == ER_GET_ERRNO || code == ER_ERROR_DURING_COMMIT ||
+        code == ER_GET_ERRMSG) {
+        code = wrapped_code(code, message);
+        /* The numbers of the operating system lie below the storage engines'. */
+        if (code < 120) {
+            return LS_CAUSE_LOCAL;
+        }
+    }
+    return IS_AMONG(code, of_damage)                                ? LS_CAUSE_DAMAGE
+           : IS_AMONG(code, of_data) || ls_refusal_is_of_rows(code) ? LS_CAUSE_DATA
+                                                                    : LS_CAUSE_LOCAL;
+}
+
+enum ls_error_cause ls_error_cause_of_report(const void *report, size_t size)
+{
+    const char *at = report, *end = at + size;
+    enum ls_error_cause cause = LS_CAUSE_DATA;
+    bool has_code = false;
+
+    while ((at = memmem(at, (size_t)(end - at), CODE_LABEL, strlen(CODE_LABEL))) != NULL) {
+        unsigned code = 0;
+
+        at += strlen(CODE_LABEL);
+        for (int i = 0; i < CODE_DIGITS && at < end && *at >= '0' && *at <= '9'; i++) {
+            code = 10 * code + (unsigned)(*at++ - '0');
+        }
+        const enum ls_error_cause own = ls_error_cause_of(code, "");
+        cause = own > cause ? own : cause;
+        has_code = true;
+    }
+    return has_code ? cause : LS_CAUSE_LOCAL;
+}

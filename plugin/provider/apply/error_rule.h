@@ -1,0 +1,23 @@
+/* Decides what follows when the server cannot apply rows (rule 26), without clock or lock. */
+#ifndef LS_PROVIDER_APPLY_ERROR_RULE_H
+#define LS_PROVIDER_APPLY_ERROR_RULE_H
+
+#include <stddef.h>
+
+/* Of several errors, the one that comes last here decides. */
+enum ls_error_cause {
+    LS_CAUSE_DATA,   /* any node with the same rows and definitions has it: it goes to the vote */
+    LS_CAUSE_LOCAL,  /* a limit, a shortage or anything unknown: the rows are applied again */
+    LS_CAUSE_DAMAGE, /* a table of this node is corrupt, which waiting does not fix */
+};
+
+/* Returns the cause of one error. Some numbers only wrap the storage engine's, which is read from
+ * the message. */
+enum ls_error_cause ls_error_cause_of(unsigned code, const char *message);
+
+/* Returns the cause that the server's report on a failed write-set shows. That lists warnings too,
+ * and quotes users' values, so it is only for a failure for which the server has raised no error.
+ */
+enum ls_error_cause ls_error_cause_of_report(const void *report, size_t size);
+
+#endif

@@ -1,0 +1,52 @@
+/* Applies rows again after an error that says nothing about the data (rule 26). The server has
+ * rolled them back, and orders an empty transaction in their place. That one stores no position and
+ * does not pass the commit order, so the node is stalled until an attempt succeeds.
+ *
+ *     do {
+ *         ls_retry_begin(&retry);
+ *         the server applies the rows, and calls the commit order, which asks this file
+ *     } while (ls_retry_end(p, &retry));
+ */
+#ifndef LS_PROVIDER_APPLY_RETRY_H
+#define LS_PROVIDER_APPLY_RETRY_H
+
+#include "wsrep/api/wsrep_api.h"
+#include "wsrep/base/hash.h"
+
+#include <stdbool.h>
+#include <stdint.h>
+
+struct ls_provider;
+
+/* The caller sets the first four fields. */
+struct ls_retry {
+    int64_t seqno;
+    uint32_t flags;       /* of the write-set */
+    struct ls_piece rows; /* its events */
+    bool is_replay;
+    unsigned failures; /* the attempts that have failed so far */
+    bool is_withheld;  /* this attempt has a local error, so its position is not stored */
+    bool has_failed;   /* the server has confirmed that */
+};
+
+/* Begins an attempt on this thread. */
+void ls_retry_begin(struct ls_retry *r);
+/* Ends it. Returns true, after a pause, if another must follow. If the node shuts down or
+ * disconnects first, it applies nothing from this seqno on, and keeps its position. */
+bool ls_retry_end(struct ls_provider *p, struct ls_retry *r);
+
+/* Returns true if this thread's attempt will be repeated, and then keeps the server from storing a
+ * position. Call it when the server enters the commit order. */
+bool ls_retry_withholds_position(void);
+/* Returns true if the error is that attempt's, whose seqno must then not pass. Call it when the
+ * server leaves the commit order. */
+bool ls_retry_takes_error(const wsrep_buf_t *error);
+/* Returns true if this seqno follows one that the node has stopped applying, and then keeps the
+ * server from storing it. The commit must fail. Call it when that has its turn. */
+bool ls_retry_bars_commit(struct ls_provider *p, int64_t seqno);
+
+/* Returns whether the error of this thread's rows depends on the data. If not, and they cannot be
+ * applied again, the node leaves for an SST without a vote. */
+bool ls_retry_leaves_to_vote(struct ls_provider *p, int64_t seqno, const wsrep_buf_t *error);
+
+#endif

@@ -1,0 +1,69 @@
+/* Which errors of an applier go to the vote. */
+#include "plugin/provider/apply/error_rule.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+static void test_errors(void **state)
+{
+    static const struct {
+        unsigned code;
+        enum ls_error_cause cause;
+        const char *message;
+    } rows[] = {
+        {1062, LS_CAUSE_DATA, "Duplicate entry 'x, Error_code: 1114;' for key 'PRIMARY'"},
+        {1032, LS_CAUSE_DATA, "Can't find record in 't'"},
+        {1452, LS_CAUSE_DATA, "Cannot add or update a child row"},
+        {1146, LS_CAUSE_DATA, "Table 'd.t' doesn't exist"},
+        {1296, LS_CAUSE_DATA, "Got error 193 '`d`.`t1`, CONSTRAINT `k28`' from InnoDB"},
+        {1005, LS_CAUSE_DATA, "Can't create table `d`.`t28` (errno: 150 \"Foreign key\")"},
+        {1005, LS_CAUSE_LOCAL, "Can't create table `d`.`t150` (errno: 28 \"No space left\")"},
+        {1030, LS_CAUSE_LOCAL, "Got error 28 \"No space left on device\" from storage engine Aria"},
+        {1030, LS_CAUSE_LOCAL, "Got error 29 \"Illegal seek\" from storage engine MyISAM"},
+        {1030, LS_CAUSE_LOCAL, "Got error 168 \"Unknown (generic) error\" from storage engine"},
+        {1180, LS_CAUSE_LOCAL, "Got error 6 \"No such device or address\" during COMMIT"},
+        {1180, LS_CAUSE_LOCAL, ""},
+        {1105, LS_CAUSE_LOCAL, "Unknown error"},
+        {1969, LS_CAUSE_LOCAL, "Query execution was interrupted (max_statement_time exceeded)"},
+        {1205, LS_CAUSE_LOCAL, "Lock wait timeout exceeded"},
+        {1213, LS_CAUSE_LOCAL, "Deadlock found when trying to get lock"},
+        {1114, LS_CAUSE_LOCAL, "The table 't' is full"},
+        {9999, LS_CAUSE_LOCAL, "an error of a later server"},
+        {1030, LS_CAUSE_DAMAGE, "Got error 194 \"Tablespace is missing\" from storage engine"},
+        {1712, LS_CAUSE_DAMAGE, "Index k is corrupted"},
+    };
+
+    for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+        if (ls_error_cause_of(rows[i].code, rows[i].message) != rows[i].cause) {
+            fail_msg("error %u: %s", rows[i].code, rows[i].message);
+        }
+    }
+}
+
+static enum ls_error_cause cause_of(const char *report)
+{
+    return ls_error_cause_of_report(report, strlen(report));
+}
+
+static void test_reports(void **state)
+{
+    assert_int_equal(cause_of("Column 1 cannot be converted, Error_code: 1677;"), LS_CAUSE_DATA);
+    assert_int_equal(cause_of(" a, Error_code: 1032; b, Error_code: 1026;"), LS_CAUSE_LOCAL);
+    assert_int_equal(cause_of(" a, Error_code: 1712; b, Error_code: 1032;"), LS_CAUSE_DAMAGE);
+    assert_int_equal(cause_of("random bytes"), LS_CAUSE_LOCAL);
+    assert_int_equal(cause_of("cut off, Error_code: "), LS_CAUSE_LOCAL);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_errors),
+        cmocka_unit_test(test_reports),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
