@@ -11,6 +11,7 @@ from .case import DATABASE
 from .node import Node
 
 DOMAIN = 7  # wsrep_gtid_domain_id
+SOURCE_DOMAIN = 3  # of the plain server that a node follows
 TAG = 10**18  # docs/reference/single-sync.md, "With a binary log"
 UNREPLICATED = 2 * TAG
 HEADER = re.compile(r"^#\d{6} +[\d:]+ server id \d+ +end_log_pos \d+ (?:CRC32 \w+ )?\t", re.MULTILINE)
@@ -46,6 +47,11 @@ class Transaction:
     def verbs(self) -> list[str]:
         """The origin logs a statement as its client sent it, and the other nodes as it was replicated."""
         return [re.sub(r"^(SET STATEMENT .*? FOR )*", "", sql).split()[0].upper() for sql in self.statements]
+
+
+def position_of(text: str, is_ours: bool) -> list[str]:
+    """The GTIDs of a position that are in the cluster's domain, or those that are not."""
+    return [gtid for gtid in text.split(",") if gtid and gtid.startswith(f"{DOMAIN}-") == is_ours]
 
 
 def dump(node: Node, file: str, position: int, *flags: str) -> str:
@@ -90,13 +96,15 @@ def replicated(log: list[Transaction]) -> list[Transaction]:
     return [transaction for transaction in log if transaction.domain == DOMAIN]
 
 
-def order_faults(log: list[Transaction]) -> Iterator[Fault]:
-    """GTIDs and seqnos only rise, so no transaction is there twice."""
+def order_faults(log: list[Transaction], purged: int) -> Iterator[Fault]:
+    """GTIDs and seqnos only rise, so no transaction is there twice. purged: the last GTID's number before the log."""
     ours = replicated(log)
+    if ours and ours[0].number <= purged:
+        yield "a purged transaction is logged again", f"{ours[0]}\nthe purged files end with number {purged}"
     for earlier, later in zip(ours, ours[1:]):
         if later.number <= earlier.number:
             yield "a GTID repeats or goes back", f"{earlier}\n{later}"
-    ours = [transaction for transaction in ours if transaction.xid is not None]
+    ours = [transaction for transaction in log if transaction.xid is not None and transaction.xid < UNREPLICATED]
     for earlier, later in zip(ours, ours[1:]):
         if later.seqno <= earlier.seqno:
             yield "a seqno repeats or goes back", f"{earlier}\n{later}"
@@ -107,7 +115,7 @@ def xid_faults(log: list[Transaction], seqnos: range, offsets: set[int]) -> Iter
     for transaction in log:
         if transaction.xid is None:
             continue
-        if transaction.domain != DOMAIN:
+        if transaction.domain not in (DOMAIN, SOURCE_DOMAIN):
             if transaction.xid < UNREPLICATED:
                 yield "an unreplicated Xid can be taken for a seqno", str(transaction)
         elif not any(transaction.xid - offset in seqnos for offset in offsets):

@@ -5,7 +5,7 @@ Each round writes its own number, "?", into the column tag, so that the oracle c
 import itertools
 import random
 
-from .case import NEXT, PARENTS, Burst, Case, Step
+from .case import NEXT, PARENTS, UNLOGGED, Burst, Case, Step
 from .conditions import TIME_LIMIT, Conditions
 
 KEYED, NUMBERED = "book_keyed", "book_numbered"  # the second generates its ids, and has hot rows with negative ones
@@ -151,6 +151,22 @@ class Bursts:
         session = self.session(reader)
         steps = [Step(session, sql, "long_write") for sql in dump if is_locked]
         return [*steps[:3], write, *steps[3:]]
+
+    def last_commits(self, node: int, is_logged: bool) -> Step:
+        """Just before a crash, so that InnoDB may lose them although the logs have them."""
+        table = KEYED if is_logged else UNLOGGED
+        self.need(f"CREATE TABLE {UNLOGGED} LIKE {KEYED}")
+        step = self.step(node, "last_commits", [f"INSERT INTO {table} VALUES (?, 1)"], rounds=20, rows=[[table, 1, 1]],
+                         settings=f"{NO_LIMITS}, sql_log_bin = {int(is_logged)}")
+        step.wait = True
+        return step
+
+    def copies(self) -> list[Step]:
+        """Another node's updates make the server replay CREATE TABLE ... SELECT."""
+        copier, writer = self.rng.sample(range(self.nodes), 2)
+        sql = f"CREATE TABLE book_copy? (PRIMARY KEY (n)) ENGINE=InnoDB SELECT n FROM {HOT}"
+        return [*(self.transaction(writer, "statements", hot, rounds=60) for hot in (5, 6)),
+                self.step(copier, "copies", [sql], rounds=12, settings=NO_LIMITS)]
 
     def limits(self) -> list[Step]:
         return [*self.long_write(), self.large_write(self.rng.randrange(self.nodes))]

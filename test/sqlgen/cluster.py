@@ -25,6 +25,7 @@ class Cluster:
         self.directory = self.password = ""
         self.nodes = []
         self.starts = 0
+        self.retuned = set()  # the indexes of nodes whose flush setting may have changed
 
     def provide(self, binlog, lines=()):
         """The nodes of a cluster with or without log_bin. The production profile always has it.
@@ -42,6 +43,7 @@ class Cluster:
         self.directory, self.password, self.binlog, self.lines = work, password, binlog, lines
         self.nodes = [self.node(i, int(pid)) for i, pid in enumerate(pids.split(), 1)]
         self.starts += 1
+        self.retuned = set()
         return self.nodes
 
     def node(self, number: int, pid: int | None = None) -> Node:

@@ -50,20 +50,38 @@ do_fill() {
     for i; do cat /dev/zero >"$(node_dir "$i")/tmp/filler" 2>/dev/null || [ "$(disk_room "$(node_dir "$i")/tmp")" -lt 1024 ] || return 1; done
 }
 do_free() { rm -f "$LS_WORK"/n[1-3]/tmp/filler; }
+do_sync() { sync -f "$(node_dir "$1")/data/"; }
 do_power() { power_cut "$@"; }
+# do_start NODE... [--OPTION...]
 do_start() {
-    local i
-    for i; do node_launch "$i"; done
+    local i word numbers=() options=()
+    for word; do
+        if [[ $word = --* ]]; then options+=("$word"); else numbers+=("$word"); fi
+    done
+    for i in "${numbers[@]}"; do node_launch "$i" "${options[@]}"; done
     for i in 1 2 3; do node_wait "$i" 180 || return 1; done
 }
-# A plain server, which stays for the next cases.
-do_replica() {
+# Three days have passed since their files were written.
+do_age() {
+    local i
+    for i; do find "$(node_dir "$i")/data/" -type f -exec touch -d '3 days ago' {} + || return 1; done
+}
+# do_remove_logs NODE NUMBER: removes its binary logs before that one, and leaves their index alone.
+do_remove_logs() {
+    local file
+    for file in "$(node_dir "$1")"/data/bin.[0-9][0-9][0-9][0-9][0-9][0-9]; do
+        [ $((10#${file##*.})) -ge "$2" ] || rm "$file" || return 1
+    done
+}
+# plain_start NODE OPTION...: a server outside the cluster, which stays for the next cases.
+plain_start() {
     ! node_alive "$1" || return 0
     LS_PLUGIN='' node_prepare "$1" || return 1
-    node_launch "$1" --wsrep-on=OFF --wsrep-provider=none --wsrep-gtid-mode=OFF --skip-log-bin --server-id=55 --gtid-strict-mode \
-        --event-scheduler=OFF --innodb-flush-log-at-trx-commit=0
+    node_launch "$1" --wsrep-on=OFF --wsrep-provider=none --wsrep-gtid-mode=OFF --event-scheduler=OFF --innodb-flush-log-at-trx-commit=0 "${@:2}"
     wait_until 120 sql "$1" "DO 0" 2>/dev/null
 }
+do_replica() { plain_start "$1" --skip-log-bin --server-id=55 --gtid-strict-mode; }
+do_source() { plain_start "$1" --log-bin=bin --sync-binlog=0 --binlog-format=MIXED --server-id=33 --gtid-domain-id="$2"; }
 do_backup() { rm -rf "$LS_WORK/archive" && backs_up 0 "$1"; }
 do_archive() { archive_all "$1"; }
 # The restored server is node 4. It runs no events, so that they keep the status that the restore gave them.

@@ -22,6 +22,8 @@ CROWD = 10000  # where the rows of the episodes begin
 CROWD_ROWS = 48
 COPIES = ("FORCE, ALGORITHM=COPY", "FORCE, ALGORITHM=COPY", "MODIFY tag DECIMAL(19) NOT NULL DEFAULT 0", "FORCE",
           "ADD KEY (v, n)", "ADD KEY (n, v), ALGORITHM=COPY")
+NEW_SETTINGS = (*(f"innodb-flush-log-at-trx-commit={flush}" for flush in range(4)), "sync-binlog=1",
+                "max-binlog-size=4096", "gtid-strict-mode=ON")
 
 
 def further_tables(rng: random.Random, model: schema.Schema, features: set[str], drawn: Conditions) -> Iterator[Table]:
@@ -145,11 +147,12 @@ class Director:
             steps.insert(self.rng.randint(0, crash // 2), Step(0, "", "replica", fault="pause"))
         steps.insert(0, follow(other if way == "arrives" else victim))
 
-    def crash(self, keeps_binlog: bool) -> None:
-        """All nodes start again at once. A single one misses some steps first.
+    def crash(self, keeps_binlog: bool, favourite: int | None) -> None:
+        """All nodes start again at once. A single one misses some steps first, and is the favourite if there is one.
 
         With keeps_binlog, some node's binary log must stay whole, so not all nodes lose power."""
         victims = self.rng.choice([range(1, self.nodes + 1), [self.rng.randint(1, self.nodes)]])
+        victims = [favourite + 1] if len(victims) == 1 and favourite is not None else victims
         names = " ".join(map(str, victims))
         steps = [Step(0, "", "crash", fault="none"), *self.last_writes()] if self.rng.random() < 0.7 else []
         if self.noter is not None:  # the crash meets the last one
@@ -161,14 +164,34 @@ class Director:
         self.case.steps.insert(at + (self.rng.randint(0, 40) if len(victims) == 1 else 0),
                                Step(0, "", "crash", fault="start"))
 
+    def around_crash(self, bursts: Bursts, conditions: Conditions) -> None:
+        """Adds the last work before the crash, or before the end, and what happens while the nodes are down."""
+        rng, steps = bursts.rng, self.case.steps
+        crash = next((at for at, step in enumerate(steps) if step.fault.startswith(("kill", "power"))), len(steps))
+        victims = [int(name) - 1 for step in steps[crash:crash + 1] for name in step.fault.split()[1:]]
+        before, meanwhile = [], []
+        if "outage" in conditions:
+            before.append(bursts.last_commits(rng.randrange(self.nodes), is_logged=True))
+            meanwhile += rng.choice([["expire"], ["expire"], ["remove"], ["remove", "age"], ["age"]])
+            meanwhile += [f"set {rng.choice(NEW_SETTINGS)}"] * (rng.random() < 0.4)
+        if "unlogged" in conditions:
+            conditions.unlogged_node = rng.choice(victims or range(self.nodes))
+            before.append(bursts.last_commits(conditions.unlogged_node, is_logged=False))
+        if "source" in conditions:
+            before.append(Step(0, "", "source", fault="feed"))
+        steps[crash + 1:crash + 1] = [Step(0, "", "outage", fault=fault) for fault in meanwhile]
+        steps[crash:crash] = before
+
     def add_bursts(self, conditions: Conditions) -> None:
         """A shortage comes first and alone: DDL that it ends on one node rightly costs that node an SST."""
         rng = random.Random(f"bursts {self.case.seed}")
         bursts, steps = Bursts(rng, self.case, self.nodes, conditions), self.case.steps
-        for name, episode in (("forms", bursts.forms), ("repeats", bursts.repeats), ("limits", bursts.limits)):
+        for name, episode in (("forms", bursts.forms), ("repeats", bursts.repeats), ("limits", bursts.limits),
+                              ("strict_gtids", bursts.copies)):
             if name in conditions:
                 at = rng.randint(0, len(steps))
                 steps[at:at] = episode()
+        self.around_crash(bursts, conditions)
         if "shortage" in conditions:
             steps[:0] = bursts.shortage()
 
@@ -185,7 +208,8 @@ class Director:
             self.case.steps[:] = [step for step in self.case.steps if not NOT_FOR_REPLICAS.search(step.sql)]
             self.unreplicated_writes()
         if "crash" in conditions:
-            self.crash(keeps_binlog="replica" in conditions and not conditions.sync_binlog)
+            self.crash(keeps_binlog="replica" in conditions and not conditions.sync_binlog,
+                       favourite=conditions.source_node)
         if "replica" in conditions:
             self.move_replica()
         self.add_bursts(conditions)

@@ -1,4 +1,4 @@
-"""Carries out the conditions of one case on the cluster: settings, crashes, starts, the replica and the restore."""
+"""Carries out the conditions of one case on the cluster: settings, outages, replication and the restore."""
 import time
 from pathlib import Path
 
@@ -6,24 +6,30 @@ import pymysql
 
 from . import restore
 from .cluster import Cluster, CommandFailed
-from .conditions import Conditions
+from .conditions import NEED_BINLOG, Conditions
+from .logs import Logs
 from .node import Node, query
 from .oracle import Finding, Oracle
 from .replica import Replica
+from .source import Source
 
 SHORTAGE = 0.5  # seconds for which tmpdir stays full after the writes
+EXPIRY = ("--expire-logs-days=2", "--loose-slave-connections-needed-for-purge=0")
 
 
 class Faults:
     def __init__(self, cluster: Cluster, conditions: Conditions, oracle: Oracle) -> None:
         self.cluster, self.conditions, self.oracle = cluster, conditions, oracle
         self.down: list[str] = []
-        self.replica = Replica(cluster, conditions, oracle) if "replica" in conditions else None
+        self.options = conditions.start_options()
+        self.logs = Logs(cluster, conditions, oracle) if NEED_BINLOG & set(conditions.drawn) else None
+        self.replica = Replica(cluster, conditions, oracle, self.logs) if "replica" in conditions else None
+        self.source = Source(cluster, conditions, oracle) if "source" in conditions else None
 
-    def configure(self, node: Node) -> None:
+    def configure(self, node: Node, *first: str) -> None:
         with node.connect(self.oracle.timeout) as connection:
             name = query(connection, "SHOW GLOBAL STATUS LIKE 'wsrep_provider_name'")[0][1]
-            for sql in self.conditions.statements(is_lockstep=name != "Galera"):
+            for sql in (*first, *self.conditions.statements(is_lockstep=name != "Galera")):
                 query(connection, sql)
 
     def switch_transparent(self) -> None:
@@ -41,14 +47,16 @@ class Faults:
 
     def begin(self) -> None:
         self.switch_transparent()
+        if self.source:
+            self.source.begin()
         for index, node in enumerate(self.cluster.nodes):
-            self.configure(node)
+            self.configure(node, *self.conditions.resets())
             slow = Path(self.cluster.directory, f"n{index + 1}", "slow")
             slow.unlink(missing_ok=True)
             if self.conditions.is_slow(index):
                 slow.touch()
-        if self.replica:
-            self.replica.begin()
+        for part in filter(None, (self.logs, self.replica)):
+            part.begin()
 
     def back_up(self) -> None:
         if "restore" in self.conditions:
@@ -65,37 +73,67 @@ class Faults:
         elif verb in ("fill", "free"):
             time.sleep(SHORTAGE if verb == "free" else 0)
             self.cluster.command(fault)
+        elif verb == "feed":
+            self.source.feed()
+        elif verb in ("age", "expire", "remove", "set"):
+            self.while_down(verb, numbers)
         elif verb != "none":
             self.cluster.command(fault)
             self.down = numbers
+            if self.logs:
+                self.logs.crashed(self.victims(), is_power_cut=verb == "power")
             if self.replica:
-                self.replica.crashed({int(number) - 1 for number in numbers}, is_power_cut=verb == "power")
+                self.replica.crashed(self.victims())
+
+    def victims(self) -> set[int]:
+        return {int(number) - 1 for number in self.down}
+
+    def while_down(self, verb: str, settings: list[str]) -> None:
+        if verb == "set":
+            self.options += [f"--{setting}" for setting in settings]
+            self.cluster.retuned |= self.victims()
+        elif verb == "remove":
+            for index in self.victims():
+                self.logs.remove_old(index)
+        else:
+            self.cluster.command(f"age {' '.join(self.down)}")
+        if verb == "expire":
+            self.options += EXPIRY
+            self.logs.expired |= self.victims()
 
     def start(self) -> None:
         if self.down:
-            self.cluster.command(f"start {' '.join(self.down)}")
+            self.cluster.command(f"start {' '.join(self.down + self.options)}")
         for number in self.down:
             self.configure(node := self.cluster.nodes[int(number) - 1])
             self.oracle.restarted(node)
+        if self.logs and self.down:
+            self.logs.started(self.victims())
         if self.replica and self.down:
             self.replica.started()
         self.down = []
 
-    def end(self) -> None:
-        """Brings all nodes back, and waits for the events that are running."""
+    def end(self) -> list[Finding]:
+        """Brings all nodes back, and waits for the source and for running events. Returns the source's findings."""
         if "shortage" in self.conditions:  # a shrunk case may lack that step
             self.cluster.command("free")
         self.start()
+        findings = self.source.check() if self.source else []
         for node in self.cluster.nodes:
             with node.connect(self.oracle.timeout) as connection:
                 query(connection, "SET GLOBAL event_scheduler = OFF")
                 while query(connection, "SELECT id FROM information_schema.processlist "
                                         "WHERE command = 'Connect' AND db IS NOT NULL"):
                     query(connection, "DO SLEEP(0.1)")
+        return findings
 
-    def check_replica(self) -> list[Finding]:
+    def evidence(self) -> list[tuple[Node, str]]:
+        """The binary logs that were compared, and the replica's error log."""
+        return [entry for part in filter(None, (self.logs, self.replica)) for entry in part.evidence()]
+
+    def check_replication(self) -> list[Finding]:
         try:
-            return self.replica.check() if self.replica else []
+            return [finding for part in filter(None, (self.logs, self.replica)) for finding in part.check()]
         except pymysql.Error as error:
             return list(self.oracle.casualties()) or [self.oracle.hang([], f"the oracle got {error}")]
 

@@ -61,7 +61,7 @@ def generate(seed, nodes=3, steps=150, add=(), without=(), with_conditions=False
     model, setup = prepare(rng, features)
     has_binlog = seed // BINLOG_RUN % 2 == 1
     drawn = conditions.draw(rng, seed, nodes, add, without, has_binlog) if with_conditions else None
-    has_binlog |= bool(drawn and "replica" in drawn)
+    has_binlog |= bool(drawn and conditions.NEED_BINLOG & set(drawn.drawn))
     for table in episodes.further_tables(rng, model, features, drawn) if drawn else ():
         setup += [*table.create(), table.insert(rng, range(1, HOT.stop), parents=PERMANENT)]
 

@@ -15,7 +15,8 @@ from .snapshot import Snapshot
 
 FATAL = ("crash", "hang", "left", "down")  # the kinds of finding after which a cluster is of no further use
 CRASH = re.compile(r"got signal \d+|Assertion|AddressSanitizer|runtime error:")
-LEFT = re.compile(r"Inconsistent by consensus|is inconsistent with group|Inconsistency detected|\[ERROR\] Aborting")
+LEFT = re.compile(r"Inconsistent by consensus|is inconsistent with group|Inconsistency detected|\[ERROR\] Aborting|"
+                  r"The server aborts")
 MISMATCH = re.compile(r"DDL at seqno .*, but not on every node")
 STALL = re.compile(r"This node is stalled.*")
 REPEATED = re.compile(r"Slave SQL: Error '.* on query|mariadbd: Can't find record")  # the next line says it again
@@ -147,7 +148,9 @@ class Oracle:
             if LEFT.search(log):
                 coded = sorted((line for line in errors if "Error_code" in line),
                                key=lambda line: ("Ignoring" not in line, line.split()[1:3]))
-                cause = re.sub(r".*Error_code: (\d+).*", r"after error \1", coded[-1]) if coded else "without an error"
+                numbers = (re.findall(r"Error_code: (\d+)", "".join(coded[-1:]))
+                           or re.findall(r"(?:error code|errno): (\d+)", "".join(errors)))
+                cause = f"after error {numbers[-1]}" if numbers else "without an error"
                 yield Finding("left", f"a node has left {cause}", "\n".join([node.name, *errors]))
                 return
 

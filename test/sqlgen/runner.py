@@ -14,7 +14,8 @@ from .oracle import FATAL, Finding, Oracle
 from .shrink import Shrinker
 
 # After these findings a cluster would give the next case a fault that is not its own.
-LASTING = (*FATAL, "mismatch", "binlog", "replica")
+LASTING = (*FATAL, "mismatch", "binlog", "replica", "source")
+CANNOT_CONNECT = 2003
 
 
 class InvalidSetup(Exception):
@@ -48,25 +49,26 @@ class Runner:
         oracle = Oracle(nodes, self.timeout)
         faults = Faults(self.cluster, case.conditions or Conditions(), oracle)
         work = load.Load(nodes, case)
-        findings, has_ended = [], False
+        findings, of_source, has_ended = [], [], False
         try:
             if case.conditions:
                 faults.begin()
             load.set_up(nodes, case, self.timeout)
             faults.back_up()
             if work.run(self.timeout, oracle.is_broken, faults) and not oracle.is_broken():
-                faults.end()
+                of_source = faults.end()
                 has_ended = True
         except CommandFailed as failure:
             findings = [*oracle.casualties(), Finding("down", f"{failure.command.split()[0]} fails", str(failure))]
         except pymysql.Error as exception:
-            if load.error_of(exception)[0] not in load.DISCONNECTED and not oracle.is_broken():
+            if load.error_of(exception)[0] not in (*load.DISCONNECTED, CANNOT_CONNECT) and not oracle.is_broken():
                 self.logs = oracle.logs()
                 raise InvalidSetup(exception) from exception
         work.stop()
         self.history = work.history()
-        findings = findings or oracle.check(self.history, has_ended) or faults.check_replica() or faults.restore()
-        self.logs = oracle.logs() + (faults.replica.evidence() if faults.replica else [])
+        findings = findings or (oracle.check(self.history, has_ended) + of_source) or faults.check_replication()
+        findings = findings or faults.restore()
+        self.logs = oracle.logs() + faults.evidence()
         if any(finding.kind in LASTING for finding in findings):
             self.cluster.end()
         return findings

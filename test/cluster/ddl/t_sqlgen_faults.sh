@@ -4,4 +4,4 @@
 . "$(dirname "$0")/lib.sh"
 test_begin
 expect "the oracle has no finding" "$LS_ROOT/test/sqlgen/run" --provider "$PROVIDER" --seeds 86,125,2 --shrink 0 --timeout 60 \
-    --without answers --out "${LS_LOGS:-$LS_WORK}/sqlgen"
+    --without answers,recovery --out "${LS_LOGS:-$LS_WORK}/sqlgen"
