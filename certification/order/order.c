@@ -32,6 +32,7 @@ static bool is_ordered_by_keys(const struct ls_table_traits *t, const struct ls_
     const bool only_inserts = !w->updates && !w->deletes;
 
     return ls_table_is_plain(t) && is_checked(t, w) && !ls_write_removes_parent(t, w) &&
+           w->text_keys == LS_TEXT_KEYS_WHOLE &&
            (only_inserts || ls_table_has(t, LS_TRAIT_PRIMARY_KEY));
 }
 
@@ -56,4 +57,46 @@ void ls_order_add(struct ls_order *order, const struct ls_table_traits *table,
     order->removes |= ls_write_removes_parent(table, write);
     /* Whatever the keys miss must happen in the same order on all nodes. */
     LS_ASSERT(order->alone || (!order->removes && !ls_write_fills(table->links.to_parents, write)));
+}
+
+/* These traits need an order, but the primary key names each row that a write locks. */
+static bool keys_name_locks(const struct ls_table_traits *t)
+{
+    struct ls_table_traits rest = *t;
+
+    if (ls_table_has(t, LS_TRAIT_PRIMARY_KEY)) {
+        rest.has &= ~(uint32_t)(LS_TRAIT_VERSIONED | LS_TRAIT_BY_TRANSACTION | LS_TRAIT_OWN_DOC_ID);
+    }
+    return ls_table_is_plain(&rest);
+}
+
+struct ls_stream_needs ls_stream_needs_of(const struct ls_table_traits *t,
+                                          const struct ls_table_write *w)
+{
+    const bool has_parents = t->links.to_parents != LS_LINK_NONE;
+
+    if (ls_table_has(t, LS_TRAIT_SEQUENCE) ||
+        !ls_table_has(t, LS_TRAIT_INNODB | LS_TRAIT_UNKNOWN)) {
+        return (struct ls_stream_needs){0}; /* a stream holds no row locks there */
+    }
+    return (struct ls_stream_needs){
+        .claims_table = !keys_name_locks(t) || w->text_keys == LS_TEXT_KEYS_CUT ||
+                        (w->skips_foreign_key_checks && w->skips_unique_checks),
+        .claims_parents = !t->links.known || t->links.to_parents > LS_LINK_TO_PRIMARY ||
+                          (has_parents && w->skips_foreign_key_checks),
+        .marks_table = has_parents || ls_weighted_columns_count(&t->texts) > 0};
+}
+
+/* The only key of such a row is its old primary key. */
+bool ls_cascade_has_keys(const struct ls_table_traits *t, bool moves)
+{
+    return !moves && ls_table_has(t, LS_TRAIT_PRIMARY_KEY);
+}
+
+struct ls_stream_needs ls_stream_needs_of_cascade(const struct ls_table_traits *t, bool moves)
+{
+    struct ls_stream_needs needs = ls_stream_needs_of(t, &(struct ls_table_write){.deletes = true});
+
+    needs.claims_table |= !ls_cascade_has_keys(t, moves);
+    return needs;
 }

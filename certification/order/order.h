@@ -5,11 +5,19 @@
 
 #include "certification/traits/traits.h"
 
+/* Whether the keys of the rows' unique texts are whole (certification/traits/weighted_text.h). */
+enum ls_text_keys {
+    LS_TEXT_KEYS_WHOLE,
+    LS_TEXT_KEYS_FREED, /* the rows are deleted, and the event leaves such a text out */
+    LS_TEXT_KEYS_CUT,   /* one may be cut */
+};
+
 /* What the row events of a write-set do to one table. */
 struct ls_table_write {
     bool inserts, updates, deletes;
     bool changes_referenced; /* an update may change one of traits.links.columns */
     bool skips_foreign_key_checks, skips_unique_checks;
+    enum ls_text_keys text_keys;
 };
 
 /* What is known of the write-set as a whole. */
@@ -35,5 +43,21 @@ bool ls_write_fills(enum ls_link_kind kind, const struct ls_table_write *w);
 struct ls_order ls_order_begin(const struct ls_write_facts *facts);
 void ls_order_add(struct ls_order *order, const struct ls_table_traits *table,
                   const struct ls_table_write *write);
+
+/* The further keys of a fragment that leaves its stream open. Without them, a write of another node
+ * could pass certification and then meet the stream's locks. */
+struct ls_stream_needs {
+    bool claims_table;   /* the keys of this write can miss a conflict */
+    bool claims_parents; /* they do not name the parents that it locks or refers to */
+    bool marks_table;    /* the keys of the other write can miss one */
+};
+
+struct ls_stream_needs ls_stream_needs_of(const struct ls_table_traits *t,
+                                          const struct ls_table_write *w);
+/* Whether the rows that a cascade has written in this table have the keys of other writes to them.
+ * moves: the cascade may be that of an update. */
+bool ls_cascade_has_keys(const struct ls_table_traits *t, bool moves);
+/* The needs of a fragment with such a cascade. */
+struct ls_stream_needs ls_stream_needs_of_cascade(const struct ls_table_traits *t, bool moves);
 
 #endif

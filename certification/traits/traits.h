@@ -5,6 +5,7 @@
 
 #include "certification/traits/index_definition.h"
 #include "certification/traits/links.h"
+#include "certification/traits/weighted_text.h"
 
 enum ls_trait {
     LS_TRAIT_INNODB = 1 << 0,      /* partitioned or not */
@@ -13,7 +14,8 @@ enum ls_trait {
     LS_TRAIT_OWN_DOC_ID = 1 << 3, /* a column FTS_DOC_ID, whose values must arrive in order */
     LS_TRAIT_HASH_KEY = 1 << 4,   /* a unique index USING HASH */
     /* A unique index in which equal values may have different keys: on a prefix, a generated
-     * column, or a type or collation that is not known to be exact. */
+     * column, or a type or collation that is not known to be exact. Also more texts than `texts`
+     * can list. */
     LS_TRAIT_INEXACT_KEY = 1 << 5,
     LS_TRAIT_PERIOD = 1 << 6, /* of application time */
     LS_TRAIT_VERSIONED = 1 << 7,
@@ -29,6 +31,7 @@ struct ls_table_traits {
     uint64_t name; /* a hash of it, the same on all nodes */
     uint32_t has;  /* enum ls_trait */
     struct ls_table_links links;
+    struct ls_weighted_columns texts;
 };
 
 static inline bool ls_table_has(const struct ls_table_traits *t, uint32_t any_of)
@@ -36,7 +39,8 @@ static inline bool ls_table_has(const struct ls_table_traits *t, uint32_t any_of
     return (t->has & any_of) != 0;
 }
 
-/* Whether equal values of this column are known to have equal keys. */
+/* Whether equal values of this column are known to have equal keys, apart from the texts of
+ * weighted_text.h. */
 bool ls_index_part_is_exact(const struct ls_index_part *part);
 /* The traits that a table has because of this index's columns. */
 uint32_t ls_traits_of_index(const struct ls_index *index);

@@ -3,7 +3,9 @@
 
 #include "plugin/provider/apply/other_engines.h"
 #include "plugin/provider/client/cascade_times.h"
+#include "plugin/provider/client/cut_texts.h"
 #include "plugin/provider/client/fill_values.h"
+#include "plugin/provider/client/stream_claims.h"
 #include "plugin/provider/mariadb/hooks/generated_ids.h"
 #include "plugin/provider/mariadb/server/applier_faults.h"
 #include "plugin/provider/mariadb/server/server.h"
@@ -31,6 +33,7 @@ struct walk {
     bool changes_referenced;
     bool leaves_innodb;
     struct ls_fill_set *removed, filled;
+    struct ls_stream_claims claims;
 };
 
 static void add_event(void *ctx, const struct ls_row_event *e)
@@ -53,8 +56,10 @@ static void add_event(void *ctx, const struct ls_row_event *e)
                                              e->updates && referenced != 0 &&
                                              ls_update_may_change(&e->map, &e->event, referenced),
                                          .skips_foreign_key_checks = e->skips_foreign_key_checks,
-                                         .skips_unique_checks = e->skips_unique_checks};
+                                         .skips_unique_checks = e->skips_unique_checks,
+                                         .text_keys = ls_cut_texts_of_event(&w->traits, e)};
     ls_order_add(&w->order, &w->traits, &write);
+    ls_stream_claims_add(&w->claims, (struct ls_piece[]){e->schema, e->table}, &w->traits, &write);
     ls_fill_values_of_event(&w->traits, e, &write, w->removed, &w->filled);
     w->changes_referenced |= write.changes_referenced;
     w->needs_sync |= !ls_write_is_repeatable(&w->traits, &write);
@@ -94,6 +99,9 @@ static enum ls_rc complete(struct ls_provider *p, struct ls_trx *trx, struct wal
         atomic_fetch_add(&p->counters.local_cert_failures, 1);
         return LS_E_BUSY;
     }
+    if (w->claims.rc != LS_OK) {
+        return w->claims.rc;
+    }
     const enum ls_rc rc = w->order.removes ? ls_cascade_times_add(trx) : LS_OK;
     return rc == LS_OK ? add_fills(trx->builder, &w->filled) : rc;
 }
@@ -108,11 +116,13 @@ enum ls_rc ls_ordering_decide(struct ls_provider *p, struct ls_trx *trx, uint32_
                                              trx->rows.has_secondary_reference};
     struct walk w = {.server_version = p->innodb.server_version,
                      .order = ls_order_begin(&facts),
-                     .removed = &trx->rows.removed};
+                     .removed = &trx->rows.removed,
+                     .claims = ls_stream_claims_begin(p, trx, *flags)};
     const bool only_rows = ls_table_writes_each(ls_ws_ordered_data(trx->builder), add_event, &w);
 
     if (facts.is_flagged && w.order.removes) {
         ls_fill_values_of_cascades(&trx->rows, w.removed, w.changes_referenced ? &w.filled : NULL);
+        ls_stream_claims_add_cascades(&w.claims, w.changes_referenced);
     }
     *flags |= w.order.alone || !only_rows ? LS_WS_PA_UNSAFE : 0;
     trx->needs_sync |= w.needs_sync || !only_rows;

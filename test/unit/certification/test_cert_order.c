@@ -9,7 +9,16 @@
 
 #define KEYED (LS_TRAIT_INNODB | LS_TRAIT_PRIMARY_KEY)
 
-enum { INSERT = 1, UPDATE = 2, DELETE = 4, REKEY = 8 | UPDATE, NO_FK = 16, NO_UNIQUE = 32 };
+enum {
+    INSERT = 1,
+    UPDATE = 2,
+    DELETE = 4,
+    REKEY = 8 | UPDATE,
+    NO_FK = 16,
+    NO_UNIQUE = 32,
+    CUT = 64,
+    FREED = 128
+};
 enum { NONE = LS_LINK_NONE, PRIMARY, UNIQUE, MANY };
 
 struct row {
@@ -38,6 +47,8 @@ static const struct row rows[] = {
     {"one of its parents", KEYED, NONE, MANY, DELETE, true, true, false},
     {"an unchecked child", KEYED, PRIMARY, NONE, INSERT | NO_FK, true, false, true},
     {"a bulk insert", KEYED, NONE, NONE, INSERT | NO_FK | NO_UNIQUE, true, false, false},
+    {"a cut text", KEYED, NONE, NONE, INSERT | CUT, true, false, false},
+    {"a deleted text that is not shown", KEYED, NONE, NONE, DELETE | FREED, true, false, false},
     {"a period", KEYED | LS_TRAIT_PERIOD, NONE, NONE, INSERT, true, false, false},
     {"a hash", KEYED | LS_TRAIT_HASH_KEY, NONE, NONE, UPDATE, true, false, false},
     {"another engine", LS_TRAIT_PRIMARY_KEY, NONE, NONE, INSERT, true, false, false},
@@ -60,7 +71,10 @@ static struct ls_table_write write_of(int kind)
                                    .deletes = (kind & DELETE) != 0,
                                    .changes_referenced = (kind & REKEY) == REKEY,
                                    .skips_foreign_key_checks = (kind & NO_FK) != 0,
-                                   .skips_unique_checks = (kind & NO_UNIQUE) != 0};
+                                   .skips_unique_checks = (kind & NO_UNIQUE) != 0,
+                                   .text_keys = (kind & CUT) != 0     ? LS_TEXT_KEYS_CUT
+                                                : (kind & FREED) != 0 ? LS_TEXT_KEYS_FREED
+                                                                      : LS_TEXT_KEYS_WHOLE};
 }
 
 static struct ls_order order_of(struct ls_write_facts facts, struct ls_table_traits table, int kind)
@@ -125,11 +139,61 @@ static void test_a_secondary_reference_outweighs_the_traits(void **state)
     assert_true(order_of(facts, table_of(KEYED, NONE, NONE), INSERT).alone);
 }
 
+static const struct stream_row {
+    const char *what;
+    uint32_t has;
+    int to_parents, from_children, write;
+    bool claims_table, claims_parents;
+} stream_rows[] = {
+    {"any write to a plain table", KEYED, NONE, NONE, INSERT | UPDATE | DELETE, false, false},
+    {"an ordinary child", KEYED, PRIMARY, NONE, INSERT | UPDATE | DELETE, false, false},
+    {"an ordinary parent", KEYED, NONE, PRIMARY, DELETE | REKEY, false, false},
+    {"a versioned table", KEYED | LS_TRAIT_VERSIONED, NONE, NONE, UPDATE, false, false},
+    {"a table without a key", LS_TRAIT_INNODB, NONE, NONE, INSERT | DELETE, false, false},
+    {"a sequence", LS_TRAIT_INNODB | LS_TRAIT_SEQUENCE, NONE, NONE, INSERT, false, false},
+    {"another engine", LS_TRAIT_PRIMARY_KEY, NONE, NONE, INSERT, false, false},
+    {"a deleted text that is not shown", KEYED, NONE, NONE, DELETE | FREED, false, false},
+    {"a cut text", KEYED, PRIMARY, NONE, INSERT | CUT, true, false},
+    {"a period", KEYED | LS_TRAIT_PERIOD, PRIMARY, NONE, INSERT, true, false},
+    {"a hash", KEYED | LS_TRAIT_HASH_KEY, NONE, NONE, INSERT, true, false},
+    {"an unknown table", LS_TRAIT_UNKNOWN, NONE, NONE, INSERT, true, false},
+    {"a bulk insert", KEYED, NONE, NONE, INSERT | NO_FK | NO_UNIQUE, true, false},
+    {"the parent of a unique key", KEYED, NONE, UNIQUE, DELETE, true, false},
+    {"its child", KEYED, UNIQUE, NONE, INSERT, true, true},
+    {"an unchecked child", KEYED, PRIMARY, NONE, INSERT | NO_FK, false, true},
+};
+
+static void test_claims_of_an_open_stream(void **state)
+{
+    for (size_t i = 0; i < sizeof(stream_rows) / sizeof(stream_rows[0]); i++) {
+        const struct stream_row *r = &stream_rows[i];
+        const struct ls_table_traits table = table_of(r->has, r->to_parents, r->from_children);
+        const struct ls_table_write write = write_of(r->write);
+        const struct ls_stream_needs needs = ls_stream_needs_of(&table, &write);
+
+        if (needs.claims_table != r->claims_table || needs.claims_parents != r->claims_parents) {
+            fail_msg("%s", r->what);
+        }
+    }
+}
+
+static void test_claims_of_a_cascade(void **state)
+{
+    const struct ls_table_traits keyed = table_of(KEYED, PRIMARY, NONE);
+    const struct ls_table_traits keyless = table_of(LS_TRAIT_INNODB, PRIMARY, NONE);
+
+    assert_false(ls_stream_needs_of_cascade(&keyed, false).claims_table);
+    assert_true(ls_stream_needs_of_cascade(&keyed, true).claims_table);
+    assert_true(ls_stream_needs_of_cascade(&keyless, false).claims_table);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_table),
         cmocka_unit_test(test_only_listed_traits_are_plain),
+        cmocka_unit_test(test_claims_of_an_open_stream),
+        cmocka_unit_test(test_claims_of_a_cascade),
         cmocka_unit_test(test_all_combinations),
         cmocka_unit_test(test_a_secondary_reference_outweighs_the_traits),
     };

@@ -392,6 +392,7 @@ static void note_columns(const struct ls_index *index, struct ls_frm *out)
 
     out->has_unique = out->has_unique || index->unique;
     out->virtual_indexes += is_virtual;
+    out->traits |= ls_weighted_columns_add(&out->texts, index) ? 0 : LS_TRAIT_INEXACT_KEY;
     for (size_t i = 0; !index->hashed && i < index->part_count; i++) {
         const struct ls_index_part *part = &index->parts[i];
         out->indexed |= part->is_virtual ? 0 : ls_set_of_number(part->column - 1U);

@@ -27,6 +27,7 @@ struct ls_frm {
     uint64_t indexed;         /* the set of stored columns that an index has (links.h) */
     struct ls_index index;
     struct ls_id_column id;
+    struct ls_weighted_columns texts;
 };
 
 /* Whether the bytes define a table, partitioned or not, of another storage engine than InnoDB. */

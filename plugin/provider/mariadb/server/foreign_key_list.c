@@ -325,17 +325,36 @@ struct ls_fk_end *ls_foreign_key_list_ends(struct ls_foreign_key_list *list, uin
     return ends;
 }
 
-uint64_t *ls_foreign_key_list_children(const struct ls_foreign_key_list *list, uint64_t name,
-                                       size_t *count)
+uint64_t *ls_foreign_key_list_relatives(const struct ls_foreign_key_list *list, uint64_t name,
+                                        bool wants_parents, size_t *count)
 {
-    uint64_t *children = calloc(list->count + 1, sizeof(*children));
+    const size_t first = first_end(list, name);
+    size_t end = first;
 
-    LS_ASSERT(children != NULL);
+    while (end < 2 * list->count && list->ends[end].table == name) {
+        end++;
+    }
+    uint64_t *relatives = calloc(end - first + 1, sizeof(*relatives));
+    LS_ASSERT(relatives != NULL);
     *count = 0;
-    for (size_t i = 0; i < list->count; i++) {
-        if (list->keys[i].parent == name) {
-            children[(*count)++] = list->keys[i].child;
+    for (size_t i = first; i < end; i++) {
+        const struct key *key = list->ends[i].key;
+
+        if (list->ends[i].is_parent != wants_parents) {
+            relatives[(*count)++] = wants_parents ? key->parent : key->child;
         }
     }
-    return children;
+    return relatives;
+}
+
+const char *ls_foreign_key_list_path(const struct ls_foreign_key_list *list, uint64_t name)
+{
+    const size_t first = first_end(list, name);
+
+    if (first == 2 * list->count || list->ends[first].table != name) {
+        return NULL;
+    }
+    const struct end *end = &list->ends[first];
+    const char *path = end->is_parent ? end->key->parent_path : end->key->child_path;
+    return strlen(path) < NAME_KEPT ? path : NULL;
 }

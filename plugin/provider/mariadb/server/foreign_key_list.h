@@ -19,9 +19,12 @@ struct ls_table_links ls_foreign_key_list_links(struct ls_foreign_key_list *list
 /* Whether a cascade from the first table can reach the second, over any number of others. The
  * caller locks. */
 bool ls_foreign_key_list_cascades(struct ls_foreign_key_list *list, uint64_t from, uint64_t to);
-/* The children of the table, one name for each foreign key, for free(). The caller locks. */
-uint64_t *ls_foreign_key_list_children(const struct ls_foreign_key_list *list, uint64_t name,
-                                       size_t *count);
+/* The children or the parents of the table, one name for each foreign key, for free(). The caller
+ * locks. */
+uint64_t *ls_foreign_key_list_relatives(const struct ls_foreign_key_list *list, uint64_t name,
+                                        bool wants_parents, size_t *count);
+/* The path of a table that has a foreign key or a child. NULL: it has none, or the path is cut. */
+const char *ls_foreign_key_list_path(const struct ls_foreign_key_list *list, uint64_t name);
 /* Each foreign key from or to the table, for free(). The caller locks. */
 struct ls_fk_end *ls_foreign_key_list_ends(struct ls_foreign_key_list *list, uint64_t name,
                                            size_t *count);

@@ -1,6 +1,7 @@
 /* Counts what may have changed a foreign key, and starts a reader when the list is older. */
 #include "plugin/provider/mariadb/server/foreign_keys.h"
 
+#include "plugin/provider/mariadb/server/frm_file.h"
 #include "plugin/provider/mariadb/server/own_session.h"
 #include "plugin/provider/mariadb/server/session.h"
 #include "plugin/provider/mariadb/server/symbols.h"
@@ -127,13 +128,32 @@ bool ls_foreign_keys_ends(uint64_t name, struct ls_fk_end **ends, size_t *count)
     return is_known;
 }
 
-bool ls_foreign_keys_children(uint64_t name, uint64_t **children, size_t *count)
+static bool find_relatives(uint64_t name, bool wants_parents, uint64_t **relatives, size_t *count)
 {
     const bool is_known = lock_list();
 
     if (is_known) {
-        *children = ls_foreign_key_list_children(state.list, name, count);
+        *relatives = ls_foreign_key_list_relatives(state.list, name, wants_parents, count);
     }
+    ls_mutex_unlock(&lock);
+    return is_known;
+}
+
+bool ls_foreign_keys_children(uint64_t name, uint64_t **children, size_t *count)
+{
+    return find_relatives(name, false, children, count);
+}
+
+bool ls_foreign_keys_parents(uint64_t name, uint64_t **parents, size_t *count)
+{
+    return find_relatives(name, true, parents, count);
+}
+
+bool ls_foreign_keys_table(uint64_t name, struct ls_fk_table *out)
+{
+    const char *path = lock_list() ? ls_foreign_key_list_path(state.list, name) : NULL;
+    const bool is_known = path != NULL && ls_frm_names(path, out->schema, out->table);
+
     ls_mutex_unlock(&lock);
     return is_known;
 }

@@ -23,8 +23,16 @@ uint64_t ls_foreign_keys_generation(void);
 /* The same for each foreign key from or to the table; *ends is for free(). False: they are unknown.
  */
 bool ls_foreign_keys_ends(uint64_t name, struct ls_fk_end **ends, size_t *count);
-/* The same for the names of its children. */
+/* The same for the names of its children, and of its parents. */
 bool ls_foreign_keys_children(uint64_t name, uint64_t **children, size_t *count);
+bool ls_foreign_keys_parents(uint64_t name, uint64_t **parents, size_t *count);
+
+struct ls_fk_table {
+    char schema[LS_IDENTIFIER_SIZE], table[LS_IDENTIFIER_SIZE];
+};
+
+/* Gives the SQL names of a table at either end of a foreign key. False: they are unknown. */
+bool ls_foreign_keys_table(uint64_t name, struct ls_fk_table *out);
 
 void ls_foreign_keys_forget(void);
 /* For hooks/sync_callback.c: once when it is installed, and after each sync. Without it, each file

@@ -8,8 +8,11 @@
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #define FILE_MAX ((size_t)1 << 20)
+#define COLLATION_FILENAME 17
+#define COLLATION_UTF8MB3 33
 
 bool ls_frm_path(const char *schema, const char *table, char out[LS_FRM_PATH_SIZE])
 {
@@ -19,6 +22,31 @@ bool ls_frm_path(const char *schema, const char *table, char out[LS_FRM_PATH_SIZ
            ls_symbols.file_name(schema, folder, sizeof(folder)) > 0 &&
            ls_symbols.file_name(table, file, sizeof(file)) > 0 &&
            snprintf(out, LS_FRM_PATH_SIZE, "%s/%s", folder, file) < LS_FRM_PATH_SIZE;
+}
+
+static bool decode_name(const char *file, size_t len, char out[LS_IDENTIFIER_SIZE])
+{
+    const void *from = ls_symbols.charset(COLLATION_FILENAME, 0);
+    const void *to = ls_symbols.charset(COLLATION_UTF8MB3, 0);
+    unsigned errors = 0;
+
+    if (from == NULL || to == NULL) {
+        return false;
+    }
+    out[ls_symbols.convert(out, LS_IDENTIFIER_SIZE - 1, to, file, (unsigned)len, from, &errors)] =
+        '\0';
+    return errors == 0;
+}
+
+bool ls_frm_names(const char *path, char schema[LS_IDENTIFIER_SIZE], char table[LS_IDENTIFIER_SIZE])
+{
+    const char *slash = strchr(path, '/');
+    char again[LS_FRM_PATH_SIZE];
+
+    return slash != NULL && ls_symbols.charset != NULL && ls_symbols.convert != NULL &&
+           decode_name(path, (size_t)(slash - path), schema) &&
+           decode_name(slash + 1, strlen(slash + 1), table) && ls_frm_path(schema, table, again) &&
+           strcmp(again, path) == 0;
 }
 
 /* Returns the bytes for free(), or NULL. */

@@ -10,6 +10,9 @@
 
 /* "schema/table" in the encoding of file names, which is also InnoDB's name of the table. */
 bool ls_frm_path(const char *schema, const char *table, char out[LS_FRM_PATH_SIZE]);
+/* The reverse. False unless these names give that path again. */
+bool ls_frm_names(const char *path, char schema[LS_IDENTIFIER_SIZE],
+                  char table[LS_IDENTIFIER_SIZE]);
 
 /* These call the functions of frm.h on the table's file. They return false also if that
  * cannot be read. */

@@ -12,7 +12,8 @@
 
 #define SETS 4096
 #define WAYS 4
-#define WORDS 4
+#define TEXT_WORDS (sizeof(struct ls_weighted_columns) / sizeof(uint64_t))
+#define WORDS (4 + TEXT_WORDS)
 #define SPREAD UINT64_C(0x9e3779b97f4a7c15) /* so that changes of two words do not cancel out */
 
 static struct slot {
@@ -28,6 +29,7 @@ struct answer {
     uint32_t has;
     uint8_t index_count; /* of the table */
     struct ls_id_column id;
+    struct ls_weighted_columns texts;
 };
 
 static uint64_t bit(bool set, int number)
@@ -46,13 +48,17 @@ static void pack(const struct answer *a, uint64_t words[WORDS])
     words[2] = a->name;
     words[3] = a->has | (uint64_t)a->index_count << 32 | (uint64_t)a->id.type << 40 |
                (uint64_t)a->id.offset << 48;
+    memcpy(&words[WORDS - TEXT_WORDS], &a->texts, sizeof(a->texts));
 }
 
 static struct answer unpack(const uint64_t words[WORDS])
 {
     const uint64_t w = words[0];
+    struct ls_weighted_columns texts;
 
-    return (struct answer){.shape = {.head = (uint16_t)w,
+    memcpy(&texts, &words[WORDS - TEXT_WORDS], sizeof(texts));
+    return (struct answer){.texts = texts,
+                           .shape = {.head = (uint16_t)w,
                                      .tail = (uint16_t)(w >> 16),
                                      .spaces = (uint16_t)(w >> 32),
                                      .trim = (uint8_t)(w >> 48),
@@ -139,7 +145,8 @@ static bool read_file(struct ls_piece schema, struct ls_piece table, uint8_t ind
                            .name = ls_foreign_keys_name(path),
                            .has = frm.traits,
                            .index_count = (uint8_t)frm.index_count,
-                           .id = frm.id};
+                           .id = frm.id,
+                           .texts = frm.texts};
     if (frm.has_index) {
         out->shape = ls_key_shape_of(&frm.index);
     }
@@ -188,7 +195,8 @@ bool ls_table_traits_get_index(struct ls_piece schema, struct ls_piece table, ui
         *traits = (struct ls_table_traits){.has = LS_TRAIT_UNKNOWN};
         return false;
     }
-    *traits = (struct ls_table_traits){.name = answer.name, .has = answer.has};
+    *traits =
+        (struct ls_table_traits){.name = answer.name, .has = answer.has, .texts = answer.texts};
     *shape = answer.shape;
     return true;
 }

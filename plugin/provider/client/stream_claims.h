@@ -1,0 +1,34 @@
+/* Adds the keys by which certification finds the conflicts of an open stream that the server's keys
+ * miss. certification/README.md gives the reasons, and certification/order/order.h the rules.
+ *
+ *   claim   An exclusive key on a table. A fragment that has it conflicts with each concurrent
+ *           write to that table.
+ *   mark    A key for a table and the stream's node. A fragment has it exclusively, and a write
+ *           that must not pass it has a shared key for each node. So marks never conflict with each
+ *           other, and neither do the writes that look for them. */
+#ifndef LS_PROVIDER_CLIENT_STREAM_CLAIMS_H
+#define LS_PROVIDER_CLIENT_STREAM_CLAIMS_H
+
+#include "certification/order/order.h"
+#include "wsrep/base/error.h"
+
+struct ls_provider;
+struct ls_trx;
+
+struct ls_stream_claims {
+    struct ls_trx *trx;
+    bool is_open; /* the write-set is a fragment, and more will follow */
+    uint8_t node; /* the number in its marks */
+    enum ls_rc rc;
+};
+
+/* flags: of the write-set. */
+struct ls_stream_claims ls_stream_claims_begin(struct ls_provider *p, struct ls_trx *trx,
+                                               uint32_t flags);
+/* Adds the keys for a row event on the table with this schema and name. */
+void ls_stream_claims_add(struct ls_stream_claims *c, const struct ls_piece names[2],
+                          const struct ls_table_traits *table, const struct ls_table_write *write);
+/* Adds the keys for the tables that cascades may have written, which have no events. */
+void ls_stream_claims_add_cascades(struct ls_stream_claims *c, bool changes_referenced);
+
+#endif
