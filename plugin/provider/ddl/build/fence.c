@@ -4,6 +4,7 @@
 #include "plugin/binlog/rows.h"
 #include "plugin/provider/apply/context.h"
 #include "plugin/provider/ddl/build/builds.h"
+#include "plugin/provider/ddl/build/relatives.h"
 #include "plugin/provider/mariadb/formats/summary.h"
 #include "plugin/provider/mariadb/server/isolation.h"
 #include "plugin/provider/mariadb/server/server.h"
@@ -14,6 +15,7 @@
 
 #include "wsrep/os/clock.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #define POLL_US 5000
@@ -72,6 +74,19 @@ static bool only_reads(const char *text, size_t len)
     const struct ls_statement s = ls_statement_of(text, len);
 
     return s.verb == LS_VERB_ANALYZE || s.target == LS_ON_VIEW;
+}
+
+static bool alters_table(const char *text, size_t len)
+{
+    return ls_statement_of(text, len).verb == LS_VERB_ALTER;
+}
+
+/* The tables of a statement and their relatives, for ls_build_relatives_free(). This can wait for
+ * the list of foreign keys, so call it without the node's lock. */
+static struct ls_build_relatives relatives_of(wsrep_buf_t note, wsrep_buf_t events)
+{
+    /* The further keys of an ALTER TABLE are relatives themselves. */
+    return ls_build_relatives_of(note, ls_summary_is(events.ptr, events.len, alters_table));
 }
 
 static void pause_client(void)
@@ -134,6 +149,10 @@ bool ls_build_fence_holds(struct ls_provider *p, const wsrep_key_t *keys, size_t
     if (!has_builds(p) || ls_summary_is(events.ptr, events.len, only_reads)) {
         return false;
     }
+    size_t size;
+    void *note = ls_note_make(keys, count, 0, &size);
+    struct ls_build_relatives relatives = relatives_of((wsrep_buf_t){note, size}, events);
+
     ls_mutex_lock(&p->lock);
     for (s.build = p->apply->builds->first; s.build != NULL; s.build = s.build->next) {
         const bool lives = !ls_builds_is_over(p, s.build) || s.build->job != NULL;
@@ -141,8 +160,11 @@ bool ls_build_fence_holds(struct ls_provider *p, const wsrep_key_t *keys, size_t
         for (size_t i = 0; lives && i < count; i++) {
             search_for(&s, part_of(&keys[i], 0), part_of(&keys[i], 1));
         }
+        s.found |= lives && ls_build_relatives_have(&relatives, &s.build->name);
     }
     ls_mutex_unlock(&p->lock);
+    ls_build_relatives_free(&relatives);
+    free(note);
     return s.found;
 }
 
@@ -197,9 +219,13 @@ void ls_build_fence_yield_to_statement(struct ls_provider *p, wsrep_buf_t note, 
     if (!has_builds(p) || ls_summary_is(events.ptr, events.len, only_reads)) {
         return;
     }
+    struct ls_build_relatives relatives = relatives_of(note, events);
+
     ls_mutex_lock(&p->lock);
     for (struct ls_build *b = p->apply->builds->first; b != NULL; b = b->next) {
-        struct search s = {.build = b, .among = ALL_TABLES};
+        struct search s = {.build = b,
+                           .among = ALL_TABLES,
+                           .found = ls_build_relatives_have(&relatives, &b->name)};
 
         (void)ls_note_each(note.ptr, note.len, search_name, &s);
         if (b->connection != NULL && ls_builds_review(p, b) && s.found) {
@@ -207,5 +233,6 @@ void ls_build_fence_yield_to_statement(struct ls_provider *p, wsrep_buf_t note, 
         }
     }
     ls_mutex_unlock(&p->lock);
+    ls_build_relatives_free(&relatives);
     ls_builds_interrupt(p);
 }
