@@ -22,11 +22,13 @@ class Transaction:
     node: int = 1
     autocommit: bool = False
     commits_late: bool = False  # it sends its COMMIT only after the appliers were released
+    stays_open: bool = False  # a first one that streams: it sends its COMMIT only after the later ones have ended
     settings: dict = field(default_factory=dict)  # session variables, with values as SQL
 
     def describe(self):
         notes = [f"{name}={value}" for name, value in self.settings.items()]
         notes += ["autocommit"] * self.autocommit + ["commits late"] * self.commits_late
+        notes += ["stays open"] * self.stays_open
         return ", ".join([f"node{self.node}", *notes]) + ": " + "; ".join(self.statements)
 
 
@@ -77,6 +79,9 @@ def from_json(item):
         raise ValueError(f"the gate must be one of {GATES}, and the first transaction's node must not be held")
     if race.held and first.autocommit and race.gate != "ahead":
         raise ValueError("a first transaction with autocommit needs the gate 'ahead'")
+    if any(each.stays_open and (each is not first or each.autocommit or race.kind() != "concurrent")
+           for each in race.transactions):
+        raise ValueError("only the first transaction of a concurrent race can stay open, and not with autocommit")
     if not {*race.held, *(transaction.node for transaction in race.transactions)} <= {1, 2, 3}:
         raise ValueError("the nodes are 1, 2 and 3")
     return race

@@ -18,6 +18,7 @@ class Column:
     type: str
     is_nullable: bool
     sources: tuple  # the columns that a generated one is computed from
+    has_weights: bool  # its collation is one of the Unicode Collation Algorithm
 
 
 @dataclass
@@ -87,7 +88,8 @@ def parse(database, name, definition):
     table = Table(qualified(database, name), definition)
     for line in (line.strip().rstrip(",") for line in definition.splitlines()):
         if found := COLUMN.match(line):
-            table.columns[found[1]] = Column(found[2], "NOT NULL" not in line, names_in(found[3]))
+            table.columns[found[1]] = Column(found[2], "NOT NULL" not in line, names_in(found[3]),
+                                             "_unicode_" in line or "_uca1400_" in line)
         elif found := KEY.match(line):
             parts = KEY_PART.findall(found[3])
             table.keys.append(Key(found[2] or "PRIMARY", (found[1] or "").strip(),

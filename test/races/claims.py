@@ -1,6 +1,7 @@
 """Decides whether two transactions share a row, from the rows that each has touched on a single server."""
 from dataclasses import dataclass, field
 from datetime import date
+from unicodedata import combining, normalize
 
 from . import catalog
 
@@ -19,9 +20,13 @@ class Claims:
         return self.written | self.parents | self.references
 
 
+def folded(text):
+    """Without case, accents, ligatures and trailing spaces, which most collations ignore."""
+    return "".join(each for each in normalize("NFKD", text).casefold() if not combining(each)).rstrip()
+
+
 def values(row, columns, prefixes=None):
-    """Without case and trailing spaces, which most collations ignore."""
-    return tuple(row[column] and row[column][:(prefixes or {}).get(column)].lower().rstrip() for column in columns)
+    return tuple(row[column] and folded(row[column][:(prefixes or {}).get(column)]) for column in columns)
 
 
 def identities(table, row):

@@ -12,6 +12,11 @@ NULL = "<null>"
 SYSTEM_PERIOD = ("row_start", "row_end")
 
 
+def as_text(read):
+    """query() gives a character for each byte."""
+    return read.encode("latin1").decode(errors="replace")
+
+
 def select(connection, sources):
     """Each source is the name of a table, its columns, and a clause that follows the name."""
     selects = []
@@ -19,7 +24,7 @@ def select(connection, sources):
         values = ", ".join(f"IFNULL(CAST({column} AS BINARY), '{NULL}')" for column in columns)
         selects.append(f"SELECT '{name}', CAST(CONCAT_WS('|', {values}) AS BINARY(400)) FROM {name} {clause}")
     return Counter((name, tuple(zip(sources[name][0], (None if value == NULL else value
-                                                       for value in text.rstrip("\0").split("|")))))
+                                                       for value in as_text(text).rstrip("\0").split("|")))))
                    for name, text in (query(connection, " UNION ALL ".join(selects)) if selects else ()))
 
 

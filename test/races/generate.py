@@ -11,7 +11,7 @@ from random import Random
 from . import claims, known
 from .case import GATES, Race, Statement, Transaction
 from .ddl import Changer
-from .schema import FEATURES, Schema
+from .schema import FEATURES, SEPARATE_FEATURES, Schema
 from .statements import Writer, where
 
 RACES = 24
@@ -42,6 +42,7 @@ class Generator:
     def __init__(self, seed, stage, add=(), without=()):
         self.random, self.stage = Random(seed), stage
         drawn = {name for name, share in FEATURES.items() if self.random.random() < share}
+        drawn |= {name for name, share in SEPARATE_FEATURES.items() if Random(f"{seed} {name}").random() < share}
         self.features = (drawn | set(add)) - set(without)
         self.writer = Writer(self.random, self.features)
 
@@ -161,6 +162,11 @@ class Generator:
             if self.has("streaming", 0.4) and (is_first or kind != "disjoint"):
                 transaction.settings.update(wsrep_trx_fragment_unit=random.choice(["'rows'", "'statements'"]),
                                             wsrep_trx_fragment_size=random.randint(1, 2))
+        if kind == "concurrent" and self.has("open_streams", 0.8):
+            chain = chain[:2]  # a third one may have been drawn to follow the first one's commit
+            chain[0].autocommit, chain[0].stays_open = False, True
+            chain[0].settings.update(wsrep_trx_fragment_unit=random.choice(["'rows'", "'statements'"]),
+                                     wsrep_trx_fragment_size=1)
         return Race(chain, held, gate, kind == "disjoint", new_second)
 
     def cascade_into_one_history(self, chain):

@@ -7,6 +7,7 @@ from . import catalog
 OLD_BLOBS = "known: noblob_history"
 IGNORED_DUPLICATE = "known: ignored_duplicate"
 HIDDEN_VALUE = "1213 beside a child whose value is unknown"
+CLAIMED = "1213 beside a stream whose keys can miss a conflict"
 UPSERT = re.compile("^INSERT IGNORE|^REPLACE|ON DUPLICATE KEY")
 PARTIAL_IMAGE = "refused: an update with a partial row image"
 
@@ -48,6 +49,45 @@ def hides_value(child, removal, stage):
     moves_children = any(key.cascades() and {key.parent, key.child} <= added for key in keys)
     is_partial = any("binlog_row_image" in each.settings for each in (child, removal))
     return bool(gaps) and (is_partial or moves_children or bool(gaps & cascaded))
+
+
+def refers_to_primary(key, tables):
+    parent = tables.get(key.parent)
+    return parent and not parent.is_versioned and any(
+        each.kind == "PRIMARY" and each.columns == key.targets and not each.has_period for each in parent.keys)
+
+
+def has_inexact_keys(table, tables):
+    ends = table.foreign_keys + catalog.references_to(tables, table.name)
+    has_primary = any(key.kind == "PRIMARY" for key in table.keys)
+    return (any(key.is_hash or key.has_period or key.prefixes or table.writable(key.columns) != list(key.columns)
+                for key in table.keys if key.is_unique)
+            or not all(refers_to_primary(key, tables) for key in ends)
+            or (not has_primary and (table.is_versioned or any(key.cascades() for key in table.foreign_keys))))
+
+
+def stream_claims(stream, later, stage):
+    """The first is a stream, the two write the same or related tables, and the manual lists one of their writes."""
+    tables = stage.tables
+    theirs, own = (stage.single.run([each]).touched() for each in (stream, later))
+    streamed, written = ({name for name, _ in rows} for rows in (theirs, own))
+
+    def with_parents(names):
+        return names | {key.parent for name in names for key in tables[name].foreign_keys}
+
+    def has_unknown_text(transaction, rows):
+        is_partial = transaction.settings.get("binlog_row_image") == "'MINIMAL'"
+        return any(tables[name].columns[column].has_weights and (is_partial or not (value or "").isascii())
+                   for name, values in rows for column, value in values)
+
+    def moves_children(transaction, names):
+        return any("UPDATE" in sql or "REPLACE" in sql for sql in transaction.statements) and any(
+            "ON UPDATE" in key.actions and key.parent in names for name in names for key in tables[name].foreign_keys)
+
+    return "wsrep_trx_fragment_size" in stream.settings and bool(with_parents(streamed) & with_parents(written)) and (
+        "foreign_key_checks" in stream.settings or any(has_inexact_keys(tables[name], tables) for name in streamed)
+        or has_unknown_text(stream, theirs) or has_unknown_text(later, own)
+        or moves_children(stream, streamed) or moves_children(later, written))
 
 
 def has_virtual_index(table):

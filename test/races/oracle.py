@@ -96,13 +96,16 @@ class Verdict:
         for number, (client, error) in enumerate(zip(self.run.clients, expected), 1):
             if client.error == error:
                 continue
-            if self.race.is_serial() or number == 1:
+            if self.race.is_serial() or (number == 1 and not client.transaction.stays_open):
                 yield Finding("error", f"a client got {client.error or 'OK'}, and on a single server {error or 'OK'}")
             elif self.race.disjoint and client.error == DEADLOCK and not client.was_ordered:
                 self.notes.append("disjoint, but too slow to judge")
             elif self.race.disjoint and client.error == DEADLOCK and known.hides_value(
                     self.race.transactions[0], client.transaction, self.stage):
                 self.notes.append(known.HIDDEN_VALUE)
+            elif self.race.disjoint and client.error == DEADLOCK and known.stream_claims(
+                    self.race.transactions[0], client.transaction, self.stage):
+                self.notes.append(known.CLAIMED)
             elif self.race.disjoint:
                 yield Finding("false_conflict", f"a transaction that shares no row got {client.error}")
             elif client.error and client.error not in REFUSALS | self.serial_errors():

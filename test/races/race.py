@@ -14,6 +14,7 @@ from .stage import GATE, MARK
 
 CHANCE = 0.02  # seconds that an applier gets to run a write-set too early
 PATIENCE = 0.1  # seconds after which a transaction on a held node counts as blocked by the applier's locks
+STAYS_OPEN = 0.5  # seconds that an open stream waits for the later transactions, which may be waiting for its locks
 DEFAULTS = {"tx_isolation": "'REPEATABLE-READ'", "binlog_row_image": "'FULL'", "foreign_key_checks": 1,
             "wsrep_trx_fragment_size": 0}
 
@@ -21,9 +22,10 @@ DEFAULTS = {"tx_isolation": "'REPEATABLE-READ'", "binlog_row_image": "'FULL'", "
 class Client(threading.Thread):
     """Runs one transaction, and rolls it back after any error. Unless it has autocommit, it also inserts a mark."""
 
-    def __init__(self, stage, race, number, released):
+    def __init__(self, stage, race, number, released, others_ended):
         super().__init__(daemon=True)
-        self.transaction, self.released = race.transactions[number], released
+        self.transaction, self.released, self.others_ended = race.transactions[number], released, others_ended
+        self.is_waiting = False  # it has run its statements, and stays open
         self.connection = stage.connection(self.transaction.node, f"client{number}")
         self.error, self.message = None, "no answer"
         self.was_ordered = False  # before the appliers were released
@@ -44,6 +46,9 @@ class Client(threading.Thread):
                 if sql == "COMMIT" and self.transaction.commits_late:
                     self.released.wait()
                     time.sleep(CHANCE)
+                if sql == "COMMIT" and self.transaction.stays_open:
+                    self.is_waiting = True
+                    self.others_ended.wait()
                 query(self.connection, sql)
             self.error, self.message = 0, "OK"
         except pymysql.Error as exception:
@@ -67,8 +72,9 @@ def next_mark(stage):
 class Run:
     def __init__(self, stage, race):
         self.stage, self.race = stage, race
-        self.released = threading.Event()
-        self.clients = [Client(stage, race, number, self.released) for number in range(len(race.transactions))]
+        self.released, self.others_ended = threading.Event(), threading.Event()
+        self.clients = [Client(stage, race, number, self.released, self.others_ended)
+                        for number in range(len(race.transactions))]
         self.has_held = True
 
     def play(self):
@@ -89,10 +95,20 @@ class Run:
             self.released.set()
             for node in race.held:
                 query(stage.connection(node, "gate"), "UNLOCK TABLES")
+            self.close_stream()
         stage.wait_for(lambda: not any(client.is_alive() for client in self.clients), "a client has had no answer")
         stage.settle()
         if any("wsrep_trx_fragment_size" in transaction.settings for transaction in race.transactions):
             stage.settle_streams()
+
+    def close_stream(self):
+        """Lets an open stream commit, once the appliers have had their chance to meet its rows."""
+        if self.clients[0].is_waiting:
+            for client in self.clients[1:]:
+                if client.is_alive():
+                    client.join(STAYS_OPEN)
+            time.sleep(CHANCE)
+        self.others_ended.set()
 
     def send(self, client, origin):
         """Returns when the transaction has ended, or is ordered, or seems to be blocked."""
@@ -102,8 +118,9 @@ class Run:
             stage.wait_for(lambda: stage.seqno(client.transaction.node) >= last, "a free node has not caught up")
         if self.race.is_serial() or client is self.clients[0]:
             client.start()
-            client.join(PATIENCE)
-            stage.wait_for(lambda: not client.is_alive(), "a client on a node that is not held has had no answer")
+            client.join(0 if client.transaction.stays_open else PATIENCE)
+            stage.wait_for(lambda: client.is_waiting or not client.is_alive(),
+                           "a client on a node that is not held has had no answer")
             return
         before = stage.seqno(origin)
         deadline = time.monotonic() + (stage.timeout / 4 if self.race.disjoint else PATIENCE)

@@ -12,6 +12,11 @@ FEATURES = {
     "fulltext": 0.12, "partitions": 0.1, "triggers": 0.15, "ddl": 0.35, "upserts": 0.5, "row_images": 0.5,
     "streaming": 0.12, "unchecked": 0.12,
 }
+# Each of these is drawn by a generator of its own, so it changes no step of the seeds that do not have it.
+SEPARATE_FEATURES = {"open_streams": 0.3, "cut_texts": 0.2}
+WEIGHTED_TYPES = ["VARCHAR(8) COLLATE utf8mb4_unicode_ci", "VARCHAR(8) COLLATE utf8mb4_unicode_520_ci",
+                  "VARCHAR(8) COLLATE utf8mb4_uca1400_ai_ci", "VARCHAR(8) COLLATE utf8mb4_uca1400_as_ci",
+                  "CHAR(4) COLLATE utf8mb4_unicode_ci"]
 TYPES = ["BIGINT UNSIGNED", "DECIMAL(6,2)", "DATE", "VARBINARY(8)", "CHAR(4) COLLATE latin1_swedish_ci",
          "CHAR(4) COLLATE utf8mb4_unicode_ci", "VARCHAR(8) COLLATE utf8mb4_general_ci",
          "VARCHAR(8) COLLATE utf8mb4_bin", "VARCHAR(8) COLLATE utf8mb4_uca1400_ai_ci"]
@@ -72,6 +77,8 @@ class Schema:
         return feature in self.features and self.random.random() < share
 
     def type(self):
+        if self.has("cut_texts", 0.7):
+            return self.random.choice(WEIGHTED_TYPES)
         return self.random.choice(TYPES) if self.has("types", 0.6) else "INT"
 
     def table(self, number):

@@ -1,9 +1,13 @@
 """Draws rows and statements. Each statement is about one row, its anchor, and values come from small domains."""
+from unicodedata import normalize
+
 from . import catalog, contents
 from .claims import values
 from .contents import insert, literal
 
 FEW_VALUES = ("a", "k", "room")  # columns in which rows often agree
+# The server cuts a key after as many weights as its text has bytes. Most of these have more.
+WEIGHTED_TEXTS = ["e½", "Ⅷ", "ée", "⑽", "㍿", "¼¾", "日本", "eß", "㍻"]
 KINDS = {"delete": 6, "delete_family": 4, "delete_many": 1, "update": 2, "update_key": 3, "update_many": 1,
          "insert_twin": 4, "take_key": 2, "insert_child": 5, "adopt": 2, "insert_many": 1, "portion": 4, "upsert": 4}
 
@@ -47,12 +51,16 @@ class Writer:
             return str(number)
         if column.type == "date":
             return day(number)
+        if column.has_weights and "cut_texts" in self.features:
+            return self.respell(WEIGHTED_TEXTS[number - 1], column)
         return self.respell(f"k{'abcdefghi'[number - 1]}" + (self.random.choice("xyz") if name == "x" else ""), column)
 
     def respell(self, value, column):
         """Sometimes other bytes, which most collations take for the same text."""
         if value is None or column.type not in ("char", "varchar", "text"):
             return value
+        if column.has_weights and "cut_texts" in self.features:
+            return self.random.choice([value, value.rstrip() + " ", value.replace("e", "é"), normalize("NFKD", value)])
         return self.random.choice([value] * 6 + [value.upper(), value.rstrip() + " "])
 
     def period(self, table):
