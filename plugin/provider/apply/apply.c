@@ -209,7 +209,8 @@ static bool attempt_rows(struct ls_provider *p, const struct ls_builder_call *c,
 static bool present_rows(struct ls_provider *p, const struct ls_builder_call *c,
                          const struct ls_remote *r)
 {
-    struct ls_retry retry = {.seqno = r->seqno, .flags = c->flags, .rows = r->rows};
+    struct ls_retry retry = {
+        .seqno = r->seqno, .flags = c->flags, .rows = r->rows, .after_crash = r->after_crash};
     bool ok, exits = false;
 
     do {

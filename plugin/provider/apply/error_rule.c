@@ -4,7 +4,7 @@
 
 #include "plugin/provider/ddl/rules/error_classes.h"
 
-#include <stdbool.h>
+#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -36,7 +36,14 @@ static const unsigned of_data[] = {
 static const unsigned of_damage[] = {
     126, 127,  134,  144,  145,  1034, 1035, 1194, 1195, /* MyISAM and Aria */
     180, 1712, 1877,                                     /* InnoDB */
-    29,  155,  194,  1017, 1033, 1812, 1814, 1932,       /* a file is missing or invalid */
+    29,  155,  194,  1017, 1033, 1696, 1812, 1814, 1932, /* a file is missing or invalid */
+};
+
+static const unsigned of_shortage[] = {
+    1,    3,    20,   1021, 1026, 1114, /* a file cannot be created or written */
+    5,    1037, 1041, 1290,             /* memory */
+    1197, 1705,                         /* the cache for the binary log */
+    1205, 1213, 1969,                   /* a lock, or time */
 };
 
 static bool is_among(unsigned code, const unsigned *list, size_t count)
@@ -61,10 +68,23 @@ static unsigned wrapped_code(unsigned code, const char *message)
                : 0;
 }
 
+static bool is_wrapper(unsigned code)
+{
+    return code == ER_CANT_CREATE_TABLE || code == ER_GET_ERRNO || code == ER_ERROR_DURING_COMMIT ||
+           code == ER_GET_ERRMSG;
+}
+
+bool ls_error_is_shortage(unsigned code, const char *message)
+{
+    static const unsigned of_system[] = {ENOMEM, EMFILE, ENOSPC, EDQUOT};
+
+    return is_wrapper(code) ? IS_AMONG(wrapped_code(code, message), of_system)
+                            : IS_AMONG(code, of_shortage);
+}
+
 enum ls_error_cause ls_error_cause_of(unsigned code, const char *message)
 {
-    if (code == ER_CANT_CREATE_TABLE || code == ER_GET_ERRNO || code == ER_ERROR_DURING_COMMIT ||
-        code == ER_GET_ERRMSG) {
+    if (is_wrapper(code)) {
         code = wrapped_code(code, message);
         /* The numbers of the operating system lie below the storage engines'. */
         if (code < 120) {

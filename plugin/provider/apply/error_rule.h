@@ -2,6 +2,7 @@
 #ifndef LS_PROVIDER_APPLY_ERROR_RULE_H
 #define LS_PROVIDER_APPLY_ERROR_RULE_H
 
+#include <stdbool.h>
 #include <stddef.h>
 
 /* Of several errors, the one that comes last here decides. */
@@ -14,6 +15,9 @@ enum ls_error_cause {
 /* Returns the cause of one error. Some numbers only wrap the storage engine's, which is read from
  * the message. */
 enum ls_error_cause ls_error_cause_of(unsigned code, const char *message);
+
+/* Returns whether the error is known to come from a limit or a shortage, and never from damage. */
+bool ls_error_is_shortage(unsigned code, const char *message);
 
 /* Returns the cause that the server's report on a failed write-set shows. That lists warnings too,
  * and quotes users' values, so it is only for a failure for which the server has raised no error.

@@ -70,8 +70,10 @@ void ls_retry_begin(struct ls_retry *r)
 bool ls_retry_withholds_position(void)
 {
     enum ls_error_cause cause = LS_CAUSE_DATA;
+    const struct ls_raised_error *e = current != NULL ? deciding_error(&cause) : NULL;
 
-    if (current == NULL || deciding_error(&cause) == NULL || cause != LS_CAUSE_LOCAL ||
+    if (e == NULL || cause != LS_CAUSE_LOCAL ||
+        (current->after_crash && !ls_error_is_shortage(e->code, e->message)) ||
         !has_failed(current) || obstacle(current) != NULL) {
         return false;
     }

@@ -18,12 +18,13 @@
 
 struct ls_provider;
 
-/* The caller sets the first four fields. */
+/* The caller sets the first five fields. */
 struct ls_retry {
     int64_t seqno;
     uint32_t flags;       /* of the write-set */
     struct ls_piece rows; /* its events */
     bool is_replay;
+    bool after_crash;  /* reapply.h then takes all errors but known shortages */
     unsigned failures; /* the attempts that have failed so far */
     bool is_withheld;  /* this attempt has a local error, so its position is not stored */
     bool has_failed;   /* the server has confirmed that */

@@ -45,6 +45,14 @@ static void test_errors(void **state)
     }
 }
 
+static void test_shortages(void **state)
+{
+    assert_true(ls_error_is_shortage(1114, "The table 't' is full"));
+    assert_true(ls_error_is_shortage(1030, "Got error 28 from storage engine Aria"));
+    assert_false(ls_error_is_shortage(1030, "Got error 5 from storage engine Aria"));
+    assert_false(ls_error_is_shortage(1105, "Unknown error"));
+}
+
 static enum ls_error_cause cause_of(const char *report)
 {
     return ls_error_cause_of_report(report, strlen(report));
@@ -63,6 +71,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_errors),
+        cmocka_unit_test(test_shortages),
         cmocka_unit_test(test_reports),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
