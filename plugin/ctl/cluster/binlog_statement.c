@@ -5,6 +5,7 @@
 #include "plugin/binlog/write.h"
 
 #include <stdlib.h>
+#include <strings.h>
 
 /* The server joins two variables, for events that do not fit into one packet. */
 static bool send_halves(struct ls_ctl_node *n, char *text)
@@ -39,4 +40,39 @@ bool ls_send_events(struct ls_ctl_node *n, struct ls_ctl_buf *events)
 
     events->size = 0;
     return sent;
+}
+
+/* The statement's text would be the rows once more, in base64. Generated columns are computed in
+ * the appliers' time zone. */
+bool ls_send_begin(struct ls_ctl_node *n)
+{
+    bool connected = ls_ctl_connect(n);
+
+    n->timeout_us = 0;
+    return connected &&
+           ls_ctl_exec(
+               n, "SET SESSION time_zone = DEFAULT, sql_mode = 'ALLOW_INVALID_DATES',"
+                  " binlog_annotate_row_events = OFF, binlog_row_image = FULL,"
+                  " foreign_key_checks = ON, unique_checks = ON, wsrep_on = ON,"
+                  " max_statement_time = 0, sql_big_selects = ON, sql_select_limit = DEFAULT") &&
+           ls_send_format(n) && ls_ctl_exec(n, "SET autocommit = OFF") &&
+           ls_ctl_exec(n, "START TRANSACTION") && ls_ctl_exec(n, "SAVEPOINT whole");
+}
+
+bool ls_send_next_unfit(const struct ls_ctl_node *n, size_t *cursor, const char **name,
+                        const char **needed)
+{
+    static const char *const settings[][2] = {{"wsrep_on", "ON"},
+                                              {"slave_exec_mode", "STRICT"},
+                                              {"slave_skip_errors", "OFF"},
+                                              {"slave_run_triggers_for_rbr", "NO"}};
+
+    while (*cursor < sizeof(settings) / sizeof(settings[0])) {
+        *name = settings[*cursor][0];
+        *needed = settings[(*cursor)++][1];
+        if (strcasecmp(ls_ctl_variable(n, *name), *needed) != 0) {
+            return true;
+        }
+    }
+    return false;
 }

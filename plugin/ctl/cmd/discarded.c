@@ -54,15 +54,10 @@ static void print_advice(const json_t *commit)
                    ls_ctl_json_get(file, "node"));
         ls_ctl_say(LS_CTL_PLAIN, "    lockstepctl log show %" PRId64 " --from %s", seqno,
                    path.text);
-        ls_ctl_say(LS_CTL_PLAIN, "To put it back, first remove the cause of its failure. The "
-                                 "replay overwrites later changes of the same rows:");
-        ls_ctl_say(LS_CTL_PLAIN,
-                   "    lockstepctl log export --from %s discarded-%" PRId64 ".binlog", path.text,
-                   seqno);
-        ls_ctl_say(LS_CTL_PLAIN,
-                   "    mariadb-binlog discarded-%" PRId64 ".binlog | grep -aEv '^/.M?!100001 SET "
-                   "@@session' | mariadb --binary-mode",
-                   seqno);
+        ls_ctl_say(LS_CTL_PLAIN, "To put it back, first remove the cause of its failure. A row "
+                                 "that has changed since is refused:");
+        ls_ctl_say(LS_CTL_PLAIN, "    lockstepctl discarded put-back %" PRId64 " --from %s", seqno,
+                   path.text);
     }
     ls_ctl_say(LS_CTL_PLAIN, "When seqno %" PRId64 " is back, or if you do not need it:", seqno);
     ls_ctl_say(LS_CTL_PLAIN, "    lockstepctl discarded dismiss %" PRId64, seqno);
@@ -181,7 +176,8 @@ const struct ls_ctl_command ls_ctl_discarded_command = {
         "If most nodes cannot apply a commit, a vote discards it, although its client may have "
         "seen it succeed. This command lists such commits until they are dismissed, with the files "
         "in which the nodes have saved them, and prints the commands that put the oldest one back. "
-        "`log show` and `log export` read such a file with `--from`. Each node lists its oldest "
+        "`log show`, `log export` and `discarded put-back` read such a file with `--from`. Each "
+        "node lists its oldest "
         "eight at most, and counts the rest.\n\n"
         "The JSON has `commits`, each with `seqno`, `node` (its origin), `what`, `time` and "
         "`files` (`node`, `path`), and the number of `unlisted` ones. The exit code is 1 if there "

@@ -69,12 +69,19 @@ expect "the node stays in rotation" health_is 1 / 200
 say "  the operator puts it back"
 expect "the rows can be shown" exits_with 0 as_printed 1 '^lockstepctl log show'
 expect "with their columns" ctl_said "v=.precious"
-expect "a replay fails while the row is missing" exits_with 1 put_back 3
+expect "it is refused while the row is missing" exits_with 4 put_back 3
 expect_same "and changes nothing" 0 "$(sql 3 "SELECT COUNT(*) FROM t.r")"
-must sql 3 "INSERT INTO t.r VALUES (1, 'old')"
+must sql 3 "INSERT INTO t.r VALUES (1, 'OLD')"
+expect "and if the row has changed since, if only in its case" exits_with 4 put_back 3
+expect "which it names" ctl_said "a row of .t...r. \(.id. = 1\) was changed"
+expect_same "the later change stays" "1 OLD" "$(sql 3 "SELECT GROUP_CONCAT(id, ' ', v) FROM t.r")"
+must sql 3 "UPDATE t.r SET v = 'old'"
+expect "a dry run finds the commit in a log too" ctl_exits 0 1 discarded put-back "$seqno" --dry-run
+expect "but no other seqno" ctl_exits 4 1 discarded put-back $((seqno - 1)) --yes
 expect "then it succeeds" put_back 3
 expect "on all nodes" tables_equal "1 2 3" t.r
 expect_same "with all its rows" "1 new,2 precious" "$(sql 1 "SELECT GROUP_CONCAT(id, ' ', v ORDER BY id) FROM t.r")"
+expect "and only once" exits_with 4 put_back 3
 expect "a seqno that is not listed is not dismissed" ctl_exits 4 1 discarded dismiss $((seqno + 1)) --yes
 expect "the commit is dismissed" dismiss 3
 expect "all is quiet again" eventually is_quiet

@@ -67,7 +67,7 @@ must renew
 expect "only that is reported" eventually reports 1 1 2
 expect_same "by its statement" "ALTER TABLE t.r" "$(listed 1 what)"
 must sql 1 "UPDATE t.r SET v = 3 WHERE id = 3"
-expect "it is put back" put_back 1
+expect "it is put back" put_back_unchecked 1
 expect "and in force" eval "! sql 2 'SET wsrep_sync_wait = 15; INSERT INTO t.r VALUES (9, 0)' 2>/dev/null"
 must dismiss 1
 

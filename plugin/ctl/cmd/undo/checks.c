@@ -1,6 +1,7 @@
 /* See checks.h. */
 #include "plugin/ctl/cmd/undo/checks.h"
 
+#include "plugin/ctl/cluster/binlog_statement.h"
 #include "plugin/ctl/cmd/undo/column_scope.h"
 #include "plugin/ctl/cmd/undo/plan.h"
 #include "plugin/ctl/schema/foreign_keys.h"
@@ -175,16 +176,11 @@ static enum ls_rc check_cascades(struct ls_undo_plan *p, struct ls_schema *schem
 /* These settings govern the BINLOG statement too. */
 static void check_server(struct ls_undo_plan *p, const struct ls_ctl_node *n)
 {
-    static const char *const needed[][2] = {{"wsrep_on", "ON"},
-                                            {"slave_exec_mode", "STRICT"},
-                                            {"slave_skip_errors", "OFF"},
-                                            {"slave_run_triggers_for_rbr", "NO"}};
+    const char *name, *needed;
 
-    for (size_t i = 0; i < sizeof(needed) / sizeof(needed[0]); i++) {
-        if (strcasecmp(ls_ctl_variable(n, needed[i][0]), needed[i][1]) != 0) {
-            ls_undo_refuse(p, "%s is not %s on %s. Change it, or use another node", needed[i][0],
-                           needed[i][1], n->name);
-        }
+    for (size_t cursor = 0; ls_send_next_unfit(n, &cursor, &name, &needed);) {
+        ls_undo_refuse(p, "%s is not %s on %s. Change it, or use another node", name, needed,
+                       n->name);
     }
 }
 

@@ -110,23 +110,6 @@ static enum ls_ctl_exit fail(const struct ls_error *err)
                : ls_ctl_fail(LS_CTL_FAILED, "Nothing was changed: %s", err->text);
 }
 
-/* The statement's text would be the rows once more, in base64. Generated columns are computed in
- * the appliers' time zone. */
-static bool begin(struct ls_ctl_node *n)
-{
-    bool connected = ls_ctl_connect(n);
-
-    n->timeout_us = 0;
-    return connected &&
-           ls_ctl_exec(
-               n, "SET SESSION time_zone = DEFAULT, sql_mode = 'ALLOW_INVALID_DATES',"
-                  " binlog_annotate_row_events = OFF, binlog_row_image = FULL,"
-                  " foreign_key_checks = ON, unique_checks = ON, wsrep_on = ON,"
-                  " max_statement_time = 0, sql_big_selects = ON, sql_select_limit = DEFAULT") &&
-           ls_send_format(n) && ls_ctl_exec(n, "SET autocommit = OFF") &&
-           ls_ctl_exec(n, "START TRANSACTION") && ls_ctl_exec(n, "SAVEPOINT whole");
-}
-
 static enum ls_ctl_exit commit(struct undo *u)
 {
     struct ls_ctl_node *n = u->writer;
@@ -159,7 +142,7 @@ static enum ls_ctl_exit execute(struct undo *u)
 {
     struct ls_error err = {0};
 
-    if (!begin(u->writer)) {
+    if (!ls_send_begin(u->writer)) {
         return ls_ctl_fail(LS_CTL_FAILED, "Nothing was changed: %s", u->writer->error);
     }
     if (ls_undo_conflicts_open(&u->plan, &err) != LS_OK) {
