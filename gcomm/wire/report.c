@@ -8,6 +8,7 @@
 #define DRAINED 1
 #define NO_REPLICA 2
 #define SST_FASTER 4
+#define SPLIT_WRITES 8
 #define NO_COUNT UINT32_MAX
 
 static void put_transfer(struct ls_writer *w, const struct ls_report_transfer *t)
@@ -115,7 +116,8 @@ size_t ls_report_encode(const struct ls_report *r, uint8_t out[LS_REPORT_FRAME_M
     ls_put_u16(&w, r->health_port);
     ls_put_u16(&w, r->format);
     ls_put_u8(&w, (r->drained ? DRAINED : 0) | (r->no_replica ? NO_REPLICA : 0) |
-                      (r->transfer.sst_faster ? SST_FASTER : 0));
+                      (r->transfer.sst_faster ? SST_FASTER : 0) |
+                      (r->split_writes ? SPLIT_WRITES : 0));
     ls_put_str(&w, r->version);
     ls_put_i64(&w, r->calm_at);
     bool with_connections = r->has_connections || r->hooks != LS_HOOKS_UNKNOWN;
@@ -164,6 +166,7 @@ bool ls_report_decode(const uint8_t *body, size_t size, struct ls_report *out)
     uint8_t flags = ls_get_u8(&r);
     out->drained = (flags & DRAINED) != 0;
     out->no_replica = (flags & NO_REPLICA) != 0;
+    out->split_writes = (flags & SPLIT_WRITES) != 0;
     ls_get_str(&r, out->version, sizeof(out->version));
     out->calm_at = ls_reader_left(&r) >= sizeof(int64_t) ? ls_get_i64(&r) : 0;
     struct ls_reader later = r;

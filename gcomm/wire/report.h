@@ -7,8 +7,9 @@
  *       12    2  its SQL port; 0: unknown
  *       14    2  its health port; 0: unknown
  *       16    2  the newest cluster format that it supports
- *       18    1  1 if it is drained; at cluster format 5, plus 2 if it runs no replica, and
- *                plus 4 if an SST would be much faster than its IST
+ *       18    1  1 if it is drained; at cluster format 5, plus 2 if it runs no replica,
+ *                plus 4 if an SST would be much faster than its IST, and plus 8 if a proxy's
+ *                clients commit on it beside the writer (unknown to 0.6.0)
  *       19       its version, a string
  *             8  from wire version 4: a seqno at which no schema change was open (rule 39); 0: none
  *
@@ -84,7 +85,7 @@ struct ls_report {
     uint32_t sync_us;
     uint16_t sql_port, health_port;
     uint16_t format;
-    bool drained, no_replica;
+    bool drained, no_replica, split_writes;
     struct ls_restart_statement restart;
     char version[LS_REPORT_VERSION_SIZE];
     struct ls_report_transfer transfer;

@@ -3,6 +3,7 @@
 
 #include "plugin/health/internal.h"
 #include "wsrep/base/disabled.h"
+#include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
 #include "wsrep/os/listen.h"
 
@@ -23,6 +24,14 @@ static char *host_of(const char *listen)
                                                                    : strdup(listen);
 }
 
+static void take_sample(void *ctx, struct ls_health_sample *out)
+{
+    struct ls_health *h = ctx;
+
+    h->source.ask(h->source.ctx, out);
+    ls_health_grace_follow(&h->grace, out, ls_clock_us());
+}
+
 enum ls_rc ls_health_start(const struct ls_health_options *options,
                            const struct ls_health_source *source, struct ls_health **out,
                            struct ls_error *err)
@@ -40,9 +49,11 @@ enum ls_rc ls_health_start(const struct ls_health_options *options,
         return ls_error_set(err, LS_E_NOMEM, "out of memory for the health endpoint");
     }
     h->opt = *options;
+    h->source = *source;
     h->claim_fd = ls_listen_claim(LS_DISABLED_CLAIM, h->disabled_file);
     ls_mutex_init(&h->lock);
-    rc = ls_health_sampler_start(source, options->timeout_us, &h->sampler, err);
+    rc = ls_health_sampler_start(&(struct ls_health_source){take_sample, h}, options->timeout_us,
+                                 &h->sampler, err);
     if (rc == LS_OK) {
         h->recorder = ls_health_recorder_start(h);
         rc = ls_health_http_start(h, err);

@@ -7,6 +7,7 @@
 #include "plugin/health/internal.h"
 #include "plugin/health/web/files.h"
 #include "wsrep/base/options.h"
+#include "wsrep/os/address.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/listen.h"
 
@@ -230,6 +231,16 @@ static bool asks(const struct request *r, const char *name, const char *value)
     return given != NULL && strcmp(given, value) == 0;
 }
 
+static void note_proxy(struct ls_health *h, struct MHD_Connection *connection)
+{
+    const union MHD_ConnectionInfo *info =
+        MHD_get_connection_info(connection, MHD_CONNECTION_INFO_CONNECTION_FD);
+    char address[LS_HOST_SIZE];
+
+    ls_listen_peer(info != NULL ? info->connect_fd : -1, address, sizeof(address));
+    ls_health_sampler_note_proxy(h->sampler, address);
+}
+
 static enum MHD_Result send_page(struct ls_health *h, struct request *r,
                                  const struct ls_health_sample *sample)
 {
@@ -286,7 +297,7 @@ static enum MHD_Result on_request(void *cls, struct MHD_Connection *connection, 
             connection_spare(h, connection);
         }
         if (r->page == LS_HEALTH_WRITER && asks(r, "drain", "404")) { /* only proxies ask so */
-            ls_health_sampler_note_proxy(h->sampler);
+            note_proxy(h, connection);
         }
         MHD_suspend_connection(connection);
         ls_health_sampler_ask(h->sampler,

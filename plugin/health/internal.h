@@ -2,6 +2,7 @@
 #ifndef LS_HEALTH_INTERNAL_H
 #define LS_HEALTH_INTERNAL_H
 
+#include "plugin/health/grace.h"
 #include "plugin/health/health.h"
 #include "plugin/health/recorder.h"
 #include "wsrep/os/thread.h"
@@ -13,7 +14,9 @@ struct MHD_Daemon;
 struct ls_health {
     struct ls_health_options opt;
     char *listen, *disabled_file;
+    struct ls_health_source source;
     struct ls_health_sampler *sampler;
+    struct ls_health_grace grace;
     struct ls_health_recorder *recorder;
     struct MHD_Daemon *http;
     int http_fd, agent_fd;

@@ -36,19 +36,22 @@ static bool deserves_warning(const struct ls_health_policy *policy, enum ls_heal
 }
 
 /* With `http-check disable-on-404`, HAProxy sends a server that answers 404 no new sessions, and
- * leaves it the open ones.
+ * leaves it the open ones. On 503 it closes them, which keeps the write port on one node.
  *
  * Under Galera the first node of a fixed order is the writer, and takes the sessions back when it
  * returns. */
-static bool keeps_sessions(enum ls_health_page page, const struct ls_health_sample *s,
-                           bool disabled, const struct ls_health_verdict *v)
+static bool keeps_sessions(const struct ls_health *h, enum ls_health_page page,
+                           const struct ls_health_sample *s, bool disabled,
+                           const struct ls_health_verdict *v)
 {
     struct ls_facts f = ls_health_facts(s);
 
-    if (page == LS_HEALTH_WRITER && !disabled && ls_facts_is(&f, "wsrep_provider_name", "Galera")) {
-        return false;
+    if (page != LS_HEALTH_WRITER) {
+        return page == LS_HEALTH_REPLICA ? v->keeps_readers : v->keeps_writers;
     }
-    return page == LS_HEALTH_REPLICA ? v->keeps_readers : v->keeps_writers;
+    return v->keeps_writers && (ls_facts_is(&f, "wsrep_provider_name", "Galera")
+                                    ? disabled
+                                    : ls_health_grace_covers(&h->grace, s, ls_clock_us()));
 }
 
 static void check_page(const struct ls_health_verdict *v, const char *what, bool good,
@@ -241,7 +244,7 @@ void ls_health_render(const struct ls_health *h, enum ls_health_page page,
     good = is_good(page, &v);
     out->status = query.donor_warns && deserves_warning(&policy, page, s, disabled, &v) ? 429
                   : good                                                                ? 200
-                  : query.drains && keeps_sessions(page, s, disabled, &v)               ? 404
+                  : query.drains && keeps_sessions(h, page, s, disabled, &v)            ? 404
                                                                                         : 503;
     switch (page) {
     case LS_HEALTH_CHECK:

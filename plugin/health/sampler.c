@@ -7,6 +7,7 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #define IDLE_US 1000000
 
@@ -26,9 +27,9 @@ struct ls_health_sampler {
     ls_thread asking, watch;
     bool stop;
     bool want;        /* a check waits for a new answer */
-    bool for_proxy;   /* see LS_HEALTH_FOR_PROXY */
     int64_t asked_us; /* start of the query in flight; 0: none */
     int64_t taken_us; /* when `last` was asked for; 0: never */
+    char proxies[LS_HEALTH_PROXIES_SIZE];
     struct ls_health_sample *last;
     struct ls_health_sample *none;  /* the answer that there is none */
     struct waiter *waiters, **tail; /* by due_us */
@@ -82,14 +83,16 @@ static void *asking_thread(void *arg)
             ls_cond_wait(&s->wanted, &s->lock);
             continue;
         }
-        bool for_proxy = s->for_proxy;
-        s->want = s->for_proxy = false;
+        char proxies[LS_HEALTH_PROXIES_SIZE];
+        memcpy(proxies, s->proxies, sizeof(proxies));
+        s->proxies[0] = '\0';
+        s->want = false;
         s->asked_us = ls_clock_us();
         ls_mutex_unlock(&s->lock);
         struct ls_health_sample *sample = ls_health_sample_create();
         if (sample != NULL) {
-            if (for_proxy) {
-                ls_health_sample_add(sample, LS_HEALTH_FOR_PROXY, "ON");
+            if (proxies[0] != '\0') {
+                ls_health_sample_add(sample, LS_HEALTH_PROXIES, proxies);
             }
             s->source.ask(s->source.ctx, sample);
             /* Read without the lock: no other thread changes it while a query is in flight. */
@@ -234,10 +237,13 @@ static bool enqueue(struct ls_health_sampler *s, int64_t now_us, ls_health_answe
     return true;
 }
 
-void ls_health_sampler_note_proxy(struct ls_health_sampler *s)
+void ls_health_sampler_note_proxy(struct ls_health_sampler *s, const char *address)
 {
     ls_mutex_lock(&s->lock);
-    s->for_proxy = true;
+    size_t used = strlen(s->proxies);
+    if (used + strlen(address) + 1 < sizeof(s->proxies)) {
+        snprintf(s->proxies + used, sizeof(s->proxies) - used, "%s ", address);
+    }
     ls_mutex_unlock(&s->lock);
 }
 

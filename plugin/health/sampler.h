@@ -18,11 +18,13 @@
 /* ON in a sample that took longer than LS_HEALTH_FRESH_US: by now another server may be the writer.
  */
 #define LS_HEALTH_LATE "late"
-/* ON in the sample that a source is given, if a proxy has checked /writer since the last one. The
- * source tells the provider; by SQL, with this comment before its query, which needs no privilege.
- */
-#define LS_HEALTH_FOR_PROXY "for_proxy"
+/* In the sample that a source is given, if proxies have checked /writer since the last one: their
+ * addresses, each with a space after it. The source tells the provider. By SQL it does so with a
+ * comment before its query, which needs no privilege, and a second one for the addresses. */
+#define LS_HEALTH_PROXIES "proxies"
+#define LS_HEALTH_PROXIES_SIZE 400
 #define LS_HEALTH_PROXY_COMMENT "/* lockstep: proxy check */ "
+#define LS_HEALTH_PROXIES_COMMENT "/* from "
 
 struct ls_health_sampler;
 
@@ -45,7 +47,8 @@ void ls_health_sampler_destroy(struct ls_health_sampler *s);
  * caller's reference; never NULL. */
 struct ls_health_sample *ls_health_sampler_wait(struct ls_health_sampler *s);
 
-void ls_health_sampler_note_proxy(struct ls_health_sampler *s);
+/* Adds a numeric address to LS_HEALTH_PROXIES of the next sample. */
+void ls_health_sampler_note_proxy(struct ls_health_sampler *s, const char *address);
 
 /* Does not wait: now with what is not older than fresh_us, or on the sampler's threads, exactly
  * once. The reference is the callee's. */

@@ -21,7 +21,7 @@
 /* Not GLOBAL: the provider's variables are the same, and nothing is added up over all connections.
  * Each SHOW costs the server a temporary table and a walk over all variables, 0.2 ms; the one is
  * little dearer for both prefixes, and variables come without (test/bench/checks). */
-static const char question[] = LS_HEALTH_PROXY_COMMENT
+static const char question[] =
     "SHOW STATUS WHERE Variable_name LIKE 'wsrep\\_%' OR Variable_name LIKE 'lockstep\\_%'; "
     "SELECT @@GLOBAL.read_only AS read_only, @@GLOBAL.wsrep_node_name AS wsrep_node_name, "
     "@@GLOBAL.wsrep_cluster_name AS wsrep_cluster_name, "
@@ -286,14 +286,18 @@ static void add_events(struct ls_sql_source *s, struct ls_health_sample *out)
 static bool ask_once(struct ls_sql_source *s, struct ls_health_sample *out, char *why,
                      size_t why_size)
 {
-    size_t skip =
-        ls_health_sample_is_on(out, LS_HEALTH_FOR_PROXY) ? 0 : strlen(LS_HEALTH_PROXY_COMMENT);
+    const char *proxies = ls_health_sample_find(out, LS_HEALTH_PROXIES);
+    char text[sizeof(question) + LS_HEALTH_PROXIES_SIZE + 64];
     int more;
 
+    if (proxies != NULL) {
+        snprintf(text, sizeof(text), LS_HEALTH_PROXY_COMMENT LS_HEALTH_PROXIES_COMMENT "%s*/ %s",
+                 proxies, question);
+    }
     if (s->mysql == NULL && !connect_server(s, why, why_size)) {
         return false;
     }
-    if (mysql_real_query(s->mysql, question + skip, sizeof(question) - 1 - skip) == 0) {
+    if (mysql_query(s->mysql, proxies != NULL ? text : question) == 0) {
         do {
             if (!take_result(s, out)) {
                 break;

@@ -31,6 +31,7 @@ static const char *const code_names[LS_PROBLEM_CODES] = {
     [LS_PROBLEM_FLOW_CONTROL] = "flow-control",
     [LS_PROBLEM_FLOW_CONTROL_RECENT] = "flow-control-recent",
     [LS_PROBLEM_SPLIT_BRAIN] = "split-brain",
+    [LS_PROBLEM_SPLIT_WRITES] = "split-writes",
     [LS_PROBLEM_LOG_DISK_FULL] = "log-disk-full",
     [LS_PROBLEM_DISK_LOW] = "disk-low",
     [LS_PROBLEM_DISK_FULL] = "disk-full",

@@ -4,6 +4,7 @@
 #include "plugin/problems/disks.h"
 #include "plugin/problems/missing.h"
 #include "plugin/problems/node.h"
+#include "plugin/problems/split.h"
 #include "plugin/problems/writer.h"
 
 #include <stdio.h>
@@ -162,6 +163,7 @@ void ls_problems_of_members(struct ls_problems *p, const struct ls_facts *f, con
         return;
     }
     ls_problems_of_proxies(p, rows);
+    ls_problems_of_split(p, rows);
     if (ls_facts_is_on(f, "lockstep_members_stale")) {
         ls_problems_add(p, LS_LEVEL_NOTE, LS_PROBLEM_MEMBERS_STALE, f->node,
                         "does not know the state of every member");

@@ -3,6 +3,8 @@
 #include "plugin/provider/engine_events.h"
 
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/node/proxy_clients.h"
+#include "plugin/provider/node/writer.h"
 
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
@@ -77,6 +79,16 @@ static void watch_flow(struct ls_provider *p, struct ls_engine_events *w,
     atomic_store(&p->cluster.flow_recent, w->in_episode);
 }
 
+static void follow_role(struct ls_provider *p, const struct ls_engine_stats *s)
+{
+    bool has_writer = s->primary && !ls_uuid_is_zero(ls_writer_id(s));
+
+    ls_mutex_lock(&p->lock);
+    bool is_writer = has_writer && ls_uuid_equal(&p->cluster.self, ls_writer_id(s));
+    ls_mutex_unlock(&p->lock);
+    ls_proxy_clients_follow(is_writer, has_writer && !is_writer);
+}
+
 void ls_engine_events_watch(struct ls_provider *p, struct ls_engine_events *w)
 {
     struct ls_engine *e = ls_node_use_engine(p);
@@ -88,5 +100,6 @@ void ls_engine_events_watch(struct ls_provider *p, struct ls_engine_events *w)
         watch_leader(p, w, &stats);
         watch_writer(p, w, &stats);
         watch_flow(p, w, &stats);
+        follow_role(p, &stats);
     }
 }

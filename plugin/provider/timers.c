@@ -14,6 +14,7 @@
 #include "plugin/provider/node/ist.h"
 #include "plugin/provider/node/locks.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/node/proxy_clients.h"
 #include "plugin/provider/node/state.h"
 #include "plugin/provider/node/storage.h"
 #include "plugin/provider/node/transparent.h"
@@ -165,6 +166,8 @@ void ls_timers_report(void *ctx, struct ls_report *out)
     out->drained = p->root->disabled || ls_server_rejects_queries();
     out->no_replica =
         ls_node_format(p) >= LS_FORMAT_REPLICA_REPORT && ls_server_replicas() == LS_REPLICAS_NONE;
+    out->split_writes =
+        ls_node_format(p) >= LS_FORMAT_REPLICA_REPORT && ls_proxy_clients_are_split();
     out->sql_port = (uint16_t)ls_server_port();
     out->health_port = ls_export_health_port();
     out->has_connections = ls_connections_count(&out->connections);

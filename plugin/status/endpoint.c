@@ -128,8 +128,9 @@ static void ask(void *starting, struct ls_health_sample *out)
             "the server has not loaded the Lockstep provider: check wsrep_provider and wsrep_on");
         return;
     }
-    if (ls_health_sample_is_on(out, LS_HEALTH_FOR_PROXY)) {
-        status_note_proxy_check();
+    const char *proxies = ls_health_sample_find(out, LS_HEALTH_PROXIES);
+    if (proxies != NULL) {
+        status_note_proxy_check(proxies);
     }
     if (starting != NULL) {
         ls_health_sample_add(out, LS_STATUS_STARTING, "ON");

@@ -145,8 +145,17 @@ static int use_proxy_check(void *fn, void *ctx)
     return note();
 }
 
-int status_note_proxy_check(void)
+static int use_proxies(void *fn, void *ctx)
 {
+    lockstep_proxies_fn note = NULL;
+
+    memcpy(&note, &fn, sizeof(fn));
+    return note(*(const char **)ctx);
+}
+
+int status_note_proxy_check(const char *addresses)
+{
+    (void)ask(LOCKSTEP_PROXIES_SYMBOL, use_proxies, (void *)&addresses);
     return ask(LOCKSTEP_PROXY_CHECK_SYMBOL, use_proxy_check, NULL);
 }
 

@@ -34,16 +34,40 @@ bool reader_shows_status(void *connection)
     return !find("thd_sql_command", (void *)&command) || command(connection) == SQLCOM_SHOW_STATUS;
 }
 
-bool reader_asks_for_proxy(void *connection)
-{
-    const struct {
-        const char *text;
-        size_t length;
-    } * (*query)(void *thd) = NULL;
-    size_t length = strlen(LS_HEALTH_PROXY_COMMENT);
+struct text {
+    const char *at;
+    size_t length;
+};
 
-    return find("thd_query_string", (void *)&query) && query(connection)->length >= length &&
-           memcmp(query(connection)->text, LS_HEALTH_PROXY_COMMENT, length) == 0;
+static bool skip(struct text *t, const char *prefix)
+{
+    size_t length = strlen(prefix);
+
+    if (t->length < length || memcmp(t->at, prefix, length) != 0) {
+        return false;
+    }
+    *t = (struct text){t->at + length, t->length - length};
+    return true;
+}
+
+bool reader_asks_for_proxy(void *connection, char *addresses, size_t size)
+{
+    const struct text *(*query)(void *thd) = NULL;
+
+    if (!find("thd_query_string", (void *)&query)) {
+        return false;
+    }
+    struct text rest = *query(connection);
+    if (!skip(&rest, LS_HEALTH_PROXY_COMMENT)) {
+        return false;
+    }
+    const char *end =
+        skip(&rest, LS_HEALTH_PROXIES_COMMENT) ? memchr(rest.at, '*', rest.length) : NULL;
+    size_t length = end != NULL && (size_t)(end - rest.at) < size ? (size_t)(end - rest.at) : 0;
+
+    memcpy(addresses, rest.at, length);
+    addresses[length] = '\0';
+    return true;
 }
 
 /* Asks for no privilege, and learns which ones the account has. A check of PROCESS itself would

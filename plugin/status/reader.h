@@ -3,14 +3,16 @@
 #define LS_STATUS_READER_H
 
 #include <stdbool.h>
+#include <stddef.h>
 
 /* The connection whose thread this is; NULL: there is none. The server passes another one when the
  * performance schema reports on other threads. */
 void *reader_connection(void);
 /* Whether its statement is SHOW STATUS, as opposed to a query of a table. */
 bool reader_shows_status(void *connection);
-/* Whether its statement begins with LS_HEALTH_PROXY_COMMENT. */
-bool reader_asks_for_proxy(void *connection);
+/* Whether its statement begins with LS_HEALTH_PROXY_COMMENT. If so, `addresses` gets those of the
+ * next comment, or "". */
+bool reader_asks_for_proxy(void *connection, char *addresses, size_t size);
 /* Whether it has the PROCESS privilege; false also if the server cannot be asked. */
 bool reader_may_see_keys(void *connection);
 

@@ -59,11 +59,12 @@ static int show_all(MYSQL_THD thd, struct st_mysql_show_var *var, void *buf,
     MYSQL_THD owner = reader != NULL ? reader : thd;
     struct st_mysql_show_var *rows =
         owner != NULL ? thd_calloc(owner, (ROWS_MAX + 1) * sizeof(*rows)) : NULL;
+    char proxies[LS_HEALTH_PROXIES_SIZE];
 
     (void)buf;
     (void)totals;
-    if (reader != NULL && reader_asks_for_proxy(reader)) {
-        status_note_proxy_check();
+    if (reader != NULL && reader_asks_for_proxy(reader, proxies, sizeof(proxies))) {
+        status_note_proxy_check(proxies);
     }
     if (rows != NULL) {
         struct list list = {owner, rows, rows + ROWS_MAX};

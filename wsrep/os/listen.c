@@ -194,6 +194,22 @@ int ls_listen_accept(int fd, int timeout_ms)
     return accept4(fd, NULL, NULL, SOCK_NONBLOCK | SOCK_CLOEXEC);
 }
 
+void ls_listen_peer(int connection, char *out, size_t size)
+{
+    struct sockaddr_storage peer;
+    socklen_t length = sizeof(peer);
+    char host[NI_MAXHOST] = "";
+
+    if (getpeername(connection, (struct sockaddr *)&peer, &length) != 0 ||
+        getnameinfo((struct sockaddr *)&peer, length, host, sizeof(host), NULL, 0,
+                    NI_NUMERICHOST) != 0) {
+        host[0] = '\0';
+    }
+    bool is_mapped = strncmp(host, "::ffff:", 7) == 0 && strchr(host, '.') != NULL;
+    const char *bare = is_mapped ? host + 7 : host;
+    snprintf(out, size, "%.*s", (int)strcspn(bare, "%"), bare);
+}
+
 void ls_listen_answer(int connection, const char *text, size_t size)
 {
     if (send(connection, text, size, MSG_NOSIGNAL) >= 0) {

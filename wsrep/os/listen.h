@@ -29,6 +29,9 @@ void ls_listen_close(int fd);    /* -1 is allowed */
 /* A connection, non-blocking, or -1: none within timeout_ms (or it went away). */
 int ls_listen_accept(int fd, int timeout_ms);
 
+/* The numeric address of a connection's peer, without a zone; "" if it is unknown. */
+void ls_listen_peer(int connection, char *out, size_t size);
+
 /* Sends the text to a fresh connection, as far as it takes it at once, and closes it. */
 void ls_listen_answer(int connection, const char *text, size_t size);
 

@@ -38,6 +38,7 @@
 #include "plugin/provider/node/binlog.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/node/proxy_clients.h"
 #include "plugin/provider/node/replica.h"
 #include "plugin/provider/node/state.h"
 
@@ -626,6 +627,7 @@ static wsrep_status_t release(struct ls_provider *p, wsrep_ws_handle_t *handle)
     wait_us += ls_table_fence_pause_us(trx);
     if (committed) {
         atomic_fetch_add(&p->counters.local_commits, 1);
+        ls_proxy_clients_note_commit();
         ls_answer_pass_and_await(p, trx);
         ls_progress_committed(p, trx->seqno); /* its locks are gone, it is visible here */
         ls_annotations_discard();

@@ -9,6 +9,7 @@
 #include "plugin/provider/node/commit_wait.h"
 #include "plugin/provider/node/fulltext.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/node/proxy_clients.h"
 #include "plugin/provider/node/storage.h"
 #include "plugin/provider/recv/context.h"
 #include "plugin/provider/stats/builds.h"
@@ -35,6 +36,7 @@
 
 LS_EXPORT int lockstep_health_port_v1(unsigned port);
 LS_EXPORT int lockstep_proxy_check_v1(void);
+LS_EXPORT int lockstep_proxies_v1(const char *addresses);
 
 /* The server loads one provider at a time. */
 static ls_mutex gate = LS_MUTEX_STATIC;
@@ -71,6 +73,12 @@ int lockstep_health_port_v1(unsigned port)
 int lockstep_proxy_check_v1(void)
 {
     ls_proxy_checks_note();
+    return 0;
+}
+
+int lockstep_proxies_v1(const char *addresses)
+{
+    ls_proxy_clients_note_proxies(addresses);
     return 0;
 }
 
@@ -622,6 +630,7 @@ static void add_writer(struct text *t, const struct ls_members *all)
     more(t, "%s", ls_move_text(&s->writer, (char[LS_MOVE_TEXT_SIZE]){0}));
     begin(t, "proxy_checked");
     more(t, "%s", ls_proxy_checks_are_steady() ? "ON" : "OFF");
+    add_json(t, "writer_connections", ls_proxy_clients_of_writer());
 }
 
 static void add_transparent(struct ls_provider *p, struct text *t)

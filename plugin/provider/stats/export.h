@@ -63,6 +63,10 @@ typedef int (*lockstep_health_port_fn)(unsigned port);
 #define LOCKSTEP_PROXY_CHECK_SYMBOL "lockstep_proxy_check_v1"
 typedef int (*lockstep_proxy_check_fn)(void);
 
+/* Gives it the numeric addresses of such proxies, separated by spaces. */
+#define LOCKSTEP_PROXIES_SYMBOL "lockstep_proxies_v1"
+typedef int (*lockstep_proxies_fn)(const char *addresses);
+
 /* The provider's side: these symbols answer for `p` from open to close. */
 struct ls_provider;
 void ls_export_open(struct ls_provider *p);

@@ -153,6 +153,9 @@ static void set_report(json_t *row, const struct ls_member *m, const struct ls_r
     if (!m->no_data) {
         json_object_set_new(row, "drained", json_boolean(r->drained));
     }
+    if (r->split_writes) {
+        json_object_set_new(row, "split_writes", json_true());
+    }
     if (r->no_replica) {
         json_object_set_new(row, "no_replica", json_true());
     }

@@ -136,11 +136,11 @@ static unsigned warned(const char *changes, enum ls_health_page page, bool avail
     return reply.status;
 }
 
-/* The status of a page for a client that takes 404 for a drain. */
+/* The status of a page for a client that takes 404 for a drain, within a former writer's grace. */
 static unsigned draining(const char *changes, enum ls_health_page page, bool disabled)
 {
     char root[] = "/";
-    struct ls_health h = {.disabled_file = root + !disabled};
+    struct ls_health h = {.disabled_file = root + !disabled, .grace.ends_us = INT64_MAX};
     struct ls_health_sample *s = sample(changes);
     struct ls_health_reply reply;
 
@@ -162,6 +162,68 @@ static void test_planned_work_keeps_sessions(void **state)
 
 #define SELF "lockstep_member_row_00={\"self\":true,\"writer\":true} "
 #define OTHER "lockstep_member_row_01={\"role\":\"voter\",\"state\":\"Synced\",\"drained\":"
+
+static void test_only_a_former_writer_keeps_writers(void **state)
+{
+    static const struct {
+        const char *changes;
+        enum ls_health_page page;
+        unsigned status;
+    } cases[] = {
+        {"", LS_HEALTH_WRITER, 503},
+        {"lockstep_apply_busy=ON", LS_HEALTH_WRITER, 503},
+        {SELF, LS_HEALTH_WRITER, 404},
+        {"lockstep_writer=ON late=ON", LS_HEALTH_WRITER, 404},
+        {"wsrep_local_state=2", LS_HEALTH_CHECK, 404},
+        {"wsrep_local_state=2", LS_HEALTH_REPLICA, 404},
+    };
+    struct ls_health h = {.disabled_file = ""};
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        struct ls_health_sample *s = sample(cases[i].changes);
+        struct ls_health_reply reply;
+
+        ls_health_render(&h, cases[i].page, (struct ls_health_query){.drains = true}, s, &reply);
+        assert_int_equal(reply.status, cases[i].status);
+        ls_health_sample_unref(s);
+        free(reply.body);
+    }
+}
+
+static void test_grace(void **state)
+{
+    static const struct {
+        int ms;
+        const char *changes;
+        bool covered;
+    } steps[] = {
+        {1000, "", false},
+        {2000, "lockstep_writer=ON", true},
+        {2500, "", true}, /* the grace begins */
+        {7400, "", true},
+        {7500, "", false},
+        {8000, "lockstep_apply_busy=ON", false},
+        {9000, SELF, true},
+        {20000, "", false}, /* a hang has used it up */
+        {21000, SELF, true},
+        {22000, "lockstep_apply_busy=ON", true},
+        {26000, "lockstep_apply_busy=ON", true},
+        {28000, "lockstep_apply_busy=ON", true}, /* a client waits for the answer to its DDL */
+        {28400, "", true},
+        {28500, "", false},
+    };
+    struct ls_health_grace grace = {0};
+
+    for (size_t i = 0; i < sizeof(steps) / sizeof(steps[0]); i++) {
+        struct ls_health_sample *s = sample(steps[i].changes);
+
+        ls_health_grace_follow(&grace, s, steps[i].ms * INT64_C(1000));
+        if (ls_health_grace_covers(&grace, s, steps[i].ms * INT64_C(1000)) != steps[i].covered) {
+            fail_msg("at %d ms", steps[i].ms);
+        }
+        ls_health_sample_unref(s);
+    }
+}
 
 static void test_slow_nodes(void **state)
 {
@@ -349,11 +411,17 @@ static void test_replicas(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_verdicts),        cmocka_unit_test(test_no_answer),
-        cmocka_unit_test(test_metrics_of_none), cmocka_unit_test(test_metrics),
-        cmocka_unit_test(test_odd_metrics),     cmocka_unit_test(test_planned_work_keeps_sessions),
-        cmocka_unit_test(test_donor_warns),     cmocka_unit_test(test_slow_nodes),
+        cmocka_unit_test(test_verdicts),
+        cmocka_unit_test(test_no_answer),
+        cmocka_unit_test(test_metrics_of_none),
+        cmocka_unit_test(test_metrics),
+        cmocka_unit_test(test_odd_metrics),
+        cmocka_unit_test(test_planned_work_keeps_sessions),
+        cmocka_unit_test(test_donor_warns),
+        cmocka_unit_test(test_slow_nodes),
         cmocka_unit_test(test_replicas),
+        cmocka_unit_test(test_grace),
+        cmocka_unit_test(test_only_a_former_writer_keeps_writers),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

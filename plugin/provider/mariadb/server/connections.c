@@ -1,4 +1,4 @@
-/* The counter is private, but the table of SHOW STATUS points to it. */
+/* The counters are private, but the table of SHOW STATUS points to them. */
 #include "plugin/provider/mariadb/server/connections.h"
 
 #include "plugin/provider/mariadb/server/symbols.h"
@@ -24,4 +24,24 @@ bool ls_connections_count(uint32_t *out)
         }
     }
     return false;
+}
+
+/* The number of its type differs between series. In all, SHOW STATUS reads an unsigned long. */
+bool ls_connections_last_id(uint64_t *out)
+{
+    for (const struct ls_show_var *v = ls_symbols.status_variables; v != NULL && v->name != NULL;
+         v++) {
+        if (strcmp(v->name, "Connections") == 0) {
+            *out = *(const volatile unsigned long *)v->value;
+            return true;
+        }
+    }
+    return false;
+}
+
+const char *ls_connections_own_address(void)
+{
+    void *thd = ls_symbols.current != NULL ? ls_symbols.current() : NULL;
+
+    return thd != NULL && ls_symbols.client_ip != NULL ? ls_symbols.client_ip(thd) : NULL;
 }

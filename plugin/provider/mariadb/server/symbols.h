@@ -236,6 +236,7 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     FN(LS_FOR_ROLLBACK, begin_transaction,                                                         \
        "_ZN5wsrep11transaction17start_transactionERKNS_14transaction_idE", int, void *transaction, \
        const uint64_t *id)                                                                         \
+    FN(0, client_ip, "thd_client_ip", const char *, void *thd)                                     \
     VAR(0, status_variables, "status_vars", const struct ls_show_var)                              \
     VAR(0, server_id, "server_id", const volatile unsigned long)                                   \
     /* DDL gives all nodes the same result, or is refused */                                       \

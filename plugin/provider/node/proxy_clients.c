@@ -1,0 +1,144 @@
+/* See proxy_clients.h. */
+#include "plugin/provider/node/proxy_clients.h"
+
+#include "plugin/provider/mariadb/server/connections.h"
+
+#include "wsrep/os/address.h"
+#include "wsrep/os/clock.h"
+#include "wsrep/os/thread.h"
+
+#include <stdatomic.h>
+#include <string.h>
+
+#define PROXIES 16
+#define ADDRESS_SIZE 48
+#define FORGET_US 10000000 /* a proxy that has not checked for so long is none */
+#define SETTLE_US 7000000  /* a former writer's grace, and a proxy's checks after it */
+/* A split is a series of commits that spans SERIES_US, with no gap above GAP_US. It is over when
+ * there has been none for QUIET_US. */
+#define SERIES_US 3000000
+#define GAP_US 60000000
+#define QUIET_US 10000000
+
+struct proxy {
+    char address[ADDRESS_SIZE];
+    int64_t checked_us; /* 0: the place is free */
+};
+
+/* The server loads one provider at a time. */
+static ls_mutex lock = LS_MUTEX_STATIC;
+static struct {
+    struct proxy proxies[PROXIES];
+    bool is_writer, has_ids;
+    uint64_t after_id, until_id;
+    int64_t other_since_us;                /* another node is the writer; 0: none is */
+    int64_t first_stray_us, last_stray_us; /* of the series; 0: there is none */
+} known;
+static atomic_bool watches_commits; /* spares the writer's commits the lock */
+
+static bool is_present(const struct proxy *proxy, int64_t now_us)
+{
+    return proxy->checked_us != 0 && now_us - proxy->checked_us < FORGET_US;
+}
+
+/* The place of this address, or else the one that was checked longest ago. `lock` is held. */
+static struct proxy *place_for(const char *address)
+{
+    struct proxy *oldest = known.proxies;
+
+    for (struct proxy *proxy = known.proxies; proxy < known.proxies + PROXIES; proxy++) {
+        if (strcmp(proxy->address, address) == 0) {
+            return proxy;
+        }
+        oldest = proxy->checked_us < oldest->checked_us ? proxy : oldest;
+    }
+    return oldest;
+}
+
+void ls_proxy_clients_note_proxies(const char *addresses)
+{
+    for (const char *at = addresses; *at != '\0'; at += strspn(at, " ")) {
+        struct proxy proxy = {.checked_us = ls_clock_us()};
+        size_t size = strcspn(at, " ");
+
+        memcpy(proxy.address, at, size < ADDRESS_SIZE ? size : 0);
+        at += size;
+        if (ls_address_is_numeric(proxy.address)) {
+            ls_mutex_lock(&lock);
+            *place_for(proxy.address) = proxy;
+            ls_mutex_unlock(&lock);
+        }
+    }
+}
+
+void ls_proxy_clients_follow(bool is_writer, bool other_is_writer)
+{
+    int64_t now_us = ls_clock_us();
+    bool has_proxy = false;
+
+    ls_mutex_lock(&lock);
+    if (known.is_writer ? other_is_writer : is_writer) { /* a proxy may not notice a mere gap */
+        known.has_ids = ls_connections_last_id(is_writer ? &known.after_id : &known.until_id);
+        known.is_writer = is_writer;
+    }
+    if (!other_is_writer) {
+        known.other_since_us = known.first_stray_us = known.last_stray_us = 0;
+    } else if (known.other_since_us == 0) {
+        known.other_since_us = now_us;
+    }
+    for (size_t i = 0; i < PROXIES; i++) {
+        has_proxy |= is_present(&known.proxies[i], now_us);
+    }
+    atomic_store(&watches_commits,
+                 has_proxy && other_is_writer && now_us - known.other_since_us >= SETTLE_US);
+    ls_mutex_unlock(&lock);
+}
+
+void ls_proxy_clients_note_commit(void)
+{
+    const char *address = atomic_load(&watches_commits) ? ls_connections_own_address() : NULL;
+
+    if (address == NULL) {
+        return;
+    }
+    int64_t now_us = ls_clock_us();
+    ls_mutex_lock(&lock);
+    const struct proxy *proxy = place_for(address);
+    if (is_present(proxy, now_us) && strcmp(proxy->address, address) == 0) {
+        if (known.last_stray_us == 0 || now_us - known.last_stray_us > GAP_US) {
+            known.first_stray_us = now_us;
+        }
+        known.last_stray_us = now_us;
+    }
+    ls_mutex_unlock(&lock);
+}
+
+bool ls_proxy_clients_are_split(void)
+{
+    ls_mutex_lock(&lock);
+    bool split = known.last_stray_us - known.first_stray_us >= SERIES_US &&
+                 ls_clock_us() - known.last_stray_us < QUIET_US;
+    ls_mutex_unlock(&lock);
+    return split;
+}
+
+json_t *ls_proxy_clients_of_writer(void)
+{
+    json_t *addresses = json_array(), *found = NULL;
+    int64_t now_us = ls_clock_us();
+
+    ls_mutex_lock(&lock);
+    for (size_t i = 0; i < PROXIES; i++) {
+        if (is_present(&known.proxies[i], now_us)) {
+            json_array_append_new(addresses, json_string(known.proxies[i].address));
+        }
+    }
+    if (known.has_ids && json_array_size(addresses) > 0) {
+        found =
+            json_pack("{s:O, s:I, s:o*}", "proxies", addresses, "after", (json_int_t)known.after_id,
+                      "until", known.is_writer ? NULL : json_integer((json_int_t)known.until_id));
+    }
+    ls_mutex_unlock(&lock);
+    json_decref(addresses);
+    return found;
+}

@@ -1,0 +1,29 @@
+/* The clients that come through a proxy. A proxy is known by the address from which it checks
+ * /writer, so any other client on its machine counts too. All functions may be called on any
+ * thread. */
+#ifndef LS_PROVIDER_NODE_PROXY_CLIENTS_H
+#define LS_PROVIDER_NODE_PROXY_CLIENTS_H
+
+#include <jansson.h>
+#include <stdbool.h>
+
+/* Remembers that the proxies at these numeric addresses, separated by spaces, check this node. */
+void ls_proxy_clients_note_proxies(const char *addresses);
+
+/* Follows the writer's role. Call it several times a second. */
+void ls_proxy_clients_follow(bool is_writer, bool other_is_writer);
+
+/* Counts a commit of this thread's client. */
+void ls_proxy_clients_note_commit(void);
+
+/* Whether clients of a proxy keep committing here, although another node has long been the writer.
+ */
+bool ls_proxy_clients_are_split(void);
+
+/* Describes the connections that proxies opened while this node was last the writer, for
+ * json_decref(): those from the addresses `proxies` with ids above `after`, and up to `until` if
+ * the role has ended. A proxy sends no readers to the writer while it has another node for them.
+ * NULL: there are none. */
+json_t *ls_proxy_clients_of_writer(void);
+
+#endif
