@@ -171,4 +171,5 @@ ls_test(test_recover_plan SOURCES ctl/test_recover_plan.c LINK ls_ctl PkgConfig:
 ls_test(test_restore_plan SOURCES ctl/test_restore_plan.c LINK ls_ctl PkgConfig::CMOCKA)
 ls_test(test_survivors SOURCES ctl/test_survivors.c LINK ls_ctl PkgConfig::CMOCKA)
 add_test(NAME ctl_frame COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/ctl/test_frame.py $<TARGET_FILE:lockstepctl>)
+add_test(NAME ctl_haproxy COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/ctl/test_haproxy.sh $<TARGET_FILE:lockstepctl>)
 add_test(NAME ctl_reference COMMAND ${CMAKE_SOURCE_DIR}/scripts/update-ctl-reference --check $<TARGET_FILE:lockstepctl>)

@@ -5,14 +5,30 @@
 {{- end }}
 {{- end }}
 
+{{/*
+files/haproxy.cfg is a copy of scripts/examples/haproxy-writer-follows.cfg, which `lockstepctl haproxy` prints too. The chart
+lists every node that a cluster can have, so that another number of nodes restarts no proxy.
+*/}}
 {{- define "lockstep.haproxy" -}}
-# As scripts/examples/haproxy-writer-follows.cfg, which explains the checks. It lists every node that a cluster can have, so
-# that another number of nodes restarts no proxy.
-global
-    maxconn {{ int .Values.proxy.maxConnections }}
-    nbthread 2
-    max-spread-checks 1ms
-
+{{- $text := .Files.Get "files/haproxy.cfg" | splitList "listen stats" | first }}
+{{- $text = regexReplaceAllLiteral "(\n    server db[0-9] .*)+" $text (include "lockstep.servers" .) }}
+{{- $changes := dict
+  "maxconn 4000" (printf "maxconn %d\n    nbthread 2" (int .Values.proxy.maxConnections))
+  "mode tcp" "mode tcp\n    option tcpka"
+  "timeout connect 2s" "timeout connect 1s"
+  "timeout client  1h" "timeout client  24h"
+  "timeout server  1h" "timeout server  24h"
+  "on-marked-down shutdown-sessions" "on-marked-down shutdown-sessions\n    default-server downinter 250 resolvers cluster resolve-prefer ipv4 init-addr none"
+  "inspect-delay 1500ms" "inspect-delay 1s"
+  "bind :3306" "bind \"${POD_IP}:3306\",127.0.0.1:3306"
+  "bind :3307" "bind \"${POD_IP}:3307\",127.0.0.1:3307"
+  "balance leastconn" "balance leastconn\n    option redispatch 1"
+}}
+{{- range $old, $new := $changes }}
+{{- if not (contains $old $text) }}{{ fail (printf "files/haproxy.cfg lacks '%s'" $old) }}{{ end }}
+{{- $text = replace $old $new $text }}
+{{- end }}
+{{- $text -}}
 # Only the answer that a Service is gone takes its node out. A failure of DNS does not.
 resolvers cluster
     parse-resolv-conf
@@ -21,53 +37,6 @@ resolvers cluster
     hold timeout 20d
     hold refused 20d
     hold other   20d
-
-defaults
-    mode tcp
-    option tcpka
-    timeout connect 1s
-    timeout client  24h
-    timeout server  24h
-    timeout check   1500ms
-    default-server check port 9200 inter 500 fastinter 200 downinter 250 rise 1 fall 2 on-marked-down shutdown-sessions
-    default-server resolvers cluster resolve-prefer ipv4 init-addr none
-
-frontend writes
-    bind "${POD_IP}:3306",127.0.0.1:3306
-    tcp-request inspect-delay 1s
-    tcp-request content accept if { nbsrv(writer) gt 0 } || { nbsrv(writer_lately) eq 0 } || WAIT_END
-    use_backend fallback if { nbsrv(writer) eq 0 } { nbsrv(writer_lately) eq 0 }
-    default_backend writer
-
-backend writer
-    retries 0
-    option httpchk GET /writer?drain=404
-    http-check disable-on-404
-    tcp-request inspect-delay 1s
-    tcp-request content accept if { nbsrv(writer) gt 0 } || WAIT_END
-    {{- template "lockstep.servers" . }}
-
-backend writer_lately
-    option httpchk GET /writer
-    default-server fastinter 8s
-    {{- template "lockstep.servers" . }}
-
-backend fallback
-    balance first
-    retries 0
-    option httpchk GET /?drain=404
-    http-check disable-on-404
-    default-server fastinter 500 rise 5
-    {{- template "lockstep.servers" . }}
-
-listen readers
-    bind "${POD_IP}:3307",127.0.0.1:3307
-    balance leastconn
-    option redispatch 1
-    option httpchk GET /replica?drain=404
-    http-check disable-on-404
-    use_backend writer if { nbsrv(readers) eq 0 }
-    {{- template "lockstep.servers" . }}
 
 frontend probe
     bind "${POD_IP}:8404"

@@ -5,14 +5,18 @@
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/jobs.h"
 #include "plugin/ctl/cluster/wait.h"
+#include "plugin/ctl/os/host.h"
 #include "wsrep/os/clock.h"
 
 #include <inttypes.h>
 #include <mysqld_error.h>
+#include <string.h>
 
 #define POLL_US 200000   /* InnoDB refreshes INNODB_TRX only after 100 ms without a reader */
 #define QUIET_US 2500000 /* HAProxy checks every 2 s by default */
 #define CLOSE_US 5000000 /* the least time that a transaction gets to end */
+#define LEAVE_US 1500000 /* for a client that connects for one request, and would not retry */
+#define GRACE_US 5000000 /* after which a proxy closes a former writer's connections itself */
 
 /* INNODB_TRX also makes the query fail without the PROCESS privilege, where PROCESSLIST alone would
  * look empty. %d: whether a session on the socket counts while it has a transaction open. */
@@ -53,8 +57,91 @@ static bool count_clients(struct ls_ctl_node *n, bool local_too, struct count *c
     return rows != NULL;
 }
 
-/* A pool reconnects when it finds an idle connection closed, and no transaction is rolled back.
- * Connections that are opened meanwhile do not come through a load balancer, and have no end. */
+/* A pool reconnects when it finds an idle connection closed, and no transaction is rolled back. */
+static bool close_one(struct ls_ctl_node *n, int64_t id)
+{
+    return ls_ctl_exec(n, "KILL CONNECTION %" PRId64, id) || n->error_number == ER_NO_SUCH_THREAD;
+}
+
+/* PROCESSLIST has "host:port", and the host is a name if the server has resolved it. `known`
+ * remembers the answer for each host. */
+static bool is_from(const json_t *proxies, const char *client, json_t *known)
+{
+    const char *colon = strrchr(client, ':');
+    LS_AUTO char *host = ls_ctl_format("%.*s", colon != NULL ? (int)(colon - client) : 0, client);
+
+    if (json_object_get(known, host) == NULL) {
+        bool found = false;
+
+        LS_EACH_JSON (proxy, proxies) {
+            found = found ||
+                    (json_is_string(proxy) && ls_host_has_address(host, json_string_value(proxy)));
+        }
+        json_object_set_new(known, host, json_boolean(found));
+    }
+    return json_is_true(json_object_get(known, host));
+}
+
+/* The connections that a proxy opened while the node was the writer. */
+struct handover {
+    int64_t moved_us; /* when the node was first seen without the role; 0: not yet */
+    int64_t open, closed;
+    json_t *hosts; /* see is_from() */
+};
+
+static void end_handover(struct handover *h)
+{
+    json_decref(h->hosts);
+}
+
+/* Closes those that are idle, from LEAVE_US after the move, and counts the rest. */
+static bool hand_over_idle(struct ls_ctl_node *n, struct handover *h)
+{
+    json_auto_t *port = ls_ctl_status_json(n, "lockstep_writer_connections");
+    int64_t until = ls_ctl_json_number(port, "until", -1);
+
+    h->open = 0;
+    if (until < 0) {
+        h->moved_us = 0;
+        return true;
+    }
+    h->moved_us = h->moved_us != 0 ? h->moved_us : ls_clock_us();
+    bool is_due = ls_clock_us() - h->moved_us >= LEAVE_US;
+    json_auto_t *rows =
+        ls_ctl_rows(n,
+                    "SELECT p.ID AS id, p.HOST AS host, " IS_BUSY " AS busy, " CLIENTS
+                    " AND p.ID > %" PRId64 " AND p.ID <= %" PRId64,
+                    false, ls_ctl_json_number(port, "after", until), until);
+
+    LS_EACH_JSON (row, rows) {
+        if (!is_from(json_object_get(port, "proxies"), ls_ctl_json_get(row, "host"), h->hosts)) {
+            continue;
+        }
+        if (!is_due || ls_ctl_json_number(row, "busy", 1) != 0) {
+            h->open++;
+        } else if (close_one(n, ls_ctl_json_number(row, "id", 0))) {
+            h->closed++;
+        } else {
+            return false;
+        }
+    }
+    return rows != NULL;
+}
+
+bool ls_clients_hand_over(struct ls_ctl_node *n, int64_t *closed)
+{
+    struct ls_wait wait = ls_wait_begin(GRACE_US, POLL_US);
+    LS_AUTO_BY(end_handover) struct handover h = {.hosts = json_object()};
+    bool ok;
+
+    do {
+        ok = ls_ctl_refresh(n) && hand_over_idle(n, &h);
+    } while (ok && h.open > 0 && ls_wait_again(&wait));
+    *closed += h.closed;
+    return ok;
+}
+
+/* Connections that are opened meanwhile do not come through a load balancer, and have no end. */
 static bool close_idle(struct ls_ctl_node *n, int64_t timeout_us, struct ls_clients *left)
 {
     struct ls_wait wait = ls_wait_begin(timeout_us > CLOSE_US ? timeout_us : CLOSE_US, POLL_US);
@@ -76,8 +163,7 @@ static bool close_idle(struct ls_ctl_node *n, int64_t timeout_us, struct ls_clie
                 left->connected++;
                 left->busy++;
             } else if (id <= newest && ok) {
-                ok = ls_ctl_exec(n, "KILL CONNECTION %" PRId64, id) ||
-                     n->error_number == ER_NO_SUCH_THREAD;
+                ok = close_one(n, id);
             }
         }
         first = false;
@@ -99,12 +185,19 @@ enum ls_ctl_exit ls_clients_await(struct ls_ctl_node *n, const struct ls_clients
     struct ls_wait wait = ls_wait_begin(w->timeout_us, POLL_US);
     int64_t arrived_us = 0;
     struct count c = {0};
+    LS_AUTO_BY(end_handover) struct handover handover = {.hosts = json_object()};
     bool writer, quiet;
 
     do {
         int64_t before = c.ever;
 
-        if (!ls_ctl_refresh(n) || !count_clients(n, w->close, &c)) {
+        if (!ls_ctl_refresh(n)) {
+            return fail_in_sql(n, "counted");
+        }
+        if (w->close && !hand_over_idle(n, &handover)) {
+            return fail_in_sql(n, "disconnected");
+        }
+        if (!count_clients(n, w->close, &c)) {
             return fail_in_sql(n, "counted");
         }
         arrived_us = c.ever != before ? ls_clock_us() : arrived_us;

@@ -11,8 +11,10 @@ struct ls_clients_wait {
     /* Also wait until no client has connected for longer than load balancers take between checks.
      */
     bool until_quiet;
-    bool close; /* after the wait, close each that remains, between two of its transactions */
-    bool last;  /* no other node can be the writer */
+    /* Close each between two of its transactions: those of a proxy's write port once the writer has
+     * moved, and the rest after the wait. */
+    bool close;
+    bool last; /* no other node can be the writer */
 };
 
 struct ls_clients {
@@ -23,5 +25,10 @@ struct ls_clients {
  * printed; idle clients are only a warning. */
 enum ls_ctl_exit ls_clients_await(struct ls_ctl_node *n, const struct ls_clients_wait *w,
                                   struct ls_clients *left);
+
+/* On a node that has just ceased to be the writer, closes the connections of a proxy's write port,
+ * each between two of its transactions, before the proxy cuts them. Adds their number to *closed.
+ * False: see n->error. */
+bool ls_clients_hand_over(struct ls_ctl_node *n, int64_t *closed);
 
 #endif

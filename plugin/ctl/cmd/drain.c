@@ -29,7 +29,9 @@ static bool close_rest;
 static const struct ls_ctl_option drain_options[] = {
     {"timeout", "TIME", "How long to wait for clients to leave; 0: not at all. Default: 30 s.",
      .duration_us = &timeout_us},
-    {"close", NULL, "Then close the connections that remain, each between two of its transactions.",
+    {"close", NULL,
+     "Then close the connections that remain, each between two of its transactions. Those of a "
+     "proxy's write port are closed as soon as the writer has moved.",
      .flag = &close_rest},
     FILE_OPTION,
     {0}};

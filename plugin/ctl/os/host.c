@@ -31,6 +31,25 @@ void ls_host_name(char *out, size_t size)
     snprintf(out, size, "%.*s", (int)strcspn(name, "."), name);
 }
 
+bool ls_host_has_address(const char *host, const char *address)
+{
+    struct addrinfo hints = {.ai_socktype = SOCK_STREAM}, *all = NULL;
+    bool found = false;
+
+    if (getaddrinfo(host, NULL, &hints, &all) != 0) {
+        return false;
+    }
+    for (const struct addrinfo *a = all; a != NULL && !found; a = a->ai_next) {
+        char text[LS_HOST_SIZE];
+
+        found = getnameinfo(a->ai_addr, a->ai_addrlen, text, sizeof(text), NULL, 0,
+                            NI_NUMERICHOST) == 0 &&
+                strcmp(text, address) == 0;
+    }
+    freeaddrinfo(all);
+    return found;
+}
+
 static size_t addresses_of(const struct ifaddrs *all, int family, char (*out)[LS_HOST_SIZE],
                            size_t capacity)
 {

@@ -14,6 +14,8 @@ void ls_host_name(char *out, size_t size);
 /* The IPv4 addresses of the interfaces that are up, or without any those of IPv6; neither loopback
  * nor link-local ones. Returns how many there are, which may exceed capacity. */
 size_t ls_host_addresses(char (*out)[LS_HOST_SIZE], size_t capacity);
+/* Whether the host is this numeric address, or a name that resolves to it. May wait for DNS. */
+bool ls_host_has_address(const char *host, const char *address);
 
 /* The names of the directories in dir, also of those behind symbolic links. */
 enum ls_rc ls_host_each_dir(const char *dir, void (*fn)(const char *name, void *ctx), void *ctx,

@@ -53,14 +53,19 @@ expect "an unknown node is refused" ctl_exits 4 1 switchover db9
 expect "so is no node" ctl_exits 2 1 switchover
 expect "a dry run" ctl_exits 0 1 switchover node3 --dry-run
 expect "changes nothing" wait_until 10 writer_is 1
-through 3306 -e "BEGIN; INSERT INTO t.k VALUES ('long'); DO SLEEP(5); COMMIT" 2>>"$LS_WORK/errors" &
+through 3306 -e "BEGIN; INSERT INTO t.k VALUES ('long'); DO SLEEP(4); COMMIT" 2>>"$LS_WORK/errors" &
 long=$!
+pooled() { through "$@" --skip-reconnect; }
+SESSION_CLIENT=pooled session_open pool 3306
+must session pool "DO 1"
 for to in 2 3; do
     expect "to node$to" ctl_exits 0 1 switchover "node$to"
     expect "which is the writer when the command returns" eventually writer_is $to
     [ -n "${EXAMPLE:-}" ] || expect "and gets the new sessions" wait_until 10 uses "node$to"
 done
 expect "a transaction that was open on the first writer commits" wait "$long"
+[ -n "${EXAMPLE:-}" ] || expect "a pool's idle connection to it is closed" eval "session pool 'DO 1' | grep -q ERROR"
+session_close pool
 
 say "  restart on all nodes at once"
 log_mark 1 2 3

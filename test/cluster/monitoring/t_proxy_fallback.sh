@@ -1,4 +1,4 @@
-# Three HAProxies with the example's file. Two cannot reach the writer, and send their writes to the same other node.
+# Three HAProxies with the example's file. Two cannot reach the writer, and send their writes to the same other node until they can.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 LS_OWN_PORTS=yes
@@ -39,6 +39,8 @@ must session holder "DO GET_LOCK('end', 0)"
 through 4 10 "DO GET_LOCK('end', 600); INSERT INTO t.k VALUES ('kept')" &
 kept=$!
 must wait_until 20 waits 1
+through 5 10 "DO SLEEP(600)" 2>/dev/null &
+pooled=$!
 
 must touch "$LS_WORK/disabled1"
 expect "both pass over a drained node" wait_until 20 write_to 3 4 5
@@ -48,7 +50,8 @@ expect "and both return" wait_until 20 write_to 1 4 5
 must space_heal 2
 expect "new connections go to the writer again once it can be reached" wait_until 20 write_to 2 4 5 6
 session_close holder
-expect "a session on the fallback has lasted throughout" wait $kept
+expect "a session on the fallback has lasted throughout, and has time to end" wait $kept
+expect "one that stays is closed" wait_until 10 eval "! pid_alive $pooled"
 
 for proxy in 4 5 6; do must space_deafen 2 $proxy; done
 all_write() { write_to 1 4 5 6 || write_to 3 4 5 6; }

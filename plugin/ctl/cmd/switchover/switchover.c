@@ -2,12 +2,14 @@
  */
 #include "gcomm/core/config.h"
 #include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cluster/clients.h"
 #include "plugin/ctl/cluster/cluster.h"
 #include "plugin/ctl/cluster/members.h"
 #include "plugin/ctl/cluster/wait.h"
 #include "plugin/ctl/cmd/switchover/site.h"
 #include "wsrep/os/clock.h"
 
+#include <inttypes.h>
 #include <string.h>
 #include <strings.h>
 
@@ -143,6 +145,28 @@ static enum ls_ctl_exit await_writer(struct ls_ctl_node *n, const char *name)
         name);
 }
 
+/* Returns the number of closed connections. A failure is no reason to fail, since the writer has
+ * moved and a proxy closes them anyway. */
+static int64_t hand_over_clients(struct ls_ctl_node *n, const struct ls_ctl_member *former)
+{
+    LS_AUTO_NODE struct ls_ctl_node *other = former->self ? NULL : ls_ctl_node_new(former->address);
+    struct ls_ctl_node *on = other != NULL ? other : n;
+    int64_t closed = 0;
+
+    if ((other != NULL && !ls_ctl_connect(other)) || !ls_clients_hand_over(on, &closed)) {
+        ls_ctl_warn("The proxy closes its connections to %s within seconds, also in a transaction, "
+                    "because this command cannot: %s",
+                    former->name, on->error);
+    }
+    if (closed > 0) {
+        ls_ctl_say(LS_CTL_PLAIN,
+                   "Closed %" PRId64 " connection%s of a proxy to %s, between "
+                   "transactions.",
+                   closed, closed == 1 ? "" : "s", former->name);
+    }
+    return closed;
+}
+
 static enum ls_ctl_exit switch_to(struct ls_ctl_node *n, const char *wanted)
 {
     LS_AUTO_MEMBERS all = {0};
@@ -156,6 +180,8 @@ static enum ls_ctl_exit switch_to(struct ls_ctl_node *n, const char *wanted)
     enum ls_ctl_exit code = check_target(&all, target, wanted);
     const char *name = target->name;
     LS_AUTO char *old = ls_ctl_format("%s", ls_ctl_writer_name(n));
+    const struct ls_ctl_member *former = member_named(&all, old);
+    int64_t closed = 0;
 
     if (code == LS_CTL_OK && ls_ctl_common.dry_run) {
         ls_ctl_say(LS_CTL_PLAIN, "Would make %s the writer. Now %s is.", name, old);
@@ -165,14 +191,14 @@ static enum ls_ctl_exit switch_to(struct ls_ctl_node *n, const char *wanted)
     }
     if (code == LS_CTL_OK && !ls_ctl_common.dry_run) {
         ls_ctl_say(LS_CTL_GOOD, "%s is the writer, and will be whenever it can serve.", name);
-        if (strcmp(old, name) != 0) {
-            ls_ctl_say(LS_CTL_PLAIN, "Sessions that are open on %s go on there until they end.",
-                       old);
+        if (former != NULL && former != target && ls_ctl_json_true(former->row, "proxy_checked")) {
+            closed = hand_over_clients(n, former);
         }
     }
     if (code == LS_CTL_OK) {
-        ls_ctl_print_json(json_pack("{s:o, s:o, s:b}", "writer", ls_ctl_json_text(name), "previous",
-                                    ls_ctl_json_text(old), "dry_run", ls_ctl_common.dry_run));
+        ls_ctl_print_json(json_pack("{s:o, s:o, s:I, s:b}", "writer", ls_ctl_json_text(name),
+                                    "previous", ls_ctl_json_text(old), "closed", (json_int_t)closed,
+                                    "dry_run", ls_ctl_common.dry_run));
     }
     return code;
 }
@@ -219,6 +245,9 @@ const struct ls_ctl_command ls_ctl_switchover_command = {
         "any node. The cluster remembers the name: another node is the writer only while this one "
         "is away, drained, read-only or not `Synced`. That lasts until the next switchover, or "
         "until the node is removed.\n\n"
+        "It then closes the connections that a proxy has opened to the former writer for writes, "
+        "each between two transactions. That needs the `PROCESS` and `CONNECTION ADMIN` "
+        "privileges there. The proxy cuts a transaction that outlasts the move by 5 s.\n\n"
         "With `--site`, the replicas of that site become the voters, and the voters become "
         "replicas. It shows the roles, "
         "and asks. No commit is lost, and an interrupted switchover is finished by repeating it. "

@@ -1,0 +1,112 @@
+/* See config.h. */
+#include "plugin/ctl/cmd/haproxy/config.h"
+
+#include "plugin/ctl/cli/text.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define WORD "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._:-"
+#define SERVER "    server db"
+#define SELF "abns@lockstep-"
+
+extern const char ls_haproxy_example[];
+
+bool ls_haproxy_is_word(const char *text)
+{
+    return text[0] != '\0' && text[strspn(text, WORD)] == '\0';
+}
+
+static int compare(const void *one, const void *other)
+{
+    const struct ls_haproxy_server *a = one, *b = other;
+    int names = strverscmp(a->name, b->name), hosts = strcmp(a->sql.host, b->sql.host);
+
+    return names != 0 ? names : hosts != 0 ? hosts : a->sql.port - b->sql.port;
+}
+
+static bool is_taken(const struct ls_haproxy_server *servers, size_t place)
+{
+    for (size_t i = 0; i < place; i++) {
+        if (strcmp(servers[i].name, servers[place].name) == 0) {
+            return true;
+        }
+    }
+    return servers[place].name[0] == '\0';
+}
+
+static void order(struct ls_haproxy_server *servers, size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        for (char *c = servers[i].name; *(c += strspn(c, WORD)) != '\0';) {
+            *c = '_';
+        }
+    }
+    qsort(servers, count, sizeof(*servers), compare);
+    for (size_t i = 0; i < count; i++) {
+        LS_AUTO char *name = ls_ctl_format("%s", servers[i].name);
+
+        for (unsigned suffix = 2; is_taken(servers, i); suffix++) {
+            snprintf(servers[i].name, sizeof(servers[i].name), "%.200s-%u", name, suffix);
+        }
+    }
+}
+
+static void add_servers(struct ls_ctl_buf *out, const struct ls_haproxy_server *servers,
+                        size_t count)
+{
+    for (const struct ls_haproxy_server *s = servers; s < servers + count; s++) {
+        char address[LS_HOST_SIZE + 8];
+
+        (void)ls_address_format(s->sql.host, s->sql.port, address, sizeof(address));
+        ls_ctl_buf_add(out, "    server %s %s", s->name, address);
+        if (s->health_port != LS_HAPROXY_HEALTH_PORT) {
+            ls_ctl_buf_add(out, " port %u", s->health_port);
+        }
+        ls_ctl_buf_add(out, "\n");
+    }
+}
+
+static void add_line(struct ls_ctl_buf *out, const char *line, struct ls_haproxy_ports ports)
+{
+    const struct {
+        const char *before, *usual;
+        uint16_t port;
+    } places[] = {{"bind :", "bind :3306", ports.writes},
+                  {"bind :", "bind :3307", ports.reads},
+                  {"bind :", "bind :8404", ports.stats},
+                  {SELF, SELF "3306", ports.writes}};
+
+    for (size_t i = 0; i < sizeof(places) / sizeof(places[0]); i++) {
+        const char *at = strstr(line, places[i].usual);
+
+        if (at != NULL) {
+            ls_ctl_buf_add(out, "%.*s%s%u%s\n", (int)(at - line), line, places[i].before,
+                           places[i].port, at + strlen(places[i].usual));
+            return;
+        }
+    }
+    ls_ctl_buf_add(out, "%s\n", line);
+}
+
+char *ls_haproxy_config(struct ls_haproxy_server *servers, size_t count,
+                        struct ls_haproxy_ports ports)
+{
+    LS_AUTO char *example = ls_ctl_format("%s", ls_haproxy_example);
+    struct ls_ctl_buf out = {0};
+    bool in_list = false;
+
+    order(servers, count);
+    for (char *rest = example, *line; (line = strsep(&rest, "\n")) != NULL && rest != NULL;) {
+        bool is_server = strncmp(line, SERVER, strlen(SERVER)) == 0;
+
+        if (!is_server) {
+            add_line(&out, line, ports);
+        } else if (!in_list) {
+            add_servers(&out, servers, count);
+        }
+        in_list = is_server;
+    }
+    return out.text;
+}

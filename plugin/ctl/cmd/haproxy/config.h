@@ -1,0 +1,27 @@
+/* Fills in scripts/examples/haproxy-writer-follows.cfg, which is compiled into the program. */
+#ifndef LS_CTL_CMD_HAPROXY_CONFIG_H
+#define LS_CTL_CMD_HAPROXY_CONFIG_H
+
+#include "wsrep/os/address.h"
+
+#define LS_HAPROXY_HEALTH_PORT 9200
+
+struct ls_haproxy_server {
+    char name[LS_HOST_SIZE];
+    struct ls_address sql;
+    uint16_t health_port;
+};
+
+struct ls_haproxy_ports {
+    uint16_t writes, reads, stats;
+};
+
+/* Whether the text can stand in the file as a server's name or host. */
+bool ls_haproxy_is_word(const char *text);
+
+/* Returns the file, for free(). The hosts must be words. It first makes the names distinct words,
+ * and sorts the servers by them, so that all nodes print the same list of fallbacks. */
+char *ls_haproxy_config(struct ls_haproxy_server *servers, size_t count,
+                        struct ls_haproxy_ports ports);
+
+#endif
