@@ -257,6 +257,19 @@ def back_up_after_takeover(world: World, host: Host, match: re.Match) -> bool:
     return world.excuses.cover(host.name, Excuse.TAKEOVER) and run(world, host, match)
 
 
+@rule(r"when 'lockstepctl switchover' chooses another writer")
+def choose_writer(world: World, _host: Host, _: re.Match) -> bool:
+    """The operator knows why the writer has moved so often, and wants no preferred one."""
+    for host in serving(world):
+        if host.name not in (world.edge.writers() or []):
+            world.preferred.add(host.name)
+            world.ctl(host, f"switchover {host.name} --yes")
+            if world.ctl(host, "switchover --any --yes").ok:
+                world.preferred = set()
+                return True
+    return False
+
+
 @rule(r"(?:heck that|Start) (lockstep-(?:archive|scrub))\.service")
 def start_job(world, _, match):
     for host in world.nodes():

@@ -15,6 +15,7 @@ WRITER_BOUND = 3  # for HAProxy to have a writer, while a node commits
 FAILOVER_BOUND = 6  # the same during a fault
 FALLBACK_BOUND = 12  # the same while it cannot reach a node
 HANDOVER_BOUND = 16  # for a commit through HAProxy, while a node commits and there is no fault
+SPLIT_BOUND = 10  # from a move or a reload until the write port leads to one node
 SCRUB_BOUND = 150  # until status shows a difference
 COMMAND_BOUND = 240  # for a command while there is no fault
 RECOVERY_BOUND = 480  # from the end of the faults to a healthy cluster

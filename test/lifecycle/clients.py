@@ -1,4 +1,4 @@
-"""The paced load: a client of HAProxy, one on each node, one for DDL, and the SQL generator's sessions."""
+"""The paced load: a client and a pool of HAProxy, a client on each node, one for DDL, and the SQL generator."""
 import contextlib
 import dataclasses
 import itertools
@@ -10,6 +10,7 @@ from sqlgen import generate, load
 from sqlgen.node import query
 
 from .base import CLIENT_BOUND, Finding
+from .pool import SIZE, Pool
 from .proxy import ProxyWatch
 from .stability import StabilityWatch
 
@@ -34,26 +35,33 @@ class Clients:
         self.stopping = threading.Event()
         self.proxy = ProxyWatch(world, self.stopping)
         self.stability = StabilityWatch(world, self.stopping)
+        self.pool = Pool(world, self.stopping)
         self.case = self.load = self.failure = None
 
     def generate(self, seed, host):
         self.case = generate.generate(seed, steps=4000, without=WITHOUT)
         load.set_up([host.node], self.case, CLIENT_BOUND)
 
+    def commit(self, connection: pymysql.Connection, name: str, is_ddl: bool = False) -> bool:
+        """Sends one write to that node, if it is a member. Returns whether it is acknowledged."""
+        if query(connection, "SELECT @@wsrep_on")[0][0] != "1" or not self.world.member(name):
+            return False
+        write = self.world.ledger.begin(name, is_ddl)
+        query(connection, write.statement())
+        write.acknowledged, write.exists = time.time(), True
+        with contextlib.suppress(pymysql.Error):
+            seqno = max(int(value or 0) for _, value in query(connection, SEQNOS))
+            write.seqno = seqno if seqno > 0 else write.seqno
+        return True
+
     def write(self, node, is_ddl=False):
-        """Whether one write is acknowledged."""
-        write = None
+        """Whether one write of a new client is acknowledged."""
+        succeeded = False
         with contextlib.suppress(pymysql.Error), node.connect(CLIENT_BOUND + 1) as connection:
-            name, is_node = query(connection, "SELECT @@hostname, @@wsrep_on")[0]
-            if is_node == "1" and self.world.member(name):
-                write = self.world.ledger.begin(name, is_ddl)
-                query(connection, write.statement())
-                write.acknowledged, write.exists = time.time(), True
-                if node is self.world.edge.node:
-                    self.proxy.last_commit = write.acknowledged
-                seqno = max(int(value or 0) for _, value in query(connection, SEQNOS))
-                write.seqno = seqno if seqno > 0 else write.seqno
-        return bool(write and write.exists)
+            succeeded = self.commit(connection, query(connection, "SELECT @@hostname")[0][0], is_ddl)
+        if succeeded and node is self.world.edge.node:
+            self.proxy.last_commit = time.time()
+        return succeeded
 
     def keep_writing(self, node, pause, must_succeed):
         """A node may refuse a write. HAProxy must find one that takes it."""
@@ -85,8 +93,11 @@ class Clients:
             return
         self.stopping.clear()
         self.stability.began = time.time()
-        for watch in (self.proxy.watch_servers, self.proxy.watch_commits, self.stability.watch_writer):
+        for watch in (self.proxy.watch_servers, self.proxy.watch_commits, self.stability.watch_writer,
+                      self.pool.watch_nodes):
             self.launch(watch)
+        for slot in range(SIZE):
+            self.launch(self.pool.keep_connection, slot)
         for entrance in (self.world.edge.node, self.world.edge.readers, self.world.edge.readers):
             self.launch(self.stability.watch_sessions, entrance)
         self.launch(self.keep_writing, self.world.edge.node, 0.15, True)
@@ -106,6 +117,7 @@ class Clients:
 
     def stop(self):
         """Returns when no statement is in flight. The generator goes on from there at the next start."""
+        self.pool.await_one_node()
         self.cancel()
         for thread in self.threads:
             thread.join()

@@ -14,7 +14,6 @@ class Excuse(Enum):
     REPLACE_ON_REPLICA = "replace on a replica"
     TAKEOVER = "takeover"
     DRAIN = "drain"
-    LOCKED_WRITER = "locked writer"
     PRUNE = "prune"
     CONFIRMED_LOSS = "confirmed loss"
 

@@ -22,6 +22,7 @@ SHAPES = ((3, 0, 0, 0), (3, 0, 0, 0), (3, 0, 0, 0), (2, 1, 0, 0), (3, 0, 1, 0), 
 SITE_ACTIONS = ("switch_site", "take_over")
 DAY_ACTIONS = ("migration", "dump", "purge_job", "nightly_backup", "report")
 BRIEF_ACTIONS = ("short_lock", "own_backup", "busy_job")  # they stall no node, so rule 7 leaves them no excuse
+PORT_ACTIONS = ("pause", "reload_proxy", "locking_job")
 
 
 def defaults(name):
@@ -101,10 +102,10 @@ def draw_step(rng, name):
 
 
 def draw_actions(rng, settings):
-    usable = sorted(set(ACTIONS) - {"upgrade", *SITE_ACTIONS, *DAY_ACTIONS, *BRIEF_ACTIONS})
+    usable = sorted(set(ACTIONS) - {"upgrade", *SITE_ACTIONS, *DAY_ACTIONS, *BRIEF_ACTIONS, *PORT_ACTIONS})
     chosen = rng.sample([name for name in usable if ACTIONS[name].is_fault], 3)
     chosen += rng.sample([name for name in usable if not ACTIONS[name].is_fault], 5)
-    chosen += rng.sample(DAY_ACTIONS, 2) + rng.sample(BRIEF_ACTIONS, 2)
+    chosen += rng.sample(DAY_ACTIONS, 2) + rng.sample(BRIEF_ACTIONS, 2) + list(PORT_ACTIONS)
     if settings["standbys"]:
         chosen += SITE_ACTIONS
     if {"remove", "standalone", "lose_machines"} & set(chosen):

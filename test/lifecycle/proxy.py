@@ -34,6 +34,7 @@ class ProxyWatch:
     def __init__(self, world: "World", stopping: threading.Event) -> None:
         self.world, self.stopping = world, stopping
         self.writers: Optional[list[str]] = None
+        self.writers_since = time.time()
         self.last_up: dict[str, float] = {}  # when HAProxy last had each node as its writer
         self.last_commit = time.time()  # through HAProxy
 
@@ -45,10 +46,12 @@ class ProxyWatch:
 
     def watch_servers(self) -> None:
         since, was_cut = time.time(), False
+        self.writers_since = since
         while not self.stopping.wait(PAUSE):
             writers = self.world.edge.writers()
             if writers != self.writers:
                 self.world.say(f"HAProxy's writer: {', '.join(writers or ['none'])}")
+                self.writers_since = time.time()
             self.writers = writers
             self.last_up.update(dict.fromkeys(writers or [], time.time()))
             was_cut = bool(self.world.edge.unreachable) or (was_cut and writers == [])

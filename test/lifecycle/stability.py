@@ -42,9 +42,9 @@ class StabilityWatch:
                     host.requests.remove(command)
 
     def is_disturbed(self, start: float) -> bool:
-        """Whether there has been a fault or a command since then."""
+        """Whether there has been a fault, a command or a reload since then."""
         return (time.monotonic() - self.world.calm_since < time.time() - start or self.last_command > start
-                or any(host.requests for host in self.world.hosts))
+                or self.world.edge.reloaded > start or any(host.requests for host in self.world.hosts))
 
     def await_quiet(self) -> None:
         """So that what has gone before does not excuse the next step."""

@@ -1,4 +1,4 @@
-"""The work of an ordinary day, on the writer or elsewhere. None of it is a fault, so rules 6 and 7 hold in full."""
+"""The work of an ordinary day, on the writer or elsewhere. None of it is a fault, so rules 6, 7 and 9 hold in full."""
 import contextlib
 import threading
 import time
@@ -10,7 +10,6 @@ from sqlgen.node import Node, error_of, query
 
 from ..action import Step, action, need
 from ..base import CLIENT_BOUND, COMMAND_BOUND, WRITER_BOUND, Finding, wait_until
-from ..excuses import Excuse
 from ..host import Host
 from ..world import World
 from .data import DEADLOCK, as_client
@@ -44,26 +43,24 @@ def entrance(world: World, step: Step, hosts: list[Host]) -> Node:
 
 
 def has_moved_writer(world: World, former: Host, since: float) -> bool:
-    """A table lock makes the writer hand over, and HAProxy then closes its sessions (docs/operating/failures.md)."""
-    has_moved = wait_until(WRITER_BOUND, lambda: world.clients.proxy.has_moved(former.name, since))
-    world.excuses.used[Excuse.LOCKED_WRITER] += has_moved
-    return has_moved
+    return wait_until(WRITER_BOUND, lambda: world.clients.proxy.has_moved(former.name, since))
 
 
 def run_job(world: World, node: Node, *statements: str, may_conflict: bool = False) -> None:
-    """The client must get its answers, unless its own table lock moves the writer."""
-    world.say(f"{node.name}: {'; '.join(statements)}")
-    locks_writer = node is world.edge.node and statements[0].startswith("LOCK TABLES")
-    former, began = writer(world), time.time()
-    try:
-        with node.connect(COMMAND_BOUND) as connection:
-            for statement in statements:
-                query(connection, statement)
-    except pymysql.Error as error:
-        if locks_writer and error_of(error)[0] == CONNECTION_LOST and has_moved_writer(world, former, began):
+    """The client must get its answers. It begins once more if a move of the writer has cost it its connection."""
+    for may_retry in (node is world.edge.node, False):
+        world.say(f"{node.name}: {'; '.join(statements)}")
+        former, began = writer(world), time.time()
+        try:
+            with node.connect(COMMAND_BOUND) as connection:
+                for statement in statements:
+                    query(connection, statement)
             return
-        if not may_conflict or error_of(error)[0] not in (DEADLOCK, DEFINITION_CHANGED):
-            raise Finding("writer", f"without a fault, a client of {node.name} gets {error}: {statements}") from error
+        except pymysql.Error as error:
+            if may_conflict and error_of(error)[0] in (DEADLOCK, DEFINITION_CHANGED):
+                return
+            if not (may_retry and error_of(error)[0] == CONNECTION_LOST and has_moved_writer(world, former, began)):
+                raise Finding("job", f"without a fault, a client of {node.name} gets {error}: {statements}") from error
 
 
 @contextlib.contextmanager

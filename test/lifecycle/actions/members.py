@@ -13,6 +13,8 @@ def admit(world, inviter, host, step, role):
     line = install.join_line(world, inviter, host, role)
     result = complete(world, host, step, line, heals=False)
     if not result.ok and "'lockstepctl invite'" in result.err:
+        world.end_faults()
+        world.shell(inviter, "lockstepctl wait --synced")  # the fault may have cost it its power, or its quorum
         result = advice.insist(world, host, install.join_line(world, inviter, host, role))
     require(result, f"join on {host.name}")
     world.members.append(host)

@@ -2,7 +2,7 @@
 must hosts_up 1 2 3
 section quickstart.md "Quick start"
 untested scripts/package "test/manual/run has run it"
-TOGETHER=1 step "1 2 3" "apt install"
+TOGETHER=1 step "1 2 3" "apt install ./"
 step 1 "lockstepctl init"
 prints "is running, with"
 for i in 2 3; do
@@ -20,6 +20,7 @@ done
 step 1 "CREATE DATABASE shop"
 step 3 "SELECT * FROM shop.item"
 says '^1$'
+untested "apt install haproxy" "proxy.sh runs it"
 
 section operating/setup.md "The list of nodes"
 step 2 "lockstepctl join"
