@@ -76,7 +76,8 @@ static enum ls_rc open_table(struct put_back *b, const struct ls_table_map *map,
     if (!b->is_sequence && strcmp(kind, "BASE TABLE in InnoDB") != 0 &&
         strcmp(kind, "SYSTEM VERSIONED in InnoDB") != 0) {
         return refuse_unchecked(
-            b, ls_ctl_format("%s is a %s, whose rows a refusal could not take back", b->table, kind));
+            b,
+            ls_ctl_format("%s is a %s, whose rows a refusal could not take back", b->table, kind));
     }
     return b->columns.count <= map->count /* hash indexes and versioning have hidden ones */
                ? LS_OK
@@ -101,7 +102,8 @@ static enum ls_rc check_change(void *ctx, const struct ls_change *c, struct ls_e
     struct put_back *b = ctx;
 
     if (c->event.type == LS_EVENT_QUERY) {
-        return refuse_unchecked(b, ls_ctl_format("it is a statement, which has no rows to compare"));
+        return refuse_unchecked(b,
+                                ls_ctl_format("it is a statement, which has no rows to compare"));
     }
     if (c->map == NULL) {
         return LS_OK;
@@ -148,10 +150,10 @@ static enum ls_rc lock_row(struct put_back *b, const struct ls_table_map *map, s
 
     memset(b->compared, true, sizeof(b->compared));
     ls_row_match_add(&where, &b->columns, map, b->before, b->compared);
-    LS_AUTO char *found = ls_ctl_value(
-        b->node,
-        "SET STATEMENT time_zone = '+00:00' FOR SELECT 1 FROM `%s`.`%s` WHERE 0%s LIMIT 1 FOR UPDATE",
-        map->db, map->name, where.text);
+    LS_AUTO char *found = ls_ctl_value(b->node,
+                                       "SET STATEMENT time_zone = '+00:00' FOR SELECT 1 FROM "
+                                       "`%s`.`%s` WHERE 0%s LIMIT 1 FOR UPDATE",
+                                       map->db, map->name, where.text);
     return found != NULL                ? LS_OK
            : b->node->error_number != 0 ? fail_query(b, err)
                                         : refuse_changed_row(b, map);
@@ -322,7 +324,8 @@ static enum ls_ctl_exit put_back(struct put_back *b)
         return give_up(b, &err);
     }
     if (!ls_ctl_common.dry_run &&
-        !ls_ctl_confirm(&code, "Put back %" PRId64 " row changes of seqno %" PRId64 " on all nodes?",
+        !ls_ctl_confirm(&code,
+                        "Put back %" PRId64 " row changes of seqno %" PRId64 " on all nodes?",
                         b->total, b->seqno)) {
         return code;
     }

@@ -130,7 +130,10 @@ static void report_failure(struct ls_provider *p, const struct ls_retry *r)
     enum ls_error_cause cause = LS_CAUSE_LOCAL;
     const struct ls_raised_error *e = deciding_error(&cause);
 
-    ls_stall_note_error(p, r->seqno, e->code, e->message);
+    /* Any other message may quote a row, which the status must not show. */
+    ls_stall_note_error(p, r->seqno, e->code,
+                        ls_error_is_shortage(e->code, e->message) ? e->message
+                                                                  : "see the error log");
     if (r->failures == 0) {
         ls_warn("Seqno %lld has failed on this node with error %u (%s), which does not depend on "
                 "the data. It is applied again until it succeeds, and later commits on this node "

@@ -41,8 +41,7 @@ must client 1 -e "SET wsrep_sync_wait=1; $(yes 'SELECT 1;' | head -n 2000)" >/de
 must examine 1
 expect "commits that no disk has" finding durability error node2 "are lost"
 expect "split brain" finding split-brain error node2 pc.ignore_sb
-expect "a statement time-out" finding applier-timeouts warning node2 "max_statement_time is 600"
-expect "a lock time-out" finding applier-timeouts warning node2 "lock_wait_timeout is 60"
+expect "time-outs are no finding" ctl_json 'all(f["check"] != "applier-timeouts" for f in j["findings"])'
 expect "no SST" finding sst-method error node2 skip
 expect "the default storage engine" finding replication-settings warning node2 "default_storage_engine is Aria"
 expect "streaming for all" finding slow-settings warning node2 wsrep_trx_fragment_size

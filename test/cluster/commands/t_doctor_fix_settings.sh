@@ -6,8 +6,8 @@ profile_without binlog "only one node is to have a binary log"
 test_begin
 must with_plugin
 must cluster_prepare 2
-configure 2 secure-timestamp=YES log-bin log-slave-updates=OFF sync-binlog=0 innodb-autoinc-lock-mode=1 default-storage-engine=Aria lock-wait-timeout=60 \
-    max-statement-time=600 character-set-server=latin2 collation-server=latin2_bin loose-character-set-collations=utf8mb4=utf8mb4_bin
+configure 2 secure-timestamp=YES log-bin log-slave-updates=OFF sync-binlog=0 innodb-autoinc-lock-mode=1 default-storage-engine=Aria \
+    max-binlog-cache-size=64M character-set-server=latin2 collation-server=latin2_bin loose-character-set-collations=utf8mb4=utf8mb4_bin
 configure 1 skip-log-bin character-set-server=utf8mb4 collation-server=utf8mb4_general_ci "loose-character-set-collations=''"
 add_options 1 log.sync=none
 add_options 2 "cert.optimistic_pa=no;fc.time_limit=PT0S;pc.ignore_sb=yes;pc.ignore_quorum=yes;read.mode=quorum"
@@ -40,9 +40,7 @@ as_printed binary-log sync_binlog 2
 as_printed replication-settings innodb_autoinc_lock_mode 2
 as_printed replication-settings default_storage_engine 2
 as_printed replication-settings secure_timestamp 2
-advised applier-timeouts max_statement_time "Set it to 0 and restart"
-advised applier-timeouts lock_wait_timeout "Set it to its default, 86400, and restart"
-configure 2 max_statement_time=0 lock_wait_timeout=86400
+as_printed applier-timeouts max_binlog_cache_size 2
 advised differences _server "Use one value in the option files of all nodes, and restart"
 configure 2 character-set-server=utf8mb4 collation-server=utf8mb4_general_ci
 if [ -n "$(sql 2 "SHOW VARIABLES LIKE 'character_set_collations'")" ]; then

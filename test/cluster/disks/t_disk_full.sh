@@ -1,6 +1,6 @@
 # The disk of a database has no byte left, and the others are no majority without its server, so that it
-# cannot stand aside: a change that it cannot apply makes it leave, and its server ends. Started again it
-# waits for room and takes the data of another one, although there was no room to write down that its own
+# cannot stand aside. A change that does not fit waits for space. A fragment cannot, so the node leaves and its server ends. Started
+# again it waits for room and takes the data of another one, although there was no room to write down that its own
 # are not to be used.
 . "$(dirname "$0")/lib.sh"
 test_begin
@@ -19,9 +19,18 @@ must load_grows a
 must kill -STOP "$(node_pid 3)"
 must cluster_wait_size 2 1 2
 must disk_fill "${LS_DISK[2]}" 0
-expect "it cannot apply a change" wait_until 30 log_says 2 "Inconsistency detected"
+expect "it cannot apply a change" wait_until 30 log_says 2 "It is applied again until it succeeds"
+must disk_clear "${LS_DISK[2]}"
+load_stop a
+expect "with space it goes on" wait_until 60 tables_equal "1 2" t.b
+must session_open stream 1
+must is_silent session stream "SET wsrep_trx_fragment_unit = statements, wsrep_trx_fragment_size = 1; BEGIN; INSERT INTO t.b (k) VALUES ('first')"
+must tables_equal "1 2" t.k
+must disk_fill "${LS_DISK[2]}" 0
+must is_silent session stream "INSERT INTO t.b (k) SELECT seq FROM t.seq_1_to_4000"
+expect "a later fragment cannot be applied again" wait_until 30 log_says 2 "Inconsistency detected"
+session_close stream
 expect "its server ends" ends_within 60 2
-load_stop a # alone it would get an error for each row
 must kill -CONT "$(node_pid 3)"
 must node_wait 1
 load_start b 1 t.k # small rows: what it copies has to fit on its disk

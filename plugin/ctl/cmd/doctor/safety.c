@@ -9,7 +9,7 @@
 #include <string.h>
 #include <strings.h>
 
-#define SHORT_LOCK_WAIT_S 3600
+#define AMPLE_CACHE_BYTES 4e9
 #define IGNORE_ALL_DDL_ERRORS 4 /* a bit of wsrep_ignore_apply_errors */
 
 /* With a binary log, InnoDB syncs a transaction's prepare and not its commit. The server's recovery
@@ -212,26 +212,17 @@ static void check_apply_errors(struct ls_doctor *d, const struct ls_ctl_node *n)
     }
 }
 
-static void check_applier_timeouts(struct ls_doctor *d, const struct ls_ctl_node *n)
+/* The provider lifts the other limits. It cannot reach this one on a stream's connection. */
+static void check_applier_limits(struct ls_doctor *d, const struct ls_ctl_node *n)
 {
-    double statement_s = ls_doctor_number(n->variables, "max_statement_time", 0);
-    double lock_s = ls_doctor_number(n->variables, "lock_wait_timeout", SHORT_LOCK_WAIT_S);
+    double cache = ls_doctor_number(n->variables, "max_binlog_cache_size", AMPLE_CACHE_BYTES);
 
-    if (statement_s > 0) {
+    if (ls_doctor_variable_is(n, "log_bin", "ON") && cache < AMPLE_CACHE_BYTES) {
         ls_doctor_report(d, n, LS_DOCTOR_WARNING,
-                         "Set it to 0 and restart, since running appliers keep their value. Limit "
-                         "accounts instead: ALTER USER ... WITH MAX_STATEMENT_TIME.",
-                         "The global max_statement_time is %g s. It also aborts an applier that "
-                         "waits for a lock; the node then leaves and needs an SST.",
-                         statement_s);
-    }
-    if (lock_s < SHORT_LOCK_WAIT_S) {
-        ls_doctor_report(d, n, LS_DOCTOR_WARNING,
-                         "Set it to its default, 86400, and restart, since running appliers keep "
-                         "their value. Lower it in sessions instead.",
-                         "The global lock_wait_timeout is %g s. It also aborts an applier that "
-                         "waits for a lock; the node then leaves and needs an SST.",
-                         lock_s);
+                         "Set max_binlog_cache_size=18446744073709547520, its default.",
+                         "max_binlog_cache_size is %s. A larger streaming transaction of another "
+                         "node fails here; the node then leaves and needs an SST.",
+                         ls_ctl_bytes((int64_t)cache).text);
     }
 }
 
@@ -296,7 +287,7 @@ const struct ls_doctor_check ls_doctor_safety_checks[] = {
     {"bootstrap", .node = check_bootstrap},
     {"replication-settings", .node = check_replication_settings},
     {"apply-errors", .node = check_apply_errors},
-    {"applier-timeouts", .node = check_applier_timeouts},
+    {"applier-timeouts", .node = check_applier_limits},
     {"sst-method", .node = check_sst_method},
     {"archive", .cluster = check_archive},
     {"isolation", .node = check_isolation},
