@@ -138,6 +138,11 @@ static bool is_pure(const struct ls_lexer *name)
     return ls_lexer_is(name, pure);
 }
 
+bool ls_sql_is_built_in(const struct ls_lexer *name)
+{
+    return look_up(name).traits != 0 || ls_lexer_is(name, pure);
+}
+
 /* `s` is at the opening parenthesis. */
 static bool has_second_argument(struct ls_lexer s)
 {

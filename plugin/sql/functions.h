@@ -37,4 +37,7 @@ struct ls_sql_function {
  * token has no traits. */
 struct ls_sql_function ls_sql_call_at(const struct ls_lexer *s);
 
+/* Whether this word is the whole name of a function that is listed as the server's own. */
+bool ls_sql_is_built_in(const struct ls_lexer *name);
+
 #endif

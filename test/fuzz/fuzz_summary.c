@@ -4,6 +4,7 @@
 #include "plugin/provider/mariadb/formats/rewrite.h"
 #include "plugin/provider/mariadb/formats/row_count.h"
 #include "plugin/provider/mariadb/formats/summary.h"
+#include "plugin/provider/mariadb/formats/trigger_file.h"
 #include "plugin/provider/mariadb/server/objects.h"
 #include "plugin/records/build_report.h"
 #include "plugin/records/digest_report.h"
@@ -15,6 +16,7 @@
 #include "plugin/sql/event_clauses.h"
 #include "plugin/sql/rewrite.h"
 #include "plugin/sql/statement.h"
+#include "plugin/sql/traceless.h"
 #include "wsrep/base/assert.h"
 
 #include <jansson.h>
@@ -32,6 +34,31 @@ static bool check_fill(void *ctx, const struct ls_fill *fill)
     return true;
 }
 
+static bool check_name(void *text, const struct ls_sql_name *name)
+{
+    const struct ls_sql_text *t = text;
+
+    LS_ASSERT(name->name.at >= t->at && name->name.at + name->name.size <= t->at + t->len);
+    return true;
+}
+
+static bool read_trigger(void *ctx, const struct ls_sql_text *text)
+{
+    (void)ls_trigger_is_traceless(text, &(struct ls_name_judge){check_name, (void *)text});
+    return true;
+}
+
+static void read_traceless(struct ls_sql_text *text)
+{
+    char *file = strndup(text->at, text->len);
+
+    LS_ASSERT(file != NULL);
+    (void)ls_write_is_traceless(text, &(struct ls_name_judge){check_name, text});
+    (void)read_trigger(NULL, text);
+    (void)ls_trigger_file_all(file, read_trigger, NULL);
+    free(file);
+}
+
 static void read_clauses(const uint8_t *data, size_t size)
 {
     static const char *const collations[] = {"utf8mb4_bin"};
@@ -40,6 +67,7 @@ static void read_clauses(const uint8_t *data, size_t size)
     struct ls_rewrite_query query;
     size_t len = 0;
 
+    read_traceless(&text);
     ls_clauses_each_fill(&text, check_fill, &text);
     (void)ls_charsets_may_default(&text);
     (void)ls_clauses_read_alter(&text, &(struct ls_alter){0});
