@@ -130,6 +130,11 @@ void ls_thread_detach(ls_thread t)
     LS_ASSERT(rc == 0);
 }
 
+ls_thread ls_thread_current(void)
+{
+    return pthread_self();
+}
+
 int ls_thread_id(void)
 {
     return gettid();

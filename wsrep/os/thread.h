@@ -43,6 +43,7 @@ bool ls_thread_start(ls_thread *t, const char *name, void *(*fn)(void *), void *
 void ls_thread_join(ls_thread t);
 void ls_thread_detach(ls_thread t); /* instead of joining it */
 
+ls_thread ls_thread_current(void);
 /* The kernel's id of this thread. */
 int ls_thread_id(void);
 void ls_thread_sleep(int64_t us);

@@ -33,6 +33,7 @@
 #include "plugin/provider/mariadb/server/innodb.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/session.h"
+#include "plugin/provider/mariadb/server/statement_end.h"
 #include "plugin/provider/mariadb/server/unsynced_commit.h"
 #include "plugin/provider/mariadb/server/victim.h"
 #include "plugin/provider/node/binlog.h"
@@ -605,9 +606,7 @@ static wsrep_status_t release(struct ls_provider *p, wsrep_ws_handle_t *handle)
     struct ls_trx *trx = handle->opaque;
 
     if (trx == NULL) {
-        if (ls_loser_record(p, handle->trx_id, NULL)) {
-            ls_autocommit_retry_limit();
-        }
+        (void)ls_loser_record(p, handle->trx_id, NULL);
         ls_client_replace_end(p, false, false);
         return WSREP_OK;
     }
@@ -644,7 +643,6 @@ static wsrep_status_t release(struct ls_provider *p, wsrep_ws_handle_t *handle)
     }
     if (!may_commit) {
         (void)ls_loser_record(p, trx->id, trx);
-        ls_autocommit_retry_limit();
     } else if (aborted) { /* it was replayed, or its outcome is unknown */
         (void)ls_victims_take(&p->client->victims, trx->id, &(struct ls_victim){0});
     }
@@ -673,11 +671,14 @@ wsrep_status_t ls_commit_release(wsrep_t *self, wsrep_ws_handle_t *handle)
         return WSREP_OK;
     }
     bool unchanged = handle->opaque == NULL || has_sent_nothing(handle->opaque);
+    bool has_created = creating.set && creating.id == handle->trx_id;
     wsrep_status_t rc = release(ls_node_of(self), handle);
 
     if (unchanged) { /* the server rolls such a transaction back, without the connection's lock */
         ls_answer_await_unchanged(ls_node_of(self));
     }
+    ls_autocommit_retry_decide();
+    ls_statement_end_answer(has_created);
     return rc;
 }
 

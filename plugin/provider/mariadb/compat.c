@@ -3,6 +3,7 @@
 
 #include "plugin/provider/mariadb/hooks/hooks.h"
 #include "plugin/provider/mariadb/hooks/redo_write.h"
+#include "plugin/provider/mariadb/server/connection_fields.h"
 #include "plugin/provider/mariadb/server/innodb.h"
 #include "plugin/provider/mariadb/server/lock_waits.h"
 #include "plugin/provider/mariadb/server/replayers.h"
@@ -27,6 +28,8 @@ static const struct guarantee {
 } guarantees[] = {
     {LS_FOR_ROLLBACK, "rollback",
      "without log_bin, rows of a failed statement or savepoint stay on the other nodes"},
+    {LS_FOR_ANSWERS, "answers",
+     "after a conflict, a client may get OK for what was lost or done twice"},
     {LS_FOR_REFUSED_DDL, "refused-ddl", "DDL that this server refuses may run on the other nodes"},
     {LS_FOR_REPLACE, "replace", "a failed CREATE OR REPLACE TABLE may drop a table on one node"},
     {LS_FOR_EQUAL_DDL, "equal-ddl", "some harmless DDL is refused, or differs between nodes"},
@@ -106,6 +109,9 @@ static void add_layouts(struct list *l, const struct ls_innodb *innodb)
     }
     if (ls_victim_layout_is_unknown()) {
         add(l, "layout of THD", LS_FOR_STREAMS);
+    }
+    if (ls_connection_fields_are_unknown()) {
+        add(l, "layout of THD", LS_FOR_ANSWERS);
     }
     if (oldest_tested(innodb->server_version) == 0) {
         char what[64];

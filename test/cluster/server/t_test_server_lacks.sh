@@ -15,6 +15,7 @@ while read -r name symbol why; do
         __import__('re').search('$why', g['detail'])"
 done <<ROWS
 rollback       wsrep_emulate_bin_log           rolled-back rows are replicated
+answers        wsrep_thd_retry_counter         has set a variable is repeated
 refused-ddl    thd_current_status,thd_query_string refused DDL has run
 replace        thr_set_sync_wait_callback      the nodes have different tables
 equal-ddl      sql_service_handler             DDL on an empty table is refused

@@ -11,6 +11,8 @@
 
 const struct ls_lab_check ls_lab_checks[] = {
     {"rollback", "Rolled-back rows reach no other node", "", .run = ls_lab_check_rollback},
+    {"answers", "After a conflict, a client gets OK only for what was done, and done once", "",
+     .run = ls_lab_check_answers},
     {"refused-ddl", "DDL that the server refuses runs on no node", "",
      .run = ls_lab_check_refused_ddl},
     {"replace", "A failed CREATE OR REPLACE TABLE leaves the nodes equal", "",

@@ -19,6 +19,7 @@ extern const struct ls_lab_check ls_lab_checks[];
 
 /* checks_rows.c */
 void ls_lab_check_rollback(struct ls_lab *l);
+void ls_lab_check_answers(struct ls_lab *l);
 void ls_lab_check_keys(struct ls_lab *l);
 void ls_lab_check_row_search(struct ls_lab *l);
 void ls_lab_check_deadlock(struct ls_lab *l);

@@ -46,6 +46,33 @@ void ls_lab_check_rollback(struct ls_lab *l)
     check_savepoint_in_statement(l);
 }
 
+/* Runs a statement that locks the row of `hot` and sleeps, until a write of node 2 aborts it. */
+static void abort_sleeper(struct ls_lab *l, const char *statement, unsigned error, const char *why)
+{
+    struct ls_lab_session *s = ls_lab_open(l, 1);
+
+    ls_lab_do(s, "SET wsrep_retry_autocommit = 9\nUPDATE hot SET n = 0\nDO LAST_INSERT_ID(500)");
+    ls_lab_begin(s, statement);
+    ls_lab_await(ls_lab_open(l, 1),
+                 "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE STATE = 'User sleep'");
+    ls_lab_do(ls_lab_open(l, 2), "UPDATE hot SET n = 1");
+    ls_lab_finish(s, error, why);
+}
+
+#define NAP "(SELECT SLEEP(IF(n = 0, 60, 0)) FROM hot FOR UPDATE)"
+
+void ls_lab_check_answers(struct ls_lab *l)
+{
+    ls_lab_do(ls_lab_open(l, 1), "CREATE TABLE t (id SERIAL, v INT)\nCREATE TABLE hot (id INT "
+                                 "PRIMARY KEY, n INT)\nINSERT INTO hot VALUES (1, 0)");
+    abort_sleeper(l, "INSERT INTO t (v) VALUES (@v := 1), (" NAP ")", ER_LOCK_DEADLOCK,
+                  "a statement that has set a variable is repeated");
+    abort_sleeper(l, "INSERT INTO t (v) VALUES (LAST_INSERT_ID()), (" NAP ")", 0,
+                  "a plain write is not repeated");
+    ls_lab_all_have(l, "SELECT SUM(v) FROM t", "500",
+                    "a repeated write gets another LAST_INSERT_ID()");
+}
+
 /* Node 1 has not applied `remote` when it replicates `local`, so certification decides. */
 static void race(struct ls_lab *l, const char *remote, const char *local, unsigned error,
                  const char *why)

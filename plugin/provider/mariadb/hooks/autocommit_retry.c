@@ -1,43 +1,52 @@
-/* The server retries no SELECT, for the same reason. So the ended statement is made to look like
- * one. */
+/* A repetition is forbidden as the server does it for CREATE TABLE ... SELECT: the statement's
+ * retries are used up. */
 #include "plugin/provider/mariadb/hooks/autocommit_retry.h"
 
+#include "plugin/provider/mariadb/hooks/failed_statement.h"
+#include "plugin/provider/mariadb/hooks/generated_ids.h"
 #include "plugin/provider/mariadb/hooks/parsed.h"
+#include "plugin/provider/mariadb/server/connection_fields.h"
+#include "plugin/provider/mariadb/server/first_attempt.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/session.h"
-#include "plugin/provider/mariadb/server/symbols.h"
-#include "plugin/provider/mariadb/server/transparent.h"
+#include "plugin/provider/mariadb/server/traceless_write.h"
 
-#include <string.h>
-#include <strings.h>
+#include <limits.h>
+#include <stddef.h>
 
-/* A match in a string or a name only costs the retry, and no sql_mode can hide one. */
-static bool mentions(const struct ls_server_text *text, const char *word)
+/* Without a note, a statement that has failed has not come as far as InnoDB. */
+static bool has_kept_its_settings(void)
 {
-    const size_t len = strlen(word);
+    const struct ls_first_attempt *attempt = ls_first_attempt();
 
-    for (size_t i = 0; i + len <= text->length; i++) {
-        if (strncasecmp(text->str + i, word, len) == 0) {
-            return true;
-        }
+    return ls_failed_statement_sees_rollbacks() && ls_generated_ids_see_inserts() &&
+           (attempt != NULL ? attempt->is_plain : ls_session_error() != 0);
+}
+
+/* The server would repeat the client's own statement, not the one that EXECUTE or CALL runs. */
+static bool has_left_no_trace(void *connection)
+{
+    const struct ls_parsed *p = ls_parsed_find(connection);
+
+    return p != NULL && ls_parsed_is_outermost(p, connection) &&
+           (ls_session_locks_tables() ||
+            (has_kept_its_settings() && ls_session_write_is_traceless()));
+}
+
+void ls_autocommit_retry_decide(void)
+{
+    void *connection = ls_server_connection();
+    const int *error = ls_connection_pending_error(connection);
+    unsigned long *retries = ls_connection_retries(connection);
+    uint64_t *last_insert_id = ls_connection_last_insert_id(connection);
+
+    if (error == NULL || *error != LS_PENDING_DEADLOCK || retries == NULL ||
+        !ls_server_executes_query()) {
+        return;
     }
-    return false;
-}
-
-static bool may_have_result(const struct ls_server_text *text)
-{
-    return text == NULL || mentions(text, "RETURNING") || mentions(text, "EXECUTE");
-}
-
-/* A statement can outlast the view that turns the switch off. */
-void ls_autocommit_retry_limit(void)
-{
-    void *connection = ls_transparent_has_been_on() ? ls_server_connection() : NULL;
-    struct ls_parsed *p = connection != NULL && may_have_result(ls_session_text())
-                              ? ls_parsed_find(connection)
-                              : NULL;
-
-    if (p != NULL && ls_parsed_is_outermost(p, connection)) {
-        p->command = LS_SQLCOM_SELECT;
+    if (last_insert_id == NULL || !has_left_no_trace(connection)) {
+        *retries = ULONG_MAX;
+    } else if (ls_first_attempt() != NULL) {
+        *last_insert_id = ls_first_attempt()->last_insert_id;
     }
 }

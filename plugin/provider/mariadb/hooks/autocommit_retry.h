@@ -1,12 +1,14 @@
-/* Keeps the server from retrying an autocommit that may have begun its result.
+/* Lets the server repeat an autocommit statement under wsrep_retry_autocommit only if its first
+ * attempt is known to have left no trace. Any other gets error 1213.
  *
- * A retry under wsrep_retry_autocommit appends its rows to those of the attempt that has lost. The
- * client of an INSERT ... RETURNING would first read an id that belongs to another node's row. */
+ * The server itself repeats everything but a SELECT, and restores nothing. A second attempt would
+ * meet the variables, named locks and MyISAM rows of the first, append to its result, or ask the
+ * client for its file again. */
 #ifndef LS_PROVIDER_MARIADB_HOOKS_AUTOCOMMIT_RETRY_H
 #define LS_PROVIDER_MARIADB_HOOKS_AUTOCOMMIT_RETRY_H
 
-/* Call it when the server releases this thread's transaction, which has not committed. With
- * cluster.transparent, such a statement then gets error 1213 for a conflict. */
-void ls_autocommit_retry_limit(void);
+/* Restores LAST_INSERT_ID() for the repetition of this thread's statement, or forbids that. Call it
+ * when the server releases a transaction, before ls_statement_end_answer(). */
+void ls_autocommit_retry_decide(void);
 
 #endif

@@ -5,7 +5,9 @@
 #include "plugin/provider/mariadb/hooks/binlog.h"
 #include "plugin/provider/mariadb/hooks/slots.h"
 #include "plugin/provider/mariadb/server/client_reads.h"
+#include "plugin/provider/mariadb/server/first_attempt.h"
 #include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/statement_end.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 #include "plugin/provider/mariadb/server/table_locks.h"
 #include "plugin/provider/mariadb/server/unsynced_commit.h"
@@ -91,6 +93,8 @@ static int roll_back(uintptr_t a, uintptr_t b, uintptr_t c)
     if (has_savepoint || has_lost_sent_rows(connection)) {
         ls_symbols.abort_self(connection);
     }
+    ls_first_attempt_note();
+    ls_statement_end_note_rollback();
     return innodb_rollback(a, b, c);
 }
 
@@ -228,6 +232,11 @@ bool ls_hook_innodb_savepoint(void)
 bool ls_failed_statement_sees_commits(void)
 {
     return innodb_commit != NULL;
+}
+
+bool ls_failed_statement_sees_rollbacks(void)
+{
+    return innodb_rollback != NULL;
 }
 
 void ls_failed_statement_ask(ls_has_lost_rows *has_lost_rows, void *ctx)

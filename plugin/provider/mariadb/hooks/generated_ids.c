@@ -4,6 +4,7 @@
 
 #include "plugin/provider/mariadb/hooks/handler_slots.h"
 #include "plugin/provider/mariadb/hooks/sequence_values.h"
+#include "plugin/provider/mariadb/server/first_attempt.h"
 #include "plugin/provider/mariadb/server/id_step.h"
 #include "plugin/provider/mariadb/server/open_table.h"
 #include "plugin/provider/mariadb/server/server.h"
@@ -206,6 +207,7 @@ static int check(void *handler, const uint8_t *row, int error, bool is_new)
 
 static int write_row(void *handler, const uint8_t *row)
 {
+    ls_first_attempt_note();
     return check(handler, row, usual_write(handler, row), true);
 }
 
@@ -252,6 +254,11 @@ bool ls_hook_generated_ids(void)
            find_fields(ls_handler_sample()) &&
            LS_HANDLER_WRAP(late + TO_WRITE, usual_write, write_row) &&
            LS_HANDLER_WRAP(late + TO_UPDATE, usual_update, update_row);
+}
+
+bool ls_generated_ids_see_inserts(void)
+{
+    return usual_write != NULL;
 }
 
 uint64_t ls_generated_ids_table_of_key(const struct ls_piece parts[3])

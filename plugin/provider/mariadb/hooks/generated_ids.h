@@ -17,6 +17,8 @@
 #include <stdint.h>
 
 bool ls_hook_generated_ids(void);
+/* Whether that hook is in place, so that each insert calls ls_first_attempt_note(). */
+bool ls_generated_ids_see_inserts(void);
 
 /* If these three parts are the key of an id: its table, as a set with one member. Else 0. */
 uint64_t ls_generated_ids_table_of_key(const struct ls_piece parts[3]);

@@ -2,8 +2,10 @@
  * MDL_wait, and raises an error through its Internal_error_handler. */
 #include "plugin/provider/mariadb/server/layouts.h"
 
+#include "plugin/provider/mariadb/server/connection_fields.h"
 #include "plugin/provider/mariadb/server/local_sql.h"
 #include "plugin/provider/mariadb/server/nested_sql.h"
+#include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 #include "plugin/provider/mariadb/server/table_locks.h"
 
@@ -125,6 +127,7 @@ static void verify(void *connection)
 {
     struct ls_symbols *s = &ls_symbols;
 
+    ls_connection_fields_find(connection);
     if (s->begin_runnable != NULL && s->begin_statement != NULL && s->end_statement != NULL &&
         !is_as_expected(ls_nested_objects_fit(), "Prepared_statement")) {
         s->begin_statement = NULL;
@@ -139,5 +142,7 @@ void ls_layouts_verify(void)
 {
     if (ls_table_locks_known()) {
         run_in_new_connection(verify);
+    } else {
+        ls_connection_fields_find(ls_server_connection());
     }
 }

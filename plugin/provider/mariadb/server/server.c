@@ -256,6 +256,18 @@ bool ls_server_autocommit_is_off(void)
     return has_option(OPTION_NOT_AUTOCOMMIT);
 }
 
+bool ls_server_is_in_transaction(void)
+{
+    return has_option(OPTION_NOT_AUTOCOMMIT | OPTION_BEGIN);
+}
+
+bool ls_server_executes_query(void)
+{
+    void *connection = ls_symbols.command != NULL ? ls_server_connection() : NULL;
+
+    return connection != NULL && ls_symbols.command(connection) == COM_QUERY;
+}
+
 bool ls_server_can_close_connection(void)
 {
     return ls_symbols.close_connection != NULL && ls_symbols.release_locks != NULL;

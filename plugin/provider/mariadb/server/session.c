@@ -21,7 +21,8 @@
 #define COUNTER_SIZE sizeof(unsigned long) /* the counters are an array by command; SELECT is 0 */
 
 static const void *alter_algorithm, *time_zone, *wsrep_on, *sync_frm, *sync_binlog;
-static const void *timestamp, *secure_timestamp, *collations, *old_mode;
+static const void *timestamp, *secure_timestamp, *collations, *old_mode, *completion_type,
+    *isolation;
 static const volatile char *global_tx_read_only, *global_wsrep_on;
 
 /* What statements depend on, and the server does not replicate. */
@@ -122,6 +123,8 @@ void ls_session_find(void)
     timestamp = find_variable("timestamp");
     secure_timestamp = find_variable("secure_timestamp");
     old_mode = find_variable("old_mode");
+    completion_type = find_variable("completion_type");
+    isolation = find_variable("tx_isolation");
     collations = find_variable("character_set_collations");
     for (size_t i = 0; i < SETTING_COUNT; i++) {
         settings[i].variable = find_variable(settings[i].name);
@@ -194,9 +197,30 @@ bool ls_session_may_block_commits(void)
     return number == flush_number || number == backup_number;
 }
 
+static bool is_command(const char *name)
+{
+    return ls_session_command() != LS_COMMAND_UNKNOWN &&
+           (uintptr_t)ls_symbols.command_kind(ls_server_connection()) == number_of(name);
+}
+
+bool ls_session_selects(void)
+{
+    return is_command("select");
+}
+
+bool ls_session_locks_tables(void)
+{
+    return is_command("lock_tables");
+}
+
+bool ls_session_runs_program(void)
+{
+    return is_command("call_procedure") || is_command("compound_sql");
+}
+
 bool ls_session_has_only_prepared(void)
 {
-    return (uintptr_t)ls_symbols.command_kind(ls_server_connection()) == number_of("prepare_sql");
+    return is_command("prepare_sql");
 }
 
 bool ls_session_logs_only_rows(void)
@@ -306,6 +330,24 @@ bool ls_session_syncs_binlog(void)
     const void *period = value_of(sync_binlog, SCOPE_GLOBAL);
 
     return period == NULL || *(const volatile unsigned *)period == 1;
+}
+
+bool ls_session_chains_commits(void)
+{
+    const char *value = value_of(completion_type, SCOPE_SESSION);
+
+    return value == NULL || strcmp(value, "CHAIN") == 0;
+}
+
+bool ls_session_has_usual_isolation(void)
+{
+    static const char *const levels[] = {"READ-UNCOMMITTED", "READ-COMMITTED", "REPEATABLE-READ",
+                                         "SERIALIZABLE"};
+    const char *usual = ls_symbols.isolation != NULL ? value_of(isolation, SCOPE_SESSION) : NULL;
+    const size_t level = usual != NULL ? (size_t)ls_symbols.isolation(ls_server_connection()) : 0;
+
+    return usual != NULL && level < sizeof(levels) / sizeof(levels[0]) &&
+           strcmp(usual, levels[level]) == 0;
 }
 
 bool ls_session_limits_alter(void)

@@ -22,6 +22,9 @@ bool ls_session_creates_sequence(void);
 /* Whether it is a query, or a write that looks for rows. A plain INSERT is neither. */
 bool ls_session_reads_rows(void);
 bool ls_session_may_block_commits(void); /* its statement is FLUSH or BACKUP STAGE */
+bool ls_session_selects(void);
+bool ls_session_locks_tables(void);
+bool ls_session_runs_program(void); /* its statement is CALL, or a compound statement */
 /* At the end of LS_COMMAND_ROWS: whether it was the text of a PREPARE, which the server replicates
  * as if it were executed. */
 bool ls_session_has_only_prepared(void);
@@ -49,6 +52,10 @@ const volatile char *ls_session_sync_frm(void);
 const char *ls_session_write_obstacle(void);
 /* sync_binlog is 1, or unknown. */
 bool ls_session_syncs_binlog(void);
+/* completion_type is CHAIN, or unknown. */
+bool ls_session_chains_commits(void);
+/* Whether the transaction is known to have the session's isolation level, and none of its own. */
+bool ls_session_has_usual_isolation(void);
 /* alter_algorithm is not DEFAULT. */
 bool ls_session_limits_alter(void);
 /* The statement with DEFAULT in place of an ALGORITHM for this node only (statement.h), for free().

@@ -66,7 +66,7 @@ struct ls_sql_text ls_statement_session_text(void)
     return text;
 }
 
-static bool is_temporary(const struct ls_table_name *n)
+bool ls_statement_session_is_temporary(const struct ls_table_name *n)
 {
     char key[sizeof(*n)];
     const char *end = stpcpy(stpcpy(key, n->db) + 1, n->table) + 1;
@@ -107,7 +107,7 @@ bool ls_statement_session_altered_table(const struct ls_sql_text *text, struct l
     struct ls_alter alter;
 
     return ls_clauses_read_alter(text, &alter) && ls_statement_session_resolve(&alter.table, out) &&
-           !is_temporary(out);
+           !ls_statement_session_is_temporary(out);
 }
 
 bool ls_statement_session_uses_toi(void)

@@ -7,8 +7,8 @@
 
 #define LS_SESSION_COLLATIONS_MAX 8 /* the server's limit for character_set_collations */
 
-/* Returns false if the server lacks what the next four functions need. They must not be called
- * then. */
+/* Returns false if the server lacks what the functions of this paragraph need. They must not be
+ * called then. */
 bool ls_statement_session_init(void);
 struct ls_sql_text ls_statement_session_text(void);
 /* Whether the session is a client's, and its DDL is replicated. */
@@ -16,6 +16,8 @@ bool ls_statement_session_uses_toi(void);
 uint64_t ls_statement_session_insert_id(void);
 /* Completes a name in UTF-8 with the default database. False: there is none. */
 bool ls_statement_session_resolve(const struct ls_sql_name *name, struct ls_table_name *out);
+/* Whether the session has a temporary table of this name. */
+bool ls_statement_session_is_temporary(const struct ls_table_name *n);
 /* Resolves the table of an ALTER TABLE in UTF-8. Returns false also for a temporary table, which is
  * not replicated. */
 bool ls_statement_session_altered_table(const struct ls_sql_text *text, struct ls_table_name *out);

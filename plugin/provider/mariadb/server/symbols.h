@@ -31,6 +31,7 @@ enum ls_guarantee {
     LS_FOR_SEARCH = 1 << 15,
     LS_FOR_KEYS = 1 << 16,
     LS_FOR_TRANSPARENT = 1 << 17,
+    LS_FOR_ANSWERS = 1 << 25,
     LS_FOR_ALTER = 1 << 20,
     LS_FOR_TRIGGERS = 1 << 21,
     LS_FOR_STREAMS = 1 << 22,
@@ -187,6 +188,14 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
        int how)                                                                                    \
     FN(LS_FOR_ROLLBACK | LS_FOR_TRANSPARENT, request_rollback,                                     \
        "_ZN3THD28mark_transaction_to_rollbackEb", void, void *thd, bool all)                       \
+    /* a client gets OK only for what was done */                                                  \
+    VAR(LS_FOR_ANSWERS, client_state_table, "_ZTV18Wsrep_client_state", const void *const)         \
+    FN(LS_FOR_ANSWERS, override_error,                                                             \
+       "_ZN5wsrep12client_state14override_errorENS_12client_errorENS_8provider6statusE", void,     \
+       void *client_state, int error, int status)                                                  \
+    FN(LS_FOR_ANSWERS, retries, "wsrep_thd_retry_counter", unsigned, const void *thd)              \
+    FN(LS_FOR_ANSWERS, isolation, "thd_tx_isolation", int, const void *thd)                        \
+    FN(LS_FOR_ANSWERS, raise_error, "my_error", void, unsigned code, unsigned long flags, ...)     \
     /* DDL that this server refuses changes no node */                                             \
     FN(LS_FOR_REFUSED_DDL | LS_FOR_REPLACE | LS_FOR_KILL, status, "thd_current_status", int,       \
        void *thd)                                                                                  \

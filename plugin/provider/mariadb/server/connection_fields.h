@@ -1,0 +1,24 @@
+/* Finds three fields of a connection for which the server has no function. Only the connection's
+ * own thread may use them. Each function returns NULL if the field's place is unknown. */
+#ifndef LS_PROVIDER_MARIADB_SERVER_CONNECTION_FIELDS_H
+#define LS_PROVIDER_MARIADB_SERVER_CONNECTION_FIELDS_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+/* Values of wsrep::client_error. */
+enum ls_pending_error { LS_PENDING_NONE, LS_PENDING_COMMIT_ERROR, LS_PENDING_DEADLOCK };
+
+/* Searches for the places, with any connection as a sample. For layouts.c. */
+void ls_connection_fields_find(const void *connection);
+/* Whether that search has run, and missed a field. */
+bool ls_connection_fields_are_unknown(void);
+
+/* The error that the server will give its client at the end of the whole query. */
+int *ls_connection_pending_error(void *connection);
+/* How often the server has repeated the present statement. */
+unsigned long *ls_connection_retries(void *connection);
+/* The value of LAST_INSERT_ID(). */
+uint64_t *ls_connection_last_insert_id(void *connection);
+
+#endif

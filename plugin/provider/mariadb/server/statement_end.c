@@ -1,0 +1,111 @@
+/* See statement_end.h. */
+#include "plugin/provider/mariadb/server/statement_end.h"
+
+#include "plugin/provider/mariadb/server/connection_fields.h"
+#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/session.h"
+#include "plugin/provider/mariadb/server/statement_session.h"
+#include "plugin/provider/mariadb/server/symbols.h"
+#include "plugin/sql/head.h"
+
+#include <string.h>
+
+#define ER_LOCK_DEADLOCK 1213
+#define ER_QUERY_INTERRUPTED 1317
+
+static const char not_run[] = "The open transaction was committed, but a conflict has kept the "
+                              "rest of this statement from running. Repeat only this statement";
+static const char no_result[] = "The statement was committed, but a conflict has cost it its "
+                                "result. Do not repeat it";
+
+/* The last transaction of this thread that had to be replayed. */
+static _Thread_local struct {
+    void *connection;
+    uint64_t trx_id;
+    const char *error; /* NULL: OK is the right answer */
+} replayed;
+
+static bool is_in_state(const void *connection, const char *state)
+{
+    return strcmp(ls_symbols.transaction_state(connection), state) == 0;
+}
+
+static bool has_word(struct ls_lexer s, const char *word)
+{
+    return ls_lexer_seek(&s, word);
+}
+
+/* Whether the statement does nothing after the commit of its session's transaction. */
+static bool only_commits(const struct ls_lexer *s)
+{
+    return ls_lexer_is(s, "COMMIT") &&
+           (has_word(*s, "NO CHAIN") || (!has_word(*s, "CHAIN") && !ls_session_chains_commits()));
+}
+
+static bool returns_rows(const struct ls_lexer *s)
+{
+    return ls_lexer_is(s, "ANALYZE") || has_word(*s, "RETURNING") ||
+           (ls_session_selects() && !has_word(*s, "INTO"));
+}
+
+static const char *error_after_replay(void)
+{
+    const struct ls_sql_text text = ls_statement_session_text();
+    const struct ls_lexer s = ls_statement_parse(&text).at_verb;
+
+    if (!ls_server_is_in_transaction()) {
+        return returns_rows(&s) ? no_result : NULL;
+    }
+    return only_commits(&s) ? NULL : not_run;
+}
+
+void ls_statement_end_note_rollback(void)
+{
+    void *connection = ls_server_connection();
+
+    if (ls_connection_pending_error(connection) != NULL && is_in_state(connection, "must_replay") &&
+        !ls_statement_session_follows_primary()) {
+        replayed.connection = connection;
+        replayed.trx_id = ls_symbols.transaction_id(connection);
+        replayed.error = error_after_replay();
+    }
+}
+
+/* A stored program takes any error of a replayed statement back, except a pending one. It has
+ * ended a result before the replay. The server holds the connection's lock here. */
+static void answer_replayed(void *connection, int *pending, bool has_created_table)
+{
+    const char *error = replayed.error;
+
+    replayed.error = NULL;
+    if (has_created_table || replayed.connection != connection ||
+        replayed.trx_id != ls_symbols.transaction_id(connection) ||
+        !is_in_state(connection, "committed") ||
+        (error == no_result && ls_session_runs_program())) {
+        return;
+    }
+    *pending = LS_PENDING_COMMIT_ERROR;
+    ls_symbols.unlock(connection);
+    (void)ls_server_fail_statement(error);
+    ls_symbols.lock(connection);
+}
+
+/* Any error ends the query. The server then replaces error 1317 by the pending one. */
+void ls_statement_end_answer(bool has_created_table)
+{
+    void *connection = ls_server_connection();
+    int *pending = ls_connection_pending_error(connection);
+
+    if (pending == NULL) {
+        return;
+    }
+    if (*pending == LS_PENDING_NONE) {
+        if (replayed.error != NULL) {
+            answer_replayed(connection, pending, has_created_table);
+        }
+    } else if (ls_session_error() == 0 && ls_server_can_withhold_answer() &&
+               is_in_state(connection, "aborted")) {
+        ls_symbols.raise_error(
+            *pending == LS_PENDING_DEADLOCK ? ER_LOCK_DEADLOCK : ER_QUERY_INTERRUPTED, 0);
+    }
+}
