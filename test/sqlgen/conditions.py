@@ -17,8 +17,9 @@ NEED_BINLOG = {"replica", "outage", "strict_gtids", "unlogged", "local_gtids"}
 TIME_LIMIT = 1  # seconds
 TIME_LIMITS = (f"max-statement-time={TIME_LIMIT}", f"lock-wait-timeout={TIME_LIMIT}",
                f"innodb-lock-wait-timeout={TIME_LIMIT}")
+# A query of information_schema.global_status, as in the wait for a start, takes over 8 MiB.
 SIZE_LIMITS = ("max-allowed-packet=1M", "max-binlog-cache-size=1M", "max-binlog-stmt-cache-size=1M",
-               "max-session-mem-used=2M", "wsrep-max-ws-rows=400", "wsrep-max-ws-size=1M",
+               "max-session-mem-used=32M", "wsrep-max-ws-rows=400", "wsrep-max-ws-size=1M",
                "loose-max-tmp-session-space-usage=1M")
 
 
