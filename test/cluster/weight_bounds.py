@@ -4,6 +4,7 @@ that the server gives. Prints each text with more weights than bytes that it tak
 that it does not."""
 
 import ctypes
+import os
 import sys
 
 import pymysql
@@ -78,5 +79,6 @@ def main():
 
 LIBRARY = ctypes.CDLL(sys.argv[2])
 LIBRARY.ls_weighted_text_may_be_cut.restype = ctypes.c_bool
-CURSOR = pymysql.connect(unix_socket=sys.argv[1], user="root", database="mysql", charset="utf8mb4").cursor()
+CURSOR = pymysql.connect(unix_socket=sys.argv[1], user="root", password=os.getenv("MYSQL_PWD"), database="mysql",
+                         charset="utf8mb4").cursor()
 sys.exit(main())

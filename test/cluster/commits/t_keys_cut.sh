@@ -20,7 +20,7 @@ must session_open holder 2
 must session holder "LOCK TABLES t.other WRITE"
 must sql 1 "INSERT INTO t.other VALUES ()"
 # distance STATEMENT: the number of earlier write-sets that it does not wait for, plus one.
-distance() { sql 1 "SET NAMES utf8mb4; USE t; FLUSH LOCAL STATUS; $1" && status 1 wsrep_cert_deps_distance; }
+distance() { sql 1 "SET NAMES utf8mb4; USE t; FLUSH LOCAL /*M!110500 GLOBAL */ STATUS; $1" && status 1 wsrep_cert_deps_distance; }
 is_parallel() { [[ $(distance "$1") =~ ^([2-9]|[1-9][0-9]) ]]; }
 is_alone() { sql 1 "INSERT INTO t.other VALUES ()" && [[ $(distance "$1") =~ ^1(\.0*)?$ ]]; }
 
