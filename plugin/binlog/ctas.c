@@ -8,6 +8,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define QUERY_ERROR_AT (LS_EVENT_HEADER + 9)
+#define ER_LOCK_WAIT_TIMEOUT 1205
+
 /* In the server's own words, not in the client's; the name is quoted as the session has it. */
 static const char makes[] = "CREATE TABLE ";
 static const char unless_there[] = "CREATE TABLE IF NOT EXISTS ";
@@ -73,4 +76,45 @@ bool ls_ctas_is_in(const void *events, size_t size)
         free(q.inflated);
     }
     return found;
+}
+
+/* A statement that has failed on its origin ends the group, and with this error it may succeed
+ * here. It changes nothing, and is not logged. It has the default database of the CREATE TABLE, so
+ * that a replication filter treats both alike. */
+static void *copy_ending_group(const void *events, size_t size, const struct ls_binlog_event *e,
+                               const struct ls_query *q, size_t *copy_size)
+{
+    static const char nothing[] = "DO 0";
+    const size_t event_size = q->head + strlen(nothing);
+
+    *copy_size = size + event_size;
+    uint8_t *copy = malloc(*copy_size);
+    LS_ASSERT(copy != NULL);
+    struct ls_writer w = ls_writer_init(copy, *copy_size);
+    ls_put_bytes(&w, events, size);
+    ls_put_bytes(&w, e->bytes, q->head);
+    ls_put_bytes(&w, nothing, strlen(nothing));
+
+    copy[size + LS_EVENT_TYPE_AT] = LS_EVENT_QUERY;
+    w = ls_writer_init(copy + size + LS_EVENT_SIZE_AT, sizeof(uint32_t));
+    ls_put_u32(&w, (uint32_t)event_size);
+    w = ls_writer_init(copy + size + QUERY_ERROR_AT, sizeof(uint16_t));
+    ls_put_u16(&w, ER_LOCK_WAIT_TIMEOUT);
+    return copy;
+}
+
+void *ls_ctas_grouped(const void *events, size_t size, size_t *copy_size)
+{
+    struct ls_reader r = ls_reader_init(events, size);
+    struct ls_binlog_event e;
+    struct ls_query q;
+    void *copy = NULL;
+
+    while (copy == NULL && ls_events_next(&r, &e)) {
+        if (ls_events_query(&e, &q) && begins_with(&q, "CREATE ")) {
+            copy = copy_ending_group(events, size, &e, &q, copy_size);
+        }
+        free(q.inflated);
+    }
+    return copy;
 }

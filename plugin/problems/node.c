@@ -281,6 +281,11 @@ void ls_problems_of_setup(struct ls_problems *p, const struct ls_facts *f)
         ls_problems_detail(p, "searches there can miss rows. To rebuild it, run on any node: %s",
                            ls_facts_text(f, "lockstep_fulltext_repair"));
     }
+    if (ls_facts_has(f, "lockstep_check_replicas")) {
+        ls_problems_add(p, LS_LEVEL_WARNING, LS_PROBLEM_BINLOG, f->node,
+                        "needs a check of its asynchronous replicas");
+        ls_problems_detail(p, "%s", ls_facts_text(f, "lockstep_check_replicas"));
+    }
     if (ls_facts_has(f, "lockstep_server_missing")) {
         ls_problems_add(p, LS_LEVEL_WARNING, LS_PROBLEM_SERVER_INTERNALS, f->node,
                         "runs a MariaDB build that lacks internals that Lockstep needs");

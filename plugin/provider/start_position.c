@@ -4,6 +4,7 @@
 #include "plugin/provider/disk_space.h"
 #include "plugin/provider/mariadb/server/recover.h"
 #include "plugin/provider/mariadb/server/stored_view.h"
+#include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 
 #include "sst/state/recovery_marks.h"
@@ -197,6 +198,15 @@ enum ls_rc ls_start_position_open(struct ls_provider *p, const struct ls_provide
         (found.state.unnamed || !ls_uuid_is_zero(&found.state.position.uuid) ||
          !ls_uuid_is_zero(&found.state.ddl.uuid))) {
         p->data.recovery_rc = ask_storage(p, &p->data.recovery_error);
+    }
+    if (!ls_fatal_check_unlogged(p, &p->server.start_position)) {
+        ls_saved_state_close(p->data.saved);
+        rc = ls_saved_state_open(s->base_dir, &p->data.saved, &found, err);
+        if (rc != LS_OK) {
+            p->data.saved = NULL;
+            return rc;
+        }
+        p->data.saved_kind = ls_grastate_evidence(&found).saved;
     }
     *position = ls_grastate_start_position(&found.state, &p->server.start_position);
     p->data.history = ls_grastate_history(&found.state, &p->server.start_position);

@@ -4,6 +4,7 @@
 
 #include "gcomm/log/names.h"
 
+#include <fnmatch.h>
 #include <limits.h>
 #include <stdio.h>
 #include <string.h>
@@ -20,6 +21,11 @@ static const struct ls_state_file log_file = ROW("lockstep-*.sst", NODE, STAYS, 
    their list, and a file for each, which is encrypted like the log. Only you delete those */
 static const struct ls_state_file discarded_file =
     ROW("lockstep-discarded*.sst", CLUSTER, STAYS, STAYS, STAYS);
+
+/* With `log_bin`, until a clean stop: a hard link to the binary log's current file, [for a start
+   after a crash](single-sync.md#after-a-crash) (in the binary log's directory) */
+static const struct ls_state_file binlog_link =
+    ROW("lockstep-*.link", DATABASE, WITH_DATABASE, REMOVED, REMOVED);
 
 static const struct ls_state_file files[] = {
     /* Position and `safe_to_bootstrap`, in Galera's format. The seqno is -1 while the node runs and
@@ -55,6 +61,9 @@ static const struct ls_state_file files[] = {
     /* The tables whose [full-text index a crash may have
        damaged](single-sync.md#full-text-indexes), until they are rebuilt */
     ROW("lockstep-fulltext.dat", DATABASE, WITH_DATABASE, REMOVED, REMOVED),
+    /* Why this node's [asynchronous replicas must be
+       checked](single-sync.md#replicas-that-must-be-checked). Remove it when you have done that */
+    ROW("lockstep-check-replicas.dat", DATABASE, WITH_DATABASE, REMOVED, REMOVED),
     /* Output of position recovery after a crash */
     ROW("lockstep-recovery.log", START, STAYS, REMOVED, REMOVED),
     /* The socket of the server that recovers the position */
@@ -94,6 +103,13 @@ static const struct ls_state_file marks[] = {
        InnoDB](../guarantees.md#the-binary-log). Without it, transactions can be logged twice after
        a crash */
     [LS_MARK_BINLOG] = ROW("lockstep-binlog.dat", DATABASE, WITH_DATABASE, REMOVED, REMOVED),
+    /* With `log_bin` and without `sync_binlog=1`, until a clean stop: how far the binary log is on
+       disk */
+    [LS_MARK_BINLOG_UNSYNCED] =
+        ROW("lockstep-binlog-unsynced.dat", DATABASE, WITH_DATABASE, REMOVED, REMOVED),
+    /* The commit that the [binary log has refused](single-sync.md#a-binary-log-that-fails), until
+       the next start */
+    [LS_MARK_UNLOGGED] = ROW("lockstep-unlogged.dat", DATABASE, WITH_DATABASE, REMOVED, REMOVED),
     /* The last value of [`cluster.transparent`](../operating/transparent.md#turn-it-on), for a
        bootstrap without the write-set log */
     [LS_MARK_TRANSPARENT] =
@@ -143,6 +159,9 @@ static const struct ls_state_file *find_finished(const char *name)
     }
     if (is_discarded(name)) {
         return &discarded_file;
+    }
+    if (fnmatch(binlog_link.name, name, FNM_PATHNAME) == 0) {
+        return &binlog_link;
     }
     return ls_names_is_ours(name) ? &log_file : NULL;
 }

@@ -28,7 +28,9 @@
  *
  * lockstep-binlog.dat holds, in place of a seqno, the number of the first binary log file that can
  * have transactions which InnoDB has not synced (rule 46). plugin/provider/node/binlog.c says what
- * the higher bits of that number mean.
+ * the higher bits of that number mean. lockstep-binlog-unsynced.dat holds the machine's boot id in
+ * place of a UUID, and the seqno up to which a binary log without sync_binlog=1 is on disk.
+ * lockstep-unlogged.dat holds a seqno that the server has rolled back, because it could not log it.
  *
  * lockstep-restored.dat holds the position in the old cluster that lockstepctl restore has made
  * this database from. The node takes no SST from that cluster.
@@ -57,6 +59,8 @@ enum ls_recovery_mark {
     LS_MARK_SCRUB,
     LS_MARK_RESTORED,
     LS_MARK_BINLOG,
+    LS_MARK_BINLOG_UNSYNCED,
+    LS_MARK_UNLOGGED,
     LS_MARK_UNCHECKED,
     LS_MARK_TAKE_OVER,
     LS_MARK_ALONE,

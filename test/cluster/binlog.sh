@@ -89,3 +89,23 @@ follower_start() {
 
 # follower_is_equal NODE SOURCE
 follower_is_equal() { [ "$(sql "$1" "SELECT k FROM t.k ORDER BY k")" = "$(sql "$2" "SELECT k FROM t.k ORDER BY k")" ]; }
+
+# crash_after_rows NODE NAME: inserts 20 rows, and kills the server as soon as it has answered. InnoDB has rarely written them by then.
+crash_after_rows() {
+    { seq -f "INSERT INTO t.k VALUES ('$2%g');" 20 && echo "system kill -9 $(node_pid "$1")"; } | client "$1"
+    node_kill "$1"
+}
+
+# days_pass NODE: its next start with expire_logs_days=2 purges every file of its binary log.
+days_pass() { find "$(node_dir "$1")/data/" -name 'bin.[0-9]*' -exec touch -d '3 days ago' {} +; }
+
+# replicas_are_sound NODE: it does not report that they must be checked. It needs the status plugin.
+replicas_are_sound() {
+    local report
+    report=$(status "$1" lockstep_check_replicas) && [ -n "$(status "$1" lockstep_single_sync)" ] && [ -z "$report" ] && return 0
+    say "    $report"
+    return 1
+}
+
+# end_report NODE: removes the file that the report names.
+end_report() { rm "$(status "$1" lockstep_check_replicas | sed -n 's/.* Then remove //p')" && wait_until 10 replicas_are_sound "$1" >/dev/null; }

@@ -125,6 +125,12 @@ def serving(world: World) -> list[Host]:
             if row["name"] == host.name and row.get("quorum") and row.get("role") != "replica"]
 
 
+@rule(r"power cut may have taken the end of the binary log.*Then remove (\S+)")
+def check_replicas(world: World, host: Host, match: re.Match) -> bool:
+    """No asynchronous replica follows this cluster. Any other reason for that report would be a fault."""
+    return host in world.nodes() and host.shell(f"rm {match[1]}").ok
+
+
 @rule(r"If this node cannot rejoin its cluster, run a new invitation on it")
 def invite_again(world: World, host: Host, _: re.Match) -> bool:
     inviters = serving(world)

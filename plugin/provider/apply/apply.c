@@ -300,7 +300,7 @@ static bool call_server(struct ls_provider *p, void *recv_ctx, const struct ls_i
     ls_running_apply(item->seqno);
     ls_running_set_statement(isolated);
     ls_running_fragment(item->stream && (flags & LS_WS_ROLLBACK) == 0);
-    ls_node_binlog_apply_begin(p, item->seqno);
+    ls_node_binlog_apply_begin(p, item, flags, r->rows);
     const struct ls_builder_call call = {ls_apply_present, recv_ctx, &handle, flags, data, meta,
                                          exit_loop};
     bool ok = present_or_build(p, &call, r);

@@ -5,6 +5,7 @@
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/client/locked.h"
 #include "plugin/provider/ddl/origin/table_fence.h"
+#include "plugin/provider/mariadb/hooks/binlog.h"
 #include "plugin/provider/mariadb/hooks/generated_ids.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/node/gate.h"
@@ -14,6 +15,8 @@
 #include "plugin/provider/node/state.h"
 
 #include "certification/index/index.h"
+#include "plugin/binlog/events.h"
+#include "plugin/binlog/unlogged.h"
 #include "wsrep/os/clock.h"
 
 #include <string.h>
@@ -172,6 +175,17 @@ static uint32_t ids_flag(struct ls_provider *p, const struct ls_trx *trx)
     return ls_generated_ids_period_is_on() ? LS_WS_IDS_ON : LS_WS_IDS_OFF;
 }
 
+static void mark_unlogged(struct ls_trx *trx, uint32_t flags)
+{
+    const struct ls_piece events = ls_ws_ordered_data(trx->builder);
+
+    trx->unlogged = (flags & (LS_WS_ISOLATION | LS_WS_CHANGE | LS_WS_ROLLBACK)) == 0 &&
+                    !ls_binlog_session_logs();
+    if (trx->unlogged && ls_events_are_whole(events.data, events.len)) {
+        ls_unlogged_mark((void *)events.data, events.len);
+    }
+}
+
 static void prepare(struct ls_provider *p, struct ls_trx *trx, uint32_t flags, uint64_t trx_id)
 {
     const bool is_holder = ls_locks_standing(p, trx->conn) != LS_LOCK_NO_HOLDER;
@@ -186,6 +200,7 @@ static void prepare(struct ls_provider *p, struct ls_trx *trx, uint32_t flags, u
 
     _Static_assert(LS_WS_PIECES <= sizeof(trx->sub.pieces) / sizeof(trx->sub.pieces[0]),
                    "an encoded write-set fits into a submission");
+    mark_unlogged(trx, flags);
     trx->flags = flags;
     trx->provider = p;
     memset(&trx->sub, 0, sizeof(trx->sub));

@@ -4,10 +4,13 @@
 #define LS_PROVIDER_NODE_BINLOG_H
 
 #include "plugin/provider/order/commit_plan.h"
+#include "wsrep/api/wsrep_api.h"
+#include "wsrep/base/hash.h"
 
 #include <stdbool.h>
 #include <stdint.h>
 
+struct ls_item;
 struct ls_provider;
 
 /* Once, when the storage engines are up and before anything is applied. */
@@ -19,20 +22,29 @@ void ls_node_binlog_copied(struct ls_provider *p, bool replaced);
  * calls ls_binlog_show_domain() when it is asked, or else after the callback. */
 void ls_node_binlog_bootstraps(struct ls_provider *p);
 
-/* Around the applying of a write-set. */
-void ls_node_binlog_apply_begin(struct ls_provider *p, int64_t seqno);
+/* Decides whether this thread logs the write-set that it is about to apply. */
+void ls_node_binlog_apply_begin(struct ls_provider *p, const struct ls_item *item, uint32_t flags,
+                                struct ls_piece events);
+/* Has a replay logged as its session would have logged it. It may replace the events. */
+void ls_node_binlog_replay_begin(struct ls_provider *p, bool unlogged, wsrep_buf_t *events);
+/* Ends either of these. */
 void ls_node_binlog_apply_end(void);
+/* Keeps gtid_strict_mode from refusing the TOI statement that a client is about to execute. */
+void ls_node_binlog_statement_begin(struct ls_provider *p);
 /* This thread has entered the commit order. Adds what the binary log knows to the commit's traits,
  * and returns its plan, also without log_bin. */
 struct ls_commit_plan ls_node_binlog_commits(struct ls_provider *p, int64_t seqno,
                                              struct ls_commit_traits commit);
-/* This applier is leaving the commit order. */
+/* This thread is leaving the commit order. */
 void ls_node_binlog_leaves(struct ls_provider *p, int64_t seqno);
 /* Around the storing of a new view. All earlier seqnos are applied. */
 void ls_node_binlog_view_begin(struct ls_provider *p, int64_t seqno);
 void ls_node_binlog_view_end(struct ls_provider *p, int64_t seqno);
 /* Brings InnoDB's disk up to the binary log, so that the two agree in a copy of a paused node. */
 void ls_node_binlog_sync(struct ls_provider *p);
+/* Follows a rotation that no commit has come after. About once a second; it can wait for the disk.
+ */
+void ls_node_binlog_watch(struct ls_provider *p);
 /* The node has disconnected, and applies nothing more. */
 void ls_node_binlog_close(struct ls_provider *p);
 

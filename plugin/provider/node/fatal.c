@@ -8,6 +8,7 @@
 #include "plugin/provider/node/replica.h"
 
 #include "sst/state/exit_position.h"
+#include "sst/state/recovery_marks.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/process.h"
@@ -16,6 +17,8 @@
 
 #define LEAVE_BEFORE_ABORT_US 3000000
 #define FINAL_BEFORE_END_US 10000000 /* the server may be stuck with the disk */
+#define EARLIER_COMMITS_US 10000000
+#define ER_GTID_STRICT_OUT_OF_ORDER 1950
 #define FLUSH_MARGIN_US 2000000
 #define FLUSH_LIMIT_US 30000000 /* what is unflushed by then is recovered by IST */
 
@@ -209,16 +212,59 @@ void ls_fatal_unrecorded(const char *what, const struct ls_error *err)
     ls_process_abort();
 }
 
-void ls_fatal_unlogged(struct ls_provider *p, int64_t seqno)
+/* Later commits of the same group commit can have reached InnoDB, so only the next start can tell
+ * whether the database has a gap. Of several commits that fail, the first must be the marked one:
+ * it never leaves the apply order. */
+void ls_fatal_unlogged(struct ls_provider *p, int64_t seqno, unsigned error)
 {
-    mark_corrupt(p);
+    (void)ls_monitor_wait(&p->apply_order, seqno - 1, ls_clock_us() + EARLIER_COMMITS_US, NULL,
+                          NULL);
+    ls_mutex_lock(&p->lock); /* for good, so that no other thread writes the mark */
+    const struct ls_gtid lacked = {p->cluster.group, ls_monitor_position(&p->apply_order) + 1};
+    const bool is_marked = ls_recovery_mark_set(ls_saved_state_dir(p->data.saved), LS_MARK_UNLOGGED,
+                                                &lacked, NULL) == LS_OK;
+    if (!is_marked) {
+        mark_corrupt(p);
+    }
     ls_exit_position_forget();
     ls_logger_write(LS_LOGGER_FATAL,
-                    "The server cannot write the commit with seqno %lld to its binary log, and "
-                    "would go on without that commit. The server aborts. Check the binary log's "
-                    "disk, and start the server again: this node will receive an SST",
-                    (long long)seqno);
+                    "The server cannot write the commit with seqno %lld to its binary log (error "
+                    "%u), and would go on without that commit. The server aborts. %s, and start "
+                    "the server again: %s",
+                    (long long)seqno, error,
+                    error == ER_GTID_STRICT_OUT_OF_ORDER
+                        ? "gtid_strict_mode has refused its GTID. Give gtid_domain_id another "
+                          "value than wsrep_gtid_domain_id"
+                        : "Check the binary log's disk",
+                    is_marked ? "this node then applies the commit from the write-set log"
+                              : "this node cannot write to its data directory either, so it will "
+                                "receive an SST");
     ls_process_abort();
+}
+
+bool ls_fatal_check_unlogged(struct ls_provider *p, const struct ls_gtid *position)
+{
+    const char *dir = ls_saved_state_dir(p->data.saved);
+    struct ls_gtid lacked;
+    const enum ls_rc rc = ls_recovery_mark_read(dir, LS_MARK_UNLOGGED, &lacked, NULL);
+
+    if (rc == LS_E_NOTFOUND || position->seqno < 0) {
+        return true;
+    }
+    if (rc == LS_OK &&
+        (position->seqno < lacked.seqno || !ls_uuid_equal(&position->uuid, &lacked.uuid))) {
+        return true;
+    }
+    struct ls_error err = {0};
+
+    ls_warn("The database is at seqno %lld, but lacks an earlier commit that the server could not "
+            "write to its binary log. This node needs an SST",
+            (long long)position->seqno);
+    if (ls_saved_state_mark_corrupt(p->data.saved, &err) != LS_OK ||
+        ls_recovery_mark_clear(dir, LS_MARK_UNLOGGED, &err) != LS_OK) {
+        ls_fatal_unrecorded("that the database lacks a commit", &err);
+    }
+    return false;
 }
 
 /* How long the storage engine may take to flush what it has. */

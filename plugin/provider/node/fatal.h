@@ -6,6 +6,7 @@
 #include <stdint.h>
 
 struct ls_error;
+struct ls_gtid;
 struct ls_provider;
 
 /* This node is inconsistent: marks grastate.dat and leaves the cluster. */
@@ -27,8 +28,11 @@ _Noreturn void ls_fatal_abort(struct ls_provider *p, const char *why);
  * the same as a crash before that step. Any lock may be held. */
 _Noreturn void ls_fatal_unrecorded(const char *what, const struct ls_error *err);
 /* The server is about to roll back a commit of the cluster, because it cannot write its binary log.
- * Later commits may be in the database by then, so this marks grastate.dat, and aborts. */
-_Noreturn void ls_fatal_unlogged(struct ls_provider *p, int64_t seqno);
+ * Records that seqno, and aborts. error: the server's. */
+_Noreturn void ls_fatal_unlogged(struct ls_provider *p, int64_t seqno, unsigned error);
+/* Returns false, and marks grastate.dat, if a database at this position has gone on without such a
+ * commit. At a start, before anything is applied. */
+bool ls_fatal_check_unlogged(struct ls_provider *p, const struct ls_gtid *position);
 /* [D] The log or the disk has failed, and FINAL is queued. Gives the storage engine time to
  * flush, then aborts the process so that its service manager restarts it. */
 _Noreturn void ls_fatal_end_failed(struct ls_provider *p, const char *why);

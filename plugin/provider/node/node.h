@@ -267,7 +267,14 @@ struct ls_node_binlog {
     bool settled;           /* `lead` and the mark are this connection's */
     enum ls_binlog_lead lead;
     struct ls_binlog_place hooked_at;
+    int64_t file;     /* the one that the mark names */
+    int64_t entered;  /* the last seqno that may have been written */
     bool after_crash; /* until the first new view */
+    bool by_gtid;     /* until then, only its GTID tells whether a commit is logged */
+    bool renumbers;   /* write-sets that are applied again do not get the GTIDs that they had */
+    _Atomic enum ls_binlog_xids xids;
+    atomic_bool has_warned;        /* of their format */
+    struct ls_binlog_place probed; /* no Xid event has come before this place */
 };
 
 /* See stall.h. Guarded by `lock`, except the atomics. */

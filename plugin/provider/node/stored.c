@@ -2,6 +2,7 @@
  * once InnoDB has flushed that far. */
 #include "plugin/provider/node/stored.h"
 
+#include "plugin/provider/node/binlog.h"
 #include "plugin/provider/node/node.h"
 
 #include "wsrep/base/logger.h"
@@ -85,6 +86,7 @@ static void *run(void *arg)
             busy = atomic_load(&p->state.storage_up) && sample(p, &n);
             if (atomic_load(&p->state.storage_up)) {
                 ls_saved_state_sync(p->data.saved);
+                ls_node_binlog_watch(p);
             }
             ls_mutex_lock(&p->lock);
         }

@@ -30,7 +30,7 @@ static bool commits_early(const struct ls_commit_settings *s, const struct ls_co
  * InnoDB when the server starts. */
 static bool may_skip_sync(const struct ls_commit_traits *c)
 {
-    return !c->needs_sync && !c->is_fragment &&
+    return !c->needs_sync && !c->hides_unlogged && !c->is_fragment &&
            (c->is_remote ? !c->is_statement : c->has_client && !c->creates_table);
 }
 
@@ -46,6 +46,7 @@ static enum ls_binlog_lead lead(const struct ls_commit_settings *s,
     return syncs_once(s) && s->offsets_xids && !s->tag_xids ? LS_LEAD_PLAIN : LS_LEAD_TAGGED;
 }
 
+/* No recovery of the server commits what the binary log lacks, and an applier would log it. */
 static enum ls_commit_wait ok_after(const struct ls_commit_facts *f,
                                     const struct ls_commit_plan *plan)
 {
@@ -53,7 +54,8 @@ static enum ls_commit_wait ok_after(const struct ls_commit_facts *f,
     const bool user_expects_sync =
         !f->commit.is_remote && f->node.innodb_syncs && !plan->skips_innodb_sync;
 
-    if (!server_syncs && (f->commit.needs_sync || user_expects_sync)) {
+    if (f->commit.hides_unlogged ||
+        (!server_syncs && (f->commit.needs_sync || user_expects_sync))) {
         return LS_WAIT_INNODB;
     }
     if (f->commit.is_remote) {

@@ -21,15 +21,16 @@ struct ls_commit_settings {
 };
 
 struct ls_commit_traits {
-    bool is_remote;     /* an applier commits it */
-    bool has_client;    /* a client waits for it, and its OK can be held back */
-    bool is_fragment;   /* of a stream, including the last */
-    bool is_statement;  /* a TOI statement, or a record of a schema change */
-    bool creates_table; /* a local CREATE TABLE ... SELECT */
-    bool needs_sync;    /* its rows are not known to be safe to apply twice */
-    bool beside_reader; /* a wsrep_sync_wait read may be running on this node */
-    bool is_unprepared; /* InnoDB's prepare was left out */
-    bool is_logged;     /* the binary log has it from before a crash */
+    bool is_remote;      /* an applier commits it */
+    bool has_client;     /* a client waits for it, and its OK can be held back */
+    bool is_fragment;    /* of a stream, including the last */
+    bool is_statement;   /* a TOI statement, or a record of a schema change */
+    bool creates_table;  /* a local CREATE TABLE ... SELECT */
+    bool needs_sync;     /* its rows are not known to be safe to apply twice */
+    bool beside_reader;  /* a wsrep_sync_wait read may be running on this node */
+    bool is_unprepared;  /* InnoDB's prepare was left out */
+    bool hides_unlogged; /* it has sql_log_bin=0, and may have no event that says so */
+    bool is_logged;      /* the binary log has it from before a crash */
 };
 
 struct ls_commit_facts {

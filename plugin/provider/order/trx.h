@@ -103,6 +103,7 @@ struct ls_trx {
     bool sent;       /* it has left the send queue */
     bool early;      /* it was certified before its entry was committed (rule 57) */
     bool needs_sync; /* some of its rows are not safe to apply twice (rule 61) */
+    bool unlogged;   /* the server has a binary log, and its session has sql_log_bin=0 */
     bool waited;     /* for its commit to be durable (client/answer.h) */
     bool retired;    /* its seqno passed both orders */
     bool awaited;    /* the next one slept until it had left the commit order */

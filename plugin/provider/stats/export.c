@@ -6,6 +6,7 @@
 #include "plugin/provider/ddl/compare.h"
 #include "plugin/provider/mariadb/server/services.h"
 #include "plugin/provider/mariadb/server/session.h"
+#include "plugin/provider/node/binlog_report.h"
 #include "plugin/provider/node/commit_wait.h"
 #include "plugin/provider/node/fulltext.h"
 #include "plugin/provider/node/node.h"
@@ -572,7 +573,7 @@ static void fill_newest(struct text *t, const struct ls_members *all)
 
 static void add_commits(struct ls_provider *p, struct text *t)
 {
-    char repair[LS_FULLTEXT_REPAIR_SIZE];
+    char repair[LS_FULLTEXT_REPAIR_SIZE], report[LS_BINLOG_REPORT_SIZE];
 
     begin(t, "early_commits");
     more(t, "%" PRIu64, atomic_load(&p->counters.early_commits));
@@ -585,6 +586,9 @@ static void add_commits(struct ls_provider *p, struct text *t)
     ls_fulltext_repair(repair);
     begin(t, "fulltext_repair");
     more(t, "%s", repair);
+    ls_binlog_report_get(report);
+    begin(t, "check_replicas");
+    more(t, "%s", report);
 }
 
 static void add_fitness(struct ls_provider *p, struct text *t)

@@ -62,7 +62,10 @@ all_go() {
             while read -r times rows pieces; do
                 say "    $how: node$n's binary log has $rows rows of node$i $times times"
                 case $times in
-                0) expect "$how: what is missing is its end, after a power cut" [ "$how $pieces" = "power 1" ] ;;
+                0)
+                    expect "$how: what is missing is its end, after a power cut" [ "$how $pieces" = "power 1" ]
+                    [ $n = 2 ] || expect "$how: node$n warns of that" log_says $n "A power cut may have taken the end of the binary log"
+                    ;;
                 1) ;;
                 *) expect "$how: nothing is there more often" false ;;
                 esac

@@ -95,7 +95,7 @@ static void agrees_with_the_release(void **state)
         const struct ls_commit_plan got = ls_commit_plan(&facts);
         const struct ls_commit_plan wanted = released(&facts.node, &facts.commit);
 
-        if (!has_plain_xids(&facts.node)) {
+        if (!has_plain_xids(&facts.node) && !facts.commit.hides_unlogged) {
             expect_plan(&got, &wanted);
         }
     }
@@ -107,7 +107,7 @@ static void plain_xids_change_no_wait(void **state)
     for (uint32_t bits = 0; bits < 1U << FACTS; bits++) {
         struct ls_commit_facts facts = combination(bits);
 
-        if (has_plain_xids(&facts.node)) {
+        if (has_plain_xids(&facts.node) && !facts.commit.hides_unlogged) {
             const struct ls_commit_plan got = ls_commit_plan(&facts);
 
             facts.node.tag_xids = true;
@@ -119,11 +119,23 @@ static void plain_xids_change_no_wait(void **state)
     }
 }
 
+static void an_unlogged_commit_is_synced(void **state)
+{
+    for (uint32_t bits = 0; bits < 1U << FACTS; bits++) {
+        const struct ls_commit_facts facts = combination(bits);
+
+        if (facts.commit.hides_unlogged) {
+            assert_int_equal(ls_commit_plan(&facts).ok_after, LS_WAIT_INNODB);
+        }
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(agrees_with_the_release),
         cmocka_unit_test(plain_xids_change_no_wait),
+        cmocka_unit_test(an_unlogged_commit_is_synced),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

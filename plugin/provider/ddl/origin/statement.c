@@ -24,6 +24,7 @@
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/statement_session.h"
 #include "plugin/provider/node/backup_hold.h"
+#include "plugin/provider/node/binlog.h"
 #include "plugin/provider/node/gate.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/replica.h"
@@ -525,6 +526,7 @@ wsrep_status_t ls_toi_start(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_key
     local.run.events = (wsrep_buf_t){"", 0}; /* the server frees them */
     if (status == WSREP_OK) {                /* the node may have become a donor meanwhile */
         ls_backup_hold_ordered(p, meta->gtid.seqno);
+        ls_node_binlog_statement_begin(p);
     } else {
         ls_backup_hold_end();
         forget_local(p);

@@ -11,9 +11,10 @@
 #include <string.h>
 
 #define OPTION_BIN_LOG (1LL << 18)
-#define OTHER_DOMAIN 0xa5c3e197u /* an unlikely one */
-#define TABLE_HEAD 2             /* words before the first function */
-#define SEARCHED_BYTES 16384     /* a connection is larger */
+#define OPTIONS_OF_GROUP (3LL << 19 | 1LL << 25) /* autocommit=0, BEGIN, and one GTID for all */
+#define OTHER_DOMAIN 0xa5c3e197u                 /* an unlikely one */
+#define TABLE_HEAD 2                             /* words before the first function */
+#define SEARCHED_BYTES 16384                     /* a connection is larger */
 
 /* The Xid that the server gives a transaction: this prefix, its server id and its query id. */
 #define XID_PREFIX "MySQLXid"
@@ -21,6 +22,7 @@
 #define XID_NUMBER_AT 16
 
 static const void *logging_variable, *options_variable, *gtid_variable, *domain_variable;
+static volatile char *strict_mode; /* gtid_strict_mode; NULL: not found */
 static bool is_hooked;
 static struct ls_binlog_calls calls;
 static atomic_bool is_watched, offsets_xids;
@@ -108,6 +110,79 @@ bool ls_binlog_offsets_xids(void)
     return atomic_load(&offsets_xids);
 }
 
+static bool is_logging(void *connection)
+{
+    return *(const char *)session_slot(logging_variable, connection) != 0;
+}
+
+/* The GTID that the connection's next event group gets. Number 0: the next of that domain. */
+static struct ls_binlog_gtid next_gtid(void *connection)
+{
+    return (struct ls_binlog_gtid){*(uint32_t *)session_slot(domain_variable, connection),
+                                   *(uint64_t *)session_slot(gtid_variable, connection)};
+}
+
+uint64_t ls_binlog_last_gtid(uint32_t domain)
+{
+    struct ls_server_gtid last;
+
+    return ls_symbols.last_gtid((void *)ls_symbols.binlog_object, domain, &last) ? last.number : 0;
+}
+
+static bool has_reached(struct ls_binlog_gtid gtid)
+{
+    return gtid.number != 0 && gtid.number <= ls_binlog_last_gtid(gtid.domain);
+}
+
+bool ls_binlog_is_strict(void)
+{
+    return strict_mode != NULL && *strict_mode != 0;
+}
+
+void ls_binlog_admit(struct ls_binlog_gtid gtid)
+{
+    if (ls_binlog_is_strict()) {
+        *strict_mode = 0;
+        calls.relaxed(calls.ctx, gtid);
+    }
+}
+
+static void admit_replicated(void *connection)
+{
+    if (ls_binlog_is_strict() && is_logging(connection) && has_reached(next_gtid(connection))) {
+        ls_binlog_admit(next_gtid(connection));
+    }
+}
+
+static bool has_events(void *connection)
+{
+    const struct ls_symbols *s = &ls_symbols;
+    void *cache =
+        s->row_cache != NULL && s->cache_size != NULL ? s->row_cache(connection, true) : NULL;
+
+    return cache != NULL && s->cache_size(cache) > 0;
+}
+
+/* An unreplicated commit in the cluster's domain takes the GTID of the next replicated one. That
+ * one can join the same group commit, and would then be checked too early. */
+static void admit_successor(void *connection)
+{
+    const struct ls_binlog_gtid own = next_gtid(connection);
+    uint32_t domain;
+
+    if (ls_binlog_is_strict() && atomic_load(&is_watched) && own.number == 0 &&
+        ls_server_gtid_domain(&domain) && own.domain == domain && is_logging(connection) &&
+        has_events(connection)) {
+        ls_binlog_admit((struct ls_binlog_gtid){domain, ls_binlog_last_gtid(domain) + 1});
+    }
+}
+
+bool ls_binlog_shares_domain(uint32_t domain)
+{
+    return ls_symbols.global_slot == NULL ||
+           *(const uint32_t *)ls_symbols.global_slot(domain_variable, NULL, NULL) == domain;
+}
+
 /* The Xid of a replicated transaction is its seqno. A stream commits on a connection of its own,
  * which only this call shows. */
 static int log_commit(void *log, void *connection, unsigned long long xid, bool all,
@@ -115,10 +190,17 @@ static int log_commit(void *log, void *connection, unsigned long long xid, bool 
 {
     bool ordered = xid == commit.seqno;
     enum ls_binlog_way way = ordered ? commit.way : LS_BINLOG_PLAIN;
-    bool silenced = way == LS_BINLOG_OMITTED && set_logging(connection, false);
+    bool is_logged = way == LS_BINLOG_OMITTED ||
+                     (way == LS_BINLOG_UNLESS_LOGGED && has_reached(next_gtid(connection)));
+    bool silenced = is_logged && set_logging(connection, false);
     bool lacks_offset = !ordered && xid != 0 && xid < LS_BINLOG_TAG && atomic_load(&offsets_xids) &&
                         atomic_load(&is_watched);
 
+    if (ordered && xid != 0) {
+        admit_replicated(connection);
+    } else {
+        admit_successor(connection);
+    }
     commit.way = LS_BINLOG_PLAIN;
     commit.has_xid = true;
     xid += lacks_offset ? LS_BINLOG_OFFSET : 0;
@@ -129,6 +211,9 @@ static int log_commit(void *log, void *connection, unsigned long long xid, bool 
     }
     if (cookie != 0 && lacks_offset) {
         calls.must_sync(calls.ctx);
+    }
+    if (cookie != 0 && ordered && xid != 0 && is_logging(connection)) {
+        calls.written(calls.ctx);
     }
     commit.must_commit = false;
     if (silenced) {
@@ -163,6 +248,8 @@ bool ls_hook_binlog_commit(void)
         gtid_variable == NULL) {
         return false;
     }
+    const void *strict = s->global_slot != NULL ? find_variable("gtid_strict_mode") : NULL;
+    strict_mode = strict != NULL ? (volatile char *)s->global_slot(strict, NULL, NULL) : NULL;
     is_hooked = ls_slot_replace(slot, (ls_slot_function *)log_commit);
     return is_hooked;
 }
@@ -194,20 +281,29 @@ void ls_binlog_omit(void)
     commit.omitted |= connection != NULL && set_logging(connection, false);
 }
 
-void ls_binlog_omit_by_gtid(int64_t seqno)
+void ls_binlog_commit_leaves(int64_t seqno, bool may_be_logged)
 {
     void *connection = ls_server_connection();
-    struct ls_server_gtid last;
 
     if (connection == NULL || commit.seqno != (uint64_t)seqno || commit.has_xid) {
         return;
     }
-    uint64_t number = *(uint64_t *)session_slot(gtid_variable, connection);
-    uint32_t domain = *(uint32_t *)session_slot(domain_variable, connection);
-    if (number != 0 && ls_symbols.last_gtid((void *)ls_symbols.binlog_object, domain, &last) &&
-        number <= last.number) {
+    if (may_be_logged && has_reached(next_gtid(connection))) {
         ls_binlog_omit();
     }
+    admit_replicated(connection);
+}
+
+bool ls_binlog_session_logs(void)
+{
+    void *connection = is_hooked ? ls_server_connection() : NULL;
+
+    return connection == NULL || is_logging(connection);
+}
+
+void ls_binlog_begin_group(void)
+{
+    *(long long *)session_slot(options_variable, ls_server_connection()) |= OPTIONS_OF_GROUP;
 }
 
 void ls_binlog_resume(void)

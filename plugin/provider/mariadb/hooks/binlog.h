@@ -15,7 +15,13 @@
 enum ls_binlog_way {
     LS_BINLOG_PLAIN,
     LS_BINLOG_TAGGED,
-    LS_BINLOG_OMITTED, /* the binary log has it already */
+    LS_BINLOG_OMITTED,       /* the binary log has it already */
+    LS_BINLOG_UNLESS_LOGGED, /* omitted if the binary log has reached its GTID, or else tagged */
+};
+
+struct ls_binlog_gtid {
+    uint32_t domain;
+    uint64_t number;
 };
 
 /* For hooks.c. Without log_bin it only verifies the place. */
@@ -35,11 +41,26 @@ struct ls_binlog_calls {
     /* An unreplicated commit has its offset in the binary log only, so the server's recovery would
      * roll it back. The storage engines must be synced. */
     void (*must_sync)(void *ctx);
+    /* A replicated commit has been written, and has not been answered yet. */
+    void (*written)(void *ctx);
+    /* gtid_strict_mode has been turned off, because it would refuse this GTID. */
+    void (*relaxed)(void *ctx, struct ls_binlog_gtid gtid);
     void *ctx;
 };
 /* Call it once, when the hooks are installed. False: the server has no binary log or lacks what
- * is needed, and the next three functions must not be called. */
+ * is needed, and the functions up to ls_binlog_begin_group() must not be called. */
 bool ls_binlog_watch(const struct ls_binlog_calls *calls);
+
+/* Returns the number of the domain's last GTID, which outlasts every purge; 0: it has none. */
+uint64_t ls_binlog_last_gtid(uint32_t domain);
+/* Whether unreplicated writes take their GTIDs from this domain too, unless their session has its
+ * own. */
+bool ls_binlog_shares_domain(uint32_t domain);
+/* Whether gtid_strict_mode is on. */
+bool ls_binlog_is_strict(void);
+/* Turns that off for a write-set with this GTID. The other nodes commit it, so this one must. A
+ * commit needs no such call. */
+void ls_binlog_admit(struct ls_binlog_gtid gtid);
 
 /* How the commit for which this thread has just entered the commit order is written. */
 void ls_binlog_commit_as(int64_t seqno, enum ls_binlog_way way);
@@ -47,11 +68,17 @@ void ls_binlog_commit_as(int64_t seqno, enum ls_binlog_way way);
 void ls_binlog_commit_has_error(void);
 /* SET sql_log_bin=0 for the connection of this thread, until ls_binlog_resume(). */
 void ls_binlog_omit(void);
-/* The same if this thread is leaving the commit order with a commit that has no Xid, and whose GTID
- * the binary log has reached. The server writes the commit after that call. */
-void ls_binlog_omit_by_gtid(int64_t seqno);
-/* Does nothing unless one of these has taken effect. */
+/* Sees to a commit without an Xid, which the server writes after this thread has left the commit
+ * order. If the binary log has reached its GTID, it is omitted in the same way or admitted. */
+void ls_binlog_commit_leaves(int64_t seqno, bool may_be_logged);
+/* Has the connection of this thread log all that follows under one GTID, as an applier does. The
+ * events must end that state before the commit (ls_ctas_grouped()). */
+void ls_binlog_begin_group(void);
+
+/* Undoes ls_binlog_omit(), if that has taken effect. */
 void ls_binlog_resume(void);
+/* False if the connection of this thread has sql_log_bin=0, and the server has a binary log. */
+bool ls_binlog_session_logs(void);
 /* Before an applier gets a fragment. The server clears gtid_seq_no when it logs a commit, so that
  * stays set after one that it has not logged. It would then store the fragment with an event in the
  * binary log that has no valid checksum. Does nothing without the hook. */

@@ -17,15 +17,38 @@ struct ls_binlog_place {
     uint64_t offset;
 };
 
-/* True at the first call, and once after each RESET MASTER. On one thread at a time. */
-bool ls_binlog_has_new_index(void);
-/* The end of the file that the server is writing. */
+enum ls_binlog_change {
+    LS_BINLOG_SAME,
+    LS_BINLOG_OTHER_FILES, /* after a rotation or a purge */
+    LS_BINLOG_RESET,       /* after RESET MASTER, and at the first call */
+};
+/* Returns how the index has changed since the last call. On one thread at a time. */
+enum ls_binlog_change ls_binlog_take_change(void);
+/* Finds the end of the file that the server is writing. */
 enum ls_rc ls_binlog_end(struct ls_binlog_place *end, struct ls_error *err);
-/* The seqno of the last complete transaction in that file or a later one; in any file if none has
- * that number. 0: there is none.
+/* Puts all that the server has written on the disk. */
+enum ls_rc ls_binlog_sync(struct ls_error *err);
+
+/* Gives this file a second name, under which ls_binlog_last_seqno() finds it after a purge. */
+enum ls_rc ls_binlog_link(int64_t number, struct ls_error *err);
+/* Removes the second names of all other files. 0 spares none, and also works without log_bin. */
+void ls_binlog_unlink_others(const char *data_dir, int64_t number);
+
+enum ls_binlog_xids { LS_XIDS_UNSEEN, LS_XIDS_KNOWN, LS_XIDS_OTHER };
+/* Returns whether the Xid events from this place on have the known format, and moves the place
+ * behind what was read. */
+enum ls_binlog_xids ls_binlog_probe(struct ls_binlog_place *from);
+
+struct ls_binlog_found {
+    int64_t seqno;         /* 0: none */
+    struct ls_error doubt; /* why a later seqno may have been logged too; LS_OK: none was */
+    bool has_link;         /* the first file has a second name, which 0.6.0 did not give it */
+};
+/* Finds the seqno of the last complete transaction in that file or a later one; in any file if none
+ * has that number.
  *
  * A tagged Xid always counts. Unless the offset is 0, so does a plain one from that place on, until
  * the next start of a server: another process may have written query ids. */
-enum ls_rc ls_binlog_last_seqno(struct ls_binlog_place from, int64_t *seqno, struct ls_error *err);
+struct ls_binlog_found ls_binlog_last_seqno(struct ls_binlog_place from);
 
 #endif
