@@ -535,6 +535,7 @@ wsrep_status_t ls_commit_order_leave(wsrep_t *self, const wsrep_ws_handle_t *han
         return WSREP_OK;
     }
     if (*kind == LS_HANDLE_LOCAL) {
+        ls_node_binlog_leaves(p, ((const struct ls_trx *)handle->opaque)->seqno);
         return leave_local(p, handle->opaque, error);
     }
     LS_ASSERT(*kind == LS_HANDLE_REMOTE);
@@ -728,11 +729,13 @@ static wsrep_status_t replay_entry(struct ls_provider *p, struct ls_trx *trx, vo
             }
             void *reduced = ls_other_engines_leave_out(&data);
             void *rewritten = ls_cascade_tables_rewrite(trx->flags, &data);
+            ls_node_binlog_replay_begin(p, trx->unlogged, &data);
             ls_running_local_begin(&p->running, trx->seqno);
             if (ls_apply_replay(p, trx_ctx, &handle, trx->flags, &data, &meta)) {
                 rc = WSREP_OK;
             }
             ls_running_local_end(&p->running);
+            ls_node_binlog_apply_end();
             free(rewritten);
             free(reduced);
             ls_guard_leave(p->change.guard);
