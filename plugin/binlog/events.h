@@ -51,6 +51,9 @@ struct ls_binlog_event {
     uint8_t type;
 };
 
+/* Whether it is the type of a row event (rows.h). */
+bool ls_event_has_rows(uint8_t type);
+
 /* False at the end, and at an event that does not fit. */
 bool ls_events_next(struct ls_reader *r, struct ls_binlog_event *out);
 /* Whether these bytes are a series of events, with nothing left over. */

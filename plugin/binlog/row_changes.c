@@ -93,13 +93,13 @@ bool ls_update_may_change_column(const struct ls_binlog_event *map,
     return !each_row(map, update, keeps_columns, &(struct columns){column, 1});
 }
 
-bool ls_update_lacks_columns(const struct ls_binlog_event *update)
+bool ls_new_rows_lack_columns(const struct ls_binlog_event *event)
 {
     struct ls_rows rows;
-    bool lacks = !ls_rows_read(update, &rows);
+    bool lacks = !ls_rows_read(event, &rows);
 
     for (uint32_t i = 0; !lacks && i < rows.count; i++) {
-        lacks = (rows.present[1][i / 8] >> i % 8 & 1) == 0;
+        lacks = (rows.present[rows.kind == LS_ROW_UPDATE][i / 8] >> i % 8 & 1) == 0;
     }
     return lacks;
 }

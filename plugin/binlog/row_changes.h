@@ -12,8 +12,8 @@ bool ls_update_may_change(const struct ls_binlog_event *map, const struct ls_bin
 /* The same for one column, from 0. */
 bool ls_update_may_change_column(const struct ls_binlog_event *map,
                                  const struct ls_binlog_event *update, uint32_t column);
-/* Whether the new rows of an UPDATE event come without some of their columns. */
-bool ls_update_lacks_columns(const struct ls_binlog_event *update);
+/* Whether the new rows of an INSERT or UPDATE event come without some of their columns. */
+bool ls_new_rows_lack_columns(const struct ls_binlog_event *event);
 
 #define LS_COLUMN_VALUES_MAX 32
 

@@ -82,7 +82,6 @@ struct ls_rows {
     struct ls_reader rest;
 };
 
-bool ls_event_has_rows(uint8_t type);
 /* False for another type of event, and for a corrupt one. */
 bool ls_rows_read(const struct ls_binlog_event *e, struct ls_rows *out);
 /* Every image has it. */

@@ -297,6 +297,25 @@ char *ls_sql_rewrite_event(const struct ls_sql_text *text, const struct ls_sql_t
     return ls_edit_finish(&c, sent->at + sent->len, len);
 }
 
+char *ls_sql_rewrite_routine(const struct ls_sql_text *text, const struct ls_sql_text *sent,
+                             size_t *len)
+{
+    const struct ls_statement st = ls_statement_parse(text), own = ls_statement_parse(sent);
+    struct ls_edit c = {.upto = sent->at};
+
+    if (st.verb != LS_VERB_CREATE || st.at_definer.size == 0 || own.verb != st.verb ||
+        own.target != st.target || (st.target != LS_ON_PROCEDURE && st.target != LS_ON_FUNCTION)) {
+        return NULL;
+    }
+    const struct ls_lexer all = ls_lexer_begin(sent);
+    for (struct ls_lexer s = ls_lexer_until(&all, own.at_target.at); s.size > 0;) {
+        drop(&c, &s);
+    }
+    ls_edit_replace(&c, own.at_target.at, 0, "");
+    ls_edit_append(&c, text->at, (size_t)(st.at_target.at - text->at));
+    return ls_edit_finish(&c, sent->at + sent->len, len);
+}
+
 /* ---- the statement ---- */
 
 char *ls_sql_rewrite_text(const struct ls_sql_text *text,

@@ -74,7 +74,8 @@ static bool pass_name(struct reader *r)
     if (ls_lexer_is_mark(&r->s, '(')) {
         return name.db.size == 0 && is_safe_call(&first);
     }
-    const bool is_sequence = name.db.size > 0 && (ls_sql_call_at(&name.name).traits & LS_FN_SEQUENCE) != 0;
+    const bool is_sequence =
+        name.db.size > 0 && (ls_sql_call_at(&name.name).traits & LS_FN_SEQUENCE) != 0;
     return !is_sequence && !ls_lexer_is(&first, "RETURNING|SQL % ROWCOUNT") &&
            r->judge->is_safe(r->judge->ctx, &name);
 }
@@ -85,7 +86,8 @@ static bool pass_token(struct reader *r)
     if (is_identifier(&r->s)) {
         return pass_name(r);
     }
-    const bool is_safe = !r->s.unclosed && (r->s.kind != LS_SQL_MARK || !ls_lexer_is(&r->s, ":|@ @"));
+    const bool is_safe =
+        !r->s.unclosed && (r->s.kind != LS_SQL_MARK || !ls_lexer_is(&r->s, ":|@ @"));
     ls_lexer_next(&r->s);
     return is_safe;
 }

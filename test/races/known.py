@@ -1,26 +1,13 @@
-"""Faults inside the server that Galera shares. Each has its input in known/, and is counted apart."""
+"""What the provider refuses because of a fault inside the server, and conflicts that it cannot rule out."""
 import re
-from collections import Counter
 
 from . import catalog
 
-OLD_BLOBS = "known: noblob_history"
-IGNORED_DUPLICATE = "known: ignored_duplicate"
 HIDDEN_VALUE = "1213 beside a child whose value is unknown"
 CLAIMED = "1213 beside a stream whose keys can miss a conflict"
 UPSERT = re.compile("^INSERT IGNORE|^REPLACE|ON DUPLICATE KEY")
+TAKEN_BACK = "refused: a duplicate that could take its children along"
 PARTIAL_IMAGE = "refused: an update with a partial row image"
-
-
-def loses_old_blobs(transactions):
-    """With NOBLOB, the row event for the old version of an updated row lacks the blobs that the update has not set."""
-    return any(each.settings.get("binlog_row_image") == "'NOBLOB'" for each in transactions)
-
-
-def without_old_blobs(tables, history):
-    """The blobs of the current rows are still compared, with those rows."""
-    return Counter((name, tuple((column, value) for column, value in values if not tables[name].is_blob(column)))
-                   for name, values in history.elements())
 
 
 def matches_several(key, tables):
@@ -31,7 +18,7 @@ def matches_several(key, tables):
 
 def may_take_back_parent(transaction, tables):
     """Under READ COMMITTED, the server writes a duplicate of a hash or a period first, and then deletes it again. If a
-    child refers to its values, that fails or cascades, also on a single server. It logs neither."""
+    child refers to its values, that fails or cascades on a single server, and the provider refuses it."""
     fragile = [name for name, table in tables.items() if any(key.is_hash or key.has_period for key in table.keys)
                and any(matches_several(key, tables) for key in catalog.references_to(tables, name))]
     return transaction.settings.get("tx_isolation") == "'READ-COMMITTED'" and any(
@@ -95,8 +82,14 @@ def has_virtual_index(table):
 
 
 def has_refused_image(run, tables, logs):
-    """MariaDB 11.8 would corrupt an index, so the provider refuses the update. For a fragment, only a log says so."""
+    """MariaDB 11.8 would corrupt an index, or an old version would lack its blobs, so the provider refuses the update.
+    For a fragment, only a log says so."""
     said = " ".join([logs, *(client.message for client in run.clients if client.error == 1180)])
     return ("Repeat the transaction after SET SESSION binlog_row_image=FULL" in said
             and any(client.error and "binlog_row_image" in client.transaction.settings for client in run.clients)
-            and any(map(has_virtual_index, tables.values())))
+            and any(has_virtual_index(table) or "SYSTEM VERSIONING" in table.definition for table in tables.values()))
+
+
+def has_refused_duplicate(run, tables):
+    return any(client.error == 1180 and "under REPEATABLE READ" in client.message
+               and may_take_back_parent(client.transaction, tables) for client in run.clients)

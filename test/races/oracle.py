@@ -34,7 +34,6 @@ class Verdict:
         """`logs` is what the nodes have logged during the race."""
         self.stage, self.run, self.race = stage, run, run.race
         self.notes = []  # what is counted, but is no finding
-        self.is_known = False  # the nodes differ by a fault of the server
         self.acknowledged = [client.transaction for client in run.clients if not client.error]
         readers = {node: stage.connection(node, "reader") for node in stage.nodes}
         self.rows = {node: contents.current(reader, stage.tables) for node, reader in readers.items()}
@@ -45,7 +44,7 @@ class Verdict:
         self.marks = {node: {int(mark) for mark, in query(reader, sql)} for node, reader in readers.items()}
         self.violations = contents.violations(readers[1], stage.tables)
         unequal = list(self.differences())
-        if unequal or self.is_known:
+        if unequal:
             stage.restore_unequal()
         else:
             stage.restore(self.rows[1])
@@ -53,27 +52,19 @@ class Verdict:
         if errors and known.has_refused_image(run, stage.tables, logs):
             self.notes.append(known.PARTIAL_IMAGE)
             errors = []
-        self.findings = [*self.outcomes(), *errors, *unequal]
-        if not self.is_known:
-            self.findings += [*self.effects(), *self.constraints()]
+        if errors and known.has_refused_duplicate(run, stage.tables):
+            self.notes.append(known.TAKEN_BACK)
+            errors = []
+        self.findings = [*self.outcomes(), *errors, *unequal, *self.effects(), *self.constraints()]
         if not run.has_held and not run.clients[0].error:
             self.findings.append(Finding("gate", "the gate has not held an applier"))
 
     def differences(self):
         rows, details = differing(self.rows)
-        if rows and any(known.may_take_back_parent(each, self.stage.tables) for each in self.acknowledged):
-            self.notes.append(known.IGNORED_DUPLICATE)
-            self.is_known = True
-        elif rows:
-            yield Finding("rows", "the nodes differ", details)
         if rows:
+            yield Finding("rows", "the nodes differ", details)
             return
         histories = self.history
-        if differing(histories)[0] and known.loses_old_blobs(self.acknowledged):
-            histories = {node: known.without_old_blobs(self.stage.tables, each) for node, each in histories.items()}
-            if differing(histories)[0].total() < differing(self.history)[0].total():
-                self.notes.append(known.OLD_BLOBS)
-                self.stage.forget_history()
         versions, details = differing(histories)
         if versions:
             is_cascade = all(any(key.cascades() for key in self.stage.tables[name].foreign_keys)

@@ -8,13 +8,10 @@ SHRUNK = 20  # a case of at most so many steps has little in it but the cause
 # Unless the pattern is telling by itself, the case must be shrunk: a long one has such statements by chance.
 Known = namedtuple("Known", "name pattern statements is_telling", defaults=[False])
 KNOWN = [
-    Known("savepoint_stream", "keep fragments of a stream", ["ROLLBACK TO", "wsrep_trx_fragment_size"]),
     Known("prepared_sequence", "^crash.* in _ZN17Item_func_nextval", ["DEFAULT NEXTVAL", "EXECUTE"], is_telling=True),
     Known("default_role", "^left: a node has left after error 1959", ["SET DEFAULT ROLE"], is_telling=True),
-    Known("versioned_orphan", "^left: a node has left after error 1452", ["SYSTEM VERSIONING", "REPLACE INTO"]),
     Known("partition_alias", "^left: a node has left after error 1205", ["AS other READ", "TRUNCATE PARTITION"]),
     Known("outside_deadlock", "^hang: .*Waiting for table level lock", ["TRIGGER", "ENGINE=MyISAM"], is_telling=True),
-    Known("savepoint_replay", "replaying a local transaction failed", ["ROLLBACK TO", "wsrep_trx_fragment_size"]),
 ]
 
 

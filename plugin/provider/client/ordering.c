@@ -6,6 +6,7 @@
 #include "plugin/provider/client/cut_texts.h"
 #include "plugin/provider/client/fill_values.h"
 #include "plugin/provider/client/stream_claims.h"
+#include "plugin/provider/client/unsafe_writes.h"
 #include "plugin/provider/mariadb/hooks/generated_ids.h"
 #include "plugin/provider/mariadb/server/applier_faults.h"
 #include "plugin/provider/mariadb/server/server.h"
@@ -25,7 +26,8 @@
 
 struct walk {
     unsigned server_version;
-    const char *refusal; /* NULL: the other nodes' servers can apply it */
+    const char *refusal;    /* NULL: the other nodes' servers can apply it */
+    const char *difference; /* NULL: they would get the same rows */
     struct ls_order order;
     const uint8_t *map; /* the last one, whose table has `traits` */
     struct ls_table_traits traits;
@@ -47,6 +49,9 @@ static void add_event(void *ctx, const struct ls_row_event *e)
     }
     if (w->refusal == NULL) {
         w->refusal = ls_applier_fault(w->server_version, &w->traits, e);
+    }
+    if (w->difference == NULL) {
+        w->difference = ls_applier_difference(&w->traits, e);
     }
     const uint64_t referenced = w->traits.links.columns;
     const struct ls_table_write write = {.inserts = e->inserts,
@@ -127,7 +132,13 @@ enum ls_rc ls_ordering_decide(struct ls_provider *p, struct ls_trx *trx, uint32_
     *flags |= w.order.alone || !only_rows ? LS_WS_PA_UNSAFE : 0;
     trx->needs_sync |= w.needs_sync || !only_rows;
     ls_server_explain_failure(NULL); /* a BF abort may have overtaken the last refusal */
-    enum ls_rc rc = w.refusal != NULL ? refuse(*flags, w.refusal) : complete(p, trx, &w);
+    enum ls_rc rc = only_rows ? LS_OK : ls_unsafe_writes_check_statements(trx, &w.difference);
+    if (w.refusal == NULL && w.difference != NULL) {
+        w.refusal = ls_unsafe_writes_refusal(p, w.difference);
+    }
+    if (rc == LS_OK) {
+        rc = w.refusal != NULL ? refuse(*flags, w.refusal) : complete(p, trx, &w);
+    }
     if (rc == LS_OK && w.leaves_innodb) {
         rc = ls_other_engines_stamp(p, trx, flags);
     }

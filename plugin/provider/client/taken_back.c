@@ -10,6 +10,10 @@
 #include "plugin/binlog/events.h"
 #include "wsrep/base/logger.h"
 
+#include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
+
 /* This thread's last transaction with a failed fragment. */
 static _Thread_local struct {
     void *session;
@@ -93,11 +97,58 @@ void ls_taken_back_note_key(struct ls_trx *trx)
     (void)keeps_sent_rows(trx, &size);
 }
 
+/* Returns the bit of the savepoint's name, or 0 if the statement does not begin so. */
+static uint64_t savepoint_after(const struct ls_query *q, const char *head)
+{
+    uint64_t hash = 0;
+
+    if (q->len <= strlen(head) || memcmp(q->text, head, strlen(head)) != 0) {
+        return 0;
+    }
+    for (size_t i = strlen(head); i < q->len; i++) {
+        const unsigned char c = (unsigned char)q->text[i];
+        hash = isalnum(c) ? hash * 31 + (uint64_t)tolower(c) : hash;
+    }
+    return UINT64_C(1) << hash % 64;
+}
+
+/* An applier's storage engine has no part in a savepoint from before the first row. A rollback to
+ * it makes the applier forget the stream, whose fragments then stay, and fails a replay. */
+static bool returns_before_first_row(struct ls_trx *trx)
+{
+    const struct ls_piece data = ls_ws_ordered_data(trx->builder);
+    struct ls_reader events = ls_reader_init(data.data, data.len);
+    struct ls_binlog_event e;
+    struct ls_query q;
+    bool returns = false;
+
+    while ((!trx->has_sent_row || trx->early_savepoints != 0) && ls_events_next(&events, &e)) {
+        trx->has_sent_row |= ls_event_has_rows(e.type);
+        if (ls_events_query(&e, &q)) {
+            const uint64_t set = savepoint_after(&q, "SAVEPOINT ");
+
+            trx->early_savepoints =
+                trx->has_sent_row ? trx->early_savepoints & ~set : trx->early_savepoints | set;
+            returns |= trx->has_sent_row &&
+                       (savepoint_after(&q, "ROLLBACK TO ") & trx->early_savepoints) != 0;
+            free(q.inflated);
+        }
+    }
+    return returns;
+}
+
 bool ls_taken_back_may_send(struct ls_trx *trx)
 {
     uint64_t size;
 
     if (!keeps_sent_rows(trx, &size)) {
+        return false;
+    }
+    if (trx->session != NULL && returns_before_first_row(trx)) {
+        ls_info(
+            "The stream of transaction %llu is rolled back: the other nodes cannot roll back to "
+            "a savepoint from before its first write",
+            (unsigned long long)trx->id);
         return false;
     }
     trx->sent_size = size;

@@ -5,6 +5,7 @@
 #include "plugin/provider/mariadb/formats/rewrite.h"
 #include "plugin/provider/mariadb/hooks/exempt.h"
 #include "plugin/provider/mariadb/server/innodb.h"
+#include "plugin/provider/mariadb/server/nested_sql.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/session.h"
 #include "plugin/provider/mariadb/server/statement_session.h"
@@ -51,6 +52,18 @@ static void *add_variables(const void *events, size_t size, const struct ls_sql_
     return ls_rewrite_variables(events, size, &v, copy_size);
 }
 
+/* Whether the session would misread a text in UTF-8 and with escapes. */
+static bool needs_own_spelling(const struct ls_sql_text *text, const struct ls_sql_text *own)
+{
+    size_t len = 0;
+    char *utf8 = ls_nested_to_utf8(own->at, own->len, &len);
+    const bool differs = len != own->len || memcmp(utf8, own->at, len) != 0;
+
+    free(utf8);
+    return differs || ((text->sql_mode & LS_MODE_NO_BACKSLASH_ESCAPES) != 0 &&
+                       memchr(text->at, '\\', text->len) != NULL);
+}
+
 /* The next four return a new text for free(), or NULL if this one stays. */
 
 static char *quote_default_role(const struct ls_sql_text *text, size_t *len)
@@ -72,6 +85,9 @@ static char *restore_clauses(const struct ls_sql_text *text, size_t *len)
     const struct ls_sql_text own = {sent->str, sent->length, text->sql_mode};
     char *copy = ls_sql_rewrite_event(text, &own, len);
     copy = copy != NULL ? copy : ls_sql_rewrite_view(text, &own, len);
+    if (copy == NULL && needs_own_spelling(text, &own)) {
+        copy = ls_sql_rewrite_routine(text, &own, len);
+    }
     return copy != NULL ? copy : ls_sql_rewrite_drop(text, &own, len);
 }
 

@@ -122,8 +122,10 @@ struct ls_trx {
     uint64_t sequence; /* a hash of the one that its last key names; 0: none (client/deadlocks.c) */
     int64_t
         scan_seen; /* where it has looked for other streams (client/keyless.c); else INT64_MAX */
-    uint64_t sent_size; /* owned by client/taken_back.c, like the next */
+    uint64_t sent_size; /* owned by client/taken_back.c, like the next three */
     bool taken_back;
+    bool has_sent_row;
+    uint64_t early_savepoints; /* a bit for the hash of each that was sent before that row */
     /* Tables with generated ids that no index keeps unique (mariadb/hooks/generated_ids.h), and a
      * seqno up to which no write-set has inserted into them while it ran. */
     uint64_t id_tables;

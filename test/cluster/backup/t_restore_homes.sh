@@ -22,6 +22,7 @@ must sql 1 "CREATE DATABASE t; CREATE TABLE t.far (id INT PRIMARY KEY, v TEXT) D
     INSERT INTO t.far VALUES (1, 'one'); CREATE TABLE t.told (id INT PRIMARY KEY, v TEXT);
     CREATE TRIGGER t.tells BEFORE INSERT ON t.told FOR EACH ROW SET NEW.v = @who"
 must exits_with 0 connected 1 backup
+must sql 1 "SET GLOBAL wsrep_provider_options = 'ddl.unsafe=report'" # else the statements with variables are refused
 must sql 1 "SET binlog_format = STATEMENT; INSERT INTO t.far VALUES (2, CONCAT('a@b', @@version_comment IS NULL))"
 sound=$(status 1 wsrep_last_committed)
 must exits_with 0 on 1 archive --once

@@ -33,6 +33,7 @@ must node_stop 2
 must sql 1 "USE t; ALTER TABLE times MODIFY at DATETIME; CREATE TABLE cold (id INT) ENGINE=ARCHIVE;
     CREATE TABLE words (id INT PRIMARY KEY, w TEXT, FULLTEXT (w)); INSERT INTO words VALUES (1, 'x y');
     CREATE EVENT later ON SCHEDULE EVERY 1 DAY DO DO 1; CREATE TABLE told (id INT AUTO_INCREMENT PRIMARY KEY, v BLOB)"
+must sql 1 "SET GLOBAL wsrep_provider_options = 'ddl.unsafe=report'" # else the function and DELETE HISTORY are refused
 must client 1 --default-character-set=utf8mb4 t <<'SQL'
 DELIMITER //
 CREATE FUNCTION tell() RETURNS INT BEGIN INSERT INTO told (v) VALUES ('function'); RETURN 1; END//

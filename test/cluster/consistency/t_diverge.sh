@@ -63,17 +63,6 @@ must crossed keyless
 must run 1 "ALTER IGNORE TABLE keyless ADD UNIQUE (k)"
 expect "ALTER IGNORE keeps the same duplicate on each node" is_equal keyless
 
-# old_versions PARTITIONING: how many node2 keeps after a DELETE HISTORY on node1.
-old_versions() {
-    run 1 "CREATE OR REPLACE TABLE past (id INT PRIMARY KEY, n INT) WITH SYSTEM VERSIONING PARTITION BY SYSTEM_TIME $1 PARTITIONS 4;
-        INSERT INTO past VALUES (1, 0), (2, 0), (3, 0); UPDATE past SET n = 1; UPDATE past SET n = 2; DELETE HISTORY FROM past" &&
-        sql 2 "SET wsrep_sync_wait=1; SELECT COUNT(*) FROM t.past FOR SYSTEM_TIME ALL WHERE n < 2"
-}
-expect_same "DELETE HISTORY reaches all partitions by INTERVAL" 0 "$(old_versions "INTERVAL 1 HOUR")"
-expect "  so the nodes are equal" is_equal past
-expect_different "it misses partitions with a LIMIT on the other nodes" 0 "$(old_versions "LIMIT 2")"
-diverges "old versions that only some nodes have are a difference" past
-
 must run 1 "CREATE TABLE uneven LIKE local"
 must run 2 "SET wsrep_sync_wait=1; SELECT * FROM uneven; SET wsrep_on=OFF; ALTER TABLE uneven ADD b INT"
 must run 1 "ALTER TABLE uneven ADD b TEXT"

@@ -21,10 +21,11 @@ expect "  are equal for verify" ctl_exits 0 1 verify d.report d.top d.copied d.e
 expect "  and for alter" ctl_exits 0 1 alter --yes d.report "ADD KEY (name)"
 expect "  also in an instant change" ctl_exits 0 1 alter --yes d.report "ADD n INT"
 
-must run 1 "CREATE TABLE w ENGINE=MEMORY SELECT 1 AS a; DROP TABLE w; DROP TABLE backed_up"
+local_table="SET wsrep_on = OFF; CREATE TABLE w ENGINE=MEMORY SELECT 1 AS a; SET wsrep_on = ON"
+must run 1 "CREATE TABLE w ENGINE=MEMORY SELECT 1 AS a; TRUNCATE w; DROP TABLE w; $local_table; DROP TABLE w; DROP TABLE backed_up"
 expect "a table that one node had is dropped" is_quiet
 expect "  and there was no alarm meanwhile" never_alarmed 1
-must run 1 "CREATE TABLE w ENGINE=MEMORY SELECT 1 AS a; TRUNCATE w"
+must run 1 "$local_table; TRUNCATE w"
 expect "while it exists, DDL on it shows the difference" all_show "table d.w on node1; table d.w on node2" 1
 must run 1 "ALTER TABLE w ADD KEY (a); RENAME TABLE w TO v; DROP TABLE v"
 expect "  which ends with it" eventually is_quiet

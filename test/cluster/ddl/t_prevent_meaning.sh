@@ -63,7 +63,8 @@ must run 2 "UPDATE alike SET n = 2 WHERE n = 3; CREATE TABLE numbered LIKE alike
 expect "equal rows are converted, in whatever order" quietly "ALTER TABLE alike ENGINE=InnoDB"
 both_have "  on both nodes" InnoDB "$engine_of 'alike'"
 expect "  and sorted if they get numbers" sorts "INSERT INTO numbered VALUES (1), (2); ALTER TABLE numbered ENGINE=InnoDB, ADD id SERIAL"
-expect "a table that one node lacks is refused" is_refused 1 "CREATE TABLE lone ENGINE=MyISAM SELECT 1 n; ALTER TABLE lone ENGINE=InnoDB" "node2 cannot read it.*IF NOT EXISTS"
+expect "a table that one node lacks is refused" is_refused 1 "SET wsrep_on = OFF; CREATE TABLE lone ENGINE=MyISAM SELECT 1 n;
+    SET wsrep_on = ON; ALTER TABLE lone ENGINE=InnoDB" "node2 cannot read it.*IF NOT EXISTS"
 must run 1 "$(definition 1 lone | cut -f 2 | sed 's/TABLE/& IF NOT EXISTS/; s/\\n/ /g')"
 expect "  and the advice works" copy_and_convert lone node1
 expect "a replica's position may differ" quietly "INSERT INTO mysql.gtid_slave_pos VALUES (9, 1, 1, 1); ALTER TABLE mysql.gtid_slave_pos ENGINE=InnoDB"

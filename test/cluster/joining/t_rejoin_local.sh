@@ -12,7 +12,7 @@ must sql 1 "CREATE DATABASE t; CREATE TABLE t.n (id INT PRIMARY KEY, n INT); INS
 data=$(node_dir 3)/data
 
 must sql 3 "FLUSH TABLES t.exported FOR EXPORT; system cp -p $data/t/exported.ibd $LS_WORK; UNLOCK TABLES;
-    ALTER TABLE t.imported DISCARD TABLESPACE"
+    SET wsrep_on = OFF; ALTER TABLE t.imported DISCARD TABLESPACE"
 sql 3 "LOCK TABLES t.n READ; SELECT SLEEP(8); UNLOCK TABLES" >/dev/null &
 locker=$!
 shows() { [ "$(sql 3 "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE state = '$1'")" = 1 ]; }
@@ -22,7 +22,7 @@ ddl=$!
 must wait_until 30 shows "Waiting for table metadata lock"
 must cp -p "$LS_WORK/exported.ibd" "$data/t/imported.ibd"
 must wait "$locker" "$ddl"
-must sql 3 "ALTER TABLE t.imported IMPORT TABLESPACE"
+must sql 3 "SET wsrep_on = OFF; ALTER TABLE t.imported IMPORT TABLESPACE"
 
 must node_stop 3
 must sql 1 "UPDATE t.n SET n = n + 1"

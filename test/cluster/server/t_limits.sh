@@ -3,9 +3,7 @@
 # shellcheck shell=bash source=test/cluster/streams.sh
 . "$(dirname "$0")/streams.sh"
 THREADS=1 # so that one lock holds back all that a node applies
-NODE_CNF="secure-timestamp=YES
-thread-cache-size=0"
-profile_without schema "its DEFAULT CURRENT_TIMESTAMP column differs under secure_timestamp=YES"
+NODE_CNF="thread-cache-size=0"
 test_begin
 must cluster_start 3
 must sql 1 "CREATE DATABASE t; CREATE TABLE t.gate (id SERIAL); CREATE TABLE t.k (id SERIAL, n INT);
@@ -34,18 +32,6 @@ must sql 3 "SET GLOBAL wsrep_max_ws_size = 4096"
 expect "a write-set above the limit fails" refused 1105 3 "INSERT INTO t.k (n) SELECT seq FROM t.seq_1_to_2000"
 expect "  unless it is streamed" sql 3 "SET wsrep_trx_fragment_unit = 'rows', wsrep_trx_fragment_size = 20;
     INSERT INTO t.k (n) SELECT seq FROM t.seq_1_to_2000"
-
-if [[ $(sql 1 "SELECT VERSION()") = 10.* ]]; then
-    must sql 1 "CREATE TABLE t.dated (id INT PRIMARY KEY, at TIMESTAMP DEFAULT CURRENT_TIMESTAMP); INSERT INTO t.dated VALUES (1, '2001-01-01')"
-    expect_different "secure_timestamp=YES replaces a given time on other nodes" 2001 "$(current 2 "SELECT YEAR(at) FROM t.dated")"
-fi
-
-comment() { current "$1" "SELECT HEX(comment) FROM mysql.proc WHERE name = '$2'"; }
-must client 1 --default-character-set=latin1 -e "CREATE PROCEDURE t.latin() COMMENT '"$'\xe9'"' DO 1"
-must sql 1 "SET sql_mode = NO_BACKSLASH_ESCAPES; CREATE PROCEDURE t.backslash() COMMENT 'a\\b' DO 1"
-for name in latin backslash; do
-    expect_different "a routine's comment arrives garbled: $name" "$(comment 1 $name)" "$(comment 2 $name)"
-done
 
 # replayed STATEMENTS: they read t.hot, and an earlier write to it aborts their commit. Succeeds if the client does.
 replayed() {
@@ -118,8 +104,3 @@ node_kill 1
 must node_start 1
 session_close gate
 must session_open gate 1
-
-must session_open stream 1
-session stream "SET wsrep_trx_fragment_unit = 'statements', wsrep_trx_fragment_size = 1, autocommit = 0;
-    INSERT INTO t.hot (id) VALUES (7), (1); SAVEPOINT early; UPDATE t.hot SET n = -1; ROLLBACK TO early; COMMIT" >/dev/null
-expect_different "a rollback to an early savepoint leaves fragments" 0 "$(current 2 "SELECT COUNT(*) FROM mysql.wsrep_streaming_log")"

@@ -11,8 +11,7 @@ PERMITTED = {
             "`wsrep_auto_increment_control` is off or `cluster.transparent` is on.",
     "Row order": "Parallel appliers can store the rows of a table without a primary key in another order. A statement "
                  "that numbers or chooses them then sorts the table first, with a warning.",
-    "Other engines": "Rows of other storage engines than InnoDB stay on the node that wrote them. So does such a table "
-                     "from `CREATE TABLE ... SELECT`.",
+    "Other engines": "Rows of other storage engines than InnoDB stay on the node that wrote them.",
     "Unsafe statements": "A statement that would leave the nodes different gets error 1180 with the reason, and "
                          "changes nothing.",
     "Random defaults": "A new column with a default from `RAND()` copies the table, so the statement counts its rows "
@@ -37,7 +36,12 @@ UNSAFE = [
     (r"are not replicated like InnoDB", r"\b(ALTER|EXECUTE)\b"),
     (r"temporary", r"\b(RENAME|SEQUENCE|EXCHANGE|LIKE)\b"),
     (r"parameter", r"\b(EXECUTE|EVENT|CALL)\b"),
-    (r"versioned by transaction ids", r"\b(SELECT|LOAD|DELETE|UPDATE|CALL|EXECUTE)\b"),
+    (r"versioned by transaction ids", r"\b(SELECT|LOAD|INSERT|REPLACE|DELETE|UPDATE|CALL|EXECUTE|COMMIT)\b"),
+    (r"SYSTEM_TIME LIMIT", r"\b(HISTORY|CALL|EXECUTE|COMMIT)\b"),
+    (r"binlog_format", r"\bLOAD\b"),
+    (r"SET SESSION sql_mode", r"\bSTATEMENT\b"),
+    (r"without its options", r"\bCREATE\b.*\b(SELECT|VALUES)\b"),
+    (r"DISCARD TABLESPACE", r"\bTABLESPACE\b"),
     (r"written into a sequence", r"\b(INSERT|REPLACE|LOAD)\b"),
     (r"autocommit", r"\bEXCHANGE\b"),
 ]

@@ -4,6 +4,7 @@
 
 #include "plugin/provider/ddl/table_facts.h"
 #include "plugin/provider/mariadb/formats/rewrite.h"
+#include "plugin/provider/mariadb/server/frm_file.h"
 #include "plugin/provider/mariadb/server/nested_sql.h"
 #include "plugin/provider/mariadb/server/refuse.h"
 #include "plugin/provider/mariadb/server/server.h"
@@ -11,6 +12,7 @@
 #include "plugin/provider/mariadb/server/statement_session.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 #include "plugin/provider/mariadb/server/temporary.h"
+#include "plugin/sql/misread.h"
 #include "plugin/sql/rewrite.h"
 
 #include <stdio.h>
@@ -181,14 +183,59 @@ static bool needs_session(const struct ls_sql_text *text)
     return needs;
 }
 
+/* Returns why appliers would read the client's text differently, or NULL. */
+static const char *find_misreading(uint64_t sql_mode)
+{
+    const struct ls_server_text *sent = ls_session_text();
+
+    if (sent == NULL || ls_statement_session_lacks_account()) {
+        return NULL;
+    }
+    const struct ls_sql_text own = {sent->str, sent->length, sql_mode};
+    if (ls_sql_changes_own_quoting(&own)) {
+        return "This node reads double quotes, backslashes and || in the session's sql_mode, and "
+               "the other nodes would read them in that of SET STATEMENT. Use SET SESSION sql_mode";
+    }
+    return ls_sql_joins_words(&own) ? "The server would join the words that only an executable "
+                                      "comment separates. Put spaces around the comment"
+                                    : NULL;
+}
+
+/* The first key of replicated MyISAM or Aria DML is the table that it writes. */
+static bool takes_varying_default(const struct ls_sql_text *text, const wsrep_key_t *key)
+{
+    struct ls_statement st = ls_statement_parse(text);
+    struct ls_lexer s = st.body;
+    struct ls_table_name n;
+    struct ls_frm frm;
+
+    const bool gives_all = ls_lexer_is(&st.body, "VALUES|VALUE|SELECT") &&
+                           !ls_lexer_seek(&s, "DEFAULT|VALUES ( )|VALUE ( )");
+    return (st.verb == LS_VERB_INSERT || st.verb == LS_VERB_REPLACE) && !gives_all &&
+           ls_refuse_name_of(key, &n) && ls_frm_read(n.db, n.table, 0, &frm) &&
+           frm.has_varying_default;
+}
+
 static enum ls_unsafety examine(const struct ls_sql_text *text, const wsrep_key_t *keys,
                                 size_t count, enum ls_patience patience,
                                 struct ls_unsafe_finding *out)
 {
     char *reason = out->reason;
     const enum ls_command command = ls_session_command();
+    const char *misreading = find_misreading(text->sql_mode);
     struct ls_table_name table;
 
+    if (misreading != NULL) {
+        snprintf(reason, LS_UNSAFE_REASON_SIZE, "%s", misreading);
+        return LS_UNSAFE;
+    }
+    if (command == LS_COMMAND_ROWS && count > 0 && takes_varying_default(text, keys) &&
+        ls_temporary_use_of(keys, count) != LS_TEMPORARY_ONLY) {
+        snprintf(reason, LS_UNSAFE_REASON_SIZE,
+                 "The table has a default such as UUID(), for which each node would store its own "
+                 "value. Give all columns a value, without a list of columns; or use InnoDB");
+        return LS_UNSAFE;
+    }
     if (command == LS_COMMAND_PLAIN && drops_system_tables(text, keys, count)) {
         snprintf(reason, LS_UNSAFE_REASON_SIZE,
                  "The rows of the mysql schema are not replicated, so restoring it would leave the "

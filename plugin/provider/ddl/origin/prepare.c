@@ -7,6 +7,7 @@
 #include "plugin/provider/ddl/origin/survey.h"
 #include "plugin/provider/mariadb/server/query_event.h"
 #include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/unreplicated.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
 
@@ -50,19 +51,31 @@ static enum ls_copies compare(const struct ls_copies_question *q, const char **c
     return v->copies;
 }
 
-static void clean_up(const struct ls_table_name *t, const char *statement)
+static bool order_event(const struct ls_table_name *t, const wsrep_buf_t *event)
 {
+    struct ls_provider *p = atomic_load(&served);
     const wsrep_buf_t parts[] = {{t->db, strlen(t->db)}, {t->table, strlen(t->table)}};
     const wsrep_key_t key = {parts, 2};
-    size_t event_size = 0, note_size = 0;
-    void *event = ls_query_event_create(statement, &event_size);
-    void *note = ls_note_make(&key, 1, LS_REPEAT_ALWAYS, &note_size);
+    size_t note_size = 0;
 
-    (void)ls_toi_order_for_appliers(atomic_load(&served), &key, &(wsrep_buf_t){event, event_size},
-                                    &(wsrep_buf_t){note, note_size}, true);
+    if (p == NULL) {
+        return false;
+    }
+    void *note = ls_note_make(&key, 1, LS_REPEAT_ALWAYS, &note_size);
+    const int64_t seqno =
+        ls_toi_order_for_appliers(p, &key, event, &(wsrep_buf_t){note, note_size}, true);
     free(note);
-    free(event);
     catch_up();
+    return seqno != LS_SEQNO_UNDEFINED;
+}
+
+static void clean_up(const struct ls_table_name *t, const char *statement)
+{
+    size_t size = 0;
+    void *event = ls_query_event_create(statement, &size);
+
+    (void)order_event(t, &(wsrep_buf_t){event, size});
+    free(event);
 }
 
 static void finish(void)
@@ -78,5 +91,6 @@ void ls_prepare_serve(struct ls_provider *p)
     atomic_store(&served, p);
     if (p != NULL) {
         ls_complete_alter_start(&calls);
+        ls_unreplicated_watch(order_event);
     }
 }

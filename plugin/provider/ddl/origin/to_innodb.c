@@ -2,6 +2,7 @@
  * refuses it, as it then does on all nodes, the client's own statement follows. */
 #include "plugin/provider/ddl/origin/to_innodb.h"
 
+#include "plugin/provider/ddl/origin/create_select.h"
 #include "plugin/provider/ddl/rules/conversion.h"
 #include "plugin/provider/ddl/table_facts.h"
 #include "plugin/provider/mariadb/hooks/create_table.h"
@@ -177,6 +178,9 @@ static bool find_table(const struct ls_sql_text *text, struct ls_table_name *out
 
 static bool create_table(struct ls_parsed_create *statement)
 {
+    if (ls_create_select_refuses()) {
+        return false;
+    }
     if (!is_wanted()) {
         return ls_create_table_proceed(statement);
     }

@@ -12,6 +12,7 @@
  *            of its text (2) and of its name (1), the name and the text */
 #include "plugin/provider/mariadb/formats/frm.h"
 
+#include "plugin/sql/functions.h"
 #include "wsrep/base/cursor.h"
 
 #include <string.h>
@@ -43,11 +44,18 @@
 #define FORMULAS_HEAD 16
 #define FORMULA_VIRTUAL 0
 #define FORMULA_STORED 1 /* the last kind that is a generated column */
+#define FORMULA_DEFAULT 2
 #define COLUMN_SIZE 17
 #define COLUMN_TYPE_AT 13
 #define COLUMN_OFFSET_AT 5 /* from 1 */
 #define COLUMN_ROLE_AT 10
 #define ROLE_AUTO_INCREMENT 15
+#define ROLE_DEFAULT_NOW 21
+#define ROLE_UPDATE_NOW 22
+#define ROLE_ALWAYS_NOW 23
+#define COLUMN_TIMESTAMP 7
+#define COLUMN_TIMESTAMP_2 17
+#define HISTORY_BY_SIZE "PARTITION BY SYSTEM_TIME LIMIT "
 #define PART_SIZE 9
 #define COLUMN_NUMBER_MASK 0x3fff
 #define MANY_INDEXES 0x80
@@ -421,6 +429,49 @@ static void note_id(const struct columns *columns, const struct ls_index *index,
     out->is_in_index |= has_id && is_asked;
 }
 
+static bool has_varying_default(const struct columns *columns)
+{
+    struct ls_reader r = columns->formulas;
+
+    while (!r.failed && ls_reader_left(&r) > 0) {
+        const unsigned kind = ls_get_u8(&r);
+        (void)ls_get_u16(&r); /* the column */
+        const size_t len = ls_get_u16(&r);
+        (void)ls_get_view(&r, ls_get_u8(&r));
+        const char *text = (const char *)ls_get_view(&r, len);
+
+        if (r.failed || kind != FORMULA_DEFAULT) {
+            continue;
+        }
+        for (struct ls_lexer s = ls_lexer_begin(&(struct ls_sql_text){text, len, 0}); s.size > 0;
+             ls_lexer_next(&s)) {
+            if ((ls_sql_call_at(&s).traits & (LS_FN_UNREPEATABLE | LS_FN_SEEDED)) != 0) {
+                return true;
+            }
+        }
+    }
+    return r.failed;
+}
+
+/* Notes the columns that the server fills by itself. */
+static void note_automatic(const struct columns *columns, struct ls_frm *out)
+{
+    for (size_t i = 0; i < columns->count; i++) {
+        const uint8_t *column = columns->bytes + i * COLUMN_SIZE;
+        const uint8_t type = column[COLUMN_TYPE_AT], role = column[COLUMN_ROLE_AT];
+
+        if ((type == COLUMN_TIMESTAMP || type == COLUMN_TIMESTAMP_2) && role >= ROLE_DEFAULT_NOW &&
+            role <= ROLE_ALWAYS_NOW) {
+            out->stamped |= ls_set_of_number(i);
+            out->restamped |= role >= ROLE_UPDATE_NOW ? ls_set_of_number(i) : 0;
+        }
+        if (i == columns->row_end && (columns->traits & LS_TRAIT_VERSIONED) != 0) {
+            out->row_end_offset = (uint16_t)(size_at(column, COLUMN_SIZE, COLUMN_OFFSET_AT) - 1);
+        }
+    }
+    out->has_varying_default = has_varying_default(columns);
+}
+
 bool ls_frm_parse(const void *bytes, size_t size, unsigned index_number, struct ls_frm *out)
 {
     const uint8_t *header = bytes;
@@ -433,6 +484,10 @@ bool ls_frm_parse(const void *bytes, size_t size, unsigned index_number, struct 
         return false;
     }
     out->row_end = columns.row_end;
+    note_automatic(&columns, out);
+    out->has_history_by_size =
+        header[ENGINE_AT] == ENGINE_PARTITION &&
+        memmem(bytes, size, HISTORY_BY_SIZE, strlen(HISTORY_BY_SIZE)) != NULL;
     out->has_innodb_partitions =
         header[ENGINE_AT] == ENGINE_PARTITION && header[PARTITIONS_ENGINE_AT] == ENGINE_INNODB;
     const uint8_t engine =

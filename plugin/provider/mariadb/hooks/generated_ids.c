@@ -7,6 +7,7 @@
 #include "plugin/provider/mariadb/server/first_attempt.h"
 #include "plugin/provider/mariadb/server/id_step.h"
 #include "plugin/provider/mariadb/server/open_table.h"
+#include "plugin/provider/mariadb/server/row_faults.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 #include "plugin/provider/mariadb/server/table_traits.h"
@@ -208,7 +209,13 @@ static int check(void *handler, const uint8_t *row, int error, bool is_new)
 static int write_row(void *handler, const uint8_t *row)
 {
     ls_first_attempt_note();
-    return check(handler, row, usual_write(handler, row), true);
+    const int error = usual_write(handler, row);
+    const void *top = ls_open_table_handler(handler);
+
+    if (error == 0 && ls_row_faults_refuse_insert(handler, top != NULL && generated_by(top) != 0)) {
+        return HA_ERR_INTERNAL_ERROR;
+    }
+    return check(handler, row, error, true);
 }
 
 static int update_row(void *handler, const uint8_t *before, const uint8_t *after)

@@ -6,6 +6,7 @@
 #include "plugin/provider/mariadb/server/backup_lock.h"
 #include "plugin/provider/mariadb/server/session.h"
 #include "plugin/provider/mariadb/server/symbols.h"
+#include "plugin/provider/mariadb/server/unreplicated.h"
 
 #include "wsrep/base/assert.h"
 #include "wsrep/os/thread.h"
@@ -34,6 +35,7 @@ static void delete_ticket(void *ticket)
         ends(ticket);
     }
     usual(ticket);
+    ls_unreplicated_note_release();
     if (ls_session_may_block_commits() && ls_backup_lock_blocks_commits()) {
         ls_mutex_lock(&lock);
         for (size_t i = 0; i < watcher_count; i++) {

@@ -173,8 +173,8 @@ static bool applies_binary_log(void)
 
 bool ls_sequence_values_refuse_row(const void *handler)
 {
-    return ls_transparent_is_on() && !is_evaluating && ls_server_connection() != NULL &&
-           is_replicated() && is_sequence(handler) && !applies_binary_log() &&
+    return usual_set != NULL && !is_evaluating && ls_session_adds_rows() && is_replicated() &&
+           is_sequence(handler) && !applies_binary_log() &&
            ls_server_fail_statement("Refused, and no node has changed. The other nodes would not "
                                     "get the definition in a row that "
                                     "is written into a sequence. Use ALTER SEQUENCE or SETVAL()");

@@ -1,10 +1,11 @@
 /* Wraps five slots of the virtual table of InnoDB's handler. A change in place is one call. A copy
  * runs from one call of extra() to another. MariaDB 11 lets writers in at its first row, and
- * afterwards applies their rows to the new table. */
+ * afterwards applies their rows to the new table. The same slots serve row_faults.h. */
 #include "plugin/provider/mariadb/hooks/table_build.h"
 
 #include "plugin/provider/mariadb/hooks/handler_slots.h"
 #include "plugin/provider/mariadb/server/isolation.h"
+#include "plugin/provider/mariadb/server/row_faults.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/session.h"
 #include "plugin/provider/mariadb/server/symbols.h"
@@ -18,7 +19,9 @@
 #define LOCK_NO_READ_WRITE 8
 #define EXTRA_NO_IGNORE_DUP_KEY 26 /* follows every copy */
 #define EXTRA_PREPARE_FOR_RENAME 42
+#define EXTRA_ADD_CHILDREN_LIST 43 /* follows each opening of a table for a statement */
 #define EXTRA_BEGIN_COPY 51 /* the higher numbers end or abort one, and differ between releases */
+#define HA_ERR_INTERNAL_ERROR 122
 #define HA_ERR_ABORTED_BY_USER 188
 
 /* Distances in the virtual table. */
@@ -144,6 +147,9 @@ static bool end_copy(bool built)
 /* Whichever way an ALTER TABLE takes, it announces the rename, and heeds an error there. */
 static int extra(void *handler, int what)
 {
+    if (what == EXTRA_ADD_CHILDREN_LIST && ls_row_faults_refuse_open()) {
+        return HA_ERR_INTERNAL_ERROR;
+    }
     if (own.phase == UNWATCHED) {
         return usual.extra(handler, what);
     }
@@ -186,11 +192,19 @@ static int write_row(void *handler, const void *row)
 
 static int update_row(void *handler, const void *before, const void *after)
 {
+    if (ls_row_faults_update_skips_parents(handler, before, after)) {
+        const int error = usual.remove(handler, before);
+
+        return error != 0 ? error : ls_row_faults_fail_replacement(usual.write(handler, after));
+    }
     return may_change_row(handler) ? usual.update(handler, before, after) : HA_ERR_ABORTED_BY_USER;
 }
 
 static int delete_row(void *handler, const void *row)
 {
+    if (ls_row_faults_refuse_delete(handler)) {
+        return HA_ERR_INTERNAL_ERROR;
+    }
     return may_change_row(handler) ? usual.remove(handler, row) : HA_ERR_ABORTED_BY_USER;
 }
 

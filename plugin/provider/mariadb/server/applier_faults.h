@@ -11,4 +11,9 @@
 const char *ls_applier_fault(unsigned version, const struct ls_table_traits *table,
                              const struct ls_row_event *e);
 
+/* Returns why the other nodes would apply the event and get other rows, and what to do instead. The
+ * text is static. NULL: no such fault is known. */
+const char *ls_applier_difference(const struct ls_table_traits *table,
+                                  const struct ls_row_event *e);
+
 #endif

@@ -112,6 +112,16 @@ bool ls_frm_read_columns(const char *path, char *const *names, size_t count,
     return ok;
 }
 
+bool ls_frm_has_file(const char *schema, const char *table, const char *extension)
+{
+    char path[LS_FRM_PATH_SIZE], whole[PATH_MAX];
+
+    return ls_symbols.data_dir != NULL && ls_frm_path(schema, table, path) &&
+           snprintf(whole, sizeof(whole), "%s/%s.%s", ls_symbols.data_dir, path, extension) <
+               (int)sizeof(whole) &&
+           ls_file_exists(whole);
+}
+
 bool ls_frm_is_missing(const char *schema, const char *table)
 {
     struct ls_error err = {0};

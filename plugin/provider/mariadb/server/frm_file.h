@@ -24,6 +24,8 @@ bool ls_frm_read_link(const char *path, char *const *names, size_t count, struct
 bool ls_frm_read_columns(const char *path, char *const *names, size_t count,
                          struct ls_index_part *out);
 
+/* Whether the table or view has a file with this extension, such as "TRG" for its triggers. */
+bool ls_frm_has_file(const char *schema, const char *table, const char *extension);
 /* Whether the table is known to have no such file. The names must need no encoding. */
 bool ls_frm_is_missing(const char *schema, const char *table);
 

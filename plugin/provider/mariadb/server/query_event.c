@@ -11,11 +11,13 @@
 #include <string.h>
 
 #define VARIABLE_FLAGS 0
+#define VARIABLE_SQL_MODE 1
 #define VARIABLE_CHARSETS 4
 #define NO_FOREIGN_KEY_CHECKS (1U << 26)
 #define COLLATION_UTF8MB3 33
 
 #define VARIABLES_SIZE 12
+#define SQL_MODE_SIZE 9
 #define QUERY_HEAD (LS_EVENT_HEADER + 13)
 #define DROP "DROP TABLE IF EXISTS "
 
@@ -28,26 +30,32 @@ static void put_name(struct ls_writer *w, const char *name)
     ls_put_u8(w, '`');
 }
 
-/* The origin has dropped the table even if it is a parent, so foreign keys are not checked. */
-static void put_session(struct ls_writer *w)
+/* The origin has dropped the table even if it is a parent, so foreign keys are not checked.
+ * sql_mode: NULL leaves the applier's own. */
+static void put_session(struct ls_writer *w, const char *db, const uint64_t *sql_mode)
 {
     ls_put_u32(w, 0); /* thread */
     ls_put_u32(w, 0); /* duration */
-    ls_put_u8(w, 0);  /* length of the default database */
+    ls_put_u8(w, (uint8_t)strlen(db));
     ls_put_u16(w, 0); /* error */
-    ls_put_u16(w, VARIABLES_SIZE);
+    ls_put_u16(w, VARIABLES_SIZE + (sql_mode != NULL ? SQL_MODE_SIZE : 0));
     ls_put_u8(w, VARIABLE_FLAGS);
     ls_put_u32(w, NO_FOREIGN_KEY_CHECKS);
+    if (sql_mode != NULL) {
+        ls_put_u8(w, VARIABLE_SQL_MODE);
+        ls_put_u64(w, *sql_mode);
+    }
     ls_put_u8(w, VARIABLE_CHARSETS);
     for (int i = 0; i < 3; i++) { /* client, connection, server */
         ls_put_u16(w, COLLATION_UTF8MB3);
     }
-    ls_put_u8(w, 0); /* ends the default database */
+    ls_put_bytes(w, db, strlen(db) + 1);
 }
 
-void *ls_query_event_create(const char *text, size_t *size)
+static void *create(const char *db, const uint64_t *sql_mode, const char *text, size_t len,
+                    size_t *size)
 {
-    const size_t room = QUERY_HEAD + VARIABLES_SIZE + 1 + strlen(text);
+    const size_t room = QUERY_HEAD + VARIABLES_SIZE + SQL_MODE_SIZE + strlen(db) + 1 + len;
     uint8_t *event = malloc(room);
 
     LS_ASSERT(event != NULL);
@@ -58,13 +66,23 @@ void *ls_query_event_create(const char *text, size_t *size)
     ls_put_u32(&w, 0); /* the size, below */
     ls_put_u32(&w, 0); /* its end in a file */
     ls_put_u16(&w, 0); /* flags */
-    put_session(&w);
-    ls_put_bytes(&w, text, strlen(text));
+    put_session(&w, db, sql_mode);
+    ls_put_bytes(&w, text, len);
     LS_ASSERT(!w.failed);
     *size = (size_t)(w.pos - event);
     w = ls_writer_init(event + LS_EVENT_SIZE_AT, sizeof(uint32_t));
     ls_put_u32(&w, (uint32_t)*size);
     return event;
+}
+
+void *ls_query_event_create(const char *text, size_t *size)
+{
+    return create("", NULL, text, strlen(text), size);
+}
+
+void *ls_query_event_create_in(const char *db, const struct ls_sql_text *text, size_t *size)
+{
+    return create(db, &text->sql_mode, text->at, text->len, size);
 }
 
 void *ls_query_event_drop_table(const struct ls_table_name *table, size_t *size)

@@ -126,9 +126,10 @@ static void notice(void *connection)
 }
 
 /* The server gives CREATE TABLE ... SELECT its key only if the table's handler is InnoDB's own, and
- * does not replicate a transaction without keys. It syncs its DDL log once more before it commits.
+ * does not replicate a transaction without keys. That leaves out partitioned tables and other
+ * storage engines. It syncs its DDL log once more before it commits.
  */
-static void replicate_partitioned(void *connection)
+static void add_key(void *connection)
 {
     const struct ls_server_text *text = ls_symbols.query(connection);
     struct ls_table_name t;
@@ -136,7 +137,8 @@ static void replicate_partitioned(void *connection)
 
     if (ls_symbols.append_key != NULL && text->str != NULL && has_transaction(connection) &&
         is_local_and_running(connection) && find_table(connection, text, &t) &&
-        ls_frm_read(t.db, t.table, 0, &frm) && frm.has_innodb_partitions) {
+        ls_frm_read(t.db, t.table, 0, &frm) &&
+        (frm.has_innodb_partitions || (frm.traits & LS_TRAIT_INNODB) == 0)) {
         const wsrep_buf_t parts[] = {{t.db, strlen(t.db)}, {t.table, strlen(t.table)}};
         (void)ls_symbols.append_key(connection, &(wsrep_key_t){parts, 2}, 1, KEY_EXCLUSIVE);
     }
@@ -159,7 +161,7 @@ void ls_replace_note_sync(void)
 {
     if (atomic_load(&watcher) != NULL && ls_session_creates_table()) {
         notice(ls_server_connection());
-        replicate_partitioned(ls_server_connection());
+        add_key(ls_server_connection());
     }
 }
 

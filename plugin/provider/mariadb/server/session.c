@@ -82,6 +82,23 @@ static const char *const readers[] = {"select",       "update",        "update_m
 static uintptr_t reader_numbers[READER_COUNT];
 static uintptr_t flush_number, backup_number, create_sequence_number;
 
+static const struct {
+    const char *name;
+    enum ls_session_action action;
+} actions[] = {
+    {"insert", LS_ACTION_INSERT},
+    {"insert_select", LS_ACTION_INSERT},
+    {"replace", LS_ACTION_REPLACE},
+    {"replace_select", LS_ACTION_REPLACE},
+    {"load", LS_ACTION_LOAD},
+    {"alter_table", LS_ACTION_ALTER_TABLE},
+    {"alter_procedure", LS_ACTION_ALTER_ROUTINE},
+    {"alter_function", LS_ACTION_ALTER_ROUTINE},
+    {"drop_sequence", LS_ACTION_DROP_SEQUENCE},
+};
+#define ACTION_COUNT (sizeof(actions) / sizeof(actions[0]))
+static uintptr_t action_numbers[ACTION_COUNT];
+
 static const void *find_variable(const char *name)
 {
     return ls_symbols.find_variable != NULL ? ls_symbols.find_variable(name, strlen(name)) : NULL;
@@ -135,6 +152,9 @@ void ls_session_find(void)
     for (size_t i = 0; ls_symbols.counters != NULL && i < READER_COUNT; i++) {
         reader_numbers[i] = number_of(readers[i]);
     }
+    for (size_t i = 0; ls_symbols.counters != NULL && i < ACTION_COUNT; i++) {
+        action_numbers[i] = number_of(actions[i].name);
+    }
     if (ls_symbols.counters != NULL) {
         flush_number = number_of("flush");
         backup_number = number_of("backup");
@@ -168,6 +188,25 @@ bool ls_session_creates_sequence(void)
 {
     return ls_session_command() == LS_COMMAND_OTHER &&
            (uintptr_t)ls_symbols.command_kind(ls_server_connection()) == create_sequence_number;
+}
+
+enum ls_session_action ls_session_action(void)
+{
+    void *connection = ls_symbols.command_kind != NULL ? ls_server_connection() : NULL;
+    const uintptr_t number =
+        connection != NULL ? (uintptr_t)ls_symbols.command_kind(connection) : 0;
+
+    for (size_t i = 0; number != 0 && i < ACTION_COUNT; i++) {
+        if (action_numbers[i] == number) {
+            return actions[i].action;
+        }
+    }
+    return LS_ACTION_OTHER;
+}
+
+bool ls_session_adds_rows(void)
+{
+    return ls_session_action() <= LS_ACTION_LOAD;
 }
 
 bool ls_session_reads_rows(void)
@@ -408,6 +447,13 @@ bool ls_session_shares_time(void)
     const char *value = value_of(secure_timestamp, SCOPE_GLOBAL);
 
     return value == NULL || strcmp(value, "NO") == 0 || strcmp(value, "SUPER") == 0;
+}
+
+bool ls_session_distrusts_replicated_time(void)
+{
+    const char *value = value_of(secure_timestamp, SCOPE_GLOBAL);
+
+    return value != NULL && strcmp(value, "YES") == 0;
 }
 
 bool ls_session_has_collations(void)

@@ -19,6 +19,21 @@ enum ls_command ls_session_command(void);
 /* Whether that is CREATE TABLE. False if it cannot be read from this server. */
 bool ls_session_creates_table(void);
 bool ls_session_creates_sequence(void);
+/* The statements that hooks tell apart. The first three add rows. */
+enum ls_session_action {
+    LS_ACTION_INSERT,
+    LS_ACTION_REPLACE,
+    LS_ACTION_LOAD,
+    LS_ACTION_ALTER_TABLE,
+    LS_ACTION_ALTER_ROUTINE,
+    LS_ACTION_DROP_SEQUENCE,
+    LS_ACTION_OTHER, /* or unknown */
+};
+
+/* Returns that of the innermost statement, which may be a trigger's. It is cheap enough for each
+ * row. */
+enum ls_session_action ls_session_action(void);
+bool ls_session_adds_rows(void);
 /* Whether it is a query, or a write that looks for rows. A plain INSERT is neither. */
 bool ls_session_reads_rows(void);
 bool ls_session_may_block_commits(void); /* its statement is FLUSH or BACKUP STAGE */
@@ -69,6 +84,8 @@ bool ls_session_microseconds(uint32_t *microseconds);
 int64_t ls_session_seconds(void);
 /* False if secure_timestamp makes appliers ignore that time. */
 bool ls_session_shares_time(void);
+/* Whether secure_timestamp is YES. */
+bool ls_session_distrusts_replicated_time(void);
 /* Whether this server has character_set_collations; its value, or NULL. */
 bool ls_session_has_collations(void);
 const char *ls_session_collations(void);

@@ -32,6 +32,13 @@ bool ls_statement_session_init(void)
         insert_id = s->find_variable("insert_id", strlen("insert_id"));
         osu_method = s->find_variable("wsrep_osu_method", strlen("wsrep_osu_method"));
     }
+    return ls_statement_session_is_known();
+}
+
+bool ls_statement_session_is_known(void)
+{
+    const struct ls_symbols *s = &ls_symbols;
+
     return sql_mode != NULL && insert_id != NULL && osu_method != NULL &&
            s->variable_value != NULL && s->query != NULL && s->current_db != NULL &&
            s->replicates != NULL && s->is_local != NULL && s->command != NULL;
@@ -64,6 +71,22 @@ struct ls_sql_text ls_statement_session_text(void)
                         (strstr(mode, "NO_BACKSLASH") != NULL ? LS_MODE_NO_BACKSLASH_ESCAPES : 0);
     }
     return text;
+}
+
+bool ls_statement_session_omits_options(void)
+{
+    static const char *const modes[] = {"_OPTIONS", "POSTGRESQL", "ORACLE", "MSSQL",
+                                        "DB2",      "MAXDB",      "MYSQL",  "ANSI"};
+    const char *mode = value_of(sql_mode);
+
+    for (size_t i = 0; mode != NULL && i < sizeof(modes) / sizeof(modes[0]); i++) {
+        for (const char *at = strstr(mode, modes[i]); at != NULL; at = strstr(at + 1, modes[i])) {
+            if (strncmp(at, "ANSI_QUOTES", strlen("ANSI_QUOTES")) != 0) {
+                return true;
+            }
+        }
+    }
+    return false;
 }
 
 bool ls_statement_session_is_temporary(const struct ls_table_name *n)

@@ -10,7 +10,10 @@
 /* Returns false if the server lacks what the functions of this paragraph need. They must not be
  * called then. */
 bool ls_statement_session_init(void);
+bool ls_statement_session_is_known(void); /* that result; false before */
 struct ls_sql_text ls_statement_session_text(void);
+/* Whether SHOW CREATE TABLE omits options in its sql_mode. */
+bool ls_statement_session_omits_options(void);
 /* Whether the session is a client's, and its DDL is replicated. */
 bool ls_statement_session_uses_toi(void);
 uint64_t ls_statement_session_insert_id(void);

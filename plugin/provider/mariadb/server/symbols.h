@@ -352,6 +352,8 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     VAR(LS_FOR_PLUGINS, optional_plugins, "mysql_optional_plugins", const void *const)             \
     VAR(LS_FOR_DURABILITY | LS_FOR_BINLOG, has_binlog, "opt_bin_log", const bool)                  \
     FN(LS_FOR_DURABILITY | LS_FOR_BINLOG, flush_logs, "_Z13ha_flush_logsv", bool, void)            \
+    /* LOAD DATA that would not be replicated */                                                   \
+    FN(LS_FOR_KEYS, binlog_format, "thd_binlog_format", int, const void *thd)                      \
     /* tables without a key */                                                                     \
     FN(LS_FOR_SEARCH, swap_stage, "set_thd_stage_info", void, void *thd,                           \
        const struct ls_server_stage *stage, struct ls_server_stage *old, const char *function,     \

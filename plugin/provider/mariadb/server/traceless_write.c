@@ -19,7 +19,8 @@
 #define FILE_MAX ((size_t)1 << 20)
 #define NAMES_MAX 1024
 
-/* The names that were met, in their order. Those of a table's triggers are added when it is read. */
+/* The names that were met, in their order. Those of a table's triggers are added when it is read.
+ */
 struct names {
     struct ls_table_name list[NAMES_MAX];
     size_t count;
@@ -93,10 +94,10 @@ static bool is_safe(struct names *names, const struct ls_table_name *table)
     size_t size = 0;
 
     names->trigger_db = table->db;
-    const bool is = !ls_statement_session_is_temporary(table) && load(table, ".frm", &frm, &size) &&
-                    (frm == NULL || is_safe_table(frm, size)) &&
-                    load(table, ".TRG", &triggers, &size) &&
-                    (triggers == NULL || ls_trigger_file_all(triggers, is_traceless_trigger, names));
+    const bool is =
+        !ls_statement_session_is_temporary(table) && load(table, ".frm", &frm, &size) &&
+        (frm == NULL || is_safe_table(frm, size)) && load(table, ".TRG", &triggers, &size) &&
+        (triggers == NULL || ls_trigger_file_all(triggers, is_traceless_trigger, names));
     free(frm);
     free(triggers);
     return is;

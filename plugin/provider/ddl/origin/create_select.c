@@ -1,0 +1,60 @@
+/* See create_select.h. */
+#include "plugin/provider/ddl/origin/create_select.h"
+
+#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/session.h"
+#include "plugin/provider/mariadb/server/statement_session.h"
+#include "plugin/provider/mariadb/server/transparent.h"
+#include "plugin/sql/engines.h"
+#include "plugin/sql/misread.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define REFUSED "Refused, and no node has changed. "
+#define ADVICE ". Create the table first, and fill it with INSERT ... SELECT"
+
+/* The server replicates the definition as SHOW CREATE TABLE prints it in the session's sql_mode. */
+static bool loses_options(const struct ls_sql_text *text)
+{
+    return ls_statement_session_omits_options() &&
+           ls_sql_gives_options(text, strcmp(ls_session_default_engine(), "InnoDB") == 0);
+}
+
+/* Returns why the statement cannot be replicated for its storage engine, or NULL. Only a server
+ * with log_bin logs the rows of other engines than InnoDB, whatever wsrep_mode says. */
+static const char *find_engine_fault(const struct ls_sql_text *text)
+{
+    const struct ls_engines_conversion c = ls_engines_convert(text, ls_session_default_engine());
+    const bool keeps_engine = c.text != NULL && !ls_transparent_is_on();
+    struct ls_lexer s = ls_lexer_begin(text);
+
+    free(c.text);
+    if (keeps_engine && !ls_server_has_binlog() && ls_server_replicates_engine(c.engine)) {
+        return REFUSED "The other nodes would get this table without its rows, although "
+                       "wsrep_mode names its storage engine" ADVICE;
+    }
+    if (keeps_engine && ls_server_has_binlog() && strcmp(c.engine, "Aria") == 0 &&
+        !ls_lexer_seek_outer(&s, "TRANSACTIONAL = 0|TRANSACTIONAL 0")) {
+        return REFUSED "With log_bin, the server cannot replicate this statement for a crash-safe "
+                       "Aria table" ADVICE;
+    }
+    return NULL;
+}
+
+bool ls_create_select_refuses(void)
+{
+    const struct ls_sql_text text = ls_statement_session_text();
+
+    if (!ls_statement_session_uses_toi() || !ls_sql_creates_from_query(&text)) {
+        return false;
+    }
+    if (loses_options(&text)) {
+        return ls_server_fail_statement(
+            REFUSED "In this sql_mode the other nodes would get the table without its options, "
+                    "such as its character set or AUTO_INCREMENT" ADVICE);
+    }
+    const char *fault = find_engine_fault(&text);
+
+    return fault != NULL && ls_server_fail_statement(fault);
+}

@@ -1,0 +1,64 @@
+# A write whose row events would give the other nodes other rows is refused, and the advice in its error works.
+# shellcheck shell=bash source=test/cluster/prevent.sh
+. "$(dirname "$0")/prevent.sh"
+test_begin
+must cluster_start 2
+must sql 1 "CREATE DATABASE t"
+on_both() { values_are '=' "$2 $2" "$(run 1 "SET wsrep_sync_wait = 15; $1") $(run 2 "SET wsrep_sync_wait = 15; $1")"; }
+fails_with() { run 1 "$2" 2>&1 | grep -q "^ERROR $1 "; }
+
+must run 1 "CREATE TABLE body (id INT PRIMARY KEY, n INT, b TEXT) WITH SYSTEM VERSIONING; INSERT INTO body VALUES (1, 0, 'text')"
+noblob="SET binlog_row_image = NOBLOB"
+expect "an update that would lose an old TEXT is refused" is_refused 1 "$noblob; UPDATE body SET n = 1" "binlog_row_image=FULL"
+must run 1 "$noblob; SET SESSION binlog_row_image=FULL; UPDATE body SET n = 2"
+expect "other writes need no full image" run 1 "$noblob; UPDATE body SET b = 'new'; INSERT INTO body (id) VALUES (2); DELETE FROM body"
+expect "  and all versions are equal" is_equal body
+
+must run 1 "CREATE TABLE past (id INT PRIMARY KEY, n INT) WITH SYSTEM VERSIONING PARTITION BY SYSTEM_TIME LIMIT 2 PARTITIONS 4;
+    INSERT INTO past VALUES (1, 0), (2, 0), (3, 0); UPDATE past SET n = 1; UPDATE past SET n = 2"
+expect "DELETE HISTORY is refused for partitions with a LIMIT" is_refused 1 "DELETE HISTORY FROM past" "SYSTEM_TIME INTERVAL"
+expect "  and changes no node" on_both "SELECT COUNT(*) FROM past FOR SYSTEM_TIME ALL" 9
+must run 1 "ALTER TABLE past PARTITION BY SYSTEM_TIME INTERVAL 1 HOUR PARTITIONS 4; DELETE HISTORY FROM past"
+expect "  but works by INTERVAL" on_both "SELECT COUNT(*) FROM past FOR SYSTEM_TIME ALL" 3
+
+must run 1 "CREATE TABLE p (a INT, id INT, w BLOB, PRIMARY KEY (a, id), UNIQUE (w) USING HASH); CREATE TABLE lone LIKE p;
+    CREATE TABLE c (a INT PRIMARY KEY, FOREIGN KEY (a) REFERENCES p (a) ON DELETE CASCADE);
+    INSERT INTO p VALUES (1, 1, 'x'); INSERT INTO lone VALUES (1, 1, 'x'); INSERT INTO c VALUES (1)"
+committed="SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED"
+duplicate="INSERT IGNORE INTO p VALUES (1, 2, 'x')"
+expect "a duplicate whose removal would cascade is refused" is_refused 1 "$committed; $duplicate" "REPEATABLE READ"
+expect "  but not under REPEATABLE READ" run 1 "$duplicate"
+expect "  nor a new row, or a duplicate without children" run 1 "$committed; INSERT IGNORE INTO p VALUES (2, 1, 'y');
+    INSERT IGNORE INTO lone VALUES (1, 2, 'x'); REPLACE INTO lone VALUES (1, 3, 'x')"
+expect "  and the child stays" on_both "SELECT CONCAT(COUNT(*), (SELECT COUNT(*) FROM p), (SELECT id FROM lone)) FROM c" 123
+
+must run 1 "CREATE SEQUENCE s INCREMENT BY 0 NOCACHE; CREATE TABLE drawn (id INT DEFAULT NEXTVAL(s) PRIMARY KEY)"
+expect "an INSERT into a sequence is refused" is_refused 1 "INSERT INTO s VALUES (5, 1, 9, 1, 0, 0, 0, 0)" "ALTER SEQUENCE"
+expect "  unlike its use" run 1 "ALTER SEQUENCE s MAXVALUE 99 INCREMENT BY 0 NOCACHE; DO SETVAL(s, 5); INSERT INTO drawn VALUES (DEFAULT), (NEXTVAL(s))"
+expect "  so its definition is equal" on_both "SELECT maximum_value FROM s" 99
+
+must run 1 "CREATE TABLE swapped (id INT PRIMARY KEY); INSERT INTO swapped VALUES (1); CREATE TABLE spare LIKE swapped"
+for lock in "DO 0" "LOCK TABLES swapped WRITE"; do
+    expect "DISCARD TABLESPACE is refused" is_refused 1 "$lock; ALTER TABLE swapped DISCARD TABLESPACE" "wsrep_on=OFF"
+done
+expect "  and the rows stay" on_both "SELECT id FROM swapped" 1
+expect "  unless the session is local" run 1 "SET SESSION wsrep_on=OFF; ALTER TABLE spare DISCARD TABLESPACE"
+
+must session_open stream 1
+streamed="SET wsrep_trx_fragment_size = 1; UPDATE t.swapped SET id = id + 1; BEGIN; DO (SELECT 1 FROM t.swapped)"
+session stream "$streamed; SAVEPOINT a; INSERT INTO t.swapped VALUES (7); ROLLBACK TO a; COMMIT" >"$LS_WORK/answer"
+expect "a stream that returns before its first write is rolled back" grep -q "^ERROR 1213 " "$LS_WORK/answer"
+expect "  but not one that sets the savepoint again" is_silent session stream "$streamed; SAVEPOINT a;
+    INSERT INTO t.swapped VALUES (8); SAVEPOINT a; INSERT INTO t.swapped VALUES (9); ROLLBACK TO a; COMMIT"
+expect "  and no fragment stays" eventually on_both "SELECT COUNT(*) FROM mysql.wsrep_streaming_log" 0
+expect "  nor a row that was taken back" on_both "SELECT GROUP_CONCAT(id) FROM swapped" 3,8
+
+must run 1 "CREATE TABLE parent (id INT PRIMARY KEY); INSERT INTO parent VALUES (1), (2);
+    CREATE TABLE child (id INT AUTO_INCREMENT PRIMARY KEY, n INT UNIQUE, p INT, FOREIGN KEY (p) REFERENCES parent (id))
+    WITH SYSTEM VERSIONING; INSERT INTO child VALUES (1, 1, 1)"
+expect "REPLACE of a versioned row takes another parent" run 1 "REPLACE INTO child (n, p) VALUES (1, 2)"
+expect "  but no missing one" fails_with 1452 "REPLACE INTO child (n, p) VALUES (1, 9)"
+printf '1\t9\n' >"$LS_WORK/rows.txt"
+run 1 "LOAD DATA LOCAL INFILE '$LS_WORK/rows.txt' REPLACE INTO TABLE child (n, p)" 2>/dev/null
+expect "  nor does LOAD DATA" on_both "SELECT COUNT(*) FROM child WHERE p = 9" 0
+expect "  and all versions are equal" is_equal child
