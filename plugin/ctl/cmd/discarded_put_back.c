@@ -274,7 +274,7 @@ static enum ls_ctl_exit commit(struct put_back *b)
     }
     if (!is_whole || n->error_number == ER_LOCK_DEADLOCK) {
         (void)refuse(b, ls_ctl_format("it was rolled back (%s). Repeat the command", n->error));
-        return give_up(b, NULL);
+        return give_up(b, &(struct ls_error){0});
     }
     return ls_ctl_fail(LS_CTL_FAILED,
                        "The commit has failed: %s. Either all rows are back or none; "
@@ -293,9 +293,9 @@ static enum ls_rc find_commit(struct put_back *b, struct ls_history *h, struct l
     h->only_discarded = !ls_source_is_excerpt();
     rc = rc != LS_OK || !h->only_discarded ? rc : ls_history_seek(h, b->seqno - 1, err);
     rc = rc != LS_OK ? rc : ls_history_next(h, err);
-    if (rc == LS_E_NOTFOUND && h->files.count > 0) {
-        rc = LS_E_INVAL;
-    } else if (rc != LS_OK || h->transaction.seqno == b->seqno) {
+    const bool is_absent =
+        rc == LS_OK ? h->transaction.seqno != b->seqno : rc == LS_E_NOTFOUND && h->files.count > 0;
+    if (!is_absent) {
         return rc;
     }
     return refuse(b, ls_ctl_format("the log has no such discarded commit. Pass the file that "

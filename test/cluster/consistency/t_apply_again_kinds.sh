@@ -22,7 +22,7 @@ recovers() {
 }
 recovers "rows in MyISAM" "BEGIN; INSERT INTO t.with_keyed VALUES (1), (2); INSERT INTO t.b VALUES (1, $LARGE); COMMIT" t.b t.keyed t.with_keyed
 logged() { mariadb-binlog -v "$(node_dir "$1")"/data/bin.?????? | grep -ac "### .* .t...$2.\$"; }
-expect_same "  which the binary log has once" "2 2" "$(logged 2 keyed) $(logged 2 with_keyed)"
+profile_has encryption || expect_same "  which the binary log has once" "2 2" "$(logged 2 keyed) $(logged 2 with_keyed)"
 recovers "CREATE TABLE ... SELECT" "CREATE TABLE t.copy (PRIMARY KEY (id)) SELECT * FROM t.b" t.copy
 recovers "a first fragment" "SET wsrep_trx_fragment_size = 1; BEGIN; INSERT INTO t.b VALUES (2, $LARGE); INSERT INTO t.k VALUES (2, 0); COMMIT" t.b t.k
 

@@ -18,7 +18,7 @@ export_beside() {
         sql "$1" "USE report; SELECT 1 INTO OUTFILE 'export.csv'"
 }
 
-for mask in 7 0; do
+for mask in 3 7; do
     say "  wsrep_ignore_apply_errors=$mask"
     for i in 1 2 3; do must sql $i "SET GLOBAL wsrep_ignore_apply_errors = $mask"; done
     must sql 1 "SET GLOBAL read_only = ON"
@@ -27,9 +27,10 @@ for mask in 7 0; do
         expect "  and all nodes stay" all_stay
     done
     for statement in "ANALYZE TABLE r PERSISTENT FOR ALL" "REPAIR TABLE r"; do
-        say "    $(client 1 --user=plain t -e "$statement" 2>&1 | tail -n 1)"
+        client 1 --user=plain t -e "$statement" >/dev/null 2>&1
         expect "they stay after $statement" all_stay
     done
+    expect_same "none is reported as a mismatch" "[]" "$(status 2 lockstep_ddl_mismatches)"
     must sql 1 "SET GLOBAL read_only = OFF"
 
     for node in 1 3; do
