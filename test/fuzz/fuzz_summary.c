@@ -14,6 +14,7 @@
 #include "plugin/sql/definition_hash.h"
 #include "plugin/sql/engines.h"
 #include "plugin/sql/event_clauses.h"
+#include "plugin/sql/misread.h"
 #include "plugin/sql/rewrite.h"
 #include "plugin/sql/statement.h"
 #include "plugin/sql/traceless.h"
@@ -86,6 +87,12 @@ static void read_clauses(const uint8_t *data, size_t size)
     free(ls_engines_convert(&text, size % 3 == 0 ? "MyISAM" : "InnoDB").text);
     const struct ls_statement st = ls_statement_parse(&text);
     (void)ls_event_clauses_read(&st, &(struct ls_event_clauses){0});
+    free(ls_sql_rewrite_routine(&text, &text, &len));
+    (void)ls_sql_changes_own_quoting(&text);
+    (void)ls_sql_joins_words(&text);
+    (void)ls_sql_gives_options(&text, ls_sql_creates_from_query(&text));
+    (void)ls_sql_swaps_tablespace(&text);
+    (void)ls_sql_find_unrepeatable(&text, &(struct ls_sql_context){0});
     (void)ls_sql_needs_session(&text);
     (void)ls_buildable_of(&text);
     (void)ls_build_report_decode(data, size, &(struct ls_build_report){0});

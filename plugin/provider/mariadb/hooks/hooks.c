@@ -165,7 +165,7 @@ static const struct hook hooks[] = {
      .replaces = "`inplace_alter_table`, `extra`, `write_row`, `update_row` and `delete_row` of "
                  "InnoDB's `handler`",
      .purpose = "Lets an `ALTER TABLE` leave the order for its long work, and holds it before its "
-                "last step",
+                "last step. Refuses or corrects calls that the server would not replicate",
      .verified = "Four inherited functions stand at known distances from these slots, and the "
                  "statement's lock must fit at each call",
      .without = "A long `ALTER TABLE` stops all writes",
@@ -175,7 +175,8 @@ static const struct hook hooks[] = {
      .stage = LS_HOOKS_ENGINES_UP,
      .guarantees = LS_FOR_TRANSPARENT,
      .replaces = "`write_row` and `update_row` of InnoDB's `handler`",
-     .purpose = "Aborts a transaction whose generated id another node has used",
+     .purpose = "Aborts a transaction whose generated id another node has used. Refuses inserts "
+                "that the server would not replicate",
      .verified = "Three inherited functions stand at known distances from these slots, and a new "
                  "handler has the known values before the field of the id",
      .without = "`cluster.transparent` is refused",
@@ -217,7 +218,8 @@ static const struct hook hooks[] = {
      .guarantees = LS_FOR_SINGLE_SYNC,
      .replaces = "The destructor of `MDL_ticket`",
      .purpose = "Syncs InnoDB when a session has taken a lock that blocks all commits, and notes "
-                "which transactions are open. Shows `named-locks` the end of a lock",
+                "which transactions are open. Shows `named-locks` the end of a lock. "
+                "Notices DDL that the server does not replicate",
      .verified = "A slot of the exported virtual table has the address of that exported function",
      .without =
          "A snapshot can lack the last commits if its lock does not pause the provider. A node or "
