@@ -83,14 +83,11 @@ untested() {
     say "  left out: $1 ($2)"
 }
 
-# Debian runs mariadb-upgrade in the background after a start. It can deadlock with a statement on accounts.
-has_upgraded() { on "$1" sh -c 'pgrep -x debian-start >/dev/null; [ $? = 1 ]'; }
-
 # all_synced I...: they are the cluster.
 all_synced() {
     local i
     for i in "$@"; do
-        until_true is_member_of "$i" $# && until_true has_upgraded "$i" || return 1
+        until_true is_member_of "$i" $# || return 1
     done
 }
 

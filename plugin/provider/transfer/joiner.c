@@ -1,6 +1,7 @@
 /* Requests an SST and waits for it on the applier that holds the barrier item, so that nothing
  * is applied meanwhile. The delivery thread goes on and fills the certification index. */
 #include "plugin/provider/transfer/joiner.h"
+#include "plugin/provider/mariadb/server/upgrade.h"
 #include "plugin/provider/node/writer.h"
 
 #include "plugin/provider/apply/votes.h"
@@ -707,6 +708,9 @@ bool ls_joiner_fetch(struct ls_provider *p, const struct ls_join *join, int64_t 
     ls_gtid_domain_save(p);
     save_sst(p, join, &ask);
     ls_rejoin_end(p);
+    if (before_storage) {
+        ls_upgrade_after_sst(p->server.data_dir);
+    }
     p->transfer->copied_at = got.granted_at;
     ls_votes_copied(p, got.position.seqno, &got.donor, got.granted_at);
     ls_info("SST received: %s:%lld", LS_UUID_STR(&got.position.uuid),

@@ -123,6 +123,7 @@ static enum ls_ctl_exit finish(struct ls_ctl_node *n, const struct ls_setup_memb
     enum ls_rc rc = ls_local_server_start(n, &err);
 
     rc = rc != LS_OK ? rc : ls_local_server_verify(n, m, &err);
+    rc = rc != LS_OK ? rc : ls_setup_upgrade_await(&err);
     if (rc == LS_OK && ls_setup_upgrade_is_due(n)) {
         rc = ls_setup_upgrade_run(n, &err);
     }
@@ -419,7 +420,8 @@ const struct ls_ctl_command ls_ctl_join_command = {
     .description =
         "Checks that the inviter has the CA that the invitation names, gets a certificate for a "
         "key that never leaves this machine, writes `62-lockstep-node.cnf`, restarts the server, "
-        "and returns when it is `Synced`. For an arbitrator it writes `/etc/default/garb`. Run it "
+        "and returns when it is `Synced` and its start script has ended. For an arbitrator it "
+        "writes `/etc/default/garb`. Run it "
         "as root. With `-`, the invitation is read from standard input, where other users cannot "
         "see it.\n\n"
         "If the cluster has backups, it copies the inviter's options, key and credentials for "

@@ -8,14 +8,16 @@
 #include "plugin/ctl/host/node_files.h"
 #include "plugin/ctl/host/tls_files.h"
 #include "plugin/ctl/os/child.h"
-#include "wsrep/base/cursor.h"
+#include "plugin/ctl/os/host.h"
+#include "sst/state/upgrade_record.h"
 #include "wsrep/os/file.h"
 
 #define LOG_FILE "/var/log/lockstep-upgrade.log"
 #define POLL_US 200000
-#define FRM_VERSION_OFFSET 51 /* of the server that has written the definition, as in 101119 */
+#define QUIET_POLLS 5
+#define DEBIAN_SCRIPT "debian-start"
 
-static const char *const records[] = {"mariadb_upgrade_info", "mysql_upgrade_info"};
+static const char *const records[] = {LS_UPGRADE_RECORD, LS_UPGRADE_RECORD_10};
 
 enum ls_rc ls_setup_upgrade_forget(struct ls_error *err)
 {
@@ -43,36 +45,28 @@ static bool is_recorded(const char *datadir, long series)
     return recorded;
 }
 
-static bool is_older_table(const char *dir, const char *name, long series)
-{
-    LS_AUTO char *path = ls_ctl_format("%s/%s", dir, name);
-    uint8_t head[FRM_VERSION_OFFSET + 4] = {0};
-    struct ls_reader r = ls_reader_init(head + FRM_VERSION_OFFSET, 4);
-    size_t got = 0;
-    int fd;
-
-    if (ls_file_open(path, LS_FILE_READ, &fd, NULL) == LS_OK) {
-        (void)ls_file_read_at(fd, head, sizeof(head), 0, &got, path, NULL);
-    }
-    ls_file_close(fd);
-    return got == sizeof(head) && head[0] == 0xfe && (long)(ls_get_u32(&r) / 100) < series;
-}
-
 bool ls_setup_upgrade_is_due(const struct ls_ctl_node *n)
 {
     const char *datadir = ls_ctl_variable(n, "datadir");
-    LS_AUTO char *dir = ls_ctl_format("%s/mysql", datadir);
-    const char *own = ls_server_series();
-    LS_AUTO_BY(ls_file_list_free) struct ls_file_list list = {0};
-    bool due = false;
+    long series = ls_server_series_number(ls_server_series());
 
-    long series = ls_server_series_number(own);
-    if (!is_recorded(datadir, series) && ls_file_list_dir(dir, "", ".frm", &list, NULL) == LS_OK) {
-        for (size_t i = 0; i < list.count && !due; i++) {
-            due = is_older_table(dir, list.names[i], series);
+    return !is_recorded(datadir, series) && !ls_system_tables_are_current(datadir, series);
+}
+
+/* systemd takes the server for started while the script goes on in the background. */
+enum ls_rc ls_setup_upgrade_await(struct ls_error *err)
+{
+    enum ls_rc rc = LS_OK;
+
+    for (unsigned polls = 0; rc == LS_OK && ls_host_find_process(DEBIAN_SCRIPT, NULL) != 0;
+         polls++) {
+        if (polls == QUIET_POLLS) {
+            ls_ctl_say(LS_CTL_PLAIN, "Waiting for /etc/mysql/" DEBIAN_SCRIPT ", which runs "
+                                     "mariadb-upgrade. Change no account meanwhile");
         }
+        rc = ls_wait_pause(POLL_US, err);
     }
-    return due;
+    return rc;
 }
 
 /* Debian may have started the program too. The second one waits for the first, and finds nothing to

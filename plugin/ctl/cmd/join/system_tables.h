@@ -10,6 +10,8 @@
 enum ls_rc ls_setup_upgrade_forget(struct ls_error *err);
 /* An older series has written system tables of the local server, and no upgrade has finished. */
 bool ls_setup_upgrade_is_due(const struct ls_ctl_node *n);
+/* Waits until Debian's start script has ended, and with it any mariadb-upgrade that it runs. */
+enum ls_rc ls_setup_upgrade_await(struct ls_error *err);
 /* Runs mariadb-upgrade with n's account. It changes this node alone. */
 enum ls_rc ls_setup_upgrade_run(struct ls_ctl_node *n, struct ls_error *err);
 
