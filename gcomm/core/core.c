@@ -49,6 +49,7 @@ void ls_core_params_default(struct ls_core_params *p)
         .quiet_us = 1500000,
         .suspect_us = LS_CORE_SUSPECT_US,
         .inactive_us = 15000000,
+        .writer_stall_us = LS_WRITER_STALL_US,
         .big_bytes = LS_CORE_BIG_BYTES,
         .window_bytes = 8 * 1024 * 1024,
         .window_entries = 8192,
@@ -492,6 +493,7 @@ void ls_core_get_status(const struct ls_core *core, struct ls_core_status *out)
     out->sure_until_us = core->role == LS_ROLE_LEADER ? core->lease.sure_until_us : 0;
     out->writer_until_us = core_writer_lease_until_us(core);
     out->writer = &core->committed.writer;
+    core_writer_get_moves(core, &out->moves);
     out->behind_us =
         core->follower.behind_index != 0 ? core->now_us - core->follower.behind_since_us : 0;
     out->config = &core->latest;

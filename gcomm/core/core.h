@@ -25,6 +25,7 @@
 
 #include "gcomm/core/message.h"
 #include "gcomm/core/need.h"
+#include "gcomm/core/writer_rule.h"
 
 #include <stddef.h>
 
@@ -102,6 +103,8 @@ struct ls_core_params {
      * all nodes, whatever commit_early is. Default 0: no node commits early. */
     uint32_t early_window;
 
+    int64_t writer_stall_us; /* writer.stall_timeout (rule 63); the leader's value counts */
+
     uint8_t managed;       /* 1: cluster.managed (rule 59) */
     uint8_t commit_early;  /* 1: commit.early (rule 57) */
     uint8_t sync_majority; /* 1: acknowledge only what LOG_HELD covers (rule 19) */
@@ -113,6 +116,7 @@ struct ls_core_params {
     uint8_t unwilling;     /* takes no writes (read_only), so prefers not to lead */
     uint8_t standing;      /* enum ls_standing (rule 63) */
     uint8_t proxy_checked; /* a proxy checks whether this node is the writer */
+    uint8_t sync_grade;    /* ls_sync_grade() of the log's disk */
     uint8_t transparent;   /* cluster.transparent, for a bootstrap without a log (rule 65) */
 
     /* gmcast.isolate: the core sends and receives nothing. It turns non-primary without the usual
@@ -434,11 +438,12 @@ struct ls_core_status {
     int64_t sure_until_us;       /* leader: no other is elected before; 0: not certain */
     int64_t writer_until_us; /* no other node answers as the writer before; 0: this one may not */
     const struct ls_appointment *writer; /* as committed */
-    int64_t behind_us;                   /* for how long this log has lacked committed entries */
-    const struct ls_config *config;      /* in force, uncommitted included */
-    const struct ls_config *old;         /* its quorum is needed too, until `config` is committed */
-    const struct ls_uuid *evicted;       /* nodes that are not admitted (evs.evict) */
-    uint32_t evicted_count;              /* at most LS_CORE_MAX_EVICTED */
+    struct ls_writer_moves moves;
+    int64_t behind_us;              /* for how long this log has lacked committed entries */
+    const struct ls_config *config; /* in force, uncommitted included */
+    const struct ls_config *old;    /* its quorum is needed too, until `config` is committed */
+    const struct ls_uuid *evicted;  /* nodes that are not admitted (evs.evict) */
+    uint32_t evicted_count;         /* at most LS_CORE_MAX_EVICTED */
 };
 void ls_core_get_status(const struct ls_core *core, struct ls_core_status *out);
 

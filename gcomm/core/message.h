@@ -38,6 +38,8 @@ enum ls_msg_type {
 enum ls_standing_flag {
     LS_STANDING_CHECKED = 1, /* a proxy checks the sender */
 };
+/* The other bits are the sender's ls_sync_grade(). Release 0.6.0 sends 0, and ignores them. */
+#define LS_STANDING_GRADE_SHIFT 1
 
 enum ls_promise_kind {
     LS_PROMISE_ASK = 1,

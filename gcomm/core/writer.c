@@ -13,6 +13,7 @@
 
 #define REPEAT_US 1000000  /* a node that is isolated or not yet running drops the message */
 #define CUT_OFF_US 1000000 /* without connections to a quorum, which a lease needs */
+#define JOINING_US 200000  /* a move that a node learns of with its admission may be old */
 #define SILENCE_HALF_LIFE_US 10000000
 
 static void note(const struct ls_core *c, struct standing *s, enum ls_standing value, bool checked)
@@ -56,6 +57,7 @@ static void tell(struct ls_core *c)
     bool due = value != own->value || checked != own->checked;
 
     note(c, own, value, checked);
+    own->sync_grade = c->params.sync_grade;
     for (uint32_t i = 0; i < c->peer_count; i++) {
         struct peer *p = &c->peers[i];
 
@@ -63,7 +65,8 @@ static void tell(struct ls_core *c)
             (due || p->writer.told_us == 0 || c->now_us - p->writer.told_us >= REPEAT_US)) {
             struct ls_msg *m = core_send(c, &p->id, LS_MSG_STANDING);
 
-            m->flags = checked ? LS_STANDING_CHECKED : 0;
+            m->flags = (uint8_t)((checked ? LS_STANDING_CHECKED : 0) |
+                                 own->sync_grade << LS_STANDING_GRADE_SHIFT);
             m->u.standing = (uint8_t)value;
             p->writer.told_us = c->now_us;
         }
@@ -76,6 +79,87 @@ static int64_t last_heard_us(const struct peer *p)
     return p->heard_us > p->writer.asked_us ? p->heard_us : p->writer.asked_us;
 }
 
+/* The former writer's last standing tells a stall from slow syncs. */
+static enum ls_move_cause find_cause(const struct ls_core *c, enum ls_move_reason reason)
+{
+    const struct writer_state *w = &c->writer;
+    const struct peer *p = core_peers_find(c, &w->former);
+    bool self = ls_uuid_equal(&w->former, &c->me.id);
+    const struct standing *s = self ? &w->own : p != NULL && p->up ? &p->writer.standing : NULL;
+
+    if (s == NULL || !s->known) {
+        return LS_CAUSE_UNKNOWN;
+    }
+    if (reason == LS_MOVE_STALLED) {
+        return s->value != LS_STANDING_STALLED && ls_sync_grade_is_slow(s->sync_grade)
+                   ? LS_CAUSE_SLOW_SYNCS
+                   : LS_CAUSE_UNKNOWN;
+    }
+    return reason == LS_MOVE_FAILED && (self || p->incarnation == w->incarnation)
+               ? LS_CAUSE_SILENT
+               : LS_CAUSE_UNKNOWN;
+}
+
+static bool former_is_inconsistent(const struct ls_config *config)
+{
+    for (uint32_t i = 0; i < config->missing_count; i++) {
+        if (config->missing[i].absence == LS_ABSENCE_INCONSISTENT &&
+            strcmp(config->missing[i].name, config->writer.former) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Keeps the history of moves. An operator who chooses the writer has taken note of them. */
+static void watch_moves(struct ls_core *c)
+{
+    struct writer_state *w = &c->writer;
+    const struct ls_appointment *a = &c->committed.writer;
+    enum ls_move_reason reason = (enum ls_move_reason)a->reason;
+
+    w->primary_since_us = !core_is_primary(c)        ? 0
+                          : w->primary_since_us != 0 ? w->primary_since_us
+                                                     : c->now_us;
+    if (strcmp(w->preferred, c->committed.plan.writer) != 0) {
+        memcpy(w->preferred, c->committed.plan.writer, sizeof(w->preferred));
+        w->history = (struct ls_writer_history){0};
+    }
+    if (w->number != a->number) {
+        w->witnessed = a->number == w->number + 1 && w->primary_since_us != 0 &&
+                       c->now_us - w->primary_since_us >= JOINING_US;
+        w->former = w->id;
+        w->cause = w->witnessed ? find_cause(c, reason) : LS_CAUSE_UNKNOWN;
+        if (w->witnessed) {
+            ls_writer_note_move(&w->history, reason, c->now_us);
+        }
+        w->id = a->id;
+        w->incarnation = a->incarnation;
+        w->number = a->number;
+        w->since_us = c->now_us;
+        w->heard_us = w->late_us = w->slow_seen_us = 0;
+    }
+    /* Its removal may follow the move. */
+    if ((reason == LS_MOVE_STOPPED || reason == LS_MOVE_FAILED) &&
+        c->now_us - w->since_us < c->params.suspect_us && former_is_inconsistent(&c->committed)) {
+        w->cause = LS_CAUSE_INCONSISTENT;
+    }
+}
+
+void core_writer_get_moves(const struct ls_core *c, struct ls_writer_moves *out)
+{
+    const struct writer_state *w = &c->writer;
+
+    *out = (struct ls_writer_moves){.backoff = ls_writer_backoff(&w->history, c->now_us),
+                                    .frequent = ls_writer_frequent_moves(&w->history, c->now_us)};
+    if (w->number == c->committed.writer.number) {
+        out->learned_us = w->since_us;
+        out->witnessed = w->witnessed;
+        out->cause = w->cause;
+        out->former = w->former;
+    }
+}
+
 /* Remembers by how much the writer's messages have been late, as a follower does for its leader's
  * (rule 13). */
 static void watch_silence(struct ls_core *c)
@@ -83,11 +167,6 @@ static void watch_silence(struct ls_core *c)
     struct writer_state *w = &c->writer;
     const struct peer *p = core_peers_find(c, &c->committed.writer.id);
 
-    if (w->number != c->committed.writer.number) {
-        w->number = c->committed.writer.number;
-        w->since_us = c->now_us;
-        w->heard_us = w->late_us = 0;
-    }
     if (c->now_us - w->decayed_us >= SILENCE_HALF_LIFE_US) {
         w->late_us /= 2;
         w->decayed_us = c->now_us;
@@ -110,6 +189,7 @@ void core_writer_tick(struct ls_core *c)
     if (c->params.standing != LS_STANDING_NONE || c->writer.own.known) {
         tell(c);
     }
+    watch_moves(c);
     watch_silence(c);
     core_writer_lease_tick(c);
 }
@@ -118,6 +198,7 @@ void core_writer_on_standing(struct ls_core *c, struct peer *p, const struct ls_
 {
     note(c, &p->writer.standing, (enum ls_standing)m->u.standing,
          (m->flags & LS_STANDING_CHECKED) != 0);
+    p->writer.standing.sync_grade = m->flags >> LS_STANDING_GRADE_SHIFT;
 }
 
 void core_writer_peer_up(struct ls_core *c, struct peer *p, bool fresh)
@@ -200,9 +281,30 @@ static struct ls_writer_node describe(struct ls_core *c, const struct ls_config 
         .standing_us = c->now_us - s->since_us,
         .checked_us = s->known ? c->now_us - s->checked_since_us : 0,
         .preferred = config->plan.writer[0] != '\0' && strcmp(m->name, config->plan.writer) == 0,
-        .weightless = m->weight == 0,
+        .sync_grade = s->sync_grade,
         .leads = self,
         .applied = self ? c->applied : p->progress.applied};
+}
+
+static uint32_t weight_of(const struct ls_member *m)
+{
+    return m != NULL && m->role == LS_MEMBER_VOTER ? m->weight : 0;
+}
+
+/* A new leader, or one that has not looked for a while, begins to count again. */
+static int64_t slow_for_us(struct ls_core *c, const struct ls_writer_facts *f)
+{
+    struct writer_state *w = &c->writer;
+
+    if (f->tenure_us == 0 || !ls_writer_is_slow(f)) {
+        w->slow_seen_us = 0;
+        return 0;
+    }
+    if (w->slow_seen_us == 0 || c->now_us - w->slow_seen_us > LS_WRITER_STEADY_US) {
+        w->slow_since_us = c->now_us;
+    }
+    w->slow_seen_us = c->now_us;
+    return c->now_us - w->slow_since_us;
 }
 
 static void appoint(struct ls_appointment *a, const struct ls_member *m, enum ls_move_reason reason)
@@ -227,19 +329,25 @@ bool core_writer_appoint(struct ls_core *c, struct ls_config *next)
         appoint(a, me, LS_MOVE_RAISED);
         return true;
     }
+    watch_moves(c); /* the last move may have been committed since the tick */
     struct ls_writer_facts f = {
         .has_writer = !ls_uuid_is_zero(&a->id),
         .writer = describe(c, next, &a->id, a->incarnation),
-        .tenure_us = c->writer.number == a->number ? c->now_us - c->writer.since_us : 0};
+        .tenure_us = c->writer.number == a->number ? c->now_us - c->writer.since_us : 0,
+        .stall_us = c->params.writer_stall_us,
+        .backoff = ls_writer_backoff(&c->writer.history, c->now_us)};
 
+    f.writer.weight = weight_of(ls_config_find(next, &a->id));
     for (uint32_t i = 0; i < next->count; i++) {
         const struct ls_member *m = &next->members[i];
 
         if (!ls_appointment_names(a, m)) {
             others[f.count] = m;
-            f.others[f.count++] = describe(c, next, &m->id, m->incarnation);
+            f.others[f.count] = describe(c, next, &m->id, m->incarnation);
+            f.others[f.count++].weight = weight_of(m);
         }
     }
+    f.slow_us = slow_for_us(c, &f);
     struct ls_writer_move move = ls_writer_decide(&f);
 
     if (move.reason != LS_MOVE_NONE) {

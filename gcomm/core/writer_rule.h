@@ -1,5 +1,5 @@
-/* Decides whether the writer moves, and where (rule 63). A pure function, which the leader calls.
- */
+/* Decides whether the writer moves, and where (rule 63). Pure functions: each node keeps the
+ * history of moves, and the leader decides. */
 #ifndef LS_CORE_WRITER_RULE_H
 #define LS_CORE_WRITER_RULE_H
 
@@ -15,13 +15,20 @@
 #define LS_WRITER_STEADY_US 2000000
 /* A proxy that starts or stops does not do so for all nodes at once. */
 #define LS_WRITER_UNCHECKED_US 3000000
+/* The default of writer.stall_timeout. A shorter wait costs clients less than their sessions. */
+#define LS_WRITER_STALL_US 3000000
+/* A writer's syncs have been slow for so long before it moves. */
+#define LS_WRITER_SLOW_US 10000000
+/* An unplanned move counts for so long, and the back-off falls by one step in that time. */
+#define LS_WRITER_MEMORY_US 300000000
+#define LS_WRITER_MOVES_KEPT 16
 
 /* How well a node serves writes. The numbers are sent to other nodes. */
 enum ls_standing {
     LS_STANDING_NONE = 0,    /* it has failed, or has not been Synced since its admission */
     LS_STANDING_ABLE = 1,    /* a commit would get through now */
     LS_STANDING_LATE = 2,    /* it is paused, desynced or behind: no reason to move, nor a target */
-    LS_STANDING_STALLED = 3, /* its clients have been unable to commit for about 3 s */
+    LS_STANDING_STALLED = 3, /* its clients have been unable to commit, and a move would help */
     LS_STANDING_DRAINED = 4,
     LS_STANDING_REFUSES = 5, /* it is read-only, rejects queries, or does not vote */
     LS_STANDING_STOPPING = 6,
@@ -33,8 +40,9 @@ struct ls_writer_node {
     bool checked;        /* by a proxy */
     int64_t standing_us; /* for how long each of the two has been so */
     int64_t checked_us;
-    bool preferred; /* by the operator (rule 54) */
-    bool weightless;
+    bool preferred;     /* by the operator (rule 54) */
+    uint32_t weight;    /* 0 if it does not vote */
+    uint8_t sync_grade; /* see ls_sync_grade() */
     bool leads;
     int64_t applied;
 };
@@ -43,6 +51,9 @@ struct ls_writer_facts {
     bool has_writer;
     struct ls_writer_node writer;
     int64_t tenure_us;
+    int64_t slow_us;  /* for how long ls_writer_is_slow() has held */
+    int64_t stall_us; /* writer.stall_timeout */
+    uint32_t backoff; /* see ls_writer_backoff() */
     uint32_t count;
     struct ls_writer_node others[LS_MAX_MEMBERS];
 };
@@ -54,8 +65,48 @@ struct ls_writer_move {
 
 struct ls_writer_move ls_writer_decide(const struct ls_writer_facts *f);
 
-#define LS_MOVE_TEXT_SIZE (LS_NAME_SIZE + 64)
+/* Grades the typical duration of a node's syncs by its number of binary digits. 0: unknown. */
+uint8_t ls_sync_grade(uint32_t sync_us);
+/* Whether syncs of this grade are so slow that a move can pay, or nearly. */
+bool ls_sync_grade_is_slow(uint8_t grade);
+/* Whether the writer's syncs are slow, and about eight times slower than those of a quorum. */
+bool ls_writer_is_slow(const struct ls_writer_facts *f);
+
+/* The unplanned moves that a node has seen. All zero: none. */
+struct ls_writer_history {
+    int64_t moved_us[LS_WRITER_MOVES_KEPT]; /* a ring */
+    uint32_t moves;
+    uint32_t backoff;   /* right after the last move for a stall, */
+    int64_t stalled_us; /* and when that was */
+};
+
+void ls_writer_note_move(struct ls_writer_history *h, enum ls_move_reason reason, int64_t now_us);
+/* Returns the steps of the back-off. Each one triples the wait before a move for a stall. */
+uint32_t ls_writer_backoff(const struct ls_writer_history *h, int64_t now_us);
+/* Returns the number of recent unplanned moves if they are too frequent, and otherwise 0. */
+uint32_t ls_writer_frequent_moves(const struct ls_writer_history *h, int64_t now_us);
+
+/* What a node knows of a move beside the reason, which is all that the log has. */
+enum ls_move_cause {
+    LS_CAUSE_UNKNOWN,
+    LS_CAUSE_SLOW_SYNCS,   /* of LS_MOVE_STALLED */
+    LS_CAUSE_INCONSISTENT, /* of LS_MOVE_STOPPED or LS_MOVE_FAILED */
+    LS_CAUSE_DISK_FULL,    /* of LS_MOVE_FAILED, like the next */
+    LS_CAUSE_SILENT,       /* its process was still connected */
+};
+
+/* What a node knows of the last moves. */
+struct ls_writer_moves {
+    int64_t learned_us; /* when it learned of the last one; 0: it has not looked at it yet */
+    bool witnessed;     /* else that move is older */
+    enum ls_move_cause cause;
+    struct ls_uuid former;      /* the writer before, if witnessed */
+    uint32_t backoff, frequent; /* see ls_writer_backoff() and ls_writer_frequent_moves() */
+};
+
+#define LS_MOVE_TEXT_SIZE (LS_NAME_SIZE + 96)
 /* Why the writer last moved, such as "db1 was drained". Returns `out`. */
-const char *ls_move_text(const struct ls_appointment *a, char out[LS_MOVE_TEXT_SIZE]);
+const char *ls_move_text(const struct ls_appointment *a, enum ls_move_cause cause,
+                         char out[LS_MOVE_TEXT_SIZE]);
 
 #endif

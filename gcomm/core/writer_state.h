@@ -9,6 +9,7 @@ struct standing {
     bool known;
     enum ls_standing value;
     bool checked;
+    uint8_t sync_grade;
     int64_t since_us, checked_since_us; /* when each last changed */
 };
 
@@ -28,6 +29,15 @@ struct writer_state {
     int64_t heard_us;     /* the writer's last message, as of the last tick */
     int64_t late_us;      /* recent lateness of its messages; decays */
     int64_t decayed_us;
+
+    struct ls_uuid id, former; /* the writer of that appointment, and the one before */
+    uint64_t incarnation;      /* of `id` */
+    bool witnessed;            /* this node was a member when it was made */
+    enum ls_move_cause cause;
+    struct ls_writer_history history;
+    char preferred[LS_NAME_SIZE];        /* in the plan, as of the last tick */
+    int64_t primary_since_us;            /* 0: this node is in no primary component */
+    int64_t slow_since_us, slow_seen_us; /* leader: when it first and last found the writer slow */
 };
 
 struct writer_lease {

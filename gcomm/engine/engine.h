@@ -470,6 +470,8 @@ struct ls_engine_stats {
     uint64_t latency_buckets[LS_LATENCY_BUCKETS + 1];
     int64_t behind_us, writer_until_us; /* see ls_core_status */
     struct ls_appointment writer;
+    struct ls_writer_moves moves;
+    int64_t moved_ms; /* the time of day of the last move; 0: this node has not witnessed it */
     uint32_t applied_count; /* leader only: what each member has reported as applied */
     struct {
         struct ls_uuid id;

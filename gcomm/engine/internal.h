@@ -139,8 +139,11 @@ struct sync {
     uint64_t served; /* all up to this one */
     bool failed;
     struct ls_error error;
-    int64_t since_us;         /* start of the running sync; 0: none */
-    _Atomic uint32_t mean_us; /* of the recent syncs; 0: there was none */
+    int64_t since_us;          /* start of the running sync; 0: none */
+    _Atomic uint32_t mean_us;  /* of the recent syncs; 0: there was none */
+    uint32_t median_us, count; /* see note_median() */
+    _Atomic uint8_t grade;     /* ls_sync_grade() of that median; 0: there were too few */
+    uint8_t told_grade;        /* to the core; the loop's own */
 };
 
 struct watchdog {

@@ -206,10 +206,14 @@ static void take_requests(struct ls_engine *e)
         e->submit.cancelled = NULL;
         e->submit.cancelled_count = e->submit.cancelled_cap = 0;
     }
-    if (e->new_params) {
+    uint8_t grade = e->sync_on ? atomic_load_explicit(&e->sync.grade, memory_order_relaxed) : 0;
+
+    if (e->new_params || grade != e->sync.told_grade) {
         e->new_params = false;
+        e->sync.told_grade = grade;
         ev.type = LS_EV_PARAMS;
         ev.u.params = e->params;
+        ev.u.params.sync_grade = grade;
         ev.u.params.isolated = e->isolated;
         ev.u.params.low_on_space = e->purge.low_on_disk;
         if (e->disk.full != 0) {

@@ -78,6 +78,34 @@ static void publish_format_obstacle(struct ls_engine *e, struct ls_engine_stats 
     }
 }
 
+static bool waits_for_space(const struct ls_engine *e, const struct ls_uuid *id)
+{
+    for (size_t i = 0; i < e->peer_count; i++) {
+        if (ls_uuid_equal(&e->peers[i].id, id)) {
+            return e->peers[i].known.report.disks.disconnected;
+        }
+    }
+    return false;
+}
+
+/* Adds what the core cannot know of a move: the time of day, and the former writer's last report.
+ */
+static void publish_moves(struct ls_engine *e, const struct ls_core_status *st)
+{
+    struct ls_engine_stats *out = &e->stats;
+    bool is_new = st->moves.learned_us != out->moves.learned_us;
+    bool was_full = is_new ? st->writer->reason == LS_MOVE_FAILED && st->moves.witnessed &&
+                                 waits_for_space(e, &st->moves.former)
+                           : out->moves.cause == LS_CAUSE_DISK_FULL;
+
+    if (is_new) {
+        out->moved_ms = st->moves.witnessed ? ls_clock_wall_ms() : 0;
+    }
+    out->writer = *st->writer;
+    out->moves = st->moves;
+    out->moves.cause = was_full ? LS_CAUSE_DISK_FULL : st->moves.cause;
+}
+
 void engine_stats_publish(struct ls_engine *e)
 {
     struct ls_engine_stats *out = &e->stats;
@@ -92,7 +120,7 @@ void engine_stats_publish(struct ls_engine *e)
     out->leader = st.leader;
     out->behind_us = st.behind_us;
     out->writer_until_us = st.writer_until_us;
-    out->writer = *st.writer;
+    publish_moves(e, &st);
     out->primary = e->open;
     out->majority = st.majority && !e->minority;
     out->twin = st.split_brain || (e->open && e->now_us < e->trust.rival_until_us);

@@ -29,12 +29,29 @@ static void write_mark(struct ls_engine *e)
     ls_mutex_unlock(&e->identity_mutex);
 }
 
+/* Follows the median: each sync pulls it a quarter towards itself, so that no single one counts for
+ * much, however long it takes. */
+static void note_median(struct sync *s, uint32_t took_us)
+{
+    uint32_t at_us = s->median_us;
+
+    if (s->count == 0 || (took_us >= at_us - at_us / 5 && took_us - at_us / 4 <= at_us)) {
+        s->median_us = took_us;
+    } else {
+        s->median_us = took_us > at_us ? at_us + at_us / 4 + 1 : at_us - at_us / 5;
+    }
+    s->count += s->count < MEAN_SYNCS;
+    atomic_store_explicit(&s->grade, s->count < MEAN_SYNCS ? 0 : ls_sync_grade(s->median_us),
+                          memory_order_relaxed);
+}
+
 /* A moving average, in which the last MEAN_SYNCS syncs weigh most. */
 static void note_duration(struct sync *s, int64_t took_us)
 {
     int64_t mean_us = atomic_load_explicit(&s->mean_us, memory_order_relaxed);
 
     took_us = took_us < 1 ? 1 : took_us > UINT32_MAX ? UINT32_MAX : took_us;
+    note_median(s, (uint32_t)took_us);
     mean_us = mean_us == 0 ? took_us : mean_us + (took_us - mean_us) / MEAN_SYNCS;
     atomic_store_explicit(&s->mean_us, (uint32_t)mean_us, memory_order_relaxed);
 }

@@ -41,6 +41,7 @@ void ls_settings_fill_params(const struct ls_provider_settings *s, struct ls_cor
     params->reader_idle_us = s->read_auto ? READER_IDLE_US : 0;
     params->commit_early = s->commit_early;
     params->early_window = LS_CORE_MAX_EARLY;
+    params->writer_stall_us = s->writer_stall_us;
     params->managed = s->managed;
     params->ack_all = s->ack_all;
     params->ignore_quorum = s->ignore_quorum;

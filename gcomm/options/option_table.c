@@ -159,6 +159,7 @@ const struct ls_option_def ls_provider_option_defs[] = {
     {"socket.compression", LS_OPT_BOOL, QUIET, "yes", ANY},
     {"socket.transition", LS_OPT_BOOL, QUIET, "no", ANY},
     {"writer.disabled_file", LS_OPT_STRING, QUIET, LS_DISABLED_FILE, ANY},
+    {"writer.stall_timeout", LS_OPT_PERIOD, DYN | QUIET, "PT3S", RANGE(1, 86400)},
     {"cluster.format", LS_OPT_INT, QUIET, "8", RANGE(2, 8)},
     {"cluster.bootstrap_expect", LS_OPT_INT, QUIET, "0", RANGE(0, LS_MAX_MEMBERS)},
     {"cluster.wait_arbitrator", LS_OPT_BOOL, QUIET, "yes", ANY},

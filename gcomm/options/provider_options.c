@@ -721,6 +721,7 @@ void ls_provider_options_get(struct ls_provider_options *po, struct ls_provider_
     out->ack_applied = strcasecmp(ls_options_get_text(o, "ack.level"), "applied") == 0;
     out->fc_limit = get_at_most(o, "gcs.fc_limit", INT32_MAX);
     out->fc_backlog_limit = get_at_most(o, "fc.backlog_limit", INT32_MAX);
+    out->writer_stall_us = ls_options_get_period_us(o, "writer.stall_timeout");
     out->fc_time_limit_us = ls_options_get_period_us(o, "fc.time_limit");
     out->fc_factor = ls_options_get_double(o, "gcs.fc_factor");
     out->fc_single_primary = ls_options_get_bool(o, "gcs.fc_single_primary") ||

@@ -81,6 +81,7 @@ struct ls_provider_settings {
     int64_t fc_time_limit_us; /* 0: none */
     bool fc_single_primary;
     /* While this file exists, another node should lead; "": none. */
+    int64_t writer_stall_us;
     char disabled_file[LS_SETTING_PATH_SIZE];
 
     int64_t suspect_us;

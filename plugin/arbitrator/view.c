@@ -101,7 +101,8 @@ static json_t *writer_of(const struct ls_arbitrator_view *v)
         return json_object();
     }
     return json_pack("{s:o, s:o*}", "writer", text(m->name), "writer_reason",
-                     is_named ? text(ls_move_text(&v->stats.writer, reason)) : NULL);
+                     is_named ? text(ls_move_text(&v->stats.writer, v->stats.moves.cause, reason))
+                              : NULL);
 }
 
 static json_t *describe(struct ls_arbitrator_view *v)

@@ -218,6 +218,7 @@ static void report_page(const struct ls_health *h, const struct ls_health_sample
         set_text(o, "leader", s, "lockstep_leader");
         set_text(o, "writer_name", s, "lockstep_writer_name");
         set_text(o, "writer_reason", s, "lockstep_writer_reason");
+        set_number(o, "writer_since", s, "lockstep_writer_since");
         set_text(o, "members", s, "lockstep_members");
         set_text(o, "flow_control_last", s, "lockstep_flow_control_last");
         set_json(o, "transfer", s, "lockstep_transfer_table");

@@ -258,7 +258,7 @@ void ls_health_add_problems(json_t *o, const struct ls_health_sample *s,
     ls_problems_of_jobs(&p, jobs);
     json_object_set_new(o, "healthy", json_boolean(!p.faulty));
     json_object_set_new(o, "problems", ls_problems_finish(&p));
-    if (p.found == 0) {
+    if (p.found == 0 && p.found_later == 0) {
         json_object_set_new(o, "summary", ls_problems_all_well(&f, rows));
     }
     if (ls_health_sample_failure(s) == NULL) {

@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-_Static_assert(LS_PROBLEM_CODES <= 64, "ls_problems.found");
+_Static_assert(LS_PROBLEM_CODES <= 128, "ls_problems.found");
 
 static const char *const level_names[] = {"error", "warning", "note"};
 
@@ -73,6 +73,8 @@ static const char *const code_names[LS_PROBLEM_CODES] = {
     [LS_PROBLEM_DISCARDED_COMMIT] = "discarded-commit",
     [LS_PROBLEM_COMMITS_STALLED] = "commits-stalled",
     [LS_PROBLEM_NO_PROXY_CHECK] = "no-proxy-check",
+    [LS_PROBLEM_WRITER_MOVES] = "writer-moves",
+    [LS_PROBLEM_REFUSES_CONNECTIONS] = "refuses-connections",
 };
 
 const char *ls_problem_code_name(enum ls_problem_code code)
@@ -135,7 +137,7 @@ void ls_problems_add(struct ls_problems *p, enum ls_problem_level level, enum ls
     json_t *entry = json_pack("{s:s, s:s}", "level", level_names[level], "code", code_names[code]);
     va_list args;
 
-    p->found |= LS_PROBLEM_BIT(code);
+    *(code < 64 ? &p->found : &p->found_later) |= LS_PROBLEM_BIT(code % 64);
     p->faulty = p->faulty || level != LS_LEVEL_NOTE;
     if (node != NULL) {
         set(entry, "node", "%s", node);
@@ -166,7 +168,7 @@ void ls_problems_detail(struct ls_problems *p, const char *fmt, ...)
 
 bool ls_problems_has(const struct ls_problems *p, enum ls_problem_code code)
 {
-    return (p->found & LS_PROBLEM_BIT(code)) != 0;
+    return ((code < 64 ? p->found : p->found_later) & LS_PROBLEM_BIT(code % 64)) != 0;
 }
 
 /* Several nodes may report the same about the cluster, and long DDL makes commits wait on all. */

@@ -80,16 +80,20 @@ enum ls_problem_code {
     LS_PROBLEM_DISCARDED_COMMIT,
     LS_PROBLEM_COMMITS_STALLED,
     LS_PROBLEM_NO_PROXY_CHECK,
+    LS_PROBLEM_WRITER_MOVES,
+    LS_PROBLEM_REFUSES_CONNECTIONS,
     LS_PROBLEM_CODES
 };
 
+/* For the first 64 codes. Any code can be asked for with ls_problems_has(). */
 #define LS_PROBLEM_BIT(code) (UINT64_C(1) << (code))
 
 /* {0} is empty. `found` and `faulty` are right even if memory for the list has run out. */
 struct ls_problems {
     json_t *list;
-    uint64_t found; /* LS_PROBLEM_BIT() of each code */
-    bool faulty;    /* there is an error or a warning */
+    uint64_t found;       /* LS_PROBLEM_BIT() of each of the first 64 codes */
+    uint64_t found_later; /* the same for the next 64 */
+    bool faulty;          /* there is an error or a warning */
 };
 
 /* node is NULL for the whole cluster. Otherwise it is the subject of the text: "is stalled". */

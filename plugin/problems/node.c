@@ -176,6 +176,10 @@ static void detail_apply_wait(struct ls_problems *p, const struct ls_facts *f)
 static void check_progress(struct ls_problems *p, const struct ls_facts *f)
 {
     int64_t behind_s = ls_facts_number(f, "lockstep_behind_seconds", 0);
+    /* That ends by itself, and is no fault while no client of this node waits to commit. */
+    bool large = ls_facts_is_on(f, "lockstep_apply_large");
+    enum ls_problem_level late =
+        large && !ls_facts_has(f, "lockstep_commit_wait") ? LS_LEVEL_NOTE : LS_LEVEL_WARNING;
 
     if (ls_facts_has(f, "lockstep_stuck")) {
         ls_problems_add(p, LS_LEVEL_ERROR, LS_PROBLEM_STUCK, f->node, "is stalled");
@@ -186,8 +190,10 @@ static void check_progress(struct ls_problems *p, const struct ls_facts *f)
         ls_problems_add(p, LS_LEVEL_ERROR, LS_PROBLEM_STALLED, f->node, "is stalled");
         detail_apply_wait(p, f);
     } else if (ls_facts_has(f, "lockstep_apply_wait")) {
-        ls_problems_add(p, LS_LEVEL_WARNING, LS_PROBLEM_COMMITS_WAIT, f->node, "%s",
-                        ls_facts_is_replica(f) ? "waits to apply a commit" : "makes commits wait");
+        ls_problems_add(p, late, LS_PROBLEM_COMMITS_WAIT, f->node, "%s",
+                        large                    ? "applies a large transaction"
+                        : ls_facts_is_replica(f) ? "waits to apply a commit"
+                                                 : "makes commits wait");
         detail_apply_wait(p, f);
     }
     if (ls_facts_is_replica(f)) {
@@ -199,8 +205,7 @@ static void check_progress(struct ls_problems *p, const struct ls_facts *f)
                            " s ago. Check its network link and the disk of its write-set log",
                            behind_s);
     } else if (ls_facts_lag_s(f) >= LS_LAG_LIMIT_S) {
-        ls_problems_add(p, LS_LEVEL_WARNING, LS_PROBLEM_LAGGING, f->node, "lags by %.0f s",
-                        ls_facts_lag_s(f));
+        ls_problems_add(p, late, LS_PROBLEM_LAGGING, f->node, "lags by %.0f s", ls_facts_lag_s(f));
         ls_problems_detail(p, "reads there return old data, so it fails read checks until it has "
                               "applied its backlog");
     }
@@ -250,6 +255,7 @@ void ls_problems_of_node(struct ls_problems *p, const struct ls_facts *f)
     }
     check_progress(p, f);
     check_flow_control(p, f);
+    ls_problems_of_connections(p, f);
     if (ls_facts_is_on(f, "lockstep_log_disk_full")) {
         ls_problems_add(p, LS_LEVEL_ERROR, LS_PROBLEM_LOG_DISK_FULL, f->node,
                         "is low on disk space");
@@ -286,6 +292,7 @@ void ls_problems_of_setup(struct ls_problems *p, const struct ls_facts *f)
                         "needs a check of its asynchronous replicas");
         ls_problems_detail(p, "%s", ls_facts_text(f, "lockstep_check_replicas"));
     }
+    ls_problems_of_moves(p, f);
     if (ls_facts_has(f, "lockstep_server_missing")) {
         ls_problems_add(p, LS_LEVEL_WARNING, LS_PROBLEM_SERVER_INTERNALS, f->node,
                         "runs a MariaDB build that lacks internals that Lockstep needs");
@@ -326,6 +333,16 @@ void ls_problems_of_long_ddl(struct ls_problems *p, const struct ls_facts *f)
                         statement[0] != '\0' ? statement : "DDL", table[0] != '\0' ? " " : "",
                         table);
         detail_apply_wait(p, f);
+    } else if (json_is_object(ddl) && level == LS_LEVEL_ERROR &&
+               strstr(ls_facts_text(f, "lockstep_apply_wait"), "have finished it") != NULL) {
+        ls_problems_add(p, level, LS_PROBLEM_LONG_DDL, f->node, "is stalled in %s%s%s",
+                        statement[0] != '\0' ? statement : "DDL", table[0] != '\0' ? " " : "",
+                        table);
+        ls_problems_detail(p,
+                           "it has run there for %lld s, and other nodes have finished it. Check "
+                           "that node's disks, and its SHOW PROCESSLIST for a connection that "
+                           "holds a table lock, such as that of mariadb-upgrade",
+                           number_in(ddl, "seconds"));
     } else if (json_is_object(ddl) && !ls_problems_has(p, LS_PROBLEM_LONG_DDL)) {
         ls_problems_add(p, level, LS_PROBLEM_LONG_DDL, NULL, "%s%s%s%s%s blocks writes",
                         statement[0] != '\0' ? statement : "DDL", table[0] != '\0' ? " " : "",

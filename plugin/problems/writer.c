@@ -1,4 +1,4 @@
-/* Reads lockstep_commit_wait and the members' proxy_checked. */
+/* Reads the variables on the writer and on a node's clients, and the members' proxy_checked. */
 #include "plugin/problems/writer.h"
 
 #include <string.h>
@@ -20,7 +20,44 @@ void ls_problems_of_commits(struct ls_problems *p, const struct ls_facts *f)
     }
 }
 
-/* Without any check, the cluster is used in another way. */
+void ls_problems_of_connections(struct ls_problems *p, const struct ls_facts *f)
+{
+    const char *host = ls_facts_text(f, "lockstep_refused_host");
+    const enum ls_problem_level level =
+        ls_facts_is(f, "lockstep_writer_name", f->node) ? LS_LEVEL_ERROR : LS_LEVEL_WARNING;
+
+    if (ls_facts_is_on(f, "lockstep_refused_full")) {
+        ls_problems_add(p, level, LS_PROBLEM_REFUSES_CONNECTIONS, f->node,
+                        "refuses new connections");
+        ls_problems_detail(p, "it has reached max_connections, so clients get error 1040. Close "
+                              "idle connections, or raise max_connections on every node");
+    }
+    if (host[0] != '\0') {
+        ls_problems_add(p, level, LS_PROBLEM_REFUSES_CONNECTIONS, f->node,
+                        "refuses connections from %s", host);
+        ls_problems_detail(p,
+                           "that host is blocked after connections that did not log in "
+                           "(max_connect_errors), so its clients get error 1129. Run FLUSH HOSTS "
+                           "on that node. 'lockstepctl doctor' says how to prevent it");
+    }
+}
+
+void ls_problems_of_moves(struct ls_problems *p, const struct ls_facts *f)
+{
+    long long moves = ls_facts_number(f, "lockstep_writer_frequent_moves", 0);
+
+    if (moves > 0 && !ls_problems_has(p, LS_PROBLEM_WRITER_MOVES)) {
+        ls_problems_add(p, LS_LEVEL_WARNING, LS_PROBLEM_WRITER_MOVES, NULL,
+                        "The writer has moved %lld times in 5 minutes", moves);
+        ls_problems_detail(p,
+                           "each move costs the application its connections. The last time, %s. "
+                           "The error log has the other reasons. This warning ends by itself, or "
+                           "when 'lockstepctl switchover' chooses another writer",
+                           ls_facts_text(f, "lockstep_writer_reason"));
+    }
+}
+
+/* If no member is checked, the cluster has no such proxy, which is no problem. */
 void ls_problems_of_proxies(struct ls_problems *p, const json_t *rows)
 {
     bool any = false;

@@ -7,6 +7,10 @@
 
 /* The node's clients cannot commit. */
 void ls_problems_of_commits(struct ls_problems *p, const struct ls_facts *f);
+/* Its server refuses new connections. */
+void ls_problems_of_connections(struct ls_problems *p, const struct ls_facts *f);
+/* It has seen the writer move too often. That is added once. */
+void ls_problems_of_moves(struct ls_problems *p, const struct ls_facts *f);
 /* A proxy checks some members and not others. */
 void ls_problems_of_proxies(struct ls_problems *p, const json_t *rows);
 

@@ -16,6 +16,8 @@ struct ls_root_context {
     enum ls_standing standing; /* as a writer (rule 63); the same */
     bool proxy_checked;        /* the same */
     bool disabled;             /* the disabled file exists; the replication engine's thread only */
+    bool looked;               /* for that file; the same */
+    bool disabled_at_start;    /* by another tool than lockstepctl, and ever since; the same */
     /* The delivered seqno one to two minutes ago, and at the last sample, for the index's watch. */
     int64_t delivered_then, delivered_now, delivered_then_us;
     int64_t index_log_us; /* when the index's size was last logged */

@@ -34,9 +34,10 @@ static void watch_writer(struct ls_provider *p, struct ls_engine_events *w,
 {
     char why[LS_MOVE_TEXT_SIZE];
 
-    if (s->primary && s->writer.number != w->writer && !ls_uuid_is_zero(&s->writer.id)) {
+    if (s->primary && s->writer.number != w->writer && s->moves.learned_us != 0 &&
+        !ls_uuid_is_zero(&s->writer.id)) {
         w->writer = s->writer.number;
-        ls_move_text(&s->writer, why);
+        ls_move_text(&s->writer, s->moves.cause, why);
         ls_timeline_add(&p->timeline, "writer", LS_TIMELINE_INFO, "%s is the writer: %s",
                         s->writer.name, why);
         ls_info("%s is the writer: %s", s->writer.name, why);

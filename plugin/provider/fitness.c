@@ -59,6 +59,7 @@ static void sample_state(const struct ls_provider *p, struct ls_fitness_sample *
     s->left = p->state.left_flow;
     s->fc_limit = p->settings.fc_limit;
     s->backlog_limit = p->settings.fc_backlog_limit;
+    s->stall_us = p->settings.writer_stall_us;
     s->time_limit_us = p->settings.fc_time_limit_us;
     if (p->stall.head_seqno == s->applied + 1) {
         s->head = p->stall.head;
@@ -73,6 +74,7 @@ static void sample_clients(struct ls_provider *p, struct ls_fitness_sample *s)
 
     s->commits = atomic_load(&p->counters.local_commits);
     s->lock_stays = blocker != 0 && !ls_builds_have_connection(p, blocker);
+    s->route = ls_commit_wait_route();
     s->blocked = s->lock_stays && awaited;
     s->queued = atomic_load(&p->delivered_own) > s->applied + (s->head.ddl && s->head.own);
     s->refuses_writes |= s->phase == LS_PHASE_DONOR && ls_server_donor_rejects_queries();
@@ -84,6 +86,7 @@ static void sample_engine(struct ls_engine *e, struct ls_fitness_sample *s)
 
     ls_engine_get_stats(e, &stats);
     s->leader = stats.role == LS_ROLE_LEADER;
+    s->backs_off = stats.moves.backoff > 0;
     s->triggers = ls_engine_asks_pause(e);
     s->triggered_us = (int64_t)(stats.fc_asked_ns / 1000);
     s->disk_stuck = stats.stuck[0] != '\0';
@@ -92,15 +95,21 @@ static void sample_engine(struct ls_engine *e, struct ls_fitness_sample *s)
     s->queue_limit = ls_engine_flow_limit(e);
 }
 
-static bool is_drained(struct ls_provider *p)
+/* clustercheck's file is empty, and lockstepctl writes a line into its own. */
+static void sample_drain(struct ls_provider *p, struct ls_fitness_sample *s)
 {
+    struct ls_root_context *root = p->root;
     char file[LS_SETTING_PATH_SIZE];
 
     ls_mutex_lock(&p->lock);
     memcpy(file, p->settings.disabled_file, sizeof(file));
     ls_mutex_unlock(&p->lock);
-    p->root->disabled = file[0] != '\0' && ls_file_exists(file);
-    return p->root->disabled;
+    root->disabled = file[0] != '\0' && ls_file_exists(file);
+    root->disabled_at_start =
+        root->disabled && (root->looked ? root->disabled_at_start : ls_file_is_empty(file));
+    root->looked = true;
+    s->drained = root->disabled;
+    s->hides_drain = root->disabled_at_start;
 }
 
 /* `lock` is held. */
@@ -175,13 +184,13 @@ void ls_fitness_tick(struct ls_provider *p)
     }
     struct ls_fitness_sample s = {
         .now_us = now_us,
-        .drained = is_drained(p),
         .refuses_writes = ls_server_is_read_only() || ls_server_rejects_queries() ||
                           ls_node_transparent_bars_writes(p) || ls_session_write_obstacle() != NULL,
         .applied = ls_monitor_position(&p->apply_order),
         .delivered = atomic_load(&p->delivered_seqno),
         .queue = ls_queue_length(&p->queue)};
     s.big_waiting = ls_stall_count_big(p, s.applied, s.delivered);
+    sample_drain(p, &s);
     sample_engine(e, &s);
 
     ls_mutex_lock(&p->lock);

@@ -170,6 +170,7 @@ void ls_timers_report(void *ctx, struct ls_report *out)
         ls_node_format(p) >= LS_FORMAT_REPLICA_REPORT && ls_proxy_clients_are_split();
     out->sql_port = (uint16_t)ls_server_port();
     out->health_port = ls_export_health_port();
+    ls_connections_sample();
     out->has_connections = ls_connections_count(&out->connections);
     out->hooks = (uint8_t)ls_node_transparent_hooks(p);
     out->transfer = ls_transfer_report(p);

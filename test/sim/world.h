@@ -266,6 +266,10 @@ struct ls_world {
     int64_t writer_at;
     int answering; /* the same for the writer of writers.c */
     int64_t answered_at;
+    int64_t answering_since;
+    uint32_t writer_moves; /* in a calm world */
+    int slow_node;         /* its index plus 1 */
+    bool job_done;
     uint64_t seed;
     struct ls_prng rng;
     struct ls_profile profile;

@@ -507,6 +507,13 @@ enum ls_rc ls_file_is_dir(const char *path, bool *is_dir, struct ls_error *err)
     return LS_OK;
 }
 
+bool ls_file_is_empty(const char *path)
+{
+    struct stat st;
+
+    return stat(path, &st) == 0 && st.st_size == 0;
+}
+
 bool ls_file_is_public(const char *path)
 {
     struct stat st;

@@ -118,6 +118,8 @@ bool ls_file_is_program(const char *path);
 enum ls_rc ls_file_refuse_pipe(const char *path, struct ls_error *err);
 /* Links are followed; one that leads nowhere is an error. */
 enum ls_rc ls_file_is_dir(const char *path, bool *is_dir, struct ls_error *err);
+/* Whether it exists and has no bytes. It need not be readable. */
+bool ls_file_is_empty(const char *path);
 /* Whether its own mode lets every user of this machine read it. */
 bool ls_file_is_public(const char *path);
 /* LS_E_NOTFOUND when missing. */

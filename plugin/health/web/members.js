@@ -1,7 +1,7 @@
 // Draws the members as a picture and as a table. A value that is not current is left out, or marked as last known.
 import { SYMBOLS, byId, html, svg, update } from "./dom.js";
 import { nodeName } from "./findings.js";
-import { UNKNOWN, bytes, count, duration, milliseconds } from "./format.js";
+import { UNKNOWN, bytes, count, duration, milliseconds, moment } from "./format.js";
 
 /**
  * @typedef {object} Shown
@@ -234,8 +234,11 @@ function note(all, view) {
 
 /** @param {View} view */
 function lastMove({ contact, report }) {
-    return contact === "live" && report !== null && report.writer_name && report.writer_reason ?
-        `${report.writer_name} is the writer: ${report.writer_reason}.` : "";
+    if (contact !== "live" || report === null || !report.writer_name || !report.writer_reason) {
+        return "";
+    }
+    const time = report.writer_since ? ` (at ${moment(report.writer_since, Date.now() / 1000)})` : "";
+    return `${report.writer_name} is the writer: ${report.writer_reason}${time}.`;
 }
 
 /** @param {View} view */

@@ -122,6 +122,7 @@ interface Report {
     majority_heard?: boolean;
     writer_name?: string;
     writer_reason?: string;
+    writer_since?: number;
     members_stale?: boolean;
     member_rows?: MemberRow[];
     last_committed?: number;

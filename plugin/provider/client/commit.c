@@ -231,10 +231,12 @@ static wsrep_status_t certify_decided(struct ls_provider *p, struct ls_trx *trx,
 static wsrep_status_t certify(struct ls_provider *p, struct ls_trx *trx, wsrep_conn_id_t conn,
                               uint32_t flags, wsrep_trx_meta_t *meta)
 {
+    bool fragment = (flags & LS_WS_TRX_START) == 0 || (flags & LS_WS_TRX_END) == 0;
+
+    ls_server_note_streaming(fragment);
     if (trx->append_rc == LS_E_NOT_PRIMARY || ls_replica_refuses_commit(p)) {
         return WSREP_CONN_FAIL;
     }
-    bool fragment = (flags & LS_WS_TRX_START) == 0 || (flags & LS_WS_TRX_END) == 0;
     if (trx->append_rc == LS_OK &&
         ((fragment && !ls_taken_back_may_send(trx)) || !ls_taken_back_is_whole(trx))) {
         return WSREP_TRX_FAIL;

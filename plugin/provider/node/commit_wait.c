@@ -2,16 +2,25 @@
 #include "plugin/provider/node/commit_wait.h"
 
 #include "plugin/provider/mariadb/server/blocker.h"
+#include "plugin/provider/node/proxy_clients.h"
 
 #include "wsrep/base/logger.h"
 
 #include <stdatomic.h>
 #include <stdio.h>
 
+/* A client whose lock is in the way, and all that was seen of its address so far. */
+struct holder {
+    unsigned long id;
+    struct ls_blocker_address address;
+};
+
 /* The server loads one provider at a time. */
 static struct {
     atomic_ulong of_writers, of_head;
     atomic_bool awaited;
+    _Atomic enum ls_lock_route route;
+    struct holder writers, head;
     struct ls_blocker met; /* by a write, since the last commit */
     uint64_t commits;      /* at the last sample */
     bool logged;
@@ -31,6 +40,24 @@ static bool find_blocker(const struct ls_commit_wait_facts *f)
     return now.id != 0;
 }
 
+static enum ls_lock_route route_of(struct holder *h, unsigned long id)
+{
+    if (h->id != id) {
+        *h = (struct holder){.id = id};
+    }
+    if (id == 0) {
+        return LS_ROUTE_LOCAL;
+    }
+    ls_blocker_compare_address(id, &h->address);
+    if (h->address.known && h->address.ip[0] == '\0') {
+        return LS_ROUTE_LOCAL;
+    }
+    return h->address.known && h->address.any_other && !h->address.any_same &&
+                   !ls_proxy_clients_come_from(h->address.ip)
+               ? LS_ROUTE_APART
+               : LS_ROUTE_SHARED;
+}
+
 void ls_commit_wait_sample(const struct ls_fitness *v, const struct ls_commit_wait_facts *f)
 {
     bool quiet = f->commits == found.commits && v->may_write;
@@ -40,9 +67,15 @@ void ls_commit_wait_sample(const struct ls_fitness *v, const struct ls_commit_wa
     if (!quiet) {
         found.met = (struct ls_blocker){0};
     }
-    atomic_store(&found.awaited, quiet && find_blocker(f));
+    bool awaited = quiet && find_blocker(f);
+    unsigned long of_head = quiet ? ls_blocker_behind(f->head_holder) : 0;
+    enum ls_lock_route writers = route_of(&found.writers, found.met.id);
+    enum ls_lock_route head = route_of(&found.head, of_head);
+
+    atomic_store(&found.route, writers > head ? writers : head);
+    atomic_store(&found.awaited, awaited);
     atomic_store(&found.of_writers, found.met.id);
-    atomic_store(&found.of_head, quiet ? ls_blocker_behind(f->head_holder) : 0);
+    atomic_store(&found.of_head, of_head);
     if (v->commits_stalled && !found.logged) {
         bool named = ls_commit_wait_describe(v, text) != 0;
 
@@ -50,6 +83,11 @@ void ls_commit_wait_sample(const struct ls_fitness *v, const struct ls_commit_wa
                 named ? "Wait for that connection, or KILL it" : "Check SHOW PROCESSLIST");
     }
     found.logged = v->commits_stalled;
+}
+
+enum ls_lock_route ls_commit_wait_route(void)
+{
+    return atomic_load(&found.route);
 }
 
 unsigned long ls_commit_wait_blocker(bool *awaited)

@@ -14,8 +14,11 @@ struct ls_commit_wait_facts {
     bool waits_for_pause;      /* a client's write-set does */
 };
 
-/* On the thread of stall.h. */
+/* Finds the clients whose locks are in the way. Call it on the thread of stall.h. */
 void ls_commit_wait_sample(const struct ls_fitness *v, const struct ls_commit_wait_facts *f);
+
+/* Returns how those clients have connected. Any thread may call it. */
+enum ls_lock_route ls_commit_wait_route(void);
 
 /* These two may be called on any thread, and return a client's CONNECTION_ID(), or 0. */
 

@@ -3,12 +3,16 @@
 
 #define SECOND_US 1000000
 #define ASK_PEERS_US 500000
-#define CURRENT_US 1000000   /* a node that applies within this time can commit */
-#define HAND_OVER_US 3000000 /* a shorter wait costs clients less than losing their sessions */
-#define LINGER_US 10000000   /* a stall outlasts its clients, whom a proxy disconnects */
+#define CURRENT_US 1000000 /* a node that applies within this time can commit */
+#define LATE_US 3000000
+#define LINGER_US 10000000 /* a stall outlasts its clients, whom a proxy disconnects */
 #define STALL_US 5000000
 #define STALL_CAUSE_US 2000000
 #define THROTTLING_US 2000000
+#define OWN_DDL_US 15000000 /* on top of other DDL's time: its client must not lose the answer */
+#define SLOWEST_BYTES_PER_MS 128 /* of an applier that works */
+#define OUTRUN_US 30000000
+#define CATCH_UP_US 10000000
 #define REPAY_EVERY 4 /* a backlog must shrink by one for so many applied write-sets */
 
 /* What the decisions share. */
@@ -16,6 +20,7 @@ struct facts {
     int64_t passed_us; /* since the last sample */
     int64_t age_us;    /* since the head arrived */
     bool stands;       /* the last sample had the same head */
+    bool overdue;      /* see is_overdue() */
     bool slow;
     bool any_ahead;
     uint32_t synced, ahead, current; /* of the Synced peers */
@@ -50,6 +55,24 @@ static bool sample_second(struct ls_fitness_memory *m, const struct ls_fitness_s
                (int64_t)back * SECOND_US / 2;
 }
 
+/* Whether the head has had the time that its size allows, since a peer has finished it. Work that
+ * all nodes do may take as long again as it took that peer. The origin of a transaction does not
+ * apply it, so there the bytes count, until a second peer shows how long it takes. An error gets no
+ * time. */
+static bool is_overdue(const struct ls_fitness_memory *m, const struct ls_fitness_head *head,
+                       int64_t waited_us)
+{
+    if (head->fails || m->overtaken_us == 0) {
+        return head->fails;
+    }
+    if (head->ddl || head->own) {
+        return m->overtaken_us >=
+               waited_us - m->overtaken_us + (head->ddl && head->own ? OWN_DDL_US : 0);
+    }
+    return m->overtaken_us / 1000 >= (int64_t)(head->size / SLOWEST_BYTES_PER_MS) ||
+           m->outrun_us >= OUTRUN_US + 2 * (waited_us - m->outrun_us);
+}
+
 static struct facts observe(struct ls_fitness_memory *m, const struct ls_fitness_sample *s)
 {
     /* A joiner's queue waits for the SST. */
@@ -75,13 +98,33 @@ static struct facts observe(struct ls_fitness_memory *m, const struct ls_fitness
         f.ahead += peer->synced && ahead;
         f.current += peer->synced && ahead && peer->applied >= m->delivered_then;
     }
+    m->overtaken_us = lasted(m->overtaken_us, f.stands && f.ahead > 0, &f);
+    m->outrun_us = lasted(m->outrun_us, f.stands && f.ahead > 1, &f);
+    f.overdue = is_overdue(m, &s->head, lasted(m->last.waited_us, f.stands, &f));
     return f;
 }
 
 /* Every node executes DDL, so finishing it last is no fault. Nor is a client's own long commit. */
-static bool works(const struct ls_fitness_head *head)
+static bool works(const struct ls_fitness_head *head, const struct facts *f)
 {
-    return (head->ddl || head->own) && !head->locked;
+    return (head->ddl || head->own) && !head->locked && !f->overdue;
+}
+
+static bool applies_large(const struct ls_fitness_head *head, const struct facts *f)
+{
+    return head->big && !head->ddl && !head->own && !head->locked && !f->overdue;
+}
+
+/* Whether an excuse holds: while its cause does, and then while the node catches up. The cause
+ * earns the time for that, as much as the backlog needs at the slowest rate that is allowed. */
+static bool lasts(int64_t *credit_us, bool cause, bool catches_up, const struct facts *f)
+{
+    if (cause) {
+        *credit_us = (*credit_us > 0 ? *credit_us : CATCH_UP_US) + (REPAY_EVERY + 1) * f->passed_us;
+    } else {
+        *credit_us = catches_up ? *credit_us - least(*credit_us, f->passed_us) : 0;
+    }
+    return *credit_us > 0;
 }
 
 static void decide_health(struct ls_fitness_memory *m, const struct ls_fitness_sample *s,
@@ -91,8 +134,10 @@ static void decide_health(struct ls_fitness_memory *m, const struct ls_fitness_s
     v->waited_us = lasted(m->last.waited_us, f->stands, f);
     v->waiting = v->waited_us >= STALL_US;
     m->behind_us = lasted(m->behind_us, v->behind, f);
+    bool working = works(&s->head, f), large = applies_large(&s->head, f);
+
     m->cause_us =
-        lasted(m->cause_us, f->stands && (s->head.locked || (v->behind && !works(&s->head))), f);
+        lasted(m->cause_us, f->stands && (s->head.locked || (v->behind && !working && !large)), f);
     if (s->desynced) {
         return; /* the health policy decides about those */
     }
@@ -100,15 +145,18 @@ static void decide_health(struct ls_fitness_memory *m, const struct ls_fitness_s
     v->stalled = v->waiting && m->cause_us >= STALL_CAUSE_US;
 
     /* A node that already lags does not get its clients back for a statement in its backlog. */
-    bool begins = works(&s->head) && v->lag_us - v->waited_us < HAND_OVER_US;
-    bool goes_on = m->last.busy && f->age_us >= CURRENT_US && m->cause_us < HAND_OVER_US;
+    bool begins = working && v->lag_us - v->waited_us < LATE_US;
+    bool catches_up = !s->left && f->age_us >= CURRENT_US && m->cause_us < LATE_US;
     /* The other nodes execute a client's DDL in any case, so that client must get its answer. */
-    v->busy = (s->head.ddl && s->head.own) || (!s->left && (begins || goes_on));
+    bool owes_answer = s->head.ddl && s->head.own && !f->overdue;
+
+    v->busy = lasts(&m->busy_credit_us, owes_answer || (begins && !s->left), catches_up, f);
+    v->large = lasts(&m->large_credit_us, large && !s->left, catches_up, f);
 }
 
 static bool is_late(const struct facts *f, const struct ls_fitness *v)
 {
-    return v->waited_us >= CURRENT_US || f->age_us >= HAND_OVER_US;
+    return v->waited_us >= CURRENT_US || f->age_us >= LATE_US;
 }
 
 /* A wait that the other nodes share, as for flow control or for DDL that they still execute, is not
@@ -125,7 +173,8 @@ static void decide_clients(struct ls_fitness_memory *m, const struct ls_fitness_
     bool lingers = m->last.commits_stalled && s->lock_stays && m->unawaited_us < LINGER_US;
 
     v->commit_wait_us = held || lingers ? m->barred_us : 0;
-    v->commits_stalled = v->commit_wait_us >= HAND_OVER_US && (locked || lingers || !v->busy);
+    v->commits_stalled =
+        v->commit_wait_us >= s->stall_us && (locked || lingers || !(v->busy || v->large));
     v->may_write =
         s->phase >= LS_PHASE_SYNCED || (m->last.may_write && s->phase == LS_PHASE_JOINED);
 }
@@ -135,9 +184,25 @@ static void decide_clients(struct ls_fitness_memory *m, const struct ls_fitness_
 static bool cannot_commit(const struct ls_fitness_memory *m, const struct ls_fitness_sample *s,
                           const struct ls_fitness *v)
 {
-    return v->commit_wait_us >= HAND_OVER_US ||
-           (s->queued && v->lag_us >= HAND_OVER_US && !v->busy) ||
-           (!s->desynced && m->cause_us >= HAND_OVER_US);
+    return v->commit_wait_us >= s->stall_us ||
+           (s->queued && v->lag_us >= s->stall_us && !v->busy) ||
+           (!s->desynced && m->cause_us >= s->stall_us);
+}
+
+/* Notes the waits that a move would not end. A large transaction holds up any successor too, except
+ * its origin, and ends by itself. A client that has come through a proxy would be cut off, and
+ * would take its lock again on the next writer; so may any client that uses TCP, if the writer has
+ * moved for a stall before. */
+static void note_excuses(struct ls_fitness_memory *m, const struct ls_fitness_sample *s,
+                         const struct facts *f, const struct ls_fitness *v)
+{
+    bool follows = s->route == LS_ROUTE_SHARED || (s->route == LS_ROUTE_APART && s->backs_off);
+    bool locked = s->lock_stays || s->head.locked;
+    bool catches_up = f->age_us >= CURRENT_US && v->waited_us < LATE_US && !locked;
+
+    if (lasts(&m->lock_credit_us, follows && locked, catches_up, f) || (v->large && !locked)) {
+        m->excused_us = s->now_us;
+    }
 }
 
 static enum ls_standing decide_standing(const struct ls_fitness_memory *m,
@@ -146,13 +211,14 @@ static enum ls_standing decide_standing(const struct ls_fitness_memory *m,
 {
     bool able = s->phase == LS_PHASE_SYNCED && !s->desynced && !is_late(f, v) &&
                 v->commit_wait_us < CURRENT_US;
+    bool excused = m->excused_us != 0 && s->now_us - m->excused_us < CURRENT_US;
 
-    return !v->may_write || s->disk_stuck ? LS_STANDING_NONE
-           : s->refuses_writes            ? LS_STANDING_REFUSES
-           : s->drained                   ? LS_STANDING_DRAINED
-           : cannot_commit(m, s, v)       ? LS_STANDING_STALLED
-           : able                         ? LS_STANDING_ABLE
-                                          : LS_STANDING_LATE;
+    return !v->may_write || s->disk_stuck       ? LS_STANDING_NONE
+           : s->refuses_writes                  ? LS_STANDING_REFUSES
+           : s->drained                         ? LS_STANDING_DRAINED
+           : cannot_commit(m, s, v) && !excused ? LS_STANDING_STALLED
+           : able                               ? LS_STANDING_ABLE
+                                                : LS_STANDING_LATE;
 }
 
 /* Below LS_FORMAT_WRITER the writer moves with the leader, so a leader yields no sooner than a
@@ -260,10 +326,11 @@ static void decide_flow(struct ls_fitness_memory *m, const struct ls_fitness_sam
 struct ls_fitness ls_fitness_step(struct ls_fitness_memory *m, const struct ls_fitness_sample *s)
 {
     struct facts f = observe(m, s);
-    struct ls_fitness v = {.drained = s->drained};
+    struct ls_fitness v = {.drained = s->drained && !s->hides_drain};
 
     decide_health(m, s, &f, &v);
     decide_clients(m, s, &f, &v);
+    note_excuses(m, s, &f, &v);
     v.standing = decide_standing(m, s, &f, &v);
     decide_leadership(m, s, &f, &v);
     decide_flow(m, s, &f, &v);

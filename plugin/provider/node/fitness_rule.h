@@ -26,10 +26,19 @@
 
 /* What is known of the head. All false until it has stood for a sample. */
 struct ls_fitness_head {
-    bool big;    /* above the core's big_bytes */
-    bool ddl;    /* a TOI statement */
-    bool own;    /* of a client of this node */
-    bool locked; /* it waits for a metadata lock */
+    bool big;      /* above the core's big_bytes */
+    bool ddl;      /* a TOI statement */
+    bool own;      /* of a client of this node */
+    bool locked;   /* it waits for a metadata lock */
+    bool fails;    /* for a cause on this node, and is applied again */
+    uint64_t size; /* in bytes */
+};
+
+/* How the client whose lock is in the way has connected. */
+enum ls_lock_route {
+    LS_ROUTE_LOCAL,  /* not by TCP; or there is no such client */
+    LS_ROUTE_APART,  /* from another address than all other clients that were seen */
+    LS_ROUTE_SHARED, /* from a proxy or the address of other clients; or that is not known */
 };
 
 /* Another voter with data. Joiners and donors are left out: they lag by necessity. */
@@ -43,6 +52,7 @@ struct ls_fitness_sample {
     enum ls_phase phase;
     bool leader;
     bool drained;
+    bool hides_drain;    /* it has started with clustercheck's file, and the tool awaits Synced */
     bool refuses_writes; /* it is read-only, rejects queries, or would not replicate */
     bool desynced;       /* by an operator or as a donor, so it is expected to lag */
     bool left;           /* it has left flow control by this rule */
@@ -51,6 +61,9 @@ struct ls_fitness_sample {
     bool blocked;     /* a client that writes waits for a lock of another client */
     bool lock_stays;  /* one has since the last commit, and that lock is still there */
     bool queued; /* a client's write-set is ordered and unfinished, other than DDL at the head */
+    enum ls_lock_route route; /* of the lock that clients or the head wait for */
+    bool backs_off;           /* the writer has recently moved for a stall */
+    int64_t stall_us;         /* writer.stall_timeout */
 
     int64_t applied, delivered;
     struct ls_fitness_head head;
@@ -90,12 +103,13 @@ struct ls_fitness {
     bool waiting;      /* long enough to report it */
     bool stalled;      /* for a cause on this node, so it fails health checks */
     bool busy;         /* with DDL or its own client's commit, or with what queued behind those */
+    bool large;        /* the same for a large transaction of another node */
 
     /* Its clients */
     int64_t commit_wait_us; /* for how long none has committed, for a cause on this node */
     bool commits_stalled;   /* for so long, and with no end in sight, that they had better leave */
     bool may_write;         /* it has been Synced since its admission */
-    bool drained;
+    bool drained;           /* and wsrep_local_state shows that */
     enum ls_standing standing;
 
     /* Leadership */
@@ -118,11 +132,15 @@ struct ls_fitness_memory {
     bool pending;
     int64_t behind_us, cause_us, stuck_us, led_us; /* for how long each has lasted */
     int64_t barred_us, unawaited_us; /* since a client first waited, and since one last did */
-    int64_t throttled_us;            /* time with flow control less that without, bounded */
-    int64_t held_us;                 /* total time for which only it held big write-sets */
-    int64_t lifted;                  /* the last head for which the backlog could grow */
-    struct ls_lag_marks delivered;   /* which seqno had arrived when */
-    int64_t second_us;               /* when the following were last sampled */
+    int64_t overtaken_us;            /* since a Synced peer has finished the head, */
+    int64_t outrun_us;               /* and since a second one has */
+    int64_t busy_credit_us, large_credit_us, lock_credit_us; /* see lasts() */
+    int64_t excused_us;                     /* when a move last would not have helped */
+    int64_t throttled_us;                   /* time with flow control less that without, bounded */
+    int64_t held_us;                        /* total time for which only it held big write-sets */
+    int64_t lifted;                         /* the last head for which the backlog could grow */
+    struct ls_lag_marks delivered;          /* which seqno had arrived when */
+    int64_t second_us;                      /* when the following were last sampled */
     int64_t delivered_last, delivered_then; /* at that time, and a second before */
     int64_t asked_us[LS_FITNESS_SECONDS];   /* triggered_us + held_us, a ring */
     uint64_t seconds;

@@ -71,6 +71,15 @@ void ls_proxy_clients_note_proxies(const char *addresses)
     }
 }
 
+bool ls_proxy_clients_come_from(const char *address)
+{
+    ls_mutex_lock(&lock);
+    const struct proxy *proxy = place_for(address);
+    bool found = strcmp(proxy->address, address) == 0 && is_present(proxy, ls_clock_us());
+    ls_mutex_unlock(&lock);
+    return found;
+}
+
 void ls_proxy_clients_follow(bool is_writer, bool other_is_writer)
 {
     int64_t now_us = ls_clock_us();

@@ -10,6 +10,9 @@
 /* Remembers that the proxies at these numeric addresses, separated by spaces, check this node. */
 void ls_proxy_clients_note_proxies(const char *addresses);
 
+/* Whether a proxy at this numeric address checks this node. */
+bool ls_proxy_clients_come_from(const char *address);
+
 /* Follows the writer's role. Call it several times a second. */
 void ls_proxy_clients_follow(bool is_writer, bool other_is_writer);
 

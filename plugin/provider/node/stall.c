@@ -80,6 +80,9 @@ static const char *advice(const struct wait *s)
     if (s->error[0] != '\0') {
         return "Remove the cause of that error, and the node goes on by itself";
     }
+    if (s->head.ddl || s->head.own) {
+        return "Check SHOW PROCESSLIST for what it waits for, and the node's disks";
+    }
     return "Check SHOW PROCESSLIST. A slow DELETE or UPDATE usually means that the table has no "
            "primary key";
 }
@@ -124,6 +127,7 @@ static struct ls_fitness_head read_head(struct ls_provider *p, int64_t seqno,
 
     if (ls_ordered_open(p, seqno, &o)) {
         if (o.is_writeset) {
+            head.size = o.entry.size;
             head.big = o.entry.size > LS_CORE_BIG_BYTES;
             head.ddl = (o.view.header.flags & LS_WS_ISOLATION) != 0;
             head.own = ls_uuid_equal(&o.entry.sub.origin, self);
@@ -150,7 +154,7 @@ static struct wait examine(struct ls_provider *p)
     }
     if (s.fitness.waited_us > 0) {
         s.head = known ? head : read_head(p, s.seqno, &self);
-        s.head.own = s.head.own && s.error[0] == '\0'; /* a replay that fails is no long commit */
+        s.head.fails = s.error[0] != '\0';
         s.head.locked = ls_running_waits_for_lock(&p->running, s.seqno, &s.holder);
     }
     return s;

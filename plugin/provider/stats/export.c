@@ -4,6 +4,7 @@
 #include "plugin/provider/client/conflicts.h"
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/ddl/compare.h"
+#include "plugin/provider/mariadb/server/connections.h"
 #include "plugin/provider/mariadb/server/services.h"
 #include "plugin/provider/mariadb/server/session.h"
 #include "plugin/provider/node/binlog_report.h"
@@ -600,11 +601,14 @@ static void add_fitness(struct ls_provider *p, struct text *t)
     char wait[LS_COMMIT_WAIT_SIZE];
     unsigned long blocker = ls_commit_wait_describe(&v, wait);
     const char *obstacle = ls_session_write_obstacle();
+    const struct ls_refusals refused = ls_connections_refused();
 
     begin(t, "apply_lag_seconds");
     more(t, "%" PRId64, v.lag_us / 1000000);
     begin(t, "apply_busy");
     more(t, "%s", v.busy ? "ON" : "OFF");
+    begin(t, "apply_large");
+    more(t, "%s", v.large ? "ON" : "OFF");
     begin(t, "was_synced");
     more(t, "%s", v.may_write ? "ON" : "OFF");
     begin(t, "commits_stalled");
@@ -617,6 +621,10 @@ static void add_fitness(struct ls_provider *p, struct text *t)
     }
     begin(t, "write_obstacle");
     more(t, "%s", obstacle != NULL ? obstacle : "");
+    begin(t, "refused_full");
+    more(t, "%s", refused.full ? "ON" : "OFF");
+    begin(t, "refused_host");
+    more(t, "%s", refused.host);
 }
 
 static void add_writer(struct text *t, const struct ls_members *all)
@@ -631,7 +639,13 @@ static void add_writer(struct text *t, const struct ls_members *all)
         more(t, "%s", s->writer.name);
     }
     begin(t, "writer_reason");
-    more(t, "%s", ls_move_text(&s->writer, (char[LS_MOVE_TEXT_SIZE]){0}));
+    more(t, "%s", ls_move_text(&s->writer, s->moves.cause, (char[LS_MOVE_TEXT_SIZE]){0}));
+    begin(t, "writer_since");
+    if (s->moved_ms != 0) {
+        more(t, "%" PRId64, s->moved_ms / 1000);
+    }
+    begin(t, "writer_frequent_moves");
+    more(t, "%" PRIu32, s->moves.frequent);
     begin(t, "proxy_checked");
     more(t, "%s", ls_proxy_checks_are_steady() ? "ON" : "OFF");
     add_json(t, "writer_connections", ls_proxy_clients_of_writer());
@@ -658,6 +672,15 @@ static void add_server_notes(struct ls_provider *p, struct text *t)
     more(t, "%s", ls_compat_notes(&p->compat, (char[LS_COMPAT_NOTES_SIZE]){0}));
 }
 
+/* Passes the variables on, and makes space for more. */
+static void flush(struct text *t, const struct ls_status_rows *rows)
+{
+    for (size_t i = 0; i < t->out->count; i++) {
+        rows->fn(rows->ctx, t->out->vars[i].name, t->out->vars[i].value);
+    }
+    t->out->count = t->used = 0;
+}
+
 /* They travel with the rows, which every release of the plugin shows whatever their names. */
 static void add_newest(struct ls_provider *p, const struct ls_members *all,
                        const struct ls_status_rows *rows)
@@ -670,14 +693,14 @@ static void add_newest(struct ls_provider *p, const struct ls_members *all,
     t.out->count = 0;
     fill_newest(&t, all);
     add_commits(p, &t);
+    flush(&t, rows);
     add_fitness(p, &t);
+    flush(&t, rows);
     add_writer(&t, all);
     add_transparent(p, &t);
     add_discarded(p, &t);
     add_server_notes(p, &t);
-    for (size_t i = 0; i < t.out->count; i++) {
-        rows->fn(rows->ctx, t.out->vars[i].name, t.out->vars[i].value);
-    }
+    flush(&t, rows);
     free(t.out);
 }
 

@@ -46,6 +46,7 @@ static void begin(void)
                                         .delivered = 101,
                                         .fc_limit = 16,
                                         .queue_limit = LIMIT,
+                                        .stall_us = LS_WRITER_STALL_US,
                                         .time_limit_us = 5 * SECOND_US};
 }
 
@@ -53,8 +54,14 @@ static void set_facts(const struct row *r)
 {
     struct ls_fitness_sample *s = &node.s;
 
-    s->head =
-        (struct ls_fitness_head){has(r, "big"), has(r, "ddl"), has(r, "own"), has(r, "locked")};
+    s->head = (struct ls_fitness_head){
+        has(r, "big"),    has(r, "ddl"),   has(r, "own"),
+        has(r, "locked"), has(r, "fails"), has(r, "4MB") ? 4 << 20 : has(r, "1GB") ? 1 << 30 : 0};
+    s->route = has(r, "proxied")  ? LS_ROUTE_SHARED
+               : has(r, "remote") ? LS_ROUTE_APART
+                                  : LS_ROUTE_LOCAL;
+    s->backs_off = has(r, "again");
+    s->stall_us = has(r, "patient") ? 20 * SECOND_US : LS_WRITER_STALL_US;
     s->big_waiting = has(r, "flood") ? LS_FITNESS_BIG_MAX : has(r, "series") ? 2 : s->head.big;
     s->leader = has(r, "leader");
     s->blocked = has(r, "barred");
@@ -111,14 +118,14 @@ static const char *result(void)
     static char text[200];
     const struct ls_fitness *v = &node.v;
 
-    snprintf(text, sizeof(text), "%s%s%s%s%s%s%s%s",
+    snprintf(text, sizeof(text), "%s%s%s%s%s%s%s%s%s",
              v->stalled   ? " stalled"
              : v->waiting ? " waiting"
                           : "",
-             v->busy ? " busy" : "", v->lag_us >= 5 * SECOND_US ? " lags" : "",
-             v->unwilling ? " unwilling" : "", v->backlog > 0 ? " backlog" : "",
-             v->holds_big ? " holds-big" : "", node.pause_us > SECOND_US ? " pauses" : "",
-             moves[node.move]);
+             v->busy ? " busy" : "", v->large ? " large" : "",
+             v->lag_us >= 5 * SECOND_US ? " lags" : "", v->unwilling ? " unwilling" : "",
+             v->backlog > 0 ? " backlog" : "", v->holds_big ? " holds-big" : "",
+             node.pause_us > SECOND_US ? " pauses" : "", moves[node.move]);
     return text + (text[0] == ' ');
 }
 
@@ -152,13 +159,25 @@ static const struct row table[] = {
     {"a joiner waits for its SST", "CC", "joiner", 10, 0, 9000, ""},
     {"a desynced node may lag", "CC", "desynced locked", 10, 0, 9000, "waiting unwilling"},
 
-    {"DDL on all nodes", "LL", "leader ddl", 10, 0, 9000, "waiting busy pauses"},
+    {"DDL on all nodes", "LL", "leader ddl", 10, 0, 61000, "waiting busy pauses"},
     {"then the writer is the last", "CC", "leader ddl", 10, 0, 60000, "waiting busy lags backlog"},
     {"then it catches up", "CC", "leader", 10, 100, 3000, "busy lags backlog"},
     {"then it has", "CC", "leader", 10, 100, 9000, ""},
-    {"DDL on a follower", "CC", "ddl flood", 10, 0, 9000, "waiting busy lags unwilling backlog"},
+    {"DDL on a follower", "LL", "ddl flood", 0, 0, 9000, "waiting busy unwilling"},
+    {"then it is the last", "CC", "ddl flood", 10, 0, 9000, "waiting busy lags unwilling backlog"},
     {"then it is elected", "CC", "leader ddl", 10, 0, 500, "waiting busy lags unwilling backlog"},
-    {"the writer's own commit", "CC", "leader own big", 0, 0, 9000, "waiting busy lags"},
+    {"then it hangs", "CC", "ddl", 10, 0, 3000, "stalled lags unwilling backlog"},
+    {"short DDL that hangs", "CC", "ddl", 0, 0, 5500, "stalled lags unwilling"},
+    {"its client's has more time", "CC", "ddl own", 0, 0, 14000, "waiting busy lags unwilling"},
+    {"then not for ever", "CC", "ddl own", 0, 0, 4500, "stalled lags unwilling"},
+    {"the writer's own commit", "LL", "leader own big", 0, 0, 9000, "waiting busy"},
+    {"then it is the last", "CC", "leader own big", 0, 0, 9000, "waiting busy lags"},
+    {"its binary log hangs", "CC", "own", 0, 0, 5500, "stalled lags unwilling"},
+    {"a large one of another node", "CL", "big 4MB", 0, 0, 30000, "waiting large lags unwilling"},
+    {"then it hangs", "CL", "big 4MB", 0, 0, 7000, "stalled lags unwilling"},
+    {"one that fails", "CL", "big 4MB fails", 0, 0, 5500, "stalled lags unwilling"},
+    {"a huge one", "CL", "big 1GB", 0, 0, 600000, "waiting large lags unwilling"},
+    {"that a third node has finished", "CC", "big 1GB", 0, 0, 34000, "stalled lags unwilling"},
     {"DDL behind a lock", "CC", "leader ddl locked", 0, 0, 9000, "stalled lags unwilling"},
     {"its client's", "CC", "leader ddl own locked", 0, 0, 9000, "stalled busy lags unwilling"},
 
@@ -179,7 +198,7 @@ static const struct row table[] = {
 
     {"a large transaction", "CL", "big", 30, 0, 100, "backlog"},
     {"then it lasts", "CL", "big", 30, 0, 600000, "stalled lags unwilling backlog"},
-    {"of a desynced node", "DL", "big", 30, 0, 9000, "waiting unwilling backlog"},
+    {"of a desynced node", "DL", "big", 30, 0, 9000, "waiting large unwilling backlog"},
     {"a purge job", "CL", "big series", 30, 0, 20000, "stalled lags unwilling backlog holds-big"},
     {"then one node is slow", "CC", "big series", 30, 0, 9000, "stalled lags unwilling left-slow"},
     {"too many", "CL", "big flood", 30, 0, 2000, "unwilling pauses"},
@@ -238,6 +257,18 @@ static void test_standing(void **state)
         /* A lock, for all clients and for some */
         {"CC", "barred", 1, 3100, LS_STANDING_STALLED, true},
         {"CC", "barred commits", 1, 9000, LS_STANDING_ABLE, false},
+        {"CC", "barred patient", 1, 19000, LS_STANDING_LATE, false},
+        {"CC", "barred patient", 1, 20100, LS_STANDING_STALLED, true},
+        /* A lock whose holder may follow the writer */
+        {"CC", "barred proxied", 1, 600000, LS_STANDING_LATE, true},
+        {"CC", "locked proxied queued", 0, 600000, LS_STANDING_LATE, true},
+        {"CC", "barred remote", 1, 3100, LS_STANDING_STALLED, true},
+        {"CC", "barred remote again", 1, 600000, LS_STANDING_LATE, true},
+        {"CC", "barred again", 1, 3100, LS_STANDING_STALLED, true},
+        /* A large transaction of another node, and a commit of its own that hangs */
+        {"CC", "big 4MB queued", 0, 25000, LS_STANDING_LATE, false},
+        {"CC", "big 4MB queued", 0, 35000, LS_STANDING_STALLED, true},
+        {"CC", "own queued", 0, 3300, LS_STANDING_STALLED, true},
         /* DDL */
         {"LL", "ddl queued", 0, 9000, LS_STANDING_LATE, false},
         {"CC", "ddl own", 0, 9000, LS_STANDING_LATE, false},
@@ -284,6 +315,31 @@ static void test_a_client_that_times_out(void **state)
         live("CC", "barred", 0, 1, 2900);
         assert_false(node.v.commits_stalled);
     }
+}
+
+/* The write-sets that have piled up behind a lock or a large transaction are no new reason. */
+static void test_catching_up_moves_no_writer(void **state)
+{
+    static const char *const causes[] = {"locked proxied queued", "big 4MB queued"};
+
+    for (size_t i = 0; i < sizeof(causes) / sizeof(causes[0]); i++) {
+        begin();
+        live("CL", causes[i], 10, 0, 10000);
+        while (node.s.queue > 0) {
+            live("CL", "queued commits", 10, 30, 50);
+            assert_int_not_equal(node.v.standing, LS_STANDING_STALLED);
+        }
+    }
+}
+
+static void test_catching_up_has_a_limit(void **state)
+{
+    begin();
+    live("LL", "ddl", 1, 0, 4000);
+    live("CL", "", 1, 1, 25000);
+    assert_true(node.v.busy);
+    live("CL", "", 1, 1, 6000);
+    assert_false(node.v.busy);
 }
 
 /* The clients write faster than this node applies, and never wait long. */
@@ -339,6 +395,8 @@ int main(void)
         cmocka_unit_test(test_standing),
         cmocka_unit_test(test_a_client_that_times_out),
         cmocka_unit_test(test_a_backlog_shrinks_under_overload),
+        cmocka_unit_test(test_catching_up_moves_no_writer),
+        cmocka_unit_test(test_catching_up_has_a_limit),
         cmocka_unit_test(test_the_longest_time_limit),
         cmocka_unit_test(test_throttling_is_reported_when_it_lasts),
         cmocka_unit_test(test_only_a_node_that_was_synced_may_write),

@@ -10,6 +10,7 @@
 #include <strings.h>
 
 #define AMPLE_CACHE_BYTES 4e9
+#define MANY_CONNECT_ERRORS 1000000
 #define IGNORE_ALL_DDL_ERRORS 4 /* a bit of wsrep_ignore_apply_errors */
 
 /* With a binary log, InnoDB syncs a transaction's prepare and not its commit. The server's recovery
@@ -259,6 +260,30 @@ static void check_isolation(struct ls_doctor *d, const struct ls_ctl_node *n)
     }
 }
 
+/* All clients of a proxy have its address, so a block hits them all. */
+static void check_connections(struct ls_doctor *d, const struct ls_ctl_node *n)
+{
+    double limit = ls_doctor_number(n->variables, "max_connect_errors", MANY_CONNECT_ERRORS);
+    bool blocks = ls_ctl_status(n, "lockstep_refused_host")[0] != '\0';
+
+    if (blocks ||
+        (ls_ctl_status_is(n, "lockstep_proxy_checked", "ON") &&
+         ls_doctor_variable_is(n, "skip_name_resolve", "OFF") && limit < MANY_CONNECT_ERRORS)) {
+        ls_doctor_report(d, n, blocks ? LS_DOCTOR_WARNING : LS_DOCTOR_NOTE,
+                         "Set max_connect_errors=4294967295, or skip_name_resolve if no account "
+                         "names a host. FLUSH HOSTS ends a block.",
+                         "After %.0f connections in a row that do not log in, as of a port check, "
+                         "the server blocks their host. Through a proxy, that locks out all "
+                         "clients.",
+                         limit);
+    }
+    if (ls_ctl_status_is(n, "lockstep_refused_full", "ON")) {
+        ls_doctor_report(d, n, LS_DOCTOR_WARNING,
+                         "Raise max_connections on every node, or make the pools smaller.",
+                         "The server refuses connections, because it has reached max_connections.");
+    }
+}
+
 static void check_archive(struct ls_doctor *d)
 {
     const struct ls_ctl_node *n = ls_doctor_first_synced(d);
@@ -290,6 +315,7 @@ const struct ls_doctor_check ls_doctor_safety_checks[] = {
     {"applier-timeouts", .node = check_applier_limits},
     {"sst-method", .node = check_sst_method},
     {"archive", .cluster = check_archive},
+    {"connections", .node = check_connections},
     {"isolation", .node = check_isolation},
     {0},
 };

@@ -213,7 +213,24 @@ static json_t *join_rows(const struct ls_ctl_cluster *c, const struct ls_ctl_nod
     return sorted(rows);
 }
 
-static void add_cluster(json_t *o, const struct ls_ctl_node *witness)
+/* A node that has joined since the move does not know its time. */
+static void add_move(json_t *o, const struct ls_ctl_cluster *c, const struct ls_ctl_node *witness)
+{
+    const struct ls_ctl_node *best = witness;
+
+    LS_EACH_NODE (n, c) {
+        if (ls_ctl_status(best, "lockstep_writer_since")[0] == '\0' && ls_ctl_has_quorum(n) &&
+            ls_ctl_status(n, "lockstep_writer_since")[0] != '\0' &&
+            strcmp(ls_ctl_writer_name(n), ls_ctl_writer_name(witness)) == 0) {
+            best = n;
+        }
+    }
+    copy_text(o, "writer_reason", best, "lockstep_writer_reason");
+    copy_number(o, "writer_since", best, "lockstep_writer_since");
+}
+
+static void add_cluster(json_t *o, const struct ls_ctl_cluster *c,
+                        const struct ls_ctl_node *witness)
 {
     json_object_set_new(o, "cluster",
                         ls_ctl_json_text(ls_ctl_variable(witness, "wsrep_cluster_name")));
@@ -226,7 +243,7 @@ static void add_cluster(json_t *o, const struct ls_ctl_node *witness)
         copy_text(o, "leader", witness, "lockstep_leader");
         if (ls_ctl_writer_name(witness)[0] != '\0') {
             json_object_set_new(o, "writer", ls_ctl_json_text(ls_ctl_writer_name(witness)));
-            copy_text(o, "writer_reason", witness, "lockstep_writer_reason");
+            add_move(o, c, witness);
         }
         copy_number(o, "format", witness, "lockstep_format");
         if (ls_ctl_status(witness, "lockstep_transparent")[0] != '\0') {
@@ -294,7 +311,7 @@ json_t *ls_ctl_overview(const struct ls_ctl_cluster *c)
         witness != NULL && ls_ctl_has_quorum(witness), "time_ms", (json_int_t)ls_clock_wall_ms());
 
     if (witness != NULL) {
-        add_cluster(o, witness);
+        add_cluster(o, c, witness);
     }
     LS_EACH_NODE (n, c) {
         if (ls_ctl_has_status(n)) {

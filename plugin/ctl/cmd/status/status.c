@@ -1,5 +1,6 @@
 /* lockstepctl status: draws the overview of the cluster, once or again and again. */
 #include "plugin/ctl/cli/interrupt.h"
+#include "plugin/ctl/cli/moment.h"
 #include "plugin/ctl/cli/option_file.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cli/server_paths.h"
@@ -295,7 +296,11 @@ static void print_overview(const json_t *o)
         ls_ctl_blank_line();
     }
     if (reason[0] != '\0') {
-        ls_ctl_say(LS_CTL_PLAIN, "%s is the writer: %s.", ls_ctl_json_get(o, "writer"), reason);
+        int64_t since_s = ls_ctl_json_number(o, "writer_since", 0);
+
+        ls_ctl_say(LS_CTL_PLAIN, "%s is the writer: %s%s%s%s.", ls_ctl_json_get(o, "writer"),
+                   reason, since_s > 0 ? " (at " : "",
+                   since_s > 0 ? ls_moment_text(since_s).text : "", since_s > 0 ? ")" : "");
     }
     if (ls_ctl_json_true(o, "transparent")) {
         ls_ctl_say(LS_CTL_PLAIN, "cluster.transparent is on.");
@@ -439,7 +444,8 @@ const struct ls_ctl_command ls_ctl_status_command = {
         "On an arbitrator's machine it shows that arbitrator's view of the members, as root.\n\n"
         "The JSON has `healthy`, `quorum`, `fenced`, `transparent`, `writer`, `writer_reason` (why "
         "it last "
-        "moved), `problems` (each with `code`, `level`, `node` "
+        "moved), `writer_since` (when, in seconds since 1970), `problems` (each with `code`, "
+        "`level`, `node` "
         "and `text`), "
         "`missing`, `ddl_builds`, `discarded_commits`, `jobs` and `nodes`. In a node with `stale`, "
         "the role and lag are "

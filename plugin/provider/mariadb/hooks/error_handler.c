@@ -2,6 +2,7 @@
 #include "plugin/provider/mariadb/hooks/error_handler.h"
 
 #include "plugin/provider/mariadb/server/apply_failure.h"
+#include "plugin/provider/mariadb/server/connections.h"
 #include "plugin/provider/mariadb/server/innodb_purge.h"
 #include "plugin/provider/mariadb/server/isolation.h"
 #include "plugin/provider/mariadb/server/replace_table.h"
@@ -19,6 +20,7 @@ static void handle_error(unsigned code, const char *text, unsigned long flags)
         usual_handler(code, ls_server_error_text(code, text), flags);
         ls_apply_failure_note(code, text, is_first);
         ls_replace_note_error();
+        ls_connections_note_error(code, text);
     }
 }
 

@@ -117,3 +117,48 @@ bool ls_blocker_stays(const struct ls_blocker *b)
     }
     return now.type != NULL && now.type == b->type;
 }
+
+struct comparison {
+    unsigned long id;
+    struct ls_blocker_address *address;
+};
+
+static int read_address(void *ticket, void *arg, bool granted)
+{
+    struct comparison *c = arg;
+    void *connection = ls_table_locks_owner(ticket);
+
+    (void)granted;
+    if (connection == NULL || ls_symbols.thread_id(connection) != c->id) {
+        return 0;
+    }
+    c->address->known = ls_client_address(connection, c->address->ip);
+    return 1;
+}
+
+static int compare_address(void *ticket, void *arg, bool granted)
+{
+    struct comparison *c = arg;
+    void *connection = ls_table_locks_owner(ticket);
+    char ip[LS_CLIENT_IP_SIZE];
+
+    (void)granted;
+    if (connection != NULL && ls_symbols.thread_id(connection) != c->id &&
+        ls_client_address(connection, ip) && ip[0] != '\0') {
+        c->address->any_same = strcmp(ip, c->address->ip) == 0;
+        c->address->any_other |= !c->address->any_same;
+    }
+    return c->address->any_same;
+}
+
+void ls_blocker_compare_address(unsigned long id, struct ls_blocker_address *a)
+{
+    struct comparison c = {id, a};
+
+    if (!a->known && is_known()) {
+        (void)ls_symbols.each_lock(read_address, &c);
+    }
+    if (a->known && a->ip[0] != '\0' && !a->any_same) {
+        (void)ls_symbols.each_lock(compare_address, &c);
+    }
+}

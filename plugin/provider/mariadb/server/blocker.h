@@ -2,6 +2,8 @@
 #ifndef LS_PROVIDER_MARIADB_SERVER_BLOCKER_H
 #define LS_PROVIDER_MARIADB_SERVER_BLOCKER_H
 
+#include "plugin/provider/mariadb/server/client_address.h"
+
 #include <stdbool.h>
 
 struct ls_blocker {
@@ -21,5 +23,15 @@ struct ls_blocker ls_blocker_of_writers(void);
 bool ls_blocker_stays(const struct ls_blocker *b);
 /* This connection if it is a client's. */
 unsigned long ls_blocker_behind(unsigned long id);
+
+/* Where a client has connected from, and where the other clients that hold or await locks have. */
+struct ls_blocker_address {
+    bool known;
+    char ip[LS_CLIENT_IP_SIZE]; /* empty: it has not used TCP */
+    bool any_same, any_other;   /* of those that have used TCP */
+};
+
+/* Adds to *a what the locks show now of this client. */
+void ls_blocker_compare_address(unsigned long id, struct ls_blocker_address *a);
 
 #endif

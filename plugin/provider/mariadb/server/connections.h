@@ -1,4 +1,4 @@
-/* The server's client connections: their number, ids and addresses. */
+/* The server's client connections: their number, ids and addresses, and those that it refuses. */
 #ifndef LS_PROVIDER_MARIADB_SERVER_CONNECTIONS_H
 #define LS_PROVIDER_MARIADB_SERVER_CONNECTIONS_H
 
@@ -11,5 +11,17 @@ bool ls_connections_count(uint32_t *out);
 bool ls_connections_last_id(uint64_t *out);
 /* The numeric address of this thread's client. NULL: it has none, or that cannot be read. */
 const char *ls_connections_own_address(void);
+
+/* Why the server has refused connections in the last 20 s. */
+struct ls_refusals {
+    bool full;     /* max_connections */
+    char host[64]; /* the last host that max_connect_errors has blocked; or "" */
+};
+
+struct ls_refusals ls_connections_refused(void);
+/* Reads the counter of refusals. Call it a few times a second, on one thread. */
+void ls_connections_sample(void);
+/* Notes a refusal among the errors that the error hook sees. */
+void ls_connections_note_error(unsigned code, const char *text);
 
 #endif

@@ -343,8 +343,29 @@ void ls_server_explain_failure(const char *reason)
     explanation = reason;
 }
 
+static _Thread_local bool streams;
+
+void ls_server_note_streaming(bool on)
+{
+    streams = on;
+}
+
+/* The server speaks of a fragment whenever the provider fails a commit. */
+static bool blames_stream(const char *text)
+{
+    static const char words[] = "Error while appending streaming replication fragment(provider";
+
+    return !streams && strncmp(text, words, strlen(words)) == 0 &&
+           (strstr(text, "Not connected") != NULL || strstr(text, "bad state") != NULL);
+}
+
 const char *ls_server_error_text(unsigned code, const char *text)
 {
+    if (code == ER_ERROR_DURING_COMMIT && explanation == NULL && blames_stream(text)) {
+        return "This node is not connected to a primary component: it has lost quorum, or has left "
+               "the cluster, as it does with a full disk. The transaction may or may not be "
+               "committed. Check on another node before you repeat it";
+    }
     if (code == ER_ERROR_DURING_COMMIT && explanation != NULL) {
         text = explanation;
         explanation = NULL;

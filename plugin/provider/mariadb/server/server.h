@@ -81,6 +81,8 @@ void ls_server_release_locks(void *connection);
 bool ls_server_fail_statement(const char *reason);
 /* The same for an error that the server is about to raise itself. `reason` must be static. */
 void ls_server_explain_failure(const char *reason);
+/* Notes whether this thread's next commit belongs to a streaming transaction. */
+void ls_server_note_streaming(bool on);
 /* For the error hook: the text that this error gets. */
 const char *ls_server_error_text(unsigned code, const char *text);
 /* Adds a warning with that number to the statement's result. */

@@ -247,6 +247,8 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
        const uint64_t *id)                                                                         \
     FN(0, client_ip, "thd_client_ip", const char *, void *thd)                                     \
     VAR(0, status_variables, "status_vars", const struct ls_show_var)                              \
+    FN(0, describe, "thd_get_error_context_description", char *, void *thd, char *buffer,          \
+       unsigned size, unsigned query_size)                                                         \
     VAR(0, server_id, "server_id", const volatile unsigned long)                                   \
     /* DDL gives all nodes the same result, or is refused */                                       \
     FN(LS_FOR_EQUAL_DDL, charset_number, "get_charset_number", unsigned, const char *name,         \
