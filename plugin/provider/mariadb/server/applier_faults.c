@@ -6,10 +6,10 @@
 
 #include "plugin/binlog/row_changes.h"
 
-#include <limits.h>
 #include <string.h>
 
 #define SAFE_SERIES 1011
+#define SINGLE_COLUMNS 63 /* that have a bit of their own in a set */
 
 /* The server does read what it needs for a virtual column that the update changes. */
 static uint64_t harmful_columns(const struct ls_row_event *e)
@@ -118,7 +118,7 @@ static bool loses_time(const struct ls_table_traits *table, const struct ls_row_
     if (!ls_frm_read_named(e->schema, e->table, 0, &frm)) {
         return false;
     }
-    for (uint16_t i = 0; i < sizeof(frm.stamped) * CHAR_BIT - 1; i++) {
+    for (uint16_t i = 0; i < SINGLE_COLUMNS; i++) {
         if ((frm.stamped >> i & 1) != 0) {
             const bool is_new = e->inserts || (frm.restamped >> i & 1) != 0;
             ls_row_values_each(&e->map, &e->event,
