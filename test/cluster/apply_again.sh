@@ -7,6 +7,7 @@ LARGE="REPEAT('x', 2000000)"
 
 cluster_start_with_tmpdirs() {
     local i
+    [[ $(mariadbd --version) = *" 10.11."* ]] || test_skip "only MariaDB 10.11 has the binary log's caches in tmpdir"
     NODES=3
     with_plugin || return 1
     for i in 1 2 3; do
