@@ -18,7 +18,7 @@ must tables_equal "1 2" d.t
 
 rows() { sql "$1" "SET wsrep_sync_wait = 1; USE d; $(printf 'SELECT GROUP_CONCAT(id ORDER BY id) FROM %s;' t keyed keyless heap)" | xargs; }
 has_sent() { [ "$(status 1 wsrep_replicated)" -gt "$1" ]; }
-applier_waits() { [ -n "$(sql 1 "SET wsrep_sync_wait = 0; SELECT 1 FROM information_schema.PROCESSLIST WHERE STATE LIKE 'Waiting for table%'")" ]; }
+applier_waits() { [ -n "$(sql 1 "SET wsrep_sync_wait = 0; SELECT 1 FROM information_schema.PROCESSLIST WHERE STATE RLIKE '^Waiting (for table|to execute)'")" ]; }
 
 # An earlier write-set waits for a table until the transaction is certified, and then needs a row that it has locked.
 session_open writer 1
