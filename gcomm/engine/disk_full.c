@@ -16,7 +16,9 @@
 
 #define MEBIBYTE (UINT64_C(1) << 20)
 #define REJOIN_BYTES (96 * MEBIBYTE)
-#define HUGE_BYTES (16 * MEBIBYTE)    /* more than the log has preallocated */
+#define HUGE_BYTES (16 * MEBIBYTE)    /* other files can take much while it is written */
+#define GROWTH_BYTES (2 * MEBIBYTE)   /* a segment grows in steps */
+#define ENTRY_BYTES 256               /* beside its payload, at most */
 #define AMPLE_BYTES (2048 * MEBIBYTE) /* more than a disk writes */
 #define AMPLE_US 100000               /* in this time */
 #define RECHECK_US 500000
@@ -37,15 +39,47 @@ bool ls_engine_disk_is_low(const char *database_dir)
     return !has_space(database_dir, DISK_LEAST_BYTES, &free_bytes);
 }
 
+/* Whether the disk has these bytes free, beside those that the log has yet to allocate. */
+static bool log_can_grow(const struct ls_engine *e, uint64_t bytes, uint64_t largest)
+{
+    const uint64_t margin = largest >= HUGE_BYTES ? DISK_LEAST_BYTES : GROWTH_BYTES;
+    uint64_t free_bytes;
+
+    return has_space(e->opt.data_dir, bytes + ls_log_unallocated_bytes(e->log) + margin,
+                     &free_bytes);
+}
+
 /* A failed write to the log stops the node, and would stop every node that receives this
  * write-set. */
 bool engine_disk_full_log_fits(const struct ls_engine *e, uint64_t bytes)
 {
-    uint64_t free_bytes;
+    return e->opt.data_dir == NULL ||
+           (bytes < HUGE_BYTES && bytes <= ls_log_allocated_room(e->log)) ||
+           log_can_grow(e, bytes, bytes);
+}
 
-    return bytes < HUGE_BYTES ||
-           has_space(e->opt.data_dir, bytes + ls_log_unallocated_bytes(e->log) + DISK_LEAST_BYTES,
-                     &free_bytes);
+void engine_disk_full_count(struct ls_engine *e, uint64_t size, bool adds)
+{
+    _Atomic uint64_t *sum = &e->disk.in_flight[size > LS_LOG_LARGE_BYTES];
+
+    if (adds) {
+        atomic_fetch_add_explicit(sum, size + ENTRY_BYTES, memory_order_relaxed);
+    } else {
+        atomic_fetch_sub_explicit(sum, size + ENTRY_BYTES, memory_order_relaxed);
+    }
+}
+
+/* A large write-set may not use what is allocated. The other nodes' disks are often as full, and
+ * they would all give up their spare segments for it, and disconnect. */
+bool engine_disk_full_admits(const struct ls_engine *e, uint64_t size)
+{
+    const uint64_t small = atomic_load_explicit(&e->disk.in_flight[0], memory_order_relaxed);
+
+    if (size > LS_LOG_LARGE_BYTES) {
+        return log_can_grow(e, small + atomic_load(&e->disk.in_flight[1]), size);
+    }
+    return small <= atomic_load_explicit(&e->disk.room, memory_order_relaxed) ||
+           log_can_grow(e, small, size);
 }
 
 static bool has_full_database_disk(const struct engine_peer *p)
@@ -139,26 +173,39 @@ static bool archive_makes_space(struct ls_engine *e, uint64_t bytes)
     return engine_disk_full_log_fits(e, bytes);
 }
 
-bool engine_disk_full_entries_fit(struct ls_engine *e, const struct ls_msg *append)
+/* Returns the bytes that a message would add to the log. A leader orders a big write-set only once
+ * it has buffered it, and must also leave room for the write-sets of its own clients. */
+static uint64_t bytes_to_append(const struct ls_engine *e, const struct ls_msg *msg)
 {
+    uint64_t bytes = 0;
+
+    if (msg->type == LS_MSG_SUBMIT && (msg->u.submit.entry_flags & LS_EF_BIG) == 0) {
+        return msg->u.submit.size + ENTRY_BYTES +
+               atomic_load_explicit(&e->disk.in_flight[0], memory_order_relaxed);
+    }
+    for (uint32_t i = 0; msg->type == LS_MSG_APPEND && i < msg->u.append.count; i++) {
+        bytes += msg->u.append.entries[i].size + ENTRY_BYTES;
+    }
+    return bytes;
+}
+
+bool engine_disk_full_entries_fit(struct ls_engine *e, const struct ls_msg *msg)
+{
+    const uint64_t bytes = bytes_to_append(e, msg);
     uint64_t free_bytes = 0;
 
-    for (uint32_t i = 0; i < append->u.append.count; i++) {
-        uint64_t size = append->u.append.entries[i].size;
-        if (engine_disk_full_log_fits(e, size) || archive_makes_space(e, size)) {
-            continue;
-        }
-        if (e->disk.full == 0) {
-            (void)ls_file_free_bytes(e->opt.data_dir, &free_bytes, NULL);
-            e->disk.needed_bytes = size;
-            ls_warn("A write-set of %llu MiB does not fit on the disk of the write-set log (%s). "
-                    "This node needs that much more free space to rejoin",
-                    (unsigned long long)(size >> 20), e->opt.data_dir);
-            disconnect(e, LS_DISK_LOG, free_bytes);
-        }
-        return false;
+    if (bytes == 0 || engine_disk_full_log_fits(e, bytes) || archive_makes_space(e, bytes)) {
+        return true;
     }
-    return true;
+    if (e->disk.full == 0) {
+        (void)ls_file_free_bytes(e->opt.data_dir, &free_bytes, NULL);
+        e->disk.needed_bytes = bytes;
+        ls_warn("A write-set of %llu MiB does not fit on the disk of the write-set log (%s). "
+                "This node needs that much more free space to rejoin",
+                (unsigned long long)(bytes < MEBIBYTE ? 1 : bytes >> 20), e->opt.data_dir);
+        disconnect(e, LS_DISK_LOG, free_bytes);
+    }
+    return false;
 }
 
 static void check_reconnect(struct ls_engine *e)
@@ -190,6 +237,7 @@ void engine_disk_full_check_log(struct ls_engine *e)
         (void)ls_file_free_bytes(e->opt.data_dir, &free_bytes, NULL);
         disconnect(e, LS_DISK_LOG, free_bytes);
     }
+    atomic_store_explicit(&e->disk.room, ls_log_allocated_room(e->log), memory_order_relaxed);
 }
 
 /* Purges the log as far as possible. What it must keep for a few more seconds also counts as free

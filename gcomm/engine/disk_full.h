@@ -11,10 +11,15 @@
 const char *engine_disk_full_name(const struct ls_engine *e);
 void engine_disk_full_check_log(struct ls_engine *e); /* at the end of each turn */
 void engine_disk_full_tick(struct ls_engine *e);
-/* Whether the log's disk has space for a write-set of this size. */
+/* Adds a local write-set to those in flight, or takes it out; any thread. */
+void engine_disk_full_count(struct ls_engine *e, uint64_t size, bool adds);
+/* Whether the log has space for all write-sets in flight, of which the caller's has this size; any
+ * thread. */
+bool engine_disk_full_admits(const struct ls_engine *e, uint64_t size);
+/* Whether the log has these bytes allocated, or its disk has them free. */
 bool engine_disk_full_log_fits(const struct ls_engine *e, uint64_t bytes);
-/* False: one of these entries does not fit on the log's disk, and this node disconnects. */
-bool engine_disk_full_entries_fit(struct ls_engine *e, const struct ls_msg *append);
+/* False: the entries of this message do not fit into the log, and this node disconnects. */
+bool engine_disk_full_entries_fit(struct ls_engine *e, const struct ls_msg *msg);
 /* Whether the connected voters have quorum without this node, and one of them holds data.
  * `smaller`: in the configuration that remains once this node has left. */
 bool engine_disk_full_others_have_quorum(struct ls_engine *e, bool smaller);

@@ -303,6 +303,9 @@ struct disk {
     int64_t measure_us;
     struct ls_report_disks measured;
     struct disk_trend trends[LS_REPORT_DISKS];
+    /* any thread */
+    _Atomic uint64_t room;         /* that the log had allocated at the end of the last turn */
+    _Atomic uint64_t in_flight[2]; /* bytes of local write-sets: small ones, and large ones */
 };
 
 /* flow.c */

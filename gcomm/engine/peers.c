@@ -126,7 +126,7 @@ static void on_message(void *ctx, const struct ls_uuid *peer, const struct ls_ms
 
     if (!engine_joining_may_receive(e, peer, msg) || !engine_trust_may_receive(e, msg) ||
         (msg->type == LS_MSG_JOIN && !may_request_join(e, peer)) ||
-        (msg->type == LS_MSG_APPEND && !engine_disk_full_entries_fit(e, msg))) {
+        !engine_disk_full_entries_fit(e, msg)) {
         return;
     }
     ev.u.message.from = *peer;

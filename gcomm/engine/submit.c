@@ -136,6 +136,7 @@ void engine_submit_wake_all(struct ls_engine *e)
 
 static void reserve(struct ls_engine *e, uint64_t size)
 {
+    engine_disk_full_count(e, size, true);
     e->submit.pending++;
     e->submit.pending_huge += is_huge(e, size);
     e->submit.pending_big_bytes += is_big(e, size) && !is_huge(e, size) ? size : 0;
@@ -146,6 +147,7 @@ static void pending_done(struct ls_engine *e, uint64_t size)
     bool was_full = e->submit.pending >= e->opt.max_pending;
 
     LS_ASSERT(e->submit.pending > 0);
+    engine_disk_full_count(e, size, false);
     e->submit.pending--;
     if (is_huge(e, size)) {
         LS_ASSERT(e->submit.pending_huge > 0);
@@ -206,16 +208,16 @@ static void prepare_big(struct ls_submission *s)
     s->hash = ls_hash64(copy->bytes, copy->size);
 }
 
-/* A huge write-set can fail for want of memory, or of disk, while its server goes on. */
+/* A write-set can fail for want of memory, or of disk, while its server goes on. */
 static bool can_be_held(struct ls_engine *e, struct ls_submission *s)
 {
     bool big = is_big(e, s->size);
 
     s->copy = NULL;
-    if (!engine_disk_full_log_fits(e, s->size)) {
+    if (!engine_disk_full_admits(e, s->size)) {
         ls_warn("A write-set of %llu MiB is refused: it does not fit on the disk of the write-set "
                 "log. Its transaction is rolled back. Free disk space, or split the transaction",
-                (unsigned long long)(s->size >> 20));
+                (unsigned long long)(s->size >> 20 > 0 ? s->size >> 20 : 1));
         return false;
     }
     s->copy = big ? engine_blob_new((size_t)s->size) : NULL;
@@ -249,8 +251,10 @@ enum ls_rc ls_engine_submit(struct ls_engine *e, struct ls_submission *s,
     bool wake = false;
 
     LS_ASSERT(s->rejected != NULL && s->piece_count <= 4 && s->size <= UINT32_MAX);
+    const uint64_t size = s->size;
+    engine_disk_full_count(e, size, true); /* until it is reserved: other clients check too */
     if (!can_be_held(e, s)) {
-        return LS_E_TOOBIG;
+        rc = LS_E_TOOBIG;
     }
     while (rc == LS_E_BUSY) {
         unsigned kick = atomic_load(&e->submit.kick);
@@ -262,6 +266,7 @@ enum ls_rc ls_engine_submit(struct ls_engine *e, struct ls_submission *s,
             rc = LS_E_NOT_PRIMARY;
         } else if (no_wait || has_capacity(e, s->size)) {
             reserve(e, s->size);
+            engine_disk_full_count(e, size, false);
             if (s->copy != NULL) {
                 s->state = SUB_BUSY;
                 ls_mutex_unlock(&e->mutex);
@@ -282,6 +287,7 @@ enum ls_rc ls_engine_submit(struct ls_engine *e, struct ls_submission *s,
         ls_mutex_unlock(&e->mutex);
     }
     if (rc != LS_OK) {
+        engine_disk_full_count(e, size, false);
         free(s->copy);
         s->copy = NULL;
     }

@@ -113,6 +113,8 @@ enum ls_rc ls_log_append_lent(struct ls_log *log, const struct ls_entry *entry,
                               const struct ls_log_loan *loan, struct ls_error *err);
 /* [R] The disk space that the waiting entries have yet to take. */
 uint64_t ls_log_unallocated_bytes(struct ls_log *log);
+/* [W] Returns how many more bytes the log can take if its disk has none free. */
+uint64_t ls_log_allocated_room(const struct ls_log *log);
 /* [W] Waits until those entries are published. It may be called between the appends of a step. */
 enum ls_rc ls_log_drain(struct ls_log *log, struct ls_error *err);
 /* [W] Writes what is buffered, one system call where possible. Here, and only here, a new segment

@@ -129,6 +129,20 @@ enum ls_rc ls_log_reserve_next(struct ls_log *log, bool now, struct ls_error *er
     return ls_log_spare_prepare(log, err);
 }
 
+/* A new segment leaves the rest of the active one unused, so the two do not add up. The spare is
+ * either the next segment, or is removed so that the active one can grow, in steps of a quarter. */
+uint64_t ls_log_allocated_room(const struct ls_log *log)
+{
+    const struct ls_segment *s = log->segments[log->segment_count - 1];
+    const uint64_t taken = s->used + log->buf_used + LS_LOG_PAGE; /* and an end mark */
+    const uint64_t active =
+        log->backlog.count == 0 && s->allocated > taken ? s->allocated - taken : 0;
+    const uint64_t spare = log->spare_bytes - log->spare_bytes / 4;
+    const uint64_t owed = log->buf_used + log->backlog.unallocated + LS_LOG_PAGE;
+
+    return spare > owed + active ? spare - owed : active;
+}
+
 /* Creates a file under the temporary name. If the disk is full, the spare is removed for it. */
 static enum ls_rc make_temp(struct ls_log *log, const char *path, uint64_t bytes, int *fd,
                             struct ls_error *err)
