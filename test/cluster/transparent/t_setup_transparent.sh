@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2016 # for eval
-# init --transparent turns cluster.transparent on, and a node that joins follows the cluster. A restore says how to keep it on.
+# init --transparent turns cluster.transparent on, and a node that joins follows the cluster. So does init over a restore.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/ctl.sh"
@@ -29,7 +29,7 @@ must wait_until 30 eval '[ "$(status_of 1 lockstep_transparent)" = OFF ]'
 expect "nor does it once the switch is off, which is no success" unchanged 4 1 "set cluster.transparent=yes" init production --transparent
 
 must runs 0 3 restore file:///srv/lockstep --to latest --datadir /var/lib/mysql --move-aside /var/lib/mysql.old --yes
-expect "a restore says that the backup lacks the switch" ctl_said "add --transparent to init"
-must runs 0 3 init restored --transparent --yes
-expect_same "which turns it on" ON "$(status_of 3 lockstep_transparent)"
+expect "a restore says that the backup has the switch on" ctl_said "cluster.transparent was on at that point"
+must runs 0 3 init restored --yes
+expect_same "init keeps it on" ON "$(status_of 3 lockstep_transparent)"
 expect "over the restored rows" has_rows 3 1,2,3

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# A backup does not carry cluster.transparent. After the command that restore prints, a sequence repeats no value on several nodes.
+# A restore keeps cluster.transparent as it was at the restored point, whatever the option file says, so a sequence repeats no value on several nodes.
 # shellcheck source=test/cluster/transparent.sh
 . "$(dirname "$0")/transparent.sh"
 # shellcheck source=test/cluster/backup.sh
@@ -12,14 +12,22 @@ must sql 1 "CREATE DATABASE t; CREATE SEQUENCE t.s; CREATE TABLE t.drawn (v BIGI
 draw="INSERT INTO t.drawn VALUES (NEXTVAL(t.s))"
 must sql 1 "$draw; $draw"
 must backs_up 0 1
+must restores_to 0 2 --to latest --dry-run --json
+expect "a backup alone has the switch" ctl_json "j['transparent'] is True"
+on=$(status 1 wsrep_last_committed)
+must transparent_set no 1
+must sql 1 "CREATE TABLE t.later (id INT PRIMARY KEY)"
+must archive_all 1
 must node_stop 1
 
-must restores_to 0 2 --to latest
-read -ra advice < <(sed -n "s/.*or run 'lockstepctl \([^']*\)' before clients connect.*/\1/p" "$LS_WORK/ctl.out" "$LS_WORK/ctl.err")
+NODE_OPTIONS="cluster.transparent=yes;" must restores_to 0 4 --to latest
+must node_start 4 --wsrep-new-cluster
+expect_same "it stays off after the archive has turned it off" OFF "$(status 4 lockstep_transparent)"
+must node_stop 4
+
+must restores_to 0 2 --before $((on + 1))
 must node_start 2 --wsrep-new-cluster
-expect_same "the restored cluster has the switch off" OFF "$(status 2 lockstep_transparent)"
-expect "the printed command works: ${advice[*]}" ctl_exits 0 2 "${advice[@]}"
-expect "  a moment later it is on" eventually transparent_is ON 2
+expect_same "it stays on before that" ON "$(status 2 lockstep_transparent)"
 CLUSTER=restored must node_prepare 3
 must node_start 3 --wsrep-cluster-address="gcomm://$(node_host 2):$(node_group_port 2)"
 expect "also on a node that joins" transparent_is ON 3

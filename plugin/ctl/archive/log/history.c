@@ -224,6 +224,18 @@ static enum ls_rc take_config(struct ls_history *h, struct ls_entry *e, struct l
     return blame(rc, e, err);
 }
 
+enum ls_rc ls_history_read_config(struct ls_history *h, int64_t seqno, struct ls_error *err)
+{
+    enum ls_rc rc = ls_history_seek(h, seqno, err);
+    struct ls_entry e;
+
+    while (rc == LS_OK && ls_log_reader_pos(h->reader).seqno < seqno) {
+        rc = ls_log_reader_next(h->reader, &e, err);
+        rc = rc == LS_OK && e.type == LS_ENTRY_CONFIG ? take_config(h, &e, err) : rc;
+    }
+    return rc;
+}
+
 /* Passes one entry, and holds it if it is a write-set. */
 static enum ls_rc take_entry(struct ls_history *h, struct ls_error *err)
 {

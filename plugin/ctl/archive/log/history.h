@@ -71,6 +71,9 @@ enum ls_rc ls_history_seek(struct ls_history *h, int64_t after, struct ls_error 
 /* The next transaction is not later than the first that was ordered at this time. */
 enum ls_rc ls_history_seek_time(struct ls_history *h, int64_t time_s, struct ls_error *err);
 
+/* Sets h->config to the one in force at this seqno. Seek again before the next transaction. */
+enum ls_rc ls_history_read_config(struct ls_history *h, int64_t seqno, struct ls_error *err);
+
 /* Fills h->transaction, whose payloads have been checked. LS_E_NOTFOUND: there is none, or none
  * yet; see h->seqno and h->open. */
 enum ls_rc ls_history_next(struct ls_history *h, struct ls_error *err);

@@ -132,6 +132,20 @@ static enum ls_rc check_exact(const struct ls_route *route, struct ls_error *err
         b->name, b->exact_from);
 }
 
+/* Sets route->settings after a walk from `start`. One that has not moved has read no entry. */
+static void note_settings(struct ls_history *h, int64_t start, struct ls_route *route)
+{
+    struct ls_error ignored;
+
+    if (route->seqno > start || ls_history_read_config(h, start, &ignored) == LS_OK) {
+        route->settings = ls_cluster_settings_of(&h->config);
+    }
+    if (route->settings.transparent == LS_SWITCH_UNKNOWN &&
+        route->seqno == route->backup->pos.seqno) {
+        route->settings = ls_cluster_settings_recorded(route->backup->record);
+    }
+}
+
 /* From route->mark on. LS_E_NOTFOUND: the timeline ends before the goal. */
 static enum ls_rc walk(const struct ls_restore_goal *goal, struct ls_history *h, int64_t reported,
                        struct ls_route *route, struct ls_error *err)
@@ -159,6 +173,7 @@ static enum ls_rc walk(const struct ls_restore_goal *goal, struct ls_history *h,
         rc = h->seqno >= goal->seqno ? LS_OK : check_end(goal, route, h, reported, err);
     }
     LS_TRY(rc);
+    note_settings(h, start, route);
     /* How DDL has ended may be told long after it. */
     if (endings.count > 0 && ls_mirror_is_narrow(goal->mirror)) {
         return ls_error_set(err, LS_E_BUSY, "%s", goal->mirror->shortfall.text);
@@ -478,8 +493,11 @@ enum ls_rc ls_route_find(const struct ls_restore_goal *goal, const struct ls_bac
     }
     enum ls_rc rc = try_timelines(goal, backups, out, err);
     if (needs_no_log(goal, newest, rc, out)) {
-        struct ls_route bare = {
-            .backup = newest, .seqno = newest->pos.seqno, .mark = newest->pos, .end = newest->pos};
+        struct ls_route bare = {.backup = newest,
+                                .seqno = newest->pos.seqno,
+                                .mark = newest->pos,
+                                .end = newest->pos,
+                                .settings = ls_cluster_settings_recorded(newest->record)};
         struct ls_error why;
 
         if (check_history(goal, backups, &bare, &why) == LS_OK) {

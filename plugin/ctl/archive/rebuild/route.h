@@ -3,6 +3,7 @@
 #define LS_CTL_ARCHIVE_REBUILD_ROUTE_H
 
 #include "plugin/ctl/archive/history/ancestry.h"
+#include "plugin/ctl/archive/log/cluster_settings.h"
 #include "plugin/ctl/archive/rebuild/ddl_outcomes.h"
 #include "plugin/ctl/archive/store/mirror.h"
 
@@ -30,9 +31,10 @@ struct ls_route {
     /* Where it ends without a node's log. If that is less than `seqno`, such a log goes on after
      * log_from. */
     int64_t archived, log_from;
-    int64_t open;        /* not 0: it ends before this seqno, whose outcome the log does not show */
-    bool misdated;       /* it ends before a transaction whose time others contradict */
-    int64_t count;       /* of transactions to replay */
+    int64_t open;  /* not 0: it ends before this seqno, whose outcome the log does not show */
+    bool misdated; /* it ends before a transaction whose time others contradict */
+    int64_t count; /* of transactions to replay */
+    struct ls_cluster_settings settings; /* where it ends */
     json_t *last, *next; /* described: the last of them, and the first that stays out; or NULL */
 };
 

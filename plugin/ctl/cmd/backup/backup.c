@@ -5,6 +5,7 @@
 #include "plugin/ctl/archive/history/ancestry.h"
 #include "plugin/ctl/archive/history/source.h"
 #include "plugin/ctl/archive/log/changes.h"
+#include "plugin/ctl/archive/log/cluster_settings.h"
 #include "plugin/ctl/archive/rebuild/event_status.h"
 #include "plugin/ctl/archive/rebuild/mariabackup.h"
 #include "plugin/ctl/archive/rebuild/server_settings.h"
@@ -136,6 +137,9 @@ static enum ls_rc find_in_log(struct job *j, struct ls_error *err)
     LS_TRY(ls_log_reader_seek(h.reader, ls_log_files_find_seqno(&h.files, from - 1), err));
     LS_TRY(advance_to(h.reader, j->backup.pos.seqno, err));
     j->backup.pos = ls_log_reader_pos(h.reader);
+    LS_TRY(ls_history_read_config(&h, j->backup.pos.seqno, err));
+    const struct ls_cluster_settings settings = ls_cluster_settings_of(&h.config);
+    ls_cluster_settings_record(&settings, j->backup.record);
     return LS_OK;
 }
 

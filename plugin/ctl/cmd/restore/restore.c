@@ -127,6 +127,17 @@ static enum ls_rc move_aside(struct restore *r, struct ls_error *err)
     return LS_OK;
 }
 
+/* A bootstrap without a log prefers this file to the option files. */
+static enum ls_rc keep_settings(const struct restore *r, struct ls_error *err)
+{
+    const enum ls_cluster_switch transparent = r->rebuild->route.settings.transparent;
+    const struct ls_gtid since = {r->uuid, transparent == LS_SWITCH_ON};
+
+    return transparent == LS_SWITCH_ON || transparent == LS_SWITCH_OFF
+               ? ls_recovery_mark_set(r->datadir, LS_MARK_TRANSPARENT, &since, err)
+               : LS_OK;
+}
+
 /* Keeps the database out of the cluster that it is from. */
 static enum ls_rc mark_restored(const struct restore *r, struct ls_error *err)
 {
@@ -150,6 +161,7 @@ static enum ls_rc fill_directory(struct restore *r, struct ls_error *err)
     rc = rc != LS_OK ? rc : ls_scratch_finish(&r->rebuild->server, &r->uuid, err);
     ls_scratch_close(&r->rebuild->server);
     rc = rc != LS_OK ? rc : ls_rebuild_untie(r->datadir, false, err);
+    rc = rc != LS_OK ? rc : keep_settings(r, err);
     rc = rc != LS_OK ? rc : mark_restored(r, err);
     rc = rc != LS_OK ? rc : ls_external_dirs_fill(r->datadir, err);
     rc = rc != LS_OK ? rc : ls_file_sync_all(r->datadir, err);
@@ -177,15 +189,29 @@ static void print_next_step(void)
         ls_ctl_say(LS_CTL_PLAIN, "If all machines keep their addresses, option files and "
                                  "certificates, run 'galera_new_cluster' instead.");
     }
-    ls_ctl_say(LS_CTL_PLAIN,
-               "A backup does not carry cluster.transparent. If it was on, add --transparent to "
-               "init, or run 'lockstepctl set cluster.transparent=yes' before clients connect.");
+}
+
+static void print_settings(const struct ls_cluster_settings *s)
+{
+    if (s->transparent == LS_SWITCH_ON) {
+        ls_ctl_say(LS_CTL_PLAIN, "cluster.transparent was on at that point, and stays on.");
+    } else if (s->transparent == LS_SWITCH_UNKNOWN) {
+        ls_ctl_say(LS_CTL_PLAIN,
+                   "This backup does not carry cluster.transparent, and no log does. If it was on, "
+                   "add --transparent to init, or run 'lockstepctl set cluster.transparent=yes' "
+                   "before clients connect.");
+    }
 }
 
 static enum ls_ctl_exit print_result(const struct restore *r, bool done)
 {
+    const struct ls_cluster_settings *settings = &r->rebuild->route.settings;
     json_t *result = ls_rebuild_json(r->rebuild);
 
+    json_object_set_new(result, "transparent",
+                        settings->transparent == LS_SWITCH_UNKNOWN
+                            ? json_null()
+                            : json_boolean(settings->transparent == LS_SWITCH_ON));
     json_object_update_new(result, json_pack("{s:b, s:s?}", "restored", done, "cluster_uuid",
                                              done ? LS_UUID_STR(&r->uuid) : NULL));
     ls_ctl_print_json(result);
@@ -199,6 +225,7 @@ static enum ls_ctl_exit print_result(const struct restore *r, bool done)
         ls_ctl_say(flaw[0] == '\0' ? LS_CTL_GOOD : LS_CTL_BAD,
                    "Restored %s to seqno %" PRId64 ", as the new cluster %s%s.", r->datadir,
                    r->rebuild->route.seqno, LS_UUID_STR(&r->uuid), flaw);
+        print_settings(settings);
     }
     if (done && ls_aside_is_possible(r->datadir)) {
         print_next_step();
@@ -331,7 +358,7 @@ const struct ls_ctl_command ls_ctl_restore_command = {
         "commits, or the server cannot "
         "read a table, the files stay and the exit code is 1.\n\n"
         "The JSON has `restored`, `backup`, `timeline`, `seqno`, `transactions`, `cluster_uuid`, "
-        "`suspect`, `incomplete`, `unreadable` (tables), "
+        "`suspect`, `incomplete`, `unreadable` (tables), `transparent` (null if unknown), "
         "and the transactions on both sides of the point as `last` and `next`.\n\n"
         "With `--table` it copies InnoDB tables from the temporary server into the cluster, with "
         "their foreign keys and triggers, and compares their checksums before they get their "
