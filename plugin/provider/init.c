@@ -32,6 +32,7 @@
 #include "plugin/provider/node/locks.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/sequences.h"
+#include "plugin/provider/node/source_start.h"
 #include "plugin/provider/node/stall.h"
 #include "plugin/provider/node/storage.h"
 #include "plugin/provider/node/stored.h"
@@ -110,10 +111,12 @@ static void init_parts(struct ls_provider *p, int64_t position)
     p->client->deadlocks = ls_deadlocks_start(p);
     ls_aligner_start(p);
     ls_events_serve(p);
+    ls_source_start_open(p);
 }
 
 static void destroy_parts(struct ls_provider *p)
 {
+    ls_source_start_close();
     ls_events_serve(NULL);
     ls_aligner_stop();
     ls_taken_back_stop();

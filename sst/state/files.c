@@ -131,6 +131,9 @@ static const struct ls_state_file marks[] = {
     [LS_MARK_RESTORED] = ROW("lockstep-restored.dat", DATABASE, WITH_DATABASE, REMOVED, STAYS),
     /* From an SST until the node has [disabled its donor's events](sst.md#events-after-an-sst) */
     [LS_MARK_EVENTS] = ROW("lockstep-events.dat", DATABASE, WITH_DATABASE, REMOVED, REMOVED),
+    /* On a node that has [followed an asynchronous source](async-source.md): lets it recognize its
+       source's transactions after a crash, and says whether its position is in doubt */
+    [LS_MARK_SOURCE] = ROW("lockstep-source.dat", NODE, WITH_DATABASE, REMOVED, REMOVED),
     /* Left by release 0.3.0; a start removes it */
     [LS_MARK_REPLICATED] = ROW("lockstep-replicated.dat", NODE, WITH_DATABASE, REMOVED, REMOVED),
 };

@@ -35,6 +35,8 @@
  * lockstep-restored.dat holds the position in the old cluster that lockstepctl restore has made
  * this database from. The node takes no SST from that cluster.
  *
+ * lockstep-source.dat belongs to plugin/provider/node/source_position.h.
+ *
  * lockstep-events.dat says that an SST has brought events which may be enabled, as on its donor.
  *
  * lockstep-transparent.dat holds the seqno since which cluster.transparent is on, or 0 once it has
@@ -66,6 +68,7 @@ enum ls_recovery_mark {
     LS_MARK_ALONE,
     LS_MARK_WITH_ARBITRATOR,
     LS_MARK_TRANSPARENT,
+    LS_MARK_SOURCE,
     LS_MARK_EVENTS
 };
 

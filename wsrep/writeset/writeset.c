@@ -181,6 +181,13 @@ enum ls_rc ls_ws_add_key(struct ls_ws_builder *b, const struct ls_piece *parts, 
     }
 }
 
+enum ls_rc ls_ws_add_entry(struct ls_ws_builder *b, const struct ls_ws_key *key)
+{
+    const enum ls_rc rc = b->keys.count == 0 ? ls_ws_add_key(b, NULL, 0, LS_KEY_REFERENCE) : LS_OK;
+
+    return rc == LS_OK ? ls_keyset_add(&b->keys, key, key_count_max(b)) : rc;
+}
+
 enum ls_rc ls_ws_add_data(struct ls_ws_builder *b, const void *data, size_t len, bool ordered)
 {
     if (len == 0) {

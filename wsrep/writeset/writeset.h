@@ -102,6 +102,8 @@ void ls_ws_builder_reset(struct ls_ws_builder *b);
  * statement adds its keys as LS_KEY_EXCLUSIVE. */
 enum ls_rc ls_ws_add_key(struct ls_ws_builder *b, const struct ls_piece *parts, size_t count,
                          enum ls_key_type type);
+/* Adds one entry as it is, without hashing and without prefixes. Fails like ls_ws_add_key(). */
+enum ls_rc ls_ws_add_entry(struct ls_ws_builder *b, const struct ls_ws_key *key);
 /* Appends to the ordered (apply) or unordered data; copies. */
 enum ls_rc ls_ws_add_data(struct ls_ws_builder *b, const void *data, size_t len, bool ordered);
 /* The size includes the header. It is kept across resets. */

@@ -30,6 +30,7 @@
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/gate.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/node/source_position.h"
 
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
@@ -249,6 +250,24 @@ static void prepare_rows(struct ls_provider *p, void *recv_ctx, struct ls_remote
     }
 }
 
+/* Gives the asynchronous replica of this node the position of a write-set that it has sent. */
+static void keep_source_position(struct ls_provider *p, void *recv_ctx, int64_t seqno,
+                                 const struct ls_ws_view *view)
+{
+    struct ls_server_gtid gtid;
+
+    if (ls_source_position_find(view, &gtid)) {
+        ls_apply_wait(p, recv_ctx, seqno - 1, -1);
+        ls_source_position_applied(gtid);
+    }
+}
+
+static bool has_executed(const struct ls_remote *r)
+{
+    return !r->toi.skipped &&
+           (r->toi.again || (!r->voted && r->toi.run.report != LS_DDL_REPORT_FAILED));
+}
+
 static bool call_server(struct ls_provider *p, void *recv_ctx, const struct ls_item *item,
                         struct ls_remote *r, wsrep_bool_t *exit_loop)
 {
@@ -274,6 +293,7 @@ static bool call_server(struct ls_provider *p, void *recv_ctx, const struct ls_i
     }
     r->rows = (struct ls_piece){data.ptr, data.len};
     if ((flags & (LS_WS_ISOLATION | LS_WS_ROLLBACK)) == 0) {
+        keep_source_position(p, recv_ctx, item->seqno, &view);
         prepare_rows(p, recv_ctx, r, flags);
     }
     ls_mutex_lock(&p->lock);
@@ -307,6 +327,9 @@ static bool call_server(struct ls_provider *p, void *recv_ctx, const struct ls_i
     ls_node_binlog_apply_end();
     if (isolated) {
         ls_remote_toi_end(p, &r->toi, r->voted);
+    }
+    if (isolated && ok && has_executed(r)) {
+        keep_source_position(p, recv_ctx, item->seqno, &view);
     }
     ls_backup_hold_end();
     ls_running_fragment(false);

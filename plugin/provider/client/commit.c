@@ -28,6 +28,7 @@
 #include "plugin/provider/mariadb/hooks/autocommit_retry.h"
 #include "plugin/provider/mariadb/server/annotations.h"
 #include "plugin/provider/mariadb/server/apply_failure.h"
+#include "plugin/provider/mariadb/server/async_replica.h"
 #include "plugin/provider/mariadb/server/cascade_tables.h"
 #include "plugin/provider/mariadb/server/ended_transaction.h"
 #include "plugin/provider/mariadb/server/innodb.h"
@@ -41,6 +42,7 @@
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/proxy_clients.h"
 #include "plugin/provider/node/replica.h"
+#include "plugin/provider/node/source_position.h"
 #include "plugin/provider/node/state.h"
 
 #include "gcomm/log/segment.h"
@@ -237,6 +239,9 @@ static wsrep_status_t certify(struct ls_provider *p, struct ls_trx *trx, wsrep_c
     if (trx->append_rc == LS_E_NOT_PRIMARY || ls_replica_refuses_commit(p)) {
         return WSREP_CONN_FAIL;
     }
+    if ((flags & LS_WS_TRX_END) != 0 && !ls_async_replica_await_earlier()) {
+        return WSREP_TRX_FAIL;
+    }
     if (trx->append_rc == LS_OK &&
         ((fragment && !ls_taken_back_may_send(trx)) || !ls_taken_back_is_whole(trx))) {
         return WSREP_TRX_FAIL;
@@ -278,6 +283,9 @@ static wsrep_status_t certify(struct ls_provider *p, struct ls_trx *trx, wsrep_c
     }
     if (ls_table_fence_refuses_commit(p, trx, fragment, ls_client_replace_table())) {
         return WSREP_TRX_FAIL;
+    }
+    if ((flags & LS_WS_TRX_END) != 0 && !ls_source_position_mark(trx->builder)) {
+        return WSREP_CONN_FAIL;
     }
     trx->conn = conn;
     if (ls_submit_and_wait(p, trx, flags, trx->id, LS_SUBMIT_UNTIL_ABORTED) == LS_E_TOOBIG) {
@@ -725,6 +733,7 @@ static wsrep_status_t replay_entry(struct ls_provider *p, struct ls_trx *trx, vo
             ls_ws_view_init(&view, entry.payload, entry.size, NULL) == LS_OK) {
             wsrep_buf_t data = {.ptr = view.data, .len = view.data_size};
             ls_submit_fill_meta(p, trx, trx->id, &meta);
+            ls_source_position_replays(&view);
             ls_innodb_recheck(&p->innodb);
             if (ls_guard_is_near(p->change.guard, view.data, view.data_size)) {
                 ls_guard_enter(p->change.guard, false);

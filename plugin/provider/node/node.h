@@ -47,6 +47,8 @@
  *   ls-foreign     reads the list of foreign keys (mariadb/server/foreign_keys.h)
  *   ls-sql         runs a query for a thread that is in a statement (mariadb/server/local_sql.h)
  *   ls-accounts    reads the digest of accounts, likewise (mariadb/server/accounts.h)
+ *   ls-source      starts the threads of an asynchronous replica (node/source_start.h)
+ *   ls-source-sql  runs one step for that replica (mariadb/server/async_replica.h)
  *   ls-layouts     verifies layouts with a connection of its own (mariadb/server/layouts.h)
  *   ls-revive      revives InnoDB's purge after DDL has killed it (mariadb/server/innodb_purge.h)
  *   dns            resolves one name (wsrep/os/dns.c)

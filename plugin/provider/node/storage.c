@@ -15,6 +15,7 @@
 #include "plugin/provider/node/commit_settings.h"
 #include "plugin/provider/node/fulltext.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/node/source_start.h"
 
 #include "wsrep/base/logger.h"
 #include "wsrep/os/file.h"
@@ -23,8 +24,8 @@
 #define KEEP_TIMES 10
 #define USUAL_SECONDS 6 /* longer, and the log grows by what is written in more than 60 s */
 
-/* A starting server reads a replica's position from InnoDB, before the write-set log has brought
- * back what a crash took. */
+/* The write-set log brings back a replica's position only with a write-set (source_position.h).
+ * DDL that was filtered out, and rows of other storage engines, have none. */
 static void keep_order(struct ls_provider *p)
 {
     if (!atomic_load(&p->binlog.hooked)) {
@@ -66,6 +67,7 @@ void ls_node_storage_up(struct ls_provider *p)
         ls_read_lock_watch(sync_for_snapshot, p);
         ls_client_reads_watch(note_read, p);
         ls_fulltext_open(ls_saved_state_dir(p->data.saved));
+        ls_source_start_storage_up();
     }
     keep_order(p);
     if (atomic_load(&p->commits_early) && ls_failed_statement_sees_commits()) {

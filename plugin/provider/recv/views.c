@@ -22,6 +22,7 @@
 #include "plugin/provider/node/ist.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/replica.h"
+#include "plugin/provider/node/source_start.h"
 #include "plugin/provider/node/state.h"
 #include "plugin/provider/node/storage.h"
 #include "plugin/provider/recv/context.h"
@@ -601,6 +602,7 @@ void ls_views_synced(struct ls_provider *p, void *recv_ctx, struct ls_item *item
         return;
     }
     ls_ready_take(&p->recv->ready);
+    ls_source_start_synced();
 }
 
 static void save_final(struct ls_provider *p)
@@ -646,6 +648,7 @@ void ls_views_final(struct ls_provider *p, void *recv_ctx, struct ls_item *item)
     if (!p->recv->no_state) {
         drain_for_final(p, recv_ctx, p->recv->left_at > 0 ? p->recv->left_at - 1 : item->seqno);
     }
+    ls_source_start_halt();
     ls_compare_halt(p);
     ls_surveys_halt(p);
     ls_builds_halt(p);

@@ -2,6 +2,7 @@
  * is applied meanwhile. The delivery thread goes on and fills the certification index. */
 #include "plugin/provider/transfer/joiner.h"
 #include "plugin/provider/mariadb/server/upgrade.h"
+#include "plugin/provider/node/source_start.h"
 #include "plugin/provider/node/writer.h"
 
 #include "plugin/provider/apply/votes.h"
@@ -250,6 +251,7 @@ static void save_sst(struct ls_provider *p, const struct ls_join *join, struct a
         ask->saved = true;
         sync_sst(p);
         ls_copied_events_note(p, &join->config.group);
+        ls_source_start_copied();
         ls_mutex_lock(&p->lock);
         const struct ls_uuid donor = p->transfer->sst.donor;
         ls_mutex_unlock(&p->lock);

@@ -14,7 +14,6 @@ configure() {
 log-slave-updates
 sync-binlog=1
 relay-log=relay
-skip-slave-start
 wsrep-gtid-mode=ON
 wsrep-restart-slave=ON
 server-id=$3
@@ -53,7 +52,6 @@ crash_under_load() {
     node_kill "$1"
     load_stop "$2"
     must node_start "$1"
-    must admin "$1" "START SLAVE"
 }
 is_applying() { [ "$(sql "$1" "SELECT @@gtid_slave_pos")" != "$2" ]; }
 # all_have WHEN LOAD...

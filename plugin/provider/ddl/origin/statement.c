@@ -28,6 +28,7 @@
 #include "plugin/provider/node/gate.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/replica.h"
+#include "plugin/provider/node/source_position.h"
 #include "plugin/provider/node/state.h"
 #include "plugin/records/old_formats.h"
 #include "wsrep/base/assert.h"
@@ -393,6 +394,10 @@ static wsrep_status_t order(struct ls_provider *p, const struct request *r, wsre
     toi->conn = r->conn;
     const int64_t sent_us = ls_clock_us();
     enum ls_rc rc = build(p, toi, r);
+    if (rc == LS_OK && !ls_source_position_mark(toi->builder)) {
+        ls_trx_remove(&p->client->tois, toi);
+        return WSREP_NOT_ALLOWED;
+    }
     if (r->first == 0) {
         ls_origin_build_keep_events(ls_ws_ordered_data(toi->builder));
     }
@@ -606,6 +611,9 @@ wsrep_status_t ls_toi_end(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_buf_t
     ls_mutex_unlock(&toi->lock);
     pass(p, toi->seqno);
     ls_votes_applied(p);
+    if (!unlogged) {
+        ls_source_position_executed();
+    }
     if (local.run.marked) {
         ls_ddl_mark_end(p); /* syncs that no other commit has to wait for */
     }

@@ -387,6 +387,16 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     VAR(LS_FOR_RECOVERY, extra_file, "my_defaults_extra_file", const char *const)                  \
     VAR(LS_FOR_RECOVERY, base_dir, "mysql_home", const char)                                       \
     VAR(LS_FOR_RECOVERY, plugin_dir, "opt_plugin_dir", const char)                                 \
+    /* the position of an asynchronous replica */                                                  \
+    VAR(LS_FOR_RECOVERY, skips_replica_start, "opt_skip_slave_start", volatile char)               \
+    VAR(LS_FOR_RECOVERY, replica_state, "rpl_global_gtid_slave_state", void *const)                \
+    FN(LS_FOR_RECOVERY, read_replica_state, "_Z25rpl_load_gtid_slave_stateP3THD", int, void *thd)  \
+    FN(LS_FOR_RECOVERY, add_replica_gtids, "_ZN15rpl_slave_state4loadEP3THDPKcmbb", int,           \
+       void *state, void *thd, const char *text, size_t len, bool replaces, bool in_statement)     \
+    FN(LS_FOR_RECOVERY, replica_gtid, "_ZN15rpl_slave_state14domain_to_gtidEjP8rpl_gtid", bool,    \
+       void *state, unsigned domain, struct ls_server_gtid *out)                                   \
+    FN(LS_FOR_RECOVERY, await_prior_commit,                                                        \
+       "_ZN3THD42wsrep_parallel_slave_wait_for_prior_commitEv", bool, void *thd)                   \
     /* InnoDB's purge */                                                                           \
     FN(LS_FOR_PURGE, command, "thd_current_command", int, void *thd)                               \
     /* error 1047 as soon as quorum is lost; the lock of wsrep_ready is the server's innermost */  \

@@ -1,0 +1,57 @@
+/* Keeps gtid_slave_pos right on a node that follows an asynchronous source, so that it applies
+ * each of the source's transactions once.
+ *
+ * The server writes that position in the transaction, but not into its write-set. So it is lost
+ * whenever the write-set commits in the transaction's place: after a crash, after an unknown
+ * outcome, and in a replay. Such a write-set therefore ends with two shared keys, which conflict
+ * with nothing: a random token of its node, and the source's GTID. A node that finds its own token
+ * writes the position. Other nodes leave theirs alone, since they may follow other sources.
+ *
+ * lockstep-source.dat holds the token, and in place of a seqno an enum ls_source_doubt. */
+#ifndef LS_PROVIDER_NODE_SOURCE_POSITION_H
+#define LS_PROVIDER_NODE_SOURCE_POSITION_H
+
+#include "plugin/provider/mariadb/server/async_replica.h"
+
+#include "wsrep/writeset/writeset.h"
+
+struct ls_provider;
+
+/* What has happened since replication last ran. A higher value includes the lower ones. */
+enum ls_source_doubt {
+    LS_SOURCE_SOUND = 0,
+    LS_SOURCE_CRASHED = 1, /* only a position that commits with the rows is right */
+    LS_SOURCE_UNKNOWN = 2, /* an SST has replaced the position, or it could not be written */
+};
+
+/* Reads the file. Returns whether there is one, and so whether this node has been a replica. */
+bool ls_source_position_open(struct ls_provider *p);
+void ls_source_position_close(void);
+
+enum ls_source_doubt ls_source_position_doubt(void);
+/* Raises the doubt, durably if the file exists or `creates` is set. */
+void ls_source_position_raise_doubt(enum ls_source_doubt doubt, bool creates);
+void ls_source_position_clear_doubt(void);
+
+/* Has ls_source_position_mark() refuse this GTID and the earlier ones of its server, until a
+ * later one comes or gtid_slave_pos is emptied. */
+void ls_source_position_bar(struct ls_server_gtid applied);
+
+/* Adds the keys to a write-set that ends a source's transaction, and does nothing for any other.
+ * Call it last. Returns false, with the statement's error set, if the write-set must not be sent:
+ * above all if the cluster has that transaction already. */
+bool ls_source_position_mark(struct ls_ws_builder *b);
+
+/* Gets the source's GTID from a write-set that this node has marked; false for any other. */
+bool ls_source_position_find(const struct ls_ws_view *view, struct ls_server_gtid *out);
+/* Writes the position of a write-set that an applier commits. Call it when all earlier ones are
+ * applied. For rows, call it before they are: a crash in between has them applied again, which is
+ * not so the other way round. */
+void ls_source_position_applied(struct ls_server_gtid gtid);
+/* Writes the position before this write-set is replayed, if it is marked. */
+void ls_source_position_replays(const struct ls_ws_view *view);
+/* Writes the position of the DDL statement that this thread has last marked, which has succeeded.
+ * The server would do that only once the statement counts as complete after a crash. */
+void ls_source_position_executed(void);
+
+#endif

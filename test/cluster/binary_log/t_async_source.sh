@@ -1,0 +1,30 @@
+# A node that follows an asynchronous source applies each transaction once after kill -9, and resumes by itself. By file position it
+# stays stopped, and the advice of its error continues at the right place. The source, node3, is no member.
+. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/async_source.sh"
+test_begin
+must cluster_start 2
+must source_start 3
+must source_follow slave_pos
+
+must crash_between_logs
+must node_start 1
+each_is_applied_once "by GTID" 1 2
+
+must sql 1 "STOP SLAVE; CHANGE MASTER TO MASTER_USE_GTID=no; START SLAVE"
+must crash_between_logs
+must node_start 1
+expect "by file position it does not start" wait_until 30 log_says 1 "does not start, because it could apply transactions twice: .*MASTER_USE_GTID=slave_pos"
+expect "and is stopped" replica_says "Slave_SQL_Running: No"
+must sql 1 "$(sed -n 's/.*does not start, because.* Then run: //p' "$(node_log 1)")"
+each_is_applied_once "with the advice" 1 2
+
+must sql 1 "STOP SLAVE; CHANGE MASTER TO MASTER_USE_GTID=no; START SLAVE"
+must crash_between_logs
+must node_start 1
+must sql 1 "START SLAVE"
+expect "started against the advice, it stops at that transaction" wait_until 30 log_says 1 "has the source's transactions up to"
+must wait_until 30 replica_says "Slave_SQL_Running: No"
+gtid=$(sed -n 's/.*source is refused: .* up to \([0-9-]*\) already.*/\1/p' "$(node_log 1)")
+must sql 1 "STOP SLAVE; SET GLOBAL gtid_slave_pos = '$gtid'; CHANGE MASTER TO MASTER_USE_GTID=slave_pos; START SLAVE"
+each_is_applied_once "against the advice" 1 2
