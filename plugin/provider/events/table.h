@@ -1,7 +1,7 @@
 /* Words the statements on mysql.lockstep_events, the replicated table that has the status of each
  * shared event and its last claimed occurrence. A cluster uses only the rows with its own state
- * UUID, so those that an asynchronous primary, a dump or a restore brings enable nothing. Their
- * claims count when it shares an event of that name.
+ * UUID, so those that a dump or a restore brings enable nothing. Their claims count when it shares
+ * an event of that name. node/event_records.c knows how each change begins.
  *
  * The functions return a text for free(). */
 #ifndef LS_PROVIDER_EVENTS_TABLE_H

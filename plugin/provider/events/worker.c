@@ -5,6 +5,7 @@
 
 #include "plugin/provider/events/aligner.h"
 #include "plugin/provider/events/share.h"
+#include "plugin/provider/mariadb/hooks/binlog.h"
 #include "plugin/provider/mariadb/hooks/event_job.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/session.h"
@@ -83,6 +84,7 @@ static unsigned send_claim(struct ls_provider *p, int64_t seqno, uint64_t token)
     char *transaction = ls_event_table_transaction(statement);
     const unsigned error = ls_own_session_execute_here(transaction);
 
+    ls_binlog_drop_gtid(); /* or the event's first commit would get the claim's */
     free(transaction);
     free(statement);
     return error;

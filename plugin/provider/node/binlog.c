@@ -20,6 +20,7 @@
 #include "plugin/provider/node/binlog_report.h"
 #include "plugin/provider/node/binlog_unsynced.h"
 #include "plugin/provider/node/commit_settings.h"
+#include "plugin/provider/node/event_records.h"
 #include "plugin/provider/node/node.h"
 
 #include "plugin/binlog/ctas.h"
@@ -38,7 +39,7 @@ static const struct ls_binlog_place any_file = {0};
 
 /* Keeps ls_node_binlog_watch() out of p->binlog while a seqno is in the commit order. */
 static ls_mutex watching = LS_MUTEX_STATIC;
-static _Thread_local bool is_unlogged; /* what this thread applies had sql_log_bin=0 on this node */
+static _Thread_local bool is_unlogged; /* what this thread applies is not for the binary log */
 static _Thread_local void *grouped;    /* the events that it replays, if they are a copy */
 
 static const char *directory(struct ls_provider *p)
@@ -247,7 +248,7 @@ void ls_node_binlog_bootstraps(struct ls_provider *p)
     bool whole = p->settings.log_sync_majority && ls_uuid_is_zero(&p->settings.log_discard.uuid);
     ls_mutex_unlock(&p->lock);
     if (whole && !ls_recover_storage_is_open() &&
-        ls_recovery_mark_is_set(directory(p), LS_MARK_BINLOG)) {
+        (ls_recovery_mark_is_set(directory(p), LS_MARK_BINLOG) || ls_event_records_may_exist())) {
         ls_binlog_hide_domain();
     } else {
         p->binlog.renumbers = true;
@@ -375,8 +376,9 @@ void ls_node_binlog_apply_begin(struct ls_provider *p, const struct ls_item *ite
     if (!atomic_load(&p->binlog.hooked)) {
         return;
     }
-    is_unlogged = (flags & LS_WS_ISOLATION) == 0 &&
-                  ls_unlogged_is_marked(events.data, events.len) && is_own(p, item);
+    is_unlogged = ((flags & LS_WS_ISOLATION) == 0 &&
+                   ls_unlogged_is_marked(events.data, events.len) && is_own(p, item)) ||
+                  ls_event_records_are_all(flags, events);
     if (is_unlogged || item->seqno <= atomic_load(&p->binlog.logged)) {
         ls_binlog_omit();
     } else if ((flags & LS_WS_ISOLATION) != 0) {

@@ -27,7 +27,7 @@ each_is_applied_once "after a replay" 1 2
 # Without a binary log, a later transaction runs first, and has the row that the earlier one needs.
 must hold_table
 must sql 3 "BEGIN; INSERT INTO t.held VALUES (100); UPDATE t.n SET n = n * 2; COMMIT; UPDATE t.n SET n = n + 1"
-must wait_until 30 has_process "Waiting for prior transaction"
+must wait_until 30 has_process "Slave_worker.*prior"
 must release_table
 expect "a conflict of workers stops replication" wait_until 30 replica_says "Slave_SQL_Running: No"
 must sql 1 "$(sed -n 's/.*A parallel worker of the .* or run: //p' "$(node_log 1)" | head -n 1)"

@@ -5,10 +5,11 @@
 
 struct ls_cluster_settings ls_cluster_settings_of(const struct ls_config *c)
 {
-    return (struct ls_cluster_settings){.transparent = c->count == 0 ? LS_SWITCH_UNKNOWN
-                       : c->format < LS_FORMAT_TRANSPARENT ? LS_SWITCH_ABSENT
-                       : c->plan.transparent_since != 0    ? LS_SWITCH_ON
-                                                           : LS_SWITCH_OFF};
+    return (struct ls_cluster_settings){.transparent =
+                                            c->count == 0                       ? LS_SWITCH_UNKNOWN
+                                            : c->format < LS_FORMAT_TRANSPARENT ? LS_SWITCH_ABSENT
+                                            : c->plan.transparent_since != 0    ? LS_SWITCH_ON
+                                                                                : LS_SWITCH_OFF};
 }
 
 void ls_cluster_settings_record(const struct ls_cluster_settings *s, json_t *record)

@@ -119,10 +119,10 @@ static unsigned query_here(void *client, const char *text)
     return sql->error_number(client) != 0 ? sql->error_number(client) : ER_UNKNOWN_ERROR;
 }
 
-/* The service has its own sql_log_bin, which is off at first. */
+/* The service has its own sql_log_bin, which is off. */
 unsigned ls_own_session_execute_here(const char *text)
 {
-    static const char before[] = "SET @lockstep_mode = @@sql_mode, sql_mode = 0, sql_log_bin = 1";
+    static const char before[] = "SET @lockstep_mode = @@sql_mode, sql_mode = 0";
     static const char after[] = "SET sql_mode = @lockstep_mode, @lockstep_mode = NULL";
     void *client = ls_symbols.sql->init(NULL);
 

@@ -36,8 +36,8 @@ unsigned ls_own_session_query(struct ls_own_session *s, const char *text, ls_own
 
 /* The next two use the service in the session of this thread, which must hold no table lock. */
 
-/* Executes a statement with all privileges and an empty sql_mode. It is replicated and logged like
- * the session's own. Returns the server's error number; 0: none. */
+/* Executes a statement with all privileges and an empty sql_mode. It is replicated like the
+ * session's own, but stays out of the binary log. Returns the server's error number; 0: none. */
 unsigned ls_own_session_execute_here(const char *text);
 /* Takes back the error of the session's statement, so that it can go on. */
 void ls_own_session_clear_error(void);
