@@ -149,7 +149,7 @@ class Oracle:
                 coded = sorted((line for line in errors if "Error_code" in line),
                                key=lambda line: ("Ignoring" not in line, line.split()[1:3]))
                 numbers = (re.findall(r"Error_code: (\d+)", "".join(coded[-1:]))
-                           or re.findall(r"(?:error code|errno): (\d+)", "".join(errors)))
+                           or re.findall(r"(?:error code:|errno:|\(error) (\d+)", "".join(errors)))
                 cause = f"after error {numbers[-1]}" if numbers else "without an error"
                 yield Finding("left", f"a node has left {cause}", "\n".join([node.name, *errors]))
                 return

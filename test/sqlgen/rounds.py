@@ -10,6 +10,7 @@ from .connector import Connection, Failure
 from .node import DISCONNECTED, Node
 
 CLIENT_ERRORS = range(2000, 3000)
+NEEDS_PREPARE = 1615  # after DDL, a server with wsrep_on answers each execution of a bulk UPDATE with it
 
 
 @dataclass
@@ -72,7 +73,8 @@ def play(node: Node, step: Step) -> Iterator[Round]:
                 send(connection, step.sql, burst, told)
             except Failure as failure:
                 told.error, told.message = failure.args
-                if connection and (told.is_disconnected() or not is_set_up or not has_rolled_back(connection)):
+                is_usable = is_set_up and not told.is_disconnected() and told.error != NEEDS_PREPARE
+                if connection and not (is_usable and has_rolled_back(connection)):
                     connection.close()
                     connection = None
             if burst.question and not told.error:
