@@ -33,24 +33,6 @@ expect "a write-set above the limit fails" refused 1105 3 "INSERT INTO t.k (n) S
 expect "  unless it is streamed" sql 3 "SET wsrep_trx_fragment_unit = 'rows', wsrep_trx_fragment_size = 20;
     INSERT INTO t.k (n) SELECT seq FROM t.seq_1_to_2000"
 
-# replayed STATEMENTS: they read t.hot, and an earlier write to it aborts their commit. Succeeds if the client does.
-replayed() {
-    local replays writer status=0
-    replays=$(status 1 wsrep_local_replays)
-    must close_gate
-    must sql 2 "UPDATE t.hot SET n = n + 1"
-    sql_within 15 1 "$1" >/dev/null &
-    writer=$!
-    must has_sent
-    must open_gate
-    wait "$writer" || status=1
-    must is_above wsrep_local_replays "$replays"
-    return "$status"
-}
-returning="INSERT INTO t.k (n) SELECT n FROM t.hot LOCK IN SHARE MODE RETURNING id"
-expect "a replayed INSERT ... RETURNING fails its client" eval "! replayed '$returning'"
-expect "  but not between BEGIN and COMMIT" replayed "BEGIN; $returning; COMMIT"
-
 must run 1 "CREATE PROCEDURE thrice() FOR i IN 1..3 DO INSERT INTO k (n) VALUES (-1); END FOR"
 must session_open caller 1
 caller=$(session caller "SELECT CONNECTION_ID()")

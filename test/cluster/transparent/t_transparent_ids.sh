@@ -35,7 +35,7 @@ expect_same "IGNORE and ON DUPLICATE KEY UPDATE work on those" -1:4,1:1,2:3 "$(r
 must session_open a 1
 must session_open keeper 1
 must is_silent session a "USE d"
-waits() { [ "$(sql 1 "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE INFO LIKE 'UPDATE d.gate%'")" = 1 ]; }
+waits() { [ "$(sql 1 "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE INFO LIKE '%d.gate%' AND ID != CONNECTION_ID()")" = 1 ]; }
 # overtaken STATEMENT OTHER: node1 runs the statement up to held(), and applies node2's before it goes on. Sets $answer.
 overtaken() {
     session keeper "BEGIN; SELECT id FROM d.gate FOR UPDATE" >/dev/null && session_send a "$1" && wait_until 30 waits &&
@@ -64,7 +64,7 @@ an id without a unique index|(id INT AUTO_INCREMENT, v INT, PRIMARY KEY (id, v))
 TABLES
 
 must renew "$PLAIN"
-must overtaken "INSERT IGNORE INTO t (v) VALUES (1), (held(2))" "INSERT INTO t VALUES (2, 9)"
+must overtaken "INSERT IGNORE INTO t (v) VALUES (1), ((SELECT id + 1 FROM d.gate FOR UPDATE))" "INSERT INTO t VALUES (2, 9)"
 expect_same "an autocommit is retried, with new ids" "2:9,3:1,4:2." "$(rows 2).$answer"
 returning="INSERT INTO t (v) VALUES (1), (held(2)) RETURNING id"
 for statement in "$returning" "EXECUTE IMMEDIATE '$returning'"; do
