@@ -5,6 +5,7 @@
 #include "plugin/provider/client/commit.h"
 #include "plugin/provider/client/fragment.h"
 #include "plugin/provider/client/pause.h"
+#include "plugin/provider/client/replay.h"
 #include "plugin/provider/client/sync_wait.h"
 #include "plugin/provider/connect.h"
 #include "plugin/provider/events/origin.h"
@@ -110,7 +111,7 @@ static const wsrep_t table = {
     .commit_order_enter = ls_commit_order_enter,
     .commit_order_leave = ls_commit_order_leave,
     .release = ls_commit_release,
-    .replay_trx = ls_commit_replay,
+    .replay_trx = ls_replay_trx,
     .abort_certification = ls_abort_certification,
     .rollback = ls_fragment_rollback,
     .append_key = ls_commit_append_key,

@@ -1,10 +1,9 @@
-/* Certification, commit order and replay of local transactions (states: order/trx.h). Appliers
- * pass the commit order here too. */
+/* Certification and commit order of local transactions (states: order/trx.h). Appliers pass the
+ * commit order here too. */
 #include "plugin/provider/client/commit.h"
 
 #include "plugin/provider/apply/apply.h"
 #include "plugin/provider/apply/durability.h"
-#include "plugin/provider/apply/other_engines.h"
 #include "plugin/provider/apply/progress.h"
 #include "plugin/provider/apply/reapply.h"
 #include "plugin/provider/apply/retry.h"
@@ -22,16 +21,13 @@
 #include "plugin/provider/client/submit.h"
 #include "plugin/provider/client/table_keys.h"
 #include "plugin/provider/client/taken_back.h"
-#include "plugin/provider/ddl/change_guard.h"
 #include "plugin/provider/ddl/origin/replace.h"
 #include "plugin/provider/ddl/origin/table_fence.h"
 #include "plugin/provider/mariadb/hooks/autocommit_retry.h"
 #include "plugin/provider/mariadb/server/annotations.h"
 #include "plugin/provider/mariadb/server/apply_failure.h"
 #include "plugin/provider/mariadb/server/async_replica.h"
-#include "plugin/provider/mariadb/server/cascade_tables.h"
 #include "plugin/provider/mariadb/server/ended_transaction.h"
-#include "plugin/provider/mariadb/server/innodb.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/session.h"
 #include "plugin/provider/mariadb/server/statement_end.h"
@@ -424,7 +420,7 @@ static wsrep_status_t enter_local(struct ls_provider *p, struct ls_trx *trx)
 
 /* Puts a failed replay to the vote; the server passes an error of a local transaction in no other
  * case. It has rolled the transaction back and written a dummy in its place. If the other nodes
- * have the same error, no node commits it, as if it had failed certification. ls_commit_replay()
+ * have the same error, no node commits it, as if it had failed certification. ls_replay_trx()
  * reports that, and the server calls once more to leave the commit order. */
 static bool is_voted_down(struct ls_provider *p, struct ls_trx *trx, const wsrep_buf_t *error)
 {
@@ -465,6 +461,23 @@ static wsrep_status_t leave_local(struct ls_provider *p, struct ls_trx *trx,
         ls_progress_applied(p);
     }
     return failed ? WSREP_NODE_FAIL : WSREP_OK;
+}
+
+void ls_commit_pass_empty(struct ls_provider *p, struct ls_trx *trx)
+{
+    const wsrep_buf_t no_error = {NULL, 0};
+
+    enter_local(p, trx);
+    leave_local(p, trx, &no_error);
+}
+
+/* If the DDL has rolled it back on the other nodes too, it is as if it had failed certification. */
+wsrep_status_t ls_commit_vote_on_lost_stream(struct ls_provider *p, struct ls_trx *trx)
+{
+    ls_mutex_lock(&trx->lock);
+    ls_trx_move(trx, LS_TRX_COMMITTING);
+    ls_mutex_unlock(&trx->lock);
+    return is_voted_down(p, trx, &stream_is_gone) ? WSREP_OK : WSREP_NODE_FAIL;
 }
 
 wsrep_status_t ls_commit_order_enter(wsrep_t *self, const wsrep_ws_handle_t *handle,
@@ -702,132 +715,4 @@ void ls_commit_release_forgotten(struct ls_provider *p)
     if (trx != NULL) {
         release(p, &(wsrep_ws_handle_t){.trx_id = trx->id, .opaque = trx});
     }
-}
-
-static bool begin_replay(struct ls_trx *trx)
-{
-    ls_mutex_lock(&trx->lock);
-    bool ok = trx->state == LS_TRX_MUST_REPLAY || trx->state == LS_TRX_CERTIFIED;
-    if (ok) {
-        ls_trx_move(trx, LS_TRX_REPLAYING);
-    }
-    ls_mutex_unlock(&trx->lock);
-    return ok;
-}
-
-static wsrep_status_t replay_entry(struct ls_provider *p, struct ls_trx *trx, void *trx_ctx)
-{
-    struct ls_entry entry;
-    struct ls_log_pin *pin = NULL;
-    struct ls_ws_view view;
-    wsrep_trx_meta_t meta;
-    wsrep_ws_handle_t handle = {.trx_id = trx->id, .opaque = trx};
-    struct ls_engine *e = ls_node_use_engine(p);
-    wsrep_status_t rc = WSREP_NODE_FAIL;
-
-    if (e == NULL) {
-        return WSREP_NODE_FAIL;
-    }
-    if (ls_log_get(ls_engine_log(e), trx->index, &entry, &pin)) {
-        if (ls_log_payload_is_whole(ls_engine_log(e), &entry) &&
-            ls_ws_view_init(&view, entry.payload, entry.size, NULL) == LS_OK) {
-            wsrep_buf_t data = {.ptr = view.data, .len = view.data_size};
-            ls_submit_fill_meta(p, trx, trx->id, &meta);
-            ls_source_position_replays(&view);
-            ls_innodb_recheck(&p->innodb);
-            if (ls_guard_is_near(p->change.guard, view.data, view.data_size)) {
-                ls_guard_enter(p->change.guard, false);
-            }
-            void *reduced = ls_other_engines_leave_out(&data);
-            void *rewritten = ls_cascade_tables_rewrite(trx->flags, &data);
-            ls_node_binlog_replay_begin(p, trx->unlogged, &data);
-            ls_running_local_begin(&p->running, trx->seqno);
-            if (ls_apply_replay(p, trx_ctx, &handle, trx->flags, &data, &meta)) {
-                rc = WSREP_OK;
-            }
-            ls_running_local_end(&p->running);
-            ls_node_binlog_apply_end();
-            free(rewritten);
-            free(reduced);
-            ls_guard_leave(p->change.guard);
-        }
-        ls_log_unpin(pin);
-    }
-    ls_node_drop_engine(p);
-    return rc;
-}
-
-/* The server cannot replay a stream without its fragments. If the DDL has rolled it back on the
- * other nodes too, it is as if it had failed certification. */
-static wsrep_status_t vote_on_lost_stream(struct ls_provider *p, struct ls_trx *trx)
-{
-    ls_mutex_lock(&trx->lock);
-    ls_trx_move(trx, LS_TRX_COMMITTING);
-    ls_mutex_unlock(&trx->lock);
-    return is_voted_down(p, trx, &stream_is_gone) ? WSREP_OK : WSREP_NODE_FAIL;
-}
-
-/* The server exits after a failed replay, and never releases the transaction. Its seqno passes, so
- * that the threads which wait for it can end first. */
-static void abandon_replay(struct ls_provider *p, struct ls_trx *trx)
-{
-    ls_fatal_diverge(p, "replaying a local transaction failed, and the other nodes may have "
-                        "committed it. The server's own lines name the cause");
-    if (trx->retired) {
-        return;
-    }
-    trx->retired = true;
-    if (trx->state != LS_TRX_COMMITTED) {
-        ls_monitor_pass(&p->commit_order, trx->seqno);
-    }
-    ls_monitor_pass(&p->apply_order, trx->seqno);
-}
-
-static wsrep_status_t replay(struct ls_provider *p, struct ls_trx *trx, void *trx_ctx)
-{
-    if (trx == NULL || trx->state == LS_TRX_FAILED) {
-        return WSREP_TRX_FAIL;
-    }
-    if (!begin_replay(trx)) {
-        ls_error_log("The server asked to replay a transaction in state '%s', in which that is "
-                     "impossible. The replay fails. Report this as a bug, with this log.",
-                     ls_trx_state_name(trx->state));
-        return WSREP_NODE_FAIL;
-    }
-    atomic_fetch_add(&p->counters.local_replays, 1);
-    ls_server_release_locks(trx->yielded);
-    ls_monitor_wait(&p->commit_order, trx->seqno - 1, -1, NULL, NULL);
-    ls_monitor_wait(&p->apply_order, trx->seqno - 1, -1, NULL, NULL);
-    ls_client_replace_replays(p);
-    /* The server replays on a connection of its own, which ends before the release. */
-    ls_trx_run_on(trx, ls_victim_connection(trx->id));
-    wsrep_status_t rc =
-        trx->lost_fragments ? vote_on_lost_stream(p, trx) : replay_entry(p, trx, trx_ctx);
-    ls_trx_give_up(trx);
-    if (rc == WSREP_OK && trx->state == LS_TRX_FAILED) {
-        return WSREP_TRX_FAIL;
-    }
-    if (rc == WSREP_OK && trx->state == LS_TRX_REPLAYING) {
-        /* It had no rows, as after ROLLBACK TO SAVEPOINT. The server has finished it without
-         * entering the commit order. */
-        wsrep_buf_t no_error = {NULL, 0};
-        enter_local(p, trx);
-        leave_local(p, trx, &no_error);
-    }
-    if (rc != WSREP_OK) {
-        abandon_replay(p, trx);
-    } else {
-        ls_answer_await_replayed(p, trx);
-    }
-    return rc;
-}
-
-wsrep_status_t ls_commit_replay(wsrep_t *self, const wsrep_ws_handle_t *handle, void *trx_ctx)
-{
-    struct ls_provider *p = ls_node_of(self);
-
-    ls_replays_begin(&p->client->replays);
-    wsrep_status_t rc = replay(p, handle->opaque, trx_ctx);
-    ls_replays_end(&p->client->replays);
-    return rc;
 }

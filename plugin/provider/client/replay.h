@@ -1,0 +1,9 @@
+/* The wsrep call that replays a local transaction after a BF abort. */
+#ifndef LS_PROVIDER_CLIENT_REPLAY_H
+#define LS_PROVIDER_CLIENT_REPLAY_H
+
+#include "wsrep/api/wsrep_api.h"
+
+wsrep_status_t ls_replay_trx(wsrep_t *self, const wsrep_ws_handle_t *handle, void *trx_ctx);
+
+#endif
