@@ -13,7 +13,7 @@ each_is_applied_once "by GTID" 1 2
 
 must sql 1 "STOP SLAVE; CHANGE MASTER TO MASTER_USE_GTID=no; START SLAVE"
 must crash_between_logs
-must node_start 1
+must node_start 1 --read-only
 expect "by file position it does not start" wait_until 30 log_says 1 "does not start, because it could apply transactions twice: .*MASTER_USE_GTID=slave_pos"
 expect "and is stopped" replica_says "Slave_SQL_Running: No"
 must sql 1 "$(sed -n 's/.*does not start, because.* Then run: //p' "$(node_log 1)")"

@@ -149,14 +149,19 @@ void ls_async_replica_load_position(void)
     (void)run_in_own_session((struct job){.run = load});
 }
 
-static bool advance(struct ls_own_session *s, const struct job *job)
+static bool add_gtid(void *connection, struct ls_server_gtid gtid)
 {
     char text[QUERY_SIZE];
-    const int len = snprintf(text, sizeof(text), "%u-%u-%llu", job->gtid.domain, job->gtid.server,
-                             job->gtid.number);
+    const int len =
+        snprintf(text, sizeof(text), "%u-%u-%llu", gtid.domain, gtid.server, gtid.number);
 
-    return load(s, job) && ls_symbols.add_replica_gtids(*ls_symbols.replica_state, s->connection,
-                                                        text, (size_t)len, false, false) == 0;
+    return ls_symbols.add_replica_gtids(*ls_symbols.replica_state, connection, text, (size_t)len,
+                                        false, false) == 0;
+}
+
+static bool advance(struct ls_own_session *s, const struct job *job)
+{
+    return load(s, job) && add_gtid(s->connection, job->gtid);
 }
 
 static void note_number(void *number, const struct ls_own_row *row)
@@ -184,8 +189,14 @@ static bool write_row(struct ls_own_session *s, const struct job *job)
     return ls_own_session_query(s, query, NULL, NULL) == 0;
 }
 
+/* An own session has its privileges only in a query, so read_only would stop it. It does not stop
+ * the calling applier. */
 bool ls_async_replica_write_position(struct ls_server_gtid gtid, enum ls_position_write how)
 {
+    if (how == LS_POSITION_ADVANCE && ls_server_is_read_only() && ls_server_connection() != NULL) {
+        return run_in_own_session((struct job){.run = load}) &&
+               add_gtid(ls_server_connection(), gtid);
+    }
     return run_in_own_session((struct job){
         .run = how == LS_POSITION_ADVANCE ? advance : write_row, .gtid = gtid, .how = how});
 }
