@@ -3,5 +3,5 @@
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 test_begin
-expect "the oracle has no finding" "$LS_ROOT/test/sqlgen/run" --provider "$PROVIDER" --seeds 21,27,28 --only answers --with shortage --steps 0 \
+expect "the oracle has no finding" "$LS_ROOT/test/sqlgen/run" --provider "$PROVIDER" --seeds 21,22,28 --only answers --with shortage --steps 0 \
     --shrink 0 --timeout 60 --out "${LS_LOGS:-$LS_WORK}/sqlgen"

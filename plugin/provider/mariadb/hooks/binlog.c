@@ -2,6 +2,7 @@
  * log. The function's slot is found by its address, so no layout of the class is assumed. */
 #include "plugin/provider/mariadb/hooks/binlog.h"
 
+#include "plugin/provider/mariadb/hooks/exempt.h"
 #include "plugin/provider/mariadb/hooks/slots.h"
 #include "plugin/provider/mariadb/server/binlog_files.h"
 #include "plugin/provider/mariadb/server/server.h"
@@ -205,7 +206,11 @@ static int log_commit(void *log, void *connection, unsigned long long xid, bool 
     commit.has_xid = true;
     xid += lacks_offset ? LS_BINLOG_OFFSET : 0;
     xid += way == LS_BINLOG_PLAIN ? 0 : LS_BINLOG_TAG;
+    const bool is_exempt = ordered && ls_exempt_commit_begin(connection);
     int cookie = ls_symbols.log_commit(log, connection, xid, all, prepare_ordered, commit_ordered);
+    if (is_exempt) {
+        ls_exempt_commit_end(connection);
+    }
     if (cookie == 0 && ordered && commit.must_commit) {
         calls.failed(calls.ctx, (int64_t)commit.seqno);
     }

@@ -272,6 +272,24 @@ void ls_exempt_rows(void)
     ls_applier_limits_lift();
 }
 
+bool ls_exempt_commit_begin(void *connection)
+{
+    if (timer_word == 0 || !has_timer_at(connection, timer_word)) {
+        return false;
+    }
+    ((volatile unsigned long *)connection)[timer_word] = (uintptr_t)ignore_timeout;
+    await_timeouts();
+    if (ls_server_is_killed()) { /* the time has run out since its certification */
+        (void)ls_server_revive(connection);
+    }
+    return true;
+}
+
+void ls_exempt_commit_end(void *connection)
+{
+    ((volatile unsigned long *)connection)[timer_word] = (uintptr_t)ls_symbols.on_timeout;
+}
+
 void ls_exempt_end(void)
 {
     ls_exempt_set_priority(false);

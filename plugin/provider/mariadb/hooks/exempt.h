@@ -31,6 +31,12 @@ void ls_exempt_repeat_timeout(void);
 /* Lifts for good the limits of this thread's connection, which is about to apply or replay rows. */
 void ls_exempt_rows(void);
 
+/* Keeps max_statement_time from ending a client's certified commit while that waits for the binary
+ * log. The server puts off a KILL there, but not its own timer, and would fail the commit on this
+ * node alone. If the first function returns true, call the second after that wait. */
+bool ls_exempt_commit_begin(void *connection);
+void ls_exempt_commit_end(void *connection);
+
 /* For hooks.c. From now on an exemption replaces the callback of the connection's timer. */
 bool ls_hook_statement_timer(void);
 

@@ -79,10 +79,12 @@ static const struct hook hooks[] = {
      .install = ls_hook_statement_timer,
      .stage = LS_HOOKS_ENGINES_UP,
      .guarantees = LS_FOR_EQUAL_DDL,
-     .replaces = "The callback of a connection's timer, during DDL and on appliers",
-     .purpose = "Keeps `max_statement_time` from ending DDL or rows that the other nodes apply",
+     .replaces = "The callback of a connection's timer, during DDL, on appliers, and while a "
+                 "commit waits for the binary log",
+     .purpose =
+         "Keeps `max_statement_time` from ending DDL, rows or a commit that the other nodes apply",
      .verified = "The connection has the address of `thd_kill_timeout`, followed by its own",
-     .without = "DDL can time out on its origin alone",
+     .without = "DDL can time out on its origin alone, and a commit can abort its server",
      .check = "equal-ddl"},
     {.name = "sync-callback",
      .install = ls_hook_sync_callback,
@@ -103,7 +105,8 @@ static const struct hook hooks[] = {
      .repeated = true,
      .guarantees = LS_FOR_REPLACE | LS_FOR_PURGE,
      .replaces = "`error_handler_hook`",
-     .purpose = "Notices a failed replacement, a failed fragment and a killed purge thread",
+     .purpose = "Notices a failed replacement, a failed fragment, a refused connection and a "
+                "killed purge thread",
      .verified = "The variable is exported",
      .without = "DDL can stop InnoDB's purge, and a failed replacement can go unnoticed",
      .check = "purge"},
