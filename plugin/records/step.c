@@ -129,6 +129,7 @@ static enum ls_ddl_next applier_turn(struct ls_ddl *d, const struct ls_ddl_event
     }
     next = next == LS_NEXT_EXECUTE && ev->turn.again ? resume(d, &ev->turn) : next;
     d->stage = next == LS_NEXT_WAIT ? LS_STAGE_AWAITING : LS_STAGE_RUNNING;
+    d->for_client = false; /* its origin leaves it to an applier after a local failure */
     d->executes = next == LS_NEXT_EXECUTE && !ev->turn.again;
     return d->build == LS_BUILD_OPEN && ev->turn.can_build ? LS_NEXT_BUILD : next;
 }

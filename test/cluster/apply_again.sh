@@ -1,21 +1,30 @@
 # shellcheck shell=bash
-# shellcheck disable=SC2034,SC2004 # tests and lib.sh read the variables; LS_DISK is associative
-# Three nodes with log_bin, whose appliers can run out of space in tmpdir. Source it after lib.sh.
+# shellcheck disable=SC2034,SC2004,SC2120 # tests and lib.sh read the variables; LS_DISK is associative
+# Three nodes with log_bin, whose appliers can run out of space in tmpdir and for the binary log's caches. Source it after lib.sh.
 . "$LS_ROOT/test/cluster/ctl.sh"
 
 LARGE="REPEAT('x', 2000000)"
 
+# link_caches NODE...: MariaDB 10.11 has those caches in tmpdir. 11.8 has a folder beside the binary log, which an SST replaces.
+link_caches() {
+    local i folder
+    for i; do
+        folder="$(node_dir "$i")/data/#binlog_cache_files"
+        [ ! -e "$folder" ] || { rm -r "$folder" && ln -s "${LS_DISK[$i]}" "$folder"; } || return 1
+    done
+}
+
+# cluster_start_with_tmpdirs [SETTING...]
 cluster_start_with_tmpdirs() {
     local i
-    [[ $(mariadbd --version) = *" 10.11."* ]] || test_skip "only MariaDB 10.11 has the binary log's caches in tmpdir"
     NODES=3
     with_plugin || return 1
     for i in 1 2 3; do
         LS_DISK[$i]=$LS_WORK/tmp$i
         mkdir "${LS_DISK[$i]}" && mount -t tmpfs -o size=64m,uid=mysql tmpfs "${LS_DISK[$i]}" &&
-            NODE_CNF=$(printf '%s\n' log-bin=bin log-slave-updates wsrep-slave-threads=4 "tmpdir=${LS_DISK[$i]}" "$NODE_CNF") node_prepare $i || return 1
+            NODE_CNF=$(printf '%s\n' log-bin=bin log-slave-updates wsrep-slave-threads=4 "tmpdir=${LS_DISK[$i]}" "$@" "$NODE_CNF") node_prepare $i || return 1
     done
-    cluster_launch
+    cluster_launch && link_caches 1 2 3
 }
 
 resize() {
@@ -29,6 +38,7 @@ enlarge() { resize 64m "$@"; }
 # run_short SQL NODE...: runs it on node 1 while those nodes lack space, and waits until it has failed there.
 run_short() {
     local i
+    must link_caches "${@:2}"
     must resize 1m "${@:2}"
     log_mark "${@:2}"
     must sql 1 "$1"

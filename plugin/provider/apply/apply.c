@@ -223,19 +223,56 @@ static bool present_rows(struct ls_provider *p, const struct ls_builder_call *c,
     return ok;
 }
 
+/* A table that was built ahead is gone after a failure, so later attempts do the whole work. */
+static bool attempt_statement(struct ls_provider *p, const struct ls_builder_call *c,
+                              struct ls_remote_toi *t, struct ls_retry *retry)
+{
+    ls_retry_begin(retry);
+    if (retry->failures > 0 && ls_retry_is_voted_down(retry)) {
+        ls_info("The DDL statement with seqno %lld has failed for the cluster too, so this node "
+                "gives it up",
+                (long long)t->run.seqno);
+        ls_votes_skip(p, t->run.seqno);
+        t->skipped = true;
+        return ls_builder_present_nothing(p, c);
+    }
+    return t->finishes && retry->failures == 0
+               ? ls_builder_finish(p, c, t)
+               : ls_apply_present(p, c->recv_ctx, c->handle, c->flags, &c->data, &c->meta,
+                                  c->exit_loop);
+}
+
+static bool present_statement(struct ls_provider *p, const struct ls_builder_call *c,
+                              struct ls_remote_toi *t)
+{
+    struct ls_retry retry = {.seqno = t->run.seqno,
+                             .flags = c->flags,
+                             .provider = p,
+                             .statement = t->skipped || t->again ? NULL : t};
+    bool ok, exits = false;
+
+    if (atomic_exchange(&p->apply->left_by_origin, 0) == t->run.seqno) {
+        ls_builder_store_earlier_position(p, *c);
+        ls_ddl_mark_end(p);
+    }
+    do {
+        ok = attempt_statement(p, c, t, &retry);
+        exits = exits || *c->exit_loop;
+    } while (ls_retry_end(p, &retry));
+    *c->exit_loop = exits;
+    if (retry.has_failed) { /* the node has stopped applying */
+        t->skipped = true;
+        t->watch.error = 0;
+    }
+    return ok;
+}
+
 static bool present_or_build(struct ls_provider *p, const struct ls_builder_call *c,
                              struct ls_remote *r)
 {
-    if (r->toi.builds) {
-        return ls_builder_start(p, c, &r->toi);
-    }
-    if (r->toi.finishes) {
-        return ls_builder_finish(p, c, &r->toi);
-    }
-    if (!r->statement) {
-        return present_rows(p, c, r);
-    }
-    return ls_apply_present(p, c->recv_ctx, c->handle, c->flags, &c->data, &c->meta, c->exit_loop);
+    return r->toi.builds  ? ls_builder_start(p, c, &r->toi)
+           : r->statement ? present_statement(p, c, &r->toi)
+                          : present_rows(p, c, r);
 }
 
 static void prepare_rows(struct ls_provider *p, void *recv_ctx, struct ls_remote *r, uint32_t flags)

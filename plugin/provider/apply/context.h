@@ -88,7 +88,10 @@ struct ls_apply_context {
      * (ctas.h). INT64_MAX from an SST until this node's report of its end is in the log. */
     _Atomic int64_t tables_upto;
     _Atomic int64_t unapplied; /* the seqno at which a stalled node has ended (retry.h); 0: none */
-    _Atomic int exits_owed;    /* appliers that the server has asked to exit */
+    /* A statement that has failed on its origin, this node, for a local reason. Its position is
+     * stored and its mark is set, and the applier takes both back. 0: none. */
+    _Atomic int64_t left_by_origin;
+    _Atomic int exits_owed; /* appliers that the server has asked to exit */
 };
 
 struct ls_apply_context *ls_apply_context_create(void);

@@ -16,6 +16,7 @@ enum {
     ER_CANT_CREATE_TABLE = 1005,
     ER_GET_ERRNO = 1030,
     ER_ERROR_DURING_COMMIT = 1180,
+    ER_OPTION_PREVENTS_STATEMENT = 1290,
     ER_GET_ERRMSG = 1296,
 };
 
@@ -80,6 +81,19 @@ bool ls_error_is_shortage(unsigned code, const char *message)
 
     return is_wrapper(code) ? IS_AMONG(wrapped_code(code, message), of_system)
                             : IS_AMONG(code, of_shortage);
+}
+
+bool ls_error_is_local_to_ddl(unsigned code, const char *message)
+{
+    static const unsigned of_engine[] = {
+        EACCES, EROFS, ENFILE, EFBIG, /* beside those of a shortage */
+        59,     128,   135,    136,   /* InnoDB's temporary file; memory; a data or index file */
+    };
+    static const unsigned of_server[] = {23, 1004, 1016, 1038, 1878}; /* files, or a sort */
+
+    return (code != ER_OPTION_PREVENTS_STATEMENT && ls_error_is_shortage(code, message)) ||
+           (is_wrapper(code) ? IS_AMONG(wrapped_code(code, message), of_engine)
+                             : IS_AMONG(code, of_server));
 }
 
 enum ls_error_cause ls_error_cause_of(unsigned code, const char *message)

@@ -19,6 +19,9 @@ enum ls_error_cause ls_error_cause_of(unsigned code, const char *message);
 /* Returns whether the error is known to come from a limit or a shortage, and never from damage. */
 bool ls_error_is_shortage(unsigned code, const char *message);
 
+/* Returns whether DDL is known to get the error from its node's disks, memory or limits. */
+bool ls_error_is_local_to_ddl(unsigned code, const char *message);
+
 /* Returns the cause that the server's report on a failed write-set shows. That lists warnings too,
  * and quotes users' values, so it is only for a failure for which the server has raised no error.
  */

@@ -5,6 +5,9 @@
 #include "plugin/provider/apply/context.h"
 #include "plugin/provider/apply/error_rule.h"
 #include "plugin/provider/apply/other_engines.h"
+#include "plugin/provider/apply/votes.h"
+#include "plugin/provider/ddl/applier.h"
+#include "plugin/provider/ddl/local_failure.h"
 #include "plugin/provider/mariadb/hooks/stored_position.h"
 #include "plugin/provider/mariadb/server/apply_failure.h"
 #include "plugin/provider/mariadb/server/server.h"
@@ -12,6 +15,7 @@
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/stall.h"
+#include "plugin/records/vote.h"
 
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
@@ -21,6 +25,7 @@
 #define FIRST_PAUSE_US INT64_C(100000)
 #define DOUBLINGS 5 /* the server logs each failure, and dumps the write-set to a file */
 #define POLL_US 50000
+#define ER_ERROR_ON_RENAME 1025
 
 static _Thread_local struct ls_retry *current;
 
@@ -60,9 +65,22 @@ static bool has_failed(const struct ls_retry *r)
     return r->is_replay ? ls_session_error() != 0 : ls_apply_failure_is_seen(false);
 }
 
+static bool withholds_statement(void)
+{
+    const struct ls_remote_toi *t = current->statement;
+
+    current->is_withheld = ls_ddl_has_failed_locally(current->provider, &t->run, t->watch.error);
+    return current->is_withheld;
+}
+
 void ls_retry_begin(struct ls_retry *r)
 {
-    current = (r->flags & (LS_WS_ISOLATION | LS_WS_ROLLBACK)) == 0 ? r : NULL;
+    current =
+        (r->flags & (LS_WS_ISOLATION | LS_WS_ROLLBACK)) == 0 || r->statement != NULL ? r : NULL;
+    if (r->statement != NULL) {
+        r->statement->watch.error = 0;
+        ls_stored_position_discard_if(withholds_statement);
+    }
     r->is_withheld = r->has_failed = false;
     ls_apply_failure_reset();
 }
@@ -72,7 +90,7 @@ bool ls_retry_withholds_position(void)
     enum ls_error_cause cause = LS_CAUSE_DATA;
     const struct ls_raised_error *e = current != NULL ? deciding_error(&cause) : NULL;
 
-    if (e == NULL || cause != LS_CAUSE_LOCAL ||
+    if (e == NULL || current->statement != NULL || cause != LS_CAUSE_LOCAL ||
         (current->after_crash && !ls_error_is_shortage(e->code, e->message)) ||
         !has_failed(current) || obstacle(current) != NULL) {
         return false;
@@ -84,7 +102,9 @@ bool ls_retry_withholds_position(void)
 
 bool ls_retry_takes_error(const wsrep_buf_t *error)
 {
-    if (current == NULL || !current->is_withheld || error == NULL || error->len == 0) {
+    /* The server hides most errors of a statement. */
+    if (current == NULL || !current->is_withheld ||
+        (current->statement == NULL && (error == NULL || error->len == 0))) {
         return false;
     }
     current->has_failed = true;
@@ -110,14 +130,27 @@ static bool is_ending(struct ls_provider *p)
     return closing || atomic_load(&p->state.inconsistent) || ls_server_is_shutting_down();
 }
 
+/* A failure to swap the tables leaves traces in InnoDB's memory, so this node must have it too. */
+bool ls_retry_is_voted_down(const struct ls_retry *r)
+{
+    char text[LS_VOTE_HIDDEN_SIZE];
+    uint64_t result;
+
+    return r->statement != NULL && ls_votes_failed_with(r->provider, r->seqno, &result) &&
+           !ls_vote_is_alike(result,
+                             ls_vote_of_error(text, ls_vote_hidden_text(ER_ERROR_ON_RENAME, text)));
+}
+
 /* Returns false if the node ends first. */
-static bool pause_after(struct ls_provider *p, unsigned failures)
+static bool pause_after(struct ls_provider *p, const struct ls_retry *r, unsigned failures)
 {
     const int64_t until_us =
         ls_clock_us() + (FIRST_PAUSE_US << (failures < DOUBLINGS ? failures : DOUBLINGS));
 
     while (!is_ending(p)) {
-        if (ls_clock_us() >= until_us) {
+        const bool awaits_vote =
+            r->statement != NULL && ls_votes_second_origin(p, r->seqno, &r->statement->run.origin);
+        if (!awaits_vote && (ls_clock_us() >= until_us || ls_retry_is_voted_down(r))) {
             return true;
         }
         ls_thread_sleep(POLL_US);
@@ -128,12 +161,14 @@ static bool pause_after(struct ls_provider *p, unsigned failures)
 static void report_failure(struct ls_provider *p, const struct ls_retry *r)
 {
     enum ls_error_cause cause = LS_CAUSE_LOCAL;
-    const struct ls_raised_error *e = deciding_error(&cause);
+    const struct ls_raised_error *e =
+        r->statement != NULL ? ls_apply_failure_error(0) : deciding_error(&cause);
 
     /* Any other message may quote a row, which the status must not show. */
     ls_stall_note_error(p, r->seqno, e->code,
-                        ls_error_is_shortage(e->code, e->message) ? e->message
-                                                                  : "see the error log");
+                        r->statement != NULL || ls_error_is_shortage(e->code, e->message)
+                            ? e->message
+                            : "see the error log");
     if (r->failures == 0) {
         ls_warn("Seqno %lld has failed on this node with error %u (%s), which does not depend on "
                 "the data. It is applied again until it succeeds, and later commits on this node "
@@ -145,6 +180,7 @@ static void report_failure(struct ls_provider *p, const struct ls_retry *r)
 bool ls_retry_end(struct ls_provider *p, struct ls_retry *r)
 {
     current = NULL;
+    ls_stored_position_discard_if(NULL);
     if (r->is_withheld || atomic_load_explicit(&p->apply->unapplied, memory_order_relaxed) != 0) {
         ls_stored_position_discard(false);
     }
@@ -155,9 +191,12 @@ bool ls_retry_end(struct ls_provider *p, struct ls_retry *r)
         }
         return false;
     }
+    if (r->statement != NULL) {
+        ls_gtid_counter_restore(&r->statement->run.gtids);
+    }
     report_failure(p, r);
     ls_server_wait_begin();
-    const bool goes_on = pause_after(p, r->failures++);
+    const bool goes_on = pause_after(p, r, r->failures++);
     ls_server_wait_end();
     if (goes_on) {
         (void)ls_server_forget_kill();

@@ -1,6 +1,7 @@
 /* Applies rows again after an error that says nothing about the data (rule 26). The server has
  * rolled them back, and orders an empty transaction in their place. That one stores no position and
  * does not pass the commit order, so the node is stalled until an attempt succeeds.
+ * So it is with DDL that has changed nothing (ddl/local_failure.h).
  *
  *     do {
  *         ls_retry_begin(&retry);
@@ -17,14 +18,17 @@
 #include <stdint.h>
 
 struct ls_provider;
+struct ls_remote_toi;
 
-/* The caller sets the first five fields. */
+/* The caller sets the fields before `failures`. */
 struct ls_retry {
     int64_t seqno;
     uint32_t flags;       /* of the write-set */
     struct ls_piece rows; /* its events */
     bool is_replay;
-    bool after_crash;  /* reapply.h then takes all errors but known shortages */
+    bool after_crash;             /* reapply.h then takes all errors but known shortages */
+    struct ls_provider *provider; /* these two only for a TOI statement */
+    struct ls_remote_toi *statement;
     unsigned failures; /* the attempts that have failed so far */
     bool is_withheld;  /* this attempt has a local error, so its position is not stored */
     bool has_failed;   /* the server has confirmed that */
@@ -35,6 +39,9 @@ void ls_retry_begin(struct ls_retry *r);
 /* Ends it. Returns true, after a pause, if another must follow. If the node shuts down or
  * disconnects first, it applies nothing from this seqno on, and keeps its position. */
 bool ls_retry_end(struct ls_provider *p, struct ls_retry *r);
+
+/* Returns whether the cluster has decided that this statement fails, and changes no node. */
+bool ls_retry_is_voted_down(const struct ls_retry *r);
 
 /* Returns true if this thread's attempt will be repeated, and then keeps the server from storing a
  * position. Call it when the server enters the commit order. */

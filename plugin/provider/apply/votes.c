@@ -431,12 +431,20 @@ void ls_votes_retract(struct ls_provider *p, const struct ls_entry *e)
 
 bool ls_votes_failed(struct ls_provider *p, int64_t seqno)
 {
+    uint64_t result;
+
+    return ls_votes_failed_with(p, seqno, &result);
+}
+
+bool ls_votes_failed_with(struct ls_provider *p, int64_t seqno, uint64_t *result)
+{
     if (atomic_load(&p->apply->votes.next) > seqno) {
         return false;
     }
     ls_mutex_lock(&p->lock);
     const struct ls_voting *v = find(p, seqno);
     bool failed = v != NULL && v->decided && v->result != LS_VOTE_SUCCESS;
+    *result = failed ? v->result : LS_VOTE_SUCCESS;
     ls_mutex_unlock(&p->lock);
     return failed;
 }
@@ -451,6 +459,28 @@ bool ls_votes_disputed(struct ls_provider *p, int64_t seqno)
     }
     ls_mutex_unlock(&p->lock);
     return disputed;
+}
+
+/* No client has got an OK then. Without these votes, a statement that fits on no node would stall
+ * them all. The vote binds this node to nothing: it follows the result. */
+bool ls_votes_second_origin(struct ls_provider *p, int64_t seqno, const struct ls_uuid *origin)
+{
+    struct ls_vote own = {.seqno = seqno, .value = LS_VOTE_SUCCESS};
+
+    ls_mutex_lock(&p->lock);
+    const struct ls_voting *v = find(p, seqno);
+    const bool is_open = v != NULL && !v->decided;
+    const bool has_voted = is_open && ls_ballot_get(&v->ballot, &p->cluster.self, NULL);
+    bool votes = is_open && !has_voted && ls_clock_us() - v->since_us > LS_VOTE_LATE_US &&
+                 !follows_own_question(p, v) && ls_ballot_get(&v->ballot, origin, &own.value);
+    for (uint32_t i = 0; votes && i < v->ballot.count; i++) {
+        votes = v->ballot.votes[i].value != LS_VOTE_SUCCESS;
+    }
+    ls_mutex_unlock(&p->lock);
+    if (votes) {
+        submit(p, &own);
+    }
+    return votes || has_voted;
 }
 
 void ls_votes_skip(struct ls_provider *p, int64_t seqno)
@@ -601,6 +631,10 @@ static bool vote_on(struct ls_provider *p, const struct ls_failure *f, bool *dec
     /* At a shutdown it stays open: ls_votes_left_open(). */
     bool accepted = *decided ? ls_vote_is_alike(v->result, v->own)
                              : f->statement || ls_link_is_closing(p->link.state);
+    if (f->must_repeat != NULL && *decided && v->result == LS_VOTE_SUCCESS) {
+        *f->must_repeat = true;
+        v->failed = false;
+    }
     v->awaited = false;
     v->compared = *decided;
     v->marks = f->statement && !*decided;
@@ -639,7 +673,12 @@ bool ls_votes_accept(struct ls_provider *p, const struct ls_failure *f)
     bool accepted = vote_on(p, f, &decided);
     atomic_fetch_sub(&p->gate.votes_awaited, 1);
     ls_gate_recheck(p);
-    if (accepted) {
+    if (f->must_repeat != NULL && *f->must_repeat) {
+        ls_warn("The DDL statement %s has failed on this node for a local reason, and has "
+                "succeeded on other nodes. This node executes it again until it succeeds, and "
+                "closes its client's connection",
+                gtid);
+    } else if (accepted) {
         ls_info("%s: %s", gtid,
                 decided ? "a majority has the same error, so no node applies it"
                         : "no vote is possible without a primary component, so it stays open");

@@ -20,6 +20,9 @@ struct ls_failure {
     uint64_t incarnation;  /* of the origin's process */
     bool statement;        /* a TOI statement, not rows */
     bool again;            /* it is re-applied, and may fail for that reason alone */
+    /* Not NULL: it has changed nothing. If it has succeeded for the cluster, this is set and the
+     * node stays. The caller must then have it applied again. */
+    bool *must_repeat;
 };
 
 /* At each connection: what is applied so far counts as done by an earlier process, which knew the
@@ -38,8 +41,13 @@ void ls_votes_retract(struct ls_provider *p, const struct ls_entry *e);
 void ls_votes_applied(struct ls_provider *p);
 /* Whether the cluster has decided that this write-set, which is not applied yet, failed. */
 bool ls_votes_failed(struct ls_provider *p, int64_t seqno);
+/* The same, and gives the value of that error. */
+bool ls_votes_failed_with(struct ls_provider *p, int64_t seqno, uint64_t *result);
 /* Whether it has decided so, or the log has a node's error on it and no result yet. */
 bool ls_votes_disputed(struct ls_provider *p, int64_t seqno);
+/* For a statement that stalls this node: votes as its origin has, if that has failed too and no
+ * node has reported success in time. Returns whether it has, and the result is still to come. */
+bool ls_votes_second_origin(struct ls_provider *p, int64_t seqno, const struct ls_uuid *origin);
 /* A write-set that has failed for the cluster is not applied, and counts as having failed here too.
  */
 void ls_votes_skip(struct ls_provider *p, int64_t seqno);
@@ -47,7 +55,7 @@ void ls_votes_skip(struct ls_provider *p, int64_t seqno);
  * other nodes apply it first, and may fail on the rows that have aborted it here. */
 void ls_votes_note_dropped(struct ls_provider *p, int64_t seqno);
 /* For a write-set that failed on this node and holds the commit order. Waits for the result. True:
- * it failed for the cluster too. Otherwise this node leaves. */
+ * it failed for the cluster too. Otherwise this node leaves, unless it must repeat it. */
 bool ls_votes_accept(struct ls_provider *p, const struct ls_failure *f);
 /* Called at the last view. Whether a vote that this node started has no result yet. The node then
  * stops without a position, as after a crash, and finds its vote in the log when it returns. */

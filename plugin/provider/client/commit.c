@@ -549,12 +549,13 @@ wsrep_status_t ls_commit_order_leave(wsrep_t *self, const wsrep_ws_handle_t *han
         return WSREP_OK;
     }
     ls_unsynced_commit_ask(false);
-    if (error != NULL && error->len > 0) {
+    const bool is_withheld = ls_retry_takes_error(error);
+    if (is_withheld || (error != NULL && error->len > 0)) {
         ls_binlog_commit_has_error();
     } else if (meta != NULL) {
         atomic_store_explicit(&p->stored.committing, meta->gtid.seqno, memory_order_relaxed);
     }
-    if (ls_retry_takes_error(error)) {
+    if (is_withheld) {
         return WSREP_OK;
     }
     if (*kind == LS_HANDLE_LOCAL) {

@@ -161,7 +161,8 @@ void ls_remote_toi_begin(struct ls_provider *p, struct ls_remote_toi *t)
 
 void ls_remote_toi_end(struct ls_provider *p, struct ls_remote_toi *t, bool voted)
 {
-    struct ls_ddl_ending e = {.error = ls_remote_toi_leave(t), .passed = voted};
+    struct ls_ddl_ending e = {
+        .error = ls_remote_toi_leave(t), .passed = voted, .unsure = t->skipped};
 
     e.incidental = ls_ddl_is_incidental(p, e.error) &&
                    !ls_ddl_has_failed_by_own_rows(&t->run, e.error) &&

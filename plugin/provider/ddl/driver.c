@@ -8,6 +8,7 @@
 #include "plugin/provider/ddl/dropped_tables.h"
 #include "plugin/provider/ddl/mark.h"
 #include "plugin/provider/ddl/report.h"
+#include "plugin/provider/ddl/rules/atomic.h"
 #include "plugin/provider/ddl/rules/error_classes.h"
 #include "plugin/provider/ddl/sorted.h"
 #include "plugin/provider/mariadb/formats/summary.h"
@@ -331,7 +332,9 @@ void ls_ddl_run_prepare(struct ls_provider *p, struct ls_ddl_run *r, bool compar
                 ls_summary_is(r->events.ptr, r->events.len, ls_statement_creates_if_absent);
     bool barrier = ls_summary_is(r->events.ptr, r->events.len, is_barrier);
 
-    if (compares || idle || barrier ||
+    r->is_atomic = ls_ddl_is_atomic(r->events);
+    r->gtids = ls_gtid_counter_read();
+    if (compares || idle || barrier || r->is_atomic ||
         ls_note_repeat(r->note.ptr, r->note.len) == LS_REPEAT_IF_UNCHANGED) {
         r->before = read_definitions(p, r);
     }

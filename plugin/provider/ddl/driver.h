@@ -5,6 +5,7 @@
 
 #include "plugin/provider/ddl/report.h"
 #include "plugin/provider/mariadb/server/definitions.h"
+#include "plugin/provider/mariadb/server/gtid_counter.h"
 #include "plugin/records/step.h"
 
 struct ls_provider;
@@ -41,9 +42,11 @@ struct ls_ddl_run {
     struct ls_uuid origin;    /* only for an applier */
     wsrep_buf_t events, note; /* as they are in its write-set */
     struct ls_definitions before;
-    bool marked;               /* the caller ends the mark when the seqno has passed */
-    enum ls_ddl_report report; /* of its error, once it has ended */
-    bool keeps_content;        /* it changes no definition and no row, such as ANALYZE TABLE */
+    bool marked;                  /* the caller ends the mark when the seqno has passed */
+    enum ls_ddl_report report;    /* of its error, once it has ended */
+    bool keeps_content;           /* it changes no definition and no row, such as ANALYZE TABLE */
+    bool is_atomic;               /* ls_ddl_is_atomic() */
+    struct ls_gtid_counter gtids; /* before it */
     bool drops_database;
     bool drops;      /* its verb is DROP */
     bool alters;     /* it is ALTER, or on an index. The origin's events are freed before its end */

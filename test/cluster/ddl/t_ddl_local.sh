@@ -119,12 +119,12 @@ everywhere "  and nothing has been reported" "[]" "SELECT variable_value FROM in
     WHERE variable_name = 'lockstep_ddl_mismatches'"
 
 has_left() { [ "$(status "$1" wsrep_cluster_status)" = Disconnected ]; }
-# Its server cannot write the database's directory.
+# Its server cannot write the database's directory. A replacement is not executed again, since it may have dropped a table.
 for failing in 3 1; do
     must sql 2 "CREATE DATABASE d$failing"
     must current $failing "DO 1"
     must chmod a-w "$(node_dir $failing)/data/d$failing"
-    sql 1 "CREATE TABLE d$failing.t (id INT PRIMARY KEY)"
+    sql 1 "CREATE OR REPLACE TABLE d$failing.t (id INT PRIMARY KEY)"
     expect "node$failing fails alone, and leaves" wait_until 60 has_left $failing
     expect "  the other nodes have the table" sql 2 "INSERT INTO d$failing.t VALUES (1)"
     must chmod u+w "$(node_dir $failing)/data/d$failing"

@@ -53,6 +53,17 @@ static void test_shortages(void **state)
     assert_false(ls_error_is_shortage(1105, "Unknown error"));
 }
 
+static void test_ddl(void **state)
+{
+    assert_true(ls_error_is_local_to_ddl(1878, "Temporary file write failure"));
+    assert_true(ls_error_is_local_to_ddl(1005, "Can't create table `d`.`t150` (errno: 24)"));
+    assert_true(ls_error_is_local_to_ddl(1005, "Can't create table `d`.`t` (errno: 135)"));
+    assert_false(ls_error_is_local_to_ddl(1005, "Can't create table `d`.`t28` (errno: 150)"));
+    assert_false(ls_error_is_local_to_ddl(1290, "The server is running with --read-only"));
+    assert_false(ls_error_is_local_to_ddl(1025, "Error on rename of 'a' to 'b' (errno: 28)"));
+    assert_false(ls_error_is_local_to_ddl(1072, "Key column 'c' doesn't exist in table"));
+}
+
 static enum ls_error_cause cause_of(const char *report)
 {
     return ls_error_cause_of_report(report, strlen(report));
@@ -72,6 +83,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_errors),
         cmocka_unit_test(test_shortages),
+        cmocka_unit_test(test_ddl),
         cmocka_unit_test(test_reports),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -50,8 +50,7 @@ static bool present(struct ls_provider *p, const struct ls_builder_call *c, wsre
     return c->present(p, c->recv_ctx, c->handle, c->flags, &data, &c->meta, c->exit_loop);
 }
 
-/* Takes the statement's GTID, and stores its position. */
-static bool present_nothing(struct ls_provider *p, const struct ls_builder_call *c)
+bool ls_builder_present_nothing(struct ls_provider *p, const struct ls_builder_call *c)
 {
     size_t size = 0;
     void *nothing = ls_rewrite_statement(c->data.ptr, c->data.len, LS_STATEMENT_NOTHING, &size);
@@ -258,17 +257,22 @@ bool ls_builder_serve(struct ls_provider *p, void *recv_ctx, wsrep_bool_t *exit_
 
 /* ---- the applier that has the seqno ---- */
 
-/* Stores the present position once more, if the hook has seen none yet. */
-static bool prove_hook(struct ls_provider *p, struct ls_builder_call call)
+void ls_builder_store_earlier_position(struct ls_provider *p, struct ls_builder_call call)
 {
     wsrep_bool_t exit_loop = false;
 
+    call.handle = &no_order;
+    call.exit_loop = &exit_loop;
+    call.meta.gtid.seqno--;
+    (void)present(p, &call, no_events);
+    atomic_fetch_add(&p->apply->exits_owed, exit_loop ? 1 : 0);
+}
+
+/* Stores the present position once more, if the hook has seen none yet. */
+static bool prove_hook(struct ls_provider *p, struct ls_builder_call call)
+{
     if (!ls_stored_position_is_proven()) {
-        call.handle = &no_order;
-        call.exit_loop = &exit_loop;
-        call.meta.gtid.seqno--;
-        (void)present(p, &call, no_events);
-        atomic_fetch_add(&p->apply->exits_owed, exit_loop ? 1 : 0);
+        ls_builder_store_earlier_position(p, call);
     }
     return ls_stored_position_is_proven();
 }
@@ -326,7 +330,7 @@ bool ls_builder_start(struct ls_provider *p, const struct ls_builder_call *call,
         ls_fatal_diverge(p, "the server has completed a DDL statement that it was only to prepare");
         return false;
     }
-    return has_begun ? present(p, call, no_events) : present_nothing(p, call);
+    return has_begun ? present(p, call, no_events) : ls_builder_present_nothing(p, call);
 }
 
 /* Returns whether a builder has taken its last step, and then its error. */
@@ -368,7 +372,7 @@ bool ls_builder_finish(struct ls_provider *p, const struct ls_builder_call *call
     const bool is_known = before != LS_FINGERPRINT_NONE && now != LS_FINGERPRINT_NONE;
     ls_running_apply(t->run.seqno);
     if (has_finished && ls_refusal_is_of_swap(error)) { /* the vote compares it with the origin's */
-        const bool is_stored = present_nothing(p, call);
+        const bool is_stored = ls_builder_present_nothing(p, call);
         t->watch.error = error;
         return is_stored;
     }

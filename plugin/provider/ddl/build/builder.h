@@ -29,4 +29,9 @@ bool ls_builder_finish(struct ls_provider *p, const struct ls_builder_call *call
 /* Each new applier thread calls this first. Returns true if it has been a builder. */
 bool ls_builder_serve(struct ls_provider *p, void *recv_ctx, wsrep_bool_t *exit_loop);
 
+/* Takes the statement's GTID and stores its position, without executing it. */
+bool ls_builder_present_nothing(struct ls_provider *p, const struct ls_builder_call *c);
+/* Stores the position before the statement's. */
+void ls_builder_store_earlier_position(struct ls_provider *p, struct ls_builder_call call);
+
 #endif

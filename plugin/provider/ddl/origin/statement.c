@@ -1,12 +1,14 @@
 /* Orders a local TOI statement, waits for its turn, and lets the server execute it. */
 #include "plugin/provider/ddl/origin/statement.h"
 
+#include "plugin/provider/apply/context.h"
 #include "plugin/provider/apply/progress.h"
 #include "plugin/provider/apply/votes.h"
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/client/locked.h"
 #include "plugin/provider/client/submit.h"
 #include "plugin/provider/ddl/build/fence.h"
+#include "plugin/provider/ddl/local_failure.h"
 #include "plugin/provider/ddl/mark.h"
 #include "plugin/provider/ddl/origin/build.h"
 #include "plugin/provider/ddl/origin/evidence.h"
@@ -25,12 +27,14 @@
 #include "plugin/provider/mariadb/server/statement_session.h"
 #include "plugin/provider/node/backup_hold.h"
 #include "plugin/provider/node/binlog.h"
+#include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/gate.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/replica.h"
 #include "plugin/provider/node/source_position.h"
 #include "plugin/provider/node/state.h"
 #include "plugin/records/old_formats.h"
+#include "plugin/records/vote.h"
 #include "wsrep/base/assert.h"
 
 #include "gcomm/log/segment.h"
@@ -542,19 +546,38 @@ wsrep_status_t ls_toi_start(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_key
     return status;
 }
 
-/* An error that the server hides is put to the vote too, unless the appliers are certain to have
- * it. A lost vote is logged. */
-static void vote(struct ls_provider *p, const struct ls_ddl_ending *e, const wsrep_buf_t *error)
+/* Puts the error to the vote, also one that the server hides. A lost vote is logged. Returns true
+ * if this node has stayed all the same, and must execute the statement again. */
+static bool vote(struct ls_provider *p, const struct ls_ddl_ending *e, const wsrep_buf_t *error)
 {
-    if (e->passed) {
-        ls_votes_accept(
-            p, &(struct ls_failure){.seqno = local.run.seqno, .error = error, .statement = true});
-    } else {
-        ls_ddl_vote_hidden(p, local.run.seqno, e->error);
-    }
-    if ((((e->refused || e->killed) && is_held()) || (e->incidental && !e->passed)) &&
-        atomic_load(&p->state.inconsistent)) {
+    char text[LS_VOTE_HIDDEN_SIZE];
+    const wsrep_buf_t hidden = {text, ls_vote_hidden_text(e->error, text)};
+    bool must_repeat = false;
+    const struct ls_failure f = {
+        .seqno = local.run.seqno,
+        .error = e->passed ? error : &hidden,
+        .statement = true,
+        .must_repeat = ls_ddl_has_failed_locally(p, &local.run, e->error) ? &must_repeat : NULL};
+
+    ls_votes_accept(p, &f);
+    if (must_repeat ||
+        ((((e->refused || e->killed) && is_held()) || (e->incidental && !e->passed)) &&
+         atomic_load(&p->state.inconsistent))) {
         ls_server_close_connection(); /* its error would say that no node has changed */
+    }
+    return must_repeat;
+}
+
+/* Leaves the statement, with its seqno and its mark, to an applier. */
+static void repeat_on_applier(struct ls_provider *p, const struct ls_trx *toi)
+{
+    ls_gtid_counter_restore(&local.run.gtids);
+    atomic_store(&p->apply->left_by_origin, toi->seqno);
+    if (!hand_over(p, toi)) {
+        ls_fatal_diverge(
+            p,
+            "a DDL statement has failed on this node only, and cannot be read from its log again");
+        pass(p, toi->seqno);
     }
 }
 
@@ -567,6 +590,19 @@ static void follow_appliers(struct ls_provider *p, struct ls_engine *e, int64_t 
     ls_engine_await_applied_once(e, seqno);
     ls_server_wait_end();
     ls_node_drop_engine(p);
+}
+
+static void finish(struct ls_provider *p, int64_t seqno, bool is_logged)
+{
+    pass(p, seqno);
+    ls_votes_applied(p);
+    if (is_logged) {
+        ls_source_position_executed();
+    }
+    if (local.run.marked) {
+        ls_ddl_mark_end(p); /* syncs that no other commit has to wait for */
+    }
+    ls_progress_committed(p, seqno);
 }
 
 wsrep_status_t ls_toi_end(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_buf_t *error)
@@ -603,21 +639,16 @@ wsrep_status_t ls_toi_end(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_buf_t
     ls_server_wait_end();
     if (next == LS_NEXT_SUCCEEDED) {
         ls_outcome_acknowledged(p, toi->seqno);
-    } else if (next == LS_NEXT_VOTE) {
-        vote(p, &ending, error);
     }
+    const bool must_repeat = next == LS_NEXT_VOTE && vote(p, &ending, error);
     ls_mutex_lock(&toi->lock);
     ls_trx_move(toi, LS_TRX_COMMITTED);
     ls_mutex_unlock(&toi->lock);
-    pass(p, toi->seqno);
-    ls_votes_applied(p);
-    if (!unlogged) {
-        ls_source_position_executed();
+    if (must_repeat) {
+        repeat_on_applier(p, toi);
+    } else {
+        finish(p, toi->seqno, !unlogged);
     }
-    if (local.run.marked) {
-        ls_ddl_mark_end(p); /* syncs that no other commit has to wait for */
-    }
-    ls_progress_committed(p, toi->seqno);
     if (e != NULL) {
         follow_appliers(p, e, toi->seqno);
     }

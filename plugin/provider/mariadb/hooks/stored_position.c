@@ -22,10 +22,11 @@ typedef int store_call(void *engine, const struct xid *xid);
 static store_call *usual;
 static atomic_bool hooked, proven;
 static _Thread_local bool discards;
+static _Thread_local bool (*decides)(void);
 
 static int store(void *engine, const struct xid *xid)
 {
-    if (discards) {
+    if (discards || (decides != NULL && decides())) {
         return 0;
     }
     if (xid->format == 1 && memcmp(xid->data, PREFIX, strlen(PREFIX)) == 0) {
@@ -66,4 +67,9 @@ bool ls_stored_position_is_proven(void)
 void ls_stored_position_discard(bool on)
 {
     discards = on;
+}
+
+void ls_stored_position_discard_if(bool (*is_unwanted)(void))
+{
+    decides = is_unwanted;
 }

@@ -412,6 +412,7 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     FN(LS_FOR_GTID, gtid_domain_changed,                                                           \
        "_Z27wsrep_gtid_domain_id_updateP7sys_varP3THD13enum_var_type", bool, void *variable,       \
        void *thd, int scope)                                                                       \
+    VAR(LS_FOR_EQUAL_DDL, gtid_counter, "wsrep_gtid_server", void)                                 \
     VAR(LS_FOR_GTID, gtid_mode, "wsrep_gtid_mode", const volatile char)                            \
     VAR(LS_FOR_READ_ONLY, read_only, "read_only", const volatile char)                             \
     /* the writer has the lowest wsrep_local_index */                                              \

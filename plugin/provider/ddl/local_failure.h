@@ -1,0 +1,14 @@
+/* Recognises DDL that has failed for a reason of this node, and has changed nothing (rule 26). Such
+ * a statement can be executed again. */
+#ifndef LS_PROVIDER_DDL_LOCAL_FAILURE_H
+#define LS_PROVIDER_DDL_LOCAL_FAILURE_H
+
+#include <stdbool.h>
+
+struct ls_ddl_run;
+struct ls_provider;
+
+/* Returns whether this thread's statement, which has just ended with this error, has failed so. */
+bool ls_ddl_has_failed_locally(struct ls_provider *p, const struct ls_ddl_run *r, unsigned error);
+
+#endif

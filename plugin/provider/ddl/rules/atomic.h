@@ -1,0 +1,12 @@
+/* Which TOI statements may be executed again after a failure (rule 26). */
+#ifndef LS_PROVIDER_DDL_RULES_ATOMIC_H
+#define LS_PROVIDER_DDL_RULES_ATOMIC_H
+
+#include "wsrep/api/wsrep_api.h"
+
+#include <stdbool.h>
+
+/* Returns whether the statement is of a kind that either changes a definition file or nothing. */
+bool ls_ddl_is_atomic(wsrep_buf_t events);
+
+#endif
