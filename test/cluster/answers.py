@@ -221,11 +221,16 @@ def replays():
     write = "INSERT INTO t (k) SELECT 1 FROM hot LOCK IN SHARE MODE"
     run(other, f"CREATE PROCEDURE twice() BEGIN START TRANSACTION; {write}; START TRANSACTION; INSERT INTO t (k) VALUES (2); ROLLBACK; END")
     run(other, f"CREATE PROCEDURE whole() BEGIN START TRANSACTION; {write}; COMMIT; INSERT INTO t (k) VALUES (2); END")
+    run(other, f"CREATE PROCEDURE counts() BEGIN {write}; INSERT INTO t (k) VALUES (1 + ROW_COUNT()); END")
+    run(other, f"CREATE PROCEDURE shows() BEGIN {write} RETURNING id; INSERT INTO t (k) VALUES (2); END")
     later = "INSERT INTO t (k) VALUES (2)"
     for name, (error, total, query) in {
         "an autocommit": (OK, 3, f"{write}; {later}"),
         "COMMIT": (OK, 3, f"BEGIN; {write}; commit work; {later}"),
         "COMMIT in a procedure": (OK, 3, "CALL whole()"),
+        "ROW_COUNT() in a procedure": (OK, 3, "CALL counts()"),
+        "RETURNING in a procedure": (OK, 3, "CALL shows()"),
+        "RETURNING in a prepared statement": (DURING_COMMIT, 1, f"EXECUTE IMMEDIATE '{write} RETURNING id'"),
         "RETURNING in a transaction": (OK, 1, f"BEGIN; {write} RETURNING id; COMMIT"),
         "RETURNING in an autocommit": (DURING_COMMIT, 1, f"{write} RETURNING id"),
         "DDL in a transaction": (DURING_COMMIT, 1, f"BEGIN; {write}; CREATE TABLE made (id INT PRIMARY KEY); {later}"),

@@ -4,10 +4,10 @@
 
 #include "plugin/provider/mariadb/hooks/binlog.h"
 #include "plugin/provider/mariadb/hooks/slots.h"
+#include "plugin/provider/mariadb/hooks/statement_end.h"
 #include "plugin/provider/mariadb/server/client_reads.h"
 #include "plugin/provider/mariadb/server/first_attempt.h"
 #include "plugin/provider/mariadb/server/server.h"
-#include "plugin/provider/mariadb/server/statement_end.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 #include "plugin/provider/mariadb/server/table_locks.h"
 #include "plugin/provider/mariadb/server/unsynced_commit.h"

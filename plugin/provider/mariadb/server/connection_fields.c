@@ -18,7 +18,7 @@
 #define TRIAL_STATUS 7
 
 /* Offsets in a connection; 0: unknown. */
-static _Atomic size_t error_at, retries_at, insert_id_at;
+static _Atomic size_t error_at, retries_at, insert_id_at, row_count_at;
 static atomic_bool is_unknown;
 
 /* Gives each word its own address, so that a value which is read names its place. */
@@ -51,6 +51,17 @@ static size_t find_insert_id(uintptr_t *stand_in, size_t size)
         memcpy(&word, value, sizeof(word));
     }
     return offset_of(word, stand_in, size);
+}
+
+/* The function reads nothing of its item, and asks for this thread's connection. */
+static size_t find_row_count(uintptr_t *stand_in, size_t size)
+{
+    void *own = ls_server_connection();
+
+    ls_symbols.set_current(addressed(stand_in));
+    const long long value = ls_symbols.row_count(stand_in);
+    ls_symbols.set_current(own);
+    return offset_of((uintptr_t)value, stand_in, size);
 }
 
 /* The offset of the connection's wsrep::client_state, which begins with its virtual table. */
@@ -97,8 +108,9 @@ void ls_connection_fields_find(const void *connection)
         error_at = find_error(connection, stand_in, size);
         retries_at = offset_of(ls_symbols.retries(addressed(stand_in)), stand_in, size);
         insert_id_at = find_insert_id(stand_in, size);
+        row_count_at = find_row_count(stand_in, size);
     }
-    is_unknown = error_at == 0 || retries_at == 0 || insert_id_at == 0;
+    is_unknown = error_at == 0 || retries_at == 0 || insert_id_at == 0 || row_count_at == 0;
     free(stand_in);
 }
 
@@ -125,4 +137,9 @@ unsigned long *ls_connection_retries(void *connection)
 uint64_t *ls_connection_last_insert_id(void *connection)
 {
     return field(connection, insert_id_at);
+}
+
+int64_t *ls_connection_row_count(void *connection)
+{
+    return field(connection, row_count_at);
 }

@@ -1,4 +1,4 @@
-/* Finds three fields of a connection for which the server has no function. Only the connection's
+/* Finds four fields of a connection for which the server has no function. Only the connection's
  * own thread may use them. Each function returns NULL if the field's place is unknown. */
 #ifndef LS_PROVIDER_MARIADB_SERVER_CONNECTION_FIELDS_H
 #define LS_PROVIDER_MARIADB_SERVER_CONNECTION_FIELDS_H
@@ -20,5 +20,7 @@ int *ls_connection_pending_error(void *connection);
 unsigned long *ls_connection_retries(void *connection);
 /* The value of LAST_INSERT_ID(). */
 uint64_t *ls_connection_last_insert_id(void *connection);
+/* The value of ROW_COUNT(). */
+int64_t *ls_connection_row_count(void *connection);
 
 #endif

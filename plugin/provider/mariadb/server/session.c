@@ -252,11 +252,6 @@ bool ls_session_locks_tables(void)
     return is_command("lock_tables");
 }
 
-bool ls_session_runs_program(void)
-{
-    return is_command("call_procedure") || is_command("compound_sql");
-}
-
 bool ls_session_has_only_prepared(void)
 {
     return is_command("prepare_sql");

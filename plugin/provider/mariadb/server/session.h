@@ -39,7 +39,6 @@ bool ls_session_reads_rows(void);
 bool ls_session_may_block_commits(void); /* its statement is FLUSH or BACKUP STAGE */
 bool ls_session_selects(void);
 bool ls_session_locks_tables(void);
-bool ls_session_runs_program(void); /* its statement is CALL, or a compound statement */
 /* At the end of LS_COMMAND_ROWS: whether it was the text of a PREPARE, which the server replicates
  * as if it were executed. */
 bool ls_session_has_only_prepared(void);

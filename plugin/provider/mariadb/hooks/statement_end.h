@@ -6,9 +6,9 @@
  *
  * A commit that the server has to replay fails at first, and so ends its statement. After the
  * replay the server answers OK, also if the commit was only the first step of DDL, of BEGIN or of
- * SET autocommit, or if the client is reading rows. */
-#ifndef LS_PROVIDER_MARIADB_SERVER_STATEMENT_END_H
-#define LS_PROVIDER_MARIADB_SERVER_STATEMENT_END_H
+ * SET autocommit, or if the client is reading rows. In a stored program it forgets ROW_COUNT(). */
+#ifndef LS_PROVIDER_MARIADB_HOOKS_STATEMENT_END_H
+#define LS_PROVIDER_MARIADB_HOOKS_STATEMENT_END_H
 
 #include <stdbool.h>
 

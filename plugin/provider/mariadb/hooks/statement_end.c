@@ -1,6 +1,7 @@
 /* See statement_end.h. */
-#include "plugin/provider/mariadb/server/statement_end.h"
+#include "plugin/provider/mariadb/hooks/statement_end.h"
 
+#include "plugin/provider/mariadb/hooks/parsed.h"
 #include "plugin/provider/mariadb/server/connection_fields.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/session.h"
@@ -15,6 +16,8 @@
 
 static const char not_run[] = "The open transaction was committed, but a conflict has kept the "
                               "rest of this statement from running. Repeat only this statement";
+static const char program_ended[] = "The open transaction was committed, but a conflict has ended "
+                                    "the stored program there. Its rest has not run";
 static const char no_result[] = "The statement was committed, but a conflict has cost it its "
                                 "result. Do not repeat it";
 
@@ -23,6 +26,7 @@ static _Thread_local struct {
     void *connection;
     uint64_t trx_id;
     const char *error; /* NULL: OK is the right answer */
+    int64_t row_count;
 } replayed;
 
 static bool is_in_state(const void *connection, const char *state)
@@ -62,32 +66,49 @@ static const char *error_after_replay(void)
 void ls_statement_end_note_rollback(void)
 {
     void *connection = ls_server_connection();
+    const int64_t *row_count = ls_connection_row_count(connection);
 
     if (ls_connection_pending_error(connection) != NULL && is_in_state(connection, "must_replay") &&
         !ls_statement_session_follows_primary()) {
         replayed.connection = connection;
         replayed.trx_id = ls_symbols.transaction_id(connection);
         replayed.error = error_after_replay();
+        replayed.row_count = row_count != NULL && !ls_server_is_in_transaction() ? *row_count : 0;
     }
 }
 
-/* A stored program takes any error of a replayed statement back, except a pending one. It has
- * ended a result before the replay. The server holds the connection's lock here. */
+/* A prepared statement has given way to the client's own by the time of its replay. */
+static bool is_in_program(void *connection)
+{
+    const struct ls_parsed *p = ls_parsed_find(connection);
+
+    return p != NULL && !ls_parsed_is_outermost(p, connection);
+}
+
+/* A stored program has ended a result before the replay. It takes any error of a replayed statement
+ * back, except a pending one. The server holds the connection's lock here. */
 static void answer_replayed(void *connection, int *pending, bool has_created_table)
 {
-    const char *error = replayed.error;
+    int64_t *row_count = ls_connection_row_count(connection);
+    const char *error = has_created_table ? NULL : replayed.error;
 
-    replayed.error = NULL;
-    if (has_created_table || replayed.connection != connection ||
-        replayed.trx_id != ls_symbols.transaction_id(connection) ||
-        !is_in_state(connection, "committed") ||
-        (error == no_result && ls_session_runs_program())) {
+    replayed.connection = NULL;
+    if (replayed.trx_id != ls_symbols.transaction_id(connection) ||
+        !is_in_state(connection, "committed")) {
         return;
     }
-    *pending = LS_PENDING_COMMIT_ERROR;
-    ls_symbols.unlock(connection);
-    (void)ls_server_fail_statement(error);
-    ls_symbols.lock(connection);
+    if (is_in_program(connection)) {
+        error = error == not_run ? program_ended : NULL;
+        if (row_count != NULL && replayed.row_count > 0) {
+            *row_count = replayed.row_count;
+        }
+    }
+    if (error != NULL) {
+        *pending = LS_PENDING_COMMIT_ERROR;
+        ls_symbols.unlock(connection);
+        (void)ls_server_fail_statement(error);
+        ls_symbols.lock(connection);
+    }
 }
 
 /* Any error ends the query. The server then replaces error 1317 by the pending one. */
@@ -100,7 +121,7 @@ void ls_statement_end_answer(bool has_created_table)
         return;
     }
     if (*pending == LS_PENDING_NONE) {
-        if (replayed.error != NULL) {
+        if (replayed.connection == connection) {
             answer_replayed(connection, pending, has_created_table);
         }
     } else if (ls_session_error() == 0 && ls_server_can_withhold_answer() &&
