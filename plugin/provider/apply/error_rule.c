@@ -9,10 +9,12 @@
 #include <string.h>
 
 #define CODE_LABEL " Error_code: "
+#define ERRNO_LABEL "(Errcode: "
 #define CODE_DIGITS 5
 #define IS_AMONG(code, list) is_among(code, list, sizeof(list) / sizeof((list)[0]))
 
 enum {
+    EE_FILENOTFOUND = 29,
     ER_CANT_CREATE_TABLE = 1005,
     ER_GET_ERRNO = 1030,
     ER_ERROR_DURING_COMMIT = 1180,
@@ -75,12 +77,22 @@ static bool is_wrapper(unsigned code)
            code == ER_GET_ERRMSG;
 }
 
+/* The server says "not found" of any file that it cannot open or create, such as a cache of the
+ * binary log on MariaDB 11.8. Only the operating system's number tells whether it is missing. */
+static bool is_file_refused(unsigned code, const char *message)
+{
+    static const unsigned of_system[] = {ENOMEM, ENFILE, EMFILE, ENOSPC, EDQUOT, EACCES, EROFS};
+    const char *label = code == EE_FILENOTFOUND ? strstr(message, ERRNO_LABEL) : NULL;
+
+    return label != NULL && IS_AMONG(wrapped_code(code, label), of_system);
+}
+
 bool ls_error_is_shortage(unsigned code, const char *message)
 {
     static const unsigned of_system[] = {ENOMEM, EMFILE, ENOSPC, EDQUOT};
 
     return is_wrapper(code) ? IS_AMONG(wrapped_code(code, message), of_system)
-                            : IS_AMONG(code, of_shortage);
+                            : IS_AMONG(code, of_shortage) || is_file_refused(code, message);
 }
 
 bool ls_error_is_local_to_ddl(unsigned code, const char *message)
@@ -98,6 +110,9 @@ bool ls_error_is_local_to_ddl(unsigned code, const char *message)
 
 enum ls_error_cause ls_error_cause_of(unsigned code, const char *message)
 {
+    if (is_file_refused(code, message)) {
+        return LS_CAUSE_LOCAL;
+    }
     if (is_wrapper(code)) {
         code = wrapped_code(code, message);
         /* The numbers of the operating system lie below the storage engines'. */

@@ -91,16 +91,16 @@ expect "a node that has missed a build tries the whole statement" log_adds 3 "ex
 must enlarge 3
 expect "  until it has the index" eventually all_have 1 missed
 
-# The database d lies on the small disks.
+# The database d lies on the small disks. A compressed table would take its space only when InnoDB flushes it.
 must sql 1 "CREATE DATABASE d"
 must all_have 1 missed
 for i in 2 3; do
     must mv "$(node_dir $i)/data/d" "${LS_DISK[$i]}/"
     must ln -s "${LS_DISK[$i]}/d" "$(node_dir $i)/data/d"
 done
-must sql 1 "CREATE TABLE d.b (PRIMARY KEY (id)) SELECT id, s FROM t.b"
+must sql 1 "CREATE TABLE d.b (PRIMARY KEY (id)) PAGE_COMPRESSED=0 SELECT id, s FROM t.b"
 must tables_equal "1 2 3" d.b
-for statement in "ALTER TABLE d.b ADD n INT DEFAULT 5, ALGORITHM=COPY" "ALTER TABLE d.b FORCE" "CREATE TABLE d.c (id INT PRIMARY KEY)"; do
+for statement in "ALTER TABLE d.b ADD n INT DEFAULT 5, ALGORITHM=COPY" "ALTER TABLE d.b FORCE" "CREATE TABLE d.c (id INT PRIMARY KEY) PAGE_COMPRESSED=0"; do
     for free in 0 40; do
         log_mark 2 3
         must sql 1 "DROP TABLE IF EXISTS d.c; ALTER TABLE d.b DROP IF EXISTS n"

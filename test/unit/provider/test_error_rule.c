@@ -35,6 +35,8 @@ static void test_errors(void **state)
         {1114, LS_CAUSE_LOCAL, "The table 't' is full"},
         {9999, LS_CAUSE_LOCAL, "an error of a later server"},
         {1030, LS_CAUSE_DAMAGE, "Got error 194 \"Tablespace is missing\" from storage engine"},
+        {29, LS_CAUSE_LOCAL, "File 'ML_2' not found (Errcode: 28 \"No space left on device\")"},
+        {29, LS_CAUSE_DAMAGE, "File 't28.MYD' not found (Errcode: 2 \"No such file\")"},
         {1712, LS_CAUSE_DAMAGE, "Index k is corrupted"},
     };
 
