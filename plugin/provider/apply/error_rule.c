@@ -36,6 +36,37 @@ static const unsigned of_data[] = {
     1242, 1442, 1644,                   /* a trigger, under slave_run_triggers_for_rbr */
 };
 
+/* These follow from the write-set's own text or values, so waiting cures none. An unknown engine,
+ * collation, type or option is not among them, because a plugin or an upgrade supplies it. Nor are
+ * 1478 and 1709, which depend on InnoDB's settings. */
+static const unsigned of_contents[] = {
+    1064, 1065, 1149, 1221, 1302, 1382, 1610,       /* syntax; a malformed row event */
+    1046, 1059, 1102, 1103, 1166, 1280, 1567,       /* a name */
+    1060, 1061, 1068, 1517, 1652,                   /* the same one twice */
+    1063, 1074, 1097, 1253, 1291, 1425, 1426, 1427, /* a column's type */
+    1439, 1818, 3013, 1067, 1294, 1978, 4108,       /* its width, or its default */
+    1069, 1070, 1071, 1072, 1073, 1075, 1089, 1121, /* an index */
+    1167, 1170, 1171, 1391, 4097, 4159, 4169, 4174, /* its columns */
+    1252, 1283, 1687, 1795, 1797, 1798,             /* a spatial or full-text one */
+    1239, 1506, 1824, 1825, 1830, 1905,             /* a foreign key */
+    1113, 1117, 1967, 1628, 1629, 1688, 1793,       /* the size of a table or a comment */
+    1901, 1903, 1904, 1970, 4026, 4029,             /* a formula */
+    1479, 1480, 1481, 1492, 1493, 1495, 1499, 4030, /* partitions */
+    1486, 1488, 1491, 1502, 1503, 1563, 1564, 1659, /* their function */
+    1653, 1654, 1697, 1562, 1735, 1747, 160,        /* their values, or their use */
+    4153, 4154, 4155, 4156, 4170, 4171,             /* a period */
+    1052, 1055, 1058, 1066, 1093, 1109, 1110, 1111, /* DML that is logged as text */
+    1136, 1140, 1172, 1222, 1241, 1906,             /* its columns or rows */
+    1176, 1191, 1305, 1318, 1582, 1583, 4089, 4091, /* its index, function or sequence */
+    1288, 1348, 1356, 1369, 1471, 1643,             /* its view, or a trigger's signal */
+    1139, 1210, 1267, 1270, 1271, 3020, 4078, 4079, /* an operand */
+    1525, 1917, 1919, 1921, 1958, 4027, 4028, 4085, /* a value */
+    3033, 3034, 3037, 3055, 4048, 4049, 4050, 4076, /* geometry */
+    4035, 4036, 4037, 4038, 4039, 4040, 4176, 4178, /* JSON */
+    4041, 4042, 4043, 4044, 4045, 4046, 4051, 4179, /* its paths */
+    1713, 3008,                                     /* a change or a cascade is too large */
+};
+
 static const unsigned of_damage[] = {
     126, 127,  134,  144,  145,  1034, 1035, 1194, 1195, /* MyISAM and Aria */
     180, 1712, 1877,                                     /* InnoDB */
@@ -120,9 +151,10 @@ enum ls_error_cause ls_error_cause_of(unsigned code, const char *message)
             return LS_CAUSE_LOCAL;
         }
     }
-    return IS_AMONG(code, of_damage)                                ? LS_CAUSE_DAMAGE
-           : IS_AMONG(code, of_data) || ls_refusal_is_of_rows(code) ? LS_CAUSE_DATA
-                                                                    : LS_CAUSE_LOCAL;
+    if (IS_AMONG(code, of_data) || IS_AMONG(code, of_contents) || ls_refusal_is_of_rows(code)) {
+        return LS_CAUSE_DATA;
+    }
+    return IS_AMONG(code, of_damage) ? LS_CAUSE_DAMAGE : LS_CAUSE_LOCAL;
 }
 
 enum ls_error_cause ls_error_cause_of_report(const void *report, size_t size)
