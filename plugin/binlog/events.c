@@ -111,10 +111,12 @@ void ls_events_session(const struct ls_binlog_event *e, struct ls_query_session 
         uint8_t code = ls_get_u8(&r);
 
         if (code == LS_QUERY_CHARSETS) {
+            out->charsets_at = ls_reader_left(&r) >= sizes[code] ? (size_t)(r.pos - e->bytes) : 0;
             out->client = ls_get_u16(&r);
             out->connection = ls_get_u16(&r);
             out->server = ls_get_u16(&r);
         } else if (code == LS_QUERY_SQL_MODE) {
+            out->sql_mode_at = ls_reader_left(&r) >= sizes[code] ? (size_t)(r.pos - e->bytes) : 0;
             out->sql_mode = ls_get_u64(&r);
         } else if (code == LS_QUERY_COLLATIONS) {
             out->defaults_at = (size_t)(r.pos - e->bytes) - 1;

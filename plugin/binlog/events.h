@@ -79,6 +79,7 @@ bool ls_events_query(const struct ls_binlog_event *e, struct ls_query *out);
 struct ls_query_session {
     uint16_t client, connection, server; /* collations; 0: not given */
     uint64_t sql_mode;
+    size_t charsets_at, sql_mode_at; /* the offsets of those values in the event; 0: not given */
     size_t defaults_at; /* the offset of the next variable in the event, with its code */
     bool has_defaults;  /* character_set_collations, from MariaDB 11.2 on */
     uint8_t default_count;

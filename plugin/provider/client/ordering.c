@@ -9,6 +9,7 @@
 #include "plugin/provider/client/unsafe_writes.h"
 #include "plugin/provider/mariadb/hooks/generated_ids.h"
 #include "plugin/provider/mariadb/server/applier_faults.h"
+#include "plugin/provider/mariadb/server/generated_table.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/table_traits.h"
 #include "plugin/provider/node/fills.h"
@@ -111,6 +112,21 @@ static enum ls_rc complete(struct ls_provider *p, struct ls_trx *trx, struct wal
     return rc == LS_OK ? add_fills(trx->builder, &w->filled) : rc;
 }
 
+/* Corrects the definition of a CREATE TABLE ... SELECT, or sets the refusal. */
+static enum ls_rc correct_definition(struct ls_ws_builder *b, const char **refusal)
+{
+    size_t size;
+
+    if (*refusal != NULL || !ls_generated_table_is_in(ls_ws_ordered_data(b))) {
+        return LS_OK;
+    }
+    void *events = ls_ws_take_ordered_data(b, &size);
+    *refusal = ls_generated_table_correct(events, size);
+    const enum ls_rc rc = ls_ws_add_data(b, events, size, true);
+    free(events);
+    return rc;
+}
+
 enum ls_rc ls_ordering_decide(struct ls_provider *p, struct ls_trx *trx, uint32_t *flags)
 {
     if (!ls_server_has_tables()) {
@@ -133,6 +149,9 @@ enum ls_rc ls_ordering_decide(struct ls_provider *p, struct ls_trx *trx, uint32_
     trx->needs_sync |= w.needs_sync || !only_rows;
     ls_server_explain_failure(NULL); /* a BF abort may have overtaken the last refusal */
     enum ls_rc rc = only_rows ? LS_OK : ls_unsafe_writes_check_statements(trx, &w.difference);
+    if (rc == LS_OK && !only_rows) {
+        rc = correct_definition(trx->builder, &w.refusal);
+    }
     if (w.refusal == NULL && w.difference != NULL) {
         w.refusal = ls_unsafe_writes_refusal(p, w.difference);
     }

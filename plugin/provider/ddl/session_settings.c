@@ -179,6 +179,10 @@ void *ls_session_settings_attach(const struct ls_innodb *innodb, const void *eve
     if (has_text) {
         adapt_text(innodb, &e, query.text);
     }
+    if (ls_session_creates_table() && ls_rewrite_has_prelude(e.bytes, e.size)) {
+        void *copy = ls_rewrite_prelude(e.bytes, e.size, &size);
+        replace(&e, copy, size);
+    }
     if (zone != NULL) {
         void *copy = ls_rewrite_time_zone(e.bytes, e.size, zone, &size);
         replace(&e, copy, size);

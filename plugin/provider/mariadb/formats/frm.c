@@ -4,6 +4,7 @@
  *   extra    items of a kind, a length and bytes; then the offset of the form (4 bytes)
  *   indexes  their number (4 bytes with that of the parts), 2 bytes; for each index 8 bytes, and 9
  *            for each of its parts; then their names, each between two bytes 0xff
+ *   defaults a row; it follows the space for the indexes, whose size is at 47 of the header
  *   form     288 bytes: at 258 the number of columns, at 260 the size of the screens that follow
  *   columns  17 bytes each; then their names, whose size is at 268 of the form
  *   labels   for each distinct ENUM or SET a separator, each label followed by it, and a 0; their
@@ -78,6 +79,12 @@
 #define EXTRA_WITHOUT_OVERLAPS 131
 #define DOC_ID_COLUMN "FTS_DOC_ID"
 #define PACKED_TWO_BYTES 252
+#define INDEXES_AT 6
+#define INDEXES_SIZE_AT 47
+#define COLUMN_FLAGS_AT 8
+#define COLUMN_HEX_LABELS 0x1000
+#define COLUMN_LABELS_AT 12
+#define COLLATION_UTF8MB4 45
 
 struct columns {
     const uint8_t *bytes;
@@ -564,4 +571,84 @@ bool ls_frm_columns(const void *bytes, size_t size, char *const *names, size_t c
         }
     }
     return ok;
+}
+
+static bool all_members(const struct columns *columns, const uint8_t *column, unsigned collation,
+                        ls_frm_value_test *test)
+{
+    struct ls_frm_value v = {
+        .collation = collation,
+        .is_member = true,
+        .is_hex = (size_at(column, COLUMN_SIZE, COLUMN_FLAGS_AT) & COLUMN_HEX_LABELS) != 0};
+    struct ls_reader r = columns->labels;
+
+    for (unsigned i = 1; i < column[COLUMN_LABELS_AT]; i++) {
+        (void)skip_labels(&r);
+    }
+    const int separator = ls_get_u8(&r);
+    while (!r.failed && ls_reader_left(&r) > 0 && *r.pos != 0) {
+        const uint8_t *end = memchr(r.pos, separator, ls_reader_left(&r));
+        if (end == NULL) {
+            return false;
+        }
+        v.bytes = (struct ls_piece){r.pos, (size_t)(end - r.pos)};
+        if (!test(&v)) {
+            return false;
+        }
+        (void)ls_get_view(&r, v.bytes.len + 1);
+    }
+    return !r.failed;
+}
+
+/* row stands at the defaults. */
+static bool passes_default(struct ls_reader row, const uint8_t *column,
+                           const struct ls_index_part *part, ls_frm_value_test *test)
+{
+    size_t len = part->width;
+
+    (void)ls_get_view(&row, size_at(column, COLUMN_SIZE, COLUMN_OFFSET_AT) - 1);
+    if (part->type == LS_TYPE_VARCHAR) {
+        len = part->width > UINT8_MAX ? ls_get_u16(&row) : ls_get_u8(&row);
+    }
+    const struct ls_frm_value v = {{ls_get_view(&row, len), len}, .collation = part->collation};
+    return !row.failed && test(&v);
+}
+
+static bool all_default_formulas(struct ls_reader r, ls_frm_value_test *test)
+{
+    while (!r.failed && ls_reader_left(&r) > 0) {
+        const unsigned kind = ls_get_u8(&r);
+        (void)ls_get_u16(&r); /* the column */
+        const size_t len = ls_get_u16(&r);
+        (void)ls_get_view(&r, ls_get_u8(&r));
+        const struct ls_frm_value v = {{ls_get_view(&r, len), len}, .collation = COLLATION_UTF8MB4};
+
+        if (!r.failed && kind == FORMULA_DEFAULT && !test(&v)) {
+            return false;
+        }
+    }
+    return !r.failed;
+}
+
+bool ls_frm_all_values(const void *bytes, size_t size, ls_frm_value_test *test)
+{
+    struct ls_reader indexes, header = reader_at(bytes, size, INDEXES_SIZE_AT);
+    const struct ls_reader row =
+        reader_at(bytes, size, size_at(bytes, size, INDEXES_AT) + ls_get_u32(&header));
+    struct columns columns = {0};
+    unsigned index_count;
+    bool ok = read_head(bytes, size, &columns, &indexes, &index_count);
+
+    for (size_t i = 0; ok && i < columns.count; i++) {
+        const uint8_t *column = columns.bytes + i * COLUMN_SIZE;
+        struct ls_index_part part = {0};
+
+        describe_column(&columns, i + 1, &part);
+        if (part.type == LS_TYPE_ENUM || part.type == LS_TYPE_SET) {
+            ok = all_members(&columns, column, part.collation, test);
+        } else if (part.type == LS_TYPE_CHAR || part.type == LS_TYPE_VARCHAR) {
+            ok = passes_default(row, column, &part, test);
+        }
+    }
+    return ok && all_default_formulas(columns.formulas, test);
 }

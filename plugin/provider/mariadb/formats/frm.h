@@ -5,6 +5,7 @@
 
 #include "certification/traits/links.h"
 #include "certification/traits/traits.h"
+#include "wsrep/base/hash.h"
 
 /* A table's AUTO_INCREMENT column. */
 struct ls_id_column {
@@ -45,5 +46,18 @@ bool ls_frm_link(const void *bytes, size_t size, char *const *names, size_t coun
 /* Gives the number, type and collation of each named column. False also if one is missing. */
 bool ls_frm_columns(const void *bytes, size_t size, char *const *names, size_t count,
                     struct ls_index_part *out);
+
+/* A member of an ENUM or SET, the default of a CHAR or VARCHAR, or the formula of a default. */
+struct ls_frm_value {
+    struct ls_piece bytes;
+    unsigned collation;
+    bool is_member;
+    bool is_hex; /* a flag says that the member is stored in hexadecimal digits */
+};
+
+typedef bool ls_frm_value_test(const struct ls_frm_value *v);
+
+/* Whether the bytes define a table, and each such value of it passes the test. */
+bool ls_frm_all_values(const void *bytes, size_t size, ls_frm_value_test *test);
 
 #endif

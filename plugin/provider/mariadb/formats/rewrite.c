@@ -1,6 +1,7 @@
 /* Copies binary log events, with another text or other variables in each query event. */
 #include "plugin/provider/mariadb/formats/rewrite.h"
 
+#include "plugin/sql/generated.h"
 #include "wsrep/base/assert.h"
 
 #include <stdlib.h>
@@ -14,6 +15,7 @@
 #define VARIABLES_AT (VARIABLES_SIZE_AT + 2)
 #define VARIABLE_TIME_ZONE 5 /* then a length of one byte, and the name */
 #define VARIABLE_HEAD 2
+#define COLLATION_UTF8MB4 45
 
 /* Writes the event without its checksum; `body` is its size without that. */
 typedef void edit_fn(struct ls_writer *w, const struct ls_binlog_event *e, size_t head, size_t body,
@@ -93,6 +95,32 @@ static void put_variables(struct ls_writer *w, const struct ls_binlog_event *e, 
     ls_put_bytes(w, e->bytes + end, body - end);
 }
 
+/* utf8mb4, because a CHECK or a generated column is printed in it. */
+void ls_rewrite_as_generated(uint8_t *copy, const struct ls_binlog_event *e)
+{
+    struct ls_query_session s;
+
+    ls_events_session(e, &s);
+    if (s.charsets_at != 0) {
+        struct ls_writer w = ls_writer_init(copy + s.charsets_at, 2 * sizeof(uint16_t));
+        ls_put_u16(&w, COLLATION_UTF8MB4); /* client */
+        ls_put_u16(&w, COLLATION_UTF8MB4); /* connection */
+    }
+    if (s.sql_mode_at != 0) {
+        struct ls_writer w = ls_writer_init(copy + s.sql_mode_at, sizeof(uint64_t));
+        ls_put_u64(&w, ls_generated_sql_mode(s.sql_mode));
+    }
+}
+
+static void put_as_generated(struct ls_writer *w, const struct ls_binlog_event *e, size_t head,
+                             size_t body, const void *arg)
+{
+    uint8_t *event = w->pos;
+
+    ls_put_bytes(w, e->bytes, body);
+    ls_rewrite_as_generated(event, e);
+}
+
 static bool has_checksums(const struct ls_binlog_event *format)
 {
     return format->bytes[format->size - LS_EVENT_CHECKSUM_SIZE - 1] == CHECKSUM_CRC32;
@@ -121,7 +149,7 @@ static size_t count_events(const void *events, size_t size)
     return count;
 }
 
-enum reach { EVERY_QUERY, LAST_EVENT };
+enum reach { EVERY_QUERY, LAST_EVENT, BEFORE_LAST };
 
 /* added: at most how many bytes the edit adds to an event, beside a variable's head. */
 static void *rewrite(const void *events, size_t size, enum reach reach, edit_fn *edit,
@@ -144,7 +172,7 @@ static void *rewrite(const void *events, size_t size, enum reach reach, edit_fn 
         }
         size_t body = e.size - (checksum ? LS_EVENT_CHECKSUM_SIZE : 0);
         if (ls_events_query(&e, &q) && q.head <= body &&
-            (reach == EVERY_QUERY || ls_reader_left(&r) == 0)) {
+            (reach == EVERY_QUERY || (reach == LAST_EVENT) == (ls_reader_left(&r) == 0))) {
             uint8_t *event = w.pos;
             edit(&w, &e, q.head, body, arg);
             seal(&w, event, checksum);
@@ -196,6 +224,11 @@ bool ls_rewrite_has_prelude(const void *events, size_t size)
         }
     }
     return false;
+}
+
+void *ls_rewrite_prelude(const void *events, size_t size, size_t *copy_size)
+{
+    return rewrite(events, size, BEFORE_LAST, put_as_generated, NULL, 0, copy_size);
 }
 
 void *ls_rewrite_text(const void *events, size_t size, struct ls_piece text, size_t *copy_size)

@@ -28,6 +28,12 @@ bool ls_rewrite_read(const void *events, size_t size, struct ls_rewrite_query *o
 /* Whether a query event stands before the statement. */
 bool ls_rewrite_has_prelude(const void *events, size_t size);
 
+/* Gives a query event the character set and the sql_mode in which the server prints a table's
+ * definition. copy: the bytes of e, or a copy of them. A checksum is left as it is. */
+void ls_rewrite_as_generated(uint8_t *copy, const struct ls_binlog_event *e);
+/* Does that to the query event before the statement. */
+void *ls_rewrite_prelude(const void *events, size_t size, size_t *copy_size);
+
 struct ls_rewrite_variables {
     bool has_microseconds;
     uint32_t microseconds;      /* of the statement's time */

@@ -112,6 +112,17 @@ bool ls_frm_read_columns(const char *path, char *const *names, size_t count,
     return ok;
 }
 
+bool ls_frm_read_values(const char *schema, const char *table, ls_frm_value_test *test)
+{
+    char path[LS_FRM_PATH_SIZE];
+    size_t size = 0;
+    char *bytes = ls_frm_path(schema, table, path) ? load(path, &size) : NULL;
+    const bool ok = bytes != NULL && ls_frm_all_values(bytes, size, test);
+
+    free(bytes);
+    return ok;
+}
+
 bool ls_frm_has_file(const char *schema, const char *table, const char *extension)
 {
     char path[LS_FRM_PATH_SIZE], whole[PATH_MAX];

@@ -23,6 +23,7 @@ bool ls_frm_read_path(const char *path, unsigned index_number, struct ls_frm *ou
 bool ls_frm_read_link(const char *path, char *const *names, size_t count, struct ls_fk_link *out);
 bool ls_frm_read_columns(const char *path, char *const *names, size_t count,
                          struct ls_index_part *out);
+bool ls_frm_read_values(const char *schema, const char *table, ls_frm_value_test *test);
 
 /* Whether the table or view has a file with this extension, such as "TRG" for its triggers. */
 bool ls_frm_has_file(const char *schema, const char *table, const char *extension);

@@ -2,6 +2,7 @@
  * statement comes from its text, and its tables from its certification keys. */
 #include "plugin/provider/mariadb/server/refuse.h"
 
+#include "plugin/provider/mariadb/server/generated_table.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/session.h"
 #include "plugin/provider/mariadb/server/symbols.h"
@@ -180,6 +181,13 @@ bool ls_refuse_statement(const wsrep_key_t *keys, size_t count, wsrep_buf_t even
             "In this sql_mode the other nodes would get only a part of the temporary table's "
             "definition, so no node has changed. Put SET STATEMENT sql_mode='' FOR before this "
             "statement");
+    }
+    const char *misread =
+        ls_session_creates_table()
+            ? ls_generated_table_check_model((struct ls_piece){events.ptr, events.len})
+            : NULL;
+    if (misread != NULL) {
+        return ls_server_fail_statement(misread);
     }
     if (ls_server_autocommit_is_off() && ls_statement_exchanges(text->str, text->length)) {
         return ls_server_fail_statement(

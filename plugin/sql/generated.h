@@ -1,0 +1,22 @@
+/* Reads the CREATE TABLE that the server prints in place of a CREATE TABLE ... SELECT, or for the
+ * temporary model of a CREATE TABLE ... LIKE. The text may be any bytes. */
+#ifndef LS_SQL_GENERATED_H
+#define LS_SQL_GENERATED_H
+
+#include "plugin/sql/lexer.h"
+
+/* Returns the sql_mode in which such a text of a session with this one means what was printed. */
+uint64_t ls_generated_sql_mode(uint64_t of_session);
+
+/* Whether it creates a permanent table from a list of columns alone. */
+bool ls_generated_is_table(const struct ls_sql_text *text);
+
+/* Whether a name has no quotes, although the parser takes it for a number or a character set. The
+ * server prints it so under sql_quote_show_create=OFF. */
+bool ls_generated_has_misread_name(const struct ls_sql_text *text);
+
+/* Whether a default, or a member of an ENUM or SET, has a question mark. The server prints one for
+ * each character that utf8mb3 lacks. */
+bool ls_generated_has_question_mark(const struct ls_sql_text *text);
+
+#endif
