@@ -49,3 +49,12 @@ run_short() {
 
 is_stalled() { [ "$(status "$1" lockstep_apply_stalled)" = ON ]; }
 names_cause() { ctl "$1" status 2>&1 | tr -s ' \n' ' ' | grep "has failed with error .*No space left on device" >/dev/null; }
+
+# unlink_caches NODE...: for an SST, whose rsync expects a folder there.
+unlink_caches() {
+    local i folder
+    for i; do
+        folder="$(node_dir "$i")/data/#binlog_cache_files"
+        [ ! -L "$folder" ] || { rm "$folder" && mkdir "$folder" && server_owns "$folder"; } || return 1
+    done
+}

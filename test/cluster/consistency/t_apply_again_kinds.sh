@@ -52,6 +52,7 @@ expect "a node that could double a row without a key leaves" wait_until 30 is_ou
 expect "  without a vote" eval '! log_says 1 "initiates vote"'
 must node_stop 3
 must enlarge 3
+must unlink_caches 1 2 3
 must node_start 3
 expect "  and its SST has the commit" tables_equal "1 2 3" t.b t.keyless
 
