@@ -8,12 +8,16 @@
 #include "plugin/ctl/cli/moment.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/binlog_statement.h"
+#include "plugin/ctl/schema/foreign_keys.h"
 
 #include <inttypes.h>
 #include <mysqld_error.h>
 #include <stdlib.h>
+#include <strings.h>
 
 #define KEY_TEXT_BYTES 200
+
+static bool allows_cascades;
 
 struct put_back {
     struct ls_ctl_node *node;
@@ -21,13 +25,14 @@ struct put_back {
     int64_t total, done; /* rows */
     char *refusal;       /* NULL: there is none */
     bool needs_export;   /* it cannot be checked, so only a binary log can repeat it */
+    json_t *keys;        /* LS_KEYS_CASCADING; NULL until a row needs them */
 
     /* The table of the row event at hand. */
     char *table; /* its quoted name */
     struct ls_columns columns;
-    bool is_sequence;
+    bool is_sequence, is_versioned;
 
-    struct ls_value before[LS_COLUMNS_MAX];
+    struct ls_value before[LS_COLUMNS_MAX], after[LS_COLUMNS_MAX];
     bool compared[LS_COLUMNS_MAX];
 };
 
@@ -73,8 +78,8 @@ static enum ls_rc open_table(struct put_back *b, const struct ls_table_map *map,
         return fail_query(b, err);
     }
     b->is_sequence = strncmp(kind, "SEQUENCE", strlen("SEQUENCE")) == 0;
-    if (!b->is_sequence && strcmp(kind, "BASE TABLE in InnoDB") != 0 &&
-        strcmp(kind, "SYSTEM VERSIONED in InnoDB") != 0) {
+    b->is_versioned = strcmp(kind, "SYSTEM VERSIONED in InnoDB") == 0;
+    if (!b->is_sequence && !b->is_versioned && strcmp(kind, "BASE TABLE in InnoDB") != 0) {
         return refuse_unchecked(
             b,
             ls_ctl_format("%s is a %s, whose rows a refusal could not take back", b->table, kind));
@@ -84,14 +89,14 @@ static enum ls_rc open_table(struct put_back *b, const struct ls_table_map *map,
                : refuse_unchecked(b, ls_ctl_format("%s has got other columns since", b->table));
 }
 
-/* Reads the next row's first image into b->before. Returns all bytes of that row; none if it cannot
- * be decoded. */
+/* Reads the next row's images into b->before and b->after. Returns all bytes of that row; none if
+ * it cannot be decoded. */
 static struct ls_piece next_row(struct put_back *b, struct ls_rows *rows,
                                 const struct ls_table_map *map)
 {
     const uint8_t *start = rows->rest.pos;
     const bool valid = ls_rows_next_image(rows, map, 0, b->before) &&
-                       (rows->kind != LS_ROW_UPDATE || ls_rows_next_image(rows, map, 1, NULL));
+                       (rows->kind != LS_ROW_UPDATE || ls_rows_next_image(rows, map, 1, b->after));
 
     return (struct ls_piece){start, valid ? (size_t)(rows->rest.pos - start) : 0};
 }
@@ -127,8 +132,8 @@ static enum ls_rc check_change(void *ctx, const struct ls_change *c, struct ls_e
     return LS_OK;
 }
 
-/* Names the row by the condition on its key. */
-static enum ls_rc refuse_changed_row(struct put_back *b, const struct ls_table_map *map)
+/* Refuses the row in b->before for this reason, and names it by the condition on its key. */
+static enum ls_rc refuse_row(struct put_back *b, const struct ls_table_map *map, const char *reason)
 {
     static const char head[] = " OR (1 AND ";
     LS_AUTO_BUF struct ls_ctl_buf key = {0};
@@ -136,15 +141,14 @@ static enum ls_rc refuse_changed_row(struct put_back *b, const struct ls_table_m
     memset(b->compared, false, sizeof(b->compared));
     ls_row_match_add(&key, &b->columns, map, b->before, b->compared);
     const bool has_key = key.size > strlen(head);
-    return refuse(b, ls_ctl_format("a row of %s%s%.*s was changed or deleted since. Give it the "
-                                   "values that 'lockstepctl log show' prints as before, or repeat "
-                                   "what is still right with your own SQL",
-                                   b->table, has_key ? " (" : "", KEY_TEXT_BYTES,
-                                   has_key ? key.text + strlen(head) : ""));
+    return refuse(b, ls_ctl_format("a row of %s%s%.*s %s", b->table, has_key ? " (" : "",
+                                   KEY_TEXT_BYTES, has_key ? key.text + strlen(head) : "", reason));
 }
 
-/* Locks the row that b->before describes, and refuses if it has other values or is gone. */
-static enum ls_rc lock_row(struct put_back *b, const struct ls_table_map *map, struct ls_error *err)
+/* Locks the row that b->before describes. Refuses for this reason if it has other values, is gone,
+ * or fails the condition, in which it is called `parent`. */
+static enum ls_rc lock_row(struct put_back *b, const struct ls_table_map *map,
+                           const char *condition, const char *reason, struct ls_error *err)
 {
     LS_AUTO_BUF struct ls_ctl_buf where = {0};
 
@@ -152,11 +156,86 @@ static enum ls_rc lock_row(struct put_back *b, const struct ls_table_map *map, s
     ls_row_match_add(&where, &b->columns, map, b->before, b->compared);
     LS_AUTO char *found = ls_ctl_value(b->node,
                                        "SET STATEMENT time_zone = '+00:00' FOR SELECT 1 FROM "
-                                       "`%s`.`%s` WHERE 0%s LIMIT 1 FOR UPDATE",
-                                       map->db, map->name, where.text);
+                                       "`%s`.`%s` parent WHERE (0%s)%s LIMIT 1 FOR UPDATE",
+                                       map->db, map->name, where.text, condition);
     return found != NULL                ? LS_OK
            : b->node->error_number != 0 ? fail_query(b, err)
-                                        : refuse_changed_row(b, map);
+                                        : refuse_row(b, map, reason);
+}
+
+/* Whether the UPDATE at hand may change the column. A generated one can be absent from the log. */
+static bool may_change(const struct put_back *b, const char *column)
+{
+    for (size_t i = 0; i < b->columns.count; i++) {
+        if (strcasecmp(b->columns.at[i].name, column) == 0) {
+            return b->after[i].state == LS_VALUE_ABSENT ||
+                   !ls_values_equal(&b->before[i], &b->after[i]);
+        }
+    }
+    return true;
+}
+
+/* Whether the row change at hand may be a deletion. The log has that of a versioned row as an
+ * UPDATE of its period alone. */
+static bool may_delete(const struct put_back *b, enum ls_row_kind kind)
+{
+    for (size_t i = 0; kind == LS_ROW_UPDATE && i < b->columns.count; i++) {
+        if (!b->columns.at[i].generated && b->after[i].state != LS_VALUE_ABSENT &&
+            !ls_values_equal(&b->before[i], &b->after[i])) {
+            return false;
+        }
+    }
+    return kind == LS_ROW_DELETE || b->is_versioned;
+}
+
+/* Whether the row change at hand may set off the key whose columns are the rows of b->keys from
+ * `first` to before `end`. */
+static bool may_cascade(const struct put_back *b, const struct ls_change *c, size_t first,
+                        size_t end)
+{
+    const json_t *key = json_array_get(b->keys, first);
+    const int64_t rule = ls_ctl_json_number(key, "rule", LS_KEY_ON_DELETE | LS_KEY_ON_UPDATE);
+    bool updates = false;
+
+    if (!ls_foreign_key_has(key, LS_KEY_PARENT, c->map->db, c->map->name)) {
+        return false;
+    }
+    for (size_t i = first; c->rows.kind == LS_ROW_UPDATE && i < end; i++) {
+        updates |= may_change(b, ls_ctl_json_get(json_array_get(b->keys, i), "col"));
+    }
+    return ((rule & LS_KEY_ON_UPDATE) != 0 && updates) ||
+           ((rule & LS_KEY_ON_DELETE) != 0 && may_delete(b, c->rows.kind));
+}
+
+/* Refuses if a foreign key would pass the change of the locked row on to a child. The log lacks the
+ * rows that a cascade has changed, so any child may be newer than the commit. */
+static enum ls_rc check_children(struct put_back *b, const struct ls_change *c,
+                                 struct ls_error *err)
+{
+    if (allows_cascades || (c->rows.flags & LS_ROWS_NO_FOREIGN_KEY_CHECKS) != 0) {
+        return LS_OK;
+    }
+    if (b->keys == NULL &&
+        (b->keys = ls_foreign_keys_read(b->node, LS_KEYS_CASCADING, NULL, NULL)) == NULL) {
+        return ls_error_set(err, LS_E_IO, "cannot read the foreign keys: %.300s", b->node->error);
+    }
+    for (size_t first = 0, end; first < json_array_size(b->keys); first = end) {
+        const json_t *key = json_array_get(b->keys, first);
+
+        end = first + (size_t)ls_ctl_json_number(key, "size", 1);
+        if (may_cascade(b, c, first, end)) {
+            LS_AUTO_BUF struct ls_ctl_buf childless = {0};
+            LS_AUTO char *reason = ls_ctl_format(
+                "has children in %s.%s, which a foreign key would delete or change. The log cannot "
+                "show whether they were written since. Look at them, and pass --cascade if they "
+                "are to follow their parent",
+                ls_foreign_key_db(key, LS_KEY_CHILD), ls_foreign_key_table(key, LS_KEY_CHILD));
+
+            ls_foreign_key_add_childless(&childless, b->keys, first, end);
+            LS_TRY(lock_row(b, c->map, childless.text, reason, err));
+        }
+    }
+    return LS_OK;
 }
 
 /* Sends these rows of the event as a statement of their own. */
@@ -203,7 +282,12 @@ static enum ls_rc repeat_change(void *ctx, const struct ls_change *c, struct ls_
             return ls_error_set(err, LS_E_INTERRUPTED, "interrupted");
         }
         if (rows.kind != LS_ROW_INSERT) {
-            LS_TRY(lock_row(b, c->map, err));
+            LS_TRY(lock_row(b, c->map, "",
+                            "was changed or deleted since. Give it the values that 'lockstepctl "
+                            "log show' prints as before, or repeat what is still right with your "
+                            "own SQL",
+                            err));
+            LS_TRY(check_children(b, c, err));
             LS_TRY(send_rows(b, c, row, err));
         }
         ls_ctl_progress(++b->done, b->total, "rows", "Putting back");
@@ -353,11 +437,19 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     ls_ctl_node_free(b->node);
     ls_columns_free(&b->columns);
     free(b->table);
+    json_decref(b->keys);
     free(b->refusal);
     return code;
 }
 
-static const struct ls_ctl_option options[] = {LS_SOURCE_OPTIONS, {0}};
+static const struct ls_ctl_option options[] = {
+    {"cascade", NULL,
+     "Let foreign keys delete or change the children of the commit's rows, also those that were "
+     "written since.",
+     .flag = &allows_cascades},
+    LS_SOURCE_OPTIONS,
+    {0},
+};
 
 const struct ls_ctl_command ls_ctl_discarded_put_back_command = {
     .name = "discarded put-back",
@@ -368,11 +460,14 @@ const struct ls_ctl_command ls_ctl_discarded_put_back_command = {
     .description =
         "Repeats the row changes of a commit that a vote has discarded, in one new transaction. "
         "Run it on a node, as root, with the file that `discarded` names. The account needs "
-        "`BINLOG REPLAY` and the rights to read and write the tables. Triggers do not run: the "
+        "`BINLOG REPLAY`, `PROCESS` and the rights to read and write the tables. Triggers do not "
+        "run: the "
         "rows that they wrote come back with the rest. Sequences stay as they are. `--dry-run` "
         "does all the work and rolls back.\n\n"
         "It changes nothing and exits with 4 if a row to update or delete no longer has the "
-        "values from before the commit, or if a unique or foreign key rejects a row. It also "
+        "values from before the commit, or if a unique or foreign key rejects a row. Without "
+        "`--cascade` it does the same if a foreign key with `CASCADE` or `SET NULL` would change a "
+        "child, since the log does not show which children the commit had reached. It also "
         "refuses what it cannot check: DDL, a table outside InnoDB or with more columns than it "
         "had, and a `binlog_row_image` other than `FULL`. For those it prints the commands that "
         "repeat the commit unchecked.\n\n"

@@ -81,3 +81,18 @@ bool ls_foreign_key_has(const json_t *key, enum ls_key_end end, const char *db, 
     return strcmp(ls_foreign_key_db(key, end), db) == 0 &&
            strcmp(ls_foreign_key_table(key, end), table) == 0;
 }
+
+void ls_foreign_key_add_childless(struct ls_ctl_buf *b, const json_t *keys, size_t first,
+                                  size_t end)
+{
+    const json_t *key = json_array_get(keys, first);
+
+    ls_ctl_buf_sql(b, " AND (SELECT 1 FROM `%s`.`%s` child WHERE 1", ls_ctl_json_get(key, "db"),
+                   ls_ctl_json_get(key, "child"));
+    for (size_t i = first; i < end; i++) {
+        key = json_array_get(keys, i);
+        ls_ctl_buf_sql(b, " AND child.`%s` = parent.`%s`", ls_ctl_json_get(key, "child_col"),
+                       ls_ctl_json_get(key, "col"));
+    }
+    ls_ctl_buf_add(b, " LIMIT 1 LOCK IN SHARE MODE) IS NULL");
+}

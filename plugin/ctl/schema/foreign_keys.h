@@ -34,4 +34,10 @@ const char *ls_foreign_key_db(const json_t *key, enum ls_key_end end);
 const char *ls_foreign_key_table(const json_t *key, enum ls_key_end end);
 bool ls_foreign_key_has(const json_t *key, enum ls_key_end end, const char *db, const char *table);
 
+/* Adds " AND ...": no row refers to the row called `parent` by the key whose columns are the rows
+ * of LS_KEYS_CASCADING from `first` to before `end`. It reads with a lock, so it sees all commits.
+ */
+void ls_foreign_key_add_childless(struct ls_ctl_buf *b, const json_t *keys, size_t first,
+                                  size_t end);
+
 #endif

@@ -67,20 +67,6 @@ static bool has_only_newer_keys(const struct ls_undo_table *t, const struct ls_s
     return false;
 }
 
-static void add_guard(struct ls_ctl_buf *b, const json_t *keys, size_t first, size_t end)
-{
-    const json_t *key = json_array_get(keys, first);
-
-    ls_ctl_buf_sql(b, " AND (SELECT 1 FROM `%s`.`%s` child WHERE 1", ls_ctl_json_get(key, "db"),
-                   ls_ctl_json_get(key, "child"));
-    for (size_t i = first; i < end; i++) {
-        key = json_array_get(keys, i);
-        ls_ctl_buf_sql(b, " AND child.`%s` = parent.`%s`", ls_ctl_json_get(key, "child_col"),
-                       ls_ctl_json_get(key, "col"));
-    }
-    ls_ctl_buf_add(b, " LIMIT 1 LOCK IN SHARE MODE) IS NULL");
-}
-
 /* The key whose columns are the rows from `first` to before `end`. */
 static void check_key(struct ls_undo_plan *p, const struct ls_schema *schema, const json_t *keys,
                       size_t first, size_t end)
@@ -108,11 +94,11 @@ static void check_key(struct ls_undo_plan *p, const struct ls_schema *schema, co
                                ls_ctl_json_get(key, "child")));
     }
     if (on_delete) {
-        add_guard(&t->guards[LS_ROW_INSERT], keys, first, end);
+        ls_foreign_key_add_childless(&t->guards[LS_ROW_INSERT], keys, first, end);
     }
     /* Children that have followed an UPDATE follow its undo too. */
     if (on_update && (!update_ran || (rule & LS_KEY_ON_UPDATE_SET_NULL) != 0)) {
-        add_guard(&t->guards[LS_ROW_UPDATE], keys, first, end);
+        ls_foreign_key_add_childless(&t->guards[LS_ROW_UPDATE], keys, first, end);
     }
 }
 
