@@ -1,8 +1,11 @@
 # DDL that the server replicates inexactly or not at all reaches all nodes as it was meant, or is refused.
+# Node2 loads OLD_PROVIDER, if that is set.
 # shellcheck shell=bash source=test/cluster/prevent.sh
 . "$(dirname "$0")/prevent.sh"
 test_begin
-must cluster_start 2
+must cluster_prepare 2
+must node_start 1 --wsrep-new-cluster
+must node_start 2 --log-bin=binlog --log-bin-trust-function-creators=OFF ${OLD_PROVIDER:+"--wsrep-provider=$OLD_PROVIDER"}
 must sql 1 "CREATE DATABASE t"
 on_both() { values_are '=' "$2 $2" "$(run 1 "SET wsrep_sync_wait = 15; $1") $(run 2 "SET wsrep_sync_wait = 15; $1")"; }
 has_routine() { on_both "SELECT CONCAT(security_type, ':', HEX(comment)) FROM mysql.proc WHERE db = 't' AND name = '$1'" "$2"; }
@@ -11,6 +14,15 @@ has_engine() { on_both "SELECT IFNULL(MAX(engine), 'none') FROM information_sche
 must run 1 "CREATE PROCEDURE p() DO 1; CREATE FUNCTION f() RETURNS INT DETERMINISTIC RETURN 1"
 must run 1 "ALTER PROCEDURE p SQL SECURITY INVOKER COMMENT 'é'; CALL p()"
 expect "ALTER PROCEDURE is replicated" has_routine p INVOKER:C3A9
+must sql 1 "CREATE FUNCTION t.loose() RETURNS INT READS SQL DATA RETURN 1"
+has_access() { on_both "SELECT sql_data_access FROM mysql.proc WHERE name = 'loose'" "$1"; }
+must has_access READS_SQL_DATA
+expect "a node's binary log forbids a function to write" refused 1418 2 "ALTER FUNCTION t.loose MODIFIES SQL DATA"
+must run 1 "ALTER FUNCTION loose MODIFIES SQL DATA"
+expect "  but follows a node that allows it" has_access MODIFIES_SQL_DATA
+must run 1 "SET STATEMENT max_statement_time = 100 FOR /*!50003 ALTER FUNCTION loose CONTAINS SQL */"
+expect "  also behind SET STATEMENT and in a comment" has_access CONTAINS_SQL
+expect_same "  and keeps its setting" 0 "$(sql 2 "SELECT @@log_bin_trust_function_creators")"
 must sql 2 "SET sql_mode = NO_BACKSLASH_ESCAPES; ALTER FUNCTION t.F COMMENT '\\'"
 expect "so is ALTER FUNCTION, in its sql_mode" has_routine f DEFINER:5C
 must sql 1 "CREATE USER guest$IDENTIFIED; GRANT EXECUTE ON t.* TO guest"

@@ -5,6 +5,8 @@
 #include "plugin/provider/ddl/origin/complete_alter.h"
 #include "plugin/provider/ddl/origin/statement.h"
 #include "plugin/provider/ddl/origin/survey.h"
+#include "plugin/provider/mariadb/formats/rewrite.h"
+#include "plugin/provider/mariadb/hooks/exempt.h"
 #include "plugin/provider/mariadb/server/query_event.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/unreplicated.h"
@@ -69,6 +71,27 @@ static bool order_event(const struct ls_table_name *t, const wsrep_buf_t *event)
     return seqno != LS_SEQNO_UNDEFINED;
 }
 
+/* Orders a statement that this node has executed already, so that no applier is stricter. */
+static bool order_executed(const struct ls_table_name *t, const wsrep_buf_t *event)
+{
+    struct ls_rewrite_query query;
+    void *marked = NULL;
+    size_t len = 0, size = 0;
+
+    if (ls_rewrite_read(event->ptr, event->len, &query)) {
+        char *text = ls_exempt_mark_trusted(&query.text, &len);
+
+        if (text != NULL) {
+            marked = ls_rewrite_text(event->ptr, event->len, (struct ls_piece){text, len}, &size);
+        }
+        free(text);
+        free(query.memory);
+    }
+    const bool is_ordered = order_event(t, marked != NULL ? &(wsrep_buf_t){marked, size} : event);
+    free(marked);
+    return is_ordered;
+}
+
 static void clean_up(const struct ls_table_name *t, const char *statement)
 {
     size_t size = 0;
@@ -91,6 +114,6 @@ void ls_prepare_serve(struct ls_provider *p)
     atomic_store(&served, p);
     if (p != NULL) {
         ls_complete_alter_start(&calls);
-        ls_unreplicated_watch(order_event);
+        ls_unreplicated_watch(order_executed);
     }
 }

@@ -8,6 +8,7 @@
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 #include "plugin/sql/rewrite.h"
+#include "plugin/sql/search.h"
 #include "plugin/sql/statement.h"
 
 #include "wsrep/base/assert.h"
@@ -23,6 +24,8 @@
 #define USER_BEFORE_NAME 2 /* words between `user` and `priv_user` of a Security_context */
 #define TRUST "log_bin_trust_function_creators"
 #define TRUSTED "/* lockstep: trusted */ "
+#define AS_CREATE "/*M!999999 CREATE */ "
+#define REOPENED "/*! "
 
 static const void *trust_variable;
 static _Atomic size_t timer_word; /* of its callback in a connection; 0: unknown */
@@ -216,18 +219,44 @@ static bool creates_function(const struct ls_sql_text *text)
     return st.verb == LS_VERB_CREATE && st.target == LS_ON_FUNCTION;
 }
 
+/* Whether it is an ALTER FUNCTION that the server may check like a new function. */
+static bool may_let_function_write(const struct ls_statement *st, const struct ls_sql_text *text)
+{
+    const struct ls_logged_sql sql = {text->at, text->len, ""};
+
+    return st->verb == LS_VERB_ALTER && st->target == LS_ON_FUNCTION &&
+           (ls_words_has(&sql, "MODIFIES") || ls_words_has(&sql, "CONTAINS"));
+}
+
+/* Returns the mark and the text from `at` on, for free(). */
+static char *with_mark(const char *mark, const struct ls_sql_text *text, const char *at,
+                       size_t *len)
+{
+    const size_t rest = text->len - (size_t)(at - text->at);
+
+    *len = strlen(mark) + rest;
+    char *copy = calloc(1, *len + 1);
+    LS_ASSERT(copy != NULL);
+    memcpy(stpcpy(copy, mark), at, rest);
+    return copy;
+}
+
+/* Appliers, those of 0.6.0 too, honour the mark only before CREATE. So ALTER gets that word in a
+ * comment for a version that no server has: the provider reads it, and the server does not. The
+ * text resumes at its verb, since no SET STATEMENT has a bearing on it. */
 char *ls_exempt_mark_trusted(const struct ls_sql_text *text, size_t *len)
 {
     const volatile char *trust = trust_setting();
 
-    if (!creates_function(text) || (ls_server_has_binlog() && (trust == NULL || *trust == 0))) {
+    if (ls_server_has_binlog() && (trust == NULL || *trust == 0)) {
         return NULL;
     }
-    *len = strlen(TRUSTED) + text->len;
-    char *copy = calloc(1, *len + 1);
-    LS_ASSERT(copy != NULL);
-    memcpy(stpcpy(copy, TRUSTED), text->at, text->len);
-    return copy;
+    const struct ls_statement st = ls_statement_parse(text);
+    if (may_let_function_write(&st, text)) {
+        return with_mark(st.at_verb.in_executable ? TRUSTED AS_CREATE REOPENED : TRUSTED AS_CREATE,
+                         text, st.at_verb.at, len);
+    }
+    return creates_function(text) ? with_mark(TRUSTED, text, text->at, len) : NULL;
 }
 
 /* The setting has no value for one session. */

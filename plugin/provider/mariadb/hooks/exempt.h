@@ -13,8 +13,8 @@ struct ls_sql_text;
 /* Looks the variables up; at init, while no plugin is being installed. */
 void ls_exempt_find(void);
 
-/* CREATE FUNCTION with a comment that lifts log_bin_trust_function_creators=OFF on the appliers,
- * for free(). NULL: it is another statement, or this node makes that check itself. */
+/* CREATE or ALTER FUNCTION with a comment that lifts log_bin_trust_function_creators=OFF on the
+ * appliers, for free(). NULL: the statement needs none, or this node makes that check itself. */
 char *ls_exempt_mark_trusted(const struct ls_sql_text *text, size_t *len);
 
 /* Around the execution. */
