@@ -84,6 +84,13 @@ bool ls_statement_replaces_table(const char *text, size_t len)
     return creates_table(&st) && st.or_replace;
 }
 
+bool ls_statement_replaces_database(const char *text, size_t len)
+{
+    const struct ls_statement st = ls_statement_of(text, len);
+
+    return st.verb == LS_VERB_CREATE && st.or_replace && st.target == LS_ON_DATABASE;
+}
+
 bool ls_statement_replaces(const char *text, size_t len)
 {
     const struct ls_statement st = ls_statement_of(text, len);

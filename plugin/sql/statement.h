@@ -53,6 +53,8 @@ bool ls_statement_checks_other_table(const char *text, size_t len);
 
 /* Whether it is CREATE OR REPLACE TABLE, of a table that is not temporary. */
 bool ls_statement_replaces_table(const char *text, size_t len);
+/* Whether it is CREATE OR REPLACE DATABASE. */
+bool ls_statement_replaces_database(const char *text, size_t len);
 
 #define LS_TABLE_NAME_SIZE 193 /* 64 characters of three bytes */
 

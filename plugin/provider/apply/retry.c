@@ -25,6 +25,7 @@
 #define FIRST_PAUSE_US INT64_C(100000)
 #define DOUBLINGS 5 /* the server logs each failure, and dumps the write-set to a file */
 #define POLL_US 50000
+#define ER_DB_DROP_RMDIR 1010
 #define ER_ERROR_ON_RENAME 1025
 
 static _Thread_local struct ls_retry *current;
@@ -130,15 +131,22 @@ static bool is_ending(struct ls_provider *p)
     return closing || atomic_load(&p->state.inconsistent) || ls_server_is_shutting_down();
 }
 
-/* A failure to swap the tables leaves traces in InnoDB's memory, so this node must have it too. */
-bool ls_retry_is_voted_down(const struct ls_retry *r)
+static bool is_vote_of(uint64_t result, unsigned error)
 {
     char text[LS_VOTE_HIDDEN_SIZE];
+
+    return ls_vote_is_alike(result, ls_vote_of_error(text, ls_vote_hidden_text(error, text)));
+}
+
+/* A failure to swap the tables leaves traces in InnoDB's memory, so this node must have it too. A
+ * database that this node has emptied must be empty on the others. */
+bool ls_retry_is_voted_down(const struct ls_retry *r)
+{
     uint64_t result;
 
     return r->statement != NULL && ls_votes_failed_with(r->provider, r->seqno, &result) &&
-           !ls_vote_is_alike(result,
-                             ls_vote_of_error(text, ls_vote_hidden_text(ER_ERROR_ON_RENAME, text)));
+           (r->statement->run.replaces_database ? is_vote_of(result, ER_DB_DROP_RMDIR)
+                                                : !is_vote_of(result, ER_ERROR_ON_RENAME));
 }
 
 /* Returns false if the node ends first. */

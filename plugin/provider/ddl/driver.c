@@ -340,6 +340,8 @@ void ls_ddl_run_prepare(struct ls_provider *p, struct ls_ddl_run *r, bool compar
     }
     r->drops = ls_summary_is(r->events.ptr, r->events.len, is_drop);
     r->drops_database = ls_summary_is(r->events.ptr, r->events.len, is_drop_of_database);
+    r->replaces_database =
+        ls_summary_is(r->events.ptr, r->events.len, ls_statement_replaces_database);
     r->keeps_content = ls_summary_is(r->events.ptr, r->events.len, keeps_content);
     r->alters = ls_summary_is(r->events.ptr, r->events.len, alters);
     r->uses_table = !ls_summary_is(r->events.ptr, r->events.len, ls_statement_drops_tables);

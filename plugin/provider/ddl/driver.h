@@ -47,7 +47,7 @@ struct ls_ddl_run {
     bool keeps_content;           /* it changes no definition and no row, such as ANALYZE TABLE */
     bool is_atomic;               /* ls_ddl_is_atomic() */
     struct ls_gtid_counter gtids; /* before it */
-    bool drops_database;
+    bool drops_database, replaces_database;
     bool drops;      /* its verb is DROP */
     bool alters;     /* it is ALTER, or on an index. The origin's events are freed before its end */
     bool uses_table; /* it would miss one that a replacement has dropped (rule 42) */

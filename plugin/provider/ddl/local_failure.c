@@ -8,6 +8,8 @@
 #include "plugin/provider/mariadb/server/apply_failure.h"
 #include "plugin/provider/node/node.h"
 
+#define ER_DB_DROP_RMDIR 1010
+
 /* The first error is the statement's. Later ones may show that its rollback has failed too. */
 static bool is_local(unsigned error)
 {
@@ -25,18 +27,33 @@ static bool is_local(unsigned error)
     return true;
 }
 
-/* Other storage engines than InnoDB change some tables in place, without a rollback. An origin of
- * an older cluster format would not put its own failure to the vote. */
-bool ls_ddl_has_failed_locally(struct ls_provider *p, const struct ls_ddl_run *r, unsigned error)
+/* Whether CREATE OR REPLACE DATABASE has emptied the database, and left a directory with other
+ * files. That is not harmless, since later tables would lack the database's character set. */
+static bool has_left_directory(const struct ls_ddl_run *r, unsigned error)
+{
+    const struct ls_raised_error *e = ls_apply_failure_error(0);
+
+    return r->replaces_database && error == ER_DB_DROP_RMDIR && e != NULL && e->code == error;
+}
+
+/* Other storage engines than InnoDB change some tables in place, without a rollback. */
+static bool has_changed_nothing(struct ls_provider *p, const struct ls_ddl_run *r, unsigned error)
 {
     const struct ls_definitions *before = &r->before;
     struct ls_definitions now;
 
-    if (!r->is_atomic || !r->marked || !r->gtids.is_known || !ls_stored_position_is_hooked() ||
-        !before->known || before->first == 0 || before->has_own_rows || before->uses_sequences ||
-        !is_local(error) || !ls_ddl_is_incidental(p, error)) {
+    if (!r->is_atomic || !before->known || before->first == 0 || before->has_own_rows ||
+        before->uses_sequences || !is_local(error)) {
         return false;
     }
     ls_definitions_read(p->server.data_dir, r->note.ptr, r->note.len, &now);
     return ls_definitions_fingerprint(&now) == ls_definitions_fingerprint(before);
+}
+
+/* An origin of an older cluster format would not put its own failure to the vote. */
+bool ls_ddl_has_failed_locally(struct ls_provider *p, const struct ls_ddl_run *r, unsigned error)
+{
+    return r->marked && r->gtids.is_known && ls_stored_position_is_hooked() &&
+           ls_ddl_is_incidental(p, error) &&
+           (has_left_directory(r, error) || has_changed_nothing(p, r, error));
 }

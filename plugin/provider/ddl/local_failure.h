@@ -1,5 +1,5 @@
-/* Recognises DDL that has failed for a reason of this node, and has changed nothing (rule 26). Such
- * a statement can be executed again. */
+/* Recognises DDL that has failed for a reason of this node, and can be executed again (rule 26). It
+ * has changed nothing, or only what it changes again. */
 #ifndef LS_PROVIDER_DDL_LOCAL_FAILURE_H
 #define LS_PROVIDER_DDL_LOCAL_FAILURE_H
 

@@ -51,3 +51,41 @@ for mask in 3 7; do
         expect "  which ends the report" wait_until 20 differences_are 0
     done
 done
+
+replace="CREATE OR REPLACE DATABASE report COLLATE latin2_bin"
+is_stalled() { [ "$(status "$1" lockstep_apply_stalled)" = ON ]; }
+move_export() { mv "$(node_dir "$1")/data/report/export.csv" "$LS_WORK/"; }
+is_replaced() {
+    local i
+    for i in 1 2 3; do
+        has_tables $i 0 && [ "$(sql $i "USE report; SELECT @@collation_database")" = latin2_bin ] || return 1
+    done
+    sql 1 "DROP DATABASE report"
+}
+
+must export_beside 1
+must sql 1 "CREATE TABLE report.own (n INT NOT NULL) ENGINE=CSV"
+expect "CREATE OR REPLACE DATABASE is refused beside an exported file" fails_with 1180 sql 1 "$replace"
+expect "  all nodes stay" all_stay
+expect "  and keep the tables" eval 'has_tables 1 2 && has_tables 2 2 && has_tables 3 2'
+must move_export 1
+expect "  until the file is moved" sql 1 "$replace"
+expect "  which replaces it on all nodes" is_replaced
+
+for mask in 3 7; do
+    must sql 3 "SET GLOBAL wsrep_ignore_apply_errors = $mask"
+    must export_beside 3
+    expect "it succeeds if the file is on another node (mask $mask)" sql 1 "$replace"
+    expect "  which is stalled" wait_until 30 is_stalled 3
+    must move_export 3
+    expect "  until the file is moved" is_replaced
+    expect "  and stays" all_stay
+done
+
+must export_beside 1
+must sql 1 "SET GLOBAL wsrep_provider_options = 'ddl.unsafe=report'"
+expect "a client's node that executes it all the same closes the connection" eval '! sql 1 "$replace" 2>/dev/null'
+expect "  and is stalled" wait_until 30 is_stalled 1
+must move_export 1
+expect "  until the file is moved" is_replaced
+expect_same "no difference remains" 0 "$(status 2 lockstep_ddl_difference_count)"

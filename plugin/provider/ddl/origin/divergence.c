@@ -10,6 +10,7 @@
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/session.h"
 #include "plugin/provider/mariadb/server/statement_session.h"
+#include "plugin/provider/mariadb/server/stray_files.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 #include "plugin/provider/mariadb/server/temporary.h"
 #include "plugin/sql/misread.h"
@@ -216,6 +217,16 @@ static bool takes_varying_default(const struct ls_sql_text *text, const wsrep_ke
            frm.has_varying_default;
 }
 
+/* Whether it is CREATE OR REPLACE DATABASE, and would stop here when it has dropped the tables. */
+static bool meets_stray_file(const struct ls_sql_text *text, const wsrep_key_t *key,
+                             char file[NAME_MAX + 1])
+{
+    struct ls_table_name n = {0};
+
+    (void)ls_refuse_name_of(key, &n);
+    return ls_statement_replaces_database(text->at, text->len) && ls_stray_file_find(n.db, file);
+}
+
 static enum ls_unsafety examine(const struct ls_sql_text *text, const wsrep_key_t *keys,
                                 size_t count, enum ls_patience patience,
                                 struct ls_unsafe_finding *out)
@@ -224,6 +235,7 @@ static enum ls_unsafety examine(const struct ls_sql_text *text, const wsrep_key_
     const enum ls_command command = ls_session_command();
     const char *misreading = find_misreading(text->sql_mode);
     struct ls_table_name table;
+    char file[NAME_MAX + 1];
 
     if (misreading != NULL) {
         snprintf(reason, LS_UNSAFE_REASON_SIZE, "%s", misreading);
@@ -244,6 +256,13 @@ static enum ls_unsafety examine(const struct ls_sql_text *text, const wsrep_key_
                  "awk '/^(USE|CREATE DATABASE|..!40000 DROP DATABASE) /{m=/`mysql`/} !m' FILE | "
                  "mariadb. "
                  "For accounts, see \"Dump and restore with SQL\" in the manual");
+        return LS_UNSAFE;
+    }
+    if (command == LS_COMMAND_PLAIN && count > 0 && meets_stray_file(text, keys, file)) {
+        snprintf(reason, LS_UNSAFE_REASON_SIZE,
+                 "This node could not replace the database, because its directory has the file "
+                 "%s. Move all such files away, and repeat the statement",
+                 file);
         return LS_UNSAFE;
     }
     if (needs_session(text) && ls_temporary_use_of(keys, count) != LS_TEMPORARY_ONLY) {

@@ -108,9 +108,9 @@ struct ls_ddl_ending ls_evidence_after(struct ls_provider *p, const struct ls_lo
         e.change = LS_CHANGE_NOTHING;
         return e;
     }
-    e.refused =
-        refusal == LS_REFUSAL_SESSION ||
-        (held && (refusal == LS_REFUSAL_METHOD || ls_ddl_has_failed_locally(p, &t->run, e.error)));
+    e.refused = refusal == LS_REFUSAL_SESSION ||
+                (held && (refusal == LS_REFUSAL_METHOD ||
+                          (t->run.is_atomic && ls_ddl_has_failed_locally(p, &t->run, e.error))));
     if (ls_refusal_is_of_function_body(e.error) && ls_accounts_may_have_changed()) {
         e.refused = false; /* OR REPLACE has dropped the old function, and does so on all nodes */
     }
