@@ -54,6 +54,7 @@ done
 
 replace="CREATE OR REPLACE DATABASE report COLLATE latin2_bin"
 is_stalled() { [ "$(status "$1" lockstep_apply_stalled)" = ON ]; }
+loses_connection() { [[ $(sql 1 "$1" 2>&1) =~ ERROR\ (1927|2013|2026) ]]; }
 move_export() { mv "$(node_dir "$1")/data/report/export.csv" "$LS_WORK/"; }
 is_replaced() {
     local i
@@ -84,7 +85,7 @@ done
 
 must export_beside 1
 must sql 1 "SET GLOBAL wsrep_provider_options = 'ddl.unsafe=report'"
-expect "a client's node that executes it all the same closes the connection" eval '! sql 1 "$replace" 2>/dev/null'
+expect "a client's node that executes it all the same closes the connection" loses_connection "$replace"
 expect "  and is stalled" wait_until 30 is_stalled 1
 must move_export 1
 expect "  until the file is moved" is_replaced

@@ -23,7 +23,9 @@ expect "  but follows a node that allows it" has_access MODIFIES_SQL_DATA
 must run 1 "SET STATEMENT max_statement_time = 100 FOR /*!50003 ALTER FUNCTION loose CONTAINS SQL */"
 expect "  also behind SET STATEMENT and in a comment" has_access CONTAINS_SQL
 expect_same "  and keeps its setting" 0 "$(sql 2 "SELECT @@log_bin_trust_function_creators")"
-must sql 2 "SET sql_mode = NO_BACKSLASH_ESCAPES; ALTER FUNCTION t.F COMMENT '\\'"
+origin=2
+[ -z "${OLD_PROVIDER:-}" ] || origin=1 # 0.6.0 does not replicate its own
+must sql $origin "SET sql_mode = NO_BACKSLASH_ESCAPES; ALTER FUNCTION t.F COMMENT '\\'"
 expect "so is ALTER FUNCTION, in its sql_mode" has_routine f DEFINER:5C
 must sql 1 "CREATE USER guest$IDENTIFIED; GRANT EXECUTE ON t.* TO guest"
 sent=$(status 1 wsrep_replicated)
