@@ -1,8 +1,8 @@
 # DDL that hangs on one node fails its check, and status reports a writer that refuses connections.
 # shellcheck shell=bash source=test/cluster/keeps_writer.sh
 . "$(dirname "$0")/keeps_writer.sh"
-# shellcheck source=test/cluster/ctl.sh
-. "$(dirname "$0")/ctl.sh"
+# shellcheck source=test/cluster/doctor.sh
+. "$(dirname "$0")/doctor.sh"
 test_begin
 must gcc -shared -fPIC -o "$LS_WORK/hold_ddl.so" "$LS_ROOT"/test/cluster/{hold_ddl,no_names}.c
 NODE_PRELOAD=$LS_WORK/hold_ddl.so
@@ -29,9 +29,9 @@ for _ in 1 2 3 4; do checks_port; done
 must wait_until 10 refused 1129
 expect "status is not healthy" ctl_exits 1 2 status
 expect "and names the host" ctl_said "node1.*refuses connections from 10.0.0.4.*FLUSH HOSTS"
-ctl 2 doctor >"$LS_WORK/ctl.out" 2>"$LS_WORK/ctl.err"
-expect "doctor knows the cause" ctl_said "max_connect_errors="
+as_printed connections "blocks their host" 1 2 3
 must sql 1 "FLUSH HOSTS"
+for _ in 1 2 3 4; do checks_port; done
 expect "that advice works" uses 1
 
 say "  max_connections"
@@ -49,6 +49,8 @@ expect "the health endpoint reports it" wait_until 5 eval "health_get 1 /health 
 must session admin "SET GLOBAL max_connections = 100"
 expect "so does status" ctl_exits 1 2 status
 expect "with the cause" ctl_said "node1.*refuses new connections"
+advised connections "reached max_connections" "Raise max_connections"
 must sql 1 "$(sql 1 "SELECT CONCAT('KILL ', ID, ';') FROM information_schema.PROCESSLIST WHERE INFO LIKE 'DO SLEEP%'")"
 wait "${sleepers[@]}"
 expect "both reports end" eventually ctl_exits 0 2 status
+cured
