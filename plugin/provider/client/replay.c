@@ -94,6 +94,12 @@ static void abandon_replay(struct ls_provider *p, struct ls_trx *trx)
 
 static wsrep_status_t replay(struct ls_provider *p, struct ls_trx *trx, void *trx_ctx)
 {
+    /* After a source's CREATE TABLE ... SELECT has committed, the server fails to commit the
+     * position in the same transaction, and asks for this replay. An error would stay with the
+     * replica's thread, which would then skip all DDL without a word. */
+    if (trx == NULL && ls_source_position_make_up()) {
+        return WSREP_OK;
+    }
     if (trx == NULL || trx->state == LS_TRX_FAILED) {
         return WSREP_TRX_FAIL;
     }

@@ -287,3 +287,14 @@ void ls_source_position_executed(void)
     }
     last_marked.number = 0;
 }
+
+bool ls_source_position_make_up(void)
+{
+    const struct ls_server_gtid gtid = last_marked;
+
+    last_marked.number = 0;
+    if (gtid.number != 0) {
+        write_for_thread(gtid, LS_POSITION_ADVANCE);
+    }
+    return gtid.number != 0;
+}

@@ -53,5 +53,8 @@ void ls_source_position_replays(const struct ls_ws_view *view);
 /* Writes the position of the DDL statement that this thread has last marked, which has succeeded.
  * The server would do that only once the statement counts as complete after a crash. */
 void ls_source_position_executed(void);
+/* Writes the position of the transaction that this thread has last marked and committed, in place
+ * of the server. Returns false if the thread's last write-set had no mark. */
+bool ls_source_position_make_up(void);
 
 #endif

@@ -7,6 +7,12 @@ must cluster_start 2
 must source_start 3
 must source_follow slave_pos
 
+must sql 3 "CREATE TABLE t.copy (PRIMARY KEY (id)) SELECT * FROM t.n"
+expect "the position passes a CREATE TABLE ... SELECT" source_caught_up
+must sql 3 "CREATE TABLE t.later (id INT PRIMARY KEY); TRUNCATE t.copy"
+must source_caught_up
+expect_same "and later DDL is executed" "0 0" "$(sql 2 "SET wsrep_sync_wait = 1; SELECT COUNT(*) FROM t.copy; SELECT COUNT(*) FROM t.later" | xargs)"
+
 must crash_between_logs
 must node_start 1
 each_is_applied_once "by GTID" 1 2
