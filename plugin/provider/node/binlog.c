@@ -11,6 +11,7 @@
 
 #include "plugin/provider/mariadb/hooks/binlog.h"
 #include "plugin/provider/mariadb/server/binlog_files.h"
+#include "plugin/provider/mariadb/server/gtid_counter.h"
 #include "plugin/provider/mariadb/server/innodb.h"
 #include "plugin/provider/mariadb/server/local_sql.h"
 #include "plugin/provider/mariadb/server/recover.h"
@@ -41,6 +42,10 @@ static const struct ls_binlog_place any_file = {0};
 static ls_mutex watching = LS_MUTEX_STATIC;
 static _Thread_local bool is_unlogged; /* what this thread applies is not for the binary log */
 static _Thread_local void *grouped;    /* the events that it replays, if they are a copy */
+
+static atomic_bool has_seen_view; /* a new one, after which nothing is applied again */
+static atomic_bool
+    follows_innodb; /* a bootstrap has yet to compare its GTID with the binary log's */
 
 static const char *directory(struct ls_provider *p)
 {
@@ -250,8 +255,25 @@ void ls_node_binlog_bootstraps(struct ls_provider *p)
     if (whole && !ls_recover_storage_is_open() &&
         (ls_recovery_mark_is_set(directory(p), LS_MARK_BINLOG) || ls_event_records_may_exist())) {
         ls_binlog_hide_domain();
+        atomic_store(&follows_innodb, true);
     } else {
         p->binlog.renumbers = true;
+    }
+}
+
+/* Moves the server's GTID counter past those that unreplicated writes have taken, as a bootstrap
+ * does by itself. Nothing may be left to apply again, and nothing later may have begun. */
+static void pass_logged_gtids(void)
+{
+    struct ls_gtid_counter counter = ls_gtid_counter_read();
+    uint32_t domain;
+
+    if (counter.is_known && ls_server_gtid_domain(&domain)) {
+        const uint64_t logged = ls_binlog_last_own_gtid(domain);
+        if (logged > counter.drawn) {
+            counter.drawn = logged;
+            ls_gtid_counter_restore(&counter);
+        }
     }
 }
 
@@ -415,11 +437,12 @@ void ls_node_binlog_apply_end(void)
 }
 
 /* A write-set that changes only a sequence or a MyISAM table has no Xid, and does not move InnoDB's
- * position at any innodb_flush_log_at_trx_commit. */
+ * position at any innodb_flush_log_at_trx_commit. So it comes again even after a clean stop. */
 void ls_node_binlog_leaves(struct ls_provider *p, int64_t seqno)
 {
     if (atomic_load(&p->binlog.hooked)) {
-        ls_binlog_commit_leaves(seqno, p->binlog.after_crash || p->binlog.by_gtid);
+        const bool comes_again = !atomic_load(&has_seen_view) && seqno <= p->data.given_upto;
+        ls_binlog_commit_leaves(seqno, comes_again || p->binlog.after_crash || p->binlog.by_gtid);
     }
 }
 
@@ -462,7 +485,14 @@ void ls_node_binlog_view_begin(struct ls_provider *p, int64_t seqno)
 
     enter(p, seqno);
     p->binlog.after_crash = false;
-    if (!atomic_load(&p->binlog.hooked) || p->binlog.settled) {
+    if (!atomic_load(&p->binlog.hooked)) {
+        return;
+    }
+    atomic_store(&has_seen_view, true);
+    if (atomic_exchange(&follows_innodb, false)) {
+        pass_logged_gtids();
+    }
+    if (p->binlog.settled) {
         return;
     }
     if (seqno <= logged) {

@@ -1,5 +1,5 @@
 # gtid_strict_mode stops no member: neither at a replayed CREATE TABLE ... SELECT, nor when an unreplicated write has taken the
-# cluster's next GTID. A replay logs nothing if its session has sql_log_bin=0.
+# cluster's next GTID. A replay logs nothing if its session has sql_log_bin=0. A clean restart after a sequence's write-set reports nothing.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/binlog.sh"
@@ -47,6 +47,13 @@ expect "and the replicas need no check" replicas_are_sound 1
 must is_silent session victim "SET sql_log_bin = 0"
 replay "INSERT INTO t.k SELECT CONCAT('unlogged', id) FROM t.r"
 expect_same "its rows are not logged" 0 "$(binlog_rows 1 | grep -c ^unlogged)"
+
+must is_silent session victim "SET sql_log_bin = 1; DO NEXTVAL(t.s)"
+must sql 2 "SET wsrep_sync_wait = 15; SELECT 1 FROM t.k LIMIT 0"
+must node_stop 2
+must node_start 2
+expect "a clean restart after a sequence's write-set keeps gtid_strict_mode" is_strict 2
+expect "  and its replicas need no check" replicas_are_sound 2
 
 # collides WRITER UNREPLICATED REPLICATED: node1 takes a GTID of the cluster's domain.
 collides() {

@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # A plain replica that was seeded from a dump of the application's database keeps running while events are claimed, changed and dropped:
 # behind the writer, and behind another node. The nodes keep the same GTIDs across a full restart that follows a claim.
+# A bootstrap passes the GTIDs of unreplicated writes.
 # shellcheck source=test/cluster/binlog.sh
 . "$(dirname "$0")/binlog.sh"
 NODE_CNF=$BINLOG_CNF
@@ -40,3 +41,13 @@ must node_start 2
 must sql 1 "INSERT INTO t.runs (event) VALUES ('restarted')"
 last_gtid() { synced_sql "$1" "BEGIN; SELECT REGEXP_SUBSTR(@@gtid_binlog_pos, '7-1-[0-9]+'); COMMIT"; }
 expect_same "after a full restart a commit has the same GTID on both nodes" "$(last_gtid 1)" "$(last_gtid 2)"
+
+must node_stop 2
+must sql 1 "DROP EVENT t.idle; SET GLOBAL gtid_strict_mode = OFF; SET wsrep_on = OFF, gtid_domain_id = 7; INSERT INTO t.runs (event) VALUES ('own'); INSERT INTO t.runs (event) VALUES ('own')"
+before=$(last_gtid 1)
+must node_stop 1
+must node_start 1 --wsrep-new-cluster
+must sql 1 "INSERT INTO t.runs (event) VALUES ('next')"
+after=$(last_gtid 1)
+expect "a bootstrap continues after the unreplicated writes" test "${after##*-}" -gt "${before##*-}"
+expect "  and the replicas need no check" replicas_are_sound 1

@@ -130,6 +130,19 @@ uint64_t ls_binlog_last_gtid(uint32_t domain)
     return ls_symbols.last_gtid((void *)ls_symbols.binlog_object, domain, &last) ? last.number : 0;
 }
 
+uint64_t ls_binlog_last_own_gtid(uint32_t domain)
+{
+    const struct ls_symbols *s = &ls_symbols;
+    const void *id =
+        s->global_slot != NULL ? s->find_variable("server_id", strlen("server_id")) : NULL;
+    struct ls_server_gtid last;
+
+    return id != NULL && s->last_gtid((void *)s->binlog_object, domain, &last) &&
+                   last.server == *(const unsigned long *)s->global_slot(id, NULL, NULL)
+               ? last.number
+               : 0;
+}
+
 static bool has_reached(struct ls_binlog_gtid gtid)
 {
     return gtid.number != 0 && gtid.number <= ls_binlog_last_gtid(gtid.domain);

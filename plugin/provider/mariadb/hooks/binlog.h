@@ -53,6 +53,8 @@ bool ls_binlog_watch(const struct ls_binlog_calls *calls);
 
 /* Returns the number of the domain's last GTID, which outlasts every purge; 0: it has none. */
 uint64_t ls_binlog_last_gtid(uint32_t domain);
+/* Returns that number if the GTID has this server's server_id, and otherwise 0. */
+uint64_t ls_binlog_last_own_gtid(uint32_t domain);
 /* Whether unreplicated writes take their GTIDs from this domain too, unless their session has its
  * own. */
 bool ls_binlog_shares_domain(uint32_t domain);
