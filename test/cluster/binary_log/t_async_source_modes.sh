@@ -1,5 +1,6 @@
 # A node that follows an asynchronous source applies each transaction once after a replay, and after crashes under load, also with parallel workers:
 # without a binary log, with one, and with wsrep_gtid_mode. After an SST without that mode it stays stopped. The source, node3, is no member.
+# CREATE TABLE ... SELECT reaches all nodes in both formats, and so does later DDL.
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/async_source.sh"
 profile_without binlog "the test adds its settings one by one"
@@ -8,6 +9,24 @@ NODE_CNF=$'slave-parallel-threads=4\nrelay-log=relay\nserver-id=1\nwsrep-sst-met
 must cluster_start 2
 must source_start 3
 must source_follow slave_pos "it s named"
+
+# copies WHEN
+copies() {
+    local format i
+    local state="SHOW TABLES FROM c; SELECT * FROM c.full; SELECT COUNT(*) FROM c.none; SELECT COUNT(*) FROM c.emptied"
+    for format in ROW STATEMENT; do
+        must sql 3 "SET binlog_format = $format; CREATE DATABASE c; CREATE TABLE c.full (PRIMARY KEY (id)) SELECT * FROM t.n"
+        must source_caught_up
+        must sql 3 "SET binlog_format = $format; CREATE TABLE c.none (PRIMARY KEY (id)) SELECT * FROM t.n WHERE id < 0;
+            CREATE TABLE c.emptied (PRIMARY KEY (id)) SELECT * FROM t.n; TRUNCATE c.emptied; CREATE TABLE c.later (id INT PRIMARY KEY)"
+        must source_caught_up
+        for i in 1 2; do
+            expect_same "$1: node$i has the copies in format $format, and later DDL" "$(sql 3 "$state")" "$(sql $i "SET wsrep_sync_wait = 15; $state")"
+        done
+        must sql 3 "DROP DATABASE c"
+    done
+    must source_caught_up
+}
 
 # The source's transaction waits for the commit order, and holds a gap that the earlier commit of node2 needs.
 must sql 3 "CREATE TABLE t.held (id INT AUTO_INCREMENT PRIMARY KEY); CREATE TABLE t.gap (id INT PRIMARY KEY)"
@@ -61,6 +80,7 @@ sst() {
     log_mark 1
     must node_start 1
 }
+copies "without a binary log"
 crashes "without a binary log"
 restart_with $'log-bin=bin\nlog-slave-updates\nslave-parallel-threads=4'
 crashes "with one"

@@ -3,6 +3,7 @@
 #include "plugin/provider/mariadb/hooks/create_table.h"
 
 #include "plugin/provider/mariadb/hooks/slots.h"
+#include "plugin/provider/mariadb/server/async_replica.h"
 #include "plugin/provider/mariadb/server/local_sql.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/session.h"
@@ -28,7 +29,7 @@ static bool execute_create(void *statement, void *thd)
     bool (*fn)(struct ls_parsed_create *) = atomic_load(&interceptor);
 
     if (fn == NULL || ls_symbols.begin_statement == NULL) { /* layouts.h may take that out */
-        return usual(statement, thd);
+        return !ls_create_table_proceed(statement);
     }
     const bool ok = fn(statement);
     if (!ok && ls_session_error() == 0 && ls_server_is_killed()) {
@@ -58,7 +59,7 @@ void ls_create_table_intercept(bool (*fn)(struct ls_parsed_create *statement))
 
 bool ls_create_table_proceed(struct ls_parsed_create *statement)
 {
-    return !usual(statement, ls_server_connection());
+    return !usual(statement, ls_server_connection()) && ls_async_replica_add_definition();
 }
 
 /* It is empty unless the statement names one. */

@@ -4,7 +4,9 @@
 
 #include "plugin/provider/mariadb/server/local_sql.h"
 #include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/session.h"
 #include "plugin/provider/mariadb/server/statement_session.h"
+#include "plugin/sql/head.h"
 
 #include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
@@ -22,6 +24,7 @@
 #define ER_UNKNOWN_ERROR 1105
 #define TABLE "mysql.gtid_slave_pos"
 #define QUERY_SIZE 256
+#define LOG_AS_STATEMENT 1
 
 /* The columns of SHOW ALL SLAVES STATUS that are in the same place in all series. */
 enum { NAME = 0, HOST = 3, SQL_RUNNING = 13 };
@@ -39,6 +42,31 @@ bool ls_async_replica_await_earlier(void)
             "log_bin on, or run: STOP ALL SLAVES; SET GLOBAL slave_parallel_threads = 0; START ALL "
             "SLAVES");
     return false;
+}
+
+/* A transaction of the source goes on after a CREATE TABLE only with the rows of its SELECT. If
+ * there are none, the server has replicated the statement already, and the thread has priority. */
+static bool has_created_for_rows(void *connection)
+{
+    const struct ls_symbols *s = &ls_symbols;
+
+    return ls_symbols_cover(LS_FOR_REPLACE) && s->test_options != NULL &&
+           s->replicates(connection) && s->test_options(connection, OPTION_GTID_BEGIN) != 0 &&
+           s->has_priority(connection, 0) == 0;
+}
+
+bool ls_async_replica_add_definition(void)
+{
+    void *connection = ls_server_connection();
+
+    if (ls_symbols.log_query == NULL || ls_server_has_binlog() ||
+        !ls_statement_session_follows_primary() || !has_created_for_rows(connection)) {
+        return true;
+    }
+    const struct ls_server_text *text = ls_session_text();
+    return text == NULL || ls_statement_of(text->str, text->length).temporary ||
+           ls_symbols.log_query(connection, LOG_AS_STATEMENT, text->str, text->length, true, false,
+                                false, 0) <= 0;
 }
 
 bool ls_async_replica_known(void)

@@ -22,6 +22,11 @@ struct ls_source_connection {
  * must be rolled back. */
 bool ls_async_replica_await_earlier(void);
 
+/* Adds the CREATE TABLE that this thread has just executed to its write-set, if the rows of the
+ * source's CREATE TABLE ... SELECT follow. Without log_bin the server would send only those rows.
+ * Does nothing for any other statement or thread. Returns false if the statement must fail. */
+bool ls_async_replica_add_definition(void);
+
 /* Whether the server has the symbols. Nothing below may be called otherwise. */
 bool ls_async_replica_known(void);
 

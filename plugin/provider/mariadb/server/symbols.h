@@ -399,6 +399,9 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
        void *state, unsigned domain, struct ls_server_gtid *out)                                   \
     FN(LS_FOR_RECOVERY, await_prior_commit,                                                        \
        "_ZN3THD42wsrep_parallel_slave_wait_for_prior_commitEv", bool, void *thd)                   \
+    FN(LS_FOR_RECOVERY, log_query, "_ZN3THD12binlog_queryENS_22enum_binlog_query_typeEPKcmbbbi",   \
+       int, void *thd, int type, const char *text, unsigned long len, bool in_transaction,         \
+       bool direct, bool omits_use, int error)                                                     \
     /* InnoDB's purge */                                                                           \
     FN(LS_FOR_PURGE, command, "thd_current_command", int, void *thd)                               \
     /* error 1047 as soon as quorum is lost; the lock of wsrep_ready is the server's innermost */  \
