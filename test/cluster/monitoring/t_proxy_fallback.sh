@@ -34,6 +34,10 @@ must space_filter 2 ip saddr "${LS_HOST[5]}" meta l4proto tcp reject with tcp re
 expect "whether it is silent or refuses, two fall back on the first node of their list" wait_until 40 write_to 1 4 5
 expect "the third keeps the writer" wait_until 10 write_to 2 6
 
+server_end_session "${LS_PID[haproxy4]}"
+HAPROXY_NAME=haproxy4 haproxy_run "${LS_SPACE[4]}"
+expect "a new process, as after a reload, does not wait another 8 s for the writer" wait_until 5 write_to 1 4
+
 must session_open holder 1
 must session holder "DO GET_LOCK('end', 0)"
 through 4 10 "DO GET_LOCK('end', 600); INSERT INTO t.k VALUES ('kept')" &
