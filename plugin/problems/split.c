@@ -18,7 +18,9 @@ void ls_problems_of_split(struct ls_problems *p, const json_t *rows)
             ls_problems_detail(
                 p, "these clients can get error 1213 and stale reads. To move them, use "
                    "'lockstepctl drain --close' there, and then 'lockstepctl undrain'. Check that "
-                   "every proxy reaches the writer, and has the file of 'lockstepctl haproxy'");
+                   "every proxy reaches the writer, and has the file of 'lockstepctl haproxy'. "
+                   "If a client on a proxy's machine writes to this node directly or through the "
+                   "read port, send its writes to the write port");
         }
     }
 }

@@ -20,21 +20,26 @@ void ls_problems_of_commits(struct ls_problems *p, const struct ls_facts *f)
     }
 }
 
+void ls_problems_of_full_server(struct ls_problems *p, const char *node, bool is_writer)
+{
+    ls_problems_add(p, is_writer ? LS_LEVEL_ERROR : LS_LEVEL_WARNING,
+                    LS_PROBLEM_REFUSES_CONNECTIONS, node, "refuses new connections");
+    ls_problems_detail(p, "it has reached max_connections, so clients get error 1040. Close "
+                          "idle connections, or raise max_connections on every node");
+}
+
 void ls_problems_of_connections(struct ls_problems *p, const struct ls_facts *f)
 {
     const char *host = ls_facts_text(f, "lockstep_refused_host");
-    const enum ls_problem_level level =
-        ls_facts_is(f, "lockstep_writer_name", f->node) ? LS_LEVEL_ERROR : LS_LEVEL_WARNING;
+    const bool is_writer = ls_facts_is(f, "lockstep_writer_name", f->node);
 
     if (ls_facts_is_on(f, "lockstep_refused_full")) {
-        ls_problems_add(p, level, LS_PROBLEM_REFUSES_CONNECTIONS, f->node,
-                        "refuses new connections");
-        ls_problems_detail(p, "it has reached max_connections, so clients get error 1040. Close "
-                              "idle connections, or raise max_connections on every node");
+        ls_problems_of_full_server(p, f->node, is_writer);
     }
     if (host[0] != '\0') {
-        ls_problems_add(p, level, LS_PROBLEM_REFUSES_CONNECTIONS, f->node,
-                        "refuses connections from %s", host);
+        ls_problems_add(p, is_writer ? LS_LEVEL_ERROR : LS_LEVEL_WARNING,
+                        LS_PROBLEM_REFUSES_CONNECTIONS, f->node, "refuses connections from %s",
+                        host);
         ls_problems_detail(p,
                            "that host is blocked after connections that did not log in "
                            "(max_connect_errors), so its clients get error 1129. Run FLUSH HOSTS "

@@ -7,6 +7,8 @@
 
 /* The node's clients cannot commit. */
 void ls_problems_of_commits(struct ls_problems *p, const struct ls_facts *f);
+/* That node has reached max_connections. */
+void ls_problems_of_full_server(struct ls_problems *p, const char *node, bool is_writer);
 /* Its server refuses new connections. */
 void ls_problems_of_connections(struct ls_problems *p, const struct ls_facts *f);
 /* It has seen the writer move too often. That is added once. */

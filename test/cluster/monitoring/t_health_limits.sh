@@ -46,6 +46,8 @@ is_full() {
 }
 must wait_until 30 is_full
 expect "the health endpoint reports it" wait_until 5 eval "health_get 1 /health | grep -q 'has reached max_connections'"
+expect "status on another node is not healthy" ctl_exits 1 2 status --json
+expect "and has the error" ctl_json 'any((p["code"], p["level"]) == ("refuses-connections", "error") for p in j["problems"])'
 must session admin "SET GLOBAL max_connections = 100"
 expect "so does status" ctl_exits 1 2 status
 expect "with the cause" ctl_said "node1.*refuses new connections"

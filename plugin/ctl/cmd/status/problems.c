@@ -14,8 +14,10 @@
 #include "plugin/problems/missing.h"
 #include "plugin/problems/node.h"
 #include "plugin/problems/scrub.h"
+#include "plugin/problems/writer.h"
 #include "wsrep/base/status_socket.h"
 
+#include <mysqld_error.h>
 #include <string.h>
 
 #define ARCHIVE_REUSE_US 30000000 /* for --watch */
@@ -43,6 +45,8 @@ static void check_connection(struct ls_problems *p, const struct ls_ctl_node *n,
     } else if (member && (n->address[0] == '\0' || ls_ctl_json_is(row, "state", "Joining"))) {
         ls_problems_add(p, LS_LEVEL_NOTE, LS_PROBLEM_NO_SQL, name, "%s",
                         n->address[0] == '\0' ? n->error : "takes no SQL yet");
+    } else if (member && n->error_number == ER_CON_COUNT_ERROR) {
+        ls_problems_of_full_server(p, name, ls_ctl_json_true(row, "writer"));
     } else {
         ls_problems_add(p, member || n->without_sql ? LS_LEVEL_WARNING : LS_LEVEL_ERROR,
                         LS_PROBLEM_NO_SQL, strcmp(name, n->address) != 0 ? name : NULL, "%s",
