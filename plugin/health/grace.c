@@ -1,9 +1,12 @@
 /* See grace.h. */
 #include "plugin/health/grace.h"
 
+#include <string.h>
+
 /* Samples are at most this far apart, unless the server hangs. A longer hang uses up the grace. */
 #define SAMPLES_US 3000000
-#define ANSWER_US 500000 /* for the answer to reach its client */
+#define ANSWER_US 500000     /* for the answer to reach its client */
+#define LAST_STEP_US 2000000 /* from the end of a build until the node is busy with its DDL */
 
 /* The lease may lapse for a moment, while the cluster still has this node as its writer. */
 static bool has_role(const struct ls_health_sample *s)
@@ -24,6 +27,36 @@ static bool has_role(const struct ls_health_sample *s)
     return found;
 }
 
+/* Whether a table is being built ahead for a statement of this node's client. */
+static bool builds_for_client(const struct ls_health_sample *s)
+{
+    const char *text = ls_health_sample_find(s, "lockstep_ddl_builds");
+    const char *self = ls_health_sample_find(s, "wsrep_node_name");
+    json_t *builds = text != NULL ? json_loads(text, 0, NULL) : NULL;
+    bool found = false;
+
+    for (size_t i = 0; i < json_array_size(builds); i++) {
+        const char *origin = json_string_value(json_object_get(json_array_get(builds, i), "node"));
+
+        found |= origin != NULL && self != NULL && strcmp(origin, self) == 0;
+    }
+    json_decref(builds);
+    return found;
+}
+
+/* Returns how long the grace must still last; 0: no client is awaited. A client whose DDL or commit
+ * all nodes have is to get its answer, and a drain's time-out is the time that transactions get. */
+static int64_t needed_us(const struct ls_health_sample *s)
+{
+    if (builds_for_client(s)) {
+        return LAST_STEP_US;
+    }
+    return ls_health_sample_is_on(s, "lockstep_apply_busy") ||
+                   ls_health_sample_is_on(s, LS_HEALTH_DRAIN_WAITS)
+               ? ANSWER_US
+               : 0;
+}
+
 void ls_health_grace_follow(struct ls_health_grace *g, const struct ls_health_sample *s,
                             int64_t now_us)
 {
@@ -40,11 +73,10 @@ void ls_health_grace_follow(struct ls_health_grace *g, const struct ls_health_sa
         g->writer_us = 0;
         g->lasts = now_us < ends_us;
     }
-    /* A client whose DDL or commit all nodes have is to get its answer. No other client can commit
-     * here until then. */
-    if (g->lasts && ends_us < now_us + ANSWER_US &&
-        ls_health_sample_is_on(s, "lockstep_apply_busy")) {
-        ends_us = now_us + ANSWER_US;
+    if (g->lasts) {
+        int64_t needed_until_us = now_us + needed_us(s);
+
+        ends_us = ends_us > needed_until_us ? ends_us : needed_until_us;
     }
     g->lasts = now_us < ends_us;
     atomic_store(&g->ends_us, ends_us);

@@ -28,6 +28,9 @@ static void take_sample(void *ctx, struct ls_health_sample *out)
 {
     struct ls_health *h = ctx;
 
+    if (h->grace.lasts && ls_listen_is_claimed(LS_DISABLED_WAIT_CLAIM, h->disabled_file)) {
+        ls_health_sample_add(out, LS_HEALTH_DRAIN_WAITS, "ON");
+    }
     h->source.ask(h->source.ctx, out);
     ls_health_grace_follow(&h->grace, out, ls_clock_us());
 }

@@ -8,5 +8,8 @@
 /* A health endpoint claims this and its file's path (ls_listen_claim()), so that `lockstepctl
  * drain` can tell whether the file has any effect. */
 #define LS_DISABLED_CLAIM "lockstep-health"
+/* `lockstepctl drain` claims this and the file's path while it waits for transactions on a former
+ * writer. The health endpoint prolongs the grace meanwhile. */
+#define LS_DISABLED_WAIT_CLAIM "lockstep-drain"
 
 #endif

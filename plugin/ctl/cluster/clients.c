@@ -6,10 +6,13 @@
 #include "plugin/ctl/cluster/jobs.h"
 #include "plugin/ctl/cluster/wait.h"
 #include "plugin/ctl/os/host.h"
+#include "wsrep/base/disabled.h"
 #include "wsrep/os/clock.h"
+#include "wsrep/os/listen.h"
 
 #include <inttypes.h>
 #include <mysqld_error.h>
+#include <stdio.h>
 #include <string.h>
 
 #define POLL_US 200000   /* InnoDB refreshes INNODB_TRX only after 100 ms without a reader */
@@ -17,6 +20,7 @@
 #define CLOSE_US 5000000 /* the least time that a transaction gets to end */
 #define LEAVE_US 1500000 /* for a client that connects for one request, and would not retry */
 #define GRACE_US 5000000 /* after which a proxy closes a former writer's connections itself */
+#define CATCH_US 1500000 /* after the grace, to find a busy client between two transactions */
 
 /* INNODB_TRX also makes the query fail without the PROCESS privilege, where PROCESSLIST alone would
  * look empty. %d: whether a session on the socket counts while it has a transaction open. */
@@ -51,7 +55,7 @@ static bool count_clients(struct ls_ctl_node *n, bool local_too, struct count *c
         ls_ctl_say(LS_CTL_PLAIN, "Waiting for %" PRId64 " client connection%s (%s).", connected,
                    connected == 1 ? "" : "s", ls_ctl_json_get(row, "users"));
     }
-    *c = (struct count){{connected, ls_ctl_json_number(row, "busy", 0)},
+    *c = (struct count){{.connected = connected, .busy = ls_ctl_json_number(row, "busy", 0)},
                         ls_ctl_json_number(row, "ever", 0),
                         connected};
     return rows != NULL;
@@ -63,82 +67,179 @@ static bool close_one(struct ls_ctl_node *n, int64_t id)
     return ls_ctl_exec(n, "KILL CONNECTION %" PRId64, id) || n->error_number == ER_NO_SUCH_THREAD;
 }
 
-/* PROCESSLIST has "host:port", and the host is a name if the server has resolved it. `known`
- * remembers the answer for each host. */
-static bool is_from(const json_t *proxies, const char *client, json_t *known)
+/* The connections that a proxy opened while the node was the writer. */
+struct handover {
+    int64_t close_us; /* how long after the move idle ones are closed */
+    bool may_stay;    /* one that cannot be closed is no failure */
+    int64_t moved_us; /* when the node was first seen without the role; 0: not yet */
+    int64_t closed;
+    int64_t open, busy, awaited; /* at the last look */
+    json_t *hosts;               /* for each host in PROCESSLIST, whether it is a proxy's */
+    char unresolved[256];        /* the last of them that has no address on this machine */
+    json_t *work;                /* for each id, its last busy row within the grace */
+    json_t *claims;              /* descriptors of LS_DISABLED_WAIT_CLAIM */
+};
+
+static struct handover begin_handover(int64_t close_us)
+{
+    return (struct handover){.close_us = close_us,
+                             .hosts = json_object(),
+                             .work = json_object(),
+                             .claims = json_array()};
+}
+
+static void prolong_grace(struct handover *h, const json_t *files)
+{
+    LS_EACH_JSON (file, files) {
+        int fd = ls_listen_claim(LS_DISABLED_WAIT_CLAIM, json_string_value(file));
+
+        json_array_append_new(h->claims, json_integer(fd));
+    }
+}
+
+static void release_grace(struct handover *h)
+{
+    LS_EACH_JSON (fd, h->claims) {
+        ls_listen_close((int)json_integer_value(fd));
+    }
+    json_array_clear(h->claims);
+}
+
+static void end_handover(struct handover *h)
+{
+    release_grace(h);
+    json_decref(h->claims);
+    json_decref(h->work);
+    json_decref(h->hosts);
+}
+
+static int64_t since_move_us(const struct handover *h)
+{
+    return h->moved_us != 0 ? ls_clock_us() - h->moved_us : 0;
+}
+
+/* PROCESSLIST has "host:port", and the host is a name if the server has resolved it. */
+static bool is_from(const json_t *proxies, const char *client, struct handover *h)
 {
     const char *colon = strrchr(client, ':');
     LS_AUTO char *host = ls_ctl_format("%.*s", colon != NULL ? (int)(colon - client) : 0, client);
 
-    if (json_object_get(known, host) == NULL) {
-        bool found = false;
+    if (json_object_get(h->hosts, host) == NULL) {
+        bool resolves = ls_host_resolves(host), found = false;
 
         LS_EACH_JSON (proxy, proxies) {
-            found = found ||
-                    (json_is_string(proxy) && ls_host_has_address(host, json_string_value(proxy)));
+            found = found || (resolves && json_is_string(proxy) &&
+                              ls_host_has_address(host, json_string_value(proxy)));
         }
-        json_object_set_new(known, host, json_boolean(found));
+        if (!resolves) {
+            snprintf(h->unresolved, sizeof(h->unresolved), "%s", host);
+        }
+        json_object_set_new(h->hosts, host, json_boolean(found));
     }
-    return json_is_true(json_object_get(known, host));
+    return json_is_true(json_object_get(h->hosts, host));
 }
 
-/* The connections that a proxy opened while the node was the writer. */
-struct handover {
-    int64_t moved_us; /* when the node was first seen without the role; 0: not yet */
-    int64_t open, closed;
-    json_t *hosts; /* see is_from() */
-};
-
-static void end_handover(struct handover *h)
+static bool have_same(const json_t *a, const json_t *b, const char *column)
 {
-    json_decref(h->hosts);
+    const char *value = ls_ctl_json_get(a, column);
+
+    return value[0] != '\0' && strcmp(value, ls_ctl_json_get(b, column)) == 0;
 }
 
-/* Closes those that are idle, from LEAVE_US after the move, and counts the rest. */
+/* Whether a busy connection is in a transaction or statement that began within the grace. */
+static bool is_awaited(struct handover *h, const json_t *row)
+{
+    const char *id = ls_ctl_json_get(row, "id");
+    const json_t *earlier = json_object_get(h->work, id);
+
+    if (since_move_us(h) < GRACE_US) {
+        json_object_set_new(h->work, id, json_deep_copy(row));
+        return true;
+    }
+    return earlier != NULL &&
+           (have_same(row, earlier, "begun") || have_same(row, earlier, "query"));
+}
+
+/* Closes those that are idle, once that is due, and counts the rest. */
 static bool hand_over_idle(struct ls_ctl_node *n, struct handover *h)
 {
     json_auto_t *port = ls_ctl_status_json(n, "lockstep_writer_connections");
     int64_t until = ls_ctl_json_number(port, "until", -1);
 
-    h->open = 0;
+    h->open = h->busy = h->awaited = 0;
     if (until < 0) {
         h->moved_us = 0;
         return true;
     }
     h->moved_us = h->moved_us != 0 ? h->moved_us : ls_clock_us();
-    bool is_due = ls_clock_us() - h->moved_us >= LEAVE_US;
-    json_auto_t *rows =
-        ls_ctl_rows(n,
-                    "SELECT p.ID AS id, p.HOST AS host, " IS_BUSY " AS busy, " CLIENTS
-                    " AND p.ID > %" PRId64 " AND p.ID <= %" PRId64,
-                    false, ls_ctl_json_number(port, "after", until), until);
+    bool is_due = since_move_us(h) >= h->close_us;
+    json_auto_t *rows = ls_ctl_rows(n,
+                                    "SELECT p.ID AS id, p.HOST AS host, p.QUERY_ID AS query, "
+                                    "t.trx_started AS begun, " IS_BUSY " AS busy, " CLIENTS
+                                    " AND p.ID > %" PRId64 " AND p.ID <= %" PRId64,
+                                    false, ls_ctl_json_number(port, "after", until), until);
+    json_auto_t *seen = json_object(); /* DDL has a row for each of its transactions */
 
     LS_EACH_JSON (row, rows) {
-        if (!is_from(json_object_get(port, "proxies"), ls_ctl_json_get(row, "host"), h->hosts)) {
+        const char *id = ls_ctl_json_get(row, "id");
+
+        if (json_object_get(seen, id) != NULL ||
+            !is_from(json_object_get(port, "proxies"), ls_ctl_json_get(row, "host"), h)) {
             continue;
         }
-        if (!is_due || ls_ctl_json_number(row, "busy", 1) != 0) {
+        json_object_set_new(seen, id, json_true());
+        if (ls_ctl_json_number(row, "busy", 1) != 0) {
+            h->open++;
+            h->busy++;
+            h->awaited += is_awaited(h, row);
+        } else if (!is_due) {
             h->open++;
         } else if (close_one(n, ls_ctl_json_number(row, "id", 0))) {
             h->closed++;
-        } else {
+        } else if (!h->may_stay) {
             return false;
         }
     }
     return rows != NULL;
 }
 
-bool ls_clients_hand_over(struct ls_ctl_node *n, int64_t *closed)
+bool ls_clients_hand_over(struct ls_ctl_node *n, int64_t *closed, int64_t *busy)
 {
     struct ls_wait wait = ls_wait_begin(GRACE_US, POLL_US);
-    LS_AUTO_BY(end_handover) struct handover h = {.hosts = json_object()};
+    LS_AUTO_BY(end_handover) struct handover h = begin_handover(LEAVE_US);
     bool ok;
 
     do {
         ok = ls_ctl_refresh(n) && hand_over_idle(n, &h);
     } while (ok && h.open > 0 && ls_wait_again(&wait));
     *closed += h.closed;
+    *busy = h.busy;
+    if (ok && h.unresolved[0] != '\0') {
+        snprintf(n->error, sizeof(n->error),
+                 "the client host '%s' has no address on this machine, and may be a proxy. Next "
+                 "time, run the command on the writer's machine",
+                 h.unresolved);
+        return false;
+    }
     return ok;
+}
+
+/* Ends the prolonged grace once no transaction needs it. A client that is never seen between two
+ * transactions does not keep it up, since the write port leads to two nodes meanwhile. Returns the
+ * number of those. */
+static int64_t follow_grace(struct handover *h)
+{
+    int64_t since_us = since_move_us(h);
+
+    if (json_array_size(h->claims) == 0 || since_us < GRACE_US) {
+        return 0;
+    }
+    if (h->busy > 0 && (h->awaited > 0 || since_us < GRACE_US + CATCH_US)) {
+        h->close_us = h->close_us < GRACE_US ? h->close_us : GRACE_US; /* as the proxy would have */
+        return 0;
+    }
+    release_grace(h);
+    return h->busy;
 }
 
 /* Connections that are opened meanwhile do not come through a load balancer, and have no end. */
@@ -185,18 +286,23 @@ enum ls_ctl_exit ls_clients_await(struct ls_ctl_node *n, const struct ls_clients
     struct ls_wait wait = ls_wait_begin(w->timeout_us, POLL_US);
     int64_t arrived_us = 0;
     struct count c = {0};
-    LS_AUTO_BY(end_handover) struct handover handover = {.hosts = json_object()};
+    LS_AUTO_BY(end_handover)
+    struct handover handover = begin_handover(w->close ? LEAVE_US : INT64_MAX);
+    int64_t cut = 0;
     bool writer, quiet;
 
+    handover.may_stay = !w->close;
+    prolong_grace(&handover, w->files);
     do {
         int64_t before = c.ever;
 
         if (!ls_ctl_refresh(n)) {
             return fail_in_sql(n, "counted");
         }
-        if (w->close && !hand_over_idle(n, &handover)) {
-            return fail_in_sql(n, "disconnected");
+        if (!hand_over_idle(n, &handover)) {
+            return fail_in_sql(n, w->close ? "disconnected" : "counted");
         }
+        cut += follow_grace(&handover);
         if (!count_clients(n, w->close, &c)) {
             return fail_in_sql(n, "counted");
         }
@@ -209,6 +315,12 @@ enum ls_ctl_exit ls_clients_await(struct ls_ctl_node *n, const struct ls_clients
         !close_idle(n, w->timeout_us, left)) {
         return fail_in_sql(n, "disconnected");
     }
+    left->cut = cut;
+    if (cut > 0) {
+        ls_ctl_warn("Clients of the write port were never between two transactions (%" PRId64
+                    "). The proxy closes their connections, which rolls one transaction back",
+                    cut);
+    }
     if (ls_ctl_interrupted()) {
         return ls_ctl_fail(LS_CTL_STOPPED, "Interrupted while %s is drained", n->name);
     }
@@ -217,6 +329,13 @@ enum ls_ctl_exit ls_clients_await(struct ls_ctl_node *n, const struct ls_clients
                            "%s is drained, but still the writer. Check that its server can see the "
                            "file, and that another node can commit",
                            n->name);
+    }
+    if (left->busy > 0 && handover.awaited > 0) {
+        return ls_ctl_fail(LS_CTL_PROBLEM,
+                           "%s is drained, but clients still run statements or have open "
+                           "transactions (%" PRId64 "). The proxy now cuts those of its write "
+                           "port. Next time, give them a longer time-out",
+                           n->name, left->busy);
     }
     if (left->busy > 0) {
         return ls_ctl_fail(LS_CTL_PROBLEM,

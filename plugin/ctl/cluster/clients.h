@@ -15,20 +15,24 @@ struct ls_clients_wait {
      * moved, and the rest after the wait. */
     bool close;
     bool last; /* no other node can be the writer */
+    /* The node's disabled files. By them its health endpoint learns that the grace is to last. */
+    const json_t *files;
 };
 
 struct ls_clients {
     int64_t connected, busy;
+    int64_t cut; /* began ever new transactions after the grace, and were left to the proxy */
 };
 
 /* Waits until the clients have left and the writer has moved. Anything but LS_CTL_OK has been
- * printed; idle clients are only a warning. */
+ * printed; idle clients are only a warning. Meanwhile a proxy cuts no transaction that was open at
+ * the end of the writer's grace. */
 enum ls_ctl_exit ls_clients_await(struct ls_ctl_node *n, const struct ls_clients_wait *w,
                                   struct ls_clients *left);
 
 /* On a node that has just ceased to be the writer, closes the connections of a proxy's write port,
- * each between two of its transactions, before the proxy cuts them. Adds their number to *closed.
- * False: see n->error. */
-bool ls_clients_hand_over(struct ls_ctl_node *n, int64_t *closed);
+ * each between two of its transactions, before the proxy cuts them. Adds their number to *closed,
+ * and sets *busy to the number of those that were never idle. False: see n->error. */
+bool ls_clients_hand_over(struct ls_ctl_node *n, int64_t *closed, int64_t *busy);
 
 #endif

@@ -124,9 +124,13 @@ static enum ls_ctl_exit drain(struct ls_ctl_node *n, const json_t *files)
     }
     if (n->mysql != NULL && (timeout_us > 0 || close_rest) && !ls_ctl_common.dry_run) {
         struct ls_clients_wait wait = {timeout_us, .until_quiet = close_rest && !unheeded,
-                                       .close = close_rest, .last = last};
+                                       .close = close_rest, .last = last, .files = files};
 
         code = ls_clients_await(n, &wait, &left);
+        if (code == LS_CTL_OK && left.cut > 0) {
+            code = ls_ctl_fail(LS_CTL_PROBLEM, "%s is drained, but not all transactions could end",
+                               n->name);
+        }
         if (code != LS_CTL_FAILED) {
             json_object_set_new(o, "clients", json_integer(left.connected));
             json_object_set_new(o, "busy_clients", json_integer(left.busy));
@@ -193,7 +197,12 @@ const struct ls_ctl_command ls_ctl_drain_command = {
         "if no health endpoint runs.\n\n"
         "It then waits until no client is connected over TCP, which needs the `PROCESS` privilege. "
         "The exit code is 1 if, at the time-out, a client still runs a statement or has an open "
-        "transaction. `restart` drains by itself.",
+        "transaction. `restart` drains by itself.\n\n"
+        "On the writer, a transaction of a proxy's write port gets that time too, if it is open 5 "
+        "s "
+        "after the move. The port's other connections are closed meanwhile. The proxy cuts what is "
+        "left at the time-out, and a client that is never between two transactions. The exit code "
+        "is 1 in both cases.",
     .options = drain_options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run_drain,

@@ -176,7 +176,8 @@ static enum ls_ctl_exit drain(struct ls_ctl_node *n, const struct ls_restart *r)
     struct ls_clients_wait wait = {.timeout_us = r->drain_us > 0 ? r->drain_us : DRAIN_US,
                                    .until_quiet = code == LS_CTL_OK && ls_drain_is_heeded(n, files),
                                    .close = true,
-                                   .last = !ls_restart_another_serves(n)};
+                                   .last = !ls_restart_another_serves(n),
+                                   .files = files};
     struct ls_clients left;
 
     code = code != LS_CTL_OK ? code : ls_clients_await(n, &wait, &left);

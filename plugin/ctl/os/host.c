@@ -31,6 +31,17 @@ void ls_host_name(char *out, size_t size)
     snprintf(out, size, "%.*s", (int)strcspn(name, "."), name);
 }
 
+bool ls_host_resolves(const char *host)
+{
+    struct addrinfo hints = {.ai_socktype = SOCK_STREAM}, *all = NULL;
+
+    if (getaddrinfo(host, NULL, &hints, &all) != 0) {
+        return false;
+    }
+    freeaddrinfo(all);
+    return true;
+}
+
 bool ls_host_has_address(const char *host, const char *address)
 {
     struct addrinfo hints = {.ai_socktype = SOCK_STREAM}, *all = NULL;

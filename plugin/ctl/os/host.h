@@ -16,6 +16,8 @@ void ls_host_name(char *out, size_t size);
 size_t ls_host_addresses(char (*out)[LS_HOST_SIZE], size_t capacity);
 /* Whether the host is this numeric address, or a name that resolves to it. May wait for DNS. */
 bool ls_host_has_address(const char *host, const char *address);
+/* Whether the host is a numeric address, or a name that has one. May wait for DNS. */
+bool ls_host_resolves(const char *host);
 
 /* The names of the directories in dir, also of those behind symbolic links. */
 enum ls_rc ls_host_each_dir(const char *dir, void (*fn)(const char *name, void *ctx), void *ctx,

@@ -6,6 +6,9 @@
 # shellcheck source=test/cluster/planned.sh
 . "$(dirname "$0")/planned.sh"
 test_begin
+must gcc -shared -fPIC -o "$LS_WORK/preload.so" "$LS_ROOT"/test/cluster/{host_names,slow_atan}.c -lm
+NODE_PRELOAD=$LS_WORK/preload.so
+NODE_OPTIONS+="ddl.build_min_size=0;"
 proxied_cluster
 
 # id_of SESSION; has NODE ID: that connection is open there.
@@ -58,6 +61,70 @@ sleep 1
 expect "a reader of the former writer stays" has 2 "$reader"
 expect "and so does a client that does not use the proxy" has 2 "$direct"
 for name in pool busy reader direct; do session_close $name; done
+
+say "  an ALTER that is built ahead"
+must sql 3 "CREATE TABLE t.m (n INT PRIMARY KEY, v DOUBLE AS (ATAN(n)) VIRTUAL); INSERT INTO t.m (n) SELECT seq FROM t.seq_1_to_40000"
+must wait_until 20 routes_only_to 3
+touch "$(node_dir 3)/slow"
+proxied_client 3306 -e "ALTER TABLE t.m ADD KEY (v)" &
+alter=$!
+must wait_until 20 shows 3 lockstep_ddl_builds building
+must ctl_exits 0 1 switchover node2
+expect "switchover says that a client remains" ctl_said "node3, 1 stayed busy"
+sleep 4
+expect "the grace lasts" health_is 3 "/writer?drain=404" 404
+rm "$(node_dir 3)/slow"
+expect "the client gets its answer" wait $alter
+expect "and the grace ends" wait_until 10 health_is 3 "/writer?drain=404" 503
+
+say "  drain"
+must make_writer 2
+must proxied_session pool 3306
+must proxied_session busy 3306
+pool=$(id_of pool)
+must session busy "BEGIN; INSERT INTO t.k VALUES ('long')"
+ctl_exits 0 2 drain --timeout=60s &
+drain=$!
+expect "an idle connection does not wait for a long transaction" wait_until 15 lacks 2 "$pool"
+sleep 5
+session_send busy COMMIT
+expect "drain succeeds" wait $drain
+expect_same "the transaction has outlasted the 5 s" 1 "$(sql 2 "SELECT COUNT(*) FROM t.k WHERE k = 'long'")"
+for name in pool busy; do session_close $name; done
+must ctl_exits 0 2 undrain
+must make_writer 2
+must proxied_session busy 3306
+busy=$(id_of busy)
+must session busy "BEGIN; INSERT INTO t.k VALUES ('too long')"
+expect "it fails if a transaction outlasts the time-out" ctl_exits 1 2 drain --timeout=7s
+expect "and says what happens" ctl_said "The proxy now cuts"
+expect "which is true" wait_until 10 lacks 2 "$busy"
+session_close busy
+must ctl_exits 0 2 undrain
+must make_writer 2
+proxied_client 3306 --delimiter=// -e "$(yes "DO SLEEP(0.5);" | head -n 100)" >/dev/null 2>&1 &
+restless=$!
+sleep 1
+expect "it fails if a client is never idle" ctl_exits 1 2 drain --timeout=60s
+expect "and says so" ctl_said "never between two transactions"
+wait $restless
+must ctl_exits 0 2 undrain
+
+say "  the proxy has a name"
+must node_stop 1
+must node_start 1 --skip-name-resolve=0
+must make_writer 1
+must proxied_session pool 3306
+must [ "$(session pool "SELECT USER()")" = app@proxy.example ]
+ASAN_OPTIONS=verify_asan_link_order=0 LD_PRELOAD=$LS_WORK/preload.so must ctl_exits 0 3 switchover node2 --json
+expect "switchover closes its connection" ctl_json 'j["closed"] == 1'
+session_close pool
+must make_writer 1
+must proxied_session pool 3306
+must ctl_exits 0 2 switchover node3
+expect "or warns, on a machine that does not know the name" ctl_said "'proxy.example' has no address on this machine"
+session_close pool
+must wait_until 20 routes_only_to 3
 
 say "  restart"
 supervise 3

@@ -190,6 +190,8 @@ static void test_only_a_former_writer_keeps_writers(void **state)
     }
 }
 
+#define BUILD_OF(node) "wsrep_node_name=a lockstep_ddl_builds=[{\"node\":\"" node "\"}]"
+
 static void test_grace(void **state)
 {
     static const struct {
@@ -211,6 +213,12 @@ static void test_grace(void **state)
         {28000, "lockstep_apply_busy=ON", true}, /* a client waits for the answer to its DDL */
         {28400, "", true},
         {28500, "", false},
+        {31000, BUILD_OF("a"), false},
+        {32000, SELF, true},
+        {33000, "", true},
+        {40000, BUILD_OF("a"), true},
+        {50000, "drain_waits=ON", true},
+        {50500, BUILD_OF("b"), false},
     };
     struct ls_health_grace grace = {0};
 

@@ -151,12 +151,17 @@ static int64_t hand_over_clients(struct ls_ctl_node *n, const struct ls_ctl_memb
 {
     LS_AUTO_NODE struct ls_ctl_node *other = former->self ? NULL : ls_ctl_node_new(former->address);
     struct ls_ctl_node *on = other != NULL ? other : n;
-    int64_t closed = 0;
+    int64_t closed = 0, busy = 0;
 
-    if ((other != NULL && !ls_ctl_connect(other)) || !ls_clients_hand_over(on, &closed)) {
+    if ((other != NULL && !ls_ctl_connect(other)) || !ls_clients_hand_over(on, &closed, &busy)) {
         ls_ctl_warn("The proxy closes its connections to %s within seconds, also in a transaction, "
                     "because this command cannot: %s",
                     former->name, on->error);
+    }
+    if (busy > 0) {
+        ls_ctl_warn("Of a proxy's connections to %s, %" PRId64 " stayed busy. The proxy lets DDL "
+                    "and commits end, and then closes them, also in a transaction",
+                    former->name, busy);
     }
     if (closed > 0) {
         ls_ctl_say(LS_CTL_PLAIN,
@@ -247,7 +252,8 @@ const struct ls_ctl_command ls_ctl_switchover_command = {
         "until the node is removed.\n\n"
         "It then closes the connections that a proxy has opened to the former writer for writes, "
         "each between two transactions. That needs the `PROCESS` and `CONNECTION ADMIN` "
-        "privileges there. The proxy cuts a transaction that outlasts the move by 5 s.\n\n"
+        "privileges there. A direct client on the proxy's machine is closed too. The proxy cuts a "
+        "transaction that outlasts the move by 5 s; `drain` on the writer gives it longer.\n\n"
         "With `--site`, the replicas of that site become the voters, and the voters become "
         "replicas. It shows the roles, "
         "and asks. No commit is lost, and an interrupted switchover is finished by repeating it. "
