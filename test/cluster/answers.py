@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""answers.py PART SOCKET1 SOCKET2: what a client of the first node is told when a write of the second aborts its statement.
+"""answers.py PART SOCKET1 SOCKET2: what a client of the first node is told when a write of the second aborts it.
 
 PART is `queries`, `retries`, `replays` or `rates`. Prints each case, and fails if one ends otherwise than it may."""
 
@@ -27,8 +27,9 @@ failures = 0
 
 
 def connect(node, database="a"):
-    return pymysql.connect(unix_socket=sockets[node - 1], user="root", password=os.environ.get("MYSQL_PWD", ""), database=database,
-                           autocommit=True, client_flag=CLIENT.MULTI_STATEMENTS, local_infile=True, read_timeout=40)
+    return pymysql.connect(unix_socket=sockets[node - 1], user="root", password=os.environ.get("MYSQL_PWD", ""),
+                           database=database, autocommit=True, client_flag=CLIENT.MULTI_STATEMENTS, local_infile=True,
+                           read_timeout=40)
 
 
 def run(connection, query):
@@ -84,10 +85,10 @@ def begin(before="DO 0"):
     return client
 
 
-def aborted(client, query, winner="UPDATE hot SET n = 1", state="User sleep"):
+def aborted(client, query, winner="UPDATE hot SET n = 1"):
     pending = pool.submit(answer, client, query)
-    wait_for(lambda: pending.done() or value(
-        watcher, f"SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE id = {client.thread_id()} AND state = '{state}'"))
+    state = f"SELECT state FROM information_schema.PROCESSLIST WHERE id = {client.thread_id()}"
+    wait_for(lambda: pending.done() or value(watcher, state) == "User sleep")
     run(other, winner)
     return pending.result()
 
@@ -95,34 +96,36 @@ def aborted(client, query, winner="UPDATE hot SET n = 1", state="User sleep"):
 def queries():
     """DO ends with OK although it was interrupted, as any statement does if the abort comes after its last row."""
     body = "INSERT INTO t (k) VALUES (1); UPDATE hot SET n = 5; DO SLEEP(30)"
+    whole = f"BEGIN; {body}; INSERT INTO t (k) VALUES (2); COMMIT"
+    made = "SELECT COUNT(*) FROM information_schema.TABLES WHERE table_name = 'made'"
     run(other, f"CREATE PROCEDURE p() BEGIN START TRANSACTION; {body}; INSERT INTO t (k) VALUES (2); COMMIT; END")
     for name, query in {
         "COMMIT follows": f"BEGIN; {body}; COMMIT",
-        "a write follows": f"BEGIN; {body}; INSERT INTO t (k) VALUES (2); COMMIT",
+        "a write follows": whole,
         "another transaction follows": f"BEGIN; {body}; COMMIT; BEGIN; INSERT INTO t (k) VALUES (2); COMMIT",
         "autocommit is off": f"SET autocommit = 0; {body}; INSERT INTO t (k) VALUES (2); COMMIT",
         "DDL follows": f"BEGIN; {body}; CREATE TABLE made (id INT PRIMARY KEY)",
         "it has only read": "BEGIN; SELECT * FROM hot FOR UPDATE; DO SLEEP(30); INSERT INTO t (k) VALUES (2); COMMIT",
         "it is streamed": f"SET wsrep_trx_fragment_unit = 'bytes', wsrep_trx_fragment_size = 65536; BEGIN; {body}; "
                           "INSERT INTO t (k) VALUES (2); COMMIT",
-        "EXECUTE": f"BEGIN; {body.replace('DO SLEEP(30)', 'EXECUTE IMMEDIATE %r' % 'DO SLEEP(30)')}; INSERT INTO t (k) VALUES (2); COMMIT",
+        "EXECUTE": whole.replace("DO SLEEP(30)", "EXECUTE IMMEDIATE 'DO SLEEP(30)'"),
         "a procedure": "CALL p(); INSERT INTO t (k) VALUES (3)",
     }.items():
         client = begin()
-        check(name, (DEADLOCK, 0, 0), (aborted(client, query), committed("SELECT COUNT(*) FROM t"),
-                                       committed("SELECT COUNT(*) FROM information_schema.TABLES WHERE table_name = 'made'")))
+        check(name, (DEADLOCK, 0, 0), (aborted(client, query), committed("SELECT COUNT(*) FROM t"), committed(made)))
         check("  and the connection goes on", (OK, 1), (answer(client, "BEGIN; INSERT INTO t (k) VALUES (9); COMMIT"),
                                                         committed("SELECT COUNT(*) FROM t WHERE k = 9")))
         run(other, "DROP TABLE IF EXISTS made")
-    check("DDL aborts it", (DEADLOCK, 0), (aborted(begin(), f"BEGIN; {body}; INSERT INTO t (k) VALUES (2); COMMIT", "ALTER TABLE hot FORCE"),
+    check("DDL aborts it", (DEADLOCK, 0), (aborted(begin(), whole, "ALTER TABLE hot FORCE"),
                                            committed("SELECT COUNT(*) FROM t")))
     client = begin("SET wsrep_trx_fragment_unit = 'statements', wsrep_trx_fragment_size = 1")
     run(watcher, "SET GLOBAL wsrep_max_ws_size = 4096")
-    error = answer(client, "BEGIN; INSERT INTO t (k) SELECT seq FROM seq_10_to_2000; INSERT INTO t (k) VALUES (2); COMMIT")
+    error = answer(client, "BEGIN; INSERT INTO t (k) SELECT seq FROM seq_10_to_2000; "
+                           "INSERT INTO t (k) VALUES (2); COMMIT")
     run(watcher, "SET GLOBAL wsrep_max_ws_size = DEFAULT")
     check("a fragment is too large", (True, 0), (error != OK, committed("SELECT COUNT(*) FROM t")))
-    check("a ROLLBACK ends no query", (OK, 2), (answer(begin(), "BEGIN; INSERT INTO t (k) VALUES (1); ROLLBACK; INSERT INTO t (k) VALUES (2)"),
-                                                committed("SELECT SUM(k) FROM t")))
+    error = answer(begin(), "BEGIN; INSERT INTO t (k) VALUES (1); ROLLBACK; INSERT INTO t (k) VALUES (2)")
+    check("a ROLLBACK ends no query", (OK, 2), (error, committed("SELECT SUM(k) FROM t")))
 
 
 def with_trigger(body, query):
@@ -142,31 +145,37 @@ def feed(path):
 def retries():
     insert = f"INSERT INTO t (k, v) VALUES (1, 0), (2, {NAP})"
     run(other, """CREATE TABLE audit (id SERIAL, what VARCHAR(20));
-        CREATE SEQUENCE s INCREMENT BY 0; CREATE TABLE counted (id INT PRIMARY KEY, i INT DEFAULT (@i := @i + 1), v INT);
-        CREATE FUNCTION line_number() RETURNS INT RETURN @i := @i + 1; CREATE VIEW numbers AS SELECT line_number() AS i""")
+        CREATE SEQUENCE s INCREMENT BY 0;
+        CREATE TABLE counted (id INT PRIMARY KEY, i INT DEFAULT (@i := @i + 1), v INT);
+        CREATE FUNCTION line_number() RETURNS INT RETURN @i := @i + 1;
+        CREATE VIEW numbers AS SELECT line_number() AS i""")
     run(connect(1), "SET wsrep_on = OFF; CREATE TABLE plain (id INT) ENGINE=MyISAM")  # so that it never becomes InnoDB
     for name, query in {
         "INSERT": insert,
         "REPLACE": f"/* a comment */ replace a.`t` SET k = 1, v = ABS(-1) + {NAP}",
         "an upsert": f"{insert} ON DUPLICATE KEY UPDATE v = VALUES(v)",
-        "UPDATE": "UPDATE hot SET n = n + SLEEP(IF(n = 0, 30, 0)) * 0 + LENGTH('returning @a := f()') WHERE id IN (1, @none)",
+        "UPDATE": "UPDATE hot SET n = n + SLEEP(IF(n = 0, 30, 0)) * 0 + LENGTH('returning @a := f()') "
+                  "WHERE id IN (1, @none)",
         "DELETE": "DELETE FROM hot WHERE SLEEP(IF(n = 0, 30, 0)) = 7",
         "the second of three": f"INSERT INTO t (k) VALUES (7); {insert}; INSERT INTO t (k) VALUES (8)",
     }.items():
         check(f"it repeats {name}", OK, aborted(begin(), query))
     check("  and each of those once", 18, committed("SELECT SUM(k) FROM t"))
     check("it repeats a write with a plain trigger", (OK, 2), (with_trigger(
-        """BEGIN DECLARE what VARCHAR(20) DEFAULT 'it''s'; IF NEW.k > 0 THEN SET NEW.v = 4, what = CONCAT(what, NEW.k); END IF;
+        """BEGIN DECLARE what VARCHAR(20) DEFAULT 'it''s';
+           IF NEW.k > 0 THEN SET NEW.v = 4, what = CONCAT(what, NEW.k); END IF;
            INSERT INTO audit (what) VALUES (what); END""", insert), committed("SELECT COUNT(*) FROM audit")))
 
     client = begin("DO LAST_INSERT_ID(500)")
     error = aborted(client, f"INSERT INTO t (k, v) VALUES (1, LAST_INSERT_ID()), (2, LAST_INSERT_ID() + {NAP})")
     check("children get their own parent", (OK, 1000), (error, committed("SELECT SUM(v) FROM t")))
-    check("  and then LAST_INSERT_ID() is theirs", committed("SELECT id FROM t WHERE k = 1"), value(client, "SELECT LAST_INSERT_ID()"))
+    check("  and then LAST_INSERT_ID() is theirs", committed("SELECT id FROM t WHERE k = 1"),
+          value(client, "SELECT LAST_INSERT_ID()"))
     client = begin("DO LAST_INSERT_ID(500)")
     error = aborted(client, insert.replace("INSERT", "INSERT IGNORE"),
                     "BEGIN; INSERT INTO t (id, k) VALUES (9001, 1), (9002, 2); UPDATE hot SET n = 1; COMMIT")
-    check("a repetition that inserts nothing leaves LAST_INSERT_ID()", (OK, 500), (error, value(client, "SELECT LAST_INSERT_ID()")))
+    check("a repetition that inserts nothing leaves LAST_INSERT_ID()", (OK, 500),
+          (error, value(client, "SELECT LAST_INSERT_ID()")))
 
     for name, (before, query) in {
         "an assignment": ("SET @i = 0", insert.replace("(1, 0)", "(1, @i := @i + 1)")),
@@ -181,12 +190,14 @@ def retries():
         "ANALYZE": ("DO 0", "ANALYZE UPDATE hot SET n = n + SLEEP(IF(n = 0, 30, 0))"),
         "EXECUTE": ("DO 0", f"EXECUTE IMMEDIATE '{insert}'"),
         "DO": ("SET @i = 0", f"DO (@i := @i + 1) + {NAP}"),
-        "a temporary table": ("CREATE TEMPORARY TABLE audit (k INT, v INT) ENGINE=MEMORY", insert.replace("INTO t", "INTO audit")),
+        "a temporary table": ("CREATE TEMPORARY TABLE audit (k INT, v INT) ENGINE=MEMORY",
+                              insert.replace("INTO t", "INTO audit")),
         "SET insert_id": ("SET insert_id = 70000", insert),
         "SET TRANSACTION": ("SET TRANSACTION ISOLATION LEVEL SERIALIZABLE", insert),
     }.items():
         with begin(before) as client:
-            check(f"it does not repeat {name}", (DEADLOCK, 0), (aborted(client, query), committed("SELECT COUNT(*) FROM t")))
+            check(f"it does not repeat {name}", (DEADLOCK, 0),
+                  (aborted(client, query), committed("SELECT COUNT(*) FROM t")))
             run(client, "DO RELEASE_ALL_LOCKS()")
     client = begin()
     assert aborted(client, f"{insert} RETURNING id") != OK
@@ -219,7 +230,8 @@ def replayed(client, query):
 
 def replays():
     write = "INSERT INTO t (k) SELECT 1 FROM hot LOCK IN SHARE MODE"
-    run(other, f"CREATE PROCEDURE twice() BEGIN START TRANSACTION; {write}; START TRANSACTION; INSERT INTO t (k) VALUES (2); ROLLBACK; END")
+    run(other, f"CREATE PROCEDURE twice() BEGIN START TRANSACTION; {write}; START TRANSACTION; "
+               "INSERT INTO t (k) VALUES (2); ROLLBACK; END")
     run(other, f"CREATE PROCEDURE whole() BEGIN START TRANSACTION; {write}; COMMIT; INSERT INTO t (k) VALUES (2); END")
     run(other, f"CREATE PROCEDURE counts() BEGIN {write}; INSERT INTO t (k) VALUES (1 + ROW_COUNT()); END")
     run(other, f"CREATE PROCEDURE shows() BEGIN {write} RETURNING id; INSERT INTO t (k) VALUES (2); END")
@@ -238,12 +250,14 @@ def replays():
         "  in a procedure": (DURING_COMMIT, 1, "CALL twice()"),
         "SET autocommit": (DURING_COMMIT, 1, f"SET autocommit = 0; {write}; SET autocommit = 1; {later}"),
         "COMMIT AND CHAIN": (DURING_COMMIT, 1, f"BEGIN; {write}; COMMIT AND CHAIN; {later}; ROLLBACK"),
-        "completion_type": (DURING_COMMIT, 1, f"SET completion_type = CHAIN; BEGIN; {write}; COMMIT; {later}; ROLLBACK"),
+        "completion_type": (DURING_COMMIT, 1,
+                            f"SET completion_type = CHAIN; BEGIN; {write}; COMMIT; {later}; ROLLBACK"),
     }.items():
         with begin() as client:
             check(name, (error, total), (replayed(client, query), committed("SELECT SUM(k) FROM t")))
             if error != OK and client.open:
-                check("  and the connection goes on", OK, answer(client, "SET autocommit = 1; BEGIN; DELETE FROM t; COMMIT"))
+                check("  and the connection goes on", OK,
+                      answer(client, "SET autocommit = 1; BEGIN; DELETE FROM t; COMMIT"))
 
 
 def hammer(node, query, end):
@@ -256,12 +270,13 @@ def rates():
     run(other, "CREATE TABLE audited LIKE hot; INSERT INTO audited VALUES (1, 0); "
                "CREATE TRIGGER audit AFTER UPDATE ON audited FOR EACH ROW INSERT INTO t (v) VALUES (NEW.n)")
     assert committed("SELECT COUNT(*) FROM audited") == 1
-    for query in ("UPDATE hot SET n = n + 1 WHERE id = 1", "INSERT INTO t (k, v) VALUES (1, 1) ON DUPLICATE KEY UPDATE v = v + 1",
+    for query in ("UPDATE hot SET n = n + 1 WHERE id = 1",
+                  "INSERT INTO t (k, v) VALUES (1, 1) ON DUPLICATE KEY UPDATE v = v + 1",
                   "UPDATE audited SET n = n + 1 WHERE id = 1", "UPDATE hot SET n = LAST_INSERT_ID(n + 1) WHERE id = 1"):
         end = time.monotonic() + 5
         errors = sum(pool.map(lambda node: hammer(node, query, end), (1, 2)), [])
-        check(f"{1000 * errors.count(DEADLOCK) / len(errors):.0f} errors 1213 for 1,000 of {len(errors)}: {query}", set(),
-              set(errors) - {OK, DEADLOCK})
+        check(f"{1000 * errors.count(DEADLOCK) / len(errors):.0f} errors 1213 for 1,000 of {len(errors)}: {query}",
+              set(), set(errors) - {OK, DEADLOCK})
 
 
 other = connect(2, None)
