@@ -13,6 +13,15 @@ must sql 3 "CREATE TABLE t.later (id INT PRIMARY KEY); TRUNCATE t.copy"
 must source_caught_up
 expect_same "and later DDL is executed" "0 0" "$(sql 2 "SET wsrep_sync_wait = 1; SELECT COUNT(*) FROM t.copy; SELECT COUNT(*) FROM t.later" | xargs)"
 
+must sql 1 "STOP SLAVE SQL_THREAD; SET GLOBAL slave_parallel_threads = 4"
+must sql 3 "SET binlog_format = ROW; CREATE TABLE t.keyless SELECT * FROM t.n"
+must source_count 3
+must sql 1 "START SLAVE"
+expect "a parallel worker stops before the rows of one" wait_until 30 replica_says "Slave_SQL_Running: No"
+must sql 1 "$(replica_status | sed -n "s/.*Last_SQL_Error: .*could apply the rows.* Run: \([^']*\)'.*/\1/p")"
+each_is_applied_once "with its advice" 1 2
+expect_same "  and those rows too" 1 "$(sql 2 "SET wsrep_sync_wait = 1; SELECT COUNT(*) FROM t.keyless")"
+
 must crash_between_logs
 must node_start 1
 each_is_applied_once "by GTID" 1 2

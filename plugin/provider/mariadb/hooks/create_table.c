@@ -59,7 +59,8 @@ void ls_create_table_intercept(bool (*fn)(struct ls_parsed_create *statement))
 
 bool ls_create_table_proceed(struct ls_parsed_create *statement)
 {
-    return !usual(statement, ls_server_connection()) && ls_async_replica_add_definition();
+    return !ls_async_replica_refuses_definition() && !usual(statement, ls_server_connection()) &&
+           ls_async_replica_add_definition();
 }
 
 /* It is empty unless the statement names one. */

@@ -55,6 +55,18 @@ static bool has_created_for_rows(void *connection)
            s->has_priority(connection, 0) == 0;
 }
 
+bool ls_async_replica_refuses_definition(void)
+{
+    if (!ls_statement_session_is_worker() || !has_created_for_rows(ls_server_connection())) {
+        return false;
+    }
+    const struct ls_server_text *text = ls_session_text();
+    return text != NULL && !ls_statement_of(text->str, text->length).temporary &&
+           ls_server_fail_statement("A parallel worker could apply the rows of this CREATE TABLE "
+                                    "... SELECT twice. Nothing is lost. Run: STOP ALL SLAVES; SET "
+                                    "GLOBAL slave_parallel_threads = 0; START ALL SLAVES");
+}
+
 bool ls_async_replica_add_definition(void)
 {
     void *connection = ls_server_connection();

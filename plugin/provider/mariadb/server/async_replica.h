@@ -22,6 +22,11 @@ struct ls_source_connection {
  * must be rolled back. */
 bool ls_async_replica_await_earlier(void);
 
+/* Fails the CREATE TABLE of a parallel worker if the rows of the source's CREATE TABLE ... SELECT
+ * may follow, and returns whether it has. To look for those rows the server moves back in the relay
+ * log, which it shares with all workers, and so executes them and later transactions again. */
+bool ls_async_replica_refuses_definition(void);
+
 /* Adds the CREATE TABLE that this thread has just executed to its write-set, if the rows of the
  * source's CREATE TABLE ... SELECT follow. Without log_bin the server would send only those rows.
  * Does nothing for any other statement or thread. Returns false if the statement must fail. */

@@ -52,6 +52,12 @@ bool ls_statement_session_follows_primary(void)
     return command == COM_SLAVE_SQL || command == COM_SLAVE_WORKER;
 }
 
+bool ls_statement_session_is_worker(void)
+{
+    return ls_statement_session_follows_primary() &&
+           ls_symbols.command(ls_server_connection()) == COM_SLAVE_WORKER;
+}
+
 static const char *value_of(const void *variable)
 {
     static const struct ls_server_text no_base = {"", 0};

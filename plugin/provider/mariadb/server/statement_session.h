@@ -27,6 +27,8 @@ bool ls_statement_session_altered_table(const struct ls_sql_text *text, struct l
 
 /* Whether this thread applies the binary log of an asynchronous primary. */
 bool ls_statement_session_follows_primary(void);
+/* Whether it does so as one of several parallel workers. */
+bool ls_statement_session_is_worker(void);
 /* Such a thread has no account. */
 bool ls_statement_session_lacks_account(void);
 /* Returns what CURRENT_USER or CURRENT_ROLE stands for, quoted and for free(); or NULL. */
