@@ -1,7 +1,8 @@
 #!/usr/bin/python3
 """answers.py PART SOCKET1 SOCKET2: what a client of the first node is told when a write of the second aborts it.
 
-PART is `queries`, `retries`, `replays` or `rates`. Prints each case, and fails if one ends otherwise than it may."""
+PART is `queries`, `bulks`, `retries`, `replays` or `rates`. Prints each case,
+and fails if one ends otherwise than it may."""
 
 import itertools
 import os
@@ -9,9 +10,15 @@ import sys
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
 
 import pymysql
 from pymysql.constants import CLIENT
+
+sys.dont_write_bytecode = True
+sys.path.append(os.path.join(os.path.dirname(os.path.realpath(__file__)), ".."))
+from sqlgen import connector  # noqa: E402
+from sqlgen.node import Node  # noqa: E402
 
 OK, DEADLOCK, DURING_COMMIT = 0, 1213, 1180
 # It locks the hot row, and sleeps until the other node has changed that.
@@ -128,6 +135,56 @@ def queries():
     check("a ROLLBACK ends no query", (OK, 2), (error, committed("SELECT SUM(k) FROM t")))
 
 
+def bulk_client():
+    return connector.Connection(Node("node1", {"unix_socket": sockets[0]}, password=os.environ.get("MYSQL_PWD", "")))
+
+
+def bulk_error(client, query):
+    try:
+        client.execute(query, [1, 2, 3])
+    except connector.Failure as failure:
+        return failure.args[0]
+    return OK
+
+
+def bulk_rounds(row, end):
+    """Returns how many of its transactions got OK."""
+    client, commits = bulk_client(), 0
+    update = f"UPDATE a.hot SET n = n + ? WHERE id = {row}"
+    while time.monotonic() < end:
+        queries = ("START TRANSACTION", "INSERT INTO a.t (v) VALUES (?)", update, update, update, "COMMIT")
+        commits += all(bulk_error(client, query) == OK for query in queries)
+        with suppress(connector.Failure):
+            client.query("ROLLBACK")
+    return commits
+
+
+def bulks():
+    """The abort comes in the second of three rows of parameters. The server executes some forms row by row."""
+    run(watcher, f"CREATE DATABASE IF NOT EXISTS {connector.DATABASE}")
+    client = bulk_client()
+    sleeps = "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE state = 'User sleep'"
+    nap = "SLEEP(IF(? = 2, 30, 0))"
+    for query in (f"UPDATE a.hot SET n = n + 1 + {nap}", f"INSERT INTO a.t (v) VALUES ({nap})",
+                  f"UPDATE a.hot SET n = n + 1 + (SELECT {nap} FROM a.t LIMIT 1)",
+                  f"DELETE FROM a.t WHERE k = 5 + {nap}"):
+        begin()
+        client.query("BEGIN; INSERT INTO a.t (k) VALUES (1); UPDATE a.hot SET n = 5")
+        pending = pool.submit(bulk_error, client, query)
+        wait_for(lambda: pending.done() or value(watcher, sleeps))
+        run(other, "UPDATE hot SET n = 1")
+        check(query, (DEADLOCK, 1), (pending.result(), committed("SELECT n + (SELECT COUNT(*) FROM t) FROM hot")))
+        client.query("ROLLBACK")
+    run(other, "INSERT INTO hot SELECT seq, 0 FROM seq_2_to_9")
+    assert committed("SELECT COUNT(*) FROM hot") == 9
+    end = time.monotonic() + 6
+    with ThreadPoolExecutor(16) as clients:
+        for row in range(2, 10):
+            clients.submit(hammer, 2, f"UPDATE hot SET n = n + 1 WHERE id = {row} AND SLEEP(0.002) = 0", end)
+        commits = sum(clients.map(lambda row: bulk_rounds(row, end), range(2, 10)))
+    check("aborts between two rows of parameters lose nothing", 3 * commits, committed("SELECT COUNT(*) FROM t"))
+
+
 def with_trigger(body, query):
     run(other, f"CREATE OR REPLACE TRIGGER fires BEFORE INSERT ON t FOR EACH ROW {body}")
     error = aborted(begin(), query)
@@ -146,7 +203,7 @@ def retries():
     insert = f"INSERT INTO t (k, v) VALUES (1, 0), (2, {NAP})"
     run(other, """CREATE TABLE audit (id SERIAL, what VARCHAR(20));
         CREATE SEQUENCE s INCREMENT BY 0;
-        CREATE TABLE counted (id INT PRIMARY KEY, i INT DEFAULT (@i := @i + 1), v INT);
+        CREATE TABLE counted (id INT PRIMARY KEY, i INT DEFAULT (LASTVAL(s)), v INT);
         CREATE FUNCTION line_number() RETURNS INT RETURN @i := @i + 1;
         CREATE VIEW numbers AS SELECT line_number() AS i""")
     run(connect(1), "SET wsrep_on = OFF; CREATE TABLE plain (id INT) ENGINE=MyISAM")  # so that it never becomes InnoDB
@@ -185,7 +242,7 @@ def retries():
         "a sequence": ("DO 0", insert.replace("(1, 0)", "(1, NEXT VALUE FOR s)")),
         "a stored function": ("SET @i = 0", insert.replace("(1, 0)", "(1, line_number ())")),
         "a view": ("SET @i = 0", insert.replace("(1, 0)", "(1, (SELECT i FROM numbers))")),
-        "a default that assigns": ("SET @i = 0", f"INSERT INTO counted (id, v) VALUES (1, 0), (2, {NAP})"),
+        "a default that reads LASTVAL()": ("DO 0", f"INSERT INTO counted (id, v) VALUES (1, 0), (2, {NAP})"),
         "RETURNING": ("DO 0", f"{insert} RETURNING id"),
         "ANALYZE": ("DO 0", "ANALYZE UPDATE hot SET n = n + SLEEP(IF(n = 0, 30, 0))"),
         "EXECUTE": ("DO 0", f"EXECUTE IMMEDIATE '{insert}'"),
@@ -283,5 +340,5 @@ other = connect(2, None)
 run(other, f"SET wsrep_sync_wait = 15; {SCHEMA}")
 watcher = connect(1, None)
 run(watcher, "SET wsrep_sync_wait = 1; SELECT 1; USE a")
-{"queries": queries, "retries": retries, "replays": replays, "rates": rates}[part]()
+{"queries": queries, "bulks": bulks, "retries": retries, "replays": replays, "rates": rates}[part]()
 sys.exit(failures > 0)

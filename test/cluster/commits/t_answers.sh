@@ -13,6 +13,7 @@ if [ -n "${COST:-}" ]; then
     exit
 fi
 expect "no statement of a query runs after its transaction was rolled back" answers_of queries
+expect "a bulk statement that was rolled back gets the error" answers_of bulks
 expect "a statement is repeated only if its first attempt has left no trace" answers_of retries
 expect "a replay gives OK only to a statement that has done all its work" answers_of replays
 must sql 1 "DROP DATABASE a"

@@ -124,9 +124,13 @@ void ls_statement_end_answer(bool has_created_table)
         if (replayed.connection == connection) {
             answer_replayed(connection, pending, has_created_table);
         }
-    } else if (ls_session_error() == 0 && ls_server_can_withhold_answer() &&
-               is_in_state(connection, "aborted")) {
-        ls_symbols.raise_error(
-            *pending == LS_PENDING_DEADLOCK ? ER_LOCK_DEADLOCK : ER_QUERY_INTERRUPTED, 0);
+    } else if (ls_server_can_withhold_answer() && is_in_state(connection, "aborted")) {
+        if (ls_session_error() == 0) {
+            ls_symbols.raise_error(
+                *pending == LS_PENDING_DEADLOCK ? ER_LOCK_DEADLOCK : ER_QUERY_INTERRUPTED, 0);
+        }
+        if (ls_server_executes_bulk()) {
+            ls_connection_end_bulk(connection);
+        }
     }
 }

@@ -16,6 +16,17 @@
 #define SCOPE_SESSION 1
 #define TRIAL_ERROR 5
 #define TRIAL_STATUS 7
+#define MESSAGE_SIZE 512
+#define STATUS_ERROR 5
+
+/* What follows the message in a Diagnostics_area. */
+struct diagnostics {
+    uint64_t affected_rows, last_insert_id;
+    uint32_t warnings, status;
+    /* The first is the flag of a bulk statement. Newer releases have the status of its rows before
+     * that, whose first byte is never 1. */
+    uint8_t flags[2][4];
+};
 
 /* Offsets in a connection; 0: unknown. */
 static _Atomic size_t error_at, retries_at, insert_id_at, row_count_at;
@@ -142,4 +153,15 @@ uint64_t *ls_connection_last_insert_id(void *connection)
 int64_t *ls_connection_row_count(void *connection)
 {
     return field(connection, row_count_at);
+}
+
+void ls_connection_end_bulk(void *connection)
+{
+    char *end = ls_symbols.error_text(connection) + MESSAGE_SIZE;
+    struct diagnostics *d = (void *)(end + -(uintptr_t)end % _Alignof(struct diagnostics));
+    uint8_t *flag = d->flags[d->flags[0][0] != 1];
+
+    if (d->status == STATUS_ERROR && *flag == 1) {
+        *flag = 0;
+    }
 }

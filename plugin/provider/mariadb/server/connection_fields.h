@@ -1,5 +1,5 @@
-/* Finds four fields of a connection for which the server has no function. Only the connection's
- * own thread may use them. Each function returns NULL if the field's place is unknown. */
+/* Finds the fields of a connection for which the server has no function. Only the connection's
+ * own thread may use them. A field is NULL if its place is unknown. */
 #ifndef LS_PROVIDER_MARIADB_SERVER_CONNECTION_FIELDS_H
 #define LS_PROVIDER_MARIADB_SERVER_CONNECTION_FIELDS_H
 
@@ -22,5 +22,9 @@ unsigned long *ls_connection_retries(void *connection);
 uint64_t *ls_connection_last_insert_id(void *connection);
 /* The value of ROW_COUNT(). */
 int64_t *ls_connection_row_count(void *connection);
+
+/* Keeps the server from turning this connection's error back into the OK of a bulk statement's
+ * earlier rows. Does nothing if it has no error, or the layout is unknown. */
+void ls_connection_end_bulk(void *connection);
 
 #endif

@@ -261,11 +261,21 @@ bool ls_server_is_in_transaction(void)
     return has_option(OPTION_NOT_AUTOCOMMIT | OPTION_BEGIN);
 }
 
-bool ls_server_executes_query(void)
+static bool executes(int command)
 {
     void *connection = ls_symbols.command != NULL ? ls_server_connection() : NULL;
 
-    return connection != NULL && ls_symbols.command(connection) == COM_QUERY;
+    return connection != NULL && ls_symbols.command(connection) == command;
+}
+
+bool ls_server_executes_bulk(void)
+{
+    return executes(COM_STMT_BULK_EXECUTE);
+}
+
+bool ls_server_executes_query(void)
+{
+    return executes(COM_QUERY);
 }
 
 bool ls_server_can_close_connection(void)

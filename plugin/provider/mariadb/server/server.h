@@ -57,8 +57,9 @@ bool ls_server_is_killed(void); /* this thread's connection */
 /* Session state of this thread's connection. */
 bool ls_server_holds_table_locks(void);
 bool ls_server_autocommit_is_off(void);
-bool ls_server_is_in_transaction(void);                   /* after BEGIN, or without autocommit */
-bool ls_server_executes_query(void);                      /* which its client has sent as text */
+bool ls_server_is_in_transaction(void); /* after BEGIN, or without autocommit */
+bool ls_server_executes_bulk(void);     /* a prepared statement with an array of parameters */
+bool ls_server_executes_query(void);    /* which its client has sent as text */
 bool ls_server_has_locked_tables(const void *connection); /* any connection that cannot end */
 /* Sends error 1927 to this thread's client and closes its connection, as KILL does. The server
  * releases the session's locks once the statement has returned. */

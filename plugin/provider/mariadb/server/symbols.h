@@ -197,6 +197,7 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     FN(LS_FOR_ANSWERS, isolation, "thd_tx_isolation", int, const void *thd)                        \
     FN(LS_FOR_ANSWERS, set_current, "_Z15set_current_thdP3THD", void, void *thd)                   \
     FN(LS_FOR_ANSWERS, row_count, "_ZN19Item_func_row_count7val_intEv", long long, void *item)     \
+    FN(LS_FOR_ANSWERS, error_text, "thd_get_error_message", char *, const void *thd)               \
     FN(LS_FOR_ANSWERS, raise_error, "my_error", void, unsigned code, unsigned long flags, ...)     \
     /* DDL that this server refuses changes no node */                                             \
     FN(LS_FOR_REFUSED_DDL | LS_FOR_REPLACE | LS_FOR_KILL, status, "thd_current_status", int,       \
