@@ -67,7 +67,7 @@ class Books:
                         f"s{step.session} {step.sql[:300]!r} as {step.burst.protocol} -> {told}; it lacks "
                         f"{list(due - found)[:4]} and adds {list(found - due)[:4]}")
                 for table, n in step.burst.counters:
-                    counters[table, n] += len(told.numbers) if found else 0
+                    counters[table, n] += len(told.numbers) - told.uncounted if found else 0
         for summary, details in sorted(faults.items(), key=lambda item: "OK" not in item[0].split()):
             yield summary, "\n".join([f"{len(details)} rounds", *details[:3]])
         for (table, number), count in counters.items():

@@ -48,6 +48,7 @@ class Connection:
         self.c = library()
         self.handle = self.c.mysql_init(None)
         self.prepared: dict[str, Handle] = {}
+        self.affected: list[int] = []  # the count of rows in each answer
         for option, value in ((OPT_LOCAL_INFILE, 1), (OPT_SSL_VERIFY_SERVER_CERT, 0), (OPT_SSL_ENFORCE, 0)):
             self.c.mysql_options(self.handle, option, byref(c_uint(value)))
         if not self.c.mysql_real_connect(self.handle, None, node.user.encode(), node.password.encode(),
@@ -76,6 +77,7 @@ class Connection:
                 self.c.mysql_free_result(result)
             elif self.c.mysql_field_count(self.handle):
                 raise self.failure()
+            self.affected.append(self.c.mysql_affected_rows(self.handle))
             status = self.c.mysql_next_result(self.handle)
         if status > 0:
             raise self.failure()
@@ -106,3 +108,4 @@ class Connection:
                 self.c.mysql_stmt_attr_set(statement, STMT_ATTR_ARRAY_SIZE, byref(c_uint(len(numbers))))
             self.check(statement, self.c.mysql_stmt_bind_param(statement, binds))
         self.check(statement, self.c.mysql_stmt_execute(statement))
+        self.affected.append(self.c.mysql_stmt_affected_rows(statement))

@@ -20,6 +20,7 @@ class Round:
     message: str = ""
     has_sent_all: bool = False  # its last statement, which commits it, was sent
     answer: str | None = None  # to the burst's question
+    uncounted: int = 0  # updates of the counter for which the server has reported no row, under a time limit
 
     def is_disconnected(self) -> bool:
         return self.error in DISCONNECTED or self.error in CLIENT_ERRORS
@@ -39,6 +40,7 @@ def send_piped(connection: Connection, sql: str, text: str) -> None:
 def send(connection: Connection, sql: str, burst: Burst, told: Round) -> None:
     number = str(told.numbers[0])
     pieces = [sql] if burst.protocol == "query" else sql.split(NEXT)
+    connection.affected.clear()
     for count, piece in enumerate(pieces, 1):
         told.has_sent_all = count == len(pieces)
         if burst.protocol in ("prepared", "bulk"):
@@ -47,6 +49,9 @@ def send(connection: Connection, sql: str, burst: Burst, told: Round) -> None:
             send_piped(connection, piece.replace("?", number), burst.piped.replace("?", number))
         else:
             connection.query(piece.replace("?", number))
+    if "max_statement_time" in burst.settings:  # MariaDB 11.8 can then answer so, also without a provider
+        told.uncounted = sum(len(told.numbers) - rows for piece, rows in zip(sql.split(NEXT), connection.affected)
+                             if piece.startswith("UPDATE book_hot"))
 
 
 def has_rolled_back(connection: Connection) -> bool:
