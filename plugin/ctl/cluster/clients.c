@@ -19,6 +19,8 @@
 #define QUIET_US 2500000 /* HAProxy checks every 2 s by default */
 #define CLOSE_US 5000000 /* the least time that a transaction gets to end */
 #define LEAVE_US 1500000 /* for a client that connects for one request, and would not retry */
+#define REST_US 1000000  /* without a statement: the client is unlikely to send one just now */
+#define HURRY_US 3500000 /* after the move, a shorter rest must do */
 #define GRACE_US 5000000 /* after which a proxy closes a former writer's connections itself */
 #define CATCH_US 1500000 /* after the grace, to find a busy client between two transactions */
 
@@ -67,17 +69,19 @@ static bool close_one(struct ls_ctl_node *n, int64_t id)
     return ls_ctl_exec(n, "KILL CONNECTION %" PRId64, id) || n->error_number == ER_NO_SUCH_THREAD;
 }
 
-/* The connections that a proxy opened while the node was the writer. */
+/* The connections that a proxy opened while the node was the writer. The provider closes those that
+ * commit a write, which KILL cannot do without a race with their next transaction. */
 struct handover {
     int64_t close_us; /* how long after the move idle ones are closed */
     bool may_stay;    /* one that cannot be closed is no failure */
     int64_t moved_us; /* when the node was first seen without the role; 0: not yet */
-    int64_t closed;
+    int64_t closed, closed_by_node;
     int64_t open, busy, awaited; /* at the last look */
     json_t *hosts;               /* for each host in PROCESSLIST, whether it is a proxy's */
     char unresolved[256];        /* the last of them that has no address on this machine */
     json_t *work;                /* for each id, its last busy row within the grace */
-    json_t *claims;              /* descriptors of LS_DISABLED_WAIT_CLAIM */
+    json_t *rests;  /* for each id, its last query, and since when it is seen idle after it */
+    json_t *claims; /* descriptors of LS_DISABLED_WAIT_CLAIM */
 };
 
 static struct handover begin_handover(int64_t close_us)
@@ -85,6 +89,7 @@ static struct handover begin_handover(int64_t close_us)
     return (struct handover){.close_us = close_us,
                              .hosts = json_object(),
                              .work = json_object(),
+                             .rests = json_object(),
                              .claims = json_array()};
 }
 
@@ -110,6 +115,7 @@ static void end_handover(struct handover *h)
     release_grace(h);
     json_decref(h->claims);
     json_decref(h->work);
+    json_decref(h->rests);
     json_decref(h->hosts);
 }
 
@@ -160,6 +166,21 @@ static bool is_awaited(struct handover *h, const json_t *row)
            (have_same(row, earlier, "begun") || have_same(row, earlier, "query"));
 }
 
+/* Whether an idle connection has had no statement for long enough to be closed. */
+static bool has_rested(struct handover *h, const json_t *row)
+{
+    const char *id = ls_ctl_json_get(row, "id");
+
+    if (!have_same(row, json_object_get(h->rests, id), "query")) {
+        json_object_set_new(h->rests, id,
+                            json_pack("{s:s, s:I}", "query", ls_ctl_json_get(row, "query"), "since",
+                                      (json_int_t)ls_clock_us()));
+    }
+    int64_t since_us = ls_ctl_json_number(json_object_get(h->rests, id), "since", 0);
+
+    return ls_clock_us() - since_us >= REST_US || since_move_us(h) >= HURRY_US;
+}
+
 /* Closes those that are idle, once that is due, and counts the rest. */
 static bool hand_over_idle(struct ls_ctl_node *n, struct handover *h)
 {
@@ -167,11 +188,13 @@ static bool hand_over_idle(struct ls_ctl_node *n, struct handover *h)
     int64_t until = ls_ctl_json_number(port, "until", -1);
 
     h->open = h->busy = h->awaited = 0;
-    if (until < 0) {
+    if (until < 0) { /* the node notes a move a moment after the cluster has made it */
+        h->open = json_object_get(port, "after") != NULL;
         h->moved_us = 0;
         return true;
     }
     h->moved_us = h->moved_us != 0 ? h->moved_us : ls_clock_us();
+    h->closed_by_node = ls_ctl_json_number(port, "closed", 0);
     bool is_due = since_move_us(h) >= h->close_us;
     json_auto_t *rows = ls_ctl_rows(n,
                                     "SELECT p.ID AS id, p.HOST AS host, p.QUERY_ID AS query, "
@@ -192,7 +215,7 @@ static bool hand_over_idle(struct ls_ctl_node *n, struct handover *h)
             h->open++;
             h->busy++;
             h->awaited += is_awaited(h, row);
-        } else if (!is_due) {
+        } else if (!has_rested(h, row) || !is_due) {
             h->open++;
         } else if (close_one(n, ls_ctl_json_number(row, "id", 0))) {
             h->closed++;
@@ -212,7 +235,8 @@ bool ls_clients_hand_over(struct ls_ctl_node *n, int64_t *closed, int64_t *busy)
     do {
         ok = ls_ctl_refresh(n) && hand_over_idle(n, &h);
     } while (ok && h.open > 0 && ls_wait_again(&wait));
-    *closed += h.closed;
+    ok = ok && ls_ctl_refresh(n) && hand_over_idle(n, &h); /* the node's count was read first */
+    *closed += h.closed + h.closed_by_node;
     *busy = h.busy;
     if (ok && h.unresolved[0] != '\0') {
         snprintf(n->error, sizeof(n->error),

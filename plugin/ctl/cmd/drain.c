@@ -201,7 +201,7 @@ const struct ls_ctl_command ls_ctl_drain_command = {
         "On the writer, a transaction of a proxy's write port gets that time too, if it is open 5 "
         "s "
         "after the move. The port's other connections are closed meanwhile. The proxy cuts what is "
-        "left at the time-out, and a client that is never between two transactions. The exit code "
+        "left at the time-out, and a client that neither pauses nor commits a write. The exit code "
         "is 1 in both cases.",
     .options = drain_options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,

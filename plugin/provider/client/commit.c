@@ -678,6 +678,9 @@ static wsrep_status_t release(struct ls_provider *p, wsrep_ws_handle_t *handle)
         ls_thread_sleep(wait_us);
         ls_server_wait_end();
     }
+    if (committed && !aborted) { /* a replay's answer may still become an error */
+        ls_proxy_clients_hand_over();
+    }
     return WSREP_OK;
 }
 

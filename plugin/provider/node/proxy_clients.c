@@ -1,7 +1,10 @@
 /* See proxy_clients.h. */
 #include "plugin/provider/node/proxy_clients.h"
 
+#include "plugin/provider/mariadb/hooks/statement_end.h"
+#include "plugin/provider/mariadb/server/client_socket.h"
 #include "plugin/provider/mariadb/server/connections.h"
+#include "plugin/provider/mariadb/server/server.h"
 
 #include "wsrep/os/address.h"
 #include "wsrep/os/clock.h"
@@ -14,6 +17,9 @@
 #define ADDRESS_SIZE 48
 #define FORGET_US 10000000 /* a proxy that has not checked for so long is none */
 #define SETTLE_US 7000000  /* a former writer's grace, and a proxy's checks after it */
+/* Until then a proxy may not know of the move, and a client that connects for one request leaves.
+ */
+#define LEAVE_US 1500000
 /* A split is a series of commits that spans SERIES_US, with no gap above GAP_US. It is over when
  * there has been none for QUIET_US. */
 #define SERIES_US 3000000
@@ -31,10 +37,13 @@ static struct {
     struct proxy proxies[PROXIES];
     bool is_writer, has_ids;
     uint64_t after_id, until_id;
-    int64_t other_since_us;                /* another node is the writer; 0: none is */
+    int64_t moved_us;       /* when the role ended; 0: it has not, or leaving_id is set */
+    uint64_t leaving_id;    /* the newest connection LEAVE_US after that; 0: none is to leave */
+    int64_t closed;         /* of those */
+    int64_t other_since_us; /* another node is the writer; 0: none is */
     int64_t first_stray_us, last_stray_us; /* of the series; 0: there is none */
 } known;
-static atomic_bool watches_commits; /* spares the writer's commits the lock */
+static atomic_bool watches_commits, hands_over; /* spare the writer's commits the lock */
 
 static bool is_present(const struct proxy *proxy, int64_t now_us)
 {
@@ -89,6 +98,13 @@ void ls_proxy_clients_follow(bool is_writer, bool other_is_writer)
     if (known.is_writer ? other_is_writer : is_writer) { /* a proxy may not notice a mere gap */
         known.has_ids = ls_connections_last_id(is_writer ? &known.after_id : &known.until_id);
         known.is_writer = is_writer;
+        known.moved_us = is_writer ? 0 : now_us;
+        known.leaving_id = 0;
+        known.closed = 0;
+    }
+    if (known.moved_us != 0 && now_us - known.moved_us >= LEAVE_US) {
+        (void)ls_connections_last_id(&known.leaving_id);
+        known.moved_us = 0;
     }
     if (!other_is_writer) {
         known.other_since_us = known.first_stray_us = known.last_stray_us = 0;
@@ -100,6 +116,7 @@ void ls_proxy_clients_follow(bool is_writer, bool other_is_writer)
     }
     atomic_store(&watches_commits,
                  has_proxy && other_is_writer && now_us - known.other_since_us >= SETTLE_US);
+    atomic_store(&hands_over, has_proxy && other_is_writer && known.leaving_id != 0);
     ls_mutex_unlock(&lock);
 }
 
@@ -120,6 +137,26 @@ void ls_proxy_clients_note_commit(void)
         known.last_stray_us = now_us;
     }
     ls_mutex_unlock(&lock);
+}
+
+void ls_proxy_clients_hand_over(void)
+{
+    if (!atomic_load(&hands_over)) {
+        return;
+    }
+    const uint64_t id = ls_server_connection_id();
+
+    ls_mutex_lock(&lock);
+    bool is_due = id > known.after_id && id <= known.leaving_id;
+    ls_mutex_unlock(&lock);
+    const char *address = is_due ? ls_connections_own_address() : NULL;
+
+    if (address != NULL && ls_proxy_clients_come_from(address) &&
+        ls_statement_end_leaves_client_idle() && ls_client_socket_close_after_answer()) {
+        ls_mutex_lock(&lock);
+        known.closed++;
+        ls_mutex_unlock(&lock);
+    }
 }
 
 bool ls_proxy_clients_are_split(void)
@@ -143,9 +180,9 @@ json_t *ls_proxy_clients_of_writer(void)
         }
     }
     if (known.has_ids && json_array_size(addresses) > 0) {
-        found =
-            json_pack("{s:O, s:I, s:o*}", "proxies", addresses, "after", (json_int_t)known.after_id,
-                      "until", known.is_writer ? NULL : json_integer((json_int_t)known.until_id));
+        found = json_pack("{s:O, s:I, s:I, s:o*}", "proxies", addresses, "closed",
+                          (json_int_t)known.closed, "after", (json_int_t)known.after_id, "until",
+                          known.is_writer ? NULL : json_integer((json_int_t)known.until_id));
     }
     ls_mutex_unlock(&lock);
     json_decref(addresses);

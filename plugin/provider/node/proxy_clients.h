@@ -19,6 +19,11 @@ void ls_proxy_clients_follow(bool is_writer, bool other_is_writer);
 /* Counts a commit of this thread's client. */
 void ls_proxy_clients_note_commit(void);
 
+/* Has the server close this thread's connection after its answer, if a proxy opened it for a writer
+ * that has since moved away, and it is between two transactions then. Call it after the commit of
+ * a write. */
+void ls_proxy_clients_hand_over(void);
+
 /* Whether clients of a proxy keep committing here, although another node has long been the writer.
  */
 bool ls_proxy_clients_are_split(void);
@@ -26,7 +31,7 @@ bool ls_proxy_clients_are_split(void);
 /* Describes the connections that proxies opened while this node was last the writer, for
  * json_decref(): those from the addresses `proxies` with ids above `after`, and up to `until` if
  * the role has ended. A proxy sends no readers to the writer while it has another node for them.
- * NULL: there are none. */
+ * `closed` counts those that were handed over. NULL: there are none. */
 json_t *ls_proxy_clients_of_writer(void);
 
 #endif

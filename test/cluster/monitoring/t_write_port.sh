@@ -167,7 +167,9 @@ expect "a former writer loses its sessions too" wait_until 10 lacks 1 "$pool"
 session_close pool
 
 say "  a split that lasts"
-(while [ ! -e "$LS_WORK/enough" ]; do echo "INSERT INTO t.k VALUES (UUID());" && sleep 0.3; done | proxied_client 3306 >/dev/null 2>&1) 9>&- &
+# The node would close the connection after a plain INSERT.
+(while [ ! -e "$LS_WORK/enough" ]; do echo "EXECUTE IMMEDIATE 'INSERT INTO t.k VALUES (UUID())';" && sleep 0.3; done |
+    proxied_client 3306 >/dev/null 2>&1) 9>&- &
 stray=$!
 (while [ ! -e "$LS_WORK/enough" ]; do echo "INSERT INTO t.k VALUES (UUID());" && sleep 0.3; done | direct_client 1 >/dev/null 2>&1) 9>&- &
 direct=$!

@@ -134,3 +134,22 @@ void ls_statement_end_answer(bool has_created_table)
         }
     }
 }
+
+bool ls_statement_end_leaves_client_idle(void)
+{
+    void *connection = ls_server_connection();
+
+    if (ls_connection_pending_error(connection) == NULL || !ls_server_executes_query() ||
+        ls_server_holds_table_locks()) {
+        return false;
+    }
+    const struct ls_parsed *p = ls_parsed_find(connection);
+    if (p == NULL || !ls_parsed_is_outermost(p, connection)) {
+        return false;
+    }
+    const struct ls_sql_text text = ls_statement_session_text();
+    const struct ls_lexer s = ls_statement_parse(&text).at_verb;
+
+    return only_commits(&s) ||
+           (!ls_server_is_in_transaction() && ls_lexer_is(&s, "INSERT|UPDATE|DELETE|REPLACE"));
+}

@@ -20,4 +20,8 @@ void ls_statement_end_note_rollback(void);
  * has_created_table: that is the statement's own CREATE TABLE ... SELECT, which ends with it. */
 void ls_statement_end_answer(bool has_created_table);
 
+/* Whether the commit on this thread is known to be the last step of a statement that the client has
+ * sent as text, and to leave it without a transaction or LOCK TABLES. */
+bool ls_statement_end_leaves_client_idle(void);
+
 #endif

@@ -1,0 +1,54 @@
+/* The server's own ways to close a connection, KILL and COMMIT RELEASE, withhold the answer while
+ * wsrep is on. */
+#include "plugin/provider/mariadb/server/client_socket.h"
+
+#include "plugin/provider/mariadb/server/server.h"
+
+#include "wsrep/os/foreign.h"
+#include "wsrep/os/hang_up.h"
+
+#include <stddef.h>
+#include <stdint.h>
+#include <string.h>
+
+#define SERVER_MORE_RESULTS_EXISTS 8U
+
+/* The beginning of a NET, as in the public mysql_com.h. */
+struct net {
+    const int *vio; /* begins with its descriptor */
+    void *buffers[4];
+    int fd;
+    unsigned long sizes[6];
+    unsigned counters[6];
+    const unsigned *server_status;
+    unsigned char flags[7];
+    const void *connection;
+};
+
+/* Copies the connection's NET, which points to the connection and to a field of it. */
+static bool find_net(const char *connection, struct net *out)
+{
+    const size_t size = ls_server_connection_size(connection);
+
+    for (size_t at = 0; at + sizeof(*out) <= size; at += sizeof(void *)) {
+        memcpy(out, connection + at, sizeof(*out));
+        if (out->connection == connection &&
+            (uintptr_t)out->server_status - (uintptr_t)connection < size) {
+            int fd = -1;
+
+            (void)ls_foreign_peek(out->vio, &fd, sizeof(fd));
+            return fd > 0 && fd == out->fd;
+        }
+    }
+    return false;
+}
+
+bool ls_client_socket_close_after_answer(void)
+{
+    const char *connection = ls_server_connection();
+    struct net net;
+
+    return connection != NULL && find_net(connection, &net) &&
+           (*net.server_status & SERVER_MORE_RESULTS_EXISTS) == 0 &&
+           ls_hang_up_after_answer(net.fd);
+}

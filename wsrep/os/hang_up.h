@@ -1,0 +1,11 @@
+/* Ends a TCP connection that other code in this process serves, right after its next answer. */
+#ifndef LS_OS_HANG_UP_H
+#define LS_OS_HANG_UP_H
+
+#include <stdbool.h>
+
+/* Lets the owner of the socket write its answer, and then read the end of the stream. Call it on
+ * the owner's thread. False: it is no TCP socket, or the peer has already sent more. */
+bool ls_hang_up_after_answer(int fd);
+
+#endif
