@@ -25,7 +25,7 @@ struct ls_frm {
     unsigned row_end;         /* of a versioned table: that column, from 0 */
     uint16_t row_end_offset;  /* and its place in a row of the server */
     bool has_history_by_size; /* PARTITION BY SYSTEM_TIME LIMIT */
-    bool has_varying_default; /* a default such as UUID(), which each node would evaluate anew */
+    bool has_varying_default; /* a default such as UUID(), which each node evaluates itself */
     uint64_t stamped;         /* the set of TIMESTAMP columns with DEFAULT NOW() or ON UPDATE */
     uint64_t restamped;       /* those of them with ON UPDATE */
     unsigned index_count;

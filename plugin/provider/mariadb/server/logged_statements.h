@@ -1,4 +1,4 @@
-/* Checks the DML that a transaction's write-set has as text, which each node executes anew. The
+/* Checks the DML that a transaction's write-set has as text, which each node executes too. The
  * server logs it so under binlog_format=STATEMENT or MIXED, and for a table that is versioned by
  * transaction ids. */
 #ifndef LS_PROVIDER_MARIADB_SERVER_LOGGED_STATEMENTS_H
