@@ -55,7 +55,7 @@ expect "a missing privilege is an error" ctl_exits 3 2 upgrade-format --yes --us
 expect "that names it" ctl_said "SUPER"
 expect_same "none of these raised the format" 2 "$(status 1 lockstep_format)"
 expect "after a yes it is raised" exits_with 0 at_terminal y 2 upgrade-format
-expect_same "to 8" 8 "$(status 2 lockstep_format)"
+expect_same "to 9" 9 "$(status 2 lockstep_format)"
 expect "a second time changes nothing" ctl_exits 0 2 upgrade-format
 expect "recover refuses a cluster with quorum" ctl_exits 4 1 recover --yes --force --start-command=false
 

@@ -4,7 +4,7 @@
 . "$(dirname "$0")/upgrades.sh"
 # shellcheck source=test/cluster/backup.sh
 . "$(dirname "$0")/backup.sh"
-LATEST=7bb769e1
+LATEST=271ca7f7
 test_begin
 must with_plugin
 cluster_of_release $LATEST
@@ -23,7 +23,7 @@ CTL=$released must eventually archives "$old_seqno"
 swap stop 1 2
 swap kill 2 3
 swap stop 3 1
-expect "the cluster keeps its format" has_format 1 7
+expect "the cluster keeps its format" has_format 1 8
 expect "upgrade-format works" ctl_exits 0 1 upgrade-format --yes
 must sql 3 "INSERT INTO t.k VALUES ('after the upgrade')"
 new_rows=$(rows 3)
