@@ -192,6 +192,7 @@ const struct ls_option_def ls_provider_option_defs[] = {
     {"rejoin.copy_rate", LS_OPT_SIZE, QUIET, "0", AT_LEAST(0)},
     {"cluster.managed", LS_OPT_BOOL, QUIET, "yes", ANY},
     {"commit.tag_xids", LS_OPT_BOOL, DYN | QUIET, "no", ANY},
+    {"server.patches", LS_OPT_ENUM, QUIET, "auto", ONE_OF("auto|yes|no")},
     {"redo.hook", LS_OPT_BOOL, QUIET, "yes", ANY},
     {"commit.early", LS_OPT_BOOL, QUIET, "no", ANY},
     {"ack.level", LS_OPT_ENUM, DYN | QUIET, "majority", ONE_OF("majority|all|applied")},

@@ -714,6 +714,10 @@ void ls_provider_options_get(struct ls_provider_options *po, struct ls_provider_
     /* With log.sync=none the rule would add a sync of InnoDB to every commit. */
     out->managed = ls_options_get_bool(o, "cluster.managed") &&
                    (out->log_sync_majority || ls_options_is_set(o, "cluster.managed"));
+    const char *patches = ls_options_get_text(o, "server.patches");
+    out->server_patches = strcasecmp(patches, "yes") == 0  ? LS_SERVER_PATCHES_YES
+                          : strcasecmp(patches, "no") == 0 ? LS_SERVER_PATCHES_NO
+                                                           : LS_SERVER_PATCHES_AUTO;
     out->redo_hook = ls_options_get_bool(o, "redo.hook");
     out->commit_tag_xids = ls_options_get_bool(o, "commit.tag_xids");
     out->commit_early = ls_options_get_bool(o, "commit.early");

@@ -23,6 +23,12 @@ enum ls_sst_transport_setting {
     LS_SST_TRANSPORT_SCRIPT,
 };
 
+enum ls_patches_setting {
+    LS_SERVER_PATCHES_AUTO,
+    LS_SERVER_PATCHES_YES,
+    LS_SERVER_PATCHES_NO,
+};
+
 /* The typed values of what Lockstep uses, all read at one moment. */
 struct ls_provider_settings {
     char base_dir[LS_SETTING_PATH_SIZE];
@@ -63,6 +69,7 @@ struct ls_provider_settings {
     bool read_auto;             /* read.mode=auto */
     bool managed;               /* cluster.managed */
     bool commit_early, commit_tag_xids;
+    enum ls_patches_setting server_patches;
     bool redo_hook;
     bool ack_all; /* ack.level=all */
     int64_t ddl_build_min_size;

@@ -27,6 +27,7 @@
 #include "plugin/provider/mariadb/server/foreign_keys.h"
 #include "plugin/provider/mariadb/server/id_step.h"
 #include "plugin/provider/mariadb/server/innodb.h"
+#include "plugin/provider/mariadb/server/patches.h"
 #include "plugin/provider/mariadb/server/session.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 #include "plugin/provider/node/locks.h"
@@ -53,6 +54,8 @@
 
 #include <stdlib.h>
 #include <string.h>
+
+#define PATCHES_VARIABLE "LOCKSTEP_SERVER_PATCHES"
 
 static _Atomic(wsrep_log_cb_t) server_logger;
 
@@ -161,15 +164,58 @@ static enum ls_rc check_discard(struct ls_provider *p, const struct ls_provider_
                         text);
 }
 
-/* The server reads the options back, so they exist with their defaults. */
-static wsrep_status_t init_restore(wsrep_t *self, const struct wsrep_init_args *args)
+/* Lets the server's environment replace server.patches=auto. */
+static enum ls_rc read_patches_variable(struct ls_provider_settings *s, struct ls_error *err)
 {
-    struct ls_provider *p = ls_node_of(self);
+    const char *text = getenv(PATCHES_VARIABLE);
+    bool on;
+
+    if (s->server_patches != LS_SERVER_PATCHES_AUTO || text == NULL || text[0] == '\0' ||
+        strcasecmp(text, "auto") == 0) {
+        return LS_OK;
+    }
+    if (!ls_option_parse_bool(text, &on)) {
+        return ls_error_set(err, LS_E_INVAL, PATCHES_VARIABLE " is '%s'. Set it to auto, yes or no",
+                            text);
+    }
+    s->server_patches = on ? LS_SERVER_PATCHES_YES : LS_SERVER_PATCHES_NO;
+    return LS_OK;
+}
+
+/* A restore takes no options, but the server reads them back, so they exist with their defaults. */
+static enum ls_rc load_options(struct ls_provider *p, const struct wsrep_init_args *args,
+                               struct ls_provider_settings *out, struct ls_error *err)
+{
+    enum ls_rc rc =
+        ls_provider_options_create(p->server.data_dir, args->node_address, &p->options, err);
+
+    if (rc == LS_OK && !ls_restore_is_asked(args->options)) {
+        rc = ls_provider_options_load(p->options, args->options != NULL ? args->options : "", err);
+    }
+    if (rc == LS_OK) {
+        ls_provider_options_get(p->options, out);
+        rc = read_patches_variable(out, err);
+    }
+    return rc;
+}
+
+/* Looks up what server.patches permits, and installs the first hooks. */
+static void find_server(struct ls_provider *p, const struct ls_provider_settings *s)
+{
+    ls_patches_admit(s->server_patches == LS_SERVER_PATCHES_NO ? LS_PATCHES_NONE : LS_PATCHES_ALL);
+    ls_symbols_load();
+    ls_innodb_find(&p->innodb);
+    ls_session_find();
+    ls_exempt_find();
+    ls_id_step_find();
+    ls_hooks_install(LS_HOOKS_AT_INIT);
+}
+
+static wsrep_status_t init_restore(wsrep_t *self)
+{
     struct ls_error err = {0};
 
-    if (ls_provider_options_create(p->server.data_dir, args->node_address, &p->options, &err) !=
-            LS_OK ||
-        ls_restore_open(self, &err) != LS_OK) {
+    if (ls_restore_open(self, &err) != LS_OK) {
         ls_error_log("The provider cannot start: %s", err.text);
         return WSREP_NODE_FAIL;
     }
@@ -184,32 +230,24 @@ wsrep_status_t ls_init_provider(wsrep_t *self, const struct wsrep_init_args *arg
     struct ls_error err = {0};
 
     copy_server(&p->server, args);
-    ls_symbols_load();
-    ls_innodb_find(&p->innodb);
-    ls_session_find();
-    ls_exempt_find();
-    ls_id_step_find();
-    ls_hooks_install(LS_HOOKS_AT_INIT);
     atomic_store(&server_logger, args->logger_cb);
     ls_logger_set_sink(log_to_server);
     ls_info("Lockstep %s, interface version %s", LS_VERSION, WSREP_INTERFACE_VERSION);
+    enum ls_rc rc = load_options(p, args, &settings, &err);
+    if (rc != LS_OK) {
+        ls_error_log("The provider cannot start: %s", err.text);
+        return WSREP_NODE_FAIL;
+    }
+    find_server(p, &settings);
     if (ls_restore_is_asked(args->options)) {
-        return init_restore(self, args);
+        return init_restore(self);
     }
     ls_prepare_serve(p);
     ls_client_replace_init(p, ls_commit_release_forgotten);
     ls_compat_check(&p->compat, &p->innodb);
     ls_compat_warn(&p->compat);
-    enum ls_rc rc =
-        ls_provider_options_create(p->server.data_dir, args->node_address, &p->options, &err);
-    if (rc == LS_OK) {
-        rc = ls_provider_options_load(p->options, args->options != NULL ? args->options : "", &err);
-    }
-    if (rc == LS_OK) {
-        ls_provider_options_get(p->options, &settings);
-        ls_compat_choose_redo_hook(&p->compat, settings.redo_hook);
-        rc = check_discard(p, &settings, &err);
-    }
+    ls_compat_choose_redo_hook(&p->compat, settings.redo_hook);
+    rc = check_discard(p, &settings, &err);
     if (rc == LS_OK) {
         rc = ls_rejoin_settle(p, settings.base_dir, &err);
     }

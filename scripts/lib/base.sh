@@ -49,3 +49,6 @@ pid_alive() {
     threads=("/proc/$1/task/"*)
     [ "${#threads[@]}" -gt 1 ]
 }
+
+# PATCHES=no makes that the default of server.patches in every server that a script starts.
+[ -z "${PATCHES:-}" ] || export LOCKSTEP_SERVER_PATCHES=$PATCHES

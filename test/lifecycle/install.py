@@ -23,6 +23,8 @@ def make_disk(world):
 def set_environment(world: World, host: Host) -> None:
     profile = world.settings["profile"]
     host.preloads.append("/srv/slow_alter.so")
+    if patches := world.lab.call("REPLY=${PATCHES:-}"):
+        host.environment.append("LOCKSTEP_SERVER_PATCHES=" + patches)
     if "time_zone" in profile:
         host.environment.append("TZ=" + world.lab.call("REPLY=$TZ"))
     if "slow_syncs" in profile:

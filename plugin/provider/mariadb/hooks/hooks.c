@@ -21,6 +21,7 @@
 #include "plugin/provider/mariadb/hooks/sync_callback.h"
 #include "plugin/provider/mariadb/hooks/table_build.h"
 #include "plugin/provider/mariadb/server/innodb.h"
+#include "plugin/provider/mariadb/server/patches.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 
 #include "wsrep/os/thread.h"
@@ -288,7 +289,8 @@ void ls_hooks_install(enum ls_hook_stage stage)
     ls_mutex_lock(&lock);
     for (size_t i = 0; i < HOOKS; i++) {
         if (hooks[i].stage <= stage && (states[i] == UNTRIED || hooks[i].repeated)) {
-            states[i] = hooks[i].install() ? INSTALLED : MISSING;
+            states[i] =
+                ls_patches_permit(hooks[i].guarantees) && hooks[i].install() ? INSTALLED : MISSING;
         }
     }
     ls_mutex_unlock(&lock);

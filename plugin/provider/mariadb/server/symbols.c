@@ -1,6 +1,8 @@
 /* Looks up the symbols of symbols.h in the process that has loaded the provider. */
 #include "plugin/provider/mariadb/server/symbols.h"
 
+#include "plugin/provider/mariadb/server/patches.h"
+
 #include "wsrep/os/thread.h"
 
 #include <dlfcn.h>
@@ -24,7 +26,24 @@ struct entry {
 static const struct entry entries[] = {LS_SYMBOLS(ENTRY, ENTRY)};
 #define ENTRIES (sizeof(entries) / sizeof(entries[0]))
 
+/* The entries that are used without patches: the server's services for plugins. server_version only
+ * tells a server from another program that loads a provider. */
+static const char *const public_symbols[] = {
+    "server_version", "sql_service_handler", "encryption_handler", "my_printf_error",
+    "my_error",       "thd_wait_begin",      "thd_wait_end",       "sd_notify",
+};
+
 struct ls_symbols ls_symbols;
+
+static bool is_permitted(const struct entry *e)
+{
+    for (size_t i = 0; i < sizeof(public_symbols) / sizeof(public_symbols[0]); i++) {
+        if (strcmp(e->symbol, public_symbols[i]) == 0) {
+            return true;
+        }
+    }
+    return ls_patches_permit(e->guarantees);
+}
 
 size_t ls_symbols_size(const void *address)
 {
@@ -78,7 +97,8 @@ void ls_symbols_load(void)
     ls_mutex_lock(&lock);
     if (!loaded) {
         for (size_t i = 0; i < ENTRIES; i++) {
-            void *address = dlsym(RTLD_DEFAULT, entries[i].symbol);
+            void *address =
+                is_permitted(&entries[i]) ? dlsym(RTLD_DEFAULT, entries[i].symbol) : NULL;
             memcpy((char *)&ls_symbols + entries[i].offset, (void *)&address, sizeof(address));
         }
         size_t size = size_of("read_only");

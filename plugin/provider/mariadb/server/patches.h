@@ -1,0 +1,23 @@
+/* Whether this node patches its server, and for which guarantees (enum ls_guarantee in symbols.h).
+ * A hook or a private symbol that no admitted guarantee needs counts as absent. */
+#ifndef LS_PROVIDER_MARIADB_SERVER_PATCHES_H
+#define LS_PROVIDER_MARIADB_SERVER_PATCHES_H
+
+#include <stdbool.h>
+
+#define LS_PATCHES_NONE 0U
+#define LS_PATCHES_ALL (~0U)
+
+/* Sets the admitted guarantees, which are all by default. Call it before ls_symbols_load(). */
+void ls_patches_admit(unsigned guarantees);
+unsigned ls_patches_admitted(void);
+
+/* Whether any guarantee is admitted. False: the provider writes nothing into the server, and has
+ * only its public symbols. */
+bool ls_patches_are_used(void);
+
+/* Whether a hook or a symbol that serves these guarantees may be used. One admitted guarantee is
+ * enough. What serves none in particular (0) may be used once all are admitted. */
+bool ls_patches_permit(unsigned guarantees);
+
+#endif
