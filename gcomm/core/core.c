@@ -444,7 +444,7 @@ void ls_core_step(struct ls_core *core, const struct ls_event *event)
         break;
     case LS_EV_FLUSH:
         if (c->role == LS_ROLE_LEADER) {
-            core_leader_flush(c);
+            core_leader_flush(c, event->u.index);
         } else if (c->role == LS_ROLE_FOLLOWER) {
             core_follower_flush(c);
         }

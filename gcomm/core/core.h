@@ -188,9 +188,9 @@ enum ls_event_type {
     LS_EV_FORCE_PRIMARY, /* pc.bootstrap: force a primary component (rule 17) */
     LS_EV_WEIGHT,        /* pc.weight: the quorum weight of this node from now on */
     LS_EV_EVICT,         /* evict this member; zero: lift all evictions */
-    LS_EV_FLUSH,
-    LS_EV_RAISE_FORMAT, /* rule 27; nothing happens unless every member supports it now */
-    LS_EV_REACH,        /* about once a second; without it the node takes no part in rule 30 */
+    LS_EV_FLUSH,         /* a leader sends no entry from index on (rule 69); 0: it sends all */
+    LS_EV_RAISE_FORMAT,  /* rule 27; nothing happens unless every member supports it now */
+    LS_EV_REACH,         /* about once a second; without it the node takes no part in rule 30 */
     /* The log is written up to index. Reported from an entry above background_bytes on, until it
      * covers the last entry. */
     LS_EV_LOG_WRITTEN,

@@ -286,7 +286,7 @@ static void acknowledge_as_reader(struct ls_core *c, struct peer *p)
     }
 }
 
-static void send_to(struct ls_core *c, struct peer *p)
+static void send_to(struct ls_core *c, struct peer *p, uint64_t held_from)
 {
     const struct ls_member *m = ls_config_find(&c->old, &p->id);
     const struct ls_member *next =
@@ -310,6 +310,9 @@ static void send_to(struct ls_core *c, struct peer *p)
         }
         verdicts = true;
     }
+    if (held_from != 0 && held_from <= limit) {
+        limit = held_from - 1;
+    }
     while (p->progress.next <= limit && send_next(c, p, limit, verdicts)) {
     }
     if (!is_told_enough(c, p) && needs_notice(c, p)) {
@@ -318,16 +321,16 @@ static void send_to(struct ls_core *c, struct peer *p)
     acknowledge_as_reader(c, p);
 }
 
-void core_leader_flush(struct ls_core *c)
+void core_leader_flush(struct ls_core *c, uint64_t held_from)
 {
     LS_ASSERT(c->role == LS_ROLE_LEADER);
     if (!c->leader.append_due) {
         return;
     }
-    c->leader.append_due = false;
+    c->leader.append_due = held_from != 0;
     for (uint32_t i = 0; i < c->peer_count; i++) {
         if (core_peers_is_member(c, &c->peers[i].id)) {
-            send_to(c, &c->peers[i]);
+            send_to(c, &c->peers[i], held_from);
         }
     }
 }

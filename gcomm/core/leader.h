@@ -12,7 +12,8 @@ void core_leader_propose(struct ls_core *c, enum ls_entry_type type, const struc
 void core_leader_heartbeat(struct ls_core *c, struct peer *p);
 /* Goes on with what has waited for the log to be read. */
 void core_leader_resume(struct ls_core *c);
-void core_leader_flush(struct ls_core *c);
+/* Sends the peers what they lack, but no entry from held_from on, unless that is 0. */
+void core_leader_flush(struct ls_core *c, uint64_t held_from);
 void core_leader_track(struct ls_core *c, struct peer *p, uint64_t from);
 void core_leader_tick(struct ls_core *c);
 void core_leader_on_ack(struct ls_core *c, struct peer *p, const struct ls_msg *m);

@@ -2,6 +2,7 @@
  * announces what is not stored yet. */
 #include "gcomm/engine/actions.h"
 
+#include "gcomm/engine/batching.h"
 #include "gcomm/engine/blob.h"
 #include "gcomm/engine/bulk_recv.h"
 #include "gcomm/engine/bulk_send.h"
@@ -202,6 +203,7 @@ static void append_entry(struct ls_engine *e, const struct ls_entry *asked)
     }
     e->log_dirty = true;
     e->last_appended = entry->index;
+    engine_batching_appended(e, entry);
     if ((entry->flags & LS_EF_BIG) != 0 && !own) {
         engine_bulk_recv_ordered(e, &entry->sub, asked->payload == NULL);
     }

@@ -1,5 +1,4 @@
 /* Creates, connects and destroys the replication engine. */
-#include "gcomm/engine/batching.h"
 #include "gcomm/engine/bulk_recv.h"
 #include "gcomm/engine/bulk_send.h"
 #include "gcomm/engine/early.h"
@@ -119,7 +118,7 @@ enum ls_rc ls_engine_create(const struct ls_engine_options *opt,
     engine_managed_init(e);
     engine_head_start_init(e);
     engine_flow_init(e);
-    engine_batching_init(e);
+    ls_engine_allow_batching(e, opt->allows_batching);
     rc = opt->tls ? ls_tls_create(&opt->tls_files, &e->tls, err) : LS_OK;
     if (rc == LS_OK) {
         rc = engine_recovery_open(e, state, err);

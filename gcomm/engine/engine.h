@@ -76,6 +76,7 @@ struct ls_engine_options {
      * on the loop thread at each tick; must not block. NULL: it always does. */
     bool (*allow_counts)(void *ctx);
     void *allow_ctx;
+    bool allows_batching;          /* commit.batching */
     bool want_applied;             /* ack.level=applied, see ls_engine_want_applied() */
     bool tls;                      /* connections between nodes are encrypted with */
     struct ls_tls_files tls_files; /* these (paths and names copied) */
@@ -214,6 +215,10 @@ uint64_t ls_engine_last_early(struct ls_engine *e);
 /* Waits until every other Synced node whose clients read has applied this seqno, but at most until
  * one sync after since_us (rule 61). False: none of them lacked it. */
 bool ls_engine_give_head_start(struct ls_engine *e, int64_t seqno, int64_t since_us);
+/* Turns this node's part in beats (rule 69) on or off. Any thread. */
+void ls_engine_allow_batching(struct ls_engine *e, bool on);
+/* This node is starved, and works in beats. Any thread. */
+bool ls_engine_saves_cpu(struct ls_engine *e);
 /* A client has read on this node, so the other nodes do that for it during the next minute. */
 void ls_engine_note_read(struct ls_engine *e);
 /* cluster.managed: waits about one more sync for a committed entry to be on every node's disk (rule
@@ -266,7 +271,8 @@ struct ls_submission {
     uint64_t size;
     uint8_t entry_type;         /* enum ls_entry_type */
     bool early;                 /* it may come back as an early entry */
-    uint32_t open_transactions; /* on this node, with this one (batching.h); may be 0 */
+    bool may_wait;              /* it may be held for a beat (rule 69) */
+    uint32_t open_transactions; /* on this node, with this one; may be 0 */
     /* Called immediately before the bytes are hashed and sent: the place to write last_seen into
      * the first piece. Runs on the loop thread, but for a big submission (params.big_bytes) on the
      * submitting thread, inside ls_engine_submit(), so that the copy does not delay the loop. May
@@ -463,6 +469,7 @@ struct ls_engine_stats {
     char format_obstacle[LS_NAME_SIZE + 48]; /* why it cannot be raised to the newest; or empty */
     uint16_t format_possible;                /* the newest that every member supports */
     double latency_min_s, latency_avg_s, latency_max_s, latency_stddev_s; /* submit to commit */
+    uint64_t batched; /* write-sets that this node has sent together at the end of a beat */
     uint64_t latency_count;
     double latency_sum_s;
     /* how many took up to ls_engine_latency_bounds[i] s and more than the one before; the last:

@@ -50,7 +50,7 @@ bool engine_head_start_turn(struct ls_engine *e)
         ls_mutex_unlock(&h->mutex);
         ls_cond_broadcast(&h->cond);
     }
-    return !e->left && e->now_us < used_until_us;
+    return !e->left && e->now_us < used_until_us && !ls_engine_saves_cpu(e);
 }
 
 bool ls_engine_give_head_start(struct ls_engine *e, int64_t seqno, int64_t since_us)
@@ -59,6 +59,9 @@ bool ls_engine_give_head_start(struct ls_engine *e, int64_t seqno, int64_t since
     int64_t sync_us = atomic_load(&e->sync.mean_us);
     int64_t due_us = since_us + (sync_us < LONGEST_US ? sync_us : LONGEST_US);
 
+    if (ls_engine_saves_cpu(e)) {
+        return false; /* the reports would take the CPU from the appliers, and come too late */
+    }
     if (atomic_exchange(&h->used_until_us, since_us + IDLE_US) <= since_us) {
         engine_wake_loop(e); /* to subscribe */
     }

@@ -11,6 +11,8 @@
 #ifndef LS_ENGINE_INTERNAL_H
 #define LS_ENGINE_INTERNAL_H
 
+#include "gcomm/core/batch_rule.h"
+#include "gcomm/core/batch_trial.h"
 #include "gcomm/core/restart.h"
 #include "gcomm/core/start_peers.h"
 #include "gcomm/engine/disk_trend.h"
@@ -96,6 +98,7 @@ struct stream {
     struct mark *head;
     struct mark **tail;
     bool waiting;
+    int64_t woken_us; /* when a commit woke the waiting consumer; 0: none has */
     bool wake;
     bool ended; /* LEFT was taken */
 };
@@ -390,11 +393,26 @@ struct submit {
 
 /* batching.c */
 struct batching {
-    unsigned cpus;
-    atomic_uint queued;      /* counts the write-sets that entered the queue */
-    atomic_bool saturated;   /* one of them came with more open transactions than CPUs */
-    int64_t credit_us;       /* loop thread: time that the yields saved, less what they took */
-    int64_t paused_until_us; /* loop thread */
+    /* any thread */
+    atomic_bool is_allowed;    /* commit.batching */
+    atomic_bool is_on;         /* the leader has set a period */
+    _Atomic int64_t period_us; /* of this node's own beats; 0: it holds nothing */
+    _Atomic uint64_t wakeups, wakeup_us;
+    /* under mutex */
+    struct ls_batch next; /* what clients know of the next batch; its now_us stays 0 */
+    uint64_t submitted, open_transactions;
+    /* loop thread */
+    struct ls_batch_trial trial;
+    uint64_t ordered, ordered_deep;
+    uint64_t batched;                 /* see ls_engine_stats */
+    int64_t told_us, tell_us;         /* the period that the peers know, and when to repeat it */
+    int64_t heard_us, heard_until_us; /* the leader's period, and when it expires */
+    struct ls_timer *timer;
+    int64_t beat_us;
+    uint32_t unsent;
+    uint64_t acknowledged; /* held_fed in the last turn */
+    bool has_urgent_entry; /* among the unsent ones */
+    bool owes_urgent;      /* LS_SIGNAL_URGENT, to the leader */
 };
 
 /* admin.c; under mutex */

@@ -282,18 +282,18 @@ void engine_loop_turn_end(void *ctx)
     }
     engine_peer_applied_turn(e);
     engine_managed_turn(e);
-    engine_batching_yield(e);
-    engine_submit_take_queue(e);
+    const uint64_t held_from = engine_batching_take(e);
     if (!e->left) {
         feed_reports(e);
         engine_prefetch_collect(e);
     }
     if (e->turn_dirty && !e->left) {
-        struct ls_event ev = {.type = LS_EV_FLUSH};
+        struct ls_event ev = {.type = LS_EV_FLUSH, .u.index = held_from};
         e->turn_dirty = false;
         engine_step(e, &ev);
     }
-    if (engine_actions_flush_log(e)) {
+    engine_batching_end_turn(e);
+    if (held_from == 0 && engine_actions_flush_log(e)) {
         engine_sync_request(e);
         engine_watchdog_disk_begin(e);
         engine_disk_full_check_log(e);
@@ -400,6 +400,7 @@ void engine_loop_tick(void *ctx)
         engine_disk_full_tick(e);
         engine_watchdog_disk_end(e);
         engine_flow_update(e);
+        engine_batching_tick(e);
         engine_peer_applied_update(e);
         engine_stats_publish_applied(e);
         engine_lag_tick(e);

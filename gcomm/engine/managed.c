@@ -1,11 +1,13 @@
 /* See managed.h. The time limit only chooses between two safe ways to answer. */
 #include "gcomm/engine/managed.h"
 
+#include "gcomm/engine/batching.h"
 #include "gcomm/engine/peers.h"
 
 #define LONGEST_US 100000 /* a sync that has stalled raises the mean for a while */
 #define PROBES 3
-#define SLACK_US 1000 /* for the acknowledgement's way */
+#define SLACK_US 1000       /* for the acknowledgement's way */
+#define BEATS_SLACK_US 3000 /* more during beats, when that way includes waits for a CPU */
 
 void engine_managed_init(struct ls_engine *e)
 {
@@ -81,6 +83,7 @@ bool ls_engine_await_everywhere(struct ls_engine *e, uint64_t index)
     int64_t sync_us = atomic_load(&e->sync.mean_us);
     int64_t due_us = ls_clock_us() + (sync_us < LONGEST_US ? sync_us : LONGEST_US) + SLACK_US;
 
+    due_us += engine_batching_is_on(e) ? BEATS_SLACK_US : 0;
     ls_mutex_lock(&m->mutex);
     if (m->probes_owed > 0 && m->probe == 0) {
         m->probe = index;

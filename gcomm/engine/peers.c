@@ -2,6 +2,7 @@
  * for. */
 #include "gcomm/engine/peers.h"
 
+#include "gcomm/engine/batching.h"
 #include "gcomm/engine/bootstrap.h"
 #include "gcomm/engine/bulk_recv.h"
 #include "gcomm/engine/disk_full.h"
@@ -215,6 +216,10 @@ static void on_signal(void *ctx, const struct ls_uuid *peer, enum ls_signal sign
     case LS_SIGNAL_ORDERED:
     case LS_SIGNAL_ORDERED_BY:
         engine_lag_signal(e, p, signal, value);
+        break;
+    case LS_SIGNAL_PERIOD:
+    case LS_SIGNAL_URGENT:
+        engine_batching_signal(e, p, signal, value);
         break;
     case LS_SIGNAL_WANT_APPLIED:
         engine_peer_applied_wanted(e, p, value);

@@ -133,6 +133,7 @@ void engine_stats_publish(struct ls_engine *e)
     if (e->open) {
         out->waiting_for[0] = '\0';
     }
+    out->batched = e->batching.batched;
     out->last_index = st.last.index;
     out->commit_index = st.commit;
     out->format = st.config != NULL ? st.config->format : 0;

@@ -3,6 +3,7 @@
  * committed when it was put. */
 #include "gcomm/engine/stream.h"
 
+#include "gcomm/engine/batching.h"
 #include "gcomm/engine/internal.h"
 #include "gcomm/engine/submit.h"
 
@@ -73,6 +74,9 @@ void engine_stream_commit(struct ls_engine *e, uint64_t index)
     ls_mutex_lock(&s->mutex);
     s->committed = index;
     signal = s->waiting && index > s->early;
+    if (signal && s->woken_us == 0) {
+        s->woken_us = ls_clock_us();
+    }
     ls_mutex_unlock(&s->mutex);
     if (signal) {
         ls_cond_signal(&s->cond);
@@ -242,6 +246,21 @@ static enum ls_rc complete_entry(struct ls_engine *e, struct ls_stream_event *ou
     return out->entry.type == LS_ENTRY_CONFIG ? decode_config(out) : LS_OK;
 }
 
+/* Sleeps until the stream changes. The time from a commit until this thread runs is the measure of
+ * how short of CPU the node is. */
+static void await_change(struct ls_engine *e)
+{
+    struct stream *s = &e->stream;
+
+    s->waiting = true;
+    ls_cond_wait(&s->cond, &s->mutex);
+    s->waiting = false;
+    if (s->woken_us != 0) {
+        engine_batching_note_wakeup(e, ls_clock_us() - s->woken_us);
+        s->woken_us = 0;
+    }
+}
+
 static enum ls_rc next_event(struct ls_engine *e, struct ls_stream_event *out,
                              struct ls_log_held *held)
 {
@@ -261,9 +280,7 @@ static enum ls_rc next_event(struct ls_engine *e, struct ls_stream_event *out,
         } else if (entry_is_next(s) && !atomic_load(&e->consumer_failed)) {
             rc = take_entry(e, out, held);
         } else {
-            s->waiting = true;
-            ls_cond_wait(&s->cond, &s->mutex);
-            s->waiting = false;
+            await_change(e);
         }
     }
     ls_mutex_unlock(&s->mutex);

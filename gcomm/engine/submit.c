@@ -162,12 +162,16 @@ static void pending_done(struct ls_engine *e, uint64_t size)
     }
 }
 
-static void enqueue(struct ls_engine *e, struct ls_submission *s)
+/* Appends it to the queue. Returns whether to wake the loop. */
+static bool enqueue(struct ls_engine *e, struct ls_submission *s)
 {
+    const bool is_first = e->submit.queue == NULL;
+
     s->next = NULL;
     s->state = SUB_QUEUED;
     *e->submit.queue_tail = s;
     e->submit.queue_tail = &s->next;
+    return engine_batching_note(e, s, is_first);
 }
 
 static void not_busy(struct ls_engine *e)
@@ -274,9 +278,7 @@ enum ls_rc ls_engine_submit(struct ls_engine *e, struct ls_submission *s,
                 ls_mutex_lock(&e->mutex);
                 not_busy(e);
             }
-            wake = e->submit.queue == NULL;
-            enqueue(e, s);
-            engine_batching_note(e, s);
+            wake = enqueue(e, s);
             rc = LS_OK;
         } else if (kick == atomic_load(&e->submit.kick)) {
             wait_for_capacity(e, s->size);
@@ -311,7 +313,7 @@ enum ls_rc ls_engine_submit_control(struct ls_engine *e, uint8_t entry_type, con
     struct ls_piece piece = {.data = data, .len = size};
     struct control_submission *c;
     bool open;
-    bool wake;
+    bool wake = false;
 
     if (size > UINT32_MAX) {
         return LS_E_TOOBIG;
@@ -326,10 +328,9 @@ enum ls_rc ls_engine_submit_control(struct ls_engine *e, uint8_t entry_type, con
     c->sub.user = c; /* marks it as a control entry, with rejected NULL */
     ls_mutex_lock(&e->mutex);
     open = e->open;
-    wake = e->submit.queue == NULL;
     if (open) {
         reserve(e, size);
-        enqueue(e, &c->sub);
+        wake = enqueue(e, &c->sub);
     }
     ls_mutex_unlock(&e->mutex);
     if (!open) {

@@ -66,6 +66,8 @@ enum ls_signal {
     LS_SIGNAL_ASK_ORDERED = LS_FRAME_ASK_ORDERED, /* these three from version 5 on */
     LS_SIGNAL_ORDERED = LS_FRAME_ORDERED,
     LS_SIGNAL_ORDERED_BY = LS_FRAME_ORDERED_BY,
+    LS_SIGNAL_PERIOD = LS_FRAME_PERIOD, /* these two from version 9 on */
+    LS_SIGNAL_URGENT = LS_FRAME_URGENT,
 };
 
 /* Why a node triggers flow control. An unknown reason also triggers it. */

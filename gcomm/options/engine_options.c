@@ -84,6 +84,7 @@ void ls_settings_fill_engine(const struct ls_provider_settings *s, struct ls_eng
      * the bootstrap. */
     o->ignore_arbitrator = !s->wait_arbitrator || ls_process_started_by("pacemaker");
     o->idle_port_us = at_least(s->wait_prim_timeout_us, WAIT_PRIM_MIN_US);
+    o->allows_batching = s->commit_batching;
     o->want_applied = s->ack_applied;
     o->tls = s->tls;
     o->tls_dynamic = s->tls_dynamic;

@@ -194,6 +194,7 @@ const struct ls_option_def ls_provider_option_defs[] = {
     {"commit.tag_xids", LS_OPT_BOOL, DYN | QUIET, "no", ANY},
     {"server.patches", LS_OPT_ENUM, QUIET, "auto", ONE_OF("auto|yes|no")},
     {"redo.hook", LS_OPT_BOOL, QUIET, "yes", ANY},
+    {"commit.batching", LS_OPT_BOOL, DYN | QUIET, "yes", ANY},
     {"commit.early", LS_OPT_BOOL, QUIET, "no", ANY},
     {"ack.level", LS_OPT_ENUM, DYN | QUIET, "majority", ONE_OF("majority|all|applied")},
 };

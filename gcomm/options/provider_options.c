@@ -720,6 +720,7 @@ void ls_provider_options_get(struct ls_provider_options *po, struct ls_provider_
                                                            : LS_SERVER_PATCHES_AUTO;
     out->redo_hook = ls_options_get_bool(o, "redo.hook");
     out->commit_tag_xids = ls_options_get_bool(o, "commit.tag_xids");
+    out->commit_batching = ls_options_get_bool(o, "commit.batching");
     out->commit_early = ls_options_get_bool(o, "commit.early");
     out->ack_all = strcasecmp(ls_options_get_text(o, "ack.level"), "all") == 0;
     out->ack_applied = strcasecmp(ls_options_get_text(o, "ack.level"), "applied") == 0;

@@ -51,6 +51,8 @@ enum ls_frame_type {
     LS_FRAME_REPORT = 79,       /* report.h */
     LS_FRAME_SST_BYTES = 80,    /* from a donor the size of its SST, from a joiner its progress */
     /* 81 to 88: sst/transport/channel.h */
+    LS_FRAME_PERIOD = 89, /* of the leader's beats, in microseconds; 0: they have ended */
+    LS_FRAME_URGENT = 90, /* the leader is to send its batch now */
 };
 
 struct ls_frame {

@@ -187,6 +187,7 @@ static enum ls_rc pass_to_engine(struct ls_provider *p, struct ls_engine *e, con
     ls_mutex_unlock(&p->lock);
     ls_node_storage_configure(p, &p->settings);
     ls_engine_want_applied(e, p->settings.ack_applied);
+    ls_engine_allow_batching(e, p->settings.commit_batching);
     return LS_OK;
 }
 

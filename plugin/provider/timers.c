@@ -181,6 +181,11 @@ void ls_timers_tick(void *ctx, bool minority)
 {
     struct ls_provider *p = ctx;
 
+    struct ls_engine *e = ls_node_use_engine(p);
+    ls_queue_save_cpu(&p->queue, e != NULL && ls_engine_saves_cpu(e));
+    if (e != NULL) {
+        ls_node_drop_engine(p);
+    }
     ls_queue_look_again(&p->queue);
     ls_transport_tick(p);
     ls_locks_tick(p);

@@ -3,6 +3,7 @@
 #include "test/sim/archive.h"
 #include "test/sim/background.h"
 #include "test/sim/backups.h"
+#include "test/sim/beats.h"
 #include "test/sim/early.h"
 #include "test/sim/power.h"
 #include "test/sim/releases.h"
@@ -581,7 +582,7 @@ static void log_held(struct ls_node *n)
         ls_host_step(n, &ev);
     }
     uint64_t last = ls_background_written(n);
-    if (n->running && n->sync_target == 0 && last > n->disk.synced) {
+    if (n->running && n->sync_target == 0 && last > n->disk.synced && !n->beats.holds) {
         n->sync_target = last;
         n->sync_done_at = w->now + ls_world_between(w, 50, 1500) * n->slowness;
         if (w->plant == LS_PLANT_ACK_UNSYNCED) {
@@ -600,6 +601,7 @@ static void compute_due(struct ls_node *n)
                        ls_workload_due(n),
                        n->kill_at,
                        ls_slow_reads_due(n),
+                       ls_beats_due(n),
                        n->background.done_at};
 
     for (size_t i = 0; i < sizeof(other) / sizeof(other[0]); i++) {
@@ -664,6 +666,7 @@ void ls_host_turn(struct ls_node *n)
     ls_stream_clients_turn(n);
     ls_releases_turn(n);
     ls_slow_reads_turn(n);
+    flush.u.index = ls_beats_turn(n);
     ls_host_step(n, &flush);
     if (n->running && (n->left || n->kill_at <= w->now)) {
         ls_host_stop(n);

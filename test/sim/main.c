@@ -133,7 +133,7 @@ static void print_stats(const struct ls_world *w)
            s->rejected, s->unknown, s->reads, s->elections, s->crashes, s->power_cuts, s->pauses,
            s->cuts, s->breaks, s->wipes, s->leaves, s->transfers);
     printf(" early=%" PRIu64 " early_lost=%" PRIu64, s->early, s->early_lost);
-    printf(" answered_by_logs=%" PRIu64, s->answered_by_logs);
+    printf(" answered_by_logs=%" PRIu64 " held_turns=%" PRIu64, s->answered_by_logs, s->held_turns);
     printf(" switchovers=%" PRIu64 " takeovers=%" PRIu64 " discards=%" PRIu64, s->switchovers,
            s->takeovers, s->discards);
     printf(" format=%u streams=%u committed=%" PRIu64 " undecided_ordered=%" PRIu64 " late=%" PRIu64

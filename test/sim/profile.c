@@ -243,6 +243,7 @@ static const struct ls_profile profiles[] = {
     {.name = "leases", .leases = true}, /* draws like "streams" */
     {.name = "large", .background = true},
     {.name = "reads", .slow_reads = true},
+    {.name = "beats", .beats = true},
     {.name = "archives",
      LAN,
      LOAD,
@@ -353,6 +354,9 @@ const struct ls_profile *ls_profile_of_seed(const struct ls_profile *p, uint64_t
                                                 "quorums", "archives",  "wan"};
     static const char *const with_sites[] = {"storm", "elections", "partitions", "crashes",
                                              "churn", "disk",      "archives"};
+    static const char *const with_beats[] = {"storm",   "elections", "partitions", "crashes",
+                                             "churn",   "disk",      "hands",      "odd",
+                                             "quorums", "pair",      "power"};
     struct ls_prng rng;
 
     if (p->defaults) {
@@ -364,6 +368,9 @@ const struct ls_profile *ls_profile_of_seed(const struct ls_profile *p, uint64_t
     if (p->replicas) {
         return ls_profile_find(
             with_replicas[seed % (sizeof(with_replicas) / sizeof(with_replicas[0]))]);
+    }
+    if (p->beats) {
+        return ls_profile_find(with_beats[seed % (sizeof(with_beats) / sizeof(with_beats[0]))]);
     }
     if (p->slow_reads) {
         return ls_profile_find(catching_up[seed % (sizeof(catching_up) / sizeof(catching_up[0]))]);

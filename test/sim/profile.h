@@ -46,6 +46,7 @@ struct ls_profile {
     bool leases;        /* read leases, under the faults of another profile */
     bool background;    /* large entries are written in the background, likewise */
     bool slow_reads;    /* old entries take a while to read, likewise */
+    bool beats;         /* the leader holds entries back, likewise */
     bool replicas;      /* some nodes are replicas, likewise */
     bool sites;         /* there is a standby site, likewise */
     bool standings;     /* see writers.h */
@@ -59,7 +60,8 @@ struct ls_profile {
 
 /* "all": seed chooses among the others and mixes. NULL when there is no such name. */
 const struct ls_profile *ls_profile_find(const char *name);
-/* For "all", "streams", "leases", "large", "reads" and "replicas": the profile of a seed. */
+/* For "all", "streams", "leases", "large", "reads", "beats" and "replicas": the profile of a seed.
+ */
 const struct ls_profile *ls_profile_of_seed(const struct ls_profile *p, uint64_t seed);
 /* Names, one after another, NULL at the end. */
 const char *ls_profile_name(int i);

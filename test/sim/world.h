@@ -138,6 +138,13 @@ struct ls_sim_reads {
     } reading[2], batches[LS_SIM_BATCHES];
 };
 
+/* beats.c */
+struct ls_sim_beats {
+    uint64_t term, sent; /* the last entry of the last batch */
+    int64_t beat_at;
+    bool holds; /* later entries, which are neither sent nor synced */
+};
+
 struct ls_backup {
     struct ls_database db;   /* not valid: there is none */
     int64_t next_view_seqno; /* of the cluster's first view after it; 0: none yet */
@@ -206,6 +213,7 @@ struct ls_node {
         bool awaited; /* by the core */
     } background;
     struct ls_sim_reads slow_reads;
+    struct ls_sim_beats beats;
     uint8_t role;
     uint64_t role_term;
     uint64_t led_term;   /* the last one it led, 0: none */
@@ -242,7 +250,7 @@ struct ls_undo {
 };
 
 struct ls_sim_stats {
-    uint64_t steps, actions, messages, turns;
+    uint64_t steps, actions, messages, turns, held_turns;
     uint64_t submitted, acked, conflicts, rejected, unknown;
     uint64_t reads, reads_failed, reads_leased;
     uint64_t crashes, power_cuts, pauses, cuts, breaks, wipes, leaves, transfers, seeded, elections;

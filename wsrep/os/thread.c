@@ -8,6 +8,7 @@
 #include <sched.h>
 #include <signal.h>
 #include <stdio.h>
+#include <sys/resource.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -151,6 +152,13 @@ void ls_thread_sleep(int64_t us)
 void ls_thread_yield(void)
 {
     sched_yield();
+}
+
+uint64_t ls_thread_disk_blocks(void)
+{
+    struct rusage used;
+
+    return getrusage(RUSAGE_THREAD, &used) == 0 ? (uint64_t)(used.ru_inblock + used.ru_oublock) : 0;
 }
 
 unsigned ls_thread_cpu_count(void)

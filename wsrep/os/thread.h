@@ -49,6 +49,9 @@ int ls_thread_id(void);
 void ls_thread_sleep(int64_t us);
 /* Lets other runnable threads run first. */
 void ls_thread_yield(void);
+/* The blocks that this thread has had read from or written to a disk; 0 if the kernel does not
+ * count them. */
+uint64_t ls_thread_disk_blocks(void);
 /* The CPUs that this thread may run on. */
 unsigned ls_thread_cpu_count(void);
 

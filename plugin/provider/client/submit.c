@@ -186,6 +186,17 @@ static void mark_unlogged(struct ls_trx *trx, uint32_t flags)
     }
 }
 
+/* Whether it is a whole transaction, of a session without a named lock. Only those may be held for
+ * a beat (rule 69). Other sessions wait in turn for the rest, as they do for an early commit. */
+static bool is_plain_commit(uint32_t flags)
+{
+    const uint32_t whole = LS_WS_TRX_START | LS_WS_TRX_END;
+    const uint32_t harmless = LS_WS_PA_UNSAFE | LS_WS_IMPLICIT_DEPS | LS_WS_STRICT_ON |
+                              LS_WS_STRICT_OFF | LS_WS_IDS_ON | LS_WS_IDS_OFF;
+
+    return (flags & ~harmless) == whole;
+}
+
 static void prepare(struct ls_provider *p, struct ls_trx *trx, uint32_t flags, uint64_t trx_id)
 {
     const bool is_holder = ls_locks_standing(p, trx->conn) != LS_LOCK_NO_HOLDER;
@@ -209,6 +220,7 @@ static void prepare(struct ls_provider *p, struct ls_trx *trx, uint32_t flags, u
     trx->sub.entry_type = LS_ENTRY_WRITESET;
     trx->sub.open_transactions = ls_trx_count(&p->client->trxs);
     trx->sub.early = ls_answer_may_commit_early(p, trx);
+    trx->sub.may_wait = is_plain_commit(header.flags) && !trx->sub.early;
     trx->sub.before_send = before_send;
     trx->sub.copied = copied;
     trx->sub.rejected = rejected;

@@ -16,6 +16,14 @@
  * limits. */
 #define ALONE_ITEMS 12u /* a good deal less than gcs.fc_limit */
 #define ALONE_US 500
+/* On a node that is short of CPU, every item is soon that old. Appliers on more than half of the
+ * CPUs then only hand the commit order to each other, so the limits for them are these. */
+#define SAVING_ITEMS 64u
+#define SAVING_US 20000
+/* Appliers that wait for the disk do gain from each other. The shares are in units of 1/WHOLE. */
+#define WHOLE 4096u
+#define DISK_SHARE_MAX (WHOLE / 8)
+#define DISK_SHARE_ITEMS 32u /* the last so many weigh most */
 
 struct ls_item_block {
     struct ls_item_block *next;
@@ -42,6 +50,7 @@ void ls_queue_init(struct ls_queue *q)
     ls_cond_init(&q->cond);
     q->first = q->last = block_new();
     q->closed = true;
+    q->cpus = ls_thread_cpu_count();
     atomic_store(&q->first_handed, INT64_MAX);
 }
 
@@ -80,6 +89,12 @@ static bool needs_refill(const struct ls_queue *q)
     return q->far > 0 && !q->refilling && q->tail - q->head < REFILL_ITEMS;
 }
 
+static bool has_enough_appliers(const struct ls_queue *q)
+{
+    return atomic_load(&q->saves_cpu) && atomic_load(&q->busy) >= q->cpus / 2 &&
+           atomic_load(&q->disk_share) < DISK_SHARE_MAX;
+}
+
 static bool needs_another(const struct ls_queue *q)
 {
     const struct ls_item *next = &q->first->items[q->head % BLOCK_ITEMS];
@@ -96,7 +111,9 @@ static bool needs_another(const struct ls_queue *q)
     if (atomic_load(&q->busy) == 0 || ls_item_is_barrier(next)) {
         return true;
     }
-    return ls_clock_us() - next->put_us >= ALONE_US || q->tail - q->head >= ALONE_ITEMS;
+    const bool saves = has_enough_appliers(q);
+    return ls_clock_us() - next->put_us >= (saves ? SAVING_US : ALONE_US) ||
+           q->tail - q->head >= (saves ? SAVING_ITEMS : ALONE_ITEMS);
 }
 
 /* Unlocks. One sleeper is woken at a time, and wakes the next when it leaves too much behind. */
@@ -277,8 +294,28 @@ bool ls_queue_take_left(struct ls_queue *q, struct ls_item *item)
     return got || (q->overflow != NULL && ls_overflow_pop_left(q->overflow, item));
 }
 
+/* Updates disk_share with the item that this applier has done. Two appliers may overwrite each
+ * other's update, which only loses a sample. */
+static void note_disk_use(struct ls_queue *q)
+{
+    static _Thread_local uint64_t blocks_before;
+    const uint64_t blocks = ls_thread_disk_blocks();
+    const uint32_t share = atomic_load(&q->disk_share), now = blocks != blocks_before ? WHOLE : 0;
+
+    blocks_before = blocks;
+    atomic_store(&q->disk_share, (share * (DISK_SHARE_ITEMS - 1) + now) / DISK_SHARE_ITEMS);
+}
+
+void ls_queue_save_cpu(struct ls_queue *q, bool on)
+{
+    atomic_store(&q->saves_cpu, on);
+}
+
 void ls_queue_done(struct ls_queue *q)
 {
+    if (atomic_load(&q->saves_cpu)) {
+        note_disk_use(q);
+    }
     atomic_fetch_sub(&q->busy, 1);
 }
 

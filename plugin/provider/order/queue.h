@@ -43,6 +43,9 @@ struct ls_queue {
     bool waking;           /* a sleeper was signalled and does not run yet */
     bool blocked;          /* a barrier item is being done */
     bool closed;
+    unsigned cpus;
+    atomic_bool saves_cpu;       /* see ls_queue_save_cpu() */
+    _Atomic uint32_t disk_share; /* of the recent items for which an applier used the disk */
     /* for the status variables, since the last reset */
     uint64_t max, min, sum, samples;
 };
@@ -61,6 +64,9 @@ void ls_queue_done(struct ls_queue *q);
 /* Called every few ms by one thread: wakes another applier for items that wait behind a slow
  * one. */
 void ls_queue_look_again(struct ls_queue *q);
+/* Tells the queue whether the node is short of CPU. It then wakes fewer appliers, unless they wait
+ * for the disk. */
+void ls_queue_save_cpu(struct ls_queue *q, bool on);
 /* False when the queue is closed: no applier would take it. */
 bool ls_queue_hand(struct ls_queue *q, const struct ls_item *item);
 /* One that was handed over, not above upto. All that the queue had below that must have been taken.

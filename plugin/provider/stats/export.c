@@ -693,6 +693,8 @@ static void add_newest(struct ls_provider *p, const struct ls_members *all,
     t.out->count = 0;
     fill_newest(&t, all);
     add_commits(p, &t);
+    begin(&t, "batched_writesets");
+    more(&t, "%" PRIu64, all->stats.batched);
     flush(&t, rows);
     add_fitness(p, &t);
     flush(&t, rows);

@@ -1,5 +1,5 @@
-/* Batching: write-sets share a sync only when they arrive during the previous one. None waits for
- * time to pass or for another write-set.
+/* On a node that is not short of CPU, write-sets share a sync only when they arrive during the
+ * previous one. None waits for time to pass or for another write-set.
  *
  * Real engines on loopback. The test stops their clock, so a write-set that is held back never
  * commits, and it decides when a sync of the log ends. */
@@ -169,6 +169,8 @@ static void submit(struct node *n, int client)
                                 .piece_count = 1,
                                 .size = sizeof(payload),
                                 .entry_type = LS_ENTRY_WRITESET,
+                                .may_wait = true,
+                                .open_transactions = CLIENTS,
                                 .rejected = rejected};
     assert_int_equal(ls_engine_submit(n->engine, s, NULL, false), LS_OK);
     AWAIT(stats(&leader).last_index > before);

@@ -1,0 +1,101 @@
+/* See batch_trial.h. */
+#include "gcomm/core/batch_trial.h"
+
+#define SETTLE_US 20000 /* a change of the period first fills or empties the queues */
+#define STARVED_US 100
+#define WAKEUP_MAX_US 1000 /* so that one stall of the machine is soon forgotten */
+#define PERIOD_WAKEUPS 36  /* a transaction waits for a CPU about so often in any case */
+#define DEEP_SHARE 8       /* one entry in so many */
+#define GAIN_MIN 0.05      /* at a tie, no write-set waits */
+#define GAIN_MAX 0.5       /* that one trial can show */
+#define GAP_MAX 32
+
+static int64_t clamp(int64_t n, int64_t least, int64_t most)
+{
+    return n < least ? least : n > most ? most : n;
+}
+
+/* Updates is_starved. It ends below where it begins, since beats shorten the waits. */
+static void note_wakeups(struct ls_batch_trial *t, const struct ls_batch_totals *end)
+{
+    const uint64_t count = end->wakeups - t->begin.wakeups;
+    const int64_t mean_us =
+        count > 0 ? (int64_t)((end->wakeup_us - t->begin.wakeup_us) / count) : 0;
+
+    t->wakeup_us += (clamp(mean_us, 0, WAKEUP_MAX_US) - t->wakeup_us) / 4;
+    t->is_starved = t->wakeup_us >= (t->is_starved ? STARVED_US * 2 / 3 : STARVED_US);
+}
+
+static bool is_deep(const struct ls_batch_totals *begin, const struct ls_batch_totals *end)
+{
+    const uint64_t deep = end->ordered_deep - begin->ordered_deep;
+
+    return deep > 0 && deep * DEEP_SHARE >= end->ordered - begin->ordered;
+}
+
+/* Rates a window: the cluster's throughput, divided by the time that a local transaction is open.
+ * The first shows a gain if clients never pause, and the second if they keep their own pace. By
+ * Little's law, that time is proportional to the open transactions over the throughput. */
+static double merit_of(const struct ls_batch_totals *begin, const struct ls_batch_totals *end)
+{
+    const double rate =
+        (double)(end->ordered - begin->ordered) / (double)(end->now_us - begin->now_us);
+    const uint64_t submitted = end->submitted - begin->submitted;
+    const uint64_t open = end->open_transactions - begin->open_transactions;
+
+    return rate * rate / (open > 0 ? (double)open / (double)submitted : 1);
+}
+
+static bool beats_pay(const struct ls_batch_trial *t)
+{
+    return t->gain > GAIN_MIN;
+}
+
+/* Adds a trial's result to the gain, and plans the next trial. */
+static void judge(struct ls_batch_trial *t, double merit)
+{
+    const bool paid = beats_pay(t);
+    const double with = paid ? t->merit_before : merit, without = paid ? merit : t->merit_before;
+    double gain = 2 * (with - without) / (with + without);
+
+    gain = gain > GAIN_MAX ? GAIN_MAX : gain < -GAIN_MAX ? -GAIN_MAX : gain;
+    t->gain += (gain - t->gain) / 4;
+    if ((gain > GAIN_MIN) != paid) {
+        t->gap /= 4;
+    } else {
+        t->gap = (uint32_t)clamp(2 * (int64_t)t->gap, 2, GAP_MAX);
+    }
+}
+
+static void end_window(struct ls_batch_trial *t, const struct ls_batch_totals *end)
+{
+    note_wakeups(t, end);
+    const bool is_candidate = t->is_starved && is_deep(&t->begin, end);
+    const double merit = merit_of(&t->begin, end);
+
+    if (t->is_trying && is_candidate) {
+        judge(t, merit);
+    }
+    /* A window counts if it had the period that a candidate gets, so not the first of a load. */
+    const bool is_baseline = is_candidate && !t->is_trying && (t->period_us != 0) == beats_pay(t);
+    t->windows = t->is_trying ? 0 : t->windows + is_baseline;
+    t->is_trying = is_baseline && t->windows > t->gap;
+    t->merit_before = merit;
+    t->period_us =
+        is_candidate && beats_pay(t) != t->is_trying
+            ? clamp(t->wakeup_us * PERIOD_WAKEUPS, LS_BATCH_PERIOD_MIN_US, LS_BATCH_PERIOD_MAX_US)
+            : 0;
+}
+
+void ls_batch_trial_step(struct ls_batch_trial *t, const struct ls_batch_totals *totals)
+{
+    if (totals->now_us - t->begin.now_us <
+        (t->is_settled ? LS_BATCH_WINDOW_US - SETTLE_US : SETTLE_US)) {
+        return;
+    }
+    if (t->is_settled) {
+        end_window(t, totals);
+    }
+    t->is_settled = !t->is_settled;
+    t->begin = *totals;
+}

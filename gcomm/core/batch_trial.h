@@ -1,0 +1,47 @@
+/* Decides whether the cluster works in beats (batch_rule.h), and with which period (rule 69). Pure.
+ *
+ * Beats trade a wait for CPU time. They are considered only while the leader is *starved*, which
+ * means that its threads wait long for a CPU when they are woken, and while it has several
+ * write-sets in flight together. Even then they can lose, as when other work takes the CPU time
+ * that they save. So the leader measures: from time to time it runs one window the other way, with
+ * beats or without, and compares it with the window before. Such *trials* become rare while they
+ * confirm the present way. */
+#ifndef LS_CORE_BATCH_TRIAL_H
+#define LS_CORE_BATCH_TRIAL_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#define LS_BATCH_WINDOW_US 100000
+#define LS_BATCH_PERIOD_MIN_US 2000
+#define LS_BATCH_PERIOD_MAX_US 8000
+#define LS_BATCH_DEEP 4 /* write-sets in flight; the writers of one row never have so many */
+
+/* What a node has done since it started. All of these only grow. */
+struct ls_batch_totals {
+    int64_t now_us;
+    uint64_t wakeups, wakeup_us; /* of a sleeping thread, and the time until it ran */
+    uint64_t ordered;            /* entries that it has appended as the leader */
+    uint64_t ordered_deep;       /* those with LS_BATCH_DEEP or more in flight */
+    uint64_t submitted;          /* local write-sets */
+    uint64_t open_transactions;  /* summed over those */
+};
+
+/* All zero at first. */
+struct ls_batch_trial {
+    int64_t period_us; /* of the beats, if this node leads; 0: none */
+    bool is_starved;
+
+    int64_t wakeup_us;            /* moving average */
+    struct ls_batch_totals begin; /* of this window, or of its measured part */
+    bool is_settled;              /* that part has begun */
+    bool is_trying;               /* this window is a trial */
+    double merit_before;          /* of the last window */
+    double gain;                  /* of beats, as a share; moving average of the trials */
+    uint32_t windows, gap;        /* since the last trial, and until the next */
+};
+
+/* Advances the windows. Call it every 10 to 20 ms. */
+void ls_batch_trial_step(struct ls_batch_trial *t, const struct ls_batch_totals *totals);
+
+#endif
