@@ -6,7 +6,6 @@
 
 #define ZLIB_MARK 0x80         /* in the upper bits of the first byte of compressed text */
 #define LENGTH_BYTES_MASK 0x07 /* in its lower bits */
-#define QUERY_VARIABLES_AT 11  /* their size, in the body */
 #define ZLIB_RATIO_MAX 1032
 #define STATEMENT_MAX (UINT32_C(1) << 30) /* the upper limit of max_allowed_packet */
 
@@ -103,7 +102,7 @@ void ls_events_session(const struct ls_binlog_event *e, struct ls_query_session 
                                                  [8] = 2, [9] = 8, [10] = 4, [128] = 3, [129] = 8};
     struct ls_reader r = ls_reader_init(e->bytes + LS_EVENT_HEADER, e->size - LS_EVENT_HEADER);
 
-    (void)ls_get_view(&r, QUERY_VARIABLES_AT);
+    (void)ls_get_view(&r, LS_Q_STATUS_VARS_LEN_OFFSET);
     size_t size = ls_get_u16(&r);
     const uint8_t *variables = ls_get_view(&r, size);
     *out = (struct ls_query_session){0};

@@ -3,47 +3,12 @@
 #ifndef LS_BINLOG_EVENTS_H
 #define LS_BINLOG_EVENTS_H
 
+#include "plugin/provider/mariadb/server/constants.h"
 #include "wsrep/base/cursor.h"
 
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
-
-enum {
-    LS_EVENT_HEADER = 19, /* u32 time, u8 type, u32 server id, u32 size of the event, u32, u16 */
-    LS_EVENT_TYPE_AT = 4,
-    LS_EVENT_SERVER_AT = 5,
-    LS_EVENT_SIZE_AT = 9,
-    LS_EVENT_END_AT = 13, /* its end in the file */
-    LS_EVENT_FLAGS_AT = 17,
-    LS_EVENT_CHECKSUM_SIZE = 4,
-};
-
-enum ls_binlog_event_type {
-    LS_EVENT_QUERY = 2,
-    LS_EVENT_INTVAR = 5,
-    LS_EVENT_RAND = 13,
-    LS_EVENT_USER_VAR = 14,
-    LS_EVENT_FORMAT = 15,
-    LS_EVENT_XID = 16,
-    LS_EVENT_TABLE_MAP = 19,
-    LS_EVENT_WRITE_ROWS = 23, /* then UPDATE and DELETE */
-    LS_EVENT_ANNOTATE = 160,
-    LS_EVENT_GTID = 162,
-    LS_EVENT_QUERY_COMPRESSED = 165,
-};
-
-/* The codes of a query event's session variables. */
-enum {
-    LS_QUERY_OPTIONS = 0,
-    LS_QUERY_SQL_MODE = 1,
-    LS_QUERY_CHARSETS = 4,
-    LS_QUERY_TIME_ZONE = 5,
-    LS_QUERY_CATALOG = 6,
-    LS_QUERY_INVOKER = 11,
-    LS_QUERY_MICROSECONDS = 128,
-    LS_QUERY_COLLATIONS = 131,
-};
 
 struct ls_binlog_event {
     const uint8_t *bytes;

@@ -3,13 +3,7 @@
 
 #include <string.h>
 
-#define TABLE_ID_SIZE 6
-#define MAP_HAS_TRIGGERS 0x4000
-#define ROWS_V2 30
-#define ROWS_COMPRESSED 166
-#define ROWS_V2_COMPRESSED 169
 #define KINDS 3
-#define DECIMAL_DIGITS_MAX 65
 #define FRACTION_DIGITS_MAX 6
 
 static uint64_t get_uint(struct ls_reader *r, size_t size)
@@ -40,7 +34,7 @@ bool ls_column_read_decimal(struct ls_reader *meta, struct ls_column *c)
     c->digits = ls_get_u8(meta);
     c->scale = ls_get_u8(meta);
     c->size = (uint16_t)(decimal_bytes(c->digits - c->scale) + decimal_bytes(c->scale));
-    return c->digits >= 1 && c->digits <= DECIMAL_DIGITS_MAX && c->scale <= c->digits;
+    return c->digits >= 1 && c->digits <= LS_DECIMAL_MAX_PRECISION && c->scale <= c->digits;
 }
 
 /* CHAR, ENUM and SET share one type. Its metadata has the real one, in which two bits that are
@@ -106,7 +100,7 @@ static struct ls_reader body_of(const struct ls_binlog_event *e)
 uint64_t ls_event_table_id(const struct ls_binlog_event *e)
 {
     struct ls_reader r = body_of(e);
-    uint64_t id = get_uint(&r, TABLE_ID_SIZE);
+    uint64_t id = get_uint(&r, LS_TABLE_ID_SIZE);
 
     return r.failed ? UINT64_MAX : id;
 }
@@ -115,7 +109,7 @@ uint64_t ls_event_table_id(const struct ls_binlog_event *e)
  * and a NUL after it. */
 static uint16_t get_map_head(struct ls_reader *r, struct ls_piece names[2])
 {
-    (void)ls_get_view(r, TABLE_ID_SIZE);
+    (void)ls_get_view(r, LS_TABLE_ID_SIZE);
     uint16_t flags = ls_get_u16(r);
     for (size_t i = 0; i < 2; i++) {
         names[i].len = ls_get_u8(r);
@@ -161,7 +155,7 @@ bool ls_table_map_read(const struct ls_binlog_event *e, struct ls_table_map *out
     struct ls_piece names[2];
 
     out->id = ls_event_table_id(e);
-    out->has_triggers = (get_map_head(&r, names) & MAP_HAS_TRIGGERS) != 0;
+    out->has_triggers = (get_map_head(&r, names) & LS_MAP_HAS_TRIGGERS) != 0;
     copy_name(out->db, names[0]);
     copy_name(out->name, names[1]);
     uint64_t count = get_length(&r);
@@ -184,8 +178,9 @@ bool ls_table_map_read(const struct ls_binlog_event *e, struct ls_table_map *out
 /* The INSERT of the group of three that the type is in; 0: it is no row event. */
 static uint8_t group_of(uint8_t type)
 {
-    static const uint8_t groups[] = {LS_EVENT_WRITE_ROWS, ROWS_V2, ROWS_COMPRESSED,
-                                     ROWS_V2_COMPRESSED};
+    static const uint8_t groups[] = {LS_EVENT_WRITE_ROWS, LS_EVENT_WRITE_ROWS_V2,
+                                     LS_EVENT_WRITE_ROWS_COMPRESSED,
+                                     LS_EVENT_WRITE_ROWS_V2_COMPRESSED};
 
     for (size_t i = 0; i < sizeof(groups); i++) {
         if (type >= groups[i] && type < groups[i] + KINDS) {
@@ -203,15 +198,16 @@ bool ls_event_has_rows(uint8_t type)
 bool ls_rows_read(const struct ls_binlog_event *e, struct ls_rows *out)
 {
     uint8_t group = group_of(e->type);
-    bool v2 = group == ROWS_V2 || group == ROWS_V2_COMPRESSED;
+    bool v2 = group == LS_EVENT_WRITE_ROWS_V2 || group == LS_EVENT_WRITE_ROWS_V2_COMPRESSED;
     struct ls_reader r = body_of(e);
 
     if (group == 0) {
         return false;
     }
-    *out = (struct ls_rows){.kind = e->type - group, .compressed = group >= ROWS_COMPRESSED};
-    out->plain_type = (uint8_t)((v2 ? ROWS_V2 : LS_EVENT_WRITE_ROWS) + out->kind);
-    (void)ls_get_view(&r, TABLE_ID_SIZE);
+    *out = (struct ls_rows){.kind = e->type - group,
+                            .compressed = group >= LS_EVENT_WRITE_ROWS_COMPRESSED};
+    out->plain_type = (uint8_t)((v2 ? LS_EVENT_WRITE_ROWS_V2 : LS_EVENT_WRITE_ROWS) + out->kind);
+    (void)ls_get_view(&r, LS_TABLE_ID_SIZE);
     out->flags = ls_get_u16(&r);
     if (v2) {
         (void)ls_get_view(&r, ls_get_u16(&r) - sizeof(uint16_t));

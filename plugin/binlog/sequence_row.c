@@ -2,21 +2,20 @@
 #include "plugin/binlog/sequence_row.h"
 
 #include "plugin/binlog/write.h"
+#include "plugin/provider/mariadb/server/constants.h"
 
 #define TABLE_ID 1
-#define TABLE_ID_SIZE 6
-#define MAP_EXACT_BITS 1
-#define ROWS_END_STATEMENT 1
 #define COLUMNS 8
 #define FIRST_AND_LAST_COLUMN 0x81
 #define NO_NULLS 0xfc /* the unused bits are set */
 
-enum { TINY = 1, SHORT = 2, LONG = 3, LONGLONG = 8, INT24 = 9 };
-
 static size_t width_of(uint8_t type)
 {
-    static const uint8_t widths[] = {
-        [TINY] = 1, [SHORT] = 2, [INT24] = 3, [LONG] = 4, [LONGLONG] = 8};
+    static const uint8_t widths[] = {[LS_MYSQL_TYPE_TINY] = 1,
+                                     [LS_MYSQL_TYPE_SHORT] = 2,
+                                     [LS_MYSQL_TYPE_INT24] = 3,
+                                     [LS_MYSQL_TYPE_LONG] = 4,
+                                     [LS_MYSQL_TYPE_LONGLONG] = 8};
 
     return type < sizeof(widths) ? widths[type] : 0;
 }
@@ -33,7 +32,7 @@ static uint8_t *begin(struct ls_writer *w, const struct ls_sequence_row *row, ui
     ls_put_u32(w, 0); /* the size, below */
     ls_put_u32(w, 0); /* its end in a file */
     ls_put_u16(w, 0);
-    ls_put_bytes(w, &table_id, TABLE_ID_SIZE);
+    ls_put_bytes(w, &table_id, LS_TABLE_ID_SIZE);
     ls_put_u16(w, flags);
     return event;
 }
@@ -53,15 +52,21 @@ static void put_name(struct ls_writer *w, struct ls_piece name)
 size_t ls_sequence_row_events(const struct ls_sequence_row *row,
                               uint8_t out[LS_SEQUENCE_EVENTS_MAX])
 {
-    const uint8_t types[COLUMNS] = {row->type, row->type, row->type, row->type,
-                                    LONGLONG,  LONGLONG,  TINY,      LONGLONG};
+    const uint8_t types[COLUMNS] = {row->type,
+                                    row->type,
+                                    row->type,
+                                    row->type,
+                                    LS_MYSQL_TYPE_LONGLONG,
+                                    LS_MYSQL_TYPE_LONGLONG,
+                                    LS_MYSQL_TYPE_TINY,
+                                    LS_MYSQL_TYPE_LONGLONG};
     const size_t width = width_of(row->type);
     struct ls_writer w = ls_writer_init(out, LS_SEQUENCE_EVENTS_MAX);
 
     if (width == 0 || row->schema.len > UINT8_MAX || row->name.len > UINT8_MAX) {
         return 0;
     }
-    uint8_t *event = begin(&w, row, LS_EVENT_TABLE_MAP, MAP_EXACT_BITS);
+    uint8_t *event = begin(&w, row, LS_EVENT_TABLE_MAP, LS_MAP_EXACT_BITS);
     put_name(&w, row->schema);
     put_name(&w, row->name);
     ls_put_u8(&w, COLUMNS);
@@ -70,7 +75,7 @@ size_t ls_sequence_row_events(const struct ls_sequence_row *row,
     ls_put_u8(&w, 0); /* no column may be NULL */
     end(&w, event);
 
-    event = begin(&w, row, LS_EVENT_WRITE_ROWS, ROWS_END_STATEMENT);
+    event = begin(&w, row, LS_EVENT_WRITE_ROWS, LS_ROWS_STATEMENT_END);
     ls_put_u8(&w, COLUMNS);
     ls_put_u8(&w, FIRST_AND_LAST_COLUMN);
     ls_put_u8(&w, NO_NULLS);

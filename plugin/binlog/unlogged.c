@@ -3,17 +3,15 @@
 
 #include "plugin/binlog/events.h"
 
-#define FLAG_FORCED_ROTATE 0x2
-
 void ls_unlogged_mark(void *events, size_t size)
 {
     if (size >= LS_EVENT_HEADER) {
-        ((uint8_t *)events)[LS_EVENT_FLAGS_AT] |= FLAG_FORCED_ROTATE;
+        ((uint8_t *)events)[LS_EVENT_FLAGS_AT] |= LS_LOG_EVENT_FORCED_ROTATE_F;
     }
 }
 
 bool ls_unlogged_is_marked(const void *events, size_t size)
 {
     return size >= LS_EVENT_HEADER &&
-           (((const uint8_t *)events)[LS_EVENT_FLAGS_AT] & FLAG_FORCED_ROTATE) != 0;
+           (((const uint8_t *)events)[LS_EVENT_FLAGS_AT] & LS_LOG_EVENT_FORCED_ROTATE_F) != 0;
 }

@@ -3,13 +3,7 @@
 
 #include <zlib.h>
 
-#define BINLOG_VERSION 4
 #define EVENT_TYPES 171
-#define GTID_BODY 19
-#define GTID_STANDALONE 1
-#define GTID_TRANSACTIONAL 4
-#define GTID_DDL 32
-#define OPTION_EXPLICIT_TIMESTAMPS (UINT32_C(1) << 24)
 #define VARIABLES_FIXED 23 /* bytes of those below, without zone name and defaults */
 
 static struct ls_writer begin(uint32_t time_s, uint8_t type, uint32_t server_id, uint8_t *out)
@@ -34,11 +28,11 @@ size_t ls_event_make_format(bool checksums, uint8_t *out)
     /* clang-format off */
     static const uint8_t fixed[EVENT_TYPES + 1] = {
         [LS_EVENT_QUERY] = 13, [LS_EVENT_FORMAT] = 57 + EVENT_TYPES, [LS_EVENT_TABLE_MAP] = 8,
-        [LS_EVENT_WRITE_ROWS] = 8, 8, 8, [30] = 10, 10, 10, [LS_EVENT_GTID] = GTID_BODY};
+        [LS_EVENT_WRITE_ROWS] = 8, 8, 8, [30] = 10, 10, 10, [LS_EVENT_GTID] = LS_GTID_HEADER_LEN};
     /* clang-format on */
     struct ls_writer w = begin(0, LS_EVENT_FORMAT, 1, out);
 
-    ls_put_u16(&w, BINLOG_VERSION);
+    ls_put_u16(&w, LS_BINLOG_VERSION);
     ls_put_bytes(&w, server_version, sizeof(server_version));
     ls_put_u32(&w, 0); /* not the start of a server, which would end open transactions */
     ls_put_u8(&w, LS_EVENT_HEADER);
@@ -60,8 +54,9 @@ size_t ls_event_make_gtid(uint32_t time_s, uint32_t server_id, uint64_t seqno, b
 
     ls_put_u64(&w, seqno);
     ls_put_u32(&w, 0); /* domain */
-    ls_put_u8(&w, (standalone ? GTID_STANDALONE : 0) | (ddl ? GTID_DDL : GTID_TRANSACTIONAL));
-    return end(out, LS_EVENT_HEADER + GTID_BODY);
+    ls_put_u8(&w,
+              (standalone ? LS_GTID_STANDALONE : 0) | (ddl ? LS_GTID_DDL : LS_GTID_TRANSACTIONAL));
+    return end(out, LS_EVENT_HEADER + LS_GTID_HEADER_LEN);
 }
 
 size_t ls_event_make_xid(uint32_t time_s, uint32_t server_id, uint64_t seqno, uint8_t *out)
@@ -82,7 +77,7 @@ size_t ls_event_make_query(const struct ls_query_plan *q, uint8_t *out, size_t m
     ls_put_bytes(&w, (uint8_t[11]){0}, 11); /* no thread id, duration, database or error */
     ls_put_u16(&w, (uint16_t)(VARIABLES_FIXED + zone + defaults));
     ls_put_u8(&w, LS_QUERY_OPTIONS);
-    ls_put_u32(&w, q->explicit_timestamps ? OPTION_EXPLICIT_TIMESTAMPS : 0);
+    ls_put_u32(&w, q->explicit_timestamps ? LS_OPTION_EXPLICIT_DEF_TIMESTAMP : 0);
     ls_put_u8(&w, LS_QUERY_SQL_MODE);
     ls_put_u64(&w, q->sql_mode);
     ls_put_u8(&w, LS_QUERY_CHARSETS);

@@ -28,6 +28,7 @@
 #include "plugin/provider/mariadb/server/id_step.h"
 #include "plugin/provider/mariadb/server/innodb.h"
 #include "plugin/provider/mariadb/server/patches.h"
+#include "plugin/provider/mariadb/server/series.h"
 #include "plugin/provider/mariadb/server/session.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 #include "plugin/provider/node/locks.h"
@@ -204,6 +205,7 @@ static void find_server(struct ls_provider *p, const struct ls_provider_settings
 {
     ls_patches_admit(s->server_patches == LS_SERVER_PATCHES_NO ? LS_PATCHES_NONE : LS_PATCHES_ALL);
     ls_symbols_load();
+    ls_series_identify();
     ls_innodb_find(&p->innodb);
     ls_session_find();
     ls_exempt_find();

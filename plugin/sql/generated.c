@@ -1,12 +1,12 @@
 /* See generated.h. */
 #include "plugin/sql/generated.h"
 
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/sql/head.h"
 #include "plugin/sql/misread.h"
 
 #include <string.h>
 
-#define MODE_EMPTY_STRING_IS_NULL (1ULL << 32)
 #define DIGITS "0123456789"
 #define INTRODUCERS                                                                                \
     "_armscii8|_ascii|_big5|_binary|_cp1250|_cp1251|_cp1256|_cp1257|_cp850|_cp852|_cp866|_cp932|"  \
@@ -16,7 +16,7 @@
 
 uint64_t ls_generated_sql_mode(uint64_t of_session)
 {
-    return of_session & ~(LS_MODE_NO_BACKSLASH_ESCAPES | MODE_EMPTY_STRING_IS_NULL);
+    return of_session & ~(LS_MODE_NO_BACKSLASH_ESCAPES | LS_MODE_EMPTY_STRING_IS_NULL);
 }
 
 bool ls_generated_is_table(const struct ls_sql_text *text)

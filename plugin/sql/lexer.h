@@ -4,14 +4,12 @@
 #ifndef LS_SQL_LEXER_H
 #define LS_SQL_LEXER_H
 
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/sql/token.h"
 
 #include <stdint.h>
 
 /* The server's bits of sql_mode. */
-#define LS_MODE_ANSI_QUOTES (1ULL << 2)
-#define LS_MODE_ORACLE (1ULL << 9)
-#define LS_MODE_NO_BACKSLASH_ESCAPES (1ULL << 20)
 
 struct ls_sql_text {
     const char *at;

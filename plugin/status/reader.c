@@ -3,13 +3,11 @@
 #include "plugin/status/reader.h"
 
 #include "plugin/health/sampler.h"
+#include "plugin/provider/mariadb/server/constants.h"
 
 #include <dlfcn.h>
 #include <stdint.h>
 #include <string.h>
-
-#define SQLCOM_SHOW_STATUS 16
-#define PROCESS_ACL (UINT64_C(1) << 8)
 
 /* fn points to a function pointer. */
 static bool find(const char *name, void *fn)
@@ -31,7 +29,8 @@ bool reader_shows_status(void *connection)
 {
     int (*command)(const void *thd) = NULL;
 
-    return !find("thd_sql_command", (void *)&command) || command(connection) == SQLCOM_SHOW_STATUS;
+    return !find("thd_sql_command", (void *)&command) ||
+           command(connection) == LS_SQLCOM_SHOW_STATUS;
 }
 
 struct text {
@@ -80,5 +79,6 @@ bool reader_may_see_keys(void *connection)
 
     return find("_Z12check_accessP3THD11privilege_tPKcPS1_P22st_grant_internal_infobb",
                 (void *)&denies) &&
-           !denies(connection, 0, NULL, &granted, NULL, true, true) && (granted & PROCESS_ACL) != 0;
+           !denies(connection, 0, NULL, &granted, NULL, true, true) &&
+           (granted & LS_PROCESS_ACL) != 0;
 }

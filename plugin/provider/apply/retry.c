@@ -10,6 +10,7 @@
 #include "plugin/provider/ddl/local_failure.h"
 #include "plugin/provider/mariadb/hooks/stored_position.h"
 #include "plugin/provider/mariadb/server/apply_failure.h"
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/session.h"
 #include "plugin/provider/node/fatal.h"
@@ -25,8 +26,6 @@
 #define FIRST_PAUSE_US INT64_C(100000)
 #define DOUBLINGS 5 /* the server logs each failure, and dumps the write-set to a file */
 #define POLL_US 50000
-#define ER_DB_DROP_RMDIR 1010
-#define ER_ERROR_ON_RENAME 1025
 
 static _Thread_local struct ls_retry *current;
 
@@ -145,8 +144,8 @@ bool ls_retry_is_voted_down(const struct ls_retry *r)
     uint64_t result;
 
     return r->statement != NULL && ls_votes_failed_with(r->provider, r->seqno, &result) &&
-           (r->statement->run.replaces_database ? is_vote_of(result, ER_DB_DROP_RMDIR)
-                                                : !is_vote_of(result, ER_ERROR_ON_RENAME));
+           (r->statement->run.replaces_database ? is_vote_of(result, LS_ER_DB_DROP_RMDIR)
+                                                : !is_vote_of(result, LS_ER_ERROR_ON_RENAME));
 }
 
 /* Returns false if the node ends first. */

@@ -12,6 +12,7 @@
 #include "plugin/provider/ddl/rules/error_classes.h"
 #include "plugin/provider/ddl/sorted.h"
 #include "plugin/provider/mariadb/formats/summary.h"
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/table_cache.h"
 #include "plugin/provider/node/event_fence.h"
@@ -28,8 +29,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#define ER_DB_DROP_RMDIR 1010
-#define ER_OPTION_PREVENTS_STATEMENT 1290
 #define LOOK_US 20000
 
 void ls_ddl_connect(struct ls_provider *p)
@@ -271,10 +270,10 @@ bool ls_ddl_has_failed_by_own_rows(const struct ls_ddl_run *r, unsigned error)
 bool ls_ddl_failure_is_harmless(const struct ls_ddl_run *r, unsigned error)
 {
     if (r->drops_database) {
-        return error == ER_DB_DROP_RMDIR;
+        return error == LS_ER_DB_DROP_RMDIR;
     }
     return r->keeps_content && error != 0 &&
-           (error == ER_OPTION_PREVENTS_STATEMENT || !ls_refusal_is_of_existence(error)) &&
+           (error == LS_ER_OPTION_PREVENTS_STATEMENT || !ls_refusal_is_of_existence(error)) &&
            !ls_refusal_is_of_rows(error) && !ls_refusal_is_of_orphan(error) &&
            !ls_refusal_is_of_swap(error);
 }

@@ -6,9 +6,8 @@
 #include "plugin/provider/ddl/rules/error_classes.h"
 #include "plugin/provider/mariadb/hooks/stored_position.h"
 #include "plugin/provider/mariadb/server/apply_failure.h"
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/node/node.h"
-
-#define ER_DB_DROP_RMDIR 1010
 
 /* The first error is the statement's. Later ones may show that its rollback has failed too. */
 static bool is_local(unsigned error)
@@ -33,7 +32,7 @@ static bool has_left_directory(const struct ls_ddl_run *r, unsigned error)
 {
     const struct ls_raised_error *e = ls_apply_failure_error(0);
 
-    return r->replaces_database && error == ER_DB_DROP_RMDIR && e != NULL && e->code == error;
+    return r->replaces_database && error == LS_ER_DB_DROP_RMDIR && e != NULL && e->code == error;
 }
 
 /* Other storage engines than InnoDB change some tables in place, without a rollback. */

@@ -8,6 +8,7 @@
 #include "plugin/provider/ddl/dropped_tables.h"
 #include "plugin/provider/ddl/mark.h"
 #include "plugin/provider/ddl/mismatch_files.h"
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/replica.h"
@@ -21,8 +22,6 @@
 #include <stdlib.h>
 
 #define DISMISS_US 5000000
-#define ER_BAD_TABLE_ERROR 1051
-#define ER_UNKNOWN_ERROR 1105
 
 void ls_outcome_load(struct ls_provider *p)
 {
@@ -152,7 +151,7 @@ void ls_outcome_failed(struct ls_provider *p, int64_t seqno, const struct ls_uui
     /* DROP TABLE misses a table that a local replacement has dropped first (rule 42). It drops the
      * rest all the same, so no node has any of them. */
     const bool hidden = report != LS_DDL_REPORT_NONE &&
-                        (error != ER_BAD_TABLE_ERROR || p->data.replacements == NULL);
+                        (error != LS_ER_BAD_TABLE_ERROR || p->data.replacements == NULL);
     ls_outcomes_note(&p->apply->outcomes, (struct ls_own_failure){seqno, error, *origin});
     if (hidden && p->cluster.config.format >= LS_FORMAT_OUTCOMES) {
         ls_outcomes_queue(&p->apply->outcomes, &o);
@@ -196,7 +195,7 @@ void ls_outcome_failed_late(struct ls_provider *p, int64_t seqno, const void *ev
 
 void ls_outcome_unknown(struct ls_provider *p, int64_t seqno)
 {
-    ls_outcome_failed(p, seqno, &ls_uuid_zero, ER_UNKNOWN_ERROR, LS_DDL_REPORT_NONE);
+    ls_outcome_failed(p, seqno, &ls_uuid_zero, LS_ER_UNKNOWN_ERROR, LS_DDL_REPORT_NONE);
 }
 
 static void log_mismatch(struct ls_provider *p, const struct ls_outcome *o)

@@ -7,6 +7,7 @@
 #include "plugin/provider/events/share.h"
 #include "plugin/provider/mariadb/hooks/binlog.h"
 #include "plugin/provider/mariadb/hooks/event_job.h"
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/session.h"
 #include "plugin/provider/mariadb/server/transparent.h"
@@ -18,7 +19,6 @@
 
 #include <stdlib.h>
 
-#define ER_LOCK_DEADLOCK 1213
 #define ATTEMPTS 10 /* any DDL on accounts or events aborts a claim */
 #define USERS_POLL_US 1000
 
@@ -77,7 +77,7 @@ static enum ls_job_verdict admit(const char *db, const char *event)
 static unsigned send_claim(struct ls_provider *p, int64_t seqno, uint64_t token)
 {
     if (!ls_server_replicates_all_rows()) {
-        return ls_events_claim(p, &admitted, seqno, token) ? 0 : ER_LOCK_DEADLOCK;
+        return ls_events_claim(p, &admitted, seqno, token) ? 0 : LS_ER_LOCK_DEADLOCK;
     }
     const struct ls_uuid cluster = ls_events_cluster(p);
     char *statement = ls_event_table_claim(&cluster, &admitted, seqno, token);
@@ -95,10 +95,10 @@ static bool claim_with(struct ls_provider *p)
 {
     const char *replicates = ls_session_replicates();
     const uint64_t token = ls_os_random();
-    unsigned error = ER_LOCK_DEADLOCK;
+    unsigned error = LS_ER_LOCK_DEADLOCK;
     struct ls_event_facts after;
 
-    for (int i = 0; i < ATTEMPTS && error == ER_LOCK_DEADLOCK; i++) {
+    for (int i = 0; i < ATTEMPTS && error == LS_ER_LOCK_DEADLOCK; i++) {
         const int64_t seqno = atomic_load(&p->delivered_seqno);
         if (replicates == NULL || *replicates == 0 || !ls_events_await(p, seqno) ||
             ls_server_is_killed()) {

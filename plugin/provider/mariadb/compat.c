@@ -7,6 +7,7 @@
 #include "plugin/provider/mariadb/server/innodb.h"
 #include "plugin/provider/mariadb/server/lock_waits.h"
 #include "plugin/provider/mariadb/server/replayers.h"
+#include "plugin/provider/mariadb/server/series.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 #include "plugin/provider/mariadb/server/victim.h"
@@ -60,14 +61,6 @@ static const struct guarantee {
     {LS_FOR_WAITS, "waits", "a waiting commit holds up the thread pool and KILL"},
 };
 
-/* The builds that were tested, in ascending order. The first of a series is its oldest supported
- * release. */
-static const struct {
-    unsigned release;
-    const char *packager; /* a part of the server's version */
-} tested[] = {{101118, "+deb12u"}, {101119, "+deb12u"}, {110809, "+deb13u"}, {110810, "+deb13u"}};
-#define SERIES "10.11 or 11.8"
-
 static ls_mutex lock = LS_MUTEX_STATIC; /* for `missing` and `notes` after init */
 
 /* What is missing for one guarantee. */
@@ -84,17 +77,6 @@ static void add(void *ctx, const char *what, unsigned needed_for)
     if ((needed_for & l->bit) != 0) {
         snprintf(l->text + used, sizeof(l->text) - used, "%s%s", used > 0 ? ", " : "", what);
     }
-}
-
-/* The oldest tested release of this one's series; 0: there is none. */
-static unsigned oldest_tested(unsigned release)
-{
-    for (size_t i = 0; i < sizeof(tested) / sizeof(tested[0]); i++) {
-        if (release / 100 == tested[i].release / 100) {
-            return tested[i].release;
-        }
-    }
-    return 0;
 }
 
 static void add_layouts(struct list *l, const struct ls_innodb *innodb)
@@ -114,12 +96,12 @@ static void add_layouts(struct list *l, const struct ls_innodb *innodb)
     if (ls_connection_fields_are_unknown()) {
         add(l, "layout of THD", LS_FOR_ANSWERS);
     }
-    if (oldest_tested(innodb->server_version) == 0) {
+    if (ls_series() == NULL) {
         char what[64];
 
         snprintf(what, sizeof(what), "layout of InnoDB's commit in server series %u.%u",
-                 innodb->server_version / 10000, innodb->server_version / 100 % 100);
-        add(l, innodb->server_version != 0 ? what : "the server's series", LS_FOR_SINGLE_SYNC);
+                 ls_series_release() / 10000, ls_series_release() / 100 % 100);
+        add(l, ls_series_release() != 0 ? what : "the server's series", LS_FOR_SINGLE_SYNC);
     }
     ls_hooks_each_missing(add, l);
     if (innodb->strict_mode == NULL) {
@@ -136,42 +118,14 @@ static void add_layouts(struct list *l, const struct ls_innodb *innodb)
     }
 }
 
-/* The release in server_version, which the option --version overwrites. */
-static unsigned announced_release(void)
+/* A server whose wsrep_abort_thd takes the victim's lock would hang, because its caller here holds
+ * that already. */
+static void check_release(struct ls_compat *c)
 {
-    const char *at = ls_symbols.version != NULL ? ls_symbols.version : "";
-    unsigned release = 0;
-
-    for (int part = 0; part < 3; part++) {
-        char *end;
-        release = release * 100 + (unsigned)(strtoul(at, &end, 10) % 100);
-        at = end + (*end == '.');
-    }
-    return release;
-}
-
-/* Before MDEV-29293, wsrep_abort_thd takes the victim's lock itself. Its caller here holds that
- * already, and would hang the server. */
-static bool abort_locks_victim(unsigned release)
-{
-    return release < 101105 || (release >= 110000 && release < 110003) ||
-           (release >= 110100 && release < 110102);
-}
-
-static void check_release(struct ls_compat *c, const struct ls_innodb *innodb)
-{
-    c->release = innodb->server_version != 0 ? innodb->server_version : announced_release();
-    const bool names_packager = ls_symbols.version != NULL && announced_release() == c->release;
-
-    c->untested = true;
-    c->oldest = oldest_tested(c->release);
-    for (size_t i = 0; i < sizeof(tested) / sizeof(tested[0]); i++) {
-        if (c->release == tested[i].release &&
-            (!names_packager || strstr(ls_symbols.version, tested[i].packager) != NULL)) {
-            c->untested = false;
-        }
-    }
-    if (abort_locks_victim(c->release)) {
+    c->release = ls_series_release();
+    c->untested = !ls_series_build_is_tested();
+    c->oldest = ls_series() != NULL ? ls_series()->oldest_tested : 0;
+    if (ls_series_abort_locks_victim()) {
         ls_symbols.abort_transaction = NULL;
     }
 }
@@ -210,7 +164,7 @@ void ls_compat_check(struct ls_compat *c, const struct ls_innodb *innodb)
 {
     memset(c, 0, sizeof(*c));
     if (is_server()) {
-        check_release(c, innodb);
+        check_release(c);
         ls_build_id_read(c->build);
         list_missing(innodb, c->missing);
     }
@@ -265,7 +219,7 @@ static void warn_of_missing(const struct ls_compat *c)
 {
     if (c->missing[0] != '\0') {
         ls_warn("This server lacks internals that Lockstep relies on. Use a current, stock "
-                "MariaDB " SERIES
+                "MariaDB " LS_SERIES_NAMES
                 ". The node starts without these guarantees (lockstep_server_missing): %s",
                 c->missing);
     }
@@ -318,7 +272,8 @@ void ls_compat_warn(const struct ls_compat *c)
 
     if (c->untested && c->oldest == 0) {
         ls_warn("Lockstep was never tested with server series %u.%u, and relies on the server's "
-                "internals. Use MariaDB " SERIES ", or run 'lockstepctl test-server' before "
+                "internals. Use MariaDB " LS_SERIES_NAMES
+                ", or run 'lockstepctl test-server' before "
                 "production use",
                 major, minor);
     } else if (c->release < c->oldest) {

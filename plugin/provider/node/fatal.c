@@ -2,6 +2,7 @@
  * between cannot hide the fault. */
 #include "plugin/provider/node/fatal.h"
 
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/innodb.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/node/node.h"
@@ -18,7 +19,6 @@
 #define LEAVE_BEFORE_ABORT_US 3000000
 #define FINAL_BEFORE_END_US 10000000 /* the server may be stuck with the disk */
 #define EARLIER_COMMITS_US 10000000
-#define ER_GTID_STRICT_OUT_OF_ORDER 1950
 #define FLUSH_MARGIN_US 2000000
 #define FLUSH_LIMIT_US 30000000 /* what is unflushed by then is recovered by IST */
 
@@ -232,7 +232,7 @@ void ls_fatal_unlogged(struct ls_provider *p, int64_t seqno, unsigned error)
                     "%u), and would go on without that commit. The server aborts. %s, and start "
                     "the server again: %s",
                     (long long)seqno, error,
-                    error == ER_GTID_STRICT_OUT_OF_ORDER
+                    error == LS_ER_GTID_STRICT_OUT_OF_ORDER
                         ? "gtid_strict_mode has refused its GTID. Give gtid_domain_id another "
                           "value than wsrep_gtid_domain_id"
                         : "Check the binary log's disk",

@@ -4,6 +4,7 @@
 #include "plugin/provider/mariadb/hooks/error_handler.h"
 #include "plugin/provider/mariadb/server/innodb.h"
 #include "plugin/provider/mariadb/server/ready.h"
+#include "plugin/provider/mariadb/server/series.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 
@@ -44,28 +45,55 @@ static void test_silent_without_a_server(void **state)
     assert_false(c.untested);
 }
 
+/* Checks a server whose storage engines were compiled for `release`, and that announces `version`.
+ */
+static const struct ls_compat *check_server(unsigned release, const char *version)
+{
+    static unsigned descriptor;
+    static const struct ls_server_declaration engine = {.type = LS_MYSQL_STORAGE_ENGINE_PLUGIN,
+                                                        .info = &descriptor};
+    static const void *const plugins[] = {&engine, NULL};
+    static struct ls_compat c;
+
+    descriptor = release << LS_ENGINE_VERSION_SHIFT;
+    ls_symbols.mandatory_plugins = plugins;
+    ls_symbols.version = version;
+    ls_series_identify();
+    ls_compat_check(&c, &(struct ls_innodb){0});
+    return &c;
+}
+
 static void test_series(void **state)
 {
-    struct ls_compat c;
+    const struct ls_compat *c = check_server(120301, "12.3.1-MariaDB-log");
 
     (void)state;
-    ls_symbols.version = "12.3.1-MariaDB";
-    ls_compat_check(&c, &(struct ls_innodb){0});
-    assert_true(c.untested);
-    assert_int_equal(c.release, 120301);
-    assert_non_null(strstr(c.missing, "wsrep_thd_UNLOCK)")); /* the last of all still fits */
-    ls_compat_check(&c, &(struct ls_innodb){.server_version = 110809});
-    assert_false(c.untested);
-    ls_compat_check(&c, &(struct ls_innodb){.server_version = 110408});
-    assert_true(c.untested);
-    ls_compat_check(&c, &(struct ls_innodb){.server_version = 110899});
-    assert_true(c.untested);
-    ls_symbols.version = "10.11.19-MariaDB-0+deb12u1-log";
-    ls_compat_check(&c, &(struct ls_innodb){.server_version = 101119});
-    assert_false(c.untested);
-    ls_symbols.version = "10.11.19-MariaDB-ubu2204";
-    ls_compat_check(&c, &(struct ls_innodb){.server_version = 101119});
-    assert_true(c.untested);
+    assert_true(c->untested);
+    assert_int_equal(c->release, 120301);
+    assert_null(ls_series());
+    assert_non_null(strstr(c->missing, "wsrep_thd_UNLOCK)")); /* the last of all still fits */
+    assert_false(check_server(110809, "10.6.0")->untested);
+    assert_int_equal(ls_series()->number, 1108);
+    assert_true(check_server(110408, "11.8.9-MariaDB-0+deb13u1")->untested);
+    assert_null(ls_series());
+    assert_true(check_server(110899, "11.8.99-MariaDB-0+deb13u1")->untested);
+    assert_non_null(ls_series());
+    assert_false(check_server(101119, "10.11.19-MariaDB-0+deb12u1-log")->untested);
+    assert_true(check_server(101119, "10.11.19-MariaDB-ubu2204")->untested);
+}
+
+/* As the server has it among its constants. */
+__attribute__((visibility("default"))) const char compiled_version[] = "\0"
+                                                                       "11.8.7-MariaDB";
+
+static void test_series_without_symbols(void **state)
+{
+    (void)state;
+    ls_symbols.mandatory_plugins = NULL;
+    ls_symbols.version = "5.7.44";
+    ls_series_identify();
+    assert_int_equal(ls_series_release(), 110807);
+    assert_int_equal(ls_series()->number, 1108);
 }
 
 static bool ready = true;
@@ -214,6 +242,7 @@ int main(void)
         cmocka_unit_test(test_read_only_as_an_enum),
         cmocka_unit_test(test_silent_without_a_server),
         cmocka_unit_test(test_series),
+        cmocka_unit_test(test_series_without_symbols),
         cmocka_unit_test(test_ready_stays_on_while_a_replica_may_run),
         cmocka_unit_test(test_a_shutdown_is_no_running_replica),
         cmocka_unit_test(test_ready_stays_on_while_it_would_skip_foreign_keys),

@@ -10,6 +10,7 @@
 #include "plugin/provider/mariadb/hooks/binlog.h"
 #include "plugin/provider/mariadb/hooks/exempt.h"
 #include "plugin/provider/mariadb/hooks/stored_position.h"
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/isolation.h"
 #include "plugin/provider/mariadb/server/log_only.h"
 #include "plugin/provider/mariadb/server/server.h"
@@ -27,7 +28,6 @@
 #include <string.h>
 
 #define START_US 5000000
-#define ER_QUERY_INTERRUPTED 1317
 
 /* The statement's events follow it in memory: the log need not keep them. */
 struct ls_build_job {
@@ -207,7 +207,7 @@ static bool is_failure(const struct ls_build *b, unsigned error)
 {
     const wsrep_buf_t *data = &job->call.data;
 
-    return error != 0 && error != ER_QUERY_INTERRUPTED && !atomic_load(&b->dropped) &&
+    return error != 0 && error != LS_ER_QUERY_INTERRUPTED && !atomic_load(&b->dropped) &&
            (job->has_worked || !(ls_refusal_is_of_existence(error) ||
                                  ls_summary_is(data->ptr, data->len, ls_statement_maintains)));
 }

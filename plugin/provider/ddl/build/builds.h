@@ -5,6 +5,7 @@
 #define LS_PROVIDER_DDL_BUILD_BUILDS_H
 
 #include "plugin/provider/ddl/rules/builders.h"
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/records/clearances.h"
 #include "plugin/sql/statement.h"
 
@@ -17,7 +18,7 @@
 
 #define LS_BUILD_LOOK_US 20000
 #define LS_BUILD_REASON_SIZE 400
-#define LS_BUILD_DISK_FULL 1021 /* the server's number for that error */
+#define LS_BUILD_DISK_FULL LS_ER_DISK_FULL
 
 struct ls_provider;
 struct ls_build_job;

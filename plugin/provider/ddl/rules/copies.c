@@ -1,12 +1,12 @@
 /* See copies.h. */
 #include "plugin/provider/ddl/rules/copies.h"
 
+#include "plugin/provider/mariadb/server/constants.h"
+
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-
-#define ER_NO_SUCH_TABLE 1146
 
 /* None of these steps deletes a row without saving it. */
 #define COPY_ROWS                                                                                  \
@@ -77,7 +77,7 @@ struct ls_copies_verdict ls_copies_judge(const struct ls_survey_reading *own,
 
         weight += votes;
         if (r != NULL && r->error != 0) {
-            find(&v, LS_COPIES_UNKNOWN, r->error == ER_NO_SUCH_TABLE ? CREATE_IT : CHECK_IT,
+            find(&v, LS_COPIES_UNKNOWN, r->error == LS_ER_NO_SUCH_TABLE ? CREATE_IT : CHECK_IT,
                  "%.32s cannot read it (error %u)", m->name, r->error);
         } else if (r != NULL) {
             find(&v, ls_existing_rows_compare(own->value, r->value), COPY_ROWS,

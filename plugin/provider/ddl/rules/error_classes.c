@@ -1,63 +1,37 @@
 /* Classes of the server's errors. */
 #include "plugin/provider/ddl/rules/error_classes.h"
 
-#include <stddef.h>
+#include "plugin/provider/mariadb/server/constants.h"
 
-enum {
-    ER_DBACCESS_DENIED_ERROR = 1044,
-    ER_ACCESS_DENIED_ERROR = 1045,
-    ER_TABLE_NOT_LOCKED_FOR_WRITE = 1099,
-    ER_TABLE_NOT_LOCKED = 1100,
-    ER_TOO_BIG_SELECT = 1104,
-    ER_TABLEACCESS_DENIED_ERROR = 1142,
-    ER_COLUMNACCESS_DENIED_ERROR = 1143,
-    ER_NO_SUCH_TABLE = 1146,
-    ER_UPDATE_WITHOUT_KEY_IN_SAFE_MODE = 1175,
-    ER_LOCK_OR_ACTIVE_TRANSACTION = 1192,
-    ER_CANT_UPDATE_WITH_READLOCK = 1223,
-    ER_SPECIFIC_ACCESS_DENIED_ERROR = 1227,
-    ER_OPTION_PREVENTS_STATEMENT = 1290,
-    ER_VIEW_INVALID = 1356,
-    ER_PROCACCESS_DENIED_ERROR = 1370,
-    ER_CANT_CREATE_USER_WITH_GRANT = 1410,
-    ER_BINLOG_UNSAFE_ROUTINE = 1418,
-    ER_BINLOG_CREATE_ROUTINE_NEED_SUPER = 1419,
-    ER_MALFORMED_DEFINER = 1446,
-    ER_NEED_REPREPARE = 1615,
-    ER_LOCK_ABORTED = 1689,
-    ER_ACCESS_DENIED_NO_PASSWORD_ERROR = 1698,
-    ER_CANT_EXECUTE_IN_READ_ONLY_TRANSACTION = 1792,
-    ER_ALTER_OPERATION_NOT_SUPPORTED = 1845,
-    ER_ALTER_OPERATION_NOT_SUPPORTED_REASON = 1846,
-};
+#include <stddef.h>
 
 enum ls_refusal ls_refusal_of(unsigned error)
 {
     switch (error) {
-    case ER_DBACCESS_DENIED_ERROR:
-    case ER_ACCESS_DENIED_ERROR:
-    case ER_TABLE_NOT_LOCKED_FOR_WRITE:
-    case ER_TABLE_NOT_LOCKED:
-    case ER_TABLEACCESS_DENIED_ERROR:
-    case ER_COLUMNACCESS_DENIED_ERROR:
-    case ER_LOCK_OR_ACTIVE_TRANSACTION:
-    case ER_CANT_UPDATE_WITH_READLOCK:
-    case ER_SPECIFIC_ACCESS_DENIED_ERROR:
-    case ER_PROCACCESS_DENIED_ERROR:
-    case ER_CANT_CREATE_USER_WITH_GRANT:
-    case ER_BINLOG_CREATE_ROUTINE_NEED_SUPER:
-    case ER_ACCESS_DENIED_NO_PASSWORD_ERROR:
-    case ER_CANT_EXECUTE_IN_READ_ONLY_TRANSACTION:
-    case ER_LOCK_ABORTED: /* a KILL before the statement ends its first wait for a table lock */
-    case ER_MALFORMED_DEFINER: /* CURRENT_ROLE without a role; an applier takes the account */
-    case ER_NEED_REPREPARE:    /* the server prepares the statement again, and then repeats it */
-    case ER_TOO_BIG_SELECT:
-    case ER_UPDATE_WITHOUT_KEY_IN_SAFE_MODE:
+    case LS_ER_DBACCESS_DENIED_ERROR:
+    case LS_ER_ACCESS_DENIED_ERROR:
+    case LS_ER_TABLE_NOT_LOCKED_FOR_WRITE:
+    case LS_ER_TABLE_NOT_LOCKED:
+    case LS_ER_TABLEACCESS_DENIED_ERROR:
+    case LS_ER_COLUMNACCESS_DENIED_ERROR:
+    case LS_ER_LOCK_OR_ACTIVE_TRANSACTION:
+    case LS_ER_CANT_UPDATE_WITH_READLOCK:
+    case LS_ER_SPECIFIC_ACCESS_DENIED_ERROR:
+    case LS_ER_PROCACCESS_DENIED_ERROR:
+    case LS_ER_CANT_CREATE_USER_WITH_GRANT:
+    case LS_ER_BINLOG_CREATE_ROUTINE_NEED_SUPER:
+    case LS_ER_ACCESS_DENIED_NO_PASSWORD_ERROR:
+    case LS_ER_CANT_EXECUTE_IN_READ_ONLY_TRANSACTION:
+    case LS_ER_LOCK_ABORTED: /* a KILL before the statement ends its first wait for a table lock */
+    case LS_ER_MALFORMED_DEFINER: /* CURRENT_ROLE without a role; an applier takes the account */
+    case LS_ER_NEED_REPREPARE:    /* the server prepares the statement again, and then repeats it */
+    case LS_ER_TOO_BIG_SELECT:
+    case LS_ER_UPDATE_WITHOUT_KEY_IN_SAFE_MODE:
         return LS_REFUSAL_SESSION;
-    case ER_OPTION_PREVENTS_STATEMENT:
-    case ER_BINLOG_UNSAFE_ROUTINE:
-    case ER_ALTER_OPERATION_NOT_SUPPORTED:
-    case ER_ALTER_OPERATION_NOT_SUPPORTED_REASON:
+    case LS_ER_OPTION_PREVENTS_STATEMENT:
+    case LS_ER_BINLOG_UNSAFE_ROUTINE:
+    case LS_ER_ALTER_OPERATION_NOT_SUPPORTED:
+    case LS_ER_ALTER_OPERATION_NOT_SUPPORTED_REASON:
         return LS_REFUSAL_METHOD;
     default:
         return LS_REFUSAL_NONE;
@@ -77,21 +51,36 @@ static bool is_among(unsigned error, const unsigned *errors, size_t count)
 bool ls_refusal_is_of_existence(unsigned error)
 {
     static const unsigned errors[] = {
-        1007, 1008, 1049,       /* database */
-        1050, 1051, 1146, 1356, /* table */
-        1965, 4091, 4092,       /* view, sequence */
-        1060, 1061, 1068, 1091, /* column, index */
-        1113,                   /* any column: sql_if_exists makes the server forget a LIKE */
-        1826,                   /* constraint */
-        1304, 1305,             /* routine */
-        1359, 1360,             /* trigger */
-        1537, 1539,             /* event */
-        1396, 1141, 1147, 1403, /* account, privilege */
-        1290,                   /* all accounts, under skip-grant-tables */
-        1476, 1477,             /* server */
-        1125, 1968,             /* loadable function, plugin */
-        4165,                   /* a table that is not replicated, under STRICT_REPLICATION */
-    };
+        /* database */
+        LS_ER_DB_CREATE_EXISTS, LS_ER_DB_DROP_EXISTS, LS_ER_BAD_DB_ERROR,
+        /* table */
+        LS_ER_TABLE_EXISTS_ERROR, LS_ER_BAD_TABLE_ERROR, LS_ER_NO_SUCH_TABLE, LS_ER_VIEW_INVALID,
+        /* view, sequence */
+        LS_ER_IT_IS_A_VIEW, LS_ER_UNKNOWN_SEQUENCES, LS_ER_UNKNOWN_VIEW,
+        /* column, index */
+        LS_ER_DUP_FIELDNAME, LS_ER_DUP_KEYNAME, LS_ER_MULTIPLE_PRI_KEY,
+        LS_ER_CANT_DROP_FIELD_OR_KEY,
+        /* any column: sql_if_exists makes the server forget a LIKE */
+        LS_ER_TABLE_MUST_HAVE_COLUMNS,
+        /* constraint */
+        LS_ER_DUP_CONSTRAINT_NAME,
+        /* routine */
+        LS_ER_SP_ALREADY_EXISTS, LS_ER_SP_DOES_NOT_EXIST,
+        /* trigger */
+        LS_ER_TRG_ALREADY_EXISTS, LS_ER_TRG_DOES_NOT_EXIST,
+        /* event */
+        LS_ER_EVENT_ALREADY_EXISTS, LS_ER_EVENT_DOES_NOT_EXIST,
+        /* account, privilege */
+        LS_ER_CANNOT_USER, LS_ER_NONEXISTING_GRANT, LS_ER_NONEXISTING_TABLE_GRANT,
+        LS_ER_NONEXISTING_PROC_GRANT,
+        /* all accounts, under skip-grant-tables */
+        LS_ER_OPTION_PREVENTS_STATEMENT,
+        /* server */
+        LS_ER_FOREIGN_SERVER_EXISTS, LS_ER_FOREIGN_SERVER_DOESNT_EXIST,
+        /* loadable function, plugin */
+        LS_ER_UDF_EXISTS, LS_ER_PLUGIN_INSTALLED,
+        /* a table that is not replicated, under STRICT_REPLICATION */
+        LS_ER_GALERA_REPLICATION_NOT_SUPPORTED};
 
     return is_among(error, errors, sizeof(errors) / sizeof(errors[0]));
 }
@@ -99,38 +88,51 @@ bool ls_refusal_is_of_existence(unsigned error)
 bool ls_refusal_is_of_rows(unsigned error)
 {
     static const unsigned errors[] = {
-        1022, 1062, 1169, 1586, 1859,                   /* duplicates */
-        1048, 1138, 1263, 1364,                         /* NULL, or no value */
-        1264, 1265, 1292, 1366, 1367, 1406, 1416,       /* a value that its column cannot take */
-        1300, 1365, 1411, 1441, 1690, 1916, 1918, 1977, /* or that an expression cannot */
-        167,  1467,                                     /* AUTO_INCREMENT runs out */
-        1526, 1737, 4025,                               /* partitions, CHECK */
-    };
+        /* duplicates */
+        LS_ER_DUP_KEY, LS_ER_DUP_ENTRY, LS_ER_DUP_UNIQUE, LS_ER_DUP_ENTRY_WITH_KEY_NAME,
+        LS_ER_DUP_UNKNOWN_IN_INDEX,
+        /* NULL, or no value */
+        LS_ER_BAD_NULL_ERROR, LS_ER_INVALID_USE_OF_NULL, LS_ER_WARN_NULL_TO_NOTNULL,
+        LS_ER_NO_DEFAULT_FOR_FIELD,
+        /* a value that its column cannot take */
+        LS_ER_WARN_DATA_OUT_OF_RANGE, LS_WARN_DATA_TRUNCATED, LS_ER_TRUNCATED_WRONG_VALUE,
+        LS_ER_TRUNCATED_WRONG_VALUE_FOR_FIELD, LS_ER_ILLEGAL_VALUE_FOR_TYPE, LS_ER_DATA_TOO_LONG,
+        LS_ER_CANT_CREATE_GEOMETRY_OBJECT,
+        /* or that an expression cannot */
+        LS_ER_INVALID_CHARACTER_STRING, LS_ER_DIVISION_BY_ZERO, LS_ER_WRONG_VALUE_FOR_TYPE,
+        LS_ER_DATETIME_FUNCTION_OVERFLOW, LS_ER_DATA_OUT_OF_RANGE, LS_ER_DATA_OVERFLOW,
+        LS_ER_BAD_DATA, LS_ER_CANNOT_CONVERT_CHARACTER,
+        /* AUTO_INCREMENT runs out */
+        LS_HA_ERR_AUTOINC_ERANGE, LS_ER_AUTOINC_READ_FAILED,
+        /* partitions, CHECK */
+        LS_ER_NO_PARTITION_FOR_GIVEN_VALUE, LS_ER_ROW_DOES_NOT_MATCH_PARTITION,
+        LS_ER_CONSTRAINT_FAILED};
 
     return is_among(error, errors, sizeof(errors) / sizeof(errors[0]));
 }
 
 bool ls_refusal_is_of_orphan(unsigned error)
 {
-    return error == 1216 || error == 1452; /* ER_NO_REFERENCED_ROW, and its second form */
+    return error == LS_ER_NO_REFERENCED_ROW || error == LS_ER_NO_REFERENCED_ROW_2;
 }
 
 bool ls_refusal_is_of_kill(unsigned error)
 {
-    return error == 1053 || error == 1927 || error == 1969; /* shutdown, connection, time */
+    return error == LS_ER_SERVER_SHUTDOWN || error == LS_ER_CONNECTION_KILLED ||
+           error == LS_ER_STATEMENT_TIMEOUT;
 }
 
 bool ls_refusal_is_of_function_body(unsigned error)
 {
-    return error == ER_BINLOG_UNSAFE_ROUTINE;
+    return error == LS_ER_BINLOG_UNSAFE_ROUTINE;
 }
 
 bool ls_refusal_misses_table(unsigned error)
 {
-    return error == ER_NO_SUCH_TABLE || error == ER_VIEW_INVALID;
+    return error == LS_ER_NO_SUCH_TABLE || error == LS_ER_VIEW_INVALID;
 }
 
 bool ls_refusal_is_of_swap(unsigned error)
 {
-    return error == 1025; /* ER_ERROR_ON_RENAME */
+    return error == LS_ER_ERROR_ON_RENAME;
 }

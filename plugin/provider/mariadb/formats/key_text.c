@@ -4,6 +4,7 @@
 
 #include "certification/traits/collation.h"
 #include "plugin/provider/mariadb/formats/uca.h"
+#include "plugin/provider/mariadb/server/constants.h"
 
 #include "wsrep/base/cursor.h"
 #include "wsrep/base/text.h"
@@ -13,9 +14,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#define COLLATION_NO_PAD 1024  /* added to the number of the collation that pads */
 #define DECIMAL_GROUP_DIGITS 9 /* in four bytes */
-#define DECIMAL_DIGITS_MAX 65
 
 struct line {
     char text[2 * LS_KEY_TEXT_SIZE];
@@ -89,10 +88,10 @@ static bool put_decimal(struct line *l, const struct ls_index_part *part, const 
                         size_t len)
 {
     int whole = part->width - part->scale - (part->scale > 0) - part->is_signed;
-    uint8_t plain[DECIMAL_DIGITS_MAX];
+    uint8_t plain[LS_DECIMAL_MAX_PRECISION];
     struct line digits = {.text = "0", .used = 1};
 
-    if (whole < 0 || whole > DECIMAL_DIGITS_MAX || len == 0 || len > sizeof(plain)) {
+    if (whole < 0 || whole > LS_DECIMAL_MAX_PRECISION || len == 0 || len > sizeof(plain)) {
         return false;
     }
     bool negative = (bytes[0] & 0x80) == 0;
@@ -167,7 +166,7 @@ static bool put_timestamp(struct line *l, const uint8_t *bytes, size_t len)
  * one byte that holds for ASCII only. */
 static size_t weight_size(unsigned collation)
 {
-    switch (collation >= COLLATION_NO_PAD ? collation - COLLATION_NO_PAD : collation) {
+    switch (collation >= LS_COLLATION_NO_PAD ? collation - LS_COLLATION_NO_PAD : collation) {
     case 8:  /* latin1_swedish_ci */
     case 11: /* ascii_general_ci */
     case 47: /* latin1_bin */

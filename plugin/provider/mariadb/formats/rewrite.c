@@ -1,6 +1,7 @@
 /* Copies binary log events, with another text or other variables in each query event. */
 #include "plugin/provider/mariadb/formats/rewrite.h"
 
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/sql/generated.h"
 #include "wsrep/base/assert.h"
 
@@ -10,12 +11,9 @@
 
 /* A TOI write-set begins with a format description, which ends with a byte for binlog_checksum and
  * space for a checksum. */
-#define CHECKSUM_CRC32 1
-#define VARIABLES_SIZE_AT (LS_EVENT_HEADER + 11) /* u16; the status variables follow it */
+#define VARIABLES_SIZE_AT (LS_EVENT_HEADER + LS_Q_STATUS_VARS_LEN_OFFSET)
 #define VARIABLES_AT (VARIABLES_SIZE_AT + 2)
-#define VARIABLE_TIME_ZONE 5 /* then a length of one byte, and the name */
-#define VARIABLE_HEAD 2
-#define COLLATION_UTF8MB4 45
+#define VARIABLE_HEAD 2 /* a time zone's code, and the length of its name */
 
 /* Writes the event without its checksum; `body` is its size without that. */
 typedef void edit_fn(struct ls_writer *w, const struct ls_binlog_event *e, size_t head, size_t body,
@@ -41,7 +39,7 @@ static void put_time_zone(struct ls_writer *w, const struct ls_binlog_event *e, 
 
     ls_put_bytes(w, e->bytes, VARIABLES_SIZE_AT);
     ls_put_u16(w, (uint16_t)(ls_get_u16(&r) + VARIABLE_HEAD + len));
-    ls_put_u8(w, VARIABLE_TIME_ZONE);
+    ls_put_u8(w, LS_QUERY_TIME_ZONE);
     ls_put_u8(w, (uint8_t)len);
     ls_put_bytes(w, name, len);
     ls_put_bytes(w, e->bytes + VARIABLES_AT, body - VARIABLES_AT);
@@ -52,7 +50,7 @@ static void drop_time_zone(struct ls_writer *w, const struct ls_binlog_event *e,
 {
     struct ls_reader r = ls_reader_init(e->bytes + VARIABLES_SIZE_AT, head - VARIABLES_SIZE_AT);
     size_t variables = ls_get_u16(&r), len = strlen(name);
-    bool first = variables >= VARIABLE_HEAD + len && ls_get_u8(&r) == VARIABLE_TIME_ZONE &&
+    bool first = variables >= VARIABLE_HEAD + len && ls_get_u8(&r) == LS_QUERY_TIME_ZONE &&
                  ls_get_u8(&r) == len && memcmp(r.pos, name, len) == 0;
     size_t dropped = first ? VARIABLE_HEAD + len : 0;
 
@@ -103,8 +101,8 @@ void ls_rewrite_as_generated(uint8_t *copy, const struct ls_binlog_event *e)
     ls_events_session(e, &s);
     if (s.charsets_at != 0) {
         struct ls_writer w = ls_writer_init(copy + s.charsets_at, 2 * sizeof(uint16_t));
-        ls_put_u16(&w, COLLATION_UTF8MB4); /* client */
-        ls_put_u16(&w, COLLATION_UTF8MB4); /* connection */
+        ls_put_u16(&w, LS_COLLATION_UTF8MB4); /* client */
+        ls_put_u16(&w, LS_COLLATION_UTF8MB4); /* connection */
     }
     if (s.sql_mode_at != 0) {
         struct ls_writer w = ls_writer_init(copy + s.sql_mode_at, sizeof(uint64_t));
@@ -123,7 +121,7 @@ static void put_as_generated(struct ls_writer *w, const struct ls_binlog_event *
 
 static bool has_checksums(const struct ls_binlog_event *format)
 {
-    return format->bytes[format->size - LS_EVENT_CHECKSUM_SIZE - 1] == CHECKSUM_CRC32;
+    return format->bytes[format->size - LS_EVENT_CHECKSUM_SIZE - 1] == LS_BINLOG_CHECKSUM_ALG_CRC32;
 }
 
 static void seal(struct ls_writer *w, uint8_t *event, bool checksum)

@@ -1,6 +1,8 @@
 /* Reads the first level of the server's weight tables backwards. */
 #include "plugin/provider/mariadb/formats/uca.h"
 
+#include "plugin/provider/mariadb/server/structs.h"
+
 #include <stdbool.h>
 
 #define LAST_OF_BMP 0xffffU
@@ -12,13 +14,6 @@
 #define IMPLICIT_LAST 0xfbffU
 #define IMPLICIT_UPPER_MASK 0x3fU
 #define IMPLICIT_LOWER_BITS 15
-
-/* How the server's MY_UCA_INFO begins. Each page has 256 characters with `lengths` weights each. */
-struct ls_uca {
-    unsigned long last_character;
-    const uint8_t *lengths;
-    const uint16_t *const *pages;
-};
 
 /* 0 unless the character has exactly one. */
 static unsigned only_weight(const struct ls_uca *uca, unsigned character)

@@ -5,22 +5,18 @@
 #include "plugin/provider/mariadb/hooks/exempt.h"
 #include "plugin/provider/mariadb/hooks/slots.h"
 #include "plugin/provider/mariadb/server/binlog_files.h"
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 
 #include <stdatomic.h>
 #include <string.h>
 
-#define OPTION_BIN_LOG (1LL << 18)
-#define OPTIONS_OF_GROUP (3LL << 19 | 1LL << 25) /* autocommit=0, BEGIN, and one GTID for all */
-#define OTHER_DOMAIN 0xa5c3e197u                 /* an unlikely one */
-#define TABLE_HEAD 2                             /* words before the first function */
-#define SEARCHED_BYTES 16384                     /* a connection is larger */
+#define OPTIONS_OF_GROUP (LS_OPTION_NOT_AUTOCOMMIT | LS_OPTION_BEGIN | LS_OPTION_GTID_BEGIN)
+#define OTHER_DOMAIN 0xa5c3e197u /* an unlikely one */
 
 /* The Xid that the server gives a transaction: this prefix, its server id and its query id. */
 #define XID_PREFIX "MySQLXid"
-#define XID_BYTES 24
-#define XID_NUMBER_AT 16
 
 static const void *logging_variable, *options_variable, *gtid_variable, *domain_variable;
 static volatile char *strict_mode; /* gtid_strict_mode; NULL: not found */
@@ -57,7 +53,7 @@ static bool set_logging(void *connection, bool on)
         return false;
     }
     *logging = (char)on;
-    *options = on ? *options | OPTION_BIN_LOG : *options & ~OPTION_BIN_LOG;
+    *options = on ? *options | LS_OPTION_BIN_LOG : *options & ~LS_OPTION_BIN_LOG;
     return true;
 }
 
@@ -67,9 +63,9 @@ static uint64_t read_xid(void *connection, struct ls_server_xid *xid)
     uint64_t number = 0;
 
     ls_symbols.get_xid(connection, xid);
-    if (xid->format == 1 && xid->global_size == XID_BYTES && xid->branch_size == 0 &&
+    if (xid->format == 1 && xid->global_size == LS_MYSQL_XID_GTRID_LEN && xid->branch_size == 0 &&
         memcmp(xid->data, XID_PREFIX, strlen(XID_PREFIX)) == 0) {
-        memcpy(&number, xid->data + XID_NUMBER_AT, sizeof(number));
+        memcpy(&number, xid->data + LS_MYSQL_XID_OFFSET, sizeof(number));
     }
     return number;
 }
@@ -78,7 +74,7 @@ static uint64_t read_xid(void *connection, struct ls_server_xid *xid)
  * stays only if the next copy shows it. */
 void ls_binlog_before_prepare(void)
 {
-    const size_t head = offsetof(struct ls_server_xid, data), size = head + XID_BYTES;
+    const size_t head = offsetof(struct ls_server_xid, data), size = head + LS_MYSQL_XID_GTRID_LEN;
     char *connection = atomic_load(&offsets_xids) ? ls_server_connection() : NULL;
     struct ls_server_xid xid = {0};
     const uint64_t number = connection != NULL ? read_xid(connection, &xid) : 0;
@@ -88,13 +84,13 @@ void ls_binlog_before_prepare(void)
         return;
     }
     const size_t place = atomic_load(&xid_place);
-    char *at = memmem(connection + place, place != 0 ? size : SEARCHED_BYTES, &xid, size);
+    char *at = memmem(connection + place, place != 0 ? size : LS_THD_BYTES_MIN, &xid, size);
     if (at == NULL) {
         return;
     }
-    memcpy(at + head + XID_NUMBER_AT, &changed, sizeof(changed));
+    memcpy(at + head + LS_MYSQL_XID_OFFSET, &changed, sizeof(changed));
     if (read_xid(connection, &xid) != changed) {
-        memcpy(at + head + XID_NUMBER_AT, &number, sizeof(number));
+        memcpy(at + head + LS_MYSQL_XID_OFFSET, &number, sizeof(number));
     } else if (place == 0) {
         atomic_store(&xid_place, (size_t)(at - connection));
     }
@@ -252,7 +248,7 @@ bool ls_hook_binlog_commit(void)
                               (ls_slot_function *)s->log_commit);
 
     if (!ls_symbols_cover(LS_FOR_BINLOG) || slot == NULL ||
-        *s->binlog_object != s->binlog_table + TABLE_HEAD) {
+        *s->binlog_object != s->binlog_table + LS_VTABLE_HEAD) {
         return false;
     }
     if (!*s->has_binlog) {

@@ -5,9 +5,11 @@
 #include "plugin/provider/mariadb/hooks/event_job.h"
 
 #include "plugin/provider/mariadb/hooks/slots.h"
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/own_session.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/statement_session.h"
+#include "plugin/provider/mariadb/server/structs.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 
 #include "wsrep/base/logger.h"
@@ -16,44 +18,14 @@
 #include <stdint.h>
 #include <string.h>
 
-#define LOAD "_ZN14Event_job_data13load_from_rowEP3THDP5TABLE"
-#define CONTEXT_TABLE "_ZTV18Event_creation_ctx"
-#define TABLE_HEAD 2    /* slots before the first function */
-#define CONTEXT_SLOTS 4 /* create_backup_ctx(), change_env() and two destructors */
-#define ER_UNKNOWN_ERROR 1105
-#define ME_FATAL 4096 /* the worker then neither executes nor drops the event */
-
-/* A USED_MEM */
-struct block {
-    const struct block *next;
-    size_t left, size;
-};
-
-/* An Event_creation_ctx */
-struct context {
-    void *const *functions;
-};
-
-/* An Event_job_data */
-struct job {
-    const void *functions;
-    const struct block *free_blocks, *used_blocks; /* its MEM_ROOT */
-    const void *rest_of_root[6];
-    struct ls_server_text db, name, definer;
-    const void *time_zone;
-    struct ls_server_text body, user, host;
-    uint64_t sql_mode;
-    struct context *context;
-};
-
 static bool (*usual)(void *job, void *thd, void *table);
 static const struct ls_job_gate *_Atomic gate;
 static atomic_bool is_hooked;
 
 static _Thread_local void *const *context_functions;
-static _Thread_local void *context_copy[TABLE_HEAD + CONTEXT_SLOTS];
+static _Thread_local void *context_copy[LS_VTABLE_HEAD + LS_CONTEXT_SLOTS];
 
-static bool lies_in(const struct block *b, const struct ls_server_text *text)
+static bool lies_in(const struct ls_server_block *b, const struct ls_server_text *text)
 {
     while (b != NULL && (uintptr_t)text->str - (uintptr_t)b >= b->size) {
         b = b->next;
@@ -61,41 +33,42 @@ static bool lies_in(const struct block *b, const struct ls_server_text *text)
     return b != NULL && strlen(text->str) == text->length;
 }
 
-static bool is_own_text(const struct job *j, const struct ls_server_text *text)
+static bool is_own_text(const struct ls_server_job *j, const struct ls_server_text *text)
 {
     return lies_in(j->free_blocks, text) || lies_in(j->used_blocks, text);
 }
 
-static bool has_layout(const struct job *j)
+static bool has_layout(const struct ls_server_job *j)
 {
     return is_own_text(j, &j->db) && is_own_text(j, &j->name) && is_own_text(j, &j->definer) &&
            is_own_text(j, &j->user) && is_own_text(j, &j->host) &&
            j->user.length + 1 + j->host.length == j->definer.length && j->context != NULL &&
-           ls_symbols_is_named((const void *)(j->context->functions - TABLE_HEAD), CONTEXT_TABLE);
+           j->context->functions == ls_symbols.context_table + LS_VTABLE_HEAD;
 }
 
-static void *back_up_context(struct context *context, void *thd)
+/* After a fatal error the worker neither executes nor drops the event. */
+static void *back_up_context(struct ls_server_context *context, void *thd)
 {
     context->functions = context_functions;
     if (!atomic_load(&gate)->claim()) {
-        ls_symbols.report_error(ER_UNKNOWN_ERROR, "%s", ME_FATAL,
+        ls_symbols.report_error(LS_ER_UNKNOWN_ERROR, "%s", LS_ME_FATAL,
                                 "This occurrence does not run here: another node has claimed it, "
                                 "or this node could not commit its claim");
     }
-    return ((void *(*)(struct context *, void *))context_functions[0])(context, thd);
+    return ((void *(*)(struct ls_server_context *, void *))context_functions[0])(context, thd);
 }
 
-static void await_context(struct context *context)
+static void await_context(struct ls_server_context *context)
 {
     context_functions = context->functions;
-    memcpy((void *)context_copy, (const void *)(context_functions - TABLE_HEAD),
+    memcpy((void *)context_copy, (const void *)(context_functions - LS_VTABLE_HEAD),
            sizeof(context_copy));
-    context_copy[TABLE_HEAD] = (void *)back_up_context;
-    context->functions = context_copy + TABLE_HEAD;
+    context_copy[LS_VTABLE_HEAD] = (void *)back_up_context;
+    context->functions = context_copy + LS_VTABLE_HEAD;
 }
 
 /* Replicated DDL on events would wait for the lock on mysql.event, so the table is closed early. */
-static bool load_job(struct job *job, void *thd, void *table)
+static bool load_job(struct ls_server_job *job, void *thd, void *table)
 {
     const struct ls_job_gate *g = atomic_load(&gate);
     const bool failed = usual(job, thd, table);
@@ -119,10 +92,10 @@ static bool load_job(struct job *job, void *thd, void *table)
 bool ls_hook_event_job(void)
 {
     const struct ls_symbols *s = &ls_symbols;
-    void **slot = ls_slot_find_named(s->event_job, LOAD);
+    void **slot = ls_slot_find_exported(s->event_job, s->load_job);
 
-    if (slot == NULL || s->close_tables == NULL || s->report_error == NULL ||
-        !ls_own_session_known() || !ls_statement_session_init()) {
+    if (slot == NULL || s->context_table == NULL || s->close_tables == NULL ||
+        s->report_error == NULL || !ls_own_session_known() || !ls_statement_session_init()) {
         return false;
     }
     usual = (bool (*)(void *, void *, void *)) * slot;

@@ -4,6 +4,7 @@
 #include "plugin/provider/mariadb/formats/rewrite.h"
 #include "plugin/provider/mariadb/hooks/lock_priority.h"
 #include "plugin/provider/mariadb/server/applier_limits.h"
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/innodb.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/symbols.h"
@@ -18,10 +19,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define A_YEAR 31536000    /* the most that lock_wait_timeout takes */
-#define TIMER_WITHIN 4096  /* words from the start of the connection */
-#define TIMER_WORDS 16     /* more than one has */
-#define USER_BEFORE_NAME 2 /* words between `user` and `priv_user` of a Security_context */
 #define TRUST "log_bin_trust_function_creators"
 #define TRUSTED "/* lockstep: trusted */ "
 #define AS_CREATE "/*M!999999 CREATE */ "
@@ -38,9 +35,9 @@ static struct limit {
     bool of_appliers; /* only */
     const void *variable;
 } limits[] = {
-    {"lock_wait_timeout", A_YEAR, true, NULL}, /* the server lifts a client's */
-    {"alter_algorithm", 0, true, NULL},        /* a client's makes it a held statement */
-    {"enforce_storage_engine", 0, true, NULL}, /* a client's is sent along */
+    {"lock_wait_timeout", LS_LONG_TIMEOUT, true, NULL}, /* the server lifts a client's */
+    {"alter_algorithm", 0, true, NULL},                 /* a client's makes it a held statement */
+    {"enforce_storage_engine", 0, true, NULL},          /* a client's is sent along */
     {"max_session_mem_used", INT64_MAX, false, NULL},
     {"max_tmp_session_space_usage", INT64_MAX, false, NULL},
     {"tmp_disk_table_size", INT64_MAX, false, NULL},
@@ -96,7 +93,7 @@ static bool forget_timeout(void *connection)
  * meanwhile, and ending an expired timer only takes that lock. */
 static void await_timeouts(void)
 {
-    unsigned long expired[TIMER_WORDS];
+    unsigned long expired[LS_TIMER_WORDS_MAX];
 
     memset(expired, 1, sizeof(expired));
     if (ls_symbols.end_timer != NULL) {
@@ -130,7 +127,7 @@ bool ls_hook_statement_timer(void)
                              ? ls_server_connection_size(connection) / sizeof(*connection)
                              : 0;
 
-    for (size_t i = 1; i + 1 < words && i < TIMER_WITHIN; i++) {
+    for (size_t i = 1; i + 1 < words && i < LS_THD_TIMER_WITHIN; i++) {
         if (has_timer_at(connection, i)) {
             timer_word = i;
             return true;
@@ -194,7 +191,7 @@ static void forget_user(void *connection)
 
     if (ls_symbols.own_account != NULL && ls_symbols.applier_user != NULL) {
         ls_symbols.own_account(connection, &account, false);
-        const char **user = (const char **)(void *)account.user.str - USER_BEFORE_NAME;
+        const char **user = (const char **)(void *)account.user.str - LS_USER_TO_PRIV_USER;
         if (*user == *ls_symbols.applier_user) {
             overwrite((void *)user, 0);
         }

@@ -1,12 +1,14 @@
-/* Wraps four functions of InnoDB's handlerton, and two of the binary log's. Their places are read
- * from the latter, by its empty slots and, if that is exported, its rollback function. */
+/* Wraps four functions of InnoDB's handlerton, and two of the binary log's. Their slots are in the
+ * series' row, and are verified by which of them the binary log fills. */
 #include "plugin/provider/mariadb/hooks/failed_statement.h"
 
 #include "plugin/provider/mariadb/hooks/binlog.h"
 #include "plugin/provider/mariadb/hooks/slots.h"
 #include "plugin/provider/mariadb/hooks/statement_end.h"
 #include "plugin/provider/mariadb/server/client_reads.h"
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/first_attempt.h"
+#include "plugin/provider/mariadb/server/series.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 #include "plugin/provider/mariadb/server/table_locks.h"
@@ -14,16 +16,6 @@
 
 #include <stdatomic.h>
 #include <stddef.h>
-
-#define DB_TYPE_INNODB 12
-#define FIRST_FUNCTION 2 /* close_connection, after three numbers */
-#define OPTION_BINLOG_THIS_TRX (1LL << 23)
-#define ROLLBACK_IN_HANDLERTON 10 /* the word, in 10.11 */
-#define ROLLBACK_IN_PARTICIPANT 8 /* in 11.8 */
-#define WORDS_MAX 12
-/* After savepoint_set come savepoint_rollback, its can_release_mdl, savepoint_release, commit. */
-#define TO_RELEASE 3
-#define TO_COMMIT 4
 
 static ls_storage_call *innodb_savepoint, *innodb_prepare, *innodb_commit, *innodb_rollback,
     *binlog_prepare, *binlog_rollback;
@@ -106,7 +98,7 @@ static bool logs_rollback(void *connection)
 
     return *ls_symbols.emulates_binlog == 0 &&
            ((cache != NULL && ls_symbols.cache_size(cache) > 0) ||
-            ls_symbols.test_options(connection, OPTION_BINLOG_THIS_TRX) != 0);
+            ls_symbols.test_options(connection, LS_OPTION_BINLOG_THIS_TRX) != 0);
 }
 
 /* The server calls this for a savepoint that is older than the first row event. It may go on to
@@ -115,7 +107,7 @@ static bool logs_rollback(void *connection)
 static int roll_back_events(uintptr_t a, uintptr_t b, uintptr_t c)
 {
     void *connection = ls_server_connection();
-    bool all = (uint8_t)(ls_symbols.binlog != NULL ? c : b) != 0;
+    bool all = (uint8_t)(ls_series()->has_participants ? b : c) != 0;
 
     if (all && connection != NULL && ls_symbols.streams != NULL && ls_symbols.streams(connection) &&
         ls_symbols.is_local(connection) && logs_rollback(connection)) {
@@ -126,29 +118,25 @@ static int roll_back_events(uintptr_t a, uintptr_t b, uintptr_t c)
     return result;
 }
 
-static bool find_slots(ls_storage_call *const *binlog, size_t *savepoint, size_t *rollback)
+static bool has_slots(ls_storage_call *const *binlog, const struct ls_series *series)
 {
-    const void *known =
-        ls_symbols.roll_back != NULL ? ls_symbols.roll_back : ls_symbols.roll_back_11;
-    const void *const *words = (const void *const *)binlog;
+    const struct ls_engine_slots *at = &series->slots;
+    const void *known = series->has_participants ? ls_symbols.roll_back_11 : ls_symbols.roll_back;
+    const void *rollback = ((const void *const *)binlog)[at->rollback];
 
-    *savepoint = FIRST_FUNCTION + (binlog[FIRST_FUNCTION + 1] != NULL ? 1 : 2); /* kill_query */
-    *rollback = *savepoint + TO_COMMIT + 1;
-    while (*rollback < WORDS_MAX && words[*rollback] == NULL) {
-        ++*rollback;
+    for (size_t i = 0; i < LS_TO_SAVEPOINT_RELEASE; i++) {
+        if (binlog[at->savepoint + i] == NULL) {
+            return false;
+        }
     }
-    const size_t usual =
-        ls_symbols.binlog != NULL ? ROLLBACK_IN_HANDLERTON : ROLLBACK_IN_PARTICIPANT;
-    return (known != NULL ? words[*rollback] == known : *rollback == usual) &&
-           binlog[*savepoint + 1] != NULL && binlog[*savepoint + 2] != NULL &&
-           binlog[*savepoint] != NULL && binlog[*savepoint + TO_RELEASE] == NULL &&
-           binlog[*savepoint + TO_COMMIT] != NULL;
+    return binlog[at->savepoint + LS_TO_SAVEPOINT_RELEASE] == NULL && binlog[at->commit] != NULL &&
+           rollback != NULL && (known == NULL || rollback == known);
 }
 
 /* The two handlertons, and the slots that they have in common. */
 static struct {
     ls_storage_call **binlog, **innodb;
-    size_t savepoint, commit, rollback;
+    struct ls_engine_slots at;
     bool verified;
 } places;
 
@@ -158,9 +146,9 @@ static bool has_symbols(void)
 {
     const struct ls_symbols *s = &ls_symbols;
 
-    return (s->binlog != NULL || s->binlog_11 != NULL) && s->find_engine != NULL &&
-           s->is_local != NULL && s->has_rows != NULL && s->abort_self != NULL &&
-           s->transaction_id != NULL && s->test_options != NULL;
+    return ls_series_binlog_engine() != NULL && s->find_engine != NULL && s->is_local != NULL &&
+           s->has_rows != NULL && s->abort_self != NULL && s->transaction_id != NULL &&
+           s->test_options != NULL;
 }
 
 /* Verifies the places only once, because the hooks change what is there. */
@@ -171,16 +159,15 @@ static bool find_places(void)
     if (places.verified || !has_symbols()) {
         return places.verified;
     }
-    places.binlog = (ls_storage_call **)(s->binlog != NULL ? *s->binlog : s->binlog_11);
-    places.innodb = (ls_storage_call **)s->find_engine(NULL, DB_TYPE_INNODB);
-    if (places.binlog == NULL || places.innodb == NULL ||
-        !find_slots(places.binlog, &places.savepoint, &places.rollback)) {
+    places.binlog = (ls_storage_call **)ls_series_binlog_engine();
+    places.innodb = (ls_storage_call **)s->find_engine(NULL, LS_DB_TYPE_INNODB);
+    if (places.innodb == NULL || !has_slots(places.binlog, ls_series())) {
         return false;
     }
-    places.commit = places.savepoint + TO_COMMIT;
-    places.verified = places.innodb[places.savepoint] != NULL &&
-                      places.innodb[places.commit] != NULL &&
-                      places.innodb[places.rollback] != NULL;
+    places.at = ls_series()->slots;
+    places.verified = places.innodb[places.at.savepoint] != NULL &&
+                      places.innodb[places.at.commit] != NULL &&
+                      places.innodb[places.at.rollback] != NULL;
     return places.verified;
 }
 
@@ -193,26 +180,26 @@ static bool wrap(ls_storage_call **slot, ls_storage_call **original, ls_storage_
 bool ls_hook_binlog_rollback(void)
 {
     return ls_symbols_cover(LS_FOR_ROLLBACK) && find_places() &&
-           wrap(&places.binlog[places.rollback], &binlog_rollback, roll_back_events);
+           wrap(&places.binlog[places.at.rollback], &binlog_rollback, roll_back_events);
 }
 
 bool ls_hook_innodb_rollback(void)
 {
-    return find_places() && wrap(&places.innodb[places.rollback], &innodb_rollback, roll_back);
+    return find_places() && wrap(&places.innodb[places.at.rollback], &innodb_rollback, roll_back);
 }
 
 bool ls_hook_innodb_commit(void)
 {
-    if (!find_places() || !wrap(&places.innodb[places.commit], &innodb_commit, commit)) {
+    if (!find_places() || !wrap(&places.innodb[places.at.commit], &innodb_commit, commit)) {
         return false;
     }
-    ls_unsynced_commit_find(&places.innodb[places.commit], places.rollback - places.commit);
+    ls_unsynced_commit_find(places.innodb);
     return true;
 }
 
 bool ls_hook_innodb_prepare(void)
 {
-    const size_t slot = places.rollback + 1;
+    const size_t slot = places.at.prepare;
 
     if (!ls_unsynced_commit_knows_layout() ||
         !wrap(&places.innodb[slot], &innodb_prepare, prepare)) {
@@ -226,7 +213,7 @@ bool ls_hook_innodb_prepare(void)
 bool ls_hook_innodb_savepoint(void)
 {
     return find_places() &&
-           wrap(&places.innodb[places.savepoint], &innodb_savepoint, set_savepoint);
+           wrap(&places.innodb[places.at.savepoint], &innodb_savepoint, set_savepoint);
 }
 
 bool ls_failed_statement_sees_commits(void)

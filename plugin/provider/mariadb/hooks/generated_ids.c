@@ -4,11 +4,13 @@
 
 #include "plugin/provider/mariadb/hooks/handler_slots.h"
 #include "plugin/provider/mariadb/hooks/sequence_values.h"
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/first_attempt.h"
 #include "plugin/provider/mariadb/server/id_step.h"
 #include "plugin/provider/mariadb/server/open_table.h"
 #include "plugin/provider/mariadb/server/row_faults.h"
 #include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/structs.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 #include "plugin/provider/mariadb/server/table_traits.h"
 #include "plugin/provider/mariadb/server/transparent.h"
@@ -19,33 +21,12 @@
 #include <stdatomic.h>
 #include <string.h>
 
-/* Values of the server's enums. */
-#define HA_ERR_FOUND_DUPP_KEY 121
-#define HA_ERR_INTERNAL_ERROR 122
-#define HA_ERR_LOCK_DEADLOCK 149
-#define KEY_EXCLUSIVE 3
-#define TYPE_FLOAT 4
-#define TYPE_DOUBLE 5
-
-/* Distances in the virtual table, from among_writes. */
-#define TO_INHERITED (-13) /* and two further */
-#define TO_WRITE (-2)
-#define TO_UPDATE (-1)
-#define INHERITED "_ZN7handler"
-
-#define SEARCHED_BYTES 1024 /* a handler of InnoDB is larger */
 #define NO_INDEX UINT32_MAX
 
 /* An index's key begins with a lower byte, and a row's digest is longer. */
 #define KEY_MARK 0xff
 #define KEY_SIZE (1 + sizeof(uint64_t))
 #define TABLE_BITS 64
-
-/* The fields of a handler from lookup_errkey to insert_id_for_cur_row. */
-struct fields {
-    uint32_t duplicate[2], scanned, active, read, position_size;
-    uint64_t unused[4], generated;
-};
 
 static size_t fields_at;
 static int (*usual_write)(void *handler, const uint8_t *row);
@@ -76,7 +57,7 @@ static uint64_t set_of(const struct ls_piece name[2])
 /* Of the row that is being written; 0: none. */
 static uint64_t generated_by(const void *top)
 {
-    return ((const struct fields *)((const char *)top + fields_at))->generated;
+    return ((const struct ls_server_handler_fields *)((const char *)top + fields_at))->generated;
 }
 
 static bool has_id(const uint8_t *row, const struct ls_id_column *column, uint64_t id)
@@ -90,11 +71,11 @@ static bool has_id(const uint8_t *row, const struct ls_id_column *column, uint64
     const size_t size = column->type < sizeof(sizes) ? sizes[column->type] : 0;
     uint64_t value = 0;
 
-    if (column->type == TYPE_FLOAT || column->type == TYPE_DOUBLE) {
+    if (column->type == LS_MYSQL_TYPE_FLOAT || column->type == LS_MYSQL_TYPE_DOUBLE) {
         const float narrow = (float)id;
         const double wide = (double)id;
         uint8_t bytes[sizeof(wide)];
-        const size_t width = column->type == TYPE_FLOAT ? sizeof(narrow) : sizeof(wide);
+        const size_t width = column->type == LS_MYSQL_TYPE_FLOAT ? sizeof(narrow) : sizeof(wide);
 
         memcpy(bytes, width == sizeof(wide) ? (const void *)&wide : &narrow, width);
         return memcmp(at, bytes, width) == 0;
@@ -115,7 +96,7 @@ static bool is_id_taken(void *top, const uint8_t *row, uint64_t id)
     if (kind != LS_OPEN_TABLE_PERMANENT) {
         return kind == LS_OPEN_TABLE_UNKNOWN;
     }
-    const unsigned index = ls_symbols.duplicate_index(top, HA_ERR_FOUND_DUPP_KEY);
+    const unsigned index = ls_symbols.duplicate_index(top, LS_HA_ERR_FOUND_DUPP_KEY);
     return index >= LS_INDEXES_MAX ||
            !ls_table_traits_get_id(name[0], name[1], (uint8_t)index, &column) ||
            (column.is_in_index && has_id(row, &column, id));
@@ -144,9 +125,10 @@ static int claim(void *connection, const struct ls_piece name[2], uint64_t id)
     for (size_t i = 0; i < sizeof(id); i++) {
         bytes[1 + i] = (uint8_t)(id >> 8 * i);
     }
-    return ls_symbols.append_key(connection, &(wsrep_key_t){parts, 3}, 1, KEY_EXCLUSIVE) == 0
+    return ls_symbols.append_key(connection, &(wsrep_key_t){parts, 3}, 1,
+                                 LS_WSREP_SERVICE_KEY_EXCLUSIVE) == 0
                ? 0
-               : HA_ERR_INTERNAL_ERROR;
+               : LS_HA_ERR_INTERNAL_ERROR;
 }
 
 /* As after a BF abort, the server rolls the transaction back, and retries an autocommit. */
@@ -154,7 +136,7 @@ static int lose(void *connection)
 {
     ls_symbols.abort_self(connection);
     ls_symbols.request_rollback(connection, true);
-    return HA_ERR_LOCK_DEADLOCK;
+    return LS_HA_ERR_LOCK_DEADLOCK;
 }
 
 static int check_local(void *connection, void *top, const uint8_t *row, int error, bool is_new)
@@ -173,7 +155,7 @@ static int check_local(void *connection, void *top, const uint8_t *row, int erro
     if (now.id == 0 || now.trx_id == UINT64_MAX) {
         return error;
     }
-    if (error == HA_ERR_FOUND_DUPP_KEY && !ls_id_step_is_forced()) {
+    if (error == LS_HA_ERR_FOUND_DUPP_KEY && !ls_id_step_is_forced()) {
         if (is_id_taken(top, row, now.id)) {
             return lose(connection);
         }
@@ -213,7 +195,7 @@ static int write_row(void *handler, const uint8_t *row)
     const void *top = ls_open_table_handler(handler);
 
     if (error == 0 && ls_row_faults_refuse_insert(handler, top != NULL && generated_by(top) != 0)) {
-        return HA_ERR_INTERNAL_ERROR;
+        return LS_HA_ERR_INTERNAL_ERROR;
     }
     return check(handler, row, error, true);
 }
@@ -221,7 +203,7 @@ static int write_row(void *handler, const uint8_t *row)
 static int update_row(void *handler, const uint8_t *before, const uint8_t *after)
 {
     if (ls_sequence_values_refuse_row(handler)) {
-        return HA_ERR_INTERNAL_ERROR;
+        return LS_HA_ERR_INTERNAL_ERROR;
     }
     const int error = usual_update(handler, before, after);
 
@@ -233,8 +215,9 @@ static bool find_fields(const char *sample)
 {
     size_t matches = 0;
 
-    for (size_t at = 0; sample != NULL && at < SEARCHED_BYTES; at += sizeof(uint64_t)) {
-        const struct fields *f = (const struct fields *)(sample + at);
+    for (size_t at = 0; sample != NULL && at < LS_HANDLER_FIELDS_WITHIN; at += sizeof(uint64_t)) {
+        const struct ls_server_handler_fields *f =
+            (const struct ls_server_handler_fields *)(sample + at);
 
         if (f->duplicate[0] == NO_INDEX && f->duplicate[1] == NO_INDEX && f->scanned > 0 &&
             f->scanned <= LS_INDEXES_MAX && f->active == f->scanned && f->read == f->scanned &&
@@ -249,7 +232,7 @@ static bool find_fields(const char *sample)
 
 static bool is_inherited(ls_slot_function *const *slot)
 {
-    return ls_symbols_is_named(*(void *const *)slot, INHERITED);
+    return ls_symbols_is_named(*(void *const *)slot, LS_HANDLER_METHODS);
 }
 
 bool ls_hook_generated_ids(void)
@@ -257,10 +240,10 @@ bool ls_hook_generated_ids(void)
     ls_slot_function **late = ls_handler_slot(ls_symbols.among_writes);
 
     return ls_symbols_cover(LS_FOR_TRANSPARENT) && late != NULL &&
-           is_inherited(late + TO_INHERITED) && is_inherited(late + TO_INHERITED + 2) &&
-           find_fields(ls_handler_sample()) &&
-           LS_HANDLER_WRAP(late + TO_WRITE, usual_write, write_row) &&
-           LS_HANDLER_WRAP(late + TO_UPDATE, usual_update, update_row);
+           is_inherited(late + LS_TO_FIRST_INHERITED) &&
+           is_inherited(late + LS_TO_SECOND_INHERITED) && find_fields(ls_handler_sample()) &&
+           LS_HANDLER_WRAP(late + LS_TO_WRITE, usual_write, write_row) &&
+           LS_HANDLER_WRAP(late + LS_TO_UPDATE, usual_update, update_row);
 }
 
 bool ls_generated_ids_see_inserts(void)

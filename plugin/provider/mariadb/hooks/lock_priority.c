@@ -3,13 +3,13 @@
 #include "plugin/provider/mariadb/hooks/lock_priority.h"
 
 #include "plugin/provider/mariadb/hooks/slots.h"
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 #include "plugin/provider/mariadb/server/table_locks.h"
 
 #include <stdatomic.h>
 #include <stddef.h>
 
-#define OWNER_WITHIN 9   /* words from the start of a ticket */
 #define HEAVIEST 1000000 /* DDL has 100, and a victim gains 1 each time */
 #define APPLIER_WEIGHT (HEAVIEST / 2)
 
@@ -19,7 +19,7 @@ static unsigned weigh(void *const *ticket)
 {
     const void *context = atomic_load(&favoured);
 
-    for (size_t i = 0; context != NULL && i < OWNER_WITHIN; i++) {
+    for (size_t i = 0; context != NULL && i < LS_TICKET_OWNER_WITHIN; i++) {
         if (ticket[i] == context) {
             return HEAVIEST;
         }

@@ -7,8 +7,10 @@
 
 #include "plugin/provider/mariadb/hooks/read_lock.h"
 #include "plugin/provider/mariadb/hooks/slots.h"
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/lock_holders.h"
 #include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/structs.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 #include "plugin/records/lock.h"
 
@@ -18,38 +20,22 @@
 #include <stdatomic.h>
 #include <stdlib.h>
 
-/* Values of the server's enums. */
-#define NAMESPACE_USER_LOCK 8
-#define MDL_SHARED_NO_WRITE 7
-#define DURATION_EXPLICIT 2
-
-#define ITEM_WORDS 64 /* twice what these items have */
-#define SLOTS_MAX 512
-#define FIRST_FUNCTION 2 /* a virtual table begins with an offset and the type */
 #define TIMEOUT_MAX_S 1e9
 #define TICKET_BUCKETS 4093
 #define SAMPLE "#lockstep-named-locks"
 
 enum function { GET_LOCK, RELEASE_LOCK, IS_FREE_LOCK, IS_USED_LOCK, FUNCTIONS };
 
-/* A String. */
-struct string {
-    const void *charset;
-    char *bytes;
-    uint32_t length, capacity, extra;
-    bool is_owned, is_of_thread;
-};
-
 typedef long long val_int(void *item);
-typedef struct string *val_str(void *item, struct string *buffer);
+typedef struct ls_server_string *val_str(void *item, struct ls_server_string *buffer);
 typedef double val_real(void *item);
 
 /* Stands in for an Item. The server sees only `words`. */
 struct item {
-    void *words[ITEM_WORDS];
-    struct string *text;
+    void *words[LS_LOCK_ITEM_WORDS_MAX];
+    struct ls_server_string *text;
     double number;
-    struct string *buffer; /* that val_str() was offered; NULL: it was not called */
+    struct ls_server_string *buffer; /* that val_str() was offered; NULL: it was not called */
 };
 
 /* Constant once the hook is installed. */
@@ -58,7 +44,7 @@ static struct {
     size_t buffer_offset[FUNCTIONS];
     size_t args_word, null_offset;
     size_t str_slot, real_slot;
-    ls_slot_function *functions[SLOTS_MAX]; /* of a stand-in */
+    ls_slot_function *functions[LS_ITEM_SLOTS_MAX]; /* of a stand-in */
 } layout;
 
 static const struct ls_named_lock_calls *_Atomic calls;
@@ -67,7 +53,7 @@ static _Thread_local bool releases_single;
 
 /* ---- the server's functions ---- */
 
-static struct string *repeat_text(struct item *item, struct string *buffer)
+static struct ls_server_string *repeat_text(struct item *item, struct ls_server_string *buffer)
 {
     item->buffer = buffer;
     return item->text;
@@ -93,13 +79,14 @@ static ls_slot_function *method(void *item, size_t slot)
     return (*(ls_slot_function ***)item)[slot];
 }
 
-static struct item stand_in(struct string *text, double number)
+static struct item stand_in(struct ls_server_string *text, double number)
 {
     return (struct item){.words = {(void *)layout.functions}, .text = text, .number = number};
 }
 
 /* timeout: the second argument, which only GET_LOCK() has. */
-static long long call_server(enum function f, struct string *name, void *timeout, bool *is_null)
+static long long call_server(enum function f, struct ls_server_string *name, void *timeout,
+                             bool *is_null)
 {
     struct item first = stand_in(name, 0), item = {0};
     void *args[] = {&first, timeout};
@@ -110,8 +97,8 @@ static long long call_server(enum function f, struct string *name, void *timeout
     return value;
 }
 
-static long long get_from_server(struct string *name, double timeout_s, bool timeout_is_null,
-                                 bool *is_null)
+static long long get_from_server(struct ls_server_string *name, double timeout_s,
+                                 bool timeout_is_null, bool *is_null)
 {
     struct item timeout = stand_in(NULL, timeout_s);
 
@@ -119,17 +106,17 @@ static long long get_from_server(struct string *name, double timeout_s, bool tim
     return call_server(GET_LOCK, name, &timeout, is_null);
 }
 
-static struct string *evaluate_name(enum function f, void *item)
+static struct ls_server_string *evaluate_name(enum function f, void *item)
 {
     void *arg = argument(item, 0);
 
     return ((val_str *)method(arg, layout.str_slot))(
-        arg, (struct string *)((char *)item + layout.buffer_offset[f]));
+        arg, (struct ls_server_string *)((char *)item + layout.buffer_offset[f]));
 }
 
 /* False: the server refuses the name, or the provider leaves it to the server. The server, too,
  * reads it only up to a NUL. */
-static bool read_name(const struct string *s, char out[LS_LOCK_NAME_SIZE])
+static bool read_name(const struct ls_server_string *s, char out[LS_LOCK_NAME_SIZE])
 {
     if (s == NULL || s->length == 0 || s->length >= LS_LOCK_NAME_SIZE) {
         return false;
@@ -139,16 +126,11 @@ static bool read_name(const struct string *s, char out[LS_LOCK_NAME_SIZE])
     return calls->covers(out);
 }
 
-/* Space for an MDL_request, which has under 500 bytes. */
-struct request {
-    void *words[256];
-};
-
-static void *describe(struct request *r, const char *name)
+static void *describe(struct ls_server_request *r, const char *name)
 {
     memset(r, 0, sizeof(*r));
-    ls_symbols.init_request(r, NAMESPACE_USER_LOCK, name, "", MDL_SHARED_NO_WRITE,
-                            DURATION_EXPLICIT, __FILE__, __LINE__);
+    ls_symbols.init_request(r, LS_MDL_KEY_USER_LOCK, name, "", LS_MDL_SHARED_NO_WRITE,
+                            LS_MDL_EXPLICIT, __FILE__, __LINE__);
     return r;
 }
 
@@ -159,7 +141,7 @@ static void *own_locks(void)
 
 static void *own_ticket(const char *name)
 {
-    struct request r;
+    struct ls_server_request r;
     int duration = 0;
 
     return ls_symbols.find_lock(own_locks(), describe(&r, name), &duration);
@@ -274,7 +256,7 @@ static enum ls_named_result acquire(const char *name, bool has_it, double *timeo
     return result;
 }
 
-static long long get_in_cluster(void *item, struct string *text)
+static long long get_in_cluster(void *item, struct ls_server_string *text)
 {
     void *arg = argument(item, 1), *lock = NULL;
     double timeout_s = ((val_real *)method(arg, layout.real_slot))(arg);
@@ -298,7 +280,7 @@ static long long get_in_cluster(void *item, struct string *text)
 }
 
 /* The provider only notes the lock, in case cluster.transparent is turned on while it is held. */
-static long long get_on_node(void *item, struct string *text)
+static long long get_on_node(void *item, struct ls_server_string *text)
 {
     char name[LS_LOCK_NAME_SIZE];
     const bool is_new = read_name(text, name) && own_ticket(name) == NULL;
@@ -315,7 +297,7 @@ static long long get_lock(void *item)
     if (!is_for_provider()) {
         return layout.usual[GET_LOCK](item);
     }
-    struct string *text = evaluate_name(GET_LOCK, item);
+    struct ls_server_string *text = evaluate_name(GET_LOCK, item);
     return calls->is_on(context) ? get_in_cluster(item, text) : get_on_node(item, text);
 }
 
@@ -327,7 +309,7 @@ static long long release_lock(void *item)
     if (!is_for_provider() || !calls->is_on(context)) {
         return layout.usual[RELEASE_LOCK](item);
     }
-    struct string *text = evaluate_name(RELEASE_LOCK, item);
+    struct ls_server_string *text = evaluate_name(RELEASE_LOCK, item);
     releases_single = true;
     const long long value = call_server(RELEASE_LOCK, text, NULL, null_flag(item));
     releases_single = false;
@@ -346,7 +328,7 @@ static long long inspect(enum function f, void *item)
     if (!is_for_provider() || !calls->is_on(context)) {
         return layout.usual[f](item);
     }
-    struct string *text = evaluate_name(f, item);
+    struct ls_server_string *text = evaluate_name(f, item);
     *null_flag(item) = read_name(text, name) && !calls->find_holder(context, name, &id);
     if (*null_flag(item) || id != 0) {
         return f == IS_USED_LOCK ? (long long)id : 0;
@@ -376,45 +358,45 @@ bool ls_named_locks_client_is_gone(void)
 
 /* ---- installation ---- */
 
-/* The slot of the function with this name; SLOTS_MAX: there is none. */
-static size_t slot_named(const void *table, const char *name)
+/* Returns the slot that has this method; LS_ITEM_SLOTS_MAX: there is none. */
+static size_t slot_of(const void *table, ls_slot_function *function)
 {
-    const void *const *slots = (const void *const *)table + FIRST_FUNCTION;
+    ls_slot_function *const *slots = (ls_slot_function *const *)table + LS_VTABLE_HEAD;
     const size_t words = ls_symbols_size(table) / sizeof(*slots);
-    const void *function = ls_symbols_slot_value(name);
 
-    for (size_t i = 0; function != NULL && i + FIRST_FUNCTION < words && i < SLOTS_MAX; i++) {
+    for (size_t i = 0; function != NULL && i + LS_VTABLE_HEAD < words && i < LS_ITEM_SLOTS_MAX;
+         i++) {
         if (slots[i] == function) {
             return i;
         }
     }
-    return SLOTS_MAX;
+    return LS_ITEM_SLOTS_MAX;
 }
 
 /* Each word of the item leads to arguments of its own, which have no name. */
 static bool find_arguments(enum function f)
 {
-    struct item *probes = calloc(ITEM_WORDS, sizeof(*probes)), item = {0};
-    void *args[ITEM_WORDS][2];
+    struct item *probes = calloc(LS_LOCK_ITEM_WORDS_MAX, sizeof(*probes)), item = {0};
+    void *args[LS_LOCK_ITEM_WORDS_MAX][2];
     size_t used = 0;
 
     LS_ASSERT(probes != NULL);
-    for (size_t i = 0; i < ITEM_WORDS; i++) {
+    for (size_t i = 0; i < LS_LOCK_ITEM_WORDS_MAX; i++) {
         probes[i] = stand_in(NULL, 0);
         args[i][0] = args[i][1] = &probes[i];
         item.words[i] = (void *)args[i];
     }
     (void)layout.usual[f](&item);
-    while (used < ITEM_WORDS && probes[used].buffer == NULL) {
+    while (used < LS_LOCK_ITEM_WORDS_MAX && probes[used].buffer == NULL) {
         used++;
     }
-    const bool fits = used < ITEM_WORDS && (f == 0 || used == layout.args_word);
+    const bool fits = used < LS_LOCK_ITEM_WORDS_MAX && (f == 0 || used == layout.args_word);
     if (fits) {
         layout.args_word = used;
         layout.buffer_offset[f] = (uintptr_t)probes[used].buffer - (uintptr_t)&item;
     }
     free(probes);
-    return fits && layout.buffer_offset[f] + sizeof(struct string) <= sizeof(item.words);
+    return fits && layout.buffer_offset[f] + sizeof(struct ls_server_string) <= sizeof(item.words);
 }
 
 /* IS_USED_LOCK(NULL) changes only that byte. */
@@ -439,7 +421,8 @@ static bool find_null_flag(void)
 static bool sample_is_free(void)
 {
     char bytes[] = SAMPLE;
-    struct string name = {.bytes = bytes, .length = sizeof(bytes) - 1, .capacity = sizeof(bytes)};
+    struct ls_server_string name = {
+        .bytes = bytes, .length = sizeof(bytes) - 1, .capacity = sizeof(bytes)};
     bool is_null;
 
     return call_server(IS_FREE_LOCK, &name, NULL, &is_null) != 0 && !is_null;
@@ -449,7 +432,7 @@ static bool sample_is_free(void)
  */
 static bool sees_sample(void)
 {
-    struct request r;
+    struct ls_server_request r;
 
     if (!sample_is_free()) {
         return false;
@@ -465,9 +448,9 @@ static bool sees_sample(void)
 
 static bool find_layout(void)
 {
-    layout.str_slot = slot_named(ls_symbols.get_lock_table, "_ZN13Item_int_func7val_strEP6String");
-    layout.real_slot = slot_named(ls_symbols.get_lock_table, "_ZN13Item_int_func8val_realEv");
-    if (layout.str_slot == SLOTS_MAX || layout.real_slot == SLOTS_MAX) {
+    layout.str_slot = slot_of(ls_symbols.get_lock_table, ls_symbols.number_as_text);
+    layout.real_slot = slot_of(ls_symbols.get_lock_table, ls_symbols.number_as_real);
+    if (layout.str_slot == LS_ITEM_SLOTS_MAX || layout.real_slot == LS_ITEM_SLOTS_MAX) {
         return false;
     }
     layout.functions[layout.str_slot] = (ls_slot_function *)repeat_text;
@@ -494,21 +477,21 @@ bool ls_hook_named_locks(void)
     const struct ls_symbols *s = &ls_symbols;
     const struct {
         void *table;
-        const char *name;
+        ls_slot_function *method;
         val_int *function;
     } places[FUNCTIONS] = {
-        {s->get_lock_table, "_ZN18Item_func_get_lock7val_intEv", get_lock},
-        {s->release_lock_table, "_ZN22Item_func_release_lock7val_intEv", release_lock},
-        {s->is_free_lock_table, "_ZN22Item_func_is_free_lock7val_intEv", is_free_lock},
-        {s->is_used_lock_table, "_ZN22Item_func_is_used_lock7val_intEv", is_used_lock},
+        {s->get_lock_table, s->get_lock, get_lock},
+        {s->release_lock_table, s->release_named_lock, release_lock},
+        {s->is_free_lock_table, s->is_free_lock, is_free_lock},
+        {s->is_used_lock_table, s->is_used_lock, is_used_lock},
     };
     val_int **slots[FUNCTIONS];
     bool ok = has_symbols() && ls_server_connection() != NULL;
 
     for (int f = 0; ok && f < FUNCTIONS; f++) {
-        const size_t slot = slot_named(places[f].table, places[f].name);
-        ok = slot < SLOTS_MAX;
-        slots[f] = ok ? (val_int **)places[f].table + FIRST_FUNCTION + slot : NULL;
+        const size_t slot = slot_of(places[f].table, places[f].method);
+        ok = slot < LS_ITEM_SLOTS_MAX;
+        slots[f] = ok ? (val_int **)places[f].table + LS_VTABLE_HEAD + slot : NULL;
         layout.usual[f] = ok ? *slots[f] : NULL;
     }
     ok = ok && find_layout() && ls_read_lock_watch_tickets(ticket_ends);

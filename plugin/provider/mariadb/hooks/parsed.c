@@ -1,6 +1,7 @@
 /* See parsed.h. */
 #include "plugin/provider/mariadb/hooks/parsed.h"
 
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 
@@ -8,8 +9,6 @@
 #include "wsrep/os/protection.h"
 
 #include <stdatomic.h>
-
-#define WORDS_BEFORE_QUERY 4 /* a connection has its LEX among these */
 
 static _Atomic size_t found_word; /* 0: none yet */
 
@@ -37,7 +36,7 @@ struct ls_parsed *ls_parsed_find(void *connection)
     if (word != 0) {
         return *(query - word);
     }
-    for (size_t i = 1; i <= WORDS_BEFORE_QUERY; i++) {
+    for (size_t i = 1; i <= LS_THD_LEX_WITHIN; i++) {
         struct ls_parsed *p = *(query - i), copy;
         const void *function;
 

@@ -2,18 +2,10 @@
 #ifndef LS_PROVIDER_MARIADB_HOOKS_PARSED_H
 #define LS_PROVIDER_MARIADB_HOOKS_PARSED_H
 
+#include "plugin/provider/mariadb/server/constants.h"
+#include "plugin/provider/mariadb/server/structs.h"
+
 #include <stdbool.h>
-
-/* Values of `command` that are the same in all releases. */
-#define LS_SQLCOM_SELECT 0
-#define LS_SQLCOM_CREATE_TABLE 1
-
-/* The beginning of a LEX. */
-struct ls_parsed {
-    const void *functions;
-    int command;
-    void *const *table; /* its first TABLE_LIST, or NULL */
-};
 
 /* For the connection of this thread. NULL: the layout is unknown. */
 struct ls_parsed *ls_parsed_find(void *connection);

@@ -13,7 +13,6 @@
 
 #include <stdatomic.h>
 
-#define DELETING_DESTRUCTOR "_ZN10MDL_ticketD0Ev"
 #define WATCHERS 2
 
 static void (*usual)(void *ticket);
@@ -47,14 +46,12 @@ static void delete_ticket(void *ticket)
 
 bool ls_hook_read_lock(void)
 {
-    void **table = (void **)ls_symbols.ticket_table;
+    void **slot =
+        ls_slot_find_exported((const void *)ls_symbols.ticket_table, ls_symbols.delete_ticket);
 
-    for (size_t i = 0; table != NULL && i < ls_symbols.ticket_table_size / sizeof(*table); i++) {
-        if (ls_symbols_is_named(table[i], DELETING_DESTRUCTOR)) {
-            usual = (void (*)(void *))table[i];
-            is_installed = ls_slot_replace((void *)&table[i], (ls_slot_function *)delete_ticket);
-            break;
-        }
+    if (slot != NULL) {
+        usual = (void (*)(void *)) * slot;
+        is_installed = ls_slot_replace((void *)slot, (ls_slot_function *)delete_ticket);
     }
     return is_installed;
 }

@@ -2,13 +2,12 @@
 #include "plugin/provider/mariadb/hooks/redo_write.h"
 
 #include "plugin/provider/mariadb/hooks/slots.h"
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/innodb.h"
 
 #include "wsrep/os/protection.h"
 
 #include <string.h>
-
-#define HEADER_SIZE 12288 /* of the file */
 
 static bool is_permitted;
 
@@ -19,7 +18,7 @@ static ptrdiff_t write_and_clear(int fd, void *buffer, size_t size, int64_t offs
     const ptrdiff_t written = ls_imported_pwrite(fd, buffer, size, offset);
     const size_t block = ls_innodb_redo_block();
 
-    if (written == (ptrdiff_t)size && size > block && offset >= HEADER_SIZE &&
+    if (written == (ptrdiff_t)size && size > block && offset >= LS_REDO_START_OFFSET &&
         (size | (size_t)offset | (uintptr_t)buffer) % block == 0 && ls_innodb_is_redo_file(fd)) {
         memset(buffer, 0, block);
     }

@@ -10,8 +10,9 @@
 
 #include "plugin/provider/mariadb/hooks/handler_slots.h"
 #include "plugin/provider/mariadb/hooks/slots.h"
-#include "plugin/provider/mariadb/server/innodb.h"
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/lock_holders.h"
+#include "plugin/provider/mariadb/server/series.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 #include "plugin/provider/mariadb/server/table_locks.h"
@@ -20,21 +21,6 @@
 #include <string.h>
 
 #define NEAR_ROWS INT64_C(128)
-
-/* Values of the server's enums. */
-#define HA_ERR_END_OF_FILE 137
-#define NAMESPACE_TABLE 2
-#define LOCK_WRITE 4
-
-/* Distances in the virtual table, from after_scans. */
-#define TO_INDEX_READ (-24)
-#define TO_PREVIOUS (-22)
-#define TO_RANGE (-11)
-#define TO_NEXT (-3)
-/* From among_writes. */
-#define TO_INDEX_INIT (-6)
-#define TO_SCAN_INIT (-4)
-#define TO_LOCK 12
 
 static struct {
     int (*init_index)(void *handler, unsigned index, bool sorted);
@@ -79,8 +65,8 @@ static void note_writer(void *ctx, const struct ls_table_lock *lock)
     }
     w->has_own |= lock->connection == w->own;
     w->has_other |= lock->connection != w->own && ls_lock_holder_has_priority(lock->connection) &&
-                    ls_symbols.owns_lock(ls_symbols.lock_context(w->own), NAMESPACE_TABLE, lock->db,
-                                         lock->table, LOCK_WRITE);
+                    ls_symbols.owns_lock(ls_symbols.lock_context(w->own), LS_MDL_KEY_TABLE,
+                                         lock->db, lock->table, LS_MDL_SHARED_WRITE);
 }
 
 /* InnoDB lets an applier pass the row locks of another node's stream, and change its uncommitted
@@ -158,7 +144,7 @@ static int step(void *handler, void *row)
     const int rc = back ? usual.previous(handler, row) : usual.next(handler, row);
 
     search.position += back ? -1 : 1;
-    return rc == HA_ERR_END_OF_FILE && search.leg != FROM_START ? restart(handler, row) : rc;
+    return rc == LS_HA_ERR_END_OF_FILE && search.leg != FROM_START ? restart(handler, row) : rc;
 }
 
 static int next_row(void *handler, void *row)
@@ -184,37 +170,25 @@ static int lock(void *handler, void *connection, int type)
     return usual.lock(handler, connection, type);
 }
 
-static bool is_named(ls_slot_function *const *slot, const char *prefix)
-{
-    return ls_symbols_is_named(*(void *const *)slot, prefix);
-}
-
 /* No exported function stands beside external_lock, so only the series says where it is. */
-static bool is_known_series(void)
-{
-    struct ls_innodb innodb = {0};
-
-    ls_innodb_find(&innodb);
-    return innodb.server_version / 100 == 1011 || innodb.server_version / 100 == 1108;
-}
-
 bool ls_hook_row_search(void)
 {
-    if (!ls_symbols_cover(LS_FOR_SEARCH) || !ls_lock_holders_known() || !is_known_series()) {
+    if (!ls_symbols_cover(LS_FOR_SEARCH) || !ls_lock_holders_known() || ls_series() == NULL) {
         return false;
     }
     ls_slot_function **scans = ls_handler_slot(ls_symbols.after_scans);
     ls_slot_function **writes = ls_handler_slot(ls_symbols.among_writes);
 
     if (scans == NULL || writes == NULL ||
-        !is_named(scans + TO_INDEX_READ, "_ZN7handler18index_read_idx_map") ||
-        !is_named(scans + TO_RANGE, "_ZN7handler16read_range_first")) {
+        scans[LS_TO_INDEX_READ] !=
+            (ls_symbols.read_index != NULL ? ls_symbols.read_index : ls_symbols.read_index_11) ||
+        scans[LS_TO_RANGE] != ls_symbols.read_range) {
         return false;
     }
-    usual.previous = (__typeof__(usual.previous))scans[TO_PREVIOUS];
+    usual.previous = (__typeof__(usual.previous))scans[LS_TO_PREVIOUS];
     /* The slot that begins a search comes last. */
-    return LS_HANDLER_WRAP(writes + TO_LOCK, usual.lock, lock) &&
-           LS_HANDLER_WRAP(writes + TO_INDEX_INIT, usual.init_index, init_index) &&
-           LS_HANDLER_WRAP(scans + TO_NEXT, usual.next, next_row) &&
-           LS_HANDLER_WRAP(writes + TO_SCAN_INIT, usual.init_scan, init_scan);
+    return LS_HANDLER_WRAP(writes + LS_TO_LOCK, usual.lock, lock) &&
+           LS_HANDLER_WRAP(writes + LS_TO_INDEX_INIT, usual.init_index, init_index) &&
+           LS_HANDLER_WRAP(scans + LS_TO_NEXT, usual.next, next_row) &&
+           LS_HANDLER_WRAP(writes + LS_TO_SCAN_INIT, usual.init_scan, init_scan);
 }

@@ -6,6 +6,7 @@
 
 #include "plugin/provider/mariadb/hooks/parsed.h"
 #include "plugin/provider/mariadb/hooks/slots.h"
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/expected_error.h"
 #include "plugin/provider/mariadb/server/local_sql.h"
 #include "plugin/provider/mariadb/server/symbols.h"
@@ -16,7 +17,6 @@
 #include <string.h>
 
 #define REFUSAL "CACHE without INCREMENT BY 0"
-#define LIST_LINKS_MAX 8
 #define NAME_SIZE 256
 
 static ls_server_execute *usual_create, *usual_alter;
@@ -33,7 +33,7 @@ static bool read_name(void *const words[2], char out[NAME_SIZE])
  * returns the name. NULL: the layout is unknown. */
 static const char *find_names(const struct ls_parsed *p, char key[2 * NAME_SIZE])
 {
-    for (size_t i = 0; i < LIST_LINKS_MAX; i++) {
+    for (size_t i = 0; i < LS_LIST_NAMES_WITHIN; i++) {
         if (read_name(p->table + i, key) && read_name(p->table + i + 2, key + strlen(key) + 1)) {
             return key + strlen(key) + 1;
         }
@@ -97,10 +97,8 @@ static bool alter_sequence(void *statement, void *thd)
 bool ls_hook_sequence_ddl(void)
 {
     const struct ls_symbols *s = &ls_symbols;
-    void *create = ls_slot_find_named(s->create_sequence_table,
-                                      "_ZN25Sql_cmd_create_table_like7executeEP3THD");
-    void *alter =
-        ls_slot_find_named(s->alter_sequence_table, "_ZN22Sql_cmd_alter_sequence7executeEP3THD");
+    void *create = ls_slot_find_exported(s->create_sequence_table, s->execute_create);
+    void *alter = ls_slot_find_exported(s->alter_sequence_table, s->execute_alter_sequence);
 
     if (create == NULL || alter == NULL || s->push_handler == NULL || s->pop_handler == NULL ||
         s->query == NULL || s->command_kind == NULL || s->is_local == NULL ||

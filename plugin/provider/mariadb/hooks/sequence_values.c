@@ -3,6 +3,7 @@
 #include "plugin/provider/mariadb/hooks/sequence_values.h"
 
 #include "plugin/provider/mariadb/hooks/slots.h"
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/expected_error.h"
 #include "plugin/provider/mariadb/server/isolation.h"
 #include "plugin/provider/mariadb/server/open_table.h"
@@ -18,8 +19,6 @@
 
 #include <stdatomic.h>
 
-#define ER_GET_ERRNO 1030
-#define ITEM_WORDS 48 /* more than an Item_func_setval has */
 #define STEP_POLL_US 1000
 #define INTERNAL_ERROR "122"
 
@@ -78,13 +77,13 @@ static void call_for_temporary(struct ls_sequence *s)
 {
     const bool sets = s->function == usual_set;
     struct ls_expected_error e;
-    void *copy[ITEM_WORDS];
+    void *copy[LS_SEQUENCE_ITEM_WORDS_MAX];
 
     if (ls_symbols.push_handler == NULL || ls_symbols.pop_handler == NULL) {
         s->result = s->function(s->item);
         return;
     }
-    ls_expected_error_begin(&e, ER_GET_ERRNO, INTERNAL_ERROR);
+    ls_expected_error_begin(&e, LS_ER_GET_ERRNO, INTERNAL_ERROR);
     const bool has_copy =
         sets && ls_foreign_peek(s->item, (void *)copy, sizeof(copy)) == sizeof(copy);
     s->result = s->function(has_copy ? (void *)copy : s->item);
@@ -183,8 +182,8 @@ bool ls_sequence_values_refuse_row(const void *handler)
 bool ls_hook_sequence_values(void)
 {
     const struct ls_symbols *s = &ls_symbols;
-    void *next = ls_slot_find_named(s->nextval_table, "_ZN17Item_func_nextval7val_intEv");
-    void *set = ls_slot_find_named(s->setval_table, "_ZN16Item_func_setval7val_intEv");
+    void *next = ls_slot_find_exported(s->nextval_table, s->next_value);
+    void *set = ls_slot_find_exported(s->setval_table, s->set_value);
 
     if (next == NULL || set == NULL || s->current == NULL || s->replicates == NULL ||
         s->is_local == NULL || s->report_error == NULL || s->status == NULL ||

@@ -28,6 +28,11 @@ void **ls_slot_find_named(const void *table, const char *name)
     return (void **)ls_slot_find(table, size, (ls_slot_function *)ls_symbols_slot_value(name));
 }
 
+void **ls_slot_find_exported(const void *table, ls_slot_function *function)
+{
+    return (void **)ls_slot_find(table, ls_symbols_size(table), function);
+}
+
 bool ls_slot_replace(void *slot, ls_slot_function *function)
 {
     if (slot == NULL || !ls_protection_allow_writes(slot)) {

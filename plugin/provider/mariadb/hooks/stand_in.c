@@ -2,6 +2,8 @@
  * functions are the words that point to code. */
 #include "plugin/provider/mariadb/hooks/stand_in.h"
 
+#include "plugin/provider/mariadb/server/constants.h"
+#include "plugin/provider/mariadb/server/structs.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 #include "plugin/records/feed.h"
 
@@ -11,34 +13,10 @@
 #include <string.h>
 
 #define LIBRARY "ha_blackhole.so"
-#define ENGINES_MAX 64   /* MAX_HA */
-#define STORAGE_ENGINE 1 /* a plugin's type */
-#define WORDS_MIN 32     /* of a handlerton */
-#define WORDS_MAX 256
-#define SIZE_WORD (-2) /* where my_malloc() keeps the size of a block */
-
-/* The beginning of st_maria_plugin. */
-struct declaration {
-    int type;
-    void *info;
-    const char *name, *author, *description;
-    int license;
-    int (*init)(void *engine);
-    void *deinit;
-};
-
-/* The beginning of st_plugin_int. */
-struct ls_server_plugin {
-    struct ls_server_text name;
-    const struct declaration *declaration;
-    void *library, *backups;
-    unsigned counts[4];
-    void **engine;
-};
 
 typedef void *new_handler(void *engine, void *share, void *memory);
 
-static void *blackhole[WORDS_MAX]; /* a handlerton that the server does not know */
+static void *blackhole[LS_HANDLERTON_WORDS_MAX]; /* a handlerton that the server does not know */
 static new_handler *new_blackhole;
 static _Thread_local bool refuses, has_refused;
 
@@ -53,14 +31,14 @@ static void *new_stand_in(void *engine, void *share, void *memory)
  * installs and uninstalls it, the library's state has to stay. */
 static bool load_blackhole(void)
 {
-    struct declaration *d = ls_symbols_load_plugin(LIBRARY);
+    struct ls_server_declaration *d = ls_symbols_load_plugin(LIBRARY);
 
-    if (d == NULL || d->type != STORAGE_ENGINE || strcmp(d->name, "BLACKHOLE") != 0 ||
-        d->init((void *)blackhole) != 0) {
+    if (d == NULL || d->type != LS_MYSQL_STORAGE_ENGINE_PLUGIN ||
+        strcmp(d->name, "BLACKHOLE") != 0 || d->init((void *)blackhole) != 0) {
         return false;
     }
     d->deinit = NULL;
-    for (size_t i = 0; i < WORDS_MAX; i++) {
+    for (size_t i = 0; i < LS_HANDLERTON_WORDS_MAX; i++) {
         if (ls_protection_is_code(blackhole[i])) { /* `create` is the first that it sets */
             memcpy((void *)&new_blackhole, (const void *)&blackhole[i], sizeof(new_blackhole));
             memcpy((void *)&blackhole[i], (const void *)&(new_handler *){new_stand_in},
@@ -81,27 +59,27 @@ static bool is_local(const struct ls_server_plugin *p)
 
 static size_t words_of(const struct ls_server_plugin *p)
 {
-    return (size_t)p->engine[SIZE_WORD] / sizeof(void *);
+    return (size_t)p->engine[LS_MALLOC_SIZE_WORD] / sizeof(void *);
 }
 
 static const struct ls_server_plugin *engine_at(size_t slot)
 {
     const struct ls_server_plugin *p = ls_symbols.engines[slot];
 
-    return p != NULL && p->declaration->type == STORAGE_ENGINE ? p : NULL;
+    return p != NULL && p->declaration->type == LS_MYSQL_STORAGE_ENGINE_PLUGIN ? p : NULL;
 }
 
 /* Both layouts are as declared if every engine's handlerton has the same, plausible size. */
 static bool has_known_layout(const struct ls_server_plugin *p)
 {
-    for (size_t slot = 0; slot < ENGINES_MAX; slot++) {
+    for (size_t slot = 0; slot < LS_MAX_HA; slot++) {
         const struct ls_server_plugin *other = engine_at(slot);
 
         if (other != NULL && (other->engine == NULL || words_of(other) != words_of(p))) {
             return false;
         }
     }
-    return words_of(p) >= WORDS_MIN && words_of(p) <= WORDS_MAX;
+    return words_of(p) >= LS_HANDLERTON_WORDS_MIN && words_of(p) <= LS_HANDLERTON_WORDS_MAX;
 }
 
 static enum ls_rc cover(const struct ls_server_plugin *p, struct ls_error *err)
@@ -134,7 +112,7 @@ enum ls_rc ls_stand_in_cover(struct ls_error *err)
                             "this server does not export its list of storage engines. Restore "
                             "with a tested build of MariaDB");
     }
-    for (size_t slot = 0; slot < ENGINES_MAX; slot++) {
+    for (size_t slot = 0; slot < LS_MAX_HA; slot++) {
         const struct ls_server_plugin *p = engine_at(slot);
         const enum ls_rc rc = p != NULL && !is_local(p) ? cover(p, err) : LS_OK;
 

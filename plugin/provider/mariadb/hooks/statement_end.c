@@ -3,6 +3,7 @@
 
 #include "plugin/provider/mariadb/hooks/parsed.h"
 #include "plugin/provider/mariadb/server/connection_fields.h"
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/session.h"
 #include "plugin/provider/mariadb/server/statement_session.h"
@@ -10,9 +11,6 @@
 #include "plugin/sql/head.h"
 
 #include <string.h>
-
-#define ER_LOCK_DEADLOCK 1213
-#define ER_QUERY_INTERRUPTED 1317
 
 static const char not_run[] = "The open transaction was committed, but a conflict has kept the "
                               "rest of this statement from running. Repeat only this statement";
@@ -127,7 +125,7 @@ void ls_statement_end_answer(bool has_created_table)
     } else if (ls_server_can_withhold_answer() && is_in_state(connection, "aborted")) {
         if (ls_session_error() == 0) {
             ls_symbols.raise_error(
-                *pending == LS_PENDING_DEADLOCK ? ER_LOCK_DEADLOCK : ER_QUERY_INTERRUPTED, 0);
+                *pending == LS_PENDING_DEADLOCK ? LS_ER_LOCK_DEADLOCK : LS_ER_QUERY_INTERRUPTED, 0);
         }
         if (ls_server_executes_bulk()) {
             ls_connection_end_bulk(connection);

@@ -2,29 +2,24 @@
 #include "plugin/provider/mariadb/hooks/stored_position.h"
 
 #include "plugin/provider/mariadb/hooks/slots.h"
+#include "plugin/provider/mariadb/server/constants.h"
+#include "plugin/provider/mariadb/server/series.h"
+#include "plugin/provider/mariadb/server/structs.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 
 #include <stdatomic.h>
 #include <string.h>
 
-#define DB_TYPE_INNODB 12
-#define SLOT 35
-#define SLOT_11 53 /* where a handlerton begins with a transaction_participant */
 #define PREFIX "WSREPXi"
 
-struct xid {
-    long format, lengths[2];
-    char data[sizeof(PREFIX)];
-};
-
-typedef int store_call(void *engine, const struct xid *xid);
+typedef int store_call(void *engine, const struct ls_server_xid *xid);
 
 static store_call *usual;
 static atomic_bool hooked, proven;
 static _Thread_local bool discards;
 static _Thread_local bool (*decides)(void);
 
-static int store(void *engine, const struct xid *xid)
+static int store(void *engine, const struct ls_server_xid *xid)
 {
     if (discards || (decides != NULL && decides())) {
         return 0;
@@ -39,13 +34,13 @@ static int store(void *engine, const struct xid *xid)
 bool ls_hook_stored_position(void)
 {
     store_call **engine = ls_symbols.find_engine != NULL
-                              ? (store_call **)ls_symbols.find_engine(NULL, DB_TYPE_INNODB)
+                              ? (store_call **)ls_symbols.find_engine(NULL, LS_DB_TYPE_INNODB)
                               : NULL;
 
-    if (engine == NULL) {
+    if (engine == NULL || ls_series() == NULL) {
         return false;
     }
-    store_call **at = engine + (ls_symbols.binlog_11 != NULL ? SLOT_11 : SLOT);
+    store_call **at = engine + ls_series()->slots.set_checkpoint;
     if (at[-3] != NULL || at[-2] != NULL || at[-1] == NULL || at[0] == NULL || at[1] == NULL) {
         return false;
     }

@@ -1,16 +1,15 @@
 /* Takes the place of the server's callbacks around a sync, and does their job as well. */
 #include "plugin/provider/mariadb/hooks/sync_callback.h"
 
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/data_files.h"
 #include "plugin/provider/mariadb/server/foreign_keys.h"
 #include "plugin/provider/mariadb/server/replace_table.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 
-#define THD_WAIT_SYNC 10
-
 static void before_sync(void)
 {
-    ls_symbols.wait_begin(NULL, THD_WAIT_SYNC);
+    ls_symbols.wait_begin(NULL, LS_THD_WAIT_SYNC);
     ls_data_files_before_server_sync();
     ls_replace_note_sync();
 }

@@ -4,6 +4,7 @@
 #include "plugin/provider/mariadb/hooks/table_build.h"
 
 #include "plugin/provider/mariadb/hooks/handler_slots.h"
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/isolation.h"
 #include "plugin/provider/mariadb/server/row_faults.h"
 #include "plugin/provider/mariadb/server/server.h"
@@ -11,27 +12,6 @@
 #include "plugin/provider/mariadb/server/symbols.h"
 
 #include <stdatomic.h>
-
-/* Values of the server's enums. */
-#define NAMESPACE_TABLE 2
-#define LOCK_UPGRADABLE 5
-#define LOCK_NO_WRITE 7
-#define LOCK_NO_READ_WRITE 8
-#define EXTRA_NO_IGNORE_DUP_KEY 26 /* follows every copy */
-#define EXTRA_PREPARE_FOR_RENAME 42
-#define EXTRA_ADD_CHILDREN_LIST 43 /* follows each opening of a table for a statement */
-#define EXTRA_BEGIN_COPY 51 /* the higher numbers end or abort one, and differ between releases */
-#define HA_ERR_INTERNAL_ERROR 122
-#define HA_ERR_ABORTED_BY_USER 188
-
-/* Distances in the virtual table. */
-#define TO_EXTRA 2 /* from before_extra; the others from among_writes */
-#define TO_ALTER (-15)
-#define TO_INHERITED (-13) /* and two further */
-#define TO_WRITE (-2)
-#define TO_UPDATE (-1)
-#define TO_DELETE 1
-#define INHERITED "_ZN7handler"
 
 static struct {
     bool (*alter)(void *handler, void *table, void *change);
@@ -56,14 +36,15 @@ static _Thread_local struct {
 
 static bool has_lock(int at_least)
 {
-    return ls_symbols.owns_lock(ls_symbols.lock_context(ls_server_connection()), NAMESPACE_TABLE,
+    return ls_symbols.owns_lock(ls_symbols.lock_context(ls_server_connection()), LS_MDL_KEY_TABLE,
                                 own.db, own.table, at_least);
 }
 
 /* InnoDB reads wsrep_on once, when the transaction of a copy starts at its first read. */
 static void begin(enum ls_build_way way)
 {
-    const bool has_readers = has_lock(LOCK_UPGRADABLE) && !has_lock(LOCK_NO_READ_WRITE);
+    const bool has_readers =
+        has_lock(LS_MDL_SHARED_UPGRADABLE) && !has_lock(LS_MDL_SHARED_NO_READ_WRITE);
 
     own.rows = own.calls->begin(has_readers ? way : LS_BUILD_EXCLUSIVE);
     if (own.rows != NULL) {
@@ -77,7 +58,7 @@ static void begin(enum ls_build_way way)
 static void leave(void)
 {
     own.phase = WORKING;
-    own.is_online = !has_lock(LOCK_NO_WRITE);
+    own.is_online = !has_lock(LS_MDL_SHARED_NO_WRITE);
     own.calls->leave(!own.is_online);
 }
 
@@ -147,26 +128,27 @@ static bool end_copy(bool built)
 /* Whichever way an ALTER TABLE takes, it announces the rename, and heeds an error there. */
 static int extra(void *handler, int what)
 {
-    if (what == EXTRA_ADD_CHILDREN_LIST && ls_row_faults_refuse_open()) {
-        return HA_ERR_INTERNAL_ERROR;
+    if (what == LS_HA_EXTRA_ADD_CHILDREN_LIST && ls_row_faults_refuse_open()) {
+        return LS_HA_ERR_INTERNAL_ERROR;
     }
     if (own.phase == UNWATCHED) {
         return usual.extra(handler, what);
     }
-    const bool renames = what == EXTRA_PREPARE_FOR_RENAME, ends = what > EXTRA_BEGIN_COPY;
-    if (own.phase == WATCHED && (what >= EXTRA_BEGIN_COPY || renames)) {
+    const bool renames = what == LS_HA_EXTRA_PREPARE_FOR_RENAME,
+               ends = what > LS_HA_EXTRA_BEGIN_COPY;
+    if (own.phase == WATCHED && (what >= LS_HA_EXTRA_BEGIN_COPY || renames)) {
         own.copy = handler;
-        begin(what == EXTRA_BEGIN_COPY ? LS_BUILD_COPY : LS_BUILD_EXCLUSIVE);
+        begin(what == LS_HA_EXTRA_BEGIN_COPY ? LS_BUILD_COPY : LS_BUILD_EXCLUSIVE);
     }
     const int rc = usual.extra(handler, what);
     bool goes_on = !renames || !is_refused();
     if (handler == own.copy && (own.phase == BEGUN || own.phase == WORKING) &&
-        (ends || what == EXTRA_NO_IGNORE_DUP_KEY)) {
+        (ends || what == LS_HA_EXTRA_NO_IGNORE_DUP_KEY)) {
         goes_on = end_copy(ends && rc == 0 && is_sound());
     } else if (handler == own.copy && own.phase == CATCHING_UP && (ends || renames)) {
         goes_on = finish(renames && is_sound());
     }
-    return rc != 0 || goes_on ? rc : HA_ERR_ABORTED_BY_USER;
+    return rc != 0 || goes_on ? rc : LS_HA_ERR_ABORTED_BY_USER;
 }
 
 static bool may_change_row(const void *handler)
@@ -187,7 +169,7 @@ static bool may_change_row(const void *handler)
 
 static int write_row(void *handler, const void *row)
 {
-    return may_change_row(handler) ? usual.write(handler, row) : HA_ERR_ABORTED_BY_USER;
+    return may_change_row(handler) ? usual.write(handler, row) : LS_HA_ERR_ABORTED_BY_USER;
 }
 
 static int update_row(void *handler, const void *before, const void *after)
@@ -197,20 +179,21 @@ static int update_row(void *handler, const void *before, const void *after)
 
         return error != 0 ? error : ls_row_faults_fail_replacement(usual.write(handler, after));
     }
-    return may_change_row(handler) ? usual.update(handler, before, after) : HA_ERR_ABORTED_BY_USER;
+    return may_change_row(handler) ? usual.update(handler, before, after)
+                                   : LS_HA_ERR_ABORTED_BY_USER;
 }
 
 static int delete_row(void *handler, const void *row)
 {
     if (ls_row_faults_refuse_delete(handler)) {
-        return HA_ERR_INTERNAL_ERROR;
+        return LS_HA_ERR_INTERNAL_ERROR;
     }
-    return may_change_row(handler) ? usual.remove(handler, row) : HA_ERR_ABORTED_BY_USER;
+    return may_change_row(handler) ? usual.remove(handler, row) : LS_HA_ERR_ABORTED_BY_USER;
 }
 
 static bool is_inherited(ls_slot_function *const *slot)
 {
-    return ls_symbols_is_named(*(void *const *)slot, INHERITED);
+    return ls_symbols_is_named(*(void *const *)slot, LS_HANDLER_METHODS);
 }
 
 bool ls_hook_table_build(void)
@@ -219,16 +202,17 @@ bool ls_hook_table_build(void)
         ls_isolation_find() ? ls_handler_slot(ls_symbols.before_extra) : NULL;
     ls_slot_function **late = ls_handler_slot(ls_symbols.among_writes);
 
-    if (early == NULL || late == NULL || late + TO_ALTER <= early + TO_EXTRA ||
-        !is_inherited(late + TO_INHERITED) || !is_inherited(late + TO_INHERITED + 2) ||
-        is_inherited(late + TO_ALTER) || is_inherited(early + TO_EXTRA)) {
+    if (early == NULL || late == NULL || late + LS_TO_ALTER <= early + LS_TO_EXTRA ||
+        !is_inherited(late + LS_TO_FIRST_INHERITED) ||
+        !is_inherited(late + LS_TO_SECOND_INHERITED) || is_inherited(late + LS_TO_ALTER) ||
+        is_inherited(early + LS_TO_EXTRA)) {
         return false;
     }
-    atomic_store(&hooked, LS_HANDLER_WRAP(late + TO_ALTER, usual.alter, alter_in_place) &&
-                              LS_HANDLER_WRAP(early + TO_EXTRA, usual.extra, extra) &&
-                              LS_HANDLER_WRAP(late + TO_WRITE, usual.write, write_row) &&
-                              LS_HANDLER_WRAP(late + TO_UPDATE, usual.update, update_row) &&
-                              LS_HANDLER_WRAP(late + TO_DELETE, usual.remove, delete_row));
+    atomic_store(&hooked, LS_HANDLER_WRAP(late + LS_TO_ALTER, usual.alter, alter_in_place) &&
+                              LS_HANDLER_WRAP(early + LS_TO_EXTRA, usual.extra, extra) &&
+                              LS_HANDLER_WRAP(late + LS_TO_WRITE, usual.write, write_row) &&
+                              LS_HANDLER_WRAP(late + LS_TO_UPDATE, usual.update, update_row) &&
+                              LS_HANDLER_WRAP(late + LS_TO_DELETE, usual.remove, delete_row));
     return atomic_load(&hooked);
 }
 

@@ -2,6 +2,7 @@
  * a failed fragment it commits the removal of the earlier ones, so there only the error shows. */
 #include "plugin/provider/mariadb/server/apply_failure.h"
 
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/session.h"
 #include "plugin/provider/mariadb/server/symbols.h"
@@ -9,9 +10,6 @@
 #include "wsrep/base/text.h"
 
 #include <string.h>
-
-#define ER_KEY_NOT_FOUND 1032       /* wsrep_ignore_apply_errors may let the server go on */
-#define HA_ERR_CRASHED_ON_USAGE 145 /* the server then checks the table, and opens it again */
 
 #define ERRORS_KEPT 4 /* further ones follow from these */
 
@@ -30,7 +28,7 @@ void ls_apply_failure_note(unsigned code, const char *message, bool is_first)
     if (ls_session_error() == 0) { /* a handler has taken it */
         return;
     }
-    raised = raised || (code != ER_KEY_NOT_FOUND && code != HA_ERR_CRASHED_ON_USAGE);
+    raised = raised || (code != LS_ER_KEY_NOT_FOUND && code != LS_HA_ERR_CRASHED_ON_USAGE);
     error_count = is_first ? 0 : error_count;
     if (error_count < ERRORS_KEPT) {
         struct ls_raised_error *e = &errors[error_count++];

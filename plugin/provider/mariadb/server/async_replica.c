@@ -2,6 +2,7 @@
  * first, and fails while any connection runs. */
 #include "plugin/provider/mariadb/server/async_replica.h"
 
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/local_sql.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/session.h"
@@ -19,12 +20,8 @@
 #include <string.h>
 #include <sys/prctl.h>
 
-#define OPTION_GTID_BEGIN (1LL << 25) /* more statements of the source's transaction follow */
-#define SCOPE_SESSION 1
-#define ER_UNKNOWN_ERROR 1105
 #define TABLE "mysql.gtid_slave_pos"
 #define QUERY_SIZE 256
-#define LOG_AS_STATEMENT 1
 
 /* The columns of SHOW ALL SLAVES STATUS that are in the same place in all series. */
 enum { NAME = 0, HOST = 3, SQL_RUNNING = 13 };
@@ -51,7 +48,7 @@ static bool has_created_for_rows(void *connection)
     const struct ls_symbols *s = &ls_symbols;
 
     return ls_symbols_cover(LS_FOR_REPLACE) && s->test_options != NULL &&
-           s->replicates(connection) && s->test_options(connection, OPTION_GTID_BEGIN) != 0 &&
+           s->replicates(connection) && s->test_options(connection, LS_OPTION_GTID_BEGIN) != 0 &&
            s->has_priority(connection, 0) == 0;
 }
 
@@ -77,8 +74,8 @@ bool ls_async_replica_add_definition(void)
     }
     const struct ls_server_text *text = ls_session_text();
     return text == NULL || ls_statement_of(text->str, text->length).temporary ||
-           ls_symbols.log_query(connection, LOG_AS_STATEMENT, text->str, text->length, true, false,
-                                false, 0) <= 0;
+           ls_symbols.log_query(connection, LS_STMT_QUERY_TYPE, text->str, text->length, true,
+                                false, false, 0) <= 0;
 }
 
 bool ls_async_replica_known(void)
@@ -117,7 +114,8 @@ static bool read_variable(const char *name, void *out, size_t size)
 
     if (variable != NULL) {
         memcpy(out,
-               ls_symbols.variable_value(variable, ls_server_connection(), SCOPE_SESSION, &no_base),
+               ls_symbols.variable_value(variable, ls_server_connection(), LS_SHOW_OPT_SESSION,
+                                         &no_base),
                size);
     }
     return variable != NULL;
@@ -128,7 +126,7 @@ bool ls_async_replica_ending_gtid(struct ls_server_gtid *out)
     unsigned long server = 0;
 
     if (!ls_statement_session_follows_primary() ||
-        ls_symbols.test_options(ls_server_connection(), OPTION_GTID_BEGIN) != 0 ||
+        ls_symbols.test_options(ls_server_connection(), LS_OPTION_GTID_BEGIN) != 0 ||
         !read_variable("gtid_domain_id", &out->domain, sizeof(out->domain)) ||
         !read_variable("server_id", &server, sizeof(server)) ||
         !read_variable("gtid_seq_no", &out->number, sizeof(out->number))) {
@@ -299,7 +297,7 @@ static bool start(struct ls_own_session *s, const struct job *job)
 
 unsigned ls_async_replica_start(const struct ls_source_connection *c)
 {
-    unsigned error = ER_UNKNOWN_ERROR;
+    unsigned error = LS_ER_UNKNOWN_ERROR;
 
     (void)run_in_own_session((struct job){.run = start, .name = c->name, .error = &error});
     return error;

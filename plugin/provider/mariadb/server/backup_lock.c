@@ -1,21 +1,11 @@
 /* Takes and reads locks in the server's BACKUP namespace. */
 #include "plugin/provider/mariadb/server/backup_lock.h"
 
+#include "plugin/provider/mariadb/server/constants.h"
+#include "plugin/provider/mariadb/server/structs.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 
 #include <string.h>
-
-/* Values of the server's enums. */
-#define NAMESPACE_BACKUP 0
-#define TYPE_BACKUP_WAIT_COMMIT 4
-#define TYPE_BACKUP_FTWRL2 6
-#define TYPE_BACKUP_DDL 10
-#define DURATION_EXPLICIT 2
-
-/* Space for an MDL_request, which has under 500 bytes. Only the server reads it. */
-struct request {
-    void *words[256];
-};
 
 bool ls_backup_lock_is_needed(void)
 {
@@ -49,10 +39,10 @@ bool ls_backup_lock_blocks_ddl(void)
     return ls_symbols.each_lock(note_blocker, &found) != 0 || found;
 }
 
-static void *describe(struct request *r, int type)
+static void *describe(struct ls_server_request *r, int type)
 {
     memset(r, 0, sizeof(*r));
-    ls_symbols.init_request(r, NAMESPACE_BACKUP, "", "", type, DURATION_EXPLICIT, __FILE__,
+    ls_symbols.init_request(r, LS_MDL_KEY_BACKUP, "", "", type, LS_MDL_EXPLICIT, __FILE__,
                             __LINE__);
     return r;
 }
@@ -60,17 +50,17 @@ static void *describe(struct request *r, int type)
 /* The newest such lock that outlives the connection's statement and transaction. */
 static void *find(void *context)
 {
-    struct request r;
+    struct ls_server_request r;
     int duration = 0;
-    void *lock = ls_symbols.find_lock(context, describe(&r, TYPE_BACKUP_DDL), &duration);
+    void *lock = ls_symbols.find_lock(context, describe(&r, LS_MDL_BACKUP_DDL), &duration);
 
-    return duration == DURATION_EXPLICIT ? lock : NULL;
+    return duration == LS_MDL_EXPLICIT ? lock : NULL;
 }
 
 static bool holds(int type)
 {
     const struct ls_symbols *s = &ls_symbols;
-    struct request r;
+    struct ls_server_request r;
     int duration = 0;
 
     return s->current != NULL && s->lock_context != NULL && s->init_request != NULL &&
@@ -80,21 +70,21 @@ static bool holds(int type)
 
 bool ls_backup_lock_is_held(void)
 {
-    return holds(TYPE_BACKUP_DDL);
+    return holds(LS_MDL_BACKUP_DDL);
 }
 
 bool ls_backup_lock_blocks_commits(void)
 {
-    return holds(TYPE_BACKUP_FTWRL2) || holds(TYPE_BACKUP_WAIT_COMMIT);
+    return holds(LS_MDL_BACKUP_FTWRL2) || holds(LS_MDL_BACKUP_WAIT_COMMIT);
 }
 
 void *ls_backup_lock_try(void)
 {
     void *context = ls_symbols.lock_context(ls_symbols.current());
     void *before = find(context);
-    struct request r;
+    struct ls_server_request r;
 
-    ls_symbols.try_lock(context, describe(&r, TYPE_BACKUP_DDL));
+    ls_symbols.try_lock(context, describe(&r, LS_MDL_BACKUP_DDL));
     void *after = find(context);
     return after != before ? after : NULL;
 }

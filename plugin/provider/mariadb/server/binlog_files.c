@@ -6,6 +6,7 @@
 #include "plugin/provider/mariadb/server/binlog_files.h"
 
 #include "plugin/binlog/events.h"
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 
@@ -20,31 +21,23 @@
 
 #define INDEX_MAX ((size_t)64 << 20)
 #define WINDOW_BYTES ((size_t)1 << 20)
-#define MAGIC_BYTES 4
-#define CREATED_AT                                                                                 \
-    (MAGIC_BYTES + LS_EVENT_HEADER + 52) /* in the first event, which is in clear                  \
-                                          */
+/* In the first event, which is in clear. */
+#define CREATED_AT (LS_BIN_LOG_HEADER_SIZE + LS_EVENT_HEADER + LS_ST_CREATED_OFFSET)
 #define XID_BYTES (LS_EVENT_HEADER + 8)
 #define SMALL_BYTES 1024 /* no Xid, Rotate or Stop event is larger */
 #define TAIL_BYTES 16    /* of the index: its last line's number */
 #define SYNCED_FILES 3   /* a crashed process's, its position recovery's, and this one's */
 #define LINK_PREFIX "lockstep-"
 #define LINK_SUFFIX ".link"
-#define EVENT_STOP 3
-#define EVENT_ROTATE 4
-#define EVENT_START_ENCRYPTION 164 /* u8 scheme, u32 version of the key, nonce */
-#define NONCE_BYTES 12
-#define START_BYTES (LS_EVENT_HEADER + 5 + NONCE_BYTES)
+#define START_BYTES (LS_EVENT_HEADER + 5 + LS_BINLOG_NONCE_LENGTH)
 #define CLEAR_BYTES 4 /* of an encrypted event; they have changed places with its size */
-#define KEY_ID 1
-#define KEY_BYTES_MAX 32
-#define DECRYPT_UNPADDED 2
+#define DECRYPT_UNPADDED (LS_ENCRYPTION_FLAG_DECRYPT | LS_ENCRYPTION_FLAG_NOPAD)
 
 struct cipher {
     void *context; /* NULL: the events are in clear */
     unsigned version, key_size;
-    uint8_t key[KEY_BYTES_MAX];
-    uint8_t iv[NONCE_BYTES + 4]; /* ends with the event's offset */
+    uint8_t key[LS_MY_AES_MAX_KEY_LENGTH];
+    uint8_t iv[LS_BINLOG_NONCE_LENGTH + 4]; /* ends with the event's offset */
 };
 
 /* What to read in one file, and what was found there. */
@@ -83,12 +76,12 @@ static enum ls_rc start_cipher(struct file *f, const uint8_t *event, struct ls_e
 
     c->version = u32_at(event + LS_EVENT_HEADER + 1);
     c->key_size = sizeof(c->key);
-    memcpy(c->iv, event + LS_EVENT_HEADER + 5, NONCE_BYTES);
-    if (service->get_key(KEY_ID, c->version, c->key, &c->key_size) != 0) {
+    memcpy(c->iv, event + LS_EVENT_HEADER + 5, LS_BINLOG_NONCE_LENGTH);
+    if (service->get_key(LS_ENCRYPTION_KEY_SYSTEM_DATA, c->version, c->key, &c->key_size) != 0) {
         return ls_error_set(err, LS_E_NOTFOUND, "the server lacks version %u of the key of %s",
                             c->version, f->path);
     }
-    c->context = malloc(service->context_size(KEY_ID, c->version));
+    c->context = malloc(service->context_size(LS_ENCRYPTION_KEY_SYSTEM_DATA, c->version));
     return c->context != NULL ? LS_OK : ls_error_set(err, LS_E_NOMEM, "out of memory");
 }
 
@@ -98,14 +91,14 @@ static bool decrypt(struct cipher *c, const uint8_t *event, uint32_t size, uint6
 {
     const struct ls_server_encryption *service = ls_symbols.encryption;
     uint8_t in[SMALL_BYTES];
-    struct ls_writer iv_end = ls_writer_init(c->iv + NONCE_BYTES, sizeof(uint32_t));
+    struct ls_writer iv_end = ls_writer_init(c->iv + LS_BINLOG_NONCE_LENGTH, sizeof(uint32_t));
     unsigned first = size - CLEAR_BYTES, rest = 0;
 
     memcpy(in, event, size);
     memcpy(in + LS_EVENT_SIZE_AT, event, CLEAR_BYTES);
     ls_put_u32(&iv_end, (uint32_t)offset);
     if (service->init(c->context, c->key, c->key_size, c->iv, sizeof(c->iv), DECRYPT_UNPADDED,
-                      KEY_ID, c->version) != 0) {
+                      LS_ENCRYPTION_KEY_SYSTEM_DATA, c->version) != 0) {
         return false;
     }
     out += CLEAR_BYTES;
@@ -154,7 +147,7 @@ static enum ls_rc read_event(struct file *f, uint64_t offset, uint32_t size, str
     uint8_t clear[SMALL_BYTES];
 
     s->last_type = 0;
-    if (f->cipher.context == NULL && event[LS_EVENT_TYPE_AT] == EVENT_START_ENCRYPTION &&
+    if (f->cipher.context == NULL && event[LS_EVENT_TYPE_AT] == LS_EVENT_START_ENCRYPTION &&
         size >= START_BYTES) {
         return start_cipher(f, event, err);
     }
@@ -182,7 +175,7 @@ static enum ls_rc read_events(struct file *f, struct scan *s, struct ls_error *e
 {
     enum ls_rc rc = LS_OK;
 
-    s->end = MAGIC_BYTES;
+    s->end = LS_BIN_LOG_HEADER_SIZE;
     for (uint64_t count = 1; rc == LS_OK && s->end + LS_EVENT_HEADER <= f->size; count++) {
         rc = move_window(f, s->end, err);
         if (rc != LS_OK) {
@@ -530,7 +523,7 @@ static int64_t search_file(struct search *s, const char *path, int64_t number, u
     } else if (scan.xids == LS_XIDS_OTHER) {
         (void)ls_error_set(s->why, LS_E_CORRUPT, "%s has Xid events of an unknown format", path);
     } else if (may_have_plain && number != s->from.file && !s->has_marked &&
-               scan.last_type == EVENT_STOP) {
+               scan.last_type == LS_EVENT_STOP) {
         s->next_process = INT64_MIN;
         (void)ls_error_set(s->why, LS_E_NOTFOUND, "another process has written %s", path);
         return 0;
@@ -566,7 +559,7 @@ struct ls_binlog_found ls_binlog_last_seqno(struct ls_binlog_place from)
     struct search s = {.from = from, .next_process = INT64_MAX, .why = &found.doubt};
     struct names n;
     int64_t linked = 0;
-    uint8_t last_type = EVENT_ROTATE;
+    uint8_t last_type = LS_EVENT_ROTATE;
 
     if (read_heads(&s, s.why) != LS_OK || find_names(from.file, &n, s.why) != LS_OK) {
         return found;
@@ -575,7 +568,7 @@ struct ls_binlog_found ls_binlog_last_seqno(struct ls_binlog_place from)
     if (found.has_link && !(s.has_marked && ls_file_is_same(n.file, n.link))) {
         linked = search_file(&s, n.link, from.file, &last_type);
     }
-    if (last_type != EVENT_ROTATE && !s.has_marked) {
+    if (last_type != LS_EVENT_ROTATE && !s.has_marked) {
         s.next_process = INT64_MIN; /* the marked process has written no other file */
     }
     found.seqno = search_index(&s);
@@ -584,7 +577,7 @@ struct ls_binlog_found ls_binlog_last_seqno(struct ls_binlog_place from)
     }
     found.seqno = linked;
     if (!s.has_marked && from.file != 0 &&
-        (!found.has_link || (last_type == EVENT_ROTATE && s.oldest_read != from.file + 1))) {
+        (!found.has_link || (last_type == LS_EVENT_ROTATE && s.oldest_read != from.file + 1))) {
         (void)ls_error_set(s.why, LS_E_NOTFOUND, "its file number %lld was purged or removed",
                            (long long)from.file + found.has_link);
     }

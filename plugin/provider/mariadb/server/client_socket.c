@@ -2,7 +2,9 @@
  * wsrep is on. */
 #include "plugin/provider/mariadb/server/client_socket.h"
 
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/structs.h"
 
 #include "wsrep/os/foreign.h"
 #include "wsrep/os/hang_up.h"
@@ -11,22 +13,8 @@
 #include <stdint.h>
 #include <string.h>
 
-#define SERVER_MORE_RESULTS_EXISTS 8U
-
-/* The beginning of a NET, as in the public mysql_com.h. */
-struct net {
-    const int *vio; /* begins with its descriptor */
-    void *buffers[4];
-    int fd;
-    unsigned long sizes[6];
-    unsigned counters[6];
-    const unsigned *server_status;
-    unsigned char flags[7];
-    const void *connection;
-};
-
 /* Copies the connection's NET, which points to the connection and to a field of it. */
-static bool find_net(const char *connection, struct net *out)
+static bool find_net(const char *connection, struct ls_server_net *out)
 {
     const size_t size = ls_server_connection_size(connection);
 
@@ -46,9 +34,9 @@ static bool find_net(const char *connection, struct net *out)
 bool ls_client_socket_close_after_answer(void)
 {
     const char *connection = ls_server_connection();
-    struct net net;
+    struct ls_server_net net;
 
     return connection != NULL && find_net(connection, &net) &&
-           (*net.server_status & SERVER_MORE_RESULTS_EXISTS) == 0 &&
+           (*net.server_status & LS_SERVER_MORE_RESULTS_EXISTS) == 0 &&
            ls_hang_up_after_answer(net.fd);
 }

@@ -1,6 +1,8 @@
 /* The counters are private, but the table of SHOW STATUS points to them. */
 #include "plugin/provider/mariadb/server/connections.h"
 
+#include "plugin/provider/mariadb/server/constants.h"
+#include "plugin/provider/mariadb/server/structs.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 
 #include "wsrep/os/clock.h"
@@ -9,18 +11,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#define SHOW_UINT 2
-#define SHOW_ULONG 3
-#define ER_CON_COUNT_ERROR 1040
-#define ER_HOST_IS_BLOCKED 1129
 #define RECENT_US 20000000
-
-/* struct st_mysql_show_var of the plugin interface. */
-struct ls_show_var {
-    const char *name;
-    const volatile void *value;
-    int type;
-};
 
 /* The server loads one provider at a time. */
 static struct {
@@ -32,8 +23,8 @@ static struct {
 
 static const volatile void *find_counter(const char *name, int type)
 {
-    for (const struct ls_show_var *v = ls_symbols.status_variables; v != NULL && v->name != NULL;
-         v++) {
+    for (const struct ls_server_shown *v = ls_symbols.status_variables;
+         v != NULL && v->name != NULL; v++) {
         if (v->type == type && strcmp(v->name, name) == 0) {
             return v->value;
         }
@@ -43,7 +34,7 @@ static const volatile void *find_counter(const char *name, int type)
 
 bool ls_connections_count(uint32_t *out)
 {
-    const volatile uint32_t *count = find_counter("Threads_connected", SHOW_UINT);
+    const volatile uint32_t *count = find_counter("Threads_connected", LS_SHOW_UINT);
 
     if (count != NULL) {
         *out = *count;
@@ -56,24 +47,24 @@ bool ls_connections_count(uint32_t *out)
 void ls_connections_sample(void)
 {
     const volatile unsigned long *counter =
-        find_counter("Connection_errors_max_connections", SHOW_ULONG);
+        find_counter("Connection_errors_max_connections", LS_SHOW_ULONG);
     unsigned long count = counter != NULL ? *counter : 0;
 
     if (count > refusals.counted) {
-        ls_connections_note_error(ER_CON_COUNT_ERROR, "");
+        ls_connections_note_error(LS_ER_CON_COUNT_ERROR, "");
     }
     refusals.counted = count;
 }
 
 void ls_connections_note_error(unsigned code, const char *text)
 {
-    if (code != ER_CON_COUNT_ERROR && code != ER_HOST_IS_BLOCKED) {
+    if (code != LS_ER_CON_COUNT_ERROR && code != LS_ER_HOST_IS_BLOCKED) {
         return;
     }
     const char *quote = strchr(text, '\'');
 
     ls_mutex_lock(&refusals.mutex);
-    if (code == ER_CON_COUNT_ERROR) {
+    if (code == LS_ER_CON_COUNT_ERROR) {
         refusals.full_us = ls_clock_us();
     } else {
         const char *host = quote != NULL ? quote + 1 : "?";
@@ -103,8 +94,8 @@ struct ls_refusals ls_connections_refused(void)
 /* The number of its type differs between series. In all, SHOW STATUS reads an unsigned long. */
 bool ls_connections_last_id(uint64_t *out)
 {
-    for (const struct ls_show_var *v = ls_symbols.status_variables; v != NULL && v->name != NULL;
-         v++) {
+    for (const struct ls_server_shown *v = ls_symbols.status_variables;
+         v != NULL && v->name != NULL; v++) {
         if (strcmp(v->name, "Connections") == 0) {
             *out = *(const volatile unsigned long *)v->value;
             return true;

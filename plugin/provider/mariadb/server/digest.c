@@ -2,6 +2,7 @@
  * order of those does not count. */
 #include "plugin/provider/mariadb/server/digest.h"
 
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/sql/definition_hash.h"
 
 #include "plugin/sql/null_defaults.h"
@@ -151,18 +152,18 @@ static enum answer answer_of(unsigned error, enum ls_object_kind kind)
 {
     switch (error) {
     case 0:
-    case 1049: /* no such database */
-    case 1102: /* no database can have that name */
-    case 1103: /* nor a table */
+    case LS_ER_BAD_DB_ERROR:
+    case LS_ER_WRONG_DB_NAME:    /* no database can have that name */
+    case LS_ER_WRONG_TABLE_NAME: /* nor can a table */
         return ANSWERED;
-    case 1146: /* no such table: for another kind that is a table of the server's */
+    case LS_ER_NO_SUCH_TABLE: /* no such table: for another kind that is a table of the server's */
         return kind == LS_OBJECT_TABLE ? ANSWERED : FAILED;
-    case 1037: /* out of memory */
-    case 1041:
-    case 1053: /* shutdown */
-    case 1205: /* a lock's time-out */
-    case 1213: /* a deadlock */
-    case 1927: /* killed */
+    case LS_ER_OUTOFMEMORY:
+    case LS_ER_OUT_OF_RESOURCES:
+    case LS_ER_SERVER_SHUTDOWN:
+    case LS_ER_LOCK_WAIT_TIMEOUT:
+    case LS_ER_LOCK_DEADLOCK:
+    case LS_ER_CONNECTION_KILLED:
     case LS_ER_QUERY_INTERRUPTED:
         return INTERRUPTED;
     default:

@@ -1,6 +1,7 @@
 /* Finds the connection's wsrep::transaction, and calls the function that the server itself uses. */
 #include "plugin/provider/mariadb/server/ended_transaction.h"
 
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/frm_file.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/symbols.h"
@@ -15,11 +16,6 @@
 
 #define NO_ID UINT64_MAX
 #define FIRST_ID (UINT64_C(1) << 61) /* above the server's ids, and below those of reservations */
-#define CONNECTION_WORDS 8192        /* a connection is smaller */
-#define STATE_BYTES 1024             /* a transaction lies this near the start of its owner */
-
-/* The first words of a wsrep::transaction. */
-enum { OWNER = 2, ID = 5 };
 
 static void note_table(void *has_sequence, const char *db, const char *table)
 {
@@ -40,18 +36,19 @@ static bool is_shown_as_id(void *connection, volatile uint64_t *word)
 
 static void *find_transaction(uint64_t *connection)
 {
-    uint64_t *copy = malloc(CONNECTION_WORDS * sizeof(*copy));
+    uint64_t *copy = malloc(LS_THD_WORDS_MAX * sizeof(*copy));
     const size_t words =
         copy != NULL
-            ? ls_foreign_peek(connection, copy, CONNECTION_WORDS * sizeof(*copy)) / sizeof(*copy)
+            ? ls_foreign_peek(connection, copy, LS_THD_WORDS_MAX * sizeof(*copy)) / sizeof(*copy)
             : 0;
     uint64_t *found = NULL;
 
-    for (size_t i = 0; found == NULL && i + ID < words; i++) {
-        const uint64_t distance = (uintptr_t)(connection + i) - copy[i + OWNER];
+    for (size_t i = 0; found == NULL && i + LS_TRANSACTION_ID_WORD < words; i++) {
+        const uint64_t distance = (uintptr_t)(connection + i) - copy[i + LS_TRANSACTION_OWNER_WORD];
 
-        if (copy[i + ID] == NO_ID && distance > 0 && distance < STATE_BYTES &&
-            is_shown_as_id(connection, connection + i + ID)) {
+        if (copy[i + LS_TRANSACTION_ID_WORD] == NO_ID && distance > 0 &&
+            distance < LS_TRANSACTION_WITHIN &&
+            is_shown_as_id(connection, connection + i + LS_TRANSACTION_ID_WORD)) {
             found = connection + i;
         }
     }

@@ -1,6 +1,7 @@
 /* Joins INNODB_SYS_FOREIGN with its columns, and sorts the result by child and by parent. */
 #include "plugin/provider/mariadb/server/foreign_key_list.h"
 
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/frm_file.h"
 #include "plugin/provider/mariadb/server/local_sql.h"
 
@@ -16,7 +17,6 @@
     "SELECT ID, POS, REF_COL_NAME, FOR_COL_NAME FROM information_schema.INNODB_SYS_FOREIGN_COLS"
 /* These tables cut longer names. Tables whose paths begin alike share their foreign keys here. */
 #define NAME_KEPT 192
-#define TYPE_NO_ACTION (16UL | 32UL) /* any other bit is CASCADE or SET NULL */
 
 struct key {
     uint64_t id, child, parent;
@@ -86,14 +86,15 @@ static void add_key(void *ctx, const struct ls_own_row *row)
         LS_ASSERT(list->keys != NULL);
     }
     struct key *key = &list->keys[list->count++];
-    *key = (struct key){.id = id_of(row),
-                        .child = ls_foreign_keys_name(text_of(row, 1)),
-                        .parent = ls_foreign_keys_name(text_of(row, 2)),
-                        .parent_path = strdup(text_of(row, 2)),
-                        .child_path = strdup(text_of(row, 1)),
-                        .cascades = (strtoul(text_of(row, 4), NULL, 10) & ~TYPE_NO_ACTION) != 0,
-                        .count = count <= LS_INDEX_PARTS_MAX ? count : 0,
-                        .is_ambiguous = strlen(text_of(row, 2)) > NAME_KEPT};
+    *key =
+        (struct key){.id = id_of(row),
+                     .child = ls_foreign_keys_name(text_of(row, 1)),
+                     .parent = ls_foreign_keys_name(text_of(row, 2)),
+                     .parent_path = strdup(text_of(row, 2)),
+                     .child_path = strdup(text_of(row, 1)),
+                     .cascades = (strtoul(text_of(row, 4), NULL, 10) & ~LS_FOREIGN_NO_ACTION) != 0,
+                     .count = count <= LS_INDEX_PARTS_MAX ? count : 0,
+                     .is_ambiguous = strlen(text_of(row, 2)) > NAME_KEPT};
     key->columns = calloc(2 * key->count + 1, sizeof(*key->columns));
     LS_ASSERT(key->parent_path != NULL && key->child_path != NULL && key->columns != NULL);
 }

@@ -1,6 +1,7 @@
 /* Lets the server encode the names, as it does for its own files. */
 #include "plugin/provider/mariadb/server/frm_file.h"
 
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 
 #include "wsrep/os/file.h"
@@ -11,8 +12,6 @@
 #include <string.h>
 
 #define FILE_MAX ((size_t)1 << 20)
-#define COLLATION_FILENAME 17
-#define COLLATION_UTF8MB3 33
 
 bool ls_frm_path(const char *schema, const char *table, char out[LS_FRM_PATH_SIZE])
 {
@@ -26,8 +25,8 @@ bool ls_frm_path(const char *schema, const char *table, char out[LS_FRM_PATH_SIZ
 
 static bool decode_name(const char *file, size_t len, char out[LS_IDENTIFIER_SIZE])
 {
-    const void *from = ls_symbols.charset(COLLATION_FILENAME, 0);
-    const void *to = ls_symbols.charset(COLLATION_UTF8MB3, 0);
+    const void *from = ls_symbols.charset(LS_COLLATION_FILENAME, 0);
+    const void *to = ls_symbols.charset(LS_COLLATION_UTF8MB3, 0);
     unsigned errors = 0;
 
     if (from == NULL || to == NULL) {

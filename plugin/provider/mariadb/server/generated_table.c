@@ -3,6 +3,7 @@
 #include "plugin/provider/mariadb/server/generated_table.h"
 
 #include "plugin/provider/mariadb/formats/rewrite.h"
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/frm_file.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 #include "plugin/sql/generated.h"
@@ -14,7 +15,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#define COLLATION_UTF8MB4 45
 #define CHARACTER_MAX 4
 
 #define MISREAD_NAME                                                                               \
@@ -97,7 +97,7 @@ static bool fits_as_hex(struct ls_piece hex, const void *charset)
 static bool is_printable(const struct ls_frm_value *v)
 {
     const bool is_binary = v->collation == LS_COLLATION_BINARY;
-    const void *charset = ls_symbols.charset(is_binary ? COLLATION_UTF8MB4 : v->collation, 0);
+    const void *charset = ls_symbols.charset(is_binary ? LS_COLLATION_UTF8MB4 : v->collation, 0);
 
     if (charset == NULL) {
         return false;

@@ -2,6 +2,7 @@
 #include "plugin/provider/mariadb/server/hidden_error.h"
 
 #include "plugin/provider/ddl/rules/error_classes.h"
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 
@@ -9,8 +10,6 @@
 
 #include <stdbool.h>
 #include <stddef.h>
-
-#define LEVEL_ERROR 2
 
 typedef bool handler_fn(struct ls_error_watch *w, void *thd, unsigned code, const char *state,
                         const int *level, const char *text, void **condition);
@@ -21,10 +20,10 @@ static bool see(struct ls_error_watch *w, void *thd, unsigned code, const char *
                 const int *level, const char *text, void **condition)
 {
     if (ls_symbols.status(thd) == 0) {
-        w->error = *level == LEVEL_ERROR ? code : 0;
+        w->error = *level == LS_WARN_LEVEL_ERROR ? code : 0;
         ls_text_copy(w->text, sizeof(w->text), text != NULL ? text : "");
     }
-    if (*level == LEVEL_ERROR && ls_refusal_of(code) == LS_REFUSAL_SESSION) {
+    if (*level == LS_WARN_LEVEL_ERROR && ls_refusal_of(code) == LS_REFUSAL_SESSION) {
         w->refusal = code;
     }
     return w->swallows != NULL && atomic_load(w->swallows);

@@ -2,6 +2,7 @@
  * session would keep the one that it was given at its last statement, so those are set here. */
 #include "plugin/provider/mariadb/server/id_step.h"
 
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/local_sql.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/symbols.h"
@@ -12,7 +13,6 @@
 #include <string.h>
 
 #define CONTROL "wsrep_auto_increment_control"
-#define SCOPE_SESSION 1
 
 static const void *increment, *offset, *insert_id;
 static bool has_turned_off;
@@ -100,10 +100,10 @@ bool ls_id_step_is_forced(void)
     unsigned long long id = 0;
 
     if (insert_id != NULL) {
-        memcpy(
-            &id,
-            ls_symbols.variable_value(insert_id, ls_server_connection(), SCOPE_SESSION, &no_base),
-            sizeof(id));
+        memcpy(&id,
+               ls_symbols.variable_value(insert_id, ls_server_connection(), LS_SHOW_OPT_SESSION,
+                                         &no_base),
+               sizeof(id));
     }
     return id != 0;
 }

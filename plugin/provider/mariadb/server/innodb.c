@@ -1,9 +1,12 @@
 /* Finds InnoDB's variables through the server's exported list of built-in plugins. The plugin
- * layout is declared here, and used only if the server reports the same size and version and a
+ * layout of structs.h is used only if the server reports the same size and version and a
  * variable has the expected name and flags. */
 #include "plugin/provider/mariadb/server/innodb.h"
 
+#include "plugin/provider/mariadb/server/constants.h"
+#include "plugin/provider/mariadb/server/series.h"
 #include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/structs.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 
 #include "wsrep/base/logger.h"
@@ -15,20 +18,12 @@
 #include <stdio.h>
 #include <string.h>
 
-#define PLUGIN_VERSION_MAJOR 1 /* of the layout below */
 #define ENGINE "InnoDB"
-#define FLAGS_OF_TYPE 0x1ff
-#define FLAGS_UNSIGNED_INT 0x82   /* global, unsigned, int */
-#define FLAGS_UNSIGNED_LONG 0x83  /* global, unsigned, long */
-#define FLAGS_OF_CONNECTION 0x182 /* one for each connection, unsigned, int */
-#define FLAGS_OF_SWITCH 0x101     /* one for each connection, bool */
-#define FLAGS_STRING 0x05         /* global */
-#define SHOWN_NUMBER 4            /* unsigned long long */
-#define SHOWN_LIST 7
-#define SHOWN_FUNCTION 8
-#define SHOWN_SIZE 13
-#define SHOWN_BUFFER_BYTES 2048
-#define SCOPE_GLOBAL 2
+#define FLAGS_OF_TYPE (LS_PLUGIN_VAR_TYPEMASK | LS_PLUGIN_VAR_UNSIGNED | LS_PLUGIN_VAR_THDLOCAL)
+#define FLAGS_UNSIGNED_INT (LS_PLUGIN_VAR_UNSIGNED | LS_PLUGIN_VAR_INT)
+#define FLAGS_UNSIGNED_LONG (LS_PLUGIN_VAR_UNSIGNED | LS_PLUGIN_VAR_LONG)
+#define FLAGS_OF_CONNECTION (LS_PLUGIN_VAR_THDLOCAL | FLAGS_UNSIGNED_INT)
+#define FLAGS_OF_SWITCH (LS_PLUGIN_VAR_THDLOCAL | LS_PLUGIN_VAR_BOOL)
 #define PLUGINS_MAX 100
 #define VARIABLES_MAX 1000
 
@@ -41,67 +36,10 @@
 
 #define LOOK_AGAIN_SECONDS 2
 
-#define REDO_SERIES_FIRST 1011
-#define REDO_SERIES_LAST 1108
-
-struct server_variable {
-    int flags;
-    const char *name;
-    const char *comment;
-    void *check;
-    void (*update)(void *connection, void *variable, void *storage, const void *value);
-};
-
-struct server_global {
-    struct server_variable variable;
-    volatile void *value; /* SET GLOBAL changes it at any time */
-};
-
-struct ls_server_setting {
-    struct server_variable variable;
-    int offset;
-    unsigned usual, least, most, step;
-    unsigned *(*of)(void *connection, int offset);
-};
-
-struct ls_server_switch {
-    struct server_variable variable;
-    int offset;
-    char usual;
-    char *(*of)(void *connection, int offset);
-};
-
-/* A status variable. A list ends with one that has no name. */
-struct ls_server_shown {
-    const char *name;
-    union {
-        const volatile unsigned long long *number;
-        const struct ls_server_shown *list;
-        int (*function)(void *connection, struct ls_server_shown *out, void *buffer, void *counters,
-                        int scope);
-    } value;
-    int type;
-};
-
-struct server_plugin {
-    int type;
-    void *info;
-    const char *name;
-    const char *author;
-    const char *description;
-    int license;
-    void *init, *deinit;
-    unsigned version;
-    const struct ls_server_shown *status_variables;
-    struct server_variable **variables;
-    const char *version_text;
-    unsigned maturity;
-};
-
 /* innodb_flush_log_at_trx_commit. */
 static struct {
     ls_mutex lock; /* for changes */
-    struct server_global *variable;
+    struct ls_server_global *variable;
     volatile unsigned long *used; /* by InnoDB */
     volatile unsigned long shown; /* to SQL */
     bool writing;                 /* InnoDB must not see 0 */
@@ -116,12 +54,12 @@ static bool layout_is_known(void)
     const int *size = ls_symbols.plugin_size;
     const int *version = ls_symbols.plugin_version;
 
-    return size != NULL && version != NULL && *size == (int)sizeof(struct server_plugin) &&
-           *version >> 8 == PLUGIN_VERSION_MAJOR;
+    return size != NULL && version != NULL && *size == (int)sizeof(struct ls_server_declaration) &&
+           *version >> 8 == LS_PLUGIN_VERSION_MAJOR;
 }
 
 /* The server puts the engine's name in front when it has registered the variable. */
-static bool is_it(const struct server_variable *v, const char *name, int flags)
+static bool is_it(const struct ls_server_variable *v, const char *name, int flags)
 {
     const size_t len = strlen(name);
     size_t n = v->name != NULL ? strlen(v->name) : 0;
@@ -129,10 +67,11 @@ static bool is_it(const struct server_variable *v, const char *name, int flags)
     return (v->flags & FLAGS_OF_TYPE) == flags && n >= len && strcmp(v->name + n - len, name) == 0;
 }
 
-static const void *find_variable(const struct server_plugin *plugin, const char *name, int flags)
+static const void *find_variable(const struct ls_server_declaration *plugin, const char *name,
+                                 int flags)
 {
     for (size_t i = 0; plugin->variables != NULL && i < VARIABLES_MAX; i++) {
-        const struct server_variable *v = plugin->variables[i];
+        const struct ls_server_variable *v = plugin->variables[i];
         if (v == NULL) {
             break;
         }
@@ -143,18 +82,19 @@ static const void *find_variable(const struct server_plugin *plugin, const char 
     return NULL;
 }
 
-static volatile void *find_global(const struct server_plugin *plugin, const char *name, int flags)
+static volatile void *find_global(const struct ls_server_declaration *plugin, const char *name,
+                                  int flags)
 {
-    const struct server_global *v = find_variable(plugin, name, flags);
+    const struct ls_server_global *v = find_variable(plugin, name, flags);
 
     return v != NULL ? v->value : NULL;
 }
 
 /* Lists of libraries' plugins, each ended by one without a descriptor; NULL ends the list. */
-static const struct server_plugin *find_engine(const void *const *list)
+static const struct ls_server_declaration *find_engine(const void *const *list)
 {
     for (size_t i = 0; list != NULL && i < PLUGINS_MAX && list[i] != NULL; i++) {
-        for (const struct server_plugin *p = list[i]; p->info != NULL; p++) {
+        for (const struct ls_server_declaration *p = list[i]; p->info != NULL; p++) {
             if (p->name != NULL && strcmp(p->name, ENGINE) == 0) {
                 return p;
             }
@@ -178,44 +118,45 @@ static const struct ls_server_shown *find_shown(const struct ls_server_shown *li
  * connection. */
 static const struct ls_server_shown *read_status(const struct ls_innodb *innodb)
 {
-    uint64_t buffer[SHOWN_BUFFER_BYTES / sizeof(uint64_t)];
+    uint64_t buffer[LS_SHOW_VAR_FUNC_BUFF_SIZE / sizeof(uint64_t)];
     struct ls_server_shown all = {0};
 
     if (innodb->status == NULL ||
-        innodb->status->value.function(NULL, &all, buffer, NULL, SCOPE_GLOBAL) != 0 ||
-        all.type != SHOWN_LIST) {
+        innodb->status->function(NULL, &all, buffer, NULL, LS_SHOW_OPT_GLOBAL) != 0 ||
+        all.type != LS_SHOW_ARRAY) {
         return NULL;
     }
-    return all.value.list;
+    return all.list;
 }
 
 unsigned ls_innodb_alter_percent(const struct ls_innodb *innodb)
 {
     const struct ls_server_shown *hundredths =
-        find_shown(read_status(innodb), "onlineddl_pct_progress", SHOWN_SIZE);
+        find_shown(read_status(innodb), "onlineddl_pct_progress", LS_SHOW_SIZE_T);
 
-    return hundredths != NULL ? (unsigned)(*(const size_t *)hundredths->value.number / 100) : 0;
+    return hundredths != NULL ? (unsigned)(*(const volatile size_t *)hundredths->value / 100) : 0;
 }
 
 bool ls_innodb_read_redo(const struct ls_innodb *innodb, struct ls_redo *out)
 {
     const struct ls_server_shown *all = read_status(innodb);
-    const struct ls_server_shown *current = find_shown(all, "lsn_current", SHOWN_NUMBER);
-    const struct ls_server_shown *flushed = find_shown(all, "lsn_flushed", SHOWN_NUMBER);
+    const struct ls_server_shown *current = find_shown(all, "lsn_current", LS_SHOW_ULONGLONG);
+    const struct ls_server_shown *flushed = find_shown(all, "lsn_flushed", LS_SHOW_ULONGLONG);
 
     if (current == NULL || flushed == NULL) {
         return false;
     }
-    *out = (struct ls_redo){*current->value.number, *flushed->value.number};
+    *out = (struct ls_redo){*(const volatile unsigned long long *)current->value,
+                            *(const volatile unsigned long long *)flushed->value};
     return out->current != 0;
 }
 
 /* Only once, because the hook redirects the variable. */
-static volatile unsigned long *find_flush_setting(const struct server_plugin *engine)
+static volatile unsigned long *find_flush_setting(const struct ls_server_declaration *engine)
 {
     if (flush.variable == NULL) {
-        flush.variable = (struct server_global *)find_variable(engine, "flush_log_at_trx_commit",
-                                                               FLAGS_UNSIGNED_LONG);
+        flush.variable = (struct ls_server_global *)find_variable(engine, "flush_log_at_trx_commit",
+                                                                  FLAGS_UNSIGNED_LONG);
         flush.used = flush.variable != NULL ? flush.variable->value : NULL;
     }
     return flush.used;
@@ -250,7 +191,7 @@ bool ls_hook_flush_setting(void)
 
 void ls_innodb_find(struct ls_innodb *innodb)
 {
-    const struct server_plugin *engine = NULL;
+    const struct ls_server_declaration *engine = NULL;
 
     if (layout_is_known()) {
         engine = find_engine(ls_symbols.mandatory_plugins);
@@ -259,18 +200,16 @@ void ls_innodb_find(struct ls_innodb *innodb)
         }
     }
     if (engine != NULL) {
-        /* A storage engine's descriptor begins with the version of the server that it is for. */
-        innodb->server_version = *(const unsigned *)engine->info >> 8;
+        innodb->server_version = ls_series_release();
         innodb->flush_timeout = find_global(engine, "flush_log_at_timeout", FLAGS_UNSIGNED_INT);
         innodb->flush_at_commit = find_flush_setting(engine);
-        innodb->log_dir = find_global(engine, "log_group_home_dir", FLAGS_STRING);
+        innodb->log_dir = find_global(engine, "log_group_home_dir", LS_PLUGIN_VAR_STR);
         innodb->lock_wait_timeout = find_variable(engine, "lock_wait_timeout", FLAGS_OF_CONNECTION);
-        innodb->status = find_shown(engine->status_variables, "Innodb", SHOWN_FUNCTION);
+        innodb->status = find_shown(engine->status_variables, "Innodb", LS_SHOW_FUNC);
         innodb->strict_mode = find_variable(engine, "strict_mode", FLAGS_OF_SWITCH);
         innodb->compresses = find_variable(engine, "compression_default", FLAGS_OF_SWITCH);
         innodb->key_id = find_variable(engine, "default_encryption_key_id", FLAGS_OF_CONNECTION);
-        if (innodb->server_version / 100 >= REDO_SERIES_FIRST &&
-            innodb->server_version / 100 <= REDO_SERIES_LAST) {
+        if (ls_series() != NULL && ls_series()->reuses_redo_buffers) {
             redo_dir = innodb->log_dir;
             redo_block = find_global(engine, "log_write_ahead_size", FLAGS_UNSIGNED_INT);
         }

@@ -1,6 +1,7 @@
 /* Recognises a killed purge thread by its error, and revives it. */
 #include "plugin/provider/mariadb/server/innodb_purge.h"
 
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 
@@ -10,9 +11,7 @@
 #include <stdatomic.h>
 #include <stddef.h>
 
-#define ER_QUERY_INTERRUPTED 1317
 #define THREAD_OF_NO_CLIENT 0
-#define COM_DAEMON 29
 
 static atomic_bool reviving; /* for good where it cannot be done */
 
@@ -37,14 +36,14 @@ static bool is_background(void *connection)
 {
     return connection != NULL && ls_symbols.thread_id != NULL && ls_symbols.command != NULL &&
            ls_symbols.thread_id(connection) == THREAD_OF_NO_CLIENT &&
-           ls_symbols.command(connection) == COM_DAEMON;
+           ls_symbols.command(connection) == LS_COM_DAEMON;
 }
 
 /* The server holds the lock that is needed to revive the connection, so another thread does that.
  * Until then the purge thread reports the error in a loop. */
 bool ls_innodb_purge_handle_error(unsigned code)
 {
-    void *connection = code == ER_QUERY_INTERRUPTED ? ls_server_connection() : NULL;
+    void *connection = code == LS_ER_QUERY_INTERRUPTED ? ls_server_connection() : NULL;
     ls_thread thread;
 
     if (!is_background(connection)) {

@@ -1,6 +1,7 @@
 /* See isolation.h. */
 #include "plugin/provider/mariadb/server/isolation.h"
 
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/hidden_error.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/session.h"
@@ -8,11 +9,6 @@
 #include "plugin/provider/mariadb/server/table_locks.h"
 
 #include <string.h>
-
-#define ER_LOCK_WAIT_TIMEOUT 1205
-#define ER_QUERY_INTERRUPTED 1317
-#define ER_STATEMENT_TIMEOUT 1969
-#define KILLED_SOFTLY 50 /* of enum thd_kill_levels */
 
 static const void *lock_wait, *appliers, *time_limit;
 
@@ -106,7 +102,7 @@ void ls_isolation_explain(const atomic_bool *is_due, const unsigned *code, const
 
 void ls_isolation_reword_error(unsigned *code, const char **text)
 {
-    if (*code == ER_QUERY_INTERRUPTED && explanation.is_due != NULL &&
+    if (*code == LS_ER_QUERY_INTERRUPTED && explanation.is_due != NULL &&
         atomic_load(explanation.is_due)) {
         *code = *explanation.code != 0 ? *explanation.code : *code;
         *text = explanation.text;
@@ -118,7 +114,7 @@ static bool has_run_out_of_time(void)
 {
     void *connection = ls_server_connection();
 
-    return time_limit != NULL && ls_symbols.kill_level(connection) == KILLED_SOFTLY &&
+    return time_limit != NULL && ls_symbols.kill_level(connection) == LS_THD_ABORT_SOFTLY &&
            *(const double *)ls_symbols.session_slot(time_limit, connection, NULL) > 0;
 }
 
@@ -128,10 +124,10 @@ void ls_isolation_fail(void)
         return;
     }
     if (has_run_out_of_time()) {
-        ls_symbols.report_error(ER_STATEMENT_TIMEOUT,
+        ls_symbols.report_error(LS_ER_STATEMENT_TIMEOUT,
                                 "Query execution was interrupted (max_statement_time exceeded)", 0);
     } else {
-        ls_symbols.report_error(ER_QUERY_INTERRUPTED, "Query execution was interrupted", 0);
+        ls_symbols.report_error(LS_ER_QUERY_INTERRUPTED, "Query execution was interrupted", 0);
     }
 }
 
@@ -145,7 +141,7 @@ bool ls_isolation_times_out(unsigned long waited_s)
     if (lock_wait == NULL || waited_s < *lock_wait_slot()) {
         return false;
     }
-    ls_symbols.report_error(ER_LOCK_WAIT_TIMEOUT,
+    ls_symbols.report_error(LS_ER_LOCK_WAIT_TIMEOUT,
                             "Lock wait timeout exceeded; try restarting transaction", 0);
     return true;
 }

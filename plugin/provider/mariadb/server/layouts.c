@@ -3,6 +3,7 @@
 #include "plugin/provider/mariadb/server/layouts.h"
 
 #include "plugin/provider/mariadb/server/connection_fields.h"
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/local_sql.h"
 #include "plugin/provider/mariadb/server/nested_sql.h"
 #include "plugin/provider/mariadb/server/server.h"
@@ -16,9 +17,6 @@
 
 #define SAMPLE "#lockstep-layouts"
 #define WAIT_US 1000
-#define WAIT_TIMEOUT 3 /* of MDL_wait::enum_wait_status */
-#define WAIT_INTS 128  /* more than an MDL_wait has */
-#define LEVEL_ERROR 2
 #define SPARE_WORDS 8
 
 /* An Internal_error_handler, with space for fields that the server might have added. */
@@ -31,8 +29,8 @@ struct handler {
 
 static bool note(struct handler *h, void *thd, unsigned code, const char *state, const int *level)
 {
-    h->has_seen_timeout |=
-        thd == ls_symbols.current() && code == LS_ER_LOCK_WAIT_TIMEOUT && *level == LEVEL_ERROR;
+    h->has_seen_timeout |= thd == ls_symbols.current() && code == LS_ER_LOCK_WAIT_TIMEOUT &&
+                           *level == LS_WARN_LEVEL_ERROR;
     return true;
 }
 
@@ -66,14 +64,14 @@ static bool is_plain_handler(const struct handler *h)
 /* Zeroes are an MDL_wait without a status, so the server shows on them where it keeps that. */
 static bool begins_with_timed_out_wait(const int *context)
 {
-    _Alignas(max_align_t) int wait[WAIT_INTS] = {0};
+    _Alignas(max_align_t) int wait[LS_MDL_WAIT_INTS_MAX] = {0};
     size_t i = 0;
 
-    (void)ls_symbols.end_wait(wait, WAIT_TIMEOUT);
-    while (i < WAIT_INTS && wait[i] != WAIT_TIMEOUT) {
+    (void)ls_symbols.end_wait(wait, LS_MDL_WAIT_TIMEOUT);
+    while (i < LS_MDL_WAIT_INTS_MAX && wait[i] != LS_MDL_WAIT_TIMEOUT) {
         i++;
     }
-    return i < WAIT_INTS && context[i] == WAIT_TIMEOUT;
+    return i < LS_MDL_WAIT_INTS_MAX && context[i] == LS_MDL_WAIT_TIMEOUT;
 }
 
 static void time_out(void *connection)

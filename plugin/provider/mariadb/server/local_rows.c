@@ -1,6 +1,7 @@
 /* See local_rows.h. */
 #include "plugin/provider/mariadb/server/local_rows.h"
 
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/local_sql.h"
 
 #include "plugin/binlog/base64.h"
@@ -9,7 +10,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define ER_OUTOFMEMORY 1037
 #define HEAD "BINLOG '"
 
 /* The server reads several chunks of base64 from one string. */
@@ -19,7 +19,7 @@ unsigned ls_local_rows_apply(const void *events, size_t size)
     char *query = malloc(sizeof(HEAD) + LS_BASE64_SIZE(sizeof(format)) + LS_BASE64_SIZE(size));
 
     if (query == NULL) {
-        return ER_OUTOFMEMORY;
+        return LS_ER_OUTOFMEMORY;
     }
     char *at = ls_base64_encode(stpcpy(query, HEAD), format, ls_event_make_format(false, format));
     (void)stpcpy(ls_base64_encode(stpcpy(at, "\n"), events, size), "'");

@@ -1,16 +1,12 @@
 /* This thread's connection is in the middle of its statement, so another thread asks. */
 #include "plugin/provider/mariadb/server/local_sql.h"
 
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/server.h"
 
 #include "wsrep/os/thread.h"
 
 #include <string.h>
-
-#define ER_BAD_DB_ERROR 1049
-#define ER_UNKNOWN_ERROR 1105
-#define ER_NO_SUCH_TABLE 1146
-#define ER_LOCK_DEADLOCK 1213
 
 #define SESSION "SET NAMES utf8mb4, lock_wait_timeout = "
 
@@ -41,8 +37,8 @@ static void *run(void *arg)
     struct ls_own_session s;
 
     if (ls_own_session_open(&s) && ls_own_session_query(&s, session, NULL, NULL) == 0) {
-        q->error = ER_UNKNOWN_ERROR;
-        for (int i = 0; i < UNEXPLAINED_ATTEMPTS && q->error == ER_UNKNOWN_ERROR; i++) {
+        q->error = LS_ER_UNKNOWN_ERROR;
+        for (int i = 0; i < UNEXPLAINED_ATTEMPTS && q->error == LS_ER_UNKNOWN_ERROR; i++) {
             q->error = ls_own_session_query(&s, q->query, q->fn, q->ctx);
         }
     }
@@ -53,7 +49,7 @@ static void *run(void *arg)
 /* Replicated DDL kills a query that is in its way. */
 bool ls_local_sql_has_met_lock(unsigned error)
 {
-    return error == LS_ER_LOCK_WAIT_TIMEOUT || error == ER_LOCK_DEADLOCK ||
+    return error == LS_ER_LOCK_WAIT_TIMEOUT || error == LS_ER_LOCK_DEADLOCK ||
            error == LS_ER_QUERY_INTERRUPTED;
 }
 
@@ -72,7 +68,7 @@ unsigned ls_local_sql_ask(const char *query, enum ls_patience patience, ls_own_r
     } while (ls_local_sql_has_met_lock(q.error) && patience == LS_PATIENT &&
              !ls_server_is_killed());
     ls_server_wait_end();
-    if (q.error == ER_NO_SUCH_TABLE || q.error == ER_BAD_DB_ERROR) {
+    if (q.error == LS_ER_NO_SUCH_TABLE || q.error == LS_ER_BAD_DB_ERROR) {
         return 0;
     }
     return ls_local_sql_has_met_lock(q.error) ? LS_ER_LOCK_WAIT_TIMEOUT : q.error;

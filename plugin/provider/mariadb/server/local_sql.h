@@ -3,11 +3,8 @@
 #ifndef LS_PROVIDER_MARIADB_SERVER_LOCAL_SQL_H
 #define LS_PROVIDER_MARIADB_SERVER_LOCAL_SQL_H
 
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/own_session.h"
-
-#define LS_ER_LOCK_WAIT_TIMEOUT 1205
-#define LS_ER_NOT_SUPPORTED_YET 1235 /* this server has no such service */
-#define LS_ER_STATEMENT_TIMEOUT 1969
 
 enum ls_patience {
     LS_PATIENT, /* until this thread's connection is killed */

@@ -1,14 +1,13 @@
 /* Uses the server's wsrep service, as InnoDB does when it meets the holder of a row lock. */
 #include "plugin/provider/mariadb/server/lock_holders.h"
 
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/lock_waits.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 #include "plugin/provider/mariadb/server/table_locks.h"
 
 #include <string.h>
-
-#define KILL_CONNECTION_HARD 13
 
 bool ls_lock_holders_known(void)
 {
@@ -71,7 +70,7 @@ void ls_lock_holder_abort_stream(void *connection)
     s->lock(connection);
     if (is_in_state(connection, "certifying")) {
         if (ls_server_has_locked_tables(connection)) {
-            s->interrupt(connection, KILL_CONNECTION_HARD);
+            s->interrupt(connection, LS_KILL_CONNECTION_HARD);
         }
         s->abort_transaction(connection, connection, 1);
     }
@@ -93,7 +92,7 @@ bool ls_lock_holder_kill(unsigned long id)
                      (is_in_state(connection, "executing") ||
                       is_in_state(connection, "committed") || is_in_state(connection, "aborted"));
     if (can) {
-        s->interrupt(connection, KILL_CONNECTION_HARD);
+        s->interrupt(connection, LS_KILL_CONNECTION_HARD);
     }
     s->unlock(connection);
     s->unlock_kill(connection);

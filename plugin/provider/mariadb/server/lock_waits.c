@@ -2,12 +2,11 @@
  * table of the server's own visitor has the same three functions in the same order. */
 #include "plugin/provider/mariadb/server/lock_waits.h"
 
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 
-#define DEPTH_MAX 32     /* ends the search in a cycle that the server has not broken yet */
-#define FIRST_FUNCTION 2 /* a virtual table begins with an offset and the type */
-#define BLOCKER_DEPTH 2  /* the waiter has 1 */
-#define WAIT_VICTIM 2    /* of MDL_wait::enum_wait_status */
+#define DEPTH_MAX 32    /* ends the search in a cycle that the server has not broken yet */
+#define BLOCKER_DEPTH 2 /* the waiter has 1 */
 
 struct visitor;
 
@@ -20,9 +19,9 @@ struct visitor_calls {
 
 struct visitor {
     const struct visitor_calls *calls;
-    unsigned long server_fields[4]; /* the base class has a counter here */
-    const void *wanted;             /* a lock context; NULL: any */
-    ptrdiff_t context_offset;       /* of a connection's lock context in the connection */
+    unsigned long server_fields[LS_VISITOR_WORDS_MAX]; /* the base class has a counter here */
+    const void *wanted;                                /* a lock context; NULL: any */
+    ptrdiff_t context_offset; /* of a connection's lock context in the connection */
     unsigned depth;
     bool found;
     unsigned long found_id;
@@ -61,9 +60,9 @@ bool ls_lock_waits_known(void)
     const struct ls_symbols *s = &ls_symbols;
 
     return s->lock_context != NULL && s->visit_waits != NULL && s->thread_id != NULL &&
-           s->visitor_table != NULL && s->visitor_table[FIRST_FUNCTION] == s->visitor_enter &&
-           s->visitor_table[FIRST_FUNCTION + 1] == s->visitor_leave &&
-           s->visitor_table[FIRST_FUNCTION + 2] == s->visitor_edge;
+           s->visitor_table != NULL && s->visitor_table[LS_VTABLE_HEAD] == s->visitor_enter &&
+           s->visitor_table[LS_VTABLE_HEAD + 1] == s->visitor_leave &&
+           s->visitor_table[LS_VTABLE_HEAD + 2] == s->visitor_edge;
 }
 
 static bool search(void *waiter, void *holder, unsigned long *holder_id)
@@ -105,7 +104,7 @@ static bool break_edge(struct visitor *v, void *context)
     v->found_id = ls_symbols.thread_id(blocker);
     v->found = v->found_id != 0 &&
                v->must_yield(v->ctx, blocker, (char *)context - v->context_offset) &&
-               !ls_symbols.end_wait(v->blocker, WAIT_VICTIM);
+               !ls_symbols.end_wait(v->blocker, LS_MDL_WAIT_VICTIM);
     return v->found;
 }
 

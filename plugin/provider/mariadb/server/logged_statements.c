@@ -3,6 +3,7 @@
  * transaction has locked. */
 #include "plugin/provider/mariadb/server/logged_statements.h"
 
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/frm_file.h"
 #include "plugin/provider/mariadb/server/session.h"
 #include "plugin/provider/mariadb/server/symbols.h"
@@ -18,10 +19,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-
-#define INTVAR_LAST_INSERT_ID 1
-#define EVENT_EXECUTE_LOAD 18
-#define ISOLATION_REPEATABLE_READ 2
 
 struct review {
     const struct ls_logged_transaction *t;
@@ -118,7 +115,7 @@ static const char *check_dml(struct review *r, const struct ls_sql_text *text, c
         return "a temporary table";
     }
     if (!inserts_values && (ls_symbols.isolation == NULL ||
-                            ls_symbols.isolation(r->t->session) < ISOLATION_REPEATABLE_READ)) {
+                            ls_symbols.isolation(r->t->session) < LS_ISO_REPEATABLE_READ)) {
         return "rows that READ COMMITTED does not lock";
     }
     if (r->locked == NULL) {
@@ -158,7 +155,7 @@ static void note_context(const struct ls_binlog_event *e, struct ls_sql_context 
     given->user_variables |= e->type == LS_EVENT_USER_VAR;
     given->seeds |= e->type == LS_EVENT_RAND;
     given->last_insert_id |= e->type == LS_EVENT_INTVAR && e->size > LS_EVENT_HEADER &&
-                             e->bytes[LS_EVENT_HEADER] == INTVAR_LAST_INSERT_ID;
+                             e->bytes[LS_EVENT_HEADER] == LS_LAST_INSERT_ID_EVENT;
 }
 
 const char *ls_logged_statements_find_hazard(const struct ls_logged_transaction *t)
@@ -173,7 +170,7 @@ const char *ls_logged_statements_find_hazard(const struct ls_logged_transaction 
     while (hazard == NULL && t->session != NULL && ls_events_next(&events, &e)) {
         note_context(&e, &given);
         r.has_rows |= ls_event_has_rows(e.type);
-        if (e.type == EVENT_EXECUTE_LOAD) {
+        if (e.type == LS_EVENT_EXECUTE_LOAD) {
             hazard = "a file";
         } else if (ls_events_query(&e, &q)) {
             hazard = check_query(&r, &e, &q, given);

@@ -1,6 +1,7 @@
 /* Statements run as those of the server's SQL service do, but with the session as it is. */
 #include "plugin/provider/mariadb/server/nested_sql.h"
 
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/local_sql.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/symbols.h"
@@ -12,9 +13,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define ER_TRUNCATED_WRONG_VALUE 1292
 #define VALUE_MARK "<=>"
-#define LEVEL_ERROR 2
 #define UNTOUCHED 0xa5
 #define CHARACTER_MAX 4      /* bytes */
 #define STATEMENT_SIZE 65536 /* for a Prepared_statement or an Execute_sql_statement */
@@ -111,14 +110,14 @@ struct catcher {
 static bool catch_condition(struct catcher *c, void *thd, unsigned code, const char *state,
                             const int *level, const char *text, void **condition)
 {
-    const char *at = code == ER_TRUNCATED_WRONG_VALUE ? strstr(text, VALUE_MARK) : NULL;
+    const char *at = code == LS_ER_TRUNCATED_WRONG_VALUE ? strstr(text, VALUE_MARK) : NULL;
     const char *end = at != NULL ? strstr(at + 1, VALUE_MARK) : NULL;
 
     if (end != NULL) {
         at += strlen(VALUE_MARK);
         snprintf(c->value, c->size, "%.*s", (int)(end - at), at);
         c->has_value = true;
-    } else if (c->error == 0 && *level == LEVEL_ERROR) {
+    } else if (c->error == 0 && *level == LS_WARN_LEVEL_ERROR) {
         c->error = code;
     }
     return true;

@@ -3,33 +3,23 @@
  * NUL", and two texts that point into it. No pointer is followed before it has matched. */
 #include "plugin/provider/mariadb/server/open_table.h"
 
+#include "plugin/provider/mariadb/server/constants.h"
+#include "plugin/provider/mariadb/server/structs.h"
+
 #include <stdatomic.h>
 #include <stdint.h>
 
-#define SEARCHED_WORDS 128 /* a TABLE_SHARE is larger */
 #define NAME_WORDS 6
 #define NAME_MAX_BYTES 256
-#define TEMPORARY_KEY_BYTES 8 /* the server's id and the session's */
 
-struct table {
-    const uintptr_t *share;
-    void *handler;
-};
-
-struct handler {
-    const void *functions;
-    const uintptr_t *share;
-    const struct table *table;
-};
-
-static const struct table *table_of(const struct handler *h)
+static const struct ls_server_table *table_of(const struct ls_server_handler *h)
 {
     return h->share != NULL && h->table != NULL && h->table->share == h->share ? h->table : NULL;
 }
 
 void *ls_open_table_handler(const void *handler)
 {
-    const struct table *t = table_of(handler);
+    const struct ls_server_table *t = table_of(handler);
 
     return t != NULL ? t->handler : NULL;
 }
@@ -43,17 +33,17 @@ static enum ls_open_table_kind kind_at(const uintptr_t w[NAME_WORDS])
         return LS_OPEN_TABLE_UNKNOWN;
     }
     const uintptr_t extra = key_len - (schema_len + name_len + 2);
-    return extra == 0                     ? LS_OPEN_TABLE_PERMANENT
-           : extra == TEMPORARY_KEY_BYTES ? LS_OPEN_TABLE_TEMPORARY
-                                          : LS_OPEN_TABLE_UNKNOWN;
+    return extra == 0                        ? LS_OPEN_TABLE_PERMANENT
+           : extra == LS_TMP_TABLE_KEY_EXTRA ? LS_OPEN_TABLE_TEMPORARY
+                                             : LS_OPEN_TABLE_UNKNOWN;
 }
 
 enum ls_open_table_kind ls_open_table_name(const void *handler, struct ls_piece name[2])
 {
     static _Atomic size_t found; /* the word of the key; 0: not yet */
-    const struct table *t = table_of(handler);
+    const struct ls_server_table *t = table_of(handler);
     const size_t known = atomic_load_explicit(&found, memory_order_relaxed);
-    const size_t last = known != 0 ? known : SEARCHED_WORDS - NAME_WORDS;
+    const size_t last = known != 0 ? known : LS_SHARE_NAMES_WITHIN - NAME_WORDS;
 
     for (size_t at = known; t != NULL && at <= last; at++) {
         const enum ls_open_table_kind kind = kind_at(t->share + at);

@@ -1,33 +1,14 @@
 /* Attaches a background connection to the thread, which the SQL service then executes in. */
 #include "plugin/provider/mariadb/server/own_session.h"
 
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/structs.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 
 #include "wsrep/os/thread.h"
 
 #include <string.h>
-
-#define ER_UNKNOWN_ERROR 1105
-
-/* The beginning of the table in mysql/service_sql.h. Later releases only append to it. */
-struct ls_sql_service {
-    void *(*init)(void *client);
-    void *(*connect_local)(void *client);
-    const void *connect_remote;
-    unsigned (*error_number)(void *client);
-    const void *error_text;
-    int (*query)(void *client, const char *text, unsigned long len);
-    const void *affected_rows, *row_count;
-    void *(*store_result)(void *client);
-    void (*free_result)(void *result);
-    char **(*fetch_row)(void *result);
-    void (*close)(void *client);
-    const void *options;
-    unsigned long *(*fetch_lengths)(void *result);
-    const void *set_character_set;
-    unsigned (*column_count)(void *result);
-};
 
 /* Without autocommit the session would keep its locks. */
 static const char settings[] =
@@ -106,7 +87,7 @@ unsigned ls_own_session_query(struct ls_own_session *s, const char *text, ls_own
     if (ls_server_is_killed()) {
         return LS_ER_QUERY_INTERRUPTED;
     }
-    return error != 0 ? error : failed || (result == NULL && fn != NULL) ? ER_UNKNOWN_ERROR : 0;
+    return error != 0 ? error : failed || (result == NULL && fn != NULL) ? LS_ER_UNKNOWN_ERROR : 0;
 }
 
 static unsigned query_here(void *client, const char *text)
@@ -116,7 +97,7 @@ static unsigned query_here(void *client, const char *text)
     if (sql->query(client, text, strlen(text)) == 0) {
         return 0;
     }
-    return sql->error_number(client) != 0 ? sql->error_number(client) : ER_UNKNOWN_ERROR;
+    return sql->error_number(client) != 0 ? sql->error_number(client) : LS_ER_UNKNOWN_ERROR;
 }
 
 /* The service has its own sql_log_bin, which is off. */
@@ -127,14 +108,14 @@ unsigned ls_own_session_execute_here(const char *text)
     void *client = ls_symbols.sql->init(NULL);
 
     if (client == NULL) {
-        return ER_UNKNOWN_ERROR;
+        return LS_ER_UNKNOWN_ERROR;
     }
     unsigned error = ls_symbols.sql->connect_local(client) != NULL ? query_here(client, before)
-                                                                   : ER_UNKNOWN_ERROR;
+                                                                   : LS_ER_UNKNOWN_ERROR;
     if (error == 0) {
         error = query_here(client, text);
         if (query_here(client, after) != 0) {
-            error = ER_UNKNOWN_ERROR;
+            error = LS_ER_UNKNOWN_ERROR;
         }
     }
     ls_symbols.sql->close(client);

@@ -4,10 +4,10 @@
 #ifndef LS_PROVIDER_MARIADB_SERVER_OWN_SESSION_H
 #define LS_PROVIDER_MARIADB_SERVER_OWN_SESSION_H
 
+#include "plugin/provider/mariadb/server/constants.h"
+
 #include <stdbool.h>
 #include <stddef.h>
-
-#define LS_ER_QUERY_INTERRUPTED 1317
 
 struct ls_own_session {
     void *connection, *saved;

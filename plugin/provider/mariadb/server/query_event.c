@@ -1,6 +1,7 @@
 /* Writes the event in the layout of the binary log, without a checksum. */
 #include "plugin/provider/mariadb/server/query_event.h"
 
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 
 #include "plugin/binlog/events.h"
@@ -10,15 +11,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define VARIABLE_FLAGS 0
-#define VARIABLE_SQL_MODE 1
-#define VARIABLE_CHARSETS 4
-#define NO_FOREIGN_KEY_CHECKS (1U << 26)
-#define COLLATION_UTF8MB3 33
-
 #define VARIABLES_SIZE 12
 #define SQL_MODE_SIZE 9
-#define QUERY_HEAD (LS_EVENT_HEADER + 13)
+#define QUERY_HEAD (LS_EVENT_HEADER + LS_QUERY_HEADER_LEN)
 #define DROP "DROP TABLE IF EXISTS "
 
 static void put_name(struct ls_writer *w, const char *name)
@@ -39,15 +34,15 @@ static void put_session(struct ls_writer *w, const char *db, const uint64_t *sql
     ls_put_u8(w, (uint8_t)strlen(db));
     ls_put_u16(w, 0); /* error */
     ls_put_u16(w, VARIABLES_SIZE + (sql_mode != NULL ? SQL_MODE_SIZE : 0));
-    ls_put_u8(w, VARIABLE_FLAGS);
-    ls_put_u32(w, NO_FOREIGN_KEY_CHECKS);
+    ls_put_u8(w, LS_QUERY_OPTIONS);
+    ls_put_u32(w, LS_OPTION_NO_FOREIGN_KEY_CHECKS);
     if (sql_mode != NULL) {
-        ls_put_u8(w, VARIABLE_SQL_MODE);
+        ls_put_u8(w, LS_QUERY_SQL_MODE);
         ls_put_u64(w, *sql_mode);
     }
-    ls_put_u8(w, VARIABLE_CHARSETS);
+    ls_put_u8(w, LS_QUERY_CHARSETS);
     for (int i = 0; i < 3; i++) { /* client, connection, server */
-        ls_put_u16(w, COLLATION_UTF8MB3);
+        ls_put_u16(w, LS_COLLATION_UTF8MB3);
     }
     ls_put_bytes(w, db, strlen(db) + 1);
 }

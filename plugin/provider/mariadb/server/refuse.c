@@ -2,9 +2,11 @@
  * statement comes from its text, and its tables from its certification keys. */
 #include "plugin/provider/mariadb/server/refuse.h"
 
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/generated_table.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/session.h"
+#include "plugin/provider/mariadb/server/structs.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 #include "plugin/provider/mariadb/server/temporary.h"
 #include "plugin/sql/statement.h"
@@ -17,8 +19,6 @@
 #include <strings.h>
 
 #define REASON_SIZE 512
-#define ER_TABLE_NOT_LOCKED_FOR_WRITE 1099
-#define ALIAS_WITHIN 64 /* words from the start of the server's TABLE, which is twice as long */
 
 /* How the session has locked a table. */
 enum lock {
@@ -30,25 +30,13 @@ enum lock {
     WRITE = 1 << 5,
 };
 
-/* The beginning of the server's TABLE, and of its String. */
-struct server_table {
-    void *share, *handler;
-    struct server_table *next; /* of the session's open tables */
-};
-
-struct server_string {
-    const void *charset;
-    const char *text;
-    uint32_t length;
-};
-
 /* The alias is the one String in a TABLE, and is recognised by its character set. */
-static bool find_alias(const struct server_table *table, struct server_string *alias)
+static bool find_alias(const struct ls_server_table *table, struct ls_server_string *alias)
 {
-    for (size_t i = 0; i < ALIAS_WITHIN; i++) {
+    for (size_t i = 0; i < LS_TABLE_ALIAS_WITHIN; i++) {
         memcpy(alias, (const char *)table + i * sizeof(void *), sizeof(*alias));
         if (alias->charset == *ls_symbols.alias_charset) {
-            return alias->text != NULL;
+            return alias->bytes != NULL;
         }
     }
     return false;
@@ -64,17 +52,18 @@ static enum lock lock_of(const struct ls_table_name *n)
     if (s->find_write_locked == NULL || s->find_locked == NULL || s->alias_charset == NULL) {
         return UNKNOWN;
     }
-    struct server_table *t = s->find_write_locked(ls_server_connection(), n->db, n->table, &error);
+    struct ls_server_table *t =
+        s->find_write_locked(ls_server_connection(), n->db, n->table, &error);
     if (t == NULL) {
-        return error == ER_TABLE_NOT_LOCKED_FOR_WRITE ? READ : UNLOCKED;
+        return error == LS_ER_TABLE_NOT_LOCKED_FOR_WRITE ? READ : UNLOCKED;
     }
     for (; t != NULL; t = s->find_locked(t->next, n->db, n->table)) {
-        struct server_string alias;
+        struct ls_server_string alias;
         if (!find_alias(t, &alias)) {
             return UNKNOWN;
         }
         by_name = by_name || (alias.length == strlen(n->table) &&
-                              strncasecmp(alias.text, n->table, alias.length) == 0);
+                              strncasecmp(alias.bytes, n->table, alias.length) == 0);
         instances++;
     }
     if (!by_name) {

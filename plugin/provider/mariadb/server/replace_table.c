@@ -2,6 +2,7 @@
 #include "plugin/provider/mariadb/server/replace_table.h"
 
 #include "plugin/provider/mariadb/formats/frm.h"
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/frm_file.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/session.h"
@@ -18,10 +19,6 @@
 #include <string.h>
 #include <wctype.h>
 
-/* Values of the server's enums and flags. */
-#define NAMESPACE_TABLE 2
-#define TYPE_SHARED_NO_READ_WRITE 8 /* what LOCK TABLES ... WRITE holds; DDL holds more */
-#define KEY_EXCLUSIVE 3
 #define NO_TRANSACTION (~0ULL)
 
 #define POLL_US 1000
@@ -34,8 +31,8 @@ static atomic_int calls;
 
 static bool is_locked(void *connection, const struct ls_table_name *t)
 {
-    return ls_symbols.owns_lock(ls_symbols.lock_context(connection), NAMESPACE_TABLE, t->db,
-                                t->table, TYPE_SHARED_NO_READ_WRITE);
+    return ls_symbols.owns_lock(ls_symbols.lock_context(connection), LS_MDL_KEY_TABLE, t->db,
+                                t->table, LS_MDL_SHARED_NO_READ_WRITE);
 }
 
 /* Only the lock proves that the server has folded the name alike. */
@@ -140,7 +137,8 @@ static void add_key(void *connection)
         ls_frm_read(t.db, t.table, 0, &frm) &&
         (frm.has_innodb_partitions || (frm.traits & LS_TRAIT_INNODB) == 0)) {
         const wsrep_buf_t parts[] = {{t.db, strlen(t.db)}, {t.table, strlen(t.table)}};
-        (void)ls_symbols.append_key(connection, &(wsrep_key_t){parts, 2}, 1, KEY_EXCLUSIVE);
+        (void)ls_symbols.append_key(connection, &(wsrep_key_t){parts, 2}, 1,
+                                    LS_WSREP_SERVICE_KEY_EXCLUSIVE);
     }
 }
 

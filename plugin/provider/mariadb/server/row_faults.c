@@ -1,6 +1,7 @@
 /* Each check begins with the kind of statement, because it runs for every row. */
 #include "plugin/provider/mariadb/server/row_faults.h"
 
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/frm_file.h"
 #include "plugin/provider/mariadb/server/open_table.h"
 #include "plugin/provider/mariadb/server/server.h"
@@ -13,11 +14,6 @@
 #include <string.h>
 
 #define REFUSED "Refused, and no node has changed. "
-
-/* Values of the server's enums. */
-#define HA_ERR_INTERNAL_ERROR 122
-#define HA_ERR_NO_REFERENCED_ROW 151
-#define BINLOG_FORMAT_ROW 2
 
 #define ROW_END_SIZE 7 /* TIMESTAMP(6) */
 
@@ -66,7 +62,7 @@ bool ls_row_faults_refuse_insert(const void *handler, bool has_generated_id)
     struct ls_piece name[2];
 
     if (action == LS_ACTION_LOAD && ls_symbols.binlog_format != NULL &&
-        ls_symbols.binlog_format(ls_server_connection()) != BINLOG_FORMAT_ROW &&
+        ls_symbols.binlog_format(ls_server_connection()) != LS_BINLOG_FORMAT_ROW &&
         writes_replicated_table(handler, name)) {
         return ls_server_fail_statement(
             REFUSED "With this binlog_format the server does not replicate LOAD DATA. Repeat it "
@@ -125,10 +121,10 @@ bool ls_row_faults_update_skips_parents(const void *handler, const void *before,
 /* LOAD DATA may ignore the error, and would then keep the deletion without logging it. */
 int ls_row_faults_fail_replacement(int error)
 {
-    if (error != HA_ERR_NO_REFERENCED_ROW || ls_session_action() != LS_ACTION_LOAD) {
+    if (error != LS_HA_ERR_NO_REFERENCED_ROW || ls_session_action() != LS_ACTION_LOAD) {
         return error;
     }
     ls_server_fail_statement(REFUSED "A row that is to replace another one lacks its foreign key "
                                      "parent. Add the parent, or remove the row from the file");
-    return HA_ERR_INTERNAL_ERROR;
+    return LS_HA_ERR_INTERNAL_ERROR;
 }

@@ -3,6 +3,7 @@
  * and so does the quoting. */
 #include "plugin/provider/mariadb/server/scheduled_events.h"
 
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/local_sql.h"
 #include "plugin/provider/mariadb/server/statement_session.h"
 #include "plugin/sql/rewrite.h"
@@ -14,8 +15,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define ER_EVENTS_DB_ERROR 1577 /* event_scheduler=DISABLED: there is no queue */
-#define ER_UNKNOWN_ERROR 1105
 #define NAMES "SET NAMES utf8mb3 COLLATE utf8mb3_general_ci"
 
 #define QUOTED(name) "'`', REPLACE(" name ", '`', '``'), '`'"
@@ -73,7 +72,7 @@ static unsigned disable(const struct statements *s)
 {
     unsigned error = ls_local_sql_ask(s->alter, LS_PATIENT, NULL, NULL);
 
-    return error != 0 && error != ER_EVENTS_DB_ERROR
+    return error != 0 && error != LS_ER_EVENTS_DB_ERROR
                ? error
                : ls_local_sql_ask(s->update, LS_PATIENT, NULL, NULL);
 }
@@ -166,7 +165,7 @@ static unsigned set_status(struct alignment *a, enum ls_event_status status, int
 
     (void)ask(a, NULL, "SET timestamp = %" PRId64, as_of);
     error = error != 0 ? error : alter(a);
-    return error != ER_EVENTS_DB_ERROR
+    return error != LS_ER_EVENTS_DB_ERROR
                ? error
                : ask(a, NULL, "UPDATE mysql.event SET status = %d, created = created WHERE %s",
                      (int)status, a->where);
@@ -183,7 +182,7 @@ unsigned ls_scheduled_events_align(const struct ls_table_name *event, enum ls_ev
              ls_sql_literal(event->table, name));
     unsigned error = ls_own_session_open(&a.session)
                          ? ask(&a, note_texts, ALIGNING, clauses[status], a.where)
-                         : ER_UNKNOWN_ERROR;
+                         : LS_ER_UNKNOWN_ERROR;
     if (error == 0 && a.texts[ALTER] != NULL && a.texts[UPDATE] != NULL) {
         error = status != LS_EVENT_STATUS_NONE ? set_status(&a, status, as_of) : 0;
         error = error != 0 ? error : ask(&a, NULL, "%s", a.texts[UPDATE]);

@@ -2,10 +2,13 @@
  * first call searches for these pointers, and follows none before it has matched.
  *
  * The server's functions take the object's lock themselves, and ignore the error that they get if
- * this thread holds it already. So the next value is set and used under one hold of that lock. */
+ * this thread holds it already. So the next value is set and used under one hold of that lock.
+ * The field `restart`, which the server never reads, has the stamp. */
 #include "plugin/provider/mariadb/server/sequence.h"
 
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/open_table.h"
+#include "plugin/provider/mariadb/server/series.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 #include "plugin/provider/mariadb/server/transparent.h"
@@ -17,33 +20,11 @@
 #include <stdatomic.h>
 #include <string.h>
 
-#define ITEM_WORDS 40
-#define LIST_NAME_WORDS 16 /* a TABLE_LIST has its names before these */
-#define LIST_WORDS 128
-#define SHARE_WORDS 320
-#define HANDLER_WORDS 512
-#define OBJECT_BYTES 168
 #define NAME_MAX_BYTES 256
-#define READY_TO_USE 3
-#define TYPE_LONGLONG 8
-
-/* Offsets in a SEQUENCE. `restart` is 0 in a new one, is set by ALTER SEQUENCE and is never read,
- * so it has the stamp. In 11.8 that is true only of the field restart_from_parser. */
-enum { MARK = 0, MIN = 8, MAX = 16 };
-struct ls_sequence_layout {
-    size_t increment, cache, round, restart, cycles, step, next, state, lock;
-    size_t type, is_unsigned; /* 0: it is a signed BIGINT */
-};
-
-static const struct ls_sequence_layout layouts[] = {
-    {32, 40, 48, 56, 64, 72, 80, 92, 96, 0, 0},           /* 10.11 */
-    {80, 88, 96, 112, 128, 144, 152, 164, 168, 136, 140}, /* 11.8 */
-};
 
 /* The word of each pointer. Constant once `is_found` is set. */
 static struct {
     size_t list, table, object;
-    const struct ls_sequence_layout *layout;
 } path;
 static atomic_bool is_found;
 
@@ -56,7 +37,7 @@ bool ls_sequence_init(void)
     const struct ls_symbols *s = &ls_symbols;
     const int64_t now_ns = ls_clock_ns();
 
-    if (s->find_variable == NULL || s->global_slot == NULL) {
+    if (ls_series() == NULL || s->find_variable == NULL || s->global_slot == NULL) {
         return false;
     }
     global_step = s->find_variable("auto_increment_increment", strlen("auto_increment_increment"));
@@ -88,23 +69,19 @@ static bool is_less(uint64_t a, uint64_t b, bool as_unsigned)
     return as_unsigned ? a < b : (int64_t)a < (int64_t)b;
 }
 
-static const struct ls_sequence_layout *layout_at(const void *address)
+static bool is_sequence(const void *address)
 {
-    char object[OBJECT_BYTES + sizeof(uint64_t)];
+    const struct ls_sequence_layout *l = &ls_series()->sequence;
+    char object[LS_SEQUENCE_FIELDS_WITHIN + sizeof(uint64_t)];
 
     (void)ls_foreign_peek(address, object, sizeof(object));
-    for (size_t i = 0; i < sizeof(layouts) / sizeof(layouts[0]); i++) {
-        const struct ls_sequence_layout *l = &layouts[i];
-        const uint64_t increment = get(object, l->increment), step = get(object, l->step);
+    const uint64_t increment = get(object, l->increment), step = get(object, l->step);
 
-        if ((uint32_t)get(object, l->state) == READY_TO_USE && step != 0 &&
-            (increment == step || (increment == 0 && step <= UINT16_MAX)) &&
-            (uint8_t)object[l->cycles] <= 1 &&
-            is_less(get(object, MIN), get(object, MAX), is_unsigned(object, l))) {
-            return l;
-        }
-    }
-    return NULL;
+    return (uint32_t)get(object, l->state) == LS_SEQUENCE_READY_TO_USE && step != 0 &&
+           (increment == step || (increment == 0 && step <= UINT16_MAX)) &&
+           (uint8_t)object[l->cycles] <= 1 &&
+           is_less(get(object, LS_SEQUENCE_MIN_AT), get(object, LS_SEQUENCE_MAX_AT),
+                   is_unsigned(object, l));
 }
 
 static bool contains(void *const *words, size_t count, const void *word)
@@ -120,15 +97,14 @@ static bool contains(void *const *words, size_t count, const void *word)
 /* Both the share and the handler point to it. */
 static bool find_object(const void *share, const void *handler)
 {
-    void *of_share[SHARE_WORDS], *of_handler[HANDLER_WORDS];
+    void *of_share[LS_SHARE_SEQUENCE_WITHIN], *of_handler[LS_HANDLER_SEQUENCE_WITHIN];
 
     (void)ls_foreign_peek(share, (void *)of_share, sizeof(of_share));
     (void)ls_foreign_peek(handler, (void *)of_handler, sizeof(of_handler));
-    for (path.object = 0; path.object < SHARE_WORDS; path.object++) {
+    for (path.object = 0; path.object < LS_SHARE_SEQUENCE_WITHIN; path.object++) {
         const void *word = of_share[path.object];
 
-        path.layout = contains(of_handler, HANDLER_WORDS, word) ? layout_at(word) : NULL;
-        if (path.layout != NULL) {
+        if (contains(of_handler, LS_HANDLER_SEQUENCE_WITHIN, word) && is_sequence(word)) {
             return true;
         }
     }
@@ -156,7 +132,7 @@ static bool is_table_of(void *const *list, const void *table)
         ls_open_table_name(head[1], name) == LS_OPEN_TABLE_UNKNOWN) {
         return false;
     }
-    for (size_t i = 0; i < LIST_NAME_WORDS; i++) {
+    for (size_t i = 0; i < LS_LIST_NAMES_WITHIN; i++) {
         if (is_text(&list[i], name[0]) && is_text(&list[i + 2], name[1])) {
             return find_object(head[0], head[1]);
         }
@@ -166,12 +142,12 @@ static bool is_table_of(void *const *list, const void *table)
 
 static bool find_path(const void *item)
 {
-    void *of_item[ITEM_WORDS], *list[LIST_WORDS];
+    void *of_item[LS_SEQUENCE_ITEM_WORDS_MAX], *list[LS_LIST_TABLE_WITHIN];
 
     (void)ls_foreign_peek(item, (void *)of_item, sizeof(of_item));
-    for (path.list = 1; path.list < ITEM_WORDS; path.list++) {
+    for (path.list = 1; path.list < LS_SEQUENCE_ITEM_WORDS_MAX; path.list++) {
         (void)ls_foreign_peek(of_item[path.list], (void *)list, sizeof(list));
-        for (path.table = 0; path.table < LIST_WORDS; path.table++) {
+        for (path.table = 0; path.table < LS_LIST_TABLE_WITHIN; path.table++) {
             if (is_table_of(list, list[path.table])) {
                 return true;
             }
@@ -207,7 +183,7 @@ enum ls_sequence_kind ls_sequence_find(struct ls_sequence *s)
     }
     const enum ls_open_table_kind kind = ls_open_table_name(word_of(table, 1), s->name);
     s->object = word_of(word_of(table, 0), path.object);
-    s->layout = path.layout;
+    s->layout = &ls_series()->sequence;
     return s->object == NULL || kind == LS_OPEN_TABLE_UNKNOWN ? LS_SEQUENCE_UNKNOWN
            : kind == LS_OPEN_TABLE_TEMPORARY                  ? LS_SEQUENCE_TEMPORARY
                                                               : LS_SEQUENCE_PERMANENT;
@@ -241,7 +217,8 @@ static bool is_before(const struct ls_sequence *s, uint64_t a, uint64_t b)
 /* With INCREMENT BY 0, the next value can be after the row's. */
 static uint64_t mark_of(const struct ls_sequence *s)
 {
-    const uint64_t row = get(s->object, MARK), next = get(s->object, s->layout->next);
+    const uint64_t row = get(s->object, LS_SEQUENCE_MARK_AT),
+                   next = get(s->object, s->layout->next);
 
     return is_before(s, row, next) ? next : row;
 }
@@ -269,14 +246,14 @@ struct ls_sequence_state ls_sequence_read(struct ls_sequence *s)
         .stamp = get(s->object, l->restart),
         .mark = mark_of(s),
         .round = get(s->object, l->round),
-        .min = get(s->object, MIN),
-        .max = get(s->object, MAX),
+        .min = get(s->object, LS_SEQUENCE_MIN_AT),
+        .max = get(s->object, LS_SEQUENCE_MAX_AT),
         .cache = get(s->object, l->cache),
         .increment = (int64_t)get(s->object, l->increment),
         .step = global_value(global_step),
         .offset = global_value(global_offset),
         .server_id = ls_symbols.server_id != NULL ? (uint32_t)*ls_symbols.server_id : 0,
-        .type = l->type != 0 ? (uint8_t)s->object[l->type] : TYPE_LONGLONG,
+        .type = l->type != 0 ? (uint8_t)s->object[l->type] : LS_MYSQL_TYPE_LONGLONG,
         .cycles = s->object[l->cycles] != 0,
         .is_unsigned = is_unsigned(s->object, l)};
     unlock(s);
@@ -285,9 +262,9 @@ struct ls_sequence_state ls_sequence_read(struct ls_sequence *s)
 
 void ls_sequence_fail(enum ls_sequence_failure why, const char *text)
 {
-    const unsigned codes[] = {[LS_SEQUENCE_NOT_READY] = 1047,
-                              [LS_SEQUENCE_TIMED_OUT] = 1205,
-                              [LS_SEQUENCE_CONFLICT] = 1213};
+    const unsigned codes[] = {[LS_SEQUENCE_NOT_READY] = LS_ER_UNKNOWN_COM_ERROR,
+                              [LS_SEQUENCE_TIMED_OUT] = LS_ER_LOCK_WAIT_TIMEOUT,
+                              [LS_SEQUENCE_CONFLICT] = LS_ER_LOCK_DEADLOCK};
 
     if (why == LS_SEQUENCE_CONFLICT && ls_symbols.request_rollback != NULL) {
         ls_symbols.request_rollback(ls_server_connection(), true);
@@ -302,7 +279,7 @@ enum ls_sequence_call ls_sequence_hand_out(struct ls_sequence *s, uint64_t stamp
 
     lock(s);
     if (get(s->object, s->layout->restart) == stamp && get(s->object, s->layout->round) == round &&
-        is_before(s, value, get(s->object, MARK))) {
+        is_before(s, value, get(s->object, LS_SEQUENCE_MARK_AT))) {
         set(s->object, s->layout->next, value);
         how = call(s);
     }
@@ -316,7 +293,7 @@ enum ls_sequence_call ls_sequence_call_at(struct ls_sequence *s, uint64_t *round
 
     lock(s);
     const bool is_cached = has_stamp(s) && *round == get(s->object, l->round) &&
-                           is_before(s, *next, get(s->object, MARK));
+                           is_before(s, *next, get(s->object, LS_SEQUENCE_MARK_AT));
     set(s->object, l->next, is_cached ? *next : mark_of(s));
     const enum ls_sequence_call how = call(s);
     *round = get(s->object, l->round);
@@ -330,7 +307,7 @@ enum ls_sequence_call ls_sequence_call_at(struct ls_sequence *s, uint64_t *round
 static void align(const struct ls_sequence *s)
 {
     const struct ls_sequence_layout *l = s->layout;
-    const uint64_t step = global_value(global_step), max = get(s->object, MAX);
+    const uint64_t step = global_value(global_step), max = get(s->object, LS_SEQUENCE_MAX_AT);
     const uint64_t next = mark_of(s);
     const bool as_unsigned = is_unsigned(s->object, l);
 

@@ -1,6 +1,7 @@
 /* Reads the statement's command, whose name the server's Com_ counters have, and some variables. */
 #include "plugin/provider/mariadb/server/session.h"
 
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 #include "plugin/sql/statement.h"
@@ -16,8 +17,6 @@
  * mismatch. MariaDB's test MDEV-30764 relies on its success on the other nodes. */
 #define NO_TABLES "'SEQUENCE'"
 #define VALUE_SIZE 96
-#define SCOPE_SESSION 1
-#define SCOPE_GLOBAL 2
 #define COUNTER_SIZE sizeof(unsigned long) /* the counters are an array by command; SELECT is 0 */
 
 static const void *alter_algorithm, *time_zone, *wsrep_on, *sync_frm, *sync_binlog;
@@ -344,7 +343,7 @@ static const char *value_of(const void *variable, int scope)
 
 char *ls_session_replicates(void)
 {
-    return (char *)value_of(wsrep_on, SCOPE_SESSION);
+    return (char *)value_of(wsrep_on, LS_SHOW_OPT_SESSION);
 }
 
 const char *ls_session_write_obstacle(void)
@@ -356,19 +355,19 @@ const char *ls_session_write_obstacle(void)
 
 const volatile char *ls_session_sync_frm(void)
 {
-    return value_of(sync_frm, SCOPE_GLOBAL);
+    return value_of(sync_frm, LS_SHOW_OPT_GLOBAL);
 }
 
 bool ls_session_syncs_binlog(void)
 {
-    const void *period = value_of(sync_binlog, SCOPE_GLOBAL);
+    const void *period = value_of(sync_binlog, LS_SHOW_OPT_GLOBAL);
 
     return period == NULL || *(const volatile unsigned *)period == 1;
 }
 
 bool ls_session_chains_commits(void)
 {
-    const char *value = value_of(completion_type, SCOPE_SESSION);
+    const char *value = value_of(completion_type, LS_SHOW_OPT_SESSION);
 
     return value == NULL || strcmp(value, "CHAIN") == 0;
 }
@@ -377,7 +376,8 @@ bool ls_session_has_usual_isolation(void)
 {
     static const char *const levels[] = {"READ-UNCOMMITTED", "READ-COMMITTED", "REPEATABLE-READ",
                                          "SERIALIZABLE"};
-    const char *usual = ls_symbols.isolation != NULL ? value_of(isolation, SCOPE_SESSION) : NULL;
+    const char *usual =
+        ls_symbols.isolation != NULL ? value_of(isolation, LS_SHOW_OPT_SESSION) : NULL;
     const size_t level = usual != NULL ? (size_t)ls_symbols.isolation(ls_server_connection()) : 0;
 
     return usual != NULL && level < sizeof(levels) / sizeof(levels[0]) &&
@@ -386,7 +386,7 @@ bool ls_session_has_usual_isolation(void)
 
 bool ls_session_limits_alter(void)
 {
-    const char *value = value_of(alter_algorithm, SCOPE_SESSION);
+    const char *value = value_of(alter_algorithm, LS_SHOW_OPT_SESSION);
 
     return value != NULL && strcmp(value, "DEFAULT") != 0;
 }
@@ -406,8 +406,8 @@ static bool has_global_time_zone(void)
 
 const char *ls_session_time_zone(bool own)
 {
-    const char *name =
-        value_of(time_zone, own && !has_global_time_zone() ? SCOPE_SESSION : SCOPE_GLOBAL);
+    const char *name = value_of(time_zone, own && !has_global_time_zone() ? LS_SHOW_OPT_SESSION
+                                                                          : LS_SHOW_OPT_GLOBAL);
 
     return name != NULL && strlen(name) <= UINT8_MAX ? name : NULL;
 }
@@ -415,7 +415,7 @@ const char *ls_session_time_zone(bool own)
 /* A double has the seconds of this century to less than half a microsecond. */
 bool ls_session_microseconds(uint32_t *microseconds)
 {
-    const char *value = value_of(timestamp, SCOPE_SESSION);
+    const char *value = value_of(timestamp, LS_SHOW_OPT_SESSION);
     double seconds;
 
     if (value == NULL) {
@@ -428,7 +428,7 @@ bool ls_session_microseconds(uint32_t *microseconds)
 
 int64_t ls_session_seconds(void)
 {
-    const char *value = value_of(timestamp, SCOPE_SESSION);
+    const char *value = value_of(timestamp, LS_SHOW_OPT_SESSION);
     double seconds = 0;
 
     if (value != NULL) {
@@ -439,14 +439,14 @@ int64_t ls_session_seconds(void)
 
 bool ls_session_shares_time(void)
 {
-    const char *value = value_of(secure_timestamp, SCOPE_GLOBAL);
+    const char *value = value_of(secure_timestamp, LS_SHOW_OPT_GLOBAL);
 
     return value == NULL || strcmp(value, "NO") == 0 || strcmp(value, "SUPER") == 0;
 }
 
 bool ls_session_distrusts_replicated_time(void)
 {
-    const char *value = value_of(secure_timestamp, SCOPE_GLOBAL);
+    const char *value = value_of(secure_timestamp, LS_SHOW_OPT_GLOBAL);
 
     return value != NULL && strcmp(value, "YES") == 0;
 }
@@ -458,7 +458,7 @@ bool ls_session_has_collations(void)
 
 const char *ls_session_collations(void)
 {
-    return value_of(collations, SCOPE_SESSION);
+    return value_of(collations, LS_SHOW_OPT_SESSION);
 }
 
 /* As SQL. The numbers are small, and 4 or 8 bytes long depending on the server's series. */
@@ -489,8 +489,8 @@ void ls_session_unusual_settings(bool of_accounts, char *out, size_t size)
 
     out[0] = '\0';
     for (const struct setting *s = settings; s < settings + SETTING_COUNT; s++) {
-        if (s->of_accounts == of_accounts && read_setting(s, SCOPE_SESSION, own) &&
-            read_setting(s, SCOPE_GLOBAL, global) && strcmp(own, NO_TABLES) != 0 &&
+        if (s->of_accounts == of_accounts && read_setting(s, LS_SHOW_OPT_SESSION, own) &&
+            read_setting(s, LS_SHOW_OPT_GLOBAL, global) && strcmp(own, NO_TABLES) != 0 &&
             (strcmp(own, s->stock) != 0 || strcmp(own, global) != 0)) {
             size_t used = strlen(out);
             /* A bare string has the connection's character set, and the server looks a storage
@@ -501,7 +501,7 @@ void ls_session_unusual_settings(bool of_accounts, char *out, size_t size)
         }
     }
     /* COPY overrides a statement's own ALGORITHM. The other values can only make it fail. */
-    const char *algorithm = value_of(alter_algorithm, SCOPE_SESSION);
+    const char *algorithm = value_of(alter_algorithm, LS_SHOW_OPT_SESSION);
     if (!of_accounts && algorithm != NULL && strcmp(algorithm, "COPY") == 0) {
         size_t used = strlen(out);
         snprintf(out + used, size - used, "%salter_algorithm='COPY'", used > 0 ? ", " : "");
@@ -512,13 +512,13 @@ bool ls_session_creates_in_vain(void)
 {
     char engine[VALUE_SIZE];
 
-    return ls_session_creates_table() && read_setting(&settings[0], SCOPE_SESSION, engine) &&
+    return ls_session_creates_table() && read_setting(&settings[0], LS_SHOW_OPT_SESSION, engine) &&
            strcmp(engine, NO_TABLES) == 0;
 }
 
 const char *ls_session_default_engine(void)
 {
-    const char *name = value_of(settings[0].variable, SCOPE_SESSION);
+    const char *name = value_of(settings[0].variable, LS_SHOW_OPT_SESSION);
 
     return name != NULL ? name : "";
 }
@@ -527,12 +527,13 @@ bool ls_session_enforces_innodb(void)
 {
     char engine[VALUE_SIZE];
 
-    return read_setting(&settings[1], SCOPE_SESSION, engine) && strcmp(engine, "'InnoDB'") == 0;
+    return read_setting(&settings[1], LS_SHOW_OPT_SESSION, engine) &&
+           strcmp(engine, "'InnoDB'") == 0;
 }
 
 bool ls_session_takes_utf8_for_mb4(void)
 {
-    const char *value = value_of(old_mode, SCOPE_SESSION);
+    const char *value = value_of(old_mode, LS_SHOW_OPT_SESSION);
 
     return value != NULL && strstr(value, "UTF8_IS_UTF8MB3") == NULL;
 }

@@ -1,6 +1,7 @@
 /* See statement_session.h. */
 #include "plugin/provider/mariadb/server/statement_session.h"
 
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 #include "plugin/sql/clauses.h"
@@ -15,10 +16,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define COM_SLAVE_WORKER 251
-#define COM_SLAVE_SQL 253
-#define SCOPE_SESSION 1
-#define CHARSET_PRIMARY 32
 #define CHARACTER_MAX 4 /* bytes */
 
 static const void *sql_mode, *insert_id, *osu_method;
@@ -49,20 +46,21 @@ bool ls_statement_session_follows_primary(void)
     void *connection = ls_symbols.command != NULL ? ls_server_connection() : NULL;
     const int command = connection != NULL ? ls_symbols.command(connection) : 0;
 
-    return command == COM_SLAVE_SQL || command == COM_SLAVE_WORKER;
+    return command == LS_COM_SLAVE_SQL || command == LS_COM_SLAVE_WORKER;
 }
 
 bool ls_statement_session_is_worker(void)
 {
     return ls_statement_session_follows_primary() &&
-           ls_symbols.command(ls_server_connection()) == COM_SLAVE_WORKER;
+           ls_symbols.command(ls_server_connection()) == LS_COM_SLAVE_WORKER;
 }
 
 static const char *value_of(const void *variable)
 {
     static const struct ls_server_text no_base = {"", 0};
 
-    return ls_symbols.variable_value(variable, ls_server_connection(), SCOPE_SESSION, &no_base);
+    return ls_symbols.variable_value(variable, ls_server_connection(), LS_SHOW_OPT_SESSION,
+                                     &no_base);
 }
 
 struct ls_sql_text ls_statement_session_text(void)
@@ -168,7 +166,7 @@ size_t ls_statement_session_encode_collations(const char *map,
     for (out[0] = 0; out[0] < LS_SESSION_COLLATIONS_MAX &&
                      sscanf(map, "%63[^=]=%127[^,]%n", charset, collation, &used) == 2;
          map += used + (map[used] == ',')) {
-        unsigned from = ls_symbols.charset_number(charset, CHARSET_PRIMARY, 0),
+        unsigned from = ls_symbols.charset_number(charset, LS_MY_CS_PRIMARY, 0),
                  to = ls_symbols.collation_number(collation, 0);
         if (from == 0 || to == 0) {
             return 0;

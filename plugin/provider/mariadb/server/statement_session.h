@@ -3,9 +3,8 @@
 #ifndef LS_PROVIDER_MARIADB_SERVER_STATEMENT_SESSION_H
 #define LS_PROVIDER_MARIADB_SERVER_STATEMENT_SESSION_H
 
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/sql/statement.h"
-
-#define LS_SESSION_COLLATIONS_MAX 8 /* the server's limit for character_set_collations */
 
 /* Returns false if the server lacks what the functions of this paragraph need. They must not be
  * called then. */

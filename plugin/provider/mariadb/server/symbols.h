@@ -5,11 +5,11 @@
 #ifndef LS_PROVIDER_MARIADB_SERVER_SYMBOLS_H
 #define LS_PROVIDER_MARIADB_SERVER_SYMBOLS_H
 
+#include "plugin/provider/mariadb/server/structs.h"
+
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
-
-struct ls_show_var;
 
 /* What the symbols are needed for. compat.c has each one's name, and what is lost with it. */
 enum ls_guarantee {
@@ -48,57 +48,6 @@ enum ls_guarantee {
 #define LS_FOR_PLUGINS (LS_FOR_DURABILITY | LS_FOR_LOCK_RETRY | LS_FOR_REDO)
 #define LS_FOR_OWN_SESSION (LS_FOR_DIGESTS | LS_FOR_EQUAL_DDL)
 
-struct ls_server_text {
-    const char *str;
-    size_t length;
-};
-
-/* A LEX_USER */
-struct ls_server_account {
-    struct ls_server_text user, host;
-    void *login;
-};
-
-/* A SHOW_VAR that names a counter of the session. */
-struct ls_server_status {
-    const char *name;
-    size_t offset;
-    int type;
-};
-
-struct ls_server_plugin;
-struct ls_sql_service;
-
-/* The encryption service of the plugin interface. */
-struct ls_server_encryption {
-    unsigned (*latest_version)(unsigned id);
-    unsigned (*get_key)(unsigned id, unsigned version, unsigned char *key, unsigned *size);
-    unsigned (*context_size)(unsigned id, unsigned version);
-    int (*init)(void *context, const unsigned char *key, unsigned key_size, const unsigned char *iv,
-                unsigned iv_size, int flags, unsigned id, unsigned version);
-    int (*update)(void *context, const unsigned char *in, unsigned size, unsigned char *out,
-                  unsigned *out_size);
-    int (*finish)(void *context, unsigned char *out, unsigned *out_size);
-};
-
-struct ls_server_gtid {
-    unsigned domain, server;
-    unsigned long long number;
-};
-
-/* A PSI_stage_info */
-struct ls_server_stage {
-    unsigned key;
-    const char *name;
-    int flags;
-};
-
-/* A MYSQL_XID */
-struct ls_server_xid {
-    long format, global_size, branch_size;
-    char data[128];
-};
-
 /* MYSQL_BIN_LOG::log_and_order() */
 typedef int ls_server_log_commit(void *log, void *thd, unsigned long long xid, bool all,
                                  bool prepare_ordered, bool commit_ordered);
@@ -112,8 +61,36 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
  * fields that differ by the suffix _11, one is enough. */
 #define LS_SYMBOLS(FN, VAR) LS_HOOK_SYMBOLS(FN, VAR) LS_CALL_SYMBOLS(FN, VAR)
 
+/* The names of the methods that a storage engine inherits begin with this. */
+#define LS_HANDLER_METHODS "_ZN7handler"
+
 /* The places that are patched, and the functions that were there. Only hooks/ may use these. */
 #define LS_HOOK_SYMBOLS(FN, VAR)                                                                   \
+    /* the marks by which a slot or an object is recognised */                                     \
+    FN(LS_FOR_TRANSPARENT, execute_create, "_ZN25Sql_cmd_create_table_like7executeEP3THD", void,   \
+       void)                                                                                       \
+    FN(LS_FOR_TRANSPARENT, execute_alter_sequence, "_ZN22Sql_cmd_alter_sequence7executeEP3THD",    \
+       void, void)                                                                                 \
+    FN(LS_FOR_TRANSPARENT, load_job, "_ZN14Event_job_data13load_from_rowEP3THDP5TABLE", void,      \
+       void)                                                                                       \
+    FN(LS_FOR_SINGLE_SYNC, delete_ticket, "_ZN10MDL_ticketD0Ev", void, void)                       \
+    FN(LS_FOR_SEARCH, read_index, "_ZN7handler18index_read_idx_mapEPhjPKhm16ha_rkey_function",     \
+       void, void)                                                                                 \
+    FN(LS_FOR_SEARCH, read_index_11, "_ZN7handler18index_read_idx_mapEPhjPKhj16ha_rkey_function",  \
+       void, void)                                                                                 \
+    FN(LS_FOR_SEARCH, read_range, "_ZN7handler16read_range_firstEPK12st_key_rangeS2_bb", void,     \
+       void)                                                                                       \
+    FN(LS_FOR_TRANSPARENT, next_value, "_ZN17Item_func_nextval7val_intEv", void, void)             \
+    FN(LS_FOR_TRANSPARENT, set_value, "_ZN16Item_func_setval7val_intEv", void, void)               \
+    FN(LS_FOR_TRANSPARENT, get_lock, "_ZN18Item_func_get_lock7val_intEv", void, void)              \
+    FN(LS_FOR_TRANSPARENT, release_named_lock, "_ZN22Item_func_release_lock7val_intEv", void,      \
+       void)                                                                                       \
+    FN(LS_FOR_TRANSPARENT, is_free_lock, "_ZN22Item_func_is_free_lock7val_intEv", void, void)      \
+    FN(LS_FOR_TRANSPARENT, is_used_lock, "_ZN22Item_func_is_used_lock7val_intEv", void, void)      \
+    FN(LS_FOR_TRANSPARENT, number_as_text, "_ZN13Item_int_func7val_strEP6String", void, void)      \
+    FN(LS_FOR_TRANSPARENT, number_as_real, "_ZN13Item_int_func8val_realEv", void, void)            \
+    VAR(LS_FOR_TRANSPARENT, context_table, "_ZTV18Event_creation_ctx", void *const)                \
+    /* the places */                                                                               \
     FN(LS_FOR_ROLLBACK | LS_FOR_TRANSPARENT, find_engine,                                          \
        "_Z25ha_resolve_by_legacy_typeP3THD14legacy_db_type", void *, void *thd, int type)          \
     VAR(0, engines, "hton2plugin", const struct ls_server_plugin *const)                           \
@@ -249,7 +226,7 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
        "_ZN5wsrep11transaction17start_transactionERKNS_14transaction_idE", int, void *transaction, \
        const uint64_t *id)                                                                         \
     FN(0, client_ip, "thd_client_ip", const char *, void *thd)                                     \
-    VAR(0, status_variables, "status_vars", const struct ls_show_var)                              \
+    VAR(0, status_variables, "status_vars", const struct ls_server_shown)                          \
     FN(0, describe, "thd_get_error_context_description", char *, void *thd, char *buffer,          \
        unsigned size, unsigned query_size)                                                         \
     VAR(0, server_id, "server_id", const volatile unsigned long)                                   \

@@ -2,41 +2,26 @@
  * found by looking at one of our own. */
 #include "plugin/provider/mariadb/server/table_locks.h"
 
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/session.h"
+#include "plugin/provider/mariadb/server/structs.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 
 #include <stdatomic.h>
 #include <string.h>
 
-/* Values of the server's enums. */
-#define NAMESPACE_BACKUP 0
-#define NAMESPACE_TABLE 2
-#define NAMESPACE_FUNCTION 3
-#define NAMESPACE_PACKAGE_BODY 5 /* procedures are in between */
-#define DURATION_STATEMENT 0
-#define DURATION_EXPLICIT 2
-#define BACKUP_TRANS_DML 8
-#define SQLCOM_SELECT 0
-
-#define TICKET_WORDS 10
-#define KEY_HEADER_MOST 32
 #define SAMPLE "#lockstep"
 
 static const struct {
     int number;
     const char *name;
 } types[] = {[LS_TABLE_LOCK_OTHER] = {-1, ""},
-             [LS_TABLE_LOCK_DEFINITION] = {1, "MDL_SHARED"},
-             [LS_TABLE_LOCK_WRITE] = {4, "MDL_SHARED_WRITE"},
-             [LS_TABLE_LOCK_READ_ONLY] = {6, "MDL_SHARED_READ_ONLY"},
-             [LS_TABLE_LOCK_NO_WRITE] = {7, "MDL_SHARED_NO_WRITE"},
-             [LS_TABLE_LOCK_EXCLUSIVE] = {9, "MDL_EXCLUSIVE"}};
-
-/* Space for an MDL_request, which has under 500 bytes. Only the server reads it. */
-struct request {
-    void *words[256];
-};
+             [LS_TABLE_LOCK_DEFINITION] = {LS_MDL_SHARED, "MDL_SHARED"},
+             [LS_TABLE_LOCK_WRITE] = {LS_MDL_SHARED_WRITE, "MDL_SHARED_WRITE"},
+             [LS_TABLE_LOCK_READ_ONLY] = {LS_MDL_SHARED_READ_ONLY, "MDL_SHARED_READ_ONLY"},
+             [LS_TABLE_LOCK_NO_WRITE] = {LS_MDL_SHARED_NO_WRITE, "MDL_SHARED_NO_WRITE"},
+             [LS_TABLE_LOCK_EXCLUSIVE] = {LS_MDL_EXCLUSIVE, "MDL_EXCLUSIVE"}};
 
 static _Thread_local struct {
     size_t context_word;      /* in a ticket */
@@ -58,29 +43,29 @@ static void *own_context(void)
     return ls_symbols.lock_context(ls_symbols.current());
 }
 
-static void *describe_for(struct request *r, const char *db, const char *table,
+static void *describe_for(struct ls_server_request *r, const char *db, const char *table,
                           enum ls_table_lock_type type, int duration)
 {
     memset(r, 0, sizeof(*r));
-    ls_symbols.init_request(r, NAMESPACE_TABLE, db, table, types[type].number, duration, __FILE__,
+    ls_symbols.init_request(r, LS_MDL_KEY_TABLE, db, table, types[type].number, duration, __FILE__,
                             __LINE__);
     return r;
 }
 
-static void *describe(struct request *r, const char *db, const char *table,
+static void *describe(struct ls_server_request *r, const char *db, const char *table,
                       enum ls_table_lock_type type)
 {
-    return describe_for(r, db, table, type, DURATION_EXPLICIT);
+    return describe_for(r, db, table, type, LS_MDL_EXPLICIT);
 }
 
 /* A rollback on an applier has released the lock already. */
 static void *find(const char *db, const char *table, enum ls_table_lock_type type)
 {
-    struct request r;
+    struct ls_server_request r;
     int duration = 0;
     void *ticket = ls_symbols.find_lock(own_context(), describe(&r, db, table, type), &duration);
 
-    return duration == DURATION_EXPLICIT ? ticket : NULL;
+    return duration == LS_MDL_EXPLICIT ? ticket : NULL;
 }
 
 static enum ls_table_lock_type type_of(const void *ticket)
@@ -98,13 +83,13 @@ static bool read_layout(void *const *ticket)
 {
     static const char name[] = "\2" SAMPLE "\0" SAMPLE;
     const char *key = ls_symbols.lock_key(ticket);
-    const char *at = memmem(key, KEY_HEADER_MOST + sizeof(name), name, sizeof(name));
+    const char *at = memmem(key, LS_MDL_KEY_NAME_WITHIN + sizeof(name), name, sizeof(name));
     size_t word = 0;
 
-    while (word < TICKET_WORDS && ticket[word] != own_context()) {
+    while (word < LS_TICKET_OWNER_WITHIN && ticket[word] != own_context()) {
         word++;
     }
-    if (at == NULL || word == TICKET_WORDS) {
+    if (at == NULL || word == LS_TICKET_OWNER_WITHIN) {
         return false;
     }
     layout.context_word = word;
@@ -139,7 +124,7 @@ void ls_table_locks_detach(struct ls_own_connection *c)
 bool ls_table_locks_take(const char *db, const char *table, enum ls_table_lock_type type,
                          int64_t timeout_us)
 {
-    struct request r;
+    struct ls_server_request r;
 
     (void)ls_server_forget_kill(); /* by DDL that an earlier lock has held up */
     return !ls_symbols.take_lock(own_context(), describe(&r, db, table, type),
@@ -151,10 +136,9 @@ bool ls_table_locks_take(const char *db, const char *table, enum ls_table_lock_t
 bool ls_table_locks_take_for_statement(const char *db, const char *table,
                                        enum ls_table_lock_type type, int64_t timeout_us)
 {
-    struct request r;
+    struct ls_server_request r;
 
-    return !ls_symbols.take_lock(own_context(),
-                                 describe_for(&r, db, table, type, DURATION_STATEMENT),
+    return !ls_symbols.take_lock(own_context(), describe_for(&r, db, table, type, LS_MDL_STATEMENT),
                                  (double)timeout_us / 1e6);
 }
 
@@ -162,7 +146,7 @@ bool ls_table_locks_take_for_statement(const char *db, const char *table,
 bool ls_table_locks_try(const char *db, const char *table, enum ls_table_lock_type type)
 {
     char *replicates = ls_session_replicates(), was = *replicates;
-    struct request r;
+    struct ls_server_request r;
 
     *replicates = 0;
     ls_symbols.try_lock(own_context(), describe(&r, db, table, type));
@@ -194,7 +178,7 @@ static int visit(void *ticket, void *arg, bool granted)
     };
 
     lock.connection_id = ls_symbols.thread_id(lock.connection);
-    if (name[0] == NAMESPACE_TABLE) {
+    if (name[0] == LS_MDL_KEY_TABLE) {
         lock.db = name + 1;
         lock.table = lock.db + strlen(lock.db) + 1;
         lock.type = type_of(ticket);
@@ -223,9 +207,9 @@ static int visit_own(void *ticket, void *arg, bool granted)
     if (!granted || ((void **)ticket)[layout.context_word] != w->context) {
         return 0;
     }
-    if (name[0] == NAMESPACE_TABLE) {
+    if (name[0] == LS_MDL_KEY_TABLE) {
         w->fn(w->ctx, name + 1, name + 1 + strlen(name + 1) + 1);
-    } else if (name[0] >= NAMESPACE_FUNCTION && name[0] <= NAMESPACE_PACKAGE_BODY) {
+    } else if (name[0] >= LS_MDL_KEY_FUNCTION && name[0] <= LS_MDL_KEY_PACKAGE_BODY) {
         w->fn(w->ctx, "mysql", "proc");
     }
     return 0;
@@ -235,7 +219,7 @@ static int visit_own(void *ticket, void *arg, bool granted)
  * reads it. No lock conflicts with the sample. */
 static bool learn_layout_as_client(void)
 {
-    struct request r;
+    struct ls_server_request r;
 
     ls_symbols.try_lock(own_context(), describe(&r, SAMPLE, SAMPLE, LS_TABLE_LOCK_WRITE));
     return learn_layout();
@@ -294,7 +278,7 @@ void ls_table_locks_note_write(void)
     void *connection = atomic_load(&notes_writes) ? ls_server_connection() : NULL;
 
     if (connection != NULL &&
-        ls_symbols.owns_lock(own_context(), NAMESPACE_BACKUP, "", "", BACKUP_TRANS_DML)) {
+        ls_symbols.owns_lock(own_context(), LS_MDL_KEY_BACKUP, "", "", LS_MDL_BACKUP_TRANS_DML)) {
         noted_transaction = ls_symbols.transaction_id(connection);
     }
 }
@@ -315,7 +299,7 @@ bool ls_table_locks_may_have_written(void)
     if (!atomic_load(&notes_writes) || noted_transaction == ls_symbols.transaction_id(connection)) {
         return true;
     }
-    if (ls_symbols.command_kind(connection) == SQLCOM_SELECT) {
+    if (ls_symbols.command_kind(connection) == LS_SQLCOM_SELECT) {
         return false;
     }
     bool found = (ls_server_holds_table_locks() && ls_server_autocommit_is_off()) ||

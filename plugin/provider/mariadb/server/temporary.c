@@ -2,6 +2,7 @@
 #include "plugin/provider/mariadb/server/temporary.h"
 
 #include "plugin/provider/mariadb/formats/rewrite.h"
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/session.h"
 #include "plugin/provider/mariadb/server/symbols.h"
@@ -12,8 +13,6 @@
 #include <string.h>
 
 #define NAMES_SIZE (2 * LS_TABLE_NAME_SIZE)
-/* The bits of sql_mode from POSTGRESQL to ANSI: other dialects, and NO_..._OPTIONS. */
-#define MODES_THAT_OMIT UINT64_C(0x7ff00)
 
 /* The database and the table, each with its NUL, as the server looks them up. Returns the size; 0:
  * the key names no table. */
@@ -138,5 +137,5 @@ bool ls_temporary_is_sent_in_part(const void *events, size_t size)
         return false;
     }
     free(query.memory);
-    return (query.text.sql_mode & MODES_THAT_OMIT) != 0;
+    return (query.text.sql_mode & LS_MODES_THAT_OMIT) != 0;
 }

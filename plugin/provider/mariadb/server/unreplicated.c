@@ -3,6 +3,7 @@
  * could need. */
 #include "plugin/provider/mariadb/server/unreplicated.h"
 
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/nested_sql.h"
 #include "plugin/provider/mariadb/server/query_event.h"
 #include "plugin/provider/mariadb/server/server.h"
@@ -16,14 +17,6 @@
 #include <stdatomic.h>
 #include <stdlib.h>
 #include <string.h>
-
-/* Values of the server's enums. */
-#define NAMESPACE_SCHEMA 1
-#define NAMESPACE_TABLE 2
-#define NAMESPACE_FUNCTION 3
-#define NAMESPACE_PROCEDURE 4
-#define LOCK_INTENTION 0
-#define LOCK_EXCLUSIVE 9
 
 #define DROP "DROP SEQUENCE IF EXISTS "
 
@@ -56,11 +49,11 @@ static struct pending *add(const struct ls_table_name *object, const struct ls_t
 static void note_routine(const struct ls_sql_text *text)
 {
     const struct ls_statement st = ls_statement_parse(text);
-    const int space = st.target == LS_ON_FUNCTION ? NAMESPACE_FUNCTION : NAMESPACE_PROCEDURE;
+    const int space = st.target == LS_ON_FUNCTION ? LS_MDL_KEY_FUNCTION : LS_MDL_KEY_PROCEDURE;
     struct ls_table_name n;
 
     if (ls_statement_session_resolve(&st.object, &n) &&
-        owns(space, n.db, n.table, LOCK_EXCLUSIVE)) {
+        owns(space, n.db, n.table, LS_MDL_EXCLUSIVE)) {
         struct pending *p = add(&n, &(struct ls_table_name){"mysql", "proc"});
         p->event = ls_query_event_create_in(n.db, text, &p->size);
     }
@@ -76,7 +69,7 @@ static void note_sequences(const struct ls_sql_text *text)
         const struct ls_sql_name name = ls_lexer_take_name(&s);
 
         if (ls_statement_session_resolve(&name, &n) && ls_statement_session_is_temporary(&n) &&
-            owns(NAMESPACE_TABLE, n.db, n.table, LOCK_EXCLUSIVE)) {
+            owns(LS_MDL_KEY_TABLE, n.db, n.table, LS_MDL_EXCLUSIVE)) {
             const char *end = ls_sql_quote(stpcpy(drop, DROP), n.table, strlen(n.table));
             struct pending *p = add(&n, &n);
             p->event = ls_query_event_create_in(
@@ -104,7 +97,7 @@ static bool has_locks(void)
 {
     const struct pending *p = pending;
 
-    while (p != NULL && !owns(NAMESPACE_SCHEMA, p->object.db, "", LOCK_INTENTION)) {
+    while (p != NULL && !owns(LS_MDL_KEY_SCHEMA, p->object.db, "", LS_MDL_INTENTION_EXCLUSIVE)) {
         p = p->next;
     }
     return p != NULL;

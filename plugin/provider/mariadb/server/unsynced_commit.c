@@ -2,53 +2,46 @@
  * layout is known, and only if its neighbours are as expected. */
 #include "plugin/provider/mariadb/server/unsynced_commit.h"
 
+#include "plugin/provider/mariadb/server/constants.h"
+#include "plugin/provider/mariadb/server/series.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 
 #include <stdatomic.h>
 #include <string.h>
 
-#define OPTIONS_OF_TRANSACTION (3LL << 19) /* autocommit=0, BEGIN */
-
-/* Distances from commit. prepare_ordered is the first function that InnoDB lacks. */
-static const struct layout {
-    unsigned series;
-    size_t rollback, commit_ordered, prepare_ordered;
-} layouts[] = {{1011, 2, 1, 4}, {1108, 1, 9, 10}};
+#define OPTIONS_OF_TRANSACTION (LS_OPTION_NOT_AUTOCOMMIT | LS_OPTION_BEGIN)
 
 static ls_storage_call *commit_ordered;
-static _Atomic unsigned series;
+static atomic_bool knows_layout;
 static _Thread_local void *asked; /* a connection */
 static ls_omits_prepares *_Atomic omits_prepares;
 static void *omits_prepares_ctx;
 static _Thread_local bool unprepared;
 
-void ls_unsynced_commit_find(ls_storage_call *const *commit, size_t to_rollback)
+void ls_unsynced_commit_find(ls_storage_call *const *innodb)
 {
-    for (size_t i = 0; i < sizeof(layouts) / sizeof(layouts[0]); i++) {
-        const struct layout *l = &layouts[i];
-        bool fits = l->rollback == to_rollback;
+    const struct ls_engine_slots *at = &ls_series()->slots;
 
-        for (size_t k = 0; fits && k <= l->prepare_ordered + 1; k++) {
-            fits = (commit[k] == NULL) == (k == l->prepare_ordered);
-        }
-        if (fits) {
-            commit_ordered = commit[l->commit_ordered];
-            atomic_store(&series, l->series);
+    for (size_t i = at->commit; i <= at->prepare_ordered + 1; i++) {
+        if ((innodb[i] == NULL) != (i == at->prepare_ordered)) {
+            return;
         }
     }
+    commit_ordered = innodb[at->commit_ordered];
+    atomic_store(&knows_layout, true);
 }
 
 bool ls_unsynced_commit_knows_layout(void)
 {
-    return atomic_load(&series) != 0;
+    return atomic_load(&knows_layout);
 }
 
 /* The server also commits and prepares each statement inside a transaction. */
 static bool ends_transaction(void *connection, uintptr_t b, uintptr_t c, const char *state)
 {
     const struct ls_symbols *s = &ls_symbols;
-    bool all = (uint8_t)(s->binlog != NULL ? c : b) != 0;
+    bool all = (uint8_t)(ls_series()->has_participants ? b : c) != 0;
 
     return (all || s->test_options(connection, OPTIONS_OF_TRANSACTION) == 0) &&
            strcmp(s->transaction_state(connection), state) == 0;
@@ -72,7 +65,8 @@ bool ls_unsynced_commit_omits_prepare(uintptr_t a, uintptr_t b, uintptr_t c)
     void *connection =
         omits != NULL && s->transaction_state != NULL ? ls_server_connection() : NULL;
 
-    unprepared = connection != NULL && (uintptr_t)connection == (s->binlog != NULL ? b : a) &&
+    unprepared = connection != NULL &&
+                 (uintptr_t)connection == (ls_series()->has_participants ? a : b) &&
                  ends_transaction(connection, b, c, "preparing") && omits(omits_prepares_ctx);
     return unprepared;
 }
@@ -95,9 +89,9 @@ bool ls_unsynced_commit_take_unprepared(void)
 bool ls_unsynced_commit_is_possible(const struct ls_innodb *innodb)
 {
     return innodb->flush_at_commit != NULL && *innodb->flush_at_commit == 1 &&
-           innodb->server_version / 100 == atomic_load(&series) &&
-           ls_innodb_flush_timeout(innodb) <= 1 && ls_symbols.flush_logs != NULL &&
-           ls_symbols.transaction_state != NULL && ls_server_replicates_all_rows();
+           atomic_load(&knows_layout) && ls_innodb_flush_timeout(innodb) <= 1 &&
+           ls_symbols.flush_logs != NULL && ls_symbols.transaction_state != NULL &&
+           ls_server_replicates_all_rows();
 }
 
 void ls_unsynced_commit_ask(bool on)

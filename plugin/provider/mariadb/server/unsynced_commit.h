@@ -14,8 +14,8 @@
  * 11.8. */
 typedef int ls_storage_call(uintptr_t a, uintptr_t b, uintptr_t c);
 
-/* Finds commit_ordered from the place of InnoDB's commit, and its distance to the rollback. */
-void ls_unsynced_commit_find(ls_storage_call *const *commit, size_t to_rollback);
+/* Finds commit_ordered in InnoDB's handlerton. Only in a known series. */
+void ls_unsynced_commit_find(ls_storage_call *const *innodb);
 /* Whether that has succeeded. The prepare then follows the rollback. */
 bool ls_unsynced_commit_knows_layout(void);
 /* Before each call of InnoDB's commit, with its arguments. */

@@ -2,6 +2,7 @@
  * by taking the lock of our own. */
 #include "plugin/provider/mariadb/server/victim.h"
 
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 
@@ -10,7 +11,7 @@
 #include <stdatomic.h>
 #include <stddef.h>
 
-#define SEARCHED_WORDS 4096 /* 16 KiB; a connection is larger */
+#define SEARCHED_WORDS (LS_THD_BYTES_MIN / sizeof(int))
 
 /* 0: unknown. A connection begins with a pointer. */
 static _Atomic size_t holder_word;
