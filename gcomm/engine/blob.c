@@ -1,13 +1,13 @@
 /* See blob.h. */
 #include "gcomm/engine/blob.h"
 
+#include "wsrep/os/spill.h"
+
 #include <stdlib.h>
 #include <string.h>
 
-struct blob *engine_blob_resize(struct blob *old, size_t size)
+static struct blob *init(struct blob *b, size_t size)
 {
-    struct blob *b = realloc(old, sizeof(*b) + size);
-
     if (b != NULL) {
         b->refs = 1;
         b->size = size;
@@ -15,9 +15,23 @@ struct blob *engine_blob_resize(struct blob *old, size_t size)
     return b;
 }
 
-struct blob *engine_blob_new(size_t size)
+struct blob *engine_blob_resize(struct blob *old, size_t size)
 {
-    return engine_blob_resize(NULL, size);
+    return init(ls_spill_resize(old, sizeof(*old) + size, LS_SPILL_FOR_LOG), size);
+}
+
+enum ls_rc engine_blob_reserve(size_t size, struct blob **out)
+{
+    void *block = NULL;
+    const enum ls_rc rc = ls_spill_reserve(&block, sizeof(**out) + size, LS_SPILL_FOR_LOG);
+
+    *out = init(block, size);
+    return rc;
+}
+
+void engine_blob_free(struct blob *b)
+{
+    ls_spill_free(b);
 }
 
 void engine_blob_fill(struct blob *b, const struct ls_piece *pieces, size_t count)
@@ -36,7 +50,7 @@ void engine_blob_fill(struct blob *b, const struct ls_piece *pieces, size_t coun
 
 struct blob *engine_blob_create(const struct ls_piece *pieces, size_t count, size_t size)
 {
-    struct blob *b = engine_blob_new(size);
+    struct blob *b = engine_blob_resize(NULL, size);
 
     if (b != NULL) {
         engine_blob_fill(b, pieces, count);

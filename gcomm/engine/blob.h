@@ -1,11 +1,14 @@
-/* Payloads in the engine's own memory. References are counted on the loop thread. */
+/* Payloads that the engine owns; large ones are in files (wsrep/os/spill.h). References are counted
+ * on the loop thread. */
 #ifndef LS_ENGINE_BLOB_H
 #define LS_ENGINE_BLOB_H
 
 #include "gcomm/engine/internal.h"
 
-/* Any thread; NULL: no memory. Until the loop knows the blob, free() releases it. */
-struct blob *engine_blob_new(size_t size);
+/* Makes an empty blob for a submission that may still be refused. Any thread. */
+enum ls_rc engine_blob_reserve(size_t size, struct blob **out);
+/* Releases a blob that the loop does not know yet. b may be NULL. */
+void engine_blob_free(struct blob *b);
 /* As realloc(), for a blob with one reference. */
 struct blob *engine_blob_resize(struct blob *old, size_t size);
 void engine_blob_fill(struct blob *b, const struct ls_piece *pieces, size_t count);

@@ -14,7 +14,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define FIRST_BYTES ((size_t)4 << 20) /* allocated at the first chunk, at most */
+#define FIRST_BYTES ((size_t)1 << 20) /* allocated at the first chunk, at most */
 
 struct bulk_payload {
     struct bulk_payload *next;
@@ -151,21 +151,20 @@ static struct bulk_payload *payload_begin(struct ls_engine *e, const struct ls_s
     return p;
 }
 
-/* The blob's size is its capacity, which is the payload's size in the end. */
+/* The blob's size is its capacity, which is the payload's size once more than FIRST_BYTES
+ * have arrived. */
 static bool payload_grow(struct bulk_payload *p, size_t need)
 {
-    size_t cap = p->blob == NULL ? FIRST_BYTES : p->blob->size;
+    const size_t cap =
+        need <= FIRST_BYTES && p->total > FIRST_BYTES ? FIRST_BYTES : (size_t)p->total;
 
     if (p->hasher == NULL && (p->hasher = ls_hasher_create()) == NULL) {
         return false;
     }
-    if (p->blob != NULL && need <= cap) {
+    if (p->blob != NULL && need <= p->blob->size) {
         return true;
     }
-    while (cap < need) {
-        cap *= 2;
-    }
-    struct blob *grown = engine_blob_resize(p->blob, cap < p->total ? cap : (size_t)p->total);
+    struct blob *grown = engine_blob_resize(p->blob, cap);
     if (grown != NULL) {
         p->blob = grown;
     }

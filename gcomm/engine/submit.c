@@ -212,26 +212,27 @@ static void prepare_big(struct ls_submission *s)
     s->hash = ls_hash64(copy->bytes, copy->size);
 }
 
-/* A write-set can fail for want of memory, or of disk, while its server goes on. */
+/* Checks that the log has space, and reserves the copy of a big write-set. One can fail for want of
+ * memory, or of disk, while its server goes on. */
 static bool can_be_held(struct ls_engine *e, struct ls_submission *s)
 {
-    bool big = is_big(e, s->size);
+    enum ls_rc rc = engine_disk_full_admits(e, s->size) ? LS_OK : LS_E_NOSPC;
+    struct blob *copy = NULL;
 
-    s->copy = NULL;
-    if (!engine_disk_full_admits(e, s->size)) {
+    if (rc == LS_OK && is_big(e, s->size)) {
+        rc = engine_blob_reserve((size_t)s->size, &copy);
+    }
+    s->copy = copy;
+    if (rc == LS_E_NOSPC) {
         ls_warn("A write-set of %llu MiB is refused: it does not fit on the disk of the write-set "
                 "log. Its transaction is rolled back. Free disk space, or split the transaction",
                 (unsigned long long)(s->size >> 20 > 0 ? s->size >> 20 : 1));
-        return false;
-    }
-    s->copy = big ? engine_blob_new((size_t)s->size) : NULL;
-    if (big && s->copy == NULL) {
+    } else if (rc != LS_OK) {
         ls_warn("A write-set of %llu MiB is refused: there is no memory to send it. Its "
                 "transaction is rolled back. Free memory, or split the transaction",
                 (unsigned long long)(s->size >> 20));
-        return false;
     }
-    return true;
+    return rc == LS_OK;
 }
 
 static void wait_for_capacity(struct ls_engine *e, uint64_t size)
@@ -290,7 +291,7 @@ enum ls_rc ls_engine_submit(struct ls_engine *e, struct ls_submission *s,
     }
     if (rc != LS_OK) {
         engine_disk_full_count(e, size, false);
-        free(s->copy);
+        engine_blob_free(s->copy);
         s->copy = NULL;
     }
     if (wake) {
@@ -334,7 +335,7 @@ enum ls_rc ls_engine_submit_control(struct ls_engine *e, uint8_t entry_type, con
     }
     ls_mutex_unlock(&e->mutex);
     if (!open) {
-        free(c->blob);
+        engine_blob_free(c->blob);
         free(c);
         return LS_E_NOT_PRIMARY;
     }
@@ -433,7 +434,7 @@ bool ls_engine_submit_forget(struct ls_engine *e, struct ls_submission *s)
         forgotten = false;
     }
     ls_mutex_unlock(&e->mutex);
-    free(copy);
+    engine_blob_free(copy);
     if (forgotten) {
         engine_wake_loop(e);
     }
@@ -631,7 +632,7 @@ struct blob *engine_submit_own_blob(struct ls_engine *e, uint64_t id, uint64_t *
         blob->refs++;
     }
     ls_mutex_unlock(&e->mutex);
-    free(made);
+    engine_blob_free(made);
     return blob;
 }
 

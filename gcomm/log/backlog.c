@@ -5,6 +5,7 @@
 #include "gcomm/log/roll.h"
 #include "gcomm/log/write.h"
 #include "wsrep/base/assert.h"
+#include "wsrep/os/spill.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -142,13 +143,13 @@ enum ls_rc ls_backlog_add_copy(struct ls_log *log, const struct ls_entry *e,
                                const struct ls_piece *pieces, size_t count, struct ls_error *err)
 {
     struct ls_backlog_item item = {.entry = *e};
-    uint8_t *copy = malloc((size_t)e->size + 1);
+    uint8_t *copy = ls_spill_resize(NULL, (size_t)e->size + 1, LS_SPILL_FOR_LOG);
     size_t at = 0;
 
     LS_ASSERT(log->backlog.count > 0);
     item.entry.payload = copy;
     if (copy == NULL || !push(log, &item)) {
-        free(copy);
+        ls_spill_free(copy);
         return no_memory(err);
     }
     for (size_t i = 0; i < count; at += pieces[i++].len) {
@@ -198,7 +199,7 @@ static void drop_first(struct ls_backlog *b, size_t count)
         if (is_lent(item)) {
             item->loan.release(item->loan.ctx, item->loan.payload);
         } else {
-            free((void *)item->entry.payload);
+            ls_spill_free((void *)item->entry.payload);
         }
     }
     b->count -= count;

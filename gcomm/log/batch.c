@@ -6,6 +6,7 @@
 #include "gcomm/log/log_internal.h"
 #include "gcomm/log/seal.h"
 #include "wsrep/os/file.h"
+#include "wsrep/os/spill.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -113,8 +114,8 @@ static enum ls_rc load(struct walk *w, size_t bytes)
     }
     size = size > bytes ? size : bytes;
     if (size > w->capacity) {
-        free(w->data);
-        w->data = malloc(size);
+        ls_spill_free(w->data);
+        w->data = ls_spill_alloc(size);
         w->capacity = size;
     }
     if (w->data == NULL) {
@@ -246,7 +247,7 @@ static enum ls_rc shrink_window(struct walk *w)
     if (w->entry.payload != NULL) {
         w->entry.payload = memcpy(copy, w->entry.payload, size);
     }
-    free(w->data);
+    ls_spill_free(w->data);
     w->data = copy;
     w->capacity = size;
     return LS_OK;
@@ -296,14 +297,14 @@ void ls_batch_read(struct ls_log *log, struct ls_batch_read *r)
         ls_file_close(w.fd);
         ls_cipher_destroy(w.cipher);
     }
-    free(w.data);
+    ls_spill_free(w.data);
     free(w.path);
 }
 
 void ls_batch_free(struct ls_batch *b)
 {
     if (b != NULL) {
-        free(b->data);
+        ls_spill_free(b->data);
         free(b->entries);
         free(b->ends);
         free(b);

@@ -2,6 +2,7 @@
 #include "gcomm/log/keyring.h"
 
 #include "gcomm/log/seal.h"
+#include "wsrep/os/spill.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -98,6 +99,7 @@ enum ls_rc ls_log_set_keys(struct ls_log *log, const char *key_file, bool decryp
         log->keys = keys;
         atomic_store(&log->write_key, decrypt_only ? 0 : keys.newest);
         atomic_store(&log->rotating, keys.newest != 0);
+        ls_spill_set_place(log->dir, keys.newest != 0);
     }
     ls_mutex_unlock(&log->lock);
     ls_cipher_wipe(&keys, sizeof(keys));

@@ -5,6 +5,7 @@
 #include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/file.h"
+#include "wsrep/os/spill.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -105,15 +106,17 @@ bool ls_log_payload_is_whole(struct ls_log *log, const struct ls_entry *e)
     return ls_hash64(e->payload, e->size) == e->payload_hash || report_corrupt(log, e->index, "");
 }
 
-/* The payload of an encrypted entry, for free(); NULL if it is corrupt or there is no memory. */
+/* The payload of an encrypted entry, for ls_spill_free(); NULL if it is corrupt or there is no
+ * memory. */
 static uint8_t *decrypt(const struct ls_segment *s, const uint8_t *bytes)
 {
     struct ls_entry_head head;
-    uint8_t *payload =
-        ls_entry_head_read(bytes, true, s->key, &head) ? malloc((size_t)head.h.size + 1) : NULL;
+    uint8_t *payload = ls_entry_head_read(bytes, true, s->key, &head)
+                           ? ls_spill_alloc((size_t)head.h.size + 1)
+                           : NULL;
 
     if (payload != NULL && !ls_seal_open(s->cipher, &head, bytes + sizeof(head), payload)) {
-        free(payload);
+        ls_spill_free(payload);
         return NULL;
     }
     return payload;
@@ -145,7 +148,7 @@ void ls_log_forget_plain(struct ls_log *log)
         struct ls_log_plain *plain = log->plain;
 
         log->plain = plain->next;
-        free(plain->payload);
+        ls_spill_free(plain->payload);
         free(plain);
     }
 }
@@ -255,7 +258,7 @@ static void drop_payload(struct entry_pin *p)
     if (p->payload != NULL && p->segment->cipher == NULL) {
         atomic_fetch_sub_explicit(&copied_bytes, p->size, memory_order_relaxed);
     }
-    free(p->payload);
+    ls_spill_free(p->payload);
     p->payload = NULL;
 }
 

@@ -5,6 +5,7 @@
 #include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
+#include "wsrep/os/spill.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -288,7 +289,7 @@ static bool reserve_input(struct conn *c)
         c->in_len = 0;
         c->in_pos = 0;
         if (c->in_capacity > IN_KEEP_BYTES) {
-            free(c->in);
+            ls_spill_free(c->in);
             c->in = NULL;
             c->in_capacity = 0;
         }
@@ -305,10 +306,13 @@ static bool reserve_input(struct conn *c)
         return true;
     }
     capacity = c->in_capacity < first ? first : c->in_capacity * 2;
-    if (c->long_frame.hasher != NULL && held >= LS_NET_LONG_BYTES) {
-        capacity = c->long_frame.total + first; /* for good, because realloc() may copy */
+    const bool is_long = c->long_frame.hasher != NULL && held >= LS_NET_LONG_BYTES;
+    if (is_long) {
+        capacity = c->long_frame.total + first; /* for good, because growing may copy */
     }
-    grown = realloc(c->in, capacity);
+    grown = is_long || ls_spill_is_in_file(c->in)
+                ? ls_spill_resize(c->in, capacity, LS_SPILL_FOR_LOG)
+                : realloc(c->in, capacity);
     if (grown == NULL) {
         return false;
     }

@@ -175,7 +175,7 @@ struct ls_net_payload {
 enum ls_rc ls_net_send(struct ls_net *net, const struct ls_uuid *to, const struct ls_msg *msg,
                        const struct ls_net_payload *payload);
 /* Within `message`, for one entry above LS_NET_LONG_BYTES: the memory that this payload lies in,
- * for free(). NULL: it stays the connection's. */
+ * for ls_loop_free(). NULL: it stays the connection's. */
 #define LS_NET_LONG_BYTES ((uint32_t)1 << 20)
 void *ls_net_take_buffer(struct ls_net *net, const void *payload);
 enum ls_rc ls_net_send_signal(struct ls_net *net, const struct ls_uuid *to, enum ls_signal signal,

@@ -1,2 +1,2 @@
 pkg_check_modules(ZLIB REQUIRED IMPORTED_TARGET zlib)
-ls_library(binlog LINK ls_base PkgConfig::ZLIB)
+ls_library(binlog LINK ls_os PkgConfig::ZLIB)

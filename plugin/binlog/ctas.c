@@ -4,6 +4,7 @@
 #include "plugin/binlog/events.h"
 
 #include "wsrep/base/assert.h"
+#include "wsrep/os/spill.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -33,7 +34,7 @@ static void *copy_replacing(const uint8_t *events, size_t size, const struct ls_
     const size_t event_size = q->head + strlen(replaces) + rest;
 
     *copy_size = size - e->size + event_size;
-    uint8_t *copy = malloc(*copy_size);
+    uint8_t *copy = ls_spill_alloc(*copy_size);
     LS_ASSERT(copy != NULL);
     struct ls_writer w = ls_writer_init(copy, *copy_size);
     ls_put_bytes(&w, events, before + q->head);
@@ -88,7 +89,7 @@ static void *copy_ending_group(const void *events, size_t size, const struct ls_
     const size_t event_size = q->head + strlen(nothing);
 
     *copy_size = size + event_size;
-    uint8_t *copy = malloc(*copy_size);
+    uint8_t *copy = ls_spill_alloc(*copy_size);
     LS_ASSERT(copy != NULL);
     struct ls_writer w = ls_writer_init(copy, *copy_size);
     ls_put_bytes(&w, events, size);

@@ -11,11 +11,12 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-/* Returns a copy of these binary log events, for free(), in which CREATE TABLE replaces an existing
- * table. NULL: they create no table, and can be applied unchanged. The events may be any bytes. */
+/* Returns a copy of these binary log events, for ls_spill_free(), in which CREATE TABLE replaces an
+ * existing table. NULL: they create no table, and can be applied unchanged. The events may be any
+ * bytes. */
 void *ls_ctas_replacing(const void *events, size_t size, size_t *copy_size);
-/* Returns a copy of these events, for free(), with one more that ends the server's event group.
- * An applier ends it by itself, and a replay does not. NULL: they create no table. */
+/* Returns a copy of these events, for ls_spill_free(), with one more that ends the server's event
+ * group. An applier ends it by itself, and a replay does not. NULL: they create no table. */
 void *ls_ctas_grouped(const void *events, size_t size, size_t *copy_size);
 /* Whether these events create a table. */
 bool ls_ctas_is_in(const void *events, size_t size);

@@ -3,6 +3,7 @@
 
 #include "plugin/binlog/rows.h"
 #include "wsrep/base/assert.h"
+#include "wsrep/os/spill.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -18,7 +19,7 @@ struct copy {
 
 static uint8_t *append(struct copy *c, const void *bytes, size_t size)
 {
-    c->bytes = realloc(c->bytes, c->size + size);
+    c->bytes = ls_spill_resize(c->bytes, c->size + size, LS_SPILL_TRANSIENT);
     LS_ASSERT(c->bytes != NULL);
     c->size += size;
     return memcpy(c->bytes + c->size - size, bytes, size);

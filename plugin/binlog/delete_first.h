@@ -4,8 +4,8 @@
 
 #include "plugin/binlog/table_writes.h"
 
-/* Returns a copy of the events, for free(), which begins with a delete for each insert that is
- * wanted. It must be applied so that a missing row is no error. NULL: none is wanted. */
+/* Returns a copy of the events, for ls_spill_free(), which begins with a delete for each insert
+ * that is wanted. It must be applied so that a missing row is no error. NULL: none is wanted. */
 void *ls_delete_first(struct ls_piece events,
                       bool (*is_wanted)(void *ctx, const struct ls_row_event *e), void *ctx,
                       size_t *copy_size);

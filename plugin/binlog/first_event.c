@@ -3,6 +3,7 @@
 
 #include "plugin/binlog/rows.h"
 #include "plugin/binlog/write.h"
+#include "wsrep/os/spill.h"
 
 #include <stdlib.h>
 
@@ -90,9 +91,10 @@ void *ls_first_events_add(struct ls_piece events, const struct ls_first_event_ru
         if (s.first.bytes == NULL || kind == s.first_kind) {
             continue;
         }
-        uint8_t *larger = realloc(copy, *size + (size_t)(end - rest) + EMPTY_SIZE_MAX);
+        uint8_t *larger = ls_spill_resize(copy, *size + (size_t)(end - rest) + EMPTY_SIZE_MAX,
+                                          LS_SPILL_TRANSIENT);
         if (larger == NULL) {
-            free(copy);
+            ls_spill_free(copy);
             return NULL;
         }
         copy = larger;

@@ -12,7 +12,7 @@ struct ls_first_event_rules {
 
 /* Changes each statement that maps several tables of which one matters, and that deletes or updates
  * but does not begin so. One that does both keeps its kind, unless it begins with an insert.
- * Returns a copy for free(). NULL: there is no such statement, or memory is short. */
+ * Returns a copy for ls_spill_free(). NULL: there is no such statement, or memory is short. */
 void *ls_first_events_add(struct ls_piece events, const struct ls_first_event_rules *rules,
                           size_t *size);
 

@@ -6,6 +6,7 @@
 #include "plugin/binlog/rows.h"
 #include "plugin/binlog/write.h"
 #include "wsrep/base/assert.h"
+#include "wsrep/os/spill.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -34,7 +35,7 @@ static void disable(void *ctx, const struct ls_row_event *e)
         return;
     }
     if (d->out == NULL) {
-        d->out = malloc(d->events.len);
+        d->out = ls_spill_alloc(d->events.len);
         LS_ASSERT(d->out != NULL);
         memcpy(d->out, d->events.data, d->events.len);
     }

@@ -6,8 +6,8 @@
 
 typedef bool ls_row_event_test(void *ctx, const struct ls_row_event *e);
 
-/* Returns a copy of the events, for free(), in which an applier skips the wanted ones. NULL: none
- * is wanted. */
+/* Returns a copy of the events, for ls_spill_free(), in which an applier skips the wanted ones.
+ * NULL: none is wanted. */
 void *ls_row_heads_disable(struct ls_piece events, ls_row_event_test *is_wanted, void *ctx);
 
 /* Stamps the wanted events with a seqno that lies before their write-set's. */

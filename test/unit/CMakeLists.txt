@@ -67,6 +67,7 @@ ls_test(test_session SOURCES sst/test_session.c LINK ls_transport PkgConfig::CMO
 ls_test(test_script SOURCES sst/test_script.c LINK ls_transport PkgConfig::CMOCKA)
 ls_test(test_tunnel SOURCES sst/test_tunnel.c LINK ls_transport PkgConfig::CMOCKA)
 ls_test(test_file SOURCES os/test_file.c LINK ls_os PkgConfig::CMOCKA)
+ls_test(test_spill SOURCES os/test_spill.c namespace.c LINK ls_writeset PkgConfig::CMOCKA)
 ls_test(test_unsynced SOURCES os/test_unsynced.c LINK ls_os PkgConfig::CMOCKA)
 ls_test(test_expected SOURCES core/test_expected.c LINK ls_core PkgConfig::CMOCKA)
 ls_test(test_trust SOURCES core/test_trust.c LINK ls_core PkgConfig::CMOCKA)

@@ -59,8 +59,9 @@ enum ls_rc ls_file_read_at(int fd, void *buf, size_t size, uint64_t offset, size
 
     *got = 0;
     while (done < size) {
-        ssize_t n = pread(fd, (uint8_t *)buf + done, size - done, (off_t)(offset + done));
-        if (n < 0 && errno == EINTR) {
+        const struct iovec rest = {(uint8_t *)buf + done, size - done};
+        ssize_t n = pread(fd, rest.iov_base, rest.iov_len, (off_t)(offset + done));
+        if (n < 0 && (errno == EINTR || ls_mapping_bring_in(&rest, 1, true))) {
             continue;
         }
         if (n < 0) {
@@ -117,7 +118,7 @@ enum ls_rc ls_file_write_pieces_at(int fd, const struct ls_piece *pieces, size_t
             break; /* only empty pieces were left */
         }
         done = pwritev(fd, iov, n, (off_t)offset);
-        if (done < 0 && errno == EINTR) {
+        if (done < 0 && (errno == EINTR || ls_mapping_bring_in(iov, (size_t)n, false))) {
             continue;
         }
         if (done <= 0) {

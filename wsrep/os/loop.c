@@ -3,6 +3,7 @@
 
 #include "wsrep/base/assert.h"
 #include "wsrep/os/loop_uv.h"
+#include "wsrep/os/spill.h"
 #include "wsrep/os/thread.h"
 
 #include <errno.h>
@@ -401,8 +402,8 @@ void ls_loop_free(struct ls_loop *loop, void *block, size_t size)
 {
     static const size_t free_here_bytes = (size_t)32 << 20;
 
-    if (size <= free_here_bytes || loop == NULL ||
-        ls_loop_work(loop, free, freed, block) != LS_OK) {
-        free(block);
+    if ((size <= free_here_bytes && !ls_spill_is_in_file(block)) || loop == NULL ||
+        ls_loop_work(loop, ls_spill_free, freed, block) != LS_OK) {
+        ls_spill_free(block);
     }
 }

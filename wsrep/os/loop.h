@@ -52,8 +52,8 @@ enum ls_rc ls_hook_create(struct ls_loop *loop, void (*turn_end)(void *ctx), voi
  * the loop's thread, always: when the loop is destroyed first, from inside ls_loop_destroy(). */
 enum ls_rc ls_loop_work(struct ls_loop *loop, void (*work)(void *arg), void (*done)(void *arg),
                         void *arg);
-/* free() for a block of this size. The kernel takes a large one back page by page, so a thread of
- * the pool frees that. loop may be NULL. */
+/* ls_spill_free() for a block of this size. The kernel takes a large one back page by page, so a
+ * thread of the pool frees that. loop may be NULL. */
 void ls_loop_free(struct ls_loop *loop, void *block, size_t size);
 
 #endif

@@ -8,44 +8,68 @@
 #include <stdint.h>
 #include <stdlib.h>
 #include <sys/mman.h>
+#include <sys/uio.h>
 #include <unistd.h>
+
+#define BROUGHT_IN_BYTES ((size_t)1 << 20) /* more than the kernel copies in one step */
 
 struct range {
     struct range *next;
     _Atomic uintptr_t start; /* 0: unused */
     _Atomic size_t size;
+    enum ls_fault kind;
+    ls_fault_server *serve; /* NULL: it is only guarded */
+    void *ctx;
 };
+
+static struct handler {
+    int signal;
+    size_t ranges;
+    bool installed;
+    struct sigaction former;
+} handlers[LS_FAULT_KINDS] = {
+    [LS_FAULT_OF_FILE] = {.signal = SIGBUS}, [LS_FAULT_OF_ACCESS] = {.signal = SIGSEGV}};
 
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 static struct range *_Atomic ranges;
-static size_t guarded;
-static bool installed;
 static uintptr_t page_bytes;
-static struct sigaction former;
 
-static bool is_guarded(uintptr_t address)
+static const struct range *range_of(uintptr_t address)
 {
     for (struct range *r = ranges; r != NULL; r = r->next) {
         uintptr_t start = r->start;
 
         if (start != 0 && address - start < r->size && r->start == start) {
-            return true;
+            return r;
         }
     }
-    return false;
+    return NULL;
+}
+
+static bool provide_page(enum ls_fault kind, char *at)
+{
+    const struct range *r = range_of((uintptr_t)at);
+
+    if (r == NULL || r->kind != kind) {
+        return false;
+    }
+    if (r->serve != NULL) {
+        r->serve(r->ctx, (uintptr_t)at - r->start);
+        return true;
+    }
+    return mmap(at - (uintptr_t)at % page_bytes, page_bytes, PROT_READ,
+                MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED, -1, 0) != MAP_FAILED;
 }
 
 static void on_fault(int signal, siginfo_t *info, void *context)
 {
+    const enum ls_fault kind = signal == SIGBUS ? LS_FAULT_OF_FILE : LS_FAULT_OF_ACCESS;
     int saved = errno;
-    uintptr_t address = (uintptr_t)info->si_addr;
 
     (void)context;
-    if (info->si_code <= 0 || !is_guarded(address) ||
-        mmap((char *)info->si_addr - address % page_bytes, page_bytes, PROT_READ,
-             MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED, -1, 0) == MAP_FAILED) {
+    if (info->si_code <= 0 || !provide_page(kind, info->si_addr)) {
         /* A fault is raised again by its instruction; a signal from a process is not. */
-        sigaction(signal, &former, NULL);
+        sigaction(signal, &handlers[kind].former, NULL);
         if (info->si_code <= 0) {
             (void)raise(signal);
         }
@@ -53,23 +77,25 @@ static void on_fault(int signal, siginfo_t *info, void *context)
     errno = saved;
 }
 
-static void install(void)
+static void install(struct handler *h)
 {
     struct sigaction action = {.sa_sigaction = on_fault, .sa_flags = SA_SIGINFO | SA_ONSTACK};
 
-    page_bytes = (uintptr_t)sysconf(_SC_PAGESIZE);
-    installed = sigaction(SIGBUS, &action, &former) == 0;
+    if (page_bytes == 0) {
+        page_bytes = (uintptr_t)sysconf(_SC_PAGESIZE);
+    }
+    h->installed = sigaction(h->signal, &action, &h->former) == 0;
 }
 
 /* The library may be unloaded next. A handler that another has installed since stays. */
-static void uninstall(void)
+static void uninstall(struct handler *h)
 {
     struct sigaction now;
 
-    if (sigaction(SIGBUS, NULL, &now) == 0 && now.sa_sigaction == on_fault) {
-        sigaction(SIGBUS, &former, NULL);
+    if (sigaction(h->signal, NULL, &now) == 0 && now.sa_sigaction == on_fault) {
+        sigaction(h->signal, &h->former, NULL);
     }
-    installed = false;
+    h->installed = false;
 }
 
 static struct range *find(uintptr_t start)
@@ -82,7 +108,8 @@ static struct range *find(uintptr_t start)
     return r;
 }
 
-bool ls_mapping_guard(const void *map, size_t size)
+bool ls_mapping_serve(const void *map, size_t size, enum ls_fault kind, ls_fault_server *serve,
+                      void *ctx)
 {
     pthread_mutex_lock(&lock);
     struct range *r = find(0);
@@ -91,15 +118,23 @@ bool ls_mapping_guard(const void *map, size_t size)
         ranges = r;
     }
     if (r != NULL) {
+        r->kind = kind;
+        r->serve = serve;
+        r->ctx = ctx;
         r->size = size;
         r->start = (uintptr_t)map;
-        guarded++;
+        handlers[kind].ranges++;
     }
-    if (r != NULL && !installed) {
-        install();
+    if (r != NULL && !handlers[kind].installed) {
+        install(&handlers[kind]);
     }
     pthread_mutex_unlock(&lock);
     return r != NULL;
+}
+
+bool ls_mapping_guard(const void *map, size_t size)
+{
+    return ls_mapping_serve(map, size, LS_FAULT_OF_FILE, NULL, NULL);
 }
 
 void ls_mapping_release(const void *map)
@@ -108,9 +143,38 @@ void ls_mapping_release(const void *map)
     struct range *r = find((uintptr_t)map);
     if (r != NULL) {
         r->start = 0;
-        if (--guarded == 0) {
-            uninstall();
+        if (--handlers[r->kind].ranges == 0) {
+            uninstall(&handlers[r->kind]);
         }
     }
     pthread_mutex_unlock(&lock);
+}
+
+static void touch_pages(volatile uint8_t *at, size_t size, bool for_writing)
+{
+    for (size_t i = 0; i < size; i += page_bytes - (uintptr_t)(at + i) % page_bytes) {
+        const uint8_t byte = at[i];
+
+        if (for_writing) {
+            at[i] = byte;
+        }
+    }
+}
+
+bool ls_mapping_bring_in(const struct iovec *buffers, size_t count, bool for_writing)
+{
+    size_t left = errno == EFAULT ? BROUGHT_IN_BYTES : 0;
+    bool any = false;
+
+    for (size_t i = 0; i < count && left > 0; i++) {
+        const struct range *r = range_of((uintptr_t)buffers[i].iov_base);
+        const size_t size = buffers[i].iov_len < left ? buffers[i].iov_len : left;
+
+        if (r != NULL && r->serve != NULL) {
+            touch_pages(buffers[i].iov_base, size, for_writing);
+            left -= size;
+            any = true;
+        }
+    }
+    return any;
 }

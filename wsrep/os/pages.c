@@ -1,28 +1,33 @@
 /* Anonymous mappings. The address sanitizer checks the bounds only of what malloc() gives. */
 #include "wsrep/os/pages.h"
 
+#include "wsrep/os/spill.h"
+
 #include <stdlib.h>
 #include <sys/mman.h>
 
+#ifdef __SANITIZE_ADDRESS__
+#define MAPPED_BYTES_MAX ((size_t)0)
+#else
+#define MAPPED_BYTES_MAX ((size_t)40 << 20)
+#endif
+
 struct ls_pages ls_pages_alloc(size_t size)
 {
-#ifdef __SANITIZE_ADDRESS__
-    return (struct ls_pages){calloc(1, size), size};
-#else
+    if (size > MAPPED_BYTES_MAX) {
+        return (struct ls_pages){ls_spill_alloc(size), size};
+    }
     void *at = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
 
     return (struct ls_pages){at != MAP_FAILED ? at : NULL, size};
-#endif
 }
 
 void ls_pages_free(struct ls_pages *pages)
 {
-#ifdef __SANITIZE_ADDRESS__
-    free(pages->at);
-#else
-    if (pages->at != NULL) {
+    if (pages->size > MAPPED_BYTES_MAX) {
+        ls_spill_free(pages->at);
+    } else if (pages->at != NULL) {
         (void)munmap(pages->at, pages->size);
     }
-#endif
     pages->at = NULL;
 }

@@ -1,7 +1,8 @@
-/* Zeroed memory straight from the kernel, which gets it back at once.
+/* Memory straight from the kernel, which gets it back at once.
  *
  * For a large buffer that is needed briefly. Once free() has had a block of up to 32 MiB, glibc
- * takes blocks of that size from its heap, and keeps their pages. */
+ * takes blocks of that size from its heap, and keeps their pages. A buffer that is larger than any
+ * ordinary segment of the log is spilled (spill.h). */
 #ifndef LS_OS_PAGES_H
 #define LS_OS_PAGES_H
 

@@ -1,4 +1,4 @@
-/* Creates a named file and unlinks it, because not every file system has O_TMPFILE. */
+/* Uses O_TMPFILE. On a file system without it, creates a named file and unlinks it at once. */
 #include "wsrep/os/scratch.h"
 
 #include <errno.h>
@@ -13,6 +13,10 @@ enum ls_rc ls_scratch_open(const char *dir, int *fd, struct ls_error *err)
 {
     char path[PATH_MAX];
 
+    *fd = open(dir, O_TMPFILE | O_EXCL | O_RDWR | O_CLOEXEC, 0600);
+    if (*fd >= 0) {
+        return LS_OK;
+    }
     snprintf(path, sizeof(path), "%s/.lockstep-XXXXXX", dir);
     *fd = mkostemp(path, O_CLOEXEC);
     if (*fd < 0) {

@@ -5,6 +5,7 @@
 #include "wsrep/os/address.h"
 #include "wsrep/os/listen.h"
 #include "wsrep/os/loop_uv.h"
+#include "wsrep/os/mapping.h"
 #include "wsrep/os/tcp_info.h"
 #include "wsrep/os/tcp_sockaddr.h"
 #include "wsrep/os/tls_session.h"
@@ -373,7 +374,7 @@ static enum ls_rc receive(struct ls_tcp *t, void *buf, size_t size, int flags, s
     *got = 0;
     do {
         n = recv(t->fd, buf, size, flags);
-    } while (n < 0 && errno == EINTR);
+    } while (n < 0 && (errno == EINTR || ls_mapping_bring_in(&(struct iovec){buf, size}, 1, true)));
     if (n > 0) {
         *got = (size_t)n;
         return LS_OK;
@@ -424,7 +425,7 @@ static ssize_t send_batch(int fd, const struct ls_piece *pieces, size_t count, s
     }
     do {
         n = sendmsg(fd, &msg, MSG_NOSIGNAL | MSG_DONTWAIT);
-    } while (n < 0 && errno == EINTR);
+    } while (n < 0 && (errno == EINTR || ls_mapping_bring_in(iov, msg.msg_iovlen, false)));
     return n;
 }
 

@@ -1,1 +1,1 @@
-ls_library(writeset LINK ls_base)
+ls_library(writeset LINK ls_os)

@@ -3,10 +3,13 @@
 
 #include "wsrep/base/assert.h"
 #include "wsrep/base/cursor.h"
+#include "wsrep/os/spill.h"
 #include "wsrep/writeset/format.h"
 
 #include <stdlib.h>
 #include <string.h>
+
+#define TABLE_DEPTH 2 /* schema and table */
 
 struct ls_hash128 ls_key_hash_root(void)
 {
@@ -59,7 +62,7 @@ enum ls_rc ls_keyset_init(struct ls_keyset *s)
 
 void ls_keyset_free(struct ls_keyset *s)
 {
-    free(s->wire);
+    ls_spill_free(s->wire);
     free(s->table);
 }
 
@@ -67,10 +70,10 @@ void ls_keyset_reset(struct ls_keyset *s)
 {
     bool table_used = s->count > LS_KEYSET_SCAN;
 
-    s->count = 0;
+    s->count = s->table_count = 0;
     if ((size_t)s->cap * LS_WS_KEY_SIZE > LS_KEYSET_KEEP_BYTES) {
         size_t cap = LS_KEYSET_KEEP_BYTES / LS_WS_KEY_SIZE;
-        uint8_t *wire = realloc(s->wire, cap * LS_WS_KEY_SIZE);
+        uint8_t *wire = ls_spill_resize(s->wire, cap * LS_WS_KEY_SIZE, LS_SPILL_TRANSIENT);
         if (wire != NULL) { /* else the large one stays: no harm */
             s->wire = wire;
             s->cap = (uint32_t)cap;
@@ -94,41 +97,47 @@ static void table_put(struct ls_keyset *s, uint32_t i)
         slot = (slot + 1) & mask;
     }
     s->table[slot] = i + 1;
+    s->table_count++;
 }
 
-/* Makes the table hold at least twice `count` positions, and all entries that are there. */
-static enum ls_rc table_grow(struct ls_keyset *s, uint32_t count)
+/* Doubles the table, or creates it. */
+static enum ls_rc table_grow(struct ls_keyset *s)
 {
-    uint64_t size = s->table_size > 0 ? s->table_size : 8 * LS_KEYSET_SCAN;
-    uint32_t *table;
+    const uint32_t old_size = s->table_size;
+    const uint32_t size = old_size > 0 ? 2 * old_size : 8 * LS_KEYSET_SCAN;
+    uint32_t *old = s->table, *table = calloc(size, sizeof(*table));
 
-    while (size < 2 * (uint64_t)count) {
-        size *= 2;
+    if (table == NULL) {
+        return LS_E_NOMEM;
     }
-    if (size != s->table_size) {
-        table = calloc(size, sizeof(*table));
-        if (table == NULL) {
-            return LS_E_NOMEM;
+    s->table = table;
+    s->table_size = size;
+    s->table_count = 0;
+    for (uint32_t slot = 0; slot < old_size; slot++) {
+        if (old[slot] != 0) {
+            table_put(s, old[slot] - 1);
         }
-        free(s->table);
-        s->table = table;
-        s->table_size = (uint32_t)size;
     }
-    for (uint32_t i = 0; i < s->count; i++) {
-        table_put(s, i);
-    }
+    free(old);
     return LS_OK;
+}
+
+/* Scans the last LS_KEYSET_SCAN entries. */
+static int64_t find_recent(const struct ls_keyset *s, const struct ls_hash128 *hash)
+{
+    for (uint32_t i = s->count > LS_KEYSET_SCAN ? s->count - LS_KEYSET_SCAN : 0; i < s->count;
+         i++) {
+        if (wire_equal(s, i, hash)) {
+            return i;
+        }
+    }
+    return -1;
 }
 
 int64_t ls_keyset_find(const struct ls_keyset *s, const struct ls_hash128 *hash)
 {
     if (s->count <= LS_KEYSET_SCAN) {
-        for (uint32_t i = 0; i < s->count; i++) {
-            if (wire_equal(s, i, hash)) {
-                return i;
-            }
-        }
-        return -1;
+        return find_recent(s, hash);
     }
     uint32_t mask = s->table_size - 1;
     for (uint32_t slot = (uint32_t)hash->lo & mask; s->table[slot] != 0; slot = (slot + 1) & mask) {
@@ -142,28 +151,41 @@ int64_t ls_keyset_find(const struct ls_keyset *s, const struct ls_hash128 *hash)
 static enum ls_rc reserve_entry(struct ls_keyset *s)
 {
     if (s->count == s->cap) {
-        uint64_t cap = (uint64_t)s->cap * 2;
-        uint8_t *wire = realloc(s->wire, cap * LS_WS_KEY_SIZE);
-        if (wire == NULL) {
-            return LS_E_NOMEM;
+        const size_t size = (size_t)s->cap * LS_WS_KEY_SIZE;
+        const size_t cap =
+            (size < LS_SPILL_BYTES ? 2 * size : ls_spill_next_capacity(size)) / LS_WS_KEY_SIZE;
+        void *wire = s->wire;
+        const enum ls_rc rc = ls_spill_reserve(&wire, cap * LS_WS_KEY_SIZE, LS_SPILL_TRANSIENT);
+        if (rc != LS_OK) {
+            return rc;
         }
         s->wire = wire;
         s->cap = (uint32_t)cap;
     }
-    /* The table comes into use with the entry after LS_KEYSET_SCAN; it is empty until then. */
-    if (s->count == LS_KEYSET_SCAN ||
-        (s->count > LS_KEYSET_SCAN && 2 * ((uint64_t)s->count + 1) > s->table_size)) {
-        return table_grow(s, s->count + 1);
+    if (s->count >= LS_KEYSET_SCAN && 2 * ((uint64_t)s->table_count + 1) > s->table_size) {
+        return table_grow(s);
     }
     return LS_OK;
+}
+
+/* Enters the last entry. The table comes into use with the one after LS_KEYSET_SCAN. */
+static void index_last(struct ls_keyset *s)
+{
+    for (uint32_t i = s->table_count == 0 ? 0 : s->count - 1; i < s->count; i++) {
+        table_put(s, i);
+    }
 }
 
 enum ls_rc ls_keyset_add(struct ls_keyset *s, const struct ls_ws_key *key, uint64_t max_count)
 {
     int64_t at = ls_keyset_find(s, &key->hash);
+    const bool is_indexed = s->count < LS_KEYSET_INDEXED || key->depth <= TABLE_DEPTH;
     enum ls_rc rc;
 
     LS_ASSERT(key->type <= LS_KEY_EXCLUSIVE);
+    if (at < 0 && !is_indexed) {
+        at = find_recent(s, &key->hash); /* an update has its row's key before and after */
+    }
     if (at >= 0) {
         uint8_t *type = s->wire + (size_t)at * LS_WS_KEY_SIZE + sizeof(key->hash);
         if (*type < key->type) {
@@ -180,8 +202,8 @@ enum ls_rc ls_keyset_add(struct ls_keyset *s, const struct ls_ws_key *key, uint6
     }
     wire_write(s, s->count, key);
     s->count++;
-    if (s->count > LS_KEYSET_SCAN) {
-        table_put(s, s->count - 1);
+    if (s->count > LS_KEYSET_SCAN && is_indexed) {
+        index_last(s);
     }
     return LS_OK;
 }

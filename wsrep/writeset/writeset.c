@@ -3,6 +3,7 @@
 
 #include "wsrep/base/assert.h"
 #include "wsrep/base/cursor.h"
+#include "wsrep/os/spill.h"
 #include "wsrep/writeset/format.h"
 #include "wsrep/writeset/keyset.h"
 
@@ -27,15 +28,15 @@ struct ls_ws_builder {
 static enum ls_rc buffer_append(struct buffer *buf, const void *data, size_t len)
 {
     if (buf->cap - buf->size < len) {
-        size_t cap = buf->cap < 512 ? 512 : buf->cap + buf->cap / 2;
-        uint8_t *bytes;
+        size_t cap = buf->cap < 512 ? 512 : ls_spill_next_capacity(buf->cap);
+        void *bytes = buf->bytes;
 
         if (cap < buf->size + len) {
             cap = buf->size + len;
         }
-        bytes = realloc(buf->bytes, cap);
-        if (bytes == NULL) {
-            return LS_E_NOMEM;
+        const enum ls_rc rc = ls_spill_reserve(&bytes, cap, LS_SPILL_TRANSIENT);
+        if (rc != LS_OK) {
+            return rc;
         }
         buf->bytes = bytes;
         buf->cap = cap;
@@ -47,7 +48,7 @@ static enum ls_rc buffer_append(struct buffer *buf, const void *data, size_t len
 
 static void buffer_drop(struct buffer *buf)
 {
-    free(buf->bytes);
+    ls_spill_free(buf->bytes);
     buf->bytes = NULL;
     buf->cap = 0;
 }
@@ -83,8 +84,8 @@ void ls_ws_builder_destroy(struct ls_ws_builder *b)
         return;
     }
     ls_keyset_free(&b->keys);
-    free(b->ordered.bytes);
-    free(b->unordered.bytes);
+    ls_spill_free(b->ordered.bytes);
+    ls_spill_free(b->unordered.bytes);
     free(b);
 }
 

@@ -10,7 +10,7 @@
  * Prefixes shorter than the full key are REFERENCE; the full key has the given type. An empty key
  * (no parts) conflicts with everything: each write-set also has the zero-part "server" entry, of
  * type REFERENCE, or of the given type for an explicit empty key. If an entry is added twice, the
- * stronger type counts (contract 3.3). */
+ * stronger type counts (contract 3.3), also where a write-set has it twice. */
 #ifndef LS_WRITESET_WRITESET_H
 #define LS_WRITESET_WRITESET_H
 
@@ -97,9 +97,10 @@ void ls_ws_builder_destroy(struct ls_ws_builder *b);
 void ls_ws_builder_reset(struct ls_ws_builder *b);
 
 /* Adds a key of `count` parts, and keeps no reference to them. A key without parts conflicts with
- * everything. LS_E_TOOBIG: the write-set would exceed max_size. LS_E_INVAL: an invalid type, or
- * more than 255 parts. After an error the write-set is incomplete: reset the builder. A TOI
- * statement adds its keys as LS_KEY_EXCLUSIVE. */
+ * everything. LS_E_TOOBIG: the write-set would exceed max_size. LS_E_NOSPC: the disk has no
+ * space for it (wsrep/os/spill.h). LS_E_INVAL: an invalid type, or more than 255 parts. After an
+ * error the write-set is incomplete: reset the builder. A TOI statement adds its keys as
+ * LS_KEY_EXCLUSIVE. */
 enum ls_rc ls_ws_add_key(struct ls_ws_builder *b, const struct ls_piece *parts, size_t count,
                          enum ls_key_type type);
 /* Adds one entry as it is, without hashing and without prefixes. Fails like ls_ws_add_key(). */
@@ -111,13 +112,15 @@ void ls_ws_set_max_size(struct ls_ws_builder *b, uint64_t max_size);
 
 /* The number of index entries, including prefixes and the server entry; 0 before the first key. */
 size_t ls_ws_key_count(const struct ls_ws_builder *b);
-/* The position of the entry with this hash, which is then in *out; -1: there is none. */
+/* The position of the entry with this hash, which is then in *out; -1: there is none. In a
+ * write-set of very many rows it finds only the first rows, but every schema and table (keyset.h).
+ */
 int64_t ls_ws_find_key(const struct ls_ws_builder *b, const struct ls_hash128 *hash,
                        struct ls_ws_key *out);
 size_t ls_ws_keys_bytes(const struct ls_ws_builder *b);
 size_t ls_ws_data_bytes(const struct ls_ws_builder *b);
 struct ls_piece ls_ws_ordered_data(const struct ls_ws_builder *b);
-/* Leaves the builder without ordered data, and returns them for free(). */
+/* Leaves the builder without ordered data, and returns them for ls_spill_free(). */
 void *ls_ws_take_ordered_data(struct ls_ws_builder *b, size_t *size);
 size_t ls_ws_size(const struct ls_ws_builder *b); /* of the whole encoding */
 

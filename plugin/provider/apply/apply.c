@@ -34,6 +34,7 @@
 
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
+#include "wsrep/os/spill.h"
 
 #include <stdlib.h>
 
@@ -107,7 +108,7 @@ static void count_start(struct ls_provider *p, const struct ls_item *item, bool 
     }
 }
 
-/* The data to apply in place of the write-set's own, for free(); NULL: none. */
+/* The data to apply in place of the write-set's own, for ls_spill_free(); NULL: none. */
 static void *rewrite_ctas(struct ls_provider *p, const struct ls_item *item, wsrep_buf_t *data)
 {
     size_t size = 0;
@@ -150,8 +151,8 @@ bool ls_apply_present(struct ls_provider *p, void *recv_ctx, const wsrep_ws_hand
         p->server.apply(recv_ctx, handle, shown, &events, meta, exit_loop) == WSREP_CB_SUCCESS;
     ls_session_release_text(events.ptr, events.len);
     ls_generated_ids_note_applied();
-    free(unlimited);
-    free(rewritten);
+    ls_spill_free(unlimited);
+    ls_spill_free(rewritten);
     if (adopted) {
         ls_innodb_set_strict(&p->innodb, (flags & LS_WS_STRICT_ON) == 0);
     }
@@ -175,7 +176,7 @@ bool ls_apply_replay(struct ls_provider *p, void *trx_ctx, const wsrep_ws_handle
         ls_retry_begin(&retry);
         ok = p->server.apply(trx_ctx, handle, flags, &events, meta, &exit_loop) == WSREP_CB_SUCCESS;
         ls_session_release_text(events.ptr, events.len);
-        free(replacing);
+        ls_spill_free(replacing);
     } while (ls_retry_end(p, &retry));
     return ok && !retry.has_failed;
 }
@@ -203,7 +204,7 @@ static bool attempt_rows(struct ls_provider *p, const struct ls_builder_call *c,
         ls_apply_present(p, c->recv_ctx, c->handle, c->flags, &data, &c->meta, c->exit_loop);
 
     ls_other_engines_end(&o);
-    free(replacing);
+    ls_spill_free(replacing);
     return ok;
 }
 
@@ -371,7 +372,7 @@ static bool call_server(struct ls_provider *p, void *recv_ctx, const struct ls_i
     ls_backup_hold_end();
     ls_running_fragment(false);
     ls_running_set_statement(false);
-    free(rewritten);
+    ls_spill_free(rewritten);
     return ok;
 }
 

@@ -16,6 +16,7 @@
 #include "plugin/binlog/delete_first.h"
 #include "plugin/binlog/row_heads.h"
 #include "wsrep/base/logger.h"
+#include "wsrep/os/spill.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -84,7 +85,7 @@ enum ls_rc ls_other_engines_stamp(struct ls_provider *p, struct ls_trx *trx, uin
     void *events = ls_ws_take_ordered_data(trx->builder, &size);
     ls_row_heads_stamp(events, size, is_outside_innodb, NULL, stamp);
     const enum ls_rc rc = ls_ws_add_data(trx->builder, events, size, true);
-    free(events);
+    ls_spill_free(events);
     *flags |= LS_WS_PA_UNSAFE;
     return rc;
 }
@@ -257,7 +258,7 @@ static bool delete_unlogged(struct ls_piece events, bool deletes_first)
     (void)ls_table_writes_each(events, note_change, l.changed);
     void *deletes = ls_delete_first_alone(events, is_leftover, &l, &size);
     const unsigned error = deletes != NULL ? ls_local_rows_apply(deletes, size) : 0;
-    free(deletes);
+    ls_spill_free(deletes);
     if (error != 0) {
         ls_warn("Cannot delete the rows outside InnoDB that a transaction has left: error %u. This "
                 "node's binary log may differ for those tables, and stop its asynchronous replicas "
@@ -333,5 +334,5 @@ void ls_other_engines_end(struct ls_other_engines *o)
     if (o->has_set_mode) {
         (void)ask("SET GLOBAL slave_exec_mode = STRICT", NULL, NULL);
     }
-    free(o->events);
+    ls_spill_free(o->events);
 }

@@ -20,7 +20,7 @@ struct ls_trx;
  * during a snapshot (snapshots.h). It is then applied alone. */
 enum ls_rc ls_other_engines_stamp(struct ls_provider *p, struct ls_trx *trx, uint32_t *flags);
 /* For a replay, where they are certainly there. If it has any, points *data to a copy without them,
- * and returns that for free(). */
+ * and returns that for ls_spill_free(). */
 void *ls_other_engines_leave_out(wsrep_buf_t *data);
 
 /* Whether a snapshot that was made at a seqno up to `upto` may have rows of this write-set. */

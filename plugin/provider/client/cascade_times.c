@@ -7,6 +7,7 @@
 
 #include "plugin/binlog/statement_time.h"
 #include "wsrep/base/assert.h"
+#include "wsrep/os/spill.h"
 
 #include <stdlib.h>
 
@@ -55,7 +56,7 @@ enum ls_rc ls_cascade_times_add(struct ls_trx *trx)
         void *events = ls_ws_take_ordered_data(trx->builder, &size);
         (void)ls_statement_times_insert((struct ls_piece){events, size}, trx->rows.times,
                                         trx->rows.time_count, put, &c);
-        free(events);
+        ls_spill_free(events);
     }
     return c.rc;
 }

@@ -5,6 +5,7 @@
 #include "plugin/provider/apply/votes.h"
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/client/table_keys.h"
+#include "plugin/provider/mariadb/server/size_error.h"
 #include "plugin/provider/mariadb/server/table_locks.h"
 #include "plugin/provider/node/node.h"
 
@@ -39,6 +40,7 @@ wsrep_status_t ls_fragment_check(struct ls_provider *p, uint32_t flags)
                  "raise the format (cluster.raise_format), or set wsrep_trx_fragment_size=0 and "
                  "wsrep_load_data_splitting=OFF.");
     }
+    ls_size_error_note(LS_SIZE_OTHER);
     return WSREP_SIZE_EXCEEDED;
 }
 

@@ -22,8 +22,11 @@
 #include "plugin/binlog/row_changes.h"
 #include "plugin/binlog/table_writes.h"
 #include "wsrep/base/logger.h"
+#include "wsrep/os/spill.h"
 
 #include <stdlib.h>
+
+#define FILLS_HELD_MAX 65536
 
 struct walk {
     unsigned server_version;
@@ -67,6 +70,9 @@ static void add_event(void *ctx, const struct ls_row_event *e)
     ls_order_add(&w->order, &w->traits, &write);
     ls_stream_claims_add(&w->claims, (struct ls_piece[]){e->schema, e->table}, &w->traits, &write);
     ls_fill_values_of_event(&w->traits, e, &write, w->removed, &w->filled);
+    if (w->filled.count > FILLS_HELD_MAX) { /* only their tables would be sent */
+        ls_fill_set_finish(&w->filled, LS_FILLS_SENT_MAX);
+    }
     w->changes_referenced |= write.changes_referenced;
     w->needs_sync |= !ls_write_is_repeatable(&w->traits, &write);
 }
@@ -123,7 +129,7 @@ static enum ls_rc correct_definition(struct ls_ws_builder *b, const char **refus
     void *events = ls_ws_take_ordered_data(b, &size);
     *refusal = ls_generated_table_correct(events, size);
     const enum ls_rc rc = ls_ws_add_data(b, events, size, true);
-    free(events);
+    ls_spill_free(events);
     return rc;
 }
 

@@ -20,6 +20,7 @@
 
 #include "gcomm/log/segment.h"
 #include "wsrep/base/logger.h"
+#include "wsrep/os/spill.h"
 
 #include <stdlib.h>
 
@@ -66,8 +67,8 @@ static wsrep_status_t replay_entry(struct ls_provider *p, struct ls_trx *trx, vo
             }
             ls_running_local_end(&p->running);
             ls_node_binlog_apply_end();
-            free(rewritten);
-            free(reduced);
+            ls_spill_free(rewritten);
+            ls_spill_free(reduced);
             ls_guard_leave(p->change.guard);
         }
         ls_log_unpin(pin);

@@ -29,6 +29,7 @@
 #include "plugin/provider/node/fatal.h"
 #include "sst/state/recovery_marks.h"
 #include "wsrep/base/logger.h"
+#include "wsrep/os/spill.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -431,7 +432,7 @@ void ls_node_binlog_replay_begin(struct ls_provider *p, bool unlogged, wsrep_buf
 void ls_node_binlog_apply_end(void)
 {
     is_unlogged = false;
-    free(grouped);
+    ls_spill_free(grouped);
     grouped = NULL;
     ls_binlog_resume();
 }

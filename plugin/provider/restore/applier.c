@@ -15,6 +15,7 @@
 #include "wsrep/base/logger.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/listen.h"
+#include "wsrep/os/spill.h"
 #include "wsrep/os/unix_socket.h"
 
 #include <stdio.h>
@@ -78,13 +79,13 @@ static bool read_item(struct ls_provider *p, struct turn *t)
     if (t->item.overlap == 0 && t->item.size > sizeof(c->buffer)) {
         ls_monitor_wait(&p->apply_order, t->depends_on, -1, NULL, NULL);
     }
-    if ((t->events = malloc((size_t)t->item.size + 1)) == NULL) {
+    if ((t->events = ls_spill_alloc((size_t)t->item.size + 1)) == NULL) {
         ls_error_log("The restore ends: there is no memory for the %u bytes of seqno %lld",
                      t->item.size, (long long)t->item.seqno);
         return false;
     }
     if (!read_bytes(c, t->events, t->item.size)) {
-        free(t->events);
+        ls_spill_free(t->events);
         return false;
     }
     t->repeats_rows = repeats_rows(c, t);
@@ -224,7 +225,7 @@ static bool apply_rows(struct ls_provider *p, void *recv_ctx, struct turn *t)
     void *copy = t->item.replaces ? ls_ctas_replacing(data.ptr, data.len, &size) : NULL;
     bool ok = present(p, recv_ctx, t, copy != NULL ? (wsrep_buf_t){copy, size} : data);
 
-    free(copy);
+    ls_spill_free(copy);
     return ok;
 }
 
@@ -279,7 +280,7 @@ void ls_restore_apply(struct ls_provider *p, void *recv_ctx)
         if (!atomic_load(&p->restore->failed)) {
             perform(p, recv_ctx, &t);
         }
-        free(t.events);
+        ls_spill_free(t.events);
         leave(p, &t);
         ls_monitor_pass(&p->apply_order, t.seqno);
     }

@@ -10,6 +10,7 @@
 
 #include "wsrep/os/clock.h"
 #include "wsrep/os/listen.h"
+#include "wsrep/os/spill.h"
 #include "wsrep/os/unix_socket.h"
 
 #include <limits.h>
@@ -221,6 +222,7 @@ enum ls_rc ls_restore_open(wsrep_t *self, struct ls_error *err)
                              "remove " LS_FEED_OPTION
                              ", which only lockstepctl may set for a server of its own");
     }
+    ls_spill_set_place(p->server.data_dir, true); /* the archive may be encrypted */
     c.self = random_uuid();
     c.origin = random_uuid();
     c.group = random_uuid();

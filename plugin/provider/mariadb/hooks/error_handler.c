@@ -8,6 +8,7 @@
 #include "plugin/provider/mariadb/server/replace_table.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/session.h"
+#include "plugin/provider/mariadb/server/size_error.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 
 static ls_server_error_handler *usual_handler;
@@ -17,7 +18,7 @@ static void handle_error(unsigned code, const char *text, unsigned long flags)
     if (!ls_innodb_purge_handle_error(code)) {
         ls_isolation_reword_error(&code, &text);
         const bool is_first = ls_session_error() == 0;
-        usual_handler(code, ls_server_error_text(code, text), flags);
+        usual_handler(code, ls_server_error_text(code, ls_size_error_reword(text)), flags);
         ls_apply_failure_note(code, text, is_first);
         ls_replace_note_error();
         ls_connections_note_error(code, text);

@@ -7,6 +7,7 @@
 #include "plugin/binlog/write.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/os/clock.h"
+#include "wsrep/os/spill.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -113,7 +114,7 @@ void *ls_applier_limits_lift_in_fragment(wsrep_buf_t *events)
     if (events->len == 0 || !compose(text)) {
         return NULL;
     }
-    uint8_t *copy = malloc(LS_EVENT_MADE_MAX + events->len);
+    uint8_t *copy = ls_spill_alloc(LS_EVENT_MADE_MAX + events->len);
     LS_ASSERT(copy != NULL);
     const uint32_t server = ls_symbols.server_id != NULL ? (uint32_t)*ls_symbols.server_id : 0;
     const size_t size =

@@ -14,7 +14,7 @@ void ls_applier_limits_lift(void);
 
 /* Puts a statement that lifts the limits before a fragment's events, because the server applies
  * those on a connection that the provider never sees. Points *events to the copy, and returns that
- * for free(). NULL: the server's global values limit nothing. */
+ * for ls_spill_free(). NULL: the server's global values limit nothing. */
 void *ls_applier_limits_lift_in_fragment(wsrep_buf_t *events);
 
 #endif

@@ -12,7 +12,7 @@
 #include <stdint.h>
 
 /* At the turn of a write-set with these flags. If its events need that, points *data to a changed
- * copy, and returns that for free(). */
+ * copy, and returns that for ls_spill_free(). */
 void *ls_cascade_tables_rewrite(uint32_t flags, wsrep_buf_t *data);
 
 #endif
