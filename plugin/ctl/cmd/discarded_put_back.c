@@ -22,14 +22,16 @@ static bool allows_cascades;
 struct put_back {
     struct ls_ctl_node *node;
     int64_t seqno;
-    int64_t total, done; /* rows */
-    char *refusal;       /* NULL: there is none */
-    bool needs_export;   /* it cannot be checked, so only a binary log can repeat it */
-    json_t *keys;        /* LS_KEYS_CASCADING; NULL until a row needs them */
+    int64_t total, done;    /* rows */
+    char *refusal;          /* NULL: there is none */
+    bool needs_export;      /* it cannot be checked, so only a binary log can repeat it */
+    json_t *all_keys;       /* LS_KEYS_ALL; NULL until a row needs them */
+    json_t *keys_by_parent; /* what ls_foreign_keys_cascading() has returned, by quoted name */
 
     /* The table of the row event at hand. */
     char *table; /* its quoted name */
     struct ls_columns columns;
+    const json_t *keys; /* that cascade from it; set by read_keys() */
     bool is_sequence, is_versioned;
 
     struct ls_value before[LS_COLUMNS_MAX], after[LS_COLUMNS_MAX];
@@ -197,14 +199,28 @@ static bool may_cascade(const struct put_back *b, const struct ls_change *c, siz
     const int64_t rule = ls_ctl_json_number(key, "rule", LS_KEY_ON_DELETE | LS_KEY_ON_UPDATE);
     bool updates = false;
 
-    if (!ls_foreign_key_has(key, LS_KEY_PARENT, c->map->db, c->map->name)) {
-        return false;
-    }
     for (size_t i = first; c->rows.kind == LS_ROW_UPDATE && i < end; i++) {
         updates |= may_change(b, ls_ctl_json_get(json_array_get(b->keys, i), "col"));
     }
     return ((rule & LS_KEY_ON_UPDATE) != 0 && updates) ||
            ((rule & LS_KEY_ON_DELETE) != 0 && may_delete(b, c->rows.kind));
+}
+
+static bool read_keys(struct put_back *b, const struct ls_change *c)
+{
+    if (b->all_keys == NULL) {
+        b->all_keys = ls_foreign_keys_read(b->node, LS_KEYS_ALL, NULL, NULL);
+    }
+    if (b->keys_by_parent == NULL) {
+        b->keys_by_parent = json_object();
+    }
+    if (b->all_keys != NULL && json_object_get(b->keys_by_parent, b->table) == NULL) {
+        json_object_set_new_nocheck(
+            b->keys_by_parent, b->table,
+            ls_foreign_keys_cascading(b->node, b->all_keys, c->map->db, c->map->name));
+    }
+    b->keys = json_object_get(b->keys_by_parent, b->table);
+    return b->keys != NULL;
 }
 
 /* Refuses if a foreign key would pass the change of the locked row on to a child. The log lacks the
@@ -215,8 +231,7 @@ static enum ls_rc check_children(struct put_back *b, const struct ls_change *c,
     if (allows_cascades || (c->rows.flags & LS_ROWS_NO_FOREIGN_KEY_CHECKS) != 0) {
         return LS_OK;
     }
-    if (b->keys == NULL &&
-        (b->keys = ls_foreign_keys_read(b->node, LS_KEYS_CASCADING, NULL, NULL)) == NULL) {
+    if (!read_keys(b, c)) {
         return ls_error_set(err, LS_E_IO, "cannot read the foreign keys: %.300s", b->node->error);
     }
     for (size_t first = 0, end; first < json_array_size(b->keys); first = end) {
@@ -437,7 +452,8 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     ls_ctl_node_free(b->node);
     ls_columns_free(&b->columns);
     free(b->table);
-    json_decref(b->keys);
+    json_decref(b->all_keys);
+    json_decref(b->keys_by_parent);
     free(b->refusal);
     return code;
 }

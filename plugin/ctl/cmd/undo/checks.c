@@ -33,7 +33,8 @@ static bool may_reach_named(const struct ls_undo_plan *p, const json_t *keys, co
     const char *db = ls_ctl_json_get(key, "db"), *child = ls_ctl_json_get(key, "child");
 
     LS_EACH_JSON (item, keys) {
-        if (ls_ctl_json_is(item, "parent_db", db) && ls_ctl_json_is(item, "parent", child)) {
+        if (ls_ctl_json_number(item, "rule", 0) != 0 &&
+            ls_foreign_key_has(item, LS_KEY_PARENT, db, child)) {
             return true;
         }
     }
@@ -68,18 +69,13 @@ static bool has_only_newer_keys(const struct ls_undo_table *t, const struct ls_s
 }
 
 /* The key whose columns are the rows from `first` to before `end`. */
-static void check_key(struct ls_undo_plan *p, const struct ls_schema *schema, const json_t *keys,
-                      size_t first, size_t end)
+static void check_key(struct ls_undo_plan *p, struct ls_undo_table *t,
+                      const struct ls_schema *schema, const json_t *keys, size_t first, size_t end)
 {
     const json_t *key = json_array_get(keys, first);
-    struct ls_undo_table *t =
-        ls_undo_find_table(p, ls_ctl_json_get(key, "parent_db"), ls_ctl_json_get(key, "parent"));
     int64_t rule = ls_ctl_json_number(key, "rule", LS_KEY_ON_DELETE | LS_KEY_ON_UPDATE);
     bool updated = false;
 
-    if (t == NULL || (!t->taken && !may_reach_named(p, keys, key))) {
-        return;
-    }
     for (size_t i = first; i < end; i++) {
         updated |= was_updated(t, ls_ctl_json_get(json_array_get(keys, i), "col"));
     }
@@ -142,16 +138,31 @@ static void check_lost_keys(struct ls_undo_plan *p, const struct ls_schema *sche
 static enum ls_rc check_cascades(struct ls_undo_plan *p, struct ls_schema *schema,
                                  struct ls_error *err)
 {
-    json_auto_t *keys = ls_foreign_keys_read(schema->node, LS_KEYS_CASCADING, NULL, NULL);
+    json_auto_t *all = ls_foreign_keys_read(schema->node, LS_KEYS_ALL, NULL, NULL);
+    json_auto_t *by_table = json_array();
+    bool read = all != NULL;
 
-    if (keys == NULL) {
+    for (size_t i = 0; read && i < p->table_count; i++) {
+        read = json_array_append_new(by_table,
+                                     ls_foreign_keys_cascading(schema->node, all, p->tables[i]->db,
+                                                               p->tables[i]->name)) == 0;
+    }
+    if (!read) {
         return ls_error_set(err, LS_E_IO, "cannot read the foreign keys: %.300s",
                             schema->node->error);
     }
     enum ls_rc rc = ls_schema_catch_up(schema, err);
-    for (size_t first = 0, end; rc == LS_OK && first < json_array_size(keys); first = end) {
-        end = first + (size_t)ls_ctl_json_number(json_array_get(keys, first), "size", 1);
-        check_key(p, schema, keys, first, end);
+    for (size_t i = 0; rc == LS_OK && i < p->table_count; i++) {
+        const json_t *keys = json_array_get(by_table, i);
+
+        for (size_t first = 0, end; first < json_array_size(keys); first = end) {
+            const json_t *key = json_array_get(keys, first);
+
+            end = first + (size_t)ls_ctl_json_number(key, "size", 1);
+            if (p->tables[i]->taken || may_reach_named(p, all, key)) {
+                check_key(p, p->tables[i], schema, keys, first, end);
+            }
+        }
     }
     check_lost_keys(p, schema);
     return rc;
