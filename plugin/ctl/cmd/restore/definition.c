@@ -71,13 +71,15 @@ static bool split_table(struct ls_blueprint *b, const char *text)
     }
 }
 
-/* Leaves the names out of "head TRIGGER name when ON table FOR EACH ROW body". */
+/* Leaves the names out of "head TRIGGER name when ON table FOR EACH ROW body". From MariaDB 12.0
+ * on, `when` may have several events, in any order. */
 static bool split_trigger(json_t *trigger, const char *text)
 {
     struct ls_lexer s = ls_lexer_of(text);
 
     set_span(trigger, "head", text, seek(&s, "TRIGGER"));
-    const char *from = seek(&s, ls_ctl_json_get(trigger, "begins"));
+    const char *from = seek(
+        &s, "BEFORE INSERT|BEFORE UPDATE|BEFORE DELETE|AFTER INSERT|AFTER UPDATE|AFTER DELETE");
     set_span(trigger, "when", from, seek(&s, "ON"));
     ls_lexer_seek(&s, "FOR EACH ROW");
     ls_lexer_next(&s);
@@ -114,8 +116,7 @@ static bool read_parts(struct ls_ctl_node *n, struct ls_blueprint *b, const char
         b->keys == NULL
             ? NULL
             : ls_ctl_rows(n,
-                          "SELECT TRIGGER_NAME AS name, CONCAT(ACTION_TIMING, ' ', "
-                          "EVENT_MANIPULATION) AS begins, SQL_MODE AS mode,"
+                          "SELECT TRIGGER_NAME AS name, SQL_MODE AS mode,"
                           " COLLATION_CONNECTION AS collation, CHARACTER_SET_CLIENT AS charset"
                           " FROM information_schema.TRIGGERS"
                           " WHERE EVENT_OBJECT_SCHEMA = '%s' AND EVENT_OBJECT_TABLE = '%s' ORDER "
