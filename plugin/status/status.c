@@ -10,6 +10,7 @@
 #include <my_global.h>
 #include <my_sys.h>
 #include <mysql/plugin.h>
+#include <mysql_version.h>
 #include <mysqld_error.h>
 #include <stdio.h>
 
