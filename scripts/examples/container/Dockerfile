@@ -13,7 +13,9 @@ FROM mariadb:${MARIADB}
 COPY --from=build /src/build/lockstep_*.deb /tmp/
 # The Helm chart runs its proxy and its controller from this image too.
 # With extrausers, lockstep-entrypoint can give the name mysql to whichever user id the container has.
+# From MariaDB 12.3 on, the SST scripts have a package of their own.
 RUN apt-get update && apt-get install -y --no-install-recommends /tmp/lockstep_*.deb ca-certificates curl haproxy jq libnss-extrausers openssl && \
+    { command -v wsrep_sst_mariabackup || apt-get install -y --no-install-recommends mariadb-server-galera; } && \
     rm -rf /tmp/lockstep_*.deb /var/lib/apt/lists/* /var/lib/extrausers && \
     ln -s /run/lockstep-container/users /var/lib/extrausers && sed -i 's/^passwd: */&extrausers /' /etc/nsswitch.conf && \
     install -d -m 1777 /run/lockstep-container && install -d -o mysql -g root -m 775 /var/lib/lockstep
