@@ -9,8 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define QUERY_ERROR_AT (LS_EVENT_HEADER + 9)
-#define ER_LOCK_WAIT_TIMEOUT 1205
+#define QUERY_ERROR_AT (LS_EVENT_HEADER + LS_Q_ERR_CODE_OFFSET)
 
 /* In the server's own words, not in the client's; the name is quoted as the session has it. */
 static const char makes[] = "CREATE TABLE ";
@@ -100,7 +99,7 @@ static void *copy_ending_group(const void *events, size_t size, const struct ls_
     w = ls_writer_init(copy + size + LS_EVENT_SIZE_AT, sizeof(uint32_t));
     ls_put_u32(&w, (uint32_t)event_size);
     w = ls_writer_init(copy + size + QUERY_ERROR_AT, sizeof(uint16_t));
-    ls_put_u16(&w, ER_LOCK_WAIT_TIMEOUT);
+    ls_put_u16(&w, LS_ER_LOCK_WAIT_TIMEOUT);
     return copy;
 }
 

@@ -2,26 +2,18 @@
 #include "plugin/status/endpoint.h"
 
 #include "plugin/status/provider.h"
+#include "plugin/status/symbols.h"
 
 #include "wsrep/base/status_socket.h"
 #include "wsrep/os/thread.h"
 
 #include <dlfcn.h>
-#include <mysql_version.h>
 #include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #define CONNECTIONS 256
-
-/* MariaDB 12 made read_only an enumeration. The plugin loads only into the series of its headers.
- */
-#if MYSQL_VERSION_ID >= 120000
-typedef unsigned long read_only_value;
-#else
-typedef char read_only_value;
-#endif
 
 static ls_mutex lock = LS_MUTEX_STATIC; /* guards the next three */
 static struct ls_health *health;
@@ -49,13 +41,13 @@ static void add_variable(void *ctx, const char *name, const char *value)
 /* Variables of the server itself; a server that does not export one of them is asked less. */
 static void add_server(struct ls_health_sample *out)
 {
-    static const char *const flags[] = {"wsrep_sst_donor_rejects_queries", "wsrep_connected"};
-    static const char *const counts[] = {"wsrep_cluster_conf_id", "wsrep_local_bf_aborts"};
+    static const char *const flags[] = {SYMBOLS_OF_FLAGS};
+    static const char *const counts[] = {SYMBOLS_OF_COUNTS};
     static const char *const rejects[] = {"NONE", "ALL", "ALL_KILL"}; /* the variable's values */
-    const unsigned long *reject = dlsym(RTLD_DEFAULT, "wsrep_reject_queries");
-    void *symbol = dlsym(RTLD_DEFAULT, "_Z15wsrep_ready_getv"); /* wsrep_ready_get() */
+    const unsigned long *reject = dlsym(RTLD_DEFAULT, SYMBOL_REJECT_QUERIES);
+    void *symbol = dlsym(RTLD_DEFAULT, SYMBOL_IS_READY);
     char (*ready)(void) = NULL;
-    const read_only_value *read_only = dlsym(RTLD_DEFAULT, "read_only");
+    const read_only_value *read_only = dlsym(RTLD_DEFAULT, SYMBOL_READ_ONLY);
     char text[24];
 
     if (read_only != NULL) {

@@ -4,6 +4,7 @@
 
 #include "plugin/health/sampler.h"
 #include "plugin/provider/mariadb/server/constants.h"
+#include "plugin/status/symbols.h"
 
 #include <dlfcn.h>
 #include <stdint.h>
@@ -22,15 +23,14 @@ void *reader_connection(void)
 {
     void *(*current)(void) = NULL;
 
-    return find("_current_thd", (void *)&current) ? current() : NULL;
+    return find(SYMBOL_CURRENT_CONNECTION, (void *)&current) ? current() : NULL;
 }
 
 bool reader_shows_status(void *connection)
 {
     int (*command)(const void *thd) = NULL;
 
-    return !find("thd_sql_command", (void *)&command) ||
-           command(connection) == LS_SQLCOM_SHOW_STATUS;
+    return !find(SYMBOL_COMMAND, (void *)&command) || command(connection) == LS_SQLCOM_SHOW_STATUS;
 }
 
 struct text {
@@ -53,7 +53,7 @@ bool reader_asks_for_proxy(void *connection, char *addresses, size_t size)
 {
     const struct text *(*query)(void *thd) = NULL;
 
-    if (!find("thd_query_string", (void *)&query)) {
+    if (!find(SYMBOL_QUERY, (void *)&query)) {
         return false;
     }
     struct text rest = *query(connection);
@@ -77,8 +77,7 @@ bool reader_may_see_keys(void *connection)
                    bool needs_no_schema, bool no_error) = NULL;
     uint64_t granted = 0;
 
-    return find("_Z12check_accessP3THD11privilege_tPKcPS1_P22st_grant_internal_infobb",
-                (void *)&denies) &&
+    return find(SYMBOL_CHECK_ACCESS, (void *)&denies) &&
            !denies(connection, 0, NULL, &granted, NULL, true, true) &&
            (granted & LS_PROCESS_ACL) != 0;
 }

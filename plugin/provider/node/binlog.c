@@ -11,6 +11,7 @@
 
 #include "plugin/provider/mariadb/hooks/binlog.h"
 #include "plugin/provider/mariadb/server/binlog_files.h"
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/gtid_counter.h"
 #include "plugin/provider/mariadb/server/innodb.h"
 #include "plugin/provider/mariadb/server/local_sql.h"
@@ -35,7 +36,6 @@
 #include <string.h>
 
 #define FILE_BITS 31
-#define FIRST_EVENT 4
 
 static const struct ls_binlog_place any_file = {0};
 
@@ -283,7 +283,8 @@ static uint64_t plain_from(const struct ls_provider *p, int64_t file)
 {
     const struct ls_binlog_place *hooked_at = &p->binlog.hooked_at;
 
-    return file == hooked_at->file && hooked_at->offset != 0 ? hooked_at->offset : FIRST_EVENT;
+    return file == hooked_at->file && hooked_at->offset != 0 ? hooked_at->offset
+                                                             : LS_BIN_LOG_HEADER_SIZE;
 }
 
 /* Brings InnoDB's disk up to the binary log, so that nothing before this moment is applied again.

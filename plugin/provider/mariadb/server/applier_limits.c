@@ -1,7 +1,9 @@
 /* Overwrites session variables, and the limit of the connection's cache for the binary log. */
 #include "plugin/provider/mariadb/server/applier_limits.h"
 
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/structs.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 
 #include "plugin/binlog/write.h"
@@ -14,8 +16,7 @@
 #include <string.h>
 
 #define A_DAY 86400
-#define A_YEAR 31536000 /* the most that lock_wait_timeout takes */
-#define GIB (1UL << 30) /* and max_allowed_packet */
+#define GIB (1UL << 30) /* the most that max_allowed_packet takes */
 #define TIB (1UL << 40)
 #define SET_SIZE 200
 
@@ -26,7 +27,7 @@ static struct limit {
     unsigned long ample; /* a fragment's connection keeps this or more; 0: SET cannot change it */
     const void *variable;
 } limits[] = {
-    {"lock_wait_timeout", A_YEAR, A_DAY, NULL},
+    {"lock_wait_timeout", LS_LONG_TIMEOUT, A_DAY, NULL},
     {"max_session_mem_used", INT64_MAX, TIB, NULL},
     {"max_tmp_session_space_usage", TIB << 20, TIB, NULL},
     {"max_allowed_packet", GIB, 0, NULL}, /* a generated column above it would become NULL */
@@ -35,11 +36,6 @@ static struct limit {
 #define LIMIT_COUNT (sizeof(limits) / sizeof(limits[0]))
 
 static const void *statement_time;
-
-/* The beginning of an IO_CACHE. */
-struct cache {
-    uint64_t position, limit;
-};
 
 static const void *find_variable(const char *name)
 {
@@ -62,7 +58,7 @@ void ls_applier_limits_find(void)
  * A connection has no caches before its first rows, so those may need a second attempt. */
 static void lift_cache_limit(void *connection, bool of_transaction)
 {
-    struct cache *cache = ls_symbols.row_cache(connection, of_transaction);
+    struct ls_server_cache *cache = ls_symbols.row_cache(connection, of_transaction);
 
     if (cache != NULL && cache->position == 0) {
         cache->limit = INT64_MAX;

@@ -156,7 +156,7 @@
 #define LS_TO_LOCK 12
 /* In a handlerton, from savepoint_set: */
 #define LS_TO_SAVEPOINT_RELEASE 3
-#define LS_CONTEXT_SLOTS 4 /* of an Event_creation_ctx, beginning with create_backup_ctx() */
+#define LS_CONTEXT_SLOTS 5 /* of an Event_creation_ctx, beginning with create_backup_ctx() */
 
 /* ---- places in objects ---- */
 
