@@ -19,7 +19,7 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          - { stages: static build tidy, shard: 1/1 }
+          - { stages: static build tidy series, shard: 1/1 }
           - { stages: unit fuzz sim node demo, shard: 1/1 }
           - { stages: package, shard: 1/1 }
           - { stages: apps, shard: 1/1 }
