@@ -120,7 +120,8 @@ size_t ls_report_encode(const struct ls_report *r, uint8_t out[LS_REPORT_FRAME_M
                       (r->split_writes ? SPLIT_WRITES : 0));
     ls_put_str(&w, r->version);
     ls_put_i64(&w, r->calm_at);
-    bool with_connections = r->has_connections || r->hooks != LS_HOOKS_UNKNOWN;
+    bool with_hooks = r->hooks != LS_HOOKS_UNKNOWN || r->patches != LS_PATCHING_UNKNOWN;
+    bool with_connections = r->has_connections || with_hooks;
     bool with_disks = r->disks.count > 0 || with_connections;
     bool with_statement = !ls_uuid_is_zero(&r->restart.id) || with_disks;
     bool with_lag = r->has_lag || with_statement;
@@ -143,8 +144,12 @@ size_t ls_report_encode(const struct ls_report *r, uint8_t out[LS_REPORT_FRAME_M
     if (with_connections) {
         ls_put_u32(&w, r->has_connections ? r->connections : NO_COUNT);
     }
-    if (r->hooks != LS_HOOKS_UNKNOWN) {
+    if (with_hooks) {
         ls_put_u8(&w, r->hooks);
+    }
+    if (r->patches != LS_PATCHING_UNKNOWN) {
+        ls_put_u8(&w, r->patches);
+        ls_put_u32(&w, r->abilities);
     }
     LS_ASSERT(!w.failed);
     size_t size = (size_t)(w.pos - out);
@@ -187,6 +192,10 @@ bool ls_report_decode(const uint8_t *body, size_t size, struct ls_report *out)
     out->has_connections = !later.failed && out->connections != NO_COUNT;
     const uint8_t hooks = ls_get_u8(&later);
     out->hooks = !later.failed && hooks <= LS_HOOKS_LACKING ? hooks : LS_HOOKS_UNKNOWN;
+    const uint8_t patches = ls_get_u8(&later);
+    const uint32_t abilities = ls_get_u32(&later);
+    out->patches = !later.failed ? patches : LS_PATCHING_UNKNOWN;
+    out->abilities = !later.failed ? abilities : 0;
     for (const char *c = out->version; *c != '\0'; c++) {
         if (ls_text_is_control(*c)) {
             return false;

@@ -35,6 +35,10 @@
  * What its server offers cluster.transparent may follow that number (1, enum ls_report_hooks). The
  * number is then 2^32 - 1 if it is unknown.
  *
+ * How its server is patched may follow (1, enum ls_report_patching), and then what that server can
+ * do (4, plugin/records/abilities.h). Both are unknown to 0.6.0. The abilities count only once the
+ * byte for cluster.transparent is known (rule 70).
+ *
  * A later release may append fields; a reader ignores them. */
 #ifndef LS_WIRE_REPORT_H
 #define LS_WIRE_REPORT_H
@@ -50,12 +54,21 @@
 #define LS_REPORT_FRAME_MAX                                                                        \
     (LS_FRAME_HEADER_SIZE + 29 + LS_REPORT_VERSION_SIZE + 32 + LS_NAME_SIZE + 2 +                  \
      LS_REPORT_JOB_SIZE + 8 + sizeof(struct ls_restart_statement) +                                \
-     sizeof(struct ls_report_disks) + 4 + 1)
+     sizeof(struct ls_report_disks) + 4 + 1 + 5)
 
 enum { LS_DISK_DATA = 1, LS_DISK_LOG = 2, LS_DISK_BINLOG = 4 };
 
 /* Whether the server has all that cluster.transparent needs (rule 65). */
 enum ls_report_hooks { LS_HOOKS_UNKNOWN, LS_HOOKS_COMPLETE, LS_HOOKS_LACKING };
+
+/* For which guarantees the provider patches the server, and why. */
+enum ls_report_patching {
+    LS_PATCHING_UNKNOWN,
+    LS_PATCHING_FULL,
+    LS_PATCHING_DECLINED, /* for none, because of server.patches=no */
+    LS_PATCHING_UNTESTED, /* for none, because the series is unknown */
+    LS_PATCHING_ADMITTED, /* for those that test-server has admitted on an unknown series */
+};
 
 /* A file system on which the node has files. */
 struct ls_report_disk {
@@ -97,7 +110,9 @@ struct ls_report {
     struct ls_report_disks disks;
     bool has_connections;
     uint32_t connections;
-    uint8_t hooks; /* enum ls_report_hooks */
+    uint8_t hooks;   /* enum ls_report_hooks */
+    uint8_t patches; /* enum ls_report_patching, or a later release's value */
+    uint32_t abilities;
 };
 
 /* Writes the whole frame, and returns its size. */

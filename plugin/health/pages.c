@@ -152,6 +152,7 @@ static void set_details(json_t *o, const struct ls_health_sample *s)
     set_text(o, "version", s, "lockstep_version");
     set_text(o, "cluster_name", s, "wsrep_cluster_name");
     set_text(o, "server_missing", s, "lockstep_server_missing");
+    set_text(o, "server_mode", s, "lockstep_server_mode");
     set_flag(o, "server_tested", s, "lockstep_server_tested");
     set_flag(o, "majority_heard", s, "lockstep_majority_heard");
     set_text(o, "waiting_for", s, "lockstep_waiting_for");

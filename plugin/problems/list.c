@@ -75,6 +75,9 @@ static const char *const code_names[LS_PROBLEM_CODES] = {
     [LS_PROBLEM_NO_PROXY_CHECK] = "no-proxy-check",
     [LS_PROBLEM_WRITER_MOVES] = "writer-moves",
     [LS_PROBLEM_REFUSES_CONNECTIONS] = "refuses-connections",
+    [LS_PROBLEM_SERVER_FEATURES] = "server-features",
+    [LS_PROBLEM_SERVER_MODE] = "server-mode",
+    [LS_PROBLEM_TRANSPARENT_LIMITED] = "transparent-limited",
 };
 
 const char *ls_problem_code_name(enum ls_problem_code code)

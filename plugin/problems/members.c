@@ -4,6 +4,7 @@
 #include "plugin/problems/disks.h"
 #include "plugin/problems/missing.h"
 #include "plugin/problems/node.h"
+#include "plugin/problems/server.h"
 #include "plugin/problems/split.h"
 #include "plugin/problems/writer.h"
 
@@ -65,7 +66,8 @@ static void check_state(struct ls_problems *p, const json_t *row)
     }
 }
 
-static void check_member(struct ls_problems *p, const json_t *rows, size_t place)
+static void check_member(struct ls_problems *p, const struct ls_facts *f, const json_t *rows,
+                         size_t place)
 {
     const json_t *row = json_array_get(rows, place);
     const char *name = ls_problems_field(row, "name");
@@ -73,6 +75,9 @@ static void check_member(struct ls_problems *p, const json_t *rows, size_t place
                                          ls_problems_has(p, LS_PROBLEM_REJECTS_QUERIES));
 
     check_state(p, row);
+    if (is_present(row)) {
+        ls_problems_of_member_server(p, f, row);
+    }
     if (is(row, "drained") && !is(row, "stale") && !explained) {
         ls_problems_add(p, LS_LEVEL_NOTE, LS_PROBLEM_DRAINED, name, "is drained");
         ls_problems_detail(p, "load balancers send it no traffic. Run 'lockstepctl undrain' there, "
@@ -157,7 +162,7 @@ void ls_problems_of_members(struct ls_problems *p, const struct ls_facts *f, con
         return; /* it is isolated on purpose */
     }
     for (size_t i = 0; i < json_array_size(rows); i++) {
-        check_member(p, rows, i);
+        check_member(p, f, rows, i);
     }
     if (!ls_facts_has_quorum(f)) {
         return;

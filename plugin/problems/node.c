@@ -1,6 +1,7 @@
 /* The rules for one node. */
 #include "plugin/problems/node.h"
 
+#include "plugin/problems/server.h"
 #include "plugin/problems/writer.h"
 #include "wsrep/base/status_socket.h"
 
@@ -293,16 +294,7 @@ void ls_problems_of_setup(struct ls_problems *p, const struct ls_facts *f)
         ls_problems_detail(p, "%s", ls_facts_text(f, "lockstep_check_replicas"));
     }
     ls_problems_of_moves(p, f);
-    if (ls_facts_has(f, "lockstep_server_missing")) {
-        ls_problems_add(p, LS_LEVEL_WARNING, LS_PROBLEM_SERVER_INTERNALS, f->node,
-                        "runs a MariaDB build that lacks internals that Lockstep needs");
-        ls_problems_detail(p, "%s", ls_facts_text(f, "lockstep_server_missing"));
-    }
-    if (ls_facts_has(f, "lockstep_server_notes")) {
-        ls_problems_add(p, LS_LEVEL_NOTE, LS_PROBLEM_SERVER_WORKAROUND, f->node,
-                        "runs without a workaround for a fault of MariaDB");
-        ls_problems_detail(p, "%s", ls_facts_text(f, "lockstep_server_notes"));
-    }
+    ls_problems_of_server(p, f);
 }
 
 static long long number_in(const json_t *object, const char *key)

@@ -11,7 +11,6 @@
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/stall.h"
 #include "plugin/provider/node/state.h"
-#include "plugin/provider/node/transparent.h"
 #include "plugin/provider/set_option.h"
 #include "plugin/provider/stats/proxy_checks.h"
 
@@ -182,13 +181,13 @@ void ls_fitness_tick(struct ls_provider *p)
     if (e == NULL) {
         return;
     }
-    struct ls_fitness_sample s = {
-        .now_us = now_us,
-        .refuses_writes = ls_server_is_read_only() || ls_server_rejects_queries() ||
-                          ls_node_transparent_bars_writes(p) || ls_session_write_obstacle() != NULL,
-        .applied = ls_monitor_position(&p->apply_order),
-        .delivered = atomic_load(&p->delivered_seqno),
-        .queue = ls_queue_length(&p->queue)};
+    struct ls_fitness_sample s = {.now_us = now_us,
+                                  .refuses_writes = ls_server_is_read_only() ||
+                                                    ls_server_rejects_queries() ||
+                                                    ls_session_write_obstacle() != NULL,
+                                  .applied = ls_monitor_position(&p->apply_order),
+                                  .delivered = atomic_load(&p->delivered_seqno),
+                                  .queue = ls_queue_length(&p->queue)};
     s.big_waiting = ls_stall_count_big(p, s.applied, s.delivered);
     sample_drain(p, &s);
     sample_engine(e, &s);

@@ -22,6 +22,7 @@
 #include "plugin/provider/delivery/context.h"
 #include "plugin/provider/events/aligner.h"
 #include "plugin/provider/events/worker.h"
+#include "plugin/provider/mariadb/admission.h"
 #include "plugin/provider/mariadb/hooks/exempt.h"
 #include "plugin/provider/mariadb/hooks/hooks.h"
 #include "plugin/provider/mariadb/server/foreign_keys.h"
@@ -203,7 +204,7 @@ static enum ls_rc load_options(struct ls_provider *p, const struct wsrep_init_ar
 /* Looks up what server.patches permits, and installs the first hooks. */
 static void find_server(struct ls_provider *p, const struct ls_provider_settings *s)
 {
-    ls_patches_admit(s->server_patches == LS_SERVER_PATCHES_NO ? LS_PATCHES_NONE : LS_PATCHES_ALL);
+    ls_admission_decide_patches(s);
     ls_symbols_load();
     ls_series_identify();
     ls_innodb_find(&p->innodb);

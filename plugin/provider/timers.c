@@ -11,13 +11,13 @@
 #include "plugin/provider/mariadb/server/connections.h"
 #include "plugin/provider/mariadb/server/ready.h"
 #include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/node/abilities.h"
 #include "plugin/provider/node/ist.h"
 #include "plugin/provider/node/locks.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/proxy_clients.h"
 #include "plugin/provider/node/state.h"
 #include "plugin/provider/node/storage.h"
-#include "plugin/provider/node/transparent.h"
 #include "plugin/provider/recv/context.h"
 #include "plugin/provider/stats/export.h"
 #include "plugin/provider/stats/transfer.h"
@@ -172,7 +172,7 @@ void ls_timers_report(void *ctx, struct ls_report *out)
     out->health_port = ls_export_health_port();
     ls_connections_sample();
     out->has_connections = ls_connections_count(&out->connections);
-    out->hooks = (uint8_t)ls_node_transparent_hooks(p);
+    ls_node_abilities_report(p, out);
     out->transfer = ls_transfer_report(p);
     out->transfer.sst_faster &= ls_node_format(p) >= LS_FORMAT_REPLICA_REPORT; /* 0.2.0: drained */
 }

@@ -49,10 +49,15 @@ elif action in ("stub", "feign"):
     image[at:at + len(code)] = code
 else:
     old, new = (struct.pack("<I", int(number) << 8) for number in arguments)
+    old_text, new_text = (f"{int(n) // 10000}.{int(n) // 100 % 100}.{int(n) % 100}" for n in arguments)
+    if arguments[0][:-2] == arguments[1][:-2] or len(new_text) > len(old_text):
+        new_text = old_text  # the text decides only on the series
+    ending = b"-MariaDB\0"
     for s in sections:
         if s["type"] == PROGBITS and not s["flags"] & EXECUTABLE:
             part = slice(s["offset"], s["offset"] + s["size"])
-            image[part] = image[part].replace(old, new)
+            image[part] = image[part].replace(old, new).replace(
+                old_text.encode() + ending, new_text.zfill(len(old_text)).encode() + ending)
 with open(target, "wb") as file:
     file.write(image)
 os.chmod(target, 0o755)

@@ -13,6 +13,7 @@
 
 #define FILE_MAX 65536
 #define PUBLIC_DIR 0755U
+#define PUBLIC_FILE 0644U
 
 /* The name is a hash, because the node's texts may be anything. */
 char *ls_tested_server_path(const struct ls_ctl_node *n)
@@ -84,23 +85,47 @@ static enum ls_rc make_public_dir(const char *dir, struct ls_error *err)
                                : ls_tree_make_dir(dir, PUBLIC_DIR, err);
 }
 
-enum ls_rc ls_checked_build_add(const char *build, struct ls_error *err)
+static enum ls_rc prepare_record(const char *build, struct ls_error *err)
 {
     LS_AUTO char *dir = ls_ctl_format("%s/" LS_CHECKED_BUILDS_NAME, checked_builds_parent());
-    LS_AUTO char *path = ls_ctl_format("%s/%s", dir, build);
 
     if (!is_build_id(build)) {
         return ls_error_set(err, LS_E_INVAL, "it has no build ID");
     }
     LS_TRY(make_public_dir(checked_builds_parent(), err));
-    LS_TRY(make_public_dir(dir, err));
+    return make_public_dir(dir, err);
+}
+
+/* For free(). */
+static char *record_path(const char *build, const char *ending)
+{
+    return ls_ctl_format("%s/" LS_CHECKED_BUILDS_NAME "/%s%s", checked_builds_parent(), build,
+                         ending);
+}
+
+enum ls_rc ls_checked_build_add(const char *build, struct ls_error *err)
+{
+    LS_AUTO char *path = record_path(build, "");
+
+    LS_TRY(prepare_record(build, err));
     return ls_file_replace(path, "", 0, err);
+}
+
+enum ls_rc ls_checked_build_admit(const char *build, const char *lines, struct ls_error *err)
+{
+    LS_AUTO char *path = record_path(build, LS_CHECKED_BUILDS_ADMITTED);
+    LS_AUTO char *text = ls_ctl_format("%s\n", lines);
+
+    if (lines[0] == '\0') {
+        return is_build_id(build) && ls_file_exists(path) ? ls_file_unlink(path, err) : LS_OK;
+    }
+    LS_TRY(prepare_record(build, err));
+    return ls_host_put_file(path, PUBLIC_FILE, NULL, text, err);
 }
 
 enum ls_rc ls_checked_build_remove(const char *build, struct ls_error *err)
 {
-    LS_AUTO char *path =
-        ls_ctl_format("%s/" LS_CHECKED_BUILDS_NAME "/%s", checked_builds_parent(), build);
+    LS_AUTO char *path = record_path(build, "");
 
     return is_build_id(build) && ls_file_exists(path) ? ls_file_unlink(path, err) : LS_OK;
 }

@@ -5,6 +5,8 @@
 
 #include "plugin/ctl/cluster/node.h"
 
+#define LS_TESTED_UNPATCHED "unpatched" /* the check of server.patches=no */
+
 /* The file for the server and provider that this node runs, for free(). NULL: the user has no home.
  */
 char *ls_tested_server_path(const struct ls_ctl_node *n);
@@ -16,5 +18,7 @@ enum ls_rc ls_tested_server_write(const char *path, const json_t *results, struc
 /* Tell this host's providers whether they may run the hook redo-write on the build with this ID. */
 enum ls_rc ls_checked_build_add(const char *build, struct ls_error *err);
 enum ls_rc ls_checked_build_remove(const char *build, struct ls_error *err);
+/* Tells them for which guarantees they may patch it. lines: a name in each, or "" for none. */
+enum ls_rc ls_checked_build_admit(const char *build, const char *lines, struct ls_error *err);
 
 #endif

@@ -134,8 +134,8 @@ static enum ls_rc check_hooks(const struct ls_provider *p, const struct ls_membe
         if (hooks == LS_HOOKS_LACKING) {
             return ls_error_set(err, LS_E_INVAL,
                                 "cluster.transparent stays off: the server of %s lacks internals "
-                                "that it needs. lockstep_server_missing on that node names them. "
-                                "Use a current, stock MariaDB there",
+                                "or patches that it needs. 'lockstepctl status' says which. Use a "
+                                "current, stock MariaDB there, without server.patches=no",
                                 m->name);
         }
         if (hooks == LS_HOOKS_UNKNOWN && ls_node_is_full(m->state)) {

@@ -21,6 +21,7 @@
 #include "certification/order/repeat.h"
 #include "plugin/binlog/row_changes.h"
 #include "plugin/binlog/table_writes.h"
+#include "plugin/provider/client/unshared.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/spill.h"
 
@@ -38,6 +39,7 @@ struct walk {
     bool needs_sync;
     bool changes_referenced;
     bool leaves_innodb;
+    bool may_repeat_ids, inserts_repeatable_ids; /* the first is the transaction's */
     struct ls_fill_set *removed, filled;
     struct ls_stream_claims claims;
 };
@@ -57,6 +59,9 @@ static void add_event(void *ctx, const struct ls_row_event *e)
     if (w->difference == NULL) {
         w->difference = ls_applier_difference(&w->traits, e);
     }
+    w->inserts_repeatable_ids |=
+        w->may_repeat_ids && e->inserts && !w->inserts_repeatable_ids &&
+        ls_generated_ids_may_repeat((struct ls_piece[]){e->schema, e->table});
     const uint64_t referenced = w->traits.links.columns;
     const struct ls_table_write write = {.inserts = e->inserts,
                                          .updates = e->updates,
@@ -143,6 +148,7 @@ enum ls_rc ls_ordering_decide(struct ls_provider *p, struct ls_trx *trx, uint32_
                                              trx->rows.has_secondary_reference};
     struct walk w = {.server_version = p->innodb.server_version,
                      .order = ls_order_begin(&facts),
+                     .may_repeat_ids = trx->may_repeat_ids,
                      .removed = &trx->rows.removed,
                      .claims = ls_stream_claims_begin(p, trx, *flags)};
     const bool only_rows = ls_table_writes_each(ls_ws_ordered_data(trx->builder), add_event, &w);
@@ -157,6 +163,9 @@ enum ls_rc ls_ordering_decide(struct ls_provider *p, struct ls_trx *trx, uint32_
     enum ls_rc rc = only_rows ? LS_OK : ls_unsafe_writes_check_statements(trx, &w.difference);
     if (rc == LS_OK && !only_rows) {
         rc = correct_definition(trx->builder, &w.refusal);
+    }
+    if (w.refusal == NULL && (w.inserts_repeatable_ids || (trx->may_repeat_ids && !only_rows))) {
+        w.refusal = ls_unshared_ids_refusal(p, trx);
     }
     if (w.refusal == NULL && w.difference != NULL) {
         w.refusal = ls_unsafe_writes_refusal(p, w.difference);

@@ -7,6 +7,7 @@
 #include "plugin/provider/ddl/report.h"
 #include "plugin/provider/ddl/session_settings.h"
 #include "plugin/provider/ddl/surveys.h"
+#include "plugin/provider/mariadb/abilities.h"
 #include "plugin/provider/mariadb/formats/rewrite.h"
 #include "plugin/provider/mariadb/formats/summary.h"
 #include "plugin/provider/mariadb/hooks/exempt.h"
@@ -62,6 +63,22 @@ static void log_decision(long long seqno, enum ls_ddl_next next, const struct ls
                 "changes",
                 seqno);
     }
+}
+
+/* Checks that this server can execute the statement, which its origin may have sent while this node
+ * was absent. False: this node has left the cluster before it. */
+static bool check_abilities(struct ls_provider *p, const struct ls_ddl_run *r, bool is_repeated)
+{
+    struct ls_survey premise;
+    const bool compares = !is_repeated && ls_note_premise(r->note.ptr, r->note.len, &premise);
+    const unsigned needed = ls_abilities_needed((struct ls_piece){r->events.ptr, r->events.len}) |
+                            (compares ? LS_CAN_COMPARE_TABLE : 0);
+    const unsigned lacking = needed != 0 ? needed & ~ls_abilities_of_server() : 0;
+
+    if (lacking != 0) {
+        ls_fatal_unable(p, r->seqno, ls_ability_first(lacking)->lack);
+    }
+    return lacking == 0;
 }
 
 /* False: this node has left the cluster, with the table as it was. */
@@ -130,6 +147,10 @@ bool ls_remote_toi_decide(struct ls_provider *p, void *recv_ctx, const struct ls
     }
     if (next == LS_NEXT_DROP && !ls_note_drop_text(view->unordered, view->unordered_size, drop)) {
         ls_fatal_diverge(p, "a DDL statement does not name the table that it has dropped");
+        return false;
+    }
+    if ((next == LS_NEXT_EXECUTE || next == LS_NEXT_BUILD) &&
+        !check_abilities(p, &t->run, ev.turn.again)) {
         return false;
     }
     if (next == LS_NEXT_EXECUTE && !ev.turn.again && !check_premise(p, &t->run)) {

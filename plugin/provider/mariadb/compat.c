@@ -1,65 +1,25 @@
 /* Names the guarantees that are lost with the symbols and layouts that this server lacks. */
 #include "plugin/provider/mariadb/compat.h"
 
+#include "plugin/provider/mariadb/admission.h"
+#include "plugin/provider/mariadb/guarantees.h"
 #include "plugin/provider/mariadb/hooks/hooks.h"
 #include "plugin/provider/mariadb/hooks/redo_write.h"
 #include "plugin/provider/mariadb/server/connection_fields.h"
 #include "plugin/provider/mariadb/server/innodb.h"
 #include "plugin/provider/mariadb/server/lock_waits.h"
+#include "plugin/provider/mariadb/server/patches.h"
 #include "plugin/provider/mariadb/server/replayers.h"
 #include "plugin/provider/mariadb/server/series.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 #include "plugin/provider/mariadb/server/victim.h"
-#include "plugin/records/checked_build.h"
 
 #include "wsrep/base/logger.h"
-#include "wsrep/os/file.h"
 #include "wsrep/os/thread.h"
 
-#include <limits.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
-
-/* The worst come first, because the error log cuts long lines. */
-static const struct guarantee {
-    unsigned bit;
-    const char *name, *loss;
-} guarantees[] = {
-    {LS_FOR_ROLLBACK, "rollback",
-     "without log_bin, rows of a failed statement or savepoint stay on the other nodes"},
-    {LS_FOR_ANSWERS, "answers",
-     "after a conflict, a client may get OK for what was lost or done twice"},
-    {LS_FOR_REFUSED_DDL, "refused-ddl", "DDL that this server refuses may run on the other nodes"},
-    {LS_FOR_REPLACE, "replace", "a failed CREATE OR REPLACE TABLE may drop a table on one node"},
-    {LS_FOR_EQUAL_DDL, "equal-ddl", "some harmless DDL is refused, or differs between nodes"},
-    {LS_FOR_KILL, "kill", "killed DDL may hang, or run on the other nodes only"},
-    {LS_FOR_BACKUP, "backup", "DDL during a mariabackup SST from this node may corrupt the joiner"},
-    {LS_FOR_DURABILITY, "durability",
-     "a crash may lose commits on this node unless innodb_flush_log_at_trx_commit=1"},
-    {LS_FOR_GTID, "gtid", "with wsrep_gtid_mode, a restarted node may use another GTID domain"},
-    {LS_FOR_DEADLOCK, "deadlock", "a LOCK TABLES session can hang this node until it is restarted"},
-    {LS_FOR_STREAMS, "streams", "DDL may hang on a streaming transaction of another node"},
-    {LS_FOR_DIGESTS, "digests", "definitions that differ after DDL are not reported"},
-    {LS_FOR_KEYS, "keys", "concurrent writes to one table on different nodes always conflict"},
-    {LS_FOR_PURGE, "purge", "DDL may stop InnoDB's purge, and memory then grows"},
-    {LS_FOR_TRANSPARENT, "transparent",
-     "cluster.transparent is refused, and while it is on this node takes no writes"},
-    {LS_FOR_TRIGGERS, "triggers", "CREATE TRIGGER under writers may fail on this node only"},
-    {LS_FOR_ALTER, "alter", "lockstepctl alter may hold up commits for seconds, again and again"},
-    {LS_FOR_BUILD, "build-ahead", "a long ALTER TABLE stops all writes, and KILL does not end it"},
-    {LS_FOR_RECOVERY, "recovery",
-     "a crash may cost an SST, or repeat a transaction of an asynchronous source"},
-    {LS_FOR_LOCK_RETRY, "lock-retry", "an applier may wait for innodb_lock_wait_timeout"},
-    {LS_FOR_EARLY_REFUSAL, "early-refusal",
-     "without quorum, new statements wait for evs.suspect_timeout"},
-    {LS_FOR_READ_ONLY, "read-only", "a read_only node may stay the leader, leaving no writer"},
-    {LS_FOR_BINLOG, "binlog", "log_bin forces innodb_flush_log_at_trx_commit=1"},
-    {LS_FOR_SINGLE_SYNC, "single-sync", "a commit also waits for InnoDB's sync"},
-    {LS_FOR_SEARCH, "row-search", "a statement on a table without a key applies in quadratic time"},
-    {LS_FOR_WAITS, "waits", "a waiting commit holds up the thread pool and KILL"},
-};
 
 static ls_mutex lock = LS_MUTEX_STATIC; /* for `missing` and `notes` after init */
 
@@ -144,18 +104,42 @@ static void find_missing(struct list *l, const struct ls_innodb *innodb)
     }
 }
 
-static void list_missing(const struct ls_innodb *innodb, char out[LS_COMPAT_TEXT_SIZE])
+static bool is_admitted(const struct ls_guarantee_row *g)
+{
+    return (ls_patches_admitted() & g->bit) != 0;
+}
+
+/* Lists what this server lacks for the admitted guarantees among these. why: follows the name of a
+ * missing hook. */
+static void list_lost(const struct ls_innodb *innodb, unsigned among, const char *why, char *out,
+                      size_t size)
 {
     out[0] = '\0';
-    for (size_t i = 0; i < sizeof(guarantees) / sizeof(guarantees[0]); i++) {
-        const struct guarantee *g = &guarantees[i];
-        struct list l = {.bit = g->bit};
-        size_t used = strlen(out);
+    for (const struct ls_guarantee_row *g = ls_guarantees; g->name != NULL; g++) {
+        struct list l = {.bit = is_admitted(g) ? g->bit & among : 0};
+        const size_t used = strlen(out);
 
         find_missing(&l, innodb);
         if (l.text[0] != '\0') {
-            snprintf(out + used, LS_COMPAT_TEXT_SIZE - used, "%s%s: %s (missing: %s)",
-                     used > 0 ? "; " : "", g->name, g->loss, l.text);
+            snprintf(out + used, size - used, "%s%s: %s (missing: %s%s)", used > 0 ? "; " : "",
+                     g->name, g->loss, l.text, strstr(l.text, "hook") != NULL ? why : "");
+        }
+    }
+}
+
+static void list_missing(const struct ls_innodb *innodb, char out[LS_COMPAT_TEXT_SIZE])
+{
+    list_lost(innodb, ~(unsigned)LS_FOR_REDO, "", out, LS_COMPAT_TEXT_SIZE);
+}
+
+static void list_omitted(char out[LS_COMPAT_OMITTED_SIZE])
+{
+    for (const struct ls_guarantee_row *g = ls_guarantees; g->name != NULL; g++) {
+        const size_t used = strlen(out);
+
+        if (!is_admitted(g)) {
+            snprintf(out + used, LS_COMPAT_OMITTED_SIZE - used, "%s%s", used > 0 ? "," : "",
+                     g->name);
         }
     }
 }
@@ -163,55 +147,24 @@ static void list_missing(const struct ls_innodb *innodb, char out[LS_COMPAT_TEXT
 void ls_compat_check(struct ls_compat *c, const struct ls_innodb *innodb)
 {
     memset(c, 0, sizeof(*c));
+    c->patches = is_server() ? ls_admission_patching() : LS_PATCHING_FULL;
     if (is_server()) {
+        list_omitted(c->omitted);
         check_release(c);
         ls_build_id_read(c->build);
         list_missing(innodb, c->missing);
     }
 }
 
-static bool is_noted_in(const char *parent, const char *build)
-{
-    char path[PATH_MAX];
-
-    if (parent == NULL || parent[0] != '/' || build[0] == '\0') {
-        return false;
-    }
-    snprintf(path, sizeof(path), "%s/" LS_CHECKED_BUILDS_NAME "/%s", parent, build);
-    return ls_file_exists(path);
-}
-
-static bool is_checked(const struct ls_compat *c)
-{
-    return !c->untested || getenv(LS_CHECKED_BUILDS_TRIAL) != NULL ||
-           is_noted_in(LS_CHECKED_BUILDS_PARENT, c->build) ||
-           is_noted_in(getenv(LS_CHECKED_BUILDS_VARIABLE), c->build);
-}
-
 void ls_compat_choose_redo_hook(struct ls_compat *c, bool wanted)
 {
     if (!wanted) {
         c->no_redo_hook = ", which redo.hook=no turns off";
-    } else if (!is_checked(c)) {
+    } else if (c->untested && !ls_admission_covers_redo()) {
         c->no_redo_hook =
             ", until 'lockstepctl test-server' has checked this build and the node has restarted";
     } else {
         ls_redo_write_permit();
-    }
-}
-
-static void list_notes(const struct ls_compat *c, const struct ls_innodb *innodb,
-                       char out[LS_COMPAT_NOTES_SIZE])
-{
-    struct list l = {.bit = LS_FOR_REDO};
-
-    find_missing(&l, innodb);
-    if (l.text[0] != '\0') {
-        snprintf(out, LS_COMPAT_NOTES_SIZE,
-                 "redo: a crash may, rarely, double or lose rows on this node, as on a plain "
-                 "server (missing: %s%s)",
-                 l.text,
-                 c->no_redo_hook != NULL && strstr(l.text, "hook") != NULL ? c->no_redo_hook : "");
     }
 }
 
@@ -232,10 +185,12 @@ void ls_compat_recheck(struct ls_compat *c, const struct ls_innodb *innodb)
 
     if (is_server()) {
         list_missing(innodb, now);
-        list_notes(c, innodb, notes);
+        list_lost(innodb, LS_FOR_REDO, c->no_redo_hook != NULL ? c->no_redo_hook : "", notes,
+                  sizeof(notes));
         find_missing(&transparent, innodb);
     }
-    c->lacks_transparent = transparent.text[0] != '\0';
+    c->lacks_transparent = transparent.text[0] != '\0' ||
+                           (is_server() && (~ls_patches_admitted() & LS_FOR_TRANSPARENT) != 0);
     if (notes[0] != '\0') {
         ls_info(
             "The node runs without a workaround for a fault of MariaDB (lockstep_server_notes): %s",
@@ -270,7 +225,18 @@ void ls_compat_warn(const struct ls_compat *c)
 {
     unsigned major = c->release / 10000, minor = c->release / 100 % 100;
 
-    if (c->untested && c->oldest == 0) {
+    if (c->patches == LS_PATCHING_DECLINED) {
+        ls_info("This node does not patch its server (server.patches=no)");
+    } else if (c->patches == LS_PATCHING_UNTESTED) {
+        ls_info(
+            "This node does not patch its server, because Lockstep does not know series %u.%u. "
+            "Run 'lockstepctl test-server' as root to check it, and to admit the patches that work",
+            major, minor);
+    } else if (c->patches == LS_PATCHING_ADMITTED) {
+        ls_info("This node patches its server of series %u.%u as 'lockstepctl test-server' has "
+                "admitted%s%s",
+                major, minor, c->omitted[0] != '\0' ? ", and not for: " : "", c->omitted);
+    } else if (c->untested && c->oldest == 0) {
         ls_warn("Lockstep was never tested with server series %u.%u, and relies on the server's "
                 "internals. Use MariaDB " LS_SERIES_NAMES
                 ", or run 'lockstepctl test-server' before "

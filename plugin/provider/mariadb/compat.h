@@ -2,6 +2,7 @@
 #ifndef LS_PROVIDER_MARIADB_COMPAT_H
 #define LS_PROVIDER_MARIADB_COMPAT_H
 
+#include "gcomm/wire/report.h"
 #include "wsrep/os/build_id.h"
 
 #include <stdbool.h>
@@ -10,14 +11,17 @@ struct ls_innodb;
 
 #define LS_COMPAT_TEXT_SIZE 8192
 #define LS_COMPAT_NOTES_SIZE 1536
+#define LS_COMPAT_OMITTED_SIZE 512
 
 /* All empty in a process that is no server. */
 struct ls_compat {
     char missing[LS_COMPAT_TEXT_SIZE]; /* "guarantee: what is lost (missing: symbols); ..." */
     char notes[LS_COMPAT_NOTES_SIZE];  /* the same, for what a plain server does not give either */
-    const char *no_redo_hook;          /* why that hook is not permitted; NULL: it is */
-    unsigned release;                  /* 101119 for 10.11.19 */
-    unsigned oldest;                   /* tested release of its series; 0: there is none */
+    char omitted[LS_COMPAT_OMITTED_SIZE]; /* the guarantees without patches, between commas */
+    enum ls_report_patching patches;
+    const char *no_redo_hook; /* why that hook is not permitted; NULL: it is */
+    unsigned release;         /* 101119 for 10.11.19 */
+    unsigned oldest;          /* tested release of its series; 0: there is none */
     bool untested;
     bool lacks_transparent; /* something for LS_FOR_TRANSPARENT; set by ls_compat_recheck() */
     char build[LS_BUILD_ID_SIZE];

@@ -18,6 +18,7 @@
 
 #define LEAVE_BEFORE_ABORT_US 3000000
 #define FINAL_BEFORE_END_US 10000000 /* the server may be stuck with the disk */
+#define CAUSE_SIZE 400
 #define EARLIER_COMMITS_US 10000000
 #define FLUSH_MARGIN_US 2000000
 #define FLUSH_LIMIT_US 30000000 /* what is unflushed by then is recovered by IST */
@@ -158,6 +159,30 @@ void ls_fatal_halt(struct ls_provider *p, int64_t seqno)
 void ls_fatal_halt_unapplied(struct ls_provider *p, int64_t seqno, bool is_own)
 {
     halt(p, seqno, "it could apply", is_own);
+}
+
+static char unable_cause[CAUSE_SIZE];
+static atomic_bool is_unable;
+
+void ls_fatal_unable(struct ls_provider *p, int64_t seqno, const char *lack)
+{
+    if (atomic_load(&p->state.inconsistent)) {
+        return;
+    }
+    snprintf(unable_cause, sizeof(unable_cause),
+             "its server lacks a patch, and cannot %s, as seqno %lld needs. Its data are intact. "
+             "Start it with the server and the server.patches that it had before, until it is "
+             "Synced. Or stop it, delete its grastate.dat, and start it for an SST",
+             lack, (long long)seqno);
+    atomic_store(&is_unable, true);
+    ls_error_log("This node leaves the cluster: %s", unable_cause);
+    ls_server_notify_manager("Out of the cluster: the server lacks a patch. See the error log");
+    halt(p, seqno, "the DDL statement with", false);
+}
+
+const char *ls_fatal_unable_cause(void)
+{
+    return atomic_load(&is_unable) ? unable_cause : NULL;
 }
 
 void ls_fatal_refused(struct ls_provider *p, const char *what)

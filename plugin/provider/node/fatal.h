@@ -45,5 +45,10 @@ void ls_fatal_halt(struct ls_provider *p, int64_t seqno);
 /* The same while the rows with this seqno wait for another attempt (apply/retry.h). is_own: a
  * client of this node waits for them. */
 void ls_fatal_halt_unapplied(struct ls_provider *p, int64_t seqno, bool is_own);
+/* The same before a statement that this server cannot execute (rule 70). lack: what it cannot do.
+ */
+void ls_fatal_unable(struct ls_provider *p, int64_t seqno, const char *lack);
+/* Returns the cause and the remedy if the node has left in that way, or else NULL. */
+const char *ls_fatal_unable_cause(void);
 
 #endif

@@ -4,7 +4,6 @@
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/session.h"
 #include "plugin/provider/node/node.h"
-#include "plugin/provider/node/transparent.h"
 
 #include "wsrep/base/logger.h"
 
@@ -26,14 +25,9 @@ void ls_replica_follow(struct ls_provider *p)
 /* NULL: this node takes writes. */
 static const char *refusal(const struct ls_provider *p)
 {
-    if (ls_replica_is(p)) {
-        return "This node is a replica, and takes no writes. Nothing was committed: write to a "
-               "voter";
-    }
-    return ls_node_transparent_bars_writes(p)
-               ? "This node takes no writes, because its server lacks internals that "
-                 "cluster.transparent needs. Nothing was committed: write to another node"
-               : NULL;
+    return ls_replica_is(p) ? "This node is a replica, and takes no writes. Nothing was committed: "
+                              "write to a voter"
+                            : NULL;
 }
 
 /* The server replaces any other error number by its own. */

@@ -11,7 +11,7 @@ bool ls_replica_is(const struct ls_provider *p);
 /* [D] After p->cluster.config has changed. `lock` is held. */
 void ls_replica_follow(struct ls_provider *p);
 /* Before a client's TOI statement, and its write-set, is sent. True: it must not be, and the client
- * is told why. That is also so on a node that cannot honour cluster.transparent (rule 65). */
+ * is told why. */
 bool ls_replica_refuses_write(const struct ls_provider *p);
 bool ls_replica_refuses_commit(const struct ls_provider *p);
 /* Whether no other member of c can have a commit that this node lacks: they are all replicas. */

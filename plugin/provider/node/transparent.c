@@ -32,8 +32,3 @@ enum ls_report_hooks ls_node_transparent_hooks(const struct ls_provider *p)
     }
     return p->compat.lacks_transparent ? LS_HOOKS_LACKING : LS_HOOKS_COMPLETE;
 }
-
-bool ls_node_transparent_bars_writes(const struct ls_provider *p)
-{
-    return ls_transparent_is_on() && ls_node_transparent_hooks(p) == LS_HOOKS_LACKING;
-}

@@ -10,9 +10,7 @@ struct ls_provider;
  * that of the option. */
 bool ls_node_transparent_seed(struct ls_provider *p);
 
-/* Unknown until the storage engines are up. These two take no lock. */
+/* Unknown until the storage engines are up. It takes no lock. */
 enum ls_report_hooks ls_node_transparent_hooks(const struct ls_provider *p);
-/* The switch is on, and this server lacks something that it needs. */
-bool ls_node_transparent_bars_writes(const struct ls_provider *p);
 
 #endif

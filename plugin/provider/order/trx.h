@@ -130,9 +130,11 @@ struct ls_trx {
      * seqno up to which no write-set has inserted into them while it ran. */
     uint64_t id_tables;
     int64_t ids_seen;
-    bool may_repeat_ids;    /* it has written any such table, also with cluster.transparent off */
-    bool rejected;          /* by certification */
-    int64_t conflict_seqno; /* of the write-set that it failed against; 0: none */
+    bool may_repeat_ids; /* it has written any such table, also with cluster.transparent off */
+    bool meets_consecutive_ids;     /* owned by client/unshared.c, like the next */
+    int64_t drawn_seen;             /* the position when it first wrote a sequence; 0: it has not */
+    bool rejected;                  /* by certification */
+    int64_t conflict_seqno;         /* of the write-set that it failed against; 0: none */
     struct ls_hash128 conflict_key; /* that both have */
     struct ls_submission sub;
     int64_t seqno; /* LS_SEQNO_UNDEFINED until ordered */

@@ -5,6 +5,7 @@
 #include "plugin/provider/mariadb/hooks/sequence_values.h"
 #include "plugin/provider/mariadb/server/id_step.h"
 #include "plugin/provider/mariadb/server/transparent.h"
+#include "plugin/provider/node/abilities.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/transparent.h"
@@ -22,7 +23,7 @@ void ls_transparent_take(const struct ls_config *c)
  * from one period to the next without a call for the time between. */
 static void changed(struct ls_provider *p, bool on)
 {
-    ls_id_step_follow(on);
+    ls_id_step_follow(on && !ls_node_abilities_lack(LS_CAN_SHARE_IDS));
     ls_generated_ids_begin_period(on);
     ls_sequence_values_follow(on);
 }
@@ -62,10 +63,10 @@ static void note(struct ls_provider *p, int64_t before, int64_t since)
                 format < LS_FORMAT_TRANSPARENT ? "raise the cluster format, and " : "",
                 asked ? "yes" : "no");
     }
-    if (ls_node_transparent_bars_writes(p)) {
-        ls_warn("This node takes no writes: cluster.transparent is on, and its server lacks "
-                "internals for that (lockstep_server_missing). Use a current, stock MariaDB, or "
-                "run 'lockstepctl set cluster.transparent=no'");
+    if (since != 0 && ls_node_abilities_lack(LS_ABILITIES_OF_SWITCH)) {
+        ls_warn("cluster.transparent is on, but this node's server lacks patches for it, so parts "
+                "of it do not hold here. 'lockstepctl status' names them. Send clients to another "
+                "node, or run 'lockstepctl set cluster.transparent=no'");
     }
 }
 

@@ -5,6 +5,7 @@
 #include "plugin/binlog/ctas.h"
 #include "plugin/provider/apply/apply.h"
 #include "plugin/provider/apply/other_engines.h"
+#include "plugin/provider/mariadb/abilities.h"
 #include "plugin/provider/mariadb/hooks/stand_in.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/restore/context.h"
@@ -247,6 +248,25 @@ static bool apply_statement(struct ls_provider *p, void *recv_ctx, struct turn *
     return ok;
 }
 
+/* Ends the restore before a statement that this server cannot execute (rule 70). */
+static bool refuses_statement(struct ls_provider *p, struct turn *t)
+{
+    const unsigned needed = t->item.kind == LS_FEED_APPLY && is_statement(t)
+                                ? ls_abilities_needed((struct ls_piece){t->events, t->item.size})
+                                : 0;
+    const unsigned lacking = needed != 0 ? needed & ~ls_abilities_of_server() : 0;
+
+    if (lacking == 0) {
+        return false;
+    }
+    ls_error_log("The restore ends at seqno %lld: its server lacks a patch, and cannot %s. Restore "
+                 "with a server that Lockstep patches, or to an earlier seqno",
+                 (long long)t->item.seqno, ls_ability_first(lacking)->lack);
+    atomic_store(&p->restore->failed, true);
+    ls_listen_break(p->restore->feed);
+    return true;
+}
+
 static void perform(struct ls_provider *p, void *recv_ctx, struct turn *t)
 {
     static const char refused[] = "the server has refused it";
@@ -277,7 +297,7 @@ void ls_restore_apply(struct ls_provider *p, void *recv_ctx)
 
     while (take(p, &t)) {
         ls_monitor_wait(&p->apply_order, t.depends_on, -1, NULL, NULL);
-        if (!atomic_load(&p->restore->failed)) {
+        if (!atomic_load(&p->restore->failed) && !refuses_statement(p, &t)) {
             perform(p, recv_ctx, &t);
         }
         ls_spill_free(t.events);

@@ -25,6 +25,7 @@
 #include "plugin/provider/stats/trust.h"
 #include "plugin/provider/stats/wsrep.h"
 #include "plugin/provider/transfer/watch.h"
+#include "plugin/records/patching.h"
 
 #include "wsrep/base/assert.h"
 #include "wsrep/os/clock.h"
@@ -666,8 +667,14 @@ static void add_discarded(struct ls_provider *p, struct text *t)
     more(t, "%zu", count);
 }
 
-static void add_server_notes(struct ls_provider *p, struct text *t)
+static void add_server(struct ls_provider *p, struct text *t)
 {
+    begin(t, "server_mode");
+    more(t, "%s", ls_patching_mode(p->compat.patches));
+    begin(t, "server_omitted");
+    more(t, "%s", p->compat.omitted);
+    begin(t, "server_series_tested");
+    more(t, "%s", p->compat.oldest != 0 ? "ON" : "OFF");
     begin(t, "server_notes");
     more(t, "%s", ls_compat_notes(&p->compat, (char[LS_COMPAT_NOTES_SIZE]){0}));
 }
@@ -701,7 +708,7 @@ static void add_newest(struct ls_provider *p, const struct ls_members *all,
     add_writer(&t, all);
     add_transparent(p, &t);
     add_discarded(p, &t);
-    add_server_notes(p, &t);
+    add_server(p, &t);
     flush(&t, rows);
     free(t.out);
 }

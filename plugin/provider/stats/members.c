@@ -2,6 +2,8 @@
 #include "plugin/provider/stats/members.h"
 
 #include "plugin/problems/disk_rows.h"
+#include "plugin/problems/server.h"
+#include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/writer.h"
 #include "plugin/provider/stats/transfer.h"
@@ -34,7 +36,9 @@ struct ls_members *ls_members_read(struct ls_provider *p)
     ls_mutex_lock(&p->lock);
     all->config = p->cluster.config;
     all->self.id = p->cluster.self;
-    ls_text_copy(all->left_because, sizeof(all->left_because), p->cluster.left_because);
+    const char *unable = ls_fatal_unable_cause();
+    ls_text_copy(all->left_because, sizeof(all->left_because),
+                 unable != NULL ? unable : p->cluster.left_because);
     bool paused = p->gate.parked; /* changes of the membership wait too */
     ls_mutex_unlock(&p->lock);
 
@@ -272,8 +276,8 @@ static json_t *row_of(const struct ls_members *all, const struct ls_member *m, b
     if (m->replica && (m->no_data || m->stays_replica)) {
         json_object_set_new(row, m->no_data ? "replica" : "stays_replica", json_true());
     }
-    ls_rows_set_text(row, "state",
-                     ls_node_state_text(self && all->inconsistent ? LS_NODE_ERROR : m->state));
+    const bool has_diverged = self && all->inconsistent && ls_fatal_unable_cause() == NULL;
+    ls_rows_set_text(row, "state", ls_node_state_text(has_diverged ? LS_NODE_ERROR : m->state));
     json_object_set_new(row, "reachable", json_boolean(ls_members_reaches(all, m)));
     json_object_set_new(row, "stale", json_boolean(ls_members_is_stale(all, m)));
     if (self) {
@@ -284,6 +288,7 @@ static json_t *row_of(const struct ls_members *all, const struct ls_member *m, b
     }
     if (report != NULL) {
         set_report(row, m, report);
+        ls_server_row_set(row, report);
         ls_disk_rows_set(row, &report->disks);
     }
     if (is_member) {

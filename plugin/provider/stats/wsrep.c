@@ -4,6 +4,7 @@
 
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/ddl/change.h"
+#include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/stats/rotation.h"
 #include "plugin/provider/transfer/context.h"
@@ -204,7 +205,7 @@ static void add_orders(struct ls_provider *p, const struct snapshot *s, struct a
 static int local_state(const struct ls_provider *p, enum ls_phase phase, bool lags)
 {
     if (atomic_load(&p->state.inconsistent)) {
-        return WSREP_MEMBER_ERROR;
+        return ls_fatal_unable_cause() != NULL ? WSREP_MEMBER_UNDEFINED : WSREP_MEMBER_ERROR;
     }
     switch (phase) {
     case LS_PHASE_JOINER:

@@ -60,7 +60,7 @@ as_printed double-sync "" 1
 as_printed apply-errors "" 1 2
 must sql 2 "SET GLOBAL innodb_snapshot_isolation=OFF"
 as_printed isolation "" 1 2
-for setting in wsrep_osu_method=RSU wsrep_certify_nonpk=OFF wsrep_forced_binlog_format=STATEMENT wsrep_on=OFF; do
+for setting in wsrep_osu_method=RSU wsrep_certify_nonpk=OFF wsrep_slave_fk_checks=OFF wsrep_forced_binlog_format=STATEMENT wsrep_on=OFF; do
     must sql 2 "SET GLOBAL $setting"
     as_printed replication-settings "${setting%=*} is" 2
 done

@@ -2,6 +2,9 @@
 # starts too, with one warning and a status variable that name them and what is lost. An old release is warned of.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
+# shellcheck source=test/cluster/ctl.sh
+. "$(dirname "$0")/ctl.sh"
+node_options "cluster.transparent=yes"
 profile_without compression "its plugin loads only into its own release"
 test_begin
 must with_plugin
@@ -33,6 +36,20 @@ must sql 1 "SET GLOBAL innodb_flush_log_at_trx_commit = 2"
 expect "also after that is set back" wait_until 10 flushes
 must node_stop 1
 
+must "$LS_ROOT/test/cluster/other_server.py" /usr/sbin/mariadbd "$LS_WORK/bin/mariadbd" hide _ZN7handler14read_first_rowEPhj binlog_filter
+must node_start 1 --wsrep-new-cluster
+expect "a server that lacks only speed is healthy" eventually ctl_exits 0 1 status --json
+expect "  with a note" ctl_json "[p['level'] for p in j['problems'] if 'single-sync' in p['text']] == ['note']"
+ctl 1 doctor --json >"$LS_WORK/ctl.out" 2>"$LS_WORK/ctl.err"
+expect "  in doctor too" ctl_json "[f['severity'] for f in j['findings'] if f['check'] == 'server-features'] == ['note']"
+must node_stop 1
+
+must "$LS_ROOT/test/cluster/other_server.py" /usr/sbin/mariadbd "$LS_WORK/bin/mariadbd" hide _current_thd
+must node_start 1 --wsrep-new-cluster
+must sql 1 "CREATE SEQUENCE d.s NOCACHE"
+expect "without _current_thd, a sequence with a cache is refused" refused 1235 1 "CREATE SEQUENCE d.cached"
+must node_stop 1
+
 # The plugin was built on another release than this one, which is also too old for lockstepctl alter's way to abort a writer.
 IFS=.- read -r major minor patch _ < <(mariadbd --version | sed 's/.* Ver //')
 series=$((major * 10000 + minor * 100))
@@ -42,11 +59,11 @@ expect_same "the plugin loads into an older release with another name, which is 
 expect "a warning names the release" log_says 1 "never tested with a server as old as $major.$minor.4, .* Update to MariaDB $major.$minor"
 [ "$series" != 101100 ] ||
     expect "wsrep_abort_thd of 10.11.4 is not used" \
-        grep -q "^transparent: [^;]*; alter: [^;]*wsrep_abort_thd[^;]*; build-ahead: [^;]*; row-search: [^;]*$" <<<"$(status 1 lockstep_server_missing)"
+        grep -q "^transparent-locks: [^;]*; alter: [^;]*wsrep_abort_thd[^;]*; build-ahead: [^;]*; row-search: [^;]*$" <<<"$(status 1 lockstep_server_missing)"
 must node_stop 1
 
 # The status plugin loads only into its own series, so the warning shows the variable's text.
 must "$LS_ROOT/test/cluster/other_server.py" /usr/sbin/mariadbd "$LS_WORK/bin/mariadbd" release $((series + patch)) 110405
 must sed -i '/^plugin-load-add=lockstep_status/d' "$(node_dir 1)/my.cnf"
-must node_start 1 --wsrep-new-cluster
+LOCKSTEP_SERVER_PATCHES=yes must node_start 1 --wsrep-new-cluster
 expect "an unknown series is named" log_says 1 "lockstep_server_missing.*single-sync: .*missing: .* server series 11.4"

@@ -12,7 +12,7 @@ expect "  by its behaviour, and only where it matters" ctl_json "[(g['name'], g[
 expect "  and nothing is left" left_nothing
 
 expect "an unknown guarantee is refused" tests 2 --only=nothing
-expect "  with the names" ctl_said "Choose from: rollback refused-ddl"
+expect "  with the names" ctl_said "Choose from: unpatched rollback answers"
 expect "so is a folder without a server" tests 2 "$LS_WORK/tmp"
 expect "and another program" tests 2 /bin/true
 must rm "$unpacked/usr/bin/mariadb-install-db"

@@ -6,10 +6,8 @@
 test_server_begin
 
 expect "all guarantees hold" tests 0 --json
-# The guarantee `transparent` has a further check for each of its parts, and `redo` is not in that table.
-known=$(sed -n 's/^ *{LS_FOR_[A-Z_]*, "\([a-z-]*\)",.*/\1/p' "$LS_ROOT/plugin/provider/mariadb/compat.c" | xargs)
-expect "  and they are those of the adapter" ctl_json "{g['name'] for g in j['guarantees']} == {'redo', *'$known'.split(),
-    *(f'transparent-{part}' for part in ('locks', 'sequences', 'tables', 'events'))}"
+known=$(sed -n 's/^ *{LS_FOR_[A-Z_]*, "\([a-z-]*\)",.*/\1/p' "$LS_ROOT/plugin/provider/mariadb/guarantees.c" | xargs)
+expect "  and they are those of the adapter" ctl_json "{g['name'] for g in j['guarantees']} == {'unpatched', *'$known'.split()}"
 expect "  and the status plugin loads" ctl_json "j['status_plugin_loads']"
 expect "nothing is left" left_nothing
 

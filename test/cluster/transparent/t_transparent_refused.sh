@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # cluster.transparent is refused below format 8, and while a member's server lacks something that it needs. Such a node that
-# joins later takes no writes, and is not the writer.
+# joins later takes writes, and can be the writer.
 # shellcheck source=test/cluster/transparent.sh
 . "$(dirname "$0")/transparent.sh"
 node_options "cluster.format=7;cluster.transparent=yes"
@@ -27,14 +27,12 @@ for i in 1 3; do expect "node$i refuses the switch" is_refused $i "the server of
 must node_stop 3
 must transparent_set yes 1 2
 must start_lacking
-has_reason() { sql 3 "$1" 2>&1 | grep "ERROR 1180 .*its server lacks internals that cluster.transparent needs"; }
-expect "when it joins later, it refuses a write" has_reason "INSERT INTO t.k VALUES ('refused')"
-expect "and DDL" has_reason "CREATE TABLE t.refused (id INT PRIMARY KEY)"
-expect "and logs why" log_says 3 "This node takes no writes: cluster.transparent is on"
-expect "it cannot become the writer" eval '! ctl 1 switchover node3 --yes --timeout 5s >/dev/null 2>&1'
-expect_different "  and is not" node3 "$(status 1 lockstep_writer_name)"
+expect "when it joins later, it takes writes and DDL" sql 3 "INSERT INTO t.k VALUES ('taken'); CREATE TABLE t.a (id SERIAL)"
+expect "and logs what does not hold" log_says 3 "cluster.transparent is on, but this node's server lacks patches"
+expect_same "it keeps its step of ids" "3 1" "$(sql 3 "SELECT @@auto_increment_increment") $(sql 1 "SELECT @@auto_increment_increment")"
+expect "it can become the writer" ctl_exits 0 1 switchover node3 --yes
 must sql 1 "INSERT INTO t.k VALUES ('applied')"
-expect_same "it applies and reads" applied,before "$(sql 3 "SET wsrep_sync_wait = 1; SELECT GROUP_CONCAT(k ORDER BY k) FROM t.k")"
+expect_same "it applies and reads" applied,before,taken "$(sql 3 "SET wsrep_sync_wait = 1; SELECT GROUP_CONCAT(k ORDER BY k) FROM t.k")"
 must transparent_set no 3 1 2
-expect "with the switch off, it takes writes again" sql 3 "INSERT INTO t.k VALUES ('after')"
+expect "with the switch off, it takes writes too" sql 3 "INSERT INTO t.k VALUES ('after')"
 expect "the nodes are equal" tables_equal "1 2 3" t.k

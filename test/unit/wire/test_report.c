@@ -183,6 +183,19 @@ static void test_hooks(void **state)
     assert_int_equal(got.hooks, LS_HOOKS_UNKNOWN);
 }
 
+static void test_abilities(void **state)
+{
+    uint8_t frame[LS_REPORT_FRAME_MAX], *body = frame + LS_FRAME_HEADER_SIZE;
+    struct ls_report r = {.patches = LS_PATCHING_DECLINED, .abilities = 0x80000018}, got;
+    size_t size = ls_report_encode(&r, frame) - LS_FRAME_HEADER_SIZE;
+
+    assert_true(ls_report_decode(body, size, &got));
+    assert_true(got.patches == LS_PATCHING_DECLINED && got.abilities == r.abilities);
+    assert_true(got.hooks == LS_HOOKS_UNKNOWN && !got.has_connections);
+    assert_true(ls_report_decode(body, size - 1, &got));
+    assert_true(got.patches == LS_PATCHING_UNKNOWN && got.abilities == 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -191,6 +204,7 @@ int main(void)
         cmocka_unit_test(test_disks),       cmocka_unit_test(test_statement),
         cmocka_unit_test(test_invalid),     cmocka_unit_test(test_longest_version),
         cmocka_unit_test(test_connections), cmocka_unit_test(test_hooks),
+        cmocka_unit_test(test_abilities),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

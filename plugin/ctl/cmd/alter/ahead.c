@@ -25,9 +25,11 @@ static bool all_can_build(const struct ls_alter_run *r)
     LS_EACH_NODE (n, &r->cluster) {
         if (n->mysql != NULL &&
             (strstr(ls_ctl_status(n, "lockstep_server_missing"), "build-ahead:") != NULL ||
+             strstr(ls_ctl_status(n, "lockstep_server_omitted"), "build-ahead") != NULL ||
              strcmp(ls_ctl_variable(n, "alter_algorithm"), "COPY") == 0 ||
              (strcmp(ls_ctl_variable(n, "log_bin"), "ON") == 0 &&
-              strstr(ls_ctl_status(n, "lockstep_server_missing"), "binlog:") != NULL) ||
+              (strstr(ls_ctl_status(n, "lockstep_server_missing"), "binlog:") != NULL ||
+               strstr(ls_ctl_status(n, "lockstep_server_omitted"), "binlog") != NULL)) ||
              !ls_verify_same_series(r->node, n))) {
             return false;
         }

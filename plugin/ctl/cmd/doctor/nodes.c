@@ -4,7 +4,6 @@
 #include "plugin/ctl/cluster/facts.h"
 #include "plugin/ctl/cluster/fenced.h"
 #include "plugin/ctl/cluster/members.h"
-#include "plugin/ctl/host/tested_servers.h"
 #include "plugin/problems/missing.h"
 #include "wsrep/base/options.h"
 
@@ -140,57 +139,6 @@ static void check_status_plugin(struct ls_doctor *d, const struct ls_ctl_node *n
                          "plugin-load-add=lockstep_status and restart.",
                          "The status plugin is not loaded. /writer fails, and sync time, server "
                          "features, the cluster format and certificates were not checked.");
-    }
-}
-
-static void check_unknown_server(struct ls_doctor *d, const struct ls_ctl_node *n)
-{
-    LS_AUTO char *path = ls_tested_server_path(n);
-    LS_AUTO_BUF struct ls_ctl_buf failed = {0};
-    json_t *results = ls_tested_server_read(path), *result;
-    bool all_hold = json_object_size(results) > 0;
-    const char *name;
-
-    json_object_foreach(results, name, result)
-    {
-        const char *word = json_is_string(result) ? json_string_value(result) : "";
-
-        if (strcmp(name, "redo") == 0) {
-            continue; /* without it, a node is as safe as a plain server */
-        }
-        all_hold = all_hold && strcmp(word, "holds") == 0;
-        if (strcmp(word, "fails") == 0) {
-            ls_ctl_buf_add(&failed, " %s", name);
-        }
-    }
-    if (failed.size > 0) {
-        ls_doctor_report(
-            d, n, LS_DOCTOR_ERROR,
-            "Use another build of MariaDB. `lockstepctl test-server --only=NAME` repeats a check.",
-            "These guarantees have failed with this build of MariaDB %s:%s.",
-            ls_ctl_variable(n, "version"), failed.text);
-    } else if (!all_hold) {
-        ls_doctor_report(
-            d, n, LS_DOCTOR_WARNING,
-            "Run `lockstepctl test-server` with that build, on this machine and as this user.",
-            "This build of MariaDB %s is unknown: Lockstep was never tested with it%s.",
-            ls_ctl_variable(n, "version"), json_object_size(results) > 0 ? " in full" : "");
-    }
-    json_decref(results);
-}
-
-static void check_server_features(struct ls_doctor *d, const struct ls_ctl_node *n)
-{
-    const char *fix = "Use a stock MariaDB 10.11 or 11.8 in its current release, or see what holds "
-                      "with `lockstepctl test-server`.";
-
-    if (ls_ctl_status(n, "lockstep_server_missing")[0] != '\0') {
-        ls_doctor_report(d, n, LS_DOCTOR_ERROR, fix,
-                         "The server lacks internals that Lockstep relies on: %s.",
-                         ls_ctl_status(n, "lockstep_server_missing"));
-    }
-    if (ls_ctl_status_is(n, "lockstep_server_tested", "OFF")) {
-        check_unknown_server(d, n);
     }
 }
 
@@ -397,7 +345,7 @@ const struct ls_doctor_check ls_doctor_nodes_checks[] = {
     {"quorum", .cluster = check_quorum},
     {"node-names", .node = check_names},
     {"status-plugin", .node = check_status_plugin},
-    {"server-features", .node = check_server_features},
+    {"server-features", .node = ls_doctor_check_server},
     {"cluster-format", .cluster = check_format},
     {"ddl-mismatch", .cluster = check_mismatches},
     {"differences", .cluster = check_differences},

@@ -166,6 +166,9 @@ static const struct required {
     {"wsrep_osu_method", "TOI", LS_DOCTOR_WARNING, "DDL changes only this node", COMPARE},
     {"wsrep_certify_nonpk", "ON", LS_DOCTOR_WARNING, "Writes to tables without a primary key fail",
      ""},
+    {"wsrep_slave_fk_checks", "ON", LS_DOCTOR_WARNING,
+     "In releases of MariaDB before MDEV-38787, appliers then skip the cascades of foreign keys",
+     ", and compare the nodes with `lockstepctl verify`"},
 };
 
 static void check_replication_settings(struct ls_doctor *d, const struct ls_ctl_node *n)

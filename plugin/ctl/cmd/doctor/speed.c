@@ -38,7 +38,8 @@ static bool binlog_forces_sync(const struct ls_ctl_node *n)
         }
     }
     return ls_doctor_variable_is(n, "log_bin", "ON") &&
-           (old || strstr(ls_ctl_status(n, "lockstep_server_missing"), "binlog:") != NULL);
+           (old || strstr(ls_ctl_status(n, "lockstep_server_missing"), "binlog:") != NULL ||
+            strstr(ls_ctl_status(n, "lockstep_server_omitted"), "binlog") != NULL);
 }
 
 static void check_double_sync(struct ls_doctor *d, const struct ls_ctl_node *n)

@@ -221,7 +221,12 @@ static void check_to_lockstep(struct report *r, const struct ls_ctl_node *first)
             ls_ctl_variable(n, "wsrep_sst_method"));
     }
     if (strncmp(version, "10.11.", 6) != 0 && strncmp(version, "11.8.", 5) != 0) {
-        add(r, WARNING, "Lockstep is tested with MariaDB 10.11 and 11.8, not with %s", version);
+        add(r, WARNING,
+            "Lockstep is tested with MariaDB 10.11 and 11.8, not with %s. It does not patch a "
+            "server of another series, which then keeps the faults that it has with Galera. Run "
+            "'lockstepctl test-server' on each host as root first: it checks that server, and "
+            "admits the patches that work",
+            version);
     }
     if (json_array_size(replicas) > 0) {
         add(r, NOTE, "An asynchronous replica always runs with innodb_flush_log_at_trx_commit=1");

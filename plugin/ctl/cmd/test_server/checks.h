@@ -11,11 +11,27 @@ struct ls_lab_check {
     const char *settings; /* further lines for the nodes' option files */
     bool needs_scripts;   /* of an SST by mariabackup */
     bool ends_cluster;
+    bool is_unpatched; /* its nodes run as with server.patches=no */
     void (*run)(struct ls_lab *l);
 };
 
 /* In an order that needs few new clusters. One without a name ends the table. */
 extern const struct ls_lab_check ls_lab_checks[];
+
+/* Starts a new cluster for checks with these settings. */
+void ls_lab_start_checks(struct ls_lab *l, const char *settings);
+/* Runs the check, on a new cluster if it needs one, and leaves its verdict in l. */
+void ls_lab_run_check(struct ls_lab *l, const struct ls_lab_check *c);
+
+/* Returns node 1's lockstep_server_notes and lockstep_server_missing as one list, for free(). */
+char *ls_lab_missing(struct ls_lab *l);
+/* Returns what the server lacks for one guarantee of that list, for free(). NULL: nothing. */
+char *ls_lab_missing_for(const char *list, const char *name);
+
+/* checks_unpatched.c */
+void ls_lab_check_unpatched(struct ls_lab *l);
+/* The same on nodes with any patches: keys, DDL, writes on each node, and a crash of all. */
+void ls_lab_check_basics(struct ls_lab *l);
 
 /* checks_rows.c */
 void ls_lab_check_rollback(struct ls_lab *l);
@@ -59,6 +75,8 @@ void ls_lab_check_sequences(struct ls_lab *l);
 void ls_lab_check_redo(struct ls_lab *l);
 
 /* checks_faults.c */
+/* Kills all nodes, and waits until they have formed their cluster again. */
+void ls_lab_crash_all(struct ls_lab *l);
 void ls_lab_check_read_only(struct ls_lab *l);
 void ls_lab_check_recovery(struct ls_lab *l);
 void ls_lab_check_backup(struct ls_lab *l);

@@ -40,7 +40,7 @@ static void commit_rows(struct ls_lab_session *s)
     }
 }
 
-static void crash_all(struct ls_lab *l)
+void ls_lab_crash_all(struct ls_lab *l)
 {
     LS_LAB_EACH_NODE(i)
     {
@@ -140,7 +140,7 @@ void ls_lab_check_durability(struct ls_lab *l)
     commit_rows(s);
     while (!ls_lab_has_logged(l, 1, "innodb_flush_log_at_timeout is 2700") && ls_lab_waits(l, &w)) {
     }
-    crash_all(l);
+    ls_lab_crash_all(l);
     ls_lab_all_have(l, "SELECT COUNT(*) FROM t", COMMITS_TEXT, "commits are lost");
 
     (void)open_after_first_write(l);
@@ -176,7 +176,7 @@ static void check_logged_rollback(struct ls_lab *l)
 
 static void crash_and_count_logged(struct ls_lab *l)
 {
-    crash_all(l);
+    ls_lab_crash_all(l);
     ls_lab_all_have(l, "SELECT COUNT(*) FROM t", COMMITS_TEXT, "commits are lost");
     LS_LAB_EACH_NODE(i)
     {
@@ -296,7 +296,7 @@ void ls_lab_check_gtid(struct ls_lab *l)
         while (!ls_lab_has_file(l, i, "lockstep-gtid-domain.dat", ":100") && ls_lab_waits(l, &w)) {
         }
     }
-    crash_all(l);
+    ls_lab_crash_all(l);
     ls_lab_all_have(l, "SELECT @@wsrep_gtid_domain_id", "100", "an outage changes the domain");
     struct ls_lab_session *s = ls_lab_open(l, 1);
     ls_lab_do(s, "CREATE TABLE t (id SERIAL)\nINSERT INTO t VALUES ()");

@@ -334,8 +334,9 @@ void ls_lab_start_cluster(struct ls_lab *l, const char *settings)
 
     ls_lab_kill_cluster(l);
     choose_ports(l);
-    if (l->clusters == 0) {
+    if (!l->has_seed) {
         make_seed(l, "", name);
+        l->has_seed = ls_lab_goes_on(l);
     }
     l->clusters++;
     LS_LAB_EACH_NODE(i)

@@ -26,6 +26,7 @@ struct ls_lab {
     int64_t wait_us;      /* for each step */
     const char *settings; /* of the running cluster; NULL: there is none */
     int clusters;         /* started so far */
+    bool has_seed;        /* the data directory from which all nodes start */
     struct ls_lab_node nodes[LS_LAB_NODES + 1];
     struct ls_lab_session *sessions;
 

@@ -172,7 +172,9 @@ static struct ls_child_plan isolate(const struct ls_place *p, const char *const 
     ls_argv_add(a, "HOME=%s", p->dir);
     ls_argv_add(a, "TMPDIR=%s", p->dir);
     ls_argv_add(a, "MYSQL_UNIX_PORT=%s/no.sock", p->dir);
-    ls_argv_add(a, LS_CHECKED_BUILDS_TRIAL "=1");
+    ls_argv_add(a, LS_CHECKED_BUILDS_TRIAL "=%s",
+                p->trial != NULL ? p->trial : LS_CHECKED_BUILDS_TRY_ALL);
+    ls_argv_add(a, "LOCKSTEP_SERVER_PATCHES=%s", p->is_unpatched ? "no" : "auto");
     if (libraries != NULL) {
         ls_argv_add(a, "LD_LIBRARY_PATH=%s", libraries);
     }

@@ -11,12 +11,16 @@
 #include "plugin/ctl/host/temp_server.h"
 
 struct ls_place {
-    char *dir;         /* needs no quoting; `base` in it has links to the server's directories */
-    char *program;     /* mariadbd, as the user knows it */
-    char *server;      /* the same through those links */
-    char *version;     /* what --version prints */
-    bool as_root;      /* the user nobody cannot run the server */
-    bool has_plugin;   /* `plugins` has a copy of the status plugin */
+    char *dir;       /* needs no quoting; `base` in it has links to the server's directories */
+    char *program;   /* mariadbd, as the user knows it */
+    char *server;    /* the same through those links */
+    char *version;   /* what --version prints */
+    bool as_root;    /* the user nobody cannot run the server */
+    bool has_plugin; /* `plugins` has a copy of the status plugin */
+    /* For the servers that start next: whether they have no patches, and otherwise the guarantees
+     * for which they are patched on an unknown series. NULL: all. */
+    bool is_unpatched;
+    const char *trial;
     const char *lacks; /* a program that an SST by mariabackup needs; NULL: none */
 };
 

@@ -3,6 +3,7 @@
 #include "plugin/ctl/cli/option_file.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/login.h"
+#include "plugin/ctl/cmd/test_server/admission.h"
 #include "plugin/ctl/cmd/test_server/checks.h"
 #include "plugin/ctl/host/tested_servers.h"
 
@@ -31,7 +32,11 @@ struct run {
     char *missing;                  /* lockstep_server_missing and lockstep_server_notes */
     char *build;                    /* lockstep_server_build */
     bool plugin_loads, is_released; /* the second: lockstep_server_tested */
-    json_t *results;
+    bool admits;                    /* its series is unknown, so its patches must be admitted */
+    bool tries_patches;             /* a check of nodes with patches has run */
+    const char *unpatched;          /* the result of the check without them; NULL: none */
+    char *record;                   /* the file of the results */
+    json_t *results, *admitted;     /* the second is NULL unless the run has decided on that */
     int counts[LS_LAB_UNTESTED + 1];
 };
 
@@ -65,38 +70,18 @@ static enum ls_ctl_exit check_options(void)
     return LS_CTL_OK;
 }
 
-/* The list is "NAME: loss (missing: symbols); ...". For free(); NULL if nothing is missing. */
-static char *missing_for(const char *list, const char *name)
-{
-    static const char mark[] = "(missing: ";
-    size_t size = strlen(name);
-
-    for (const char *at = list + strspn(list, "; "); *at != '\0'; at += strspn(at, "); ")) {
-        const char *symbols = strstr(at, mark);
-        bool is_it = strncmp(at, name, size) == 0 && at[size] == ':';
-
-        if (symbols == NULL) {
-            break;
-        }
-        symbols += strlen(mark);
-        at = symbols + strcspn(symbols, ")");
-        if (is_it) {
-            return ls_ctl_format("%.*s", (int)(at - symbols), symbols);
-        }
-    }
-    return NULL;
-}
-
 /* A check tries one case of its guarantee, so a missing symbol counts even if that case works. */
 static void report(struct run *r, const struct ls_lab_check *c)
 {
     static const char *const words[] = {"holds", "fails", "untested"};
     static const enum ls_ctl_style styles[] = {LS_CTL_GOOD, LS_CTL_BAD, LS_CTL_WARN};
     const struct ls_lab *l = &r->lab;
-    LS_AUTO char *missing = missing_for(r->missing, c->name);
+    LS_AUTO char *missing = ls_lab_missing_for(r->missing != NULL ? r->missing : "", c->name);
     enum ls_lab_verdict verdict = missing != NULL ? LS_LAB_FAILS : l->verdict;
 
     r->counts[verdict]++;
+    r->tries_patches = r->tries_patches || !c->is_unpatched;
+    r->unpatched = c->is_unpatched ? words[verdict] : r->unpatched;
     ls_ctl_put(styles[verdict], "%-9s", words[verdict]);
     ls_ctl_say(LS_CTL_PLAIN, "%-14s %s", c->name, c->promise);
     if (l->verdict != LS_LAB_HOLDS) {
@@ -111,44 +96,6 @@ static void report(struct run *r, const struct ls_lab_check *c)
                                     words[l->verdict], "detail",
                                     ls_ctl_json_text(l->verdict != LS_LAB_HOLDS ? l->why : NULL),
                                     "missing", ls_ctl_json_text(missing)));
-}
-
-/* Sessions begin in the database d, so the control connection makes it. */
-static void renew_database(struct ls_lab *l)
-{
-    struct ls_ctl_node *n = l->nodes[1].control;
-
-    if (ls_lab_goes_on(l) &&
-        (!ls_ctl_exec(n, "DROP DATABASE IF EXISTS d") || !ls_ctl_exec(n, "CREATE DATABASE d"))) {
-        ls_lab_end(l, LS_LAB_FAILS, "the cluster takes no DDL: %s", n->error);
-    }
-}
-
-static void start_cluster(struct ls_lab *l, const char *settings)
-{
-    ls_lab_start_cluster(l, settings);
-    renew_database(l);
-}
-
-static void run_check(struct ls_lab *l, const struct ls_lab_check *c)
-{
-    l->verdict = LS_LAB_HOLDS;
-    if (c->needs_scripts && l->place.lacks != NULL) {
-        ls_lab_end(l, LS_LAB_UNTESTED, "it needs %s", l->place.lacks);
-        return;
-    }
-    if (l->settings == NULL || strcmp(l->settings, c->settings) != 0) {
-        start_cluster(l, c->settings);
-    }
-    c->run(l);
-    ls_lab_close_sessions(l);
-    if (!c->ends_cluster) {
-        ls_lab_await_synced(l, "a node has left the cluster");
-        renew_database(l);
-    }
-    if (c->ends_cluster || !ls_lab_goes_on(l)) {
-        ls_lab_kill_cluster(l);
-    }
 }
 
 /* `redo` shows that the hook works, and `durability` that InnoDB recovers from a log that was
@@ -176,9 +123,9 @@ static void decide_on_redo_hook(const struct run *r, const json_t *all)
 }
 
 /* A guarantee that this run has not tested keeps its earlier result. */
-static void remember(const struct run *r, const char *path)
+static void remember(struct run *r)
 {
-    json_t *all = ls_tested_server_read(path);
+    json_t *all = ls_tested_server_read(r->record);
     struct ls_error err;
 
     for (const struct ls_lab_check *c = ls_lab_checks; c->name != NULL; c++) {
@@ -196,7 +143,10 @@ static void remember(const struct run *r, const char *path)
     if (!r->is_released) { /* first, because the results' directories are made private */
         decide_on_redo_hook(r, all);
     }
-    if (ls_tested_server_write(path, all, &err) != LS_OK) {
+    if (r->admits && r->tries_patches) {
+        r->admitted = ls_admission_decide(&r->lab, all, r->build);
+    }
+    if (ls_tested_server_write(r->record, all, &err) != LS_OK) {
         ls_ctl_warn("Cannot keep the results for 'lockstepctl doctor': %s. Set XDG_STATE_HOME to a "
                     "writable directory for both commands",
                     err.text);
@@ -219,51 +169,92 @@ static enum ls_ctl_exit summarize(const struct run *r)
     if (n[LS_LAB_FAILS] > 0 && !keep) {
         ls_ctl_say(LS_CTL_PLAIN, "For the nodes' error logs, repeat it with --keep --only=NAME.");
     }
-    ls_ctl_print_json(json_pack(
-        "{s:o, s:o, s:O, s:i, s:i, s:i, s:b, s:o}", "server", ls_ctl_json_text(p->program),
-        "version", ls_ctl_json_text(p->version), "guarantees", r->results, "hold", n[LS_LAB_HOLDS],
-        "fail", n[LS_LAB_FAILS], "untested", n[LS_LAB_UNTESTED], "status_plugin_loads",
-        r->plugin_loads, "directory", ls_ctl_json_text(keep ? p->dir : NULL)));
+    ls_ctl_print_json(
+        json_pack("{s:o, s:o, s:O, s:i, s:i, s:i, s:b, s:o, s:O?}", "server",
+                  ls_ctl_json_text(p->program), "version", ls_ctl_json_text(p->version),
+                  "guarantees", r->results, "hold", n[LS_LAB_HOLDS], "fail", n[LS_LAB_FAILS],
+                  "untested", n[LS_LAB_UNTESTED], "status_plugin_loads", r->plugin_loads,
+                  "directory", ls_ctl_json_text(keep ? p->dir : NULL), "admitted", r->admitted));
+    if (r->admits && r->unpatched != NULL && strcmp(r->unpatched, "holds") == 0) {
+        ls_ctl_say(LS_CTL_GOOD,
+                   "Lockstep works with this server, and uses no patch that has failed.");
+        return LS_CTL_OK;
+    }
     return n[LS_LAB_FAILS] > 0      ? LS_CTL_PROBLEM
            : n[LS_LAB_UNTESTED] > 0 ? LS_CTL_FAILED
                                     : LS_CTL_OK;
 }
 
-static enum ls_ctl_exit run_all(struct run *r)
+/* Starts the first cluster of its kind, and reads what its nodes say of their server. False: it has
+ * not started. */
+static bool start_first(struct run *r, const struct ls_lab_check *c)
 {
     struct ls_lab *l = &r->lab;
-    const struct ls_lab_check *c = ls_lab_checks;
 
-    ls_ctl_say(LS_CTL_PLAIN, "Testing %s (%s) on three nodes in %s%s", l->place.program,
-               l->place.version, l->place.dir, l->place.as_root ? ", as root" : "");
-    while (!is_chosen(c)) {
-        c++;
-    }
-    start_cluster(l, c->needs_scripts && l->place.lacks != NULL ? "" : c->settings);
+    l->verdict = LS_LAB_HOLDS;
+    ls_lab_start_checks(l, c->needs_scripts && l->place.lacks != NULL ? "" : c->settings);
     if (!ls_lab_goes_on(l)) {
-        return ls_ctl_fail(l->verdict == LS_LAB_FAILS ? LS_CTL_PROBLEM : LS_CTL_FAILED,
-                           "No cluster of this server starts: %s", l->why);
+        ls_lab_kill_cluster(l);
+        return false;
     }
-    LS_AUTO char *notes = ls_ctl_format("%s", ls_lab_status(l, 1, "lockstep_server_notes"));
-    r->missing = ls_ctl_format("%s; %s", notes, ls_lab_status(l, 1, "lockstep_server_missing"));
-    r->build = ls_ctl_format("%s", ls_lab_status(l, 1, "lockstep_server_build"));
-    r->plugin_loads = l->nodes[1].control->has_plugin;
-    if (ls_lab_status(l, 1, "lockstep_server_tested")[0] == '\0') {
-        return ls_ctl_fail(LS_CTL_FAILED, "The nodes do not show Lockstep's status variables");
+    if (!c->is_unpatched) {
+        r->missing = ls_lab_missing(l);
     }
-    r->is_released = strcmp(ls_lab_status(l, 1, "lockstep_server_tested"), "ON") == 0;
-    LS_AUTO char *record = ls_tested_server_path(l->nodes[1].control);
-    for (; c->name != NULL; c++) {
-        if (is_chosen(c)) {
-            run_check(l, c);
-            if (ls_ctl_interrupted()) {
-                return ls_ctl_fail(LS_CTL_STOPPED, "Interrupted");
-            }
-            report(r, c);
+    if (r->build == NULL && ls_lab_status(l, 1, "lockstep_server_tested")[0] != '\0') {
+        r->build = ls_ctl_format("%s", ls_lab_status(l, 1, "lockstep_server_build"));
+        r->plugin_loads = l->nodes[1].control->has_plugin;
+        r->is_released = strcmp(ls_lab_status(l, 1, "lockstep_server_tested"), "ON") == 0;
+        r->admits = strcmp(ls_lab_status(l, 1, "lockstep_server_series_tested"), "OFF") == 0;
+        r->record = ls_tested_server_path(l->nodes[1].control);
+    }
+    return true;
+}
+
+/* Runs the chosen checks of nodes with patches, or the one of nodes without. If the patches keep a
+ * server of an unknown series from starting, all their checks fail. */
+static enum ls_ctl_exit run_checks(struct run *r, bool is_unpatched)
+{
+    struct ls_lab *l = &r->lab;
+    bool is_first = true, starts = true;
+
+    l->place.is_unpatched = is_unpatched;
+    for (const struct ls_lab_check *c = ls_lab_checks; c->name != NULL; c++) {
+        if (!is_chosen(c) || c->is_unpatched != is_unpatched) {
+            continue;
         }
+        starts = is_first ? start_first(r, c) : starts;
+        is_first = false;
+        if (!starts && !r->admits && !ls_ctl_interrupted()) {
+            return ls_ctl_fail(l->verdict == LS_LAB_FAILS ? LS_CTL_PROBLEM : LS_CTL_FAILED,
+                               "No cluster of this server starts: %s", l->why);
+        }
+        if (starts && r->build == NULL) {
+            return ls_ctl_fail(LS_CTL_FAILED, "The nodes do not show Lockstep's status variables");
+        }
+        if (starts) {
+            ls_lab_run_check(l, c);
+        }
+        if (ls_ctl_interrupted()) {
+            return ls_ctl_fail(LS_CTL_STOPPED, "Interrupted");
+        }
+        report(r, c);
     }
-    remember(r, record);
-    return summarize(r);
+    return LS_CTL_OK;
+}
+
+static enum ls_ctl_exit run_all(struct run *r)
+{
+    const struct ls_place *p = &r->lab.place;
+
+    ls_ctl_say(LS_CTL_PLAIN, "Testing %s (%s) on three nodes in %s%s", p->program, p->version,
+               p->dir, p->as_root ? ", as root" : "");
+    enum ls_ctl_exit code = run_checks(r, true);
+    code = code == LS_CTL_OK ? run_checks(r, false) : code;
+    if (code != LS_CTL_OK) {
+        return code;
+    }
+    remember(r);
+    return ls_ctl_interrupted() ? ls_ctl_fail(LS_CTL_STOPPED, "Interrupted") : summarize(r);
 }
 
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
@@ -292,6 +283,8 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     }
     ls_place_close(&r.lab.place, keep);
     json_decref(r.results);
+    json_decref(r.admitted);
+    free(r.record);
     free(r.missing);
     free(r.build);
     return code;
@@ -323,8 +316,14 @@ const struct ls_ctl_command ls_ctl_test_server_command = {
         "that build in `/etc/mysql/lockstep-checked-builds`, which needs root. This host's nodes "
         "then work around a fault in its redo log from their next start.\n"
         "\n"
+        "The check `unpatched` runs the nodes as with `server.patches=no`. That is how a series "
+        "other than 10.11 and 11.8 runs by default. On such a series the command repeats the "
+        "checks that hold, with only their patches, and admits those that still hold in the same "
+        "directory.\n"
+        "\n"
         "The exit code is 0 if all guarantees hold, 1 if one fails or no cluster starts, and "
-        "otherwise 3 if one could not be tested.",
+        "otherwise 3 if one could not be tested. On another series it is also 0 if `unpatched` "
+        "holds.",
     .options = options,
     .run = run,
 };

@@ -13,6 +13,7 @@
 #include "plugin/provider/ddl/origin/build.h"
 #include "plugin/provider/ddl/origin/evidence.h"
 #include "plugin/provider/ddl/origin/table_fence.h"
+#include "plugin/provider/ddl/origin/unable.h"
 #include "plugin/provider/ddl/origin/unsafe.h"
 #include "plugin/provider/ddl/report.h"
 #include "plugin/provider/ddl/session_settings.h"
@@ -398,7 +399,9 @@ static wsrep_status_t order(struct ls_provider *p, const struct request *r, wsre
     toi->conn = r->conn;
     const int64_t sent_us = ls_clock_us();
     enum ls_rc rc = build(p, toi, r);
-    if (rc == LS_OK && !ls_source_position_mark(toi->builder)) {
+    if (rc == LS_OK && ((r->first == 0 && ls_unable_refuses(p, r->keys, r->key_count,
+                                                            ls_ws_ordered_data(toi->builder))) ||
+                        !ls_source_position_mark(toi->builder))) {
         ls_trx_remove(&p->client->tois, toi);
         return WSREP_NOT_ALLOWED;
     }

@@ -14,6 +14,8 @@
     "(if it is not MyISAM or Aria, alter it to ENGINE=MyISAM first)"
 #define CREATE_IT "Run its text from SHOW CREATE TABLE again, as CREATE TABLE IF NOT EXISTS"
 #define CHECK_IT "Stop its writers, and run CHECK TABLE on that node"
+#define NEW_TABLE "Copy its rows into a new table with INSERT ... SELECT"
+#define NO_SERVICE " lacks the SQL service that compares it"
 #define START_NODE "Start that node, or take it out with lockstepctl remove if it is gone for good"
 #define AWAIT_NODE "Wait until that node is Synced"
 
@@ -61,6 +63,10 @@ struct ls_copies_verdict ls_copies_judge(const struct ls_survey_reading *own,
     const unsigned long long rows = strtoull(own->value, NULL, 10);
     unsigned weight = 0, unchecked = 0;
 
+    if (own->error == LS_ER_NOT_SUPPORTED_YET) {
+        find(&v, LS_COPIES_UNKNOWN, NEW_TABLE, "this node's server" NO_SERVICE);
+        return v;
+    }
     if (own->error != 0) {
         find(&v, LS_COPIES_UNKNOWN, CHECK_IT, "this node cannot read it (error %u)", own->error);
         return v;
@@ -76,7 +82,9 @@ struct ls_copies_verdict ls_copies_judge(const struct ls_survey_reading *own,
         const unsigned votes = m->role == LS_MEMBER_VOTER ? m->weight : 0;
 
         weight += votes;
-        if (r != NULL && r->error != 0) {
+        if (r != NULL && r->error == LS_ER_NOT_SUPPORTED_YET) {
+            find(&v, LS_COPIES_UNKNOWN, NEW_TABLE, "the server of %.32s" NO_SERVICE, m->name);
+        } else if (r != NULL && r->error != 0) {
             find(&v, LS_COPIES_UNKNOWN, r->error == LS_ER_NO_SUCH_TABLE ? CREATE_IT : CHECK_IT,
                  "%.32s cannot read it (error %u)", m->name, r->error);
         } else if (r != NULL) {

@@ -183,13 +183,19 @@ void ls_exempt_origin(const struct ls_innodb *innodb)
     }
 }
 
+bool ls_exempt_can_grant_proxy(void)
+{
+    return ls_symbols.current != NULL && ls_symbols.own_account != NULL &&
+           ls_symbols.applier_user != NULL;
+}
+
 /* The server spares only a connection without a user the check of GRANT PROXY, and gives its
  * appliers one that has no proxy rights. */
 static void forget_user(void *connection)
 {
     struct ls_server_account account;
 
-    if (ls_symbols.own_account != NULL && ls_symbols.applier_user != NULL) {
+    if (ls_exempt_can_grant_proxy()) {
         ls_symbols.own_account(connection, &account, false);
         const char **user = (const char **)(void *)account.user.str - LS_USER_TO_PRIV_USER;
         if (*user == *ls_symbols.applier_user) {
@@ -256,14 +262,24 @@ char *ls_exempt_mark_trusted(const struct ls_sql_text *text, size_t *len)
     return creates_function(text) ? with_mark(TRUSTED, text, text->at, len) : NULL;
 }
 
+bool ls_exempt_is_trusted(const struct ls_sql_text *text)
+{
+    return text->len > strlen(TRUSTED) && memcmp(text->at, TRUSTED, strlen(TRUSTED)) == 0 &&
+           creates_function(text);
+}
+
+bool ls_exempt_can_trust(void)
+{
+    return !ls_server_has_binlog() ||
+           (trust_variable != NULL && ls_symbols.global_slot != NULL && ls_symbols.current != NULL);
+}
+
 /* The setting has no value for one session. */
 static void trust_as_origin(const struct ls_sql_text *text)
 {
     volatile char *trust = trust_setting();
 
-    if (trust != NULL && text->len > strlen(TRUSTED) &&
-        memcmp(text->at, TRUSTED, strlen(TRUSTED)) == 0 && creates_function(text) &&
-        __sync_bool_compare_and_swap(trust, 0, 1)) {
+    if (trust != NULL && ls_exempt_is_trusted(text) && __sync_bool_compare_and_swap(trust, 0, 1)) {
         saved.trust = trust;
     }
 }

@@ -17,6 +17,13 @@ void ls_exempt_find(void);
  * appliers, for free(). NULL: the statement needs none, or this node makes that check itself. */
 char *ls_exempt_mark_trusted(const struct ls_sql_text *text, size_t *len);
 
+/* Whether the text has that comment. */
+bool ls_exempt_is_trusted(const struct ls_sql_text *text);
+
+/* Whether an applier here accepts such a function, and a statement on proxies. */
+bool ls_exempt_can_trust(void);
+bool ls_exempt_can_grant_proxy(void);
+
 /* Around the execution. */
 void ls_exempt_origin(const struct ls_innodb *innodb);
 /* Also from the checks that only the client's session can pass, and has passed. */

@@ -239,7 +239,7 @@ bool ls_hook_generated_ids(void)
 {
     ls_slot_function **late = ls_handler_slot(ls_symbols.among_writes);
 
-    return ls_symbols_cover(LS_FOR_TRANSPARENT) && late != NULL &&
+    return ls_symbols_cover(LS_FOR_IDS) && late != NULL &&
            is_inherited(late + LS_TO_FIRST_INHERITED) &&
            is_inherited(late + LS_TO_SECOND_INHERITED) && find_fields(ls_handler_sample()) &&
            LS_HANDLER_WRAP(late + LS_TO_WRITE, usual_write, write_row) &&

@@ -27,6 +27,7 @@
 #include "wsrep/os/thread.h"
 
 #include <stdio.h>
+#include <string.h>
 
 struct hook {
     const char *name;
@@ -42,7 +43,7 @@ static const struct hook hooks[] = {
     {.name = "alter-table",
      .install = ls_hook_alter_table,
      .stage = LS_HOOKS_ENGINES_UP,
-     .guarantees = LS_FOR_EQUAL_DDL | LS_FOR_TRANSPARENT,
+     .guarantees = LS_FOR_EQUAL_DDL | LS_FOR_TABLES,
      .replaces = "`Sql_cmd_alter_table::execute`",
      .purpose = "Completes an `ALTER TABLE`, or sorts its table, before it is replicated",
      .verified = "Exactly one slot of the exported virtual table has the function's address",
@@ -51,21 +52,21 @@ static const struct hook hooks[] = {
     {.name = "create-table",
      .install = ls_hook_create_table,
      .stage = LS_HOOKS_AT_INIT,
-     .guarantees = LS_FOR_TRANSPARENT,
+     .guarantees = LS_FOR_TABLES,
      .replaces = "`Sql_cmd_create_table::execute`",
      .purpose = "With `cluster.transparent`, gives InnoDB to a new MyISAM, Aria or MEMORY table",
      .verified = "Exactly one slot of the exported virtual table has that exported function",
-     .without = "`cluster.transparent` is refused",
+     .without = "Such a table is refused",
      .check = "transparent-tables"},
     {.name = "event-job",
      .install = ls_hook_event_job,
      .stage = LS_HOOKS_AT_INIT,
-     .guarantees = LS_FOR_TRANSPARENT,
+     .guarantees = LS_FOR_EVENTS,
      .replaces = "`Event_job_data::load_from_row`, and one call on that job's creation context",
      .purpose = "Lets a shared event run only on the writer, once its occurrence is claimed",
      .verified = "Exactly one slot of the exported virtual table has that exported function. Each "
                  "job's names lie in its own memory, and its context has the exported table",
-     .without = "`cluster.transparent` is refused",
+     .without = "No shared event runs, and none can be created or altered",
      .check = "transparent-events"},
     {.name = "lock-priority",
      .install = ls_hook_lock_priority,
@@ -177,13 +178,13 @@ static const struct hook hooks[] = {
     {.name = "generated-ids",
      .install = ls_hook_generated_ids,
      .stage = LS_HOOKS_ENGINES_UP,
-     .guarantees = LS_FOR_TRANSPARENT,
+     .guarantees = LS_FOR_IDS,
      .replaces = "`write_row` and `update_row` of InnoDB's `handler`",
      .purpose = "Aborts a transaction whose generated id another node has used. Refuses inserts "
                 "that the server would not replicate",
      .verified = "Three inherited functions stand at known distances from these slots, and a new "
                  "handler has the known values before the field of the id",
-     .without = "`cluster.transparent` is refused",
+     .without = "Ids count in steps, and some inserts are refused",
      .check = "transparent"},
     {.name = "stored-position",
      .install = ls_hook_stored_position,
@@ -232,13 +233,13 @@ static const struct hook hooks[] = {
     {.name = "named-locks",
      .install = ls_hook_named_locks,
      .stage = LS_HOOKS_ENGINES_UP,
-     .guarantees = LS_FOR_TRANSPARENT,
+     .guarantees = LS_FOR_LOCKS,
      .replaces = "`val_int` of `GET_LOCK()`, `RELEASE_LOCK()`, `IS_FREE_LOCK()` and "
                  "`IS_USED_LOCK()`",
      .purpose = "Asks the cluster for a named lock before the server takes its own",
      .verified = "Each slot has the address of that exported function, and those functions show "
                  "on stand-ins where an item keeps its arguments and its result",
-     .without = "`cluster.transparent` is refused",
+     .without = "A named lock holds on its node only",
      .check = "transparent-locks"},
     {.name = "flush-setting",
      .install = ls_hook_flush_setting,
@@ -252,21 +253,21 @@ static const struct hook hooks[] = {
     {.name = "sequence-values",
      .install = ls_hook_sequence_values,
      .stage = LS_HOOKS_AT_INIT,
-     .guarantees = LS_FOR_TRANSPARENT,
+     .guarantees = LS_FOR_SEQUENCES,
      .replaces = "`val_int` of `Item_func_nextval` and `Item_func_setval`",
      .purpose = "Takes a sequence's values from a range that the cluster has given to this node",
      .verified = "One slot of each exported virtual table has a function of that name, and the C "
                  "library tells when a thread takes its own read-write lock",
-     .without = "`cluster.transparent` is refused",
+     .without = "A sequence can repeat values",
      .check = "transparent-sequences"},
     {.name = "sequence-ddl",
      .install = ls_hook_sequence_ddl,
      .stage = LS_HOOKS_ENGINES_UP,
-     .guarantees = LS_FOR_TRANSPARENT,
+     .guarantees = LS_FOR_SEQUENCES,
      .replaces = "`execute` of `Sql_cmd_create_sequence` and `Sql_cmd_alter_sequence`",
      .purpose = "Accepts a sequence with both a cache and an increment",
      .verified = "One slot of each exported virtual table has a function of that name",
-     .without = "`cluster.transparent` is refused",
+     .without = "No member accepts such a sequence",
      .check = "transparent-sequences"},
     {.name = "redo-write",
      .install = ls_hook_redo_write,
@@ -284,16 +285,44 @@ static const struct hook hooks[] = {
 static ls_mutex lock = LS_MUTEX_STATIC;
 static enum { UNTRIED, INSTALLED, MISSING } states[HOOKS];
 
+static void note_missing_call(void *lost, const char *symbol, unsigned guarantees)
+{
+    *(unsigned *)lost |= strncmp(symbol, "_ZTV", strlen("_ZTV")) != 0 ? guarantees : 0;
+}
+
+/* Whether the hook may be tried. One that serves only cluster.transparent calls the symbols of its
+ * guarantee unchecked, and verifies only its virtual tables itself. */
+static bool is_usable(const struct hook *h)
+{
+    unsigned lost = 0;
+
+    if ((h->guarantees & ~(unsigned)LS_FOR_TRANSPARENT) == 0) {
+        ls_symbols_each_missing(note_missing_call, &lost);
+    }
+    return ls_patches_permit(h->guarantees) && (lost & h->guarantees) == 0;
+}
+
 void ls_hooks_install(enum ls_hook_stage stage)
 {
     ls_mutex_lock(&lock);
     for (size_t i = 0; i < HOOKS; i++) {
         if (hooks[i].stage <= stage && (states[i] == UNTRIED || hooks[i].repeated)) {
-            states[i] =
-                ls_patches_permit(hooks[i].guarantees) && hooks[i].install() ? INSTALLED : MISSING;
+            states[i] = is_usable(&hooks[i]) && hooks[i].install() ? INSTALLED : MISSING;
         }
     }
     ls_mutex_unlock(&lock);
+}
+
+bool ls_hooks_have(const char *name)
+{
+    bool is_installed = false;
+
+    ls_mutex_lock(&lock);
+    for (size_t i = 0; i < HOOKS; i++) {
+        is_installed |= states[i] == INSTALLED && strcmp(hooks[i].name, name) == 0;
+    }
+    ls_mutex_unlock(&lock);
+    return is_installed;
 }
 
 void ls_hooks_each_missing(void (*fn)(void *ctx, const char *what, unsigned guarantees), void *ctx)

@@ -78,7 +78,7 @@ void ls_id_step_follow(bool is_transparent)
 {
     unsigned error = 0;
 
-    if (increment == NULL || offset == NULL || !ls_symbols_cover(LS_FOR_TRANSPARENT)) {
+    if (increment == NULL || offset == NULL || !ls_symbols_cover(LS_FOR_IDS)) {
         return;
     }
     if (is_transparent) {

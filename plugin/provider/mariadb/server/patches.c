@@ -20,5 +20,5 @@ bool ls_patches_are_used(void)
 
 bool ls_patches_permit(unsigned guarantees)
 {
-    return admitted == LS_PATCHES_ALL || (guarantees & admitted) != 0;
+    return ((guarantees != 0 ? guarantees : LS_PATCHES_GENERAL) & admitted) != 0;
 }

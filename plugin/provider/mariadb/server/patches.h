@@ -7,6 +7,7 @@
 
 #define LS_PATCHES_NONE 0U
 #define LS_PATCHES_ALL (~0U)
+#define LS_PATCHES_GENERAL (1U << 31) /* admits what serves no guarantee in particular */
 
 /* Sets the admitted guarantees, which are all by default. Call it before ls_symbols_load(). */
 void ls_patches_admit(unsigned guarantees);
@@ -17,7 +18,7 @@ unsigned ls_patches_admitted(void);
 bool ls_patches_are_used(void);
 
 /* Whether a hook or a symbol that serves these guarantees may be used. One admitted guarantee is
- * enough. What serves none in particular (0) may be used once all are admitted. */
+ * enough. What serves none in particular (0) needs LS_PATCHES_GENERAL. */
 bool ls_patches_permit(unsigned guarantees);
 
 #endif

@@ -17,6 +17,7 @@
 
 static unsigned release;
 static const struct ls_series *row;
+static bool permits_nearest;
 
 /* Returns 101119 for a text that begins with "10.11.19", and 0 for one without three numbers. */
 static unsigned parse_release(const char *at)
@@ -83,6 +84,28 @@ static unsigned release_of_program(void)
     return s.is_ambiguous ? 0 : s.release;
 }
 
+void ls_series_permit_nearest(bool permits)
+{
+    permits_nearest = permits;
+}
+
+/* Returns a copy of the last row before this series, without what no check of a hook shows. */
+static const struct ls_series *nearest_row(void)
+{
+    static struct ls_series nearest;
+
+    nearest = ls_series_table[0];
+    for (size_t i = 1; i < sizeof(ls_series_table) / sizeof(ls_series_table[0]); i++) {
+        if (ls_series_table[i].number < release / 100) {
+            nearest = ls_series_table[i];
+        }
+    }
+    nearest.number = release / 100;
+    nearest.oldest_tested = nearest.newest_tested = 0;
+    nearest.completes_virtual_columns = false;
+    return &nearest;
+}
+
 void ls_series_identify(void)
 {
     release = release_of_engines();
@@ -94,6 +117,9 @@ void ls_series_identify(void)
         if (ls_series_table[i].number == release / 100) {
             row = &ls_series_table[i];
         }
+    }
+    if (row == NULL && permits_nearest && release != 0) {
+        row = nearest_row();
     }
 }
 

@@ -100,6 +100,10 @@ static const struct ls_series ls_series_table[] = {
  * symbol. Call it at init, after ls_symbols_load(). */
 void ls_series_identify(void);
 
+/* Whether the next identification gives an unknown series the places of the nearest known one. They
+ * are then only for hooks that lockstepctl test-server tries, or has admitted for this build. */
+void ls_series_permit_nearest(bool permits);
+
 /* Returns the server's row. NULL: its series is unknown, and nothing that a row has may be used. */
 const struct ls_series *ls_series(void);
 /* Returns the server's release, such as 101119 for 10.11.19; 0 in a process that is no server. */

@@ -30,7 +30,11 @@ enum ls_guarantee {
     LS_FOR_BACKUP = 1 << 14,
     LS_FOR_SEARCH = 1 << 15,
     LS_FOR_KEYS = 1 << 16,
-    LS_FOR_TRANSPARENT = 1 << 17,
+    LS_FOR_IDS = 1 << 17, /* these five are the parts of cluster.transparent */
+    LS_FOR_LOCKS = 1 << 18,
+    LS_FOR_SEQUENCES = 1 << 19,
+    LS_FOR_TABLES = 1 << 28,
+    LS_FOR_EVENTS = 1 << 30,
     LS_FOR_ANSWERS = 1 << 25,
     LS_FOR_ALTER = 1 << 20,
     LS_FOR_TRIGGERS = 1 << 21,
@@ -45,6 +49,8 @@ enum ls_guarantee {
 #define LS_FOR_CONNECTION                                                                          \
     (LS_FOR_ROLLBACK | LS_FOR_REFUSED_DDL | LS_FOR_KILL | LS_FOR_DEADLOCK | LS_FOR_LOCK_RETRY |    \
      LS_FOR_PURGE | LS_FOR_WAITS | LS_FOR_BACKUP | LS_FOR_REPLACE | LS_FOR_ALTER | LS_FOR_STREAMS)
+#define LS_FOR_TRANSPARENT                                                                         \
+    (LS_FOR_IDS | LS_FOR_LOCKS | LS_FOR_SEQUENCES | LS_FOR_TABLES | LS_FOR_EVENTS)
 #define LS_FOR_PLUGINS (LS_FOR_DURABILITY | LS_FOR_LOCK_RETRY | LS_FOR_REDO)
 #define LS_FOR_OWN_SESSION (LS_FOR_DIGESTS | LS_FOR_EQUAL_DDL)
 
@@ -106,26 +112,26 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     VAR(LS_FOR_EQUAL_DDL, alter_table, "_ZTV19Sql_cmd_alter_table", ls_server_execute *)           \
     VAR(LS_FOR_EQUAL_DDL, execute_alter, "_ZN19Sql_cmd_alter_table7executeEP3THD",                 \
         ls_server_execute)                                                                         \
-    VAR(LS_FOR_TRANSPARENT, create_table, "_ZTV20Sql_cmd_create_table", const void)                \
-    VAR(LS_FOR_TRANSPARENT, event_job, "_ZTV14Event_job_data", const void)                         \
-    FN(LS_FOR_TRANSPARENT, close_tables, "_ZN3THD41commit_whole_transaction_and_close_tablesEv",   \
-       int, void *thd)                                                                             \
-    FN(LS_FOR_BUILD | LS_FOR_SEARCH | LS_FOR_TRANSPARENT, new_handler,                             \
+    VAR(LS_FOR_TABLES, create_table, "_ZTV20Sql_cmd_create_table", const void)                     \
+    VAR(LS_FOR_EVENTS, event_job, "_ZTV14Event_job_data", const void)                              \
+    FN(LS_FOR_EVENTS, close_tables, "_ZN3THD41commit_whole_transaction_and_close_tablesEv", int,   \
+       void *thd)                                                                                  \
+    FN(LS_FOR_BUILD | LS_FOR_SEARCH | LS_FOR_IDS, new_handler,                                     \
        "_Z15get_new_handlerP11TABLE_SHAREP11st_mem_rootP10handlerton", void *, void *share,        \
        void *memory, void *engine)                                                                 \
     FN(LS_FOR_BUILD, before_extra, "_ZNK7handler28check_if_updates_are_ignoredEPKc", void, void)   \
     FN(LS_FOR_SEARCH, after_scans, "_ZN7handler14read_first_rowEPhj", void, void)                  \
-    FN(LS_FOR_BUILD | LS_FOR_SEARCH | LS_FOR_TRANSPARENT, among_writes,                            \
+    FN(LS_FOR_BUILD | LS_FOR_SEARCH | LS_FOR_IDS, among_writes,                                    \
        "_ZN7handler16update_first_rowEPKh", void, void)                                            \
-    VAR(LS_FOR_TRANSPARENT, get_lock_table, "_ZTV18Item_func_get_lock", void)                      \
-    VAR(LS_FOR_TRANSPARENT, release_lock_table, "_ZTV22Item_func_release_lock", void)              \
-    VAR(LS_FOR_TRANSPARENT, is_free_lock_table, "_ZTV22Item_func_is_free_lock", void)              \
-    VAR(LS_FOR_TRANSPARENT, is_used_lock_table, "_ZTV22Item_func_is_used_lock", void)              \
+    VAR(LS_FOR_LOCKS, get_lock_table, "_ZTV18Item_func_get_lock", void)                            \
+    VAR(LS_FOR_LOCKS, release_lock_table, "_ZTV22Item_func_release_lock", void)                    \
+    VAR(LS_FOR_LOCKS, is_free_lock_table, "_ZTV22Item_func_is_free_lock", void)                    \
+    VAR(LS_FOR_LOCKS, is_used_lock_table, "_ZTV22Item_func_is_used_lock", void)                    \
     VAR(LS_FOR_BINLOG, binlog_object, "mysql_bin_log", ls_server_log_commit *const *)              \
-    VAR(LS_FOR_TRANSPARENT, nextval_table, "_ZTV17Item_func_nextval", void)                        \
-    VAR(LS_FOR_TRANSPARENT, setval_table, "_ZTV16Item_func_setval", void)                          \
-    VAR(LS_FOR_TRANSPARENT, create_sequence_table, "_ZTV23Sql_cmd_create_sequence", void)          \
-    VAR(LS_FOR_TRANSPARENT, alter_sequence_table, "_ZTV22Sql_cmd_alter_sequence", void)            \
+    VAR(LS_FOR_SEQUENCES, nextval_table, "_ZTV17Item_func_nextval", void)                          \
+    VAR(LS_FOR_SEQUENCES, setval_table, "_ZTV16Item_func_setval", void)                            \
+    VAR(LS_FOR_SEQUENCES, create_sequence_table, "_ZTV23Sql_cmd_create_sequence", void)            \
+    VAR(LS_FOR_SEQUENCES, alter_sequence_table, "_ZTV22Sql_cmd_alter_sequence", void)              \
     VAR(LS_FOR_BINLOG, binlog_table, "_ZTV13MYSQL_BIN_LOG", ls_server_log_commit *const)           \
     VAR(LS_FOR_BINLOG, log_commit, "_ZN13MYSQL_BIN_LOG13log_and_orderEP3THDybbb",                  \
         ls_server_log_commit)
@@ -155,16 +161,16 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
        void *thd, bool all, void *engine, unsigned long long id)                                   \
     FN(LS_FOR_ROLLBACK | LS_FOR_TRANSPARENT, row_cache, "_Z15wsrep_get_cacheP3THDb", void *,       \
        void *thd, bool of_trx)                                                                     \
-    FN(LS_FOR_TRANSPARENT, empty_statement_cache, "_Z30wsrep_thd_binlog_stmt_rollbackP3THD", void, \
+    FN(LS_FOR_SEQUENCES, empty_statement_cache, "_Z30wsrep_thd_binlog_stmt_rollbackP3THD", void,   \
        void *thd)                                                                                  \
     FN(LS_FOR_ROLLBACK | LS_FOR_TRANSPARENT, cache_size, "my_b_safe_tell", unsigned long long,     \
        void *cache)                                                                                \
     FN(LS_FOR_ROLLBACK, has_rows, "_Z28stmt_has_updated_trans_tablePK3THD", bool, const void *thd) \
-    FN(LS_FOR_ROLLBACK | LS_FOR_TRANSPARENT, abort_self, "wsrep_thd_self_abort", void, void *thd)  \
+    FN(LS_FOR_ROLLBACK | LS_FOR_IDS, abort_self, "wsrep_thd_self_abort", void, void *thd)          \
     FN(LS_FOR_ROLLBACK, interrupt, "_ZN3THD14awake_no_mutexE12killed_state", void, void *thd,      \
        int how)                                                                                    \
-    FN(LS_FOR_ROLLBACK | LS_FOR_TRANSPARENT, request_rollback,                                     \
-       "_ZN3THD28mark_transaction_to_rollbackEb", void, void *thd, bool all)                       \
+    FN(LS_FOR_ROLLBACK | LS_FOR_IDS, request_rollback, "_ZN3THD28mark_transaction_to_rollbackEb",  \
+       void, void *thd, bool all)                                                                  \
     /* a client gets OK only for what was done */                                                  \
     VAR(LS_FOR_ANSWERS, client_state_table, "_ZTV18Wsrep_client_state", const void *const)         \
     FN(LS_FOR_ANSWERS, override_error,                                                             \
@@ -236,7 +242,7 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     FN(LS_FOR_EQUAL_DDL, collation_number, "get_collation_number", unsigned, const char *name,     \
        unsigned long flags)                                                                        \
     FN(LS_FOR_EQUAL_DDL, collation_name, "get_charset_name", const char *, unsigned number)        \
-    FN(LS_FOR_EQUAL_DDL | LS_FOR_TRANSPARENT, append_key, "wsrep_thd_append_key", int, void *thd,  \
+    FN(LS_FOR_EQUAL_DDL | LS_FOR_IDS, append_key, "wsrep_thd_append_key", int, void *thd,          \
        const void *keys, int count, int type)                                                      \
     FN(LS_FOR_EQUAL_DDL, own_account, "_Z19get_default_definerP3THDP8LEX_USERb", void, void *thd,  \
        struct ls_server_account *out, bool role)                                                   \
@@ -358,7 +364,7 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
        const void *parents, const void *definition)                                                \
     FN(LS_FOR_BUILD, start_appliers, "_Z21wsrep_create_applierslb", bool, long count, bool locked) \
     /* generated ids */                                                                            \
-    FN(LS_FOR_TRANSPARENT, duplicate_index, "_ZN7handler11get_dup_keyEi", unsigned, void *handler, \
+    FN(LS_FOR_IDS, duplicate_index, "_ZN7handler11get_dup_keyEi", unsigned, void *handler,         \
        int error)                                                                                  \
     /* the position after a crash */                                                               \
     VAR(LS_FOR_RECOVERY, engines_up, "plugins_are_initialized", const volatile bool)               \
@@ -412,10 +418,10 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     FN(LS_FOR_WAITS | LS_FOR_ALTER | LS_FOR_STREAMS, unlock, "wsrep_thd_UNLOCK", void,             \
        const void *thd)                                                                            \
     /* a stream of another node is not taken for a local transaction */                            \
-    VAR(LS_FOR_STREAMS | LS_FOR_TRANSPARENT, next_query_id, "global_query_id",                     \
+    VAR(LS_FOR_STREAMS | LS_FOR_IDS, next_query_id, "global_query_id",                             \
         const volatile unsigned long long)                                                         \
     /* a wait for a named lock ends with its client */                                             \
-    FN(LS_FOR_TRANSPARENT, is_connected, "thd_is_connected", int, void *thd)                       \
+    FN(LS_FOR_LOCKS, is_connected, "thd_is_connected", int, void *thd)                             \
     /* early commits resume after a causal read */                                                 \
     FN(LS_FOR_TRANSPARENT, find_connection, "_Z17find_thread_by_idxb", void *, long long id,       \
        bool of_query)                                                                              \
@@ -479,7 +485,7 @@ void *ls_symbols_slot_value(const char *name);
 /* The size of the object that the server exports at this address; 0: there is none. */
 size_t ls_symbols_size(const void *address);
 
-/* Whether all symbols of these guarantees were found. */
+/* Whether these guarantees are admitted (patches.h), and all their symbols were found. */
 bool ls_symbols_cover(unsigned guarantees);
 
 #endif

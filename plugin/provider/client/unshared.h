@@ -1,0 +1,20 @@
+/* Keeps the ids and sequences of cluster.transparent unique beside a node that lacks their hooks
+ * (rule 70). These functions do nothing on any other node, or while the switch is off. */
+#ifndef LS_PROVIDER_CLIENT_UNSHARED_H
+#define LS_PROVIDER_CLIENT_UNSHARED_H
+
+#include "certification/traits/traits.h"
+
+struct ls_provider;
+struct ls_trx;
+
+/* Notes that the transaction has just written a row of this table. True: it is a sequence, so the
+ * write must claim the whole table, and then conflicts with the other nodes' reservations. */
+bool ls_unshared_note_write(struct ls_provider *p, struct ls_trx *trx,
+                            const struct ls_table_traits *traits);
+
+/* Returns why a transaction must not commit its insert into a table whose ids no index keeps
+ * unique. The text lasts until this thread's next call. NULL: it may. */
+const char *ls_unshared_ids_refusal(struct ls_provider *p, const struct ls_trx *trx);
+
+#endif

@@ -1,0 +1,21 @@
+/* The table of the guarantees that the adapter gives by patching the server. */
+#ifndef LS_PROVIDER_MARIADB_GUARANTEES_H
+#define LS_PROVIDER_MARIADB_GUARANTEES_H
+
+#include <stdbool.h>
+
+struct ls_guarantee_row {
+    unsigned bit;     /* enum ls_guarantee */
+    const char *name; /* also of its check in lockstepctl test-server */
+    const char *loss;
+    unsigned needs; /* the guarantees without which it is not admitted */
+};
+
+/* The worst come first, because the error log cuts long lines. A row without a name ends it. */
+extern const struct ls_guarantee_row ls_guarantees[];
+
+/* Returns the guarantees that a list names, less those whose needs it lacks. Commas or blanks
+ * separate the names, and an unknown one is passed over. */
+unsigned ls_guarantees_complete_in(const char *list);
+
+#endif

@@ -1,0 +1,138 @@
+/* Reports are not ordered, so a member can have changed since its last one. That only costs the
+ * member its place: an applier checks each statement again (ddl/applier.c). */
+#include "plugin/provider/node/abilities.h"
+
+#include "plugin/provider/mariadb/abilities.h"
+#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/node/node.h"
+
+#include "wsrep/base/assert.h"
+#include "wsrep/base/text.h"
+#include "wsrep/os/clock.h"
+
+#include <stdlib.h>
+
+#define REPORT_WAIT_US 3000000 /* members report once a second */
+#define REPORT_POLL_US 50000
+#define FORMAT_WITH_REPORTS 3
+
+bool ls_node_abilities_lack(unsigned abilities)
+{
+    return (~ls_abilities_of_server() & abilities) != 0;
+}
+
+void ls_node_abilities_report(const struct ls_provider *p, struct ls_report *out)
+{
+    out->patches = (uint8_t)p->compat.patches;
+    if (atomic_load(&p->state.storage_up)) {
+        out->abilities = ls_abilities_of_server();
+        out->hooks = p->compat.lacks_transparent ? LS_HOOKS_LACKING : LS_HOOKS_COMPLETE;
+    }
+}
+
+/* Sets what a member can do. False: that is unknown. Releases up to 0.6.0 always patch their
+ * server, and report at most whether it has all that cluster.transparent needs. */
+static bool read_abilities(const struct ls_member_reports *reports, const struct ls_config *c,
+                           const struct ls_member *m, unsigned *abilities)
+{
+    const struct ls_member_report *k = reports->others, *end = k + reports->count;
+
+    while (k < end && !ls_uuid_equal(&k->id, &m->id)) {
+        k++;
+    }
+    *abilities = LS_ABILITIES_ALL;
+    if (k == end || k->reported_us == 0) {
+        return c->format < FORMAT_WITH_REPORTS;
+    }
+    if (k->report.patches != LS_PATCHING_UNKNOWN) {
+        *abilities = k->report.abilities;
+        return k->report.hooks != LS_HOOKS_UNKNOWN;
+    }
+    if (k->report.hooks == LS_HOOKS_LACKING) {
+        *abilities &= ~(unsigned)(LS_ABILITIES_OF_SWITCH | LS_CAN_CREATE_CACHED_SEQUENCE);
+    }
+    return true;
+}
+
+/* For free(). It is empty without a connection. */
+static struct ls_member_reports *read_reports(struct ls_provider *p)
+{
+    struct ls_member_reports *reports = calloc(1, sizeof(*reports));
+    struct ls_engine *e = ls_node_use_engine(p);
+
+    LS_ASSERT(reports != NULL);
+    if (e != NULL) {
+        ls_engine_get_reports(e, reports);
+        ls_node_drop_engine(p);
+    }
+    return reports;
+}
+
+static bool is_other_node(const struct ls_provider *p, const struct ls_member *m)
+{
+    return !m->no_data && !ls_uuid_equal(&m->id, &p->cluster.self);
+}
+
+/* A joiner may take hours until its server runs, so until then it counts as absent. */
+static bool find_lacking(struct ls_provider *p, unsigned needed, struct ls_lacking_member *out)
+{
+    struct ls_member_reports *reports = read_reports(p);
+    const struct ls_config *c = &p->cluster.config;
+    bool is_found = false;
+
+    *out = (struct ls_lacking_member){0};
+    ls_mutex_lock(&p->lock);
+    for (uint32_t i = 0; i < c->count && out->abilities == 0; i++) {
+        const struct ls_member *m = &c->members[i];
+        unsigned abilities;
+        const bool is_known = read_abilities(reports, c, m, &abilities);
+
+        if (is_other_node(p, m) &&
+            (is_known ? (needed & ~abilities) != 0 : ls_node_is_full(m->state))) {
+            ls_text_copy(out->name, sizeof(out->name), m->name);
+            out->abilities = is_known ? needed & ~abilities : 0;
+            is_found = true;
+        }
+    }
+    ls_mutex_unlock(&p->lock);
+    free(reports);
+    return is_found;
+}
+
+bool ls_node_abilities_find_lacking(struct ls_provider *p, unsigned abilities,
+                                    struct ls_lacking_member *out)
+{
+    const int64_t deadline_us = ls_clock_us() + REPORT_WAIT_US;
+
+    while (abilities != 0 && find_lacking(p, abilities, out)) {
+        if (out->abilities != 0 || ls_clock_us() >= deadline_us) {
+            return true;
+        }
+        ls_server_wait_begin();
+        ls_thread_sleep(REPORT_POLL_US);
+        ls_server_wait_end();
+    }
+    return false;
+}
+
+bool ls_node_abilities_find_able(struct ls_provider *p, enum ls_ability ability,
+                                 char name[LS_NAME_SIZE])
+{
+    struct ls_member_reports *reports = read_reports(p);
+    const struct ls_config *c = &p->cluster.config;
+    bool is_found = false;
+
+    ls_mutex_lock(&p->lock);
+    for (uint32_t i = 0; i < c->count && !is_found; i++) {
+        const struct ls_member *m = &c->members[i];
+        unsigned abilities;
+
+        is_found = is_other_node(p, m) && !m->replica &&
+                   (read_abilities(reports, c, m, &abilities) ? (abilities & ability) != 0
+                                                              : ls_node_is_full(m->state));
+        ls_text_copy(name, LS_NAME_SIZE, m->name);
+    }
+    ls_mutex_unlock(&p->lock);
+    free(reports);
+    return is_found;
+}

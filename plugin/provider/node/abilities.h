@@ -1,0 +1,29 @@
+/* What this node and the other members can do with their servers (rule 70). Each `abilities` is a
+ * set of enum ls_ability. */
+#ifndef LS_PROVIDER_NODE_ABILITIES_H
+#define LS_PROVIDER_NODE_ABILITIES_H
+
+#include "gcomm/wire/report.h"
+#include "plugin/records/abilities.h"
+
+struct ls_provider;
+
+/* Whether this server lacks one of them. Its storage engines must be up. */
+bool ls_node_abilities_lack(unsigned abilities);
+/* Adds this node's patches and abilities to its report. */
+void ls_node_abilities_report(const struct ls_provider *p, struct ls_report *out);
+
+struct ls_lacking_member {
+    char name[LS_NAME_SIZE];
+    unsigned abilities; /* that it lacks; 0: it has not reported them */
+};
+
+/* Finds another member that must apply this node's statements, and is not known to have all of
+ * these. It waits a few seconds for reports that are due. False: there is none. */
+bool ls_node_abilities_find_lacking(struct ls_provider *p, unsigned abilities,
+                                    struct ls_lacking_member *out);
+/* Finds another member that takes writes and may have this ability. False: there is none. */
+bool ls_node_abilities_find_able(struct ls_provider *p, enum ls_ability ability,
+                                 char name[LS_NAME_SIZE]);
+
+#endif

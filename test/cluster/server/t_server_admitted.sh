@@ -1,0 +1,48 @@
+# shellcheck shell=bash
+# A server of an unknown series runs without patches, which is a note. test-server admits just the guarantees that hold without
+# the others, and takes back one that fails.
+# shellcheck source=test/cluster/test_server.sh
+. "$(dirname "$0")/test_server.sh"
+profile_without compression "its plugin loads only into its own release"
+test_server_begin
+IFS=.- read -r major minor patch _ < <(mariadbd --version | sed 's/.* Ver //')
+must server_with release $((major * 10000 + minor * 100 + patch)) $((major * 10000 + (minor + 1) * 100 + patch))
+must cluster_prepare 1
+restart() { node_stop 1 && PATH=$unpacked/usr/sbin:$PATH node_start 1 --wsrep-new-cluster; }
+# The status plugin loads only into its own series, so lockstepctl reads the status socket.
+shows() { ctl_exits 0 1 status --json && ctl_json "j['nodes'][0]['server_mode'] == '$1' and [p['level'] for p in j['problems']
+    if p['code'].startswith('server-')] == ['note'] * ('$1' != 'patched')"; }
+# Without the patches of `rollback`, the events of a savepoint stay in the write-set.
+rolled_back_bytes() {
+    local before
+    sql 1 "CREATE OR REPLACE DATABASE d; CREATE TABLE d.t (id SERIAL, b BLOB)" && before=$(status 1 wsrep_repl_data_bytes) &&
+        sql 1 "BEGIN; INSERT INTO d.t VALUES (); SAVEPOINT a; INSERT INTO d.t (b) VALUES (REPEAT('x', 50000)); ROLLBACK TO a; COMMIT" &&
+        echo $(($(status 1 wsrep_repl_data_bytes) - before > 50000))
+}
+advises_test() { ctl 1 doctor --json | grep -q "is unknown: Lockstep was never tested"; }
+
+must restart
+expect "an unknown series is unpatched and healthy" eventually shows unpatched
+expect "  and status names the way to patches" ctl_said "test-server"
+expect "  as does doctor" advises_test
+expect "  and the log has no warning" eval '! log_says 1 "Warning.*(lacks internals|never tested)"'
+
+must "$LS_ROOT/test/cluster/other_server.py" "$PROVIDER" "$LS_WORK/without.so" feign ls_hook_sync_callback
+expect "test-server succeeds although a guarantee fails" tests 0 "$unpacked" --json --provider="$LS_WORK/without.so" \
+    --only=unpatched --only=rollback --only=replace --only=build-ahead
+expect "  and admits neither that, nor one whose needs are open" ctl_json "j['admitted'] == ['rollback'] and
+    [g['result'] for g in j['guarantees']] == ['holds', 'holds', 'fails', 'holds']"
+expect "doctor asks no more" eval '! advises_test'
+must restart
+expect "the node has those patches" eventually shows partial
+expect_same "  and they work" 0 "$(rolled_back_bytes)"
+
+must "$LS_ROOT/test/cluster/other_server.py" "$PROVIDER" "$LS_WORK/without.so" feign ls_hook_innodb_rollback
+must tests 1 "$unpacked" --only=rollback --wait=10s --provider="$LS_WORK/without.so"
+must restart
+expect "a failed check takes them away" eventually shows unpatched
+
+NODE_OPTIONS="server.patches=yes;" must node_configure 1
+must restart
+expect "server.patches=yes patches any series" log_says 1 "never tested with server series"
+expect "nothing is left" left_nothing
