@@ -202,7 +202,7 @@ setup_without_first_node() {
     done
     runs 0 2 doctor --json >/dev/null
     expect "doctor finds only what depends on this machine" ctl_json \
-        "not [f for f in j['findings'] if f['severity'] != 'note' and f['check'] not in ('sync-time', 'round-trip', 'disk-space', 'flow-control')]"
+        "not [f for f in j['findings'] if f['severity'] != 'note' and f['check'] not in ('sync-time', 'round-trip', 'disk-space', 'flow-control', 'sequence-dumps')]"
     for i in 1 2 3; do
         expect "db$i serves the page" in_space 4 curl -sf -m 20 -o /dev/null "http://${LS_HOST[$i]}:9200/ui"
     done

@@ -3,6 +3,7 @@
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/commit_cost.h"
 #include "plugin/ctl/cmd/doctor/checks.h"
+#include "plugin/ctl/cmd/doctor/dumps.h"
 #include "plugin/ctl/host/tls_use.h"
 #include "plugin/ctl/schema/add_key.h"
 #include "plugin/ctl/schema/checks.h"
@@ -23,13 +24,11 @@ static const struct ls_ctl_option options[] = {
      .duration_us = &timeout_us},
     {0}};
 
-static const struct ls_doctor_check *const groups[] = {ls_doctor_nodes_checks,
-                                                       ls_doctor_safety_checks,
-                                                       ls_doctor_speed_checks,
-                                                       ls_doctor_security_checks,
-                                                       ls_doctor_tables_checks,
-                                                       ls_doctor_transparent_checks,
-                                                       NULL};
+static const struct ls_doctor_check *const groups[] = {
+    ls_doctor_nodes_checks,  ls_doctor_safety_checks,
+    ls_doctor_speed_checks,  ls_doctor_security_checks,
+    ls_doctor_tables_checks, ls_doctor_transparent_checks,
+    ls_doctor_dumps_checks,  NULL};
 
 static enum ls_ctl_exit check_name(const char *name)
 {

@@ -1,0 +1,76 @@
+/* Warns that mariadb-dump fails with its default options for a database that has a sequence. */
+#include "plugin/ctl/cmd/doctor/dumps.h"
+
+#include "plugin/ctl/cli/option_file.h"
+#include "plugin/ctl/cmd/doctor/checks.h"
+
+#include "wsrep/base/options.h"
+
+#include <string.h>
+
+#define SEQUENCES                                                                                  \
+    "SELECT MIN(TABLE_SCHEMA) AS first, COUNT(DISTINCT TABLE_SCHEMA) AS count"                     \
+    " FROM information_schema.TABLES WHERE TABLE_TYPE = 'SEQUENCE'"
+
+/* What this machine's option files make of mariadb-dump. */
+struct dump_options {
+    bool is_one_transaction, locks_tables, adds_locks;
+};
+
+static void read_switch(const struct ls_ctl_setting *s, const char *name, bool *on)
+{
+    static const char skip[] = "skip-";
+
+    if (strncmp(s->name, skip, strlen(skip)) == 0 && strcmp(s->name + strlen(skip), name) == 0) {
+        *on = false;
+    } else if (strcmp(s->name, name) == 0) {
+        *on = true;
+        (void)(s->value != NULL && ls_option_parse_bool(s->value, on));
+    }
+}
+
+static void note_setting(const struct ls_ctl_setting *s, void *ctx)
+{
+    struct dump_options *o = ctx;
+
+    if (ls_ctl_group_is(s->group, "mariadb-dump") || ls_ctl_group_is(s->group, "mysqldump")) {
+        read_switch(s, "single-transaction", &o->is_one_transaction);
+        read_switch(s, "lock-tables", &o->locks_tables);
+        read_switch(s, "add-locks", &o->adds_locks);
+        read_switch(s, "opt", &o->locks_tables);
+        read_switch(s, "opt", &o->adds_locks);
+    }
+}
+
+/* A query that fails is not reported: the checks of tables ask the same, and do. */
+static void check_sequence_dumps(struct ls_doctor *d)
+{
+    struct dump_options o = {.locks_tables = true, .adds_locks = true};
+    struct ls_ctl_node *n = ls_doctor_first_synced(d);
+
+    (void)ls_ctl_option_files_read(note_setting, &o, NULL); /* main() has reported errors */
+    if (n == NULL || ((o.is_one_transaction || !o.locks_tables) && !o.adds_locks)) {
+        return;
+    }
+    n->timeout_us = d->timeout_us;
+    json_auto_t *rows = ls_ctl_rows(n, SEQUENCES);
+    n->timeout_us = ls_ctl_common.timeout_us;
+    const json_t *row = json_array_get(rows, 0);
+
+    if (row != NULL && !ls_ctl_json_is(row, "count", "0")) {
+        ls_doctor_report(
+            d, NULL, LS_DOCTOR_WARNING,
+            "Give mariadb-dump the options `--single-transaction --skip-add-locks` wherever it "
+            "runs. On this machine, put the lines `single-transaction` and `skip-add-locks` into "
+            "the group `[mariadb-dump]` of an option file.",
+            "The database %s%s a sequence, which the server does not lock in a cluster. With its "
+            "default options, mariadb-dump fails there with error 1235.",
+            ls_ctl_json_get(row, "first"),
+            ls_ctl_json_is(row, "count", "1") ? " has" : " and others have");
+    }
+}
+
+const struct ls_doctor_check ls_doctor_dumps_checks[] = {
+    {"sequence-dumps", .cluster = check_sequence_dumps},
+    {0},
+};
