@@ -1,6 +1,8 @@
 /* Encodes and decodes the payloads of control entries, and edits and weighs configurations. */
 #include "gcomm/core/config.h"
 
+#include "gcomm/core/engine_policy.h"
+
 #include "gcomm/core/trust.h"
 #include "wsrep/base/assert.h"
 
@@ -273,6 +275,9 @@ static void put_plan(const struct ls_config *c, struct ls_writer *w)
     if (c->format >= LS_FORMAT_TRANSPARENT) {
         ls_put_i64(w, plan->transparent_since);
     }
+    if (c->format >= LS_FORMAT_OTHER_ENGINES) {
+        ls_put_u8(w, plan->other_engines);
+    }
 }
 
 static bool get_plan(struct ls_reader *r, struct ls_config *c)
@@ -284,8 +289,10 @@ static bool get_plan(struct ls_reader *r, struct ls_config *c)
     ls_get_bytes(r, plan->turn.b, sizeof(plan->turn.b));
     plan->turn_incarnation = ls_get_u64(r);
     plan->transparent_since = c->format >= LS_FORMAT_TRANSPARENT ? ls_get_i64(r) : 0;
+    plan->other_engines = c->format >= LS_FORMAT_OTHER_ENGINES ? ls_get_u8(r) : 0;
     return !r->failed && c->format >= LS_FORMAT_PLAN && plan->version != 0 &&
-           plan->transparent_since >= 0 && plan->transparent_since <= LS_COUNT_MAX;
+           plan->transparent_since >= 0 && plan->transparent_since <= LS_COUNT_MAX &&
+           plan->other_engines <= LS_ENGINES_KEEP;
 }
 
 static void put_appointment(const struct ls_appointment *a, struct ls_writer *w)

@@ -118,6 +118,7 @@ struct ls_core_params {
     uint8_t proxy_checked; /* a proxy checks whether this node is the writer */
     uint8_t sync_grade;    /* ls_sync_grade() of the log's disk */
     uint8_t transparent;   /* cluster.transparent, for a bootstrap without a log (rule 65) */
+    uint8_t other_engines; /* cluster.other_engines, likewise */
 
     /* gmcast.isolate: the core sends and receives nothing. It turns non-primary without the usual
      * timeout, because nothing that it accepted meanwhile could commit. */

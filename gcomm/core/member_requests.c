@@ -132,8 +132,7 @@ void core_member_requests_on_message(struct ls_core *c, struct peer *p, const st
         if (c->role == LS_ROLE_LEADER && m->u.change.value <= LS_RECORD_FORMAT) {
             core_format_request(c, (uint16_t)m->u.change.value);
         }
-    } else if (m->u.change.kind >= LS_CHANGE_WRITER &&
-               m->u.change.kind <= LS_CHANGE_TRANSPARENT_OFF) {
+    } else if (m->u.change.kind >= LS_CHANGE_WRITER && m->u.change.kind <= LS_CHANGE_ENGINES_KEEP) {
         core_plan_request(
             c, &p->id,
             &(struct ls_plan_request){m->u.change.kind, m->u.change.id, m->u.change.value});

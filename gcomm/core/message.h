@@ -131,7 +131,19 @@ enum ls_change_kind {
     /* The same at LS_FORMAT_TRANSPARENT; `id` is the sender (rule 65): */
     LS_CHANGE_TRANSPARENT_ON = 19,
     LS_CHANGE_TRANSPARENT_OFF = 20,
+    /* The same at LS_FORMAT_OTHER_ENGINES, in the order of enum ls_engine_policy: */
+    LS_CHANGE_ENGINES_CONVERT = 21,
+    LS_CHANGE_ENGINES_REFUSE = 22,
+    LS_CHANGE_ENGINES_KEEP = 23,
 };
+
+/* Returns the value of cluster.other_engines that a change asks for; 0: it is another change. */
+static inline uint8_t ls_change_other_engines(uint8_t kind)
+{
+    return kind >= LS_CHANGE_ENGINES_CONVERT && kind <= LS_CHANGE_ENGINES_KEEP
+               ? (uint8_t)(kind - LS_CHANGE_ENGINES_CONVERT + 1)
+               : 0;
+}
 
 struct ls_plan_request {
     uint8_t kind; /* enum ls_change_kind */

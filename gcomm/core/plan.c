@@ -36,6 +36,7 @@ static bool apply(const struct ls_config *config, const struct ls_plan_request *
                   int64_t next_seqno, struct ls_cluster_plan *plan)
 {
     const struct ls_member *m = ls_config_find(config, &r->id);
+    const uint8_t engines = ls_change_other_engines(r->kind);
 
     if (config->format < LS_FORMAT_PLAN || r->version != plan->version) {
         return false;
@@ -47,6 +48,11 @@ static bool apply(const struct ls_config *config, const struct ls_plan_request *
             return false;
         }
         plan->transparent_since = on ? next_seqno : 0;
+    } else if (engines != 0) {
+        if (config->format < LS_FORMAT_OTHER_ENGINES || engines == plan->other_engines) {
+            return false;
+        }
+        plan->other_engines = engines;
     } else if (r->kind == LS_CHANGE_TAKE_TURN && m != NULL && ls_uuid_is_zero(&plan->turn)) {
         plan->turn = m->id;
         plan->turn_incarnation = m->incarnation;
@@ -74,7 +80,9 @@ bool core_plan_has_request(const struct ls_core *c)
 
 bool core_plan_needs_view(const struct ls_core *c)
 {
-    return is_switch(c->plan_request.kind) && core_plan_has_request(c);
+    const uint8_t kind = c->plan_request.kind;
+
+    return (is_switch(kind) || ls_change_other_engines(kind) != 0) && core_plan_has_request(c);
 }
 
 void core_plan_request(struct ls_core *c, const struct ls_uuid *from,
@@ -129,6 +137,19 @@ void core_plan_record(struct ls_core *c, struct ls_config *next)
     }
 }
 
+static void take_options(const struct ls_core_params *params, struct ls_config *first,
+                         int64_t seqno)
+{
+    if (params->transparent && first->format >= LS_FORMAT_TRANSPARENT) {
+        first->plan.version = 1;
+        first->plan.transparent_since = seqno + 1;
+    }
+    if (params->other_engines != 0 && first->format >= LS_FORMAT_OTHER_ENGINES) {
+        first->plan.version = 1;
+        first->plan.other_engines = params->other_engines;
+    }
+}
+
 void core_plan_begin_epoch(struct ls_core *c, struct ls_config *first, int64_t seqno)
 {
     struct ls_cluster_plan *plan = &first->plan;
@@ -136,9 +157,8 @@ void core_plan_begin_epoch(struct ls_core *c, struct ls_config *first, int64_t s
     if (ls_uuid_equal(&c->latest.group, &first->group)) {
         *plan = c->latest.plan;
         core_plan_record(c, first);
-    } else if (c->params.transparent && first->format >= LS_FORMAT_TRANSPARENT) {
-        plan->version = 1;
-        plan->transparent_since = seqno + 1;
+    } else {
+        take_options(&c->params, first, seqno);
     }
     if (plan->transparent_since > seqno + 1) { /* the bootstrap discards the view that set it */
         plan->transparent_since = seqno + 1;

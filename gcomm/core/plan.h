@@ -11,7 +11,7 @@ void core_plan_request(struct ls_core *c, const struct ls_uuid *from,
                        const struct ls_plan_request *r);
 /* Leader: a request would change the latest configuration. */
 bool core_plan_has_request(const struct ls_core *c);
-/* Leader: it changes cluster.transparent, which takes a view. */
+/* Leader: it changes cluster.transparent or cluster.other_engines, which takes a view. */
 bool core_plan_needs_view(const struct ls_core *c);
 /* Leader: applies that request to a configuration whose members and missing nodes are final, and
  * drops what names a node that the cluster no longer knows. */

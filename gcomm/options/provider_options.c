@@ -31,6 +31,7 @@ struct ls_provider_options {
      * set all the options that they have read. */
     bool size_given;
     bool transparent_given, transparent; /* cluster.transparent at the start */
+    enum ls_engine_policy other_engines; /* likewise */
 };
 
 /* ---- checks that need more than a type and a range ---- */
@@ -126,7 +127,8 @@ static enum ls_rc check_switch(const char *name, const char *value, struct ls_er
                               name, value);
 }
 
-static enum ls_rc check_value(const char *name, const char *value, struct ls_error *err)
+enum ls_rc ls_provider_options_check_value(const char *name, const char *value,
+                                           struct ls_error *err)
 {
     if (strcmp(name, "gmcast.peer_addr") == 0) {
         return check_peer_addr(value, err);
@@ -145,6 +147,12 @@ static enum ls_rc check_value(const char *name, const char *value, struct ls_err
     }
     if (strcmp(name, "cluster.transparent") == 0) {
         return check_switch(name, value, err);
+    }
+    if (strcmp(name, LS_OTHER_ENGINES_OPTION) == 0 &&
+        ls_engine_policy_parse(value) == LS_ENGINES_UNSET) {
+        return ls_error_set(err, LS_E_INVAL,
+                            "option %s: '%.100s' is invalid, expected convert, refuse or keep",
+                            name, value);
     }
     if (strcmp(name, "base_host") == 0) {
         return check_host(name, value, err);
@@ -417,7 +425,7 @@ static enum ls_rc load_pair(struct ls_options *o, const struct ls_option_pair *p
         }
         return LS_OK;
     }
-    rc = check_value(pair->name, pair->value, &why);
+    rc = ls_provider_options_check_value(pair->name, pair->value, &why);
     if (rc == LS_OK) {
         rc = ls_options_set(o, pair->name, pair->value, LS_OPT_START, NULL, &why);
     }
@@ -450,6 +458,9 @@ static enum ls_rc load(struct ls_provider_options *po, const char *text, bool un
         po->size_given = po->size_given || strcmp(pair.name, "gcache.size") == 0;
         if (strcmp(pair.name, "cluster.transparent") == 0) {
             po->transparent_given = ls_option_parse_bool(pair.value, &po->transparent);
+        }
+        if (strcmp(pair.name, LS_OTHER_ENGINES_OPTION) == 0) {
+            po->other_engines = ls_engine_policy_parse(pair.value);
         }
         if (strcmp(pair.name, "base_port") == 0 && ls_options_is_set(po->options, "base_port")) {
             po->given_port = (uint16_t)ls_options_get_int(po->options, "base_port");
@@ -535,7 +546,7 @@ static enum ls_rc check_all(struct ls_provider_options *po, const char *text, st
 
     ls_mutex_lock(&po->lock);
     while (rc == LS_OK && (next = ls_options_next_pair(&text, &pair, err)) == LS_OK) {
-        rc = check_value(pair.name, pair.value, err);
+        rc = ls_provider_options_check_value(pair.name, pair.value, err);
         if (rc == LS_OK) {
             rc = ls_options_check(po->options, pair.name, pair.value, LS_OPT_RUN, err);
         }
@@ -699,6 +710,7 @@ void ls_provider_options_get(struct ls_provider_options *po, struct ls_provider_
     out->bootstrap_expect = (uint32_t)ls_options_get_int(o, "cluster.bootstrap_expect");
     out->transparent_given = po->transparent_given;
     out->transparent = po->transparent;
+    out->other_engines = po->other_engines;
     out->weight = (uint8_t)ls_options_get_int(o, "pc.weight");
     out->segment = (uint8_t)ls_options_get_int(o, "gmcast.segment");
     out->stateless = ls_options_get_bool(o, "gcs.stateless");

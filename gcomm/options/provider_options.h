@@ -6,6 +6,7 @@
 #define LS_OPTIONS_PROVIDER_OPTIONS_H
 
 #include "gcomm/core/config.h"
+#include "gcomm/core/engine_policy.h"
 #include "wsrep/base/error.h"
 #include "wsrep/base/options.h"
 #include "wsrep/base/uuid.h"
@@ -51,6 +52,7 @@ struct ls_provider_settings {
     uint16_t format;
     uint32_t bootstrap_expect;
     bool transparent_given, transparent; /* cluster.transparent at the start */
+    enum ls_engine_policy other_engines; /* cluster.other_engines at the start */
     uint8_t segment;
     bool stateless;
     bool replica;            /* node.role=replica */
@@ -157,5 +159,9 @@ void ls_provider_options_each(struct ls_provider_options *po,
                               bool (*fn)(void *ctx, const struct ls_option_def *def,
                                          const char *value),
                               void *ctx);
+
+/* Checks what the table's type and range do not show of a value, such as an address. */
+enum ls_rc ls_provider_options_check_value(const char *name, const char *value,
+                                           struct ls_error *err);
 
 #endif

@@ -17,6 +17,7 @@
 #include "plugin/provider/mariadb/server/recover.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/services.h"
+#include "plugin/provider/node/engine_choice.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
 #include "plugin/provider/node/storage.h"
@@ -100,6 +101,7 @@ static void fill_engine_options(struct ls_provider *p, const struct ls_provider_
     }
     o->params.unwilling = p->root->unwilling;
     o->params.transparent = p->root->transparent_seed = ls_node_transparent_seed(p);
+    o->params.other_engines = p->root->engines_seed = (uint8_t)ls_engine_choice_seed(p);
     ls_mutex_lock(&p->lock);
     o->params.may_differ = p->root->may_differ = ls_compare_is_in_doubt(p);
     ls_mutex_unlock(&p->lock);

@@ -11,6 +11,7 @@
 struct ls_root_context {
     bool was_primary;      /* at some time since the start */
     bool transparent_seed; /* for a bootstrap (rule 65); constant during a connection */
+    uint8_t engines_seed;  /* the same for cluster.other_engines */
     bool may_differ;       /* as the replication engine was last told (rule 33). Under `lock`. */
     bool unwilling;        /* to lead (rule 14). Written under `lock`. */
     enum ls_standing standing; /* as a writer (rule 63); the same */

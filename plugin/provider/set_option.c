@@ -113,6 +113,7 @@ void ls_set_option_fill_params(const struct ls_provider *p, struct ls_core_param
     params->proxy_checked = p->root->proxy_checked;
     params->may_differ = p->root->may_differ;
     params->transparent = p->root->transparent_seed;
+    params->other_engines = p->root->engines_seed;
 }
 
 static enum ls_rc pass_to_engine(struct ls_provider *p, struct ls_engine *e, const char *name,
@@ -143,6 +144,9 @@ static enum ls_rc pass_to_engine(struct ls_provider *p, struct ls_engine *e, con
     }
     if (strcmp(name, "cluster.transparent") == 0) {
         return ls_cluster_set_transparent(p, e, value, err);
+    }
+    if (strcmp(name, LS_OTHER_ENGINES_OPTION) == 0) {
+        return ls_cluster_set_other_engines(p, e, value, err);
     }
     if (strcmp(name, "cluster.role") == 0) {
         return ls_role_change(p, e, value, err);
@@ -226,6 +230,8 @@ enum ls_rc ls_set_option_hook(void *ctx, const char *name, const char *value, st
         rc = bootstrap(NULL, value, err);
     } else if (strcmp(name, "cluster.transparent") == 0) {
         rc = ls_cluster_set_transparent(p, NULL, value, err);
+    } else if (strcmp(name, LS_OTHER_ENGINES_OPTION) == 0) {
+        rc = ls_cluster_set_other_engines(p, NULL, value, err);
     }
     return rc;
 }

@@ -10,6 +10,7 @@
 #include <strings.h>
 
 #define NAME_SIZE 16
+#define DEPTH_MAX 64
 #define QUERY_IN_PARENTHESES "( SELECT|( WITH|( VALUES|( ("
 
 struct scan {
@@ -18,6 +19,8 @@ struct scan {
     const char *default_engine; /* NULL: it is none of the three, like the next */
     const char *engine;
     bool in_partitions;
+    bool is_alter;
+    bool needs_rewording;
 };
 
 const char *ls_engines_convertible(const char *name, size_t len)
@@ -42,27 +45,13 @@ static void replace(struct scan *c, const char *with)
     ls_lexer_next(&c->s);
 }
 
-static bool ends_definition(const struct ls_lexer *s)
-{
-    return s->size == 0 || (s->depth == 1 && ls_lexer_is(s, ",|)"));
-}
-
 /* From the parenthesis before the columns to the one behind them. */
 static void convert_definitions(struct scan *c)
 {
     struct ls_lexer *s = &c->s;
 
     while (s->size > 0 && !(s->depth == 1 && ls_lexer_is_mark(s, ')'))) {
-        if (ls_lexer_is(s, "FOREIGN KEY|CONSTRAINT FOREIGN KEY|CONSTRAINT ? FOREIGN KEY")) {
-            replace(c, " KEY "); /* without a name, which another index may have */
-            while (!ends_definition(s) && s->depth == 1) {
-                replace(c, " ");
-            }
-        } else if (ls_lexer_is(s, "REFERENCES")) {
-            while (!ends_definition(s)) {
-                replace(c, " ");
-            }
-        } else if (s->depth == 1 && ls_lexer_is(s, "USING HASH")) {
+        if (s->depth == 1 && ls_lexer_is(s, "USING HASH")) {
             replace(c, " ");
             replace(c, " ");
         } else {
@@ -83,7 +72,8 @@ static void convert_engine(struct scan *c)
         c->engine = engine;
     }
     if (engine != NULL) {
-        replace(c, " InnoDB ");
+        c->needs_rewording = c->needs_rewording || c->s.depth > 0;
+        replace(c, c->is_alter && c->s.depth == 0 ? " InnoDB " LS_ENGINES_LABEL " " : " InnoDB ");
     }
 }
 
@@ -98,10 +88,15 @@ static void convert_option(struct scan *c, bool may_be_option)
         convert_engine(c);
     } else if (of_table && ls_lexer_skip(s, "ROW_FORMAT|TRANSACTIONAL|PAGE_CHECKSUM")) {
         (void)ls_lexer_skip(s, "=");
+        c->needs_rewording = c->needs_rewording || !ls_lexer_is(s, "DEFAULT|DYNAMIC|COMPACT");
         replace(c, " DEFAULT ");
+    } else if (of_table && ls_lexer_skip(s, "AVG_ROW_LENGTH =|AVG_ROW_LENGTH")) {
+        replace(c, " " LS_ENGINES_LABEL_TEXT " ");
     } else if (of_table && ls_lexer_skip(s, "KEY_BLOCK_SIZE =|KEY_BLOCK_SIZE")) {
+        c->needs_rewording = c->needs_rewording || !ls_lexer_is(s, "0");
         replace(c, "0");
     } else if (of_table && ls_lexer_is(s, "INDEX DIRECTORY")) {
+        c->needs_rewording = true;
         replace(c, "ENGINE");
         replace(c, " ");
         (void)ls_lexer_skip(s, "=");
@@ -127,6 +122,7 @@ static void convert_create(struct scan *c, const struct ls_lexer *name)
         options = c->s.at + c->s.size;
         ls_lexer_next(&c->s);
     }
+    ls_edit_replace(&c->edit, options, 0, " " LS_ENGINES_LABEL " ");
     c->engine = c->default_engine;
     if (c->engine != NULL) { /* a later ENGINE overrides it */
         ls_edit_replace(&c->edit, options, 0, " ENGINE=InnoDB ");
@@ -164,11 +160,14 @@ struct ls_engines_conversion ls_engines_convert(const struct ls_sql_text *text,
         return out;
     }
     if (st.verb == LS_VERB_ALTER) {
+        c.is_alter = true;
         convert_alter(&c);
     } else if (st.verb == LS_VERB_CREATE) {
         out.is_like = ls_lexer_is(&c.s, "LIKE|( LIKE");
         if (!out.is_like) {
             convert_create(&c, &st.object.name);
+        } else if (ls_lexer_skip(&c.s, "LIKE|( LIKE")) {
+            out.model = ls_lexer_take_name(&c.s);
         }
     }
     if (c.engine == NULL) {
@@ -176,6 +175,26 @@ struct ls_engines_conversion ls_engines_convert(const struct ls_sql_text *text,
         return out;
     }
     out.engine = c.engine;
+    out.needs_rewording = c.needs_rewording;
     out.text = ls_edit_finish(&c.edit, text->at + text->len, &out.len);
     return out;
+}
+
+/* Bit n of in_list says that depth n is between a SELECT and its FROM. */
+bool ls_engines_selects_variable(const struct ls_sql_text *text)
+{
+    uint64_t in_list = 0;
+
+    for (struct ls_lexer s = ls_lexer_begin(text); s.size > 0; ls_lexer_next(&s)) {
+        const uint64_t bit = s.depth < DEPTH_MAX ? 1ULL << s.depth : 0;
+
+        if (ls_lexer_is(&s, "SELECT|VALUES")) {
+            in_list |= bit;
+        } else if (ls_lexer_is(&s, "FROM|WHERE|)")) {
+            in_list &= ~bit;
+        } else if (ls_lexer_is(&s, "NAME_CONST (") && (in_list != 0 || bit == 0)) {
+            return true;
+        }
+    }
+    return false;
 }

@@ -114,6 +114,9 @@ static const struct ls_state_file marks[] = {
        bootstrap without the write-set log */
     [LS_MARK_TRANSPARENT] =
         ROW("lockstep-transparent.dat", CLUSTER, WITH_DATABASE, REMOVED, REMOVED),
+    /* The same for [`cluster.other_engines`](../operating/other-engines.md#choose) */
+    [LS_MARK_OTHER_ENGINES] =
+        ROW("lockstep-other-engines.dat", CLUSTER, WITH_DATABASE, REMOVED, REMOVED),
     /* The last end of a schema change at which this node has stayed */
     [LS_MARK_CHANGED] = ROW("lockstep-changed.dat", DATABASE, WITH_DATABASE, REMOVED, REMOVED),
     /* The database may be from the middle of a schema change */

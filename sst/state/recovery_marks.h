@@ -40,7 +40,8 @@
  * lockstep-events.dat says that an SST has brought events which may be enabled, as on its donor.
  *
  * lockstep-transparent.dat holds the seqno since which cluster.transparent is on, or 0 once it has
- * been turned off, for a bootstrap without a log (rule 65). */
+ * been turned off, for a bootstrap without a log (rule 65). lockstep-other-engines.dat holds the
+ * number of cluster.other_engines likewise. */
 #ifndef LS_STATE_RECOVERY_MARKS_H
 #define LS_STATE_RECOVERY_MARKS_H
 
@@ -68,6 +69,7 @@ enum ls_recovery_mark {
     LS_MARK_ALONE,
     LS_MARK_WITH_ARBITRATOR,
     LS_MARK_TRANSPARENT,
+    LS_MARK_OTHER_ENGINES,
     LS_MARK_SOURCE,
     LS_MARK_EVENTS
 };

@@ -14,6 +14,7 @@
 #include "plugin/sql/definition_hash.h"
 #include "plugin/sql/engines.h"
 #include "plugin/sql/event_clauses.h"
+#include "plugin/sql/ignored_keys.h"
 #include "plugin/sql/misread.h"
 #include "plugin/sql/rewrite.h"
 #include "plugin/sql/statement.h"
@@ -85,6 +86,8 @@ static void read_clauses(const uint8_t *data, size_t size)
     free(ls_sql_rewrite_drop(&text, &text, &len));
     (void)ls_ddl_may_change_columns(&(struct ls_logged_sql){text.at, size, "d"}, "d", "*");
     free(ls_engines_convert(&text, size % 3 == 0 ? "MyISAM" : "InnoDB").text);
+    free(ls_ignored_keys_rewrite(&text, "`PRIMARY` (`a`), `i` (`b`, `c`(10))", &len));
+    (void)ls_engines_selects_variable(&text);
     const struct ls_statement st = ls_statement_parse(&text);
     (void)ls_event_clauses_read(&st, &(struct ls_event_clauses){0});
     free(ls_sql_rewrite_routine(&text, &text, &len));

@@ -35,6 +35,9 @@ void ls_hands_plan(struct ls_world *w)
 
     if (n->running && !n->paused) {
         ls_core_get_status(n->core, &st);
+        if (kind == LS_CHANGE_TRANSPARENT_OFF && st.config->plan.transparent_since == 0) {
+            kind = (uint8_t)(LS_CHANGE_ENGINES_CONVERT + st.config->plan.version % 3);
+        }
         ev.u.plan = (struct ls_plan_request){
             kind, kind == LS_CHANGE_WRITER ? writer->disk.id : n->disk.id, st.config->plan.version};
         ls_world_trace(w, n, "--- plan %u", kind);

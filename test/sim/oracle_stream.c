@@ -103,7 +103,8 @@ void ls_oracle_admissions(struct ls_oracle *o, const struct ls_entry *e,
 {
     const int64_t since = c->plan.transparent_since;
     const bool switches = since != before->plan.transparent_since;
-    bool differs = before->count != c->count || switches;
+    bool differs = before->count != c->count || switches ||
+                   before->plan.other_engines != c->plan.other_engines;
 
     if (switches && since != 0 && since != e->seqno && !c->is_bootstrap) {
         ls_oracle_fail(o, "admit: the view %" PRId64 " turns cluster.transparent on from %" PRId64,
@@ -123,7 +124,7 @@ void ls_oracle_admissions(struct ls_oracle *o, const struct ls_entry *e,
     }
     if (differs != (c->is_view != 0)) {
         ls_oracle_fail(o, "admit: the configuration at index %" PRIu64 " is %s", e->index,
-                       differs ? "no view, and changes the members or cluster.transparent"
+                       differs ? "no view, and changes the members or a setting of the cluster"
                                : "a view that changes neither");
     }
 }

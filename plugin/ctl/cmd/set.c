@@ -2,6 +2,7 @@
  * wsrep_provider_options, and MariaDB 11 only in a typed variable each. */
 #include "gcomm/options/mistakes.h"
 #include "gcomm/options/option_table.h"
+#include "gcomm/options/provider_options.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/cluster.h"
 #include "plugin/ctl/cluster/facts.h"
@@ -47,8 +48,10 @@ static enum ls_rc add_pair(struct request *r, const struct ls_options *known,
     r->has_setting = r->has_setting || (def->flags & LS_OPT_TRIGGER) == 0;
     r->pairs = ls_ctl_grow(r->pairs, r->count + 1, sizeof(*r->pairs));
     r->pairs[r->count++] = *pair;
-    return ls_options_check(known, pair->name, pair->value, LS_OPT_RUN, err) == LS_OK ? LS_OK
-                                                                                      : LS_E_INVAL;
+    const bool is_valid =
+        ls_provider_options_check_value(pair->name, pair->value, err) == LS_OK &&
+        ls_options_check(known, pair->name, pair->value, LS_OPT_RUN, err) == LS_OK;
+    return is_valid ? LS_OK : LS_E_INVAL;
 }
 
 static enum ls_ctl_exit parse(struct request *r, const struct ls_ctl_list *arguments)

@@ -24,6 +24,9 @@ static bool is_settled(const struct ls_config *c, const struct ls_plan_request *
     if (r->kind == LS_CHANGE_TRANSPARENT_ON || r->kind == LS_CHANGE_TRANSPARENT_OFF) {
         return (c->plan.transparent_since != 0) == (r->kind == LS_CHANGE_TRANSPARENT_ON);
     }
+    if (ls_change_other_engines(r->kind) != 0) {
+        return c->plan.other_engines == ls_change_other_engines(r->kind);
+    }
     if (r->kind == LS_CHANGE_TAKE_TURN) {
         return !ls_uuid_is_zero(&c->plan.turn);
     }
@@ -206,6 +209,41 @@ enum ls_rc ls_cluster_set_transparent(struct ls_provider *p, struct ls_engine *e
     const enum ls_rc rc = set_transparent(p, e, on, err);
     if (rc != LS_OK) {
         (void)ls_server_fail_statement(err->text); /* the server's own error has no reason */
+    }
+    return rc;
+}
+
+static enum ls_rc set_other_engines(struct ls_provider *p, struct ls_engine *e,
+                                    enum ls_engine_policy value, struct ls_error *err)
+{
+    struct ls_plan_request r = {
+        .kind = (uint8_t)(LS_CHANGE_ENGINES_CONVERT + (value - LS_ENGINES_CONVERT))};
+
+    if (e == NULL || atomic_load(&p->state.phase) <= LS_PHASE_OPEN) {
+        return ls_error_set(err, LS_E_NOT_PRIMARY,
+                            "cluster.other_engines is unchanged: this node has no quorum");
+    }
+    ls_mutex_lock(&p->lock);
+    r.id = p->cluster.self;
+    const unsigned format = p->cluster.config.format;
+    ls_mutex_unlock(&p->lock);
+    if (format < LS_FORMAT_OTHER_ENGINES) {
+        return ls_error_set(
+            err, LS_E_VERSION,
+            "cluster.other_engines needs cluster format %d, and the cluster has %u. "
+            "Run 'lockstepctl upgrade-format'",
+            LS_FORMAT_OTHER_ENGINES, format);
+    }
+    return request(p, e, LS_OTHER_ENGINES_OPTION, r, err);
+}
+
+enum ls_rc ls_cluster_set_other_engines(struct ls_provider *p, struct ls_engine *e,
+                                        const char *value, struct ls_error *err)
+{
+    const enum ls_rc rc = set_other_engines(p, e, ls_engine_policy_parse(value), err);
+
+    if (rc != LS_OK) {
+        (void)ls_server_fail_statement(err->text);
     }
     return rc;
 }

@@ -20,4 +20,8 @@ enum ls_rc ls_cluster_set_turn(struct ls_provider *p, struct ls_engine *e, const
 enum ls_rc ls_cluster_set_transparent(struct ls_provider *p, struct ls_engine *e, const char *value,
                                       struct ls_error *err);
 
+/* The same for cluster.other_engines. */
+enum ls_rc ls_cluster_set_other_engines(struct ls_provider *p, struct ls_engine *e,
+                                        const char *value, struct ls_error *err);
+
 #endif

@@ -11,6 +11,7 @@
 #include "plugin/provider/client/answer.h"
 #include "plugin/provider/client/backoff.h"
 #include "plugin/provider/client/context.h"
+#include "plugin/provider/client/converted_writes.h"
 #include "plugin/provider/client/deadlocks.h"
 #include "plugin/provider/client/fragment.h"
 #include "plugin/provider/client/keyless.h"
@@ -668,6 +669,9 @@ static wsrep_status_t release(struct ls_provider *p, wsrep_ws_handle_t *handle)
     }
     if (!may_commit) {
         (void)ls_loser_record(p, trx->id, trx);
+        if (!aborted) {
+            ls_converted_writes_note_rollback(trx);
+        }
     } else if (aborted) { /* it was replayed, or its outcome is unknown */
         (void)ls_victims_take(&p->client->victims, trx->id, &(struct ls_victim){0});
     }

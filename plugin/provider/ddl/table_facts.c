@@ -4,6 +4,8 @@
 #include "plugin/provider/mariadb/server/nested_sql.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/session.h"
+#include "plugin/sql/edit.h"
+#include "plugin/sql/rewrite.h"
 
 #include "wsrep/base/assert.h"
 #include "wsrep/base/text.h"
@@ -119,6 +121,45 @@ void ls_table_facts_engine(const struct ls_table_name *name, char out[LS_ENGINE_
     out[0] = '\0';
     (void)ls_local_sql_ask(about(name, "SELECT ENGINE FROM information_schema.TABLES WHERE", query),
                            LS_PATIENT, note_engine, out);
+}
+
+static void append_name(struct ls_edit *list, const char *before, const char *name)
+{
+    char quoted[2 * LS_TABLE_NAME_SIZE + 3];
+
+    ls_edit_append(list, before, strlen(before));
+    ls_edit_append(
+        list, quoted,
+        (size_t)(ls_sql_quote(quoted, name, strnlen(name, LS_TABLE_NAME_SIZE)) - quoted));
+}
+
+static void note_index_part(void *list, const struct ls_own_row *row)
+{
+    enum { INDEX_NAME, POSITION, COLUMN_NAME, PREFIX };
+    const bool is_first = strcmp(value(row, POSITION), "1") == 0;
+
+    if (is_first) {
+        append_name(list, ((struct ls_edit *)list)->len > 0 ? "), " : "", value(row, INDEX_NAME));
+    }
+    append_name(list, is_first ? " (" : ", ", value(row, COLUMN_NAME));
+    if (value(row, PREFIX)[0] != '\0') {
+        ls_edit_append(list, "(1)", strlen("(1)"));
+    }
+}
+
+/* The server lists each index's columns together, and in their order. */
+char *ls_table_facts_indexes(const struct ls_table_name *name)
+{
+    static const char head[] = "SELECT INDEX_NAME, SEQ_IN_INDEX, COLUMN_NAME, SUB_PART"
+                               " FROM information_schema.STATISTICS WHERE";
+    char query[QUERY_SIZE];
+    struct ls_edit list = {0};
+
+    (void)ls_local_sql_ask(about(name, head, query), LS_PATIENT, note_index_part, &list);
+    if (list.len > 0) {
+        ls_edit_append(&list, ")", 1);
+    }
+    return list.text;
 }
 
 bool ls_table_facts_is_visible(const struct ls_table_name *name)

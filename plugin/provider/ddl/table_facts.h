@@ -16,6 +16,9 @@ unsigned ls_table_facts_read(const struct ls_table_name *name, enum ls_patience 
 /* The table's storage engine; "": it does not exist, or cannot be read. */
 void ls_table_facts_engine(const struct ls_table_name *name, char out[LS_ENGINE_NAME_SIZE]);
 
+/* Returns the table's indexes for ls_ignored_keys_rewrite(), in UTF-8 and for free(); or NULL. */
+char *ls_table_facts_indexes(const struct ls_table_name *name);
+
 /* gaps: as for ls_existing_rows_rows_query(). */
 unsigned ls_table_facts_has_rows(const struct ls_table_facts *t, const char *gaps,
                                  enum ls_patience patience, bool *has);

@@ -131,6 +131,22 @@ struct ls_key_name ls_key_names_find(const struct ls_key_names *k, size_t positi
     return name;
 }
 
+bool ls_key_names_next_table(const struct ls_key_names *k, size_t *at, struct ls_key_name *out)
+{
+    while (*at < k->size) {
+        const size_t start = *at;
+        const struct record r = record_at(k, start);
+
+        *at += sizeof(r) + r.len;
+        if (r.is_table) {
+            *out = (struct ls_key_name){0};
+            read_table(k, start, out);
+            return true;
+        }
+    }
+    return false;
+}
+
 void ls_key_names_reset(struct ls_key_names *k)
 {
     if (k->capacity > KEEP_BYTES) {

@@ -6,6 +6,7 @@
 #include "plugin/provider/mariadb/server/id_step.h"
 #include "plugin/provider/mariadb/server/transparent.h"
 #include "plugin/provider/node/abilities.h"
+#include "plugin/provider/node/engine_choice.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/transparent.h"
@@ -17,6 +18,7 @@
 void ls_transparent_take(const struct ls_config *c)
 {
     (void)ls_transparent_set(c->plan.transparent_since);
+    ls_engine_choice_take((enum ls_engine_policy)c->plan.other_engines);
 }
 
 /* The switch has been turned on or off, or the node starts with it on. A node that was away may go
@@ -75,6 +77,7 @@ void ls_transparent_follow(struct ls_provider *p)
     const int64_t since = ls_transparent_since();
     const int64_t before = atomic_load(&p->recv->transparent_since);
 
+    ls_engine_choice_follow(p);
     if (since == before || !atomic_load(&p->state.storage_up)) {
         return;
     }

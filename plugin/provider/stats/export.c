@@ -3,12 +3,14 @@
 
 #include "plugin/provider/client/conflicts.h"
 #include "plugin/provider/client/context.h"
+#include "plugin/provider/client/converted_writes.h"
 #include "plugin/provider/ddl/compare.h"
 #include "plugin/provider/mariadb/server/connections.h"
 #include "plugin/provider/mariadb/server/services.h"
 #include "plugin/provider/mariadb/server/session.h"
 #include "plugin/provider/node/binlog_report.h"
 #include "plugin/provider/node/commit_wait.h"
+#include "plugin/provider/node/engine_choice.h"
 #include "plugin/provider/node/fulltext.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/proxy_clients.h"
@@ -656,6 +658,10 @@ static void add_transparent(struct ls_provider *p, struct text *t)
 {
     begin(t, "transparent");
     more(t, "%s", atomic_load(&p->recv->transparent_since) > 0 ? "ON" : "OFF");
+    begin(t, "other_engines");
+    more(t, "%s", ls_engine_policy_name(ls_engine_choice()));
+    begin(t, "converted_rollbacks");
+    more(t, "%llu", (unsigned long long)ls_converted_writes_rollbacks());
 }
 
 static void add_discarded(struct ls_provider *p, struct text *t)

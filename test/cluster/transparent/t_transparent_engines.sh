@@ -16,7 +16,7 @@ definition() { sql "$1" "SET wsrep_sync_wait = 15; SHOW CREATE TABLE $2"; }
 gets() {
     local said
     said=$(printf 'DELIMITER |\nUSE t|\n%s|\n' "$4" | client 1 --show-warnings 2>&1) || { echo "$said" && return 1; }
-    if [ -n "$2" ]; then grep -q "^Warning (Code 1266): .*$2" <<<"$said" && ! grep -q ^Error <<<"$said"; else ! grep -q 1266 <<<"$said"; fi &&
+    if [ -n "$2" ]; then grep -qE "^${LEVEL:-Warning} \(Code 1266\): .*$2" <<<"$said" && ! grep -q ^Error <<<"$said"; else ! grep -q 1266 <<<"$said"; fi &&
         [ "$(engine 2 "$3")" = "$1" ] && [ "$(definition 1 "$3")" = "$(definition 2 "$3")" ] && return
     echo "$said $(definition 1 "$3") $(definition 2 "$3")"
     return 1
@@ -41,16 +41,16 @@ converts "ALTER TABLE" parent "ALTER TABLE parent ADD b INT, ENGINE=MEMORY"
 converts "LIKE" twin "CREATE TABLE twin LIKE old"
 converts "SELECT" copy "CREATE TABLE copy (PRIMARY KEY (seq)) ENGINE=MyISAM ROW_FORMAT=FIXED SELECT seq FROM seq_1_to_3"
 converts "SELECT with the default engine" copy2 "SET default_storage_engine = Aria, autocommit = 0| CREATE TABLE copy2 SELECT 1 a"
-converts "a prepared statement, twice" prepared "PREPARE s FROM 'CREATE OR REPLACE TABLE prepared (a INT PRIMARY KEY) ENGINE=MyISAM'| EXECUTE s| EXECUTE s"
-converts "with a parameter" bound "PREPARE s FROM 'CREATE OR REPLACE TABLE bound ENGINE=MEMORY SELECT ? a'| EXECUTE s USING 1| EXECUTE s USING 2"
-converts "a procedure" called "CREATE PROCEDURE p(n INT) CREATE OR REPLACE TABLE called ENGINE=MEMORY SELECT n| CALL p(1)| CALL p(7)"
+LEVEL=Note converts "a prepared statement, twice" prepared "PREPARE s FROM 'CREATE OR REPLACE TABLE prepared (a INT PRIMARY KEY) ENGINE=MyISAM'| EXECUTE s| EXECUTE s"
+LEVEL=Note converts "with a parameter" bound "PREPARE s FROM 'CREATE OR REPLACE TABLE bound ENGINE=MEMORY SELECT ? a'| EXECUTE s USING 1| EXECUTE s USING 2"
+LEVEL=Note converts "a procedure" called "CREATE PROCEDURE p(n INT) CREATE OR REPLACE TABLE called ENGINE=MEMORY SELECT n| CALL p(1)| CALL p(7)"
 expect_same "the rows of all these are replicated" "3 1 2 7" \
     "$(sql 2 "USE t; SELECT COUNT(*) FROM copy; SELECT a FROM copy2; SELECT a FROM bound; SELECT n FROM called" | xargs)"
 
 groups="(g INT, id INT AUTO_INCREMENT, PRIMARY KEY (g, id)) ENGINE=MyISAM"
 keeps "numbers within groups are MyISAM's alone" groups "CREATE TABLE groups $groups"
 keeps "also by LIKE" groups2 "CREATE TABLE groups2 LIKE groups"
-keeps "and in a procedure with a handler" groups3 "BEGIN NOT ATOMIC DECLARE EXIT HANDLER FOR SQLEXCEPTION DO 0; CREATE TABLE groups3 $groups; END"
+LEVEL=Note keeps "and in a procedure with a handler" groups3 "BEGIN NOT ATOMIC DECLARE EXIT HANDLER FOR SQLEXCEPTION DO 0; CREATE TABLE groups3 $groups; END"
 keeps "as are so many columns" wide "CREATE TABLE wide ($(seq -s, -f 'c%g INT' 1100)) ENGINE=MyISAM"
 expect_same "and with SELECT" "1 MyISAM" "$(sql 1 "CREATE TABLE t.groups4 $groups SELECT 5 g; SELECT id FROM t.groups4") $(engine 1 t.groups4)"
 must sql 1 "DROP TABLE t.groups4" 2>/dev/null

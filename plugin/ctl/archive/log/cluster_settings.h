@@ -4,6 +4,7 @@
 #define LS_CTL_ARCHIVE_LOG_CLUSTER_SETTINGS_H
 
 #include "gcomm/core/config.h"
+#include "gcomm/core/engine_policy.h"
 
 #include <jansson.h>
 
@@ -16,6 +17,7 @@ enum ls_cluster_switch {
 
 struct ls_cluster_settings {
     enum ls_cluster_switch transparent;
+    enum ls_engine_policy other_engines; /* known whenever that is */
 };
 
 /* Returns those of a configuration, which has no members if it is unknown. */

@@ -127,15 +127,19 @@ static enum ls_rc move_aside(struct restore *r, struct ls_error *err)
     return LS_OK;
 }
 
-/* A bootstrap without a log prefers this file to the option files. */
+/* A bootstrap without a log prefers these files to the option files. */
 static enum ls_rc keep_settings(const struct restore *r, struct ls_error *err)
 {
     const enum ls_cluster_switch transparent = r->rebuild->route.settings.transparent;
     const struct ls_gtid since = {r->uuid, transparent == LS_SWITCH_ON};
+    const struct ls_gtid engines = {r->uuid, r->rebuild->route.settings.other_engines};
 
-    return transparent == LS_SWITCH_ON || transparent == LS_SWITCH_OFF
-               ? ls_recovery_mark_set(r->datadir, LS_MARK_TRANSPARENT, &since, err)
-               : LS_OK;
+    if (transparent != LS_SWITCH_ON && transparent != LS_SWITCH_OFF) {
+        return LS_OK;
+    }
+    const enum ls_rc rc = ls_recovery_mark_set(r->datadir, LS_MARK_TRANSPARENT, &since, err);
+    return rc == LS_OK ? ls_recovery_mark_set(r->datadir, LS_MARK_OTHER_ENGINES, &engines, err)
+                       : rc;
 }
 
 /* Keeps the database out of the cluster that it is from. */
@@ -201,6 +205,10 @@ static void print_settings(const struct ls_cluster_settings *s)
                    "add --transparent to init, or run 'lockstepctl set cluster.transparent=yes' "
                    "before clients connect.");
     }
+    if (s->other_engines != LS_ENGINES_UNSET) {
+        ls_ctl_say(LS_CTL_PLAIN, "cluster.other_engines was %s at that point, and stays so.",
+                   ls_engine_policy_name(s->other_engines));
+    }
 }
 
 static enum ls_ctl_exit print_result(const struct restore *r, bool done)
@@ -212,6 +220,12 @@ static enum ls_ctl_exit print_result(const struct restore *r, bool done)
                         settings->transparent == LS_SWITCH_UNKNOWN
                             ? json_null()
                             : json_boolean(settings->transparent == LS_SWITCH_ON));
+    const enum ls_engine_policy engines =
+        ls_engine_policy_in_force(settings->other_engines, settings->transparent == LS_SWITCH_ON);
+    json_object_set_new(result, "other_engines",
+                        settings->transparent == LS_SWITCH_UNKNOWN
+                            ? json_null()
+                            : json_string(ls_engine_policy_name(engines)));
     json_object_update_new(result, json_pack("{s:b, s:s?}", "restored", done, "cluster_uuid",
                                              done ? LS_UUID_STR(&r->uuid) : NULL));
     ls_ctl_print_json(result);
@@ -358,7 +372,8 @@ const struct ls_ctl_command ls_ctl_restore_command = {
         "commits, or the server cannot "
         "read a table, the files stay and the exit code is 1.\n\n"
         "The JSON has `restored`, `backup`, `timeline`, `seqno`, `transactions`, `cluster_uuid`, "
-        "`suspect`, `incomplete`, `unreadable` (tables), `transparent` (null if unknown), "
+        "`suspect`, `incomplete`, `unreadable` (tables), `transparent` and `other_engines` (null "
+        "if unknown), "
         "and the transactions on both sides of the point as `last` and `next`.\n\n"
         "With `--table` it copies InnoDB tables from the temporary server into the cluster, with "
         "their foreign keys and triggers, and compares their checksums before they get their "

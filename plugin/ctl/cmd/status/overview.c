@@ -251,6 +251,7 @@ static void add_cluster(json_t *o, const struct ls_ctl_cluster *c,
                 o, "transparent",
                 json_boolean(ls_ctl_status_is(witness, "lockstep_transparent", "ON")));
         }
+        copy_text(o, "other_engines", witness, "lockstep_other_engines");
         copy_number(o, "ist_window_seconds", witness, "lockstep_ist_window_seconds");
     }
 }

@@ -305,6 +305,11 @@ static void print_overview(const json_t *o)
     if (ls_ctl_json_true(o, "transparent")) {
         ls_ctl_say(LS_CTL_PLAIN, "cluster.transparent is on.");
     }
+    const char *engines = ls_ctl_json_get(o, "other_engines");
+    if (engines[0] != '\0' &&
+        (ls_ctl_json_true(o, "transparent") || strcmp(engines, "keep") != 0)) {
+        ls_ctl_say(LS_CTL_PLAIN, "cluster.other_engines is %s.", engines);
+    }
     if (window >= 0) {
         ls_ctl_say(LS_CTL_PLAIN,
                    "The logs reach back %s: a node that has been away for less than that can "
@@ -442,7 +447,8 @@ const struct ls_ctl_command ls_ctl_status_command = {
         "no "
         "members, the other nodes are taken from `wsrep_cluster_address` in the option files.\n\n"
         "On an arbitrator's machine it shows that arbitrator's view of the members, as root.\n\n"
-        "The JSON has `healthy`, `quorum`, `fenced`, `transparent`, `writer`, `writer_reason` (why "
+        "The JSON has `healthy`, `quorum`, `fenced`, `transparent`, `other_engines`, `writer`, "
+        "`writer_reason` (why "
         "it last "
         "moved), `writer_since` (when, in seconds since 1970), `problems` (each with `code`, "
         "`level`, `node` "

@@ -4,7 +4,7 @@
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/session.h"
 #include "plugin/provider/mariadb/server/statement_session.h"
-#include "plugin/provider/mariadb/server/transparent.h"
+#include "plugin/provider/node/engine_choice.h"
 #include "plugin/sql/engines.h"
 #include "plugin/sql/misread.h"
 
@@ -26,7 +26,7 @@ static bool loses_options(const struct ls_sql_text *text)
 static const char *find_engine_fault(const struct ls_sql_text *text)
 {
     const struct ls_engines_conversion c = ls_engines_convert(text, ls_session_default_engine());
-    const bool keeps_engine = c.text != NULL && !ls_transparent_is_on();
+    const bool keeps_engine = c.text != NULL && ls_engine_choice() == LS_ENGINES_KEEP;
     struct ls_lexer s = ls_lexer_begin(text);
 
     free(c.text);

@@ -3,16 +3,22 @@
 #include "plugin/provider/ddl/origin/to_innodb.h"
 
 #include "plugin/provider/ddl/origin/create_select.h"
+#include "plugin/provider/ddl/origin/engine_refusal.h"
 #include "plugin/provider/ddl/rules/conversion.h"
 #include "plugin/provider/ddl/table_facts.h"
 #include "plugin/provider/mariadb/hooks/create_table.h"
+#include "plugin/provider/mariadb/hooks/parsed.h"
+#include "plugin/provider/mariadb/server/connection_fields.h"
+#include "plugin/provider/mariadb/server/frm_file.h"
 #include "plugin/provider/mariadb/server/nested_sql.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/session.h"
 #include "plugin/provider/mariadb/server/statement_session.h"
-#include "plugin/provider/mariadb/server/transparent.h"
+#include "plugin/provider/node/engine_choice.h"
 #include "plugin/sql/clauses.h"
 #include "plugin/sql/engines.h"
+#include "plugin/sql/ignored_keys.h"
+#include "plugin/sql/misread.h"
 #include "plugin/sql/rewrite.h"
 
 #include <stdio.h>
@@ -26,11 +32,13 @@ static _Thread_local bool is_nested;
 /* The server forgets earlier warnings when a statement begins, and counts no later one. So the
  * nested statement gives this one. */
 static _Thread_local char warning[WARNING_SIZE];
+/* A stored program's handler for warnings may end it, so such a statement gets a note instead. */
+static _Thread_local bool takes_note;
 
 static void give_warning(void)
 {
     if (warning[0] != '\0') {
-        ls_server_warn_of_engine(warning);
+        ls_server_warn_of_engine(warning, takes_note);
         warning[0] = '\0';
     }
 }
@@ -38,9 +46,17 @@ static void give_warning(void)
 static void word_converted(const struct ls_table_name *t, const char *engine)
 {
     snprintf(warning, sizeof(warning),
-             "Using storage engine InnoDB for table '%s' in place of %s, because "
-             "cluster.transparent is on",
+             "Using storage engine InnoDB for table '%s' in place of %s, because of "
+             "cluster.other_engines",
              t->table, engine);
+}
+
+static void word_ignored(const struct ls_table_name *t)
+{
+    snprintf(warning, sizeof(warning),
+             "Table '%s' has no foreign keys, like the storage engine from which it was converted. "
+             "ALTER TABLE ... ENGINE=InnoDB makes it an ordinary table",
+             t->table);
 }
 
 static void word_kept(const struct ls_table_name *t, const char *engine, const char *why,
@@ -83,32 +99,15 @@ static bool convert(const struct ls_sql_text *text, const struct ls_engines_conv
     return execute(text->at, text->len);
 }
 
-/* The values of parameters are not in the text. */
-static bool convert_parsed(struct ls_parsed_create *statement, const struct ls_sql_text *text,
-                           const char *engine, const struct ls_table_name *t)
-{
-    struct ls_lexer s = ls_lexer_begin(text);
-    const bool can = ls_lexer_seek(&s, "SELECT") && ls_create_table_names_convertible(statement);
-
-    if (can) {
-        word_converted(t, engine);
-    } else {
-        word_kept(t, engine, "the statement has parameters", 0);
-    }
-    give_warning();
-    return can ? ls_create_table_proceed_as_innodb(statement) : ls_create_table_proceed(statement);
-}
-
 /* Returns the ALTER TABLE in the client's character set, for free(). NULL: none reaches the table.
  */
-static char *conversion_of(const struct ls_table_name *t, size_t *len)
+static char *alter_with(const struct ls_table_name *t, const char *clauses, size_t *len)
 {
     char text[ALTER_SIZE];
     struct ls_table_name same;
     char *end = ls_sql_quote(stpcpy(text, "ALTER TABLE "), t->db, strlen(t->db));
 
-    end =
-        stpcpy(ls_sql_quote(stpcpy(end, "."), t->table, strlen(t->table)), " " LS_ENGINES_CLAUSES);
+    end = stpcpy(stpcpy(ls_sql_quote(stpcpy(end, "."), t->table, strlen(t->table)), " "), clauses);
     *len = (size_t)(end - text);
     return ls_statement_session_altered_table(&(struct ls_sql_text){text, *len, 0}, &same)
                ? ls_statement_session_from_utf8(text, len)
@@ -121,6 +120,23 @@ static const char *convertible_engine(const struct ls_table_name *t)
 
     ls_table_facts_engine(t, engine);
     return ls_engines_convertible(engine, strlen(engine));
+}
+
+static bool is_converted(const struct ls_table_name *t)
+{
+    struct ls_frm frm;
+
+    return ls_frm_read(t->db, t->table, 0, &frm) && (frm.traits & LS_TRAIT_INNODB) != 0 &&
+           frm.average_row_length == LS_ENGINES_LABEL_NUMBER;
+}
+
+/* Turns the error of a nested statement into a success, with the warning that is worded. */
+static bool succeed_with_warning(void)
+{
+    ls_own_session_clear_error();
+    (void)ls_nested_execute_utf8("DO (SELECT 1 FROM (SELECT 1) t)"); /* empties the warnings */
+    give_warning();
+    return ls_nested_execute_utf8("DO 0");
 }
 
 /* LIKE allows no options, so the empty table is converted afterwards. */
@@ -140,7 +156,7 @@ static bool create_like(struct ls_parsed_create *statement, const struct ls_sql_
     if (engine == NULL) {
         return true;
     }
-    char *alter = conversion_of(t, &len);
+    char *alter = alter_with(t, LS_ENGINES_CLAUSES, &len);
     word_converted(t, engine);
     const bool converted = alter != NULL && execute(alter, len);
     free(alter);
@@ -148,19 +164,71 @@ static bool create_like(struct ls_parsed_create *statement, const struct ls_sql_
         return converted;
     }
     word_kept(t, engine, "it could not be converted to InnoDB", ls_session_error());
-    ls_own_session_clear_error();
-    (void)ls_nested_execute_utf8("DO (SELECT 1 FROM (SELECT 1) t)"); /* empties the warnings */
-    give_warning();
-    return ls_nested_execute_utf8("DO 0");
+    return succeed_with_warning();
 }
 
-/* An asynchronous replica keeps the engines of its primary: a second statement would take the GTID
- * of the next one. */
-static bool is_wanted(void)
+/* Gives the label to a table that this statement has created, and keeps its count of rows. */
+static bool add_label(const struct ls_table_name *t, const char *engine)
 {
+    const struct ls_row_counts counts = ls_connection_get_counts(ls_server_connection());
+    size_t len = 0;
+    char *alter = alter_with(t, LS_ENGINES_LABEL, &len);
+
+    word_converted(t, engine);
+    bool ok = alter != NULL && execute(alter, len);
+    free(alter);
+    if (!ok && !ls_server_is_killed()) { /* as without the privilege ALTER */
+        word_converted(t, engine);
+        ok = succeed_with_warning();
+    }
+    if (ok) {
+        ls_connection_set_counts(ls_server_connection(), counts);
+    }
+    return ok;
+}
+
+/* Executes the parsed statement with InnoDB. Its text lacks the values of parameters, and the types
+ * of variables. */
+static bool convert_parsed(struct ls_parsed_create *statement, const struct ls_sql_text *text,
+                           const struct ls_engines_conversion *c, const struct ls_table_name *t)
+{
+    char present[LS_ENGINE_NAME_SIZE] = "";
+
+    if (ls_statement_parse(text).conditional) {
+        ls_table_facts_engine(t, present);
+    }
+    if (present[0] != '\0') {
+        return ls_create_table_proceed(statement);
+    }
+    if (!ls_sql_creates_from_query(text) || !ls_create_table_can_take_innodb(statement)) {
+        word_kept(t, c->engine, "the statement has parameters or variables", 0);
+        give_warning();
+        return ls_create_table_proceed(statement);
+    }
+    if (c->needs_rewording) {
+        (void)ls_server_fail_statement(
+            "This table cannot be converted to InnoDB, because the statement has parameters or "
+            "variables, and also foreign keys or options of another storage engine. Create the "
+            "table first, and fill it with INSERT ... SELECT");
+        return false;
+    }
+    return ls_create_table_proceed_as_innodb(statement) && add_label(t, c->engine);
+}
+
+/* Returns what to do with the statement that begins. An asynchronous replica keeps the engines of
+ * its primary: a second statement would take the GTID of the next one. */
+static enum ls_engine_policy choice_for_statement(void)
+{
+    const enum ls_engine_policy choice = ls_engine_choice();
+
     give_warning();
-    return !is_nested && ls_transparent_is_on() && ls_statement_session_uses_toi() &&
-           !ls_statement_session_follows_primary();
+    if (is_nested || choice == LS_ENGINES_KEEP || !ls_statement_session_uses_toi() ||
+        ls_statement_session_follows_primary()) {
+        return LS_ENGINES_KEEP;
+    }
+    const struct ls_parsed *parsed = ls_parsed_find(ls_server_connection());
+    takes_note = parsed != NULL && !ls_parsed_is_outermost(parsed, ls_server_connection());
+    return choice;
 }
 
 static bool find_table(const struct ls_sql_text *text, struct ls_table_name *out)
@@ -176,53 +244,158 @@ static bool find_table(const struct ls_sql_text *text, struct ls_table_name *out
     return found && !ls_conversion_is_servers_schema(out->db);
 }
 
+/* Rewords the statement also for its foreign keys. `indexes`: as for ls_ignored_keys_rewrite(). */
+static void leave_out_foreign_keys(const struct ls_sql_text *text, const char *indexes,
+                                   struct ls_engines_conversion *c)
+{
+    size_t len = 0;
+    char *without = ls_ignored_keys_rewrite(
+        c->text != NULL ? &(struct ls_sql_text){c->text, c->len, text->sql_mode} : text, indexes,
+        &len);
+
+    if (without != NULL) {
+        free(c->text);
+        c->text = without;
+        c->len = len;
+        c->needs_rewording = true;
+    }
+}
+
+static bool convert_create(struct ls_parsed_create *statement, const struct ls_sql_text *text,
+                           struct ls_engines_conversion *c, const struct ls_table_name *t)
+{
+    if (c->is_like) {
+        return create_like(statement, text, t);
+    }
+    leave_out_foreign_keys(text, "", c);
+    if (ls_clauses_have_parameter(text) || ls_engines_selects_variable(text)) {
+        return convert_parsed(statement, text, c, t);
+    }
+    return convert(text, c, t);
+}
+
 static bool create_table(struct ls_parsed_create *statement)
 {
     if (ls_create_select_refuses()) {
         return false;
     }
-    if (!is_wanted()) {
+    const enum ls_engine_policy choice = choice_for_statement();
+    if (choice == LS_ENGINES_KEEP) {
         return ls_create_table_proceed(statement);
     }
     const struct ls_sql_text text = ls_statement_session_text();
-    const struct ls_engines_conversion c = ls_engines_convert(&text, ls_session_default_engine());
+    struct ls_engines_conversion c = ls_engines_convert(&text, ls_session_default_engine());
     struct ls_table_name t;
     bool ok;
 
     if ((c.text == NULL && !c.is_like) || !find_table(&text, &t)) {
         ok = ls_create_table_proceed(statement);
-    } else if (c.is_like) {
-        ok = create_like(statement, &text, &t);
-    } else if (ls_clauses_have_parameter(&text)) {
-        ok = convert_parsed(statement, &text, c.engine, &t);
+    } else if (choice == LS_ENGINES_REFUSE) {
+        const char *engine = ls_engine_refusal_of_create(&text, &t);
+
+        if (engine != NULL) {
+            ok = ls_engine_refusal_fail(&t, engine);
+        } else { /* the engine of a temporary model shows only in its copy */
+            ok = c.is_like ? create_like(statement, &text, &t) : ls_create_table_proceed(statement);
+        }
     } else {
-        ok = convert(&text, &c, &t);
+        ok = convert_create(statement, &text, &c, &t);
     }
     free(c.text);
     return ok;
 }
 
+/* ---- ALTER TABLE ---- */
+
+static bool names_innodb(const struct ls_sql_text *text)
+{
+    struct ls_alter alter;
+
+    return ls_clauses_read_alter(text, &alter) && alter.names_innodb;
+}
+
+static bool has_foreign_keys(const struct ls_sql_text *text)
+{
+    struct ls_lexer s = ls_lexer_begin(text);
+
+    return ls_lexer_seek(&s, "FOREIGN KEY|REFERENCES");
+}
+
+static void leave_out_foreign_keys_of(const struct ls_table_name *t, const struct ls_sql_text *text,
+                                      struct ls_engines_conversion *c)
+{
+    char *utf8 = has_foreign_keys(text) ? ls_table_facts_indexes(t) : NULL;
+    size_t len = utf8 != NULL ? strlen(utf8) : 0;
+    char *indexes = len > 0 ? ls_statement_session_from_utf8(utf8, &len) : NULL;
+    char *string = indexes != NULL ? strndup(indexes, len) : NULL;
+
+    leave_out_foreign_keys(text, string != NULL ? string : "", c);
+    free(string);
+    free(indexes);
+    free(utf8);
+}
+
+/* Executes a statement that asks for none of the three engines on a converted table, unless it can
+ * stay as it is. One that asks for InnoDB makes it an ordinary table. */
+static bool alter_converted(const struct ls_sql_text *text, struct ls_engines_conversion *c,
+                            const struct ls_table_name *t, bool *ok)
+{
+    if (names_innodb(text)) {
+        c->text = ls_clauses_add_first(text, LS_ENGINES_NO_LABEL, &c->len);
+    } else {
+        leave_out_foreign_keys_of(t, text, c);
+        word_ignored(t);
+    }
+    if (c->text != NULL) {
+        *ok = execute(c->text, c->len);
+    }
+    warning[0] = '\0';
+    return c->text != NULL;
+}
+
 /* A table that has such an engine already is not new, and its rows may differ between the nodes. */
+static bool alter_engine(const struct ls_sql_text *text, struct ls_engines_conversion *c,
+                         const struct ls_table_name *t, enum ls_engine_policy choice, bool *ok)
+{
+    char engine[LS_ENGINE_NAME_SIZE];
+
+    ls_table_facts_engine(t, engine);
+    if (strcmp(engine, "InnoDB") != 0) {
+        return false;
+    }
+    if (choice == LS_ENGINES_REFUSE) {
+        *ok = ls_engine_refusal_fail(t, c->engine);
+        return true;
+    }
+    if (ls_clauses_have_parameter(text)) {
+        return false;
+    }
+    leave_out_foreign_keys_of(t, text, c);
+    *ok = convert(text, c, t);
+    return true;
+}
+
 bool ls_to_innodb_alter(void (*catch_up)(void), bool *ok)
 {
-    if (!is_wanted()) {
+    const enum ls_engine_policy choice = choice_for_statement();
+    if (choice == LS_ENGINES_KEEP) {
         return false;
     }
     const struct ls_sql_text text = ls_statement_session_text();
-    const struct ls_engines_conversion c = ls_engines_convert(&text, ls_session_default_engine());
-    char engine[LS_ENGINE_NAME_SIZE] = "";
+    struct ls_engines_conversion c = ls_engines_convert(&text, ls_session_default_engine());
+    const bool depends_on_label = choice == LS_ENGINES_CONVERT &&
+                                  (has_foreign_keys(&text) || names_innodb(&text)) &&
+                                  !ls_clauses_have_parameter(&text);
     struct ls_table_name t;
+    bool is_done = false;
 
-    if (c.text != NULL && !ls_clauses_have_parameter(&text) && find_table(&text, &t)) {
+    if ((c.text != NULL || depends_on_label) && find_table(&text, &t)) {
         catch_up();
-        ls_table_facts_engine(&t, engine);
-    }
-    const bool converts = strcmp(engine, "InnoDB") == 0;
-    if (converts) {
-        *ok = convert(&text, &c, &t);
+        is_done = c.text != NULL ? alter_engine(&text, &c, &t, choice, ok)
+                                 : is_converted(&t) && alter_converted(&text, &c, &t, ok);
     }
     free(c.text);
-    return converts;
+    return is_done;
 }
 
 void ls_to_innodb_start(void)

@@ -1,6 +1,6 @@
-/* With cluster.transparent, gives InnoDB to a new table that asks for MyISAM, Aria or MEMORY. The
- * client's session executes a reworded statement in place of its own. So the other nodes, the
- * binary log and a restore get that text, and decide nothing. */
+/* Carries out cluster.other_engines for a new table that asks for MyISAM, Aria or MEMORY. To
+ * convert it, the client's session executes a reworded statement in place of its own. So the other
+ * nodes, the binary log and a restore get that text, and decide nothing. */
 #ifndef LS_PROVIDER_DDL_ORIGIN_TO_INNODB_H
 #define LS_PROVIDER_DDL_ORIGIN_TO_INNODB_H
 
@@ -9,7 +9,7 @@
 /* Intercepts CREATE TABLE from now on. ls_statement_session_init() must have succeeded. */
 void ls_to_innodb_start(void);
 
-/* Before each ALTER TABLE. True: it was executed in another form, and *ok is its result.
+/* Before each ALTER TABLE. True: it was refused or executed in another form, and *ok is its result.
  * catch_up() waits until this node has applied what it has received. */
 bool ls_to_innodb_alter(void (*catch_up)(void), bool *ok);
 

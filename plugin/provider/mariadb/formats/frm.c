@@ -24,6 +24,7 @@
 #define VERSION_AT 2
 #define VERSION_FORMULAS 11 /* older files have another layout for generated columns */
 #define ENGINE_AT 3
+#define AVERAGE_ROW_LENGTH_AT 34
 #define CHOICES_AT 39 /* two bits for each table option */
 #define SEQUENCE_BITS 0x30
 #define SEQUENCE_YES 0x20
@@ -490,6 +491,8 @@ bool ls_frm_parse(const void *bytes, size_t size, unsigned index_number, struct 
     if (!read_head(bytes, size, &columns, &r, &out->index_count)) {
         return false;
     }
+    struct ls_reader option = ls_reader_init(header + AVERAGE_ROW_LENGTH_AT, sizeof(uint32_t));
+    out->average_row_length = ls_get_u32(&option);
     out->row_end = columns.row_end;
     note_automatic(&columns, out);
     out->has_history_by_size =

@@ -19,15 +19,16 @@ struct ls_frm {
     bool has_unique; /* without a unique index the server also makes a key of each row's digest */
     bool has_index;  /* the one that was asked for, which is then `index` */
     bool has_innodb_partitions;
-    bool is_of_plain_files;   /* MyISAM, Aria or CSV: its rows are local, and can be deleted */
-    bool has_no_rollback;     /* those, MEMORY, MERGE or ARCHIVE */
-    uint32_t traits;          /* enum ls_trait */
-    unsigned row_end;         /* of a versioned table: that column, from 0 */
-    uint16_t row_end_offset;  /* and its place in a row of the server */
-    bool has_history_by_size; /* PARTITION BY SYSTEM_TIME LIMIT */
-    bool has_varying_default; /* a default such as UUID(), which each node evaluates itself */
-    uint64_t stamped;         /* the set of TIMESTAMP columns with DEFAULT NOW() or ON UPDATE */
-    uint64_t restamped;       /* those of them with ON UPDATE */
+    bool is_of_plain_files;      /* MyISAM, Aria or CSV: its rows are local, and can be deleted */
+    bool has_no_rollback;        /* those, MEMORY, MERGE or ARCHIVE */
+    uint32_t traits;             /* enum ls_trait */
+    unsigned row_end;            /* of a versioned table: that column, from 0 */
+    uint16_t row_end_offset;     /* and its place in a row of the server */
+    bool has_history_by_size;    /* PARTITION BY SYSTEM_TIME LIMIT */
+    bool has_varying_default;    /* a default such as UUID(), which each node evaluates itself */
+    uint64_t stamped;            /* the set of TIMESTAMP columns with DEFAULT NOW() or ON UPDATE */
+    uint64_t restamped;          /* those of them with ON UPDATE */
+    uint32_t average_row_length; /* the table option */
     unsigned index_count;
     unsigned virtual_indexes; /* those on a virtual column, or USING HASH */
     uint64_t indexed;         /* the set of stored columns that an index has (links.h) */

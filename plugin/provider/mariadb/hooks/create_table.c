@@ -10,6 +10,8 @@
 #include "plugin/provider/mariadb/server/symbols.h"
 #include "plugin/sql/engines.h"
 
+#include "wsrep/base/assert.h"
+
 #include <stdatomic.h>
 #include <string.h>
 
@@ -73,11 +75,59 @@ static struct ls_server_text *engine_of(const struct ls_parsed_create *statement
 }
 
 /* The name is read only if its length is one of theirs. */
-bool ls_create_table_names_convertible(const struct ls_parsed_create *statement)
+static bool names_convertible(const struct ls_parsed_create *statement)
 {
     const struct ls_server_text *engine = engine_of(statement);
 
     return ls_engines_convertible(engine->str, engine->length) != NULL;
+}
+
+/* Returns the place of the session's default_storage_engine, and gives InnoDB's value for it. NULL:
+ * that value is no plugin, as in a debug build. A plugin begins with its name. */
+static const void **find_default_engine(const void **innodb)
+{
+    static const char name[] = "default_storage_engine";
+    const struct ls_symbols *s = &ls_symbols;
+    const void *variable = s->find_variable != NULL && s->session_slot != NULL && s->engines != NULL
+                               ? s->find_variable(name, strlen(name))
+                               : NULL;
+    bool is_plugin = false;
+
+    if (variable == NULL) {
+        return NULL;
+    }
+    const void **place = (const void **)s->session_slot(variable, ls_server_connection(), NULL);
+    *innodb = NULL;
+    for (size_t i = 0; i < ls_symbols_size((const void *)s->engines) / sizeof(void *); i++) {
+        const struct ls_server_text *plugin = (const void *)s->engines[i];
+
+        is_plugin = is_plugin || (plugin != NULL && plugin == *place);
+        if (plugin != NULL && strcmp(plugin->str, "InnoDB") == 0) {
+            *innodb = plugin;
+        }
+    }
+    return is_plugin && *innodb != NULL ? place : NULL;
+}
+
+bool ls_create_table_can_take_innodb(const struct ls_parsed_create *statement)
+{
+    const void *innodb;
+
+    return names_convertible(statement) ||
+           (engine_of(statement)->length == 0 && find_default_engine(&innodb) != NULL);
+}
+
+static bool proceed_with_default_innodb(struct ls_parsed_create *statement)
+{
+    const void *innodb = NULL;
+    const void **place = find_default_engine(&innodb);
+
+    LS_ASSERT(place != NULL);
+    const void *own = *place;
+    *place = innodb;
+    const bool ok = ls_create_table_proceed(statement);
+    *place = own;
+    return ok;
 }
 
 /* A prepared statement keeps the object for its next execution. */
@@ -86,6 +136,9 @@ bool ls_create_table_proceed_as_innodb(struct ls_parsed_create *statement)
     struct ls_server_text *engine = engine_of(statement);
     const struct ls_server_text named = *engine;
 
+    if (!names_convertible(statement)) {
+        return proceed_with_default_innodb(statement);
+    }
     *engine = (struct ls_server_text){"InnoDB", strlen("InnoDB")};
     const bool ok = ls_create_table_proceed(statement);
     *engine = named;

@@ -17,8 +17,9 @@ void ls_create_table_intercept(bool (*fn)(struct ls_parsed_create *statement));
 /* Executes the statement, from within that function, and leaves its result for the client. */
 bool ls_create_table_proceed(struct ls_parsed_create *statement);
 
-/* Whether its ENGINE is MyISAM, Aria or MEMORY. */
-bool ls_create_table_names_convertible(const struct ls_parsed_create *statement);
+/* For a statement that asks for MyISAM, Aria or MEMORY, by its ENGINE or by the session's default:
+ * whether the next function works. */
+bool ls_create_table_can_take_innodb(const struct ls_parsed_create *statement);
 /* Executes such a statement with InnoDB in that place. The text stays as it is, so this is only for
  * CREATE TABLE ... SELECT, for which the server replicates a text of its own. */
 bool ls_create_table_proceed_as_innodb(struct ls_parsed_create *statement);

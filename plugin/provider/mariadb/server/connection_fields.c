@@ -17,6 +17,7 @@
 #define TRIAL_ERROR 5
 #define TRIAL_STATUS 7
 #define MESSAGE_SIZE 512
+#define STATUS_OK 1
 #define STATUS_ERROR 5
 
 /* What follows the message in a Diagnostics_area. */
@@ -155,10 +156,37 @@ int64_t *ls_connection_row_count(void *connection)
     return field(connection, row_count_at);
 }
 
-void ls_connection_end_bulk(void *connection)
+static struct diagnostics *diagnostics_of(void *connection)
 {
     char *end = ls_symbols.error_text(connection) + MESSAGE_SIZE;
-    struct diagnostics *d = (void *)(end + -(uintptr_t)end % _Alignof(struct diagnostics));
+
+    return (void *)(end + -(uintptr_t)end % _Alignof(struct diagnostics));
+}
+
+struct ls_row_counts ls_connection_get_counts(void *connection)
+{
+    const int64_t *function = ls_connection_row_count(connection);
+
+    return function != NULL
+               ? (struct ls_row_counts){*function, diagnostics_of(connection)->affected_rows}
+               : (struct ls_row_counts){0};
+}
+
+void ls_connection_set_counts(void *connection, struct ls_row_counts counts)
+{
+    int64_t *function = ls_connection_row_count(connection);
+
+    if (function != NULL) {
+        *function = counts.function;
+        if (diagnostics_of(connection)->status == STATUS_OK) {
+            diagnostics_of(connection)->affected_rows = counts.affected;
+        }
+    }
+}
+
+void ls_connection_end_bulk(void *connection)
+{
+    struct diagnostics *d = diagnostics_of(connection);
     uint8_t *flag = d->flags[d->flags[0][0] != 1];
 
     if (d->status == STATUS_ERROR && *flag == 1) {

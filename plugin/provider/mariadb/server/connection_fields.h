@@ -23,6 +23,16 @@ uint64_t *ls_connection_last_insert_id(void *connection);
 /* The value of ROW_COUNT(). */
 int64_t *ls_connection_row_count(void *connection);
 
+/* What a statement that has succeeded reports: as ROW_COUNT(), and to its client. */
+struct ls_row_counts {
+    int64_t function;
+    uint64_t affected;
+};
+
+/* These do nothing if the layout is unknown. */
+struct ls_row_counts ls_connection_get_counts(void *connection);
+void ls_connection_set_counts(void *connection, struct ls_row_counts counts);
+
 /* Keeps the server from turning this connection's error back into the OK of a bulk statement's
  * earlier rows. Does nothing if it has no error, or the layout is unknown. */
 void ls_connection_end_bulk(void *connection);

@@ -21,10 +21,14 @@
 #define ER_ERROR_DURING_COMMIT 1180
 #define ER_CONNECTION_KILLED 1927
 #define COM_SLEEP 0
+#define COM_QUIT 1
 #define COM_QUERY 3
+#define COM_CHANGE_USER 17
 #define COM_STMT_EXECUTE 23
+#define COM_RESET_CONNECTION 31
 #define COM_STMT_BULK_EXECUTE 250
 #define NO_TRANSACTION (~0ULL)
+#define ME_NOTE 1024
 #define ME_WARNING 2048
 #define ER_WARN_USING_OTHER_HANDLER 1266
 #define MODE_REPLICATE_MYISAM (1U << 3)
@@ -273,6 +277,12 @@ bool ls_server_executes_bulk(void)
     return executes(COM_STMT_BULK_EXECUTE);
 }
 
+bool ls_server_ends_session(void)
+{
+    return executes(COM_SLEEP) || executes(COM_QUIT) || executes(COM_CHANGE_USER) ||
+           executes(COM_RESET_CONNECTION);
+}
+
 bool ls_server_executes_query(void)
 {
     return executes(COM_QUERY);
@@ -390,10 +400,11 @@ void ls_server_warn_client(const char *text)
     }
 }
 
-void ls_server_warn_of_engine(const char *text)
+void ls_server_warn_of_engine(const char *text, bool as_note)
 {
     if (ls_symbols.report_error != NULL) {
-        ls_symbols.report_error(ER_WARN_USING_OTHER_HANDLER, "%s", ME_WARNING, text);
+        ls_symbols.report_error(ER_WARN_USING_OTHER_HANDLER, "%s", as_note ? ME_NOTE : ME_WARNING,
+                                text);
     }
 }
 

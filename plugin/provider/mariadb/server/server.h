@@ -60,6 +60,8 @@ bool ls_server_autocommit_is_off(void);
 bool ls_server_is_in_transaction(void); /* after BEGIN, or without autocommit */
 bool ls_server_executes_bulk(void);     /* a prepared statement with an array of parameters */
 bool ls_server_executes_query(void);    /* which its client has sent as text */
+/* Its client has gone, or resets the session. */
+bool ls_server_ends_session(void);
 bool ls_server_has_locked_tables(const void *connection); /* any connection that cannot end */
 /* Sends error 1927 to this thread's client and closes its connection, as KILL does. The server
  * releases the session's locks once the statement has returned. */
@@ -89,7 +91,7 @@ const char *ls_server_error_text(unsigned code, const char *text);
 /* Adds a warning with that number to the statement's result. */
 void ls_server_warn_client(const char *text);
 /* The same with 1266, the server's number for a table that gets another storage engine. */
-void ls_server_warn_of_engine(const char *text);
+void ls_server_warn_of_engine(const char *text, bool as_note);
 /* Whether wsrep_mode replicates statements on tables of this storage engine. */
 bool ls_server_replicates_engine(const char *engine);
 /* Does to the connection what KILL QUERY does. It must not end meanwhile. */

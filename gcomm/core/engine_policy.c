@@ -1,0 +1,29 @@
+/* See engine_policy.h. */
+#include "gcomm/core/engine_policy.h"
+
+#include <strings.h>
+
+static const char *const names[] = {"", "convert", "refuse", "keep"};
+
+enum ls_engine_policy ls_engine_policy_in_force(enum ls_engine_policy chosen, bool is_transparent)
+{
+    if (chosen != LS_ENGINES_UNSET) {
+        return chosen;
+    }
+    return is_transparent ? LS_ENGINES_CONVERT : LS_ENGINES_KEEP;
+}
+
+const char *ls_engine_policy_name(enum ls_engine_policy value)
+{
+    return names[value];
+}
+
+enum ls_engine_policy ls_engine_policy_parse(const char *name)
+{
+    for (int value = LS_ENGINES_CONVERT; value <= LS_ENGINES_KEEP; value++) {
+        if (strcasecmp(name, names[value]) == 0) {
+            return (enum ls_engine_policy)value;
+        }
+    }
+    return LS_ENGINES_UNSET;
+}

@@ -1,0 +1,58 @@
+# shellcheck shell=bash
+# A converted table has the foreign keys, indexes and column types of the engine that it asked for, and a disconnect that loses its rows is reported.
+# shellcheck source=test/cluster/transparent.sh
+. "$(dirname "$0")/transparent.sh"
+test_begin
+must with_plugin
+must cluster_start 2
+must transparent_set yes 1 2
+must sql 1 "CREATE DATABASE t; SET wsrep_on = OFF; CREATE DATABASE own"
+
+# run SETUP SQL: the results and the numbers of the errors, then the indexes and columns of the database.
+run() {
+    client 1 --force 2>&1 <<SQL | sed -E 's/^(ERROR [0-9]+).*/\1/'
+$1; SET sql_mode = '';
+DELIMITER |
+$2|
+SELECT TABLE_NAME, INDEX_NAME, SEQ_IN_INDEX, COLUMN_NAME FROM information_schema.STATISTICS WHERE TABLE_SCHEMA = DATABASE() ORDER BY 1, 2, 3|
+SELECT TABLE_NAME, COLUMN_NAME, COLUMN_TYPE FROM information_schema.COLUMNS WHERE TABLE_SCHEMA = DATABASE() ORDER BY 1, 2|
+SQL
+}
+# alike DESCRIPTION SQL: a session that is not replicated keeps its engines, and so stands for a single server.
+alike() { expect "$1" diff <(run "SET wsrep_on = OFF; USE own" "$2" | sort) <(run "USE t" "$2" | sort); }
+
+alike "ALTER TABLE adds no foreign key" "CREATE TABLE author (id INT PRIMARY KEY) ENGINE=MyISAM|
+    CREATE TABLE book (id INT PRIMARY KEY, author INT, editor INT) ENGINE=MyISAM AVG_ROW_LENGTH=50|
+    ALTER TABLE book ADD CONSTRAINT by_author FOREIGN KEY (author) REFERENCES author (id) ON DELETE CASCADE|
+    INSERT INTO author VALUES (1)| INSERT INTO book VALUES (1, 1, 1), (2, 9, 9)| REPLACE INTO author VALUES (1)| TRUNCATE author|
+    SELECT COUNT(*) FROM book"
+alike "also after a rename and a copy, in a column, and under LOCK TABLES" "RENAME TABLE book TO volume| CREATE TABLE twin LIKE volume|
+    ALTER TABLE twin ADD shelf INT REFERENCES nowhere (id) AFTER id, ADD FOREIGN KEY (id) REFERENCES author (id)|
+    LOCK TABLES volume WRITE| ALTER TABLE volume ADD FOREIGN KEY (id) REFERENCES author (id)|
+    ALTER TABLE volume ADD FOREIGN KEY named (editor) REFERENCES author (id)| UNLOCK TABLES| INSERT INTO twin VALUES (5, 5, 5, 5)"
+alike "there is no key to drop, but its index" "ALTER TABLE volume DROP FOREIGN KEY by_author| DROP INDEX by_author ON volume"
+alike "the index has the constraint's name, unless there is one" "CREATE TABLE note (id INT PRIMARY KEY, p INT, q INT, KEY (q, p),
+    CONSTRAINT fk FOREIGN KEY (p) REFERENCES author (id), CONSTRAINT needless FOREIGN KEY (q) REFERENCES author (id)) ENGINE=Aria"
+alike "ENGINE=InnoDB makes foreign keys count" "ALTER TABLE author ENGINE=InnoDB| ALTER TABLE note ENGINE=InnoDB|
+    ALTER TABLE note ADD FOREIGN KEY (q) REFERENCES author (id)| INSERT INTO note VALUES (1, 1, 1)| SELECT COUNT(*) FROM note"
+alike "variables keep their types" "CREATE PROCEDURE p() BEGIN
+        DECLARE label VARCHAR(40) DEFAULT 'abc'; DECLARE total DECIMAL(10, 2) DEFAULT 1.5; DECLARE empty DATE;
+        CREATE TABLE w ENGINE=MEMORY SELECT label, total, empty; SELECT ROW_COUNT();
+        SET default_storage_engine = MyISAM; CREATE TABLE w2 SELECT label FROM seq_1_to_3; SELECT @@default_storage_engine;
+        CREATE TABLE w3 ROW_FORMAT=FIXED SELECT id FROM volume WHERE id > total;
+        UPDATE w SET w.label = 'a longer label', w.total = 1234.56;
+    END| CALL p()| SELECT * FROM w| ALTER TABLE w2 ADD FOREIGN KEY (label) REFERENCES nowhere (label)"
+alike "a handler for warnings does not end a procedure" "BEGIN NOT ATOMIC DECLARE EXIT HANDLER FOR SQLWARNING SELECT 'ended';
+    CREATE TABLE h (a INT PRIMARY KEY) ENGINE=MEMORY; SELECT 'runs on'; END"
+expect "variables beside another engine's options are refused" refused 1180 1 \
+    "EXECUTE IMMEDIATE 'CREATE TABLE t.fixed ENGINE=MyISAM ROW_FORMAT=FIXED SELECT ? a' USING 1"
+expect_same "the other node has the rows, and knows the converted tables" "1234.56 h,twin,volume,w,w2,w3" "$(sql 2 "SET wsrep_sync_wait = 15;
+    SELECT total FROM t.w; SELECT GROUP_CONCAT(TABLE_NAME ORDER BY TABLE_NAME) FROM information_schema.TABLES
+    WHERE TABLE_SCHEMA = 't' AND ENGINE = 'InnoDB' AND CREATE_OPTIONS LIKE '%avg_row_length=1266000000%'" | xargs)"
+
+must sql 2 "SET autocommit = 0; INSERT INTO t.h VALUES (1); ROLLBACK; INSERT INTO t.h VALUES (2); COMMIT; SELECT * FROM t.h; INSERT INTO t.author VALUES (3)" >/dev/null
+must sql 2 "SET autocommit = 0; INSERT INTO t.author VALUES (4); INSERT INTO t.h VALUES (4)"
+expect "a disconnect that loses rows is logged" eventually log_says 2 "ended without a commit, so its changes of t.h are lost"
+expect_same "and counted, unlike a rollback or another table's rows" 1 "$(status 2 lockstep_converted_rollbacks)"
+must sql 1 "SET wsrep_on = OFF; DROP DATABASE own"
+expect "verify finds the nodes equal" ctl_exits 0 1 verify
