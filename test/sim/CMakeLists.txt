@@ -39,6 +39,11 @@ add_executable(ls-sim-locks locks/log.c locks/main.c locks/node.c locks/oracle.c
 target_link_libraries(ls-sim-locks PRIVATE ls_provider)
 add_test(NAME sim_locks COMMAND ls-sim-locks 1 500)
 add_test(NAME sim_locks_plants COMMAND ls-sim-locks plants)
+# The exchange that begins the sequences, above the log.
+add_executable(ls-sim-sequences sequences/main.c sequences/node.c)
+target_link_libraries(ls-sim-sequences PRIVATE ls_provider)
+add_test(NAME sim_sequences COMMAND ls-sim-sequences 1 2000)
+add_test(NAME sim_sequences_plants COMMAND ls-sim-sequences plants)
 # TOI statements above the log.
 add_executable(ls-sim-ddl ddl/build.c ddl/main.c ddl/node.c ddl/oracle.c ddl/replace.c ddl/server.c ddl/world.c)
 target_link_libraries(ls-sim-ddl PRIVATE ls_provider)

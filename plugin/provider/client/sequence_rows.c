@@ -1,6 +1,4 @@
-/* A thread reports each row, waits for the reports of all members, and then sends a reservation for
- * each sequence in which this node is ahead. One that some member lacks gets none: it would fail
- * there, and the vote would evict a node. */
+/* A thread carries out the steps of order/sequence_exchange.h, with a session of its own. */
 #include "plugin/provider/client/sequence_rows.h"
 
 #include "plugin/provider/client/reservations.h"
@@ -35,8 +33,9 @@ struct ls_sequence_rows {
 /* The work of one period of the switch. */
 struct job {
     struct ls_sequence_rows *rows;
-    int64_t since;
+    struct ls_exchange_part part;
     struct ls_own_session session;
+    bool has_session;
     char **visits; /* a statement for each sequence */
     size_t count;
     bool must_repeat; /* the last visit */
@@ -47,19 +46,20 @@ static bool is_wanted(const struct job *j)
     struct ls_sequences *all = j->rows->p->sequences;
 
     ls_mutex_lock(&all->lock);
-    const bool is = !j->rows->stops && all->awaited_since == j->since;
+    const bool is = !j->rows->stops && ls_exchange_has_part(&all->exchange, &j->part);
     ls_mutex_unlock(&all->lock);
     (void)ls_server_forget_kill(); /* by DDL, of the last query */
     return is && !ls_server_is_shutting_down();
 }
 
 /* A report is lost only with the primary component, which ends the job. */
-static void send_report(const struct job *j, struct ls_sequence_report r)
+static void send_report(struct job *j, struct ls_sequence_report r)
 {
     uint8_t bytes[LS_SEQUENCE_REPORT_SIZE];
     struct ls_engine *e = ls_node_use_engine(j->rows->p);
 
-    r.since = j->since;
+    r.since = j->part.since;
+    j->part.rows_sent += r.kind == LS_SEQUENCE_ROW;
     ls_sequence_report_encode(&r, bytes);
     if (e != NULL) {
         (void)ls_engine_submit_control(e, LS_ENTRY_VOTE, bytes, sizeof(bytes));
@@ -93,7 +93,7 @@ static void raise_other_rows(void *job, struct ls_sequence *s)
     }
     ls_turn_read(&t);
     ls_mutex_lock(&all->lock);
-    const bool is_ahead = ls_sequences_is_ahead(all, t.slot, t.mark);
+    const bool is_ahead = ls_exchange_must_raise(&all->exchange, &t.slot->reported, t.mark);
     ls_mutex_unlock(&all->lock);
     j->must_repeat =
         is_ahead && ls_reservation_order(&t, t.mark, (struct ls_reservation){.until = t.mark}) !=
@@ -144,38 +144,55 @@ static void visit_all(struct job *j, ls_sequence_handler *fn)
     ls_sequence_values_visit(NULL, NULL);
 }
 
-static bool have_all_listed(struct ls_sequences *all)
+static void report_rows(struct job *j)
 {
-    ls_mutex_lock(&all->lock);
-    const bool have = ls_sequences_awaited(all, LS_SEQUENCES_LISTED) == NULL;
-    ls_mutex_unlock(&all->lock);
-    return have;
+    j->has_session = ls_own_session_known();
+    if (j->has_session) {
+        (void)ls_own_session_open(&j->session); /* if that fails, so does the first query */
+        run_query(j, LIST, add_visit);
+        visit_all(j, report_row);
+    }
 }
 
-static void compare_rows(struct job *j)
+static enum ls_exchange_step next_step(struct job *j)
 {
-    run_query(j, LIST, add_visit);
-    visit_all(j, report_row);
-    send_report(j, (struct ls_sequence_report){.kind = LS_SEQUENCES_LISTED});
-    while (is_wanted(j) && !have_all_listed(j->rows->p->sequences)) {
-        ls_thread_sleep(POLL_US);
+    struct ls_sequences *all = j->rows->p->sequences;
+    const bool are_rows_final =
+        ls_transparent_since() == j->part.since && !ls_sequence_values_are_drawn_plainly();
+
+    if (!is_wanted(j)) {
+        return LS_EXCHANGE_END;
     }
-    visit_all(j, raise_other_rows);
+    ls_mutex_lock(&all->lock);
+    const enum ls_exchange_step step = ls_exchange_step(&all->exchange, &j->part, are_rows_final);
+    ls_mutex_unlock(&all->lock);
+    return step;
 }
 
 static void run_job(struct job *j)
 {
-    while (is_wanted(j) &&
-           (ls_transparent_since() != j->since || ls_sequence_values_are_drawn_plainly())) {
-        ls_thread_sleep(POLL_US);
+    for (enum ls_exchange_step step = next_step(j); step != LS_EXCHANGE_END; step = next_step(j)) {
+        switch (step) {
+        case LS_EXCHANGE_SEND_ROWS:
+            report_rows(j);
+            break;
+        case LS_EXCHANGE_SEND_LISTED:
+            send_report(j, (struct ls_sequence_report){.kind = LS_SEQUENCES_LISTED});
+            break;
+        case LS_EXCHANGE_RAISE_ROWS:
+            visit_all(j, raise_other_rows);
+            break;
+        case LS_EXCHANGE_SEND_READY:
+            send_report(j, (struct ls_sequence_report){.kind = LS_SEQUENCES_READY});
+            break;
+        case LS_EXCHANGE_WAIT:
+        case LS_EXCHANGE_END:
+            ls_thread_sleep(POLL_US);
+            break;
+        }
     }
-    if (is_wanted(j) && ls_own_session_known()) {
-        (void)ls_own_session_open(&j->session); /* if that fails, so does the first query */
-        compare_rows(j);
+    if (j->has_session) {
         ls_own_session_close(&j->session);
-    }
-    if (is_wanted(j)) {
-        send_report(j, (struct ls_sequence_report){.kind = LS_SEQUENCES_READY});
     }
     for (size_t i = 0; i < j->count; i++) {
         free(j->visits[i]);
@@ -190,12 +207,12 @@ static void *run(void *arg)
 
     ls_mutex_lock(&all->lock);
     while (!r->stops) {
-        if (!all->is_self_awaited) {
+        struct job j = {.rows = r};
+
+        if (!ls_exchange_take_part(&all->exchange, &j.part)) {
             ls_cond_wait(&all->changed, &all->lock);
             continue;
         }
-        struct job j = {.rows = r, .since = all->awaited_since};
-        all->is_self_awaited = false;
         ls_mutex_unlock(&all->lock);
         run_job(&j);
         ls_mutex_lock(&all->lock);

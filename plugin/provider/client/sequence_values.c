@@ -46,7 +46,7 @@ static bool await_members(struct ls_provider *p)
 
     for (;;) {
         ls_mutex_lock(&all->lock);
-        const struct ls_awaited_member *m = ls_sequences_awaited(all, LS_SEQUENCES_READY);
+        const struct ls_exchange_member *m = ls_exchange_awaited(&all->exchange);
         if (m != NULL) {
             snprintf(
                 text, sizeof(text),

@@ -4,14 +4,11 @@
 #include "plugin/provider/node/node.h"
 
 #include "wsrep/base/assert.h"
-#include "wsrep/base/text.h"
 #include "wsrep/writeset/writeset.h"
 
 #include <stdlib.h>
 
 #define SLOTS_KEPT 16384 /* beyond this, idle sequences lose their ranges */
-
-_Static_assert(LS_MAX_MEMBERS <= 64, "a slot has one bit for each reporter");
 
 struct ls_sequences *ls_sequences_create(void)
 {
@@ -64,7 +61,7 @@ struct ls_sequence_slot *ls_sequences_slot(struct ls_provider *p, struct ls_hash
     if (slot != NULL) {
         return slot;
     }
-    if (all->count >= all->sweep_at && all->awaited_since == 0) {
+    if (all->count >= all->sweep_at && all->exchange.since == 0) {
         sweep(all, ls_monitor_position(&p->apply_order));
     }
     slot = calloc(1, sizeof(*slot));
@@ -84,30 +81,6 @@ static void each_slot(struct ls_sequences *all, void (*fn)(struct ls_sequence_sl
             fn(slot);
         }
     }
-}
-
-const struct ls_awaited_member *ls_sequences_awaited(const struct ls_sequences *all,
-                                                     enum ls_sequence_report_kind kind)
-{
-    for (uint32_t i = 0; i < all->awaited_count; i++) {
-        const struct ls_awaited_member *m = &all->awaited[i];
-
-        if (!m->has_left && !(kind == LS_SEQUENCES_READY ? m->is_ready : m->has_listed)) {
-            return m;
-        }
-    }
-    return NULL;
-}
-
-bool ls_sequences_is_ahead(const struct ls_sequences *all, const struct ls_sequence_slot *slot,
-                           struct ls_point mark)
-{
-    for (uint32_t i = 0; i < all->awaited_count; i++) {
-        if (!all->awaited[i].has_left && (slot->reporters >> i & 1) == 0) {
-            return false;
-        }
-    }
-    return all->awaited_count > 0 && ls_point_is_before(slot->lowest, mark);
 }
 
 static void answer(struct ls_sequence_slot *slot, enum ls_request_state state, int64_t seqno)
@@ -152,76 +125,18 @@ void ls_sequences_deliver(struct ls_provider *p, const struct ls_entry *e,
     ls_mutex_unlock(&p->sequences->lock);
 }
 
-static void end_waiting(struct ls_sequences *all)
-{
-    all->awaited_since = 0;
-    all->awaited_count = 0;
-    all->is_self_awaited = false;
-}
-
-static void note_progress(struct ls_sequences *all)
-{
-    if (ls_sequences_awaited(all, LS_SEQUENCES_READY) == NULL) {
-        end_waiting(all);
-    }
-    ls_cond_broadcast(&all->changed);
-}
-
-static void note_report(struct ls_provider *p, uint32_t member, const struct ls_sequence_report *r)
-{
-    struct ls_awaited_member *m = &p->sequences->awaited[member];
-
-    if (r->kind == LS_SEQUENCE_ROW) {
-        struct ls_sequence_slot *slot = ls_sequences_slot(p, r->name);
-
-        if (slot->reporters == 0 || ls_point_is_before(r->mark, slot->lowest)) {
-            slot->lowest = r->mark;
-        }
-        slot->reporters |= UINT64_C(1) << member;
-    } else {
-        m->has_listed = true;
-        m->is_ready |= r->kind == LS_SEQUENCES_READY;
-        note_progress(p->sequences);
-    }
-}
-
 void ls_sequences_deliver_report(struct ls_provider *p, const struct ls_entry *e,
                                  const struct ls_sequence_report *r)
 {
     struct ls_sequences *all = p->sequences;
 
     ls_mutex_lock(&all->lock);
-    for (uint32_t i = 0; i < all->awaited_count && r->since == all->awaited_since; i++) {
-        if (ls_uuid_equal(&all->awaited[i].id, &e->sub.origin)) {
-            note_report(p, i, r);
-        }
+    if (r->since == all->exchange.since) {
+        ls_exchange_note_report(
+            &all->exchange, &e->sub.origin, r,
+            r->kind == LS_SEQUENCE_ROW ? &ls_sequences_slot(p, r->name)->reported : NULL);
     }
     ls_mutex_unlock(&all->lock);
-}
-
-static void forget_reports(struct ls_sequence_slot *slot)
-{
-    slot->reporters = 0;
-}
-
-static void begin_waiting(struct ls_provider *p, int64_t seqno, const struct ls_config *c)
-{
-    struct ls_sequences *all = p->sequences;
-
-    end_waiting(all);
-    each_slot(all, forget_reports);
-    all->awaited_since = seqno;
-    for (uint32_t i = 0; i < c->count; i++) {
-        const struct ls_member *m = &c->members[i];
-
-        if (!m->no_data && !m->replica && ls_node_is_full(m->state)) {
-            struct ls_awaited_member *a = &all->awaited[all->awaited_count++];
-
-            *a = (struct ls_awaited_member){.id = m->id, .joined_index = m->joined_index};
-            ls_text_copy(a->name, sizeof(a->name), m->name);
-            all->is_self_awaited |= ls_uuid_equal(&m->id, &p->cluster.self);
-        }
-    }
 }
 
 void ls_sequences_deliver_view(struct ls_provider *p, int64_t seqno, const struct ls_config *c)
@@ -229,17 +144,8 @@ void ls_sequences_deliver_view(struct ls_provider *p, int64_t seqno, const struc
     struct ls_sequences *all = p->sequences;
 
     ls_mutex_lock(&all->lock);
-    if (c->plan.transparent_since == seqno && !c->is_bootstrap) {
-        begin_waiting(p, seqno, c);
-    }
-    for (uint32_t i = 0; i < all->awaited_count; i++) {
-        struct ls_awaited_member *a = &all->awaited[i];
-        const struct ls_member *m = ls_config_find(c, &a->id);
-
-        a->has_left |= m == NULL || m->joined_index != a->joined_index ||
-                       c->plan.transparent_since != all->awaited_since;
-    }
-    note_progress(all);
+    ls_exchange_note_view(&all->exchange, seqno, c, &p->cluster.self);
+    ls_cond_broadcast(&all->changed);
     ls_mutex_unlock(&all->lock);
 }
 
@@ -258,7 +164,7 @@ void ls_sequences_disconnect(struct ls_provider *p)
 
     ls_mutex_lock(&all->lock);
     each_slot(all, reset);
-    end_waiting(all);
+    ls_exchange_end(&all->exchange);
     ls_cond_broadcast(&all->changed);
     ls_mutex_unlock(&all->lock);
 }

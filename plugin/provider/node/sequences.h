@@ -1,11 +1,13 @@
 /* This node's ranges of sequence values, and what the log says about each sequence (rule 67). The
- * rules are in order/ranges.h. The delivery thread grants the ranges, so a session never waits for
- * an applier to learn of one. Nothing here outlasts the primary component: the rows have the rest.
+ * rules are in order/ranges.h and order/sequence_exchange.h. The delivery thread grants the ranges,
+ * so a session never waits for an applier to learn of one. Nothing here outlasts the primary
+ * component: the rows have the rest.
  */
 #ifndef LS_PROVIDER_NODE_SEQUENCES_H
 #define LS_PROVIDER_NODE_SEQUENCES_H
 
 #include "plugin/provider/order/ranges.h"
+#include "plugin/provider/order/sequence_exchange.h"
 
 #include "gcomm/core/config.h"
 #include "wsrep/os/thread.h"
@@ -43,31 +45,18 @@ struct ls_sequence_slot {
     bool is_taken;
     ls_cond changed;
     struct ls_sequence_request request;
-    /* Of the rows that the members have reported: their places in `awaited`, and the lowest. */
-    uint64_t reporters;
-    struct ls_point lowest;
+    struct ls_reported_rows reported;
     struct ls_sequence_slot *next;
-};
-
-/* A member that has yet to tell what its rows have reserved while the switch was off. */
-struct ls_awaited_member {
-    struct ls_uuid id;
-    uint64_t joined_index;
-    char name[LS_NAME_SIZE];
-    bool has_listed, is_ready, has_left;
 };
 
 /* The lock guards all, the slots too. No other lock is taken inside it. */
 struct ls_sequences {
     ls_mutex lock;
-    ls_cond changed; /* of the members */
+    ls_cond changed; /* of the exchange */
     struct ls_sequence_slot *buckets[LS_SEQUENCE_BUCKETS];
     size_t count, sweep_at;
     uint64_t requests;
-    int64_t awaited_since; /* the view that turned the switch on; 0: no member is awaited */
-    struct ls_awaited_member awaited[LS_MAX_MEMBERS];
-    uint32_t awaited_count;
-    bool is_self_awaited;
+    struct ls_sequence_exchange exchange;
 };
 
 struct ls_sequences *ls_sequences_create(void);
@@ -75,13 +64,6 @@ void ls_sequences_destroy(struct ls_sequences *all);
 
 /* With the lock held. A slot with sessions is never freed. */
 struct ls_sequence_slot *ls_sequences_slot(struct ls_provider *p, struct ls_hash128 name);
-/* With the lock held: the first member that has not got that far; NULL: all have. */
-const struct ls_awaited_member *ls_sequences_awaited(const struct ls_sequences *all,
-                                                     enum ls_sequence_report_kind kind);
-/* With the lock held, once all have listed: whether each has this sequence, and one a lower mark.
- */
-bool ls_sequences_is_ahead(const struct ls_sequences *all, const struct ls_sequence_slot *slot,
-                           struct ls_point mark);
 
 /* [D] For each write-set, once it is certified. */
 void ls_sequences_deliver(struct ls_provider *p, const struct ls_entry *e,
