@@ -18,3 +18,8 @@ bool ls_hang_up_after_answer(int fd)
            setsockopt(fd, IPPROTO_TCP, TCP_CORK, &on, sizeof(on)) == 0 &&
            shutdown(fd, SHUT_RD) == 0;
 }
+
+bool ls_hang_up_any_after_answer(int fd)
+{
+    return ls_hang_up_after_answer(fd) || shutdown(fd, SHUT_RD) == 0;
+}

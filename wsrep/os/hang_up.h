@@ -1,4 +1,4 @@
-/* Ends a TCP connection that other code in this process serves, right after its next answer. */
+/* Ends a connection that other code in this process serves, right after its next answer. */
 #ifndef LS_OS_HANG_UP_H
 #define LS_OS_HANG_UP_H
 
@@ -7,5 +7,7 @@
 /* Lets the owner of the socket write its answer, and then read the end of the stream. Call it on
  * the owner's thread. False: it is no TCP socket, or the peer has already sent more. */
 bool ls_hang_up_after_answer(int fd);
+/* The same for any stream socket, and whatever the peer has sent. The owner may still read that. */
+bool ls_hang_up_any_after_answer(int fd);
 
 #endif

@@ -6,13 +6,16 @@
 #include "plugin/provider/mariadb/server/lock_waits.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/node/locks.h"
+#include "plugin/provider/order/lock_pace.h"
 
+#include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
 
 #define KILL_CHECK_US 20000
 #define DEADLOCK_CHECK_US 100000
 #define CLIENT_CHECK_US 1000000
 #define PAUSED_RELEASE_US 1000000
+#define SECOND_TRY_US 2000 /* after the first one began */
 /* A holder on another node is shown with an id in this range. Its own could name a connection of
  * this node, in KILL or beside CONNECTION_ID(). The result still fits into an INT. */
 #define REMOTE_ID_BASE 2000000000UL
@@ -22,6 +25,7 @@ enum outcome {
     PENDING,
     HELD,
     ON_NODE,
+    BUSY, /* the log has refused a request that does not wait */
     TIMED_OUT,
     KILLED,
     /* These are errors. */
@@ -74,7 +78,9 @@ static struct wait plan_wait(struct ls_provider *p, int64_t timeout_us)
     w.is_paused = p->gate.pause != LS_PAUSE_OFF;
     w.is_pauser = w.is_paused && p->gate.pauser == w.connection;
     ls_mutex_unlock(&p->lock);
-    w.node_until_us = now_us + (patience_us > timeout_us ? patience_us : timeout_us);
+    /* After a long time-out, a lagging node still has to learn whether another session holds it. */
+    const int64_t own_us = timeout_us > 0 ? timeout_us + LS_LOCK_ANSWER_US : 0;
+    w.node_until_us = now_us + (patience_us > own_us ? patience_us : own_us);
     return w;
 }
 
@@ -141,13 +147,20 @@ static void release(void *ctx, void *lock, bool is_single)
 
 /* ---- acquiring ---- */
 
+/* One call of GET_LOCK(). */
+struct attempt {
+    struct wait wait;
+    struct ls_lock_claim claim;      /* that it makes, without an id */
+    struct ls_lock_request *request; /* NULL: it has none now */
+    struct ls_lock_pace pace;
+};
+
 /* Whether the waits end at a session of this node that waits for a metadata lock of this one. The
  * server does not see that deadlock, nor does the table. The pin keeps that session from ending
  * while the mutex is released. */
-static bool is_in_deadlock_with_tables(struct ls_locks *l, const struct ls_lock_request *r)
+static bool is_in_deadlock_with_tables(struct ls_locks *l, const char *name)
 {
-    const struct ls_lock_claim *last =
-        ls_lock_table_blocker(&l->requests.follower.table, r->claim.name);
+    const struct ls_lock_claim *last = ls_lock_table_blocker(&l->requests.follower.table, name);
     struct ls_lock_request *holder =
         last != NULL ? ls_lock_requests_find(&l->requests, last) : NULL;
 
@@ -156,37 +169,40 @@ static bool is_in_deadlock_with_tables(struct ls_locks *l, const struct ls_lock_
     }
     holder->pins++;
     ls_mutex_unlock(&l->lock);
-    const bool found = ls_lock_waits_for(holder->session, r->session);
+    const bool found = ls_lock_waits_for(holder->session, ls_server_connection());
     ls_mutex_lock(&l->lock);
     holder->pins--;
     ls_cond_broadcast(&l->progressed);
     return found;
 }
 
-static enum outcome judge_queued(struct wait *w, const struct ls_lock_request *r, int64_t now_us)
+static enum outcome check_deadlock(struct attempt *a, int64_t now_us)
 {
-    if (now_us >= w->holder_until_us) {
-        return TIMED_OUT;
-    }
-    if (now_us < w->deadlock_check_us) {
+    struct wait *w = &a->wait;
+
+    if (now_us < w->deadlock_check_us || now_us >= w->holder_until_us) {
         return PENDING;
     }
     w->deadlock_check_us = now_us + DEADLOCK_CHECK_US;
-    return is_in_deadlock_with_tables(w->provider->locks, r) ? DEADLOCK : PENDING;
+    return is_in_deadlock_with_tables(w->provider->locks, a->claim.name) ? DEADLOCK : PENDING;
 }
 
-/* The mutex is held. */
-static enum outcome judge(struct wait *w, struct ls_lock_request *r)
+/* Returns the result of the call, if it has one by now. The mutex is held. */
+static enum outcome judge(struct attempt *a, int64_t now_us)
 {
-    const int64_t now_us = ls_clock_us();
+    const struct wait *w = &a->wait;
+    struct ls_lock_request *r = a->request;
 
+    if (r == NULL) {
+        return now_us >= w->node_until_us ? TOO_SLOW : check_deadlock(a, now_us);
+    }
     switch (r->state) {
     case LS_LOCK_LOCAL:
         return ON_NODE;
     case LS_LOCK_QUEUED:
-        return judge_queued(w, r, now_us);
+        return now_us >= w->holder_until_us ? TIMED_OUT : check_deadlock(a, now_us);
     case LS_LOCK_BUSY:
-        return TIMED_OUT;
+        return BUSY;
     case LS_LOCK_DEADLOCK:
         return DEADLOCK;
     case LS_LOCK_FULL:
@@ -207,27 +223,50 @@ static enum outcome judge(struct wait *w, struct ls_lock_request *r)
     return now_us >= w->node_until_us ? TOO_SLOW : PENDING;
 }
 
-static enum outcome await_lock(struct wait *w, struct ls_lock_request *r)
+static bool is_delivery_stopped(struct ls_provider *p)
 {
-    struct ls_provider *p = w->provider;
-    enum outcome outcome = PENDING;
+    ls_mutex_lock(&p->lock);
+    const bool is = p->gate.pause != LS_PAUSE_OFF || p->gate.dumping;
+    ls_mutex_unlock(&p->lock);
+    return is;
+}
 
-    while (outcome == PENDING) {
-        const int64_t until_us = ls_clock_us() + KILL_CHECK_US;
+static enum ls_lock_stage stage_of(const struct ls_lock_request *r)
+{
+    return r == NULL                     ? LS_LOCK_STAGE_OUTSIDE
+           : r->state == LS_LOCK_QUEUED  ? LS_LOCK_STAGE_QUEUED
+           : r->state == LS_LOCK_GRANTED ? LS_LOCK_STAGE_GRANTED
+                                         : LS_LOCK_STAGE_UNANSWERED;
+}
 
-        ls_mutex_lock(&p->locks->lock);
-        outcome = judge(w, r);
-        const int64_t unapplied = r->state == LS_LOCK_GRANTED ? r->freed_at : 0;
-        if (outcome == PENDING && r->state != LS_LOCK_GRANTED) {
-            ls_cond_wait_until(cond_of(w), &p->locks->lock, until_us);
-        }
-        ls_mutex_unlock(&p->locks->lock);
-        if (outcome == PENDING && unapplied > 0) {
-            (void)ls_monitor_wait(&p->apply_order, unapplied, until_us, NULL, NULL);
-        }
-        outcome = outcome == PENDING ? check_session(w) : outcome;
+/* Gathers the facts for order/lock_pace.h, and returns its decision. The mutex is held. */
+static enum ls_lock_step next_step(struct attempt *a, bool is_paused, int64_t now_us)
+{
+    const struct ls_provider *p = a->wait.provider;
+    const struct ls_lock_requests *q = &p->locks->requests;
+    const struct ls_lock_table *table = &q->follower.table;
+
+    if (a->request == NULL &&
+        (q->follower.view.period == 0 || q->follower.knowledge == LS_LOCK_OUT)) {
+        return LS_LOCK_STEP_ASK; /* the request ends at once, and never reaches the log */
     }
-    return outcome;
+    struct ls_lock_pace_facts f = {.stage = stage_of(a->request),
+                                   .now_us = now_us,
+                                   .is_paused = is_paused,
+                                   .is_table_stale =
+                                       q->follower.knowledge != LS_LOCK_KNOWS ||
+                                       ls_lock_requests_are_ending(q, a->claim.connection),
+                                   .applied = ls_monitor_position(&p->apply_order),
+                                   .needed = ls_lock_table_freed_at(table, a->claim.name)};
+
+    a->claim.node = q->follower.self.id;
+    if (f.stage == LS_LOCK_STAGE_GRANTED) {
+        f.needed = a->request->freed_at;
+    } else if (ls_lock_table_holder(table, a->claim.name) != NULL) {
+        f.needed = atomic_load(&p->delivered_seqno);
+        f.is_in_vain = a->claim.kind == LS_LOCK_TRY || ls_lock_table_closes_cycle(table, &a->claim);
+    }
+    return ls_lock_pace_step(&a->pace, &f);
 }
 
 static struct ls_lock_request *begin(struct ls_provider *p, const char *name,
@@ -243,22 +282,90 @@ static struct ls_lock_request *begin(struct ls_provider *p, const char *name,
     return r;
 }
 
-static enum outcome ask_cluster(struct wait *w, const char *name, bool waits, void **lock)
+/* Ends the request without a wait: an applier may be waiting for this session, or the log for this
+ * node. */
+static void withdraw(struct attempt *a)
 {
-    struct ls_provider *p = w->provider;
-    struct ls_lock_request *r = begin(p, name, waits ? LS_LOCK_WAIT : LS_LOCK_TRY);
+    struct ls_provider *p = a->wait.provider;
 
+    ls_mutex_lock(&p->locks->lock);
+    ls_lock_requests_end(&p->locks->requests, a->request);
+    ls_locks_unlock(p);
+    a->request = NULL;
+}
+
+/* Takes one step towards the lock, or waits for a short time. */
+static enum outcome advance(struct attempt *a)
+{
+    struct ls_provider *p = a->wait.provider;
+    const bool is_paused = is_delivery_stopped(p);
+
+    ls_mutex_lock(&p->locks->lock);
+    const int64_t now_us = ls_clock_us();
+    a->claim.kind = now_us < a->wait.holder_until_us ? LS_LOCK_WAIT : LS_LOCK_TRY;
+    const enum ls_lock_stage judged = stage_of(a->request);
+    const enum outcome outcome = judge(a, now_us); /* which may release the mutex meanwhile */
+    const enum ls_lock_stage stage = stage_of(a->request);
+    if (outcome != PENDING || stage != judged) {
+        ls_mutex_unlock(&p->locks->lock);
+        return outcome;
+    }
+    const enum ls_lock_step step = next_step(a, is_paused, now_us);
+    const bool awaits_applier =
+        stage == LS_LOCK_STAGE_GRANTED || (stage == LS_LOCK_STAGE_OUTSIDE && a->pace.awaited != 0);
+    if (step == LS_LOCK_STEP_WAIT && !awaits_applier) {
+        ls_cond_wait_until(cond_of(&a->wait), &p->locks->lock, now_us + KILL_CHECK_US);
+    }
+    ls_mutex_unlock(&p->locks->lock);
+
+    if (step == LS_LOCK_STEP_ASK) {
+        a->request = begin(p, a->claim.name, a->claim.kind);
+        return PENDING;
+    }
+    if (step == LS_LOCK_STEP_WITHDRAW) {
+        withdraw(a);
+    } else if (awaits_applier) {
+        (void)ls_monitor_wait(&p->apply_order, a->pace.awaited, now_us + KILL_CHECK_US, NULL, NULL);
+    }
+    return check_session(&a->wait);
+}
+
+static enum outcome await_result(struct attempt *a)
+{
+    enum outcome outcome = PENDING;
+
+    while (outcome == PENDING) {
+        outcome = advance(a);
+    }
+    return outcome;
+}
+
+/* A client that disconnects does not wait for its releases, so the next request can overtake them.
+ * One that does not wait is therefore made twice. */
+static enum outcome ask_cluster(const struct wait *w, const char *name, void **lock)
+{
+    struct attempt a = {.wait = *w, .claim.connection = w->connection};
+
+    ls_text_copy(a.claim.name, sizeof(a.claim.name), name);
     ls_server_wait_begin();
-    const enum outcome outcome = await_lock(w, r);
+    enum outcome outcome = await_result(&a);
+    if (outcome == BUSY) {
+        const int64_t early_us = a.pace.asked_us + SECOND_TRY_US - ls_clock_us();
+
+        withdraw(&a);
+        if (early_us > 0) {
+            ls_thread_sleep(early_us);
+        }
+        outcome = await_result(&a);
+    }
     ls_server_wait_end();
+    outcome = outcome == BUSY ? TIMED_OUT : outcome;
     if (outcome == HELD) {
-        *lock = r;
-    } else if (outcome == TIMED_OUT || outcome == DEADLOCK) {
-        release(p, r, true);
-    } else { /* an applier may be waiting for this session, or the log for this node */
-        ls_mutex_lock(&p->locks->lock);
-        ls_lock_requests_end(&p->locks->requests, r);
-        ls_locks_unlock(p);
+        *lock = a.request;
+    } else if (a.request != NULL && (outcome == TIMED_OUT || outcome == DEADLOCK)) {
+        release(w->provider, a.request, true);
+    } else if (a.request != NULL) {
+        withdraw(&a);
     }
     return outcome;
 }
@@ -274,7 +381,7 @@ static enum ls_named_result acquire(void *ctx, const char *name, bool has_it, do
     } else if (has_it) {
         outcome = HELD;
     } else {
-        outcome = w.is_pauser ? OWN_PAUSE : ask_cluster(&w, name, *timeout_s > 0, lock);
+        outcome = w.is_pauser ? OWN_PAUSE : ask_cluster(&w, name, lock);
     }
     const int64_t left_us = w.holder_until_us - ls_clock_us();
     *timeout_s = left_us > 0 ? (double)left_us / 1e6 : 0;
@@ -362,6 +469,20 @@ static bool find_holder(void *ctx, const char *name, unsigned long *id)
     return outcome == HELD;
 }
 
+static bool find_held(void *ctx, char *name, size_t size)
+{
+    struct ls_locks *l = ((struct ls_provider *)ctx)->locks;
+    const uint64_t connection = ls_server_connection_id();
+
+    ls_mutex_lock(&l->lock);
+    const struct ls_lock_request *r = ls_lock_requests_held_by(&l->requests, connection);
+    if (r != NULL) {
+        ls_text_copy(name, size, r->claim.name);
+    }
+    ls_mutex_unlock(&l->lock);
+    return r != NULL;
+}
+
 /* lockstepctl of any release takes its locks once on each node, also without quorum. */
 static bool covers(const char *name)
 {
@@ -393,7 +514,8 @@ void ls_named_locks_serve(struct ls_provider *p)
                                                      .acquire = acquire,
                                                      .adopt = adopt,
                                                      .release = release,
-                                                     .find_holder = find_holder};
+                                                     .find_holder = find_holder,
+                                                     .find_held = find_held};
 
     ls_named_locks_intercept(p != NULL ? &calls : NULL, p);
 }

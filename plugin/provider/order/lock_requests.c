@@ -241,6 +241,17 @@ enum ls_lock_standing ls_lock_requests_standing(const struct ls_lock_requests *q
     return standing;
 }
 
+const struct ls_lock_request *ls_lock_requests_held_by(const struct ls_lock_requests *q,
+                                                       uint64_t connection)
+{
+    const struct ls_lock_request *r = q->by_connection[connection % LS_LOCK_BUCKETS];
+
+    while (r != NULL && (r->claim.connection != connection || !r->is_held || !is_in_log(r))) {
+        r = r->next;
+    }
+    return r;
+}
+
 bool ls_lock_requests_are_ending(const struct ls_lock_requests *q, uint64_t connection)
 {
     const struct ls_lock_request *r = q->by_connection[connection % LS_LOCK_BUCKETS];

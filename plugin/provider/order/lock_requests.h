@@ -71,6 +71,9 @@ struct ls_lock_request *ls_lock_requests_find(const struct ls_lock_requests *q,
                                               const struct ls_lock_claim *claim);
 enum ls_lock_standing ls_lock_requests_standing(const struct ls_lock_requests *q,
                                                 uint64_t connection);
+/* Returns one of the cluster's locks that the connection holds, or NULL. */
+const struct ls_lock_request *ls_lock_requests_held_by(const struct ls_lock_requests *q,
+                                                       uint64_t connection);
 bool ls_lock_requests_are_ending(const struct ls_lock_requests *q, uint64_t connection);
 
 #endif

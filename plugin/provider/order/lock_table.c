@@ -152,7 +152,7 @@ void ls_lock_table_restore(struct ls_lock_table *t, const struct ls_lock_claim *
     }
 }
 
-static bool closes_cycle(const struct ls_lock_table *t, const struct ls_lock_claim *c)
+bool ls_lock_table_closes_cycle(const struct ls_lock_table *t, const struct ls_lock_claim *c)
 {
     const struct ls_lock_claim *last = follow(t, c->name, c);
 
@@ -174,7 +174,7 @@ enum ls_lock_result ls_lock_table_add(struct ls_lock_table *t, const struct ls_l
     if (is_held && c->kind == LS_LOCK_TRY) {
         return LS_LOCK_RESULT_BUSY;
     }
-    if (c->kind == LS_LOCK_WAIT && closes_cycle(t, c)) {
+    if (c->kind == LS_LOCK_WAIT && ls_lock_table_closes_cycle(t, c)) {
         return LS_LOCK_RESULT_DEADLOCK;
     }
     if (t->count >= LS_LOCK_CLAIMS_MAX && c->kind != LS_LOCK_ADOPT) {

@@ -46,6 +46,8 @@ const struct ls_lock_claim *ls_lock_table_holder(const struct ls_lock_table *t, 
 /* Follows the waits from the holder of that lock on, to a holder that waits for no named lock.
  * NULL: there is none. */
 const struct ls_lock_claim *ls_lock_table_blocker(const struct ls_lock_table *t, const char *name);
+/* Whether the claim's session would wait for itself. */
+bool ls_lock_table_closes_cycle(const struct ls_lock_table *t, const struct ls_lock_claim *c);
 /* A seqno that covers the commits of all former holders of the lock. */
 int64_t ls_lock_table_freed_at(const struct ls_lock_table *t, const char *name);
 

@@ -51,9 +51,9 @@ must does one "DO GET_LOCK('n', 0)"
 must close_gate
 must does one "UPDATE t.k SET n = 7 WHERE id = 1; DO RELEASE_LOCK('n')"
 must waits reader 2 n
-must wait_until 10 is_held 1 n
 expect_same "a lagging node grants other locks" 1 "$(tries 2 unrelated)"
 expect "  but not one whose last holder's commit it lacks" is_in_state 2 "User lock" "AS reader"
+expect "  which stays free meanwhile" is_free 1 n
 must does gate "UNLOCK TABLES"
 expect_same "the new holder sees that commit" "1 7" "$(session_answer reader) $(session reader "SELECT n FROM t.k WHERE id = 1")"
 

@@ -1,6 +1,7 @@
 /* Wraps the function in the server's error_handler_hook. */
 #include "plugin/provider/mariadb/hooks/error_handler.h"
 
+#include "plugin/provider/mariadb/hooks/refused_release.h"
 #include "plugin/provider/mariadb/server/apply_failure.h"
 #include "plugin/provider/mariadb/server/connections.h"
 #include "plugin/provider/mariadb/server/innodb_purge.h"
@@ -18,6 +19,9 @@ static void handle_error(unsigned code, const char *text, unsigned long flags)
     if (!ls_innodb_purge_handle_error(code)) {
         ls_isolation_reword_error(&code, &text);
         const bool is_first = ls_session_error() == 0;
+        if (is_first) {
+            ls_refused_release_note_error(code);
+        }
         usual_handler(code, ls_server_error_text(code, ls_size_error_reword(text)), flags);
         ls_apply_failure_note(code, text, is_first);
         ls_replace_note_error();

@@ -10,6 +10,7 @@
 #include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/lock_holders.h"
 #include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/session.h"
 #include "plugin/provider/mariadb/server/structs.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 #include "plugin/records/lock.h"
@@ -50,6 +51,13 @@ static struct {
 static const struct ls_named_lock_calls *_Atomic calls;
 static void *context;
 static _Thread_local bool releases_single;
+
+/* Two statements may be equal in this, but one statement never changes it. */
+static _Thread_local struct statement {
+    unsigned long connection;
+    int64_t seconds;
+    uint32_t microseconds;
+} last_release; /* the last one on this thread that has evaluated RELEASE_LOCK() */
 
 /* ---- the server's functions ---- */
 
@@ -301,6 +309,22 @@ static long long get_lock(void *item)
     return calls->is_on(context) ? get_in_cluster(item, text) : get_on_node(item, text);
 }
 
+static struct statement this_statement(void)
+{
+    struct statement s = {.connection = ls_server_connection_id(), .seconds = ls_session_seconds()};
+
+    (void)ls_session_microseconds(&s.microseconds);
+    return s;
+}
+
+static long long release_once(struct ls_server_string *name, bool *is_null)
+{
+    releases_single = true;
+    const long long value = call_server(RELEASE_LOCK, name, NULL, is_null);
+    releases_single = false;
+    return value;
+}
+
 static long long release_lock(void *item)
 {
     char name[LS_LOCK_NAME_SIZE];
@@ -310,9 +334,8 @@ static long long release_lock(void *item)
         return layout.usual[RELEASE_LOCK](item);
     }
     struct ls_server_string *text = evaluate_name(RELEASE_LOCK, item);
-    releases_single = true;
-    const long long value = call_server(RELEASE_LOCK, text, NULL, null_flag(item));
-    releases_single = false;
+    last_release = this_statement();
+    const long long value = release_once(text, null_flag(item));
     if (*null_flag(item) && read_name(text, name) && calls->find_holder(context, name, &id)) {
         *null_flag(item) = id == 0;
     }
@@ -354,6 +377,52 @@ void ls_named_locks_fail(unsigned code, const char *text)
 bool ls_named_locks_client_is_gone(void)
 {
     return ls_symbols.is_connected(ls_symbols.current()) == 0;
+}
+
+/* ---- releases that the server has not run ---- */
+
+bool ls_named_locks_are_held(void)
+{
+    char name[LS_LOCK_NAME_SIZE];
+
+    return atomic_load(&calls) != NULL && ls_server_connection() != NULL &&
+           calls->find_held(context, name, sizeof(name));
+}
+
+bool ls_named_locks_statement_may_have_released(void)
+{
+    const struct statement s = this_statement();
+
+    return s.connection == last_release.connection && s.seconds == last_release.seconds &&
+           s.microseconds == last_release.microseconds;
+}
+
+/* Returns whether the session had the lock. The server would raise an error for a longer name. */
+static bool release_by_name(const char *name, size_t len)
+{
+    char bytes[LS_LOCK_NAME_SIZE] = "";
+    struct ls_server_string text = {
+        .bytes = bytes, .length = (uint32_t)len, .capacity = sizeof(bytes)};
+    bool is_null;
+
+    if (len >= sizeof(bytes)) {
+        return false;
+    }
+    memcpy(bytes, name, len);
+    return release_once(&text, &is_null) != 0;
+}
+
+void ls_named_locks_release(const char *name, size_t len)
+{
+    (void)release_by_name(name, len);
+}
+
+void ls_named_locks_release_all(void)
+{
+    char name[LS_LOCK_NAME_SIZE];
+
+    while (calls->find_held(context, name, sizeof(name)) && release_by_name(name, strlen(name))) {
+    }
 }
 
 /* ---- installation ---- */

@@ -9,6 +9,7 @@
 #define LS_PROVIDER_MARIADB_HOOKS_NAMED_LOCKS_H
 
 #include <stdbool.h>
+#include <stddef.h>
 
 enum ls_named_result {
     LS_NAMED_GO_ON, /* to the server's lock */
@@ -31,6 +32,8 @@ struct ls_named_lock_calls {
     void (*release)(void *ctx, void *lock, bool is_single);
     /* *id is the holder's connection id, or 0. False: as LS_NAMED_FAILED. */
     bool (*find_holder)(void *ctx, const char *name, unsigned long *id);
+    /* Copies the name of one of the cluster's locks that the session holds. False: it has none. */
+    bool (*find_held)(void *ctx, char *name, size_t size);
 };
 
 /* For hooks.c, after ls_hook_read_lock(). */
@@ -41,5 +44,16 @@ void ls_named_locks_intercept(const struct ls_named_lock_calls *calls, void *ctx
 /* For those calls. */
 void ls_named_locks_fail(unsigned code, const char *text);
 bool ls_named_locks_client_is_gone(void);
+
+/* For this thread's session, outside the four functions: */
+
+/* Whether it holds one of the cluster's locks. The functions below may be called only then. */
+bool ls_named_locks_are_held(void);
+/* False if its present statement has not evaluated RELEASE_LOCK(). */
+bool ls_named_locks_statement_may_have_released(void);
+/* Does what RELEASE_LOCK() does. */
+void ls_named_locks_release(const char *name, size_t len);
+/* Releases all of the cluster's locks that it holds, however often it has taken each. */
+void ls_named_locks_release_all(void);
 
 #endif

@@ -40,3 +40,22 @@ bool ls_client_socket_close_after_answer(void)
            (*net.server_status & LS_SERVER_MORE_RESULTS_EXISTS) == 0 &&
            ls_hang_up_after_answer(net.fd);
 }
+
+bool ls_client_socket_close_any_after_answer(void)
+{
+    const char *connection = ls_server_connection();
+    struct ls_server_net net;
+
+    return connection != NULL && find_net(connection, &net) && ls_hang_up_any_after_answer(net.fd);
+}
+
+const void *ls_client_socket_packet(size_t *size)
+{
+    const char *connection = ls_server_connection();
+    struct ls_server_net net;
+    const bool has = connection != NULL && find_net(connection, &net) && net.packet != NULL &&
+                     net.packet < net.buffer_end;
+
+    *size = has ? (size_t)(net.buffer_end - net.packet) : 0;
+    return has ? net.packet : NULL;
+}

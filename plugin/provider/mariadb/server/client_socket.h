@@ -3,10 +3,17 @@
 #define LS_PROVIDER_MARIADB_SERVER_CLIENT_SOCKET_H
 
 #include <stdbool.h>
+#include <stddef.h>
 
 /* Makes the server close the connection as soon as it has answered the present statement, which
  * must not be a stored program's. False: the client has sent further statements, or the socket was
  * not found. */
 bool ls_client_socket_close_after_answer(void);
+/* The same for any kind of socket. Further statements that the client has sent may still run. */
+bool ls_client_socket_close_any_after_answer(void);
+
+/* Returns the place of the last packet that the server has read, and the bytes from there to the
+ * end of its buffer. NULL: the socket was not found. */
+const void *ls_client_socket_packet(size_t *size);
 
 #endif

@@ -18,6 +18,8 @@
 #define CHARACTER_MAX 4      /* bytes */
 #define STATEMENT_SIZE 65536 /* for a Prepared_statement or an Execute_sql_statement */
 
+static const void *_Atomic statement_functions;
+
 /* Whether a constructor has written to the first quarter of its space, and only there. */
 static bool fits(const unsigned char *object)
 {
@@ -39,12 +41,18 @@ bool ls_nested_objects_fit(void)
     bool ok = fits(object);
     ls_symbols.begin_statement(memset(object, UNTOUCHED, STATEMENT_SIZE), ls_server_connection());
     if (fits(object)) {
+        statement_functions = *(const void **)(void *)object;
         ls_symbols.end_statement(object);
     } else {
         ok = false;
     }
     free(object);
     return ok;
+}
+
+const void *ls_nested_statement_functions(void)
+{
+    return statement_functions;
 }
 
 bool ls_nested_execute(const char *text, size_t len)

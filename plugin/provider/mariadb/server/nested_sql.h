@@ -22,5 +22,7 @@ char *ls_nested_to_utf8(const char *text, size_t len, size_t *copy_len);
 
 /* For layouts.c: whether the server's objects for such a statement fit the space that they get. */
 bool ls_nested_objects_fit(void);
+/* Returns the first word of every Prepared_statement, as that check has seen it. NULL: unknown. */
+const void *ls_nested_statement_functions(void);
 
 #endif

@@ -178,13 +178,23 @@ struct ls_sql_service {
 /* The beginning of a NET */
 struct ls_server_net {
     const int *vio; /* begins with its descriptor */
-    void *unused_buffers[4];
+    const void *unused_buffer;
+    const unsigned char *buffer_end;
+    const void *unused_write_position;
+    const unsigned char *packet; /* the last one that was read */
     int fd;
     unsigned long unused_sizes[6];
     unsigned unused_counters[6];
     const unsigned *server_status;
     unsigned char unused_flags[7];
     const void *connection;
+};
+
+/* The fields of a Statement from id to query_string */
+struct ls_server_statement {
+    unsigned long id;
+    const void *unused[5];
+    struct ls_server_text text;
 };
 
 /* What follows the message in a Diagnostics_area */

@@ -1,0 +1,61 @@
+/* See lock_pace.h. */
+#include "plugin/provider/order/lock_pace.h"
+
+#define DOUBLINGS_MAX 10
+
+enum progress { UNKNOWN, KEEPS_UP, LAGS };
+
+/* Times one seqno after the other. Under load `needed` rises all the time, so a node that keeps up
+ * need never reach it. */
+static enum progress measure(struct ls_lock_pace *pace, const struct ls_lock_pace_facts *f)
+{
+    if (f->applied >= f->needed) {
+        pace->awaited = 0;
+        return KEEPS_UP;
+    }
+    const bool is_timed = pace->awaited != 0;
+    const bool is_late = is_timed && f->now_us - pace->awaited_us > LS_LOCK_LAG_US;
+
+    if (f->applied < pace->awaited) {
+        if (f->stage == LS_LOCK_STAGE_GRANTED) {
+            pace->awaited = f->needed;
+        }
+        return is_late ? LAGS : UNKNOWN;
+    }
+    pace->awaited = f->needed;
+    pace->awaited_us = f->now_us;
+    return !is_timed ? UNKNOWN : is_late ? LAGS : KEEPS_UP;
+}
+
+/* The whole cluster may be that slow. The limit doubles, so that the session then gets its lock. */
+static bool is_answer_late(const struct ls_lock_pace *pace, int64_t now_us)
+{
+    const unsigned doublings =
+        pace->late_answers < DOUBLINGS_MAX ? pace->late_answers : DOUBLINGS_MAX;
+
+    return now_us - pace->asked_us > (int64_t)LS_LOCK_ANSWER_US << doublings;
+}
+
+enum ls_lock_step ls_lock_pace_step(struct ls_lock_pace *pace, const struct ls_lock_pace_facts *f)
+{
+    const enum progress progress = measure(pace, f);
+
+    if (f->stage == LS_LOCK_STAGE_OUTSIDE) {
+        if (f->is_paused || f->is_table_stale || (progress != KEEPS_UP && !f->is_in_vain)) {
+            return LS_LOCK_STEP_WAIT;
+        }
+        pace->asked_us = f->now_us;
+        return LS_LOCK_STEP_ASK;
+    }
+    if (f->is_paused) {
+        return LS_LOCK_STEP_WITHDRAW;
+    }
+    if (f->stage != LS_LOCK_STAGE_UNANSWERED) {
+        return progress == LAGS ? LS_LOCK_STEP_WITHDRAW : LS_LOCK_STEP_WAIT;
+    }
+    if (!is_answer_late(pace, f->now_us)) {
+        return LS_LOCK_STEP_WAIT;
+    }
+    pace->late_answers++;
+    return LS_LOCK_STEP_WITHDRAW;
+}
