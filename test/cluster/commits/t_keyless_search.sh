@@ -54,6 +54,30 @@ expect "rows that the nodes store in slightly different orders" reads_at_most 20
 expect "rows out of order do not take the applier to the table's end" reads_at_most 5000 "DELETE FROM t WHERE a IN (5, 1000) ORDER BY a DESC"
 expect "  and are the right ones" is_equal t
 
+# load_in_turns ROWS LOADERS [OPTIONS]: node1 has the rows of several sessions interleaved, and node2 has them by transaction.
+load_in_turns() {
+    local chunk=$(($2 * 400))
+    sql 1 "CREATE OR REPLACE TABLE d.t (a INT, b INT) ${3:-}; SET wsrep_on = OFF; INSERT INTO d.t SELECT seq, 0 FROM d.seq_0_to_$(($1 - 1))" &&
+        sql 2 "SET wsrep_sync_wait = 15; SELECT 1 FROM d.t LIMIT 0; SET wsrep_on = OFF;
+            INSERT INTO d.t SELECT seq, 0 FROM d.seq_0_to_$(($1 - 1)) ORDER BY seq DIV $chunk, seq % $2, seq"
+}
+for size in 2400 9600; do
+    must load_in_turns $size 2
+    expect "$size rows of two loaders take 600 reads each" reads_at_most $((600 * size)) "UPDATE t SET b = b + 1"
+    expect "  and are the right ones" is_equal t
+done
+must load_in_turns 9600 3
+expect "those of three loaders take 3,000" reads_at_most $((3000 * 9600)) "UPDATE t SET b = b + 1"
+must load_in_turns 9600 2 "PARTITION BY KEY (a) PARTITIONS 2"
+expect "those of two loaders in partitions take 600" reads_at_most $((600 * 9600)) "DELETE FROM t WHERE a > 9"
+expect "  and are the right ones" is_equal t
+
+must fill "$rows" "" "PARTITION BY HASH (a) PARTITIONS 4"
+expect "an update of a partitioned table" reads_at_most $((10 * rows)) "UPDATE t SET b = 1"
+expect "  one that moves rows to other partitions" reads_at_most $((10 * rows)) "UPDATE t SET a = a + 1"
+expect "  and a delete" reads_at_most $((10 * rows)) "DELETE FROM t WHERE RAND(1) < 0.5"
+expect "  find the right rows" is_equal t
+
 while IFS='|' read -r columns options; do
     must fill 600 "$columns" "$options"
     must sql 1 "USE d; BEGIN; UPDATE t SET a = a + 1 ORDER BY a DESC; UPDATE t SET b = a % 7 ORDER BY RAND(2); UPDATE t SET b = b + 1;
@@ -66,6 +90,8 @@ done <<'TABLES'
 , c TEXT, UNIQUE (c)|
 |WITH SYSTEM VERSIONING
 |PARTITION BY HASH (a) PARTITIONS 3
+|PARTITION BY RANGE (b) SUBPARTITION BY KEY (a) SUBPARTITIONS 2 (PARTITION x VALUES LESS THAN (3), PARTITION y VALUES LESS THAN MAXVALUE)
+|WITH SYSTEM VERSIONING PARTITION BY SYSTEM_TIME (PARTITION x HISTORY, PARTITION y CURRENT)
 TABLES
 
 must fill 300

@@ -12,6 +12,10 @@ const void *ls_handler_sample(void);
  * installed, with the storage engines up. */
 ls_slot_function **ls_handler_slot(ls_slot_function *inherited);
 
+/* Returns the same slot for the handler of partitioned tables. NULL if the server has none, or the
+ * inherited function is not at the same place in both tables. */
+ls_slot_function **ls_handler_partition_slot(ls_slot_function **slot, ls_slot_function *inherited);
+
 /* Saves a slot's function in `usual`, and replaces it. */
 #define LS_HANDLER_WRAP(slot, usual, function)                                                     \
     ((usual) = (__typeof__(usual))*(slot),                                                         \

@@ -5,7 +5,13 @@
  * InnoDB keeps its cursor at the last hit until the statement ends. The next search goes from there
  * a little forward, a little back, and far forward, and ends with the server's own scan. Only that
  * scan can report the table's end, so no row is missed. The step back is for rows that parallel
- * appliers have inserted in another order than their origin. */
+ * appliers have inserted in another order than their origin.
+ *
+ * A hit that lay further back widens the reach of the statement's next searches. They then go to
+ * and fro, each time four times as far, so each costs a multiple of its distance.
+ *
+ * The handler of a partitioned table scans its partitions in turn. Those before the last hit's
+ * report their end at once, and if the row is not found after that, the whole scan is repeated. */
 #include "plugin/provider/mariadb/hooks/row_search.h"
 
 #include "plugin/provider/mariadb/hooks/handler_slots.h"
@@ -18,6 +24,7 @@
 #include "plugin/provider/mariadb/server/table_locks.h"
 
 #include <stdint.h>
+#include <stdlib.h>
 #include <string.h>
 
 #define NEAR_ROWS INT64_C(128)
@@ -28,14 +35,26 @@ static struct {
     int (*next)(void *handler, void *row);
     int (*previous)(void *handler, void *row);
     int (*lock)(void *handler, void *connection, int type);
+    int (*init_partitions)(void *handler, bool scans);
+    int (*next_of_partitions)(void *handler, void *row);
 } usual;
 
 static _Thread_local struct {
     const void *handler; /* whose cursor a search has placed; NULL: none */
     enum { NEAR_AHEAD, NEAR_BEHIND, FAR_AHEAD, FROM_START } leg;
-    enum { UNCHECKED, ALONE, BESIDE_STREAM } company;
     int64_t position, last_hit, furthest; /* in rows from the table's start */
+    int64_t last_jump;                    /* to the last hit, from the one before */
+    int64_t radius, reach;                /* of the near legs: now, and at most */
+    bool has_turned;                      /* at this radius */
 } search;
+
+static _Thread_local enum { UNCHECKED, ALONE, BESIDE_STREAM } company;
+
+static _Thread_local struct {
+    const void *handler; /* of the partitioned table that is searched; NULL: none */
+    bool is_calling;     /* it calls the handler of a partition */
+    bool skips, has_skipped;
+} partitions;
 
 /* A trigger's statements scan tables on an applier too, and must get each row once. */
 static bool is_row_search(void)
@@ -77,24 +96,46 @@ static bool writes_alone(void)
 {
     struct writers w = {.own = ls_server_connection()};
 
-    if (search.company == UNCHECKED) {
+    if (company == UNCHECKED) {
         ls_table_locks_each_as_client(note_writer, &w);
-        search.company = w.has_own && !w.has_other ? ALONE : BESIDE_STREAM;
+        company = w.has_own && !w.has_other ? ALONE : BESIDE_STREAM;
     }
-    return search.company == ALONE;
+    return company == ALONE;
+}
+
+static void begin_search(const void *handler)
+{
+    search = (__typeof__(search)){.handler = handler, .leg = FROM_START, .reach = NEAR_ROWS};
+}
+
+/* Rows of two sessions that took turns lie ahead and behind in turn. So the search begins in the
+ * direction of the last jump but one, and far enough for it. */
+static void resume_search(void)
+{
+    const int64_t jump = search.position - search.last_hit, earlier = search.last_jump;
+    const int64_t radius = NEAR_ROWS + 2 * llabs(earlier);
+
+    search.reach = -jump > search.reach ? -2 * jump : search.reach;
+    search.radius = radius < search.reach ? radius : search.reach;
+    search.leg = earlier < -NEAR_ROWS ? NEAR_BEHIND : NEAR_AHEAD;
+    search.has_turned = false;
+    search.last_jump = jump;
+    search.last_hit = search.position;
+    search.furthest = search.position > search.furthest ? search.position : search.furthest;
 }
 
 static int init_scan(void *handler, bool scans)
 {
+    if (partitions.is_calling) {
+        return search.handler == handler ? 0 : usual.init_scan(handler, scans);
+    }
     const bool searches = scans && is_row_search();
 
     if (searches && search.handler == handler) {
         if (!writes_alone()) {
             return usual.init_scan(handler, true);
         }
-        search.leg = NEAR_AHEAD;
-        search.last_hit = search.position;
-        search.furthest = search.position > search.furthest ? search.position : search.furthest;
+        resume_search();
         return 0;
     }
     const int rc = usual.init_scan(handler, scans);
@@ -102,8 +143,9 @@ static int init_scan(void *handler, bool scans)
     if (!searches && search.handler != handler) {
         return rc; /* as for the rows that a trigger has changed in a table with a key */
     }
-    search =
-        (__typeof__(search)){.handler = searches && rc == 0 ? handler : NULL, .leg = FROM_START};
+    begin_search(searches && rc == 0 ? handler : NULL);
+    company = UNCHECKED;
+    partitions.handler = NULL;
     return rc;
 }
 
@@ -115,12 +157,25 @@ static bool is_leg_over(void)
 
     switch (search.leg) {
     case NEAR_AHEAD:
-        return distance >= NEAR_ROWS;
+        return distance >= search.radius;
     case NEAR_BEHIND:
-        return distance <= -NEAR_ROWS;
+        return distance <= -search.radius;
     default:
-        return distance >= NEAR_ROWS + search.furthest;
+        return distance >= search.reach + search.furthest;
     }
+}
+
+static void end_near_leg(void)
+{
+    if (search.has_turned && search.radius == search.reach) {
+        search.leg = FAR_AHEAD;
+        return;
+    }
+    if (search.has_turned) {
+        search.radius = 4 * search.radius < search.reach ? 4 * search.radius : search.reach;
+    }
+    search.has_turned = !search.has_turned;
+    search.leg = search.leg == NEAR_AHEAD ? NEAR_BEHIND : NEAR_AHEAD;
 }
 
 static int restart(void *handler, void *row)
@@ -138,7 +193,7 @@ static int step(void *handler, void *row)
         if (search.leg == FAR_AHEAD) {
             return restart(handler, row);
         }
-        search.leg = search.leg == NEAR_AHEAD ? NEAR_BEHIND : FAR_AHEAD;
+        end_near_leg();
     }
     const bool back = search.leg == NEAR_BEHIND;
     const int rc = back ? usual.previous(handler, row) : usual.next(handler, row);
@@ -149,11 +204,69 @@ static int step(void *handler, void *row)
 
 static int next_row(void *handler, void *row)
 {
+    if (partitions.is_calling) {
+        partitions.skips &= search.handler != handler;
+        if (partitions.skips) {
+            partitions.has_skipped = true;
+            return LS_HA_ERR_END_OF_FILE;
+        }
+        if (search.handler != handler) {
+            begin_search(handler);
+        }
+    }
     if (search.handler != handler) {
         return usual.next(handler, row);
     }
     const int rc = step(handler, row);
     search.handler = rc == 0 ? handler : NULL;
+    return rc;
+}
+
+static int open_partitions(void *handler, bool resumes)
+{
+    if (resumes) {
+        resume_search();
+    } else {
+        search.handler = NULL;
+    }
+    partitions = (__typeof__(partitions)){.handler = handler, .is_calling = true, .skips = resumes};
+    const int rc = usual.init_partitions(handler, true);
+    partitions.is_calling = false;
+    return rc;
+}
+
+static int init_partitions(void *handler, bool scans)
+{
+    if (!scans || !is_row_search()) {
+        partitions.handler = partitions.handler == handler ? NULL : partitions.handler;
+        return usual.init_partitions(handler, scans);
+    }
+    if (partitions.handler != handler || search.handler == NULL) {
+        company = UNCHECKED;
+        return open_partitions(handler, false);
+    }
+    return open_partitions(handler, writes_alone());
+}
+
+static int step_in_partitions(void *handler, void *row)
+{
+    partitions.is_calling = true;
+    const int rc = usual.next_of_partitions(handler, row);
+    partitions.is_calling = false;
+    return rc;
+}
+
+static int next_of_partitions(void *handler, void *row)
+{
+    if (partitions.handler != handler) {
+        return usual.next_of_partitions(handler, row);
+    }
+    int rc = step_in_partitions(handler, row);
+
+    if (rc == LS_HA_ERR_END_OF_FILE && partitions.has_skipped) {
+        rc = open_partitions(handler, false);
+        rc = rc == 0 ? step_in_partitions(handler, row) : rc;
+    }
     return rc;
 }
 
@@ -168,6 +281,16 @@ static int lock(void *handler, void *connection, int type)
 {
     search.handler = search.handler == handler ? NULL : search.handler;
     return usual.lock(handler, connection, type);
+}
+
+/* Both handlers derive from one class. A server without partitioning needs nothing. */
+static bool wrap_partitions(ls_slot_function **innodb_next, ls_slot_function **innodb_init)
+{
+    ls_slot_function **next = ls_handler_partition_slot(innodb_next, ls_symbols.after_scans);
+    ls_slot_function **init = ls_handler_partition_slot(innodb_init, ls_symbols.after_scans);
+
+    return next == NULL || (LS_HANDLER_WRAP(next, usual.next_of_partitions, next_of_partitions) &&
+                            LS_HANDLER_WRAP(init, usual.init_partitions, init_partitions));
 }
 
 /* No exported function stands beside external_lock, so only the series says where it is. */
@@ -190,5 +313,6 @@ bool ls_hook_row_search(void)
     return LS_HANDLER_WRAP(writes + LS_TO_LOCK, usual.lock, lock) &&
            LS_HANDLER_WRAP(writes + LS_TO_INDEX_INIT, usual.init_index, init_index) &&
            LS_HANDLER_WRAP(scans + LS_TO_NEXT, usual.next, next_row) &&
-           LS_HANDLER_WRAP(writes + LS_TO_SCAN_INIT, usual.init_scan, init_scan);
+           LS_HANDLER_WRAP(writes + LS_TO_SCAN_INIT, usual.init_scan, init_scan) &&
+           wrap_partitions(scans + LS_TO_NEXT, writes + LS_TO_SCAN_INIT);
 }
