@@ -9,17 +9,31 @@
 
 /* These have no rules of a language, and store ASCII as it is: the defaults, _bin, _general_ci and
  * the Unicode collations of ascii, latin1, utf8mb3 and utf8mb4. */
-static bool is_plain_collation(unsigned number)
+static enum ls_value_form form_of_collation(unsigned number)
 {
-    static const uint16_t plain[] = {8, 11, 33, 45, 46, 47, 48, 65, 83, 192, 214, 224, 246};
     const unsigned uca1400_utf8mb3 = 2048, uca1400_utf8mb4 = 2304, variants = 8;
 
-    for (size_t i = 0; i < sizeof(plain) / sizeof(plain[0]); i++) {
-        if (plain[i] == number) {
-            return true;
-        }
+    switch (number) {
+    case 8:
+    case 11:
+    case 47:
+    case 48:
+    case 65:
+        return LS_FORM_TEXT;
+    case 33:
+    case 45:
+    case 46:
+    case 83:
+    case 192:
+    case 214:
+    case 224:
+    case 246:
+        return LS_FORM_UTF8;
+    default:
+        return number - uca1400_utf8mb3 < variants || number - uca1400_utf8mb4 < variants
+                   ? LS_FORM_UTF8
+                   : LS_FORM_UNKNOWN;
     }
-    return number - uca1400_utf8mb3 < variants || number - uca1400_utf8mb4 < variants;
 }
 
 enum ls_value_form ls_value_form_of(const struct ls_index_part *parent,
@@ -35,7 +49,7 @@ enum ls_value_form ls_value_form_of(const struct ls_index_part *parent,
     if (parent->collation == LS_COLLATION_BINARY) {
         return LS_FORM_BYTES;
     }
-    return is_plain_collation(parent->collation) ? LS_FORM_TEXT : LS_FORM_UNKNOWN;
+    return form_of_collation(parent->collation);
 }
 
 bool ls_fk_ends_are_alike(const struct ls_fk_end *a, const struct ls_fk_end *b)
@@ -56,7 +70,23 @@ static uint64_t add_bytes(uint64_t hash, struct ls_piece cell)
     return ls_hash64_seeded(bytes, cell.len, hash);
 }
 
-static bool add_text(uint64_t *hash, struct ls_piece cell)
+/* Returns the letter on which a character of two bytes in UTF-8 has its accent, or 0. Those with a
+ * stroke and the ligatures are missing, because the collations disagree about them. */
+static uint8_t letter_below_accent(uint8_t first, uint8_t second)
+{
+    static const char from_c0[] =
+        "aaaaaa.ceeeeiiii.nooooo..uuuuy..aaaaaa.ceeeeiiii.nooooo..uuuuy.y"
+        "aaaaaaccccccccdd..eeeeeeeeeegggggggghh..iiiiiiiii...jjkk.llllll."
+        "...nnnnnn...oooooo..rrrrrrsssssssstttt..uuuuuuuuuuuuwwyyyzzzzzz.";
+
+    if (first < 0xc3 || first > 0xc5 || (second & 0xc0) != 0x80) {
+        return 0;
+    }
+    const char letter = from_c0[(first - 0xc3) << 6 | (second & 0x3f)];
+    return letter != '.' ? (uint8_t)letter : 0;
+}
+
+static bool add_text(uint64_t *hash, struct ls_piece cell, bool is_utf8)
 {
     const uint8_t *text = cell.data;
 
@@ -64,9 +94,12 @@ static bool add_text(uint64_t *hash, struct ls_piece cell)
         cell.len--;
     }
     for (size_t i = 0; i < cell.len; i++) {
-        const uint8_t folded = text[i] >= 'A' && text[i] <= 'Z' ? text[i] | 0x20 : text[i];
+        uint8_t folded = text[i] >= 'A' && text[i] <= 'Z' ? text[i] | 0x20 : text[i];
 
-        if (text[i] < ' ' || text[i] > '~') {
+        if (is_utf8 && folded > '~' && i + 1 < cell.len) {
+            folded = letter_below_accent(folded, text[++i]);
+        }
+        if (folded < ' ' || folded > '~') {
             return false;
         }
         *hash = ls_hash64_seeded(&folded, 1, *hash);
@@ -79,10 +112,14 @@ uint64_t ls_link_value(const struct ls_fk_end *end, const struct ls_piece *cells
     uint64_t hash = 0;
 
     for (size_t i = 0; i < end->count; i++) {
-        hash = ls_hash64_seeded(&end->forms[i], 1, hash + end->parent_columns[i]);
-        if (end->forms[i] == LS_FORM_BYTES) {
+        /* Nodes of earlier releases know only LS_FORM_TEXT, and must get the same for ASCII. */
+        const bool is_utf8 = end->forms[i] == LS_FORM_UTF8;
+        const uint8_t form = is_utf8 ? LS_FORM_TEXT : end->forms[i];
+
+        hash = ls_hash64_seeded(&form, 1, hash + end->parent_columns[i]);
+        if (form == LS_FORM_BYTES) {
             hash = add_bytes(hash, cells[i]);
-        } else if (end->forms[i] == LS_FORM_TEXT && !add_text(&hash, cells[i])) {
+        } else if (form == LS_FORM_TEXT && !add_text(&hash, cells[i], is_utf8)) {
             return LS_FILL_ANY;
         }
     }

@@ -10,6 +10,7 @@ enum ls_value_form {
     LS_FORM_UNKNOWN, /* all values count as equal */
     LS_FORM_BYTES,
     LS_FORM_TEXT, /* printable ASCII texts are equal only if they differ in case or end spaces */
+    LS_FORM_UTF8, /* the same, and a Latin letter with an accent may equal that letter without it */
 };
 
 /* One foreign key, as seen from one of its two tables. */

@@ -100,11 +100,16 @@ static uint64_t value_of(uint16_t collation, const char *text)
 
 static void test_equal_texts_have_equal_values(void **state)
 {
-    const uint16_t general = 45, swedish = 232, binary = 63;
+    const uint16_t general = 45, swedish = 232, binary = 63, latin1 = 8;
 
     assert_int_equal(value_of(general, "ab"), value_of(general, "AB  "));
     assert_int_not_equal(value_of(general, "ab"), value_of(general, "ac"));
-    assert_int_equal(value_of(general, "\xc3\xa1"), ANY);
+    assert_int_equal(value_of(general, "\xc3\xa1\xc5\xbd"), value_of(general, "az"));
+    assert_int_equal(value_of(general, "az"), value_of(latin1, "az"));
+    assert_int_equal(value_of(latin1, "\xc3\xa1"), ANY);
+    assert_int_equal(value_of(general, "\xc3\x9f"), ANY);
+    assert_int_equal(value_of(general, "a\xc3"), ANY);
+    assert_int_equal(value_of(general, "a\xcc\x81"), ANY);
     assert_int_equal(value_of(swedish, "v"), value_of(swedish, "w"));
     assert_int_not_equal(value_of(binary, "\xc3\xa1"), value_of(binary, "a"));
 }
