@@ -28,6 +28,7 @@
 #include "plugin/provider/mariadb/server/foreign_keys.h"
 #include "plugin/provider/mariadb/server/id_step.h"
 #include "plugin/provider/mariadb/server/innodb.h"
+#include "plugin/provider/mariadb/server/mirror.h"
 #include "plugin/provider/mariadb/server/patches.h"
 #include "plugin/provider/mariadb/server/series.h"
 #include "plugin/provider/mariadb/server/session.h"
@@ -50,14 +51,13 @@
 #include "plugin/provider/stats/socket.h"
 #include "plugin/provider/transfer/context.h"
 #include "plugin/provider/transfer/rejoin.h"
+#include "plugin/records/patches_variable.h"
 
 #include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
 
 #include <stdlib.h>
 #include <string.h>
-
-#define PATCHES_VARIABLE "LOCKSTEP_SERVER_PATCHES"
 
 static _Atomic(wsrep_log_cb_t) server_logger;
 
@@ -169,7 +169,7 @@ static enum ls_rc check_discard(struct ls_provider *p, const struct ls_provider_
 /* Lets the server's environment replace server.patches=auto. */
 static enum ls_rc read_patches_variable(struct ls_provider_settings *s, struct ls_error *err)
 {
-    const char *text = getenv(PATCHES_VARIABLE);
+    const char *text = getenv(LS_PATCHES_VARIABLE);
     bool on;
 
     if (s->server_patches != LS_SERVER_PATCHES_AUTO || text == NULL || text[0] == '\0' ||
@@ -177,8 +177,8 @@ static enum ls_rc read_patches_variable(struct ls_provider_settings *s, struct l
         return LS_OK;
     }
     if (!ls_option_parse_bool(text, &on)) {
-        return ls_error_set(err, LS_E_INVAL, PATCHES_VARIABLE " is '%s'. Set it to auto, yes or no",
-                            text);
+        return ls_error_set(err, LS_E_INVAL,
+                            LS_PATCHES_VARIABLE " is '%s'. Set it to auto, yes or no", text);
     }
     s->server_patches = on ? LS_SERVER_PATCHES_YES : LS_SERVER_PATCHES_NO;
     return LS_OK;
@@ -242,6 +242,7 @@ wsrep_status_t ls_init_provider(wsrep_t *self, const struct wsrep_init_args *arg
         return WSREP_NODE_FAIL;
     }
     find_server(p, &settings);
+    rc = ls_mirror_open(&err); /* a restore needs no safe settings */
     if (ls_restore_is_asked(args->options)) {
         return init_restore(self);
     }
@@ -250,7 +251,9 @@ wsrep_status_t ls_init_provider(wsrep_t *self, const struct wsrep_init_args *arg
     ls_compat_check(&p->compat, &p->innodb);
     ls_compat_warn(&p->compat);
     ls_compat_choose_redo_hook(&p->compat, settings.redo_hook);
-    rc = check_discard(p, &settings, &err);
+    if (rc == LS_OK) {
+        rc = check_discard(p, &settings, &err);
+    }
     if (rc == LS_OK) {
         rc = ls_rejoin_settle(p, settings.base_dir, &err);
     }
@@ -282,6 +285,7 @@ void ls_init_free(wsrep_t *self)
         return; /* it is called twice (trap 1) */
     }
     self->ctx = NULL;
+    ls_mirror_stop();
     ls_status_socket_stop();
     ls_rotation_close(p);
     ls_export_close(p);

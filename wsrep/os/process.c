@@ -8,6 +8,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <signal.h>
 #include <stdint.h>
 #include <stdio.h>
@@ -134,6 +135,27 @@ bool ls_process_arguments(char ***args, size_t *count)
     }
     *count = n;
     return true;
+}
+
+bool ls_process_has_open(const char *name)
+{
+    struct ls_file_list fds;
+    char link[64], path[PATH_MAX];
+    bool found = false;
+
+    if (ls_file_list_dir("/proc/self/fd", "", "", &fds, NULL) != LS_OK) {
+        return false;
+    }
+    for (size_t i = 0; i < fds.count && !found; i++) {
+        snprintf(link, sizeof(link), "/proc/self/fd/%s", fds.names[i]);
+        const ssize_t len = readlink(link, path, sizeof(path) - 1);
+
+        path[len > 0 ? len : 0] = '\0';
+        const char *slash = strrchr(path, '/');
+        found = slash != NULL && strcmp(slash + 1, name) == 0;
+    }
+    ls_file_list_free(&fds);
+    return found;
 }
 
 void ls_process_arguments_free(char **args)

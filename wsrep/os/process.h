@@ -30,6 +30,9 @@ bool ls_process_started_by(const char *name);
 bool ls_process_arguments(char ***args, size_t *count);
 void ls_process_arguments_free(char **args);
 
+/* Whether this process has a file of that name open, in any directory. */
+bool ls_process_has_open(const char *name);
+
 /* The working directory, in out; NULL if it is unknown. */
 const char *ls_process_directory(char *out, size_t size);
 

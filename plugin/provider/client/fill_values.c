@@ -2,6 +2,7 @@
 #include "plugin/provider/client/fill_values.h"
 
 #include "plugin/provider/mariadb/server/foreign_keys.h"
+#include "plugin/provider/mariadb/server/own_session.h"
 #include "plugin/provider/order/trx.h"
 
 #include "plugin/binlog/row_changes.h"
@@ -43,6 +44,9 @@ void ls_fill_values_of_event(const struct ls_table_traits *table, const struct l
     struct ls_fk_end *ends = NULL;
     size_t count = 0;
 
+    if (!ls_own_session_known()) {
+        return; /* no foreign key can ever be read: the server's keys remain, as with Galera */
+    }
     if (!removes && table->links.known && !ls_write_fills(table->links.to_parents, write)) {
         return;
     }
@@ -76,7 +80,7 @@ static bool has_written_parent(const struct ls_trx_rows *rows, const struct ls_f
 void ls_fill_values_of_cascades(const struct ls_trx_rows *rows, struct ls_fill_set *removed,
                                 struct ls_fill_set *filled)
 {
-    for (size_t t = 0; t < rows->table_count; t++) {
+    for (size_t t = 0; t < rows->table_count && ls_own_session_known(); t++) {
         struct ls_fk_end *ends = NULL;
         size_t count = 0;
 

@@ -33,6 +33,7 @@
  *   ls-log-write   writes a large entry (gcomm/log/large.h)
  *   ls-log-read    reads the log for other nodes; one for batches, one for large entries
  *                  (gcomm/log/read_thread.h)
+ *   ls-settings    reads the server's variables by SQL, without patches (mariadb/server/mirror.h)
  *   ls-causal      asks the server whether causal reads have ended (client/causal.h)
  *   ls-fulltext    watches the tables whose full-text index may be damaged (node/fulltext.h)
  *
@@ -46,6 +47,7 @@
  *   ls-locks       closes the connections that have lost their named locks (node/locks.h)
  *   ls-foreign     reads the list of foreign keys (mariadb/server/foreign_keys.h)
  *   ls-sql         runs a query for a thread that is in a statement (mariadb/server/local_sql.h)
+ *   ls-redo        has InnoDB write its redo log, likewise (mariadb/server/redo_sql.h)
  *   ls-accounts    reads the digest of accounts, likewise (mariadb/server/accounts.h)
  *   ls-source      starts the threads of an asynchronous replica (node/source_start.h)
  *   ls-source-sql  runs one step for that replica (mariadb/server/async_replica.h)

@@ -9,6 +9,7 @@
 #include "plugin/provider/mariadb/server/data_files.h"
 #include "plugin/provider/mariadb/server/innodb.h"
 #include "plugin/provider/mariadb/server/layouts.h"
+#include "plugin/provider/mariadb/server/mirror.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/table_locks.h"
 #include "plugin/provider/node/binlog.h"
@@ -58,6 +59,7 @@ void ls_node_storage_up(struct ls_provider *p)
     const bool is_first = !atomic_load(&p->state.storage_up);
 
     if (is_first) {
+        ls_mirror_start();
         ls_layouts_verify();
     }
     ls_hooks_install(LS_HOOKS_ENGINES_UP);

@@ -16,14 +16,29 @@ static bool tried;
 static void *plugin;
 static lockstep_early_health_fn serve;
 
+/* Without patches the plugin directory is known only if an option names it. */
+static void *load_plugin(void)
+{
+    static const char *const usual[] = {"/usr/lib/mysql/plugin", "/usr/lib64/mariadb/plugin",
+                                        "/usr/lib64/mysql/plugin"};
+    const char *dir = ls_symbols.plugin_dir;
+    const size_t count = dir != NULL ? 1 : sizeof(usual) / sizeof(usual[0]);
+    char path[PATH_MAX];
+    void *found = NULL;
+
+    for (size_t i = 0; i < count && found == NULL; i++) {
+        snprintf(path, sizeof(path), "%s/lockstep_status.so", dir != NULL ? dir : usual[i]);
+        found = dlopen(path, RTLD_NOW);
+    }
+    return found;
+}
+
 static void begin(void)
 {
-    char *options = ls_symbols.plugin_dir != NULL ? ls_script_options_of_server() : NULL;
-    char path[PATH_MAX];
+    char *options = ls_script_options_of_server();
 
     if (options != NULL && strstr(options, "lockstep-health-port=") != NULL) {
-        snprintf(path, sizeof(path), "%s/lockstep_status.so", ls_symbols.plugin_dir);
-        plugin = dlopen(path, RTLD_NOW);
+        plugin = load_plugin();
     }
     void *symbol = plugin != NULL ? dlsym(plugin, LOCKSTEP_EARLY_HEALTH_SYMBOL) : NULL;
     memcpy(&serve, &symbol, sizeof(symbol));

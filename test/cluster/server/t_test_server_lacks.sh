@@ -22,7 +22,7 @@ equal-ddl      sql_service_handler             DDL on an empty table is refused
 kill           thd_kill_level                  cannot be killed
 deadlock       _Z16close_connectionP3THDj      is not disconnected
 streams        wsrep_thd_transaction_id        DDL does not end the stream|the wrong transaction
-keys           mysql_real_data_home            different keys conflict
+keys           my_file_total_opened            different keys conflict
 row-search     set_thd_stage_info              scans the table for each row
 lock-retry     mysql_optional_plugins          the applier still waits
 purge          thd_current_command             old row versions stay|has grown beyond

@@ -12,6 +12,7 @@
 #include "plugin/ctl/cluster/wait.h"
 #include "plugin/ctl/host/argv.h"
 #include "plugin/ctl/os/folder.h"
+#include "plugin/records/patches_variable.h"
 #include "sst/state/grastate.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
@@ -175,7 +176,11 @@ static enum ls_rc launch_with_provider(struct ls_scratch *s, struct ls_error *er
                                         NULL};
     LS_AUTO_BY(ls_argv_free) struct ls_argv purpose = {0};
     LS_AUTO char *domain = ls_settings_gtid_domain(s->backup->record), *provider = NULL;
+    LS_AUTO char *patches = ls_ctl_provider_setting("server.patches");
 
+    if (patches != NULL) { /* as on this machine's node, unless the user's environment has it */
+        setenv(LS_PATCHES_VARIABLE, patches, 0);
+    }
     LS_TRY(ls_own_provider_find(s->dir, ls_ctl_json_get(s->backup->record, "provider"), &provider,
                                 err));
     LS_TRY(ls_folder_give(s->dir, s->datadir, err));

@@ -3,6 +3,8 @@
 #include "plugin/provider/mariadb/hooks/stand_in.h"
 
 #include "plugin/provider/mariadb/server/constants.h"
+#include "plugin/provider/mariadb/server/local_sql.h"
+#include "plugin/provider/mariadb/server/patches.h"
 #include "plugin/provider/mariadb/server/structs.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 #include "plugin/records/feed.h"
@@ -12,6 +14,10 @@
 #include <stdio.h>
 #include <string.h>
 
+#define ENGINE_NAME_SIZE 65
+#define ADVICE                                                                                     \
+    "Repeat the command with LOCKSTEP_SERVER_PATCHES=yes in its environment, which patches only "  \
+    "the temporary server"
 #define LIBRARY "ha_blackhole.so"
 
 typedef void *new_handler(void *engine, void *share, void *memory);
@@ -105,8 +111,37 @@ static enum ls_rc cover(const struct ls_server_plugin *p, struct ls_error *err)
     return LS_OK;
 }
 
+static void note_engine(void *name, const struct ls_own_row *row)
+{
+    snprintf(name, ENGINE_NAME_SIZE, "%s", row->values[0] != NULL ? row->values[0] : "?");
+}
+
+/* Without patches no engine can get a stand-in, so the server must have none that needs one. */
+static enum ls_rc check_all_local(struct ls_error *err)
+{
+    char name[ENGINE_NAME_SIZE] = "";
+    const unsigned error = ls_local_sql_ask(
+        "SELECT ENGINE FROM information_schema.ENGINES WHERE SUPPORT IN ('YES', 'DEFAULT') AND "
+        "ENGINE NOT IN (" LS_FEED_LOCAL_ENGINES ")",
+        LS_PATIENT, note_engine, name);
+
+    if (error != 0) {
+        return ls_error_set(err, LS_E_VERSION,
+                            "the server's storage engines cannot be listed (error %u). " ADVICE,
+                            error);
+    }
+    return name[0] == '\0'
+               ? LS_OK
+               : ls_error_set(err, LS_E_VERSION,
+                              "the storage engine %s needs a stand-in, which is a patch. " ADVICE,
+                              name);
+}
+
 enum ls_rc ls_stand_in_cover(struct ls_error *err)
 {
+    if (ls_patches_admitted() != LS_PATCHES_ALL) {
+        return check_all_local(err);
+    }
     if (ls_symbols.engines == NULL) {
         return ls_error_set(err, LS_E_VERSION,
                             "this server does not export its list of storage engines. Restore "

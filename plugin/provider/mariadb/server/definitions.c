@@ -2,7 +2,7 @@
 #include "plugin/provider/mariadb/server/definitions.h"
 
 #include "plugin/provider/mariadb/formats/frm.h"
-#include "plugin/provider/mariadb/server/symbols.h"
+#include "plugin/provider/mariadb/server/file_names.h"
 
 #include "wsrep/base/hash.h"
 #include "wsrep/os/file.h"
@@ -34,9 +34,8 @@ static bool path_of(const char *data_dir, const char *schema, const char *table,
 {
     char folder[FILE_NAME_SIZE], file[FILE_NAME_SIZE];
 
-    return ls_symbols.file_name != NULL &&
-           ls_symbols.file_name(schema, folder, sizeof(folder)) > 0 &&
-           ls_symbols.file_name(table, file, sizeof(file)) > 0 &&
+    return ls_file_name_encode(schema, folder, sizeof(folder)) &&
+           ls_file_name_encode(table, file, sizeof(file)) &&
            snprintf(path, PATH_MAX, "%s/%s/%s%s", data_dir, folder, file, extension) < PATH_MAX;
 }
 

@@ -1,7 +1,8 @@
-/* Lets the server encode the names, as it does for its own files. */
+/* See frm_file.h. */
 #include "plugin/provider/mariadb/server/frm_file.h"
 
 #include "plugin/provider/mariadb/server/constants.h"
+#include "plugin/provider/mariadb/server/file_names.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 
 #include "wsrep/os/file.h"
@@ -17,9 +18,8 @@ bool ls_frm_path(const char *schema, const char *table, char out[LS_FRM_PATH_SIZ
 {
     char folder[LS_FRM_PATH_SIZE / 2], file[LS_FRM_PATH_SIZE / 2];
 
-    return ls_symbols.file_name != NULL &&
-           ls_symbols.file_name(schema, folder, sizeof(folder)) > 0 &&
-           ls_symbols.file_name(table, file, sizeof(file)) > 0 &&
+    return ls_file_name_encode(schema, folder, sizeof(folder)) &&
+           ls_file_name_encode(table, file, sizeof(file)) &&
            snprintf(out, LS_FRM_PATH_SIZE, "%s/%s", folder, file) < LS_FRM_PATH_SIZE;
 }
 

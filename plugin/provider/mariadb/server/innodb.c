@@ -4,6 +4,9 @@
 #include "plugin/provider/mariadb/server/innodb.h"
 
 #include "plugin/provider/mariadb/server/constants.h"
+#include "plugin/provider/mariadb/server/mirror.h"
+#include "plugin/provider/mariadb/server/own_session.h"
+#include "plugin/provider/mariadb/server/redo_sql.h"
 #include "plugin/provider/mariadb/server/series.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/structs.h"
@@ -29,10 +32,7 @@
 
 #define ASSUMED_SECONDS 1 /* the default */
 
-/* Of innodb_flush_log_at_trx_commit: those with which a prepared transaction is on the disk. */
-#define AT_PREPARE 1
-#define AT_BOTH 3
-#define WRITTEN_ONLY 2 /* and the one with which a commit is written, but not synced */
+#define WRITTEN_ONLY 2 /* innodb_flush_log_at_trx_commit with a write and no sync */
 
 #define LOOK_AGAIN_SECONDS 2
 
@@ -240,20 +240,48 @@ static bool has_binary_log(void)
     return ls_symbols.has_binlog != NULL && *ls_symbols.has_binlog;
 }
 
+/* Whether the redo log is reached by SQL, because its symbols may not be used. */
+static bool is_by_sql(const struct ls_innodb *innodb)
+{
+    return ls_mirror_is_open() &&
+           (innodb->flush_at_commit == NULL || ls_symbols.flush_logs == NULL);
+}
+
 bool ls_innodb_syncs_prepares(const struct ls_innodb *innodb)
 {
-    unsigned long now = innodb->flush_at_commit != NULL ? *innodb->flush_at_commit : 0;
+    unsigned long now = is_by_sql(innodb)                 ? ls_mirror_flush_at_commit()
+                        : innodb->flush_at_commit != NULL ? *innodb->flush_at_commit
+                                                          : 0;
 
-    return now == AT_PREPARE || now == AT_BOTH;
+    return now == LS_FLUSH_AT_PREPARE || now == LS_FLUSH_AT_BOTH;
+}
+
+bool ls_innodb_surely_syncs(const struct ls_innodb *innodb)
+{
+    return !is_by_sql(innodb) && ls_innodb_syncs_prepares(innodb);
+}
+
+/* Sets the variable to 1. Returns whether that has changed it from the value in *before. */
+static bool set_syncs(const struct ls_innodb *innodb, unsigned long *before)
+{
+    if (is_by_sql(innodb)) {
+        return ls_redo_sql_require_syncs(before);
+    }
+    if (innodb->flush_at_commit == NULL) {
+        return false;
+    }
+    *before = *(volatile unsigned long *)flush.variable->value;
+    set_flush(LS_FLUSH_AT_PREPARE);
+    return true;
 }
 
 void ls_innodb_require_syncs(const struct ls_innodb *innodb, const char *why)
 {
-    if (innodb->flush_at_commit == NULL || ls_innodb_syncs_prepares(innodb)) {
+    unsigned long now;
+
+    if (ls_innodb_syncs_prepares(innodb) || !set_syncs(innodb, &now)) {
         return;
     }
-    unsigned long now = *(volatile unsigned long *)flush.variable->value;
-    set_flush(AT_PREPARE);
     ls_warn("innodb_flush_log_at_trx_commit was %lu and is 1 now, because %s. Set it to 1 in this "
             "node's configuration",
             now, why);
@@ -264,8 +292,12 @@ void ls_innodb_keep_order(const struct ls_innodb *innodb)
 {
     if (has_binary_log()) {
         ls_innodb_require_syncs(
-            innodb, "log_bin is on and this server lacks internals that Lockstep relies on "
-                    "(lockstep_server_missing): a crash would lose transactions on this node");
+            innodb,
+            is_by_sql(innodb)
+                ? "log_bin is on and this node runs without patches (server.patches): a crash "
+                  "would lose transactions on this node"
+                : "log_bin is on and this server lacks internals that Lockstep relies on "
+                  "(lockstep_server_missing): a crash would lose transactions on this node");
     }
 }
 
@@ -289,7 +321,7 @@ static bool write_redo(void)
     unsigned long before = set_writing(true);
 
     (void)ls_symbols.flush_logs(); /* InnoDB aborts if it cannot write */
-    return set_writing(false) == AT_PREPARE && before == AT_PREPARE;
+    return set_writing(false) == LS_FLUSH_AT_PREPARE && before == LS_FLUSH_AT_PREPARE;
 }
 
 /* One thread at a time. The file stays open, so that a server which has run out of descriptors
@@ -299,11 +331,16 @@ static enum ls_rc sync_redo(const struct ls_innodb *innodb, struct ls_error *err
     static int fd = -1;
     char path[PATH_MAX];
 
-    if ((ls_symbols.flush_logs != NULL && innodb->flush_at_commit != NULL && write_redo()) ||
-        innodb->log_dir == NULL) {
+    if (is_by_sql(innodb)) { /* a server without SQL writes each commit: see ls_mirror_open() */
+        const unsigned error = ls_own_session_known() ? ls_redo_sql_write() : 0;
+        if (error != 0) {
+            return ls_error_set(err, LS_E_IO, "FLUSH ENGINE LOGS has failed with error %u", error);
+        }
+    } else if ((ls_symbols.flush_logs != NULL && innodb->flush_at_commit != NULL && write_redo()) ||
+               innodb->log_dir == NULL) {
         return LS_OK;
     }
-    redo_path(*innodb->log_dir, path);
+    redo_path(is_by_sql(innodb) ? ls_mirror_redo_dir() : *innodb->log_dir, path);
     if (fd >= 0 && !ls_file_is_at(fd, path)) { /* it was resized */
         ls_file_close(fd);
         fd = -1;
@@ -419,12 +456,14 @@ bool ls_innodb_set_strict(const struct ls_innodb *innodb, bool on)
 
 unsigned ls_innodb_flush_timeout(const struct ls_innodb *innodb)
 {
-    return innodb->flush_timeout != NULL ? *innodb->flush_timeout : ASSUMED_SECONDS;
+    return innodb->flush_timeout != NULL ? *innodb->flush_timeout
+           : ls_mirror_is_open()         ? ls_mirror_flush_timeout()
+                                         : ASSUMED_SECONDS;
 }
 
 void ls_innodb_check_order(const struct ls_innodb *innodb)
 {
-    if (has_binary_log() && innodb->flush_at_commit == NULL) {
+    if (has_binary_log() && innodb->flush_at_commit == NULL && !is_by_sql(innodb)) {
         ls_warn("log_bin is on, and Lockstep cannot enforce innodb_flush_log_at_trx_commit in this "
                 "server. With a value other than 1, transactions may be lost on this node in a "
                 "crash: set it to 1 yourself, or disable log_bin");

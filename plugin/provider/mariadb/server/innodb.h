@@ -8,6 +8,10 @@
 #include <stddef.h>
 #include <stdint.h>
 
+/* Of innodb_flush_log_at_trx_commit: those with which a prepared transaction is on the disk. */
+#define LS_FLUSH_AT_PREPARE 1
+#define LS_FLUSH_AT_BOTH 3
+
 struct ls_server_setting;
 struct ls_server_shown;
 struct ls_server_switch;
@@ -71,7 +75,9 @@ unsigned ls_innodb_alter_percent(const struct ls_innodb *innodb);
 
 /* Whether innodb_flush_log_at_trx_commit is 1 or 3. */
 bool ls_innodb_syncs_prepares(const struct ls_innodb *innodb);
-/* Otherwise sets it to 1, and logs why. The storage engine must be up. */
+/* The same, but false where a SET GLOBAL may have gone unnoticed so far (mirror.h). */
+bool ls_innodb_surely_syncs(const struct ls_innodb *innodb);
+/* Unless it is 1 or 3, sets it to 1, and logs why. The storage engine must be up. */
 void ls_innodb_require_syncs(const struct ls_innodb *innodb, const char *why);
 /* Does so if there is a binary log. For a server in which ls_binlog_watch() fails. */
 void ls_innodb_keep_order(const struct ls_innodb *innodb);

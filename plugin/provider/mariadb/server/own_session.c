@@ -1,7 +1,9 @@
-/* Attaches a background connection to the thread, which the SQL service then executes in. */
+/* Attaches a background connection to the thread, which the SQL service then executes in. Without
+ * patches the service makes a connection itself, which only it can reach. */
 #include "plugin/provider/mariadb/server/own_session.h"
 
 #include "plugin/provider/mariadb/server/constants.h"
+#include "plugin/provider/mariadb/server/patches.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/structs.h"
 #include "plugin/provider/mariadb/server/symbols.h"
@@ -19,18 +21,31 @@ static const char settings[] =
     "sql_select_limit = 18446744073709551615";
 static const char isolation[] = "SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ";
 
+static bool can_attach(void)
+{
+    const struct ls_symbols *s = &ls_symbols;
+
+    return s->create_connection != NULL && s->destroy_connection != NULL &&
+           s->attach_connection != NULL && s->detach_connection != NULL;
+}
+
 bool ls_own_session_known(void)
 {
     const struct ls_symbols *s = &ls_symbols;
 
-    return s->sql != NULL && s->create_connection != NULL && s->destroy_connection != NULL &&
-           s->attach_connection != NULL && s->detach_connection != NULL;
+    return s->sql != NULL && (can_attach() || (ls_patches_admitted() != LS_PATCHES_ALL &&
+                                               s->begin_thread != NULL && s->end_thread != NULL));
 }
 
 bool ls_own_session_open(struct ls_own_session *s)
 {
-    s->connection = ls_symbols.create_connection();
-    s->saved = ls_symbols.attach_connection(s->connection);
+    *s = (struct ls_own_session){0};
+    if (can_attach()) {
+        s->connection = ls_symbols.create_connection();
+        s->saved = ls_symbols.attach_connection(s->connection);
+    } else if (ls_symbols.begin_thread() != 0) {
+        return false;
+    }
     s->client = ls_symbols.sql->init(NULL);
     return s->client != NULL && ls_symbols.sql->connect_local(s->client) != NULL &&
            ls_own_session_query(s, settings, NULL, NULL) == 0 &&
@@ -42,15 +57,20 @@ void ls_own_session_close(struct ls_own_session *s)
     if (s->client != NULL) {
         ls_symbols.sql->close(s->client);
     }
-    ls_symbols.detach_connection(s->saved);
-    ls_symbols.destroy_connection(s->connection);
+    if (s->connection != NULL) {
+        ls_symbols.detach_connection(s->saved);
+        ls_symbols.destroy_connection(s->connection);
+    } else {
+        ls_symbols.end_thread();
+    }
 }
 
 /* The server names an internal temporary table by its session's id, which is 0 for all of these
  * sessions, and crashes if the name is taken. The queries that can be slow make none. */
 static bool execute(const struct ls_own_session *s, const char *text)
 {
-    static const char *const plain[] = {"SET ", "SHOW CREATE ", "SELECT 1 FROM "};
+    static const char *const plain[] = {"SET ", "SHOW CREATE ", "SELECT 1 FROM ", "SELECT @@",
+                                        "FLUSH "};
     static ls_mutex one_at_a_time = LS_MUTEX_STATIC;
 
     for (size_t i = 0; i < sizeof(plain) / sizeof(plain[0]); i++) {

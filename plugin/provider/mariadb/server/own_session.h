@@ -10,8 +10,8 @@
 #include <stddef.h>
 
 struct ls_own_session {
-    void *connection, *saved;
-    void *client; /* the service's MYSQL */
+    void *connection, *saved; /* NULL without patches */
+    void *client;             /* the service's MYSQL */
 };
 
 /* Whether this server has the symbols. Nothing below may be called otherwise. */

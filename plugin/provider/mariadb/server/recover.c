@@ -4,6 +4,7 @@
  * commits that only the write-set log has. */
 #include "plugin/provider/mariadb/server/recover.h"
 
+#include "plugin/provider/mariadb/server/mirror.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 
 #include "wsrep/base/error.h"
@@ -218,7 +219,8 @@ static enum ls_rc check_aborted(const char *output, struct ls_error *err)
 
 bool ls_recover_storage_is_open(void)
 {
-    return ls_symbols.engines_up != NULL && *ls_symbols.engines_up;
+    return ls_symbols.engines_up != NULL ? *ls_symbols.engines_up
+                                         : ls_mirror_is_open() && ls_mirror_storage_is_open();
 }
 
 bool ls_recover_server_is_starting(void)
@@ -234,7 +236,7 @@ enum ls_rc ls_recover_position(const char *dir, struct ls_gtid *out, struct ls_e
     const struct ls_recover_job job = {options, 1, "/dev/null", output, has_position};
 
     /* An open storage engine has locked its files. */
-    if (ls_symbols.engines_up == NULL || ls_recover_storage_is_open()) {
+    if ((ls_symbols.engines_up == NULL && !ls_mirror_is_open()) || ls_recover_storage_is_open()) {
         return LS_E_NOTFOUND;
     }
     snprintf(output, sizeof(output), "%s/" OUTPUT_NAME, dir);

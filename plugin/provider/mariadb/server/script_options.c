@@ -100,3 +100,10 @@ char *ls_script_options_of_server(void)
     }
     return text;
 }
+
+char *ls_script_options_in_files(void)
+{
+    char *text = NULL;
+
+    return print_group("--mysqld", &text, NULL) == LS_OK ? text : NULL;
+}

@@ -1,6 +1,7 @@
 /* Small calls into mariadbd, through the table of symbols.h. */
 #include "plugin/provider/mariadb/server/server.h"
 
+#include "plugin/provider/mariadb/server/mirror.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 
 #include "gcomm/engine/engine.h"
@@ -59,7 +60,7 @@ bool ls_server_gtid_domain(uint32_t *domain)
 bool ls_server_set_gtid_domain(uint32_t domain)
 {
     if (ls_symbols.gtid_domain == NULL || ls_symbols.gtid_domain_changed == NULL) {
-        return false;
+        return ls_mirror_is_open() && ls_mirror_set_gtid_domain(domain);
     }
     *ls_symbols.gtid_domain = domain;
     (void)ls_symbols.gtid_domain_changed(NULL, NULL, 0); /* it reads no argument */
@@ -86,6 +87,9 @@ static bool has_begun_shutdown(void)
 
 enum ls_replicas ls_server_replicas(void)
 {
+    if (ls_mirror_is_open() && !ls_server_shows_replicas()) {
+        return ls_mirror_replicas();
+    }
     bool starting =
         ls_symbols.started != NULL && *ls_symbols.started == 0; /* it builds their list */
 
@@ -438,8 +442,8 @@ void ls_server_interrupt(void *connection)
 {
     const struct ls_symbols *s = &ls_symbols;
 
-    if (s->interrupt == NULL || s->lock_kill == NULL || s->unlock_kill == NULL || s->lock == NULL ||
-        s->unlock == NULL) {
+    if (connection == NULL || s->interrupt == NULL || s->lock_kill == NULL ||
+        s->unlock_kill == NULL || s->lock == NULL || s->unlock == NULL) {
         return;
     }
     s->lock_kill(connection);

@@ -2,6 +2,7 @@
 #include "plugin/provider/mariadb/server/stray_files.h"
 
 #include "plugin/provider/mariadb/formats/frm.h"
+#include "plugin/provider/mariadb/server/file_names.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 
 #include "wsrep/base/text.h"
@@ -73,8 +74,7 @@ bool ls_stray_file_find(const char *db, char name[NAME_MAX + 1])
     struct search s = {0};
     char folder[FOLDER_SIZE];
 
-    if (ls_symbols.data_dir != NULL && ls_symbols.file_name != NULL &&
-        ls_symbols.file_name(db, folder, sizeof(folder)) > 0 &&
+    if (ls_symbols.data_dir != NULL && ls_file_name_encode(db, folder, sizeof(folder)) &&
         snprintf(s.folder, sizeof(s.folder), "%s/%s", ls_symbols.data_dir, folder) < PATH_MAX) {
         ls_tree_walk(s.folder, 0, note_stray, &s);
     }

@@ -3,6 +3,7 @@
 
 #include "plugin/provider/mariadb/server/patches.h"
 
+#include "wsrep/os/process.h"
 #include "wsrep/os/thread.h"
 
 #include <dlfcn.h>
@@ -26,23 +27,70 @@ struct entry {
 static const struct entry entries[] = {LS_SYMBOLS(ENTRY, ENTRY)};
 #define ENTRIES (sizeof(entries) / sizeof(entries[0]))
 
-/* The entries that are used without patches: the server's services for plugins. server_version only
- * tells a server from another program that loads a provider. */
+/* The entries that are used without patches. The headers that MariaDB installs for plugins declare
+ * each of them, which the test unpatched_memory checks. */
 static const char *const public_symbols[] = {
-    "server_version", "sql_service_handler", "encryption_handler", "my_printf_error",
-    "my_error",       "thd_wait_begin",      "thd_wait_end",       "sd_notify",
+    "_current_thd",
+    "encryption_handler",
+    "get_charset",
+    "get_charset_name",
+    "get_charset_number",
+    "get_collation_number",
+    "my_charset_filename",
+    "my_charset_utf8mb3_general_ci",
+    "my_convert",
+    "my_error",
+    "my_file_total_opened",
+    "my_printf_error",
+    "my_thread_end",
+    "my_thread_init",
+    "thd_get_error_context_description",
+    "thd_get_thread_id",
+    "thd_kill_level",
+    "thd_test_options",
+    "thd_wait_begin",
+    "thd_wait_end",
+    "wsrep_thd_LOCK",
+    "wsrep_thd_UNLOCK",
+    "wsrep_thd_transaction_state_str",
 };
+
+/* And these: the table of mysql/service_sql.h, a function of libsystemd, and a text that only tells
+ * a server from another program that loads a provider. */
+static const char *const other_symbols[] = {"sql_service_handler", "sd_notify", "server_version"};
 
 struct ls_symbols ls_symbols;
 
-static bool is_permitted(const struct entry *e)
+static bool is_among(const char *symbol, const char *const *list, size_t count)
 {
-    for (size_t i = 0; i < sizeof(public_symbols) / sizeof(public_symbols[0]); i++) {
-        if (strcmp(e->symbol, public_symbols[i]) == 0) {
+    for (size_t i = 0; i < count; i++) {
+        if (strcmp(symbol, list[i]) == 0) {
             return true;
         }
     }
-    return ls_patches_permit(e->guarantees);
+    return false;
+}
+
+static bool is_permitted(const struct entry *e)
+{
+    return ls_patches_permit(e->guarantees) ||
+           is_among(e->symbol, public_symbols,
+                    sizeof(public_symbols) / sizeof(public_symbols[0])) ||
+           is_among(e->symbol, other_symbols, sizeof(other_symbols) / sizeof(other_symbols[0]));
+}
+
+/* A server changes to its data directory before it loads a provider. The directory that it passes
+ * to the provider is wsrep_data_home_dir, which can be another. */
+static const char *find_data_dir(void)
+{
+    static char path[PATH_MAX];
+
+    if ((ls_symbols.version == NULL && ls_symbols.current == NULL) ||
+        ls_process_directory(path, sizeof(path) - 1) == NULL) {
+        return NULL;
+    }
+    memcpy(path + strlen(path), "/", sizeof("/"));
+    return path;
 }
 
 size_t ls_symbols_size(const void *address)
@@ -101,6 +149,7 @@ void ls_symbols_load(void)
                 is_permitted(&entries[i]) ? dlsym(RTLD_DEFAULT, entries[i].symbol) : NULL;
             memcpy((char *)&ls_symbols + entries[i].offset, (void *)&address, sizeof(address));
         }
+        ls_symbols.data_dir = find_data_dir();
         size_t size = size_of("read_only");
         ls_symbols.read_only_size = size > 0 && size <= sizeof(long long) ? size : 1;
         ls_symbols.replicas_lock_size = size_of("LOCK_active_mi");

@@ -214,8 +214,8 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     /* CREATE OR REPLACE TABLE ... SELECT is noticed before it drops the old table */              \
     FN(LS_FOR_REPLACE, current_db, "thd_current_db", const struct ls_server_text *, void *thd)     \
     FN(LS_FOR_REPLACE, client_charset, "thd_charset", const void *, void *thd)                     \
-    VAR(LS_FOR_REPLACE, utf8mb3, "my_charset_utf8mb3_general_ci", const void)                      \
-    FN(LS_FOR_REPLACE, convert, "my_convert", unsigned, char *to, unsigned room,                   \
+    VAR(LS_FOR_REPLACE | LS_FOR_KEYS, utf8mb3, "my_charset_utf8mb3_general_ci", const void)        \
+    FN(LS_FOR_REPLACE | LS_FOR_KEYS, convert, "my_convert", unsigned, char *to, unsigned room,     \
        const void *to_charset, const char *from, unsigned len, const void *from_charset,           \
        unsigned *errors)                                                                           \
     VAR(LS_FOR_REPLACE, lower_case_names, "lower_case_table_names", const unsigned)                \
@@ -331,6 +331,8 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     /* the server's SQL service for plugins */                                                     \
     VAR(LS_FOR_OWN_SESSION | LS_FOR_TRANSPARENT, sql, "sql_service_handler",                       \
         const struct ls_sql_service)                                                               \
+    FN(0, begin_thread, "my_thread_init", char, void)                                              \
+    FN(0, end_thread, "my_thread_end", void, void)                                                 \
     FN(LS_FOR_DIGESTS, charset, "get_charset", const void *, unsigned collation,                   \
        unsigned long flags)                                                                        \
     /* InnoDB's settings */                                                                        \
@@ -433,9 +435,8 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     VAR(0, reject_queries, "wsrep_reject_queries", const volatile unsigned long)                   \
     VAR(0, donor_rejects_queries, "wsrep_sst_donor_rejects_queries", const volatile char)          \
     /* the definitions of indexes */                                                               \
-    FN(LS_FOR_KEYS | LS_FOR_REFUSED_DDL | LS_FOR_REPLACE | LS_FOR_TRANSPARENT, file_name,          \
-       "_Z21tablename_to_filenamePKcPcm", unsigned, const char *name, char *out, size_t size)      \
-    VAR(LS_FOR_KEYS | LS_FOR_TRANSPARENT, data_dir, "mysql_real_data_home", const char)            \
+    VAR(LS_FOR_KEYS | LS_FOR_REFUSED_DDL | LS_FOR_REPLACE | LS_FOR_TRANSPARENT, file_charset,      \
+        "my_charset_filename", const void)                                                         \
     VAR(LS_FOR_KEYS | LS_FOR_TRANSPARENT, opened_files, "my_file_total_opened",                    \
         const unsigned long)                                                                       \
     /* the texts of keys in conflict reports */                                                    \
@@ -456,6 +457,7 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
 
 struct ls_symbols {
     LS_SYMBOLS(LS_SYMBOL_FN, LS_SYMBOL_VAR)
+    const char *data_dir;  /* the working directory of a server, with a final slash */
     size_t read_only_size; /* a bool up to MariaDB 11, an enum of a long's size since 12 */
     size_t replicas_lock_size, replayers_lock_size;
     size_t binlog_table_size, alter_table_size, ticket_table_size;

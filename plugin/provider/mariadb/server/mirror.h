@@ -1,0 +1,37 @@
+/* Keeps copies of the server's variables on a node that may not use their symbols (patches.h), and
+ * points the fields of ls_symbols at those copies. They begin with the options of the server's
+ * start. Once the storage engines are up, a thread reads them by SQL five times a second, so a copy
+ * can be that much behind a SET GLOBAL. */
+#ifndef LS_PROVIDER_MARIADB_SERVER_MIRROR_H
+#define LS_PROVIDER_MARIADB_SERVER_MIRROR_H
+
+#include "plugin/provider/mariadb/server/server.h"
+
+#include "wsrep/base/error.h"
+
+#include <stdbool.h>
+#include <stdint.h>
+
+/* Call it at init, after ls_symbols_load(). It does nothing on a node with all patches. It fails if
+ * the server offers no SQL service and has settings that are unsafe without one. */
+enum ls_rc ls_mirror_open(struct ls_error *err);
+/* Nothing below may be called otherwise, except for the next two functions. */
+bool ls_mirror_is_open(void);
+
+/* Starts the thread when the storage engines are up, and waits for its first reading. */
+void ls_mirror_start(void);
+void ls_mirror_stop(void);
+
+/* Whether the server has begun to open its storage engines. */
+bool ls_mirror_storage_is_open(void);
+/* Sets wsrep_gtid_domain_id, as soon as the server can execute SQL. False: it never can. */
+bool ls_mirror_set_gtid_domain(uint32_t domain);
+enum ls_replicas ls_mirror_replicas(void);
+/* Returns as ls_session_write_obstacle() does. */
+const char *ls_mirror_write_obstacle(void);
+
+unsigned ls_mirror_flush_at_commit(void); /* innodb_flush_log_at_trx_commit */
+unsigned ls_mirror_flush_timeout(void);   /* innodb_flush_log_at_timeout */
+const char *ls_mirror_redo_dir(void);     /* innodb_log_group_home_dir */
+
+#endif

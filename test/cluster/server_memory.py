@@ -1,0 +1,87 @@
+#!/usr/bin/env python3
+"""server_memory.py PID: prints what a patch could have changed in a running mariadbd, in a form that two servers share.
+
+That is the protection of its pages, a digest of its code and constants, each word of its relocated tables, and each
+pointer to code in its variables and in the handlertons of its storage engines. An address is printed as file+offset."""
+import bisect
+import hashlib
+import os
+import struct
+import subprocess
+import sys
+
+ENGINES_MAX = 64
+PLUGIN_WORDS = 12  # of an st_plugin_int, one of which points to the handlerton
+
+
+class Server:
+    def __init__(self, pid):
+        self.memory = os.open(f"/proc/{pid}/mem", os.O_RDONLY)
+        self.maps, self.bases = [], {}
+        with open(f"/proc/{pid}/maps") as maps:
+            for line in maps:
+                span, access, _, _, _, *path = line.split()
+                start, end = (int(part, 16) for part in span.split("-"))
+                self.maps.append((start, end, access, path[0] if path else ""))
+                self.bases.setdefault(self.maps[-1][3], start)
+        self.starts = [mapping[0] for mapping in self.maps]
+        self.program = next(path for path in self.bases if os.path.basename(path) == "mariadbd")
+        self.base = self.bases[self.program]
+        listed = subprocess.check_output(["nm", "-D", "--defined-only", self.program], text=True)
+        self.symbols = {name: int(address, 16) for address, _, name in map(str.split, listed.splitlines())}
+        self.names = sorted((address, name) for name, address in self.symbols.items())
+
+    def mapping(self, address):
+        found = self.maps[bisect.bisect(self.starts, address) - 1]
+        return found if found[0] <= address < found[1] else (0, 0, "", "")
+
+    def words(self, address, count):
+        return struct.unpack(f"{count}Q", os.pread(self.memory, 8 * count, address))
+
+    def show(self, word):
+        _, _, access, path = self.mapping(word)
+        if path.startswith("/"):
+            return f"{os.path.basename(path)}+{word - self.bases[path]:x}"
+        return "memory" if access else f"{word:x}"
+
+    def place(self, address):
+        start, name = self.names[bisect.bisect(self.names, (address - self.base, "~")) - 1]
+        return f"{name}+{address - self.base - start:x}"
+
+    def is_code(self, word):
+        return "x" in self.mapping(word)[2]
+
+
+def print_program(server):
+    own = [mapping for mapping in server.maps if mapping[3] == server.program]
+    last_code = max(end for _, end, access, _ in own if "x" in access)
+    constants = min(start for start, _, _, _ in own if start >= last_code)
+    for start, end, access, _ in own:
+        print(f"pages {start - server.base:x}-{end - server.base:x} {access}")
+        if start <= constants:
+            print("digest", hashlib.sha256(os.pread(server.memory, end - start, start)).hexdigest())
+        elif "w" not in access:
+            for i, word in enumerate(server.words(start, (end - start) // 8)):
+                print("table", server.place(start + 8 * i), server.show(word))
+    start = min(start for start, _, access, _ in own if "w" in access)
+    for i, word in enumerate(server.words(start, (server.base + server.symbols["_end"] - start) // 8)):
+        if server.is_code(word):
+            print("variable", server.place(start + 8 * i), server.show(word))
+
+
+def print_engines(server):
+    """A handlerton comes from my_malloc(), which keeps a block's size two words before it."""
+    for plugin in filter(None, server.words(server.base + server.symbols["hton2plugin"], ENGINES_MAX)):
+        name_at, length, *fields = server.words(plugin, PLUGIN_WORDS)
+        name = os.pread(server.memory, length, name_at).decode()
+        for block in (field for field in fields if "w" in server.mapping(field)[2]):
+            size = server.words(block - 16, 1)[0] & ~7
+            for i, word in enumerate(server.words(block, size // 8) if 256 <= size <= 2048 else ()):
+                if server.is_code(word):
+                    print("engine", name, i, server.show(word))
+
+
+if __name__ == "__main__":
+    running = Server(sys.argv[1])
+    print_program(running)
+    print_engines(running)
