@@ -147,6 +147,8 @@ PARTS = {
                             "settings --a {peer} --pairs 1 --only catch-up"]),
     "alter": Part(alter, ["alter --rows 500000 --pairs 1"]),
     "replicas": Part(as_printed, ["replicas"]),
+    "unpatched": Part(as_printed, [SETTINGS + "patches-yes-flush0 patches-no-flush0 patches-yes-flush1 "
+                                              "patches-no-flush1 patches-yes-binlog patches-no-binlog"]),
     "disks": Part(disks, [HEADLINE_SETTINGS + "disks --results {directory}/disks.jsonl"]),
     "orders": Part(as_printed, ["orders --a {peer} --baseline={baseline} --pairs 4 --seconds 4 --ist-pairs 4"]),
 }

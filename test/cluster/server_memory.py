@@ -10,8 +10,15 @@ import struct
 import subprocess
 import sys
 
+PROVIDERS = ("provider.so", "libgalera_smm.so")
+PT_LOAD, PT_GNU_RELRO, PF_W = 1, 0x6474e552, 2
 ENGINES_MAX = 64
 PLUGIN_WORDS = 12  # of an st_plugin_int, one of which points to the handlerton
+
+
+def exported(path):
+    listed = subprocess.check_output(["nm", "-D", "--defined-only", path], text=True)
+    return {name.split("@")[0]: int(address, 16) for address, _, name in map(str.split, listed.splitlines())}
 
 
 class Server:
@@ -27,8 +34,10 @@ class Server:
         self.starts = [mapping[0] for mapping in self.maps]
         self.program = next(path for path in self.bases if os.path.basename(path) == "mariadbd")
         self.base = self.bases[self.program]
-        listed = subprocess.check_output(["nm", "-D", "--defined-only", self.program], text=True)
-        self.symbols = {name: int(address, 16) for address, _, name in map(str.split, listed.splitlines())}
+        self.symbols = exported(self.program)
+        # The server itself looks these up, in any provider.
+        self.entries = {base + address: name for path, base in self.bases.items() if os.path.basename(path) in PROVIDERS
+                        for name, address in exported(path).items() if name.startswith("wsrep_")}
         self.names = sorted((address, name) for name, address in self.symbols.items())
 
     def mapping(self, address):
@@ -38,7 +47,15 @@ class Server:
     def words(self, address, count):
         return struct.unpack(f"{count}Q", os.pread(self.memory, 8 * count, address))
 
+    def segments(self):
+        offset, count = struct.unpack_from("32xQ16xH", os.pread(self.memory, 64, self.base))
+        headers = os.pread(self.memory, 56 * count, self.base + offset)
+        for kind, flags, address, size in struct.iter_unpack("II8xQ16xQ8x", headers):
+            yield kind, flags & PF_W, self.base + address, size
+
     def show(self, word):
+        if word in self.entries:
+            return self.entries[word]
         _, _, access, path = self.mapping(word)
         if path.startswith("/"):
             return f"{os.path.basename(path)}+{word - self.bases[path]:x}"
@@ -53,20 +70,18 @@ class Server:
 
 
 def print_program(server):
-    own = [mapping for mapping in server.maps if mapping[3] == server.program]
-    last_code = max(end for _, end, access, _ in own if "x" in access)
-    constants = min(start for start, _, _, _ in own if start >= last_code)
-    for start, end, access, _ in own:
-        print(f"pages {start - server.base:x}-{end - server.base:x} {access}")
-        if start <= constants:
-            print("digest", hashlib.sha256(os.pread(server.memory, end - start, start)).hexdigest())
-        elif "w" not in access:
-            for i, word in enumerate(server.words(start, (end - start) // 8)):
-                print("table", server.place(start + 8 * i), server.show(word))
-    start = min(start for start, _, access, _ in own if "w" in access)
-    for i, word in enumerate(server.words(start, (server.base + server.symbols["_end"] - start) // 8)):
-        if server.is_code(word):
-            print("variable", server.place(start + 8 * i), server.show(word))
+    for start, end, access, path in server.maps:
+        if path == server.program:
+            print(f"pages {start - server.base:x}-{end - server.base:x} {access}")
+    for kind, is_writable, start, size in server.segments():
+        if kind == PT_LOAD and not is_writable:
+            print("digest", hashlib.sha256(os.pread(server.memory, size, start)).hexdigest())
+        elif kind in (PT_LOAD, PT_GNU_RELRO):
+            for i, word in enumerate(server.words(start, size // 8)):
+                if kind == PT_GNU_RELRO:
+                    print("table", server.place(start + 8 * i), server.show(word))
+                elif server.is_code(word):
+                    print("variable", server.place(start + 8 * i), server.show(word))
 
 
 def print_engines(server):

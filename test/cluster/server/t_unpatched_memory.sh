@@ -26,7 +26,7 @@ for part in '^digest ' '^table _ZTV10MDL_ticket' '^variable error_handler_hook' 
 done
 expect_silent "without patches nothing differs from the server under galera-4" diff "$LS_WORK/memory1" "$LS_WORK/memory2"
 diff "$LS_WORK/memory1" "$LS_WORK/memory3" >"$LS_WORK/memory_patched"
-for part in 'pages ' 'variable _ZTV.* provider.so' 'variable error_handler_hook.* provider.so' 'engine InnoDB .* provider.so'; do
+for part in 'pages ' 'table _ZTV.* provider.so' 'variable error_handler_hook.* provider.so' 'engine InnoDB .* provider.so'; do
     expect "with patches it finds $part" has _patched "^> $part"
 done
 
