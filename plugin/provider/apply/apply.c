@@ -144,6 +144,7 @@ bool ls_apply_present(struct ls_provider *p, void *recv_ctx, const wsrep_ws_hand
     void *rewritten = ls_cascade_tables_rewrite(flags, &events);
     void *unlimited = NULL;
     if ((flags & LS_WS_ISOLATION) == 0) {
+        events.len = ls_session_applicable_size(events.ptr, events.len);
         ls_exempt_rows();
         unlimited = ls_ws_is_fragment(flags) ? ls_applier_limits_lift_in_fragment(&events) : NULL;
     }
@@ -170,8 +171,9 @@ bool ls_apply_replay(struct ls_provider *p, void *trx_ctx, const wsrep_ws_handle
         size_t size = 0;
         void *replacing =
             retry.failures > 0 ? ls_ctas_replacing(data->ptr, data->len, &size) : NULL;
-        const wsrep_buf_t events = replacing != NULL ? (wsrep_buf_t){replacing, size} : *data;
+        wsrep_buf_t events = replacing != NULL ? (wsrep_buf_t){replacing, size} : *data;
 
+        events.len = ls_session_applicable_size(events.ptr, events.len);
         ls_exempt_rows();
         ls_retry_begin(&retry);
         ok = p->server.apply(trx_ctx, handle, flags, &events, meta, &exit_loop) == WSREP_CB_SUCCESS;

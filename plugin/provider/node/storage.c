@@ -13,11 +13,13 @@
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/table_locks.h"
 #include "plugin/provider/node/binlog.h"
+#include "plugin/provider/node/binlog_report.h"
 #include "plugin/provider/node/commit_settings.h"
 #include "plugin/provider/node/fulltext.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/source_start.h"
 
+#include "sst/state/recovery_marks.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/file.h"
 #include "wsrep/os/process.h"
@@ -36,6 +38,30 @@ static void keep_order(struct ls_provider *p)
         ls_innodb_require_syncs(&p->innodb,
                                 "this node is an asynchronous replica: after a crash it "
                                 "would apply its source's last transactions twice");
+    }
+}
+
+static void follow_settings(void *ctx)
+{
+    struct ls_provider *p = ctx;
+
+    if (atomic_load(&p->state.storage_up)) {
+        keep_order(p);
+    }
+}
+
+/* Reports a crash with patches that is followed by a start without them. Only the hook can keep the
+ * write-sets that InnoDB has lost out of the binary log, which has them already. */
+static void check_binlog_lead(struct ls_provider *p)
+{
+    const char *dir = ls_saved_state_dir(p->data.saved);
+
+    if (ls_mirror_is_open() && !atomic_load(&p->binlog.hooked) && ls_server_has_binlog() &&
+        ls_recovery_mark_is_set(dir, LS_MARK_BINLOG)) {
+        ls_binlog_report(
+            "The binary log can have the last transactions twice: this node has crashed with "
+            "patches, and has started without them (server.patches)");
+        (void)ls_recovery_mark_clear(dir, LS_MARK_BINLOG, NULL);
     }
 }
 
@@ -59,13 +85,14 @@ void ls_node_storage_up(struct ls_provider *p)
     const bool is_first = !atomic_load(&p->state.storage_up);
 
     if (is_first) {
-        ls_mirror_start();
+        ls_mirror_start(follow_settings, p);
         ls_layouts_verify();
     }
     ls_hooks_install(LS_HOOKS_ENGINES_UP);
     if (is_first) {
         ls_compat_recheck(&p->compat, &p->innodb);
         ls_node_binlog_open(p);
+        check_binlog_lead(p);
         ls_read_lock_watch(sync_for_snapshot, p);
         ls_client_reads_watch(note_read, p);
         ls_fulltext_open(ls_saved_state_dir(p->data.saved));
@@ -93,8 +120,8 @@ void ls_node_storage_watch(struct ls_provider *p)
     struct ls_engine *e = ls_node_use_engine(p);
     unsigned seconds = ls_innodb_flush_timeout(&p->innodb);
 
-    if (atomic_load(&p->state.storage_up)) {
-        keep_order(p);
+    if (!ls_mirror_is_open()) { /* whose thread does this: it takes SQL, which can wait */
+        follow_settings(p);
     }
     if (e == NULL) {
         return;

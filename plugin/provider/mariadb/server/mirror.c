@@ -82,6 +82,8 @@ static struct {
     ls_cond changed;
     ls_thread thread;
     bool is_running, has_read;
+    void (*follow)(void *ctx);
+    void *ctx;
 } reader;
 
 /* ---- the options of the start ---- */
@@ -353,17 +355,20 @@ static void *run(void *arg)
         if (++readings % READINGS_FOR_REPLICAS == 0) {
             atomic_store(&replicas, find_replicas());
         }
+        reader.follow(reader.ctx);
     } while (await_next_reading());
     ls_own_session_close(&session);
     return NULL;
 }
 
-void ls_mirror_start(void)
+void ls_mirror_start(void (*follow)(void *ctx), void *ctx)
 {
     ls_mutex_lock(&lock);
     if (is_open && !reader.is_running && ls_own_session_known()) {
         ls_cond_init(&reader.changed);
         reader.has_read = false;
+        reader.follow = follow;
+        reader.ctx = ctx;
         reader.is_running = ls_thread_start(&reader.thread, "ls-settings", run, NULL);
         while (reader.is_running && !reader.has_read) {
             ls_cond_wait(&reader.changed, &lock);

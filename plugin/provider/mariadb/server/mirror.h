@@ -18,8 +18,9 @@ enum ls_rc ls_mirror_open(struct ls_error *err);
 /* Nothing below may be called otherwise, except for the next two functions. */
 bool ls_mirror_is_open(void);
 
-/* Starts the thread when the storage engines are up, and waits for its first reading. */
-void ls_mirror_start(void);
+/* Starts the thread when the storage engines are up, and waits for its first reading. The thread
+ * calls `follow` after each reading. */
+void ls_mirror_start(void (*follow)(void *ctx), void *ctx);
 void ls_mirror_stop(void);
 
 /* Whether the server has begun to open its storage engines. */

@@ -45,6 +45,7 @@ static const char *const public_symbols[] = {
     "my_thread_end",
     "my_thread_init",
     "thd_get_error_context_description",
+    "thd_get_error_number",
     "thd_get_thread_id",
     "thd_kill_level",
     "thd_test_options",
@@ -148,6 +149,9 @@ void ls_symbols_load(void)
             void *address =
                 is_permitted(&entries[i]) ? dlsym(RTLD_DEFAULT, entries[i].symbol) : NULL;
             memcpy((char *)&ls_symbols + entries[i].offset, (void *)&address, sizeof(address));
+        }
+        if (ls_symbols.status == NULL && ls_patches_admitted() != LS_PATCHES_ALL) {
+            ls_symbols.status = ls_symbols.error_number; /* a release build gives 0 for no error */
         }
         ls_symbols.data_dir = find_data_dir();
         size_t size = size_of("read_only");
