@@ -4,7 +4,6 @@
 #include "plugin/provider/mariadb/server/transparent.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
-#include "plugin/provider/node/transparent.h"
 
 #include "sst/state/recovery_marks.h"
 #include "wsrep/base/logger.h"
@@ -89,13 +88,6 @@ void ls_engine_choice_follow(struct ls_provider *p)
                 "cluster.other_engines=%s'",
                 ls_engine_policy_name(asked), ls_engine_policy_name(ls_engine_choice()),
                 ls_engine_policy_name(asked));
-    }
-    if ((now == LS_ENGINES_CONVERT || now == LS_ENGINES_REFUSE) &&
-        ls_node_transparent_hooks(p) == LS_HOOKS_LACKING) {
-        ls_warn("cluster.other_engines=%s may have no effect on statements that this node gets, "
-                "because its server lacks internals (lockstep_server_missing). Create tables on "
-                "another node",
-                ls_engine_policy_name(now));
     }
 }
 

@@ -122,7 +122,7 @@ static const char *convertible_engine(const struct ls_table_name *t)
     return ls_engines_convertible(engine, strlen(engine));
 }
 
-static bool is_converted(const struct ls_table_name *t)
+bool ls_to_innodb_has_converted(const struct ls_table_name *t)
 {
     struct ls_frm frm;
 
@@ -391,8 +391,9 @@ bool ls_to_innodb_alter(void (*catch_up)(void), bool *ok)
 
     if ((c.text != NULL || depends_on_label) && find_table(&text, &t)) {
         catch_up();
-        is_done = c.text != NULL ? alter_engine(&text, &c, &t, choice, ok)
-                                 : is_converted(&t) && alter_converted(&text, &c, &t, ok);
+        is_done = c.text != NULL
+                      ? alter_engine(&text, &c, &t, choice, ok)
+                      : ls_to_innodb_has_converted(&t) && alter_converted(&text, &c, &t, ok);
     }
     free(c.text);
     return is_done;

@@ -4,6 +4,8 @@
 #ifndef LS_PROVIDER_DDL_ORIGIN_TO_INNODB_H
 #define LS_PROVIDER_DDL_ORIGIN_TO_INNODB_H
 
+#include "plugin/sql/statement.h"
+
 #include <stdbool.h>
 
 /* Intercepts CREATE TABLE from now on. ls_statement_session_init() must have succeeded. */
@@ -12,5 +14,8 @@ void ls_to_innodb_start(void);
 /* Before each ALTER TABLE. True: it was refused or executed in another form, and *ok is its result.
  * catch_up() waits until this node has applied what it has received. */
 bool ls_to_innodb_alter(void (*catch_up)(void), bool *ok);
+
+/* Whether the table has the label of a converted one. It needs no hook. */
+bool ls_to_innodb_has_converted(const struct ls_table_name *t);
 
 #endif

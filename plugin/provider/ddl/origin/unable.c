@@ -1,6 +1,7 @@
 /* See unable.h. */
 #include "plugin/provider/ddl/origin/unable.h"
 
+#include "plugin/provider/ddl/origin/to_innodb.h"
 #include "plugin/provider/ddl/rules/conversion.h"
 #include "plugin/provider/mariadb/abilities.h"
 #include "plugin/provider/mariadb/formats/rewrite.h"
@@ -12,12 +13,15 @@
 #include "plugin/provider/mariadb/server/table_traits.h"
 #include "plugin/provider/mariadb/server/transparent.h"
 #include "plugin/provider/node/abilities.h"
+#include "plugin/provider/node/engine_choice.h"
 #include "plugin/provider/node/event_fence.h"
+#include "plugin/sql/clauses.h"
 #include "plugin/sql/engines.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #define TEXT_SIZE 512 /* the server cuts an error there */
 #define REFUSED "Refused, and no node has changed. "
@@ -65,14 +69,14 @@ static bool needs_shared_events(const struct ls_statement *st)
                                       !ls_frm_is_missing("mysql", LS_EVENT_TABLE));
 }
 
-/* Whether the switch would give InnoDB to the statement's table. That is its first key, or for
- * ALTER TABLE one of the first two. */
+/* Whether cluster.other_engines would convert or refuse the statement's table. That is its first
+ * key, or for ALTER TABLE one of the first two. */
 static bool needs_conversion(const struct ls_statement *st, const struct ls_sql_text *text,
                              const wsrep_key_t *keys, size_t count)
 {
     bool is_converted = false;
 
-    if (!ls_transparent_is_on() || st->target != LS_ON_TABLE) {
+    if (ls_engine_choice() == LS_ENGINES_KEEP || st->target != LS_ON_TABLE) {
         return false;
     }
     char *converted = ls_engines_convert(text, ls_session_default_engine()).text;
@@ -85,6 +89,28 @@ static bool needs_conversion(const struct ls_statement *st, const struct ls_sql_
     }
     free(converted);
     return is_converted;
+}
+
+/* Whether ALTER TABLE gives a converted table a foreign key, which another node would leave out. */
+static bool needs_ignored_key(const struct ls_sql_text *text, const wsrep_key_t *keys, size_t count)
+{
+    struct ls_lexer s = ls_lexer_begin(text);
+    char table[LS_TABLE_NAME_SIZE];
+    struct ls_table_name n;
+    struct ls_alter alter;
+
+    if (ls_engine_choice() != LS_ENGINES_CONVERT || !ls_clauses_read_alter(text, &alter) ||
+        alter.names_innodb || !ls_lexer_seek(&s, "REFERENCES")) {
+        return false;
+    }
+    (void)ls_lexer_unquote(&alter.table.name, table, sizeof(table));
+    for (size_t i = 0; i < count; i++) {
+        if (ls_refuse_name_of(&keys[i], &n) && strcasecmp(n.table, table) == 0 &&
+            ls_to_innodb_has_converted(&n)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* Returns the message for the client, or NULL. The switch leaves the statements of an asynchronous
@@ -104,8 +130,13 @@ static const char *own_refusal(const wsrep_key_t *keys, size_t count,
     }
     if (ls_node_abilities_lack(LS_CAN_CONVERT_ENGINES) &&
         needs_conversion(&st, text, keys, count)) {
-        return REFUSED "This node cannot convert a table to InnoDB for cluster.transparent: its "
+        return REFUSED "This node cannot convert a table to InnoDB for cluster.other_engines: its "
                        "server " LACKS ". Give the table ENGINE=InnoDB, or use another node";
+    }
+    if (ls_node_abilities_lack(LS_CAN_CONVERT_ENGINES) && needs_ignored_key(text, keys, count)) {
+        return REFUSED "This node cannot leave out a foreign key of a converted table: its "
+                       "server " LACKS
+                       ". Add ENGINE=InnoDB to enforce the key, or use another node";
     }
     return NULL;
 }
