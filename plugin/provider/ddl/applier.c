@@ -11,6 +11,7 @@
 #include "plugin/provider/mariadb/formats/rewrite.h"
 #include "plugin/provider/mariadb/formats/summary.h"
 #include "plugin/provider/mariadb/hooks/exempt.h"
+#include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/sql/statement.h"
@@ -99,8 +100,41 @@ static bool check_premise(struct ls_provider *p, const struct ls_ddl_run *r)
     return false;
 }
 
-void ls_remote_toi_reword(struct ls_remote_toi *t, const char *text, wsrep_buf_t *data)
+/* Puts innodb_strict_mode=OFF into the text of a statement on a table. Returns the new events, for
+ * free(). NULL: it is another statement. */
+static void *without_strict_mode(wsrep_buf_t events, size_t *size)
 {
+    struct ls_rewrite_query query;
+    void *copy = NULL;
+
+    if (!ls_rewrite_read(events.ptr, events.len, &query)) {
+        return NULL;
+    }
+    const struct ls_statement st = ls_statement_parse(&query.text);
+    if ((st.target == LS_ON_TABLE || st.target == LS_ON_INDEX) && st.verb != LS_VERB_DROP) {
+        size_t len = 0;
+        char *text = ls_clauses_add_settings(&query.text, "innodb_strict_mode=OFF", &len);
+
+        copy = ls_rewrite_text(events.ptr, events.len, (struct ls_piece){text, len}, size);
+        free(text);
+    }
+    free(query.memory);
+    return copy;
+}
+
+static void replace_events(struct ls_remote_toi *t, void *events, size_t size, wsrep_buf_t *data)
+{
+    if (events != NULL) {
+        free(t->rewritten);
+        t->rewritten = events;
+        *data = (wsrep_buf_t){events, size};
+    }
+}
+
+void ls_remote_toi_reword(struct ls_provider *p, struct ls_remote_toi *t, uint32_t flags,
+                          const char *text, wsrep_buf_t *data)
+{
+    bool is_strict;
     size_t size = 0;
 
     const char *zone = ls_session_time_zone(true);
@@ -110,10 +144,10 @@ void ls_remote_toi_reword(struct ls_remote_toi *t, const char *text, wsrep_buf_t
         *data = (wsrep_buf_t){t->rewritten, size};
     }
     void *spelt = ls_session_settings_spell_out(data->ptr, data->len, &size);
-    if (spelt != NULL) {
-        free(t->rewritten);
-        t->rewritten = spelt;
-        *data = (wsrep_buf_t){spelt, size};
+    replace_events(t, spelt, size, data);
+    if ((flags & LS_WS_STRICT_OFF) != 0 && !ls_innodb_get_strict(&p->innodb, &is_strict)) {
+        void *lax = without_strict_mode(*data, &size);
+        replace_events(t, lax, size, data);
     }
 }
 
@@ -167,7 +201,7 @@ bool ls_remote_toi_decide(struct ls_provider *p, void *recv_ctx, const struct ls
     const char *text = next == LS_NEXT_EXECUTE || t->builds ? NULL
                        : next == LS_NEXT_DROP               ? drop
                                                             : LS_STATEMENT_NOTHING;
-    ls_remote_toi_reword(t, text, data);
+    ls_remote_toi_reword(p, t, view->header.flags, text, data);
     return true;
 }
 
@@ -185,6 +219,8 @@ void ls_remote_toi_end(struct ls_provider *p, struct ls_remote_toi *t, bool vote
     struct ls_ddl_ending e = {
         .error = ls_remote_toi_leave(t), .passed = voted, .unsure = t->skipped};
 
+    t->run.is_blind =
+        t->watch.connection == NULL && !voted && !t->skipped && ls_server_has_tables();
     e.incidental = ls_ddl_is_incidental(p, e.error) &&
                    !ls_ddl_has_failed_by_own_rows(&t->run, e.error) &&
                    !ls_summary_is(t->run.events.ptr, t->run.events.len, ls_statement_maintains);

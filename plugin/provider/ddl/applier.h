@@ -29,8 +29,9 @@ void ls_remote_toi_begin(struct ls_provider *p, struct ls_remote_toi *t);
 void ls_remote_toi_end(struct ls_provider *p, struct ls_remote_toi *t, bool voted);
 
 /* The parts of those three that decide a statement's effect. A restore calls only these, with
- * t->run.events set. text: NULL, or what replaces the statement. */
-void ls_remote_toi_reword(struct ls_remote_toi *t, const char *text, wsrep_buf_t *data);
+ * t->run.events set. flags: the write-set's. text: NULL, or what replaces the statement. */
+void ls_remote_toi_reword(struct ls_provider *p, struct ls_remote_toi *t, uint32_t flags,
+                          const char *text, wsrep_buf_t *data);
 void ls_remote_toi_enter(struct ls_remote_toi *t);
 /* Returns the statement's error, as ls_hidden_error_end() does. */
 unsigned ls_remote_toi_leave(struct ls_remote_toi *t);

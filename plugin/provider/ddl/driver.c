@@ -392,9 +392,24 @@ static enum ls_ddl_next pass_over_failure(struct ls_provider *p, const struct ls
     return LS_NEXT_UNKNOWN;
 }
 
+/* Whether the definition files prove that the statement has succeeded. */
+static bool has_taken_effect(struct ls_provider *p, const struct ls_ddl_run *r)
+{
+    if (!r->is_atomic || !r->before.known) {
+        return false;
+    }
+    const struct ls_definitions now = read_definitions(p, r);
+    return now.known && ls_definitions_fingerprint(&now) != ls_definitions_fingerprint(&r->before);
+}
+
+/* A node that cannot see its error contradicts no other, and seconds its origin's (rule 70). */
 enum ls_ddl_next ls_ddl_run_end(struct ls_provider *p, struct ls_ddl_run *r,
                                 const struct ls_ddl_ending *e)
 {
+    const bool may_have_failed = r->is_blind && !has_taken_effect(p, r);
+    struct ls_ddl_event end = {.type = LS_DDL_END, .ending = *e};
+
+    end.ending.unsure |= may_have_failed;
     ls_table_cache_end_statement();
     ls_sorted_end_statement();
     ls_event_fence_end_statement();
@@ -406,14 +421,15 @@ enum ls_ddl_next ls_ddl_run_end(struct ls_provider *p, struct ls_ddl_run *r,
         ls_replacements_meet(p, r->seqno, r->note.ptr, r->note.len,
                              e->error != 0 ? ls_refusal_misses_table(e->error) : e->passed);
     }
-    enum ls_ddl_next next =
-        ls_ddl_drive(p, r->seqno, (struct ls_ddl_event){.type = LS_DDL_END, .ending = *e}, NULL);
+    enum ls_ddl_next next = ls_ddl_drive(p, r->seqno, end, NULL);
     if ((next == LS_NEXT_VOTE || next == LS_NEXT_REPORT) &&
         ls_ddl_failure_is_harmless(r, e->error)) {
         return pass_over_failure(p, r, e->error);
     }
     if (next == LS_NEXT_SUCCEEDED) {
         ls_streams_statement_succeeded(&p->streams, r->seqno);
+    } else if (may_have_failed) {
+        ls_outcome_failed(p, r->seqno, &r->origin, LS_ER_UNKNOWN_ERROR, LS_DDL_REPORT_NONE);
     } else if (next == LS_NEXT_UNKNOWN || e->error == 0) {
         ls_outcome_unknown(p, r->seqno);
     } else {

@@ -42,10 +42,11 @@ struct ls_ddl_run {
     struct ls_uuid origin;    /* only for an applier */
     wsrep_buf_t events, note; /* as they are in its write-set */
     struct ls_definitions before;
-    bool marked;                  /* the caller ends the mark when the seqno has passed */
-    enum ls_ddl_report report;    /* of its error, once it has ended */
-    bool keeps_content;           /* it changes no definition and no row, such as ANALYZE TABLE */
-    bool is_atomic;               /* ls_ddl_is_atomic() */
+    bool marked;               /* the caller ends the mark when the seqno has passed */
+    enum ls_ddl_report report; /* of its error, once it has ended */
+    bool keeps_content;        /* it changes no definition and no row, such as ANALYZE TABLE */
+    bool is_atomic;            /* ls_ddl_is_atomic() */
+    bool is_blind; /* the server may have hidden an error that this applier cannot see */
     struct ls_gtid_counter gtids; /* before it */
     bool drops_database, replaces_database;
     bool drops;      /* its verb is DROP */

@@ -235,7 +235,7 @@ static bool apply_statement(struct ls_provider *p, void *recv_ctx, struct turn *
     wsrep_buf_t data = {t->events, t->item.size};
     struct ls_remote_toi toi = {.run.events = data};
 
-    ls_remote_toi_reword(&toi, NULL, &data);
+    ls_remote_toi_reword(p, &toi, t->item.flags, NULL, &data);
     ls_remote_toi_enter(&toi);
     if (t->item.has_failed) {
         ls_stand_in_refuse_begin();

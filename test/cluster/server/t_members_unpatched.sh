@@ -30,6 +30,14 @@ must sql 1 "CREATE TABLE t.m (n INT); INSERT INTO t.m SELECT seq FROM t.seq_1_to
 expect "it applies a completed ALTER TABLE, and one that is built ahead" sql 1 "ALTER TABLE t.m ADD id SERIAL; ALTER TABLE t.m ADD KEY (n)"
 expect "and a table that only innodb_strict_mode=OFF accepts" sql 1 "SET innodb_strict_mode = OFF;
     CREATE TABLE t.lax (id INT PRIMARY KEY) ROW_FORMAT=FIXED"
+must sql 1 "INSERT INTO t.m (n) VALUES (1)"
+for i in 1 3; do
+    expect "DDL of node$i that fails on all nodes fails for its client" refused 1062 $i "ALTER TABLE t.m ADD UNIQUE (n)"
+    expect "  as does DDL on what exists" refused 1050 $i "CREATE TABLE t.m (n INT)"
+    expect "  or does not" refused 1051 $i "DROP TABLE t.none"
+    expect "  and no node leaves" eventually all_synced 1 2 3
+done
+expect "  or is suspected" eventually ctl_exits 0 1 status
 must sql 1 "SET GLOBAL log_bin_trust_function_creators = ON"
 must sql 3 "SET GLOBAL log_bin_trust_function_creators = OFF"
 writing="FUNCTION t.f() RETURNS INT MODIFIES SQL DATA RETURN 1"
