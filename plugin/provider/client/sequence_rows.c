@@ -6,6 +6,7 @@
 #include "plugin/provider/mariadb/server/local_sql.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/transparent.h"
+#include "plugin/provider/node/abilities.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/sql/rewrite.h"
 
@@ -144,9 +145,10 @@ static void visit_all(struct job *j, ls_sequence_handler *fn)
     ls_sequence_values_visit(NULL, NULL);
 }
 
+/* Without its hook, a visit would really set the sequence. */
 static void report_rows(struct job *j)
 {
-    j->has_session = ls_own_session_known();
+    j->has_session = ls_own_session_known() && !ls_node_abilities_lack(LS_CAN_SHARE_SEQUENCES);
     if (j->has_session) {
         (void)ls_own_session_open(&j->session); /* if that fails, so does the first query */
         run_query(j, LIST, add_visit);
