@@ -355,9 +355,13 @@ INLINE void check_plugins()
 INLINE void check_objects()
 {
     FIELD(ls_server_net, vio, NET, vio);
+    FIELD(ls_server_net, buffer_end, NET, buff_end);
+    FIELD(ls_server_net, packet, NET, read_pos);
     FIELD(ls_server_net, fd, NET, fd);
     FIELD(ls_server_net, server_status, NET, return_status);
     FIELD(ls_server_net, connection, NET, thd);
+    FIELD_FROM(ls_server_statement, id, Statement, id, AT(Statement, id));
+    FIELD_FROM(ls_server_statement, text, Statement, query_string.string, AT(Statement, id));
     // It begins at the first boundary of a word after the message.
     const size_t after_message = (AT(Diagnostics_area, m_message) + MYSQL_ERRMSG_SIZE + 7) / 8 * 8;
     const size_t bulk_flag = AT(Diagnostics_area, is_bulk_execution) - after_message;

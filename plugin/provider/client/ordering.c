@@ -110,8 +110,8 @@ static enum ls_rc refuse(uint32_t flags, const char *reason)
 static enum ls_rc complete(struct ls_provider *p, struct ls_trx *trx, struct walk *w)
 {
     ls_fill_set_finish(w->removed, SIZE_MAX);
-    trx->ids_seen = trx->id_tables != 0 ? ls_monitor_position(&p->apply_order) : 0;
-    if (ls_node_fills_missed(p, trx) || ls_generated_ids_are_overtaken(trx->id_tables, trx->id) ||
+    trx->ids_seen = trx->id_tables.count > 0 ? ls_monitor_position(&p->apply_order) : 0;
+    if (ls_node_fills_missed(p, trx) || ls_generated_ids_are_overtaken(&trx->id_tables, trx->id) ||
         (trx->may_repeat_ids && !ls_generated_ids_are_of_period(trx->id))) {
         atomic_fetch_add(&p->counters.local_cert_failures, 1);
         return LS_E_BUSY;

@@ -127,9 +127,8 @@ enum ls_rc ls_row_keys_add(struct ls_provider *p, struct ls_trx *trx, const wsre
     for (size_t i = 0; i < count && i < PARTS; i++) {
         row.parts[i] = (struct ls_piece){key->key_parts[i].ptr, key->key_parts[i].len};
     }
-    const uint64_t id_table = count == PARTS ? ls_generated_ids_table_of_key(row.parts) : 0;
-    trx->id_tables |= id_table;
-    if (count == PARTS && row.parts[ROW].len > 0 && id_table == 0) {
+    if (count == PARTS && row.parts[ROW].len > 0 &&
+        !ls_generated_ids_note_key(row.parts, &trx->id_tables)) {
         return add_row(p, trx, &row);
     }
     if (count == ROW) {

@@ -172,6 +172,7 @@ static void trx_free(struct ls_trx *trx)
 {
     ls_ws_builder_destroy(trx->builder);
     ls_key_names_free(&trx->key_names);
+    ls_id_tables_free(&trx->id_tables);
     forget_rows(&trx->rows);
     ls_cond_destroy(&trx->cond);
     ls_mutex_destroy(&trx->lock);

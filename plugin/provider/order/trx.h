@@ -39,6 +39,7 @@
 #include "plugin/provider/order/key_names.h"
 
 #include "certification/order/fills.h"
+#include "certification/order/id_rule.h"
 #include "gcomm/engine/engine.h"
 #include "plugin/binlog/statement_time.h"
 #include "wsrep/base/uuid.h"
@@ -128,7 +129,7 @@ struct ls_trx {
     uint64_t early_savepoints; /* a bit for the hash of each that was sent before that row */
     /* Tables with generated ids that no index keeps unique (mariadb/hooks/generated_ids.h), and a
      * seqno up to which no write-set has inserted into them while it ran. */
-    uint64_t id_tables;
+    struct ls_id_tables id_tables;
     int64_t ids_seen;
     bool may_repeat_ids; /* it has written any such table, also with cluster.transparent off */
     bool meets_consecutive_ids;     /* owned by client/unshared.c, like the next */

@@ -5,6 +5,7 @@
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/client/converted_writes.h"
 #include "plugin/provider/ddl/compare.h"
+#include "plugin/provider/mariadb/hooks/generated_ids.h"
 #include "plugin/provider/mariadb/server/connections.h"
 #include "plugin/provider/mariadb/server/services.h"
 #include "plugin/provider/mariadb/server/session.h"
@@ -658,6 +659,11 @@ static void add_transparent(struct ls_provider *p, struct text *t)
 {
     begin(t, "transparent");
     more(t, "%s", atomic_load(&p->recv->transparent_since) > 0 ? "ON" : "OFF");
+    begin(t, "last_generated_id_time");
+    const int64_t generated_s = ls_generated_ids_last_time();
+    if (generated_s != 0) {
+        more(t, "%" PRId64, generated_s);
+    }
     begin(t, "other_engines");
     more(t, "%s", ls_engine_policy_name(ls_engine_choice()));
     begin(t, "converted_rollbacks");

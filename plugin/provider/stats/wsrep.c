@@ -4,6 +4,7 @@
 
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/ddl/change.h"
+#include "plugin/provider/mariadb/hooks/generated_ids.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/stats/rotation.h"
@@ -373,6 +374,7 @@ void ls_wsrep_stats_reset(wsrep_t *self)
     ls_monitor_reset_stats(&p->apply_order);
     ls_monitor_reset_stats(&p->commit_order);
     ls_queue_reset_stats(&p->queue);
+    ls_generated_ids_forget_time();
     uint64_t now = atomic_load(&c->send_now);
     atomic_store(&c->send_max, now);
     atomic_store(&c->send_min, now);

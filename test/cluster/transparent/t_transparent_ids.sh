@@ -93,6 +93,13 @@ must on 1 "INSERT INTO t (v) VALUES (2)"
 expect_silent "without a unique index, inserts of one node do not conflict" session a COMMIT
 expect_same "  and have their own ids" 1:1,2:2 "$(rows 2)"
 
+# Of so many tables, some have the same hash modulo 64.
+must on 1 "$(printf 'CREATE TABLE t%d (id INT AUTO_INCREMENT, day INT, PRIMARY KEY (id, day));' 0 {10..20} 99)"
+must is_silent session a "BEGIN; INSERT INTO t0 (day) VALUES (1)"
+must on 2 "$(printf 'INSERT INTO t%d (day) VALUES (1);' {10..20} 99)"
+must on 1 "SELECT 1 FROM t99 INTO @applied"
+expect_silent "nor do those of another node into other tables" session a COMMIT
+
 for value in no yes; do
     must renew "(id INT AUTO_INCREMENT, v INT, PRIMARY KEY (id, v))"
     must is_silent session a "BEGIN; INSERT INTO t (v) VALUES (1)"

@@ -17,6 +17,8 @@
 #include "plugin/provider/mariadb/server/victim.h"
 
 #include "wsrep/api/wsrep_api.h"
+#include "wsrep/os/clock.h"
+#include "wsrep/os/thread.h"
 
 #include <stdatomic.h>
 #include <string.h>
@@ -26,18 +28,16 @@
 /* An index's key begins with a lower byte, and a row's digest is longer. */
 #define KEY_MARK 0xff
 #define KEY_SIZE (1 + sizeof(uint64_t))
-#define TABLE_BITS 64
 
 static size_t fields_at;
 static int (*usual_write)(void *handler, const uint8_t *row);
 static int (*usual_update)(void *handler, const uint8_t *before, const uint8_t *after);
 
-/* For each set of tables, the first transaction id that has seen the last applied insert. */
-static _Atomic uint64_t seen_from[TABLE_BITS];
-static _Thread_local uint64_t applied_to;
-/* The first transaction id that has the step of ids since the switch last changed. */
-static _Atomic uint64_t period_from;
+static ls_mutex history_lock = LS_MUTEX_STATIC; /* no other lock is taken inside it */
+static struct ls_id_history history;
+static _Thread_local struct ls_id_tables applied_to; /* by this applier's present write-set */
 static atomic_bool is_period_on;
+static _Atomic int64_t last_generated_s;
 
 /* The last row of this thread, if it had a generated id and another duplicate. REPLACE writes it
  * again, and the id then counts as given. */
@@ -46,12 +46,9 @@ static _Thread_local struct attempt {
     uint64_t trx_id, id;
 } failed;
 
-static uint64_t set_of(const struct ls_piece name[2])
+static uint64_t table_of(const struct ls_piece name[2])
 {
-    const uint64_t hash =
-        ls_hash64_seeded(name[1].data, name[1].len, ls_hash64(name[0].data, name[0].len));
-
-    return UINT64_C(1) << hash % TABLE_BITS;
+    return ls_hash64_seeded(name[1].data, name[1].len, ls_hash64(name[0].data, name[0].len));
 }
 
 /* Of the row that is being written; 0: none. */
@@ -116,7 +113,7 @@ static bool may_repeat_ids(const void *handler, struct ls_piece name[2])
            ls_generated_ids_may_repeat(name);
 }
 
-static int claim(void *connection, const struct ls_piece name[2], uint64_t id)
+static int add_key(void *connection, const struct ls_piece name[2], uint64_t id)
 {
     uint8_t bytes[KEY_SIZE] = {KEY_MARK};
     const wsrep_buf_t parts[] = {
@@ -139,6 +136,15 @@ static int lose(void *connection)
     return LS_HA_ERR_LOCK_DEADLOCK;
 }
 
+static void note_time(void)
+{
+    const int64_t now_s = ls_clock_wall_ms() / 1000;
+
+    if (atomic_load(&last_generated_s) != now_s) { /* most rows then write no shared memory */
+        atomic_store(&last_generated_s, now_s);
+    }
+}
+
 static int check_local(void *connection, void *top, const uint8_t *row, int error, bool is_new)
 {
     const struct attempt before = failed;
@@ -155,19 +161,33 @@ static int check_local(void *connection, void *top, const uint8_t *row, int erro
     if (now.id == 0 || now.trx_id == UINT64_MAX) {
         return error;
     }
-    if (error == LS_HA_ERR_FOUND_DUPP_KEY && !ls_id_step_is_forced()) {
-        if (is_id_taken(top, row, now.id)) {
-            return lose(connection);
+    struct ls_id_row facts = {LS_ID_ROW_FAILED, .is_transparent = ls_transparent_is_on()};
+    if (error == 0) {
+        facts.result = LS_ID_ROW_WRITTEN;
+        if (facts.is_transparent && ls_open_table_name(top, name) == LS_OPEN_TABLE_PERMANENT) {
+            facts.may_repeat = ls_generated_ids_may_repeat(name);
+            note_time();
         }
-        failed = now;
+    } else if (error == LS_HA_ERR_FOUND_DUPP_KEY) {
+        facts.has_own_step = ls_id_step_is_forced();
+        facts.result =
+            is_id_taken(top, row, now.id) ? LS_ID_ROW_SAME_ID : LS_ID_ROW_OTHER_DUPLICATE;
     }
-    return error == 0 && ls_transparent_is_on() && may_repeat_ids(top, name)
-               ? claim(connection, name, now.id)
-               : error;
+    switch (ls_id_action_for(&facts)) {
+    case LS_ID_ADD_KEY:
+        return add_key(connection, name, now.id);
+    case LS_ID_ABORT:
+        return lose(connection);
+    case LS_ID_REMEMBER:
+        failed = now;
+        break;
+    case LS_ID_GO_ON:
+        break;
+    }
+    return error;
 }
 
-/* The switch is read after the write, since the other row is ordered after the view. A statement
- * that has reserved its ids, on any node, may outlast the view that turns it off. */
+/* The switch is read after the write, since the other row is ordered after the view. */
 static int check(void *handler, const uint8_t *row, int error, bool is_new)
 {
     if (!ls_transparent_has_been_on()) {
@@ -183,7 +203,7 @@ static int check(void *handler, const uint8_t *row, int error, bool is_new)
         return check_local(connection, top, row, error, is_new);
     }
     if (is_new && ls_transparent_is_on() && may_repeat_ids(top, name)) {
-        applied_to |= set_of(name);
+        ls_id_tables_add(&applied_to, table_of(name));
     }
     return error;
 }
@@ -251,39 +271,47 @@ bool ls_generated_ids_see_inserts(void)
     return usual_write != NULL;
 }
 
-uint64_t ls_generated_ids_table_of_key(const struct ls_piece parts[3])
+bool ls_generated_ids_note_key(const struct ls_piece parts[3], struct ls_id_tables *tables)
 {
-    return parts[2].len == KEY_SIZE && *(const uint8_t *)parts[2].data == KEY_MARK ? set_of(parts)
-                                                                                   : 0;
+    const bool is_id = parts[2].len == KEY_SIZE && *(const uint8_t *)parts[2].data == KEY_MARK;
+
+    if (is_id) {
+        ls_id_tables_add(tables, table_of(parts));
+    }
+    return is_id;
 }
 
 void ls_generated_ids_note_applied(void)
 {
-    for (; applied_to != 0; applied_to &= applied_to - 1) {
-        _Atomic uint64_t *slot = &seen_from[__builtin_ctzll(applied_to)];
-        const uint64_t next = ls_victim_next_transaction_id();
-        uint64_t old = atomic_load(slot);
-
-        while (old < next && !atomic_compare_exchange_weak(slot, &old, next)) {
-        }
+    if (applied_to.count == 0) {
+        return;
     }
+    ls_mutex_lock(&history_lock);
+    for (size_t i = 0; i < applied_to.count; i++) {
+        ls_id_history_note(&history, applied_to.at[i], ls_victim_next_transaction_id());
+    }
+    ls_mutex_unlock(&history_lock);
+    ls_id_tables_free(&applied_to);
 }
 
-bool ls_generated_ids_are_overtaken(uint64_t tables, uint64_t trx_id)
+bool ls_generated_ids_are_overtaken(const struct ls_id_tables *tables, uint64_t trx_id)
 {
-    for (; tables != 0; tables &= tables - 1) {
-        if (atomic_load(&seen_from[__builtin_ctzll(tables)]) > trx_id) {
-            return true;
-        }
+    if (tables->count == 0) {
+        return false;
     }
-    return false;
+    ls_mutex_lock(&history_lock);
+    const bool are = ls_id_may_be_taken(&history, tables, trx_id);
+    ls_mutex_unlock(&history_lock);
+    return are;
 }
 
 void ls_generated_ids_begin_period(bool is_on)
 {
     const uint64_t next = ls_victim_next_transaction_id();
 
-    atomic_store(&period_from, next != UINT64_MAX ? next : 0);
+    ls_mutex_lock(&history_lock);
+    history.period_from = next != UINT64_MAX ? next : 0;
+    ls_mutex_unlock(&history_lock);
     atomic_store(&is_period_on, is_on); /* last, so that no older transaction goes by it */
 }
 
@@ -294,5 +322,18 @@ bool ls_generated_ids_period_is_on(void)
 
 bool ls_generated_ids_are_of_period(uint64_t trx_id)
 {
-    return trx_id >= atomic_load(&period_from);
+    ls_mutex_lock(&history_lock);
+    const bool are = ls_id_is_of_period(&history, trx_id);
+    ls_mutex_unlock(&history_lock);
+    return are;
+}
+
+int64_t ls_generated_ids_last_time(void)
+{
+    return atomic_load(&last_generated_s);
+}
+
+void ls_generated_ids_forget_time(void)
+{
+    atomic_store(&last_generated_s, 0);
 }
