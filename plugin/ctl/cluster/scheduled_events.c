@@ -88,8 +88,13 @@ static bool is_transparent(const struct ls_ctl_node *n)
     return ls_ctl_status_is(n, "lockstep_transparent", "ON");
 }
 
+static bool is_writer(const struct ls_ctl_node *n)
+{
+    return strcmp(ls_ctl_writer_name(n), n->name) == 0;
+}
+
 /* For each event's name in SQL: {"row", "nodes" that run it, "seen", "intended", "scheduled",
- * "unknown" if it may be disabled on purpose, "shared" if it is that and enabled}. */
+ * "unknown" if it may be disabled on purpose, "shared" if it is that and enabled, "on_writer"}. */
 static void merge(json_t *events, const struct ls_ctl_node *n, json_t *row)
 {
     LS_AUTO_BUF struct ls_ctl_buf name = {0};
@@ -103,6 +108,9 @@ static void merge(json_t *events, const struct ls_ctl_node *n, json_t *row)
     if (ls_ctl_json_is(row, "status", "ENABLED") &&
         (ls_ctl_json_is(row, "originator", "0") || is_transparent(n))) {
         json_object_set_new(e, "shared", json_true());
+    }
+    if (is_writer(n)) {
+        json_object_set_new(e, "on_writer", json_true());
     }
     if (ls_ctl_json_is(row, "status", "DISABLED")) {
         json_object_set_new(e, "intended", json_true());
@@ -196,7 +204,7 @@ static void conclude_shared(json_t *findings, struct group *g, const struct ls_c
 
         if (scheduler == NULL || strcmp(scheduler, "ON") == 0) {
             any_is_on = any_is_on || scheduler != NULL;
-        } else if (strcmp(ls_ctl_writer_name(n), n->name) == 0) {
+        } else if (is_writer(n)) {
             writer = n->name;
         } else {
             ls_ctl_buf_add(&others, "%s%s", others.size > 0 ? " or " : "", n->name);
@@ -223,6 +231,8 @@ json_t *ls_doctor_event_findings(const struct ls_ctl_cluster *c)
     json_auto_t *events = json_object();
     json_t *findings = json_array(), *e;
     struct group several = {0}, none = {0}, unscheduled = {0}, unknown = {0}, shared = {0};
+    struct group local = {0};
+    bool knows_writer = false;
     struct ls_ctl_cluster nodes = *c;
     const char *name;
 
@@ -231,6 +241,7 @@ json_t *ls_doctor_event_findings(const struct ls_ctl_cluster *c)
         LS_EACH_JSON (row, rows[i]) {
             merge(events, c->nodes[i], row);
         }
+        knows_writer |= rows[i] != NULL && is_transparent(c->nodes[i]) && is_writer(c->nodes[i]);
         json_decref(rows[i]);
     }
     /* A node that was not read, or not named with --node, may be the one that runs it. */
@@ -242,7 +253,8 @@ json_t *ls_doctor_event_findings(const struct ls_ctl_cluster *c)
 
         if (json_object_get(e, "shared") != NULL) {
             json_array_clear(json_object_get(e, "nodes"));
-            add_event(&shared, name, e);
+            add_event(knows_writer && json_object_get(e, "on_writer") == NULL ? &local : &shared,
+                      name, e);
         } else if (runners > 1) {
             add_event(&several, name, e);
         } else if (runners == 0 && has_all && json_object_get(e, "intended") == NULL &&
@@ -262,6 +274,9 @@ json_t *ls_doctor_event_findings(const struct ls_ctl_cluster *c)
                          "Run doctor with an account that can read mysql.lockstep_events. If the "
                          "rows there disagree, ENABLE or DISABLE the event with ALTER EVENT, and "
                          "name its DEFINER.");
+    conclude_without_sql(findings, &local, true, "no node, because the writer lacks it",
+                         "Create it with wsrep_on=ON, as CREATE OR REPLACE EVENT, so that all "
+                         "nodes have it.");
     conclude_shared(findings, &shared, c);
     free((void *)rows);
     return findings;

@@ -1,8 +1,14 @@
-/* Suggests cluster.transparent where applications may rely on a single server. */
+/* Suggests cluster.transparent where applications may rely on a single server, and warns where it
+ * makes their inserts conflict. */
 #include "plugin/ctl/cmd/doctor/checks.h"
 
 #include "gcomm/core/config.h"
 
+#include <stdlib.h>
+
+#define RECENT_S 600
+#define DRAIN_S 30 /* for so long, a former writer may still have its clients */
+#define FIRST_WRITER "the cluster has started" /* so there is no former one */
 #define OWN_SCHEMAS "('mysql', 'sys', 'information_schema', 'performance_schema')"
 #define TABLES "SELECT 1 FROM information_schema.TABLES WHERE TABLE_SCHEMA NOT IN " OWN_SCHEMAS
 
@@ -56,7 +62,52 @@ static void check_transparent(struct ls_doctor *d)
     }
 }
 
+/* Whether the node's clients have recently generated an id, and not just as those of a former
+ * writer. All times are by that node's clock. */
+static bool takes_inserts(struct ls_ctl_node *n)
+{
+    const int64_t last_s = ls_ctl_status_number(n, "lockstep_last_generated_id_time", 0);
+    const int64_t moved_s = ls_ctl_status_number(n, "lockstep_writer_since", 0);
+
+    if (last_s == 0 || !ls_ctl_status_is(n, "lockstep_transparent", "ON") ||
+        (last_s < moved_s + DRAIN_S && !ls_ctl_status_is(n, "lockstep_writer", "ON") &&
+         !ls_ctl_status_is(n, "lockstep_writer_reason", FIRST_WRITER))) {
+        return false;
+    }
+    json_auto_t *rows = ls_ctl_rows(n, "SELECT UNIX_TIMESTAMP() AS now");
+    return ls_ctl_json_number(json_array_get(rows, 0), "now", INT64_MAX) <= last_s + RECENT_S;
+}
+
+static void check_inserts(struct ls_doctor *d)
+{
+    LS_AUTO char *names = NULL;
+    size_t count = 0;
+
+    LS_EACH_NODE (n, d->cluster) {
+        if (ls_doctor_examines(n) && takes_inserts(n)) {
+            LS_AUTO char *label = ls_doctor_label(d, n);
+            char *longer =
+                ls_ctl_format("%s%s%s", count > 0 ? names : "", count > 0 ? ", " : "", label);
+
+            free(names);
+            names = longer;
+            count++;
+        }
+    }
+    if (count > 1) {
+        ls_doctor_report(
+            d, NULL, LS_DOCTOR_WARNING,
+            "Send all writes to the writer, through a load balancer that checks "
+            "/writer. FLUSH STATUS on each node starts a new measurement.",
+            "Clients have inserted rows with AUTO_INCREMENT on several nodes in the "
+            "last %d minutes: %s. With cluster.transparent the nodes generate the same "
+            "ids, so such transactions on one table often get error 1213.",
+            RECENT_S / 60, names);
+    }
+}
+
 const struct ls_doctor_check ls_doctor_transparent_checks[] = {
     {"transparent", .cluster = check_transparent},
+    {"inserts", .cluster = check_inserts},
     {0},
 };
