@@ -8,10 +8,6 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* Of innodb_flush_log_at_trx_commit: those with which a prepared transaction is on the disk. */
-#define LS_FLUSH_AT_PREPARE 1
-#define LS_FLUSH_AT_BOTH 3
-
 struct ls_server_setting;
 struct ls_server_shown;
 struct ls_server_switch;

@@ -1,7 +1,6 @@
 /* See redo_sql.h. The caller's connection is in the middle of a statement, so a thread asks. */
 #include "plugin/provider/mariadb/server/redo_sql.h"
 
-#include "plugin/provider/mariadb/server/innodb.h"
 #include "plugin/provider/mariadb/server/local_sql.h"
 
 #include "wsrep/os/thread.h"

@@ -5,6 +5,10 @@
 
 #include <stdbool.h>
 
+/* Of innodb_flush_log_at_trx_commit: those with which a prepared transaction is on the disk. */
+#define LS_FLUSH_AT_PREPARE 1
+#define LS_FLUSH_AT_BOTH 3
+
 /* Has InnoDB write all commits so far to its redo log, which the caller must then sync. Returns the
  * server's error number; 0: none. */
 unsigned ls_redo_sql_write(void);
