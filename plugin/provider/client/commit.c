@@ -32,6 +32,7 @@
 #include "plugin/provider/mariadb/server/ended_transaction.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/session.h"
+#include "plugin/provider/mariadb/server/size_error.h"
 #include "plugin/provider/mariadb/server/unsynced_commit.h"
 #include "plugin/provider/mariadb/server/victim.h"
 #include "plugin/provider/node/binlog.h"
@@ -55,12 +56,24 @@
 static const char stream_is_gone_text[] = " The stream was rolled back, Error_code: 1213;";
 static const wsrep_buf_t stream_is_gone = {stream_is_gone_text, sizeof(stream_is_gone_text)};
 
+static bool is_about_size(enum ls_rc rc)
+{
+    return rc == LS_E_TOOBIG || rc == LS_E_NOSPC;
+}
+
+static enum ls_size_cause size_cause(enum ls_rc rc)
+{
+    return rc == LS_E_NOSPC ? LS_SIZE_NO_SPACE : LS_SIZE_OVER_LIMIT;
+}
+
 static wsrep_status_t status_of_append(enum ls_rc rc)
 {
     switch (rc) {
     case LS_OK:
         return WSREP_OK;
     case LS_E_TOOBIG:
+    case LS_E_NOSPC:
+        ls_size_error_note(size_cause(rc));
         return WSREP_SIZE_EXCEEDED;
     default:
         return WSREP_NODE_FAIL;
@@ -84,6 +97,7 @@ static struct ls_trx *context_of(struct ls_provider *p, wsrep_ws_handle_t *handl
     }
     if (trx == NULL) {
         trx = ls_trx_create(&p->client->trxs, handle->trx_id);
+        ls_size_error_note(LS_SIZE_OVER_LIMIT); /* a BF abort may have overtaken the last one */
         if (trx != NULL) {
             ls_ws_set_max_size(trx->builder, atomic_load(&p->client->max_ws_size));
             ls_trx_run_on(trx, ls_victim_connection(handle->trx_id));
@@ -153,7 +167,7 @@ wsrep_status_t ls_commit_append_key(wsrep_t *self, wsrep_ws_handle_t *handle,
         trx->append_rc = rc;
     }
     /* The client would see an internal error of InnoDB. The commit fails, and names the limit. */
-    return rc == LS_E_TOOBIG ? WSREP_OK : status_of_append(rc);
+    return is_about_size(rc) ? WSREP_OK : status_of_append(rc);
 }
 
 wsrep_status_t ls_commit_append_data(wsrep_t *self, wsrep_ws_handle_t *handle,
@@ -263,9 +277,8 @@ static wsrep_status_t certify(struct ls_provider *p, struct ls_trx *trx, wsrep_c
     }
     if (trx->append_rc != LS_OK) {
         ls_info("Transaction rolled back: its write-set could not be built (%s).",
-                trx->append_rc == LS_E_TOOBIG
-                    ? "it exceeds repl.max_ws_size; split the transaction or raise that limit"
-                    : ls_rc_name(trx->append_rc));
+                is_about_size(trx->append_rc) ? ls_size_error_advice(size_cause(trx->append_rc))
+                                              : ls_rc_name(trx->append_rc));
         return status_of_append(trx->append_rc);
     }
     if (atomic_load(&p->state.inconsistent)) {
@@ -286,7 +299,7 @@ static wsrep_status_t certify(struct ls_provider *p, struct ls_trx *trx, wsrep_c
     }
     trx->conn = conn;
     if (ls_submit_and_wait(p, trx, flags, trx->id, LS_SUBMIT_UNTIL_ABORTED) == LS_E_TOOBIG) {
-        return WSREP_SIZE_EXCEEDED;
+        return status_of_append(LS_E_NOSPC);
     }
     return certify_decided(p, trx, meta);
 }

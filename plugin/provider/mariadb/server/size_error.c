@@ -19,7 +19,7 @@ const char *ls_size_error_advice(enum ls_size_cause cause)
         return SERVERS_TEXT
             ": the transaction is larger than wsrep_max_ws_size (repl.max_ws_size, at most 2 GB), "
             "and is rolled back. Commit it in smaller parts, or stream it: run \"SET SESSION "
-            "wsrep_trx_fragment_unit='bytes', wsrep_trx_fragment_size=1048576\" first. If it is a "
+            "wsrep_trx_fragment_unit='bytes', wsrep_trx_fragment_size=262144\" first. If it is a "
             "table of a dump, make the dump with --skip-no-autocommit, or load it with that "
             "statement as --init-command";
     case LS_SIZE_NO_SPACE:
