@@ -3,6 +3,7 @@
 #include "plugin/status/endpoint.h"
 #include "plugin/status/provider.h"
 #include "plugin/status/reader.h"
+#include "plugin/status/symbols.h"
 
 #include "wsrep/base/disabled.h"
 
@@ -165,7 +166,7 @@ static struct st_mysql_daemon daemon_info = {MYSQL_DAEMON_INTERFACE_VERSION};
  * because the option --version overwrites server_version. */
 static __attribute__((constructor)) void take_server_version(void)
 {
-    const struct st_maria_plugin *const *built_in = dlsym(RTLD_DEFAULT, "mysql_mandatory_plugins");
+    const struct st_maria_plugin *const *built_in = dlsym(RTLD_DEFAULT, SYMBOL_BUILT_IN_PLUGINS);
 
     for (; built_in != NULL && *built_in != NULL; built_in++) {
         const struct st_mysql_storage_engine *engine = (*built_in)->info;

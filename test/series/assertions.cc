@@ -19,7 +19,6 @@
 
 #include "plugin/provider/mariadb/server/series.h"
 #include "plugin/provider/mariadb/server/structs.h"
-enum { LS_PENDING_NONE, LS_PENDING_COMMIT_ERROR, LS_PENDING_DEADLOCK };
 
 #define COMPARE(name, ours, relation, theirs) \
     asm volatile("# compare " name " %0 " relation " %1" ::"i"((long long)(ours)), "i"((long long)(theirs)))
@@ -101,6 +100,7 @@ INLINE void check_connections()
     IS(LS_WSREP_MODE_APPLIER_SKIP_FK_CHECKS_IN_IST, WSREP_MODE_BF_MARIABACKUP << 1);
     IS(LS_STMT_QUERY_TYPE, THD::STMT_QUERY_TYPE);
     IS(LS_WARN_LEVEL_ERROR, Sql_condition::WARN_LEVEL_ERROR);
+    IS(LS_DA_OK, Diagnostics_area::DA_OK);
     IS(LS_DA_ERROR, Diagnostics_area::DA_ERROR);
     IS(LS_PENDING_NONE, wsrep::e_success);
     IS(LS_PENDING_COMMIT_ERROR, wsrep::e_error_during_commit);
@@ -171,6 +171,9 @@ INLINE void check_slots()
 
 INLINE void check_tables()
 {
+    IS(LS_HA_EXTRA_BEGIN_ALTER_IGNORE_COPY, HA_EXTRA_BEGIN_ALTER_IGNORE_COPY);
+    IS(LS_HA_EXTRA_BEGIN_ALTER_IGNORE_COPY, HA_EXTRA_END_COPY - 1);
+    IS(LS_HA_EXTRA_BEGIN_ALTER_IGNORE_COPY, HA_EXTRA_ABORT_COPY - 2);
     IS(LS_SEQUENCE_READY_TO_USE, SEQUENCE::SEQ_READY_TO_USE);
     IS(LS_SEQUENCE_MARK_AT, AT(SEQUENCE, reserved_until));
     IS(LS_SEQUENCE_MIN_AT, AT(SEQUENCE, min_value));
@@ -365,6 +368,7 @@ INLINE void check_objects()
     // It begins at the first boundary of a word after the message.
     const size_t after_message = (AT(Diagnostics_area, m_message) + MYSQL_ERRMSG_SIZE + 7) / 8 * 8;
     const size_t bulk_flag = AT(Diagnostics_area, is_bulk_execution) - after_message;
+    FIELD_FROM(ls_server_diagnostics, affected_rows, Diagnostics_area, m_affected_rows, after_message);
     FIELD_FROM(ls_server_diagnostics, status, Diagnostics_area, m_status, after_message);
     PLACE(ls_server_diagnostics, flags, bulk_flag == AT(ls_server_diagnostics, flags[1]) ? bulk_flag - 4 : bulk_flag);
     VIRTUAL(ls_parsed, LEX);

@@ -7,7 +7,8 @@ import tempfile
 from pathlib import Path
 
 SUITES = {"10.11": "bookworm", "11.8": "trixie"}  # the release of Debian that has each series
-PARTS = ("VERSION", "include", "sql", "strings", "mysys", "tpool", "wsrep-lib", "storage/innobase/include")
+PARTS = ("VERSION", "include", "sql", "strings", "mysys", "tpool", "wsrep-lib", "storage/innobase/include",
+         "storage/innobase/handler")
 CACHE = Path(os.environ.get("XDG_CACHE_HOME", Path.home() / ".cache")) / "lockstep/server-source"
 
 

@@ -3,6 +3,7 @@
 #include "plugin/provider/client/named_locks.h"
 
 #include "plugin/provider/mariadb/hooks/named_locks.h"
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/lock_waits.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/node/locks.h"
@@ -42,13 +43,18 @@ static void report(enum outcome outcome)
         unsigned code;
         const char *text;
     } errors[] = {
-        [DEADLOCK] = {1213, "Deadlock found when trying to get lock; try restarting transaction"},
-        [FULL] = {1206, "The cluster has reached its limit of 65536 held and awaited named locks"},
-        [NO_QUORUM] = {1047, "Named locks need quorum, which this node has lost"},
-        [TOO_SLOW] = {1205, "Lock wait timeout exceeded: this node is paused, or is behind the "
-                            "cluster for longer than repl.causal_read_timeout"},
-        [OWN_PAUSE] = {1223, "This session has paused the node, so it cannot use the cluster's "
-                             "named locks. Run UNLOCK TABLES first"},
+        [DEADLOCK] = {LS_ER_LOCK_DEADLOCK,
+                      "Deadlock found when trying to get lock; try restarting transaction"},
+        [FULL] = {LS_ER_LOCK_TABLE_FULL,
+                  "The cluster has reached its limit of 65536 held and awaited named locks"},
+        [NO_QUORUM] = {LS_ER_UNKNOWN_COM_ERROR,
+                       "Named locks need quorum, which this node has lost"},
+        [TOO_SLOW] = {LS_ER_LOCK_WAIT_TIMEOUT,
+                      "Lock wait timeout exceeded: this node is paused, or is behind the "
+                      "cluster for longer than repl.causal_read_timeout"},
+        [OWN_PAUSE] = {LS_ER_CANT_UPDATE_WITH_READLOCK,
+                       "This session has paused the node, so it cannot use the cluster's "
+                       "named locks. Run UNLOCK TABLES first"},
     };
 
     if (outcome >= DEADLOCK) {

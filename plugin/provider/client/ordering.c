@@ -30,7 +30,6 @@
 #define FILLS_HELD_MAX 65536
 
 struct walk {
-    unsigned server_version;
     const char *refusal;    /* NULL: the other nodes' servers can apply it */
     const char *difference; /* NULL: they would get the same rows */
     struct ls_order order;
@@ -54,7 +53,7 @@ static void add_event(void *ctx, const struct ls_row_event *e)
         w->leaves_innodb |= !ls_table_has(&w->traits, LS_TRAIT_INNODB | LS_TRAIT_SEQUENCE);
     }
     if (w->refusal == NULL) {
-        w->refusal = ls_applier_fault(w->server_version, &w->traits, e);
+        w->refusal = ls_applier_fault(&w->traits, e);
     }
     if (w->difference == NULL) {
         w->difference = ls_applier_difference(&w->traits, e);
@@ -146,8 +145,7 @@ enum ls_rc ls_ordering_decide(struct ls_provider *p, struct ls_trx *trx, uint32_
     const struct ls_write_facts facts = {.is_flagged = (*flags & LS_WS_PA_UNSAFE) != 0,
                                          .has_secondary_reference =
                                              trx->rows.has_secondary_reference};
-    struct walk w = {.server_version = p->innodb.server_version,
-                     .order = ls_order_begin(&facts),
+    struct walk w = {.order = ls_order_begin(&facts),
                      .may_repeat_ids = trx->may_repeat_ids,
                      .removed = &trx->rows.removed,
                      .claims = ls_stream_claims_begin(p, trx, *flags)};

@@ -3,6 +3,7 @@
 
 #include "plugin/provider/client/reservations.h"
 #include "plugin/provider/mariadb/hooks/sequence_values.h"
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/local_sql.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/transparent.h"
@@ -18,7 +19,6 @@
 
 #define POLL_US 2000
 #define RETRY_US 100000
-#define ER_NO_SUCH_TABLE 1146
 #define LIST                                                                                       \
     "SELECT TABLE_SCHEMA, TABLE_NAME FROM information_schema.TABLES"                               \
     " WHERE TABLE_TYPE = 'SEQUENCE' AND ENGINE = 'InnoDB'"
@@ -124,7 +124,7 @@ static void run_query(struct job *j, const char *text, ls_own_row_fn *fn)
         const unsigned error = ls_own_session_query(&j->session, text, fn, j);
 
         if (!j->must_repeat && !ls_local_sql_has_met_lock(error)) {
-            if (error != 0 && error != ER_NO_SUCH_TABLE) {
+            if (error != 0 && error != LS_ER_NO_SUCH_TABLE) {
                 ls_warn("Cannot compare a sequence with the other nodes (error %u in: %s). Values "
                         "that this node drew before cluster.transparent was turned on may be drawn "
                         "again. Raise the sequence above them with SETVAL()",

@@ -1,6 +1,7 @@
 /* See table_facts.h. */
 #include "plugin/provider/ddl/table_facts.h"
 
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/nested_sql.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/session.h"
@@ -14,8 +15,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define ER_TABLE_NOT_LOCKED 1100
-#define ER_NO_SUCH_TABLE 1146
 #define QUERY_SIZE (4 * LS_TABLE_NAME_SIZE + 256)
 
 enum { FIELD, TYPE, NULLABLE, KEY, DEFAULT_VALUE, EXTRA }; /* of SHOW COLUMNS */
@@ -200,7 +199,7 @@ static struct locked read_locked(const struct ls_table_facts *t, const char *gap
 
     l.error = ls_nested_select(LS_EXISTING_ROWS_SETTINGS, query, one, sizeof(one));
     l.has = one[0] != '\0';
-    l.lacks_lock = l.error == ER_TABLE_NOT_LOCKED || l.error == ER_NO_SUCH_TABLE;
+    l.lacks_lock = l.error == LS_ER_TABLE_NOT_LOCKED || l.error == LS_ER_NO_SUCH_TABLE;
     l.error = l.lacks_lock ? 0 : l.error;
     free(query);
     return l;

@@ -82,6 +82,18 @@ static void test_series(void **state)
     assert_true(check_server(101119, "10.11.19-MariaDB-ubu2204")->untested);
 }
 
+static void test_steps_of_a_copy(void **state)
+{
+    (void)state;
+    (void)check_server(101119, NULL);
+    assert_int_equal(ls_series_copy_step(LS_HA_EXTRA_PREPARE_FOR_RENAME), LS_COPY_NO_STEP);
+    assert_int_equal(ls_series_copy_step(LS_HA_EXTRA_BEGIN_COPY), LS_COPY_BEGINS);
+    assert_int_equal(ls_series_copy_step(LS_HA_EXTRA_BEGIN_ALTER_IGNORE_COPY), LS_COPY_BEGINS);
+    assert_int_equal(ls_series_copy_step(LS_HA_EXTRA_BEGIN_ALTER_IGNORE_COPY + 1), LS_COPY_ENDS);
+    (void)check_server(101111, NULL);
+    assert_int_equal(ls_series_copy_step(LS_HA_EXTRA_BEGIN_COPY + 1), LS_COPY_ENDS);
+}
+
 /* As the server has it among its constants. */
 __attribute__((visibility("default"))) const char compiled_version[] = "\0"
                                                                        "11.8.7-MariaDB";
@@ -242,6 +254,7 @@ int main(void)
         cmocka_unit_test(test_read_only_as_an_enum),
         cmocka_unit_test(test_silent_without_a_server),
         cmocka_unit_test(test_series),
+        cmocka_unit_test(test_steps_of_a_copy),
         cmocka_unit_test(test_series_without_symbols),
         cmocka_unit_test(test_ready_stays_on_while_a_replica_may_run),
         cmocka_unit_test(test_a_shutdown_is_no_running_replica),

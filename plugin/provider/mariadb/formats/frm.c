@@ -13,6 +13,7 @@
  *            of its text (2) and of its name (1), the name and the text */
 #include "plugin/provider/mariadb/formats/frm.h"
 
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/sql/functions.h"
 #include "wsrep/base/cursor.h"
 
@@ -20,72 +21,33 @@
 #include <strings.h>
 
 #define MAGIC 0x01fe
-#define HEADER_SIZE 64
 #define VERSION_AT 2
-#define VERSION_FORMULAS 11 /* older files have another layout for generated columns */
 #define ENGINE_AT 3
 #define AVERAGE_ROW_LENGTH_AT 34
 #define CHOICES_AT 39 /* two bits for each table option */
 #define SEQUENCE_BITS 0x30
 #define SEQUENCE_YES 0x20
 #define PARTITIONS_ENGINE_AT 61
-#define ENGINE_INNODB 12
-#define ENGINE_PARTITION 20
-#define ENGINE_MEMORY 6
-#define ENGINE_MYISAM 9
-#define ENGINE_MERGE 10
-#define ENGINE_ARCHIVE 16
-#define ENGINE_CSV 17
-#define ENGINE_ARIA 42
-#define FORM_SIZE 288
 #define FORM_COLUMNS_AT 258
 #define FORM_NAMES_SIZE_AT 268
 #define FORM_LABELS_SIZE_AT 274
 #define FORM_COMMENTS_SIZE_AT 284
 #define FORM_FORMULAS_SIZE_AT 286
-#define FORMULAS_HEAD 16
-#define FORMULA_VIRTUAL 0
-#define FORMULA_STORED 1 /* the last kind that is a generated column */
-#define FORMULA_DEFAULT 2
 #define COLUMN_SIZE 17
 #define COLUMN_TYPE_AT 13
 #define COLUMN_OFFSET_AT 5 /* from 1 */
 #define COLUMN_ROLE_AT 10
-#define ROLE_AUTO_INCREMENT 15
-#define ROLE_DEFAULT_NOW 21
-#define ROLE_UPDATE_NOW 22
-#define ROLE_ALWAYS_NOW 23
-#define COLUMN_TIMESTAMP 7
-#define COLUMN_TIMESTAMP_2 17
 #define HISTORY_BY_SIZE "PARTITION BY SYSTEM_TIME LIMIT "
 #define PART_SIZE 9
-#define COLUMN_NUMBER_MASK 0x3fff
 #define MANY_INDEXES 0x80
-#define INDEX_NOT_UNIQUE 0x0001
-#define INDEX_FULLTEXT 0x0080
-#define INDEX_SPATIAL 0x0400
-#define ALGORITHM_RTREE 2
-#define ALGORITHM_FULLTEXT 4
-#define ALGORITHM_LONG_HASH 5 /* the last one that is known */
-#define COLUMN_SIGNED 0x0001
-#define COLUMN_NULLABLE 0x8000
-#define COLUMN_SCALE_SHIFT 8
-#define COLUMN_SCALE_MASK 0x3f
+#define INDEX_NOT_UNIQUE LS_HA_NOSAME
 #define NAME_MARK 0xff
-#define EXTRA_PERIOD 3
-#define EXTRA_SYSTEM_PERIOD 4
-#define EXTRA_INDEX_FLAGS 5 /* the last known one that a server may ignore */
-#define EXTRA_ENGINE_OPTIONS 128
-#define EXTRA_PLUGIN_TYPES 130
-#define EXTRA_WITHOUT_OVERLAPS 131
 #define DOC_ID_COLUMN "FTS_DOC_ID"
 #define PACKED_TWO_BYTES 252
 #define INDEXES_AT 6
 #define INDEXES_SIZE_AT 47
 #define COLUMN_FLAGS_AT 8
-#define COLUMN_HEX_LABELS 0x1000
 #define COLUMN_LABELS_AT 12
-#define COLLATION_UTF8MB4 45
 
 struct columns {
     const uint8_t *bytes;
@@ -132,16 +94,17 @@ static void read_extras(struct ls_reader r, struct columns *out)
     unsigned kind;
 
     while (next_extra(&r, &kind, &item)) {
-        if (kind == EXTRA_PLUGIN_TYPES) {
+        if (kind == LS_EXTRA2_FIELD_DATA_TYPE_INFO) {
             out->plugin_types = item;
-        } else if (kind == EXTRA_SYSTEM_PERIOD) {
+        } else if (kind == LS_EXTRA2_PERIOD_FOR_SYSTEM_TIME) {
             out->traits |= LS_TRAIT_VERSIONED;
             out->traits |= is_by_transaction(out, item) ? LS_TRAIT_BY_TRANSACTION : 0;
             out->row_end = ls_get_u32(&item) >> 16;
-        } else if (kind == EXTRA_PERIOD || kind == EXTRA_WITHOUT_OVERLAPS) {
+        } else if (kind == LS_EXTRA2_APPLICATION_TIME_PERIOD ||
+                   kind == LS_EXTRA2_PERIOD_WITHOUT_OVERLAPS) {
             out->traits |= LS_TRAIT_PERIOD;
-        } else if (kind > EXTRA_WITHOUT_OVERLAPS ||
-                   (kind > EXTRA_INDEX_FLAGS && kind < EXTRA_ENGINE_OPTIONS)) {
+        } else if (kind > LS_EXTRA2_PERIOD_WITHOUT_OVERLAPS ||
+                   (kind > LS_EXTRA2_INDEX_FLAGS && kind < LS_EXTRA2_ENGINE_TABLEOPTS)) {
             out->traits |= LS_TRAIT_UNKNOWN;
         }
     }
@@ -202,10 +165,10 @@ static void find_formulas(const uint8_t *bytes, size_t size, size_t form, struct
     (void)ls_get_view(&r, size_at(bytes, size, form + FORM_LABELS_SIZE_AT) +
                               size_at(bytes, size, form + FORM_COMMENTS_SIZE_AT));
     const uint8_t *formulas = ls_get_view(&r, len);
-    if (r.failed || (len > 0 && bytes[VERSION_AT] < VERSION_FORMULAS)) {
+    if (r.failed || (len > 0 && bytes[VERSION_AT] < LS_FRM_VER_EXPRESSSIONS)) {
         out->traits |= LS_TRAIT_UNKNOWN;
     } else if (len > 0) {
-        out->formulas = reader_at(formulas, len, FORMULAS_HEAD);
+        out->formulas = reader_at(formulas, len, LS_FRM_VCOL_NEW_BASE_SIZE);
     }
 }
 
@@ -232,13 +195,14 @@ static bool has_plugin_type(const struct columns *columns, size_t number)
 
 static bool find_columns(const void *bytes, size_t size, size_t extra_size, struct columns *out)
 {
-    struct ls_reader r = reader_at(bytes, size, HEADER_SIZE);
+    struct ls_reader r = reader_at(bytes, size, LS_FRM_HEADER_SIZE);
     const uint8_t *extra = ls_get_view(&r, extra_size);
     size_t form = ls_get_u32(&r);
     struct ls_reader counts = reader_at(bytes, size, form + FORM_COLUMNS_AT);
 
     out->count = ls_get_u16(&counts);
-    struct ls_reader list = reader_at(bytes, size, form + FORM_SIZE + ls_get_u16(&counts));
+    struct ls_reader list =
+        reader_at(bytes, size, form + LS_FRM_FORMINFO_SIZE + ls_get_u16(&counts));
     out->bytes = ls_get_view(&list, out->count * COLUMN_SIZE);
     if (r.failed || counts.failed || list.failed) {
         return false;
@@ -302,17 +266,17 @@ static void describe_column(const struct columns *columns, size_t number, struct
         out->type = LS_TYPE_OF_PLUGIN;
     }
     out->collation = (uint16_t)(column[14] | column[11] << 8);
-    out->scale = (flags >> COLUMN_SCALE_SHIFT) & COLUMN_SCALE_MASK;
-    out->is_signed = (flags & COLUMN_SIGNED) != 0;
-    out->nullable = (flags & COLUMN_NULLABLE) != 0;
-    out->generated = has_formula(columns, number - 1, FORMULA_STORED);
-    out->is_virtual = has_formula(columns, number - 1, FORMULA_VIRTUAL);
+    out->scale = (flags >> LS_FIELDFLAG_DEC_SHIFT) & LS_FIELDFLAG_MAX_DEC;
+    out->is_signed = (flags & LS_FIELDFLAG_DECIMAL) != 0;
+    out->nullable = (flags & LS_FIELDFLAG_MAYBE_NULL) != 0;
+    out->generated = has_formula(columns, number - 1, LS_VCOL_GENERATED_STORED);
+    out->is_virtual = has_formula(columns, number - 1, LS_VCOL_GENERATED_VIRTUAL);
 }
 
 static bool read_part(struct ls_reader *r, const struct columns *columns, struct ls_index *index,
                       struct ls_index_part *out)
 {
-    size_t number = ls_get_u16(r) & COLUMN_NUMBER_MASK; /* from 1 */
+    size_t number = ls_get_u16(r) & LS_FIELD_NR_MASK; /* from 1 */
 
     (void)ls_get_view(r, 5); /* offset in the row, flags, type */
     out->bytes = ls_get_u16(r);
@@ -335,7 +299,7 @@ static bool read_index(struct ls_reader *r, const struct columns *columns, struc
     unsigned algorithm = ls_get_u8(r);
     (void)ls_get_u16(r); /* block size */
     bool ok = parts > 0 && parts <= LS_INDEX_PARTS_MAX;
-    index->hashed = algorithm == ALGORITHM_LONG_HASH;
+    index->hashed = algorithm == LS_HA_KEY_ALG_LONG_HASH;
     index->unique = (flags & INDEX_NOT_UNIQUE) == 0;
     index->part_count = parts;
     index->labels_used = 0;
@@ -343,13 +307,13 @@ static bool read_index(struct ls_reader *r, const struct columns *columns, struc
         index->parts[i] = (struct ls_index_part){0};
         ok = read_part(r, columns, index, &index->parts[i]);
     }
-    if (algorithm == ALGORITHM_RTREE || (flags & INDEX_SPATIAL) != 0) {
+    if (algorithm == LS_HA_KEY_ALG_RTREE || (flags & LS_HA_SPATIAL) != 0) {
         *traits |= LS_TRAIT_SPATIAL;
     }
-    if (algorithm == ALGORITHM_FULLTEXT || (flags & INDEX_FULLTEXT) != 0) {
+    if (algorithm == LS_HA_KEY_ALG_FULLTEXT || (flags & LS_HA_FULLTEXT) != 0) {
         *traits |= LS_TRAIT_FULLTEXT;
     }
-    *traits |= algorithm > ALGORITHM_LONG_HASH ? LS_TRAIT_UNKNOWN : 0;
+    *traits |= algorithm > LS_HA_KEY_ALG_LONG_HASH ? LS_TRAIT_UNKNOWN : 0;
     *traits |= ok ? ls_traits_of_index(index) : 0;
     return ok;
 }
@@ -376,9 +340,9 @@ bool ls_frm_is_of_other_engine(const void *bytes, size_t size)
     struct ls_reader header = ls_reader_init(bytes, size);
     const uint8_t *at = bytes;
 
-    return size >= HEADER_SIZE && ls_get_u16(&header) == MAGIC &&
-           at[at[ENGINE_AT] == ENGINE_PARTITION ? PARTITIONS_ENGINE_AT : ENGINE_AT] !=
-               ENGINE_INNODB;
+    return size >= LS_FRM_HEADER_SIZE && ls_get_u16(&header) == MAGIC &&
+           at[at[ENGINE_AT] == LS_DB_TYPE_PARTITION_DB ? PARTITIONS_ENGINE_AT : ENGINE_AT] !=
+               LS_DB_TYPE_INNODB;
 }
 
 /* Leaves *indexes at the first one. */
@@ -387,7 +351,7 @@ static bool read_head(const void *bytes, size_t size, struct columns *columns,
 {
     struct ls_reader header = ls_reader_init(bytes, size);
 
-    if (size < HEADER_SIZE || ls_get_u16(&header) != MAGIC) {
+    if (size < LS_FRM_HEADER_SIZE || ls_get_u16(&header) != MAGIC) {
         return false;
     }
     (void)ls_get_u16(&header); /* version, engine */
@@ -425,7 +389,7 @@ static void note_id(const struct columns *columns, const struct ls_index *index,
         const size_t number = index->parts[i].column - 1U;
         const uint8_t *column = columns->bytes + number * COLUMN_SIZE;
 
-        if (column[COLUMN_ROLE_AT] == ROLE_AUTO_INCREMENT) {
+        if (column[COLUMN_ROLE_AT] == LS_FIELD_NEXT_NUMBER) {
             has_id = true;
             out->type = column[COLUMN_TYPE_AT];
             out->offset = (uint16_t)(size_at(column, COLUMN_SIZE, COLUMN_OFFSET_AT) - 1);
@@ -448,7 +412,7 @@ static bool has_varying_default(const struct columns *columns)
         (void)ls_get_view(&r, ls_get_u8(&r));
         const char *text = (const char *)ls_get_view(&r, len);
 
-        if (r.failed || kind != FORMULA_DEFAULT) {
+        if (r.failed || kind != LS_VCOL_DEFAULT) {
             continue;
         }
         for (struct ls_lexer s = ls_lexer_begin(&(struct ls_sql_text){text, len, 0}); s.size > 0;
@@ -468,10 +432,10 @@ static void note_automatic(const struct columns *columns, struct ls_frm *out)
         const uint8_t *column = columns->bytes + i * COLUMN_SIZE;
         const uint8_t type = column[COLUMN_TYPE_AT], role = column[COLUMN_ROLE_AT];
 
-        if ((type == COLUMN_TIMESTAMP || type == COLUMN_TIMESTAMP_2) && role >= ROLE_DEFAULT_NOW &&
-            role <= ROLE_ALWAYS_NOW) {
+        if ((type == LS_MYSQL_TYPE_TIMESTAMP || type == LS_MYSQL_TYPE_TIMESTAMP2) &&
+            role >= LS_FIELD_TIMESTAMP_DN && role <= LS_FIELD_TIMESTAMP_DNUN) {
             out->stamped |= ls_set_of_number(i);
-            out->restamped |= role >= ROLE_UPDATE_NOW ? ls_set_of_number(i) : 0;
+            out->restamped |= role >= LS_FIELD_TIMESTAMP_UN ? ls_set_of_number(i) : 0;
         }
         if (i == columns->row_end && (columns->traits & LS_TRAIT_VERSIONED) != 0) {
             out->row_end_offset = (uint16_t)(size_at(column, COLUMN_SIZE, COLUMN_OFFSET_AT) - 1);
@@ -496,16 +460,16 @@ bool ls_frm_parse(const void *bytes, size_t size, unsigned index_number, struct 
     out->row_end = columns.row_end;
     note_automatic(&columns, out);
     out->has_history_by_size =
-        header[ENGINE_AT] == ENGINE_PARTITION &&
+        header[ENGINE_AT] == LS_DB_TYPE_PARTITION_DB &&
         memmem(bytes, size, HISTORY_BY_SIZE, strlen(HISTORY_BY_SIZE)) != NULL;
-    out->has_innodb_partitions =
-        header[ENGINE_AT] == ENGINE_PARTITION && header[PARTITIONS_ENGINE_AT] == ENGINE_INNODB;
+    out->has_innodb_partitions = header[ENGINE_AT] == LS_DB_TYPE_PARTITION_DB &&
+                                 header[PARTITIONS_ENGINE_AT] == LS_DB_TYPE_INNODB;
     const uint8_t engine =
-        header[header[ENGINE_AT] == ENGINE_PARTITION ? PARTITIONS_ENGINE_AT : ENGINE_AT];
+        header[header[ENGINE_AT] == LS_DB_TYPE_PARTITION_DB ? PARTITIONS_ENGINE_AT : ENGINE_AT];
     out->is_of_plain_files =
-        engine == ENGINE_MYISAM || engine == ENGINE_ARIA || engine == ENGINE_CSV;
-    out->has_no_rollback = out->is_of_plain_files || engine == ENGINE_MEMORY ||
-                           engine == ENGINE_MERGE || engine == ENGINE_ARCHIVE;
+        engine == LS_DB_TYPE_MYISAM || engine == LS_DB_TYPE_ARIA || engine == LS_DB_TYPE_CSV_DB;
+    out->has_no_rollback = out->is_of_plain_files || engine == LS_DB_TYPE_HEAP ||
+                           engine == LS_DB_TYPE_MRG_MYISAM || engine == LS_DB_TYPE_ARCHIVE_DB;
     out->traits = columns.traits | (ls_frm_is_of_other_engine(bytes, size) ? 0 : LS_TRAIT_INNODB);
     out->traits |= (header[CHOICES_AT] & SEQUENCE_BITS) == SEQUENCE_YES ? LS_TRAIT_SEQUENCE : 0;
     for (unsigned i = 0; i < out->index_count; i++) {
@@ -550,7 +514,7 @@ bool ls_frm_link(const void *bytes, size_t size, char *const *names, size_t coun
             return false;
         }
         referenced.numbers[i] = (uint16_t)number;
-        referenced.has_generated |= has_formula(&columns, number - 1, FORMULA_STORED);
+        referenced.has_generated |= has_formula(&columns, number - 1, LS_VCOL_GENERATED_STORED);
     }
     *out = ls_fk_link_of(&parent, &referenced);
     return true;
@@ -579,10 +543,10 @@ bool ls_frm_columns(const void *bytes, size_t size, char *const *names, size_t c
 static bool all_members(const struct columns *columns, const uint8_t *column, unsigned collation,
                         ls_frm_value_test *test)
 {
-    struct ls_frm_value v = {
-        .collation = collation,
-        .is_member = true,
-        .is_hex = (size_at(column, COLUMN_SIZE, COLUMN_FLAGS_AT) & COLUMN_HEX_LABELS) != 0};
+    struct ls_frm_value v = {.collation = collation,
+                             .is_member = true,
+                             .is_hex = (size_at(column, COLUMN_SIZE, COLUMN_FLAGS_AT) &
+                                        LS_FIELDFLAG_FRM_HEX_ENCODED_TYPELIB) != 0};
     struct ls_reader r = columns->labels;
 
     for (unsigned i = 1; i < column[COLUMN_LABELS_AT]; i++) {
@@ -624,9 +588,10 @@ static bool all_default_formulas(struct ls_reader r, ls_frm_value_test *test)
         (void)ls_get_u16(&r); /* the column */
         const size_t len = ls_get_u16(&r);
         (void)ls_get_view(&r, ls_get_u8(&r));
-        const struct ls_frm_value v = {{ls_get_view(&r, len), len}, .collation = COLLATION_UTF8MB4};
+        const struct ls_frm_value v = {{ls_get_view(&r, len), len},
+                                       .collation = LS_COLLATION_UTF8MB4};
 
-        if (!r.failed && kind == FORMULA_DEFAULT && !test(&v)) {
+        if (!r.failed && kind == LS_VCOL_DEFAULT && !test(&v)) {
             return false;
         }
     }

@@ -4,7 +4,9 @@
 
 #include "plugin/provider/mariadb/hooks/slots.h"
 #include "plugin/provider/mariadb/server/async_replica.h"
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/local_sql.h"
+#include "plugin/provider/mariadb/server/series.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/session.h"
 #include "plugin/provider/mariadb/server/symbols.h"
@@ -14,12 +16,6 @@
 
 #include <stdatomic.h>
 #include <string.h>
-
-#define EXECUTE "_ZN25Sql_cmd_create_table_like7executeEP3THD"
-
-/* Where a Sql_cmd_create_table has the name of its storage engine. */
-#define ENGINE_WORD_10 1
-#define ENGINE_WORD_11 3
 
 static ls_server_execute *usual;
 static bool (*_Atomic interceptor)(struct ls_parsed_create *statement);
@@ -43,11 +39,12 @@ static bool execute_create(void *statement, void *thd)
 bool ls_hook_create_table(void)
 {
     const struct ls_symbols *s = &ls_symbols;
-    void **slot = ls_slot_find_named(s->create_table, EXECUTE);
+    void **slot = ls_slot_find_exported(s->create_table, s->execute_create);
 
-    if (slot == NULL || s->begin_statement == NULL || s->run_statement == NULL ||
-        s->end_statement == NULL || s->begin_runnable == NULL || s->current == NULL ||
-        s->report_error == NULL || s->status == NULL || !ls_own_session_known()) {
+    if (ls_series() == NULL || slot == NULL || s->begin_statement == NULL ||
+        s->run_statement == NULL || s->end_statement == NULL || s->begin_runnable == NULL ||
+        s->current == NULL || s->report_error == NULL || s->status == NULL ||
+        !ls_own_session_known()) {
         return false;
     }
     usual = (ls_server_execute *)*slot;
@@ -68,10 +65,7 @@ bool ls_create_table_proceed(struct ls_parsed_create *statement)
 /* It is empty unless the statement names one. */
 static struct ls_server_text *engine_of(const struct ls_parsed_create *statement)
 {
-    const bool is_10 = ls_symbols.version == NULL || strncmp(ls_symbols.version, "10.", 3) == 0;
-
-    return (struct ls_server_text *)((void *const *)statement +
-                                     (is_10 ? ENGINE_WORD_10 : ENGINE_WORD_11));
+    return (void *)((const char *)statement + ls_series()->create_table_engine_at);
 }
 
 /* The name is read only if its length is one of theirs. */

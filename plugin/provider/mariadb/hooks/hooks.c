@@ -287,7 +287,8 @@ static enum { UNTRIED, INSTALLED, MISSING } states[HOOKS];
 
 static void note_missing_call(void *lost, const char *symbol, unsigned guarantees)
 {
-    *(unsigned *)lost |= strncmp(symbol, "_ZTV", strlen("_ZTV")) != 0 ? guarantees : 0;
+    *(unsigned *)lost |=
+        strncmp(symbol, LS_VIRTUAL_TABLES, strlen(LS_VIRTUAL_TABLES)) != 0 ? guarantees : 0;
 }
 
 /* Whether the hook may be tried. One that serves only cluster.transparent calls the symbols of its

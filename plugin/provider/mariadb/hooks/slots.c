@@ -21,13 +21,6 @@ void *ls_slot_find(const void *table, size_t size, ls_slot_function *function)
     return found;
 }
 
-void **ls_slot_find_named(const void *table, const char *name)
-{
-    const size_t size = table != NULL ? ls_symbols_size(table) : 0;
-
-    return (void **)ls_slot_find(table, size, (ls_slot_function *)ls_symbols_slot_value(name));
-}
-
 void **ls_slot_find_exported(const void *table, ls_slot_function *function)
 {
     return (void **)ls_slot_find(table, ls_symbols_size(table), function);

@@ -12,8 +12,6 @@ typedef void ls_slot_function(void);
 /* Returns the slot of a table of `size` bytes that holds `function`. Returns NULL unless there is
  * exactly one. The table and the function may be NULL. */
 void *ls_slot_find(const void *table, size_t size, ls_slot_function *function);
-/* Likewise for an exported table, and the function that is exported under this name. */
-void **ls_slot_find_named(const void *table, const char *name);
 /* Likewise for an exported table, whose size the server tells. */
 void **ls_slot_find_exported(const void *table, ls_slot_function *function);
 /* Stores `function` in the slot, while other threads may call through it. Returns false if the slot

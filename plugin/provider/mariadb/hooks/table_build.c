@@ -7,6 +7,7 @@
 #include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/isolation.h"
 #include "plugin/provider/mariadb/server/row_faults.h"
+#include "plugin/provider/mariadb/server/series.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/session.h"
 #include "plugin/provider/mariadb/server/symbols.h"
@@ -134,11 +135,11 @@ static int extra(void *handler, int what)
     if (own.phase == UNWATCHED) {
         return usual.extra(handler, what);
     }
-    const bool renames = what == LS_HA_EXTRA_PREPARE_FOR_RENAME,
-               ends = what > LS_HA_EXTRA_BEGIN_COPY;
-    if (own.phase == WATCHED && (what >= LS_HA_EXTRA_BEGIN_COPY || renames)) {
+    const enum ls_copy_step step = ls_series_copy_step(what);
+    const bool renames = what == LS_HA_EXTRA_PREPARE_FOR_RENAME, ends = step == LS_COPY_ENDS;
+    if (own.phase == WATCHED && (step != LS_COPY_NO_STEP || renames)) {
         own.copy = handler;
-        begin(what == LS_HA_EXTRA_BEGIN_COPY ? LS_BUILD_COPY : LS_BUILD_EXCLUSIVE);
+        begin(step == LS_COPY_BEGINS ? LS_BUILD_COPY : LS_BUILD_EXCLUSIVE);
     }
     const int rc = usual.extra(handler, what);
     bool goes_on = !renames || !is_refused();

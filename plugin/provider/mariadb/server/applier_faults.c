@@ -2,13 +2,13 @@
 #include "plugin/provider/mariadb/server/applier_faults.h"
 
 #include "plugin/provider/mariadb/server/frm_file.h"
+#include "plugin/provider/mariadb/server/series.h"
 #include "plugin/provider/mariadb/server/session.h"
 
 #include "plugin/binlog/row_changes.h"
 
 #include <string.h>
 
-#define SAFE_SERIES 1011
 #define SINGLE_COLUMNS 63 /* that have a bit of their own in a set */
 
 /* The server does read what it needs for a virtual column that the update changes. */
@@ -25,10 +25,9 @@ static uint64_t harmful_columns(const struct ls_row_event *e)
 /* If an update changes an indexed column, and its event lacks some columns (binlog_row_image), the
  * appliers of MariaDB 11.8 compute an indexed virtual column without these. That includes the
  * hidden column of a key USING HASH. */
-static bool corrupts_index(unsigned version, const struct ls_table_traits *table,
-                           const struct ls_row_event *e)
+static bool corrupts_index(const struct ls_table_traits *table, const struct ls_row_event *e)
 {
-    return e->updates && version / 100 != SAFE_SERIES &&
+    return e->updates && (ls_series() == NULL || !ls_series()->completes_virtual_columns) &&
            ls_table_has(table, LS_TRAIT_HASH_KEY | LS_TRAIT_VIRTUAL_INDEX) &&
            ls_new_rows_lack_columns(&e->event) &&
            ls_update_may_change(&e->map, &e->event, harmful_columns(e));
@@ -147,15 +146,14 @@ const char *ls_applier_difference(const struct ls_table_traits *table, const str
     return NULL;
 }
 
-const char *ls_applier_fault(unsigned version, const struct ls_table_traits *table,
-                             const struct ls_row_event *e)
+const char *ls_applier_fault(const struct ls_table_traits *table, const struct ls_row_event *e)
 {
     if (misses_row(table, e)) {
         return "Rolled back, and no node has changed. The other nodes cannot find the rows of a "
                "table that has a SPATIAL index and no primary key. Add a primary key, and repeat "
                "the transaction";
     }
-    if (corrupts_index(version, table, e)) {
+    if (corrupts_index(table, e)) {
         return "Rolled back, and no node has changed. With this binlog_row_image, an update could "
                "corrupt the table's index on a virtual column or USING HASH on the other nodes. "
                "Repeat the transaction after SET SESSION binlog_row_image=FULL";

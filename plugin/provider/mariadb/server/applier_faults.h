@@ -6,10 +6,8 @@
 #include "certification/traits/traits.h"
 #include "plugin/binlog/table_writes.h"
 
-/* The message for the client, which is static; NULL: no fault is known. version: of this server,
- * as 101119 for 10.11.19. */
-const char *ls_applier_fault(unsigned version, const struct ls_table_traits *table,
-                             const struct ls_row_event *e);
+/* The message for the client, which is static; NULL: no fault is known. */
+const char *ls_applier_fault(const struct ls_table_traits *table, const struct ls_row_event *e);
 
 /* Returns why the other nodes would apply the event and get other rows, and what to do instead. The
  * text is static. NULL: no such fault is known. */

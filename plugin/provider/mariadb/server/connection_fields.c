@@ -1,8 +1,10 @@
 /* Lets the server's own functions show each place on a stand-in. */
 #include "plugin/provider/mariadb/server/connection_fields.h"
 
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/statement_session.h"
+#include "plugin/provider/mariadb/server/structs.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 
 #include "wsrep/os/thread.h"
@@ -11,23 +13,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define STAND_IN_WORDS 16384 /* a connection is smaller */
-#define TABLE_HEAD_WORDS 2   /* an object points past these words of its virtual table */
-#define SCOPE_SESSION 1
 #define TRIAL_ERROR 5
 #define TRIAL_STATUS 7
-#define MESSAGE_SIZE 512
-#define STATUS_OK 1
-#define STATUS_ERROR 5
-
-/* What follows the message in a Diagnostics_area. */
-struct diagnostics {
-    uint64_t affected_rows, last_insert_id;
-    uint32_t warnings, status;
-    /* The first is the flag of a bulk statement. Newer releases have the status of its rows before
-     * that, whose first byte is never 1. */
-    uint8_t flags[2][4];
-};
 
 /* Offsets in a connection; 0: unknown. */
 static _Atomic size_t error_at, retries_at, insert_id_at, row_count_at;
@@ -36,7 +23,7 @@ static atomic_bool is_unknown;
 /* Gives each word its own address, so that a value which is read names its place. */
 static void *addressed(uintptr_t *stand_in)
 {
-    for (size_t i = 0; i < STAND_IN_WORDS; i++) {
+    for (size_t i = 0; i < LS_THD_WORDS_MAX; i++) {
         stand_in[i] = (uintptr_t)&stand_in[i];
     }
     return stand_in;
@@ -55,7 +42,7 @@ static size_t find_insert_id(uintptr_t *stand_in, size_t size)
     static const struct ls_server_text no_base = {"", 0};
     const void *variable = ls_symbols.find_variable("last_insert_id", strlen("last_insert_id"));
     const char *value = variable != NULL ? ls_symbols.variable_value(variable, addressed(stand_in),
-                                                                     SCOPE_SESSION, &no_base)
+                                                                     LS_SHOW_OPT_SESSION, &no_base)
                                          : NULL;
     uintptr_t word = 0;
 
@@ -80,7 +67,7 @@ static size_t find_row_count(uintptr_t *stand_in, size_t size)
 static size_t find_client_state(const void *const *connection, size_t size)
 {
     for (size_t i = 0; i < size / sizeof(*connection); i++) {
-        if (connection[i] == ls_symbols.client_state_table + TABLE_HEAD_WORDS) {
+        if (connection[i] == ls_symbols.client_state_table + LS_VTABLE_HEAD) {
             return i * sizeof(*connection);
         }
     }
@@ -93,7 +80,7 @@ static size_t find_error(const void *connection, uintptr_t *stand_in, size_t siz
     static const int trial[] = {TRIAL_ERROR, TRIAL_STATUS};
     const size_t state_at = find_client_state((const void *const *)connection, size);
 
-    for (size_t i = 0; i < STAND_IN_WORDS; i++) {
+    for (size_t i = 0; i < LS_THD_WORDS_MAX; i++) {
         stand_in[i] = (uintptr_t)ls_thread_current();
     }
     ls_symbols.override_error(stand_in, TRIAL_ERROR, TRIAL_STATUS);
@@ -114,9 +101,9 @@ static bool has_symbols(void)
 void ls_connection_fields_find(const void *connection)
 {
     const size_t size = connection != NULL ? ls_server_connection_size(connection) : SIZE_MAX;
-    uintptr_t *stand_in = malloc(STAND_IN_WORDS * sizeof(*stand_in));
+    uintptr_t *stand_in = malloc(LS_THD_WORDS_MAX * sizeof(*stand_in));
 
-    if (stand_in != NULL && size <= STAND_IN_WORDS * sizeof(*stand_in) && has_symbols()) {
+    if (stand_in != NULL && size <= LS_THD_WORDS_MAX * sizeof(*stand_in) && has_symbols()) {
         error_at = find_error(connection, stand_in, size);
         retries_at = offset_of(ls_symbols.retries(addressed(stand_in)), stand_in, size);
         insert_id_at = find_insert_id(stand_in, size);
@@ -156,11 +143,11 @@ int64_t *ls_connection_row_count(void *connection)
     return field(connection, row_count_at);
 }
 
-static struct diagnostics *diagnostics_of(void *connection)
+static struct ls_server_diagnostics *diagnostics_of(void *connection)
 {
-    char *end = ls_symbols.error_text(connection) + MESSAGE_SIZE;
+    char *end = ls_symbols.error_text(connection) + LS_MYSQL_ERRMSG_SIZE;
 
-    return (void *)(end + -(uintptr_t)end % _Alignof(struct diagnostics));
+    return (void *)(end + -(uintptr_t)end % _Alignof(struct ls_server_diagnostics));
 }
 
 struct ls_row_counts ls_connection_get_counts(void *connection)
@@ -178,7 +165,7 @@ void ls_connection_set_counts(void *connection, struct ls_row_counts counts)
 
     if (function != NULL) {
         *function = counts.function;
-        if (diagnostics_of(connection)->status == STATUS_OK) {
+        if (diagnostics_of(connection)->status == LS_DA_OK) {
             diagnostics_of(connection)->affected_rows = counts.affected;
         }
     }
@@ -186,10 +173,10 @@ void ls_connection_set_counts(void *connection, struct ls_row_counts counts)
 
 void ls_connection_end_bulk(void *connection)
 {
-    struct diagnostics *d = diagnostics_of(connection);
+    struct ls_server_diagnostics *d = diagnostics_of(connection);
     uint8_t *flag = d->flags[d->flags[0][0] != 1];
 
-    if (d->status == STATUS_ERROR && *flag == 1) {
+    if (d->status == LS_DA_ERROR && *flag == 1) {
         *flag = 0;
     }
 }

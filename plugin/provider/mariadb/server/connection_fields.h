@@ -3,11 +3,10 @@
 #ifndef LS_PROVIDER_MARIADB_SERVER_CONNECTION_FIELDS_H
 #define LS_PROVIDER_MARIADB_SERVER_CONNECTION_FIELDS_H
 
+#include "plugin/provider/mariadb/server/constants.h"
+
 #include <stdbool.h>
 #include <stdint.h>
-
-/* Values of wsrep::client_error. */
-enum ls_pending_error { LS_PENDING_NONE, LS_PENDING_COMMIT_ERROR, LS_PENDING_DEADLOCK };
 
 /* Searches for the places, with any connection as a sample. For layouts.c. */
 void ls_connection_fields_find(const void *connection);

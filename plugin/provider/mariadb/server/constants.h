@@ -39,10 +39,13 @@
 /* ---- connections ---- */
 
 #define LS_COM_SLEEP 0
+#define LS_COM_QUIT 1
 #define LS_COM_QUERY 3
+#define LS_COM_CHANGE_USER 17
 #define LS_COM_STMT_PREPARE 22
 #define LS_COM_STMT_EXECUTE 23
 #define LS_COM_DAEMON 29
+#define LS_COM_RESET_CONNECTION 31
 #define LS_COM_STMT_BULK_EXECUTE 250
 #define LS_COM_SLAVE_WORKER 251
 #define LS_COM_SLAVE_SQL 253
@@ -75,9 +78,11 @@
 #define LS_BINLOG_FORMAT_ROW 2
 #define LS_STMT_QUERY_TYPE 1
 #define LS_SERVER_MORE_RESULTS_EXISTS 8U
+#define LS_ME_NOTE 1024
 #define LS_ME_WARNING 2048
 #define LS_ME_FATAL 4096
 #define LS_WARN_LEVEL_ERROR 2
+#define LS_DA_OK 1
 #define LS_DA_ERROR 5
 #define LS_MYSQL_ERRMSG_SIZE 512
 #define LS_LONG_TIMEOUT 31536000 /* a year, the most that lock_wait_timeout takes */
@@ -85,6 +90,13 @@
 #define LS_MYSQL_XID_GTRID_LEN 24   /* "MySQLXid", the server's id and the query's */
 #define LS_MYSQL_XID_OFFSET 16      /* of the last */
 #define LS_SESSION_COLLATIONS_MAX 8 /* in character_set_collations */
+
+/* The error that wsrep-lib has for a connection's client. */
+enum ls_pending_error {
+    LS_PENDING_NONE = 0,
+    LS_PENDING_COMMIT_ERROR = 1,
+    LS_PENDING_DEADLOCK = 2,
+};
 
 /* ---- metadata locks ---- */
 
@@ -128,10 +140,14 @@
 #define LS_HA_EXTRA_BEGIN_COPY 51
 /* All higher numbers end or abort a copy. In older releases, which lack it, this one does too. */
 #define LS_HA_EXTRA_BEGIN_ALTER_IGNORE_COPY 52
+#define LS_MY_ERRPTR 1 /* in place of a pointer, for a lack of memory */
 #define LS_SEQUENCE_READY_TO_USE 3
 #define LS_TMP_TABLE_KEY_EXTRA 8      /* bytes: the server's id and the session's */
 #define LS_REDO_START_OFFSET 12288    /* the header of InnoDB's redo log ends here */
 #define LS_DB_TEMP_FILE_WRITE_FAIL 59 /* InnoDB reports it by its own number */
+/* The values of innodb_flush_log_at_trx_commit with which a prepared transaction is on the disk. */
+#define LS_FLUSH_AT_PREPARE 1
+#define LS_FLUSH_AT_BOTH 3
 /* The bits of INNODB_SYS_FOREIGN.TYPE that are neither CASCADE nor SET NULL. */
 #define LS_FOREIGN_NO_ACTION (16UL | 32UL)
 
@@ -461,6 +477,7 @@ enum {
 #define LS_ER_TOO_MANY_ROWS 1172
 #define LS_ER_UPDATE_WITHOUT_KEY_IN_SAFE_MODE 1175
 #define LS_ER_KEY_DOES_NOT_EXISTS 1176
+#define LS_ER_CHECK_NOT_IMPLEMENTED 1178
 #define LS_ER_ERROR_DURING_COMMIT 1180
 #define LS_ER_FT_MATCHING_KEY_NOT_FOUND 1191
 #define LS_ER_LOCK_OR_ACTIVE_TRANSACTION 1192
@@ -468,8 +485,10 @@ enum {
 #define LS_ER_CRASHED_ON_REPAIR 1195
 #define LS_ER_TRANS_CACHE_FULL 1197
 #define LS_ER_LOCK_WAIT_TIMEOUT 1205
+#define LS_ER_LOCK_TABLE_FULL 1206
 #define LS_ER_WRONG_ARGUMENTS 1210
 #define LS_ER_LOCK_DEADLOCK 1213
+#define LS_ER_TABLE_CANT_HANDLE_FT 1214
 #define LS_ER_CANNOT_ADD_FOREIGN 1215
 #define LS_ER_NO_REFERENCED_ROW 1216
 #define LS_ER_ROW_IS_REFERENCED 1217
@@ -486,6 +505,7 @@ enum {
 #define LS_ER_WARN_NULL_TO_NOTNULL 1263
 #define LS_ER_WARN_DATA_OUT_OF_RANGE 1264
 #define LS_WARN_DATA_TRUNCATED 1265
+#define LS_ER_WARN_USING_OTHER_HANDLER 1266
 #define LS_ER_CANT_AGGREGATE_2COLLATIONS 1267
 #define LS_ER_CANT_AGGREGATE_3COLLATIONS 1270
 #define LS_ER_CANT_AGGREGATE_NCOLLATIONS 1271
@@ -537,6 +557,7 @@ enum {
 #define LS_ER_NON_INSERTABLE_TABLE 1471
 #define LS_ER_FOREIGN_SERVER_EXISTS 1476
 #define LS_ER_FOREIGN_SERVER_DOESNT_EXIST 1477
+#define LS_ER_ILLEGAL_HA_CREATE_OPTION 1478
 #define LS_ER_PARTITION_REQUIRES_VALUES_ERROR 1479
 #define LS_ER_PARTITION_WRONG_VALUES_ERROR 1480
 #define LS_ER_PARTITION_MAXVALUE_ERROR 1481
@@ -585,6 +606,7 @@ enum {
 #define LS_ER_VALUES_IS_NOT_INT_TYPE_ERROR 1697
 #define LS_ER_ACCESS_DENIED_NO_PASSWORD_ERROR 1698
 #define LS_ER_STMT_CACHE_FULL 1705
+#define LS_ER_INDEX_COLUMN_TOO_LONG 1709
 #define LS_ER_INDEX_CORRUPT 1712
 #define LS_ER_UNDO_RECORD_TOO_BIG 1713
 #define LS_ER_UNKNOWN_PARTITION 1735
@@ -617,6 +639,7 @@ enum {
 #define LS_ER_KEY_BASED_ON_GENERATED_VIRTUAL_COLUMN 1904
 #define LS_ER_WRONG_FK_OPTION_FOR_GENERATED_COLUMN 1905
 #define LS_ER_WARNING_NON_DEFAULT_VALUE_FOR_GENERATED_COLUMN 1906
+#define LS_ER_UNKNOWN_OPTION 1911
 #define LS_ER_DATA_OVERFLOW 1916
 #define LS_ER_DATA_TRUNCATED 1917
 #define LS_ER_BAD_DATA 1918

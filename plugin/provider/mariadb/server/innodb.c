@@ -200,7 +200,6 @@ void ls_innodb_find(struct ls_innodb *innodb)
         }
     }
     if (engine != NULL) {
-        innodb->server_version = ls_series_release();
         innodb->flush_timeout = find_global(engine, "flush_log_at_timeout", FLAGS_UNSIGNED_INT);
         innodb->flush_at_commit = find_flush_setting(engine);
         innodb->log_dir = find_global(engine, "log_group_home_dir", LS_PLUGIN_VAR_STR);

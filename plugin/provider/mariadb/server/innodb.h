@@ -2,6 +2,8 @@
 #ifndef LS_PROVIDER_MARIADB_SERVER_INNODB_H
 #define LS_PROVIDER_MARIADB_SERVER_INNODB_H
 
+#include "plugin/provider/mariadb/server/constants.h"
+
 #include "wsrep/base/error.h"
 
 #include <stdbool.h>
@@ -21,7 +23,6 @@ struct ls_innodb {
     const struct ls_server_setting *key_id;
     const char *const volatile *log_dir;
     const struct ls_server_shown *status;
-    unsigned server_version; /* 101119 for 10.11.19; 0: not found */
 };
 
 /* Finds the settings. Call it at init, while no other thread changes the lists of plugins. */

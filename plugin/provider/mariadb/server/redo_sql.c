@@ -1,6 +1,7 @@
 /* See redo_sql.h. The caller's connection is in the middle of a statement, so a thread asks. */
 #include "plugin/provider/mariadb/server/redo_sql.h"
 
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/local_sql.h"
 
 #include "wsrep/os/thread.h"

@@ -3,11 +3,9 @@
 #ifndef LS_PROVIDER_MARIADB_SERVER_REDO_SQL_H
 #define LS_PROVIDER_MARIADB_SERVER_REDO_SQL_H
 
-#include <stdbool.h>
+#include "plugin/provider/mariadb/server/constants.h"
 
-/* Of innodb_flush_log_at_trx_commit: those with which a prepared transaction is on the disk. */
-#define LS_FLUSH_AT_PREPARE 1
-#define LS_FLUSH_AT_BOTH 3
+#include <stdbool.h>
 
 /* Has InnoDB write all commits so far to its redo log, which the caller must then sync. Returns the
  * server's error number; 0: none. */

@@ -153,6 +153,20 @@ bool ls_series_build_is_tested(void)
            (!names_packager || strstr(announced, row->packager) != NULL);
 }
 
+/* HA_EXTRA_BEGIN_ALTER_IGNORE_COPY has taken the number of the copy's end, in some release before
+ * the tested ones. Where it is in doubt it counts as the end, after which the rest runs in the
+ * order. */
+enum ls_copy_step ls_series_copy_step(int operation)
+{
+    const bool has_ignore = row != NULL && row->oldest_tested != 0 && release >= row->oldest_tested;
+
+    if (operation == LS_HA_EXTRA_BEGIN_COPY ||
+        (has_ignore && operation == LS_HA_EXTRA_BEGIN_ALTER_IGNORE_COPY)) {
+        return LS_COPY_BEGINS;
+    }
+    return operation > LS_HA_EXTRA_BEGIN_COPY ? LS_COPY_ENDS : LS_COPY_NO_STEP;
+}
+
 bool ls_series_abort_locks_victim(void)
 {
     return release < 101105 || (release >= 110000 && release < 110003) ||

@@ -115,6 +115,10 @@ void *ls_series_binlog_engine(void);
 /* Whether Lockstep was tested with this release, from this packager. If the option --version hides
  * the packager, the release decides alone. */
 bool ls_series_build_is_tested(void);
+enum ls_copy_step { LS_COPY_NO_STEP, LS_COPY_BEGINS, LS_COPY_ENDS };
+/* Returns what an operation of handler::extra() means for the copy of a table. */
+enum ls_copy_step ls_series_copy_step(int operation);
+
 /* Whether wsrep_abort_thd() takes the victim's lock itself, as it did before MDEV-29293. */
 bool ls_series_abort_locks_victim(void);
 

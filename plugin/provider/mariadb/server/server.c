@@ -1,7 +1,9 @@
 /* Small calls into mariadbd, through the table of symbols.h. */
 #include "plugin/provider/mariadb/server/server.h"
 
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/mirror.h"
+#include "plugin/provider/mariadb/server/series.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 
 #include "gcomm/engine/engine.h"
@@ -12,31 +14,7 @@
 #include <stdio.h>
 #include <string.h>
 
-/* The server's: a session is in a transaction of several statements, or holds LOCK TABLES. */
-#define KILL_QUERY_HARD 5
-#define OPTION_NOT_AUTOCOMMIT (1LL << 19)
-#define OPTION_BEGIN (1LL << 20)
-#define OPTION_TABLE_LOCK (1LL << 21)
-/* After a TOI statement that was not ordered, the server replaces any error but this one and 1213
- * by "lock wait timeout". */
-#define ER_ERROR_DURING_COMMIT 1180
-#define ER_CONNECTION_KILLED 1927
-#define COM_SLEEP 0
-#define COM_QUIT 1
-#define COM_QUERY 3
-#define COM_CHANGE_USER 17
-#define COM_STMT_EXECUTE 23
-#define COM_RESET_CONNECTION 31
-#define COM_STMT_BULK_EXECUTE 250
 #define NO_TRANSACTION (~0ULL)
-#define ME_NOTE 1024
-#define ME_WARNING 2048
-#define ER_WARN_USING_OTHER_HANDLER 1266
-#define MODE_REPLICATE_MYISAM (1U << 3)
-#define MODE_REPLICATE_ARIA (1U << 4)
-#define THD_WAIT_GROUP_COMMIT 9
-/* wsrep_mode=APPLIER_SKIP_FK_CHECKS_IN_IST, the flag after the seven that 10.11 and 11.8 have. */
-#define MODE_SKIP_FK_CHECKS (1ULL << 7)
 
 bool ls_server_has_tables(void)
 {
@@ -107,7 +85,8 @@ enum ls_replicas ls_server_replicas(void)
 
 bool ls_server_skips_foreign_keys(void)
 {
-    return ls_symbols.mode != NULL && (*ls_symbols.mode & MODE_SKIP_FK_CHECKS) != 0;
+    return ls_symbols.mode != NULL &&
+           (*ls_symbols.mode & LS_WSREP_MODE_APPLIER_SKIP_FK_CHECKS_IN_IST) != 0;
 }
 
 bool ls_server_is_read_only(void)
@@ -129,7 +108,7 @@ const char *ls_server_sst_method(void)
 
 size_t ls_server_connection_size(const void *connection)
 {
-    return ((const size_t *)connection)[-2]; /* where my_malloc() keeps the size of a block */
+    return ((const size_t *)connection)[LS_MALLOC_SIZE_WORD];
 }
 
 bool ls_server_replicates_all_rows(void)
@@ -250,23 +229,23 @@ static bool has_option(long long option)
 
 bool ls_server_holds_table_locks(void)
 {
-    return has_option(OPTION_TABLE_LOCK);
+    return has_option(LS_OPTION_TABLE_LOCK);
 }
 
 bool ls_server_has_locked_tables(const void *connection)
 {
     return ls_symbols.test_options != NULL &&
-           ls_symbols.test_options(connection, OPTION_TABLE_LOCK) != 0;
+           ls_symbols.test_options(connection, LS_OPTION_TABLE_LOCK) != 0;
 }
 
 bool ls_server_autocommit_is_off(void)
 {
-    return has_option(OPTION_NOT_AUTOCOMMIT);
+    return has_option(LS_OPTION_NOT_AUTOCOMMIT);
 }
 
 bool ls_server_is_in_transaction(void)
 {
-    return has_option(OPTION_NOT_AUTOCOMMIT | OPTION_BEGIN);
+    return has_option(LS_OPTION_NOT_AUTOCOMMIT | LS_OPTION_BEGIN);
 }
 
 static bool executes(int command)
@@ -278,18 +257,18 @@ static bool executes(int command)
 
 bool ls_server_executes_bulk(void)
 {
-    return executes(COM_STMT_BULK_EXECUTE);
+    return executes(LS_COM_STMT_BULK_EXECUTE);
 }
 
 bool ls_server_ends_session(void)
 {
-    return executes(COM_SLEEP) || executes(COM_QUIT) || executes(COM_CHANGE_USER) ||
-           executes(COM_RESET_CONNECTION);
+    return executes(LS_COM_SLEEP) || executes(LS_COM_QUIT) || executes(LS_COM_CHANGE_USER) ||
+           executes(LS_COM_RESET_CONNECTION);
 }
 
 bool ls_server_executes_query(void)
 {
-    return executes(COM_QUERY);
+    return executes(LS_COM_QUERY);
 }
 
 bool ls_server_can_close_connection(void)
@@ -302,7 +281,7 @@ void ls_server_close_connection(void)
     void *connection = ls_server_connection();
 
     if (connection != NULL && ls_symbols.close_connection != NULL) {
-        ls_symbols.close_connection(connection, ER_CONNECTION_KILLED);
+        ls_symbols.close_connection(connection, LS_ER_CONNECTION_KILLED);
     }
 }
 
@@ -321,7 +300,8 @@ bool ls_server_can_withhold_answer(void)
         return false;
     }
     int command = s->command(connection);
-    return command == COM_QUERY || command == COM_STMT_EXECUTE || command == COM_STMT_BULK_EXECUTE;
+    return command == LS_COM_QUERY || command == LS_COM_STMT_EXECUTE ||
+           command == LS_COM_STMT_BULK_EXECUTE;
 }
 
 /* The connection is returned with the lock that keeps it from ending. Its command is read first:
@@ -338,8 +318,8 @@ bool ls_server_has_finished(unsigned long id)
     if (connection == NULL) {
         return true;
     }
-    bool idle = s->command(connection) == COM_SLEEP &&
-                s->test_options(connection, OPTION_BEGIN) == 0 &&
+    bool idle = s->command(connection) == LS_COM_SLEEP &&
+                s->test_options(connection, LS_OPTION_BEGIN) == 0 &&
                 s->transaction_id(connection) == NO_TRANSACTION;
     s->unlock_kill(connection);
     return idle;
@@ -352,10 +332,12 @@ void ls_server_release_locks(void *connection)
     }
 }
 
+/* After a TOI statement that was not ordered, the server replaces any error but this one and 1213
+ * by "lock wait timeout". */
 bool ls_server_fail_statement(const char *reason)
 {
     if (ls_symbols.report_error != NULL) {
-        ls_symbols.report_error(ER_ERROR_DURING_COMMIT, "%s", 0, reason);
+        ls_symbols.report_error(LS_ER_ERROR_DURING_COMMIT, "%s", 0, reason);
     }
     return ls_symbols.report_error != NULL;
 }
@@ -385,12 +367,12 @@ static bool blames_stream(const char *text)
 
 const char *ls_server_error_text(unsigned code, const char *text)
 {
-    if (code == ER_ERROR_DURING_COMMIT && explanation == NULL && blames_stream(text)) {
+    if (code == LS_ER_ERROR_DURING_COMMIT && explanation == NULL && blames_stream(text)) {
         return "This node is not connected to a primary component: it has lost quorum, or has left "
                "the cluster, as it does with a full disk. The transaction may or may not be "
                "committed. Check on another node before you repeat it";
     }
-    if (code == ER_ERROR_DURING_COMMIT && explanation != NULL) {
+    if (code == LS_ER_ERROR_DURING_COMMIT && explanation != NULL) {
         text = explanation;
         explanation = NULL;
     }
@@ -400,22 +382,22 @@ const char *ls_server_error_text(unsigned code, const char *text)
 void ls_server_warn_client(const char *text)
 {
     if (ls_symbols.report_error != NULL) {
-        ls_symbols.report_error(ER_ERROR_DURING_COMMIT, "%s", ME_WARNING, text);
+        ls_symbols.report_error(LS_ER_ERROR_DURING_COMMIT, "%s", LS_ME_WARNING, text);
     }
 }
 
 void ls_server_warn_of_engine(const char *text, bool as_note)
 {
     if (ls_symbols.report_error != NULL) {
-        ls_symbols.report_error(ER_WARN_USING_OTHER_HANDLER, "%s", as_note ? ME_NOTE : ME_WARNING,
-                                text);
+        ls_symbols.report_error(LS_ER_WARN_USING_OTHER_HANDLER, "%s",
+                                as_note ? LS_ME_NOTE : LS_ME_WARNING, text);
     }
 }
 
 bool ls_server_replicates_engine(const char *engine)
 {
-    const unsigned bit = strcmp(engine, "MyISAM") == 0 ? MODE_REPLICATE_MYISAM
-                         : strcmp(engine, "Aria") == 0 ? MODE_REPLICATE_ARIA
+    const unsigned bit = strcmp(engine, "MyISAM") == 0 ? LS_WSREP_MODE_REPLICATE_MYISAM
+                         : strcmp(engine, "Aria") == 0 ? LS_WSREP_MODE_REPLICATE_ARIA
                                                        : 0;
 
     return ls_symbols.mode != NULL && (*ls_symbols.mode & bit) != 0;
@@ -423,8 +405,8 @@ bool ls_server_replicates_engine(const char *engine)
 
 unsigned ls_server_kill_error(void)
 {
-    static const unsigned codes[] = {1053, 1317, 1927,
-                                     1969}; /* shutdown, query, connection, time */
+    static const unsigned codes[] = {LS_ER_SERVER_SHUTDOWN, LS_ER_QUERY_INTERRUPTED,
+                                     LS_ER_CONNECTION_KILLED, LS_ER_STATEMENT_TIMEOUT};
     void *connection = ls_server_connection();
     unsigned code = connection != NULL && ls_symbols.status != NULL
                         ? (unsigned)ls_symbols.status(connection)
@@ -448,7 +430,7 @@ void ls_server_interrupt(void *connection)
     }
     s->lock_kill(connection);
     s->lock(connection);
-    s->interrupt(connection, KILL_QUERY_HARD);
+    s->interrupt(connection, LS_KILL_QUERY_HARD);
     s->unlock(connection);
     s->unlock_kill(connection);
 }
@@ -476,9 +458,9 @@ bool ls_server_forget_kill(void)
 void ls_server_follow_rollback(void)
 {
     void *connection = ls_server_connection();
-    void *binlog = ls_symbols.binlog != NULL ? *ls_symbols.binlog : ls_symbols.binlog_11;
+    void *binlog = ls_series_binlog_engine();
     void (*join)(void *, bool, void *, unsigned long long) =
-        ls_symbols.binlog != NULL ? ls_symbols.join : ls_symbols.join_11;
+        binlog != NULL && ls_series()->has_participants ? ls_symbols.join_11 : ls_symbols.join;
 
     if (connection == NULL || ls_symbols.emulates_binlog == NULL ||
         *ls_symbols.emulates_binlog == 0) {
@@ -495,7 +477,7 @@ void ls_server_follow_rollback(void)
     }
     ls_symbols.begin_events(connection);
     join(connection, false, binlog, 0);
-    if (ls_symbols.test_options(connection, OPTION_NOT_AUTOCOMMIT | OPTION_BEGIN) != 0) {
+    if (ls_symbols.test_options(connection, LS_OPTION_NOT_AUTOCOMMIT | LS_OPTION_BEGIN) != 0) {
         join(connection, true, binlog, 0);
     }
 }
@@ -526,7 +508,7 @@ void ls_server_enter_connection(void *connection)
 void ls_server_wait_begin(void)
 {
     if (ls_symbols.wait_begin != NULL) {
-        ls_symbols.wait_begin(NULL, THD_WAIT_GROUP_COMMIT);
+        ls_symbols.wait_begin(NULL, LS_THD_WAIT_GROUP_COMMIT);
     }
 }
 
@@ -539,9 +521,8 @@ void ls_server_wait_end(void)
 
 bool ls_server_said_not_ready(void)
 {
-    const unsigned er_unknown_com_error = 1047;
     void *connection = ls_server_connection();
 
     return connection != NULL && ls_symbols.status != NULL &&
-           (unsigned)ls_symbols.status(connection) == er_unknown_com_error;
+           (unsigned)ls_symbols.status(connection) == LS_ER_UNKNOWN_COM_ERROR;
 }

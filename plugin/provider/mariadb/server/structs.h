@@ -199,7 +199,7 @@ struct ls_server_statement {
 
 /* What follows the message in a Diagnostics_area */
 struct ls_server_diagnostics {
-    uint64_t unused_counts[2];
+    uint64_t affected_rows, unused_insert_id;
     uint32_t unused_warnings, status;
     /* The first is the flag of a bulk statement. Newer releases have the status of its rows before
      * that, whose first byte is never 1. */

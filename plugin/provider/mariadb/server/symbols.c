@@ -106,16 +106,11 @@ size_t ls_symbols_size(const void *address)
     return found->st_size;
 }
 
-static size_t size_of(const char *symbol)
-{
-    return ls_symbols_size(dlsym(RTLD_DEFAULT, symbol));
-}
-
 /* Whether com_status_vars is a whole number of entries of one type, and an empty one. */
 static bool counters_have_layout(void)
 {
     const struct ls_server_status *all = ls_symbols.counters;
-    const size_t size = size_of("com_status_vars"), count = size / sizeof(*all);
+    const size_t size = ls_symbols_size(all), count = size / sizeof(*all);
     bool ok = all != NULL && count > 1 && size % sizeof(*all) == 0 && all[count - 1].name == NULL;
 
     for (size_t i = 0; ok && i + 1 < count; i++) {
@@ -131,11 +126,6 @@ bool ls_symbols_is_named(const void *address, const char *prefix)
 
     return dladdr(address, &info) != 0 && info.dli_saddr == address && info.dli_sname != NULL &&
            strncmp(info.dli_sname, prefix, strlen(prefix)) == 0;
-}
-
-void *ls_symbols_slot_value(const char *name)
-{
-    return dlsym(RTLD_DEFAULT, name);
 }
 
 void ls_symbols_load(void)
@@ -154,13 +144,13 @@ void ls_symbols_load(void)
             ls_symbols.status = ls_symbols.error_number; /* a release build gives 0 for no error */
         }
         ls_symbols.data_dir = find_data_dir();
-        size_t size = size_of("read_only");
+        size_t size = ls_symbols_size((const void *)ls_symbols.read_only);
         ls_symbols.read_only_size = size > 0 && size <= sizeof(long long) ? size : 1;
-        ls_symbols.replicas_lock_size = size_of("LOCK_active_mi");
-        ls_symbols.replayers_lock_size = size_of("LOCK_wsrep_replaying");
-        ls_symbols.binlog_table_size = size_of("_ZTV13MYSQL_BIN_LOG");
-        ls_symbols.alter_table_size = size_of("_ZTV19Sql_cmd_alter_table");
-        ls_symbols.ticket_table_size = size_of("_ZTV10MDL_ticket");
+        ls_symbols.replicas_lock_size = ls_symbols_size(ls_symbols.replicas_lock);
+        ls_symbols.replayers_lock_size = ls_symbols_size(ls_symbols.replayers_lock);
+        ls_symbols.binlog_table_size = ls_symbols_size((const void *)ls_symbols.binlog_table);
+        ls_symbols.alter_table_size = ls_symbols_size((const void *)ls_symbols.alter_table);
+        ls_symbols.ticket_table_size = ls_symbols_size((const void *)ls_symbols.ticket_table);
         if (!counters_have_layout()) {
             ls_symbols.counters = NULL;
         }

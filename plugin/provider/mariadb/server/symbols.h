@@ -69,6 +69,8 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
 
 /* The names of the methods that a storage engine inherits begin with this. */
 #define LS_HANDLER_METHODS "_ZN7handler"
+/* And those of all virtual tables with this. */
+#define LS_VIRTUAL_TABLES "_ZTV"
 
 /* The places that are patched, and the functions that were there. Only hooks/ may use these. */
 #define LS_HOOK_SYMBOLS(FN, VAR)                                                                   \
@@ -481,9 +483,6 @@ void ls_symbols_each_missing(void (*fn)(void *ctx, const char *symbol, unsigned 
 
 /* Whether the server exports this address under a name that begins so. */
 bool ls_symbols_is_named(const void *address, const char *prefix);
-/* The address of an exported method, only to recognise its slot in a virtual table of the list
- * above. NULL: there is none. */
-void *ls_symbols_slot_value(const char *name);
 
 /* The size of the object that the server exports at this address; 0: there is none. */
 size_t ls_symbols_size(const void *address);

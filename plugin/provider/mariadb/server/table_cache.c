@@ -2,6 +2,7 @@
 #include "plugin/provider/mariadb/server/table_cache.h"
 
 #include "plugin/provider/mariadb/formats/summary.h"
+#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/definitions.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/symbols.h"
@@ -10,8 +11,6 @@
 
 #include <stdint.h>
 #include <string.h>
-
-#define NO_MEMORY 1 /* in place of a pointer */
 
 static ls_mutex lock = LS_MUTEX_STATIC;
 static unsigned suspensions;
@@ -51,8 +50,8 @@ static void close_unused(void *done, const char *schema, const char *table)
         return;
     }
     void *share = s->lock_share(connection, schema, table);
-    *(bool *)done = (uintptr_t)share != NO_MEMORY;
-    if ((uintptr_t)share > NO_MEMORY) {
+    *(bool *)done = (uintptr_t)share != LS_MY_ERRPTR;
+    if ((uintptr_t)share > LS_MY_ERRPTR) {
         s->unlock_share(share);
         s->close_unused(share, false);
     }
