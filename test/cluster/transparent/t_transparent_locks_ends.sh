@@ -8,7 +8,8 @@ must cluster_start 2
 must node_prepare 3
 must node_launch 3 --wsrep-on=OFF --wsrep-provider=none
 must wait_until 60 sql 3 "CREATE DATABASE t" 2>/dev/null
-must sql 1 "CREATE DATABASE t; CREATE TABLE t.k (id INT PRIMARY KEY, n INT); INSERT INTO t.k VALUES (1, 0)"
+must sql 1 "CREATE DATABASE t"
+for n in 1 3; do must sql $n "CREATE TABLE t.k (id INT PRIMARY KEY, n INT); INSERT INTO t.k VALUES (1, 0)"; done
 must tables_equal "1 2" t.k
 ends() { timeout 200 /usr/bin/python3 "$LS_ROOT/test/cluster/lock_ends.py" "$1" "$(node_dir "$2")/sock" "$(node_dir "$3")/sock"; }
 

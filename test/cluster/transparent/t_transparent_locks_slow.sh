@@ -40,3 +40,5 @@ expect_same "on a lagging node, a time-out ends the wait for a holder" "0 0" "$(
 must does one "DO RELEASE_LOCK('cron')"
 must sql 2 "SET GLOBAL wsrep_provider_options = 'repl.causal_read_timeout=PT1S'"
 expect "  and a free lock that it cannot use gives an error" refused 1205 2 "SELECT GET_LOCK('cron', 0)"
+must does gate "UNLOCK TABLES"
+must sql 2 "SET GLOBAL wsrep_provider_options = 'repl.causal_read_timeout=PT30S'"
