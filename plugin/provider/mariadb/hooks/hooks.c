@@ -108,7 +108,7 @@ static const struct hook hooks[] = {
      .guarantees = LS_FOR_REPLACE | LS_FOR_PURGE,
      .replaces = "`error_handler_hook`",
      .purpose = "Notices a failed replacement, a failed fragment, a refused connection and a "
-                "killed purge thread",
+                "killed purge thread. Carries out a refused `RELEASE_LOCK()`",
      .verified = "The variable is exported",
      .without = "DDL can stop InnoDB's purge, and a failed replacement can go unnoticed",
      .check = "purge"},
