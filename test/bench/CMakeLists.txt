@@ -7,6 +7,7 @@ target_link_libraries(bench_log PRIVATE ls_log)
 add_test(NAME bench_report COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_report.py)
 add_test(NAME bench_openloop COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_openloop.py)
 add_test(NAME bench_figures COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_figures.py)
+add_test(NAME bench_disturbance COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_disturbance.py)
 add_test(NAME bench_long_run COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_long_run.py)
 # A switch between network namespaces, for `latency`.
 add_executable(ls-delay delay.c)

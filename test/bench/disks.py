@@ -16,6 +16,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 from typing import NamedTuple
 
+import disturbance
 import pairs
 from child import Failure
 from forms import Side, SysbenchForm
@@ -165,22 +166,27 @@ class Servers(SysbenchForm):
 
 
 class Results:
-    """A line of JSON for each measurement. Those of another length or delay do not count."""
+    """A line of JSON for each measurement. Those of another length or delay do not count, and disturbed ones are
+    not stored."""
 
     def __init__(self, args: argparse.Namespace) -> None:
         self.path, self.pairs = args.results, args.pairs
         self.method = {"seconds": args.seconds, "sync_delay_us": args.sync_delay_us}
         self.rates: dict[str, float] = {}
+        self.turns = disturbance.Turns()
         if self.path is not None and os.path.exists(self.path):
             with open(self.path) as lines:
-                self.rates = {found["run"]: found["rate"] for found in map(json.loads, lines)
-                              if self.method.items() <= found.items()}
+                kept = [found for found in map(json.loads, lines) if self.method.items() <= found.items()]
+            self.rates = {found["run"]: found["rate"] for found in kept}
+            self.turns.kept = [disturbance.Disturbance(*found["disturbance"]) for found in kept
+                               if "disturbance" in found]
 
     def add(self, run: Run, pair: int, rate: float) -> None:
         self.rates[run.key(pair)] = rate
-        if self.path is not None:
+        if self.path is not None and not self.turns.kept[-1].is_too_much():
             with open(self.path, "a") as lines:
-                print(json.dumps({"run": run.key(pair), "rate": rate, **self.method}), file=lines)
+                print(json.dumps({"run": run.key(pair), "rate": rate, "disturbance": self.turns.kept[-1],
+                                  **self.method}), file=lines)
 
     def missing(self, row: str) -> list[tuple[Run, int]]:
         """The provider that is measured first alternates."""
@@ -238,7 +244,7 @@ def measure(args: argparse.Namespace, results: Results) -> None:
             list(pool.map(start_one, wanted))
         for place, (run, pair) in enumerate(runs):
             try:
-                rate = clusters[run.cluster].rate(run, args.seconds)
+                rate = results.turns.take(clusters[run.cluster].rate, run, args.seconds)
             except SqlError as error:
                 raise Failure(f"{run.key(pair)}: {error}") from error
             results.add(run, pair, rate)
@@ -269,3 +275,4 @@ def report(args: argparse.Namespace) -> None:
         disk, name, load = row.split("/")
         if not results.missing(row):
             pairs.print_row(disks[disk], LOADS[load], SETTINGS[name].title, *results.cells(row))
+    results.turns.print_note()

@@ -5,6 +5,7 @@ import re
 from typing import Callable, NamedTuple
 
 from child import Failure
+from disturbance import HEAD
 
 BUSY = "**Measured on a busy machine.**"
 FAILURES = {"kill": "`kill -9` of a node", "stop": "A node hangs (`SIGSTOP`)", "cut": "A node's cable is pulled"}
@@ -40,12 +41,14 @@ def with_notes(text: str, report: str) -> str:
     commands = [re.sub(r" --(a|picture|results|minutes) ('[^']*'|\S+)| --rows '?\S+/.*", "", line) for line in lines]
     commands = [re.sub(r"--baseline=\S+", "--baseline FILE", line).replace(" --baseline=", "") for line in commands]
     notes = [BUSY] * (BUSY in report) + ["; ".join(f"`{command}`" for command in commands if " " in command)]
+    taken = re.findall(rf"^{HEAD}: (.*)\.$", report, re.M)
+    notes[-1] += f". {HEAD}: {'; '.join(taken)}." if taken else ""
     return f"{text}\n\n{' '.join(notes)}".strip()
 
 
 def as_printed(report: str) -> str:
     return "\n\n".join(text.strip() for text in report.split("\n\n") if text.strip() and "    test/" not in text
-                       and text != BUSY)
+                       and text != BUSY and not text.strip().startswith(HEAD))
 
 
 def load(report: str) -> str:
@@ -132,8 +135,7 @@ HEADLINE_SETTINGS = "settings --a {peer} --pairs 5 --seconds 10 --only "
 # In the order of importance. Together they must stay well below the time limit of `figures`.
 PARTS = {
     "machine": Part(as_printed, ["machine --a {peer}"]),
-    "switched": Part(as_printed, [HEADLINE_SETTINGS + "client-flush1 node-flush1 each-flush1 "
-                                                      "client-flush0 node-flush0 each-flush0"]),
+    "switched": Part(as_printed, ["throughput --a {peer} --pairs 5 --seconds 2"]),
     "ahead": Part(ahead, ["alter --a {peer} --plain --rows 500000", "alter --a= --plain --rows 5000000"]),
     "failover": Part(failover, ["failover --provider {peer} --trials 3", "failover --trials 6 --hold 3"]),
     "outage": Part(outage, ["outage --a {peer} --cases power --flush 0,1 --trials 2",
@@ -151,8 +153,9 @@ PARTS = {
                                               "patches-no-flush1 patches-yes-binlog patches-no-binlog"]),
     "disks": Part(disks, [HEADLINE_SETTINGS + "disks --results {directory}/disks.jsonl"]),
     "orders": Part(as_printed, ["orders --a {peer} --baseline={baseline} --pairs 4 --seconds 4 --ist-pairs 4"]),
+    "hardships": Part(as_printed, ["throughput --baseline={baseline} --pairs 5 --seconds 2"]),
 }
-BY_NAME = ("disks", "orders")  # they do not fit into the time limit beside the others
+BY_NAME = ("disks", "orders", "hardships")  # they do not fit into the time limit beside the others
 
 # These run only by name, and no page shows them.
 OTHERS = {

@@ -17,13 +17,16 @@ REPORT = """| | provider | options | node | round trip | median | p99 |
 | A | Galera | | node3 | 10.10 ms | 1.63 | 1.88 |
 | B | Lockstep | | node1 | 10.10 ms | 1.11 | 1.47 |
 | B | Lockstep | | node2 | 10.10 ms | 1.12 | 1.37 |
-| B | Lockstep | | node3 | 10.10 ms | 1.13 | 1.31 |"""
+| B | Lockstep | | node3 | 10.10 ms | 1.13 | 1.31 |
+
+Stolen and foreign CPU time: 1 % and 2 %."""
 TABLE = """| Commit latency in round trips, on each node | galera-4 | Lockstep |
 |---|--:|--:|
 | Median | 1.61, 1.62, 1.63 | 1.11, 1.12, 1.13 |
 | p99 | 1.72, 2.01, 1.88 | 1.47, 1.37, 1.31 |
 
-**Measured on a busy machine.** `test/bench/latency --one-way-ms 5 --commits 200 --pairs 1`"""
+**Measured on a busy machine.** `test/bench/latency --one-way-ms 5 --commits 200 --pairs 1`. \
+Stolen and foreign CPU time: 1 % and 2 %."""
 
 DISKS = """| Disk | Load | Setting | galera-4, per second | Lockstep | Ratio | Range of the pairs |
 |---|---|---|--:|--:|--:|--:|
@@ -53,7 +56,7 @@ class Figures(unittest.TestCase):
         self.bench.mkdir(parents=True)
         self.page.parent.mkdir()
         self.page.write_text(PAGE.format("old"))
-        for name in ("figures", "parts.py", "child.py"):
+        for name in ("figures", "parts.py", "child.py", "disturbance.py"):
             shutil.copy(HERE / name, self.bench)
 
     def figures(self, report: str, status: int, *words: str) -> subprocess.CompletedProcess:
@@ -70,12 +73,24 @@ class Figures(unittest.TestCase):
         self.assertEqual(self.page.read_text(), PAGE.format(TABLE))
 
     def test_a_failed_part_is_named_and_writes_nothing(self) -> None:
-        for report, status in (REPORT, 1), (REPORT.rpartition("\n")[0], 0):
+        for report, status in (REPORT, 1), (REPORT.replace("| B | Lockstep | | node3", "node3"), 0):
             done = self.figures(report, status, "latency")
             self.assertEqual(done.returncode, 1)
             self.assertIn("FAILED: latency\n", done.stderr)
             self.assertEqual(self.page.read_text(), PAGE.format("old"))
             self.assertFalse((self.root / "out/latency.md").exists())
+
+    def test_a_disturbed_run_writes_no_table(self) -> None:
+        (self.root / "out").mkdir()
+        (self.root / "out/latency.md").write_text(REPORT.replace("2 %.", "12 %, disturbed."))
+        done = self.figures("", 0, "latency", "--kept")
+        self.assertEqual(done.returncode, 1)
+        self.assertIn("took over 10 % of the CPU time", done.stderr)
+        self.assertEqual(self.page.read_text(), PAGE.format("old"))
+
+    def test_a_script_without_turns_gets_its_disturbance_from_figures(self) -> None:
+        self.assertEqual(self.figures(REPORT.partition("\n\n")[0], 0, "latency").returncode, 0)
+        self.assertRegex(self.page.read_text(), r"Stolen and foreign CPU time: \d+ % and \d+ %")
 
     def test_the_rows_by_disk_reach_both_pages(self) -> None:
         for name in "docs/benchmarks.md", "README.md":
