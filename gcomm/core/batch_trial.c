@@ -8,6 +8,7 @@
 #define DEEP_SHARE 8       /* one entry in so many */
 #define GAIN_MIN 0.05      /* at a tie, no write-set waits */
 #define GAIN_MAX 0.5       /* that one trial can show */
+#define GAP_MIN 2          /* windows between two trials */
 #define GAP_MAX 32
 
 static int64_t clamp(int64_t n, int64_t least, int64_t most)
@@ -60,11 +61,8 @@ static void judge(struct ls_batch_trial *t, double merit)
 
     gain = gain > GAIN_MAX ? GAIN_MAX : gain < -GAIN_MAX ? -GAIN_MAX : gain;
     t->gain += (gain - t->gain) / 4;
-    if ((gain > GAIN_MIN) != paid) {
-        t->gap /= 4;
-    } else {
-        t->gap = (uint32_t)clamp(2 * (int64_t)t->gap, 2, GAP_MAX);
-    }
+    const int64_t gap = t->gap;
+    t->gap = (uint32_t)clamp((gain > GAIN_MIN) == paid ? gap * 4 : gap / 4, GAP_MIN, GAP_MAX);
 }
 
 static void end_window(struct ls_batch_trial *t, const struct ls_batch_totals *end)
