@@ -20,9 +20,8 @@
  * CPUs then only hand the commit order to each other, so the limits for them are these. */
 #define SAVING_ITEMS 64u
 #define SAVING_US 20000
-/* Appliers that wait for the disk do gain from each other. The shares are in units of 1/WHOLE. */
-#define WHOLE 4096u
-#define DISK_SHARE_MAX (WHOLE / 8)
+/* Appliers that wait for the disk do gain from each other. */
+#define DISK_SHARE_MAX (LS_QUEUE_SHARE_WHOLE / 8)
 #define DISK_SHARE_ITEMS 32u /* the last so many weigh most */
 
 struct ls_item_block {
@@ -300,7 +299,8 @@ static void note_disk_use(struct ls_queue *q)
 {
     static _Thread_local uint64_t blocks_before;
     const uint64_t blocks = ls_thread_disk_blocks();
-    const uint32_t share = atomic_load(&q->disk_share), now = blocks != blocks_before ? WHOLE : 0;
+    const uint32_t share = atomic_load(&q->disk_share),
+                   now = blocks != blocks_before ? LS_QUEUE_SHARE_WHOLE : 0;
 
     blocks_before = blocks;
     atomic_store(&q->disk_share, (share * (DISK_SHARE_ITEMS - 1) + now) / DISK_SHARE_ITEMS);

@@ -20,6 +20,7 @@
 #include <stdint.h>
 
 #define LS_QUEUE_NEAR_ITEMS 4096u
+#define LS_QUEUE_SHARE_WHOLE 4096u /* a disk_share of 100 % */
 
 struct ls_item_block;
 struct ls_handed;

@@ -12,6 +12,20 @@
 #define ITEMS 30000
 #define BARRIER_EVERY 97
 
+static _Atomic int64_t stopped_us; /* 0: the clock runs */
+
+/* NOLINTBEGIN(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp): the linker's names */
+int64_t __real_ls_clock_us(void);
+int64_t __wrap_ls_clock_us(void);
+
+int64_t __wrap_ls_clock_us(void)
+{
+    const int64_t us = stopped_us;
+
+    return us != 0 ? us : __real_ls_clock_us();
+}
+/* NOLINTEND(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp) */
+
 static struct ls_item item_of(uint8_t type, int64_t seqno)
 {
     return (struct ls_item){.type = type, .seqno = seqno};
@@ -214,12 +228,64 @@ static void test_burst_wakes_all(void **state)
     }
 }
 
+/* Whether a sleeping applier takes the first of so many new items, beside one that is busy. The
+ * clock is stopped, so that only their number counts. */
+static bool is_another_woken(bool saves_cpu, uint32_t disk_share, int count)
+{
+    struct shared s = {.taken = THREADS - 1};
+    struct ls_item item;
+    ls_thread other;
+
+    ls_mutex_init(&s.lock);
+    ls_cond_init(&s.all_out);
+    ls_queue_init(&s.q);
+    ls_queue_reopen(&s.q, ".");
+    stopped_us = __real_ls_clock_us();
+    s.q.cpus = 2;
+    s.q.disk_share = disk_share;
+    ls_queue_save_cpu(&s.q, saves_cpu);
+    for (int n = 0; n <= count; n++) {
+        put(&s.q, LS_ITEM_APPLY, n);
+    }
+    assert_true(ls_queue_take(&s.q, &item));
+    assert_true(ls_thread_start(&other, "other", hold_main, &s));
+    for (bool sleeps = false; !sleeps && atomic_load(&s.taken) < THREADS; ls_thread_sleep(100)) {
+        ls_mutex_lock(&s.q.lock);
+        sleeps = s.q.sleepers > 0;
+        ls_mutex_unlock(&s.q.lock);
+    }
+    const bool is_woken = atomic_load(&s.taken) == THREADS;
+    ls_queue_done(&s.q);
+    ls_queue_look_again(&s.q);
+    ls_thread_join(other);
+    stopped_us = 0;
+    ls_queue_close(&s.q);
+    while (ls_queue_take_left(&s.q, &item)) {
+    }
+    ls_queue_destroy(&s.q);
+    ls_cond_destroy(&s.all_out);
+    ls_mutex_destroy(&s.lock);
+    return is_woken;
+}
+
+static void test_fewer_appliers_while_cpu_is_short(void **state)
+{
+    assert_false(is_another_woken(false, 0, 11));
+    assert_true(is_another_woken(false, 0, 12));
+    assert_false(is_another_woken(true, 0, 63));
+    assert_true(is_another_woken(true, 0, 64));
+    assert_true(is_another_woken(true, LS_QUEUE_SHARE_WHOLE / 4, 12));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_order_and_growth), cmocka_unit_test(test_closed_keeps_items),
-        cmocka_unit_test(test_handed_over),      cmocka_unit_test(test_barriers_among_threads),
+        cmocka_unit_test(test_order_and_growth),
+        cmocka_unit_test(test_closed_keeps_items),
+        cmocka_unit_test(test_handed_over),
+        cmocka_unit_test(test_barriers_among_threads),
         cmocka_unit_test(test_burst_wakes_all),
+        cmocka_unit_test(test_fewer_appliers_while_cpu_is_short),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
