@@ -5,10 +5,11 @@
 #define STARVED_US 100
 #define WAKEUP_MAX_US 1000 /* so that one stall of the machine is soon forgotten */
 #define PERIOD_WAKEUPS 36  /* a transaction waits for a CPU about so often in any case */
-#define DEEP_SHARE 8       /* one entry in so many */
-#define GAIN_MIN 0.05      /* at a tie, no write-set waits */
-#define GAIN_MAX 0.5       /* that one trial can show */
-#define GAP_MIN 2          /* windows between two trials */
+#define PERIOD_PER_OPEN_US 500
+#define DEEP_SHARE 8  /* one entry in so many */
+#define GAIN_MIN 0.05 /* at a tie, no write-set waits */
+#define GAIN_MAX 0.5  /* that one trial can show */
+#define GAP_MIN 2     /* windows between two trials */
 #define GAP_MAX 32
 
 static int64_t clamp(int64_t n, int64_t least, int64_t most)
@@ -34,6 +35,25 @@ static bool is_deep(const struct ls_batch_totals *begin, const struct ls_batch_t
     return deep > 0 && deep * DEEP_SHARE >= end->ordered - begin->ordered;
 }
 
+/* The mean number of open transactions on this node; 0: its clients have not written. */
+static double open_of(const struct ls_batch_totals *begin, const struct ls_batch_totals *end)
+{
+    const uint64_t open = end->open_transactions - begin->open_transactions;
+
+    return open > 0 ? (double)open / (double)(end->submitted - begin->submitted) : 0;
+}
+
+/* The period grows with the wait for a CPU. Few clients get a shorter one, because they would soon
+ * all be waiting. */
+static int64_t period_of(const struct ls_batch_trial *t, const struct ls_batch_totals *end)
+{
+    const int64_t by_clients_us = (int64_t)(open_of(&t->begin, end) * PERIOD_PER_OPEN_US);
+    const int64_t by_wakeups_us = t->wakeup_us * PERIOD_WAKEUPS;
+
+    return clamp(by_clients_us > 0 && by_clients_us < by_wakeups_us ? by_clients_us : by_wakeups_us,
+                 LS_BATCH_PERIOD_MIN_US, LS_BATCH_PERIOD_MAX_US);
+}
+
 /* Rates a window: the cluster's throughput, divided by the time that a local transaction is open.
  * The first shows a gain if clients never pause, and the second if they keep their own pace. By
  * Little's law, that time is proportional to the open transactions over the throughput. */
@@ -41,10 +61,9 @@ static double merit_of(const struct ls_batch_totals *begin, const struct ls_batc
 {
     const double rate =
         (double)(end->ordered - begin->ordered) / (double)(end->now_us - begin->now_us);
-    const uint64_t submitted = end->submitted - begin->submitted;
-    const uint64_t open = end->open_transactions - begin->open_transactions;
+    const double open = open_of(begin, end);
 
-    return rate * rate / (open > 0 ? (double)open / (double)submitted : 1);
+    return rate * rate / (open > 0 ? open : 1);
 }
 
 static bool beats_pay(const struct ls_batch_trial *t)
@@ -79,10 +98,7 @@ static void end_window(struct ls_batch_trial *t, const struct ls_batch_totals *e
     t->windows = t->is_trying ? 0 : t->windows + is_baseline;
     t->is_trying = is_baseline && t->windows > t->gap;
     t->merit_before = merit;
-    t->period_us =
-        is_candidate && beats_pay(t) != t->is_trying
-            ? clamp(t->wakeup_us * PERIOD_WAKEUPS, LS_BATCH_PERIOD_MIN_US, LS_BATCH_PERIOD_MAX_US)
-            : 0;
+    t->period_us = is_candidate && beats_pay(t) != t->is_trying ? period_of(t, end) : 0;
 }
 
 void ls_batch_trial_step(struct ls_batch_trial *t, const struct ls_batch_totals *totals)

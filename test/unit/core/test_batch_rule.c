@@ -125,6 +125,27 @@ static void test_which_loads_get_beats(void **state)
     }
 }
 
+static void test_the_period(void **state)
+{
+    static const struct {
+        struct load load;
+        int64_t period_us;
+    } rows[] = {
+        {{"long waits", 900, 90, {100, 200}, {40, 40}}, LS_BATCH_PERIOD_MAX_US},
+        {{"shorter waits", 150, 90, {100, 200}, {40, 40}}, 5400},
+        {{"eight clients", 900, 90, {100, 200}, {8, 8}}, 4000},
+        {{"three clients", 900, 90, {100, 200}, {3, 3}}, LS_BATCH_PERIOD_MIN_US},
+        {{"none on the leader", 900, 90, {100, 200}, {0, 0}}, LS_BATCH_PERIOD_MAX_US},
+    };
+
+    for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+        struct leader l = new_leader();
+
+        (void)percent_in_beats(&l, &rows[i].load, 10);
+        assert_in_range(l.trial.period_us, rows[i].period_us - 200, rows[i].period_us);
+    }
+}
+
 static void test_beats_follow_a_change_of_the_load(void **state)
 {
     struct leader l = new_leader();
@@ -152,6 +173,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_when_a_batch_goes),
         cmocka_unit_test(test_which_loads_get_beats),
+        cmocka_unit_test(test_the_period),
         cmocka_unit_test(test_beats_follow_a_change_of_the_load),
         cmocka_unit_test(test_beats_end_with_the_load_and_return_with_it),
     };
