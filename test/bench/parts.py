@@ -131,6 +131,7 @@ class Part(NamedTuple):
 
 SETTINGS = "settings --a {peer} --pairs 3 --seconds 2 --only "
 HEADLINE_SETTINGS = "settings --a {peer} --pairs 5 --seconds 10 --only "
+BESIDE_BASELINE = "throughput --baseline={baseline} --pairs 5 --seconds 2 --only "
 
 # In the order of importance. Together they must stay well below the time limit of `figures`.
 PARTS = {
@@ -153,9 +154,10 @@ PARTS = {
                                               "patches-no-flush1 patches-yes-binlog patches-no-binlog"]),
     "disks": Part(disks, [HEADLINE_SETTINGS + "disks --results {directory}/disks.jsonl"]),
     "orders": Part(as_printed, ["orders --a {peer} --baseline={baseline} --pairs 4 --seconds 4 --ist-pairs 4"]),
-    "hardships": Part(as_printed, ["throughput --baseline={baseline} --pairs 5 --seconds 2"]),
+    "starved": Part(as_printed, [BESIDE_BASELINE + "plain queries queries-each pinned throttled"]),
+    "setups": Part(as_printed, [BESIDE_BASELINE + "far tls binlog pool cold"]),
 }
-BY_NAME = ("disks", "orders", "hardships")  # they do not fit into the time limit beside the others
+BY_NAME = ("disks", "orders", "starved", "setups")  # they do not fit into the time limit beside the others
 
 # These run only by name, and no page shows them.
 OTHERS = {
@@ -173,6 +175,9 @@ OTHERS = {
                    "--a-cnf innodb-flush-log-at-trx-commit=1 --sync-delay-us 2000",
     "settings": "settings --a {peer}",
     "growth": "growth --a {peer}",
+    "curve-one": "load --a {baseline} --a-cnf= --rounds 3 --seconds 2 --sysbench-options=--rand-type=uniform",
+    "curve-all": "load --a {baseline} --a-cnf= --rounds 3 --seconds 2 --sysbench-options=--rand-type=uniform "
+                 "--writers all --threads 48",
     "load-all": "load --a {peer} --writers all",
     "reads": "run --a {peer} --form reads --pairs 2",
 }
