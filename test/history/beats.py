@@ -1,4 +1,4 @@
-"""`run --beats`: clients that keep the cluster so busy that it commits in batches (rule 69), and the proof that it did."""
+"""`run --beats`: clients that make the cluster commit in batches (rule 69), and the proof that it did."""
 
 import time
 
