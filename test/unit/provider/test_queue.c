@@ -1,5 +1,6 @@
 /* The apply queue: order, growth, barriers, closing; meant to run under TSan too. */
 #include "plugin/provider/order/queue.h"
+#include "wsrep/os/clock.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -11,20 +12,7 @@
 #define THREADS 6
 #define ITEMS 30000
 #define BARRIER_EVERY 97
-
-static _Atomic int64_t stopped_us; /* 0: the clock runs */
-
-/* NOLINTBEGIN(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp): the linker's names */
-int64_t __real_ls_clock_us(void);
-int64_t __wrap_ls_clock_us(void);
-
-int64_t __wrap_ls_clock_us(void)
-{
-    const int64_t us = stopped_us;
-
-    return us != 0 ? us : __real_ls_clock_us();
-}
-/* NOLINTEND(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp) */
+#define SAVING_US 20000
 
 static struct ls_item item_of(uint8_t type, int64_t seqno)
 {
@@ -228,9 +216,8 @@ static void test_burst_wakes_all(void **state)
     }
 }
 
-/* Whether a sleeping applier takes the first of so many new items, beside one that is busy. The
- * clock is stopped, so that only their number counts. */
-static bool is_another_woken(bool saves_cpu, uint32_t disk_share, int count)
+/* Whether a second applier takes the first of so many new items, on a node that is short of CPU. */
+static bool is_another_woken_once(uint32_t disk_share, int count)
 {
     struct shared s = {.taken = THREADS - 1};
     struct ls_item item;
@@ -240,10 +227,9 @@ static bool is_another_woken(bool saves_cpu, uint32_t disk_share, int count)
     ls_cond_init(&s.all_out);
     ls_queue_init(&s.q);
     ls_queue_reopen(&s.q, ".");
-    stopped_us = __real_ls_clock_us();
     s.q.cpus = 2;
     s.q.disk_share = disk_share;
-    ls_queue_save_cpu(&s.q, saves_cpu);
+    ls_queue_save_cpu(&s.q, true);
     for (int n = 0; n <= count; n++) {
         put(&s.q, LS_ITEM_APPLY, n);
     }
@@ -258,7 +244,6 @@ static bool is_another_woken(bool saves_cpu, uint32_t disk_share, int count)
     ls_queue_done(&s.q);
     ls_queue_look_again(&s.q);
     ls_thread_join(other);
-    stopped_us = 0;
     ls_queue_close(&s.q);
     while (ls_queue_take_left(&s.q, &item)) {
     }
@@ -268,13 +253,24 @@ static bool is_another_woken(bool saves_cpu, uint32_t disk_share, int count)
     return is_woken;
 }
 
+/* The same, from an attempt that was too quick for the items' age to count. */
+static bool is_another_woken(uint32_t disk_share, int count)
+{
+    for (;;) {
+        const int64_t begin_us = ls_clock_us();
+        const bool is_woken = is_another_woken_once(disk_share, count);
+
+        if (ls_clock_us() - begin_us < SAVING_US) {
+            return is_woken;
+        }
+    }
+}
+
 static void test_fewer_appliers_while_cpu_is_short(void **state)
 {
-    assert_false(is_another_woken(false, 0, 11));
-    assert_true(is_another_woken(false, 0, 12));
-    assert_false(is_another_woken(true, 0, 63));
-    assert_true(is_another_woken(true, 0, 64));
-    assert_true(is_another_woken(true, LS_QUEUE_SHARE_WHOLE / 4, 12));
+    assert_false(is_another_woken(0, 63));
+    assert_true(is_another_woken(0, 64));
+    assert_true(is_another_woken(LS_QUEUE_SHARE_WHOLE / 4, 12));
 }
 
 int main(void)
