@@ -26,7 +26,7 @@ static ls_mutex lock = LS_MUTEX_STATIC; /* for `missing` and `notes` after init 
 /* What is missing for one guarantee. */
 struct list {
     unsigned bit;
-    char text[LS_COMPAT_TEXT_SIZE / 8];
+    char text[LS_COMPAT_TEXT_SIZE / 16];
 };
 
 static void add(void *ctx, const char *what, unsigned needed_for)

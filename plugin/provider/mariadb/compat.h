@@ -9,7 +9,7 @@
 
 struct ls_innodb;
 
-#define LS_COMPAT_TEXT_SIZE 12288
+#define LS_COMPAT_TEXT_SIZE 16384
 #define LS_COMPAT_NOTES_SIZE 1536
 #define LS_COMPAT_OMITTED_SIZE 512
 
