@@ -124,6 +124,11 @@ def disks(report: str) -> str:
         for disk, group in itertools.groupby(disk_rows(report), lambda cells: cells[0]))
 
 
+def memory(report: str) -> str:
+    sizes = rows(report, r".* MiB in .* rows", 2)
+    return table(["More memory: origin; each other node", "galera-4", "Lockstep"], sizes)
+
+
 class Part(NamedTuple):
     table: Callable[[str], str]
     commands: list[str]
@@ -154,10 +159,16 @@ PARTS = {
                                               "patches-no-flush1 patches-yes-binlog patches-no-binlog"]),
     "disks": Part(disks, [HEADLINE_SETTINGS + "disks --results {directory}/disks.jsonl"]),
     "orders": Part(as_printed, ["orders --a {peer} --baseline={baseline} --pairs 4 --seconds 4 --ist-pairs 4"]),
+<<<<<<< Updated upstream
     "starved": Part(as_printed, [BESIDE_BASELINE + "plain queries queries-each pinned throttled"]),
     "setups": Part(as_printed, [BESIDE_BASELINE + "far tls binlog pool cold"]),
 }
 BY_NAME = ("disks", "orders", "starved", "setups")  # they do not fit into the time limit beside the others
+=======
+    "memory": Part(memory, ["memory --a {peer}"]),
+}
+BY_NAME = ("memory", "disks", "orders")  # they do not fit into the time limit beside the others
+>>>>>>> Stashed changes
 
 # These run only by name, and no page shows them.
 OTHERS = {
