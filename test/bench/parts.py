@@ -159,16 +159,12 @@ PARTS = {
                                               "patches-no-flush1 patches-yes-binlog patches-no-binlog"]),
     "disks": Part(disks, [HEADLINE_SETTINGS + "disks --results {directory}/disks.jsonl"]),
     "orders": Part(as_printed, ["orders --a {peer} --baseline={baseline} --pairs 4 --seconds 4 --ist-pairs 4"]),
-<<<<<<< Updated upstream
     "starved": Part(as_printed, [BESIDE_BASELINE + "plain queries queries-each pinned throttled"]),
     "setups": Part(as_printed, [BESIDE_BASELINE + "far tls binlog pool cold"]),
-}
-BY_NAME = ("disks", "orders", "starved", "setups")  # they do not fit into the time limit beside the others
-=======
     "memory": Part(memory, ["memory --a {peer}"]),
 }
-BY_NAME = ("memory", "disks", "orders")  # they do not fit into the time limit beside the others
->>>>>>> Stashed changes
+# These do not fit into the time limit beside the others.
+BY_NAME = ("disks", "orders", "starved", "setups", "memory")
 
 # These run only by name, and no page shows them.
 OTHERS = {
