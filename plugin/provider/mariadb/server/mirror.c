@@ -269,15 +269,52 @@ static void take_only_reads(void *ctx, const struct ls_own_row *row)
     copy.only_reads = (char)number_in(row, 0);
 }
 
+struct numbers {
+    uint32_t domain;
+    uint64_t drawn, logged; /* by the server's counter of GTIDs, and by its binary log */
+};
+
+/* Both columns have GTIDs as domain-server-number; the second one for each domain. */
+static void take_numbers(void *ctx, const struct ls_own_row *row)
+{
+    struct numbers *n = ctx;
+    const char *own = row->values[0] != NULL ? strrchr(row->values[0], '-') : NULL;
+
+    n->drawn = own != NULL ? strtoull(own + 1, NULL, 10) : 0;
+    for (char *at = row->values[1]; at != NULL && *at != '\0'; at += strspn(at, ",")) {
+        const bool is_wanted = strtoul(at, &at, 10) == n->domain;
+
+        at += *at == '-';
+        (void)strtoul(at, &at, 10);
+        at += *at == '-';
+        const uint64_t number = strtoull(at, &at, 10);
+        n->logged = is_wanted ? number : n->logged;
+        at += strcspn(at, ",");
+    }
+}
+
+/* After a crash the server looks its counter up in the binary log, under a domain that it does not
+ * know yet. No statement can set that counter, and the domain alone would repeat GTIDs. */
 static void set_wanted_domain(struct ls_own_session *s)
 {
     const int64_t domain = atomic_exchange(&wanted_domain, NO_DOMAIN);
+    struct numbers n = {.domain = (uint32_t)domain};
     char text[64];
 
+    if (domain == NO_DOMAIN) {
+        return;
+    }
     snprintf(text, sizeof(text), "SET GLOBAL wsrep_gtid_domain_id = %" PRId64, domain);
-    const unsigned error = domain != NO_DOMAIN ? ls_own_session_query(s, text, NULL, NULL) : 0;
-    if (error != 0) {
-        ls_warn("Cannot restore the cluster's GTID domain (error %u). Run: %s", error, text);
+    if (ls_own_session_query(s, "SELECT WSREP_LAST_SEEN_GTID(), @@gtid_binlog_pos", take_numbers,
+                             &n) != 0 ||
+        n.drawn < n.logged || ls_own_session_query(s, text, NULL, NULL) != 0) {
+        ls_warn("wsrep_gtid_mode: without patches (server.patches), this node cannot continue the "
+                "GTIDs of "
+                "domain %" PRId64 " after an outage of all nodes. It uses domain 0, as with "
+                                  "Galera. To continue them, run '%s' on each node, and "
+                "'SET SESSION wsrep_gtid_seq_no = %" PRIu64
+                "' before the next write, or the highest such number that a node has logged",
+                domain, text, n.logged + 1);
     }
 }
 
