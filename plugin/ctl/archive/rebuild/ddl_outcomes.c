@@ -187,15 +187,30 @@ enum ls_rc ls_ddl_outcomes_check_premise(const struct ls_rulings *r, const struc
 }
 
 /* A vote has the hash of a text: the server's, or ours for an error that the server has hidden. */
-static bool is_logged_error(const struct ls_ending *e, const struct ls_feed_answer *a)
+static bool is_logged_number(const struct ls_ending *e, uint32_t error)
 {
     char hidden[LS_VOTE_HIDDEN_SIZE];
 
     if (e->vote != LS_VOTE_SUCCESS) {
-        return e->vote == a->vote ||
-               e->vote == ls_vote_of_error(hidden, ls_vote_hidden_text(a->error, hidden));
+        return e->vote == ls_vote_of_error(hidden, ls_vote_hidden_text(error, hidden));
     }
-    return a->error != 0 && (a->error == e->origin_error || a->error == e->other_error);
+    return error != 0 && (error == e->origin_error || error == e->other_error);
+}
+
+/* Without patches the answer has no number, but the server's report of the failure has that of each
+ * condition. */
+static bool is_logged_error(const struct ls_ending *e, const struct ls_feed_answer *a)
+{
+    static const char label[] = ", Error_code: ";
+    bool is_logged =
+        (e->vote != LS_VOTE_SUCCESS && e->vote == a->vote) || is_logged_number(e, a->error);
+
+    for (const char *at = a->text;
+         a->error == 0 && !is_logged && (at = strstr(at, label)) != NULL;) {
+        at += strlen(label);
+        is_logged = is_logged_number(e, (uint32_t)strtoul(at, NULL, 10));
+    }
+    return is_logged;
 }
 
 /* An applier also reports an error that the server clears, as it does for ALTER TABLE IF EXISTS
