@@ -48,7 +48,7 @@ void ls_evidence_before(struct ls_provider *p, const wsrep_key_t *keys, size_t c
         t->shared_text = strdup(LS_STATEMENT_NOTHING);
         LS_ASSERT(t->shared_text != NULL);
     }
-    if (command != LS_COMMAND_UNKNOWN) {
+    if (ls_server_has_tables()) { /* an unknown command is never repeated */
         t->note = ls_note_make(keys, count, (uint8_t)ls_ddl_repeat_of(f), &t->note_size);
     }
     if (command == LS_COMMAND_CREATE_TABLE || command == LS_COMMAND_ALTER_TABLE ||
