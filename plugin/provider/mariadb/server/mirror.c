@@ -3,9 +3,11 @@
 
 #include "plugin/provider/mariadb/server/async_replica.h"
 #include "plugin/provider/mariadb/server/local_sql.h"
+#include "plugin/provider/mariadb/server/mirror_facts.h"
 #include "plugin/provider/mariadb/server/own_session.h"
 #include "plugin/provider/mariadb/server/patches.h"
 #include "plugin/provider/mariadb/server/script_options.h"
+#include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/start_options.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 
@@ -73,8 +75,7 @@ static struct {
     char sst_methods[2][METHOD_SIZE];
 } texts;
 
-static bool is_open, moves_source_files;
-static _Atomic enum ls_replicas replicas = LS_REPLICAS_UNKNOWN;
+static bool moves_source_files;
 static _Atomic int64_t wanted_domain = NO_DOMAIN;
 
 static ls_mutex lock = LS_MUTEX_STATIC;
@@ -188,6 +189,16 @@ static enum ls_rc check_without_sql(bool has_options, struct ls_error *err)
     return LS_OK;
 }
 
+static bool want_domain(uint32_t domain)
+{
+    if (!ls_own_session_known()) {
+        return false;
+    }
+    copy.gtid_domain = domain;
+    atomic_store(&wanted_domain, domain);
+    return true;
+}
+
 enum ls_rc ls_mirror_open(struct ls_error *err)
 {
     if (ls_patches_admitted() == LS_PATCHES_ALL || !ls_server_has_tables()) {
@@ -208,14 +219,15 @@ enum ls_rc ls_mirror_open(struct ls_error *err)
     free(has_options ? all : NULL);
     free(files);
     free(command);
-    is_open = true;
+    ls_mirror_facts.set_gtid_domain = want_domain;
+    ls_mirror_facts.is_open = true;
     copy.started = ls_mirror_storage_is_open(); /* then it accepts clients before it has joined */
     return ls_own_session_known() ? LS_OK : check_without_sql(has_options, err);
 }
 
 bool ls_mirror_is_open(void)
 {
-    return is_open;
+    return ls_mirror_facts.is_open;
 }
 
 /* ---- the readings by SQL ---- */
@@ -311,7 +323,7 @@ static void set_wanted_domain(struct ls_own_session *s)
         ls_warn("wsrep_gtid_mode: without patches (server.patches), this node cannot continue the "
                 "GTIDs of "
                 "domain %" PRId64 " after an outage of all nodes. It uses domain 0, as with "
-                                  "Galera. To continue them, run '%s' on each node, and "
+                "Galera. To continue them, run '%s' on each node, and "
                 "'SET SESSION wsrep_gtid_seq_no = %" PRIu64
                 "' before the next write, or the highest such number that a node has logged",
                 domain, text, n.logged + 1);
@@ -329,6 +341,9 @@ static unsigned read_settings(struct ls_own_session *s)
         (void)ls_own_session_query(s, "SELECT @@GLOBAL.transaction_read_only", take_only_reads,
                                    NULL);
     }
+    ls_mirror_facts.write_obstacle = copy.replicates == 0   ? "wsrep_on"
+                                     : copy.only_reads != 0 ? "tx_read_only"
+                                                            : NULL;
     return error;
 }
 
@@ -345,18 +360,19 @@ static bool may_have_source(void)
     return found;
 }
 
-static enum ls_replicas find_replicas(void)
+static void find_replicas(void)
 {
     struct ls_source_connection *list = NULL;
     size_t count = 0;
     const unsigned error = may_have_source() ? ls_async_replica_list(&list, &count) : 0;
-    enum ls_replicas found = error == 0 ? LS_REPLICAS_NONE : LS_REPLICAS_UNKNOWN;
+    bool runs = false;
 
     for (size_t i = 0; i < count; i++) {
-        found = list[i].applies ? LS_REPLICAS_RUN : found;
+        runs |= list[i].applies;
     }
     free(list);
-    return found;
+    ls_mirror_facts.replica_runs = runs;
+    ls_mirror_facts.knows_replicas = error == 0;
 }
 
 /* Returns false when the thread is to end. */
@@ -390,7 +406,7 @@ static void *run(void *arg)
                     error);
         }
         if (++readings % READINGS_FOR_REPLICAS == 0) {
-            atomic_store(&replicas, find_replicas());
+            find_replicas();
         }
         reader.follow(reader.ctx);
     } while (await_next_reading());
@@ -401,7 +417,7 @@ static void *run(void *arg)
 void ls_mirror_start(void (*follow)(void *ctx), void *ctx)
 {
     ls_mutex_lock(&lock);
-    if (is_open && !reader.is_running && ls_own_session_known()) {
+    if (ls_mirror_is_open() && !reader.is_running && ls_own_session_known()) {
         ls_cond_init(&reader.changed);
         reader.has_read = false;
         reader.follow = follow;
@@ -439,26 +455,6 @@ bool ls_mirror_storage_is_open(void)
         copy.engines_up = true;
     }
     return copy.engines_up;
-}
-
-bool ls_mirror_set_gtid_domain(uint32_t domain)
-{
-    if (!ls_own_session_known()) {
-        return false;
-    }
-    copy.gtid_domain = domain;
-    atomic_store(&wanted_domain, domain);
-    return true;
-}
-
-enum ls_replicas ls_mirror_replicas(void)
-{
-    return atomic_load(&replicas);
-}
-
-const char *ls_mirror_write_obstacle(void)
-{
-    return copy.replicates == 0 ? "wsrep_on" : copy.only_reads != 0 ? "tx_read_only" : NULL;
 }
 
 unsigned ls_mirror_flush_at_commit(void)

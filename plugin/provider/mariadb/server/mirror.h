@@ -5,12 +5,9 @@
 #ifndef LS_PROVIDER_MARIADB_SERVER_MIRROR_H
 #define LS_PROVIDER_MARIADB_SERVER_MIRROR_H
 
-#include "plugin/provider/mariadb/server/server.h"
-
 #include "wsrep/base/error.h"
 
 #include <stdbool.h>
-#include <stdint.h>
 
 /* Call it at init, after ls_symbols_load(). It does nothing on a node with all patches. It fails if
  * the server offers no SQL service and has settings that are unsafe without one. */
@@ -25,11 +22,6 @@ void ls_mirror_stop(void);
 
 /* Whether the server has begun to open its storage engines. */
 bool ls_mirror_storage_is_open(void);
-/* Sets wsrep_gtid_domain_id, as soon as the server can execute SQL. False: it never can. */
-bool ls_mirror_set_gtid_domain(uint32_t domain);
-enum ls_replicas ls_mirror_replicas(void);
-/* Returns as ls_session_write_obstacle() does. */
-const char *ls_mirror_write_obstacle(void);
 
 unsigned ls_mirror_flush_at_commit(void); /* innodb_flush_log_at_trx_commit */
 unsigned ls_mirror_flush_timeout(void);   /* innodb_flush_log_at_timeout */

@@ -2,7 +2,7 @@
 #include "plugin/provider/mariadb/server/server.h"
 
 #include "plugin/provider/mariadb/server/constants.h"
-#include "plugin/provider/mariadb/server/mirror.h"
+#include "plugin/provider/mariadb/server/mirror_facts.h"
 #include "plugin/provider/mariadb/server/series.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 
@@ -38,7 +38,7 @@ bool ls_server_gtid_domain(uint32_t *domain)
 bool ls_server_set_gtid_domain(uint32_t domain)
 {
     if (ls_symbols.gtid_domain == NULL || ls_symbols.gtid_domain_changed == NULL) {
-        return ls_mirror_is_open() && ls_mirror_set_gtid_domain(domain);
+        return ls_mirror_facts.is_open && ls_mirror_facts.set_gtid_domain(domain);
     }
     *ls_symbols.gtid_domain = domain;
     (void)ls_symbols.gtid_domain_changed(NULL, NULL, 0); /* it reads no argument */
@@ -65,8 +65,10 @@ static bool has_begun_shutdown(void)
 
 enum ls_replicas ls_server_replicas(void)
 {
-    if (ls_mirror_is_open() && !ls_server_shows_replicas()) {
-        return ls_mirror_replicas();
+    if (ls_mirror_facts.is_open && !ls_server_shows_replicas()) {
+        return !ls_mirror_facts.knows_replicas ? LS_REPLICAS_UNKNOWN
+               : ls_mirror_facts.replica_runs  ? LS_REPLICAS_RUN
+                                               : LS_REPLICAS_NONE;
     }
     bool starting =
         ls_symbols.started != NULL && *ls_symbols.started == 0; /* it builds their list */

@@ -3,7 +3,7 @@
 
 #include "plugin/binlog/events.h"
 #include "plugin/provider/mariadb/server/constants.h"
-#include "plugin/provider/mariadb/server/mirror.h"
+#include "plugin/provider/mariadb/server/mirror_facts.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 #include "plugin/sql/statement.h"
@@ -365,8 +365,8 @@ char *ls_session_replicates(void)
 
 const char *ls_session_write_obstacle(void)
 {
-    if (global_wsrep_on == NULL && ls_mirror_is_open()) {
-        return ls_mirror_write_obstacle();
+    if (global_wsrep_on == NULL && ls_mirror_facts.is_open) {
+        return ls_mirror_facts.write_obstacle;
     }
     return global_wsrep_on != NULL && *global_wsrep_on == 0           ? "wsrep_on"
            : global_tx_read_only != NULL && *global_tx_read_only != 0 ? "tx_read_only"
