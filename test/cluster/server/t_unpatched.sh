@@ -30,6 +30,11 @@ write_on_all() {
 expect "writers of different keys meet no conflict" write_on_all
 expect "each table's definition was read" eval "! any_log_says 'Cannot read (the definition|information_schema)'"
 
+must sql 1 "CREATE TABLE t.texts (i INT PRIMARY KEY, u TEXT); INSERT INTO t.texts VALUES (1, '')"
+as_text() { sql 1 "SET binlog_format = STATEMENT; UPDATE t.texts SET u = $1" 2>&1; }
+expect "a repeatable statement is replicated as text" as_text "'a'"
+expect "another is refused with the reason" grep -q "^ERROR 1180 .*whose result depends on" <<<"$(as_text "UUID()")"
+
 is_writer() { [ "$(status "$1" lockstep_writer)" = ON ]; }
 for first in 1 2 3; do ! is_writer $first || break; done
 must is_writer "$first"

@@ -3,6 +3,7 @@
 
 #include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/mirror_facts.h"
+#include "plugin/provider/mariadb/server/patches.h"
 #include "plugin/provider/mariadb/server/series.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 
@@ -348,6 +349,11 @@ static _Thread_local const char *explanation;
 
 void ls_server_explain_failure(const char *reason)
 {
+    /* Without the hook error-handler, this error takes the place of the server's. */
+    if (reason != NULL && !ls_patches_permit(LS_FOR_PURGE | LS_FOR_REPLACE)) {
+        (void)ls_server_fail_statement(reason);
+        return;
+    }
     explanation = reason;
 }
 

@@ -49,6 +49,7 @@ static const char *const public_symbols[] = {
     "thd_get_thread_id",
     "thd_kill_level",
     "thd_test_options",
+    "thd_tx_isolation",
     "thd_wait_begin",
     "thd_wait_end",
     "wsrep_thd_LOCK",
