@@ -11,6 +11,7 @@
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/session.h"
 #include "plugin/provider/mariadb/server/table_traits.h"
+#include "plugin/provider/mariadb/server/victim.h"
 #include "plugin/provider/node/node.h"
 
 #include "certification/keys/row_key.h"
@@ -61,6 +62,13 @@ static bool is_versioned_by_time(const struct ls_table_traits *traits)
            !ls_table_has(traits, LS_TRAIT_BY_TRANSACTION);
 }
 
+static void note_stored(struct ls_provider *p, struct ls_trx *trx)
+{
+    if (trx->stored_seqno == 0 && trx->rows.table_count == 0) { /* it has removed nothing yet */
+        trx->stored_seqno = ls_monitor_position(&p->apply_order);
+    }
+}
+
 /* Before a statement that updates or deletes, the server passes the names of the table's children.
  * It may find no row to cascade to here, and one when it is replayed. */
 static void note_table(struct ls_provider *p, struct ls_trx *trx,
@@ -69,9 +77,7 @@ static void note_table(struct ls_provider *p, struct ls_trx *trx,
     struct ls_table_traits traits;
     struct ls_key_shape shape;
 
-    if (trx->stored_seqno == 0 && trx->rows.table_count == 0) { /* it has removed nothing yet */
-        trx->stored_seqno = ls_monitor_position(&p->apply_order);
-    }
+    note_stored(p, trx);
     if (ls_table_traits_get_index(parts[SCHEMA], parts[TABLE], 0, &traits, &shape) &&
         is_versioned_by_time(&traits)) {
         ls_cascade_times_note(trx);
@@ -124,6 +130,11 @@ enum ls_rc ls_row_keys_add(struct ls_provider *p, struct ls_trx *trx, const wsre
     const size_t count = ls_server_has_tables() ? key->key_parts_num : 0;
     struct ls_row_key row = {.type = type};
 
+    /* Without the server's counter of queries, a transaction's first key stands for its begin. It
+     * would else count as older than every fill (certification/order/fills.h). */
+    if (count > 0 && ls_victim_next_transaction_id() == UINT64_MAX) {
+        note_stored(p, trx);
+    }
     for (size_t i = 0; i < count && i < PARTS; i++) {
         row.parts[i] = (struct ls_piece){key->key_parts[i].ptr, key->key_parts[i].len};
     }
