@@ -576,12 +576,14 @@ static void fill_newest(struct text *t, const struct ls_members *all)
     more(t, "%s", all->left_because);
 }
 
-static void add_commits(struct ls_provider *p, struct text *t)
+static void add_commits(struct ls_provider *p, struct text *t, uint64_t batched)
 {
     char repair[LS_FULLTEXT_REPAIR_SIZE], report[LS_BINLOG_REPORT_SIZE];
 
     begin(t, "early_commits");
     more(t, "%" PRIu64, atomic_load(&p->counters.early_commits));
+    begin(t, "batched_writesets");
+    more(t, "%" PRIu64, batched);
     begin(t, "single_sync");
     more(t, "%s", ls_node_storage_syncs_once(p) ? "ON" : "OFF");
     begin(t, "managed_syncs");
@@ -711,9 +713,7 @@ static void add_newest(struct ls_provider *p, const struct ls_members *all,
     }
     t.out->count = 0;
     fill_newest(&t, all);
-    add_commits(p, &t);
-    begin(&t, "batched_writesets");
-    more(&t, "%" PRIu64, all->stats.batched);
+    add_commits(p, &t, all->stats.batched);
     flush(&t, rows);
     add_fitness(p, &t);
     flush(&t, rows);
