@@ -6,6 +6,7 @@
 #include "plugin/provider/mariadb/server/applier_limits.h"
 #include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/innodb.h"
+#include "plugin/provider/mariadb/server/mirror.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 #include "plugin/sql/rewrite.h"
@@ -250,8 +251,10 @@ static char *with_mark(const char *mark, const struct ls_sql_text *text, const c
 char *ls_exempt_mark_trusted(const struct ls_sql_text *text, size_t *len)
 {
     const volatile char *trust = trust_setting();
+    const bool is_trusting =
+        trust != NULL ? *trust != 0 : ls_mirror_is_open() && ls_mirror_trusts_functions();
 
-    if (ls_server_has_binlog() && (trust == NULL || *trust == 0)) {
+    if (ls_server_has_binlog() && !is_trusting) {
         return NULL;
     }
     const struct ls_statement st = ls_statement_parse(text);
@@ -270,7 +273,7 @@ bool ls_exempt_is_trusted(const struct ls_sql_text *text)
 
 bool ls_exempt_can_trust(void)
 {
-    return !ls_server_has_binlog() ||
+    return !ls_server_has_binlog() || (ls_mirror_is_open() && ls_mirror_trusts_functions()) ||
            (trust_variable != NULL && ls_symbols.global_slot != NULL && ls_symbols.current != NULL);
 }
 

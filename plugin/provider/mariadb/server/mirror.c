@@ -44,6 +44,7 @@ enum column {
     FLUSH_TIMEOUT,
     SST_METHOD,
     BINLOG_INDEX,
+    TRUSTS_FUNCTIONS,
     COLUMNS,
 };
 
@@ -52,7 +53,8 @@ static const char settings[] =
     "SELECT @@log_bin, CONCAT(@@read_only) NOT IN ('0', 'OFF'), @@wsrep_reject_queries <> 'NONE', "
     "@@wsrep_sst_donor_rejects_queries, @@wsrep_gtid_mode, @@wsrep_gtid_domain_id, "
     "@@GLOBAL.server_id, @@port, @@GLOBAL.wsrep_on, @@innodb_flush_log_at_trx_commit, "
-    "@@innodb_flush_log_at_timeout, @@wsrep_sst_method, @@log_bin_index";
+    "@@innodb_flush_log_at_timeout, @@wsrep_sst_method, @@log_bin_index, "
+    "@@log_bin_trust_function_creators";
 
 static const char modes[] =
     "SELECT @@wsrep_mode LIKE '%REPLICATE_MYISAM%', @@wsrep_mode LIKE '%REPLICATE_ARIA%'";
@@ -60,6 +62,7 @@ static const char modes[] =
 static struct {
     volatile bool has_binlog, engines_up;
     volatile char read_only, donor_rejects_queries, gtid_mode, replicates, only_reads;
+    volatile bool trusts_functions;
     volatile int started;
     volatile unsigned gtid_domain, port, flush_at_commit, flush_timeout;
     volatile unsigned long reject_queries, server_id;
@@ -168,6 +171,7 @@ static void take_options(const char *lines)
     copy.port = number_option(lines, "port", 0);
     copy.flush_at_commit = number_option(lines, "innodb-flush-log-at-trx-commit", 1);
     copy.flush_timeout = number_option(lines, "innodb-flush-log-at-timeout", 1);
+    copy.trusts_functions = ls_start_option_is_on(lines, "log-bin-trust-function-creators");
     copy.replicates = 1;
 }
 
@@ -267,6 +271,7 @@ static void take_settings(void *ctx, const struct ls_own_row *row)
     copy.replicates = (char)number_in(row, REPLICATES);
     copy.flush_at_commit = (unsigned)number_in(row, FLUSH_AT_COMMIT);
     copy.flush_timeout = (unsigned)number_in(row, FLUSH_TIMEOUT);
+    copy.trusts_functions = number_in(row, TRUSTS_FUNCTIONS) != 0;
     take_texts(row->values[SST_METHOD], row->values[BINLOG_INDEX]);
 }
 
@@ -455,6 +460,11 @@ bool ls_mirror_storage_is_open(void)
         copy.engines_up = true;
     }
     return copy.engines_up;
+}
+
+bool ls_mirror_trusts_functions(void)
+{
+    return copy.trusts_functions;
 }
 
 unsigned ls_mirror_flush_at_commit(void)

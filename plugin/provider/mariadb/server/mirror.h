@@ -23,6 +23,7 @@ void ls_mirror_stop(void);
 /* Whether the server has begun to open its storage engines. */
 bool ls_mirror_storage_is_open(void);
 
+bool ls_mirror_trusts_functions(void);    /* log_bin_trust_function_creators */
 unsigned ls_mirror_flush_at_commit(void); /* innodb_flush_log_at_trx_commit */
 unsigned ls_mirror_flush_timeout(void);   /* innodb_flush_log_at_timeout */
 const char *ls_mirror_redo_dir(void);     /* innodb_log_group_home_dir */
