@@ -1,6 +1,7 @@
 /* See unshared.h. */
 #include "plugin/provider/client/unshared.h"
 
+#include "plugin/provider/mariadb/server/table_traits.h"
 #include "plugin/provider/mariadb/server/transparent.h"
 #include "plugin/provider/node/abilities.h"
 #include "plugin/provider/node/node.h"
@@ -13,7 +14,7 @@
 /* This node counts in steps, with an offset of its own. That is enough among nodes that all do. */
 static bool meets_consecutive_ids(struct ls_provider *p, char name[LS_NAME_SIZE])
 {
-    return ls_node_abilities_lack(LS_CAN_SHARE_IDS) && ls_transparent_is_on() &&
+    return ls_transparent_is_on() && ls_node_abilities_lack(LS_CAN_SHARE_IDS) &&
            ls_node_abilities_find_able(p, LS_CAN_SHARE_IDS, name);
 }
 
@@ -38,6 +39,19 @@ bool ls_unshared_note_write(struct ls_provider *p, struct ls_trx *trx,
         trx->drawn_seen = ls_monitor_position(&p->apply_order);
     }
     return true;
+}
+
+bool ls_unshared_claims_table(struct ls_provider *p, struct ls_trx *trx, const wsrep_key_t *key)
+{
+    const wsrep_buf_t *part = key->key_parts;
+    struct ls_table_traits traits;
+    struct ls_key_shape shape;
+
+    return key->key_parts_num == 2 && ls_transparent_is_on() &&
+           ls_table_traits_get_index((struct ls_piece){part[0].ptr, part[0].len},
+                                     (struct ls_piece){part[1].ptr, part[1].len}, 0, &traits,
+                                     &shape) &&
+           ls_table_has(&traits, LS_TRAIT_SEQUENCE) && ls_unshared_note_write(p, trx, &traits);
 }
 
 const char *ls_unshared_ids_refusal(struct ls_provider *p, const struct ls_trx *trx)

@@ -4,6 +4,7 @@
 #define LS_PROVIDER_CLIENT_UNSHARED_H
 
 #include "certification/traits/traits.h"
+#include "wsrep/api/wsrep_api.h"
 
 struct ls_provider;
 struct ls_trx;
@@ -12,6 +13,9 @@ struct ls_trx;
  * write must claim the whole table, and then conflicts with the other nodes' reservations. */
 bool ls_unshared_note_write(struct ls_provider *p, struct ls_trx *trx,
                             const struct ls_table_traits *traits);
+
+/* The same for the key of a whole table, which is all that recent servers pass for a sequence. */
+bool ls_unshared_claims_table(struct ls_provider *p, struct ls_trx *trx, const wsrep_key_t *key);
 
 /* Returns why a transaction must not commit its insert into a table whose ids no index keeps
  * unique. The text lasts until this thread's next call. NULL: it may. */

@@ -20,7 +20,7 @@ expect "  that shows each mode" ctl_json "[n['server_mode'] for n in j['nodes']]
 must client 1 <"$LS_ROOT/plugin/status/views.sql"
 expect_same "so does the view" "patched patched unpatched" "$(sql 2 "SELECT server_mode FROM lockstep.members ORDER BY name" | xargs)"
 must health_start 3
-health_get 3 / >"$LS_WORK/ctl.out"
+health_get 3 /health >"$LS_WORK/ctl.out"
 expect "and the health endpoint" ctl_json "j['server_mode'] == 'unpatched' and j['server_missing'] == ''"
 ctl 1 doctor --json >"$LS_WORK/ctl.out" 2>"$LS_WORK/ctl.err"
 expect "doctor has a note" ctl_json "[(f['severity'], f['nodes']) for f in j['findings'] if f['check'] == 'server-features'] == [('note', ['node3'])]"
