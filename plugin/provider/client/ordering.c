@@ -22,6 +22,7 @@
 #include "plugin/binlog/row_changes.h"
 #include "plugin/binlog/table_writes.h"
 #include "plugin/provider/client/unshared.h"
+#include "plugin/provider/mariadb/hooks/hooks.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/spill.h"
 
@@ -98,7 +99,9 @@ static enum ls_rc add_fills(struct ls_ws_builder *b, struct ls_fill_set *filled)
 /* The server turns each failure of a fragment into a deadlock error. */
 static enum ls_rc refuse(uint32_t flags, const char *reason)
 {
-    if ((flags & LS_WS_TRX_END) != 0) {
+    if ((flags & LS_WS_TRX_END) != 0 && !ls_hooks_have("error-handler")) {
+        (void)ls_server_fail_statement(reason); /* nothing would reword the server's own error */
+    } else if ((flags & LS_WS_TRX_END) != 0) {
         ls_server_explain_failure(reason);
     } else {
         ls_info("A streamed transaction gets error 1213. %s", reason);
