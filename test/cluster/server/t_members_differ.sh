@@ -15,9 +15,9 @@ must lacking node_start 3
 must keys_table 1 t.k
 must sql 1 "CREATE USER ann$IDENTIFIED, bob$IDENTIFIED"
 
-expect "a sequence with a cache is refused" fails_for "server of node3 cannot apply a CREATE SEQUENCE.*Add NOCACHE" 1 "CREATE SEQUENCE t.s"
+expect "a sequence with a cache is refused" fails_for "server of node3 cannot .*apply a CREATE SEQUENCE.*Add NOCACHE" 1 "CREATE SEQUENCE t.s"
 expect "  and the advice works" sql 1 "CREATE SEQUENCE t.s NOCACHE; CREATE SEQUENCE t.z INCREMENT BY 0"
-expect "so is a proxy grant" fails_for "server of node3 cannot apply GRANT PROXY.*wsrep_on=OFF" 2 "GRANT PROXY ON ann TO bob"
+expect "so is a proxy grant" fails_for "server of node3 cannot .*apply GRANT PROXY.*wsrep_on=OFF" 2 "GRANT PROXY ON ann TO bob"
 expect_same "  on every node" 0 "$(sql 2 "SELECT COUNT(*) FROM mysql.proxies_priv WHERE User = 'bob'")"
 for i in 1 2 3; do expect "  and the advice works on node$i" sql $i "SET wsrep_on = OFF; GRANT PROXY ON ann TO bob"; done
 must all_synced 1 2 3
@@ -35,7 +35,7 @@ expect "an absent member holds nothing up, and stops before what it cannot apply
 must wait_until 30 has_left
 expect "  without a vote" eval '! log_adds 1 "initiates vote" && ! log_adds 3 "Inconsisten"'
 ctl 3 status >"$LS_WORK/ctl.out" 2>"$LS_WORK/ctl.err"
-expect "  and status says why" ctl_said "cannot apply a CREATE SEQUENCE.*Its data are intact"
+expect "  and status says why" ctl_said "cannot .*apply a CREATE SEQUENCE.*Its data are intact"
 must node_stop 3
 log_mark 3
 must node_start 3

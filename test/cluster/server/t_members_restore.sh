@@ -16,7 +16,7 @@ must sql 1 "CREATE SEQUENCE t.s; INSERT INTO t.k VALUES ('after')"
 must archive_all 1
 
 expect "the restore fails" lacking restores_to 3 2 --to latest
-expect "  and says why" ctl_said "seqno $((before + 1)): its server lacks a patch, and cannot apply a CREATE SEQUENCE"
+expect "  and says why" ctl_said "seqno $((before + 1)): its server lacks a patch, and cannot .*apply a CREATE SEQUENCE"
 expect "it reaches the seqno before" lacking restores_to 0 2 --before $((before + 1))
 must restores_to 0 2 --to latest
 must node_start 2 --wsrep-new-cluster

@@ -41,7 +41,7 @@ expect "  or is suspected" eventually ctl_exits 0 1 status
 must sql 1 "SET GLOBAL log_bin_trust_function_creators = ON"
 must sql 3 "SET GLOBAL log_bin_trust_function_creators = OFF"
 writing="FUNCTION t.f() RETURNS INT MODIFIES SQL DATA RETURN 1"
-expect "a function that its binary log would refuse is refused" eventually fails_for "server of node3 cannot apply a function" 1 "CREATE OR REPLACE $writing"
+expect "a function that its binary log would refuse is refused" eventually fails_for "server of node3 cannot .*apply a function" 1 "CREATE OR REPLACE $writing"
 expect "  unless it is declared harmless" sql 1 "CREATE FUNCTION t.g() RETURNS INT NO SQL RETURN 1"
 must sql 3 "SET GLOBAL log_bin_trust_function_creators = ON"
 expect "  or that node trusts it" eventually sql 1 "CREATE OR REPLACE $writing"
@@ -61,6 +61,7 @@ expect "  or become that" fails_for "cannot convert a table" 3 "ALTER TABLE t.pl
 expect "nor an event that would run twice" fails_for "cannot share an event" 3 "ALTER EVENT t.e ENABLE"
 expect "nor an id that another node can generate too" fails_for "node[12] can generate the same ids" 3 "INSERT INTO t.days (day) VALUES (3)"
 draw() { for _ in {1..300}; do echo "INSERT INTO t.drawn (n) VALUES (NEXTVAL(t.s));"; done | client "$1" --force >/dev/null 2>&1; }
+for i in 1 3; do must sql $i "SET wsrep_sync_wait = 1; SELECT 1; INSERT INTO t.drawn (n) VALUES (NEXTVAL(t.s))"; done
 draw 1 &
 draw 3
 wait $!
