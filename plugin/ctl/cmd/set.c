@@ -48,10 +48,8 @@ static enum ls_rc add_pair(struct request *r, const struct ls_options *known,
     r->has_setting = r->has_setting || (def->flags & LS_OPT_TRIGGER) == 0;
     r->pairs = ls_ctl_grow(r->pairs, r->count + 1, sizeof(*r->pairs));
     r->pairs[r->count++] = *pair;
-    const bool is_valid =
-        ls_provider_options_check_value(pair->name, pair->value, err) == LS_OK &&
-        ls_options_check(known, pair->name, pair->value, LS_OPT_RUN, err) == LS_OK;
-    return is_valid ? LS_OK : LS_E_INVAL;
+    return ls_options_check(known, pair->name, pair->value, LS_OPT_RUN, err) == LS_OK ? LS_OK
+                                                                                      : LS_E_INVAL;
 }
 
 static enum ls_ctl_exit parse(struct request *r, const struct ls_ctl_list *arguments)
@@ -72,6 +70,12 @@ static enum ls_ctl_exit parse(struct request *r, const struct ls_ctl_list *argum
     ls_options_destroy(known);
     if (rc != LS_E_NOTFOUND) {
         return ls_ctl_fail(LS_CTL_USAGE, "Nothing was changed: %s", err.text);
+    }
+    /* A node would refuse these without a reason. Scripts expect the exit code of that. */
+    for (size_t i = 0; i < r->count; i++) {
+        if (ls_provider_options_check_value(r->pairs[i].name, r->pairs[i].value, &err) != LS_OK) {
+            return ls_ctl_fail(LS_CTL_FAILED, "Nothing was changed: %s", err.text);
+        }
     }
     return r->count > 0 ? LS_CTL_OK : ls_ctl_fail(LS_CTL_USAGE, "Give an option as NAME=VALUE");
 }

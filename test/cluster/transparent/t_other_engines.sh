@@ -20,7 +20,7 @@ expect "format 8 has no choice" ctl_exits 3 1 set cluster.other_engines=keep
 expect "and says what to do" ctl_said "needs cluster format 9.*upgrade-format"
 must ctl_exits 0 1 upgrade-format --yes
 for wrong in "other_engines=innodb:convert, refuse or keep" "transparent=enabled:yes or no"; do
-    expect "cluster.${wrong%:*} is refused" ctl_exits 2 1 set "cluster.${wrong%:*}"
+    expect "cluster.${wrong%:*} is refused" ctl_exits 3 1 set "cluster.${wrong%:*}"
     expect "with the values that work" ctl_said "expected ${wrong#*:}"
 done
 

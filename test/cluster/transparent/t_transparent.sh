@@ -14,7 +14,7 @@ expect "it is off by default" transparent_is OFF 1 2 3
 expect_same "and ids step by 3" "3 3 3" "$(steps 1 2 3)"
 expect "and it leaves no file" test ! -e "$(node_dir 1)/data/lockstep-transparent.dat"
 expect "another word than yes or no is refused" ctl_exits 3 2 set cluster.transparent=maybe
-expect "  with the reason" log_says 2 "cluster.transparent: 'maybe' is invalid, expected yes or no"
+expect "  with the reason" ctl_said "cluster.transparent: 'maybe' is invalid, expected yes or no"
 
 must session_open old 3
 expect_same "an open session has the step" 3 "$(session old "SELECT @@auto_increment_increment")"
