@@ -9,6 +9,7 @@ CLIENTS=5
 PASSWORD=apps-secret
 ARCHIVE=file:///srv/archive
 SQL_ERRORS=var/log/sql/errors
+CLOSED_WHILE_IDLE=' ERROR 1158: .* : (null)$' # no statement has failed, and a switchover closes connections
 
 # The plugin sql_errlog also shows the errors that an application swallows.
 hosts_up() {
@@ -62,6 +63,9 @@ failover() {
     host_boot 1 && server_up 1 && runs 0 2 switchover db1 && wait_until 30 proxy_leads_to db1 || return 1
     return $code
 }
+
+# writer_moves_to NAME: a switchover. On the single server it does nothing.
+writer_moves_to() { [ "$side" = single ] || { runs 0 1 switchover "$1" && wait_until 30 proxy_leads_to "$1"; }; }
 
 hosts_of() { if [ "$1" = single ]; then echo $SINGLE; else echo 1 2 3; fi; }
 errors_forget() { local i; for i in $(hosts_of "$1"); do truncate --size 0 "$LS_WORK/db$i/$SQL_ERRORS"; done; }
