@@ -58,6 +58,10 @@ expect "with the switch on, status warns of it" eventually problem_is transparen
 expect "it takes writes" sql 3 "INSERT INTO t.k VALUES ('taken'); CREATE TABLE t.plain (id SERIAL); UPDATE t.days SET day = 2"
 expect "but not a table that would stay MyISAM" fails_for "cannot convert a table.*ENGINE=InnoDB" 3 "CREATE TABLE t.own (id INT) ENGINE=MyISAM"
 expect "  or become that" fails_for "cannot convert a table" 3 "ALTER TABLE t.plain ENGINE=Aria"
+must sql 1 "CREATE TABLE t.converted (id INT PRIMARY KEY) ENGINE=MyISAM"
+must tables_equal "1 3" t.converted
+expect "  nor a converted table's foreign key" fails_for "cannot leave out a foreign key" 3 \
+    "ALTER TABLE t.converted ADD FOREIGN KEY (id) REFERENCES t.converted (id)"
 expect "nor an event that would run twice" fails_for "cannot share an event" 3 "ALTER EVENT t.e ENABLE"
 expect "nor an id that another node can generate too" fails_for "node[12] can generate the same ids" 3 "INSERT INTO t.days (day) VALUES (3)"
 draw() { for _ in {1..300}; do echo "INSERT INTO t.drawn (n) VALUES (NEXTVAL(t.s));"; done | client "$1" --force >/dev/null 2>&1; }
