@@ -32,6 +32,8 @@ settings:
 providerOptions: {}
 # The provider option cluster.transparent, for a new cluster.
 transparent: false
+# cluster.other_engines likewise: convert, refuse or keep.
+otherEngines: ""
 
 resources:
   requests: {cpu: 250m, memory: 1Gi}

@@ -26,6 +26,7 @@ tls: {existingSecret: certificates}
 settings: {max_allowed_packet: 1073741824, long_query_time: 0.5, slow_query_log: true, log_bin: binlog, init_connect: 'SET @a = "#"'}
 providerOptions: {log.retention: P3D, gcs: {fc_limit: 128}, socket.compression: false}
 transparent: true
+otherEngines: refuse
 storage: {className: fast}
 scratchVolume:
   emptyDir: {sizeLimit: 50Gi}

@@ -26,15 +26,24 @@ socket.ssl_key=/run/tls/tls.key;socket.ssl_cert=/run/tls/tls.crt;socket.ssl_ca=/
 {{- define "lockstep.optionFile" -}}
 {{- $provider := dict }}
 {{- include "lockstep.flatten" (list $provider "" .Values.providerOptions) }}
-{{- if .Values.transparent }}
+{{- if eq (include "lockstep.value" (list "transparent" (dict "type" "boolean") (.Values.transparent | default false) false)) "yes" }}
 {{- if hasKey $provider "cluster.transparent" }}{{ fail "Set either transparent, or cluster.transparent in providerOptions" }}{{ end }}
 {{- $_ := set $provider "cluster.transparent" true }}
 {{- end }}
+{{- $types := .Files.Get "files/provider-types.yaml" | fromYaml }}
+{{- if not (has (toString .Values.otherEngines) (list "" "<nil>")) }}
+{{- if hasKey $provider "cluster.other_engines" }}{{ fail "Set either otherEngines, or cluster.other_engines in providerOptions" }}{{ end }}
+{{- $_ := set $provider "cluster.other_engines" (include "lockstep.value" (list "otherEngines" (get $types "cluster.other_engines") .Values.otherEngines false)) }}
+{{- end }}
 {{- $options := list (include "lockstep.tlsOptions" .) "sst.transport=group" }}
 {{- range $name, $value := $provider }}
-{{- if kindIs "bool" $value }}{{ $value = ternary "yes" (ternary "off" "no" (eq $name "cluster.fence")) $value }}{{ end }}
-{{- $options = append $options (print $name "=" (include "lockstep.text" $value)) }}
+{{- $row := get $types $name | required (printf "providerOptions.%s is no provider option. See docs/reference/options.md" $name) }}
+{{- if kindIs "bool" $value }}
+{{- if eq $name "cluster.fence" }}{{ $value = ternary "yes" "off" $value }}{{ else if eq $row.type "text" }}{{ $value = ternary "yes" "no" $value }}{{ end }}
 {{- end }}
+{{- $options = append $options (print $name "=" (include "lockstep.value" (list (print "providerOptions." $name) $row $value false))) }}
+{{- end }}
+{{- $types = .Files.Get "files/server-types.yaml" | fromYaml }}
 {{- $settings := dict }}
 {{- include "lockstep.flatten" (list $settings "" .Values.settings) -}}
 [mysqld]
@@ -45,6 +54,10 @@ ssl_ca = /run/tls/ca.crt
 {{- /* The last line counts, so the names of values.yaml come before a user's other spelling of them. */}}
 {{- range $name := keys $settings | sortAlpha | concat (list "innodb_buffer_pool_size" "wsrep_slave_threads") | uniq }}
 {{- $value := index $settings $name }}
+{{- $row := get $types (lower $name | replace "-" "_" | trimPrefix "loose_") | default (dict "type" "any") }}
+{{- if and (hasPrefix "loose" (lower $name)) (or (eq $row.type "none") (and (hasKey $row "of") (kindIs "string" $value))) }}
+{{- $row = dict "type" "any" }}
+{{- end }}
 {{- /* log_bin takes the name of a file, so that even OFF would turn the binary log on. */}}
 {{- if and (regexMatch "^log.bin$" $name) (kindIs "bool" $value) }}
 {{- if $value }}
@@ -52,10 +65,14 @@ ssl_ca = /run/tls/ca.crt
 {{- end }}
 {{- else if and (regexMatch "^log.bin$" $name) (eq (toString $value) "") }}
 {{ $name }}
-{{- else if kindIs "bool" $value }}
-{{ $name }} = {{ ternary "ON" "OFF" $value }}
-{{- else if not (kindIs "invalid" $value) }}
-{{ $name }} = {{ include "lockstep.text" $value | quote }}
+{{- else if kindIs "invalid" $value }}
+{{- else if eq $row.type "flag" }}
+{{- if eq (include "lockstep.value" (list (print "settings." $name) (dict "type" "boolean") (ternary true $value (eq (toString $value) "")) true)) "yes" }}
+{{ $name }}
+{{- end }}
+{{- else }}
+{{- $text := include "lockstep.value" (list (print "settings." $name) $row $value true) }}
+{{ $name }} = {{ ternary $text (quote $text) (kindIs "bool" $value) }}
 {{- end }}
 {{- end }}
 {{ end }}
