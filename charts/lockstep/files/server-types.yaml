@@ -64,15 +64,15 @@ character_set_client: {"type": "any"}
 character_set_collations: {"type": "text"}
 character_set_connection: {"type": "none"}
 character_set_database: {"type": "none"}
-character_set_filesystem: {"type": "choice", "of": [""]}
+character_set_filesystem: {"type": "text"}
 character_set_results: {"type": "none"}
-character_set_server: {"type": "choice", "of": [""]}
+character_set_server: {"type": "text"}
 character_set_system: {"type": "none"}
 character_sets_dir: {"type": "text"}
 check_constraint_checks: {"type": "none"}
 collation_connection: {"type": "none"}
 collation_database: {"type": "none"}
-collation_server: {"type": "choice", "of": [""]}
+collation_server: {"type": "text"}
 column_compression_threshold: {"type": "integer"}
 column_compression_zlib_level: {"type": "integer"}
 column_compression_zlib_strategy: {"type": "choice", "of": ["DEFAULT_STRATEGY", "FILTERED", "HUFFMAN_ONLY", "RLE", "FIXED"]}
@@ -325,9 +325,9 @@ large_page_size: {"type": "none"}
 large_pages: {"type": "any"}
 last_gtid: {"type": "none"}
 last_insert_id: {"type": "none"}
-lc_messages: {"type": "choice", "of": [""]}
+lc_messages: {"type": "text"}
 lc_messages_dir: {"type": "text"}
-lc_time_names: {"type": "choice", "of": [""]}
+lc_time_names: {"type": "text"}
 license: {"type": "none"}
 local_infile: {"type": "any"}
 lock_wait_timeout: {"type": "integer"}
