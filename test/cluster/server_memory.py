@@ -81,7 +81,7 @@ def print_program(server):
                 if kind == PT_GNU_RELRO:
                     print("table", server.place(start + 8 * i), server.show(word))
                 elif server.is_code(word):
-                    print("variable", server.place(start + 8 * i), server.show(word))
+                    print("variable=" + server.place(start + 8 * i), server.show(word))
 
 
 def print_engines(server):

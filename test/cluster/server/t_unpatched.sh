@@ -7,7 +7,7 @@ node_options "server.patches=no"
 must with_plugin
 must cluster_start_on_disks 3 700
 # The first name is encoded in its file's name, and the server reserves the second.
-tables=('t.`größe+1`' 't.`con`' t.child)
+tables=("t.\`größe+1\`" "t.\`con\`" t.child)
 must sql 1 "SET NAMES utf8mb4; CREATE DATABASE t; CREATE TABLE t.parent (i INT PRIMARY KEY, v INT); INSERT INTO t.parent VALUES (1, 0);
     CREATE TABLE ${tables[0]} (k VARCHAR(40) PRIMARY KEY); CREATE TABLE ${tables[1]} LIKE ${tables[0]};
     CREATE TABLE t.child (k VARCHAR(40) PRIMARY KEY, p INT DEFAULT 1, FOREIGN KEY (p) REFERENCES t.parent (i))"

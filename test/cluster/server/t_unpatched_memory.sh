@@ -21,12 +21,12 @@ for i in 1 2 3; do
     "$LS_ROOT/test/cluster/server_memory.py" "$(node_pid $i)" >"$LS_WORK/memory$i" || die "cannot read the memory of node$i"
 done
 has() { grep -q "$2" "$LS_WORK/memory$1"; }
-for part in '^digest ' '^table _ZTV10MDL_ticket' '^variable error_handler_hook' '^engine InnoDB '; do
+for part in '^digest ' '^table _ZTV10MDL_ticket' '^variable=error_handler_hook' '^engine InnoDB '; do
     expect "the comparison covers $part" has 1 "$part"
 done
 expect_silent "without patches nothing differs from the server under galera-4" diff "$LS_WORK/memory1" "$LS_WORK/memory2"
 diff "$LS_WORK/memory1" "$LS_WORK/memory3" >"$LS_WORK/memory_patched"
-for part in 'pages ' 'table _ZTV.* provider.so' 'variable error_handler_hook.* provider.so' 'engine InnoDB .* provider.so'; do
+for part in 'pages ' 'table _ZTV.* provider.so' 'variable=error_handler_hook.* provider.so' 'engine InnoDB .* provider.so'; do
     expect "with patches it finds $part" has _patched "^> $part"
 done
 
