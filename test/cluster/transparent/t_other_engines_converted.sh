@@ -45,7 +45,7 @@ alike "variables keep their types" "CREATE PROCEDURE p() BEGIN
 alike "a handler for warnings does not end a procedure" "BEGIN NOT ATOMIC DECLARE EXIT HANDLER FOR SQLWARNING SELECT 'ended';
     CREATE TABLE h (a INT PRIMARY KEY) ENGINE=MEMORY; SELECT 'runs on'; END"
 expect "variables beside another engine's options are refused" refused 1180 1 \
-    "EXECUTE IMMEDIATE 'CREATE TABLE t.fixed ENGINE=MyISAM ROW_FORMAT=FIXED SELECT ? a' USING 1"
+    "CREATE PROCEDURE t.fixed(a INT) CREATE TABLE t.fixed ENGINE=MyISAM ROW_FORMAT=FIXED SELECT a; CALL t.fixed(1)"
 expect_same "the other node has the rows, and knows the converted tables" "1234.56 h,twin,volume,w,w2,w3" "$(sql 2 "SET wsrep_sync_wait = 15;
     SELECT total FROM t.w; SELECT GROUP_CONCAT(TABLE_NAME ORDER BY TABLE_NAME) FROM information_schema.TABLES
     WHERE TABLE_SCHEMA = 't' AND ENGINE = 'InnoDB' AND CREATE_OPTIONS LIKE '%avg_row_length=1266000000%'" | xargs)"
