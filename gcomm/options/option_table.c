@@ -181,6 +181,7 @@ const struct ls_option_def ls_provider_option_defs[] = {
     {"ddl.cancel", LS_OPT_INT, TRIGGER, NULL, AT_LEAST(1)},
     {"ddl.unsafe", LS_OPT_ENUM, DYN | QUIET, "refuse", ONE_OF("refuse|report")},
     {"ddl.change", LS_OPT_STRING, TRIGGER, NULL, ANY},
+    {"cert.check_foreign_keys", LS_OPT_BOOL, TRIGGER, NULL, ANY},
     {"job.status", LS_OPT_STRING, TRIGGER, NULL, ANY},
     {"cluster.guarantees", LS_OPT_ENUM, QUIET, "full", ONE_OF("full|galera")},
     {"node.role", LS_OPT_ENUM, QUIET, "voter", ONE_OF("voter|replica")},

@@ -13,6 +13,7 @@
 #include "plugin/provider/ddl/change.h"
 #include "plugin/provider/ddl/report.h"
 #include "plugin/provider/delivery/context.h"
+#include "plugin/provider/mariadb/server/foreign_keys.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
 #include "plugin/provider/node/storage.h"
@@ -95,6 +96,16 @@ static enum ls_rc reload_tls(struct ls_engine *e, const char *value, struct ls_e
         }
     }
     return rc;
+}
+
+static enum ls_rc check_foreign_keys(const char *value)
+{
+    bool on = false;
+
+    if (ls_option_parse_bool(value, &on) && on) {
+        ls_foreign_keys_begin_check();
+    }
+    return LS_OK;
 }
 
 static bool changes_keys(const char *name, const char *value)
@@ -212,6 +223,9 @@ enum ls_rc ls_set_option_hook(void *ctx, const char *name, const char *value, st
 
     if (strcmp(name, LS_JOB_OPTION) == 0) {
         return ls_jobs_post(p, value, err);
+    }
+    if (strcmp(name, "cert.check_foreign_keys") == 0) {
+        return check_foreign_keys(value);
     }
     enum ls_rc rc = ls_migration_fence_follow_option(p->settings.base_dir, name, value, err);
     if (rc != LS_OK) {

@@ -134,6 +134,7 @@ ls_test(test_comparisons SOURCES provider/test_comparisons.c LINK ls_provider Pk
 ls_test(test_head SOURCES sql/test_head.c LINK ls_sql PkgConfig::CMOCKA)
 ls_test(test_needs SOURCES sql/test_needs.c LINK ls_sql PkgConfig::CMOCKA)
 ls_test(test_misread SOURCES sql/test_misread.c LINK ls_sql PkgConfig::CMOCKA)
+ls_test(test_references SOURCES sql/test_references.c LINK ls_sql PkgConfig::CMOCKA)
 ls_test(test_statement SOURCES sql/test_statement.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_copies SOURCES provider/test_copies.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_existing_rows SOURCES provider/test_existing_rows.c LINK ls_provider PkgConfig::CMOCKA)

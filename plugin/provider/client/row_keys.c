@@ -117,7 +117,7 @@ static enum ls_rc add_row(struct ls_provider *p, struct ls_trx *trx, struct ls_r
         }
     } else if (ls_row_key_is_secondary_reference(key, &traits)) {
         trx->rows.has_secondary_reference = true;
-        traits.links = ls_foreign_keys_of(traits.name);
+        traits.links = ls_foreign_keys_of_latched(traits.name);
     }
     return ls_row_key_names_row(key, &traits)
                ? ls_row_key_add(trx->builder, key, may_meet_older_nodes(p))

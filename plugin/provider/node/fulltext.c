@@ -2,7 +2,7 @@
  * looks the ids up after each DDL statement: a rebuilt table has a new id. */
 #include "plugin/provider/node/fulltext.h"
 
-#include "plugin/provider/mariadb/server/foreign_keys.h"
+#include "plugin/provider/mariadb/server/changed_tables.h"
 #include "plugin/provider/mariadb/server/fulltext_tables.h"
 
 #include "wsrep/base/assert.h"
@@ -131,7 +131,7 @@ static void *watch(void *arg)
     uint64_t seen = UINT64_MAX;
 
     while (atomic_load(&is_open)) {
-        const uint64_t generation = ls_foreign_keys_generation();
+        const uint64_t generation = ls_changed_tables_generation();
 
         ls_mutex_lock(&updating);
         if (generation != seen && state.list.count > 0 && update(&(struct update){0}) == 0) {

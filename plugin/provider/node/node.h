@@ -45,7 +45,7 @@
  *   ls-change      finds out what that change has made of the table (ddl/change_table.h)
  *   ls-survey      reads this node's copy of a table for a survey (ddl/surveys.h)
  *   ls-locks       closes the connections that have lost their named locks (node/locks.h)
- *   ls-foreign     reads the list of foreign keys (mariadb/server/foreign_keys.h)
+ *   ls-foreign     reads the foreign keys that have changed (mariadb/server/foreign_keys.h)
  *   ls-sql         runs a query for a thread that is in a statement (mariadb/server/local_sql.h)
  *   ls-redo        has InnoDB write its redo log, likewise (mariadb/server/redo_sql.h)
  *   ls-accounts    reads the digest of accounts, likewise (mariadb/server/accounts.h)

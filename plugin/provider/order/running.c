@@ -1,6 +1,7 @@
 /* A list of the connections that execute ordered work. */
 #include "plugin/provider/order/running.h"
 
+#include "plugin/provider/mariadb/server/changed_tables.h"
 #include "plugin/provider/mariadb/server/lock_waits.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/table_traits.h"
@@ -76,6 +77,8 @@ void ls_running_set_statement(bool on)
 {
     if (in_statement && !on) {
         ls_table_traits_forget();
+    } else if (on) {
+        (void)ls_changed_tables_generation(); /* makes space for the statement's changes */
     }
     in_statement = on;
 }

@@ -7,6 +7,7 @@
 #include "plugin/provider/ddl/compare.h"
 #include "plugin/provider/mariadb/hooks/generated_ids.h"
 #include "plugin/provider/mariadb/server/connections.h"
+#include "plugin/provider/mariadb/server/foreign_keys.h"
 #include "plugin/provider/mariadb/server/services.h"
 #include "plugin/provider/mariadb/server/session.h"
 #include "plugin/provider/node/binlog_report.h"
@@ -576,6 +577,20 @@ static void fill_newest(struct text *t, const struct ls_members *all)
     more(t, "%s", all->left_because);
 }
 
+static void add_foreign_keys(struct text *t)
+{
+    const struct ls_fk_counts counts = ls_foreign_keys_counts();
+    char check[LS_FK_CHECK_SIZE];
+
+    begin(t, "foreign_key_readings");
+    more(t, "%" PRIu64, counts.full_readings);
+    begin(t, "unknown_links");
+    more(t, "%" PRIu64, counts.unknown_links);
+    ls_foreign_keys_check_result(check);
+    begin(t, "foreign_key_check");
+    more(t, "%s", check);
+}
+
 static void add_commits(struct ls_provider *p, struct text *t, uint64_t batched)
 {
     char repair[LS_FULLTEXT_REPAIR_SIZE], report[LS_BINLOG_REPORT_SIZE];
@@ -590,6 +605,7 @@ static void add_commits(struct ls_provider *p, struct text *t, uint64_t batched)
     more(t, "%" PRIu64, atomic_load(&p->counters.managed_syncs));
     begin(t, "applier_waits");
     more(t, "%" PRIu64, atomic_load(&p->counters.applier_waits));
+    add_foreign_keys(t);
     ls_fulltext_repair(repair);
     begin(t, "fulltext_repair");
     more(t, "%s", repair);

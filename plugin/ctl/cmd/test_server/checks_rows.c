@@ -98,6 +98,15 @@ void ls_lab_check_keys(struct ls_lab *l)
     race(l, "INSERT INTO t VALUES ('c')", "INSERT INTO t VALUES ('c ')", ER_LOCK_DEADLOCK,
          "keys that differ by a trailing space do not conflict");
     ls_lab_all_have(l, IDS, "a,b,c", "the rows are wrong");
+
+    /* From MariaDB 12.1 on, both foreign keys are called 1. */
+    struct ls_lab_session *s = ls_lab_open(l, 1);
+    ls_lab_do(s, "CREATE TABLE p (id INT PRIMARY KEY, v INT)\nINSERT INTO p VALUES (1, 0), (2, 0)\n"
+                 "CREATE TABLE c1 (id INT PRIMARY KEY, FOREIGN KEY (id) REFERENCES p (id))\n"
+                 "CREATE TABLE c2 (id INT PRIMARY KEY, FOREIGN KEY (id) REFERENCES p (id))\n"
+                 "BEGIN\nUPDATE p SET v = 1 WHERE id = 2");
+    ls_lab_do(ls_lab_open(l, 1), "INSERT INTO c1 VALUES (1)");
+    ls_lab_expect(s, "COMMIT", 0, "a parent conflicts with the child of another row");
 }
 
 /* The applier has b and waits at the gate. Then it needs a, which closes a cycle that the server

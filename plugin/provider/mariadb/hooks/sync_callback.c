@@ -1,9 +1,9 @@
 /* Takes the place of the server's callbacks around a sync, and does their job as well. */
 #include "plugin/provider/mariadb/hooks/sync_callback.h"
 
+#include "plugin/provider/mariadb/server/changed_tables.h"
 #include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/data_files.h"
-#include "plugin/provider/mariadb/server/foreign_keys.h"
 #include "plugin/provider/mariadb/server/replace_table.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 
@@ -16,7 +16,7 @@ static void before_sync(void)
 
 static void after_sync(void)
 {
-    ls_foreign_keys_note_sync();
+    ls_changed_tables_note_sync();
     ls_symbols.wait_end(NULL);
 }
 
@@ -28,6 +28,6 @@ bool ls_hook_sync_callback(void)
         return false;
     }
     s->watch_syncs(before_sync, after_sync);
-    ls_foreign_keys_follow_syncs();
+    ls_changed_tables_follow_syncs();
     return true;
 }

@@ -1,54 +1,54 @@
-/* Joins INNODB_SYS_FOREIGN with its columns, and sorts the result by child and by parent. */
+/* A hash table of tables, each with the ends of its foreign keys. What follows from the tables'
+ * definitions is read at its first use, and lasts until the key is replaced. */
 #include "plugin/provider/mariadb/server/foreign_key_list.h"
 
-#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/frm_file.h"
-#include "plugin/provider/mariadb/server/local_sql.h"
 
 #include "wsrep/base/assert.h"
 #include "wsrep/base/hash.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#define KEYS                                                                                       \
-    "SELECT ID, FOR_NAME, REF_NAME, N_COLS, TYPE FROM information_schema.INNODB_SYS_FOREIGN"
-#define COLUMNS                                                                                    \
-    "SELECT ID, POS, REF_COL_NAME, FOR_COL_NAME FROM information_schema.INNODB_SYS_FOREIGN_COLS"
-/* These tables cut longer names. Tables whose paths begin alike share their foreign keys here. */
-#define NAME_KEPT 192
+#define BUCKETS_MIN 64
+#define SCHEMA_COUNTERS 4096
 
 struct key {
-    uint64_t id, child, parent;
-    char *parent_path, *child_path;
-    char **columns; /* of the parent, and then of the child */
-    size_t count, found;
-    bool is_ambiguous;
-    struct ls_fk_link link;   /* of the kind LS_LINK_NONE until the parent has been read */
-    struct ls_fk_end *values; /* NULL until both tables have been read for it */
-    bool cascades;
+    struct ls_foreign_key is;
+    uint64_t child, parent;
+    bool is_unreadable;             /* its columns are unknown, and will stay so */
+    struct ls_fk_link link;         /* of the kind LS_LINK_NONE until the parent has been read */
+    struct ls_fk_end *values;       /* NULL until both tables have been read for it */
     uint32_t child_traits, reached; /* enum ls_trait; 0 until they are asked for */
+    uint64_t reached_version;       /* of the list, for which `reached` holds */
     uint64_t walk;                  /* the last one that has followed it */
     struct key *next;               /* in that walk */
 };
 
 struct end {
-    uint64_t table;
     struct key *key;
     bool is_parent;
 };
 
-struct ls_foreign_key_list {
-    struct key *keys; /* sorted by id */
+struct table {
+    uint64_t name;
+    struct table *next; /* in its bucket */
+    struct end *ends;
     size_t count, capacity;
-    struct end *ends; /* two for each key, sorted by table */
-    uint64_t walks;
+};
+
+struct ls_foreign_key_list {
+    struct table **buckets;
+    size_t bucket_count, table_count, key_count;
+    uint64_t version, walks;
+    uint32_t entering[SCHEMA_COUNTERS]; /* the keys from other schemas, by their parent's */
 };
 
 /* Folds the case, which InnoDB keeps in a parent's name under lower_case_table_names=2. */
 uint64_t ls_foreign_keys_name(const char *path)
 {
-    char folded[NAME_KEPT];
+    char folded[LS_FK_PATH_KEPT];
     size_t len = 0;
 
     for (; len < sizeof(folded) && path[len] != '\0'; len++) {
@@ -57,99 +57,137 @@ uint64_t ls_foreign_keys_name(const char *path)
     return ls_hash64(folded, len);
 }
 
-static const char *text_of(const struct ls_own_row *row, size_t i)
+static bool is_whole(const char *path)
 {
-    return i < row->count && row->values[i] != NULL ? row->values[i] : "";
+    return strlen(path) < LS_FK_PATH_KEPT;
 }
 
-static uint64_t id_of(const struct ls_own_row *row)
+static size_t counter_of(const char *path)
 {
-    return ls_hash64(text_of(row, 0), strlen(text_of(row, 0)));
+    char schema[LS_FK_PATH_KEPT + 1];
+
+    snprintf(schema, sizeof(schema), "%.*s", (int)strcspn(path, "/"), path);
+    return ls_foreign_keys_name(schema) % SCHEMA_COUNTERS;
 }
 
-/* For both structs, which begin with the number that they are sorted by. */
-static int compare_first(const void *a, const void *b)
+static bool crosses_schemas(const struct ls_foreign_key *key)
 {
-    const uint64_t x = *(const uint64_t *)a, y = *(const uint64_t *)b;
-
-    return (x > y) - (x < y);
+    return strncmp(key->child, key->parent, strcspn(key->child, "/") + 1) != 0;
 }
 
-static void add_key(void *ctx, const struct ls_own_row *row)
-{
-    struct ls_foreign_key_list *list = ctx;
-    const unsigned long count = strtoul(text_of(row, 3), NULL, 10);
+/* ---- changes ---- */
 
-    if (list->count == list->capacity) {
-        list->capacity = list->capacity == 0 ? 16 : 2 * list->capacity;
-        list->keys = realloc(list->keys, list->capacity * sizeof(*list->keys));
-        LS_ASSERT(list->keys != NULL);
+static struct table **place_of(const struct ls_foreign_key_list *list, uint64_t name)
+{
+    struct table **place = &list->buckets[name % list->bucket_count];
+
+    while (*place != NULL && (*place)->name != name) {
+        place = &(*place)->next;
     }
-    struct key *key = &list->keys[list->count++];
-    *key =
-        (struct key){.id = id_of(row),
-                     .child = ls_foreign_keys_name(text_of(row, 1)),
-                     .parent = ls_foreign_keys_name(text_of(row, 2)),
-                     .parent_path = strdup(text_of(row, 2)),
-                     .child_path = strdup(text_of(row, 1)),
-                     .cascades = (strtoul(text_of(row, 4), NULL, 10) & ~LS_FOREIGN_NO_ACTION) != 0,
-                     .count = count <= LS_INDEX_PARTS_MAX ? count : 0,
-                     .is_ambiguous = strlen(text_of(row, 2)) > NAME_KEPT};
-    key->columns = calloc(2 * key->count + 1, sizeof(*key->columns));
-    LS_ASSERT(key->parent_path != NULL && key->child_path != NULL && key->columns != NULL);
+    return place;
 }
 
-static void add_column(void *ctx, const struct ls_own_row *row)
+/* A table that is not in the list has no ends. */
+static const struct table *table_of(const struct ls_foreign_key_list *list, uint64_t name)
 {
-    struct ls_foreign_key_list *list = ctx;
-    const uint64_t id = id_of(row);
-    const unsigned long at = strtoul(text_of(row, 1), NULL, 10);
-    struct key *key = bsearch(&id, list->keys, list->count, sizeof(*key), compare_first);
+    static const struct table none;
+    const struct table *table = *place_of(list, name);
 
-    if (key == NULL) { /* DDL has added it meanwhile, and this list is outdated */
-        return;
-    }
-    if (at >= key->count || key->columns[at] != NULL) {
-        key->is_ambiguous = true;
-        return;
-    }
-    key->columns[at] = strdup(text_of(row, 2));
-    key->columns[key->count + at] = strdup(text_of(row, 3));
-    LS_ASSERT(key->columns[at] != NULL && key->columns[key->count + at] != NULL);
-    key->found++;
+    return table != NULL ? table : &none;
 }
 
-static void sort_ends(struct ls_foreign_key_list *list)
+static void set_buckets(struct ls_foreign_key_list *list, size_t count)
 {
-    list->ends = calloc(2 * list->count, sizeof(*list->ends));
-    LS_ASSERT(list->ends != NULL);
-    for (size_t i = 0; i < list->count; i++) {
-        struct key *key = &list->keys[i];
+    struct table **buckets = calloc(count, sizeof(struct table *));
 
-        list->ends[2 * i] = (struct end){key->child, key, false};
-        list->ends[2 * i + 1] = (struct end){key->parent, key, true};
+    LS_ASSERT(buckets != NULL);
+    for (size_t i = 0; i < list->bucket_count; i++) {
+        while (list->buckets[i] != NULL) {
+            struct table *table = list->buckets[i];
+
+            list->buckets[i] = table->next;
+            table->next = buckets[table->name % count];
+            buckets[table->name % count] = table;
+        }
     }
-    qsort(list->ends, 2 * list->count, sizeof(*list->ends), compare_first);
+    free(list->buckets);
+    list->buckets = buckets;
+    list->bucket_count = count;
 }
 
-struct ls_foreign_key_list *ls_foreign_key_list_read(unsigned *error)
+static void add_end(struct ls_foreign_key_list *list, uint64_t name, struct end end)
+{
+    if (list->table_count == list->bucket_count) {
+        set_buckets(list, 2 * list->bucket_count);
+    }
+    struct table **place = place_of(list, name);
+    if (*place == NULL) {
+        *place = calloc(1, sizeof(**place));
+        LS_ASSERT(*place != NULL);
+        (*place)->name = name;
+        list->table_count++;
+    }
+    struct table *table = *place;
+    if (table->count == table->capacity) {
+        table->capacity = table->capacity == 0 ? 2 : 2 * table->capacity;
+        table->ends = realloc(table->ends, table->capacity * sizeof(*table->ends));
+        LS_ASSERT(table->ends != NULL);
+    }
+    table->ends[table->count++] = end;
+}
+
+static void remove_end(struct ls_foreign_key_list *list, uint64_t name, const struct key *key)
+{
+    struct table **place = place_of(list, name), *table = *place;
+    size_t i = 0;
+
+    LS_ASSERT(table != NULL);
+    while (table->ends[i].key != key) {
+        i++;
+    }
+    table->ends[i] = table->ends[--table->count];
+    if (table->count == 0) {
+        *place = table->next;
+        free(table->ends);
+        free(table);
+        list->table_count--;
+    }
+}
+
+static void add_keys(struct ls_foreign_key_list *list, struct ls_foreign_key_array *keys)
+{
+    for (size_t i = 0; i < keys->count; i++) {
+        struct key *key = malloc(sizeof(*key));
+
+        LS_ASSERT(key != NULL);
+        *key = (struct key){.is = keys->at[i],
+                            .child = ls_foreign_keys_name(keys->at[i].child),
+                            .parent = ls_foreign_keys_name(keys->at[i].parent),
+                            .is_unreadable = !is_whole(keys->at[i].child)};
+        list->entering[counter_of(key->is.parent)] += crosses_schemas(&key->is);
+        add_end(list, key->child, (struct end){key, false});
+        add_end(list, key->parent, (struct end){key, true});
+    }
+    list->key_count += keys->count;
+    list->version++;
+    keys->count = 0;
+    ls_foreign_key_array_free(keys);
+}
+
+static void free_key(struct key *key)
+{
+    ls_foreign_key_free(&key->is);
+    free(key->values);
+    free(key);
+}
+
+struct ls_foreign_key_list *ls_foreign_key_list_make(struct ls_foreign_key_array *keys)
 {
     struct ls_foreign_key_list *list = calloc(1, sizeof(*list));
-    struct ls_own_session s;
 
     LS_ASSERT(list != NULL);
-    *error = ls_own_session_open(&s) ? ls_own_session_query(&s, KEYS, add_key, list)
-                                     : LS_ER_NOT_SUPPORTED_YET;
-    if (*error == 0 && list->count > 0) {
-        qsort(list->keys, list->count, sizeof(*list->keys), compare_first);
-        *error = ls_own_session_query(&s, COLUMNS, add_column, list);
-        sort_ends(list);
-    }
-    ls_own_session_close(&s);
-    if (*error != 0) {
-        ls_foreign_key_list_free(list);
-        return NULL;
-    }
+    set_buckets(list, BUCKETS_MIN + keys->count);
+    add_keys(list, keys);
     return list;
 }
 
@@ -158,43 +196,92 @@ void ls_foreign_key_list_free(struct ls_foreign_key_list *list)
     if (list == NULL) {
         return;
     }
-    for (size_t i = 0; i < list->count; i++) {
-        for (size_t k = 0; k < 2 * list->keys[i].count; k++) {
-            free(list->keys[i].columns[k]);
+    for (size_t i = 0; i < list->bucket_count; i++) {
+        while (list->buckets[i] != NULL) {
+            struct table *table = list->buckets[i];
+
+            for (size_t k = 0; k < table->count; k++) {
+                if (!table->ends[k].is_parent) {
+                    free_key(table->ends[k].key);
+                }
+            }
+            list->buckets[i] = table->next;
+            free(table->ends);
+            free(table);
         }
-        free(list->keys[i].columns);
-        free(list->keys[i].values);
-        free(list->keys[i].parent_path);
-        free(list->keys[i].child_path);
     }
-    free(list->keys);
-    free(list->ends);
+    free(list->buckets);
     free(list);
+}
+
+static bool is_end_of_child(const struct end *end, const char *child)
+{
+    /* NOLINTNEXTLINE(clang-analyzer-unix.Malloc): both ends are removed before their key */
+    return !end->is_parent && strcmp(end->key->is.child, child) == 0;
+}
+
+/* Returns any foreign key of the child, or NULL. */
+static struct key *find_key(const struct ls_foreign_key_list *list, const char *child)
+{
+    const struct table *table = table_of(list, ls_foreign_keys_name(child));
+
+    for (size_t i = 0; i < table->count; i++) {
+        if (is_end_of_child(&table->ends[i], child)) {
+            return table->ends[i].key;
+        }
+    }
+    return NULL;
+}
+
+void ls_foreign_key_list_replace(struct ls_foreign_key_list *list, const char *child,
+                                 struct ls_foreign_key_array *keys)
+{
+    struct key *key;
+
+    while ((key = find_key(list, child)) != NULL) {
+        list->entering[counter_of(key->is.parent)] -= crosses_schemas(&key->is);
+        remove_end(list, key->child, key);
+        remove_end(list, key->parent, key);
+        free_key(key);
+        list->key_count--;
+    }
+    add_keys(list, keys);
+}
+
+void ls_foreign_key_list_note_unreadable(struct ls_foreign_key_list *list, const char *child)
+{
+    const struct table *table = table_of(list, ls_foreign_keys_name(child));
+
+    for (size_t i = 0; i < table->count; i++) {
+        table->ends[i].key->is_unreadable |= is_end_of_child(&table->ends[i], child);
+    }
+}
+
+/* ---- searches ---- */
+
+size_t ls_foreign_key_list_count(const struct ls_foreign_key_list *list)
+{
+    return list->key_count;
+}
+
+bool ls_foreign_key_list_may_enter(const struct ls_foreign_key_list *list, const char *schema)
+{
+    return list->entering[counter_of(schema)] > 0;
+}
+
+static bool has_columns(const struct key *key)
+{
+    return key->is.columns != NULL && strlen(key->is.parent) <= LS_FK_PATH_KEPT;
 }
 
 static struct ls_fk_link link_of(struct key *key)
 {
     if (key->link.kind == LS_LINK_NONE &&
-        (key->is_ambiguous || key->found < key->count ||
-         !ls_frm_read_link(key->parent_path, key->columns, key->count, &key->link))) {
+        (!has_columns(key) ||
+         !ls_frm_read_link(key->is.parent, key->is.columns, key->is.count, &key->link))) {
         return LS_FK_LINK_UNKNOWN;
     }
     return key->link;
-}
-
-static size_t first_end(const struct ls_foreign_key_list *list, uint64_t name)
-{
-    size_t low = 0, high = 2 * list->count;
-
-    while (low < high) {
-        const size_t middle = low + (high - low) / 2;
-        if (list->ends[middle].table < name) {
-            low = middle + 1;
-        } else {
-            high = middle;
-        }
-    }
-    return low;
 }
 
 /* Chains to `start` each foreign key that a cascade can follow from there, once. */
@@ -205,11 +292,12 @@ static void walk_from(struct ls_foreign_key_list *list, struct key *start)
     start->walk = ++list->walks;
     start->next = NULL;
     for (const struct key *at = start; at != NULL; at = at->next) {
-        for (size_t i = first_end(list, at->child);
-             i < 2 * list->count && list->ends[i].table == at->child; i++) {
-            struct key *key = list->ends[i].key;
+        const struct table *table = table_of(list, at->child);
 
-            if (list->ends[i].is_parent && key->cascades && key->walk != list->walks) {
+        for (size_t i = 0; i < table->count; i++) {
+            struct key *key = table->ends[i].key;
+
+            if (table->ends[i].is_parent && key->is.cascades && key->walk != list->walks) {
                 key->walk = list->walks;
                 key->next = NULL;
                 last->next = key;
@@ -225,8 +313,8 @@ static uint32_t traits_of_child(struct key *key)
 {
     struct ls_frm frm;
 
-    if (key->child_traits == 0 && strlen(key->child_path) < NAME_KEPT &&
-        ls_frm_read_path(key->child_path, 0, &frm)) {
+    if (key->child_traits == 0 && is_whole(key->is.child) &&
+        ls_frm_read_path(key->is.child, 0, &frm)) {
         key->child_traits = frm.traits;
     }
     return key->child_traits != 0 ? key->child_traits : LS_TRAIT_UNKNOWN;
@@ -234,8 +322,10 @@ static uint32_t traits_of_child(struct key *key)
 
 static uint32_t reached_by(struct ls_foreign_key_list *list, struct key *key)
 {
-    if (key->cascades && (key->reached == 0 || (key->reached & LS_TRAIT_UNKNOWN) != 0)) {
+    if (key->is.cascades &&
+        (key->reached_version != list->version || (key->reached & LS_TRAIT_UNKNOWN) != 0)) {
         key->reached = 0;
+        key->reached_version = list->version;
         walk_from(list, key);
         for (struct key *at = key; at != NULL; at = at->next) {
             key->reached |= traits_of_child(at);
@@ -246,13 +336,14 @@ static uint32_t reached_by(struct ls_foreign_key_list *list, struct key *key)
 
 bool ls_foreign_key_list_cascades(struct ls_foreign_key_list *list, uint64_t from, uint64_t to)
 {
-    for (size_t i = first_end(list, from); i < 2 * list->count && list->ends[i].table == from;
-         i++) {
-        if (!list->ends[i].is_parent || !list->ends[i].key->cascades) {
+    const struct table *table = table_of(list, from);
+
+    for (size_t i = 0; i < table->count; i++) {
+        if (!table->ends[i].is_parent || !table->ends[i].key->is.cascades) {
             continue;
         }
-        walk_from(list, list->ends[i].key);
-        for (const struct key *at = list->ends[i].key; at != NULL; at = at->next) {
+        walk_from(list, table->ends[i].key);
+        for (const struct key *at = table->ends[i].key; at != NULL; at = at->next) {
             if (at->child == to) {
                 return true;
             }
@@ -261,18 +352,20 @@ bool ls_foreign_key_list_cascades(struct ls_foreign_key_list *list, uint64_t fro
     return false;
 }
 
-struct ls_table_links ls_foreign_key_list_links(struct ls_foreign_key_list *list, uint64_t name)
+struct ls_table_links ls_foreign_key_list_links(struct ls_foreign_key_list *list, uint64_t name,
+                                                bool *has_unknown)
 {
+    const struct table *table = table_of(list, name);
     struct ls_table_links links = {.known = true};
 
-    for (size_t i = first_end(list, name); i < 2 * list->count && list->ends[i].table == name;
-         i++) {
-        const struct end *end = &list->ends[i];
-        const struct ls_fk_link link = link_of(end->key);
+    for (size_t i = 0; i < table->count; i++) {
+        struct key *key = table->ends[i].key;
+        const struct ls_fk_link link = link_of(key);
 
-        if (end->is_parent) {
+        *has_unknown |= key->link.kind == LS_LINK_NONE;
+        if (table->ends[i].is_parent) {
             ls_links_add_child(&links, &link);
-            links.reached |= reached_by(list, end->key);
+            links.reached |= reached_by(list, key);
         } else {
             ls_links_add_parent(&links, &link);
         }
@@ -282,17 +375,18 @@ struct ls_table_links ls_foreign_key_list_links(struct ls_foreign_key_list *list
 
 static void read_values(struct key *key)
 {
+    const struct ls_foreign_key *is = &key->is;
     struct ls_index_part parent[LS_INDEX_PARTS_MAX], child[LS_INDEX_PARTS_MAX];
 
-    if (key->is_ambiguous || key->found < key->count || strlen(key->child_path) >= NAME_KEPT ||
-        !ls_frm_read_columns(key->parent_path, key->columns, key->count, parent) ||
-        !ls_frm_read_columns(key->child_path, key->columns + key->count, key->count, child)) {
+    if (!has_columns(key) || !is_whole(is->child) ||
+        !ls_frm_read_columns(is->parent, is->columns, is->count, parent) ||
+        !ls_frm_read_columns(is->child, is->columns + is->count, is->count, child)) {
         return;
     }
     key->values = calloc(1, sizeof(*key->values));
     LS_ASSERT(key->values != NULL);
-    key->values->count = key->count;
-    for (size_t i = 0; i < key->count; i++) {
+    key->values->count = is->count;
+    for (size_t i = 0; i < is->count; i++) {
         key->values->parent_columns[i] = (uint16_t)(parent[i].column - 1);
         key->values->child_columns[i] = (uint16_t)(child[i].column - 1);
         key->values->forms[i] = (uint8_t)ls_value_form_of(&parent[i], &child[i]);
@@ -302,16 +396,13 @@ static void read_values(struct key *key)
 struct ls_fk_end *ls_foreign_key_list_ends(struct ls_foreign_key_list *list, uint64_t name,
                                            size_t *count)
 {
-    const size_t first = first_end(list, name);
+    const struct table *table = table_of(list, name);
+    struct ls_fk_end *ends = calloc(table->count + 1, sizeof(*ends));
 
-    *count = 0;
-    while (first + *count < 2 * list->count && list->ends[first + *count].table == name) {
-        ++*count;
-    }
-    struct ls_fk_end *ends = calloc(*count + 1, sizeof(*ends));
     LS_ASSERT(ends != NULL);
-    for (size_t i = 0; i < *count; i++) {
-        struct key *key = list->ends[first + i].key;
+    *count = table->count;
+    for (size_t i = 0; i < table->count; i++) {
+        struct key *key = table->ends[i].key;
 
         if (key->values == NULL) {
             read_values(key);
@@ -319,7 +410,7 @@ struct ls_fk_end *ls_foreign_key_list_ends(struct ls_foreign_key_list *list, uin
         if (key->values != NULL) {
             ends[i] = *key->values;
         }
-        ends[i].is_parent = list->ends[first + i].is_parent;
+        ends[i].is_parent = table->ends[i].is_parent;
         ends[i].kind = link_of(key).kind;
         ends[i].parent = key->parent;
     }
@@ -329,19 +420,15 @@ struct ls_fk_end *ls_foreign_key_list_ends(struct ls_foreign_key_list *list, uin
 uint64_t *ls_foreign_key_list_relatives(const struct ls_foreign_key_list *list, uint64_t name,
                                         bool wants_parents, size_t *count)
 {
-    const size_t first = first_end(list, name);
-    size_t end = first;
+    const struct table *table = table_of(list, name);
+    uint64_t *relatives = calloc(table->count + 1, sizeof(*relatives));
 
-    while (end < 2 * list->count && list->ends[end].table == name) {
-        end++;
-    }
-    uint64_t *relatives = calloc(end - first + 1, sizeof(*relatives));
     LS_ASSERT(relatives != NULL);
     *count = 0;
-    for (size_t i = first; i < end; i++) {
-        const struct key *key = list->ends[i].key;
+    for (size_t i = 0; i < table->count; i++) {
+        const struct key *key = table->ends[i].key;
 
-        if (list->ends[i].is_parent != wants_parents) {
+        if (table->ends[i].is_parent != wants_parents) {
             relatives[(*count)++] = wants_parents ? key->parent : key->child;
         }
     }
@@ -350,12 +437,55 @@ uint64_t *ls_foreign_key_list_relatives(const struct ls_foreign_key_list *list, 
 
 const char *ls_foreign_key_list_path(const struct ls_foreign_key_list *list, uint64_t name)
 {
-    const size_t first = first_end(list, name);
+    const struct table *table = table_of(list, name);
 
-    if (first == 2 * list->count || list->ends[first].table != name) {
+    if (table->count == 0) {
         return NULL;
     }
-    const struct end *end = &list->ends[first];
-    const char *path = end->is_parent ? end->key->parent_path : end->key->child_path;
-    return strlen(path) < NAME_KEPT ? path : NULL;
+    const struct ls_foreign_key *key = &table->ends[0].key->is;
+    const char *path = table->ends[0].is_parent ? key->parent : key->child;
+    return is_whole(path) ? path : NULL;
+}
+
+void ls_foreign_key_list_add_children(const struct ls_foreign_key_list *list, uint64_t name,
+                                      size_t most, struct ls_table_set *children)
+{
+    const struct table *table = table_of(list, name);
+
+    for (size_t i = 0; i < table->count && children->count <= most; i++) {
+        ls_table_set_add(children, table->ends[i].key->is.child, false);
+    }
+}
+
+bool ls_foreign_key_list_lacks_columns(const struct ls_foreign_key_list *list, uint64_t name,
+                                       struct ls_table_set *children)
+{
+    const struct table *table = table_of(list, name);
+    bool lacks = false;
+
+    for (size_t i = 0; i < table->count; i++) {
+        const struct key *key = table->ends[i].key;
+
+        if (key->is.columns == NULL && !key->is_unreadable) {
+            lacks = true;
+            if (children != NULL) {
+                ls_table_set_add(children, key->is.child, false);
+            }
+        }
+    }
+    return lacks;
+}
+
+uint64_t *ls_foreign_key_list_names(const struct ls_foreign_key_list *list, size_t *count)
+{
+    uint64_t *names = calloc(list->table_count + 1, sizeof(*names));
+
+    LS_ASSERT(names != NULL);
+    *count = 0;
+    for (size_t i = 0; i < list->bucket_count; i++) {
+        for (const struct table *table = list->buckets[i]; table != NULL; table = table->next) {
+            names[(*count)++] = table->name;
+        }
+    }
+    return names;
 }

@@ -1,6 +1,10 @@
-/* Reads InnoDB's list of all foreign keys, which needs no lock on a table, and searches it. */
+/* Keeps foreign keys by the tables at their ends. A search or a change takes time only for the
+ * tables that it concerns. The functions that take a const list may run beside the searches. */
 #ifndef LS_PROVIDER_MARIADB_SERVER_FOREIGN_KEY_LIST_H
 #define LS_PROVIDER_MARIADB_SERVER_FOREIGN_KEY_LIST_H
+
+#include "plugin/provider/mariadb/server/changed_tables.h"
+#include "plugin/provider/mariadb/server/foreign_key_queries.h"
 
 #include "certification/order/link_value.h"
 
@@ -9,24 +13,42 @@ struct ls_foreign_key_list;
 /* The name by which a list knows the table with this path (frm_file.h). */
 uint64_t ls_foreign_keys_name(const char *path);
 
-/* On a thread without a connection. NULL: it has failed, with the server's error number in *error.
- */
-struct ls_foreign_key_list *ls_foreign_key_list_read(unsigned *error);
+/* Makes a list of the keys, and leaves their array empty. */
+struct ls_foreign_key_list *ls_foreign_key_list_make(struct ls_foreign_key_array *keys);
 void ls_foreign_key_list_free(struct ls_foreign_key_list *list);
+/* Replaces the foreign keys of a child, and leaves the array empty. */
+void ls_foreign_key_list_replace(struct ls_foreign_key_list *list, const char *child,
+                                 struct ls_foreign_key_array *keys);
+size_t ls_foreign_key_list_count(const struct ls_foreign_key_list *list);
+/* Returns false only if no table of another schema refers to one in this directory. */
+bool ls_foreign_key_list_may_enter(const struct ls_foreign_key_list *list, const char *schema);
 
-/* Reads a parent's definition when a foreign key is first asked for, so the caller locks. */
-struct ls_table_links ls_foreign_key_list_links(struct ls_foreign_key_list *list, uint64_t name);
-/* Whether a cascade from the first table can reach the second, over any number of others. The
- * caller locks. */
+/* Reads a parent's definition when a foreign key is first asked for. Sets *has_unknown if that has
+ * failed for one, or its columns are unknown. */
+struct ls_table_links ls_foreign_key_list_links(struct ls_foreign_key_list *list, uint64_t name,
+                                                bool *has_unknown);
+/* Whether a cascade from the first table can reach the second, over any number of others. */
 bool ls_foreign_key_list_cascades(struct ls_foreign_key_list *list, uint64_t from, uint64_t to);
-/* The children or the parents of the table, one name for each foreign key, for free(). The caller
- * locks. */
+/* The children or the parents of the table, one name for each foreign key, for free(). */
 uint64_t *ls_foreign_key_list_relatives(const struct ls_foreign_key_list *list, uint64_t name,
                                         bool wants_parents, size_t *count);
 /* The path of a table that has a foreign key or a child. NULL: it has none, or the path is cut. */
 const char *ls_foreign_key_list_path(const struct ls_foreign_key_list *list, uint64_t name);
-/* Each foreign key from or to the table, for free(). The caller locks. */
+/* Each foreign key from or to the table, for free(). */
 struct ls_fk_end *ls_foreign_key_list_ends(struct ls_foreign_key_list *list, uint64_t name,
                                            size_t *count);
+
+/* Adds the child of each foreign key from or to the table, until the set has over `most`. */
+void ls_foreign_key_list_add_children(const struct ls_foreign_key_list *list, uint64_t name,
+                                      size_t most, struct ls_table_set *children);
+/* The same for the keys whose columns only their child's definition can tell. Returns whether there
+ * is one. The set may be NULL. */
+bool ls_foreign_key_list_lacks_columns(const struct ls_foreign_key_list *list, uint64_t name,
+                                       struct ls_table_set *children);
+/* Notes that this child's definition cannot be read, so that it is not asked for again. */
+void ls_foreign_key_list_note_unreadable(struct ls_foreign_key_list *list, const char *child);
+
+/* Returns the names of all tables in the list, for free(). */
+uint64_t *ls_foreign_key_list_names(const struct ls_foreign_key_list *list, size_t *count);
 
 #endif

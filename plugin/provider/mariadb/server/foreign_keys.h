@@ -1,9 +1,9 @@
-/* Keeps the list of foreign keys current.
+/* Keeps the list of foreign keys current, and answers from it on a client's or an applier's thread.
  *
- * DDL on one end of a foreign key changes no file of the other end, so any DDL outdates the whole
- * list. Replicated or not, such a statement syncs the server's DDL log after its change and before
- * it unlocks its table. The next transaction that asks has the list read again, on another thread.
- */
+ * After DDL, the next transaction that asks has the changed tables read again, on another thread
+ * (foreign_key_update.h). It waits while its own table is outdated. If the reader fails, or makes
+ * no progress for ten seconds, the table's foreign keys are unknown. Each name is from
+ * ls_foreign_keys_name(). */
 #ifndef LS_PROVIDER_MARIADB_SERVER_FOREIGN_KEYS_H
 #define LS_PROVIDER_MARIADB_SERVER_FOREIGN_KEYS_H
 
@@ -13,15 +13,14 @@ void ls_foreign_keys_start(void);
 /* Before the storage engines end. */
 void ls_foreign_keys_stop(void);
 
-/* On a client's or an applier's thread. name: from ls_foreign_keys_name(). Waits for a new list
- * during the first second of its reading; the links are unknown if there is none by then. */
+/* Sums up the foreign keys from and to the table. */
 struct ls_table_links ls_foreign_keys_of(uint64_t name);
-/* After that call: false only if no cascade from the first table can reach the second. */
+/* The same inside of InnoDB. It waits only for a second, since the reader may need this thread's
+ * latch. */
+struct ls_table_links ls_foreign_keys_of_latched(uint64_t name);
+/* Returns false only if no cascade from the first table can reach the second. */
 bool ls_foreign_keys_may_cascade(uint64_t from, uint64_t to);
-/* Changes with all DDL on tables. */
-uint64_t ls_foreign_keys_generation(void);
-/* The same for each foreign key from or to the table; *ends is for free(). False: they are unknown.
- */
+/* Gives each foreign key from or to the table; *ends is for free(). False: they are unknown. */
 bool ls_foreign_keys_ends(uint64_t name, struct ls_fk_end **ends, size_t *count);
 /* The same for the names of its children, and of its parents. */
 bool ls_foreign_keys_children(uint64_t name, uint64_t **children, size_t *count);
@@ -34,10 +33,20 @@ struct ls_fk_table {
 /* Gives the SQL names of a table at either end of a foreign key. False: they are unknown. */
 bool ls_foreign_keys_table(uint64_t name, struct ls_fk_table *out);
 
-void ls_foreign_keys_forget(void);
-/* For hooks/sync_callback.c: once when it is installed, and after each sync. Without it, each file
- * that the server opens outdates the list. */
-void ls_foreign_keys_follow_syncs(void);
-void ls_foreign_keys_note_sync(void);
+struct ls_fk_counts {
+    uint64_t full_readings; /* of InnoDB's whole list */
+    uint64_t unknown_links; /* answers in which a foreign key, or all of them, were unknown */
+};
+
+/* Returns the counts since the start, on any thread. */
+struct ls_fk_counts ls_foreign_keys_counts(void);
+
+#define LS_FK_CHECK_SIZE 256
+
+/* Begins to compare the list with a full reading, which replaces it if they differ. It does not
+ * wait, because no session can begin while the server sets a provider's option. */
+void ls_foreign_keys_begin_check(void);
+/* Gives the value of lockstep_foreign_key_check. */
+void ls_foreign_keys_check_result(char out[LS_FK_CHECK_SIZE]);
 
 #endif

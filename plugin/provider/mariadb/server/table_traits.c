@@ -228,6 +228,6 @@ void ls_table_traits_forget(void)
 
     atomic_fetch_add(&statements, 1);
     if (command != LS_COMMAND_TRUNCATE && command != LS_COMMAND_ROWS) {
-        ls_foreign_keys_forget();
+        ls_changed_tables_note_ddl();
     }
 }

@@ -28,7 +28,7 @@ bool ls_table_traits_get_index(struct ls_piece schema, struct ls_piece table, ui
 bool ls_table_traits_get_id(struct ls_piece schema, struct ls_piece table, uint8_t index_number,
                             struct ls_id_column *id);
 
-/* Invalidates all that is known, at the end of a TOI statement. A foreign key check reads the
+/* Invalidates all entries, at the end of a TOI statement. A foreign key check reads the
  * parent without opening its file, and may have read it in the middle of that statement. */
 void ls_table_traits_forget(void);
 
