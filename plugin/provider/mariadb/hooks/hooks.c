@@ -94,9 +94,8 @@ static const struct hook hooks[] = {
      .repeated = true,
      .guarantees = LS_FOR_REPLACE | LS_FOR_DURABILITY,
      .replaces = "The callbacks around a file's sync",
-     .purpose = "Notices `CREATE OR REPLACE TABLE` before it drops the table, and DDL that may "
-                "change a foreign key. Syncs new files "
-                "between the steps of DDL",
+     .purpose = "Notices `CREATE OR REPLACE TABLE` before it drops the table, and DDL where the "
+                "data directory cannot be watched. Syncs new files between the steps of DDL",
      .verified = "The server's own function sets them",
      .without =
          "A failed replacement drops the table on one node, and a power cut can empty new files",
@@ -201,7 +200,8 @@ static const struct hook hooks[] = {
      .install = ls_hook_row_search,
      .stage = LS_HOOKS_ENGINES_UP,
      .guarantees = LS_FOR_SEARCH,
-     .replaces = "`rnd_init`, `rnd_next`, `index_init` and `external_lock` of InnoDB's `handler`",
+     .replaces = "`rnd_init`, `rnd_next`, `index_init` and `external_lock` of InnoDB's `handler`, "
+                 "and the first two of a partitioned table's",
      .purpose = "Lets an applier search a table without a key from its last hit on",
      .verified = "The series is 10.11 or 11.8, and four inherited functions stand at known "
                  "distances from these slots",
