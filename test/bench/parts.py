@@ -154,6 +154,7 @@ PARTS = {
     "rejoin": Part(rejoin, ["ist --a {peer} --writesets 60000 --size 1024 --pairs 1",
                             "settings --a {peer} --pairs 1 --only catch-up"]),
     "alter": Part(alter, ["alter --rows 500000 --pairs 1"]),
+    "tables": Part(as_printed, ["tables --a {peer} --pairs 3"]),
     "replicas": Part(as_printed, ["replicas"]),
     "unpatched": Part(as_printed, [SETTINGS + "patches-yes-flush0 patches-no-flush0 patches-yes-flush1 "
                                               "patches-no-flush1 patches-yes-binlog patches-no-binlog"]),
@@ -164,7 +165,7 @@ PARTS = {
     "memory": Part(memory, ["memory --a {peer}"]),
 }
 # These do not fit into the time limit beside the others.
-BY_NAME = ("disks", "orders", "starved", "setups", "memory")
+BY_NAME = ("disks", "tables", "orders", "starved", "setups", "memory")
 
 # These run only by name, and no page shows them.
 OTHERS = {
