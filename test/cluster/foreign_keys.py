@@ -190,6 +190,20 @@ def unseen_rename():
     check(one)
 
 
+@case
+def orphan():
+    """The server removes the file of c, but InnoDB keeps that table and its foreign key."""
+    use_new("orphan")
+    run(one, "SET wsrep_on = OFF", "CREATE TABLE p (i INT PRIMARY KEY)",
+        "CREATE TABLE c (i INT PRIMARY KEY REFERENCES p (i), x INT)")
+    check(one)
+    try_all(one, ["ALTER TABLE c RENAME TO d, ADD CONSTRAINT k FOREIGN KEY (x) REFERENCES c (i), ALGORITHM = COPY"])
+    print("   ", one.execute("SELECT FOR_NAME FROM information_schema.INNODB_SYS_FOREIGN WHERE ID LIKE 'orphan/%'"))
+    check(one)
+    run(one, "ALTER TABLE p ADD v INT")
+    check(one)
+
+
 class Generator:
     SCHEMAS = ["r1", "r-2"]
     TABLES = ["a", "A", "b", "c", "d`é", "FOREIGN KEY"]

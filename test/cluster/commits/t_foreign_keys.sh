@@ -12,4 +12,5 @@ expect "DDL and GRANT cause no full reading" holds no_full_reading
 expect "other tables keep their foreign keys beside a slow CREATE TABLE" holds slow_create
 expect "events that the kernel drops cause one full reading" holds lost_events
 expect "a parent that is renamed in a new database is followed" holds unseen_rename
+expect "a table that only InnoDB still has keeps its foreign key" holds orphan
 expect "after random DDL the nodes know what a full reading finds" holds random_ddl

@@ -289,6 +289,36 @@ static bool has_read(const struct ls_fk_update *u, size_t count, const char *pat
     return false;
 }
 
+static bool is_referred_to(const struct ls_fk_update *u, const char *path)
+{
+    for (const struct ls_fk_reading *r = u->readings; r < u->readings + u->reading_count; r++) {
+        for (size_t i = 0; i < r->keys.count; i++) {
+            if (strcmp(r->keys.at[i].parent, path) == 0) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* ALTER TABLE with a RENAME removes the old table's file even if InnoDB refuses to drop a parent.
+ * That table keeps its foreign keys, and only the whole list shows them. The first `changed`
+ * readings are of changed tables, and the others of children, which should still exist. */
+static bool may_have_orphan(const struct ls_fk_update *u, size_t changed)
+{
+    struct ls_frm frm;
+
+    for (size_t i = 0; i < u->reading_count; i++) {
+        const struct ls_fk_reading *r = &u->readings[i];
+
+        if (r->keys.count == 0 && has_parents(u, r->path) && !ls_frm_read_path(r->path, 0, &frm) &&
+            (i >= changed || is_referred_to(u, r->path))) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void ls_fk_update_read_rest(struct ls_fk_update *u)
 {
     const int64_t deadline_us = ls_clock_us() + u->patience_us;
@@ -307,7 +337,7 @@ void ls_fk_update_read_rest(struct ls_fk_update *u)
             add_reading(u, u->wanted.at[i].path, keys, true);
         }
     }
-    if (u->reads_all) {
+    if (u->reads_all || may_have_orphan(u, changed)) {
         u->note_progress();
         u->error = ls_foreign_keys_query_all(u->session, &keys);
         u->whole = u->error == 0 ? ls_foreign_key_list_make(&keys) : NULL;
