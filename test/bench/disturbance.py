@@ -14,6 +14,7 @@ DISTURBED = "disturbed"
 KERNEL_THREAD = 0x200000  # among the flags of /proc/PID/stat
 
 T = TypeVar("T")
+Ticks = dict[int, tuple[int, int]]  # by pid: its own CPU time, and that of its ended children
 
 
 class Disturbance(NamedTuple):
@@ -43,9 +44,8 @@ def is_reported(report: str) -> bool:
     return re.search(rf"\d % and \d+ %, {DISTURBED}", report) is not None
 
 
-def foreign_ticks() -> int:
-    """The CPU time of all processes but this one and its descendants, with that of their ended children. Kernel threads
-    work for the benchmark."""
+def foreign_processes() -> Ticks:
+    """All processes but this one and its descendants. Kernel threads work for the benchmark."""
     parents, ticks = {}, {}
     for pid in map(int, filter(str.isdigit, os.listdir("/proc"))):
         try:
@@ -53,11 +53,19 @@ def foreign_ticks() -> int:
         except OSError:
             continue  # it has ended
         if words and not int(words[6]) & KERNEL_THREAD:
-            parents[pid], ticks[pid] = int(words[1]), sum(map(int, words[11:15]))
+            parents[pid] = int(words[1])
+            ticks[pid] = sum(map(int, words[11:13])), sum(map(int, words[13:15]))
     ours = {os.getpid()}
     while children := {pid for pid, parent in parents.items() if parent in ours} - ours:
         ours |= children
-    return sum(count for pid, count in ticks.items() if pid not in ours)
+    return {pid: counts for pid, counts in ticks.items() if pid not in ours}
+
+
+def ticks_between(before: Ticks, after: Ticks) -> int:
+    """The difference of the totals includes short-lived processes. It is too low if a process has ended without a
+    parent that waits for it, so what the remaining ones have used is a floor."""
+    remaining = sum(max(own - before.get(pid, (0, 0))[0], 0) for pid, (own, _) in after.items())
+    return max(sum(map(sum, after.values())) - sum(map(sum, before.values())), remaining)
 
 
 class Meter:
@@ -65,15 +73,17 @@ class Meter:
 
     def __init__(self) -> None:
         self.begin = self.counters()
+        self.processes = foreign_processes()
 
     @staticmethod
-    def counters() -> tuple[float, int, int]:
-        return time.monotonic(), int(Path("/proc/stat").read_text().split()[8]), foreign_ticks()
+    def counters() -> tuple[float, int]:
+        return time.monotonic(), int(Path("/proc/stat").read_text().split()[8])
 
     def read(self) -> Disturbance:
-        seconds, stolen, foreign = (end - begin for begin, end in zip(self.begin, self.counters()))
+        seconds, stolen = (end - begin for begin, end in zip(self.begin, self.counters()))
+        foreign = ticks_between(self.processes, foreign_processes())
         capacity = max(seconds, 1) * os.cpu_count() * os.sysconf("SC_CLK_TCK")  # a tick is too coarse for less
-        return Disturbance(100 * stolen / capacity, 100 * max(foreign, 0) / capacity)
+        return Disturbance(100 * stolen / capacity, 100 * foreign / capacity)
 
 
 class Turns:

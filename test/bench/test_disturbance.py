@@ -16,7 +16,8 @@ from disturbance import Disturbance  # noqa: E402
 
 BURN_SECONDS = 0.3
 # Prints the foreign CPU time between two lines of its input.
-WATCHER = "import disturbance as d; a = d.foreign_ticks(); print(flush=True); input(); print(d.foreign_ticks() - a)"
+WATCHER = ("import disturbance as d; before = d.foreign_processes(); print(flush=True); input(); "
+           "print(d.ticks_between(before, d.foreign_processes()))")
 
 
 class Turns(unittest.TestCase):
@@ -39,6 +40,11 @@ class Turns(unittest.TestCase):
         number, cell = self.take(30, 20, 40)
         self.assertEqual((number, cell), (1, "2 % and 20 %, disturbed"))
         self.assertTrue(disturbance.is_reported(cell))
+
+    def test_an_ended_process_counts_only_for_its_last_part_and_hides_no_other(self):
+        before = {1: (10, 0), 2: (500, 0)}
+        self.assertEqual(disturbance.ticks_between(before, {1: (40, 520)}), 50)
+        self.assertEqual(disturbance.ticks_between(before, {1: (40, 0), 3: (5, 0)}), 35)
 
     def test_another_process_is_foreign(self):
         with subprocess.Popen([sys.executable, "-Bc", WATCHER], cwd=os.path.dirname(os.path.abspath(__file__)),
