@@ -12,6 +12,7 @@ import sys
 
 PROVIDERS = ("provider.so", "libgalera_smm.so")
 PT_LOAD, PT_GNU_RELRO, PF_W = 1, 0x6474e552, 2
+CONFIG_SERVICE = "_ZN23wsrep_config_service_v17service"  # a table of the wsrep API, which MariaDB 11 has filled in
 ENGINES_MAX = 64
 PLUGIN_WORDS = 12  # of an st_plugin_int, one of which points to the handlerton
 
@@ -80,7 +81,7 @@ def print_program(server):
             for i, word in enumerate(server.words(start, size // 8)):
                 if kind == PT_GNU_RELRO:
                     print("table", server.place(start + 8 * i), server.show(word))
-                elif server.is_code(word):
+                elif server.is_code(word) and not server.place(start + 8 * i).startswith(CONFIG_SERVICE):
                     print("variable=" + server.place(start + 8 * i), server.show(word))
 
 
