@@ -27,6 +27,7 @@ static struct handler {
     size_t ranges;
     bool installed;
     struct sigaction former;
+    atomic_bool former_has_run;
 } handlers[LS_FAULT_KINDS] = {
     [LS_FAULT_OF_FILE] = {.signal = SIGBUS}, [LS_FAULT_OF_ACCESS] = {.signal = SIGSEGV}};
 
@@ -61,18 +62,53 @@ static bool provide_page(enum ls_fault kind, char *at)
                 MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED, -1, 0) != MAP_FAILED;
 }
 
+/* Calls the former handler as the kernel would. Ours stays installed, because other threads go on
+ * using their mappings while the server prints its stack. */
+static void call_former(const struct handler *h, siginfo_t *info, void *context)
+{
+    sigset_t own;
+
+    sigemptyset(&own);
+    sigaddset(&own, h->signal);
+    if ((h->former.sa_flags & SA_NODEFER) != 0) {
+        pthread_sigmask(SIG_UNBLOCK, &own, NULL);
+    }
+    pthread_sigmask(SIG_BLOCK, &h->former.sa_mask, NULL);
+    if ((h->former.sa_flags & SA_SIGINFO) != 0) {
+        h->former.sa_sigaction(h->signal, info, context);
+    } else {
+        h->former.sa_handler(h->signal);
+    }
+}
+
+/* Gives a signal that is not ours the effect that it would have without our handler. */
+static void pass_on(struct handler *h, siginfo_t *info, void *context)
+{
+    const bool is_sent = info->si_code <= 0;
+    const bool runs_once = ((unsigned)h->former.sa_flags & SA_RESETHAND) != 0;
+
+    if (h->former.sa_handler == SIG_IGN && is_sent) {
+        return;
+    }
+    if (h->former.sa_handler != SIG_DFL && h->former.sa_handler != SIG_IGN &&
+        !(runs_once && atomic_exchange(&h->former_has_run, true))) {
+        call_former(h, info, context);
+        return;
+    }
+    /* A fault is raised again by its instruction; a signal from a process is not. */
+    sigaction(h->signal, &(struct sigaction){.sa_handler = SIG_DFL}, NULL);
+    if (is_sent) {
+        (void)raise(h->signal);
+    }
+}
+
 static void on_fault(int signal, siginfo_t *info, void *context)
 {
     const enum ls_fault kind = signal == SIGBUS ? LS_FAULT_OF_FILE : LS_FAULT_OF_ACCESS;
     int saved = errno;
 
-    (void)context;
     if (info->si_code <= 0 || !provide_page(kind, info->si_addr)) {
-        /* A fault is raised again by its instruction; a signal from a process is not. */
-        sigaction(signal, &handlers[kind].former, NULL);
-        if (info->si_code <= 0) {
-            (void)raise(signal);
-        }
+        pass_on(&handlers[kind], info, context);
     }
     errno = saved;
 }
@@ -84,6 +120,7 @@ static void install(struct handler *h)
     if (page_bytes == 0) {
         page_bytes = (uintptr_t)sysconf(_SC_PAGESIZE);
     }
+    h->former_has_run = false;
     h->installed = sigaction(h->signal, &action, &h->former) == 0;
 }
 

@@ -236,18 +236,23 @@ static void a_disk_that_fills_under_a_block_loses_no_byte(void **state)
     ls_spill_free(block);
 }
 
-/* The signal with which a child ends that has an encrypted block, and then does this. */
-static int signal_after(void (*misstep)(volatile uint8_t *block))
+static uint64_t *childs_block;
+
+/* The signal with which a child ends that has an encrypted block, and then does this. Its handler
+ * is installed as the server's is. */
+static int signal_after(void (*misstep)(volatile uint8_t *block), void (*handler)(int))
 {
+    const struct sigaction action = {.sa_handler = handler,
+                                     .sa_flags = (int)(SA_RESETHAND | SA_NODEFER)};
     int status;
     const pid_t child = fork();
 
     if (child == 0) {
-        signal(SIGSEGV, SIG_DFL);
+        sigaction(SIGSEGV, &action, NULL);
         ls_spill_set_place(dir, true);
-        void *block = ls_spill_alloc(SIZE);
-        fill(block, 0, SIZE);
-        misstep(block);
+        childs_block = ls_spill_alloc(SIZE);
+        fill(childs_block, 0, SIZE);
+        misstep((uint8_t *)childs_block);
         _exit(0);
     }
     assert_int_equal(waitpid(child, &status, 0), child);
@@ -270,8 +275,42 @@ static void write_constant(volatile uint8_t *block)
 
 static void damage_and_foreign_faults_end_the_process(void **state)
 {
-    assert_int_equal(signal_after(read_damaged), SIGABRT);
-    assert_int_equal(signal_after(write_constant), SIGSEGV);
+    assert_int_equal(signal_after(read_damaged, SIG_DFL), SIGABRT);
+    assert_int_equal(signal_after(write_constant, SIG_DFL), SIGSEGV);
+}
+
+static void send_fault(volatile uint8_t *block)
+{
+    (void)raise(SIGSEGV);
+}
+
+/* SIGKILL says that it has reached its end. */
+static void report_beside_reader(int signal)
+{
+    struct part part = {.block = childs_block};
+    ls_thread reader;
+
+    if (ls_thread_start(&reader, "test", read_all, &part)) {
+        ls_thread_join(reader);
+    }
+    (void)raise(part.is_whole ? SIGKILL : SIGABRT);
+}
+
+static void report_and_return(int signal)
+{
+}
+
+static void report_and_crash(int signal)
+{
+    write_constant((uint8_t *)childs_block);
+}
+
+static void a_crash_is_reported_once_while_other_threads_use_a_block(void **state)
+{
+    assert_int_equal(signal_after(write_constant, report_beside_reader), SIGKILL);
+    assert_int_equal(signal_after(send_fault, report_beside_reader), SIGKILL);
+    assert_int_equal(signal_after(write_constant, report_and_return), SIGSEGV);
+    assert_int_equal(signal_after(write_constant, report_and_crash), SIGSEGV);
 }
 
 static void add_row(struct ls_ws_builder *b, const char *table, uint32_t row)
@@ -328,6 +367,7 @@ int main(void)
         IN_BOTH_MODES(a_disk_that_fills_under_a_block_loses_no_byte),
         IN_BOTH_MODES(a_write_set_keeps_every_key_and_finds_every_table),
         cmocka_unit_test(damage_and_foreign_faults_end_the_process),
+        cmocka_unit_test(a_crash_is_reported_once_while_other_threads_use_a_block),
     };
 
     if (mkdtemp(dir) == NULL) {
