@@ -161,7 +161,7 @@ PARTS = {
     "disks": Part(disks, [HEADLINE_SETTINGS + "disks --results {directory}/disks.jsonl"]),
     "orders": Part(as_printed, ["orders --a {peer} --baseline={baseline} --pairs 4 --seconds 4 --ist-pairs 4"]),
     "starved": Part(as_printed, [BESIDE_BASELINE + "plain queries queries-each pinned throttled"]),
-    "setups": Part(as_printed, [BESIDE_BASELINE + "far tls binlog pool cold"]),
+    "setups": Part(as_printed, [BESIDE_BASELINE + "far tls binlog pool"]),
     "memory": Part(memory, ["memory --a {peer}"]),
 }
 # These do not fit into the time limit beside the others.
@@ -183,6 +183,7 @@ OTHERS = {
                    "--a-cnf innodb-flush-log-at-trx-commit=1 --sync-delay-us 2000",
     "settings": "settings --a {peer}",
     "growth": "growth --a {peer}",
+    "cold": BESIDE_BASELINE + "cold",  # on a virtual machine, its own reads can make the host steal too much
     "curve-one": "load --a {baseline} --a-cnf= --rounds 3 --seconds 2 --sysbench-options=--rand-type=uniform",
     "curve-all": "load --a {baseline} --a-cnf= --rounds 3 --seconds 2 --sysbench-options=--rand-type=uniform "
                  "--writers all --threads 48",
