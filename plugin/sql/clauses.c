@@ -208,9 +208,12 @@ bool ls_clauses_read_alter(const struct ls_sql_text *text, struct ls_alter *out)
         if (algorithm) {
             out->copies = names(&value, "COPY");
         } else if (engine) {
+            const bool is_innodb =
+                names(&value, "InnoDB") || names(&value, "innobase") || names(&value, "DEFAULT");
+
             out->names_engine = true;
-            out->names_innodb = out->names_innodb || names(&value, "InnoDB") ||
-                                names(&value, "innobase") || names(&value, "DEFAULT");
+            out->names_innodb |= is_innodb;
+            out->asks_innodb_of_table |= is_innodb && value.depth == 0;
         }
     }
     return alters_table(&st);

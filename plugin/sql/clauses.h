@@ -31,9 +31,10 @@ struct ls_alter {
     bool ignores;      /* ALTER IGNORE, which keeps the first of the rows with one key */
     bool sets_counter; /* it has the table option AUTO_INCREMENT */
     bool names_engine;
-    bool names_innodb; /* or the default engine, which may be that */
-    bool copies;       /* its last ALGORITHM is COPY */
-    bool sets_seeds;   /* SET STATEMENT gives rand_seed1 and rand_seed2 a number */
+    bool names_innodb;         /* or the default engine, which may be that */
+    bool asks_innodb_of_table; /* it names that for the table, and not just for a partition */
+    bool copies;               /* its last ALGORITHM is COPY */
+    bool sets_seeds;           /* SET STATEMENT gives rand_seed1 and rand_seed2 a number */
     uint64_t seeds[2];
 };
 

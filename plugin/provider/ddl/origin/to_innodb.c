@@ -311,7 +311,7 @@ static bool names_innodb(const struct ls_sql_text *text)
 {
     struct ls_alter alter;
 
-    return ls_clauses_read_alter(text, &alter) && alter.names_innodb;
+    return ls_clauses_read_alter(text, &alter) && alter.asks_innodb_of_table;
 }
 
 static bool has_foreign_keys(const struct ls_sql_text *text)

@@ -100,7 +100,7 @@ static bool needs_ignored_key(const struct ls_sql_text *text, const wsrep_key_t 
     struct ls_alter alter;
 
     if (ls_engine_choice() != LS_ENGINES_CONVERT || !ls_clauses_read_alter(text, &alter) ||
-        alter.names_innodb || !ls_lexer_seek(&s, "REFERENCES")) {
+        alter.asks_innodb_of_table || !ls_lexer_seek(&s, "REFERENCES")) {
         return false;
     }
     (void)ls_lexer_unquote(&alter.table.name, table, sizeof(table));
