@@ -50,6 +50,21 @@ expect_same "the other node has the rows, and knows the converted tables" "1234.
     SELECT total FROM t.w; SELECT GROUP_CONCAT(TABLE_NAME ORDER BY TABLE_NAME) FROM information_schema.TABLES
     WHERE TABLE_SCHEMA = 't' AND ENGINE = 'InnoDB' AND CREATE_OPTIONS LIKE '%avg_row_length=1266000000%'" | xargs)"
 
+must sql 1 "CREATE TABLE t.parts (id INT PRIMARY KEY) ENGINE=MyISAM"
+expect "a partition may name the engine that SHOW CREATE TABLE prints" sql 1 "USE t;
+    ALTER TABLE parts PARTITION BY RANGE (id) (PARTITION a VALUES LESS THAN (10) ENGINE=InnoDB);
+    ALTER TABLE parts ADD PARTITION (PARTITION b VALUES LESS THAN (20) ENGINE=InnoDB);
+    ALTER TABLE parts REORGANIZE PARTITION b INTO (PARTITION c VALUES LESS THAN (20) ENGINE=InnoDB)"
+expect "and the table keeps its label" grep -q AVG_ROW_LENGTH=1266000000 <<<"$(sql 1 "SHOW CREATE TABLE t.parts")"
+
+must sql 1 "CREATE TABLE t.review (id INT PRIMARY KEY, author INT) ENGINE=MyISAM"
+key="ADD FOREIGN KEY (author) REFERENCES author (id) ON DELETE CASCADE"
+expect "lockstepctl alter adds no foreign key either" ctl_exits 4 1 alter t.review "$key" --yes
+expect "and says how to get one" ctl_said "ALTER TABLE .t.\..review. AVG_ROW_LENGTH=0, ALGORITHM=INSTANT"
+must sql 1 "ALTER TABLE t.review AVG_ROW_LENGTH=0, ALGORITHM=INSTANT"
+expect "which works" ctl_exits 0 1 alter t.review "$key" --yes
+expect "so that the key counts" refused 1452 1 "INSERT INTO t.review VALUES (1, 99)"
+
 must sql 2 "SET autocommit = 0; INSERT INTO t.h VALUES (1); ROLLBACK; INSERT INTO t.h VALUES (2); COMMIT; SELECT * FROM t.h; INSERT INTO t.author VALUES (3)" >/dev/null
 must sql 2 "SET autocommit = 0; INSERT INTO t.author VALUES (4); INSERT INTO t.h VALUES (4)"
 expect "a disconnect that loses rows is logged" eventually log_says 2 "ended without a commit, so its changes of t.h are lost"
