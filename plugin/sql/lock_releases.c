@@ -34,7 +34,7 @@ static bool is_plain_number(const struct ls_lexer *s)
 }
 
 /* Moves to the parenthesis that ends the call. */
-static void read_argument(struct ls_lexer *s, struct ls_lock_release *out)
+static void read_argument(struct ls_lexer *s, size_t depth, struct ls_lock_release *out)
 {
     out->kind = LS_RELEASE_COMPUTED;
     if (ls_lexer_is(s, "? )") && ls_lexer_is_mark(s, '?')) {
@@ -43,24 +43,51 @@ static void read_argument(struct ls_lexer *s, struct ls_lock_release *out)
                ls_lexer_unquote(s, out->name, sizeof(out->name)) < sizeof(out->name)) {
         out->kind = LS_RELEASE_NAMED;
     }
-    while (s->size > 0 && !(s->depth == 1 && ls_lexer_is_mark(s, ')'))) {
+    while (s->size > 0 && !(s->depth == depth && ls_lexer_is_mark(s, ')'))) {
         ls_lexer_next(s);
     }
 }
 
 static bool read_call(struct ls_lexer *s, struct ls_lock_release *out)
 {
+    const size_t depth = s->depth + 1;
+
     *out = (struct ls_lock_release){.kind = LS_RELEASE_ALL};
     if (ls_lexer_skip(s, "RELEASE_LOCK (")) {
-        read_argument(s, out);
+        read_argument(s, depth, out);
         return ls_lexer_skip(s, ")");
     }
     return ls_lexer_skip(s, "RELEASE_ALL_LOCKS ( )");
 }
 
+/* Reads a call, and what only converts its result. These functions always evaluate their first
+ * argument, and their other ones may call nothing. */
+static bool read_value(struct ls_lexer *s, struct ls_lock_release *out)
+{
+    while (ls_lexer_skip(s, "(|COALESCE (|IFNULL (|IF (|CAST (|@ ? : =")) {
+    }
+    if (!read_call(s, out)) {
+        return false;
+    }
+    for (; s->size > 0 && s->depth > 0; ls_lexer_next(s)) {
+        if (ls_lexer_is_mark(s, '(') || ls_lexer_is_parameter(s)) {
+            return false;
+        }
+    }
+    (void)ls_lexer_skip(s, "= 1|= 0|> 0|IS TRUE|IS NULL|IS NOT NULL");
+    return s->depth == 0;
+}
+
+/* Passes the clauses of a SELECT that leave it its one row. */
+static void pass_clauses(struct ls_lexer *s)
+{
+    while (ls_lexer_skip(s, "INTO @ ?|FROM DUAL|LIMIT 1")) {
+    }
+}
+
 static void pass_alias(struct ls_lexer *s)
 {
-    if (ls_lexer_skip(s, "AS") || (ls_lexer_is_name(s) && !ls_lexer_is(s, "FROM|INTO"))) {
+    if (ls_lexer_skip(s, "AS") || (ls_lexer_is_name(s) && !ls_lexer_is(s, "FROM|INTO|LIMIT"))) {
         ls_lexer_next(s);
     }
 }
@@ -69,22 +96,26 @@ size_t ls_lock_releases_read(const struct ls_sql_text *text,
                              struct ls_lock_release out[LS_LOCK_RELEASES_MAX])
 {
     struct ls_lexer s = ls_lexer_begin(text);
-    const bool selects = ls_lexer_is(&s, "SELECT"), sets = ls_lexer_is(&s, "SET");
     size_t count = 0;
 
-    if (!ls_lexer_skip(&s, "SELECT|DO|SET")) {
+    if (ls_lexer_is(&s, "SET STATEMENT") && ls_lexer_seek_outer(&s, "FOR|;")) {
+        (void)ls_lexer_skip(&s, "FOR");
+    }
+    const bool selects = ls_lexer_is(&s, "SELECT"), sets = ls_lexer_is(&s, "SET");
+    if (!ls_lexer_skip(&s, "SELECT SQL_NO_CACHE|SELECT|DO|SET")) {
         return 0;
     }
     do {
         if (count == LS_LOCK_RELEASES_MAX || (sets && !ls_lexer_skip(&s, "@ ? =|@ ? : =")) ||
-            !read_call(&s, &out[count++])) {
+            !read_value(&s, &out[count++])) {
             return 0;
         }
         if (selects) {
             pass_alias(&s);
         }
     } while (ls_lexer_skip(&s, ","));
-    while (selects && ls_lexer_skip(&s, "INTO @ ?|FROM DUAL")) {
+    if (selects) {
+        pass_clauses(&s);
     }
     const bool has_ended = s.size == 0 ? !s.unclosed : ls_lexer_is_mark(&s, ';');
     return has_ended && !s.passed_executable ? count : 0;

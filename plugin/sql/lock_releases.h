@@ -18,7 +18,8 @@ struct ls_lock_release {
 };
 
 /* Returns the calls of the text's first statement and their number, if that is a SELECT, DO or SET
- * of user variables which consists of such calls. Returns 0 for any other statement. */
+ * of user variables which consists of such calls, with at most a conversion of their results.
+ * Returns 0 for any other statement. */
 size_t ls_lock_releases_read(const struct ls_sql_text *text,
                              struct ls_lock_release out[LS_LOCK_RELEASES_MAX]);
 

@@ -11,7 +11,7 @@ import time
 
 import pymysql
 
-COM_STMT_PREPARE, COM_STMT_EXECUTE = 0x16, 0x17
+COM_CHANGE_USER, COM_STMT_PREPARE, COM_STMT_EXECUTE, COM_RESET_CONNECTION = 0x11, 0x16, 0x17, 0x1f
 TYPE_STRING = 254
 
 
@@ -58,6 +58,11 @@ def execute(link, number, name=None, with_type=True):
     read_lists(link, 2)
 
 
+def command(link, number, packet=b""):
+    link._execute_command(number, packet)
+    link._read_packet()
+
+
 def aborts():
     other = connect(2)
 
@@ -94,6 +99,11 @@ def aborts():
     text("SET @r = RELEASE_LOCK('a')", "0 0 0", before=lambda link: run(link, "DO GET_LOCK('a', 9)"))
     text("SELECT RELEASE_LOCK('another')", "0 0 0")
     text("SELECT RELEASE_LOCK('a') FROM k WHERE n = 99999", "0 0 0")
+    text("SELECT RELEASE_LOCK('a') AS `v` LIMIT 1", "1 0 0")
+    text("SET STATEMENT max_statement_time=9 FOR SELECT COALESCE(RELEASE_LOCK('a'), 0) = 1", "1 0 0")
+    check("a reset", lambda link, _: command(link, COM_RESET_CONNECTION), "1 1 0")
+    check("a change of the user", lambda link, _: command(link, COM_CHANGE_USER, b"root\0\0t\0"), "1 1 0")
+    text("ROLLBACK", "0 0 0")
     text("COMMIT", "0 0 0")
     text("SELECT RELEASE_LOCK(CONCAT('a', ''))", "1 1 closed")
     check("a prepared name", execute, "1 0 0", lambda link: prepare(link, "SELECT RELEASE_LOCK('a')"))

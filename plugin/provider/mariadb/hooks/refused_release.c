@@ -61,6 +61,10 @@ void ls_refused_release_note_error(unsigned code)
         (request.has_begun && ls_named_locks_statement_may_have_released())) {
         return;
     }
+    if (request.kind == LS_CLIENT_RESET) {
+        ls_named_locks_release_all();
+        return;
+    }
     const size_t count = ls_lock_releases_read(&request.text, calls);
     bool is_done = true;
 

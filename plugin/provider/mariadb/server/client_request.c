@@ -94,6 +94,11 @@ bool ls_client_request_read(struct ls_client_request *out)
         read_parameter(&r, out);
         return find_prepared(connection, id, &out->text);
     }
+    if (running == LS_COM_SLEEP &&
+        (command == LS_COM_RESET_CONNECTION || command == LS_COM_CHANGE_USER)) {
+        *out = (struct ls_client_request){.kind = LS_CLIENT_RESET};
+        return true;
+    }
     if (running != LS_COM_SLEEP || (command != LS_COM_QUERY && command != LS_COM_STMT_PREPARE)) {
         return false;
     }

@@ -5,7 +5,12 @@
 #include "plugin/sql/lexer.h"
 
 struct ls_client_request {
-    enum { LS_CLIENT_QUERY, LS_CLIENT_PREPARE, LS_CLIENT_EXECUTE } kind;
+    enum {
+        LS_CLIENT_QUERY,
+        LS_CLIENT_PREPARE,
+        LS_CLIENT_EXECUTE,
+        LS_CLIENT_RESET, /* of the connection, or a change of its user; it has no text */
+    } kind;
     bool has_begun; /* the server has begun to work on it */
     struct ls_sql_text text;
     /* The value of an execution's parameter, if that is its only one and a short string. */
