@@ -24,7 +24,7 @@ struct range {
 
 static struct handler {
     int signal;
-    size_t ranges;
+    _Atomic size_t ranges;
     bool installed;
     struct sigaction former;
     atomic_bool former_has_run;
@@ -185,6 +185,14 @@ void ls_mapping_release(const void *map)
         }
     }
     pthread_mutex_unlock(&lock);
+}
+
+bool ls_mapping_is_paged(const void *address)
+{
+    const struct range *r =
+        handlers[LS_FAULT_OF_ACCESS].ranges > 0 ? range_of((uintptr_t)address) : NULL;
+
+    return r != NULL && r->kind == LS_FAULT_OF_ACCESS;
 }
 
 static void touch_pages(volatile uint8_t *at, size_t size, bool for_writing)

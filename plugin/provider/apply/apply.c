@@ -23,6 +23,7 @@
 #include "plugin/provider/mariadb/server/applier_limits.h"
 #include "plugin/provider/mariadb/server/cascade_tables.h"
 #include "plugin/provider/mariadb/server/innodb.h"
+#include "plugin/provider/mariadb/server/long_annotations.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/session.h"
 #include "plugin/provider/node/backup_hold.h"
@@ -142,16 +143,18 @@ bool ls_apply_present(struct ls_provider *p, void *recv_ctx, const wsrep_ws_hand
     bool adopted = adopt_strict_mode(p, flags);
     wsrep_buf_t events = *data;
     void *rewritten = ls_cascade_tables_rewrite(flags, &events);
-    void *unlimited = NULL;
+    void *unlimited = NULL, *shortened = NULL;
     if ((flags & LS_WS_ISOLATION) == 0) {
         events.len = ls_session_applicable_size(events.ptr, events.len);
         ls_exempt_rows();
         unlimited = ls_ws_is_fragment(flags) ? ls_applier_limits_lift_in_fragment(&events) : NULL;
+        shortened = ls_long_annotations_cut(&events);
     }
     bool ok =
         p->server.apply(recv_ctx, handle, shown, &events, meta, exit_loop) == WSREP_CB_SUCCESS;
     ls_session_release_text(events.ptr, events.len);
     ls_generated_ids_note_applied();
+    ls_spill_free(shortened);
     ls_spill_free(unlimited);
     ls_spill_free(rewritten);
     if (adopted) {
@@ -174,10 +177,12 @@ bool ls_apply_replay(struct ls_provider *p, void *trx_ctx, const wsrep_ws_handle
         wsrep_buf_t events = replacing != NULL ? (wsrep_buf_t){replacing, size} : *data;
 
         events.len = ls_session_applicable_size(events.ptr, events.len);
+        void *shortened = ls_long_annotations_cut(&events);
         ls_exempt_rows();
         ls_retry_begin(&retry);
         ok = p->server.apply(trx_ctx, handle, flags, &events, meta, &exit_loop) == WSREP_CB_SUCCESS;
         ls_session_release_text(events.ptr, events.len);
+        ls_spill_free(shortened);
         ls_spill_free(replacing);
     } while (ls_retry_end(p, &retry));
     return ok && !retry.has_failed;

@@ -354,6 +354,10 @@ enum {
     LS_ROWS_NO_UNIQUE_CHECKS = 4,
 };
 
+/* ---- file caches ---- */
+
+#define LS_IO_SIZE 4096 /* the block of an IO_CACHE */
+
 /* ---- errors, by number ---- */
 
 #define LS_EE_CANTCREATEFILE 1
