@@ -16,7 +16,7 @@ static ls_server_error_handler *usual_handler;
 
 static void handle_error(unsigned code, const char *text, unsigned long flags)
 {
-    if (!ls_innodb_purge_handle_error(code)) {
+    if (!ls_apply_failure_is_of_copy(code, text) && !ls_innodb_purge_handle_error(code)) {
         ls_isolation_reword_error(&code, &text);
         const bool is_first = ls_session_error() == 0;
         if (is_first) {

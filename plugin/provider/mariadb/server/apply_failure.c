@@ -9,9 +9,14 @@
 
 #include "wsrep/base/text.h"
 
+#include <errno.h>
 #include <string.h>
 
 #define ERRORS_KEPT 4 /* further ones follow from these */
+#define BAD_ADDRESS "(Errcode: 14 "
+#define UNNAMED_FILE "'UNKNOWN'" /* the server keeps no name for a high descriptor */
+
+_Static_assert(EFAULT == 14, "as in BAD_ADDRESS");
 
 static _Thread_local bool raised;
 static _Thread_local struct ls_raised_error errors[ERRORS_KEPT];
@@ -21,6 +26,12 @@ void ls_apply_failure_reset(void)
 {
     raised = false;
     error_count = 0;
+}
+
+bool ls_apply_failure_is_of_copy(unsigned code, const char *message)
+{
+    return code == LS_EE_WRITE && strstr(message, BAD_ADDRESS) != NULL &&
+           (strstr(message, "/GRA_") != NULL || strstr(message, UNNAMED_FILE) != NULL);
 }
 
 void ls_apply_failure_note(unsigned code, const char *message, bool is_first)

@@ -16,6 +16,9 @@ struct ls_raised_error {
 
 /* Before the server gets the write-set. */
 void ls_apply_failure_reset(void);
+/* Whether this error only says that the server could not copy a write-set to its file GRA_*.log,
+ * because the kernel cannot read an encrypted one (wsrep/os/paged.h). It must not be raised. */
+bool ls_apply_failure_is_of_copy(unsigned code, const char *message);
 /* Records an error that the server has raised. is_first: the connection had none before it. */
 void ls_apply_failure_note(unsigned code, const char *message, bool is_first);
 /* Returns this thread's errors since the reset, in their order; NULL behind the last. Those that
