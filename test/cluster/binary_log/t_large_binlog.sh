@@ -20,6 +20,6 @@ long_statements() {
 must client 1 < <(long_statements)
 expect "the other node applies it" tables_equal "1 2" t.w
 expect "  at the first attempt" eval "! log_says 2 'It is applied again'"
-logged() { mariadb-binlog --no-defaults --verify-binlog-checksum --verbose "$(node_dir 2)"/data/bin.0* | grep -c "$1"; }
+logged() { mariadb-binlog --no-defaults --verify-binlog-checksum --verbose "$(node_dir 2)"/data/bin.0????? | grep -c "$1"; }
 expect_same "its binary log has each row" 12 "$(logged '^### INSERT INTO .t.\..w.')"
 expect_same "  and the beginning of each statement" 12 "$(logged '^#Q> .*0\.\.\.$')"
