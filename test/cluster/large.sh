@@ -80,12 +80,24 @@ fault_at() {
     must sql 1 "TRUNCATE t.w"
 }
 
+# without_page_flushing: InnoDB writes no pages in the background during a stage. Its checkpoint can pass pages that it
+# has not synced, and a power cut then corrupts the table (docs/reference/server-faults.md). The small log buffer makes
+# an applier write to the redo log long before its commit.
+without_page_flushing() {
+    NODE_CNF="innodb-log-file-size=96M
+innodb-adaptive-flushing-lwm=70
+innodb-buffer-pool-size=128M
+innodb-log-buffer-size=2M
+$NODE_CNF"
+}
+
 # faults_at_each_stage FAULT ENCRYPTED
 faults_at_each_stage() {
     local stage round=0
     must gcc -shared -fPIC -o "$LS_WORK/stop_after_bytes.so" stop_after_bytes.c
     [ "$2" = no ] || must with_log_key
     must with_plugin
+    [ "$1" != power ] || without_page_flushing
     # shellcheck disable=SC2034 # for node_launch
     NODE_PRELOAD=$LS_WORK/stop_after_bytes.so
     if [ "$1" = power ]; then must cluster_start_on_disks 3 1200; else must cluster_start 3; fi

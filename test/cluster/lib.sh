@@ -112,6 +112,8 @@ test_end() {
         for i in 1 2 3 4 5 6; do
             [ -d "$LS_WORK/n$i" ] || continue
             mkdir -p "$LS_LOGS" && cp "$LS_WORK/n$i/error.log" "$LS_LOGS/node$i.log"
+            cp "$LS_WORK/n$i/recover.log" "$LS_LOGS/node$i.recover.log" 2>/dev/null
+            cp "$LS_WORK/n$i/data/lockstep-recovery.log" "$LS_LOGS/node$i.own-recovery.log" 2>/dev/null
         done
         say "  the error logs are in $LS_LOGS"
     fi
