@@ -26,7 +26,7 @@ static ssize_t count(const char *kind, int fd, ssize_t bytes)
         fclose(f);
         fd_path(fd, path);
         if (fields == 3 && strcmp(kind, wanted) == 0 && strstr(path, part) != NULL &&
-            (counted += bytes) >= most && unlink("stop_after") == 0) {
+            atomic_fetch_add(&counted, bytes) + bytes >= most && unlink("stop_after") == 0) {
             raise(SIGSTOP);
         }
     }
