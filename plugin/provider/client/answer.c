@@ -96,12 +96,20 @@ void ls_answer_await_replayed(struct ls_provider *p, struct ls_trx *trx)
     }
 }
 
+static _Thread_local wsrep_trx_id_t last_committed = WSREP_UNDEFINED_TRX_ID;
+
+bool ls_answer_was_commit(wsrep_trx_id_t id)
+{
+    return id != WSREP_UNDEFINED_TRX_ID && id == last_committed;
+}
+
 void ls_answer_pass_and_await(struct ls_provider *p, struct ls_trx *trx)
 {
     bool waits = must_wait(p, trx);
     /* Before the seqno passes: until then no other replication engine can take this one's place. */
     struct ls_engine *e = waits ? ls_node_use_engine(p) : NULL;
 
+    last_committed = trx->id;
     ls_monitor_pass(&p->apply_order, trx->seqno);
     if (waits) {
         void *connection = ls_server_leave_connection();

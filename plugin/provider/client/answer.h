@@ -3,6 +3,8 @@
 #ifndef LS_PROVIDER_CLIENT_ANSWER_H
 #define LS_PROVIDER_CLIENT_ANSWER_H
 
+#include "wsrep/api/wsrep_api.h"
+
 #include <stdbool.h>
 
 struct ls_provider;
@@ -16,6 +18,8 @@ void ls_answer_plan(struct ls_provider *p, struct ls_trx *trx);
 void ls_answer_await_replayed(struct ls_provider *p, struct ls_trx *trx);
 /* At the release: passes its seqno in the apply order, and then waits. */
 void ls_answer_pass_and_await(struct ls_provider *p, struct ls_trx *trx);
+/* Returns whether this is the transaction that this thread has last released as committed. */
+bool ls_answer_was_commit(wsrep_trx_id_t id);
 /* At the release of a transaction without a write-set. A statement such as INSERT IGNORE may have
  * changed nothing only because of an early commit, so the OK of its transaction waits for those. */
 void ls_answer_await_unchanged(struct ls_provider *p);

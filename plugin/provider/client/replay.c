@@ -93,12 +93,15 @@ static void abandon_replay(struct ls_provider *p, struct ls_trx *trx)
     ls_monitor_pass(&p->apply_order, trx->seqno);
 }
 
-static wsrep_status_t replay(struct ls_provider *p, struct ls_trx *trx, void *trx_ctx)
+static wsrep_status_t replay(struct ls_provider *p, const wsrep_ws_handle_t *handle, void *trx_ctx)
 {
+    struct ls_trx *trx = handle->opaque;
+
     /* After a source's CREATE TABLE ... SELECT has committed, the server fails to commit the
      * position in the same transaction, and asks for this replay. An error would stay with the
-     * replica's thread, which would then skip all DDL without a word. */
-    if (trx == NULL && ls_source_position_make_up()) {
+     * replica's thread, which would then skip all DDL without a word. A node without patches cannot
+     * write the position. */
+    if (trx == NULL && (ls_source_position_make_up() || ls_answer_was_commit(handle->trx_id))) {
         return WSREP_OK;
     }
     if (trx == NULL || trx->state == LS_TRX_FAILED) {
@@ -141,7 +144,7 @@ wsrep_status_t ls_replay_trx(wsrep_t *self, const wsrep_ws_handle_t *handle, voi
     struct ls_provider *p = ls_node_of(self);
 
     ls_replays_begin(&p->client->replays);
-    wsrep_status_t rc = replay(p, handle->opaque, trx_ctx);
+    wsrep_status_t rc = replay(p, handle, trx_ctx);
     ls_replays_end(&p->client->replays);
     return rc;
 }
