@@ -201,7 +201,7 @@ static bool is_logged_number(const struct ls_ending *e, uint32_t error)
  * condition. */
 static bool is_logged_error(const struct ls_ending *e, const struct ls_feed_answer *a)
 {
-    static const char label[] = ", Error_code: ";
+    static const char label[] = " Error_code: ";
     bool is_logged =
         (e->vote != LS_VOTE_SUCCESS && e->vote == a->vote) || is_logged_number(e, a->error);
 
@@ -260,6 +260,8 @@ enum ls_rc ls_ddl_outcomes_compare(const struct ls_rulings *r, const struct ls_t
     ls_ctl_buf_add(&text, "(%s", excerpt);
     if (succeeded) {
         ls_ctl_buf_add(&text, ") succeeds here");
+    } else if (a->error == 0) {
+        ls_ctl_buf_add(&text, ") fails here (%.120s)", a->text + strspn(a->text, " "));
     } else {
         ls_ctl_buf_add(&text, ") fails here with error %u (%.120s)", a->error, a->text);
     }
