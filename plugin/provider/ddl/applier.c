@@ -212,6 +212,9 @@ void ls_remote_toi_begin(struct ls_provider *p, struct ls_remote_toi *t)
     }
     ls_ddl_run_begin(p, &t->run);
     ls_remote_toi_enter(t);
+    t->run.foreseen_error = t->watch.connection == NULL && !t->skipped && ls_server_has_tables()
+                                ? ls_ddl_foresee_missing_table(p, &t->run)
+                                : 0;
 }
 
 void ls_remote_toi_end(struct ls_provider *p, struct ls_remote_toi *t, bool voted)

@@ -27,6 +27,7 @@
 #include "wsrep/os/clock.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #define LOOK_US 20000
@@ -402,6 +403,43 @@ static bool has_taken_effect(struct ls_provider *p, const struct ls_ddl_run *r)
     return now.known && ls_definitions_fingerprint(&now) != ls_definitions_fingerprint(&r->before);
 }
 
+/* Returns the error that the statement has without its table; 0: none, or unknown. */
+static unsigned error_without_table(const struct ls_ddl_run *r)
+{
+    struct ls_query_session session;
+    struct ls_query q;
+    unsigned error = 0;
+
+    if (!ls_summary_statement(r->events.ptr, r->events.len, &q, &session)) {
+        return 0;
+    }
+    const struct ls_statement st = ls_statement_of(q.text, q.len);
+    if (st.verb == LS_VERB_TRUNCATE || st.target == LS_ON_INDEX ||
+        (st.target == LS_ON_TABLE && (st.verb == LS_VERB_ALTER || st.verb == LS_VERB_RENAME))) {
+        error = LS_ER_NO_SUCH_TABLE;
+    } else if (st.verb == LS_VERB_DROP && !st.conditional) {
+        error = st.target == LS_ON_TABLE     ? LS_ER_BAD_TABLE_ERROR
+                : st.target == LS_ON_TRIGGER ? LS_ER_TRG_DOES_NOT_EXIST
+                                             : 0;
+    }
+    free(q.inflated);
+    return error;
+}
+
+/* The other tables of an ALTER or RENAME include the new names, which need not exist. */
+unsigned ls_ddl_foresee_missing_table(const struct ls_provider *p, const struct ls_ddl_run *r)
+{
+    const unsigned error = error_without_table(r);
+
+    if (error == 0) {
+        return 0;
+    }
+    const struct ls_definitions d = read_definitions(p, r);
+    const bool is_missing =
+        error == LS_ER_BAD_TABLE_ERROR ? !d.first_exists || d.lacks_other : !d.any_exists;
+    return d.known && d.first != 0 && is_missing ? error : 0;
+}
+
 /* A node that cannot see its error contradicts no other, and seconds its origin's (rule 70). */
 enum ls_ddl_next ls_ddl_run_end(struct ls_provider *p, struct ls_ddl_run *r,
                                 const struct ls_ddl_ending *e)
@@ -428,6 +466,8 @@ enum ls_ddl_next ls_ddl_run_end(struct ls_provider *p, struct ls_ddl_run *r,
     }
     if (next == LS_NEXT_SUCCEEDED) {
         ls_streams_statement_succeeded(&p->streams, r->seqno);
+    } else if (may_have_failed && r->foreseen_error != 0 && leave_to_comparison(p, r)) {
+        ls_outcome_failed(p, r->seqno, &r->origin, r->foreseen_error, LS_DDL_REPORT_ABSENT);
     } else if (may_have_failed) {
         ls_outcome_failed(p, r->seqno, &r->origin, LS_ER_UNKNOWN_ERROR, LS_DDL_REPORT_NONE);
     } else if (next == LS_NEXT_UNKNOWN || e->error == 0) {

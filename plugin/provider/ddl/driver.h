@@ -46,7 +46,8 @@ struct ls_ddl_run {
     enum ls_ddl_report report; /* of its error, once it has ended */
     bool keeps_content;        /* it changes no definition and no row, such as ANALYZE TABLE */
     bool is_atomic;            /* ls_ddl_is_atomic() */
-    bool is_blind; /* the server may have hidden an error that this applier cannot see */
+    bool is_blind;           /* the server may have hidden an error that this applier cannot see */
+    unsigned foreseen_error; /* of such an applier: ls_ddl_foresee_missing_table() */
     struct ls_gtid_counter gtids; /* before it */
     bool drops_database, replaces_database;
     bool drops;      /* its verb is DROP */
@@ -60,6 +61,10 @@ void ls_ddl_run_prepare(struct ls_provider *p, struct ls_ddl_run *r, bool compar
 void ls_ddl_run_begin(struct ls_provider *p, const struct ls_ddl_run *r);
 enum ls_ddl_next ls_ddl_run_end(struct ls_provider *p, struct ls_ddl_run *r,
                                 const struct ls_ddl_ending *e);
+
+/* Returns the error that the statement will have here for lack of a table; 0: none, or unknown. An
+ * applier that cannot see errors asks before the execution. */
+unsigned ls_ddl_foresee_missing_table(const struct ls_provider *p, const struct ls_ddl_run *r);
 
 /* Whether this error leaves the node with the definitions and rows that success would have left. It
  * then needs no vote. */
