@@ -8,8 +8,9 @@ production_exists() { [ -s "$LS_WORK/profile/cluster" ]; }
 production_asks() { sql_within 60 "$1" "SET SESSION wsrep_sync_wait=15; $2"; }
 
 # production_load_start NAME NODE: a few transactions a second, until production_load_stop or the end of the connection.
+# With LOAD_KEYS_ONLY set, it starts none.
 production_load_start() {
-    production_exists || return 0
+    production_exists && [ -z "${LOAD_KEYS_ONLY:-}" ] || return 0
     production_load_stop "$1"
     # shellcheck disable=SC2016 # for the shell below
     setsid bash -c 'while echo "CALL production.trade(1);"; do sleep 0.2; done |

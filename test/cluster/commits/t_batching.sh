@@ -2,7 +2,9 @@
 # one row get no batches, and neither does a cluster with commit.batching=no.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-NODE_CNF="innodb-flush-log-at-trx-commit=1"
+# InnoDB must not write the production profile's full-text cache, because a crash after that can hide rows on any server (limits_fulltext).
+NODE_CNF="innodb-flush-log-at-trx-commit=1
+innodb-ft-cache-size=512M"
 test_begin
 must with_plugin
 must cluster_start_on_disks 3 700
@@ -19,7 +21,12 @@ batched() { for i in 1 2 3; do status "$i" lockstep_batched_writesets; done | aw
 # The counter moves within the time of two queries, so a cut that follows at once is likely to meet a beat.
 is_in_beats() { [ "$(batched)" -gt 1000 ] && [ "$(batched)" != "$(batched)" ]; }
 names() { echo "$1"{1,2,3}{a,b,c,d,e,f}; }
-loads_start() { for name in $(names "$1"); do load_start "$name" "${name:1:1}" t.k; done; }
+# Each node keeps one load of the production profile. With six, a node on this one CPU can fall so far behind that it leaves flow control.
+loads_start() {
+    for name in $(names "$1"); do
+        LOAD_KEYS_ONLY=$([[ $name = *a ]] || echo yes) load_start "$name" "${name:1:1}" t.k
+    done
+}
 loads_stop() { for name in $(names "$1"); do load_stop "$name"; done; }
 slap() { mariadb-slap --no-defaults --user=root --socket="$(node_dir 1)/sock" --create-schema=t "$@" >/dev/null; }
 
