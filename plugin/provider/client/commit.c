@@ -135,7 +135,8 @@ wsrep_status_t ls_commit_append_key(wsrep_t *self, wsrep_ws_handle_t *handle,
                                     const wsrep_key_t *keys, size_t count, wsrep_key_type_t type,
                                     wsrep_bool_t copy)
 {
-    if (handle->trx_id == WSREP_UNDEFINED_TRX_ID && !ls_ended_transaction_resume(&handle->trx_id)) {
+    if (handle->trx_id == WSREP_UNDEFINED_TRX_ID &&
+        !ls_ended_transaction_resume(&handle->trx_id, count > 0 ? keys : NULL, type)) {
         return WSREP_NOT_ALLOWED;
     }
     struct ls_trx *trx = context_of(ls_node_of(self), handle);

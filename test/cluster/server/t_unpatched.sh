@@ -35,6 +35,23 @@ as_text() { sql 1 "SET binlog_format = STATEMENT; UPDATE t.texts SET u = $1" 2>&
 expect "a repeatable statement is replicated as text" as_text "'a'"
 expect "another is refused with the reason" grep -q "^ERROR 1180 .*whose result depends on" <<<"$(as_text "UUID()")"
 
+must sql 1 "CREATE SEQUENCE t.s INCREMENT BY 0"
+for default in "UUID()" "RAND()" "NEXTVAL(t.s)"; do
+    expect "a new column from $default is refused" grep -q "^ERROR 1180 .*Each node would fill column d" \
+        <<<"$(sql 1 "ALTER TABLE t.texts ADD d CHAR(40) DEFAULT $default" 2>&1)"
+done
+must sql 1 "CREATE TABLE t.drawn (i INT PRIMARY KEY DEFAULT NEXTVAL(t.s), v INT)"
+for statement in "INSERT INTO t.drawn VALUES (-1, 0)" "UPDATE t.drawn SET v = IFNULL(LASTVAL(t.s), 7)"; do
+    must sql 1 "FLUSH LOCAL TABLES"
+    expect "a first use of a sequence does not commit on one node" refused 1213 1 "$statement"
+    expect "  and can be repeated" sql 1 "$statement"
+    expect "  for all nodes" tables_equal "1 2 3" t.drawn
+done
+expect "a new column is not refused for an empty table, nor is the advice" sql 1 "CREATE TABLE t.empty (i SERIAL); ALTER TABLE t.empty ADD d CHAR(40) DEFAULT UUID();
+    ALTER TABLE t.texts ADD d CHAR(40); UPDATE t.texts SET d = UUID(); ALTER TABLE t.texts ALTER d SET DEFAULT UUID()"
+expect "the check does not wait for the session's own lock" sql 1 "LOCK TABLES t.texts WRITE; ALTER TABLE t.texts MODIFY u MEDIUMTEXT; UNLOCK TABLES"
+expect "a dump cannot drop the accounts" grep -q "^ERROR 1180 .*mysql schema" <<<"$(sql 1 "DROP TABLE IF EXISTS mysql.roles_mapping" 2>&1)"
+
 is_writer() { [ "$(status "$1" lockstep_writer)" = ON ]; }
 for first in 1 2 3; do ! is_writer $first || break; done
 must is_writer "$first"

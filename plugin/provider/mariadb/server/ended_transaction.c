@@ -3,6 +3,7 @@
 
 #include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/frm_file.h"
+#include "plugin/provider/mariadb/server/sequence.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/symbols.h"
 #include "plugin/provider/mariadb/server/table_locks.h"
@@ -56,14 +57,30 @@ static void *find_transaction(uint64_t *connection)
     return found;
 }
 
-bool ls_ended_transaction_resume(uint64_t *id)
+/* The server also writes its own tables without a transaction, and means them to stay here. */
+static bool changes_users_row(const wsrep_key_t *key, wsrep_key_type_t type)
+{
+    static const char own[] = "mysql";
+
+    return key != NULL && key->key_parts_num > 2 && type >= WSREP_KEY_UPDATE &&
+           (key->key_parts[0].len != strlen(own) ||
+            memcmp(key->key_parts[0].ptr, own, strlen(own)) != 0);
+}
+
+bool ls_ended_transaction_resume(uint64_t *id, const wsrep_key_t *key, wsrep_key_type_t type)
 {
     static _Atomic uint64_t count;
     const struct ls_symbols *s = &ls_symbols;
     void *connection = ls_server_connection();
     bool has_sequence = false;
 
-    ls_table_locks_each_of(connection, note_table, &has_sequence);
+    if (!ls_table_locks_each_of(connection, note_table, &has_sequence) && connection != NULL &&
+        s->report_error != NULL && changes_users_row(key, type)) {
+        ls_sequence_fail(LS_SEQUENCE_CONFLICT,
+                         "Deadlock: the server would not replicate this statement, as after its "
+                         "first use of a sequence; try restarting transaction");
+        return false;
+    }
     if (!has_sequence) {
         return true;
     }

@@ -7,12 +7,15 @@
 #ifndef LS_PROVIDER_MARIADB_SERVER_ENDED_TRANSACTION_H
 #define LS_PROVIDER_MARIADB_SERVER_ENDED_TRANSACTION_H
 
+#include "wsrep/api/wsrep_api.h"
+
 #include <stdbool.h>
 #include <stdint.h>
 
 /* For a key that arrives without a transaction's id. If this thread's statement has opened a
  * sequence, it gets a transaction, and *id is set. False: it needs one and has none, so it must
- * fail. */
-bool ls_ended_transaction_resume(uint64_t *id);
+ * fail. Where its tables are unknown, as without patches, that holds for each change of a user's
+ * row, and the client gets error 1213. `key` may be NULL. */
+bool ls_ended_transaction_resume(uint64_t *id, const wsrep_key_t *key, wsrep_key_type_t type);
 
 #endif

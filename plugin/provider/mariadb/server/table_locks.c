@@ -253,13 +253,15 @@ void ls_table_locks_each_as_client(void (*fn)(void *ctx, const struct ls_table_l
     }
 }
 
-void ls_table_locks_each_of(void *connection,
+bool ls_table_locks_each_of(void *connection,
                             void (*fn)(void *ctx, const char *db, const char *table), void *ctx)
 {
-    if (connection != NULL && client_knows_layout()) {
-        (void)ls_symbols.each_lock(
-            visit_own, &(struct own_walk){fn, ctx, ls_symbols.lock_context(connection)});
+    if (connection == NULL || !client_knows_layout()) {
+        return false;
     }
+    (void)ls_symbols.each_lock(visit_own,
+                               &(struct own_walk){fn, ctx, ls_symbols.lock_context(connection)});
+    return true;
 }
 
 static atomic_bool notes_writes;

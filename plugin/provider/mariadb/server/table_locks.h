@@ -55,8 +55,8 @@ bool ls_table_locks_abort(const struct ls_table_lock *lock);
 bool ls_table_locks_is_aborted(const struct ls_table_lock *lock);
 
 /* On a client's thread: the tables on which that connection has a lock. A routine counts as
- * mysql.proc. It may be called on any server, and finds none where the locks cannot be read. */
-void ls_table_locks_each_of(void *connection,
+ * mysql.proc. It may be called on any server, and returns false where the locks cannot be read. */
+bool ls_table_locks_each_of(void *connection,
                             void (*fn)(void *ctx, const char *db, const char *table), void *ctx);
 /* As ls_table_locks_each(), on a client's thread and on any server. */
 void ls_table_locks_each_as_client(void (*fn)(void *ctx, const struct ls_table_lock *lock),
