@@ -55,7 +55,7 @@ static inline const struct ls_ability_text *ls_ability_texts(void)
         {LS_CAN_SHARE_LOCKS, "transparent-locks", "share named locks",
          "its GET_LOCK() holds on that node only"},
         {LS_CAN_SHARE_SEQUENCES, "transparent-sequences", "reserve the values of a sequence",
-         "its sequences can repeat values"},
+         "it refuses statements that use a sequence"},
         {LS_CAN_SHARE_EVENTS, "transparent-events", "share events",
          "no event runs while it is the writer"},
         {LS_CAN_CONVERT_ENGINES, "transparent-tables", "convert a new table to InnoDB",

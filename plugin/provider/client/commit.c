@@ -157,9 +157,8 @@ wsrep_status_t ls_commit_append_key(wsrep_t *self, wsrep_ws_handle_t *handle,
         count == 0 ? ls_submit_add_keys(trx->builder, keys, 0, (enum ls_key_type)type) : LS_OK;
     for (size_t i = 0; i < count && rc == LS_OK; i++) {
         ls_deadlocks_note_key(trx, &keys[i], type);
-        const bool is_claimed = ls_unshared_claims_table(ls_node_of(self), trx, &keys[i]);
-        rc = ls_row_keys_add(ls_node_of(self), trx, &keys[i],
-                             is_claimed ? LS_KEY_EXCLUSIVE : (enum ls_key_type)type);
+        ls_unshared_note_key(ls_node_of(self), trx, &keys[i]);
+        rc = ls_row_keys_add(ls_node_of(self), trx, &keys[i], (enum ls_key_type)type);
     }
     if (ls_ws_key_count(trx->builder) > position) {
         note_key(trx, position, keys, count);

@@ -168,6 +168,9 @@ enum ls_rc ls_ordering_decide(struct ls_provider *p, struct ls_trx *trx, uint32_
     if (w.refusal == NULL && (w.inserts_repeatable_ids || (trx->may_repeat_ids && !only_rows))) {
         w.refusal = ls_unshared_ids_refusal(p, trx);
     }
+    if (w.refusal == NULL && (*flags & LS_WS_ROLLBACK) == 0) {
+        w.refusal = ls_unshared_sequence_refusal(trx);
+    }
     if (w.refusal == NULL && w.difference != NULL) {
         w.refusal = ls_unsafe_writes_refusal(p, w.difference);
     }

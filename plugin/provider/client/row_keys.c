@@ -110,11 +110,8 @@ static enum ls_rc add_row(struct ls_provider *p, struct ls_trx *trx, struct ls_r
         if (!ls_trx_rows_have_table(&trx->rows, traits.name)) {
             trx->may_repeat_ids |= ls_generated_ids_may_repeat(key->parts);
         }
-        const bool claims_table = ls_unshared_note_write(p, trx, &traits);
+        ls_unshared_note_write(p, trx, &traits);
         note_write(trx, &traits);
-        if (claims_table) {
-            return ls_row_key_claim_table(trx->builder, key);
-        }
     } else if (ls_row_key_is_secondary_reference(key, &traits)) {
         trx->rows.has_secondary_reference = true;
         traits.links = ls_foreign_keys_of_latched(traits.name);

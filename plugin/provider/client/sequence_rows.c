@@ -23,12 +23,22 @@
     "SELECT TABLE_SCHEMA, TABLE_NAME FROM information_schema.TABLES"                               \
     " WHERE TABLE_TYPE = 'SEQUENCE' AND ENGINE = 'InnoDB'"
 #define VISIT "SET @visited = SETVAL("
+#define FLUSH "FLUSH LOCAL TABLES "
+#define PROBE "SELECT 1 FROM "
+#define PROBE_END " LIMIT 0" /* to read its row would wait for the caller */
+#define PROBES_MAX 500
+
+struct flush {
+    struct flush *next;
+    char text[];
+};
 
 struct ls_sequence_rows {
     struct ls_provider *p;
     ls_thread thread;
     bool has_thread;
-    bool stops; /* guarded by the lock of p->sequences */
+    bool stops;            /* guarded by the lock of p->sequences, like the next */
+    struct flush *flushes; /* that are due; the thread works on the first */
 };
 
 /* The work of one period of the switch. */
@@ -102,16 +112,22 @@ static void raise_other_rows(void *job, struct ls_sequence *s)
     ls_turn_end(&t);
 }
 
+static char *put_name(char *out, const struct ls_piece name[2])
+{
+    out = ls_sql_quote(out, name[0].data, name[0].len);
+    return ls_sql_quote(stpcpy(out, "."), name[1].data, name[1].len);
+}
+
 static void add_visit(void *job, const struct ls_own_row *row)
 {
     struct job *j = job;
-    char *text = malloc(sizeof(VISIT "``.``, 0)") + 2 * (row->lengths[0] + row->lengths[1]));
+    const struct ls_piece name[2] = {{row->values[0], row->lengths[0]},
+                                     {row->values[1], row->lengths[1]}};
+    char *text = malloc(sizeof(VISIT "``.``, 0)") + 2 * (name[0].len + name[1].len));
     char **visits = (char **)realloc((void *)j->visits, (j->count + 1) * sizeof(*visits));
 
     LS_ASSERT(text != NULL && visits != NULL);
-    char *end = ls_sql_quote(stpcpy(text, VISIT), row->values[0], row->lengths[0]);
-    end = ls_sql_quote(stpcpy(end, "."), row->values[1], row->lengths[1]);
-    (void)stpcpy(end, ", 0)");
+    (void)stpcpy(put_name(stpcpy(text, VISIT), name), ", 0)");
     j->visits = visits;
     j->visits[j->count++] = text;
 }
@@ -202,6 +218,71 @@ static void run_job(struct job *j)
     free((void *)j->visits);
 }
 
+/* Tries the first flush, and moves it to the end if it has met a lock. With the lock held. */
+static void try_flush(struct ls_sequence_rows *r)
+{
+    struct flush *f = r->flushes, **end = &r->flushes;
+    struct ls_own_session s;
+
+    ls_mutex_unlock(&r->p->sequences->lock);
+    const bool has_met_lock =
+        ls_own_session_open(&s) &&
+        ls_local_sql_has_met_lock(ls_own_session_query(&s, f->text, NULL, NULL));
+    ls_own_session_close(&s);
+    ls_mutex_lock(&r->p->sequences->lock);
+    r->flushes = f->next;
+    if (!has_met_lock) {
+        free(f);
+        return;
+    }
+    while (*end != NULL) {
+        end = &(*end)->next;
+    }
+    f->next = NULL;
+    *end = f;
+}
+
+/* Takes f. An equal flush that has not begun serves as well. */
+static void add_flush(struct ls_sequence_rows *r, struct flush *f)
+{
+    struct flush **end = &r->flushes;
+    bool is_due = false;
+
+    ls_mutex_lock(&r->p->sequences->lock);
+    for (; *end != NULL; end = &(*end)->next) {
+        is_due |= end != &r->flushes && strcmp((*end)->text, f->text) == 0;
+    }
+    if (is_due) {
+        free(f);
+    } else {
+        *end = f;
+    }
+    ls_cond_broadcast(&r->p->sequences->changed);
+    ls_mutex_unlock(&r->p->sequences->lock);
+}
+
+/* A flush that waits for the sequence keeps a query from opening it, which the probe finds out. */
+void ls_sequence_rows_drop_cache(struct ls_sequence_rows *r, const struct ls_piece name[2])
+{
+    if (!r->has_thread || !ls_own_session_known()) {
+        return;
+    }
+    const size_t name_size = sizeof("``.``") + 2 * (name[0].len + name[1].len);
+    struct flush *f = calloc(1, sizeof(*f) + sizeof(FLUSH) + name_size);
+    char *probe = malloc(sizeof(PROBE PROBE_END) + name_size);
+
+    LS_ASSERT(f != NULL && probe != NULL);
+    *put_name(stpcpy(f->text, FLUSH), name) = '\0';
+    (void)stpcpy(put_name(stpcpy(probe, PROBE), name), PROBE_END);
+    add_flush(r, f);
+    for (int i = 0; i < PROBES_MAX && !ls_server_is_killed() &&
+                    ls_local_sql_ask(probe, LS_HURRIED, NULL, NULL) == 0;
+         i++) {
+        ls_thread_sleep(POLL_US);
+    }
+    free(probe);
+}
+
 static void *run(void *arg)
 {
     struct ls_sequence_rows *r = arg;
@@ -212,7 +293,11 @@ static void *run(void *arg)
         struct job j = {.rows = r};
 
         if (!ls_exchange_take_part(&all->exchange, &j.part)) {
-            ls_cond_wait(&all->changed, &all->lock);
+            if (r->flushes != NULL) {
+                try_flush(r);
+            } else {
+                ls_cond_wait(&all->changed, &all->lock);
+            }
             continue;
         }
         ls_mutex_unlock(&all->lock);
@@ -245,6 +330,12 @@ void ls_sequence_rows_stop(struct ls_sequence_rows *r)
     ls_mutex_unlock(&r->p->sequences->lock);
     if (r->has_thread) {
         ls_thread_join(r->thread);
+    }
+    while (r->flushes != NULL) {
+        struct flush *f = r->flushes;
+
+        r->flushes = f->next;
+        free(f);
     }
     free(r);
 }

@@ -64,9 +64,6 @@ static void before_send(struct ls_submission *s)
     if (trx->ids_seen < seen && ls_generated_ids_are_overtaken(&trx->id_tables, trx->id)) {
         seen = trx->ids_seen; /* so that certification compares the ids */
     }
-    if (trx->drawn_seen != 0 && trx->drawn_seen < seen) {
-        seen = trx->drawn_seen; /* so that it fails against a reservation since (rule 70) */
-    }
     if (trx->may_repeat_ids && !ls_generated_ids_are_of_period(trx->id)) {
         seen = LS_WS_NOTHING_SEEN;
     }

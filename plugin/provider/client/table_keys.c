@@ -28,3 +28,17 @@ enum ls_rc ls_table_keys_add_mapped(struct ls_trx *trx)
     }
     return rc;
 }
+
+bool ls_table_keys_any_mapped(const struct ls_trx *trx, bool (*is)(const struct ls_piece names[2]))
+{
+    const struct ls_piece data = ls_ws_ordered_data(trx->builder);
+    struct ls_reader events = ls_reader_init(data.data, data.len);
+    struct ls_piece names[2];
+
+    while (ls_table_maps_next(&events, names)) {
+        if (is(names)) {
+            return true;
+        }
+    }
+    return false;
+}

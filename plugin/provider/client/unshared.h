@@ -9,13 +9,15 @@
 struct ls_provider;
 struct ls_trx;
 
-/* Notes that the transaction has just written a row of this table. True: it is a sequence, so the
- * write must claim the whole table, and then conflicts with the other nodes' reservations. */
-bool ls_unshared_note_write(struct ls_provider *p, struct ls_trx *trx,
+/* Notes that the transaction has just written a row of this table. */
+void ls_unshared_note_write(struct ls_provider *p, struct ls_trx *trx,
                             const struct ls_table_traits *traits);
 
-/* The same for the key of a whole table, which is all that recent servers pass for a sequence. */
-bool ls_unshared_claims_table(struct ls_provider *p, struct ls_trx *trx, const wsrep_key_t *key);
+/* Fails the statement if this is a sequence's key, and has the cache that it has filled dropped. */
+void ls_unshared_note_key(struct ls_provider *p, struct ls_trx *trx, const wsrep_key_t *key);
+
+/* Returns why a transaction that has used a sequence must not commit. NULL: it may. */
+const char *ls_unshared_sequence_refusal(const struct ls_trx *trx);
 
 /* Returns why a transaction must not commit its insert into a table whose ids no index keeps
  * unique. The text lasts until this thread's next call. NULL: it may. */

@@ -133,7 +133,7 @@ struct ls_trx {
     int64_t ids_seen;
     bool may_repeat_ids; /* it has written any such table, also with cluster.transparent off */
     bool meets_consecutive_ids;     /* owned by client/unshared.c, like the next */
-    int64_t drawn_seen;             /* the position when it first wrote a sequence; 0: it has not */
+    bool has_drawn_unreserved;      /* from a sequence, so it must not commit */
     bool rejected;                  /* by certification */
     int64_t conflict_seqno;         /* of the write-set that it failed against; 0: none */
     struct ls_hash128 conflict_key; /* that both have */

@@ -50,7 +50,7 @@ expect "the nodes are equal" tables_equal "1 2 3" t.m t.lax
 
 must node_stop 3
 must transparent_set yes 1 2
-must sql 1 "CREATE SEQUENCE t.s NOCACHE; CREATE TABLE t.drawn (id SERIAL, n BIGINT);
+must sql 1 "CREATE SEQUENCE t.s NOCACHE; CREATE SEQUENCE t.cached INCREMENT BY 0; CREATE TABLE t.drawn (id SERIAL, n BIGINT);
     CREATE TABLE t.days (id INT AUTO_INCREMENT, day INT, PRIMARY KEY (id, day)); INSERT INTO t.days (day) VALUES (1);
     CREATE EVENT t.e ON SCHEDULE EVERY 1 DAY DO SELECT 1"
 must unpatched node_start 3
@@ -64,13 +64,29 @@ expect "  nor a converted table's foreign key" fails_for "cannot leave out a for
     "ALTER TABLE t.converted ADD FOREIGN KEY (id) REFERENCES t.converted (id)"
 expect "nor an event that would run twice" fails_for "cannot share an event" 3 "ALTER EVENT t.e ENABLE"
 expect "nor an id that another node can generate too" fails_for "node[12] can generate the same ids" 3 "INSERT INTO t.days (day) VALUES (3)"
-draw() { for _ in {1..300}; do echo "INSERT INTO t.drawn (n) VALUES (NEXTVAL(t.s));"; done | client "$1" --force >/dev/null 2>&1; }
-for i in 1 3; do must sql $i "SET wsrep_sync_wait = 1; SELECT 1; INSERT INTO t.drawn (n) VALUES (NEXTVAL(t.s))"; done
-draw 1 &
-draw 3
-wait $!
-expect_same "its values of a sequence differ from the reserved ones" "1 0" \
-    "$(sql 1 "SET wsrep_sync_wait = 1; SELECT COUNT(*) > 200, COUNT(*) - COUNT(DISTINCT n) FROM t.drawn" | xargs)"
+no_values="lacks a patch to reserve the values of a sequence"
+for s in t.s t.cached; do
+    for statement in "SELECT NEXTVAL($s)" "INSERT INTO t.drawn (n) VALUES (NEXTVAL($s))" "CREATE TABLE t.copy (id SERIAL) SELECT NEXTVAL($s) n" \
+        "SELECT SETVAL($s, 1000000)"; do
+        expect "nor $statement" fails_for "$no_values" 3 "$statement"
+        expect_same "  which leaves no value to draw" 5 \
+            "$(for _ in {1..5}; do echo "SELECT NEXTVAL($s);"; done | client 3 --force 2>&1 | grep -c "^ERROR.*$no_values")"
+    done
+done
+expect "a transaction that goes on after that cannot commit" fails_for "$no_values" 3 \
+    "BEGIN; SELECT NEXTVAL(t.cached); INSERT INTO t.drawn (n) VALUES (NEXTVAL(t.cached)); COMMIT"
+draw() {
+    for _ in {1..150}; do echo "INSERT INTO t.drawn (n) VALUES (NEXTVAL(t.s)); INSERT INTO t.drawn (n) VALUES (-NEXTVAL(t.cached));"; done |
+        client "$1" --force >/dev/null 2>&1
+}
+drawers=()
+for i in 1 3 3; do
+    draw $i &
+    drawers+=($!)
+done
+wait "${drawers[@]}"
+expect_same "only the values that node1 has reserved are stored" "300 300" \
+    "$(sql 3 "SET wsrep_sync_wait = 1; SELECT COUNT(*), COUNT(DISTINCT n) FROM t.drawn" | xargs)"
 
 for i in 1 2; do must node_stop $i && must unpatched node_start $i; done
 has_writer() { [[ $(status 1 lockstep_writer_name) = node[123] ]] && sql "$(status 1 lockstep_writer_name | tr -dc 0-9)" "$1"; }
@@ -78,5 +94,6 @@ expect "a cluster without any patch has a writer" eventually has_writer "INSERT 
 expect "  and its nodes count in steps, so their ids differ" eventually sql 3 "INSERT INTO t.days (day) VALUES (4)"
 must transparent_set no 1 2 3
 expect "the advice to turn the switch off makes it healthy" eventually ctl_exits 0 1 status
+expect "  and a sequence can be used" sql 3 "INSERT INTO t.drawn (n) VALUES (NEXTVAL(t.cached))"
 expect "  and an event can be made anew" sql 3 "DROP EVENT t.e; CREATE EVENT t.e ON SCHEDULE EVERY 1 DAY DO SELECT 1"
 expect "the nodes are equal" tables_equal "1 2 3" t.k t.days t.drawn

@@ -258,7 +258,7 @@ static const struct hook hooks[] = {
      .purpose = "Takes a sequence's values from a range that the cluster has given to this node",
      .verified = "One slot of each exported virtual table has a function of that name, and the C "
                  "library tells when a thread takes its own read-write lock",
-     .without = "A sequence can repeat values",
+     .without = "The node refuses to use a sequence",
      .check = "transparent-sequences"},
     {.name = "sequence-ddl",
      .install = ls_hook_sequence_ddl,
