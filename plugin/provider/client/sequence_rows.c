@@ -30,6 +30,7 @@
 
 struct flush {
     struct flush *next;
+    bool has_waited;
     char text[];
 };
 
@@ -218,7 +219,8 @@ static void run_job(struct job *j)
     free((void *)j->visits);
 }
 
-/* Tries the first flush, and moves it to the end if it has met a lock. With the lock held. */
+/* Tries the first flush, and moves it to the end if it has met a lock. Only its first attempt
+ * waits, because appliers queue behind it. With the lock held. */
 static void try_flush(struct ls_sequence_rows *r)
 {
     struct flush *f = r->flushes, **end = &r->flushes;
@@ -227,8 +229,13 @@ static void try_flush(struct ls_sequence_rows *r)
     ls_mutex_unlock(&r->p->sequences->lock);
     const bool has_met_lock =
         ls_own_session_open(&s) &&
+        (!f->has_waited ||
+         ls_own_session_query(&s, "SET lock_wait_timeout = 0", NULL, NULL) == 0) &&
         ls_local_sql_has_met_lock(ls_own_session_query(&s, f->text, NULL, NULL));
     ls_own_session_close(&s);
+    if (has_met_lock && f->has_waited) {
+        ls_thread_sleep(RETRY_US);
+    }
     ls_mutex_lock(&r->p->sequences->lock);
     r->flushes = f->next;
     if (!has_met_lock) {
@@ -239,6 +246,7 @@ static void try_flush(struct ls_sequence_rows *r)
         end = &(*end)->next;
     }
     f->next = NULL;
+    f->has_waited = true;
     *end = f;
 }
 
@@ -250,7 +258,7 @@ static void add_flush(struct ls_sequence_rows *r, struct flush *f)
 
     ls_mutex_lock(&r->p->sequences->lock);
     for (; *end != NULL; end = &(*end)->next) {
-        is_due |= end != &r->flushes && strcmp((*end)->text, f->text) == 0;
+        is_due |= end != &r->flushes && !(*end)->has_waited && strcmp((*end)->text, f->text) == 0;
     }
     if (is_due) {
         free(f);

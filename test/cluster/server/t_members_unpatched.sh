@@ -75,6 +75,8 @@ for s in t.s t.cached; do
 done
 expect "a transaction that goes on after that cannot commit" fails_for "$no_values" 3 \
     "BEGIN; SELECT NEXTVAL(t.cached); INSERT INTO t.drawn (n) VALUES (NEXTVAL(t.cached)); COMMIT"
+expect "another stays open" fails_for "$no_values" 3 "BEGIN; SELECT NEXTVAL(t.cached); DO SLEEP(2); ROLLBACK"
+expect "  and its cache is dropped when it ends" eventually fails_for "$no_values" 3 "SELECT NEXTVAL(t.cached)"
 draw() {
     for _ in {1..150}; do echo "INSERT INTO t.drawn (n) VALUES (NEXTVAL(t.s)); INSERT INTO t.drawn (n) VALUES (-NEXTVAL(t.cached));"; done |
         client "$1" --force >/dev/null 2>&1
