@@ -74,8 +74,11 @@ bool ls_ended_transaction_resume(uint64_t *id, const wsrep_key_t *key, wsrep_key
     void *connection = ls_server_connection();
     bool has_sequence = false;
 
-    if (!ls_table_locks_each_of(connection, note_table, &has_sequence) && connection != NULL &&
-        s->report_error != NULL && changes_users_row(key, type)) {
+    if (connection == NULL) {
+        return true;
+    }
+    if (!ls_table_locks_each_of(connection, note_table, &has_sequence) && s->report_error != NULL &&
+        changes_users_row(key, type)) {
         ls_sequence_fail(LS_SEQUENCE_CONFLICT,
                          "Deadlock: the server would not replicate this statement, as after its "
                          "first use of a sequence; try restarting transaction");
