@@ -3,6 +3,7 @@ ack.level: {"type": "choice", "of": ["majority", "all", "applied"]}
 base_dir: {"type": "text", "unsettable": true}
 base_host: {"type": "text"}
 base_port: {"type": "integer", "min": 1, "max": 65535, "unsettable": true}
+cert.check_foreign_keys: {"type": "boolean"}
 cert.length_check: {"type": "integer", "min": 0, "max": 2147483647, "unsettable": true}
 cert.log_conflicts: {"type": "boolean"}
 cert.max_length: {"type": "integer", "min": 1, "max": 2147483647, "unsettable": true}

@@ -9,6 +9,7 @@ test_begin
 must with_plugin
 must cluster_start 2
 consult() { examine_files 1; }
+# shellcheck disable=SC2120 # expect passes the arguments
 dump() { in_space 1 mariadb-dump --defaults-file="$(node_dir 1)/my.cnf" --user app --socket "$(node_dir 1)/sock" "$@" shop >"$LS_WORK/shop.sql"; }
 draws() { sql "$1" "SET wsrep_sync_wait = 15; INSERT INTO $2.item () VALUES (), (); SELECT COUNT(DISTINCT id) FROM $2.item"; }
 loads() { sql 2 "CREATE DATABASE $1" && client 2 "$1" <"$LS_WORK/shop.sql"; }
