@@ -15,14 +15,14 @@
 #define LS_BATCH_WINDOW_US 100000
 #define LS_BATCH_PERIOD_MIN_US 2000
 #define LS_BATCH_PERIOD_MAX_US 8000
-#define LS_BATCH_DEEP 4 /* write-sets in flight; the writers of one row never have so many */
+#define LS_BATCH_DEEP 4 /* fewer write-sets in flight make no batch that is worth a wait */
 
 /* What a node has done since it started. All of these only grow. */
 struct ls_batch_totals {
     int64_t now_us;
     uint64_t wakeups, wakeup_us; /* of a sleeping thread, and the time until it ran */
     uint64_t ordered;            /* entries that it has appended as the leader */
-    uint64_t ordered_deep;       /* those with LS_BATCH_DEEP or more in flight */
+    uint64_t ordered_deep;       /* those for which ls_batch_is_deep() held */
     uint64_t submitted;          /* local write-sets */
     uint64_t open_transactions;  /* summed over those */
 };
@@ -40,6 +40,13 @@ struct ls_batch_trial {
     double gain;                  /* of beats, as a share; moving average of the trials */
     uint32_t windows, gap;        /* since the last trial, and until the next */
 };
+
+/* Whether so many write-sets are in flight that beats may pay. The writers of one row never have so
+ * many, because its lock lets each of the nodes have one. */
+static inline bool ls_batch_is_deep(uint64_t in_flight, uint32_t nodes)
+{
+    return in_flight >= LS_BATCH_DEEP && in_flight > nodes;
+}
 
 /* Advances the windows. Call it every 10 to 20 ms. */
 void ls_batch_trial_step(struct ls_batch_trial *t, const struct ls_batch_totals *totals);

@@ -130,7 +130,9 @@ void engine_batching_appended(struct ls_engine *e, const struct ls_entry *entry)
     b->has_urgent_entry |= entry->type != LS_ENTRY_WRITESET || (entry->flags & LS_EF_BIG) != 0;
     /* With the option off no window is a candidate, so no trial compares two without beats. */
     b->ordered++;
-    b->ordered_deep += atomic_load(&b->is_allowed) && st.last.index - st.commit >= LS_BATCH_DEEP;
+    b->ordered_deep +=
+        atomic_load(&b->is_allowed) &&
+        ls_batch_is_deep(st.last.index - st.commit, ls_config_count_without_replicas(st.config));
 }
 
 /* The timer may fire a little before the clock has reached beat_us. */

@@ -168,9 +168,20 @@ static void test_beats_end_with_the_load_and_return_with_it(void **state)
     assert_in_range(percent_in_beats(&l, &saturated, 2), 80, 100);
 }
 
+static void test_one_row_is_never_deep(void **state)
+{
+    for (uint32_t nodes = 1; nodes <= 9; nodes++) {
+        assert_false(ls_batch_is_deep(nodes, nodes));
+    }
+    assert_false(ls_batch_is_deep(3, 1));
+    assert_true(ls_batch_is_deep(4, 3));
+    assert_true(ls_batch_is_deep(6, 5));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_one_row_is_never_deep),
         cmocka_unit_test(test_when_a_batch_goes),
         cmocka_unit_test(test_which_loads_get_beats),
         cmocka_unit_test(test_the_period),
