@@ -10,15 +10,17 @@
 struct ls_provider;
 struct ls_trx;
 
-/* Before its write-set is sent, with its flags set. */
+/* Whether the transaction may commit before a quorum has synced it. Call it before the write-set is
+ * sent, with its flags set. */
 bool ls_answer_may_commit_early(const struct ls_provider *p, const struct ls_trx *trx);
-/* In the commit order: plans the commit (order/commit_plan.h). */
+/* Plans the commit (order/commit_plan.h), and tells the server whether to skip InnoDB's sync. Call
+ * it in the commit order. */
 void ls_answer_plan(struct ls_provider *p, struct ls_trx *trx);
 /* At the end of a replay, because the release that follows holds the connection's lock. */
 void ls_answer_await_replayed(struct ls_provider *p, struct ls_trx *trx);
 /* At the release: passes its seqno in the apply order, and then waits. */
 void ls_answer_pass_and_await(struct ls_provider *p, struct ls_trx *trx);
-/* Returns whether this is the transaction that this thread has last released as committed. */
+/* Whether this is the transaction that this thread has last released as committed. */
 bool ls_answer_was_commit(wsrep_trx_id_t id);
 /* At the release of a transaction without a write-set. A statement such as INSERT IGNORE may have
  * changed nothing only because of an early commit, so the OK of its transaction waits for those. */

@@ -7,7 +7,7 @@
 
 struct ls_trx;
 
-/* The running statement has passed a key of a versioned table. */
+/* Notes the time of the running statement, which has passed a key of a versioned table. */
 void ls_cascade_times_note(struct ls_trx *trx);
 /* Puts the noted times into the complete write-set. */
 enum ls_rc ls_cascade_times_add(struct ls_trx *trx);

@@ -8,9 +8,10 @@
 
 struct ls_trx;
 
-/* Logs and counts a transaction that this thread has rolled back, if it is such a one. */
+/* Logs and counts a transaction that this thread has rolled back, if its session is ending and it
+ * has written a converted table. */
 void ls_converted_writes_note_rollback(const struct ls_trx *trx);
-/* Returns their number since the start. */
+/* Returns how many such transactions there have been since the start. */
 uint64_t ls_converted_writes_rollbacks(void);
 
 #endif

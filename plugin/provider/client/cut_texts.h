@@ -6,6 +6,8 @@
 #include "certification/order/order.h"
 #include "plugin/binlog/table_writes.h"
 
+/* Returns whether the server's keys cover the unique texts of this row event whole, or may be
+ * cut. */
 enum ls_text_keys ls_cut_texts_of_event(const struct ls_table_traits *table,
                                         const struct ls_row_event *e);
 

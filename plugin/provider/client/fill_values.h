@@ -1,5 +1,6 @@
-/* Collects the values of parents that a local write-set removes, and those to which it adds a child
- * without meeting such a removal's lock (certification/order/fills.h). */
+/* Collects the removals and the fills of a local write-set (certification/order/fills.h). A
+ * *removal* takes away a parent's value. A *fill* adds a child of such a value without meeting the
+ * lock of a concurrent removal. */
 #ifndef LS_PROVIDER_CLIENT_FILL_VALUES_H
 #define LS_PROVIDER_CLIENT_FILL_VALUES_H
 
@@ -9,12 +10,15 @@
 
 struct ls_trx_rows;
 
+/* Adds the removals of one row event to `removed`, and its fills to `filled`. Adds LS_FILL_ANY if
+ * the table's foreign keys cannot be read. */
 void ls_fill_values_of_event(const struct ls_table_traits *table, const struct ls_row_event *e,
                              const struct ls_table_write *write, struct ls_fill_set *removed,
                              struct ls_fill_set *filled);
 
-/* For a write-set in which a cascade has run. Its rows have no events, so their values are unknown.
- * filled: NULL unless it may have given children new values. */
+/* Adds the removals and fills that a write-set's cascades may have made. Their rows have no events,
+ * so the values are unknown. `filled` is NULL unless a cascade may have given children new
+ * values. */
 void ls_fill_values_of_cascades(const struct ls_trx_rows *rows, struct ls_fill_set *removed,
                                 struct ls_fill_set *filled);
 

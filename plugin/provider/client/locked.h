@@ -21,8 +21,8 @@ bool ls_locked_is_deadlock(struct ls_provider *p, int64_t seqno, int64_t *waiter
 
 /* Logs the deadlock and closes this thread's connection. fate: what becomes of its statement. */
 void ls_locked_yield(int64_t waiter, const char *fate);
-/* Before a replay, which would wait for its own session's LOCK TABLES. If this thread's session has
- * such locks, closes its connection and returns it. */
+/* Closes this thread's connection and returns it, if its session holds LOCK TABLES; else returns
+ * NULL. Call it before a replay, which would wait for those locks. */
 void *ls_locked_yield_to_replay(void);
 
 #endif

@@ -8,9 +8,9 @@
 struct ls_provider;
 struct ls_trx;
 
-/* The server releases a transaction that has not committed. Returns false, and does nothing, unless
- * it failed certification or was BF-aborted. trx: NULL if it has no context. On its connection's
- * thread. */
+/* Records the conflict and returns true, if the transaction has failed certification or was
+ * BF-aborted. Call it on the connection's thread, when the server releases a transaction that has
+ * not committed. `trx` is NULL if that has no context. */
 bool ls_loser_record(struct ls_provider *p, uint64_t trx_id, const struct ls_trx *trx);
 
 #endif

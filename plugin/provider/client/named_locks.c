@@ -95,7 +95,8 @@ static ls_cond *cond_of(const struct wait *w)
     return &w->provider->locks->changed[w->connection % LS_LOCKS_CONDS];
 }
 
-/* Without the mutex. As the server does, this takes a client that has gone for a time-out. */
+/* Checks whether the session is killed or its client has gone. As in the server, the latter counts
+ * as a time-out. Call it without the mutex. */
 static enum outcome check_session(struct wait *w)
 {
     const int64_t now_us = ls_clock_us();
@@ -129,7 +130,9 @@ static void await_releases(struct ls_provider *p)
     ls_server_wait_end();
 }
 
-/* Of several locks, only the last one waits, for all of them. */
+/* Releases one lock. If the session releases only this one (is_single), it waits until the release
+ * is ordered. If it releases all its locks, it waits only after the last of them, and then for all
+ * their releases. */
 static void release(void *ctx, void *lock, bool is_single)
 {
     struct ls_provider *p = ctx;
@@ -346,8 +349,9 @@ static enum outcome await_result(struct attempt *a)
     return outcome;
 }
 
-/* A client that disconnects does not wait for its releases, so the next request can overtake them.
- * One that does not wait is therefore made twice. */
+/* Asks the cluster for the lock. A client that disconnects does not wait for its releases, so the
+ * next request can overtake them. A request without a time-out is therefore made a second time if
+ * it finds the lock held. */
 static enum outcome ask_cluster(const struct wait *w, const char *name, void **lock)
 {
     struct attempt a = {.wait = *w, .claim.connection = w->connection};
@@ -416,7 +420,8 @@ static unsigned long shown_id(const struct ls_lock_follower *f, const struct ls_
     return remote + (remote == own);
 }
 
-/* Rule 25: the index of every entry that any node has acted on. */
+/* Gets a log index that covers every entry that any node has acted on, as in rule 25 (causal
+ * reads). */
 static enum outcome find_index(struct wait *w, uint64_t *index)
 {
     struct ls_engine *e = ls_node_use_engine(w->provider);
@@ -434,7 +439,8 @@ static enum outcome find_index(struct wait *w, uint64_t *index)
     return rc == LS_E_TIMEOUT ? TOO_SLOW : NO_QUORUM;
 }
 
-/* HELD: *id is set, if only to 0. */
+/* Looks up the lock's holder if this node has delivered that index, or else waits briefly. Returns
+ * HELD once *id is set, to 0 if the lock is free. */
 static enum outcome read_at(struct wait *w, uint64_t index, const char *name, unsigned long *id)
 {
     struct ls_locks *l = w->provider->locks;
@@ -489,7 +495,8 @@ static bool find_held(void *ctx, char *name, size_t size)
     return r != NULL;
 }
 
-/* lockstepctl of any release takes its locks once on each node, also without quorum. */
+/* Whether the lock is the cluster's. lockstepctl of any release takes its own locks once on each
+ * node, also without quorum, so those stay local. */
 static bool covers(const char *name)
 {
     static const char *const own[] = {"lockstep-", "lockstepctl "};
@@ -502,7 +509,8 @@ static bool covers(const char *name)
     return true;
 }
 
-/* As delivered, which can be earlier than the server's view. */
+/* Whether cluster.transparent is on in the last delivered view, which the server may not have
+ * yet. */
 static bool is_on(void *ctx)
 {
     struct ls_locks *l = ((struct ls_provider *)ctx)->locks;

@@ -1,4 +1,5 @@
-/* What a session does in GET_LOCK() and its relatives while cluster.transparent is on (rule 66). */
+/* Implements GET_LOCK() and its relatives for a session while cluster.transparent is on; see rule
+ * 66 (named locks). */
 #ifndef LS_PROVIDER_CLIENT_NAMED_LOCKS_H
 #define LS_PROVIDER_CLIENT_NAMED_LOCKS_H
 

@@ -10,10 +10,13 @@
 struct ls_provider;
 struct ls_trx;
 
-/* When the write-set has all its rows. *flags has the server's, and may get LS_WS_PA_UNSAFE.
- * Also sets trx->needs_sync, and adds the keys of stream_claims.h.
- * LS_E_INTERRUPTED: the other nodes could not apply it, and the client's error will say why.
- * LS_E_BUSY: it may have missed a concurrent child, and must be rolled back as in a conflict. */
+/* Checks a write-set that has all its rows, and records how it must be ordered: may add
+ * LS_WS_PA_UNSAFE to the server's *flags, sets trx->needs_sync, and adds the keys of
+ * stream_claims.h.
+ *
+ * Returns LS_E_INTERRUPTED if the other nodes could not apply it; the client's error will say why.
+ * Returns LS_E_BUSY if it may have missed a concurrent child or repeated a generated id, and must
+ * be rolled back as in a conflict. */
 enum ls_rc ls_ordering_decide(struct ls_provider *p, struct ls_trx *trx, uint32_t *flags);
 
 #endif

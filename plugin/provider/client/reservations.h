@@ -1,12 +1,13 @@
-/* Orders a reservation of a sequence's values for this thread's session (rule 67). It is a
- * write-set of its own, so no rollback takes it back. Every node applies it, its origin too. */
+/* Orders a reservation of a sequence's values for this thread's session; see rule 67 (sequences).
+ * order/ranges.h defines *reservation*, *range* and *mark*. A reservation is a write-set of its
+ * own, so no rollback takes it back. Every node applies it, its origin too. */
 #ifndef LS_PROVIDER_CLIENT_RESERVATIONS_H
 #define LS_PROVIDER_CLIENT_RESERVATIONS_H
 
 #include "plugin/provider/mariadb/server/sequence.h"
 #include "plugin/provider/node/sequences.h"
 
-/* A session's turn at a sequence. */
+/* One session's exclusive use of a sequence on this node. */
 struct ls_turn {
     struct ls_provider *p;
     struct ls_sequence *sequence;
@@ -18,19 +19,24 @@ struct ls_turn {
     struct ls_point mark;
 };
 
-/* False: the session was killed while another one had the turn. */
+/* Waits until no other session of this node uses the sequence, and takes it. Returns false if the
+ * session is killed first. */
 bool ls_turn_begin(struct ls_turn *t, struct ls_provider *p, struct ls_sequence *s);
+/* Lets the next session use the sequence. */
 void ls_turn_end(struct ls_turn *t);
-/* Reads the sequence, and drops a range that no longer counts for it. */
+/* Reads the sequence's row and definition into *t. Drops this node's range if the sequence was
+ * opened again, has begun a new cycle, or the switch has changed since. */
 void ls_turn_read(struct ls_turn *t);
 
+/* Converts a value of the sequence in this cycle to a point. */
 struct ls_point ls_turn_point(const struct ls_turn *t, uint64_t round, uint64_t value);
+/* Converts a point back to a value of the sequence. */
 uint64_t ls_turn_value(const struct ls_turn *t, struct ls_point point);
 
-/* Sends it with t->last_seen, and waits for its certification. The node gets the values from `from`
- * on that no earlier one has taken. Then it waits until the row here has followed, but only for a
- * second: the applier can be behind a lock request that waits for this session. Returns
- * LS_REQUEST_NONE if the session was killed first. */
+/* Sends a reservation with t->last_seen, and waits for its certification. The node gets the values
+ * from `from` on that no earlier reservation has taken. Then waits until this node has applied it,
+ * but only for a second: the applier can be behind a lock request that waits for this session.
+ * Returns LS_REQUEST_NONE if the session is killed before the certification. */
 enum ls_request_state ls_reservation_order(struct ls_turn *t, struct ls_point from,
                                            struct ls_reservation r);
 

@@ -1,7 +1,7 @@
 /* Adds the keys of a local transaction to its write-set.
  *
  * The rules for a row's key are in certification/keys/row_key.h. If the table's definition cannot
- * be read, the key claims the whole table. The server passes no key at all for a unique index USING
+ * be read, the key covers the whole table. The server passes no key at all for a unique index USING
  * HASH, so those are taken from the rows. */
 #ifndef LS_PROVIDER_CLIENT_ROW_KEYS_H
 #define LS_PROVIDER_CLIENT_ROW_KEYS_H
@@ -12,12 +12,13 @@
 struct ls_provider;
 struct ls_trx;
 
-/* For one key of the server. LS_E_INTERRUPTED: the server would not replicate this change, and the
- * client's error is set. */
+/* Adds the write-set's keys for one key that the server has passed. Returns LS_E_INTERRUPTED, with
+ * the client's error set, if the server would not replicate this change. */
 enum ls_rc ls_row_keys_add(struct ls_provider *p, struct ls_trx *trx, const wsrep_key_t *key,
                            enum ls_key_type type);
 
-/* When the write-set has all its rows: adds their keys for unique indexes USING HASH. */
+/* Adds the rows' keys for unique indexes USING HASH. Call it when the write-set has all its
+ * rows. */
 enum ls_rc ls_row_keys_add_hashes(struct ls_trx *trx);
 
 #endif

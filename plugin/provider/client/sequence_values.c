@@ -37,7 +37,8 @@ static bool is_innodb(const struct ls_sequence *s)
            ls_table_has(&traits, LS_TRAIT_INNODB);
 }
 
-/* Until each member has told what it had reserved while the switch was off. */
+/* Waits until each member has reported what it had reserved while the switch was off. Returns
+ * false, with the statement's error set, after a kill or a time-out. */
 static bool await_members(struct ls_provider *p)
 {
     struct ls_sequences *all = p->sequences;
@@ -72,7 +73,7 @@ static bool await_members(struct ls_provider *p)
     }
 }
 
-/* False: the statement has failed. */
+/* Whether the session may go on after this answer to a reservation. If not, fails its statement. */
 static bool may_go_on(struct draw *d, enum ls_request_state answer)
 {
     d->failures += answer == LS_REQUEST_FAILED;
@@ -107,7 +108,7 @@ static bool raise_row(struct ls_turn *t)
            ls_point_is_before(t->mark, ls_turn_point(t, after.round, after.mark));
 }
 
-/* False: the call is over. */
+/* Orders a reservation for more values. Returns false when the call of NEXTVAL is over. */
 static bool reserve(struct draw *d)
 {
     struct ls_turn *t = &d->turn;
@@ -138,7 +139,7 @@ static bool peek(const struct ls_turn *t, struct ls_point *value)
     return has;
 }
 
-/* One step towards a value. False: the call is over. */
+/* Takes one step towards a value. Returns false when the call of NEXTVAL is over. */
 static bool draw(struct draw *d)
 {
     struct ls_turn *t = &d->turn;

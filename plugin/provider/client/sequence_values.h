@@ -1,11 +1,13 @@
-/* Evaluates NEXTVAL and SETVAL while cluster.transparent is on (rule 67). Each value comes from a
- * range that the cluster has given to this node before. */
+/* Evaluates NEXTVAL and SETVAL while cluster.transparent is on; see rule 67 (sequences). Each value
+ * comes from a range that the cluster has given to this node before (order/ranges.h). */
 #ifndef LS_PROVIDER_CLIENT_SEQUENCE_VALUES_H
 #define LS_PROVIDER_CLIENT_SEQUENCE_VALUES_H
 
 struct ls_provider;
 
+/* Has the server's NEXTVAL and SETVAL ask this provider. */
 void ls_sequence_values_start(struct ls_provider *p);
+/* Leaves both functions to the server again. */
 void ls_sequence_values_stop(void);
 
 #endif

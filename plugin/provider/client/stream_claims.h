@@ -22,7 +22,7 @@ struct ls_stream_claims {
     enum ls_rc rc;
 };
 
-/* flags: of the write-set. */
+/* Returns the state for adding these keys to one write-set, which has these flags. */
 struct ls_stream_claims ls_stream_claims_begin(struct ls_provider *p, struct ls_trx *trx,
                                                uint32_t flags);
 /* Adds the keys for a row event on the table with this schema and name. */

@@ -13,7 +13,7 @@ enum ls_rc ls_table_keys_add(struct ls_trx *trx, const struct ls_piece names[2])
  * changed, and an applier opens all of that for writing. */
 enum ls_rc ls_table_keys_add_mapped(struct ls_trx *trx);
 
-/* Whether that holds for a table that has a table map in the transaction's events. */
+/* Whether is() is true of any table that has a table map in the transaction's events. */
 bool ls_table_keys_any_mapped(const struct ls_trx *trx, bool (*is)(const struct ls_piece names[2]));
 
 #endif

@@ -13,8 +13,8 @@ struct ls_trx;
  * thread's next call. */
 enum ls_rc ls_unsafe_writes_check_statements(struct ls_trx *trx, const char **difference);
 
-/* Returns the client's error for such a reason, which lasts as long. NULL: the transaction may
- * commit, and a warning is logged. */
+/* Returns the client's error for such a reason; the text lasts until this thread's next call. Under
+ * ddl.unsafe=report it logs a warning and returns NULL, and the transaction may commit. */
 const char *ls_unsafe_writes_refusal(struct ls_provider *p, const char *difference);
 
 #endif

@@ -1,5 +1,6 @@
 /* Keeps the ids and sequences of cluster.transparent unique beside a node that lacks their hooks
- * (rule 70). These functions do nothing on any other node, or while the switch is off. */
+ * under rule 70 (members whose servers differ). These functions do nothing on any other node, or
+ * while the switch is off. */
 #ifndef LS_PROVIDER_CLIENT_UNSHARED_H
 #define LS_PROVIDER_CLIENT_UNSHARED_H
 
@@ -9,7 +10,8 @@
 struct ls_provider;
 struct ls_trx;
 
-/* Notes that the transaction has just written a row of this table. */
+/* Notes whether another member may generate consecutive ids, when the transaction writes its first
+ * row of this table. */
 void ls_unshared_note_write(struct ls_provider *p, struct ls_trx *trx,
                             const struct ls_table_traits *traits);
 

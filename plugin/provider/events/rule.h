@@ -1,5 +1,10 @@
-/* Decides what a node does with an event (rule 68). Pure functions. Times are seconds since 1970.
- */
+/* Decides what a node does with an event, for rule 68 (scheduled events). Pure functions. Times are
+ * seconds since 1970.
+ *
+ *   shared      The cluster's table (table.h) has a row for the event.
+ *   occurrence  One run of an event, named by its scheduled time.
+ *   claim       A committed change of that row, which lets one worker run one occurrence.
+ *   align       To give the event in this node's mysql.event the status that its row has. */
 #ifndef LS_PROVIDER_EVENTS_RULE_H
 #define LS_PROVIDER_EVENTS_RULE_H
 
@@ -46,11 +51,13 @@ enum ls_event_admission {
     LS_EVENT_CLAIM,
 };
 
-/* For an occurrence that the node's scheduler has begun. */
+/* Decides whether an occurrence that this node's scheduler has begun is skipped, runs at once, or
+ * must first be shared or claimed. */
 enum ls_event_admission ls_event_admit(const struct ls_event_facts *e,
                                        const struct ls_event_node *n);
 
-/* The claim with which an event enters the table: it covers what has run without one. */
+/* Returns the time up to which an event counts as claimed when it becomes shared. That covers the
+ * occurrences that have run without a claim. */
 int64_t ls_event_first_claim(const struct ls_event_facts *e, int64_t now);
 
 struct ls_event_step {
@@ -60,7 +67,7 @@ struct ls_event_step {
     bool marks;                  /* the event is aligned afterwards */
 };
 
-/* For an event at any time. */
+/* Decides what the aligner does with an event now. All zero: nothing. */
 struct ls_event_step ls_event_align(const struct ls_event_facts *e, const struct ls_event_node *n);
 
 #endif

@@ -1,12 +1,13 @@
 /* Lets a worker of the event scheduler run a shared event only on the writer, and only once it has
- * committed a claim of that occurrence (rule 68). */
+ * committed a claim of that occurrence. See rule 68 (scheduled events); rule.h defines the
+ * words. */
 #ifndef LS_PROVIDER_EVENTS_WORKER_H
 #define LS_PROVIDER_EVENTS_WORKER_H
 
 struct ls_provider;
 
-/* NULL: the provider ends, and no shared event runs any more. It waits for the workers that use the
- * former one. */
+/* Has the scheduler's workers ask this provider from now on. With NULL, no shared event runs any
+ * more, and the call waits for the workers that still use the former provider. */
 void ls_events_serve(struct ls_provider *p);
 
 #endif

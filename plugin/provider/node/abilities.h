@@ -1,5 +1,5 @@
-/* What this node and the other members can do with their servers (rule 70). Each `abilities` is a
- * set of enum ls_ability. */
+/* What this node and the other members can do with their servers, for rule 70 (members whose
+ * servers differ). Each `abilities` is a set of enum ls_ability. */
 #ifndef LS_PROVIDER_NODE_ABILITIES_H
 #define LS_PROVIDER_NODE_ABILITIES_H
 
@@ -8,7 +8,7 @@
 
 struct ls_provider;
 
-/* Whether this server lacks one of them. Its storage engines must be up. */
+/* Whether this server lacks any of these abilities. Its storage engines must be up. */
 bool ls_node_abilities_lack(unsigned abilities);
 /* Adds this node's patches and abilities to its report. */
 void ls_node_abilities_report(const struct ls_provider *p, struct ls_report *out);

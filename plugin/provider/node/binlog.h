@@ -25,14 +25,15 @@ void ls_node_binlog_bootstraps(struct ls_provider *p);
 /* Decides whether this thread logs the write-set that it is about to apply. */
 void ls_node_binlog_apply_begin(struct ls_provider *p, const struct ls_item *item, uint32_t flags,
                                 struct ls_piece events);
-/* Has a replay logged as its session would have logged it. It may replace the events. */
+/* Has this thread log a replay as the transaction's own session would have logged it. May replace
+ * *events. */
 void ls_node_binlog_replay_begin(struct ls_provider *p, bool unlogged, wsrep_buf_t *events);
-/* Ends either of these. */
+/* Ends what either of the two functions above has begun on this thread. */
 void ls_node_binlog_apply_end(void);
 /* Keeps gtid_strict_mode from refusing the TOI statement that a client is about to execute. */
 void ls_node_binlog_statement_begin(struct ls_provider *p);
-/* This thread has entered the commit order. Adds what the binary log knows to the commit's traits,
- * and returns its plan, also without log_bin. */
+/* Adds what the binary log knows to the commit's traits, tells the hook how to log the commit, and
+ * returns its plan, also without log_bin. Call it when this thread has entered the commit order. */
 struct ls_commit_plan ls_node_binlog_commits(struct ls_provider *p, int64_t seqno,
                                              struct ls_commit_traits commit);
 /* This thread is leaving the commit order. */
@@ -42,8 +43,8 @@ void ls_node_binlog_view_begin(struct ls_provider *p, int64_t seqno);
 void ls_node_binlog_view_end(struct ls_provider *p, int64_t seqno);
 /* Brings InnoDB's disk up to the binary log, so that the two agree in a copy of a paused node. */
 void ls_node_binlog_sync(struct ls_provider *p);
-/* Follows a rotation that no commit has come after. About once a second; it can wait for the disk.
- */
+/* Updates the recovery marks of an idle node, as after a rotation that no commit has followed. Call
+ * it about once a second. It can wait for the disk. */
 void ls_node_binlog_watch(struct ls_provider *p);
 /* The node has disconnected, and applies nothing more. */
 void ls_node_binlog_close(struct ls_provider *p);

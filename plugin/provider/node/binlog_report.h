@@ -11,7 +11,7 @@ void ls_binlog_report_open(const char *dir);
 void ls_binlog_report(const char *format, ...) __attribute__((format(printf, 1, 2)));
 /* Ends the report if its file is gone. */
 void ls_binlog_report_watch(void);
-/* Copies the reason and the advice; "": there is no report. It never waits for the disk. */
+/* Copies the reason and the advice, or "" if there is no report. It never waits for the disk. */
 void ls_binlog_report_get(char out[LS_BINLOG_REPORT_SIZE]);
 
 #endif

@@ -9,7 +9,7 @@ struct ls_provider;
 /* Plans a commit with these traits under the present settings. It takes no lock. */
 struct ls_commit_plan ls_node_plan_commit(const struct ls_provider *p,
                                           const struct ls_commit_traits *commit);
-/* The same for what follows from the settings alone. */
+/* Plans a commit without traits, to learn what follows from the settings alone. */
 struct ls_commit_plan ls_node_plan_any_commit(const struct ls_provider *p);
 
 #endif

@@ -1,5 +1,5 @@
-/* What this node's clients wait for when none of them commits. fitness_rule.h decides what follows.
- */
+/* Finds out what this node's clients wait for when none of them commits. fitness_rule.h decides
+ * what follows. The *head* is the next seqno to finish. */
 #ifndef LS_PROVIDER_NODE_COMMIT_WAIT_H
 #define LS_PROVIDER_NODE_COMMIT_WAIT_H
 
@@ -14,18 +14,19 @@ struct ls_commit_wait_facts {
     bool waits_for_pause;      /* a client's write-set does */
 };
 
-/* Finds the clients whose locks are in the way. Call it on the thread of stall.h. */
+/* Finds the clients whose locks block a write or the head, and logs a stall once. Call it for each
+ * sample, on the thread of stall.h. */
 void ls_commit_wait_sample(const struct ls_fitness *v, const struct ls_commit_wait_facts *f);
 
 /* Returns how those clients have connected. Any thread may call it. */
 enum ls_lock_route ls_commit_wait_route(void);
 
-/* These two may be called on any thread, and return a client's CONNECTION_ID(), or 0. */
-
-/* The client whose lock a write has met since the last commit, as long as it has that lock.
- * *awaited: a write waits for it now. */
+/* Returns the CONNECTION_ID() of the client whose lock a write has met since the last commit, as
+ * long as it has that lock; else 0. Sets *awaited if a write waits for it now. Any thread may call
+ * it. */
 unsigned long ls_commit_wait_blocker(bool *awaited);
-/* Writes lockstep_commit_wait, and returns the client that it names. */
+/* Writes the text of lockstep_commit_wait, and returns the CONNECTION_ID() that it names, or 0. Any
+ * thread may call it. */
 unsigned long ls_commit_wait_describe(const struct ls_fitness *v, char out[LS_COMMIT_WAIT_SIZE]);
 
 #endif

@@ -1,5 +1,6 @@
-/* Keeps replicated statements on events apart from the thread that changes the events' status on
- * this node alone (rule 68). That thread would otherwise write back what it has read before. */
+/* A mutex between replicated statements on events and the aligner (events/aligner.h), which changes
+ * the events' status on this node alone; see rule 68 (scheduled events). Without it the aligner
+ * could write back a status that a statement has changed since it was read. */
 #ifndef LS_PROVIDER_NODE_EVENT_FENCE_H
 #define LS_PROVIDER_NODE_EVENT_FENCE_H
 
@@ -9,8 +10,10 @@
 
 #define LS_EVENT_TABLE "lockstep_events" /* in the schema mysql */
 
-/* Around the execution of any TOI statement, on one thread. */
+/* Takes the mutex if this TOI statement concerns events or their table, and notes a DISABLE. Call
+ * it before any TOI statement is executed. */
 void ls_event_fence_begin_statement(int64_t seqno, const void *events, size_t size);
+/* Counts the change and releases the mutex, if this thread's statement has taken it. */
 void ls_event_fence_end_statement(void);
 
 struct ls_event_news {
@@ -19,13 +22,14 @@ struct ls_event_news {
     int64_t disabled_us;
 };
 
-/* It never waits. */
+/* Returns what such statements have done so far. It never waits. */
 struct ls_event_news ls_event_fence_news(void);
 
-/* Around that thread's queries, which must not wait for an applier. */
+/* Takes the mutex for the aligner's queries, which must not wait for an applier. */
 void ls_event_fence_enter(void);
+/* Releases the mutex after those queries. */
 void ls_event_fence_leave(void);
-/* Waits for those queries, before the server ends. */
+/* Waits until the aligner's running query has ended. Call it before the server ends. */
 void ls_event_fence_drain(void);
 
 #endif

@@ -1,5 +1,6 @@
-/* Keeps the changes of mysql.lockstep_events out of the binary log (rule 68). An asynchronous
- * replica that was seeded from the application's databases lacks that table, and would stop. */
+/* Keeps the changes of mysql.lockstep_events out of the binary log; see rule 68 (scheduled events).
+ * An asynchronous replica that was seeded from the application's databases lacks that table, and
+ * would stop. */
 #ifndef LS_PROVIDER_NODE_EVENT_RECORDS_H
 #define LS_PROVIDER_NODE_EVENT_RECORDS_H
 

@@ -27,11 +27,11 @@ _Noreturn void ls_fatal_abort(struct ls_provider *p, const char *why);
 /* A mark cannot be written or removed, and must be before the next step. Aborts at once, which is
  * the same as a crash before that step. Any lock may be held. */
 _Noreturn void ls_fatal_unrecorded(const char *what, const struct ls_error *err);
-/* The server is about to roll back a commit of the cluster, because it cannot write its binary log.
- * Records that seqno, and aborts. error: the server's. */
+/* Records this seqno and aborts the process. Call it when the server is about to roll back a commit
+ * of the cluster because it cannot write its binary log. `error` is the server's. */
 _Noreturn void ls_fatal_unlogged(struct ls_provider *p, int64_t seqno, unsigned error);
-/* Returns false, and marks grastate.dat, if a database at this position has gone on without such a
- * commit. At a start, before anything is applied. */
+/* Checks whether a database at this position has gone on without such a commit. If so, marks
+ * grastate.dat for an SST and returns false. Call it at a start, before anything is applied. */
 bool ls_fatal_check_unlogged(struct ls_provider *p, const struct ls_gtid *position);
 /* [D] The log or the disk has failed, and FINAL is queued. Gives the storage engine time to
  * flush, then aborts the process so that its service manager restarts it. */
@@ -42,13 +42,13 @@ _Noreturn void ls_fatal_unreadable(struct ls_provider *p, int64_t seqno);
 /* The connection ends while the statement with this seqno is undecided. Nothing more is applied, as
  * on an inconsistent node, but the database keeps its position, as after a crash. */
 void ls_fatal_halt(struct ls_provider *p, int64_t seqno);
-/* The same while the rows with this seqno wait for another attempt (apply/retry.h). is_own: a
- * client of this node waits for them. */
+/* Stops applying like ls_fatal_halt(), while the rows with this seqno wait for another attempt
+ * (apply/retry.h). `is_own` says that a client of this node waits for them. */
 void ls_fatal_halt_unapplied(struct ls_provider *p, int64_t seqno, bool is_own);
-/* The same before a statement that this server cannot execute (rule 70). lack: what it cannot do.
- */
+/* Stops applying like ls_fatal_halt(), before a statement that this server cannot execute; see rule
+ * 70 (members whose servers differ). `lack` says what it cannot do. */
 void ls_fatal_unable(struct ls_provider *p, int64_t seqno, const char *lack);
-/* Returns the cause and the remedy if the node has left in that way, or else NULL. */
+/* Returns the cause and the remedy if the node has left by ls_fatal_unable(), or else NULL. */
 const char *ls_fatal_unable_cause(void);
 
 #endif

@@ -1,5 +1,6 @@
-/* Shares the record of certification/order/fills.h between the delivery thread and those that
- * commit. Its ticks are the server's transaction ids. */
+/* Shares the recent fills between the delivery thread and the threads that commit. A *fill* is a
+ * new child row that a concurrent removal of its parent can miss (certification/order/fills.h). The
+ * ticks of that header are the server's transaction ids here. */
 #ifndef LS_PROVIDER_NODE_FILLS_H
 #define LS_PROVIDER_NODE_FILLS_H
 
@@ -8,12 +9,13 @@
 struct ls_provider;
 struct ls_trx;
 
-/* Whether a removal of this local transaction may have missed a child, so that it must not commit
- * as it has run. Ask before its own write-set is added. */
+/* Whether this local transaction removes a parent and may have missed a child of it, so that it
+ * must not commit as it has run. Call it before its own write-set is added. */
 bool ls_node_fills_missed(struct ls_provider *p, const struct ls_trx *trx);
-/* [D] For a transaction's write-set that has passed certification. */
+/* Records the fills of a write-set that has passed certification. Only the delivery thread calls
+ * it. */
 void ls_node_fills_add(struct ls_provider *p, int64_t seqno, const struct ls_ws_view *view);
-/* After the applied position has moved. */
+/* Notes which fills are applied by now. Call it after the applied position has moved. */
 void ls_node_fills_applied(struct ls_provider *p);
 
 #endif

@@ -10,8 +10,9 @@
 
 struct ls_provider;
 
-/* With each sample of stall.h: this seqno is the next to finish, and has been for waited_us.
- * holder: the connection whose lock it waits for, or 0. */
+/* Reports the beginning and the end of a long DDL statement. Call it with each sample of stall.h:
+ * `seqno` has been the next to finish for waited_us, and waits for a lock of the connection
+ * `holder`, unless that is 0. */
 void ls_long_ddl_sample(struct ls_provider *p, int64_t seqno, int64_t waited_us,
                         unsigned long holder);
 

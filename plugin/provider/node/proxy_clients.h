@@ -13,10 +13,12 @@ void ls_proxy_clients_note_proxies(const char *addresses);
 /* Whether a proxy at this numeric address checks this node. */
 bool ls_proxy_clients_come_from(const char *address);
 
-/* Follows the writer's role. Call it several times a second. */
+/* Notes which node is the writer, and which connections were opened while this one was. Call it
+ * several times a second. */
 void ls_proxy_clients_follow(bool is_writer, bool other_is_writer);
 
-/* Counts a commit of this thread's client. */
+/* Notes a commit of this thread's client, if it comes from a proxy long after the writer has
+ * moved. */
 void ls_proxy_clients_note_commit(void);
 
 /* Has the server close this thread's connection after its answer, if a proxy opened it for a writer

@@ -6,17 +6,20 @@
 
 struct ls_provider;
 
-/* Holds the threads after a crash, and on a node that has been a replica. */
+/* Keeps the server from starting the threads, after a crash or on a node that has been a
+ * replica. */
 void ls_source_start_open(struct ls_provider *p);
+/* Ends the background work, and forgets all state. */
 void ls_source_start_close(void);
 
-/* Holds them after an SST, which has brought the donor's position. */
+/* Keeps the server from starting the threads after an SST, which has brought the donor's
+ * position. */
 void ls_source_start_copied(void);
 /* Has the server read its position, before the first write-set is applied. */
 void ls_source_start_storage_up(void);
 /* Starts the held threads in the background. Only the first call does anything. */
 void ls_source_start_synced(void);
-/* Ends that work, before the server ends. */
+/* Ends that background work, and waits for it. Call it before the server ends. */
 void ls_source_start_halt(void);
 
 #endif

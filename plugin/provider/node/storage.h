@@ -9,7 +9,8 @@ struct ls_provider_settings;
 
 /* The storage engine is up: from here on the server commits. */
 void ls_node_storage_up(struct ls_provider *p);
-/* Before the storage engine and the provider end. */
+/* Stops watching read locks, clients' reads and full-text tables. Call it before the storage engine
+ * and the provider end. */
 void ls_node_storage_down(void);
 /* Once a second: enforces InnoDB's settings again, and makes the write-set log reach back to what
  * the storage engine has flushed (rule 20). */

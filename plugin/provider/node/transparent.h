@@ -1,4 +1,4 @@
-/* What cluster.transparent (rule 65) means for this node as a member. */
+/* This node's own facts for rule 65 (the switch cluster.transparent). */
 #ifndef LS_PROVIDER_NODE_TRANSPARENT_H
 #define LS_PROVIDER_NODE_TRANSPARENT_H
 
@@ -6,11 +6,12 @@
 
 struct ls_provider;
 
-/* The value for a bootstrap without a log: the last one that this data directory has seen, or else
- * that of the option. */
+/* Returns the value for a bootstrap without a log: the last one that this data directory has seen,
+ * or else that of the option. */
 bool ls_node_transparent_seed(struct ls_provider *p);
 
-/* Unknown until the storage engines are up. It takes no lock. */
+/* Returns whether this server has all hooks that the switch needs. That is unknown until the
+ * storage engines are up. It takes no lock. */
 enum ls_report_hooks ls_node_transparent_hooks(const struct ls_provider *p);
 
 #endif

@@ -31,9 +31,10 @@ bool ls_ballot_get(const struct ls_ballot *b, const struct ls_uuid *voter, uint6
  * else success. error 0: it has succeeded. */
 uint64_t ls_ballot_hidden_answer(const struct ls_ballot *b, unsigned error,
                                  const struct ls_uuid *origin);
-/* What the origin of a fragment answers if it has rolled the stream back without storing it. Either
- * result suits that node. It answers success, which leaves the decision to the other nodes if they
- * agree. But a single other node would lose the tie, so that one's error is its answer too. */
+/* Returns the vote of a fragment's origin that has rolled the stream back without storing it.
+ * Either result suits that node, so it votes for success, which leaves the decision to the other
+ * nodes if they agree. A single other node would lose the tie, so the origin then repeats that
+ * node's vote. */
 uint64_t ls_ballot_dropped_answer(const struct ls_ballot *b, const struct ls_config *c,
                                   const struct ls_uuid *self);
 

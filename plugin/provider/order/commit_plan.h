@@ -1,5 +1,7 @@
-/* Decides how a transaction commits and what its OK waits for (rules 46, 57, 59 and 61). It takes
- * no lock and does not call the server. docs/reference/single-sync.md has the same as a table. */
+/* Decides how a transaction commits and what its OK waits for. It takes no lock and does not call
+ * the server. docs/reference/single-sync.md has the same as a table. The reasons are in rule 46
+ * (the binary log at a recovery), rule 57 (early commit), rule 59 (commits under a cluster manager)
+ * and rule 61 (single sync). */
 #ifndef LS_PROVIDER_ORDER_COMMIT_PLAN_H
 #define LS_PROVIDER_ORDER_COMMIT_PLAN_H
 
@@ -38,7 +40,7 @@ struct ls_commit_facts {
     struct ls_commit_traits commit;
 };
 
-/* What follows the commit. A quorum's logs always come first. */
+/* What the OK waits for after the commit. A quorum's logs always come first. */
 enum ls_commit_wait {
     LS_WAIT_QUORUM,             /* nothing: the server has made every sync that is needed */
     LS_WAIT_ALL_LOGS_OR_INNODB, /* the other logs, or InnoDB's sync if one of them is late */
@@ -65,6 +67,7 @@ struct ls_commit_plan {
     bool awaits_appliers;         /* unless the wait ends in InnoDB's sync */
 };
 
+/* Returns the plan for one commit, and asserts that the plan is safe. */
 struct ls_commit_plan ls_commit_plan(const struct ls_commit_facts *facts);
 
 #endif

@@ -29,7 +29,8 @@ struct ls_key_name {
 void ls_key_names_add(struct ls_key_names *k, size_t position, const struct ls_key_name *name);
 /* The key that made the entry at this position; valid until k changes. */
 struct ls_key_name ls_key_names_find(const struct ls_key_names *k, size_t position);
-/* Gives the next table, which may have come before. *at begins as 0. False: there is none. */
+/* Gets the next table that a key names; a table can come more than once. Begin with *at = 0.
+ * Returns false at the end. */
 bool ls_key_names_next_table(const struct ls_key_names *k, size_t *at, struct ls_key_name *out);
 /* Keeps a little memory for the next fragment. */
 void ls_key_names_reset(struct ls_key_names *k);

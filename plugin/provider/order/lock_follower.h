@@ -1,10 +1,12 @@
-/* Keeps a node's copy of the lock table, from its admission on (rule 66). Pure.
+/* Keeps a node's copy of the lock table from its admission on, for rule 66 (named locks). Pure.
+ * lock_table.h defines *claim*. A *snapshot* is a whole table, which an older member sends through
+ * the log in parts. The *outbox* has this node's records until they are submitted.
  *
  *   OUT --admitted--> LEARNING --a snapshot, or no older member is left--> KNOWS
  *
  * A node that loses the primary component is OUT. One that sees cluster.transparent change KNOWS,
- * because the table is then empty. While it learns, it keeps the entries that a snapshot may lack.
- */
+ * because the table is then empty. While it learns, it keeps the entries that a snapshot may
+ * lack. */
 #ifndef LS_PROVIDER_ORDER_LOCK_FOLLOWER_H
 #define LS_PROVIDER_ORDER_LOCK_FOLLOWER_H
 
@@ -12,7 +14,7 @@
 #include "gcomm/core/entry.h"
 #include "plugin/provider/order/lock_table.h"
 
-/* What counts of a configuration: the members with data, and the switch. */
+/* The part of a configuration that matters for locks: the members with data, and the switch. */
 struct ls_lock_view {
     int64_t period; /* the seqno since which cluster.transparent is on; 0: it is off */
     uint32_t count;
@@ -44,18 +46,20 @@ struct ls_lock_follower {
     size_t part_size; /* of a snapshot's records; 0: the default */
 };
 
-/* self: NULL unless the entry admits this process. */
+/* Applies a delivered view: removes the claims of members that have left, and adds a snapshot to
+ * the outbox if a new member needs one. `self` is NULL unless the entry admits this process. */
 void ls_lock_follower_view(struct ls_lock_follower *f, const struct ls_entry *e,
                            const struct ls_lock_view *view, const struct ls_uuid *self);
-/* Returns whether the record has been applied to the table. *result is then set for a new claim. */
+/* Applies a delivered record to the table and returns true; *result is then set for a new claim.
+ * Returns false if the record is obsolete, or if this node does not know the table yet. */
 bool ls_lock_follower_record(struct ls_lock_follower *f, const struct ls_entry *e,
                              const struct ls_lock_record *r, enum ls_lock_result *result);
-/* The primary component is lost. Frees everything. */
+/* Frees everything and makes the node OUT, as when it has lost the primary component. */
 void ls_lock_follower_leave(struct ls_lock_follower *f);
 
 /* Adds a record of this node to the outbox. */
 void ls_lock_follower_send(struct ls_lock_follower *f, const struct ls_lock_claim *claim);
-/* The first of the outbox has been submitted. */
+/* Removes the first record from the outbox, after the caller has submitted it. */
 void ls_lock_follower_sent(struct ls_lock_follower *f);
 
 #endif

@@ -1,4 +1,5 @@
-/* Decides when a session in GET_LOCK() has its request in the log (rule 66). Pure.
+/* Decides when a session in GET_LOCK() has its request in the log under rule 66 (named locks).
+ * Pure.
  *
  * A request that is granted keeps the lock from all other nodes, also while its own node cannot use
  * it. So a session asks only while its node keeps up, and takes the request back when it does not.
@@ -42,8 +43,7 @@ struct ls_lock_pace {
 
 enum ls_lock_step { LS_LOCK_STEP_WAIT, LS_LOCK_STEP_ASK, LS_LOCK_STEP_WITHDRAW };
 
-/* Returns what the session does next. Call it at each change of the facts, and at short intervals.
- */
+/* Returns what the session does next. Call it whenever the facts change, and at short intervals. */
 enum ls_lock_step ls_lock_pace_step(struct ls_lock_pace *pace, const struct ls_lock_pace_facts *f);
 
 #endif

@@ -1,4 +1,5 @@
-/* See lock_requests.h. A node's records may be ordered otherwise than it has sent them (rule 4). */
+/* See lock_requests.h. The log may order a node's records differently from how the node has sent
+ * them; see rule 4 (at most once). */
 #include "plugin/provider/order/lock_requests.h"
 
 #include "wsrep/base/assert.h"

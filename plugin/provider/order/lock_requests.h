@@ -1,10 +1,12 @@
-/* The named locks that this node's sessions hold or wait for (rule 66). Pure.
+/* Tracks the named locks that this node's sessions hold or wait for, under rule 66 (named locks).
+ * Pure. A *request* is this node's own state of one claim (lock_table.h).
  *
  *   UNSENT --the table is known--> SENT --its entry--> GRANTED, BUSY, DEADLOCK, FULL
  *                                       --its entry--> QUEUED --> GRANTED
  *
- * Each is LOCAL while cluster.transparent is off. One that is held then becomes UNSENT when that is
- * turned on. While it is on, the loss of the primary component makes each LOST, for good. */
+ * While cluster.transparent is off, each request is LOCAL. If a LOCAL lock is held when the switch
+ * is turned on, its request becomes UNSENT. While the switch is on, the loss of the primary
+ * component makes each request LOST for good. */
 #ifndef LS_PROVIDER_ORDER_LOCK_REQUESTS_H
 #define LS_PROVIDER_ORDER_LOCK_REQUESTS_H
 
@@ -46,34 +48,40 @@ struct ls_lock_requests {
     void *ctx;
 };
 
-/* What a connection's write-sets depend on. */
+/* Whether a connection holds a lock of the cluster, or has lost one and so must not commit. */
 enum ls_lock_standing { LS_LOCK_NO_HOLDER, LS_LOCK_HOLDER, LS_LOCK_FORMER_HOLDER };
 
 void ls_lock_requests_init(struct ls_lock_requests *q, void (*changed)(void *, uint64_t),
                            void *ctx);
 void ls_lock_requests_destroy(struct ls_lock_requests *q);
 
-/* The stream, in its order; see lock_follower.h. */
+/* Passes a delivered view to lock_follower.h, updates the requests, and sends those that are due.
+ * Call this and the next function in the order of the log. */
 void ls_lock_requests_view(struct ls_lock_requests *q, const struct ls_entry *e,
                            const struct ls_lock_view *view, const struct ls_uuid *self);
+/* Passes a delivered record to lock_follower.h, and updates the request that it concerns. */
 void ls_lock_requests_record(struct ls_lock_requests *q, const struct ls_entry *e,
                              const struct ls_lock_record *r);
+/* Forgets the table and makes all but the LOCAL requests LOST, with the primary component. */
 void ls_lock_requests_leave(struct ls_lock_requests *q);
 
-/* kind: TRY, WAIT, or ADOPT for a lock that the session has already. */
+/* Creates a request, and sends its claim as soon as the table is known. `kind` is TRY, WAIT, or
+ * ADOPT for a lock that the session has already. */
 struct ls_lock_request *ls_lock_requests_begin(struct ls_lock_requests *q, uint64_t connection,
                                                const char *name, enum ls_lock_kind kind);
 /* Releases the lock, or ends the wait for it. The caller must not use the request any more. */
 void ls_lock_requests_end(struct ls_lock_requests *q, struct ls_lock_request *r);
 
-/* NULL unless the claim is of a request of this node. */
+/* Returns this node's request for a claim that it has sent, or NULL. */
 struct ls_lock_request *ls_lock_requests_find(const struct ls_lock_requests *q,
                                               const struct ls_lock_claim *claim);
+/* Returns whether the connection holds a lock of the cluster, has lost one, or neither. */
 enum ls_lock_standing ls_lock_requests_standing(const struct ls_lock_requests *q,
                                                 uint64_t connection);
 /* Returns one of the cluster's locks that the connection holds, or NULL. */
 const struct ls_lock_request *ls_lock_requests_held_by(const struct ls_lock_requests *q,
                                                        uint64_t connection);
+/* Whether a release of this connection is still in flight. */
 bool ls_lock_requests_are_ending(const struct ls_lock_requests *q, uint64_t connection);
 
 #endif

@@ -1,5 +1,8 @@
-/* The holders of the cluster's named locks and their waiters, as a function of the log (rule 66).
- * Pure. The first claim of a name holds it, and the others wait in the order of the log. */
+/* The holders of the cluster's named locks and their waiters, as a function of the log; see rule 66
+ * (named locks). Pure.
+ *
+ * A *claim* is one session's demand for one lock, as the log has it (plugin/records/lock.h). The
+ * first claim of a name holds it, and the others wait in the order of the log. */
 #ifndef LS_PROVIDER_ORDER_LOCK_TABLE_H
 #define LS_PROVIDER_ORDER_LOCK_TABLE_H
 
@@ -32,28 +35,31 @@ struct ls_lock_table {
 
 /* Each `seqno` is the one in force at the entry that makes the change. */
 
-/* Leaves no claim. Any lock may have been held up to that seqno. */
+/* Removes all claims, and notes that any lock may have been held up to that seqno. */
 void ls_lock_table_clear(struct ls_lock_table *t, int64_t seqno);
-/* A session has one claim to a name, so of two the older one ends. */
+/* Grants, queues or refuses a new claim. A session has at most one claim to a name, so of two the
+ * older one ends. */
 enum ls_lock_result ls_lock_table_add(struct ls_lock_table *t, const struct ls_lock_claim *c,
                                       int64_t seqno);
-/* Does nothing if the table lacks the claim. */
+/* Removes a claim, if the table has it, and grants its lock to the next waiter. */
 void ls_lock_table_remove(struct ls_lock_table *t, const struct ls_lock_claim *c, int64_t seqno);
+/* Removes all claims of a node that has left, and grants their locks to the next waiters. */
 void ls_lock_table_remove_node(struct ls_lock_table *t, const struct ls_uuid *node, int64_t seqno);
 
-/* NULL: the lock is free. */
+/* Returns the claim that holds the lock, or NULL if the lock is free. */
 const struct ls_lock_claim *ls_lock_table_holder(const struct ls_lock_table *t, const char *name);
-/* Follows the waits from the holder of that lock on, to a holder that waits for no named lock.
- * NULL: there is none. */
+/* Follows the waits from the holder of that lock on, and returns the first holder that waits for no
+ * named lock. Returns NULL if the lock is free, or if the waits form a cycle. */
 const struct ls_lock_claim *ls_lock_table_blocker(const struct ls_lock_table *t, const char *name);
 /* Whether the claim's session would wait for itself. */
 bool ls_lock_table_closes_cycle(const struct ls_lock_table *t, const struct ls_lock_claim *c);
-/* A seqno that covers the commits of all former holders of the lock. */
+/* Returns a seqno that covers the commits of all former holders of the lock. */
 int64_t ls_lock_table_freed_at(const struct ls_lock_table *t, const char *name);
 
 /* Passes each claim, in an order in which ls_lock_table_restore() makes an equal table. */
 void ls_lock_table_each(const struct ls_lock_table *t,
                         void (*fn)(void *ctx, const struct ls_lock_claim *claim), void *ctx);
+/* Appends a claim of a snapshot, without the checks of ls_lock_table_add(). */
 void ls_lock_table_restore(struct ls_lock_table *t, const struct ls_lock_claim *c);
 
 #endif

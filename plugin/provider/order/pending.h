@@ -22,6 +22,7 @@ void ls_pending_destroy(struct ls_pending *p);
 int64_t ls_pending_add(struct ls_pending *p, struct ls_trx *trx, const struct ls_monitor *applied);
 /* Settled, one way or the other; harmless when it is not in the list. */
 void ls_pending_remove(struct ls_pending *p, struct ls_trx *trx);
+/* Whether any local write-set is in the list. */
 bool ls_pending_has_any(struct ls_pending *p);
 
 /* What this node may report: the position of the apply order, or an older last_seen in the list.

@@ -5,8 +5,10 @@
 #define DOUBLINGS_MAX 16
 /* One node must not cache a short sequence whole: the other nodes would find it used up. */
 #define SHARES 64
-/* With INCREMENT BY 0, a server that has just opened the sequence ignores a mark up to its own next
- * value, which can be a step of the whole cluster above its row. */
+/* With INCREMENT BY 0, a server that opens the sequence rounds its next value up from the row's
+ * mark to its own offset, which can skip as many values as the cluster has nodes. Its applier
+ * ignores a new mark that is not above that value. So a reservation is at least this long, if the
+ * sequence allows. */
 #define ALIGNED_CACHE_MIN 64
 
 static uint64_t smaller(uint64_t a, uint64_t b)

@@ -123,8 +123,8 @@ static bool have_all_listed(const struct ls_sequence_exchange *x)
     return true;
 }
 
-/* A node's records can overtake each other (rule 4). The other members would take a row that comes
- * after LISTED for a sequence that this node lacks. */
+/* A node's records can overtake each other, by rule 4 (at most once). The other members would take
+ * a row that comes after LISTED for a sequence that this node lacks. */
 enum ls_exchange_step ls_exchange_step(const struct ls_sequence_exchange *x,
                                        struct ls_exchange_part *part, bool are_rows_final)
 {

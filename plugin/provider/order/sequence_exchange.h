@@ -1,5 +1,6 @@
 /* The exchange by which the nodes agree on their sequences when cluster.transparent has been turned
- * on (rule 67). Pure.
+ * on; see rule 67 (sequences). Pure. ranges.h defines *mark* and *reservation*. A node's *part* is
+ * its own way through the steps below.
  *
  * Until then each node has raised its own row of a sequence, and a rollback has kept that from the
  * other nodes. So each voter with complete data takes these steps, and no value is drawn meanwhile:
@@ -55,11 +56,12 @@ struct ls_exchange_part {
     uint64_t rows_sent; /* the caller counts them */
 };
 
-/* Follows a view. The one that turns the switch on begins an exchange. */
+/* Stops waiting for the members that a view has removed. The view that turns the switch on begins
+ * an exchange. */
 void ls_exchange_note_view(struct ls_sequence_exchange *x, int64_t seqno, const struct ls_config *c,
                            const struct ls_uuid *self);
-/* Follows a report. `rows` belongs to the sequence of an LS_SEQUENCE_ROW, and is otherwise unused.
- */
+/* Records a member's report. `rows` belongs to the sequence of an LS_SEQUENCE_ROW, and is otherwise
+ * unused. */
 void ls_exchange_note_report(struct ls_sequence_exchange *x, const struct ls_uuid *origin,
                              const struct ls_sequence_report *r, struct ls_reported_rows *rows);
 /* Ends the exchange, as when the primary component is lost. */
@@ -77,7 +79,8 @@ bool ls_exchange_has_part(const struct ls_sequence_exchange *x,
  * server has applied that view, and has no draw left that began before it. */
 enum ls_exchange_step ls_exchange_step(const struct ls_sequence_exchange *x,
                                        struct ls_exchange_part *part, bool are_rows_final);
-/* Whether RAISE_ROWS includes this node's row with that mark. */
+/* Whether this node must order a reservation for its row with that mark: all members have the
+ * sequence, and one of them has reported a lower mark. */
 bool ls_exchange_must_raise(const struct ls_sequence_exchange *x,
                             const struct ls_reported_rows *rows, struct ls_point mark);
 

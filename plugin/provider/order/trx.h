@@ -73,7 +73,8 @@ enum ls_trx_state {
 enum ls_handle_kind {
     LS_HANDLE_LOCAL = 0x10ca1,
     LS_HANDLE_REMOTE = 0x4e307e,
-    LS_HANDLE_UNORDERED = 0xb011d, /* of a call that takes no turn (ddl/build/builder.h) */
+    LS_HANDLE_UNORDERED =
+        0xb011d, /* of a call that is outside the commit order (ddl/build/builder.h) */
 };
 
 /* What the keys of the current write-set have shown about its rows (client/row_keys.h). */
@@ -87,7 +88,9 @@ struct ls_trx_rows {
     size_t time_count, time_capacity;
 };
 
+/* Whether the write-set has written a row of the table with this hashed name. */
 bool ls_trx_rows_have_table(const struct ls_trx_rows *rows, uint64_t name);
+/* Adds a table to those with a written row, unless it is among them. */
 void ls_trx_rows_add_table(struct ls_trx_rows *rows, uint64_t name);
 
 struct ls_trx {
