@@ -192,14 +192,16 @@ OTHERS = {
 }
 
 HEADLINE_PARTS = ("switched", "disks", "failover", "outage", "ahead")
-HEADLINE_SYSBENCH = ("16 clients on one node, flush=1", "16 clients on each node, flush=1")
-HEADLINE_DISKS = ("One client inserts; flush=1", "One client inserts; flush=2", "8 clients update one row; flush=1")
+HEADLINE_SYSBENCH = ("16 clients on one node, flush=1", "16 clients on each node, flush=1",
+                     "16 clients on each node, flush=1, `server.patches=no`", "16 clients on each node, flush=0",
+                     "One client, flush=1")
+HEADLINE_DISKS = ("8 clients update one row; flush=1", "One client inserts; flush=2")  # the clearest losses
 
 
 def headline(tables: dict[str, str]) -> str:
-    """README.md's table, from those of docs/benchmarks.md. Both sides of each row have the same my.cnf."""
+    """README.md's table, from those of docs/benchmarks.md. Both sides of a row have the same server settings."""
     def ratio(text: str, title: str) -> list[str]:
-        return ["1", rows(text, title, 1)[0][3]]
+        return ["1", rows(text, re.escape(title), 1)[0][3]]
 
     slow, = matches(tables["disks"], r"^\*\*2 ms more for a sync.*\n\n((?:\|.*\n)+)", 1)
     pauses = rows(tables["failover"], re.escape(FAILURES["kill"]), 1)[0][1:]

@@ -1,5 +1,5 @@
 #!/bin/bash
-# Takes the manual's picture of the live page: three real nodes after a minute of writes that conflict now and then.
+# Takes the README's and the manual's picture of the live page: three real nodes after a minute of writes that conflict now and then.
 #   test/cluster/page_screenshot.sh FILE
 picture=$(realpath "${1:?usage: test/cluster/page_screenshot.sh FILE}")
 CLUSTER=production
@@ -33,5 +33,7 @@ must browser_start 4
 must browser_screen 1240 900 light
 must browser_open "$(health_url 1 /ui)"
 sleep 62 # the charts fill
+must browser_eval 'document.querySelector("#span input").click()' >/dev/null # shows the last minute
+sleep 1
 expect "the picture is taken" browser_screenshot "$picture"
 kill "${clients[@]}"
