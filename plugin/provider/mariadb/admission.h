@@ -1,4 +1,5 @@
-/* Decides for which guarantees this node patches its server. */
+/* Decides for which guarantees this node patches its server. To *admit* a guarantee is to allow the
+ * hooks and private symbols that it needs. */
 #ifndef LS_PROVIDER_MARIADB_ADMISSION_H
 #define LS_PROVIDER_MARIADB_ADMISSION_H
 

@@ -16,7 +16,8 @@ struct ls_innodb;
 /* All empty in a process that is no server. */
 struct ls_compat {
     char missing[LS_COMPAT_TEXT_SIZE]; /* "guarantee: what is lost (missing: symbols); ..." */
-    char notes[LS_COMPAT_NOTES_SIZE];  /* the same, for what a plain server does not give either */
+    char notes[LS_COMPAT_NOTES_SIZE]; /* the same, for what a standalone server does not give either
+                                       */
     char omitted[LS_COMPAT_OMITTED_SIZE]; /* the guarantees without patches, between commas */
     enum ls_report_patching patches;
     const char *no_redo_hook; /* why that hook is not permitted; NULL: it is */
@@ -41,7 +42,7 @@ void ls_compat_choose_redo_hook(struct ls_compat *c, bool wanted);
 void ls_compat_recheck(struct ls_compat *c, const struct ls_innodb *innodb);
 /* Copies `missing` on any thread, and returns the copy. */
 const char *ls_compat_missing(const struct ls_compat *c, char out[LS_COMPAT_TEXT_SIZE]);
-/* The same for `notes`. */
+/* Copies `notes` on any thread, and returns the copy. */
 const char *ls_compat_notes(const struct ls_compat *c, char out[LS_COMPAT_NOTES_SIZE]);
 
 #endif

@@ -14,8 +14,8 @@ struct ls_guarantee_row {
 /* The worst come first, because the error log cuts long lines. A row without a name ends it. */
 extern const struct ls_guarantee_row ls_guarantees[];
 
-/* Returns the guarantees that a list names, less those whose needs it lacks. Commas or blanks
- * separate the names, and an unknown one is passed over. */
+/* Returns the guarantees that a list names, without those that need one which it lacks. Commas or
+ * blanks separate the names, and an unknown name is skipped. */
 unsigned ls_guarantees_complete_in(const char *list);
 
 #endif

@@ -41,10 +41,12 @@ struct ls_frm {
 bool ls_frm_is_of_other_engine(const void *bytes, size_t size);
 /* False: these bytes are no table's definition. */
 bool ls_frm_parse(const void *bytes, size_t size, unsigned index_number, struct ls_frm *out);
-/* Classifies a foreign key that refers to these columns of the table. False as above. */
+/* Classifies a foreign key that refers to these columns of the table. Returns false if the bytes
+ * are no table's definition, or if a column is missing. */
 bool ls_frm_link(const void *bytes, size_t size, char *const *names, size_t count,
                  struct ls_fk_link *out);
-/* Gives the number, type and collation of each named column. False also if one is missing. */
+/* Gets the number, type and collation of each named column. Returns false if the bytes are no
+ * table's definition, or if a column is missing. */
 bool ls_frm_columns(const void *bytes, size_t size, char *const *names, size_t count,
                     struct ls_index_part *out);
 

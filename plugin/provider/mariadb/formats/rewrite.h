@@ -31,7 +31,8 @@ bool ls_rewrite_has_prelude(const void *events, size_t size);
 /* Gives a query event the character set and the sql_mode in which the server prints a table's
  * definition. copy: the bytes of e, or a copy of them. A checksum is left as it is. */
 void ls_rewrite_as_generated(uint8_t *copy, const struct ls_binlog_event *e);
-/* Does that to the query event before the statement. */
+/* Returns a copy of the events in which ls_rewrite_as_generated() has changed the query event
+ * before the statement. */
 void *ls_rewrite_prelude(const void *events, size_t size, size_t *copy_size);
 
 struct ls_rewrite_variables {

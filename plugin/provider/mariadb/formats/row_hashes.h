@@ -23,6 +23,7 @@ struct ls_row_hash_visitor {
     void *ctx;
 };
 
+/* Passes to the visitor each value of a key USING HASH that these row events take or give up. */
 void ls_row_hashes_each(struct ls_piece events, const struct ls_row_hash_visitor *v);
 
 #endif

@@ -6,8 +6,8 @@
 
 typedef bool ls_trigger_test(void *ctx, const struct ls_sql_text *definition);
 
-/* Returns whether the test holds for each CREATE TRIGGER in the file. It returns false also if the
- * file is invalid, or a definition is not in UTF-8. The file ends with a NUL, and is changed. */
+/* Whether the test holds for each CREATE TRIGGER in the file. Returns false also if the file is
+ * invalid, or a definition is not in UTF-8. `file` must end with a NUL, and is changed. */
 bool ls_trigger_file_all(char *file, ls_trigger_test *test, void *ctx);
 
 #endif

@@ -7,8 +7,8 @@
 #ifndef LS_PROVIDER_MARIADB_HOOKS_AUTOCOMMIT_RETRY_H
 #define LS_PROVIDER_MARIADB_HOOKS_AUTOCOMMIT_RETRY_H
 
-/* Restores LAST_INSERT_ID() for the repetition of this thread's statement, or forbids that. Call it
- * when the server releases a transaction, before ls_statement_end_answer(). */
+/* Decides whether the server may repeat this thread's statement. If so, restores LAST_INSERT_ID()
+ * for that. Call it when the server releases a transaction, before ls_statement_end_answer(). */
 void ls_autocommit_retry_decide(void);
 
 #endif

@@ -26,12 +26,14 @@ struct ls_binlog_gtid {
 
 /* For hooks.c. Without log_bin it only verifies the place. */
 bool ls_hook_binlog_commit(void);
-/* For the hook of the prepares, after that one. From now on, the Xid of an unreplicated transaction
- * is its query id plus LS_BINLOG_OFFSET, in the storage engines and in the binary log. False: this
- * server does not allow that. */
+/* Makes the Xid of each later unreplicated transaction its query id plus LS_BINLOG_OFFSET, in the
+ * storage engines and in the binary log. Returns false if this server does not allow that. The hook
+ * on InnoDB's prepare calls it, after ls_hook_binlog_commit(). */
 bool ls_binlog_offset_xids(void);
+/* Whether ls_binlog_offset_xids() has succeeded. */
 bool ls_binlog_offsets_xids(void);
-/* Before any part of this thread's transaction or statement is prepared. */
+/* Adds that offset to this thread's Xid, if it is due. Call it before any part of the transaction
+ * or statement is prepared. */
 void ls_binlog_before_prepare(void);
 
 struct ls_binlog_calls {
@@ -47,21 +49,22 @@ struct ls_binlog_calls {
     void (*relaxed)(void *ctx, struct ls_binlog_gtid gtid);
     void *ctx;
 };
-/* Call it once, when the hooks are installed. False: the server has no binary log or lacks what
- * is needed, and the functions up to ls_binlog_begin_group() must not be called. */
+/* Has the hook make these calls from now on. Call it once, when the hooks are installed. Returns
+ * false if the server has no binary log or lacks what is needed; the functions up to
+ * ls_binlog_begin_group() must not be called then. */
 bool ls_binlog_watch(const struct ls_binlog_calls *calls);
 
 /* Returns the number of the domain's last GTID, which outlasts every purge; 0: it has none. */
 uint64_t ls_binlog_last_gtid(uint32_t domain);
-/* Returns that number if the GTID has this server's server_id, and otherwise 0. */
+/* Returns the number of the domain's last GTID if that has this server's server_id, and else 0. */
 uint64_t ls_binlog_last_own_gtid(uint32_t domain);
 /* Whether unreplicated writes take their GTIDs from this domain too, unless their session has its
  * own. */
 bool ls_binlog_shares_domain(uint32_t domain);
 /* Whether gtid_strict_mode is on. */
 bool ls_binlog_is_strict(void);
-/* Turns that off for a write-set with this GTID. The other nodes commit it, so this one must. A
- * commit needs no such call. */
+/* Turns gtid_strict_mode off for a write-set with this GTID. The other nodes commit it, so this one
+ * must. A commit needs no such call. */
 void ls_binlog_admit(struct ls_binlog_gtid gtid);
 
 /* How the commit for which this thread has just entered the commit order is written. */
@@ -70,8 +73,9 @@ void ls_binlog_commit_as(int64_t seqno, enum ls_binlog_way way);
 void ls_binlog_commit_has_error(void);
 /* SET sql_log_bin=0 for the connection of this thread, until ls_binlog_resume(). */
 void ls_binlog_omit(void);
-/* Sees to a commit without an Xid, which the server writes after this thread has left the commit
- * order. If the binary log has reached its GTID, it is omitted in the same way or admitted. */
+/* Prepares the logging of a commit without an Xid, which the server writes after this thread has
+ * left the commit order. If the binary log has reached its GTID, the commit is omitted where
+ * `may_be_logged` is set, and otherwise gtid_strict_mode is turned off for it. */
 void ls_binlog_commit_leaves(int64_t seqno, bool may_be_logged);
 /* Has the connection of this thread log all that follows under one GTID, as an applier does. The
  * events must end that state before the commit (ls_ctas_grouped()). */
@@ -79,7 +83,8 @@ void ls_binlog_begin_group(void);
 
 /* Undoes ls_binlog_omit(), if that has taken effect. */
 void ls_binlog_resume(void);
-/* False if the connection of this thread has sql_log_bin=0, and the server has a binary log. */
+/* Whether this thread's connection logs its commits: false only if it has sql_log_bin=0 and the
+ * server has a binary log. */
 bool ls_binlog_session_logs(void);
 /* Before an applier gets a fragment. The server clears gtid_seq_no when it logs a commit, so that
  * stays set after one that it has not logged. It would then store the fragment with an event in the

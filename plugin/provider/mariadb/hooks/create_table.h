@@ -4,7 +4,7 @@
 
 #include <stdbool.h>
 
-/* For hooks.c. */
+/* Installs the hook, for hooks.c. Returns false if this server lacks something. */
 bool ls_hook_create_table(void);
 
 /* A CREATE TABLE that the server has parsed, and has not begun. */
@@ -17,8 +17,8 @@ void ls_create_table_intercept(bool (*fn)(struct ls_parsed_create *statement));
 /* Executes the statement, from within that function, and leaves its result for the client. */
 bool ls_create_table_proceed(struct ls_parsed_create *statement);
 
-/* For a statement that asks for MyISAM, Aria or MEMORY, by its ENGINE or by the session's default:
- * whether the next function works. */
+/* Whether ls_create_table_proceed_as_innodb() works for this statement, which asks for MyISAM, Aria
+ * or MEMORY by its ENGINE or by the session's default. */
 bool ls_create_table_can_take_innodb(const struct ls_parsed_create *statement);
 /* Executes such a statement with InnoDB in that place. The text stays as it is, so this is only for
  * CREATE TABLE ... SELECT, for which the server replicates a text of its own. */

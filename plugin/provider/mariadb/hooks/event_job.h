@@ -1,11 +1,13 @@
-/* Lets the provider decide whether the event scheduler's worker runs its event. */
+/* Lets the provider decide whether the event scheduler's worker runs its event. The *gate* is the
+ * provider's three callbacks for that; events/rule.h defines *claim*. */
 #ifndef LS_PROVIDER_MARIADB_HOOKS_EVENT_JOB_H
 #define LS_PROVIDER_MARIADB_HOOKS_EVENT_JOB_H
 
 #include <stdbool.h>
 
-/* For hooks.c. */
+/* Installs the hook, for hooks.c. Returns false if this server lacks something. */
 bool ls_hook_event_job(void);
+/* Whether the hook is installed. */
 bool ls_event_job_is_hooked(void);
 
 enum ls_job_verdict {
@@ -14,17 +16,21 @@ enum ls_job_verdict {
     LS_JOB_CLAIM, /* if claim() succeeds */
 };
 
-/* The worker's thread calls these in turn. An event that does not run is not dropped either. */
+/* The worker's thread calls these in this order. An event that does not run is not dropped
+ * either. */
 struct ls_job_gate {
-    /* It must not wait. False: the event runs, and the other two are not called. */
+    /* Whether the provider decides at all. If not, the event runs, and the other two are not
+     * called. It must not wait. */
     bool (*is_engaged)(void);
-    /* The worker holds no table lock, and cannot execute statements yet. The names are UTF-8. */
+    /* Decides about the event with these names in UTF-8. The worker holds no table lock, and cannot
+     * execute statements yet. */
     enum ls_job_verdict (*admit)(const char *db, const char *name);
-    /* Now it can, and they are replicated. The server logs an error if this returns false. */
+    /* Claims the occurrence. The worker can now execute statements, and they are replicated. If
+     * this returns false, the event does not run and the server logs an error. */
     bool (*claim)(void);
 };
 
-/* From now on. The gate must be static. */
+/* Has each worker ask this gate from now on. The gate must be static. */
 void ls_event_job_intercept(const struct ls_job_gate *gate);
 
 #endif

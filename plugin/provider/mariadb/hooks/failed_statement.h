@@ -26,7 +26,7 @@ bool ls_hook_innodb_prepare(void); /* after the commit's */
 bool ls_hook_innodb_savepoint(void);
 /* Whether InnoDB's commit is wrapped, so that ls_table_locks_note_write() is called. */
 bool ls_failed_statement_sees_commits(void);
-/* The same for its rollback. */
+/* Whether InnoDB's rollback is wrapped. */
 bool ls_failed_statement_sees_rollbacks(void);
 
 /* For a transaction that fails while a trigger or function may be running. The server cannot roll

@@ -1,6 +1,9 @@
 /* Keeps two nodes from using the same generated id while cluster.transparent gives them one step.
  * It reports the rows of clients and appliers to certification/order/id_rule.h, which decides. Its
- * ticks are the server's transaction ids. */
+ * ticks are the server's transaction ids.
+ *
+ * A *period* is the time between two changes of cluster.transparent. Ids from different periods can
+ * be equal, and have no keys in common. */
 #ifndef LS_PROVIDER_MARIADB_HOOKS_GENERATED_IDS_H
 #define LS_PROVIDER_MARIADB_HOOKS_GENERATED_IDS_H
 
@@ -10,28 +13,31 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+/* Installs the hook on InnoDB's inserts and updates, for hooks.c. Returns false if it cannot. */
 bool ls_hook_generated_ids(void);
 /* Whether that hook is in place, so that each insert calls ls_first_attempt_note(). */
 bool ls_generated_ids_see_inserts(void);
 
 /* Returns whether these three parts are the key of an id, and then adds its table to the set. */
 bool ls_generated_ids_note_key(const struct ls_piece parts[3], struct ls_id_tables *tables);
-/* On an applier, after a write-set and before it leaves the apply order. */
+/* Records the tables with ids that may repeat into which this applier has inserted. Call it after a
+ * write-set, before that leaves the apply order. */
 void ls_generated_ids_note_applied(void);
 /* Whether a write-set has inserted into one of these tables since that transaction began. */
 bool ls_generated_ids_are_overtaken(const struct ls_id_tables *tables, uint64_t trx_id);
 
 /* Whether the table has an id that no index keeps unique. */
 bool ls_generated_ids_may_repeat(const struct ls_piece name[2]);
-/* Ids from before and after a change of the switch can be equal, and have no keys in common. Call
- * the first function once the step has changed, and before that view counts as applied. The last
- * tells whether a transaction has begun since. */
+/* Begins a new period. Call it once the step has changed, and before that view counts as
+ * applied. */
 void ls_generated_ids_begin_period(bool is_on);
+/* Whether cluster.transparent is on in the present period. */
 bool ls_generated_ids_period_is_on(void);
+/* Whether this transaction has begun in the present period. */
 bool ls_generated_ids_are_of_period(uint64_t trx_id);
 
 /* Returns when a client last wrote a row with a generated id while the switch was on, in seconds
- * since 1970. 0: none has since the start, or since the second function was called. */
+ * since 1970. 0: none has since the start, or since ls_generated_ids_forget_time(). */
 int64_t ls_generated_ids_last_time(void);
 void ls_generated_ids_forget_time(void);
 

@@ -4,12 +4,12 @@
 
 #include "plugin/provider/mariadb/hooks/slots.h"
 
-/* A handler that is made for this and kept, as its constructor has left it; or NULL. At the same
- * times as the next function. */
+/* Returns a handler of InnoDB as its constructor has left it, or NULL. It is made once and kept.
+ * Call it only while the hooks are being installed, with the storage engines up. */
 const void *ls_handler_sample(void);
 
-/* The slot with that inherited function. NULL unless there is exactly one. Only while the hooks are
- * installed, with the storage engines up. */
+/* Returns the slot that holds this inherited function, or NULL unless there is exactly one. Call it
+ * only while the hooks are being installed, with the storage engines up. */
 ls_slot_function **ls_handler_slot(ls_slot_function *inherited);
 
 /* Returns the same slot for the handler of partitioned tables. NULL if the server has none, or the

@@ -19,16 +19,17 @@ enum ls_named_result {
 
 /* All are called on the session's thread. A `lock` is the provider's handle. */
 struct ls_named_lock_calls {
-    /* Whether the provider wants to know of locks with this name. */
+    /* Whether the provider handles locks with this name. */
     bool (*covers)(const char *name);
     bool (*is_on)(void *ctx);
-    /* Lowers the time-out by its wait. It may leave *lock NULL, and does so if the session has
-     * the lock already. */
+    /* Takes the cluster's lock, and lowers *timeout_s by the time that it has waited. It may leave
+     * *lock NULL, and does so if the session has the lock already. */
     enum ls_named_result (*acquire)(void *ctx, const char *name, bool has_it, double *timeout_s,
                                     void **lock);
-    /* The session has got the server's lock without a handle. */
+    /* Returns a handle for a lock that the session has got from the server alone. */
     void *(*adopt)(void *ctx, const char *name);
-    /* is_single: the session releases no other lock in the same call. */
+    /* Releases the lock. `is_single` says that the session releases no other one in the same
+     * call. */
     void (*release)(void *ctx, void *lock, bool is_single);
     /* *id is the holder's connection id, or 0. False: as LS_NAMED_FAILED. */
     bool (*find_holder)(void *ctx, const char *name, unsigned long *id);
@@ -36,22 +37,25 @@ struct ls_named_lock_calls {
     bool (*find_held)(void *ctx, char *name, size_t size);
 };
 
-/* For hooks.c, after ls_hook_read_lock(). */
+/* Installs the hook, for hooks.c, after ls_hook_read_lock(). Returns false if it cannot. */
 bool ls_hook_named_locks(void);
-/* NULL forgets the handles; no session may be in a call then. */
+/* Has the four functions make these calls from now on. NULL ends that and forgets the handles; no
+ * session may be in a call then. */
 void ls_named_locks_intercept(const struct ls_named_lock_calls *calls, void *ctx);
 
-/* For those calls. */
+/* Gives this thread's statement an error, from within one of those calls. */
 void ls_named_locks_fail(unsigned code, const char *text);
+/* Whether this thread's client has disconnected. For those calls too. */
 bool ls_named_locks_client_is_gone(void);
 
-/* For this thread's session, outside the four functions: */
+/* The rest concerns this thread's session, outside the four functions. */
 
-/* Whether it holds one of the cluster's locks. The functions below may be called only then. */
+/* Whether the session holds one of the cluster's locks. The functions below may be called only
+ * then. */
 bool ls_named_locks_are_held(void);
-/* False if its present statement has not evaluated RELEASE_LOCK(). */
+/* Whether its present statement may have evaluated RELEASE_LOCK(). */
 bool ls_named_locks_statement_may_have_released(void);
-/* Does what RELEASE_LOCK() does. */
+/* Releases the lock once, as RELEASE_LOCK() does. */
 void ls_named_locks_release(const char *name, size_t len);
 /* Releases all of the cluster's locks that it holds, however often it has taken each. */
 void ls_named_locks_release_all(void);

@@ -7,11 +7,11 @@
 
 #include <stdbool.h>
 
-/* For the connection of this thread. NULL: the layout is unknown. */
+/* Returns the LEX of this thread's connection, or NULL if the layout is unknown. */
 struct ls_parsed *ls_parsed_find(void *connection);
 
-/* Whether the server parses the client's next statement into it. That of a stored program or of a
- * prepared statement is executed again. */
+/* Whether this is the connection's own LEX, into which the server parses the client's next
+ * statement. A stored program and a prepared statement have others, which are executed again. */
 bool ls_parsed_is_outermost(const struct ls_parsed *p, const void *connection);
 
 #endif

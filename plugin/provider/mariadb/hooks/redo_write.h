@@ -15,8 +15,8 @@
 
 #include <stdbool.h>
 
-/* The hook writes into InnoDB's memory, so it stays out unless this is called before hooks.c
- * installs it. */
+/* Allows hooks.c to install the hook. It writes into InnoDB's memory, so it stays out unless this
+ * is called first. */
 void ls_redo_write_permit(void);
 
 /* For hooks.c. */

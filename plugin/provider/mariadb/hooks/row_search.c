@@ -108,8 +108,8 @@ static void begin_search(const void *handler)
     search = (__typeof__(search)){.handler = handler, .leg = FROM_START, .reach = NEAR_ROWS};
 }
 
-/* Rows of two sessions that took turns lie ahead and behind in turn. So the search begins in the
- * direction of the last jump but one, and far enough for it. */
+/* The rows of two sessions that alternated lie alternately ahead and behind. So the search begins
+ * in the direction of the last jump but one, and far enough for it. */
 static void resume_search(void)
 {
     const int64_t jump = search.position - search.last_hit, earlier = search.last_jump;

@@ -5,7 +5,7 @@
 
 #include <stdbool.h>
 
-/* For hooks.c. */
+/* Installs the hook, for hooks.c. Returns false if this server lacks something. */
 bool ls_hook_row_search(void);
 
 #endif

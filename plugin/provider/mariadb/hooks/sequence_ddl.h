@@ -5,6 +5,7 @@
 
 #include <stdbool.h>
 
+/* Installs the hook, for hooks.c. Returns false if this server lacks something. */
 bool ls_hook_sequence_ddl(void);
 
 #endif

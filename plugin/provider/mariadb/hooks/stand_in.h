@@ -11,13 +11,14 @@
 
 #include <stdbool.h>
 
-/* Call it while no statement runs: before the first one, and after each, which may have installed
- * an engine. After an error, no further statement may run. */
+/* Gives each such engine the functions of BLACKHOLE. Without patches it only checks that there is
+ * no such engine. Call it while no statement runs: before the first one, and after each, which may
+ * have installed an engine. After an error, no further statement may run. */
 enum ls_rc ls_stand_in_cover(struct ls_error *err);
 
-/* Between these two, this thread can open or create no table of such an engine. The second returns
- * whether it has tried to. */
+/* Keeps this thread from opening or creating a table of such an engine. */
 void ls_stand_in_refuse_begin(void);
+/* Ends that refusal, and returns whether the thread has tried. */
 bool ls_stand_in_refuse_end(void);
 
 #endif

@@ -17,7 +17,8 @@
 void ls_statement_end_note_rollback(void);
 
 /* Raises the error, if one is due. Call it when the server releases a transaction.
- * has_created_table: that is the statement's own CREATE TABLE ... SELECT, which ends with it. */
+ * `has_created_table` says that this is the statement's own CREATE TABLE ... SELECT, which ends
+ * with it. */
 void ls_statement_end_answer(bool has_created_table);
 
 /* Whether the commit on this thread is known to be the last step of a statement that the client has

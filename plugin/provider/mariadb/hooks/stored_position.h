@@ -14,7 +14,8 @@ bool ls_stored_position_is_proven(void);
 /* While this is on, the positions of this thread are discarded. */
 void ls_stored_position_discard(bool on);
 /* Discards each position of this thread for which the function returns true; NULL ends that. For a
- * TOI statement it is called when the statement has ended, before the provider hears of that. */
+ * TOI statement the function is called when the statement has ended, before the provider hears of
+ * that. */
 void ls_stored_position_discard_if(bool (*is_unwanted)(void));
 
 #endif

@@ -7,7 +7,8 @@
 #ifndef LS_PROVIDER_MARIADB_SERVER_ANNOTATIONS_H
 #define LS_PROVIDER_MARIADB_SERVER_ANNOTATIONS_H
 
-/* Call it only when this thread's transaction has just committed. */
+/* Empties that cache for this thread's session. Call it only when its transaction has just
+ * committed. */
 void ls_annotations_discard(void);
 
 #endif

@@ -6,7 +6,8 @@
 #include "certification/traits/traits.h"
 #include "plugin/binlog/table_writes.h"
 
-/* The message for the client, which is static; NULL: no fault is known. */
+/* Returns the client's error if the other nodes would fail to apply the event, or would corrupt an
+ * index. The text is static. NULL: no such fault is known. */
 const char *ls_applier_fault(const struct ls_table_traits *table, const struct ls_row_event *e);
 
 /* Returns why the other nodes would apply the event and get other rows, and what to do instead. The

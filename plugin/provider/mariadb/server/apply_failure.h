@@ -19,7 +19,8 @@ void ls_apply_failure_reset(void);
 /* Whether this error only says that the server could not copy a write-set to its file GRA_*.log,
  * because the kernel cannot read an encrypted one (wsrep/os/paged.h). It must not be raised. */
 bool ls_apply_failure_is_of_copy(unsigned code, const char *message);
-/* Records an error that the server has raised. is_first: the connection had none before it. */
+/* Records an error that the server has raised. `is_first` says that the connection had none before
+ * it. */
 void ls_apply_failure_note(unsigned code, const char *message, bool is_first);
 /* Returns this thread's errors since the reset, in their order; NULL behind the last. Those that
  * the server had cleared when it raised the next are left out. */

@@ -66,6 +66,7 @@ void ls_async_replica_load_position(void);
 
 /* Lists the connections that have a host. *out is for free(), also after an error. */
 unsigned ls_async_replica_list(struct ls_source_connection **out, size_t *count);
+/* Runs START SLAVE for this connection. */
 unsigned ls_async_replica_start(const struct ls_source_connection *c);
 /* Calls fn for the position in each domain. */
 unsigned ls_async_replica_each_position(void (*fn)(void *ctx, struct ls_server_gtid gtid),

@@ -12,7 +12,8 @@ bool ls_backup_lock_blocks_ddl(void);
 /* Whether this thread's connection has a lock that BLOCK_DDL waits for. False also if the server
  * lacks a symbol. */
 bool ls_backup_lock_is_held(void);
-/* The same for a global read lock, or that of BLOCK_COMMIT. */
+/* Whether this thread's connection has a global read lock, or the lock of BLOCK_COMMIT. False also
+ * if the server lacks a symbol. */
 bool ls_backup_lock_blocks_commits(void);
 /* Takes the lock that keeps a backup from reaching BLOCK_DDL, for this thread's connection and
  * without waiting. A client gets it only if no backup and no global read lock is in the way. An

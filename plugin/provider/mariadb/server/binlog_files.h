@@ -22,7 +22,7 @@ enum ls_binlog_change {
     LS_BINLOG_OTHER_FILES, /* after a rotation or a purge */
     LS_BINLOG_RESET,       /* after RESET MASTER, and at the first call */
 };
-/* Returns how the index has changed since the last call. On one thread at a time. */
+/* Returns how the index has changed since the last call. Only one thread at a time may call it. */
 enum ls_binlog_change ls_binlog_take_change(void);
 /* Finds the end of the file that the server is writing. */
 enum ls_rc ls_binlog_end(struct ls_binlog_place *end, struct ls_error *err);
@@ -31,7 +31,8 @@ enum ls_rc ls_binlog_sync(struct ls_error *err);
 
 /* Gives this file a second name, under which ls_binlog_last_seqno() finds it after a purge. */
 enum ls_rc ls_binlog_link(int64_t number, struct ls_error *err);
-/* Removes the second names of all other files. 0 spares none, and also works without log_bin. */
+/* Removes the second names of all files but this one. The number 0 spares none, and also works
+ * without log_bin. */
 void ls_binlog_unlink_others(const char *data_dir, int64_t number);
 
 enum ls_binlog_xids { LS_XIDS_UNSEEN, LS_XIDS_KNOWN, LS_XIDS_OTHER };
@@ -47,8 +48,8 @@ struct ls_binlog_found {
 /* Finds the seqno of the last complete transaction in that file or a later one; in any file if none
  * has that number.
  *
- * A tagged Xid always counts. Unless the offset is 0, so does a plain one from that place on, until
- * the next start of a server: another process may have written query ids. */
+ * A tagged Xid always counts. Unless the offset is 0, so does an untagged one from that place on,
+ * until the next start of a server: another process may have written query ids. */
 struct ls_binlog_found ls_binlog_last_seqno(struct ls_binlog_place from);
 
 #endif

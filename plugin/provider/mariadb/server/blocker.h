@@ -17,11 +17,11 @@ struct ls_blocker {
  * none, or the server's locks cannot be read. Replication's own connections are never named: in
  * their place comes the client that they wait for. */
 
-/* The client for which another client waits that is about to write or commit. */
+/* Finds the client whose lock another client waits for in order to write or commit. */
 struct ls_blocker ls_blocker_of_writers(void);
-/* Whether its lock is still there, and of the same type. No client need wait for it. */
+/* Whether that lock is still there, with the same type, even if no client waits for it now. */
 bool ls_blocker_stays(const struct ls_blocker *b);
-/* This connection if it is a client's. */
+/* Returns `id` if that is a client's connection, or else the client that it waits for. */
 unsigned long ls_blocker_behind(unsigned long id);
 
 /* Where a client has connected from, and where the other clients that hold or await locks have. */

@@ -11,8 +11,9 @@
 
 #include <stdint.h>
 
-/* At the turn of a write-set with these flags. If its events need that, points *data to a changed
- * copy, and returns that for ls_spill_free(). */
+/* Points *data to a copy with such first events, and returns the copy for ls_spill_free(). Returns
+ * NULL if the write-set with these flags needs none. Call it when the write-set is about to be
+ * applied, because it reads the tables' definitions. */
 void *ls_cascade_tables_rewrite(uint32_t flags, wsrep_buf_t *data);
 
 #endif

@@ -37,8 +37,8 @@ struct ls_table_changes {
     uint64_t generation; /* up to which they reach */
 };
 
-/* Returns a number that has risen with each change so far. It takes a system call, and no lock
- * unless there is news. The first call begins the watch, so an SST must be over by then. */
+/* Returns a number that rises with each change. It costs a system call, and takes a lock only if
+ * there is news. The first call begins the watch, so an SST must be over by then. */
 uint64_t ls_changed_tables_generation(void);
 /* Returns the changes since the last call. */
 struct ls_table_changes ls_changed_tables_take(void);
@@ -46,9 +46,12 @@ void ls_table_changes_free(struct ls_table_changes *changes);
 
 /* Notes a step of a statement that may change tables. Without a watch, all count as changed. */
 void ls_changed_tables_note_ddl(void);
-/* For hooks/sync_callback.c: once when it is installed, and after each sync of the server. Without
- * it and without a watch, all tables count as changed at all times. */
+/* Declares that ls_changed_tables_note_sync() follows each sync of the server from now on. Without
+ * that and without a watch, all tables count as changed at all times. hooks/sync_callback.c calls
+ * it once, when it is installed. */
 void ls_changed_tables_follow_syncs(void);
+/* Notes DDL if this thread's statement, for which the server has just synced, can change a
+ * table. */
 void ls_changed_tables_note_sync(void);
 
 /* Ends the watch, once no other thread calls these functions. */

@@ -18,8 +18,8 @@ struct ls_client_request {
     size_t parameter_len;
 };
 
-/* Returns false if it is of another kind, or cannot be read. Its bytes are valid until the server
- * answers. */
+/* Describes the request in *out, whose texts are valid until the server answers. Returns false if
+ * the request is of another kind, or cannot be read. */
 bool ls_client_request_read(struct ls_client_request *out);
 
 #endif

@@ -9,7 +9,8 @@
  * must not be a stored program's. False: the client has sent further statements, or the socket was
  * not found. */
 bool ls_client_socket_close_after_answer(void);
-/* The same for any kind of socket. Further statements that the client has sent may still run. */
+/* Makes the server close the connection after its answer, on any kind of socket. Further statements
+ * that the client has sent may still run. */
 bool ls_client_socket_close_any_after_answer(void);
 
 /* Returns the place of the last packet that the server has read, and the bytes from there to the

@@ -5,11 +5,13 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* Threads_connected. It takes no lock. False: this server does not show it. */
+/* Reads Threads_connected without a lock. Returns false if this server does not show it. */
 bool ls_connections_count(uint32_t *out);
-/* The id of the newest connection. It takes no lock. False: this server does not show it. */
+/* Reads the id of the newest connection without a lock. Returns false if this server does not show
+ * it. */
 bool ls_connections_last_id(uint64_t *out);
-/* The numeric address of this thread's client. NULL: it has none, or that cannot be read. */
+/* Returns the numeric address of this thread's client. NULL: it has none, or that cannot be
+ * read. */
 const char *ls_connections_own_address(void);
 
 /* Why the server has refused connections in the last 20 s. */

@@ -12,10 +12,12 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* For a key that arrives without a transaction's id. If this thread's statement has opened a
- * sequence, it gets a transaction, and *id is set. False: it needs one and has none, so it must
- * fail. Where its tables are unknown, as without patches, that holds for each change of a user's
- * row, and the client gets error 1213. `key` may be NULL. */
+/* Begins a transaction and sets *id, if this thread's statement has opened a sequence. Call it for
+ * a key that arrives without a transaction's id; `key` may be NULL.
+ *
+ * Returns false if the statement needs a transaction and has none, so that it must fail. Where its
+ * tables are unknown, as without patches, that holds for each change of a user's row, and the
+ * client gets error 1213. */
 bool ls_ended_transaction_resume(uint64_t *id, const wsrep_key_t *key, wsrep_key_type_t type);
 
 #endif

@@ -14,8 +14,10 @@ struct ls_expected_error {
     bool has_come;
 };
 
+/* Suppresses, until the end, each error of this thread that has this code and contains this
+ * text. */
 void ls_expected_error_begin(struct ls_expected_error *e, unsigned code, const char *text);
-/* Returns whether it has come. */
+/* Ends that, and returns whether the error has come. */
 bool ls_expected_error_end(struct ls_expected_error *e);
 
 #endif

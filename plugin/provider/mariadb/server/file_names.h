@@ -5,7 +5,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-/* The name is UTF-8. False: it has no encoding, or that does not fit. */
+/* Writes the file name for a name in UTF-8. Returns false if it has none, or that does not fit. */
 bool ls_file_name_encode(const char *name, char *out, size_t size);
 
 #endif

@@ -1,5 +1,5 @@
-/* Remembers how this thread's autocommit statement has found its connection, for a repetition
- * after a conflict. Such a statement stays on its thread. */
+/* Remembers the state in which this thread's autocommit statement has found its connection, for a
+ * repetition after a conflict. Such a statement stays on its thread. */
 #ifndef LS_PROVIDER_MARIADB_SERVER_FIRST_ATTEMPT_H
 #define LS_PROVIDER_MARIADB_SERVER_FIRST_ATTEMPT_H
 
@@ -12,11 +12,11 @@ struct ls_first_attempt {
     bool is_plain;
 };
 
-/* Takes the note, once for each transaction. The hooks call it before InnoDB inserts a row or rolls
- * back, since the statement has changed none of this until then. */
+/* Records that state, once for each transaction. The hooks call it before InnoDB inserts a row or
+ * rolls back, since the statement has changed none of it until then. */
 void ls_first_attempt_note(void);
 
-/* Returns the note of this thread's present transaction, or NULL if there is none. */
+/* Returns the record of this thread's present transaction, or NULL if there is none. */
 const struct ls_first_attempt *ls_first_attempt(void);
 
 #endif

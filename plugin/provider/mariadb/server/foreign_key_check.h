@@ -1,4 +1,4 @@
-/* Compares two lists of foreign keys by all that they answer. */
+/* Compares two lists of foreign keys by the answers that they give for each table. */
 #ifndef LS_PROVIDER_MARIADB_SERVER_FOREIGN_KEY_CHECK_H
 #define LS_PROVIDER_MARIADB_SERVER_FOREIGN_KEY_CHECK_H
 

@@ -16,7 +16,7 @@ struct ls_name_set {
     size_t count, capacity;
 };
 
-/* Returns whether it is new. */
+/* Adds the name, and returns whether it is new. */
 bool ls_name_set_add(struct ls_name_set *set, uint64_t name);
 bool ls_name_set_has(const struct ls_name_set *set, uint64_t name);
 void ls_name_set_free(struct ls_name_set *set);
@@ -49,7 +49,9 @@ struct ls_fk_update {
     size_t reading_count;
 };
 
+/* Takes the first step: reads the changed tables, and finds out which others are outdated. */
 void ls_fk_update_read_changed(struct ls_fk_update *u);
+/* Takes the second step: reads the children and the wanted tables, or else InnoDB's whole list. */
 void ls_fk_update_read_rest(struct ls_fk_update *u);
 /* Puts the results into the list, if there is neither an error nor a whole one. */
 void ls_fk_update_apply(struct ls_fk_update *u, struct ls_foreign_key_list *list);

@@ -9,21 +9,23 @@
 
 #include "plugin/provider/mariadb/server/foreign_key_list.h"
 
+/* Allows readers to start. The list is read when it is first needed. */
 void ls_foreign_keys_start(void);
-/* Before the storage engines end. */
+/* Waits for the reader, and frees the list. Call it before the storage engines end. */
 void ls_foreign_keys_stop(void);
 
 /* Sums up the foreign keys from and to the table. */
 struct ls_table_links ls_foreign_keys_of(uint64_t name);
-/* The same inside of InnoDB. It waits only for a second, since the reader may need this thread's
- * latch. */
+/* Sums them up like ls_foreign_keys_of(), for a caller inside InnoDB. It waits only for a second,
+ * since the reader may need this thread's latch. */
 struct ls_table_links ls_foreign_keys_of_latched(uint64_t name);
-/* Returns false only if no cascade from the first table can reach the second. */
+/* Whether a cascade from the first table may reach the second. False is certain. */
 bool ls_foreign_keys_may_cascade(uint64_t from, uint64_t to);
 /* Gives each foreign key from or to the table; *ends is for free(). False: they are unknown. */
 bool ls_foreign_keys_ends(uint64_t name, struct ls_fk_end **ends, size_t *count);
-/* The same for the names of its children, and of its parents. */
+/* Gives the names of the table's children, for free(). False: they are unknown. */
 bool ls_foreign_keys_children(uint64_t name, uint64_t **children, size_t *count);
+/* Gives the names of the table's parents, for free(). False: they are unknown. */
 bool ls_foreign_keys_parents(uint64_t name, uint64_t **parents, size_t *count);
 
 struct ls_fk_table {

@@ -8,9 +8,9 @@
 
 #define LS_FRM_PATH_SIZE 1024
 
-/* "schema/table" in the encoding of file names, which is also InnoDB's name of the table. */
+/* Writes "schema/table" in the encoding of file names, which is also InnoDB's name of the table. */
 bool ls_frm_path(const char *schema, const char *table, char out[LS_FRM_PATH_SIZE]);
-/* The reverse. False unless these names give that path again. */
+/* Decodes such a path. Returns false unless the names give that path again. */
 bool ls_frm_names(const char *path, char schema[LS_IDENTIFIER_SIZE],
                   char table[LS_IDENTIFIER_SIZE]);
 
@@ -27,7 +27,7 @@ bool ls_frm_read_values(const char *schema, const char *table, ls_frm_value_test
 
 /* Whether the table or view has a file with this extension, such as "TRG" for its triggers. */
 bool ls_frm_has_file(const char *schema, const char *table, const char *extension);
-/* Whether the table is known to have no such file. The names must need no encoding. */
+/* Whether the table is known to have no .frm file. The names must need no encoding. */
 bool ls_frm_is_missing(const char *schema, const char *table);
 
 #endif

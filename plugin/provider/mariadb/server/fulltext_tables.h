@@ -12,7 +12,7 @@ struct ls_fulltext_table {
 
 typedef void ls_fulltext_table_fn(void *ctx, const struct ls_fulltext_table *table);
 
-/* Returns the server's error number; 0: none. */
+/* Calls fn for each such table. Returns the server's error number, or 0. */
 unsigned ls_fulltext_tables_each(ls_fulltext_table_fn *fn, void *ctx);
 
 #endif

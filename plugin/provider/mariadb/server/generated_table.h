@@ -14,8 +14,8 @@ bool ls_generated_table_is_in(struct ls_piece events);
  * get another table, else NULL. */
 const char *ls_generated_table_correct(void *events, size_t size);
 
-/* Returns such an error for the temporary model in the events of a CREATE TABLE ... LIKE, or NULL.
- * ls_rewrite_prelude() corrects its session. */
+/* Checks the temporary model in the events of a CREATE TABLE ... LIKE. Returns the client's error
+ * if appliers would get another table, else NULL. ls_rewrite_prelude() corrects its session. */
 const char *ls_generated_table_check_model(struct ls_piece events);
 
 #endif

@@ -1,6 +1,6 @@
 /* Takes back the GTID of a TOI statement that has failed and is executed again. The server draws
  * one at each execution, and all nodes must draw equally many. Call these only while the statement
- * has its turn, when no other thread draws one. */
+ * is in the commit order, where no other thread draws one. */
 #ifndef LS_PROVIDER_MARIADB_SERVER_GTID_COUNTER_H
 #define LS_PROVIDER_MARIADB_SERVER_GTID_COUNTER_H
 

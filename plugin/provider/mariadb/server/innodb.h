@@ -72,9 +72,11 @@ unsigned ls_innodb_alter_percent(const struct ls_innodb *innodb);
 
 /* Whether innodb_flush_log_at_trx_commit is 1 or 3. */
 bool ls_innodb_syncs_prepares(const struct ls_innodb *innodb);
-/* The same, but false where a SET GLOBAL may have gone unnoticed so far (mirror.h). */
+/* Whether that is certain. It is not on a node where a SET GLOBAL may have gone unnoticed so far
+ * (mirror.h). */
 bool ls_innodb_surely_syncs(const struct ls_innodb *innodb);
-/* Unless it is 1 or 3, sets it to 1, and logs why. The storage engine must be up. */
+/* Sets innodb_flush_log_at_trx_commit to 1 unless it is 1 or 3, and logs why. The storage engine
+ * must be up. */
 void ls_innodb_require_syncs(const struct ls_innodb *innodb, const char *why);
 /* Does so if there is a binary log. For a server in which ls_binlog_watch() fails. */
 void ls_innodb_keep_order(const struct ls_innodb *innodb);

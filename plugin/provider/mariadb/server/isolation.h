@@ -5,23 +5,24 @@
 #include <stdatomic.h>
 #include <stdbool.h>
 
-/* Call it once, when the storage engines are up. If it returns false, this server lacks something,
- * and only ls_isolation_reword_error() and ls_isolation_times_out() may be called, and
- * ls_isolation_fail() with the symbols of `kill`. */
+/* Looks up what this file needs. Call it once, when the storage engines are up. If it returns
+ * false, this server lacks something, and only ls_isolation_reword_error() and
+ * ls_isolation_times_out() may be called, and ls_isolation_fail() with the symbols of `kill`. */
 bool ls_isolation_find(void);
 
 /* These make the server call to_execute_end and to_execute_start for this thread's client. The
  * second returns whether the statement is in the order again. */
 void ls_isolation_leave(void);
 bool ls_isolation_enter(const char *db);
-/* In the order: locks the table exclusively until the statement has ended, and aborts the
- * transactions in its way. Returns false, and sets no error, after a second or after KILL. */
+/* Locks the table exclusively until the statement has ended, and aborts the transactions in its
+ * way. The statement must be in the order. Returns false, and sets no error, after a second or
+ * after KILL. */
 bool ls_isolation_try_table(const char *db, const char *table);
 
-/* Whenever *is_due, error 1317 of this thread gets this text, and *code unless that is 0. All
- * three live until a call with NULL. */
+/* Gives error 1317 of this thread this text, and *code unless that is 0, whenever *is_due is true.
+ * All three must live until a call with NULL. */
 void ls_isolation_explain(const atomic_bool *is_due, const unsigned *code, const char *text);
-/* For the error hook. */
+/* Makes that replacement, for the error hook. */
 void ls_isolation_reword_error(unsigned *code, const char **text);
 /* Gives this thread's statement error 1317, or 1969 if its time has run out, unless it has an
  * error. */

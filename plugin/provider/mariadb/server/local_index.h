@@ -6,8 +6,9 @@
 #ifndef LS_PROVIDER_MARIADB_SERVER_LOCAL_INDEX_H
 #define LS_PROVIDER_MARIADB_SERVER_LOCAL_INDEX_H
 
-/* Any client thread calls `index`, for as long as the process lives. Where that or the server's own
- * number is negative, the latter is shown. */
+/* Has wsrep_local_index show the result of index(), which any client's thread calls for as long as
+ * the process lives. If that result or the server's own number is negative, the server's is
+ * shown. */
 void ls_local_index_show(long (*index)(void));
 
 #endif

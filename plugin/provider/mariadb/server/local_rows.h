@@ -4,8 +4,8 @@
 
 #include <stddef.h>
 
-/* The events have no checksums. Returns the server's error number; 0: none. The caller's session
- * must hold no lock on their tables. */
+/* Applies these events, which have no checksums. Returns the server's error number, or 0. The
+ * caller's session must hold no lock on their tables. */
 unsigned ls_local_rows_apply(const void *events, size_t size);
 
 #endif

@@ -24,8 +24,9 @@ bool ls_lock_holder_awaits_order(const void *connection);
 /* BF-aborts a local stream. That ends LOCK TABLES unnoticed, so such a connection is closed too. */
 void ls_lock_holder_abort_stream(void *connection);
 
-/* On any thread, outside those callbacks: does to the connection with this id what KILL does.
- * False: not now, because it is in a commit, an abort or a TOI statement. */
+/* Does to the connection with this id what KILL does. Returns false if that must wait, because the
+ * connection is in a commit, an abort or a TOI statement. Any thread may call it, outside those
+ * callbacks. */
 bool ls_lock_holder_kill(unsigned long id);
 
 /* On a client's thread, outside those callbacks, and on any server: whether a connection with

@@ -9,15 +9,17 @@
 
 #include <stdbool.h>
 
-/* Call it at init, after ls_symbols_load(). It does nothing on a node with all patches. It fails if
- * the server offers no SQL service and has settings that are unsafe without one. */
+/* Makes the copies from the server's options, or does nothing on a node with all patches. Call it
+ * at init, after ls_symbols_load(). It fails if the server offers no SQL service and has settings
+ * that are unsafe without one. */
 enum ls_rc ls_mirror_open(struct ls_error *err);
-/* Nothing below may be called otherwise, except for the next two functions. */
+/* Whether the copies are in use. If not, only the next two functions may be called. */
 bool ls_mirror_is_open(void);
 
 /* Starts the thread when the storage engines are up, and waits for its first reading. The thread
  * calls `follow` after each reading. */
 void ls_mirror_start(void (*follow)(void *ctx), void *ctx);
+/* Ends the thread, if it runs, and waits for it. */
 void ls_mirror_stop(void);
 
 /* Whether the server has begun to open its storage engines. */

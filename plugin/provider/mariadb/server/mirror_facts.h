@@ -1,4 +1,5 @@
-/* What mirror.h has found out, for the files that it uses itself. */
+/* Has what mirror.h has found out. It is a header of its own, because mirror.c depends on the files
+ * that read it. */
 #ifndef LS_PROVIDER_MARIADB_SERVER_MIRROR_FACTS_H
 #define LS_PROVIDER_MARIADB_SERVER_MIRROR_FACTS_H
 

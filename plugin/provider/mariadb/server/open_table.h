@@ -6,14 +6,14 @@
 
 #include <stdbool.h>
 
-/* The handler that the server calls for that table: this one, or that of all partitions. NULL: it
- * has no table, or the layout is unknown. */
+/* Returns the handler that the server calls for this handler's table: the same one, or that of all
+ * partitions. NULL: it has no table, or the layout is unknown. */
 void *ls_open_table_handler(const void *handler);
 
 enum ls_open_table_kind { LS_OPEN_TABLE_UNKNOWN, LS_OPEN_TABLE_PERMANENT, LS_OPEN_TABLE_TEMPORARY };
 
-/* Sets its schema and its name, unless it is unknown. Each is followed by a NUL, and lasts while
- * the table is open. */
+/* Returns the kind of the handler's table, and unless that is unknown sets its schema and name.
+ * Each is followed by a NUL, and lasts while the table is open. */
 enum ls_open_table_kind ls_open_table_name(const void *handler, struct ls_piece name[2]);
 
 #endif

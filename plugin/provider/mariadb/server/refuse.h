@@ -23,7 +23,7 @@ bool ls_refuse_name_of(const wsrep_key_t *key, struct ls_table_name *out);
 bool ls_refuse_exchanges(void);
 bool ls_refuse_names_sequence(void);
 bool ls_refuse_reads_definitions(void);
-/* Likewise: whether that CREATE TABLE has LIKE. */
+/* Whether that CREATE TABLE may have LIKE. */
 bool ls_refuse_may_be_like(void);
 /* Whether the server may yet deny that ALTER TABLE the other table that it names. */
 bool ls_refuse_checks_other_table(void);

@@ -1,7 +1,7 @@
 /* Corrects or refuses calls of InnoDB's handler whose effect the other nodes would not get. The
- * hooks on that handler ask these functions, for the statement of this thread. A refusal sets the
- * client's error, and the hook must then fail with HA_ERR_INTERNAL_ERROR, which no IGNORE ignores.
- */
+ * hooks on that handler ask these functions, for the statement of this thread. A function that
+ * refuses returns true and sets the client's error, and the hook must then fail with
+ * HA_ERR_INTERNAL_ERROR, which no IGNORE ignores. */
 #ifndef LS_PROVIDER_MARIADB_SERVER_ROW_FAULTS_H
 #define LS_PROVIDER_MARIADB_SERVER_ROW_FAULTS_H
 
@@ -21,7 +21,7 @@ bool ls_row_faults_refuse_delete(const void *handler);
 /* Whether this update is a REPLACE for which InnoDB would check no foreign key, as the appliers do.
  * The hook must then delete the old row and insert the new one, which checks them. */
 bool ls_row_faults_update_skips_parents(const void *handler, const void *before, const void *after);
-/* Returns the error with which that update ends, if the insert has failed with this one. */
+/* Returns the error with which such a REPLACE ends, if its insert has failed with `error`. */
 int ls_row_faults_fail_replacement(int error);
 
 #endif

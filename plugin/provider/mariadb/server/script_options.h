@@ -11,7 +11,8 @@ enum ls_rc ls_script_options_plain_methods(uint32_t *out, struct ls_error *err);
 /* The server's options from its files and its command line, and those of [sst], one a line, for
  * free(). Names are in lower case, with "-" for "_". NULL: they cannot be read. */
 char *ls_script_options_of_server(void);
-/* The server's options in its files, one a line, for free(). NULL: they cannot be read. */
+/* Returns the server's options from its files, one a line, for free(). NULL: they cannot be
+ * read. */
 char *ls_script_options_in_files(void);
 
 #endif

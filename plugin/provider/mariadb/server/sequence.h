@@ -1,9 +1,11 @@
 /* Reads and steers the server's object of an open sequence, for the NEXTVAL or SETVAL that this
  * thread evaluates. The statement's metadata lock keeps that object alive.
  *
- * The server caches values between its next value and the row's mark. While the cluster assigns the
- * values, each call sets that next value first, and the object has a stamp. ALTER SEQUENCE removes
- * the stamp, and a sequence that is opened again has none. */
+ * The *mark* is the position in the sequence's row from which on no value has been handed out. The
+ * server caches the values between its next value and the mark. While the cluster assigns the
+ * values, each call sets that next value first, and the object has a *stamp*, a number by which the
+ * provider recognises it. ALTER SEQUENCE removes the stamp, and a sequence that is opened again has
+ * none. */
 #ifndef LS_PROVIDER_MARIADB_SERVER_SEQUENCE_H
 #define LS_PROVIDER_MARIADB_SERVER_SEQUENCE_H
 
@@ -45,14 +47,17 @@ enum ls_sequence_kind {
     LS_SEQUENCE_TEMPORARY,
     LS_SEQUENCE_UNKNOWN, /* it is none, it is not open, or the layout is unknown */
 };
-/* Completes `s`, whose function and item are set. The rest needs a permanent one. */
+/* Finds the object and the name of the sequence that s->item uses, and returns its kind. The
+ * functions below that take `s` need a permanent one. */
 enum ls_sequence_kind ls_sequence_find(struct ls_sequence *s);
 
-/* Stamps it, unless it has a stamp. */
+/* Returns the sequence's definition and mark, and gives the object a stamp unless it has one. */
 struct ls_sequence_state ls_sequence_read(struct ls_sequence *s);
 
-/* Gives the statement error 1047, 1205 or 1213. The last rolls its transaction back. */
+/* Errors 1047, 1205 and 1213, in this order. */
 enum ls_sequence_failure { LS_SEQUENCE_NOT_READY, LS_SEQUENCE_TIMED_OUT, LS_SEQUENCE_CONFLICT };
+/* Gives the statement that error, with this text. LS_SEQUENCE_CONFLICT rolls its transaction
+ * back. */
 void ls_sequence_fail(enum ls_sequence_failure why, const char *text);
 
 enum ls_sequence_call {
@@ -63,11 +68,12 @@ enum ls_sequence_call {
 /* Has NEXTVAL return `value`, which must be before the mark. The server writes nothing for that. */
 enum ls_sequence_call ls_sequence_hand_out(struct ls_sequence *s, uint64_t stamp, uint64_t round,
                                            uint64_t value);
-/* Calls the function as if the next value were *next in *round, and returns both as they are
- * afterwards. If that is not before the mark, the server has no cache: NEXTVAL then raises the row
- * in the session's transaction, or fails. */
+/* Calls the server's function as if the next value were *next in *round, and returns both as they
+ * are afterwards. If that value is not before the mark, the server has no cache: NEXTVAL then
+ * raises the row in the session's transaction, or fails. */
 enum ls_sequence_call ls_sequence_call_at(struct ls_sequence *s, uint64_t *round, uint64_t *next);
-/* Calls it as without the provider, after the cluster may have assigned its values. */
+/* Calls the server's function as without the provider. If the cluster has assigned the values so
+ * far, it first drops the stamp and the server's cache. */
 void ls_sequence_call_plainly(struct ls_sequence *s);
 
 #endif

@@ -100,8 +100,9 @@ static const struct ls_series ls_series_table[] = {
  * symbol. Call it at init, after ls_symbols_load(). */
 void ls_series_identify(void);
 
-/* Whether the next identification gives an unknown series the places of the nearest known one. They
- * are then only for hooks that lockstepctl test-server tries, or has admitted for this build. */
+/* Sets whether the next identification gives an unknown series the offsets of the nearest known
+ * one. They are then only for hooks that lockstepctl test-server tries, or has admitted for this
+ * build. */
 void ls_series_permit_nearest(bool permits);
 
 /* Returns the server's row. NULL: its series is unknown, and nothing that a row has may be used. */

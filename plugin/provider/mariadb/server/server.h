@@ -12,7 +12,8 @@
 /* Sets wsrep_ready: while it is off, statements get error 1047. False: it had that value already,
  * or cannot be set. */
 bool ls_server_set_ready(bool ready);
-bool ls_server_is_unready(void); /* false if that is not known */
+/* Whether wsrep_ready is known to be off. */
+bool ls_server_is_unready(void);
 /* wsrep_restart_slave: an asynchronous replica that error 1047 stopped resumes with the next
  * view. */
 bool ls_server_restarts_replica(void);
@@ -43,8 +44,8 @@ struct ls_uca_tables ls_server_uca_tables(void);
 void *ls_server_connection(void);
 unsigned long ls_server_connection_id(void);              /* its CONNECTION_ID(); 0: none */
 size_t ls_server_connection_size(const void *connection); /* in bytes */
-/* False if binlog-do-db or binlog-ignore-db may keep rows out of a write-set, as they do also
- * without log_bin. */
+/* Whether it is certain that neither binlog-do-db nor binlog-ignore-db keeps rows out of a
+ * write-set, as they do also without log_bin. */
 bool ls_server_replicates_all_rows(void);
 /* Sets the text of `systemctl status`. Does nothing without systemd. */
 void ls_server_notify_manager(const char *status);
@@ -60,7 +61,7 @@ bool ls_server_autocommit_is_off(void);
 bool ls_server_is_in_transaction(void); /* after BEGIN, or without autocommit */
 bool ls_server_executes_bulk(void);     /* a prepared statement with an array of parameters */
 bool ls_server_executes_query(void);    /* which its client has sent as text */
-/* Its client has gone, or resets the session. */
+/* Whether this thread's client has gone, or resets its session. */
 bool ls_server_ends_session(void);
 bool ls_server_has_locked_tables(const void *connection); /* any connection that cannot end */
 /* Sends error 1927 to this thread's client and closes its connection, as KILL does. The server
@@ -90,7 +91,7 @@ void ls_server_note_streaming(bool on);
 const char *ls_server_error_text(unsigned code, const char *text);
 /* Adds a warning with that number to the statement's result. */
 void ls_server_warn_client(const char *text);
-/* The same with 1266, the server's number for a table that gets another storage engine. */
+/* Adds warning or note 1266, the server's number for a table that gets another storage engine. */
 void ls_server_warn_of_engine(const char *text, bool as_note);
 /* Whether wsrep_mode replicates statements on tables of this storage engine. */
 bool ls_server_replicates_engine(const char *engine);

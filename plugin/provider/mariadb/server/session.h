@@ -30,11 +30,13 @@ enum ls_session_action {
     LS_ACTION_OTHER, /* or unknown */
 };
 
-/* Returns that of the innermost statement, which may be a trigger's. It is cheap enough for each
- * row. */
+/* Returns the action of the innermost statement, which may be a trigger's. It is cheap enough for
+ * each row. */
 enum ls_session_action ls_session_action(void);
+/* Whether that action is INSERT, REPLACE or LOAD. */
 bool ls_session_adds_rows(void);
-/* Whether it is a query, or a write that looks for rows. A plain INSERT is neither. */
+/* Whether the statement is a query, or a write that looks for rows. INSERT ... VALUES is
+ * neither. */
 bool ls_session_reads_rows(void);
 bool ls_session_may_block_commits(void); /* its statement is FLUSH or BACKUP STAGE */
 bool ls_session_selects(void);
@@ -65,11 +67,12 @@ bool ls_session_may_have_changed_rows(const void *statement);
 char *ls_session_replicates(void);
 /* The same for the server's sync_frm. */
 const volatile char *ls_session_sync_frm(void);
-/* On any thread: the global variable that keeps new sessions from replicated writes, or NULL. */
+/* Returns the name of a global variable that keeps new sessions from replicated writes, or NULL.
+ * Any thread may call it. */
 const char *ls_session_write_obstacle(void);
 /* sync_binlog is 1, or unknown. */
 bool ls_session_syncs_binlog(void);
-/* completion_type is CHAIN, or unknown. */
+/* Whether completion_type is CHAIN, or unknown. */
 bool ls_session_chains_commits(void);
 /* Whether the transaction is known to have the session's isolation level, and none of its own. */
 bool ls_session_has_usual_isolation(void);
@@ -82,7 +85,7 @@ char *ls_session_shared_text(void);
 const char *ls_session_time_zone(bool own);
 /* The fraction of the statement's time. False: it cannot be read from this server. */
 bool ls_session_microseconds(uint32_t *microseconds);
-/* Its whole seconds since 1970; 0: they cannot be read. */
+/* Returns the statement's time in whole seconds since 1970, or 0 if it cannot be read. */
 int64_t ls_session_seconds(void);
 /* False if secure_timestamp makes appliers ignore that time. */
 bool ls_session_shares_time(void);
@@ -96,7 +99,7 @@ const char *ls_session_collations(void);
 void ls_session_unusual_settings(bool of_accounts, char *out, size_t size);
 /* CREATE TABLE, with a default engine that creates none and is not among those settings. */
 bool ls_session_creates_in_vain(void);
-/* default_storage_engine; "": unknown. */
+/* Returns default_storage_engine, or "" if it is unknown. */
 const char *ls_session_default_engine(void);
 /* enforce_storage_engine is InnoDB. */
 bool ls_session_enforces_innodb(void);

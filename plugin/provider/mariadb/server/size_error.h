@@ -11,9 +11,10 @@ enum ls_size_cause {
 
 /* Sets the cause for this thread's next such error. */
 void ls_size_error_note(enum ls_size_cause cause);
-/* The text for a cause, with the way out. */
+/* Returns the client's text for a cause, with the way out. */
 const char *ls_size_error_advice(enum ls_size_cause cause);
-/* The text that a client gets for an error of the server. */
+/* Returns the text for the noted cause if this is the server's text of that error, and else
+ * `text`. */
 const char *ls_size_error_reword(const char *text);
 
 #endif

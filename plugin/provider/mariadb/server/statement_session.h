@@ -6,8 +6,8 @@
 #include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/sql/statement.h"
 
-/* Returns false if the server lacks what the functions of this paragraph need. They must not be
- * called then. */
+/* Looks up what the functions of this paragraph need. Returns false if the server lacks it; they
+ * must not be called then. */
 bool ls_statement_session_init(void);
 bool ls_statement_session_is_known(void); /* that result; false before */
 struct ls_sql_text ls_statement_session_text(void);

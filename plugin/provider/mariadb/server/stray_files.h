@@ -5,7 +5,7 @@
 #include <limits.h>
 #include <stdbool.h>
 
-/* Copies the name of one such file or folder. Returns false if none is known to be one. */
+/* Copies the name of one such file or folder. Returns false if it finds none. */
 bool ls_stray_file_find(const char *db, char name[NAME_MAX + 1]);
 
 #endif

@@ -37,8 +37,8 @@ void ls_table_locks_detach(struct ls_own_connection *c);
 /* A lock of a TOI statement, or of an attached thread, which waits for less than a second. */
 bool ls_table_locks_take(const char *db, const char *table, enum ls_table_lock_type type,
                          int64_t timeout_us);
-/* A lock of a TOI statement that the server releases together with the statement's own, however
- * that ends. */
+/* Takes a lock for a TOI statement, which the server releases together with the statement's own,
+ * however that ends. */
 bool ls_table_locks_take_for_statement(const char *db, const char *table,
                                        enum ls_table_lock_type type, int64_t timeout_us);
 /* A lock of an applier or a replay. It neither waits nor aborts the holders. */
@@ -54,8 +54,8 @@ bool ls_table_locks_abort(const struct ls_table_lock *lock);
 /* Only from that fn. Whether its transaction is aborted, and has not ended yet. */
 bool ls_table_locks_is_aborted(const struct ls_table_lock *lock);
 
-/* On a client's thread: the tables on which that connection has a lock. A routine counts as
- * mysql.proc. It may be called on any server, and returns false where the locks cannot be read. */
+/* Calls fn for each table on which the connection has a lock; a routine counts as mysql.proc. Call
+ * it on a client's thread, on any server. Returns false where the locks cannot be read. */
 bool ls_table_locks_each_of(void *connection,
                             void (*fn)(void *ctx, const char *db, const char *table), void *ctx);
 /* As ls_table_locks_each(), on a client's thread and on any server. */

@@ -15,16 +15,17 @@
 #include "certification/traits/traits.h"
 #include "wsrep/base/hash.h"
 
-/* The whole description. After DDL it can wait as ls_foreign_keys_of() does. */
+/* Returns the table's traits with its links. After DDL it can wait as ls_foreign_keys_of() does. */
 struct ls_table_traits ls_table_traits_get(struct ls_piece schema, struct ls_piece table);
 
-/* Never waits, and leaves the links unknown. False: the table's definition cannot be read. A number
- * that is no index of the table, as the first byte of a row's digest may be, has nothing to trim.
- */
+/* Gets the table's traits without its links, and the shape of one index. It never waits. Returns
+ * false if the definition cannot be read. A number that is no index of the table, as the first byte
+ * of a row's digest may be, gets a shape with nothing to trim. */
 bool ls_table_traits_get_index(struct ls_piece schema, struct ls_piece table, uint8_t index_number,
                                struct ls_table_traits *traits, struct ls_key_shape *shape);
 
-/* The same for the table's AUTO_INCREMENT column. The number must be that of an index, or 0. */
+/* Gets the table's AUTO_INCREMENT column in the same way. The number must be that of an index, or
+ * 0. */
 bool ls_table_traits_get_id(struct ls_piece schema, struct ls_piece table, uint8_t index_number,
                             struct ls_id_column *id);
 

@@ -27,10 +27,12 @@ bool ls_unsynced_commit_omits_prepare(uintptr_t a, uintptr_t b, uintptr_t c);
 bool ls_unsynced_commit_is_possible(const struct ls_innodb *innodb);
 /* For this thread's transaction, from its entry into the commit order until it leaves. */
 void ls_unsynced_commit_ask(bool on);
-/* From now on, this function decides whether a certified transaction goes unprepared. */
+/* Whether this thread's certified transaction goes without InnoDB's prepare. */
 typedef bool ls_omits_prepares(void *ctx);
+/* Has that function decide for each certified transaction from now on. */
 void ls_unsynced_commit_watch_prepares(ls_omits_prepares *omits, void *ctx);
-/* Once, in the commit order: whether this thread's has, so that no recovery can commit it. */
+/* Returns whether this thread's transaction has gone unprepared, so that no recovery can commit it,
+ * and forgets that. Call it once, in the commit order. */
 bool ls_unsynced_commit_take_unprepared(void);
 
 #endif

@@ -22,7 +22,8 @@ void *ls_victim_connection(uint64_t trx_id);
 bool ls_victim_is(const void *connection);
 /* False: this server has not given out that id yet. */
 bool ls_victim_may_be_local(uint64_t trx_id);
-/* No transaction that has begun has this id or a higher one. UINT64_MAX: it cannot be read. */
+/* Returns an id above those of all transactions that have begun, or UINT64_MAX if it cannot be
+ * read. */
 uint64_t ls_victim_next_transaction_id(void);
 
 #endif
