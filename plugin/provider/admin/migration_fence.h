@@ -9,7 +9,7 @@
  * option, before that takes effect. dir is base_dir. */
 enum ls_rc ls_migration_fence_follow_option(const char *dir, const char *name, const char *value,
                                             struct ls_error *err);
-/* Fails while a stored fence holds. */
+/* Returns an error, so that the node does not connect, while a stored fence holds. */
 enum ls_rc ls_migration_fence_check_connect(const char *dir, struct ls_error *err);
 
 #endif

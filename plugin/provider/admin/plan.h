@@ -15,12 +15,12 @@ enum ls_rc ls_cluster_set_writer(struct ls_provider *p, struct ls_engine *e, con
  * whose it is. */
 enum ls_rc ls_cluster_set_turn(struct ls_provider *p, struct ls_engine *e, const char *value,
                                struct ls_error *err);
-/* cluster.transparent (rule 65). Returns when the change is ordered. e: NULL without a connection.
- */
+/* Orders a change of cluster.transparent, by rule 65 (the switch), and returns when it is ordered.
+ * `e` is NULL without a connection. An error also fails the client's statement. */
 enum ls_rc ls_cluster_set_transparent(struct ls_provider *p, struct ls_engine *e, const char *value,
                                       struct ls_error *err);
 
-/* The same for cluster.other_engines. */
+/* Orders a change of cluster.other_engines in the same way. */
 enum ls_rc ls_cluster_set_other_engines(struct ls_provider *p, struct ls_engine *e,
                                         const char *value, struct ls_error *err);
 

@@ -1,4 +1,5 @@
-/* The discarded commits that no operator has dismissed, and the file that lists them. No lock. */
+/* The list of the discarded commits that no operator has dismissed, and the text of its file. The
+ * caller locks. */
 #ifndef LS_PROVIDER_APPLY_DISCARDED_LIST_H
 #define LS_PROVIDER_APPLY_DISCARDED_LIST_H
 
@@ -27,16 +28,17 @@ struct ls_discarded_list {
 void ls_discarded_list_clear(struct ls_discarded_list *l);
 bool ls_discarded_list_is_dismissed(const struct ls_discarded_list *l,
                                     const struct ls_uuid *cluster, int64_t seqno);
-/* NULL: there is none. The pointer lasts until the next change of the list. */
+/* Returns the record of that commit, or NULL. The pointer lasts until the list changes. */
 struct ls_discarded_record *ls_discarded_list_find(const struct ls_discarded_list *l,
                                                    const struct ls_uuid *cluster, int64_t seqno);
-/* False: it is there already, or was dismissed. */
+/* Adds a copy of the record. Returns false if the list has it already, or it was dismissed. */
 bool ls_discarded_list_add(struct ls_discarded_list *l, const struct ls_discarded_record *r);
 void ls_discarded_list_remove(struct ls_discarded_list *l, struct ls_discarded_record *r);
-/* Removes the cluster's records up to the seqno, also future ones. False: that is no news. */
+/* Removes the cluster's records up to the seqno, also future ones. Returns false if they were
+ * dismissed already. */
 bool ls_discarded_list_dismiss(struct ls_discarded_list *l, const struct ls_gtid *upto);
 
-/* The text of the file, for free(); NULL: no memory. */
+/* Returns the text of the file, for free(), or NULL if memory is short. */
 char *ls_discarded_list_encode(const struct ls_discarded_list *l);
 /* Adds what the text has, which may be any bytes. False: some or all of it is corrupt. */
 bool ls_discarded_list_decode(struct ls_discarded_list *l, const char *text, size_t size);

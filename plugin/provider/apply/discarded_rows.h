@@ -23,7 +23,7 @@ struct ls_discarded_log {
     bool encrypts; /* new files need the newest key */
 };
 
-/* The seqno on which this record reports an error of its own sender; 0: it reports none. */
+/* Returns the seqno on which this record reports an error of its own sender, or 0. */
 int64_t ls_discarded_error_in(const struct ls_result *r);
 
 /* Whether the log has such a report by the process that wrote the commit. Its client then got an

@@ -1,4 +1,5 @@
-/* Decides what follows when the server cannot apply rows (rule 26), without clock or lock. */
+/* Decides what follows when the server cannot apply rows, for rule 26 (votes on errors). It uses no
+ * clock and no lock. */
 #ifndef LS_PROVIDER_APPLY_ERROR_RULE_H
 #define LS_PROVIDER_APPLY_ERROR_RULE_H
 
@@ -16,10 +17,10 @@ enum ls_error_cause {
  * the message. */
 enum ls_error_cause ls_error_cause_of(unsigned code, const char *message);
 
-/* Returns whether the error is known to come from a limit or a shortage, and never from damage. */
+/* Whether the error is known to come from a limit or a shortage, and never from damage. */
 bool ls_error_is_shortage(unsigned code, const char *message);
 
-/* Returns whether DDL is known to get the error from its node's disks, memory or limits. */
+/* Whether DDL is known to get the error from its node's disks, memory or limits. */
 bool ls_error_is_local_to_ddl(unsigned code, const char *message);
 
 /* Returns the cause that the server's report on a failed write-set shows. That lists warnings too,

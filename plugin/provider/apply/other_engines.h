@@ -1,6 +1,7 @@
-/* Applies rows outside InnoDB that the database may have already (rule 61). With log_bin a
- * write-set has those that a trigger or a function wrote. Nothing takes them back, so they are on
- * their origin since before it was ordered: at a replay, after a crash, and in a snapshot. */
+/* Applies rows outside InnoDB that the database may have already; see rule 61 (single sync). With
+ * log_bin a write-set has those that a trigger or a function wrote. No rollback takes them back, so
+ * they are on their origin before the write-set is ordered. They are therefore there already at a
+ * replay, after a crash, and in a snapshot (snapshots.h). */
 #ifndef LS_PROVIDER_APPLY_OTHER_ENGINES_H
 #define LS_PROVIDER_APPLY_OTHER_ENGINES_H
 
@@ -16,11 +17,11 @@ struct ls_trx;
 
 #define LS_TABLE_LIST_SIZE 400
 
-/* On the origin, for a complete write-set with such rows: stamps them if its transaction was open
- * during a snapshot (snapshots.h). It is then applied alone. */
+/* Stamps such rows with the seqno of a snapshot during which their transaction was open, if there
+ * was one. The write-set is then applied alone. Call it on the origin, for a complete write-set. */
 enum ls_rc ls_other_engines_stamp(struct ls_provider *p, struct ls_trx *trx, uint32_t *flags);
-/* For a replay, where they are certainly there. If it has any, points *data to a copy without them,
- * and returns that for ls_spill_free(). */
+/* Points *data to a copy without such rows, and returns the copy for ls_spill_free(); NULL if it
+ * has none. It is for a replay, where those rows are certainly there. */
 void *ls_other_engines_leave_out(wsrep_buf_t *data);
 
 /* Whether a snapshot that was made at a seqno up to `upto` may have rows of this write-set. */
@@ -42,13 +43,17 @@ struct ls_other_engines {
     char doubted[LS_TABLE_LIST_SIZE];
 };
 
-/* One of these, and the last, go around the applying of such a write-set. All earlier seqnos are
- * applied. The first is for a node, and the second for a restore. */
+/* Prepares a node to apply a write-set whose rows outside InnoDB may be there: sets
+ * slave_exec_mode=IDEMPOTENT, and has rows without a key deleted first where they can be there. All
+ * earlier seqnos must be applied. */
 struct ls_other_engines ls_other_engines_begin(struct ls_provider *p, const struct ls_remote *r,
                                                uint32_t flags);
+/* Prepares a restore's server in the same way, and always has rows without a key deleted first. */
 struct ls_other_engines ls_other_engines_begin_again(struct ls_piece events);
-/* The same after a failed attempt (retry.h). It does nothing if all rows are in InnoDB. */
+/* Prepares another attempt after a failed one (retry.h). It does nothing if all rows are in
+ * InnoDB. */
 struct ls_other_engines ls_other_engines_begin_retry(struct ls_piece events);
+/* Restores slave_exec_mode and frees o->events. Call it after the write-set is applied. */
 void ls_other_engines_end(struct ls_other_engines *o);
 
 #endif

@@ -1,13 +1,12 @@
-/* Applies rows again after an error that says nothing about the data (rule 26). The server has
- * rolled them back, and orders an empty transaction in their place. That one stores no position and
- * does not pass the commit order, so the node is stalled until an attempt succeeds.
- * So it is with DDL that has changed nothing (ddl/local_failure.h).
+/* Applies rows again after an error that says nothing about the data; see rule 26 (votes on
+ * errors). The server has rolled them back, and orders an empty transaction in their place. That
+ * one stores no position and does not pass the commit order, so the node is stalled until an
+ * attempt succeeds. DDL that has changed nothing is repeated in the same way (ddl/local_failure.h).
  *
  *     do {
  *         ls_retry_begin(&retry);
  *         the server applies the rows, and calls the commit order, which asks this file
- *     } while (ls_retry_end(p, &retry));
- */
+ *     } while (ls_retry_end(p, &retry)); */
 #ifndef LS_PROVIDER_APPLY_RETRY_H
 #define LS_PROVIDER_APPLY_RETRY_H
 
@@ -36,25 +35,26 @@ struct ls_retry {
 
 /* Begins an attempt on this thread. */
 void ls_retry_begin(struct ls_retry *r);
-/* Ends it. Returns true, after a pause, if another must follow. If the node shuts down or
+/* Ends the attempt. Returns true, after a pause, if another must follow. If the node shuts down or
  * disconnects first, it applies nothing from this seqno on, and keeps its position. */
 bool ls_retry_end(struct ls_provider *p, struct ls_retry *r);
 
-/* Returns whether the cluster has decided that this statement fails, and changes no node. */
+/* Whether the cluster has decided that this statement fails, and changes no node. */
 bool ls_retry_is_voted_down(const struct ls_retry *r);
 
 /* Returns true if this thread's attempt will be repeated, and then keeps the server from storing a
  * position. Call it when the server enters the commit order. */
 bool ls_retry_withholds_position(void);
-/* Returns true if the error is that attempt's, whose seqno must then not pass. Call it when the
- * server leaves the commit order. */
+/* Whether this error belongs to an attempt that will be repeated, whose seqno must then not pass.
+ * Call it when the server leaves the commit order. */
 bool ls_retry_takes_error(const wsrep_buf_t *error);
 /* Returns true if this seqno follows one that the node has stopped applying, and then keeps the
- * server from storing it. The commit must fail. Call it when that has its turn. */
+ * server from storing it. The commit must fail. Call it when the commit has its turn in the
+ * order. */
 bool ls_retry_bars_commit(struct ls_provider *p, int64_t seqno);
 
-/* Returns whether the error of this thread's rows depends on the data. If not, and they cannot be
- * applied again, the node leaves for an SST without a vote. */
+/* Whether the error of this thread's rows depends on the data, and so goes to the vote. If not, and
+ * they cannot be applied again, the node leaves for an SST without a vote. */
 bool ls_retry_leaves_to_vote(struct ls_provider *p, int64_t seqno, const wsrep_buf_t *error);
 
 #endif

@@ -1,6 +1,7 @@
-/* A backup, an SST or a disk snapshot has the rows that open transactions have written outside
- * InnoDB, and gets them again from the log. Only their origin knows which transactions those are,
- * so it stamps the rows with the seqno of the snapshot (plugin/binlog/row_heads.h). */
+/* Remembers when snapshots were made of this server. A *snapshot* is a backup, an SST or a copy of
+ * the disk. It has the rows that open transactions have written outside InnoDB, and gets them again
+ * from the log. Only their origin knows which transactions those are, so it stamps the rows with
+ * the seqno of the snapshot (plugin/binlog/row_heads.h). */
 #ifndef LS_PROVIDER_APPLY_SNAPSHOTS_H
 #define LS_PROVIDER_APPLY_SNAPSHOTS_H
 
@@ -24,10 +25,11 @@ struct ls_snapshots {
     size_t count;
 };
 
-/* Before the server accepts clients. It ends with the storage engines. */
+/* Notes each snapshot in `s` from now on, until the storage engines end. Call it before the server
+ * accepts clients. */
 void ls_snapshots_watch(struct ls_snapshots *s, struct ls_monitor *apply_order);
-/* The seqno of the first snapshot during which this local transaction was open, or a lower one.
- * LS_SEQNO_UNDEFINED: there was none. */
+/* Returns the seqno of the first snapshot during which this local transaction was open, or a lower
+ * one. LS_SEQNO_UNDEFINED: there was none. */
 int64_t ls_snapshots_first_during(struct ls_snapshots *s, uint64_t trx_id);
 
 #endif

@@ -41,18 +41,21 @@ void ls_votes_retract(struct ls_provider *p, const struct ls_entry *e);
 void ls_votes_applied(struct ls_provider *p);
 /* Whether the cluster has decided that this write-set, which is not applied yet, failed. */
 bool ls_votes_failed(struct ls_provider *p, int64_t seqno);
-/* The same, and gives the value of that error. */
+/* Answers like ls_votes_failed(), and sets *result to the value of that error if it returns
+ * true. */
 bool ls_votes_failed_with(struct ls_provider *p, int64_t seqno, uint64_t *result);
 /* Whether it has decided so, or the log has a node's error on it and no result yet. */
 bool ls_votes_disputed(struct ls_provider *p, int64_t seqno);
-/* For a statement that stalls this node: votes as its origin has, if that has failed too and no
- * node has reported success in time. Returns whether it has, and the result is still to come. */
+/* Votes as the origin has on a statement that stalls this node, if the origin has failed too and no
+ * node has reported success in time. Returns whether this node has voted and the result is still to
+ * come. */
 bool ls_votes_second_origin(struct ls_provider *p, int64_t seqno, const struct ls_uuid *origin);
 /* A write-set that has failed for the cluster is not applied, and counts as having failed here too.
  */
 void ls_votes_skip(struct ls_provider *p, int64_t seqno);
-/* Before its seqno passes: a certified fragment of this node is rolled back with its stream. The
- * other nodes apply it first, and may fail on the rows that have aborted it here. */
+/* Notes that a certified fragment of this node is rolled back with its stream. The other nodes
+ * apply it first, and may fail on the rows that have aborted it here. Call it before its seqno
+ * passes. */
 void ls_votes_note_dropped(struct ls_provider *p, int64_t seqno);
 /* For a write-set that failed on this node and holds the commit order. Waits for the result. True:
  * it failed for the cluster too. Otherwise this node leaves, unless it must repeat it. */

@@ -63,7 +63,7 @@ enum ls_ddl_next ls_ddl_run_end(struct ls_provider *p, struct ls_ddl_run *r,
                                 const struct ls_ddl_ending *e);
 
 /* Returns the error that the statement will have here for lack of a table; 0: none, or unknown. An
- * applier that cannot see errors asks before the execution. */
+ * applier that cannot see errors calls it before the execution. */
 unsigned ls_ddl_foresee_missing_table(const struct ls_provider *p, const struct ls_ddl_run *r);
 
 /* Whether this error leaves the node with the definitions and rows that success would have left. It

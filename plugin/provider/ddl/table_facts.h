@@ -13,7 +13,7 @@ unsigned ls_table_facts_read(const struct ls_table_name *name, enum ls_patience 
 
 #define LS_ENGINE_NAME_SIZE 65
 
-/* The table's storage engine; "": it does not exist, or cannot be read. */
+/* Writes the table's storage engine, or "" if the table does not exist or cannot be read. */
 void ls_table_facts_engine(const struct ls_table_name *name, char out[LS_ENGINE_NAME_SIZE]);
 
 /* Returns the table's indexes for ls_ignored_keys_rewrite(), in UTF-8 and for free(); or NULL. */

@@ -13,8 +13,8 @@ wsrep_status_t ls_restore_order_enter(wsrep_t *self, const wsrep_ws_handle_t *ha
                                       const wsrep_trx_meta_t *meta);
 wsrep_status_t ls_restore_order_leave(wsrep_t *self, const wsrep_ws_handle_t *handle,
                                       const wsrep_trx_meta_t *meta, const wsrep_buf_t *error);
-/* Gives the stand-in to each storage engine that needs it, or else ends the feed. No statement may
- * be running. */
+/* Gives a stand-in to each storage engine that needs one (mariadb/hooks/stand_in.h). If that fails,
+ * ends the feed and returns false. No statement may be running. */
 bool ls_restore_confine(struct ls_provider *p);
 
 #endif

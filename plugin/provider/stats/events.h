@@ -14,7 +14,8 @@ json_t *ls_event_long_ddl(struct ls_provider *p);
 json_t *ls_event_ddl_mismatches(struct ls_provider *p);
 /* The first ones, as many as a status variable holds. *count: all. */
 json_t *ls_event_ddl_differences(struct ls_provider *p, size_t *count);
-/* The oldest commits that votes have discarded, as a new array. *count: all of them. */
+/* Returns the oldest commits that votes have discarded, as a new array, and sets *count to the
+ * number of all. */
 json_t *ls_event_discarded(struct ls_provider *p, size_t *count);
 
 #endif

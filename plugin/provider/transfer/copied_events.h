@@ -1,5 +1,5 @@
-/* An SST copies the donor's events with their status, and the server disables them only if its
- * server_id differs. This disables them in any case, before the node takes statements. */
+/* Disables the events that an SST has brought, before the node takes statements. An SST copies the
+ * donor's events with their status, and the server disables them only if its server_id differs. */
 #ifndef LS_PROVIDER_TRANSFER_COPIED_EVENTS_H
 #define LS_PROVIDER_TRANSFER_COPIED_EVENTS_H
 
@@ -7,9 +7,11 @@
 
 struct ls_provider;
 
-/* Before an SST is recorded as complete. It outlasts a crash. */
+/* Records on disk that the events must be disabled. Call it before an SST is recorded as
+ * complete. */
 void ls_copied_events_note(struct ls_provider *p, const struct ls_uuid *cluster);
-/* Once the storage engines are up. It does nothing unless an SST was noted. */
+/* Disables the events if that is recorded, and removes the record. Call it once the storage engines
+ * are up. */
 void ls_copied_events_disable(struct ls_provider *p);
 
 #endif

@@ -102,7 +102,7 @@ struct ls_build *ls_builds_use(struct ls_provider *p, int64_t seqno, const struc
 void ls_builds_release(struct ls_provider *p, struct ls_build *b);
 /* Sets this node's part, and reports it at once. The caller is a user. */
 void ls_builds_report(struct ls_provider *p, struct ls_build *b, enum ls_build_part part);
-/* The same for `is_held_up`. */
+/* Sets `is_held_up`, and reports a change at once if this node is ready. The caller is a user. */
 void ls_builds_hold_up(struct ls_provider *p, struct ls_build *b, bool is_held_up);
 /* Kills the statements of dropped builds. */
 void ls_builds_interrupt(struct ls_provider *p);

@@ -20,12 +20,15 @@ struct ls_build_holders {
     int64_t pause_us;  /* no attempt is made before it */
 };
 
-/* Returns whether the last step should wait. Call it often, without the provider's `lock`. */
+/* Whether the last step should wait, for a holder or after a failed attempt. Call it often, without
+ * the provider's `lock`. */
 bool ls_build_holders_block(struct ls_build_holders *h, const struct ls_build *b);
-/* At the start of an attempt: whether a session has a child's lock, for which InnoDB would wait
- * without a limit. Ask before taking the table's lock, which cannot be given back. */
+/* Whether the table has children, and a session that cannot be aborted has a lock on it or on one
+ * of them. InnoDB would wait for a child's lock without a limit. Call it at the start of an
+ * attempt, before taking the table's lock, which cannot be given back. */
 bool ls_build_holders_remain(const struct ls_build_holders *h, const struct ls_build *b);
-/* An attempt has failed: any session that has a lock on the table may be the cause. */
+/* Makes the build wait for all sessions that have a lock on the table now, and for at least a
+ * second. Call it after a failed attempt, which any of them may have caused. */
 void ls_build_holders_suspect_all(struct ls_build_holders *h, const struct ls_build *b);
 void ls_build_holders_free(struct ls_build_holders *h);
 

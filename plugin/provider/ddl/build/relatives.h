@@ -19,7 +19,7 @@ struct ls_build_relatives {
     bool are_unknown; /* so any table may be one */
 };
 
-/* Returns those of the tables in a statement's note, or only of the first one. Waits as
+/* Returns the relatives of the tables in a statement's note, or only of the first one. Waits as
  * ls_foreign_keys_of() does. */
 struct ls_build_relatives ls_build_relatives_of(wsrep_buf_t note, bool only_first);
 /* Whether the table may be one of them. Never waits. */

@@ -27,12 +27,14 @@ void ls_origin_build_keep_events(struct ls_piece events);
  * table. For one that may not, records why commits will wait. Call it as the statement begins. */
 void ls_origin_build_begin(struct ls_provider *p, const struct ls_local_toi *t,
                            const wsrep_key_t *keys, size_t count);
-/* Returns, in to_execute_end, whether the statement only leaves the order to build its table. */
+/* Whether the server calls to_execute_end only because the statement leaves the order to build its
+ * table. */
 bool ls_origin_build_is_leaving(void);
-/* Returns, in to_execute_end, whether the statement abandons an attempt at its last step, and will
- * be ordered again. */
+/* Whether the server calls to_execute_end because the statement abandons an attempt at its last
+ * step, and will be ordered again. */
 bool ls_origin_build_is_retreating(void);
-/* Returns, in to_execute_start, the statement that is back from its build, or else NULL. */
+/* Returns the statement if the server calls to_execute_start because it is back from its build, and
+ * else NULL. */
 const struct ls_origin_build_statement *ls_origin_build_returning(void);
 /* Checks a returning statement before it is ordered, and again with has_turn when nothing can stop
  * it any more. Returns false, with the client's error set, if its build was dropped or its client

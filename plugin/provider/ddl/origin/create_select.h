@@ -4,7 +4,8 @@
 
 #include <stdbool.h>
 
-/* Checks this thread's CREATE TABLE before it begins. True: the client's error is set. */
+/* Checks this thread's CREATE TABLE before it begins. Returns true, with the client's error set, if
+ * it must not run. */
 bool ls_create_select_refuses(void);
 
 #endif

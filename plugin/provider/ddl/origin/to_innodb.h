@@ -11,8 +11,9 @@
 /* Intercepts CREATE TABLE from now on. ls_statement_session_init() must have succeeded. */
 void ls_to_innodb_start(void);
 
-/* Before each ALTER TABLE. True: it was refused or executed in another form, and *ok is its result.
- * catch_up() waits until this node has applied what it has received. */
+/* Applies cluster.other_engines to this thread's ALTER TABLE, before it begins. Returns true if it
+ * has refused the statement or executed it in another form; *ok is then its result. catch_up() must
+ * wait until this node has applied what it has received. */
 bool ls_to_innodb_alter(void (*catch_up)(void), bool *ok);
 
 /* Whether the table has the label of a converted one. It needs no hook. */

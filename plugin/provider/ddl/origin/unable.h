@@ -1,4 +1,5 @@
-/* Refuses a TOI statement for which a member's server lacks an ability (rule 70). */
+/* Refuses a TOI statement for which a member's server lacks an ability; see rule 70 (members whose
+ * servers differ). */
 #ifndef LS_PROVIDER_DDL_ORIGIN_UNABLE_H
 #define LS_PROVIDER_DDL_ORIGIN_UNABLE_H
 
@@ -8,8 +9,8 @@
 struct ls_provider;
 
 /* Checks that all other members can apply these events, which are as they would be sent, and that
- * this server can do what cluster.transparent promises for them. True: the statement must not be
- * ordered, and the client's error is set. */
+ * this server can do what cluster.transparent promises for them. Returns true, with the client's
+ * error set, if the statement must not be ordered. */
 bool ls_unable_refuses(struct ls_provider *p, const wsrep_key_t *keys, size_t count,
                        struct ls_piece events);
 

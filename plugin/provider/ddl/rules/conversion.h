@@ -4,6 +4,7 @@
 
 #include <stdbool.h>
 
+/* Whether this is one of the server's own schemas, whose tables are never converted. */
 bool ls_conversion_is_servers_schema(const char *db);
 
 /* Whether InnoDB can give this error for a definition that MyISAM, Aria or MEMORY takes. Any other

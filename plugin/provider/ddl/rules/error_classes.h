@@ -20,9 +20,10 @@ bool ls_refusal_misses_table(unsigned error);
 bool ls_refusal_is_of_existence(unsigned error);
 /* Whether it says that a table's rows do not fit a new definition. */
 bool ls_refusal_is_of_rows(unsigned error);
-/* A row lacks its foreign key's parent. */
+/* Whether it says that a row lacks its foreign key's parent. */
 bool ls_refusal_is_of_orphan(unsigned error);
-/* The statement was ended from outside, which a client would take for news of its own session. */
+/* Whether it says that the statement was ended from outside, which a client would take for news of
+ * its own session. */
 bool ls_refusal_is_of_kill(unsigned error);
 /* The binary log forbids such a function, as it does on other nodes with the same settings. */
 bool ls_refusal_is_of_function_body(unsigned error);

@@ -70,7 +70,7 @@ void ls_outcomes_note(struct ls_outcomes *all, struct ls_own_failure f);
  * was down. Call ls_outcomes_note() for the same seqno first. */
 void ls_outcomes_note_late(struct ls_outcomes *all, int64_t seqno);
 /* Queues a MISMATCH for each such error that no other node has reported by the time that the commit
- * cut passes it. cut: the last one that was delivered. */
+ * cut passes it. `cut` is the last one that was delivered. */
 void ls_outcomes_check_late(struct ls_outcomes *all, int64_t applied, int64_t cut);
 /* Records that a statement of this node's client has succeeded here. */
 void ls_outcomes_acknowledge(struct ls_outcomes *all, int64_t seqno);
@@ -85,7 +85,8 @@ struct ls_own_failure ls_outcomes_failure(const struct ls_outcomes *all, int64_t
 void ls_outcomes_queue(struct ls_outcomes *all, const struct ls_outcome *o);
 /* Returns the lowest seqno whose FAILED the log still lacks; 0: none. */
 int64_t ls_outcomes_first_unlogged(const struct ls_outcomes *all);
-/* Returns a queued outcome that is to be sent now; false: none. applied: this node's position. */
+/* Gets a queued outcome that is to be sent now, or returns false. `applied` is this node's
+ * position. */
 bool ls_outcomes_next_due(struct ls_outcomes *all, int64_t applied, int64_t now_us,
                           struct ls_outcome *out);
 /* Takes the log's next outcome, which follows the seqno `at`. Returns whether it is news: a

@@ -31,7 +31,7 @@ struct ls_named_lock_calls {
     /* Releases the lock. `is_single` says that the session releases no other one in the same
      * call. */
     void (*release)(void *ctx, void *lock, bool is_single);
-    /* *id is the holder's connection id, or 0. False: as LS_NAMED_FAILED. */
+    /* Sets *id to the holder's connection id, or 0. Returns false after a kill or an error. */
     bool (*find_holder)(void *ctx, const char *name, unsigned long *id);
     /* Copies the name of one of the cluster's locks that the session holds. False: it has none. */
     bool (*find_held)(void *ctx, char *name, size_t size);

@@ -1,5 +1,5 @@
-/* Has what mirror.h has found out. It is a header of its own, because mirror.c depends on the files
- * that read it. */
+/* What mirror.h has found out, for server.c and session.c. They cannot include that header, because
+ * mirror.c calls them. */
 #ifndef LS_PROVIDER_MARIADB_SERVER_MIRROR_FACTS_H
 #define LS_PROVIDER_MARIADB_SERVER_MIRROR_FACTS_H
 
