@@ -54,7 +54,9 @@ static const struct hook hooks[] = {
      .stage = LS_HOOKS_AT_INIT,
      .guarantees = LS_FOR_TABLES,
      .replaces = "`Sql_cmd_create_table::execute`",
-     .purpose = "With `cluster.transparent`, gives InnoDB to a new MyISAM, Aria or MEMORY table",
+     .purpose = "Converts or refuses a new MyISAM, Aria or MEMORY table, by "
+                "`cluster.other_engines`. Without `log_bin`, sends the table of an asynchronous "
+                "source's `CREATE TABLE ... SELECT`",
      .verified = "Exactly one slot of the exported virtual table has that exported function",
      .without = "Such a table is refused",
      .check = "transparent-tables"},
@@ -106,8 +108,9 @@ static const struct hook hooks[] = {
      .repeated = true,
      .guarantees = LS_FOR_REPLACE | LS_FOR_PURGE,
      .replaces = "`error_handler_hook`",
-     .purpose = "Notices a failed replacement, a failed fragment, a refused connection and a "
-                "killed purge thread. Carries out a refused `RELEASE_LOCK()`",
+     .purpose = "Notices an applier's errors, a failed replacement, a refused connection and a "
+                "killed purge thread. Carries out a refused `RELEASE_LOCK()`, and gives some "
+                "errors their real cause",
      .verified = "The variable is exported",
      .without = "DDL can stop InnoDB's purge, and a failed replacement can go unnoticed",
      .check = "purge"},
@@ -203,7 +206,7 @@ static const struct hook hooks[] = {
      .replaces = "`rnd_init`, `rnd_next`, `index_init` and `external_lock` of InnoDB's `handler`, "
                  "and the first two of a partitioned table's",
      .purpose = "Lets an applier search a table without a key from its last hit on",
-     .verified = "The series is 10.11 or 11.8, and four inherited functions stand at known "
+     .verified = "The server has a row in `series.h`, and four inherited functions stand at known "
                  "distances from these slots",
      .without = "Each row takes a scan from the table's start",
      .check = "row-search"},
@@ -276,7 +279,7 @@ static const struct hook hooks[] = {
      .replaces = "The server's import of `pwrite64`",
      .purpose = "Clears the first block of a redo log buffer once InnoDB has written it",
      .verified = "Exactly one slot of the program's read-only tables has the function's address, "
-                 "the series is from 10.11 to 11.8, and the build has been checked",
+                 "the server has a row in `series.h`, and the build has been checked",
      .without = "A crash recovery can apply old redo records again, as on a plain server",
      .check = "redo"},
 };
