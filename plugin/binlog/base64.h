@@ -5,10 +5,10 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* With the final zero. */
+/* The size of the text, with its final NUL. */
 #define LS_BASE64_SIZE(size) (((size) + 2) / 3 * 4 + 1)
 
-/* Returns the place of that zero. */
+/* Writes the bytes as base64, and returns the address of the final NUL. */
 char *ls_base64_encode(char *out, const uint8_t *bytes, size_t size);
 
 #endif

@@ -9,7 +9,7 @@
 void *ls_delete_first(struct ls_piece events,
                       bool (*is_wanted)(void *ctx, const struct ls_row_event *e), void *ctx,
                       size_t *copy_size);
-/* The same with those deletes alone. */
+/* Returns only those deletes, for ls_spill_free(), or NULL if none is wanted. */
 void *ls_delete_first_alone(struct ls_piece events,
                             bool (*is_wanted)(void *ctx, const struct ls_row_event *e), void *ctx,
                             size_t *size);

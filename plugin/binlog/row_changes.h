@@ -5,11 +5,12 @@
 #include "plugin/binlog/events.h"
 #include "wsrep/base/hash.h"
 
-/* For an UPDATE event and its table map. `columns` has a bit for each, and its last one stands for
- * all further ones. True also if the rows cannot be read, or lack the old value. */
+/* Whether an UPDATE event may change one of these columns; true also if its rows cannot be read, or
+ * lack the old value. `columns` has a bit for each column, and its last bit stands for all further
+ * ones. */
 bool ls_update_may_change(const struct ls_binlog_event *map, const struct ls_binlog_event *update,
                           uint64_t columns);
-/* The same for one column, from 0. */
+/* Whether an UPDATE event may change this one column, which is counted from 0. */
 bool ls_update_may_change_column(const struct ls_binlog_event *map,
                                  const struct ls_binlog_event *update, uint32_t column);
 /* Whether the new rows of an INSERT or UPDATE event come without some of their columns. */

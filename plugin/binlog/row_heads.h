@@ -1,4 +1,5 @@
-/* Changes the heads of row events in place, in ways that every server and release can read. */
+/* Changes the heads of row events in place, in ways that every server and release can read. A
+ * *stamp* is a seqno in such a head, which the server ignores (provider/apply/snapshots.h). */
 #ifndef LS_BINLOG_ROW_HEADS_H
 #define LS_BINLOG_ROW_HEADS_H
 
@@ -13,7 +14,8 @@ void *ls_row_heads_disable(struct ls_piece events, ls_row_event_test *is_wanted,
 /* Stamps the wanted events with a seqno that lies before their write-set's. */
 void ls_row_heads_stamp(void *events, size_t size, ls_row_event_test *is_wanted, void *ctx,
                         int64_t stamp);
-/* The stamp in the write-set with this seqno. False: it has none. */
+/* Gets the stamp from the events of the write-set with this seqno. Returns false if they have
+ * none. */
 bool ls_row_heads_read_stamp(struct ls_piece events, int64_t seqno, int64_t *stamp);
 
 #endif

@@ -14,9 +14,9 @@ struct ls_sequence_row {
     uint32_t time_s, server_id;
 };
 
-/* A table map, and a row with only those two columns. The server applies such a row as a SETVAL:
- * it never lowers the sequence, and takes no exclusive lock. Returns the size; 0: the type is no
- * integer, or a name is too long. */
+/* Writes a table map, and a row that has only `value` and `round`. The server applies such a row as
+ * a SETVAL: it never lowers the sequence, and takes no exclusive lock. Returns the size, or 0 if
+ * the type is no integer or a name is too long. */
 size_t ls_sequence_row_events(const struct ls_sequence_row *row,
                               uint8_t out[LS_SEQUENCE_EVENTS_MAX]);
 

@@ -30,7 +30,8 @@ struct ls_query_plan {
 /* Returns the size; 0: it needs more than `most`, which is at least LS_EVENT_MADE_MAX. */
 size_t ls_event_make_query(const struct ls_query_plan *q, uint8_t *out, size_t most);
 
-/* A short statement that leaves the applier's session as it is, apart from its time. */
+/* Writes the event of a short statement that leaves the applier's session as it is, apart from its
+ * time. Returns its size. */
 size_t ls_event_make_timed_query(uint32_t time_s, uint32_t microseconds, uint32_t server_id,
                                  const char *text, uint8_t *out);
 

@@ -1,4 +1,5 @@
-/* The time for which a former writer keeps its sessions, so that open transactions can end. */
+/* Decides how long a former writer keeps its sessions, so that open transactions can end. That time
+ * is its *grace*. */
 #ifndef LS_HEALTH_GRACE_H
 #define LS_HEALTH_GRACE_H
 

@@ -8,12 +8,13 @@
 struct ls_health;
 struct ls_health_recorder;
 
-/* It samples on a thread of its own. NULL, which is allowed below: no memory or no thread. */
+/* Starts a thread that records a sample every three seconds. Returns NULL if there is no memory or
+ * no thread; the functions below accept that. */
 struct ls_health_recorder *ls_health_recorder_start(const struct ls_health *h);
-/* After the sampler has ended. */
+/* Ends the thread, and frees the recorder. Call it after the sampler has ended. */
 void ls_health_recorder_stop(struct ls_health_recorder *r);
 
-/* The body of /history, for free(); NULL: no memory. */
+/* Returns the body of /history, for free(), or NULL if memory is short. */
 char *ls_health_recorder_render(struct ls_health_recorder *r, size_t *size);
 
 #endif

@@ -5,7 +5,7 @@
 #include "plugin/problems/facts.h"
 #include "plugin/problems/list.h"
 
-/* Every node that takes part shows it, so it is added once. */
+/* Adds a warning for such a change. Every node that takes part shows it, so it is added once. */
 void ls_problems_of_open_alter(struct ls_problems *p, const struct ls_facts *f);
 
 #endif

@@ -10,7 +10,8 @@
 
 /* Whether and how well it serves now. */
 void ls_problems_of_node(struct ls_problems *p, const struct ls_facts *f);
-/* What takes no node out of rotation: its certificate, its server, and the writer's moves. */
+/* Adds the problems that take no node out of rotation: those of its certificate and its server, and
+ * the writer's moves. */
 void ls_problems_of_setup(struct ls_problems *p, const struct ls_facts *f);
 /* DDL that blocks writes. Every node shows it, so it is added once. The last step of a build is
  * added for each node that is late with it. */

@@ -8,8 +8,9 @@
 /* Returns "MyISAM", "Aria" or "MEMORY" for any name of these storage engines, or else NULL. */
 const char *ls_engines_convertible(const char *name, size_t len);
 
-/* The table option that tells a converted table. InnoDB ignores it, and no real row is that long.
- * As part of the definition it follows the table into every copy, dump and binary log. */
+/* The *label* is the table option by which a converted table is known. InnoDB ignores it, and no
+ * real row is that long. As part of the definition it follows the table into every copy, dump and
+ * binary log. */
 #define LS_ENGINES_LABEL_NUMBER 1266000000U
 #define LS_ENGINES_LABEL_TEXT "1266000000"
 #define LS_ENGINES_LABEL "AVG_ROW_LENGTH=" LS_ENGINES_LABEL_TEXT
@@ -24,9 +25,9 @@ struct ls_engines_conversion {
     bool needs_rewording;     /* InnoDB needs more changes than the name of the table's engine */
 };
 
-/* For CREATE TABLE and ALTER TABLE, unless the table is created as temporary. Options that InnoDB
- * refuses or takes in another sense get their defaults. The table gets the label, and
- * a new one loses USING HASH. Foreign keys are left to ignored_keys.h. */
+/* Rewords a CREATE TABLE or ALTER TABLE for InnoDB, unless the table is created as temporary.
+ * Options that InnoDB refuses or takes in another sense get their defaults. The table gets the
+ * label, and a new one loses USING HASH. Foreign keys are left to ignored_keys.h. */
 struct ls_engines_conversion ls_engines_convert(const struct ls_sql_text *text,
                                                 const char *default_engine);
 

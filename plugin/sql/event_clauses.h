@@ -19,7 +19,7 @@ struct ls_event_clauses {
     struct ls_sql_name new_name; /* of RENAME TO */
 };
 
-/* False: it is another statement. */
+/* Reads those clauses into *out. Returns false for any other statement. */
 bool ls_event_clauses_read(const struct ls_statement *st, struct ls_event_clauses *out);
 
 #endif

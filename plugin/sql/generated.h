@@ -5,7 +5,8 @@
 
 #include "plugin/sql/lexer.h"
 
-/* Returns the sql_mode in which such a text of a session with this one means what was printed. */
+/* Returns the sql_mode under which such a text must be parsed, given that of the session in which
+ * the server has printed it. */
 uint64_t ls_generated_sql_mode(uint64_t of_session);
 
 /* Whether it creates a permanent table from a list of columns alone. */

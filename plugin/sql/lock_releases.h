@@ -17,9 +17,9 @@ struct ls_lock_release {
     char name[LS_LOCK_RELEASE_NAME_SIZE]; /* of LS_RELEASE_NAMED */
 };
 
-/* Returns the calls of the text's first statement and their number, if that is a SELECT, DO or SET
- * of user variables which consists of such calls, with at most a conversion of their results.
- * Returns 0 for any other statement. */
+/* Reads the calls of the text's first statement into `out`, and returns their number. That
+ * statement must be a SELECT, a DO, or a SET of user variables, and consist of such calls with at
+ * most a conversion of their results. Returns 0 for any other statement. */
 size_t ls_lock_releases_read(const struct ls_sql_text *text,
                              struct ls_lock_release out[LS_LOCK_RELEASES_MAX]);
 

@@ -1,5 +1,5 @@
-/* Recognizes the statements that a plain server's applier refuses although their origin has
- * accepted them. The text may be any bytes. */
+/* Recognizes the statements that the applier of a server without patches refuses although their
+ * origin has accepted them. The text may be any bytes. */
 #ifndef LS_SQL_NEEDS_H
 #define LS_SQL_NEEDS_H
 
@@ -9,7 +9,7 @@
  * the default. */
 bool ls_needs_cached_sequence(const struct ls_sql_text *text);
 
-/* For CREATE or ALTER FUNCTION: whether a server with a binary log accepts it only under
+/* Whether a server with a binary log accepts this CREATE or ALTER FUNCTION only under
  * log_bin_trust_function_creators. */
 bool ls_needs_trusted_creator(const struct ls_sql_text *text);
 

@@ -77,7 +77,7 @@ bool ls_statement_exchanges(const char *text, size_t len);
 /* Whether it looks up columns of tables that its certification keys do not name: it defines a view,
  * or grants privileges on columns. It errs on the side of yes. */
 bool ls_statement_reads_definitions(const char *text, size_t len);
-/* For CREATE TABLE: false only if it takes no other table's definition. */
+/* Whether this CREATE TABLE may take another table's definition. False is certain. */
 bool ls_statement_may_be_like(const char *text, size_t len);
 
 /* The length without an ending of LS_STATEMENT_OWN_ALGORITHM. */

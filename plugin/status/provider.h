@@ -16,7 +16,8 @@ int status_each_further_value(void (*fn)(void *ctx, const char *name, const char
 int status_each_row(enum lockstep_rows which,
                     void (*fn)(void *ctx, const char *name, const char *value), void *ctx);
 int status_announce_health_port(unsigned port);
-/* Also passes the addresses on, as lockstep_proxies_fn, if the provider takes them. */
+/* Tells the provider that a proxy has checked /writer. Also passes the proxies' addresses on, as
+ * lockstep_proxies_fn, if the provider takes them. */
 int status_note_proxy_check(const char *addresses);
 
 #endif

@@ -30,7 +30,7 @@ struct ls_clients {
 enum ls_ctl_exit ls_clients_await(struct ls_ctl_node *n, const struct ls_clients_wait *w,
                                   struct ls_clients *left);
 
-/* On a node that has just ceased to be the writer, closes the connections of a proxy's write port,
+/* Closes the connections of a proxy's write port on a node that has just ceased to be the writer,
  * each between two of its transactions, before the proxy cuts them. Adds their number to *closed,
  * and sets *busy to the number of those that were never idle. False: see n->error. */
 bool ls_clients_hand_over(struct ls_ctl_node *n, int64_t *closed, int64_t *busy);

@@ -4,8 +4,8 @@
 
 #include "plugin/ctl/cluster/cluster.h"
 
-/* A new array, by seqno, of {seqno, node, what, time, files: [{node, path}]}. *unlisted, which may
- * be NULL: the most commits that a node counts beyond its list. */
+/* Returns a new array of {seqno, node, what, time, files: [{node, path}]}, sorted by seqno. Sets
+ * *unlisted, unless that is NULL, to the most commits that a node counts beyond its list. */
 json_t *ls_ctl_discarded(const struct ls_ctl_cluster *c, int64_t *unlisted);
 
 #endif

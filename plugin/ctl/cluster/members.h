@@ -45,7 +45,7 @@ void ls_ctl_members_free(struct ls_ctl_members *all);
 json_t *ls_ctl_members(const struct ls_ctl_node *n);
 
 bool ls_ctl_member_is_arbitrator(const json_t *member);
-/* The name of the writer as this node knows it; "": there is none. */
+/* Returns the name of the writer as this node knows it, or "" if there is none. */
 const char *ls_ctl_writer_name(const struct ls_ctl_node *n);
 bool ls_ctl_is_replica(const struct ls_ctl_node *n);
 /* Whether the node lists itself as a member that does not vote yet. */

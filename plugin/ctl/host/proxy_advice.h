@@ -4,8 +4,9 @@
 
 #include "plugin/ctl/cluster/node.h"
 
-/* n is the new node, connected, and host its address. */
+/* Prints how to add the new node n, which is connected and has this address, to each proxy. */
 void ls_proxy_advise_addition(const struct ls_ctl_node *n, const char *host);
+/* Prints how to take the node with this name out of each proxy. */
 void ls_proxy_advise_removal(const char *name);
 
 #endif

@@ -15,10 +15,12 @@ char *ls_tested_server_path(const struct ls_ctl_node *n);
 json_t *ls_tested_server_read(const char *path);
 enum ls_rc ls_tested_server_write(const char *path, const json_t *results, struct ls_error *err);
 
-/* Tell this host's providers whether they may run the hook redo-write on the build with this ID. */
+/* Allows this host's providers to run the hook redo-write on the build with this ID. */
 enum ls_rc ls_checked_build_add(const char *build, struct ls_error *err);
+/* Takes that permission back. */
 enum ls_rc ls_checked_build_remove(const char *build, struct ls_error *err);
-/* Tells them for which guarantees they may patch it. lines: a name in each, or "" for none. */
+/* Records for which guarantees this host's providers may patch that build. `lines` has one name a
+ * line, or is "" for none. */
 enum ls_rc ls_checked_build_admit(const char *build, const char *lines, struct ls_error *err);
 
 #endif

@@ -1,11 +1,11 @@
 /* Adds the keys by which certification finds the conflicts of an open stream that the server's keys
  * miss. certification/README.md gives the reasons, and certification/order/order.h the rules.
  *
- *   claim   An exclusive key on a table. A fragment that has it conflicts with each concurrent
- *           write to that table.
- *   mark    A key for a table and the stream's node. A fragment has it exclusively, and a write
- *           that must not pass it has a shared key for each node. So marks never conflict with each
- *           other, and neither do the writes that look for them. */
+ * An *exclusive table key* makes a fragment conflict with each concurrent write to that table.
+ *
+ * A *presence key* names a table and the stream's node. A fragment has it exclusively, and a write
+ * that must not pass the stream has a shared one for each node. So presence keys of fragments never
+ * conflict with each other, and neither do the writes that look for them. */
 #ifndef LS_PROVIDER_CLIENT_STREAM_CLAIMS_H
 #define LS_PROVIDER_CLIENT_STREAM_CLAIMS_H
 

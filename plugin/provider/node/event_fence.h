@@ -1,6 +1,6 @@
-/* A mutex between replicated statements on events and the aligner (events/aligner.h), which changes
- * the events' status on this node alone; see rule 68 (scheduled events). Without it the aligner
- * could write back a status that a statement has changed since it was read. */
+/* The mutex between replicated statements on events and the aligner (events/aligner.h), which
+ * changes the events' status on this node alone; see rule 68 (scheduled events). Without it the
+ * aligner could write back a status that a statement has changed since it was read. */
 #ifndef LS_PROVIDER_NODE_EVENT_FENCE_H
 #define LS_PROVIDER_NODE_EVENT_FENCE_H
 

@@ -9,8 +9,8 @@
  *
  * lockstep-source.dat holds the token, and in place of a seqno an enum ls_source_doubt.
  *
- * To *tag* a write-set is to add those keys. A *bar* is a GTID up to which the cluster is known to
- * have the source's transactions. The *doubt* says how far the stored position can be trusted. */
+ * A *bar* is a GTID up to which the cluster is known to have the source's transactions. The *doubt*
+ * says how far the stored position can be trusted. */
 #ifndef LS_PROVIDER_NODE_SOURCE_POSITION_H
 #define LS_PROVIDER_NODE_SOURCE_POSITION_H
 
@@ -42,25 +42,26 @@ void ls_source_position_clear_doubt(void);
  * until a later one comes or gtid_slave_pos is emptied. */
 void ls_source_position_bar(struct ls_server_gtid applied);
 
-/* Tags a write-set that ends a source's transaction, and does nothing for any other. Call it last.
- * Returns false, with the statement's error set, if the write-set must not be sent: above all if
- * the cluster has that transaction already. */
+/* Attaches the two keys to a write-set that ends a source's transaction, and does nothing for any
+ * other. Call it last. Returns false, with the statement's error set, if the write-set must not be
+ * sent: above all if the cluster has that transaction already. */
 bool ls_source_position_mark(struct ls_ws_builder *b);
 
-/* Gets the source's GTID from a write-set that this node has tagged. Returns false for any
+/* Gets the source's GTID from a write-set that has this node's token. Returns false for any
  * other. */
 bool ls_source_position_find(const struct ls_ws_view *view, struct ls_server_gtid *out);
 /* Writes the position of a write-set that an applier commits. Call it when all earlier write-sets
  * are applied. For rows, call it before it is applied itself: after a crash in between the log
  * applies the rows again, whereas in the other order the position would be lost. */
 void ls_source_position_applied(struct ls_server_gtid gtid);
-/* Writes the position before this write-set is replayed, if this node has tagged it. */
+/* Writes the position before this write-set is replayed, if it has this node's token. */
 void ls_source_position_replays(const struct ls_ws_view *view);
-/* Writes the position of the DDL statement that this thread has last tagged, which has succeeded.
- * The server would do that only once the statement counts as complete after a crash. */
+/* Writes the position of the DDL statement to which this thread has last attached the keys, and
+ * which has succeeded. The server would do that only once the statement counts as complete after a
+ * crash. */
 void ls_source_position_executed(void);
-/* Writes the position of the transaction that this thread has last tagged and committed, in place
- * of the server. Returns false if the thread's last write-set was not tagged. */
+/* Writes the position of the transaction that this thread has last committed, in place of the
+ * server. Returns false if the thread's last write-set did not get the keys. */
 bool ls_source_position_make_up(void);
 
 #endif

@@ -1,13 +1,13 @@
 /* Decides which values of a sequence belong to which node, for rule 67 (sequences). Pure.
  *
- *   mark         The position in a sequence's row from which on no value has been handed out.
- *   reservation  A write-set that raises the mark to a given point. Reservations do not conflict.
- *   range        Values that only one node hands out.
- *   number       A value, mapped onto unsigned integers that rise as the sequence advances.
+ * - The *ceiling* is in a sequence's row: no value from there on has been handed out.
+ * - A *reservation* is a write-set that raises the ceiling. Reservations do not conflict.
+ * - A *range* has values that only one node hands out.
+ * - A value's *number* maps it onto unsigned integers that rise as the sequence advances.
  *
- * The origin of a reservation gets the values between the highest mark before it in the log and its
- * own point, which may be none. So all ranges are disjoint, and below the mark in any later copy of
- * the row. */
+ * The origin of a reservation gets the values between the highest earlier ceiling in the log and
+ * the new one, which may be none. So all ranges are disjoint, and below the ceiling in any later
+ * copy of the row. */
 #ifndef LS_PROVIDER_ORDER_RANGES_H
 #define LS_PROVIDER_ORDER_RANGES_H
 

@@ -8,7 +8,7 @@
 /* It reads the archive back. An array of {"warning": boolean, "text"} for json_decref(); empty
  * without an archive. n is a node of the primary component. */
 json_t *ls_archive_findings(const struct ls_ctl_node *n);
-/* The same as problems. Findings without a warning are reused for that long. */
+/* Adds those findings to a list of problems. Findings without a warning are reused for reuse_us. */
 void ls_archive_add_problems(struct ls_problems *p, const struct ls_ctl_node *n, int64_t reuse_us);
 
 #endif

@@ -45,11 +45,11 @@ enum ls_rc ls_ancestry_relate(const struct ls_ancestry *own, const struct ls_tim
  * is set to the archive's seqno if that rises after a fork. */
 bool ls_ancestry_has_forked(const struct ls_archive *a, const struct ls_ctl_node *n,
                             int64_t *grown_to);
-/* After a fork: whether n's log has the newest backup and the newest timeline lacks it, so that an
- * archiver will begin a timeline with it. */
+/* Whether n's log has the newest backup and the newest timeline lacks it, so that an archiver will
+ * begin a timeline with it. Call it after a fork. */
 bool ls_ancestry_has_new_base(const struct ls_archive *a, const struct ls_ctl_node *n);
-/* LS_E_EXISTS if it has forked, and still grows, as when n is of a copy of a cluster's disks. After
- * a fork it watches for some seconds. */
+/* Returns LS_E_EXISTS if the archive's log has forked from n's and still grows, as when n runs on a
+ * copy of another cluster's disks. After a fork it watches for some seconds. */
 enum ls_rc ls_ancestry_check_rival(const struct ls_archive *a, const struct ls_ctl_node *n,
                                    struct ls_error *err);
 

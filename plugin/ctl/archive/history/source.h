@@ -34,13 +34,13 @@ struct ls_source {
 /* By the options, else by a local server (n may be NULL or not connected), else by the server's
  * option files. */
 struct ls_source ls_source_find(const struct ls_ctl_node *n);
-/* The same without --from. */
+/* Finds the source like ls_source_find(), but ignores --from. */
 struct ls_source ls_source_of_node(const struct ls_ctl_node *n);
 /* In place of that, for a --from that is a bucket: fetches a part of its newest timeline. Prints
  * what is wrong. Free it in any case. */
 enum ls_ctl_exit ls_source_fetch(const struct ls_mirror_wish *wish, struct ls_source *out);
 bool ls_source_is_bucket(void);
-/* --from names a file, as that of a discarded commit. */
+/* Whether --from names a file, such as that of a discarded commit. */
 bool ls_source_is_excerpt(void);
 void ls_source_free(struct ls_source *s);
 

@@ -20,11 +20,11 @@ struct ls_cluster_settings {
     enum ls_engine_policy other_engines; /* known whenever that is */
 };
 
-/* Returns those of a configuration, which has no members if it is unknown. */
+/* Returns the settings in a configuration. They are unknown if it has no members. */
 struct ls_cluster_settings ls_cluster_settings_of(const struct ls_config *c);
-/* Adds them to a backup's record. */
+/* Adds the settings to a backup's record. */
 void ls_cluster_settings_record(const struct ls_cluster_settings *s, json_t *record);
-/* Returns those of a backup's record. Release 0.6.0 and earlier have recorded none. */
+/* Returns the settings in a backup's record. Release 0.6.0 and earlier have recorded none. */
 struct ls_cluster_settings ls_cluster_settings_recorded(const json_t *record);
 
 #endif

@@ -35,16 +35,16 @@ void ls_ddl_outcomes_free(struct ls_ddl_outcomes *all);
 /* Whether a TOI statement has failed for its client or by a vote, and the user has not accepted it.
  */
 bool ls_ddl_outcomes_must_fail(const struct ls_rulings *r, const struct ls_transaction *t);
-/* An error that says why the statement's result may differ from the cluster's, and asks the user to
- * decide. If the user has accepted it, a warning. */
+/* Returns an error that says why the statement's result may differ from the cluster's, and asks the
+ * user to decide. If the user has accepted the statement, it only prints a warning. */
 enum ls_rc ls_ddl_outcomes_doubt(const struct ls_rulings *r, const struct ls_transaction *t,
                                  const char *why, struct ls_error *err);
-/* For the answer to a TOI statement. *failed_alike counts those that fail as they did in the
- * cluster, of which only the first are named. */
+/* Compares the server's answer to a TOI statement with its outcome in the cluster. *failed_alike
+ * counts the statements that fail as they did there, of which only the first few are named. */
 enum ls_rc ls_ddl_outcomes_compare(const struct ls_rulings *r, const struct ls_transaction *t,
                                    const char *excerpt, const struct ls_feed_answer *a,
                                    size_t *failed_alike, struct ls_error *err);
-/* After the replay: says how many of those were not named. */
+/* Prints that count if some of those statements were not named. Call it after the replay. */
 void ls_ddl_outcomes_sum_up(size_t failed_alike);
 /* Before a statement is executed on n: checks that its table is as the cluster's nodes had it. */
 enum ls_rc ls_ddl_outcomes_check_premise(const struct ls_rulings *r, const struct ls_transaction *t,

@@ -15,8 +15,8 @@ enum ls_rc ls_scheduled_apply(const json_t *record, struct ls_ctl_node *n, struc
 /* After it: warns of those whose status is unknown. */
 enum ls_rc ls_scheduled_adopt(struct ls_ctl_node *n, struct ls_error *err);
 
-/* The end of an event's schedule is not replicated. This disables and names the events whose
- * schedule was over at that time of the log, so that none runs twice. */
+/* Disables and names the events whose schedule was over at that time of the log, so that none runs
+ * twice. The end of an event's schedule is not replicated. */
 enum ls_rc ls_scheduled_finish(int64_t time_s, struct ls_ctl_node *n, struct ls_error *err);
 
 /* An applier stores each event that it creates or alters as SLAVESIDE_DISABLED too. The restored

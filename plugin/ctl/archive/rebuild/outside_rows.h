@@ -16,6 +16,7 @@ struct ls_outside_tables {
     int64_t unplaced; /* their engine may keep the rows on this machine, as CONNECT can */
 };
 
+/* Counts such tables on n's server. */
 enum ls_rc ls_outside_rows_count_tables(struct ls_ctl_node *n, struct ls_outside_tables *count,
                                         struct ls_error *err);
 

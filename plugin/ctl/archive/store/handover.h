@@ -9,7 +9,8 @@
 
 #include <jansson.h>
 
-/* From this machine's option files; for json_decref(). A file that cannot be read is left out. */
+/* Returns that object, from this machine's option files, for json_decref(). A file that cannot be
+ * read is left out. */
 json_t *ls_handover_describe(void);
 /* Stores the files in dir for that user, unless this machine has them. It replaces no file. Adds
  * the arguments of `backup setup` to the array: none if the inviter has no archive. */

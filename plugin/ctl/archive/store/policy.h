@@ -29,7 +29,7 @@ void ls_policy_free(struct ls_policy *p);
 int64_t ls_policy_retention(const struct ls_policy *p);
 /* Records a node's backup-keep-for, 0 for none. That can only lengthen the retention. */
 void ls_policy_propose(struct ls_policy *p, const char *node, int64_t proposed_s);
-/* Ends the hold once every data node has made a proposal. nodes: an array of their names. */
+/* Ends the hold once every data node has made a proposal. `nodes` is an array of their names. */
 void ls_policy_settle(struct ls_policy *p, const json_t *nodes);
 /* For `backup setup`. chosen_s is its option, or -1. */
 void ls_policy_set_up(struct ls_policy *p, int64_t chosen_s, const struct ls_backups *backups,

@@ -19,7 +19,7 @@ enum ls_ctl_exit ls_inventory_prune(const char *store, int64_t keep, int64_t kee
  * data nodes have proposed theirs. */
 void ls_backup_propose_retention(struct ls_policy *policy, const struct ls_ctl_node *n,
                                  int64_t proposed_s);
-/* Returns whether n is the writer, and another node could do the work. */
+/* Whether n is the writer, and another node could do the work. */
 bool ls_routine_spares(const struct ls_ctl_node *n);
 /* Posts what is expected of the backups, so that the cluster notices when it does not happen. */
 bool ls_routine_announce(struct ls_ctl_node *n, const struct ls_backups *backups);

@@ -7,7 +7,7 @@
 extern const struct ls_doctor_check ls_doctor_nodes_checks[], ls_doctor_safety_checks[],
     ls_doctor_security_checks[], ls_doctor_speed_checks[], ls_doctor_transparent_checks[];
 
-/* The check server-features, which nodes.c lists. */
+/* Runs the check server-features, which nodes.c lists. */
 void ls_doctor_check_server(struct ls_doctor *d, const struct ls_ctl_node *n);
 
 /* The longest round trip from the node to another member, in ms; negative if it is unknown. For a

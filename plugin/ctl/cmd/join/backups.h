@@ -6,12 +6,13 @@
 #include "plugin/ctl/cluster/node.h"
 #include "plugin/ctl/host/enrol.h"
 
-/* Right after the invitation is redeemed, since it may expire during the SST. */
+/* Asks the inviter for the set-up of its backups, and keeps that in a file. Call it right after the
+ * invitation is redeemed, since that may expire during the SST. */
 void ls_join_backups_fetch(const struct ls_invitation *in, const struct ls_setup_ca *ca,
                            struct ls_setup_member *m);
-/* Whether they were fetched, and an interruption has kept them from being set up. */
+/* Whether a set-up was fetched, and an interruption has kept it from being carried out. */
 bool ls_join_backups_are_pending(void);
-/* n is the joiner, Synced. */
+/* Runs `backup setup` on the joiner n, which is Synced, if the cluster has backups. */
 void ls_join_backups_set_up(struct ls_ctl_node *n);
 
 #endif

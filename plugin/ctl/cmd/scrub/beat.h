@@ -21,8 +21,9 @@ struct ls_scrub_beat {
     json_t *findings; /* of the last survey; NULL: there is none. Guarded by the lock */
 };
 
+/* Starts both threads, for the node at this address. */
 void ls_scrub_beat_start(struct ls_scrub_beat *b, const char *address);
-/* After an interruption. */
+/* Waits for the threads, which end when the command is interrupted, and frees what `b` has. */
 void ls_scrub_beat_join(struct ls_scrub_beat *b);
 
 #endif

@@ -5,7 +5,8 @@
 
 #include <jansson.h>
 
-/* Logs in to all nodes. The array of LS_SCRUB_FINDINGS, for json_decref(); it fits into a job. */
+/* Logs in to all nodes, and returns the array of LS_SCRUB_FINDINGS for json_decref(). It is
+ * shortened so that it fits into a job's status. */
 json_t *ls_scrub_survey(void);
 
 #endif

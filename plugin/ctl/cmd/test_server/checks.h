@@ -30,7 +30,8 @@ char *ls_lab_missing_for(const char *list, const char *name);
 
 /* checks_unpatched.c */
 void ls_lab_check_unpatched(struct ls_lab *l);
-/* The same on nodes with any patches: keys, DDL, writes on each node, and a crash of all. */
+/* Checks what must hold whichever patches the nodes have: keys, DDL, writes on each node, and a
+ * crash of all. */
 void ls_lab_check_basics(struct ls_lab *l);
 
 /* checks_rows.c */

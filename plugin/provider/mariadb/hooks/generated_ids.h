@@ -2,8 +2,7 @@
  * It reports the rows of clients and appliers to certification/order/id_rule.h, which decides. Its
  * ticks are the server's transaction ids.
  *
- * A *period* is the time between two changes of cluster.transparent. Ids from different periods can
- * be equal, and have no keys in common. */
+ * Ids from before and after a change of the switch can be equal, and have no keys in common. */
 #ifndef LS_PROVIDER_MARIADB_HOOKS_GENERATED_IDS_H
 #define LS_PROVIDER_MARIADB_HOOKS_GENERATED_IDS_H
 
@@ -28,12 +27,12 @@ bool ls_generated_ids_are_overtaken(const struct ls_id_tables *tables, uint64_t 
 
 /* Whether the table has an id that no index keeps unique. */
 bool ls_generated_ids_may_repeat(const struct ls_piece name[2]);
-/* Begins a new period. Call it once the step has changed, and before that view counts as
+/* Notes a change of the switch. Call it once the step has changed, and before that view counts as
  * applied. */
 void ls_generated_ids_begin_period(bool is_on);
-/* Whether cluster.transparent is on in the present period. */
+/* Whether the last change that was noted has turned the switch on. */
 bool ls_generated_ids_period_is_on(void);
-/* Whether this transaction has begun in the present period. */
+/* Whether this transaction has begun since that change. */
 bool ls_generated_ids_are_of_period(uint64_t trx_id);
 
 /* Returns when a client last wrote a row with a generated id while the switch was on, in seconds

@@ -484,7 +484,7 @@ void ls_symbols_each_missing(void (*fn)(void *ctx, const char *symbol, unsigned 
 /* Whether the server exports this address under a name that begins so. */
 bool ls_symbols_is_named(const void *address, const char *prefix);
 
-/* The size of the object that the server exports at this address; 0: there is none. */
+/* Returns the size of the object that the server exports at this address, or 0 if there is none. */
 size_t ls_symbols_size(const void *address);
 
 /* Whether these guarantees are admitted (patches.h), and all their symbols were found. */
