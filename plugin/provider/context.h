@@ -10,11 +10,11 @@
 
 struct ls_root_context {
     bool was_primary;      /* at some time since the start */
-    bool transparent_seed; /* for a bootstrap (rule 65); constant during a connection */
+    bool transparent_seed; /* the switch for a bootstrap; constant during a connection */
     uint8_t engines_seed;  /* the same for cluster.other_engines */
     bool may_differ;       /* as the replication engine was last told (rule 33). Under `lock`. */
     bool unwilling;        /* to lead (rule 14). Written under `lock`. */
-    enum ls_standing standing; /* as a writer (rule 63); the same */
+    enum ls_standing standing; /* for rule 63 (the writer); the same */
     bool proxy_checked;        /* the same */
     bool disabled;             /* the disabled file exists; the replication engine's thread only */
     bool looked;               /* for that file; the same */

@@ -1,6 +1,6 @@
 /* A node runs an event if it has it ENABLED, and its scheduler is on. ALTER EVENT ... ENABLE makes
- * it SLAVESIDE_DISABLED on all other nodes, and so does DISABLE. A shared event (rule 68) has one
- * status on all nodes and the originator 0, and only the writer runs it. */
+ * it SLAVESIDE_DISABLED on all other nodes, and so does DISABLE. By rule 68 (scheduled events), a
+ * shared event has one status on all nodes and the originator 0, and only the writer runs it. */
 #include "plugin/ctl/cluster/scheduled_events.h"
 
 #include "plugin/ctl/cli/output.h"

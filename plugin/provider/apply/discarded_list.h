@@ -25,7 +25,9 @@ struct ls_discarded_list {
     struct ls_gtid dismissed; /* that cluster's commits up to this seqno */
 };
 
+/* Frees the records, and leaves the list empty. */
 void ls_discarded_list_clear(struct ls_discarded_list *l);
+/* Whether an operator has dismissed that cluster's commits up to this seqno, or further. */
 bool ls_discarded_list_is_dismissed(const struct ls_discarded_list *l,
                                     const struct ls_uuid *cluster, int64_t seqno);
 /* Returns the record of that commit, or NULL. The pointer lasts until the list changes. */

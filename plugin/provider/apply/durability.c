@@ -25,7 +25,8 @@ struct walk {
     bool found;
 };
 
-/* An insert spares the lock of the list of foreign keys. */
+/* Describes the event, and reads its table's traits. An insert needs no foreign keys, which saves
+ * the lock on their list. */
 static struct ls_table_write describe(struct walk *w, const struct ls_row_event *e)
 {
     struct ls_key_shape shape;

@@ -67,8 +67,8 @@ static void check_once(void *ctx, const struct ls_row_event *e)
     }
 }
 
-/* Every write-set waits for a repair. An applier also opens the tables that triggers name, and
- * would kill it. */
+/* The lock makes every write-set wait for a repair, because an applier also opens the tables that
+ * triggers name, and would kill the repair. */
 void ls_hidden_rows_recover(struct ls_hidden_rows *h, struct ls_piece events)
 {
     if (ls_server_has_tables()) {

@@ -10,7 +10,7 @@
 
 #include <string.h>
 
-/* The oldest one also stands for those that have no place. */
+/* Merges the two oldest snapshots. The result keeps the lower seqno, and so stands for both. */
 static void make_room(struct ls_snapshots *s)
 {
     s->kept[1].seqno = s->kept[0].seqno;

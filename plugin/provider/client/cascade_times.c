@@ -22,7 +22,8 @@ void ls_cascade_times_note(struct ls_trx *trx)
         return;
     }
     time.at = (size_t)(size - trx->sent_size);
-    /* Those are of this statement, or of one that has written nothing or was rolled back. */
+    /* Drops the times from this offset on. They are of this statement, or of one that has written
+     * nothing or was rolled back. */
     while (rows->time_count > 0 && rows->times[rows->time_count - 1].at >= time.at) {
         rows->time_count--;
     }

@@ -19,7 +19,8 @@
 #define PAYLOAD_MAX 1024
 #define FIRST_ID (UINT64_C(1) << 62) /* above the ids of the server's transactions */
 
-/* With the lock held. False: the session is killed. */
+/* Waits briefly for a change of the slot, with the lock held. Returns false if the session is
+ * killed. */
 static bool await_change(struct ls_turn *t)
 {
     ls_mutex *lock = &t->p->sequences->lock;
@@ -119,7 +120,8 @@ void ls_turn_read(struct ls_turn *t)
     ls_mutex_unlock(&t->p->sequences->lock);
 }
 
-/* Its key is the table's, so it conflicts with DDL on the sequence and with nothing else. */
+/* Encodes the reservation as a write-set. Its only key is the table's, so it conflicts with DDL on
+ * the sequence and with nothing else. */
 static size_t encode(const struct ls_turn *t, const struct ls_reservation *r, uint64_t id,
                      uint8_t out[PAYLOAD_MAX])
 {
@@ -156,7 +158,8 @@ static size_t encode(const struct ls_turn *t, const struct ls_reservation *r, ui
     return (size_t)(w.pos - out);
 }
 
-/* Flow control only slows it down: this session's own locks may be its cause. */
+/* Submits the reservation. It waits for flow control for at most a second, because this session's
+ * own locks may be the cause. */
 static bool submit(struct ls_provider *p, const uint8_t *payload, size_t size)
 {
     const int64_t deadline_us = ls_clock_us() + FLOW_WAIT_US;

@@ -42,7 +42,7 @@ struct ls_sequence_rows {
     struct flush *flushes; /* that are due; the thread works on the first */
 };
 
-/* The work of one period of the switch. */
+/* This node's work in one exchange. */
 struct job {
     struct ls_sequence_rows *rows;
     struct ls_exchange_part part;
@@ -162,7 +162,8 @@ static void visit_all(struct job *j, ls_sequence_handler *fn)
     ls_sequence_values_visit(NULL, NULL);
 }
 
-/* Without its hook, a visit would really set the sequence. */
+/* Reports the row of each sequence. A server without the hook is skipped, because a visit would
+ * really set the sequence there. */
 static void report_rows(struct job *j)
 {
     j->has_session = ls_own_session_known() && !ls_node_abilities_lack(LS_CAN_SHARE_SEQUENCES);
@@ -250,7 +251,7 @@ static void try_flush(struct ls_sequence_rows *r)
     *end = f;
 }
 
-/* Takes f. An equal flush that has not begun serves as well. */
+/* Queues the flush, which it then owns. Drops it if an equal one is queued and has not begun. */
 static void add_flush(struct ls_sequence_rows *r, struct flush *f)
 {
     struct flush **end = &r->flushes;

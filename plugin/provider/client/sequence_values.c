@@ -182,8 +182,9 @@ static void next_value(void *provider, struct ls_sequence *s)
     ls_turn_end(&d.turn);
 }
 
-/* The server decides as if it went on from this node's range. All nodes then skip what is before
- * its next value, even if that has not moved: their ranges may be before the given value. */
+/* Carries out SETVAL. The server evaluates it against this node's next value. A reservation then
+ * makes all nodes skip the values before the resulting next value, even if that has not moved here:
+ * their ranges may lie before the given value. */
 static void set_in_turn(struct draw *d)
 {
     struct ls_turn *t = &d->turn;

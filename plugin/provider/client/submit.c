@@ -70,7 +70,8 @@ static void before_send(struct ls_submission *s)
     if (atomic_load(&p->state.inconsistent)) { /* seqnos advance, but nothing is applied */
         seen = LS_WS_NOTHING_SEEN;             /* so it fails on all nodes */
     }
-    /* Rule 66. It is asked after the position was read, which may include the node's return. */
+    /* A session that has lost a lock must not commit, by rule 66 (named locks). This is checked
+     * after the position was read, which may include the node's return. */
     if (ls_locks_standing(p, trx->conn) == LS_LOCK_FORMER_HOLDER) {
         seen = LS_WS_NOTHING_SEEN;
     }
@@ -166,7 +167,9 @@ static uint32_t strict_mode_flag(struct ls_provider *p, uint32_t flags)
     return on ? LS_WS_STRICT_ON : LS_WS_STRICT_OFF;
 }
 
-/* Rule 65, for a change of the switch that this node has yet to apply. */
+/* Returns the flag that says whether the switch was on when the transaction generated its ids.
+ * Certification needs it for a change of the switch that this node has yet to apply; see rule 65
+ * (the switch cluster.transparent). */
 static uint32_t ids_flag(struct ls_provider *p, const struct ls_trx *trx)
 {
     if (!trx->may_repeat_ids || ls_node_format(p) < LS_FORMAT_TRANSPARENT) {

@@ -21,7 +21,8 @@ static const char sequence_refusal[] =
     "values of a sequence under cluster.transparent, so they could repeat (see lockstepctl "
     "status). Use the sequence on another node, or turn the switch off";
 
-/* This node counts in steps, with an offset of its own. That is enough among nodes that all do. */
+/* Whether this node lacks the hook for ids and another member may have it. This node then counts in
+ * steps with an offset of its own, which keeps ids apart only among nodes that all do. */
 static bool meets_consecutive_ids(struct ls_provider *p, char name[LS_NAME_SIZE])
 {
     return ls_transparent_is_on() && ls_node_abilities_lack(LS_CAN_SHARE_IDS) &&

@@ -440,7 +440,8 @@ unsigned ls_ddl_foresee_missing_table(const struct ls_provider *p, const struct 
     return d.known && d.first != 0 && is_missing ? error : 0;
 }
 
-/* A node that cannot see its error contradicts no other, and seconds its origin's (rule 70). */
+/* A node that cannot see its own error contradicts no other node, and seconds its origin's error;
+ * see rule 70 (members whose servers differ). */
 enum ls_ddl_next ls_ddl_run_end(struct ls_provider *p, struct ls_ddl_run *r,
                                 const struct ls_ddl_ending *e)
 {

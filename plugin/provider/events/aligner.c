@@ -93,7 +93,8 @@ static bool read_events(struct round *r, char *query)
     return ok;
 }
 
-/* False also if a statement has changed events since they were read. */
+/* Takes the step on this node's server. Returns false after an error, and if a statement has
+ * changed events since they were read. */
 static bool change_server(struct round *r, const struct ls_event_facts *e,
                           const struct ls_event_step *step)
 {
@@ -105,7 +106,8 @@ static bool change_server(struct round *r, const struct ls_event_facts *e,
     return ok;
 }
 
-/* The origin writes the statement's seqno into the row. */
+/* Returns the seqno of a recent DISABLE that the cluster's table does not show yet, or 0. Its
+ * origin writes that seqno into the event's row. */
 static int64_t unshared_disable(const struct round *r)
 {
     for (size_t i = 0; i < r->count; i++) {

@@ -1,7 +1,8 @@
 /* See rule.h. */
 #include "plugin/provider/events/rule.h"
 
-/* A worker that has begun so lately shares its event itself, and keeps its occurrence. */
+/* An event that has begun within this many seconds is left to its worker, which shares it and keeps
+ * its occurrence. */
 #define WORKER_S 2
 
 static bool is_open(const struct ls_event_facts *e)
@@ -9,7 +10,8 @@ static bool is_open(const struct ls_event_facts *e)
     return e->due > e->claimed;
 }
 
-/* An aligned event without a row has lost it, and may be enabled on all nodes. */
+/* An event that is aligned but not shared has lost its row, and may be enabled on all nodes. While
+ * the switch is off, it is therefore skipped. */
 enum ls_event_admission ls_event_admit(const struct ls_event_facts *e,
                                        const struct ls_event_node *n)
 {

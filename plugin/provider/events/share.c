@@ -72,7 +72,8 @@ unsigned ls_events_read(struct ls_provider *p, const struct ls_table_name *name,
     return error;
 }
 
-/* Frees the statement. */
+/* Orders the statement as a TOI statement, frees it, and waits until this node has applied it.
+ * Returns its seqno, or LS_SEQNO_UNDEFINED. */
 static int64_t order(struct ls_provider *p, char *statement)
 {
     const wsrep_buf_t parts[] = {{"mysql", strlen("mysql")},

@@ -1,10 +1,9 @@
-/* Decides what follows when a node applies late: its health, its standing as a writer, its
- * willingness to lead, and its part in flow control (rule 14). A pure step function, fed with
- * samples.
+/* Decides what follows when a node applies late: its health, its ability to write, its willingness
+ * to lead, and its part in flow control (rule 14). A pure step function, fed with samples.
  *
  * One function decides them all, because they must agree. A node gives up clients or leadership
- * only if another node would serve them better, and throttles the cluster only if that helps it
- * to catch up.
+ * only if another node would serve them better, and throttles the cluster only if that helps it to
+ * catch up.
  *
  * The *head* is the next seqno to finish. A peer is *ahead* if it has finished the head, and
  * *current* if it has also finished what this node received a second or two ago. */

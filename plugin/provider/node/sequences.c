@@ -149,7 +149,8 @@ void ls_sequences_deliver_view(struct ls_provider *p, int64_t seqno, const struc
     ls_mutex_unlock(&all->lock);
 }
 
-/* A forced primary component may lack the reservation of a range. */
+/* Drops the slot's range, because a forced primary component may lack its reservation, and fails a
+ * request in flight. */
 static void reset(struct ls_sequence_slot *slot)
 {
     slot->range = (struct ls_range){0};

@@ -138,8 +138,9 @@ void ls_source_position_bar(struct ls_server_gtid applied)
     ls_mutex_unlock(&lock);
 }
 
-/* Returns the last GTID that the cluster has, if this one is not after it; number 0: it is. Only
- * an emptied position shows an operator's will: a connection by file position moves it too. */
+/* Returns the last GTID that the cluster has, if this one is not after it; number 0: it is. An
+ * operator lifts the bar by emptying gtid_slave_pos. No other change of it counts, because a
+ * connection by file position moves it too. */
 static struct ls_server_gtid barred_upto(struct ls_server_gtid gtid)
 {
     const bool was_reset = ls_async_replica_position(gtid.domain).number == 0;

@@ -32,6 +32,7 @@ bool ls_source_position_open(struct ls_provider *p);
 /* Forgets the token, the doubt and the bars. The file stays. */
 void ls_source_position_close(void);
 
+/* Returns how far the stored position can be trusted. */
 enum ls_source_doubt ls_source_position_doubt(void);
 /* Raises the doubt, durably if the file exists or `creates` is set. */
 void ls_source_position_raise_doubt(enum ls_source_doubt doubt, bool creates);

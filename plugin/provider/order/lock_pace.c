@@ -5,8 +5,8 @@
 
 enum progress { UNKNOWN, KEEPS_UP, LAGS };
 
-/* Times one seqno after the other. Under load `needed` rises all the time, so a node that keeps up
- * need never reach it. */
+/* Measures whether the node keeps up, by how long it takes to apply one needed seqno after another.
+ * Under load `needed` rises all the time, so even a node that keeps up may never reach it. */
 static enum progress measure(struct ls_lock_pace *pace, const struct ls_lock_pace_facts *f)
 {
     if (f->applied >= f->needed) {
@@ -27,7 +27,8 @@ static enum progress measure(struct ls_lock_pace *pace, const struct ls_lock_pac
     return !is_timed ? UNKNOWN : is_late ? LAGS : KEEPS_UP;
 }
 
-/* The whole cluster may be that slow. The limit doubles, so that the session then gets its lock. */
+/* Whether the request's entry is overdue. The whole cluster may be that slow, so the limit doubles
+ * with each late answer, and the session gets its lock in the end. */
 static bool is_answer_late(const struct ls_lock_pace *pace, int64_t now_us)
 {
     const unsigned doublings =

@@ -51,6 +51,8 @@ struct ls_lock_requests {
 /* Whether a connection holds a lock of the cluster, or has lost one and so must not commit. */
 enum ls_lock_standing { LS_LOCK_NO_HOLDER, LS_LOCK_HOLDER, LS_LOCK_FORMER_HOLDER };
 
+/* Makes an empty set of requests, for a node that is not admitted yet. `changed` and `ctx` become
+ * the fields of those names. */
 void ls_lock_requests_init(struct ls_lock_requests *q, void (*changed)(void *, uint64_t),
                            void *ctx);
 void ls_lock_requests_destroy(struct ls_lock_requests *q);

@@ -37,7 +37,8 @@ uint64_t ls_ranges_value(uint64_t number, bool is_unsigned, bool descends)
     return ls_ranges_number(number, is_unsigned, descends);
 }
 
-/* The doubling lets a distant node overtake one that reserves again and again. */
+/* The count doubles with each loss, so that a distant node can overtake one that reserves again and
+ * again. */
 uint64_t ls_ranges_count(const struct ls_course *c, uint64_t sessions, unsigned losses)
 {
     const uint64_t cache = larger(c->cache, c->is_aligned ? ALIGNED_CACHE_MIN : 1);

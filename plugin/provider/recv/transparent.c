@@ -21,8 +21,9 @@ void ls_transparent_take(const struct ls_config *c)
     ls_engine_choice_take((enum ls_engine_policy)c->plan.other_engines);
 }
 
-/* The switch has been turned on or off, or the node starts with it on. A node that was away may go
- * from one period to the next without a call for the time between. */
+/* Adapts ids and sequences when the switch has been turned on or off, or the node starts with it
+ * on. A node that was away can see it on twice in a row, having missed the time for which it was
+ * off. */
 static void changed(struct ls_provider *p, bool on)
 {
     ls_id_step_follow(on && !ls_node_abilities_lack(LS_CAN_SHARE_IDS));

@@ -248,7 +248,8 @@ static bool apply_statement(struct ls_provider *p, void *recv_ctx, struct turn *
     return ok;
 }
 
-/* Ends the restore before a statement that this server cannot execute (rule 70). */
+/* Ends the restore before a statement that this server cannot execute; see rule 70 (members whose
+ * servers differ). */
 static bool refuses_statement(struct ls_provider *p, struct turn *t)
 {
     const unsigned needed = t->item.kind == LS_FEED_APPLY && is_statement(t)

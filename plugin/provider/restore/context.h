@@ -19,7 +19,7 @@ struct ls_restore_context {
     atomic_bool failed;              /* nothing more is applied */
     char doubted[LS_FEED_TEXT_SIZE]; /* for the next answer; used by items that run alone */
 
-    ls_mutex reading; /* appliers take turns at the feed; it guards the next five */
+    ls_mutex reading; /* one applier at a time reads the feed; it guards the next five */
     int64_t taken;    /* the seqno of the last item */
     bool ended;
     int64_t first_commit; /* in the log, of those to InnoDB; 0: none was taken yet */

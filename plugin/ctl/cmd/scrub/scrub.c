@@ -139,8 +139,8 @@ static bool may_be_due(const struct daemon *d)
 
 /* ---- one round ---- */
 
-/* Under constant DDL a small walk takes every other turn, and a pass gets as much time as the
- * recent walks. NULL: none is due. */
+/* Returns the walk to run next, or NULL if none is due. Under constant DDL every other walk is a
+ * small one, and a pass gets as much time as the recent walks. */
 static const char *choose_walk(struct daemon *d, bool pass_is_due)
 {
     d->scrub.turn_ends_us = 0;

@@ -28,7 +28,8 @@ char *ls_lab_missing(struct ls_lab *l);
 /* Returns what the server lacks for one guarantee of that list, for free(). NULL: nothing. */
 char *ls_lab_missing_for(const char *list, const char *name);
 
-/* checks_unpatched.c */
+/* Each ls_lab_check_NAME() tests the guarantee of that name on the running cluster, and leaves its
+ * verdict in `l`. The first two are in checks_unpatched.c. */
 void ls_lab_check_unpatched(struct ls_lab *l);
 /* Checks what must hold whichever patches the nodes have: keys, DDL, writes on each node, and a
  * crash of all. */

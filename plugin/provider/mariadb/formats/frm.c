@@ -156,7 +156,7 @@ static size_t size_at(const void *bytes, size_t size, size_t offset)
     return ls_get_u16(&r);
 }
 
-/* r stands at the labels. */
+/* Finds the formulas of the columns. `r` must be at the labels. */
 static void find_formulas(const uint8_t *bytes, size_t size, size_t form, struct ls_reader r,
                           struct columns *out)
 {
@@ -254,7 +254,7 @@ static void copy_labels(const struct columns *columns, unsigned list, struct ls_
     }
 }
 
-/* number: from 1. */
+/* Describes the column with this number, which is counted from 1. */
 static void describe_column(const struct columns *columns, size_t number, struct ls_index_part *out)
 {
     const uint8_t *column = columns->bytes + (number - 1) * COLUMN_SIZE;
@@ -567,7 +567,7 @@ static bool all_members(const struct columns *columns, const uint8_t *column, un
     return !r.failed;
 }
 
-/* row stands at the defaults. */
+/* Whether the column's default passes the test. `row` must be at the defaults. */
 static bool passes_default(struct ls_reader row, const uint8_t *column,
                            const struct ls_index_part *part, ls_frm_value_test *test)
 {

@@ -93,7 +93,7 @@ static void put_variables(struct ls_writer *w, const struct ls_binlog_event *e, 
     ls_put_bytes(w, e->bytes + end, body - end);
 }
 
-/* utf8mb4, because a CHECK or a generated column is printed in it. */
+/* The character set is utf8mb4, because the server prints a CHECK or a generated column in it. */
 void ls_rewrite_as_generated(uint8_t *copy, const struct ls_binlog_event *e)
 {
     struct ls_query_session s;

@@ -14,7 +14,8 @@
 #include <limits.h>
 #include <stddef.h>
 
-/* Without a note, a statement that has failed has not come as far as InnoDB. */
+/* Whether the first attempt has used up no setting of its session (first_attempt.h). A failed
+ * statement without such a record has not come as far as InnoDB. */
 static bool has_kept_its_settings(void)
 {
     const struct ls_first_attempt *attempt = ls_first_attempt();

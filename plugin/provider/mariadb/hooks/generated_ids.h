@@ -38,6 +38,7 @@ bool ls_generated_ids_are_of_period(uint64_t trx_id);
 /* Returns when a client last wrote a row with a generated id while the switch was on, in seconds
  * since 1970. 0: none has since the start, or since ls_generated_ids_forget_time(). */
 int64_t ls_generated_ids_last_time(void);
+/* Resets that time to 0. */
 void ls_generated_ids_forget_time(void);
 
 #endif

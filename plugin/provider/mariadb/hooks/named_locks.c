@@ -52,7 +52,8 @@ static const struct ls_named_lock_calls *_Atomic calls;
 static void *context;
 static _Thread_local bool releases_single;
 
-/* Two statements may be equal in this, but one statement never changes it. */
+/* Identifies a statement. Two statements may have equal values, but those of one statement never
+ * change. */
 static _Thread_local struct statement {
     unsigned long connection;
     int64_t seconds;
@@ -240,7 +241,8 @@ void ls_named_locks_intercept(const struct ls_named_lock_calls *new_calls, void 
 
 /* ---- the four functions ---- */
 
-/* The server has answered a session that lacked the lock. */
+/* Follows the server's answer to a session that lacked the lock: watches its new ticket, or gives
+ * the cluster's lock back if it has got none. */
 static void settle(const char *name, void *lock)
 {
     const void *ticket = own_ticket(name);

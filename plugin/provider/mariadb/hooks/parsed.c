@@ -51,7 +51,7 @@ struct ls_parsed *ls_parsed_find(void *connection)
     return NULL;
 }
 
-/* That one is a field of the connection. */
+/* The connection's own LEX is a field of the connection. */
 bool ls_parsed_is_outermost(const struct ls_parsed *p, const void *connection)
 {
     return (uintptr_t)p - (uintptr_t)connection < ls_server_connection_size(connection);

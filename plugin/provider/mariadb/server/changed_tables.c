@@ -253,8 +253,8 @@ static void begin_watch(void)
     atomic_store(&queue, fd);
 }
 
-/* With the lock. is_reading covers the time in which an event has left the queue, and has not
- * raised the generation yet. */
+/* Reads the kernel's events, with the lock held. is_reading covers the time in which an event has
+ * left the queue, and has not raised the generation yet. */
 static void catch_up(void)
 {
     atomic_store(&is_reading, true);

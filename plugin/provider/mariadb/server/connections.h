@@ -20,6 +20,7 @@ struct ls_refusals {
     char host[64]; /* the last host that max_connect_errors has blocked; or "" */
 };
 
+/* Returns the reasons for recent refusals. Any thread may call it. */
 struct ls_refusals ls_connections_refused(void);
 /* Reads the counter of refusals. Call it a few times a second, on one thread. */
 void ls_connections_sample(void);

@@ -314,8 +314,8 @@ static bool is_unfinished(uint64_t name)
     return false;
 }
 
-/* Returns with the lock, and whether the list is current for the table. Later DDL cannot concern
- * the rows that this transaction has written, or it aborts it. */
+/* Takes the lock, and returns whether the list is current for the table. Later DDL either does not
+ * concern the rows that this transaction has written, or aborts the transaction. */
 static bool lock_list(uint64_t name, int64_t wait_us)
 {
     struct progress needed = {.generation = ls_changed_tables_generation()};

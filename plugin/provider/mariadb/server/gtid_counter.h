@@ -12,6 +12,7 @@ struct ls_gtid_counter {
     uint64_t drawn, committed;
 };
 
+/* Returns the server's counter of GTIDs, as it is now. */
 struct ls_gtid_counter ls_gtid_counter_read(void);
 /* Sets the counter to a value that was read, and is known. */
 void ls_gtid_counter_restore(const struct ls_gtid_counter *c);

@@ -1,4 +1,4 @@
-/* A statement is repeatable if it is plain DML on InnoDB tables, and neither its text nor a
+/* A statement is repeatable if it is ordinary DML on InnoDB tables, and neither its text nor a
  * trigger, a default or a routine adds a value of its own. Its tables are among those that the
  * transaction has locked. */
 #include "plugin/provider/mariadb/server/logged_statements.h"

@@ -142,7 +142,7 @@ unsigned ls_own_session_execute_here(const char *text)
     return error;
 }
 
-/* The service does that before any query. */
+/* The SQL service clears the session's error before any query, so an empty one suffices. */
 void ls_own_session_clear_error(void)
 {
     void *client = ls_symbols.sql->init(NULL);

@@ -11,6 +11,7 @@
 
 /* Sets the admitted guarantees, which are all by default. Call it before ls_symbols_load(). */
 void ls_patches_admit(unsigned guarantees);
+/* Returns the admitted guarantees. */
 unsigned ls_patches_admitted(void);
 
 /* Whether any guarantee is admitted. False: the provider writes nothing into the server, and has

@@ -10,7 +10,7 @@
 void *ls_query_event_create(const char *text, size_t *size);
 /* Returns such an event with a default database and the text's sql_mode, for free(). */
 void *ls_query_event_create_in(const char *db, const struct ls_sql_text *text, size_t *size);
-/* The same with DROP TABLE IF EXISTS, for free(). */
+/* Returns a query event with DROP TABLE IF EXISTS, for free(). It checks no foreign keys. */
 void *ls_query_event_drop_table(const struct ls_table_name *table, size_t *size);
 
 #endif

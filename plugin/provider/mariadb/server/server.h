@@ -58,9 +58,12 @@ bool ls_server_is_killed(void); /* this thread's connection */
 /* Session state of this thread's connection. */
 bool ls_server_holds_table_locks(void);
 bool ls_server_autocommit_is_off(void);
-bool ls_server_is_in_transaction(void); /* after BEGIN, or without autocommit */
-bool ls_server_executes_bulk(void);     /* a prepared statement with an array of parameters */
-bool ls_server_executes_query(void);    /* which its client has sent as text */
+/* Whether the session has run BEGIN, or has autocommit off. */
+bool ls_server_is_in_transaction(void);
+/* Whether it executes a prepared statement with an array of parameters. */
+bool ls_server_executes_bulk(void);
+/* Whether it executes a statement that its client has sent as text. */
+bool ls_server_executes_query(void);
 /* Whether this thread's client has gone, or resets its session. */
 bool ls_server_ends_session(void);
 bool ls_server_has_locked_tables(const void *connection); /* any connection that cannot end */

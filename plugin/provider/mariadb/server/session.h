@@ -18,6 +18,7 @@ void ls_session_find(void);
 enum ls_command ls_session_command(void);
 /* Whether that is CREATE TABLE. False if it cannot be read from this server. */
 bool ls_session_creates_table(void);
+/* Whether it is CREATE SEQUENCE. */
 bool ls_session_creates_sequence(void);
 /* The statements that hooks tell apart. The first three add rows. */
 enum ls_session_action {
@@ -38,8 +39,11 @@ bool ls_session_adds_rows(void);
 /* Whether the statement is a query, or a write that looks for rows. INSERT ... VALUES is
  * neither. */
 bool ls_session_reads_rows(void);
-bool ls_session_may_block_commits(void); /* its statement is FLUSH or BACKUP STAGE */
+/* Whether the statement is FLUSH or BACKUP STAGE. */
+bool ls_session_may_block_commits(void);
+/* Whether the statement is a SELECT. */
 bool ls_session_selects(void);
+/* Whether the statement is LOCK TABLES. */
 bool ls_session_locks_tables(void);
 /* At the end of LS_COMMAND_ROWS: whether it was the text of a PREPARE, which the server replicates
  * as if it were executed. */

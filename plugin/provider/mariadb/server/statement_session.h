@@ -9,7 +9,8 @@
 /* Looks up what the functions of this paragraph need. Returns false if the server lacks it; they
  * must not be called then. */
 bool ls_statement_session_init(void);
-bool ls_statement_session_is_known(void); /* that result; false before */
+/* Whether ls_statement_session_init() has run and succeeded. */
+bool ls_statement_session_is_known(void);
 struct ls_sql_text ls_statement_session_text(void);
 /* Whether SHOW CREATE TABLE omits options in its sql_mode. */
 bool ls_statement_session_omits_options(void);
