@@ -89,7 +89,7 @@ struct ls_apply_context {
     _Atomic int64_t tables_upto;
     _Atomic int64_t unapplied; /* the seqno at which a stalled node has ended (retry.h); 0: none */
     /* A statement that has failed on its origin, this node, for a local reason. Its position is
-     * stored and its mark is set, and the applier takes both back. 0: none. */
+     * stored and its DDL mark is set, and the applier takes both back. 0: none. */
     _Atomic int64_t left_by_origin;
     _Atomic int exits_owed; /* appliers that the server has asked to exit */
 };

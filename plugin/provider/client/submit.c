@@ -190,7 +190,8 @@ static void mark_unlogged(struct ls_trx *trx, uint32_t flags)
 }
 
 /* Whether it is a whole transaction, of a session without a named lock. Only those may be held for
- * a beat (rule 69). Other sessions wait in turn for the rest, as they do for an early commit. */
+ * a beat, by rule 69 (beats). Any other write-set keeps further sessions waiting behind it, as an
+ * early commit does. */
 static bool is_plain_commit(uint32_t flags)
 {
     const uint32_t whole = LS_WS_TRX_START | LS_WS_TRX_END;

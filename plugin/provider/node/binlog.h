@@ -1,5 +1,9 @@
 /* Keeps each transaction in the binary log once, although a crash can take InnoDB further back than
- * the binary log (rule 46). Without log_bin these functions do nothing. */
+ * the binary log; see rule 46 (the binary log at a recovery). Without log_bin these functions do
+ * nothing.
+ *
+ * The *mark* is the file lockstep-binlog.dat. It names the first file of the binary log that can be
+ * ahead of InnoDB. */
 #ifndef LS_PROVIDER_NODE_BINLOG_H
 #define LS_PROVIDER_NODE_BINLOG_H
 
@@ -36,15 +40,16 @@ void ls_node_binlog_statement_begin(struct ls_provider *p);
  * returns its plan, also without log_bin. Call it when this thread has entered the commit order. */
 struct ls_commit_plan ls_node_binlog_commits(struct ls_provider *p, int64_t seqno,
                                              struct ls_commit_traits commit);
-/* This thread is leaving the commit order. */
+/* Decides how a commit without an Xid is logged, which the server writes only later. Call it when
+ * this thread leaves the commit order. */
 void ls_node_binlog_leaves(struct ls_provider *p, int64_t seqno);
 /* Around the storing of a new view. All earlier seqnos are applied. */
 void ls_node_binlog_view_begin(struct ls_provider *p, int64_t seqno);
 void ls_node_binlog_view_end(struct ls_provider *p, int64_t seqno);
 /* Brings InnoDB's disk up to the binary log, so that the two agree in a copy of a paused node. */
 void ls_node_binlog_sync(struct ls_provider *p);
-/* Updates the recovery marks of an idle node, as after a rotation that no commit has followed. Call
- * it about once a second. It can wait for the disk. */
+/* Moves the mark after a rotation that no commit has followed, and drives binlog_report.h and
+ * binlog_unsynced.h. Call it about once a second. It can wait for the disk. */
 void ls_node_binlog_watch(struct ls_provider *p);
 /* The node has disconnected, and applies nothing more. */
 void ls_node_binlog_close(struct ls_provider *p);

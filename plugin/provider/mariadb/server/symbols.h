@@ -74,7 +74,7 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
 
 /* The places that are patched, and the functions that were there. Only hooks/ may use these. */
 #define LS_HOOK_SYMBOLS(FN, VAR)                                                                   \
-    /* the marks by which a slot or an object is recognised */                                     \
+    /* the symbols by which a slot or an object is recognised */                                   \
     FN(LS_FOR_TRANSPARENT, execute_create, "_ZN25Sql_cmd_create_table_like7executeEP3THD", void,   \
        void)                                                                                       \
     FN(LS_FOR_TRANSPARENT, execute_alter_sequence, "_ZN22Sql_cmd_alter_sequence7executeEP3THD",    \
