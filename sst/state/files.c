@@ -1,5 +1,5 @@
-/* The table of files. scripts/update-files-reference copies each row, with the comment above it, to
- * docs/reference/files.md. */
+/* The table of files. scripts/update-files-reference copies the rows that concern an operator,
+ * with the comments above them, to docs/reference/files.md. */
 #include "sst/state/files.h"
 
 #include "gcomm/log/names.h"
