@@ -158,6 +158,26 @@ static void begin_beat(struct ls_engine *e, int64_t period_us)
     ls_mutex_unlock(&e->mutex);
 }
 
+/* Lets the clients that are ready to run add to the batch, if the rule says so. */
+static void yield_to_clients(struct ls_engine *e)
+{
+    struct batching *b = &e->batching;
+
+    ls_mutex_lock(&e->mutex);
+    struct ls_batch batch = b->next;
+    ls_mutex_unlock(&e->mutex);
+    batch.now_us = ls_clock_us();
+    if (!ls_batch_yields(&batch, &b->yields, b->cpus)) {
+        return;
+    }
+    ls_thread_yield();
+    ls_mutex_lock(&e->mutex);
+    const uint32_t joined = b->next.queued - batch.queued;
+    ls_mutex_unlock(&e->mutex);
+    ls_yield_account_add(&b->yields, batch.now_us, ls_clock_us(), joined,
+                         atomic_load(&e->sync.mean_us));
+}
+
 uint64_t engine_batching_take(struct ls_engine *e)
 {
     struct batching *b = &e->batching;
@@ -166,6 +186,9 @@ uint64_t engine_batching_take(struct ls_engine *e)
 
     ls_core_get_status(e->core, &st);
     const bool leads = st.role == LS_ROLE_LEADER;
+    if (period_us == 0 && e->sync_on && atomic_load(&b->is_allowed)) {
+        yield_to_clients(e);
+    }
     ls_mutex_lock(&e->mutex);
     struct ls_batch batch = b->next;
     const bool was_in_beat = batch.beat_us != 0;

@@ -1,5 +1,5 @@
-/* Holds write-sets back for a beat, on a cluster that is short of CPU (rule 69). The decisions are
- * those of gcomm/core/batch_rule.h and batch_trial.h.
+/* Lets batches grow, by beats or by yields, on a cluster that is short of CPU (rule 69). The
+ * decisions are those of gcomm/core/batch_rule.h and batch_trial.h.
  *
  * Within a beat, clients do not wake the loop, and the leader neither sends nor syncs its new
  * entries. It tells its followers the period, and those that are starved too hold their own queue.

@@ -118,6 +118,7 @@ enum ls_rc ls_engine_create(const struct ls_engine_options *opt,
     engine_managed_init(e);
     engine_head_start_init(e);
     engine_flow_init(e);
+    e->batching.cpus = ls_thread_cpu_count();
     ls_engine_allow_batching(e, opt->allows_batching);
     rc = opt->tls ? ls_tls_create(&opt->tls_files, &e->tls, err) : LS_OK;
     if (rc == LS_OK) {

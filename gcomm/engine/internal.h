@@ -403,6 +403,8 @@ struct batching {
     uint64_t submitted, open_transactions;
     /* loop thread */
     struct ls_batch_trial trial;
+    struct ls_yield_account yields;
+    unsigned cpus;
     uint64_t ordered, ordered_deep;
     uint64_t batched;                 /* see ls_engine_stats */
     int64_t told_us, tell_us;         /* the period that the peers know, and when to repeat it */

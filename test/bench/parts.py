@@ -184,8 +184,8 @@ OTHERS = {
     "settings": "settings --a {peer}",
     "growth": "growth --a {peer}",
     "cold": BESIDE_BASELINE + "cold",  # on a virtual machine, its own reads can make the host steal too much
-    "curve-one": "load --a {baseline} --a-cnf= --rounds 3 --seconds 2 --sysbench-options=--rand-type=uniform",
-    "curve-all": "load --a {baseline} --a-cnf= --rounds 3 --seconds 2 --sysbench-options=--rand-type=uniform "
+    "curve-one": "load --a {baseline} --a-cnf= --rounds 5 --seconds 2 --sysbench-options=--rand-type=uniform",
+    "curve-all": "load --a {baseline} --a-cnf= --rounds 5 --seconds 2 --sysbench-options=--rand-type=uniform "
                  "--writers all --threads 48",
     "load-all": "load --a {peer} --writers all",
     "reads": "run --a {peer} --form reads --pairs 2",

@@ -10,6 +10,8 @@
 #include <cmocka.h>
 
 #define TICK_US 10000
+#define CPUS 4
+#define SYNC_US INT64_C(300)
 #define IN_BEAT .now_us = 1000, .beat_us = 4000
 
 static void test_when_a_batch_goes(void **state)
@@ -42,6 +44,73 @@ static void test_when_a_batch_goes(void **state)
             fail_msg("%s", rows[i].name);
         }
     }
+}
+
+static void test_when_the_loop_yields(void **state)
+{
+    static const struct {
+        const char *name;
+        struct ls_batch batch;
+        bool yields;
+    } rows[] = {
+        {"more transactions than CPUs", {.queued = 1, .open_transactions = CPUS + 1}, true},
+        {"a CPU for each transaction", {.queued = 1, .open_transactions = CPUS}, false},
+        {"one client", {.queued = 1, .open_transactions = 1}, false},
+        {"nothing to send", {.open_transactions = 16}, false},
+        {"only other nodes write", {.unsent = 3}, false},
+        {"urgent", {.queued = 1, .open_transactions = 16, .is_urgent = true}, false},
+        {"12 of 16 wait", {.queued = 12, .open_transactions = 16}, false},
+        {"full", {.queued = LS_BATCH_FULL, .open_transactions = 500}, false},
+        {"within a beat", {IN_BEAT, .queued = 1, .open_transactions = 16}, false},
+    };
+
+    for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+        if (ls_batch_yields(&rows[i].batch, &(struct ls_yield_account){0}, CPUS) !=
+            rows[i].yields) {
+            fail_msg("%s", rows[i].name);
+        }
+    }
+}
+
+struct yielder {
+    struct ls_yield_account account;
+    int64_t now_us;
+};
+
+/* Counts the yields before so many batches, if each takes so long and brings so many write-sets. */
+static int count_yields(struct yielder *y, int batches, int64_t takes_us, uint32_t brings)
+{
+    int yields = 0;
+
+    for (int i = 0; i < batches; i++) {
+        const struct ls_batch batch = {.now_us = y->now_us, .queued = 1, .open_transactions = 16};
+
+        if (ls_batch_yields(&batch, &y->account, CPUS)) {
+            yields++;
+            y->now_us += takes_us;
+            ls_yield_account_add(&y->account, batch.now_us, y->now_us, brings, SYNC_US);
+        }
+    }
+    return yields;
+}
+
+static void test_long_queries_pause_the_yields(void **state)
+{
+    struct yielder y = {0};
+
+    assert_int_equal(count_yields(&y, 100, 10 * SYNC_US, 1), 2);
+    y.now_us += LS_YIELD_PAUSE_US - 1;
+    assert_int_equal(count_yields(&y, 100, SYNC_US, 1), 0);
+    y.now_us++;
+    assert_int_equal(count_yields(&y, 100, SYNC_US, 1), 100);
+}
+
+static void test_past_gains_pay_only_for_a_few_losses(void **state)
+{
+    struct yielder y = {0};
+
+    assert_int_equal(count_yields(&y, 10000, SYNC_US, 4), 10000);
+    assert_int_equal(count_yields(&y, 100, 10 * SYNC_US, 0), 5);
 }
 
 /* What a leader sees. The pairs are without beats, and with them. */
@@ -183,6 +252,9 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_one_row_is_never_deep),
         cmocka_unit_test(test_when_a_batch_goes),
+        cmocka_unit_test(test_when_the_loop_yields),
+        cmocka_unit_test(test_long_queries_pause_the_yields),
+        cmocka_unit_test(test_past_gains_pay_only_for_a_few_losses),
         cmocka_unit_test(test_which_loads_get_beats),
         cmocka_unit_test(test_the_period),
         cmocka_unit_test(test_beats_follow_a_change_of_the_load),
