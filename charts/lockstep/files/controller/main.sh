@@ -1,41 +1,40 @@
 # The chart's controller. It generates the Secrets, replaces outdated pods, and removes the members that the values lack. The database
-# runs without it. Each pass starts from what Kubernetes and the nodes say, so it can be interrupted at any point.
+# runs without it. Each pass observes, lets plan.jq choose one step, and takes that step, so it can be interrupted at any point.
 # templates/controller.yaml sets NAME, REVISION, MEMBERS (the pods of the values), BACKUPS, and the variables of secrets.sh.
 set -uo pipefail
-# shellcheck source=charts/lockstep/files/controller/survey.sh
-. "${0%/*}/survey.sh"
+HERE=${0%/*}
+# shellcheck source=charts/lockstep/files/controller/observe.sh
+. "$HERE/observe.sh"
 # shellcheck source=charts/lockstep/files/controller/secrets.sh
-. "${0%/*}/secrets.sh"
-# shellcheck source=charts/lockstep/files/controller/members.sh
-. "${0%/*}/members.sh"
+. "$HERE/secrets.sh"
+# shellcheck source=charts/lockstep/files/controller/steps.sh
+. "$HERE/steps.sh"
 
 BUSY_SECONDS=2
 IDLE_SECONDS=10
 STATE=/tmp/state # for the readiness probe, whose output Kubernetes shows as an event
-settled='' said='' obstacle=''
+memory='{}' said=''
 
 note() { echo "controller: $*"; }
-# unfinished TEXT...: ends a pass with this reason.
-unfinished() { obstacle=$* && return 1; }
 
-# A node that fails after the rollout heals by itself, and leaves the controller ready.
-pass() {
-    survey && keep_secrets || return 1
-    [[ -z $settled || ${outdated[*]} = *true* ]] || return 0
-    settled=''
-    examine && replace_pods && remove_former_members && await_backups && settled=yes
+# report TEXT...: makes this the controller's state, and logs it if it is new. The pod is ready while it begins with `done:`.
+report() {
+    echo "$*" >$STATE.new && mv $STATE.new $STATE
+    [ "$*" = "$said" ] || note "$*"
+    said=$*
 }
+
+# field NAME: prints that field of the step.
+field() { jq --raw-output --compact-output ".$1" <<<"$step"; }
 
 trap 'exit 0' TERM
 while :; do
-    if pass; then
-        now="done: all ${#wanted[@]} pods are up to date" pause=$IDLE_SECONDS
+    if step=$(observe "$memory" | jq -L "$HERE" 'include "plan"; plan') && [ -n "$step" ]; then
+        memory=$(field memory)
+        "step_$(field 'do')"
     else
-        now=$obstacle pause=$BUSY_SECONDS
+        report "cannot plan the next step. The controller's log has the cause"
     fi
-    echo "$now" >$STATE.new && mv $STATE.new $STATE
-    [ "$now" = "$said" ] || note "$now"
-    said=$now
-    sleep $pause &
+    if [[ $said = done:* ]]; then sleep $IDLE_SECONDS & else sleep $BUSY_SECONDS & fi
     wait $!
 done

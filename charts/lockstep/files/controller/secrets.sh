@@ -1,6 +1,5 @@
 # Generates the Secrets AUTH_SECRET and TLS_SECRET, each unless its variable is empty. TLS_HOSTS has the certificate's names.
 # The Secrets are in no manifest and have no owner, so no sync, prune or uninstall touches them. None is ever overwritten.
-# shellcheck disable=SC2154 # survey.sh sets the arrays
 
 # For a Secret that 0.5.0's chart has rendered, which a tool could take for a leftover of its own.
 KEEP='{"helm.sh/resource-policy": "keep", "argocd.argoproj.io/sync-options": "Prune=false,Delete=false",
@@ -34,44 +33,23 @@ make_certificates() {
             -addext extendedKeyUsage=serverAuth,clientAuth -addext "subjectAltName=DNS:${TLS_HOSTS// /,DNS:}"
 }
 
-# A volume with data has accounts, which new passwords would not fit. So each pod must have found its volume empty.
-may_make_passwords() {
-    local pod unproven=()
-    survey_claims || return
-    for pod in $(printf '%s\n' "${wanted[@]}" "${!is_removed[@]}" | sort -u); do
-        [[ $pod = "$ARBITRATOR" || ${phase[$pod]:-} = empty || ${is_removed[$pod]:-} = true ]] || unproven+=("$pod")
-    done
-    [ ${#unproven[@]} = 0 ] || unfinished "the Secret $AUTH_SECRET is missing. Waiting for ${unproven[*]} to report an empty volume." \
-        "If this is no new cluster, create the Secret again with the former root-password and password"
-}
-
-# The members that run would refuse a pod with another CA.
-may_make_certificates() {
-    [[ " ${phase[*]} " != *" "@(started|ending)" "* ]] || unfinished "the Secret $TLS_SECRET is missing, and is not generated while members run." \
-        "Create it again from the files in /run/tls of a pod, or delete all members' pods at once for a new CA"
-}
-
-# keep_secret NAME TYPE WHAT
-keep_secret() {
-    local answer folder status=0
-    [ -n "$1" ] || return 0
-    if answer=$(api "$CORE/secrets/$1" 2>&1); then
-        [[ $answer = *Prune=false* ]] ||
-            merge "$CORE/secrets/$1" "$(jq '{metadata: {annotations: (. + {"kubectl.kubernetes.io/last-applied-configuration": null})}}' <<<"$KEEP")" ||
-            unfinished "cannot annotate the Secret $1"
-        return
-    fi
-    [[ $answer = *"error: 404" ]] || unfinished "cannot read the Secret $1" || return
-    "may_make_$3" || return
-    folder=$(mktemp -d) || unfinished "cannot write to /tmp" || return
-    if answer=$({ "make_$3" "$folder" && create_secret "$1" "$2" "$folder"; } 2>&1); then
-        note "generated the Secret $1"
+# generate_secret NAME TYPE MAKER
+generate_secret() {
+    local answer folder
+    folder=$(mktemp -d) || { report "cannot write to /tmp" && return; }
+    if answer=$({ "$3" "$folder" && create_secret "$1" "$2" "$folder"; } 2>&1); then
+        report "generated the Secret $1"
     else
-        unfinished "cannot generate the Secret $1: ${answer: -300}" || status=1
+        report "cannot generate the Secret $1: ${answer: -300}"
     fi
     rm -rf "$folder"
-    return $status
 }
 
-# A pod looks at its volume only once it can mount the certificates.
-keep_secrets() { keep_secret "$TLS_SECRET" kubernetes.io/tls certificates && keep_secret "$AUTH_SECRET" Opaque passwords; }
+# protect_secret NAME
+protect_secret() {
+    if merge "$CORE/secrets/$1" "$(jq '{metadata: {annotations: (. + {"kubectl.kubernetes.io/last-applied-configuration": null})}}' <<<"$KEEP")"; then
+        report "annotated the Secret $1"
+    else
+        report "cannot annotate the Secret $1"
+    fi
+}
