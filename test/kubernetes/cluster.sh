@@ -5,7 +5,8 @@ KUBE=${LS_KUBE_DIR:-/var/tmp/lockstep-kube}
 FIRST_ID=1900000000 # of the 65,536 that the user namespace gets
 ASSIGNED_ID=1000680000 # and of 10,000 further ones, in the range that OpenShift assigns
 RELEASED=8ca7683f
-PREVIOUS=7bb769e1 # 0.5.0, the first with a chart
+FIRST_CHART=7bb769e1 # 0.5.0
+PREVIOUS=271ca7f7 # 0.6.0, the last release
 VOLUMES=120
 
 kube_pid() { cat "$KUBE/pid"; }
@@ -48,6 +49,14 @@ node_crash() {
 # derive TAG LINE...: an image from these lines of a Dockerfile, with the files of $LS_WORK/context.
 derive() { printf '%s\n' "${@:2}" >"$LS_WORK/context/Dockerfile" && podman_build --layers=false --tag "localhost/$1" "$LS_WORK/context"; }
 
+# derive_release TAG COMMIT: today's image with the provider, lockstepctl and the scripts of that commit.
+derive_release() {
+    "$LS_ROOT/scripts/build-release" "$2" && cp "$LS_ROOT/build/releases/$2"/{liblockstep.so,lockstepctl} "$LS_WORK/context" &&
+        rm -rf "$LS_WORK/context/libexec" && git -c safe.directory="$LS_ROOT" -C "$LS_ROOT" archive "$2:$RECIPE" | tar -x -C "$LS_WORK/context" &&
+        derive "lockstep:$1" "FROM $IMAGE" 'COPY liblockstep.so /usr/lib/lockstep/' 'COPY lockstepctl /usr/bin/' \
+            'COPY lockstep-entrypoint lockstep-service /usr/local/bin/' 'COPY libexec /usr/local/libexec/lockstep'
+}
+
 # lockstep:10.11, as the released manifests name it, has the released provider and entrypoint.
 save_images() {
     local file context=$LS_WORK/context
@@ -63,13 +72,10 @@ save_images() {
     must derive lockstep:broken "FROM $IMAGE" 'COPY container.cnf /usr/lib/lockstep/liblockstep.so'
     must derive lockstep:released "FROM $IMAGE" 'COPY liblockstep.so /usr/lib/lockstep/' 'COPY lockstep-entrypoint /usr/local/bin/' \
         'COPY container.cnf /etc/mysql/mariadb.conf.d/62-container.cnf'
-    must "$LS_ROOT/scripts/build-release" $PREVIOUS
-    must cp "$LS_ROOT/build/releases/$PREVIOUS"/{liblockstep.so,lockstepctl} "$context"
-    git -c safe.directory="$LS_ROOT" -C "$LS_ROOT" archive "$PREVIOUS:$RECIPE" | tar -x -C "$context" || return 1
-    must derive lockstep:previous "FROM $IMAGE" 'COPY liblockstep.so /usr/lib/lockstep/' 'COPY lockstepctl /usr/bin/' \
-        'COPY lockstep-entrypoint lockstep-service /usr/local/bin/' 'COPY libexec /usr/local/libexec/lockstep'
+    must derive_release first-chart $FIRST_CHART
+    must derive_release previous $PREVIOUS
     must podman tag "$IMAGE" localhost/lockstep:{10.11,next}
-    must podman save --quiet --multi-image-archive --output "$KUBE/images.tar" localhost/{pause:1,lockstep:{10.11,next,broken,previous,released}}
+    must podman save --quiet --multi-image-archive --output "$KUBE/images.tar" localhost/{pause:1,lockstep:{10.11,next,broken,previous,first-chart,released}}
     # podman gives every name a registry. The later manifest counts.
     tar -xOf "$KUBE/images.tar" manifest.json | sed 's,localhost/lockstep:released,lockstep:10.11,' >"$context/manifest.json" &&
         tar -rf "$KUBE/images.tar" -C "$context" manifest.json

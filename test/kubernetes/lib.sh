@@ -67,6 +67,23 @@ install_release() {
     touch "$KUBE/usable"
 }
 
+# install_former COMMIT TAG: installs the chart of that commit with this image, and starts the writer.
+install_former() {
+    fresh_namespace restricted
+    must mkdir -p "$2"
+    git -c safe.directory="$LS_ROOT" -C "$LS_ROOT" archive "$1" charts/lockstep | tar -x -C "$2"
+    must quietly helm install db "$2/charts/lockstep" --wait --timeout 15m --set "image=localhost/lockstep:$2,auth.database=shop,auth.user=shop"
+    log_in_with db-auth
+    must is_healthy
+    writer_start
+}
+
+# Prints what an upgrade must keep.
+identities() {
+    field '{.items[*].metadata.uid} {..data} {..clusterIP}' secret/db-{auth,tls} pvc/data-db-{0..2} statefulset/db service/db{,-read,-0}
+    through db "SHOW STATUS LIKE 'wsrep_cluster_state_uuid'"
+}
+
 # Takes the release that the last scenario has left, or installs one, and starts the writer.
 use_release() {
     [ -e "$KUBE/usable" ] || install_release

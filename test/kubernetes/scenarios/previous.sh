@@ -1,30 +1,25 @@
-# A release of 0.5.0's chart and image takes today's chart: with a broken image and a rollback, with its own image, and with today's.
-fresh_namespace restricted
-must mkdir -p previous
-git -c safe.directory="$LS_ROOT" -C "$LS_ROOT" archive "$PREVIOUS" charts/lockstep | tar -x -C previous
-must quietly helm install db previous/charts/lockstep --set image=localhost/lockstep:previous,auth.database=shop,auth.user=shop
-log_in_with db-auth
-must is_healthy
-writer_start
-kept() {
-    field '{.items[*].metadata.uid} {..data} {..clusterIP}' secret/db-{auth,tls} pvc/data-db-{0..2} statefulset/db service/db{,-read,-0}
-    through db "SHOW STATUS LIKE 'wsrep_cluster_state_uuid'"
-}
-before=$(kept)
+# A release of 0.6.0's chart and image takes today's chart: with a broken image and a rollback, with its own image, and with today's.
+install_former "$PREVIOUS" previous
+before=$(identities)
 
 must quietly change --set image=localhost/lockstep:broken
 must within 300 says broken images db-{0..2}
-expect "a rollback to 0.5.0's chart ends" quietly helm rollback db 1 --wait --timeout 10m
+expect "a rollback to 0.6.0's chart ends" quietly helm rollback db 1 --wait --timeout 10m
 expect_same "with the former image" localhost/lockstep:previous "$(images db-{0..2})"
-expect "and without the controller" fails kubectl get deployment db-controller
 
+pods=$(uids db-{0..2})
 expect "the upgrade of the chart alone ends" quietly helm upgrade db charts/lockstep --reuse-values --wait --timeout 20m
-expect_same "with each pod replaced once" 3 "$(controller_log | grep -c replacing)"
-expect "so does that of the image" quietly guide max_connections=500
+expect_same "and replaces no database pod" "$pods" "$(uids db-{0..2})"
+must quietly kubectl rollout restart statefulset/db
+must quietly kubectl wait --for condition=Ready=false --timeout 2m pod --selector app.kubernetes.io/component=controller
+expect "today's controller restarts the pods of the former image" quietly kubectl wait --for condition=Ready --timeout 15m pod \
+    --selector app.kubernetes.io/component=controller
+expect_same "each once" 3 "$(controller_log | grep -c replacing)"
+
+expect "the upgrade of the image ends" quietly guide max_connections=500
 expect_same "all pods have it" localhost/lockstep:next "$(images db-{0..2})"
+expect "the cluster format can be raised" quietly in_pod db-0 lockstepctl upgrade-format --yes
 expect "the cluster never lost quorum" kept_writing 2
-expect_same "the Secrets, claims, Services and the cluster are the same" "$before" "$(kept)"
-expect "the Secrets are safe from Argo CD" says 'Prune=false' field '{.metadata.annotations}' secret db-auth
-expect "the application logs in" through db 'USE shop' --user shop --password="$(guide .data.password)"
+expect_same "the Secrets, claims, Services and the cluster are the same" "$before" "$(identities)"
 expect_no_loss db-{0..2}
 touch "$KUBE/usable"
