@@ -1,6 +1,7 @@
 #!/bin/bash
 # Takes the README's and the manual's picture of the live page: three real nodes after a minute of writes that conflict now and then.
 #   test/cluster/page_screenshot.sh FILE
+# It shows latencies, so use an idle machine. If pngquant is installed, the file takes a third of the size.
 picture=$(realpath "${1:?usage: test/cluster/page_screenshot.sh FILE}")
 CLUSTER=production
 # shellcheck source=test/cluster/lib.sh
@@ -37,3 +38,4 @@ must browser_eval 'document.querySelector("#span input").click()' >/dev/null # s
 sleep 1
 expect "the picture is taken" browser_screenshot "$picture"
 kill "${clients[@]}"
+! command -v pngquant >/dev/null || must pngquant --nofs --strip --force --output "$picture" "$picture"
