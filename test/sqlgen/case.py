@@ -9,6 +9,7 @@ from typing import Optional
 from .conditions import Conditions
 
 DATABASE = "sqlgen"
+OTHER_DATABASE = "sqlgen_other"  # a case may create it. Only its definitions are compared
 ACCOUNT_PREFIX = "sqlgen_"
 PASSWORD = "sqlgen-Secret.3"
 BRAKE = "brake"  # a table whose rows the slow node takes long to write
@@ -53,9 +54,12 @@ class Step:
     portable: bool = False  # it can give the same result on all nodes, so a refusal as unsafe is false
     # in place of a statement, and after the steps before it: kill NODE..., power NODE..., start, none;
     # for the replica: follow NODE, or pause; for tmpdir: fill NODE..., or free; for the source: feed;
-    # while nodes are down: age, expire, remove, or set OPTION=VALUE
+    # while nodes are down: age, expire, remove, or set OPTION=VALUE; for the oracle: compare NUMBER
     fault: str = ""
     burst: Optional[Burst] = None
+
+    def is_comparison(self) -> bool:
+        return self.fault.startswith("compare")
 
 
 @dataclass
@@ -68,6 +72,7 @@ class Case:
     steps: list
     note: str = ""
     conditions: Optional[Conditions] = None  # without them, the servers keep the settings of all cluster tests
+    is_paced: bool = True  # the steps begin in their order. Otherwise no session waits for another
 
     def families(self):
         return {step.family for step in self.steps}

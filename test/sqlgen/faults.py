@@ -1,5 +1,6 @@
 """Carries out the conditions of one case on the cluster: settings, outages, replication and the restore."""
 import time
+from dataclasses import replace
 from pathlib import Path
 
 import pymysql
@@ -21,6 +22,7 @@ class Faults:
     def __init__(self, cluster: Cluster, conditions: Conditions, oracle: Oracle) -> None:
         self.cluster, self.conditions, self.oracle = cluster, conditions, oracle
         self.down: list[str] = []
+        self.differences: list[Finding] = []  # of the first comparison between the steps that had any
         self.options = conditions.start_options()
         self.logs = Logs(cluster, conditions, oracle) if NEED_BINLOG & set(conditions.drawn) else None
         self.replica = Replica(cluster, conditions, oracle, self.logs) if "replica" in conditions else None
@@ -66,6 +68,9 @@ class Faults:
         verb, *numbers = fault.split()
         if verb == "start":
             self.start()
+        elif verb == "compare":
+            self.differences = self.differences or [replace(finding, details=f"at {fault}: {finding.details}")
+                                                    for finding in self.oracle.compare_contents()]
         elif verb == "follow":
             self.replica.follow(int(numbers[0]) - 1)
         elif verb == "pause":

@@ -4,13 +4,14 @@ import random
 from collections.abc import Iterable
 from dataclasses import replace
 
-from . import accounts, conditions, ddl, dml, episodes, migrations, schema, sessions
+from . import accounts, collisions, conditions, ddl, dml, episodes, migrations, schema, sessions
 from .actor import FAMILIES, HOT, PERMANENT, Actor
 from .case import DATABASE, Case
 
-FAMILY_MODULES = (accounts, ddl, dml, migrations, sessions)  # importing them fills FAMILIES
+FAMILY_MODULES = (accounts, collisions, ddl, dml, migrations, sessions)  # importing them fills FAMILIES
 MODIFIERS = ("savepoints", "prepared", "set_statement", "ddl_waits", "ddl_options", "shadowing", "account_limits")
-FEATURES = sorted({*schema.FEATURES, *MODIFIERS, *sessions.SETTINGS, *filter(None, (entry[1] for entry in FAMILIES))})
+FEATURES = sorted({*schema.FEATURES, *MODIFIERS, *sessions.SETTINGS, *filter(None, (entry[1] for entry in FAMILIES))}
+                  - {"collisions", *collisions.AREAS})  # only the module workloads creates their tables
 COMMON = ("transactions", "streaming", "auto_increment")  # most other features need one of these to show a fault
 BINLOG_RUN = 20  # so many seeds in a row agree on log_bin, because a change takes a new cluster
 
@@ -39,7 +40,8 @@ def prepare(rng: random.Random, features: set[str]) -> tuple[schema.Schema, list
 def generate_alone(seed: int, steps: int = 150, add: Iterable[str] = (), without: Iterable[str] = ()) -> Case:
     """A case of one session whose results do not depend on timing, for the comparison with a single server."""
     rng = random.Random(seed)
-    features = (choose_features(rng) - {"streaming"} | set(add)) - set(without)  # a single server has no streams
+    features = choose_features(rng) - {"streaming"}  # a single server has no streams
+    features = (features | set(add) & set(FEATURES)) - set(without)
     model, setup = prepare(rng, features)
     places = [{"node": 0, "user": None}]
     actor = Actor(rng, 0, places, model, features, itertools.count(1))

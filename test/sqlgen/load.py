@@ -2,17 +2,19 @@
 import queue
 import threading
 import time
+from collections.abc import Callable
 from dataclasses import dataclass, field, replace
 
 import pymysql
 from pymysql.constants import CLIENT, SERVER_STATUS
 
 from . import connector, rounds
-from .case import ACCOUNT_PREFIX, DATABASE, PASSWORD, Step
+from .case import ACCOUNT_PREFIX, DATABASE, OTHER_DATABASE, PASSWORD, Step
 from .node import DISCONNECTED, error_of, query
 
 PATIENCE = 0.3  # seconds after which a statement counts as blocked, and other sessions go on
 CATCH_UP = 5  # seconds that a fault waits for the steps before it
+NOT_READY = 1047
 # Sessions block each other all the time, so the server must end their waits soon.
 SHORT_WAITS = "SET innodb_lock_wait_timeout = 1, lock_wait_timeout = 2"
 
@@ -34,8 +36,9 @@ def clear(nodes, timeout):
     for node in nodes:
         with node.connect(timeout) as connection:
             query(connection, "SET wsrep_sync_wait = 15")
-            if query(connection, f"SHOW DATABASES LIKE '{DATABASE}'"):
-                query(connection, f"DROP DATABASE {DATABASE}")
+            for database in (DATABASE, OTHER_DATABASE):
+                if query(connection, f"SHOW DATABASES LIKE '{database}'"):
+                    query(connection, f"DROP DATABASE {database}")
             accounts = query(connection, f"SELECT user, is_role FROM mysql.user WHERE user LIKE '{ACCOUNT_PREFIX}%'")
             for kind, is_role in (("USER", "N"), ("ROLE", "Y")):
                 names = ", ".join(name for name, role in accounts if role == is_role)
@@ -78,6 +81,8 @@ class Session(threading.Thread):
                 self.ended += 1
                 self.load.last_progress = time.monotonic()
                 self.load.progress.notify_all()
+            if not self.load.case.is_paced and (not outcome.was_sent or outcome.error == NOT_READY):
+                time.sleep(PATIENCE)  # or it would use up its steps while its node is down
         self.disconnect()
 
     def disconnect(self):
@@ -140,18 +145,11 @@ class Load:
             connector.library()
         for session in self.sessions:
             session.start()
-        for step in self.case.steps:
-            if step.fault:
-                self.catch_up()
-                on_fault(step.fault)
-                self.last_progress = time.monotonic()
-                continue
-            session = self.sessions[step.session]
-            self.await_session(session)
-            session.given, session.last = session.given + 1, step
-            session.steps.put(step)
-            if step.wait:
-                self.await_session(session)
+        if not self.case.is_paced:
+            self.hand_out_at_once(on_fault)
+        elif not self.hand_out_in_order(timeout, on_fault):
+            self.stop()
+            return False
         for session in self.sessions:
             session.steps.put(None)
         for session in self.sessions:
@@ -161,6 +159,39 @@ class Load:
                     return False
         return True
 
+    def hand_out_at_once(self, on_fault: Callable[[str], None]) -> None:
+        """Gives each session all its steps. A fault comes when as many steps have ended as precede it."""
+        faults, given = [], 0
+        for step in self.case.steps:
+            if step.fault:
+                faults.append((given, step.fault))
+            else:
+                given += 1
+                self.sessions[step.session].steps.put(step)
+        for count, fault in faults:
+            while (sum(session.ended for session in self.sessions) < count
+                   and time.monotonic() - self.last_progress < CATCH_UP):
+                time.sleep(0.01)
+            on_fault(fault)
+            self.last_progress = time.monotonic()
+
+    def hand_out_in_order(self, timeout: float, on_fault: Callable[[str], None]) -> bool:
+        """Returns False if the statements before a comparison do not end."""
+        for step in self.case.steps:
+            if step.fault:
+                if not self.catch_up(timeout if step.is_comparison() else CATCH_UP) and step.is_comparison():
+                    return False
+                on_fault(step.fault)
+                self.last_progress = time.monotonic()
+                continue
+            session = self.sessions[step.session]
+            self.await_session(session)
+            session.given, session.last = session.given + 1, step
+            session.steps.put(step)
+            if step.wait:
+                self.await_session(session)
+        return True
+
     def await_session(self, session):
         with self.progress:
             if self.is_stopped or session.blocked_at == session.ended:
@@ -168,13 +199,13 @@ class Load:
             if not self.progress.wait_for(lambda: session.ended == session.given, PATIENCE):
                 session.blocked_at = session.ended
 
-    def catch_up(self):
+    def catch_up(self, seconds: float) -> bool:
         """Lets blocked sessions reach their last step, and end it if it has wait, so that a crash meets those steps."""
         def has_arrived(session):
             return session.given - session.ended <= (0 if session.last and session.last.wait else 1)
 
         with self.progress:
-            self.progress.wait_for(lambda: all(map(has_arrived, self.sessions)), CATCH_UP)
+            return self.progress.wait_for(lambda: all(map(has_arrived, self.sessions)), seconds)
 
     def stop(self):
         """No further step begins."""

@@ -2,6 +2,7 @@
 import re
 import time
 from collections import Counter
+from collections.abc import Iterator
 from contextlib import ExitStack
 from dataclasses import dataclass
 
@@ -9,6 +10,8 @@ import pymysql
 
 from . import binlog, integrity
 from .books import Books
+from .case import Case
+from .load import Outcome
 from .model import NO, Model, fate_of_failed, told
 from .node import query
 from .snapshot import Snapshot
@@ -24,6 +27,7 @@ IDLE = re.compile(r"^(wsrep \w+ idle|wsrep applier committed|After apply log eve
                   r"PROCESSLIST")
 AT_WORK = re.compile(r"dispatch_command|wsrep::transaction::|Wsrep_\w+_service::")
 TRUE_REFUSAL = re.compile(r"sorts no system-versioned table")
+UNPURGED = "SHOW GLOBAL STATUS LIKE 'Innodb_history_list_length'"
 HANDLER_FRAMES = re.compile(r"my_print_stacktrace|handle_fatal_signal|libc\.so|libstdc")
 
 
@@ -77,6 +81,16 @@ def false_refusals(history):
             is_refused = outcome.error == 1180 and outcome.message.startswith("Refused")
             if outcome.step.portable and is_refused and not TRUE_REFUSAL.search(outcome.message):
                 yield Finding("refusal", general(outcome.message.partition(". ")[2])[:50], told(outcome))
+
+
+def idle_nodes(case: Case, history: list[list[Outcome]]) -> Iterator[Finding]:
+    """Equal nodes prove nothing if the writes of one of them have nearly all failed."""
+    for node in sorted({place["node"] for place in case.sessions}):
+        writes = [outcome for place, outcomes in zip(case.sessions, history) if place["node"] == node
+                  for outcome in outcomes if outcome.step.tag]
+        done = sum(not outcome.error for outcome in writes)
+        if done < len(writes) // 5:
+            yield Finding("idle", "few writes of a node succeed", f"node{node + 1}: {done} of {len(writes)}")
 
 
 def self_contradictions(node, connection, may_have_orphans):
@@ -196,6 +210,28 @@ class Oracle:
                 return fragments
             time.sleep(0.2)
 
+    def inequalities(self, snapshots: list[Snapshot]) -> Iterator[Finding]:
+        for kind in ("definitions", "accounts", "rows"):
+            yield from differences(kind, self.nodes, [getattr(snapshot, kind) for snapshot in snapshots])
+
+    def compare_contents(self) -> list[Finding]:
+        """Checks only that the nodes are equal. No statement may be running."""
+        with ExitStack() as stack:
+            connections = [stack.enter_context(node.connect(self.timeout)) for node in self.nodes]
+            self.settle(connections)
+            return list(self.inequalities([Snapshot(connection) for connection in connections]))
+
+    def unpurged(self) -> Iterator[Finding]:
+        """Waits until InnoDB has purged all old versions of rows, which a forgotten read view would prevent."""
+        deadline = time.monotonic() + self.timeout
+        for node in self.nodes:
+            with node.connect(self.timeout) as connection:
+                while (length := query(connection, UNPURGED)[0][1]) != "0":
+                    if time.monotonic() > deadline:
+                        yield Finding("purge", "a node keeps old versions of rows", f"{node.name}: {length}")
+                        break
+                    time.sleep(0.2)
+
     def compare(self, history):
         with ExitStack() as stack:
             connections = [stack.enter_context(node.connect(self.timeout)) for node in self.nodes]
@@ -206,8 +242,7 @@ class Oracle:
             snapshots = [Snapshot(connection) for connection in connections]
             contradictions = [finding for node, connection in zip(self.nodes, connections)
                               for finding in self_contradictions(node, connection, has_skipped_checks(history))]
-        for kind in ("definitions", "accounts", "rows"):
-            yield from differences(kind, self.nodes, [getattr(snapshot, kind) for snapshot in snapshots])
+        yield from self.inequalities(snapshots)
         for summary, details in Model(history).violations(snapshots[0]):
             yield Finding("effect", summary, details)
         for summary, details in Books(history, snapshots[0].marks).violations():

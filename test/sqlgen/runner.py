@@ -10,11 +10,11 @@ from . import known, load
 from .cluster import CommandFailed
 from .conditions import Conditions
 from .faults import Faults
-from .oracle import FATAL, Finding, Oracle
+from .oracle import FATAL, Finding, Oracle, idle_nodes
 from .shrink import Shrinker
 
 # After these findings a cluster would give the next case a fault that is not its own.
-LASTING = (*FATAL, "mismatch", "binlog", "replica", "source")
+LASTING = (*FATAL, "mismatch", "binlog", "replica", "source", "purge")
 CANNOT_CONNECT = 2003
 
 
@@ -67,7 +67,9 @@ class Runner:
         work.stop()
         self.history = work.history()
         findings = findings or (oracle.check(self.history, has_ended) + of_source) or faults.check_replication()
-        findings = findings or faults.restore()
+        findings = [*faults.differences, *findings] or faults.restore()
+        if not findings and not case.is_paced:
+            findings = [*idle_nodes(case, self.history), *oracle.unpurged()]
         self.logs = oracle.logs() + faults.evidence()
         if any(finding.kind in LASTING for finding in findings):
             self.cluster.end()

@@ -48,7 +48,8 @@ class Shrinker:
     def shrink(self):
         # A fault that shows with one step after the other is reproducible. A race gets two tries for each cut.
         is_serial = all(step.wait for step in self.case.steps)
-        if not is_serial and not self.accepts(steps=[replace(step, wait=True) for step in self.case.steps]):
+        if not is_serial and not self.accepts(steps=[replace(step, wait=True) for step in self.case.steps],
+                                              is_paced=True):
             self.tries = 2
         self.accepts(steps=[step for step in self.case.steps if step.control or step.sql.startswith("SET ")])
         self.cut_steps_by(lambda step: step.family)

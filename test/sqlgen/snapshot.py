@@ -4,7 +4,7 @@ from collections import defaultdict
 
 import pymysql
 
-from .case import ACCOUNT_PREFIX, DATABASE
+from .case import ACCOUNT_PREFIX, DATABASE, OTHER_DATABASE
 from .node import error_of, query
 
 PROGRAMS = f"""
@@ -12,9 +12,12 @@ PROGRAMS = f"""
         action_statement, definer, sql_mode, collation_connection)
     FROM information_schema.triggers WHERE trigger_schema = '{DATABASE}'""", f"""
     SELECT LOWER(type), name, '', CONCAT_WS(' ', param_list, returns, body, definer, sql_mode, collation_connection)
-    FROM mysql.proc WHERE db = '{DATABASE}'""", f"""
+    FROM mysql.proc WHERE db IN ('{DATABASE}', '{OTHER_DATABASE}')""", f"""
     SELECT 'event', name, '', CONCAT_WS(' ', body, definer, sql_mode, execute_at, time_zone)
-    FROM mysql.event WHERE db = '{DATABASE}'"""
+    FROM mysql.event WHERE db = '{DATABASE}'""", f"""
+    SELECT 'database', schema_name, default_collation_name, CONCAT_WS(' ', (SELECT GROUP_CONCAT(table_name ORDER BY 1)
+        FROM information_schema.tables WHERE table_schema = '{OTHER_DATABASE}'))
+    FROM information_schema.schemata WHERE schema_name = '{OTHER_DATABASE}'"""
 
 
 def number(value):

@@ -1,0 +1,6 @@
+# One session sends statements of every kind, and the nodes are equal after each transaction. The seeds from 20 on have log_bin.
+# shellcheck shell=bash source=test/cluster/lib.sh
+. "$(dirname "$0")/lib.sh"
+test_begin
+expect "the oracle has no finding" "$LS_ROOT/test/sqlgen/run" --provider "$PROVIDER" --workload everyday --seeds 18..21 \
+    --shrink 0 --timeout 60 --out "${LS_LOGS:-$LS_WORK}/sqlgen"
