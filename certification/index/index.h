@@ -44,7 +44,8 @@ struct ls_cert_result {
     /* It failed on a key. Otherwise a failure comes from its last_seen, or see `ended`. */
     bool conflict;
     /* It failed because a view has ended its streaming transaction or its named locks, or because
-     * it has not seen a view or record that rule 39 or 65 requires. */
+     * it has not seen a view or record that rule 39 (schema changes on each node) or rule 65 (the
+     * switch cluster.transparent) requires. */
     bool ended;
     struct ls_cert_conflict why;
 };
@@ -53,22 +54,23 @@ struct ls_cert_result {
  * origin's UUID, which is compared in full, not as a hash. A rollback fragment always passes. */
 void ls_cert_test(struct ls_cert *c, int64_t seqno, const struct ls_uuid *source,
                   const struct ls_ws_view *ws, struct ls_cert_result *out);
-/* For a write-set whose result is already known (read from the log): enters its keys if it passed.
+/* Enters the keys of a write-set whose result is already known (read from the log), if it passed.
  * depends_on is computed as in ls_cert_test(), and nothing can make it fail. */
 void ls_cert_preload(struct ls_cert *c, int64_t seqno, const struct ls_uuid *source,
                      const struct ls_ws_view *ws, bool pass, struct ls_cert_result *out);
-/* A primary view, or anything else with a seqno that is no write-set: a barrier. */
+/* Notes a primary view, or anything else with a seqno that is no write-set. It is a barrier. */
 void ls_cert_view(struct ls_cert *c, int64_t seqno);
-/* The value of cluster.transparent in the view just given. */
+/* Notes the value of cluster.transparent in the view just given. */
 void ls_cert_view_transparent(struct ls_cert *c, bool is_on);
-/* The view just given admits this source, perhaps again, and so ends its streaming transactions.
- * Their fragments that were sent before the view and are ordered after it fail. */
+/* Notes that the view just given admits this source, perhaps again, and so ends its streaming
+ * transactions. Their fragments that were sent before the view and are ordered after it fail. */
 void ls_cert_admit(struct ls_cert *c, const struct ls_uuid *source);
-/* A commit cut: entries at or below it stop counting, and may be purged. The cut never falls, and
- * never rises above the last seqno given. This call and later ones purge in bounded steps. */
+/* Sets the commit cut: entries at or below it stop counting, and may be purged. The cut never
+ * falls, and never rises above the last seqno given. This call and later ones purge in bounded
+ * steps. */
 void ls_cert_cut(struct ls_cert *c, int64_t cut);
-/* With cert.optimistic_pa=no, a write-set depends at least on its last_seen. This is a local
- * choice, and changes no certification result. */
+/* Sets cert.optimistic_pa. If it is off, a write-set depends at least on its last_seen. This is a
+ * local choice, and changes no certification result. */
 void ls_cert_set_optimistic_pa(struct ls_cert *c, bool on);
 
 struct ls_cert_stats {

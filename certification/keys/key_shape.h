@@ -4,7 +4,7 @@
  * sorting weights, and those of 'a ' end in one more. Two such write-sets would both pass
  * certification, and appliers could apply them in either order.
  *
- * A key is its columns' bytes in a row, with no mark where a text ends (key_text.h). The index's
+ * A key is its columns' bytes in a row, with no sign of where a text ends (key_text.h). The index's
  * definition gives the columns of fixed length at both ends, which are never changed. If one column
  * lies between them, the result is exact. If several do, their borders are unknown, and spaces are
  * removed wherever they stand: ('a b', 'c') then conflicts with ('ab', 'c'). */
@@ -44,8 +44,10 @@ struct ls_key_shape {
     bool absent; /* the table has no index of this number */
 };
 
+/* Derives the shape of an index's keys from its definition. */
 struct ls_key_shape ls_key_shape_of(const struct ls_index *index);
 
+/* Whether this kind of space can trail one of the key's columns. */
 static inline bool ls_key_shape_has(const struct ls_key_shape *shape, enum ls_space space)
 {
     return (shape->spaces >> space & 1U) != 0;

@@ -16,22 +16,25 @@ struct ls_row_key {
     struct ls_key_shape shape; /* of its index */
 };
 
-/* Whether it is a child's reference to another index than the primary key. Only then
+/* Whether the key is a child's reference to another index than the primary key. Only then
  * ls_row_key_names_row() reads the table's links. */
 bool ls_row_key_is_secondary_reference(const struct ls_row_key *key,
                                        const struct ls_table_traits *table);
 
-/* False if unrelated rows can have the same key, which is then left out. No order depends on it: a
- * table with a foreign key to such an index is not plain. */
+/* Whether the key names its own row. If unrelated rows can have the same key, the caller leaves it
+ * out. No order depends on it, because a table with a foreign key to such an index is not plain. */
 bool ls_row_key_names_row(const struct ls_row_key *key, const struct ls_table_traits *table);
 
-/* Adds the key, and the same without trailing spaces. for_format_3: also the keys that older
- * releases look for (pad_space.h). */
+/* Adds the key to a write-set, and the same key without trailing spaces. With for_format_3, it also
+ * adds the keys that older releases look for (pad_space.h). If the server may have cut the key, it
+ * adds an exclusive table key in place of those further ones. */
 enum ls_rc ls_row_key_add(struct ls_ws_builder *b, const struct ls_row_key *key, bool for_format_3);
 
-/* In place of a key that is left out: lets the write-set still conflict with DDL on the table. */
+/* Adds a reference to the key's table, so that the write-set still conflicts with DDL on it. Call
+ * it in place of ls_row_key_add() for a key that is left out. */
 enum ls_rc ls_row_key_add_table(struct ls_ws_builder *b, const struct ls_row_key *key);
-/* For a row whose equals are not known: makes it conflict with all writes to the table. */
+/* Adds an exclusive table key, so that the write-set conflicts with all writes to the key's table.
+ * Call it for a row whose equals are not known. */
 enum ls_rc ls_row_key_claim_table(struct ls_ws_builder *b, const struct ls_row_key *key);
 
 #endif

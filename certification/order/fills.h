@@ -4,7 +4,12 @@
  * isolation level. Another transaction can fill one and commit first. The other nodes would then
  * apply the removal to other rows than it has met on its origin.
  *
- * A tick is any count that never falls, and that tells whether a transaction began after a moment.
+ *   fill      The parent's value to which a new or changed child refers, if that child may have
+ *             gone into such a gap. order.h decides which writes have fills.
+ *   removed   The values of the parents that a transaction deletes or changes.
+ *   tick      Any count that never falls, and that tells whether a transaction began after a
+ *             moment.
+ *
  * The caller locks. */
 #ifndef LS_CERT_ORDER_FILLS_H
 #define LS_CERT_ORDER_FILLS_H
@@ -21,22 +26,25 @@ struct ls_parent_value {
     uint64_t value; /* from link_value.h; LS_FILL_ANY: unknown */
 };
 
-/* All zero: empty. */
+/* The fills of one write-set, or the values that it removes. All zero: empty. */
 struct ls_fill_set {
     struct ls_parent_value *at;
     size_t count, capacity;
 };
 
+/* Appends a value to the set, unless it equals the last one. */
 void ls_fill_set_add(struct ls_fill_set *set, struct ls_parent_value fill);
-/* Sorts it, and drops repeats. Beyond `most` entries, only their tables are kept. */
+/* Sorts the set, and drops repeats. If more than `most` values remain, it keeps only their
+ * tables. */
 void ls_fill_set_finish(struct ls_fill_set *set, size_t most);
 void ls_fill_set_free(struct ls_fill_set *set);
 
-/* A write-set carries its fills as unordered data, which older releases pass over: "fill", and the
- * two words of each. Returns the bytes for free(). */
 #define LS_FILLS_SENT_MAX 1024
+
+/* Encodes fills as the unordered data of their write-set, which older releases pass over: the four
+ * bytes "fill", and then each table and value. Returns the bytes, for free(). */
 void *ls_fill_set_encode(const struct ls_fill_set *set, size_t *size);
-/* Any bytes. */
+/* Whether a write-set's unordered data, which may be any bytes, are encoded fills. */
 bool ls_fills_are_in(struct ls_piece unordered);
 
 #define LS_FILLS_KEPT 16384
@@ -52,13 +60,20 @@ struct ls_fills {
     uint64_t lost_unapplied; /* a bit for each of `lost` */
 };
 
-/* A write-set with these unordered data has passed certification. */
+/* Remembers the fills in a write-set's unordered data, if there are any. Call it when the write-set
+ * has passed certification. */
 void ls_fills_add(struct ls_fills *f, struct ls_piece unordered, int64_t seqno);
-/* All write-sets up to that position are applied. Read the tick after the position. Returns whether
- * some fills are still not applied. */
+/* Notes that all write-sets up to `position` are applied, so that a transaction which begins at
+ * `tick` or later meets their rows. Read the tick after the position. Returns whether some fills
+ * are still not applied. */
 bool ls_fills_applied(struct ls_fills *f, int64_t position, uint64_t tick);
-/* removed: finished. Ask before the transaction's own write-set is added. stored: a seqno up to
- * which all was committed before it wrote the present rows; else 0. */
+/* Whether another transaction may have added a child of a parent that this transaction removes.
+ * InnoDB can miss such a child here, and the other nodes would meet it.
+ *
+ * A fill does not count if it was applied before began_tick, or if its seqno is at most `stored`.
+ * That is a seqno up to which all was committed before the transaction wrote its present rows, or
+ * else 0. Call ls_fill_set_finish() on `removed` first, and call this before ls_fills_add() for the
+ * transaction's own write-set. */
 bool ls_fills_may_be_missed(const struct ls_fills *f, const struct ls_fill_set *removed,
                             uint64_t began_tick, int64_t stored);
 

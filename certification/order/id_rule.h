@@ -52,6 +52,7 @@ struct ls_id_tables {
     size_t count;
 };
 
+/* Adds a table to the set, unless it is there. */
 void ls_id_tables_add(struct ls_id_tables *set, uint64_t table);
 void ls_id_tables_free(struct ls_id_tables *set);
 
@@ -72,13 +73,13 @@ struct ls_id_history {
  * applied. */
 void ls_id_history_note(struct ls_id_history *h, uint64_t table, uint64_t tick);
 
-/* Returns true if another node's row may have an id that a transaction, which began at that tick,
- * has generated for one of these tables. */
+/* Whether another node's row may have an id that a transaction, which began at that tick, has
+ * generated for one of these tables. */
 bool ls_id_may_be_taken(const struct ls_id_history *h, const struct ls_id_tables *tables,
                         uint64_t began);
 
-/* Returns true if the switch has not changed since that tick. Ids from before and after a change
- * can be equal, and have no keys in common. */
+/* Whether cluster.transparent has kept its value since a transaction began, at that tick. Ids from
+ * before and after a change can be equal, and have no keys in common. */
 bool ls_id_is_of_period(const struct ls_id_history *h, uint64_t began);
 
 #endif

@@ -23,14 +23,16 @@ struct ls_fk_end {
     uint8_t forms[LS_INDEX_PARTS_MAX]; /* enum ls_value_form */
 };
 
+/* Returns how the values of a foreign key's column can be compared without the server. Types and
+ * collations that are not listed as safe give LS_FORM_UNKNOWN. */
 enum ls_value_form ls_value_form_of(const struct ls_index_part *parent,
                                     const struct ls_index_part *child);
 
 /* Whether two foreign keys to one parent give each of its rows the same value. */
 bool ls_fk_ends_are_alike(const struct ls_fk_end *a, const struct ls_fk_end *b);
 
-/* cells: as in row events, and none NULL. Returns LS_FILL_ANY (fills.h) if a text cannot be told
- * from others. */
+/* Hashes one row's value of a foreign key. The cells are as in row events, and none is NULL.
+ * Returns LS_FILL_ANY (fills.h) if a text cannot be told from others. */
 uint64_t ls_link_value(const struct ls_fk_end *end, const struct ls_piece *cells);
 
 #endif

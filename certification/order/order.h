@@ -33,31 +33,39 @@ struct ls_order {
     bool removes; /* it takes a value from a parent, so a cascade may run when it is applied */
 };
 
-/* It then searches for children, and no key names the ones that it does not find. */
+/* Whether the write may delete or change a value to which children refer. InnoDB then searches for
+ * children, and no key names the ones that it does not find. */
 bool ls_write_removes_parent(const struct ls_table_traits *t, const struct ls_table_write *w);
-/* Whether it may add a child by such a foreign key, and miss the lock of a parent that another
- * transaction is removing (fills.h). */
+/* Whether the write has fills (fills.h): it may add a child by a foreign key of this kind, and miss
+ * the lock of a parent that another transaction is removing. */
 bool ls_write_fills(enum ls_link_kind kind, const struct ls_table_write *w);
 
-/* Start with this, and add each table that has row events. */
+/* Returns the order that a write-set needs before any of its tables is known. */
 struct ls_order ls_order_begin(const struct ls_write_facts *facts);
+/* Tightens the order by what the write-set does to one table. Call it for each table that has row
+ * events. */
 void ls_order_add(struct ls_order *order, const struct ls_table_traits *table,
                   const struct ls_table_write *write);
 
 /* The further keys of a fragment that leaves its stream open. Without them, a write of another node
- * could pass certification and then meet the stream's locks. */
+ * could pass certification and then meet the stream's locks. certification/README.md defines the
+ * two kinds of key. */
 struct ls_stream_needs {
-    bool claims_table;   /* the keys of this write can miss a conflict */
-    bool claims_parents; /* they do not name the parents that it locks or refers to */
-    bool marks_table;    /* the keys of the other write can miss one */
+    /* An exclusive table key, because the keys of this write can miss a conflict. */
+    bool claims_table;
+    /* The same for each parent, because they do not name the parents that it locks or refers to. */
+    bool claims_parents;
+    /* A presence key, because the keys of the other write can miss a conflict. */
+    bool marks_table;
 };
 
+/* Returns the further keys that such a fragment needs for its row events on one table. */
 struct ls_stream_needs ls_stream_needs_of(const struct ls_table_traits *t,
                                           const struct ls_table_write *w);
 /* Whether the rows that a cascade has written in this table have the keys of other writes to them.
- * moves: the cascade may be that of an update. */
+ * Set `moves` if the cascade may be that of an update. */
 bool ls_cascade_has_keys(const struct ls_table_traits *t, bool moves);
-/* The needs of a fragment with such a cascade. */
+/* Returns the further keys that such a fragment needs for a cascade into this table. */
 struct ls_stream_needs ls_stream_needs_of_cascade(const struct ls_table_traits *t, bool moves);
 
 #endif

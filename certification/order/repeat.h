@@ -5,10 +5,10 @@
 
 #include "certification/order/order.h"
 
-/* Whether it can start a cascade. True also if the table's links are not known. */
+/* Whether the write can start a cascade. True also if the table's links are not known. */
 bool ls_write_may_cascade(const struct ls_table_traits *table, const struct ls_table_write *write);
 
-/* Whether it is known to be safe to apply twice. An insert needs no links. */
+/* Whether the write is known to be safe to apply twice. An insert needs no links. */
 bool ls_write_is_repeatable(const struct ls_table_traits *table,
                             const struct ls_table_write *write);
 

@@ -32,8 +32,9 @@ struct ls_collation {
     bool pads; /* PAD SPACE: 'a' = 'a ' */
 };
 
+/* Returns how the collation with this number treats trailing spaces. */
 struct ls_collation ls_collation_of(unsigned number);
-/* Whether its character set is utf8mb3 or utf8mb4. */
+/* Whether the collation's character set is utf8mb3 or utf8mb4. */
 bool ls_collation_is_utf8(unsigned number);
 
 #endif

@@ -59,11 +59,11 @@ struct ls_index {
     size_t labels_used;
 };
 
-/* A string of characters or bytes. */
+/* Whether the column is a string of characters or bytes. */
 bool ls_index_part_is_text(const struct ls_index_part *part);
-/* A string that is padded to the column's length. */
+/* Whether the column is a string that is padded to its full length. */
 bool ls_index_part_is_char(const struct ls_index_part *part);
-/* Whether its length differs from key to key. */
+/* Whether the column's length differs from key to key. */
 bool ls_index_part_varies(const struct ls_index_part *part);
 /* Whether the index has only the beginning of the column. */
 bool ls_index_part_is_prefix(const struct ls_index_part *part);

@@ -1,11 +1,12 @@
 /* Classifies a foreign key by what it refers to, and sums up those of a table in both directions.
- */
+ * A *link* is a foreign key in that classified form. */
 #ifndef LS_CERT_TRAITS_LINKS_H
 #define LS_CERT_TRAITS_LINKS_H
 
 #include "certification/traits/index_definition.h"
 
-/* From the most to the least that the server's keys tell. */
+/* What a foreign key refers to. The higher the value, the less the server's certification keys tell
+ * about the parent row. */
 enum ls_link_kind {
     LS_LINK_NONE,
     LS_LINK_TO_PRIMARY, /* the whole primary key: the child's key names its parent */
@@ -17,6 +18,7 @@ enum ls_link_kind {
  * ones. */
 #define LS_SET_ALL UINT64_MAX
 
+/* Returns the set that has only this column or index. */
 static inline uint64_t ls_set_of_number(size_t number)
 {
     return UINT64_C(1) << (number < 63 ? number : 63);
@@ -53,11 +55,15 @@ struct ls_link_parent {
     struct ls_link_columns indexes[LS_INDEXES_MAX];
 };
 
+/* Returns the columns of an index, and whether it keeps their whole values unique. */
 struct ls_link_columns ls_link_columns_of(const struct ls_index *index);
+/* Classifies a foreign key that refers to these columns of the parent. */
 struct ls_fk_link ls_fk_link_of(const struct ls_link_parent *parent,
                                 const struct ls_link_columns *referenced);
 
+/* Adds a foreign key to the links of the table that is its child. */
 void ls_links_add_parent(struct ls_table_links *links, const struct ls_fk_link *link);
+/* Adds a foreign key to the links of the table that is its parent. */
 void ls_links_add_child(struct ls_table_links *links, const struct ls_fk_link *link);
 
 /* Whether a reference to the table's secondary index of this number can only be the key of its own

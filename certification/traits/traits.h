@@ -34,6 +34,7 @@ struct ls_table_traits {
     struct ls_weighted_columns texts;
 };
 
+/* Whether the table has at least one of these traits. */
 static inline bool ls_table_has(const struct ls_table_traits *t, uint32_t any_of)
 {
     return (t->has & any_of) != 0;
@@ -42,11 +43,11 @@ static inline bool ls_table_has(const struct ls_table_traits *t, uint32_t any_of
 /* Whether equal values of this column are known to have equal keys, apart from the texts of
  * weighted_text.h. */
 bool ls_index_part_is_exact(const struct ls_index_part *part);
-/* The traits that a table has because of this index's columns. */
+/* Returns the traits that a table has because of this index's columns. */
 uint32_t ls_traits_of_index(const struct ls_index *index);
 
-/* Whether the server's keys name every row that a write to this table can meet, apart from the
- * children of a row that is removed (certification/order/order.h). */
+/* Whether the table is *plain*: the server's keys name every row that a write to this table can
+ * meet, apart from the children of a row that is removed (certification/order/order.h). */
 bool ls_table_is_plain(const struct ls_table_traits *t);
 
 #endif

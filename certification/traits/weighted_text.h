@@ -24,11 +24,13 @@ struct ls_weighted_columns {
 };
 
 size_t ls_weighted_columns_count(const struct ls_weighted_columns *columns);
-/* Adds those of the index. Returns false if they do not fit. */
+/* Adds the columns of a unique index that have such a collation. Returns false if they do not
+ * fit. */
 bool ls_weighted_columns_add(struct ls_weighted_columns *columns, const struct ls_index *index);
 
-/* Returns false only if the text is known to have no more weights than bytes. It is in the
- * character set of its collation, as in a row event. */
+/* Whether the server may have cut the key of this text. It is false only if the text is known to
+ * have no more weights than bytes. The text is in the character set of its collation, as in a row
+ * event. */
 bool ls_weighted_text_may_be_cut(unsigned collation, struct ls_piece text);
 
 #endif

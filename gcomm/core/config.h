@@ -92,7 +92,7 @@ struct ls_member {
     char site[LS_SITE_SIZE]; /* node.site; "": the default site */
 };
 
-/* It votes, and has a database unless its process has lost it since. */
+/* Whether the member votes, and has a database unless its process has lost it since. */
 static inline bool ls_member_votes_with_data(const struct ls_member *m)
 {
     return m->role == LS_MEMBER_VOTER && !m->no_data &&
@@ -183,6 +183,7 @@ struct ls_appointment {
     char former[LS_NAME_SIZE];
 };
 
+/* Whether this process of the member is the appointed writer. */
 static inline bool ls_appointment_names(const struct ls_appointment *a, const struct ls_member *m)
 {
     return ls_uuid_equal(&a->id, &m->id) && a->incarnation == m->incarnation;
@@ -196,7 +197,7 @@ static inline bool ls_appointment_names(const struct ls_appointment *a, const st
  * within such a family. */
 #define LS_EPOCH_FAMILY_BYTES 4
 
-/* Family and generation in one number, with the generation in the lower half. */
+/* Returns an epoch's family and generation in one number, with the generation in the lower half. */
 uint64_t ls_epoch_rank(uint64_t epoch, const struct ls_uuid *epoch_id);
 /* Whether `a` is of a takeover that `b` lacks. */
 bool ls_rank_supersedes(uint64_t a, uint64_t b);
@@ -206,7 +207,8 @@ struct ls_takeover {
     uint32_t from; /* of this generation */
 };
 
-/* The last seqno that it is known to have kept of a history with this rank; 0: none. */
+/* Returns the last seqno that the takeover is known to have kept of a history with this rank, or
+ * 0. */
 static inline int64_t ls_takeover_kept(const struct ls_takeover *t, uint64_t rank)
 {
     return t->from == (uint32_t)rank ? t->seqno : 0;
@@ -252,7 +254,8 @@ struct ls_member_state {
     (180 + LS_NAME_SIZE + sizeof(struct ls_appointment) + sizeof(struct ls_trust) + LS_SITE_SIZE + \
      LS_MAX_MEMBERS * (64 + LS_NAME_SIZE + LS_INCOMING_SIZE + LS_ADDR_SIZE + LS_SITE_SIZE))
 
-/* Encoders write to w and return false when it is too small. */
+/* Encodes a configuration. Like the other encoders here, it returns false if the writer is too
+ * small. */
 bool ls_config_encode(const struct ls_config *c, struct ls_writer *w);
 enum ls_rc ls_config_decode(const void *data, size_t size, struct ls_config *out,
                             struct ls_error *err);
@@ -262,43 +265,48 @@ enum ls_rc ls_member_state_decode(const void *data, size_t size, struct ls_membe
 bool ls_cut_encode(int64_t cut, struct ls_writer *w);
 enum ls_rc ls_cut_decode(const void *data, size_t size, int64_t *out, struct ls_error *err);
 
-/* The member without the flags that a node of this format would refuse (rule 27). */
+/* Returns the member without the flags that a node of this format would refuse (rule 27). */
 struct ls_member ls_member_at_format(const struct ls_member *m, uint16_t format);
-/* A lone member, inside messages too. */
+/* Encodes one member, for a configuration or a message. */
 bool ls_member_encode(const struct ls_member *m, struct ls_writer *w);
 bool ls_member_decode(struct ls_reader *r, struct ls_member *out);
 
-/* NULL when absent. */
+/* Returns the member with this id, or NULL. */
 const struct ls_member *ls_config_find(const struct ls_config *c, const struct ls_uuid *id);
+/* Returns that member's place in `members`, or -1. */
 int ls_config_index_of(const struct ls_config *c, const struct ls_uuid *id);
 
-/* Keeps the order; false when full or present. */
+/* Adds a member, and keeps the order. Returns false if it is there already, or the configuration is
+ * full. */
 bool ls_config_add(struct ls_config *c, const struct ls_member *m);
+/* Removes a member. Returns false if it was not there. */
 bool ls_config_remove(struct ls_config *c, const struct ls_uuid *id);
 
-/* Whether this member or missing node is a replica; the same for any with this name. */
+/* Whether this member or missing node is a replica. */
 bool ls_config_is_replica(const struct ls_config *c, const struct ls_uuid *id);
+/* Whether any member or missing node with this name is a replica. */
 bool ls_config_names_replica(const struct ls_config *c, const char *name);
-/* The members that are no replicas. */
+/* Counts the members that are no replicas. */
 uint32_t ls_config_count_without_replicas(const struct ls_config *c);
-/* The members and missing nodes that are neither arbitrators nor replicas. */
+/* Counts the members and missing nodes that are neither arbitrators nor replicas. */
 uint32_t ls_config_databases(const struct ls_config *c);
-/* Sum of the voters' weights. */
+/* Returns the sum of the voters' weights. */
 uint32_t ls_config_weight(const struct ls_config *c);
-/* The votes that count for a quorum: the weights, or one for each voter if all weights are zero. A
- * cluster whose weights were all set to zero by mistake thus still has quorum. `weight` is
- * ls_config_weight(). */
+/* Returns the votes that count for a quorum: the weights, or one for each voter if all weights are
+ * zero. A cluster whose weights were all set to zero by mistake thus still has quorum. */
 uint32_t ls_config_votes(const struct ls_config *c);
+/* Returns one member's share of those votes. `weight` is ls_config_weight(). */
 uint32_t ls_member_votes(const struct ls_member *m, uint32_t weight);
 
 /* Reads the name of a site as a user writes it: letters, digits, '.', '_' and '-', in any case. The
  * result is in lower case, and empty for the default site. False: it is no such name. */
 bool ls_site_parse(const char *text, char site[LS_SITE_SIZE]);
-/* LS_SITE_DEFAULT for "". */
+/* Returns the site's name for display, which is LS_SITE_DEFAULT for "". */
 const char *ls_site_name(const char *site);
 
-/* As wsrep_local_state_comment has it. */
+/* Returns the state's name as wsrep_local_state_comment has it, such as "Donor/Desynced". */
 const char *ls_node_state_text(uint8_t state);
+/* Returns the state's name in capitals, such as "DONOR". */
 const char *ls_node_state_name(enum ls_node_state s);
 
 #endif

@@ -380,17 +380,19 @@ struct ls_action {
     } u;
 };
 
-/* NULL if `start` is inconsistent or memory runs out; err says which. */
+/* Creates a core. Returns NULL if `start` is inconsistent or memory runs out; err says which. */
 struct ls_core *ls_core_create(const struct ls_core_start *start, struct ls_error *err);
 void ls_core_destroy(struct ls_core *core);
 
 /* Handles one event. It never blocks and never fails: a problem becomes a LOG action. */
 void ls_core_step(struct ls_core *core, const struct ls_event *event);
-/* The id of the next SUBMIT with this payload; 0: too many of its kind are in flight. */
+/* Returns the id of the next SUBMIT with such a payload, or 0 if too many of its kind are in
+ * flight. */
 uint64_t ls_core_next_id(const struct ls_core *core, uint8_t entry_type, uint64_t size);
 
-/* The actions of the last step, valid until ls_core_actions_done(). */
+/* Returns the actions of the last step, valid until ls_core_actions_done(). */
 const struct ls_action *ls_core_actions(const struct ls_core *core, size_t *count);
+/* Discards the actions of the last step, once the caller has performed them. */
 void ls_core_actions_done(struct ls_core *core);
 
 /* Encodes the *context*: the configurations and the commit cut after the last appended entry. The
@@ -402,13 +404,14 @@ void ls_core_actions_done(struct ls_core *core);
 #define LS_CORE_CONTEXT_MAX (64 + 2 * LS_CONFIG_MAX_BYTES)
 size_t ls_core_context_encode(const struct ls_core *core, void *buf, size_t size);
 
-/* The commit cut in force where the log of this context starts; 0 for an empty or unknown one. */
+/* Returns the commit cut in force where the log of this context starts; 0 for an empty or unknown
+ * one. */
 int64_t ls_core_context_cut(const void *context, size_t size);
-/* The cluster state UUID there; zero likewise. */
+/* Returns the cluster state UUID of a context; zero for an empty or unknown one. */
 struct ls_uuid ls_core_context_group(const void *context, size_t size);
-/* The latest configuration there; false for an empty or unknown context. */
+/* Gets the latest configuration of a context. Returns false for an empty or unknown one. */
 bool ls_core_context_config(const void *context, size_t size, struct ls_config *out);
-/* A context with only this encoded configuration, for a copy of the log that begins inside a
+/* Writes a context with only this encoded configuration, for a copy of the log that begins inside a
  * segment. No node can start from it. Returns its size, or 0 if buf is too small. */
 size_t ls_core_context_for_readers(const void *config, size_t config_size, void *buf, size_t size);
 
@@ -448,11 +451,11 @@ struct ls_core_status {
 };
 void ls_core_get_status(const struct ls_core *core, struct ls_core_status *out);
 
-/* For tests, between steps: the first broken invariant, as source text; NULL: none. */
+/* Returns the first broken invariant as source text, or NULL. Tests call it between steps. */
 const char *ls_core_check_invariants(const struct ls_core *core);
 
-/* The committed configuration without the members that have been silent for suspect_us: the members
- * of a non-primary view. */
+/* Gets the committed configuration without the members that have been silent for suspect_us: the
+ * members of a non-primary view. */
 void ls_core_get_seen(struct ls_core *core, struct ls_config *out);
 
 /* Whether the node is connected, and was heard within suspect_us. */
@@ -466,22 +469,24 @@ bool ls_core_awaits_answer(struct ls_core *core, const struct ls_uuid *id);
 bool ls_core_is_minority(struct ls_core *core, bool (*reaches)(void *ctx, const struct ls_uuid *id),
                          void *ctx);
 
-/* A member that keeps the cluster from being raised to this format; NULL: there is none.
- * *supports: its newest format; 0: it is not connected. Valid until the next step. */
+/* Returns a member that keeps the cluster from being raised to this format, or NULL. It is valid
+ * until the next step. *supports is its newest format, or 0 if it is not connected. */
 const struct ls_member *ls_core_format_obstacle(struct ls_core *core, uint16_t format,
                                                 uint16_t *supports);
 
-/* How long ago a node may have left, and still rejoin by IST now (rule 30). */
+/* Returns how long ago a node may have left, and still rejoin by IST now (rule 30). */
 uint32_t ls_core_ist_window_s(const struct ls_core *core);
 
 /* Whether this node knows if a proxy checks that member (rule 63), which takes a few seconds after
  * its start. id NULL: this node. */
 bool ls_core_is_proxy_checked(const struct ls_core *core, const struct ls_uuid *id, bool *checked);
 
-/* Leader: what the member has reported as applied; -1: not known. */
+/* Returns the seqno that a member has reported as applied, or -1 if that is unknown. Only the
+ * leader knows it. */
 int64_t ls_core_member_applied(const struct ls_core *core, const struct ls_uuid *id);
 
-/* The lowest index that other nodes may still need from this log, and that must not be purged.
+/* Returns the lowest index that other nodes may still need from this log, and that must not be
+ * purged.
  *
  * A host that is low on disk space passes `min_match`: a member that has acknowledged less is not
  * counted, unless the quorum needs it. The cluster would otherwise soon wait for that member (P4),
@@ -496,12 +501,12 @@ struct ls_leased_read {
 };
 struct ls_leased_read ls_core_leased_read(const struct ls_core *core);
 
-/* No later entry may reach the database yet, even if it is committed (rule 60). UINT64_MAX: there
- * is no such limit. */
+/* Returns the last index that may reach the database now, even if later ones are committed (rule
+ * 60). Returns UINT64_MAX if there is no such limit. */
 uint64_t ls_core_delivery_limit(const struct ls_core *core);
 
-/* The committed index that every node which a cluster manager could bootstrap has on disk (rule
- * 59). It can fall: it is 0 while such a node is missing or has no complete data. */
+/* Returns the committed index that every node which a cluster manager could bootstrap has on disk
+ * (rule 59). It can fall: it is 0 while such a node is missing or has no complete data. */
 uint64_t ls_core_held_everywhere(const struct ls_core *core);
 
 #endif

@@ -18,7 +18,7 @@ enum ls_engine_policy {
 /* Returns the value in force, which follows cluster.transparent while none is chosen. */
 enum ls_engine_policy ls_engine_policy_in_force(enum ls_engine_policy chosen, bool is_transparent);
 
-/* Returns "" for LS_ENGINES_UNSET. */
+/* Returns the option's word for a value, or "" for LS_ENGINES_UNSET. */
 const char *ls_engine_policy_name(enum ls_engine_policy value);
 /* Reads a name in any case. Returns LS_ENGINES_UNSET for any other text. */
 enum ls_engine_policy ls_engine_policy_parse(const char *name);

@@ -715,6 +715,7 @@ static inline bool core_is_primary(const struct ls_core *c)
     return c->states.view == VIEW_PRIMARY;
 }
 
+/* Whether this node has been non-primary since its last view. */
 static inline bool core_needs_view(const struct ls_core *c)
 {
     return c->states.view == VIEW_NONPRIMARY;

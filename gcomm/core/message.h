@@ -86,12 +86,13 @@ struct ls_lineage {
     struct ls_ahead ahead;            /* in place of the view */
 };
 
+/* Whether the lineage has a view or a term by which a cluster can check the database. */
 static inline bool ls_lineage_has_evidence(const struct ls_lineage *l)
 {
     return l->count > 0 || l->ahead.term != 0;
 }
 
-/* False: there are too many. */
+/* Adds a member of the database's last view. Returns false if there are too many. */
 bool ls_lineage_add_member(struct ls_lineage *l, const struct ls_uuid *id);
 
 enum ls_lineage_result {
@@ -151,6 +152,7 @@ struct ls_plan_request {
     uint32_t version;
 };
 
+/* Whether a CHANGE of this kind ends with a key. */
 static inline bool ls_change_has_key(uint8_t kind)
 {
     return kind == LS_CHANGE_KEY || kind == LS_CHANGE_REMOVE;

@@ -1,5 +1,6 @@
 /* Decides whether the writer moves, and where (rule 63). Pure functions: each node keeps the
- * history of moves, and the leader decides. */
+ * history of moves, and the leader decides. A node's *write ability* says how well it can serve
+ * writes now. A *move* gives the writer's role to another node. */
 #ifndef LS_CORE_WRITER_RULE_H
 #define LS_CORE_WRITER_RULE_H
 
@@ -23,7 +24,7 @@
 #define LS_WRITER_MEMORY_US 300000000
 #define LS_WRITER_MOVES_KEPT 16
 
-/* How well a node serves writes. The numbers are sent to other nodes. */
+/* The numbers are sent to other nodes. */
 enum ls_standing {
     LS_STANDING_NONE = 0,    /* it has failed, or has not been Synced since its admission */
     LS_STANDING_ABLE = 1,    /* a commit would get through now */
@@ -63,9 +64,11 @@ struct ls_writer_move {
     uint32_t to;                /* an index of `others` */
 };
 
+/* Chooses the best successor, and returns it with the reason to move there, if there is one. */
 struct ls_writer_move ls_writer_decide(const struct ls_writer_facts *f);
 
-/* Grades the typical duration of a node's syncs by its number of binary digits. 0: unknown. */
+/* Grades the typical duration of a node's syncs by its number of binary digits. The grade 0 means
+ * that it is unknown. */
 uint8_t ls_sync_grade(uint32_t sync_us);
 /* Whether syncs of this grade are so slow that a move can pay, or nearly. */
 bool ls_sync_grade_is_slow(uint8_t grade);
@@ -80,6 +83,7 @@ struct ls_writer_history {
     int64_t stalled_us; /* and when that was */
 };
 
+/* Adds a move to the history if it was unplanned. A move for a stall also raises the back-off. */
 void ls_writer_note_move(struct ls_writer_history *h, enum ls_move_reason reason, int64_t now_us);
 /* Returns the steps of the back-off. Each one triples the wait before a move for a stall. */
 uint32_t ls_writer_backoff(const struct ls_writer_history *h, int64_t now_us);
@@ -105,7 +109,7 @@ struct ls_writer_moves {
 };
 
 #define LS_MOVE_TEXT_SIZE (LS_NAME_SIZE + 96)
-/* Why the writer last moved, such as "db1 was drained". Returns `out`. */
+/* Writes why the writer last moved, such as "db1 was drained", and returns `out`. */
 const char *ls_move_text(const struct ls_appointment *a, enum ls_move_cause cause,
                          char out[LS_MOVE_TEXT_SIZE]);
 

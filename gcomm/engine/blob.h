@@ -9,15 +9,18 @@
 enum ls_rc engine_blob_reserve(size_t size, struct blob **out);
 /* Releases a blob that the loop does not know yet. b may be NULL. */
 void engine_blob_free(struct blob *b);
-/* As realloc(), for a blob with one reference. */
+/* Resizes a blob with one reference, as realloc() does. */
 struct blob *engine_blob_resize(struct blob *old, size_t size);
+/* Copies the pieces into a blob that has exactly their size. */
 void engine_blob_fill(struct blob *b, const struct ls_piece *pieces, size_t count);
+/* Makes a blob with a copy of the pieces. Returns NULL if there is no memory. */
 struct blob *engine_blob_create(const struct ls_piece *pieces, size_t count, size_t size);
-/* b may be NULL. */
+/* Drops a reference, and frees the blob with the last one. b may be NULL. */
 void engine_blob_unref(struct ls_engine *e, struct blob *b);
 /* Turns a reference into a loan for the log. */
 struct ls_log_loan engine_blob_lend(struct ls_engine *e, struct blob *b);
-/* The same for a large entry in the message that is being handled. False: it must be copied. */
+/* Lends the log a large entry of the message that is being handled. Returns false if the entry must
+ * be copied instead. */
 bool engine_blob_lend_received(struct ls_engine *e, const struct ls_entry *entry,
                                struct ls_log_loan *out);
 

@@ -7,9 +7,14 @@
 /* Threshold for the database's disk: what a fast writer uses until every node has had its turn. */
 #define DISK_LEAST_BYTES (UINT64_C(64) << 20)
 
-/* What is on the disk for which the node has disconnected. */
+/* Returns what is on the disk for which the node has disconnected: "write-set log" or
+ * "database". */
 const char *engine_disk_full_name(const struct ls_engine *e);
-void engine_disk_full_check_log(struct ls_engine *e); /* at the end of each turn */
+/* Reserves the log's next segment, and disconnects the node if even a purge makes no space for it.
+ * Call it at the end of each turn of the loop. */
+void engine_disk_full_check_log(struct ls_engine *e);
+/* Disconnects the node if the database's disk is low on space, and lets it rejoin once there is
+ * enough. */
 void engine_disk_full_tick(struct ls_engine *e);
 /* Adds a local write-set to those in flight, or takes it out; any thread. */
 void engine_disk_full_count(struct ls_engine *e, uint64_t size, bool adds);
@@ -18,7 +23,7 @@ void engine_disk_full_count(struct ls_engine *e, uint64_t size, bool adds);
 bool engine_disk_full_admits(const struct ls_engine *e, uint64_t size);
 /* Whether the log has these bytes allocated, or its disk has them free. */
 bool engine_disk_full_log_fits(const struct ls_engine *e, uint64_t bytes);
-/* False: the entries of this message do not fit into the log, and this node disconnects. */
+/* Whether the entries of this message fit into the log. If not, this node disconnects. */
 bool engine_disk_full_entries_fit(struct ls_engine *e, const struct ls_msg *msg);
 /* Whether the connected voters have quorum without this node, and one of them holds data.
  * `smaller`: in the configuration that remains once this node has left. */

@@ -154,14 +154,17 @@ struct ls_stream_event {
     struct ls_log_held place; /* ENTRY: for ls_log_pin_again(); valid as long as `pin` */
 };
 
+/* Creates an engine, and decides from `state` and the files how the node starts (ls_engine_plan()).
+ * It does not connect yet. */
 enum ls_rc ls_engine_create(const struct ls_engine_options *opt,
                             const struct ls_engine_state *state, struct ls_engine **out,
                             struct ls_error *err);
 /* Stops the thread if it runs and frees everything. */
 void ls_engine_destroy(struct ls_engine *e);
 
-/* Before it connects: cluster.bootstrap_expect, on a node of that kind (rule 41). If a node without
- * system tables is to bootstrap, chosen() is called on the loop's thread, and it is LEFT. */
+/* Sets cluster.bootstrap_expect, for a node of that kind (rule 41). Call it before the engine
+ * connects. If a node without system tables is to bootstrap, chosen() is called on the loop's
+ * thread, and it is LEFT. */
 void ls_engine_expect(struct ls_engine *e, uint32_t nodes, enum ls_forming_kind kind,
                       enum ls_rc (*chosen)(void *ctx, struct ls_error *err), void *ctx);
 /* Opens the port and starts the thread; returns errors such as a port in use or a bad address.
@@ -173,23 +176,24 @@ enum ls_rc ls_engine_connect(struct ls_engine *e, const char *const *peers, size
 /* Waits until this node is in a primary component, and logs progress. Returns LS_E_TIMEOUT, or
  * LS_E_CLOSED if the node was refused (err has the reason). timeout_us < 0: no limit. */
 enum ls_rc ls_engine_wait_primary(struct ls_engine *e, int64_t timeout_us, struct ls_error *err);
-/* Advice for the operator if that wait fails, worded as the end of a log line. */
 #define LS_ADVICE_SIZE 360
+/* Gets advice for the operator if that wait fails, worded as the end of a log line. */
 void ls_engine_get_advice(struct ls_engine *e, char out[LS_ADVICE_SIZE]);
-/* Waiting is probably futile: no peer accepts this node's connection, and at least one refuses
- * it. */
+/* Whether waiting is probably futile: no peer accepts this node's connection, and at least one
+ * refuses it. */
 bool ls_engine_is_refused(struct ls_engine *e);
 /* Starts leaving; LS_STREAM_LEFT follows, at the latest after some seconds. */
 void ls_engine_leave(struct ls_engine *e);
-/* Before that: the other nodes are to show this one as inconsistent. */
+/* Has the other nodes show this one as inconsistent. Call it before ls_engine_leave(). */
 void ls_engine_set_inconsistent(struct ls_engine *e);
 /* Reads certificates and key again, for connections from now on. LS_E_INVAL: TLS is not in use, or
  * a file cannot be used; then the old ones stay in force. */
 enum ls_rc ls_engine_reload_tls(struct ls_engine *e, struct ls_error *err);
-/* When this node's certificate, or one that signed for it, expires (Unix time). False: TLS is not
- * in use, or it is not known. */
+/* Gets the Unix time at which this node's certificate, or one that signed for it, expires. Returns
+ * false if TLS is not in use, or the time is not known. */
 bool ls_engine_certificate_end(struct ls_engine *e, int64_t *at_s);
-/* Non-primary at once, then all traffic is cut (node isolation); async-signal-safe. */
+/* Begins or ends node isolation: the node is non-primary at once, and then all traffic is cut. It
+ * is async-signal-safe. */
 void ls_engine_isolate(struct ls_engine *e, bool on);
 
 /* ---- the ordered stream: one consumer thread ---- */
@@ -203,44 +207,52 @@ void ls_engine_isolate(struct ls_engine *e, bool on);
 enum ls_rc ls_engine_next(struct ls_engine *e, struct ls_stream_event *out);
 /* Gives the event's pin and config back; any thread, any order. The event struct may be a copy. */
 void ls_engine_event_done(struct ls_engine *e, struct ls_stream_event *ev);
+/* Interrupts the consumer's ls_engine_next(). */
 void ls_engine_wake(struct ls_engine *e);
-/* The consumer certified everything up to index (the results are stored in the log). */
+/* Notes that the consumer has certified everything up to index, and stored the results in the
+ * log. */
 void ls_engine_delivered(struct ls_engine *e, uint64_t index);
-/* For an early entry, in place of that and of storing its result: both follow at its commit. */
+/* Notes the certification result of an early entry, in place of storing it and of
+ * ls_engine_delivered(). Both follow at the entry's commit. */
 void ls_engine_delivered_early(struct ls_engine *e, uint64_t index, enum ls_verdict verdict);
 /* Waits until an early entry is committed. False: quorum was lost first, so that is unknown. */
 bool ls_engine_await_committed(struct ls_engine *e, uint64_t index);
-/* The index of the newest early entry; 0: all are committed. */
+/* Returns the index of the newest early entry, or 0 if all are committed. */
 uint64_t ls_engine_last_early(struct ls_engine *e);
 /* Waits until every other Synced node whose clients read has applied this seqno, but at most until
- * one sync after since_us (rule 61). False: none of them lacked it. */
+ * one sync after since_us (rule 61). Returns false if none of them lacked it, or if this node saves
+ * CPU and so does not wait. */
 bool ls_engine_give_head_start(struct ls_engine *e, int64_t seqno, int64_t since_us);
 /* Turns this node's part in beats (rule 69) on or off. Any thread. */
 void ls_engine_allow_batching(struct ls_engine *e, bool on);
-/* This node is starved, and works in beats. Any thread. */
+/* Whether this node is short of CPU, and works in beats. Any thread. */
 bool ls_engine_saves_cpu(struct ls_engine *e);
-/* A client has read on this node, so the other nodes do that for it during the next minute. */
+/* Notes that a client has read on this node, so that the other nodes' commits wait for its appliers
+ * during the next minute. */
 void ls_engine_note_read(struct ls_engine *e);
-/* cluster.managed: waits about one more sync for a committed entry to be on every node's disk (rule
- * 59). False: the storage engine must sync it instead. */
+/* Waits about one more sync for a committed entry to be on every node's disk, for cluster.managed
+ * (rule 59). Returns false if the storage engine must sync it instead. */
 bool ls_engine_await_everywhere(struct ls_engine *e, uint64_t index);
-/* min(applied seqno, last_seen of unfinished submissions): for the commit cut; cheap, often. */
+/* Reports the lower of the applied seqno and the last_seen of unfinished submissions, for the
+ * commit cut. It is cheap; call it often. */
 void ls_engine_applied(struct ls_engine *e, int64_t seqno);
-/* Length of the provider's receive queue. Above the limit this node triggers flow control, and at
- * limit * factor it releases it. Cheap, any thread. */
+/* Reports the length of the provider's receive queue. Above the limit this node triggers flow
+ * control, and at limit * factor it releases it. Cheap, any thread. */
 void ls_engine_recv_queue(struct ls_engine *e, uint32_t length);
-/* This node is triggering flow control. Any thread. */
+/* Whether this node is triggering flow control. Any thread. */
 bool ls_engine_asks_pause(struct ls_engine *e);
-/* Flow control holds submissions back. Any thread. */
+/* Whether flow control holds submissions back. Any thread. */
 bool ls_engine_is_paused(struct ls_engine *e);
-/* The effective limit (the options hold the first one): UINT32_MAX leaves flow control. */
+/* Sets the effective limit of the receive queue; the options hold the first one. UINT32_MAX leaves
+ * flow control. */
 void ls_engine_set_flow_limit(struct ls_engine *e, uint32_t limit, double factor);
 uint32_t ls_engine_flow_limit(struct ls_engine *e);
 /* Lets the queue grow to this length if it is above the limit. With holds_big, new write-sets above
  * params.big_bytes wait all the same, on the other nodes. [loop] callbacks only. */
 void ls_engine_allow_backlog(struct ls_engine *e, uint32_t length, bool holds_big);
 struct ls_log *ls_engine_log(struct ls_engine *e);
-/* Before it connects: the last entry that is known to have been delivered before. */
+/* Returns the last entry that is known to have been delivered before. Call it before the engine
+ * connects. */
 uint64_t ls_engine_known_index(struct ls_engine *e);
 const char *ls_engine_cluster_name(const struct ls_engine *e);
 
@@ -301,71 +313,77 @@ struct ls_submission {
  * sent, for lack of memory or of space on the log's disk. */
 enum ls_rc ls_engine_submit(struct ls_engine *e, struct ls_submission *s,
                             bool (*cancelled)(struct ls_submission *s), bool no_wait);
+/* Wakes the waiters in ls_engine_submit(), so that they poll `cancelled`. */
 void ls_engine_submit_kick(struct ls_engine *e);
 /* Copies the bytes and does not wait: for control entries (STATE, SST_REQUEST). One that was in
  * flight when the component was lost is lost with it, silently: the caller sees NONPRIMARY in the
  * stream and starts over with the next CONNECTED or view. */
 enum ls_rc ls_engine_submit_control(struct ls_engine *e, uint8_t entry_type, const void *data,
                                     size_t size);
-/* This node's state, as a STATE entry; see ls_engine_submit_control(). seqno: the position to
- * report. */
+/* Submits this node's state as a STATE entry, with the position `seqno`; see
+ * ls_engine_submit_control(). */
 enum ls_rc ls_engine_submit_state(struct ls_engine *e, enum ls_node_state state, bool desynced,
                                   int64_t seqno);
 /* Takes back one whose before_send has not been called. True: it will never be ordered, no callback
  * comes, its memory is the caller's again. False: too late, and nothing has changed. */
 bool ls_engine_submit_withdraw(struct ls_engine *e, struct ls_submission *s);
-/* The transaction will not wait for its submission any more. True: the stream never names it as
- * `own` (its entry, if ordered, comes as a foreign one), no callback comes, its memory is the
- * caller's again. False: the engine does not have it (any more), see the rules above. */
+/* Detaches a submission for which its transaction will not wait any more. True: the stream never
+ * names it as `own` (its entry, if ordered, comes as a foreign one), no callback comes, its memory
+ * is the caller's again. False: the engine does not have it (any more), see the rules above. */
 bool ls_engine_submit_forget(struct ls_engine *e, struct ls_submission *s);
 
-/* Rule 25: returns the index that must be delivered and applied before a causal read, and the seqno
+/* Gets the index that must be delivered and applied before a causal read (rule 25), and the seqno
  * in force there (undefined: purged since). timeout_us < 0: no limit. */
 enum ls_rc ls_engine_read_index(struct ls_engine *e, int64_t timeout_us, uint64_t *index,
                                 int64_t *seqno);
 
-/* ack.level=applied. Everything up to seqno is applied here: cheap, often, any thread. */
+/* Reports that everything up to seqno is applied here, for peers that wait for that
+ * (ack.level=applied). It is cheap; call it often, on any thread. */
 void ls_engine_applied_to(struct ls_engine *e, int64_t seqno);
+/* Turns ack.level=applied on or off. */
 void ls_engine_want_applied(struct ls_engine *e, bool on);
 /* Subscribes to the peers' positions without making commits wait. [loop] callbacks only. */
 void ls_engine_watch_applied(struct ls_engine *e, bool on);
-/* The position that a peer has reported as applied since the subscription; LS_SEQNO_UNDEFINED: none
- * yet. [loop] callbacks only. */
+/* Returns the position that a peer has reported as applied since the subscription;
+ * LS_SEQNO_UNDEFINED: none yet. [loop] callbacks only. */
 int64_t ls_engine_peer_applied(struct ls_engine *e, const struct ls_uuid *peer);
 /* Whether a peer is connected and not silent. [loop] callbacks only. */
 bool ls_engine_sees(struct ls_engine *e, const struct ls_uuid *peer);
-/* For the functions of gcomm/net/sst.h. [loop] callbacks only. */
+/* Returns the network, for the functions of gcomm/net/sst.h. [loop] callbacks only. */
 struct ls_net *ls_engine_net(struct ls_engine *e);
-/* With ack.level=applied: returns when every healthy member has applied seqno, or without a primary
- * component. A healthy member is Synced and has not stalled for 1.5 s while it was waited for. */
+/* Waits until every healthy member has applied seqno, or there is no primary component. It waits
+ * only with ack.level=applied. A healthy member is Synced and has not stalled for 1.5 s while it
+ * was waited for. */
 void ls_engine_await_applied(struct ls_engine *e, int64_t seqno);
-/* The same at any ack.level, in two steps: the peers report from the first to the end of the
- * second. */
+/* Begins such a wait at any ack.level: the peers report their positions from now on. */
 void ls_engine_ask_applied_once(struct ls_engine *e, int64_t seqno);
+/* Completes the wait that ls_engine_ask_applied_once() has begun, and ends those reports. */
 void ls_engine_await_applied_once(struct ls_engine *e, int64_t seqno);
-/* Whether that would wait. */
+/* Whether ls_engine_await_applied() would wait. */
 bool ls_engine_awaits_applied(struct ls_engine *e, int64_t seqno);
 
 void ls_engine_set_params(struct ls_engine *e, const struct ls_core_params *params);
-/* Between creation and connecting. If the node's log was discarded, at this start or at an earlier
- * one without an admission since: the epoch that its database belongs to. Zero if it was not, or if
- * the epoch is unknown. */
+/* Returns the epoch that the database belongs to if the node's log was discarded, at this start or
+ * at an earlier one without an admission since. Returns zero if it was not, or if the epoch is
+ * unknown. Call it between creation and connecting. */
 struct ls_uuid ls_engine_lost_epoch(const struct ls_engine *e);
-/* What was decided when the engine was created, and from what. */
+/* Returns what was decided about the start when the engine was created. */
 const struct ls_start_plan *ls_engine_plan(const struct ls_engine *e);
+/* Returns the evidence for that decision. */
 const struct ls_start_evidence *ls_engine_evidence(const struct ls_engine *e);
 /* Records that the database is paused at this seqno, as for a snapshot; 0: it has resumed. Syncs a
  * file. */
 void ls_engine_mark_paused(struct ls_engine *e, int64_t seqno);
-/* The former log and identity were set aside. They come back when the engine is destroyed, or at
- * the next start, unless they are deleted with ls_engine_drop_aside(). */
+/* Whether the former log and identity were set aside. They come back when the engine is destroyed,
+ * or at the next start, unless they are deleted with ls_engine_drop_aside(). */
 bool ls_engine_has_aside(const struct ls_engine *e);
 enum ls_rc ls_engine_drop_aside(struct ls_engine *e, struct ls_error *err);
-/* Between creation and connecting: the highest seqno that an earlier process may have been
- * delivered. INT64_MAX: unknown, as after a reboot, which may have lost the end of the log. */
+/* Returns the highest seqno that an earlier process may have been delivered. Returns INT64_MAX if
+ * that is unknown, as after a reboot, which may have lost the end of the log. Call it between
+ * creation and connecting. */
 int64_t ls_engine_given_upto(const struct ls_engine *e);
 
-/* What was delivered in the last so many seconds stays in the log, even when disk space is low,
+/* Keeps what was delivered in the last so many seconds in the log, even when disk space is low,
  * unless ls_engine_stored() shows that the database has it on disk. 10 s at least, up to 27,000 s;
  * any thread. */
 void ls_engine_keep(struct ls_engine *e, unsigned seconds);
@@ -374,31 +392,32 @@ struct ls_stored {
     int64_t applied;  /* every write-set up to here */
     int64_t recorded; /* a position of at least this. It does not record seqnos that it skips */
 };
-/* From the first call on, the log keeps what the database lacks, however old. Any thread. */
+/* Reports what the database has on disk. From the first call on, the log keeps what the database
+ * lacks, however old. Any thread. */
 void ls_engine_stored(struct ls_engine *e, const struct ls_stored *stored);
-/* The log's disk is nearly full, but the database's flushes keep freeing it. Any thread. */
+/* Whether the log's disk is nearly full, but the database's flushes keep freeing it. Any thread. */
 bool ls_engine_log_drains(struct ls_engine *e);
 void ls_engine_set_retention(struct ls_engine *e, const struct ls_retention *retention);
 /* Reads the key file of the log again; see ls_log_set_keys(). */
 enum ls_rc ls_engine_set_keys(struct ls_engine *e, const char *key_file, bool decrypt_only,
                               struct ls_error *err);
-/* The provider is low on memory for what is above the commit cut. The cut then advances without
- * members that are far behind, as it does when disk space is low. Any thread. */
+/* Reports whether the provider is low on memory for what is above the commit cut. The cut then
+ * advances without members that are far behind, as it does when disk space is low. Any thread. */
 void ls_engine_set_low_on_memory(struct ls_engine *e, bool on);
 
 /* ---- admin requests; the loop performs them soon ----
  *
  * LS_E_BUSY: too many are pending. */
-/* On a non-primary node: forces a primary component of the reachable members (rule 17). Unlike the
- * other requests it waits for the result, so one thread at a time may call it. */
+/* Forces a primary component of the members that this non-primary node can reach (rule 17). Unlike
+ * the other requests it waits for the result, so one thread at a time may call it. */
 enum ls_rc ls_engine_force_primary(struct ls_engine *e, struct ls_error *err);
-/* The same in place of a lost site (rule 50). */
+/* Forces a primary component likewise, in place of a lost site (rule 50). */
 enum ls_rc ls_engine_take_over(struct ls_engine *e, struct ls_error *err);
 /* Asks for a switchover to this member's site (rule 49), and does not wait. A zero id withdraws
  * the request: see switch_withdrawals. */
 enum ls_rc ls_engine_switch_site(struct ls_engine *e, const struct ls_uuid *member,
                                  struct ls_error *err);
-/* The quorum weight of this node from now on. */
+/* Sets the quorum weight of this node from now on. */
 enum ls_rc ls_engine_set_weight(struct ls_engine *e, uint8_t weight, struct ls_error *err);
 /* Asks once for this cluster format; see format_obstacle in the stats. */
 enum ls_rc ls_engine_raise_format(struct ls_engine *e, uint16_t format, struct ls_error *err);
@@ -406,17 +425,18 @@ enum ls_rc ls_engine_raise_format(struct ls_engine *e, uint16_t format, struct l
 enum ls_rc ls_engine_evict(struct ls_engine *e, const struct ls_uuid *id, struct ls_error *err);
 /* Asks once that the cluster stop expecting a missing node. */
 enum ls_rc ls_engine_forget(struct ls_engine *e, const struct ls_uuid *id, struct ls_error *err);
-/* The same for ls_trust_remove(). */
+/* Asks once that the cluster remove a node; see ls_trust_remove(). */
 enum ls_rc ls_engine_remove(struct ls_engine *e, const struct ls_node_key *node,
                             struct ls_error *err);
 /* Asks once that a member become a replica or a voter (rule 48). */
 enum ls_rc ls_engine_set_role(struct ls_engine *e, const struct ls_uuid *id, bool replica,
                               struct ls_error *err);
-/* Rule 54. The request may be lost; the configuration shows the result. */
+/* Asks once for a change of the plan (rule 54). The request may be lost; the configuration shows
+ * the result. */
 enum ls_rc ls_engine_request_plan(struct ls_engine *e, const struct ls_plan_request *r,
                                   struct ls_error *err);
-/* One more address to contact ("host:port"), or one less. LS_E_INVAL: it is too long; one that is
- * no address is logged and left out. */
+/* Adds or removes an address to contact ("host:port"). LS_E_INVAL: it is too long; one that is no
+ * address is logged and left out. */
 enum ls_rc ls_engine_change_peer(struct ls_engine *e, const char *addr, bool add,
                                  struct ls_error *err);
 
@@ -495,6 +515,7 @@ struct ls_engine_stats {
 };
 /* Writes a view to the error log, in the phrases that operators and log analysers search for. */
 void ls_engine_log_view(const struct ls_config *c, const struct ls_uuid *self, bool primary);
+/* Logs each member of `before` that `now` lacks. */
 void ls_engine_log_gone(const struct ls_config *before, const struct ls_config *now);
 void ls_engine_get_stats(struct ls_engine *e, struct ls_engine_stats *out);
 void ls_engine_reset_stats(struct ls_engine *e);
@@ -516,9 +537,10 @@ struct ls_member_reports {
     uint32_t count;
     struct ls_member_report others[LS_MAX_MEMBERS]; /* members, then missing nodes */
 };
-/* At most a quarter of a second old, while the loop runs. */
+/* Gets what each member has reported. That is at most a quarter of a second old, while the loop
+ * runs. */
 void ls_engine_get_reports(struct ls_engine *e, struct ls_member_reports *out);
-/* The database's disk is so low on space that its node disconnects itself. */
+/* Whether the database's disk is so low on space that its node disconnects itself. */
 bool ls_engine_disk_is_low(const char *database_dir);
 
 #endif

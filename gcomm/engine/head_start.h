@@ -1,5 +1,5 @@
-/* Gives the appliers of nodes with reading clients the time that InnoDB's sync would have given
- * them (rule 61). */
+/* Implements ls_engine_await_appliers(), which gives the appliers of nodes with reading clients the
+ * time that InnoDB's sync would have given them (rule 61). */
 #ifndef LS_ENGINE_HEAD_START_H
 #define LS_ENGINE_HEAD_START_H
 
@@ -7,7 +7,8 @@
 
 void engine_head_start_init(struct ls_engine *e);
 void engine_head_start_destroy(struct ls_engine *e);
-/* Returns whether such peers must report what they have applied. */
+/* Publishes what all such nodes have applied, and wakes the waiting clients. Returns whether those
+ * nodes must report what they have applied. Call it in each turn of the loop. */
 bool engine_head_start_turn(struct ls_engine *e);
 
 #endif

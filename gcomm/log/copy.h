@@ -27,15 +27,16 @@ struct ls_log_origin {
     enum ls_rc (*read)(void *ctx, void *out, size_t size, struct ls_error *err);
     void *ctx;
 };
-/* The same for such an entry. Its payload is not checked until the copy is read. */
+/* Appends such an entry, like ls_log_copy_append(). Its payload is not checked until the copy is
+ * read. */
 enum ls_rc ls_log_copy_put(struct ls_log_copy *c, const struct ls_log_origin *from,
                            const struct ls_entry *e, struct ls_error *err);
 
 /* Makes what was appended durable and visible to readers, as a whole. */
 enum ls_rc ls_log_copy_commit(struct ls_log_copy *c, struct ls_error *err);
 
-/* An *excerpt* is a copy of chosen entries, in one file. They keep their seqnos, and get indexes
- * and a chain of their own. A file at that path is replaced. Close it like a copy. */
+/* Begins an *excerpt*: a copy of chosen entries, in one file. They keep their seqnos, and get
+ * indexes and a chain of their own. A file at that path is replaced. Close it like a copy. */
 enum ls_rc ls_log_excerpt_open(const char *path, const char *key_file, struct ls_log_copy **out,
                                struct ls_error *err);
 /* Appends the entry that `from` has just returned, which follows the last one in that log. */

@@ -83,15 +83,17 @@ void ls_log_move_all(const char *from, const char *to);
 /* Removes all segment files of a directory (not the identity file). */
 enum ls_rc ls_log_remove_all(const char *dir, struct ls_error *err);
 
-/* [R] position before the oldest entry held, and of the newest flushed (= base when empty). */
+/* [R] Returns the position before the oldest entry held. */
 struct ls_log_pos ls_log_base(struct ls_log *log);
+/* [R] Returns the position of the newest flushed entry, or the base if the log is empty. */
 struct ls_log_pos ls_log_last(struct ls_log *log);
-/* [R] position before the oldest recent entry. */
+/* [R] Returns the position before the oldest recent entry. */
 struct ls_log_pos ls_log_recent_base(struct ls_log *log);
 
-/* Context stored at the head of the oldest recent segment; valid until the next [W] call. */
+/* Returns the context stored at the head of the oldest recent segment; valid until the next [W]
+ * call. */
 const void *ls_log_context(struct ls_log *log, size_t *size);
-/* The same of the newest one, whose entries begin behind *base. */
+/* Returns the context of the newest segment likewise. Its entries begin behind *base. */
 const void *ls_log_newest_context(struct ls_log *log, uint64_t *base, size_t *size);
 
 /* [W] Buffers one entry; index must follow the last. The payload (in pieces, together entry->size
@@ -106,12 +108,12 @@ struct ls_log_loan {
     void (*release)(void *ctx, const void *payload);
     void *ctx;
 };
-/* [W] ls_log_append() for a payload whose hash the caller has checked. The loan is released in any
- * case. Above LS_LOG_LARGE_BYTES it is written in the background: until then no flush publishes
- * this entry or a later one, which ls_log_last() shows. */
+/* [W] Appends like ls_log_append(), with a lent payload whose hash the caller has checked. The loan
+ * is released in any case. Above LS_LOG_LARGE_BYTES it is written in the background: until then no
+ * flush publishes this entry or a later one, which ls_log_last() shows. */
 enum ls_rc ls_log_append_lent(struct ls_log *log, const struct ls_entry *entry,
                               const struct ls_log_loan *loan, struct ls_error *err);
-/* [R] The disk space that the waiting entries have yet to take. */
+/* [R] Returns the disk space that the waiting entries have yet to take. */
 uint64_t ls_log_unallocated_bytes(struct ls_log *log);
 /* [W] Returns how many more bytes the log can take if its disk has none free. */
 uint64_t ls_log_allocated_room(const struct ls_log *log);
@@ -124,10 +126,10 @@ enum ls_rc ls_log_drain(struct ls_log *log, struct ls_error *err);
  * After a failed write or sync (LS_E_IO, LS_E_NOSPC) every further append, flush, sync, truncate
  * and reset fails with the same error (rule 19); reading goes on. */
 enum ls_rc ls_log_flush(struct ls_log *log, struct ls_error *err);
-/* fdatasync of everything flushed before the call; any thread. */
+/* Syncs everything that was flushed before the call, by fdatasync. Any thread. */
 enum ls_rc ls_log_sync(struct ls_log *log, struct ls_error *err);
-/* [R] the highest index known to be synced, by this process or according to the log's own marks.
- * Falls with a truncation. What LS_EV_LOG_HELD says after a sync. */
+/* [R] Returns the highest index known to be synced, by this process or according to the log's own
+ * marks. Falls with a truncation. What LS_EV_LOG_HELD says after a sync. */
 uint64_t ls_log_durable(struct ls_log *log);
 /* [W] Drops entries from index on (buffered ones, too). Pinned ones stay readable. */
 enum ls_rc ls_log_truncate(struct ls_log *log, uint64_t index, struct ls_error *err);
@@ -138,18 +140,20 @@ enum ls_rc ls_log_reset(struct ls_log *log, const struct ls_log_pos *base, const
  * what is beyond the limits. Never touches an entry >= keep_from or a pinned one. Some at a time,
  * since each takes a while: true when there is more to do. */
 bool ls_log_purge(struct ls_log *log, uint64_t keep_from);
-/* [W] The same, but it leaves the recent segments alone. */
+/* [W] Purges like ls_log_purge(), but leaves the recent segments alone. */
 bool ls_log_purge_archive(struct ls_log *log, uint64_t keep_from);
 void ls_log_set_limits(struct ls_log *log, const struct ls_log_limits *limits); /* [W] */
-/* [W] Often, and where ls_log_flush() may be called: frees what reading left in memory, ends the
- * active segment if its time or its key is outdated, and advances a rotation. Fails as a flush. */
+/* [W] Frees what reading left in memory, ends the active segment if its time or its key is
+ * outdated, and advances a rotation. Call it often, where ls_log_flush() may be called. It fails as
+ * a flush does. */
 enum ls_rc ls_log_tend(struct ls_log *log, struct ls_error *err);
 
-/* [W] About once a second, after a flush: checks that the files are still there and whole, and
- * restores what it can (watch.c). LS_E_BUSY: call again soon. LS_E_CORRUPT: entries are lost. */
+/* [W] Checks that the files are still there and whole, and restores what it can (watch.c). Call it
+ * about once a second, after a flush. LS_E_BUSY: call again soon. LS_E_CORRUPT: entries are
+ * lost. */
 enum ls_rc ls_log_watch(struct ls_log *log, struct ls_error *err);
 
-/* [W] Some segment of a write burst is still in the page cache (cache.c). */
+/* [W] Whether some segment of a write burst is still in the page cache (cache.c). */
 bool ls_log_has_burst(struct ls_log *log);
 /* [W] Pins the oldest of them, unless it has a pin or an entry >= keep_from: then NULL. */
 struct ls_log_pin *ls_log_take_burst(struct ls_log *log, uint64_t keep_from);
@@ -160,38 +164,40 @@ void ls_log_evict(struct ls_log_pin *pin);
  * and nothing changes, if the file is invalid or lacks a key that is still in use. */
 enum ls_rc ls_log_set_keys(struct ls_log *log, const char *key_file, bool decrypt_only,
                            struct ls_error *err);
-/* [R] The IDs of the keys in use, as in "none,1,2"; "none" stands for segments in clear. */
 #define LS_LOG_KEYS_TEXT_SIZE 384
+/* [R] Writes the IDs of the keys in use, as in "none,1,2"; "none" stands for segments in clear. */
 void ls_log_describe_keys(struct ls_log *log, char *out, size_t size);
 
 /* [W] Reserves the file of the next segment, unless there is one, once the present segment is a
  * quarter full, or `now`: the rest takes what arrives until the caller has reacted. LS_E_NOSPC: the
  * log cannot go on behind the present segment; nothing has failed yet. */
 enum ls_rc ls_log_reserve_next(struct ls_log *log, bool now, struct ls_error *err);
-/* [W] Whether the segments also have the names by which an older release finds them (names.h). */
+/* [W] Sets whether the segments also have the names by which an older release finds them
+ * (names.h). */
 enum ls_rc ls_log_set_old_names(struct ls_log *log, bool wanted, struct ls_error *err);
-/* [W] gcache.size changed, etc. */
+/* [W] Changes max_bytes, as for a new gcache.size, and with it the default size of a segment. */
 void ls_log_set_max_bytes(struct ls_log *log, uint64_t max_bytes);
 
-/* [R] entry by index. Without pin (pin NULL) the payload pointer is valid only on the writer
- * thread, until the next [W] call. With pin, *pin must be given back, and only recent entries are
- * found. False when not held, or when it is corrupt, which is logged. Corruption in the archive
- * moves the log's base past it. */
+/* [R] Gets an entry by its index. Without pin (pin NULL) the payload pointer is valid only on the
+ * writer thread, until the next [W] call. With pin, *pin must be given back, and only recent
+ * entries are found. False when not held, or when it is corrupt, which is logged. Corruption in the
+ * archive moves the log's base past it. */
 bool ls_log_get(struct ls_log *log, uint64_t index, struct ls_entry *out, struct ls_log_pin **pin);
 void ls_log_unpin(struct ls_log_pin *pin);
-/* [W] ls_log_get() without a pin, for a caller that needs no write-set's payload: it may be NULL.
- */
+/* [W] Gets an entry like ls_log_get() without a pin, for a caller that needs no write-set's
+ * payload: that may be NULL. */
 bool ls_log_peek(struct ls_log *log, uint64_t index, struct ls_entry *out);
 /* [R] Checks the payload of a pinned entry, and guards it against later changes of the file, which
  * a mapping would show: a small one is copied, and ls_log_regain() checks a large one again.
  * Replaces *pin and e->payload. False, and logged, if it is corrupt. */
 bool ls_log_secure(struct ls_log *log, struct ls_log_pin **pin, struct ls_entry *e);
-/* For a pin that waits in a queue: a decrypted or copied payload takes memory, unlike a mapped one.
- * After shed() the payload is invalid until regain() returns its address. NULL: it is corrupt by
- * now, or there is no memory for it. */
+/* Lets a pin that waits in a queue free its payload, because a decrypted or copied one takes
+ * memory, unlike a mapped one. The payload is then invalid until ls_log_regain(). */
 void ls_log_shed(struct ls_log_pin *pin);
+/* Returns the address of a pin's payload after ls_log_shed(). Returns NULL if it is corrupt by now,
+ * or there is no memory for it. */
 const void *ls_log_regain(struct ls_log_pin *pin, const void *payload);
-/* The payload that regain() gave is still what was written. */
+/* Whether the payload that ls_log_regain() gave is still what was written. */
 bool ls_log_is_intact(const struct ls_log_pin *pin);
 /* [R] ls_log_get() in two steps, for a caller with a lock that must not be held during disk I/O.
  * hold() finds the entry without reading it, and load() reads it. After a load() that failed there
@@ -205,8 +211,8 @@ struct ls_log_held {
 };
 bool ls_log_hold(struct ls_log *log, uint64_t index, struct ls_log_held *out);
 bool ls_log_load(struct ls_log *log, struct ls_log_held *held, struct ls_entry *out);
-/* One more reference to a pin from ls_log_hold(). It covers every entry for which hold() gives the
- * same pin, and load() reads them under it even after a reset. */
+/* Takes one more reference to a pin from ls_log_hold(). It covers every entry for which hold()
+ * gives the same pin, and load() reads them under it even after a reset. */
 struct ls_log_pin *ls_log_pin_again(struct ls_log_pin *pin);
 /* [R] Checks the payload against its hash before it is applied or sent, since the page may have
  * been read from the disk again. (A payload that was just written needs no check before it is sent:
@@ -216,33 +222,38 @@ bool ls_log_payload_is_whole(struct ls_log *log, const struct ls_entry *e);
 
 /* Reading for other nodes without waiting for the disk (rule 43, prefetch.h). All are [W]. */
 
-/* True: until the next ls_log_collect(), ls_log_tend() or ls_log_age(), this read finds its bytes
- * in memory, or finds that the log starts later. False: a thread reads them. The read is
- * ls_log_peek(), ls_log_find_prepared(), or for a payload ls_log_get(); above LS_LOG_LARGE_BYTES,
- * ls_log_lend(). */
+/* Makes sure that a read will not wait for the disk. True: until the next ls_log_collect(),
+ * ls_log_tend() or ls_log_age(), this read finds its bytes in memory, or finds that the log starts
+ * later. False: a thread reads them. The read is ls_log_peek(), ls_log_find_prepared(), or for a
+ * payload ls_log_get(); above LS_LOG_LARGE_BYTES, ls_log_lend(). */
 bool ls_log_prepare(struct ls_log *log, const struct ls_need *need);
-/* In each turn. delivered: the certification results up to there are stored. True: a read has
- * ended. Sets *corrupt if it has found that in a recent segment. */
+/* Takes over the reads that have ended, and returns whether there was one. Sets *corrupt if one has
+ * found corruption in a recent segment. The certification results up to `delivered` must be stored.
+ * Call it in each turn of the loop. */
 bool ls_log_collect(struct ls_log *log, uint64_t delivered, bool *corrupt);
 /* Ends the reads in progress; `written` is not called for them afterwards. */
 void ls_log_cancel_reads(struct ls_log *log);
-/* Once a second: what was written before the last call may have left the page cache. */
+/* Notes that what was written before the last call may have left the page cache. Call it once a
+ * second. */
 void ls_log_age(struct ls_log *log);
-/* A large payload that was prepared, checked and in clear. The log must outlive the loan. */
+/* Lends a large payload that was prepared, checked and in clear. The log must outlive the loan. */
 bool ls_log_lend(struct ls_log *log, uint64_t index, struct ls_log_loan *out);
-/* ls_log_find_seqno() in the whole log, but false also when it was not prepared. */
+/* Searches like ls_log_find_seqno() in the whole log, but returns false also if the read was not
+ * prepared. */
 bool ls_log_find_prepared(struct ls_log *log, int64_t seqno, struct ls_log_pos *out);
-/* The base of the segment that has that answer, archived or not. It reads nothing. */
+/* Finds the base of the segment that has that answer, archived or not. It reads nothing. */
 bool ls_log_find_segment(struct ls_log *log, int64_t seqno, struct ls_log_pos *out);
 
-/* [R] highest index whose seqno in force is at or below seqno, among what is flushed; the base
- * counts as well. False when the recent segments start later. */
+/* [R] Finds the highest index whose seqno in force is at or below seqno, among what is flushed; the
+ * base counts as well. False when the recent segments start later. */
 bool ls_log_find_seqno(struct ls_log *log, int64_t seqno, struct ls_log_pos *out);
-/* [W] The same among the entries that wait for a write in the background. */
+/* [W] Searches like ls_log_find_seqno() among the entries that wait for a write in the
+ * background. */
 bool ls_log_find_unwritten(struct ls_log *log, int64_t seqno, struct ls_log_pos *out);
-/* [W] The same in the archive, for a seqno below that of ls_log_recent_base(). */
+/* [W] Searches like ls_log_find_seqno() in the archive, for a seqno below that of
+ * ls_log_recent_base(). */
 bool ls_log_find_archived(struct ls_log *log, int64_t seqno, struct ls_log_pos *out);
-/* [R] lowest seqno held (LS_SEQNO_UNDEFINED when none). */
+/* [R] Returns the lowest seqno held (LS_SEQNO_UNDEFINED when none). */
 int64_t ls_log_first_seqno(struct ls_log *log);
 
 /* [R] Stores the certification result of a flushed entry, in place. It survives a process crash. An

@@ -33,15 +33,17 @@ struct ls_log_files {
     void *supply_ctx;
 };
 
-/* LS_E_NOTFOUND: the directory has no segment, and *out is valid all the same. Free it in any
- * case. dir may also be the file of an excerpt. key_file may be NULL. */
+/* Lists the segments of a directory. LS_E_NOTFOUND: the directory has no segment, and *out is valid
+ * all the same. Free it in any case. dir may also be the file of an excerpt. key_file may be
+ * NULL. */
 enum ls_rc ls_log_files_list(const char *dir, const char *key_file, struct ls_log_files *out,
                              struct ls_error *err);
 void ls_log_files_free(struct ls_log_files *files);
-/* For free(); NULL: no memory. */
+/* Returns the path of the segment with this number, for free(), or NULL if there is no memory. */
 char *ls_log_files_path(const struct ls_log_files *files, uint64_t number);
-/* The last part that begins at or before this seqno or index; else the first. */
+/* Returns the last part that begins at or before this seqno, or else the first. */
 size_t ls_log_files_find_seqno(const struct ls_log_files *files, int64_t seqno);
+/* Returns the last part that begins at or before this index, or else the first. */
 size_t ls_log_files_find_index(const struct ls_log_files *files, uint64_t index);
 
 /* Where an entry is stored, and what proves that it is still the same. */
@@ -52,38 +54,42 @@ struct ls_log_place {
 
 struct ls_log_reader;
 
-/* files must outlive it. NULL: no memory. */
+/* Creates a reader of these files, which must outlive it. Returns NULL if there is no memory. */
 struct ls_log_reader *ls_log_reader_create(const struct ls_log_files *files);
 void ls_log_reader_destroy(struct ls_log_reader *r); /* r may be NULL */
 
-/* To the start of a part. */
+/* Moves to the start of a part. */
 enum ls_rc ls_log_reader_seek(struct ls_log_reader *r, size_t part, struct ls_error *err);
-/* Behind the entry with this index. LS_E_NOTFOUND: the committed log ends before it, and the reader
- * is there. If the log begins later, the reader is at its beginning. */
+/* Moves behind the entry with this index. LS_E_NOTFOUND: the committed log ends before it, and the
+ * reader is there. If the log begins later, the reader is at its beginning. */
 enum ls_rc ls_log_reader_seek_index(struct ls_log_reader *r, uint64_t index, struct ls_error *err);
-/* The next committed entry, without its payload. LS_E_NOTFOUND: there is none yet. LS_E_BUSY: it is
- * a write-set whose certification result this node has not stored. Both may be tried again. */
+/* Reads the next committed entry, without its payload. LS_E_NOTFOUND: there is none yet. LS_E_BUSY:
+ * it is a write-set whose certification result this node has not stored. Both may be tried
+ * again. */
 enum ls_rc ls_log_reader_next(struct ls_log_reader *r, struct ls_entry *out, struct ls_error *err);
-/* After LS_E_NOTFOUND: LS_E_CORRUPT if committed entries lie behind an unreadable place in the last
- * segment. It reads the rest of that file. */
+/* Returns LS_E_CORRUPT if committed entries lie behind an unreadable place in the last segment. It
+ * reads the rest of that file. Call it after LS_E_NOTFOUND. */
 enum ls_rc ls_log_reader_check_end(struct ls_log_reader *r, struct ls_error *err);
 /* Goes back to an entry that a reader of the same files has returned. */
 enum ls_rc ls_log_reader_revisit(struct ls_log_reader *r, const struct ls_log_place *place,
                                  struct ls_entry *out, struct ls_error *err);
 
-/* Of the last entry, or of the segment's base. */
+/* Returns the position of the last entry read, or else of the segment's base. */
 struct ls_log_pos ls_log_reader_pos(const struct ls_log_reader *r);
+/* Returns where the last entry is stored, for ls_log_reader_revisit(). */
 struct ls_log_place ls_log_reader_place(const struct ls_log_reader *r);
-/* The header and context of the segment that it is in, and the offset of the next entry there. */
+/* Returns the header and context of the segment that it is in, and the offset of the next entry
+ * there. */
 const struct ls_segment_header *ls_log_reader_segment(const struct ls_log_reader *r,
                                                       const void **context, uint64_t *end);
-/* The configuration at the start of that segment; false if the log has none there yet. */
+/* Gets the configuration at the start of that segment; false if the log has none there yet. */
 bool ls_log_reader_config(const struct ls_log_reader *r, struct ls_config *out);
 
-/* The next bytes of the last entry's payload; out may be NULL. They are proven only when finish(),
- * which skips the rest, has succeeded. */
+/* Reads the next bytes of the last entry's payload; out may be NULL. They are proven only when
+ * ls_log_reader_finish() has succeeded. */
 enum ls_rc ls_log_reader_read(struct ls_log_reader *r, void *out, size_t size,
                               struct ls_error *err);
+/* Skips the rest of the payload, and checks all of it against its hash. */
 enum ls_rc ls_log_reader_finish(struct ls_log_reader *r, struct ls_error *err);
 
 #endif

@@ -121,12 +121,13 @@ void ls_net_close_port(struct ls_net *net);
 /* Adds an address from the user's list or from the configuration in the log: "host:port", or "host"
  * for port 4567. It is dialled until it is forgotten. An invalid address is logged and skipped. */
 void ls_net_know(struct ls_net *net, const char *addr);
+/* Forgets the addresses from ls_net_know(), and those that peers have told. */
 void ls_net_forget_all(struct ls_net *net);
 /* Whether the peer is the node that was last found at one of these addresses. Sets *by_name if
  * that is a host name. */
 bool ls_net_is_listed(const struct ls_net *net, const struct ls_uuid *peer, bool *by_name);
-/* The node at such an address, if it is this node or a connected one. Zero if there is none, or if
- * the name may lead to several. */
+/* Returns the node at such an address, if it is this node or a connected one. Zero if there is
+ * none, or if the name may lead to several. */
 struct ls_uuid ls_net_find_node(struct ls_net *net, const char *addr);
 /* Whether every listed address and every member has been reached or has failed an attempt, and no
  * handshake is in flight. */
@@ -135,8 +136,8 @@ bool ls_net_has_tried(struct ls_net *net);
  * last attempt, separated by commas, and returns their number. *galera: one of them speaks Galera's
  * protocol. */
 size_t ls_net_strangers(const struct ls_net *net, char *out, size_t size, bool *galera);
-/* A listed or member address that refuses this node repeatedly, with the reason; NULL if there is
- * none. Valid until the next turn of the loop. */
+/* Returns a listed or member address that refuses this node repeatedly, with the reason; NULL if
+ * there is none. Valid until the next turn of the loop. */
 const char *ls_net_refusal(struct ls_net *net);
 /* Whether no peer is connected and a listed or member address refuses this node repeatedly, as
  * another cluster or a node with another CA does. */
@@ -174,13 +175,14 @@ struct ls_net_payload {
 };
 enum ls_rc ls_net_send(struct ls_net *net, const struct ls_uuid *to, const struct ls_msg *msg,
                        const struct ls_net_payload *payload);
-/* Within `message`, for one entry above LS_NET_LONG_BYTES: the memory that this payload lies in,
- * for ls_loop_free(). NULL: it stays the connection's. */
 #define LS_NET_LONG_BYTES ((uint32_t)1 << 20)
+/* Takes over the memory in which a payload lies, for ls_loop_free(). Returns NULL if it stays the
+ * connection's. Call it within `message`, for one entry above LS_NET_LONG_BYTES. */
 void *ls_net_take_buffer(struct ls_net *net, const void *payload);
+/* Sends a signal to a peer. Returns LS_E_CLOSED if the peer is not up, or its connection breaks. */
 enum ls_rc ls_net_send_signal(struct ls_net *net, const struct ls_uuid *to, enum ls_signal signal,
                               uint64_t value);
-/* The same, batched until ls_net_flush(). Nothing is sent if the peer is not up. */
+/* Queues a signal until ls_net_flush(). Nothing is sent if the peer is not up. */
 void ls_net_queue_signal(struct ls_net *net, const struct ls_uuid *to, enum ls_signal signal,
                          uint64_t value);
 /* Starts sending a large payload of at most 8 pieces, in chunks of 256 KiB on the bulk connection.
@@ -197,9 +199,10 @@ void ls_net_flush(struct ls_net *net);
 
 /* Whether the peer's connection has lost a packet, in either direction, since the last call. */
 bool ls_net_has_resent(struct ls_net *net, const struct ls_uuid *to);
-/* False if there is no connection, or if the peer's machine has owed an acknowledgement for
- * limit_us. A peer whose process is stopped counts as reached. Call it at each tick while the
- * answer matters: the time counts from the first call, and an idle connection gets a PING. */
+/* Whether the peer's machine answers. It is false if there is no connection, or if the peer's
+ * machine has owed an acknowledgement for limit_us. A peer whose process is stopped counts as
+ * reached. Call it at each tick while the answer matters: the time counts from the first call, and
+ * an idle connection gets a PING. */
 bool ls_net_reaches(struct ls_net *net, const struct ls_uuid *to, int64_t limit_us);
 /* Starts a measurement of the round trip, and sends the report if the peer's version has those. */
 void ls_net_send_report(struct ls_net *net, const struct ls_uuid *to, const struct ls_report *r);
@@ -207,9 +210,10 @@ struct ls_net_link {
     uint64_t received_bytes; /* on the main connection */
     int64_t round_trip_us;   /* the minimum of the last few; -1: not measured yet */
 };
-/* False: the peer is not connected. */
+/* Gets the received bytes and the round-trip time of a peer's connection. Returns false if it is
+ * not connected. */
 bool ls_net_get_link(struct ls_net *net, const struct ls_uuid *peer, struct ls_net_link *out);
-/* The version agreed with a peer; 0: it is not connected. */
+/* Returns the version agreed with a peer, or 0 if it is not connected. */
 uint8_t ls_net_peer_version(struct ls_net *net, const struct ls_uuid *peer);
 
 /* Closes the connections of a peer that was removed or broke the protocol; peer_down follows. For 1
@@ -227,7 +231,8 @@ bool ls_net_is_vetted(struct ls_net *net, const struct ls_uuid *peer);
 /* Closes the connections of non-members that judge() now refuses. A member may have changed its key
  * since it connected. */
 void ls_net_judge_again(struct ls_net *net);
-/* Node isolation: closes all connections and refuses new ones until it is turned off. */
+/* Begins or ends node isolation, which closes all connections and refuses new ones until it is
+ * turned off. */
 void ls_net_isolate(struct ls_net *net, bool on);
 
 struct ls_net_stats {
@@ -235,7 +240,7 @@ struct ls_net_stats {
     uint64_t compression_input_bytes, compression_output_bytes;
     uint32_t connections;
 };
-/* The port that ls_net_listen() opened; 0 before. */
+/* Returns the port that ls_net_listen() opened; 0 before. */
 uint16_t ls_net_port(const struct ls_net *net);
 void ls_net_get_stats(const struct ls_net *net, struct ls_net_stats *out);
 

@@ -115,24 +115,24 @@ struct ls_provider_settings {
 
 struct ls_provider_options;
 
-/* data_dir and node_address ("host[:port]", "" or NULL) are the server's: they give base_dir,
- * gcache.dir, base_host and base_port their defaults. */
+/* Creates the options with their defaults. data_dir and node_address ("host[:port]", "" or NULL)
+ * are the server's: they give base_dir, gcache.dir, base_host and base_port their defaults. */
 enum ls_rc ls_provider_options_create(const char *data_dir, const char *node_address,
                                       struct ls_provider_options **out, struct ls_error *err);
 void ls_provider_options_destroy(struct ls_provider_options *po);
 
-/* At init: the text of wsrep_provider_options. Every option may be set. All unknown names are
+/* Loads the text of wsrep_provider_options, at init. Every option may be set. All unknown names are
  * logged; the error names the first. */
 enum ls_rc ls_provider_options_load(struct ls_provider_options *po, const char *text,
                                     struct ls_error *err);
 
-/* At connect: the options of the cluster address (cluster_url.h). As above, but an unknown name is
+/* Loads the options of the cluster address (cluster_url.h) likewise, at connect. An unknown name is
  * only a warning, because Galera does not check them either. */
 enum ls_rc ls_provider_options_load_url(struct ls_provider_options *po, const char *text,
                                         struct ls_error *err);
 
-/* On a running node: all of them, or none when one is unknown, has a wrong value or cannot be
- * changed now. Where the hook refuses one, those before it stay. */
+/* Sets options on a running node: all of them, or none when one is unknown, has a wrong value or
+ * cannot be changed now. Where the hook refuses one, those before it stay. */
 enum ls_rc ls_provider_options_set(struct ls_provider_options *po, const char *text,
                                    struct ls_error *err);
 
@@ -144,17 +144,19 @@ typedef enum ls_rc (*ls_option_hook)(void *ctx, const char *name, const char *va
                                      struct ls_error *err);
 void ls_provider_options_set_hook(struct ls_provider_options *po, ls_option_hook hook, void *ctx);
 
-/* The whole string, from malloc; NULL: no memory. */
+/* Returns all options as one string, for free(), or NULL if there is no memory. */
 char *ls_provider_options_format(struct ls_provider_options *po);
 
+/* Gets the present values as settings. */
 void ls_provider_options_get(struct ls_provider_options *po, struct ls_provider_settings *out);
 
-/* One option as text into out; false when it has no value or there is no such option. */
+/* Writes one option's value as text. Returns false if it has no value or there is no such
+ * option. */
 bool ls_provider_options_text(struct ls_provider_options *po, const char *name, char *out,
                               size_t size);
 
-/* All options with their values (NULL: none), in the order of names; fn returns false to stop. The
- * strings are valid in the call only, and fn must not call into this module. */
+/* Calls fn for each option with its value (NULL: none), in the order of names; fn returns false to
+ * stop. The strings are valid in the call only, and fn must not call into this module. */
 void ls_provider_options_each(struct ls_provider_options *po,
                               bool (*fn)(void *ctx, const struct ls_option_def *def,
                                          const char *value),

@@ -67,12 +67,15 @@ struct ls_frame {
 void ls_frame_seal(uint8_t *header, uint8_t version, uint8_t type, uint32_t body_size,
                    uint32_t payload_size);
 
-/* These bytes, of which there may be too few for a header, may be the first ones of a frame. */
+/* Whether these bytes, of which there may be too few for a header, may be the first ones of a
+ * frame. */
 bool ls_frame_begins(const uint8_t *bytes, size_t len);
 /* Reads LS_FRAME_HEADER_SIZE bytes. LS_E_PROTO with a text when they are no header. */
 enum ls_rc ls_frame_open(const uint8_t *header, struct ls_frame *out, struct ls_error *err);
+/* Checks the body against the header's checksum. Returns LS_E_PROTO if they differ. */
 enum ls_rc ls_frame_check_body(const struct ls_frame *f, const uint8_t *body, struct ls_error *err);
 
+/* Returns the size of header, body and payload together. */
 static inline uint64_t ls_frame_total(const struct ls_frame *f)
 {
     return (uint64_t)LS_FRAME_HEADER_SIZE + f->body_size + f->payload_size;

@@ -14,11 +14,11 @@
 
 #define LS_WIRE_ENTRY_SIZE 88 /* of an entry without its payload */
 
-/* The most bytes that header and body can need. */
+/* Returns the most bytes that header and body can need. */
 size_t ls_wire_message_bound(const struct ls_msg *msg, uint32_t entry_count);
 
-/* Header and body to out (ls_wire_message_bound() bytes); the payload bytes are to follow on the
- * wire: *payload_size of them, for APPEND and ENTRIES those of each entry with
+/* Writes header and body to out (ls_wire_message_bound() bytes); the payload bytes are to follow on
+ * the wire: *payload_size of them, for APPEND and ENTRIES those of each entry with
  * ls_wire_has_payload(), in order; for SUBMIT the submission's. Returns the bytes written, 0 when
  * the message is over the limits of a frame. */
 size_t ls_wire_message_encode(const struct ls_msg *msg, const struct ls_entry *entries,
@@ -27,7 +27,7 @@ size_t ls_wire_message_encode(const struct ls_msg *msg, const struct ls_entry *e
 /* Does this entry's payload travel in this message? */
 bool ls_wire_has_payload(const struct ls_msg *msg, const struct ls_entry *e);
 
-/* The frame has the type and size of a message with exactly one entry. */
+/* Whether the frame has the type and size of a message with exactly one entry. */
 bool ls_wire_has_one_entry(const struct ls_frame *f);
 
 /* Memory that decoding reuses: one per receiving thread. Zero-initialise. */
@@ -40,8 +40,8 @@ struct ls_wire_decoder {
 };
 void ls_wire_decoder_free(struct ls_wire_decoder *d);
 
-/* Body and payload of a frame whose checks were made (f->type is at most LS_MSG_MAX). What out
- * points to lies in the decoder and in the payload bytes. Hashes of payloads are verified. */
+/* Decodes body and payload of a frame whose checks were made (f->type is at most LS_MSG_MAX). What
+ * out points to lies in the decoder and in the payload bytes. Hashes of payloads are verified. */
 enum ls_rc ls_wire_message_decode(struct ls_wire_decoder *d, const struct ls_frame *f,
                                   const uint8_t *body, const uint8_t *payload, struct ls_msg *out,
                                   struct ls_error *err);

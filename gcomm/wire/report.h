@@ -117,7 +117,7 @@ struct ls_report {
 
 /* Writes the whole frame, and returns its size. */
 size_t ls_report_encode(const struct ls_report *r, uint8_t out[LS_REPORT_FRAME_MAX]);
-/* False if the body is invalid. */
+/* Decodes the body of a REPORT. Returns false if it is invalid. */
 bool ls_report_decode(const uint8_t *body, size_t size, struct ls_report *out);
 
 #endif

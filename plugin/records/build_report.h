@@ -51,9 +51,9 @@ struct ls_build_report {
     size_t note_size;
 };
 
-/* Returns the payload, for free(). */
+/* Encodes a report, and returns the payload for free(). */
 void *ls_build_report_encode(const struct ls_build_report *r, size_t *size);
-/* Returns false for any other bytes. */
+/* Decodes a report. Returns false for any other bytes. */
 bool ls_build_report_decode(const void *data, size_t size, struct ls_build_report *out);
 
 #endif

@@ -1,4 +1,5 @@
-/* The payload of an LS_ENTRY_VOTE: what a node says about the result of a write-set. */
+/* Decodes a *record*: the payload of an LS_ENTRY_VOTE, by which a node tells all nodes something in
+ * the order of the log. gcomm/core/entry.h numbers the kinds. */
 #ifndef LS_RECORDS_ENTRY_H
 #define LS_RECORDS_ENTRY_H
 
@@ -37,7 +38,8 @@ struct ls_result {
     };
 };
 
-/* False: the kind is unknown, or the bytes are none of that kind. */
+/* Decodes a record of any kind. Returns false if the kind is unknown, or the bytes are no valid
+ * record of that kind. */
 bool ls_result_decode(const void *data, size_t size, struct ls_result *out);
 
 #endif

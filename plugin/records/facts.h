@@ -40,9 +40,10 @@ enum ls_ddl_repeat {
     LS_REPEAT_ALWAYS = 2,       /* nothing more than the first */
 };
 
+/* Returns what a second execution of the statement would do. */
 enum ls_ddl_repeat ls_ddl_repeat_of(const struct ls_ddl_facts *f);
-/* Whether the server may yet refuse it for a reason that appliers do not have. If this errs, the
- * vote on the error finds that out. */
+/* Whether the statement must be held, because the server may yet refuse it for a reason that
+ * appliers do not have. If this errs, the vote on the error finds that out. */
 bool ls_ddl_needs_holding(const struct ls_ddl_facts *f);
 
 #endif

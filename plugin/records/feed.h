@@ -52,6 +52,7 @@ struct ls_feed_answer {
 };
 
 void ls_feed_item_encode(const struct ls_feed_item *item, uint8_t out[LS_FEED_ITEM_SIZE]);
+/* Decodes an item. Returns false if its kind, flags or size is invalid. */
 bool ls_feed_item_decode(const uint8_t bytes[LS_FEED_ITEM_SIZE], struct ls_feed_item *out);
 void ls_feed_answer_encode(const struct ls_feed_answer *a, uint8_t out[LS_FEED_ANSWER_SIZE]);
 void ls_feed_answer_decode(const uint8_t bytes[LS_FEED_ANSWER_SIZE], struct ls_feed_answer *out);

@@ -27,7 +27,7 @@ enum ls_lock_kind {
     LS_LOCK_SNAPSHOT = 5,
 };
 
-/* A session's request for a lock. */
+/* A *claim* is one session's demand for one lock, as the log has it. */
 struct ls_lock_claim {
     struct ls_uuid node; /* in a record, its origin; not set by the decoder */
     uint64_t connection;
@@ -48,13 +48,14 @@ struct ls_lock_record {
     } snapshot;
 };
 
-/* Needs LS_LOCK_HEADER_MAX bytes, and a snapshot's size. */
+/* Encodes a record. The writer needs LS_LOCK_HEADER_MAX bytes, plus the size of a snapshot. */
 void ls_lock_record_encode(const struct ls_lock_record *r, struct ls_writer *w);
-/* Also checks each claim of a snapshot. */
+/* Decodes a record, and checks each claim of a snapshot. Returns false for any other bytes. */
 bool ls_lock_record_decode(const void *data, size_t size, struct ls_lock_record *out);
 
+/* Appends one claim to a snapshot. */
 void ls_lock_claim_encode(const struct ls_lock_claim *c, struct ls_writer *w);
-/* False: the reader is at its end, or has failed. */
+/* Reads the next claim of a snapshot. Returns false if the reader is at its end, or has failed. */
 bool ls_lock_claim_decode(struct ls_reader *r, struct ls_lock_claim *out);
 
 #endif

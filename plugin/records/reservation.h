@@ -1,4 +1,5 @@
-/* What nodes tell each other about a sequence under cluster.transparent (rule 67, format 8). */
+/* What nodes tell each other about a sequence under cluster.transparent (rule 67), from cluster
+ * format 8 on. plugin/provider/order/ranges.h defines *reservation* and *ceiling*. */
 #ifndef LS_RECORDS_RESERVATION_H
 #define LS_RECORDS_RESERVATION_H
 
@@ -16,6 +17,7 @@ static inline bool ls_point_is_before(struct ls_point a, struct ls_point b)
     return a.round != b.round ? a.round < b.round : a.at < b.at;
 }
 
+/* Returns the later of two points. */
 static inline struct ls_point ls_point_later(struct ls_point a, struct ls_point b)
 {
     return ls_point_is_before(a, b) ? b : a;
@@ -31,7 +33,7 @@ struct ls_reservation {
 #define LS_RESERVATION_SIZE 52
 
 void ls_reservation_encode(const struct ls_reservation *r, uint8_t out[LS_RESERVATION_SIZE]);
-/* False: these bytes are no reservation. */
+/* Decodes a write-set's unordered data. Returns false if they are no reservation. */
 bool ls_reservation_decode(const void *data, size_t size, struct ls_reservation *out);
 
 /* The payload of an LS_ENTRY_VOTE with which the members compare their sequences' rows when the
@@ -50,6 +52,7 @@ struct ls_sequence_report {
 
 void ls_sequence_report_encode(const struct ls_sequence_report *r,
                                uint8_t out[LS_SEQUENCE_REPORT_SIZE]);
+/* Decodes a report. Returns false for any other bytes. */
 bool ls_sequence_report_decode(const void *data, size_t size, struct ls_sequence_report *out);
 
 #endif

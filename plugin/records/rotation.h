@@ -10,8 +10,8 @@
 #define LS_LAG_LIMIT_S 5 /* a node whose data is that old leaves rotation */
 #define LS_OUT_OF_ROTATION "Joined: "
 
-/* The value that this variable has for the member, where wsrep_local_state_comment hides it; else
- * NULL. comment may be NULL. */
+/* Returns the value that a status variable would have without that disguise, given the node's
+ * wsrep_local_state_comment, which may be NULL. Returns NULL if the variable is not disguised. */
 static inline const char *ls_rotation_member_value(const char *name, const char *comment)
 {
     if (comment == NULL || strncmp(comment, LS_OUT_OF_ROTATION, strlen(LS_OUT_OF_ROTATION)) != 0) {

@@ -26,9 +26,10 @@ struct ls_state_file {
     enum ls_state_fate at_switch;  /* lockstepctl migrate switch */
 };
 
-/* NULL if the file is not Lockstep's. The prefix does not tell: on a host named lockstep-1, the
- * server's own logs have it too. */
+/* Returns the description of the file with this name, or NULL if the file is not Lockstep's. The
+ * prefix does not tell: on a host named lockstep-1, the server's own logs have it too. */
 const struct ls_state_file *ls_state_file_find(const char *name);
+/* Returns the description of the file that holds this mark. */
 const struct ls_state_file *ls_state_file_of_mark(enum ls_recovery_mark mark);
 
 #endif

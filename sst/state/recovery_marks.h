@@ -1,6 +1,6 @@
-/* Small files beside grastate.dat, for the start after an outage. Two are for cluster managers that
- * bootstrap the node with the highest seqno and get that seqno from the write-set log
- * (lockstep-mariadbd-safe).
+/* Sets and reads marks. A *mark* is a durable note in the data directory for a later start. Each of
+ * those here is a small file beside grastate.dat. Two are for cluster managers that bootstrap the
+ * node with the highest seqno and get that seqno from the write-set log (lockstep-mariadbd-safe).
  *
  * lockstep-no-quorum.dat holds the last position that this node knew to be committed when it lost
  * quorum. Its log may go on with entries that no other node received. They must not outbid a node
@@ -74,14 +74,16 @@ enum ls_recovery_mark {
     LS_MARK_EVENTS
 };
 
-/* Setting and clearing are durable. Clearing a mark that is not set costs no sync. */
+/* Sets a mark to this position, durably. */
 enum ls_rc ls_recovery_mark_set(const char *dir, enum ls_recovery_mark mark,
                                 const struct ls_gtid *position, struct ls_error *err);
+/* Removes a mark, durably. That costs no sync if the mark is not set. */
 enum ls_rc ls_recovery_mark_clear(const char *dir, enum ls_recovery_mark mark,
                                   struct ls_error *err);
-/* True also if the mark cannot be read. */
+/* Whether the mark is set. It is true also if the mark cannot be read. */
 bool ls_recovery_mark_is_set(const char *dir, enum ls_recovery_mark mark);
-/* LS_E_NOTFOUND if the mark is not set. After any other error it may hold any position. */
+/* Reads a mark's position. Returns LS_E_NOTFOUND if the mark is not set. After any other error the
+ * mark may hold any position. */
 enum ls_rc ls_recovery_mark_read(const char *dir, enum ls_recovery_mark mark,
                                  struct ls_gtid *position, struct ls_error *err);
 

@@ -11,8 +11,8 @@
 #define LS_UPGRADE_RECORD "mariadb_upgrade_info"
 #define LS_UPGRADE_RECORD_10 "mysql_upgrade_info" /* its name before MariaDB 11 */
 
-/* Returns true if the definitions of the system tables can be read, and no server of a series
- * before this one, such as 1011, has written any of them. */
+/* Whether the definitions of the system tables can be read, and no server of a series before this
+ * one, such as 1011, has written any of them. */
 bool ls_system_tables_are_current(const char *data_dir, long series);
 
 /* Writes the record for a server of this version, such as "10.11.19-MariaDB-log", if the system

@@ -9,10 +9,11 @@
  * Returns how many were readable. It takes several system calls. */
 size_t ls_foreign_peek(const void *address, void *out, size_t size);
 
-/* Takes a POSIX read-write lock for writing. False: this thread holds it already. */
+/* Takes a POSIX read-write lock for writing. Returns false if this thread holds it already. */
 bool ls_foreign_lock(void *lock);
 void ls_foreign_unlock(void *lock);
-/* Whether the C library tells that case. If not, ls_foreign_lock() would wait for ever. */
+/* Whether the C library detects that a thread already holds the lock. If not, ls_foreign_lock()
+ * would wait for ever in that case. */
 bool ls_foreign_lock_knows_owner(void);
 
 #endif

@@ -5,9 +5,10 @@
 #include <stdbool.h>
 
 /* Lets the owner of the socket write its answer, and then read the end of the stream. Call it on
- * the owner's thread. False: it is no TCP socket, or the peer has already sent more. */
+ * the owner's thread. Returns false if it is no TCP socket, or the peer has already sent more. */
 bool ls_hang_up_after_answer(int fd);
-/* The same for any stream socket, and whatever the peer has sent. The owner may still read that. */
+/* Hangs up like ls_hang_up_after_answer(), but on any stream socket, and whatever the peer has
+ * sent. The owner may still read that. */
 bool ls_hang_up_any_after_answer(int fd);
 
 #endif

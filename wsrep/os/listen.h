@@ -8,28 +8,34 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* A bound, listening, non-blocking descriptor, close-on-exec. host may be a name or numeric, "" or
- * "*" for all addresses; port 0 takes any free one, *bound is the real one. LS_E_EXISTS: the port
- * is taken. */
+/* Opens a listening descriptor, non-blocking and close-on-exec. host may be a name or numeric, ""
+ * or "*" for all addresses; port 0 takes any free one, *bound is the real one. LS_E_EXISTS: the
+ * port is taken. */
 enum ls_rc ls_listen_open(const char *host, uint16_t port, int backlog, int *fd, uint16_t *bound,
                           struct ls_error *err);
-/* The same for all IPv6 addresses and no IPv4 one, beside a socket that has this port for IPv4. */
+/* Opens such a descriptor for all IPv6 addresses and no IPv4 one, beside a socket that has this
+ * port for IPv4. */
 enum ls_rc ls_listen_open_ipv6(uint16_t port, int backlog, int *fd, struct ls_error *err);
-/* host is an address of this machine, and no process listens at that port of it. Nothing is sent.
- */
+/* Whether host is an address of this machine, and no process listens at that port of it. Nothing is
+ * sent. */
 bool ls_listen_is_unused(const char *host, uint16_t port);
-/* Shows the other processes of this network namespace that the caller runs, until the descriptor is
- * closed. It takes no data. -1: the name is claimed already, or there is no descriptor. */
+/* Opens a *beacon*: a named socket that shows the other processes of this network namespace that
+ * the caller runs, until the descriptor is closed. It takes no data. Returns -1 if the name is
+ * taken already, or there is no descriptor. */
 int ls_listen_claim(const char *kind, const char *name);
+/* Whether a process holds the beacon of this kind and name open. */
 bool ls_listen_is_claimed(const char *kind, const char *name);
 
-int ls_listen_duplicate(int fd); /* -1: there is no descriptor */
-void ls_listen_close(int fd);    /* -1 is allowed */
+/* Returns a second descriptor of the socket, or -1 if none is free. */
+int ls_listen_duplicate(int fd);
+/* Closes a descriptor, which may be -1. */
+void ls_listen_close(int fd);
 
-/* A connection, non-blocking, or -1: none within timeout_ms (or it went away). */
+/* Accepts a connection, and returns it non-blocking. Returns -1 if none came within timeout_ms, or
+ * it went away. */
 int ls_listen_accept(int fd, int timeout_ms);
 
-/* The numeric address of a connection's peer, without a zone; "" if it is unknown. */
+/* Writes the numeric address of a connection's peer, without a zone; "" if it is unknown. */
 void ls_listen_peer(int connection, char *out, size_t size);
 
 /* Sends the text to a fresh connection, as far as it takes it at once, and closes it. */

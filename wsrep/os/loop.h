@@ -25,13 +25,14 @@ void ls_loop_destroy(struct ls_loop *loop);
 
 /* Runs until ls_loop_stop(); may be called again. */
 void ls_loop_run(struct ls_loop *loop);
-/* From a callback: ls_loop_run() returns at the end of this turn. */
+/* Makes ls_loop_run() return at the end of this turn of the loop. Call it from a callback. */
 void ls_loop_stop(struct ls_loop *loop);
 
 /* ---- timers: resolution 1 ms, delays are rounded up ---- */
 enum ls_rc ls_timer_create(struct ls_loop *loop, void (*fired)(void *ctx), void *ctx,
                            struct ls_timer **out);
-/* First after delay_us, then each repeat_us (0: once). Starting a running timer restarts it. */
+/* Starts a timer, which fires after delay_us and then each repeat_us (0: once). Starting a running
+ * timer restarts it. */
 void ls_timer_start(struct ls_timer *t, int64_t delay_us, int64_t repeat_us);
 void ls_timer_destroy(struct ls_timer *t); /* NULL is allowed, here and below */
 
@@ -52,8 +53,8 @@ enum ls_rc ls_hook_create(struct ls_loop *loop, void (*turn_end)(void *ctx), voi
  * the loop's thread, always: when the loop is destroyed first, from inside ls_loop_destroy(). */
 enum ls_rc ls_loop_work(struct ls_loop *loop, void (*work)(void *arg), void (*done)(void *arg),
                         void *arg);
-/* ls_spill_free() for a block of this size. The kernel takes a large one back page by page, so a
- * thread of the pool frees that. loop may be NULL. */
+/* Frees a block of this size by ls_spill_free(). The kernel takes a large one back page by page, so
+ * a thread of the pool frees that. loop may be NULL. */
 void ls_loop_free(struct ls_loop *loop, void *block, size_t size);
 
 #endif

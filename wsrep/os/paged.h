@@ -13,7 +13,8 @@
 
 struct ls_paged;
 
-/* span: a multiple of the chunk. The descriptor stays the caller's. NULL: no memory. */
+/* Creates `span` bytes of memory that are paged to this file. The span is a multiple of the chunk,
+ * and the descriptor stays the caller's. Returns NULL if there is no memory. */
 struct ls_paged *ls_paged_create(int fd, size_t span);
 void *ls_paged_address(const struct ls_paged *p);
 void ls_paged_destroy(struct ls_paged *p);

@@ -14,8 +14,9 @@ struct ls_pages {
     size_t size;
 };
 
-struct ls_pages ls_pages_alloc(size_t size); /* above 0 */
-/* pages->at may be NULL, and is afterwards. */
+/* Allocates `size` bytes, which must be more than 0. */
+struct ls_pages ls_pages_alloc(size_t size);
+/* Returns the pages to the kernel. pages->at may be NULL, and is NULL afterwards. */
 void ls_pages_free(struct ls_pages *pages);
 
 #endif

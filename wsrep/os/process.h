@@ -25,15 +25,15 @@ void ls_process_raise_files(void);
  * it. */
 bool ls_process_started_by(const char *name);
 
-/* The arguments that this process was started with; NULL-terminated, for
- * ls_process_arguments_free(). */
+/* Reads the arguments that this process was started with into a NULL-terminated array, for
+ * ls_process_arguments_free(). Returns false if they cannot be read. */
 bool ls_process_arguments(char ***args, size_t *count);
 void ls_process_arguments_free(char **args);
 
 /* Whether this process has a file of that name open, in any directory. */
 bool ls_process_has_open(const char *name);
 
-/* The working directory, in out; NULL if it is unknown. */
+/* Writes the working directory to `out`, and returns that. Returns NULL if it is unknown. */
 const char *ls_process_directory(char *out, size_t size);
 
 /* Runs this process's program again with these arguments (NULL-terminated), with its output in a
@@ -45,7 +45,7 @@ const char *ls_process_directory(char *out, size_t size);
 #define LS_PROCESS_DENIED (-3) /* the kernel refused the exec: permissions, AppArmor or SELinux */
 int ls_process_run_self(const char *const argv[], const char *output,
                         bool (*has_result)(const char *output), int64_t grace_ms);
-/* The same with the file `input` as its standard input. */
+/* Does what ls_process_run_self() does, with the file `input` as the child's standard input. */
 int ls_process_run_self_on(const char *const argv[], const char *input, const char *output,
                            bool (*has_result)(const char *output), int64_t grace_ms);
 

@@ -11,8 +11,9 @@ struct ls_protected {
     size_t size;
 };
 
-/* The part of the main program that the loader has made read-only after it filled in addresses. If
- * the program is linked with -z now, those of the functions that it imports are there. */
+/* Returns the part of the main program that the loader has made read-only after it filled in
+ * addresses. If the program is linked with -z now, those of the functions that it imports are
+ * there. */
 struct ls_protected ls_protection_of_program(void);
 /* The address of pwrite64, as it stands there. */
 extern ptrdiff_t (*const ls_imported_pwrite)(int fd, const void *buf, size_t size, int64_t offset);

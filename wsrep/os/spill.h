@@ -28,19 +28,20 @@ enum ls_spill_use {
 /* Sets where this process creates the files from now on. Until then all blocks are on the heap. */
 void ls_spill_set_place(const char *dir, bool encrypted);
 
-/* As realloc(); block may be NULL, or from malloc(). It is for work that cannot be refused, and so
- * takes the heap if the disk has no space. */
+/* Resizes a block as realloc() does. The block may be NULL, or from malloc(). It is for work that
+ * cannot be refused, and so takes the heap if the disk has no space. */
 void *ls_spill_resize(void *block, size_t size, enum ls_spill_use use);
-/* As malloc(), for a transient block. */
+/* Allocates a transient block, as malloc() does. */
 void *ls_spill_alloc(size_t size);
-/* Resizes *block for work that can be refused. LS_E_NOSPC: it gets no file. After a failure *block
- * is unchanged. */
+/* Resizes *block for work that can be refused. Returns LS_E_NOSPC if it gets no file. After a
+ * failure *block is unchanged. */
 enum ls_rc ls_spill_reserve(void **block, size_t size, enum ls_spill_use use);
-/* As free(), and for a block from malloc() too. */
+/* Frees a block from here or from malloc(), as free() does. */
 void ls_spill_free(void *block);
 bool ls_spill_is_in_file(const void *block);
 
-/* The capacity that follows this one in a growing buffer. Disk space is taken in small steps. */
+/* Returns the capacity that follows this one in a growing buffer. Disk space is taken in small
+ * steps. */
 static inline size_t ls_spill_next_capacity(size_t capacity)
 {
     return capacity + (capacity / 2 < LS_SPILL_BYTES ? capacity / 2 : LS_SPILL_BYTES);

@@ -23,9 +23,9 @@ void ls_mutex_unlock(ls_mutex *m);
 void ls_cond_init(ls_cond *c);
 void ls_cond_destroy(ls_cond *c);
 void ls_cond_wait(ls_cond *c, ls_mutex *m);
-/* The same, but returns within a second in any case. For a condition whose waiters are woken one at
- * a time, each waking the next: no such signal may be lost, and glibc before 2.41 occasionally
- * loses one (its bug 25847). */
+/* Waits like ls_cond_wait(), but returns within a second in any case. For a condition whose waiters
+ * are woken one at a time, each waking the next: no such signal may be lost, and glibc before 2.41
+ * occasionally loses one (its bug 25847). */
 void ls_cond_wait_turn(ls_cond *c, ls_mutex *m);
 /* Waits until signalled or ls_clock_us() reaches deadline_us; false when the deadline passed. */
 bool ls_cond_wait_until(ls_cond *c, ls_mutex *m, int64_t deadline_us);
@@ -44,15 +44,15 @@ void ls_thread_join(ls_thread t);
 void ls_thread_detach(ls_thread t); /* instead of joining it */
 
 ls_thread ls_thread_current(void);
-/* The kernel's id of this thread. */
+/* Returns the kernel's id of this thread. */
 int ls_thread_id(void);
 void ls_thread_sleep(int64_t us);
 /* Lets other runnable threads run first. */
 void ls_thread_yield(void);
-/* The blocks that this thread has had read from or written to a disk; 0 if the kernel does not
- * count them. */
+/* Returns the number of blocks that this thread has had read from or written to a disk; 0 if the
+ * kernel does not count them. */
 uint64_t ls_thread_disk_blocks(void);
-/* The CPUs that this thread may run on. */
+/* Returns the number of CPUs that this thread may run on. */
 unsigned ls_thread_cpu_count(void);
 
 #endif

@@ -27,18 +27,19 @@ struct ls_keyset {
 
 enum ls_rc ls_keyset_init(struct ls_keyset *s);
 void ls_keyset_free(struct ls_keyset *s);
+/* Empties the set, and keeps at most LS_KEYSET_KEEP_BYTES in each buffer. */
 void ls_keyset_reset(struct ls_keyset *s);
 
 /* Adds the entry unless the set would grow over max_count (LS_E_TOOBIG), or raises the type of the
  * one that is there. */
 enum ls_rc ls_keyset_add(struct ls_keyset *s, const struct ls_ws_key *key, uint64_t max_count);
 
-/* Position of the entry, or -1. Rows beyond LS_KEYSET_INDEXED are not found. */
+/* Returns the position of the entry, or -1. Rows beyond LS_KEYSET_INDEXED are not found. */
 int64_t ls_keyset_find(const struct ls_keyset *s, const struct ls_hash128 *hash);
 
-/* What a key without parts hashes to, and every other key starts from. */
+/* Returns the hash of a key without parts, from which every other key's hash starts. */
 struct ls_hash128 ls_key_hash_root(void);
-/* The hash of a key that is one part longer. */
+/* Returns the hash of a key that is one part longer. */
 struct ls_hash128 ls_key_hash_next(struct ls_hash128 prefix, const void *part, size_t len);
 
 #endif

@@ -93,7 +93,8 @@ struct ls_ws_builder;
 
 struct ls_ws_builder *ls_ws_builder_create(void);
 void ls_ws_builder_destroy(struct ls_ws_builder *b);
-/* Back to empty, keeps memory (bounded) for the next fragment or transaction. */
+/* Empties the builder, and keeps a bounded amount of memory for the next fragment or
+ * transaction. */
 void ls_ws_builder_reset(struct ls_ws_builder *b);
 
 /* Adds a key of `count` parts, and keeps no reference to them. A key without parts conflicts with
@@ -107,22 +108,26 @@ enum ls_rc ls_ws_add_key(struct ls_ws_builder *b, const struct ls_piece *parts, 
 enum ls_rc ls_ws_add_entry(struct ls_ws_builder *b, const struct ls_ws_key *key);
 /* Appends to the ordered (apply) or unordered data; copies. */
 enum ls_rc ls_ws_add_data(struct ls_ws_builder *b, const void *data, size_t len, bool ordered);
-/* The size includes the header. It is kept across resets. */
+/* Limits the size of the write-set, including its header. The limit is kept across resets. */
 void ls_ws_set_max_size(struct ls_ws_builder *b, uint64_t max_size);
 
-/* The number of index entries, including prefixes and the server entry; 0 before the first key. */
+/* Returns the number of index entries, including prefixes and the server entry; 0 before the first
+ * key. */
 size_t ls_ws_key_count(const struct ls_ws_builder *b);
-/* The position of the entry with this hash, which is then in *out; -1: there is none. In a
- * write-set of very many rows it finds only the first rows, but every schema and table (keyset.h).
- */
+/* Copies the entry with this hash to *out and returns its position, or -1 if there is none. In a
+ * write-set of very many rows it finds only the first rows, but every schema and table
+ * (keyset.h). */
 int64_t ls_ws_find_key(const struct ls_ws_builder *b, const struct ls_hash128 *hash,
                        struct ls_ws_key *out);
+/* Returns the encoded size of the keys. */
 size_t ls_ws_keys_bytes(const struct ls_ws_builder *b);
+/* Returns the size of the ordered and unordered data together. */
 size_t ls_ws_data_bytes(const struct ls_ws_builder *b);
 struct ls_piece ls_ws_ordered_data(const struct ls_ws_builder *b);
 /* Leaves the builder without ordered data, and returns them for ls_spill_free(). */
 void *ls_ws_take_ordered_data(struct ls_ws_builder *b, size_t *size);
-size_t ls_ws_size(const struct ls_ws_builder *b); /* of the whole encoding */
+/* Returns the size of the whole encoding. */
+size_t ls_ws_size(const struct ls_ws_builder *b);
 
 /* Encodes into pieces that point into the builder (valid until it changes): at most LS_WS_PIECES,
  * the count is returned, the first one is the header. Together they are the payload of the log
@@ -153,6 +158,7 @@ struct ls_ws_view {
  * another version, LS_E_PROTO for everything that no builder writes. */
 enum ls_rc ls_ws_view_init(struct ls_ws_view *out, const void *data, size_t size,
                            struct ls_error *err);
+/* Copies the key at position i, which must be below key_count. */
 void ls_ws_view_key(const struct ls_ws_view *v, uint32_t i, struct ls_ws_key *out);
 
 #endif
