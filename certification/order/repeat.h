@@ -1,5 +1,5 @@
 /* Decides whether a crash may take a committed write out of InnoDB, so that it is applied again
- * from the write-set log (rule 61). certification/README.md gives the reasons. */
+ * from the write-set log (rule 61, single sync). certification/README.md gives the reasons. */
 #ifndef LS_CERT_ORDER_REPEAT_H
 #define LS_CERT_ORDER_REPEAT_H
 

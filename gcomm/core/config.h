@@ -13,18 +13,18 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* The cluster format (rule 27): the newest that this release supports, and the oldest. Read
- * docs/internals/formats.md before you add one. */
+/* The cluster format (rule 27, versions): the newest that this release supports, and the oldest.
+ * Read docs/internals/formats.md before you add one. */
 #define LS_RECORD_FORMAT 9
 #define LS_RECORD_FORMAT_LOWEST 2
 #define LS_FORMAT_EARLY_VOTE 4    /* the first with ls_member.early_vote */
 #define LS_FORMAT_INCONSISTENT 5  /* the first with LS_ABSENCE_INCONSISTENT */
 #define LS_FORMAT_EXPECTED 4      /* the first with ls_member.expected and ls_config.missing */
-#define LS_FORMAT_REPLICAS 5      /* the first with replicas and sites (rule 48) */
+#define LS_FORMAT_REPLICAS 5      /* the first with replicas and sites (rule 48, replicas) */
 #define LS_FORMAT_TRUST 5         /* the first with ls_config.trust */
 #define LS_FORMAT_PLAN 5          /* the first with ls_config.plan */
 #define LS_FORMAT_READERS 6       /* the first in which ls_member.reader follows the reads */
-#define LS_FORMAT_EARLY_COMMIT 6  /* the first with rule 57 */
+#define LS_FORMAT_EARLY_COMMIT 6  /* the first with rule 57 (early commit) */
 #define LS_FORMAT_BUILDS 7        /* the first in which tables are built ahead of the order */
 #define LS_FORMAT_SURVEYS 7       /* the first in which nodes compare a table before DDL */
 #define LS_FORMAT_WRITER 8        /* the first with ls_config.writer */
@@ -41,7 +41,7 @@
 #define LS_SITE_DEFAULT "default" /* how the site "" is shown and named */
 
 enum ls_member_role {
-    LS_MEMBER_LEARNER = 0, /* in the server's view, but counts for no quorum (rule 9) */
+    LS_MEMBER_LEARNER = 0, /* in the server's view, but counts for no quorum (rule 9, learners) */
     LS_MEMBER_VOTER = 1,
 };
 
@@ -72,15 +72,17 @@ static inline bool ls_node_state_counts(uint8_t now, uint8_t reported)
 struct ls_member {
     struct ls_uuid id;
     uint64_t incarnation;
-    uint8_t role;          /* enum ls_member_role */
-    uint8_t state;         /* enum ls_node_state */
-    uint8_t weight;        /* quorum weight, pc.weight, 0 to 255 */
-    uint8_t segment;       /* gmcast.segment */
-    uint8_t no_data;       /* 1: an arbitrator */
-    uint8_t stateless;     /* 1: never a donor, gcs.stateless */
-    uint8_t reader;        /* 1: may hold a read lease (rule 32) */
-    uint8_t early_vote;    /* 1: a voter that is still receiving its SST (rule 36) */
-    uint8_t expected;      /* 1: it is missing when it is no member any more (rule 40) */
+    uint8_t role;      /* enum ls_member_role */
+    uint8_t state;     /* enum ls_node_state */
+    uint8_t weight;    /* quorum weight, pc.weight, 0 to 255 */
+    uint8_t segment;   /* gmcast.segment */
+    uint8_t no_data;   /* 1: an arbitrator */
+    uint8_t stateless; /* 1: never a donor, gcs.stateless */
+    uint8_t reader;    /* 1: may hold a read lease (rule 32, read leases) */
+    /* 1: a voter that is still receiving its SST (rule 36, a log without a database). */
+    uint8_t early_vote;
+    /* 1: it is missing when it is no member any more (rule 40, expected and missing nodes). */
+    uint8_t expected;
     uint8_t replica;       /* 1: it stays a learner, and takes no writes (rule 48) */
     uint8_t stays_replica; /* 1: a replica also while its site is the primary one */
     uint8_t asks_replica;  /* 1: node.role=replica, whatever its role is */
@@ -99,8 +101,8 @@ static inline bool ls_member_votes_with_data(const struct ls_member *m)
            (!m->early_vote || ls_node_is_full(m->state));
 }
 
-/* Identifies a view, so that it can be compared with the one that a database has stored (rule 31).
- */
+/* Identifies a view, so that it can be compared with the one that a database has stored (rule 31, a
+ * database without a log). */
 struct ls_view_link {
     int64_t view;
     int64_t seqno;
@@ -138,21 +140,22 @@ struct ls_node_key {
     struct ls_key_id key;
 };
 
-/* Rule 52; see trust.h. */
+/* Rule 52 (removed nodes and revoked keys); see trust.h. */
 struct ls_trust {
     uint32_t count, removed_count;
     struct ls_node_key nodes[LS_MAX_MEMBERS];   /* of members and missing nodes that use TLS */
     struct ls_node_key removed[LS_MAX_REMOVED]; /* the oldest first; either half may be zero */
 };
 
-/* What the operator has asked for (rule 54). */
+/* What the operator has asked for (rule 54, the operator's plan). */
 struct ls_cluster_plan {
     uint32_t version; /* rises with each change; 0: there has been none */
     /* The preferred writer; "": none. A name, so that it holds for a rebuilt node too. */
     char writer[LS_NAME_SIZE];
     struct ls_uuid turn;       /* the node that may restart now; zero: none */
     uint64_t turn_incarnation; /* its incarnation when it took the turn */
-    /* The seqno of the view that turned cluster.transparent on (rule 65); 0: it is off. */
+    /* The seqno of the view that turned cluster.transparent on (rule 65, the switch); 0: it is
+     * off. */
     int64_t transparent_since;
     uint8_t other_engines; /* enum ls_engine_policy (rule 65) */
 };
@@ -172,8 +175,8 @@ enum ls_move_reason {
 };
 #define LS_MOVE_MAX LS_MOVE_UNCHECKED
 
-/* The writer, and its last move (rule 63). It stays named after a failure, until it has a
- * successor. */
+/* The writer, and its last move (rule 63, the writer). It stays named after a failure, until it has
+ * a successor. */
 struct ls_appointment {
     uint64_t number;   /* rises with each move; 0: there has been none */
     struct ls_uuid id; /* zero: none in this epoch */
@@ -189,8 +192,8 @@ static inline bool ls_appointment_names(const struct ls_appointment *a, const st
     return ls_uuid_equal(&a->id, &m->id) && a->incarnation == m->incarnation;
 }
 
-/* A takeover (rule 50) raises the epoch to the next multiple of this. The quotient is the epoch's
- * *generation*. */
+/* A takeover (rule 50, takeover) raises the epoch to the next multiple of this. The quotient is the
+ * epoch's *generation*. */
 #define LS_EPOCH_LEAP 1000000
 /* From format 5 on, an epoch that continues a log begins its id with as many bytes of the one
  * before. A bootstrap without a log counts epochs from 1 again, so generations are compared only
@@ -217,7 +220,7 @@ static inline int64_t ls_takeover_kept(const struct ls_takeover *t, uint64_t ran
 /* The members of the cluster, from the log entry that holds this configuration on. */
 struct ls_config {
     struct ls_uuid group; /* the cluster state UUID */
-    uint64_t epoch;       /* rises with each bootstrap of the history (rule 17) */
+    uint64_t epoch;       /* rises with each bootstrap of the history (rule 17, epochs) */
     struct ls_uuid epoch_id;
     int64_t view;         /* number of the last server view; 1 is the first of a history */
     uint8_t is_view;      /* this entry is a view that the server sees (and takes a seqno) */

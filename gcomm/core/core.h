@@ -18,7 +18,7 @@
  *   PEER_UP when there is a new one. Only the last messages of a connection may be lost.
  * - Send TICK at least every 20 ms, and FLUSH as the last event of each loop turn. A FLUSH never
  *   appends, so every range that it sends is in the log already.
- * - Make the entries of LS_ACT_EARLY durable before a PERSIST (rule 57).
+ * - Make the entries of LS_ACT_EARLY durable before a PERSIST (rule 57, early commit).
  * - Give local submissions the ids that ls_core_next_id() returns. */
 #ifndef LS_CORE_CORE_H
 #define LS_CORE_CORE_H
@@ -32,8 +32,9 @@
 struct ls_core;
 
 /* How many submissions one origin may have in flight, counted from its oldest. This bounds the
- * leader's window of ids (rule 4). Large write-sets (rule 1) may take minutes to reach a quorum, so
- * they have a window of their own, with ids from LS_CORE_BIG_ID on, and delay no small one. */
+ * leader's window of ids (rule 4, at most once). Large write-sets (rule 1, replication) may take
+ * minutes to reach a quorum, so they have a window of their own, with ids from LS_CORE_BIG_ID on,
+ * and delay no small one. */
 #define LS_CORE_MAX_PENDING 32768
 #define LS_CORE_MAX_BIG 2048
 #define LS_CORE_BIG_BYTES 65536 /* big_bytes, except in tests */
@@ -60,8 +61,8 @@ struct ls_core_log {
     /* The position of the last entry whose seqno is at or below the given one. False: the log does
      * not reach back so far. */
     bool (*find_seqno)(void *ctx, int64_t seqno, struct ls_log_pos *out);
-    /* Rule 43. True: in this step that read does not wait for the disk. False: the host has begun
-     * it, and LOG_READ follows. NULL: no read ever waits. */
+    /* Rule 43 (reading the log for other nodes). True: in this step that read does not wait for the
+     * disk. False: the host has begun it, and LOG_READ follows. NULL: no read ever waits. */
     bool (*prepare)(void *ctx, const struct ls_need *need);
     /* find_seqno() without a read, for a purge: the base of that segment. NULL: find_seqno(). */
     bool (*find_segment)(void *ctx, int64_t seqno, struct ls_log_pos *out);
@@ -71,7 +72,7 @@ struct ls_core_log {
 struct ls_core_params {
     int64_t heartbeat_us; /* leader's idle interval, default 100 ms */
     /* Election timeout: how long the leader may be silent before a follower campaigns. It grows
-     * when the leader's messages have been late (rule 13). Default 500 ms. */
+     * when the leader's messages have been late (rule 13, failure detection). Default 500 ms. */
     int64_t election_min_us;
     int64_t election_max_us; /* upper end of its random part, default 900 ms */
     /* A peer that is silent for longer does not count for the leader's quorum. Default 1.5 s. */
@@ -79,8 +80,8 @@ struct ls_core_params {
     int64_t suspect_us;  /* evs.suspect_timeout: silence until a view turns non-primary */
     int64_t inactive_us; /* evs.inactive_timeout: only an upper bound of suspect_us */
     uint64_t big_bytes;  /* larger write-sets travel apart (rule 1), default 64 KiB */
-    /* A larger entry counts as held only once LOG_WRITTEN covers it (rule 19). Default 0: every
-     * entry is written within its step. */
+    /* A larger entry counts as held only once LOG_WRITTEN covers it (rule 19, sync before
+     * acknowledging). Default 0: every entry is written within its step. */
     uint64_t background_bytes;
     uint64_t window_bytes;   /* entries in flight to one peer, default 8 MiB */
     uint32_t window_entries; /* default 8192 */
@@ -96,19 +97,21 @@ struct ls_core_params {
     int64_t lag_us;
 
     /* read.mode=auto: this node is a reader until it has had no use for a lease for this long (rule
-     * 32). Default 0: me.reader stays as it is. */
+     * 32, read leases). Default 0: me.reader stays as it is. */
     int64_t reader_idle_us;
 
-    /* How far any node's database may be ahead of the commit index (rule 58). It must be equal on
-     * all nodes, whatever commit_early is. Default 0: no node commits early. */
+    /* How far any node's database may be ahead of the commit index (rule 58, fillers). It must be
+     * equal on all nodes, whatever commit_early is. Default 0: no node commits early. */
     uint32_t early_window;
 
-    int64_t writer_stall_us; /* writer.stall_timeout (rule 63); the leader's value counts */
+    /* writer.stall_timeout (rule 63, the writer); the leader's value counts. */
+    int64_t writer_stall_us;
 
-    uint8_t managed;       /* 1: cluster.managed (rule 59) */
+    uint8_t managed;       /* 1: cluster.managed (rule 59, commits under a cluster manager) */
     uint8_t commit_early;  /* 1: commit.early (rule 57) */
     uint8_t sync_majority; /* 1: acknowledge only what LOG_HELD covers (rule 19) */
-    uint8_t ack_all;       /* 1: ack.level=all (rule 24); the leader's value counts */
+    /* 1: ack.level=all (rule 24, log.sync and ack.level); the leader's value counts. */
+    uint8_t ack_all;
     uint8_t ignore_quorum; /* pc.ignore_quorum: continue with the reachable nodes */
     uint8_t ignore_sb;     /* pc.ignore_sb: continue with exactly half of the weight */
     uint8_t low_on_space;  /* this node is low on memory, or on disk space for the log */
@@ -117,7 +120,8 @@ struct ls_core_params {
     uint8_t standing;      /* enum ls_standing (rule 63) */
     uint8_t proxy_checked; /* a proxy checks whether this node is the writer */
     uint8_t sync_grade;    /* ls_sync_grade() of the log's disk */
-    uint8_t transparent;   /* cluster.transparent, for a bootstrap without a log (rule 65) */
+    /* cluster.transparent, for a bootstrap without a log (rule 65, the switch). */
+    uint8_t transparent;
     uint8_t other_engines; /* cluster.other_engines, likewise */
 
     /* gmcast.isolate: the core sends and receives nothing. It turns non-primary without the usual
@@ -127,7 +131,7 @@ struct ls_core_params {
 
 void ls_core_params_default(struct ls_core_params *p);
 
-/* What a core starts from: identity and durable state (rule 16). */
+/* What a core starts from: identity and durable state (rule 16, identity). */
 struct ls_core_start {
     struct ls_member me;    /* id, incarnation, weight, name, addresses, site, asks_replica */
     uint64_t term;          /* durable */
@@ -147,9 +151,11 @@ struct ls_core_start {
     bool was_early;            /* the database may have entries that are not committed (rule 57) */
     int64_t unlogged_position; /* of a database that the log does not continue; 0: there is none */
     /* The cluster state UUID of this node's data. A cluster that was bootstrapped from an empty
-     * node may not replace it (rule 17). Zero: there is no data to protect. */
+     * node may not replace it (rule 17, epochs). Zero: there is no data to protect. */
     struct ls_uuid keep;
-    bool stores_views; /* the database stores its last view, so views are linked (rule 31) */
+    /* The database stores its last view, so views are linked (rule 31, a database without a
+     * log). */
+    bool stores_views;
     struct ls_lineage lineage; /* of a database that the log does not continue */
     const void *context;       /* from ls_core_context_encode() at `base` */
     size_t context_size;       /* 0 when base.index is 0 */
@@ -184,26 +190,35 @@ enum ls_event_type {
     LS_EV_LOG_HELD,      /* the log is durable up to index (only with sync_majority) */
     LS_EV_DELIVERED,     /* certified up to index: the results are known */
     LS_EV_APPLIED,       /* min(applied seqno, last_seen of unfinished local submissions) */
-    LS_EV_READ,          /* rule 25: answer with LS_ACT_READ_READY */
+    LS_EV_READ,          /* rule 25 (causal reads): answer with LS_ACT_READ_READY */
     LS_EV_PARAMS,        /* options changed */
     LS_EV_FORCE_PRIMARY, /* pc.bootstrap: force a primary component (rule 17) */
     LS_EV_WEIGHT,        /* pc.weight: the quorum weight of this node from now on */
     LS_EV_EVICT,         /* evict this member; zero: lift all evictions */
-    LS_EV_FLUSH,         /* a leader sends no entry from index on (rule 69); 0: it sends all */
-    LS_EV_RAISE_FORMAT,  /* rule 27; nothing happens unless every member supports it now */
-    LS_EV_REACH,         /* about once a second; without it the node takes no part in rule 30 */
+    /* A leader sends no entry from index on (rule 69, beats); 0: it sends all. */
+    LS_EV_FLUSH,
+    /* Rule 27 (versions); nothing happens unless every member supports it now. */
+    LS_EV_RAISE_FORMAT,
+    /* About once a second; without it the node takes no part in rule 30 (a leader that can serve
+     * the IST). */
+    LS_EV_REACH,
     /* The log is written up to index. Reported from an entry above background_bytes on, until it
      * covers the last entry. */
     LS_EV_LOG_WRITTEN,
-    LS_EV_FORGET,   /* stop expecting this missing node (rule 40) */
+    LS_EV_FORGET,   /* stop expecting this missing node (rule 40, expected and missing nodes) */
     LS_EV_LOG_READ, /* a read that prepare() began has ended (rule 43) */
-    LS_EV_KEY,      /* node.key is this node's from now on (rule 52) */
-    LS_EV_REMOVE,   /* see ls_trust_remove() */
-    LS_EV_ROLE,     /* make a member a replica or a voter, if that is possible now (rule 48) */
-    LS_EV_PLAN,     /* prefer a writer, or take or end this node's turn to restart (rule 54) */
+    /* node.key is this node's from now on (rule 52, removed nodes and revoked keys). */
+    LS_EV_KEY,
+    LS_EV_REMOVE, /* see ls_trust_remove() */
+    /* Make a member a replica or a voter, if that is possible now (rule 48, replicas). */
+    LS_EV_ROLE,
+    /* Prefer a writer, or take or end this node's turn to restart (rule 54, the operator's
+     * plan). */
+    LS_EV_PLAN,
 
-    LS_EV_SWITCH_SITE, /* move the votes to this member's site (rule 49); zero: withdraw that */
-    LS_EV_TAKE_OVER,   /* force a primary component in place of a lost site (rule 50) */
+    /* Move the votes to this member's site (rule 49, switchover); zero: withdraw that. */
+    LS_EV_SWITCH_SITE,
+    LS_EV_TAKE_OVER, /* force a primary component in place of a lost site (rule 50, takeover) */
 };
 
 struct ls_event {
@@ -216,14 +231,17 @@ struct ls_event {
             uint8_t from_empty;   /* the UUID is new, and this node is empty */
             uint16_t format;      /* unless the log has this cluster's; 0: the newest */
             uint8_t take_over;    /* in place of a lost site (rule 50) */
-            /* Or NULL. The last configuration of a joiner that has lost its log (rule 55). */
+            /* Or NULL. The last configuration of a joiner that has lost its log (rule 55, restart
+             * after lost logs). */
             const struct ls_config *former;
         } bootstrap;
         struct {
-            uint8_t need_state;      /* ask for an SST whatever the log says */
-            uint8_t interrupted_ddl; /* it may become the recovery source (rule 22) */
+            uint8_t need_state; /* ask for an SST whatever the log says */
+            /* It may become the recovery source (rule 22, interrupted DDL). */
+            uint8_t interrupted_ddl;
             /* Not zero: this arbitrator has newer commits than a node that was to bootstrap. The
-             * node forces a primary component with them, or leaves (rule 36). */
+             * node forces a primary component with them, or leaves (rule 36, a log without a
+             * database). */
             struct ls_uuid fetch_from;
             uint8_t take_over; /* with fetch_from: as for a bootstrap */
         } join;
@@ -290,7 +308,7 @@ enum ls_action_type {
      * COMMIT of this membership. */
     LS_ACT_WELCOME,
     /* Quorum is lost: show a view of the reachable members. The outcome of the submissions in
-     * flight is unknown (rule 5). */
+     * flight is unknown (rule 5, unknown is not failed). */
     LS_ACT_NONPRIMARY,
     LS_ACT_PRIMARY,      /* information: primary again; the view follows in the log */
     LS_ACT_READ_READY,   /* wait until index is delivered and applied */
@@ -502,7 +520,7 @@ struct ls_leased_read {
 struct ls_leased_read ls_core_leased_read(const struct ls_core *core);
 
 /* Returns the last index that may reach the database now, even if later ones are committed (rule
- * 60). Returns UINT64_MAX if there is no such limit. */
+ * 60, a returning quorum can lead). Returns UINT64_MAX if there is no such limit. */
 uint64_t ls_core_delivery_limit(const struct ls_core *core);
 
 /* Returns the committed index that every node which a cluster manager could bootstrap has on disk

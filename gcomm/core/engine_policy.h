@@ -1,5 +1,5 @@
-/* The values of cluster.other_engines (rule 65): what becomes of a new MyISAM, Aria or MEMORY
- * table. Pure functions. */
+/* The values of cluster.other_engines (rule 65, the switch): what becomes of a new MyISAM, Aria or
+ * MEMORY table. Pure functions. */
 #ifndef LS_CORE_ENGINE_POLICY_H
 #define LS_CORE_ENGINE_POLICY_H
 

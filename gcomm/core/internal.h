@@ -44,7 +44,9 @@ struct peer_progress {
 
     struct ls_log_pos sent; /* of entry next - 1, if it has that index */
     uint64_t inflight_bytes;
-    uint64_t ack_waits; /* `match` moves here once the log is read (rule 43); 0: nowhere */
+    /* `match` moves here once the log is read (rule 43, reading the log for other nodes); 0:
+     * nowhere. */
+    uint64_t ack_waits;
     struct pace pace;
     uint64_t commit_sent;
     uint64_t held_sent;
@@ -67,7 +69,7 @@ struct peer_progress {
 };
 
 /* The peer's request to join. Only the leader keeps it, except for the `heard` fields: every node
- * notes there what the last JOIN said, to choose a recovery source (rule 22). */
+ * notes there what the last JOIN said, to choose a recovery source (rule 22, interrupted DDL). */
 struct peer_join {
     bool wanted;
     int64_t welcomed_us; /* when WELCOME went out on this connection; 0: not */
@@ -91,7 +93,7 @@ struct peer_vote {
     struct ls_log_pos pos;
 };
 
-/* Leader only: its writes and round trips, for leader placement (rule 7). */
+/* Leader only: its writes and round trips, for rule 7 (leader placement). */
 struct peer_placement {
     uint64_t wrote;       /* write-sets that it originated in this sample */
     uint64_t timed_index; /* the entry whose round trip is being timed; 0: none */
@@ -116,14 +118,14 @@ struct reader_pace {
     int64_t sampled_us;
 };
 
-/* Read leases (rule 32). `round` on the holder, the rest on the leader. */
+/* Rule 32 (read leases). `round` on the holder, the rest on the leader. */
 struct peer_read_lease {
     uint64_t round;   /* the last of ours that it answered */
     int64_t until_us; /* its lease is honoured until then */
     struct reader_pace pace;
 };
 
-/* Where a node's log starts (rule 30). */
+/* Where a node's log starts (rule 30, a leader that can serve the IST). */
 struct reach {
     bool known;
     bool offered;
@@ -194,10 +196,11 @@ struct peer {
     bool wants_weight;   /* another quorum weight */
     uint8_t weight;
 
-    bool key_known; /* it has named its key on this connection (rule 52) */
+    /* It has named its key on this connection (rule 52, removed nodes and revoked keys). */
+    bool key_known;
     struct ls_key_id key;
 
-    /* from its last EPOCH message (rule 17) */
+    /* from its last EPOCH message (rule 17, epochs) */
     bool epoch_known;
     bool primary;    /* it is in a primary component */
     bool from_empty; /* its cluster was bootstrapped from an empty node */
@@ -207,14 +210,14 @@ struct peer {
     bool split_brain_logged;
 
     /* Leader only: the submission ids accepted from it in this term, as one bitmap for small and
-     * one for large write-sets (rule 4). Each is a ring that starts at `low`, the origin's lowest
-     * unsettled id, which comes with every SUBMIT. A highest id would not do, because ids can
-     * arrive out of order. */
+     * one for large write-sets (rule 4, at most once). Each is a ring that starts at `low`, the
+     * origin's lowest unsettled id, which comes with every SUBMIT. A highest id would not do,
+     * because ids can arrive out of order. */
     uint64_t low[2];
     uint64_t seen[2 * LS_CORE_MAX_PENDING / 64];
     uint64_t seen_big[2 * LS_CORE_MAX_BIG / 64];
 
-    /* Every node counts acknowledgements (rule 2). `ack` and `ack_term` are the highest one
+    /* Every node counts acknowledgements (rule 2, commit). `ack` and `ack_term` are the highest one
      * received, which may be ahead of this node's log. `acked` is the index that counts in this
      * term: it follows `ack` only once this log has the same chain hash there. For a follower's
      * leader, `acked` comes from APPEND's leader_held instead. */
@@ -222,7 +225,7 @@ struct peer {
     uint64_t ack_term;
     uint64_t acked;
 
-    /* its answer to the current read round (rule 25) */
+    /* its answer to the current read round (rule 25, causal reads) */
     uint64_t read_round;
     uint64_t read_index;
 
@@ -487,7 +490,7 @@ struct ddl_state {
     int64_t since_us;
 };
 
-/* roles.c, on the leader: the change of role that was asked for (rule 48). */
+/* roles.c, on the leader: the change of role that was asked for (rule 48, replicas). */
 struct roles_state {
     struct ls_uuid id;
     bool replica;
@@ -525,7 +528,7 @@ struct read_lease_state {
     int64_t compared_us;         /* leader: the round trip of the peer that asks */
 };
 
-/* early_commit.c (rule 57) */
+/* early_commit.c (rule 57, early commit) */
 struct early_state {
     uint64_t index;   /* the database may have the entries up to here, committed or not */
     bool running;     /* this process has handed them over, and not an earlier one */
@@ -544,7 +547,7 @@ struct submit_state {
     uint64_t sent_term;    /* submissions were (re)sent in this term */
 };
 
-/* bulk.c: large payloads (rule 1). */
+/* bulk.c: large payloads (rule 1, replication). */
 struct bulk_state {
     struct bulk_payload *payloads;
     size_t count;
@@ -582,7 +585,7 @@ struct ls_core {
 
     /* The first index of the current term in our log; 0: none yet. Counting acknowledgements
      * commits nothing below it (rule 2), and a leader changes no configuration until it is
-     * committed (rule 8). */
+     * committed (rule 8, one change at a time). */
     uint64_t term_first;
 
     int64_t cut; /* last one in the log */
@@ -630,7 +633,8 @@ struct ls_core {
     struct states states;
 
     /* Admitted with a new log, or has requested an SST as a learner, and has not submitted a state
-     * with complete data yet. It may vote meanwhile (rule 36), but never campaigns. */
+     * with complete data yet. It may vote meanwhile (rule 36, a log without a database), but never
+     * campaigns. */
     bool awaits_data;
 
     bool requested_sst;           /* this process has submitted an SST request */

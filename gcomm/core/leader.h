@@ -27,7 +27,7 @@ void core_leader_tick(struct ls_core *c);
 void core_leader_on_ack(struct ls_core *c, struct peer *p, const struct ls_msg *m);
 /* Resumes replication to a peer from the position that its NACK names. */
 void core_leader_on_nack(struct ls_core *c, struct peer *p, const struct ls_msg *m);
-/* Notes how far the arbitrator, which this node is, may purge its log (rule 15). */
+/* Notes how far the arbitrator, which this node is, may purge its log (rule 15, the arbitrator). */
 void core_leader_on_spare(struct ls_core *c, const struct peer *p, const struct ls_msg *m);
 
 #endif

@@ -16,23 +16,26 @@ enum ls_msg_type {
     LS_MSG_NACK = 3,     /* the entries do not fit: send from pos.index + 1 */
     LS_MSG_VOTE_REQ = 4, /* a candidate asks for a vote, or with `pre` for a pre-vote */
     LS_MSG_VOTE_RESP = 5,
-    LS_MSG_FETCH = 6,     /* an elected candidate asks for the entries after `pos` (rule 12) */
+    /* An elected candidate asks for the entries after `pos` (rule 12, election). */
+    LS_MSG_FETCH = 6,
     LS_MSG_ENTRIES = 7,   /* the answer to FETCH: the next batch of entries */
     LS_MSG_SUBMIT = 8,    /* origin to leader: order this */
     LS_MSG_HELD = 9,      /* the sender holds this large payload; see bulk.c */
-    LS_MSG_READ_REQ = 10, /* rule 25 */
+    LS_MSG_READ_REQ = 10, /* rule 25 (causal reads) */
     LS_MSG_READ_RESP = 11,
     LS_MSG_JOIN = 12,     /* asks for admission */
     LS_MSG_WELCOME = 13,  /* admits a node, and says where its log continues */
     LS_MSG_REFUSE = 14,   /* refuses a node, and says why */
     LS_MSG_LEAVE = 15,    /* asks for the sender's removal */
     LS_MSG_CAMPAIGN = 16, /* leadership transfer: campaign now (Raft's TimeoutNow) */
-    LS_MSG_EPOCH = 17,    /* the sender's cluster state UUID and epoch (rule 17) */
+    LS_MSG_EPOCH = 17,    /* the sender's cluster state UUID and epoch (rule 17, epochs) */
     LS_MSG_CHANGE = 18,   /* a member's request; see enum ls_change_kind */
     LS_MSG_SPARE = 19,    /* leader to an arbitrator: how far it may purge its log */
-    LS_MSG_REACH = 20,    /* where the sender's log starts (rule 30); since version 3 */
-    LS_MSG_STANDING = 21, /* how well the sender serves writes (rule 63); since version 8 */
-    LS_MSG_PROMISE = 22,  /* the writer's lease (rule 64); since version 8 */
+    /* Where the sender's log starts (rule 30, a leader that can serve the IST); since version 3. */
+    LS_MSG_REACH = 20,
+    /* How well the sender serves writes (rule 63, the writer); since version 8. */
+    LS_MSG_STANDING = 21,
+    LS_MSG_PROMISE = 22, /* rule 64 (the writer's lease); since version 8 */
 };
 
 enum ls_standing_flag {
@@ -52,10 +55,11 @@ enum ls_vote_flag {
 };
 
 enum ls_join_flag {
-    LS_JOIN_INTERRUPTED_DDL = 1, /* the sender crashed during a TOI statement (rule 22) */
-    LS_JOIN_AHEAD = 0x20,        /* `lineage.ahead` is set too; since version 6 */
-    LS_JOIN_COMMIT = 0x40,       /* `last_commit` is set; since version 4 */
-    LS_JOIN_LINEAGE = 0x80,      /* `lineage` is set; since version 3 */
+    /* The sender crashed during a TOI statement (rule 22, interrupted DDL). */
+    LS_JOIN_INTERRUPTED_DDL = 1,
+    LS_JOIN_AHEAD = 0x20,   /* `lineage.ahead` is set too; since version 6 */
+    LS_JOIN_COMMIT = 0x40,  /* `last_commit` is set; since version 4 */
+    LS_JOIN_LINEAGE = 0x80, /* `lineage` is set; since version 3 */
 };
 
 enum ls_leave_flag {
@@ -69,14 +73,16 @@ enum ls_welcome_flag {
     LS_WELCOME_LINEAGE = 0x80,      /* `lineage` is set: the answer to LS_JOIN_LINEAGE */
 };
 
-/* The node's files when a start first found its database beyond its log (rule 56). */
+/* The node's files when a start first found its database beyond its log (rule 56, a database beyond
+ * its log). */
 struct ls_ahead {
     uint64_t term; /* of the identity file; 0: there is no such database */
     struct ls_uuid epoch_id;
     struct ls_log_pos last; /* the end of the log */
 };
 
-/* What a database without a write-set log records of its history (rule 31). */
+/* What a database without a write-set log records of its history (rule 31, a database without a
+ * log). */
 struct ls_lineage {
     struct ls_gtid position; /* the storage engine's; zero UUID: there is no such database */
     int64_t view;            /* the last view that the server stored */
@@ -103,7 +109,7 @@ enum ls_lineage_result {
     LS_LINEAGE_PURGED = 5,   /* the leader's log starts later */
     LS_LINEAGE_UNRECORDED =
         6, /* the view at its seqno is from before format 3, or its term proves nothing */
-    LS_LINEAGE_SKIPPED = 7, /* its seqno is in a gap (rule 58) */
+    LS_LINEAGE_SKIPPED = 7, /* its seqno is in a gap (rule 58, fillers) */
 };
 
 enum ls_epoch_flag {
@@ -125,11 +131,11 @@ enum ls_change_kind {
     /* At cluster format 5: */
     LS_CHANGE_SITE = 8,       /* move the votes to the site of the member `id` */
     LS_CHANGE_SUPERSEDED = 9, /* the epoch `id` was taken over by the generation `value` */
-    /* At LS_FORMAT_PLAN, with the version of the plan as `value` (rule 54): */
+    /* At LS_FORMAT_PLAN, with the version of the plan as `value` (rule 54, the operator's plan): */
     LS_CHANGE_WRITER = 16,    /* `id` is the preferred writer; zero: none is */
     LS_CHANGE_TAKE_TURN = 17, /* `id`, the sender, takes the turn to restart if that is free */
     LS_CHANGE_END_TURN = 18,
-    /* The same at LS_FORMAT_TRANSPARENT; `id` is the sender (rule 65): */
+    /* The same at LS_FORMAT_TRANSPARENT; `id` is the sender (rule 65, the switch): */
     LS_CHANGE_TRANSPARENT_ON = 19,
     LS_CHANGE_TRANSPARENT_OFF = 20,
     /* The same at LS_FORMAT_OTHER_ENGINES, in the order of enum ls_engine_policy: */
@@ -282,9 +288,13 @@ enum ls_ack_flag {
     LS_ACK_NEED_PAYLOAD = 2, /* NACK: send the large entry after `pos` with its payload */
     LS_ACK_UNWILLING = 4,    /* the sender prefers not to lead; see ls_core_params */
     LS_ACK_LOW_ON_SPACE = 8, /* the sender is low on space; see ls_core_params */
-    LS_ACK_IN_SST = 16,  /* the sender has requested an SST, and could vote meanwhile (rule 36) */
-    LS_ACK_READER = 32,  /* the sender wants to be a reader (rule 32); since version 6 */
-    LS_ACK_WRITTEN = 64, /* no acknowledgement: `pos` is written, but not synced (rule 57) */
+    /* The sender has requested an SST, and could vote meanwhile (rule 36, a log without a
+     * database). */
+    LS_ACK_IN_SST = 16,
+    /* The sender wants to be a reader (rule 32, read leases); since version 6. */
+    LS_ACK_READER = 32,
+    /* No acknowledgement: `pos` is written, but not synced (rule 57, early commit). */
+    LS_ACK_WRITTEN = 64,
 };
 
 #endif

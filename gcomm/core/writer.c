@@ -161,7 +161,7 @@ void core_writer_get_moves(const struct ls_core *c, struct ls_writer_moves *out)
 }
 
 /* Remembers by how much the writer's messages have been late, as a follower does for its leader's
- * (rule 13). */
+ * (rule 13, failure detection). */
 static void watch_silence(struct ls_core *c)
 {
     struct writer_state *w = &c->writer;

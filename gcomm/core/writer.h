@@ -1,4 +1,5 @@
-/* Exchanges the nodes' standings, and lets the leader appoint the writer (rule 63). */
+/* Exchanges the nodes' standings, and lets the leader appoint the writer; see rule 63 (the
+ * writer). */
 #ifndef LS_CORE_WRITER_H
 #define LS_CORE_WRITER_H
 

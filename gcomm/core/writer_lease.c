@@ -145,8 +145,9 @@ static int64_t until_as_leader_us(const struct ls_core *c)
                : 0;
 }
 
-/* Below LS_FORMAT_WRITER the leader is the writer, by its lease of rule 7. The voters treat that as
- * a promise, so that the leader stays the writer without a gap when the format is raised. */
+/* Below LS_FORMAT_WRITER the leader is the writer, by its lease of rule 7 (leader placement). The
+ * voters treat that as a promise, so that the leader stays the writer without a gap when the format
+ * is raised. */
 static void follow_leader(struct ls_core *c)
 {
     if (!ls_uuid_is_zero(&c->leader_id)) {

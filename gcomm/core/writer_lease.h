@@ -1,5 +1,6 @@
-/* Keeps two nodes from answering as the writer (rule 64). A voter's *promise* says that it backs no
- * other node for a while, and a quorum's promises give the writer its *lease*. */
+/* Keeps two nodes from answering as the writer (rule 64, the writer's lease). A voter's *promise*
+ * says that it backs no other node for a while, and a quorum's promises give the writer its
+ * *lease*. */
 #ifndef LS_CORE_WRITER_LEASE_H
 #define LS_CORE_WRITER_LEASE_H
 

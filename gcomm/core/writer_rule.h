@@ -1,6 +1,6 @@
-/* Decides whether the writer moves, and where (rule 63). Pure functions: each node keeps the
- * history of moves, and the leader decides. A node's *write ability* says how well it can serve
- * writes now. A *move* gives the writer's role to another node. */
+/* Decides whether the writer moves, and where (rule 63, the writer). Pure functions: each node
+ * keeps the history of moves, and the leader decides. A node's *write ability* says how well it can
+ * serve writes now. A *move* gives the writer's role to another node. */
 #ifndef LS_CORE_WRITER_RULE_H
 #define LS_CORE_WRITER_RULE_H
 
@@ -41,7 +41,7 @@ struct ls_writer_node {
     bool checked;        /* by a proxy */
     int64_t standing_us; /* for how long each of the two has been so */
     int64_t checked_us;
-    bool preferred;     /* by the operator (rule 54) */
+    bool preferred;     /* by the operator (rule 54, the operator's plan) */
     uint32_t weight;    /* 0 if it does not vote */
     uint8_t sync_grade; /* see ls_sync_grade() */
     bool leads;

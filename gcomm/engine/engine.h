@@ -43,10 +43,12 @@ struct ls_engine_options {
     const char *advertise;   /* host[:port] for other nodes; NULL: as they see it */
     uint8_t segment;
     bool stateless;
-    bool replica;            /* node.role=replica; the cluster's record prevails (rule 48) */
+    /* node.role=replica; the cluster's record prevails (rule 48, replicas). */
+    bool replica;
     char site[LS_SITE_SIZE]; /* node.site, from ls_site_parse() */
-    bool compress;           /* what is sent to other sites (rule 51) */
-    bool read_lease;         /* read.mode=lease */
+    /* What is sent to other sites (rule 51, compression and lag between sites). */
+    bool compress;
+    bool read_lease; /* read.mode=lease */
     uint8_t weight;
     uint16_t format;   /* of a cluster that this node starts; 0: the newest */
     uint8_t no_data;   /* arbitrator */
@@ -63,11 +65,13 @@ struct ls_engine_options {
     uint32_t recv_queue_limit; /* gcs.fc_limit in delivered but not applied write-sets */
     double fc_factor;          /* gcs.fc_factor */
     int64_t time_wait_us;      /* peers: reconnect and handshake limits */
-    bool ignore_arbitrator;    /* a bootstrap needs no answer from an arbitrator (rule 36) */
+    /* A bootstrap needs no answer from an arbitrator (rule 36, a log without a database). */
+    bool ignore_arbitrator;
     struct ls_gtid arbitrator_gone_at; /* the same, if the log ends here */
-    struct ls_gtid take_over_at; /* a bootstrap is a takeover (rule 50) if the log ends here */
-    struct ls_gtid alone_at;     /* the same: it goes on although this node was removed */
-    bool copy_needs_arbitrator;  /* a bootstrap waits for it even in a copied data directory */
+    /* A bootstrap is a takeover (rule 50, takeover) if the log ends here. */
+    struct ls_gtid take_over_at;
+    struct ls_gtid alone_at;    /* the same: it goes on although this node was removed */
+    bool copy_needs_arbitrator; /* a bootstrap waits for it even in a copied data directory */
     int64_t idle_port_us; /* an empty node that finds no cluster closes its port then; 0: never */
     /* Called before a connection is accepted or used, and before a new node is admitted. The
      * address has no port. Not called on the loop thread. */
@@ -103,8 +107,8 @@ struct ls_engine_options {
      * diverged: it holds commits that the cluster never made, whatever its position. The caller
      * must record that durably. May be NULL. */
     void (*diverged)(void *ctx);
-    /* The same if the database could not be proved to be part of the cluster's history (rule
-     * 31). */
+    /* The same if the database could not be proved to be part of the cluster's history (rule 31, a
+     * database without a log). */
     void (*unproven)(void *ctx);
     void *diverged_ctx;
     /* While this is true, no entry is delivered early. Set it before ls_engine_read_index(), which
@@ -147,7 +151,7 @@ struct ls_stream_event {
     int64_t base_cut;          /* commit cut in force at base */
     struct ls_log_pos joined;  /* CONNECTED: the entry that admitted this node */
     struct ls_submission *own; /* ENTRY: the local submission it answers, if still waited for */
-    bool early;                /* ENTRY: not known to be committed (rule 57) */
+    bool early;                /* ENTRY: not known to be committed (rule 57, early commit) */
     char text[240];            /* LEFT */
     bool failed;               /* LEFT: log or disk failed; only a new process can go on */
     struct ls_log_pin *pin;
@@ -162,9 +166,9 @@ enum ls_rc ls_engine_create(const struct ls_engine_options *opt,
 /* Stops the thread if it runs and frees everything. */
 void ls_engine_destroy(struct ls_engine *e);
 
-/* Sets cluster.bootstrap_expect, for a node of that kind (rule 41). Call it before the engine
- * connects. If a node without system tables is to bootstrap, chosen() is called on the loop's
- * thread, and it is LEFT. */
+/* Sets cluster.bootstrap_expect, for a node of that kind (rule 41, bootstrap of empty nodes). Call
+ * it before the engine connects. If a node without system tables is to bootstrap, chosen() is
+ * called on the loop's thread, and it is LEFT. */
 void ls_engine_expect(struct ls_engine *e, uint32_t nodes, enum ls_forming_kind kind,
                       enum ls_rc (*chosen)(void *ctx, struct ls_error *err), void *ctx);
 /* Opens the port and starts the thread; returns errors such as a port in use or a bad address.
@@ -220,10 +224,10 @@ bool ls_engine_await_committed(struct ls_engine *e, uint64_t index);
 /* Returns the index of the newest early entry, or 0 if all are committed. */
 uint64_t ls_engine_last_early(struct ls_engine *e);
 /* Waits until every other Synced node whose clients read has applied this seqno, but at most until
- * one sync after since_us (rule 61). Returns false if none of them lacked it, or if this node saves
- * CPU and so does not wait. */
+ * one sync after since_us (rule 61, single sync). Returns false if none of them lacked it, or if
+ * this node saves CPU and so does not wait. */
 bool ls_engine_give_head_start(struct ls_engine *e, int64_t seqno, int64_t since_us);
-/* Turns this node's part in beats (rule 69) on or off. Any thread. */
+/* Turns this node's part in rule 69 (beats) on or off. Any thread. */
 void ls_engine_allow_batching(struct ls_engine *e, bool on);
 /* Whether this node is short of CPU, and works in beats. Any thread. */
 bool ls_engine_saves_cpu(struct ls_engine *e);
@@ -231,7 +235,8 @@ bool ls_engine_saves_cpu(struct ls_engine *e);
  * during the next minute. */
 void ls_engine_note_read(struct ls_engine *e);
 /* Waits about one more sync for a committed entry to be on every node's disk, for cluster.managed
- * (rule 59). Returns false if the storage engine must sync it instead. */
+ * (rule 59, commits under a cluster manager). Returns false if the storage engine must sync it
+ * instead. */
 bool ls_engine_await_everywhere(struct ls_engine *e, uint64_t index);
 /* Reports the lower of the applied seqno and the last_seen of unfinished submissions, for the
  * commit cut. It is cheap; call it often. */
@@ -332,8 +337,8 @@ bool ls_engine_submit_withdraw(struct ls_engine *e, struct ls_submission *s);
  * is the caller's again. False: the engine does not have it (any more), see the rules above. */
 bool ls_engine_submit_forget(struct ls_engine *e, struct ls_submission *s);
 
-/* Gets the index that must be delivered and applied before a causal read (rule 25), and the seqno
- * in force there (undefined: purged since). timeout_us < 0: no limit. */
+/* Gets the index that must be delivered and applied before a causal read (rule 25, causal reads),
+ * and the seqno in force there (undefined: purged since). timeout_us < 0: no limit. */
 enum ls_rc ls_engine_read_index(struct ls_engine *e, int64_t timeout_us, uint64_t *index,
                                 int64_t *seqno);
 
@@ -408,13 +413,13 @@ void ls_engine_set_low_on_memory(struct ls_engine *e, bool on);
 /* ---- admin requests; the loop performs them soon ----
  *
  * LS_E_BUSY: too many are pending. */
-/* Forces a primary component of the members that this non-primary node can reach (rule 17). Unlike
- * the other requests it waits for the result, so one thread at a time may call it. */
+/* Forces a primary component of the members that this non-primary node can reach (rule 17, epochs).
+ * Unlike the other requests it waits for the result, so one thread at a time may call it. */
 enum ls_rc ls_engine_force_primary(struct ls_engine *e, struct ls_error *err);
 /* Forces a primary component likewise, in place of a lost site (rule 50). */
 enum ls_rc ls_engine_take_over(struct ls_engine *e, struct ls_error *err);
-/* Asks for a switchover to this member's site (rule 49), and does not wait. A zero id withdraws
- * the request: see switch_withdrawals. */
+/* Asks for a switchover to this member's site (rule 49, switchover), and does not wait. A zero id
+ * withdraws the request: see switch_withdrawals. */
 enum ls_rc ls_engine_switch_site(struct ls_engine *e, const struct ls_uuid *member,
                                  struct ls_error *err);
 /* Sets the quorum weight of this node from now on. */
@@ -431,8 +436,8 @@ enum ls_rc ls_engine_remove(struct ls_engine *e, const struct ls_node_key *node,
 /* Asks once that a member become a replica or a voter (rule 48). */
 enum ls_rc ls_engine_set_role(struct ls_engine *e, const struct ls_uuid *id, bool replica,
                               struct ls_error *err);
-/* Asks once for a change of the plan (rule 54). The request may be lost; the configuration shows
- * the result. */
+/* Asks once for a change of the plan (rule 54, the operator's plan). The request may be lost; the
+ * configuration shows the result. */
 enum ls_rc ls_engine_request_plan(struct ls_engine *e, const struct ls_plan_request *r,
                                   struct ls_error *err);
 /* Adds or removes an address to contact ("host:port"). LS_E_INVAL: it is too long; one that is no

@@ -1,5 +1,5 @@
 /* Implements ls_engine_await_appliers(), which gives the appliers of nodes with reading clients the
- * time that InnoDB's sync would have given them (rule 61). */
+ * time that InnoDB's sync would have given them (rule 61, single sync). */
 #ifndef LS_ENGINE_HEAD_START_H
 #define LS_ENGINE_HEAD_START_H
 

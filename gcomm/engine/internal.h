@@ -92,7 +92,7 @@ struct stream {
     ls_cond cond;
     uint64_t committed;   /* entries up to here may be taken */
     uint64_t early;       /* and those up to here as early ones */
-    uint64_t limit;       /* but none beyond this one (rule 60) */
+    uint64_t limit;       /* but none beyond this one (rule 60, a returning quorum can lead) */
     _Atomic bool limited; /* a committed entry is beyond it */
     struct taken at;
     struct mark *head;

@@ -72,7 +72,8 @@ struct ls_log_limits {
 
 /* Opens or creates. A torn tail is cut (logged, with what was lost); damage before the tail is
  * named (file, offset, index) and everything from it on is cut as well, with *damaged set: the
- * caller decides whether its identity may still vote (rule 16). Never leaves a half-used state. */
+ * caller decides whether its identity may still vote (rule 16, identity). Never leaves a half-used
+ * state. */
 enum ls_rc ls_log_open(const struct ls_log_options *opt, struct ls_log **out, bool *damaged,
                        struct ls_error *err);
 void ls_log_close(struct ls_log *log);
@@ -124,7 +125,7 @@ enum ls_rc ls_log_drain(struct ls_log *log, struct ls_error *err);
  * that is after all appends of a step were performed.
  *
  * After a failed write or sync (LS_E_IO, LS_E_NOSPC) every further append, flush, sync, truncate
- * and reset fails with the same error (rule 19); reading goes on. */
+ * and reset fails with the same error (rule 19, sync before acknowledging); reading goes on. */
 enum ls_rc ls_log_flush(struct ls_log *log, struct ls_error *err);
 /* Syncs everything that was flushed before the call, by fdatasync. Any thread. */
 enum ls_rc ls_log_sync(struct ls_log *log, struct ls_error *err);
@@ -220,7 +221,8 @@ struct ls_log_pin *ls_log_pin_again(struct ls_log_pin *pin);
  * lock that the writer waits for. */
 bool ls_log_payload_is_whole(struct ls_log *log, const struct ls_entry *e);
 
-/* Reading for other nodes without waiting for the disk (rule 43, prefetch.h). All are [W]. */
+/* Rule 43 (reading the log for other nodes) without waiting for the disk; see prefetch.h. All are
+ * [W]. */
 
 /* Makes sure that a read will not wait for the disk. True: until the next ls_log_collect(),
  * ls_log_tend() or ls_log_age(), this read finds its bytes in memory, or finds that the log starts

@@ -2,11 +2,12 @@
  *
  * Everything runs on one loop thread (wsrep/os/loop.h), callbacks included. Two nodes have one main
  * connection (control messages and small entries, in order) and, while needed, one bulk connection
- * per direction (chunks of large payloads, rule 1). Addresses come from the configured list, from
- * DNS (a name may give many), from handshakes (gossip) and from the membership. Each is retried
- * with a backoff of 100 ms to 1 s while it is wanted. A connection to this node itself is detected
- * and closed. When both sides dial at once, the node with the smaller UUID chooses which connection
- * is kept. peer_up is reported only after that choice, so the choice loses no message.
+ * per direction (chunks of large payloads), by rule 1 (replication). Addresses come from the
+ * configured list, from DNS (a name may give many), from handshakes (gossip) and from the
+ * membership. Each is retried with a backoff of 100 ms to 1 s while it is wanted. A connection to
+ * this node itself is detected and closed. When both sides dial at once, the node with the smaller
+ * UUID chooses which connection is kept. peer_up is reported only after that choice, so the choice
+ * loses no message.
  *
  * A stray connection, invalid or truncated data, another cluster's name or an incompatible version
  * has no effect except that the connection is closed and one warning is logged per remote address

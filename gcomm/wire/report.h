@@ -11,7 +11,8 @@
  *                plus 4 if an SST would be much faster than its IST, and plus 8 if a proxy's
  *                clients commit on it beside the writer (unknown to 0.6.0)
  *       19       its version, a string
- *             8  from wire version 4: a seqno at which no schema change was open (rule 39); 0: none
+ *             8  from wire version 4: a seqno at which no schema change was open, by rule 39
+ *                (schema changes on each node); 0: none
  *
  * During an SST or IST there follow, unknown to 0a71a58: its phase (1 byte, not 0), 1 if the node
  * sends (1), the amounts done and in all and the rate a second (8 each), the seconds since it began
@@ -23,8 +24,9 @@
  * A replica's lag may follow, in microseconds (8). The status of a job is then empty if there is
  * none.
  *
- * A statement of rule 55 may follow; it is unknown to 0.3.0. The lag is then -1 if there is none.
- * It has the fields of struct ls_restart_statement in their order, with one byte for the count.
+ * A statement of rule 55 (restart after lost logs) may follow; it is unknown to 0.3.0. The lag is
+ * then -1 if there is none. It has the fields of struct ls_restart_statement in their order, with
+ * one byte for the count.
  *
  * The node's disks may follow; they are unknown to 0.4.0. The statement is then all zeros if there
  * is none. After their count (1), each has the fields of struct ls_report_disk in their order.
@@ -37,7 +39,7 @@
  *
  * How its server is patched may follow (1, enum ls_report_patching), and then what that server can
  * do (4, plugin/records/abilities.h). Both are unknown to 0.6.0. The abilities count only once the
- * byte for cluster.transparent is known (rule 70).
+ * byte for cluster.transparent is known (rule 70, members whose servers differ).
  *
  * A later release may append fields; a reader ignores them. */
 #ifndef LS_WIRE_REPORT_H
@@ -58,7 +60,7 @@
 
 enum { LS_DISK_DATA = 1, LS_DISK_LOG = 2, LS_DISK_BINLOG = 4 };
 
-/* Whether the server has all that cluster.transparent needs (rule 65). */
+/* Whether the server has all that cluster.transparent needs (rule 65, the switch). */
 enum ls_report_hooks { LS_HOOKS_UNKNOWN, LS_HOOKS_COMPLETE, LS_HOOKS_LACKING };
 
 /* For which guarantees the provider patches the server, and why. */

@@ -1,5 +1,6 @@
 /* What one member's server can do and another's may not, because it takes a hook or a private
- * symbol (rule 70). Members announce these bits in REPORT, so they never change their meaning. */
+ * symbol (rule 70, members whose servers differ). Members announce these bits in REPORT, so they
+ * never change their meaning. */
 #ifndef LS_RECORDS_ABILITIES_H
 #define LS_RECORDS_ABILITIES_H
 

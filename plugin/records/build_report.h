@@ -1,6 +1,6 @@
-/* What a node says each second about a table that is built ahead (rule 62). No report decides what
- * a node executes: reports time the last step, hold writers back, and show progress. Cluster
- * format 7.
+/* What a node says each second about its build of a table, by rule 62 (long DDL is built ahead). No
+ * report decides what a node executes: reports time the last step, hold writers back, and show
+ * progress. Cluster format 7.
  *
  * Payload of an LS_ENTRY_VOTE: u8 version (6), u8 part, i64 seqno, u8 locks, u8 percent, u64 rows,
  * u32 error, u32 seconds, string text, and to its end the statement's note (note.h). */

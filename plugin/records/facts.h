@@ -5,7 +5,8 @@
 #include <stdbool.h>
 
 /* An ALTER TABLE that ends with this and the name of an algorithm has that clause on its origin
- * only (rule 29). Which algorithms a table allows depends on its history on each node. */
+ * only (rule 29, held statements). Which algorithms a table allows depends on its history on each
+ * node. */
 #define LS_STATEMENT_OWN_ALGORITHM " /* lockstep: on the origin only */, ALGORITHM="
 
 enum ls_command {

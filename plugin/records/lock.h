@@ -1,4 +1,4 @@
-/* A record about a named lock, as of GET_LOCK() (rule 66).
+/* A record about a named lock, as of GET_LOCK() (rule 66, named locks).
  *
  * Payload of an LS_ENTRY_VOTE: u8 version (7), u8 kind, u64 admission, i64 period, and then
  *

@@ -1,5 +1,5 @@
-/* What nodes tell each other about a sequence under cluster.transparent (rule 67), from cluster
- * format 8 on. plugin/provider/order/ranges.h defines *reservation* and *ceiling*. */
+/* What nodes tell each other about a sequence under cluster.transparent (rule 67, sequences), from
+ * cluster format 8 on. plugin/provider/order/ranges.h defines *reservation* and *ceiling*. */
 #ifndef LS_RECORDS_RESERVATION_H
 #define LS_RECORDS_RESERVATION_H
 

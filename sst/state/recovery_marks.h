@@ -12,25 +12,28 @@
  *
  * lockstep-gtid-domain.dat holds the cluster's wsrep_gtid_domain_id in place of a seqno.
  *
- * lockstep-changed.dat holds the last end of a schema change at which this node has stayed
- * (rule 39). lockstep-unchecked.dat holds the position of a database that may be from the middle of
- * such a change.
+ * lockstep-changed.dat holds the last end of a schema change at which this node has stayed (rule
+ * 39, schema changes on each node). lockstep-unchecked.dat holds the position of a database that
+ * may be from the middle of such a change.
  *
  * lockstep-no-arbitrator.dat holds the end of the log at which an operator has said that the
- * arbitrator is gone (rule 36). lockstep-take-over.dat holds the one at which this site is to take
- * over from a lost one (rule 50), and lockstep-alone.dat the one at which a removed node may
- * bootstrap to become a stand-alone server (rule 52). lockstep-with-arbitrator.dat says that
- * lockstepctl recover has promised to wait for the arbitrator, which a copy would not.
+ * arbitrator is gone (rule 36, a log without a database). lockstep-take-over.dat holds the one at
+ * which this site is to take over from a lost one (rule 50, takeover), and lockstep-alone.dat the
+ * one at which a removed node may bootstrap to become a stand-alone server (rule 52, removed nodes
+ * and revoked keys). lockstep-with-arbitrator.dat says that lockstepctl recover has promised to
+ * wait for the arbitrator, which a copy would not.
  *
- * lockstep-differs.dat holds the last DDL mismatch that puts this database in doubt (rule 33).
- * lockstep-outnumbered.dat says that one of its definitions differs from the majority's (rule 47),
- * and lockstep-scrub.dat that the scrub has found a difference.
+ * lockstep-differs.dat holds the last DDL mismatch that puts this database in doubt (rule 33,
+ * outcomes of DDL). lockstep-outnumbered.dat says that one of its definitions differs from the
+ * majority's (rule 47, comparison of definitions), and lockstep-scrub.dat that the scrub has found
+ * a difference.
  *
  * lockstep-binlog.dat holds, in place of a seqno, the number of the first binary log file that can
- * have transactions which InnoDB has not synced (rule 46). plugin/provider/node/binlog.c says what
- * the higher bits of that number mean. lockstep-binlog-unsynced.dat holds the machine's boot id in
- * place of a UUID, and the seqno up to which a binary log without sync_binlog=1 is on disk.
- * lockstep-unlogged.dat holds a seqno that the server has rolled back, because it could not log it.
+ * have transactions which InnoDB has not synced (rule 46, the binary log at a recovery).
+ * plugin/provider/node/binlog.c says what the higher bits of that number mean.
+ * lockstep-binlog-unsynced.dat holds the machine's boot id in place of a UUID, and the seqno up to
+ * which a binary log without sync_binlog=1 is on disk. lockstep-unlogged.dat holds a seqno that the
+ * server has rolled back, because it could not log it.
  *
  * lockstep-restored.dat holds the position in the old cluster that lockstepctl restore has made
  * this database from. The node takes no SST from that cluster.
@@ -40,8 +43,8 @@
  * lockstep-events.dat says that an SST has brought events which may be enabled, as on its donor.
  *
  * lockstep-transparent.dat holds the seqno since which cluster.transparent is on, or 0 once it has
- * been turned off, for a bootstrap without a log (rule 65). lockstep-other-engines.dat holds the
- * number of cluster.other_engines likewise. */
+ * been turned off, for a bootstrap without a log (rule 65, the switch). lockstep-other-engines.dat
+ * holds the number of cluster.other_engines likewise. */
 #ifndef LS_STATE_RECOVERY_MARKS_H
 #define LS_STATE_RECOVERY_MARKS_H
 
