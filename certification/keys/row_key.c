@@ -36,7 +36,7 @@ enum ls_rc ls_row_key_add_table(struct ls_ws_builder *b, const struct ls_row_key
     return ls_ws_add_key(b, key->parts, LS_KEY_ROW, LS_KEY_REFERENCE);
 }
 
-enum ls_rc ls_row_key_claim_table(struct ls_ws_builder *b, const struct ls_row_key *key)
+enum ls_rc ls_row_key_exclude_table(struct ls_ws_builder *b, const struct ls_row_key *key)
 {
     return ls_ws_add_key(b, key->parts, LS_KEY_ROW, LS_KEY_EXCLUSIVE);
 }
@@ -100,6 +100,6 @@ enum ls_rc ls_row_key_add(struct ls_ws_builder *b, const struct ls_row_key *key,
         return rc;
     }
     return ls_key_shape_is_cut(&key->shape, key->parts[LS_KEY_ROW].len)
-               ? ls_row_key_claim_table(b, key)
+               ? ls_row_key_exclude_table(b, key)
                : add_equals(b, key, for_format_3);
 }

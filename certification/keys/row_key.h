@@ -35,6 +35,6 @@ enum ls_rc ls_row_key_add(struct ls_ws_builder *b, const struct ls_row_key *key,
 enum ls_rc ls_row_key_add_table(struct ls_ws_builder *b, const struct ls_row_key *key);
 /* Adds an exclusive table key, so that the write-set conflicts with all writes to the key's table.
  * Call it for a row whose equals are not known. */
-enum ls_rc ls_row_key_claim_table(struct ls_ws_builder *b, const struct ls_row_key *key);
+enum ls_rc ls_row_key_exclude_table(struct ls_ws_builder *b, const struct ls_row_key *key);
 
 #endif

@@ -111,7 +111,7 @@ bool ls_id_may_be_taken(const struct ls_id_history *h, const struct ls_id_tables
     return false;
 }
 
-bool ls_id_is_of_period(const struct ls_id_history *h, uint64_t began)
+bool ls_id_began_after_switch(const struct ls_id_history *h, uint64_t began)
 {
-    return began >= h->period_from;
+    return began >= h->switched_at;
 }

@@ -66,7 +66,7 @@ struct ls_id_history {
     } inserts[LS_ID_TABLES_KEPT]; /* the last one of each table, sorted by table */
     size_t count;
     uint64_t forgotten_from; /* the highest seen_from that was dropped to make space */
-    uint64_t period_from;    /* the first tick after the switch last changed */
+    uint64_t switched_at;    /* the first tick after the switch last changed */
 };
 
 /* Notes that a write-set has inserted into a table whose ids may repeat. Read the tick after it is
@@ -80,6 +80,6 @@ bool ls_id_may_be_taken(const struct ls_id_history *h, const struct ls_id_tables
 
 /* Whether cluster.transparent has kept its value since a transaction began, at that tick. Ids from
  * before and after a change can be equal, and have no keys in common. */
-bool ls_id_is_of_period(const struct ls_id_history *h, uint64_t began);
+bool ls_id_began_after_switch(const struct ls_id_history *h, uint64_t began);
 
 #endif

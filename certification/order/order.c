@@ -80,11 +80,11 @@ struct ls_stream_needs ls_stream_needs_of(const struct ls_table_traits *t,
         return (struct ls_stream_needs){0}; /* a stream holds no row locks there */
     }
     return (struct ls_stream_needs){
-        .claims_table = !keys_name_locks(t) || w->text_keys == LS_TEXT_KEYS_CUT ||
-                        (w->skips_foreign_key_checks && w->skips_unique_checks),
-        .claims_parents = !t->links.known || t->links.to_parents > LS_LINK_TO_PRIMARY ||
-                          (has_parents && w->skips_foreign_key_checks),
-        .marks_table = has_parents || ls_weighted_columns_count(&t->texts) > 0};
+        .excludes_table = !keys_name_locks(t) || w->text_keys == LS_TEXT_KEYS_CUT ||
+                          (w->skips_foreign_key_checks && w->skips_unique_checks),
+        .excludes_parents = !t->links.known || t->links.to_parents > LS_LINK_TO_PRIMARY ||
+                            (has_parents && w->skips_foreign_key_checks),
+        .shows_presence = has_parents || ls_weighted_columns_count(&t->texts) > 0};
 }
 
 /* The only key of such a row is its old primary key. */
@@ -97,6 +97,6 @@ struct ls_stream_needs ls_stream_needs_of_cascade(const struct ls_table_traits *
 {
     struct ls_stream_needs needs = ls_stream_needs_of(t, &(struct ls_table_write){.deletes = true});
 
-    needs.claims_table |= !ls_cascade_has_keys(t, moves);
+    needs.excludes_table |= !ls_cascade_has_keys(t, moves);
     return needs;
 }

@@ -52,11 +52,11 @@ void ls_order_add(struct ls_order *order, const struct ls_table_traits *table,
  * two kinds of key. */
 struct ls_stream_needs {
     /* An exclusive table key, because the keys of this write can miss a conflict. */
-    bool claims_table;
+    bool excludes_table;
     /* The same for each parent, because they do not name the parents that it locks or refers to. */
-    bool claims_parents;
+    bool excludes_parents;
     /* A presence key, because the keys of the other write can miss a conflict. */
-    bool marks_table;
+    bool shows_presence;
 };
 
 /* Returns the further keys that such a fragment needs for its row events on one table. */

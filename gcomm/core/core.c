@@ -158,8 +158,8 @@ static void on_message(struct ls_core *c, const struct ls_event *ev)
         core_reach_on_message(p, m);
         return;
     }
-    if (m->type == LS_MSG_STANDING) { /* the same holds for these two */
-        core_writer_on_standing(c, p, m);
+    if (m->type == LS_MSG_WRITE_ABILITY) { /* the same holds for these two */
+        core_writer_on_write_ability(c, p, m);
         return;
     }
     if (m->type == LS_MSG_PROMISE) {

@@ -19,12 +19,21 @@ enum ls_entry_type {
     LS_ENTRY_STATE = 4,       /* a member's state changed; payload: struct ls_member_state */
     LS_ENTRY_SST_REQUEST = 5, /* a joiner requests an SST; payload: opaque to the core */
     LS_ENTRY_CUT = 6,         /* commit cut; payload: i64 seqno */
-    LS_ENTRY_VOTE = 7,        /* a node's outcome of a write-set; payload: opaque to the core */
+    LS_ENTRY_RECORD = 7,      /* what a node tells all nodes; payload: see the next enum */
 };
 
-/* The first payload byte of an LS_ENTRY_VOTE that is a clearance (rule 29). Votes have a lower one,
- * and outcomes (rule 33) a higher one. */
-#define LS_CLEARANCE_VERSION 2
+/* The first payload byte of an LS_ENTRY_RECORD. The numbers are in the log. The rest of the payload
+ * is opaque to the core; plugin/records/entry.h decodes it. */
+enum ls_record_kind {
+    LS_RECORD_KIND_VOTE = 1,      /* rule 26 (votes on errors) */
+    LS_RECORD_KIND_CLEARANCE = 2, /* rule 29 (held statements) */
+    LS_RECORD_KIND_OUTCOME = 3,   /* rule 33 (outcomes of DDL) */
+    LS_RECORD_KIND_DIGESTS = 4,   /* rule 47 (comparison of definitions) */
+    LS_RECORD_KIND_SURVEY = 5,    /* the nodes compare a table before an ALTER TABLE */
+    LS_RECORD_KIND_BUILD = 6,     /* rule 62 (long DDL is built ahead) */
+    LS_RECORD_KIND_LOCK = 7,      /* rule 66 (named locks) */
+    LS_RECORD_KIND_SEQUENCE = 8,  /* rule 67 (sequences) */
+};
 
 enum ls_entry_flag {
     LS_EF_SEQNO = 1, /* this entry consumed its seqno */

@@ -731,7 +731,7 @@ void core_members_send_join(struct ls_core *c)
             log_data_protected(c, p);
             continue;
         }
-        if (!core_roles_claim(c, p, &me)) {
+        if (!core_roles_propose(c, p, &me)) {
             continue;
         }
         core_keys_offer(c, p);

@@ -34,15 +34,15 @@ enum ls_msg_type {
     /* Where the sender's log starts (rule 30, a leader that can serve the IST); since version 3. */
     LS_MSG_REACH = 20,
     /* How well the sender serves writes (rule 63, the writer); since version 8. */
-    LS_MSG_STANDING = 21,
+    LS_MSG_WRITE_ABILITY = 21,
     LS_MSG_PROMISE = 22, /* rule 64 (the writer's lease); since version 8 */
 };
 
-enum ls_standing_flag {
-    LS_STANDING_CHECKED = 1, /* a proxy checks the sender */
+enum ls_write_ability_flag {
+    LS_WRITE_ABILITY_CHECKED = 1, /* a proxy checks the sender */
 };
 /* The other bits are the sender's ls_sync_grade(). Release 0.6.0 sends 0, and ignores them. */
-#define LS_STANDING_GRADE_SHIFT 1
+#define LS_WRITE_ABILITY_GRADE_SHIFT 1
 
 enum ls_promise_kind {
     LS_PROMISE_ASK = 1,
@@ -274,7 +274,7 @@ struct ls_msg {
             int64_t seqno;
             uint32_t age_s; /* and how long ago the log was there */
         } reach;
-        uint8_t standing; /* enum ls_standing */
+        uint8_t write_ability; /* enum ls_write_ability */
         struct {
             uint8_t kind;     /* enum ls_promise_kind */
             int64_t asked_us; /* by the writer's clock; GRANT repeats it */

@@ -1,5 +1,5 @@
-/* A replica is a learner that is promoted only on request. Its option is a claim that counts while
- * the cluster has no record of the node: from then on only the log changes a role. */
+/* A replica is a learner that is promoted only on request. Its option is a proposal that counts
+ * while the cluster has no record of the node: from then on only the log changes a role. */
 #include "gcomm/core/roles.h"
 
 #include "gcomm/core/actions.h"
@@ -87,7 +87,7 @@ bool core_roles_is_replica(const struct ls_core *c, const struct ls_uuid *id)
 
 /* The cluster may have forgotten this node. It is then a replica if its option or its log says so.
  */
-bool core_roles_claim(struct ls_core *c, const struct peer *p, struct ls_member *me)
+bool core_roles_propose(struct ls_core *c, const struct peer *p, struct ls_member *me)
 {
     bool same_cluster = !p->epoch_known || ls_uuid_equal(&p->epoch.group, &c->latest.group);
 

@@ -1,4 +1,4 @@
-/* This node's standing in the cluster, as three small state machines.
+/* This node's state in the cluster, as three small state machines.
  *
  * They are apart from the Raft role (enum ls_core_role), because a node takes part in consensus
  * before its server may use the cluster: a restarted voter votes, acknowledges and may even lead

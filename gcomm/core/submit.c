@@ -542,7 +542,7 @@ void core_submit_on_message(struct ls_core *c, struct peer *p, const struct ls_m
         m->term != c->term || !core_bulk_is_of_member(c, &m->u.submit.sub) ||
         !ls_uuid_equal(&m->u.submit.sub.origin, &p->id) ||
         (type != LS_ENTRY_WRITESET && type != LS_ENTRY_STATE && type != LS_ENTRY_SST_REQUEST &&
-         type != LS_ENTRY_VOTE)) {
+         type != LS_ENTRY_RECORD)) {
         return;
     }
     if (big ? type != LS_ENTRY_WRITESET : m->u.submit.payload == NULL && m->u.submit.size > 0) {

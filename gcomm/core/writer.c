@@ -16,7 +16,8 @@
 #define JOINING_US 200000  /* a move that a node learns of with its admission may be old */
 #define SILENCE_HALF_LIFE_US 10000000
 
-static void note(const struct ls_core *c, struct standing *s, enum ls_standing value, bool checked)
+static void note(const struct ls_core *c, struct self_report *s, enum ls_write_ability value,
+                 bool checked)
 {
     if (!s->known || s->value != value) {
         s->since_us = c->now_us;
@@ -36,23 +37,23 @@ static bool is_connected(struct ls_core *c, const struct ls_uuid *id)
     return ls_uuid_equal(id, &c->me.id) || (p != NULL && p->up);
 }
 
-static enum ls_standing own_standing(struct ls_core *c)
+static enum ls_write_ability own_write_ability(struct ls_core *c)
 {
     if (core_quorum_majority(c, is_connected)) {
         c->writer.connected_us = c->now_us;
     }
     if (core_is_leaving(c)) {
-        return LS_STANDING_STOPPING;
+        return LS_WRITE_ABILITY_STOPPING;
     }
     return core_is_primary(c) && c->now_us - c->writer.connected_us < CUT_OFF_US
-               ? (enum ls_standing)c->params.standing
-               : LS_STANDING_NONE;
+               ? (enum ls_write_ability)c->params.write_ability
+               : LS_WRITE_ABILITY_NONE;
 }
 
 static void tell(struct ls_core *c)
 {
-    struct standing *own = &c->writer.own;
-    enum ls_standing value = own_standing(c);
+    struct self_report *own = &c->writer.own;
+    enum ls_write_ability value = own_write_ability(c);
     bool checked = c->params.proxy_checked != 0;
     bool due = value != own->value || checked != own->checked;
 
@@ -63,11 +64,11 @@ static void tell(struct ls_core *c)
 
         if (p->up && p->format >= LS_FORMAT_WRITER &&
             (due || p->writer.told_us == 0 || c->now_us - p->writer.told_us >= REPEAT_US)) {
-            struct ls_msg *m = core_send(c, &p->id, LS_MSG_STANDING);
+            struct ls_msg *m = core_send(c, &p->id, LS_MSG_WRITE_ABILITY);
 
-            m->flags = (uint8_t)((checked ? LS_STANDING_CHECKED : 0) |
-                                 own->sync_grade << LS_STANDING_GRADE_SHIFT);
-            m->u.standing = (uint8_t)value;
+            m->flags = (uint8_t)((checked ? LS_WRITE_ABILITY_CHECKED : 0) |
+                                 own->sync_grade << LS_WRITE_ABILITY_GRADE_SHIFT);
+            m->u.write_ability = (uint8_t)value;
             p->writer.told_us = c->now_us;
         }
     }
@@ -79,19 +80,19 @@ static int64_t last_heard_us(const struct peer *p)
     return p->heard_us > p->writer.asked_us ? p->heard_us : p->writer.asked_us;
 }
 
-/* The former writer's last standing tells a stall from slow syncs. */
+/* The former writer's last write ability tells a stall from slow syncs. */
 static enum ls_move_cause find_cause(const struct ls_core *c, enum ls_move_reason reason)
 {
     const struct writer_state *w = &c->writer;
     const struct peer *p = core_peers_find(c, &w->former);
     bool self = ls_uuid_equal(&w->former, &c->me.id);
-    const struct standing *s = self ? &w->own : p != NULL && p->up ? &p->writer.standing : NULL;
+    const struct self_report *s = self ? &w->own : p != NULL && p->up ? &p->writer.reported : NULL;
 
     if (s == NULL || !s->known) {
         return LS_CAUSE_UNKNOWN;
     }
     if (reason == LS_MOVE_STALLED) {
-        return s->value != LS_STANDING_STALLED && ls_sync_grade_is_slow(s->sync_grade)
+        return s->value != LS_WRITE_ABILITY_STALLED && ls_sync_grade_is_slow(s->sync_grade)
                    ? LS_CAUSE_SLOW_SYNCS
                    : LS_CAUSE_UNKNOWN;
     }
@@ -185,8 +186,8 @@ static void watch_silence(struct ls_core *c)
 
 void core_writer_tick(struct ls_core *c)
 {
-    /* An arbitrator never has a standing. */
-    if (c->params.standing != LS_STANDING_NONE || c->writer.own.known) {
+    /* An arbitrator never has a write ability. */
+    if (c->params.write_ability != LS_WRITE_ABILITY_NONE || c->writer.own.known) {
         tell(c);
     }
     watch_moves(c);
@@ -194,11 +195,11 @@ void core_writer_tick(struct ls_core *c)
     core_writer_lease_tick(c);
 }
 
-void core_writer_on_standing(struct ls_core *c, struct peer *p, const struct ls_msg *m)
+void core_writer_on_write_ability(struct ls_core *c, struct peer *p, const struct ls_msg *m)
 {
-    note(c, &p->writer.standing, (enum ls_standing)m->u.standing,
-         (m->flags & LS_STANDING_CHECKED) != 0);
-    p->writer.standing.sync_grade = m->flags >> LS_STANDING_GRADE_SHIFT;
+    note(c, &p->writer.reported, (enum ls_write_ability)m->u.write_ability,
+         (m->flags & LS_WRITE_ABILITY_CHECKED) != 0);
+    p->writer.reported.sync_grade = m->flags >> LS_WRITE_ABILITY_GRADE_SHIFT;
 }
 
 void core_writer_peer_up(struct ls_core *c, struct peer *p, bool fresh)
@@ -206,16 +207,16 @@ void core_writer_peer_up(struct ls_core *c, struct peer *p, bool fresh)
     p->writer.told_us = 0;
     p->writer.up_us = c->now_us;
     if (fresh) {
-        p->writer.standing = (struct standing){0};
+        p->writer.reported = (struct self_report){0};
     }
 }
 
 bool ls_core_is_proxy_checked(const struct ls_core *core, const struct ls_uuid *id, bool *checked)
 {
     const struct peer *p = id != NULL ? core_peers_find(core, id) : NULL;
-    const struct standing *s = id == NULL           ? &core->writer.own
-                               : p != NULL && p->up ? &p->writer.standing
-                                                    : NULL;
+    const struct self_report *s = id == NULL           ? &core->writer.own
+                                  : p != NULL && p->up ? &p->writer.reported
+                                                       : NULL;
 
     *checked = s != NULL && s->checked;
     return s != NULL && s->known &&
@@ -241,17 +242,19 @@ static bool keeps_pace(struct ls_core *c, const struct peer *p)
            (c->leader.commit_then == UINT64_MAX || p->progress.match >= c->leader.commit_then);
 }
 
-static enum ls_standing peer_standing(struct ls_core *c, const struct peer *p, bool is_writer)
+static enum ls_write_ability peer_write_ability(struct ls_core *c, const struct peer *p,
+                                                bool is_writer)
 {
-    const struct standing *s = &p->writer.standing;
+    const struct self_report *s = &p->writer.reported;
 
     if (is_silent(c, p)) {
-        return LS_STANDING_NONE;
+        return LS_WRITE_ABILITY_NONE;
     }
     if (!s->known) {
-        return is_writer ? LS_STANDING_LATE : LS_STANDING_NONE;
+        return is_writer ? LS_WRITE_ABILITY_LATE : LS_WRITE_ABILITY_NONE;
     }
-    return s->value == LS_STANDING_ABLE && !keeps_pace(c, p) ? LS_STANDING_LATE : s->value;
+    return s->value == LS_WRITE_ABILITY_ABLE && !keeps_pace(c, p) ? LS_WRITE_ABILITY_LATE
+                                                                  : s->value;
 }
 
 static struct ls_writer_node describe(struct ls_core *c, const struct ls_config *config,
@@ -262,23 +265,24 @@ static struct ls_writer_node describe(struct ls_core *c, const struct ls_config 
     bool self = ls_uuid_equal(id, &c->me.id);
 
     if (self ? incarnation != c->me.incarnation : p == NULL || incarnation != p->incarnation) {
-        return (struct ls_writer_node){.standing = LS_STANDING_NONE};
+        return (struct ls_writer_node){.write_ability = LS_WRITE_ABILITY_NONE};
     }
     if (self ? core_is_leaving(c) : p->wants_leave) {
-        return (struct ls_writer_node){.standing = LS_STANDING_STOPPING};
+        return (struct ls_writer_node){.write_ability = LS_WRITE_ABILITY_STOPPING};
     }
     if (m == NULL || m->incarnation != incarnation) {
-        return (struct ls_writer_node){.standing = LS_STANDING_NONE};
+        return (struct ls_writer_node){.write_ability = LS_WRITE_ABILITY_NONE};
     }
     if (m->role != LS_MEMBER_VOTER) {
-        return (struct ls_writer_node){.standing = LS_STANDING_REFUSES};
+        return (struct ls_writer_node){.write_ability = LS_WRITE_ABILITY_REFUSES};
     }
-    const struct standing *s = self ? &c->writer.own : &p->writer.standing;
+    const struct self_report *s = self ? &c->writer.own : &p->writer.reported;
 
     return (struct ls_writer_node){
-        .standing = self ? s->value : peer_standing(c, p, ls_uuid_equal(id, &config->writer.id)),
+        .write_ability =
+            self ? s->value : peer_write_ability(c, p, ls_uuid_equal(id, &config->writer.id)),
         .checked = s->checked,
-        .standing_us = c->now_us - s->since_us,
+        .write_ability_us = c->now_us - s->since_us,
         .checked_us = s->known ? c->now_us - s->checked_since_us : 0,
         .preferred = config->plan.writer[0] != '\0' && strcmp(m->name, config->plan.writer) == 0,
         .sync_grade = s->sync_grade,

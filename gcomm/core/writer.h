@@ -1,4 +1,4 @@
-/* Exchanges the nodes' standings, and lets the leader appoint the writer; see rule 63 (the
+/* Exchanges the nodes' write abilities, and lets the leader appoint the writer; see rule 63 (the
  * writer). */
 #ifndef LS_CORE_WRITER_H
 #define LS_CORE_WRITER_H
@@ -9,7 +9,7 @@
  * moves, and tends the lease. */
 void core_writer_tick(struct ls_core *c);
 /* Notes what a peer says of its write ability, its proxy checks and its syncs. */
-void core_writer_on_standing(struct ls_core *c, struct peer *p, const struct ls_msg *m);
+void core_writer_on_write_ability(struct ls_core *c, struct peer *p, const struct ls_msg *m);
 /* Notes a new connection to a peer, which must be told this node's write ability again. With
  * `fresh` the peer is another process than before, so what it has said is forgotten. */
 void core_writer_peer_up(struct ls_core *c, struct peer *p, bool fresh);

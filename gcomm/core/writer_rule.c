@@ -25,7 +25,7 @@ bool ls_sync_grade_is_slow(uint8_t grade)
 
 static uint32_t weight_if_within(const struct ls_writer_node *n, int grade)
 {
-    return n->standing != LS_STANDING_NONE && n->sync_grade != 0 && n->sync_grade <= grade
+    return n->write_ability != LS_WRITE_ABILITY_NONE && n->sync_grade != 0 && n->sync_grade <= grade
                ? n->weight
                : 0;
 }
@@ -103,10 +103,10 @@ static int64_t added_wait_us(const struct ls_writer_facts *f, int64_t wait_us)
 /* A node that is late or stalled is better than no writer. 0: it is no successor. */
 static int fitness(const struct ls_writer_node *n)
 {
-    return n->standing == LS_STANDING_ABLE      ? 3
-           : n->standing == LS_STANDING_LATE    ? 2
-           : n->standing == LS_STANDING_STALLED ? 1
-                                                : 0;
+    return n->write_ability == LS_WRITE_ABILITY_ABLE      ? 3
+           : n->write_ability == LS_WRITE_ABILITY_LATE    ? 2
+           : n->write_ability == LS_WRITE_ABILITY_STALLED ? 1
+                                                          : 0;
 }
 
 static bool is_better(const struct ls_writer_facts *f, const struct ls_writer_node *a,
@@ -126,11 +126,11 @@ static bool is_better(const struct ls_writer_facts *f, const struct ls_writer_no
 /* Why a writer that takes no writes at all is replaced by any successor. */
 static enum ls_move_reason why_lost(const struct ls_writer_facts *f)
 {
-    return !f->has_writer                               ? LS_MOVE_FIRST
-           : f->writer.standing == LS_STANDING_NONE     ? LS_MOVE_FAILED
-           : f->writer.standing == LS_STANDING_STOPPING ? LS_MOVE_STOPPED
-           : f->writer.standing == LS_STANDING_REFUSES  ? LS_MOVE_REFUSED
-                                                        : LS_MOVE_NONE;
+    return !f->has_writer                                         ? LS_MOVE_FIRST
+           : f->writer.write_ability == LS_WRITE_ABILITY_NONE     ? LS_MOVE_FAILED
+           : f->writer.write_ability == LS_WRITE_ABILITY_STOPPING ? LS_MOVE_STOPPED
+           : f->writer.write_ability == LS_WRITE_ABILITY_REFUSES  ? LS_MOVE_REFUSED
+                                                                  : LS_MOVE_NONE;
 }
 
 /* Why any other writer is replaced by this node. */
@@ -138,19 +138,19 @@ static enum ls_move_reason why_replaced(const struct ls_writer_facts *f,
                                         const struct ls_writer_node *by)
 {
     const struct ls_writer_node *w = &f->writer;
-    bool steady = by->standing_us >= LS_WRITER_STEADY_US;
+    bool steady = by->write_ability_us >= LS_WRITER_STEADY_US;
 
-    if (by->standing != LS_STANDING_ABLE) {
+    if (by->write_ability != LS_WRITE_ABILITY_ABLE) {
         return LS_MOVE_NONE;
     }
-    if (w->standing == LS_STANDING_STALLED && steady &&
-        w->standing_us >= added_wait_us(f, f->stall_us)) {
+    if (w->write_ability == LS_WRITE_ABILITY_STALLED && steady &&
+        w->write_ability_us >= added_wait_us(f, f->stall_us)) {
         return LS_MOVE_STALLED;
     }
     if (f->tenure_us < LS_WRITER_SETTLE_US) {
         return LS_MOVE_NONE;
     }
-    if (w->standing == LS_STANDING_DRAINED) {
+    if (w->write_ability == LS_WRITE_ABILITY_DRAINED) {
         return LS_MOVE_DRAINED;
     }
     bool as_good = steady && (by->checked || !w->checked) && !would_be_slow(f, by);

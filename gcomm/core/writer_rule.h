@@ -25,21 +25,23 @@
 #define LS_WRITER_MOVES_KEPT 16
 
 /* The numbers are sent to other nodes. */
-enum ls_standing {
-    LS_STANDING_NONE = 0,    /* it has failed, or has not been Synced since its admission */
-    LS_STANDING_ABLE = 1,    /* a commit would get through now */
-    LS_STANDING_LATE = 2,    /* it is paused, desynced or behind: no reason to move, nor a target */
-    LS_STANDING_STALLED = 3, /* its clients have been unable to commit, and a move would help */
-    LS_STANDING_DRAINED = 4,
-    LS_STANDING_REFUSES = 5, /* it is read-only, rejects queries, or does not vote */
-    LS_STANDING_STOPPING = 6,
+enum ls_write_ability {
+    LS_WRITE_ABILITY_NONE = 0, /* it has failed, or has not been Synced since its admission */
+    LS_WRITE_ABILITY_ABLE = 1, /* a commit would get through now */
+    LS_WRITE_ABILITY_LATE =
+        2, /* it is paused, desynced or behind: no reason to move, nor a target */
+    LS_WRITE_ABILITY_STALLED =
+        3, /* its clients have been unable to commit, and a move would help */
+    LS_WRITE_ABILITY_DRAINED = 4,
+    LS_WRITE_ABILITY_REFUSES = 5, /* it is read-only, rejects queries, or does not vote */
+    LS_WRITE_ABILITY_STOPPING = 6,
 };
-#define LS_STANDING_MAX LS_STANDING_STOPPING
+#define LS_WRITE_ABILITY_MAX LS_WRITE_ABILITY_STOPPING
 
 struct ls_writer_node {
-    enum ls_standing standing;
-    bool checked;        /* by a proxy */
-    int64_t standing_us; /* for how long each of the two has been so */
+    enum ls_write_ability write_ability;
+    bool checked;             /* by a proxy */
+    int64_t write_ability_us; /* for how long each of the two has been so */
     int64_t checked_us;
     bool preferred;     /* by the operator (rule 54, the operator's plan) */
     uint32_t weight;    /* 0 if it does not vote */

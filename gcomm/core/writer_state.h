@@ -5,24 +5,24 @@
 #include "gcomm/core/writer_rule.h"
 
 /* What a node has said of itself. */
-struct standing {
+struct self_report {
     bool known;
-    enum ls_standing value;
+    enum ls_write_ability value;
     bool checked;
     uint8_t sync_grade;
     int64_t since_us, checked_since_us; /* when each last changed */
 };
 
 struct peer_writer {
-    struct standing standing;
-    int64_t told_us;    /* our standing, on this connection; 0: not yet */
+    struct self_report reported;
+    int64_t told_us;    /* our write ability, on this connection; 0: not yet */
     int64_t asked_us;   /* when it last asked for our promise; 0: never */
     int64_t up_us;      /* when this connection began */
     int64_t granted_us; /* when we sent the last request that it has granted; 0: none */
 };
 
 struct writer_state {
-    struct standing own;
+    struct self_report own;
     int64_t connected_us; /* when this node last had connections to a quorum */
     uint64_t number;      /* of the committed appointment, */
     int64_t since_us;     /* and when this node learned of it */

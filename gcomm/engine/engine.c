@@ -1,10 +1,10 @@
 /* Creates, connects and destroys the replication engine. */
+#include "gcomm/engine/applier_wait.h"
 #include "gcomm/engine/bulk_recv.h"
 #include "gcomm/engine/bulk_send.h"
 #include "gcomm/engine/early.h"
 #include "gcomm/engine/flow.h"
 #include "gcomm/engine/forming.h"
-#include "gcomm/engine/head_start.h"
 #include "gcomm/engine/internal.h"
 #include "gcomm/engine/joining.h"
 #include "gcomm/engine/loop.h"
@@ -116,7 +116,7 @@ enum ls_rc ls_engine_create(const struct ls_engine_options *opt,
     engine_stream_init(e);
     engine_early_init(e);
     engine_managed_init(e);
-    engine_head_start_init(e);
+    engine_applier_wait_init(e);
     engine_flow_init(e);
     e->batching.cpus = ls_thread_cpu_count();
     ls_engine_allow_batching(e, opt->allows_batching);
@@ -360,7 +360,7 @@ void ls_engine_destroy(struct ls_engine *e)
     engine_stream_destroy(e);
     engine_early_destroy(e);
     engine_managed_destroy(e);
-    engine_head_start_destroy(e);
+    engine_applier_wait_destroy(e);
     engine_forming_destroy(e);
     engine_restart_destroy(e);
     ls_cond_destroy(&e->submit.capacity);

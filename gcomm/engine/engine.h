@@ -226,7 +226,7 @@ uint64_t ls_engine_last_early(struct ls_engine *e);
 /* Waits until every other Synced node whose clients read has applied this seqno, but at most until
  * one sync after since_us (rule 61, single sync). Returns false if none of them lacked it, or if
  * this node saves CPU and so does not wait. */
-bool ls_engine_give_head_start(struct ls_engine *e, int64_t seqno, int64_t since_us);
+bool ls_engine_await_appliers(struct ls_engine *e, int64_t seqno, int64_t since_us);
 /* Turns this node's part in rule 69 (beats) on or off. Any thread. */
 void ls_engine_allow_batching(struct ls_engine *e, bool on);
 /* Whether this node is short of CPU, and works in beats. Any thread. */

@@ -4,7 +4,7 @@
  * Threads: the loop thread owns everything that no lock below is said to guard. The sync thread
  * only touches `sync` and, under its lock, the identity. The watchdog thread only reads `watchdog`
  * and `sync`. All other threads come in through engine.h. Locks: `mutex`, `stream.mutex`,
- * `early.mutex`, `managed.mutex`, `head_start.mutex`, `sync.mutex`, `watchdog.mutex`,
+ * `early.mutex`, `managed.mutex`, `applier_wait.mutex`, `sync.mutex`, `watchdog.mutex`,
  * `identity_mutex`. None is taken while another is held, no callback of the provider is made with
  * one held, and no system call that can block is made under `mutex`, `stream.mutex` or
  * `sync.mutex`. */
@@ -114,8 +114,8 @@ struct early {
     uint8_t verdicts[LS_CORE_MAX_EARLY];
 };
 
-/* head_start.c */
-struct head_start {
+/* applier_wait.c */
+struct applier_wait {
     _Atomic int64_t used_until_us;
     ls_mutex mutex;
     ls_cond cond;
@@ -590,7 +590,7 @@ struct ls_engine {
     struct stream stream;
     struct early early;
     struct managed managed;
-    struct head_start head_start;
+    struct applier_wait applier_wait;
     struct sync sync;
     struct watchdog watchdog;
 };

@@ -9,7 +9,7 @@
  * at each change, by two values of APPLIED that are no seqnos. */
 #include "gcomm/engine/peer_applied.h"
 
-#include "gcomm/engine/head_start.h"
+#include "gcomm/engine/applier_wait.h"
 #include "gcomm/engine/internal.h"
 #include "gcomm/engine/loop.h"
 #include "gcomm/engine/peers.h"
@@ -214,7 +214,7 @@ void engine_peer_applied_turn(struct ls_engine *e)
 {
     bool awaited = is_awaited(e), begins = awaited && !e->applied_counted;
     unsigned want = (awaited || e->watch_applied ? WANT_ALL : 0) |
-                    (engine_head_start_turn(e) ? WANT_IF_READ : 0);
+                    (engine_applier_wait_turn(e) ? WANT_IF_READ : 0);
 
     e->applied_counted = awaited;
     for (size_t i = 0; begins && i < e->peer_count; i++) {

@@ -31,7 +31,8 @@ static bool is_inconsistency_vote(const struct ls_entry *entry)
 {
     const uint8_t *bytes = entry->payload;
 
-    return entry->type == LS_ENTRY_VOTE && (entry->size == 0 || bytes[0] < LS_CLEARANCE_VERSION);
+    return entry->type == LS_ENTRY_RECORD &&
+           (entry->size == 0 || bytes[0] < LS_RECORD_KIND_CLEARANCE);
 }
 
 /* A write-set without a certification result counts: a power cut loses that annotation. */

@@ -133,7 +133,7 @@ static enum ls_rc get_entry(const struct ls_wire_decoder *d, struct ls_reader *r
     e->chain.lo = ls_get_u64(r);
     e->chain.hi = ls_get_u64(r);
     e->payload = NULL;
-    if (r->failed || e->type < LS_ENTRY_NOOP || e->type > LS_ENTRY_VOTE ||
+    if (r->failed || e->type < LS_ENTRY_NOOP || e->type > LS_ENTRY_RECORD ||
         (e->flags & ~(LS_EF_SEQNO | LS_EF_BIG)) != 0 || e->verdict > LS_VERDICT_FAIL ||
         (e->verdict != LS_VERDICT_UNKNOWN && (msg_flags & LS_APPEND_VERDICTS) == 0) ||
         ((e->flags & LS_EF_BIG) != 0 && e->type != LS_ENTRY_WRITESET) ||
@@ -289,7 +289,7 @@ static enum ls_rc get_submit(struct ls_reader *r, const uint8_t *payload, uint32
     m->u.submit.payload_hash = ls_get_u64(r);
     m->u.submit.payload = NULL;
     if (r->failed || (m->u.submit.entry_flags & ~(LS_EF_SEQNO | LS_EF_BIG)) != 0 ||
-        m->u.submit.entry_type > LS_ENTRY_VOTE ||
+        m->u.submit.entry_type > LS_ENTRY_RECORD ||
         (m->type == LS_MSG_SUBMIT && m->u.submit.entry_type < LS_ENTRY_NOOP)) {
         return ls_error_set(err, LS_E_PROTO, "a submission has invalid fields");
     }
@@ -528,8 +528,8 @@ static void put_body(struct ls_writer *w, const struct ls_msg *m, const struct l
         ls_put_i64(w, m->u.reach.seqno);
         ls_put_u32(w, m->u.reach.age_s);
         break;
-    case LS_MSG_STANDING:
-        ls_put_u8(w, m->u.standing);
+    case LS_MSG_WRITE_ABILITY:
+        ls_put_u8(w, m->u.write_ability);
         break;
     case LS_MSG_PROMISE:
         ls_put_u8(w, m->u.promise.kind);
@@ -639,9 +639,9 @@ static enum ls_rc get_plain(struct ls_wire_decoder *d, struct ls_reader *r, stru
         m->u.reach.seqno = get_seqno(r);
         m->u.reach.age_s = ls_get_u32(r);
         break;
-    case LS_MSG_STANDING:
-        m->u.standing = ls_get_u8(r);
-        r->failed |= m->u.standing > LS_STANDING_MAX;
+    case LS_MSG_WRITE_ABILITY:
+        m->u.write_ability = ls_get_u8(r);
+        r->failed |= m->u.write_ability > LS_WRITE_ABILITY_MAX;
         break;
     case LS_MSG_PROMISE:
         get_promise(r, m);

@@ -8,7 +8,7 @@
 #include <stdatomic.h>
 
 #define LS_HEALTH_GRACE_US 5000000
-/* ON in a sample while a drain waits for transactions (LS_DISABLED_WAIT_CLAIM). */
+/* ON in a sample while a drain waits for transactions (LS_DISABLED_WAIT_BEACON). */
 #define LS_HEALTH_DRAIN_WAITS "drain_waits"
 
 /* {0}: the node has not been the writer. */

@@ -28,7 +28,7 @@ static void take_sample(void *ctx, struct ls_health_sample *out)
 {
     struct ls_health *h = ctx;
 
-    if (h->grace.lasts && ls_listen_is_claimed(LS_DISABLED_WAIT_CLAIM, h->disabled_file)) {
+    if (h->grace.lasts && ls_listen_has_beacon(LS_DISABLED_WAIT_BEACON, h->disabled_file)) {
         ls_health_sample_add(out, LS_HEALTH_DRAIN_WAITS, "ON");
     }
     h->source.ask(h->source.ctx, out);
@@ -53,7 +53,7 @@ enum ls_rc ls_health_start(const struct ls_health_options *options,
     }
     h->opt = *options;
     h->source = *source;
-    h->claim_fd = ls_listen_claim(LS_DISABLED_CLAIM, h->disabled_file);
+    h->beacon_fd = ls_listen_open_beacon(LS_DISABLED_BEACON, h->disabled_file);
     ls_mutex_init(&h->lock);
     rc = ls_health_sampler_start(&(struct ls_health_source){take_sample, h}, options->timeout_us,
                                  &h->sampler, err);
@@ -83,7 +83,7 @@ void ls_health_stop(struct ls_health *h)
     ls_health_recorder_stop(h->recorder);
     ls_health_sampler_destroy(h->sampler);
     ls_mutex_destroy(&h->lock);
-    ls_listen_close(h->claim_fd);
+    ls_listen_close(h->beacon_fd);
     free(h->listen);
     free(h->disabled_file);
     free(h);

@@ -20,7 +20,7 @@ struct ls_health {
     struct ls_health_recorder *recorder;
     struct MHD_Daemon *http;
     int http_fd, agent_fd;
-    int claim_fd; /* LS_DISABLED_CLAIM */
+    int beacon_fd; /* LS_DISABLED_BEACON */
     atomic_bool stop;
     ls_thread keeper; /* agent.c */
     bool keeping;

@@ -14,11 +14,11 @@ struct ls_root_context {
     uint8_t engines_seed;  /* the same for cluster.other_engines */
     bool may_differ;       /* as the replication engine was last told (rule 33). Under `lock`. */
     bool unwilling;        /* to lead (rule 14). Written under `lock`. */
-    enum ls_standing standing; /* for rule 63 (the writer); the same */
-    bool proxy_checked;        /* the same */
-    bool disabled;             /* the disabled file exists; the replication engine's thread only */
-    bool looked;               /* for that file; the same */
-    bool disabled_at_start;    /* by another tool than lockstepctl, and ever since; the same */
+    enum ls_write_ability write_ability; /* for rule 63 (the writer); the same */
+    bool proxy_checked;                  /* the same */
+    bool disabled;          /* the disabled file exists; the replication engine's thread only */
+    bool looked;            /* for that file; the same */
+    bool disabled_at_start; /* by another tool than lockstepctl, and ever since; the same */
     /* The delivered seqno one to two minutes ago, and at the last sample, for the index's watch. */
     int64_t delivered_then, delivered_now, delivered_then_us;
     int64_t index_log_us; /* when the index's size was last logged */

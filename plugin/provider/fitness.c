@@ -118,10 +118,10 @@ static void update_params(struct ls_provider *p, struct ls_engine *e, const stru
     bool checked = ls_proxy_checks_are_steady();
     struct ls_core_params params;
 
-    if (v->unwilling != p->root->unwilling || v->standing != p->root->standing ||
+    if (v->unwilling != p->root->unwilling || v->write_ability != p->root->write_ability ||
         checked != p->root->proxy_checked || may_differ != p->root->may_differ) {
         p->root->unwilling = v->unwilling;
-        p->root->standing = v->standing;
+        p->root->write_ability = v->write_ability;
         p->root->proxy_checked = checked;
         p->root->may_differ = may_differ;
         ls_set_option_fill_params(p, &params);

@@ -120,7 +120,7 @@ void ls_set_option_fill_params(const struct ls_provider *p, struct ls_core_param
 {
     ls_settings_fill_params(&p->settings, params);
     params->unwilling = p->root->unwilling;
-    params->standing = (uint8_t)p->root->standing;
+    params->write_ability = (uint8_t)p->root->write_ability;
     params->proxy_checked = p->root->proxy_checked;
     params->may_differ = p->root->may_differ;
     params->transparent = p->root->transparent_seed;

@@ -1,6 +1,7 @@
 /* See build_report.h. */
 #include "plugin/records/build_report.h"
 
+#include "gcomm/core/entry.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/base/cursor.h"
 
@@ -13,7 +14,7 @@ void *ls_build_report_encode(const struct ls_build_report *r, size_t *size)
 
     LS_ASSERT(bytes != NULL);
     struct ls_writer w = ls_writer_init(bytes, capacity);
-    ls_put_u8(&w, LS_BUILD_REPORT_VERSION);
+    ls_put_u8(&w, LS_RECORD_KIND_BUILD);
     ls_put_u8(&w, (uint8_t)r->progress.part);
     ls_put_i64(&w, r->seqno);
     ls_put_u8(&w, r->locks);
@@ -33,7 +34,7 @@ void *ls_build_report_encode(const struct ls_build_report *r, size_t *size)
 bool ls_build_report_decode(const void *data, size_t size, struct ls_build_report *out)
 {
     struct ls_reader r = ls_reader_init(data, size);
-    const uint8_t version = ls_get_u8(&r);
+    const uint8_t record_kind = ls_get_u8(&r);
     const uint8_t part = ls_get_u8(&r);
 
     out->progress.part = part < LS_PARTS ? (enum ls_build_part)part : LS_PARTS;
@@ -46,5 +47,5 @@ bool ls_build_report_decode(const void *data, size_t size, struct ls_build_repor
     ls_get_str(&r, out->text, sizeof(out->text));
     out->note_size = ls_reader_left(&r);
     out->note = ls_get_view(&r, out->note_size);
-    return !r.failed && version == LS_BUILD_REPORT_VERSION && part < LS_PARTS && out->seqno > 0;
+    return !r.failed && record_kind == LS_RECORD_KIND_BUILD && part < LS_PARTS && out->seqno > 0;
 }

@@ -2,8 +2,8 @@
  * report decides what a node executes: reports time the last step, hold writers back, and show
  * progress. Cluster format 7.
  *
- * Payload of an LS_ENTRY_VOTE: u8 version (6), u8 part, i64 seqno, u8 locks, u8 percent, u64 rows,
- * u32 error, u32 seconds, string text, and to its end the statement's note (note.h). */
+ * Payload of an LS_ENTRY_RECORD: u8 record kind (6), u8 part, i64 seqno, u8 locks, u8 percent, u64
+ * rows, u32 error, u32 seconds, string text, and to its end the statement's note (note.h). */
 #ifndef LS_RECORDS_BUILD_REPORT_H
 #define LS_RECORDS_BUILD_REPORT_H
 
@@ -11,7 +11,6 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define LS_BUILD_REPORT_VERSION 6
 #define LS_BUILD_TEXT_SIZE 160
 
 /* The numbers are those of the payload. */

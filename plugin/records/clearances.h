@@ -1,8 +1,8 @@
 /* The words that nodes order about a TOI statement, and the state that the log gives it by them
  * (docs/internals/ddl.md). A word that has no arrow changes nothing, so the first one counts.
  *
- *   OPEN --claim--> CLAIMED --skip, drop--> SKIP, DROP        A held statement begins at OPEN,
- *     |                 +-----execute-----> EXECUTE           any other at EXECUTE.
+ *   OPEN --confirm--> CONFIRMED --skip, drop--> SKIP, DROP    A held statement begins at OPEN,
+ *     |                   +-------execute-----> EXECUTE       any other at EXECUTE.
  *     +--execute, skip, drop; withdraw (as skip)--^
  *
  *   "Build" counts as "skip".
@@ -21,8 +21,8 @@
 enum ls_clearance_word {
     LS_WORD_EXECUTE = 0,
     LS_WORD_SKIP = 1,
-    LS_WORD_CLAIM = 2,    /* from here on: cluster format 4 */
-    LS_WORD_WITHDRAW = 3, /* skip, unless it is claimed */
+    LS_WORD_CONFIRM = 2,  /* from here on: cluster format 4 */
+    LS_WORD_WITHDRAW = 3, /* skip, unless it is confirmed */
     LS_WORD_DROP = 4,     /* CREATE OR REPLACE TABLE dropped the old table, and was refused then */
     LS_WORD_LONG = 5,     /* from here on: format 5. No client is answered before FINISHED */
     LS_WORD_FINISH = 6,
@@ -34,7 +34,7 @@ enum ls_clearance_word {
 
 enum ls_clearance_state {
     LS_CLEARANCE_OPEN,
-    LS_CLEARANCE_CLAIMED,
+    LS_CLEARANCE_CONFIRMED,
     LS_CLEARANCE_SKIP, /* from here on it is decided */
     LS_CLEARANCE_DROP,
     LS_CLEARANCE_EXECUTE, /* and from here on it is to be executed */
@@ -43,7 +43,7 @@ enum ls_clearance_state {
     LS_CLEARANCE_ABANDONED,
 };
 
-/* Payload of an LS_ENTRY_VOTE: u8 version (2), u8 word, i64 seqno. */
+/* Payload of an LS_ENTRY_RECORD: u8 record kind (2), u8 word, i64 seqno. */
 struct ls_clearance {
     int64_t seqno;
     enum ls_clearance_word word;

@@ -1,9 +1,11 @@
 /* Encodes and decodes digest reports. */
 #include "plugin/records/digest_report.h"
 
+#include "gcomm/core/entry.h"
+
 void ls_digest_report_begin(struct ls_writer *w, int64_t dismissed_upto, const char *node)
 {
-    ls_put_u8(w, LS_DIGEST_REPORT_VERSION);
+    ls_put_u8(w, LS_RECORD_KIND_DIGESTS);
     ls_put_i64(w, dismissed_upto);
     ls_put_str(w, node);
 }
@@ -57,7 +59,7 @@ bool ls_digest_report_decode(const void *data, size_t size, struct ls_digest_rep
     struct ls_reading r;
     struct ls_object o;
 
-    if (ls_get_u8(&in) != LS_DIGEST_REPORT_VERSION) {
+    if (ls_get_u8(&in) != LS_RECORD_KIND_DIGESTS) {
         return false;
     }
     out->dismissed_upto = ls_get_i64(&in);

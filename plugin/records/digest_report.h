@@ -1,8 +1,8 @@
 /* What a node has read of some definitions. Cluster format 5.
  *
- * Payload of an LS_ENTRY_VOTE: u8 version (4), i64 the last dismissed seqno, string node, and then
- * for each object: u8 kind, string scope, string name, i64 seqno, u64 digest, i64 from, i64 to,
- * u8 differs, u8 asks. */
+ * Payload of an LS_ENTRY_RECORD: u8 record kind (4), i64 the last dismissed seqno, string node, and
+ * then for each object: u8 kind, string scope, string name, i64 seqno, u64 digest, i64 from, i64
+ * to, u8 differs, u8 asks. */
 #ifndef LS_RECORDS_DIGEST_REPORT_H
 #define LS_RECORDS_DIGEST_REPORT_H
 
@@ -10,7 +10,6 @@
 #include "plugin/records/object.h"
 #include "wsrep/base/cursor.h"
 
-#define LS_DIGEST_REPORT_VERSION 4
 #define LS_DIGEST_REPORT_SIZE_MAX 32768
 
 /* A node reads while it goes on applying, so it cannot name one position. */

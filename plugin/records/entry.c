@@ -1,25 +1,25 @@
 /* See entry.h. */
 #include "plugin/records/entry.h"
 
-bool ls_result_decode(const void *data, size_t size, struct ls_result *out)
+bool ls_record_decode(const void *data, size_t size, struct ls_record *out)
 {
-    out->kind = (enum ls_result_kind)(size > 0 ? *(const uint8_t *)data : 0);
+    out->kind = (enum ls_record_kind)(size > 0 ? *(const uint8_t *)data : 0);
     switch (out->kind) {
-    case LS_RESULT_VOTE:
+    case LS_RECORD_KIND_VOTE:
         return ls_vote_decode(data, size, &out->vote, NULL) == LS_OK;
-    case LS_RESULT_CLEARANCE:
+    case LS_RECORD_KIND_CLEARANCE:
         return ls_clearance_decode(data, size, &out->clearance);
-    case LS_RESULT_OUTCOME:
+    case LS_RECORD_KIND_OUTCOME:
         return ls_outcome_decode(data, size, &out->outcome);
-    case LS_RESULT_DIGESTS:
+    case LS_RECORD_KIND_DIGESTS:
         return ls_digest_report_decode(data, size, &out->digests);
-    case LS_RESULT_SURVEY:
+    case LS_RECORD_KIND_SURVEY:
         return ls_survey_decode(data, size, &out->survey);
-    case LS_RESULT_SEQUENCE:
+    case LS_RECORD_KIND_SEQUENCE:
         return ls_sequence_report_decode(data, size, &out->sequence);
-    case LS_RESULT_BUILD:
+    case LS_RECORD_KIND_BUILD:
         return ls_build_report_decode(data, size, &out->build);
-    case LS_RESULT_LOCK:
+    case LS_RECORD_KIND_LOCK:
         return ls_lock_record_decode(data, size, &out->lock);
     }
     return false;

@@ -1,8 +1,9 @@
-/* Decodes a *record*: the payload of an LS_ENTRY_VOTE, by which a node tells all nodes something in
- * the order of the log. gcomm/core/entry.h numbers the kinds. */
+/* Decodes a *record*: the payload of an LS_ENTRY_RECORD, by which a node tells all nodes something
+ * in the order of the log. gcomm/core/entry.h numbers the kinds. */
 #ifndef LS_RECORDS_ENTRY_H
 #define LS_RECORDS_ENTRY_H
 
+#include "gcomm/core/entry.h"
 #include "plugin/records/build_report.h"
 #include "plugin/records/clearances.h"
 #include "plugin/records/digest_report.h"
@@ -12,20 +13,8 @@
 #include "plugin/records/survey.h"
 #include "plugin/records/vote.h"
 
-/* The numbers are those of the payload's first byte. */
-enum ls_result_kind {
-    LS_RESULT_VOTE = 1,
-    LS_RESULT_CLEARANCE = LS_CLEARANCE_VERSION,
-    LS_RESULT_OUTCOME = LS_OUTCOME_VERSION,
-    LS_RESULT_DIGESTS = LS_DIGEST_REPORT_VERSION,
-    LS_RESULT_SURVEY = LS_SURVEY_VERSION,
-    LS_RESULT_SEQUENCE = LS_SEQUENCE_REPORT_VERSION,
-    LS_RESULT_BUILD = LS_BUILD_REPORT_VERSION,
-    LS_RESULT_LOCK = LS_LOCK_VERSION,
-};
-
-struct ls_result {
-    enum ls_result_kind kind;
+struct ls_record {
+    enum ls_record_kind kind;
     union {
         struct ls_vote vote;
         struct ls_clearance clearance;
@@ -40,6 +29,6 @@ struct ls_result {
 
 /* Decodes a record of any kind. Returns false if the kind is unknown, or the bytes are no valid
  * record of that kind. */
-bool ls_result_decode(const void *data, size_t size, struct ls_result *out);
+bool ls_record_decode(const void *data, size_t size, struct ls_record *out);
 
 #endif

@@ -3,23 +3,23 @@
 
 #include "wsrep/writeset/writeset.h"
 
-enum { FORMAT_HELD = 3, FORMAT_CLAIMS = 4, FORMAT_PROMPT = 5 };
+enum { FORMAT_HELD = 3, FORMAT_CONFIRMS = 4, FORMAT_PROMPT = 5 };
 
 uint32_t ls_ddl_flags_of_format(unsigned format)
 {
     return (format >= FORMAT_HELD ? LS_WS_HELD : 0U) |
-           (format >= FORMAT_CLAIMS ? LS_WS_CLAIMS : 0U) |
+           (format >= FORMAT_CONFIRMS ? LS_WS_CONFIRMS : 0U) |
            (format >= FORMAT_PROMPT ? LS_WS_PROMPT : 0U);
 }
 
-bool ls_ddl_old_begins_unclaimed(uint32_t flags)
+bool ls_ddl_old_begins_unconfirmed(uint32_t flags)
 {
-    return (flags & LS_WS_CLAIMS) == 0;
+    return (flags & LS_WS_CONFIRMS) == 0;
 }
 
 enum ls_clearance_word ls_ddl_old_word(uint32_t flags, int64_t waited_us)
 {
-    if (ls_ddl_old_begins_unclaimed(flags)) {
+    if (ls_ddl_old_begins_unconfirmed(flags)) {
         return waited_us >= LS_DDL_FORMAT3_US ? LS_WORD_EXECUTE : LS_WORD_NONE;
     }
     return waited_us >= LS_DDL_FORMAT4_US ? LS_WORD_WITHDRAW : LS_WORD_NONE;

@@ -1,5 +1,5 @@
 /* How TOI statements are held below cluster format 5. Format 2 holds none. In format 3 the origin
- * begins at once, and other nodes end a wait by executing. In format 4 it always claims first,
+ * begins at once, and other nodes end a wait by executing. In format 4 it always confirms first,
  * because other nodes soon withdraw a statement. */
 #ifndef LS_RECORDS_OLD_FORMATS_H
 #define LS_RECORDS_OLD_FORMATS_H
@@ -11,9 +11,9 @@
 
 /* The write-set flags for DDL that this format has. */
 uint32_t ls_ddl_flags_of_format(unsigned format);
-/* flags: of a held statement. Whether it can be executed, on any node, without a claim. */
-bool ls_ddl_old_begins_unclaimed(uint32_t flags);
-/* What a node says that has waited so long for such a statement, which is not claimed. */
+/* flags: of a held statement. Whether it can be executed, on any node, without a confirmation. */
+bool ls_ddl_old_begins_unconfirmed(uint32_t flags);
+/* What a node says that has waited so long for such a statement, which is not confirmed. */
 enum ls_clearance_word ls_ddl_old_word(uint32_t flags, int64_t waited_us);
 
 #endif

@@ -4,7 +4,6 @@
 
 #include "gcomm/core/config.h"
 
-#define LS_OUTCOME_VERSION 3
 #define LS_FORMAT_ABSENT 7 /* the first with LS_OUTCOME_ABSENT */
 #define LS_OUTCOME_SIZE_MAX (16 + LS_NAME_SIZE)
 
@@ -17,7 +16,7 @@ enum ls_outcome_kind {
     LS_OUTCOME_KINDS,
 };
 
-/* Payload of an LS_ENTRY_VOTE: u8 version (3), u8 kind, i64 seqno, u32 error, string node. */
+/* Payload of an LS_ENTRY_RECORD: u8 record kind (3), u8 kind, i64 seqno, u32 error, string node. */
 struct ls_outcome {
     enum ls_outcome_kind kind;
     int64_t seqno;

@@ -1,6 +1,7 @@
 /* See reservation.h. */
 #include "plugin/records/reservation.h"
 
+#include "gcomm/core/entry.h"
 #include "wsrep/base/cursor.h"
 
 #define MAGIC UINT32_C(0x31514553) /* "SEQ1" */
@@ -46,11 +47,11 @@ void ls_sequence_report_encode(const struct ls_sequence_report *r,
 {
     struct ls_writer w = ls_writer_init(out, LS_SEQUENCE_REPORT_SIZE);
 
-    ls_put_u8(&w, LS_SEQUENCE_REPORT_VERSION);
+    ls_put_u8(&w, LS_RECORD_KIND_SEQUENCE);
     ls_put_u8(&w, (uint8_t)r->kind);
     ls_put_u64(&w, (uint64_t)r->since);
     put_pair(&w, r->name.lo, r->name.hi);
-    put_pair(&w, r->mark.round, r->mark.at);
+    put_pair(&w, r->ceiling.round, r->ceiling.at);
 }
 
 bool ls_sequence_report_decode(const void *data, size_t size, struct ls_sequence_report *out)
@@ -59,12 +60,12 @@ bool ls_sequence_report_decode(const void *data, size_t size, struct ls_sequence
         return false;
     }
     struct ls_reader r = ls_reader_init(data, size);
-    const uint8_t version = ls_get_u8(&r), kind = ls_get_u8(&r);
+    const uint8_t record_kind = ls_get_u8(&r), kind = ls_get_u8(&r);
 
     out->kind = (enum ls_sequence_report_kind)kind;
     out->since = (int64_t)ls_get_u64(&r);
     get_pair(&r, &out->name.lo, &out->name.hi);
-    get_pair(&r, &out->mark.round, &out->mark.at);
-    return version == LS_SEQUENCE_REPORT_VERSION && kind >= LS_SEQUENCE_ROW &&
+    get_pair(&r, &out->ceiling.round, &out->ceiling.at);
+    return record_kind == LS_RECORD_KIND_SEQUENCE && kind >= LS_SEQUENCE_ROW &&
            kind <= LS_SEQUENCES_READY && out->since > 0;
 }

@@ -5,7 +5,7 @@
 
 #include "wsrep/base/hash.h"
 
-/* A point in the course of a sequence. Points rise with its values whatever its direction and type:
+/* A point in a sequence. Points rise with its values whatever its direction and type:
  * `at` is the value, mapped onto unsigned numbers in that order. */
 struct ls_point {
     uint64_t round; /* the number of completed cycles */
@@ -36,9 +36,8 @@ void ls_reservation_encode(const struct ls_reservation *r, uint8_t out[LS_RESERV
 /* Decodes a write-set's unordered data. Returns false if they are no reservation. */
 bool ls_reservation_decode(const void *data, size_t size, struct ls_reservation *out);
 
-/* The payload of an LS_ENTRY_VOTE with which the members compare their sequences' rows when the
+/* The payload of an LS_ENTRY_RECORD with which the members compare their sequences' rows when the
  * switch has been turned on. Each sends its rows, then LISTED, then READY. */
-#define LS_SEQUENCE_REPORT_VERSION 8
 #define LS_SEQUENCE_REPORT_SIZE 42
 
 enum ls_sequence_report_kind { LS_SEQUENCE_ROW = 1, LS_SEQUENCES_LISTED, LS_SEQUENCES_READY };
@@ -47,7 +46,7 @@ struct ls_sequence_report {
     enum ls_sequence_report_kind kind;
     int64_t since;          /* the seqno of the view that turned it on */
     struct ls_hash128 name; /* of a row, like the next */
-    struct ls_point mark;
+    struct ls_point ceiling;
 };
 
 void ls_sequence_report_encode(const struct ls_sequence_report *r,

@@ -16,7 +16,7 @@ static bool has(const struct ls_ddl *d, uint32_t flag)
 
 static bool is_decided(const struct ls_ddl *d)
 {
-    return d->state > LS_CLEARANCE_CLAIMED;
+    return d->state > LS_CLEARANCE_CONFIRMED;
 }
 
 static bool is_contradicted(const struct ls_ddl *d)
@@ -54,7 +54,8 @@ struct ls_ddl ls_ddl_of(const struct ls_entry *e, uint32_t flags, bool own, int6
 
 /* ---- its turn ---- */
 
-/* A statement that has only just been sent needs no claim: no node withdraws it that early. */
+/* A statement that has only just been sent needs no confirmation: no node withdraws it that early.
+ */
 static enum ls_ddl_next origin_turn(struct ls_ddl *d, const struct ls_ddl_event *ev)
 {
     bool prompt = d->state == LS_CLEARANCE_OPEN && d->says == LS_WORD_NONE && ev->members != NULL &&
@@ -64,8 +65,8 @@ static enum ls_ddl_next origin_turn(struct ls_ddl *d, const struct ls_ddl_event 
         say(d, LS_WORD_SKIP);
         return LS_NEXT_SKIP;
     }
-    if (!has(d, LS_WS_HELD) || d->state == LS_CLEARANCE_CLAIMED ||
-        (has(d, LS_WS_PROMPT) ? prompt : ls_ddl_old_begins_unclaimed(d->flags))) {
+    if (!has(d, LS_WS_HELD) || d->state == LS_CLEARANCE_CONFIRMED ||
+        (has(d, LS_WS_PROMPT) ? prompt : ls_ddl_old_begins_unconfirmed(d->flags))) {
         d->stage = LS_STAGE_RUNNING;
         d->since_us = ev->now_us;
         d->for_client = d->executes = true;
@@ -74,9 +75,9 @@ static enum ls_ddl_next origin_turn(struct ls_ddl *d, const struct ls_ddl_event 
         d->ends_first = has(d, LS_WS_BUILT);
         return LS_NEXT_EXECUTE;
     }
-    d->stage = LS_STAGE_CLAIMING;
+    d->stage = LS_STAGE_CONFIRMING;
     bool waits = !is_decided(d) && ev->members != NULL;
-    say(d, waits ? LS_WORD_CLAIM : LS_WORD_SKIP);
+    say(d, waits ? LS_WORD_CONFIRM : LS_WORD_SKIP);
     return waits ? LS_NEXT_WAIT : is_decided(d) ? LS_NEXT_SKIP : LS_NEXT_CUT_OFF;
 }
 
@@ -87,7 +88,7 @@ static enum ls_ddl_next yield(struct ls_ddl *d, const struct ls_ddl_event *ev)
     if (is_decided(d)) {
         return decision(d);
     }
-    if (!ls_ddl_old_begins_unclaimed(d->flags)) {
+    if (!ls_ddl_old_begins_unconfirmed(d->flags)) {
         return LS_NEXT_SKIP;
     }
     return ev->members != NULL ? LS_NEXT_WAIT : LS_NEXT_CUT_OFF;
@@ -124,7 +125,7 @@ static enum ls_ddl_next applier_turn(struct ls_ddl *d, const struct ls_ddl_event
 
     /* A stalled origin is waited for once, however many statements it has ordered. */
     if (d->stage != LS_STAGE_AWAITING &&
-        (d->state != LS_CLEARANCE_OPEN || ls_ddl_old_begins_unclaimed(d->flags))) {
+        (d->state != LS_CLEARANCE_OPEN || ls_ddl_old_begins_unconfirmed(d->flags))) {
         d->since_us = ev->now_us;
     }
     next = next == LS_NEXT_EXECUTE && ev->turn.again ? resume(d, &ev->turn) : next;
@@ -152,7 +153,7 @@ static void report(struct ls_ddl *d, const struct ls_ddl_ending *e)
     bool in_vain = d->ends_first && e->error != 0 && e->change == LS_CHANGE_NOTHING;
     bool refused = (e->refused || e->by_own_rows || in_vain) && d->says != LS_WORD_EXECUTE &&
                    d->says != LS_WORD_LONG && d->state < LS_CLEARANCE_EXECUTE;
-    bool dropped = e->change == LS_CHANGE_DROPPED && has(d, LS_WS_CLAIMS);
+    bool dropped = e->change == LS_CHANGE_DROPPED && has(d, LS_WS_CONFIRMS);
     enum ls_clearance_word word = e->builds  ? LS_WORD_BUILD
                                   : !refused ? LS_WORD_EXECUTE
                                   : dropped  ? LS_WORD_DROP
@@ -197,8 +198,8 @@ static void end(struct ls_ddl *d, const struct ls_ddl_event *ev, struct ls_ddl_a
         out->leaves = is_decided(d) && is_contradicted(d);
         /* Where only the origin can say "execute", a refusal without a change is certain. */
         bool harmless = d->state == LS_CLEARANCE_SKIP ||
-                        (d->left_open && d->matches == LS_CLEARANCE_SKIP && has(d, LS_WS_CLAIMS) &&
-                         ev->ending.change == LS_CHANGE_NOTHING);
+                        (d->left_open && d->matches == LS_CLEARANCE_SKIP &&
+                         has(d, LS_WS_CONFIRMS) && ev->ending.change == LS_CHANGE_NOTHING);
         out->closes = unfinished || (is_contradicted(d) && !(ev->ending.refused && harmless));
     }
     out->next = out->leaves ? LS_NEXT_UNKNOWN : outcome(d, &ev->ending);
@@ -210,7 +211,7 @@ static void take_word(struct ls_ddl *d, const struct ls_ddl_event *ev, struct ls
 {
     enum ls_clearance_state next = ls_clearance_next(d->state, ev->word);
 
-    if ((next != d->state || ev->word == LS_WORD_CLAIM) && d->stage != LS_STAGE_RUNNING) {
+    if ((next != d->state || ev->word == LS_WORD_CONFIRM) && d->stage != LS_STAGE_RUNNING) {
         d->since_us = ev->now_us;
     }
     if (ev->word == LS_WORD_BUILD && !is_decided(d)) {
@@ -265,7 +266,7 @@ static enum ls_clearance_word due_word(struct ls_ddl *d, const struct ls_ddl_eve
     } else if (!is_decided(d) && running_us >= LS_DDL_RUNNING_US) {
         repeats = d->ends_first || (d->may_build && running_us < LS_DDL_PREPARING_US);
         d->may_build &= repeats;
-        say(d, repeats ? LS_WORD_CLAIM : LS_WORD_EXECUTE);
+        say(d, repeats ? LS_WORD_CONFIRM : LS_WORD_EXECUTE);
     } else if (d->state == LS_CLEARANCE_EXECUTE && d->may_be_long && running_us >= LS_DDL_LONG_US) {
         say(d, LS_WORD_LONG);
     } else if (d->state == LS_CLEARANCE_LONG && d->executes && d->stage > LS_STAGE_RUNNING) {

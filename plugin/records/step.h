@@ -25,8 +25,8 @@
 
 enum ls_ddl_stage {
     LS_STAGE_QUEUED,
-    LS_STAGE_CLAIMING, /* its turn has come on its origin */
-    LS_STAGE_AWAITING, /* or on an applier */
+    LS_STAGE_CONFIRMING, /* its turn has come on its origin */
+    LS_STAGE_AWAITING,   /* or on an applier */
     LS_STAGE_RUNNING,
     LS_STAGE_REPORTED, /* it has ended, and waits for the log */
     LS_STAGE_ENDED,
@@ -61,10 +61,10 @@ struct ls_ddl {
     enum ls_clearance_state matches;
     bool left_open;
     enum ls_build_state build;
-    int64_t twin;       /* a build's other seqno, while it is ORDERED; else 0 */
-    bool may_build;     /* on its origin, until its long work begins */
-    bool ends_first;    /* its origin says no "execute" before its end, and repeats its claim */
-    bool cancels;       /* this node says "cancel" whenever the build is OPEN */
+    int64_t twin;    /* a build's other seqno, while it is ORDERED; else 0 */
+    bool may_build;  /* on its origin, until its long work begins */
+    bool ends_first; /* its origin says no "execute" before its end, and repeats its confirmation */
+    bool cancels;    /* this node says "cancel" whenever the build is OPEN */
     unsigned doublings; /* of LS_DDL_LATE_US, before its origin withdraws it */
 };
 

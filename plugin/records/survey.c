@@ -1,6 +1,7 @@
 /* See survey.h. */
 #include "plugin/records/survey.h"
 
+#include "gcomm/core/entry.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/base/cursor.h"
 
@@ -15,7 +16,7 @@ void *ls_survey_encode(const struct ls_survey *s, size_t *size)
 
     LS_ASSERT(bytes != NULL);
     struct ls_writer w = ls_writer_init(bytes, capacity);
-    ls_put_u8(&w, LS_SURVEY_VERSION);
+    ls_put_u8(&w, LS_RECORD_KIND_SURVEY);
     ls_put_u8(&w, (uint8_t)s->kind);
     ls_put_u64(&w, s->id);
     ls_put_i64(&w, s->seqno);
@@ -34,7 +35,7 @@ void *ls_survey_encode(const struct ls_survey *s, size_t *size)
 bool ls_survey_decode(const void *data, size_t size, struct ls_survey *out)
 {
     struct ls_reader r = ls_reader_init(data, size);
-    const uint8_t version = ls_get_u8(&r);
+    const uint8_t record_kind = ls_get_u8(&r);
     const uint8_t kind = ls_get_u8(&r);
 
     *out = (struct ls_survey){.id = ls_get_u64(&r)};
@@ -45,7 +46,8 @@ bool ls_survey_decode(const void *data, size_t size, struct ls_survey *out)
     out->needs_backup = ls_get_u8(&r) != 0;
     out->reading.error = ls_get_u32(&r);
     ls_get_str(&r, out->reading.value, sizeof(out->reading.value));
-    if (r.failed || version != LS_SURVEY_VERSION || kind >= LS_SURVEY_KINDS || out->seqno <= 0 ||
+    if (r.failed || record_kind != LS_RECORD_KIND_SURVEY || kind >= LS_SURVEY_KINDS ||
+        out->seqno <= 0 ||
         strnlen((const char *)r.pos, ls_reader_left(&r)) + 1 != ls_reader_left(&r)) {
         return false;
     }

@@ -1,9 +1,9 @@
 /* A survey: before an ALTER TABLE whose result depends on each node's own copy of the table, its
  * origin has all nodes run one query on that copy (docs/internals/ddl.md). Cluster format 7.
  *
- * Payload of an LS_ENTRY_VOTE: u8 version (5), u8 kind, u64 id, i64 seqno, string schema, string
- * table, u8 is_local, u8 needs_backup, u32 error, string value, and the query with its NUL. A
- * statement's note may end with the same bytes (note.h). */
+ * Payload of an LS_ENTRY_RECORD: u8 record kind (5), u8 kind, u64 id, i64 seqno, string schema,
+ * string table, u8 is_local, u8 needs_backup, u32 error, string value, and the query with its NUL.
+ * A statement's note may end with the same bytes (note.h). */
 #ifndef LS_RECORDS_SURVEY_H
 #define LS_RECORDS_SURVEY_H
 
@@ -11,7 +11,6 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define LS_SURVEY_VERSION 5
 #define LS_SURVEY_NAME_SIZE 193 /* 64 characters of three bytes */
 #define LS_SURVEY_VALUE_SIZE 112
 

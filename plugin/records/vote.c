@@ -1,16 +1,16 @@
 /* See vote.h. */
 #include "plugin/records/vote.h"
 
+#include "gcomm/core/entry.h"
 #include "wsrep/base/hash.h"
 
 #include <stdio.h>
 
 #define SERVER_ERROR_MAX 4999
-#define VERSION 1
 
 bool ls_vote_encode(const struct ls_vote *v, struct ls_writer *w)
 {
-    ls_put_u8(w, VERSION);
+    ls_put_u8(w, LS_RECORD_KIND_VOTE);
     ls_put_u8(w, v->is_result);
     ls_put_i64(w, v->seqno);
     ls_put_u64(w, v->value);
@@ -21,14 +21,14 @@ bool ls_vote_encode(const struct ls_vote *v, struct ls_writer *w)
 enum ls_rc ls_vote_decode(const void *data, size_t size, struct ls_vote *out, struct ls_error *err)
 {
     struct ls_reader r = ls_reader_init(data, size);
-    uint8_t version = ls_get_u8(&r);
+    uint8_t record_kind = ls_get_u8(&r);
     uint8_t is_result = ls_get_u8(&r);
 
     out->is_result = is_result == 1;
     out->seqno = ls_get_i64(&r);
     out->value = ls_get_u64(&r);
     ls_get_bytes(&r, out->writer.b, sizeof(out->writer.b));
-    if (r.failed || ls_reader_left(&r) > 0 || version != VERSION || is_result > 1 ||
+    if (r.failed || ls_reader_left(&r) > 0 || record_kind != LS_RECORD_KIND_VOTE || is_result > 1 ||
         out->seqno <= 0) {
         return ls_error_set(err, LS_E_PROTO, "a vote on a write-set has impossible fields");
     }

@@ -8,7 +8,7 @@
 
 #define LS_VOTE_SUCCESS 0 /* else the hash of an error */
 
-/* Payload of LS_ENTRY_VOTE, unless that is another kind of entry.h. */
+/* The payload of an LS_ENTRY_RECORD of the kind LS_RECORD_KIND_VOTE. */
 struct ls_vote {
     bool is_result;
     int64_t seqno;

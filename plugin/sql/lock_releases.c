@@ -5,7 +5,7 @@
 #include <string.h>
 
 /* Whether each backslash stands before a byte that it leaves as it is. */
-static bool has_plain_escapes(const struct ls_lexer *s)
+static bool has_simple_escapes(const struct ls_lexer *s)
 {
     for (size_t i = 0; (s->sql_mode & LS_MODE_NO_BACKSLASH_ESCAPES) == 0 && i + 1 < s->size; i++) {
         if (s->at[i] == '\\' && strchr("\\'\"", s->at[++i]) == NULL) {
@@ -19,11 +19,11 @@ static bool is_string(const struct ls_lexer *s)
 {
     return s->kind == LS_SQL_QUOTED && !s->unclosed &&
            (*s->at == '\'' || (*s->at == '"' && (s->sql_mode & LS_MODE_ANSI_QUOTES) == 0)) &&
-           memchr(s->at, '\0', s->size) == NULL && has_plain_escapes(s);
+           memchr(s->at, '\0', s->size) == NULL && has_simple_escapes(s);
 }
 
 /* Whether the token is a whole number that the server prints as it is written. */
-static bool is_plain_number(const struct ls_lexer *s)
+static bool is_simple_number(const struct ls_lexer *s)
 {
     size_t digits = 0;
 
@@ -39,7 +39,7 @@ static void read_argument(struct ls_lexer *s, size_t depth, struct ls_lock_relea
     out->kind = LS_RELEASE_COMPUTED;
     if (ls_lexer_is(s, "? )") && ls_lexer_is_mark(s, '?')) {
         out->kind = LS_RELEASE_PARAMETER;
-    } else if (ls_lexer_is(s, "? )") && (is_string(s) || is_plain_number(s)) &&
+    } else if (ls_lexer_is(s, "? )") && (is_string(s) || is_simple_number(s)) &&
                ls_lexer_unquote(s, out->name, sizeof(out->name)) < sizeof(out->name)) {
         out->kind = LS_RELEASE_NAMED;
     }

@@ -288,9 +288,9 @@ static void draw_fields(struct core_node *n, struct ls_msg *m, struct ls_entry *
         m->u.reach.index = draw_near(n, n->status.commit);
         m->u.reach.seqno = (int64_t)draw_near(n, n->status.commit);
         break;
-    case LS_MSG_STANDING:
-        m->flags = ls_get_u8(&n->in) & LS_STANDING_CHECKED;
-        m->u.standing = ls_get_u8(&n->in) % (LS_STANDING_MAX + 1);
+    case LS_MSG_WRITE_ABILITY:
+        m->flags = ls_get_u8(&n->in) & LS_WRITE_ABILITY_CHECKED;
+        m->u.write_ability = ls_get_u8(&n->in) % (LS_WRITE_ABILITY_MAX + 1);
         break;
     case LS_MSG_PROMISE:
         m->u.promise.kind = LS_PROMISE_ASK + ls_get_u8(&n->in) % 3;

@@ -1,5 +1,5 @@
 """Draws DDL for the time between two races. It changes what the provider has to know about tables."""
-from . import catalog, claims, contents
+from . import catalog, contents, footprints
 from .case import DATABASES
 from .contents import insert
 
@@ -51,7 +51,7 @@ class Changer:
 
     def add_unique(self, table):
         columns = self.some_columns(table)
-        values = [claims.values(row, columns) for row in contents.rows_of(self.rows, table.name)]
+        values = [footprints.values(row, columns) for row in contents.rows_of(self.rows, table.name)]
         if len(set(values)) < len(values):
             return None
         return [f"ALTER TABLE {table.name} ADD UNIQUE {self.new_name('i')} ({', '.join(columns)})"]

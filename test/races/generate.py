@@ -8,7 +8,7 @@ from collections import Counter
 from itertools import islice
 from random import Random
 
-from . import claims, known
+from . import footprints, known
 from .case import GATES, Race, Statement, Transaction
 from .ddl import Changer
 from .schema import FEATURES, SEPARATE_FEATURES, Schema
@@ -98,8 +98,8 @@ class Generator:
         """Transactions that change rows where they would run, mostly near the rows of the chain."""
         single, tables, seen = self.stage.single, self.stage.tables, seen_by_next(chain, kind)
         before, touched = single.run(seen).rows, self.touched(chain)
-        rows, taken = sorted(before, key=repr), claims.of(tables, touched).all()
-        near = touched + [row for row in rows if claims.of(tables, [row]).all() & taken]
+        rows, taken = sorted(before, key=repr), footprints.of(tables, touched).all()
+        near = touched + [row for row in rows if footprints.of(tables, [row]).all() & taken]
         self.writer.look_at(tables, before)
         for _ in range(ATTEMPTS if rows else 0):
             anchors = near if near and self.random.random() < (0.5 if kind == "disjoint" else 0.9) else rows
@@ -121,7 +121,7 @@ class Generator:
         is_direct = any(self.named_rows(each, theirs) & self.named_rows(new, own) for each in chain)
         if relation in ("none", "indirect order", "indirect") and is_direct:
             return False
-        shares = claims.of(tables, theirs).meet(claims.of(tables, own))
+        shares = footprints.of(tables, theirs).meet(footprints.of(tables, own))
         if relation == "none":
             return not shares and not self.order_matters(chain, new)
         return (shares and relation != "indirect order") or self.order_matters(chain, new)

@@ -4,7 +4,7 @@ import re
 from . import catalog
 
 HIDDEN_VALUE = "1213 beside a child whose value is unknown"
-CLAIMED = "1213 beside a stream whose keys can miss a conflict"
+EXCLUDED = "1213 beside a stream whose keys can miss a conflict"
 UPSERT = re.compile("^INSERT IGNORE|^REPLACE|ON DUPLICATE KEY")
 TAKEN_BACK = "refused: a duplicate that could take its children along"
 PARTIAL_IMAGE = "refused: an update with a partial row image"
@@ -53,7 +53,7 @@ def has_inexact_keys(table, tables):
             or (not has_primary and (table.is_versioned or any(key.cascades() for key in table.foreign_keys))))
 
 
-def stream_claims(stream, later, stage):
+def stream_excludes(stream, later, stage):
     """The first is a stream, the two write the same or related tables, and the manual lists one of their writes."""
     tables = stage.tables
     theirs, own = (stage.single.run([each]).touched() for each in (stream, later))

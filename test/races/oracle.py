@@ -94,9 +94,9 @@ class Verdict:
             elif self.race.disjoint and client.error == DEADLOCK and known.hides_value(
                     self.race.transactions[0], client.transaction, self.stage):
                 self.notes.append(known.HIDDEN_VALUE)
-            elif self.race.disjoint and client.error == DEADLOCK and known.stream_claims(
+            elif self.race.disjoint and client.error == DEADLOCK and known.stream_excludes(
                     self.race.transactions[0], client.transaction, self.stage):
-                self.notes.append(known.CLAIMED)
+                self.notes.append(known.EXCLUDED)
             elif self.race.disjoint:
                 yield Finding("false_conflict", f"a transaction that shares no row got {client.error}")
             elif client.error and client.error not in REFUSALS | self.serial_errors():

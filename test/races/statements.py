@@ -2,7 +2,7 @@
 from unicodedata import normalize
 
 from . import catalog, contents
-from .claims import values
+from .footprints import values
 from .contents import insert, literal
 
 FEW_VALUES = ("a", "k", "room")  # columns in which rows often agree

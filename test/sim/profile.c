@@ -330,7 +330,7 @@ static const struct ls_profile profiles[] = {
      .nodes_max = 5,
      .sync_majority = 1.0},
     {.name = "defaults", .defaults = true},
-    {.name = "writers", .standings = true},
+    {.name = "writers", .write_abilities = true},
 };
 
 #define COUNT ((int)(sizeof(profiles) / sizeof(profiles[0])))

@@ -42,20 +42,20 @@ struct ls_profile {
     int nodes_min;           /* fewest nodes of a run, default 1 */
     int nodes_max;           /* most nodes of a run, default 7 */
     /* workload */
-    bool streams;       /* streaming transactions, under the faults of another profile */
-    bool leases;        /* read leases, under the faults of another profile */
-    bool background;    /* large entries are written in the background, likewise */
-    bool slow_reads;    /* old entries take a while to read, likewise */
-    bool beats;         /* the leader holds entries back, likewise */
-    bool replicas;      /* some nodes are replicas, likewise */
-    bool sites;         /* there is a standby site, likewise */
-    bool standings;     /* see writers.h */
-    bool defaults;      /* with syncing: the default options in every seed */
-    bool syncing;       /* databases sync at any moment (power.h) */
-    bool small_fetches; /* a candidate adopts a log in many pieces */
-    double submit_rate; /* write-sets a second and node, on average */
-    double big;         /* chance that one is big */
-    double arbiter;     /* chance that one node of three or more is an arbitrator */
+    bool streams;         /* streaming transactions, under the faults of another profile */
+    bool leases;          /* read leases, under the faults of another profile */
+    bool background;      /* large entries are written in the background, likewise */
+    bool slow_reads;      /* old entries take a while to read, likewise */
+    bool beats;           /* the leader holds entries back, likewise */
+    bool replicas;        /* some nodes are replicas, likewise */
+    bool sites;           /* there is a standby site, likewise */
+    bool write_abilities; /* see writers.h */
+    bool defaults;        /* with syncing: the default options in every seed */
+    bool syncing;         /* databases sync at any moment (power.h) */
+    bool small_fetches;   /* a candidate adopts a log in many pieces */
+    double submit_rate;   /* write-sets a second and node, on average */
+    double big;           /* chance that one is big */
+    double arbiter;       /* chance that one node of three or more is an arbitrator */
 };
 
 /* "all": seed chooses among the others and mixes. NULL when there is no such name. */

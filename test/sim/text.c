@@ -201,8 +201,8 @@ static void put_msg(struct out *o, const struct ls_msg *m, bool in)
     case LS_MSG_REACH:
         put(o, " after %" PRIu64 "%s", m->u.reach.index, m->flags != 0 ? "" : ", not offered");
         break;
-    case LS_MSG_STANDING:
-        put(o, " %u%s", m->u.standing, m->flags != 0 ? ", checked" : "");
+    case LS_MSG_WRITE_ABILITY:
+        put(o, " %u%s", m->u.write_ability, m->flags != 0 ? ", checked" : "");
         break;
     case LS_MSG_PROMISE:
         put(o, " %s",

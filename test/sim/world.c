@@ -130,13 +130,13 @@ static void draw_params(struct ls_world *w)
 void ls_world_create(struct ls_world *w, uint64_t seed, const struct ls_profile *profile, int nodes,
                      enum ls_plant plant, bool verbose)
 {
-    bool standings = profile->standings;
+    bool write_abilities = profile->write_abilities;
 
-    profile = standings ? ls_writers_faults(seed) : profile;
+    profile = write_abilities ? ls_writers_faults(seed) : profile;
     memset(w, 0, sizeof(*w));
     w->seed = seed;
     w->profile = *ls_profile_of_seed(profile, seed);
-    w->profile.standings = standings;
+    w->profile.write_abilities = write_abilities;
     w->profile.streams = profile->streams;
     w->profile.defaults = profile->defaults;
     w->profile.slow_reads = profile->slow_reads;

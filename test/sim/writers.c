@@ -1,6 +1,6 @@
 /* With the faults of "calm", leadership moves and nodes are late, and the writer must answer all
  * the time, unless the seed has a stall that follows it or a slow disk. With any others, nodes also
- * take every standing, and proxies come and go. */
+ * take every write ability, and proxies come and go. */
 #include "test/sim/writers.h"
 
 #include "test/sim/host.h"
@@ -60,36 +60,38 @@ static void report_trouble(struct ls_node *n)
     }
     params.sync_grade =
         ls_sync_grade(w->slow_node == n - w->nodes + 1 ? SLOW_SYNC_US : FAST_SYNC_US);
-    params.standing = trouble_of(w) == LOCKING_JOB && is_stalled_by_job(n) ? LS_STANDING_STALLED
-                                                                           : LS_STANDING_ABLE;
-    params.unwilling = params.standing != LS_STANDING_ABLE;
-    if (params.standing != n->params.standing || params.sync_grade != n->params.sync_grade) {
+    params.write_ability = trouble_of(w) == LOCKING_JOB && is_stalled_by_job(n)
+                               ? LS_WRITE_ABILITY_STALLED
+                               : LS_WRITE_ABILITY_ABLE;
+    params.unwilling = params.write_ability != LS_WRITE_ABILITY_ABLE;
+    if (params.write_ability != n->params.write_ability ||
+        params.sync_grade != n->params.sync_grade) {
         ls_host_set_params(n, &params);
     }
 }
 
-static void report_standing(struct ls_node *n, const struct ls_core_status *st)
+static void report_write_ability(struct ls_node *n, const struct ls_core_status *st)
 {
     struct ls_world *w = n->world;
     const struct ls_member *me = ls_config_find(st->config, &n->disk.id);
     struct ls_core_params params = n->params;
 
     if (n->arbiter || me == NULL || !ls_node_is_full(me->state)) {
-        params.standing = LS_STANDING_NONE;
+        params.write_ability = LS_WRITE_ABILITY_NONE;
     } else if (trouble_of(w) != NO_TROUBLE && w->now > FORMED_US) {
         report_trouble(n);
         return;
-    } else if (params.standing == LS_STANDING_NONE || !w->faults_on) {
-        params.standing = LS_STANDING_ABLE;
-    } else if (ls_world_chance(w, params.standing == LS_STANDING_ABLE ? 0.002 : 0.01)) {
-        params.standing = params.standing != LS_STANDING_ABLE ? LS_STANDING_ABLE
-                          : is_calm(w)
-                              ? LS_STANDING_LATE
-                              : (uint8_t)ls_world_between(w, LS_STANDING_LATE, LS_STANDING_REFUSES);
+    } else if (params.write_ability == LS_WRITE_ABILITY_NONE || !w->faults_on) {
+        params.write_ability = LS_WRITE_ABILITY_ABLE;
+    } else if (ls_world_chance(w, params.write_ability == LS_WRITE_ABILITY_ABLE ? 0.002 : 0.01)) {
+        params.write_ability = params.write_ability != LS_WRITE_ABILITY_ABLE ? LS_WRITE_ABILITY_ABLE
+                               : is_calm(w)                                  ? LS_WRITE_ABILITY_LATE
+                                            : (uint8_t)ls_world_between(w, LS_WRITE_ABILITY_LATE,
+                                                                        LS_WRITE_ABILITY_REFUSES);
         params.proxy_checked = !is_calm(w) && ls_world_chance(w, 0.7);
     }
-    if (params.standing != n->params.standing) {
-        params.unwilling = params.standing > LS_STANDING_ABLE;
+    if (params.write_ability != n->params.write_ability) {
+        params.unwilling = params.write_ability > LS_WRITE_ABILITY_ABLE;
         ls_host_set_params(n, &params);
     }
 }
@@ -124,7 +126,7 @@ void ls_writers_turn(struct ls_node *n)
     struct ls_world *w = n->world;
     struct ls_core_status st;
 
-    if (!w->profile.standings || !n->running || n->paused) {
+    if (!w->profile.write_abilities || !n->running || n->paused) {
         return;
     }
     ls_core_get_status(n->core, &st);
@@ -133,7 +135,7 @@ void ls_writers_turn(struct ls_node *n)
         w->now - w->answered_at > (trouble_of(w) == NO_TROUBLE ? GAP_US : JUMP_US)) {
         ls_oracle_fail(&w->oracle, "writers: none answers, without a fault");
     }
-    report_standing(n, &st);
+    report_write_ability(n, &st);
 }
 
 /* Whether the nodes with a fast disk are a quorum. An arbitrator reports no speed. */
@@ -156,7 +158,7 @@ static bool fast_nodes_suffice(struct ls_world *w)
 
 void ls_writers_check_end(struct ls_world *w)
 {
-    if (!w->profile.standings || w->oracle.failed) {
+    if (!w->profile.write_abilities || w->oracle.failed) {
         return;
     }
     ls_world_run_until(w, w->now + END_US);

@@ -1,4 +1,4 @@
-/* The profile "writers": nodes that report a standing, and the oracles for rules 63 and 64. */
+/* The profile "writers": nodes that report a write ability, and the oracles for rules 63 and 64. */
 #ifndef LS_SIM_WRITERS_H
 #define LS_SIM_WRITERS_H
 

@@ -5,11 +5,11 @@
 #define LS_BASE_DISABLED_H
 
 #define LS_DISABLED_FILE "/var/tmp/clustercheck.disabled"
-/* A health endpoint claims this and its file's path (ls_listen_claim()), so that `lockstepctl
- * drain` can tell whether the file has any effect. */
-#define LS_DISABLED_CLAIM "lockstep-health"
-/* `lockstepctl drain` claims this and the file's path while it waits for transactions on a former
- * writer. The health endpoint prolongs the grace meanwhile. */
-#define LS_DISABLED_WAIT_CLAIM "lockstep-drain"
+/* A health endpoint opens a beacon of this kind with its file's path (wsrep/os/listen.h), so that
+ * `lockstepctl drain` can tell whether the file has any effect. */
+#define LS_DISABLED_BEACON "lockstep-health"
+/* `lockstepctl drain` holds a beacon of this kind with the file's path while it waits for
+ * transactions on a former writer. The health endpoint prolongs the grace meanwhile. */
+#define LS_DISABLED_WAIT_BEACON "lockstep-drain"
 
 #endif

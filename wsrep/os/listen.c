@@ -143,7 +143,7 @@ bool ls_listen_is_unused(const char *host, uint16_t port)
 }
 
 /* A datagram socket in the abstract namespace, which leaves no file behind. */
-static int open_claim(const char *kind, const char *name, bool own)
+static int open_beacon(const char *kind, const char *name, bool own)
 {
     struct sockaddr_un address = {.sun_family = AF_UNIX};
     const struct sockaddr *any = (const void *)&address;
@@ -159,14 +159,14 @@ static int open_claim(const char *kind, const char *name, bool own)
     return fd;
 }
 
-int ls_listen_claim(const char *kind, const char *name)
+int ls_listen_open_beacon(const char *kind, const char *name)
 {
-    return open_claim(kind, name, true);
+    return open_beacon(kind, name, true);
 }
 
-bool ls_listen_is_claimed(const char *kind, const char *name)
+bool ls_listen_has_beacon(const char *kind, const char *name)
 {
-    int fd = open_claim(kind, name, false);
+    int fd = open_beacon(kind, name, false);
 
     ls_listen_close(fd);
     return fd >= 0;

@@ -22,9 +22,9 @@ bool ls_listen_is_unused(const char *host, uint16_t port);
 /* Opens a *beacon*: a named socket that shows the other processes of this network namespace that
  * the caller runs, until the descriptor is closed. It takes no data. Returns -1 if the name is
  * taken already, or there is no descriptor. */
-int ls_listen_claim(const char *kind, const char *name);
+int ls_listen_open_beacon(const char *kind, const char *name);
 /* Whether a process holds the beacon of this kind and name open. */
-bool ls_listen_is_claimed(const char *kind, const char *name);
+bool ls_listen_has_beacon(const char *kind, const char *name);
 
 /* Returns a second descriptor of the socket, or -1 if none is free. */
 int ls_listen_duplicate(int fd);

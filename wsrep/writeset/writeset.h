@@ -46,7 +46,7 @@ enum ls_ws_flag {
     LS_WS_HELD = 0x10000,
     LS_WS_STRICT_ON = 0x20000,  /* innodb_strict_mode of the origin's session */
     LS_WS_STRICT_OFF = 0x40000, /* neither: the applier's own counts */
-    LS_WS_CLAIMS = 0x800000,    /* cluster format 4, with HELD: its origin claims it first */
+    LS_WS_CONFIRMS = 0x800000,  /* cluster format 4, with HELD: its origin confirms it first */
     /* Format 4: a record of a schema change (rule 39, schema changes on each node). */
     LS_WS_CHANGE = 0x1000000,
     LS_WS_PROMPT = 0x2000000, /* format 5: a TOI statement whose origin tells of its delays */
@@ -57,7 +57,7 @@ enum ls_ws_flag {
     LS_WS_IDS_ON = 0x20000000,
     LS_WS_HOLDER = 0x40000000, /* format 8: its session holds a named lock (rule 66, named locks) */
     LS_WS_FLAGS_ALL = LS_WS_HOLDER | LS_WS_IDS_OFF | LS_WS_IDS_ON | LS_WS_SERVER_FLAGS |
-                      LS_WS_BUILT | LS_WS_PROMPT | LS_WS_CHANGE | LS_WS_CLAIMS | LS_WS_HELD |
+                      LS_WS_BUILT | LS_WS_PROMPT | LS_WS_CHANGE | LS_WS_CONFIRMS | LS_WS_HELD |
                       LS_WS_STRICT_ON | LS_WS_STRICT_OFF,
 };
 

@@ -80,8 +80,8 @@ struct handover {
     json_t *hosts;               /* for each host in PROCESSLIST, whether it is a proxy's */
     char unresolved[256];        /* the last of them that has no address on this machine */
     json_t *work;                /* for each id, its last busy row within the grace */
-    json_t *rests;  /* for each id, its last query, and since when it is seen idle after it */
-    json_t *claims; /* descriptors of LS_DISABLED_WAIT_CLAIM */
+    json_t *rests;   /* for each id, its last query, and since when it is seen idle after it */
+    json_t *beacons; /* descriptors of LS_DISABLED_WAIT_BEACON */
 };
 
 static struct handover begin_handover(int64_t close_us)
@@ -90,30 +90,30 @@ static struct handover begin_handover(int64_t close_us)
                              .hosts = json_object(),
                              .work = json_object(),
                              .rests = json_object(),
-                             .claims = json_array()};
+                             .beacons = json_array()};
 }
 
 static void prolong_grace(struct handover *h, const json_t *files)
 {
     LS_EACH_JSON (file, files) {
-        int fd = ls_listen_claim(LS_DISABLED_WAIT_CLAIM, json_string_value(file));
+        int fd = ls_listen_open_beacon(LS_DISABLED_WAIT_BEACON, json_string_value(file));
 
-        json_array_append_new(h->claims, json_integer(fd));
+        json_array_append_new(h->beacons, json_integer(fd));
     }
 }
 
 static void release_grace(struct handover *h)
 {
-    LS_EACH_JSON (fd, h->claims) {
+    LS_EACH_JSON (fd, h->beacons) {
         ls_listen_close((int)json_integer_value(fd));
     }
-    json_array_clear(h->claims);
+    json_array_clear(h->beacons);
 }
 
 static void end_handover(struct handover *h)
 {
     release_grace(h);
-    json_decref(h->claims);
+    json_decref(h->beacons);
     json_decref(h->work);
     json_decref(h->rests);
     json_decref(h->hosts);
@@ -255,7 +255,7 @@ static int64_t follow_grace(struct handover *h)
 {
     int64_t since_us = since_move_us(h);
 
-    if (json_array_size(h->claims) == 0 || since_us < GRACE_US) {
+    if (json_array_size(h->beacons) == 0 || since_us < GRACE_US) {
         return 0;
     }
     if (h->busy > 0 && (h->awaited > 0 || since_us < GRACE_US + CATCH_US)) {

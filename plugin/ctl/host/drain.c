@@ -88,7 +88,7 @@ bool ls_drain_is_heeded(const struct ls_ctl_node *n, const json_t *files)
                  !ls_listen_is_unused("0.0.0.0", HEALTH_PORT);
 
     LS_EACH_JSON (file, files) {
-        found = found || ls_listen_is_claimed(LS_DISABLED_CLAIM, json_string_value(file));
+        found = found || ls_listen_has_beacon(LS_DISABLED_BEACON, json_string_value(file));
     }
     if (!found) {
         ls_ctl_warn("No health endpoint runs for %s, so load balancers do not learn of the drain. "

@@ -212,21 +212,21 @@ enum ls_rc ls_setup_enrol_redeem(const struct ls_invitation *in, struct ls_setup
 }
 
 /* As the members would judge it. A chain without a known key is accepted by its root. */
-static enum ls_enrol_standing judge(const char *cert, const struct ls_key_lines *lines,
-                                    enum ls_enrol_standing otherwise)
+static enum ls_enrol_status judge(const char *cert, const struct ls_key_lines *lines,
+                                  enum ls_enrol_status otherwise)
 {
     struct ls_x509_list chain = ls_x509_split(cert);
-    enum ls_enrol_standing standing = otherwise;
+    enum ls_enrol_status enrolment = otherwise;
 
     for (size_t i = chain.count; i-- > 0;) {
         if (ls_key_list_has(&lines->trusted, &chain.items[i].key)) {
-            standing = LS_ENROL_KNOWN;
+            enrolment = LS_ENROL_KNOWN;
         } else if (ls_key_list_has(&lines->revoked, &chain.items[i].key)) {
-            standing = LS_ENROL_REVOKED;
+            enrolment = LS_ENROL_REVOKED;
         }
     }
     ls_x509_list_free(&chain);
-    return standing;
+    return enrolment;
 }
 
 static bool trusts_inviter(const struct ls_invitation *in, const char *dir)
@@ -241,22 +241,22 @@ static bool trusts_inviter(const struct ls_invitation *in, const char *dir)
            ls_key_list_has(&lines.trusted, &key);
 }
 
-enum ls_enrol_standing ls_setup_enrol_standing(const struct ls_invitation *in,
-                                               const struct ls_setup_ca *ca, const char *dir,
-                                               struct ls_setup_member *m)
+enum ls_enrol_status ls_setup_enrol_status(const struct ls_invitation *in,
+                                           const struct ls_setup_ca *ca, const char *dir,
+                                           struct ls_setup_member *m)
 {
     LS_AUTO struct ls_enrol_answer *answer = ls_ctl_alloc(sizeof(*answer));
     LS_AUTO char *cert = ls_ctl_tls_read(dir, LS_TLS_CERT, NULL);
     struct ls_key_lines lines;
-    enum ls_enrol_standing standing =
+    enum ls_enrol_status enrolment =
         ls_setup_ca_has_root(ca, in->fingerprint) || trusts_inviter(in, dir) ? LS_ENROL_KNOWN
                                                                              : LS_ENROL_STRANGER;
 
     if (cert != NULL && ls_setup_enrol(in, LS_ENROL_ASK, ca, m, answer, NULL) == LS_OK &&
         ls_key_lines_parse(answer->chain, &lines) == 0) {
-        standing = judge(cert, &lines, standing);
+        enrolment = judge(cert, &lines, enrolment);
     }
-    return standing;
+    return enrolment;
 }
 
 enum ls_rc ls_setup_enrol_learn_keys(const struct ls_enrol_answer *answer, const char *dir,

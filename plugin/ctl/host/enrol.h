@@ -28,12 +28,12 @@ enum ls_rc ls_setup_enrol_redeem(const struct ls_invitation *in, struct ls_setup
                                  struct ls_setup_member *m, struct ls_enrol_answer *answer,
                                  struct ls_error *err);
 
-enum ls_enrol_standing { LS_ENROL_STRANGER, LS_ENROL_KNOWN, LS_ENROL_REVOKED };
+enum ls_enrol_status { LS_ENROL_STRANGER, LS_ENROL_KNOWN, LS_ENROL_REVOKED };
 
 /* What a machine that is set up, with its certificate in dir, is to the invitation's cluster. */
-enum ls_enrol_standing ls_setup_enrol_standing(const struct ls_invitation *in,
-                                               const struct ls_setup_ca *ca, const char *dir,
-                                               struct ls_setup_member *m);
+enum ls_enrol_status ls_setup_enrol_status(const struct ls_invitation *in,
+                                           const struct ls_setup_ca *ca, const char *dir,
+                                           struct ls_setup_member *m);
 /* Adds the keys in an inviter's answer to the ca.pem in dir, for a machine that has lost its log
  * and does not know the other nodes' CAs. Sets *changed if that is news; with --dry-run it only
  * does so. */

@@ -28,7 +28,7 @@
 #define SPARE_US 60000000
 #define DRAIN_US 30000000
 #define END_TRIES 3
-#define CLAIM "lockstep-restart"
+#define BEACON "lockstep-restart"
 #define MARK "Drained by 'lockstepctl restart', which removes this file.\n"
 #define REPEAT "Repeat the command to finish the restart"
 
@@ -342,13 +342,13 @@ enum ls_ctl_exit ls_restart_node(struct ls_ctl_node *n, const struct ls_restart 
         return code;
     }
     LS_AUTO char *datadir = ls_ctl_default_datadir();
-    int claim = ls_listen_claim(CLAIM, datadir);
+    int beacon = ls_listen_open_beacon(BEACON, datadir);
 
-    if (claim < 0 && ls_listen_is_claimed(CLAIM, datadir)) {
+    if (beacon < 0 && ls_listen_has_beacon(BEACON, datadir)) {
         code = ls_ctl_fail(LS_CTL_REFUSED, "Another lockstepctl is restarting this node");
     } else {
         code = n->mysql != NULL ? restart_running(n, r) : restart_without_sql(n, r);
     }
-    ls_listen_close(claim);
+    ls_listen_close(beacon);
     return code;
 }

@@ -11,7 +11,7 @@
 #include "plugin/provider/apply/retry.h"
 #include "plugin/provider/apply/votes.h"
 #include "plugin/provider/ddl/build/builder.h"
-#include "plugin/provider/ddl/build/fence.h"
+#include "plugin/provider/ddl/build/guard.h"
 #include "plugin/provider/ddl/change.h"
 #include "plugin/provider/ddl/change_guard.h"
 #include "plugin/provider/ddl/change_statement.h"
@@ -223,7 +223,7 @@ static bool present_rows(struct ls_provider *p, const struct ls_builder_call *c,
     bool ok, exits = false;
 
     do {
-        ls_build_fence_yield_to_rows(p, c->data);
+        ls_build_guard_yield_to_rows(p, c->data);
         ok = attempt_rows(p, c, r, &retry);
         exits = exits || *c->exit_loop;
     } while (ls_retry_end(p, &retry));

@@ -189,13 +189,13 @@ void ls_discarded_note_result(struct ls_provider *p, const struct ls_entry *e, i
 }
 
 void ls_discarded_note_answer(struct ls_provider *p, const struct ls_entry *e,
-                              const struct ls_result *r)
+                              const struct ls_record *r)
 {
     struct answer a = {ls_discarded_error_in(r), e->sub.origin, e->sub.incarnation, true};
 
     if (a.seqno != 0) {
         note_answer(p, &a);
-    } else if (r->kind == LS_RESULT_VOTE && !r->vote.is_result) {
+    } else if (r->kind == LS_RECORD_KIND_VOTE && !r->vote.is_result) {
         a.seqno = r->vote.seqno;
         a.failed = false;
         note_answer(p, &a);

@@ -13,7 +13,7 @@
 
 struct ls_entry;
 struct ls_provider;
-struct ls_result;
+struct ls_record;
 
 /* Reads the list in dir, and starts the thread that saves. */
 void ls_discarded_start(struct ls_provider *p, const char *dir);
@@ -23,7 +23,7 @@ void ls_discarded_stop(struct ls_provider *p);
 /* Notes a node's own outcome of a write-set, if this record has one. The origin's error clears a
  * suspect. The delivery thread calls it for each record. */
 void ls_discarded_note_answer(struct ls_provider *p, const struct ls_entry *e,
-                              const struct ls_result *r);
+                              const struct ls_record *r);
 /* Makes the commit with this seqno a suspect. The delivery thread calls it for the result that
  * decides a vote, if that is an error. No applier may know the result yet, because the log could
  * release the write-set then. */

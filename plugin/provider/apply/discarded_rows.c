@@ -21,7 +21,7 @@ struct scan {
     struct ls_log_reader *reader;
     struct ls_entry entry; /* the last one read */
     struct ls_config config;
-    struct ls_result record;
+    struct ls_record record;
     uint8_t bytes[SUMMARY_BYTES];
 };
 _Static_assert(SUMMARY_BYTES >= LS_CONFIG_MAX_BYTES, "a configuration fits");
@@ -65,17 +65,18 @@ static bool read_payload(struct scan *s, size_t most)
 
 static bool read_record(struct scan *s)
 {
-    return s->entry.type == LS_ENTRY_VOTE && read_payload(s, RECORD_BYTES) &&
-           ls_result_decode(s->bytes, s->entry.size, &s->record);
+    return s->entry.type == LS_ENTRY_RECORD && read_payload(s, RECORD_BYTES) &&
+           ls_record_decode(s->bytes, s->entry.size, &s->record);
 }
 
-int64_t ls_discarded_error_in(const struct ls_result *r)
+int64_t ls_discarded_error_in(const struct ls_record *r)
 {
-    if (r->kind == LS_RESULT_VOTE) {
+    if (r->kind == LS_RECORD_KIND_VOTE) {
         return !r->vote.is_result && r->vote.value != LS_VOTE_SUCCESS ? r->vote.seqno : 0;
     }
-    return r->kind == LS_RESULT_OUTCOME && ls_outcome_is_failure(r->outcome.kind) ? r->outcome.seqno
-                                                                                  : 0;
+    return r->kind == LS_RECORD_KIND_OUTCOME && ls_outcome_is_failure(r->outcome.kind)
+               ? r->outcome.seqno
+               : 0;
 }
 
 bool ls_discarded_failed_on_origin(const struct ls_discarded_log *log,
@@ -230,17 +231,17 @@ static enum ls_rc copy_parts(struct scan *s, struct ls_discarded_commit *c, stru
 static enum ls_rc copy_clearances(struct scan *s, int64_t seqno, struct ls_log_copy *to,
                                   struct ls_error *err)
 {
-    const struct ls_result *r = &s->record;
+    const struct ls_record *r = &s->record;
     enum ls_rc rc = LS_OK;
 
     while (rc == LS_OK && (rc = ls_log_reader_next(s->reader, &s->entry, err)) == LS_OK) {
         if (!read_record(s)) {
             continue;
         }
-        if (r->kind == LS_RESULT_VOTE && r->vote.is_result && r->vote.seqno == seqno) {
+        if (r->kind == LS_RECORD_KIND_VOTE && r->vote.is_result && r->vote.seqno == seqno) {
             break;
         }
-        if (r->kind == LS_RESULT_CLEARANCE && r->clearance.seqno == seqno) {
+        if (r->kind == LS_RECORD_KIND_CLEARANCE && r->clearance.seqno == seqno) {
             rc = copy_entry(s, to, err);
         }
     }

@@ -7,7 +7,7 @@
 #include "plugin/provider/mariadb/formats/summary.h"
 #include "wsrep/base/error.h"
 
-struct ls_result;
+struct ls_record;
 
 struct ls_discarded_commit {
     int64_t seqno; /* of the write-set that commits */
@@ -24,7 +24,7 @@ struct ls_discarded_log {
 };
 
 /* Returns the seqno on which this record reports an error of its own sender, or 0. */
-int64_t ls_discarded_error_in(const struct ls_result *r);
+int64_t ls_discarded_error_in(const struct ls_record *r);
 
 /* Whether the log has such a report by the process that wrote the commit. Its client then got an
  * error. False also if the log cannot be read. */

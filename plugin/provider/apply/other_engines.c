@@ -172,7 +172,7 @@ static bool lacks_key(void *ctx, const struct ls_row_event *e)
 {
     struct ls_frm frm;
 
-    return ls_frm_read_named(e->schema, e->table, 0, &frm) && frm.is_of_plain_files &&
+    return ls_frm_read_named(e->schema, e->table, 0, &frm) && frm.has_local_row_files &&
            (frm.traits & (LS_TRAIT_PRIMARY_KEY | LS_TRAIT_SEQUENCE)) == 0;
 }
 
@@ -242,7 +242,7 @@ static bool is_leftover(void *ctx, const struct ls_row_event *e)
         return l->without_key;
     }
     name_table(name, e);
-    return ls_frm_read_named(e->schema, e->table, 0, &frm) && frm.is_of_plain_files &&
+    return ls_frm_read_named(e->schema, e->table, 0, &frm) && frm.has_local_row_files &&
            (frm.traits & LS_TRAIT_SEQUENCE) == 0 && strlen(l->changed) < sizeof(l->changed) - 1 &&
            strstr(l->changed, name) == NULL;
 }

@@ -205,7 +205,7 @@ static void order(struct ls_provider *p, const struct ls_vote *vote)
     if (e != NULL) {
         bool fits = ls_vote_encode(vote, &w);
         LS_ASSERT(fits);
-        ls_engine_submit_control(e, LS_ENTRY_VOTE, buf, (size_t)(w.pos - buf));
+        ls_engine_submit_control(e, LS_ENTRY_RECORD, buf, (size_t)(w.pos - buf));
         ls_node_drop_engine(p);
     }
 }
@@ -333,7 +333,8 @@ static bool writer_is_awaited(const struct ls_provider *p, const struct ls_votin
 static bool may_overrule(const struct ls_provider *p, const struct ls_voting *own)
 {
     const struct ls_votes *all = &p->apply->votes;
-    struct ls_ballot_standing s = {.asked_us = own->since_us, .unproven = all->recovery_index != 0};
+    struct ls_ballot_prospects s = {.asked_us = own->since_us,
+                                    .unproven = all->recovery_index != 0};
 
     for (size_t i = 0; i < all->count; i++) {
         s.unjudged = s.unjudged || (all->held[i].decided && !all->held[i].compared);

@@ -58,7 +58,7 @@ static void await_disks(struct ls_provider *p, struct ls_engine *e, const struct
     if (e == NULL || !ls_engine_await_everywhere(e, trx->index)) {
         atomic_fetch_add(&p->counters.managed_syncs, 1);
         ls_node_storage_sync(p);
-    } else if (trx->plan.awaits_appliers && ls_engine_give_head_start(e, trx->seqno, since_us)) {
+    } else if (trx->plan.awaits_appliers && ls_engine_await_appliers(e, trx->seqno, since_us)) {
         atomic_fetch_add(&p->counters.applier_waits, 1);
     }
 }

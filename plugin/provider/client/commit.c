@@ -297,7 +297,7 @@ static wsrep_status_t certify(struct ls_provider *p, struct ls_trx *trx, wsrep_c
     if (ls_table_fence_refuses_commit(p, trx, fragment, ls_client_replace_table())) {
         return WSREP_TRX_FAIL;
     }
-    if ((flags & LS_WS_TRX_END) != 0 && !ls_source_position_mark(trx->builder)) {
+    if ((flags & LS_WS_TRX_END) != 0 && !ls_source_position_attach(trx->builder)) {
         return WSREP_CONN_FAIL;
     }
     trx->conn = conn;

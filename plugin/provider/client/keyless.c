@@ -115,8 +115,9 @@ bool ls_keyless_may_send(struct ls_provider *p, struct ls_trx *trx, bool commits
         if (use == LS_USE_READS || (use == LS_USE_WRITES && commits)) {
             continue;
         }
-        may_send = (use != LS_USE_SCANS || !has_remote_stream(&all, t)) &&
-                   ls_stream_tables_claim(&p->streams.tables, trx->id, parts, use == LS_USE_SCANS);
+        may_send =
+            (use != LS_USE_SCANS || !has_remote_stream(&all, t)) &&
+            ls_stream_tables_acquire(&p->streams.tables, trx->id, parts, use == LS_USE_SCANS);
         if (may_send) {
             add_key(trx, parts, use);
             trx->scan_seen = use == LS_USE_SCANS ? applied : trx->scan_seen;

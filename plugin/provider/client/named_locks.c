@@ -140,13 +140,13 @@ static void release(void *ctx, void *lock, bool is_single)
     struct ls_lock_request *r = lock;
 
     ls_mutex_lock(&l->lock);
-    const uint64_t connection = r->claim.connection;
+    const uint64_t connection = r->bid.connection;
     while (r->pins > 0) {
         ls_cond_wait(&l->progressed, &l->lock);
     }
     ls_lock_requests_end(&l->requests, r);
     const bool waits =
-        (is_single || ls_lock_requests_standing(&l->requests, connection) != LS_LOCK_HOLDER) &&
+        (is_single || ls_lock_requests_ownership(&l->requests, connection) != LS_LOCK_HOLDER) &&
         ls_lock_requests_are_ending(&l->requests, connection);
     ls_locks_unlock(p);
     if (waits) {
@@ -159,7 +159,7 @@ static void release(void *ctx, void *lock, bool is_single)
 /* One call of GET_LOCK(). */
 struct attempt {
     struct wait wait;
-    struct ls_lock_claim claim;      /* that it makes, without an id */
+    struct ls_lock_bid bid;          /* that it makes, without an id */
     struct ls_lock_request *request; /* NULL: it has none now */
     struct ls_lock_pace pace;
 };
@@ -169,7 +169,7 @@ struct attempt {
  * while the mutex is released. */
 static bool is_in_deadlock_with_tables(struct ls_locks *l, const char *name)
 {
-    const struct ls_lock_claim *last = ls_lock_table_blocker(&l->requests.follower.table, name);
+    const struct ls_lock_bid *last = ls_lock_table_blocker(&l->requests.follower.table, name);
     struct ls_lock_request *holder =
         last != NULL ? ls_lock_requests_find(&l->requests, last) : NULL;
 
@@ -193,7 +193,7 @@ static enum outcome check_deadlock(struct attempt *a, int64_t now_us)
         return PENDING;
     }
     w->deadlock_check_us = now_us + DEADLOCK_CHECK_US;
-    return is_in_deadlock_with_tables(w->provider->locks, a->claim.name) ? DEADLOCK : PENDING;
+    return is_in_deadlock_with_tables(w->provider->locks, a->bid.name) ? DEADLOCK : PENDING;
 }
 
 /* Returns the result of the call, if it has one by now. The mutex is held. */
@@ -256,7 +256,7 @@ static enum ls_lock_step next_step(struct attempt *a, bool is_paused, int64_t no
     const struct ls_lock_table *table = &q->follower.table;
 
     if (a->request == NULL &&
-        (q->follower.view.period == 0 || q->follower.knowledge == LS_LOCK_OUT)) {
+        (q->follower.view.transparent_since == 0 || q->follower.knowledge == LS_LOCK_OUT)) {
         return LS_LOCK_STEP_ASK; /* the request ends at once, and never reaches the log */
     }
     struct ls_lock_pace_facts f = {.stage = stage_of(a->request),
@@ -264,16 +264,16 @@ static enum ls_lock_step next_step(struct attempt *a, bool is_paused, int64_t no
                                    .is_paused = is_paused,
                                    .is_table_stale =
                                        q->follower.knowledge != LS_LOCK_KNOWS ||
-                                       ls_lock_requests_are_ending(q, a->claim.connection),
+                                       ls_lock_requests_are_ending(q, a->bid.connection),
                                    .applied = ls_monitor_position(&p->apply_order),
-                                   .needed = ls_lock_table_freed_at(table, a->claim.name)};
+                                   .needed = ls_lock_table_freed_at(table, a->bid.name)};
 
-    a->claim.node = q->follower.self.id;
+    a->bid.node = q->follower.self.id;
     if (f.stage == LS_LOCK_STAGE_GRANTED) {
         f.needed = a->request->freed_at;
-    } else if (ls_lock_table_holder(table, a->claim.name) != NULL) {
+    } else if (ls_lock_table_holder(table, a->bid.name) != NULL) {
         f.needed = atomic_load(&p->delivered_seqno);
-        f.is_in_vain = a->claim.kind == LS_LOCK_TRY || ls_lock_table_closes_cycle(table, &a->claim);
+        f.is_in_vain = a->bid.kind == LS_LOCK_TRY || ls_lock_table_closes_cycle(table, &a->bid);
     }
     return ls_lock_pace_step(&a->pace, &f);
 }
@@ -311,7 +311,7 @@ static enum outcome advance(struct attempt *a)
 
     ls_mutex_lock(&p->locks->lock);
     const int64_t now_us = ls_clock_us();
-    a->claim.kind = now_us < a->wait.holder_until_us ? LS_LOCK_WAIT : LS_LOCK_TRY;
+    a->bid.kind = now_us < a->wait.holder_until_us ? LS_LOCK_WAIT : LS_LOCK_TRY;
     const enum ls_lock_stage judged = stage_of(a->request);
     const enum outcome outcome = judge(a, now_us); /* which may release the mutex meanwhile */
     const enum ls_lock_stage stage = stage_of(a->request);
@@ -328,7 +328,7 @@ static enum outcome advance(struct attempt *a)
     ls_mutex_unlock(&p->locks->lock);
 
     if (step == LS_LOCK_STEP_ASK) {
-        a->request = begin(p, a->claim.name, a->claim.kind);
+        a->request = begin(p, a->bid.name, a->bid.kind);
         return PENDING;
     }
     if (step == LS_LOCK_STEP_WITHDRAW) {
@@ -354,9 +354,9 @@ static enum outcome await_result(struct attempt *a)
  * it finds the lock held. */
 static enum outcome ask_cluster(const struct wait *w, const char *name, void **lock)
 {
-    struct attempt a = {.wait = *w, .claim.connection = w->connection};
+    struct attempt a = {.wait = *w, .bid.connection = w->connection};
 
-    ls_text_copy(a.claim.name, sizeof(a.claim.name), name);
+    ls_text_copy(a.bid.name, sizeof(a.bid.name), name);
     ls_server_wait_begin();
     enum outcome outcome = await_result(&a);
     if (outcome == BUSY) {
@@ -386,7 +386,7 @@ static enum ls_named_result acquire(void *ctx, const char *name, bool has_it, do
     struct wait w = plan_wait(ctx, *timeout_s > 0 ? (int64_t)(*timeout_s * 1e6) : 0);
     enum outcome outcome;
 
-    if (ls_locks_standing(ctx, w.connection) == LS_LOCK_FORMER_HOLDER) {
+    if (ls_locks_ownership(ctx, w.connection) == LS_LOCK_FORMER_HOLDER) {
         outcome = NO_QUORUM;
     } else if (has_it) {
         outcome = HELD;
@@ -409,7 +409,7 @@ static void *adopt(void *ctx, const char *name)
 
 /* ---- reading ---- */
 
-static unsigned long shown_id(const struct ls_lock_follower *f, const struct ls_lock_claim *holder,
+static unsigned long shown_id(const struct ls_lock_follower *f, const struct ls_lock_bid *holder,
                               uint64_t own)
 {
     const unsigned long remote = REMOTE_ID_BASE + holder->connection % REMOTE_IDS;
@@ -451,7 +451,7 @@ static enum outcome read_at(struct wait *w, uint64_t index, const char *name, un
     if (f->knowledge == LS_LOCK_OUT) {
         outcome = NO_QUORUM;
     } else if (f->knowledge == LS_LOCK_KNOWS && atomic_load(&l->delivered) >= index) {
-        const struct ls_lock_claim *holder = ls_lock_table_holder(&f->table, name);
+        const struct ls_lock_bid *holder = ls_lock_table_holder(&f->table, name);
         *id = holder != NULL ? shown_id(f, holder, w->connection) : 0;
         outcome = HELD;
     } else if (ls_clock_us() >= w->node_until_us) {
@@ -489,7 +489,7 @@ static bool find_held(void *ctx, char *name, size_t size)
     ls_mutex_lock(&l->lock);
     const struct ls_lock_request *r = ls_lock_requests_held_by(&l->requests, connection);
     if (r != NULL) {
-        ls_text_copy(name, size, r->claim.name);
+        ls_text_copy(name, size, r->bid.name);
     }
     ls_mutex_unlock(&l->lock);
     return r != NULL;
@@ -516,7 +516,7 @@ static bool is_on(void *ctx)
     struct ls_locks *l = ((struct ls_provider *)ctx)->locks;
 
     ls_mutex_lock(&l->lock);
-    const bool on = l->requests.follower.view.period != 0;
+    const bool on = l->requests.follower.view.transparent_since != 0;
     ls_mutex_unlock(&l->lock);
     return on;
 }

@@ -5,7 +5,7 @@
 #include "plugin/provider/client/cascade_times.h"
 #include "plugin/provider/client/cut_texts.h"
 #include "plugin/provider/client/fill_values.h"
-#include "plugin/provider/client/stream_claims.h"
+#include "plugin/provider/client/stream_keys.h"
 #include "plugin/provider/client/unsafe_writes.h"
 #include "plugin/provider/mariadb/hooks/generated_ids.h"
 #include "plugin/provider/mariadb/server/applier_faults.h"
@@ -41,7 +41,7 @@ struct walk {
     bool leaves_innodb;
     bool may_repeat_ids, inserts_repeatable_ids; /* the first is the transaction's */
     struct ls_fill_set *removed, filled;
-    struct ls_stream_claims claims;
+    struct ls_stream_keys stream_keys;
 };
 
 static void add_event(void *ctx, const struct ls_row_event *e)
@@ -73,7 +73,8 @@ static void add_event(void *ctx, const struct ls_row_event *e)
                                          .skips_unique_checks = e->skips_unique_checks,
                                          .text_keys = ls_cut_texts_of_event(&w->traits, e)};
     ls_order_add(&w->order, &w->traits, &write);
-    ls_stream_claims_add(&w->claims, (struct ls_piece[]){e->schema, e->table}, &w->traits, &write);
+    ls_stream_keys_add(&w->stream_keys, (struct ls_piece[]){e->schema, e->table}, &w->traits,
+                       &write);
     ls_fill_values_of_event(&w->traits, e, &write, w->removed, &w->filled);
     if (w->filled.count > FILLS_HELD_MAX) { /* only their tables would be sent */
         ls_fill_set_finish(&w->filled, LS_FILLS_SENT_MAX);
@@ -114,12 +115,12 @@ static enum ls_rc complete(struct ls_provider *p, struct ls_trx *trx, struct wal
     ls_fill_set_finish(w->removed, SIZE_MAX);
     trx->ids_seen = trx->id_tables.count > 0 ? ls_monitor_position(&p->apply_order) : 0;
     if (ls_node_fills_missed(p, trx) || ls_generated_ids_are_overtaken(&trx->id_tables, trx->id) ||
-        (trx->may_repeat_ids && !ls_generated_ids_are_of_period(trx->id))) {
+        (trx->may_repeat_ids && !ls_generated_ids_began_after_switch(trx->id))) {
         atomic_fetch_add(&p->counters.local_cert_failures, 1);
         return LS_E_BUSY;
     }
-    if (w->claims.rc != LS_OK) {
-        return w->claims.rc;
+    if (w->stream_keys.rc != LS_OK) {
+        return w->stream_keys.rc;
     }
     const enum ls_rc rc = w->order.removes ? ls_cascade_times_add(trx) : LS_OK;
     return rc == LS_OK ? add_fills(trx->builder, &w->filled) : rc;
@@ -151,12 +152,12 @@ enum ls_rc ls_ordering_decide(struct ls_provider *p, struct ls_trx *trx, uint32_
     struct walk w = {.order = ls_order_begin(&facts),
                      .may_repeat_ids = trx->may_repeat_ids,
                      .removed = &trx->rows.removed,
-                     .claims = ls_stream_claims_begin(p, trx, *flags)};
+                     .stream_keys = ls_stream_keys_begin(p, trx, *flags)};
     const bool only_rows = ls_table_writes_each(ls_ws_ordered_data(trx->builder), add_event, &w);
 
     if (facts.is_flagged && w.order.removes) {
         ls_fill_values_of_cascades(&trx->rows, w.removed, w.changes_referenced ? &w.filled : NULL);
-        ls_stream_claims_add_cascades(&w.claims, w.changes_referenced);
+        ls_stream_keys_add_cascades(&w.stream_keys, w.changes_referenced);
     }
     *flags |= w.order.alone || !only_rows ? LS_WS_PA_UNSAFE : 0;
     trx->needs_sync |= w.needs_sync || !only_rows;

@@ -12,7 +12,7 @@ struct ls_trx;
 
 /* Checks a write-set that has all its rows, and records how it must be ordered: may add
  * LS_WS_PA_UNSAFE to the server's *flags, sets trx->needs_sync, and adds the keys of
- * stream_claims.h.
+ * stream_keys.h.
  *
  * Returns LS_E_INTERRUPTED if the other nodes could not apply it; the client's error will say why.
  * Returns LS_E_BUSY if it may have missed a concurrent child or repeated a generated id, and must

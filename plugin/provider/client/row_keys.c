@@ -101,7 +101,7 @@ static enum ls_rc add_row(struct ls_provider *p, struct ls_trx *trx, struct ls_r
     if (!ls_table_traits_get_index(key->parts[SCHEMA], key->parts[TABLE], index_number, &traits,
                                    &key->shape)) {
         log_unread(p, key->parts);
-        return ls_row_key_claim_table(trx->builder, key);
+        return ls_row_key_exclude_table(trx->builder, key);
     }
     if (key->type >= LS_KEY_UPDATE) {
         if (ls_table_has(&traits, LS_TRAIT_BY_TRANSACTION) && refuses_unlogged()) {

@@ -74,7 +74,7 @@ static void send_report(struct job *j, struct ls_sequence_report r)
     j->part.rows_sent += r.kind == LS_SEQUENCE_ROW;
     ls_sequence_report_encode(&r, bytes);
     if (e != NULL) {
-        (void)ls_engine_submit_control(e, LS_ENTRY_VOTE, bytes, sizeof(bytes));
+        (void)ls_engine_submit_control(e, LS_ENTRY_RECORD, bytes, sizeof(bytes));
         ls_node_drop_engine(j->rows->p);
     }
 }
@@ -82,14 +82,14 @@ static void send_report(struct job *j, struct ls_sequence_report r)
 static void report_row(void *job, struct ls_sequence *s)
 {
     struct job *j = job;
-    struct ls_turn t;
+    struct ls_sequence_use u;
 
-    j->must_repeat = !ls_turn_begin(&t, j->rows->p, s);
+    j->must_repeat = !ls_sequence_use_begin(&u, j->rows->p, s);
     if (!j->must_repeat) {
-        ls_turn_read(&t);
+        ls_sequence_use_read(&u);
         send_report(j, (struct ls_sequence_report){
-                           .kind = LS_SEQUENCE_ROW, .name = t.slot->name, .mark = t.mark});
-        ls_turn_end(&t);
+                           .kind = LS_SEQUENCE_ROW, .name = u.slot->name, .ceiling = u.ceiling});
+        ls_sequence_use_end(&u);
     }
 }
 
@@ -97,20 +97,20 @@ static void raise_other_rows(void *job, struct ls_sequence *s)
 {
     struct job *j = job;
     struct ls_sequences *all = j->rows->p->sequences;
-    struct ls_turn t;
+    struct ls_sequence_use u;
 
-    j->must_repeat = !ls_turn_begin(&t, j->rows->p, s);
+    j->must_repeat = !ls_sequence_use_begin(&u, j->rows->p, s);
     if (j->must_repeat) {
         return;
     }
-    ls_turn_read(&t);
+    ls_sequence_use_read(&u);
     ls_mutex_lock(&all->lock);
-    const bool is_ahead = ls_exchange_must_raise(&all->exchange, &t.slot->reported, t.mark);
+    const bool is_ahead = ls_exchange_must_raise(&all->exchange, &u.slot->reported, u.ceiling);
     ls_mutex_unlock(&all->lock);
-    j->must_repeat =
-        is_ahead && ls_reservation_order(&t, t.mark, (struct ls_reservation){.until = t.mark}) !=
-                        LS_REQUEST_PASSED;
-    ls_turn_end(&t);
+    j->must_repeat = is_ahead && ls_reservation_order(
+                                     &u, u.ceiling, (struct ls_reservation){.until = u.ceiling}) !=
+                                     LS_REQUEST_PASSED;
+    ls_sequence_use_end(&u);
 }
 
 static char *put_name(char *out, const struct ls_piece name[2])
@@ -178,7 +178,7 @@ static enum ls_exchange_step next_step(struct job *j)
 {
     struct ls_sequences *all = j->rows->p->sequences;
     const bool are_rows_final =
-        ls_transparent_since() == j->part.since && !ls_sequence_values_are_drawn_plainly();
+        ls_transparent_since() == j->part.since && !ls_sequence_values_are_drawn_locally();
 
     if (!is_wanted(j)) {
         return LS_EXCHANGE_END;

@@ -1,6 +1,6 @@
 /* The server's own function still produces each result, so PREVIOUS VALUE and errors are its own.
  *
- * It returns a value only below the mark in this node's row. The applier raises that. If it is
+ * It returns a value only below the ceiling in this node's row. The applier raises that. If it is
  * late, the session has the server do it, as without the switch. */
 #include "plugin/provider/client/sequence_values.h"
 
@@ -24,7 +24,7 @@
 #define LOSSES_MAX 64
 
 struct draw {
-    struct ls_turn turn;
+    struct ls_sequence_use use;
     unsigned losses, failures;
 };
 
@@ -96,72 +96,72 @@ static bool may_go_on(struct draw *d, enum ls_request_state answer)
 
 /* Has the server raise the row by its cache, and discards the value. False: it has raised an error,
  * as when the sequence has run out, or needs no value. */
-static bool raise_row(struct ls_turn *t)
+static bool raise_row(struct ls_sequence_use *u)
 {
-    uint64_t round = t->state.round, next = t->state.mark;
+    uint64_t round = u->state.round, next = u->state.ceiling;
 
-    if (ls_sequence_call_at(t->sequence, &round, &next) != LS_SEQUENCE_CALLED) {
+    if (ls_sequence_call_at(u->sequence, &round, &next) != LS_SEQUENCE_CALLED) {
         return false;
     }
-    const struct ls_sequence_state after = ls_sequence_read(t->sequence);
+    const struct ls_sequence_state after = ls_sequence_read(u->sequence);
     return ls_session_error() == 0 &&
-           ls_point_is_before(t->mark, ls_turn_point(t, after.round, after.mark));
+           ls_point_is_before(u->ceiling, ls_sequence_use_point(u, after.round, after.ceiling));
 }
 
 /* Orders a reservation for more values. Returns false when the call of NEXTVAL is over. */
 static bool reserve(struct draw *d)
 {
-    struct ls_turn *t = &d->turn;
+    struct ls_sequence_use *u = &d->use;
     struct ls_point from, beyond;
 
-    if (!ls_ranges_start(&t->course, t->mark, &from)) {
-        return raise_row(t);
+    if (!ls_ranges_start(&u->definition, u->ceiling, &from)) {
+        return raise_row(u);
     }
-    if (ls_replica_refuses_write(t->p)) {
+    if (ls_replica_refuses_write(u->p)) {
         return false;
     }
-    ls_mutex_lock(&t->p->sequences->lock);
-    const struct ls_point unseen = ls_ranges_unseen(&t->slot->reserved, t->last_seen);
-    const uint64_t count = ls_ranges_count(&t->course, t->slot->sessions, d->losses);
-    ls_mutex_unlock(&t->p->sequences->lock);
-    if (ls_ranges_start(&t->course, ls_point_later(t->mark, unseen), &beyond)) {
+    ls_mutex_lock(&u->p->sequences->lock);
+    const struct ls_point unseen = ls_ranges_unseen(&u->slot->reserved, u->last_seen);
+    const uint64_t count = ls_ranges_count(&u->definition, u->slot->sessions, d->losses);
+    ls_mutex_unlock(&u->p->sequences->lock);
+    if (ls_ranges_start(&u->definition, ls_point_later(u->ceiling, unseen), &beyond)) {
         from = beyond;
     }
-    const struct ls_reservation r = {.until = ls_ranges_until(&t->course, from, count)};
-    return may_go_on(d, ls_reservation_order(t, from, r));
+    const struct ls_reservation r = {.until = ls_ranges_until(&u->definition, from, count)};
+    return may_go_on(d, ls_reservation_order(u, from, r));
 }
 
-static bool peek(const struct ls_turn *t, struct ls_point *value)
+static bool peek(const struct ls_sequence_use *u, struct ls_point *value)
 {
-    ls_mutex_lock(&t->p->sequences->lock);
-    const bool has = ls_ranges_peek(&t->course, &t->slot->range, value);
-    ls_mutex_unlock(&t->p->sequences->lock);
+    ls_mutex_lock(&u->p->sequences->lock);
+    const bool has = ls_ranges_peek(&u->definition, &u->slot->range, value);
+    ls_mutex_unlock(&u->p->sequences->lock);
     return has;
 }
 
 /* Takes one step towards a value. Returns false when the call of NEXTVAL is over. */
 static bool draw(struct draw *d)
 {
-    struct ls_turn *t = &d->turn;
+    struct ls_sequence_use *u = &d->use;
     struct ls_point value;
 
-    ls_turn_read(t);
-    if (!peek(t, &value)) {
-        if (ls_transparent_is_on() && is_innodb(t->sequence)) {
+    ls_sequence_use_read(u);
+    if (!peek(u, &value)) {
+        if (ls_transparent_is_on() && is_innodb(u->sequence)) {
             return reserve(d);
         }
-        ls_sequence_values_leave(t->sequence);
+        ls_sequence_values_leave(u->sequence);
         return false;
     }
-    if (!ls_point_is_before(value, t->mark)) { /* the applier is late */
-        return raise_row(t);
+    if (!ls_point_is_before(value, u->ceiling)) { /* the applier is late */
+        return raise_row(u);
     }
-    const enum ls_sequence_call how =
-        ls_sequence_hand_out(t->sequence, t->state.stamp, value.round, ls_turn_value(t, value));
+    const enum ls_sequence_call how = ls_sequence_hand_out(u->sequence, u->state.stamp, value.round,
+                                                           ls_sequence_use_value(u, value));
     if (how == LS_SEQUENCE_CALLED) {
-        ls_mutex_lock(&t->p->sequences->lock);
-        ls_ranges_skip(&t->slot->range, (struct ls_point){value.round, value.at + 1});
-        ls_mutex_unlock(&t->p->sequences->lock);
+        ls_mutex_lock(&u->p->sequences->lock);
+        ls_ranges_skip(&u->slot->range, (struct ls_point){value.round, value.at + 1});
+        ls_mutex_unlock(&u->p->sequences->lock);
     }
     return how == LS_SEQUENCE_NOT_CALLED;
 }
@@ -173,44 +173,45 @@ static void next_value(void *provider, struct ls_sequence *s)
     if (!await_members(provider)) {
         return;
     }
-    if (!ls_turn_begin(&d.turn, provider, s)) {
+    if (!ls_sequence_use_begin(&d.use, provider, s)) {
         ls_isolation_fail();
         return;
     }
     while (draw(&d)) {
     }
-    ls_turn_end(&d.turn);
+    ls_sequence_use_end(&d.use);
 }
 
 /* Carries out SETVAL. The server evaluates it against this node's next value. A reservation then
  * makes all nodes skip the values before the resulting next value, even if that has not moved here:
  * their ranges may lie before the given value. */
-static void set_in_turn(struct draw *d)
+static void set_while_in_use(struct draw *d)
 {
-    struct ls_turn *t = &d->turn;
+    struct ls_sequence_use *u = &d->use;
     struct ls_point before;
 
-    ls_turn_read(t);
-    const bool has_range = peek(t, &before);
-    uint64_t round = has_range ? before.round : t->state.round;
-    uint64_t next = has_range ? ls_turn_value(t, before) : t->state.mark;
-    if (ls_sequence_call_at(t->sequence, &round, &next) != LS_SEQUENCE_CALLED ||
+    ls_sequence_use_read(u);
+    const bool has_range = peek(u, &before);
+    uint64_t round = has_range ? before.round : u->state.round;
+    uint64_t next = has_range ? ls_sequence_use_value(u, before) : u->state.ceiling;
+    if (ls_sequence_call_at(u->sequence, &round, &next) != LS_SEQUENCE_CALLED ||
         ls_session_error() != 0) {
         return;
     }
-    const struct ls_point floor = ls_turn_point(t, round, next);
-    ls_mutex_lock(&t->p->sequences->lock);
-    struct ls_range *range = &t->slot->range;
+    const struct ls_point floor = ls_sequence_use_point(u, round, next);
+    ls_mutex_lock(&u->p->sequences->lock);
+    struct ls_range *range = &u->slot->range;
     if (range->round == floor.round && range->next < floor.at && floor.at <= range->end) {
         range->next = floor.at; /* which need not be a whole number of steps further */
     }
-    ls_mutex_unlock(&t->p->sequences->lock);
+    ls_mutex_unlock(&u->p->sequences->lock);
 
     enum ls_request_state answer;
     do {
-        ls_turn_read(t);
-        const struct ls_reservation r = {.until = ls_point_later(t->mark, floor), .floor = floor};
-        answer = ls_reservation_order(t, r.until, r);
+        ls_sequence_use_read(u);
+        const struct ls_reservation r = {.until = ls_point_later(u->ceiling, floor),
+                                         .floor = floor};
+        answer = ls_reservation_order(u, r.until, r);
     } while (answer != LS_REQUEST_PASSED && may_go_on(d, answer));
 }
 
@@ -222,11 +223,11 @@ static void set_value(void *provider, struct ls_sequence *s)
         ls_sequence_values_leave(s);
     } else if (ls_replica_refuses_write(provider)) {
         return;
-    } else if (!ls_turn_begin(&d.turn, provider, s)) {
+    } else if (!ls_sequence_use_begin(&d.use, provider, s)) {
         ls_isolation_fail();
     } else {
-        set_in_turn(&d);
-        ls_turn_end(&d.turn);
+        set_while_in_use(&d);
+        ls_sequence_use_end(&d.use);
     }
 }
 

@@ -64,7 +64,7 @@ static void before_send(struct ls_submission *s)
     if (trx->ids_seen < seen && ls_generated_ids_are_overtaken(&trx->id_tables, trx->id)) {
         seen = trx->ids_seen; /* so that certification compares the ids */
     }
-    if (trx->may_repeat_ids && !ls_generated_ids_are_of_period(trx->id)) {
+    if (trx->may_repeat_ids && !ls_generated_ids_began_after_switch(trx->id)) {
         seen = LS_WS_NOTHING_SEEN;
     }
     if (atomic_load(&p->state.inconsistent)) { /* seqnos advance, but nothing is applied */
@@ -72,7 +72,7 @@ static void before_send(struct ls_submission *s)
     }
     /* A session that has lost a lock must not commit, by rule 66 (named locks). This is checked
      * after the position was read, which may include the node's return. */
-    if (ls_locks_standing(p, trx->conn) == LS_LOCK_FORMER_HOLDER) {
+    if (ls_locks_ownership(p, trx->conn) == LS_LOCK_FORMER_HOLDER) {
         seen = LS_WS_NOTHING_SEEN;
     }
     ls_ws_patch_last_seen(trx->builder, seen);
@@ -175,24 +175,24 @@ static uint32_t ids_flag(struct ls_provider *p, const struct ls_trx *trx)
     if (!trx->may_repeat_ids || ls_node_format(p) < LS_FORMAT_TRANSPARENT) {
         return 0;
     }
-    return ls_generated_ids_period_is_on() ? LS_WS_IDS_ON : LS_WS_IDS_OFF;
+    return ls_generated_ids_switch_is_on() ? LS_WS_IDS_ON : LS_WS_IDS_OFF;
 }
 
-static void mark_unlogged(struct ls_trx *trx, uint32_t flags)
+static void flag_unlogged(struct ls_trx *trx, uint32_t flags)
 {
     const struct ls_piece events = ls_ws_ordered_data(trx->builder);
 
     trx->unlogged = (flags & (LS_WS_ISOLATION | LS_WS_CHANGE | LS_WS_ROLLBACK)) == 0 &&
                     !ls_binlog_session_logs();
     if (trx->unlogged && ls_events_are_whole(events.data, events.len)) {
-        ls_unlogged_mark((void *)events.data, events.len);
+        ls_unlogged_set_flag((void *)events.data, events.len);
     }
 }
 
 /* Whether it is a whole transaction, of a session without a named lock. Only those may be held for
  * a beat, by rule 69 (beats). Any other write-set keeps further sessions waiting behind it, as an
  * early commit does. */
-static bool is_plain_commit(uint32_t flags)
+static bool may_wait_for_beat(uint32_t flags)
 {
     const uint32_t whole = LS_WS_TRX_START | LS_WS_TRX_END;
     const uint32_t harmless = LS_WS_PA_UNSAFE | LS_WS_IMPLICIT_DEPS | LS_WS_STRICT_ON |
@@ -203,7 +203,7 @@ static bool is_plain_commit(uint32_t flags)
 
 static void prepare(struct ls_provider *p, struct ls_trx *trx, uint32_t flags, uint64_t trx_id)
 {
-    const bool is_holder = ls_locks_standing(p, trx->conn) != LS_LOCK_NO_HOLDER;
+    const bool is_holder = ls_locks_ownership(p, trx->conn) != LS_LOCK_NO_HOLDER;
     struct ls_ws_header header = {
         .flags =
             flags | strict_mode_flag(p, flags) | ids_flag(p, trx) | (is_holder ? LS_WS_HOLDER : 0),
@@ -215,7 +215,7 @@ static void prepare(struct ls_provider *p, struct ls_trx *trx, uint32_t flags, u
 
     _Static_assert(LS_WS_PIECES <= sizeof(trx->sub.pieces) / sizeof(trx->sub.pieces[0]),
                    "an encoded write-set fits into a submission");
-    mark_unlogged(trx, flags);
+    flag_unlogged(trx, flags);
     trx->flags = flags;
     trx->provider = p;
     memset(&trx->sub, 0, sizeof(trx->sub));
@@ -224,7 +224,7 @@ static void prepare(struct ls_provider *p, struct ls_trx *trx, uint32_t flags, u
     trx->sub.entry_type = LS_ENTRY_WRITESET;
     trx->sub.open_transactions = ls_trx_count(&p->client->trxs);
     trx->sub.early = ls_answer_may_commit_early(p, trx);
-    trx->sub.may_wait = is_plain_commit(header.flags) && !trx->sub.early;
+    trx->sub.may_wait = may_wait_for_beat(header.flags) && !trx->sub.early;
     trx->sub.before_send = before_send;
     trx->sub.copied = copied;
     trx->sub.rejected = rejected;

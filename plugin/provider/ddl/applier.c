@@ -2,7 +2,7 @@
  * as one that does nothing. */
 #include "plugin/provider/ddl/applier.h"
 
-#include "plugin/provider/ddl/build/fence.h"
+#include "plugin/provider/ddl/build/guard.h"
 #include "plugin/provider/ddl/mark.h"
 #include "plugin/provider/ddl/report.h"
 #include "plugin/provider/ddl/session_settings.h"
@@ -196,7 +196,7 @@ bool ls_remote_toi_decide(struct ls_provider *p, void *recv_ctx, const struct ls
     t->finishes = next == LS_NEXT_EXECUTE && (view->header.flags & LS_WS_BUILT) != 0;
     t->skipped = next == LS_NEXT_SKIP || t->builds;
     if (next != LS_NEXT_SKIP && !t->finishes) {
-        ls_build_fence_yield_to_statement(p, t->run.note, t->run.events);
+        ls_build_guard_yield_to_statement(p, t->run.note, t->run.events);
     }
     const char *text = next == LS_NEXT_EXECUTE || t->builds ? NULL
                        : next == LS_NEXT_DROP               ? drop

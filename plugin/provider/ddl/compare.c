@@ -135,7 +135,7 @@ static void send_due(struct ls_provider *p)
         more = ls_comparisons_write(&s->all, &w, now_us);
         ls_mutex_unlock(&s->lock);
         if (more) { /* one that is lost is repeated */
-            (void)ls_engine_submit_control(e, LS_ENTRY_VOTE, bytes, (size_t)(w.pos - bytes));
+            (void)ls_engine_submit_control(e, LS_ENTRY_RECORD, bytes, (size_t)(w.pos - bytes));
         }
     }
     ls_node_drop_engine(p);

@@ -15,7 +15,7 @@
 #include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/table_cache.h"
-#include "plugin/provider/node/event_fence.h"
+#include "plugin/provider/node/event_mutex.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/replica.h"
@@ -68,7 +68,7 @@ static void act(struct ls_provider *p, int64_t seqno, bool abandoned,
 
     if (e != NULL) {
         ls_clearance_encode(&(struct ls_clearance){seqno, a->says}, bytes);
-        ls_engine_submit_control(e, LS_ENTRY_VOTE, bytes, sizeof(bytes));
+        ls_engine_submit_control(e, LS_ENTRY_RECORD, bytes, sizeof(bytes));
         ls_node_drop_engine(p);
     }
     if (a->leaves) {
@@ -154,7 +154,7 @@ void ls_ddl_gap(struct ls_provider *p)
         struct ls_ddl *d = &p->apply->ddls.at[i];
         d->build = LS_BUILD_NONE; /* its end may be in the gap */
         needed = needed || d->left_open ||
-                 (d->state <= LS_CLEARANCE_CLAIMED && applied >= 0 && d->seqno > applied);
+                 (d->state <= LS_CLEARANCE_CONFIRMED && applied >= 0 && d->seqno > applied);
     }
     ls_mutex_unlock(&p->lock);
     if (needed) {
@@ -179,7 +179,7 @@ static void read_ahead(struct ls_provider *p, int64_t seqno, uint64_t *index)
     }
     ls_engine_get_stats(e, &stats);
     while (*index < stats.commit_index && ls_log_get(ls_engine_log(e), *index + 1, &entry, &pin)) {
-        bool found = entry.type == LS_ENTRY_VOTE &&
+        bool found = entry.type == LS_ENTRY_RECORD &&
                      ls_clearance_decode(entry.payload, entry.size, &c) && c.seqno == seqno;
         ls_log_unpin(pin);
         ++*index;
@@ -355,7 +355,7 @@ void ls_ddl_run_prepare(struct ls_provider *p, struct ls_ddl_run *r, bool compar
 
 void ls_ddl_run_begin(struct ls_provider *p, const struct ls_ddl_run *r)
 {
-    ls_event_fence_begin_statement(r->seqno, r->events.ptr, r->events.len);
+    ls_event_mutex_begin_statement(r->seqno, r->events.ptr, r->events.len);
     ls_sorted_begin_statement(&r->events, &r->note);
     if (r->uses_table) {
         ls_replacements_meet(p, r->seqno, r->note.ptr, r->note.len, false);
@@ -451,7 +451,7 @@ enum ls_ddl_next ls_ddl_run_end(struct ls_provider *p, struct ls_ddl_run *r,
     end.ending.unsure |= may_have_failed;
     ls_table_cache_end_statement();
     ls_sorted_end_statement();
-    ls_event_fence_end_statement();
+    ls_event_mutex_end_statement();
     if (!r->marked && r->before.first_exists && read_definitions(p, r).first != r->before.first) {
         r->marked = true; /* the table was dropped meanwhile, without replication */
         ls_ddl_mark_begin(p, r->seqno, LS_FINGERPRINT_NONE);

@@ -263,7 +263,7 @@ void ls_outcome_send_due(struct ls_provider *p)
            !atomic_load(&p->state.inconsistent) &&
            ls_outcomes_next_due(&p->apply->outcomes, applied, now_us, &o)) {
         ls_mutex_unlock(&p->lock);
-        ls_engine_submit_control(e, LS_ENTRY_VOTE, bytes, ls_outcome_encode(&o, bytes));
+        ls_engine_submit_control(e, LS_ENTRY_RECORD, bytes, ls_outcome_encode(&o, bytes));
         ls_mutex_lock(&p->lock);
     }
     int64_t unlogged = ls_outcomes_first_unlogged(&p->apply->outcomes);

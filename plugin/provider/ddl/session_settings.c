@@ -159,7 +159,7 @@ static void adapt_text(const struct ls_innodb *innodb, struct events *e, struct 
     revise(&d, restore_clauses(&d.text, &d.next_len));
     revise(&d, reword(&d.text, &d.next_len));
     revise(&d, add_settings(innodb, &d.text, &d.next_len));
-    revise(&d, ls_exempt_mark_trusted(&d.text, &d.next_len));
+    revise(&d, ls_exempt_add_trust_comment(&d.text, &d.next_len));
     if (d.memory != NULL) {
         void *copy =
             ls_rewrite_text(e->bytes, e->size, (struct ls_piece){d.memory, d.text.len}, &size);

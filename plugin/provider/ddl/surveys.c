@@ -124,7 +124,7 @@ void ls_surveys_send(struct ls_provider *p, const struct ls_survey *entry)
 
     if (e != NULL) {
         void *bytes = ls_survey_encode(entry, &size);
-        (void)ls_engine_submit_control(e, LS_ENTRY_VOTE, bytes, size);
+        (void)ls_engine_submit_control(e, LS_ENTRY_RECORD, bytes, size);
         free(bytes);
         ls_node_drop_engine(p);
     }

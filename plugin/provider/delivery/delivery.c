@@ -279,40 +279,40 @@ static void log_malformed(const struct ls_entry *e, const char *cause)
                  (unsigned long long)e->index, cause);
 }
 
-static void deliver_result(struct ls_provider *p, const struct ls_entry *e)
+static void deliver_record(struct ls_provider *p, const struct ls_entry *e)
 {
-    struct ls_result r;
+    struct ls_record r;
 
-    if (!ls_result_decode(e->payload, e->size, &r)) {
-        log_malformed(e, "a vote on a write-set has impossible fields");
+    if (!ls_record_decode(e->payload, e->size, &r)) {
+        log_malformed(e, "a record has an unknown kind or impossible fields");
         return;
     }
     ls_discarded_note_answer(p, e, &r);
     switch (r.kind) {
-    case LS_RESULT_VOTE:
+    case LS_RECORD_KIND_VOTE:
         ls_votes_deliver(p, e, &r.vote);
         break;
-    case LS_RESULT_CLEARANCE:
+    case LS_RECORD_KIND_CLEARANCE:
         ls_ddl_deliver(p, &r.clearance);
         ls_builds_deliver_word(p, &r.clearance);
         ls_deferred_release(p, atomic_load(&p->delivered_seqno));
         break;
-    case LS_RESULT_OUTCOME:
+    case LS_RECORD_KIND_OUTCOME:
         ls_outcome_deliver(p, e, &r.outcome);
         break;
-    case LS_RESULT_DIGESTS:
+    case LS_RECORD_KIND_DIGESTS:
         ls_compare_deliver(p, e, &r.digests);
         break;
-    case LS_RESULT_SURVEY:
+    case LS_RECORD_KIND_SURVEY:
         ls_surveys_deliver(p, e, &r.survey);
         break;
-    case LS_RESULT_SEQUENCE:
+    case LS_RECORD_KIND_SEQUENCE:
         ls_sequences_deliver_report(p, e, &r.sequence);
         break;
-    case LS_RESULT_BUILD:
+    case LS_RECORD_KIND_BUILD:
         ls_builds_deliver_report(p, e, &r.build);
         break;
-    case LS_RESULT_LOCK:
+    case LS_RECORD_KIND_LOCK:
         ls_locks_deliver(p, e, &r.lock);
         break;
     }
@@ -373,8 +373,8 @@ static void deliver_entry(struct ls_provider *p, struct ls_engine *eng, struct l
     case LS_ENTRY_CUT:
         deliver_cut(p, e);
         break;
-    case LS_ENTRY_VOTE:
-        deliver_result(p, e);
+    case LS_ENTRY_RECORD:
+        deliver_record(p, e);
         break;
     default: /* NOOP */
         if (ls_entry_is_filler(e)) {

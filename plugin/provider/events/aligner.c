@@ -9,7 +9,7 @@
 #include "plugin/provider/mariadb/server/scheduled_events.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/transparent.h"
-#include "plugin/provider/node/event_fence.h"
+#include "plugin/provider/node/event_mutex.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
 
@@ -80,15 +80,15 @@ static bool read_events(struct round *r, char *query)
     struct ls_own_session s;
 
     r->count = 0;
-    ls_event_fence_enter();
-    r->news = ls_event_fence_news();
+    ls_event_mutex_lock();
+    r->news = ls_event_read_news();
     bool ok = may_ask(r->p);
     if (ok) {
         ok = ls_own_session_open(&s) &&
              (r->error = ls_own_session_query(&s, query, note_event, r)) == 0;
         ls_own_session_close(&s);
     }
-    ls_event_fence_leave();
+    ls_event_mutex_unlock();
     free(query);
     return ok;
 }
@@ -98,11 +98,11 @@ static bool read_events(struct round *r, char *query)
 static bool change_server(struct round *r, const struct ls_event_facts *e,
                           const struct ls_event_step *step)
 {
-    ls_event_fence_enter();
+    ls_event_mutex_lock();
     const bool ok =
-        may_ask(r->p) && ls_event_fence_news().changes == r->news.changes &&
+        may_ask(r->p) && ls_event_read_news().changes == r->news.changes &&
         (r->error = ls_scheduled_events_align(&e->name, step->status, step->as_of)) == 0;
-    ls_event_fence_leave();
+    ls_event_mutex_unlock();
     return ok;
 }
 
@@ -137,7 +137,7 @@ static bool align(struct round *r)
                                                  .status = e->local,
                                                  .claimed = ls_event_first_claim(e, r->node.now)};
             ok = ls_events_share(r->p, &entry) && ok;
-        } else if (step.marks || step.status != LS_EVENT_STATUS_NONE) {
+        } else if (step.aligns || step.status != LS_EVENT_STATUS_NONE) {
             const bool changed = change_server(r, e, &step);
             if (!changed && (r->error == 0 || ls_local_sql_has_met_lock(r->error))) {
                 return false; /* so would the others, and an applier may be waiting */
@@ -184,7 +184,7 @@ static void log_error(struct memory *m, unsigned error)
 /* A failed round keeps what it has missed, and comes again soon. */
 static void poll_once(struct ls_provider *p, struct memory *m)
 {
-    struct round r = {.p = p, .news = ls_event_fence_news()};
+    struct round r = {.p = p, .news = ls_event_read_news()};
     const bool is_due =
         ls_clock_us() >= m->next_us || r.news.changes != m->changes || atomic_load(&has_dropped);
 

@@ -12,7 +12,7 @@ static bool is_open(const struct ls_event_facts *e)
 
 /* An event that is aligned but not shared has lost its row, and may be enabled on all nodes. While
  * the switch is off, it is therefore skipped. */
-enum ls_event_admission ls_event_admit(const struct ls_event_facts *e,
+enum ls_event_decision ls_event_decide(const struct ls_event_facts *e,
                                        const struct ls_event_node *n)
 {
     if (e->shared != LS_EVENT_STATUS_NONE) {
@@ -78,11 +78,11 @@ struct ls_event_step ls_event_align(const struct ls_event_facts *e, const struct
     }
     if (e->shared == LS_EVENT_ENABLED && catches_up(e, n)) {
         return (struct ls_event_step){
-            .status = LS_EVENT_ENABLED, .as_of = e->due - 1, .marks = true};
+            .status = LS_EVENT_ENABLED, .as_of = e->due - 1, .aligns = true};
     }
     const enum ls_event_status wanted = wanted_status(e);
     if (wanted != e->local) {
-        return (struct ls_event_step){.status = wanted, .as_of = n->now, .marks = true};
+        return (struct ls_event_step){.status = wanted, .as_of = n->now, .aligns = true};
     }
-    return (struct ls_event_step){.marks = !e->is_aligned};
+    return (struct ls_event_step){.aligns = !e->is_aligned};
 }

@@ -44,7 +44,7 @@ struct ls_event_node {
     int64_t disabled_seqno; /* a statement whose DISABLE may be missing from the table; 0: none */
 };
 
-enum ls_event_admission {
+enum ls_event_decision {
     LS_EVENT_SKIP,
     LS_EVENT_RUN_UNSHARED,
     LS_EVENT_SHARE_FIRST,
@@ -53,7 +53,7 @@ enum ls_event_admission {
 
 /* Decides whether an occurrence that this node's scheduler has begun is skipped, runs at once, or
  * must first be shared or claimed. */
-enum ls_event_admission ls_event_admit(const struct ls_event_facts *e,
+enum ls_event_decision ls_event_decide(const struct ls_event_facts *e,
                                        const struct ls_event_node *n);
 
 /* Returns the time up to which an event counts as claimed when it becomes shared. That covers the
@@ -64,7 +64,7 @@ struct ls_event_step {
     bool shares;                 /* the node puts its own status into the table */
     enum ls_event_status status; /* the server gets this one; none: it keeps its own */
     int64_t as_of;               /* and schedules the event as it would have at this time */
-    bool marks;                  /* the event is aligned afterwards */
+    bool aligns;                 /* the event is aligned afterwards */
 };
 
 /* Decides what the aligner does with an event now. All zero: nothing. */

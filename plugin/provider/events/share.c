@@ -6,7 +6,7 @@
 #include "plugin/provider/mariadb/server/local_sql.h"
 #include "plugin/provider/mariadb/server/query_event.h"
 #include "plugin/provider/mariadb/server/server.h"
-#include "plugin/provider/node/event_fence.h"
+#include "plugin/provider/node/event_mutex.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
 #include "plugin/provider/node/writer.h"

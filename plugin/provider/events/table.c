@@ -3,7 +3,7 @@
 #include "plugin/provider/events/table.h"
 
 #include "plugin/provider/mariadb/server/frm_file.h"
-#include "plugin/provider/node/event_fence.h"
+#include "plugin/provider/node/event_mutex.h"
 #include "plugin/sql/rewrite.h"
 
 #include "wsrep/base/assert.h"

@@ -26,8 +26,8 @@ static struct ls_provider *_Atomic served;
 static atomic_uint users;
 static _Thread_local struct ls_event_facts admitted;
 
-static enum ls_event_admission examine(struct ls_provider *p, const struct ls_table_name *name,
-                                       int64_t now)
+static enum ls_event_decision examine(struct ls_provider *p, const struct ls_table_name *name,
+                                      int64_t now)
 {
     const struct ls_event_node node = {.is_writer = ls_events_is_writer(p),
                                        .is_transparent = ls_transparent_is_on()};
@@ -40,7 +40,7 @@ static enum ls_event_admission examine(struct ls_provider *p, const struct ls_ta
     if (!node.is_writer) {
         ls_aligner_note_missed();
     }
-    return admitted.local != LS_EVENT_STATUS_NONE ? ls_event_admit(&admitted, &node)
+    return admitted.local != LS_EVENT_STATUS_NONE ? ls_event_decide(&admitted, &node)
                                                   : LS_EVENT_SKIP;
 }
 
@@ -48,16 +48,16 @@ static enum ls_event_admission examine(struct ls_provider *p, const struct ls_ta
 static enum ls_job_verdict admit_with(struct ls_provider *p, const struct ls_table_name *name)
 {
     const int64_t now = ls_session_seconds();
-    enum ls_event_admission admission = examine(p, name, now);
+    enum ls_event_decision decision = examine(p, name, now);
 
-    if (admission == LS_EVENT_SHARE_FIRST) {
+    if (decision == LS_EVENT_SHARE_FIRST) {
         const struct ls_event_entry entry = {
             .name = admitted.name, .status = LS_EVENT_ENABLED, .claimed = admitted.due - 1};
-        admission = ls_events_share(p, &entry) ? examine(p, name, now) : LS_EVENT_SKIP;
+        decision = ls_events_share(p, &entry) ? examine(p, name, now) : LS_EVENT_SKIP;
     }
-    return admission == LS_EVENT_CLAIM          ? LS_JOB_CLAIM
-           : admission == LS_EVENT_RUN_UNSHARED ? LS_JOB_RUN
-                                                : LS_JOB_SKIP;
+    return decision == LS_EVENT_CLAIM          ? LS_JOB_CLAIM
+           : decision == LS_EVENT_RUN_UNSHARED ? LS_JOB_RUN
+                                               : LS_JOB_SKIP;
 }
 
 static enum ls_job_verdict admit(const char *db, const char *event)

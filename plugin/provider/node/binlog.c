@@ -6,7 +6,7 @@
  *
  * The low 31 bits of the mark's number are that file's. The higher ones are 0 if only tagged Xids
  * count, as in every mark up to release 0.5.0. Otherwise they are the offset in that file from
- * which plain Xids are seqnos. */
+ * which untagged Xids are seqnos. */
 #include "plugin/provider/node/binlog.h"
 
 #include "plugin/provider/mariadb/hooks/binlog.h"
@@ -127,7 +127,7 @@ static int64_t find_logged(struct ls_provider *p)
         may_have_moved = mark.seqno > 0 && found.seqno == 0 && !found.has_link;
     } else if (rc != LS_OK && rc != LS_E_NOTFOUND) {
         found = ls_binlog_last_seqno(any_file);
-        found.doubt = err; /* plain Xids cannot be read without it */
+        found.doubt = err; /* untagged Xids cannot be read without it */
     }
     atomic_store(&p->binlog.logged, found.seqno > position ? found.seqno : 0);
     p->binlog.settled = p->binlog.by_gtid = false;
@@ -279,7 +279,7 @@ static void pass_logged_gtids(void)
 }
 
 /* The server can have written query ids before it had the hooks. */
-static uint64_t plain_from(const struct ls_provider *p, int64_t file)
+static uint64_t untagged_from(const struct ls_provider *p, int64_t file)
 {
     const struct ls_binlog_place *hooked_at = &p->binlog.hooked_at;
 
@@ -298,7 +298,7 @@ static void settle(struct ls_provider *p, enum ls_binlog_lead lead)
 
     if (rc == LS_OK && lead != LS_LEAD_NONE) {
         rc = ls_binlog_end(&from, &err);
-        from.offset = lead == LS_LEAD_PLAIN ? plain_from(p, from.file) : 0;
+        from.offset = lead == LS_LEAD_UNTAGGED ? untagged_from(p, from.file) : 0;
         if (rc == LS_OK && ls_binlog_link(from.file, &err) != LS_OK) {
             ls_info("Cannot keep the binary log's current file from a purge after a crash: %s",
                     err.text);
@@ -401,8 +401,8 @@ void ls_node_binlog_apply_begin(struct ls_provider *p, const struct ls_item *ite
         return;
     }
     is_unlogged = ((flags & LS_WS_ISOLATION) == 0 &&
-                   ls_unlogged_is_marked(events.data, events.len) && is_own(p, item)) ||
-                  ls_event_records_are_all(flags, events);
+                   ls_unlogged_has_flag(events.data, events.len) && is_own(p, item)) ||
+                  ls_event_records_are_only_change(flags, events);
     if (is_unlogged || item->seqno <= atomic_load(&p->binlog.logged)) {
         ls_binlog_omit();
     } else if ((flags & LS_WS_ISOLATION) != 0) {
@@ -475,7 +475,7 @@ struct ls_commit_plan ls_node_binlog_commits(struct ls_provider *p, int64_t seqn
     ls_binlog_unsynced_follow(ls_monitor_position(&p->apply_order));
     ls_binlog_commit_as(seqno, is_unlogged     ? LS_BINLOG_OMITTED
                                : plan.tags_xid ? LS_BINLOG_TAGGED
-                                               : LS_BINLOG_PLAIN);
+                                               : LS_BINLOG_UNTAGGED);
     return plan;
 }
 

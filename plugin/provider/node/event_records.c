@@ -3,7 +3,7 @@
 
 #include "plugin/provider/mariadb/formats/rewrite.h"
 #include "plugin/provider/mariadb/server/frm_file.h"
-#include "plugin/provider/node/event_fence.h"
+#include "plugin/provider/node/event_mutex.h"
 
 #include "plugin/binlog/table_writes.h"
 
@@ -51,7 +51,7 @@ static void note_table(void *ctx, const struct ls_row_event *e)
     t->has_other |= !is_own;
 }
 
-bool ls_event_records_are_all(uint32_t flags, struct ls_piece events)
+bool ls_event_records_are_only_change(uint32_t flags, struct ls_piece events)
 {
     struct tables t = {0};
 

@@ -7,7 +7,7 @@
 #include "wsrep/writeset/writeset.h"
 
 /* Whether a write-set with these flags and events changes that table, and nothing else. */
-bool ls_event_records_are_all(uint32_t flags, struct ls_piece events);
+bool ls_event_records_are_only_change(uint32_t flags, struct ls_piece events);
 /* Whether the database may have such changes. They take GTIDs, so its binary log can then end with
  * an earlier GTID than InnoDB has. */
 bool ls_event_records_may_exist(void);

@@ -205,20 +205,20 @@ static void note_excuses(struct ls_fitness_memory *m, const struct ls_fitness_sa
     }
 }
 
-static enum ls_standing decide_standing(const struct ls_fitness_memory *m,
-                                        const struct ls_fitness_sample *s, const struct facts *f,
-                                        const struct ls_fitness *v)
+static enum ls_write_ability decide_write_ability(const struct ls_fitness_memory *m,
+                                                  const struct ls_fitness_sample *s,
+                                                  const struct facts *f, const struct ls_fitness *v)
 {
     bool able = s->phase == LS_PHASE_SYNCED && !s->desynced && !is_late(f, v) &&
                 v->commit_wait_us < CURRENT_US;
     bool excused = m->excused_us != 0 && s->now_us - m->excused_us < CURRENT_US;
 
-    return !v->may_write || s->disk_stuck       ? LS_STANDING_NONE
-           : s->refuses_writes                  ? LS_STANDING_REFUSES
-           : s->drained                         ? LS_STANDING_DRAINED
-           : cannot_commit(m, s, v) && !excused ? LS_STANDING_STALLED
-           : able                               ? LS_STANDING_ABLE
-                                                : LS_STANDING_LATE;
+    return !v->may_write || s->disk_stuck       ? LS_WRITE_ABILITY_NONE
+           : s->refuses_writes                  ? LS_WRITE_ABILITY_REFUSES
+           : s->drained                         ? LS_WRITE_ABILITY_DRAINED
+           : cannot_commit(m, s, v) && !excused ? LS_WRITE_ABILITY_STALLED
+           : able                               ? LS_WRITE_ABILITY_ABLE
+                                                : LS_WRITE_ABILITY_LATE;
 }
 
 /* Below LS_FORMAT_WRITER the writer moves with the leader, so a leader yields no sooner than a
@@ -331,7 +331,7 @@ struct ls_fitness ls_fitness_step(struct ls_fitness_memory *m, const struct ls_f
     decide_health(m, s, &f, &v);
     decide_clients(m, s, &f, &v);
     note_excuses(m, s, &f, &v);
-    v.standing = decide_standing(m, s, &f, &v);
+    v.write_ability = decide_write_ability(m, s, &f, &v);
     decide_leadership(m, s, &f, &v);
     decide_flow(m, s, &f, &v);
     v.needs_peers = s->triggers || v.backlog > 0 || f.age_us >= ASK_PEERS_US;

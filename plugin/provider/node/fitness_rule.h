@@ -109,7 +109,7 @@ struct ls_fitness {
     bool commits_stalled;   /* for so long, and with no end in sight, that they had better leave */
     bool may_write;         /* it has been Synced since its admission */
     bool drained;           /* and wsrep_local_state shows that */
-    enum ls_standing standing;
+    enum ls_write_ability write_ability;
 
     /* Leadership */
     bool unwilling;

@@ -65,8 +65,8 @@ void ls_locks_unlock(struct ls_provider *p)
         return;
     }
     ls_mutex_lock(&l->lock);
-    while (f->outbox != NULL &&
-           ls_engine_submit_control(e, LS_ENTRY_VOTE, f->outbox->bytes, f->outbox->size) == LS_OK) {
+    while (f->outbox != NULL && ls_engine_submit_control(e, LS_ENTRY_RECORD, f->outbox->bytes,
+                                                         f->outbox->size) == LS_OK) {
         ls_lock_follower_sent(f);
     }
     atomic_store(&l->has_unsent, f->outbox != NULL);
@@ -97,7 +97,7 @@ static uint64_t next_victim(const struct ls_locks *l, uint64_t after)
     for (size_t i = 0; i < LS_LOCK_BUCKETS; i++) {
         for (const struct ls_lock_request *r = l->requests.by_connection[i]; r != NULL;
              r = r->next) {
-            const uint64_t id = r->claim.connection;
+            const uint64_t id = r->bid.connection;
             found = must_be_killed(r) && id > after && (found == 0 || id < found) ? id : found;
         }
     }
@@ -108,7 +108,7 @@ static void note_killed(struct ls_locks *l, uint64_t connection)
 {
     for (struct ls_lock_request *r = l->requests.by_connection[connection % LS_LOCK_BUCKETS];
          r != NULL; r = r->next) {
-        r->is_killed |= r->claim.connection == connection;
+        r->is_killed |= r->bid.connection == connection;
     }
 }
 
@@ -165,7 +165,7 @@ void ls_locks_deliver_config(struct ls_provider *p, const struct ls_entry *e,
     const struct ls_member *me = ls_config_find(c, &p->cluster.self);
     const bool admits =
         me != NULL && me->joined_index == e->index && me->incarnation == p->cluster.incarnation;
-    struct ls_lock_view view = {.period = c->plan.transparent_since};
+    struct ls_lock_view view = {.transparent_since = c->plan.transparent_since};
 
     for (uint32_t i = 0; i < c->count; i++) {
         const struct ls_member *m = &c->members[i];
@@ -202,7 +202,7 @@ void ls_locks_delivered(struct ls_provider *p, uint64_t index)
 /* The server may take queries before the admission is delivered. They must find the switch. */
 void ls_locks_connected(struct ls_provider *p, const struct ls_config *admission)
 {
-    const struct ls_lock_view view = {.period = admission->plan.transparent_since};
+    const struct ls_lock_view view = {.transparent_since = admission->plan.transparent_since};
 
     ls_mutex_lock(&p->locks->lock);
     ls_lock_requests_view(&p->locks->requests, &(struct ls_entry){0}, &view, NULL);
@@ -218,7 +218,7 @@ void ls_locks_leave(struct ls_provider *p)
     ls_locks_unlock(p);
 }
 
-enum ls_lock_standing ls_locks_standing(struct ls_provider *p, uint64_t connection)
+enum ls_lock_ownership ls_locks_ownership(struct ls_provider *p, uint64_t connection)
 {
     struct ls_locks *l = p->locks;
 
@@ -226,7 +226,7 @@ enum ls_lock_standing ls_locks_standing(struct ls_provider *p, uint64_t connecti
         return LS_LOCK_NO_HOLDER;
     }
     ls_mutex_lock(&l->lock);
-    const enum ls_lock_standing standing = ls_lock_requests_standing(&l->requests, connection);
+    const enum ls_lock_ownership ownership = ls_lock_requests_ownership(&l->requests, connection);
     ls_mutex_unlock(&l->lock);
-    return standing;
+    return ownership;
 }

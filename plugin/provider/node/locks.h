@@ -49,6 +49,6 @@ void ls_locks_unlock(struct ls_provider *p);
 
 /* Returns whether the connection holds a lock of the cluster, has lost one, or neither. Any thread
  * may call it. */
-enum ls_lock_standing ls_locks_standing(struct ls_provider *p, uint64_t connection);
+enum ls_lock_ownership ls_locks_ownership(struct ls_provider *p, uint64_t connection);
 
 #endif

@@ -102,7 +102,7 @@
 #define LS_FORMAT_STREAMING 3  /* the lowest record format that has fragments */
 #define LS_FORMAT_CLEARANCES 3 /* and the flags that are not the server's */
 #define LS_FORMAT_EXACT_KEYS 4 /* no member needs the keys of certification/keys/pad_space.h */
-#define LS_FORMAT_OUTCOMES 4   /* outcomes of statements, and claims */
+#define LS_FORMAT_OUTCOMES 4   /* outcomes of statements, and confirmations */
 #define LS_FORMAT_CHANGES 4
 #define LS_FORMAT_CHANGES_SETTLE 5
 #define LS_FORMAT_REPLICA_REPORT 5 /* an older node would read that flag as "drained" */

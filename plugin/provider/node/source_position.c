@@ -34,7 +34,7 @@ static struct {
     size_t bar_count;
 } state;
 static atomic_bool has_token; /* it is on disk, and stays as it is */
-static _Thread_local struct ls_server_gtid last_marked;
+static _Thread_local struct ls_server_gtid last_attached;
 
 /* Makes a token if there is none. `lock` is held. */
 static bool save(void)
@@ -194,11 +194,11 @@ static bool refuse(const char *why)
     return false;
 }
 
-bool ls_source_position_mark(struct ls_ws_builder *b)
+bool ls_source_position_attach(struct ls_ws_builder *b)
 {
     struct ls_server_gtid gtid;
 
-    last_marked.number = 0;
+    last_attached.number = 0;
     if (!ls_async_replica_known() || !ls_async_replica_ending_gtid(&gtid)) {
         return true;
     }
@@ -222,7 +222,7 @@ bool ls_source_position_mark(struct ls_ws_builder *b)
     if (ls_ws_add_entry(b, &keys[0]) != LS_OK || ls_ws_add_entry(b, &keys[1]) != LS_OK) {
         return refuse("The write-set exceeds repl.max_ws_size. Raise it, and run START SLAVE");
     }
-    last_marked = gtid;
+    last_attached = gtid;
     return true;
 }
 
@@ -283,17 +283,17 @@ void ls_source_position_replays(const struct ls_ws_view *view)
 
 void ls_source_position_executed(void)
 {
-    if (last_marked.number != 0) {
-        write_for_thread(last_marked, LS_POSITION_AHEAD);
+    if (last_attached.number != 0) {
+        write_for_thread(last_attached, LS_POSITION_AHEAD);
     }
-    last_marked.number = 0;
+    last_attached.number = 0;
 }
 
 bool ls_source_position_make_up(void)
 {
-    const struct ls_server_gtid gtid = last_marked;
+    const struct ls_server_gtid gtid = last_attached;
 
-    last_marked.number = 0;
+    last_attached.number = 0;
     if (gtid.number != 0) {
         write_for_thread(gtid, LS_POSITION_ADVANCE);
     }

@@ -39,14 +39,14 @@ void ls_source_position_raise_doubt(enum ls_source_doubt doubt, bool creates);
 /* Resets the doubt, also in the file, unless the last transaction was refused at a bar. */
 void ls_source_position_clear_doubt(void);
 
-/* Sets a bar: has ls_source_position_mark() refuse this GTID and the earlier ones of its server,
+/* Sets a bar: has ls_source_position_attach() refuse this GTID and the earlier ones of its server,
  * until a later one comes or gtid_slave_pos is emptied. */
 void ls_source_position_bar(struct ls_server_gtid applied);
 
 /* Attaches the two keys to a write-set that ends a source's transaction, and does nothing for any
  * other. Call it last. Returns false, with the statement's error set, if the write-set must not be
  * sent: above all if the cluster has that transaction already. */
-bool ls_source_position_mark(struct ls_ws_builder *b);
+bool ls_source_position_attach(struct ls_ws_builder *b);
 
 /* Gets the source's GTID from a write-set that has this node's token. Returns false for any
  * other. */

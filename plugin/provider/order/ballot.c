@@ -134,7 +134,7 @@ bool ls_ballot_decide(const struct ls_ballot *b, const struct ls_config *c, uint
     return !may_be_enough && (missing == 0 || (most > success + missing && most > next + missing));
 }
 
-bool ls_ballot_may_overrule(const struct ls_ballot_standing *s, int64_t now_us)
+bool ls_ballot_may_overrule(const struct ls_ballot_prospects *s, int64_t now_us)
 {
     return now_us - s->asked_us > LS_VOTE_LATE_US && !s->unjudged && !s->unproven;
 }

@@ -47,7 +47,7 @@ bool ls_ballot_decide(const struct ls_ballot *b, const struct ls_config *c, uint
                       bool late, uint64_t *value);
 
 /* What a node with an error knows about whether it will stay in the cluster. */
-struct ls_ballot_standing {
+struct ls_ballot_prospects {
     int64_t asked_us; /* when the vote began, or this node was last admitted if that is later */
     bool unjudged;    /* another seqno has a result that this node has not been compared with */
     bool unproven;    /* it has yet to pass another node's RECOVERED entry (ddl/rules/outcomes.h) */
@@ -55,7 +55,7 @@ struct ls_ballot_standing {
 
 /* Whether its error may win without the nodes that have not answered. Those leave then, so this
  * node must be one that stays. */
-bool ls_ballot_may_overrule(const struct ls_ballot_standing *s, int64_t now_us);
+bool ls_ballot_may_overrule(const struct ls_ballot_prospects *s, int64_t now_us);
 
 /* Rows have failed on a node that catches up after a crash. */
 struct ls_crash_evidence {

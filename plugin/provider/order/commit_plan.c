@@ -43,7 +43,7 @@ static enum ls_binlog_lead lead(const struct ls_commit_settings *s,
     if (!s->binlog_hooked || !can_lead) {
         return LS_LEAD_NONE;
     }
-    return syncs_once(s) && s->offsets_xids && !s->tag_xids ? LS_LEAD_PLAIN : LS_LEAD_TAGGED;
+    return syncs_once(s) && s->offsets_xids && !s->tag_xids ? LS_LEAD_UNTAGGED : LS_LEAD_TAGGED;
 }
 
 /* No recovery of the server commits what the binary log lacks, and an applier would log it. */
@@ -93,7 +93,7 @@ struct ls_commit_plan ls_commit_plan(const struct ls_commit_facts *facts)
                                   .lead = lead(s, c)};
 
     plan.skips_innodb_sync = plan.syncs_once && may_skip_sync(c);
-    plan.tags_xid = plan.lead == LS_LEAD_PLAIN ? !c->is_unprepared : plan.lead == LS_LEAD_TAGGED;
+    plan.tags_xid = plan.lead == LS_LEAD_UNTAGGED ? !c->is_unprepared : plan.lead == LS_LEAD_TAGGED;
     plan.ok_after = ok_after(facts, &plan);
     plan.awaits_appliers = plan.skips_innodb_sync && !c->is_remote;
     check(facts, &plan);

@@ -49,9 +49,9 @@ enum ls_commit_wait {
 
 /* How a start finds the commits that the binary log has and InnoDB has lost. */
 enum ls_binlog_lead {
-    LS_LEAD_NONE,   /* there are none: the server's recovery commits what the binary log has */
-    LS_LEAD_TAGGED, /* by their tagged Xids */
-    LS_LEAD_PLAIN,  /* by their Xids, which are seqnos unless InnoDB has prepared the commit */
+    LS_LEAD_NONE,     /* there are none: the server's recovery commits what the binary log has */
+    LS_LEAD_TAGGED,   /* by their tagged Xids */
+    LS_LEAD_UNTAGGED, /* by their Xids, which are seqnos unless InnoDB has prepared the commit */
 };
 
 struct ls_commit_plan {

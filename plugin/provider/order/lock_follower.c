@@ -1,7 +1,7 @@
 /* See lock_follower.h.
  *
  * A node that learns accepts any snapshot from its admission on, so no member knows the table
- * before the older ones do. If none of those is left, no claim is left either. Each node that knows
+ * before the older ones do. If none of those is left, no bid is left either. Each node that knows
  * the table sends a snapshot for the younger members, and that is ordered unless the node leaves.
  */
 #include "plugin/provider/order/lock_follower.h"
@@ -17,7 +17,7 @@ struct ls_lock_event {
     bool is_view;
     struct ls_lock_view view;
     struct ls_lock_record record;
-    uint8_t claims[]; /* of a snapshot */
+    uint8_t bids[]; /* of a snapshot */
 };
 
 static bool is_member(const struct ls_lock_view *view, const struct ls_lock_member *m)
@@ -50,7 +50,7 @@ static void post(struct ls_lock_follower *f, struct ls_lock_record *r)
     LS_ASSERT(m != NULL);
     struct ls_writer w = ls_writer_init(m->bytes, capacity);
     r->admission = f->self.admission;
-    r->period = f->view.period;
+    r->transparent_since = f->view.transparent_since;
     ls_lock_record_encode(r, &w);
     LS_ASSERT(!w.failed);
     m->size = (size_t)(w.pos - m->bytes);
@@ -59,9 +59,9 @@ static void post(struct ls_lock_follower *f, struct ls_lock_record *r)
     f->outbox_last = m;
 }
 
-void ls_lock_follower_send(struct ls_lock_follower *f, const struct ls_lock_claim *claim)
+void ls_lock_follower_send(struct ls_lock_follower *f, const struct ls_lock_bid *bid)
 {
-    post(f, &(struct ls_lock_record){.claim = *claim});
+    post(f, &(struct ls_lock_record){.bid = *bid});
 }
 
 void ls_lock_follower_sent(struct ls_lock_follower *f)
@@ -88,11 +88,11 @@ static void post_part(struct packer *p)
     p->writer.pos = p->bytes;
 }
 
-static void pack(void *ctx, const struct ls_lock_claim *claim)
+static void pack(void *ctx, const struct ls_lock_bid *bid)
 {
     struct packer *p = ctx;
 
-    ls_lock_claim_encode(claim, &p->writer);
+    ls_lock_bid_encode(bid, &p->writer);
     if (++p->count % p->per_part == 0) {
         post_part(p);
     }
@@ -102,14 +102,14 @@ static void pack(void *ctx, const struct ls_lock_claim *claim)
 static void send_snapshot(struct ls_lock_follower *f, uint64_t index)
 {
     const size_t size = f->part_size != 0 ? f->part_size : LS_LOCK_PART_MAX;
-    struct packer p = {.follower = f, .bytes = malloc(size), .per_part = size / LS_LOCK_CLAIM_MAX};
+    struct packer p = {.follower = f, .bytes = malloc(size), .per_part = size / LS_LOCK_BID_MAX};
 
     LS_ASSERT(p.bytes != NULL && p.per_part > 0);
     p.writer = ls_writer_init(p.bytes, size);
-    p.record.claim.kind = LS_LOCK_SNAPSHOT;
+    p.record.bid.kind = LS_LOCK_SNAPSHOT;
     p.record.snapshot.index = index;
     p.record.snapshot.parts = (uint32_t)(f->table.count / p.per_part + 1);
-    p.record.snapshot.claims = p.bytes;
+    p.record.snapshot.bids = p.bytes;
     ls_lock_table_each(&f->table, pack, &p);
     post_part(&p);
     free(p.bytes);
@@ -127,8 +127,8 @@ static void apply_view(struct ls_lock_table *t, const struct ls_lock_view *befor
     }
 }
 
-static void apply_claim(struct ls_lock_table *t, const struct ls_lock_claim *c, int64_t seqno,
-                        enum ls_lock_result *result)
+static void apply_bid(struct ls_lock_table *t, const struct ls_lock_bid *c, int64_t seqno,
+                      enum ls_lock_result *result)
 {
     if (c->kind == LS_LOCK_RELEASE) {
         ls_lock_table_remove(t, c, seqno);
@@ -164,7 +164,7 @@ static void finish_learning(struct ls_lock_follower *f, uint64_t index, uint64_t
 {
     drop_kept(f);
     f->knowledge = LS_LOCK_KNOWS;
-    if (f->view.period != 0 && has_admitted(&f->view, covered + 1, UINT64_MAX)) {
+    if (f->view.transparent_since != 0 && has_admitted(&f->view, covered + 1, UINT64_MAX)) {
         send_snapshot(f, index);
     }
 }
@@ -173,9 +173,8 @@ static bool is_part_of(const struct ls_lock_event *ev, const struct ls_lock_reco
 {
     const struct ls_lock_record *r = &ev->record;
 
-    return !ev->is_view && r->claim.kind == LS_LOCK_SNAPSHOT &&
-           r->snapshot.index == any->snapshot.index &&
-           ls_uuid_equal(&r->claim.node, &any->claim.node);
+    return !ev->is_view && r->bid.kind == LS_LOCK_SNAPSHOT &&
+           r->snapshot.index == any->snapshot.index && ls_uuid_equal(&r->bid.node, &any->bid.node);
 }
 
 static bool is_complete(const struct ls_lock_follower *f, const struct ls_lock_record *any)
@@ -191,13 +190,13 @@ static bool is_complete(const struct ls_lock_follower *f, const struct ls_lock_r
 static void restore_part(struct ls_lock_follower *f, const struct ls_lock_record *any,
                          uint32_t part)
 {
-    struct ls_lock_claim claim;
+    struct ls_lock_bid bid;
 
     for (const struct ls_lock_event *ev = f->kept; ev != NULL; ev = ev->next) {
         if (is_part_of(ev, any) && ev->record.snapshot.part == part) {
-            struct ls_reader r = ls_reader_init(ev->claims, ev->record.snapshot.size);
-            while (ls_lock_claim_decode(&r, &claim)) {
-                ls_lock_table_restore(&f->table, &claim);
+            struct ls_reader r = ls_reader_init(ev->bids, ev->record.snapshot.size);
+            while (ls_lock_bid_decode(&r, &bid)) {
+                ls_lock_table_restore(&f->table, &bid);
             }
         }
     }
@@ -218,7 +217,7 @@ static void learn(struct ls_lock_follower *f, const struct ls_entry *e,
         if (ev->index > as_of && ev->is_view) {
             apply_view(&f->table, before, &ev->view, e->seqno);
         } else if (ev->index > as_of) {
-            apply_claim(&f->table, &ev->record.claim, e->seqno, &result);
+            apply_bid(&f->table, &ev->record.bid, e->seqno, &result);
         }
         before = ev->is_view ? &ev->view : before;
     }
@@ -231,11 +230,11 @@ static void learn_from_record(struct ls_lock_follower *f, const struct ls_entry 
     struct ls_lock_event *ev = keep(f, e->index, r->snapshot.size);
 
     ev->record = *r;
-    ev->record.snapshot.claims = NULL;
+    ev->record.snapshot.bids = NULL;
     if (r->snapshot.size > 0) {
-        memcpy(ev->claims, r->snapshot.claims, r->snapshot.size);
+        memcpy(ev->bids, r->snapshot.bids, r->snapshot.size);
     }
-    if (r->claim.kind == LS_LOCK_SNAPSHOT && r->snapshot.index >= f->self.admission &&
+    if (r->bid.kind == LS_LOCK_SNAPSHOT && r->snapshot.index >= f->self.admission &&
         is_complete(f, r)) {
         learn(f, e, r);
     }
@@ -247,7 +246,7 @@ static void learn_from_view(struct ls_lock_follower *f, const struct ls_entry *e
 
     ev->is_view = true;
     ev->view = f->view;
-    if (f->view.period == 0 || !has_admitted(&f->view, 0, f->self.admission - 1)) {
+    if (f->view.transparent_since == 0 || !has_admitted(&f->view, 0, f->self.admission - 1)) {
         ls_lock_table_clear(&f->table, e->seqno);
         finish_learning(f, e->index, f->self.admission);
     }
@@ -278,7 +277,7 @@ void ls_lock_follower_view(struct ls_lock_follower *f, const struct ls_entry *e,
         learn_from_view(f, e);
     } else if (f->knowledge == LS_LOCK_OUT || !is_member(view, &f->self)) {
         ls_lock_follower_leave(f);
-    } else if (view->period != before.period) {
+    } else if (view->transparent_since != before.transparent_since) {
         ls_lock_table_clear(&f->table, e->seqno);
         finish_learning(f, e->index, e->index - 1);
     } else if (f->knowledge == LS_LOCK_LEARNING) {
@@ -295,15 +294,15 @@ bool ls_lock_follower_record(struct ls_lock_follower *f, const struct ls_entry *
     const struct ls_lock_member origin = {e->sub.origin, r->admission};
     struct ls_lock_record own = *r;
 
-    if (f->knowledge == LS_LOCK_OUT || r->period == 0 || r->period != f->view.period ||
-        !is_member(&f->view, &origin)) {
+    if (f->knowledge == LS_LOCK_OUT || r->transparent_since == 0 ||
+        r->transparent_since != f->view.transparent_since || !is_member(&f->view, &origin)) {
         return false;
     }
-    own.claim.node = origin.id;
+    own.bid.node = origin.id;
     if (f->knowledge == LS_LOCK_LEARNING) {
         learn_from_record(f, e, &own);
         return false;
     }
-    apply_claim(&f->table, &own.claim, e->seqno, result);
+    apply_bid(&f->table, &own.bid, e->seqno, result);
     return true;
 }

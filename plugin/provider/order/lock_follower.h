@@ -1,5 +1,5 @@
 /* Keeps a node's copy of the lock table from its admission on, for rule 66 (named locks). Pure.
- * lock_table.h defines *claim*. A *snapshot* is a whole table, which an older member sends through
+ * lock_table.h defines *bid*. A *snapshot* is a whole table, which an older member sends through
  * the log in parts. The *outbox* has this node's records until they are submitted.
  *
  *   OUT --admitted--> LEARNING --a snapshot, or no older member is left--> KNOWS
@@ -16,7 +16,7 @@
 
 /* The part of a configuration that matters for locks: the members with data, and the switch. */
 struct ls_lock_view {
-    int64_t period; /* the seqno since which cluster.transparent is on; 0: it is off */
+    int64_t transparent_since; /* the seqno since which cluster.transparent is on; 0: it is off */
     uint32_t count;
     struct ls_lock_member {
         struct ls_uuid id;
@@ -46,11 +46,11 @@ struct ls_lock_follower {
     size_t part_size; /* of a snapshot's records; 0: the default */
 };
 
-/* Applies a delivered view: removes the claims of members that have left, and adds a snapshot to
+/* Applies a delivered view: removes the bids of members that have left, and adds a snapshot to
  * the outbox if a new member needs one. `self` is NULL unless the entry admits this process. */
 void ls_lock_follower_view(struct ls_lock_follower *f, const struct ls_entry *e,
                            const struct ls_lock_view *view, const struct ls_uuid *self);
-/* Applies a delivered record to the table and returns true; *result is then set for a new claim.
+/* Applies a delivered record to the table and returns true; *result is then set for a new bid.
  * Returns false if the record is obsolete, or if this node does not know the table yet. */
 bool ls_lock_follower_record(struct ls_lock_follower *f, const struct ls_entry *e,
                              const struct ls_lock_record *r, enum ls_lock_result *result);
@@ -58,7 +58,7 @@ bool ls_lock_follower_record(struct ls_lock_follower *f, const struct ls_entry *
 void ls_lock_follower_leave(struct ls_lock_follower *f);
 
 /* Adds a record of this node to the outbox. */
-void ls_lock_follower_send(struct ls_lock_follower *f, const struct ls_lock_claim *claim);
+void ls_lock_follower_send(struct ls_lock_follower *f, const struct ls_lock_bid *bid);
 /* Removes the first record from the outbox, after the caller has submitted it. */
 void ls_lock_follower_sent(struct ls_lock_follower *f);
 

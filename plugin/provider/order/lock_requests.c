@@ -9,7 +9,7 @@
 
 static bool is_on(const struct ls_lock_requests *q)
 {
-    return q->follower.view.period != 0;
+    return q->follower.view.transparent_since != 0;
 }
 
 static bool is_in_log(const struct ls_lock_request *r)
@@ -19,14 +19,14 @@ static bool is_in_log(const struct ls_lock_request *r)
 
 static void drop(struct ls_lock_requests *q, struct ls_lock_request *r)
 {
-    struct ls_lock_request **at = &q->by_connection[r->claim.connection % LS_LOCK_BUCKETS];
+    struct ls_lock_request **at = &q->by_connection[r->bid.connection % LS_LOCK_BUCKETS];
 
     while (*at != r) {
         at = &(*at)->next;
     }
     *at = r->next;
     q->count--;
-    q->changed(q->ctx, r->claim.connection);
+    q->changed(q->ctx, r->bid.connection);
     free(r);
 }
 
@@ -35,12 +35,12 @@ static void move(struct ls_lock_requests *q, struct ls_lock_request *r, enum ls_
 {
     r->state = state;
     if (state == LS_LOCK_GRANTED) {
-        r->freed_at = ls_lock_table_freed_at(&q->follower.table, r->claim.name);
+        r->freed_at = ls_lock_table_freed_at(&q->follower.table, r->bid.name);
     }
     if (r->is_ending && !is_in_log(r)) {
         drop(q, r);
     } else {
-        q->changed(q->ctx, r->claim.connection);
+        q->changed(q->ctx, r->bid.connection);
     }
 }
 
@@ -56,22 +56,22 @@ static void each(struct ls_lock_requests *q,
 }
 
 struct ls_lock_request *ls_lock_requests_find(const struct ls_lock_requests *q,
-                                              const struct ls_lock_claim *claim)
+                                              const struct ls_lock_bid *bid)
 {
-    struct ls_lock_request *r = q->by_connection[claim->connection % LS_LOCK_BUCKETS];
+    struct ls_lock_request *r = q->by_connection[bid->connection % LS_LOCK_BUCKETS];
 
-    if (!ls_uuid_equal(&claim->node, &q->follower.self.id)) {
+    if (!ls_uuid_equal(&bid->node, &q->follower.self.id)) {
         return NULL;
     }
-    while (r != NULL && (r->claim.id != claim->id || !is_in_log(r))) {
+    while (r != NULL && (r->bid.id != bid->id || !is_in_log(r))) {
         r = r->next;
     }
     return r;
 }
 
-static void granted(void *ctx, const struct ls_lock_claim *claim)
+static void granted(void *ctx, const struct ls_lock_bid *bid)
 {
-    struct ls_lock_request *r = ls_lock_requests_find(ctx, claim);
+    struct ls_lock_request *r = ls_lock_requests_find(ctx, bid);
 
     if (r != NULL) {
         move(ctx, r, LS_LOCK_GRANTED);
@@ -99,13 +99,13 @@ static void send_if_due(struct ls_lock_requests *q, struct ls_lock_request *r)
         return;
     }
     if (r->state == LS_LOCK_LOCAL && r->is_held) {
-        r->claim.kind = LS_LOCK_ADOPT;
+        r->bid.kind = LS_LOCK_ADOPT;
         r->state = LS_LOCK_UNSENT;
     }
     if (r->state == LS_LOCK_UNSENT && q->follower.knowledge == LS_LOCK_KNOWS) {
-        r->claim.node = q->follower.self.id;
+        r->bid.node = q->follower.self.id;
         r->state = LS_LOCK_SENT;
-        ls_lock_follower_send(&q->follower, &r->claim);
+        ls_lock_follower_send(&q->follower, &r->bid);
     }
 }
 
@@ -132,12 +132,12 @@ void ls_lock_requests_leave(struct ls_lock_requests *q)
 void ls_lock_requests_view(struct ls_lock_requests *q, const struct ls_entry *e,
                            const struct ls_lock_view *view, const struct ls_uuid *self)
 {
-    const int64_t period = q->follower.view.period;
+    const int64_t transparent_since = q->follower.view.transparent_since;
 
     ls_lock_follower_view(&q->follower, e, view, self);
     if (self != NULL || q->follower.knowledge == LS_LOCK_OUT) {
         each(q, lose);
-    } else if (view->period != period) {
+    } else if (view->transparent_since != transparent_since) {
         each(q, make_local);
     }
     each(q, send_if_due);
@@ -145,7 +145,7 @@ void ls_lock_requests_view(struct ls_lock_requests *q, const struct ls_entry *e,
 
 static void send_release(struct ls_lock_requests *q, const struct ls_lock_request *r)
 {
-    struct ls_lock_claim release = r->claim;
+    struct ls_lock_bid release = r->bid;
 
     release.kind = LS_LOCK_RELEASE;
     ls_lock_follower_send(&q->follower, &release);
@@ -171,19 +171,19 @@ void ls_lock_requests_record(struct ls_lock_requests *q, const struct ls_entry *
 {
     const enum ls_lock_knowledge before = q->follower.knowledge;
     enum ls_lock_result result = LS_LOCK_RESULT_BUSY;
-    struct ls_lock_claim claim = record->claim;
+    struct ls_lock_bid bid = record->bid;
     const bool counts = ls_lock_follower_record(&q->follower, e, record, &result);
 
     if (q->follower.knowledge != before) {
         each(q, send_if_due);
     }
-    claim.node = e->sub.origin;
+    bid.node = e->sub.origin;
     struct ls_lock_request *r =
-        counts && claim.kind != LS_LOCK_SNAPSHOT ? ls_lock_requests_find(q, &claim) : NULL;
+        counts && bid.kind != LS_LOCK_SNAPSHOT ? ls_lock_requests_find(q, &bid) : NULL;
     if (r == NULL) {
         return;
     }
-    if (claim.kind != LS_LOCK_RELEASE) {
+    if (bid.kind != LS_LOCK_RELEASE) {
         take_result(q, r, result);
     } else if (r->state == LS_LOCK_SENT) {
         r->release_came_first = true;
@@ -199,8 +199,8 @@ struct ls_lock_request *ls_lock_requests_begin(struct ls_lock_requests *q, uint6
     struct ls_lock_request **bucket = &q->by_connection[connection % LS_LOCK_BUCKETS];
 
     LS_ASSERT(r != NULL);
-    r->claim = (struct ls_lock_claim){.connection = connection, .id = ++q->last_id, .kind = kind};
-    ls_text_copy(r->claim.name, sizeof(r->claim.name), name);
+    r->bid = (struct ls_lock_bid){.connection = connection, .id = ++q->last_id, .kind = kind};
+    ls_text_copy(r->bid.name, sizeof(r->bid.name), name);
     r->is_held = kind == LS_LOCK_ADOPT;
     if (is_on(q) && !r->is_held) {
         r->state = q->follower.knowledge == LS_LOCK_OUT ? LS_LOCK_LOST : LS_LOCK_UNSENT;
@@ -212,7 +212,7 @@ struct ls_lock_request *ls_lock_requests_begin(struct ls_lock_requests *q, uint6
     return r;
 }
 
-/* The release does not wait for the claim's own entry, which a paused node does not deliver. */
+/* The release does not wait for the bid's own entry, which a paused node does not deliver. */
 void ls_lock_requests_end(struct ls_lock_requests *q, struct ls_lock_request *r)
 {
     if (!is_in_log(r)) {
@@ -224,22 +224,22 @@ void ls_lock_requests_end(struct ls_lock_requests *q, struct ls_lock_request *r)
     send_release(q, r);
 }
 
-enum ls_lock_standing ls_lock_requests_standing(const struct ls_lock_requests *q,
-                                                uint64_t connection)
+enum ls_lock_ownership ls_lock_requests_ownership(const struct ls_lock_requests *q,
+                                                  uint64_t connection)
 {
-    enum ls_lock_standing standing = LS_LOCK_NO_HOLDER;
+    enum ls_lock_ownership ownership = LS_LOCK_NO_HOLDER;
 
     for (const struct ls_lock_request *r = q->by_connection[connection % LS_LOCK_BUCKETS];
          r != NULL; r = r->next) {
-        if (r->claim.connection != connection || !r->is_held || r->state == LS_LOCK_LOCAL) {
+        if (r->bid.connection != connection || !r->is_held || r->state == LS_LOCK_LOCAL) {
             continue;
         }
         if (r->state == LS_LOCK_LOST) {
             return LS_LOCK_FORMER_HOLDER;
         }
-        standing = LS_LOCK_HOLDER;
+        ownership = LS_LOCK_HOLDER;
     }
-    return standing;
+    return ownership;
 }
 
 const struct ls_lock_request *ls_lock_requests_held_by(const struct ls_lock_requests *q,
@@ -247,7 +247,7 @@ const struct ls_lock_request *ls_lock_requests_held_by(const struct ls_lock_requ
 {
     const struct ls_lock_request *r = q->by_connection[connection % LS_LOCK_BUCKETS];
 
-    while (r != NULL && (r->claim.connection != connection || !r->is_held || !is_in_log(r))) {
+    while (r != NULL && (r->bid.connection != connection || !r->is_held || !is_in_log(r))) {
         r = r->next;
     }
     return r;
@@ -257,7 +257,7 @@ bool ls_lock_requests_are_ending(const struct ls_lock_requests *q, uint64_t conn
 {
     const struct ls_lock_request *r = q->by_connection[connection % LS_LOCK_BUCKETS];
 
-    while (r != NULL && (r->claim.connection != connection || !r->is_ending)) {
+    while (r != NULL && (r->bid.connection != connection || !r->is_ending)) {
         r = r->next;
     }
     return r != NULL;

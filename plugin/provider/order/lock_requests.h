@@ -1,5 +1,5 @@
 /* Tracks the named locks that this node's sessions hold or wait for, under rule 66 (named locks).
- * Pure. A *request* is this node's own state of one claim (lock_table.h).
+ * Pure. A *request* is this node's own state of one bid (lock_table.h).
  *
  *   UNSENT --the table is known--> SENT --its entry--> GRANTED, BUSY, DEADLOCK, FULL
  *                                       --its entry--> QUEUED --> GRANTED
@@ -25,7 +25,7 @@ enum ls_lock_state {
 };
 
 struct ls_lock_request {
-    struct ls_lock_claim claim;
+    struct ls_lock_bid bid;
     enum ls_lock_state state;
     int64_t freed_at; /* once GRANTED: the session must wait until this seqno is applied */
     bool is_held;     /* set by the caller when the session goes on as the holder */
@@ -49,7 +49,7 @@ struct ls_lock_requests {
 };
 
 /* Whether a connection holds a lock of the cluster, or has lost one and so must not commit. */
-enum ls_lock_standing { LS_LOCK_NO_HOLDER, LS_LOCK_HOLDER, LS_LOCK_FORMER_HOLDER };
+enum ls_lock_ownership { LS_LOCK_NO_HOLDER, LS_LOCK_HOLDER, LS_LOCK_FORMER_HOLDER };
 
 /* Makes an empty set of requests, for a node that is not admitted yet. `changed` and `ctx` become
  * the fields of those names. */
@@ -67,19 +67,19 @@ void ls_lock_requests_record(struct ls_lock_requests *q, const struct ls_entry *
 /* Forgets the table and makes all but the LOCAL requests LOST, with the primary component. */
 void ls_lock_requests_leave(struct ls_lock_requests *q);
 
-/* Creates a request, and sends its claim as soon as the table is known. `kind` is TRY, WAIT, or
+/* Creates a request, and sends its bid as soon as the table is known. `kind` is TRY, WAIT, or
  * ADOPT for a lock that the session has already. */
 struct ls_lock_request *ls_lock_requests_begin(struct ls_lock_requests *q, uint64_t connection,
                                                const char *name, enum ls_lock_kind kind);
 /* Releases the lock, or ends the wait for it. The caller must not use the request any more. */
 void ls_lock_requests_end(struct ls_lock_requests *q, struct ls_lock_request *r);
 
-/* Returns this node's request for a claim that it has sent, or NULL. */
+/* Returns this node's request for a bid that it has sent, or NULL. */
 struct ls_lock_request *ls_lock_requests_find(const struct ls_lock_requests *q,
-                                              const struct ls_lock_claim *claim);
+                                              const struct ls_lock_bid *bid);
 /* Returns whether the connection holds a lock of the cluster, has lost one, or neither. */
-enum ls_lock_standing ls_lock_requests_standing(const struct ls_lock_requests *q,
-                                                uint64_t connection);
+enum ls_lock_ownership ls_lock_requests_ownership(const struct ls_lock_requests *q,
+                                                  uint64_t connection);
 /* Returns one of the cluster's locks that the connection holds, or NULL. */
 const struct ls_lock_request *ls_lock_requests_held_by(const struct ls_lock_requests *q,
                                                        uint64_t connection);

@@ -7,7 +7,7 @@
 #include <stdlib.h>
 
 struct ls_lock_row {
-    struct ls_lock_claim claim;
+    struct ls_lock_bid bid;
     bool is_waiter; /* its session is blocked, so it is in `waiters` */
     struct ls_lock_row *next, *next_waiter;
 };
@@ -17,29 +17,29 @@ static size_t name_bucket(const char *name)
     return ls_hash64(name, strlen(name)) % LS_LOCK_BUCKETS;
 }
 
-static size_t session_bucket(const struct ls_lock_claim *c)
+static size_t session_bucket(const struct ls_lock_bid *c)
 {
     return ls_hash64_seeded(&c->node, sizeof(c->node), c->connection) % LS_LOCK_BUCKETS;
 }
 
-static bool is_same_session(const struct ls_lock_claim *a, const struct ls_lock_claim *b)
+static bool is_same_session(const struct ls_lock_bid *a, const struct ls_lock_bid *b)
 {
     return a->connection == b->connection && ls_uuid_equal(&a->node, &b->node);
 }
 
 static struct ls_lock_row *first_of(struct ls_lock_row *row, const char *name)
 {
-    while (row != NULL && strcmp(row->claim.name, name) != 0) {
+    while (row != NULL && strcmp(row->bid.name, name) != 0) {
         row = row->next;
     }
     return row;
 }
 
-const struct ls_lock_claim *ls_lock_table_holder(const struct ls_lock_table *t, const char *name)
+const struct ls_lock_bid *ls_lock_table_holder(const struct ls_lock_table *t, const char *name)
 {
     const struct ls_lock_row *row = first_of(t->by_name[name_bucket(name)], name);
 
-    return row != NULL ? &row->claim : NULL;
+    return row != NULL ? &row->bid : NULL;
 }
 
 int64_t ls_lock_table_freed_at(const struct ls_lock_table *t, const char *name)
@@ -47,42 +47,41 @@ int64_t ls_lock_table_freed_at(const struct ls_lock_table *t, const char *name)
     return t->freed_at[name_bucket(name)];
 }
 
-/* The session's claim to the same name. */
-static struct ls_lock_row *find(const struct ls_lock_table *t, const struct ls_lock_claim *c)
+/* The session's bid for the same name. */
+static struct ls_lock_row *find(const struct ls_lock_table *t, const struct ls_lock_bid *c)
 {
     struct ls_lock_row *row = first_of(t->by_name[name_bucket(c->name)], c->name);
 
-    while (row != NULL && !is_same_session(&row->claim, c)) {
+    while (row != NULL && !is_same_session(&row->bid, c)) {
         row = first_of(row->next, c->name);
     }
     return row;
 }
 
 /* The holder for which this session waits. An older wait is one whose release is in flight. */
-static const struct ls_lock_claim *awaited_by(const struct ls_lock_table *t,
-                                              const struct ls_lock_claim *session)
+static const struct ls_lock_bid *awaited_by(const struct ls_lock_table *t,
+                                            const struct ls_lock_bid *session)
 {
-    const struct ls_lock_claim *newest = NULL;
+    const struct ls_lock_bid *newest = NULL;
 
     for (const struct ls_lock_row *row = t->waiters[session_bucket(session)]; row != NULL;
          row = row->next_waiter) {
-        if (is_same_session(&row->claim, session) &&
-            (newest == NULL || row->claim.id > newest->id)) {
-            newest = &row->claim;
+        if (is_same_session(&row->bid, session) && (newest == NULL || row->bid.id > newest->id)) {
+            newest = &row->bid;
         }
     }
     return newest != NULL ? ls_lock_table_holder(t, newest->name) : NULL;
 }
 
-/* Stops early at a claim of `session`, which may be NULL. The number of steps is limited, because
- * the grant of an adopted claim can close a cycle. */
-static const struct ls_lock_claim *follow(const struct ls_lock_table *t, const char *name,
-                                          const struct ls_lock_claim *session)
+/* Stops early at a bid of `session`, which may be NULL. The number of steps is limited, because
+ * the grant of an adopted bid can close a cycle. */
+static const struct ls_lock_bid *follow(const struct ls_lock_table *t, const char *name,
+                                        const struct ls_lock_bid *session)
 {
-    const struct ls_lock_claim *holder = ls_lock_table_holder(t, name);
+    const struct ls_lock_bid *holder = ls_lock_table_holder(t, name);
 
     for (size_t steps = 0; holder != NULL && steps <= t->count; steps++) {
-        const struct ls_lock_claim *next = awaited_by(t, holder);
+        const struct ls_lock_bid *next = awaited_by(t, holder);
         if (next == NULL || (session != NULL && is_same_session(holder, session))) {
             return holder;
         }
@@ -91,14 +90,14 @@ static const struct ls_lock_claim *follow(const struct ls_lock_table *t, const c
     return NULL;
 }
 
-const struct ls_lock_claim *ls_lock_table_blocker(const struct ls_lock_table *t, const char *name)
+const struct ls_lock_bid *ls_lock_table_blocker(const struct ls_lock_table *t, const char *name)
 {
     return follow(t, name, NULL);
 }
 
 static void end_wait(struct ls_lock_table *t, struct ls_lock_row *row)
 {
-    struct ls_lock_row **at = &t->waiters[session_bucket(&row->claim)];
+    struct ls_lock_row **at = &t->waiters[session_bucket(&row->bid)];
 
     if (!row->is_waiter) {
         return;
@@ -112,10 +111,10 @@ static void end_wait(struct ls_lock_table *t, struct ls_lock_row *row)
 
 static void remove_row(struct ls_lock_table *t, struct ls_lock_row *row, int64_t seqno)
 {
-    const size_t bucket = name_bucket(row->claim.name);
+    const size_t bucket = name_bucket(row->bid.name);
     struct ls_lock_row **at = &t->by_name[bucket];
     struct ls_lock_row *heir =
-        first_of(*at, row->claim.name) == row ? first_of(row->next, row->claim.name) : NULL;
+        first_of(*at, row->bid.name) == row ? first_of(row->next, row->bid.name) : NULL;
 
     while (*at != row) {
         at = &(*at)->next;
@@ -129,17 +128,17 @@ static void remove_row(struct ls_lock_table *t, struct ls_lock_row *row, int64_t
         end_wait(t, heir);
     }
     if (heir != NULL && t->granted != NULL) {
-        t->granted(t->ctx, &heir->claim);
+        t->granted(t->ctx, &heir->bid);
     }
 }
 
-void ls_lock_table_restore(struct ls_lock_table *t, const struct ls_lock_claim *c)
+void ls_lock_table_restore(struct ls_lock_table *t, const struct ls_lock_bid *c)
 {
     struct ls_lock_row *row = calloc(1, sizeof(*row));
     struct ls_lock_row **at = &t->by_name[name_bucket(c->name)];
 
     LS_ASSERT(row != NULL);
-    row->claim = *c;
+    row->bid = *c;
     row->is_waiter = c->kind == LS_LOCK_WAIT && first_of(*at, c->name) != NULL;
     while (*at != NULL) {
         at = &(*at)->next;
@@ -152,19 +151,19 @@ void ls_lock_table_restore(struct ls_lock_table *t, const struct ls_lock_claim *
     }
 }
 
-bool ls_lock_table_closes_cycle(const struct ls_lock_table *t, const struct ls_lock_claim *c)
+bool ls_lock_table_closes_cycle(const struct ls_lock_table *t, const struct ls_lock_bid *c)
 {
-    const struct ls_lock_claim *last = follow(t, c->name, c);
+    const struct ls_lock_bid *last = follow(t, c->name, c);
 
     return last != NULL && is_same_session(last, c);
 }
 
-enum ls_lock_result ls_lock_table_add(struct ls_lock_table *t, const struct ls_lock_claim *c,
+enum ls_lock_result ls_lock_table_add(struct ls_lock_table *t, const struct ls_lock_bid *c,
                                       int64_t seqno)
 {
     struct ls_lock_row *other = find(t, c);
 
-    if (other != NULL && other->claim.id >= c->id) {
+    if (other != NULL && other->bid.id >= c->id) {
         return LS_LOCK_RESULT_BUSY;
     }
     if (other != NULL) {
@@ -177,18 +176,18 @@ enum ls_lock_result ls_lock_table_add(struct ls_lock_table *t, const struct ls_l
     if (c->kind == LS_LOCK_WAIT && ls_lock_table_closes_cycle(t, c)) {
         return LS_LOCK_RESULT_DEADLOCK;
     }
-    if (t->count >= LS_LOCK_CLAIMS_MAX && c->kind != LS_LOCK_ADOPT) {
+    if (t->count >= LS_LOCK_BIDS_MAX && c->kind != LS_LOCK_ADOPT) {
         return LS_LOCK_RESULT_FULL;
     }
     ls_lock_table_restore(t, c);
     return is_held ? LS_LOCK_RESULT_QUEUED : LS_LOCK_RESULT_GRANTED;
 }
 
-void ls_lock_table_remove(struct ls_lock_table *t, const struct ls_lock_claim *c, int64_t seqno)
+void ls_lock_table_remove(struct ls_lock_table *t, const struct ls_lock_bid *c, int64_t seqno)
 {
     struct ls_lock_row *row = find(t, c);
 
-    if (row != NULL && row->claim.id == c->id) {
+    if (row != NULL && row->bid.id == c->id) {
         remove_row(t, row, seqno);
     }
 }
@@ -198,7 +197,7 @@ void ls_lock_table_remove_node(struct ls_lock_table *t, const struct ls_uuid *no
     for (size_t i = 0; i < LS_LOCK_BUCKETS; i++) {
         for (struct ls_lock_row *row = t->by_name[i], *next; row != NULL; row = next) {
             next = row->next;
-            if (ls_uuid_equal(&row->claim.node, node)) {
+            if (ls_uuid_equal(&row->bid.node, node)) {
                 remove_row(t, row, seqno);
             }
         }
@@ -219,11 +218,11 @@ void ls_lock_table_clear(struct ls_lock_table *t, int64_t seqno)
 }
 
 void ls_lock_table_each(const struct ls_lock_table *t,
-                        void (*fn)(void *ctx, const struct ls_lock_claim *claim), void *ctx)
+                        void (*fn)(void *ctx, const struct ls_lock_bid *bid), void *ctx)
 {
     for (size_t i = 0; t->count > 0 && i < LS_LOCK_BUCKETS; i++) {
         for (const struct ls_lock_row *row = t->by_name[i]; row != NULL; row = row->next) {
-            fn(ctx, &row->claim);
+            fn(ctx, &row->bid);
         }
     }
 }

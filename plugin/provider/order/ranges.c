@@ -6,9 +6,9 @@
 /* One node must not cache a short sequence whole: the other nodes would find it used up. */
 #define SHARES 64
 /* With INCREMENT BY 0, a server that opens the sequence rounds its next value up from the row's
- * mark to its own offset, which can skip as many values as the cluster has nodes. Its applier
- * ignores a new mark that is not above that value. So a reservation is at least this long, if the
- * sequence allows. */
+ * ceiling to its own offset, which can skip as many values as the cluster has nodes. Its applier
+ * ignores a new ceiling that is not above that value. So a reservation is at least this long, if
+ * the sequence allows. */
 #define ALIGNED_CACHE_MIN 64
 
 static uint64_t smaller(uint64_t a, uint64_t b)
@@ -39,24 +39,26 @@ uint64_t ls_ranges_value(uint64_t number, bool is_unsigned, bool descends)
 
 /* The count doubles with each loss, so that a distant node can overtake one that reserves again and
  * again. */
-uint64_t ls_ranges_count(const struct ls_course *c, uint64_t sessions, unsigned losses)
+uint64_t ls_ranges_count(const struct ls_sequence_definition *d, uint64_t sessions, unsigned losses)
 {
-    const uint64_t cache = larger(c->cache, c->is_aligned ? ALIGNED_CACHE_MIN : 1);
-    const uint64_t share = (c->limit - c->first) / c->step / SHARES;
+    const uint64_t cache = larger(d->cache, d->is_aligned ? ALIGNED_CACHE_MIN : 1);
+    const uint64_t share = (d->limit - d->first) / d->step / SHARES;
     const uint64_t count = larger(smaller(cache, share), larger(sessions, 1));
 
     return advance(0, count, UINT64_C(1) << smaller(losses, DOUBLINGS_MAX), UINT64_MAX);
 }
 
-bool ls_ranges_start(const struct ls_course *c, struct ls_point mark, struct ls_point *from)
+bool ls_ranges_start(const struct ls_sequence_definition *d, struct ls_point ceiling,
+                     struct ls_point *from)
 {
-    *from = mark.at < c->limit ? mark : (struct ls_point){mark.round + 1, c->first};
-    return mark.at < c->limit || c->cycles;
+    *from = ceiling.at < d->limit ? ceiling : (struct ls_point){ceiling.round + 1, d->first};
+    return ceiling.at < d->limit || d->cycles;
 }
 
-struct ls_point ls_ranges_until(const struct ls_course *c, struct ls_point from, uint64_t count)
+struct ls_point ls_ranges_until(const struct ls_sequence_definition *d, struct ls_point from,
+                                uint64_t count)
 {
-    return (struct ls_point){from.round, advance(from.at, count, c->step, c->limit)};
+    return (struct ls_point){from.round, advance(from.at, count, d->step, d->limit)};
 }
 
 struct ls_point ls_ranges_unseen(const struct ls_reserved *r, int64_t last_seen)
@@ -95,11 +97,12 @@ void ls_ranges_skip(struct ls_range *r, struct ls_point floor)
 
 /* A value counts only with its whole step: a pool such as Hibernate's uses the numbers in between,
  * and after a SETVAL the range's end need not be a whole number of steps away. */
-bool ls_ranges_peek(const struct ls_course *c, const struct ls_range *r, struct ls_point *value)
+bool ls_ranges_peek(const struct ls_sequence_definition *d, const struct ls_range *r,
+                    struct ls_point *value)
 {
-    const uint64_t gap = c->is_aligned ? (c->phase + c->step - r->next % c->step) % c->step : 0;
+    const uint64_t gap = d->is_aligned ? (d->phase + d->step - r->next % d->step) % d->step : 0;
 
     *value = (struct ls_point){r->round, advance(r->next, gap, 1, UINT64_MAX)};
-    return value->at < smaller(r->end, c->limit) &&
-           (c->is_aligned || r->end >= c->limit || r->end - value->at >= c->step);
+    return value->at < smaller(r->end, d->limit) &&
+           (d->is_aligned || r->end >= d->limit || r->end - value->at >= d->step);
 }

@@ -14,7 +14,7 @@
 #include "plugin/records/reservation.h"
 
 /* A sequence's definition, in the numbers of ls_point. */
-struct ls_course {
+struct ls_sequence_definition {
     uint64_t first, limit; /* the limit is one past the last value */
     uint64_t step, cache;
     bool cycles;
@@ -40,14 +40,17 @@ uint64_t ls_ranges_value(uint64_t number, bool is_unsigned, bool descends);
 
 /* Returns how many values to reserve. `sessions` is the number of sessions that wait for a value,
  * and `losses` that of the consecutive reservations that have brought none. */
-uint64_t ls_ranges_count(const struct ls_course *c, uint64_t sessions, unsigned losses);
-/* Sets *from to where the values from `mark` on begin, which may be in the next cycle. Returns
+uint64_t ls_ranges_count(const struct ls_sequence_definition *d, uint64_t sessions,
+                         unsigned losses);
+/* Sets *from to where the values from `ceiling` on begin, which may be in the next cycle. Returns
  * false if the sequence has run out. */
-bool ls_ranges_start(const struct ls_course *c, struct ls_point mark, struct ls_point *from);
+bool ls_ranges_start(const struct ls_sequence_definition *d, struct ls_point ceiling,
+                     struct ls_point *from);
 /* Returns the point `count` values after `from`, or the end of that cycle if it comes first. */
-struct ls_point ls_ranges_until(const struct ls_course *c, struct ls_point from, uint64_t count);
+struct ls_point ls_ranges_until(const struct ls_sequence_definition *d, struct ls_point from,
+                                uint64_t count);
 
-/* Returns the mark that reservations after `last_seen` have set, or zero if there are none. */
+/* Returns the ceiling that reservations after `last_seen` have set, or zero if there are none. */
 struct ls_point ls_ranges_unseen(const struct ls_reserved *r, int64_t last_seen);
 /* Notes a reservation that has passed certification, on every node and in the order of the log. */
 void ls_ranges_note(struct ls_reserved *r, int64_t seqno, int64_t last_seen, struct ls_point until);
@@ -60,6 +63,7 @@ void ls_ranges_grant(struct ls_range *r, struct ls_point from, struct ls_point u
 void ls_ranges_skip(struct ls_range *r, struct ls_point floor);
 /* Gets the range's next value, and leaves it to ls_ranges_skip() to drop it. Returns false if the
  * range has none. */
-bool ls_ranges_peek(const struct ls_course *c, const struct ls_range *r, struct ls_point *value);
+bool ls_ranges_peek(const struct ls_sequence_definition *d, const struct ls_range *r,
+                    struct ls_point *value);
 
 #endif

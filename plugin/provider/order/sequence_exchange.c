@@ -67,13 +67,13 @@ void ls_exchange_note_view(struct ls_sequence_exchange *x, int64_t seqno, const 
     end_if_ready(x);
 }
 
-static void note_row(struct ls_sequence_exchange *x, uint32_t member, struct ls_point mark,
+static void note_row(struct ls_sequence_exchange *x, uint32_t member, struct ls_point ceiling,
                      struct ls_reported_rows *rows)
 {
     if (rows->number != x->number) {
-        *rows = (struct ls_reported_rows){.number = x->number, .lowest = mark};
-    } else if (ls_point_is_before(mark, rows->lowest)) {
-        rows->lowest = mark;
+        *rows = (struct ls_reported_rows){.number = x->number, .lowest = ceiling};
+    } else if (ls_point_is_before(ceiling, rows->lowest)) {
+        rows->lowest = ceiling;
     }
     rows->reporters |= UINT64_C(1) << member;
     x->members[member].rows++;
@@ -89,7 +89,7 @@ void ls_exchange_note_report(struct ls_sequence_exchange *x, const struct ls_uui
             continue;
         }
         if (r->kind == LS_SEQUENCE_ROW) {
-            note_row(x, i, r->mark, rows);
+            note_row(x, i, r->ceiling, rows);
         } else {
             m->has_listed = true;
             m->is_ready |= r->kind == LS_SEQUENCES_READY;
@@ -144,7 +144,7 @@ enum ls_exchange_step ls_exchange_step(const struct ls_sequence_exchange *x,
 
 /* A reservation would fail on a member that lacks the sequence, and the vote would evict a node. */
 bool ls_exchange_must_raise(const struct ls_sequence_exchange *x,
-                            const struct ls_reported_rows *rows, struct ls_point mark)
+                            const struct ls_reported_rows *rows, struct ls_point ceiling)
 {
     if (x->since == 0 || rows->number != x->number) {
         return false;
@@ -154,5 +154,5 @@ bool ls_exchange_must_raise(const struct ls_sequence_exchange *x,
             return false;
         }
     }
-    return ls_point_is_before(rows->lowest, mark);
+    return ls_point_is_before(rows->lowest, ceiling);
 }

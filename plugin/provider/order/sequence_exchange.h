@@ -1,11 +1,11 @@
 /* The exchange by which the nodes agree on their sequences when cluster.transparent has been turned
- * on; see rule 67 (sequences). Pure. ranges.h defines *mark* and *reservation*. A node's *part* is
- * its own way through the steps below.
+ * on; see rule 67 (sequences). Pure. ranges.h defines *ceiling* and *reservation*. A node's *part*
+ * is its own way through the steps below.
  *
  * Until then each node has raised its own row of a sequence, and a rollback has kept that from the
  * other nodes. So each voter with complete data takes these steps, and no value is drawn meanwhile:
  *
- *   SEND_ROWS     reports the mark of each of its rows
+ *   SEND_ROWS     reports the ceiling of each of its rows
  *   SEND_LISTED   once those reports are ordered, says that they were all
  *   RAISE_ROWS    once all members have said so, orders a reservation for each row that is ahead
  *   SEND_READY    once those have passed, says so */
@@ -79,9 +79,9 @@ bool ls_exchange_has_part(const struct ls_sequence_exchange *x,
  * server has applied that view, and has no draw left that began before it. */
 enum ls_exchange_step ls_exchange_step(const struct ls_sequence_exchange *x,
                                        struct ls_exchange_part *part, bool are_rows_final);
-/* Whether this node must order a reservation for its row with that mark: all members have the
- * sequence, and one of them has reported a lower mark. */
+/* Whether this node must order a reservation for its row with that ceiling: all members have the
+ * sequence, and one of them has reported a lower ceiling. */
 bool ls_exchange_must_raise(const struct ls_sequence_exchange *x,
-                            const struct ls_reported_rows *rows, struct ls_point mark);
+                            const struct ls_reported_rows *rows, struct ls_point ceiling);
 
 #endif

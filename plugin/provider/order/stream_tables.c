@@ -1,11 +1,11 @@
-/* An array of claims, which is empty unless a stream writes a table without a primary key. */
+/* An array of uses, which is empty unless a stream writes a table without a primary key. */
 #include "plugin/provider/order/stream_tables.h"
 
 #include "wsrep/base/assert.h"
 
 #include <stdlib.h>
 
-struct ls_stream_claim {
+struct ls_stream_table_use {
     uint64_t trx_id;
     uint64_t table; /* a hash of its name */
     bool scans;
@@ -19,30 +19,30 @@ void ls_stream_tables_init(struct ls_stream_tables *s)
 
 void ls_stream_tables_destroy(struct ls_stream_tables *s)
 {
-    free(s->claims);
+    free(s->uses);
     ls_mutex_destroy(&s->lock);
 }
 
-bool ls_stream_tables_claim(struct ls_stream_tables *s, uint64_t trx_id,
-                            const struct ls_piece table[2], bool scans)
+bool ls_stream_tables_acquire(struct ls_stream_tables *s, uint64_t trx_id,
+                              const struct ls_piece table[2], bool scans)
 {
     uint64_t hash = ls_hash128_seeded(table[0].data, table[0].len, 0).lo;
-    bool is_free = true, is_claimed = false;
+    bool is_free = true, is_held = false;
 
     hash = ls_hash128_seeded(table[1].data, table[1].len, hash).lo;
     ls_mutex_lock(&s->lock);
     for (size_t i = 0; i < s->count; i++) {
-        const struct ls_stream_claim *c = &s->claims[i];
+        const struct ls_stream_table_use *c = &s->uses[i];
         if (c->table == hash && c->trx_id == trx_id) {
-            is_claimed = is_claimed || c->scans || !scans;
+            is_held = is_held || c->scans || !scans;
         } else if (c->table == hash && (c->scans || scans)) {
             is_free = false;
         }
     }
-    if (is_free && !is_claimed) {
-        s->claims = realloc(s->claims, (s->count + 1) * sizeof(*s->claims));
-        LS_ASSERT(s->claims != NULL);
-        s->claims[s->count++] = (struct ls_stream_claim){trx_id, hash, scans};
+    if (is_free && !is_held) {
+        s->uses = realloc(s->uses, (s->count + 1) * sizeof(*s->uses));
+        LS_ASSERT(s->uses != NULL);
+        s->uses[s->count++] = (struct ls_stream_table_use){trx_id, hash, scans};
     }
     ls_mutex_unlock(&s->lock);
     return is_free;
@@ -55,8 +55,8 @@ void ls_stream_tables_release(struct ls_stream_tables *s, uint64_t trx_id)
     }
     ls_mutex_lock(&s->lock);
     for (size_t i = s->count; i-- > 0;) {
-        if (s->claims[i].trx_id == trx_id) {
-            s->claims[i] = s->claims[--s->count];
+        if (s->uses[i].trx_id == trx_id) {
+            s->uses[i] = s->uses[--s->count];
         }
     }
     ls_mutex_unlock(&s->lock);

@@ -1,6 +1,6 @@
 /* The tables without a primary key that open streams have written (client/keyless.h).
  *
- * Certification never fails a write-set against another of its own node, so local streams claim
+ * Certification never fails a write-set against another of its own node, so local streams acquire
  * such tables here. The lock is taken inside any other. */
 #ifndef LS_PROVIDER_ORDER_STREAM_TABLES_H
 #define LS_PROVIDER_ORDER_STREAM_TABLES_H
@@ -15,7 +15,7 @@
 
 struct ls_stream_tables {
     ls_mutex lock;
-    struct ls_stream_claim *claims;
+    struct ls_stream_table_use *uses;
     _Atomic size_t count;
     _Atomic int64_t remote_seqno; /* the highest fragment with such a key that an applier began */
 };
@@ -23,9 +23,9 @@ struct ls_stream_tables {
 void ls_stream_tables_init(struct ls_stream_tables *s);
 void ls_stream_tables_destroy(struct ls_stream_tables *s);
 
-/* False: another transaction has claimed the table, and one of the two scans it. */
-bool ls_stream_tables_claim(struct ls_stream_tables *s, uint64_t trx_id,
-                            const struct ls_piece table[2], bool scans);
+/* False: another transaction has acquired the table, and one of the two scans it. */
+bool ls_stream_tables_acquire(struct ls_stream_tables *s, uint64_t trx_id,
+                              const struct ls_piece table[2], bool scans);
 /* Call it once no later write-set of this node can be ordered before the end of that stream. */
 void ls_stream_tables_release(struct ls_stream_tables *s, uint64_t trx_id);
 

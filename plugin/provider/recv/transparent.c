@@ -27,7 +27,7 @@ void ls_transparent_take(const struct ls_config *c)
 static void changed(struct ls_provider *p, bool on)
 {
     ls_id_step_follow(on && !ls_node_abilities_lack(LS_CAN_SHARE_IDS));
-    ls_generated_ids_begin_period(on);
+    ls_generated_ids_note_switch(on);
     ls_sequence_values_follow(on);
 }
 

@@ -17,7 +17,7 @@
 #include "plugin/provider/mariadb/server/ready.h"
 #include "plugin/provider/mariadb/server/recover.h"
 #include "plugin/provider/node/binlog.h"
-#include "plugin/provider/node/event_fence.h"
+#include "plugin/provider/node/event_mutex.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/ist.h"
 #include "plugin/provider/node/node.h"
@@ -652,7 +652,7 @@ void ls_views_final(struct ls_provider *p, void *recv_ctx, struct ls_item *item)
     ls_compare_halt(p);
     ls_surveys_halt(p);
     ls_builds_halt(p);
-    ls_event_fence_drain();
+    ls_event_mutex_drain();
     ls_ddl_mark_disconnected(p);
     if (!p->recv->no_state && !atomic_load(&p->state.inconsistent)) {
         /* Without save_final() the next start is as after a crash, and takes the position from the

@@ -25,7 +25,7 @@ enum plant {
     PLANT_UNSYNCED,        /* the mark goes before the position is synced */
     PLANT_SILENT_SOURCE,   /* RECOVERED is ignored */
     PLANT_KEEP_STREAM,     /* a stream survives a statement that was skipped on its node */
-    PLANT_IMPATIENT,       /* a wait ends by executing, in spite of claims */
+    PLANT_IMPATIENT,       /* a wait ends by executing, in spite of confirmations */
     PLANT_NO_VOTE,         /* the origin's error is hidden like any other */
     PLANT_NO_REPORT,       /* a hidden error is not ordered */
     PLANT_UNMARKED_DROP,   /* a replacement drops its table without the mark */
@@ -165,7 +165,7 @@ struct world {
     uint64_t seed, random;
     enum plant plant;
     const char *failed; /* the oracle that has found something */
-    bool verbose, claims, builds, recovered, faulted;
+    bool verbose, confirms, builds, recovered, faulted;
     bool hiccups;   /* the only faults are short freezes */
     uint32_t flags; /* for DDL, of the cluster format */
     int64_t now_us;

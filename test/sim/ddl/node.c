@@ -248,11 +248,12 @@ static uint64_t own_vote(const struct node *n, const struct entry *e, int64_t se
     return said;
 }
 
-static struct ls_ballot_standing standing(const struct world *w, const struct node *n, int64_t own)
+static struct ls_ballot_prospects prospects(const struct world *w, const struct node *n,
+                                            int64_t own)
 {
-    struct ls_ballot_standing s = {.asked_us = w->log[own].asked_us > n->p.admitted_us
-                                                   ? w->log[own].asked_us
-                                                   : n->p.admitted_us};
+    struct ls_ballot_prospects s = {.asked_us = w->log[own].asked_us > n->p.admitted_us
+                                                    ? w->log[own].asked_us
+                                                    : n->p.admitted_us};
 
     for (int64_t seqno = 1; seqno <= n->p.delivered; seqno++) {
         const struct entry *e = &w->log[seqno];
@@ -265,7 +266,7 @@ static struct ls_ballot_standing standing(const struct world *w, const struct no
 static void overrule(struct world *w, struct node *n, int64_t seqno)
 {
     const struct entry *e = &w->log[seqno];
-    const struct ls_ballot_standing s = standing(w, n, seqno);
+    const struct ls_ballot_prospects s = prospects(w, n, seqno);
     struct entry result = {.type = E_RESULT, .about = seqno};
 
     if (e->ballot.count > 0 && n->p.delivered >= e->asked_at &&
@@ -372,7 +373,7 @@ static void conclude(struct world *w, struct node *n, int64_t seqno)
         n->p.step = VOTING;
         return;
     }
-    if (next == LS_NEXT_REPORT && w->claims && w->plant != PLANT_NO_REPORT) {
+    if (next == LS_NEXT_REPORT && w->confirms && w->plant != PLANT_NO_REPORT) {
         snprintf(o.node, sizeof(o.node), "n%d", n->index);
         ls_outcomes_queue(&n->p.outcomes, &o);
     }
@@ -495,7 +496,7 @@ static bool take_own_view(struct world *w, struct node *n, int64_t seqno)
     if (p->left) {
         return false;
     }
-    if (p->interrupted && !w->claims) {
+    if (p->interrupted && !w->confirms) {
         settle(w, n);
     }
     if (p->interrupted && p->outcomes.recovered_at < seqno) {

@@ -15,15 +15,15 @@ void oracle_fail(struct world *w, const char *oracle, const char *what, int64_t 
 /* By the entries up to `last`. */
 static enum ls_clearance_word decision(const struct world *w, int64_t seqno, int64_t last)
 {
-    bool claimed = false;
+    bool confirmed = false;
 
     for (int64_t i = seqno + 1; i <= last; i++) {
         const struct ls_clearance *c = &w->log[i].clearance;
         if (w->log[i].type != E_CLEARANCE || c->seqno != seqno) {
             continue;
         }
-        claimed = claimed || c->word == LS_WORD_CLAIM;
-        if (c->word != LS_WORD_CLAIM && !(claimed && c->word == LS_WORD_WITHDRAW)) {
+        confirmed = confirmed || c->word == LS_WORD_CONFIRM;
+        if (c->word != LS_WORD_CONFIRM && !(confirmed && c->word == LS_WORD_WITHDRAW)) {
             return c->word == LS_WORD_WITHDRAW || c->word == LS_WORD_BUILD ? LS_WORD_SKIP : c->word;
         }
     }
@@ -61,7 +61,7 @@ void oracle_acts(struct world *w, const struct node *n, int64_t seqno, enum ls_d
         oracle_fail(w, "guess", "a node acts on a statement that its log has not decided so",
                     seqno);
     }
-    if (e->held && w->claims && word == LS_WORD_EXECUTE && server_has_changed_nothing(e) &&
+    if (e->held && w->confirms && word == LS_WORD_EXECUTE && server_has_changed_nothing(e) &&
         !e->ran_long) {
         oracle_fail(w, "refused", "a statement that was refused in time is executed", seqno);
     }
@@ -72,7 +72,8 @@ static bool may_differ(const struct world *w, int64_t seqno)
 {
     const struct entry *e = &w->log[seqno];
 
-    return (e->type == E_STATEMENT && e->behaviour == FAILS_ON_ONE) || (w->recovered && !w->claims);
+    return (e->type == E_STATEMENT && e->behaviour == FAILS_ON_ONE) ||
+           (w->recovered && !w->confirms);
 }
 
 static bool is_settled(const struct node *n)
@@ -87,7 +88,7 @@ void oracle_step(struct world *w)
         bool comparable = is_settled(a) && is_settled(b) && a->p.passed == b->p.passed;
 
         if (comparable && a->p.replacing == NOT_REPLACING && b->p.replacing == NOT_REPLACING &&
-            a->disk.table != b->disk.table && (w->claims || !w->recovered)) {
+            a->disk.table != b->disk.table && (w->confirms || !w->recovered)) {
             oracle_fail(w, "table", "two Synced nodes differ after a replacement", a->p.passed);
         }
         for (int64_t seqno = 1; seqno <= w->last; seqno++) {
@@ -129,7 +130,7 @@ void oracle_end(struct world *w)
                 oracle_fail(w, "cancelled", "a cancelled statement has taken effect", seqno);
             }
         }
-        for (int64_t seqno = 1; seqno <= w->last && w->recovered && w->claims; seqno++) {
+        for (int64_t seqno = 1; seqno <= w->last && w->recovered && w->confirms; seqno++) {
             const struct entry *e = &w->log[seqno];
             if (e->acknowledged && e->behaviour == SUCCEEDS &&
                 has_word(w, seqno, LS_WORD_ABANDON) && n->disk.effect[seqno] != WHOLE) {
@@ -146,7 +147,7 @@ void oracle_end(struct world *w)
             if (e->type == E_COMMIT && n->disk.effect[seqno] != WHOLE) {
                 oracle_fail(w, "stream", "a node lacks a stream that was committed", seqno);
             }
-            if (shows(n, seqno) ? !hidden : hidden && w->claims && !w->faulted) {
+            if (shows(n, seqno) ? !hidden : hidden && w->confirms && !w->faulted) {
                 oracle_fail(w, "mismatch", "the report of a hidden error is wrong", seqno);
             }
         }

@@ -339,9 +339,9 @@ void world_run(struct world *w)
     const unsigned format = draw(w, 2) == 0 ? 5 : 3 + draw(w, 2);
     w->flags = ls_ddl_flags_of_format(format);
     w->builds = format == 5 && w->seed % 2 == 1; /* format 7 adds only these */
-    w->claims = (w->flags & LS_WS_CLAIMS) != 0;
+    w->confirms = (w->flags & LS_WS_CONFIRMS) != 0;
     const uint32_t fault_one_in = draw(w, 4) == 0 ? 0 : 20 + draw(w, 100);
-    w->hiccups = fault_one_in == 0 && w->claims && draw(w, 2) == 0;
+    w->hiccups = fault_one_in == 0 && w->confirms && draw(w, 2) == 0;
     const bool runaway = fault_one_in == 0 && format == 5 && !w->hiccups && draw(w, 2) == 0;
     int64_t runaway_us = 0;
     int statements = 0;

@@ -39,14 +39,14 @@ void log_view(struct world *w, unsigned removed, unsigned admitted, bool toggles
         }
     }
     if (toggles) {
-        w->view.period = before.period == 0 ? e->seqno : 0;
+        w->view.transparent_since = before.transparent_since == 0 ? e->seqno : 0;
     }
     e->view = w->view;
     oracle_view(w, &before);
-    e->digest = oracle_digest(&w->claims);
+    e->digest = oracle_digest(&w->bids);
     if (w->verbose) {
-        printf("%llu: view removes %#x, admits %#x, period %lld\n", (unsigned long long)w->last,
-               removed, admitted, (long long)w->view.period);
+        printf("%llu: view removes %#x, admits %#x, on since %lld\n", (unsigned long long)w->last,
+               removed, admitted, (long long)w->view.transparent_since);
     }
 }
 
@@ -89,9 +89,9 @@ void log_order_one(struct world *w)
         } else if (certify(w, e)) {
             oracle_commit(w, e);
         } else {
-            w->fenced++;
+            w->refused_commits++;
         }
-        e->digest = oracle_digest(&w->claims);
+        e->digest = oracle_digest(&w->bids);
     } else if (flight->type == ENTRY_COMMIT && !flight->may_vanish) { /* its outcome is unknown */
         w->nodes[flight->node].sessions[flight->session].commits = false;
     }

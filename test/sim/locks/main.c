@@ -52,7 +52,7 @@ static void fault(struct world *w, unsigned n)
         for (unsigned i = 0; i < NODES; i++) {
             node_lose_quorum(w, i);
         }
-    } else if (kind == 8 || (kind < 12 && w->view.period == 0)) {
+    } else if (kind == 8 || (kind < 12 && w->view.transparent_since == 0)) {
         log_view(w, 0, 0, true);
     } else if (kind >= 12) {
         admit(w, outsiders(w) & (below(w, 2) == 0 ? ALL_NODES : 1U << n));
@@ -79,7 +79,7 @@ static void step(struct world *w, bool ends)
 
 static bool is_idle(const struct world *w)
 {
-    bool idle = w->flight_count == 0 && w->claims.count == 0;
+    bool idle = w->flight_count == 0 && w->bids.count == 0;
 
     for (const struct node *n = w->nodes; n < w->nodes + NODES; n++) {
         idle = idle && n->delivered == w->last && n->requests.count == 0 &&
@@ -88,13 +88,13 @@ static bool is_idle(const struct world *w)
     return idle;
 }
 
-/* An adopted claim can close a cycle that only a time-out ends. */
+/* An adopted bid can close a cycle that only a time-out ends. */
 static bool may_need_timeout(const struct world *w)
 {
     bool found = false;
 
-    for (size_t i = 0; i < w->claims.count; i++) {
-        found |= w->claims.all[i].kind == LS_LOCK_ADOPT;
+    for (size_t i = 0; i < w->bids.count; i++) {
+        found |= w->bids.all[i].kind == LS_LOCK_ADOPT;
     }
     return found;
 }
@@ -120,7 +120,7 @@ static void heal(struct world *w)
     }
     for (unsigned n = 0; w->verbose && n < NODES; n++) {
         const struct ls_lock_requests *q = &w->nodes[n].requests;
-        printf("node %u: at %llu, knowledge %d, %zu requests, %zu claims\n", n,
+        printf("node %u: at %llu, knowledge %d, %zu requests, %zu bids\n", n,
                (unsigned long long)w->nodes[n].delivered, (int)q->follower.knowledge, q->count,
                q->follower.table.count);
     }
@@ -132,7 +132,7 @@ static const char *run(struct world *w, uint64_t seed, enum plant plant)
     ls_prng_seed(&w->rng, seed);
     memset(w->nodes, 0, sizeof(w->nodes));
     memset(w->incarnations, 0, sizeof(w->incarnations));
-    memset(&w->claims, 0, sizeof(w->claims));
+    memset(&w->bids, 0, sizeof(w->bids));
     w->view = (struct ls_lock_view){0};
     w->plant = plant;
     w->finding = NULL;
@@ -167,10 +167,10 @@ static bool finds_plants(struct world *w)
         const char *name, *oracle;
     } plants[] = {
         {PLANT_NO_FLAG, "no-flag", "exclusive"},
-        {PLANT_NO_FENCE, "no-fence", "exclusive"},
+        {PLANT_FORMER_HOLDER, "former-holder", "exclusive"},
         {PLANT_NO_WAIT, "no-wait", "visible"},
         {PLANT_OLD_ADMISSION, "old-admission", "equal"},
-        {PLANT_OLD_PERIOD, "old-period", "equal"},
+        {PLANT_OLD_SWITCH, "old-switch", "equal"},
         {PLANT_SINGLE_RELEASE, "single-release", "live"},
         {PLANT_KEEP_NOTHING, "keep-nothing", "equal"},
         {PLANT_ASSUME_EMPTY, "assume-empty", "equal"},
@@ -202,8 +202,9 @@ static bool passes(struct world *w, unsigned long long first, unsigned long long
             return false;
         }
     }
-    printf("%llu seeds passed: %u grants, %u deadlocks, %u parts of snapshots, %u fenced commits\n",
-           last - first + 1, w->grants, w->deadlocks, w->snapshots, w->fenced);
+    printf(
+        "%llu seeds passed: %u grants, %u deadlocks, %u parts of snapshots, %u refused commits\n",
+        last - first + 1, w->grants, w->deadlocks, w->snapshots, w->refused_commits);
     return true;
 }
 

@@ -12,18 +12,18 @@
 #define NAMES 3
 #define ENTRIES_MAX 8192
 #define FLIGHTS_MAX 512
-#define CLAIMS_MAX 512
+#define BIDS_MAX 512
 #define PAYLOAD_MAX 512
 
 enum plant {
     PLANT_NONE,
     PLANT_NO_FLAG,        /* a holder's write-set is certified as any other */
-    PLANT_NO_FENCE,       /* a former holder sends write-sets as usual */
+    PLANT_FORMER_HOLDER,  /* a former holder sends write-sets as usual */
     PLANT_NO_WAIT,        /* a new holder does not wait for the appliers */
-    PLANT_OLD_ADMISSION,  /* a claim counts although its node was admitted again */
-    PLANT_OLD_PERIOD,     /* or although the switch was turned off and on */
-    PLANT_SINGLE_RELEASE, /* a release that overtakes its claim is not repeated */
-    PLANT_KEEP_NOTHING,   /* a joiner ignores the claims that precede the snapshot's arrival */
+    PLANT_OLD_ADMISSION,  /* a bid counts although its node was admitted again */
+    PLANT_OLD_SWITCH,     /* or although the switch was turned off and on */
+    PLANT_SINGLE_RELEASE, /* a release that overtakes its bid is not repeated */
+    PLANT_KEEP_NOTHING,   /* a joiner ignores the bids that precede the snapshot's arrival */
     PLANT_ASSUME_EMPTY,   /* a joiner begins with an empty table */
     PLANT_NO_RELAY,       /* a node that has just learnt the table sends no snapshot */
 };
@@ -40,19 +40,19 @@ struct entry {
     unsigned session;
     uint32_t flags;
     int64_t last_seen;
-    uint64_t claims[NAMES]; /* the ids of the cluster's locks that its session relies on, or 0 */
-    int64_t periods[NAMES];
+    uint64_t bids[NAMES]; /* the ids of the cluster's locks that its session relies on, or 0 */
+    int64_t granted_under[NAMES];
     /* Set by the log. */
     int64_t seqno;
     struct ls_lock_view view;
     uint64_t admitted[NODES]; /* the incarnations, or 0 */
-    uint64_t digest;          /* of the oracle's claims after it */
+    uint64_t digest;          /* of the oracle's bids after it */
 };
 
 struct session {
     struct ls_lock_request *locks[NAMES];
-    int64_t periods[NAMES]; /* in which the cluster has granted each; 0: it has not */
-    int awaited;            /* a name, or -1 */
+    int64_t granted_under[NAMES]; /* the transparent_since of each grant; 0: it has not */
+    int awaited;                  /* a name, or -1 */
     bool commits;
 };
 
@@ -66,8 +66,8 @@ struct node {
 };
 
 /* The oracle's table: a plain list in the order of the log. */
-struct claims {
-    struct ls_lock_claim all[CLAIMS_MAX];
+struct bids {
+    struct ls_lock_bid all[BIDS_MAX];
     size_t count;
     int64_t last_commit[NAMES];
 };
@@ -85,8 +85,8 @@ struct world {
     struct ls_lock_view view;
     uint64_t incarnations[NODES]; /* of the members; else 0 */
     struct ls_cert *cert;
-    struct claims claims;
-    unsigned grants, snapshots, deadlocks, fenced;
+    struct bids bids;
+    unsigned grants, snapshots, deadlocks, refused_commits;
 };
 
 static inline unsigned below(struct world *w, size_t bound)
@@ -123,7 +123,7 @@ void node_run_session(struct world *w, unsigned n, unsigned s, bool ends);
 void oracle_view(struct world *w, const struct ls_lock_view *before);
 void oracle_record(struct world *w, const struct entry *e);
 void oracle_commit(struct world *w, const struct entry *e);
-uint64_t oracle_digest(const struct claims *c);
+uint64_t oracle_digest(const struct bids *c);
 void oracle_compare(struct world *w, const struct node *n);
 
 #endif

@@ -23,7 +23,7 @@ void node_start(struct world *w, unsigned n)
         ls_lock_requests_destroy(&node->requests);
     }
     ls_lock_requests_init(&node->requests, ignore_change, NULL);
-    node->requests.follower.part_size = (size_t)2 * LS_LOCK_CLAIM_MAX;
+    node->requests.follower.part_size = (size_t)2 * LS_LOCK_BID_MAX;
     for (unsigned s = 0; s < SESSIONS; s++) {
         node->sessions[s] = (struct session){.awaited = -1};
     }
@@ -48,7 +48,8 @@ void node_lose_quorum(struct world *w, unsigned n)
 /* As after an SST. */
 void node_skip_to(struct world *w, unsigned n, uint64_t admission)
 {
-    const struct ls_lock_view none = {.period = w->log[admission].view.period};
+    const struct ls_lock_view none = {.transparent_since =
+                                          w->log[admission].view.transparent_since};
     struct node *node = &w->nodes[n];
 
     ls_lock_requests_view(&node->requests, &(struct ls_entry){0}, &none, NULL);
@@ -97,13 +98,14 @@ static void deliver_record(struct world *w, struct node *node, const struct ls_e
             r.admission = f->view.members[i].admission;
         }
     }
-    r.period = w->plant == PLANT_OLD_PERIOD ? f->view.period : r.period;
+    r.transparent_since =
+        w->plant == PLANT_OLD_SWITCH ? f->view.transparent_since : r.transparent_since;
     if (w->plant == PLANT_KEEP_NOTHING && f->knowledge == LS_LOCK_LEARNING &&
-        r.claim.kind != LS_LOCK_SNAPSHOT) {
+        r.bid.kind != LS_LOCK_SNAPSHOT) {
         return;
     }
-    r.claim.node = at->sub.origin;
-    struct ls_lock_request *own = ls_lock_requests_find(&node->requests, &r.claim);
+    r.bid.node = at->sub.origin;
+    struct ls_lock_request *own = ls_lock_requests_find(&node->requests, &r.bid);
     if (w->plant == PLANT_SINGLE_RELEASE && own != NULL) {
         own->release_came_first = false;
     }
@@ -157,7 +159,7 @@ static void end(struct node *node, struct session *s, int name)
         ls_lock_requests_end(&node->requests, s->locks[name]);
     }
     s->locks[name] = NULL;
-    s->periods[name] = 0;
+    s->granted_under[name] = 0;
     s->awaited = -1;
 }
 
@@ -167,11 +169,11 @@ static void take(struct world *w, struct node *node, struct session *s)
     const int64_t delivered = w->log[node->delivered].seqno;
 
     /* A later commit is one that has followed the loss of this lock. */
-    if (node->applied < w->claims.last_commit[name] && w->claims.last_commit[name] <= delivered) {
+    if (node->applied < w->bids.last_commit[name] && w->bids.last_commit[name] <= delivered) {
         fail(w, "visible");
     }
     s->locks[name]->is_held = true;
-    s->periods[name] = node->requests.follower.view.period;
+    s->granted_under[name] = node->requests.follower.view.transparent_since;
     s->awaited = -1;
     w->grants++;
 }
@@ -199,19 +201,19 @@ static void commit(struct world *w, unsigned n, unsigned number)
 {
     struct node *node = &w->nodes[n];
     struct session *s = &node->sessions[number];
-    const enum ls_lock_standing standing = ls_lock_requests_standing(&node->requests, number);
+    const enum ls_lock_ownership ownership = ls_lock_requests_ownership(&node->requests, number);
     struct entry *e = log_submit(w, n);
 
     e->type = ENTRY_COMMIT;
     e->session = number;
     e->flags = LS_WS_TRX_START | LS_WS_TRX_END;
-    e->flags |= standing != LS_LOCK_NO_HOLDER && w->plant != PLANT_NO_FLAG ? LS_WS_HOLDER : 0;
-    e->last_seen = standing == LS_LOCK_FORMER_HOLDER && w->plant != PLANT_NO_FENCE
+    e->flags |= ownership != LS_LOCK_NO_HOLDER && w->plant != PLANT_NO_FLAG ? LS_WS_HOLDER : 0;
+    e->last_seen = ownership == LS_LOCK_FORMER_HOLDER && w->plant != PLANT_FORMER_HOLDER
                        ? LS_WS_NOTHING_SEEN
                        : node->applied;
     for (int name = 0; name < NAMES; name++) {
-        e->claims[name] = s->periods[name] != 0 ? s->locks[name]->claim.id : 0;
-        e->periods[name] = s->periods[name];
+        e->bids[name] = s->granted_under[name] != 0 ? s->locks[name]->bid.id : 0;
+        e->granted_under[name] = s->granted_under[name];
     }
     s->commits = true;
 }

@@ -1,9 +1,9 @@
-/* The oracles, and their own table of claims, which shares no code with the product's.
+/* The oracles, and their own table of bids, which shares no code with the product's.
  *
  *   equal       a node that knows the table has the oracle's, after each entry
  *   exclusive   a commit that relies on a lock is ordered while its session holds it
  *   visible     a new holder's node has applied the commits of the former holders (node.c)
- *   live        once the faults end, all waits end, and no claim is left (main.c) */
+ *   live        once the faults end, all waits end, and no bid is left (main.c) */
 #include "test/sim/locks/model.h"
 
 #include "wsrep/base/assert.h"
@@ -11,17 +11,17 @@
 
 #include <stdio.h>
 
-static bool same_session(const struct ls_lock_claim *a, const struct ls_lock_claim *b)
+static bool same_session(const struct ls_lock_bid *a, const struct ls_lock_bid *b)
 {
     return a->node.b[0] == b->node.b[0] && a->connection == b->connection;
 }
 
-static void remove_at(struct claims *c, size_t i)
+static void remove_at(struct bids *c, size_t i)
 {
     memmove(&c->all[i], &c->all[i + 1], (--c->count - i) * sizeof(c->all[0]));
 }
 
-static const struct ls_lock_claim *holder_of(const struct claims *c, char name)
+static const struct ls_lock_bid *holder_of(const struct bids *c, char name)
 {
     for (size_t i = 0; i < c->count; i++) {
         if (c->all[i].name[0] == name) {
@@ -43,26 +43,26 @@ static uint64_t admission_of(const struct ls_lock_view *view, const struct ls_uu
 
 void oracle_view(struct world *w, const struct ls_lock_view *before)
 {
-    for (size_t i = w->claims.count; i-- > 0;) {
-        const struct ls_uuid *node = &w->claims.all[i].node;
-        if (before->period != w->view.period ||
+    for (size_t i = w->bids.count; i-- > 0;) {
+        const struct ls_uuid *node = &w->bids.all[i].node;
+        if (before->transparent_since != w->view.transparent_since ||
             admission_of(before, node) != admission_of(&w->view, node)) {
-            remove_at(&w->claims, i);
+            remove_at(&w->bids, i);
         }
     }
 }
 
-static bool would_wait_for_itself(const struct claims *c, const struct ls_lock_claim *claim)
+static bool would_wait_for_itself(const struct bids *c, const struct ls_lock_bid *bid)
 {
-    const struct ls_lock_claim *wait = claim;
+    const struct ls_lock_bid *wait = bid;
 
     for (unsigned steps = 0; wait != NULL && steps <= NAMES; steps++) {
-        const struct ls_lock_claim *holder = holder_of(c, wait->name[0]);
-        if (holder == NULL || same_session(holder, claim)) {
+        const struct ls_lock_bid *holder = holder_of(c, wait->name[0]);
+        if (holder == NULL || same_session(holder, bid)) {
             return holder != NULL;
         }
         wait = NULL;
-        for (const struct ls_lock_claim *x = c->all; x < c->all + c->count; x++) {
+        for (const struct ls_lock_bid *x = c->all; x < c->all + c->count; x++) {
             if (same_session(x, holder) && x->kind == LS_LOCK_WAIT &&
                 holder_of(c, x->name[0]) != x && (wait == NULL || x->id > wait->id)) {
                 wait = x;
@@ -72,25 +72,25 @@ static bool would_wait_for_itself(const struct claims *c, const struct ls_lock_c
     return false;
 }
 
-static void take_claim(struct world *w, const struct ls_lock_claim *claim)
+static void take_bid(struct world *w, const struct ls_lock_bid *bid)
 {
-    struct claims *c = &w->claims;
-    const bool releases = claim->kind == LS_LOCK_RELEASE;
+    struct bids *c = &w->bids;
+    const bool releases = bid->kind == LS_LOCK_RELEASE;
 
     for (size_t i = c->count; i-- > 0;) {
-        if (!same_session(&c->all[i], claim) || c->all[i].name[0] != claim->name[0]) {
+        if (!same_session(&c->all[i], bid) || c->all[i].name[0] != bid->name[0]) {
             continue;
         }
-        if (releases ? c->all[i].id != claim->id : c->all[i].id >= claim->id) {
+        if (releases ? c->all[i].id != bid->id : c->all[i].id >= bid->id) {
             return;
         }
         remove_at(c, i);
     }
-    if (claim->kind == LS_LOCK_WAIT && would_wait_for_itself(c, claim)) {
+    if (bid->kind == LS_LOCK_WAIT && would_wait_for_itself(c, bid)) {
         w->deadlocks++;
-    } else if (!releases && (claim->kind != LS_LOCK_TRY || holder_of(c, claim->name[0]) == NULL)) {
-        LS_ASSERT(c->count < CLAIMS_MAX);
-        c->all[c->count++] = *claim;
+    } else if (!releases && (bid->kind != LS_LOCK_TRY || holder_of(c, bid->name[0]) == NULL)) {
+        LS_ASSERT(c->count < BIDS_MAX);
+        c->all[c->count++] = *bid;
     }
 }
 
@@ -100,33 +100,33 @@ void oracle_record(struct world *w, const struct entry *e)
     const bool is_valid = ls_lock_record_decode(e->payload, e->size, &r);
 
     LS_ASSERT(is_valid);
-    r.claim.node = id_of(e->node);
-    const bool counts =
-        r.period == w->view.period && r.admission == admission_of(&w->view, &r.claim.node);
+    r.bid.node = id_of(e->node);
+    const bool counts = r.transparent_since == w->view.transparent_since &&
+                        r.admission == admission_of(&w->view, &r.bid.node);
     if (w->verbose) {
         printf("%llu: node %u, kind %d, session %llu, id %llu, name '%s'%s\n",
-               (unsigned long long)w->last, e->node, (int)r.claim.kind,
-               (unsigned long long)r.claim.connection, (unsigned long long)r.claim.id, r.claim.name,
+               (unsigned long long)w->last, e->node, (int)r.bid.kind,
+               (unsigned long long)r.bid.connection, (unsigned long long)r.bid.id, r.bid.name,
                counts ? "" : " (void)");
     }
-    if (counts && r.claim.kind == LS_LOCK_SNAPSHOT) {
+    if (counts && r.bid.kind == LS_LOCK_SNAPSHOT) {
         w->snapshots++;
     } else if (counts) {
-        take_claim(w, &r.claim);
+        take_bid(w, &r.bid);
     }
 }
 
 void oracle_commit(struct world *w, const struct entry *e)
 {
     for (int name = 0; name < NAMES; name++) {
-        const struct ls_lock_claim *holder = holder_of(&w->claims, (char)('a' + name));
-        if (e->claims[name] == 0 || e->periods[name] != w->view.period) {
+        const struct ls_lock_bid *holder = holder_of(&w->bids, (char)('a' + name));
+        if (e->bids[name] == 0 || e->granted_under[name] != w->view.transparent_since) {
             continue;
         }
-        if (holder == NULL || holder->node.b[0] != e->node + 1 || holder->id != e->claims[name]) {
+        if (holder == NULL || holder->node.b[0] != e->node + 1 || holder->id != e->bids[name]) {
             fail(w, "exclusive");
         }
-        w->claims.last_commit[name] = e->seqno;
+        w->bids.last_commit[name] = e->seqno;
     }
 }
 
@@ -134,7 +134,7 @@ struct digest {
     uint64_t of_name[NAMES];
 };
 
-static void add(void *ctx, const struct ls_lock_claim *c)
+static void add(void *ctx, const struct ls_lock_bid *c)
 {
     const uint64_t fields[] = {c->node.b[0], c->connection, c->id, c->kind};
     uint64_t *sum = &((struct digest *)ctx)->of_name[c->name[0] - 'a'];
@@ -142,7 +142,7 @@ static void add(void *ctx, const struct ls_lock_claim *c)
     *sum = ls_hash64_seeded(fields, sizeof(fields), *sum);
 }
 
-uint64_t oracle_digest(const struct claims *c)
+uint64_t oracle_digest(const struct bids *c)
 {
     struct digest d = {{0}};
 

@@ -27,7 +27,7 @@ static void append(struct world *w, const struct entry *e)
     if (w->verbose) {
         printf("%lld: %s, node %u, sequence %u, report %d, mark %llu, the switch since %lld\n",
                (long long)w->last, kinds[e->kind], e->origin, e->sequence, (int)e->report.kind,
-               (unsigned long long)(e->report.mark.at + e->until.at), (long long)w->view.since);
+               (unsigned long long)(e->report.ceiling.at + e->until.at), (long long)w->view.since);
     }
 }
 
@@ -165,7 +165,7 @@ static void start(struct world *w, uint64_t seed, enum plant plant)
     for (unsigned n = 0; n < NODES; n++) {
         w->nodes[n].joined = w->view.joined[n] = 1;
         for (unsigned s = 0; s < SEQUENCES; s++) {
-            w->nodes[n].rows[s] = (struct row){.exists = s > 0 || below(w, 4) > 0, .mark.at = 1};
+            w->nodes[n].rows[s] = (struct row){.exists = s > 0 || below(w, 4) > 0, .ceiling.at = 1};
         }
     }
     append_view(w);

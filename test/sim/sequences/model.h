@@ -43,7 +43,7 @@ struct entry {
 
 struct row {
     bool exists;
-    struct ls_point mark;
+    struct ls_point ceiling;
     struct ls_reported_rows reported;
     struct ls_reserved reserved;
     struct ls_range range;
@@ -60,7 +60,7 @@ struct node {
     enum ls_exchange_step step; /* that it is in, row by row; else LS_EXCHANGE_WAIT */
     unsigned next_row;
     unsigned raises;      /* its reservations of the exchange that are in flight */
-    bool draws_plainly;   /* a session has begun a draw while the switch was off */
+    bool draws_locally;   /* a session has begun a draw while the switch was off */
     bool has_reservation; /* of a session, in flight */
 };
 

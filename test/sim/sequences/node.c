@@ -1,7 +1,8 @@
 /* A node: its delivery thread, its applier, the thread of client/sequence_rows.c, and a session. */
 #include "test/sim/sequences/model.h"
 
-static const struct ls_course course = {.first = 1, .limit = VALUES_MAX, .step = 1, .cache = 2};
+static const struct ls_sequence_definition definition = {
+    .first = 1, .limit = VALUES_MAX, .step = 1, .cache = 2};
 
 static struct ls_uuid id_of(unsigned n)
 {
@@ -47,7 +48,7 @@ static void deliver_reservation(struct node *node, const struct entry *e, bool i
         if (e->since == node->delivered_since) {
             ls_ranges_grant(&row->range,
                             ls_point_later(e->from, ls_ranges_unseen(&row->reserved, e->last_seen)),
-                            e->until, course.step);
+                            e->until, definition.step);
         }
     }
     ls_ranges_note(&row->reserved, node->delivered, e->last_seen, e->until);
@@ -91,7 +92,7 @@ void node_apply(struct world *w, unsigned n)
     }
     const struct entry *e = &w->log[++node->applied];
     if (e->kind == RESERVATION) {
-        node->rows[e->sequence].mark = ls_point_later(node->rows[e->sequence].mark, e->until);
+        node->rows[e->sequence].ceiling = ls_point_later(node->rows[e->sequence].ceiling, e->until);
     } else if (e->kind == VIEW && e->view.since != node->applied_since) {
         node->applied_since = e->view.since;
         drop_ranges(node);
@@ -116,8 +117,9 @@ static void report(struct world *w, unsigned n, enum ls_sequence_report_kind kin
     const struct node *node = &w->nodes[n];
 
     submit(w, n,
-           (struct entry){REPORT, .sequence = sequence,
-                          .report = {kind, node->part.since, .mark = node->rows[sequence].mark}});
+           (struct entry){
+               REPORT, .sequence = sequence,
+               .report = {kind, node->part.since, .ceiling = node->rows[sequence].ceiling}});
 }
 
 static void reserve(struct world *w, unsigned n, unsigned sequence, struct ls_point from,
@@ -145,9 +147,9 @@ static void visit_row(struct world *w, unsigned n, unsigned sequence)
         return;
     }
     reported.reporters = w->plant == PLANT_RAISE_ANY ? UINT64_MAX : reported.reporters;
-    if (ls_exchange_must_raise(&node->exchange, &reported, row->mark)) {
+    if (ls_exchange_must_raise(&node->exchange, &reported, row->ceiling)) {
         check_raise(w, n, sequence);
-        reserve(w, n, sequence, row->mark, row->mark);
+        reserve(w, n, sequence, row->ceiling, row->ceiling);
         node->raises++;
         w->raises++;
     }
@@ -156,7 +158,7 @@ static void visit_row(struct world *w, unsigned n, unsigned sequence)
 static enum ls_exchange_step next_step(const struct world *w, struct node *node)
 {
     const bool are_rows_final = node->applied_since == node->part.since &&
-                                (!node->draws_plainly || w->plant == PLANT_ROWS_EARLY);
+                                (!node->draws_locally || w->plant == PLANT_ROWS_EARLY);
 
     if (w->plant == PLANT_RAISE_EARLY && node->part.next == LS_EXCHANGE_RAISE_ROWS) {
         node->part.next = LS_EXCHANGE_SEND_READY;
@@ -199,8 +201,8 @@ static void end_plain_draw(struct world *w, unsigned n, unsigned sequence)
 {
     struct node *node = &w->nodes[n];
 
-    w->drawn_by[sequence][node->rows[sequence].mark.at++] |= (uint8_t)(1U << n);
-    node->draws_plainly = false;
+    w->drawn_by[sequence][node->rows[sequence].ceiling.at++] |= (uint8_t)(1U << n);
+    node->draws_locally = false;
 }
 
 void node_draw(struct world *w, unsigned n, unsigned sequence)
@@ -212,22 +214,22 @@ void node_draw(struct world *w, unsigned n, unsigned sequence)
     if (!row->exists) {
         return;
     }
-    if (node->draws_plainly) {
+    if (node->draws_locally) {
         end_plain_draw(w, n, sequence);
     } else if (node->applied_since == 0) {
-        node->draws_plainly = node->joined != 0;
+        node->draws_locally = node->joined != 0;
     } else if (node->applied_since != node->delivered_since ||
                node->applied < (int64_t)node->joined ||
                (ls_exchange_awaited(&node->exchange) != NULL && w->plant != PLANT_DRAW_EARLY)) {
         return;
-    } else if (ls_ranges_peek(&course, &row->range, &value)) {
+    } else if (ls_ranges_peek(&definition, &row->range, &value)) {
         ls_ranges_skip(&row->range, (struct ls_point){0, value.at + 1});
         check_value(w, n, sequence, value.at);
     } else if (!node->has_reservation && node->joined != 0) {
         const struct ls_point from =
-            ls_point_later(row->mark, ls_ranges_unseen(&row->reserved, node->applied));
+            ls_point_later(row->ceiling, ls_ranges_unseen(&row->reserved, node->applied));
 
-        reserve(w, n, sequence, from, ls_ranges_until(&course, from, course.cache));
+        reserve(w, n, sequence, from, ls_ranges_until(&definition, from, definition.cache));
         node->has_reservation = true;
     }
 }

@@ -126,10 +126,10 @@ static void a_transaction_must_begin_after_the_switch_has_changed(void **state)
 {
     static struct ls_id_history h;
 
-    assert_true(ls_id_is_of_period(&h, 0));
-    h.period_from = BEGAN;
-    assert_false(ls_id_is_of_period(&h, BEGAN - 1));
-    assert_true(ls_id_is_of_period(&h, BEGAN));
+    assert_true(ls_id_began_after_switch(&h, 0));
+    h.switched_at = BEGAN;
+    assert_false(ls_id_began_after_switch(&h, BEGAN - 1));
+    assert_true(ls_id_began_after_switch(&h, BEGAN));
 }
 
 int main(void)

@@ -143,7 +143,7 @@ static const struct stream_row {
     const char *what;
     uint32_t has;
     int to_parents, from_children, write;
-    bool claims_table, claims_parents;
+    bool excludes_table, excludes_parents;
 } stream_rows[] = {
     {"any write to a plain table", KEYED, NONE, NONE, INSERT | UPDATE | DELETE, false, false},
     {"an ordinary child", KEYED, PRIMARY, NONE, INSERT | UPDATE | DELETE, false, false},
@@ -163,7 +163,7 @@ static const struct stream_row {
     {"an unchecked child", KEYED, PRIMARY, NONE, INSERT | NO_FK, false, true},
 };
 
-static void test_claims_of_an_open_stream(void **state)
+static void test_needs_of_an_open_stream(void **state)
 {
     for (size_t i = 0; i < sizeof(stream_rows) / sizeof(stream_rows[0]); i++) {
         const struct stream_row *r = &stream_rows[i];
@@ -171,20 +171,21 @@ static void test_claims_of_an_open_stream(void **state)
         const struct ls_table_write write = write_of(r->write);
         const struct ls_stream_needs needs = ls_stream_needs_of(&table, &write);
 
-        if (needs.claims_table != r->claims_table || needs.claims_parents != r->claims_parents) {
+        if (needs.excludes_table != r->excludes_table ||
+            needs.excludes_parents != r->excludes_parents) {
             fail_msg("%s", r->what);
         }
     }
 }
 
-static void test_claims_of_a_cascade(void **state)
+static void test_needs_of_a_cascade(void **state)
 {
     const struct ls_table_traits keyed = table_of(KEYED, PRIMARY, NONE);
     const struct ls_table_traits keyless = table_of(LS_TRAIT_INNODB, PRIMARY, NONE);
 
-    assert_false(ls_stream_needs_of_cascade(&keyed, false).claims_table);
-    assert_true(ls_stream_needs_of_cascade(&keyed, true).claims_table);
-    assert_true(ls_stream_needs_of_cascade(&keyless, false).claims_table);
+    assert_false(ls_stream_needs_of_cascade(&keyed, false).excludes_table);
+    assert_true(ls_stream_needs_of_cascade(&keyed, true).excludes_table);
+    assert_true(ls_stream_needs_of_cascade(&keyless, false).excludes_table);
 }
 
 int main(void)
@@ -192,8 +193,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_table),
         cmocka_unit_test(test_only_listed_traits_are_plain),
-        cmocka_unit_test(test_claims_of_an_open_stream),
-        cmocka_unit_test(test_claims_of_a_cascade),
+        cmocka_unit_test(test_needs_of_an_open_stream),
+        cmocka_unit_test(test_needs_of_a_cascade),
         cmocka_unit_test(test_all_combinations),
         cmocka_unit_test(test_a_secondary_reference_outweighs_the_traits),
     };

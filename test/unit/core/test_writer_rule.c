@@ -11,9 +11,9 @@
 #define LONG_US 60000000
 #define SHORT_US 1000000
 
-/* A node is words: its standing; "new" if that has just changed; "checked"; "lately" if that or its
- * absence has just begun; "preferred", "weightless", "leads" and "ahead". Its syncs take 1 ms, or
- * "20ms", "200ms" or an "unmeasured" time. */
+/* A node is words: its write ability; "new" if that has just changed; "checked"; "lately" if that
+ * or its absence has just begun; "preferred", "weightless", "leads" and "ahead". Its syncs take 1
+ * ms, or "20ms", "200ms" or an "unmeasured" time. */
 static const struct row {
     const char *name;
     const char *writer; /* NULL: none. With "young" it was appointed just now. With "again" or
@@ -84,15 +84,16 @@ static bool has(const char *words, const char *word)
 
 static struct ls_writer_node node_of(const char *words)
 {
-    static const char *const standings[] = {"none",    "able",    "late",    "stalled",
-                                            "drained", "refuses", "stopping"};
-    int standing = 0;
+    static const char *const write_abilities[] = {"none",    "able",    "late",    "stalled",
+                                                  "drained", "refuses", "stopping"};
+    int write_ability = 0;
 
-    while (strncmp(words, standings[standing], strlen(standings[standing])) != 0) {
-        standing++;
+    while (strncmp(words, write_abilities[write_ability], strlen(write_abilities[write_ability])) !=
+           0) {
+        write_ability++;
     }
-    return (struct ls_writer_node){.standing = (enum ls_standing)standing,
-                                   .standing_us = has(words, "new") ? SHORT_US : LONG_US,
+    return (struct ls_writer_node){.write_ability = (enum ls_write_ability)write_ability,
+                                   .write_ability_us = has(words, "new") ? SHORT_US : LONG_US,
                                    .checked = has(words, "checked"),
                                    .checked_us = has(words, "lately") ? SHORT_US : LONG_US,
                                    .preferred = has(words, "preferred"),

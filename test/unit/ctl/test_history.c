@@ -38,7 +38,7 @@ static void vote(struct ls_fates *f, int64_t seqno, bool is_result, uint64_t val
     struct ls_writer w = ls_writer_init(bytes, sizeof(bytes));
 
     ls_vote_encode(&(struct ls_vote){.is_result = is_result, .seqno = seqno, .value = value}, &w);
-    assert_int_equal(note(f, LS_ENTRY_VOTE, bytes, (size_t)(w.pos - bytes)), LS_OK);
+    assert_int_equal(note(f, LS_ENTRY_RECORD, bytes, (size_t)(w.pos - bytes)), LS_OK);
 }
 
 static void clear(struct ls_fates *f, int64_t seqno, enum ls_clearance_word word)
@@ -46,14 +46,14 @@ static void clear(struct ls_fates *f, int64_t seqno, enum ls_clearance_word word
     uint8_t bytes[LS_CLEARANCE_SIZE];
 
     ls_clearance_encode(&(struct ls_clearance){seqno, word}, bytes);
-    assert_int_equal(note(f, LS_ENTRY_VOTE, bytes, sizeof(bytes)), LS_OK);
+    assert_int_equal(note(f, LS_ENTRY_RECORD, bytes, sizeof(bytes)), LS_OK);
 }
 
 /* Node 0 is the origin of every write-set. */
 static void report(struct ls_fates *f, uint8_t node, struct ls_outcome o)
 {
     uint8_t bytes[LS_OUTCOME_SIZE_MAX];
-    struct ls_entry e = {.type = LS_ENTRY_VOTE, .payload = bytes};
+    struct ls_entry e = {.type = LS_ENTRY_RECORD, .payload = bytes};
 
     e.size = (uint32_t)ls_outcome_encode(&o, bytes);
     e.sub.origin.b[0] = node;
@@ -106,7 +106,7 @@ static void rows_wait_for_the_cut_or_a_vote(void **state)
     vote(&f, 5, true, LS_VOTE_SUCCESS);
     assert_int_equal(decide(&f, 5, 0, false), LS_FATE_FAILED);
     assert_int_equal(decide(&f, 6, 0, false), LS_FATE_COMMITTED);
-    assert_int_equal(note(&f, LS_ENTRY_VOTE, (uint8_t[]){200, 0, 0}, 3), LS_E_VERSION);
+    assert_int_equal(note(&f, LS_ENTRY_RECORD, (uint8_t[]){200, 0, 0}, 3), LS_E_VERSION);
     ls_fates_clear(&f);
 }
 
@@ -123,11 +123,11 @@ static void a_statement_follows_its_first_clearance(void **state)
     cut(&f, 7);
     assert_int_equal(decide(&f, 6, HELD, false), LS_FATE_EXECUTED);
     assert_int_equal(decide(&f, 7, HELD, true), LS_FATE_OPEN);
-    clear(&f, 7, LS_WORD_CLAIM);
+    clear(&f, 7, LS_WORD_CONFIRM);
     clear(&f, 7, LS_WORD_WITHDRAW);
-    assert_int_equal(decide(&f, 7, HELD | LS_WS_CLAIMS, true), LS_FATE_OPEN);
+    assert_int_equal(decide(&f, 7, HELD | LS_WS_CONFIRMS, true), LS_FATE_OPEN);
     clear(&f, 7, LS_WORD_DROP);
-    assert_int_equal(decide(&f, 7, HELD | LS_WS_CLAIMS, true), LS_FATE_DROPPED);
+    assert_int_equal(decide(&f, 7, HELD | LS_WS_CONFIRMS, true), LS_FATE_DROPPED);
     ls_fates_clear(&f);
 }
 

@@ -14,7 +14,7 @@
 
 #include <cmocka.h>
 
-#define HELD (LS_WS_HELD | LS_WS_CLAIMS | LS_WS_PROMPT)
+#define HELD (LS_WS_HELD | LS_WS_CONFIRMS | LS_WS_PROMPT)
 #define FIRST 5
 
 static const struct ls_config cluster = {
@@ -121,16 +121,16 @@ static void test_a_report_is_read_only_whole(void **state)
 {
     const struct ls_build_report sent = {
         .seqno = FIRST, .progress = {LS_PART_WORKING, 7, 8, 9}, .text = "ALTER TABLE"};
-    struct ls_result r;
+    struct ls_record r;
     size_t size = 0;
     void *bytes = ls_build_report_encode(&sent, &size);
 
     (void)state;
-    assert_true(ls_result_decode(bytes, size, &r));
+    assert_true(ls_record_decode(bytes, size, &r));
     assert_int_equal(r.build.progress.rows, 8);
     assert_string_equal(r.build.text, sent.text);
     while (size-- > 0) {
-        assert_false(ls_result_decode(bytes, size, &r));
+        assert_false(ls_record_decode(bytes, size, &r));
     }
     free(bytes);
 }

@@ -82,7 +82,7 @@ static void expect_plan(const struct ls_commit_plan *got, const struct ls_commit
     assert_int_equal(got->awaits_appliers, wanted->awaits_appliers);
 }
 
-static bool has_plain_xids(const struct ls_commit_settings *s)
+static bool has_untagged_xids(const struct ls_commit_settings *s)
 {
     return s->managed && s->syncs_log && s->log_beside_data && s->can_skip_sync &&
            s->binlog_hooked && s->offsets_xids && !s->tag_xids;
@@ -95,24 +95,24 @@ static void agrees_with_the_release(void **state)
         const struct ls_commit_plan got = ls_commit_plan(&facts);
         const struct ls_commit_plan wanted = released(&facts.node, &facts.commit);
 
-        if (!has_plain_xids(&facts.node) && !facts.commit.hides_unlogged) {
+        if (!has_untagged_xids(&facts.node) && !facts.commit.hides_unlogged) {
             expect_plan(&got, &wanted);
         }
     }
 }
 
 /* It waits for what that release did with commit.tag_xids, and only a prepared commit is tagged. */
-static void plain_xids_change_no_wait(void **state)
+static void untagged_xids_change_no_wait(void **state)
 {
     for (uint32_t bits = 0; bits < 1U << FACTS; bits++) {
         struct ls_commit_facts facts = combination(bits);
 
-        if (has_plain_xids(&facts.node) && !facts.commit.hides_unlogged) {
+        if (has_untagged_xids(&facts.node) && !facts.commit.hides_unlogged) {
             const struct ls_commit_plan got = ls_commit_plan(&facts);
 
             facts.node.tag_xids = true;
             struct ls_commit_plan wanted = released(&facts.node, &facts.commit);
-            wanted.lead = LS_LEAD_PLAIN;
+            wanted.lead = LS_LEAD_UNTAGGED;
             wanted.tags_xid = !facts.commit.is_unprepared;
             expect_plan(&got, &wanted);
         }
@@ -134,7 +134,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(agrees_with_the_release),
-        cmocka_unit_test(plain_xids_change_no_wait),
+        cmocka_unit_test(untagged_xids_change_no_wait),
         cmocka_unit_test(an_unlogged_commit_is_synced),
     };
 

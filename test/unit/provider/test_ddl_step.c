@@ -10,8 +10,8 @@
 #include <cmocka.h>
 
 #define FORMAT3 LS_WS_HELD
-#define FORMAT4 (LS_WS_HELD | LS_WS_CLAIMS)
-#define FORMAT5 (LS_WS_HELD | LS_WS_CLAIMS | LS_WS_PROMPT)
+#define FORMAT4 (LS_WS_HELD | LS_WS_CONFIRMS)
+#define FORMAT5 (LS_WS_HELD | LS_WS_CONFIRMS | LS_WS_PROMPT)
 
 static const struct ls_config cluster = {
     .count = 2, .members = {{.id = {.b = {1}}, .incarnation = 1}, {.id = {.b = {2}}}}};
@@ -54,24 +54,24 @@ static void test_the_first_word_counts(void **state)
     assert_int_equal(after(LS_WORD_FINISH), LS_CLEARANCE_ABANDONED);
     deliver(FORMAT5, false);
     assert_int_equal(after(LS_WORD_WITHDRAW), LS_CLEARANCE_SKIP);
-    assert_int_equal(after(LS_WORD_CLAIM), LS_CLEARANCE_SKIP);
+    assert_int_equal(after(LS_WORD_CONFIRM), LS_CLEARANCE_SKIP);
     deliver(FORMAT5, false);
-    assert_int_equal(after(LS_WORD_CLAIM), LS_CLEARANCE_CLAIMED);
-    assert_int_equal(after(LS_WORD_WITHDRAW), LS_CLEARANCE_CLAIMED);
+    assert_int_equal(after(LS_WORD_CONFIRM), LS_CLEARANCE_CONFIRMED);
+    assert_int_equal(after(LS_WORD_WITHDRAW), LS_CLEARANCE_CONFIRMED);
     assert_int_equal(after(LS_WORD_DROP), LS_CLEARANCE_DROP);
     assert_int_equal(after(LS_WORD_EXECUTE), LS_CLEARANCE_DROP);
 }
 
-static void test_only_a_late_origin_claims(void **state)
+static void test_only_a_late_origin_confirms(void **state)
 {
     (void)state;
     deliver(FORMAT5, true);
     assert_int_equal(STEP(LS_DDL_LATE_US - 1, LS_DDL_ORIGIN_TURN).next, LS_NEXT_EXECUTE);
     deliver(FORMAT5, true);
-    assert_int_equal(STEP(LS_DDL_LATE_US, LS_DDL_ORIGIN_TURN).says, LS_WORD_CLAIM);
+    assert_int_equal(STEP(LS_DDL_LATE_US, LS_DDL_ORIGIN_TURN).says, LS_WORD_CONFIRM);
     deliver(FORMAT4, true);
-    assert_int_equal(STEP(0, LS_DDL_ORIGIN_TURN).says, LS_WORD_CLAIM);
-    after(LS_WORD_CLAIM);
+    assert_int_equal(STEP(0, LS_DDL_ORIGIN_TURN).says, LS_WORD_CONFIRM);
+    after(LS_WORD_CONFIRM);
     assert_int_equal(STEP(0, LS_DDL_ORIGIN_TURN).next, LS_NEXT_EXECUTE);
 }
 
@@ -128,7 +128,7 @@ static void test_how_long_an_applier_waits(void **state)
 {
     static const struct {
         uint32_t flags;
-        bool claimed;
+        bool confirmed;
         int64_t patience_us;
         enum ls_clearance_word says;
     } cases[] = {
@@ -142,7 +142,7 @@ static void test_how_long_an_applier_waits(void **state)
     (void)state;
     for (size_t i = 0; i < 2 * sizeof(cases) / sizeof(cases[0]); i++) {
         deliver(cases[i / 2].flags, false);
-        after(cases[i / 2].claimed ? LS_WORD_CLAIM : LS_WORD_NONE);
+        after(cases[i / 2].confirmed ? LS_WORD_CONFIRM : LS_WORD_NONE);
         assert_int_equal(STEP(0, LS_DDL_APPLIER_TURN).next, LS_NEXT_WAIT);
         assert_int_equal(SAYS(cases[i / 2].patience_us - 1), LS_WORD_NONE);
         members = i % 2 == 0 ? &cluster : &restarted;
@@ -246,7 +246,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_the_first_word_counts),
-        cmocka_unit_test(test_only_a_late_origin_claims),
+        cmocka_unit_test(test_only_a_late_origin_confirms),
         cmocka_unit_test(test_an_origin_withdraws_what_it_cannot_begin),
         cmocka_unit_test(test_an_origin_waits_longer_at_each_attempt),
         cmocka_unit_test(test_a_word_is_repeated_until_the_log_decides),

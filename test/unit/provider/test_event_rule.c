@@ -45,7 +45,7 @@ static void only_the_writer_claims_an_open_occurrence(void **state)
                                          .local = LS_EVENT_ENABLED,
                                          .due = NOW,
                                          .claimed = NOW - 1 + (bits >> 5)};
-        const enum ls_event_admission a = ls_event_admit(&e, &n);
+        const enum ls_event_decision a = ls_event_decide(&e, &n);
 
         assert_int_equal(a == LS_EVENT_CLAIM,
                          n.is_writer && e.shared == LS_EVENT_ENABLED && e.claimed < NOW);
@@ -95,7 +95,7 @@ static void an_applied_statement_is_undone(void **state)
     assert_step(&e, &writer, LS_EVENT_ENABLED, NOW - 1);
     n.disabled_seqno = e.changed_seqno + 1;
     assert_step(&e, &n, LS_EVENT_STATUS_NONE, 0);
-    assert_false(ls_event_align(&e, &n).marks);
+    assert_false(ls_event_align(&e, &n).aligns);
     e.shared = LS_EVENT_DISABLED;
     assert_step(&e, &n, LS_EVENT_DISABLED, NOW);
 }
@@ -107,7 +107,7 @@ static void only_a_node_that_knows_the_status_shares_it(void **state)
 
     assert_true(ls_event_align(&e, &other).shares);
     assert_step(&e, &off, LS_EVENT_STATUS_NONE, 0);
-    assert_false(ls_event_align(&e, &off).marks);
+    assert_false(ls_event_align(&e, &off).aligns);
     e.last_executed = e.due = NOW;
     assert_false(ls_event_align(&e, &other).shares);
     e = (struct ls_event_facts){.local = LS_EVENT_SLAVESIDE_DISABLED};

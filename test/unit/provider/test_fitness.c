@@ -237,54 +237,54 @@ static void test_table(void **state)
     assert_int_equal(failed, 0);
 }
 
-static void test_standing(void **state)
+static void test_write_ability(void **state)
 {
     static const struct {
         const char *peers, *facts;
         int apply, ms;
-        enum ls_standing standing;
+        enum ls_write_ability write_ability;
         bool commits_stalled;
     } cases[] = {
-        {"CC", "", 1, 9000, LS_STANDING_ABLE, false},
-        {"CC", "joined", 1, 9000, LS_STANDING_NONE, false},
-        {"CC", "frozen", 1, 50, LS_STANDING_NONE, false},
-        {"CC", "read-only drained", 1, 50, LS_STANDING_REFUSES, false},
-        {"CC", "drained", 1, 50, LS_STANDING_DRAINED, false},
+        {"CC", "", 1, 9000, LS_WRITE_ABILITY_ABLE, false},
+        {"CC", "joined", 1, 9000, LS_WRITE_ABILITY_NONE, false},
+        {"CC", "frozen", 1, 50, LS_WRITE_ABILITY_NONE, false},
+        {"CC", "read-only drained", 1, 50, LS_WRITE_ABILITY_REFUSES, false},
+        {"CC", "drained", 1, 50, LS_WRITE_ABILITY_DRAINED, false},
         /* A pause, without and with clients */
-        {"CC", "desynced", 0, 9000, LS_STANDING_LATE, false},
-        {"CC", "desynced barred", 1, 2900, LS_STANDING_LATE, false},
-        {"CC", "desynced barred", 1, 3100, LS_STANDING_STALLED, true},
+        {"CC", "desynced", 0, 9000, LS_WRITE_ABILITY_LATE, false},
+        {"CC", "desynced barred", 1, 2900, LS_WRITE_ABILITY_LATE, false},
+        {"CC", "desynced barred", 1, 3100, LS_WRITE_ABILITY_STALLED, true},
         /* A lock, for all clients and for some */
-        {"CC", "barred", 1, 3100, LS_STANDING_STALLED, true},
-        {"CC", "barred commits", 1, 9000, LS_STANDING_ABLE, false},
-        {"CC", "barred patient", 1, 19000, LS_STANDING_LATE, false},
-        {"CC", "barred patient", 1, 20100, LS_STANDING_STALLED, true},
+        {"CC", "barred", 1, 3100, LS_WRITE_ABILITY_STALLED, true},
+        {"CC", "barred commits", 1, 9000, LS_WRITE_ABILITY_ABLE, false},
+        {"CC", "barred patient", 1, 19000, LS_WRITE_ABILITY_LATE, false},
+        {"CC", "barred patient", 1, 20100, LS_WRITE_ABILITY_STALLED, true},
         /* A lock whose holder may follow the writer */
-        {"CC", "barred proxied", 1, 600000, LS_STANDING_LATE, true},
-        {"CC", "locked proxied queued", 0, 600000, LS_STANDING_LATE, true},
-        {"CC", "barred remote", 1, 3100, LS_STANDING_STALLED, true},
-        {"CC", "barred remote again", 1, 600000, LS_STANDING_LATE, true},
-        {"CC", "barred again", 1, 3100, LS_STANDING_STALLED, true},
+        {"CC", "barred proxied", 1, 600000, LS_WRITE_ABILITY_LATE, true},
+        {"CC", "locked proxied queued", 0, 600000, LS_WRITE_ABILITY_LATE, true},
+        {"CC", "barred remote", 1, 3100, LS_WRITE_ABILITY_STALLED, true},
+        {"CC", "barred remote again", 1, 600000, LS_WRITE_ABILITY_LATE, true},
+        {"CC", "barred again", 1, 3100, LS_WRITE_ABILITY_STALLED, true},
         /* A large transaction of another node, and a commit of its own that hangs */
-        {"CC", "big 4MB queued", 0, 25000, LS_STANDING_LATE, false},
-        {"CC", "big 4MB queued", 0, 35000, LS_STANDING_STALLED, true},
-        {"CC", "own queued", 0, 3300, LS_STANDING_STALLED, true},
+        {"CC", "big 4MB queued", 0, 25000, LS_WRITE_ABILITY_LATE, false},
+        {"CC", "big 4MB queued", 0, 35000, LS_WRITE_ABILITY_STALLED, true},
+        {"CC", "own queued", 0, 3300, LS_WRITE_ABILITY_STALLED, true},
         /* DDL */
-        {"LL", "ddl queued", 0, 9000, LS_STANDING_LATE, false},
-        {"CC", "ddl own", 0, 9000, LS_STANDING_LATE, false},
-        {"CC", "ddl own queued", 0, 3100, LS_STANDING_STALLED, false},
-        {"CC", "ddl own locked queued", 0, 3100, LS_STANDING_STALLED, true},
+        {"LL", "ddl queued", 0, 9000, LS_WRITE_ABILITY_LATE, false},
+        {"CC", "ddl own", 0, 9000, LS_WRITE_ABILITY_LATE, false},
+        {"CC", "ddl own queued", 0, 3100, LS_WRITE_ABILITY_STALLED, false},
+        {"CC", "ddl own locked queued", 0, 3100, LS_WRITE_ABILITY_STALLED, true},
         /* A write-set that takes long here alone */
-        {"CC", "queued", 0, 2900, LS_STANDING_LATE, false},
-        {"CC", "queued", 0, 3100, LS_STANDING_STALLED, true},
+        {"CC", "queued", 0, 2900, LS_WRITE_ABILITY_LATE, false},
+        {"CC", "queued", 0, 3100, LS_WRITE_ABILITY_STALLED, true},
     };
 
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         begin();
         live(cases[i].peers, cases[i].facts, 0, cases[i].apply, cases[i].ms);
-        if (node.v.standing != cases[i].standing ||
+        if (node.v.write_ability != cases[i].write_ability ||
             node.v.commits_stalled != cases[i].commits_stalled) {
-            fail_msg("%s for %d ms: %d, %d", cases[i].facts, cases[i].ms, node.v.standing,
+            fail_msg("%s for %d ms: %d, %d", cases[i].facts, cases[i].ms, node.v.write_ability,
                      node.v.commits_stalled);
         }
     }
@@ -299,13 +299,13 @@ static void test_a_client_that_times_out(void **state)
     live("CC", "barred", 0, 1, 900);
     assert_false(node.v.commits_stalled);
     live("CC", "between", 0, 1, 60000);
-    assert_int_equal(node.v.standing, LS_STANDING_ABLE);
+    assert_int_equal(node.v.write_ability, LS_WRITE_ABILITY_ABLE);
     live("CC", "barred", 0, 1, 50);
-    assert_int_equal(node.v.standing, LS_STANDING_STALLED);
+    assert_int_equal(node.v.write_ability, LS_WRITE_ABILITY_STALLED);
     live("CC", "between", 0, 1, 9000);
     assert_true(node.v.commits_stalled);
     live("CC", "between", 0, 1, 1100);
-    assert_int_equal(node.v.standing, LS_STANDING_ABLE);
+    assert_int_equal(node.v.write_ability, LS_WRITE_ABILITY_ABLE);
 
     static const char *const ends[] = {"", "between commits"};
     for (size_t i = 0; i < sizeof(ends) / sizeof(ends[0]); i++) {
@@ -327,7 +327,7 @@ static void test_catching_up_moves_no_writer(void **state)
         live("CL", causes[i], 10, 0, 10000);
         while (node.s.queue > 0) {
             live("CL", "queued commits", 10, 30, 50);
-            assert_int_not_equal(node.v.standing, LS_STANDING_STALLED);
+            assert_int_not_equal(node.v.write_ability, LS_WRITE_ABILITY_STALLED);
         }
     }
 }
@@ -392,7 +392,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_table),
-        cmocka_unit_test(test_standing),
+        cmocka_unit_test(test_write_ability),
         cmocka_unit_test(test_a_client_that_times_out),
         cmocka_unit_test(test_a_backlog_shrinks_under_overload),
         cmocka_unit_test(test_catching_up_moves_no_writer),

@@ -32,22 +32,22 @@ static void numbers_rise_with_the_sequence(void **state)
 
 static void counts_follow_cache_sessions_and_losses(void **state)
 {
-    struct ls_course c = {.first = 1, .limit = UINT64_MAX, .step = 50, .cache = 1000};
+    struct ls_sequence_definition c = {.first = 1, .limit = UINT64_MAX, .step = 50, .cache = 1000};
 
     assert_int_equal(ls_ranges_count(&c, 1, 0), 1000);
     assert_int_equal(ls_ranges_count(&c, 1, 2), 4000);
     c.cache = 0;
     assert_int_equal(ls_ranges_count(&c, 1, 0), 1);
     assert_int_equal(ls_ranges_count(&c, 7, 0), 7);
-    c = (struct ls_course){.first = 1, .limit = 641, .step = 1, .cache = 1000};
+    c = (struct ls_sequence_definition){.first = 1, .limit = 641, .step = 1, .cache = 1000};
     assert_int_equal(ls_ranges_count(&c, 1, 0), 10);
-    c = (struct ls_course){.limit = UINT64_MAX, .step = 1, .cache = INT64_MAX};
+    c = (struct ls_sequence_definition){.limit = UINT64_MAX, .step = 1, .cache = INT64_MAX};
     assert_int_equal(ls_ranges_until(&c, at(5), ls_ranges_count(&c, 1, 60)).at, UINT64_MAX);
 }
 
 static void only_a_cycle_goes_past_the_limit(void **state)
 {
-    struct ls_course c = {.first = 3, .limit = 11, .step = 4};
+    struct ls_sequence_definition c = {.first = 3, .limit = 11, .step = 4};
     struct ls_point from;
 
     assert_true(ls_ranges_start(&c, at(7), &from));
@@ -60,7 +60,7 @@ static void only_a_cycle_goes_past_the_limit(void **state)
 
 static void a_value_needs_its_whole_step(void **state)
 {
-    const struct ls_course c = {.first = 1, .limit = 1000, .step = 50};
+    const struct ls_sequence_definition c = {.first = 1, .limit = 1000, .step = 50};
     struct ls_range r = {.next = 80, .end = 101, .step = 50};
     struct ls_point value;
 
@@ -85,7 +85,8 @@ static void a_floor_keeps_the_step(void **state)
 
 static void increment_zero_has_the_offset(void **state)
 {
-    const struct ls_course c = {.limit = 99, .step = 10, .is_aligned = true, .phase = 3};
+    const struct ls_sequence_definition c = {
+        .limit = 99, .step = 10, .is_aligned = true, .phase = 3};
     const struct ls_range r = {.next = 14, .end = 24, .step = 10};
     struct ls_point value;
 
@@ -121,7 +122,7 @@ struct node {
 };
 
 struct cluster {
-    struct ls_course course;
+    struct ls_sequence_definition definition;
     struct node nodes[NODES];
     struct entry log[STEPS + 1];
     int64_t last;
@@ -134,16 +135,17 @@ static void draw_or_reserve(struct cluster *c, int i)
     struct node *n = &c->nodes[i];
     struct ls_point value, from;
 
-    if (ls_ranges_peek(&c->course, &n->range, &value)) {
+    if (ls_ranges_peek(&c->definition, &n->range, &value)) {
         assert_false(c->drawn[value.at]);
-        assert_int_equal((value.at - c->course.first) % c->course.step, 0);
+        assert_int_equal((value.at - c->definition.first) % c->definition.step, 0);
         c->drawn[value.at] = true;
         c->count++;
         ls_ranges_skip(&n->range, at(value.at + 1));
         n->losses = 0;
-    } else if (!n->waits && ls_ranges_start(&c->course, n->row, &from)) {
-        const uint64_t count = ls_ranges_count(&c->course, 1, n->losses++);
-        n->unsent = (struct entry){i, n->applied, from, ls_ranges_until(&c->course, from, count)};
+    } else if (!n->waits && ls_ranges_start(&c->definition, n->row, &from)) {
+        const uint64_t count = ls_ranges_count(&c->definition, 1, n->losses++);
+        n->unsent =
+            (struct entry){i, n->applied, from, ls_ranges_until(&c->definition, from, count)};
         n->has_unsent = n->waits = true;
     }
 }
@@ -156,7 +158,7 @@ static void deliver(struct cluster *c, int i)
     if (e->origin == i) {
         ls_ranges_grant(&n->range,
                         ls_point_later(e->from, ls_ranges_unseen(&n->reserved, e->last_seen)),
-                        e->until, c->course.step);
+                        e->until, c->definition.step);
         n->waits = false;
     }
     ls_ranges_note(&n->reserved, n->delivered, e->last_seen, e->until);
@@ -200,7 +202,7 @@ static void no_value_is_drawn_twice(void **state)
 
     for (uint64_t seed = 0; seed < SEEDS; seed++) {
         memset(&c, 0, sizeof(c));
-        c.course = (struct ls_course){
+        c.definition = (struct ls_sequence_definition){
             .first = 1, .limit = VALUES, .step = 1 + seed % 3, .cache = seed / 3 % 7};
         for (int i = 0; i < NODES; i++) {
             c.nodes[i].row = at(1);
@@ -229,7 +231,7 @@ static void records_are_read_back(void **state)
 
     ls_sequence_report_encode(&report, bytes);
     assert_true(ls_sequence_report_decode(bytes, LS_SEQUENCE_REPORT_SIZE, &read_report));
-    assert_true(read_report.since == 9 && read_report.mark.at == 4);
+    assert_true(read_report.since == 9 && read_report.ceiling.at == 4);
     bytes[1] = LS_SEQUENCES_READY + 1;
     assert_false(ls_sequence_report_decode(bytes, LS_SEQUENCE_REPORT_SIZE, &read_report));
 }

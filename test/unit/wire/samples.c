@@ -132,10 +132,10 @@ static void fill_small(unsigned i, struct sample *s)
 {
     struct ls_msg *m = &s->msg;
     static const uint8_t types[] = {
-        LS_MSG_ACK,      LS_MSG_NACK,      LS_MSG_VOTE_REQ, LS_MSG_VOTE_RESP, LS_MSG_FETCH,
-        LS_MSG_READ_REQ, LS_MSG_READ_RESP, LS_MSG_JOIN,     LS_MSG_REFUSE,    LS_MSG_LEAVE,
-        LS_MSG_CAMPAIGN, LS_MSG_EPOCH,     LS_MSG_CHANGE,   LS_MSG_SPARE,     LS_MSG_REACH,
-        LS_MSG_STANDING, LS_MSG_PROMISE};
+        LS_MSG_ACK,           LS_MSG_NACK,      LS_MSG_VOTE_REQ, LS_MSG_VOTE_RESP, LS_MSG_FETCH,
+        LS_MSG_READ_REQ,      LS_MSG_READ_RESP, LS_MSG_JOIN,     LS_MSG_REFUSE,    LS_MSG_LEAVE,
+        LS_MSG_CAMPAIGN,      LS_MSG_EPOCH,     LS_MSG_CHANGE,   LS_MSG_SPARE,     LS_MSG_REACH,
+        LS_MSG_WRITE_ABILITY, LS_MSG_PROMISE};
 
     m->type = types[i];
     if (i < 2) {
@@ -183,8 +183,8 @@ static void fill_small(unsigned i, struct sample *s)
         m->u.reach.seqno = (int64_t)next();
         m->u.reach.age_s = (uint32_t)next();
     } else if (i == 15) {
-        m->flags = LS_STANDING_CHECKED;
-        m->u.standing = LS_STANDING_STALLED;
+        m->flags = LS_WRITE_ABILITY_CHECKED;
+        m->u.write_ability = LS_WRITE_ABILITY_STALLED;
     } else if (i == 16) {
         m->u.promise.kind = LS_PROMISE_GRANT;
         m->u.promise.asked_us = (int64_t)next();

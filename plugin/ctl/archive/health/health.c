@@ -132,9 +132,9 @@ static void add_fork(json_t *findings, const struct ls_archive *a, const struct 
         "new backup");
 }
 
-/* The archiver's job shows its own trouble. claimed is the seqno that it has posted, or -1. */
+/* The archiver's job shows its own trouble. posted is the seqno that it has posted, or -1. */
 static enum ls_rc check_content(json_t *findings, const struct ls_archive *a,
-                                const struct ls_ctl_node *n, int64_t claimed, struct ls_error *err)
+                                const struct ls_ctl_node *n, int64_t posted, struct ls_error *err)
 {
     int64_t seqno = ls_ctl_status_number(n, "wsrep_last_committed", 0);
     json_auto_t *job = ls_ctl_job(n, LS_JOB_BACKUP);
@@ -145,15 +145,15 @@ static enum ls_rc check_content(json_t *findings, const struct ls_archive *a,
 
     do {
         rc = ls_audit_read(a, &audit, err);
-        is_short = a->bucket != NULL && claimed >= 0 && audit.reached >= 0 &&
+        is_short = a->bucket != NULL && posted >= 0 && audit.reached >= 0 &&
                    audit.reached < seqno &&
-                   (audit.reached < claimed || llabs(ls_moment_now() - audit.reached_s) > LATE_S);
+                   (audit.reached < posted || llabs(ls_moment_now() - audit.reached_s) > LATE_S);
     } while (is_short && polls++ < AUDIT_POLLS && ls_ctl_sleep(AUDIT_POLL_US));
     if (is_short) {
         add(findings, true,
             "A restore would end at seqno %" PRId64 ", but the cluster is at %" PRId64 ". Check %s",
             audit.reached, seqno, ls_advice_on_archiver());
-    } else if (claimed >= 0 && ls_ctl_is_local(n) && ls_ancestry_has_forked(a, n, NULL)) {
+    } else if (posted >= 0 && ls_ctl_is_local(n) && ls_ancestry_has_forked(a, n, NULL)) {
         add_fork(findings, a, n);
     } else if (rc == LS_OK && ls_routine_latest(&a->backups, n) == NULL &&
                ls_ctl_json_number(job, "succeeded", 0) > 0) {

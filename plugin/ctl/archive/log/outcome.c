@@ -72,27 +72,27 @@ static void note_outcome(struct ls_fates *f, const struct ls_outcome *o, const s
 static enum ls_rc note_vote(struct ls_fates *f, const struct ls_entry *e, struct ls_error *err)
 {
     struct ls_fate_note *note;
-    struct ls_result r;
+    struct ls_record r;
 
-    if (!ls_result_decode(e->payload, e->size, &r)) {
+    if (!ls_record_decode(e->payload, e->size, &r)) {
         return ls_error_set(err, LS_E_VERSION, "it is a vote that this lockstepctl cannot read");
     }
     switch (r.kind) {
-    case LS_RESULT_CLEARANCE:
+    case LS_RECORD_KIND_CLEARANCE:
         note = find_or_add(f, r.clearance.seqno);
         ls_ddl_step(&note->ddl,
                     &(struct ls_ddl_event){.type = LS_DDL_WORD, .word = r.clearance.word});
         break;
-    case LS_RESULT_OUTCOME:
+    case LS_RECORD_KIND_OUTCOME:
         note_outcome(f, &r.outcome, &e->sub.origin);
         break;
-    case LS_RESULT_DIGESTS: /* they decide no statement's fate */
-    case LS_RESULT_SURVEY:
-    case LS_RESULT_SEQUENCE:
-    case LS_RESULT_BUILD:
-    case LS_RESULT_LOCK:
+    case LS_RECORD_KIND_DIGESTS: /* they decide no statement's fate */
+    case LS_RECORD_KIND_SURVEY:
+    case LS_RECORD_KIND_SEQUENCE:
+    case LS_RECORD_KIND_BUILD:
+    case LS_RECORD_KIND_LOCK:
         break;
-    case LS_RESULT_VOTE:
+    case LS_RECORD_KIND_VOTE:
         note = find_or_add(f, r.vote.seqno);
         note->voting = true;
         if (r.vote.is_result && !note->decided) {
@@ -106,14 +106,14 @@ static enum ls_rc note_vote(struct ls_fates *f, const struct ls_entry *e, struct
 
 bool ls_fates_need(const struct ls_entry *e)
 {
-    return e->type == LS_ENTRY_VOTE || e->type == LS_ENTRY_CUT || e->type == LS_ENTRY_CONFIG;
+    return e->type == LS_ENTRY_RECORD || e->type == LS_ENTRY_CUT || e->type == LS_ENTRY_CONFIG;
 }
 
 enum ls_rc ls_fates_note(struct ls_fates *f, const struct ls_entry *e, struct ls_error *err)
 {
     enum ls_rc rc = LS_OK;
 
-    if (e->type == LS_ENTRY_VOTE) {
+    if (e->type == LS_ENTRY_RECORD) {
         rc = note_vote(f, e, err);
     } else if (e->type == LS_ENTRY_CUT) {
         rc = ls_cut_decode(e->payload, e->size, &f->cut, err);
@@ -203,7 +203,8 @@ enum ls_fate ls_fates_decide(struct ls_fates *f, const struct ls_entry *e, uint3
         return next == LS_NEXT_SKIP ? LS_FATE_REFUSED : LS_FATE_DROPPED;
     }
     /* At format 3, a statement whose clearance was lost in an outage has been executed. */
-    if (next == LS_NEXT_WAIT && (!ls_ddl_old_begins_unclaimed(flags) || f->settled_view < seqno)) {
+    if (next == LS_NEXT_WAIT &&
+        (!ls_ddl_old_begins_unconfirmed(flags) || f->settled_view < seqno)) {
         return LS_FATE_OPEN;
     }
     f->disputed = note->voting && !statement ? seqno : f->disputed;

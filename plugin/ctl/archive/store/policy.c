@@ -264,7 +264,8 @@ enum ls_rc ls_archive_admit(const struct ls_archive *a, const struct ls_ctl_node
     return ls_policy_admit(&a->policy, a->store, ls_ctl_status(n, "wsrep_cluster_state_uuid"), err);
 }
 
-enum ls_rc ls_archive_claim(struct ls_archive *a, const struct ls_ctl_node *n, struct ls_error *err)
+enum ls_rc ls_archive_take_ownership(struct ls_archive *a, const struct ls_ctl_node *n,
+                                     struct ls_error *err)
 {
     ls_text_copy(a->policy.owner, sizeof(a->policy.owner),
                  ls_ctl_status(n, "wsrep_cluster_state_uuid"));

@@ -72,7 +72,7 @@ void ls_archive_close(struct ls_archive *a);
 enum ls_rc ls_archive_admit(const struct ls_archive *a, const struct ls_ctl_node *n, bool may_begin,
                             struct ls_error *err);
 /* Makes n's cluster the owner, and stores the policy. */
-enum ls_rc ls_archive_claim(struct ls_archive *a, const struct ls_ctl_node *n,
-                            struct ls_error *err);
+enum ls_rc ls_archive_take_ownership(struct ls_archive *a, const struct ls_ctl_node *n,
+                                     struct ls_error *err);
 
 #endif

@@ -100,7 +100,7 @@ static bool take_over(struct alter *a)
 {
     struct ls_alter_job *j = &a->job;
 
-    if (!ls_alter_job_claim(&a->run, j) || !ls_alter_shadow_settle(j)) {
+    if (!ls_alter_job_take_ownership(&a->run, j) || !ls_alter_shadow_settle(j)) {
         return false;
     }
     return (is_resumable(j) && j->same_definition && !cancel) || remove_earlier(a, true);
@@ -208,7 +208,7 @@ static bool begin_copy(struct alter *a)
         a->began = true;
         return ls_alter_job_enter(&a->job, LS_ALTER_COPY);
     }
-    if (!a->job.owned && !ls_alter_job_claim(r, &a->job)) {
+    if (!a->job.owned && !ls_alter_job_take_ownership(r, &a->job)) {
         return false;
     }
     if (a->job.inherited && !remove_earlier(a, false)) {

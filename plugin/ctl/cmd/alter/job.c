@@ -194,7 +194,7 @@ static bool take_record(struct ls_alter_job *j, const json_t *row)
     return ok;
 }
 
-bool ls_alter_job_claim(struct ls_alter_run *r, struct ls_alter_job *j)
+bool ls_alter_job_take_ownership(struct ls_alter_run *r, struct ls_alter_job *j)
 {
     struct watch w = {0};
     bool ok = true;

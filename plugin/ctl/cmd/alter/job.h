@@ -39,7 +39,7 @@ struct ls_alter_job {
 bool ls_alter_job_has_remains(struct ls_alter_run *r, bool *found);
 /* Becomes the owner of the table's job, which it creates if need be. Refuses while another run is
  * alive. Sets the run's names. */
-bool ls_alter_job_claim(struct ls_alter_run *r, struct ls_alter_job *j);
+bool ls_alter_job_take_ownership(struct ls_alter_run *r, struct ls_alter_job *j);
 /* Records a new copy in LS_ALTER_SETUP, under new names. */
 bool ls_alter_job_renew(struct ls_alter_job *j, const char *definition);
 bool ls_alter_job_enter(struct ls_alter_job *j, enum ls_alter_phase phase);

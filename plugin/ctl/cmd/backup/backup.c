@@ -373,14 +373,15 @@ static enum ls_rc admit(const struct job *j, struct ls_error *err)
 }
 
 /* Only a backup that has succeeded changes the owner. The policy may have changed meanwhile. */
-static enum ls_rc claim(struct job *j, struct ls_error *err)
+static enum ls_rc take_ownership(struct job *j, struct ls_error *err)
 {
     struct ls_archive *a = &j->archive;
 
     ls_policy_free(&a->policy);
     LS_TRY(ls_policy_read(j->store, a->bucket, &a->backups, &a->policy, err));
-    return a->policy.stored == NULL || j->choice.take_over ? ls_archive_claim(a, j->node, err)
-                                                           : LS_OK;
+    return a->policy.stored == NULL || j->choice.take_over
+               ? ls_archive_take_ownership(a, j->node, err)
+               : LS_OK;
 }
 
 static enum ls_ctl_exit back_up(struct job *j)
@@ -426,7 +427,7 @@ static enum ls_ctl_exit back_up(struct job *j)
         }
         return ls_ctl_fail(LS_CTL_FAILED, "No backup was taken: %s", err.text);
     }
-    if (claim(j, &err) != LS_OK) {
+    if (take_ownership(j, &err) != LS_OK) {
         return ls_ctl_fail(LS_CTL_FAILED,
                            "Backup %s was taken, but the archive's owner is not "
                            "stored: %s",

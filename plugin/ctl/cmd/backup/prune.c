@@ -263,29 +263,29 @@ static enum ls_ctl_exit prune_by_policy(struct ls_archive *a, int64_t keep_s, js
     LS_AUTO_BY(ls_source_free) struct ls_source source = ls_source_find(NULL);
     struct ls_policy *p = &a->policy;
     struct ls_error err = {0};
-    bool is_plain = opt.keep < 0 && keep_s < 0;
+    bool follows_policy = opt.keep < 0 && keep_s < 0;
 
     if (ls_ancestry_admit(&source, p, a->store, &err) != LS_OK) {
         return ls_ctl_fail(LS_CTL_REFUSED, "Nothing was pruned: %s", err.text);
     }
-    if (ls_store_is_configured(a->store) && ls_plan_read(&err) != LS_OK && is_plain) {
+    if (ls_store_is_configured(a->store) && ls_plan_read(&err) != LS_OK && follows_policy) {
         return ls_ctl_fail(LS_CTL_USAGE, "%s", err.text);
     }
-    if (is_plain && ls_plan.keep_us >= 0 && ls_plan_proposed_s() == 0 && p->keep_s == 0) {
+    if (follows_policy && ls_plan.keep_us >= 0 && ls_plan_proposed_s() == 0 && p->keep_s == 0) {
         return ls_ctl_fail(LS_CTL_USAGE,
                            "backup-keep-for is shorter than backup-every. Give a unit, as in 14d");
     }
-    if (is_plain && !p->chosen && ls_plan_proposed_s() > p->keep_s) {
+    if (follows_policy && !p->chosen && ls_plan_proposed_s() > p->keep_s) {
         p->keep_s = ls_plan_proposed_s();
     }
-    if (!is_plain && ls_policy_retention(p) > keep_s) {
+    if (!follows_policy && ls_policy_retention(p) > keep_s) {
         ls_ctl_say(LS_CTL_WARN, "This overrides the archive's retention of %s.",
                    ls_job_span(ls_policy_retention(p)).text);
     }
-    enum ls_ctl_exit code =
-        ls_inventory_prune(a->store, opt.keep, is_plain ? ls_policy_retention(p) : keep_s, result);
+    enum ls_ctl_exit code = ls_inventory_prune(
+        a->store, opt.keep, follows_policy ? ls_policy_retention(p) : keep_s, result);
     /* Or the hold would grow with the archive. */
-    if (code == LS_CTL_OK && is_plain && !ls_ctl_common.dry_run && p->stored == NULL &&
+    if (code == LS_CTL_OK && follows_policy && !ls_ctl_common.dry_run && p->stored == NULL &&
         p->keep_s > 0 && ls_policy_write(a->store, a->bucket, p, &err) != LS_OK) {
         ls_ctl_warn("The archive's policy is not stored: %s", err.text);
     }

@@ -172,7 +172,7 @@ static void follow_policy(struct routine *r)
                     "'lockstepctl backup setup --backup-keep-for TIME' changes that",
                     proposed_s == 0 ? ", since it is shorter than backup-every" : "");
     }
-    if (ls_archive_claim(&r->archive, r->node, &why) != LS_OK) {
+    if (ls_archive_take_ownership(&r->archive, r->node, &why) != LS_OK) {
         ls_ctl_warn("The archive's policy is not stored: %s", why.text);
     }
 }
@@ -436,12 +436,13 @@ static enum ls_ctl_exit attend(struct routine *r)
     }
     check_index(r);
     post_audit(r);
-    struct ls_turn *turn = is_our_backup(r) || is_our_test(r) ? ls_turn_take(r->node) : NULL;
+    struct ls_backup_turn *turn =
+        is_our_backup(r) || is_our_test(r) ? ls_backup_turn_take(r->node) : NULL;
     if (turn == NULL) {
         return LS_CTL_OK;
     }
     enum ls_ctl_exit code = work(r);
-    ls_turn_end(turn);
+    ls_backup_turn_end(turn);
     return code;
 }
 

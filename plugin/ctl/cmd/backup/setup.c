@@ -374,7 +374,7 @@ static enum ls_rc store_policy(struct setup *s, int64_t proposed_us, struct ls_e
 
     ls_plan.keep_us = proposed_us;
     rc = rc != LS_OK ? rc : decide(s, err);
-    return rc != LS_OK ? rc : ls_archive_claim(&s->archive, s->node, err);
+    return rc != LS_OK ? rc : ls_archive_take_ownership(&s->archive, s->node, err);
 }
 
 static void add_text(struct ls_ctl_buf *file, const char *name, const char *value)
@@ -437,13 +437,13 @@ static enum ls_ctl_exit take_first(struct setup *s, json_t **result)
                    "is set up takes it, or else this one in 15 minutes.");
         return LS_CTL_OK;
     }
-    struct ls_turn *turn = ls_turn_take(s->node);
+    struct ls_backup_turn *turn = ls_backup_turn_take(s->node);
     if (turn == NULL) {
         return LS_CTL_OK;
     }
     enum ls_ctl_exit code =
         ls_backup_take(s->store, (struct ls_backup_choice){.take_over = opt.take_over}, result);
-    ls_turn_end(turn);
+    ls_backup_turn_end(turn);
     return code;
 }
 

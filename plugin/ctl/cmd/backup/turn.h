@@ -5,10 +5,10 @@
 
 #include "plugin/ctl/cluster/node.h"
 
-struct ls_turn;
+struct ls_backup_turn;
 
 /* n is the local node. NULL: another holds the turn, as has been printed. */
-struct ls_turn *ls_turn_take(struct ls_ctl_node *n);
-void ls_turn_end(struct ls_turn *t);
+struct ls_backup_turn *ls_backup_turn_take(struct ls_ctl_node *n);
+void ls_backup_turn_end(struct ls_backup_turn *t);
 
 #endif

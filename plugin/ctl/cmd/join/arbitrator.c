@@ -205,11 +205,11 @@ enum ls_ctl_exit ls_setup_join_arbitrator(const struct ls_invitation *in, struct
     if (code != LS_CTL_OK) {
         return code;
     }
-    enum ls_enrol_standing standing =
-        in != NULL ? ls_setup_enrol_standing(in, ca, LS_SETUP_GARB_TLS_DIR, &m) : LS_ENROL_KNOWN;
-    if (standing != LS_ENROL_KNOWN) {
-        return standing == LS_ENROL_REVOKED ? come_back(in, ca, &m)
-                                            : ls_setup_enrol_refuse_stranger(LS_SETUP_GARB_FILE);
+    enum ls_enrol_status enrolment =
+        in != NULL ? ls_setup_enrol_status(in, ca, LS_SETUP_GARB_TLS_DIR, &m) : LS_ENROL_KNOWN;
+    if (enrolment != LS_ENROL_KNOWN) {
+        return enrolment == LS_ENROL_REVOKED ? come_back(in, ca, &m)
+                                             : ls_setup_enrol_refuse_stranger(LS_SETUP_GARB_FILE);
     }
     ls_ctl_say(LS_CTL_PLAIN, "%s is set up as an arbitrator of cluster %s.", m.name, m.cluster);
     if (ls_ctl_common.dry_run) {

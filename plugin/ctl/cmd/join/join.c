@@ -263,11 +263,11 @@ static enum ls_ctl_exit repeat(struct ls_ctl_node *n, const struct ls_invitation
     if (code != LS_CTL_OK) {
         return code;
     }
-    enum ls_enrol_standing standing =
-        in != NULL ? ls_setup_enrol_standing(in, ca, LS_SETUP_NODE_TLS_DIR, m) : LS_ENROL_KNOWN;
+    enum ls_enrol_status enrolment =
+        in != NULL ? ls_setup_enrol_status(in, ca, LS_SETUP_NODE_TLS_DIR, m) : LS_ENROL_KNOWN;
     bool synced = ls_ctl_connect(n) && n->provider == LS_CTL_LOCKSTEP && ls_ctl_is_synced(n);
-    if (standing != LS_ENROL_KNOWN) { /* a copy of a cluster can remove the original's nodes */
-        return standing == LS_ENROL_REVOKED && !synced
+    if (enrolment != LS_ENROL_KNOWN) { /* a copy of a cluster can remove the original's nodes */
+        return enrolment == LS_ENROL_REVOKED && !synced
                    ? come_back(n, in, ca, m, answer)
                    : ls_setup_enrol_refuse_stranger(ls_setup_settings_path());
     }
@@ -323,7 +323,7 @@ static bool has_lost_cluster(const struct ls_invitation *in, struct ls_setup_ca 
     if (!s->exists || !ls_file_exists(LS_SETUP_NODE_TLS_DIR "/cert.pem")) {
         return ls_setup_effect_is_node();
     }
-    return ls_setup_enrol_standing(in, ca, LS_SETUP_NODE_TLS_DIR, &s->member) == LS_ENROL_STRANGER;
+    return ls_setup_enrol_status(in, ca, LS_SETUP_NODE_TLS_DIR, &s->member) == LS_ENROL_STRANGER;
 }
 
 static enum ls_ctl_exit join_node(const struct ls_invitation *in, struct ls_setup_ca *ca,

@@ -108,19 +108,19 @@ static struct ls_ctl_node *find_agent(const struct ls_ctl_cluster *c, const char
     return NULL;
 }
 
-enum standing { GONE, MISSING, MEMBER };
+enum membership { GONE, MISSING, MEMBER };
 
-static enum standing standing_of(const struct ls_ctl_node *n, const char *uuid)
+static enum membership membership_of(const struct ls_ctl_node *n, const char *uuid)
 {
     LS_AUTO_MEMBERS nodes = ls_ctl_expected(n);
-    enum standing standing = GONE;
+    enum membership membership = GONE;
 
     LS_EACH_MEMBER (m, &nodes) {
         if (strcmp(m->uuid, uuid) == 0) {
-            standing = !m->missing ? MEMBER : MISSING;
+            membership = !m->missing ? MEMBER : MISSING;
         }
     }
-    return standing;
+    return membership;
 }
 
 static enum ls_ctl_exit fail_on(const struct ls_ctl_node *n)
@@ -136,7 +136,7 @@ static enum ls_ctl_exit evict(struct ls_ctl_node *agent, const char *uuid)
     if (!ls_ctl_set_provider_option(agent, "evs.evict", uuid)) {
         return fail_on(agent);
     }
-    while (standing_of(agent, uuid) == MEMBER) {
+    while (membership_of(agent, uuid) == MEMBER) {
         if (!ls_wait_again(&wait)) {
             return ls_ctl_fail(ls_ctl_interrupted() ? LS_CTL_STOPPED : LS_CTL_PROBLEM,
                                "The node is still a member, and is evicted once a quorum confirms "
@@ -184,7 +184,7 @@ static enum ls_ctl_exit take_out(const struct ls_ctl_cluster *c, struct ls_ctl_n
         return bar(agent, uuid, o);
     }
     /* A node that was still joining has never been expected. */
-    if ((target->missing || standing_of(agent, uuid) == MISSING) &&
+    if ((target->missing || membership_of(agent, uuid) == MISSING) &&
         !ls_ctl_set_provider_option(agent, "cluster.forget", uuid)) {
         return fail_on(agent);
     }

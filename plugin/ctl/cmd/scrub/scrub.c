@@ -143,7 +143,7 @@ static bool may_be_due(const struct daemon *d)
  * small one, and a pass gets as much time as the recent walks. */
 static const char *choose_walk(struct daemon *d, bool pass_is_due)
 {
-    d->scrub.turn_ends_us = 0;
+    d->scrub.deadline_us = 0;
     d->pass_owed_us = pass_is_due && !once && d->pass_owed_us > 0 ? d->pass_owed_us : 0;
     if (!once && d->changes != d->handled_small && !d->was_small) {
         d->handled_small = d->changes;
@@ -156,7 +156,7 @@ static const char *choose_walk(struct daemon *d, bool pass_is_due)
         return pass_is_due ? "pass" : NULL;
     }
     if (d->pass_owed_us > 0) {
-        d->scrub.turn_ends_us = ls_clock_us() + d->pass_owed_us;
+        d->scrub.deadline_us = ls_clock_us() + d->pass_owed_us;
         return "pass";
     }
     d->handled = d->changes;

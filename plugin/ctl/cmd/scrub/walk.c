@@ -226,7 +226,7 @@ static void make_way_if_due(struct walk *w)
     struct ls_scrub *s = w->s;
 
     if (!w->is_small && worked_us(w) > 2 * w->approach_us &&
-        (is_triggered(w) || (s->turn_ends_us != 0 && ls_clock_us() > s->turn_ends_us))) {
+        (is_triggered(w) || (s->deadline_us != 0 && ls_clock_us() > s->deadline_us))) {
         s->v.stopped = true;
     }
 }

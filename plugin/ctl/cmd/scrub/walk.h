@@ -32,8 +32,8 @@ struct ls_scrub {
     struct ls_scrub_positions positions;
     int64_t small_since; /* as "altered", for the small walks of this process */
     int64_t rest_owed_us;
-    int64_t walked_us;    /* when the last walk ended */
-    int64_t turn_ends_us; /* when the next walk makes way in any case; 0: never */
+    int64_t walked_us;   /* when the last walk ended */
+    int64_t deadline_us; /* when the next walk makes way in any case; 0: never */
     /* Whether a small walk is due. */
     bool (*is_triggered)(struct ls_scrub *s);
 };

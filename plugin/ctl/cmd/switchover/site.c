@@ -17,9 +17,9 @@
 #include <string.h>
 
 #define POLL_US 100000
-#define REQUEST_US 10000000 /* the provider itself waits up to 5 s for the cluster */
-#define CLAIM_US 1000000    /* after so many votes have moved, a new writer answers sooner */
-#define MAX_LAG_S 1.0       /* writes would wait for that long on the new site */
+#define REQUEST_US 10000000   /* the provider itself waits up to 5 s for the cluster */
+#define NEW_WRITER_US 1000000 /* after so many votes have moved, a new writer answers sooner */
+#define MAX_LAG_S 1.0         /* writes would wait for that long on the new site */
 
 struct switchover {
     struct ls_ctl_node *node;
@@ -317,7 +317,7 @@ static enum ls_ctl_exit await_writer(struct switchover *s, bool moved)
                    : ls_ctl_fail(code, "Site %s has no writer. Repeat the command", s->name);
     }
     if (code == LS_CTL_OK) {
-        (void)ls_ctl_sleep(moved ? CLAIM_US : 0);
+        (void)ls_ctl_sleep(moved ? NEW_WRITER_US : 0);
         ls_ctl_say(LS_CTL_GOOD, "Site %s is %sthe primary site, and %s is the writer.", s->name,
                    moved ? "" : "already ", writer_of(s));
     }

@@ -14,9 +14,9 @@
 #include <strings.h>
 
 #define POLL_US 50000
-#define REQUEST_US 10000000 /* the provider itself waits up to 5 s for the cluster */
-#define REPORT_US 3000000   /* members report once a second whether they are drained */
-#define CLAIM_US 500000     /* a new writer answers on /writer after half of this */
+#define REQUEST_US 10000000  /* the provider itself waits up to 5 s for the cluster */
+#define REPORT_US 3000000    /* members report once a second whether they are drained */
+#define NEW_WRITER_US 500000 /* a new writer answers on /writer after half of this */
 
 static bool any;
 static const char *site;
@@ -125,7 +125,7 @@ static enum ls_ctl_exit await_writer(struct ls_ctl_node *n, const char *name)
             return ls_ctl_fail(LS_CTL_PROBLEM, "A later switchover has overruled this one");
         }
         since = !writes ? 0 : since != 0 ? since : ls_clock_us();
-        if (writes && ls_clock_us() - since >= CLAIM_US) {
+        if (writes && ls_clock_us() - since >= NEW_WRITER_US) {
             return LS_CTL_OK;
         }
         wait.limit_us = writes ? LS_WAIT_FOREVER : timeout_us;

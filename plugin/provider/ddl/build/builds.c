@@ -139,7 +139,7 @@ bool ls_builds_is_over(struct ls_provider *p, const struct ls_build *b)
     if (d == NULL) {
         return b->has_ended || b->connection != NULL || ls_clock_us() - b->heard_us > UNHEARD_US;
     }
-    return d->state > LS_CLEARANCE_CLAIMED &&
+    return d->state > LS_CLEARANCE_CONFIRMED &&
            !ls_ddl_is_building(d, ls_monitor_position(&p->apply_order));
 }
 
@@ -264,7 +264,7 @@ static void submit(struct ls_provider *p, const void *bytes, size_t size)
     ls_mutex_unlock(&p->lock);
     struct ls_engine *e = ls_node_use_engine(p);
     if (e != NULL) {
-        (void)ls_engine_submit_control(e, LS_ENTRY_VOTE, bytes, size);
+        (void)ls_engine_submit_control(e, LS_ENTRY_RECORD, bytes, size);
         ls_node_drop_engine(p);
     }
     ls_mutex_lock(&p->lock);
@@ -549,7 +549,7 @@ bool ls_builds_outlast_delivery(struct ls_provider *p)
     for (const struct ls_build *b = p->apply->builds->first; b != NULL; b = b->next) {
         const struct ls_ddl *d = record_of(p, b);
         outlasts |= d != NULL && b->part < LS_PART_PLAIN &&
-                    (d->build == LS_BUILD_OPEN || d->state <= LS_CLEARANCE_CLAIMED);
+                    (d->build == LS_BUILD_OPEN || d->state <= LS_CLEARANCE_CONFIRMED);
     }
     ls_mutex_unlock(&p->lock);
     return outlasts;

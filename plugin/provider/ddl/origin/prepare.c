@@ -75,20 +75,20 @@ static bool order_event(const struct ls_table_name *t, const wsrep_buf_t *event)
 static bool order_executed(const struct ls_table_name *t, const wsrep_buf_t *event)
 {
     struct ls_rewrite_query query;
-    void *marked = NULL;
+    void *trusted = NULL;
     size_t len = 0, size = 0;
 
     if (ls_rewrite_read(event->ptr, event->len, &query)) {
-        char *text = ls_exempt_mark_trusted(&query.text, &len);
+        char *text = ls_exempt_add_trust_comment(&query.text, &len);
 
         if (text != NULL) {
-            marked = ls_rewrite_text(event->ptr, event->len, (struct ls_piece){text, len}, &size);
+            trusted = ls_rewrite_text(event->ptr, event->len, (struct ls_piece){text, len}, &size);
         }
         free(text);
         free(query.memory);
     }
-    const bool is_ordered = order_event(t, marked != NULL ? &(wsrep_buf_t){marked, size} : event);
-    free(marked);
+    const bool is_ordered = order_event(t, trusted != NULL ? &(wsrep_buf_t){trusted, size} : event);
+    free(trusted);
     return is_ordered;
 }
 

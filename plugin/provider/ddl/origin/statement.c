@@ -7,7 +7,7 @@
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/client/locked.h"
 #include "plugin/provider/client/submit.h"
-#include "plugin/provider/ddl/build/fence.h"
+#include "plugin/provider/ddl/build/guard.h"
 #include "plugin/provider/ddl/local_failure.h"
 #include "plugin/provider/ddl/mark.h"
 #include "plugin/provider/ddl/origin/build.h"
@@ -303,7 +303,7 @@ static enum ls_unsafe_turn examine_at_turn(struct ls_provider *p, const struct r
     if (r->first != 0) {
         return ls_origin_build_may_finish(true) ? LS_UNSAFE_EXECUTE : LS_UNSAFE_REFUSE;
     }
-    if (is_held() && ls_build_fence_holds(p, r->keys, r->key_count, local.run.events)) {
+    if (is_held() && ls_build_guard_holds(p, r->keys, r->key_count, local.run.events)) {
         return LS_UNSAFE_REORDER;
     }
     return local.facts.may_become_unsafe ? ls_unsafe_at_turn(p, seqno) : LS_UNSAFE_EXECUTE;
@@ -355,7 +355,7 @@ static wsrep_status_t enter(struct ls_provider *p, struct ls_trx *toi, const str
     ls_trx_move(toi, LS_TRX_COMMITTING);
     ls_mutex_unlock(&toi->lock);
     if (r->first == 0) {
-        ls_build_fence_yield_to_statement(p, local.run.note, local.run.events);
+        ls_build_guard_yield_to_statement(p, local.run.note, local.run.events);
         ls_origin_build_begin(p, &local, r->keys, r->key_count);
     }
     ls_ddl_run_begin(p, &local.run);
@@ -378,7 +378,7 @@ static wsrep_status_t enter(struct ls_provider *p, struct ls_trx *toi, const str
 static wsrep_status_t order(struct ls_provider *p, const struct request *r, wsrep_trx_meta_t *meta)
 {
     if (r->first != 0 ? !ls_origin_build_may_finish(false)
-                      : !ls_build_fence_await(p, r->keys, r->key_count, local.run.events)) {
+                      : !ls_build_guard_await(p, r->keys, r->key_count, local.run.events)) {
         return WSREP_NOT_ALLOWED;
     }
     /* The other nodes would wait for that too. */
@@ -401,7 +401,7 @@ static wsrep_status_t order(struct ls_provider *p, const struct request *r, wsre
     enum ls_rc rc = build(p, toi, r);
     if (rc == LS_OK && ((r->first == 0 && ls_unable_refuses(p, r->keys, r->key_count,
                                                             ls_ws_ordered_data(toi->builder))) ||
-                        !ls_source_position_mark(toi->builder))) {
+                        !ls_source_position_attach(toi->builder))) {
         ls_trx_remove(&p->client->tois, toi);
         return WSREP_NOT_ALLOWED;
     }
@@ -494,7 +494,7 @@ static void recall(const struct ls_origin_build_statement *s)
 static wsrep_status_t start(struct ls_provider *p, const struct request *r, wsrep_trx_meta_t *meta)
 {
     if (ls_replica_refuses_write(p) ||
-        (r->first == 0 && !ls_build_fence_await(p, r->keys, r->key_count, events_of(r))) ||
+        (r->first == 0 && !ls_build_guard_await(p, r->keys, r->key_count, events_of(r))) ||
         !await_backup(p)) {
         return WSREP_NOT_ALLOWED;
     }

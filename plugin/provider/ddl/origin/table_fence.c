@@ -1,7 +1,7 @@
 /* Checks write-sets and TOI statements against the open schema change; see table_fence.h. */
 #include "plugin/provider/ddl/origin/table_fence.h"
 
-#include "plugin/provider/ddl/build/fence.h"
+#include "plugin/provider/ddl/build/guard.h"
 #include "plugin/provider/ddl/change.h"
 #include "plugin/provider/ddl/sorted.h"
 #include "plugin/provider/ddl/surveys.h"
@@ -60,7 +60,7 @@ bool ls_table_fence_refuses_commit(struct ls_provider *p, struct ls_trx *trx, bo
 {
     struct ls_open_change *c = &p->change;
 
-    trx->fenced = ls_build_fence_refuses_commit(p, trx) || ls_surveys_refuse_commit(p, trx) ||
+    trx->fenced = ls_build_guard_refuses_commit(p, trx) || ls_surveys_refuse_commit(p, trx) ||
                   ls_sorted_refuses_commit(trx->builder);
     trx->fence_seen = atomic_load(&c->begun_at);
     if (trx->fenced || !atomic_load(&c->open)) {

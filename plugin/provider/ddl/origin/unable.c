@@ -14,7 +14,7 @@
 #include "plugin/provider/mariadb/server/transparent.h"
 #include "plugin/provider/node/abilities.h"
 #include "plugin/provider/node/engine_choice.h"
-#include "plugin/provider/node/event_fence.h"
+#include "plugin/provider/node/event_mutex.h"
 #include "plugin/sql/clauses.h"
 #include "plugin/sql/engines.h"
 

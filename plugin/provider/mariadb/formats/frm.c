@@ -466,9 +466,9 @@ bool ls_frm_parse(const void *bytes, size_t size, unsigned index_number, struct 
                                  header[PARTITIONS_ENGINE_AT] == LS_DB_TYPE_INNODB;
     const uint8_t engine =
         header[header[ENGINE_AT] == LS_DB_TYPE_PARTITION_DB ? PARTITIONS_ENGINE_AT : ENGINE_AT];
-    out->is_of_plain_files =
+    out->has_local_row_files =
         engine == LS_DB_TYPE_MYISAM || engine == LS_DB_TYPE_ARIA || engine == LS_DB_TYPE_CSV_DB;
-    out->has_no_rollback = out->is_of_plain_files || engine == LS_DB_TYPE_HEAP ||
+    out->has_no_rollback = out->has_local_row_files || engine == LS_DB_TYPE_HEAP ||
                            engine == LS_DB_TYPE_MRG_MYISAM || engine == LS_DB_TYPE_ARCHIVE_DB;
     out->traits = columns.traits | (ls_frm_is_of_other_engine(bytes, size) ? 0 : LS_TRAIT_INNODB);
     out->traits |= (header[CHOICES_AT] & SEQUENCE_BITS) == SEQUENCE_YES ? LS_TRAIT_SEQUENCE : 0;

@@ -21,7 +21,7 @@ static bool has_kept_its_settings(void)
     const struct ls_first_attempt *attempt = ls_first_attempt();
 
     return ls_failed_statement_sees_rollbacks() && ls_generated_ids_see_inserts() &&
-           (attempt != NULL ? attempt->is_plain : ls_session_error() != 0);
+           (attempt != NULL ? attempt->is_self_contained : ls_session_error() != 0);
 }
 
 /* The server would repeat the client's own statement, not the one that EXECUTE or CALL runs. */

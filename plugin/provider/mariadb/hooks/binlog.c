@@ -199,7 +199,7 @@ static int log_commit(void *log, void *connection, unsigned long long xid, bool 
                       bool prepare_ordered, bool commit_ordered)
 {
     bool ordered = xid == commit.seqno;
-    enum ls_binlog_way way = ordered ? commit.way : LS_BINLOG_PLAIN;
+    enum ls_binlog_way way = ordered ? commit.way : LS_BINLOG_UNTAGGED;
     bool is_logged = way == LS_BINLOG_OMITTED ||
                      (way == LS_BINLOG_UNLESS_LOGGED && has_reached(next_gtid(connection)));
     bool silenced = is_logged && set_logging(connection, false);
@@ -211,10 +211,10 @@ static int log_commit(void *log, void *connection, unsigned long long xid, bool 
     } else {
         admit_successor(connection);
     }
-    commit.way = LS_BINLOG_PLAIN;
+    commit.way = LS_BINLOG_UNTAGGED;
     commit.has_xid = true;
     xid += lacks_offset ? LS_BINLOG_OFFSET : 0;
-    xid += way == LS_BINLOG_PLAIN ? 0 : LS_BINLOG_TAG;
+    xid += way == LS_BINLOG_UNTAGGED ? 0 : LS_BINLOG_TAG;
     const bool is_exempt = ordered && ls_exempt_commit_begin(connection);
     int cookie = ls_symbols.log_commit(log, connection, xid, all, prepare_ordered, commit_ordered);
     if (is_exempt) {

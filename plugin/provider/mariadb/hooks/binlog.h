@@ -13,7 +13,7 @@
 #include <stdint.h>
 
 enum ls_binlog_way {
-    LS_BINLOG_PLAIN,
+    LS_BINLOG_UNTAGGED,
     LS_BINLOG_TAGGED,
     LS_BINLOG_OMITTED,       /* the binary log has it already */
     LS_BINLOG_UNLESS_LOGGED, /* omitted if the binary log has reached its GTID, or else tagged */

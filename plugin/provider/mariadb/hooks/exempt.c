@@ -232,23 +232,23 @@ static bool may_let_function_write(const struct ls_statement *st, const struct l
            (ls_words_has(&sql, "MODIFIES") || ls_words_has(&sql, "CONTAINS"));
 }
 
-/* Returns the mark and the text from `at` on, for free(). */
-static char *with_mark(const char *mark, const struct ls_sql_text *text, const char *at,
-                       size_t *len)
+/* Returns the comment and the text from `at` on, for free(). */
+static char *with_comment(const char *comment, const struct ls_sql_text *text, const char *at,
+                          size_t *len)
 {
     const size_t rest = text->len - (size_t)(at - text->at);
 
-    *len = strlen(mark) + rest;
+    *len = strlen(comment) + rest;
     char *copy = calloc(1, *len + 1);
     LS_ASSERT(copy != NULL);
-    memcpy(stpcpy(copy, mark), at, rest);
+    memcpy(stpcpy(copy, comment), at, rest);
     return copy;
 }
 
-/* Appliers, those of 0.6.0 too, honour the mark only before CREATE. So ALTER gets that word in a
+/* Appliers, those of 0.6.0 too, honour the comment only before CREATE. So ALTER gets that word in a
  * comment for a version that no server has: the provider reads it, and the server does not. The
  * text resumes at its verb, since no SET STATEMENT has a bearing on it. */
-char *ls_exempt_mark_trusted(const struct ls_sql_text *text, size_t *len)
+char *ls_exempt_add_trust_comment(const struct ls_sql_text *text, size_t *len)
 {
     const volatile char *trust = trust_setting();
     const bool is_trusting =
@@ -259,10 +259,11 @@ char *ls_exempt_mark_trusted(const struct ls_sql_text *text, size_t *len)
     }
     const struct ls_statement st = ls_statement_parse(text);
     if (may_let_function_write(&st, text)) {
-        return with_mark(st.at_verb.in_executable ? TRUSTED AS_CREATE REOPENED : TRUSTED AS_CREATE,
-                         text, st.at_verb.at, len);
+        return with_comment(st.at_verb.in_executable ? TRUSTED AS_CREATE REOPENED
+                                                     : TRUSTED AS_CREATE,
+                            text, st.at_verb.at, len);
     }
-    return creates_function(text) ? with_mark(TRUSTED, text, text->at, len) : NULL;
+    return creates_function(text) ? with_comment(TRUSTED, text, text->at, len) : NULL;
 }
 
 bool ls_exempt_is_trusted(const struct ls_sql_text *text)

@@ -16,7 +16,7 @@ void ls_exempt_find(void);
 /* Returns CREATE or ALTER FUNCTION with a comment that lifts log_bin_trust_function_creators=OFF on
  * the appliers, for free(). Returns NULL if the statement needs none, or this node makes that check
  * itself. */
-char *ls_exempt_mark_trusted(const struct ls_sql_text *text, size_t *len);
+char *ls_exempt_add_trust_comment(const struct ls_sql_text *text, size_t *len);
 
 /* Whether the text has that comment. */
 bool ls_exempt_is_trusted(const struct ls_sql_text *text);

@@ -26,7 +26,7 @@
 #define NO_INDEX UINT32_MAX
 
 /* An index's key begins with a lower byte, and a row's digest is longer. */
-#define KEY_MARK 0xff
+#define KEY_PREFIX 0xff
 #define KEY_SIZE (1 + sizeof(uint64_t))
 
 static size_t fields_at;
@@ -36,7 +36,7 @@ static int (*usual_update)(void *handler, const uint8_t *before, const uint8_t *
 static ls_mutex history_lock = LS_MUTEX_STATIC; /* no other lock is taken inside it */
 static struct ls_id_history history;
 static _Thread_local struct ls_id_tables applied_to; /* by this applier's present write-set */
-static atomic_bool is_period_on;
+static atomic_bool is_switch_on;
 static _Atomic int64_t last_generated_s;
 
 /* The last row of this thread, if it had a generated id and another duplicate. REPLACE writes it
@@ -115,7 +115,7 @@ static bool may_repeat_ids(const void *handler, struct ls_piece name[2])
 
 static int add_key(void *connection, const struct ls_piece name[2], uint64_t id)
 {
-    uint8_t bytes[KEY_SIZE] = {KEY_MARK};
+    uint8_t bytes[KEY_SIZE] = {KEY_PREFIX};
     const wsrep_buf_t parts[] = {
         {name[0].data, name[0].len}, {name[1].data, name[1].len}, {bytes, sizeof(bytes)}};
 
@@ -273,7 +273,7 @@ bool ls_generated_ids_see_inserts(void)
 
 bool ls_generated_ids_note_key(const struct ls_piece parts[3], struct ls_id_tables *tables)
 {
-    const bool is_id = parts[2].len == KEY_SIZE && *(const uint8_t *)parts[2].data == KEY_MARK;
+    const bool is_id = parts[2].len == KEY_SIZE && *(const uint8_t *)parts[2].data == KEY_PREFIX;
 
     if (is_id) {
         ls_id_tables_add(tables, table_of(parts));
@@ -305,25 +305,25 @@ bool ls_generated_ids_are_overtaken(const struct ls_id_tables *tables, uint64_t 
     return are;
 }
 
-void ls_generated_ids_begin_period(bool is_on)
+void ls_generated_ids_note_switch(bool is_on)
 {
     const uint64_t next = ls_victim_next_transaction_id();
 
     ls_mutex_lock(&history_lock);
-    history.period_from = next != UINT64_MAX ? next : 0;
+    history.switched_at = next != UINT64_MAX ? next : 0;
     ls_mutex_unlock(&history_lock);
-    atomic_store(&is_period_on, is_on); /* last, so that no older transaction goes by it */
+    atomic_store(&is_switch_on, is_on); /* last, so that no older transaction goes by it */
 }
 
-bool ls_generated_ids_period_is_on(void)
+bool ls_generated_ids_switch_is_on(void)
 {
-    return atomic_load(&is_period_on);
+    return atomic_load(&is_switch_on);
 }
 
-bool ls_generated_ids_are_of_period(uint64_t trx_id)
+bool ls_generated_ids_began_after_switch(uint64_t trx_id)
 {
     ls_mutex_lock(&history_lock);
-    const bool are = ls_id_is_of_period(&history, trx_id);
+    const bool are = ls_id_began_after_switch(&history, trx_id);
     ls_mutex_unlock(&history_lock);
     return are;
 }

@@ -29,11 +29,11 @@ bool ls_generated_ids_are_overtaken(const struct ls_id_tables *tables, uint64_t 
 bool ls_generated_ids_may_repeat(const struct ls_piece name[2]);
 /* Notes a change of the switch. Call it once the step has changed, and before that view counts as
  * applied. */
-void ls_generated_ids_begin_period(bool is_on);
+void ls_generated_ids_note_switch(bool is_on);
 /* Whether the last change that was noted has turned the switch on. */
-bool ls_generated_ids_period_is_on(void);
+bool ls_generated_ids_switch_is_on(void);
 /* Whether this transaction has begun since that change. */
-bool ls_generated_ids_are_of_period(uint64_t trx_id);
+bool ls_generated_ids_began_after_switch(uint64_t trx_id);
 
 /* Returns when a client last wrote a row with a generated id while the switch was on, in seconds
  * since 1970. 0: none has since the start, or since ls_generated_ids_forget_time(). */

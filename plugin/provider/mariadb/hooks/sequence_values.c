@@ -25,7 +25,7 @@
 static ls_sequence_function *usual_next, *usual_set;
 static const struct ls_sequence_handlers *_Atomic intercepting;
 static atomic_bool has_been_on, has_common_step;
-static atomic_uint plain_calls;
+static atomic_uint local_calls;
 static _Thread_local bool is_evaluating;
 
 static _Thread_local struct {
@@ -50,10 +50,10 @@ void ls_sequence_values_leave(struct ls_sequence *s)
         }
         ls_thread_sleep(STEP_POLL_US);
     }
-    ls_sequence_call_plainly(s);
+    ls_sequence_call_locally(s);
 }
 
-static void call_plainly(struct ls_sequence *s)
+static void call_locally(struct ls_sequence *s)
 {
     if (atomic_load(&has_been_on) && ls_sequence_find(s) == LS_SEQUENCE_PERMANENT) {
         ls_sequence_values_leave(s);
@@ -120,19 +120,19 @@ static long long evaluate(ls_sequence_function *function, void *item)
         call_for_cluster(&s, visitor.fn, visitor.ctx);
         return 0;
     }
-    atomic_fetch_add(&plain_calls, 1); /* before the switch is read */
-    const bool is_plain = h == NULL || !ls_transparent_is_on() || !is_replicated();
-    if (is_plain) {
-        call_plainly(&s);
+    atomic_fetch_add(&local_calls, 1); /* before the switch is read */
+    const bool is_local = h == NULL || !ls_transparent_is_on() || !is_replicated();
+    if (is_local) {
+        call_locally(&s);
     }
-    atomic_fetch_sub(&plain_calls, 1);
-    if (!is_plain) {
+    atomic_fetch_sub(&local_calls, 1);
+    if (!is_local) {
         call_for_cluster(&s, function == usual_next ? h->next_value : h->set_value, h->ctx);
     }
     return s.result;
 }
 
-static long long evaluate_marked(ls_sequence_function *function, void *item)
+static long long evaluate_flagged(ls_sequence_function *function, void *item)
 {
     is_evaluating = true;
     const long long result = evaluate(function, item);
@@ -142,12 +142,12 @@ static long long evaluate_marked(ls_sequence_function *function, void *item)
 
 static long long next_value(void *item)
 {
-    return evaluate_marked(usual_next, item);
+    return evaluate_flagged(usual_next, item);
 }
 
 static long long set_value(void *item)
 {
-    return evaluate_marked(usual_set, item);
+    return evaluate_flagged(usual_set, item);
 }
 
 static bool is_sequence(const void *handler)
@@ -213,7 +213,7 @@ void ls_sequence_values_follow(bool is_on)
     atomic_store(&has_common_step, is_on);
 }
 
-bool ls_sequence_values_are_drawn_plainly(void)
+bool ls_sequence_values_are_drawn_locally(void)
 {
-    return atomic_load(&plain_calls) > 0;
+    return atomic_load(&local_calls) > 0;
 }

@@ -29,7 +29,7 @@ void ls_sequence_values_follow(bool is_on);
  * the switch is off, it first waits until this node has its own offset again. */
 void ls_sequence_values_leave(struct ls_sequence *s);
 /* Whether a call that began while the switch was off is still running. */
-bool ls_sequence_values_are_drawn_plainly(void);
+bool ls_sequence_values_are_drawn_locally(void);
 /* Fails the statement and returns true, if a replicated session writes a row into a sequence other
  * than by NEXTVAL, SETVAL or a binary log. Call it before InnoDB updates a row, which it cannot
  * take back for a sequence. */

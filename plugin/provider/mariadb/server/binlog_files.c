@@ -42,9 +42,9 @@ struct cipher {
 
 /* What to read in one file, and what was found there. */
 struct scan {
-    uint64_t from;       /* earlier events are passed over */
-    uint64_t plain_from; /* Xids from this offset on are seqnos */
-    bool probes;         /* Xid events of any size are looked for, also in an encrypted file */
+    uint64_t from;          /* earlier events are passed over */
+    uint64_t untagged_from; /* Xids from this offset on are seqnos */
+    bool probes;            /* Xid events of any size are looked for, also in an encrypted file */
 
     int64_t seqno; /* the last one; 0: none */
     enum ls_binlog_xids xids;
@@ -134,7 +134,7 @@ static void take_xid(struct scan *s, const uint8_t *event, uint64_t offset)
     }
     if (xid > LS_BINLOG_TAG) {
         s->seqno = (int64_t)(xid - LS_BINLOG_TAG);
-    } else if (offset >= s->plain_from) {
+    } else if (offset >= s->untagged_from) {
         s->seqno = (int64_t)xid;
     }
 }
@@ -498,9 +498,9 @@ static enum ls_rc read_heads(struct search *s, struct ls_error *err)
 static struct scan scan_of(const struct search *s, int64_t number)
 {
     if (s->from.offset == 0 || number >= s->next_process) {
-        return (struct scan){.plain_from = UINT64_MAX};
+        return (struct scan){.untagged_from = UINT64_MAX};
     }
-    return (struct scan){.plain_from = number == s->from.file ? s->from.offset : 0};
+    return (struct scan){.untagged_from = number == s->from.file ? s->from.offset : 0};
 }
 
 /* Returns the last seqno of one file, or 0. Without the marked file, the start of another process
@@ -511,7 +511,7 @@ static int64_t search_file(struct search *s, const char *path, int64_t number, u
     struct scan scan = scan_of(s, number);
     struct ls_error err = {0};
     const enum ls_rc rc = read_file(path, &scan, &err);
-    const bool may_have_plain = scan.plain_from != UINT64_MAX;
+    const bool may_have_untagged = scan.untagged_from != UINT64_MAX;
 
     *last_type = scan.last_type;
     if (rc == LS_E_NOTFOUND &&
@@ -522,7 +522,7 @@ static int64_t search_file(struct search *s, const char *path, int64_t number, u
         *s->why = err;
     } else if (scan.xids == LS_XIDS_OTHER) {
         (void)ls_error_set(s->why, LS_E_CORRUPT, "%s has Xid events of an unknown format", path);
-    } else if (may_have_plain && number != s->from.file && !s->has_marked &&
+    } else if (may_have_untagged && number != s->from.file && !s->has_marked &&
                scan.last_type == LS_EVENT_STOP) {
         s->next_process = INT64_MIN;
         (void)ls_error_set(s->why, LS_E_NOTFOUND, "another process has written %s", path);

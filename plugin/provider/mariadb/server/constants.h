@@ -181,7 +181,7 @@ enum ls_pending_error {
 #define LS_USER_TO_PRIV_USER 2      /* words, in a Security_context */
 #define LS_TRANSACTION_OWNER_WORD 2 /* in a wsrep::transaction */
 #define LS_TRANSACTION_ID_WORD 5
-#define LS_SEQUENCE_MARK_AT 0 /* in a SEQUENCE */
+#define LS_SEQUENCE_CEILING_AT 0 /* in a SEQUENCE */
 #define LS_SEQUENCE_MIN_AT 8
 #define LS_SEQUENCE_MAX_AT 16
 

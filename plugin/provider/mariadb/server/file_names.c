@@ -14,10 +14,10 @@
 /* Whether Windows reserves this name. The server avoids those on all systems. */
 static bool names_device(const char *file)
 {
-    static const char *const plain[] = {"con", "prn", "aux", "nul"};
+    static const char *const devices[] = {"con", "prn", "aux", "nul"};
 
-    for (size_t i = 0; i < sizeof(plain) / sizeof(plain[0]); i++) {
-        if (strcasecmp(file, plain[i]) == 0) {
+    for (size_t i = 0; i < sizeof(devices) / sizeof(devices[0]); i++) {
+        if (strcasecmp(file, devices[i]) == 0) {
             return true;
         }
     }

@@ -30,9 +30,9 @@ void ls_first_attempt_note(void)
     noted.connection = connection;
     noted.trx_id = ls_symbols.transaction_id(connection);
     noted.attempt.last_insert_id = *last_insert_id;
-    noted.attempt.is_plain = !ls_server_is_in_transaction() &&
-                             ls_statement_session_insert_id() == 0 &&
-                             ls_session_has_usual_isolation();
+    noted.attempt.is_self_contained = !ls_server_is_in_transaction() &&
+                                      ls_statement_session_insert_id() == 0 &&
+                                      ls_session_has_usual_isolation();
 }
 
 const struct ls_first_attempt *ls_first_attempt(void)

@@ -9,7 +9,7 @@
 struct ls_first_attempt {
     uint64_t last_insert_id;
     /* It is an autocommit, and uses up neither a SET insert_id nor a SET TRANSACTION. */
-    bool is_plain;
+    bool is_self_contained;
 };
 
 /* Records that state, once for each transaction. The hooks call it before InnoDB inserts a row or

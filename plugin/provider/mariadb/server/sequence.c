@@ -215,9 +215,9 @@ static bool is_before(const struct ls_sequence *s, uint64_t a, uint64_t b)
 }
 
 /* With INCREMENT BY 0, the next value can be after the row's. */
-static uint64_t mark_of(const struct ls_sequence *s)
+static uint64_t ceiling_of(const struct ls_sequence *s)
 {
-    const uint64_t row = get(s->object, LS_SEQUENCE_MARK_AT),
+    const uint64_t row = get(s->object, LS_SEQUENCE_CEILING_AT),
                    next = get(s->object, s->layout->next);
 
     return is_before(s, row, next) ? next : row;
@@ -244,7 +244,7 @@ struct ls_sequence_state ls_sequence_read(struct ls_sequence *s)
     }
     const struct ls_sequence_state state = {
         .stamp = get(s->object, l->restart),
-        .mark = mark_of(s),
+        .ceiling = ceiling_of(s),
         .round = get(s->object, l->round),
         .min = get(s->object, LS_SEQUENCE_MIN_AT),
         .max = get(s->object, LS_SEQUENCE_MAX_AT),
@@ -279,7 +279,7 @@ enum ls_sequence_call ls_sequence_hand_out(struct ls_sequence *s, uint64_t stamp
 
     lock(s);
     if (get(s->object, s->layout->restart) == stamp && get(s->object, s->layout->round) == round &&
-        is_before(s, value, get(s->object, LS_SEQUENCE_MARK_AT))) {
+        is_before(s, value, get(s->object, LS_SEQUENCE_CEILING_AT))) {
         set(s->object, s->layout->next, value);
         how = call(s);
     }
@@ -293,8 +293,8 @@ enum ls_sequence_call ls_sequence_call_at(struct ls_sequence *s, uint64_t *round
 
     lock(s);
     const bool is_cached = has_stamp(s) && *round == get(s->object, l->round) &&
-                           is_before(s, *next, get(s->object, LS_SEQUENCE_MARK_AT));
-    set(s->object, l->next, is_cached ? *next : mark_of(s));
+                           is_before(s, *next, get(s->object, LS_SEQUENCE_CEILING_AT));
+    set(s->object, l->next, is_cached ? *next : ceiling_of(s));
     const enum ls_sequence_call how = call(s);
     *round = get(s->object, l->round);
     *next = get(s->object, l->next);
@@ -308,7 +308,7 @@ static void align(const struct ls_sequence *s)
 {
     const struct ls_sequence_layout *l = s->layout;
     const uint64_t step = global_value(global_step), max = get(s->object, LS_SEQUENCE_MAX_AT);
-    const uint64_t next = mark_of(s);
+    const uint64_t next = ceiling_of(s);
     const bool as_unsigned = is_unsigned(s->object, l);
 
     if (get(s->object, l->increment) != 0 || get(s->object, l->step) == step ||
@@ -323,11 +323,11 @@ static void align(const struct ls_sequence *s)
     set(s->object, l->next, fits ? next + gap : max + 1);
 }
 
-void ls_sequence_call_plainly(struct ls_sequence *s)
+void ls_sequence_call_locally(struct ls_sequence *s)
 {
     lock(s);
     if (has_stamp(s)) {
-        set(s->object, s->layout->next, mark_of(s));
+        set(s->object, s->layout->next, ceiling_of(s));
         set(s->object, s->layout->restart, 0);
     }
     align(s);

@@ -1,11 +1,11 @@
 /* Reads and steers the server's object of an open sequence, for the NEXTVAL or SETVAL that this
  * thread evaluates. The statement's metadata lock keeps that object alive.
  *
- * The *mark* is the position in the sequence's row from which on no value has been handed out. The
- * server caches the values between its next value and the mark. While the cluster assigns the
- * values, each call sets that next value first, and the object has a *stamp*, a number by which the
- * provider recognises it. ALTER SEQUENCE removes the stamp, and a sequence that is opened again has
- * none. */
+ * The *ceiling* is the position in the sequence's row from which on no value has been handed out.
+ * The server caches the values between its next value and the ceiling. While the cluster assigns
+ * the values, each call sets that next value first, and the object has a *stamp*, a number by which
+ * the provider recognises it. ALTER SEQUENCE removes the stamp, and a sequence that is opened again
+ * has none. */
 #ifndef LS_PROVIDER_MARIADB_SERVER_SEQUENCE_H
 #define LS_PROVIDER_MARIADB_SERVER_SEQUENCE_H
 
@@ -31,7 +31,7 @@ struct ls_sequence {
 /* Values have the bits of the sequence's type. */
 struct ls_sequence_state {
     uint64_t stamp;
-    uint64_t mark, round, min, max, cache;
+    uint64_t ceiling, round, min, max, cache;
     int64_t increment;
     uint64_t step, offset; /* the server's global ones of AUTO_INCREMENT, for an increment of 0 */
     uint32_t server_id;
@@ -51,7 +51,7 @@ enum ls_sequence_kind {
  * functions below that take `s` need a permanent one. */
 enum ls_sequence_kind ls_sequence_find(struct ls_sequence *s);
 
-/* Returns the sequence's definition and mark, and gives the object a stamp unless it has one. */
+/* Returns the sequence's definition and ceiling, and gives the object a stamp unless it has one. */
 struct ls_sequence_state ls_sequence_read(struct ls_sequence *s);
 
 /* Errors 1047, 1205 and 1213, in this order. */
@@ -65,15 +65,16 @@ enum ls_sequence_call {
     LS_SEQUENCE_UNTOUCHED,  /* the function has returned without it, as when DDL checks a default */
     LS_SEQUENCE_NOT_CALLED, /* the object no longer has that stamp and round, or lacks that value */
 };
-/* Has NEXTVAL return `value`, which must be before the mark. The server writes nothing for that. */
+/* Has NEXTVAL return `value`, which must be before the ceiling. The server writes nothing for that.
+ */
 enum ls_sequence_call ls_sequence_hand_out(struct ls_sequence *s, uint64_t stamp, uint64_t round,
                                            uint64_t value);
 /* Calls the server's function as if the next value were *next in *round, and returns both as they
- * are afterwards. If that value is not before the mark, the server has no cache: NEXTVAL then
+ * are afterwards. If that value is not before the ceiling, the server has no cache: NEXTVAL then
  * raises the row in the session's transaction, or fails. */
 enum ls_sequence_call ls_sequence_call_at(struct ls_sequence *s, uint64_t *round, uint64_t *next);
 /* Calls the server's function as without the provider. If the cluster has assigned the values so
  * far, it first drops the stamp and the server's cache. */
-void ls_sequence_call_plainly(struct ls_sequence *s);
+void ls_sequence_call_locally(struct ls_sequence *s);
 
 #endif

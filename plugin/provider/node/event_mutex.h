@@ -1,8 +1,8 @@
 /* The mutex between replicated statements on events and the aligner (events/aligner.h), which
  * changes the events' status on this node alone; see rule 68 (scheduled events). Without it the
  * aligner could write back a status that a statement has changed since it was read. */
-#ifndef LS_PROVIDER_NODE_EVENT_FENCE_H
-#define LS_PROVIDER_NODE_EVENT_FENCE_H
+#ifndef LS_PROVIDER_NODE_EVENT_MUTEX_H
+#define LS_PROVIDER_NODE_EVENT_MUTEX_H
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -12,9 +12,9 @@
 
 /* Takes the mutex if this TOI statement concerns events or their table, and notes a DISABLE. Call
  * it before any TOI statement is executed. */
-void ls_event_fence_begin_statement(int64_t seqno, const void *events, size_t size);
+void ls_event_mutex_begin_statement(int64_t seqno, const void *events, size_t size);
 /* Counts the change and releases the mutex, if this thread's statement has taken it. */
-void ls_event_fence_end_statement(void);
+void ls_event_mutex_end_statement(void);
 
 struct ls_event_news {
     uint64_t changes;       /* counts the statements on events, and on their table */
@@ -23,13 +23,13 @@ struct ls_event_news {
 };
 
 /* Returns what such statements have done so far. It never waits. */
-struct ls_event_news ls_event_fence_news(void);
+struct ls_event_news ls_event_read_news(void);
 
 /* Takes the mutex for the aligner's queries, which must not wait for an applier. */
-void ls_event_fence_enter(void);
+void ls_event_mutex_lock(void);
 /* Releases the mutex after those queries. */
-void ls_event_fence_leave(void);
+void ls_event_mutex_unlock(void);
 /* Waits until the aligner's running query has ended. Call it before the server ends. */
-void ls_event_fence_drain(void);
+void ls_event_mutex_drain(void);
 
 #endif

@@ -1,7 +1,7 @@
 /* Keeps what would need a build's locks out of the order, and drops the build for what is in it
  * already. On a node that builds, the server's locks stop most writers before they come here. */
-#ifndef LS_PROVIDER_DDL_BUILD_FENCE_H
-#define LS_PROVIDER_DDL_BUILD_FENCE_H
+#ifndef LS_PROVIDER_DDL_BUILD_GUARD_H
+#define LS_PROVIDER_DDL_BUILD_GUARD_H
 
 #include "wsrep/api/wsrep_api.h"
 
@@ -13,17 +13,17 @@ struct ls_trx;
 
 /* Before a transaction's write-set is sent: waits while a build stops the writers of one of its
  * tables. Returns true if it must fail with a deadlock error. */
-bool ls_build_fence_refuses_commit(struct ls_provider *p, struct ls_trx *trx);
+bool ls_build_guard_refuses_commit(struct ls_provider *p, struct ls_trx *trx);
 /* Whether a statement with these keys and events needs a table of a build. */
-bool ls_build_fence_holds(struct ls_provider *p, const wsrep_key_t *keys, size_t count,
+bool ls_build_guard_holds(struct ls_provider *p, const wsrep_key_t *keys, size_t count,
                           wsrep_buf_t events);
 /* Before a statement is ordered: waits while that is so. Returns false with the client's error set.
  */
-bool ls_build_fence_await(struct ls_provider *p, const wsrep_key_t *keys, size_t count,
+bool ls_build_guard_await(struct ls_provider *p, const wsrep_key_t *keys, size_t count,
                           wsrep_buf_t events);
 
 /* Before ordered rows are applied, and before a statement other than a build's own is executed. */
-void ls_build_fence_yield_to_rows(struct ls_provider *p, wsrep_buf_t events);
-void ls_build_fence_yield_to_statement(struct ls_provider *p, wsrep_buf_t note, wsrep_buf_t events);
+void ls_build_guard_yield_to_rows(struct ls_provider *p, wsrep_buf_t events);
+void ls_build_guard_yield_to_statement(struct ls_provider *p, wsrep_buf_t note, wsrep_buf_t events);
 
 #endif

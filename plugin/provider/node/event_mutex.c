@@ -1,5 +1,5 @@
-/* See event_fence.h. */
-#include "plugin/provider/node/event_fence.h"
+/* See event_mutex.h. */
+#include "plugin/provider/node/event_mutex.h"
 
 #include "plugin/provider/mariadb/formats/rewrite.h"
 #include "plugin/sql/event_clauses.h"
@@ -11,12 +11,12 @@
 #include <stdatomic.h>
 #include <stdlib.h>
 
-static ls_mutex fence = LS_MUTEX_STATIC;
-static _Thread_local bool holds_fence;
+static ls_mutex mutex = LS_MUTEX_STATIC;
+static _Thread_local bool holds_mutex;
 static _Atomic uint64_t changes;
 static _Atomic int64_t disabled_seqno, disabled_us;
 
-void ls_event_fence_begin_statement(int64_t seqno, const void *events, size_t size)
+void ls_event_mutex_begin_statement(int64_t seqno, const void *events, size_t size)
 {
     struct ls_rewrite_query query = {.text = {"", 0, 0}};
     struct ls_event_clauses clauses;
@@ -26,9 +26,9 @@ void ls_event_fence_begin_statement(int64_t seqno, const void *events, size_t si
     }
     const struct ls_statement st = ls_statement_parse(&query.text);
     const struct ls_logged_sql words = {query.text.at, query.text.len, ""};
-    if (!holds_fence && (st.target == LS_ON_EVENT || ls_words_has(&words, LS_EVENT_TABLE))) {
-        ls_mutex_lock(&fence);
-        holds_fence = true;
+    if (!holds_mutex && (st.target == LS_ON_EVENT || ls_words_has(&words, LS_EVENT_TABLE))) {
+        ls_mutex_lock(&mutex);
+        holds_mutex = true;
     }
     if (ls_event_clauses_read(&st, &clauses) && clauses.status > LS_EVENT_ENABLED) {
         atomic_store(&disabled_us, ls_clock_us());
@@ -37,33 +37,33 @@ void ls_event_fence_begin_statement(int64_t seqno, const void *events, size_t si
     free(query.memory);
 }
 
-void ls_event_fence_end_statement(void)
+void ls_event_mutex_end_statement(void)
 {
-    if (holds_fence) {
-        holds_fence = false;
+    if (holds_mutex) {
+        holds_mutex = false;
         atomic_fetch_add(&changes, 1);
-        ls_mutex_unlock(&fence);
+        ls_mutex_unlock(&mutex);
     }
 }
 
-struct ls_event_news ls_event_fence_news(void)
+struct ls_event_news ls_event_read_news(void)
 {
     return (struct ls_event_news){atomic_load(&changes), atomic_load(&disabled_seqno),
                                   atomic_load(&disabled_us)};
 }
 
-void ls_event_fence_enter(void)
+void ls_event_mutex_lock(void)
 {
-    ls_mutex_lock(&fence);
+    ls_mutex_lock(&mutex);
 }
 
-void ls_event_fence_leave(void)
+void ls_event_mutex_unlock(void)
 {
-    ls_mutex_unlock(&fence);
+    ls_mutex_unlock(&mutex);
 }
 
-void ls_event_fence_drain(void)
+void ls_event_mutex_drain(void)
 {
-    ls_event_fence_enter();
-    ls_event_fence_leave();
+    ls_event_mutex_lock();
+    ls_event_mutex_unlock();
 }

@@ -7,7 +7,7 @@ from . import catalog
 
 
 @dataclass
-class Claims:
+class Footprint:
     written: set = field(default_factory=set)  # what identifies the rows that it writes
     parents: set = field(default_factory=set)  # the values by which a child could refer to those rows
     references: set = field(default_factory=set)  # the values by which those rows refer to their parents
@@ -45,11 +45,11 @@ def identities(table, row):
 
 
 def of(tables, rows):
-    claims = Claims()
+    footprint = Footprint()
     for name, pairs in rows:
         table, row, references = tables[name], dict(pairs), catalog.references_to(tables, name)
-        claims.written.update(identities(table, row))
-        claims.parents.update((name, key.targets, values(row, key.targets)) for key in references)
-        claims.references.update((key.parent, key.targets, values(row, key.columns)) for key in table.foreign_keys
+        footprint.written.update(identities(table, row))
+        footprint.parents.update((name, key.targets, values(row, key.targets)) for key in references)
+        footprint.references.update((key.parent, key.targets, values(row, key.columns)) for key in table.foreign_keys
                                  if all(values(row, key.columns)))
-    return claims
+    return footprint

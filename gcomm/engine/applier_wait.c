@@ -1,21 +1,21 @@
-/* See head_start.h. The wait promises nothing, so a clock may end it. */
-#include "gcomm/engine/head_start.h"
+/* See applier_wait.h. The wait promises nothing, so a clock may end it. */
+#include "gcomm/engine/applier_wait.h"
 
 #include "gcomm/engine/loop.h"
 
 #define LONGEST_US 20000 /* a sync that has stalled raises the mean for a while */
 #define IDLE_US 5000000
 
-void engine_head_start_init(struct ls_engine *e)
+void engine_applier_wait_init(struct ls_engine *e)
 {
-    ls_mutex_init(&e->head_start.mutex);
-    ls_cond_init(&e->head_start.cond);
+    ls_mutex_init(&e->applier_wait.mutex);
+    ls_cond_init(&e->applier_wait.cond);
 }
 
-void engine_head_start_destroy(struct ls_engine *e)
+void engine_applier_wait_destroy(struct ls_engine *e)
 {
-    ls_cond_destroy(&e->head_start.cond);
-    ls_mutex_destroy(&e->head_start.mutex);
+    ls_cond_destroy(&e->applier_wait.cond);
+    ls_mutex_destroy(&e->applier_wait.mutex);
 }
 
 /* By the nodes to which a load balancer may send reads, unless they have said that none come.
@@ -38,9 +38,9 @@ static int64_t applied_by_all(struct ls_engine *e)
     return all;
 }
 
-bool engine_head_start_turn(struct ls_engine *e)
+bool engine_applier_wait_turn(struct ls_engine *e)
 {
-    struct head_start *h = &e->head_start;
+    struct applier_wait *h = &e->applier_wait;
     const int64_t used_until_us = atomic_load(&h->used_until_us);
     const int64_t applied = used_until_us != 0 && !e->left ? applied_by_all(e) : LS_SEQNO_UNDEFINED;
 
@@ -53,9 +53,9 @@ bool engine_head_start_turn(struct ls_engine *e)
     return !e->left && e->now_us < used_until_us && !ls_engine_saves_cpu(e);
 }
 
-bool ls_engine_give_head_start(struct ls_engine *e, int64_t seqno, int64_t since_us)
+bool ls_engine_await_appliers(struct ls_engine *e, int64_t seqno, int64_t since_us)
 {
-    struct head_start *h = &e->head_start;
+    struct applier_wait *h = &e->applier_wait;
     int64_t sync_us = atomic_load(&e->sync.mean_us);
     int64_t due_us = since_us + (sync_us < LONGEST_US ? sync_us : LONGEST_US);
 

@@ -1,5 +1,5 @@
-/* See fence.h. */
-#include "plugin/provider/ddl/build/fence.h"
+/* See guard.h. */
+#include "plugin/provider/ddl/build/guard.h"
 
 #include "plugin/binlog/rows.h"
 #include "plugin/provider/apply/context.h"
@@ -119,7 +119,7 @@ static bool may_wait(struct ls_provider *p)
     return !ls_server_is_killed() && !ls_server_holds_table_locks() && ls_state_accepts_commits(p);
 }
 
-bool ls_build_fence_refuses_commit(struct ls_provider *p, struct ls_trx *trx)
+bool ls_build_guard_refuses_commit(struct ls_provider *p, struct ls_trx *trx)
 {
     for (; has_builds(p) && stops_rows(p, trx); pause_client()) {
         ls_mutex_lock(&trx->lock);
@@ -141,7 +141,7 @@ static struct ls_piece part_of(const wsrep_key_t *key, size_t i)
                : (struct ls_piece){"", 0};
 }
 
-bool ls_build_fence_holds(struct ls_provider *p, const wsrep_key_t *keys, size_t count,
+bool ls_build_guard_holds(struct ls_provider *p, const wsrep_key_t *keys, size_t count,
                           wsrep_buf_t events)
 {
     struct search s = {.among = ALL_TABLES};
@@ -168,12 +168,12 @@ bool ls_build_fence_holds(struct ls_provider *p, const wsrep_key_t *keys, size_t
     return s.found;
 }
 
-bool ls_build_fence_await(struct ls_provider *p, const wsrep_key_t *keys, size_t count,
+bool ls_build_guard_await(struct ls_provider *p, const wsrep_key_t *keys, size_t count,
                           wsrep_buf_t events)
 {
     const int64_t since_us = ls_clock_us();
 
-    for (; ls_build_fence_holds(p, keys, count, events); pause_client()) {
+    for (; ls_build_guard_holds(p, keys, count, events); pause_client()) {
         if (ls_isolation_times_out((unsigned long)((ls_clock_us() - since_us) / 1000000))) {
             return false;
         }
@@ -188,7 +188,7 @@ bool ls_build_fence_await(struct ls_provider *p, const wsrep_key_t *keys, size_t
 
 /* ---- in the order ---- */
 
-void ls_build_fence_yield_to_rows(struct ls_provider *p, wsrep_buf_t events)
+void ls_build_guard_yield_to_rows(struct ls_provider *p, wsrep_buf_t events)
 {
     bool yields = false;
 
@@ -214,7 +214,7 @@ static void search_name(void *ctx, const char *db, const char *table)
     search_for(ctx, (struct ls_piece){db, strlen(db)}, (struct ls_piece){table, strlen(table)});
 }
 
-void ls_build_fence_yield_to_statement(struct ls_provider *p, wsrep_buf_t note, wsrep_buf_t events)
+void ls_build_guard_yield_to_statement(struct ls_provider *p, wsrep_buf_t note, wsrep_buf_t events)
 {
     if (!has_builds(p) || ls_summary_is(events.ptr, events.len, only_reads)) {
         return;

@@ -1,0 +1,184 @@
+/* Takes a table's relatives from the list of foreign keys. */
+#include "plugin/provider/client/stream_keys.h"
+
+#include "plugin/provider/mariadb/server/foreign_keys.h"
+#include "plugin/provider/mariadb/server/table_traits.h"
+#include "plugin/provider/node/node.h"
+#include "plugin/provider/order/trx.h"
+
+#include "wsrep/base/cursor.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* All nodes must have the same. Two nodes whose presence keys share a number only conflict more
+ * often. */
+#define PRESENCE_NODES 16
+
+struct ls_stream_keys ls_stream_keys_begin(struct ls_provider *p, struct ls_trx *trx,
+                                           uint32_t flags)
+{
+    struct ls_stream_keys k = {.trx = trx, .is_open = (flags & LS_WS_TRX_END) == 0};
+
+    if (k.is_open) {
+        ls_mutex_lock(&p->lock);
+        k.node = (uint8_t)((unsigned)ls_config_index_of(&p->cluster.config, &p->cluster.self) %
+                           PRESENCE_NODES);
+        ls_mutex_unlock(&p->lock);
+    }
+    return k;
+}
+
+/* names: for the report of a conflict; NULL: they are not at hand. */
+static void add_key(struct ls_stream_keys *k, const struct ls_piece *parts, size_t count,
+                    enum ls_key_type type, const struct ls_piece *names)
+{
+    const size_t position = ls_ws_key_count(k->trx->builder);
+
+    if (k->rc == LS_OK) {
+        k->rc = ls_ws_add_key(k->trx->builder, parts, count, type);
+    }
+    if (ls_ws_key_count(k->trx->builder) > position) {
+        ls_key_names_add(&k->trx->key_names, position,
+                         names != NULL
+                             ? &(struct ls_key_name){.schema = names[0], .table = names[1]}
+                             : &(struct ls_key_name){0});
+    }
+}
+
+/* Its only part begins with a byte that no schema's name has. */
+static void add_presence_key(struct ls_stream_keys *k, uint64_t table, uint8_t node,
+                             enum ls_key_type type, const struct ls_piece *names)
+{
+    uint8_t bytes[2 + sizeof(table)];
+    struct ls_writer w = ls_writer_init(bytes, sizeof(bytes));
+
+    ls_put_u8(&w, UINT8_MAX);
+    ls_put_u8(&w, node);
+    ls_put_u64(&w, table);
+    add_key(k, &(struct ls_piece){bytes, sizeof(bytes)}, 1, type, names);
+}
+
+static void look_for_presence(struct ls_stream_keys *k, uint64_t table,
+                              const struct ls_piece *names)
+{
+    for (uint8_t node = 0; node < PRESENCE_NODES; node++) {
+        add_presence_key(k, table, node, LS_KEY_SHARED, names);
+    }
+}
+
+/* For tables that cannot be named: a key without parts conflicts with every write-set. */
+static void exclude_all(struct ls_stream_keys *k)
+{
+    add_key(k, NULL, 0, LS_KEY_EXCLUSIVE, NULL);
+}
+
+static bool find_names(uint64_t table, struct ls_fk_table *found, struct ls_piece names[2])
+{
+    if (!ls_foreign_keys_table(table, found)) {
+        return false;
+    }
+    names[0] = (struct ls_piece){found->schema, strlen(found->schema)};
+    names[1] = (struct ls_piece){found->table, strlen(found->table)};
+    return true;
+}
+
+static void exclude_parents(struct ls_stream_keys *k, uint64_t child)
+{
+    struct ls_fk_table found;
+    struct ls_piece names[2];
+    uint64_t *parents = NULL;
+    size_t count = 0;
+    bool are_known = ls_foreign_keys_parents(child, &parents, &count);
+
+    for (size_t i = 0; are_known && i < count; i++) {
+        are_known = find_names(parents[i], &found, names);
+        if (are_known) {
+            add_key(k, names, 2, LS_KEY_EXCLUSIVE, names);
+        }
+    }
+    if (!are_known) {
+        exclude_all(k);
+    }
+    free(parents);
+}
+
+static void add_for_fragment(struct ls_stream_keys *k, const struct ls_piece names[2],
+                             const struct ls_table_traits *table, struct ls_stream_needs needs)
+{
+    if (needs.excludes_table) {
+        add_key(k, names, 2, LS_KEY_EXCLUSIVE, names);
+    }
+    if (needs.excludes_parents) {
+        exclude_parents(k, table->name);
+    }
+    if (needs.shows_presence) {
+        add_presence_key(k, table->name, k->node, LS_KEY_EXCLUSIVE, names);
+    }
+}
+
+/* A stream that has added a child holds a lock on its parent. */
+static void look_for_children(struct ls_stream_keys *k, uint64_t parent)
+{
+    uint64_t *children = NULL;
+    size_t count = 0;
+
+    if (!ls_foreign_keys_children(parent, &children, &count)) {
+        exclude_all(k);
+    }
+    for (size_t i = 0; i < count; i++) {
+        look_for_presence(k, children[i], NULL);
+    }
+    free(children);
+}
+
+void ls_stream_keys_add(struct ls_stream_keys *k, const struct ls_piece names[2],
+                        const struct ls_table_traits *table, const struct ls_table_write *write)
+{
+    if (k->is_open) {
+        add_for_fragment(k, names, table, ls_stream_needs_of(table, write));
+    }
+    if (write->text_keys == LS_TEXT_KEYS_CUT) {
+        look_for_presence(k, table->name, names);
+        if (!table->links.known || table->links.from_children != LS_LINK_NONE) {
+            look_for_children(k, table->name);
+        }
+    }
+}
+
+static void add_for_cascade(struct ls_stream_keys *k, uint64_t name, bool changes_referenced)
+{
+    struct ls_fk_table found;
+    struct ls_piece names[2];
+
+    if (!find_names(name, &found, names)) {
+        if (k->is_open) {
+            exclude_all(k);
+        }
+        look_for_presence(k, name, NULL);
+        return;
+    }
+    const struct ls_table_traits table = ls_table_traits_get(names[0], names[1]);
+    if (k->is_open) {
+        add_for_fragment(k, names, &table, ls_stream_needs_of_cascade(&table, changes_referenced));
+    }
+    if (!ls_cascade_has_keys(&table, changes_referenced)) {
+        look_for_presence(k, name, names);
+    }
+}
+
+void ls_stream_keys_add_cascades(struct ls_stream_keys *k, bool changes_referenced)
+{
+    const struct ls_trx_rows *rows = &k->trx->rows;
+
+    for (size_t i = 0; i < rows->table_count; i++) {
+        bool is_reached = false;
+
+        for (size_t from = 0; !is_reached && from < rows->table_count; from++) {
+            is_reached = ls_foreign_keys_may_cascade(rows->tables[from], rows->tables[i]);
+        }
+        if (is_reached) {
+            add_for_cascade(k, rows->tables[i], changes_referenced);
+        }
+    }
+}
