@@ -190,8 +190,8 @@ static void flag_unlogged(struct ls_trx *trx, uint32_t flags)
 }
 
 /* Whether it is a whole transaction, of a session without a named lock. Only those may be held for
- * a beat, by rule 69 (beats). Any other write-set keeps further sessions waiting behind it, as an
- * early commit does. */
+ * a beat, by rule 69 (beats). Any other write-set, like an early commit, would keep further
+ * sessions waiting one after the other. */
 static bool may_wait_for_beat(uint32_t flags)
 {
     const uint32_t whole = LS_WS_TRX_START | LS_WS_TRX_END;
