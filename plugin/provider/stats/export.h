@@ -24,8 +24,9 @@ struct lockstep_status {
  */
 typedef int (*lockstep_status_fn)(struct lockstep_status *out);
 
-/* The variables that did not fit: LOCKSTEP_STATUS_VARS is fixed, because the plugin provides the
- * memory and may be of another release. A lockstep_status_fn; older providers lack it. */
+/* Gives the next variables of the table (variables.h). LOCKSTEP_STATUS_VARS is fixed, because the
+ * plugin provides the memory and may be of another release. A lockstep_status_fn; older providers
+ * lack it. */
 #define LOCKSTEP_MORE_STATUS_SYMBOL "lockstep_more_status_v1"
 
 /* Calls fn for each of the provider's variables under Galera's names, without the prefix wsrep_. As
@@ -41,7 +42,7 @@ typedef void (*lockstep_early_health_fn)(const char *options);
 
 /* The lists (rows.h). */
 enum lockstep_rows {
-    LOCKSTEP_ROWS_MEMBERS = 1,       /* with the newest variables, the missing nodes and the jobs */
+    LOCKSTEP_ROWS_MEMBERS = 1,       /* with the table's rest, the missing nodes and the jobs */
     LOCKSTEP_ROWS_CONFLICTS = 2,     /* without key values */
     LOCKSTEP_ROWS_CONFLICT_KEYS = 3, /* the same with them, for a reader with the privilege */
     LOCKSTEP_ROWS_EVENTS = 4,
@@ -78,6 +79,9 @@ int lockstep_more_status_v1(struct lockstep_status *out);
 int lockstep_variables_v1(void (*fn)(void *ctx, const char *name, const char *value), void *ctx);
 int lockstep_rows_v1(enum lockstep_rows which,
                      void (*fn)(void *ctx, const char *name, const char *value), void *ctx);
+int lockstep_health_port_v1(unsigned port);
+int lockstep_proxy_check_v1(void);
+int lockstep_proxies_v1(const char *addresses);
 #pragma GCC visibility pop
 uint16_t ls_export_health_port(void);
 
