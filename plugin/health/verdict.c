@@ -9,20 +9,13 @@
 #include "plugin/problems/members.h"
 #include "plugin/problems/missing.h"
 #include "plugin/problems/node.h"
+#include "plugin/problems/serving.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 
-#define BIT(code) LS_PROBLEM_BIT(LS_PROBLEM_##code)
-/* With these a node cannot serve at all. */
-#define BROKEN                                                                                     \
-    (BIT(NO_ANSWER) | BIT(NO_PROVIDER) | BIT(INCONSISTENT) | BIT(STARTING) | BIT(DISCONNECTED) |   \
-     BIT(FENCED) | BIT(NO_QUORUM) | BIT(NOT_READY) | BIT(REJECTS_QUERIES))
-/* The problems that take a node out of rotation under any policy, unless it is the writer. */
-#define DOWN (BROKEN | BIT(NOT_SYNCED) | BIT(STALLED) | BIT(DISABLED) | BIT(MAX_LAG))
-/* So do these, unless the check has its own limit. */
-#define LAGS (BIT(BEHIND) | BIT(REPLICA_LAG))
+#define BIT LS_SERVING_BIT
 /* A node that lags by less lets its readers finish. The limit is for pools, which never do. */
 #define READERS_STAY_S 60
 
@@ -161,7 +154,7 @@ static bool is_appointed(const struct ls_health_sample *s)
 
 static bool takes_writes(const struct ls_health_sample *s, const struct ls_problems *p)
 {
-    return (p->found & (BROKEN | BIT(READ_ONLY))) == 0 &&
+    return (p->found & (LS_SERVING_BROKEN | BIT(READ_ONLY))) == 0 &&
            ls_health_sample_is_on(s, "wsrep_ready") &&
            !ls_health_sample_is_on(s, "wsrep_reject_queries");
 }
@@ -187,10 +180,15 @@ static void judge_sessions(const struct ls_health_sample *s, const struct ls_pro
     bool stalled = ls_health_sample_is_on(s, "lockstep_commits_stalled") ||
                    (!busy && (p->found & (BIT(STALLED) | BIT(SLOW) | BIT(LAGGING))) != 0);
 
-    out->keeps_readers = (p->found & (BROKEN | LAGS | BIT(MAX_LAG))) == 0 && synced &&
-                         (busy || ls_facts_lag_s(&f) < READERS_STAY_S);
+    out->keeps_readers = (p->found & (LS_SERVING_BROKEN | BIT(BEHIND) | BIT(MAX_LAG))) == 0 &&
+                         synced && (busy || ls_facts_lag_s(&f) < READERS_STAY_S);
     out->keeps_writers =
         takes_writes(s, p) && ((out->keeps_readers && !stalled) || is_appointed(s));
+}
+
+static bool serves(const struct ls_facts *f, const struct ls_problems *p, uint64_t excused)
+{
+    return ls_serving_obstacle(p->found & ~excused, ls_facts_is_replica(f)) == NULL;
 }
 
 void ls_health_judge(const struct ls_health_sample *s, const struct ls_health_policy *policy,
@@ -207,10 +205,10 @@ void ls_health_judge(const struct ls_health_sample *s, const struct ls_health_po
     out->donor = ls_health_sample_number(s, "wsrep_local_state", -1) == LS_STATE_DONOR;
 
     struct ls_facts f = ls_health_facts(s);
-    bool serves = (p.found & (policy->max_lag_s > 0 ? DOWN : DOWN | LAGS)) == 0;
+    uint64_t excused = policy->max_lag_s > 0 ? LS_SERVING_LAGS : 0; /* it has its own limit */
     if (ls_facts_is_replica(&f)) { /* as a donor too: its lag is measured */
-        out->replica = serves && (!out->donor || ls_facts_lag_s(&f) >= 0);
-        out->keeps_readers = (p.found & (DOWN | LAGS) & ~BIT(DISABLED)) == 0;
+        out->replica = serves(&f, &p, excused) && (!out->donor || ls_facts_lag_s(&f) >= 0);
+        out->keeps_readers = serves(&f, &p, BIT(DISABLED));
         if (out->count < LS_HEALTH_REASONS && out->replica) {
             snprintf(out->reasons[out->count++], LS_HEALTH_REASON_SIZE,
                      "the node is a replica, and takes no writes");
@@ -218,22 +216,21 @@ void ls_health_judge(const struct ls_health_sample *s, const struct ls_health_po
         return;
     }
     /* The cluster shows a slow node as a donor, so it serves too if no node is Synced. */
-    bool well = serves && ((p.found & (BIT(DONOR) | BIT(SLOW))) == 0 ||
-                           find_able(s, out->donor ? policy : &strict).donors);
+    bool state_fits = (p.found & (BIT(DONOR) | BIT(SLOW))) == 0 ||
+                      find_able(s, out->donor ? policy : &strict).donors;
     bool read_only = ls_problems_has(&p, LS_PROBLEM_READ_ONLY);
-    bool lags = policy->max_lag_s <= 0 && ls_problems_has(&p, LS_PROBLEM_LAGGING);
     bool busy = takes_writes(s, &p) && ls_health_sample_is_on(s, "lockstep_apply_busy");
-    bool barred = ls_health_sample_is_on(s, "lockstep_commits_stalled");
 
     out->writer = is_writer(s, &p);
-    out->up =
-        well && (!lags || busy) && !barred && (!read_only || policy->available_when_read_only);
+    out->up = state_fits && serves(&f, &p, excused | (busy ? BIT(LAGGING) : 0)) &&
+              (!read_only || policy->available_when_read_only);
     /* Galera transfers nothing: the next node is the writer as soon as this one is not up. */
     if (!out->up && ls_facts_is(&f, "wsrep_provider_name", "Galera")) {
         out->writer = false;
     }
     /* The writer takes the reads, too, where no other server could. */
-    out->replica = well && !lags && (out->writer ? find_able(s, policy).servers == 1 : !barred);
+    out->replica = state_fits && (!out->writer || find_able(s, policy).servers == 1) &&
+                   serves(&f, &p, excused | (out->writer ? BIT(COMMITS_STALLED) : 0));
     judge_sessions(s, &p, out);
 }
 

@@ -1,15 +1,19 @@
 /* See rotation.h. */
 #include "plugin/provider/stats/rotation.h"
 
+#include "plugin/problems/node.h"
+#include "plugin/problems/serving.h"
 #include "plugin/provider/mariadb/server/local_index.h"
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/writer.h"
-#include "plugin/records/rotation.h"
+#include "plugin/provider/stats/variables.h"
 
+#include "wsrep/base/text.h"
+
+#include <stdio.h>
 #include <stdlib.h>
-
-#define SECOND_US 1000000
+#include <string.h>
 
 enum rank { WRITER, VOTER, REPLICA, RANKS };
 
@@ -25,42 +29,79 @@ static enum rank rank_of(const struct ls_members *all, const struct ls_member *m
     return m->replica ? REPLICA : ls_uuid_equal(&m->id, ls_writer_id(&all->stats)) ? WRITER : VOTER;
 }
 
-/* As ls_facts_lag_s(), by which the health endpoint decides. */
-static bool is_far_behind(const struct ls_members *all, const struct ls_fitness *v)
-{
-    int64_t lag_us = ls_members_lag_us(all);
+/* The lockstep_% variables from which ls_problems_of_node() finds the problems of serving.h. */
+static const char *const variables[] = {
+    "role",          "behind_seconds",  "apply_lag_seconds", "replica_lag_seconds",
+    "apply_stalled", "commits_stalled", "write_obstacle",    "fenced_by"};
 
-    return all->self.replica
-               ? lag_us < 0 || lag_us / SECOND_US >= LS_LAG_LIMIT_S
-               : all->stats.behind_us / SECOND_US + v->lag_us / SECOND_US >= LS_LAG_LIMIT_S;
+/* Those, and four of the server's. */
+struct own_facts {
+    size_t count;
+    struct {
+        char name[40], value[24];
+    } at[sizeof(variables) / sizeof(variables[0]) + 4];
+};
+
+static void add_fact(struct own_facts *own, const char *prefix, const char *name, const char *value)
+{
+    snprintf(own->at[own->count].name, sizeof(own->at[0].name), "%s%s", prefix, name);
+    ls_text_copy(own->at[own->count++].value, sizeof(own->at[0].value), value);
+}
+
+static void add_variable(void *own, const char *name, const char *value)
+{
+    add_fact(own, "lockstep_", name, value);
+}
+
+static const char *get_fact(const void *ctx, const char *name)
+{
+    const struct own_facts *own = ctx;
+
+    for (size_t i = 0; i < own->count; i++) {
+        if (strcmp(own->at[i].name, name) == 0) {
+            return own->at[i].value;
+        }
+    }
+    return NULL;
+}
+
+/* Returns the problems that the health endpoint would find in this node as a Synced member. */
+static uint64_t find_problems(struct ls_provider *p, const struct ls_members *all)
+{
+    /* Either alone can last for a moment, as after a change of weights. */
+    const bool is_cut_off = !all->stats.majority && ls_server_is_unready();
+    struct own_facts own = {0};
+    struct ls_problems problems = {0};
+
+    add_fact(&own, "wsrep_", "local_state", "4");
+    add_fact(&own, "wsrep_", "cluster_status", is_cut_off ? "non-Primary" : "Primary");
+    add_fact(&own, "wsrep_", "ready", is_cut_off ? "OFF" : "ON");
+    add_fact(&own, "wsrep_", "reject_queries", ls_server_rejects_queries() ? "ALL" : "NONE");
+    ls_variables_named(p, all, variables, sizeof(variables) / sizeof(variables[0]), add_variable,
+                       &own);
+    ls_problems_of_node(&problems, &(struct ls_facts){.get = get_fact, .ctx = &own, .node = ""});
+    json_decref(problems.list);
+    return problems.found;
 }
 
 const char *ls_rotation_obstacle(struct ls_provider *p, const struct ls_members *all)
 {
-    ls_mutex_lock(&p->lock);
-    struct ls_fitness v = p->stall.fitness;
-    bool runs_own = v.busy && p->stall.head.own && p->stall.head_seqno == p->stall.seqno;
-    ls_mutex_unlock(&p->lock);
-
     if (all->stats.format < LS_FORMAT_WRITER) {
         return NULL;
     }
-    /* The first alone can last for a moment, as after a change of weights. */
-    if (!all->stats.majority && ls_server_is_unready()) {
-        return "no quorum";
-    }
-    if (ls_server_rejects_queries()) {
-        return "rejects queries";
-    }
+    ls_mutex_lock(&p->lock);
+    const bool is_drained = p->stall.fitness.drained;
+    const bool runs_own =
+        p->stall.fitness.busy && p->stall.head.own && p->stall.head_seqno == p->stall.seqno;
+    ls_mutex_unlock(&p->lock);
+    uint64_t problems = find_problems(p, all) | (is_drained ? LS_SERVING_BIT(DISABLED) : 0);
+
     /* These tools close the sessions of a node that they drop. The writer's clients have nowhere
      * else to go, and a client whose statement all nodes execute must get its answer. */
     if (rank_of(all, &all->self) == WRITER || runs_own) {
-        return NULL;
+        problems &= LS_SERVING_BROKEN;
     }
-    return v.drained                        ? "drained"
-           : v.stalled || v.commits_stalled ? "stalled"
-           : is_far_behind(all, &v)         ? "behind"
-                                            : NULL;
+    return ls_serving_obstacle(problems, all->self.replica);
 }
 
 void ls_rotation_order(const struct ls_members *all, uint32_t places[LS_MAX_MEMBERS])

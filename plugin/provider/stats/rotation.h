@@ -8,7 +8,8 @@
 
 #include "plugin/provider/stats/members.h"
 
-/* Why this Synced member is neither the writer nor fit for reads; NULL: it is one of the two. */
+/* Returns why this Synced member is neither the writer nor fit for reads, by the rule of
+ * plugin/problems/serving.h; NULL if it is one of the two. */
 const char *ls_rotation_obstacle(struct ls_provider *p, const struct ls_members *all);
 /* Writes the members' places in the configuration: the writer's first, and the replicas' last. */
 void ls_rotation_order(const struct ls_members *all, uint32_t places[LS_MAX_MEMBERS]);

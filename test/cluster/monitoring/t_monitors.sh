@@ -77,7 +77,14 @@ must sql 3 "SET GLOBAL wsrep_reject_queries = NONE; SET GLOBAL wsrep_desync = ON
 agree "a desynced node" 12 2
 must sql 3 "SET GLOBAL wsrep_desync = OFF; SET GLOBAL read_only = ON"
 agree "a read-only node" 123 2
-must sql 3 "SET GLOBAL read_only = OFF"
+must sql 3 "SET GLOBAL read_only = OFF; SET GLOBAL wsrep_on = OFF"
+agree "a node whose new sessions do not replicate" 12 2
+socket_comment() {
+    python3 -c 'import socket, sys; s = socket.socket(socket.AF_UNIX); s.connect(sys.argv[1]); print(s.makefile().read())' \
+        "$(node_dir "$1")/sock.lockstep" | sed -n 's/^wsrep_local_state_comment\t//p'
+}
+expect_same "whose status socket says why" "Joined: does not replicate" "$(socket_comment 3)"
+must sql 3 "SET GLOBAL wsrep_on = ON"
 
 must session_open lock 3
 must session lock "FLUSH TABLES WITH READ LOCK"
@@ -111,6 +118,14 @@ agree "when it is back" 123 2
 must ctl_exits 0 2 role --yes --replica node1
 agree "the oldest member as a replica" 123 2
 expect_same "which has the highest index" 2 "$(status 1 wsrep_local_index)"
+must session_open table 1
+must session table "LOCK TABLES t.k READ"
+sql 1 "INSERT INTO t.k VALUES (UUID())" 2>/dev/null &
+commits_stall() { [ "$(status "$1" lockstep_commits_stalled)" = ON ]; }
+must wait_until 30 commits_stall 1
+agree "a replica on which a stray write waits for a lock" 123 2
+session_close table
+wait $! # the replica refuses it
 must sql 1 "SET GLOBAL max_error_count = 63"
 must sql 2 "UPDATE t.slow SET i = i + 1"
 agree "a replica that lags" 23 2

@@ -1,5 +1,6 @@
 #include "plugin/health/internal.h"
 #include "plugin/health/metrics.h"
+#include "plugin/problems/serving.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -416,6 +417,21 @@ static void test_replicas(void **state)
            &strict, false, "urd", "donor");
 }
 
+/* The provider shows these texts. Its own tests need a server. */
+static void test_obstacles(void **state)
+{
+    const uint64_t stalled = LS_SERVING_BIT(COMMITS_STALLED), late = LS_SERVING_BIT(LAGGING);
+
+    assert_null(ls_serving_obstacle(LS_SERVING_BIT(READ_ONLY) | LS_SERVING_BIT(DONOR), false));
+    assert_string_equal(ls_serving_obstacle(late, false), "behind");
+    assert_string_equal(ls_serving_obstacle(late | stalled, false), "stalled");
+    assert_string_equal(ls_serving_obstacle(stalled | LS_SERVING_BIT(DISABLED), false), "drained");
+    assert_string_equal(ls_serving_obstacle(LS_SERVING_BIT(FENCED), false), "rejects queries");
+    assert_string_equal(ls_serving_obstacle(LS_SERVING_BIT(NO_QUORUM), false), "no quorum");
+    assert_null(ls_serving_obstacle(stalled, true));
+    assert_string_equal(ls_serving_obstacle(LS_SERVING_BIT(STALLED), true), "stalled");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -428,6 +444,7 @@ int main(void)
         cmocka_unit_test(test_donor_warns),
         cmocka_unit_test(test_slow_nodes),
         cmocka_unit_test(test_replicas),
+        cmocka_unit_test(test_obstacles),
         cmocka_unit_test(test_grace),
         cmocka_unit_test(test_only_a_former_writer_keeps_writers),
     };
