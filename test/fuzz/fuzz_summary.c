@@ -1,6 +1,5 @@
 /* Another node's binary log events, and a client's statement: whatever the bytes, the summary is
  * one line of valid UTF-8 that fits, and the statement's subject lies within its text. */
-#include "plugin/provider/ddl/rules/buildable.h"
 #include "plugin/provider/mariadb/formats/rewrite.h"
 #include "plugin/provider/mariadb/formats/row_count.h"
 #include "plugin/provider/mariadb/formats/summary.h"
@@ -9,6 +8,7 @@
 #include "plugin/records/build_report.h"
 #include "plugin/records/digest_report.h"
 #include "plugin/records/note.h"
+#include "plugin/sql/buildable.h"
 #include "plugin/sql/charsets.h"
 #include "plugin/sql/ddl_effect.h"
 #include "plugin/sql/definition_hash.h"

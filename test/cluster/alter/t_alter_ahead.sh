@@ -67,6 +67,7 @@ else
 fi
 expect "--method=copy is kept" plans copy False t.m "ADD INDEX (n, id)" --method=copy
 expect "random values are not built ahead" plans fenced False t.m "ADD u UUID DEFAULT UUID()" --method=fenced
+expect "nor is RAND(), however it is written" plans fenced False t.m "ADD r DOUBLE AS (\`rand\`()), $widen" --method=fenced
 must sql 1 "CREATE TABLE t.parts (id INT PRIMARY KEY, n INT) PARTITION BY HASH (id) PARTITIONS 2;
     CREATE TABLE t.\`a-b\` (id INT PRIMARY KEY, n INT) STATS_AUTO_RECALC=0; INSERT INTO t.\`a-b\` SELECT seq, 0 FROM t.seq_1_to_9000"
 expect "nor are partitions" plans online False t.parts "ADD INDEX (n)"

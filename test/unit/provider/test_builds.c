@@ -1,9 +1,10 @@
 /* The pure rules of tables that are built ahead: which statements, who is waited for, and how the
  * log ends a build. */
-#include "plugin/provider/ddl/rules/buildable.h"
 #include "plugin/provider/ddl/rules/builders.h"
+#include "plugin/records/build_rule.h"
 #include "plugin/records/entry.h"
 #include "plugin/records/step.h"
+#include "plugin/sql/buildable.h"
 #include "wsrep/writeset/writeset.h"
 
 #include <setjmp.h>
@@ -45,6 +46,46 @@ static void test_which_statements(void **state)
     assert_false(may_build("ALTER TABLE t ORDER BY a"));
     assert_false(may_build("ALTER TABLE t ADD r DOUBLE DEFAULT RAND(7)"));
     assert_false(may_build("ALTER TABLE t ADD r DOUBLE DEFAULT `rand`(7)"));
+}
+
+/* Changes one of the facts, which allow a build, and expects an obstacle with that word or none. */
+#define EXPECT_WITH(rule, facts, change, word)                                                     \
+    do {                                                                                           \
+        __typeof__(facts) changed = facts;                                                         \
+        changed.change;                                                                            \
+        expect_obstacle(rule(&changed), word);                                                     \
+    } while (0)
+
+static void expect_obstacle(const char *obstacle, const char *word)
+{
+    assert_int_equal(obstacle != NULL, word != NULL);
+    assert_true(obstacle == NULL || word == NULL || strstr(obstacle, word) != NULL);
+}
+
+static void test_which_tables_and_nodes(void **state)
+{
+    struct ls_build_origin_facts origin = {
+        .is_on = true, .min_size = 100, .format = LS_FORMAT_BUILDS, .size = 100};
+    struct ls_build_node_facts node = {.has_hooks = true, .is_innodb = true, .db = "shop"};
+
+    EXPECT_WITH(ls_build_origin_obstacle, origin, size = 100, NULL);
+    EXPECT_WITH(ls_build_origin_obstacle, origin, size = -1, NULL);
+    EXPECT_WITH(ls_build_origin_obstacle, origin, size = 99, "ddl.build_min_size");
+    EXPECT_WITH(ls_build_origin_obstacle, origin, is_on = false, "ddl.build_ahead");
+    EXPECT_WITH(ls_build_origin_obstacle, origin, format = 6, "format");
+    EXPECT_WITH(ls_build_origin_obstacle, origin, under_lock_tables = true, "LOCK TABLES");
+    EXPECT_WITH(ls_build_origin_obstacle, origin, from_primary = true, "primary");
+    EXPECT_WITH(ls_build_origin_obstacle, origin, rests_on_rows = true, "rows");
+    EXPECT_WITH(ls_build_node_obstacle, node, has_binlog_hook = false, NULL);
+    EXPECT_WITH(ls_build_node_obstacle, node, has_binlog = true, "doctor");
+    EXPECT_WITH(ls_build_node_obstacle, node, has_hooks = false, "doctor");
+    EXPECT_WITH(ls_build_node_obstacle, node, is_in_sst = true, "SST");
+    EXPECT_WITH(ls_build_node_obstacle, node, renames = true, "renames");
+    EXPECT_WITH(ls_build_node_obstacle, node, is_partitioned = true, "partitioned");
+    EXPECT_WITH(ls_build_node_obstacle, node, is_innodb = false, "InnoDB");
+    EXPECT_WITH(ls_build_node_obstacle, node, db = "mysql", "server");
+    node.has_binlog = true;
+    EXPECT_WITH(ls_build_node_obstacle, node, has_binlog_hook = true, NULL);
 }
 
 static struct ls_builders builders;
@@ -151,6 +192,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_which_statements),
+        cmocka_unit_test(test_which_tables_and_nodes),
         cmocka_unit_test(test_who_is_waited_for),
         cmocka_unit_test(test_a_cancel_counts_only_before_the_second_statement),
         cmocka_unit_test(test_a_report_is_read_only_whole),

@@ -1,4 +1,4 @@
-/* The conditions of provider/ddl/origin/build.c, as a client can see them; see ahead.h. */
+/* Gathers the facts for the provider's own rule, as a client can see them; see ahead.h. */
 #include "plugin/ctl/cmd/alter/ahead.h"
 
 #include "gcomm/options/option_table.h"
@@ -6,7 +6,8 @@
 #include "plugin/ctl/cmd/alter/related_tables.h"
 #include "plugin/ctl/cmd/alter/steps.h"
 #include "plugin/ctl/compare/definitions.h"
-#include "plugin/sql/lexer.h"
+#include "plugin/records/build_rule.h"
+#include "plugin/sql/buildable.h"
 
 #include <string.h>
 
@@ -18,42 +19,6 @@ static char *option_of(const struct ls_ctl_node *n, const char *name)
     return value != NULL ? value : ls_ctl_format("%s", ls_provider_option_find(name)->initial);
 }
 
-/* A node that cannot build executes the whole statement in its turn. One of another series, or with
- * its own algorithm, takes other locks than the empty copy has shown. */
-static bool all_can_build(const struct ls_alter_run *r)
-{
-    LS_EACH_NODE (n, &r->cluster) {
-        if (n->mysql != NULL &&
-            (strstr(ls_ctl_status(n, "lockstep_server_missing"), "build-ahead:") != NULL ||
-             strstr(ls_ctl_status(n, "lockstep_server_omitted"), "build-ahead") != NULL ||
-             strcmp(ls_ctl_variable(n, "alter_algorithm"), "COPY") == 0 ||
-             (strcmp(ls_ctl_variable(n, "log_bin"), "ON") == 0 &&
-              (strstr(ls_ctl_status(n, "lockstep_server_missing"), "binlog:") != NULL ||
-               strstr(ls_ctl_status(n, "lockstep_server_omitted"), "binlog") != NULL)) ||
-             !ls_verify_same_series(r->node, n))) {
-            return false;
-        }
-    }
-    return true;
-}
-
-/* InnoDB's estimate can be far too low. The size of the file needs the PROCESS privilege. */
-static bool is_large(struct ls_alter_run *r, const struct ls_alter_table *t)
-{
-    LS_AUTO char *setting = option_of(r->node, "ddl.build_min_size");
-    int64_t least;
-
-    if (!ls_option_parse_size(setting, &least)) {
-        return false;
-    }
-    json_auto_t *rows = ls_ctl_rows(
-        r->node,
-        "SELECT FILE_SIZE FROM information_schema.INNODB_SYS_TABLESPACES WHERE BINARY NAME = "
-        "CONCAT(BINARY CONVERT('%s' USING filename), '/', BINARY CONVERT('%s' USING filename))",
-        r->db, r->table);
-    return ls_ctl_json_number(json_array_get(rows, 0), "FILE_SIZE", t->bytes) >= least;
-}
-
 static bool has(const char *text, const char *pattern)
 {
     struct ls_lexer s = ls_lexer_of(text);
@@ -61,20 +26,85 @@ static bool has(const char *text, const char *pattern)
     return ls_lexer_seek(&s, pattern);
 }
 
-bool ls_alter_ahead_may_build(struct ls_alter_run *r, const struct ls_alter_table *t)
+/* A statement that locks its table for the build would break the plan's word on who waits. */
+static bool text_allows(const struct ls_alter_run *r)
 {
-    LS_AUTO char *setting = option_of(r->node, "ddl.build_ahead");
-    bool is_on = false;
+    LS_AUTO char *sql =
+        ls_ctl_format("ALTER TABLE %s %s", r->quoted.text, ls_ctl_buf_text(&r->change.text));
+    const struct ls_buildable kind = ls_buildable_of(&(struct ls_sql_text){sql, strlen(sql), 0});
 
-    return ls_alter_format(r->node) >= LS_ALTER_FORMAT_BUILDS &&
-           ls_option_parse_bool(setting, &is_on) && is_on && ls_ctl_is_synced(r->node) &&
-           ls_ctl_status(r->node, "wsrep_schema_change")[0] != '{' && all_can_build(r) &&
-           r->change.step_of == NULL && strcmp(r->db, "mysql") != 0 &&
-           !has(r->change.text.text, "PARTITION|ORDER BY|RAND (|VERSIONING") &&
-           !has(t->definition, "PARTITION BY") && is_large(r, t);
+    return kind.is_of_kind && kind.obstacle == NULL && !kind.locks_table;
 }
 
-/* The provider refuses these as unsafe. */
+/* InnoDB's estimate can be far too low. The size of the file needs the PROCESS privilege. */
+static int64_t size_of(struct ls_alter_run *r, const struct ls_alter_table *t)
+{
+    json_auto_t *rows = ls_ctl_rows(
+        r->node,
+        "SELECT FILE_SIZE FROM information_schema.INNODB_SYS_TABLESPACES WHERE BINARY NAME = "
+        "CONCAT(BINARY CONVERT('%s' USING filename), '/', BINARY CONVERT('%s' USING filename))",
+        r->db, r->table);
+    const int64_t size = ls_ctl_json_number(json_array_get(rows, 0), "FILE_SIZE", t->bytes);
+
+    return size > 0 ? size : 0; /* an unknown size must not count as large */
+}
+
+static bool origin_allows(struct ls_alter_run *r, const struct ls_alter_table *t,
+                          bool rests_on_rows)
+{
+    LS_AUTO char *is_on = option_of(r->node, "ddl.build_ahead");
+    LS_AUTO char *min_size = option_of(r->node, "ddl.build_min_size");
+    struct ls_build_origin_facts facts = {
+        .format = ls_alter_format(r->node), .size = size_of(r, t), .rests_on_rows = rests_on_rows};
+
+    return ls_option_parse_bool(is_on, &facts.is_on) &&
+           ls_option_parse_size(min_size, &facts.min_size) &&
+           ls_build_origin_obstacle(&facts) == NULL;
+}
+
+static bool has_guarantee(const struct ls_ctl_node *n, const char *name)
+{
+    LS_AUTO char *entry = ls_ctl_format("%s:", name);
+
+    return strstr(ls_ctl_status(n, "lockstep_server_missing"), entry) == NULL &&
+           strstr(ls_ctl_status(n, "lockstep_server_omitted"), name) == NULL;
+}
+
+/* Another node's SST does not count, because no commit waits for a donor or a joiner. */
+static bool node_allows(const struct ls_alter_run *r, const struct ls_ctl_node *n,
+                        const struct ls_alter_table *t)
+{
+    return ls_build_node_obstacle(&(struct ls_build_node_facts){
+               .has_hooks = has_guarantee(n, "build-ahead"),
+               .has_binlog = strcmp(ls_ctl_variable(n, "log_bin"), "ON") == 0,
+               .has_binlog_hook = has_guarantee(n, "binlog"),
+               .is_in_sst = n == r->node && !ls_ctl_is_synced(n),
+               .is_partitioned = has(t->definition, "PARTITION BY"),
+               .is_innodb = strcmp(t->engine, "InnoDB") == 0,
+               .db = r->db}) == NULL;
+}
+
+/* A node of another series, or with its own algorithm, takes other locks than the empty copy has
+ * shown. */
+static bool locks_as_tried(const struct ls_alter_run *r, const struct ls_ctl_node *n)
+{
+    return strcmp(ls_ctl_variable(n, "alter_algorithm"), "COPY") != 0 &&
+           ls_verify_same_series(r->node, n);
+}
+
+bool ls_alter_ahead_may_build(struct ls_alter_run *r, const struct ls_alter_table *t)
+{
+    LS_EACH_NODE (n, &r->cluster) {
+        if (n->mysql != NULL && (!node_allows(r, n, t) || !locks_as_tried(r, n))) {
+            return false;
+        }
+    }
+    /* The steps of a change, and one that is open, use the command's own means. */
+    return r->change.step_of == NULL && ls_ctl_status(r->node, "wsrep_schema_change")[0] != '{' &&
+           text_allows(r) && origin_allows(r, t, false);
+}
+
+/* Whether each node would give the rows other values, which only the empty copy shows. */
 static bool fills_unequally(const struct ls_alter_run *r, const struct ls_alter_plan *p)
 {
     const char *clock = ls_ctl_variable(r->node, "secure_timestamp");
@@ -90,7 +120,7 @@ bool ls_alter_ahead_plan(struct ls_alter_run *r, struct ls_alter_plan *p)
     struct ls_alter_ahead *a = &p->ahead;
     bool has_parents = json_array_size(r->change.parents) > 0;
 
-    if (!a->may_build || fills_unequally(r, p)) {
+    if (!a->may_build || !origin_allows(r, &p->original, fills_unequally(r, p))) {
         return true;
     }
     a->in_place = a->in_place && !has_parents;

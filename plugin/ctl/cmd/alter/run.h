@@ -9,7 +9,6 @@
 #define LS_ALTER_NAME_SIZE 65
 #define LS_ALTER_PREFIX_SIZE 44
 #define LS_ALTER_FORMAT_SETTLES 5 /* changes settle, and the nodes compare their definitions */
-#define LS_ALTER_FORMAT_BUILDS 7  /* the provider builds tables ahead */
 
 enum ls_alter_end {
     LS_ALTER_GOING,

@@ -8,6 +8,7 @@
 #include "plugin/provider/mariadb/server/server.h"
 #include "plugin/provider/mariadb/server/table_locks.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/records/build_rule.h"
 
 #include "wsrep/os/clock.h"
 
@@ -20,24 +21,20 @@ const char *ls_build_work_obstacle(struct ls_provider *p, wsrep_buf_t note)
     struct ls_table_name name;
     struct ls_definitions d;
 
-    if (!ls_table_build_is_hooked() || !ls_stored_position_is_hooked() ||
-        (ls_server_has_binlog() && !atomic_load(&p->binlog.hooked))) {
-        return "this server cannot build a table ahead; see lockstepctl doctor";
-    }
-    if (atomic_load(&p->state.phase) < LS_PHASE_JOINED ||
-        (atomic_load(&p->state.donations) > 0 && !ls_backup_lock_is_needed())) {
-        return "its node takes part in an SST";
-    }
     ls_definitions_read(p->server.data_dir, note.ptr, note.len, &d);
-    if (!ls_builds_table_of(note, &name) || !d.known || !d.first_exists) {
-        return "it renames its table";
-    }
-    if (ls_definitions_file_size(p->server.data_dir, name.db, name.table, ".par") >= 0) {
-        return "its table is partitioned";
-    }
-    return d.has_own_rows                  ? "its table is not in InnoDB"
-           : strcmp(name.db, "mysql") == 0 ? "its table belongs to the server"
-                                           : NULL;
+    const bool exists = ls_builds_table_of(note, &name) && d.known && d.first_exists;
+
+    return ls_build_node_obstacle(&(struct ls_build_node_facts){
+        .has_hooks = ls_table_build_is_hooked() && ls_stored_position_is_hooked(),
+        .has_binlog = ls_server_has_binlog(),
+        .has_binlog_hook = atomic_load(&p->binlog.hooked),
+        .is_in_sst = atomic_load(&p->state.phase) < LS_PHASE_JOINED ||
+                     (atomic_load(&p->state.donations) > 0 && !ls_backup_lock_is_needed()),
+        .renames = !exists,
+        .is_partitioned = exists && ls_definitions_file_size(p->server.data_dir, name.db,
+                                                             name.table, ".par") >= 0,
+        .is_innodb = !d.has_own_rows,
+        .db = name.db});
 }
 
 struct locking {

@@ -5,7 +5,6 @@
 #include "plugin/provider/ddl/build/parents.h"
 #include "plugin/provider/ddl/build/work.h"
 #include "plugin/provider/ddl/origin/unsafe.h"
-#include "plugin/provider/ddl/rules/buildable.h"
 #include "plugin/provider/mariadb/formats/rewrite.h"
 #include "plugin/provider/mariadb/formats/summary.h"
 #include "plugin/provider/mariadb/hooks/exempt.h"
@@ -15,6 +14,8 @@
 #include "plugin/provider/mariadb/server/session.h"
 #include "plugin/provider/mariadb/server/statement_session.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/records/build_rule.h"
+#include "plugin/sql/buildable.h"
 
 #include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
@@ -35,35 +36,22 @@ static _Thread_local struct {
 
 /* ---- which statements ---- */
 
-/* A table without a file of its own counts as large. */
 static const char *obstacle(struct ls_provider *p, const struct ls_local_toi *t)
 {
-    ls_mutex_lock(&p->lock);
-    const bool is_on = p->settings.ddl_build_ahead;
-    const int64_t least = p->settings.ddl_build_min_size;
-    ls_mutex_unlock(&p->lock);
-    const int64_t size =
-        ls_definitions_file_size(p->server.data_dir, own.name.db, own.name.table, ".ibd");
+    struct ls_build_origin_facts facts = {
+        .format = ls_node_format(p),
+        .size = ls_definitions_file_size(p->server.data_dir, own.name.db, own.name.table, ".ibd"),
+        .under_lock_tables = t->facts.under_lock_tables,
+        .from_primary = ls_statement_session_follows_primary(),
+        .rests_on_rows = t->facts.may_become_unsafe && ls_unsafe_rests_on_rows()};
 
-    if (!is_on) {
-        return "ddl.build_ahead is off on its node";
-    }
-    if (ls_node_format(p) < LS_FORMAT_BUILDS) {
-        return "the cluster format is below 7";
-    }
-    if (size >= 0 && size < least) {
-        return "its table is smaller than ddl.build_min_size";
-    }
-    if (t->facts.under_lock_tables) {
-        return "its session holds LOCK TABLES";
-    }
-    if (ls_statement_session_follows_primary()) {
-        return "it comes from an asynchronous primary";
-    }
-    if (t->facts.may_become_unsafe && ls_unsafe_rests_on_rows()) {
-        return "its result depends on each node's copy of the rows";
-    }
-    return ls_build_work_obstacle(p, t->run.note);
+    ls_mutex_lock(&p->lock);
+    facts.is_on = p->settings.ddl_build_ahead;
+    facts.min_size = p->settings.ddl_build_min_size;
+    ls_mutex_unlock(&p->lock);
+    const char *why = ls_build_origin_obstacle(&facts);
+
+    return why != NULL ? why : ls_build_work_obstacle(p, t->run.note);
 }
 
 static bool may_build(void)

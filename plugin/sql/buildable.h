@@ -1,6 +1,7 @@
-/* Which statements may be built ahead (rule 62), as far as their text tells. A pure function. */
-#ifndef LS_PROVIDER_DDL_RULES_BUILDABLE_H
-#define LS_PROVIDER_DDL_RULES_BUILDABLE_H
+/* Decides whether a statement may be built ahead, as far as its text tells. The rest of that rule
+ * is in plugin/records/build_rule.h. */
+#ifndef LS_SQL_BUILDABLE_H
+#define LS_SQL_BUILDABLE_H
 
 #include "plugin/sql/lexer.h"
 

@@ -1,5 +1,5 @@
 /* See buildable.h. */
-#include "plugin/provider/ddl/rules/buildable.h"
+#include "plugin/sql/buildable.h"
 
 #include "plugin/sql/head.h"
 
