@@ -3,11 +3,11 @@
 
 #include "gcomm/core/entry.h"
 
-static void put_request(const struct ls_lock_bid *c, struct ls_writer *w)
+static void put_request(const struct ls_lock_bid *b, struct ls_writer *w)
 {
-    ls_put_u64(w, c->connection);
-    ls_put_u64(w, c->id);
-    ls_put_str(w, c->name);
+    ls_put_u64(w, b->connection);
+    ls_put_u64(w, b->id);
+    ls_put_str(w, b->name);
 }
 
 static void get_request(struct ls_reader *r, struct ls_lock_bid *out)
@@ -25,11 +25,11 @@ static enum ls_lock_kind get_kind(struct ls_reader *r, enum ls_lock_kind last)
     return r->failed ? LS_LOCK_TRY : (enum ls_lock_kind)kind;
 }
 
-void ls_lock_bid_encode(const struct ls_lock_bid *c, struct ls_writer *w)
+void ls_lock_bid_encode(const struct ls_lock_bid *b, struct ls_writer *w)
 {
-    ls_put_bytes(w, &c->node, sizeof(c->node));
-    put_request(c, w);
-    ls_put_u8(w, (uint8_t)c->kind);
+    ls_put_bytes(w, &b->node, sizeof(b->node));
+    put_request(b, w);
+    ls_put_u8(w, (uint8_t)b->kind);
 }
 
 bool ls_lock_bid_decode(struct ls_reader *r, struct ls_lock_bid *out)

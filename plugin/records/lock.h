@@ -54,7 +54,7 @@ void ls_lock_record_encode(const struct ls_lock_record *r, struct ls_writer *w);
 bool ls_lock_record_decode(const void *data, size_t size, struct ls_lock_record *out);
 
 /* Appends one bid to a snapshot. */
-void ls_lock_bid_encode(const struct ls_lock_bid *c, struct ls_writer *w);
+void ls_lock_bid_encode(const struct ls_lock_bid *b, struct ls_writer *w);
 /* Reads the next bid of a snapshot. Returns false if the reader is at its end, or has failed. */
 bool ls_lock_bid_decode(struct ls_reader *r, struct ls_lock_bid *out);
 

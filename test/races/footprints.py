@@ -51,5 +51,5 @@ def of(tables, rows):
         footprint.written.update(identities(table, row))
         footprint.parents.update((name, key.targets, values(row, key.targets)) for key in references)
         footprint.references.update((key.parent, key.targets, values(row, key.columns)) for key in table.foreign_keys
-                                 if all(values(row, key.columns)))
+                                    if all(values(row, key.columns)))
     return footprint

@@ -12,7 +12,7 @@
 #include "wsrep/os/process.h"
 
 /* A node that starts with an empty file does not show its drain in wsrep_local_state. */
-#define MARK "Drained by 'lockstepctl drain'. Run 'lockstepctl undrain'.\n"
+#define NOTE "Drained by 'lockstepctl drain'. Run 'lockstepctl undrain'.\n"
 #define POLL_US 200000
 #define REPORT_US 3000000 /* members report once a second whether they are drained */
 
@@ -112,7 +112,7 @@ static enum ls_ctl_exit drain(struct ls_ctl_node *n, const json_t *files)
             return code;
         }
     }
-    code = ls_drain_begin(n, files, MARK);
+    code = ls_drain_begin(n, files, NOTE);
     if (code != LS_CTL_OK) {
         return code;
     }

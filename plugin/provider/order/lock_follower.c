@@ -127,13 +127,13 @@ static void apply_view(struct ls_lock_table *t, const struct ls_lock_view *befor
     }
 }
 
-static void apply_bid(struct ls_lock_table *t, const struct ls_lock_bid *c, int64_t seqno,
+static void apply_bid(struct ls_lock_table *t, const struct ls_lock_bid *b, int64_t seqno,
                       enum ls_lock_result *result)
 {
-    if (c->kind == LS_LOCK_RELEASE) {
-        ls_lock_table_remove(t, c, seqno);
-    } else if (c->kind != LS_LOCK_SNAPSHOT) {
-        *result = ls_lock_table_add(t, c, seqno);
+    if (b->kind == LS_LOCK_RELEASE) {
+        ls_lock_table_remove(t, b, seqno);
+    } else if (b->kind != LS_LOCK_SNAPSHOT) {
+        *result = ls_lock_table_add(t, b, seqno);
     }
 }
 

@@ -17,9 +17,9 @@ static size_t name_bucket(const char *name)
     return ls_hash64(name, strlen(name)) % LS_LOCK_BUCKETS;
 }
 
-static size_t session_bucket(const struct ls_lock_bid *c)
+static size_t session_bucket(const struct ls_lock_bid *b)
 {
-    return ls_hash64_seeded(&c->node, sizeof(c->node), c->connection) % LS_LOCK_BUCKETS;
+    return ls_hash64_seeded(&b->node, sizeof(b->node), b->connection) % LS_LOCK_BUCKETS;
 }
 
 static bool is_same_session(const struct ls_lock_bid *a, const struct ls_lock_bid *b)
@@ -48,12 +48,12 @@ int64_t ls_lock_table_freed_at(const struct ls_lock_table *t, const char *name)
 }
 
 /* The session's bid for the same name. */
-static struct ls_lock_row *find(const struct ls_lock_table *t, const struct ls_lock_bid *c)
+static struct ls_lock_row *find(const struct ls_lock_table *t, const struct ls_lock_bid *b)
 {
-    struct ls_lock_row *row = first_of(t->by_name[name_bucket(c->name)], c->name);
+    struct ls_lock_row *row = first_of(t->by_name[name_bucket(b->name)], b->name);
 
-    while (row != NULL && !is_same_session(&row->bid, c)) {
-        row = first_of(row->next, c->name);
+    while (row != NULL && !is_same_session(&row->bid, b)) {
+        row = first_of(row->next, b->name);
     }
     return row;
 }
@@ -132,62 +132,62 @@ static void remove_row(struct ls_lock_table *t, struct ls_lock_row *row, int64_t
     }
 }
 
-void ls_lock_table_restore(struct ls_lock_table *t, const struct ls_lock_bid *c)
+void ls_lock_table_restore(struct ls_lock_table *t, const struct ls_lock_bid *b)
 {
     struct ls_lock_row *row = calloc(1, sizeof(*row));
-    struct ls_lock_row **at = &t->by_name[name_bucket(c->name)];
+    struct ls_lock_row **at = &t->by_name[name_bucket(b->name)];
 
     LS_ASSERT(row != NULL);
-    row->bid = *c;
-    row->is_waiter = c->kind == LS_LOCK_WAIT && first_of(*at, c->name) != NULL;
+    row->bid = *b;
+    row->is_waiter = b->kind == LS_LOCK_WAIT && first_of(*at, b->name) != NULL;
     while (*at != NULL) {
         at = &(*at)->next;
     }
     *at = row;
     t->count++;
     if (row->is_waiter) {
-        row->next_waiter = t->waiters[session_bucket(c)];
-        t->waiters[session_bucket(c)] = row;
+        row->next_waiter = t->waiters[session_bucket(b)];
+        t->waiters[session_bucket(b)] = row;
     }
 }
 
-bool ls_lock_table_closes_cycle(const struct ls_lock_table *t, const struct ls_lock_bid *c)
+bool ls_lock_table_closes_cycle(const struct ls_lock_table *t, const struct ls_lock_bid *b)
 {
-    const struct ls_lock_bid *last = follow(t, c->name, c);
+    const struct ls_lock_bid *last = follow(t, b->name, b);
 
-    return last != NULL && is_same_session(last, c);
+    return last != NULL && is_same_session(last, b);
 }
 
-enum ls_lock_result ls_lock_table_add(struct ls_lock_table *t, const struct ls_lock_bid *c,
+enum ls_lock_result ls_lock_table_add(struct ls_lock_table *t, const struct ls_lock_bid *b,
                                       int64_t seqno)
 {
-    struct ls_lock_row *other = find(t, c);
+    struct ls_lock_row *other = find(t, b);
 
-    if (other != NULL && other->bid.id >= c->id) {
+    if (other != NULL && other->bid.id >= b->id) {
         return LS_LOCK_RESULT_BUSY;
     }
     if (other != NULL) {
         remove_row(t, other, seqno);
     }
-    const bool is_held = ls_lock_table_holder(t, c->name) != NULL;
-    if (is_held && c->kind == LS_LOCK_TRY) {
+    const bool is_held = ls_lock_table_holder(t, b->name) != NULL;
+    if (is_held && b->kind == LS_LOCK_TRY) {
         return LS_LOCK_RESULT_BUSY;
     }
-    if (c->kind == LS_LOCK_WAIT && ls_lock_table_closes_cycle(t, c)) {
+    if (b->kind == LS_LOCK_WAIT && ls_lock_table_closes_cycle(t, b)) {
         return LS_LOCK_RESULT_DEADLOCK;
     }
-    if (t->count >= LS_LOCK_BIDS_MAX && c->kind != LS_LOCK_ADOPT) {
+    if (t->count >= LS_LOCK_BIDS_MAX && b->kind != LS_LOCK_ADOPT) {
         return LS_LOCK_RESULT_FULL;
     }
-    ls_lock_table_restore(t, c);
+    ls_lock_table_restore(t, b);
     return is_held ? LS_LOCK_RESULT_QUEUED : LS_LOCK_RESULT_GRANTED;
 }
 
-void ls_lock_table_remove(struct ls_lock_table *t, const struct ls_lock_bid *c, int64_t seqno)
+void ls_lock_table_remove(struct ls_lock_table *t, const struct ls_lock_bid *b, int64_t seqno)
 {
-    struct ls_lock_row *row = find(t, c);
+    struct ls_lock_row *row = find(t, b);
 
-    if (row != NULL && row->bid.id == c->id) {
+    if (row != NULL && row->bid.id == b->id) {
         remove_row(t, row, seqno);
     }
 }

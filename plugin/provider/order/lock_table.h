@@ -39,10 +39,10 @@ struct ls_lock_table {
 void ls_lock_table_clear(struct ls_lock_table *t, int64_t seqno);
 /* Grants, queues or refuses a new bid. A session has at most one bid for a name, so of two the
  * older one ends. */
-enum ls_lock_result ls_lock_table_add(struct ls_lock_table *t, const struct ls_lock_bid *c,
+enum ls_lock_result ls_lock_table_add(struct ls_lock_table *t, const struct ls_lock_bid *b,
                                       int64_t seqno);
 /* Removes a bid, if the table has it, and grants its lock to the next waiter. */
-void ls_lock_table_remove(struct ls_lock_table *t, const struct ls_lock_bid *c, int64_t seqno);
+void ls_lock_table_remove(struct ls_lock_table *t, const struct ls_lock_bid *b, int64_t seqno);
 /* Removes all bids of a node that has left, and grants their locks to the next waiters. */
 void ls_lock_table_remove_node(struct ls_lock_table *t, const struct ls_uuid *node, int64_t seqno);
 
@@ -52,7 +52,7 @@ const struct ls_lock_bid *ls_lock_table_holder(const struct ls_lock_table *t, co
  * named lock. Returns NULL if the lock is free, or if the waits form a cycle. */
 const struct ls_lock_bid *ls_lock_table_blocker(const struct ls_lock_table *t, const char *name);
 /* Whether the bid's session would wait for itself. */
-bool ls_lock_table_closes_cycle(const struct ls_lock_table *t, const struct ls_lock_bid *c);
+bool ls_lock_table_closes_cycle(const struct ls_lock_table *t, const struct ls_lock_bid *b);
 /* Returns a seqno that covers the commits of all former holders of the lock. */
 int64_t ls_lock_table_freed_at(const struct ls_lock_table *t, const char *name);
 
@@ -60,6 +60,6 @@ int64_t ls_lock_table_freed_at(const struct ls_lock_table *t, const char *name);
 void ls_lock_table_each(const struct ls_lock_table *t,
                         void (*fn)(void *ctx, const struct ls_lock_bid *bid), void *ctx);
 /* Appends a bid of a snapshot, without the checks of ls_lock_table_add(). */
-void ls_lock_table_restore(struct ls_lock_table *t, const struct ls_lock_bid *c);
+void ls_lock_table_restore(struct ls_lock_table *t, const struct ls_lock_bid *b);
 
 #endif

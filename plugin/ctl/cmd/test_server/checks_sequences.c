@@ -1,7 +1,7 @@
 /* The check of sequences under cluster.transparent. */
 #include "plugin/ctl/cmd/test_server/checks.h"
 
-#define MARK "SELECT next_not_cached_value FROM s"
+#define CEILING "SELECT next_not_cached_value FROM s"
 
 void ls_lab_check_sequences(struct ls_lab *l)
 {
@@ -12,7 +12,7 @@ void ls_lab_check_sequences(struct ls_lab *l)
     ls_lab_expect(s, "ALTER SEQUENCE s RESTART WITH 101", 0, "ALTER SEQUENCE is refused");
     ls_lab_do(s, "CREATE TABLE t (id BIGINT PRIMARY KEY DEFAULT NEXTVAL(s))\n"
                  "BEGIN\nDO NEXTVAL(s)");
-    ls_lab_all_have(l, MARK, "151", "values are drawn before the cluster has reserved them");
+    ls_lab_all_have(l, CEILING, "151", "values are drawn before the cluster has reserved them");
     ls_lab_do(s, "ROLLBACK");
     ls_lab_do(ls_lab_open(l, 2), "INSERT INTO t VALUES ()");
     ls_lab_do(s, "INSERT INTO t VALUES ()");

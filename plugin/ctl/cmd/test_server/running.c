@@ -6,17 +6,17 @@
 /* The list is "NAME: loss (missing: symbols); ...". */
 char *ls_lab_missing_for(const char *list, const char *name)
 {
-    static const char mark[] = "(missing: ";
+    static const char prefix[] = "(missing: ";
     size_t size = strlen(name);
 
     for (const char *at = list + strspn(list, "; "); *at != '\0'; at += strspn(at, "); ")) {
-        const char *symbols = strstr(at, mark);
+        const char *symbols = strstr(at, prefix);
         bool is_it = strncmp(at, name, size) == 0 && at[size] == ':';
 
         if (symbols == NULL) {
             break;
         }
-        symbols += strlen(mark);
+        symbols += strlen(prefix);
         at = symbols + strcspn(symbols, ")");
         if (is_it) {
             return ls_ctl_format("%.*s", (int)(at - symbols), symbols);
