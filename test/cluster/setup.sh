@@ -200,9 +200,11 @@ setup_without_first_node() {
         # shellcheck disable=SC2086 # a command of two words
         expect "$i needs no options" eventually runs 0 3 $i
     done
+    # What doctor advises for a database with a sequence.
+    must on 2 sh -c "printf '[mariadb-dump]\nsingle-transaction\nskip-add-locks\n' >/etc/mysql/mariadb.conf.d/55-dump.cnf"
     runs 0 2 doctor --json >/dev/null
     expect "doctor finds only what depends on this machine" ctl_json \
-        "not [f for f in j['findings'] if f['severity'] != 'note' and f['check'] not in ('sync-time', 'round-trip', 'disk-space', 'flow-control', 'sequence-dumps')]"
+        "not [f for f in j['findings'] if f['severity'] != 'note' and f['check'] not in ('sync-time', 'round-trip', 'disk-space', 'flow-control')]"
     for i in 1 2 3; do
         expect "db$i serves the page" in_space 4 curl -sf -m 20 -o /dev/null "http://${LS_HOST[$i]}:9200/ui"
     done
