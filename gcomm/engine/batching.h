@@ -24,9 +24,10 @@ void engine_batching_signal(struct ls_engine *e, const struct engine_peer *p, en
                             uint64_t value);
 void engine_batching_tick(struct ls_engine *e);
 /* Takes the queue if the batch is due. Returns the first entry that this leader must neither send
- * nor sync in this turn, or 0. */
+ * nor sync in this turn of the loop, or 0. */
 uint64_t engine_batching_take(struct ls_engine *e);
-/* Asks the leader not to hold what this turn has submitted, if that is urgent. Follows FLUSH. */
+/* Asks the leader not to hold what engine_batching_take() has submitted, if that is urgent. Call it
+ * after the FLUSH. */
 void engine_batching_end_turn(struct ls_engine *e);
 
 #endif
