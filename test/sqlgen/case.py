@@ -72,7 +72,7 @@ class Case:
     steps: list
     note: str = ""
     conditions: Optional[Conditions] = None  # without them, the servers keep the settings of all cluster tests
-    is_paced: bool = True  # the steps begin in their order. Otherwise no session waits for another
+    is_paced: bool = True  # the steps begin in their order. Otherwise the sessions only stay roughly abreast
 
     def families(self):
         return {step.family for step in self.steps}

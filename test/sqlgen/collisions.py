@@ -12,6 +12,7 @@ from .case import Step
 from .columns import among, text
 
 KEYS = 12
+STAY = 120  # about so many writes in a row go to one table
 # Many of these are equal under some collation: by case, accents, trailing spaces or expansions.
 SPELLINGS = ["a", "A", "a ", "\u00e4", "b", "B  ", "ss", "\u00df", "", " ", "ab", "aB", "\u00e9", "e", "zz", "z"]
 COLLATED = ["VARCHAR(10) COLLATE utf8mb4_general_ci", "VARCHAR(10) COLLATE utf8mb4_unicode_ci",
@@ -65,7 +66,7 @@ class Contended:
 
     def pair(self, rng: random.Random) -> tuple[str, str]:
         """A column and a value for it."""
-        name = rng.choice(list(self.columns))
+        name = rng.choice([*self.columns, *(name for name in self.columns if name != "n")])
         return name, self.columns[name][1](rng)
 
     def condition(self, rng: random.Random) -> str:
@@ -172,9 +173,15 @@ def setup(rng: random.Random, features: Iterable[str]) -> Iterator[str]:
 
 @family("dml", "collisions", 120)
 def collide(a: Actor) -> Iterator[Step]:
-    area = a.pick(*(area for area in AREAS if area in a.features))
-    tag = 0 if area == "equal_rows" else a.tag()  # a tag would make the rows differ
-    yield a.write(a.pick(*AREAS[area]).statement(a.rng, tag), tag)
+    """Most statements go to the area and the table that all sessions are at, which the shared tags tell."""
+    tag = a.tag()
+    places = [(area, table) for area, tables in AREAS.items() if area in a.features for table in tables]
+    area, table = places[tag // STAY % len(places)]
+    if a.chance(0.6 if area == "references" else 0.1):
+        table = a.pick(*AREAS[area])
+    if area == "equal_rows":
+        tag = 0  # a tag would make the rows differ
+    yield a.write(table.statement(a.rng, tag), tag)
 
 
 @family("dml", "references", 3)

@@ -1,5 +1,6 @@
 """Runs the steps of a case, with a thread for each session, and records what each client was told."""
 import queue
+import statistics
 import threading
 import time
 from collections.abc import Callable
@@ -14,6 +15,7 @@ from .node import DISCONNECTED, error_of, query
 
 PATIENCE = 0.3  # seconds after which a statement counts as blocked, and other sessions go on
 CATCH_UP = 5  # seconds that a fault waits for the steps before it
+LEAD = 8  # steps by which a session of an unpaced case may be ahead
 NOT_READY = 1047
 # Sessions block each other all the time, so the server must end their waits soon.
 SHORT_WAITS = "SET innodb_lock_wait_timeout = 1, lock_wait_timeout = 2"
@@ -81,9 +83,21 @@ class Session(threading.Thread):
                 self.ended += 1
                 self.load.last_progress = time.monotonic()
                 self.load.progress.notify_all()
-            if not self.load.case.is_paced and (not outcome.was_sent or outcome.error == NOT_READY):
-                time.sleep(PATIENCE)  # or it would use up its steps while its node is down
+            if not self.load.case.is_paced:
+                self.hold_back(outcome)
         self.disconnect()
+
+    def hold_back(self, last: Outcome) -> None:
+        """Keeps the session near most others, so that their steps meet. Saves its steps while its node is down."""
+        def is_abreast() -> bool:
+            busy = [session.ended for session in self.load.sessions if session.ended < session.given]
+            return not busy or self.ended <= statistics.median_high(busy) + LEAD
+
+        if not last.was_sent or last.error == NOT_READY:
+            time.sleep(PATIENCE)
+        deadline = time.monotonic() + PATIENCE
+        while not is_abreast() and time.monotonic() < deadline:
+            time.sleep(0.005)
 
     def disconnect(self):
         if self.connection and self.connection.open:
@@ -167,6 +181,7 @@ class Load:
                 faults.append((given, step.fault))
             else:
                 given += 1
+                self.sessions[step.session].given += 1
                 self.sessions[step.session].steps.put(step)
         for count, fault in faults:
             while (sum(session.ended for session in self.sessions) < count
