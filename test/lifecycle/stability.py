@@ -1,5 +1,6 @@
 """Without a fault, a command or a stall, the writer does not move and no session is closed (rule 7)."""
 import contextlib
+import math
 import threading
 import time
 from typing import TYPE_CHECKING
@@ -56,6 +57,14 @@ class StabilityWatch:
         return (world.is_upgrading or not world.member(node) or self.is_disturbed(start)
                 or longest_stall(world.ledger.writes, node, max(start, self.began), now) >= STALL)
 
+    def recent_writes(self, node: str) -> str:
+        """How long ago each of the last writes to that node was sent, and how long it took."""
+        now = time.time()
+        return f"the last writes to {node}: " + ", ".join(
+            f"{now - write.sent:.1f} s ago, "
+            + (f"took {write.acknowledged - write.sent:.1f} s" if write.acknowledged < math.inf else "no answer")
+            for write in self.world.ledger.writes if write.node == node and write.sent > now - AFTERMATH)
+
     def watch_writer(self) -> None:
         former, last_seen = "", 0.0
         while not self.stopping.wait(PAUSE):
@@ -66,7 +75,7 @@ class StabilityWatch:
             if former not in writers:
                 if former and writers[0] not in self.world.preferred and not self.has_cause(former, last_seen):
                     raise Finding("moved", f"without a fault, a command or a stall, the writer has moved from {former} "
-                                           f"to {writers[0]}")
+                                           f"to {writers[0]}\n{self.recent_writes(former)}")
                 former = writers[0]
             last_seen = time.time()
 
