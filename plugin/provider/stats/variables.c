@@ -349,7 +349,10 @@ static void put_format_enables(struct value *v, unsigned format)
         {LS_FORMAT_SURVEYS, "long ALTER TABLE beside other writes, conversion to InnoDB, ALTER "
                             "TABLE without a needless sort"},
         {LS_FORMAT_WRITER, "a writer that stays when the leader changes, cluster.transparent"},
+        {LS_FORMAT_OTHER_ENGINES, "cluster.other_engines"},
     };
+    /* status and doctor advise a raise only while this value is not empty. */
+    _Static_assert(LS_FORMAT_OTHER_ENGINES == LS_RECORD_FORMAT, "the newest format needs a row");
 
     for (size_t i = 0; i < sizeof(gains) / sizeof(gains[0]); i++) {
         if (format > 0 && format < gains[i].format) {

@@ -18,6 +18,8 @@ must transparent_set yes 1 2
 expect_same "with it they are converted" "convert InnoDB" "$(status 2 lockstep_other_engines) $(new_engine 2)"
 expect "format 8 has no choice" ctl_exits 3 1 set cluster.other_engines=keep
 expect "and says what to do" ctl_said "needs cluster format 9.*upgrade-format"
+expect_same "the status says what format 9 enables" cluster.other_engines "$(status 1 lockstep_format_enables)"
+expect "and advises the raise" eval 'ctl_exits 0 1 status && ctl_said "would enable cluster.other_engines"'
 must ctl_exits 0 1 upgrade-format --yes
 for wrong in "other_engines=innodb:convert, refuse or keep" "transparent=enabled:yes or no"; do
     expect "cluster.${wrong%:*} is refused" ctl_exits 3 1 set "cluster.${wrong%:*}"
