@@ -44,6 +44,7 @@ expect "the files end with the transaction" wait_until 30 spills_are_gone
 [ "$mib" -le 200 ] || exit 0 # the rest would take minutes
 
 node_kill 3
+must cluster_wait_size 2 1 2 # the view has a seqno too, and must not follow the transaction
 must large_insert 2 2 "$mib"
 seqno=$(status 2 wsrep_last_committed)
 must limited $node_kib node_launch 3
