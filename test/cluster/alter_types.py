@@ -97,7 +97,15 @@ def fitting(source, target, values, faults):
 
 
 def insert(table, rows, first):
-    run(*(f"INSERT INTO {table} VALUES ({first + i}, {', '.join(row)})" for i, row in enumerate(rows)))
+    """Repeats a statement after error 1213, as the manual asks of those that write beside the command."""
+    for i, row in enumerate(rows):
+        for attempts_left in (2, 1, 0):
+            try:
+                run(f"INSERT INTO {table} VALUES ({first + i}, {', '.join(row)})")
+                break
+            except pymysql.MySQLError as error:
+                if error.args[0] != 1213 or attempts_left == 0:
+                    raise
 
 
 def modify(targets):
@@ -111,13 +119,15 @@ def check_copies(source, targets, values, faults):
     insert("ours", rows, 0)
     with subprocess.Popen(command(change, "--method=copy", "--chunk-rows=1", "--pause=1h"), stdout=subprocess.PIPE,
                           stderr=subprocess.PIPE) as first:
-        while first.poll() is None and CURSOR.execute("SELECT SLEEP(0.05)") and CURSOR.execute("SHOW TRIGGERS") < 3:
-            pass
-        insert("ours", rows, 100)
-        while first.poll() is None and not is_copying():
-            CURSOR.execute("SELECT SLEEP(0.05)")
-        first.terminate()
-        first.communicate()
+        try:
+            while first.poll() is None and CURSOR.execute("SHOW TRIGGERS") < 3:
+                CURSOR.execute("SELECT SLEEP(0.05)")
+            insert("ours", rows, 100)
+            while first.poll() is None and not is_copying():
+                CURSOR.execute("SELECT SLEEP(0.05)")
+        finally:  # it would pause for an hour
+            first.terminate()
+            first.communicate()
     code, answer = alter(change, "--method=copy")
     insert("plain", rows, 0)
     insert("plain", rows, 100)
