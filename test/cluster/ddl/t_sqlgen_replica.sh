@@ -4,8 +4,7 @@
 . "$(dirname "$0")/lib.sh"
 test_begin
 generator() { "$LS_ROOT/test/sqlgen/run" --provider "$PROVIDER" --shrink 0 --timeout 60 --out "${LS_LOGS:-$LS_WORK}/sqlgen" "$@"; }
-# This seed has no CREATE TABLE ... SELECT, whose replay the server logs with a GTID twice (docs/reference/server-faults.md).
-expect "the oracle has no finding" generator --seeds 82 --with crash,replica --without restore,answers,recovery
+expect "the oracle has no finding" generator --seeds 23 --with crash,replica --without restore,answers,recovery
 
 generator --replay "$LS_ROOT"/test/sqlgen/planted/*.json >"$LS_WORK/planted"
 expect "a gap in a binary log is found" grep -q "^seed binlog, .*binlog: a transaction is missing" "$LS_WORK/planted"
