@@ -54,4 +54,4 @@ def endpoints:
 # The input is the text of /health. What is no report becomes {}.
 def health:
     [try fromjson catch null][0]
-    | if type == "object" then {up, writer, cluster_status, state, member_rows, missing, jobs} | del(.[] | nulls) else {} end;
+    | if type == "object" then {up, writer, cluster_status, majority_heard, state, member_rows, missing, jobs} | del(.[] | nulls) else {} end;

@@ -28,10 +28,11 @@ def is_outdated($pod): .pods[$pod] as $it | $it != null and all(own_sets[]; .tem
 
 # ---- What a pod is to the quorum. Readiness does not tell, because a donor, a joiner and a drained node vote too. ----
 
+# A node that is cut off says Primary and Synced until evs.suspect_timeout has passed. Only `majority_heard` shows it.
 def is_synced($pod):
     .pods[$pod] as $it
     | if $pod == arbitrator then $it.ready
-      else $it.health | .cluster_status == "Primary" and .state == "Synced" and ($it.ready or .up == false)
+      else $it.health | .cluster_status == "Primary" and .majority_heard != false and .state == "Synced" and ($it.ready or .up == false)
           and any((.member_rows // [])[]; .self and (.role | IN("leader", "voter", "replica")))
       end;
 
