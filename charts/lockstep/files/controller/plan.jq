@@ -23,6 +23,7 @@ def nodes: .members - [arbitrator];
 def is_member($pod): any(.members[]; . == $pod);
 def is_removed($pod): .claims["data-" + $pod].removed == true;
 def is_own_name($pod): .name as $name | $pod | startswith($name) and (ltrimstr($name) | test("^-([0-9]|arbitrator-0)$"));
+def is_former($pod): $pod != null and is_own_name($pod) and (is_member($pod) | not);
 def own_sets: [.sets[.name], (select(is_member(arbitrator)) | .sets[.name + "-arbitrator"])];
 def is_outdated($pod): .pods[$pod] as $it | $it != null and all(own_sets[]; .template != $it.template);
 
@@ -117,11 +118,14 @@ def keep_passwords:
 def await_valid_answers:
     .members[] as $pod | select(.pods[$pod].health | . != null and (.up | type) != "boolean") | wait("waiting for a valid answer from \($pod)");
 
-# Kubernetes stops the pods that the values lack, and each leaves the cluster as it stops.
+# Kubernetes stops the pods that the values lack, and each leaves the cluster as it stops. One that was killed
+# instead counts for the quorum until the primary component has dropped it.
 def await_departures:
     (select(.sets[.name + "-arbitrator"] != null and (is_member(arbitrator) | not))
      | wait("the values have no arbitrator any more. Run '\(kubectl) delete statefulset \(.name)-arbitrator'")),
-    (((.pods | keys) - .members)[] | wait("waiting for \(.) to stop, because the values lack it"));
+    (((.pods | keys) - .members)[] | wait("waiting for \(.) to stop, because the values lack it")),
+    ((.pods[nodes[]].health | select(.cluster_status == "Primary") | (.member_rows // [])[].name) as $pod
+     | select(is_former($pod)) | wait("waiting for \($pod) to leave the cluster"));
 
 # Says why the rollout cannot go on.
 def obstacle:
@@ -175,11 +179,9 @@ def remove_member($pod; $uuid):
       else wait("waiting for root-password of the Secret, to remove \($pod)") end;
 
 def remove_former_members:
-    def is_former($pod): $pod != null and is_own_name($pod) and (is_member($pod) | not);
     .pods[.members[0]].health as $health
     | if $health.missing == null then wait("waiting for a valid answer from \(.members[0])")
-      else ($health.member_rows[].name as $pod | select(is_former($pod)) | wait("waiting for \($pod) to leave the cluster")),
-           ($health.missing[] as $row | select(is_former($row.name)) | remove_member($row.name; $row.uuid))
+      else $health.missing[] as $row | select(is_former($row.name)) | remove_member($row.name; $row.uuid)
       end;
 
 def await_backups:
