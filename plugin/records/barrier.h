@@ -1,11 +1,11 @@
 /* The statements that lockstepctl orders for its own ends. Each drops a table that does not exist,
  * so every release executes it, and it changes nothing:
  *
- *   DROP TABLE IF EXISTS `lockstepctl`.`verify_barrier_ID`      a pause
- * (plugin/ctl/compare/align.h) DROP TABLE IF EXISTS `lockstepctl`.`repair_barrier_ID`      one in
- * which rows are repaired DROP TABLE IF EXISTS `mysql`.`repair_rows_ID` and a comment those rows
- * (ctl/repair/record.h)
+ *   DROP TABLE IF EXISTS `lockstepctl`.`verify_barrier_ID`      a pause of all commits
+ *   DROP TABLE IF EXISTS `lockstepctl`.`repair_barrier_ID`      one in which rows are repaired
+ *   DROP TABLE IF EXISTS `mysql`.`repair_rows_ID`               with those rows in a comment
  *
+ * plugin/ctl/compare/align.h describes the pause, and archive/history/repair_record.h the rows.
  * A restore writes what the last one says to any table, so it needs DROP on the database mysql. */
 #ifndef LS_RECORDS_BARRIER_H
 #define LS_RECORDS_BARRIER_H

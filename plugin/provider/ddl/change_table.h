@@ -1,4 +1,5 @@
-/* Finds out what a schema change that settles (rules/change_rule.h) has made of this node's table.
+/* Finds out what a schema change that settles (plugin/records/change_rule.h) has made of this
+ * node's table.
  *
  * The command's session holds a user lock for as long as it may run its statement. The server ends
  * that session when its connection closes or falls silent, but only after a statement that runs has

@@ -1,5 +1,5 @@
-/* Runs rules/step.h for the provider's threads: keeps the records under the provider's lock, waits,
- * submits words, and does around a statement what origin and applier do alike. */
+/* Runs plugin/records/step.h for the provider's threads: keeps the records under the provider's
+ * lock, waits, submits words, and does around a statement what origin and applier do alike. */
 #ifndef LS_PROVIDER_DDL_DRIVER_H
 #define LS_PROVIDER_DDL_DRIVER_H
 

@@ -9,7 +9,7 @@
 
 struct ls_provider;
 
-/* Around the execution. fingerprint: of the definition files, see rules/step.h. The end
+/* Around the execution. fingerprint: of the definition files, see plugin/records/step.h. The end
  * syncs the statement's files and the storage engine's position first, or a power cut could undo it
  * in part, or have it executed twice. If that fails, the line stays and the node leaves. */
 void ls_ddl_mark_begin(struct ls_provider *p, int64_t seqno, uint64_t fingerprint);

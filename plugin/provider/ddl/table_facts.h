@@ -27,8 +27,8 @@ unsigned ls_table_facts_has_rows(const struct ls_table_facts *t, const char *gap
 bool ls_table_facts_is_visible(const struct ls_table_name *name);
 
 /* Under LOCK TABLES only the session itself can read the rows, and only where it can run a nested
- * statement (nested.h). This reads them for the function above and the two below, until they are
- * forgotten. The lock keeps the answers true. */
+ * statement (nested_sql.h). This reads them for the function above and the two below, until they
+ * are forgotten. The lock keeps the answers true. */
 void ls_table_facts_read_locked(const struct ls_table_facts *t, const struct ls_needs *needs);
 /* The result of ls_existing_rows_question(), or an error if it was not read. */
 const struct ls_survey_reading *ls_table_facts_locked_copy(void);

@@ -1,5 +1,5 @@
-/* Asks the server what rules/facts.h and rules/step.h need to know about the TOI statement of this
- * thread's connection: once before it is ordered, and once when it has ended. */
+/* Asks the server what facts.h and step.h of plugin/records need to know about the TOI statement of
+ * this thread's connection: once before it is ordered, and once when it has ended. */
 #ifndef LS_PROVIDER_DDL_ORIGIN_EVIDENCE_H
 #define LS_PROVIDER_DDL_ORIGIN_EVIDENCE_H
 
