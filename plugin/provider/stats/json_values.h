@@ -9,7 +9,7 @@ json_t *ls_json_values_member_table(const struct ls_members *all);
 json_t *ls_json_values_conflict_table(struct ls_provider *p);
 json_t *ls_json_values_flow_control_table(const struct ls_engine_stats *s);
 json_t *ls_json_values_commit_histogram(const struct ls_engine_stats *s);
-/* lockstepctl recover ranks survivors by this one. */
+/* Returns where the write-set log ends, by which lockstepctl recover ranks the survivors. */
 json_t *ls_json_values_log_position(struct ls_provider *p);
 
 #endif

@@ -14,7 +14,7 @@ const char *ls_rotation_obstacle(struct ls_provider *p, const struct ls_members 
 /* Writes the members' places in the configuration: the writer's first, and the replicas' last. */
 void ls_rotation_order(const struct ls_members *all, uint32_t places[LS_MAX_MEMBERS]);
 
-/* From open to close, wsrep_local_index is this node's rank in that order. */
+/* Makes wsrep_local_index show this node's place in ls_rotation_order(), until the close. */
 void ls_rotation_open(struct ls_provider *p);
 void ls_rotation_close(struct ls_provider *p);
 
