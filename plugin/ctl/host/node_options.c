@@ -145,9 +145,6 @@ static char *provider_options(const char *own)
     struct ls_ctl_buf all = {0};
 
     ls_ctl_buf_add(&all, "%s", kept);
-    if (ls_setup_options.transparent) {
-        ls_ctl_buf_add(&all, "cluster.transparent=yes;");
-    }
     if (ls_setup_options.replica) {
         ls_ctl_buf_add(&all, "node.role=replica;");
     }

@@ -95,8 +95,8 @@ static bool lacks_transparent(const struct ls_ctl_node *n)
     return ls_setup_options.transparent && !ls_ctl_status_is(n, "lockstep_transparent", "ON");
 }
 
-/* The option file has no effect on data that has a log, and an interrupted `init` may have written
- * it without the option. */
+/* Turns the switch on by a request, which a server that lacks its patches refuses. A bootstrap
+ * would take it from the option file unchecked. */
 static enum ls_rc make_transparent(struct ls_ctl_node *n, struct ls_error *err)
 {
     return ls_check_query(!lacks_transparent(n) ||
@@ -107,12 +107,12 @@ static enum ls_rc make_transparent(struct ls_ctl_node *n, struct ls_error *err)
 static enum ls_ctl_exit finish(struct ls_ctl_node *n, const struct ls_setup_member *m)
 {
     struct ls_ctl_admin admin;
-    struct ls_error err;
+    struct ls_error err, refusal;
     enum ls_rc rc = ls_local_server_start(n, &err);
 
     n->timeout_us = 0;
     rc = rc != LS_OK ? rc : ls_local_server_verify(n, m, &err);
-    rc = rc != LS_OK ? rc : make_transparent(n, &err);
+    const bool is_refused = rc == LS_OK && make_transparent(n, &refusal) != LS_OK;
     rc = rc != LS_OK ? rc : ls_local_server_add_sst_account(n, &err);
     rc = rc != LS_OK ? rc : ls_ctl_admin_create(n, NULL, &admin, &err);
     rc = rc != LS_OK ? rc : ls_setup_settings_end_bootstrap(&err);
@@ -125,6 +125,12 @@ static enum ls_ctl_exit finish(struct ls_ctl_node *n, const struct ls_setup_memb
     ls_setup_start_scrub();
     ls_setup_start_upkeep();
     ls_ctl_say(LS_CTL_PLAIN, "To add a node, run 'lockstepctl invite' here.");
+    if (is_refused) {
+        return ls_ctl_fail(LS_CTL_FAILED,
+                           "%s. Then run 'lockstepctl set cluster.transparent=yes'. 'lockstepctl "
+                           "doctor' says what the schema needs without it",
+                           refusal.text);
+    }
     ls_setup_print_result(m, ls_setup_settings_path(), true);
     return LS_CTL_OK;
 }
