@@ -140,7 +140,7 @@ static void check_primary_keys(struct ls_doctor *d)
                   "--key-sql DB.TABLE` prints. With Galera, never just add an AUTO_INCREMENT "
                   "column: each node would number the rows in its own order.",
                   "without a primary key",
-                  "Appliers scan such a table for each changed row, which can stall the cluster.");
+                  "Appliers can have to scan such a table, which can stall the cluster.");
 }
 
 /* On a single server there is only one version of the rows. Other storage engines, such as
