@@ -84,7 +84,7 @@ static bool store(struct ls_paged *p, size_t i)
 }
 
 /* A chunk that the disk does not take stays in memory for good. */
-static void evict(struct ls_paged *p, size_t i)
+static void page_out(struct ls_paged *p, size_t i)
 {
     if (p->chunks[i].presence == DIRTY && !store(p, i)) {
         protect(p, i, DIRTY);
@@ -112,7 +112,7 @@ static void load(struct ls_paged *p, size_t i)
     const bool is_stored = p->chunks[i].nonce != 0;
 
     if (p->loads++ >= LS_PAGED_RESIDENT_CHUNKS) {
-        evict(p, *slot);
+        page_out(p, *slot);
     }
     *slot = i;
     void *frame = mmap(NULL, CHUNK, PROT_READ | PROT_WRITE, ANONYMOUS | MAP_POPULATE, -1, 0);

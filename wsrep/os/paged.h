@@ -1,7 +1,7 @@
 /* Memory that is paged to an encrypted file, for spill.h.
  *
  * The kernel would write a mapped file in clear. So only a few chunks are in memory, and the others
- * are inaccessible. Touching one raises SIGSEGV, whose handler decrypts it and evicts the oldest.
+ * are inaccessible. Touching one raises SIGSEGV, whose handler decrypts it and drops the oldest.
  * Any number of threads may use the memory. Its key is random, and is never stored. */
 #ifndef LS_OS_PAGED_H
 #define LS_OS_PAGED_H
