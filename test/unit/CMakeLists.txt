@@ -148,6 +148,8 @@ ls_test(test_sql_rewrite SOURCES sql/test_sql_rewrite.c LINK ls_provider PkgConf
 ls_test(test_events SOURCES provider/test_events.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_symbols SOURCES provider/test_symbols.c LINK ls_provider PkgConfig::CMOCKA)
 target_link_options(test_symbols PRIVATE -Wl,--export-dynamic-symbol=read_only)
+# The search for the version reads a whole segment of the program, with the gaps that ASan puts between constants.
+set_tests_properties(test_symbols PROPERTIES ENVIRONMENT ASAN_OPTIONS=report_globals=0)
 add_test(NAME symbols_in_table COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/provider/check-symbols $<TARGET_FILE:ls_provider>)
 ls_test(test_disks SOURCES health/test_disks.c LINK ls_problems ls_engine PkgConfig::CMOCKA)
 ls_test(test_problems SOURCES health/test_problems.c LINK ls_health PkgConfig::CMOCKA)
