@@ -9,13 +9,28 @@ must cluster_start 1
 must keys_table 1 t.k
 last_number() { sql 1 "SELECT @@gtid_binlog_pos" | sed -n 's/.*100-1-\([0-9]*\).*/\1/p'; }
 
-must sql 1 "INSERT INTO t.k VALUES ('a'); INSERT INTO t.k VALUES ('b')"
+write() { sql 1 "INSERT INTO t.k VALUES (UUID())"; }
+crash_and_write() { node_kill 1; node_start 1 && write; }
+warns() { log_says 1 "cannot continue the GTIDs of domain 100"; }
+
+say "  InnoDB has the last commit on its disk"
+must write
+must sql 1 "FLUSH LOCAL ENGINE LOGS"
 before=$(last_number)
-node_kill 1
-must node_start 1
-must sql 1 "INSERT INTO t.k VALUES ('c')"
+must crash_and_write
+expect_same "the numbers go on" $((before + 1)) "$(last_number)"
+
+# InnoDB writes its log once a second, and may come before the crash. Then the numbers go on again.
+say "  only the binary log has it"
+for _ in 1 2 3 4 5 6; do
+    must write
+    before=$(last_number)
+    must crash_and_write
+    ! warns || break
+    expect_same "without a warning the numbers go on" $((before + 1)) "$(last_number)"
+done
 expect_same "no GTID is used again" "$before" "$(last_number)"
-expect "a warning says so" log_says 1 "cannot continue the GTIDs of domain 100"
+expect "a warning says so" warns
 advice=$(grep "cannot continue the GTIDs" "$(node_log 1)" | grep -o "'SET [^']*'" | tr -d "'" | paste -sd ';')
 must sql 1 "$advice; INSERT INTO t.k VALUES ('d'); INSERT INTO t.k VALUES ('e')"
 expect_same "after its advice the numbers go on" $((before + 2)) "$(last_number)"
