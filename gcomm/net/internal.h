@@ -123,7 +123,8 @@ struct conn {
     int64_t arriving_us;   /* time of the last `arriving` callback */
     uint32_t lost_packets; /* the highest count that ls_net_has_resent() has seen */
     uint64_t acked_bytes;  /* acknowledged by the peer's machine, for ls_net_reaches() */
-    int64_t acked_us;      /* when that last grew, or no acknowledgement was owed */
+    int64_t acked_us;      /* when that last grew, or an acknowledgement was first seen owed */
+    bool awaited;          /* one was owed at the previous call */
     int64_t pinged_us;
     uint64_t received_bytes;
     int64_t round_trips_us[ROUND_TRIPS]; /* a ring, see report.c */

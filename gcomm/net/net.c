@@ -474,10 +474,11 @@ bool ls_net_reaches(struct ls_net *net, const struct ls_uuid *to, int64_t limit_
         return false;
     }
     bool awaits = ls_tcp_awaits_ack(c->tcp, &acked_bytes);
-    if (!awaits || acked_bytes != c->acked_bytes) {
+    if (!awaits || !c->awaited || acked_bytes != c->acked_bytes) {
         c->acked_bytes = acked_bytes;
         c->acked_us = now_us;
     }
+    c->awaited = awaits;
     if (!awaits && now_us - c->pinged_us >= PING_US) {
         c->pinged_us = now_us;
         ls_conn_signal(c, LS_FRAME_PING, 0);

@@ -136,6 +136,44 @@ static void test_stall_alone_closes_nothing(void **state)
     node_stop(b);
 }
 
+#define REACH_LIMIT_US 300000
+
+struct reach {
+    const struct node *to;
+    bool reached;
+};
+
+static void ask_reach(struct node *n, void *arg)
+{
+    struct reach *r = arg;
+
+    r->reached = ls_net_reaches(n->net, &r->to->id, REACH_LIMIT_US);
+}
+
+/* A paused process asks nothing. What it sends on waking has not been owed since it last asked. */
+static void test_own_pause_is_no_silence_of_the_peer(void **state)
+{
+    struct node *a = node_start_id(1);
+    struct node *b = node_start_id(2);
+    struct reach r = {.to = b};
+    int ends[2] = {-1, -1};
+
+    connect_one_way(a, b);
+    usleep(REACH_LIMIT_US); /* for the last acknowledgement */
+    cut_connection(ends);
+    node_call(a, ask_reach, &r);
+    assert_true(r.reached);
+    usleep(2 * REACH_LIMIT_US);
+    node_send_numbers(a, b, 1, 1);
+    node_call(a, ask_reach, &r);
+    assert_true(r.reached);
+    usleep(2 * REACH_LIMIT_US);
+    node_call(a, ask_reach, &r);
+    assert_false(r.reached);
+    node_stop(a);
+    node_stop(b);
+}
+
 static void set_members(struct node *n, void *config)
 {
     ls_net_set_members(n->net, config);
@@ -204,6 +242,7 @@ int main(void)
         cmocka_unit_test(test_smaller_uuid_replaces),
         cmocka_unit_test(test_larger_uuid_replaces),
         cmocka_unit_test(test_stall_alone_closes_nothing),
+        cmocka_unit_test(test_own_pause_is_no_silence_of_the_peer),
         cmocka_unit_test(test_silent_member_gets_fresh_syns),
     };
     log_reset();
